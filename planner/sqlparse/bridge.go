@@ -23,6 +23,7 @@ type bridge struct {
 // operands with arithmetic between them, up to the next comparison, comma or keyword.
 type frame struct {
 	head     int    // first token of the operand that this frame is part of
+	opening  int    // the parenthesis, -1 for what cannot hold a query
 	function int    // the name before the parenthesis, -1 for none
 	isCase   bool   // CASE ... END
 	clauses  bool   // the bridge carries clauses of that call
@@ -51,7 +52,7 @@ type frame struct {
 }
 
 func newFrame(head, function int) frame {
-	return frame{head: head, function: function, term: -1, operand: -1, named: -1, call: -1, pipe: -1, query: query{body: -1, table: -1}}
+	return frame{head: head, opening: -1, function: function, term: -1, operand: -1, named: -1, call: -1, pipe: -1, query: query{body: -1, table: -1}}
 }
 
 // bridged rewrites the statement where it must. It is linear in the text.
@@ -205,6 +206,7 @@ func (b *bridge) open(i int) error {
 	l := b.top()
 	if l.done && l.named == i-1 && l.named >= 0 {
 		b.frames = append(b.frames, newFrame(l.operand, i-1))
+		b.top().opening = i
 		return b.call(i)
 	}
 	if l.done {
@@ -226,6 +228,7 @@ func (b *bridge) open(i int) error {
 		return nil
 	}
 	next := newFrame(i, -1)
+	next.opening = i
 	next.window = l.clause == "WINDOW" && b.wordAt(i-1) == "AS"
 	if l.wants {
 		next.derived = l.clause == "FROM" && b.holdsQuery(i)
@@ -251,6 +254,7 @@ func (b *bridge) close(i int) error {
 	if inner.tail != "" {
 		b.after(i, inner.tail)
 	}
+	b.protectClauses(&inner, i)
 	if inner.derived {
 		b.nameQuery(i)
 	}

@@ -14,6 +14,8 @@ type query struct {
 
 	windowed bool // there was a WINDOW clause
 	offset   bool // OFFSET came without LIMIT
+	limited  bool // TOP, DISTINCT ON or LIMIT BY cuts its rows
+	afterCTE int  // the token behind the last common table expression
 
 	body       int      // first token of the last of the queries that set operations join, -1 before it
 	operations int      // UNION and EXCEPT so far

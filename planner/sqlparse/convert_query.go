@@ -42,6 +42,9 @@ func (c *converter) union(n *vt.Union) Query {
 	if n.Into != nil {
 		c.unsupportedAt(q.Pos, "INTO behind a set operation", "write SET @x = (SELECT ...)")
 	}
+	if isOuterBranch(n.Right) {
+		return parenthesized(q)
+	}
 	return q
 }
 

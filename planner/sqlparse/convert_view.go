@@ -89,13 +89,15 @@ func (c *converter) viewText(checked bool) string {
 	for checked && to > from+1 && c.tokens[to-1].typ != vt.WITH {
 		to--
 	}
+	end := c.end
 	if checked {
 		to--
+		end = c.tokens[to].start
 	}
 	if from+1 >= to {
 		return ""
 	}
-	return c.backticked(c.text[c.tokens[from+1].start:c.tokens[to-1].end])
+	return c.backticked(strings.TrimSpace(c.text[c.tokens[from+1].start:end]))
 }
 
 // backticked is a part of the statement as it reads without Options.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -58,8 +59,11 @@ func trapped(text string) bool {
 			return true
 		}
 	}
-	return false
+	return overwritten.MatchString(up)
 }
+
+// overwritten matches a query in parentheses whose own clauses the grammar may replace with those behind it.
+var overwritten = regexp.MustCompile(`(?s)\(.*(LIMIT|WITH).*\).*(ORDER|LIMIT)`)
 
 // statements are those of the conformance scripts and of the planner's tests.
 func statements(t testing.TB) []string {

@@ -27,6 +27,7 @@ type scanner struct {
 	grammar string // the text that the grammar reads: the statement's own, or what the bridge made of it
 	asked   []int  // where each ? stands
 	layout  Layout // of the table that is made
+	end     int    // of the last token as written: the bridge may drop it
 	blanks  bool   // there are blanks that only this package knows
 }
 
@@ -93,6 +94,7 @@ func (s *scanner) oneStatement() error {
 	if len(s.tokens) == 0 {
 		return Errorf(s.text, Pos{}, errs.Invalid, "empty-statement", 1065, "the statement is empty")
 	}
+	s.end = s.tokens[len(s.tokens)-1].end
 	for _, t := range s.tokens {
 		if t.typ == ';' {
 			return s.errorf(t.pos(), "multiple-statements", 1064, "only one statement is taken at a time").WithHint("send what follows the semicolon by itself")

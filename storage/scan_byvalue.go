@@ -14,6 +14,7 @@ func wide(n int64) decimal.Int128 { return decimal.FromInt64(n) }
 // standing is how far a reader is with the stand-ins of its row group.
 type standing struct {
 	state   standState
+	before  standState    // what was decided for the previous row group
 	value   int           // the column that comes by value; -1: all rows are the same
 	same    []sameValue   // the other columns
 	values  *batch.Vector // Flat; nil when all rows are NULL
@@ -43,6 +44,7 @@ const (
 func (r *scanReader) nextOfUnit() (*batch.Batch, error) {
 	if r.stand.state == standUndecided {
 		b, err := r.decide()
+		r.stand.countWay()
 		if b != nil || err != nil {
 			return b, err
 		}

@@ -86,12 +86,15 @@ func (c *columnSource) load(page int) error {
 	if err != nil {
 		return columnError(c.unit.file, c.scanColumn, err)
 	}
+	wayIdentifiers.HitIf(v.Enc == batch.Numbered)
+	wayUUIDs.HitIf(v.Enc == batch.UUIDs)
 	c.vec, c.page = v, page
 	return nil
 }
 
 // widen casts a page, its dictionary once per row group.
 func (c *columnSource) widen(v *batch.Vector) (*batch.Vector, error) {
+	wayWidened.Hit()
 	if v.Enc != batch.Dict {
 		return castVector(v, c.typ)
 	}

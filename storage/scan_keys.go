@@ -51,7 +51,9 @@ func (r *scanReader) keys(lo, hi int, sel []int32) ([]int32, error) {
 			sel = []int32{}
 		}
 		k.in, k.out = k.in+in, k.out+len(sel)
+		wayJoinKeys.Hit()
 		k.off = k.in > worthwhile && k.out > k.in/8*7
+		wayJoinKeysLeft.HitIf(k.off)
 	}
 	return sel, nil
 }

@@ -135,10 +135,12 @@ func (s *tableScan) judgeGroups(f *scanFile) ([]*scanUnit, error) {
 				return nil, err
 			}
 			if miss {
+				wayBloom.Hit()
 				verdict = keepNone
 			}
 		}
 		if verdict == keepNone {
+			wayGroupPruned.Hit()
 			s.counts.groupsPruned.Add(1)
 			continue
 		}

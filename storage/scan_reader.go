@@ -208,10 +208,12 @@ func (r *scanReader) beginPage(rows int) (bool, error) {
 		return false, err
 	}
 	if verdict == keepNone || miss {
+		wayPagePruned.Hit()
 		s.counts.pagesPruned.Add(1)
 		return false, nil
 	}
 	s.counts.rows.Add(int64(rows))
+	wayPagePasses.HitIf(verdict == keepAll && !r.unit.all)
 	r.lo, r.skip = 0, verdict == keepAll
 	if s.opt.NoLateColumns {
 		return true, r.load(len(r.sources))
@@ -288,6 +290,7 @@ func (r *scanReader) window(lo, hi int) (*batch.Batch, error) {
 	if err := r.column(r.top.bound.Column, lo, hi); err != nil {
 		return nil, err
 	}
+	wayTopRows.Hit()
 	b, err := r.emit(lo, hi, r.top.apply(r.cols[r.top.bound.Column], sel))
 	if err == nil && b != nil {
 		r.top.bound.offer(r.top.given) // not before, since a window that fails is read again
@@ -320,6 +323,7 @@ func (r *scanReader) alive(lo, hi int) ([]int32, error) {
 	if err := r.delivery.load(r.page); err != nil {
 		return nil, err
 	}
+	wayDeadRows.Hit()
 	v := r.delivery.window(lo, hi, 0)
 	r.live = r.live[:0]
 	for i := range v.Len {

@@ -12,10 +12,15 @@ type keyTranslation struct {
 func (t *groupTable) adopt(dst []int32, o *groupTable, groups []int32) {
 	switch {
 	case t.dense != nil:
+		wayNumberLogWithOne.Hit()
 		t.dense.adopt(dst, o, groups)
 	case t.wide != nil:
+		wayHashLogWithOne.HitIf(len(t.types) == 1)
+		wayHashLogWithPacked.HitIf(o.packed != nil)
+		wayHashLogWithBytes.HitIf(len(t.types) > 1 && o.packed == nil)
 		t.wide.adopt(dst, o, groups)
 	case len(t.types) == 1:
+		wayOneKeyMerged.HitIf(len(groups) > 0)
 		t.ids.InternFrom(asIDs(dst), &o.ids, asIDs(groups))
 	case t.packed != nil && o.packed != nil && t.adoptPacked(dst, o, groups):
 	default:
@@ -36,6 +41,7 @@ func (t *groupTable) adoptPacked(dst []int32, o *groupTable, groups []int32) boo
 	if fields, repack, ok := p.relearn(); repack && !t.repack(fields, ok) {
 		return false
 	}
+	wayPackedMerged.Hit()
 	keys := t.ids.Keys(len(groups))
 	for k, g := range groups {
 		from, key := o.ids.Key(uint32(g)), intern.Key{}
@@ -67,6 +73,7 @@ func (t *groupTable) translation(o *groupTable) *keyTranslation {
 
 // learn gives codes here to the values of a column that the groups use.
 func (tr *keyTranslation) learn(i int, s, from *codeSpace, o *groupTable, groups []int32) {
+	wayRangeCodesMerged.HitIf(s.interned != from.interned && s.max() > 0)
 	f := o.packed.fields[i]
 	if !from.interned && !s.interned {
 		if from.top > 0 {
@@ -130,6 +137,9 @@ func (p *packedKeys) relearn() (fields []keyField, repack, ok bool) {
 
 // adoptGeneral goes by the byte strings of the keys.
 func (t *groupTable) adoptGeneral(dst []int32, o *groupTable, groups []int32) {
+	wayBytesWithPacked.HitIf(t.packed == nil && o.packed != nil && len(groups) > 0)
+	wayByteKeysMerged.HitIf(t.packed == nil && o.packed == nil)
+	wayPackedWithBytes.HitIf(t.packed != nil && o.packed == nil && t.len() > 0)
 	if t.packed != nil {
 		t.unpack()
 	}

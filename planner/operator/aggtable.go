@@ -139,6 +139,7 @@ func (t *aggTable) growTo(n int) {
 // fold adds the living rows of a batch.
 func (t *aggTable) fold(b *batch.Batch) error {
 	whole := t.weights(b) != nil // rows that stand for several are not written down
+	wayLogWithWeights.HitIf(whole && (t.log != nil || t.number != nil))
 	if t.number != nil && !whole {
 		var err error
 		if b, err = t.number.take(b); b == nil || err != nil {
@@ -146,6 +147,7 @@ func (t *aggTable) fold(b *batch.Batch) error {
 		}
 	}
 	if t.log != nil && !whole {
+		wayHashLog.Hit()
 		return t.log.add(b, nil)
 	}
 	if err := t.foldRows(b); err != nil || t.log != nil {
@@ -192,9 +194,13 @@ func (t *aggTable) foldRows(b *batch.Batch) error {
 		}
 	} else {
 		t.keysOf(b)
+		hadRuns := t.cutting
 		if t.cutting = t.assignRuns(b, &rows); !t.cutting {
 			t.assign(b, &rows)
 		}
+		wayKeyRuns.HitIf(t.cutting)
+		wayKeyRunsLate.HitIf(t.cutting && !hadRuns && t.groups > 0)
+		wayKeyRunsLeft.HitIf(hadRuns && !t.cutting)
 		if t.keys.len() > t.groups {
 			t.growTo(t.keys.len())
 		}

@@ -89,6 +89,7 @@ func (s *codeSpace) admit(lo, hi int64) {
 	if s.top > 0 {
 		s.shift += uint64(s.lo) - uint64(lo)
 	}
+	wayRangeCodes.Hit()
 	s.lo, s.top = lo, uint64(hi)-uint64(lo)+1
 	s.dict = nil
 }
@@ -98,6 +99,7 @@ func (s *codeSpace) giveUpRange() {
 	if s.interned {
 		return
 	}
+	wayRangeCodesLeft.HitIf(s.top > 0)
 	s.interned, s.switched, s.dict = true, true, nil
 }
 

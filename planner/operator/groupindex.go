@@ -49,11 +49,13 @@ func (x *groupIndex) groups(t *groupTable, dst []int32, cols []*batch.Vector, b 
 		return false
 	}
 	if x.at == nil {
+		wayPackedIndexLate.HitIf(t.ids.Len() > 0)
 		x.at = make([]uint32, 1<<p.total)
 		for g := range t.ids.Len() {
 			x.at[t.ids.Key(uint32(g))[0]] = uint32(g) + 1
 		}
 	}
+	wayPackedIndex.Hit()
 	x.keys.write(p, cols, b, len(dst))
 	if x.keys.look(x.at, dst) < 0 {
 		x.fill(t, dst)
@@ -94,8 +96,10 @@ func (x *groupIndex) numbers(t *groupTable, dst []int32, v *batch.Vector, b *bat
 			x.outgrown(span)
 			return false
 		}
+		wayRangeIndexLate.HitIf(t.ids.Len() > 0)
 		x.lo, x.at = lo, make([]uint32, span+1)
 	}
+	wayRangeIndex.Hit()
 	x.within++
 	missing := int32(0)
 	for k := range dst {
@@ -121,6 +125,7 @@ func (x *groupIndex) outgrown(span uint64) {
 	if span < numberSpan {
 		return
 	}
+	wayRangeIndexLeft.HitIf(x.at != nil)
 	if x.beyond++; x.beyond > 8 && x.beyond > x.within {
 		x.at, x.off = nil, true
 	}

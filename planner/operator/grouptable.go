@@ -98,6 +98,8 @@ func (t *groupTable) groups(dst []int32, cols []*batch.Vector, b *batch.Batch) {
 
 // single numbers the values of the only key column.
 func (t *groupTable) single(dst []int32, v *batch.Vector, b *batch.Batch) {
+	wayKeyDictionaryLeft.HitIf(t.one.dict != nil && v.Enc == batch.Flat)
+	wayOneKey.Hit()
 	switch {
 	case v.Enc == batch.Dict:
 		t.entries(dst, v, b)
@@ -139,8 +141,10 @@ func (t *groupTable) value(v *batch.Vector, row int) uint32 {
 
 // entries numbers a dictionary's entries as rows first use them.
 func (t *groupTable) entries(dst []int32, v *batch.Vector, b *batch.Batch) {
+	wayKeyDictionary.Hit()
 	s := &t.one
 	if s.dict != v.Dict {
+		wayKeyDictionaryLate.HitIf(s.dict == nil && t.ids.Len() > 0)
 		n := v.Dict.Values.Len
 		s.trans = sizedCodes(s.trans, n)
 		clear(s.trans)
@@ -192,9 +196,11 @@ func (t *groupTable) nulls(dst []int32) {
 func (t *groupTable) pack(dst []int32, cols []*batch.Vector, b *batch.Batch) {
 	p := t.packed
 	if fields, repack, ok := p.learn(cols, b, len(dst)); repack && !t.repack(fields, ok) {
+		wayByteKeysLate.HitIf(t.ids.Len() > 0)
 		t.general(dst, cols, b)
 		return
 	}
+	wayPacked.Hit()
 	if t.index.groups(t, dst, cols, b) {
 		return
 	}
@@ -232,12 +238,14 @@ func (t *groupTable) repack(fields []keyField, ok bool) bool {
 		}
 		ok = total <= t.limit
 	}
+	wayPackedIndexLeft.HitIf(t.index.at != nil)
 	t.index.drop()
 	if !ok {
 		t.unpack()
 		return false
 	}
 	if t.ids.Len() > 0 {
+		wayRepacked.Hit()
 		t.ids.Replace(func(id uint32) intern.Key { return p.repacked(t.ids.Key(id), fields) })
 	}
 	p.use(fields)
@@ -246,6 +254,7 @@ func (t *groupTable) repack(fields []keyField, ok bool) bool {
 
 // unpack turns all keys into byte strings.
 func (t *groupTable) unpack() {
+	wayPackedLeft.HitIf(t.ids.Len() > 0)
 	old := t.ids
 	t.ids = intern.Table{}
 	for g := range old.Len() {
@@ -277,6 +286,7 @@ func (p *packedKeys) appendGeneral(dst []byte, k intern.Key) []byte {
 
 // general numbers byte strings.
 func (t *groupTable) general(dst []int32, cols []*batch.Vector, b *batch.Batch) {
+	wayByteKeys.Hit()
 	for k := range dst {
 		t.text = t.text[:0]
 		row := rowOf(b, k)

@@ -77,6 +77,7 @@ func (k *joinKeys) lookup(v *batch.Vector, t *joinTable) []int32 {
 
 // byEntries reports whether the batch at hand can be answered by the entries of its only key, and looks them up.
 func (p *joinProbe) byEntries() bool {
+	hadCodes := p.entries != nil
 	p.entries = nil
 	kind := p.join.node.Kind
 	if len(p.keys.vecs) != 1 || p.table.rows == 0 || p.marks != nil || p.join.run.env.Debug.NoJoinCodes || kind == fragment.AntiJoin || kind == fragment.NotInJoin {
@@ -93,6 +94,8 @@ func (p *joinProbe) byEntries() bool {
 			p.entries = newProbeEntries(p.keys.lookup(&one, p.table), len(p.table.cols))
 		}
 	}
+	wayJoinCodes.HitIf(p.entries != nil)
+	wayJoinCodesLeft.HitIf(hadCodes && p.entries == nil)
 	return p.entries != nil
 }
 

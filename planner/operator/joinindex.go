@@ -109,6 +109,7 @@ func (t *joinTable) number(groupOf []int32) (groups int) {
 
 // indexHashes fills the slots, and says for each row which group it is of: -1 for one with a NULL key, which finds no partner.
 func (t *joinTable) indexHashes(groupOf []int32) (groups int) {
+	wayJoinHashes.Hit()
 	size := 16
 	for size < 2*t.rows {
 		size *= 2

@@ -37,8 +37,10 @@ func indexInts(v *batch.Vector, groupOf []int32) (k *intKeys, groups int) {
 	}
 	k.min = lo
 	if span := uint64(hi) - uint64(lo); span < uint64(len(groupOf))*directSlots+1<<12 {
+		wayJoinArray.Hit()
 		k.direct = make([]int32, span+1)
 	} else {
+		wayJoinIntegers.Hit()
 		size := 16
 		for size < 2*len(groupOf) {
 			size *= 2

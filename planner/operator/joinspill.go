@@ -144,6 +144,7 @@ func (j *joining) split(b *batch.Batch, rows []int32, hashes []uint64, level int
 
 // spillAll puts what is still in memory, and then the whole probe side, into the partitions.
 func (j *joining) spillAll(ctx context.Context, parts []*joinBuild) error {
+	wayJoinSpill.Hit()
 	for _, b := range parts {
 		j.spilled.nulls = j.spilled.nulls || b.nulls
 		if err := b.spillTo(j.spilled); err != nil {
@@ -302,6 +303,7 @@ func (p *joinPart) overflow() error {
 	if err != nil {
 		return err
 	}
+	wayJoinSpillAgain.Hit()
 	s.nulls = p.spill.nulls
 	p.within = s
 	return nil

@@ -81,9 +81,11 @@ func (t *turnedJoin) prepare(ctx context.Context) error {
 			return
 		}
 		if s := t.held.spilled; s != nil {
+			wayJoinSwappedSpilled.Hit()
 			j.spilled = &joinSpill{level: s.level, build: s.probe, probe: s.build}
 			return
 		}
+		wayJoinSwapped.Hit()
 		t.seen = make([]byte, t.held.table.rows)
 		if j.node.Kind != fragment.LeftJoin {
 			j.failed = t.pass(ctx)

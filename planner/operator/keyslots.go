@@ -76,6 +76,7 @@ func (s *keySlots) writeLoose(b *batch.Batch) {
 
 // writePair sets the words to the codes of two columns of dictionaries without NULL.
 func writePair(w []uint32, a, b *looseKey, sel []int32) {
+	wayKeyPair.Hit()
 	ta, tb, shiftA, shiftB := a.space.trans, b.space.trans, a.at&31, b.at&31
 	if sel == nil {
 		codesA, codesB := a.v.Codes[:len(w)], b.v.Codes[:len(w)]

@@ -78,6 +78,8 @@ func (s *logTables) spillPart(part *sharedPart, hold *logScratch) error {
 	if part.table == nil || part.table.len() == 0 {
 		return nil
 	}
+	wayHashLogSpilled.HitIf(s.shape.form == nil)
+	wayNumberLogSpilled.HitIf(s.shape.form != nil)
 	part.table.scratch = &hold.frame
 	return part.table.spill()
 }

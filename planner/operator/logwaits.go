@@ -30,6 +30,7 @@ func (l *rowLog) waits() (bool, error) {
 	if 2*l.groups < l.rows {
 		return false, nil
 	}
+	wayLogDeferred.Hit()
 	l.limit, l.waiting = math.MaxInt64, true
 	return true, nil
 }

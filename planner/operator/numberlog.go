@@ -27,6 +27,7 @@ func (t *aggTable) startLog(b *batch.Batch) {
 		}
 	}
 	if a.numbers != nil && t.number == nil {
+		wayNumberLogLate.Hit()
 		t.number = &numberLog{rowLog: newRowLog(a.numbers), form: a.numbers.shape.form}
 		return
 	}
@@ -37,11 +38,14 @@ func (t *aggTable) startLog(b *batch.Batch) {
 		}
 		a.logs = a.newLogTables(nil, t.textSpans(b), bits)
 	}
+	wayHashLogLate.Hit()
 	t.log = newRowLog(a.logs)
 }
 
 // take writes the rows down that have the form, and gives those that have not, nil for none.
 func (l *numberLog) take(b *batch.Batch) (rest *batch.Batch, err error) {
+	wayIdentifierLog.HitIf(l.form.digits != nil)
+	wayNumberLog.Hit()
 	v := b.Cols[l.shape.cols[0].input]
 	if l.all(v, b) {
 		return nil, l.add(b, l.offsets)
@@ -63,6 +67,8 @@ func (l *numberLog) take(b *batch.Batch) (rest *batch.Batch, err error) {
 	if len(l.other) == 0 {
 		return nil, nil
 	}
+	wayNumberLogLeft.Hit()
+	wayIdentifierLogLeft.HitIf(l.form.digits != nil)
 	return &batch.Batch{Cols: b.Cols, Len: b.Len, Sel: l.other}, nil
 }
 

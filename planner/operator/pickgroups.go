@@ -31,6 +31,7 @@ func (p *groupPicker) pick(a *aggregation, t *aggTable) (ids []int32, all bool, 
 			return nil, false, err
 		}
 	}
+	wayLateHaving.HitIf(l.having != nil)
 	p.ids, p.ranks = p.ids[:0], p.ranks[:0]
 	for at := 0; at < t.len(); {
 		n := min(t.len()-at, batch.MaxRows)
@@ -42,6 +43,7 @@ func (p *groupPicker) pick(a *aggregation, t *aggTable) (ids []int32, all bool, 
 	if l.top == nil {
 		return p.ids, false, nil
 	}
+	wayLateTop.Hit()
 	bound, kept := l.top.bound.Load(), p.ids[:0]
 	for i, id := range p.ids {
 		if p.ranks[i] >= bound {

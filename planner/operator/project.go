@@ -60,6 +60,7 @@ func (r *runner) common(list []expr.Expr, columns int) (once, rest []expr.Expr) 
 	if once, rest = expr.Common(folded, columns); len(once) == 0 {
 		return nil, list
 	}
+	wayCommon.Hit()
 	return once, rest
 }
 

@@ -20,6 +20,7 @@ const mergeMany = 1 << 17
 
 // newRadixMerge also has every table settle what it put off, since afterwards several goroutines read it: absorbing no groups does.
 func newRadixMerge(a *aggregation) (*radixMerge, error) {
+	wayNumberLogWithHash.HitIf(a.numbers != nil && a.logs != nil)
 	r := &radixMerge{tables: a.tables, bits: radixBits}
 	idle, err := a.newTable()
 	if err != nil {
@@ -83,6 +84,7 @@ func (r *radixMerge) merge(a *aggregation, p int, scratch *groupOutput) (*aggTab
 	if a.logs != nil {
 		return a.logs.finish(p, r.early(r.parts, p), scratch)
 	}
+	wayRadixMerge.Hit()
 	out, err := a.newTable()
 	if err != nil {
 		return nil, err

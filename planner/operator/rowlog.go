@@ -72,6 +72,7 @@ func (l *rowLog) add(b *batch.Batch, numbers []uint32) error {
 	for _, v := range l.pack.long {
 		long = long || v != nil
 	}
+	wayArenaTexts.HitIf(long)
 	for i, head := range planes[0] {
 		p := &l.parts[head>>l.shift]
 		if cap(p.open)-len(p.open) < width {
@@ -94,6 +95,7 @@ func (l *rowLog) add(b *batch.Batch, numbers []uint32) error {
 	if wait, err := l.waits(); wait || err != nil {
 		return err
 	}
+	wayLogFolded.Hit()
 	return l.foldAll()
 }
 

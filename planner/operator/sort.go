@@ -173,6 +173,7 @@ func (t *sorter) wanted(b *batch.Batch) []int32 {
 	if t.bound == nil || t.of.run.env.Debug.NoPrefilter {
 		return b.Sel
 	}
+	wayTopThreshold.Hit()
 	t.sel = t.sel[:0]
 	limit := t.of.order.prefix(t.bound, 0)
 	for k := range b.Alive() {
@@ -259,6 +260,7 @@ func (t *sorter) account() error {
 
 // spill writes the rows as a sorted run.
 func (t *sorter) spill() error {
+	waySortSpill.Hit()
 	if t.rows == 0 {
 		return nil
 	}

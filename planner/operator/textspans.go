@@ -44,7 +44,9 @@ func spanOf(v *batch.Vector, b *batch.Batch) int {
 		return 2
 	}
 	if 2*uuids > fit {
+		wayUUIDKeys.Hit()
 		return intern.UUIDSpan
 	}
+	wayInlineTexts.Hit()
 	return longest/8 + 1
 }

@@ -62,6 +62,7 @@ func (b *builder) eager(agg *fragment.Aggregate) *fragment.Project {
 	if e == nil {
 		return nil
 	}
+	wayEager.Hit()
 	out := &fragment.Project{Input: e.node, Exprs: e.keys}
 	for _, k := range agg.Keys {
 		out.Names = append(out.Names, in[k].Name)

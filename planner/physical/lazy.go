@@ -110,6 +110,7 @@ func (s *segmentSource) Count() int64 { return s.count }
 
 // All gives them, by partition and age.
 func (s *segmentSource) All() iter.Seq[*schema.Segment] {
+	wayLazySegments.Hit()
 	return func(yield func(*schema.Segment) bool) {
 		for found := range s.b.surviving(s.n) {
 			if !yield(found.Segment) {

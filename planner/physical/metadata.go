@@ -17,6 +17,7 @@ func (b *builder) fromMetadata(n *logical.Aggregate) fragment.Node {
 	}
 	b = b.at(s)
 	if s.Filter == nil && onlyCountsRows(n) {
+		wayTableCount.Hit()
 		return b.tableCount(n, b.snap.Totals(s.Table.ID))
 	}
 	if s.Filter != nil && b.opts.NoPrune {
@@ -30,6 +31,7 @@ func (b *builder) fromMetadata(n *logical.Aggregate) fragment.Node {
 	if done := total >= b.opts.lazySegments() && f.runByPartition(b.snap); !done && !f.run(b.snap) {
 		return nil
 	}
+	wayMetadata.Hit()
 	b.plan.Total += total
 	return values(&logical.Values{Columns: n.Fields(), Rows: [][]schema.Value{f.row}})
 }

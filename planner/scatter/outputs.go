@@ -92,7 +92,11 @@ type extent struct {
 }
 
 func (l *Local) newOutput(fields []batch.Field, to fragment.Distribution) *output {
-	return &output{fields: fields, keys: to.Keys, parts: max(to.Parts, 1), grant: l.env.Memory, dir: l.env.TempDir}
+	grant := l.env.Memory
+	if l.env.Debug.SpillAlways {
+		grant = grant.Child(1)
+	}
+	return &output{fields: fields, keys: to.Keys, parts: max(to.Parts, 1), grant: grant, dir: l.env.TempDir}
 }
 
 // fill takes all rows of a stream.
@@ -158,6 +162,7 @@ type layer struct {
 }
 
 func (o *output) layer() *layer {
+	wayExchange.Hit()
 	o.laid = make([][]extent, o.parts)
 	l := &layer{of: o, piles: make([]pile, o.parts), picker: picker{keys: o.keys, parts: o.parts}}
 	l.frames = batch.NewFrameWriter(l, o.fields).Give()
@@ -219,6 +224,7 @@ func (l *layer) Write(frame []byte) (int, error) {
 }
 
 func (o *output) spill(frame []byte) error {
+	wayExchangeSpill.Hit()
 	if o.file == nil {
 		if o.dir == "" {
 			return errs.New(errs.Limit, "memory-limit-exceeded", "rows that are kept for other stages do not fit into the query's memory, and this node has no folder to spill to")

@@ -25,6 +25,7 @@ type rereading struct {
 }
 
 func (q *query) rereading(stage int) *rereading {
+	wayShared.Hit()
 	return &rereading{q: q, k: q.keep(stage), stage: stage}
 }
 

@@ -82,6 +82,7 @@ func (n *dailyNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	if clock {
 		x = n.zone.walls(&n.wall, x)
 	}
+	wayDailyTexts.Hit()
 	codes := n.days.encode(x, clock, valid, rows)
 	n.out = batch.Vector{Type: schema.TypeVarchar, Enc: batch.Dict, Len: b.Len, Codes: codes, Dict: n.dictionary(), Valid: valid}
 	return &n.out, nil

@@ -55,11 +55,13 @@ func (n *dictNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	switch v.Enc {
 	case batch.Dict:
 		if t := n.lookup(v, b, rows); t != nil {
+			wayDictionary.Hit()
 			return n.mapped(v, t), nil
 		}
 	case batch.Const:
 		return n.constant(b, v)
 	case batch.Runs:
+		wayPerRun.Hit()
 		return n.perRun(b, v, rows)
 	}
 	return n.inner.eval(b, rows)
@@ -70,6 +72,7 @@ func (n *dictNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 	v := b.Cols[n.col]
 	if v.Enc == batch.Dict && n.typ.Kind == schema.Boolean {
 		if t := n.lookup(v, b, rows); t != nil && (v.Valid == nil || t.null != nil && !isTrue(t.null, 0)) {
+			wayCodeFilter.Hit()
 			return selectCode(dst, v, t.truth, rows), nil
 		}
 	}
@@ -109,6 +112,7 @@ func (n *dictNode) lookup(v *batch.Vector, b *batch.Batch, rows []int32) *entrie
 		if 2*t.seen < v.Dict.Values.Len {
 			return nil
 		}
+		wayDictionaryLate.HitIf(t.seen > live)
 		if !n.compute(t) {
 			return nil
 		}

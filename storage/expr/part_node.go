@@ -49,6 +49,7 @@ func (n *partNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	valid := rowValid(v)
 	if !n.plain {
 		if codes, dict := n.codes(n.clocks(v), v.Type, valid, rows); codes != nil {
+			wayDatePartCodes.Hit()
 			n.out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: b.Len, Codes: codes, Dict: dict, Valid: valid}
 			return &n.out, nil
 		}

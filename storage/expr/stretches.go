@@ -25,6 +25,7 @@ func (n *sumNode) perStretch(va, vb *batch.Vector, rows int) *batch.Vector {
 	if n.compute(out.I, flat(n.x), flat(n.y)) && n.checked {
 		return nil
 	}
+	wayRunArithmetic.Hit()
 	out.Enc, out.Ends, out.Len = batch.Runs, n.ends, rows
 	return out
 }

@@ -1,0 +1,11 @@
+package physical
+
+import "github.com/assaydb/assay/storage/ways"
+
+// The special ways of this package; package ways says why they are counted.
+var (
+	wayTableCount   = ways.Taken("plan: count from the catalog")
+	wayMetadata     = ways.Taken("plan: aggregates from the catalog")
+	wayEager        = ways.Taken("plan: pre-aggregation below a join")
+	wayLazySegments = ways.Taken("plan: segments listed lazily")
+)

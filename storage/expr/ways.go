@@ -1,0 +1,14 @@
+package expr
+
+import "github.com/assaydb/assay/storage/ways"
+
+// The special ways of this package; package ways says why they are counted.
+var (
+	wayDictionary     = ways.Taken("expression: once per dictionary entry")
+	wayDictionaryLate = ways.EnteredLate("expression: once per dictionary entry")
+	wayCodeFilter     = ways.Taken("expression: filter by dictionary codes")
+	wayPerRun         = ways.Taken("expression: once per run")
+	wayRunArithmetic  = ways.Taken("expression: arithmetic over runs")
+	wayDailyTexts     = ways.Taken("expression: date format once per day")
+	wayDatePartCodes  = ways.Taken("expression: date parts as codes")
+)

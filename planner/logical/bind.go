@@ -31,6 +31,7 @@ type Binder struct {
 	places     map[expr.Expr]sqlparse.Pos
 	ctes       map[string]common
 	depth      int        // of queries in FROM and in expressions
+	joins      int        // that lie within each other
 	queries    int        // in FROM, all together
 	around     *enclosing // the query in whose expression the one at hand stands
 	parameters int        // that subqueries have, all together

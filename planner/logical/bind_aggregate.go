@@ -40,12 +40,15 @@ func hasAggregate(e expr.Expr) bool {
 
 // aggregateCall binds an aggregate function.
 func (b *Binder) aggregateCall(c clause, call *sqlparse.Call, def aggregate.Definition) (expr.Expr, error) {
+	if out, err := b.outerAggregate(c, call); out != nil || err != nil {
+		return out, err
+	}
 	if c.aggs == nil || c.inside {
 		return nil, b.errorf(call.Pos, errs.Meaning, "misplaced-aggregate", 1111, "%s cannot be used %s", strings.ToUpper(call.Name), misplaced(c)).
 			WithHint("conditions on aggregates go into HAVING")
 	}
 	inner := clause{name: c.name, scope: c.scope, inside: true, aggs: c.aggs, subs: c.subs}
-	if c.aliasFirst && c.name == "ORDER BY" {
+	if c.name == "ORDER BY" || c.name == "HAVING" {
 		inner.aliases = c.aliases
 	}
 	spec, values, err := b.aggregateSpec(inner, call, def)
@@ -83,10 +86,15 @@ func (b *Binder) aggregateSpec(inner clause, call *sqlparse.Call, def aggregate.
 			values, order = append(values, k.expr), append(order, k.desc)
 		}
 	}
+	if call.Limit != nil {
+		if params, err = b.concatLimit(call); err != nil {
+			return spec, nil, err
+		}
+	}
 	if call.Separator != nil {
 		params = append(params, schema.TextValue(*call.Separator))
 	}
-	if def.Name != "group_concat" { // the order of the rows changes no other
+	if def.Name != "group_concat" { // modifiedCall has dealt with the others whose result the order could change
 		values, order = values[:len(values)-len(order)], nil
 	}
 	spec, err = aggregate.Resolve(def.Name, types(values), call.Distinct && !indifferent(def.Name), params, order)
@@ -148,6 +156,9 @@ func (b *Binder) aggregateArgs(c clause, call *sqlparse.Call, def aggregate.Defi
 			return nil, nil, b.errorf(a.Position(), errs.Meaning, "bad-aggregate", 1210, "%s needs a constant here", strings.ToUpper(call.Name))
 		}
 		params = append(params, l.Value)
+	}
+	if len(values) == 1 {
+		b.warnQuotedConstant(c.scope, call.Args[0])
 	}
 	if def.Name == "group_concat" && len(values) > 1 {
 		// MySQL joins several arguments row by row before it joins the rows.

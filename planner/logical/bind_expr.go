@@ -175,6 +175,9 @@ func (b *Binder) caseExpr(c clause, e *sqlparse.Case) (expr.Expr, error) {
 }
 
 func (b *Binder) call(c clause, e *sqlparse.Call) (expr.Expr, error) {
+	if out, err := b.modifiedCall(c, e); out != nil || err != nil {
+		return out, err
+	}
 	e = unitWords(e)
 	if long, err := b.written(e); err != nil || long != sqlparse.Expr(e) {
 		if err != nil {

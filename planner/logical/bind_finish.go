@@ -12,11 +12,14 @@ import (
 
 // finish puts the projection, the order and the limit over the node.
 func (s *selection) finish() (Node, error) {
+	if s.query.LimitBy != nil {
+		return s.finishLimitBy()
+	}
 	p := &Project{Input: s.node}
 	for _, it := range s.items {
 		p.Exprs, p.Names = append(p.Exprs, typed(it.expr)), append(p.Names, it.name)
 	}
-	count, offset, err := s.limit()
+	count, offset, err := s.limit(s.query.Limit)
 	if err != nil {
 		return nil, err
 	}
@@ -120,18 +123,18 @@ func (s *selection) visible(n Node, count int) Node {
 }
 
 // limit evaluates LIMIT and OFFSET; a count of -1 means none.
-func (s *selection) limit() (count, offset int64, err error) {
-	if s.query.Limit == nil {
+func (b *Binder) limit(l *sqlparse.Limit) (count, offset int64, err error) {
+	if l == nil {
 		return -1, 0, nil
 	}
-	if count, err = s.limitValue(s.query.Limit.Count, "LIMIT"); err != nil || s.query.Limit.Offset == nil {
+	if count, err = b.limitValue(l.Count, "LIMIT"); err != nil || l.Offset == nil {
 		return count, 0, err
 	}
-	offset, err = s.limitValue(s.query.Limit.Offset, "OFFSET")
+	offset, err = b.limitValue(l.Offset, "OFFSET")
 	return count, offset, err
 }
 
-func (s *selection) limitValue(e sqlparse.Expr, what string) (int64, error) {
+func (b *Binder) limitValue(e sqlparse.Expr, what string) (int64, error) {
 	var text string
 	switch e := e.(type) {
 	case *sqlparse.Literal:
@@ -139,17 +142,17 @@ func (s *selection) limitValue(e sqlparse.Expr, what string) (int64, error) {
 			text = e.Text
 		}
 	case *sqlparse.Param:
-		v, err := s.param(e)
+		v, err := b.param(e)
 		if err != nil {
 			return 0, err
 		}
-		if text = v.String(); v.Null && s.Missing != nil {
+		if text = v.String(); v.Null && b.Missing != nil {
 			text = "0"
 		}
 	}
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return 0, s.errorf(e.Position(), errs.Meaning, "bad-limit", 1064, "%s must be a whole number that is not negative", what)
+		return 0, b.errorf(e.Position(), errs.Meaning, "bad-limit", 1064, "%s must be a whole number that is not negative", what)
 	}
 	// MySQL's way to say "all" is 18446744073709551615.
 	// The sum of both must fit 64 bits, too.

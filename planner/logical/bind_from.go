@@ -3,6 +3,7 @@ package logical
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -16,7 +17,7 @@ func (b *Binder) from(list []sqlparse.TableExpr) (Node, *scope, error) {
 		return &Values{Rows: [][]schema.Value{{}}}, &scope{}, nil
 	}
 	n, s, err := b.table(list[0])
-	for _, t := range list[1:] {
+	for i, t := range list[1:] {
 		if err != nil {
 			return nil, nil, err
 		}
@@ -28,9 +29,32 @@ func (b *Binder) from(list []sqlparse.TableExpr) (Node, *scope, error) {
 		var rs *scope
 		if right, rs, err = b.table(t); err == nil {
 			n, s, err = b.cross(n, s, right, rs, t.Position())
+		} else if joined := lateralOver(list[:i+1], t, false); joined != nil && isUnknownName(err) {
+			n, s, err = b.table(joined)
 		}
 	}
 	return n, s, err
+}
+
+// lateralOver turns a, b JOIN LATERAL (...) into (a CROSS JOIN b) JOIN LATERAL (...), so that the query can read a.
+// It returns nil when t has no LATERAL or the two forms differ.
+func lateralOver(before []sqlparse.TableExpr, t sqlparse.TableExpr, lateral bool) sqlparse.TableExpr {
+	isLateral := func(t sqlparse.TableExpr) bool {
+		d, ok := t.(*sqlparse.DerivedTable)
+		return ok && d.Lateral
+	}
+	j, ok := t.(*sqlparse.Join)
+	if !ok || j.Kind > sqlparse.LeftJoin || j.Natural || len(j.Using) > 0 {
+		if !lateral && !isLateral(t) {
+			return nil
+		}
+		return sqlparse.CrossJoin(append(slices.Clone(before), t))
+	}
+	out := *j
+	if out.Left = lateralOver(before, j.Left, lateral || isLateral(j.Right)); out.Left == nil {
+		return nil
+	}
+	return &out
 }
 
 func (b *Binder) table(t sqlparse.TableExpr) (Node, *scope, error) {
@@ -44,6 +68,8 @@ func (b *Binder) table(t sqlparse.TableExpr) (Node, *scope, error) {
 		return b.derived(t.Query, t.Alias, t.Columns, t.Pos)
 	case *sqlparse.Join:
 		return b.join(t)
+	case *sqlparse.Pivot:
+		return b.pivot(t)
 	}
 	return nil, nil, fmt.Errorf("BUG: no binding for %T", t)
 }

@@ -9,12 +9,15 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
+// maxJoins bounds the length of a chain of joins.
+const maxJoins = 255
+
 // join binds the two sides and the condition between them.
 func (b *Binder) join(j *sqlparse.Join) (Node, *scope, error) {
-	if b.depth++; b.depth > maxDerived {
-		return nil, nil, b.errorf(j.Pos, errs.TooLarge, "too-deep", 3064, "more than %d joins and queries in FROM lie within each other", maxDerived)
+	defer func() { b.joins-- }()
+	if b.joins++; b.joins > maxJoins {
+		return nil, nil, b.errorf(j.Pos, errs.TooLarge, "too-deep", 3064, "more than %d joins lie within each other", maxJoins)
 	}
-	defer func() { b.depth-- }()
 	left, ls, err := b.table(j.Left)
 	if err != nil {
 		return nil, nil, err
@@ -46,7 +49,7 @@ func (b *Binder) join(j *sqlparse.Join) (Node, *scope, error) {
 	if len(pairs) == 0 {
 		return n, both, nil
 	}
-	n, both = coalesced(n, both, pairs, j.Kind)
+	n, both = coalesced(n, both, pairs, j.Kind, len(ls.cols))
 	return n, both, nil
 }
 
@@ -137,7 +140,14 @@ func paired(kind sqlparse.JoinKind, left, right Node, on expr.Expr) Node {
 }
 
 // coalesced puts the columns of USING first, each once, as * shows them; the two they come from stay reachable as TABLE.NAME.
-func coalesced(n Node, s *scope, pairs []pair, kind sqlparse.JoinKind) (Node, *scope) {
+// As in MySQL they are in the order of the first table, whose other columns follow; of RIGHT JOIN that is the right one.
+func coalesced(n Node, s *scope, pairs []pair, kind sqlparse.JoinKind, leftWidth int) (Node, *scope) {
+	start, order := 0, func(a, b pair) int { return a.left - b.left }
+	if kind == sqlparse.RightJoin {
+		start, order = leftWidth, func(a, b pair) int { return a.right - b.right }
+	}
+	slices.SortFunc(pairs, order)
+
 	all := identity(n)
 	out, cols := &Project{Input: n}, &scope{}
 	add := func(i int, c scopeColumn) {
@@ -158,7 +168,9 @@ func coalesced(n Node, s *scope, pairs []pair, kind sqlparse.JoinKind) (Node, *s
 			cols.cols[len(cols.cols)-1].typ = c.typ
 		}
 	}
-	for i, c := range s.cols {
+	for k := range s.cols {
+		i := (start + k) % len(s.cols)
+		c := s.cols[i]
 		c.qualified = c.qualified || twice[i]
 		add(i, c)
 	}

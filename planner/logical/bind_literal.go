@@ -25,8 +25,8 @@ func (b *Binder) literal(c clause, l *sqlparse.Literal) (expr.Expr, error) {
 	case sqlparse.TrueLiteral, sqlparse.FalseLiteral:
 		v = schema.BoolValue(l.Kind == sqlparse.TrueLiteral)
 	case sqlparse.StringLiteral:
-		if l.Quoted && c.scope != nil && len(c.scope.find("", l.Text)) > 0 {
-			b.warn(l.Pos, "quoted-column", "%q is a string here, not the column of that name; quote names with backticks", l.Text)
+		if l.Quoted {
+			b.warnQuotedName(c, l)
 		}
 		v = schema.TextValue(l.Text)
 	case sqlparse.DateLiteral:

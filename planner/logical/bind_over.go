@@ -110,7 +110,12 @@ func (s *selection) windowExpr(where string, e sqlparse.Expr) (expr.Expr, error)
 	if l, ok := e.(*sqlparse.Literal); ok && l.Kind == sqlparse.IntegerLiteral {
 		return nil, s.errorf(l.Pos, errs.Meaning, "window-ordinal", 3592, "%s of a window cannot name a column by its number", where).WithHint("write the expression")
 	}
-	out, err := s.expr(clause{name: where + " of a window", scope: s.scope, aliases: s.alias, aliasFirst: where == "ORDER BY", aggs: &s.aggs, subs: &s.subs}, e)
+	// A column wins over an alias, as in MySQL 8 and the standard, unless grouping has put it out of reach.
+	c := clause{name: where + " of a window", scope: s.scope, aliases: s.alias, aggs: &s.aggs, subs: &s.subs}
+	if c.aliasFirst = where == "ORDER BY"; c.aliasFirst {
+		c.prefer = func(column expr.Expr) bool { return len(s.keys)+len(s.aggs.calls) == 0 || s.isKey(column) }
+	}
+	out, err := s.expr(c, e)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package logical
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
@@ -52,11 +53,20 @@ func (b *Binder) selectQuery(q *sqlparse.Select) (Node, error) {
 		return nil, err
 	}
 	defer undo()
-	s := &selection{Binder: b, query: q}
-	if s.node, s.scope, err = b.from(q.From); err != nil {
+	n, columns, err := b.from(q.From)
+	if err != nil {
 		return nil, err
 	}
-	for _, step := range []func() error{s.where, s.selectList, s.groupBy, s.having, s.orderBy, s.bindQualify, s.bindWindows, s.aggregate, s.subqueries, s.window, s.filterQualify} {
+	return b.selectOver(q, n, columns)
+}
+
+// selectOver binds a SELECT over an input that is bound already.
+func (b *Binder) selectOver(q *sqlparse.Select, n Node, columns *scope) (Node, error) {
+	s := &selection{Binder: b, query: q, node: n, scope: columns}
+	for _, step := range []func() error{
+		s.where, s.selectList, s.groupBy, s.having, s.orderBy, s.bindQualify, s.bindLimitBy, s.bindWindows,
+		s.aggregate, s.subqueries, s.window, s.filterQualify,
+	} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -70,7 +80,7 @@ func (s *selection) where() error {
 	}
 	cond, err := s.expr(clause{name: "WHERE", scope: s.scope, subs: &s.subs}, s.query.Where)
 	if err != nil {
-		return err
+		return s.hintAlias(err)
 	}
 	return s.filter(cond, s.query.Where.Position())
 }
@@ -90,6 +100,7 @@ func (s *selection) filter(cond expr.Expr, p sqlparse.Pos) error {
 }
 
 func (s *selection) selectList() error {
+	s.subs.aliases = s.alias
 	for _, it := range s.query.Items {
 		if it.Star {
 			if err := s.star(it); err != nil {
@@ -103,7 +114,10 @@ func (s *selection) selectList() error {
 		}
 		e, err := s.expr(c, it.Expr)
 		if err != nil {
-			return err
+			return s.hintAlias(err)
+		}
+		if it.Alias == "" && s.query.Alone == "" && looksLikeHeader(it.Text) {
+			s.warnQuotedConstant(s.scope, it.Expr)
 		}
 		s.items = append(s.items, item{s.fold(e), itemName(it), it.Expr.Position()})
 	}
@@ -168,6 +182,21 @@ func (s *selection) alias(name string) (expr.Expr, bool) {
 	return nil, false
 }
 
+// hintAlias explains an unknown column that is an alias of the select list, which other dialects resolve.
+func (s *selection) hintAlias(err error) error {
+	e := errs.As(err)
+	if e == nil || e.Code != "unknown-column" || e.SQL == nil {
+		return err
+	}
+	name := strings.Trim(s.Text[e.SQL.Offset:min(e.SQL.Offset+e.SQL.Length, len(s.Text))], "`\"[]")
+	for _, it := range s.query.Items {
+		if it.Alias != "" && equalFold(it.Alias, name) && it.Offset+it.Length <= e.SQL.Offset {
+			e.WithHint("an alias cannot be used here; repeat its expression, or select it in a query in FROM")
+		}
+	}
+	return err
+}
+
 // ordinal resolves a bare integer in GROUP BY or ORDER BY.
 func (s *selection) ordinal(e sqlparse.Expr, where string) (expr.Expr, bool, error) {
 	l, ok := e.(*sqlparse.Literal)
@@ -182,15 +211,27 @@ func (s *selection) ordinal(e sqlparse.Expr, where string) (expr.Expr, bool, err
 }
 
 func (s *selection) groupBy() error {
-	if s.query.GroupAll {
-		s.groupAll()
-	}
-	for _, g := range s.query.GroupBy {
-		if _, err := s.groupKey(g); err != nil {
+	if s.query.Rollup {
+		if err := s.separateRollupAliases(); err != nil {
 			return err
 		}
 	}
-	return s.groupingSets()
+	if s.query.GroupAll {
+		s.groupAll()
+	}
+	var listed []int
+	for k := range s.keys {
+		listed = append(listed, k)
+	}
+	for _, g := range s.query.GroupBy {
+		k, err := s.groupKey(g)
+		if err != nil {
+			return err
+		}
+		s.warnQuotedConstant(s.scope, g)
+		listed = append(listed, k)
+	}
+	return s.groupingSets(listed)
 }
 
 // groupKey binds an expression of GROUP BY and returns its place among the keys.
@@ -263,26 +304,11 @@ func (s *selection) isKey(e expr.Expr) bool {
 	return false
 }
 
-// windowsInOrder is where window functions of ORDER BY go: nowhere, when it orders what is not a SELECT.
-func (s *selection) windowsInOrder() *windows {
-	if s.union {
-		return nil
-	}
-	return &s.wins
-}
-
 func (s *selection) orderBy() error {
 	for _, o := range s.query.OrderBy {
-		e, isOrdinal, err := s.ordinal(o.Expr, "ORDER BY")
+		e, err := s.orderExpr(o.Expr, "ORDER BY")
 		if err != nil {
 			return err
-		}
-		if !isOrdinal {
-			e, err = s.expr(clause{name: "ORDER BY", scope: s.scope, aliases: s.alias, aliasFirst: true, aggs: &s.aggs, windows: s.windowsInOrder(), subs: &s.subs}, o.Expr)
-			if err != nil {
-				return err
-			}
-			e = s.fold(e)
 		}
 		keys, err := s.orderKeys(e, o)
 		if err != nil {
@@ -290,5 +316,23 @@ func (s *selection) orderBy() error {
 		}
 		s.order = append(s.order, keys...)
 	}
+	s.rollupOrder()
 	return nil
+}
+
+// orderExpr binds an ordinal, or an expression in which aliases win over columns.
+func (s *selection) orderExpr(x sqlparse.Expr, where string) (expr.Expr, error) {
+	if e, isOrdinal, err := s.ordinal(x, where); isOrdinal {
+		return e, err
+	}
+	c := clause{name: where, scope: s.scope, aliases: s.alias, aliasFirst: true, subs: &s.subs}
+	if !s.union {
+		c.aggs, c.windows = &s.aggs, &s.wins
+	}
+	e, err := s.expr(c, x)
+	if err != nil {
+		return nil, err
+	}
+	s.warnQuotedConstant(s.scope, x)
+	return s.fold(e), nil
 }

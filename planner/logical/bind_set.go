@@ -112,13 +112,16 @@ func (b *Binder) ordered(n Node, order []sqlparse.OrderItem, limit *sqlparse.Lim
 	if err := s.orderBy(); err != nil {
 		return nil, err
 	}
+	if err := s.subqueries(); err != nil {
+		return nil, err
+	}
 	return s.finish()
 }
 
 // rows binds VALUES ROW(...), ... : columns are named column_0 and so on and typed as the branches of a CASE are.
 func (b *Binder) rows(q *sqlparse.Rows) (Node, error) {
 	width := len(q.Items[0])
-	columns := make([][]expr.Expr, width)
+	columns, correlated := make([][]expr.Expr, width), false
 	for i, items := range q.Items {
 		if len(items) != width {
 			return nil, b.errorf(q.Pos, errs.Meaning, "column-count", 1136, "row %d of VALUES has %d columns, the first has %d", i+1, len(items), width)
@@ -129,7 +132,11 @@ func (b *Binder) rows(q *sqlparse.Rows) (Node, error) {
 				return nil, err
 			}
 			columns[k] = append(columns[k], b.fold(e))
+			correlated = correlated || len(expr.Columns(e)) > 0
 		}
+	}
+	if correlated {
+		return b.correlatedRows(q, columns)
 	}
 	n := &Values{Rows: make([][]schema.Value, len(q.Items))}
 	for k, list := range columns {
@@ -147,4 +154,24 @@ func (b *Binder) rows(q *sqlparse.Rows) (Node, error) {
 		n.Columns = append(n.Columns, batch.Field{Name: fmt.Sprintf("column_%d", k), Type: n.Rows[0][k].Type})
 	}
 	return b.ordered(n, q.OrderBy, q.Limit, q.Pos)
+}
+
+// correlatedRows binds VALUES that read the query around them, as behind LATERAL and APPLY: a union of single rows.
+func (b *Binder) correlatedRows(q *sqlparse.Rows, columns [][]expr.Expr) (Node, error) {
+	var out Node
+	for i := range q.Items {
+		row := &Project{Input: &Values{Rows: [][]schema.Value{{}}}}
+		for k, list := range columns {
+			row.Exprs, row.Names = append(row.Exprs, typed(list[i])), append(row.Names, fmt.Sprintf("column_%d", k))
+		}
+		if out == nil {
+			out = row
+			continue
+		}
+		var err error
+		if out, err = b.union(out, row, q.Pos); err != nil {
+			return nil, err
+		}
+	}
+	return b.ordered(out, q.OrderBy, q.Limit, q.Pos)
 }

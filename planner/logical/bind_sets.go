@@ -24,19 +24,11 @@ type grouping struct {
 }
 
 // groupingSets binds WITH ROLLUP, which is a set for each beginning of the list, and GROUPING SETS.
-func (s *selection) groupingSets() error {
+func (s *selection) groupingSets(listed []int) error {
 	q := s.query
 	if q.Rollup {
-		var all []int
-		for _, g := range q.GroupBy {
-			k, err := s.groupKey(g)
-			if err != nil {
-				return err
-			}
-			all = append(all, k)
-		}
-		for n := len(all); n >= 0; n-- {
-			s.sets = append(s.sets, set(all[:n]))
+		for n := len(listed); n >= 0; n-- {
+			s.sets = append(s.sets, set(listed[:n]))
 		}
 	}
 	for _, list := range q.Sets {
@@ -75,7 +67,7 @@ func (b *Binder) grouping(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		return nil, b.errorf(e.Pos, errs.Meaning, "bad-arguments", 1582, "GROUPING takes 1 to 62 arguments, not %d", len(e.Args))
 	}
 	inner := c
-	inner.inside, inner.aliases = true, nil
+	inner.inside, inner.aliasFirst = true, false
 	args, err := b.exprs(inner, e.Args)
 	if err != nil {
 		return nil, err
@@ -83,10 +75,15 @@ func (b *Binder) grouping(c clause, e *sqlparse.Call) (expr.Expr, error) {
 	for i := range args {
 		args[i] = b.fold(args[i])
 	}
-	c.aggs.groupings = append(c.aggs.groupings, &grouping{args: args, pos: e.Pos})
-	out := &expr.Column{Index: groupingBase + len(c.aggs.groupings) - 1, Name: "GROUPING(" + formatAll(args) + ")", Typ: schema.TypeInt64}
+	out := c.aggs.addGrouping(args, e.Pos)
 	b.places[out] = e.Pos
 	return out, nil
+}
+
+func (a *aggregates) addGrouping(args []expr.Expr, p sqlparse.Pos) expr.Expr {
+	a.groupings = append(a.groupings, &grouping{args: args, pos: p})
+	name := "GROUPING(" + formatAll(args) + ")"
+	return &expr.Column{Index: groupingBase + len(a.groupings) - 1, Name: name, Typ: schema.TypeInt64}
 }
 
 // checkGroupings finds the keys that GROUPING asks about.

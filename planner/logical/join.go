@@ -44,7 +44,35 @@ func (n *Join) Fields() []batch.Field {
 }
 
 // both are the columns that On may read.
-func (n *Join) both() []batch.Field { return slices.Concat(n.Left.Fields(), n.Right.Fields()) }
+func (n *Join) both() []batch.Field {
+	return appendFields(appendFields(nil, n.Left), n.Right)
+}
+
+// appendFields copies each column of a chain of joins once, not once per join.
+func appendFields(out []batch.Field, n Node) []batch.Field {
+	if j, ok := n.(*Join); ok && j.Kind.Pairs() {
+		return appendFields(appendFields(out, j.Left), j.Right)
+	}
+	return append(out, n.Fields()...)
+}
+
+// columnCount is len(n.Fields()) without making the list, which rules ask for at every join of a chain.
+func columnCount(n Node) int {
+	switch n := n.(type) {
+	case *Join:
+		if !n.Kind.Pairs() {
+			return columnCount(n.Left)
+		}
+		return columnCount(n.Left) + columnCount(n.Right)
+	case *Scan:
+		return n.Output
+	case *Project:
+		return len(n.Exprs)
+	case *Filter:
+		return columnCount(n.Input)
+	}
+	return len(n.Fields())
+}
 
 // shift moves the columns of an expression by a distance.
 func shift(e expr.Expr, by int) expr.Expr {
@@ -88,7 +116,7 @@ func Swapped(on expr.Expr, left, right int) expr.Expr {
 
 // pushJoin gives the rows of a join for which cond is true, with everything that one side alone can decide moved into that side.
 func pushJoin(n *Join, cond expr.Expr, env *expr.Env) Node {
-	left := len(n.Left.Fields())
+	left := columnCount(n.Left)
 	kind := n.Kind
 	if kind == LeftJoin && cond != nil && slices.ContainsFunc(expr.Conjuncts(cond), func(c expr.Expr) bool { return refusesNulls(c, left, n, env) }) {
 		kind = InnerJoin
@@ -165,10 +193,10 @@ func refusesNulls(c expr.Expr, left int, n *Join, env *expr.Env) bool {
 
 // pruneJoin drops the columns that neither the output nor the condition reads.
 func pruneJoin(n *Join, w need) (Node, moved) {
-	left := len(n.Left.Fields())
+	left := columnCount(n.Left)
 	in := slices.Clone(w)
 	if !n.Kind.Pairs() {
-		in = append(in, make(need, len(n.Right.Fields()))...)
+		in = append(in, make(need, columnCount(n.Right))...)
 	}
 	if n.On != nil {
 		in.add(n.On)

@@ -20,7 +20,7 @@ func ruleTransitive(n Node, env *expr.Env) Node {
 }
 
 func transitive(n *Join, env *expr.Env) Node {
-	width := len(n.Left.Fields())
+	width := columnCount(n.Left)
 	out := *n
 	for _, c := range expr.Conjuncts(n.On) {
 		call, ok := c.(*expr.Call)
@@ -83,7 +83,7 @@ func known(n Node, column int) []expr.Expr {
 			}
 		}
 	case *Join:
-		if left := len(n.Left.Fields()); column < left {
+		if left := columnCount(n.Left); column < left {
 			return known(n.Left, column)
 		} else if n.Kind == InnerJoin {
 			return moveTo(known(n.Right, column-left), column)

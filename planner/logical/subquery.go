@@ -48,6 +48,8 @@ type parameter struct {
 type subqueries struct {
 	list []*subquery
 	at   []subqueryColumn // by ordinal from subqueryBase on
+
+	aliases func(name string) (expr.Expr, bool) // of the select items bound so far, which subqueries may read; or nil
 }
 
 type subqueryColumn struct {
@@ -113,16 +115,26 @@ func (b *Binder) outerColumn(c *sqlparse.Column) (expr.Expr, error) {
 	b.around = e.around
 	v, err := b.name(e.clause, c)
 	b.around = e
-	if k := errs.As(err); k != nil && (k.Code == "unknown-column" || k.Code == "unknown-table") {
-		return nil, nil
-	}
-	if err != nil {
+	if isUnknownName(err) {
+		ok := false
+		if subs := e.clause.subs; subs != nil && subs.aliases != nil && c.Table == "" && !e.clause.inside {
+			v, ok = subs.aliases(c.Name)
+		}
+		if !ok {
+			return nil, nil
+		}
+	} else if err != nil {
 		return nil, err
 	}
 	if hasWindow(v) {
 		return nil, b.errorf(c.Pos, errs.Meaning, "misplaced-window", 3594, "%q holds a window function and cannot be used in a subquery", c.Name)
 	}
 	return b.parameter(e, v, c.Name), nil
+}
+
+func isUnknownName(err error) bool {
+	e := errs.As(err)
+	return e != nil && (e.Code == "unknown-column" || e.Code == "unknown-table")
 }
 
 // parameter stands for a value of the query around.

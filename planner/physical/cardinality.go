@@ -335,9 +335,9 @@ func (g *joinGraph) product(a, b *order) (rows float64, connected bool) {
 		}
 	}
 	rows /= math.Max(math.Min(parts, most), 1)
-	set := a.set | b.set
+	set := a.set.with(b.set)
 	for _, c := range g.conds {
-		if c.reads != 0 && set.has(c.reads) && !a.set.has(c.reads) && !b.set.has(c.reads) {
+		if !c.reads.empty() && set.has(c.reads) && !a.set.has(c.reads) && !b.set.has(c.reads) {
 			rows *= partOther
 			connected = connected || hasKey(c.expr)
 		}

@@ -1,7 +1,6 @@
 package physical
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -33,14 +32,6 @@ type relation struct {
 	all   float64 // the same without conditions
 }
 
-// members is a set of relations.
-type members uint64
-
-func one(i int) members              { return 1 << i }
-func (m members) has(o members) bool { return m&o == o }
-func (m members) count() int         { return bits.OnesCount64(uint64(m)) }
-func (m members) first() int         { return bits.TrailingZeros64(uint64(m)) }
-
 type column struct {
 	of       int // relation
 	typ      schema.Type
@@ -51,9 +42,6 @@ type predicate struct {
 	expr  expr.Expr
 	reads members
 }
-
-// maxRelations bounds a graph; what lies deeper in the tree is a relation with an order of its own.
-const maxRelations = 40
 
 // graph lists the relations and conditions of a tree of joins and returns what the tree's columns are there.
 func (g *joinGraph) graph(n logical.Node) []expr.Expr {
@@ -134,7 +122,7 @@ func (g *joinGraph) join(n *logical.Join) []expr.Expr {
 	both := append(left[:len(left):len(left)], right...)
 	if n.On != nil {
 		r.on = replaced([]expr.Expr{n.On}, both)[0]
-		r.needs = g.reads(r.on) &^ one(len(g.relations)-1)
+		r.needs = g.reads(r.on).without(one(len(g.relations) - 1))
 	}
 	if n.Kind.Pairs() {
 		return both
@@ -145,7 +133,7 @@ func (g *joinGraph) join(n *logical.Join) []expr.Expr {
 func (g *joinGraph) reads(e expr.Expr) members {
 	var out members
 	for _, c := range expr.Columns(e) {
-		out |= one(g.columns[c].of)
+		out = out.with(one(g.columns[c].of))
 	}
 	return out
 }
@@ -251,7 +239,7 @@ func (b *builder) ordered(n logical.Node) (piece, error) {
 	if err != nil {
 		return piece{}, err
 	}
-	g.filter(all, func(c predicate) bool { return c.reads == 0 })
+	g.filter(all, func(c predicate) bool { return c.reads.empty() })
 	p := &fragment.Project{Input: all.node}
 	same := len(out) == len(all.columns)
 	for i, f := range n.Fields() {
@@ -336,7 +324,7 @@ func (g *joinGraph) put(o *order) (*joined, error) {
 	}
 	g.plan.rows[out.node] = int64(o.rows)
 	if kind != logical.InnerJoin {
-		g.filter(out, func(c predicate) bool { return c.reads != 0 && o.set.has(c.reads) })
+		g.filter(out, func(c predicate) bool { return !c.reads.empty() && o.set.has(c.reads) })
 	}
 	return out, err
 }
@@ -356,7 +344,7 @@ func (g *joinGraph) condition(o *order) (logical.JoinKind, expr.Expr) {
 		}
 	}
 	g.conds = slices.DeleteFunc(g.conds, func(c predicate) bool {
-		if c.reads != 0 && o.set.has(c.reads) {
+		if !c.reads.empty() && o.set.has(c.reads) {
 			list = append(list, c.expr)
 			return true
 		}
@@ -368,7 +356,7 @@ func (g *joinGraph) condition(o *order) (logical.JoinKind, expr.Expr) {
 // member is a column of a class that some relations have, -1 for none.
 func (g *joinGraph) member(class []int, of members) int {
 	for _, c := range class {
-		if of.has(one(g.columns[c].of)) {
+		if of.contains(g.columns[c].of) {
 			return c
 		}
 	}

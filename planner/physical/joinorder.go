@@ -2,6 +2,7 @@ package physical
 
 import (
 	"math"
+	"slices"
 
 	"github.com/assaydb/assay/planner/logical"
 )
@@ -11,6 +12,7 @@ type order struct {
 	left, right *order
 	set         members
 	rows, cost  float64
+	cross       bool // no equality connects left and right
 }
 
 // exhaustive is up to how many relations every order is considered; past it the cheapest next join is taken.
@@ -51,7 +53,7 @@ func (g *joinGraph) pair(a, b *order) *order {
 	if g.single(a) != nil || r != nil && !a.set.has(r.needs) {
 		return nil
 	}
-	out := &order{left: a, right: b, set: a.set | b.set}
+	out := &order{left: a, right: b, set: a.set.with(b.set)}
 	probe, build := math.Max(a.rows, b.rows), math.Min(a.rows, b.rows)
 	connected := true
 	if r != nil {
@@ -60,7 +62,7 @@ func (g *joinGraph) pair(a, b *order) *order {
 	} else {
 		out.rows, connected = g.product(a, b)
 	}
-	if !connected && build > 1 {
+	if out.cross = !connected; out.cross && build > 1 {
 		out.cost = crossCost * probe * build
 	}
 	out.cost += a.cost + b.cost + probe + buildCost*build + outCost*out.rows
@@ -80,12 +82,9 @@ func (g *joinGraph) asWritten() *order {
 func (g *joinGraph) best(n int) *order {
 	found := make([]*order, 1<<n)
 	for i := range n {
-		found[one(i)] = g.leaf(i)
+		found[1<<i] = g.leaf(i)
 	}
-	for set := members(1); set < 1<<n; set++ {
-		if set.count() < 2 {
-			continue
-		}
+	for set := 1; set < 1<<n; set++ {
 		for a := (set - 1) & set; a > 0; a = (a - 1) & set {
 			l, r := found[a], found[set&^a]
 			if l == nil || r == nil {
@@ -99,29 +98,44 @@ func (g *joinGraph) best(n int) *order {
 	return found[1<<n-1]
 }
 
-// greedy takes the pair that gives the fewest rows, or costs least, again and again.
+// greedy joins the best pair of parts until one part is left. Each pair is estimated once.
 func (g *joinGraph) greedy() *order {
-	var parts []*order
-	for i := range g.relations {
-		parts = append(parts, g.leaf(i))
-	}
-	for len(parts) > 1 {
-		var next *order
-		x, y, least := 0, 0, math.Inf(1)
-		for i, a := range parts {
-			for k, b := range parts {
-				if i == k {
-					continue
-				}
-				if o := g.pair(a, b); o != nil {
-					if c := o.cost - a.cost - b.cost + o.rows; c < least {
-						next, x, y, least = o, i, k, c
-					}
+	var parts, pairs []*order
+	add := func(a *order) {
+		for _, b := range parts {
+			for _, o := range []*order{g.pair(b, a), g.pair(a, b)} {
+				if o != nil {
+					pairs = append(pairs, o)
 				}
 			}
 		}
-		parts[x] = next
-		parts = append(parts[:y], parts[y+1:]...)
+		parts = append(parts, a)
+	}
+	for i := range g.relations {
+		add(g.leaf(i))
+	}
+
+	for len(parts) > 1 {
+		next := pairs[0]
+		for _, o := range pairs {
+			if o.better(next) {
+				next = o
+			}
+		}
+		used := func(o *order) bool { return o == next.left || o == next.right }
+		parts = slices.DeleteFunc(parts, used)
+		pairs = slices.DeleteFunc(pairs, func(o *order) bool { return used(o.left) || used(o.right) })
+		add(next)
 	}
 	return parts[0]
+}
+
+// better compares two next joins by their own cost and rows. A cross join comes last however cheap it looks:
+// estimates that are too low multiply.
+func (o *order) better(than *order) bool {
+	if o.cross != than.cross {
+		return than.cross
+	}
+	step := func(o *order) float64 { return o.cost - o.left.cost - o.right.cost + o.rows }
+	return step(o) < step(than)
 }

@@ -27,6 +27,7 @@ type Select struct {
 	Windows  []NamedWindow
 	OrderBy  []OrderItem
 	Limit    *Limit
+	LimitBy  *LimitBy    // applies before Limit
 	Into     []*Variable // user variables that get the columns of the one row
 	Alone    string      // the items are no rows' but values by themselves, in a clause of this name: nothing is aggregated
 }
@@ -100,7 +101,13 @@ const (
 // Limit is LIMIT and OFFSET.
 type Limit struct{ Count, Offset Expr }
 
-// TableExpr is *TableName, *DerivedTable or *Join.
+// LimitBy keeps the first rows of each combination of Keys: LIMIT n BY of ClickHouse, and DISTINCT ON with a count of 1.
+type LimitBy struct {
+	Limit Limit
+	Keys  []Expr
+}
+
+// TableExpr is *TableName, *DerivedTable, *Pivot or *Join.
 type TableExpr interface {
 	Position() Pos
 	tableExpr()
@@ -134,6 +141,20 @@ type DerivedTable struct {
 	Alias   string
 	Columns []string
 	Lateral bool
+}
+
+// Pivot is Source PIVOT (Measures FOR For IN (In)), or the same with UNPIVOT. Several columns or values are a *Tuple.
+type Pivot struct {
+	Pos
+	Unpivot      bool
+	IncludeNulls bool // UNPIVOT keeps the rows whose values are all NULL
+	Source       TableExpr
+	Measures     []SelectItem // aggregates; of UNPIVOT the name of the column of values
+	For          Expr
+	In           []SelectItem // values; of UNPIVOT columns
+	GroupBy      []Expr       // nil: all columns that PIVOT does not read
+	Alias        string
+	Columns      []string
 }
 
 // JoinKind is how a join treats rows without a partner.
@@ -185,14 +206,15 @@ const (
 
 // Show is SHOW and DESCRIBE.
 type Show struct {
-	Pos   // of the table, if any
-	Kind  ShowKind
-	Full  bool
-	Plain bool // of variables: as the server has them, whatever the session says
-	Table string
-	What  string // ShowFixed
-	Like  string // pattern, "" for none
-	Where Expr   // over the columns of the answer
+	Pos      // of the table, if any
+	Kind     ShowKind
+	Full     bool
+	Plain    bool   // of variables: as the server has them, whatever the session says
+	Database string // "" when none is named
+	Table    string
+	What     string // ShowFixed
+	Like     string // pattern, "" for none
+	Where    Expr   // over the columns of the answer
 }
 
 // Use is USE name.
@@ -266,4 +288,5 @@ func (*Rows) query()         {}
 
 func (*TableName) tableExpr()    {}
 func (*DerivedTable) tableExpr() {}
+func (*Pivot) tableExpr()        {}
 func (*Join) tableExpr()         {}

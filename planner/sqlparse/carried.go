@@ -112,7 +112,9 @@ func (c *converter) within(call *Call, order []OrderItem) {
 	if len(order) > 1 {
 		c.unsupportedAt(order[1].Expr.Position(), "WITHIN GROUP with several values", "order by one value")
 	}
-	if order[0].Desc && call.Name != "mode" {
+	if order[0].Desc && call.Name == "mode" {
+		call.OrderBy = order // it would decide ties
+	} else if order[0].Desc {
 		if call.Name == "percentile_disc" || len(call.Args) != 1 {
 			c.unsupportedAt(call.Pos, "DESC in WITHIN GROUP of "+strings.ToUpper(call.Name), "order ascending and take 1 minus the fraction")
 			return

@@ -21,11 +21,14 @@ func (c *converter) groupBy(q *Select, n *vt.GroupBy) {
 			continue
 		}
 		f, ok := e.(*vt.FuncExpr)
-		several = several || ok && carried(f.Name.String()) != ""
+		several = several || ok && slices.Contains([]string{"grouping sets", "rollup", "cube"}, carried(f.Name.String()))
 		sets = c.multiplied(sets, c.groupingSets(q, e), q.Pos)
 	}
 	if several {
 		q.Sets = sets
+	}
+	if several && q.Rollup {
+		c.unsupportedAt(q.Pos, "WITH ROLLUP behind ROLLUP, CUBE or GROUPING SETS", "write one of them")
 	}
 }
 

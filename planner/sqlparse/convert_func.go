@@ -76,9 +76,7 @@ func (c *converter) groupConcat(n *vt.GroupConcatExpr) Expr {
 	out := &Call{Pos: c.name("group_concat"), Name: "group_concat", Distinct: n.Distinct}
 	out.Args = c.exprs(n.Exprs)
 	out.OrderBy = c.orderBy(n.OrderBy)
-	if n.Limit != nil {
-		c.unsupportedAt(out.Pos, "LIMIT in GROUP_CONCAT", "")
-	}
+	out.Limit = c.limit(n.Limit)
 	sep := c.separator(n.Separator)
 	out.Separator = &sep
 	return out

@@ -280,12 +280,28 @@ func (c *converter) table(n vt.TableExpr) TableExpr {
 	case *vt.JoinTableExpr:
 		return c.join(n)
 	case *vt.ParenTableExpr:
-		if len(n.Exprs) == 1 {
-			return c.table(n.Exprs[0])
+		var list []TableExpr
+		for _, e := range n.Exprs {
+			if t := c.table(e); t != nil {
+				list = append(list, t)
+			}
 		}
+		return CrossJoin(list)
 	}
 	c.unsupportedAt(Pos{}, nodeName(n), "")
 	return nil
+}
+
+// CrossJoin joins tables from the left without a condition; nil for none.
+func CrossJoin(list []TableExpr) TableExpr {
+	if len(list) == 0 {
+		return nil
+	}
+	out := list[0]
+	for _, t := range list[1:] {
+		out = &Join{Pos: t.Position(), Left: out, Right: t}
+	}
+	return out
 }
 
 func (c *converter) aliasedTable(n *vt.AliasedTableExpr) TableExpr {

@@ -61,6 +61,7 @@ type Call struct {
 	Star      bool // COUNT(*)
 	OrderBy   []OrderItem
 	Separator *string // GROUP_CONCAT
+	Limit     *Limit  // GROUP_CONCAT
 	Unit      string  // interval functions: "month", "day_hour", ...
 	Filter    Expr    // FILTER (WHERE ...) of an aggregate
 	Operator  bool

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -76,7 +77,16 @@ func (c *concat) push(g int32, key, text []byte) error {
 	return c.shorten(group)
 }
 
-func (c *concat) separator() string { return c.spec.Params[0].S }
+func (c *concat) separator() string { return c.spec.Params[len(c.spec.Params)-1].S }
+
+// limit returns the range of items that LIMIT keeps. Its count and offset precede the separator among the parameters,
+// so that a node that does not know them refuses the plan.
+func (c *concat) limit() (from, to int) {
+	if p := c.spec.Params; len(p) == 3 {
+		return int(p[1].I), int(p[0].I + p[1].I)
+	}
+	return 0, math.MaxInt
+}
 
 // shorten drops the texts that come again, when a group has become so long that it takes memory for nothing. What stays must be short
 // enough.
@@ -110,15 +120,22 @@ func (i concatItem) compare(j concatItem) int {
 	return cmp.Or(bytes.Compare(i.key, j.key), bytes.Compare(i.text, j.text))
 }
 
-// sorted returns the group's items in order, without duplicates of a text when DISTINCT.
+// sorted returns the group's items in order, without duplicates of a text when DISTINCT, up to the end of LIMIT.
 func (c *concat) sorted(group *concatGroup) []concatItem {
 	items := group.items
 	slices.SortFunc(items, concatItem.compare)
+	_, end := c.limit()
 	if !c.spec.Distinct {
+		if end < len(items) {
+			return slices.Clone(items[:end])
+		}
 		return items
 	}
 	seen := make(map[string]bool, len(items))
 	return slices.DeleteFunc(slices.Clone(items), func(i concatItem) bool {
+		if len(seen) >= end {
+			return true
+		}
 		was := seen[string(i.text)]
 		seen[string(i.text)] = true
 		return was
@@ -178,14 +195,16 @@ func (c *concat) Merge(r *Rows, state []*batch.Vector) error {
 
 func (c *concat) Result(out *batch.Builder, groups []int32) error {
 	sep := c.separator()
+	from, _ := c.limit()
 	var buf []byte
 	for _, g := range groups {
-		if len(c.groups[g].items) == 0 {
+		items := c.sorted(&c.groups[g])
+		if len(items) <= from {
 			out.Null()
 			continue
 		}
 		buf = buf[:0]
-		for i, it := range c.sorted(&c.groups[g]) {
+		for i, it := range items[from:] {
 			if i > 0 {
 				buf = append(buf, sep...)
 			}

@@ -152,7 +152,9 @@ func resolveConcat(s Spec) (Spec, error) {
 	switch {
 	case len(s.Params) == 0:
 		s.Params = []schema.Value{schema.TextValue(",")}
-	case s.Params[0].Type.Kind != schema.Varchar || s.Params[0].Null:
+	case len(s.Params) == 3 && (s.Params[0].I < 0 || s.Params[1].I < 0 || s.Params[0].I+s.Params[1].I < 0):
+		return s, refuse(s.Name, "needs a LIMIT that is not negative")
+	case s.Params[len(s.Params)-1].Type.Kind != schema.Varchar || s.Params[len(s.Params)-1].Null:
 		return s, refuse(s.Name, "needs a text constant as its SEPARATOR")
 	}
 	s.Result = schema.TypeVarchar

@@ -1,0 +1,60 @@
+package sqlparse
+
+import "slices"
+
+// Rewrite returns a copy of an expression in which f has replaced every node, operands first. It enters neither
+// subqueries nor OVER clauses. A node with operands that f gets is a copy already, which f may change.
+func Rewrite(e Expr, f func(Expr) Expr) Expr {
+	all := func(list []Expr) []Expr {
+		out := slices.Clone(list)
+		for i := range out {
+			out[i] = Rewrite(out[i], f)
+		}
+		return out
+	}
+
+	switch x := e.(type) {
+	case nil:
+		return nil
+	case *Call:
+		out := *x
+		out.Args, out.Filter, out.OrderBy = all(x.Args), Rewrite(x.Filter, f), slices.Clone(x.OrderBy)
+		for i, o := range out.OrderBy {
+			out.OrderBy[i].Expr = Rewrite(o.Expr, f)
+		}
+		e = &out
+	case *Logic:
+		e = &Logic{x.Pos, x.Or, all(x.Operands)}
+	case *Not:
+		e = &Not{x.Pos, Rewrite(x.Operand, f)}
+	case *In:
+		e = &In{x.Pos, Rewrite(x.Operand, f), all(x.List), x.Query, x.Negate}
+	case *Case:
+		e = &Case{x.Pos, Rewrite(x.Operand, f), all(x.Whens), all(x.Thens), Rewrite(x.Else, f)}
+	case *Cast:
+		out := *x
+		out.Operand = Rewrite(x.Operand, f)
+		e = &out
+	case *Tuple:
+		e = &Tuple{x.Pos, all(x.Items)}
+	case *Quantified:
+		e = &Quantified{x.Pos, x.Op, x.All, Rewrite(x.Operand, f), x.Query}
+	}
+	return f(e)
+}
+
+// References lists the columns that an expression names outside of its subqueries, and whether it has subqueries.
+func References(e Expr) (columns []*Column, subqueries bool) {
+	Rewrite(e, func(x Expr) Expr {
+		switch x := x.(type) {
+		case *Column:
+			columns = append(columns, x)
+		case *Subquery, *Quantified:
+			subqueries = true
+		case *In:
+			subqueries = subqueries || x.Query != nil
+		}
+		return x
+	})
+	return columns, subqueries
+}

@@ -77,7 +77,6 @@ func (k *joinKeys) lookup(v *batch.Vector, t *joinTable) []int32 {
 
 // byEntries reports whether the batch at hand can be answered by the entries of its only key, and looks them up.
 func (p *joinProbe) byEntries() bool {
-	hadCodes := p.entries != nil
 	p.entries = nil
 	kind := p.join.node.Kind
 	if len(p.keys.vecs) != 1 || p.table.rows == 0 || p.marks != nil || p.join.run.env.Debug.NoJoinCodes || kind == fragment.AntiJoin || kind == fragment.NotInJoin {
@@ -95,7 +94,6 @@ func (p *joinProbe) byEntries() bool {
 		}
 	}
 	wayJoinCodes.HitIf(p.entries != nil)
-	wayJoinCodesLeft.HitIf(hadCodes && p.entries == nil)
 	return p.entries != nil
 }
 

@@ -58,6 +58,7 @@ func (j *joining) newProbe() (*joinProbe, error) {
 
 // begin looks up the partners of a batch.
 func (p *joinProbe) begin(b *batch.Batch) error {
+	hadCodes := p.entries != nil
 	p.in, p.row, p.sub, p.entries = b, 0, 0, nil
 	if err := p.keys.eval(b); err != nil {
 		return err
@@ -69,6 +70,7 @@ func (p *joinProbe) begin(b *batch.Batch) error {
 			return nil
 		}
 	}
+	wayJoinCodesLeft.HitIf(hadCodes)
 	p.size(b.Len)
 	p.lookup(b)
 	return nil

@@ -242,6 +242,11 @@ func (p *joinPart) open(ctx context.Context) error {
 	if err := p.build.reload(build); err != nil {
 		return err
 	}
+	if j.run.env.Debug.SpillAlways && p.spill.level == 0 && p.part == 0 {
+		if err := p.overflow(); err != nil {
+			return err
+		}
+	}
 	p.spill.build[p.part].discard()
 	probe, err := p.spill.probe[p.part].rewind()
 	if err != nil {

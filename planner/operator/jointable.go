@@ -162,7 +162,7 @@ func (b *joinBuild) drain(ctx context.Context, in puller) error {
 		if err := b.add(next); err != nil {
 			return err
 		}
-		if b.join.run.env.Debug.SpillAlways && len(b.keys.exprs) > 0 && n%4 == 0 {
+		if b.join.run.env.Debug.SpillAlways && len(b.keys.exprs) > 0 && n%4 == 1 {
 			if err := b.spill(); err != nil {
 				return err
 			}

@@ -10,7 +10,7 @@ import (
 const keptDictionaries = 16
 
 // dictNode wraps a sub-expression that reads exactly one column. When that column comes as a dictionary the expression is
-// computed once per entry and mapped through the codes; when it comes as runs or as a constant, once per run or once.
+// computed once per entry and mapped through the codes; when it comes as a constant, once.
 //
 // An entry that no living row uses must not fail the query: when computing the entries fails, rows are computed one by one.
 type dictNode struct {
@@ -21,7 +21,6 @@ type dictNode struct {
 	next  int
 	buf   buffer
 	codes []int32
-	runs  []int32
 }
 
 // entries is what a sub-expression gives for each entry of one dictionary.
@@ -60,9 +59,6 @@ func (n *dictNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 		}
 	case batch.Const:
 		return n.constant(b, v)
-	case batch.Runs:
-		wayPerRun.Hit()
-		return n.perRun(b, v, rows)
 	}
 	return n.inner.eval(b, rows)
 }
@@ -312,41 +308,4 @@ func (n *dictNode) constant(b *batch.Batch, v *batch.Vector) (*batch.Vector, err
 		return nil, err
 	}
 	return batch.NewConst(out.Value(0), b.Len), nil
-}
-
-// perRun computes the runs that living rows touch.
-func (n *dictNode) perRun(b *batch.Batch, v *batch.Vector, rows []int32) (*batch.Vector, error) {
-	flat := *v
-	flat.Enc, flat.Ends, flat.Len = batch.Flat, nil, len(v.Ends)
-	touched := []int32(nil)
-	if rows != nil {
-		touched = n.touched(v.Ends, rows)
-	}
-	out, err := n.inner.eval(n.over(&flat), touched)
-	if err != nil {
-		return nil, err
-	}
-	if out.Enc == batch.Const {
-		c := *out
-		c.Len = b.Len
-		return &c, nil
-	}
-	w := *unrun(out).Flatten()
-	w.Enc, w.Ends, w.Len = batch.Runs, v.Ends, b.Len
-	return &w, nil
-}
-
-func (n *dictNode) touched(ends, rows []int32) []int32 {
-	out := n.runs[:0]
-	k := 0
-	for _, r := range rows {
-		for ends[k] <= r {
-			k++
-		}
-		if len(out) == 0 || out[len(out)-1] != int32(k) {
-			out = append(out, int32(k))
-		}
-	}
-	n.runs = out
-	return out
 }

@@ -7,7 +7,6 @@ var (
 	wayDictionary     = ways.Taken("expression: once per dictionary entry")
 	wayDictionaryLate = ways.EnteredLate("expression: once per dictionary entry")
 	wayCodeFilter     = ways.Taken("expression: filter by dictionary codes")
-	wayPerRun         = ways.Taken("expression: once per run")
 	wayRunArithmetic  = ways.Taken("expression: arithmetic over runs")
 	wayDailyTexts     = ways.Taken("expression: date format once per day")
 	wayDatePartCodes  = ways.Taken("expression: date parts as codes")

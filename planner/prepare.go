@@ -140,6 +140,7 @@ func (s *session) execute(n *sqlparse.Execute) (*Result, error) {
 	}
 	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
 	s.req, s.needs, s.executing = &req, needs, n
+	s.warn(needs.Warnings)
 	if n.Explain == nil {
 		return s.statement(stmt)
 	}

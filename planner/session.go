@@ -152,11 +152,23 @@ func (s *session) binder() *logical.Binder {
 
 // run parses the statement and does what it says.
 func (s *session) run() (*Result, error) {
-	stmt, needs, err := sqlparse.ParseNeeds(s.req.SQL, sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes})
+	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes}
+	res, err := s.runWith(options)
+	if s.executing == nil && s.needs.InDashComment(err) {
+		// SELECT a --note has no meaning as a - -note. Binding failed, so nothing has been done yet.
+		options.DashComments, s.warnings = true, nil
+		return s.runWith(options)
+	}
+	return res, err
+}
+
+func (s *session) runWith(options sqlparse.Options) (*Result, error) {
+	stmt, needs, err := sqlparse.ParseNeeds(s.req.SQL, options)
 	if err != nil {
 		return nil, err
 	}
 	s.needs = needs
+	s.warn(needs.Warnings)
 	if err := s.view(); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,11 +17,14 @@ import (
 
 // show answers SHOW and DESCRIBE with constant rows.
 func (s *session) show(n *sqlparse.Show) (*Result, error) {
+	information, err := s.showsInformation(n)
+	if err != nil {
+		return nil, err
+	}
 	var v *logical.Values
-	var err error
 	switch n.Kind {
 	case sqlparse.ShowTables:
-		v = s.showTables(n)
+		v = s.showTables(n, information)
 	case sqlparse.ShowDatabases:
 		v = textTable([]string{"Database"}, []string{logical.Database}, []string{"information_schema"})
 	case sqlparse.ShowVariables:
@@ -31,13 +35,13 @@ func (s *session) show(n *sqlparse.Show) (*Result, error) {
 	case sqlparse.ShowFunctions:
 		v = showFunctions()
 	case sqlparse.ShowTableStatus:
-		v = s.showStatus()
+		v = s.showStatus(information)
 	case sqlparse.ShowFixed:
 		v = s.showFixed(n.What)
 	case sqlparse.ShowCreateDatabase:
-		v = textTable([]string{"Database", "Create Database"}, []string{n.Table, "CREATE DATABASE `" + n.Table + "`"})
+		v = textTable([]string{"Database", "Create Database"}, []string{n.Database, "CREATE DATABASE `" + n.Database + "`"})
 	default:
-		if v, err = s.showTable(n); err != nil {
+		if v, err = s.showTable(n, information); err != nil {
 			return nil, err
 		}
 	}
@@ -95,10 +99,16 @@ func like(rows [][]schema.Value, pattern string) ([][]schema.Value, error) {
 	return out, nil
 }
 
-func (s *session) showTables(n *sqlparse.Show) *logical.Values {
-	v := textTable([]string{"Tables_in_" + logical.Database})
-	if n.Full {
-		v = textTable([]string{"Tables_in_" + logical.Database, "Table_type"})
+func (s *session) showTables(n *sqlparse.Show, information bool) *logical.Values {
+	v := textTable([]string{"Tables_in_" + cmp.Or(lower(n.Database), logical.Database), "Table_type"})
+	if !n.Full {
+		v.Columns = v.Columns[:1]
+	}
+	if information {
+		for _, name := range logical.InformationTables() {
+			v.Rows = append(v.Rows, textValues(strings.ToUpper(name), "SYSTEM VIEW")[:len(v.Columns)])
+		}
+		return v
 	}
 	for _, t := range s.binder().Visible() {
 		row := []schema.Value{schema.TextValue(t.Name), schema.TextValue("BASE TABLE")}
@@ -133,31 +143,12 @@ func showFunctions() *logical.Values {
 	return v
 }
 
-// showStatus tells how much the catalog counts in each table.
-func (s *session) showStatus() *logical.Values {
-	v := textTable([]string{"Name", "Engine"})
-	for _, n := range []string{"Rows", "Data_length", "Segments", "Deliveries"} {
-		v.Columns = append(v.Columns, batch.Field{Name: n, Type: schema.TypeInt64})
-	}
-	v.Columns = append(v.Columns, batch.Field{Name: "Comment", Type: schema.TypeVarchar})
-	for _, t := range s.binder().Visible() {
-		k := s.snap.Totals(t.ID)
-		row := []schema.Value{schema.TextValue(t.Name), schema.TextValue("Assay")}
-		for _, n := range []int64{k.Rows, k.Bytes, k.Segments, k.Deliveries} {
-			row = append(row, schema.IntValue(schema.TypeInt64, n))
-		}
-		row = append(row, schema.TextValue(t.Describe()))
-		v.Rows = append(v.Rows, row)
-	}
-	return v
-}
-
 // showTable answers what is asked about one table.
-func (s *session) showTable(n *sqlparse.Show) (*logical.Values, error) {
-	if v, ok := s.binder().FindView(n.Table); ok {
+func (s *session) showTable(n *sqlparse.Show, information bool) (*logical.Values, error) {
+	if v, ok := s.binder().FindView(n.Table); ok && !information {
 		return s.showView(n, v)
 	}
-	t, _, err := s.binder().Find(n.Table, n.Pos)
+	t, err := s.binder().Describe(&sqlparse.TableName{Pos: n.Pos, Database: n.Database, Name: n.Table})
 	if err != nil {
 		return nil, err
 	}
@@ -167,35 +158,11 @@ func (s *session) showTable(n *sqlparse.Show) (*logical.Values, error) {
 	case sqlparse.ShowCreateTable:
 		return textTable([]string{"Table", "Create Table"}, []string{t.Name, createText(t)}), nil
 	case sqlparse.ShowIndexes:
-		return textTable([]string{"Table", "Key_name", "Column_name"}), nil
+		return showIndexes(), nil
 	case sqlparse.ShowColumns:
 		return showColumns(t, n.Full), nil
 	}
 	return nil, errs.New(errs.Internal, "bug", "BUG: no SHOW of kind %d", n.Kind)
-}
-
-func showColumns(t *schema.Table, full bool) *logical.Values {
-	v := textTable([]string{"Field", "Type", "Null", "Key", "Default", "Extra"})
-	columns := t.Columns
-	if full {
-		columns = append(slices.Clone(columns), schema.VirtualColumns()...)
-	}
-	for _, c := range columns {
-		key, extra := "", ""
-		if slices.Contains(t.SortBy, c.ID) {
-			key = "SORT"
-		}
-		if slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID }) {
-			key = "PART"
-		}
-		if c.ID >= schema.VirtualSourceID {
-			extra = "VIRTUAL"
-		}
-		row := textTable(nil, []string{c.Name, strings.ToLower(c.Type.String()), "YES", key, "", extra}).Rows[0]
-		row[4] = schema.NullValue(schema.TypeVarchar)
-		v.Rows = append(v.Rows, row)
-	}
-	return v
 }
 
 // createText writes a statement that makes the table again; a codec and what is attached are comments.

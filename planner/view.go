@@ -77,9 +77,9 @@ func (s *session) showView(n *sqlparse.Show, v logical.Viewable) (*logical.Value
 		return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},
 			[]string{v.Name, viewText(v.Table), "utf8mb4", "utf8mb4_bin"}), nil
 	case sqlparse.ShowIndexes:
-		return textTable([]string{"Table", "Key_name", "Column_name"}), nil
+		return showIndexes(), nil
 	}
-	return showColumns(v.Table, false), nil
+	return showColumns(v.Table, n.Full), nil
 }
 
 // viewText writes a statement that makes the view again.

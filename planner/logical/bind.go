@@ -45,10 +45,7 @@ type Binder struct {
 }
 
 // Warning tells of something legal that is probably not what was meant.
-type Warning struct {
-	Code, Message string
-	Pos           sqlparse.Pos
-}
+type Warning = sqlparse.Warning
 
 // Bind returns the plan of a query. Errors point into the text.
 func (b *Binder) Bind(q sqlparse.Query) (Node, error) {
@@ -96,7 +93,7 @@ func (b *Binder) unsupported(p sqlparse.Pos, what string) error {
 }
 
 func (b *Binder) warn(p sqlparse.Pos, code, format string, args ...any) {
-	b.Warnings = append(b.Warnings, Warning{code, fmt.Sprintf(format, args...), p})
+	b.Warnings = append(b.Warnings, Warning{Code: code, Message: fmt.Sprintf(format, args...), Pos: p})
 }
 
 // at gives an error from below its place in the statement and, where it is known, MySQL's number.

@@ -15,7 +15,7 @@ import (
 // so that a view may read about views, itself included.
 type information struct {
 	columns []batch.Field
-	rows    func(*Binder) [][]schema.Value
+	rows    func(*Binder) [][]schema.Value // a row may end early: the rest is NULL
 }
 
 // informations returns the tables of information_schema by name.
@@ -41,6 +41,16 @@ func informations() map[string]information {
 				"CHARACTER_SET_CLIENT", "COLLATION_CONNECTION"),
 			(*Binder).viewRows,
 		},
+	}
+	// The rest of MySQL's columns, which drivers select.
+	for name, more := range map[string][]batch.Field{
+		"schemata": texts("DEFAULT_ENCRYPTION", "SQL_PATH"),
+		"columns":  integers("CHARACTER_OCTET_LENGTH", "SRS_ID"),
+		"tables": slices.Concat(texts("ROW_FORMAT"),
+			integers("VERSION", "MAX_DATA_LENGTH", "INDEX_LENGTH", "DATA_FREE", "AVG_ROW_LENGTH", "AUTO_INCREMENT", "CHECKSUM"),
+			typedFields(schema.TypeTimestamp, []string{"CREATE_TIME", "UPDATE_TIME", "CHECK_TIME"})),
+	} {
+		all[name] = information{append(all[name].columns, more...), all[name].rows}
 	}
 	for name, columns := range emptyInformations() {
 		all[name] = information{texts(columns...), func(*Binder) [][]schema.Value { return nil }}
@@ -69,7 +79,34 @@ func (b *Binder) Information(source string) ([][]schema.Value, bool) {
 	if !ok {
 		return nil, false
 	}
-	return informations()[name].rows(b), true
+	table := informations()[name]
+	rows := table.rows(b)
+	for i := range rows {
+		for _, f := range table.columns[len(rows[i]):] {
+			rows[i] = append(rows[i], schema.NullValue(f.Type))
+		}
+	}
+	return rows, true
+}
+
+// InformationTables lists the tables of information_schema.
+func InformationTables() []string { return slices.Sorted(maps.Keys(informations())) }
+
+// Describe returns the definition of a table that the principal may see; of a system table, its name and columns.
+func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
+	if !strings.EqualFold(t.Database, systemDatabase) && !b.IsSystem(t.Name) {
+		table, _, err := b.Find(t.Name, t.Pos)
+		return table, err
+	}
+	n, _, err := b.relation(t)
+	if err != nil {
+		return nil, err
+	}
+	out := &schema.Table{Name: t.Name, Codec: schema.CodecZstd}
+	for _, f := range n.Fields() {
+		out.Columns = append(out.Columns, schema.Column{Name: f.Name, Type: f.Type})
+	}
+	return out, nil
 }
 
 // texts makes VARCHAR columns.
@@ -96,7 +133,7 @@ func textRow(values ...string) []schema.Value {
 
 func (b *Binder) schemataRows() (rows [][]schema.Value) {
 	for _, d := range []string{Database, systemDatabase} {
-		rows = append(rows, textRow("def", d, "utf8mb4", "utf8mb4_bin"))
+		rows = append(rows, textRow("def", d, "utf8mb4", "utf8mb4_bin", "NO"))
 	}
 	return rows
 }
@@ -104,11 +141,15 @@ func (b *Binder) schemataRows() (rows [][]schema.Value) {
 func (b *Binder) tableRows() (rows [][]schema.Value) {
 	for _, t := range b.Visible() {
 		row := textRow("def", Database, t.Name, "BASE TABLE", "Assay", PartitionText(t), SortText(t), string(t.Codec), t.Describe(), "utf8mb4_bin", "")
-		rows = append(rows, append(row, b.size(t)...))
+		size, zero := b.size(t), schema.IntValue(schema.TypeInt64, 0)
+		average := size[1]
+		average.I /= max(size[0].I, 1)
+		row = append(row, size[0], size[1], schema.TextValue("Compressed"), schema.IntValue(schema.TypeInt64, 10))
+		rows = append(rows, append(row, zero, zero, zero, average))
 	}
 	for _, t := range b.Views() {
 		row := textRow("def", Database, t.Name, "VIEW", "", "", "", "", t.Broken, "", "")
-		rows = append(rows, append(row, schema.NullValue(schema.TypeInt64), schema.NullValue(schema.TypeInt64)))
+		rows = append(rows, row)
 	}
 	return rows
 }
@@ -172,5 +213,5 @@ func columnRow(t *schema.Table, c schema.Column, ordinal int64, extra string) []
 	}
 	row = append(row, schema.IntValue(schema.TypeInt64, ordinal), precision, scale, length, digits, schema.NullValue(schema.TypeVarchar))
 	row = append(append(row, textRow("", "")...), charset, collation)
-	return append(row, textRow("select,insert,update", "")...)
+	return append(row, schema.TextValue("select,insert,update"), schema.TextValue(""), length)
 }

@@ -30,6 +30,7 @@ type frame struct {
 	tail     string // put in behind the closing parenthesis
 	typeFrom int    // in CAST, the first token of the type; 0 before it
 	derived  bool   // a query in FROM
+	prefix   bool   // the keys of DISTINCT ON, which are no operand
 	window   bool   // the parenthesis of a window
 	unitAt   int    // ROWS, RANGE or GROUPS of the window; 0 before it
 	nulls    string // IGNORE NULLS that stood in the parentheses of a call, for its OVER
@@ -61,6 +62,12 @@ func (s *scanner) bridged() error {
 	for i, t := range s.tokens {
 		b.words[i] = s.word(t)
 		b.quoteVariable(i)
+		if s.text[t.start] == '[' {
+			b.instead(i, backticks(t.val))
+		}
+	}
+	if err := b.escapes(); err != nil {
+		return err
 	}
 	if b.are(0, "SHOW", "FUNCTIONS") {
 		b.instead(1, "FUNCTION STATUS")
@@ -130,6 +137,7 @@ func (b *bridge) token(i int) error {
 		return b.open(i)
 	case ')':
 		return b.close(i)
+	case vt.COMMENT: // erased
 	case ',':
 		b.comma(i)
 	case castMark:
@@ -204,6 +212,7 @@ func (b *bridge) endTerm(i int) {
 
 func (b *bridge) open(i int) error {
 	l := b.top()
+	b.nameList(i)
 	if l.done && l.named == i-1 && l.named >= 0 {
 		b.frames = append(b.frames, newFrame(l.operand, i-1))
 		b.top().opening = i
@@ -231,6 +240,7 @@ func (b *bridge) open(i int) error {
 	next.opening = i
 	next.window = l.clause == "WINDOW" && b.wordAt(i-1) == "AS"
 	if l.wants {
+		l.factor = i
 		next.derived = l.clause == "FROM" && b.holdsQuery(i)
 		next.clause, next.wants, l.wants, l.table = "FROM", !next.derived, false, -1
 	}
@@ -257,8 +267,14 @@ func (b *bridge) close(i int) error {
 	b.protectClauses(&inner, i)
 	if inner.derived {
 		b.nameQuery(i)
+		if l := b.top(); l.outerApply {
+			b.after(b.aliasEnd(i), "ON TRUE")
+			l.outerApply = false
+		}
 	}
-	b.ended(&inner)
+	if !inner.prefix {
+		b.ended(&inner)
+	}
 	return nil
 }
 

@@ -57,7 +57,7 @@ func (b *bridge) relation(i, last int) error {
 	parts, most := (last-i)/2+1, 3
 	if l.wants {
 		l.wants, most = false, 2
-		l.table, l.tableEnd = i, last
+		l.table, l.tableEnd, l.factor = i, last, i
 		if l.clause == "FROM" && b.namesColumns(last+1) {
 			b.before(i, "(SELECT * FROM")
 			b.after(last, ")")
@@ -95,6 +95,7 @@ func (b *bridge) star(from, star int) error {
 	case (w == "EXCEPT" || w == "EXCLUDE") && b.typeAt(star+2) == '(' && !b.startsQuery(star+2):
 		b.instead(star, "`sql:star`")
 		b.drop(star+1, star+1)
+		b.quoteAll(star+2, b.closing(star+2))
 		b.frames = append(b.frames, newFrame(from, -1))
 		b.next = star + 3
 	case w == "EXCLUDE" && b.isName(star+2):
@@ -105,7 +106,7 @@ func (b *bridge) star(from, star int) error {
 		b.next = star + 3
 	case (w == "REPLACE" || w == "RENAME") && b.typeAt(star+2) == '(':
 		return b.cannot(star, star+1, "* "+w, "write * EXCEPT (a), and the other columns behind it")
-	case from == star && b.typeAt(star-1) == ',':
+	case from == star && (b.typeAt(star-1) == ',' || b.top().limited):
 		b.instead(star, "`sql:star`()")
 	}
 	return nil

@@ -54,7 +54,7 @@ func parenthesized(q *SetOperation) Query {
 	if len(q.With) == 0 && len(q.OrderBy) == 0 && q.Limit == nil {
 		return q.Left
 	}
-	if s, ok := q.Left.(*Select); ok && len(q.With) == 0 && s.Limit == nil {
+	if s, ok := q.Left.(*Select); ok && len(q.With) == 0 && s.Limit == nil && s.LimitBy == nil {
 		// No rows are cut inside, so ORDER BY may still name columns that are not selected.
 		if s.Limit = q.Limit; len(q.OrderBy) > 0 {
 			s.OrderBy = q.OrderBy

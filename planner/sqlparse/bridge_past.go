@@ -50,7 +50,7 @@ func (b *bridge) startsClause(i int) bool {
 		"QUALIFY", "UNION", "INTERSECT", "EXCEPT", "MINUS", "OFFSET", "FETCH", "FOR", "TABLESAMPLE":
 		return true
 	}
-	return false
+	return b.vendorClause(i)
 }
 
 // sample turns t TABLESAMPLE BERNOULLI (10) REPEATABLE (3) into (SELECT * FROM t WHERE `sql:sample`(10, 3)) AS t.

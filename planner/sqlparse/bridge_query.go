@@ -9,6 +9,8 @@ type query struct {
 	past   bool   // an AS OF is not ended yet
 
 	table, tableEnd int    // the tokens of the last table's name, -1 when it was no name
+	factor          int    // first token of the last table or query in FROM
+	outerApply      bool   // the query that comes next needs ON TRUE
 	joins           []bool // joins that wait for ON or USING, true for FULL JOIN
 	item            int    // first token of the element of ORDER BY
 
@@ -119,6 +121,7 @@ func (b *bridge) clauseWord(i int, w string) error {
 		return b.by(i)
 	case "AS":
 		b.endTerm(i)
+		b.cte(i)
 		if l.function >= 0 && isCast(b.words[l.function]) {
 			l.typeFrom = i + 1
 		}
@@ -173,8 +176,8 @@ func (b *bridge) begin(i int, w string) error {
 		l.body = i
 	}
 	l.clause, l.wants, l.windowed, l.joins = w, false, false, nil
-	if b.are(i+1, "DISTINCT", "ON") && b.typeAt(i+3) == '(' {
-		return b.cannot(i+1, i+2, "DISTINCT ON", "write QUALIFY ROW_NUMBER() OVER (PARTITION BY ... ORDER BY ...) = 1")
+	if w == "SELECT" {
+		return b.selectPrefix(i)
 	}
 	return nil
 }
@@ -198,7 +201,14 @@ func (b *bridge) clause(i int, w string) {
 		b.joinCondition(i, w)
 		return
 	}
+	if w == "WHERE" && l.clause == "PREWHERE" {
+		b.instead(i, ") AND (")
+		return
+	}
 	b.endClause(i)
+	if w == "LIMIT" && b.limitBy(i) {
+		return
+	}
 	l.clause, l.wants = w, w == "FROM"
 	switch w {
 	case "WINDOW":
@@ -213,7 +223,7 @@ func (b *bridge) clause(i int, w string) {
 
 // endClause closes what the bridge put around the clause that ends before token i.
 func (b *bridge) endClause(i int) {
-	if l := b.top(); l.clause == "QUALIFY" {
+	if l := b.top(); l.clause == "QUALIFY" || l.clause == "PREWHERE" || l.clause == "LIMIT BY" {
 		b.after(i-1, ")")
 		l.clause = ""
 	}

@@ -34,6 +34,10 @@ func (b *bridge) suffix(i int, w string) (ok bool, err error) {
 		if l.operand >= 0 && b.are(i+1, "TIME", "ZONE") {
 			return true, b.timeZone(i)
 		}
+	case "SOUNDS":
+		if b.wordAt(i+1) == "LIKE" {
+			return true, b.carriedTest(i, i+1, "sql:sounds like")
+		}
 	case "ILIKE":
 		return true, b.carriedTest(i, i, "sql:ilike")
 	case "NOT":
@@ -98,7 +102,7 @@ func (b *bridge) queryWord(i int, w string) (ok bool, err error) {
 			return true, nil
 		}
 	}
-	return false, nil
+	return b.vendorWord(i, w)
 }
 
 // wrapped puts the last operand into a form of the bridge; what follows up to the closing parenthesis are its further arguments.

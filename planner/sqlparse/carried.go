@@ -47,6 +47,14 @@ func (c *converter) carriedCall(n *vt.FuncExpr, form string) Expr {
 	case "at time zone":
 		args := c.exprs(n.Exprs)
 		return &Call{Pos: spanOf(args), Name: form, Args: args, Operator: true}
+	case "sounds like":
+		args := c.exprs(n.Exprs)
+		for i, a := range args {
+			args[i] = &Call{Pos: a.Position(), Name: "soundex", Args: []Expr{a}}
+		}
+		return &Call{Pos: spanOf(args), Name: "=", Args: args, Operator: true}
+	case "limit by", "offset by":
+		c.unsupportedAt(p, "LIMIT ... BY at this place", "write SELECT * FROM (...) ORDER BY ... LIMIT n BY ...")
 	case "ilike", "not ilike":
 		return negate(ilike(c.exprs(n.Exprs)), form == "not ilike")
 	case "is distinct", "is not distinct":

@@ -1,6 +1,7 @@
 package sqlparse
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -135,13 +136,14 @@ func (c *converter) show(n *vt.Show) Statement {
 	out := &Show{}
 	switch s := n.Internal.(type) {
 	case *vt.ShowCreate:
+		out.Database = s.Op.Qualifier.String()
 		if s.Command == vt.CreateTbl {
 			out.Kind, out.Table = ShowCreateTable, s.Op.Name.String()
 			out.Pos = c.qualified(s.Op.Qualifier.String(), out.Table)
 			return out
 		}
 		if s.Command == vt.CreateDb {
-			return &Show{Pos: c.name(s.Op.Name.String()), Kind: ShowCreateDatabase, Table: s.Op.Name.String()}
+			return &Show{Pos: c.name(s.Op.Name.String()), Kind: ShowCreateDatabase, Database: s.Op.Name.String()}
 		}
 		if s.Command == vt.CreateV {
 			out.Kind, out.Table = ShowCreateView, s.Op.Name.String()
@@ -162,8 +164,9 @@ func (c *converter) show(n *vt.Show) Statement {
 		}
 		out.Kind, out.Full, out.Table = kind, s.Full, s.Tbl.Name.String()
 		out.Plain = s.Command == vt.VariableGlobal
-		if out.Table != "" {
-			out.Pos = c.name(out.Table)
+		out.Database = cmp.Or(s.DbName.String(), s.Tbl.Qualifier.String())
+		if name := cmp.Or(out.Table, out.Database); name != "" {
+			out.Pos = c.name(name)
 		}
 		if s.Filter != nil {
 			out.Like = s.Filter.Like

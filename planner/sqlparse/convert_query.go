@@ -96,7 +96,9 @@ func (c *converter) selectQuery(n *vt.Select) *Select {
 	if n.Lock != vt.NoLock {
 		c.unsupportedAt(q.Pos, strings.ToUpper(strings.TrimSpace(n.Lock.ToString())), "a query reads one snapshot and needs no locks")
 	}
-	if n.SelectExprs != nil {
+	if c.selectPrefix(q, n) {
+		q.Items = c.items(n.SelectExprs.Exprs[1:], spans[min(1, len(spans)):])
+	} else if n.SelectExprs != nil {
 		q.Items = c.items(n.SelectExprs.Exprs, spans)
 	}
 	for _, t := range n.From {
@@ -125,7 +127,7 @@ func (c *converter) selectQuery(n *vt.Select) *Select {
 			q.Windows = append(q.Windows, NamedWindow{d.Name.String(), *w})
 		}
 	}
-	q.OrderBy, q.Limit = c.orderBy(n.OrderBy), c.limit(n.Limit)
+	c.orderAndLimits(q, n)
 	if n.Into != nil {
 		for _, v := range n.Into.VarList {
 			q.Into = append(q.Into, c.variable(v))
@@ -355,7 +357,7 @@ func (c *converter) join(n *vt.JoinTableExpr) TableExpr {
 		j.Using = c.names(n.Condition.Using)
 		fullJoin(j)
 	}
-	return j
+	return carriedPivot(j)
 }
 
 // fullJoin takes out of the condition what the bridge put in to say FULL JOIN.

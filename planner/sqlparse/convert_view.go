@@ -97,7 +97,7 @@ func (c *converter) viewText(checked bool) string {
 	if from+1 >= to {
 		return ""
 	}
-	return c.backticked(strings.TrimSpace(c.text[c.tokens[from+1].start:end]))
+	return c.backticked(strings.TrimSpace(c.spacedComments(c.tokens[from+1].start, end)))
 }
 
 // backticked is a part of the statement as it reads without Options.

@@ -105,7 +105,11 @@ func (c *converter) convert(tree vt.Statement) Statement {
 	case *vt.ExplainStmt:
 		return c.explain(n)
 	case *vt.ExplainTab:
-		return &Show{Pos: c.name(n.Table.Name.String()), Kind: ShowColumns, Table: n.Table.Name.String(), Like: n.Wild}
+		out := &Show{Kind: ShowColumns, Database: n.Table.Qualifier.String(), Table: n.Table.Name.String()}
+		if out.Pos = c.qualified(out.Database, out.Table); n.Wild != "" {
+			out.Like = c.tokens[len(c.tokens)-1].val // the grammar keeps the quotes
+		}
+		return out
 	case *vt.Show:
 		return c.show(n)
 	case *vt.Set:

@@ -67,7 +67,7 @@ func (s *scanner) rewrite(edits map[int]*edit) error {
 	if len(edits) == 0 && !s.blanks {
 		return nil
 	}
-	w := &writer{text: s.text}
+	w := &writer{text: s.withoutDashComments()}
 	for i, t := range s.tokens {
 		if s.blanks {
 			w.put(t, "")

@@ -12,7 +12,7 @@ import (
 const castMark = -1
 
 // foreign reads a token that the grammar's own tokenizer does not know: ::, names with letters outside ASCII, variables with such names or
-// with names in quotes, and with Options.AnsiQuotes "names".
+// with names in quotes, [names], braces, and with Options.AnsiQuotes "names".
 func (s *scanner) foreign(at int) (token, bool) {
 	if at >= len(s.text) {
 		return token{}, false
@@ -22,6 +22,12 @@ func (s *scanner) foreign(at int) (token, bool) {
 		return token{castMark, "::", at, at + 2, at + 2}, true
 	case c == '"' && s.options.AnsiQuotes:
 		return s.quotedName(at)
+	case c == '[':
+		return s.bracketedName(at)
+	case c == '{':
+		return token{'(', "", at, at + 1, at + 1}, true
+	case c == '}':
+		return token{')', "", at, at + 1, at + 1}, true
 	case c == '@':
 		return s.variableName(at)
 	case isNameByte(c) && (c < '0' || c > '9'):
@@ -69,7 +75,11 @@ func (s *scanner) variableName(at int) (token, bool) {
 
 // quotedName reads "name", in which "" stands for one quote. Another quote may stand in the place of ".
 func (s *scanner) quotedName(at int) (token, bool) {
-	quote := s.text[at : at+1]
+	return s.delimitedName(at, s.text[at:at+1])
+}
+
+// delimitedName reads a name up to a closing quote, which stands for itself when it is doubled.
+func (s *scanner) delimitedName(at int, quote string) (token, bool) {
 	for end := at + 1; end < len(s.text); end++ {
 		if s.text[end] != quote[0] {
 			continue

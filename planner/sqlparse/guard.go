@@ -81,7 +81,7 @@ func (s *scanner) checkTraps() error {
 		if t.typ == vt.ID && isNumbered(s.raw(t)) {
 			return s.errorf(t.pos(), "positional-parameter", 1235, "not supported: positional parameters").WithHint("name it, :NAME, and pass param_NAME")
 		}
-		if err := s.checkAliasTrap(i); err != nil {
+		if err := s.foreignJoin(i); err != nil {
 			return err
 		}
 	}
@@ -92,23 +92,6 @@ func (s *scanner) checkTraps() error {
 func isNumbered(word string) bool {
 	digits, ok := strings.CutPrefix(word, "$")
 	return ok && digits != "" && strings.Trim(digits, "0123456789") == ""
-}
-
-// checkAliasTrap finds words that would be read as the alias of the table before them.
-func (s *scanner) checkAliasTrap(i int) error {
-	t := s.tokens[i]
-	if i == 0 || i+1 >= len(s.tokens) || s.text[t.start] == '`' || !s.endsOperand(i-1) {
-		return nil
-	}
-	word, next := strings.ToUpper(s.raw(t)), s.tokens[i+1]
-	switch word {
-	case "SEMI", "ANTI", "ASOF":
-		if next.typ == vt.JOIN || next.typ == vt.OUTER || strings.EqualFold(next.val, "outer") {
-			return s.errorf(t.pos(), "unsupported-syntax", 1235, "not supported yet: %s JOIN", word).
-				WithHint("the grammar would read %s as the alias of the table before it; quote it with backticks if that is meant", word)
-		}
-	}
-	return nil
 }
 
 // endsOperand reports whether token i can end a table or an expression, so that a word after it would be an alias.
@@ -134,7 +117,11 @@ func (s *scanner) checkVerb() error {
 		return s.unsupported(first, "CREATE "+strings.ToUpper(s.rawAt(1)), "CREATE TABLE and CREATE VIEW are supported")
 	case vt.TRUNCATE:
 		return s.unsupported(first, "TRUNCATE", "use DELETE FROM, which can be reverted, or DROP TABLE")
-	case vt.ID:
+	}
+	if hint := s.dialectHint(0); hint != "" {
+		return s.unsupported(first, "a statement that begins with "+strings.ToUpper(clip(s.raw(first))), hint)
+	}
+	if first.typ == vt.ID {
 		return s.syntaxError(first)
 	}
 	return s.unsupported(first, strings.ToUpper(s.raw(first)), "supported are SELECT, INSERT, UPDATE, DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")

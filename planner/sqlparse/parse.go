@@ -10,7 +10,8 @@ import (
 
 // Options change how a statement is read.
 type Options struct {
-	AnsiQuotes bool // "x" is a name, as in the SQL standard, not a string
+	AnsiQuotes   bool // "x" is a name, as in the SQL standard, not a string
+	DashComments bool // --x begins a comment, even where MySQL could read two minus signs
 }
 
 // Parse reads one statement; a trailing semicolon is allowed. Errors point into text.
@@ -32,11 +33,17 @@ func ParseNeeds(text string, options Options) (Statement, Needs, error) {
 		return nil, Needs{}, err
 	}
 	s := &scanner{text: text, options: options, parser: parser}
-	if err := s.scan(); err != nil {
-		return nil, Needs{}, err
+	var stmt Statement
+	var needs Needs
+	if err = s.scan(); err == nil {
+		needs = s.needs()
+		stmt, err = s.statement()
 	}
-	needs := s.needs()
-	stmt, err := s.statement()
+	if err != nil && len(s.dashes) > 0 && !options.DashComments {
+		options.DashComments = true
+		return ParseNeeds(text, options)
+	}
+	needs.Warnings, needs.dashes = s.warnings, s.dashes
 	return stmt, needs, err
 }
 
@@ -106,7 +113,9 @@ func (s *scanner) parseError(err error) error {
 	}
 	if at == len(s.tokens) || p.Near == "" && at == len(s.tokens)-1 && (s.tokens[at].val != "" || s.tokens[at].read < p.Pos-1) {
 		last := s.tokens[len(s.tokens)-1]
-		return s.suggestKeyword(s.errorf(Pos{last.end, 1}, "syntax-error", 1064, "syntax error: the statement ends too early after %q", s.raw(last)), len(s.tokens)-1)
+		e := s.errorf(Pos{last.end, 1}, "syntax-error", 1064, "syntax error: the statement ends too early after %q", s.raw(last))
+		e.Hint = s.dialectHint(at)
+		return s.suggestKeyword(e, len(s.tokens)-1)
 	}
 	e := s.errorf(s.tokens[at].pos(), "syntax-error", 1064, "syntax error near %q", clip(s.raw(s.tokens[at])))
 	if h := hintFor(s, at); h != "" {
@@ -135,16 +144,11 @@ func (s *scanner) suggestKeyword(e *errs.Error, at int) error {
 // hintFor knows the commonest words from other dialects that this grammar refuses.
 func hintFor(s *scanner, at int) string {
 	word := strings.ToUpper(s.raw(s.tokens[at]))
-	if at > 1 && strings.EqualFold(s.raw(s.tokens[at-1]), "top") && s.tokens[at-2].typ == vt.SELECT {
-		return "write LIMIT " + s.raw(s.tokens[at]) + " at the end"
+	if hint := s.dialectHint(at); hint != "" {
+		return hint
 	}
-	if at > 1 && s.tokens[at].typ == '(' {
-		switch {
-		case at > 2 && strings.HasSuffix(strings.ToUpper(s.raw(s.tokens[at-3])), "PIVOT"): // an alias with names of columns, so far
-			return "write an aggregate for each column: AVG(CASE WHEN sex = 'F' THEN value END) AS f"
-		case s.tokens[at-1].typ == vt.ID && (s.tokens[at-2].typ == vt.FROM || s.tokens[at-2].typ == vt.JOIN):
-			return "no function stands in FROM; write (VALUES ROW(1), ROW(2)) AS t (x), or a query in parentheses"
-		}
+	if at > 1 && s.typeAt(at) == '(' && s.typeAt(at-1) == vt.ID && (s.typeAt(at-2) == vt.FROM || s.typeAt(at-2) == vt.JOIN) {
+		return "no function stands in FROM; write (VALUES ROW(1), ROW(2)) AS t (x), or a query in parentheses"
 	}
 	switch word {
 	case "VARCHAR", "TEXT", "STRING", "INT", "INTEGER", "BIGINT", "TIMESTAMP", "BOOLEAN":

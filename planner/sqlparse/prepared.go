@@ -32,8 +32,17 @@ func (*Deallocate) statement() {}
 
 // Needs is what a statement wants from outside.
 type Needs struct {
-	Params    int      // how many ? it has
-	Variables []string // user variables that it names, in lower case and in the order of the text
+	Params    int       // how many ? it has
+	Variables []string  // user variables that it names, in lower case and in the order of the text
+	Warnings  []Warning // that its result has to carry
+
+	dashes []Pos
+}
+
+// Warning tells of something legal that is probably not what was meant.
+type Warning struct {
+	Code, Message string
+	Pos           Pos
 }
 
 func (s *scanner) needs() Needs {

@@ -1,6 +1,7 @@
 package sqlparse
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -29,6 +30,17 @@ type scanner struct {
 	layout  Layout // of the table that is made
 	end     int    // of the last token as written: the bridge may drop it
 	blanks  bool   // there are blanks that only this package knows
+
+	dashes     []Pos // from each -- without a blank to the end of its line
+	warnings   []Warning
+	qualifiers map[string]bool // names that stand before a point; nil before someone asks
+}
+
+// warnOnce adds a warning unless there is one with the same words.
+func (s *scanner) warnOnce(p Pos, code, message string) {
+	if !slices.ContainsFunc(s.warnings, func(w Warning) bool { return w.Message == message }) {
+		s.warnings = append(s.warnings, Warning{code, message, p})
+	}
 }
 
 // scan splits the text; comments are dropped, a trailing semicolon too.
@@ -36,6 +48,10 @@ func (s *scanner) scan() error {
 	tk := s.parser.NewStringTokenizer(s.text)
 	for {
 		start := s.skipBlank(tk.Pos)
+		if end := s.dashComment(start); end > 0 {
+			tk.Pos = end
+			continue
+		}
 		if t, ok := s.foreign(start); ok {
 			s.tokens, tk.Pos = append(s.tokens, t), t.end
 			continue
@@ -61,7 +77,7 @@ func (s *scanner) scan() error {
 		}
 		s.tokens = append(s.tokens, t)
 	}
-	s.grammar = s.text
+	s.grammar = s.withoutDashComments()
 	return s.oneStatement()
 }
 

@@ -1,0 +1,93 @@
+package planner
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Drivers read the answers of SHOW by position as well as by name, so these have MySQL's columns in MySQL's order.
+
+// showsInformation reports whether SHOW asks about information_schema, and refuses a database that does not exist.
+func (s *session) showsInformation(n *sqlparse.Show) (bool, error) {
+	switch lower(n.Database) {
+	case "", logical.Database:
+		return false, nil
+	case "information_schema":
+		return true, nil
+	}
+	return false, s.errorf(n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", n.Database).
+		WithHint("the databases are %s and information_schema", logical.Database)
+}
+
+// showStatus tells how much the catalog counts in each table. Segments and Deliveries follow MySQL's columns.
+func (s *session) showStatus(information bool) *logical.Values {
+	text, whole, moment := schema.TypeVarchar, schema.TypeInt64, schema.TypeTimestamp
+	v := &logical.Values{}
+	add := func(t schema.Type, names ...string) {
+		for _, n := range names {
+			v.Columns = append(v.Columns, batch.Field{Name: n, Type: t})
+		}
+	}
+	add(text, "Name", "Engine")
+	add(whole, "Version")
+	add(text, "Row_format")
+	add(whole, "Rows", "Avg_row_length", "Data_length", "Max_data_length", "Index_length", "Data_free", "Auto_increment")
+	add(moment, "Create_time", "Update_time", "Check_time")
+	add(text, "Collation")
+	add(whole, "Checksum")
+	add(text, "Create_options", "Comment")
+	add(whole, "Segments", "Deliveries")
+	if information {
+		return v
+	}
+
+	none, never := schema.NullValue(whole), schema.NullValue(moment)
+	for _, t := range s.binder().Visible() {
+		k := s.snap.Totals(t.ID)
+		v.Rows = append(v.Rows, append(textValues(t.Name, "Assay"), number(10), schema.TextValue("Compressed"),
+			number(k.Rows), number(k.Bytes/max(k.Rows, 1)), number(k.Bytes), number(0), number(0), number(0), none,
+			never, never, never, schema.TextValue("utf8mb4_bin"), none, schema.TextValue(""),
+			schema.TextValue(t.Describe()), number(k.Segments), number(k.Deliveries)))
+	}
+	return v
+}
+
+// showIndexes has no rows: there are no indexes.
+func showIndexes() *logical.Values {
+	return textTable(strings.Fields(`Table Non_unique Key_name Seq_in_index Column_name Collation Cardinality Sub_part
+		Packed Null Index_type Comment Index_comment Visible Expression`))
+}
+
+// showColumns lists the columns of SELECT *.
+func showColumns(t *schema.Table, full bool) *logical.Values {
+	v := textTable(strings.Fields("Field Type Null Key Default Extra"))
+	if full {
+		v = textTable(strings.Fields("Field Type Collation Null Key Default Extra Privileges Comment"))
+	}
+	for _, c := range t.Columns {
+		key, collation := "", ""
+		if slices.Contains(t.SortBy, c.ID) {
+			key = "SORT"
+		}
+		if slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID }) {
+			key = "PART"
+		}
+		if c.Type.IsText() {
+			collation = "utf8mb4_bin"
+		}
+
+		row := textValues(c.Name, strings.ToLower(c.Type.String()), "YES", key, "", "")
+		row[4] = schema.NullValue(schema.TypeVarchar)
+		if full {
+			row = append(slices.Insert(row, 2, textOrNull(collation)), textValues("select,insert,update", "")...)
+		}
+		v.Rows = append(v.Rows, row)
+	}
+	return v
+}

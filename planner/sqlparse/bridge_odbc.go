@@ -1,0 +1,41 @@
+package sqlparse
+
+import vt "vitess.io/vitess/go/vt/sqlparser"
+
+// escapes turns the escapes of ODBC and JDBC into parentheses: {d '2025-01-01'} becomes (DATE '2025-01-01'),
+// {fn f(x)} becomes (f(x)) and {oj a LEFT JOIN b ON c} becomes (a LEFT JOIN b ON c). The scanner has typed the braces
+// as parentheses, so the rest of the bridge needs to know nothing of them.
+func (b *bridge) escapes() error {
+	for i, t := range b.tokens {
+		if t.typ != '(' || b.text[t.start] != '{' {
+			continue
+		}
+		end := b.closing(i)
+		if end == len(b.tokens) || b.raw(b.tokens[end]) != "}" {
+			return b.errorf(t.pos(), "syntax-error", 1064, "syntax error: { is not closed")
+		}
+		b.instead(i, "(")
+		b.instead(end, ")")
+
+		switch w := b.words[i+1]; {
+		case (w == "D" || w == "T" || w == "TS") && b.typeAt(i+2) == vt.STRING:
+			b.words[i+1] = map[string]string{"D": "DATE", "T": "TIME", "TS": "TIMESTAMP"}[w]
+			b.instead(i+1, b.words[i+1])
+		case w == "FN" || w == "OJ":
+			b.erase(i + 1)
+		case w == "ESCAPE" || w == "LIMIT" || w == "INTERVAL":
+			b.erase(i)
+			b.erase(end)
+		default:
+			return b.cannot(i, end, "{...} other than the escapes d, t, ts, fn, oj, escape and limit",
+				"write JSON_OBJECT('a', 1) for a struct or a map, and :NAME for a parameter")
+		}
+	}
+	return nil
+}
+
+// erase drops a token and hides it from the pass over the tokens.
+func (b *bridge) erase(i int) {
+	b.drop(i, i)
+	b.tokens[i].typ, b.words[i] = vt.COMMENT, ""
+}

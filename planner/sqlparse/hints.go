@@ -1,0 +1,96 @@
+package sqlparse
+
+import (
+	"slices"
+	"strings"
+)
+
+// dialectHints say what to write for syntax of other dialects. A pattern is a run of tokens in upper case: | separates
+// alternatives, _ is any token, ^ the start of the statement and $ its end.
+func dialectHints() []struct{ pattern, hint string } {
+	const (
+		rows   = "there are no arrays; write (VALUES (1), (2)) AS t (x) in FROM, with LATERAL before it to read columns"
+		stats  = "write DESCRIBE t, or SELECT MIN(x), MAX(x), AVG(x), COUNT(x) FROM t"
+		series = "write WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < 10) SELECT n FROM s"
+	)
+	return []struct{ pattern, hint string }{
+		{"^|(|) PIVOT", pivotHint},
+		{"PIVOT (", pivotHint},
+		{"UNPIVOT", unpivotHint},
+		{"^|(|) FROM _ SELECT|$|)", "write SELECT ... FROM t"},
+		{"^ FROM|TABLE", "write SELECT * FROM t"},
+		{"^ SUMMARIZE", stats},
+		{"^ DESCRIBE|DESC TABLE", "write DESCRIBE t"},
+		{"^ DECLARE", "write SET @name = value"},
+		{"UNNEST|FLATTEN|EXPLODE|ARRAY (", rows},
+		{"LATERAL VIEW", rows},
+		{"GENERATE_SERIES|NUMBERS (", series},
+		{"WITH FILL", "join a series of all values: " + series},
+		{"WITH TOTALS", "write GROUP BY GROUPING SETS ((a, b), ())"},
+		{"WITH CUBE", "write GROUP BY CUBE (a, b)"},
+		{"WITH TIES", "write QUALIFY RANK() OVER (ORDER BY ...) <= n"},
+		{"UNION|ALL BY NAME", "list the columns in the same order in both queries"},
+		{"ORDER BY ALL", "list the columns: ORDER BY 1 DESC, 2 DESC"},
+		{"SELECT TOP", "write TOP with a whole number, or LIMIT n at the end"},
+		{"LIMIT _ %|PERCENT", "write LIMIT n, or t TABLESAMPLE BERNOULLI (10)"},
+		{"LIMIT|OFFSET (", "LIMIT and OFFSET take a whole number or a parameter"},
+		{"LIMIT|OFFSET _ +|-|*|/", "LIMIT and OFFSET take a whole number or a parameter"},
+		{"FROM _ SAMPLE", "write t TABLESAMPLE BERNOULLI (10) for ten percent of the rows"},
+		{"LIKE|ILIKE ANY|ALL", "write x LIKE 'a%' OR x LIKE 'b%'"},
+		{"= ANY (", "write x IN (a, b), or = ANY (SELECT ...)"},
+		{"GLOB", "write x LIKE 'a%'"},
+		{"SIMILAR TO", "write x REGEXP 'pattern'"},
+		{"ISNULL|NOTNULL $|)|AND|OR|ORDER|GROUP", "write x IS NULL or x IS NOT NULL"},
+		{"IS|NOT UNKNOWN", "write x IS NULL or x IS NOT NULL"},
+		{"BETWEEN SYMMETRIC", "write x BETWEEN LEAST(a, b) AND GREATEST(a, b)"},
+		{") OVERLAPS", "write start1 < end2 AND start2 < end1"},
+		{") KEEP (", "write ARG_MIN(x, key) or ARG_MAX(x, key)"},
+		{"CONNECT BY", "write WITH RECURSIVE"},
+		{"START WITH", "write WITH RECURSIVE"},
+		{"MATCH_RECOGNIZE", "compare neighbouring rows with LAG and LEAD"},
+		{"( + )", "write LEFT JOIN ... ON ..."},
+		{"* *", "write POWER(a, b)"},
+		{"= >", "write arguments in their order without names, and >= to compare"},
+		{"_ ->", "there are no lambdas; for JSON write JSON_EXTRACT(x, '$.key')"},
+		{"GLOBAL IN|NOT|JOIN|LEFT|INNER", "leave out GLOBAL"},
+		{"HASH|MERGE|LOOP|ALL JOIN", "leave out the word before JOIN: the planner chooses how to join"},
+		{"OPTION|WITH (", "leave out the hint"},
+		{"FOR XML|JSON", "write GROUP_CONCAT(x) or JSON_ARRAYAGG(x), or ask for format=json"},
+		{"DISTRIBUTE|CLUSTER|SORT BY", "write ORDER BY"},
+		{"INTO _ FROM", "write CREATE TABLE name AS SELECT ..."},
+		{"CONVERT|TRY_CONVERT (", "write CAST(x AS type) or TRY_CAST(x AS type)"},
+		{", )|$|WHERE|GROUP|HAVING|ORDER|LIMIT|SELECT", "take out the comma at the end of the list"},
+		{"IN ( )", "write FALSE for an empty list"},
+		{"COUNT ( )", "write COUNT(*)"},
+		{"^ WITH _", "write WITH name AS (SELECT ...)"},
+	}
+}
+
+// dialectHint returns the hint of the first pattern that holds token at, or ends at most two tokens before it: the
+// grammar often takes a foreign word for an alias and stops behind it.
+func (s *scanner) dialectHint(at int) string {
+	for _, h := range dialectHints() {
+		parts := strings.Fields(h.pattern)
+		for from := max(-1, at-len(parts)-1); from <= at; from++ {
+			if s.matches(from, parts) {
+				return h.hint
+			}
+		}
+	}
+	return ""
+}
+
+func (s *scanner) matches(from int, parts []string) bool {
+	for k, part := range parts {
+		word := "^"
+		if i := from + k; i >= len(s.tokens) {
+			word = "$"
+		} else if i >= 0 {
+			word = strings.ToUpper(s.rawAt(i))
+		}
+		if part != "_" && !slices.Contains(strings.Split(part, "|"), word) {
+			return false
+		}
+	}
+	return true
+}

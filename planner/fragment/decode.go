@@ -191,7 +191,7 @@ func (d *decoder) kept() Kept {
 func (d *decoder) typ() schema.Type {
 	b := d.take(3)
 	t := schema.Type{Kind: schema.Kind(b[0]), Precision: b[1], Scale: b[2]}
-	if t.Kind > schema.Binary || t.Precision > decimal.MaxDigits || t.Scale > t.Precision || t.Kind != schema.Decimal && t.Precision != 0 {
+	if t.Kind > schema.MonthInterval || t.Precision > decimal.MaxDigits || t.Scale > t.Precision || t.Kind != schema.Decimal && t.Precision != 0 {
 		d.fail("type %d(%d,%d) is unknown", b[0], b[1], b[2])
 	}
 	return t

@@ -37,6 +37,8 @@ type Binder struct {
 	parameters int        // that subqueries have, all together
 	recursed   map[*sqlparse.CTE]Node
 
+	overIntervals map[*sqlparse.Call]bool // aggregates whose result intervalResult has yet to convert
+
 	views  []string // whose query this is, outermost first
 	named  *int     // tables so far, those of views included
 	denied bool     // a table is there that the principal may not see
@@ -50,7 +52,11 @@ type Warning = sqlparse.Warning
 // Bind returns the plan of a query. Errors point into the text.
 func (b *Binder) Bind(q sqlparse.Query) (Node, error) {
 	b.places, b.recursed = map[expr.Expr]sqlparse.Pos{}, map[*sqlparse.CTE]Node{}
-	return b.query(q)
+	n, err := b.query(q)
+	if err != nil {
+		return nil, err
+	}
+	return b.intervalsAsText(n), nil
 }
 
 // maxNodes bounds a tree: a subquery that is joined by the values around it holds the query around it again.

@@ -57,7 +57,7 @@ func (b *Binder) aggregateCall(c clause, call *sqlparse.Call, def aggregate.Defi
 	}
 	out := c.aggs.add(Call{Spec: spec, Args: values, Name: formatCall(spec, values)})
 	b.places[out] = call.Pos
-	return out, nil
+	return b.intervalResult(call, out)
 }
 
 // aggregateSpec binds the arguments of an aggregate and resolves it.
@@ -67,6 +67,9 @@ func (b *Binder) aggregateSpec(inner clause, call *sqlparse.Call, def aggregate.
 	}
 	values, params, err := b.aggregateArgs(inner, call, def)
 	if err != nil {
+		return spec, nil, err
+	}
+	if err := b.temporalArgument(call, def.Name, values); err != nil {
 		return spec, nil, err
 	}
 	if values, err = b.filtered(inner, call, values); err != nil {

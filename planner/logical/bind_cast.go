@@ -1,6 +1,7 @@
 package logical
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -14,6 +15,11 @@ func (b *Binder) cast(c clause, e *sqlparse.Cast) (expr.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	return b.castTo(x, e)
+}
+
+// castTo converts a bound operand to the type of a cast.
+func (b *Binder) castTo(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error) {
 	name, params, _ := strings.Cut(e.Type, "(")
 	name = castType(strings.TrimSpace(name))
 	if name == "NUMERIC" && params == "" {
@@ -29,6 +35,11 @@ func (b *Binder) cast(c clause, e *sqlparse.Cast) (expr.Expr, error) {
 		return b.castChar(x, params)
 	case "TIME":
 		t = schema.TypeTime
+	case "INTERVAL":
+		if x, err = expr.NewCall("to_interval", b.fold(x)); err != nil || !e.Try {
+			return x, err
+		}
+		return expr.NewCall("try", x)
 	case "BINARY", "YEAR":
 		return nil, b.unsupported(e.Pos, "CAST AS "+name)
 	default:
@@ -36,10 +47,31 @@ func (b *Binder) cast(c clause, e *sqlparse.Cast) (expr.Expr, error) {
 			name += "(" + params
 		}
 		if t, err = schema.ParseType(name); err != nil {
-			return nil, b.errorf(e.Pos, errs.Meaning, "bad-type", 1064, "CAST to %s is not possible", e.Type)
+			return nil, b.errorf(e.Pos, errs.Meaning, "bad-type", 1064, "CAST to %s is not possible", e.Type).
+				WithHint("%s", errs.As(err).Hint)
 		}
 	}
-	return expr.NewCast(x, t, e.Try)
+	interval := x.Type().IsInterval()
+	if x, err = expr.NewCast(x, t, e.Try); err != nil {
+		if interval {
+			errs.As(err).WithHint("EXTRACT(EPOCH FROM x) gives the seconds of an interval")
+		}
+		return nil, err
+	}
+	return b.roundSeconds(x, params)
+}
+
+// roundSeconds keeps the digits that DATETIME(n) and TIME(n) ask for.
+func (b *Binder) roundSeconds(x expr.Expr, params string) (expr.Expr, error) {
+	digits, err := strconv.Atoi(strings.TrimSuffix(params, ")"))
+	body := "t + INTERVAL ROUND(MICROSECOND(t), n - 6) - MICROSECOND(t) MICROSECOND"
+	switch k := x.Type().Kind; {
+	case err != nil || digits >= 6 || k != schema.Timestamp && k != schema.Time:
+		return x, nil
+	case k == schema.Time:
+		body = "SEC_TO_TIME(ROUND(EPOCH(t), n))"
+	}
+	return b.expand(body, []string{"t", "n"}, x, wholeNumber(int64(digits)))
 }
 
 // castNumeric is NUMERIC without digits, which keeps those that there are.
@@ -69,18 +101,26 @@ func (b *Binder) castChar(x expr.Expr, params string) (expr.Expr, error) {
 // castType gives the name that schema.ParseType knows for one that only other dialects have.
 func castType(name string) string {
 	switch name {
-	case "CHARACTER VARYING", "BPCHAR", "UUID":
+	case "CHARACTER VARYING", "BPCHAR", "UUID", "NVARCHAR", "VARCHAR2":
 		return "VARCHAR"
-	case "INT2":
+	case "INT2", "INT16":
 		return "SMALLINT"
-	case "INT4", "SIGNED INT":
+	case "INT4", "INT32", "SIGNED INT":
 		return "INTEGER"
-	case "INT8", "LONG":
+	case "INT8", "INT64", "LONG":
 		return "BIGINT"
-	case "FLOAT4", "FLOAT8":
+	case "FLOAT4", "FLOAT8", "FLOAT32", "FLOAT64":
 		return "DOUBLE"
-	case "TIMESTAMPTZ", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP WITHOUT TIME ZONE":
+	case "TIMESTAMPTZ", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP WITHOUT TIME ZONE", "DATETIME2", "DATETIME64":
 		return "TIMESTAMP"
+	case "UINT8", "UINT16", "UINT32", "UINT64":
+		return "UNSIGNED"
+	case "BIGNUMERIC":
+		return "NUMERIC"
+	case "MONEY":
+		return "DECIMAL(19,4)"
+	case "BIT":
+		return "BOOLEAN"
 	case "JSONB":
 		return "JSON"
 	}

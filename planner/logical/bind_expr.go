@@ -216,16 +216,13 @@ func (b *Binder) call(c clause, e *sqlparse.Call) (expr.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	if e.Name == "extract" && e.Unit != "" {
-		return extract(e.Unit, args[0])
-	}
 	if e.Unit != "" {
 		args = unitArgs(e, args)
 	}
 	if e.Operator && e.Name == "xor" {
 		return exclusiveOr(args)
 	}
-	out, err := expr.NewCall(e.Name, args...)
+	out, err := b.function(e, args)
 	if err != nil {
 		return nil, b.callError(e, err)
 	}

@@ -15,7 +15,7 @@ func isAggregate(e *sqlparse.Call) bool {
 	if e.Operator {
 		return false
 	}
-	if _, ok := aggregate.Lookup(e.Name); ok {
+	if _, ok := aggregate.Lookup(e.Name); ok || foreignAggregate(e) != nil {
 		return true
 	}
 	for _, s := range shorthands() {

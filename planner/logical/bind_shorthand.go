@@ -39,6 +39,9 @@ func shorthands() []shorthand {
 
 // written gives what a call of a shorthand stands for, and the call itself when it is none.
 func (b *Binder) written(e *sqlparse.Call) (sqlparse.Expr, error) {
+	if call := foreignAggregate(e); call != nil {
+		return call, nil
+	}
 	for _, s := range shorthands() {
 		if e.Operator || e.Name != s.name && !hasName(s.aliases, e.Name) {
 			continue

@@ -2,7 +2,6 @@ package logical
 
 import (
 	"strings"
-	"time"
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
@@ -25,7 +24,7 @@ func (b *Binder) timeZone(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		if strings.EqualFold(there, "utc") || strings.EqualFold(there, "z") {
 			there = "UTC"
 		}
-		if _, err := time.LoadLocation(there); err != nil && !strings.ContainsAny(there[:min(1, len(there))], "+-") {
+		if _, err := expr.Location(there); err != nil || there == "" {
 			return nil, b.errorf(e.Args[1].Position(), errs.Meaning, "bad-time-zone", 1298, "there is no time zone %q", there).WithHint("use an IANA name such as Europe/Vienna, or +01:00")
 		}
 		if there == here {

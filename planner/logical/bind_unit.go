@@ -1,7 +1,10 @@
 package logical
 
 import (
+	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/expr"
@@ -14,14 +17,56 @@ func unitWords(e *sqlparse.Call) *sqlparse.Call {
 	if at < 0 {
 		return e
 	}
-	c, ok := e.Args[at].(*sqlparse.Column)
-	if !ok || c.Table != "" || !expr.IsUnit(c.Name) {
+	unit := bareUnit(e.Args[at])
+	if unit == "" {
 		return e
 	}
 	out := *e
-	out.Args = append([]sqlparse.Expr(nil), e.Args...)
-	out.Args[at] = &sqlparse.Literal{Pos: c.Pos, Kind: sqlparse.StringLiteral, Text: strings.ToLower(c.Name)}
+	out.Args = slices.Clone(e.Args)
+	text := func(at int, s string) {
+		out.Args[at] = &sqlparse.Literal{Pos: e.Args[at].Position(), Kind: sqlparse.StringLiteral, Text: s}
+	}
+	text(at, unit)
+
+	switch e.Name {
+	case "datetrunc": // with the unit last, weeks begin on Sunday, as they do in SQL Server
+		out.Args[0], out.Args[1] = out.Args[1], out.Args[0]
+	case "dateadd", "datediff", "datediff_big":
+		if unit == "weekday" || unit == "dayofyear" {
+			text(at, "day")
+		}
+		// SQL Server counts days from 1900: DATEADD(month, DATEDIFF(month, 0, x), 0) is the first of x's month.
+		for i, a := range e.Args {
+			if l, ok := a.(*sqlparse.Literal); ok && l.Kind == sqlparse.IntegerLiteral && (i == 2 || e.Name != "dateadd") {
+				if n, err := strconv.ParseInt(l.Text, 10, 17); err == nil {
+					text(i, time.Date(1900, 1, 1+int(n), 0, 0, 0, 0, time.UTC).Format(time.DateOnly))
+				}
+			}
+		}
+	}
 	return &out
+}
+
+// bareUnit returns the unit that an argument names without quotes, "" for none.
+func bareUnit(e sqlparse.Expr) string {
+	c, ok := e.(*sqlparse.Column)
+	if !ok || c.Table != "" {
+		return ""
+	}
+	name := strings.ToLower(c.Name)
+	if expr.IsUnit(name) {
+		return name
+	}
+	return unitNames[name]
+}
+
+// unitNames are SQL Server's abbreviations, and the parts of a date that are not units.
+var unitNames = map[string]string{
+	"yy": "year", "yyyy": "year", "qq": "quarter", "q": "quarter", "mm": "month", "m": "month", "wk": "week", "ww": "week",
+	"dd": "day", "d": "day", "hh": "hour", "mi": "minute", "n": "minute", "ss": "second", "s": "second",
+	"ms": "millisecond", "mcs": "microsecond", "dayofyear": "dayofyear", "dy": "dayofyear", "y": "dayofyear",
+	"weekday": "weekday", "dw": "weekday", "w": "weekday", "isoweek": "isoweek", "iso_week": "isoweek",
+	"isowk": "isoweek", "isoww": "isoweek", "epoch": "epoch", "dow": "dow", "doy": "doy",
 }
 
 // unitPlace is the argument that must be a unit, -1 for none.
@@ -31,13 +76,21 @@ func unitPlace(e *sqlparse.Call) int {
 	}
 	last := len(e.Args) - 1
 	first, ok := e.Args[0].(*sqlparse.Literal)
-	text := ok && first.Kind == sqlparse.StringLiteral && expr.IsUnit(first.Text)
+	_, param := e.Args[0].(*sqlparse.Param)
+	// A text that begins with a digit is a date, any other is meant as the unit.
+	text := ok && first.Kind == sqlparse.StringLiteral && first.Text >= "A"
+	if c, ok := e.Args[last].(*sqlparse.Column); ok && param && !expr.IsUnit(c.Name) {
+		text = true
+	}
 	switch {
-	case e.Name == "dateadd" || e.Name == "datediff" && last == 2 || e.Name == "datepart" || e.Name == "date_part":
+	case e.Name == "dateadd" || e.Name == "datediff" && last == 2 || e.Name == "datepart" || e.Name == "date_part",
+		e.Name == "datename" || e.Name == "datetrunc" || e.Name == "datediff_big":
 		return 0
+	case text:
+		return -1
 	case e.Name == "timestamp_trunc" || e.Name == "datetime_trunc" || e.Name == "timestamp_diff" || e.Name == "datetime_diff":
 		return last
-	case (e.Name == "date_trunc" || e.Name == "date_diff") && !text:
+	case e.Name == "date_trunc" || e.Name == "date_diff":
 		return last
 	}
 	return -1
@@ -49,4 +102,30 @@ var otherForms = map[string]string{
 	"unnest": "there are no arrays; write (VALUES ROW(1), ROW(2)) AS t (x) in FROM", "generate_series": "write WITH RECURSIVE n (x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 10)",
 	"sequence": "write WITH RECURSIVE n (x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 10)", "split": "write SPLIT_PART(x, ',', 1)",
 	"cardinality": "there are no arrays; write COUNT(*) or COUNT(DISTINCT x)", "xxhash64": "write MD5(x) or SHA2(x, 256)", "to_iso8601": "write DATE_FORMAT(x, '%Y-%m-%dT%H:%i:%sZ')",
+
+	"tostartofinterval":       "write DATE_BIN('15 minutes', x)",
+	"totimezone":              "write x AT TIME ZONE 'Europe/Vienna'",
+	"todatetime64":            "write CAST(x AS DATETIME(3))",
+	"todecimal32":             "write CAST(TRUNCATE(x, 2) AS DECIMAL(9,2))",
+	"todecimal64":             "write CAST(TRUNCATE(x, 2) AS DECIMAL(18,2))",
+	"parsedatetimebesteffort": "write CAST(x AS TIMESTAMP), or STRPTIME(x, '%d.%m.%Y')",
+	"quantiles()":             "write quantile(level)(x) for each level",
+	"topk()":                  "write GROUP BY x ORDER BY COUNT(*) DESC LIMIT k",
+	"grouparray":              "write JSON_ARRAYAGG(x) or GROUP_CONCAT(x)",
+	"groupuniqarray":          "write GROUP_CONCAT(DISTINCT x)",
+	"anylast":                 "write ARG_MAX(x, time)",
+	"splitbychar":             "write SPLIT_PART(x, ',', 1)",
+	"replaceregexpall":        "write REGEXP_REPLACE(x, pattern, '$1')",
+	"assumenotnull":           "write IFNULL(x, value)",
+	"isnumeric":               "write TRY_CAST(x AS DOUBLE) IS NOT NULL",
+	"isdate":                  "write TRY_CAST(x AS DATE) IS NOT NULL",
+	"patindex":                "write REGEXP_INSTR(text, pattern)",
+	"datalength":              "write LENGTH(text)",
+	"choose":                  "write CASE n WHEN 1 THEN a WHEN 2 THEN b END",
+	"str":                     "write CAST(ROUND(x, digits) AS CHAR)",
+	"months_between":          "write TIMESTAMPDIFF(MONTH, a, b)",
+	"julianday":               "write DATEDIFF(b, a), or EXTRACT(EPOCH FROM b - a) / 86400",
+	"make_interval":           "write n * INTERVAL '1' DAY",
+	"generate_array":          "write WITH RECURSIVE n (x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 9)",
+	"approx_quantiles":        "write PERCENTILE_CONT(x, fraction)",
 }

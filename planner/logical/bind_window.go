@@ -65,7 +65,7 @@ func (b *Binder) windowAggregate(c clause, list *windows, e *sqlparse.Call, def 
 		return nil, err
 	}
 	call := &windowCall{call: e, args: values, agg: &spec, name: formatCall(spec, values)}
-	return list.add(call, spec.Result), nil
+	return b.intervalResult(e, list.add(call, spec.Result))
 }
 
 // windowOnly binds what is nothing but a window function: value arguments, then a constant number, then the default of LAG and LEAD.

@@ -51,7 +51,7 @@ func Functions() []Function {
 	for _, d := range window.Functions() {
 		out = append(out, Function{Name: d.Name, Kind: "window", Signatures: []string{d.Signature}, Nulls: "like other values", Doc: sentence(d.Doc)})
 	}
-	out = append(append(out, sessionFunctions()...), forms()...)
+	out = slices.Concat(out, sessionFunctions(), forms(), dialectFunctions())
 	texts := examples()
 	for i := range out {
 		out[i].Name = strings.ToUpper(out[i].Name)

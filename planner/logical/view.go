@@ -144,7 +144,9 @@ func (b *Binder) viewable(v *schema.Table) (Viewable, bool) {
 	now := *v
 	now.Columns = slices.Clone(v.Columns)
 	for i, f := range n.Fields() {
-		now.Columns[i].Type = f.Type
+		if now.Columns[i].Type = f.Type; f.Type.IsInterval() {
+			now.Columns[i].Type = schema.TypeVarchar
+		}
 	}
 	return Viewable{&now, ""}, true
 }
@@ -172,7 +174,7 @@ func (b *Binder) Define(n *sqlparse.CreateView) (*schema.Table, error) {
 		if schema.ValidateName("column", c.Name) != nil {
 			return nil, b.errorf(n.Pos, errs.Meaning, "bad-name", 1166, "column %d of view %q, %s, needs a name", i+1, n.Name, f.Name).WithHint("write ... AS name")
 		}
-		if c.Type.Kind == schema.Null {
+		if c.Type.Kind == schema.Null || c.Type.IsInterval() {
 			c.Type = schema.TypeVarchar
 		}
 		v.Columns, v.View.Names = append(v.Columns, c), append(v.View.Names, f.Name)

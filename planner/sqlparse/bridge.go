@@ -42,6 +42,7 @@ type frame struct {
 	carried       bool   // and the bridge carries clauses of it
 	treated       string // and its nulls
 	unit          bool   // INTERVAL waits for its unit
+	intervalAt    int    // the token of that INTERVAL
 
 	joined   bool // the term is a concatenation by ||
 	test     bool // the term ends a comparison that the bridge carries

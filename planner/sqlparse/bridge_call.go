@@ -9,6 +9,7 @@ import (
 // call looks at the function whose parenthesis opens at token i.
 func (b *bridge) call(i int) error {
 	fn := i - 1
+	b.dialectCall(i)
 	switch b.wordAt(fn) {
 	case "EXTRACT":
 		return b.extract(fn)
@@ -131,8 +132,7 @@ func (b *bridge) castOperator(i int) error {
 	if b.words[i+1] == "INTERVAL" && l.operand == i-1 && b.typeAt(i-1) == vt.STRING {
 		b.drop(i, i+1)
 		b.next = i + 2
-		b.before(i-1, "INTERVAL")
-		return b.intervalText(i-1, i-2)
+		return b.intervalText(i-1, i-1, i+1)
 	}
 	last := b.typeEnd(i + 1)
 	b.wrapped("sql:cast")

@@ -1,9 +1,11 @@
 package sqlparse
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/storage/schema"
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
@@ -25,7 +27,8 @@ func isCompound(w string) bool {
 	return false
 }
 
-// interval passes INTERVAL. What MySQL knows, INTERVAL x UNIT, stays; INTERVAL '1 month' becomes INTERVAL 1 MONTH.
+// interval passes INTERVAL. Where MySQL takes an interval it stays, and INTERVAL '1 month' becomes INTERVAL 1 MONTH.
+// Elsewhere it is a value: a call of TO_INTERVAL.
 func (b *bridge) interval(i int) error {
 	l := b.top()
 	if l.done || !b.startsOperand(i+1) {
@@ -34,162 +37,112 @@ func (b *bridge) interval(i int) error {
 	if l.term < 0 {
 		l.term = i
 	}
-	if b.typeAt(i+1) == vt.STRING && !isUnit(strings.TrimSuffix(b.wordAt(i+2), "S")) {
+	if b.typeAt(i+1) == vt.STRING && intervalUnit(b.wordAt(i+2)) == "" {
 		b.operand(i)
 		b.next = i + 2
-		return b.intervalText(i+1, i-1)
+		b.drop(i, i)
+		return b.intervalText(i+1, i, i+1)
 	}
-	l.unit = true
+	l.unit, l.intervalAt = true, i
 	return nil
+}
+
+// intervalUnit returns the singular of a unit, "" for other words.
+func intervalUnit(w string) string {
+	if one := strings.TrimSuffix(w, "S"); isUnit(one) || one == "MILLISECOND" {
+		return one
+	}
+	return ""
 }
 
 // unit passes the unit behind INTERVAL x: DAYS becomes DAY, and DAY TO SECOND becomes DAY_SECOND.
 func (b *bridge) unit(i int, w string) bool {
-	one := strings.TrimSuffix(w, "S")
-	if !isUnit(one) {
+	name, last := intervalUnit(w), i
+	if name == "" {
 		return false
 	}
 	l := b.top()
-	l.unit, l.named = false, -1
-	if both := one + "_" + b.wordAt(i+2); b.wordAt(i+1) == "TO" && isCompound(both) {
-		b.instead(i, both)
-		b.drop(i+1, i+2)
-		b.next = i + 3
-	} else if one != w {
-		b.instead(i, one)
+	l.unit, l.named, l.operand = false, -1, l.intervalAt
+	if both := name + "_" + b.wordAt(i+2); b.wordAt(i+1) == "TO" && isCompound(both) {
+		name, last = both, i+2
+		b.drop(i+1, last)
+		b.next = last + 1
+	}
+	switch {
+	case !isUnit(name) || !b.grammarTakesInterval(l.intervalAt, last):
+		b.intervalValue(l.intervalAt, "")
+		b.instead(i, ", '"+name+"')")
+	case name != w:
+		b.instead(i, name)
 	}
 	return true
 }
 
-// intervalText turns the string of an interval into numbers and units; sign is the token of the operator before it, which is
-// repeated between them.
-func (b *bridge) intervalText(at, sign int) error {
-	t := b.tokens[at]
-	parts := intervalParts(t.val)
-	if len(parts) == 0 {
-		return b.errorf(t.pos(), "bad-interval", 1064, "%q is not an interval", clip(t.val)).WithHint("write INTERVAL '3' MONTH, or INTERVAL '1 day 12 hours'")
-	}
-	op := "+"
-	switch b.typeAt(sign) {
-	case '-':
-		op = "-"
-	case '+':
-	default:
-		if len(parts) > 1 {
-			return b.errorf(t.pos(), "bad-interval", 1064, "an interval of several units can only be added or subtracted").WithHint("write x + INTERVAL '1 month 3 days'")
+// intervalValue opens the call of TO_INTERVAL at a token.
+func (b *bridge) intervalValue(at int, rest string) {
+	b.instead(at, "to_interval("+rest)
+	if fn := b.top().function; b.wordAt(fn) == "DATE_ADD" || b.wordAt(fn) == "DATE_SUB" {
+		if b.edits[fn] == nil {
+			b.instead(fn, backticks(b.words[fn])) // an ordinary call, which takes any expressions
 		}
 	}
-	b.instead(at, parts[0])
-	for _, p := range parts[1:] {
-		b.after(at, op+" INTERVAL "+p)
+}
+
+// grammarTakesInterval reports whether MySQL has a place for the interval between two tokens.
+func (b *bridge) grammarTakesInterval(first, last int) bool {
+	before, after := b.typeAt(first-1), b.typeAt(last+1)
+	switch {
+	case after == '*' || after == '/' || after == castMark || before == '*' || before == '/':
+		return false
+	case before == '+' || before == '-':
+		return b.top().term < first-1 && !slices.Contains([]int{'+', '-', '*', '/'}, b.typeAt(first-2)) // not a sign
+	case after == '+':
+		return b.wordAt(last+2) != "INTERVAL"
+	case before == ',' && after == ')':
+		fn := b.top().function
+		return b.edits[fn] == nil && slices.Contains([]string{"DATE_ADD", "DATE_SUB", "ADDDATE", "SUBDATE"}, b.wordAt(fn))
 	}
+	return after == vt.PRECEDING || after == vt.FOLLOWING
+}
+
+// intervalText rewrites the string at a token, which belongs to the interval from first to last. After a plus or a
+// minus, that operator is repeated between the units.
+func (b *bridge) intervalText(at, first, last int) error {
+	t := b.tokens[at]
+	span, ok := schema.ParseSpan(t.val)
+	if !ok {
+		return b.errorf(t.pos(), "bad-interval", 1064, "%q is not an interval", clip(t.val)).
+			WithHint("write INTERVAL '3' MONTH, or INTERVAL '1 day 12 hours'")
+	}
+	parts, op := intervalParts(t.val, span), b.typeAt(first-1)
+	if !b.grammarTakesInterval(first, last) || len(parts) > 1 && op != '+' && op != '-' {
+		b.intervalValue(at, "'"+t.val+"')")
+		return nil
+	}
+	b.instead(at, "INTERVAL "+strings.Join(parts, " "+string(rune(op))+" INTERVAL "))
 	return nil
 }
 
-// intervalParts reads '1 year 2 months 3 days 04:05:06': at most months, days and a time, in MySQL's words. One number with its unit
-// keeps that unit. It returns nothing for what it cannot read.
-func intervalParts(text string) []string {
-	fields := strings.Fields(strings.ToUpper(text))
-	ago := len(fields) > 0 && fields[len(fields)-1] == "AGO"
-	if ago {
-		fields = fields[:len(fields)-1]
-	}
-	if len(fields) == 2 && !ago {
-		if n, err := strconv.ParseInt(fields[0], 10, 32); err == nil && isUnit(strings.TrimSuffix(fields[1], "S")) && !isCompound(fields[1]) {
-			return []string{strconv.FormatInt(n, 10) + " " + strings.TrimSuffix(fields[1], "S")}
+// intervalParts writes at most months, days and a time in MySQL's words. One number with its unit keeps that unit.
+func intervalParts(text string, s schema.Span) []string {
+	if fields := strings.Fields(strings.ToUpper(text)); len(fields) == 2 && isUnit(intervalUnit(fields[1])) {
+		if n, err := strconv.Atoi(fields[0]); err == nil {
+			return []string{strconv.Itoa(n) + " " + intervalUnit(fields[1])}
 		}
 	}
-	var sum span
-	const most = 16
-	for n := 0; len(fields) > 0; n++ {
-		if n == most {
-			return nil
-		}
-		if clock, ok := clockSpan(fields[0]); ok {
-			sum.micros += clock
-			fields = fields[1:]
-			continue
-		}
-		if len(fields) < 2 || !sum.add(fields[0], fields[1]) {
-			return nil
-		}
-		fields = fields[2:]
-	}
-	if ago {
-		sum = span{-sum.months, -sum.days, -sum.micros}
-	}
-	return sum.parts()
-}
 
-// span is an interval as calendars need it.
-type span struct{ months, days, micros int64 }
-
-// add adds a number of units, which may have a fraction where the unit has a fixed length.
-func (s *span) add(number, unit string) bool {
-	whole, fraction, _ := strings.Cut(number, ".")
-	n, err := strconv.ParseInt(whole, 10, 28)
-	if err != nil || len(fraction) > 6 {
-		return false
-	}
-	months := map[string]int64{"YEAR": 12, "YR": 12, "Y": 12, "QUARTER": 3, "MONTH": 1, "MON": 1}
-	days := map[string]int64{"WEEK": 7, "W": 7, "DAY": 1, "D": 1}
-	micros := map[string]int64{
-		"HOUR": 3_600_000_000, "HR": 3_600_000_000, "H": 3_600_000_000, "MINUTE": 60_000_000, "MIN": 60_000_000, "M": 60_000_000,
-		"SECOND": 1_000_000, "SEC": 1_000_000, "S": 1_000_000, "MILLISECOND": 1000, "MS": 1000, "MICROSECOND": 1, "US": 1,
-	}
-	one := unit
-	if len(unit) > 2 {
-		one = strings.TrimSuffix(unit, "S")
-	}
-	if fraction != "" {
-		parts, err := strconv.ParseInt((fraction + "000000")[:6], 10, 64)
-		size, ok := micros[one]
-		if err != nil || !ok {
-			return false
-		}
-		if strings.HasPrefix(whole, "-") {
-			parts = -parts
-		}
-		s.micros += parts * size / 1_000_000
-	}
-	s.months += n * months[one]
-	s.days += n * days[one]
-	s.micros += n * micros[one]
-	return months[one]+days[one]+micros[one] > 0
-}
-
-// clockSpan reads [-]hh:mm[:ss[.ffffff]].
-func clockSpan(s string) (micros int64, ok bool) {
-	rest, negative := strings.CutPrefix(s, "-")
-	parts := strings.Split(rest, ":")
-	if len(parts) != 2 && len(parts) != 3 {
-		return 0, false
-	}
-	var sum span
-	for i, unit := range []string{"HOUR", "MINUTE", "SECOND"}[:len(parts)] {
-		if strings.HasPrefix(parts[i], "-") || !sum.add(parts[i], unit) {
-			return 0, false
-		}
-	}
-	if negative {
-		return -sum.micros, true
-	}
-	return sum.micros, true
-}
-
-func (s *span) parts() []string {
 	var out []string
 	add := func(n int64, unit string) {
 		if n != 0 {
 			out = append(out, strconv.FormatInt(n, 10)+" "+unit)
 		}
 	}
-	add(s.months, "MONTH")
-	add(s.days, "DAY")
-	if s.micros%1_000_000 == 0 {
-		add(s.micros/1_000_000, "SECOND")
+	add(s.Months, "MONTH")
+	add(s.Days, "DAY")
+	if s.Micros%1_000_000 == 0 {
+		add(s.Micros/1_000_000, "SECOND")
 	} else {
-		add(s.micros, "MICROSECOND")
+		add(s.Micros, "MICROSECOND")
 	}
 	if len(out) == 0 {
 		return []string{"0 DAY"}

@@ -1,6 +1,7 @@
 package sqlparse
 
 import (
+	"strconv"
 	"strings"
 
 	vt "vitess.io/vitess/go/vt/sqlparser"
@@ -116,7 +117,11 @@ func (c *converter) special(e vt.Expr) Expr {
 	case *vt.CharExpr:
 		return &Call{Pos: c.name("char"), Name: "char", Args: c.exprs(n.Exprs)}
 	case *vt.CurTimeFuncExpr:
-		return &Call{Pos: c.name(n.Name.String()), Name: n.Name.Lowered()}
+		out := &Call{Pos: c.name(n.Name.String()), Name: n.Name.Lowered()}
+		if n.Fsp > 0 {
+			out.Args = c.optional(vt.NewIntLiteral(strconv.Itoa(n.Fsp)))
+		}
+		return out
 	case *vt.TimestampDiffExpr:
 		out := &Call{Pos: c.name("timestampdiff"), Name: "timestampdiff", Unit: strings.ToLower(n.Unit.ToString())}
 		out.Args = c.optional(n.Expr1, n.Expr2)

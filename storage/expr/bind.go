@@ -257,6 +257,8 @@ func castable(from, to schema.Type) bool {
 	}
 	temporal := func(t schema.Type) bool { return t.IsTemporal() }
 	switch {
+	case from.IsInterval() || to.IsInterval():
+		return to.Kind == schema.Varchar
 	case from.Kind == schema.Boolean && temporal(to), temporal(from) && to.Kind == schema.Boolean:
 		return false
 	case from.Kind == schema.Double && temporal(to):
@@ -267,6 +269,9 @@ func castable(from, to schema.Type) bool {
 
 // Unify casts expressions to their common type, as the branches of CASE are.
 func Unify(list []Expr) ([]Expr, schema.Type, error) {
+	if slices.ContainsFunc(list, isInterval) {
+		return unifyIntervals(list)
+	}
 	t := schema.TypeNull
 	decimals := slices.ContainsFunc(list, func(e Expr) bool { return e.Type().Kind == schema.Decimal })
 	for _, e := range list {

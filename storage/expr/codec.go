@@ -183,7 +183,7 @@ func (d *decoder) flag() bool { return d.byte() != 0 }
 func (d *decoder) typ() schema.Type {
 	t := schema.Type{Kind: schema.Kind(d.byte()), Precision: d.byte(), Scale: d.byte()}
 	decimalOK := t.Precision >= 1 && t.Precision <= 38 && t.Scale <= t.Precision
-	if t.Kind > schema.Binary || t.Kind == schema.Decimal != decimalOK || t.Kind != schema.Decimal && (t.Precision != 0 || t.Scale != 0) {
+	if t.Kind > schema.MonthInterval || t.Kind == schema.Decimal != decimalOK || t.Kind != schema.Decimal && (t.Precision != 0 || t.Scale != 0) {
 		d.fail("has an unknown type")
 		return schema.TypeNull
 	}

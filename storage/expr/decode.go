@@ -93,7 +93,7 @@ func fits(c *Call, t schema.Type) bool {
 	if (c.Name == "round" || c.Name == "truncate") && t.Kind == schema.Decimal && c.Typ.Kind == schema.Decimal {
 		return true // the digits may have become a constant since it was bound; each value is brought to the type's scale
 	}
-	if c.Name == "str_to_date" && c.Typ.Kind == schema.Timestamp && t.IsTemporal() {
+	if (c.Name == "str_to_date" || c.Name == "read date") && c.Typ.Kind == schema.Timestamp && t.IsTemporal() {
 		return true // likewise the format; the type was bound when it was not known yet
 	}
 	if c.Name == "unix_timestamp" && c.Typ == schema.TypeInt64 {

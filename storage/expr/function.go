@@ -66,7 +66,7 @@ func build() {
 	families := [][]*function{
 		compareFunctions(), arithmeticFunctions(), bitFunctions(), controlFunctions(), mathFunctions(), textFunctions(), textSearchFunctions(),
 		textPartFunctions(), textSetFunctions(), patternFunctions(), timePartFunctions(), timeFunctions(), timeTextFunctions(), timePatternFunctions(), hashFunctions(), jsonFunctions(),
-		subqueryFunctions(),
+		subqueryFunctions(), intervalFunctions(),
 	}
 	table.byName = map[string]*function{}
 	for _, family := range families {
@@ -100,6 +100,10 @@ func Functions() []Description {
 }
 
 func internal(name string) bool {
+	switch name {
+	case "elapsed", "interval_add", "interval_part", "write date", "read date", "is time":
+		return true
+	}
 	return name == "as_double" || name == "one row" || name == "year_month"
 }
 
@@ -117,7 +121,7 @@ func NewCall(name string, args ...Expr) (Expr, error) {
 		return nil, errs.New(errs.Meaning, "bad-arguments", "%s takes %s, not %d", strings.ToUpper(name), arity(f), len(args)).
 			WithHint("write %s", strings.Join(f.Signatures, " or "))
 	}
-	e, err := f.bind(f, args)
+	e, err := bindCall(f, args)
 	if err != nil {
 		return nil, placed(name, f, args, err)
 	}

@@ -88,6 +88,9 @@ func bindAdd(f *function, args []Expr) (Expr, error) {
 	if args[0].Type().Kind == schema.Null {
 		return args[0], nil // of no type yet, so that IF(c, date, NULL + INTERVAL 1 DAY) is a date
 	}
+	if args[0].Type().Kind == schema.Time && !u.dateOnly() {
+		return addToTime(f, args)
+	}
 	x, err := calendarOperand(args[0], u)
 	if err != nil {
 		return nil, err
@@ -100,6 +103,10 @@ func bindAdd(f *function, args []Expr) (Expr, error) {
 		if n, err = toNumber(n); err == nil {
 			n = cast(n, schema.DecimalType(18, 6))
 		}
+	case n.Type().IsText(): // MySQL rounds a number, but reads a text only up to its point
+		if n, err = NewCall("truncate", n); err == nil {
+			n, err = toInteger(n)
+		}
 	default:
 		n, err = toInteger(n)
 	}
@@ -111,6 +118,13 @@ func bindAdd(f *function, args []Expr) (Expr, error) {
 		t = schema.TypeDate
 	}
 	return &Call{Name: f.Name, Operands: []Expr{x, n, &Literal{schema.TextValue(u.name)}}, Typ: t}, nil
+}
+
+// addToTime binds a TIME plus or minus an interval, which is a TIME.
+func addToTime(f *function, args []Expr) (Expr, error) {
+	var b builder
+	sum := b.call(f.Name, b.check(toInterval(args[0])), args[1], args[2])
+	return b.result(b.call("sec_to_time", b.part("epoch", sum)))
 }
 
 // calendarOperand makes a DATE of a constant text that is one, when the unit lets it stay one.
@@ -293,6 +307,13 @@ func monthsBetween(a, b int64) int64 {
 }
 
 func bindTrunc(f *function, args []Expr) (Expr, error) {
+	var b builder
+	if last, _ := literalText(args[1]); strings.EqualFold(last, "isoweek") {
+		return NewCall(f.Name, textConst("week"), args[0])
+	} else if strings.EqualFold(last, "week") { // this order is BigQuery's, whose weeks begin on Sunday
+		day := textConst("day")
+		return b.result(b.call("date_sub", b.call(f.Name, day, args[0]), b.check(fieldOf("dow", args[0])), day))
+	}
 	if isUnitText(args[1]) && !isUnitText(args[0]) {
 		args = []Expr{args[1], args[0]}
 	}
@@ -345,6 +366,9 @@ func bindExtract(f *function, args []Expr) (Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	if isInterval(args[1]) || isDayCount(args[1]) {
+		return NewCall("interval_part", textConst(strings.ToLower(name)), args[1])
+	}
 	if e, err := fieldOf(strings.ToLower(name), args[1]); e != nil || err != nil {
 		return e, err
 	}
@@ -352,28 +376,33 @@ func bindExtract(f *function, args []Expr) (Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	switch {
-	case u.name == "millisecond":
-		return millisecond(args[1])
-	case u.fields == nil || u.name == "year_month":
-		return NewCall(u.name, args[1])
-	}
 	x := args[1]
-	if !x.Type().IsTemporal() {
-		if x, err = toTimestamp(x); err != nil {
-			return nil, err
-		}
+	if u.fields == nil && timePartOf(u.name) == nil || u.name == "year_month" || u.fields == nil && isDated(x) {
+		return NewCall(u.name, x)
 	}
-	return &Call{Name: f.Name, Operands: []Expr{&Literal{schema.TextValue(u.name)}, x}, Typ: schema.TypeInt64}, nil
+	if x.Type().IsTemporal() {
+		return &Call{Name: f.Name, Operands: []Expr{textConst(u.name), x}, Typ: schema.TypeInt64}, nil
+	}
+	return byTimeOrDate(x, func(x Expr, _ bool) (Expr, error) { return NewCall(f.Name, args[0], x) })
 }
 
 // extractFunc puts the fields side by side: DAY_MINUTE of the 7th, 10:30, is 71030.
 func extractFunc(c *Call, env *Env) (rowFunc, error) {
 	u, _ := parseUnit(c.Operands[0].(*Literal).Value.S)
 	z := newZone(env)
+	if u.fields == nil {
+		u.fields = []string{u.name}
+	}
 	return func(r *row) error {
-		wall := r.wall(1, z)
+		wall, sign := r.wall(1, z), int64(1)
 		k := clockOf(wall)
+		if r.typ(1).Kind == schema.Time { // it has a sign, no day, and any number of hours
+			if wall < 0 {
+				sign = -1
+			}
+			k = clock{}
+			k.setTime(sign * wall)
+		}
 		part := map[string]int{"day": k.day, "hour": k.hour, "minute": k.minute, "second": k.second}
 		n := int64(0)
 		for _, name := range u.fields {
@@ -383,7 +412,7 @@ func extractFunc(c *Call, env *Env) (rowFunc, error) {
 			}
 			n = n*100 + int64(part[name])
 		}
-		r.setI(n)
+		r.setI(sign * n)
 		return nil
 	}, nil
 }

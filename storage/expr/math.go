@@ -40,6 +40,7 @@ func mathFunctions() []*function {
 			bind: fixed(schema.TypeVarchar, "tii"), row: plain(convRow),
 		},
 		base("bin", 2), base("oct", 8),
+		divisorFunction("gcd", "The greatest common divisor."), divisorFunction("lcm", "The least common multiple."),
 		{
 			Function: Function{"width_bucket", "math", []string{"WIDTH_BUCKET(x, low, high, n)"}, "Which of n equal buckets from low to high x lies in, 0 below and n + 1 above them.", NullStrict, Immutable}, min: 4, max: 4,
 			bind: fixed(schema.TypeInt64, "dddi"), row: plain(widthBucketRow),
@@ -72,6 +73,9 @@ func doubleFunctions() []*function {
 		double1("asin", "The arc sine; NULL outside -1 to 1.", math.Asin), double1("acos", "The arc cosine; NULL outside -1 to 1.", math.Acos),
 		double1("cbrt", "The cube root.", math.Cbrt),
 		double1("sinh", "The hyperbolic sine.", math.Sinh), double1("cosh", "The hyperbolic cosine.", math.Cosh), double1("tanh", "The hyperbolic tangent.", math.Tanh),
+		double1("asinh", "The inverse hyperbolic sine.", math.Asinh),
+		double1("acosh", "The inverse hyperbolic cosine; NULL below 1.", math.Acosh),
+		double1("atanh", "The inverse hyperbolic tangent; NULL outside -1 to 1, at both an error.", math.Atanh),
 		double1("degrees", "Radians to degrees.", func(x float64) float64 { return x * (180 / math.Pi) }),
 		double1("radians", "Degrees to radians.", func(x float64) float64 { return x * (math.Pi / 180) }),
 	}

@@ -81,7 +81,10 @@ func (p *pattern) compile(text, mode string) error {
 	if flags != "" {
 		source = "(?" + flags + ")" + text
 	}
-	re, err := regexp.Compile(source)
+	re, err := regexp.Compile(source) // first as it was written, which an error quotes
+	if wide := withUnicodeClasses(source); err == nil && wide != source {
+		re, err = regexp.Compile(wide)
+	}
 	if err != nil {
 		e := errs.New(errs.Meaning, "bad-regexp", "the regular expression is not valid RE2: %v", err)
 		e.MySQL = 1139

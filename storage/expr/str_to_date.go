@@ -15,7 +15,11 @@ func bindStrToDate(f *function, args []Expr) (Expr, error) {
 	}
 	c := e.(*Call)
 	if l, ok := c.Operands[1].(*Literal); ok && !l.Value.Null {
-		switch hours, days := hasTime(l.Value.S), hasDate(l.Value.S); {
+		hours, days := hasTime(l.Value.S), hasSpec(l.Value.S, dateSpecs)
+		if f.Name == "read date" {
+			hours, days = hours || hasSpec(l.Value.S, "EgzOo"), days || hasSpec(l.Value.S, "Eq")
+		}
+		switch {
 		case !hours:
 			c.Typ = schema.TypeDate
 		case !days:
@@ -25,22 +29,10 @@ func bindStrToDate(f *function, args []Expr) (Expr, error) {
 	return c, nil
 }
 
-func hasDate(format string) bool {
-	for i := 0; i+1 < len(format); i++ {
-		if format[i] == '%' {
-			i++
-			if strings.IndexByte("MVUXYWabcjmvuxywdeD", format[i]) >= 0 {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 func strToDate(c *Call, env *Env) (rowFunc, error) {
 	z, to := newZone(env), c.Typ
 	return func(r *row) error {
-		d := dateReader{p: parser{s: string(r.text(0))}}
+		d := dateReader{p: parser{s: string(r.text(0))}, foreign: c.Name == "read date"}
 		if !d.read(string(r.text(1))) {
 			return nil
 		}
@@ -67,6 +59,7 @@ type dateReader struct {
 	weekday  int // 0 Sunday, -1 when not given
 	hasWeek  bool
 	hasDay   bool
+	foreign  bool // the format may have extraSpecs, and may leave out fields
 }
 
 func (d *dateReader) read(format string) bool {
@@ -100,6 +93,9 @@ func (d *dateReader) read(format string) bool {
 }
 
 func (d *dateReader) spec(s byte) bool {
+	if d.foreign && strings.IndexByte(extraSpecs, s) >= 0 {
+		return d.extra(s)
+	}
 	switch s {
 	case 'Y', 'y', 'm', 'c', 'd', 'e', 'D', 'j', 'M', 'b', 'W', 'a', 'w':
 		return d.date(s)
@@ -255,6 +251,9 @@ func (d *dateReader) finish() bool {
 	if !d.p.done() {
 		return false
 	}
+	if d.foreign {
+		d.complete()
+	}
 	if d.half {
 		if d.c.hour %= 12; d.pm {
 			d.c.hour += 12
@@ -274,18 +273,18 @@ func (d *dateReader) finish() bool {
 
 // byWeek finds the date of a weekday in a week of a year.
 func (d *dateReader) byWeek() bool {
-	year := d.c.year
-	if d.weekMode >= 2 {
+	year, ownYear := d.c.year, d.weekMode&2 != 0
+	if ownYear {
 		year = d.weekYear
 	}
-	if year == 0 || d.week == 0 && d.weekMode >= 2 {
+	if year == 0 || d.week == 0 && ownYear {
 		return false
 	}
 	sunday := d.weekMode == 0 || d.weekMode == 2
 	first := kernel.Days(year, 1, 1)
 	wd := weekday(first, sunday)
 	start := first - wd
-	if sunday && wd != 0 || !sunday && wd >= 4 {
+	if wd >= 4 || wd != 0 && (sunday || d.weekMode == firstMondayWeeks) {
 		start += 7
 	}
 	at := int64(d.weekday)

@@ -25,7 +25,7 @@ func textFunctions() []*function {
 	return []*function{
 		text("concat", "a, b, ...", "The texts one after the other.", 1, -1, v, "t", concatRow),
 		custom(text("concat_ws", "separator, a, b, ...", "The texts that are not NULL, separated; NULL only when the separator is.", 2, -1, v, "t", concatWSRow)),
-		text("length", "text", "The number of bytes.", 1, 1, n, "t", func(r *row) error { r.setI(int64(len(r.text(0)))); return nil }, "octet_length"),
+		text("length", "text", "The number of bytes.", 1, 1, n, "t", func(r *row) error { r.setI(int64(len(r.text(0)))); return nil }, "octet_length", "strlen"),
 		text("bit_length", "text", "The number of bits.", 1, 1, n, "t", func(r *row) error { r.setI(int64(8 * len(r.text(0)))); return nil }),
 		text("char_length", "text", "The number of characters.", 1, 1, n, "t", func(r *row) error { r.setI(int64(utf8.RuneCount(r.text(0)))); return nil }, "character_length", "len"),
 		text("upper", "text", "In upper case.", 1, 1, v, "t", caseRow(unicode.ToUpper), "ucase"),
@@ -242,7 +242,8 @@ func padRow(left bool) rowFunc {
 			r.setBytes(s[:charOffset(s, n)])
 			return nil
 		case len(pad) == 0:
-			return nil // MySQL: nothing to fill with
+			r.setText("") // as MySQL 8 does with nothing to fill with
+			return nil
 		case n > MaxTextBytes:
 			return errTooLong
 		}

@@ -4,15 +4,20 @@ import (
 	"bytes"
 	"encoding/hex"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 func textSearchFunctions() []*function {
 	v, n := schema.TypeVarchar, schema.TypeInt64
 	custom := func(f *function) *function { f.NullRule = NullCustom; return f }
+	field := custom(text("field", "x, a, b, ...",
+		"The position of x among a, b, ..., 0 when there is none or it is NULL.", 2, -1, n, "t", fieldRow))
+	field.bind = bindField
 	return []*function{
 		text("instr", "text, find", "The position of the first occurrence, 0 when there is none.", 2, 2, n, "t", func(r *row) error { return r.locate(r.text(0), r.text(1), 1) }, "strpos"),
 		text("locate", "find, text, from", "The position of the first occurrence at or after a position, 0 when there is none.", 2, 3, n, "tti", locateRow, "position", "charindex"),
@@ -21,11 +26,17 @@ func textSearchFunctions() []*function {
 		{Function: Function{"hex", "text", []string{"HEX(text)", "HEX(n)"}, "The bytes, or the integer, in hexadecimal.", NullStrict, Immutable}, min: 1, max: 1, bind: bindHex, row: plain(hexRow)},
 		text("unhex", "text", "The bytes that hexadecimal digits stand for; NULL when they are none.", 1, 1, v, "t", unhexRow),
 		custom(text("char", "n, ...", "The bytes with the given codes; NULL arguments are skipped.", 1, -1, v, "i", charRow)),
-		custom(text("field", "text, a, b, ...", "The position of text among a, b, ..., 0 when there is none or it is NULL.", 2, -1, n, "t", fieldRow)),
+		field,
 		custom(text("elt", "n, a, b, ...", "The nth of a, b, ...; NULL when there is none.", 2, -1, v, "it", eltRow)),
 		text("find_in_set", "text, list", "The position of text in a comma-separated list, 0 when there is none.", 2, 2, n, "t", findInSetRow),
 		text("substring_index", "text, delimiter, count", "What stands before the nth delimiter, or after the nth from the end when negative.", 3, 3, v, "tti", substringIndexRow),
-		{Function: Function{"format", "text", []string{"FORMAT(x, digits)"}, "The number with thousands separated by commas.", NullStrict, Immutable}, min: 2, max: 3, bind: bindFormat, row: plain(formatRow)},
+		{
+			Function: Function{
+				"format", "text", []string{"FORMAT(x, digits)", "FORMAT(x, digits, locale)", "FORMAT(date, pattern)"},
+				"The number with its thousands separated, or the date by a pattern such as yyyy-MM-dd.", NullStrict, Immutable,
+			},
+			min: 2, max: 3, bind: bindFormat, row: plain(formatRow),
+		},
 		{Function: Function{"to_base64", "text", []string{"TO_BASE64(text)"}, "The bytes in base 64, in lines of 76.", NullStrict, Immutable}, min: 1, max: 1, bind: fixed(v, "t"), row: plain(toBase64Row)},
 		{Function: Function{"from_base64", "text", []string{"FROM_BASE64(text)"}, "The bytes that base 64 stands for; NULL when it is none.", NullStrict, Immutable}, min: 1, max: 1, bind: fixed(v, "t"), row: plain(fromBase64Row)},
 	}
@@ -125,6 +136,28 @@ func charRow(r *row) error {
 	return nil
 }
 
+// bindField compares as text unless there is a number, and as DOUBLE where numbers and other types meet.
+func bindField(f *function, args []Expr) (Expr, error) {
+	numbers, others := false, false
+	for _, a := range args {
+		t := a.Type()
+		numbers = numbers || t.IsNumeric()
+		others = others || t.Class() == schema.ClassBytes || t.IsTemporal()
+	}
+	if !numbers {
+		return fixed(schema.TypeInt64, "t")(f, args)
+	}
+
+	var b builder
+	values, places := make([]Expr, len(args)), make([]Expr, len(args))
+	for i, a := range args {
+		if values[i], places[i] = a, intConst(int64(i)); others {
+			values[i] = b.check(toDouble(a))
+		}
+	}
+	return b.result(b.check(NewSimpleCase(values[0], values[1:], places[1:], places[0])))
+}
+
 func fieldRow(r *row) error {
 	r.setI(0)
 	if r.null(0) {
@@ -207,6 +240,16 @@ func cutAt(s, sep []byte, n int64) []byte {
 }
 
 func bindFormat(f *function, args []Expr) (Expr, error) {
+	if pattern, err := literalText(args[1]); err == nil && !isNumber(pattern) {
+		// SQL Server's patterns agree with Java's, but one letter names a whole format there.
+		if args[0].Type().IsTemporal() && len(args) == 2 && len(pattern) > 1 {
+			return javaPatterns.bindWrite(f, args)
+		}
+		return nil, misfit(args[1], "a number of digits")
+	}
+	if s, err := literalText(args[0]); err == nil && strings.ContainsAny(s, "%{") {
+		return nil, errs.As(misfit(args[0], "a number")).WithHint("write CONCAT('text', FORMAT(x, digits))")
+	}
 	x, err := toNumber(args[0])
 	if err != nil {
 		return nil, err
@@ -215,10 +258,24 @@ func bindFormat(f *function, args []Expr) (Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Call{Name: f.Name, Operands: []Expr{x, d}, Typ: schema.TypeVarchar}, nil
+	operands := []Expr{x, d}
+	if len(args) == 3 {
+		locale, err := NewCall("ifnull", cast(args[2], schema.TypeVarchar), textConst("en_US"))
+		if err != nil {
+			return nil, err
+		}
+		operands = append(operands, locale)
+	}
+	return &Call{Name: f.Name, Operands: operands, Typ: schema.TypeVarchar}, nil
 }
 
-func formatRow(r *row) error {
+func formatRow(r *row) (err error) {
+	style := numberStyles[0]
+	if len(r.in) == 3 {
+		if style, err = styleOf(string(r.text(2))); err != nil {
+			return err
+		}
+	}
 	d := int(max(0, min(r.i64(1), maxScale)))
 	var digits []byte
 	if r.typ(0).Kind == schema.Double {
@@ -226,7 +283,7 @@ func formatRow(r *row) error {
 	} else {
 		digits = fixedDigits(r.wide(0), int(r.typ(0).Scale), d)
 	}
-	r.extend(func(dst []byte) []byte { return appendThousands(dst, digits) })
+	r.extend(func(dst []byte) []byte { return style.append(dst, digits) })
 	return nil
 }
 
@@ -244,21 +301,4 @@ func fixedDigits(w decimal.Int128, scale, d int) []byte {
 		out = append(out, '0')
 	}
 	return out
-}
-
-func appendThousands(dst, digits []byte) []byte {
-	if digits[0] == '-' {
-		dst, digits = append(dst, '-'), digits[1:]
-	}
-	whole := bytes.IndexByte(digits, '.')
-	if whole < 0 {
-		whole = len(digits)
-	}
-	for i, c := range digits[:whole] {
-		if i > 0 && (whole-i)%3 == 0 {
-			dst = append(dst, ',')
-		}
-		dst = append(dst, c)
-	}
-	return append(dst, digits[whole:]...)
 }

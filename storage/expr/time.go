@@ -1,6 +1,7 @@
 package expr
 
 import (
+	"math"
 	"strings"
 
 	"github.com/assaydb/assay/storage/decimal"
@@ -35,14 +36,14 @@ func timeFunctions() []*function {
 		temporal("timediff", "a, b", "a - b as a TIME.", 2, 2, bindTimeDiff, func(r *row, z *zone) { r.setI(clampTime(r.wall(0, z) - r.wall(1, z))) }),
 		temporal("from_days", "n", "The date n days after year 0.", 1, 1, fixed(d, "i"), func(r *row, _ *zone) { r.setDay(r.i64(0) - daysToEpoch) }),
 		temporal("makedate", "year, day", "The nth day of a year; NULL when n < 1.", 2, 2, fixed(d, "i"), makeDateRow),
-		temporal("maketime", "hour, minute, second", "A TIME from its parts.", 3, 3, fixed(tm, "iid"), makeTimeRow),
+		temporal("maketime", "hour, minute, second", "A TIME from its parts.", 3, 3, fixed(tm, "iid"), makeTimeRow, "make_time"),
 		temporal("to_seconds", "date", "Seconds since year 0.", 1, 1, bindDayPart, func(r *row, z *zone) {
 			w := r.wall(0, z)
 			r.setI((schema.DayOf(w)+daysToEpoch)*86_400 + (w-schema.DayOf(w)*microsPerDay)/microsPerSecond)
 		}),
 		temporal("time_to_sec", "time", "The seconds of a TIME.", 1, 1, fixed(n, "M"), func(r *row, _ *zone) { r.setI(r.i64(0) / microsPerSecond) }),
-		temporal("sec_to_time", "n", "A TIME of n seconds.", 1, 1, fixed(tm, "i"), func(r *row, _ *zone) { r.setI(clampTime(clampSeconds(r.i64(0)) * microsPerSecond)) }),
-		temporal("unix_timestamp", "date", "Seconds since 1970 UTC, of the query's time without argument.", 0, 1, bindUnix, unixRow, "to_unixtime", "epoch"),
+		temporal("sec_to_time", "n", "A TIME of n seconds.", 1, 1, bindSecToTime, secToTimeRow),
+		temporal("unix_timestamp", "date", "Seconds since 1970 UTC, of the query's time without argument.", 0, 1, bindUnix, unixRow, "to_unixtime"),
 		temporal("from_unixtime", "n, format", "The timestamp n seconds after 1970 UTC; NULL when negative.", 1, 2, bindFromUnix, fromUnixRow),
 		temporal("convert_tz", "timestamp, from, to", "Moves a wall clock from one time zone to another; NULL for unknown zones.", 3, 3, fixed(ts, "Ttt"), nil),
 		temporal("date_trunc", "unit, x", "The beginning of the unit that x lies in; DATE_TRUNC(x, unit) is read, too.", 2, 2, bindTrunc, nil, "timestamp_trunc", "datetime_trunc"),
@@ -50,20 +51,26 @@ func timeFunctions() []*function {
 		temporal("timestampdiff", "unit, a, b", "Whole units from a to b; a unit in quotes is read, too.", 3, 3, bindDiff, nil),
 		temporal("date_diff", "unit, a, b", "Whole units from a to b. DATE_DIFF(b, a, unit) counts how often a unit begins from a to b.", 3, 3, bindDateDiff, nil, "datetime_diff"),
 		temporal("timestamp_diff", "b, a, unit", "Whole units from a to b.", 3, 3, func(_ *function, a []Expr) (Expr, error) { return NewCall("timestampdiff", a[2], a[1], a[0]) }, nil),
-		temporal("parse_timestamp", "format, text", "Reads a timestamp by the specifiers of C; NULL when the text does not fit.", 2, 2, bindParseTimestamp, nil, "parse_datetime"),
+		temporal("is time", "text", "Whether a text is a time without a date.", 1, 1, fixed(schema.TypeBoolean, "t"),
+			func(r *row, _ *zone) { r.setBool(readsAsTime(string(r.text(0)))) }),
+		temporal("make_timestamp", "year, month, day, hour, minute, second",
+			"The timestamp of its fields; NULL when there is none.", 6, 6, fixed(ts, "iiiiid"), makeTimestampRow),
 		temporal("to_timestamp", "text, pattern", "Reads a timestamp by a pattern such as DD.MM.YYYY HH24:MI, or as usual without one; a number is seconds since 1970.", 1, 2, bindToTimestamp, nil),
 		temporal("date_bin", "length, x, origin", "The beginning of the bin that x lies in, when time is cut into bins such as '15 minutes' from an origin, a Monday, on.", 2, 3, bindBin, nil, "time_bucket"),
 		temporal("date_part", "part, x", "A part of a date: those of EXTRACT, dow, isodow, doy, isoyear, epoch and others; weeks are those of ISO 8601.", 2, 2, bindDatePart, nil, "datepart"),
 		temporal("isodow", "date", "The day of the week by ISO 8601, 1 (Monday) to 7.", 1, 1, func(_ *function, a []Expr) (Expr, error) { return fieldOf("isodow", a[0]) }, nil, "day_of_week", "dow"),
-		temporal("make_date", "year, month, day", "The date of a year, a month and a day; NULL when there is none.", 3, 3, fixed(d, "i"), makeDateParts),
+		temporal("make_date", "year, month, day", "The date of a year, a month and a day; NULL when there is none.", 3, 3, fixed(d, "i"), makeDateParts,
+			"datefromparts", "date_from_parts"),
 		temporal("add_months", "x, n", "x plus n months, kept to the end of the month.", 2, 2, func(_ *function, a []Expr) (Expr, error) {
 			return NewCall("date_add", a[0], a[1], &Literal{schema.TextValue("month")})
 		}, nil),
 		temporal("date_add", "x, n, unit", "x plus an interval: DATE_ADD(x, INTERVAL n unit).", 3, 3, bindAdd, nil, "adddate"),
 		temporal("date_sub", "x, n, unit", "x minus an interval: DATE_SUB(x, INTERVAL n unit).", 3, 3, bindAdd, nil, "subdate"),
 		temporal("timestampadd", "unit, n, x", "x plus n units.", 3, 3, func(_ *function, a []Expr) (Expr, error) { return NewCall("date_add", a[2], a[1], a[0]) }, nil, "dateadd"),
-		temporal("period_add", "yyyymm, n", "The month n months later.", 2, 2, fixed(n, "i"), func(r *row, _ *zone) { r.setI(periodOf(monthOf(r.i64(0)) + r.i64(1))) }),
-		temporal("period_diff", "yyyymm, yyyymm", "Months between two months.", 2, 2, fixed(n, "i"), func(r *row, _ *zone) { r.setI(monthOf(r.i64(0)) - monthOf(r.i64(1))) }),
+		withRow(plain(periodAddRow), temporal("period_add", "yyyymm, n", "The month n months later.", 2, 2,
+			fixed(n, "i"), nil)),
+		withRow(plain(periodDiffRow), temporal("period_diff", "yyyymm, yyyymm", "Months between two months.", 2, 2,
+			fixed(n, "i"), nil)),
 	}
 	for _, f := range out {
 		if row := zonedRow(f.Name); row != nil {
@@ -108,16 +115,17 @@ func clampTime(us int64) int64 { return max(-maxTime, min(maxTime, us)) }
 
 func clampSeconds(s int64) int64 { return max(-1e9, min(1e9, s)) }
 
-func bindTimeDiff(f *function, args []Expr) (Expr, error) {
-	a, b := timeOrTimestamp(args[0]), timeOrTimestamp(args[1])
-	if a != b {
-		return &Literal{schema.NullValue(schema.TypeTime)}, nil
+func bindSecToTime(f *function, args []Expr) (Expr, error) {
+	if args[0].Type().IsInteger() {
+		return fixed(schema.TypeTime, "i")(f, args)
 	}
-	letters := "T"
-	if a == schema.Time {
-		letters = "M"
+	return fixed(schema.TypeTime, "d")(f, args) // a DOUBLE holds every TIME to the microsecond
+}
+
+func secToTimeRow(r *row, _ *zone) {
+	if s := toFloat(r.value(0)); !math.IsNaN(s) {
+		r.setI(clampTime(int64(math.Round(max(-1e9, min(1e9, s)) * 1e6))))
 	}
-	return fixed(schema.TypeTime, letters)(f, args)
 }
 
 func makeDateRow(r *row, _ *zone) {
@@ -144,12 +152,31 @@ func makeTimeRow(r *row, _ *zone) {
 	r.setI(clampTime(us))
 }
 
-func monthOf(period int64) int64 {
-	y, m := period/100, period%100
-	if y < 100 {
-		y = int64(fullYear(int(max(0, y))))
+func periodAddRow(r *row) error {
+	month, err := monthOf(r.i64(0))
+	r.setI(periodOf(month + r.i64(1)))
+	return err
+}
+
+func periodDiffRow(r *row) error {
+	a, err := monthOf(r.i64(0))
+	if err != nil {
+		return err
 	}
-	return y*12 + m - 1
+	b, err := monthOf(r.i64(1))
+	r.setI(a - b)
+	return err
+}
+
+func monthOf(period int64) (int64, error) {
+	y, m := period/100, period%100
+	if m < 1 || m > 12 {
+		return 0, wrongArgument("a period must be YYYYMM or YYMM with a month from 1 to 12")
+	}
+	if y < 100 {
+		y = int64(fullYear(int(y)))
+	}
+	return y*12 + m - 1, nil
 }
 
 func periodOf(month int64) int64 { return month/12*100 + month%12 + 1 }
@@ -157,7 +184,8 @@ func periodOf(month int64) int64 { return month/12*100 + month%12 + 1 }
 // bindUnix types the result by what is known of the fraction: a constant without one gives BIGINT, a TIMESTAMP DECIMAL(18,6).
 func bindUnix(f *function, args []Expr) (Expr, error) {
 	if len(args) == 0 {
-		return &Call{Name: f.Name, Typ: schema.TypeInt64}, nil
+		now, err := NewCall("now")
+		return &Call{Name: f.Name, Operands: []Expr{now}, Typ: schema.TypeInt64}, err
 	}
 	e := args[0]
 	t := schema.DecimalType(18, 6)
@@ -202,6 +230,9 @@ func bindFromUnix(f *function, args []Expr) (Expr, error) {
 	}
 	e := Expr(&Call{Name: f.Name, Operands: []Expr{n}, Typ: schema.TypeTimestamp})
 	if len(args) == 2 {
+		if name, err := literalText(args[1]); err == nil && loadZone(name) != nil { // as in Trino
+			return nil, errs.As(misfit(args[1], "a format")).WithHint("write FROM_UNIXTIME(n) AT TIME ZONE '%s'", name)
+		}
 		return NewCall("date_format", e, args[1])
 	}
 	return e, nil
@@ -238,9 +269,9 @@ func nowFunctions() []*function {
 	today := func(now int64, z *zone) int64 { return schema.DayOf(z.wall(now)) }
 	return []*function{
 		entry("now", "The query's time, whole seconds unless more digits are asked for.", schema.TypeTimestamp, func(now int64, _ *zone) int64 { return now },
-			"current_timestamp", "localtime", "localtimestamp", "sysdate"),
+			"current_timestamp", "localtime", "localtimestamp", "sysdate", "getdate", "current_datetime"),
 		entry("utc_timestamp", "The query's time on a UTC clock.", schema.TypeTimestamp, func(now int64, z *zone) int64 { return z.instant(now) }),
-		entry("curdate", "The date of the query.", schema.TypeDate, today, "current_date"),
+		entry("curdate", "The date of the query.", schema.TypeDate, today, "current_date", "today"),
 		entry("utc_date", "The date of the query in UTC.", schema.TypeDate, func(now int64, _ *zone) int64 { return schema.DayOf(now) }),
 		entry("curtime", "The time of day of the query.", schema.TypeTime, func(now int64, z *zone) int64 { return z.wall(now) - today(now, z)*microsPerDay }, "current_time"),
 		entry("utc_time", "The time of day of the query in UTC.", schema.TypeTime, func(now int64, _ *zone) int64 { return now - schema.DayOf(now)*microsPerDay }),

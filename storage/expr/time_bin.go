@@ -1,8 +1,6 @@
 package expr
 
 import (
-	"strings"
-
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
@@ -14,38 +12,6 @@ var (
 	firstMonth  = kernel.Days(2000, 1, 1)
 )
 
-// strideWords are the short names of units that people write in intervals.
-var strideWords = map[string]string{"min": "minute", "sec": "second", "hr": "hour", "h": "hour", "m": "minute", "s": "second", "d": "day", "w": "week", "mon": "month", "y": "year", "yr": "year", "ms": "millisecond", "us": "microsecond"}
-
-// parseStride reads a span such as '15 minutes' or '1 hour 30 minutes'.
-func parseStride(s string) (interval, bool) {
-	p := parser{s: strings.ToLower(strings.TrimSpace(s))}
-	out := interval{}
-	for found := false; ; found = true {
-		if p.blanks().done() {
-			return out, found
-		}
-		n, digits := p.number(9)
-		start := p.blanks().i
-		for c := p.peek(); c >= 'a' && c <= 'z'; c = p.peek() {
-			p.i++
-		}
-		word := p.s[start:p.i]
-		if long, ok := strideWords[strings.TrimSuffix(word, "s")]; ok {
-			word = long
-		} else if long, ok := strideWords[word]; ok {
-			word = long
-		}
-		u, ok := parseUnit(word)
-		if digits == 0 || !ok || u.fields != nil {
-			return out, false
-		}
-		out.months += int64(n) * u.one.months
-		out.days += int64(n) * u.one.days
-		out.micros += int64(n) * u.one.micros
-	}
-}
-
 // bins cuts time into stretches of one length.
 type bins struct {
 	months, micros int64
@@ -56,9 +22,9 @@ func newBins(e Expr) (bins, error) {
 	if err != nil {
 		return bins{}, err
 	}
-	iv, ok := parseStride(s)
-	b := bins{iv.months, iv.days*microsPerDay + iv.micros}
-	if !ok || (b.months == 0) == (b.micros == 0) {
+	iv, ok := schema.ParseSpan(s)
+	b := bins{iv.Months, iv.Days*microsPerDay + iv.Micros}
+	if !ok || b.months < 0 || b.micros < 0 || (b.months == 0) == (b.micros == 0) {
 		err := errs.New(errs.Meaning, "bad-unit", "%q is no length that time can be cut into", shortened(s))
 		err.MySQL = mysqlWrongArgument
 		return b, err.WithHint("write a text such as '15 minutes', '1 week' or '3 months'")

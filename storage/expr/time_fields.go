@@ -9,14 +9,13 @@ import (
 
 // fieldOf builds the parts of a date that other engines have beside MySQL's units; nil when there is none of the name.
 func fieldOf(name string, x Expr) (Expr, error) {
-	whole := func(n int64) Expr { return &Literal{schema.IntValue(schema.TypeInt64, n)} }
 	number := func(f string, args ...Expr) func(op string, n int64) (Expr, error) {
 		return func(op string, n int64) (Expr, error) {
 			e, err := NewCall(f, args...)
 			if err != nil || op == "" {
 				return e, err
 			}
-			return NewCall(op, e, whole(n))
+			return NewCall(op, e, intConst(n))
 		}
 	}
 	switch name {
@@ -26,14 +25,18 @@ func fieldOf(name string, x Expr) (Expr, error) {
 		return number("weekday", x)("+", 1)
 	case "doy", "dayofyear", "day_of_year":
 		return number("dayofyear", x)("", 0)
-	case "isoweek", "weekofyear":
+	case "isoweek", "weekofyear", "week_of_year":
 		return number("weekofyear", x)("", 0)
 	case "isoyear", "year_of_week", "yow":
-		return number("yearweek", x, whole(3))("div", 100)
+		return number("yearweek", x, intConst(3))("div", 100)
 	case "yearweek":
-		return number("yearweek", x, whole(3))("", 0)
-	case "epoch":
-		return number("unix_timestamp", x)("", 0)
+		return number("yearweek", x, intConst(3))("", 0)
+	case "epoch", "date", "time", "day_of_month":
+		return NewCall(name, x)
+	case "millisecond", "milliseconds": // with the seconds, as in Postgres
+		return number("extract", textConst("second_microsecond"), x)("div", 1000)
+	case "microseconds":
+		return NewCall("extract", textConst("second_microsecond"), x)
 	case "decade":
 		return number("year", x)("div", 10)
 	case "century", "millennium":
@@ -45,7 +48,7 @@ func fieldOf(name string, x Expr) (Expr, error) {
 		if name == "millennium" {
 			n = 1000
 		}
-		full, err := number("div", year, whole(n))("+", 1)
+		full, err := number("div", year, intConst(n))("+", 1)
 		return full, err
 	}
 	return nil, nil
@@ -58,11 +61,11 @@ func bindDatePart(f *function, args []Expr) (Expr, error) {
 		return nil, err
 	}
 	name = strings.ToLower(strings.TrimSpace(name))
-	if name == "week" || name == "weeks" {
+	switch name {
+	case "week", "weeks":
 		name = "isoweek"
-	}
-	if e, err := fieldOf(name, args[1]); e != nil || err != nil {
-		return e, err
+	case "microsecond":
+		name = "microseconds"
 	}
 	return NewCall("extract", &Literal{schema.TextValue(name)}, args[1])
 }
@@ -83,11 +86,14 @@ func badUnit(s string) error {
 		WithHint("use MICROSECOND, SECOND, MINUTE, HOUR, DAY, WEEK, MONTH, QUARTER, YEAR or a pair such as DAY_HOUR")
 }
 
-// millisecond is the part of a second in thousandths.
-func millisecond(x Expr) (Expr, error) {
-	us, err := NewCall("microsecond", x)
-	if err != nil {
-		return nil, err
+func makeTimestampRow(r *row, z *zone) {
+	for i := range 5 {
+		if r.i64(i) < 0 || r.i64(i) > 9999 {
+			return
+		}
 	}
-	return NewCall("div", us, &Literal{schema.IntValue(schema.TypeInt64, 1000)})
+	c := clock{year: int(r.i64(0)), month: int(r.i64(1)), day: int(r.i64(2)), hour: int(r.i64(3)), minute: int(r.i64(4))}
+	if s := r.f64(5); c.valid() && s >= 0 && s < 60 {
+		r.setWall(c.wall()+int64(s*1e6+0.5), z)
+	}
 }

@@ -82,11 +82,3 @@ func bindToTimestamp(_ *function, args []Expr) (Expr, error) {
 	}
 	return NewCall("from_unixtime", args[0])
 }
-
-func bindParseTimestamp(_ *function, args []Expr) (Expr, error) {
-	x, err := NewCall("strptime", args[1], args[0])
-	if err != nil {
-		return nil, err
-	}
-	return NewCall("timestamp", x)
-}

@@ -7,31 +7,67 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// timePatternFunctions are other engines' ways to write and read dates. Their patterns are turned into MySQL's when they are bound,
-// so they must be constants.
-func timePatternFunctions() []*function {
-	entry := func(name, args, doc, into string, translate func(pattern string, read bool) (string, error), aliases ...string) *function {
-		bind := func(f *function, a []Expr) (Expr, error) {
-			if isSpecifiers(a[0]) && !isSpecifiers(a[1]) {
-				a = []Expr{a[1], a[0]} // as SQLite and BigQuery have it
+// The patterns of other engines must be constants. Binding translates them into MySQL's specifiers and these further
+// ones, which only the internal functions "write date" and "read date" know:
+//
+//	%K  week from the first Monday    %N  weekday, Monday is 1    %J  weekday, Sunday is 1
+//	%Q  quarter                       %C  century                 %E  seconds since 1970
+//	%g  milliseconds                  %q  year of two digits, 69 is 1969
+//	%z  offset as +hh[:mm]            %O  as +hhmm                %o  as +hh:mm
+//	%- %_ %^ %~  the next specifier without zeros, with blanks for them, in upper case, in lower case
+const (
+	modifierSpecs = "-_^~"
+	extraSpecs    = "KNJQCEgqzOo" + modifierSpecs
+	dateSpecs     = "MVUXYWabcjmvuxywdeD"
+	timeSpecs     = "fHhIiklprSsT"
+)
+
+// hasSpec reports whether a format has one of the specifiers.
+func hasSpec(format, specs string) bool {
+	for i := 0; i+1 < len(format); i++ {
+		if format[i] == '%' {
+			if i++; strings.IndexByte(specs, format[i]) >= 0 {
+				return true
 			}
-			pattern, err := literalText(a[1])
-			if err != nil {
-				return nil, err
-			}
-			if pattern, err = translate(pattern, into == "str_to_date"); err != nil {
-				return nil, err
-			}
-			return NewCall(into, a[0], &Literal{schema.TextValue(pattern)})
 		}
-		return &function{Function: Function{name, "time", []string{upperSignature(name, args)}, doc, NullStrict, Stable}, aliases: aliases, min: 2, max: 2, bind: bind}
 	}
+	return false
+}
+
+func timePatternFunctions() []*function {
+	write := func(name, doc string, d *patternDialect, aliases ...string) *function {
+		return temporal(name, "date, pattern", "The date written by "+doc, 2, 2, d.bindWrite, nil, aliases...)
+	}
+	read := func(name, doc string, d *patternDialect, aliases ...string) *function {
+		doc = "Reads a date by " + doc + "; a missing month or day is 1; NULL when the text does not fit."
+		return temporal(name, "text, pattern", doc, 2, 2, d.bindRead, nil, aliases...)
+	}
+	toDate := read("to_date", "a pattern such as DD.MM.YYYY, or as usual without one", templatePatterns)
+	toDate.min = 1
+	const either = " by a pattern of Java such as yyyy-MM-dd HH:mm, or by the specifiers of C, which may stand first."
 	return []*function{
-		entry("strftime", "date, format", "The date written by the specifiers of C, such as %Y-%m-%d %H:%M.", "date_format", fromStrftime),
-		entry("strptime", "text, format", "Reads a date by the specifiers of C; NULL when the text does not fit.", "str_to_date", fromStrftime, "try_strptime", "parse_date"),
-		entry("to_char", "date, pattern", "The date written by a pattern such as YYYY-MM-DD HH24:MI:SS; names are not padded.", "date_format", fromTemplate),
-		entry("to_date", "text, pattern", "Reads a date by a pattern such as DD.MM.YYYY; NULL when the text does not fit.", "str_to_date", fromTemplate),
+		write("strftime", "the specifiers of C, such as %Y-%m-%d %H:%M.", cPatterns,
+			"format_date", "format_time", "format_timestamp"),
+		write("to_char", "a pattern such as YYYY-MM-DD HH24:MI:SS; names are not padded.", templatePatterns),
+		write("formatdatetime", "the specifiers of ClickHouse, such as %F %R.", clickHousePatterns),
+		read("strptime", "the specifiers of C", cPatterns, "try_strptime", "parse_date", "parse_time"),
+		read("date_parse", "MySQL's specifiers", mysqlPatterns),
+		toDate,
+		temporal("format_datetime", "date, pattern", "The date written"+either, 2, 2,
+			func(f *function, a []Expr) (Expr, error) { return javaOrC(a).bindWrite(f, a) }, nil),
+		temporal("parse_datetime", "text, pattern", "Reads a timestamp"+either, 2, 2, bindParseTimestamp, nil,
+			"parse_timestamp"),
+		withRow(writeDateFunc, temporal("write date", "date, format", "Writes a date.", 2, 2, bindDateFormat, nil)),
+		withRow(strToDate, temporal("read date", "text, format", "Reads a date.", 2, 2, bindStrToDate, nil)),
 	}
+}
+
+// javaOrC tells Athena's FORMAT_DATETIME and PARSE_DATETIME from BigQuery's.
+func javaOrC(args []Expr) *patternDialect {
+	if isSpecifiers(args[0]) || isSpecifiers(args[1]) {
+		return cPatterns
+	}
+	return javaPatterns
 }
 
 func isSpecifiers(e Expr) bool {
@@ -39,108 +75,94 @@ func isSpecifiers(e Expr) bool {
 	return err == nil && strings.Contains(text, "%")
 }
 
-// strftimeSpecs maps C's specifiers to MySQL's where the letters differ or one stands for several.
-var strftimeSpecs = map[string]string{
-	"M": "%i", "B": "%M", "A": "%W", "I": "%h", "W": "%u", "V": "%v", "G": "%x", "F": "%Y-%m-%d", "D": "%m/%d/%y", "R": "%H:%i", "n": "\n", "t": "\t",
-	"-d": "%e", "-m": "%c", "-H": "%k", "-I": "%l", "Y": "%Y", "y": "%y", "m": "%m", "d": "%d", "e": "%e", "b": "%b", "h": "%b", "a": "%a", "w": "%w", "j": "%j",
-	"H": "%H", "S": "%S", "f": "%f", "p": "%p", "T": "%T", "U": "%U", "%": "%%",
-}
-
-func fromStrftime(pattern string, _ bool) (string, error) {
-	var b strings.Builder
-	for rest := pattern; rest != ""; {
-		if rest[0] != '%' || len(rest) == 1 {
-			b.WriteByte(rest[0])
-			rest = rest[1:]
-			continue
-		}
-		n := 2
-		if rest[1] == '-' && len(rest) > 2 {
-			n = 3
-		}
-		spec, ok := strftimeSpecs[rest[1:n]]
-		if !ok {
-			return "", badPattern(pattern, rest[:n], "DATE_FORMAT takes MySQL's specifiers")
-		}
-		b.WriteString(spec)
-		rest = rest[n:]
+func bindParseTimestamp(f *function, args []Expr) (Expr, error) {
+	x, err := javaOrC(args).bindRead(f, args)
+	if err != nil || x.Type().Kind == schema.Time {
+		return x, err
 	}
-	return b.String(), nil
+	return toTimestamp(x)
 }
 
-// templates are the parts of TO_CHAR's patterns, the longer before those that begin alike.
-var templates = []struct{ letters, spec, short string }{
-	{"YYYY", "%Y", "%Y"},
-	{"IYYY", "%x", "%x"},
-	{"YY", "%y", "%y"},
-	{"MONTH", "%M", "%M"},
-	{"MON", "%b", "%b"},
-	{"MM", "%m", "%c"},
-	{"MI", "%i", "%i"},
-	{"DDD", "%j", "%j"},
-	{"DD", "%d", "%e"},
-	{"DAY", "%W", "%W"},
-	{"DY", "%a", "%a"},
-	{"HH24", "%H", "%k"},
-	{"HH12", "%h", "%l"},
-	{"HH", "%h", "%l"},
-	{"SS", "%s", "%s"},
-	{"US", "%f", "%f"},
-	{"IW", "%v", "%v"},
-	{"AM", "%p", "%p"},
-	{"PM", "%p", "%p"},
+// arguments returns the value and the translated pattern, which stands first in SQLite and BigQuery.
+func (d *patternDialect) arguments(args []Expr) (x Expr, format string, err error) {
+	x, p := args[0], args[1]
+	_, first := literalText(x)
+	_, second := literalText(p)
+	if isSpecifiers(x) && !isSpecifiers(p) || first == nil && second != nil && !p.Type().IsText() {
+		x, p = p, x
+	}
+	pattern, err := literalText(p)
+	if err != nil {
+		return nil, "", err
+	}
+	format, err = d.translate(pattern)
+	return x, format, err
 }
 
-// fromTemplate turns a pattern such as YYYY-MM-DD into MySQL's specifiers. FM leaves out leading zeros.
-func fromTemplate(pattern string, read bool) (string, error) {
-	var b strings.Builder
-	for rest := pattern; rest != ""; {
-		if rest[0] == '"' {
-			text, after, _ := strings.Cut(rest[1:], `"`)
-			b.WriteString(strings.ReplaceAll(text, "%", "%%"))
-			rest = after
-			continue
+func (d *patternDialect) bindWrite(_ *function, args []Expr) (Expr, error) {
+	x, format, err := d.arguments(args)
+	switch {
+	case err != nil && args[0].Type().IsNumeric():
+		return nil, errs.As(misfit(args[0], "a date")).WithHint("write FORMAT(x, digits) for a number")
+	case err != nil:
+		return nil, err
+	case hasSpec(format, extraSpecs):
+		return NewCall("write date", x, textConst(format))
+	}
+	return NewCall("date_format", x, textConst(format))
+}
+
+func (d *patternDialect) bindRead(_ *function, args []Expr) (Expr, error) {
+	if len(args) == 1 {
+		return toDate(args[0])
+	}
+	if _, constant := args[1].(*Literal); d == mysqlPatterns && (!constant || args[1].Type().Kind == schema.Null) {
+		return NewCall("read date", args...)
+	}
+	x, format, err := d.arguments(args)
+	switch {
+	case err != nil:
+		return nil, err
+	case hasSpec(format, "C") || hasSpec(format, dateSpecs+"KNJQ") && !hasSpec(format, "YyqXx"):
+		return nil, badPattern("put a year before the text and into the pattern", "the pattern reads no whole year")
+	case hasSpec(format, extraSpecs) || partialDate(format):
+		return NewCall("read date", x, textConst(format))
+	}
+	return NewCall("str_to_date", x, textConst(format))
+}
+
+// partialDate reports whether a format has fields of a date, but too few for STR_TO_DATE.
+func partialDate(format string) bool {
+	has := func(specs string) bool { return hasSpec(format, specs) }
+	whole := has("Yy") && (has("mcMb") && has("deD") || has("j") || has("Uu") && has("Waw")) ||
+		has("Xx") && has("Vv") && has("Waw")
+	return has(dateSpecs) && !whole
+}
+
+// CheckFormat examines the constant format of one of MySQL's functions, which take any text. A pattern of another
+// dialect is an error. A doubtful one gives the text of a warning.
+func CheckFormat(format string, read bool) (warning string, err error) {
+	if !strings.Contains(format, "%") {
+		for _, d := range []*patternDialect{javaPatterns, templatePatterns} {
+			if meant, err := d.translate(format); err == nil && len(format) > 1 && !hasSpec(meant, extraSpecs) {
+				return "", badPattern("write '"+meant+"'", "the pattern %q has no specifiers", shortened(format))
+			}
 		}
-		short := len(rest) > 2 && strings.EqualFold(rest[:2], "FM")
-		if short {
-			rest = rest[2:]
-		}
-		spec, n, err := nextTemplate(pattern, rest, short, read)
-		if err != nil {
+	}
+	if _, err := mysqlPatterns.translate(format); err != nil {
+		if read {
 			return "", err
 		}
-		b.WriteString(spec)
-		rest = rest[n:]
+		return errs.As(err).Detail + "; " + errs.As(err).Hint, nil
 	}
-	return b.String(), nil
+	if read && partialDate(format) {
+		return "the pattern reads no whole date, so every result is NULL; DATE_PARSE takes 1 for a missing month or day", nil
+	}
+	return "", nil
 }
 
-func nextTemplate(pattern, rest string, short, read bool) (spec string, n int, err error) {
-	for _, t := range templates {
-		n := len(t.letters)
-		if len(rest) < n || !strings.EqualFold(rest[:n], t.letters) {
-			continue
-		}
-		if name := n >= 2 && strings.Contains("MONTH MON DAY DY", t.letters); name && !read && rest[1] == t.letters[1] {
-			return "", 0, badPattern(pattern, rest[:n], "names are written like "+t.letters[:1]+strings.ToLower(t.letters[1:])+"; UPPER makes capitals")
-		}
-		if short {
-			return t.short, n, nil
-		}
-		return t.spec, n, nil
-	}
-	c := rest[0] | 0x20
-	if c >= 'a' && c <= 'z' {
-		return "", 0, badPattern(pattern, rest[:1], "text stands in double quotes; the parts are YYYY, YY, MM, Mon, Month, DD, DDD, Dy, Day, HH24, HH12, MI, SS, US, AM, IYYY and IW")
-	}
-	if rest[0] == '%' {
-		return "%%", 1, nil
-	}
-	return rest[:1], 1, nil
-}
-
-func badPattern(pattern, part, hint string) error {
-	err := errs.New(errs.Meaning, "bad-pattern", "%q in the pattern %q is unknown", part, shortened(pattern))
+func badPattern(hint, format string, args ...any) error {
+	err := errs.New(errs.Meaning, "bad-pattern", format, args...)
 	err.MySQL = mysqlWrongArgument
 	return err.WithHint("%s", hint)
 }

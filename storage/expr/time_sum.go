@@ -15,30 +15,51 @@ func bindTimestamp(_ *function, args []Expr) (Expr, error) {
 	return NewCall("addtime", x, args[1])
 }
 
-// bindAddTime keeps a TIME a TIME and makes a timestamp of everything else; a text constant is what it reads as.
+// bindAddTime keeps a TIME a TIME and makes a timestamp of a date. Where only the row tells which it is, the result is
+// text, as in MySQL.
 func bindAddTime(f *function, args []Expr) (Expr, error) {
-	letters, result := "TM", schema.TypeTimestamp
-	if timeOrTimestamp(args[0]) == schema.Time {
-		letters, result = "MM", schema.TypeTime
-	}
-	return fixed(result, letters)(f, args)
+	return byTimeOrDate(args[0], func(x Expr, known bool) (Expr, error) {
+		sum, err := fixed(x.Type(), ".M")(f, []Expr{x, args[1]})
+		if err != nil || known {
+			return sum, err
+		}
+		return toText(sum)
+	})
 }
 
-// timeOrTimestamp is what an argument that may be either is taken as.
-func timeOrTimestamp(e Expr) schema.Kind {
-	if l, ok := e.(*Literal); ok && l.Value.Type.IsText() {
-		s := strings.TrimSpace(l.Value.S)
-		if _, ok := parseTime(s); ok {
-			if _, dated := parseDateTime(s); !dated {
-				return schema.Time
+// bindTimeDiff gives NULL for a TIME and a date, as MySQL does.
+func bindTimeDiff(f *function, args []Expr) (Expr, error) {
+	return byTimeOrDate(args[0], func(a Expr, _ bool) (Expr, error) {
+		return byTimeOrDate(args[1], func(b Expr, _ bool) (Expr, error) {
+			if a.Type() != b.Type() {
+				return &Literal{schema.NullValue(schema.TypeTime)}, nil
 			}
-		}
-		return schema.Timestamp
+			return &Call{Name: f.Name, Operands: []Expr{a, b}, Typ: schema.TypeTime}, nil
+		})
+	})
+}
+
+// byTimeOrDate binds over an argument as a TIME or as a TIMESTAMP. If neither its type nor a constant makes known
+// which it is, both are bound and each row chooses.
+func byTimeOrDate(e Expr, bind func(x Expr, known bool) (Expr, error)) (Expr, error) {
+	var b builder
+	v, constant := isLiteral(e)
+	switch {
+	case e.Type().Kind == schema.Time || constant && readsAsTime(v.String()):
+		return bind(tryCast(e, schema.TypeTime), true)
+	case constant || isDated(e):
+		return b.result(b.check(bind(b.check(toTimestamp(e)), true)))
 	}
-	if e.Type().Kind == schema.Time {
-		return schema.Time
-	}
-	return schema.Timestamp
+	asTime := b.check(bind(b.check(toTime(e)), false))
+	asDate := b.check(bind(b.check(toTimestamp(e)), false))
+	return b.result(b.call("if", b.call("is time", e), asTime, asDate))
+}
+
+// readsAsTime reports whether a text is a time without a date. 10:11:12 and 101112 could be either, and are times.
+func readsAsTime(s string) bool {
+	s = strings.TrimSpace(s)
+	_, ok := parseTime(s)
+	return ok && !strings.ContainsAny(s[1:], "-/")
 }
 
 func addTimeRow(sign int64) func(r *row, z *zone) {

@@ -20,7 +20,7 @@ func timeTextFunctions() []*function {
 			bind: bindTimeFormat, row: dateFormat,
 		},
 		{
-			Function: Function{"str_to_date", "time", []string{"STR_TO_DATE(text, format)"}, "Reads a date by MySQL's specifiers; NULL when the text does not fit.", NullStrict, Stable}, aliases: []string{"date_parse"}, min: 2, max: 2,
+			Function: Function{"str_to_date", "time", []string{"STR_TO_DATE(text, format)"}, "Reads a date by MySQL's specifiers; NULL when the text does not fit.", NullStrict, Stable}, min: 2, max: 2,
 			bind: bindStrToDate, row: strToDate,
 		},
 		{
@@ -102,17 +102,7 @@ func dateFormat(c *Call, env *Env) (rowFunc, error) {
 }
 
 // hasTime reports whether a format shows hours or less.
-func hasTime(format string) bool {
-	for i := 0; i+1 < len(format); i++ {
-		if format[i] == '%' {
-			i++
-			if strings.IndexByte("fHhIiklprSsT", format[i]) >= 0 {
-				return true
-			}
-		}
-	}
-	return false
-}
+func hasTime(format string) bool { return hasSpec(format, timeSpecs) }
 
 func appendFormat(dst []byte, format string, wall int64, isTime bool) []byte {
 	f := formatter{c: clockOf(wall), day: schema.DayOf(wall)}
@@ -255,7 +245,8 @@ func getFormatRow(r *row) error {
 		"DATETIME EUR": "%Y-%m-%d %H.%i.%s", "DATETIME INTERNAL": "%Y%m%d%H%i%s",
 		"TIME USA": "%h:%i:%s %p", "TIME JIS": "%H:%i:%s", "TIME ISO": "%H:%i:%s", "TIME EUR": "%H.%i.%s", "TIME INTERNAL": "%H%i%s",
 	}
-	if s, ok := formats[strings.ToUpper(string(r.text(0))+" "+string(r.text(1)))]; ok {
+	key := strings.ToUpper(string(r.text(0)) + " " + string(r.text(1)))
+	if s, ok := formats[strings.Replace(key, "TIMESTAMP", "DATETIME", 1)]; ok {
 		r.setText(s)
 	}
 	return nil
@@ -284,6 +275,9 @@ func loadZone(name string) *zone {
 	if name == "" {
 		return nil
 	}
+	if strings.EqualFold(name, "system") { // the clock of every server is UTC
+		return &zone{}
+	}
 	loc, err := Location(name)
 	if err != nil {
 		return nil
@@ -295,7 +289,11 @@ func convertTZ(_ *Call, env *Env) (rowFunc, error) {
 	z, known := newZone(env), zones{}
 	return func(r *row) error {
 		from, to := known.get(r.text(1)), known.get(r.text(2))
-		if from != nil && to != nil {
+		switch {
+		case from == nil || to == nil:
+		case from.loc.String() == z.loc.String(): // the instant is known, even within an hour that comes twice
+			r.setWall(to.wall(r.i64(0)), z)
+		default:
 			r.setWall(to.wall(from.instant(z.wall(r.i64(0)))), z)
 		}
 		return nil

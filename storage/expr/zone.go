@@ -137,8 +137,8 @@ func (z *zone) find(us int64) {
 	z.next = (z.next + 1) % mostStretches
 }
 
-// instant returns when a clock in the zone shows wall: the earlier moment when it does so twice, the moment after the gap when
-// never.
+// instant returns the first moment at which a clock in the zone shows wall or later: the earlier one of an hour that
+// comes twice, and the end of the gap for one that is skipped. time.Date leaves both choices open.
 func (z *zone) instant(wall int64) int64 {
 	if z == nil || z.loc == nil {
 		return wall
@@ -146,6 +146,14 @@ func (z *zone) instant(wall int64) int64 {
 	if us := wall - z.offset; us >= z.lo+microsPerDay && us < z.hi-microsPerDay {
 		return us
 	}
-	t := time.UnixMicro(wall).UTC()
-	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), z.loc).UnixMicro()
+
+	// Offsets are less than a day, so these are the offsets before and after any change nearby.
+	var tried [2]int64
+	for i, near := range [...]int64{wall - microsPerDay, wall + microsPerDay} {
+		if tried[i] = wall - (z.wall(near) - near); z.wall(tried[i]) == wall {
+			return tried[i]
+		}
+	}
+	z.find(tried[0]) // by the old offset, a skipped time lies after the change
+	return z.lo
 }

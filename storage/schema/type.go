@@ -33,6 +33,11 @@ const (
 	Time
 	// Binary is an opaque byte string: partial aggregate states on the wire; not a column type.
 	Binary
+	// Interval is a length of time in microseconds, such as the difference of two timestamps. It exists only within a
+	// query: results show it as text.
+	Interval
+	// MonthInterval is an Interval that has months, such as an age; see MonthStep.
+	MonthInterval
 )
 
 // Class is the physical form of a type in memory.
@@ -70,6 +75,9 @@ var (
 	TypeVarchar   = Type{Kind: Varchar}
 	TypeJSON      = Type{Kind: JSON}
 	TypeBinary    = Type{Kind: Binary}
+
+	TypeInterval      = Type{Kind: Interval}
+	TypeMonthInterval = Type{Kind: MonthInterval}
 )
 
 // DecimalType returns DECIMAL(precision, scale).
@@ -104,8 +112,13 @@ func (t Type) IsExact() bool { return t.IsInteger() || t.Kind == Decimal }
 // IsNumeric reports whether t is an integer, decimal or double.
 func (t Type) IsNumeric() bool { return t.IsExact() || t.Kind == Double }
 
-// IsTemporal reports whether t is a date, timestamp or time.
-func (t Type) IsTemporal() bool { return t.Kind == Date || t.Kind == Timestamp || t.Kind == Time }
+// IsTemporal reports whether t is a date, timestamp, time or interval.
+func (t Type) IsTemporal() bool {
+	return t.Kind == Date || t.Kind == Timestamp || t.Kind == Time || t.IsInterval()
+}
+
+// IsInterval reports whether t is an interval, with or without months.
+func (t Type) IsInterval() bool { return t.Kind == Interval || t.Kind == MonthInterval }
 
 // IsText reports whether t holds character data.
 func (t Type) IsText() bool { return t.Kind == Varchar || t.Kind == JSON }
@@ -114,7 +127,7 @@ var kindNames = [...]string{
 	Null: "NULL", Boolean: "BOOLEAN", Int8: "TINYINT", Int16: "SMALLINT", Int32: "INT", Int64: "BIGINT",
 	Uint8: "TINYINT UNSIGNED", Uint16: "SMALLINT UNSIGNED", Uint32: "INT UNSIGNED", Uint64: "BIGINT UNSIGNED",
 	Decimal: "DECIMAL", Double: "DOUBLE", Date: "DATE", Timestamp: "TIMESTAMP", Varchar: "VARCHAR", JSON: "JSON",
-	Time: "TIME", Binary: "BINARY",
+	Time: "TIME", Binary: "BINARY", Interval: "INTERVAL", MonthInterval: "INTERVAL YEAR TO SECOND",
 }
 
 // String returns the SQL name, the form that ParseType reads.

@@ -123,6 +123,8 @@ func (v Value) AppendText(dst []byte) []byte {
 		return AppendTimestamp(dst, v.I)
 	case Time:
 		return AppendTime(dst, v.I)
+	case Interval, MonthInterval:
+		return appendInterval(dst, v.Type.Kind, v.I)
 	case Varchar, JSON, Binary:
 		return append(dst, v.S...)
 	}

@@ -1,0 +1,103 @@
+package logical
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// function binds a scalar function or an operator over its bound arguments.
+func (b *Binder) function(e *sqlparse.Call, args []expr.Expr) (out expr.Expr, err error) {
+	switch e.Name {
+	case "multiif":
+		out, err = multiIf(args)
+	case "convert", "try_convert":
+		out, err = b.convert(e, args)
+	case "datepart", "datename":
+		out, err = b.datePart(e, args)
+	default:
+		out, err = b.callByName(e.Name, args)
+	}
+	if err != nil {
+		return nil, err
+	}
+	b.checkDateNumbers(e, args, out)
+	return out, b.checkDateConstants(e, args)
+}
+
+func constantText(e expr.Expr) (string, bool) {
+	l, ok := e.(*expr.Literal)
+	if !ok {
+		return "", false
+	}
+	return l.Value.S, l.Value.Type.IsText() && !l.Value.Null
+}
+
+func textLiteral(s string) expr.Expr { return &expr.Literal{Value: schema.TextValue(s)} }
+
+// checkDateNumbers warns where engines disagree on how dates and numbers mix.
+func (b *Binder) checkDateNumbers(e *sqlparse.Call, args []expr.Expr, out expr.Expr) {
+	c, ok := out.(*expr.Call)
+	if !ok {
+		return
+	}
+	if (e.Name == "+" || e.Name == "-") && (c.Name == "datediff" || c.Typ.Kind == schema.Date) &&
+		!slices.ContainsFunc(types(args), schema.Type.IsInterval) {
+		b.warnOnce(e.Pos, "date-arithmetic", "+ and - of dates count days here, where MySQL computes with the digits "+
+			"YYYYMMDD; DATEDIFF(b, a) and d + INTERVAL n DAY mean the same in both")
+	}
+	for _, o := range c.Operands {
+		for k, ok := o.(*expr.Cast); ok && !slices.Contains(args, expr.Expr(k)); k, ok = k.Operand.(*expr.Cast) {
+			_, constant := k.Operand.(*expr.Literal)
+			switch from := k.Operand.Type(); {
+			case from.IsTemporal() && k.To.IsNumeric():
+				b.warnOnce(e.Pos, "date-as-number", expr.Format(k.Operand)+" is used as the number of its digits "+
+					"(YYYYMMDD, hhmmss); TO_DAYS, UNIX_TIMESTAMP and TIME_TO_SEC give days and seconds")
+			case from.IsNumeric() && k.To.IsTemporal() && !constant:
+				b.warnOnce(e.Pos, "number-as-date", expr.Format(k.Operand)+" is a number and is read as the digits "+
+					"YYYYMMDD or hhmmss; CAST it if that is meant, and use FROM_UNIXTIME for seconds since 1970")
+			}
+		}
+	}
+}
+
+// checkDateConstants examines the patterns and counts that MySQL takes without a word, whatever they are.
+func (b *Binder) checkDateConstants(e *sqlparse.Call, args []expr.Expr) error {
+	if len(args) < 2 {
+		return nil
+	}
+	switch e.Name {
+	case "date_format", "time_format", "from_unixtime", "str_to_date":
+		format, ok := constantText(b.fold(args[1]))
+		if !ok {
+			return nil
+		}
+		warning, err := expr.CheckFormat(format, e.Name == "str_to_date")
+		if warning != "" {
+			b.warnOnce(e.Pos, "date-pattern", warning)
+		}
+		return err
+	case "date_add", "date_sub":
+		if e.Unit != "" && e.Unit != "second" && !strings.Contains(e.Unit, "_") && b.mayHaveFraction(args[1]) {
+			b.warnOnce(e.Pos, "whole-interval", "INTERVAL n "+strings.ToUpper(e.Unit)+
+				" counts whole units, as in MySQL; n * INTERVAL '1' HOUR or DAY keeps a fraction")
+		}
+	case "extract":
+		if e.Unit == "dayofweek" {
+			b.warnOnce(e.Pos, "weekday-number", "EXTRACT(DAYOFWEEK ...) gives 0 for Sunday, where BigQuery gives 1; "+
+				"write EXTRACT(DOW FROM x) for 0, DAYOFWEEK(x) for 1")
+		}
+	}
+	return nil
+}
+
+func (b *Binder) mayHaveFraction(n expr.Expr) bool {
+	if l, ok := b.fold(n).(*expr.Literal); ok {
+		_, fraction, _ := strings.Cut(l.Value.String(), ".")
+		return strings.Trim(fraction, "0") != ""
+	}
+	return n.Type().Kind == schema.Double || n.Type().Scale > 0
+}

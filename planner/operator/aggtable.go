@@ -108,9 +108,6 @@ func (t *aggTable) reset() error {
 		if x, ok := st.(aggregate.NumberTaker); ok && t.agg.run.env.Debug.NoNumbers {
 			x.TakeNoNumbers()
 		}
-		if x, ok := st.(aggregate.WordTaker); ok && t.agg.run.env.Debug.NoWordSets {
-			x.TakeNoWords()
-		}
 		t.states = append(t.states, st)
 	}
 	t.groups, t.folded = 0, 0

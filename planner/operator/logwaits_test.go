@@ -70,7 +70,7 @@ func TestCountUUIDs(t *testing.T) {
 	count := call(t, "count", true, nil, []schema.Type{schema.TypeVarchar}, 0)
 	for _, keys := range [][]int{nil, {1}} {
 		plan := &fragment.Aggregate{Input: scanOf(colLong, colHour), Keys: keys, Calls: []fragment.AggregateCall{count}, Mode: fragment.Complete}
-		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1, Debug: operator.Debug{NoNumbers: true, NoWordSets: true}}, plan)
+		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1, Debug: operator.Debug{NoNumbers: true}}, plan)
 		if got, _ := run(t, operator.Env{Storage: m, Parallelism: 2}, plan); !slices.Equal(sorted(got), sorted(want)) {
 			t.Errorf("keys %d: %.200q, want %.200q", keys, got, want)
 		}

@@ -120,7 +120,6 @@ func settings(dir string) map[string]operator.Env {
 		"no logs":    {Parallelism: 2, Debug: operator.Debug{NoRowLogs: true}},
 		"no waits":   {Parallelism: 2, Debug: operator.Debug{LogGroups: 1, NoLogWaits: true}},
 		"no numbers": {Parallelism: 2, Debug: operator.Debug{NoNumbers: true}},
-		"no words":   {Parallelism: 2, Debug: operator.Debug{NoWordSets: true}},
 		"spilling":   {Parallelism: 2, TempDir: dir, Debug: operator.Debug{SpillAlways: true}},
 		"one spills": {Parallelism: 1, TempDir: dir, Debug: operator.Debug{SpillAlways: true, BatchRows: 7}},
 		"small":      {Parallelism: 2, TempDir: dir, Memory: operator.NewGrant(24 << 20)},
@@ -227,7 +226,7 @@ func TestSpillUnderTinyGrant(t *testing.T) {
 	text := []schema.Type{schema.TypeVarchar}
 	for name, plan := range map[string]fragment.Node{
 		"group by":         &fragment.Aggregate{Input: scanOf(colKey, colValue), Keys: []int{0}, Calls: []fragment.AggregateCall{call(t, "sum", false, nil, []schema.Type{schema.DecimalType(12, 3)}, 1)}, Mode: fragment.Complete},
-		"count distinct":   &fragment.Aggregate{Input: scanOf(colPatient), Calls: []fragment.AggregateCall{call(t, "count", true, nil, text, 0), call(t, "count", false, nil, nil)}, Mode: fragment.Complete},
+		"count distinct":   &fragment.Aggregate{Input: scanOf(colPatient, colLong), Calls: []fragment.AggregateCall{call(t, "count", true, nil, text, 0), call(t, "count", true, nil, append(text, text...), 0, 1), call(t, "count", false, nil, nil)}, Mode: fragment.Complete},
 		"distinct by hour": &fragment.Aggregate{Input: scanOf(colHour, colKey), Keys: []int{0}, Calls: []fragment.AggregateCall{call(t, "count", true, nil, []schema.Type{schema.TypeInt64}, 1), call(t, "sum", true, nil, []schema.Type{schema.TypeInt64}, 1)}, Mode: fragment.Complete},
 		"sort":             &fragment.Sort{Input: scanOf(colPatient, colKey), Keys: []fragment.SortKey{{Column: 1}}, Limit: -1},
 	} {
@@ -309,15 +308,15 @@ func TestLimitIsDeterministic(t *testing.T) {
 	}
 }
 
-// TestWordSets compares counting many distinct values as words with interning them, in memory and spilling.
-func TestWordSets(t *testing.T) {
+// TestManyDistinctValues counts with and without number sets, in memory and spilling.
+func TestManyDistinctValues(t *testing.T) {
 	onlyWhenLong(t)
 	m := newMemory(3, 60_000, 5000, true)
 	for _, column := range []int{colPatient, colKey, colRatio, colLong, colValue} {
 		in := scanOf(column)
 		count := call(t, "count", true, nil, []schema.Type{in.Fields()[0].Type}, 0)
 		plan := &fragment.Aggregate{Input: in, Calls: []fragment.AggregateCall{count}, Mode: fragment.Complete}
-		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1, Debug: operator.Debug{NoWordSets: true, NoNumbers: true}}, plan)
+		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1, Debug: operator.Debug{NoNumbers: true}}, plan)
 		for name, env := range map[string]operator.Env{
 			"one": {Parallelism: 1}, "two": {Parallelism: 2, Debug: operator.Debug{NoNumbers: true}},
 			"spilling": {Parallelism: 2, TempDir: t.TempDir(), Debug: operator.Debug{SpillAlways: true}},

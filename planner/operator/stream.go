@@ -57,7 +57,6 @@ type Debug struct {
 	NoLogWaits     bool // fold logged rows whenever there are many, also where every row has a key of its own
 	LogGroups      int  // from how many groups on rows are logged, 0 is logGroups
 	NoNumbers      bool // take identifiers as texts, never as numbers
-	NoWordSets     bool // intern all values that are counted, also where nobody asks which they are
 	NoLateGroups   bool // make rows of all groups, also where a HAVING or LIMIT above leaves few
 	SpillAlways    bool // spill after every few batches
 	BatchRows      int  // rows per output batch, 0 is batch.MaxRows

@@ -1,343 +1,330 @@
 package aggregate
 
 import (
-	"slices"
-	"sync"
+	"encoding/binary"
+	"math"
+	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/ways"
 )
 
-// distinct is COUNT, SUM and AVG of DISTINCT arguments: the exact set of values of each group. Every value is interned and known by
-// number; the sets are pairs of group and number. With a single group the interned values are the set.
+var (
+	wayNumberSets    = ways.Taken("distinct: number sets")
+	wayHashSets      = ways.Taken("distinct: hash sets")
+	wayBothSets      = ways.Merged("distinct: number sets", "hash sets")
+	wayOtherNumbered = ways.Merged("distinct: number sets", "another numbering")
+)
+
+// distinct is an aggregate of DISTINCT arguments: the exact set of values of each group.
 //
-// While values are few there is one part, that stays in the cache. When they become many, the values are cut into distinctParts
-// parts by their hash, rows are only logged by part, and each part is settled when its log has grown: then its table is in the
-// cache for many rows at once, where row by row each would wait for memory. Parts share no value, so that they are settled and
-// merged side by side.
+// A value is a byte string: a text, the eight bytes of a 64-bit argument, or a tuple (appendTuple). Each group has two
+// sets. A value is in the numberSet if the state's numbering has a number for it, and in the hashSet otherwise. The
+// numbering is fixed before the first value is stored, so no value ever moves between the two and their counts add up.
 type distinct struct {
-	spec  Spec
-	plain bool // one argument of 64 bits: keys are those of numbers
-	n     []int64
-	parts []distinctPart
-	cut   bool // into distinctParts parts
-	rows  int  // logged and not settled
+	spec      Spec
+	words     bool // the values are 64-bit words
+	numbering numbering
+	fixed     bool // the numbering is chosen
 
-	settled bool // n counts all
-	mu      sync.Mutex
-	counts  [][]int64 // of parts being settled, one slice a goroutine
+	groups      int
+	numbers     []numberSet // by group; both grow on first use, since most states need only one
+	others      []hashSet[uint64]
+	numberSpace setSpace[uint32]
+	otherSpace  setSpace[uint64]
 
-	fold distinctFold
-
-	numbers32 *distinctNumbers // values that are numbers; not among all that is above
-	noNumbers bool             // they have come to be like all others
-
-	words   *distinctWords // not nil: a single group's values are there, but for texts too long for it
-	noWords bool
-	folded  int // rows
-
-	sorted []uint32 // numbers by group, once arranged
-	start  []int
+	dirtyNumbers []*bucket[uint32] // from Pending until SettleCounts
+	dirtyOthers  []*bucket[uint64]
+	in           distinctInput
+	value        []byte // scratch of each
 }
 
-// A number is that within the part, shifted by distinctBits, and the part; with one part it is the number itself.
-const (
-	distinctBits  = 7
-	distinctParts = 1 << distinctBits
-	// distinctMany is from how many values on they are cut: about what fits the second-level cache.
-	distinctMany = 1 << 15
-	// distinctLog is how many rows are logged before all parts are settled.
-	distinctLog = 2 << 20
-)
+// numbering maps some values one-to-one to 32-bit numbers: integers below 2^32, or the identifiers of one form. The
+// zero numbering maps none.
+type numbering struct {
+	integers bool
+	form     batch.Digits
+}
+
+// numberingFor guesses the form of a column from one text. Codes that end in a few digits rarely share their prefix.
+func numberingFor(text []byte) numbering {
+	if form := batch.DigitsOf(text); form.Width >= 4 {
+		return numbering{form: form}
+	}
+	return numbering{}
+}
+
+// appendValue appends the value that a number stands for.
+func (n *numbering) appendValue(dst []byte, x uint32) []byte {
+	if n.integers {
+		return binary.LittleEndian.AppendUint64(dst, uint64(x))
+	}
+	return n.form.Append(dst, x)
+}
 
 func newDistinct(s Spec) (State, []schema.Type) {
+	d := &distinct{spec: s, in: newDistinctInput()}
+	d.numberSpace.format, d.otherSpace.format = records32, textRecords
 	class := s.Args[0].Class()
-	st := &distinct{spec: s, parts: make([]distinctPart, 1), fold: newDistinctFold()}
-	st.plain = len(s.Args) == 1 && (class == schema.ClassInt64 || class == schema.ClassFloat64)
-	return st, []schema.Type{schema.TypeBinary}
+	switch {
+	case len(s.Args) > 1 || class == schema.ClassInt128:
+		d.fix(numbering{})
+	case class != schema.ClassBytes:
+		d.words, d.otherSpace.format = true, records64
+		d.fix(numbering{integers: class == schema.ClassInt64 && s.Name == "count"})
+	}
+	return d, []schema.Type{schema.TypeBinary}
 }
 
-func (d *distinct) Grow(n int) {
-	if len(d.n) == 1 && n > 1 {
-		d.endWords()
-		d.Settle()
-		first := make([]int64, 1) // counted already
-		for p := range d.parts {
-			d.parts[p].pairUp(first)
-		}
+// fix chooses the numbering unless that has been done, and reports whether it is n.
+func (d *distinct) fix(n numbering) bool {
+	if !d.fixed {
+		d.numbering, d.fixed = n, true
 	}
-	d.n = grow(d.n, n)
-	switch {
-	case d.numbers32 == nil:
-	case len(d.n) > numberGroups:
-		d.numbers32.grow(len(d.n))
-		d.demote()
-	default:
-		d.numbers32.grow(len(d.n))
-	}
+	return d.numbering == n
 }
+
+// TakeNoNumbers is part of NumberTaker.
+func (d *distinct) TakeNoNumbers() { d.numbering, d.fixed = numbering{}, true }
+
+func (d *distinct) Grow(n int) { d.groups = max(d.groups, n) }
 
 func (d *distinct) Bytes() int64 {
-	n := int64(8*cap(d.n)+4*cap(d.sorted)+8*cap(d.start)) + d.fold.bytes() + d.numbers32.bytes() + d.words.bytes()
-	for p := range d.parts {
-		n += d.parts[p].bytes()
+	sets := cap(d.numbers)*int(unsafe.Sizeof(numberSet{})) + cap(d.others)*int(unsafe.Sizeof(hashSet[uint64]{}))
+	return int64(sets) + d.numberSpace.held.Load() + d.otherSpace.held.Load() + d.in.bytes()
+}
+
+func (d *distinct) numbersOf(g int32) *numberSet {
+	if int(g) >= len(d.numbers) {
+		d.numbers = grow(d.numbers, d.groups)
+	}
+	return &d.numbers[g]
+}
+
+func (d *distinct) othersOf(g int32) *hashSet[uint64] {
+	if int(g) >= len(d.others) {
+		d.others = grow(d.others, d.groups)
+	}
+	return &d.others[g]
+}
+
+// add adds a value to a group. Every other way of adding values is a shortcut with the same effect.
+func (d *distinct) add(g int32, value []byte) {
+	if d.words {
+		d.addWord(g, binary.LittleEndian.Uint64(value))
+		return
+	}
+	if !d.fixed {
+		d.fix(numberingFor(value))
+	}
+	if form := &d.numbering.form; form.Width > 0 {
+		if x, ok := form.Parse(value); ok {
+			d.addNumber(g, x)
+			return
+		}
+	}
+	addText(d.othersOf(g), &d.otherSpace, value)
+}
+
+func (d *distinct) addWord(g int32, x uint64) {
+	if d.numbering.integers && x <= math.MaxUint32 {
+		d.addNumber(g, uint32(x))
+		return
+	}
+	if s := d.othersOf(g); !s.tryAppend(x) {
+		s.extend(&d.otherSpace, intern.HashNumber(x), 1)[0] = x
+	}
+}
+
+func (d *distinct) addNumber(g int32, x uint32) {
+	if s := d.numbersOf(g); !s.tryAppend(x) {
+		s.add(&d.numberSpace, []uint32{x})
+	}
+}
+
+// compact removes the duplicates of a group and returns how many values it has.
+func (d *distinct) compact(g int32) (n int) {
+	if int(g) < len(d.numbers) {
+		n += d.numbers[g].compact(&d.numberSpace)
+	}
+	if int(g) < len(d.others) {
+		n += d.others[g].compact(&d.otherSpace)
 	}
 	return n
 }
 
-// changed forgets what was derived.
-func (d *distinct) changed() { d.sorted, d.start, d.settled = nil, nil, false }
-
-// part returns the part of a value.
-func (d *distinct) part(hash uint64) *distinctPart {
-	if !d.cut {
-		return &d.parts[0]
-	}
-	return &d.parts[hash>>(64-distinctBits)]
-}
-
-// keep decides after each batch: whether to cut into parts, and whether to settle.
-func (d *distinct) keep() {
-	switch {
-	case d.words != nil:
-		if n := d.words.added(); n >= distinctLog && n >= 3*d.words.len() {
-			d.Settle()
-			d.settled = false
-		}
-		return
-	case d.wantsWords():
-		d.beginWords()
-		return
-	case !d.cut && d.parts[0].ids.Len() >= distinctMany:
-		d.divide()
-	}
-	if d.rows >= distinctLog {
-		d.Settle()
-		d.settled = false
-	}
-}
-
-// divide cuts the only part by the values' hashes. What is counted so far is settled, but the caller goes on to log or take over more.
-func (d *distinct) divide() {
-	d.Settle()
-	d.settled = false
-	old := d.parts[0]
-	d.parts, d.cut, d.fold.dict = make([]distinctPart, distinctParts), true, nil
-	numbers := make([]uint32, old.ids.Len())
-	for id := range numbers {
-		numbers[id] = d.adopt(&old.ids, uint32(id))
-	}
-	if len(d.n) <= 1 {
-		return
-	}
-	counted := make([]int64, len(d.n))
-	for _, x := range old.set.slots {
-		if x != 0 {
-			number := numbers[uint32(x)]
-			d.parts[number%distinctParts].set.insert([]uint32{number >> distinctBits}, []int32{int32(x>>32) - 1}, counted)
-		}
-	}
-}
-
-// adopt interns a value of another table in its part and returns its number.
-func (d *distinct) adopt(from *intern.Table, id uint32) uint32 {
-	h := from.Hash(id)
-	var to [1]uint32
-	d.part(h).ids.InternFrom(to[:], from, []uint32{id})
-	if !d.cut {
-		return to[0]
-	}
-	return to[0]<<distinctBits | uint32(h>>(64-distinctBits))
-}
-
-// Pending is how many parts SettlePart may be called for.
-func (d *distinct) Pending() int {
-	if d.settled {
-		return 0
-	}
-	return len(d.parts) + d.numbers32.stripes() + d.words.parts()
-}
-
-// SettlePart adds what was logged for a part to its set. Different parts may be settled at once; SettleCounts follows the last.
-func (d *distinct) SettlePart(p int) {
-	if words := len(d.parts) + d.numbers32.stripes(); p >= words {
-		d.words.settle(p - words)
-		return
-	}
-	if p >= len(d.parts) {
-		d.numbers32.settle(p - len(d.parts))
-		return
-	}
-	d.mu.Lock()
-	var counts []int64
-	if n := len(d.counts); n > 0 {
-		counts, d.counts = d.counts[n-1], d.counts[:n-1]
-	}
-	d.mu.Unlock()
-	if counts == nil {
-		counts = make([]int64, len(d.n))
-	}
-	d.parts[p].settle(counts)
-	d.mu.Lock()
-	d.counts = append(d.counts, counts)
-	d.mu.Unlock()
-}
-
-// SettleCounts ends settling.
-func (d *distinct) SettleCounts() {
-	for _, counts := range d.counts {
-		for g, n := range counts {
-			d.n[g] += n
-		}
-	}
-	if d.words != nil {
-		d.words.settled()
-	}
-	if len(d.n) == 1 {
-		d.n[0] = int64(d.words.len())
-		for p := range d.parts {
-			d.n[0] += int64(d.parts[p].ids.Len())
-		}
-	}
-	if d.numbers32 != nil {
-		d.numbers32.settled()
-	}
-	d.counts, d.rows, d.settled = nil, 0, true
-	if d.cut {
-		d.fold.dict = nil // its long entries lay in the logs
-	}
-}
-
-// count is how many distinct values a group has.
-func (d *distinct) count(g int32) int64 {
-	if d.numbers32 != nil {
-		return d.n[g] + d.numbers32.sets[g].n
-	}
-	return d.n[g]
-}
-
-// Settle settles all parts, one after another.
-func (d *distinct) Settle() {
-	if d.settled {
-		return
-	}
-	for p := range d.Pending() {
-		d.SettlePart(p)
-	}
-	d.SettleCounts()
-}
-
-// numbers returns those of the values of a group.
-func (d *distinct) numbers(g int32) []uint32 {
-	d.arrange()
-	return d.sorted[d.start[g]:d.start[g+1]]
-}
-
-// arrange orders the pairs by group, once.
-func (d *distinct) arrange() {
-	if d.start != nil {
-		return
-	}
-	d.Settle()
-	d.start = make([]int, len(d.n)+1)
-	for g, n := range d.n {
-		d.start[g+1] = d.start[g] + int(n)
-	}
-	d.sorted = make([]uint32, d.start[len(d.n)])
-	next := slices.Clone(d.start)
-	for p := range d.parts {
-		d.parts[p].each(len(d.n), func(g int32, id uint32) {
-			if d.cut {
-				id = id<<distinctBits | uint32(p)
+// each calls f for the values of a group in part p of n, with duplicates unless the group is compacted. The part
+// depends on the value alone, not on the numbering. Values are built in buf; the state is only read.
+func (d *distinct) each(g int32, p, n int, buf *[]byte, f func(value []byte)) {
+	if int(g) < len(d.numbers) {
+		d.numbers[g].each(&d.numberSpace, func(x uint32) {
+			*buf = d.numbering.appendValue((*buf)[:0], x)
+			if n == 1 || partOf(intern.KeyOf(*buf).Hash(), n) == p {
+				f(*buf)
 			}
-			d.sorted[next[g]] = id
-			next[g]++
 		})
 	}
+	d.eachOther(g, p, n, buf, f)
 }
 
-// at returns where a number's value is interned.
-func (d *distinct) at(number uint32) (*intern.Table, uint32) {
-	if d.cut {
-		return &d.parts[number%distinctParts].ids, number >> distinctBits
+// eachOther is each for the values without a number.
+func (d *distinct) eachOther(g int32, p, n int, buf *[]byte, f func(value []byte)) {
+	if int(g) >= len(d.others) {
+		return
 	}
-	return &d.parts[0].ids, number
-}
-
-func (d *distinct) text(number uint32, buf *[16]byte) []byte {
-	ids, id := d.at(number)
-	return ids.Text(id, buf)
-}
-
-func (d *distinct) hash(number uint32) uint64 {
-	ids, id := d.at(number)
-	return ids.Hash(id)
-}
-
-// key is the payload of a number of 64 bits.
-func (d *distinct) key(number uint32) int64 {
-	ids, id := d.at(number)
-	return int64(ids.Key(id)[0])
-}
-
-// Collapse feeds the distinct values to the same aggregate without DISTINCT.
-func (d *distinct) Collapse() (State, error) {
-	plain := d.spec
-	plain.Distinct = false
-	d.Settle()
-	if d.spec.Name == "count" {
-		n := make([]int64, len(d.n))
-		for g := range n {
-			n[g] = d.count(int32(g))
-		}
-		return &count{n: n}, nil
-	}
-	st, _, err := build(plain)
-	if err != nil {
-		return nil, err
-	}
-	st.Grow(len(d.n))
-	for g := range d.n {
-		v := d.values(int32(g))
-		if err := st.Update(&Rows{Len: v.Len, Runs: []Run{{End: int32(v.Len), Group: int32(g)}}}, []*batch.Vector{v}); err != nil {
-			return nil, err
-		}
-	}
-	return st, nil
-}
-
-// values gives the values of a group as a column of the argument's type.
-func (d *distinct) values(g int32) *batch.Vector {
-	b := batch.NewBuilder(d.spec.Args[0], int(d.n[g]))
-	var buf [16]byte
-	for _, number := range d.numbers(g) {
-		switch d.spec.Args[0].Class() {
-		case schema.ClassFloat64:
-			b.Float64(keyFloat(d.key(number)))
-		case schema.ClassInt64:
-			b.Int64(d.key(number))
-		case schema.ClassInt128:
-			x, _, _ := wideCodec{}.read(d.text(number, &buf))
-			b.Int128(x)
+	for record, hash := range d.otherSpace.records(d.others[g].bucketsOfPart(p, n)) {
+		switch {
+		case partOf(hash, n) != p:
+		case d.words:
+			f(bytesOf(record))
 		default:
-			b.Bytes(d.text(number, &buf))
+			*buf = appendRecordText((*buf)[:0], record)
+			f(*buf)
 		}
 	}
-	return b.Finish()
 }
 
-func (d *distinct) Result(out *batch.Builder, groups []int32) error {
-	d.Settle()
-	if d.spec.Name == "count" {
-		for _, g := range groups {
-			out.Int64(d.count(g))
+// Absorb takes over whole sets where both states have the same numbering, and adds value by value otherwise.
+func (d *distinct) Absorb(other State, from, to []int32) error {
+	o := other.(*distinct)
+	if !o.fixed || len(from) == 0 {
+		return nil
+	}
+	if !d.fix(o.numbering) {
+		wayOtherNumbered.Hit()
+		for i, g := range from {
+			o.each(g, 0, 1, &d.value, func(value []byte) { d.add(to[i], value) })
 		}
 		return nil
 	}
-	st, err := d.Collapse()
+	for i, g := range from {
+		if int(g) < len(o.numbers) {
+			d.numbersOf(to[i]).absorb(&d.numberSpace, &o.numbers[g])
+		}
+		if int(g) < len(o.others) {
+			d.othersOf(to[i]).absorb(&d.otherSpace, &o.others[g])
+		}
+	}
+	return nil
+}
+
+// Shrink is part of Shrinker.
+func (d *distinct) Shrink() {
+	for g := range d.numbers {
+		d.numbers[g].sparse.shrink(&d.numberSpace)
+	}
+	for g := range d.others {
+		d.others[g].shrink(&d.otherSpace)
+	}
+}
+
+// settleParts is the number of tasks that compact a state in parallel. No answer depends on them: whoever reads a
+// group compacts it.
+const settleParts = 32
+
+// Pending is part of Settler.
+func (d *distinct) Pending() int {
+	d.dirtyNumbers, d.dirtyOthers = d.dirtyNumbers[:0], d.dirtyOthers[:0]
+	for g := range d.numbers {
+		d.dirtyNumbers = d.numbers[g].sparse.appendDirty(d.dirtyNumbers)
+	}
+	for g := range d.others {
+		d.dirtyOthers = d.others[g].appendDirty(d.dirtyOthers)
+	}
+	if len(d.dirtyNumbers)+len(d.dirtyOthers) <= 2 {
+		return 0
+	}
+	return settleParts
+}
+
+// SettlePart is part of Settler.
+func (d *distinct) SettlePart(p int) {
+	compactPart(&d.numberSpace, d.dirtyNumbers, p)
+	compactPart(&d.otherSpace, d.dirtyOthers, p)
+}
+
+func compactPart[W word](sp *setSpace[W], dirty []*bucket[W], p int) {
+	for _, b := range dirty[p*len(dirty)/settleParts : (p+1)*len(dirty)/settleParts] {
+		b.compact(sp)
+	}
+}
+
+// SettleCounts is part of Settler.
+func (d *distinct) SettleCounts() { d.dirtyNumbers, d.dirtyOthers = nil, nil }
+
+// Collapse is part of Splitter.
+func (d *distinct) Collapse() (State, error) { return d.collapse(firstGroups(d.groups)) }
+
+func (d *distinct) Result(out *batch.Builder, groups []int32) error {
+	st, err := d.collapse(groups)
 	if err != nil {
 		return err
 	}
-	return st.Result(out, groups)
+	return st.Result(out, firstGroups(len(groups)))
+}
+
+// collapse returns the same aggregate without DISTINCT, whose group i has seen each value of groups[i] once.
+func (d *distinct) collapse(groups []int32) (State, error) {
+	wayNumberSets.HitIf(d.numbers != nil)
+	wayHashSets.HitIf(d.others != nil)
+	wayBothSets.HitIf(d.numbers != nil && d.others != nil)
+	counts := make([]int64, len(groups))
+	for i, g := range groups {
+		counts[i] = int64(d.compact(g))
+	}
+	if d.spec.Name == "count" {
+		return &count{n: counts}, nil
+	}
+
+	plain := d.spec
+	plain.Distinct = false
+	st, err := New(plain)
+	if err != nil {
+		return nil, err
+	}
+	st.Grow(len(groups))
+
+	typ := d.spec.Args[0]
+	column, of := batch.NewBuilder(typ, 0), []int32{}
+	flush := func() {
+		if err == nil {
+			err = st.Update(&Rows{Len: len(of), Groups: of}, []*batch.Vector{column.Finish()})
+		}
+		column, of = batch.NewBuilder(typ, 0), of[:0]
+	}
+	for i, g := range groups {
+		d.each(g, 0, 1, &d.value, func(value []byte) {
+			appendArgument(column, typ, value)
+			if of = append(of, int32(i)); len(of) == batch.MaxRows {
+				flush()
+			}
+		})
+	}
+	flush()
+	return st, err
+}
+
+// appendArgument turns a value of a single argument back into a row.
+func appendArgument(out *batch.Builder, typ schema.Type, value []byte) {
+	switch typ.Class() {
+	case schema.ClassFloat64:
+		out.Float64(keyFloat(int64(binary.LittleEndian.Uint64(value))))
+	case schema.ClassInt64:
+		out.Int64(int64(binary.LittleEndian.Uint64(value)))
+	case schema.ClassInt128:
+		x, _, _ := wideCodec{}.read(value)
+		out.Int128(x)
+	default:
+		out.Bytes(value)
+	}
+}
+
+func firstGroups(n int) []int32 {
+	groups := make([]int32, n)
+	for g := range groups {
+		groups[g] = int32(g)
+	}
+	return groups
 }

@@ -82,36 +82,6 @@ func fresh(t *testing.T, s aggregate.Spec, groups int) aggregate.State {
 	return st
 }
 
-// BenchmarkCountDistinctTexts counts 10-byte identifiers, a million different ones.
-func BenchmarkCountDistinctTexts(b *testing.B) {
-	spec, err := aggregate.Resolve("count", []schema.Type{schema.TypeVarchar}, true, nil, nil)
-	if err != nil {
-		b.Fatal(err)
-	}
-	rng := rand.New(rand.NewPCG(1, 1))
-	var batches []*batch.Vector
-	for range 512 {
-		v := batch.NewBuilder(schema.TypeVarchar, batch.MaxRows)
-		for range batch.MaxRows {
-			v.Text(fmt.Sprintf("P%09d", rng.IntN(1<<20)))
-		}
-		batches = append(batches, v.Finish())
-	}
-	b.SetBytes(10 * 512 * batch.MaxRows)
-	for b.Loop() {
-		st, err := aggregate.New(spec)
-		if err != nil {
-			b.Fatal(err)
-		}
-		st.Grow(1)
-		for _, v := range batches {
-			if err := st.Update(&aggregate.Rows{Len: v.Len}, []*batch.Vector{v}); err != nil {
-				b.Fatal(err)
-			}
-		}
-	}
-}
-
 // TestCountDistinctCut compares with maps when values are so many that they are cut into parts: texts, long texts, numbers and
 // dictionaries, one group and several, halves absorbed whole, group by group, and over the wire.
 func TestCountDistinctCut(t *testing.T) {

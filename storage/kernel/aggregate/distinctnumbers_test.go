@@ -206,7 +206,7 @@ func TestCountDistinctOfNumbers(t *testing.T) {
 	}
 }
 
-// TestCountDistinctOfManyGroupsOfNumbers passes the number of groups up to which numbers are kept as such.
+// TestCountDistinctOfManyGroupsOfNumbers adds groups between batches.
 func TestCountDistinctOfManyGroupsOfNumbers(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 9))
 	spec, err := aggregate.Resolve("count", []schema.Type{schema.TypeInt64}, true, nil, nil)
@@ -219,46 +219,4 @@ func TestCountDistinctOfManyGroupsOfNumbers(t *testing.T) {
 		k.update(t, rng, idRows(rng, schema.TypeInt64, 8000))
 	}
 	k.check(t)
-}
-
-// BenchmarkCountDistinctNumbers counts 4 million rows of a million identifiers as numbers, in one group and in many.
-func BenchmarkCountDistinctNumbers(b *testing.B) {
-	spec, err := aggregate.Resolve("count", []schema.Type{schema.TypeVarchar}, true, nil, nil)
-	if err != nil {
-		b.Fatal(err)
-	}
-	for _, groups := range []int{1, 4800} {
-		rng := rand.New(rand.NewPCG(1, 1))
-		var batches []*batch.Vector
-		var rows []*aggregate.Rows
-		for range 512 {
-			v := &batch.Vector{Type: schema.TypeVarchar, Enc: batch.Numbered, Len: batch.MaxRows, Digits: &batch.Digits{Prefix: "P", Width: 9}}
-			r := &aggregate.Rows{Len: v.Len}
-			for i := range batch.MaxRows {
-				v.N = append(v.N, rng.Uint32N(1<<20))
-				if groups > 1 && i%4 == 3 {
-					r.Runs = append(r.Runs, aggregate.Run{End: int32(i + 1), Group: int32(rng.IntN(groups))})
-				}
-			}
-			batches, rows = append(batches, v), append(rows, r)
-		}
-		b.Run(fmt.Sprint(groups, " groups"), func(b *testing.B) {
-			b.SetBytes(4 * 512 * batch.MaxRows)
-			for b.Loop() {
-				st, err := aggregate.New(spec)
-				if err != nil {
-					b.Fatal(err)
-				}
-				st.Grow(groups)
-				for i, v := range batches {
-					if err := st.Update(rows[i], []*batch.Vector{v}); err != nil {
-						b.Fatal(err)
-					}
-				}
-				if _, err := st.(aggregate.Splitter).Collapse(); err != nil {
-					b.Fatal(err)
-				}
-			}
-		})
-	}
 }

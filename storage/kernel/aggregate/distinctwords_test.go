@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// anyValue draws one of span values of a type: texts are short, UUIDs, longer, and too long for words.
+// anyValue draws one of span values of a type: texts are short, UUIDs, longer, and longer than a chunk.
 func anyValue(typ schema.Type, k int) schema.Value {
 	x := uint64(k) * 0x9e3779b97f4a7c15
 	switch typ.Class() {
@@ -35,7 +35,7 @@ func anyValue(typ schema.Type, k int) schema.Value {
 	}
 }
 
-// TestCountDistinctWords compares words with interned values and with the number of values drawn: states of one group that are
+// TestCountDistinctWords compares with the number of values drawn: states of one group that are
 // merged, cut by value, sent, and joined by a second group.
 func TestCountDistinctWords(t *testing.T) {
 	for _, typ := range []schema.Type{schema.TypeInt64, schema.TypeDouble, schema.DecimalType(38, 2), schema.TypeVarchar} {
@@ -43,19 +43,14 @@ func TestCountDistinctWords(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, plain := range []bool{false, true} {
-			t.Run(fmt.Sprint(typ, " interned ", plain), func(t *testing.T) { countWords(t, spec, typ, plain) })
-		}
+		t.Run(typ.String(), func(t *testing.T) { countWords(t, spec, typ) })
 	}
 }
 
-func countWords(t *testing.T, spec aggregate.Spec, typ schema.Type, plain bool) {
+func countWords(t *testing.T, spec aggregate.Spec, typ schema.Type) {
 	rng, seen := rand.New(rand.NewPCG(5, 5)), map[int]bool{}
 	half := func(rows, span int) aggregate.State {
 		st := fresh(t, spec, 1)
-		if plain {
-			st.(aggregate.WordTaker).TakeNoWords()
-		}
 		for ; rows > 0; rows -= 1000 {
 			b := batch.NewBuilder(typ, 1000)
 			for range 1000 {

@@ -1,219 +1,197 @@
 package aggregate
 
-import "math/bits"
+import (
+	"math/bits"
 
-// numberSet is a set of numbers of 32 bits: a list while they are few, else a bitmap of pages, of which only those exist that hold
-// a number. New ones are appended to the list and told apart now and then, all at once.
-type numberSet struct {
-	list  []uint32 // distinct up to clean
-	clean int
-	pages []*numberPage // not nil: the list is empty
-	from  []*numberSet  // sets of other states that are to be added
-	n     int64         // distinct numbers, once settled
-}
-
-// numberPage holds the numbers of one high half.
-type numberPage [1 << 10]uint64
-
-const (
-	pageBits  = 16
-	pageBytes = 1 << (pageBits - 3)
-	// listLeast is from how many numbers on a list is looked through for equal ones.
-	listLeast = 512
-	// listMost is how long a list may get without a bitmap being worth it; such sets are for the tables of distinctPart.
-	listMost = 4 << 20
+	"github.com/assaydb/assay/storage/kernel/intern"
+	"github.com/assaydb/assay/storage/ways"
 )
 
-// numberSpace is what sets share: what it takes to tell equal numbers apart, the rule for bitmaps, and the bytes held by all.
-type numberSpace struct {
-	slots []uint32
-	worth int // numbers that a page of a bitmap must stand for
-	bytes int64
+var (
+	wayBitmap       = ways.EnteredLate("distinct: bitmap pages")
+	wayBitmapBitmap = ways.Merged("distinct: bitmap pages", "bitmap pages")
+	wayBitmapSparse = ways.Merged("distinct: bitmap pages", "sparse numbers")
+)
 
-	sparse bool // some list is longer than it may get
+// numberSet is a set of 32-bit numbers. As in a Roaring bitmap, a dense range of 2^16 numbers has a bitmap page. A
+// number is in its page if that exists, and in sparse otherwise. Pages are never removed, and whoever creates some
+// calls redistribute.
+type numberSet struct {
+	pages  []*numberPage
+	credit int // sparse is searched for dense ranges when this falls to -surveyNumbers
+	sparse hashSet[uint32]
 }
 
-// room makes room for n more numbers in a list, or turns it into a bitmap.
-func (s *numberSet) room(sp *numberSpace, n int) {
-	if len(s.list)+n <= cap(s.list) {
+type numberPage [pageBytes / 8]uint64
+
+const (
+	pageBits      = 16
+	pageBytes     = 1 << pageBits / 8
+	pageNumbers   = 512 // so many numbers of one range get a page
+	surveyNumbers = 2048
+)
+
+func (s *numberSet) add(sp *setSpace[uint32], numbers []uint32) {
+	s.insert(sp, numbers)
+	if s.credit <= -surveyNumbers {
+		s.pageDenseRanges(sp)
+	}
+}
+
+// addDistinct is add for numbers without duplicates. An empty set keeps a short list of them as it is.
+func (s *numberSet) addDistinct(sp *setSpace[uint32], numbers []uint32) {
+	b := &s.sparse.small[0]
+	if s.pages != nil || s.sparse.large != nil || b.words() > 0 || len(numbers) >= splitWords {
+		s.add(sp, numbers)
 		return
 	}
-	if len(s.list) >= 4*s.clean+listLeast {
-		s.dedup(sp)
-		if s.spread(sp) || len(s.list)+n <= cap(s.list)/2 {
-			return
-		}
-	}
-	sp.sparse = sp.sparse || len(s.list) > listMost
-	sp.bytes -= int64(4 * cap(s.list))
-	more := make([]uint32, len(s.list), max(8, 2*cap(s.list), len(s.list)+n))
-	copy(more, s.list)
-	s.list = more
-	sp.bytes += int64(4 * cap(s.list))
+	b.reserve(sp, len(numbers))
+	b.open, b.clean, b.count = append(b.open, numbers...), len(numbers), len(numbers)
 }
 
-// add adds numbers.
-func (s *numberSet) add(sp *numberSpace, numbers []uint32) {
-	if s.pages == nil {
-		s.room(sp, len(numbers))
-	}
-	if s.pages == nil {
-		s.list = append(s.list, numbers...)
-		return
-	}
-	for _, x := range numbers {
-		at := x >> pageBits
-		if int(at) >= len(s.pages) || s.pages[at] == nil {
-			s.page(sp, at)
-		}
-		s.pages[at][x>>6&1023] |= 1 << (x & 63)
-	}
-}
-
-// page makes a page of the bitmap.
-func (s *numberSet) page(sp *numberSpace, at uint32) *numberPage {
-	if old := len(s.pages); int(at) >= old {
-		s.pages = grow(s.pages, int(at)+1)
-		sp.bytes += int64(8 * (len(s.pages) - old))
-	}
-	if s.pages[at] == nil {
-		s.pages[at] = new(numberPage)
-		sp.bytes += pageBytes
-	}
-	return s.pages[at]
-}
-
-// dedup drops the equal numbers of a list.
-func (s *numberSet) dedup(sp *numberSpace) {
-	if s.clean == len(s.list) {
-		return
-	}
-	size := max(bits.Len(uint(len(s.list)))+1, 6)
-	if len(sp.slots) < 1<<size {
-		sp.bytes += int64(4 * (1<<size - len(sp.slots)))
-		sp.slots = make([]uint32, 1<<size)
-	}
-	slots := sp.slots[:1<<size]
-	clear(slots)
-	shift, mask := 32-uint(size), uint32(len(slots)-1)
-	kept, zero := 0, false
-	for i, x := range s.list {
-		if x == 0 { // stands for an empty slot
-			if zero {
-				continue
-			}
-			zero = true
-		} else {
-			at := x * 0x9e3779b1 >> shift
-			for slots[at] != 0 && slots[at] != x {
-				at = (at + 1) & mask
-			}
-			if slots[at] == x {
-				continue
-			}
-			slots[at] = x
-		}
-		s.list[kept] = s.list[i]
-		kept++
-	}
-	s.list, s.clean = s.list[:kept], kept
-}
-
-// spread turns a list of distinct numbers into a bitmap when they lie close enough together.
-func (s *numberSet) spread(sp *numberSpace) bool {
-	if len(s.list) < sp.worth {
+// tryAppend is the inlined shortcut of add for a set that is a single list with room.
+func (s *numberSet) tryAppend(x uint32) bool {
+	if s.pages != nil || !s.sparse.tryAppend(x) {
 		return false
 	}
-	var seen [1 << pageBits / 64]uint64
-	pages := 0
-	for _, x := range s.list {
-		at := x >> pageBits
-		pages += int(^seen[at/64] >> (at % 64) & 1)
-		seen[at/64] |= 1 << (at % 64)
-	}
-	if pages*sp.worth > len(s.list) {
-		return false
-	}
-	s.toPages(sp)
+	s.credit--
 	return true
 }
 
-func (s *numberSet) toPages(sp *numberSpace) {
-	list := s.list
-	sp.bytes -= int64(4 * cap(list))
-	s.list, s.clean, s.pages = nil, 0, make([]*numberPage, 0, 1)
-	s.add(sp, list)
-}
-
-// union adds another set, which is only read.
-func (s *numberSet) union(sp *numberSpace, o *numberSet) {
-	if o.pages == nil {
-		distinct := s.pages == nil && len(s.list) == 0 && o.clean == len(o.list)
-		if s.add(sp, o.list); distinct && s.pages == nil {
-			s.clean = len(s.list)
-		}
+func (s *numberSet) insert(sp *setSpace[uint32], numbers []uint32) {
+	if s.pages == nil && s.sparse.tryAppendAll(sp, numbers) {
+		s.credit -= len(numbers)
 		return
 	}
-	if s.pages == nil {
-		s.toPages(sp)
-	}
-	for at, p := range o.pages {
-		if p == nil {
-			continue
-		}
-		into := s.page(sp, uint32(at))
-		for i, w := range p {
-			into[i] |= w
+	for i := 0; i < len(numbers); i++ {
+		if i += setBits(s.pages, numbers[i:]); i < len(numbers) {
+			s.sparse.extend(sp, intern.HashNumber(uint64(numbers[i])), 1)[0] = numbers[i]
+			s.credit--
 		}
 	}
 }
 
-// settle adds what was put off and counts.
-func (s *numberSet) settle(sp *numberSpace) {
-	for _, o := range s.from {
-		s.union(sp, o)
-		sp.bytes -= o.held() + 8
+// setBits stops at the first number without a page and returns its index.
+func setBits(pages []*numberPage, numbers []uint32) int {
+	for i, x := range numbers {
+		at := int(x >> pageBits)
+		if at >= len(pages) || pages[at] == nil {
+			return i
+		}
+		pages[at][uint16(x)/64] |= 1 << (x % 64)
 	}
-	s.from = nil
-	if s.pages == nil {
-		s.dedup(sp)
-		s.n = int64(len(s.list))
+	return len(numbers)
+}
+
+// pageDenseRanges creates the pages that sparse has enough numbers for.
+func (s *numberSet) pageDenseRanges(sp *setSpace[uint32]) {
+	tmp := sp.format.borrow()
+	defer sp.format.pool.Put(tmp)
+
+	counts, total, created := tmp.slots[:0], 0, false
+	for numbers := range sp.contents(s.sparse.buckets()) {
+		total += len(numbers)
+		for _, x := range numbers {
+			at := int(x >> pageBits)
+			if at >= len(counts) {
+				counts = append(counts, make([]uint32, at+1-len(counts))...)
+			}
+			if counts[at]++; counts[at] == pageNumbers {
+				s.setPage(sp, at, new(numberPage))
+				created = true
+			}
+		}
+	}
+	tmp.slots, s.credit = counts, 3*total
+	if created {
+		wayBitmap.Hit()
+		s.redistribute(sp)
+	}
+}
+
+func (s *numberSet) setPage(sp *setSpace[uint32], at int, page *numberPage) {
+	before := cap(s.pages)
+	s.pages = grow(s.pages, at+1)
+	s.pages[at] = page
+	sp.held.Add(int64(pageBytes + 8*(cap(s.pages)-before)))
+}
+
+// redistribute inserts the sparse numbers again, which moves those of new pages there.
+func (s *numberSet) redistribute(sp *setSpace[uint32]) {
+	old := s.sparse.detach(sp)
+	s.credit = 0
+	for numbers := range sp.contents(old.buckets()) {
+		s.insert(sp, numbers)
+	}
+	s.credit = -s.credit // look again when what is left has doubled
+}
+
+// absorb adds another set and takes over its memory.
+func (s *numberSet) absorb(sp *setSpace[uint32], o *numberSet) {
+	if s.pages == nil && o.pages == nil {
+		s.sparse.absorb(sp, &o.sparse)
 		return
 	}
-	s.n = 0
-	for _, p := range s.pages {
-		if p == nil {
-			continue
-		}
-		for _, w := range p {
-			s.n += int64(bits.OnesCount64(w))
-		}
+	wayBitmapBitmap.HitIf(s.pages != nil && o.pages != nil)
+	wayBitmapSparse.HitIf(s.pages == nil || o.pages == nil)
+	s.absorbPages(sp, o.pages)
+	for numbers := range sp.contents(o.sparse.buckets()) {
+		s.add(sp, numbers)
 	}
 }
 
-// held is the memory of the set.
-func (s *numberSet) held() int64 {
-	n := int64(4*cap(s.list) + 8*cap(s.pages))
-	for _, p := range s.pages {
-		if p != nil {
-			n += pageBytes
+func (s *numberSet) absorbPages(sp *setSpace[uint32], pages []*numberPage) {
+	created := false
+	for at, page := range pages {
+		switch {
+		case page == nil:
+		case at >= len(s.pages) || s.pages[at] == nil:
+			s.setPage(sp, at, page)
+			created = true
+		default:
+			into := s.pages[at]
+			for i, w := range page {
+				into[i] |= w
+			}
+		}
+	}
+	if created {
+		s.redistribute(sp)
+	}
+}
+
+// compact removes all duplicates and returns how many numbers there are.
+func (s *numberSet) compact(sp *setSpace[uint32]) int {
+	n := s.sparse.compact(sp)
+	for _, page := range s.pages {
+		if page == nil {
+			continue
+		}
+		for _, w := range page {
+			n += bits.OnesCount64(w)
 		}
 	}
 	return n
 }
 
-// each gives the numbers of a settled set.
-func (s *numberSet) each(f func(x uint32)) {
-	for _, x := range s.list {
-		f(x)
+// each calls f for every number, with any duplicates.
+func (s *numberSet) each(sp *setSpace[uint32], f func(x uint32)) {
+	for numbers := range sp.contents(s.sparse.buckets()) {
+		for _, x := range numbers {
+			f(x)
+		}
 	}
-	for at, p := range s.pages {
-		if p == nil {
+	eachBit(s.pages, f)
+}
+
+func eachBit(pages []*numberPage, f func(x uint32)) {
+	for at, page := range pages {
+		if page == nil {
 			continue
 		}
-		for i, w := range p {
+		for i, w := range page {
 			for ; w != 0; w &= w - 1 {
-				f(uint32(at)<<pageBits | uint32(i)<<6 | uint32(bits.TrailingZeros64(w)))
+				f(uint32(at<<pageBits + 64*i + bits.TrailingZeros64(w)))
 			}
 		}
 	}

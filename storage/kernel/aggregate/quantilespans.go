@@ -94,8 +94,8 @@ func (x *spanIndex) appendNarrow(dst []byte, log []numberPiece, g int32) ([]byte
 }
 
 // bytesOf views values as they are written, little-endian as are the machines Assay is built for.
-func bytesOf[T int32 | uint32](vals []T) []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(vals))), 4*len(vals))
+func bytesOf[T int32 | uint32 | uint64](vals []T) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(vals))), int(unsafe.Sizeof(T(0)))*len(vals))
 }
 
 // around returns the k-th smallest value of a group (from 0) and the one after it, the same where there is none.

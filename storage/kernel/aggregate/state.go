@@ -47,12 +47,6 @@ type NumberTaker interface {
 	TakeNoNumbers()
 }
 
-// WordTaker is a State that may keep many values without numbering them, unless it is told not to before the first row.
-type WordTaker interface {
-	State
-	TakeNoWords()
-}
-
 // Settler is a State that puts work off, in parts that different goroutines may do side by side. Whoever does not ask for it has it
 // done, part after part, when an answer is first needed.
 type Settler interface {

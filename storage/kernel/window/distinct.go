@@ -115,3 +115,22 @@ func numberValues(v *batch.Vector) ([]uint32, int) {
 	}
 	return ids, t.Len()
 }
+
+// combinations returns one column whose rows are equal exactly where all arguments are, and NULL where any is.
+func combinations(args []*batch.Vector) *batch.Vector {
+	all := args[0]
+	for _, next := range args[1:] {
+		left, _ := numberValues(all)
+		right, _ := numberValues(next)
+		pairs := batch.NewBuilder(schema.TypeInt64, all.Len)
+		for i := range left {
+			if all.IsNull(i) || next.IsNull(i) {
+				pairs.Null()
+			} else {
+				pairs.Int64(int64(left[i])<<32 | int64(right[i]))
+			}
+		}
+		all = pairs.Finish()
+	}
+	return all
+}

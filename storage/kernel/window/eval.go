@@ -36,8 +36,8 @@ func fold(s *Spec, args []*batch.Vector, f frames, b *Block, stop func() error) 
 		return extreme(s, args[0], f, b), nil
 	case s.Name == "count" && len(args) <= 1 && !different:
 		return count(s, args, f), nil
-	case s.Name == "count" && len(args) == 1 && args[0].Type.Kind != schema.JSON:
-		return distinct(s, args[0], f, stop)
+	case s.Name == "count" && different:
+		return distinct(s, combinations(args), f, stop)
 	case (s.Name == "sum" || s.Name == "avg") && args[0].Type.Class() == schema.ClassInt64:
 		if different {
 			return distinct(s, args[0], f, stop)

@@ -27,7 +27,13 @@ func (s *session) prepare(n *sqlparse.Prepare) (*Result, error) {
 			return nil, err
 		}
 	}
-	if err := s.inspect(p); err != nil {
+	err := s.inspect(p)
+	if _, needs, _ := parsePrepared(p); needs.InDashComment(err) {
+		p.Text = needs.SpaceComments(p.Text)
+		s.warnings = append(s.warnings, Warning{Code: "ambiguous-comment", Message: "-- without a blank is read as a comment"})
+		err = s.inspect(p)
+	}
+	if err != nil {
 		return nil, s.inPrepared(err, n)
 	}
 	next := s.client.Clone()

@@ -30,10 +30,16 @@ func isSpace(c byte) bool {
 	return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v'
 }
 
-// commentAt reports whether a comment begins here: #, /*, or -- before space.
+// commentAt reports whether a comment begins here: #, /*, or --. Without a space behind it, -- may be two minus signs,
+// which the server decides; so it hides a semicolon only at the start of a line.
 func commentAt(s string, i int) bool {
-	rest := s[i:]
-	return rest[0] == '#' || strings.HasPrefix(rest, "/*") || strings.HasPrefix(rest, "--") && (len(rest) == 2 || isSpace(rest[2]))
+	rest, dashes := strings.CutPrefix(s[i:], "--")
+	if !dashes {
+		return rest[0] == '#' || strings.HasPrefix(rest, "/*")
+	}
+	line, _, _ := strings.Cut(rest, "\n")
+	before := strings.TrimRight(s[:i], " \t")
+	return !strings.Contains(line, ";") || isSpace(line[0]) || before == "" || strings.HasSuffix(before, "\n")
 }
 
 // tokenEnd is where the string, name, comment or single byte at i ends.

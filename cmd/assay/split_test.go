@@ -19,6 +19,7 @@ func TestSplitStatements(t *testing.T) {
 		"/* ; */ SELECT `a;b`;-- end": {"/* ; */ SELECT `a;b`"},
 		"SELECT 1--2;SELECT 3":        {"SELECT 1--2", "SELECT 3"},
 		"SELECT 'open; SELECT 2":      {"SELECT 'open; SELECT 2"},
+		"--a; b\nx --it's\n; y":       {"--a; b\nx --it's", "y"},
 		"/* open ; SELECT 1":          nil,
 	} {
 		if got := splitStatements(script); !slices.Equal(got, want) {

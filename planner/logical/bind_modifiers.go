@@ -46,6 +46,10 @@ func (b *Binder) modifiedCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		return refuse("DISTINCT, ORDER BY or FILTER",
 			"they belong to an aggregate: ROUND(AVG(DISTINCT x) FILTER (WHERE ...), 1)")
 	}
+	lists := []string{"group_concat", "string_agg", "listagg", "array_agg", "json_arrayagg", "json_objectagg"}
+	if e.Limit != nil && !hasName(lists, e.Name) {
+		return refuse("LIMIT", "aggregate over a query in FROM that has the LIMIT, or LIMIT n BY for each group")
+	}
 	if len(e.OrderBy) == 0 || len(e.Args) == 0 {
 		return nil, nil
 	}

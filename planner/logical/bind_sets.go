@@ -45,6 +45,13 @@ func (s *selection) groupingSets(listed []int) error {
 	if len(s.sets) > maxSets {
 		return s.errorf(q.Pos, errs.TooLarge, "too-many-sets", 1235, "the SELECT groups by %d sets, and %d are allowed", len(s.sets), maxSets)
 	}
+	if len(s.keys) == 0 && len(s.sets) > 0 && len(s.aggs.calls) == 0 {
+		count, err := countOf() // the rows become one group although nothing is aggregated
+		if err != nil {
+			return err
+		}
+		s.aggs.add(count)
+	}
 	if len(s.keys) == 0 && len(s.sets) == 1 {
 		s.sets = nil // GROUPING SETS (()) is one group of all rows
 	}

@@ -106,7 +106,14 @@ func (b *Binder) unknownColumn(s *scope, c *sqlparse.Column) error {
 		return b.errorf(c.Pos, errs.Meaning, "unknown-table", errno, "table %q is not in FROM", c.Table).Suggest(sqlparse.Nearest(c.Table, tables)...)
 	}
 	e := b.errorf(c.Pos, errs.Meaning, "unknown-column", 1054, "there is no column %q", c.Name)
-	if len(s.cols) == 0 {
+	switch {
+	case strings.EqualFold(c.Name, "rownum"):
+		e.WithHint("write LIMIT n, or ROW_NUMBER() OVER (ORDER BY ...)")
+	case strings.EqualFold(c.Name, "all"):
+		e.WithHint("list the columns: ORDER BY 1 DESC, 2 DESC")
+	case c.Known() && c.Offset < len(b.Text) && b.Text[c.Offset] == '[':
+		e.WithHint("[...] is a name, as in SQL Server; for an array write JSON_ARRAY(a, b)")
+	case len(s.cols) == 0:
 		e.WithHint("the statement has no FROM; strings are written in single quotes")
 	}
 	return e.Suggest(sqlparse.Nearest(c.Name, names)...)

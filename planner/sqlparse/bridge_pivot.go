@@ -87,7 +87,7 @@ func (b *bridge) pivot(i int) error {
 }
 
 // carriedPivot converts the join that the bridge wrote for PIVOT or UNPIVOT and returns any other as it is.
-func carriedPivot(j *Join) TableExpr {
+func (c *converter) carriedPivot(j *Join) TableExpr {
 	d, ok := j.Right.(*DerivedTable)
 	if !ok || j.Left == nil || j.On != nil || len(j.Using) > 0 {
 		return j
@@ -97,16 +97,19 @@ func carriedPivot(j *Join) TableExpr {
 		return j
 	}
 	form := func(it SelectItem) string {
-		if c, ok := it.Expr.(*Column); ok {
-			return carried(c.Name)
+		if name, ok := it.Expr.(*Column); ok {
+			return carried(name.Name)
 		}
 		return ""
 	}
 	at := slices.IndexFunc(q.Items, func(it SelectItem) bool { return form(it) == "for" })
-	if at < 2 || at+2 >= len(q.Items) || slices.ContainsFunc(q.Items, func(it SelectItem) bool { return it.Star }) {
+	if at < 2 {
 		return j
 	}
-	if q.Rollup || q.Sets != nil || q.Having != nil || q.Qualify != nil || q.OrderBy != nil || q.Limit != nil {
+	if at+2 >= len(q.Items) || slices.ContainsFunc(q.Items, func(it SelectItem) bool { return it.Star }) ||
+		q.From != nil || q.Where != nil || q.Rollup || q.Sets != nil || q.Having != nil || q.Qualify != nil ||
+		q.OrderBy != nil || q.Limit != nil || q.LimitBy != nil {
+		c.unsupportedAt(j.Pos, "this form of PIVOT or UNPIVOT", pivotHint)
 		return j
 	}
 	return &Pivot{

@@ -33,6 +33,9 @@ func (b *bridge) vendorWord(i int, w string) (ok bool, err error) {
 	switch {
 	case w == "FINAL" && l.clause == "FROM":
 		return b.final(i), nil
+	case (w == "ISNULL" || w == "NOTNULL") && l.clause == "SELECT":
+		b.warnOnce(b.tokens[i].pos(), "keyword-as-alias", w+" is an alias here, as in MySQL; write IS [NOT] NULL for a test")
+		return false, nil
 	case !b.vendorClause(i):
 		return false, nil
 	case w == "SETTINGS" || w == "FORMAT":

@@ -98,6 +98,9 @@ func (c *converter) callClause(call *Call, e vt.Expr, form string) bool {
 		c.name("group_concat")
 		c.name("0")
 		order := c.orderBy(n.OrderBy)
+		if n.Limit != nil {
+			call.Limit = c.limit(n.Limit)
+		}
 		if form == "order" {
 			call.OrderBy = order
 			return true

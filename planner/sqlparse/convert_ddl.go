@@ -10,7 +10,7 @@ import (
 
 func (c *converter) createTable(n *vt.CreateTable) Statement {
 	out := &CreateTable{Name: n.Table.Name.String(), IfNotExists: n.IfNotExists, Layout: c.layout}
-	out.Pos = c.qualified(n.Table.Qualifier.String(), out.Name)
+	out.Pos = c.target(n.Table.Qualifier.String(), out.Name)
 	switch {
 	case n.Temp:
 		c.unsupportedAt(out.Pos, "TEMPORARY tables", "")
@@ -93,7 +93,7 @@ func columnType(t *vt.ColumnType) string {
 
 func (c *converter) alterTable(n *vt.AlterTable) Statement {
 	out := &AlterTable{Name: n.Table.Name.String()}
-	out.Pos = c.qualified(n.Table.Qualifier.String(), out.Name)
+	out.Pos = c.target(n.Table.Qualifier.String(), out.Name)
 	var ignored []string
 	for _, o := range n.AlterOptions {
 		switch o := o.(type) {
@@ -126,7 +126,7 @@ func (c *converter) alterTable(n *vt.AlterTable) Statement {
 func (c *converter) dropTable(n *vt.DropTable) Statement {
 	out := &DropTable{IfExists: n.IfExists}
 	for _, t := range n.FromTables {
-		p := c.qualified(t.Qualifier.String(), t.Name.String())
+		p := c.target(t.Qualifier.String(), t.Name.String())
 		out.Tables = append(out.Tables, TableName{Pos: p, Database: t.Qualifier.String(), Name: t.Name.String()})
 	}
 	return out

@@ -98,6 +98,9 @@ func (c *converter) operator(e vt.Expr) Expr {
 	case *vt.CaseExpr:
 		return c.caseExpr(n)
 	case *vt.CastExpr:
+		if n.Array {
+			c.unsupportedAt(c.name("array"), "CAST to an array", "write JSON_ARRAY(x)")
+		}
 		return c.cast("cast", n.Expr, n.Type)
 	case *vt.ConvertExpr:
 		return c.cast("convert", n.Expr, n.Type)

@@ -27,7 +27,7 @@ func (c *converter) insert(n *vt.Insert) Statement {
 	out := &Insert{}
 	if name, ok := n.Table.Expr.(vt.TableName); ok {
 		out.Table = name.Name.String()
-		out.Pos = c.qualified(name.Qualifier.String(), out.Table)
+		out.Pos = c.target(name.Qualifier.String(), out.Table)
 	}
 	switch {
 	case n.Action == vt.ReplaceAct:

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/storage/errs"
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
@@ -275,6 +276,16 @@ func (c *converter) qualified(database, table string) Pos {
 	return c.name(table)
 }
 
+// target visits the table or view that a statement changes. DROP TABLE staging.labs must not drop assay.labs.
+func (c *converter) target(database, table string) Pos {
+	p := c.qualified(database, table)
+	if database != "" && !strings.EqualFold(database, "assay") {
+		c.fail(Errorf(c.text, p, errs.Meaning, "unknown-database", 1049, "there is no database %q to change", database).
+			WithHint("tables and views are in the database assay"))
+	}
+	return p
+}
+
 func (c *converter) table(n vt.TableExpr) TableExpr {
 	switch n := n.(type) {
 	case *vt.AliasedTableExpr:
@@ -357,7 +368,7 @@ func (c *converter) join(n *vt.JoinTableExpr) TableExpr {
 		j.Using = c.names(n.Condition.Using)
 		fullJoin(j)
 	}
-	return carriedPivot(j)
+	return c.carriedPivot(j)
 }
 
 // fullJoin takes out of the condition what the bridge put in to say FULL JOIN.

@@ -33,7 +33,7 @@ func (c *converter) one(list []vt.TableExpr, what string) (name, alias string, p
 	if len(list) == 1 {
 		if t, ok := list[0].(*vt.AliasedTableExpr); ok {
 			if n, ok := t.Expr.(vt.TableName); ok {
-				p = c.qualified(n.Qualifier.String(), n.Name.String())
+				p = c.target(n.Qualifier.String(), n.Name.String())
 				return n.Name.String(), c.alias(t.As.String()), p
 			}
 		}

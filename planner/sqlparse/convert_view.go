@@ -56,7 +56,7 @@ func (c *converter) alterView(n *vt.AlterView) Statement {
 
 func (c *converter) view(out *CreateView, name vt.TableName, columns vt.Columns, q vt.TableStatement, check, security string) {
 	out.Name = name.Name.String()
-	out.Pos = c.qualified(name.Qualifier.String(), out.Name)
+	out.Pos = c.target(name.Qualifier.String(), out.Name)
 	out.Columns = c.names(columns)
 	out.Query = c.query(q)
 	out.Text = c.viewText(check != "")
@@ -123,7 +123,7 @@ func (s *scanner) backticked(text string) string {
 func (c *converter) dropView(n *vt.DropView) Statement {
 	out := &DropView{IfExists: n.IfExists}
 	for _, t := range n.FromTables {
-		p := c.qualified(t.Qualifier.String(), t.Name.String())
+		p := c.target(t.Qualifier.String(), t.Name.String())
 		out.Views = append(out.Views, TableName{Pos: p, Database: t.Qualifier.String(), Name: t.Name.String()})
 	}
 	return out

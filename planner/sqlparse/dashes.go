@@ -74,3 +74,9 @@ func (n Needs) InDashComment(err error) bool {
 		return p.Offset < e.SQL.Offset+e.SQL.Length && e.SQL.Offset < p.Offset+p.Length
 	})
 }
+
+// SpaceComments returns the statement's text with a blank behind each -- that may begin a comment.
+func (n Needs) SpaceComments(text string) string {
+	s := scanner{text: text, dashes: n.dashes, options: Options{DashComments: true}}
+	return s.spacedComments(0, len(text))
+}

@@ -92,6 +92,9 @@ func (s *scanner) lexError(t token) error {
 			what = "a string is not closed"
 		case '`':
 			what = "a quoted name is not closed or is empty"
+		case ':':
+			return s.errorf(Pos{t.start, 1}, "syntax-error", 1064, "syntax error: %s", what).
+				WithHint("write :NAME for a parameter, IF(c, a, b) for c ? a : b, and JSON_OBJECT('a', 1) for a struct")
 		case '/':
 			what = "a comment is not closed"
 		}

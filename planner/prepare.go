@@ -30,7 +30,7 @@ func (s *session) prepare(n *sqlparse.Prepare) (*Result, error) {
 	err := s.inspect(p)
 	if _, needs, _ := parsePrepared(p); needs.InDashComment(err) {
 		p.Text = needs.SpaceComments(p.Text)
-		s.warnings = append(s.warnings, Warning{Code: "ambiguous-comment", Message: "-- without a blank is read as a comment"})
+		s.warnings = []Warning{{Code: "ambiguous-comment", Message: "-- without a blank is read as a comment"}}
 		err = s.inspect(p)
 	}
 	if err != nil {

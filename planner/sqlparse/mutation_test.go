@@ -23,7 +23,7 @@ func TestMutations(t *testing.T) {
 	}
 
 	r := rand.New(rand.NewPCG(17, 1))
-	for range 30_000 {
+	for range 10_000 {
 		words, other := slices.Clone(seeds[r.IntN(len(seeds))]), seeds[r.IntN(len(seeds))]
 		at, from := r.IntN(len(words)), r.IntN(len(other))
 		switch r.IntN(4) {

@@ -37,6 +37,8 @@ func withUnicodeClasses(s string) string {
 			n, bracket = len(s)-len(strings.TrimPrefix(strings.TrimPrefix(s[1:], "^"), "]")), true
 		case s[0] == ']':
 			bracket = false
+		case bracket && len(s) > 2 && s[1] == '-' && s[2] != ']' && s[2] != '\\':
+			n = 3 // a range, which may end with [
 		}
 
 		switch members, ok := unicodeClasses[s[:n]]; {

@@ -188,12 +188,15 @@ func bindOverIntervals(f *function, args []Expr) (Expr, error) {
 		return b.result(b.part(f.Name, x))
 	case "unix_timestamp", "time_to_sec":
 		return b.result(b.part("epoch", x))
+	case "greatest", "least":
+		list, t, err := unifyIntervals(args)
+		return &Call{Name: f.Name, Operands: list, Typ: t}, err
 	case "date_bin":
 		if v, ok := isLiteral(Fold(x, nil)); ok && isInterval(x) {
 			return NewCall(f.Name, append([]Expr{textConst(v.String())}, args[1:]...)...)
 		}
 	case "is null", "is not null", "if", "ifnull", "coalesce", "nullif", "decode", "try", "typeof", "one row",
-		"greatest", "least", "concat", "concat_ws", "extract", "date_part", "epoch",
+		"concat", "concat_ws", "extract", "date_part", "epoch",
 		"to_interval", "interval_add", "interval_part":
 		return f.bind(f, args)
 	}

@@ -26,7 +26,7 @@ func multiIf(args []expr.Expr) (expr.Expr, error) {
 var aggregateNames = map[string]string{
 	"stdev": "stddev_samp", "stdevp": "stddev_pop", "var": "var_samp", "varp": "var_pop",
 	"stddevsamp": "stddev_samp", "stddevpop": "stddev_pop", "varsamp": "var_samp", "varpop": "var_pop",
-	"covarsamp": "covar_samp", "covarpop": "covar_pop",
+	"covarsamp": "covar_samp", "covarpop": "covar_pop", "any": "any_value",
 	"groupbitand": "bit_and", "groupbitor": "bit_or", "groupbitxor": "bit_xor",
 }
 

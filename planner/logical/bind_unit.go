@@ -43,6 +43,10 @@ func unitWords(e *sqlparse.Call) *sqlparse.Call {
 				}
 			}
 		}
+		if unit == "week" && e.Name != "dateadd" { // SQL Server counts Sundays, as BigQuery does
+			out.Name = "date_diff"
+			slices.Reverse(out.Args)
+		}
 	}
 	return &out
 }
@@ -76,11 +80,15 @@ func unitPlace(e *sqlparse.Call) int {
 	}
 	last := len(e.Args) - 1
 	first, ok := e.Args[0].(*sqlparse.Literal)
-	_, param := e.Args[0].(*sqlparse.Param)
 	// A text that begins with a digit is a date, any other is meant as the unit.
 	text := ok && first.Kind == sqlparse.StringLiteral && first.Text >= "A"
-	if c, ok := e.Args[last].(*sqlparse.Column); ok && param && !expr.IsUnit(c.Name) {
-		text = true
+	_, param := e.Args[0].(*sqlparse.Param)
+	spelled := func(x sqlparse.Expr) bool {
+		if l, ok := x.(*sqlparse.Literal); ok {
+			return expr.IsUnit(l.Text)
+		}
+		c, ok := x.(*sqlparse.Column)
+		return ok && (expr.IsUnit(c.Name) || strings.EqualFold(c.Name, "isoweek"))
 	}
 	switch {
 	case e.Name == "dateadd" || e.Name == "datediff" && last == 2 || e.Name == "datepart" || e.Name == "date_part",
@@ -91,6 +99,9 @@ func unitPlace(e *sqlparse.Call) int {
 	case e.Name == "timestamp_trunc" || e.Name == "datetime_trunc" || e.Name == "timestamp_diff" || e.Name == "datetime_diff":
 		return last
 	case e.Name == "date_trunc" || e.Name == "date_diff":
+		if (param || spelled(e.Args[0])) && !spelled(e.Args[last]) {
+			return 0
+		}
 		return last
 	}
 	return -1

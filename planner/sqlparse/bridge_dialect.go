@@ -18,6 +18,18 @@ func (b *bridge) dialectCall(i int) {
 		b.after(i, "*")
 	case name == "CONVERT" || name == "TRY_CONVERT":
 		b.convertTypeFirst(i)
+	case name == "EMPTY", name == "MATCH" && b.wordAt(b.closing(i)+1) != "AGAINST",
+		name == "POSITION" && b.secondArgument(i) > 0:
+		b.instead(fn, backticks(name))
+	case name == "DATE_ADD" || name == "DATE_SUB":
+		second := b.secondArgument(i)
+		switch {
+		case second < 0 || b.wordAt(second) == "INTERVAL":
+		case name == "DATE_ADD" && isUnit(b.wordAt(i+1)) && b.secondArgument(second-1) > 0:
+			b.instead(fn, "TIMESTAMPADD")
+		default:
+			b.instead(fn, backticks(name)) // an ordinary call, which takes any expressions
+		}
 	case strings.HasPrefix(name, "QUANTILE") || name == "TOPK":
 		// quantile(0.5)(x) becomes `quantile()`(0.5, x).
 		if end := b.closing(i); b.typeAt(end+1) == '(' {
@@ -27,6 +39,30 @@ func (b *bridge) dialectCall(i int) {
 			b.next = end + 2
 		}
 	}
+}
+
+// secondArgument returns where the second of the arguments after token i begins, -1 if there is none.
+func (b *bridge) secondArgument(i int) int {
+	for i++; i < len(b.tokens) && b.typeAt(i) != ')'; i++ {
+		switch b.typeAt(i) {
+		case '(':
+			i = b.closing(i)
+		case ',':
+			return i + 1
+		}
+	}
+	return -1
+}
+
+// datetimeLiteral passes the word DATETIME. Before a date in quotes it is BigQuery's TIMESTAMP literal.
+func (b *bridge) datetimeLiteral(i int) error {
+	if b.typeAt(i+1) != vt.STRING || b.tokens[i+1].val < "0" || b.tokens[i+1].val >= ":" {
+		return b.name(i) // a column, perhaps with an alias in quotes
+	}
+	b.instead(i, "TIMESTAMP")
+	b.operand(i)
+	b.next = i + 2
+	return nil
 }
 
 // convertTypeFirst turns CONVERT(type, x) into `convert`('type', x). MySQL's CONVERT(date, CHAR) of a column that is

@@ -63,6 +63,8 @@ func (b *bridge) keyword(i int) error {
 			return b.name(i)
 		}
 		b.drop(i, i)
+	case "DATETIME":
+		return b.datetimeLiteral(i)
 	case "DATE", "TIME", "TIMESTAMP":
 		if b.typeAt(i+1) != vt.STRING {
 			return b.name(i)

@@ -17,6 +17,11 @@ func bindDayDiff(f *function, args []Expr) (Expr, error) {
 
 // bindDateDiff binds DATE_DIFF(unit, a, b), and DATE_DIFF(b, a, unit) of BigQuery.
 func bindDateDiff(f *function, args []Expr) (Expr, error) {
+	if last, _ := literalText(args[2]); strings.EqualFold(last, "week") || strings.EqualFold(last, "isoweek") {
+		var b builder
+		from, to := b.call("date_trunc", args[1], args[2]), b.call("date_trunc", args[0], args[2])
+		return b.result(b.call("timestampdiff", textConst("week"), from, to))
+	}
 	if isUnitText(args[2]) && !isUnitText(args[0]) {
 		return borders(f, args[2], args[1], args[0])
 	}
@@ -32,6 +37,11 @@ func borders(f *function, by, a, b Expr) (Expr, error) {
 	if u.name == "week" || u.fields != nil {
 		return nil, errs.New(errs.Meaning, "bad-unit", "%s does not count by %s: engines begin it on different days", strings.ToUpper(f.Name), strings.ToUpper(u.name)).
 			WithHint("write TIMESTAMPDIFF(%s, a, b) for whole units", strings.ToUpper(u.name))
+	}
+	if a.Type().Kind == schema.Time && b.Type().Kind == schema.Time {
+		var on builder
+		day := &Literal{schema.IntValue(schema.TypeDate, firstMonday)} // any day without a change of clocks
+		return on.result(on.check(borders(f, by, on.call("timestamp", day, a), on.call("timestamp", day, b))))
 	}
 	from, err := NewCall("date_trunc", by, a)
 	if err != nil {

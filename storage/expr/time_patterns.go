@@ -88,7 +88,8 @@ func (d *patternDialect) arguments(args []Expr) (x Expr, format string, err erro
 	x, p := args[0], args[1]
 	_, first := literalText(x)
 	_, second := literalText(p)
-	if isSpecifiers(x) && !isSpecifiers(p) || first == nil && second != nil && !p.Type().IsText() {
+	swapped := isSpecifiers(x) && !isSpecifiers(p) || first == nil && second != nil && !p.Type().IsText()
+	if swapped && d != mysqlPatterns {
 		x, p = p, x
 	}
 	pattern, err := literalText(p)
@@ -150,7 +151,7 @@ func CheckFormat(format string, read bool) (warning string, err error) {
 		}
 	}
 	if _, err := mysqlPatterns.translate(format); err != nil {
-		if read {
+		if read || strings.Contains(strings.ToLower(format), "yyyy") {
 			return "", err
 		}
 		return errs.As(err).Detail + "; " + errs.As(err).Hint, nil

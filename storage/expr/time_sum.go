@@ -3,6 +3,7 @@ package expr
 import (
 	"strings"
 
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -11,6 +12,9 @@ func bindTimestamp(_ *function, args []Expr) (Expr, error) {
 	x, err := toTimestamp(args[0])
 	if err != nil || len(args) == 1 {
 		return x, err
+	}
+	if name, err := literalText(args[1]); err == nil && !readsAsTime(name) && loadZone(name) != nil { // as in BigQuery
+		return nil, errs.As(misfit(args[1], "a time")).WithHint("write x AT TIME ZONE '%s', or CONVERT_TZ(x, from, to)", name)
 	}
 	return NewCall("addtime", x, args[1])
 }

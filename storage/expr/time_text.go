@@ -49,6 +49,10 @@ func bindDateFormat(f *function, args []Expr) (Expr, error) {
 			return nil, err
 		}
 	}
+	if s, _ := literalText(args[1]); x.Type().Kind == schema.Time && hasSpec(s, "MVUXWabjvuxwD") {
+		return nil, badPattern("write hours, minutes and seconds alone; in MySQL's specifiers, minutes are %i",
+			"the pattern asks for a weekday, week or month name, which a TIME does not have")
+	}
 	format, err := toText(args[1])
 	if err != nil {
 		return nil, err

@@ -96,6 +96,8 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 	}
 	res.QueryID = s.id
 	res.Warnings = append(res.Warnings, s.warnings...)
+	res.raised = s.env.Warnings
+	res.collectWarnings()
 	if res.run == nil {
 		res.run = &fixed{end: s.end}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -16,11 +17,13 @@ type Result struct {
 	Fields       []batch.Field
 	CatalogIndex uint64 // the snapshot the statement ran on, or the index after the change it made
 	Estimate     Estimate
-	Warnings     []Warning
+	Warnings     []Warning       // grows with Next; complete once Next has returned the end
 	Changed      bool            // the statement changed the catalog
 	Session      *sessions.State // what the statement made of the client's session; nil when it is as it was
 
-	run rows
+	run       rows
+	raised    *expr.Warnings
+	collected int // how many of raised are in Warnings
 }
 
 // rows is what stands behind a Result.
@@ -37,14 +40,6 @@ type Estimate struct {
 	SegmentsTotal int64 // live segments of the tables named
 }
 
-// Warning tells of something legal that is probably not what was meant.
-type Warning struct {
-	Code    string `json:"code"`
-	Message string `json:"message"`
-	Line    int    `json:"line,omitempty"`
-	Column  int    `json:"column,omitempty"`
-}
-
 // Stats is what a query has done so far; it is final once Next has returned the end.
 type Stats struct {
 	RowsScanned, BytesScanned       int64
@@ -58,7 +53,11 @@ type Stats struct {
 
 // Next returns the next rows, valid until the following call, and (nil, nil) at the end and ever after. After an error the
 // result is over and the rows that came before it are not the whole answer.
-func (r *Result) Next(ctx context.Context) (*batch.Batch, error) { return r.run.next(ctx) }
+func (r *Result) Next(ctx context.Context) (*batch.Batch, error) {
+	b, err := r.run.next(ctx)
+	r.collectWarnings()
+	return b, err
+}
 
 // Stats may be called at any time.
 func (r *Result) Stats() Stats { return r.run.stats() }

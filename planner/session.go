@@ -65,7 +65,8 @@ func (e *Engine) begin(ctx context.Context, req *Request) (*session, error) {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	ctx, stop := context.WithTimeoutCause(ctx, timeout, errs.New(errs.Timeout, "query-timeout", "the query ran longer than its timeout of %s", timeout))
-	s.ctx = ctx
+	s.env.Warnings = &expr.Warnings{}
+	s.ctx = expr.WithWarnings(ctx, s.env.Warnings)
 	e.queries.add(Running{s.id, req.Principal.Name, req.SQL, now}, cancel)
 	ended := false
 	s.end = func() {

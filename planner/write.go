@@ -124,6 +124,9 @@ func (s *session) deliver(b *logical.Binder, tree logical.Node, in *Insertion, p
 
 // rowsOf starts a plan; with a dry run it gives the answer to that.
 func (s *session) rowsOf(b *logical.Binder, tree logical.Node) (rows, *Result, error) {
+	if err := s.strictError(); err != nil {
+		return nil, nil, err
+	}
 	if v, ok := tree.(*logical.Values); ok && v.Source == "" && v.Feed == nil {
 		s.warn(b.Warnings)
 		if s.req.DryRun {
@@ -156,6 +159,17 @@ func (s *session) rowsOf(b *logical.Binder, tree logical.Node) (rows, *Result, e
 
 // piped is a query whose rows go on into a change: its end is not that of the statement.
 type piped struct{ *streaming }
+
+func (p *piped) next(ctx context.Context) (*batch.Batch, error) {
+	b, err := p.streaming.next(ctx)
+	if err == nil {
+		err = p.strictError()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b, nil
+}
 
 func (p *piped) close() error {
 	if p.closed {

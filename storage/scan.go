@@ -25,6 +25,8 @@ type ScanRequest struct {
 	Numbered    []int        // ordinals of text columns that may be given as batch.Numbered, page by page
 	StandIns    StandIns     // rows that may stand for several
 	Keys        []*KeyFilter // of joins that read this scan; not with StandIns
+
+	Warnings *expr.Warnings // receives those of Filter; nil discards them
 }
 
 // Scan is a running scan. Reader and Stats may be called from any goroutine.

@@ -58,7 +58,7 @@ func (s *tableScan) Reader() Reader {
 	for _, k := range s.req.Keys {
 		r.steps = append(r.steps, &keyStep{KeyFilter: k, sel: []int32{}})
 	}
-	r.env = &expr.Env{Zone: s.zone, NoDictionary: s.opt.NoDictionary, Stop: r.stopped}
+	r.env = &expr.Env{Zone: s.zone, NoDictionary: s.opt.NoDictionary, Stop: r.stopped, Warnings: s.req.Warnings}
 	for i := range s.steps {
 		p, err := expr.Compile(s.steps[i].expr, r.env)
 		if err != nil {

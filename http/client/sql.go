@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -36,8 +37,8 @@ type Summary struct {
 	QueryID      string
 	Rows         string
 	BytesScanned string
-	Warnings     []string
-	Session      string // for the next statement: variables and prepared statements
+	Warnings     []string // "code: message", followed by " (MySQL 1292)" where MySQL has a number
+	Session      string   // for the next statement: variables and prepared statements
 }
 
 // Run runs a statement and copies its result to w as it comes. An error may come after part of the result was written.
@@ -85,7 +86,8 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	}
 	return &Summary{
 		QueryID: resp.Header.Get("Assay-Query-Id"), Rows: resp.Trailer.Get("Assay-Rows"),
-		BytesScanned: resp.Trailer.Get("Assay-Bytes-Scanned"), Warnings: resp.Header.Values("Assay-Warning"),
-		Session: cmp.Or(resp.Header.Get(sessionHeader), st.Session),
+		BytesScanned: resp.Trailer.Get("Assay-Bytes-Scanned"),
+		Warnings:     slices.Concat(resp.Header.Values("Assay-Warning"), resp.Trailer.Values("Assay-Warning")),
+		Session:      cmp.Or(resp.Header.Get(sessionHeader), st.Session),
 	}, nil
 }

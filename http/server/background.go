@@ -72,6 +72,8 @@ type queryView struct {
 	Stats        *statistics `json:"stats,omitempty"`
 	Error        *problem    `json:"error,omitempty"`
 	Expired      bool        `json:"expired,omitempty"`
+
+	Warnings []planner.Warning `json:"warnings,omitempty"`
 }
 
 func (v *queryView) ended() bool { return v.Ended != nil }
@@ -190,7 +192,7 @@ func (b *background) execute(ctx context.Context, a *asked, req *planner.Request
 	b.update(a, func() { a.res, a.CatalogIndex = res, res.CatalogIndex })
 	rows, size, err := saveResult(ctx, b.path(a.ID, resultFile), res, b.cfg.MaxResult)
 	st := statsOf(res.Stats())
-	b.update(a, func() { a.Rows, a.ResultBytes, a.Stats = rows, size, &st })
+	b.update(a, func() { a.Rows, a.ResultBytes, a.Stats, a.Warnings = rows, size, &st, res.Warnings })
 	return err
 }
 

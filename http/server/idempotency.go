@@ -135,6 +135,10 @@ func (c *replies) end(key string, status int, header http.Header, body *copier, 
 		return
 	}
 	header.Del("Trailer")
+	for _, late := range header[http.TrailerPrefix+warningHeader] {
+		header.Add(warningHeader, late)
+	}
+	delete(header, http.TrailerPrefix+warningHeader)
 	done := *e.Value.(*reply)
 	done.running, done.status, done.header, done.body, done.sent = false, status, header, body.copy.Bytes(), sent
 	e.Value = &done

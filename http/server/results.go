@@ -101,6 +101,7 @@ func (s *Server) handleResults(w http.ResponseWriter, r *http.Request) error {
 	h := w.Header()
 	h.Set("Content-Type", format.ContentType())
 	h.Set("ETag", fmt.Sprintf("%q", fmt.Sprintf("%s-%s-%t", v.ID, format, defuse)))
+	setWarnings(h, v.Warnings)
 	if defuse {
 		h.Set("Content-Disposition", disposition(q.text("download"), format))
 	}
@@ -221,7 +222,7 @@ func (b *background) convert(ctx context.Context, v queryView, name string, form
 			return err
 		}
 	}
-	if err := enc.Finish(encode.Footer{Rows: v.Rows, Stats: marshal(v.Stats)}); err != nil {
+	if err := enc.Finish(encode.Footer{Rows: v.Rows, Stats: marshal(v.Stats), Warnings: warningsJSON(v.Warnings)}); err != nil {
 		return err
 	}
 	return f.Close()

@@ -192,9 +192,7 @@ func describe(h http.Header, res *planner.Result) {
 	h.Set("Assay-Catalog-Index", strconv.FormatUint(res.CatalogIndex, 10))
 	h.Set("Assay-Estimate", "bytes="+strconv.FormatInt(res.Estimate.Bytes, 10)+
 		", segments="+strconv.FormatInt(res.Estimate.Segments, 10)+"/"+strconv.FormatInt(res.Estimate.SegmentsTotal, 10))
-	for _, warning := range res.Warnings {
-		h.Add("Assay-Warning", headerText(warning.Code+": "+warning.Message))
-	}
+	setWarnings(h, res.Warnings)
 }
 
 // headerText keeps text fit for a header.
@@ -235,10 +233,11 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, res *planner.Res
 	if f != encode.Parquet {
 		encoding = acceptedEncoding(r.Header.Get("Accept-Encoding"))
 	}
-	body, err := compressTo(w, encoding)
+	compressed, err := compressTo(w, encoding)
 	if err != nil {
 		return err
 	}
+	body := &warnedBody{flushCloser: compressed, header: h, res: res}
 	rows, err := copyRows(r.Context(), body, res, first, f, encode.Options{Defuse: download != ""}, flusher(w, body))
 	if err == nil {
 		err = body.Close()
@@ -290,10 +289,7 @@ func copyRows(ctx context.Context, w io.Writer, res *planner.Result, b *batch.Ba
 			return rows, err
 		}
 	}
-	footer := encode.Footer{Rows: rows, Stats: marshal(statsOf(res.Stats()))}
-	if len(res.Warnings) > 0 {
-		footer.Warnings = marshal(res.Warnings)
-	}
+	footer := encode.Footer{Rows: rows, Stats: marshal(statsOf(res.Stats())), Warnings: warningsJSON(res.Warnings)}
 	return rows, enc.Finish(footer)
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // answer writes the sections of an answer, and signs of life while there is nothing else to say.
@@ -16,6 +17,7 @@ type answer struct {
 	frames *batch.FrameWriter
 	alive  *time.Timer
 	over   bool
+	warned int // warnings sent so far
 }
 
 func newAnswer(w http.ResponseWriter, fields []batch.Field) *answer {
@@ -62,6 +64,22 @@ func (a *answer) rows(b *batch.Batch) error {
 		return err
 	}
 	return a.flush.Flush()
+}
+
+// warn sends the warnings that are new.
+func (a *answer) warn(all *expr.Warnings) error {
+	fresh := all.Since(a.warned)
+	if len(fresh) == 0 {
+		return nil
+	}
+	a.warned += len(fresh)
+	b, err := appendSection(nil, sectionWarnings, fresh)
+	if err != nil {
+		return err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.write(b)
 }
 
 func (a *answer) end(d done) error { return a.last(sectionDone, d) }

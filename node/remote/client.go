@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // Caller sends requests to the peer ports of members; *peer.Network is one. Any answer but a 2xx is returned as the error that the other
@@ -58,7 +59,7 @@ func (t transport) Run(ctx context.Context, f *fragment.Fragment) (operator.Stre
 		return nil, err
 	}
 	s := &stream{node: t.node, fields: f.Root.Fields(), silence: t.client.silence}
-	if err := t.client.open(ctx, s, http.MethodPost, "/fragments", body); err != nil {
+	if err := t.client.open(ctx, s, http.MethodPost, "/fragments?warnings", body); err != nil {
 		return nil, err
 	}
 	var version [1]byte
@@ -161,6 +162,15 @@ func (s *stream) section(quiet *time.Timer) (*batch.Batch, error) {
 		quiet.Reset(s.silence)
 		switch kind {
 		case sectionAlive:
+			continue
+		case sectionWarnings:
+			var list []expr.Warning
+			if err := readSection(s.in, &list); err != nil {
+				return nil, err
+			}
+			for _, w := range list {
+				expr.WarningsOf(s.ctx).Add(w)
+			}
 			continue
 		case sectionRows:
 			return s.frames.Next()

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/planner/turn"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -91,7 +92,11 @@ func (s *Server) run(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	ctx := r.Context()
+	var warnings *expr.Warnings
+	if r.URL.Query().Has("warnings") {
+		warnings = &expr.Warnings{}
+	}
+	ctx := expr.WithWarnings(r.Context(), warnings)
 	place, err := s.turns.Take(ctx, s.from(r), reads(f.Root) <= soonBytes)
 	if err != nil {
 		return err
@@ -111,6 +116,9 @@ func (s *Server) run(w http.ResponseWriter, r *http.Request) error {
 	for {
 		b, err := rows.Next(ctx)
 		place.Leave()
+		if err := out.warn(warnings); err != nil {
+			return s.ended(ctx, err)
+		}
 		switch {
 		case err != nil:
 			return s.ended(ctx, out.fail(err))

@@ -24,6 +24,10 @@ const (
 	sectionDone   = 'D'
 	sectionFailed = 'F'
 	sectionAlive  = 'A' // so that silence means a broken connection
+
+	// sectionWarnings is JSON like done. It precedes the rows that it concerns, since a reader may stop before the end.
+	// Older nodes do not know it, so it is only sent if the request has the parameter "warnings".
+	sectionWarnings = 'W'
 )
 
 // maxSection bounds the JSON of a section.

@@ -35,7 +35,7 @@ func replace(e expr.Expr, f func(expr.Expr) (expr.Expr, bool)) expr.Expr {
 	case *expr.In:
 		return &expr.In{Operand: replace(x.Operand, f), List: x.List, HasNull: x.HasNull, Negate: x.Negate}
 	case *expr.Cast:
-		return &expr.Cast{Operand: replace(x.Operand, f), To: x.To, Try: x.Try}
+		return &expr.Cast{Operand: replace(x.Operand, f), To: x.To, Try: x.Try, Warn: x.Warn}
 	}
 	return e
 }

@@ -133,7 +133,10 @@ func (b *Binder) FindView(name string) (Viewable, bool) {
 }
 
 func (b *Binder) viewable(v *schema.Table) (Viewable, bool) {
-	alone := &Binder{Tables: b.Tables, Policy: b.Policy, Principal: b.Principal, Env: b.Env}
+	alone := &Binder{Tables: b.Tables, Policy: b.Policy, Principal: b.Principal}
+	if b.Env != nil { // without its collector: a view that is only listed must not warn
+		alone.Env = &expr.Env{Zone: b.Env.Zone, Now: b.Env.Now}
+	}
 	n, hidden, err := alone.viewed(v, sqlparse.Pos{})
 	if hidden {
 		return Viewable{}, false

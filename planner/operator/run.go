@@ -72,7 +72,7 @@ func start(ctx context.Context, env Env, f *fragment.Fragment, inputs Inputs) (S
 	r := &runner{env: env, expr: expr.Env{Zone: zone, Now: env.Now}, inputs: inputs, grant: env.Memory.Child(f.MemoryLimit)}
 	r.share = f.Stage > 0
 	r.ctx, r.cancel = context.WithCancelCause(ctx)
-	r.expr.Stop = r.stopped
+	r.expr.Stop, r.expr.Warnings = r.stopped, expr.WarningsOf(ctx)
 	r.spill = &spillDir{root: env.TempDir, query: f.Query}
 	s := &stream{run: r}
 	if r.made = map[*fragment.HashJoin][]bool{}; !env.Debug.NoJoinCodes {

@@ -21,7 +21,7 @@ type scanPull struct {
 func (r *runner) scan(n *fragment.Scan, readers int) (*pipe, error) {
 	req := &storage.ScanRequest{
 		Table: n.Table, Columns: n.Columns, Output: n.Output, Filter: n.Filter, Segments: n.Segments, Ordinal: n.Ordinal, Zone: r.expr.Zone.String(),
-		Top: r.top[n], Numbered: r.numbered[n], StandIns: n.StandIns, Keys: r.keyed[n],
+		Top: r.top[n], Numbered: r.numbered[n], StandIns: n.StandIns, Keys: r.keyed[n], Warnings: r.expr.Warnings,
 	}
 	if n.Source != nil {
 		req.Source, req.SourceCount = n.Source.All(), n.Source.Count()

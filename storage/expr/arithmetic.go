@@ -25,11 +25,7 @@ func arithmeticFunctions() []*function {
 		mod,
 		{
 			Function: Function{"as_double", "cast", []string{"AS_DOUBLE(text)"}, "The number at the beginning of a text, 0 when there is none: how MySQL compares text with numbers.", NullStrict, Immutable},
-			min:      1, max: 1, bind: fixed(schema.TypeDouble, "t"), row: plain(func(r *row) error {
-				f, _ := leadingDouble(string(r.text(0)))
-				r.setF(f)
-				return nil
-			}),
+			min:      1, max: 1, bind: fixed(schema.TypeDouble, "t"), row: asDoubleRow,
 		},
 	}
 }

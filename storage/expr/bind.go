@@ -72,7 +72,7 @@ func cast(e Expr, to schema.Type) Expr {
 // tryCast is for the places where MySQL makes NULL of what cannot be read.
 func tryCast(e Expr, to schema.Type) Expr {
 	if c, ok := cast(e, to).(*Cast); ok && c != e {
-		c.Try = true
+		c.Try, c.Warn = true, !e.Type().IsTemporal()
 		return c
 	}
 	return cast(e, to)

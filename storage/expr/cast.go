@@ -32,6 +32,15 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 	if f == nil {
 		return nil, badCast(c.Operand, c.To)
 	}
+	if c.Warn {
+		warn := env.warner(notADate(c.Operand, c.To))
+		return newRowNode(c, []node{arg}, true, func(r *row) error {
+			if !f(r) {
+				warn()
+			}
+			return nil
+		}), nil
+	}
 	return newRowNode(c, []node{arg}, true, func(r *row) error {
 		if !f(r) && !c.Try {
 			if from.IsNumeric() {

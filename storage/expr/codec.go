@@ -47,7 +47,7 @@ func appendExpr(dst []byte, e Expr) []byte {
 	case *In:
 		return appendIn(dst, x)
 	case *Cast:
-		dst = append(appendType(append(dst, tagCast), x.To), byte(boolInt(x.Try)))
+		dst = append(appendType(append(dst, tagCast), x.To), byte(boolInt(x.Try)+boolInt(x.Warn)))
 		return appendExpr(dst, x.Operand)
 	}
 	panic("BUG: expr: unknown node")

@@ -27,6 +27,11 @@ type Env struct {
 	Stop func() error
 	// Whole is for who cannot do with fewer rows at a time when Eval fails with TooMuch: the texts of a batch may then take a gigabyte.
 	Whole bool
+	// Warnings receives the warnings of the rows that are evaluated; nil discards them.
+	Warnings *Warnings
+
+	speculation *speculation // of one program
+	inTry       bool
 
 	brief *bool // of the AND and OR of one program: a failure is told at once, see logic_late.go
 }
@@ -59,7 +64,7 @@ func Compile(e Expr, env *Env) (*Program, error) {
 		return nil, errs.New(errs.Limit, "too-deep", "the expression is nested %d deep, more than %d", d, MaxDepth)
 	}
 	own := *env
-	own.brief = new(bool)
+	own.brief, own.speculation = new(bool), &speculation{}
 	root, err := compile(Fold(e, env), &own)
 	if err != nil {
 		return nil, err
@@ -134,7 +139,7 @@ func compile(e Expr, env *Env) (node, error) {
 	if err != nil || env.NoDictionary {
 		return n, err
 	}
-	return dictionaryNode(e, n), nil
+	return dictionaryNode(e, n, env), nil
 }
 
 func compileNode(e Expr, env *Env) (node, error) {
@@ -146,6 +151,9 @@ func compileNode(e Expr, env *Env) (node, error) {
 	case *Case:
 		return compileCase(x, env)
 	case *Call, *Logic, *In, *Cast:
+		if c, ok := e.(*Call); ok && c.Name == "try" {
+			env = env.InTry()
+		}
 		args, err := compileAll(e.Args(), env)
 		if err != nil {
 			return nil, err
@@ -163,7 +171,7 @@ func compileAll(list []Expr, env *Env) ([]node, error) {
 			return nil, err
 		}
 		if !env.NoDictionary {
-			n = dictionaryNode(e, n)
+			n = dictionaryNode(e, n, env)
 		}
 		out[i] = n
 	}
@@ -217,6 +225,9 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	row, err := f.row(c, env)
 	if err != nil {
 		return nil, err
+	}
+	if parsesDate(c.Name) {
+		row = warnOfMismatch(c, row, env)
 	}
 	n := newRowNode(c, args, f.NullRule == NullStrict, row)
 	n.stop = env.Stop

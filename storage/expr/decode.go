@@ -182,7 +182,8 @@ func tryOnly(from schema.Type, c *Cast) bool {
 }
 
 func (d *decoder) cast(depth int) Expr {
-	c := &Cast{To: d.typ(), Try: d.flag()}
+	to, mode := d.typ(), d.byte() // nodes that know no warnings read mode 2 as Try
+	c := &Cast{To: to, Try: mode != 0, Warn: mode == 2}
 	c.Operand = d.expr(depth + 1)
 	from := c.Operand.Type()
 	if d.err == nil && from != c.To && from.Kind != schema.Null && !castable(from, c.To) && !tryOnly(from, c) {

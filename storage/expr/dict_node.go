@@ -21,6 +21,9 @@ type dictNode struct {
 	next  int
 	buf   buffer
 	codes []int32
+	runs  []int32
+
+	speculation *speculation
 }
 
 // entries is what a sub-expression gives for each entry of one dictionary.
@@ -35,16 +38,18 @@ type entries struct {
 	truth  []byte       // BOOLEAN: 1 where true
 	null   *batch.Vector
 	nullOK bool
+	// checked is set if some entry warns. It marks the entries, and in its last place NULL, that a living row has had.
+	checked []bool
 }
 
 // dictionaryNode wraps n unless e is a leaf or reads not exactly one column.
-func dictionaryNode(e Expr, n node) node {
+func dictionaryNode(e Expr, n node, env *Env) node {
 	switch e.(type) {
 	case *Column, *Literal:
 		return n
 	}
 	if cols := Columns(e); len(cols) == 1 {
-		return &dictNode{inner: n, typ: e.Type(), col: cols[0]}
+		return &dictNode{inner: n, typ: e.Type(), col: cols[0], speculation: env.speculation}
 	}
 	return n
 }
@@ -116,7 +121,47 @@ func (n *dictNode) lookup(v *batch.Vector, b *batch.Batch, rows []int32) *entrie
 	if v.Valid != nil && !n.computeNull(t, v.Type) {
 		return nil
 	}
+	if t.checked != nil && !n.raiseWarnings(t, b, rows) {
+		return nil
+	}
 	return t
+}
+
+// speculate computes values of a dictionary without warnings: they may belong to rows that are filtered out or hidden.
+func (n *dictNode) speculate(t *entries, values *batch.Vector) (*batch.Vector, error) {
+	before := *n.speculation
+	*n.speculation = speculation{active: true}
+	out, err := n.inner.eval(n.over(values), nil)
+	if n.speculation.warned && t.checked == nil {
+		t.checked = make([]bool, t.dict.Values.Len+1)
+	}
+	*n.speculation = before
+	return out, err
+}
+
+// raiseWarnings evaluates the first living row of each entry again, now with warnings. It reports success.
+func (n *dictNode) raiseWarnings(t *entries, b *batch.Batch, rows []int32) bool {
+	v := b.Cols[n.col]
+	if rows == nil {
+		n.runs = kernel.SelectValid(n.runs[:0], nil, nil, b.Len)
+		rows = n.runs
+	}
+	var first []int32
+	for _, i := range rows {
+		code := int(v.Codes[i])
+		if v.Valid != nil && v.Valid[i] == 0 {
+			code = len(t.checked) - 1
+		}
+		if !t.checked[code] {
+			t.checked[code] = true
+			first = append(first, i)
+		}
+	}
+	if first == nil {
+		return true
+	}
+	_, err := n.inner.eval(b, first)
+	return err == nil
 }
 
 func (n *dictNode) find(d *batch.Dictionary) *entries {
@@ -139,7 +184,7 @@ func (n *dictNode) over(v *batch.Vector) *batch.Batch {
 }
 
 func (n *dictNode) compute(t *entries) bool {
-	out, err := n.inner.eval(n.over(t.dict.Values), nil)
+	out, err := n.speculate(t, t.dict.Values)
 	if err != nil {
 		t.failed = true
 		return false
@@ -163,7 +208,7 @@ func (n *dictNode) computeNull(t *entries, typ schema.Type) bool {
 	if t.null == nil && !t.nullOK {
 		t.nullOK = true
 		v := batch.NewConst(schema.NullValue(typ), 1)
-		if out, err := n.inner.eval(n.over(v), nil); err == nil {
+		if out, err := n.speculate(t, v); err == nil {
 			t.null = own(out)
 		}
 	}

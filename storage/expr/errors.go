@@ -26,6 +26,8 @@ const (
 	mysqlOutOfRange    = 1690
 	mysqlBadValue      = 1292
 	mysqlWrongArgument = 1210
+
+	mysqlWrongValueForType = 1411
 )
 
 // Misfit is the cause of an error of NewCall that one argument is to blame for: At counts the arguments from 0.

@@ -67,6 +67,7 @@ type Cast struct {
 	Operand Expr
 	To      schema.Type
 	Try     bool
+	Warn    bool // with Try: the cast is implicit, so its NULL comes with a warning
 }
 
 // Type returns the column's type.

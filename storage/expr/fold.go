@@ -33,15 +33,18 @@ func foldNode(x Expr, env *Env) Expr {
 
 // evaluate computes an expression without columns.
 func evaluate(x Expr, env *Env) Expr {
+	var unheard *Warnings // without an environment a warning would be lost, so what warns stays as it is
 	if env == nil {
-		env = &Env{}
+		unheard = &Warnings{}
+		env = &Env{Warnings: unheard}
 	}
-	n, err := compileNode(x, &Env{Zone: env.Zone, Now: env.Now, NoDictionary: true})
+	own := &Env{Zone: env.Zone, Now: env.Now, NoDictionary: true, Warnings: env.Warnings, inTry: env.inTry}
+	n, err := compileNode(x, own)
 	if err != nil {
 		return x
 	}
 	v, err := n.eval(&batch.Batch{Len: 1}, nil)
-	if err != nil {
+	if err != nil || len(unheard.Since(0)) > 0 {
 		return x
 	}
 	out := v.Value(0)

@@ -60,7 +60,7 @@ func Rewrite(e Expr, f func(Expr) Expr) Expr {
 		}
 	case *Cast:
 		if o := Rewrite(x.Operand, f); o != x.Operand {
-			e = &Cast{Operand: o, To: x.To, Try: x.Try}
+			e = &Cast{Operand: o, To: x.To, Try: x.Try, Warn: x.Warn}
 		}
 	}
 	return f(e)
@@ -126,7 +126,7 @@ func sameNode(a, b Expr) bool {
 		return ok && x.HasNull == y.HasNull && x.Negate == y.Negate && slices.EqualFunc(x.List, y.List, sameValue)
 	case *Cast:
 		y, ok := b.(*Cast)
-		return ok && x.Try == y.Try
+		return ok && x.Try == y.Try && x.Warn == y.Warn
 	}
 	return false
 }

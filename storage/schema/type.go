@@ -59,6 +59,9 @@ type Type struct {
 	Kind      Kind
 	Precision uint8
 	Scale     uint8
+	// Unrounded marks a DECIMAL quotient while a statement is bound: it is shown with Scale digits, but computations
+	// use its exact value. Plans, vectors and tables never have such a type; see expr.Lowering.
+	Unrounded bool
 }
 
 // The types without parameters.

@@ -1,0 +1,76 @@
+package server
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/assaydb/assay/planner"
+)
+
+const warningHeader = "Assay-Warning"
+
+// maxTrailerWarningBytes bounds the warnings in a trailer: Go's HTTP client refuses trailers of more than 4 KiB.
+const maxTrailerWarningBytes = 3000
+
+func warningText(w planner.Warning) string {
+	text := headerText(w.Code + ": " + w.Message)
+	if w.MySQL != 0 {
+		text += fmt.Sprintf(" (MySQL %d)", w.MySQL)
+	}
+	return text
+}
+
+func setWarnings(h http.Header, list []planner.Warning) {
+	h.Del(warningHeader)
+	for _, w := range list {
+		h.Add(warningHeader, warningText(w))
+	}
+}
+
+// warningsJSON is the value of "warnings" in a JSON result, nil if there are none.
+func warningsJSON(list []planner.Warning) []byte {
+	if len(list) == 0 {
+		return nil
+	}
+	return marshal(list)
+}
+
+// warnedBody is the body of a result whose warnings may arise at any row. Those known when its first byte is written
+// or flushed become headers, later ones trailers. Encoders buffer, so a short result has all of them in headers.
+type warnedBody struct {
+	flushCloser
+	header   http.Header
+	res      *planner.Result
+	started  bool
+	inHeader int
+}
+
+func (b *warnedBody) start() {
+	if !b.started {
+		b.started, b.inHeader = true, len(b.res.Warnings)
+		setWarnings(b.header, b.res.Warnings)
+	}
+}
+
+func (b *warnedBody) Write(p []byte) (int, error) {
+	b.start()
+	return b.flushCloser.Write(p)
+}
+
+func (b *warnedBody) Flush() error {
+	b.start()
+	return b.flushCloser.Flush()
+}
+
+func (b *warnedBody) Close() error {
+	b.start()
+	size := 0
+	for _, w := range b.res.Warnings[b.inHeader:] {
+		text := warningText(w)
+		if size += len(text); size > maxTrailerWarningBytes {
+			break
+		}
+		b.header.Add(http.TrailerPrefix+warningHeader, text)
+	}
+	return b.flushCloser.Close()
+}

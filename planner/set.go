@@ -82,7 +82,7 @@ func (s *session) values(clause string, list []sqlparse.Expr) ([]schema.Value, e
 // few runs a query of which a row or two are wanted. With a dry run all that takes reading is NULL.
 func (s *session) few(q *sqlparse.Select) ([][]schema.Value, []batch.Field, error) {
 	b := s.runner()
-	tree, err := b.Bind(q)
+	tree, err := b.BindForVariables(q)
 	s.warn(b.Warnings)
 	if err != nil {
 		return nil, nil, err

@@ -60,6 +60,7 @@ func (s *session) setting(next *sessions.State, x sqlparse.Setting, v schema.Val
 	}
 	check := map[string]func(sqlparse.Setting, schema.Value) (schema.Value, error){
 		"time_zone": s.timeZone, "sql_mode": s.sqlMode, "max_execution_time": s.wholeNumber, "sql_select_limit": s.wholeNumber,
+		"div_precision_increment": s.divisionDigits,
 	}[x.Name]
 	if check == nil {
 		return s.ignoredVariable(x, v)
@@ -98,6 +99,22 @@ func (s *session) wholeNumber(x sqlparse.Setting, v schema.Value) (schema.Value,
 		return v, s.wrongValue(x, v, "use a whole number that is not negative, or DEFAULT")
 	}
 	return schema.IntValue(logical.Variables()[x.Name].Type, v.I), nil
+}
+
+// divisionDigits checks div_precision_increment. MySQL clamps it to 0..30, with a warning.
+func (s *session) divisionDigits(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+	const most = 30
+	if v.Null || !v.Type.IsInteger() {
+		err := s.wrongValue(x, v, "use a whole number from 0 to 30, or DEFAULT")
+		errs.As(err).MySQL = 1232
+		return v, err
+	}
+	out := schema.IntValue(schema.TypeInt64, int64(min(max(v.Wide().Float64(), 0), most)))
+	if out.I != v.I {
+		message := x.Name + " goes from 0 to 30 and is now " + out.String()
+		s.warnings = append(s.warnings, Warning{Code: "variable-clamped", Message: message, MySQL: 1292})
+	}
+	return out, nil
 }
 
 // ignoredVariable takes what clients set when they connect and what changes nothing.

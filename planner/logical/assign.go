@@ -19,7 +19,7 @@ func (b *Binder) Insertion(n *sqlparse.Insert, t *schema.Table) (Node, error) {
 	if n.Query == nil {
 		return b.constantRows(n, t, columns)
 	}
-	rows, err := b.Bind(n.Query)
+	rows, err := b.bindUnrounded(n.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func (b *Binder) Assigned(rows Node, t *schema.Table, columns []int, p sqlparse.
 		}
 		out.Exprs[columns[i]] = e
 	}
-	return out, nil
+	return lowerQuotients(out), nil
 }
 
 // assign converts an expression to a column's type. What does not fit is an error when a row has it; that digits may be rounded, as MySQL

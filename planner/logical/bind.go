@@ -51,6 +51,15 @@ type Warning = sqlparse.Warning
 
 // Bind returns the plan of a query. Errors point into the text.
 func (b *Binder) Bind(q sqlparse.Query) (Node, error) {
+	n, err := b.bindUnrounded(q)
+	if err != nil {
+		return nil, err
+	}
+	return lowerQuotients(n), nil
+}
+
+// bindUnrounded is Bind for a caller that computes with the query's columns, and lowers quotients afterwards.
+func (b *Binder) bindUnrounded(q sqlparse.Query) (Node, error) {
 	b.places, b.recursed = map[expr.Expr]sqlparse.Pos{}, map[*sqlparse.CTE]Node{}
 	n, err := b.query(q)
 	if err != nil {

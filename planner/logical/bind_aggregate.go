@@ -110,6 +110,7 @@ func (b *Binder) aggregateSpec(inner clause, call *sqlparse.Call, def aggregate.
 		}
 		values[i] = b.fold(v)
 	}
+	spec.Result = b.aggregateType(spec)
 	return spec, values, nil
 }
 
@@ -154,7 +155,7 @@ func (b *Binder) aggregateArgs(c clause, call *sqlparse.Call, def aggregate.Defi
 			values = append(values, e)
 			continue
 		}
-		l, ok := e.(*expr.Literal)
+		l, ok := b.foldFully(e).(*expr.Literal)
 		if !ok {
 			return nil, nil, b.errorf(a.Position(), errs.Meaning, "bad-aggregate", 1210, "%s needs a constant here", strings.ToUpper(call.Name))
 		}

@@ -222,7 +222,7 @@ func (b *Binder) call(c clause, e *sqlparse.Call) (expr.Expr, error) {
 	if e.Operator && e.Name == "xor" {
 		return exclusiveOr(args)
 	}
-	out, err := b.function(e, args)
+	out, err := b.newCall(e, args)
 	if err != nil {
 		return nil, b.callError(e, err)
 	}

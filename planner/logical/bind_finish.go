@@ -56,7 +56,7 @@ func typed(e expr.Expr) expr.Expr {
 // With DISTINCT nothing hidden can be added below it; it returns what tells the NULLs of selected columns apart above it.
 func (s *selection) sortKeys(p *Project, sort *Sort) (nulls nullMarks, err error) {
 	used := map[int]bool{}
-	for _, o := range s.order {
+	for _, o := range s.exactOrder() {
 		col := p.holds(o.expr)
 		if test, ok := o.expr.(*expr.Call); ok && col < 0 && s.query.Distinct && test.Name == "is null" {
 			if of := p.holds(test.Operands[0]); of >= 0 {

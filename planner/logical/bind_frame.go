@@ -74,7 +74,7 @@ func (s *selection) distance(b *sqlparse.FrameBound) (*expr.Literal, error) {
 		return nil, err
 	}
 	p := b.Distance.Position()
-	l, ok := s.fold(e).(*expr.Literal)
+	l, ok := s.foldFully(e).(*expr.Literal)
 	if !ok {
 		return nil, s.badFrame(p, 3590, "the distance of a frame's end must be constant")
 	}

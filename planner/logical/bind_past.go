@@ -143,7 +143,7 @@ func (b *Binder) constant(e sqlparse.Expr) (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if l, ok := b.fold(x).(*expr.Literal); ok && !l.Value.Null {
+	if l, ok := b.foldFully(x).(*expr.Literal); ok && !l.Value.Null {
 		if f, err := strconv.ParseFloat(l.Value.String(), 64); err == nil {
 			return f, nil
 		}

@@ -145,7 +145,7 @@ func (b *Binder) rows(q *sqlparse.Rows) (Node, error) {
 			return nil, b.at(fmt.Errorf("column %d of VALUES: %w", k+1, err), q.Pos)
 		}
 		for i, e := range list {
-			l, ok := b.fold(typed(e)).(*expr.Literal)
+			l, ok := b.fold(expr.Rounded(typed(e))).(*expr.Literal)
 			if !ok {
 				return nil, b.errorf(q.Pos, errs.Meaning, "bad-value", 1264, "%s in row %d of VALUES has no value", expr.Format(e), i+1)
 			}

@@ -127,6 +127,7 @@ func (b *Binder) rounds(c common, r *recursion, op *sqlparse.SetOperation, seed 
 	if readsAround(seed) {
 		return nil, b.misRecursion(c, "it reads the query around it")
 	}
+	seed = lowerQuotients(seed)
 	r.columns = seed.Fields()
 	for i := range c.Columns {
 		if i < len(r.columns) {
@@ -153,7 +154,7 @@ func (b *Binder) rounds(c common, r *recursion, op *sqlparse.SetOperation, seed 
 			err = b.misRecursion(c, "it reads the query around it")
 		}
 		if err == nil {
-			next, err = b.Run(step)
+			next, err = b.Run(lowerQuotients(step))
 		}
 	}
 	out.Rows = all.rows

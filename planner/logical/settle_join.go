@@ -228,7 +228,10 @@ func (s *settling) only(u *unnesting, in *unnested) ([]expr.Expr, error) {
 
 // overNothing is what an aggregate gives without rows.
 func overNothing(c Call) (expr.Expr, error) {
-	st, err := aggregate.New(c.Spec)
+	if c.Spec.Result.Unrounded {
+		return &expr.Literal{Value: schema.NullValue(c.Spec.Result)}, nil
+	}
+	st, err := aggregate.New(resolved(c.Spec, c.Spec.Args))
 	if err != nil {
 		return nil, err
 	}

@@ -51,7 +51,7 @@ func (b *Binder) viewed(v *schema.Table, p sqlparse.Pos) (n Node, hidden bool, e
 	}
 	stmt, err := sqlparse.Parse(v.View.Query)
 	if q, ok := stmt.(sqlparse.Query); ok && err == nil {
-		n, err = in.Bind(q)
+		n, err = in.bindUnrounded(q)
 	}
 	if err == nil {
 		n, err = frozen(n, v)
@@ -60,6 +60,9 @@ func (b *Binder) viewed(v *schema.Table, p sqlparse.Pos) (n Node, hidden bool, e
 	if in.denied {
 		b.denied = true
 		return nil, true, nil
+	}
+	for _, w := range in.Warnings {
+		b.warnOnce(p, w.Code, "in view \""+v.Name+"\": "+w.Message)
 	}
 	return n, false, b.inView(err, v, p)
 }
@@ -147,7 +150,7 @@ func (b *Binder) viewable(v *schema.Table) (Viewable, bool) {
 	now := *v
 	now.Columns = slices.Clone(v.Columns)
 	for i, f := range n.Fields() {
-		if now.Columns[i].Type = f.Type; f.Type.IsInterval() {
+		if now.Columns[i].Type = expr.Shown(f.Type); f.Type.IsInterval() {
 			now.Columns[i].Type = schema.TypeVarchar
 		}
 	}

@@ -20,7 +20,7 @@ func arithmeticFunctions() []*function {
 		operator("+", "The sum; outside its type an error.", 1),
 		operator("-", "The difference, or the negation of one number; outside its type an error.", 1),
 		operator("*", "The product; its scale is the sum of the scales.", 2),
-		operator("/", "The quotient as DECIMAL with 4 more digits, or DOUBLE; NULL when the divisor is 0.", 2),
+		operator("/", "The quotient: DOUBLE, or a DECIMAL that shows 4 more digits and is exact in further steps; NULL when the divisor is 0.", 2),
 		operator("div", "The quotient's integer part; NULL when the divisor is 0.", 2),
 		mod,
 		{
@@ -99,7 +99,9 @@ func decimalResult(name string, a, b Expr) schema.Type {
 		p = max(pa-sa, pb-sb) + s + 1
 	}
 	s = min(s, maxScale)
-	return schema.DecimalType(min(max(p, s, 1), 38), s)
+	t := schema.DecimalType(min(max(p, s, 1), 38), s)
+	t.Unrounded = unrounded(a) || unrounded(b)
+	return t
 }
 
 func bindNegate(e Expr) (Expr, error) {

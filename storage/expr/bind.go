@@ -330,7 +330,9 @@ func commonNumeric(a, b schema.Type) schema.Type {
 		pa, sa := digitsOf(a)
 		pb, sb := digitsOf(b)
 		s := max(sa, sb)
-		return schema.DecimalType(min(max(pa-sa, pb-sb)+s, 38), s)
+		t := schema.DecimalType(min(max(pa-sa, pb-sb)+s, 38), s)
+		t.Unrounded = a.Unrounded || b.Unrounded
+		return t
 	case a.Kind == schema.Boolean:
 		return b
 	case b.Kind == schema.Boolean:

@@ -129,6 +129,16 @@ func parseNumber(s string) (schema.Value, bool) {
 	return schema.FloatValue(f), true
 }
 
+// NumberIfPossible reads a text constant that is a number as one; it returns anything else unchanged.
+func NumberIfPossible(e Expr) Expr {
+	if v, ok := isLiteral(e); ok && v.Type.IsText() {
+		if n, ok := parseNumber(v.S); ok {
+			return &Literal{n}
+		}
+	}
+	return e
+}
+
 func temporalWith(a, b Expr) (Expr, Expr, error) {
 	ta, tb := a.Type(), b.Type()
 	dated := func(t schema.Type) bool { return t.Kind == schema.Date || t.Kind == schema.Timestamp }
@@ -252,6 +262,9 @@ func toFloat(v schema.Value) float64 {
 // flooredTo rewrites column op constant where the constant has more digits than the column can hold: x > 20.005 on two digits
 // is x > 20.00. It reports false for = and <>, which need the exact comparison.
 func flooredTo(op kernel.Op, v schema.Value, t schema.Type) (kernel.Op, schema.Value, bool) {
+	if t.Unrounded {
+		return op, v, false // it has values between those that it shows
+	}
 	if op == kernel.EQ || op == kernel.NE || v.Null || !v.Type.IsExact() || !t.IsExact() || v.Type.Scale <= t.Scale {
 		return op, v, false
 	}

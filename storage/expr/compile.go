@@ -63,6 +63,9 @@ func Compile(e Expr, env *Env) (*Program, error) {
 	if d := Depth(e); d > MaxDepth {
 		return nil, errs.New(errs.Limit, "too-deep", "the expression is nested %d deep, more than %d", d, MaxDepth)
 	}
+	if HasQuotient(e) {
+		e = Lowering{}.Value(e)
+	}
 	own := *env
 	own.brief, own.speculation = new(bool), &speculation{}
 	root, err := compile(Fold(e, env), &own)
@@ -143,6 +146,14 @@ func compile(e Expr, env *Env) (node, error) {
 }
 
 func compileNode(e Expr, env *Env) (node, error) {
+	if c, ok := e.(*Call); ok {
+		if simpler := withoutEncoding(c); simpler != nil {
+			return compileNode(simpler, env)
+		}
+		if fractionOp(c) != "" {
+			return compileFractions(c, env)
+		}
+	}
 	switch x := e.(type) {
 	case *Column:
 		return columnNode(x.Index), nil

@@ -61,6 +61,9 @@ func (d *decoder) call(depth int) Expr {
 		d.comparison(c)
 		return c
 	}
+	if validFractionCall(c) {
+		return c
+	}
 	e, err := NewCall(c.Name, c.Operands...)
 	bound, ok := e.(*Call)
 	if err != nil || !ok || bound.Name != c.Name || len(bound.Operands) != len(c.Operands) || !fits(c, bound.Typ) {

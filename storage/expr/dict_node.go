@@ -21,7 +21,7 @@ type dictNode struct {
 	next  int
 	buf   buffer
 	codes []int32
-	runs  []int32
+	all   []int32 // every row of a batch
 
 	speculation *speculation
 }
@@ -143,8 +143,8 @@ func (n *dictNode) speculate(t *entries, values *batch.Vector) (*batch.Vector, e
 func (n *dictNode) raiseWarnings(t *entries, b *batch.Batch, rows []int32) bool {
 	v := b.Cols[n.col]
 	if rows == nil {
-		n.runs = kernel.SelectValid(n.runs[:0], nil, nil, b.Len)
-		rows = n.runs
+		n.all = kernel.SelectValid(n.all[:0], nil, nil, b.Len)
+		rows = n.all
 	}
 	var first []int32
 	for _, i := range rows {

@@ -20,13 +20,11 @@ func foldNode(x Expr, env *Env) Expr {
 	case *Case:
 		return foldCase(x)
 	}
-	for _, a := range x.Args() {
-		if _, ok := a.(*Literal); !ok {
-			return x
-		}
-	}
-	if env == nil && stable(x) {
+	switch {
+	case makesFraction(x) || !allConstant(x.Args()) || env == nil && stable(x):
 		return x
+	case HasQuotient(x):
+		return foldQuotient(x, env)
 	}
 	return evaluate(x, env)
 }

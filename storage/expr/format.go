@@ -66,6 +66,9 @@ func formatList(b *strings.Builder, x *In) {
 }
 
 func formatCall(b *strings.Builder, x *Call) {
+	if op := fractionOp(x); len(op) == 1 { // the call around it says that it is exact
+		x = &Call{Name: op, Operands: x.Operands}
+	}
 	if len(x.Operands) == 2 && strings.Contains(infix, " "+x.Name+" ") {
 		b.WriteByte('(')
 		format(b, x.Operands[0])

@@ -1,0 +1,141 @@
+package logical
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// lowerQuotients is the last step of binding: it removes Unrounded types from a tree (see expr.Lowering). Each such
+// column keeps the value that it shows. Where an operator computes with one, its input gets a further column with the
+// exact fraction, so a statement that only shows quotients pays nothing.
+func lowerQuotients(n Node) Node {
+	if !hasQuotients(n) {
+		return n
+	}
+	return withFractions(n, nil)
+}
+
+func hasQuotients(n Node) bool {
+	switch n.(type) {
+	case *Aggregate, *Window:
+		if slices.ContainsFunc(n.Fields(), func(f batch.Field) bool { return f.Type.Unrounded }) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(expressions(n), expr.HasQuotient) || slices.ContainsFunc(n.Inputs(), hasQuotients)
+}
+
+// demand lowers expressions over one input and lists the columns whose fractions they need.
+type demand struct {
+	expr.Lowering
+	width  int   // of the input; the fractions follow its columns
+	wanted []int // ordinals of the input
+}
+
+func newDemand(width int, wanted []int) *demand {
+	d := &demand{width: width, wanted: slices.Clone(wanted)}
+	d.Column = func(c *expr.Column) expr.Expr {
+		if !slices.Contains(d.wanted, c.Index) {
+			d.wanted = append(d.wanted, c.Index)
+		}
+		return &expr.Column{Index: width + slices.Index(d.wanted, c.Index), Name: exactName(c.Name), Typ: schema.TypeBinary}
+	}
+	return d
+}
+
+func exactName(column string) string { return "exact " + column }
+
+// as lowers a number that is cast to a numeric type.
+func (d *demand) as(e expr.Expr, t schema.Type) expr.Expr {
+	return d.Value(&expr.Cast{Operand: e, To: t})
+}
+
+// withFractions lowers a tree. The result has the columns of n, then the fractions of the wanted ones.
+func withFractions(n Node, wanted []int) Node {
+	switch n := n.(type) {
+	case *Project:
+		return lowerProject(n, wanted)
+	case *Filter:
+		d := newDemand(len(n.Fields()), wanted)
+		cond := d.Value(n.Cond)
+		return reordered(&Filter{withFractions(n.Input, d.wanted), cond}, span(0, d.width+len(wanted)))
+	case *Join:
+		return lowerJoin(n, wanted)
+	case *Aggregate:
+		return lowerAggregate(n, wanted)
+	case *Window:
+		return lowerWindow(n, wanted)
+	case *Sort:
+		out := *n
+		out.Input, out.Keys = withFractions(n.Input, wanted), slices.Clone(n.Keys)
+		for _, c := range span(len(n.Fields()), len(wanted)) { // every output column breaks ties
+			out.Keys = append(out.Keys, SortKey{Column: c})
+		}
+		return &out
+	}
+	if len(n.Inputs()) == 0 && len(wanted) > 0 {
+		panic("BUG: a table or constant rows with an unrounded column")
+	}
+	return rebuild(n, func(in Node) Node { return withFractions(in, wanted) })
+}
+
+func lowerProject(n *Project, wanted []int) Node {
+	d := newDemand(len(n.Input.Fields()), nil)
+	out := &Project{Names: slices.Clone(n.Names)}
+	for _, e := range n.Exprs {
+		out.Exprs = append(out.Exprs, d.Value(e))
+	}
+	for _, c := range wanted {
+		out.Exprs, out.Names = append(out.Exprs, d.Fraction(n.Exprs[c])), append(out.Names, exactName(n.Names[c]))
+	}
+	out.Input = withFractions(n.Input, d.wanted)
+	return out
+}
+
+func lowerJoin(n *Join, wanted []int) Node {
+	out, left := *n, len(n.Left.Fields())
+	d := newDemand(len(n.both()), wanted)
+	if n.On != nil {
+		out.On = d.Value(n.On)
+	}
+
+	// The new join has the left columns, their fractions, the right columns and their fractions.
+	var ofLeft, ofRight []int
+	leftOrder, rightOrder := span(0, left), span(left, d.width-left)
+	for k, c := range d.wanted {
+		if c < left {
+			ofLeft, leftOrder = append(ofLeft, c), append(leftOrder, d.width+k)
+		} else {
+			ofRight, rightOrder = append(ofRight, c-left), append(rightOrder, d.width+k)
+		}
+	}
+	now := make([]int, d.width+len(d.wanted))
+	for i, c := range slices.Concat(leftOrder, rightOrder) {
+		now[c] = i
+	}
+
+	out.Left, out.Right = withFractions(n.Left, ofLeft), withFractions(n.Right, ofRight)
+	if n.On != nil {
+		out.On = expr.Remap(out.On, func(c int) int { return now[c] })
+	}
+	return reordered(&out, slices.Concat(now[:len(n.Fields())], now[d.width:][:len(wanted)]))
+}
+
+// reordered returns the listed columns of n.
+func reordered(n Node, order []int) Node {
+	all, p := identity(n), &Project{Input: n}
+	for _, c := range order {
+		p.Exprs, p.Names = append(p.Exprs, all.Exprs[c]), append(p.Names, all.Names[c])
+	}
+	return unlessIdentity(p)
+}
+
+func unlessIdentity(p *Project) Node {
+	if plain(p) && slices.Equal(p.Fields(), p.Input.Fields()) {
+		return p.Input
+	}
+	return p
+}

@@ -1,0 +1,133 @@
+package expr
+
+import (
+	"math/bits"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Calls whose names have this prefix compute with fractions. They are not in the function table: only Lowering and the
+// functions of this file build them. An operand is an exact number, or a fraction of type BINARY (fraction_codec.go).
+//
+//	value(a), abs(a), a + b, -, *, /, %, sum(rounded, residues, count)     a fraction
+//	round, truncate, floor, ceil (a, digits)                               any exact type
+//	residue(a, digits), sign(a)                                            BIGINT
+//	double(a)                                                              the nearest DOUBLE
+const fractionPrefix = "exact "
+
+func fractionCall(op string, t schema.Type, operands ...Expr) Expr {
+	return &Call{Name: fractionPrefix + op, Operands: operands, Typ: t}
+}
+
+// fractionOp returns the operation of a call on fractions, "" for any other expression.
+func fractionOp(e Expr) string {
+	if c, ok := e.(*Call); ok && strings.HasPrefix(c.Name, fractionPrefix) {
+		return c.Name[len(fractionPrefix):]
+	}
+	return ""
+}
+
+func makesFraction(e Expr) bool { return e.Type() == schema.TypeBinary && fractionOp(e) != "" }
+
+// validFractionCall checks a decoded call against the signatures above.
+func validFractionCall(c *Call) bool {
+	fractions := 0
+	for _, o := range c.Operands {
+		if o.Type() == schema.TypeBinary {
+			fractions++
+		} else if !o.Type().IsExact() {
+			return false
+		}
+	}
+	n := len(c.Operands)
+	switch op := fractionOp(c); op {
+	case "value", "abs":
+		return n == 1 && makesFraction(c)
+	case "+", "-", "*", "/", "%":
+		return n == 2 && makesFraction(c)
+	case "sum":
+		return n == 3 && makesFraction(c) && fractions == 0 && c.Operands[2].Type() == schema.TypeInt64
+	case "round", "truncate", "floor", "ceil":
+		return n == 2 && c.Operands[1].Type().IsInteger() && c.Typ.IsExact()
+	case "residue":
+		return n == 2 && c.Operands[1].Type().IsInteger() && c.Typ == schema.TypeInt64
+	case "sign":
+		return n == 1 && c.Typ == schema.TypeInt64
+	default:
+		return op == "double" && n == 1 && c.Typ == schema.TypeDouble
+	}
+}
+
+// RoundFraction rounds a fraction half away from zero to an exact type.
+func RoundFraction(f Expr, t schema.Type) Expr {
+	return fractionCall("round", Shown(t), f, integerLiteral(int64(t.Scale)))
+}
+
+// DivideExactly is the fraction a / b of fractions or exact numbers; NULL when b is 0.
+func DivideExactly(a, b Expr) Expr { return fractionCall("/", schema.TypeBinary, a, b) }
+
+func compareFractions(op kernel.Op, a, b Expr) Expr {
+	sign := fractionCall("sign", schema.TypeInt64, fractionCall("-", schema.TypeBinary, a, b))
+	return &Call{Name: comparisonNames[op], Operands: []Expr{sign, integerLiteral(0)}, Typ: schema.TypeBoolean}
+}
+
+// residueUnit is how many parts the last shown digit has in a residue.
+const residueUnit = 1e18
+
+// SplitFraction prepares a fraction for SUM, since exact sums of many fractions grow without bound. It returns the
+// value rounded to t and, as an integer, the next 18 digits of what rounding dropped. Both add up in any order.
+func SplitFraction(f Expr, t schema.Type) (rounded, residue Expr) {
+	return RoundFraction(f, t), fractionCall("residue", schema.TypeInt64, f, integerLiteral(int64(t.Scale)))
+}
+
+// SumOfFractions joins the sums of the two parts of count fractions.
+func SumOfFractions(rounded, residues, count Expr) Expr {
+	return fractionCall("sum", schema.TypeBinary, rounded, residues, count)
+}
+
+// recoverSum returns a sum in units of its last shown digit, as units + part. Each residue is off by at most 1/2, and
+// part is the first convergent of the continued fraction within that error: three thirds are exactly 1.
+func recoverSum(rounded, residues decimal.Int128, count int64) (units decimal.Int128, part ratio) {
+	carry, remainder, _ := residues.QuoRem(decimal.FromInt64(residueUnit))
+	units, _ = rounded.Add(carry) // 38 digits leave room in 128 bits
+	rest, _ := remainder.Int64()
+
+	tolerance := uint64(count)/2 + 1
+	part, before := ratio{0, 1}, ratio{1, 0}
+	for a, b := int64(residueUnit), max(rest, -rest); ; a, b = b, a%b {
+		if hi, lo := bits.Mul64(tolerance, uint64(part.den)); hi > 0 || uint64(b) <= lo {
+			break
+		}
+		k := a / b
+		part, before = ratio{k*part.num + before.num, k*part.den + before.den}, part
+	}
+	if rest < 0 {
+		part.num = -part.num
+	}
+	return units, part
+}
+
+// withoutEncoding returns an equal expression that need not encode fractions between its steps, nil if it knows none.
+func withoutEncoding(c *Call) Expr {
+	if c.Name == "=" && slices.ContainsFunc(c.Operands, makesFraction) {
+		return compareFractions(kernel.EQ, c.Operands[0], c.Operands[1])
+	}
+	if fractionOp(c) == "" || !allConstant(c.Operands[1:]) {
+		return nil
+	}
+	first := c.Operands[0]
+	if makesFraction(first) {
+		first = withoutEncoding(first.(*Call))
+	}
+	choice, ok := first.(*Case)
+	if !ok || choice.Typ != schema.TypeBinary {
+		return nil
+	}
+	return withBranches(choice, choice.Whens, c.Typ, func(branch Expr) Expr {
+		return &Call{Name: c.Name, Operands: append([]Expr{branch}, c.Operands[1:]...), Typ: c.Typ}
+	})
+}

@@ -1,0 +1,83 @@
+package expr
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math"
+	"math/big"
+	"math/bits"
+
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// A fraction that passes between operators or nodes is a BINARY value, big-endian:
+//
+//	| floor: int128, sign bit flipped | first 64 binary places | numerator: int64 | denominator: int64 |
+//
+// If one of the last two does not fit, both are replaced by the text "numerator/denominator", which is longer.
+// Fractions are in lowest terms, so equal numbers have equal bytes; the prefix sorts them to within 2^-64.
+const (
+	orderBytes         = 24
+	smallFractionBytes = orderBytes + 16
+)
+
+func appendWords(dst []byte, words ...uint64) []byte {
+	for _, w := range words {
+		dst = binary.BigEndian.AppendUint64(dst, w)
+	}
+	return dst
+}
+
+func appendRatio(dst []byte, x ratio) []byte {
+	floor, rest := x.num/x.den, x.num%x.den
+	if rest < 0 {
+		floor, rest = floor-1, rest+x.den
+	}
+	places, _ := bits.Div64(uint64(rest), 0, uint64(x.den))
+	divisor := x.den
+	for rest != 0 {
+		divisor, rest = rest, divisor%rest
+	}
+	return appendWords(dst, uint64(floor>>63)^1<<63, uint64(floor), places, uint64(x.num/divisor), uint64(x.den/divisor))
+}
+
+func appendBigFraction(dst []byte, num, den *big.Int) []byte {
+	x := new(big.Rat).SetFrac(num, den)
+	if num, den = x.Num(), x.Denom(); num.BitLen() < 64 && den.BitLen() < 64 {
+		return appendRatio(dst, ratio{num.Int64(), den.Int64()})
+	}
+	q, rest := new(big.Int).DivMod(num, den, new(big.Int))
+	floor, fits := decimal.FromBig(q)
+	if !fits { // beyond every DECIMAL
+		floor = decimal.Int128{Hi: int64(q.Sign()) * math.MaxInt64}
+	}
+	places := rest.Quo(rest.Lsh(rest, 64), den).Uint64()
+	return append(appendWords(dst, uint64(floor.Hi)^1<<63, floor.Lo, places), x.String()...)
+}
+
+// readRatio decodes a fraction of two 64-bit integers; any other gives no ratio.
+func readRatio(b []byte) ratio {
+	if len(b) != smallFractionBytes {
+		return ratio{}
+	}
+	num, den := int64(binary.BigEndian.Uint64(b[orderBytes:])), int64(binary.BigEndian.Uint64(b[orderBytes+8:]))
+	return checkedRatio(num, den, den > 0 && num != math.MinInt64)
+}
+
+// readBigFraction decodes any fraction and reports whether it is well-formed.
+func readBigFraction(b []byte, num, den *big.Int) bool {
+	if len(b) <= smallFractionBytes {
+		x := readRatio(b)
+		num.SetInt64(x.num)
+		return den.SetInt64(x.den).Sign() > 0
+	}
+	above, below, _ := bytes.Cut(b[orderBytes:], []byte("/"))
+	return num.UnmarshalText(above) == nil && den.UnmarshalText(below) == nil && den.Sign() > 0
+}
+
+// fractionValue encodes an exact constant.
+func fractionValue(v schema.Value) schema.Value {
+	encoded := appendBigFraction(nil, v.Wide().Big(), decimal.Pow10(int(v.Type.Scale)).Big())
+	return schema.Value{Type: schema.TypeBinary, S: string(encoded)}
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -83,6 +84,10 @@ func (w *writing) receipt() *Receipt {
 	}
 	if n := t.trailer; n > 0 && ld.req.Options.Trailer == "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the last %s set aside as a trailer; declare trailer=0 if that is wrong", recordsAre(n)))
+	}
+	if w.txt.emptyLinesAreNull() && len(w.nulls) > 0 && slices.Min(w.nulls) > 0 {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the file has one column, so an empty line is a record: %d of %d NULL",
+			slices.Min(w.nulls), w.rows))
 	}
 	for i, c := range w.target.table.Columns {
 		r.Columns = append(r.Columns, ReceiptColumn{Name: c.Name, Type: c.Type, Nulls: w.nulls[i], Hash: w.hashes[i], Form: w.target.form(i)})

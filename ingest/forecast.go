@@ -76,7 +76,7 @@ func (t *text) lookAtHead() (*inspection, error) {
 		return nil, err
 	}
 	head := *t
-	head.scanner = csvscan.New(headReader(t.head, t.whole), t.dialect.scan(), t.limits.LineBytes)
+	head.scanner = csvscan.New(headReader(t.head, t.whole), t.scan(), t.limits.LineBytes)
 	f := newFeed(context.Background(), &head, nil, nil, nil, Debug{})
 	defer f.close()
 	if err := s.rest(f); err != nil && !errors.Is(err, errCut) {

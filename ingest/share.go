@@ -69,6 +69,9 @@ func (ld *load) share(ctx context.Context, txt *text, t *target, draft *storage.
 	if ld.l.cfg.Helpers == nil || !ld.spread || txt.dialect.Format != "" || txt.width > manyColumns {
 		return nil, nil
 	}
+	if txt.emptyLinesAreNull() { // an order cannot say so
+		return nil, nil
+	}
 	order, err := newOrder(ld, txt, t, infer)
 	if err != nil {
 		return nil, err

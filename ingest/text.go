@@ -86,7 +86,7 @@ func (t *text) open(r io.Reader, charset source.Charset, opts *Options, table *s
 	if t.dialect.Trailer == nil {
 		t.trails = &trails{width: t.width, escape: t.dialect.scan().Escape, pattern: trailerPattern()}
 	}
-	t.scanner, t.head, t.whole = csvscan.New(begun, t.dialect.scan(), t.limits.LineBytes), head, whole
+	t.scanner, t.head, t.whole = csvscan.New(begun, t.scan(), t.limits.LineBytes), head, whole
 	return nil
 }
 
@@ -211,6 +211,19 @@ func (d *Dialect) scan() csvscan.Dialect {
 		s.Quote, s.Escape = d.Quote[0], d.Escape[0]
 	}
 	return s
+}
+
+// scan is the scanner's dialect once the width is known.
+func (t *text) scan() csvscan.Dialect {
+	d := t.dialect.scan()
+	d.EmptyRecords = t.emptyLinesAreNull()
+	return d
+}
+
+// emptyLinesAreNull reports whether the file is a CSV of one column, which has no other way to write NULL. A declared
+// trailer marks a report, whose empty lines are layout.
+func (t *text) emptyLinesAreNull() bool {
+	return t.width == 1 && t.dialect.Format == "" && (t.dialect.Trailer == nil || *t.dialect.Trailer == 0)
 }
 
 // rules returns what the conversion needs.

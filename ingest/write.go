@@ -203,6 +203,9 @@ func (w *writing) verdict(ctx context.Context) (*Receipt, error) {
 	if !ok {
 		return nil, nil
 	}
+	if err := w.adoptEquivalent(ctx, snap); err != nil {
+		return nil, err
+	}
 	if r, err := ld.duplicate(ctx, snap, table); r != nil || err != nil {
 		return r, err
 	}

@@ -4,7 +4,8 @@
 // per record and a chunk can be handed to another goroutine while the scanner fills the next. A Scanner belongs to one goroutine.
 //
 // The rules (RFC 4180 where it speaks):
-//   - LF, CRLF and a lone CR each end a record outside quotes. A line of no bytes is blank: counted, not a record.
+//   - LF, CRLF and a lone CR each end a record outside quotes. A line of no bytes is blank: counted, not a record
+//     (but see Dialect.EmptyRecords).
 //   - A field is quoted when its first byte is the quote. Inside, a doubled quote (or an escaped one) is a quote, and everything
 //     else is data. After the closing quote only a delimiter or a line end may follow; anything else is FaultStrayQuote, and the
 //     rejected span runs to the end of the line on which the stray byte stands.

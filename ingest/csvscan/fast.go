@@ -117,7 +117,7 @@ func (f *fastScan) endRecord(c *Chunk, p int) bool {
 		return false
 	}
 	f.s.emit(c, Record{Start: uint32(f.pos), End: uint32(p), First: uint32(f.first), Fields: uint32(f.n - f.first)}, next, 1+f.lines)
-	if p == f.pos {
+	if p == f.pos && !f.s.keepEmpty {
 		f.n = f.first // a blank line
 	}
 	f.pos, f.start, f.first, f.lines = next, next, f.n, 0

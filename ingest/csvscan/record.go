@@ -146,12 +146,13 @@ func (s *Scanner) emit(c *Chunk, r Record, next int, lines int64) {
 	r.Span = int64(next) - int64(r.Start)
 	r.Line = s.line
 	s.line += lines
-	if r.End == r.Start && r.Fault == NoFault {
+	if r.End == r.Start && r.Fault == NoFault && !s.keepEmpty {
 		c.Blank++
 		c.BlankBytes += r.Span
 		c.Fields = c.Fields[:r.First]
 		return
 	}
+	s.keepEmpty = s.d.EmptyRecords
 	c.Records = append(c.Records, r)
 }
 

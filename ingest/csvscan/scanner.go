@@ -10,6 +10,8 @@ type Dialect struct {
 	Delimiter byte
 	Quote     byte // 0: no quoting
 	Escape    byte // the quote itself (doubled quotes) or another byte such as a backslash; 0 means Quote
+	// EmptyRecords makes an empty line after the first record a record of one empty field instead of a blank line.
+	EmptyRecords bool
 }
 
 // Scanner reads records. Make one with New.
@@ -26,6 +28,8 @@ type Scanner struct {
 	long    bool // the record at the front is a line that is too long
 	x       index
 	careful bool // every record by record, none by fast
+
+	keepEmpty bool // EmptyRecords, once there was a record
 }
 
 // New returns a Scanner over r. limit is the record limit, 0 for DefaultRecordLimit.

@@ -261,6 +261,23 @@ func (s *Snapshot) Find(table uint32, slot Slot, sha, options schema.Digest) (fo
 	return found, found != nil
 }
 
+// FindBytes returns the slot's deliveries of these bytes, whatever their parse options.
+func (s *Snapshot) FindBytes(table uint32, slot Slot, sha schema.Digest) (all []*Delivery) {
+	search := func(options schema.Digest) {
+		probe := slot.with(sha, options)
+		all = append(all, s.inSlot(table, probe, func(v slotted) bool { return v.maybe(probe) })...)
+	}
+	if slot.Named {
+		search(schema.Digest{})
+	} else { // the options are part of the slot's name; a catalog knows few of them
+		s.state.options.all(func(_ uintKey, options schema.Digest) bool {
+			search(options)
+			return true
+		})
+	}
+	return slices.DeleteFunc(all, func(d *Delivery) bool { return d.SHA256 != sha })
+}
+
 // Counts are sizes of the catalog, for metrics.
 type Counts struct {
 	Tables, Members  int

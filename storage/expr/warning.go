@@ -109,7 +109,7 @@ func notADate(e Expr, to schema.Type) Warning {
 }
 
 // parsesDate reports whether a function reads its first argument by a format and gives NULL if that fails.
-func parsesDate(name string) bool { return name == "str_to_date" }
+func parsesDate(name string) bool { return name == "str_to_date" || name == "read date" }
 
 // warnOfMismatch makes the row function of such a call warn when it gives NULL.
 func warnOfMismatch(c *Call, parse rowFunc, env *Env) rowFunc {

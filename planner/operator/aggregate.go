@@ -256,7 +256,7 @@ func (a *aggregation) spillAll() error {
 		}
 		t.log, t.number = nil, nil
 	}
-	return a.spilled.finish()
+	return nil
 }
 
 func (a *aggregation) mergeWhole() error {
@@ -274,10 +274,7 @@ func (a *aggregation) mergeWhole() error {
 	if err := t.settle(); err != nil {
 		return err
 	}
-	if err := t.account(false); err != nil || a.spilled == nil {
-		return err
-	}
-	return a.spilled.finish() // what each worker could hold was too much for one
+	return t.account(false) // what each worker could hold may be too much for one
 }
 
 func allGroups(n int) []int32 {

@@ -1,36 +1,50 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"math/bits"
+	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/ways"
 )
 
-// aggSpill is the spilled part of an aggregation: radixParts files of keys and states. Normally a partition holds whole groups, by
-// the hash of their keys, and is finished by itself; a partition that is still too large is cut again by further bits. When there
-// are few groups with large sets of distinct values, a partition instead holds part of the values of every group (byValue):
-// partitions are then reduced one after another to states without DISTINCT, which add up.
+var (
+	wayAggSpill        = ways.Taken("aggregation spill: by key")
+	wayAggSpillLogs    = ways.Merged("aggregation spill: by key", "row logs")
+	wayAggSpillAgain   = ways.Taken("aggregation spill: partition divided again")
+	wayAggSpillPieces  = ways.Taken("aggregation spill: state in pieces")
+	wayAggSpillForward = ways.Taken("aggregation spill: large group forwarded")
+)
+
+// aggSpill is the spilled part of an aggregation: radixParts files of keys and partial states, by the hash of the keys.
+// Each partition is finished by itself. One that is still too large is divided by further bits, unless it has few
+// groups: then the states are what is large, and finishLarge takes over.
 type aggSpill struct {
-	agg     *aggregation
-	level   int
-	byValue bool
-	files   []*spillFile
-	next    atomic.Int64
-	reduced *aggTable
+	agg   *aggregation
+	level int
+	files []*spillFile
+	next  atomic.Int64
+
+	mu   sync.Mutex
+	keys [radixParts][]uint32 // different hashes in each partition, at most fewGroups+1
 }
 
-// maxSpillLevel bounds the recursion: five levels of five bits separate any keys that 25 bits of hash can.
-const maxSpillLevel = 5
+const (
+	maxSpillLevel = 5 // five levels of five bits separate any keys that 25 bits of hash can
+	fewGroups     = 8
+)
 
-// fewGroups is below which sets of distinct values are cut by value.
-const fewGroups = 256
-
-func (a *aggregation) newSpill(level int, byValue bool) (*aggSpill, error) {
-	s := &aggSpill{agg: a, level: level, byValue: byValue}
+func (a *aggregation) newSpill(level int) (*aggSpill, error) {
+	wayAggSpill.Hit()
+	wayAggSpillAgain.HitIf(level > 0)
+	s := &aggSpill{agg: a, level: level}
 	for p := range radixParts {
 		f, err := a.run.spill.create(fmt.Sprintf("aggregate-%d-%d", level, p))
 		if err != nil {
@@ -47,7 +61,7 @@ func (t *aggTable) spill() error {
 	a := t.agg
 	a.spillMu.Lock()
 	if a.spilled == nil {
-		s, err := a.newSpill(0, a.logs == nil && a.numbers == nil && t.groups < fewGroups && t.splits())
+		s, err := a.newSpill(0)
 		if err != nil {
 			a.spillMu.Unlock()
 			return err
@@ -58,19 +72,10 @@ func (t *aggTable) spill() error {
 	return t.spillTo(a.spilled)
 }
 
-// splits reports whether some state can be cut by value.
-func (t *aggTable) splits() bool {
-	for _, st := range t.states {
-		if _, ok := st.(aggregate.Splitter); ok {
-			return true
-		}
-	}
-	return false
-}
-
 func (t *aggTable) spillTo(s *aggSpill) error {
 	defer t.release()
 	for _, l := range t.rowLogs() {
+		wayAggSpillLogs.Hit()
 		if err := l.foldAll(); err != nil {
 			return err
 		}
@@ -84,26 +89,29 @@ func (t *aggTable) spillTo(s *aggSpill) error {
 	if t.scratch == nil {
 		t.scratch = &frameBuffer{}
 	}
-	groups := allGroups(t.groups)
-	var parts [][]int32
-	if !s.byValue {
-		if t.keys == nil {
-			parts = [][]int32{groups}
-		} else {
-			parts = t.keys.partitions(radixBits*s.level, radixBits)
-		}
+	parts := [][]int32{{0}}
+	if t.keys != nil {
+		parts = t.keys.partitions(radixBits*s.level, radixBits)
+		s.countKeys(t.keys, parts)
 	}
-	for p := range s.files {
-		if !s.byValue {
-			if groups = nil; p < len(parts) {
-				groups = parts[p]
-			}
-		}
+	for p, groups := range parts {
 		if err := t.spillPart(s, p, groups); err != nil {
 			return err
 		}
 	}
 	return t.reset()
+}
+
+func (s *aggSpill) countKeys(keys *groupTable, parts [][]int32) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for p, groups := range parts {
+		for i := 0; i < len(groups) && len(s.keys[p]) <= fewGroups; i++ {
+			if hash := uint32(keys.hash(groups[i]) >> 32); !slices.Contains(s.keys[p], hash) {
+				s.keys[p] = append(s.keys[p], hash)
+			}
+		}
+	}
 }
 
 // cut is how many of n groups go into one batch: few when their states are large.
@@ -115,32 +123,36 @@ func (t *aggTable) cut(n, most int) int {
 // frameBytes is about how large a batch of states may be.
 const frameBytes = 4 << 20
 
+// statePieces is into how many frames a state of that size is divided: writing a frame copies it several times.
+func statePieces(bytes int64) int { return min(1<<bits.Len64(uint64(bytes/(2*frameBytes))), 32) }
+
 func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
-	for len(groups) > 0 {
-		if err := t.agg.run.stopped(); err != nil {
-			return err
+	pieces := statePieces(t.bytes() / int64(t.groups))
+	for chunk := range slices.Chunk(groups, t.cut(len(groups), batch.MaxRows)) {
+		for piece := range pieces {
+			if err := t.agg.run.stopped(); err != nil {
+				return err
+			}
+			cols, err := t.stateColumns(chunk, piece, pieces)
+			if err != nil {
+				return err
+			}
+			written, err := s.files[p].write(&batch.Batch{Cols: cols, Len: len(chunk)}, t.scratch)
+			if err != nil {
+				return err
+			}
+			t.agg.stats.spilled.Add(written)
 		}
-		n := t.cut(len(groups), batch.MaxRows)
-		cols, err := t.stateColumns(s, p, groups[:n])
-		if err != nil {
-			return err
-		}
-		written, err := s.files[p].write(&batch.Batch{Cols: cols, Len: n}, t.scratch)
-		if err != nil {
-			return err
-		}
-		t.agg.stats.spilled.Add(written)
-		groups = groups[n:]
 	}
 	return nil
 }
 
-// stateColumns gives keys and states; by value, only part p of each set, and of the other states everything in part 0 and nothing
-// in the rest.
-func (t *aggTable) stateColumns(s *aggSpill, p int, groups []int32) ([]*batch.Vector, error) {
-	if !s.byValue {
+// stateColumns gives keys and piece p of n of the states. A state that cannot be divided is whole in piece 0.
+func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, error) {
+	if n == 1 {
 		return t.columns(groups, true, nil)
 	}
+	wayAggSpillPieces.Hit()
 	var out []*batch.Builder
 	for _, k := range t.agg.keys {
 		out = append(out, batch.NewBuilder(k, len(groups)))
@@ -158,8 +170,8 @@ func (t *aggTable) stateColumns(s *aggSpill, p int, groups []int32) ([]*batch.Ve
 		for _, typ := range types {
 			cols = append(cols, batch.NewBuilder(typ, len(groups)))
 		}
-		if sp, ok := st.(aggregate.Splitter); ok {
-			sp.AppendPart(cols, groups, p, radixParts)
+		if sp, ok := st.(aggregate.Divisible); ok {
+			sp.AppendPart(cols, groups, p, n)
 		} else if p == 0 {
 			st.AppendState(cols, groups)
 		} else if err := appendEmpty(spec, cols, len(groups)); err != nil {
@@ -189,120 +201,128 @@ func finishAll(bs []*batch.Builder) []*batch.Vector {
 	return out
 }
 
-// finish is called once every table was spilled.
-func (s *aggSpill) finish() error {
-	if !s.byValue || s.agg.node.Mode == fragment.Partial {
-		return nil
-	}
-	out, err := s.agg.newReduced()
-	if err != nil {
-		return err
-	}
-	for p := range s.files {
-		t, err := s.load(p, nil)
-		if err != nil {
-			return err
-		}
-		if err := out.reduce(t); err != nil {
-			return err
-		}
-		t.release()
-		if err := out.account(false); err != nil {
-			return err
-		}
-	}
-	s.reduced = out
-	return nil
-}
-
 // take gives the next finished partition.
 func (s *aggSpill) take(ctx context.Context, out *groupOutput) (bool, error) {
-	if s.reduced != nil {
-		if s.next.Add(1) > 1 {
-			return false, nil
-		}
-		return true, out.start(s.agg, s.reduced)
-	}
 	for {
-		cur := s
-		if n := len(out.nested); n > 0 {
-			cur = out.nested[n-1]
-		}
-		p := int(cur.next.Add(1)) - 1
-		if p >= len(cur.files) {
-			if len(out.nested) == 0 {
-				return false, ctx.Err()
+		if out.loading == nil {
+			if err := s.openNext(out); err != nil || out.loading == nil {
+				return false, cmp.Or(err, ctx.Err())
 			}
-			out.nested = out.nested[:len(out.nested)-1]
-			continue
 		}
-		deeper, t, err := cur.loadOrCut(p)
-		switch {
-		case err != nil:
+		t, err := out.loading.next(out)
+		if err != nil {
 			return false, err
-		case deeper != nil:
-			out.nested = append(out.nested, deeper)
-		case t.len() == 0:
-			t.release()
-		default:
+		}
+		if t.len() > 0 {
 			return true, out.start(s.agg, t)
 		}
+		t.release()
 	}
 }
 
-// loadOrCut merges a partition's frames into a table; when that outgrows the grant, into a nested spill by further bits.
-func (s *aggSpill) loadOrCut(p int) (*aggSpill, *aggTable, error) {
-	var deeper *aggSpill
-	t, err := s.load(p, func(t *aggTable) (err error) {
-		if s.byValue || s.level+1 >= maxSpillLevel || t.keys == nil {
-			return memoryExceeded(s.agg.run.grant, "a GROUP BY")
-		}
-		if deeper == nil {
-			if deeper, err = s.agg.newSpill(s.level+1, false); err != nil {
-				return err
-			}
-		}
-		return t.spillTo(deeper)
-	})
-	if err != nil || deeper == nil {
-		return nil, t, err
-	}
-	return deeper, nil, t.spillTo(deeper)
+// partitionLoad is a partition that a puller is reading back.
+type partitionLoad struct {
+	from   *aggSpill
+	part   int
+	frames *spillReader
 }
 
-// load merges the frames of a partition; full is called when the grant refuses, and must empty the table.
-func (s *aggSpill) load(p int, full func(*aggTable) error) (*aggTable, error) {
-	t, err := s.agg.newStateTable()
-	if err != nil {
-		return nil, err
-	}
-	r, err := s.files[p].rewind()
-	if err != nil {
-		return nil, err
-	}
-	defer s.files[p].discard()
+// openNext sets out.loading to the next partition, if there is one; those of the innermost nested spill come first.
+func (s *aggSpill) openNext(out *groupOutput) error {
 	for {
-		if err := s.agg.run.stopped(); err != nil {
-			return nil, err
+		from := s
+		if n := len(out.nested); n > 0 {
+			from = out.nested[n-1]
 		}
-		b, err := r.next()
-		if err != nil {
-			return nil, err
+		if p := int(from.next.Add(1)) - 1; p < len(from.files) {
+			frames, err := from.files[p].rewind()
+			out.loading = &partitionLoad{from: from, part: p, frames: frames}
+			return err
 		}
-		if b == nil {
-			return t, nil
+		if from == s {
+			return nil
+		}
+		out.nested = out.nested[:len(out.nested)-1]
+	}
+}
+
+// next returns a table to emit, which is empty when the partition went into a nested spill.
+func (l *partitionLoad) next(out *groupOutput) (*aggTable, error) {
+	a, file := l.from.agg, l.from.files[l.part]
+	t, err := a.newStateTable()
+	if err != nil {
+		return nil, err
+	}
+	full, err := l.fill(t)
+	if err != nil {
+		return nil, err
+	}
+
+	keys, divisible := len(l.from.keys[l.part]), slices.ContainsFunc(t.states, isDivisible)
+	large := keys <= 1 || keys <= fewGroups && divisible || l.from.level+1 >= maxSpillLevel
+	if full && large && divisible && a.node.Mode == fragment.Partial {
+		wayAggSpillForward.Hit()
+		return t, nil // the final aggregation merges the rest of these groups
+	}
+
+	out.loading = nil
+	defer file.discard()
+	switch {
+	case !full:
+		return t, nil
+	case large:
+		t.release()
+		return a.finishLarge(file)
+	}
+	deeper, err := l.divide(t)
+	out.nested = append(out.nested, deeper)
+	return t, err
+}
+
+// divide moves a full table and the rest of the partition into a nested spill.
+func (l *partitionLoad) divide(t *aggTable) (*aggSpill, error) {
+	deeper, err := t.agg.newSpill(l.from.level + 1)
+	for err == nil && t.len() > 0 {
+		if err = t.spillTo(deeper); err == nil {
+			_, err = l.fill(t)
+		}
+	}
+	return deeper, err
+}
+
+// fill merges frames into a table until they end or the table is full.
+func (l *partitionLoad) fill(t *aggTable) (full bool, err error) {
+	for t.len() == 0 || t.mayLoad(t.bytes()) || t.shrink() && t.mayLoad(t.bytes()) {
+		if err := t.agg.run.stopped(); err != nil {
+			return false, err
+		}
+		b, err := l.frames.next()
+		if b == nil || err != nil {
+			return false, err
 		}
 		if err := t.fold(b); err != nil {
-			return nil, err
-		}
-		if t.fitsSomehow() {
-			continue
-		}
-		if full == nil {
-			return nil, memoryExceeded(s.agg.run.grant, "a GROUP BY")
-		}
-		if err := full(t); err != nil {
-			return nil, err
+			return false, err
 		}
 	}
+	return true, nil
+}
+
+// mayLoad reports whether a table that is read back may hold so many bytes. A small amount is always allowed, as the
+// buffers of frames are: otherwise a worker would divide its partition again and again while another holds the grant.
+func (t *aggTable) mayLoad(bytes int64) bool {
+	return bytes <= t.reserved || t.reserve(bytes-t.reserved) ||
+		bytes <= min(max(t.agg.run.grant.Limit()/8, 4*accountStep), frameBytes)
+}
+
+// eachFrame reads a spill file from its start.
+func (a *aggregation) eachFrame(file *spillFile, f func(*batch.Batch) error) error {
+	frames, err := file.rewind()
+	for err == nil {
+		var b *batch.Batch
+		if b, err = frames.next(); b == nil {
+			break
+		}
+		err = cmp.Or(f(b), a.run.stopped())
+	}
+	return err
 }

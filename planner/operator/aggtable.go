@@ -3,7 +3,6 @@ package operator
 import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
@@ -68,45 +67,21 @@ func (a *aggregation) newStateTable() (*aggTable, error) {
 	return t, t.reset()
 }
 
-// newReduced makes a table of the same aggregates without DISTINCT.
-func (a *aggregation) newReduced() (*aggTable, error) {
-	t := &aggTable{agg: a}
-	for _, s := range a.specs {
-		if s.Distinct && s.Name == "count" {
-			s.Args = nil
-		}
-		s.Distinct = s.Distinct && s.Name == "group_concat"
-		t.specs = append(t.specs, s)
+func (a *aggregation) newState(spec aggregate.Spec) (aggregate.State, error) {
+	st, err := aggregate.New(spec)
+	if x, ok := st.(aggregate.NumberTaker); ok && a.run.env.Debug.NoNumbers {
+		x.TakeNoNumbers()
 	}
-	return t, t.reset()
-}
-
-// reduce absorbs a table, its sets of distinct values collapsed.
-func (t *aggTable) reduce(o *aggTable) error {
-	for i, st := range o.states {
-		sp, ok := st.(aggregate.Splitter)
-		if !ok {
-			continue
-		}
-		plain, err := sp.Collapse()
-		if err != nil {
-			return err
-		}
-		o.states[i] = plain
-	}
-	return t.absorb(o, allGroups(o.len()))
+	return st, err
 }
 
 // reset empties the table; its log stays.
 func (t *aggTable) reset() error {
 	t.states = t.states[:0]
 	for _, spec := range t.specs {
-		st, err := aggregate.New(spec)
+		st, err := t.agg.newState(spec)
 		if err != nil {
 			return err
-		}
-		if x, ok := st.(aggregate.NumberTaker); ok && t.agg.run.env.Debug.NoNumbers {
-			x.TakeNoNumbers()
 		}
 		t.states = append(t.states, st)
 	}
@@ -336,18 +311,16 @@ func (t *aggTable) fits() bool {
 }
 
 func (t *aggTable) reserve(n int64) bool {
-	if !t.agg.run.grant.Reserve(n) {
+	if !t.agg.run.reserve(t.agg.stats, n) {
 		return false
 	}
 	t.reserved += n
-	t.agg.stats.hold(n)
 	return true
 }
 
 // release gives the memory back; the table is not used afterwards, or was reset.
 func (t *aggTable) release() {
-	t.agg.run.grant.Release(t.reserved)
-	t.agg.stats.hold(-t.reserved)
+	t.agg.run.release(t.agg.stats, t.reserved)
 	t.reserved = 0
 }
 
@@ -362,11 +335,6 @@ func (c *counters) hold(n int64) {
 	}
 }
 
-func memoryExceeded(g *Grant, what string) error {
-	return errs.New(errs.Limit, "memory-limit-exceeded", "%s needs more memory than the query's grant of %d bytes, even after spilling", what, g.Limit()).
-		WithHint("raise the node's --memory, filter more rows, or group by fewer columns")
-}
-
 // groupOutput cuts a table into batches of results or states.
 type groupOutput struct {
 	table  *aggTable
@@ -379,6 +347,8 @@ type groupOutput struct {
 	hold   logScratch
 	spare  *intern.Tuples // keys of the last partition, to be used for the next
 	nested []*aggSpill    // spills of partitions cut again, innermost last
+
+	loading *partitionLoad
 }
 
 func (o *groupOutput) start(a *aggregation, t *aggTable) (err error) {

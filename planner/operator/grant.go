@@ -25,18 +25,34 @@ func (g *Grant) Reserve(n int64) bool {
 		g.used.Add(-n)
 		return false
 	}
-	for {
-		p := g.peak.Load()
-		if used <= p || g.peak.CompareAndSwap(p, used) {
-			return true
-		}
+	g.raisePeak(used)
+	return true
+}
+
+func (g *Grant) raisePeak(used int64) {
+	for p := g.peak.Load(); used > p && !g.peak.CompareAndSwap(p, used); {
+		p = g.peak.Load()
 	}
 }
 
-// Force takes n bytes even past the limit: for what exists already and will be released at once.
+// overdraw is Reserve against the limit of the topmost grant alone, which is the node's.
+func (g *Grant) overdraw(n int64) bool {
+	if g.parent == nil {
+		return g.Reserve(n)
+	}
+	if !g.parent.overdraw(n) {
+		return false
+	}
+	g.raisePeak(g.used.Add(n))
+	return true
+}
+
+// Force takes n bytes even past every limit.
 func (g *Grant) Force(n int64) {
 	for ; g != nil; g = g.parent {
-		g.used.Add(n)
+		if used := g.used.Add(n); n > 0 {
+			g.raisePeak(used)
+		}
 	}
 }
 

@@ -211,16 +211,26 @@ func (b *joinBuild) account() error {
 		size += 2 * c.MemBytes()
 	}
 	grow := size - b.reserved
-	if b.rows < maxJoinRows && b.join.run.grant.Reserve(grow) {
+	if b.rows < maxJoinRows && b.reserve(grow) {
 		b.reserved += grow
-		b.join.stats.hold(grow)
 		return nil
 	}
 	return b.spill()
 }
 
+// reserve insists on the memory where spilling cannot divide the rows.
+func (b *joinBuild) reserve(n int64) bool {
+	j := b.join
+	switch {
+	case len(b.keys.exprs) == 0:
+		return j.run.require(j.stats, n, j.stats.reserved.Load())
+	case b.within != nil && b.within.spill.level+1 >= maxJoinLevel:
+		return j.run.require(j.stats, n, b.reserved)
+	}
+	return j.run.reserve(j.stats, n)
+}
+
 func (b *joinBuild) release() {
-	b.join.run.grant.Release(b.reserved)
-	b.join.stats.hold(-b.reserved)
+	b.join.run.release(b.join.stats, b.reserved)
 	b.reserved = 0
 }

@@ -69,7 +69,12 @@ func (s *sorting) next(ctx context.Context) (*batch.Batch, error) {
 	if s.failed != nil || s.merged == nil {
 		return nil, s.failed
 	}
-	return s.merged.next(ctx)
+	b, err := s.merged.next(ctx)
+	if b == nil && err == nil { // the operators above may still need the memory
+		s.merged, s.sets = nil, nil
+		s.run.release(s.stats, s.stats.reserved.Load())
+	}
+	return b, err
 }
 
 func (s *sorting) prepare(ctx context.Context) error {
@@ -250,8 +255,7 @@ func (t *sorter) account() error {
 	if want <= t.reserved {
 		return nil
 	}
-	if t.of.run.grant.Reserve(want - t.reserved) {
-		t.of.stats.hold(want - t.reserved)
+	if t.of.run.reserve(t.of.stats, want-t.reserved) {
 		t.reserved = want
 		return nil
 	}
@@ -288,8 +292,7 @@ func (t *sorter) spill() error {
 	}
 	t.of.stats.files.Add(1)
 	t.runs = append(t.runs, f)
-	t.of.run.grant.Release(t.reserved)
-	t.of.stats.hold(-t.reserved)
+	t.of.run.release(t.of.stats, t.reserved)
 	t.reserved = 0
 	return nil
 }

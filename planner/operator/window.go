@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -11,6 +12,15 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/ways"
+)
+
+var (
+	wayWindowParts  = ways.Taken("window: hash parts in memory")
+	wayWindowRuns   = ways.Taken("window: merged runs")
+	wayWindowSorted = ways.Taken("window: sorted input")
+	wayWindowLarge  = ways.Taken("window: partition longer than a stretch")
+	wayWindowFirst  = ways.Taken("window: first rows pruned")
 )
 
 // windowing is one Window node. Every input puller is drained by a goroutine into a sorter of its own. What fits into memory is cut
@@ -29,6 +39,7 @@ type windowing struct {
 	failed error
 	parts  *windowParts
 	whole  *windowMerge
+	ended  atomic.Int64 // pullers
 }
 
 func (r *runner) window(n *fragment.Window) (*pipe, error) {
@@ -82,6 +93,7 @@ func (w *windowing) check() error {
 func (w *windowing) prepare(ctx context.Context) error {
 	w.once.Do(func() {
 		if w.node.Sorted {
+			wayWindowSorted.Hit()
 			w.whole = newWindowMerge(w, w.in.pulls[0])
 			return
 		}
@@ -103,6 +115,7 @@ func (w *windowing) drain(ctx context.Context) error {
 	if w.run.env.Debug.NoWindowParts || slices.ContainsFunc(s.sets, func(t *sorter) bool { return len(t.runs) > 0 }) {
 		return w.mergeRuns(s)
 	}
+	wayWindowParts.Hit()
 	var err error
 	w.parts, err = newWindowParts(w, s.sets)
 	return err
@@ -110,6 +123,7 @@ func (w *windowing) drain(ctx context.Context) error {
 
 // mergeRuns spills what the sorters hold, so that there is memory for the partitions, and merges all runs.
 func (w *windowing) mergeRuns(s *sorting) error {
+	wayWindowRuns.Hit()
 	for _, set := range s.sets {
 		if len(set.runs) == 0 && w.run.env.TempDir == "" {
 			continue
@@ -125,6 +139,7 @@ func (w *windowing) mergeRuns(s *sorting) error {
 
 // firstRows drops the rows past the first of each partition.
 func (w *windowing) firstRows(b *batch.Batch, idx []int32) []int32 {
+	wayWindowFirst.Hit()
 	at := func(columns []int) []*batch.Vector {
 		out := make([]*batch.Vector, len(columns))
 		for i, c := range columns {
@@ -188,6 +203,7 @@ func pick(b *batch.Batch, columns []int) []*batch.Vector {
 type windowPull struct {
 	of    *windowing
 	first bool
+	done  bool
 	rows  *batch.Batch
 	at    int
 	out   batch.Batch
@@ -195,7 +211,7 @@ type windowPull struct {
 
 func (p *windowPull) next(ctx context.Context) (*batch.Batch, error) {
 	w := p.of
-	if err := w.prepare(ctx); err != nil {
+	if err := w.prepare(ctx); err != nil || p.done {
 		return nil, err
 	}
 	for p.rows == nil || p.at >= p.rows.Len {
@@ -204,7 +220,7 @@ func (p *windowPull) next(ctx context.Context) (*batch.Batch, error) {
 		}
 		b, err := p.more(ctx)
 		if b == nil || err != nil {
-			p.rows = nil
+			p.end()
 			return nil, err
 		}
 		begin := time.Now()
@@ -222,6 +238,15 @@ func (p *windowPull) next(ctx context.Context) (*batch.Batch, error) {
 	p.at = hi
 	w.stats.emitted(&p.out)
 	return &p.out, nil
+}
+
+// end has the last puller free the rows: the operators above may still need the memory.
+func (p *windowPull) end() {
+	p.rows, p.out, p.done = nil, batch.Batch{}, true
+	if w := p.of; w.ended.Add(1) == int64(len(w.in.pulls)) {
+		w.parts, w.whole = nil, nil
+		w.run.release(w.stats, w.stats.reserved.Load())
+	}
 }
 
 func (p *windowPull) more(ctx context.Context) (*batch.Batch, error) {

@@ -15,7 +15,8 @@ type windowMerge struct {
 	in       puller
 	cols     []*batch.Builder
 	rows     int
-	most     int // rows from which on to look for the end of a partition
+	most     int  // rows from which on to look for the end of a partition
+	large    bool // the stretch begins with a partition that could not be cut off
 	done     bool
 	reserved int64
 }
@@ -29,6 +30,7 @@ func newWindowMerge(w *windowing, in puller) *windowMerge {
 // begin starts a stretch with the rows of a batch from one on.
 func (m *windowMerge) begin(b *batch.Batch, from int) {
 	m.cols, m.rows, m.most = m.cols[:0], b.Len-from, stretchRows
+	m.large = false
 	for i, f := range m.of.in.fields {
 		c := batch.NewBuilder(f.Type, 0)
 		if b.Len > from {
@@ -52,15 +54,15 @@ func (m *windowMerge) next(ctx context.Context) (*batch.Batch, error) {
 			c.Append(b.Cols[i], b.Sel)
 		}
 		m.rows += b.Alive()
-		fits := m.account()
-		if fits && m.rows < m.most {
+		if m.account() && m.rows < m.most {
 			continue
 		}
 		if out := m.cut(); out != nil {
 			return out, nil
 		}
-		if !fits {
-			return nil, memoryExceeded(m.of.run.grant, "a partition of a window")
+		if !m.account() {
+			return nil, m.of.run.memoryExceeded("a partition of a window", m.bytes(),
+				"partition by more columns, or select fewer rows or columns")
 		}
 	}
 	return nil, nil
@@ -84,7 +86,8 @@ func (m *windowMerge) cut() *batch.Batch {
 	}
 	m.begin(b, at)
 	if at == 0 {
-		m.most = 2 * b.Len
+		wayWindowLarge.Hit()
+		m.most, m.large = 2*b.Len, true
 		return nil
 	}
 	out := &batch.Batch{Len: at}
@@ -94,21 +97,24 @@ func (m *windowMerge) cut() *batch.Batch {
 	return out
 }
 
-// account reserves for the rows of a stretch and once more for what is computed from them.
-func (m *windowMerge) account() bool {
+// bytes is the memory for the rows of a stretch and for what is computed from them.
+func (m *windowMerge) bytes() int64 {
 	n := int64(0)
 	for _, c := range m.cols {
 		n += 3 * c.MemBytes()
 	}
 	n += int64(m.rows * 16 * len(m.of.node.Calls))
-	want := (n + accountStep - 1) / accountStep * accountStep
-	if want <= m.reserved {
+	return (n + accountStep - 1) / accountStep * accountStep
+}
+
+func (m *windowMerge) account() bool {
+	w, more := m.of, m.bytes()-m.reserved
+	if more <= 0 {
 		return true
 	}
-	if !m.of.run.grant.Reserve(want - m.reserved) {
-		return false
+	ok := w.run.reserve(w.stats, more) || m.large && w.run.require(w.stats, more, m.reserved)
+	if ok {
+		m.reserved += more
 	}
-	m.of.stats.hold(want - m.reserved)
-	m.reserved = want
-	return true
+	return ok
 }

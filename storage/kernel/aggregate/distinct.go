@@ -246,7 +246,7 @@ func (d *distinct) SettlePart(p int) {
 }
 
 func compactPart[W word](sp *setSpace[W], dirty []*bucket[W], p int) {
-	for _, b := range dirty[p*len(dirty)/settleParts : (p+1)*len(dirty)/settleParts] {
+	for _, b := range slicePart(dirty, p, settleParts) {
 		b.compact(sp)
 	}
 }

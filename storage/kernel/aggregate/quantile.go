@@ -67,8 +67,6 @@ func (q *quantile[T]) Bytes() int64 {
 	return n
 }
 
-// Arranging holds the log twice for a moment; the operator reserves for it by this factor.
-
 func (q *quantile[T]) Update(r *Rows, args []*batch.Vector) error {
 	q.changed()
 	if q, ok := any(q).(*quantile[string]); ok {
@@ -142,9 +140,14 @@ func (q *quantile[T]) Absorb(other State, from, to []int32) error {
 
 // AppendState writes version and the values, sorted, so that equal groups have equal bytes.
 func (q *quantile[T]) AppendState(out []*batch.Builder, groups []int32) {
+	q.AppendPart(out, groups, 0, 1)
+}
+
+// AppendPart is part of Divisible.
+func (q *quantile[T]) AppendPart(out []*batch.Builder, groups []int32, p, n int) {
 	var buf []byte
 	for _, g := range groups {
-		vals := q.values(g)
+		vals := slicePart(q.values(g), p, n)
 		slices.SortFunc(vals, q.codec.compare)
 		buf = append(buf[:0], stateVersion)
 		for _, x := range vals {

@@ -206,6 +206,21 @@ func (q *numberQuantile) AppendState(out []*batch.Builder, groups []int32) {
 	}
 }
 
+// AppendPart is part of Divisible.
+func (q *numberQuantile) AppendPart(out []*batch.Builder, groups []int32, p, n int) {
+	var text []byte
+	for _, g := range groups {
+		text = text[:0]
+		if t := q.counts.of(g); t != nil {
+			part := groupCounts{values: slicePart(t.values, p, n), times: slicePart(t.times, p, n)}
+			text = part.append(append(text, stateCounted))
+		}
+		text = append(text, stateVersion)
+		q.eachUncounted(g, p, n, func(x int64, _ int) { text = intCodec{}.append(text, x) })
+		out[0].Bytes(text)
+	}
+}
+
 // appendValues writes a version and the values of a group, in 32 bits where they fit.
 func (q *numberQuantile) appendValues(to []byte, g int32, buf *spanText) []byte {
 	if text, ok := q.spans.appendNarrow(append(to, stateNarrow), q.log, g); ok {

@@ -23,12 +23,18 @@ type State interface {
 	Bytes() int64
 }
 
-// Splitter is a State whose groups may grow without bound (sets of distinct values). It can give its contents in disjoint parts
-// by a hash of the values, so that one large group can be spilled and finished part by part.
-type Splitter interface {
+// Divisible is a State whose groups may grow without bound. Its partial state is one binary column. It is a Splitter or a
+// Selector, either of which can finish a group that does not fit in memory.
+type Divisible interface {
 	State
-	// AppendPart is AppendState restricted to the values of part p of n (n a power of two up to 256).
+	// AppendPart is AppendState restricted to part p of n, a power of two. The n parts merge to the whole.
 	AppendPart(out []*batch.Builder, groups []int32, p, n int)
+}
+
+// Splitter is a Divisible whose parts are chosen by a hash of the value, so that they can be finished one by one. Part p
+// of n consists of the parts 2p and 2p+1 of 2n.
+type Splitter interface {
+	Divisible
 	// Collapse replaces the sets by the partial states of the same aggregate without DISTINCT; the collapsed states of disjoint
 	// parts merge to the answer of the whole.
 	Collapse() (State, error)

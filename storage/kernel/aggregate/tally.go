@@ -184,12 +184,13 @@ func (t *tally) AppendPart(out []*batch.Builder, groups []int32, p, n int) {
 	var buf []byte
 	for _, g := range groups {
 		counts := slices.Clone(t.groups[g].counts())
+		if n > 1 {
+			counts = slices.DeleteFunc(counts, func(c tallyCount) bool { return partOf(xxh3.HashString(t.keys[c.id]), n) != p })
+		}
 		slices.SortFunc(counts, func(a, b tallyCount) int { return compareText([]byte(t.keys[a.id]), t.keys[b.id]) })
 		buf = append(buf[:0], stateVersion)
 		for _, c := range counts {
-			if key := t.keys[c.id]; n == 1 || xxh3.HashString(key)%uint64(n) == uint64(p) {
-				buf = binary.AppendUvarint(append(buf, key...), uint64(c.n))
-			}
+			buf = binary.AppendUvarint(append(buf, t.keys[c.id]...), uint64(c.n))
 		}
 		out[0].Bytes(buf)
 	}

@@ -30,13 +30,13 @@ type Weighted interface {
 
 // WeightOf tells it of an aggregate.
 func WeightOf(s Spec) Weight {
+	if s.Distinct && s.Name != "group_concat" {
+		return WeightIgnored
+	}
 	switch s.Name {
 	case "min", "max", "any_value", "bit_and", "bit_or", "approx_count_distinct", "arg_min", "arg_max":
 		return WeightIgnored
 	case "count", "sum", "avg":
-		if s.Distinct {
-			return WeightIgnored
-		}
 		return WeightUsed
 	case "mode", "histogram", "corr", "covar_pop", "covar_samp", "skewness", "kurtosis":
 		return WeightUsed

@@ -47,7 +47,8 @@ func putUUID(b []byte, hi, lo uint64) {
 
 const ones = 0x0101010101010101
 
-// eightHex is the number of eight hexadecimal digits, the first in the lowest byte; bad is not 0 when some are none.
+// eightHex is the number of eight hexadecimal digits, the first in the lowest byte; bad is not 0 when some are none: the
+// digits are spelled again and compared with x, so every value that passes has made the round trip.
 func eightHex(x uint64) (n, bad uint64) {
 	v := x&(0x0f*ones) + 9*(x>>6&ones)
 	bad = hexDigits(v) ^ x | v&(0xf0*ones)

@@ -56,6 +56,7 @@ func (a *approx) enter(d *batch.Dictionary) {
 		return
 	}
 	a.dict = d
+	waySketchCodes.Hit()
 	a.hashes = room(a.hashes, d.Values.Len)
 	for i := range a.hashes {
 		a.hashes[i] = a.hash(d.Values, i)
@@ -98,6 +99,7 @@ func (a *approx) set(g int32, register uint32, rank byte) {
 }
 
 func (a *approx) densify(g int32, list []uint32) {
+	waySketchDense.Hit()
 	d := make([]byte, sketchRegisters)
 	for _, e := range list {
 		d[e>>8] = byte(e)

@@ -57,6 +57,7 @@ func (c *count) counting(r *Rows, args []*batch.Vector) {
 }
 
 func (c *count) validity(r *Rows, valid []byte) {
+	wayCountValidity.Hit()
 	if r.Groups != nil {
 		for k, g := range r.Groups[:r.Len] {
 			c.n[g] += int64(valid[r.row(k)])

@@ -121,6 +121,7 @@ func (e *extreme) Update(r *Rows, args []*batch.Vector) error {
 // coded folds a constant, or dictionary codes: of ascending entries the codes are compared in place of the values.
 func (e *extreme) coded(r *Rows, v *batch.Vector) bool {
 	if v.Enc == batch.Const && v.Valid == nil && r.Groups == nil {
+		wayExtremeConstant.Hit()
 		key, from := e.key(v, 0), int32(0)
 		for _, run := range r.runs(&e.in.one) {
 			if run.End > from {
@@ -140,6 +141,7 @@ func (e *extreme) coded(r *Rows, v *batch.Vector) bool {
 	if !v.Dict.Ascending {
 		return false
 	}
+	wayExtremeSorted.Hit()
 	from := int32(0)
 	for _, run := range r.runs(&e.in.one) {
 		if run.End > from {
@@ -166,6 +168,7 @@ func (e *extreme) key(v *batch.Vector, k int) int64 {
 }
 
 func (e *extreme) scatterCodes(entries []int64, codes, groups []int32) bool {
+	wayExtremeCodes.Hit()
 	mask, best := e.mask(), e.best
 	groups = groups[:len(codes)]
 	for i, code := range codes {

@@ -50,11 +50,13 @@ func (e *extremeText) Update(r *Rows, args []*batch.Vector) error {
 		e.ranks(r, v)
 		return nil
 	}
+	wayTextRanksLeft.HitIf(e.dict != nil)
 	r.each(v, func(row int, g int32) { e.fold(g, v.Bytes(row)) })
 	return nil
 }
 
 func (e *extremeText) ranks(r *Rows, v *batch.Vector) {
+	wayTextRanks.Hit()
 	if r.Groups == nil || v.Valid != nil {
 		r.each(v, func(row int, g int32) { e.lowest[g] = min(e.lowest[g], e.rank[v.Codes[row]]) })
 		return

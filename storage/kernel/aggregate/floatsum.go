@@ -26,6 +26,7 @@ func (s *floatSum) Update(r *Rows, args []*batch.Vector) error {
 		s.words.fold(&s.sum, nil, f, s.n)
 		return nil
 	}
+	wayFloatWordsLeft.HitIf(s.words.records != nil && len(f.vals) > 0)
 	s.sum.reserve(len(f.vals))
 	if f.groups != nil {
 		for i, x := range f.vals {

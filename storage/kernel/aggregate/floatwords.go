@@ -78,9 +78,11 @@ func (w *floatWords) addBoth(r *record, x float64) {
 
 // fold adds the values to the accumulators, and their number to n; squares nil: only the values.
 func (w *floatWords) fold(sums, squares *exact, f folded[float64], n []int64) {
+	wayFloatWords.HitIf(squares == nil)
 	add := w.add
 	if squares != nil {
 		add = w.addBoth
+		wayFloatSquares.Hit()
 	}
 	from := int32(0)
 	for _, run := range f.runs {

@@ -43,6 +43,7 @@ func (s *wideSum) Grow(n int)   { s.sum.grow(n); s.n = grow(s.n, n) }
 func (s *wideSum) Bytes() int64 { return s.sum.bytes() + int64(8*cap(s.n)) + s.in.bytes()*2 }
 
 func (s *wideSum) Update(r *Rows, args []*batch.Vector) error {
+	waySumWide.Hit()
 	f := s.in.load(r, args[0])
 	if f.groups != nil {
 		for i, v := range f.vals {

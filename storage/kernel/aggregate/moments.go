@@ -22,6 +22,7 @@ func (m *intMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() + 
 
 func (m *intMoments) update(r *Rows, v *batch.Vector, n []int64) {
 	if m.coded(r, v, n) {
+		wayMomentCodes.Hit()
 		return
 	}
 	f := m.in.load(r, v)

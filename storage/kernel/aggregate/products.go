@@ -103,6 +103,7 @@ func (p *products) Update(r *Rows, args []*batch.Vector) error {
 
 // UpdateWeighted adds each row as often as its weight says.
 func (p *products) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedProducts.Hit()
 	var kept []int64
 	p.gather(r, args, func(row int) { kept = append(kept, weights[row]) })
 	p.fold(productAdds*mostAdds, func(i int) uint64 { return uint64(kept[i]) })
@@ -138,6 +139,7 @@ func (p *products) fold(most int, weight func(i int) uint64) {
 
 // foldWords adds the rows by group first, then the groups to the accumulators.
 func (p *products) foldWords() {
+	wayPairWords.Hit()
 	for k, g := range p.groups {
 		p.words.add(&p.words.records[g], p.xs[k], p.ys[k])
 	}

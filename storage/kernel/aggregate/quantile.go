@@ -68,6 +68,7 @@ func (q *quantile[T]) Bytes() int64 {
 }
 
 func (q *quantile[T]) Update(r *Rows, args []*batch.Vector) error {
+	wayQuantileGeneric.Hit()
 	q.changed()
 	if q, ok := any(q).(*quantile[string]); ok {
 		r.each(args[0], func(row int, g int32) { q.push(string(args[0].Bytes(row)), g) })

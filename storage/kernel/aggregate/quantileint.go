@@ -77,6 +77,7 @@ func (q *numberQuantile) Update(r *Rows, args []*batch.Vector) error {
 
 // UpdateWeighted counts each value as often as its weight says.
 func (q *numberQuantile) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedQuantile.Hit()
 	q.changed()
 	v := args[0]
 	if r.Sel == nil && q.floats == nil && !q.unsigned && v.Enc == batch.Flat && !v.HasNulls() {
@@ -160,6 +161,7 @@ func (q *numberQuantile) Absorb(other State, from, to []int32) error {
 			q.log = append(q.log, p)
 		}
 		o.log = nil
+		wayQuantileLinked.Hit()
 		for g, to := range groups {
 			q.absorbCounts(o, int32(g), to)
 		}
@@ -167,6 +169,7 @@ func (q *numberQuantile) Absorb(other State, from, to []int32) error {
 	}
 	buf := &spanText{}
 	o.shared()
+	wayQuantileCopied.HitIf(len(from) > 0)
 	for i, g := range from {
 		if vals := o.spans.wide(o.log, g, buf); len(vals) > 0 {
 			q.add(vals, nil, []Run{{End: int32(len(vals)), Group: to[i]}})
@@ -280,6 +283,7 @@ func (q *numberQuantile) around(g int32, n int, buf *spanText) (lo, hi int64) {
 	if t == nil {
 		return q.spans.around(q.log, g, k, buf)
 	}
+	wayCountedMixed.HitIf(q.spans.size(g) > 0)
 	return t.around(q.spans.wide(q.log, g, buf), k)
 }
 

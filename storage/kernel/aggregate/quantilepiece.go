@@ -68,8 +68,11 @@ func (q *numberQuantile) room(n int, narrow, runs bool) *numberPiece {
 	p := numberPiece{}
 	if narrow {
 		p.narrow = make([]int32, 0, size)
+		wayQuantileNarrowLate.HitIf(len(q.log) > 0 && q.log[0].wide != nil)
+		wayQuantileNarrow.Hit()
 	} else {
 		p.wide = make([]int64, 0, size)
+		wayQuantileNarrowLeft.HitIf(len(q.log) > 0 && q.log[0].narrow != nil)
 	}
 	if !runs {
 		p.of = make([]int32, 0, size)
@@ -142,6 +145,7 @@ func fitsNarrow(vals []int64) bool {
 
 // addCodes appends the entries of codes.
 func (q *numberQuantile) addCodes(entries, codes, groups []int32, runs []Run) {
+	wayQuantileCodes.Hit()
 	if groups != nil && q.part.worth(len(codes), q.groups) {
 		order, cut := q.part.sort(groups[:len(codes)], q.groups)
 		for i, k := range order {
@@ -200,6 +204,7 @@ func (p *partition) worth(rows, groups int) bool { return groups*8 <= rows }
 
 // sort returns the rows in the order of their groups, and the groups in runs.
 func (p *partition) sort(groups []int32, n int) (order []int32, runs []Run) {
+	wayQuantileSorted.Hit()
 	p.count, p.order, p.runs = room(p.count, n), room(p.order, len(groups)), p.runs[:0]
 	clear(p.count)
 	for _, g := range groups {

@@ -18,6 +18,7 @@ func (q *numberQuantile) Shrink() {
 	}
 	q.changed()
 	q.vain = 0
+	wayCountedLate.Hit()
 	var s shrinking
 	for done := 0; len(q.log) > 0; done++ {
 		last := len(q.log) - 1
@@ -31,6 +32,7 @@ func (q *numberQuantile) Shrink() {
 		left -= p.len()
 		if done >= shrinkTry && q.counts.bytes()-before > p.bytes()/2 {
 			q.vain = left
+			wayCountedLeft.Hit()
 			return
 		}
 	}

@@ -132,11 +132,13 @@ func arranged(log []numberPiece, groups int) []numberPiece {
 	if len(todo) > 0 {
 		out = append(out, arrange(todo, groups))
 	}
+	wayQuantileMixed.HitIf(len(kept) > 0 && len(out) > 0)
 	return append(kept, out...)
 }
 
 // arrange makes one piece of several, sorted by group, by counting.
 func arrange(log []numberPiece, groups int) numberPiece {
+	wayQuantileScattered.Hit()
 	next, narrow, n := make([]int32, groups), true, int32(0)
 	for i := range log {
 		narrow = narrow && log[i].narrow != nil

@@ -58,6 +58,7 @@ func (s *intSum) Bytes() int64 { return int64(16*cap(s.cells)+8*cap(s.hi)) + s.i
 func (s *intSum) wrap(g int32, dir int64) {
 	if s.hi == nil {
 		s.hi = make([]int64, len(s.cells), cap(s.cells))
+		waySumCarry.Hit()
 	}
 	s.hi[g] += dir
 }
@@ -102,9 +103,11 @@ func (s *intSum) coded(r *Rows, v *batch.Vector) bool {
 	}
 	runs := r.runs(&s.in.one)
 	if ends := v.CodeRuns(); ends != nil && r.Sel == nil {
+		waySumCodeRuns.Hit()
 		pieces(runs, codes, ends, func(g, code int32, n int64) { s.addSmall(g, n*entries[code], n) })
 		return true
 	}
+	waySumGroupRuns.Hit()
 	from := int32(0)
 	for _, run := range runs {
 		s.addSmall(run.Group, sumCodes(entries, codes[from:run.End]), int64(run.End-from))
@@ -118,6 +121,7 @@ func (s *intSum) constant(r *Rows, x int64) bool {
 	if !within(magnitude(x), r.Len) {
 		return false
 	}
+	waySumConstant.Hit()
 	from := int32(0)
 	for _, run := range r.runs(&s.in.one) {
 		n := int64(run.End - from)
@@ -140,6 +144,7 @@ func (s *intSum) addSmall(g int32, sum, n int64) {
 
 // scatterCodes is scatter over entries.
 func (s *intSum) scatterCodes(entries []int64, codes, groups []int32) {
+	waySumCodes.Hit()
 	cells := s.cells
 	groups = groups[:len(codes)]
 	for i, code := range codes {
@@ -170,6 +175,7 @@ func (s *intSum) scatter(vals []int64, groups []int32) {
 }
 
 func (s *intSum) addUnsigned(f folded[int64]) {
+	waySumUnsigned.Hit()
 	run := 0
 	r := Rows{Len: len(f.vals), Groups: f.groups, Runs: f.runs}
 	for i, v := range f.vals {

@@ -67,6 +67,7 @@ func (t *tallyGroup) add(id int32, n int64) int64 {
 		t.many[c.id] = c.n
 	}
 	t.few = nil
+	wayTallyMap.Hit()
 	t.many[id] = n
 	return 4 * tallyFew * 24
 }
@@ -94,9 +95,11 @@ func (t *tally) Update(r *Rows, args []*batch.Vector) error { return t.UpdateWei
 
 // UpdateWeighted counts each row as often as its weight says.
 func (t *tally) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedTally.HitIf(weights != nil)
 	v := args[0]
 	if v.Enc == batch.Dict {
 		t.enter(v.Dict)
+		wayTallyCodes.Hit()
 	}
 	var err error
 	r.each(v, func(row int, g int32) {

@@ -61,6 +61,7 @@ func KeepsValues(s Spec) bool {
 
 // UpdateWeighted counts the rows that each stands for.
 func (c *count) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedCount.Hit()
 	run := 0
 	if r.Sel == nil && r.Runs == nil && !slices.ContainsFunc(args, (*batch.Vector).HasNulls) {
 		c.addWeights(r, weights[:r.Len])
@@ -101,6 +102,7 @@ func anyNull(args []*batch.Vector, row int) bool {
 
 // UpdateWeighted adds each value times its weight.
 func (s *intSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedSum.Hit()
 	r.each(args[0], func(row int, g int32) {
 		x, w := args[0].Int64(row), weights[row]
 		p := decimal.MulInt64(x, w)
@@ -114,6 +116,7 @@ func (s *intSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) 
 
 // UpdateWeighted adds each value times its weight.
 func (s *wideSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedWide.Hit()
 	r.each(args[0], func(row int, g int32) {
 		sum := timesWide(args[0].Int128(row), uint64(weights[row]))
 		s.sum.addWords(g, sum[:])
@@ -138,6 +141,7 @@ func timesWide(v decimal.Int128, w uint64) (out [3]uint64) {
 
 // UpdateWeighted adds each value as often as its weight says.
 func (s *floatSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedFloats.Hit()
 	s.sum.reserve(mostAdds * r.Len)
 	r.each(args[0], func(row int, g int32) {
 		s.sum.addTimes(g, args[0].Float64(row), uint64(weights[row]))
@@ -168,6 +172,7 @@ func (e *exact) addTimes(g int32, x float64, n uint64) {
 
 // UpdateWeighted adds each value and its square as often as its weight says.
 func (s *spread) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedSpread.Hit()
 	v := args[0]
 	switch m := s.moments.(type) {
 	case *intMoments:

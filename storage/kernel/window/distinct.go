@@ -13,6 +13,7 @@ import (
 // distinct computes COUNT, SUM and AVG of the different values of one column. Spans only move on, so each row comes into one once and
 // leaves it once; how often each value is there at the time says which values count.
 func distinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.Vector, error) {
+	wayDistinct.Hit()
 	n := len(f[0].lo)
 	ids, values := numberValues(arg)
 	m := &members{arg: arg, ids: ids, times: make([]int32, values)}

@@ -4,6 +4,7 @@ import "github.com/assaydb/assay/storage/batch"
 
 // extreme computes MIN, MAX and ANY_VALUE, which is the smallest: the best row of each span, and of those the best.
 func extreme(s *Spec, arg *batch.Vector, f frames, b *Block) *batch.Vector {
+	wayExtreme.Hit()
 	sign := 1
 	if s.Name == "max" {
 		sign = -1

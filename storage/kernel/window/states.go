@@ -17,6 +17,7 @@ type states struct {
 }
 
 func byStates(s *Spec, args []*batch.Vector, f frames, b *Block, stop func() error) (*batch.Vector, error) {
+	wayStates.Hit()
 	w := &states{spec: s, args: args, f: f, stop: stop, out: batch.NewBuilder(s.Result, b.Len), of: make([]int32, b.Len)}
 	err := b.each(func(lo, hi int) error {
 		if err := stop(); err != nil {
@@ -61,6 +62,7 @@ func (w *states) add(st aggregate.State, lo, hi int32) error {
 
 // growing is for frames that all start at the same row: one state takes in what each has more than the one before.
 func (w *states) growing(p span, lo, hi int) error {
+	wayGrowing.HitIf(lo == 0)
 	st, err := w.new(1)
 	if err != nil {
 		return err
@@ -83,6 +85,7 @@ func (w *states) growing(p span, lo, hi int) error {
 
 // shrinking is for frames that all end at the same row: from the last row to the first.
 func (w *states) shrinking(p span, lo, hi int) error {
+	wayShrinking.HitIf(lo == 0)
 	st, err := w.new(1)
 	if err != nil {
 		return err

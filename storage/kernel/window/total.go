@@ -22,6 +22,7 @@ func counts(v *batch.Vector, n int) []int64 {
 
 // count computes COUNT(*) and COUNT(x).
 func count(s *Spec, args []*batch.Vector, f frames) *batch.Vector {
+	wayCount.Hit()
 	n := len(f[0].lo)
 	out := &batch.Vector{Type: s.Result, Len: n, I: make([]int64, n)}
 	if len(args) == 0 {
@@ -55,6 +56,7 @@ func exact(v *batch.Vector, i int) decimal.Int128 {
 // total computes SUM and AVG of 64-bit integers and decimals from running totals, which cannot leave 128 bits: what a frame sums
 // to is the difference of two.
 func total(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.Vector, error) {
+	wayTotal.Hit()
 	n := len(f[0].lo)
 	before, sums := counts(arg, n), make([]decimal.Int128, n+1)
 	for i := range n {

@@ -23,6 +23,7 @@ type tree struct {
 
 // sliding is for all other frames: each is put together from nodes of the tree and single rows at its edges.
 func (w *states) sliding(lo, hi int) error {
+	waySliding.HitIf(lo == 0)
 	t := &tree{lo: int32(lo)}
 	var err error
 	if rows := w.lengths(lo, hi); rows > treeRows*(hi-lo) {
@@ -65,6 +66,7 @@ func (w *states) lengths(lo, hi int) (n int) {
 
 // levels builds the states from the bottom up.
 func (w *states) levels(lo, hi int) (out [][]*batch.Vector, err error) {
+	wayTree.Hit()
 	types, err := aggregate.StateTypes(*w.spec.Aggregate)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,16 @@
+package window
+
+import "github.com/assaydb/assay/storage/ways"
+
+// The ways of computing an aggregate over frames. Kinds of frames are counted for the first partition of a block only.
+var (
+	wayExtreme   = ways.Taken("window function: sliding min/max")
+	wayCount     = ways.Taken("window function: prefix counts")
+	wayTotal     = ways.Taken("window function: prefix sums")
+	wayDistinct  = ways.Taken("window function: sliding distinct values")
+	wayStates    = ways.Taken("window function: aggregate states")
+	wayGrowing   = ways.Taken("window function: growing frames")
+	wayShrinking = ways.Taken("window function: shrinking frames")
+	waySliding   = ways.Taken("window function: sliding frames")
+	wayTree      = ways.Taken("window function: segment tree")
+)

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"math/big"
 	"math/rand/v2"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/logical"
 )
 
 // formula is an expression with its exact value in each row; nil is NULL.
@@ -127,12 +129,15 @@ func TestQuotientsAreRoundedOnce(t *testing.T) {
 	}
 }
 
+// mayOverflow matches the types with 20 or more digits after the point, which leave few before it.
+var mayOverflow = regexp.MustCompile(`DECIMAL\(38,[23]\d\) value is out of range`)
+
 func checkFormula(t *testing.T, a *conformance.Assay, f formula) {
 	t.Helper()
 	query := func(items, order string) [][]*string {
 		rows, err := a.Query(t.Context(), "SELECT "+items+" FROM (SELECT id, "+f.sql+" AS x FROM q) t "+order)
-		if err != nil && !strings.Contains(err.Error(), ",30) value is out of range") && !strings.Contains(err.Error(), "DECIMAL(38,2") {
-			t.Fatalf("%s: %v", f.sql, err) // only types with 20 or more digits after the point may overflow
+		if err != nil && !mayOverflow.MatchString(err.Error()) {
+			t.Fatalf("%s: %v", f.sql, err)
 		}
 		return rows
 	}
@@ -165,6 +170,29 @@ func checkFormula(t *testing.T, a *conformance.Assay, f formula) {
 	if count > 0 {
 		for _, row := range query("SUM(x), ROUND(SUM(x), 12), AVG(x), ROUND(MIN(x), 12)", "") {
 			check(row, sum, sum, new(big.Rat).Quo(sum, big.NewRat(count, 1)), least)
+		}
+	}
+}
+
+// TestEveryFunctionTakesQuotients passes quotients wherever a DECIMAL of the same value is taken.
+func TestEveryFunctionTakesQuotients(t *testing.T) {
+	a := node(t, t.TempDir(), "1")
+	spread(t, a, 1)
+	table := conformance.Table{Name: "q", Columns: []string{"a INT", "v DECIMAL(14,4)"}, Rows: []string{"1,0.5", "4,2"}}
+	if err := a.Create(t.Context(), table); err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range logical.Functions() {
+		for _, shape := range []string{"(@)", "(@, @)", "(@, 1) * 3", "(DISTINCT @) * 3", "(@) OVER (ORDER BY @) * 3"} {
+			sql := "SELECT " + f.Name + shape + " FROM q ORDER BY 1"
+			want, err := a.Query(t.Context(), strings.ReplaceAll(sql, "@", "v"))
+			if err != nil {
+				continue
+			}
+			got, err := a.Query(t.Context(), strings.ReplaceAll(sql, "@", "a/2"))
+			if err != nil || fmt.Sprint(lines(got)) != fmt.Sprint(lines(want)) {
+				t.Errorf("%s: %v, %v; want %v", sql, lines(got), err, lines(want))
+			}
 		}
 	}
 }

@@ -33,6 +33,9 @@ func (b *Binder) newCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error) 
 	if err != nil {
 		return nil, err
 	}
+	if e.Name == "try_strptime" { // NULL is intended, so it must not warn
+		return expr.NewCall("try", expr.Fold(out, b.Env.InTry()))
+	}
 	return expr.KeepDigits(out, b.increment()), nil
 }
 

@@ -116,18 +116,27 @@ func withoutEncoding(c *Call) Expr {
 	if c.Name == "=" && slices.ContainsFunc(c.Operands, makesFraction) {
 		return compareFractions(kernel.EQ, c.Operands[0], c.Operands[1])
 	}
-	if fractionOp(c) == "" || !allConstant(c.Operands[1:]) {
+	if fractionOp(c) == "" {
 		return nil
 	}
-	first := c.Operands[0]
-	if makesFraction(first) {
-		first = withoutEncoding(first.(*Call))
+
+	// A step moves into the branches of a CASE if its other operands are cheap to repeat.
+	computed := func(e Expr) bool { return len(e.Args()) > 0 }
+	at := slices.IndexFunc(c.Operands, computed)
+	if at < 0 || slices.ContainsFunc(c.Operands[at+1:], computed) {
+		return nil
 	}
-	choice, ok := first.(*Case)
+	operand := c.Operands[at]
+	if makesFraction(operand) {
+		operand = withoutEncoding(operand.(*Call))
+	}
+	choice, ok := operand.(*Case)
 	if !ok || choice.Typ != schema.TypeBinary {
 		return nil
 	}
 	return withBranches(choice, choice.Whens, c.Typ, func(branch Expr) Expr {
-		return &Call{Name: c.Name, Operands: append([]Expr{branch}, c.Operands[1:]...), Typ: c.Typ}
+		operands := slices.Clone(c.Operands)
+		operands[at] = branch
+		return &Call{Name: c.Name, Operands: operands, Typ: c.Typ}
 	})
 }

@@ -91,20 +91,25 @@ func (t *term) evalBig(r *row) (bool, error) {
 		return false, err
 	}
 
+	op := t.op[0]
+	if op == '/' { // multiply by the reciprocal
+		if b.num, b.den, op = b.den, b.num, '*'; b.den.Sign() < 0 {
+			b.num.Neg(&b.num)
+			b.den.Neg(&b.den)
+		}
+	}
 	t.den.Mul(&a.den, &b.den)
-	x, y := a.spare.Mul(&a.num, &b.den), b.spare.Mul(&b.num, &a.den)
-	switch t.op {
-	case "+":
-		t.num.Add(x, y)
-	case "-":
-		t.num.Sub(x, y)
-	case "%":
-		t.num.Rem(x, y)
-	case "*":
+	if op == '*' {
 		t.num.Mul(&a.num, &b.num)
+		return t.bound()
+	}
+	switch x, y := a.spare.Mul(&a.num, &b.den), b.spare.Mul(&b.num, &a.den); op {
+	case '+':
+		t.num.Add(x, y)
+	case '-':
+		t.num.Sub(x, y)
 	default:
-		t.num.Mul(x, t.spare.SetInt64(int64(y.Sign())))
-		t.den.Abs(y)
+		t.num.Rem(x, y)
 	}
 	return t.bound()
 }

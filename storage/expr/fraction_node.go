@@ -225,32 +225,45 @@ func (m rounding) step(sign int64, atLeastHalf bool) int64 {
 func (n *fractionNode) round(r *row, rows []int32, places int) {
 	t, mode, residue := n.slow.typ, roundingOf(n.op), n.op == "residue"
 	zeros, wide := max(int(t.Scale)-places, 0), t.Class() == schema.ClassInt128
-	if zeros > schema.MaxInt64Digits {
-		clear(n.values)
-		return
-	}
 	lo, hi := range64(t)
-	shiftPoint(n.values, places-n.root.scale)
+	up := min(max(places-n.root.scale, 0), schema.MaxInt64Digits) // this much of the shift is done in 128 bits
+	shiftPoint(n.values, places-n.root.scale-up)
 
 	for k, x := range n.values {
 		if x.den == 0 {
 			continue
 		}
-		q, rest := x.num/x.den, x.num%x.den
-		size := max(rest, -rest)
-		step := mode.step(min(max(rest, -1), 1), size >= x.den-size)
-		v, ok := product(q+step, decimal.Pow10Int64[zeros])
-		switch {
+		q, rest := x.rounded(decimal.Pow10Int64[up], mode)
+		v, small := q.Int64()
+		switch direct := small && zeros == 0 && v >= lo && v <= hi; {
 		case residue:
-			r.out.I[rows[k]] = residueOf(rest-step*x.den, x.den)
-		case !ok || v < lo || v > hi:
-			n.values[k] = ratio{}
-		case wide:
-			r.out.W[rows[k]] = decimal.FromInt64(v)
-		default:
+			r.out.I[rows[k]] = residueOf(rest, x.den)
+		case direct && wide:
+			r.out.W[rows[k]] = q
+		case direct:
 			r.out.I[rows[k]] = v
+		default:
+			if r.at = int(rows[k]); !r.fit(q, places, t) {
+				n.values[k] = ratio{}
+			}
 		}
 	}
+}
+
+// rounded returns x*factor as q + rest/x.den.
+func (x ratio) rounded(factor int64, mode rounding) (q decimal.Int128, rest int64) {
+	sign, den := x.num>>63|1, uint64(x.den)
+	hi, lo := bits.Mul64(uint64(x.num*sign), uint64(factor))
+	if hi >= den {
+		q.Hi, hi = int64(hi/den), hi%den
+	}
+	lo, left := bits.Div64(hi, lo, den)
+	step := mode.step(sign*int64(min(left, 1)), 2*left >= den)
+	lo, carry := bits.Add64(lo, uint64(step&1), 0)
+	if q.Hi, q.Lo = q.Hi+int64(carry), lo; sign < 0 {
+		q, _ = q.Neg()
+	}
+	return q, sign*int64(left) - step*x.den
 }
 
 // range64 bounds the 64-bit scaled integers that are values of an exact type.

@@ -27,7 +27,7 @@ func KeepDigits(e Expr, increment int) Expr {
 		out.Typ = QuotientType(before, scale+increment)
 	case "round", "truncate":
 		t := c.Operands[0].Type()
-		if wanted, ok := isLiteral(c.Operands[1]); ok && t.Unrounded && wanted.I > int64(t.Scale) {
+		if wanted, ok := isLiteral(Fold(c.Operands[1], nil)); ok && t.Unrounded && wanted.I > int64(t.Scale) {
 			out.Typ = Finer(t, int(min(wanted.I, maxScale)))
 		}
 	default:
@@ -155,15 +155,20 @@ func (l Lowering) call(c *Call, t schema.Type) Expr {
 		return fractionCall(c.Name, t, l.exact(c.Operands[0]), integerLiteral(0))
 	case "sign":
 		return fractionCall(c.Name, t, l.exact(c.Operands[0]))
-	case "format":
-		operands := mapped(c.Operands, l.Value)
-		operands[0] = fractionCall("round", Finer(c.Operands[0].Type(), maxScale), l.exact(c.Operands[0]),
-			&Call{Name: "greatest", Operands: []Expr{cast(operands[1], schema.TypeInt64), integerLiteral(0)}, Typ: schema.TypeInt64})
-		return &Call{Name: c.Name, Operands: operands, Typ: t}
 	case "<=>":
 		return &Call{Name: c.Name, Operands: mapped(c.Operands, l.Fraction), Typ: t}
 	}
-	return &Call{Name: c.Name, Operands: mapped(c.Operands, l.Value), Typ: t}
+
+	operands, finest := mapped(c.Operands, l.Value), Finer(c.Operands[0].Type(), schema.MaxInt64Digits)
+	switch c.Name { // these take a DECIMAL of any scale and round it themselves
+	case "format":
+		wanted := []Expr{cast(operands[1], schema.TypeInt64), integerLiteral(0)}
+		places := &Call{Name: "greatest", Operands: wanted, Typ: schema.TypeInt64}
+		operands[0] = fractionCall("round", finest, l.exact(c.Operands[0]), places)
+	case "to_interval":
+		operands[0] = RoundFraction(l.exact(c.Operands[0]), finest)
+	}
+	return &Call{Name: c.Name, Operands: operands, Typ: t}
 }
 
 func (l Lowering) cast(c *Cast, to schema.Type) Expr {

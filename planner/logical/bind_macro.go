@@ -89,6 +89,9 @@ func (b *Binder) substitute(e sqlparse.Expr, params []string, args []expr.Expr) 
 				return nil, err
 			}
 		}
+		if e.Name == "try" { // folded later, an invalid constant would warn
+			operands[0] = expr.Fold(operands[0], b.Env.InTry())
+		}
 		if e.Unit != "" {
 			operands = unitArgs(e, operands)
 		}
@@ -100,7 +103,8 @@ func (b *Binder) substitute(e sqlparse.Expr, params []string, args []expr.Expr) 
 // dialectFunctions describes the functions of other engines whose names the function table does not have.
 func dialectFunctions() []Function {
 	entry := func(engine, name, doc string, signatures ...string) Function {
-		return Function{Name: name, Kind: "with the meaning of " + engine, Signatures: signatures, Nulls: "as described", Doc: doc}
+		kind := "with the meaning of " + engine
+		return Function{Name: name, Kind: kind, Signatures: signatures, Nulls: "as described", Doc: doc}
 	}
 	out := []Function{
 		entry("ClickHouse", "multiif", "The value after the first true condition.", multiIfSignature),

@@ -83,7 +83,7 @@ func (b *Binder) styled(x expr.Expr, to schema.Type, style expr.Expr, try bool) 
 			WithHint("write DATE_FORMAT(x, format), STR_TO_DATE(text, format) or FORMAT(number, digits)")
 	case from.IsText() && to.IsTemporal() && !iso:
 		// The text may go on with a time of day.
-		body = "IF(x LIKE '% %:%', STRPTIME(x, timed), STRPTIME(x, pattern))"
+		body = "STRPTIME(IF(x LIKE '% %:%', x, CONCAT(x, ' 0:0:0')), timed)"
 		if format == "%T" {
 			body = "x"
 		} else if try {

@@ -174,6 +174,9 @@ func NewIn(e Expr, items []Expr, negate bool) (Expr, error) {
 	if len(items) == 0 {
 		return nil, errs.New(errs.Meaning, "bad-arguments", "IN needs at least one item")
 	}
+	if isInterval(e) {
+		return inAsOr(e, items, negate)
+	}
 	operand, list, ok, err := inConstants(e, items)
 	if err != nil {
 		return nil, err

@@ -240,7 +240,7 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	if parsesDate(c.Name) {
 		row = warnOfMismatch(c, row, env)
 	}
-	n := newRowNode(c, args, f.NullRule == NullStrict, row)
+	n := newRowNode(c, args, f.NullRule == NullStrict, withResultChecks(c, row, env))
 	n.stop = env.Stop
 	n.most = textsOf(env)
 	if c.Name == "like" && !env.NoDictionary {

@@ -68,6 +68,8 @@ func bindToInterval(f *function, args []Expr) (Expr, error) {
 		n = &Literal{v}
 	case notText == nil || n.Type().IsTemporal():
 		err = misfit(n, "a number")
+	case n.Type().Unrounded:
+		n = cast(n, schema.DecimalType(38, countScale))
 	default:
 		n, err = toNumber(n)
 	}
@@ -123,20 +125,22 @@ func toIntervalFunc(c *Call, _ *Env) (rowFunc, error) {
 	}, nil
 }
 
+// countScale is how many digits of a count's fraction matter: of a week, less than a microsecond.
+const countScale = 14
+
 // span reads the first argument as a count of the unit, fraction included.
 func (u unit) span(r *row) (s schema.Span, ok bool) {
 	if u.fields != nil {
 		iv, ok := u.parse(string(r.text(0)))
 		return schema.Span{Months: iv.months, Days: iv.days, Micros: iv.micros}, ok && max(iv.days, -iv.days) < 1e7
 	}
-	const scale = 14 // of a week, less than a microsecond
 	var n decimal.Int128
 	if t := r.typ(0); t.Kind == schema.Double {
-		n, _, ok = decimal.Parse(strconv.FormatFloat(r.f64(0), 'f', scale, 64))
+		n, _, ok = decimal.Parse(strconv.FormatFloat(r.f64(0), 'f', countScale, 64))
 	} else {
-		n, ok = r.wide(0).Rescale(int(t.Scale), scale)
+		n, ok = r.wide(0).Rescale(int(t.Scale), countScale)
 	}
-	ok = ok && s.Add(n, scale, schema.Span{Months: u.one.months, Days: u.one.days, Micros: u.one.micros})
+	ok = ok && s.Add(n, countScale, schema.Span{Months: u.one.months, Days: u.one.days, Micros: u.one.micros})
 	return s, ok
 }
 

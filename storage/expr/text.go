@@ -27,7 +27,8 @@ func textFunctions() []*function {
 		custom(text("concat_ws", "separator, a, b, ...", "The texts that are not NULL, separated; NULL only when the separator is.", 2, -1, v, "t", concatWSRow)),
 		text("length", "text", "The number of bytes.", 1, 1, n, "t", func(r *row) error { r.setI(int64(len(r.text(0)))); return nil }, "octet_length", "strlen"),
 		text("bit_length", "text", "The number of bits.", 1, 1, n, "t", func(r *row) error { r.setI(int64(8 * len(r.text(0)))); return nil }),
-		text("char_length", "text", "The number of characters.", 1, 1, n, "t", func(r *row) error { r.setI(int64(utf8.RuneCount(r.text(0)))); return nil }, "character_length", "len"),
+		text("char_length", "text", "The number of characters.", 1, 1, n, "t", charLengthRow, "character_length"),
+		text("len", "text", "CHAR_LENGTH; warns of trailing blanks, which SQL Server omits.", 1, 1, n, "t", charLengthRow),
 		text("upper", "text", "In upper case.", 1, 1, v, "t", caseRow(unicode.ToUpper), "ucase"),
 		text("lower", "text", "In lower case.", 1, 1, v, "t", caseRow(unicode.ToLower), "lcase"),
 		text("substring", "text, position, length", "The characters from a position, counted from 1, or from the end when negative.", 2, 3, v, "tii", substringRow, "substr", "mid"),
@@ -46,6 +47,11 @@ func textFunctions() []*function {
 		text("soundex", "text", "The letters' sounds as a letter and at least three digits.", 1, 1, v, "t", soundexRow),
 		custom(text("quote", "text", "As a SQL literal; NULL gives the word NULL.", 1, 1, v, "t", quoteRow)),
 	}
+}
+
+func charLengthRow(r *row) error {
+	r.setI(int64(utf8.RuneCount(r.text(0))))
+	return nil
 }
 
 func concatRow(r *row) error {

@@ -247,6 +247,9 @@ func bindFormat(f *function, args []Expr) (Expr, error) {
 		}
 		return nil, misfit(args[1], "a number of digits")
 	}
+	if args[0].Type().IsTemporal() && args[1].Type().IsText() {
+		return nil, misfit(args[1], "a constant pattern")
+	}
 	if s, err := literalText(args[0]); err == nil && strings.ContainsAny(s, "%{") {
 		return nil, errs.As(misfit(args[0], "a number")).WithHint("write CONCAT('text', FORMAT(x, digits))")
 	}

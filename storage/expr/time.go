@@ -33,7 +33,7 @@ func timeFunctions() []*function {
 		temporal("addtime", "x, time", "A timestamp or a TIME plus a TIME.", 2, 2, bindAddTime, addTimeRow(1)),
 		temporal("subtime", "x, time", "A timestamp or a TIME minus a TIME.", 2, 2, bindAddTime, addTimeRow(-1)),
 		temporal("datediff", "a, b", "Days from b to a. DATEDIFF(unit, a, b) counts how often a unit begins from a to b.", 2, 3, bindDayDiff, func(r *row, _ *zone) { r.setI(r.i64(0) - r.i64(1)) }),
-		temporal("timediff", "a, b", "a - b as a TIME.", 2, 2, bindTimeDiff, func(r *row, z *zone) { r.setI(clampTime(r.wall(0, z) - r.wall(1, z))) }),
+		temporal("timediff", "a, b", "a - b as a TIME.", 2, 2, bindTimeDiff, timeDiffRow),
 		temporal("from_days", "n", "The date n days after year 0.", 1, 1, fixed(d, "i"), func(r *row, _ *zone) { r.setDay(r.i64(0) - daysToEpoch) }),
 		temporal("makedate", "year, day", "The nth day of a year; NULL when n < 1.", 2, 2, fixed(d, "i"), makeDateRow),
 		temporal("maketime", "hour, minute, second", "A TIME from its parts.", 3, 3, fixed(tm, "iid"), makeTimeRow, "make_time"),
@@ -225,7 +225,7 @@ func bindFromUnix(f *function, args []Expr) (Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n.Type().Kind == schema.Double || n.Type().Kind == schema.Null {
+	if t := n.Type(); t.Kind == schema.Double || t.Kind == schema.Null || t.Unrounded {
 		n = cast(n, schema.DecimalType(18, 6))
 	}
 	e := Expr(&Call{Name: f.Name, Operands: []Expr{n}, Typ: schema.TypeTimestamp})

@@ -31,13 +31,16 @@ func bindAddTime(f *function, args []Expr) (Expr, error) {
 	})
 }
 
-// bindTimeDiff gives NULL for a TIME and a date, as MySQL does.
+// timeDiffRow gives NULL for a TIME and a date, as MySQL does.
+func timeDiffRow(r *row, z *zone) {
+	if r.typ(0) == r.typ(1) {
+		r.setI(clampTime(r.wall(0, z) - r.wall(1, z)))
+	}
+}
+
 func bindTimeDiff(f *function, args []Expr) (Expr, error) {
 	return byTimeOrDate(args[0], func(a Expr, _ bool) (Expr, error) {
 		return byTimeOrDate(args[1], func(b Expr, _ bool) (Expr, error) {
-			if a.Type() != b.Type() {
-				return &Literal{schema.NullValue(schema.TypeTime)}, nil
-			}
 			return &Call{Name: f.Name, Operands: []Expr{a, b}, Typ: schema.TypeTime}, nil
 		})
 	})
@@ -54,9 +57,12 @@ func byTimeOrDate(e Expr, bind func(x Expr, known bool) (Expr, error)) (Expr, er
 	case constant || isDated(e):
 		return b.result(b.check(bind(b.check(toTimestamp(e)), true)))
 	}
-	asTime := b.check(bind(b.check(toTime(e)), false))
-	asDate := b.check(bind(b.check(toTimestamp(e)), false))
-	return b.result(b.call("if", b.call("is time", e), asTime, asDate))
+
+	// Each branch sees NULL for the other's values, so that it cannot warn of them when constants are folded.
+	isTime, null := b.call("is time", e), &Literal{schema.NullValue(e.Type())}
+	asTime := b.check(bind(b.check(toTime(b.call("if", isTime, e, null))), false))
+	asDate := b.check(bind(b.check(toTimestamp(b.call("if", isTime, null, e))), false))
+	return b.result(b.call("if", isTime, asTime, asDate))
 }
 
 // readsAsTime reports whether a text is a time without a date. 10:11:12 and 101112 could be either, and are times.

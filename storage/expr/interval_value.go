@@ -68,8 +68,6 @@ func bindToInterval(f *function, args []Expr) (Expr, error) {
 		n = &Literal{v}
 	case notText == nil || n.Type().IsTemporal():
 		err = misfit(n, "a number")
-	case n.Type().Unrounded:
-		n = cast(n, schema.DecimalType(38, countScale))
 	default:
 		n, err = toNumber(n)
 	}

@@ -83,7 +83,8 @@ func randomFormula(r *rand.Rand, leaves []formula, depth int) formula {
 
 // quotientTable has small numbers, whose results hit ties, and long ones, whose steps overflow 64 bits.
 func quotientTable(r *rand.Rand) (conformance.Table, []formula) {
-	table := conformance.Table{Name: "q", Columns: []string{"id INT", "a INT", "b BIGINT", "c DECIMAL(9,2)", "d DECIMAL(24,9)"}}
+	columns := []string{"id INT", "a INT", "b BIGINT", "c DECIMAL(9,2)", "d DECIMAL(24,9)"}
+	table := conformance.Table{Name: "q", Columns: columns}
 	leaves := []formula{{sql: "a"}, {sql: "b"}, {sql: "c"}, {sql: "d"}, {sql: "3"}, {sql: "0.7"}}
 	for id := range 60 {
 		row := []string{

@@ -84,6 +84,25 @@ func withGuardDigits(e expr.Expr) expr.Expr {
 	return e
 }
 
+// storable gives a quotient a plain type with 18 digits after the point, for constant rows.
+func storable(e expr.Expr) expr.Expr {
+	if t := e.Type(); t.Unrounded {
+		return &expr.Cast{Operand: e, To: expr.Finer(t, schema.MaxInt64Digits)}
+	}
+	return e
+}
+
+// asQuotients undoes storable: the columns show the scale of their original types and keep the further digits.
+func asQuotients(n *Values, original []schema.Type) Node {
+	p := identity(n)
+	for i, t := range original {
+		if t.Unrounded {
+			p.Exprs[i] = &expr.Cast{Operand: p.Exprs[i], To: t}
+		}
+	}
+	return unlessIdentity(p)
+}
+
 // BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
 func (b *Binder) BindForVariables(q sqlparse.Query) (Node, error) {
 	n, err := b.bindUnrounded(q)

@@ -6,6 +6,8 @@ TOOLS     := $(CURDIR)/.tools/bin
 RIVALS    := bench/rival/node_modules/.installed
 FUZZTIME  ?= 30s
 SOAKTIME  ?= 10m
+SOAKHUNT  ?= 120
+SEED      ?= 1
 BENCHTIME ?= 1s
 BENCHPKG  ?= ./...
 BENCHROWS ?= 1000000
@@ -18,7 +20,7 @@ VERSITYGW    := $(TOOLS)/versitygw
 BENCHSTAT    := $(TOOLS)/benchstat
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo cluster test unit race lint fuzz bench bench-go bench-compare soak scale check rivals s3server fmt clean
+.PHONY: help build demo cluster test unit race lint fuzz bench bench-go bench-compare hunt soak scale check rivals s3server fmt clean
 
 help: ## print this list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -75,8 +77,12 @@ bench-compare: $(BENCHSTAT) ## Go benchmarks of BASE=rev and of here in turn, co
 functions: ## write planner/FUNCTIONS.md anew from the table of functions and the answers to its examples
 	$(GO) test -count=1 -run TestFunctionPage ./bench/conformance -fill
 
-soak: build ## long fault tests for SOAKTIME (10m), a cluster through random faults among them; that and the power cuts need root
+hunt: build rivals ## look for wrong answers beside DuckDB for 2 minutes (SEED, HUNTFLAGS); each one found becomes a test
+	bin/assay bench hunt --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
+
+soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts need root), then a hunt of SOAKHUNT (120) minutes
 	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -count=1 -timeout 0 -run 'Soak|Kill|PowerCut' -v ./...
+	$(MAKE) hunt SEED=$$(date +%s) HUNTFLAGS='--minutes $(SOAKHUNT) --all-ways'
 
 check: test lint race ## what CI runs
 

@@ -12,7 +12,8 @@ import (
 
 func (a *app) benchCommand() *cobra.Command {
 	return group("bench", "Make benchmark data, measure a cluster, a plan for one, or other engines beside",
-		a.benchGenCommand(), a.benchLoadCommand(), a.benchRunCommand(), a.benchCompareCommand(), a.benchRivalsCommand(), a.benchCatalogCommand(), a.benchScaleCommand())
+		a.benchGenCommand(), a.benchLoadCommand(), a.benchRunCommand(), a.benchCompareCommand(), a.benchRivalsCommand(), a.benchCatalogCommand(), a.benchScaleCommand(),
+		a.benchHuntCommand())
 }
 
 // genFlags are those of assay bench gen.

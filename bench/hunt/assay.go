@@ -1,0 +1,182 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/node"
+	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/scatter"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// assay is a node in this process. Its catalog and segments are read by an engine made for each variant.
+type assay struct {
+	node *node.Node
+	dir  string
+}
+
+func startAssay(ctx context.Context, dir string) (*assay, error) {
+	flags := map[string]string{"data": dir, "mirror": "none", "http": "127.0.0.1:0", "compact": "off"}
+	settings, err := config.Load(config.Source{Flags: flags, Lookup: func(string) (string, bool) { return "", false }})
+	if err != nil {
+		return nil, err
+	}
+	n, err := node.Open(ctx, settings, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return nil, err
+	}
+	return &assay{node: n, dir: dir}, nil
+}
+
+func (a *assay) run(ctx context.Context, sql string) error {
+	res, err := a.node.Engine().Query(ctx, &planner.Request{SQL: sql})
+	if err != nil {
+		return fmt.Errorf("%s: %w", sql, err)
+	}
+	return res.Close()
+}
+
+// load stores a table as its layout says.
+func (a *assay) load(ctx context.Context, t *Table, parquetDir string) error {
+	if t.Layout.Parquet != "" {
+		req := &ingest.AttachRequest{Table: t.Name, Location: "file://" + parquetDir + "/", Format: "parquet"}
+		_, err := a.node.Loader().Attach(ctx, req)
+		return err
+	}
+	if err := a.run(ctx, createTable(t)); err != nil {
+		return err
+	}
+
+	for i, rows := range t.Deliveries {
+		if i == 0 && t.Layout.Replace {
+			rows = slices.Concat(rows, rows[:1])
+		}
+		if err := a.deliver(ctx, t, i, rows); err != nil {
+			return err
+		}
+		if i == 0 {
+			if err := a.widen(ctx, t); err != nil {
+				return err
+			}
+		}
+	}
+
+	if t.Layout.Compact {
+		table, _ := a.node.Catalog().Snapshot().Table(t.Name)
+		if _, err := a.node.Compact(ctx, table.ID, func(_, _ int64) {}); err != nil {
+			return err
+		}
+	}
+	if t.Layout.Replace {
+		return a.deliver(ctx, t, 0, t.Deliveries[0])
+	}
+	return nil
+}
+
+func createTable(t *Table) string {
+	columns := t.list(func(c Column) string { return c.Name + " " + cmp.Or(c.Narrow, c.Type) })
+	sql := "CREATE TABLE " + t.Name + " (" + columns + ")"
+	if t.Layout.PartitionBy != "" {
+		sql += " PARTITION BY (" + t.Layout.PartitionBy + ")"
+	}
+	if t.Layout.OrderBy != "" {
+		sql += " ORDER BY (" + t.Layout.OrderBy + ")"
+	}
+	return sql
+}
+
+func (a *assay) widen(ctx context.Context, t *Table) error {
+	for _, c := range t.Columns {
+		if c.Narrow == "" {
+			continue
+		}
+		if err := a.run(ctx, fmt.Sprintf("ALTER TABLE %s MODIFY %s %s", t.Name, c.Name, c.Type)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *assay) deliver(ctx context.Context, t *Table, slot int, rows []string) error {
+	req := &ingest.Request{Table: t.Name, Source: fmt.Sprint("H", slot), Period: "all", Body: strings.NewReader(t.csv(rows))}
+	receipt, err := a.node.Loader().Load(ctx, req)
+	if err == nil && receipt.Accepted != int64(len(rows)) {
+		err = fmt.Errorf("%d of %d rows accepted: %+v", receipt.Accepted, len(rows), receipt.FirstRejects)
+	}
+	return err
+}
+
+// scanner reads the node's segments with the scan switches of a variant.
+type scanner struct {
+	store   *storage.Store
+	options storage.ScanOptions
+}
+
+func (s scanner) Scan(_ context.Context, req *storage.ScanRequest) (storage.Scan, error) {
+	return storage.NewScan(s.store, req, s.options)
+}
+
+// engine makes the engine of a variant. Between several nodes, fragments and rows travel in their wire form.
+func (a *assay) engine(v Variant, s switches) *planner.Engine {
+	const plenty = 8 << 30
+	env := operator.Env{
+		Storage: scanner{a.node.Store(), s.Scan}, Memory: operator.NewGrant(plenty), Parallelism: v.Threads,
+		TempDir: filepath.Join(a.dir, "spill"), Logger: slog.New(slog.DiscardHandler), Debug: s.Operator,
+	}
+	nodes := scatter.Config{Local: scatter.NewLocal("n0", env, nil), Logger: env.Logger}
+	if v.Nodes > 1 {
+		names := make([]string, v.Nodes)
+		for i := range names {
+			names[i] = fmt.Sprint("n", i)
+		}
+		// Segment IDs are random, so placement goes by something that the seed decides.
+		place := func(s *schema.Segment) int { return int(mix(uint64(s.Rows)) % uint64(v.Nodes)) }
+		cluster := scatter.NewLoopback(env, place, names...)
+		nodes.Local, nodes.Cluster = cluster.Local(), cluster
+	}
+	return planner.New(planner.Config{
+		Catalog: a.node.Catalog(), Statistics: a.node.Store(), Scatter: scatter.New(nodes),
+		Limits: planner.Limits{MemoryBytes: cmp.Or(v.MemoryBytes, plenty/2)},
+	})
+}
+
+func (a *assay) ask(ctx context.Context, q query, v Variant) (*answer, error) {
+	s := v.switches()
+	res, err := a.engine(v, s).Query(ctx, &planner.Request{SQL: q.sql(), Debug: s.Planner})
+	if err != nil {
+		return nil, err
+	}
+	defer res.Close()
+
+	var out []byte
+	for {
+		b, err := res.Next(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if b == nil {
+			return &answer{fields: res.Fields, rows: normalise(lines(string(out)), res.Fields, q.ordered())}, nil
+		}
+		b = b.Compact()
+		for row := range b.Len {
+			for _, c := range b.Cols {
+				if value := c.Value(row); value.Null {
+					out = append(out, null+"\t"...)
+				} else {
+					out = append(value.AppendText(out), '\t')
+				}
+			}
+			out[len(out)-1] = '\n'
+		}
+	}
+}

@@ -1,0 +1,143 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/assaydb/assay/bench/rival"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// checker holds the same tables in both engines. It is for one goroutine.
+type checker struct {
+	dir   string
+	duck  *duckDB
+	assay *assay // nil until the first load
+}
+
+// verdict is the outcome of one query. The zero value means that all answers agree.
+type verdict struct {
+	fault  string // the kind of difference; shrinking preserves it
+	detail string
+	excuse string // why a comparison was left out or repeated
+	empty  bool   // the answer has no rows
+}
+
+// The kinds of difference.
+const (
+	refused        = "refused"
+	differs        = "differs from DuckDB"
+	variantRefused = "variant refused"
+	variantDiffers = "variant differs"
+)
+
+func newChecker(ctx context.Context, modules, work string) (*checker, error) {
+	work, err := filepath.Abs(work)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp(work, "hunt-")
+	if err != nil {
+		return nil, err
+	}
+	duck, err := startDuckDB(ctx, modules, filepath.Join(dir, "duckdb"))
+	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(dir))
+	}
+	return &checker{dir: dir, duck: duck}, nil
+}
+
+func (c *checker) close() error {
+	c.duck.worker.Kill()
+	return errors.Join(c.stopAssay(), os.RemoveAll(c.dir))
+}
+
+func (c *checker) stopAssay() error {
+	if c.assay == nil {
+		return nil
+	}
+	a := c.assay
+	c.assay = nil
+	return errors.Join(a.node.Close(), os.RemoveAll(a.dir), os.RemoveAll(filepath.Join(c.dir, "parquet")))
+}
+
+// load replaces all tables. It starts a new node, because a node retains the files of dropped tables.
+func (c *checker) load(ctx context.Context, tables []Table) (err error) {
+	if err := c.stopAssay(); err != nil {
+		return err
+	}
+	if c.assay, err = startAssay(ctx, filepath.Join(c.dir, "assay")); err != nil {
+		return err
+	}
+	for _, t := range tables {
+		parquetDir := filepath.Join(c.dir, "parquet", t.Name)
+		if err := os.MkdirAll(parquetDir, 0o700); err != nil {
+			return err
+		}
+		if err := c.duck.load(&t, parquetDir); err != nil {
+			return fmt.Errorf("load table %s: %w", t.Name, err)
+		}
+		if err := c.assay.load(ctx, &t, parquetDir); err != nil {
+			return fmt.Errorf("load table %s: %w", t.Name, err)
+		}
+	}
+	return nil
+}
+
+// check asks DuckDB, Assay and a variant of Assay. An error means that the hunt cannot go on.
+func (c *checker) check(ctx context.Context, q query, v Variant) (out verdict, err error) {
+	want, err := c.duck.ask(q)
+	if r, ok := errors.AsType[*rival.Refused](err); ok {
+		class, _, _ := strings.Cut(r.Detail, ":")
+		return verdict{excuse: "not compared, DuckDB refuses: " + class, detail: r.Detail}, nil
+	}
+	if err != nil {
+		return out, err
+	}
+
+	got, err := c.assay.ask(ctx, q, defaultVariant())
+	if err != nil {
+		return verdict{fault: refused, detail: err.Error()}, ctx.Err()
+	}
+	compare := func(want []string) string {
+		return firstDifference(got.rows, normalise(want, got.fields, q.ordered()), got.agrees)
+	}
+	if detail := compare(want); detail != "" {
+		if want, err = c.duck.askUnoptimised(q); err != nil || compare(want) != "" {
+			return verdict{fault: differs, detail: detail}, ctx.Err()
+		}
+		out.excuse, out.detail = "DuckDB agrees only without its optimiser", detail
+	}
+	out.empty = len(got.rows) == 0
+
+	other, err := c.assay.ask(ctx, q, v)
+	if limit := statedLimit(err); limit != "" && v.MemoryBytes > 0 {
+		out.excuse, out.detail, v.MemoryBytes = "variant repeated with more memory: "+limit, err.Error(), 0
+		other, err = c.assay.ask(ctx, q, v)
+	}
+	if err != nil {
+		return verdict{fault: variantRefused, detail: err.Error()}, ctx.Err()
+	}
+	if detail := firstDifference(other.rows, got.rows, identical); detail != "" {
+		return verdict{fault: variantDiffers, detail: detail}, nil
+	}
+	return out, nil
+}
+
+// statedLimit names what is documented not to spill and did not fit into memory, or returns "" for any other outcome.
+func statedLimit(err error) string {
+	e := errs.As(err)
+	if e == nil || e.Code != "memory-limit-exceeded" {
+		return ""
+	}
+	for _, limit := range []string{"a partition of a window", "a join without an equality", "the same key"} {
+		if strings.Contains(e.Detail, limit) {
+			return limit
+		}
+	}
+	return ""
+}

@@ -1,0 +1,98 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+)
+
+// source is what follows FROM, with its WHERE.
+type source struct {
+	sql    string
+	scope  scope
+	unique scope // columns that identify a row
+}
+
+func (g *generator) source() source {
+	t := g.scopeOf(&g.data.fact, "t")
+	from := source{sql: "t", scope: t, unique: t[:1]}
+	switch n := g.IntN(100); {
+	case n < 21:
+		from = g.joinDimension(t)
+	case n < 24:
+		u := g.scopeOf(&g.data.fact, "u")
+		from.sql = fmt.Sprintf("t %s t u ON u.id = t.id + %d%s", oneOf(g.random, "JOIN", "LEFT JOIN"), g.IntN(500),
+			oneOf(g.random, "", optional(" AND u.c1 = t.c1")))
+		from.scope = slices.Concat(t, u)
+	case n < 28:
+		u, key := g.scopeOf(&g.data.fact, "u"), g.IntN(len(t))
+		from.sql = fmt.Sprintf("t %s (SELECT %s AS k, COUNT(*) AS n FROM t u%s GROUP BY 1) s ON s.k = %s",
+			oneOf(g.random, "JOIN", "LEFT JOIN"), u[key].sql, g.where(u), g.counterpart(t, t[key]).sql)
+		from.scope = slices.Concat(t, scope{g.whole("s.n", 1, 4), g.whole("s.n", 1, 400)})
+	case n < 38:
+		from.sql += " WHERE " + g.subquery(t) + oneOf(g.random, "", "", optional(" OR "+g.predicate(t)))
+		return from
+	case n < 48: // queries over one or two columns are answered from statistics and dictionaries
+		from.scope = scope{oneOf(g.random, t...), oneOf(g.random, t[1], oneOf(g.random, t...))}[:g.between(1, 2)]
+	}
+	from.sql += g.where(from.scope)
+	return from
+}
+
+func (g *generator) where(s scope) string {
+	if g.percent(45) {
+		return ""
+	}
+	sql := " WHERE " + g.predicate(s)
+	for g.percent(25) {
+		sql += optional(" AND " + g.predicate(s))
+	}
+	return optional(sql)
+}
+
+// keysMatch is the condition that joins t and d.
+func (g *generator) keysMatch(both scope) string {
+	sql := "d.k1 = t." + g.data.keys[0].name
+	if g.percent(25) {
+		sql += optional(" AND d.k2 " + oneOf(g.random, "=", "=", "<=", "<>") + " t." + g.data.keys[1].name)
+	}
+	if g.percent(20) {
+		sql += optional(" AND " + g.predicate(both))
+	}
+	return sql
+}
+
+func (g *generator) joinDimension(t scope) source {
+	d := g.scopeOf(&g.data.dimension, "d")
+	from := source{scope: slices.Concat(t, d), unique: scope{t[0], d[0]}}
+	from.sql = oneOf(g.random, "t JOIN d", "t JOIN d", "d JOIN t", "t LEFT JOIN d", "d LEFT JOIN t", "t RIGHT JOIN d",
+		"t FULL JOIN d") + " ON " + g.keysMatch(from.scope)
+	switch g.IntN(5) {
+	case 0:
+		from.sql += optional(oneOf(g.random, " JOIN", " LEFT JOIN") + " d e ON e.id = " +
+			oneOf(g.random, "d.id + 1", "t.id % 50"))
+		from.scope = append(from.scope, g.scopeOf(&g.data.dimension, "e")...)
+	case 1: // few columns, so that aggregating below the join pays
+		from.scope = scope{oneOf(g.random, t...), oneOf(g.random, d...)}
+	}
+	return from
+}
+
+// subquery is a predicate over t.
+func (g *generator) subquery(t scope) string {
+	d, u := g.scopeOf(&g.data.dimension, "d"), g.scopeOf(&g.data.fact, "u")
+	not, key, i := oneOf(g.random, "", "NOT "), g.IntN(len(t)), g.IntN(len(t))
+	switch g.IntN(6) {
+	case 0:
+		return fmt.Sprintf("t.%s %sIN (SELECT d.k1 FROM d%s)", g.data.keys[0].name, not, g.where(d))
+	case 1:
+		return fmt.Sprintf("%sEXISTS (SELECT 1 FROM d WHERE %s)", not, g.keysMatch(d))
+	case 2:
+		return fmt.Sprintf("(SELECT COUNT(*) FROM d WHERE %s) = %d", g.keysMatch(d), g.IntN(2))
+	case 3:
+		return fmt.Sprintf("%s = (SELECT MAX(%s) FROM t u WHERE %s = %s)", t[i].sql, u[i].sql, u[key].sql, t[key].sql)
+	case 4: // few rows tested against many
+		return fmt.Sprintf("t.id < %d AND %sEXISTS (SELECT 1 FROM t u WHERE %s = %s AND %s)",
+			g.between(2, 60), not, u[key].sql, t[key].sql, oneOf(g.random, g.predicate(u), "u.id <> t.id"))
+	}
+	return fmt.Sprintf("%s %sIN (SELECT %s FROM t u%s)", g.counterpart(t, t[key]).sql, not, u[key].sql, g.where(u))
+}

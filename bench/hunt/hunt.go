@@ -1,0 +1,132 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// Config describes a hunt. It ends after Tables datasets or after Duration, whichever is set and comes first.
+type Config struct {
+	Seed     uint64 // of the first dataset; the others count on from it
+	Tables   int
+	Duration time.Duration
+	Rows     int // of each fact table; 0 lets the seed decide
+	Queries  int // per dataset; 0 asks fewer the larger it is
+	Jobs     int // datasets at once
+
+	Shrink  time.Duration // the most time spent on shrinking one difference
+	Out     string        // folder for the cases
+	Modules string        // where DuckDB is installed: see rival.Find
+	Work    string        // scratch folder; "" is the system's
+	Verbose bool          // also tell of each query with an excuse
+	Say     func(string)  // progress; called by one goroutine at a time
+}
+
+// hunt is the state that the jobs share.
+type hunt struct {
+	Config
+	began time.Time
+
+	mu     sync.Mutex
+	report *Report
+}
+
+// Run hunts. Differences are in the report; an error means that the hunt could not go on, and the report is partial.
+func Run(ctx context.Context, cfg Config) (*Report, error) {
+	h := &hunt{Config: cfg, began: time.Now(), report: newReport(cfg.Seed)}
+	jobs, ctx := errgroup.WithContext(ctx)
+	for range max(cfg.Jobs, 1) {
+		jobs.Go(func() error { return h.job(ctx) })
+	}
+	err := jobs.Wait()
+	h.report.finish(time.Since(h.began))
+	return h.report, err
+}
+
+func (h *hunt) job(ctx context.Context) (err error) {
+	c, err := newChecker(ctx, h.Modules, cmp.Or(h.Work, os.TempDir()))
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, c.close()) }()
+
+	for seed, ok := h.nextSeed(); ok; seed, ok = h.nextSeed() {
+		if err := h.dataset(ctx, c, seed); err != nil {
+			return fmt.Errorf("seed %d: %w", seed, err)
+		}
+	}
+	return nil
+}
+
+func (h *hunt) nextSeed() (seed uint64, ok bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	r := h.report
+	if h.Tables > 0 && r.Tables >= h.Tables || h.Duration > 0 && time.Since(h.began) >= h.Duration {
+		return 0, false
+	}
+	seed = h.Seed + uint64(r.Tables)
+	if r.Tables++; r.Tables%25 == 0 {
+		h.Say(fmt.Sprintf("seed %d, queries: %d, differences: %d", seed, r.Queries, len(r.Differences)))
+	}
+	return seed, true
+}
+
+// dataset loads the tables of a seed and checks its queries.
+func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
+	r := newRandom(seed)
+	rows := cmp.Or(h.Rows, factRows(r, seed))
+	g := &generator{random: r, data: newDataset(r, rows)}
+	tables := []Table{g.data.fact.table(r), g.data.dimension.table(r)}
+	if err := c.load(ctx, tables); err != nil {
+		return err
+	}
+	h.record(func(r *Report) { r.addTable(&tables[0]) })
+
+	off := optimisations()
+	first := r.IntN(len(off))
+	for i := range cmp.Or(h.Queries, min(max(2_000_000/rows, 30), 115)) {
+		name := fmt.Sprintf("seed-%d-query-%d", seed, i+1)
+		q, variant := g.query(), newVariant(r, off[(first+i)%len(off)], rows)
+		v, err := c.check(ctx, q, variant)
+		if err != nil {
+			return fmt.Errorf("%s: %w", q.sql(), err)
+		}
+		h.record(func(r *Report) {
+			if r.addQuery(variant, v); h.Verbose && v.excuse != "" {
+				h.Say(fmt.Sprintf("%s: %s: %s\n  %s", name, v.excuse, v.detail, q.sql()))
+			}
+		})
+		if v.fault == "" {
+			continue
+		}
+
+		k := c.shrink(ctx, Case{SQL: string(q), Variant: variant, Tables: tables}, v, h.Shrink)
+		if err := errors.Join(h.found(name, k), c.load(ctx, tables)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (h *hunt) found(name string, k Case) error {
+	path, err := k.write(h.Out, name)
+	h.record(func(r *Report) {
+		r.Differences = append(r.Differences, path)
+		h.Say(fmt.Sprintf("%s: %s\n  %s\n  rows: %d, %+v", path, k.Difference, k.SQL, k.Tables[0].rows(), k.Variant))
+	})
+	return err
+}
+
+func (h *hunt) record(change func(*Report)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	change(h.report)
+}

@@ -64,11 +64,13 @@ func foreignAggregate(e *sqlparse.Call) *sqlparse.Call {
 func ifCombinator(e *sqlparse.Call) *sqlparse.Call {
 	name := strings.Replace(strings.TrimSuffix(e.Name, "if"), "if()", "()", 1)
 	last := len(e.Args) - 1
-	if name == e.Name || last < 1 || e.Filter != nil {
+	if name == e.Name || last < 1 {
 		return nil
 	}
 	out := writer{e}.aggregate(name, e.Args[:last]...)
-	out.Filter = e.Args[last]
+	if out.Filter = e.Args[last]; e.Filter != nil {
+		out.Filter = &sqlparse.Logic{Pos: e.Pos, Operands: []sqlparse.Expr{e.Filter, out.Filter}}
+	}
 	if _, ok := aggregate.Lookup(name); ok {
 		return out
 	}

@@ -26,6 +26,8 @@ func (b *Binder) newCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error) 
 	switch {
 	case e.Name == "least" || e.Name == "greatest":
 		b.checkExtreme(e, args)
+	case e.Name == "^":
+		b.warnOnce(e.Pos, "caret-is-xor", "^ is the exclusive OR of bits, as in MySQL; write POWER(a, b) for a power")
 	case e.Name == "try" && len(args) == 1: // folding goes bottom-up and would not know of TRY
 		args[0] = expr.Fold(args[0], b.Env.InTry())
 	}
@@ -49,7 +51,7 @@ func (b *Binder) checkExtreme(e *sqlparse.Call, args []expr.Expr) {
 			args[i] = expr.NumberIfPossible(args[i])
 		}
 	}
-	if slices.ContainsFunc(types(args), schema.Type.IsText) {
+	if slices.ContainsFunc(types(args), func(t schema.Type) bool { return t.IsText() || t.IsTemporal() }) {
 		b.warnOnce(e.Pos, "compared-as-text", strings.ToUpper(e.Name)+" compares text and numbers as text, "+
 			"so '2' is above '10'; write TRY_CAST(x AS DOUBLE) to compare numbers")
 	}

@@ -2,6 +2,14 @@ package sqlparse
 
 import vt "vitess.io/vitess/go/vt/sqlparser"
 
+// odbcTypes are the types of {fn CONVERT(x, type)}.
+var odbcTypes = map[string]string{
+	"SQL_CHAR": "CHAR", "SQL_VARCHAR": "CHAR", "SQL_LONGVARCHAR": "CHAR", "SQL_WCHAR": "CHAR", "SQL_WVARCHAR": "CHAR",
+	"SQL_TINYINT": "SIGNED", "SQL_SMALLINT": "SIGNED", "SQL_INTEGER": "SIGNED", "SQL_BIGINT": "SIGNED",
+	"SQL_REAL": "DOUBLE", "SQL_FLOAT": "DOUBLE", "SQL_DOUBLE": "DOUBLE",
+	"SQL_DATE": "DATE", "SQL_TIME": "TIME", "SQL_TIMESTAMP": "DATETIME",
+}
+
 // escapes turns the escapes of ODBC and JDBC into parentheses: {d '2025-01-01'} becomes (DATE '2025-01-01'),
 // {fn f(x)} becomes (f(x)) and {oj a LEFT JOIN b ON c} becomes (a LEFT JOIN b ON c). The scanner has typed the braces
 // as parentheses, so the rest of the bridge needs to know nothing of them.
@@ -23,6 +31,10 @@ func (b *bridge) escapes() error {
 			b.instead(i+1, b.words[i+1])
 		case w == "FN" || w == "OJ":
 			b.erase(i + 1)
+			if name, ok := odbcTypes[b.words[end-2]]; ok && b.words[i+2] == "CONVERT" {
+				b.words[end-2] = name
+				b.instead(end-2, name)
+			}
 		case w == "ESCAPE" || w == "LIMIT" || w == "INTERVAL":
 			b.erase(i)
 			b.erase(end)

@@ -27,6 +27,10 @@ func arithmeticFunctions() []*function {
 			Function: Function{"as_double", "cast", []string{"AS_DOUBLE(text)"}, "The number at the beginning of a text, 0 when there is none: how MySQL compares text with numbers.", NullStrict, Immutable},
 			min:      1, max: 1, bind: fixed(schema.TypeDouble, "t"), row: asDoubleRow,
 		},
+		{
+			Function: Function{"as_integer", "cast", []string{"AS_INTEGER(text)"}, "The integer at the beginning of a text.", NullStrict, Immutable},
+			min:      1, max: 1, bind: fixed(schema.TypeInt64, "t"), row: asIntegerRow,
+		},
 	}
 }
 
@@ -164,7 +168,7 @@ func toNumber(e Expr) (Expr, error) {
 func bitFunctions() []*function {
 	op := func(name, doc string, f func(a, b uint64) uint64) *function {
 		return &function{
-			Function: Function{name, "bit", []string{"number " + name + " number"}, doc, NullStrict, Immutable}, min: 2, max: 2, bind: fixed(schema.TypeUint64, "ii"),
+			Function: Function{name, "bit", []string{"number " + name + " number"}, doc, NullStrict, Immutable}, min: 2, max: 2, bind: fixed(schema.TypeUint64, "u"),
 			row: plain(func(r *row) error { r.setI(int64(f(uint64(r.i64(0)), uint64(r.i64(1))))); return nil }),
 		}
 	}
@@ -175,11 +179,11 @@ func bitFunctions() []*function {
 		op("<<", "Shifts left; 0 for 64 places or more.", func(a, b uint64) uint64 { return a << b }),
 		op(">>", "Shifts right; 0 for 64 places or more.", func(a, b uint64) uint64 { return a >> b }),
 		{
-			Function: Function{"~", "bit", []string{"~number"}, "All bits inverted, as BIGINT UNSIGNED.", NullStrict, Immutable}, min: 1, max: 1, bind: fixed(schema.TypeUint64, "i"),
+			Function: Function{"~", "bit", []string{"~number"}, "All bits inverted, as BIGINT UNSIGNED.", NullStrict, Immutable}, min: 1, max: 1, bind: fixed(schema.TypeUint64, "u"),
 			row: plain(func(r *row) error { r.setI(^r.i64(0)); return nil }),
 		},
 		{
-			Function: Function{"bit_count", "bit", []string{"BIT_COUNT(number)"}, "The number of bits set.", NullStrict, Immutable}, min: 1, max: 1, bind: fixed(schema.TypeInt64, "i"),
+			Function: Function{"bit_count", "bit", []string{"BIT_COUNT(number)"}, "The number of bits set.", NullStrict, Immutable}, min: 1, max: 1, bind: fixed(schema.TypeInt64, "u"),
 			row: plain(func(r *row) error { r.setI(int64(onesCount(r.i64(0)))); return nil }),
 		},
 	}

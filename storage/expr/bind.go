@@ -13,7 +13,7 @@ func decimalText(n int) string { return strconv.Itoa(n) }
 
 // fixed returns a binder for one letter per argument and a result type. The last letter repeats for further arguments.
 //
-//	t VARCHAR   i BIGINT   d DOUBLE   T TIMESTAMP   D DATE   M TIME   b BOOLEAN   . as it is
+//	t VARCHAR   i BIGINT   u BIGINT, also UNSIGNED   d DOUBLE   T TIMESTAMP   D DATE   M TIME   b BOOLEAN   . as it is
 func fixed(result schema.Type, letters string) func(*function, []Expr) (Expr, error) {
 	return func(f *function, args []Expr) (Expr, error) {
 		out := make([]Expr, len(args))
@@ -32,6 +32,11 @@ func coerceLetter(e Expr, letter byte) (Expr, error) {
 	switch letter {
 	case 't':
 		return toText(e)
+	case 'u':
+		if e.Type().Kind == schema.Uint64 {
+			return e, nil
+		}
+		return coerceLetter(e, 'i')
 	case 'i', 'd':
 		if l, ok := e.(*Literal); ok && l.Value.Type.IsText() && !l.Value.Null && !isNumber(l.Value.S) {
 			return nil, misfit(e, "a number")
@@ -93,16 +98,13 @@ func toDouble(e Expr) (Expr, error) {
 	return cast(e, schema.TypeDouble), nil
 }
 
-// toInteger converts to BIGINT, rounding; unsigned stays unsigned.
+// toInteger converts to BIGINT. As in MySQL, a number is rounded and a text is cut.
 func toInteger(e Expr) (Expr, error) {
 	switch t := e.Type(); {
-	case t.Kind == schema.Uint64:
-		return e, nil
-	case t.IsInteger() || t.Kind == schema.Boolean:
+	case t.IsInteger() && t.Kind != schema.Uint64 || t.Kind == schema.Boolean:
 		return retype(e, schema.TypeInt64), nil
 	case t.IsText():
-		d, err := toDouble(e)
-		return cast(d, schema.TypeInt64), err
+		return &Call{Name: "as_integer", Operands: []Expr{e}, Typ: schema.TypeInt64}, nil
 	}
 	return cast(e, schema.TypeInt64), nil
 }

@@ -354,19 +354,24 @@ func numberToTemporal(from, to schema.Type, z *zone) castRow {
 		return nil
 	}
 	return func(r *row) bool {
-		w, ok := r.wide(0).Rescale(int(from.Scale), 0)
-		v, fits := w.Int64()
+		w, ok := r.wide(0).Rescale(int(from.Scale), 6)
+		whole, fraction, _ := w.QuoRem(decimal.FromInt64(microsPerSecond))
+		v, fits := whole.Int64()
+		micros, _ := fraction.Int64()
 		if !ok || !fits {
 			return false
 		}
 		if to.Kind == schema.Time {
 			us, ok := parseTime(strconv.FormatInt(v, 10))
 			if ok {
-				r.setI(us)
+				r.setI(us + micros)
 			}
 			return ok
 		}
 		c, ok := dateFromNumber(v)
+		if !c.dateOnly {
+			c.micros = int(micros)
+		}
 		if ok {
 			r.setClock(&c, to, z)
 		}

@@ -3,6 +3,7 @@ package expr
 import (
 	"bytes"
 	"cmp"
+	"slices"
 
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
@@ -100,6 +101,14 @@ func bindNullSafe(f *function, args []Expr) (Expr, error) {
 }
 
 func bindBetween(_ *function, a []Expr) (Expr, error) {
+	// One numeric bound makes both comparisons numeric, as in MySQL: '12' lies between '2.7' and 100.
+	if a[0].Type().IsText() && a[1].Type().IsNumeric() != a[2].Type().IsNumeric() {
+		x, err := toDouble(a[0])
+		if err != nil {
+			return nil, err
+		}
+		a = []Expr{x, a[1], a[2]}
+	}
 	lo, err := newComparison(kernel.GE, a[0], a[1])
 	if err != nil {
 		return nil, err
@@ -174,7 +183,7 @@ func NewIn(e Expr, items []Expr, negate bool) (Expr, error) {
 	if len(items) == 0 {
 		return nil, errs.New(errs.Meaning, "bad-arguments", "IN needs at least one item")
 	}
-	if isInterval(e) {
+	if isInterval(e) || partlyAsDouble(e, items) {
 		return inAsOr(e, items, negate)
 	}
 	operand, list, ok, err := inConstants(e, items)
@@ -185,6 +194,18 @@ func NewIn(e Expr, items []Expr, negate bool) (Expr, error) {
 		return sortedIn(operand, list, negate), nil
 	}
 	return inAsOr(e, items, negate)
+}
+
+// partlyAsDouble reports whether e is compared as DOUBLE with some items only. One common type would then make the
+// other comparisons inexact: '7' IN ('007', 8) is false.
+func partlyAsDouble(e Expr, items []Expr) bool {
+	some := func(is func(schema.Type) bool) bool {
+		return slices.ContainsFunc(items, func(item Expr) bool { return is(item.Type()) })
+	}
+	if e.Type().IsText() {
+		return some(schema.Type.IsText) && some(schema.Type.IsNumeric)
+	}
+	return e.Type().IsExact() && some(schema.Type.IsExact) && some(func(t schema.Type) bool { return t.Kind == schema.Double })
 }
 
 func inAsOr(e Expr, items []Expr, negate bool) (Expr, error) {

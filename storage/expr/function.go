@@ -104,7 +104,7 @@ func internal(name string) bool {
 	case "elapsed", "interval_add", "interval_part", "write date", "read date", "is time":
 		return true
 	}
-	return name == "as_double" || name == "one row" || name == "year_month"
+	return name == "as_double" || name == "as_integer" || name == "one row" || name == "year_month"
 }
 
 // IsFunction reports whether the name, in any case, is in the function table.

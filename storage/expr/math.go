@@ -333,7 +333,7 @@ func atanRow(r *row) error {
 func base(name string, b int) *function {
 	return &function{
 		Function: Function{name, "math", []string{upperSignature(name, "n")}, "The digits of an integer to base " + strconv.Itoa(b) + ".", NullStrict, Immutable}, min: 1, max: 1,
-		bind: fixed(schema.TypeVarchar, "i"), row: plain(func(r *row) error {
+		bind: bindBase, row: plain(func(r *row) error {
 			r.extend(func(dst []byte) []byte { return strconv.AppendUint(dst, uint64(r.i64(0)), b) })
 			return nil
 		}),
@@ -406,4 +406,16 @@ func upperASCII(b []byte) {
 			b[i] = c - 32
 		}
 	}
+}
+
+// bindBase drops a fraction, as MySQL's BIN and OCT do; other integer arguments are rounded.
+func bindBase(f *function, args []Expr) (Expr, error) {
+	if t := args[0].Type(); t.IsNumeric() && !t.IsInteger() {
+		whole, err := NewCall("truncate", args[0])
+		if err != nil {
+			return nil, err
+		}
+		args = []Expr{whole}
+	}
+	return fixed(schema.TypeVarchar, "u")(f, args)
 }

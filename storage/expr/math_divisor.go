@@ -15,7 +15,7 @@ func divisorFunction(name, doc string) *function {
 				return nil, misfit(a, "an integer")
 			}
 		}
-		return fixed(schema.TypeInt64, "i")(f, args)
+		return fixed(schema.TypeInt64, "u")(f, args)
 	}
 	compute := func(r *row) error {
 		a, b := r.magnitude(0), r.magnitude(1)

@@ -25,9 +25,9 @@ func textSearchFunctions() []*function {
 		text("ord", "text", "The bytes of the first character as a number.", 1, 1, n, "t", ordRow),
 		{Function: Function{"hex", "text", []string{"HEX(text)", "HEX(n)"}, "The bytes, or the integer, in hexadecimal.", NullStrict, Immutable}, min: 1, max: 1, bind: bindHex, row: plain(hexRow)},
 		text("unhex", "text", "The bytes that hexadecimal digits stand for; NULL when they are none.", 1, 1, v, "t", unhexRow),
-		custom(text("char", "n, ...", "The bytes with the given codes; NULL arguments are skipped.", 1, -1, v, "i", charRow)),
+		custom(text("char", "n, ...", "The bytes with the given codes; NULL arguments are skipped.", 1, -1, v, "u", charRow)),
 		field,
-		custom(text("elt", "n, a, b, ...", "The nth of a, b, ...; NULL when there is none.", 2, -1, v, "it", eltRow)),
+		custom(text("elt", "n, a, b, ...", "The nth of a, b, ...; NULL when there is none.", 2, -1, v, "ut", eltRow)),
 		text("find_in_set", "text, list", "The position of text in a comma-separated list, 0 when there is none.", 2, 2, n, "t", findInSetRow),
 		text("substring_index", "text, delimiter, count", "What stands before the nth delimiter, or after the nth from the end when negative.", 3, 3, v, "tti", substringIndexRow),
 		{
@@ -87,7 +87,7 @@ func ordRow(r *row) error {
 
 func bindHex(f *function, args []Expr) (Expr, error) {
 	if t := args[0].Type(); t.IsNumeric() || t.Kind == schema.Boolean {
-		return fixed(schema.TypeVarchar, "i")(f, args)
+		return fixed(schema.TypeVarchar, "u")(f, args)
 	}
 	return fixed(schema.TypeVarchar, "t")(f, args)
 }

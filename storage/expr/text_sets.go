@@ -22,14 +22,14 @@ func textSetFunctions() []*function {
 		}
 	}
 	return []*function{
-		custom(text("make_set", "bits, a, b, ...", "Those of a, b, ... whose bits are set, separated by commas; NULLs are left out.", 2, -1, v, "it", makeSetRow)),
-		text("export_set", "bits, on, off, separator, count", "One text for each bit from the lowest on, 64 of them unless a count says otherwise.", 3, 5, v, "ittti", exportSetRow),
+		custom(text("make_set", "bits, a, b, ...", "Those of a, b, ... whose bits are set, separated by commas; NULLs are left out.", 2, -1, v, "ut", makeSetRow)),
+		text("export_set", "bits, on, off, separator, count", "One text for each bit from the lowest on, 64 of them unless a count says otherwise.", 3, 5, v, "uttti", exportSetRow),
 		text("format_bytes", "n", "A number of bytes in the unit that reads best.", 1, 1, v, "d", formatBytesRow),
 		is("is_uuid", "Whether a text is a UUID, with hyphens, without, or in braces.", isUUID),
 		is("is_ipv4", "Whether a text is an IPv4 address.", address(netip.Addr.Is4)),
 		is("is_ipv6", "Whether a text is an IPv6 address.", address(netip.Addr.Is6)),
 		text("inet_aton", "address", "The number of an IPv4 address; NULL for what is none.", 1, 1, schema.TypeInt64, "t", inetAtonRow),
-		text("inet_ntoa", "n", "The IPv4 address of a number.", 1, 1, v, "i", inetNtoaRow),
+		text("inet_ntoa", "n", "The IPv4 address of a number.", 1, 1, v, "u", inetNtoaRow),
 	}
 }
 

@@ -2,9 +2,11 @@ package expr
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -154,6 +156,31 @@ func asDoubleRow(c *Call, env *Env) (rowFunc, error) {
 			rounded()
 		}
 		r.setF(f)
+		return nil
+	}, nil
+}
+
+// asIntegerRow reads the integer at the start of a text, as MySQL does, and warns unless that is the text's value.
+func asIntegerRow(c *Call, env *Env) (rowFunc, error) {
+	name := shortened(Format(c.Operands[0]))
+	truncated := env.warner(Warning{
+		Code: "not-a-number", MySQL: mysqlBadValue,
+		Message: fmt.Sprintf("truncated incorrect INTEGER value: %s has text that is not a whole number, "+
+			"which counts as its leading digits or as 0", name),
+		Hint: fmt.Sprintf("ROUND(TRY_CAST(%s AS DOUBLE)) rounds fractions and gives NULL for words", name),
+	})
+
+	return func(r *row) error {
+		text := strings.TrimSpace(string(r.text(0)))
+		rest := strings.TrimLeft(strings.TrimLeft(text, "+-"), "0123456789")
+		n, err := strconv.ParseInt(strings.TrimSuffix(text, rest), 10, 64)
+		switch {
+		case errors.Is(err, strconv.ErrRange):
+			return rangeError{c.Typ}
+		case err != nil || rest != "" && strings.TrimRight(rest, "0") != ".":
+			truncated()
+		}
+		r.setI(n)
 		return nil
 	}, nil
 }

@@ -54,7 +54,7 @@ func sameMeaning(t *testing.T, text string) {
 // trapped reports whether a statement has one of the forms that MySQL's grammar reads as an alias, as OR or, after EXPLAIN, as a table, and this package does not.
 func trapped(text string) bool {
 	up := strings.ToUpper(text)
-	for _, w := range []string{"||", "QUALIFY", "FULL", "SQL:", "MINUS", "EXCEPT", "INTERSECT", "CUBE", "ROLLUP", "\"", "EXECUTE", "TOP", "FINAL", "PREWHERE"} {
+	for _, w := range []string{"||", "QUALIFY", "FULL", "SQL:", "MINUS", "EXCEPT", "INTERSECT", "CUBE", "ROLLUP", "\"", "EXECUTE", "TOP", "FINAL", "PREWHERE", "TRY_CONVERT"} {
 		if strings.Contains(up, w) {
 			return true
 		}

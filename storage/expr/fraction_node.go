@@ -201,9 +201,6 @@ func (n *fractionNode) places(r *row) int {
 	if n.op == "residue" {
 		most = decimal.MaxDigits
 	}
-	if r.unsigned(n.digits) && wanted < 0 {
-		return int(most)
-	}
 	return int(max(min(wanted, most), -decimal.MaxDigits))
 }
 

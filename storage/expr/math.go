@@ -1,6 +1,7 @@
 package expr
 
 import (
+	"bytes"
 	"math"
 	"strconv"
 
@@ -30,14 +31,14 @@ func mathFunctions() []*function {
 			Function: Function{"log", "math", []string{"LOG(x)", "LOG(base, x)"}, "The logarithm, natural without a base; NULL outside its domain.", NullStrict, Immutable}, min: 1, max: 2,
 			bind: fixed(schema.TypeDouble, "d"), row: plain(logRow),
 		},
-		double2("pow", "POW(x, y)", "x to the power of y; outside DOUBLE an error.", math.Pow, "power"),
+		double2("pow", "POW(x, y)", "x to the power of y; outside DOUBLE an error.", power, "power"),
 		{
 			Function: Function{"atan", "math", []string{"ATAN(x)", "ATAN(y, x)"}, "The arc tangent in radians.", NullStrict, Immutable}, aliases: []string{"atan2"}, min: 1, max: 2,
 			bind: fixed(schema.TypeDouble, "d"), row: plain(atanRow),
 		},
 		{
 			Function: Function{"conv", "math", []string{"CONV(text, from, to)"}, "Converts an integer between bases 2 to 36; a negative base means signed.", NullStrict, Immutable}, min: 3, max: 3,
-			bind: fixed(schema.TypeVarchar, "tii"), row: plain(convRow),
+			bind: fixed(schema.TypeVarchar, "tii"), row: newConvRow,
 		},
 		base("bin", 2), base("oct", 8),
 		divisorFunction("gcd", "The greatest common divisor."), divisorFunction("lcm", "The least common multiple."),
@@ -66,7 +67,7 @@ func doubleFunctions() []*function {
 		double1("sqrt", "The square root; NULL for negative numbers.", math.Sqrt), double1("exp", "e to the power of x; outside DOUBLE an error.", math.Exp),
 		double1("ln", "The natural logarithm; NULL unless positive.", positive(math.Log)),
 		double1("log2", "The logarithm to base 2; NULL unless positive.", positive(math.Log2)),
-		double1("log10", "The logarithm to base 10; NULL unless positive.", positive(math.Log10)),
+		double1("log10", "The logarithm to base 10; NULL unless positive.", positive(log10)),
 		double1("sin", "The sine of an angle in radians.", math.Sin), double1("cos", "The cosine of an angle in radians.", math.Cos),
 		double1("tan", "The tangent of an angle in radians.", math.Tan),
 		double1("cot", "The cotangent of an angle in radians; at 0 an error.", func(x float64) float64 { return 1 / math.Tan(x) }),
@@ -234,9 +235,6 @@ func roundRow(c *Call, truncate bool) rowFunc {
 	t, from := c.Typ, int(c.Operands[0].Type().Scale)
 	return func(r *row) error {
 		d := r.i64(1)
-		if r.unsigned(1) && d < 0 {
-			d = math.MaxInt32
-		}
 		if t.Kind == schema.Double {
 			r.setF(roundDouble(r.f64(0), d, truncate))
 			return nil
@@ -340,12 +338,24 @@ func base(name string, b int) *function {
 	}
 }
 
-func convRow(r *row) error {
+func newConvRow(c *Call, env *Env) (rowFunc, error) {
+	warn := env.warner(Warning{
+		Code: "not-a-number", MySQL: mysqlBadValue, Hint: "check the base",
+		Message: shortened(Format(c.Operands[0])) + " has text that is not a number of that base, " +
+			"which counts as its leading digits or as 0",
+	})
+	return func(r *row) error { return convRow(r, warn) }, nil
+}
+
+func convRow(r *row, warn func()) error {
 	from, to := r.i64(1), r.i64(2)
 	signed := from < 0 || to < 0
 	from, to = max(from, -from), max(to, -to)
 	if from < 2 || from > 36 || to < 2 || to > 36 {
 		return nil
+	}
+	if _, err := strconv.ParseUint(string(bytes.Trim(r.text(0), " +-")), int(from), 64); err != nil {
+		warn()
 	}
 	n, neg := leadingInteger(string(r.text(0)), int(from))
 	if neg {

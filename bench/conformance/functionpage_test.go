@@ -88,7 +88,7 @@ func functionPage(functions []logical.Function) string {
 	b.WriteString(`# Functions and operators
 
 Made from the table that SHOW FUNCTION STATUS shows, by ` + "`make functions`" + `; a test runs every example. Names may be written in any case. The functions of a group are NULL when one of their
-arguments is, unless the description says otherwise; aggregates leave NULLs out. Where a meaning departs from MySQL 8, planner/DESIGN.md and storage/expr/DESIGN.md say so.
+arguments is, unless the description says otherwise; aggregates leave NULLs out. Where a meaning departs from MySQL 8, docs/mysql.md says so.
 
 The examples of aggregates and window functions are over these rows, a window function's answers in the order of the id:
 

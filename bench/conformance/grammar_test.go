@@ -7,7 +7,7 @@ import (
 )
 
 // grammar writes random statements over one table whose columns have the types of kinds. What both engines are known to answer
-// differently (planner/DESIGN.md) it does not write: text made of times, doubles or booleans, and text constants beside numbers.
+// differently (docs/mysql.md) it does not write: text made of times, doubles or booleans, and text constants beside numbers.
 type grammar struct {
 	*rand.Rand
 	table   string

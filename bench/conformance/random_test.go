@@ -236,7 +236,7 @@ func once(rows [][]*string) (out [][]*string) {
 	return out
 }
 
-// explainedRefusal knows the statements that only one of the engines refuses, as planner/DESIGN.md lists them.
+// explainedRefusal knows the statements that only one of the engines refuses, as docs/mysql.md lists them.
 func explainedRefusal(s statement, mariadb, assay error) bool {
 	failed := cmp.Or(assay, mariadb)
 	if strings.Contains(s.sql, " FROM wild") && strings.Contains(failed.Error(), "out of range") {

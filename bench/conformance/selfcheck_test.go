@@ -76,7 +76,7 @@ func TestRandomSelfChecks(t *testing.T) {
 		a.Debug = planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true}
 		plain := answer(t, a, s.sql, s.ordered)
 		if (strings.Contains(s.sql, " HAVING ") || strings.Contains(s.sql, " LIMIT ")) && slices.Equal(plain, refused) {
-			// The one difference that planner/DESIGN.md allows: what is computed of groups that HAVING drops by their key, or beyond a LIMIT, can fail in the plain plan alone.
+			// The one difference that docs/mysql.md allows: what is computed of groups that HAVING drops by their key, or beyond a LIMIT, can fail in the plain plan alone.
 			a.Debug.NoRules = false
 			plain = answer(t, a, s.sql, s.ordered)
 		}

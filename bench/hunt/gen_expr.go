@@ -265,7 +265,7 @@ func (g *generator) comparison(s scope, t term) string {
 	case n <= 6 && t.kind == text:
 		pattern := oneOf(g.random, "'%1%'", "'%0'", "'%a%1%'", "'_0%'", "'%ü%'", "CONCAT(LEFT("+t.literal()+", 5), '%')")
 		return t.sql + " " + not + "LIKE " + pattern
-	case n == 5 && t.exact() && t.digits <= 11: // between two values of the type
+	case n == 5 && t.exact() && t.digits+t.scale <= 12: // between two values of the type
 		return fmt.Sprintf("%s %s %s + 0.0005", t.sql, oneOf(g.random, "<", ">=", "<>"), t.literal())
 	}
 	return t.sql + oneOf(g.random, " = ", " <> ", " < ", " <= ", " <= ", " > ", " >= ", " >= ") + t.literal()

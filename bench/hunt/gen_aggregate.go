@@ -98,7 +98,7 @@ func (g *generator) window(s scope, unique string) output {
 	peers := partition + " ORDER BY " + g.value(s).sql + g.direction()
 	order := peers + ", " + unique
 	frame := oneOf(g.random, "UNBOUNDED PRECEDING AND CURRENT ROW", "CURRENT ROW AND UNBOUNDED FOLLOWING",
-		fmt.Sprintf("%d PRECEDING AND %d FOLLOWING", g.magnitude(1, 500), g.IntN(4)), "5 PRECEDING AND 2 PRECEDING")
+		fmt.Sprintf("%d PRECEDING AND %d FOLLOWING", g.magnitude(1, 3000), g.IntN(4)), "5 PRECEDING AND 2 PRECEDING")
 	frame = order + " ROWS BETWEEN " + frame + oneOf(g.random, "", "", "", optional(" EXCLUDE CURRENT ROW"))
 
 	switch g.IntN(13) {

@@ -111,8 +111,9 @@ func (g *generator) basic() selection {
 		outputs = append(outputs, oneOf(g.random,
 			g.count("COUNT(DISTINCT %s)", patient.sql), g.count("COUNT(DISTINCT %s)", x.sql),
 			g.count("COUNT(%s)", oneOf(g.random, "*", x.sql)), output{term: x.wrap(oneOf(g.random, "MIN(%s)", "MAX(%s)"))},
-			total("SUM("+number.sql+")", number),
-			oneOf(g.random, approximate("AVG(%s)", number.sql), output{term: number.wrap("QUANTILE_DISC(%s, 0.5)")})))
+			total("SUM("+number.sql+")", number), g.aggregate(scope{x}),
+			oneOf(g.random, approximate("AVG(%s)", number.sql), output{term: number.wrap("QUANTILE_DISC(%s, 0.5)")},
+				output{x.wrap("MODE(%s)"), ownPrefix})))
 	}
 
 	q := g.selectList(keys, outputs)
@@ -124,6 +125,22 @@ func (g *generator) basic() selection {
 		q.sql += " GROUP BY " + keys.list()
 	}
 	return q
+}
+
+// holistic asks for an aggregate whose state grows with the rows, mostly over few groups, which then outgrow memory.
+func (g *generator) holistic() query {
+	t := g.scopeOf(&g.data.fact, "t")
+	many := g.find(t, func(x term) bool { return !x.few }, t[0])
+	number := oneOf(g.random, t[0], g.find(t, term.summable, t[0]))
+	keys := oneOf(g.random, nil, nil, nil, t[1:2], t[1:2], t[2:3])
+	q := g.selectList(keys, []output{oneOf(g.random,
+		g.count("COUNT(DISTINCT %s)", many.sql), g.count("COUNT(DISTINCT %s)", t[2].sql),
+		output{term: number.wrap("QUANTILE_DISC(%s, 0.25)")}, output{term: number.wrap("QUANTILE_DISC(%s, 0.5)")},
+		output{term: number.wrap("QUANTILE_DISC(DISTINCT %s, 0.5)")}, output{many.wrap("MODE(%s)"), ownPrefix})})
+	if q.sql = "SELECT " + q.sql + " FROM t"; len(keys) > 0 {
+		q.sql += " GROUP BY " + keys.list()
+	}
+	return query(q.sql)
 }
 
 func (g *generator) grouped(from source) selection {

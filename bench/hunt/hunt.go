@@ -95,6 +95,9 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 	for i := range cmp.Or(h.Queries, min(max(2_000_000/rows, 30), 115)) {
 		name := fmt.Sprintf("seed-%d-query-%d", seed, i+1)
 		q, variant := g.query(), newVariant(r, off[(first+i)%len(off)], rows)
+		if rows > 100_000 && i%3 == 2 {
+			q, variant.MemoryBytes = g.holistic(), int64(r.magnitude(1<<20, max(1<<20, 12*rows)))
+		}
 		v, err := c.check(ctx, q, variant)
 		if err != nil {
 			return fmt.Errorf("%s: %w", q.sql(), err)

@@ -63,7 +63,7 @@ func defaultVariant() Variant { return Variant{Threads: 2, Nodes: 1} }
 // large ones.
 func newVariant(r random, off string, rows int) Variant {
 	v := Variant{Threads: oneOf(r, 1, 1, 2, 3, 4), Nodes: oneOf(r, 1, 1, 3), Debug: map[string]int64{off: 1}}
-	if r.percent(15) || rows > 150_000 && r.percent(40) { // only large tables have groups that outgrow memory
+	if r.percent(15) {
 		v.MemoryBytes = int64(r.magnitude(1<<20, 6<<20) + r.magnitude(1, 256)*rows)
 	}
 

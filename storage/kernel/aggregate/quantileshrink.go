@@ -20,6 +20,7 @@ func (q *numberQuantile) Shrink() {
 	q.vain = 0
 	wayCountedLate.Hit()
 	var s shrinking
+	trial := min(shrinkTry, max(len(q.log)/2, 2)) // unique values grow when counted: a short log stops sooner
 	for done := 0; len(q.log) > 0; done++ {
 		last := len(q.log) - 1
 		p := q.log[last]
@@ -30,7 +31,7 @@ func (q *numberQuantile) Shrink() {
 		before := q.counts.bytes()
 		s.count(&q.counts, &p)
 		left -= p.len()
-		if done >= shrinkTry && q.counts.bytes()-before > p.bytes()/2 {
+		if done >= trial && q.counts.bytes()-before > p.bytes()/2 {
 			q.vain = left
 			wayCountedLeft.Hit()
 			return

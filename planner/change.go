@@ -138,8 +138,10 @@ func (a *altering) warnOfOldValues(b *logical.Binder, tree logical.Node, assigne
 		for _, c := range expr.Columns(value) {
 			name := row.Input.Fields()[c].Name
 			if slices.ContainsFunc(assigned[:i], func(before *schema.Column) bool { return before.Name == name }) {
-				b.Warnings = append(b.Warnings, logical.Warning{Code: "old-value", Pos: values[i].Pos,
-					Message: fmt.Sprintf("column %q is read as it was before this statement; MySQL would take the value just assigned to it", name)})
+				b.Warnings = append(b.Warnings, logical.Warning{
+					Code: "old-value", Pos: values[i].Pos,
+					Message: fmt.Sprintf("column %q is read as it was before this statement; MySQL would take the value just assigned to it", name),
+				})
 			}
 		}
 	}

@@ -195,7 +195,7 @@ func (g *grammar) text(depth int) string {
 	case 6:
 		return fmt.Sprintf("REPLACE(%s, %s, %s)", s, g.literal(text), g.literal(text))
 	case 7:
-		return fmt.Sprintf("%s(%s, %s, %s)", g.pick("LPAD", "RPAD"), s, g.pick("0", "1", "3", "6", "-1"), g.pick("'x'", "'ab'", "'é'", "''"))
+		return fmt.Sprintf("%s(%s, %s, %s)", g.pick("LPAD", "RPAD"), s, g.pick("0", "1", "3", "6", "-1"), g.pick("'x'", "'ab'", "'é'")) // with '' MariaDB gives NULL, MySQL ''
 	case 8:
 		return fmt.Sprintf("SUBSTRING_INDEX(%s, %s, %s)", s, g.pick("'a'", "','", "'b'", "''", "'bc'"), n)
 	case 9:

@@ -104,11 +104,11 @@ func (b *bucket) read(t *testing.T, engine, base, table, sql string) [][]string 
 	} else {
 		ddl = strings.Replace(ddl, "*.parquet',", "*.parquet', '"+objecttest.AccessKey+"', '"+objecttest.SecretKey+"',", 1)
 	}
-	return rival(t, engine, ddl, sql)
+	return askRival(t, engine, ddl, sql)
 }
 
-// rival runs a statement and a query on another engine, or skips.
-func rival(t *testing.T, engine, setup, sql string) (rows [][]string) {
+// askRival runs a statement and a query on another engine, or skips.
+func askRival(t *testing.T, engine, setup, sql string) (rows [][]string) {
 	t.Helper()
 	dir, err := filepath.Abs("../../bench/rival")
 	if err != nil {

@@ -238,10 +238,7 @@ func (d *decoder) expr() expr.Expr {
 	}
 	e, rest, err := expr.Decode(d.b)
 	if err != nil {
-		if d.err == nil {
-			d.err = err
-		}
-		d.b = nil
+		d.fail("%v", err) // as a malformed fragment, which a coordinator of any release gives to another node
 		return nil
 	}
 	d.b = rest

@@ -64,9 +64,10 @@ func (b *Binder) castTo(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error) 
 // roundSeconds keeps the digits that DATETIME(n) and TIME(n) ask for.
 func (b *Binder) roundSeconds(x expr.Expr, params string) (expr.Expr, error) {
 	digits, err := strconv.Atoi(strings.TrimSuffix(params, ")"))
+	rounds := err == nil && digits < 6
 	body := "t + INTERVAL ROUND(MICROSECOND(t), n - 6) - MICROSECOND(t) MICROSECOND"
 	switch k := x.Type().Kind; {
-	case err != nil || digits >= 6 || k != schema.Timestamp && k != schema.Time:
+	case !rounds || k != schema.Timestamp && k != schema.Time:
 		return x, nil
 	case k == schema.Time:
 		body = "SEC_TO_TIME(ROUND(EPOCH(t), n))"

@@ -29,6 +29,10 @@ type Function struct {
 //go:embed examples.txt
 var exampleTexts string
 
+// supersets have entries of their own because they take more than the function that they can stand for. They are also
+// listed as its aliases, where clients of SHOW FUNCTION STATUS look for them.
+var supersets = map[string][]string{"STR_TO_DATE": {"DATE_PARSE"}, "UNIX_TIMESTAMP": {"EPOCH"}, "CHAR_LENGTH": {"LEN"}}
+
 // Functions returns all functions, by kind and name. What only the planner writes is left out.
 func Functions() []Function {
 	var out []Function
@@ -56,7 +60,7 @@ func Functions() []Function {
 	for i := range out {
 		out[i].Name = strings.ToUpper(out[i].Name)
 		out[i].Example, out[i].Answer = texts[out[i].Name][0], texts[out[i].Name][1]
-		out[i].Aliases = slices.Clone(out[i].Aliases)
+		out[i].Aliases = slices.Concat(out[i].Aliases, supersets[out[i].Name])
 		for k, a := range out[i].Aliases {
 			out[i].Aliases[k] = strings.ToUpper(a)
 		}

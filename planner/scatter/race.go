@@ -177,7 +177,9 @@ func elsewhere(err error) bool {
 	case errs.Unavailable, errs.Corrupt, errs.Busy, errs.DiskFull, errs.Canceled:
 		return true
 	}
-	return false
+	// During an upgrade, an older node refuses functions that it does not know with this code.
+	e := errs.As(err)
+	return e != nil && e.Code == "bad-expression"
 }
 
 type failure struct {

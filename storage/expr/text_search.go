@@ -32,7 +32,8 @@ func textSearchFunctions() []*function {
 		text("substring_index", "text, delimiter, count", "What stands before the nth delimiter, or after the nth from the end when negative.", 3, 3, v, "tti", substringIndexRow),
 		{
 			Function: Function{
-				"format", "text", []string{"FORMAT(x, digits)", "FORMAT(x, digits, locale)", "FORMAT(date, pattern)"},
+				"format", "text",
+				[]string{"FORMAT(x, digits)", "FORMAT(x, digits, locale)", "FORMAT(date, pattern)"},
 				"The number with its thousands separated, or the date by a pattern such as yyyy-MM-dd.", NullStrict, Immutable,
 			},
 			min: 2, max: 3, bind: bindFormat, row: plain(formatRow),

@@ -55,8 +55,8 @@ func timePatternFunctions() []*function {
 		toDate,
 		temporal("format_datetime", "date, pattern", "The date written"+either, 2, 2,
 			func(f *function, a []Expr) (Expr, error) { return javaOrC(a).bindWrite(f, a) }, nil),
-		temporal("parse_datetime", "text, pattern", "Reads a timestamp"+either, 2, 2, bindParseTimestamp, nil,
-			"parse_timestamp"),
+		temporal("parse_timestamp", "text, pattern", "Reads a timestamp"+either, 2, 2, bindParseTimestamp, nil,
+			"parse_datetime"),
 		withRow(writeDateFunc, temporal("write date", "date, format", "Writes a date.", 2, 2, bindDateFormat, nil)),
 		withRow(strToDate, temporal("read date", "text, format", "Reads a date.", 2, 2, bindStrToDate, nil)),
 	}

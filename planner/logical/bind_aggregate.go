@@ -110,6 +110,7 @@ func (b *Binder) aggregateSpec(inner clause, call *sqlparse.Call, def aggregate.
 		}
 		values[i] = b.fold(v)
 	}
+	b.checkJSONComparison(call.Pos, spec.Name, values)
 	spec.Result = b.aggregateType(spec)
 	return spec, values, nil
 }

@@ -146,6 +146,7 @@ func (b *Binder) in(c clause, e *sqlparse.In) (expr.Expr, error) {
 	for i := range list {
 		list[i] = b.fold(list[i])
 	}
+	b.checkJSONComparison(e.Pos, "=", append([]expr.Expr{x}, list...))
 	return expr.NewIn(x, list, e.Negate)
 }
 

@@ -24,13 +24,13 @@ func (s *selection) finish() (Node, error) {
 		return nil, err
 	}
 	sort := &Sort{Count: count, Offset: offset}
-	nulls, err := s.sortKeys(p, sort)
+	late, err := s.sortKeys(p, sort)
 	if err != nil {
 		return nil, err
 	}
 	var n Node = p
 	if s.query.Distinct {
-		n = nulls.over(&Distinct{n})
+		n = late.over(&Distinct{n})
 	}
 	switch {
 	case len(s.order) > 0:
@@ -53,19 +53,17 @@ func typed(e expr.Expr) expr.Expr {
 // sortKeys turns ORDER BY into columns of the projection, adding hidden ones; the remaining output columns break ties, so that
 // the order is the same on every run.
 //
-// With DISTINCT nothing hidden can be added below it; it returns what tells the NULLs of selected columns apart above it.
-func (s *selection) sortKeys(p *Project, sort *Sort) (nulls nullMarks, err error) {
+// With DISTINCT nothing hidden can be added below it; it returns the keys that are computed above it.
+func (s *selection) sortKeys(p *Project, sort *Sort) (late lateKeys, err error) {
 	used := map[int]bool{}
 	for _, o := range s.exactOrder() {
 		col := p.holds(o.expr)
-		if test, ok := o.expr.(*expr.Call); ok && col < 0 && s.query.Distinct && test.Name == "is null" {
-			if of := p.holds(test.Operands[0]); of >= 0 {
-				sort.Keys = append(sort.Keys, SortKey{len(p.Exprs) + len(nulls), o.desc})
-				nulls = append(nulls, of)
+		if col < 0 && s.query.Distinct {
+			if key := lateKey(p, o.expr); key != nil {
+				sort.Keys = append(sort.Keys, SortKey{len(p.Exprs) + len(late), o.desc})
+				late = append(late, key)
 				continue
 			}
-		}
-		if col < 0 && s.query.Distinct {
 			return nil, s.errorf(o.pos, errs.Meaning, "order-by-not-selected", 3065, "with DISTINCT, ORDER BY can name only what is selected")
 		}
 		if col < 0 {
@@ -85,7 +83,7 @@ func (s *selection) sortKeys(p *Project, sort *Sort) (nulls nullMarks, err error
 			sort.Keys = append(sort.Keys, SortKey{Column: i})
 		}
 	}
-	return nulls, nil
+	return late, nil
 }
 
 // holds finds the column of a projection that is an expression, -1 for none.
@@ -93,19 +91,30 @@ func (n *Project) holds(e expr.Expr) int {
 	return slices.IndexFunc(n.Exprs, func(x expr.Expr) bool { return expr.Equal(x, typed(e)) })
 }
 
-// nullMarks are columns of which it is told in further columns whether they are NULL.
-type nullMarks []int
+// lateKeys are sort keys that are computed from selected columns after DISTINCT.
+type lateKeys []expr.Expr
 
-func (m nullMarks) over(n Node) Node {
+// lateKey rewrites the key for NULLS FIRST or LAST, or for the value of a quotient, over the columns of p; else nil.
+func lateKey(p *Project, key expr.Expr) expr.Expr {
+	if len(key.Args()) != 1 || p.holds(key.Args()[0]) < 0 {
+		return nil
+	}
+	column := columns(p)[p.holds(key.Args()[0])]
+	if c, ok := key.(*expr.Call); ok && c.Name == "is null" {
+		return &expr.Call{Name: c.Name, Operands: []expr.Expr{column}, Typ: c.Typ}
+	}
+	if c, ok := key.(*expr.Cast); ok && c.To == schema.TypeDouble && column.Type().Unrounded {
+		return &expr.Cast{Operand: column, To: c.To}
+	}
+	return nil
+}
+
+func (m lateKeys) over(n Node) Node {
 	if len(m) == 0 {
 		return n
 	}
 	p := identity(n)
-	for _, i := range m {
-		e, err := expr.NewCall("is null", p.Exprs[i])
-		if err != nil {
-			panic("BUG: IS NULL: " + err.Error())
-		}
+	for _, e := range m {
 		p.Exprs, p.Names = append(p.Exprs, e), append(p.Names, expr.Format(e))
 	}
 	return p

@@ -40,8 +40,21 @@ func (b *Binder) literal(c clause, l *sqlparse.Literal) (expr.Expr, error) {
 		if v, ok = number(l); !ok {
 			return nil, b.errorf(l.Pos, errs.Meaning, "bad-literal", 1367, "this number is out of range")
 		}
+		b.checkNumberLiteral(l, v)
 	}
 	return &expr.Literal{Value: v}, nil
+}
+
+// checkNumberLiteral warns of literals that stand for another number than in MySQL.
+func (b *Binder) checkNumberLiteral(l *sqlparse.Literal, v schema.Value) {
+	switch {
+	case v.Type.Kind == schema.Double && l.Kind != sqlparse.FloatLiteral:
+		b.warnOnce(l.Pos, "digits-lost", "a number of more than 38 digits is read as DOUBLE, which keeps about 16")
+	case l.Kind == sqlparse.HexLiteral:
+		if _, numeric := double(strings.TrimSpace(v.S)); numeric { // any other text warns when it is read as a number
+			b.warnOnce(l.Pos, "hex-as-text", "X'31' is the text '1', also in arithmetic; write 0x31 for the number 49")
+		}
+	}
 }
 
 // temporal reads DATE '...' and its kin; the time zone of the query applies to a TIMESTAMP without one.

@@ -16,6 +16,7 @@ func nullsKey(e expr.Expr, o sqlparse.OrderItem) (expr.Expr, error) {
 // orderKeys are the keys of one element of ORDER BY.
 func (b *Binder) orderKeys(e expr.Expr, o sqlparse.OrderItem) ([]orderKey, error) {
 	p := o.Expr.Position()
+	b.checkJSONComparison(p, "<", []expr.Expr{e})
 	key := orderKey{e, o.Desc, p}
 	nulls, err := nullsKey(e, o)
 	if err != nil || nulls == nil {

@@ -31,6 +31,7 @@ func (b *Binder) newCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error) 
 	case e.Name == "try" && len(args) == 1: // folding goes bottom-up and would not know of TRY
 		args[0] = expr.Fold(args[0], b.Env.InTry())
 	}
+	b.checkJSONComparison(e.Pos, e.Name, args)
 	out, err := b.function(e, args)
 	if err != nil {
 		return nil, err
@@ -86,25 +87,6 @@ func withGuardDigits(e expr.Expr) expr.Expr {
 	return e
 }
 
-// storable gives a quotient a plain type with 18 digits after the point, for constant rows.
-func storable(e expr.Expr) expr.Expr {
-	if t := e.Type(); t.Unrounded {
-		return &expr.Cast{Operand: e, To: expr.Finer(t, schema.MaxInt64Digits)}
-	}
-	return e
-}
-
-// asQuotients undoes storable: the columns show the scale of their original types and keep the further digits.
-func asQuotients(n *Values, original []schema.Type) Node {
-	p := identity(n)
-	for i, t := range original {
-		if t.Unrounded {
-			p.Exprs[i] = &expr.Cast{Operand: p.Exprs[i], To: t}
-		}
-	}
-	return unlessIdentity(p)
-}
-
 // BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
 func (b *Binder) BindForVariables(q sqlparse.Query) (Node, error) {
 	n, err := b.bindUnrounded(q)
@@ -121,18 +103,13 @@ func (b *Binder) BindForVariables(q sqlparse.Query) (Node, error) {
 	return lowerQuotients(p), nil
 }
 
-// exactOrder is ORDER BY with a further key after each quotient, for those that show the same digits. DISTINCT and
-// GROUP BY have merged such rows, and sorting must not split them again.
+// exactOrder is ORDER BY with a further key after each quotient, for those that show the same digits.
 func (s *selection) exactOrder() []orderKey {
-	if _, distinct := s.node.(*Distinct); s.query.Distinct || distinct && s.union {
-		return s.order
-	}
 	var out []orderKey
 	for _, o := range s.order {
 		out = append(out, o)
-		c, isColumn := o.expr.(*expr.Column)
-		if o.expr.Type().Unrounded && (!isColumn || !slices.Contains(s.group, c.Name)) {
-			o.expr = s.fold(&expr.Cast{Operand: o.expr, To: schema.TypeDouble})
+		if o.expr.Type().Unrounded && len(expr.Columns(o.expr)) > 0 {
+			o.expr = &expr.Cast{Operand: o.expr, To: schema.TypeDouble}
 			out = append(out, o)
 		}
 	}

@@ -139,23 +139,21 @@ func (b *Binder) rows(q *sqlparse.Rows) (Node, error) {
 		return b.correlatedRows(q, columns)
 	}
 	n := &Values{Rows: make([][]schema.Value, len(q.Items))}
-	common := make([]schema.Type, width)
 	for k, list := range columns {
-		list, t, err := expr.Unify(list)
+		list, _, err := expr.Unify(list)
 		if err != nil {
 			return nil, b.at(fmt.Errorf("column %d of VALUES: %w", k+1, err), q.Pos)
 		}
-		common[k] = t
 		for i, e := range list {
-			l, ok := b.fold(storable(typed(e))).(*expr.Literal)
+			l, ok := expr.FoldToFraction(typed(e), b.Env).(*expr.Literal)
 			if !ok {
 				return nil, b.errorf(q.Pos, errs.Meaning, "bad-value", 1264, "%s in row %d of VALUES has no value", expr.Format(e), i+1)
 			}
 			n.Rows[i] = append(n.Rows[i], l.Value)
 		}
-		n.Columns = append(n.Columns, batch.Field{Name: fmt.Sprintf("column_%d", k), Type: n.Rows[0][k].Type})
+		n.Columns = append(n.Columns, batch.Field{Name: fmt.Sprintf("column_%d", k), Type: typed(list[0]).Type()})
 	}
-	return b.ordered(asQuotients(n, common), q.OrderBy, q.Limit, q.Pos)
+	return b.ordered(constantRows(n.Columns, n.Rows), q.OrderBy, q.Limit, q.Pos)
 }
 
 // correlatedRows binds VALUES that read the query around them, as behind LATERAL and APPLY: a union of single rows.

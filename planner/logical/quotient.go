@@ -9,8 +9,8 @@ import (
 )
 
 // lowerQuotients is the last step of binding: it removes Unrounded types from a tree (see expr.Lowering). Each such
-// column keeps the value that it shows. Where an operator computes with one, its input gets a further column with the
-// exact fraction, so a statement that only shows quotients pays nothing.
+// column keeps the value that it shows. Where an operator computes with one or compares it, its input gets a further
+// column with the exact fraction, so a statement that only shows quotients pays nothing.
 func lowerQuotients(n Node) Node {
 	if !hasQuotients(n) {
 		return n
@@ -68,6 +68,14 @@ func withFractions(n Node, wanted []int) Node {
 		return lowerAggregate(n, wanted)
 	case *Window:
 		return lowerWindow(n, wanted)
+	case *Distinct:
+		width, all := len(n.Fields()), slices.Clone(wanted)
+		for _, c := range quotientColumns(n) {
+			if !slices.Contains(all, c) {
+				all = append(all, c)
+			}
+		}
+		return reordered(&Distinct{withFractions(n.Input, all)}, span(0, width+len(wanted)))
 	case *Sort:
 		out := *n
 		out.Input, out.Keys = withFractions(n.Input, wanted), slices.Clone(n.Keys)
@@ -80,6 +88,40 @@ func withFractions(n Node, wanted []int) Node {
 		panic("BUG: a table or constant rows with an unrounded column")
 	}
 	return rebuild(n, func(in Node) Node { return withFractions(in, wanted) })
+}
+
+func quotientColumns(n Node) []int {
+	var out []int
+	for i, f := range n.Fields() {
+		if f.Type.Unrounded {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// asFractions lowers a tree whose rows become constant rows: its quotients are replaced by their fractions.
+func asFractions(n Node) Node {
+	quotients, order := quotientColumns(n), span(0, len(n.Fields()))
+	if len(quotients) == 0 {
+		return lowerQuotients(n)
+	}
+	for k, c := range quotients {
+		order[c] = len(order) + k
+	}
+	return reordered(withFractions(n, quotients), order)
+}
+
+// constantRows returns rows as a node with the given columns. The values of Unrounded columns are fractions.
+func constantRows(fields []batch.Field, rows [][]schema.Value) Node {
+	n := &Values{Columns: slices.Clone(fields), Rows: rows}
+	p := identity(n)
+	for _, c := range quotientColumns(n) {
+		n.Columns[c].Type = schema.TypeBinary
+		fraction := &expr.Column{Index: c, Name: exactName(fields[c].Name), Typ: schema.TypeBinary}
+		p.Exprs[c] = &expr.Cast{Operand: fraction, To: fields[c].Type}
+	}
+	return unlessIdentity(p)
 }
 
 func lowerProject(n *Project, wanted []int) Node {

@@ -33,14 +33,14 @@ func projectLowered(original, n Node, calls int, outputs []lowered, wanted []int
 	return unlessIdentity(p)
 }
 
-// lowerAggregate groups by what a key shows, and also by its fraction if the statement goes on to compute with that.
+// lowerAggregate groups quotients by their fractions, since different ones may show the same digits.
 func lowerAggregate(n *Aggregate, wanted []int) Node {
 	d, own := newDemand(len(n.Input.Fields()), nil), columns(n)
 	out := &Aggregate{Keys: slices.Clone(n.Keys), Names: slices.Clone(n.Names), Sets: slices.Clone(n.Sets)}
 	outputs := make([]lowered, len(n.Keys))
 	for i, key := range n.Keys {
 		out.Keys[i], outputs[i].shown = d.Value(key), d.Value(own[i])
-		if !slices.Contains(wanted, i) {
+		if !slices.Contains(wanted, i) && expr.ShownIdentifies(key) {
 			continue
 		}
 		added := &expr.Column{Index: len(out.Keys), Name: exactName(n.Names[i]), Typ: schema.TypeBinary}
@@ -111,12 +111,13 @@ func (l callLowering) lower(fractionWanted bool) lowered {
 // same computes the aggregate itself; first, unless nil, replaces its first argument.
 func (l callLowering) same(first expr.Expr) expr.Expr {
 	spec, args := l.call.Spec, slices.Clone(l.call.Args)
+	countsValues := spec.Name == "count" && spec.Distinct || spec.Name == "approx_count_distinct"
 	for i, a := range args {
 		ordersRows := i >= len(args)-len(spec.Order) || i == 1 && (spec.Name == "arg_min" || spec.Name == "arg_max")
 		switch {
 		case i == 0 && first != nil:
 			args[i] = first
-		case a.Type().Unrounded && ordersRows:
+		case a.Type().Unrounded && ordersRows, countsValues && !expr.ShownIdentifies(a):
 			args[i] = l.Fraction(a)
 		case a.Type().Unrounded && spec.Result.Kind == schema.Double:
 			args[i] = l.as(a, schema.TypeDouble)

@@ -20,6 +20,13 @@ func lowerWindow(n *Window, wanted []int) Node {
 	w := &windowLowering{demand: newDemand(len(input), nil), input: input, below: identity(n.Input), out: n.over(nil)}
 	w.out.Order, w.out.Calls = nil, nil
 
+	w.out.Partition = slices.Clone(n.Partition)
+	for i, c := range n.Partition {
+		if input[c].Type().Unrounded {
+			w.out.Partition[i] = w.ordinal(w.Fraction(input[c]))
+		}
+	}
+
 	outputs := make([]lowered, len(input))
 	for i, e := range input {
 		w.below.Exprs[i] = w.Value(e)
@@ -61,6 +68,11 @@ func (w *windowLowering) add(c WindowCall, args []expr.Expr) expr.Expr {
 	c.Args = slices.Clone(c.Args)
 	for i, e := range args {
 		c.Args[i] = w.ordinal(e)
+	}
+	for i := len(c.Args) - c.Spec.Frame.Values(); i < len(c.Args); i++ {
+		if bound := w.input[c.Args[i]]; bound.Type().Unrounded {
+			c.Args[i] = w.ordinal(w.Fraction(bound))
+		}
 	}
 	w.out.Calls = append(w.out.Calls, c)
 	return &expr.Column{Index: aggregateBase + len(w.out.Calls) - 1, Name: c.Name, Typ: c.Spec.Result}

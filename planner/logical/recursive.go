@@ -41,7 +41,7 @@ func (b *Binder) recursive(c common) (Node, error) {
 	case r.columns == nil:
 		return nil, errReadsItself
 	default:
-		return &Values{Columns: r.columns, Rows: r.rows}, nil
+		return constantRows(r.columns, r.rows), nil
 	}
 }
 
@@ -127,20 +127,23 @@ func (b *Binder) rounds(c common, r *recursion, op *sqlparse.SetOperation, seed 
 	if readsAround(seed) {
 		return nil, b.misRecursion(c, "it reads the query around it")
 	}
-	seed = lowerQuotients(seed)
-	r.columns = seed.Fields()
+	if op.Distinct && len(quotientColumns(seed)) > 0 { // a converging series repeats a row, and so ends, only if rounded
+		b.warnOnce(op.Pos, "may-round", fmt.Sprintf("the quotients of %q keep only the digits that they show; "+
+			"with UNION ALL they stay exact", c.Name))
+		seed = lowerQuotients(seed)
+	}
+	r.columns = slices.Clone(seed.Fields())
 	for i := range c.Columns {
 		if i < len(r.columns) {
 			r.columns[i].Name = c.Columns[i]
 		}
 	}
-	out := &Values{Columns: r.columns}
 	if b.Run == nil {
 		_, err := b.round(c, r, steps, op)
-		return out, err
+		return constantRows(r.columns, nil), err
 	}
 	all := &gathered{distinct: op.Distinct, seen: map[string]bool{}}
-	next, err := b.Run(seed)
+	next, err := b.Run(asFractions(seed))
 	for round := 0; err == nil; round++ {
 		if r.rows, err = all.add(next); err != nil || len(r.rows) == 0 {
 			break
@@ -154,11 +157,10 @@ func (b *Binder) rounds(c common, r *recursion, op *sqlparse.SetOperation, seed 
 			err = b.misRecursion(c, "it reads the query around it")
 		}
 		if err == nil {
-			next, err = b.Run(lowerQuotients(step))
+			next, err = b.Run(asFractions(step))
 		}
 	}
-	out.Rows = all.rows
-	return out, b.at(err, c.Pos)
+	return constantRows(r.columns, all.rows), b.at(err, c.Pos)
 }
 
 // mentions reports whether a table of this name is anywhere in a statement's tree.
@@ -208,6 +210,10 @@ func (b *Binder) round(c common, r *recursion, steps []sqlparse.Query, op *sqlpa
 			return nil, b.errorf(op.Pos, errs.Meaning, "column-count", 1222, "the queries of %q give %d and %d columns", c.Name, len(r.columns), len(p.Exprs))
 		}
 		for i, f := range r.columns {
+			if losesDecimals(p.Exprs[i].Type(), f.Type) {
+				b.warnOnce(op.Pos, "may-round", fmt.Sprintf("column %q of %q is rounded to %s in every round, "+
+					"the type that the first query gives it; CAST it there to keep more digits", f.Name, c.Name, f.Type))
+			}
 			if p.Exprs[i], err = expr.NewCast(p.Exprs[i], f.Type, false); err != nil {
 				return nil, b.at(fmt.Errorf("column %q of %q: %w", f.Name, c.Name, err), op.Pos)
 			}
@@ -219,6 +225,10 @@ func (b *Binder) round(c common, r *recursion, steps []sqlparse.Query, op *sqlpa
 		return all.Branches[0], nil
 	}
 	return all, nil
+}
+
+func losesDecimals(from, to schema.Type) bool {
+	return to.IsExact() && (from.Kind == schema.Double || !to.Unrounded && (from.Unrounded || from.Scale > to.Scale))
 }
 
 // gathered is the rows of all rounds.

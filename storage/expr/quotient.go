@@ -1,6 +1,7 @@
 package expr
 
 import (
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/storage/decimal"
@@ -66,6 +67,25 @@ func unrounded(e Expr) bool { return e.Type().Unrounded }
 // HasQuotient reports whether any part of e is Unrounded.
 func HasQuotient(e Expr) bool { return unrounded(e) || slices.ContainsFunc(e.Args(), HasQuotient) }
 
+// ShownIdentifies reports whether different values of e always show different digits, as those of n / 60 do.
+func ShownIdentifies(e Expr) bool {
+	c, ok := e.(*Call)
+	if !ok || !unrounded(e) || c.Name != "/" || unrounded(c.Operands[0]) {
+		return !unrounded(e)
+	}
+	divisor, constant := isLiteral(c.Operands[1])
+	return constant && math.Abs(toFloat(divisor)) < math.Pow10(int(c.Typ.Scale)-int(c.Operands[0].Type().Scale))
+}
+
+// FoldToFraction is Fold, but reduces an Unrounded constant to a literal with its fraction. A Cast to the Unrounded
+// type makes a number of that again.
+func FoldToFraction(e Expr, env *Env) Expr {
+	if e = Fold(e, env); unrounded(e) && constantOperand(e) {
+		return evaluate(Lowering{}.Fraction(e), env)
+	}
+	return e
+}
+
 // Lowering replaces Unrounded types by explicit arithmetic on fractions (fraction.go). Afterwards every node means the
 // same wherever it stands, so no rewrite of a plan can change an answer.
 type Lowering struct {
@@ -115,7 +135,7 @@ func (l Lowering) exact(e Expr) Expr {
 	case *Case:
 		return withBranches(x, mapped(x.Whens, l.Value), schema.TypeBinary, l.Fraction)
 	case *Cast: // only implicit casts have an Unrounded target
-		if x.Operand.Type().IsExact() {
+		if from := x.Operand.Type(); from.IsExact() || from == schema.TypeBinary {
 			return l.exact(x.Operand)
 		}
 	case *Call:
@@ -173,6 +193,8 @@ func (l Lowering) call(c *Call, t schema.Type) Expr {
 
 func (l Lowering) cast(c *Cast, to schema.Type) Expr {
 	switch from := c.Operand.Type(); {
+	case from == schema.TypeBinary && unrounded(c): // a fraction of constant rows
+		return RoundFraction(c.Operand, to)
 	case !from.Unrounded, to.Kind == schema.Decimal && to.Scale == from.Scale:
 	case to.Kind == schema.Double:
 		return fractionCall("double", to, l.exact(c.Operand))

@@ -93,7 +93,8 @@ func (g *generator) rareAggregate(s scope) output {
 func (g *generator) window(s scope, unique string) output {
 	partition := ""
 	if g.percent(85) {
-		partition = "PARTITION BY " + g.value(s).sql + oneOf(g.random, "", "", optional(", "+g.value(s).sql))
+		// The keys must differ: DuckDB 1.5 takes PARTITION BY a, a for another window's PARTITION BY a, b.
+		partition = "PARTITION BY " + g.keys(s, oneOf(g.random, 1, 1, 2)).list()
 	}
 	peers := partition + " ORDER BY " + g.value(s).sql + g.direction()
 	order := peers + ", " + unique

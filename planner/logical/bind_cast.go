@@ -25,6 +25,10 @@ func (b *Binder) castTo(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error) 
 	if name == "NUMERIC" && params == "" {
 		return b.castNumeric(x, e.Try)
 	}
+	if name == "DECIMAL" && params == "" && (x.Type().IsText() || b.mayHaveFraction(x)) {
+		b.warnOnce(e.Pos, "whole-decimal", "DECIMAL without digits rounds to a whole number, as in MySQL; "+
+			"write NUMERIC or DECIMAL(18,4) to keep decimals")
+	}
 	var t schema.Type
 	switch name {
 	case "SIGNED", "SIGNED INTEGER":

@@ -11,6 +11,16 @@ import (
 
 // function binds a scalar function or an operator over its bound arguments.
 func (b *Binder) function(e *sqlparse.Call, args []expr.Expr) (out expr.Expr, err error) {
+	if days := digitAge(e, args); days != nil {
+		b.Warnings = slices.DeleteFunc(b.Warnings, func(w Warning) bool {
+			return w.Code == "date-arithmetic" && w.Pos == e.Args[0].Position()
+		})
+		b.warnOnce(e.Pos, "date-as-number", "(date - date) / 10000 is taken as MySQL's idiom for years and computes with "+
+			"the digits YYYYMMDD; write TIMESTAMPDIFF(YEAR, a, b) for years, DATEDIFF(b, a) / 10000 for days")
+		if args[0], err = b.expand("(x + 0) - (y + 0)", []string{"x", "y"}, days.Operands...); err != nil {
+			return nil, err
+		}
+	}
 	switch e.Name {
 	case "multiif":
 		out, err = multiIf(args)
@@ -25,7 +35,22 @@ func (b *Binder) function(e *sqlparse.Call, args []expr.Expr) (out expr.Expr, er
 		return nil, err
 	}
 	b.checkDateNumbers(e, args, out)
+	b.checkTextPatterns(e, args)
 	return out, b.checkDateConstants(e, args)
+}
+
+// digitAge recognises (date - date) / 10000, by which MySQL's users compute an age, and returns the difference.
+func digitAge(e *sqlparse.Call, args []expr.Expr) *expr.Call {
+	if e.Name != "/" && e.Name != "div" || len(args) != 2 {
+		return nil
+	}
+	written, _ := e.Args[0].(*sqlparse.Call)
+	days, _ := args[0].(*expr.Call)
+	by, _ := e.Args[1].(*sqlparse.Literal)
+	if written == nil || written.Name != "-" || days == nil || days.Name != "datediff" || by == nil || by.Text != "10000" {
+		return nil
+	}
+	return days
 }
 
 func constantText(e expr.Expr) (string, bool) {

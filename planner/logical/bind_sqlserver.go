@@ -82,12 +82,8 @@ func (b *Binder) styled(x expr.Expr, to schema.Type, style expr.Expr, try bool) 
 		return nil, errs.New(errs.Meaning, "bad-arguments", "this style of CONVERT is not supported").
 			WithHint("write DATE_FORMAT(x, format), STR_TO_DATE(text, format) or FORMAT(number, digits)")
 	case from.IsText() && to.IsTemporal() && !iso:
-		// The text may go on with a time of day.
-		body = "STRPTIME(IF(x LIKE '% %:%', x, CONCAT(x, ' 0:0:0')), timed)"
-		if format == "%T" {
-			body = "x"
-		} else if try {
-			body = "TRY(" + body + ")"
+		if format != "%T" {
+			body = styleReader(format, try)
 		}
 	case !from.IsTemporal() || !to.IsText() || iso && from.Kind == schema.Date:
 	case format == convertStyles["126"]:
@@ -95,5 +91,26 @@ func (b *Binder) styled(x expr.Expr, to schema.Type, style expr.Expr, try bool) 
 	default:
 		body = "STRFTIME(x, pattern)"
 	}
-	return b.expand(body, []string{"x", "pattern", "timed"}, x, textLiteral(format), textLiteral(format+" %T"))
+	return b.expand(body, []string{"x", "pattern"}, x, textLiteral(format))
+}
+
+// styleReader returns an expression that reads x in a date style. A time of day may follow the date, and every style
+// takes YYYYMMDD. Years of two digits end with 2049.
+func styleReader(format string, try bool) string {
+	read := func(format string) string {
+		t := "STRPTIME(x, '" + format + "')"
+		if strings.Contains(format, "%y") {
+			return t + " - INTERVAL IF(YEAR(" + t + ") > 2049, 100, 0) YEAR"
+		}
+		return t
+	}
+	var forms []string
+	for _, clock := range []string{"", " %T", " %R", " %T.%f", " %I:%M %p", " %I:%M:%S %p", " %I:%M:%S.%f %p"} {
+		forms = append(forms, "TRY("+read(format+clock)+")")
+	}
+	forms = append(forms, "IF(REGEXP_LIKE(x, '^[0-9]{8}( |$)'), TRY_CAST(x AS DATETIME))")
+	if !try {
+		forms = append(forms, read(format)) // for its warning
+	}
+	return "COALESCE(" + strings.Join(forms, ", ") + ")"
 }

@@ -29,8 +29,17 @@ func unitWords(e *sqlparse.Call) *sqlparse.Call {
 	text(at, unit)
 
 	switch e.Name {
-	case "datetrunc": // with the unit last, weeks begin on Sunday, as they do in SQL Server
-		out.Args[0], out.Args[1] = out.Args[1], out.Args[0]
+	case "datetrunc", "date_trunc", "datetime_trunc", "timestamp_trunc":
+		if e.Name == "datetrunc" {
+			out.Args[0], out.Args[1], at = out.Args[1], out.Args[0], 1
+		}
+		if unit == "week" && at == 1 {
+			text(at, expr.SundayWeek)
+		}
+	case "last_day":
+		if unit == "month" && len(e.Args) == 2 {
+			out.Args = out.Args[:1]
+		}
 	case "dateadd", "datediff", "datediff_big":
 		if unit == "weekday" || unit == "dayofyear" {
 			text(at, "day")
@@ -53,6 +62,14 @@ func unitWords(e *sqlparse.Call) *sqlparse.Call {
 
 // bareUnit returns the unit that an argument names without quotes, "" for none.
 func bareUnit(e sqlparse.Expr) string {
+	if week, ok := e.(*sqlparse.Call); ok && len(week.Args) == 1 {
+		if day, ok := week.Args[0].(*sqlparse.Column); ok {
+			unit := week.Name + "(" + day.Name + ")"
+			if _, ok := expr.WeekStart(unit); ok {
+				return unit
+			}
+		}
+	}
 	c, ok := e.(*sqlparse.Column)
 	if !ok || c.Table != "" {
 		return ""
@@ -70,7 +87,7 @@ var unitNames = map[string]string{
 	"dd": "day", "d": "day", "hh": "hour", "mi": "minute", "n": "minute", "ss": "second", "s": "second",
 	"ms": "millisecond", "mcs": "microsecond", "dayofyear": "dayofyear", "dy": "dayofyear", "y": "dayofyear",
 	"weekday": "weekday", "dw": "weekday", "w": "weekday", "isoweek": "isoweek", "iso_week": "isoweek",
-	"isowk": "isoweek", "isoww": "isoweek", "epoch": "epoch", "dow": "dow", "doy": "doy",
+	"isowk": "isoweek", "isoww": "isoweek", "epoch": "epoch", "dow": "dow", "doy": "doy", "isoyear": "isoyear",
 }
 
 // unitPlace is the argument that must be a unit, -1 for none.
@@ -96,7 +113,9 @@ func unitPlace(e *sqlparse.Call) int {
 		return 0
 	case text:
 		return -1
-	case e.Name == "timestamp_trunc" || e.Name == "datetime_trunc" || e.Name == "timestamp_diff" || e.Name == "datetime_diff":
+	case e.Name == "timestamp_trunc" || e.Name == "datetime_trunc" || e.Name == "last_day":
+		return 1
+	case e.Name == "time_diff" || e.Name == "timestamp_diff" || e.Name == "datetime_diff":
 		return last
 	case e.Name == "date_trunc" || e.Name == "date_diff":
 		if (param || spelled(e.Args[0])) && !spelled(e.Args[last]) {
@@ -138,5 +157,15 @@ var otherForms = map[string]string{
 	"julianday":               "write DATEDIFF(b, a), or EXTRACT(EPOCH FROM b - a) / 86400",
 	"make_interval":           "write n * INTERVAL '1' DAY",
 	"generate_array":          "write WITH RECURSIVE n (x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 9)",
+	"generate_date_array":     "write WITH RECURSIVE n (d) AS (SELECT a UNION ALL SELECT d + 1 FROM n WHERE d < b)",
+	"at_timezone":             "write x AT TIME ZONE 'Europe/Vienna'",
+	"with_timezone":           "write CONVERT_TZ(x, 'Europe/Vienna', @@time_zone)",
+	"ieee_divide":             "write CAST(x AS DOUBLE) / y, which is NULL where y is 0",
+	"time_add":                "write x + INTERVAL n MINUTE, which does not wrap at midnight",
+	"time_sub":                "write x - INTERVAL n MINUTE, which does not wrap at midnight",
+	"time_diff":               "write TIME_TO_SEC(TIMEDIFF(b, a)) for seconds",
+	"to_milliseconds":         "write EXTRACT(EPOCH FROM x) * 1000",
+	"millisecond":             "write MICROSECOND(x) DIV 1000",
+	"year_of_week":            "write EXTRACT(isoyear FROM x)",
 	"approx_quantiles":        "write PERCENTILE_CONT(x, fraction)",
 }

@@ -117,6 +117,9 @@ func (b *Binder) unknownTable(name string, pos sqlparse.Pos) error {
 	if len(b.views) > 0 {
 		return e // whoever made the view is not there to be asked what was meant
 	}
+	if at := strings.LastIndexByte(name, '.'); at > 0 && slices.Contains(b.names(), name[at+1:]) {
+		return e.WithHint("write `%s`: there are no projects or datasets", name[at+1:])
+	}
 	return e.Suggest(sqlparse.Nearest(name, b.names())...)
 }
 

@@ -156,7 +156,7 @@ func addFunc(c *Call, env *Env) (rowFunc, error) {
 		case date:
 			r.setDay(schema.DayOf(wall))
 		default:
-			r.setWall(wall, z)
+			r.setI(z.reached(wall, sign*iv.micros < 0))
 		}
 		return nil
 	}, nil
@@ -307,12 +307,8 @@ func monthsBetween(a, b int64) int64 {
 }
 
 func bindTrunc(f *function, args []Expr) (Expr, error) {
-	var b builder
-	if last, _ := literalText(args[1]); strings.EqualFold(last, "isoweek") {
-		return NewCall(f.Name, textConst("week"), args[0])
-	} else if strings.EqualFold(last, "week") { // this order is BigQuery's, whose weeks begin on Sunday
-		day := textConst("day")
-		return b.result(b.call("date_sub", b.call(f.Name, day, args[0]), b.check(fieldOf("dow", args[0])), day))
+	if e, err := truncateByWeeks(args[0], args[1]); e != nil || err != nil {
+		return e, err
 	}
 	if isUnitText(args[1]) && !isUnitText(args[0]) {
 		args = []Expr{args[1], args[0]}

@@ -2,6 +2,7 @@ package expr
 
 import (
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -17,15 +18,54 @@ func bindDayDiff(f *function, args []Expr) (Expr, error) {
 
 // bindDateDiff binds DATE_DIFF(unit, a, b), and DATE_DIFF(b, a, unit) of BigQuery.
 func bindDateDiff(f *function, args []Expr) (Expr, error) {
-	if last, _ := literalText(args[2]); strings.EqualFold(last, "week") || strings.EqualFold(last, "isoweek") {
-		var b builder
-		from, to := b.call("date_trunc", args[1], args[2]), b.call("date_trunc", args[0], args[2])
+	var b builder
+	last, _ := literalText(args[2])
+	if strings.EqualFold(last, "week") {
+		last = SundayWeek
+	}
+	if _, ok := WeekStart(last); ok {
+		from, to := b.call("date_trunc", args[1], textConst(last)), b.call("date_trunc", args[0], textConst(last))
 		return b.result(b.call("timestampdiff", textConst("week"), from, to))
+	}
+	if strings.EqualFold(last, "isoyear") {
+		return b.result(b.call("-", b.call("extract", args[2], args[0]), b.call("extract", args[2], args[1])))
 	}
 	if isUnitText(args[2]) && !isUnitText(args[0]) {
 		return borders(f, args[2], args[1], args[0])
 	}
 	return NewCall("timestampdiff", args...)
+}
+
+// SundayWeek is the unit that BigQuery and SQL Server mean by WEEK.
+const SundayWeek = "week(sunday)"
+
+// WeekStart returns the first day of the units ISOWEEK and WEEK(SUNDAY) to WEEK(SATURDAY).
+func WeekStart(unit string) (time.Weekday, bool) {
+	for day := range time.Weekday(7) {
+		if strings.EqualFold(unit, "week("+day.String()+")") {
+			return day, true
+		}
+	}
+	return time.Monday, strings.EqualFold(unit, "isoweek")
+}
+
+// truncateByWeeks binds DATE_TRUNC(x, unit) for ISOYEAR and the units of WeekStart; it returns nil for others.
+func truncateByWeeks(x, unit Expr) (Expr, error) {
+	var b builder
+	day, week := textConst("day"), textConst("week")
+	name, _ := literalText(unit)
+	switch first, ok := WeekStart(name); {
+	case strings.EqualFold(name, "isoyear"):
+		past := b.call("-", b.call("weekofyear", x), intConst(1))
+		return b.result(b.call("date_sub", b.call("date_trunc", week, x), past, week))
+	case !ok:
+		return nil, nil
+	case first == time.Monday:
+		return NewCall("date_trunc", week, x)
+	default:
+		past := b.call("%", b.call("+", b.call("dayofweek", x), intConst(int64(6-first))), intConst(7))
+		return b.result(b.call("date_sub", b.call("date_trunc", day, x), past, day))
+	}
 }
 
 // borders counts how often a unit begins after a, up to b: one month from 31 January to 1 February, where whole months are none.

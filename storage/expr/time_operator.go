@@ -55,7 +55,7 @@ func bindTemporalSum(f *function, x, y Expr) (Expr, error) {
 	switch {
 	case tx.Kind == schema.Null || ty.Kind == schema.Null:
 		return &Literal{schema.NullValue(schema.TypeNull)}, nil
-	case constant && ty.IsNumeric() && !v.Null && toFloat(v) == 0 && !minus && !isInterval(x):
+	case isZeroConstant(y) && !minus && !isInterval(x):
 		return f.bind(f, []Expr{x, y}) // x + 0 is how MySQL asks for the digits
 	case minus && tx.Kind == schema.Date && ty.Kind == schema.Date:
 		return NewCall("datediff", x, y)
@@ -138,7 +138,12 @@ func isDayCount(e Expr) bool {
 	return ok && c.Name == "datediff"
 }
 
-// toInterval converts what has a unit; a bare number has none.
+func isZeroConstant(e Expr) bool {
+	v, ok := isLiteral(e)
+	return ok && v.Type.IsNumeric() && !v.Null && toFloat(v) == 0
+}
+
+// toInterval converts what has a unit. A bare number has none, but 0 is the same in all.
 func toInterval(e Expr) (Expr, error) {
 	switch t := e.Type(); {
 	case t.IsInterval():
@@ -149,6 +154,8 @@ func toInterval(e Expr) (Expr, error) {
 		return NewCall("elapsed", &Literal{schema.IntValue(t, 0)}, e)
 	case t.IsText():
 		return NewCall("to_interval", e)
+	case isZeroConstant(e):
+		return &Literal{schema.IntValue(schema.TypeInterval, 0)}, nil
 	case isDayCount(e):
 		return NewCall("to_interval", e, textConst("day"))
 	}
@@ -173,6 +180,8 @@ func bindOverIntervals(f *function, args []Expr) (Expr, error) {
 		return b.result(b.check(NewLogic(And, b.call(">=", x, args[1]), b.call("<=", x, args[2]))))
 	case "-":
 		return scaleInterval("*", x, intConst(-1))
+	case "sign":
+		return b.result(b.call(f.Name, b.part("length", x)))
 	case "abs":
 		return b.result(b.call("greatest", x, b.call("-", x)))
 	case "*", "/":

@@ -14,7 +14,8 @@ func bindTimestamp(_ *function, args []Expr) (Expr, error) {
 		return x, err
 	}
 	if name, err := literalText(args[1]); err == nil && !readsAsTime(name) && loadZone(name) != nil { // as in BigQuery
-		return nil, errs.As(misfit(args[1], "a time")).WithHint("write x AT TIME ZONE '%s', or CONVERT_TZ(x, from, to)", name)
+		return nil, errs.As(misfit(args[1], "a time")).WithHint("write x AT TIME ZONE '%s' for the clock there, "+
+			"or CONVERT_TZ(x, '%[1]s', @@time_zone) for a time that was read there", name)
 	}
 	return NewCall("addtime", x, args[1])
 }
@@ -79,6 +80,8 @@ func addTimeRow(sign int64) func(r *row, z *zone) {
 			r.setI(clampTime(r.i64(0) + step))
 			return
 		}
-		r.setWall(r.wall(0, z)+step, z)
+		if wall := r.wall(0, z) + step; wallInRange(wall) {
+			r.setI(z.reached(wall, step < 0))
+		}
 	}
 }

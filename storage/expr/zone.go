@@ -157,3 +157,16 @@ func (z *zone) instant(wall int64) int64 {
 	z.find(tried[0]) // by the old offset, a skipped time lies after the change
 	return z.lo
 }
+
+// reached is instant for the result of a sum. A skipped time is read by the offset of the side that the sum came from,
+// so that 01:45 plus 30 minutes is 03:15 and not the end of the gap.
+func (z *zone) reached(wall int64, backwards bool) int64 {
+	us := z.instant(wall)
+	if z.wall(us) == wall {
+		return us
+	}
+	if !backwards {
+		us--
+	}
+	return wall - (z.wall(us) - us)
+}

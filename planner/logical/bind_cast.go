@@ -36,6 +36,7 @@ func (b *Binder) castTo(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error) 
 	case "UNSIGNED", "UNSIGNED INTEGER":
 		t = schema.TypeUint64
 	case "CHAR", "NCHAR", "CHARACTER", "VARCHAR", "TEXT", "STRING":
+		b.checkCutNumber(e, x, params)
 		return b.castChar(x, params)
 	case "TIME":
 		t = schema.TypeTime
@@ -63,6 +64,21 @@ func (b *Binder) castTo(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error) 
 		return nil, err
 	}
 	return b.roundSeconds(x, params)
+}
+
+// checkCutNumber warns when CHAR(n) may be too short for a number, whose text would then be that of another.
+func (b *Binder) checkCutNumber(e *sqlparse.Cast, x expr.Expr, params string) {
+	longest := len("-0.0000012345678901234567")
+	if l, ok := b.fold(x).(*expr.Literal); ok {
+		longest = len(l.Value.String())
+	} else if t := x.Type(); t.Kind == schema.Decimal {
+		longest = len("-0.") + int(t.Precision)
+	} else if t.IsInteger() {
+		longest = len("-9223372036854775808")
+	}
+	if n, err := strconv.Atoi(strings.TrimSuffix(params, ")")); err == nil && n < longest && x.Type().IsNumeric() {
+		b.warnOnce(e.Pos, "may-cut", "CAST AS "+e.Type+" cuts the digits of a longer number; CHAR keeps them all")
+	}
 }
 
 // roundSeconds keeps the digits that DATETIME(n) and TIME(n) ask for.

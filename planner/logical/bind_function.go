@@ -110,6 +110,15 @@ func (b *Binder) checkDateConstants(e *sqlparse.Call, args []expr.Expr) error {
 			b.warnOnce(e.Pos, "whole-interval", "INTERVAL n "+strings.ToUpper(e.Unit)+
 				" counts whole units, as in MySQL; n * INTERVAL '1' HOUR or DAY keeps a fraction")
 		}
+	case "date_diff":
+		unit, first := constantText(args[0])
+		agree := strings.EqualFold(unit, "day") && !slices.ContainsFunc(types(args[1:]), func(t schema.Type) bool {
+			return t.Kind != schema.Date
+		})
+		if first && !agree && !strings.ContainsAny(unit, "0123456789") { // a date there is BigQuery's order
+			b.warnOnce(e.Pos, "whole-units", "DATE_DIFF(unit, a, b) counts whole units, as Athena does; write "+
+				"TIMESTAMPDIFF(unit, a, b) for that, or DATEDIFF(unit, a, b) for the boundaries that DuckDB counts")
+		}
 	case "extract":
 		if e.Unit == "dayofweek" {
 			b.warnOnce(e.Pos, "weekday-number", "EXTRACT(DAYOFWEEK ...) gives 0 for Sunday, where BigQuery gives 1; "+

@@ -12,12 +12,15 @@ func approximate(format string, args ...any) output {
 	return output{term{sql: fmt.Sprintf(format, args...)}, approxPrefix}
 }
 
+// sumDigits is the least that a sum counts as, which keeps it out of arithmetic.
+const sumDigits = 19
+
 // total is SUM over an argument of the type of t.
 func total(sql string, t term) output {
 	if !t.exact() {
 		return approximate("%s", sql)
 	}
-	return output{term: term{sql: sql, kind: fixed, digits: max(t.digits+8, 19), scale: t.scale, literal: t.literal}}
+	return output{term: term{sql: sql, kind: fixed, digits: max(t.digits+8, sumDigits), scale: t.scale, literal: t.literal}}
 }
 
 func (g *generator) count(format string, args ...any) output {

@@ -109,6 +109,9 @@ func (g *generator) counterpart(s scope, t term) term {
 // like picks a column that can stand beside t in a CASE.
 func (g *generator) like(s scope, t term) term {
 	return g.find(s, func(o term) bool {
+		if o.scale != t.scale && o.digits >= sumDigits {
+			return false // DuckDB's sums have 38 digits, and it rounds t to their scale
+		}
 		return o.kind == t.kind && o.digits <= t.digits && o.scale <= t.scale && o.unsigned == t.unsigned
 	}, t)
 }

@@ -91,8 +91,12 @@ func (g *generator) subquery(t scope) string {
 	case 3:
 		return fmt.Sprintf("%s = (SELECT MAX(%s) FROM t u WHERE %s = %s)", t[i].sql, u[i].sql, u[key].sql, t[key].sql)
 	case 4: // few rows tested against many
+		other := "u.id <> t.id"
+		if t[key].few { // under OR, all pairs of rows with one key would be counted
+			other += " AND u.id < 100"
+		}
 		return fmt.Sprintf("t.id < %d AND %sEXISTS (SELECT 1 FROM t u WHERE %s = %s AND %s)",
-			g.between(2, 60), not, u[key].sql, t[key].sql, oneOf(g.random, g.predicate(u), "u.id <> t.id"))
+			g.between(2, 60), not, u[key].sql, t[key].sql, oneOf(g.random, g.predicate(u), other))
 	}
 	return fmt.Sprintf("%s %sIN (SELECT %s FROM t u%s)", g.counterpart(t, t[key]).sql, not, u[key].sql, g.where(u))
 }

@@ -74,7 +74,7 @@ bench-compare: $(BENCHSTAT) ## Go benchmarks of BASE=rev and of here in turn, co
 	@test -n "$(BASE)" || { echo "say which revision: make bench-compare BASE=main~1 BENCHPKG=./storage/kernel/..."; exit 2; }
 	GO="$(GO)" BENCHSTAT=$(BENCHSTAT) BENCHTIME=$(BENCHTIME) BENCHCOUNT=$(BENCHCOUNT) BENCH='$(BENCH)' bench/compare.sh "$(BASE)" $(BENCHPKG)
 
-functions: ## write planner/FUNCTIONS.md anew from the table of functions and the answers to its examples
+functions: ## write docs/functions.md anew from the table of functions and the answers to its examples
 	$(GO) test -count=1 -run TestFunctionPage ./bench/conformance -fill
 
 hunt: build rivals ## look for wrong answers beside DuckDB for 2 minutes (SEED, HUNTFLAGS); each one found becomes a test

@@ -14,6 +14,9 @@ import (
 // the result), run (rows).
 func TestGolden(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		if strings.HasSuffix(path, ".slt") {
+			return // these need a whole node; bench/conformance runs them
+		}
 		e := planner.New(planner.Config{Catalog: labsCatalog(t), Scatter: &canned{nodes: 3}, Now: clock})
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string { return golden(e, d) })
 	})

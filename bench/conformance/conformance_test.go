@@ -19,9 +19,12 @@ import (
 
 var fill = flag.Bool("fill", false, "write the answers of the oracles into the scripts that lack them")
 
+// scriptDir holds the SQL scripts. They live beside the planner that they test, but need a whole node to run.
+const scriptDir = "../../planner/testdata/sql/"
+
 func scripts(t *testing.T) []*conformance.Script {
 	t.Helper()
-	paths, err := filepath.Glob("testdata/*.slt")
+	paths, err := filepath.Glob(scriptDir + "*.slt")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}

@@ -12,7 +12,7 @@ import (
 // eager starts a node with the tables of eager.slt.
 func eager(t *testing.T) (*conformance.Assay, *conformance.Script) {
 	t.Helper()
-	s, err := conformance.ReadScript("testdata/eager.slt")
+	s, err := conformance.ReadScript(scriptDir + "eager.slt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ var examples = conformance.Table{
 }
 
 const (
-	pagePath     = "../../planner/FUNCTIONS.md"
+	pagePath     = "../../docs/functions.md"
 	examplesPath = "../../planner/logical/examples.txt"
 )
 
@@ -58,7 +58,7 @@ func TestFunctionPage(t *testing.T) {
 		return
 	}
 	if have, err := os.ReadFile(pagePath); err != nil || !bytes.Equal(have, []byte(page)) {
-		t.Errorf("planner/FUNCTIONS.md is not what the table of functions says (%v): run make functions", err)
+		t.Errorf("docs/functions.md is not what the table of functions says (%v): run make functions", err)
 	}
 }
 

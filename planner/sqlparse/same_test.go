@@ -69,7 +69,7 @@ var overwritten = regexp.MustCompile(`(?s)\(.*(LIMIT|WITH).*\).*(ORDER|LIMIT)`)
 func statements(t testing.TB) []string {
 	t.Helper()
 	var out []string
-	for _, pattern := range []string{"../../bench/conformance/testdata/*.slt", "../testdata/*", "testdata/bridge/*"} {
+	for _, pattern := range []string{"../testdata/sql/*.slt", "../testdata/*.txt", "testdata/bridge/*"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("no scripts %s: %v", pattern, err)

@@ -5,10 +5,10 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/planner/turn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -50,7 +50,7 @@ type Engine struct {
 	limits  Limits
 	now     func() time.Time
 	log     *slog.Logger
-	gate    *turn.Gate
+	gate    *admission.Queue
 	queries *registry
 	costs   *costs
 	rejects Rejects

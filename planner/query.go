@@ -45,9 +45,9 @@ func (s *session) takeTurn(plan *physical.Plan) error {
 	if s.release != nil {
 		return nil
 	}
-	place, err := s.gate.Take(s.ctx, s.req.Principal.Name, plan.Bytes <= soonBytes)
+	permit, err := s.gate.Acquire(s.ctx, s.req.Principal.Name, plan.Bytes <= soonBytes)
 	if err == nil {
-		s.release = place.Leave
+		s.release = permit.Release
 	}
 	return err
 }

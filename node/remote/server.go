@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/scatter"
-	"github.com/assaydb/assay/planner/turn"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -54,7 +54,7 @@ type Server struct {
 	local  *scatter.Local
 	from   func(r *http.Request) string
 	limits Limits
-	turns  *turn.Gate
+	turns  *admission.Queue
 	log    *slog.Logger
 }
 
@@ -64,10 +64,10 @@ func NewServer(c ServerConfig) *Server {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Server{local: c.Local, from: c.From, limits: l, log: c.Logger, turns: turn.New(turn.Limits{
+	return &Server{local: c.Local, from: c.From, limits: l, log: c.Logger, turns: admission.New(admission.Limits{
 		Running: l.MaxFragments, Waiting: l.MaxQueue, Wait: l.QueueWait,
 		Busy: func() error {
-			return turn.Refused("too-many-fragments", "%d parts of other nodes' queries run already on node %s (max_fragments)", l.MaxFragments, c.Local.Node())
+			return admission.Refused("too-many-fragments", "%d parts of other nodes' queries run already on node %s (max_fragments)", l.MaxFragments, c.Local.Node())
 		},
 	})}
 }
@@ -97,11 +97,11 @@ func (s *Server) run(w http.ResponseWriter, r *http.Request) error {
 		warnings = &expr.Warnings{}
 	}
 	ctx := expr.WithWarnings(r.Context(), warnings)
-	place, err := s.turns.Take(ctx, s.from(r), reads(f.Root) <= soonBytes)
+	permit, err := s.turns.Acquire(ctx, s.from(r), reads(f.Root) <= soonBytes)
 	if err != nil {
 		return err
 	}
-	defer place.Leave()
+	defer permit.Release()
 	rows, err := s.local.Run(ctx, f)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func (s *Server) run(w http.ResponseWriter, r *http.Request) error {
 	defer out.close()
 	for {
 		b, err := rows.Next(ctx)
-		place.Leave()
+		permit.Release()
 		if err := out.warn(warnings); err != nil {
 			return s.ended(ctx, err)
 		}
@@ -136,7 +136,7 @@ func (s *Server) run(w http.ResponseWriter, r *http.Request) error {
 		if err := out.rows(b); err != nil {
 			return s.ended(ctx, err)
 		}
-		if err := place.Again(ctx); err != nil {
+		if err := permit.Reacquire(ctx); err != nil {
 			return s.ended(ctx, err)
 		}
 	}

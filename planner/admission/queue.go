@@ -1,0 +1,193 @@
+package admission
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Limits configures a Queue. All fields are required.
+type Limits struct {
+	Running int           // maximum number of permits in use
+	Waiting int           // maximum queue length; further callers are refused immediately
+	Wait    time.Duration // how long Acquire waits before it refuses
+	Busy    func() error  // builds the error for a refusal
+}
+
+// Queue is a fair admission queue. It is safe for concurrent use.
+type Queue struct {
+	limits Limits
+
+	mu      sync.Mutex
+	running int
+	long    int // permits in use for long work
+	waiting int
+	tenants []*tenantQueue // tenants with waiters, in round-robin order
+}
+
+// tenantQueue is the FIFO of one tenant.
+type tenantQueue struct {
+	tenant  string
+	waiters []*waiter
+}
+
+type waiter struct {
+	short bool
+	ready chan struct{} // closed when the permit is granted
+}
+
+// New returns an empty Queue.
+func New(l Limits) *Queue { return &Queue{limits: l} }
+
+// Permit is the right to run. It is not safe for concurrent use.
+type Permit struct {
+	queue   *Queue
+	tenant  string
+	short   bool
+	granted bool
+}
+
+// Acquire waits for a permit. Short work may also use the quarter of the permits that is reserved for it.
+func (q *Queue) Acquire(ctx context.Context, tenant string, short bool) (*Permit, error) {
+	p := &Permit{queue: q, tenant: tenant, short: short}
+	timer := time.NewTimer(q.limits.Wait)
+	defer timer.Stop()
+	return p, p.wait(ctx, timer.C, q.limits.Waiting)
+}
+
+// Release returns the permit to the queue. It is idempotent.
+func (p *Permit) Release() {
+	if !p.granted {
+		return
+	}
+	p.granted = false
+	q := p.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.running--
+	if !p.short {
+		q.long--
+	}
+	q.dispatch()
+}
+
+// Reacquire waits for a released permit again. The work was already admitted, so the queue limits do not apply.
+func (p *Permit) Reacquire(ctx context.Context) error { return p.wait(ctx, nil, 0) }
+
+// wait blocks until the permit is granted. With a nil timeout it also ignores maxWaiting.
+func (p *Permit) wait(ctx context.Context, timeout <-chan time.Time, maxWaiting int) error {
+	q := p.queue
+	q.mu.Lock()
+	w := &waiter{short: p.short, ready: make(chan struct{})}
+	if q.waiting == 0 && q.admits(w) || q.canOvertake(w) {
+		q.grant(w)
+		q.mu.Unlock()
+		p.granted = true
+		return nil
+	}
+	if timeout != nil && q.waiting >= maxWaiting {
+		q.mu.Unlock()
+		return q.limits.Busy()
+	}
+
+	q.enqueue(p.tenant, w)
+	q.mu.Unlock()
+	var err error
+	select {
+	case <-w.ready:
+		p.granted = true
+		return nil
+	case <-timeout:
+		err = q.limits.Busy()
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	}
+
+	if p.granted = !q.cancel(p.tenant, w); p.granted { // granted while we were giving up
+		p.Release()
+	}
+	return err
+}
+
+// canOvertake reports whether w can use a reserved permit that no earlier waiter is eligible for.
+func (q *Queue) canOvertake(w *waiter) bool {
+	if !w.short || !q.admits(w) {
+		return false
+	}
+	for _, tq := range q.tenants {
+		if slices.ContainsFunc(tq.waiters, func(o *waiter) bool { return o.short }) {
+			return false
+		}
+	}
+	return true
+}
+
+func (q *Queue) admits(w *waiter) bool {
+	return q.running < q.limits.Running && (w.short || q.long < max(1, q.limits.Running-q.limits.Running/4))
+}
+
+func (q *Queue) grant(w *waiter) {
+	q.running++
+	if !w.short {
+		q.long++
+	}
+	close(w.ready)
+}
+
+func (q *Queue) enqueue(tenant string, w *waiter) {
+	q.waiting++
+	for _, tq := range q.tenants {
+		if tq.tenant == tenant {
+			tq.waiters = append(tq.waiters, w)
+			return
+		}
+	}
+	q.tenants = append(q.tenants, &tenantQueue{tenant, []*waiter{w}})
+}
+
+// dispatch grants free permits round-robin, to the first eligible waiter of each tenant.
+func (q *Queue) dispatch() {
+	for i := 0; i < len(q.tenants); {
+		tq := q.tenants[i]
+		k := slices.IndexFunc(tq.waiters, q.admits)
+		if k < 0 {
+			i++
+			continue
+		}
+		q.grant(tq.waiters[k])
+		q.remove(i, k)
+		if len(tq.waiters) > 0 { // move the tenant to the back
+			q.tenants = append(slices.Delete(q.tenants, i, i+1), tq)
+		}
+	}
+}
+
+func (q *Queue) remove(i, at int) {
+	tq := q.tenants[i]
+	tq.waiters = slices.Delete(tq.waiters, at, at+1)
+	q.waiting--
+	if len(tq.waiters) == 0 {
+		q.tenants = slices.Delete(q.tenants, i, i+1)
+	}
+}
+
+// cancel removes a waiter. It returns false if the permit has already been granted.
+func (q *Queue) cancel(tenant string, w *waiter) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for i, tq := range q.tenants {
+		if k := slices.Index(tq.waiters, w); tq.tenant == tenant && k >= 0 {
+			q.remove(i, k)
+			return true
+		}
+	}
+	return false
+}
+
+// Refused builds a retryable error for [Limits.Busy].
+func Refused(code, format string, args ...any) error {
+	return errs.New(errs.Busy, code, format, args...).WithHint("try again in a few seconds")
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -134,17 +135,17 @@ func (r *rig) rows(name string) [][]string {
 
 func (r *rig) segment(table *schema.Table, s *schema.Segment) (out [][]string) {
 	r.t.Helper()
-	req := &storage.ScanRequest{Table: table, Segments: []schema.Segment{*s}, Output: len(table.Columns)}
+	req := &scan.Request{Table: table, Segments: []schema.Segment{*s}, Output: len(table.Columns)}
 	for _, c := range table.Columns {
 		req.Columns = append(req.Columns, c.ID)
 	}
 	ctx := context.Background()
-	scan, err := r.store.Scan(ctx, req)
+	sc, err := r.store.Scan(ctx, req)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	defer scan.Close()
-	for reader := scan.Reader(); ; {
+	defer sc.Close()
+	for reader := sc.Reader(); ; {
 		b, err := reader.Next(ctx)
 		if err != nil {
 			r.t.Fatal(err)

@@ -13,12 +13,13 @@ import (
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // unpruned returns an engine over the node's data that looks at every row group and page, whatever the statistics say.
 func (n *node) unpruned(t testing.TB) *node {
 	t.Helper()
-	store, err := storage.Open(storage.Config{Dir: n.dir, Scan: storage.ScanOptions{NoPruning: true, NoLateColumns: true, NoFilterOrder: true, NoDictionary: true}})
+	store, err := storage.Open(storage.Config{Dir: n.dir, Scan: scan.Options{NoPruning: true, NoLateColumns: true, NoFilterOrder: true, NoDictionary: true}})
 	if err != nil {
 		t.Fatal(err)
 	}

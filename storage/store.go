@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 	"github.com/assaydb/assay/storage/vfs"
@@ -38,10 +39,10 @@ type Config struct {
 	Parallel int          // goroutines that encode or read back one segment; 0 is one per processor, up to maxParallel
 	Attach   AttachPolicy // which files of others may be read
 
-	MaxOpen int         // open segment files kept; those in use do not count
-	Indexes int64       // bytes of parsed segment indexes kept
-	Hot     int64       // bytes of decoded pages kept between scans; negative keeps none
-	Scan    ScanOptions // switches for tests; the zero value is right
+	MaxOpen int          // open segment files kept; those in use do not count
+	Indexes int64        // bytes of parsed segment indexes kept
+	Hot     int64        // bytes of decoded pages kept between scans; negative keeps none
+	Scan    scan.Options // switches for tests; the zero value is right
 }
 
 // Fetcher gives back a segment's bytes, from the mirror or another node. Fetch writes the file to w; the store checks its

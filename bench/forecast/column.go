@@ -8,7 +8,7 @@ import (
 
 	"github.com/assaydb/assay/bench/scale"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -40,7 +40,7 @@ func (r *rig) column(ctx context.Context, t *schema.Table, name string, runs int
 	}
 	rows, bytes := int64(0), int64(0)
 	cost, err := alone(runs, func() error {
-		s, err := r.cold.Scan(ctx, &storage.ScanRequest{Table: t, Columns: []uint32{c.ID}, Output: 1, Segments: segments})
+		s, err := r.cold.Scan(ctx, &scan.Request{Table: t, Columns: []uint32{c.ID}, Output: 1, Segments: segments})
 		if err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -119,11 +120,11 @@ func (a *assay) deliver(ctx context.Context, t *Table, slot int, rows []string) 
 // scanner reads the node's segments with the scan switches of a variant.
 type scanner struct {
 	store   *storage.Store
-	options storage.ScanOptions
+	options scan.Options
 }
 
-func (s scanner) Scan(_ context.Context, req *storage.ScanRequest) (storage.Scan, error) {
-	return storage.NewScan(s.store, req, s.options)
+func (s scanner) Scan(_ context.Context, req *scan.Request) (scan.Scan, error) {
+	return scan.New(s.store, req, s.options)
 }
 
 // engine makes the engine of a variant. Between several nodes, fragments and rows travel in their wire form.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // Variant is a configuration of the engine. No answer may depend on it.
@@ -22,7 +22,7 @@ type Variant struct {
 type switches struct {
 	Planner  planner.Debug
 	Operator operator.Debug
-	Scan     storage.ScanOptions
+	Scan     scan.Options
 }
 
 // fields finds the switches by reflection, so that a new one is tested without being listed here.

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -143,8 +144,8 @@ type reading struct {
 	w    *rewrite
 	want func(schema.Part) bool
 	at   int
-	scan storage.Scan
-	rd   storage.Reader
+	scan scan.Scan
+	rd   scan.Reader
 }
 
 // Next implements source.
@@ -185,7 +186,7 @@ func (r *reading) begin(ctx context.Context) (more bool, err error) {
 			continue
 		}
 		r.at++
-		req := &storage.ScanRequest{Table: r.w.table, Segments: []schema.Segment{seg}}
+		req := &scan.Request{Table: r.w.table, Segments: []schema.Segment{seg}}
 		for _, c := range r.w.table.Columns {
 			req.Columns = append(req.Columns, c.ID)
 		}

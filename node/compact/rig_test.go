@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/vfs"
 	"go.uber.org/goleak"
@@ -229,12 +230,12 @@ func (r *rig) revert(id string) {
 func (r *rig) sorted() bool {
 	ok := true
 	for seg := range r.log.Snapshot().Segments(1) {
-		scan, err := r.store.Scan(context.Background(), &storage.ScanRequest{Table: r.table(), Columns: []uint32{2, 3}, Output: 2, Segments: []schema.Segment{*seg}})
+		sc, err := r.store.Scan(context.Background(), &scan.Request{Table: r.table(), Columns: []uint32{2, 3}, Output: 2, Segments: []schema.Segment{*seg}})
 		if err != nil {
 			r.t.Fatal(err)
 		}
 		var keys []string
-		rd := scan.Reader()
+		rd := sc.Reader()
 		for {
 			b, err := rd.Next(context.Background())
 			if err != nil {
@@ -249,7 +250,7 @@ func (r *rig) sorted() bool {
 			}
 		}
 		ok = ok && slices.IsSorted(keys)
-		_ = scan.Close()
+		_ = sc.Close()
 	}
 	return ok
 }

@@ -14,11 +14,11 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"go.uber.org/goleak"
 )
@@ -32,22 +32,22 @@ const segmentRows = 3000
 
 var table = &schema.Table{ID: 1, Name: "numbers", Columns: []schema.Column{{ID: 1, Name: "k", Type: schema.TypeInt64}, {ID: 2, Name: "t", Type: schema.TypeVarchar}}}
 
-type scan struct {
+type fakeScan struct {
 	segments []schema.Segment
 	next     atomic.Int64
 }
 
-func (numbers) Scan(_ context.Context, req *storage.ScanRequest) (storage.Scan, error) {
-	return &scan{segments: req.Segments}, nil
+func (numbers) Scan(_ context.Context, req *scan.Request) (scan.Scan, error) {
+	return &fakeScan{segments: req.Segments}, nil
 }
 
-func (s *scan) Reader() storage.Reader { return s }
-func (s *scan) Stats() storage.ScanStats {
-	return storage.ScanStats{SegmentsTotal: int64(len(s.segments))}
+func (s *fakeScan) Reader() scan.Reader { return s }
+func (s *fakeScan) Stats() scan.Stats {
+	return scan.Stats{SegmentsTotal: int64(len(s.segments))}
 }
-func (s *scan) Close() error { return nil }
+func (s *fakeScan) Close() error { return nil }
 
-func (s *scan) Next(ctx context.Context) (*batch.Batch, error) {
+func (s *fakeScan) Next(ctx context.Context) (*batch.Batch, error) {
 	i := int(s.next.Add(1)) - 1
 	if i >= len(s.segments) {
 		return nil, ctx.Err()
@@ -217,7 +217,7 @@ func TestNobody(t *testing.T) {
 
 type nowhere struct{}
 
-func (nowhere) Scan(context.Context, *storage.ScanRequest) (storage.Scan, error) {
+func (nowhere) Scan(context.Context, *scan.Request) (scan.Scan, error) {
 	return nil, errs.New(errs.Unavailable, "no-replica", "the segment is nowhere")
 }
 

@@ -15,9 +15,9 @@ import (
 
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -52,7 +52,7 @@ func sample(t testing.TB) (whole, failed []byte) {
 }
 
 func stats() *operator.Stats {
-	return &operator.Stats{Name: "Scan", Node: "n2", Rows: 2, Scan: &storage.ScanStats{RowsScanned: 3}}
+	return &operator.Stats{Name: "Scan", Node: "n2", Rows: 2, Scan: &scan.Stats{RowsScanned: 3}}
 }
 
 func lost() error {

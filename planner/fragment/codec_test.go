@@ -11,12 +11,12 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/window"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -86,11 +86,11 @@ func weighted(t testing.TB) *fragment.Plan {
 		t.Fatal(err)
 	}
 	table := &schema.Table{ID: 7, Name: "labs", Version: 1, Columns: []schema.Column{{ID: 1, Name: "n", Type: schema.TypeInt64}}}
-	scan := &fragment.Scan{
+	input := &fragment.Scan{
 		Table: table, Columns: []uint32{1, schema.RowWeightID}, Output: 2,
-		StandIns: storage.StandIns{ByValue: true, Uncounted: true, Totals: []storage.Need{storage.NeedSum | storage.NeedCount, 0}},
+		StandIns: scan.PreAggregation{ByValue: true, Uncounted: true, Totals: []scan.Need{scan.NeedSum | scan.NeedCount, 0}},
 	}
-	root := &fragment.Aggregate{Input: scan, Calls: []fragment.AggregateCall{{Spec: sum, Args: []int{0}, Filter: -1, Name: "s"}}, Mode: fragment.Complete, Weight: 2}
+	root := &fragment.Aggregate{Input: input, Calls: []fragment.AggregateCall{{Spec: sum, Args: []int{0}, Filter: -1, Name: "s"}}, Mode: fragment.Complete, Weight: 2}
 	return &fragment.Plan{Fields: root.Fields(), Stages: []fragment.Fragment{{Query: schema.ID{5}, Root: root}}}
 }
 

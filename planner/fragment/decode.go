@@ -4,12 +4,12 @@ import (
 	"encoding/binary"
 	"math"
 
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -426,10 +426,10 @@ func (d *decoder) scan() Node {
 	return n
 }
 
-func (d *decoder) standIns() (s storage.StandIns) {
+func (d *decoder) standIns() (s scan.PreAggregation) {
 	s.ByValue, s.Uncounted = d.flag(), d.flag()
 	for range d.count(maxColumns, 1) {
-		s.Totals = append(s.Totals, storage.Need(d.byte()))
+		s.Totals = append(s.Totals, scan.Need(d.byte()))
 	}
 	return s
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -107,7 +107,7 @@ type Scan struct {
 	Segments []schema.Segment
 	Ordinal  []int32 // per segment: its ordinal among all segments of the query, for RowPositionID
 	Source   Source  // of the segments where they are not listed; the wire lists them
-	StandIns storage.StandIns
+	StandIns scan.PreAggregation
 
 	// Bytes is about how many compressed bytes its columns take in all segments, 0 when that is unknown. It says where to scan, and does not
 	// cross the wire.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/window"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -121,5 +121,5 @@ func drainAll(b *testing.B, m storageScanner, plan fragment.Node) {
 }
 
 type storageScanner interface {
-	Scan(ctx context.Context, req *storage.ScanRequest) (storage.Scan, error)
+	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
 }

@@ -2,10 +2,10 @@ package operator
 
 import (
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -13,7 +13,7 @@ import (
 // not decoded beyond their key, and pages that hold none are skipped.
 type keyFilter struct {
 	key   int // of the join's
-	scans []*storage.KeyFilter
+	scans []*scan.KeyFilter
 }
 
 // filterKeys finds the scans below a side of a join (not yet built) that can leave out rows by a key, for each key that is a column.
@@ -46,7 +46,7 @@ func (r *runner) filterBelow(n fragment.Node, column int, f *keyFilter) {
 		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID || !expr.Certain(x.Filter) || x.StandIns.ByValue || x.StandIns.Totals != nil {
 			return
 		}
-		k := &storage.KeyFilter{Column: column}
+		k := &scan.KeyFilter{Column: column}
 		r.keyed[x] = append(r.keyed[x], k)
 		f.scans = append(f.scans, k)
 	case *fragment.Filter:

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // puller gives the batches of one pipeline, nil at the end and for ever after. A batch is valid until the next call. It is for one
@@ -39,12 +39,12 @@ type runner struct {
 	spill  *spillDir
 	close  []func() error
 	grant  *Grant
-	top    map[*fragment.Scan]*storage.TopRows // scans of which only the first rows are wanted
+	top    map[*fragment.Scan]*scan.TopN       // scans of which only the first rows are wanted
 	late   map[*fragment.Aggregate]*lateGroups // what is left of the groups of aggregations
 	made   map[*fragment.HashJoin][]bool       // joins of whose columns only some are read
 
-	numbered map[*fragment.Scan][]int                // columns of scans that may come as numbers
-	keyed    map[*fragment.Scan][]*storage.KeyFilter // scans that joins tell of their keys
+	numbered map[*fragment.Scan][]int             // columns of scans that may come as numbers
+	keyed    map[*fragment.Scan][]*scan.KeyFilter // scans that joins tell of their keys
 
 	share bool // the fragment is one of several that nodes do side by side
 }
@@ -78,7 +78,7 @@ func start(ctx context.Context, env Env, f *fragment.Fragment, inputs Inputs) (S
 	if r.made = map[*fragment.HashJoin][]bool{}; !env.Debug.NoJoinCodes {
 		r.want(f.Root, nil)
 	}
-	r.keyed = map[*fragment.Scan][]*storage.KeyFilter{}
+	r.keyed = map[*fragment.Scan][]*scan.KeyFilter{}
 	r.late = map[*fragment.Aggregate]*lateGroups{}
 	r.learnLate(f.Root, nil, nil)
 	root, err := r.build(f.Root)

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // scanPull reads one storage reader.
 type scanPull struct {
-	reader storage.Reader
+	reader scan.Reader
 	stats  *counters
 	output int
 	out    batch.Batch
@@ -19,23 +19,23 @@ type scanPull struct {
 
 // scan opens a storage scan with n readers, which share its row groups.
 func (r *runner) scan(n *fragment.Scan, readers int) (*pipe, error) {
-	req := &storage.ScanRequest{
+	req := &scan.Request{
 		Table: n.Table, Columns: n.Columns, Output: n.Output, Filter: n.Filter, Segments: n.Segments, Ordinal: n.Ordinal, Zone: r.expr.Zone.String(),
 		Top: r.top[n], Numbered: r.numbered[n], StandIns: n.StandIns, Keys: r.keyed[n], Warnings: r.expr.Warnings,
 	}
 	if n.Source != nil {
 		req.Source, req.SourceCount = n.Source.All(), n.Source.Count()
 	}
-	scan, err := r.env.Storage.Scan(r.ctx, req)
+	sc, err := r.env.Storage.Scan(r.ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	r.close = append(r.close, scan.Close)
+	r.close = append(r.close, sc.Close)
 	c := &counters{name: "Scan", detail: n.Table.Name}
-	c.scan = func() *storage.ScanStats { s := scan.Stats(); return &s }
+	c.scan = func() *scan.Stats { s := sc.Stats(); return &s }
 	p := &pipe{fields: n.Fields(), stats: c}
 	for range readers {
-		p.pulls = append(p.pulls, &scanPull{reader: scan.Reader(), stats: c, output: n.Output})
+		p.pulls = append(p.pulls, &scanPull{reader: sc.Reader(), stats: c, output: n.Output})
 	}
 	return p, nil
 }

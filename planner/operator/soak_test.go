@@ -12,8 +12,8 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -31,15 +31,15 @@ type countedScan struct {
 	text []byte
 }
 
-func (c counted) Scan(context.Context, *storage.ScanRequest) (storage.Scan, error) {
+func (c counted) Scan(context.Context, *scan.Request) (scan.Scan, error) {
 	return &countedScan{counted: c, next: new(atomic.Int64)}, nil
 }
 
-func (c *countedScan) Reader() storage.Reader {
+func (c *countedScan) Reader() scan.Reader {
 	return &countedScan{counted: c.counted, next: c.next}
 }
-func (c *countedScan) Stats() storage.ScanStats { return storage.ScanStats{} }
-func (c *countedScan) Close() error             { return nil }
+func (c *countedScan) Stats() scan.Stats { return scan.Stats{} }
+func (c *countedScan) Close() error      { return nil }
 
 func (c *countedScan) Next(ctx context.Context) (*batch.Batch, error) {
 	at := c.next.Add(batch.MaxRows) - batch.MaxRows

@@ -12,9 +12,9 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -32,7 +32,7 @@ type memoryScan struct {
 	next atomic.Int64
 }
 
-func (m *memory) Scan(_ context.Context, req *storage.ScanRequest) (storage.Scan, error) {
+func (m *memory) Scan(_ context.Context, req *scan.Request) (scan.Scan, error) {
 	s := &memoryScan{m: m, as: req.Numbered}
 	for _, id := range req.Columns {
 		s.cols = append(s.cols, m.table.ColumnByID(id))
@@ -40,9 +40,9 @@ func (m *memory) Scan(_ context.Context, req *storage.ScanRequest) (storage.Scan
 	return s, nil
 }
 
-func (s *memoryScan) Reader() storage.Reader   { return s }
-func (s *memoryScan) Stats() storage.ScanStats { return storage.ScanStats{} }
-func (s *memoryScan) Close() error             { return nil }
+func (s *memoryScan) Reader() scan.Reader { return s }
+func (s *memoryScan) Stats() scan.Stats   { return scan.Stats{} }
+func (s *memoryScan) Close() error        { return nil }
 
 func (s *memoryScan) Next(ctx context.Context) (*batch.Batch, error) {
 	i := int(s.next.Add(1)) - 1

@@ -4,22 +4,22 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // Stats is what one operator did, and those it read from: EXPLAIN ANALYZE prints it.
 type Stats struct {
-	Name         string             `json:"name"`
-	Detail       string             `json:"detail,omitempty"`
-	Rows         int64              `json:"rows"`    // rows out
-	Batches      int64              `json:"batches"` // batches out
-	Elapsed      time.Duration      `json:"elapsed_ns"`
-	PeakBytes    int64              `json:"peak_bytes,omitempty"`    // memory reserved at most
-	SpilledBytes int64              `json:"spilled_bytes,omitempty"` // written to spill files
-	SpilledFiles int64              `json:"spilled_files,omitempty"`
-	Scan         *storage.ScanStats `json:"scan,omitempty"`
-	Node         string             `json:"node,omitempty"` // set on the root of a stage that ran elsewhere
-	Inputs       []*Stats           `json:"inputs,omitempty"`
+	Name         string        `json:"name"`
+	Detail       string        `json:"detail,omitempty"`
+	Rows         int64         `json:"rows"`    // rows out
+	Batches      int64         `json:"batches"` // batches out
+	Elapsed      time.Duration `json:"elapsed_ns"`
+	PeakBytes    int64         `json:"peak_bytes,omitempty"`    // memory reserved at most
+	SpilledBytes int64         `json:"spilled_bytes,omitempty"` // written to spill files
+	SpilledFiles int64         `json:"spilled_files,omitempty"`
+	Scan         *scan.Stats   `json:"scan,omitempty"`
+	Node         string        `json:"node,omitempty"` // set on the root of a stage that ran elsewhere
+	Inputs       []*Stats      `json:"inputs,omitempty"`
 }
 
 // counters is the live, shared form of Stats: workers add to it. Elapsed is summed over workers and includes the inputs below in
@@ -30,7 +30,7 @@ type counters struct {
 	nanos          atomic.Int64
 	peak, reserved atomic.Int64
 	spilled, files atomic.Int64
-	scan           func() *storage.ScanStats
+	scan           func() *scan.Stats
 	remote         func() *Stats
 	inputs         []*counters
 }
@@ -55,8 +55,8 @@ func (c *counters) snapshot() *Stats {
 }
 
 // Total adds up the scans of the tree.
-func (s *Stats) Total() storage.ScanStats {
-	var t storage.ScanStats
+func (s *Stats) Total() scan.Stats {
+	var t scan.Stats
 	if s == nil {
 		return t
 	}

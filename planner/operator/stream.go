@@ -5,8 +5,8 @@ import (
 	"log/slog"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // Stream is a running query or part of one. Next and Close are called from one goroutine; Stats from any.
@@ -23,7 +23,7 @@ type Stream interface {
 
 // Scanner opens scans; *storage.Store is one.
 type Scanner interface {
-	Scan(ctx context.Context, req *storage.ScanRequest) (storage.Scan, error)
+	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
 }
 
 // Env is what a fragment may use on its node.

@@ -2,8 +2,8 @@ package operator
 
 import (
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // mostTopScan is the largest limit of which a scan is told: it keeps a heap of as many keys.
@@ -22,9 +22,9 @@ func (r *runner) wantFirst(n *fragment.Sort) {
 		case *fragment.Scan:
 			if column < x.Output {
 				if r.top == nil {
-					r.top = map[*fragment.Scan]*storage.TopRows{}
+					r.top = map[*fragment.Scan]*scan.TopN{}
 				}
-				r.top[x] = &storage.TopRows{Column: column, Desc: n.Keys[0].Desc, Rows: int(rows)}
+				r.top[x] = &scan.TopN{Column: column, Desc: n.Keys[0].Desc, Rows: int(rows)}
 			}
 			return
 		case *fragment.Project:

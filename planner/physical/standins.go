@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -14,8 +14,8 @@ import (
 // once when its rows differ in one stored column alone, or a few rows with the totals of row groups that pass whole. The scan decides row
 // group by row group, since it alone knows what is stored; row by row is always allowed.
 func (b *builder) standIns(agg *fragment.Aggregate) {
-	scan, chain := scanBelow(agg.Input)
-	if scan == nil || b.opts.NoStandIns {
+	leaf, chain := scanBelow(agg.Input)
+	if leaf == nil || b.opts.NoStandIns {
 		return
 	}
 	uncounted := true
@@ -27,9 +27,9 @@ func (b *builder) standIns(agg *fragment.Aggregate) {
 			uncounted = false
 		}
 	}
-	s := storage.StandIns{ByValue: byValue(scan, uncounted)}
+	s := scan.PreAggregation{ByValue: byValue(leaf, uncounted)}
 	if len(chain) == 0 && !b.opts.NoMetadata && !b.opts.NoPrune {
-		s.Totals = totals(agg, scan)
+		s.Totals = totals(agg, leaf)
 	}
 	switch {
 	case s.Totals == nil && !s.ByValue:
@@ -37,12 +37,12 @@ func (b *builder) standIns(agg *fragment.Aggregate) {
 	case s.Totals == nil && uncounted:
 		s.Uncounted = true
 	default:
-		agg.Weight = 1 + weigh(scan, chain)
+		agg.Weight = 1 + weigh(leaf, chain)
 		if s.Totals != nil {
 			s.Totals = append(s.Totals, 0)
 		}
 	}
-	scan.StandIns = s
+	leaf.StandIns = s
 }
 
 // byValue reports whether rows may well differ in one stored column alone, of those that the scan gives. What a filter reads besides
@@ -101,13 +101,13 @@ func weigh(scan *fragment.Scan, chain []fragment.Node) int {
 }
 
 // totals says what a grouping needs of each output column of its scan, nil where the totals of row groups cannot give it.
-func totals(agg *fragment.Aggregate, scan *fragment.Scan) []storage.Need {
-	out := make([]storage.Need, scan.Output)
+func totals(agg *fragment.Aggregate, leaf *fragment.Scan) []scan.Need {
+	out := make([]scan.Need, leaf.Output)
 	for _, k := range agg.Keys {
-		if !oftenConstant(scan.Table, scan.Columns[k]) {
+		if !oftenConstant(leaf.Table, leaf.Columns[k]) {
 			return nil
 		}
-		out[k] |= storage.NeedValue
+		out[k] |= scan.NeedValue
 	}
 	for _, c := range agg.Calls {
 		need := needOf(c)
@@ -126,16 +126,16 @@ func oftenConstant(t *schema.Table, id uint32) bool {
 	return slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == id && p.Kind == schema.Identity })
 }
 
-func needOf(c fragment.AggregateCall) storage.Need {
+func needOf(c fragment.AggregateCall) scan.Need {
 	switch {
 	case len(c.Args) != 1 || c.Spec.Distinct:
-		return storage.NeedValue
+		return scan.NeedValue
 	case c.Spec.Name == "count":
-		return storage.NeedCount
+		return scan.NeedCount
 	case c.Spec.Name == "sum", c.Spec.Name == "avg":
-		return storage.NeedCount | storage.NeedSum
+		return scan.NeedCount | scan.NeedSum
 	case c.Spec.Name == "min", c.Spec.Name == "max", c.Spec.Name == "any_value":
-		return storage.NeedExtremes
+		return scan.NeedExtremes
 	}
-	return storage.NeedValue
+	return scan.NeedValue
 }

@@ -16,10 +16,10 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"go.uber.org/goleak"
 )
@@ -33,13 +33,13 @@ type table struct {
 	rows     map[schema.ID]*batch.Batch
 }
 
-type scan struct {
+type fakeScan struct {
 	batches []*batch.Batch
 	next    atomic.Int64
 }
 
-func (t *table) Scan(_ context.Context, req *storage.ScanRequest) (storage.Scan, error) {
-	s := &scan{}
+func (t *table) Scan(_ context.Context, req *scan.Request) (scan.Scan, error) {
+	s := &fakeScan{}
 	for _, seg := range req.Segments {
 		b, ok := t.rows[seg.ID]
 		if !ok {
@@ -54,12 +54,12 @@ func (t *table) Scan(_ context.Context, req *storage.ScanRequest) (storage.Scan,
 	return s, nil
 }
 
-func (s *scan) Reader() storage.Reader { return s }
-func (s *scan) Stats() storage.ScanStats {
-	return storage.ScanStats{SegmentsTotal: int64(len(s.batches))}
+func (s *fakeScan) Reader() scan.Reader { return s }
+func (s *fakeScan) Stats() scan.Stats {
+	return scan.Stats{SegmentsTotal: int64(len(s.batches))}
 }
-func (s *scan) Close() error { return nil }
-func (s *scan) Next(ctx context.Context) (*batch.Batch, error) {
+func (s *fakeScan) Close() error { return nil }
+func (s *fakeScan) Next(ctx context.Context) (*batch.Batch, error) {
 	i := int(s.next.Add(1)) - 1
 	if i >= len(s.batches) {
 		return nil, nil

@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"github.com/assaydb/assay/storage/batch"
@@ -26,7 +26,7 @@ type columnSource struct {
 }
 
 // reset points the source at a row group.
-func (c *columnSource) reset(u *scanUnit, opt ScanOptions) {
+func (c *columnSource) reset(u *scanUnit, opt Options) {
 	c.unit, c.page, c.vec = u, -1, nil
 	c.chunk.FlatCodes, c.chunk.NoHot, c.chunk.NoRuns = opt.NoDictionary, opt.NoHot, opt.NoRuns
 	c.stored, c.fixed, c.parts = false, nil, nil

@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"slices"
@@ -12,8 +12,8 @@ import (
 
 // tableScan is a Scan over segments of one table: what does not change while it runs, the queue, and the counters.
 type tableScan struct {
-	req     *ScanRequest
-	opt     ScanOptions
+	req     *Request
+	opt     Options
 	zone    *time.Location
 	columns []scanColumn
 	filter  []condition
@@ -43,8 +43,8 @@ type scanCounts struct {
 	rows, bytes, segments, segmentsPruned, groups, groupsPruned, pages, pagesPruned atomic.Int64
 }
 
-// NewScan prepares a scan. Nothing is opened before a Reader asks.
-func NewScan(open SegmentOpener, req *ScanRequest, opt ScanOptions) (Scan, error) {
+// New prepares a scan. Nothing is opened before a Reader asks.
+func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	if req.Top != nil && req.Source != nil {
 		req = req.listed()
 	}
@@ -134,9 +134,9 @@ func newCondition(e expr.Expr) condition {
 }
 
 // Stats returns what has been read and skipped so far.
-func (s *tableScan) Stats() ScanStats {
+func (s *tableScan) Stats() Stats {
 	c := &s.counts
-	return ScanStats{
+	return Stats{
 		RowsScanned: c.rows.Load(), BytesScanned: c.bytes.Load(),
 		SegmentsTotal: c.segments.Load(), SegmentsPruned: c.segmentsPruned.Load(),
 		RowGroupsTotal: c.groups.Load(), RowGroupsPruned: c.groupsPruned.Load(),

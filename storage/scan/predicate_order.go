@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ type scanStep struct {
 
 // newSteps puts plain conditions before the others and keeps the order of the others. So a policy's row filter, which comes first,
 // is evaluated before anything of the user's that could tell by an error or by its time what a hidden row holds.
-func newSteps(filter []condition, opt ScanOptions) []scanStep {
+func newSteps(filter []condition, opt Options) []scanStep {
 	var plain, rest []scanStep
 	for i, c := range filter {
 		s := scanStep{condition: c, parts: []int{i}, plain: !opt.NoFilterOrder && isPlain(c.expr)}

@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"cmp"
@@ -47,7 +47,7 @@ type scanUnit struct {
 	first int64 // its first row within the segment
 	all   bool  // every row passes the filter
 
-	promise uint64 // with ScanRequest.Top: the least prefix that a row can have
+	promise uint64 // with Request.Top: the least prefix that a row can have
 }
 
 func newScanQueue(s *tableScan, open SegmentOpener) *scanQueue {

@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import "github.com/assaydb/assay/storage/ways"
 

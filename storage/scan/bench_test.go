@@ -1,4 +1,4 @@
-package storage_test
+package scan_test
 
 import (
 	"bytes"
@@ -7,9 +7,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -109,7 +109,7 @@ func BenchmarkScan(b *testing.B) {
 	}
 	for _, c := range cases {
 		b.Run(c.name, func(b *testing.B) {
-			req := &storage.ScanRequest{Table: benchTable, Filter: c.filter, Segments: []schema.Segment{seg}}
+			req := &scan.Request{Table: benchTable, Filter: c.filter, Segments: []schema.Segment{seg}}
 			req.Columns, req.Output = c.output, len(c.output)
 			if c.filter != nil {
 				req.Columns = all
@@ -123,8 +123,8 @@ func BenchmarkScan(b *testing.B) {
 	}
 }
 
-func benchDrain(b *testing.B, opener *memoryOpener, req *storage.ScanRequest) {
-	s, err := storage.NewScan(opener, req, storage.ScanOptions{})
+func benchDrain(b *testing.B, opener *memoryOpener, req *scan.Request) {
+	s, err := scan.New(opener, req, scan.Options{})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -148,13 +148,13 @@ func benchDrain(b *testing.B, opener *memoryOpener, req *storage.ScanRequest) {
 func BenchmarkSmallSegments(b *testing.B) {
 	const rows, count = 5000, 200
 	opener := &cachedOpener{memoryOpener: memoryOpener{files: map[schema.ID][]byte{}}, cache: segment.NewCache(64 << 20)}
-	req := &storage.ScanRequest{Table: benchTable, Columns: []uint32{1, 2}, Output: 2}
+	req := &scan.Request{Table: benchTable, Columns: []uint32{1, 2}, Output: 2}
 	for s := range count {
 		seg := smallSegment(b, opener, s, rows)
 		req.Segments = append(req.Segments, seg)
 	}
 	for b.Loop() {
-		sc, err := storage.NewScan(opener, req, storage.ScanOptions{})
+		sc, err := scan.New(opener, req, scan.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -200,7 +200,7 @@ func (o *cachedOpener) OpenSegment(ctx context.Context, s *schema.Segment) (*seg
 	return f, func() {}, err
 }
 
-func drainQuietly(r storage.Reader) (rows int, err error) {
+func drainQuietly(r scan.Reader) (rows int, err error) {
 	for {
 		x, err := r.Next(context.Background())
 		if x == nil || err != nil {

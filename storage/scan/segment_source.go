@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"iter"
@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// segmentSource draws segments from ScanRequest.Source as readers ask for them. The queue's lock guards it.
+// segmentSource draws segments from Request.Source as readers ask for them. The queue's lock guards it.
 type segmentSource struct {
 	scan  *tableScan
 	pull  func() (*schema.Segment, bool) // nil at the end
@@ -46,7 +46,7 @@ func (s *segmentSource) close() {
 }
 
 // listed returns the request with every segment listed, for scans that open them in an order of their own.
-func (r *ScanRequest) listed() *ScanRequest {
+func (r *Request) listed() *Request {
 	out := *r
 	out.Source, out.SourceCount, out.Segments = nil, 0, slices.Clone(r.Segments)
 	for seg := range r.Source {

@@ -1,11 +1,11 @@
-package storage_test
+package scan_test
 
 import (
 	"slices"
 	"testing"
 
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/scan"
 	"pgregory.net/rapid"
 )
 
@@ -33,10 +33,10 @@ func TestKeyFiltersKeepAllPartners(t *testing.T) {
 				want = append(want, (&world{rows: []row{r}}).expected(t, filter)...)
 			}
 		}
-		for _, opt := range []storage.ScanOptions{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}} {
-			told, never := &storage.KeyFilter{Column: column}, &storage.KeyFilter{Column: column}
+		for _, opt := range []scan.Options{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}} {
+			told, never := &scan.KeyFilter{Column: column}, &scan.KeyFilter{Column: column}
 			told.Set(kernel.NewKeySet(values, nil))
-			w.keys = []*storage.KeyFilter{never, told}
+			w.keys = []*scan.KeyFilter{never, told}
 			got := runScan(t, w, filter, opt, rapid.IntRange(1, 3).Draw(t, "readers"))
 			w.keys = nil
 			if _, ok := without(got, want); !ok {

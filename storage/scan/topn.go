@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"math"
@@ -12,9 +12,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TopRows says that of the scan's rows only the first Rows in the order of one column are wanted. The scan leaves out rows that
+// TopN says that of the scan's rows only the first Rows in the order of one column are wanted. The scan leaves out rows that
 // are certainly beyond them, ties stay in: whoever asks sorts what is left.
-type TopRows struct {
+type TopN struct {
 	Column int // ordinal in Columns
 	Desc   bool
 	Rows   int
@@ -23,17 +23,17 @@ type TopRows struct {
 // topBound is what the readers of a scan know together: the best prefixes of rows given so far. Once there are Rows of them no
 // row beyond the worst of them is wanted, wherever it lies.
 type topBound struct {
-	TopRows
+	TopN
 	limit atomic.Uint64 // greatest prefix still wanted
 	mu    sync.Mutex
 	best  prefixHeap
 }
 
-func newTopBound(t *TopRows) *topBound {
+func newTopBound(t *TopN) *topBound {
 	if t == nil || t.Rows < 1 {
 		return nil
 	}
-	b := &topBound{TopRows: *t}
+	b := &topBound{TopN: *t}
 	b.limit.Store(math.MaxUint64)
 	return b
 }

@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"context"
@@ -12,15 +12,15 @@ type SegmentOpener interface {
 	OpenSegment(ctx context.Context, s *schema.Segment) (f *segment.File, release func(), err error)
 }
 
-// ScanOptions switch parts of the scan off, so that tests can show that the answer does not depend on them. The zero value is
+// Options switch parts of the scan off, so that tests can show that the answer does not depend on them. The zero value is
 // what queries use.
-type ScanOptions struct {
+type Options struct {
 	NoPruning     bool // read every row group and page, whatever the statistics and bloom filters say
 	NoLateColumns bool // decode all columns before the filter
 	NoHot         bool // decode every page, even one that is kept decoded
-	NoTop         bool // give rows beyond ScanRequest.Top too
+	NoTop         bool // give rows beyond Request.Top too
 	NoRuns        bool // give dictionary codes without telling where they run
 	NoFilterOrder bool // evaluate the conjuncts of the filter one by one as they stand, also where a page's statistics answer them
-	NoStandIns    bool // give every row by itself, whatever ScanRequest.StandIns allows
+	NoStandIns    bool // give every row by itself, whatever Request.StandIns allows
 	NoDictionary  bool // give values instead of dictionary codes and constants
 }

@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"slices"
@@ -31,13 +31,13 @@ func TestStepsKeepBarriers(t *testing.T) {
 		filter = append(filter, newCondition(e))
 	}
 	var got [][]int
-	for _, s := range newSteps(filter, ScanOptions{}) {
+	for _, s := range newSteps(filter, Options{}) {
 		got = append(got, s.parts)
 	}
 	if want := [][]int{{1, 3}, {4}, {0}, {2}}; !slices.EqualFunc(got, want, slices.Equal[[]int]) {
 		t.Errorf("steps %v, want %v", got, want)
 	}
-	if n := len(newSteps(filter, ScanOptions{NoFilterOrder: true})); n != len(filter) {
+	if n := len(newSteps(filter, Options{NoFilterOrder: true})); n != len(filter) {
 		t.Errorf("%d steps with the order switched off", n)
 	}
 }

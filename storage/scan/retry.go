@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"context"
@@ -12,14 +12,6 @@ import (
 type SegmentHealer interface {
 	SegmentOpener
 	Report(ctx context.Context, s *schema.Segment, cause error) error
-}
-
-var _ SegmentHealer = (*Store)(nil)
-
-// Scan reads segments. Damage met on the way, even in the middle of a row group, is healed from the mirror and the scan goes
-// on where it was; without a sound copy anywhere it fails with Corrupt, naming the file.
-func (s *Store) Scan(_ context.Context, req *ScanRequest) (Scan, error) {
-	return NewScan(s, req, s.cfg.Scan)
 }
 
 // retry prepares another attempt at the window that failed, once per row group. It is sound because a healed file has the

@@ -1,13 +1,13 @@
-package storage_test
+package scan_test
 
 import (
 	"bytes"
 	"slices"
 	"testing"
 
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 	"go.uber.org/goleak"
@@ -21,11 +21,11 @@ func TestTopKeepsTheFirstRows(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := drawWorld(t)
 		filter := w.drawFilter(t)
-		top := &storage.TopRows{
+		top := &scan.TopN{
 			Column: rapid.IntRange(0, len(scanColumns)-1).Draw(t, "key"), Desc: rapid.Bool().Draw(t, "desc"), Rows: rapid.IntRange(1, 20).Draw(t, "first"),
 		}
 		want, rest := w.first(t, filter, top)
-		for _, opt := range []storage.ScanOptions{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}, {NoTop: true}} {
+		for _, opt := range []scan.Options{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}, {NoTop: true}} {
 			w.top = top
 			got := runScan(t, w, filter, opt, rapid.IntRange(1, 3).Draw(t, "readers"))
 			w.top = nil
@@ -41,7 +41,7 @@ func TestTopKeepsTheFirstRows(t *testing.T) {
 }
 
 // first gives the rows that pass the filter: those up to the last one wanted, and the others.
-func (w *world) first(t *rapid.T, filter expr.Expr, top *storage.TopRows) (want, rest []string) {
+func (w *world) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, rest []string) {
 	key := func(r row) schema.Value { return r[top.Column] }
 	order := func(a, b row) int {
 		if c := key(a).Compare(key(b)); !top.Desc {
@@ -114,10 +114,10 @@ func TestTopReadsLittle(t *testing.T) {
 	}
 	opener := &memoryOpener{files: map[schema.ID][]byte{{1}: buf.Bytes()}}
 	for column := range 2 {
-		s, err := storage.NewScan(opener, &storage.ScanRequest{
-			Table: table, Columns: []uint32{1, 2, 3}, Output: 3, Top: &storage.TopRows{Column: column, Desc: true, Rows: 10},
+		s, err := scan.New(opener, &scan.Request{
+			Table: table, Columns: []uint32{1, 2, 3}, Output: 3, Top: &scan.TopN{Column: column, Desc: true, Rows: 10},
 			Segments: []schema.Segment{{ID: schema.ID{1}, Table: 3, Rows: info.Rows, Bytes: info.Bytes}},
-		}, storage.ScanOptions{})
+		}, scan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package storage_test
+package scan_test
 
 import (
 	"context"
@@ -8,10 +8,10 @@ import (
 	"sort"
 	"testing"
 
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 	"go.uber.org/goleak"
@@ -125,7 +125,7 @@ func (w *world) conditions(t *rapid.T, columns ...int) expr.Expr {
 }
 
 // weighted reads a scan to its end: rows with their weights, 1 where there is no column of them.
-func (w *world) weighted(t *rapid.T, req *storage.ScanRequest, opt storage.ScanOptions) (rows []row, weights []int64) {
+func (w *world) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows []row, weights []int64) {
 	req.Table, req.Segments, req.Source, req.SourceCount = scanTable, w.segments, nil, 0
 	if rapid.Bool().Draw(t, "source") {
 		req.Segments, req.SourceCount = w.segments[:1], int64(len(w.segments)-1)
@@ -137,11 +137,11 @@ func (w *world) weighted(t *rapid.T, req *storage.ScanRequest, opt storage.ScanO
 			}
 		}
 	}
-	s, err := storage.NewScan(w.opener, req, opt)
+	s, err := scan.New(w.opener, req, opt)
 	if err != nil {
 		t.Fatal(err)
 	}
-	readers := []storage.Reader{s.Reader(), s.Reader()}
+	readers := []scan.Reader{s.Reader(), s.Reader()}
 	for i := 0; len(readers) > 0; i++ {
 		r := readers[i%len(readers)]
 		b, err := r.Next(context.Background())
@@ -149,7 +149,7 @@ func (w *world) weighted(t *rapid.T, req *storage.ScanRequest, opt storage.ScanO
 			t.Fatal(err)
 		}
 		if b == nil {
-			readers = slices.DeleteFunc(readers, func(x storage.Reader) bool { return x == r })
+			readers = slices.DeleteFunc(readers, func(x scan.Reader) bool { return x == r })
 			continue
 		}
 		b = b.Compact()
@@ -175,7 +175,7 @@ func (w *world) weighted(t *rapid.T, req *storage.ScanRequest, opt storage.ScanO
 	return rows, weights
 }
 
-var standInOptions = []storage.ScanOptions{{}, {}, {NoStandIns: true}, {NoHot: true}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}}
+var standInOptions = []scan.Options{{}, {}, {NoStandIns: true}, {NoHot: true}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}}
 
 // TestByValue reads one column by its values and compares with its rows.
 func TestByValue(t *testing.T) {
@@ -196,8 +196,8 @@ func TestByValue(t *testing.T) {
 			return expr.Remap(filter, func(int) int { return to })
 		}
 		for _, opt := range standInOptions {
-			rows, weights := w.weighted(t, &storage.ScanRequest{
-				Columns: []uint32{schema.RowWeightID, id}, Output: 2, Filter: moved(1), StandIns: storage.StandIns{ByValue: true},
+			rows, weights := w.weighted(t, &scan.Request{
+				Columns: []uint32{schema.RowWeightID, id}, Output: 2, Filter: moved(1), StandIns: scan.PreAggregation{ByValue: true},
 			}, opt)
 			got := map[string]int64{}
 			for i, r := range rows {
@@ -206,14 +206,14 @@ func TestByValue(t *testing.T) {
 			if fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Fatalf("%+v: got %v\nwant %v", opt, got, want)
 			}
-			rows, weights = w.weighted(t, &storage.ScanRequest{
-				Columns: []uint32{schema.RowWeightID, id}, Output: 1, Filter: moved(1), StandIns: storage.StandIns{ByValue: true},
+			rows, weights = w.weighted(t, &scan.Request{
+				Columns: []uint32{schema.RowWeightID, id}, Output: 1, Filter: moved(1), StandIns: scan.PreAggregation{ByValue: true},
 			}, opt)
 			if total := sumOf(weights); len(weights) != len(rows) || total != sumOfMap(want) {
 				t.Fatalf("%+v: %d rows, want %d", opt, total, sumOfMap(want))
 			}
-			rows, _ = w.weighted(t, &storage.ScanRequest{
-				Columns: []uint32{id}, Output: 1, Filter: moved(0), StandIns: storage.StandIns{ByValue: true, Uncounted: true},
+			rows, _ = w.weighted(t, &scan.Request{
+				Columns: []uint32{id}, Output: 1, Filter: moved(0), StandIns: scan.PreAggregation{ByValue: true, Uncounted: true},
 			}, opt)
 			for _, r := range rows {
 				if want[r[0].String()] == 0 {
@@ -236,7 +236,7 @@ func TestByValueAmongOthers(t *testing.T) {
 	fewer := 0
 	rapid.Check(t, func(t *rapid.T) {
 		w := skewedWorld(t)
-		req := &storage.ScanRequest{StandIns: storage.StandIns{ByValue: true}}
+		req := &scan.Request{StandIns: scan.PreAggregation{ByValue: true}}
 		of := rapid.SliceOfNDistinct(rapid.IntRange(0, 10), 1, 3, rapid.ID).Draw(t, "of")
 		for _, k := range of {
 			req.Columns = append(req.Columns, scanColumns[k])
@@ -301,18 +301,18 @@ func TestTotals(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	rapid.Check(t, func(t *rapid.T) {
 		w := skewedWorld(t)
-		req := &storage.ScanRequest{Columns: []uint32{schema.RowWeightID}, StandIns: storage.StandIns{Totals: []storage.Need{0}}}
+		req := &scan.Request{Columns: []uint32{schema.RowWeightID}, StandIns: scan.PreAggregation{Totals: []scan.Need{0}}}
 		var of []int
 		for range rapid.IntRange(0, 3).Draw(t, "columns") {
 			k := rapid.IntRange(0, 8).Draw(t, "of")
 			of = append(of, k)
 			req.Columns = append(req.Columns, scanColumns[k])
-			need := storage.Need(rapid.IntRange(1, 7).Draw(t, "need"))
+			need := scan.Need(rapid.IntRange(1, 7).Draw(t, "need"))
 			if !summed(k) {
-				need &^= storage.NeedSum
+				need &^= scan.NeedSum
 			}
 			if rapid.IntRange(0, 3).Draw(t, "value") == 0 {
-				need |= storage.NeedValue
+				need |= scan.NeedValue
 			}
 			req.StandIns.Totals = append(req.StandIns.Totals, need)
 		}
@@ -345,7 +345,7 @@ func TestTotals(t *testing.T) {
 func summed(k int) bool { return k < 8 && scanTable.Columns[k].Type.IsExact() && k != 7 }
 
 // summary tells of a column what is needed.
-func summary(need storage.Need, n int, at func(int) (schema.Value, int64)) string {
+func summary(need scan.Need, n int, at func(int) (schema.Value, int64)) string {
 	count, sum, nulls := int64(0), decimal.Int128{}, int64(0)
 	var least, greatest schema.Value
 	values := map[string]int64{}
@@ -362,18 +362,18 @@ func summary(need storage.Need, n int, at func(int) (schema.Value, int64)) strin
 		if count == 0 || v.Compare(greatest) > 0 {
 			greatest = v
 		}
-		if count += times; need&storage.NeedSum != 0 {
+		if count += times; need&scan.NeedSum != 0 {
 			sum, _ = sum.Add(decimal.MulInt64(v.I, times))
 		}
 	}
 	out := fmt.Sprint(count, nulls)
-	if need&storage.NeedExtremes != 0 && count > 0 {
+	if need&scan.NeedExtremes != 0 && count > 0 {
 		out += fmt.Sprint(" from ", least, " to ", greatest)
 	}
-	if need&storage.NeedSum != 0 {
+	if need&scan.NeedSum != 0 {
 		out += " sum " + sum.String()
 	}
-	if need&storage.NeedValue != 0 {
+	if need&scan.NeedValue != 0 {
 		out += fmt.Sprint(values)
 	}
 	return out

@@ -1,4 +1,4 @@
-package storage_test
+package scan_test
 
 import (
 	"bytes"
@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -54,8 +54,8 @@ func TestOlderFilesReadAsTheTableIsNow(t *testing.T) {
 		{ID: 5, Name: "e", Type: schema.TypeDouble},
 		{ID: 6, Name: "new", Type: schema.TypeVarchar},
 	}}
-	for _, opt := range []storage.ScanOptions{{}, {NoDictionary: true}} {
-		s, err := storage.NewScan(opener, &storage.ScanRequest{Table: now, Columns: []uint32{1, 2, 3, 4, 5, 6}, Output: 6, Segments: []schema.Segment{seg}}, opt)
+	for _, opt := range []scan.Options{{}, {NoDictionary: true}} {
+		s, err := scan.New(opener, &scan.Request{Table: now, Columns: []uint32{1, 2, 3, 4, 5, 6}, Output: 6, Segments: []schema.Segment{seg}}, opt)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +89,7 @@ func TestPruningOfOlderFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := storage.NewScan(opener, &storage.ScanRequest{Table: now, Columns: []uint32{2}, Output: 1, Filter: e, Segments: []schema.Segment{seg}}, storage.ScanOptions{})
+		s, err := scan.New(opener, &scan.Request{Table: now, Columns: []uint32{2}, Output: 1, Filter: e, Segments: []schema.Segment{seg}}, scan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -110,7 +110,7 @@ func TestScanNamesTheDamagedFile(t *testing.T) {
 	}
 	file[f.Stats(0, 0).Offset+f.Stats(0, 0).Bytes-1] ^= 1
 	table := &schema.Table{ID: 5, Name: "old", Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeInt32}}}
-	s, err := storage.NewScan(opener, &storage.ScanRequest{Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg}}, storage.ScanOptions{})
+	s, err := scan.New(opener, &scan.Request{Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg}}, scan.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +126,7 @@ func TestScanNamesTheDamagedFile(t *testing.T) {
 func TestScanStopsWithItsContext(t *testing.T) {
 	opener, seg := oldSegment(t)
 	table := &schema.Table{ID: 5, Name: "old", Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeInt32}}}
-	s, err := storage.NewScan(opener, &storage.ScanRequest{Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg}}, storage.ScanOptions{})
+	s, err := scan.New(opener, &scan.Request{Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg}}, scan.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

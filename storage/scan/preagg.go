@@ -1,4 +1,4 @@
-package storage
+package scan
 
 import (
 	"github.com/assaydb/assay/storage/batch"
@@ -7,10 +7,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// StandIns says which rows a scan may give in place of others. A row that stands for several says for how many in the column
+// PreAggregation says which rows a scan may give in place of others. A row that stands for several says for how many in the column
 // RowWeightID, and whoever folds it counts it so often. What cannot be told cheaply, and all of a segment with dead rows, comes row by
 // row with a weight of 1.
-type StandIns struct {
+type PreAggregation struct {
 	// ByValue: of a row group whose rows differ in one stored column alone, of those in filter and output, each value of that column may
 	// come once, with the number of its rows. The filter is asked once a value.
 	ByValue bool

@@ -1,0 +1,17 @@
+// Package scan reads the rows of a table's segments that satisfy a predicate.
+//
+// [New] turns a [Request] into a [Scan]. Each goroutine takes its own [Reader]; the readers of a scan share a queue of
+// row groups. The package starts no goroutines, and opens files through a [SegmentOpener].
+//
+// A predicate is applied at four levels, and each level sees only what the previous one could not rule out:
+//
+//	segment    bounds in the catalog             prune.go
+//	row group  chunk statistics, bloom filters   prune.go
+//	page       page statistics                   page_prune.go
+//	row        compiled expressions              page_filter.go
+//
+// Materialization is late: a column's page is decoded only when a predicate or the output needs it.
+//
+// Operators can push three more things into a scan: a [KeyFilter] from the build side of a join, a [TopN] from ORDER BY
+// with LIMIT, and a [PreAggregation] from an aggregate.
+package scan

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
@@ -129,7 +130,7 @@ func (a *altering) check() error {
 
 // warnOfOldValues tells of values that read a column assigned before them: all are computed from the row as it was, as in standard SQL,
 // while MySQL goes on with the new value.
-func (a *altering) warnOfOldValues(b *logical.Binder, tree logical.Node, assigned []*schema.Column, values []sqlparse.SelectItem) {
+func (a *altering) warnOfOldValues(b *bind.Binder, tree logical.Node, assigned []*schema.Column, values []sqlparse.SelectItem) {
 	row, ok := tree.(*logical.Project)
 	if !ok {
 		return
@@ -138,7 +139,7 @@ func (a *altering) warnOfOldValues(b *logical.Binder, tree logical.Node, assigne
 		for _, c := range expr.Columns(value) {
 			name := row.Input.Fields()[c].Name
 			if slices.ContainsFunc(assigned[:i], func(before *schema.Column) bool { return before.Name == name }) {
-				b.Warnings = append(b.Warnings, logical.Warning{
+				b.Warnings = append(b.Warnings, bind.Warning{
 					Code: "old-value", Pos: values[i].Pos,
 					Message: fmt.Sprintf("column %q is read as it was before this statement; MySQL would take the value just assigned to it", name),
 				})

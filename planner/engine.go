@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/admission"
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -32,7 +32,7 @@ type Scatter interface {
 type Config struct {
 	Catalog Catalog
 	Scatter Scatter
-	Policy  logical.Policy // nil allows everyone everything
+	Policy  bind.Policy // nil allows everyone everything
 
 	Writer     Writer     // nil: statements cannot change rows
 	Rejects    Rejects    // what assay.rejects reads; nil: it is empty
@@ -46,7 +46,7 @@ type Config struct {
 type Engine struct {
 	catalog Catalog
 	scatter Scatter
-	policy  logical.Policy
+	policy  bind.Policy
 	limits  Limits
 	now     func() time.Time
 	log     *slog.Logger
@@ -66,7 +66,7 @@ func New(c Config) *Engine {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Policy == nil {
-		c.Policy = logical.AllowAll{}
+		c.Policy = bind.AllowAll{}
 	}
 	c.Limits = c.Limits.withDefaults()
 	return &Engine{

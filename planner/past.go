@@ -1,12 +1,12 @@
 package planner
 
 import (
-	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/physical"
 )
 
 // past gives the tables as they were, for FOR VERSION AS OF and FOR TIMESTAMP AS OF.
-func (s *session) past(at int64, byTime bool) (logical.Tables, uint64, error) {
+func (s *session) past(at int64, byTime bool) (bind.Tables, uint64, error) {
 	index := uint64(at)
 	if byTime {
 		index = s.snap.IndexAt(at)

@@ -3,9 +3,11 @@ package planner
 import (
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -53,7 +55,7 @@ func (s *session) takeTurn(plan *physical.Plan) error {
 }
 
 // runner is a binder that may run queries, where the statement may.
-func (s *session) runner() *logical.Binder {
+func (s *session) runner() *bind.Binder {
 	b := s.binder()
 	if !s.req.DryRun && !s.onlyPlans {
 		b.Run = func(tree logical.Node) ([][]schema.Value, error) { return s.rows(b, tree) }
@@ -73,7 +75,7 @@ func (s *session) plan(q sqlparse.Query) (*physical.Plan, error) {
 }
 
 // cut rewrites a plan and cuts it into stages.
-func (s *session) cut(b *logical.Binder, tree logical.Node) (_ *physical.Plan, err error) {
+func (s *session) cut(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err error) {
 	rules := slices.DeleteFunc(logical.Rules(), func(r logical.Rule) bool {
 		return r.Name == "prune" || r.Name == "share" && s.req.Debug.NoShare // columns go last, when it is known what is computed once
 	})
@@ -158,11 +160,11 @@ func (s *session) constant(v *logical.Values) *Result {
 }
 
 func (s *session) use(n *sqlparse.Use) (*Result, error) {
-	for _, d := range []string{"", logical.Database, "information_schema"} {
+	for _, d := range []string{"", system.Database, "information_schema"} {
 		if equalFold(n.Database, d) {
 			return s.constant(&logical.Values{}), nil
 		}
 	}
 	return nil, sqlparse.Errorf(s.req.SQL, n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", n.Database).
-		WithHint("the databases are %s and information_schema", logical.Database)
+		WithHint("the databases are %s and information_schema", system.Database)
 }

@@ -3,6 +3,7 @@ package planner
 import (
 	"errors"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/errs"
@@ -10,7 +11,7 @@ import (
 )
 
 // rows runs a part of the statement whose rows the rest is planned for, and returns them.
-func (s *session) rows(b *logical.Binder, tree logical.Node) (_ [][]schema.Value, err error) {
+func (s *session) rows(b *bind.Binder, tree logical.Node) (_ [][]schema.Value, err error) {
 	plan, err := s.cut(b, tree)
 	if err != nil {
 		return nil, err
@@ -46,8 +47,8 @@ func (s *session) gathered(stream operator.Stream) ([][]schema.Value, error) {
 			}
 			out = append(out, row)
 		}
-		if bytes > logical.MaxRecursionBytes {
-			return nil, errs.New(errs.Limit, "recursion-limit-exceeded", "the rows of a recursive expression take more than %d MiB", logical.MaxRecursionBytes>>20).
+		if bytes > bind.MaxRecursionBytes {
+			return nil, errs.New(errs.Limit, "recursion-limit-exceeded", "the rows of a recursive expression take more than %d MiB", bind.MaxRecursionBytes>>20).
 				WithHint("select fewer columns, or end it earlier")
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
@@ -33,7 +33,7 @@ type session struct {
 
 	client    *sessions.State // the client's session as it is by now
 	changed   bool            // by this statement
-	missing   *bool           // see logical.Binder.Missing
+	missing   *bool           // see bind.Binder.Missing
 	needs     sqlparse.Needs
 	executing *sqlparse.Execute // whose prepared statement this is, nil for none
 	using     []schema.Value    // its values for ?
@@ -139,14 +139,14 @@ func (s *session) view() error {
 	return err
 }
 
-func (s *session) binder() *logical.Binder {
-	return &logical.Binder{
+func (s *session) binder() *bind.Binder {
+	return &bind.Binder{
 		Sizes: func(table uint32) (rows, bytes int64) {
 			k := s.snap.Totals(table)
 			return k.Rows, k.Bytes
 		},
 		Text: s.req.SQL, Tables: s.snap, Policy: s.policy, Params: s.req.Params, Env: s.env, Past: s.past,
-		Principal: logical.Principal{Name: s.req.Principal.Name, Roles: s.req.Principal.Roles},
+		Principal: bind.Principal{Name: s.req.Principal.Name, Roles: s.req.Principal.Roles},
 		Settings:  s.settings(), User: s.client.Variables, Missing: s.missing,
 	}
 }
@@ -240,7 +240,7 @@ func readOnly() error {
 	return e
 }
 
-func (s *session) warn(list []logical.Warning) {
+func (s *session) warn(list []bind.Warning) {
 	for _, w := range list {
 		out := Warning{Code: w.Code, Message: w.Message}
 		if p := sqlparse.Locate(s.req.SQL, w.Pos); p != nil {

@@ -7,8 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/bind/function"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -26,7 +29,7 @@ func (s *session) show(n *sqlparse.Show) (*Result, error) {
 	case sqlparse.ShowTables:
 		v = s.showTables(n, information)
 	case sqlparse.ShowDatabases:
-		v = textTable([]string{"Database"}, []string{logical.Database}, []string{"information_schema"})
+		v = textTable([]string{"Database"}, []string{system.Database}, []string{"information_schema"})
 	case sqlparse.ShowVariables:
 		v = s.showVariables(n.Plain)
 	case sqlparse.ShowWarnings:
@@ -100,12 +103,12 @@ func like(rows [][]schema.Value, pattern string) ([][]schema.Value, error) {
 }
 
 func (s *session) showTables(n *sqlparse.Show, information bool) *logical.Values {
-	v := textTable([]string{"Tables_in_" + cmp.Or(lower(n.Database), logical.Database), "Table_type"})
+	v := textTable([]string{"Tables_in_" + cmp.Or(lower(n.Database), system.Database), "Table_type"})
 	if !n.Full {
 		v.Columns = v.Columns[:1]
 	}
 	if information {
-		for _, name := range logical.InformationTables() {
+		for _, name := range bind.InformationTables() {
 			v.Rows = append(v.Rows, textValues(strings.ToUpper(name), "SYSTEM VIEW")[:len(v.Columns)])
 		}
 		return v
@@ -125,7 +128,7 @@ func (s *session) showTables(n *sqlparse.Show, information bool) *logical.Values
 // showVariables lists the session's variables, or the server's own.
 func (s *session) showVariables(plain bool) *logical.Values {
 	v := textTable([]string{"Variable_name", "Value"})
-	vars := logical.Variables()
+	vars := system.Variables()
 	if !plain {
 		maps.Copy(vars, s.settings())
 	}
@@ -137,7 +140,7 @@ func (s *session) showVariables(plain bool) *logical.Values {
 
 func showFunctions() *logical.Values {
 	v := textTable([]string{"Name", "Kind", "Signature", "Description", "Nulls", "Aliases"})
-	for _, f := range logical.Functions() {
+	for _, f := range function.All() {
 		v.Rows = append(v.Rows, textTable(nil, []string{f.Name, f.Kind, strings.Join(f.Signatures, "; "), f.Doc, f.Nulls, strings.Join(f.Aliases, ", ")}).Rows...)
 	}
 	return v
@@ -189,10 +192,10 @@ func createText(t *schema.Table) string {
 	}
 	b.WriteString(")")
 	if len(t.PartitionBy) > 0 {
-		fmt.Fprintf(&b, "\nPARTITION BY (%s)", logical.PartitionText(t))
+		fmt.Fprintf(&b, "\nPARTITION BY (%s)", system.PartitionText(t))
 	}
 	if len(t.SortBy) > 0 {
-		fmt.Fprintf(&b, "\nORDER BY (%s)", logical.SortText(t))
+		fmt.Fprintf(&b, "\nORDER BY (%s)", system.SortText(t))
 	}
 	if t.Codec != schema.CodecZstd {
 		fmt.Fprintf(&b, " /* codec: %s */", t.Codec)

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/system"
 )
 
 // showFixed answers what tools ask a MySQL server about itself when they connect.
@@ -44,7 +45,7 @@ func (s *session) showProcesses() *logical.Values {
 	for _, q := range s.queries.list() {
 		if q.Principal == s.req.Principal.Name {
 			seconds := strconv.Itoa(int(s.now().Sub(q.Started).Seconds()))
-			v.Rows = append(v.Rows, textTable(nil, []string{q.ID.String(), q.Principal, "", logical.Database, "Query", seconds, "executing", q.SQL}).Rows...)
+			v.Rows = append(v.Rows, textTable(nil, []string{q.ID.String(), q.Principal, "", system.Database, "Query", seconds, "executing", q.SQL}).Rows...)
 		}
 	}
 	return v

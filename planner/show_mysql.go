@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -16,13 +17,13 @@ import (
 // showsInformation reports whether SHOW asks about information_schema, and refuses a database that does not exist.
 func (s *session) showsInformation(n *sqlparse.Show) (bool, error) {
 	switch lower(n.Database) {
-	case "", logical.Database:
+	case "", system.Database:
 		return false, nil
 	case "information_schema":
 		return true, nil
 	}
 	return false, s.errorf(n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", n.Database).
-		WithHint("the databases are %s and information_schema", logical.Database)
+		WithHint("the databases are %s and information_schema", system.Database)
 }
 
 // showStatus tells how much the catalog counts in each table. Segments and Deliveries follow MySQL's columns.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -23,7 +25,7 @@ type Reject = struct {
 }
 
 // fillSystem puts the rows into the system tables of a plan.
-func (s *session) fillSystem(b *logical.Binder, n logical.Node) (logical.Node, error) {
+func (s *session) fillSystem(b *bind.Binder, n logical.Node) (logical.Node, error) {
 	var failed error
 	out := logical.Replace(n, func(n logical.Node) logical.Node {
 		v, ok := n.(*logical.Values)
@@ -40,7 +42,7 @@ func (s *session) fillSystem(b *logical.Binder, n logical.Node) (logical.Node, e
 	return out, failed
 }
 
-func (s *session) systemRows(b *logical.Binder, v *logical.Values) error {
+func (s *session) systemRows(b *bind.Binder, v *logical.Values) error {
 	if rows, ok := b.Information(v.Source); ok {
 		v.Rows = rows
 		return nil
@@ -145,7 +147,7 @@ func (s *session) wanted(tables []*schema.Table, hint expr.Expr) ([]rejecting, e
 	if err != nil {
 		return nil, err
 	}
-	heads := &logical.Values{Columns: logical.SystemColumns(logical.SystemRejects)[:logical.DeliveryColumns]}
+	heads := &logical.Values{Columns: system.Columns(system.Rejects)[:system.DeliveryColumns]}
 	for _, r := range all {
 		heads.Rows = append(heads.Rows, r.head)
 	}
@@ -165,7 +167,7 @@ func onDelivery(hint expr.Expr) expr.Expr {
 	var out []expr.Expr
 	if hint != nil {
 		for _, c := range expr.Conjuncts(hint) {
-			if cols := expr.Columns(c); len(cols) > 0 && cols[len(cols)-1] < logical.DeliveryColumns {
+			if cols := expr.Columns(c); len(cols) > 0 && cols[len(cols)-1] < system.DeliveryColumns {
 				out = append(out, c)
 			}
 		}

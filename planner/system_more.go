@@ -3,7 +3,9 @@ package planner
 import (
 	"context"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -82,21 +84,21 @@ func (s *session) metricRows() (rows [][]schema.Value) {
 }
 
 // catalogRows fills the system tables that the catalog and the engine answer; false for the others.
-func (s *session) catalogRows(b *logical.Binder, v *logical.Values) bool {
+func (s *session) catalogRows(b *bind.Binder, v *logical.Values) bool {
 	switch v.Source {
-	case logical.SystemDeliveries:
+	case system.Deliveries:
 		v.Rows = s.deliveryRows(b.Visible())
-	case logical.SystemChanges:
+	case system.Changes:
 		v.Rows = s.changeRows(b.Open())
-	case logical.SystemSegments:
+	case system.Segments:
 		v.Feed, v.Fed = s.segmentFeed(b.Open())
-	case logical.SystemPartitions:
+	case system.Partitions:
 		v.Rows = s.partitionRows(b.Open())
-	case logical.SystemQueries:
+	case system.Queries:
 		v.Rows = s.queryRows()
-	case logical.SystemNodes:
+	case system.Nodes:
 		v.Rows = s.nodeRows()
-	case logical.SystemMetrics:
+	case system.Metrics:
 		v.Rows = s.metricRows()
 	default:
 		return false

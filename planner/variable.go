@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -70,7 +70,7 @@ func (s *session) setting(next *sessions.State, x sqlparse.Setting, v schema.Val
 		return nil
 	}
 	v, err := check(x, v)
-	if err == nil && v != logical.Variables()[x.Name] {
+	if err == nil && v != system.Variables()[x.Name] {
 		next.Settings[x.Name] = v
 	}
 	return err
@@ -98,7 +98,7 @@ func (s *session) wholeNumber(x sqlparse.Setting, v schema.Value) (schema.Value,
 	if v.Null || !v.Type.IsInteger() || v.I < 0 && v.Type.Kind != schema.Uint64 {
 		return v, s.wrongValue(x, v, "use a whole number that is not negative, or DEFAULT")
 	}
-	return schema.IntValue(logical.Variables()[x.Name].Type, v.I), nil
+	return schema.IntValue(system.Variables()[x.Name].Type, v.I), nil
 }
 
 // divisionDigits checks div_precision_increment. MySQL clamps it to 0..30, with a warning.
@@ -119,7 +119,7 @@ func (s *session) divisionDigits(x sqlparse.Setting, v schema.Value) (schema.Val
 
 // ignoredVariable takes what clients set when they connect and what changes nothing.
 func (s *session) ignoredVariable(x sqlparse.Setting, v schema.Value) error {
-	known, ok := logical.Variables()[x.Name]
+	known, ok := system.Variables()[x.Name]
 	text := v.String()
 	switch {
 	case x.Name == "autocommit" && x.Value != nil && text != "1" && !equalFold(text, "on") && !equalFold(text, "true"):
@@ -136,7 +136,7 @@ func (s *session) ignoredVariable(x sqlparse.Setting, v schema.Value) error {
 		return nil
 	}
 	return s.errorf(x.Pos, errs.Meaning, "unknown-variable", 1193, "there is no system variable %q", x.Name).
-		WithHint("a variable of your own begins with @").Suggest(sqlparse.Nearest(x.Name, slices.Collect(maps.Keys(logical.Variables())))...)
+		WithHint("a variable of your own begins with @").Suggest(sqlparse.Nearest(x.Name, slices.Collect(maps.Keys(system.Variables())))...)
 }
 
 // meaningless are session variables of MySQL that tools set and that concern what is not here: its buffers, locks, keys and protocol.

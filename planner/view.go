@@ -3,6 +3,7 @@ package planner
 import (
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
@@ -71,7 +72,7 @@ func (s *session) dropView(n *sqlparse.DropView) (*Result, error) {
 }
 
 // showView answers what is asked about one view.
-func (s *session) showView(n *sqlparse.Show, v logical.Viewable) (*logical.Values, error) {
+func (s *session) showView(n *sqlparse.Show, v bind.Viewable) (*logical.Values, error) {
 	switch n.Kind {
 	case sqlparse.ShowCreateTable, sqlparse.ShowCreateView:
 		return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner"
-	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -15,8 +15,8 @@ import (
 // onlyFor shows everything to "owner", one hospital's rows to "ward", and nothing to anybody else.
 type onlyFor struct{}
 
-func (onlyFor) Access(p logical.Principal, t *schema.Table) (logical.Access, error) {
-	a := logical.Access{Visible: p.Name != "guest"}
+func (onlyFor) Access(p bind.Principal, t *schema.Table) (bind.Access, error) {
+	a := bind.Access{Visible: p.Name != "guest"}
 	if p.Name == "ward" {
 		own, err := expr.NewCall("=", &expr.Column{Name: "hospital_id", Typ: schema.TypeVarchar}, &expr.Literal{Value: schema.TextValue("H0001")})
 		if err != nil {

@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
@@ -46,12 +47,12 @@ type Written struct {
 }
 
 // writable finds a table whose rows a statement may change.
-func (s *session) writable(name string, p sqlparse.Pos) (*schema.Table, logical.Access, error) {
+func (s *session) writable(name string, p sqlparse.Pos) (*schema.Table, bind.Access, error) {
 	if v, ok := s.binder().FindView(name); ok {
-		return nil, logical.Access{}, s.errorf(p, errs.Meaning, "view", 1288, "%q is a view and has no rows of its own", v.Name).WithHint("change the tables that its query reads")
+		return nil, bind.Access{}, s.errorf(p, errs.Meaning, "view", 1288, "%q is a view and has no rows of its own", v.Name).WithHint("change the tables that its query reads")
 	}
 	if s.binder().IsSystem(name) {
-		return nil, logical.Access{}, s.errorf(p, errs.Meaning, "system-table", 1288, "%q is a system table and cannot be changed", name)
+		return nil, bind.Access{}, s.errorf(p, errs.Meaning, "system-table", 1288, "%q is a system table and cannot be changed", name)
 	}
 	t, access, err := s.binder().Find(name, p)
 	if err != nil {
@@ -96,7 +97,7 @@ func (s *session) insert(n *sqlparse.Insert) (*Result, error) {
 }
 
 // deliver runs a plan whose columns are a table's and has its rows written.
-func (s *session) deliver(b *logical.Binder, tree logical.Node, in *Insertion, p sqlparse.Pos) (*Result, error) {
+func (s *session) deliver(b *bind.Binder, tree logical.Node, in *Insertion, p sqlparse.Pos) (*Result, error) {
 	rows, res, err := s.rowsOf(b, tree)
 	if res != nil || err != nil {
 		return res, err
@@ -123,7 +124,7 @@ func (s *session) deliver(b *logical.Binder, tree logical.Node, in *Insertion, p
 }
 
 // rowsOf starts a plan; with a dry run it gives the answer to that.
-func (s *session) rowsOf(b *logical.Binder, tree logical.Node) (rows, *Result, error) {
+func (s *session) rowsOf(b *bind.Binder, tree logical.Node) (rows, *Result, error) {
 	if err := s.strictError(); err != nil {
 		return nil, nil, err
 	}

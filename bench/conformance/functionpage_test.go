@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/bench/conformance"
-	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/bind/function"
 )
 
 // examples is the table that the examples of aggregates and window functions are over.
@@ -20,7 +20,7 @@ var examples = conformance.Table{
 
 const (
 	pagePath     = "../../docs/functions.md"
-	examplesPath = "../../planner/logical/examples.txt"
+	examplesPath = "../../planner/bind/function/examples.txt"
 )
 
 // TestFunctionPage runs the example of every function and compares the reference page with the table of functions. With -fill it
@@ -34,7 +34,7 @@ func TestFunctionPage(t *testing.T) {
 	if err := a.Create(t.Context(), examples); err != nil {
 		t.Fatal(err)
 	}
-	functions := logical.Functions()
+	functions := function.All()
 	var lines strings.Builder
 	for i, f := range functions {
 		if f.Example == "" {
@@ -63,7 +63,7 @@ func TestFunctionPage(t *testing.T) {
 }
 
 // exampleAnswer is the value of an example, or the values of a window function for all rows.
-func exampleAnswer(t *testing.T, e conformance.Engine, f logical.Function) string {
+func exampleAnswer(t *testing.T, e conformance.Engine, f function.Info) string {
 	t.Helper()
 	sql := "SELECT " + f.Example
 	if strings.HasPrefix(f.Example, "SELECT") {
@@ -83,7 +83,7 @@ func exampleAnswer(t *testing.T, e conformance.Engine, f logical.Function) strin
 }
 
 // functionPage writes the reference in Markdown, a table for each kind.
-func functionPage(functions []logical.Function) string {
+func functionPage(functions []function.Info) string {
 	var b strings.Builder
 	b.WriteString(`# Functions and operators
 
@@ -117,7 +117,7 @@ The examples of aggregates and window functions are over these rows, a window fu
 	return b.String()
 }
 
-func otherNames(f logical.Function) string {
+func otherNames(f function.Info) string {
 	if len(f.Aliases) == 0 {
 		return ""
 	}

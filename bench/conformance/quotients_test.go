@@ -11,7 +11,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
-	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/bind/function"
 )
 
 // formula is an expression with its exact value in each row; nil is NULL.
@@ -183,7 +183,7 @@ func TestEveryFunctionTakesQuotients(t *testing.T) {
 	if err := a.Create(t.Context(), table); err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range logical.Functions() {
+	for _, f := range function.All() {
 		for _, shape := range []string{"(@)", "(@, @)", "(@, 1) * 3", "(DISTINCT @) * 3", "(@) OVER (ORDER BY @) * 3"} {
 			sql := "SELECT " + f.Name + shape + " FROM q ORDER BY 1"
 			want, err := a.Query(t.Context(), strings.ReplaceAll(sql, "@", "v"))

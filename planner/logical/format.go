@@ -29,17 +29,17 @@ func describe(n Node) string {
 	case *Filter:
 		return "Filter " + expr.Format(n.Cond)
 	case *Project:
-		return "Project " + formatAll(n.Exprs)
+		return "Project " + FormatAll(n.Exprs)
 	case *Aggregate:
 		var calls []string
 		for _, c := range n.Calls {
-			calls = append(calls, formatCall(c.Spec, c.Args))
+			calls = append(calls, FormatCall(c.Spec, c.Args))
 		}
 		sets := ""
 		for i, set := range n.Sets {
 			sets += map[bool]string{true: "sets ", false: ", "}[i == 0] + fmt.Sprint(set)
 		}
-		return strings.TrimRight("Aggregate by ["+formatAll(n.Keys)+"] "+sets+strings.Join(calls, ", "), " ")
+		return strings.TrimRight("Aggregate by ["+FormatAll(n.Keys)+"] "+sets+strings.Join(calls, ", "), " ")
 	case *Sort:
 		return "Sort " + formatKeys(n) + formatLimit(n.Count, n.Offset)
 	case *Limit:
@@ -81,7 +81,7 @@ func describeScan(n *Scan) string {
 	return s
 }
 
-func formatAll(list []expr.Expr) string {
+func FormatAll(list []expr.Expr) string {
 	out := make([]string, len(list))
 	for i, e := range list {
 		out[i] = expr.Format(e)

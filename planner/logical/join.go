@@ -40,11 +40,11 @@ func (n *Join) Fields() []batch.Field {
 	if !n.Kind.Pairs() {
 		return n.Left.Fields()
 	}
-	return n.both()
+	return n.Both()
 }
 
-// both are the columns that On may read.
-func (n *Join) both() []batch.Field {
+// Both are the columns that On may read.
+func (n *Join) Both() []batch.Field {
 	return appendFields(appendFields(nil, n.Left), n.Right)
 }
 
@@ -74,8 +74,8 @@ func columnCount(n Node) int {
 	return len(n.Fields())
 }
 
-// shift moves the columns of an expression by a distance.
-func shift(e expr.Expr, by int) expr.Expr {
+// Shift moves the columns of an expression by a distance.
+func Shift(e expr.Expr, by int) expr.Expr {
 	return expr.Remap(e, func(i int) int { return i + by })
 }
 
@@ -128,14 +128,14 @@ func pushJoin(n *Join, cond expr.Expr, env *expr.Env) Node {
 			toLeft = append(toLeft, implied(c, func(k int) bool { return k < left }))
 		}
 		if e := implied(c, func(k int) bool { return k >= left }); e != nil && ofRight {
-			toRight = append(toRight, shift(e, -left))
+			toRight = append(toRight, Shift(e, -left))
 		}
 	}
 	if n.On != nil {
 		for _, c := range expr.Conjuncts(n.On) {
 			switch s := Sides(c, left); {
 			case s == RightSide && kind != NotInJoin:
-				toRight = append(toRight, shift(c, -left))
+				toRight = append(toRight, Shift(c, -left))
 			case s != LeftSide|RightSide && (kind == InnerJoin || kind == SemiJoin):
 				toLeft = append(toLeft, c)
 			default:
@@ -153,7 +153,7 @@ func pushJoin(n *Join, cond expr.Expr, env *expr.Env) Node {
 				above = append(above, c)
 				says(c, true, false)
 			case s == RightSide:
-				toRight = append(toRight, shift(c, -left))
+				toRight = append(toRight, Shift(c, -left))
 			default:
 				on = append(on, c)
 				says(c, true, true)
@@ -180,7 +180,7 @@ func refusesNulls(c expr.Expr, left int, n *Join, env *expr.Env) bool {
 	if Sides(c, left)&RightSide == 0 {
 		return false
 	}
-	fields := n.both()
+	fields := n.Both()
 	padded := expr.Rewrite(c, func(x expr.Expr) expr.Expr {
 		if col, ok := x.(*expr.Column); ok && col.Index >= left {
 			return &expr.Literal{Value: schema.NullValue(fields[col.Index].Type)}

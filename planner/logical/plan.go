@@ -63,8 +63,8 @@ type Aggregate struct {
 // SetColumn names the column that tells the grouping sets apart.
 const SetColumn = "grouping set"
 
-// first is the column of the first call.
-func (n *Aggregate) first() int {
+// First is the column of the first call.
+func (n *Aggregate) First() int {
 	if n.Sets != nil {
 		return len(n.Keys) + 1
 	}

@@ -39,8 +39,8 @@ func Optimize(n Node, env *expr.Env, rules []Rule) Node {
 	return n
 }
 
-// rebuild returns n over other inputs.
-func rebuild(n Node, f func(Node) Node) Node {
+// Rebuild returns n over other inputs.
+func Rebuild(n Node, f func(Node) Node) Node {
 	switch n := n.(type) {
 	case *Filter:
 		return &Filter{f(n.Input), n.Cond}
@@ -51,7 +51,7 @@ func rebuild(n Node, f func(Node) Node) Node {
 	case *Sort:
 		return &Sort{f(n.Input), n.Keys, n.Count, n.Offset, n.Ties}
 	case *Window:
-		return n.over(f(n.Input))
+		return n.Over(f(n.Input))
 	case *Limit:
 		return &Limit{f(n.Input), n.Count, n.Offset}
 	case *Distinct:
@@ -71,7 +71,7 @@ func Replace(n Node, f func(Node) Node) Node { return bottomUp(n, f) }
 
 // bottomUp applies f to every node, inputs first.
 func bottomUp(n Node, f func(Node) Node) Node {
-	return f(rebuild(n, func(in Node) Node { return bottomUp(in, f) }))
+	return f(Rebuild(n, func(in Node) Node { return bottomUp(in, f) }))
 }
 
 // substitute puts expressions in the place of the columns they compute.
@@ -95,7 +95,7 @@ func And(list ...expr.Expr) expr.Expr {
 			continue
 		}
 		for _, c := range expr.Conjuncts(e) {
-			if len(out) > fewConjuncts || !holds(out, c) {
+			if len(out) > fewConjuncts || !Holds(out, c) {
 				out = append(out, c)
 			}
 		}

@@ -11,7 +11,7 @@ func ruleDistinct(n Node, _ *expr.Env) Node {
 		if !ok {
 			return n
 		}
-		p := identity(d.Input)
+		p := Identity(d.Input)
 		return &Aggregate{Input: d.Input, Keys: p.Exprs, Names: p.Names}
 	})
 }

@@ -60,7 +60,7 @@ func withoutEmpty(n *Union) Node {
 		return n
 	}
 	// The first branch names the columns.
-	p := identity(out.Branches[0])
+	p := Identity(out.Branches[0])
 	for i, f := range n.Fields() {
 		p.Names[i] = f.Name
 	}
@@ -79,7 +79,7 @@ func emptyJoin(n *Join) Node {
 	case !right:
 		return n
 	case n.Kind == LeftJoin:
-		p := identity(n.Left)
+		p := Identity(n.Left)
 		for _, f := range n.Right.Fields() {
 			p.Exprs, p.Names = append(p.Exprs, &expr.Literal{Value: schema.NullValue(f.Type)}), append(p.Names, f.Name)
 		}

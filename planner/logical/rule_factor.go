@@ -34,14 +34,14 @@ func factored(cond expr.Expr) expr.Expr {
 func factor(or *expr.Logic) expr.Expr {
 	first := expr.Conjuncts(or.Operands[0])
 	common := slices.DeleteFunc(slices.Clone(first), func(c expr.Expr) bool {
-		return slices.ContainsFunc(or.Operands[1:], func(o expr.Expr) bool { return !holds(expr.Conjuncts(o), c) })
+		return slices.ContainsFunc(or.Operands[1:], func(o expr.Expr) bool { return !Holds(expr.Conjuncts(o), c) })
 	})
 	if len(common) == 0 {
 		return or
 	}
 	rest := make([]expr.Expr, len(or.Operands))
 	for i, o := range or.Operands {
-		rest[i] = And(slices.DeleteFunc(slices.Clone(expr.Conjuncts(o)), func(c expr.Expr) bool { return holds(common, c) })...)
+		rest[i] = And(slices.DeleteFunc(slices.Clone(expr.Conjuncts(o)), func(c expr.Expr) bool { return Holds(common, c) })...)
 		if rest[i] == nil {
 			return And(common...) // one branch asks for nothing else
 		}
@@ -49,8 +49,8 @@ func factor(or *expr.Logic) expr.Expr {
 	return And(append(common, &expr.Logic{Op: expr.Or, Operands: rest})...)
 }
 
-// holds reports whether a condition is in a list.
-func holds(list []expr.Expr, c expr.Expr) bool {
+// Holds reports whether a condition is in a list.
+func Holds(list []expr.Expr, c expr.Expr) bool {
 	return slices.ContainsFunc(list, func(o expr.Expr) bool { return expr.Equal(o, c) })
 }
 

@@ -30,7 +30,7 @@ func ruleKeys(n Node, env *expr.Env) Node {
 // withoutFixed groups by the keys that vary and puts the others back as constants; nil when none can go.
 func withoutFixed(a *Aggregate) Node {
 	slim := &Aggregate{Input: a.Input, Calls: a.Calls}
-	p := identity(a)
+	p := Identity(a)
 	for i, k := range a.Keys {
 		l, ok := constantOf(k, a.Input)
 		if ok && (len(slim.Keys) > 0 || i+1 < len(a.Keys)) {

@@ -76,7 +76,7 @@ func limitScan(s *Scan, filters []expr.Expr, count, offset int64) Node {
 	for i := len(filters) - 1; i >= 0; i-- {
 		n = &Filter{n, filters[i]}
 	}
-	p := identity(&Sort{Input: n, Keys: []SortKey{{Column: pos}}, Count: count, Offset: offset})
+	p := Identity(&Sort{Input: n, Keys: []SortKey{{Column: pos}}, Count: count, Offset: offset})
 	p.Exprs, p.Names = p.Exprs[:pos], p.Names[:pos]
 	return p
 }

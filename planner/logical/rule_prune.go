@@ -102,7 +102,7 @@ func prune(n Node, w need) (Node, moved) {
 	case *Window:
 		return pruneWindow(n, w)
 	case *Shared:
-		return pruneProject(identity(n), w)
+		return pruneProject(Identity(n), w)
 	}
 	return n, keep(all(len(w)))
 }
@@ -128,14 +128,14 @@ func pruneProject(n *Project, w need) (Node, moved) {
 // pruneAggregate keeps every key, since keys make the groups, and drops aggregates that are not read.
 func pruneAggregate(n *Aggregate, w need) (Node, moved) {
 	w = slices.Clone(w)
-	for i := range n.first() {
+	for i := range n.First() {
 		w[i] = true
 	}
 	in := make(need, len(n.Input.Fields()))
 	in.add(n.Keys...)
 	var calls []Call
 	for i, c := range n.Calls {
-		if w[n.first()+i] {
+		if w[n.First()+i] {
 			in.add(c.Args...)
 			calls = append(calls, c)
 		}

@@ -133,10 +133,10 @@ func (s *sharing) mark(n Node) Node {
 	group := s.of[n]
 	c := s.classes[group]
 	if !c.shared {
-		return rebuild(n, s.mark)
+		return Rebuild(n, s.mark)
 	}
 	if c.out == nil {
-		c.out = &Shared{Input: rebuild(c.node, s.mark), Group: group}
+		c.out = &Shared{Input: Rebuild(c.node, s.mark), Group: group}
 	}
 	return c.out
 }
@@ -158,7 +158,7 @@ func sameStep(a, b Node) bool {
 		return ok && slices.EqualFunc(a.Exprs, b.Exprs, expr.Equal)
 	case *Aggregate:
 		b, ok := b.(*Aggregate)
-		return ok && slices.EqualFunc(a.Keys, b.Keys, expr.Equal) && slices.EqualFunc(a.Calls, b.Calls, sameCall) && sameSets(a.Sets, b.Sets)
+		return ok && slices.EqualFunc(a.Keys, b.Keys, expr.Equal) && slices.EqualFunc(a.Calls, b.Calls, SameCall) && sameSets(a.Sets, b.Sets)
 	case *Sort:
 		b, ok := b.(*Sort)
 		return ok && slices.Equal(a.Keys, b.Keys) && a.Count == b.Count && a.Offset == b.Offset && a.Ties == b.Ties
@@ -213,5 +213,5 @@ func sameSets(a, b [][]int) bool {
 
 func sameWindow(a, b *Window) bool {
 	return slices.Equal(a.Partition, b.Partition) && slices.Equal(a.Order, b.Order) && slices.Equal(a.Ties, b.Ties) && slices.Equal(a.Others, b.Others) &&
-		a.First == b.First && slices.EqualFunc(a.Calls, b.Calls, sameWindowCall)
+		a.First == b.First && slices.EqualFunc(a.Calls, b.Calls, SameWindowCall)
 }

@@ -56,7 +56,7 @@ func passed(from Node, a *expr.Column, to Node, b *expr.Column, env *expr.Env) N
 			}
 			return x
 		})
-		if expr.Certain(c) && !holds(have, c) {
+		if expr.Certain(c) && !Holds(have, c) {
 			fresh = append(fresh, c)
 		}
 	}

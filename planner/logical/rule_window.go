@@ -25,7 +25,7 @@ func pushWindow(n *Window, cond expr.Expr, env *expr.Env) Node {
 			first = f
 		}
 	}
-	out := n.over(n.Input)
+	out := n.Over(n.Input)
 	out.First = first
 	if len(below) > 0 {
 		out.Input = push(n.Input, And(below...), env)
@@ -109,7 +109,7 @@ func topWindow(n Node, s *Sort) Node {
 			if below := topWindow(n.Input, in); below != nil {
 				in.Input = below
 			}
-			return n.over(in)
+			return n.Over(in)
 		}
 	}
 	return nil

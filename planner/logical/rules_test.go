@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/datadriven"
+
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/cockroachdb/datadriven"
 )
 
 // tables is a catalog of one table.
@@ -41,19 +43,19 @@ func people() tables {
 // ward lets a nurse see her ward alone, names masked, and nothing of the table of secrets.
 type ward struct{}
 
-func (ward) Access(p logical.Principal, t *schema.Table) (logical.Access, error) {
+func (ward) Access(p bind.Principal, t *schema.Table) (bind.Access, error) {
 	if p.Name != "nurse" {
-		return logical.Access{Visible: true}, nil
+		return bind.Access{Visible: true}, nil
 	}
 	if t.Name == "secrets" {
-		return logical.Access{}, nil
+		return bind.Access{}, nil
 	}
 	own, err := expr.NewCall("=", &expr.Column{Index: 3, Name: "ward", Typ: schema.TypeVarchar}, &expr.Literal{Value: schema.TextValue("W1")})
 	if err != nil {
-		return logical.Access{}, err
+		return bind.Access{}, err
 	}
 	hidden, err := expr.NewCall("left", &expr.Column{Index: 1, Name: "name", Typ: schema.TypeVarchar}, &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)})
-	return logical.Access{Visible: true, RowFilter: own, Masks: map[uint32]expr.Expr{2: hidden}, MaxBytes: 1 << 20}, err
+	return bind.Access{Visible: true, RowFilter: own, Masks: map[uint32]expr.Expr{2: hidden}, MaxBytes: 1 << 20}, err
 }
 
 // TestRules runs the scripts in testdata. The command is "bind" for the bound tree, "all" for every rule, or one rule's name
@@ -65,7 +67,7 @@ func TestRules(t *testing.T) {
 			if err != nil {
 				return err.Error() + "\n"
 			}
-			b := &logical.Binder{Text: d.Input, Tables: people(), Policy: ward{}, Env: &expr.Env{}}
+			b := &bind.Binder{Text: d.Input, Tables: people(), Policy: ward{}, Env: &expr.Env{}}
 			if d.HasArg("nurse") {
 				b.Principal.Name = "nurse"
 			}

@@ -94,7 +94,7 @@ func (parts sharedParts) put(n Node) Node {
 			return parts.read(p, parts[s.Group], s.Group)
 		}
 	}
-	return rebuild(n, parts.put)
+	return Rebuild(n, parts.put)
 }
 
 func (parts sharedParts) read(p *Project, part *sharedPart, group int) Node {

@@ -26,7 +26,7 @@ func (n *Union) each(f func(Node) Node) *Union {
 func pruneUnion(n *Union, w need) (Node, moved) {
 	return n.each(func(b Node) Node {
 		in, m := prune(b, w)
-		all, fields := identity(in), b.Fields()
+		all, fields := Identity(in), b.Fields()
 		out := &Project{Input: in}
 		for i, k := range w {
 			if k {

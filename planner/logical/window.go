@@ -40,8 +40,8 @@ func (n *Window) Fields() []batch.Field {
 	return out
 }
 
-// over returns the same functions over another input of the same columns.
-func (n *Window) over(in Node) *Window {
+// Over returns the same functions over another input of the same columns.
+func (n *Window) Over(in Node) *Window {
 	out := *n
 	out.Input = in
 	return &out

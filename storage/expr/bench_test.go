@@ -10,10 +10,11 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// benchColumns: 0 value DECIMAL(10,2), 1 code VARCHAR as a dictionary, 2 the same flat, 3 time TIMESTAMP, 4 count BIGINT,
-// 5 ratio DOUBLE, 6 wide DECIMAL(18,2).
+// benchColumns: 0 value DECIMAL(10,2), 1 code VARCHAR as a dictionary, 2 the same flat, 3 time TIMESTAMP, 4 count
+// BIGINT, 5 ratio DOUBLE, 6 wide DECIMAL(18,2).
 var benchColumns = []schema.Type{
-	schema.DecimalType(10, 2), schema.TypeVarchar, schema.TypeVarchar, schema.TypeTimestamp, schema.TypeInt64, schema.TypeDouble, schema.DecimalType(18, 2),
+	schema.DecimalType(10, 2), schema.TypeVarchar, schema.TypeVarchar, schema.TypeTimestamp, schema.TypeInt64,
+	schema.TypeDouble, schema.DecimalType(18, 2),
 }
 
 func benchBatch() *batch.Batch {
@@ -23,6 +24,7 @@ func benchBatch() *batch.Batch {
 	for i := range 500 {
 		dict.Text(fmt.Sprintf("LOINC-%04d-%d", i, i%10))
 	}
+
 	d := &batch.Dictionary{Values: dict.Finish()}
 	codes := make([]int32, b.Len)
 	cols := make([]*batch.Vector, len(benchColumns))
@@ -30,6 +32,7 @@ func benchBatch() *batch.Batch {
 		if t.Class() == schema.ClassBytes {
 			continue
 		}
+
 		nb := batch.NewBuilder(t, b.Len)
 		for i := range b.Len {
 			switch {
@@ -43,9 +46,11 @@ func benchBatch() *batch.Batch {
 		}
 		cols[c] = nb.Finish()
 	}
+
 	for i := range codes {
 		codes[i] = int32(r.IntN(500))
 	}
+
 	cols[1] = &batch.Vector{Type: schema.TypeVarchar, Enc: batch.Dict, Len: b.Len, Codes: codes, Dict: d}
 	cols[2] = cols[1].Flatten()
 	b.Cols = cols
@@ -65,14 +70,18 @@ func BenchmarkProgram(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	and, err := expr.NewLogic(expr.And, must(b, ">", col(0), dec(20005, 5, 3)), must(b, "=", col(1), str("LOINC-0001-1")))
+
+	and, err := expr.NewLogic(expr.And, must(b, ">", col(0), dec(20005, 5, 3)),
+		must(b, "=", col(1), str("LOINC-0001-1")))
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	label, err := expr.NewCase([]expr.Expr{must(b, ">", col(0), dec(50, 2, 0))}, []expr.Expr{str("high")}, str("low"))
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		name  string
 		e     expr.Expr
@@ -106,6 +115,7 @@ func BenchmarkProgram(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			b.SetBytes(int64(in.Len * c.bytes))
 			b.ReportAllocs()
 			for b.Loop() {

@@ -65,7 +65,8 @@ func TestBindErrors(t *testing.T) {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}
-	if _, err := expr.Compile(must(t, "regexp", column(schema.TypeVarchar), str("(")), nil); errs.KindOf(err) != errs.Meaning {
+	if _, err := expr.Compile(must(t, "regexp", column(schema.TypeVarchar), str("(")),
+		nil); errs.KindOf(err) != errs.Meaning {
 		t.Errorf("regexp: %v", err)
 	}
 }
@@ -76,6 +77,7 @@ func TestZone(t *testing.T) {
 	if err != nil {
 		t.Skip("no time zone database")
 	}
+
 	at := time.Date(2025, 3, 30, 1, 30, 0, 0, time.UTC).UnixMicro() // 03:30 after the clock went forward
 	env := &expr.Env{Zone: berlin}
 	b := &batch.Batch{Len: 1, Cols: []*batch.Vector{batch.NewConst(schema.IntValue(schema.TypeTimestamp, at), 1)}}
@@ -109,7 +111,8 @@ func TestZone(t *testing.T) {
 // TestFunctionsAreDescribed demands a signature and a sentence of every function.
 func TestFunctionsAreDescribed(t *testing.T) {
 	for _, f := range expr.Functions() {
-		if f.Name != strings.ToLower(f.Name) || len(f.Signatures) == 0 || !strings.HasSuffix(f.Doc, ".") || f.NullRule == "" || f.Volatility == "" || f.Family == "" {
+		if f.Name != strings.ToLower(f.Name) || len(f.Signatures) == 0 || !strings.HasSuffix(f.Doc, ".") ||
+			f.NullRule == "" || f.Volatility == "" || f.Family == "" {
 			t.Errorf("%+v", f)
 		}
 	}

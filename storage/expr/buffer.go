@@ -6,7 +6,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// buffer owns the memory of one node's flat results and lends it to one evaluation at a time.
+// buffer holds a node's flat result vector, reused by every evaluation.
 type buffer struct {
 	vec   batch.Vector
 	i     []int64
@@ -17,19 +17,18 @@ type buffer struct {
 	valid []byte
 }
 
-// reset returns a flat vector of n rows without NULLs; payloads hold what the last use left. Text starts empty: its offsets
-// are the caller's.
+// reset returns a flat vector of n non-NULL rows with stale payloads. For text, the caller appends the offsets.
 func (b *buffer) reset(t schema.Type, n int) *batch.Vector {
 	b.vec = batch.Vector{Type: t, Len: n}
 	switch t.Class() {
 	case schema.ClassInt64:
-		b.i = sized(b.i, n)
+		b.i = resize(b.i, n)
 		b.vec.I = b.i
 	case schema.ClassInt128:
-		b.w = sized(b.w, n)
+		b.w = resize(b.w, n)
 		b.vec.W = b.w
 	case schema.ClassFloat64:
-		b.f = sized(b.f, n)
+		b.f = resize(b.f, n)
 		b.vec.F = b.f
 	case schema.ClassBytes:
 		b.vec.Off, b.vec.Data = b.off[:0], b.data[:0]
@@ -37,15 +36,15 @@ func (b *buffer) reset(t schema.Type, n int) *batch.Vector {
 	return &b.vec
 }
 
-func sized[T any](s []T, n int) []T {
+func resize[T any](s []T, n int) []T {
 	if cap(s) < n {
 		s = make([]T, max(n, min(2*cap(s), batch.MaxRows)))
 	}
 	return s[:n]
 }
 
-// keep remembers text memory that grew.
-func (b *buffer) keep(v *batch.Vector) { b.off, b.data = v.Off, v.Data }
+// retainText saves the grown text buffers of v for reuse.
+func (b *buffer) retainText(v *batch.Vector) { b.off, b.data = v.Off, v.Data }
 
 // setNull marks a row of the vector that reset returned.
 func (b *buffer) setNull(v *batch.Vector, i int) {
@@ -55,9 +54,9 @@ func (b *buffer) setNull(v *batch.Vector, i int) {
 	v.Valid[i] = 0
 }
 
-// allValid returns the buffer's validity with every row a value.
+// allValid returns a validity slice with no NULLs.
 func (b *buffer) allValid(n int) []byte {
-	b.valid = sized(b.valid, n)
+	b.valid = resize(b.valid, n)
 	for i := range b.valid {
 		b.valid[i] = 1
 	}

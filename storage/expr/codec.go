@@ -1,21 +1,22 @@
 package expr
 
 import (
-	"encoding/binary"
-	"math"
+	"slices"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
-// The wire form: a version byte, then the nodes in prefix order, each a tag and its fields. Counts, lengths and ordinals are
-// unsigned varints; types are three bytes; see testdata/wire.golden.
+// The wire format is a version byte followed by the nodes in prefix order, each a tag and its fields. Counts, lengths
+// and ordinals are unsigned varints, and a type is three bytes. testdata/wire.golden pins it.
 const (
-	wireVersion  = 1
-	maxWireBytes = 16 << 20
+	wireVersion    = 1
+	maxWireBytes   = 16 << 20
+	maxColumnIndex = 1 << 20
 )
 
-// The tags, fixed on the wire.
+// Node tags. They are part of the wire format: append only.
 const (
 	tagColumn byte = iota + 1
 	tagLiteral
@@ -26,190 +27,212 @@ const (
 	tagCast
 )
 
-// Append appends the wire form of e.
-func Append(dst []byte, e Expr) []byte { return appendExpr(append(dst, wireVersion), e) }
-
-func appendExpr(dst []byte, e Expr) []byte {
-	switch x := e.(type) {
-	case *Column:
-		dst = appendType(append(dst, tagColumn), x.Typ)
-		return appendText(binary.AppendUvarint(dst, uint64(x.Index)), x.Name)
-	case *Literal:
-		return appendValue(appendType(append(dst, tagLiteral), x.Value.Type), x.Value)
-	case *Call:
-		dst = appendText(appendType(append(dst, tagCall), x.Typ), x.Name)
-		return appendAll(dst, x.Operands)
-	case *Logic:
-		return appendAll(append(dst, tagLogic, byte(x.Op)), x.Operands)
-	case *Case:
-		dst = append(appendType(append(dst, tagCase), x.Typ), byte(boolInt(x.Else != nil)))
-		return appendAll(dst, x.Args())
-	case *In:
-		return appendIn(dst, x)
-	case *Cast:
-		dst = append(appendType(append(dst, tagCast), x.To), byte(boolInt(x.Try)+boolInt(x.Warn)))
-		return appendExpr(dst, x.Operand)
-	}
-	panic("BUG: expr: unknown node")
+// Append appends the wire format of e.
+func Append(dst []byte, e Expr) []byte {
+	w := wire.NewWriter(append(dst, wireVersion))
+	wireExpr(w, &e, 0)
+	return w.Output()
 }
 
-func appendIn(dst []byte, x *In) []byte {
-	dst = append(dst, tagIn, byte(boolInt(x.HasNull)|boolInt(x.Negate)<<1))
-	dst = appendExpr(dst, x.Operand)
-	dst = binary.AppendUvarint(dst, uint64(len(x.List)))
-	for _, v := range x.List {
-		dst = appendValue(dst, v)
-	}
-	return dst
-}
-
-func appendAll(dst []byte, list []Expr) []byte {
-	dst = binary.AppendUvarint(dst, uint64(len(list)))
-	for _, e := range list {
-		dst = appendExpr(dst, e)
-	}
-	return dst
-}
-
-func appendType(dst []byte, t schema.Type) []byte {
-	return append(dst, byte(t.Kind), t.Precision, t.Scale)
-}
-
-func appendText(dst []byte, s string) []byte {
-	return append(binary.AppendUvarint(dst, uint64(len(s))), s...)
-}
-
-// appendValue writes a null byte and the payload; the type is known from before.
-func appendValue(dst []byte, v schema.Value) []byte {
-	if v.Null {
-		return append(dst, 1)
-	}
-	dst = append(dst, 0)
-	switch v.Type.Class() {
-	case schema.ClassInt64:
-		return binary.AppendVarint(dst, v.I)
-	case schema.ClassInt128:
-		return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(dst, v.W.Lo), uint64(v.W.Hi))
-	case schema.ClassFloat64:
-		return binary.LittleEndian.AppendUint64(dst, math.Float64bits(v.F))
-	}
-	return appendText(dst, v.S)
-}
-
-// AppendValue appends a value with its type.
-func AppendValue(dst []byte, v schema.Value) []byte { return appendValue(appendType(dst, v.Type), v) }
-
-// DecodeValue reads what AppendValue wrote and returns the bytes after it. It checks the type, and not whether the type has such a value.
-func DecodeValue(b []byte) (schema.Value, []byte, error) {
-	d := decoder{b: b}
-	v := d.value(d.typ())
-	return v, d.b, d.err
-}
-
-// Decode reads what Append wrote and returns the bytes after it. It checks types and arities, so that what it returns can be
-// compiled; nesting beyond MaxDepth is refused. Errors are errs.Invalid.
+// Decode reads an expression written by Append and returns the remaining bytes. It checks types, arities and MaxDepth,
+// so the result is safe to compile. Errors are errs.Invalid.
 func Decode(b []byte) (Expr, []byte, error) {
 	if len(b) == 0 || b[0] != wireVersion {
 		return nil, nil, errs.New(errs.Invalid, "bad-expression", "the encoded expression has an unknown version")
 	}
-	if len(b) > maxWireBytes {
-		b = b[:maxWireBytes:maxWireBytes]
+	var e Expr
+	w := wire.NewReader(b[1:min(len(b), maxWireBytes)])
+	wireExpr(w, &e, 0)
+	if err := decodeError(w); err != nil {
+		return nil, nil, err
 	}
-	d := decoder{b: b[1:]}
-	e := d.expr(0)
-	if d.err != nil {
-		return nil, nil, d.err
-	}
-	return e, d.b, nil
+	return e, w.Rest(), nil
 }
 
-// decoder reads prefix order; after the first error it yields zero values.
-type decoder struct {
-	b   []byte
-	err error
+// AppendValue appends a value with its type.
+func AppendValue(dst []byte, v schema.Value) []byte {
+	w := wire.NewWriter(dst)
+	wireValue(w, &v)
+	return w.Output()
 }
 
-func (d *decoder) fail(why string) {
-	if d.err == nil {
-		d.err = errs.New(errs.Invalid, "bad-expression", "the encoded expression %s", why)
+// DecodeValue reads a value written by AppendValue and returns the remaining bytes. It validates the type but not the
+// value's range.
+func DecodeValue(b []byte) (schema.Value, []byte, error) {
+	var v schema.Value
+	w := wire.NewReader(b)
+	wireValue(w, &v)
+	return v, w.Rest(), decodeError(w)
+}
+
+func decodeError(w *wire.Codec) error {
+	if w.Err() == nil {
+		return nil
 	}
-	d.b = nil
+	return errs.New(errs.Invalid, "bad-expression", "the encoded expression is invalid: %v", w.Err())
 }
 
-func (d *decoder) byte() byte {
-	if len(d.b) == 0 {
-		d.fail("is cut short")
+func tagOf(e Expr) byte {
+	switch e.(type) {
+	case *Column:
+		return tagColumn
+	case *Literal:
+		return tagLiteral
+	case *Call:
+		return tagCall
+	case *Logic:
+		return tagLogic
+	case *Case:
+		return tagCase
+	case *In:
+		return tagIn
+	case *Cast:
+		return tagCast
+	case nil: // about to be read
 		return 0
 	}
-	c := d.b[0]
-	d.b = d.b[1:]
-	return c
+	panic("BUG: expr: unknown node")
 }
 
-func (d *decoder) uint() uint64 {
-	v, n := binary.Uvarint(d.b)
-	if n <= 0 {
-		d.fail("is cut short")
-		return 0
+// nodeAt returns the node in *e, which a reader allocates first.
+func nodeAt[T any](w *wire.Codec, e *Expr) *T {
+	if w.Reading() {
+		*e = any(new(T)).(Expr)
 	}
-	d.b = d.b[n:]
-	return v
+	return any(*e).(*T)
 }
 
-// count reads a length that the remaining bytes must be able to hold.
-func (d *decoder) count() int {
-	v := d.uint()
-	if v > uint64(len(d.b)) {
-		d.fail("states a length beyond its end")
-		return 0
+func wireExpr(w *wire.Codec, e *Expr, depth int) {
+	if w.Reading() && depth >= MaxDepth {
+		w.Failf("nested too deep")
 	}
-	return int(v)
+
+	tag := tagOf(*e)
+	wire.Byte(w, &tag)
+	switch tag {
+	case tagColumn:
+		nodeAt[Column](w, e).wire(w)
+	case tagLiteral:
+		wireValue(w, &nodeAt[Literal](w, e).Value)
+	case tagCall:
+		nodeAt[Call](w, e).wire(w, depth)
+	case tagLogic:
+		nodeAt[Logic](w, e).wire(w, depth)
+	case tagCase:
+		nodeAt[Case](w, e).wire(w, depth)
+	case tagIn:
+		nodeAt[In](w, e).wire(w, depth)
+	case tagCast:
+		nodeAt[Cast](w, e).wire(w, depth)
+	default:
+		w.Failf("unknown node")
+	}
+
+	if w.Reading() && w.Err() == nil {
+		w.Fail(validate(*e))
+	}
 }
 
-func (d *decoder) take(n int) []byte {
-	if n > len(d.b) {
-		d.fail("is cut short")
-		return make([]byte, n)
-	}
-	p := d.b[:n]
-	d.b = d.b[n:]
-	return p
+func wireOperands(w *wire.Codec, list *[]Expr, depth int) {
+	wire.List(w, list, 1, wire.NoLimit, func(e *Expr) { wireExpr(w, e, depth+1) })
 }
 
-func (d *decoder) text() string { return string(d.take(d.count())) }
-
-func (d *decoder) flag() bool { return d.byte() != 0 }
-
-func (d *decoder) typ() schema.Type {
-	t := schema.Type{Kind: schema.Kind(d.byte()), Precision: d.byte(), Scale: d.byte()}
-	decimalOK := t.Precision >= 1 && t.Precision <= 38 && t.Scale <= t.Precision
-	if t.Kind > schema.MonthInterval || t.Kind == schema.Decimal != decimalOK || t.Kind != schema.Decimal && (t.Precision != 0 || t.Scale != 0) {
-		d.fail("has an unknown type")
-		return schema.TypeNull
-	}
-	return t
+func (c *Column) wire(w *wire.Codec) {
+	wireType(w, &c.Typ)
+	wire.Bounded(w, &c.Index, maxColumnIndex)
+	w.String(&c.Name)
 }
 
-func (d *decoder) value(t schema.Type) schema.Value {
-	v := schema.Value{Type: t}
-	if d.flag() {
-		return schema.NullValue(t)
+func (c *Call) wire(w *wire.Codec, depth int) {
+	wireType(w, &c.Typ)
+	w.String(&c.Name)
+	wireOperands(w, &c.Operands, depth)
+}
+
+func (l *Logic) wire(w *wire.Codec, depth int) {
+	wire.Enum(w, &l.Op, Not, "connective")
+	wireOperands(w, &l.Operands, depth)
+}
+
+func (c *Case) wire(w *wire.Codec, depth int) {
+	hasElse, args := c.Else != nil, c.Args()
+	wireType(w, &c.Typ)
+	w.Bool(&hasElse)
+	wireOperands(w, &args, depth)
+	if !w.Reading() {
+		return
 	}
-	switch t.Class() {
-	case schema.ClassInt64:
-		x, n := binary.Varint(d.b)
-		if n <= 0 {
-			d.fail("is cut short")
-			return v
+
+	for branch := range slices.Chunk(args, 2) {
+		if len(branch) == 1 {
+			c.Else = branch[0]
+			break
 		}
-		d.b, v.I = d.b[n:], x
-	case schema.ClassInt128:
-		p := d.take(16)
-		v.W.Lo, v.W.Hi = binary.LittleEndian.Uint64(p), int64(binary.LittleEndian.Uint64(p[8:]))
-	case schema.ClassFloat64:
-		v.F = math.Float64frombits(binary.LittleEndian.Uint64(d.take(8)))
-	case schema.ClassBytes:
-		v.S = d.text()
+		c.Whens = append(c.Whens, branch[0])
+		c.Thens = append(c.Thens, branch[1])
 	}
-	return v
+
+	if len(c.Whens) == 0 || hasElse != (c.Else != nil) {
+		w.Failf("CASE without branches")
+	}
+}
+
+func (in *In) wire(w *wire.Codec, depth int) {
+	w.Flags(&in.HasNull, &in.Negate)
+	wireExpr(w, &in.Operand, depth+1)
+
+	var previous *schema.Value
+	wire.List(w, &in.List, 1, wire.NoLimit, func(v *schema.Value) {
+		if w.Reading() {
+			v.Type = in.Operand.Type()
+		}
+		wirePayload(w, v)
+		if w.Reading() && (v.Null || previous != nil && previous.Compare(*v) >= 0) {
+			w.Failf("IN list out of order")
+		}
+		previous = v
+	})
+}
+
+func (c *Cast) wire(w *wire.Codec, depth int) {
+	mode := byte(boolInt(c.Try) + boolInt(c.Warn)) // nodes that predate warnings read mode 2 as Try
+	wireType(w, &c.To)
+	wire.Byte(w, &mode)
+	wireExpr(w, &c.Operand, depth+1)
+	if w.Reading() {
+		c.Try, c.Warn = mode != 0, mode == 2
+	}
+}
+
+func wireType(w *wire.Codec, t *schema.Type) {
+	wire.Byte(w, &t.Kind)
+	wire.Byte(w, &t.Precision)
+	wire.Byte(w, &t.Scale)
+	if w.Reading() && !validType(*t) {
+		w.Failf("unknown type")
+		*t = schema.TypeNull
+	}
+}
+
+func wireValue(w *wire.Codec, v *schema.Value) {
+	wireType(w, &v.Type)
+	wirePayload(w, v)
+}
+
+// wirePayload codes a NULL flag and the payload of a value whose type is already known.
+func wirePayload(w *wire.Codec, v *schema.Value) {
+	if w.Bool(&v.Null); v.Null {
+		return
+	}
+	switch v.Type.Class() {
+	case schema.ClassInt64:
+		wire.Varint(w, &v.I)
+	case schema.ClassInt128:
+		wire.Fixed64(w, &v.W.Lo)
+		wire.Fixed64(w, &v.W.Hi)
+	case schema.ClassFloat64:
+		w.Float64(&v.F)
+	case schema.ClassBytes:
+		w.String(&v.S)
+	}
 }

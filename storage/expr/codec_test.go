@@ -25,20 +25,27 @@ func samples(t testing.TB) []expr.Expr {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c, err := expr.NewCase([]expr.Expr{must(t, ">", price, num(5))}, []expr.Expr{str("dear")}, str("cheap"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	logic, err := expr.NewLogic(expr.Or, in, must(t, "like", name, str("x%")))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	try, err := expr.NewCast(name, schema.TypeDate, true)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	wide := lit(schema.WideValue(schema.DecimalType(38, 4), decimal.Pow10(30)))
-	return []expr.Expr{price, logic, c, try, wide, must(t, "+", price, lit(schema.FloatValue(-1.5))), num(-7), lit(schema.BoolValue(true))}
+	return []expr.Expr{
+		price, logic, c, try, wide, must(t, "+", price, lit(schema.FloatValue(-1.5))), num(-7),
+		lit(schema.BoolValue(true)),
+	}
 }
 
 // TestWireGolden pins the bytes: one line of hexadecimal per sample.
@@ -47,6 +54,7 @@ func TestWireGolden(t *testing.T) {
 	for _, e := range samples(t) {
 		lines = append(lines, hex.EncodeToString(expr.Append(nil, e))+" "+expr.Format(e))
 	}
+
 	got := strings.Join(lines, "\n") + "\n"
 	path := filepath.Join("testdata", "wire.golden")
 	if *rewrite {
@@ -54,6 +62,7 @@ func TestWireGolden(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -61,6 +70,7 @@ func TestWireGolden(t *testing.T) {
 	if got != string(want) {
 		t.Errorf("wire form changed:\n%s\nwant\n%s", got, want)
 	}
+
 	for _, line := range strings.Split(strings.TrimSpace(string(want)), "\n") {
 		raw, text, _ := strings.Cut(line, " ")
 		b, err := hex.DecodeString(raw)
@@ -80,13 +90,16 @@ func TestDecodeRefusesDepth(t *testing.T) {
 	for range 1_000_000 {
 		b = append(b, 4, 2, 1)
 	}
+
 	if _, _, err := expr.Decode(b); err == nil {
 		t.Error("decoded")
 	}
+
 	deep := lit(schema.BoolValue(true))
 	for range 600 {
 		deep = &expr.Logic{Op: expr.Not, Operands: []expr.Expr{deep}}
 	}
+
 	if _, err := expr.Compile(deep, nil); err == nil {
 		t.Error("compiled")
 	}
@@ -97,28 +110,34 @@ func FuzzDecode(f *testing.F) {
 	for _, e := range samples(f) {
 		f.Add(expr.Append(nil, e))
 	}
+
 	g := newGenerator(rand.New(rand.NewPCG(1, 2)))
 	for range 200 {
 		f.Add(expr.Append(nil, g.expr(2)))
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		e, rest, err := expr.Decode(b)
 		if err != nil {
 			return
 		}
+
 		again, _, err := expr.Decode(expr.Append(nil, e))
 		if err != nil || !expr.Equal(again, e) {
 			t.Fatalf("%s: second decoding: %v (rest %d)", expr.Format(e), err, len(rest))
 		}
+
 		p, err := expr.Compile(e, &expr.Env{})
 		if err != nil {
 			return
 		}
+
 		in := &batch.Batch{Len: 3}
 		types := map[int]schema.Type{}
 		if !collect(e, types) {
 			return
 		}
+
 		for i := range 64 {
 			t, ok := types[i]
 			if !ok {

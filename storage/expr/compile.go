@@ -12,45 +12,45 @@ import (
 // MaxDepth bounds the nesting of an expression, in the codec and in Compile.
 const MaxDepth = 500
 
-// MaxNodes bounds the size of what NewCall and NewCase make. Some of them read an operand twice, as NULLIF(x, y) does, so that a short text may
-// come to more than any machine can do.
+// MaxNodes bounds the size of expressions built by NewCall and NewCase. Some functions, such as NULLIF, use an operand
+// twice, so a short statement can expand exponentially.
 const MaxNodes = 1 << 16
 
-// Env is what expressions may depend on besides their columns. The zero Env means UTC and no clock.
+// Env is the evaluation context of an expression. The zero value means UTC and no clock.
 type Env struct {
-	Zone *time.Location // of TIMESTAMP columns when they are taken apart or printed; nil is UTC
+	Zone *time.Location // for extracting fields from and formatting TIMESTAMPs; nil is UTC
 	Now  int64          // the query's time, microseconds since 1970 UTC
-	// NoDictionary switches off evaluation once per dictionary entry, so that tests can compare.
+	// NoDictionary disables the dictionary fast paths, for differential tests.
 	NoDictionary bool
-	// Stop, when set, is asked every few rows of functions that are computed row by row; its error ends the evaluation. Without it
-	// one batch of costly text functions would outlive the query's cancellation.
+	// Stop, if set, is polled every few rows by row functions; its error aborts the evaluation. Otherwise one batch of
+	// expensive text functions could delay cancellation.
 	Stop func() error
-	// Whole is for who cannot do with fewer rows at a time when Eval fails with TooMuch: the texts of a batch may then take a gigabyte.
+	// Whole raises the text limit of a batch to 1 GiB, for callers that cannot retry with fewer rows.
 	Whole bool
 	// Warnings receives the warnings of the rows that are evaluated; nil discards them.
 	Warnings *Warnings
 
-	speculation *speculation // of one program
+	speculation *speculation // shared by the nodes of one program
 	inTry       bool
 
-	brief *bool // of the AND and OR of one program: a failure is told at once, see logic_late.go
+	failFast *bool // shared by a program's AND and OR nodes; see node_logic_errors.go
 }
 
-// Program evaluates one expression over batches. It belongs to one goroutine: results and selections it returns are valid until
-// its next use.
+// Program evaluates one expression over batches. It is not safe for concurrent use, and its results are valid only
+// until the next call.
 type Program struct {
 	root node
 	typ  schema.Type
 	sel  []int32
 }
 
-// node computes one sub-expression. rows lists the rows to compute, nil means all; the result is as long as the batch, and
-// other rows hold anything. An error may come only from a listed row.
+// node evaluates one subexpression for the listed rows (nil means all). The result has the batch's length and is
+// undefined in other rows. Only a listed row may cause an error.
 type node interface {
 	eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 }
 
-// filterer is a node that builds selections better than through a vector of truth values.
+// filterer is a node that can build a selection directly, without a vector of booleans.
 type filterer interface {
 	filter(b *batch.Batch, rows, dst []int32) ([]int32, error)
 }
@@ -66,8 +66,9 @@ func Compile(e Expr, env *Env) (*Program, error) {
 	if HasQuotient(e) {
 		e = Lowering{}.Value(e)
 	}
+
 	own := *env
-	own.brief, own.speculation = new(bool), &speculation{}
+	own.failFast, own.speculation = new(bool), &speculation{}
 	root, err := compile(Fold(e, env), &own)
 	if err != nil {
 		return nil, err
@@ -78,12 +79,13 @@ func Compile(e Expr, env *Env) (*Program, error) {
 // Type is the type of the results.
 func (p *Program) Type() schema.Type { return p.typ }
 
-// Eval computes the living rows of b. The vector is as long as the batch; rows that are not alive hold anything. It is valid
-// until the next use of p and may share memory with b.
+// Eval evaluates the selected rows of b. The result has the batch's length and is undefined in other rows. It is valid
+// until the next use of p and may alias b.
 func (p *Program) Eval(b *batch.Batch) (*batch.Vector, error) {
 	if b.Alive() == 0 {
 		return batch.NewConst(schema.NullValue(p.typ), b.Len), nil
 	}
+
 	v, err := p.root.eval(b, b.Sel)
 	if err != nil {
 		return nil, err
@@ -96,12 +98,13 @@ func (p *Program) Eval(b *batch.Batch) (*batch.Vector, error) {
 	return v, nil
 }
 
-// Filter returns the living rows of b for which p, a condition, is true: ascending, valid until the next use of p.
+// Filter returns the selected rows of b that satisfy the predicate p, in ascending order. The slice is valid until the
+// next use of p.
 func (p *Program) Filter(b *batch.Batch) ([]int32, error) {
 	if b.Alive() == 0 {
 		return p.sel[:0], nil
 	}
-	sel, err := p.passing(b, b.Sel, p.sel[:0])
+	sel, err := p.filterRows(b, b.Sel, p.sel[:0])
 	if err != nil {
 		return nil, err
 	}
@@ -112,18 +115,18 @@ func (p *Program) Filter(b *batch.Batch) ([]int32, error) {
 	return sel, nil
 }
 
-// passing appends the rows that pass, of the listed ones; by halves where their texts are too much at once.
-func (p *Program) passing(b *batch.Batch, rows, dst []int32) ([]int32, error) {
+// filterRows appends the listed rows that pass, bisecting when their text exceeds the batch limit.
+func (p *Program) filterRows(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 	out, err := filterNode(p.root, b, rows, dst)
 	if !TooMuch(err) || b.Len == 1 || len(rows) == 1 {
 		return out, err
 	}
 	rows = kernel.SelectValid(nil, nil, rows, b.Len)
 	half := len(rows) / 2
-	if dst, err = p.passing(b, rows[:half], dst); err != nil {
+	if dst, err = p.filterRows(b, rows[:half], dst); err != nil {
 		return nil, err
 	}
-	return p.passing(b, rows[half:], dst)
+	return p.filterRows(b, rows[half:], dst)
 }
 
 func filterNode(n node, b *batch.Batch, rows, dst []int32) ([]int32, error) {
@@ -154,6 +157,7 @@ func compileNode(e Expr, env *Env) (node, error) {
 			return compileFractions(c, env)
 		}
 	}
+
 	switch x := e.(type) {
 	case *Column:
 		return columnNode(x.Index), nil
@@ -207,32 +211,36 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	if op, ok := comparison(c.Name); ok {
 		return newCompareNode(op, c, args), nil
 	}
+
 	switch c.Name {
 	case "<=>":
 		return newRowNode(c, args, false, nullSafeRow), nil
 	case "is null", "is not null", "is true", "is not true", "is false", "is not false":
-		return &testNode{name: c.Name, arg: args[0]}, nil
+		return &isNode{name: c.Name, arg: args[0]}, nil
 	case "+", "-", "*", "/", "%", "div":
-		return newSumNode(c, args), nil
+		return newArithmeticNode(c, args), nil
 	}
+
 	if f, t := dayPartOf(c.Name), timePartOf(c.Name); (f != nil || t != nil) && len(c.Operands) == 1 {
-		return newPartNode(c.Name, c.Typ, f, t, args[0], env), nil
+		return newDatePartNode(c.Name, c.Typ, f, t, args[0], env), nil
 	}
-	if write := dailyText(c); write != nil {
-		return newDailyNode(write, args[0], env), nil
+	if write := dayFormatter(c); write != nil {
+		return newDayTextNode(write, args[0], env), nil
 	}
 	if c.Name == "try" {
 		return &tryNode{arg: args[0], typ: c.Typ, fixed: len(Columns(c)) == 0}, nil
 	}
 	if c.Name == "timestampdiff" {
-		if n := newBetweenNode(c, args, env); n != nil {
+		if n := newTimestampDiffNode(c, args, env); n != nil {
 			return n, nil
 		}
 	}
+
 	f := lookup(c.Name)
 	if f == nil || f.row == nil {
 		return nil, errs.New(errs.Invalid, "bad-expression", "no function %q can be evaluated", c.Name)
 	}
+
 	row, err := f.row(c, env)
 	if err != nil {
 		return nil, err
@@ -240,9 +248,10 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	if parsesDate(c.Name) {
 		row = warnOfMismatch(c, row, env)
 	}
+
 	n := newRowNode(c, args, f.NullRule == NullStrict, withResultChecks(c, row, env))
 	n.stop = env.Stop
-	n.most = textsOf(env)
+	n.maxTextBytes = batchTextLimit(env)
 	if c.Name == "like" && !env.NoDictionary {
 		if like := newLikeNode(c, n); like != nil {
 			return like, nil

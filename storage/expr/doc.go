@@ -1,10 +1,17 @@
-// Package expr holds typed scalar expressions: their nodes, the function table that binds names to overloads, the evaluator, the
-// wire codec and the pruning of row ranges by their bounds.
+// Package expr binds, folds, evaluates, prunes and serializes typed scalar expressions.
 //
-// Build expressions with NewCall, NewLogic, NewCase, NewIn and NewCast, which resolve overloads and insert the implicit casts;
-// Fold reduces constants; Compile makes a Program, which evaluates batches. Expressions are immutable and safe to share; a
-// Program keeps scratch memory and caches and belongs to one goroutine. The package starts no goroutines. The planner binds,
-// storage scans filter and prune, operators project, ingest computes.
+// Build an [Expr] with [NewCall], [NewLogic], [NewCase], [NewIn] and [NewCast], which resolve overloads and insert
+// implicit casts. [Fold] reduces constants, [Compile] returns a [Program] that evaluates batches, and [Prune] tests a
+// predicate against column bounds. The semantics are those of MySQL 8 in strict mode, except as listed in
+// docs/mysql.md.
 //
-// The meaning is MySQL 8's in strict mode, apart from what DESIGN.md of this folder lists.
+// File names give the layout:
+//
+//	func_*.go      SQL functions by family: add a new function here; func.go is the registry
+//	bind*.go       typing and implicit casts
+//	node_*.go      vectorized evaluation; node_row.go runs functions that have no node of their own
+//	fraction*.go   exact quotients
+//	prune*.go      predicates over min/max statistics
+//
+// Expressions are immutable and safe to share. A Program belongs to one goroutine. The package starts no goroutines.
 package expr

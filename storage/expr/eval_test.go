@@ -10,8 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// FuzzEval compares the evaluator with its scalar twin: random typed expressions over random batches in all encodings, with
-// and without a selection, dictionaries on and off. Both fail or both give the same value for every living row.
+// FuzzEval compares the evaluator with its scalar twin: random typed expressions over random batches in all encodings,
+// with and without a selection, dictionaries on and off. Both fail or both give the same value for every selected row.
 func FuzzEval(f *testing.F) {
 	for seed := range uint64(300) {
 		f.Add(seed)
@@ -24,10 +24,12 @@ func FuzzEval(f *testing.F) {
 		if r.IntN(3) == 0 {
 			env.Zone = time.FixedZone("x", 7200)
 		}
+
 		p, err := expr.Compile(e, env)
 		if err != nil {
-			return // a bad constant, such as a pattern that is no regular expression
+			return // a bad constant, such as an invalid regular expression
 		}
+
 		for range 2 {
 			b, values := randomBatch(r)
 			checkBatch(t, p, e, env, b, values)
@@ -66,11 +68,13 @@ func checkBatch(t *testing.T, p *expr.Program, e expr.Expr, env *expr.Env, b *ba
 			continue
 		}
 		if gotErr == nil {
-			if v := got.Value(int(i)); !same(v, want) && !(v.F == 0 && want.F == 0 && v.Null == want.Null && v.Type.Kind == schema.Double) {
+			if v := got.Value(int(i)); !same(v, want) &&
+				!(v.F == 0 && want.F == 0 && v.Null == want.Null && v.Type.Kind == schema.Double) {
 				t.Fatalf("%s of row %d (%v) = %v, want %v", expr.Format(e), i, rowOf(values, i), v, want)
 			}
 		}
 	}
+
 	if (gotErr == nil) != (wantErr == nil) {
 		t.Fatalf("%s: error %v, want %v", expr.Format(e), gotErr, wantErr)
 	}
@@ -93,6 +97,7 @@ func checkFilter(t *testing.T, p *expr.Program, e expr.Expr, env *expr.Env, b *b
 			want = append(want, i)
 		}
 	}
+
 	if wantErr != nil || gotErr != nil {
 		if (gotErr == nil) != (wantErr == nil) {
 			t.Fatalf("filter %s: error %v, want %v", expr.Format(e), gotErr, wantErr)
@@ -102,6 +107,7 @@ func checkFilter(t *testing.T, p *expr.Program, e expr.Expr, env *expr.Env, b *b
 	if len(got) != len(want) {
 		t.Fatalf("filter %s: rows %v, want %v", expr.Format(e), got, want)
 	}
+
 	for k := range got {
 		if got[k] != want[k] {
 			t.Fatalf("filter %s: rows %v, want %v", expr.Format(e), got, want)
@@ -116,6 +122,7 @@ func checkWire(t *testing.T, e expr.Expr) {
 	if err != nil || len(rest) != 1 || !expr.Equal(back, e) {
 		t.Fatalf("%s does not survive the wire: %v", expr.Format(e), err)
 	}
+
 	folded := expr.Fold(e, &expr.Env{})
 	if folded.Type() != e.Type() {
 		t.Fatalf("%s: folding changed the type from %s to %s", expr.Format(e), e.Type(), folded.Type())

@@ -2,8 +2,8 @@ package expr
 
 import "github.com/assaydb/assay/storage/schema"
 
-// Expr is a typed, resolved scalar expression over the columns of one input. The node types are the six of this file; each is
-// immutable once built and safe to share.
+// Expr is a typed, resolved scalar expression over the columns of one input. The node types are the six of this file;
+// each is immutable once built and safe to share.
 type Expr interface {
 	// Type is the type of the result; every node knows it when it is built.
 	Type() schema.Type
@@ -21,15 +21,16 @@ type Column struct {
 // Literal is a constant.
 type Literal struct{ Value schema.Value }
 
-// Call applies a function or an operator of the function table. Operators are functions under their symbol ("+", "=", "like").
+// Call applies a function or an operator of the function table. Operators are functions under their symbol ("+", "=",
+// "like").
 type Call struct {
 	Name     string // lower case, as in the function table
-	Operands []Expr // already cast to what the overload takes
+	Operands []Expr // already cast to the overload's parameter types
 	Typ      schema.Type
 }
 
-// Logic is AND or OR over two or more operands, or NOT over one, in three-valued logic. Operands are evaluated left to right
-// and only for the rows that are still undecided.
+// Logic is AND or OR over two or more operands, or NOT over one, in three-valued logic. Operands are evaluated left to
+// right and only for the rows that are still undecided.
 type Logic struct {
 	Op       LogicOp
 	Operands []Expr // all BOOLEAN
@@ -45,8 +46,8 @@ const (
 	Not
 )
 
-// Case is a searched CASE: the first Then whose When is true, else Else (nil means NULL). A branch is evaluated only for the
-// rows that reach it. IF, IFNULL, COALESCE and simple CASE are built as this node.
+// Case is a searched CASE: the first Then whose When is true, else Else (nil means NULL). A branch is evaluated only
+// for the rows that reach it. IF, IFNULL, COALESCE and simple CASE are built as this node.
 type Case struct {
 	Whens, Thens []Expr
 	Else         Expr
@@ -61,8 +62,7 @@ type In struct {
 	Negate  bool
 }
 
-// Cast converts its operand. Strict casts fail on values that do not fit; lenient ones (the coercions that MySQL itself does
-// silently in comparisons) are not used. Try gives NULL instead of an error.
+// Cast converts its operand. A value that does not fit is an error, or NULL with Try.
 type Cast struct {
 	Operand Expr
 	To      schema.Type

@@ -26,10 +26,12 @@ func TestFilterAndEval(t *testing.T) {
 	for _, v := range []int64{1999, 2000, 2001, 2002} {
 		b.Int64(v)
 	}
+
 	ts := batch.NewBuilder(schema.TypeTimestamp, 4)
 	for _, v := range []int64{0, 1, 2, 3} {
 		ts.Int64(v * 86400e6)
 	}
+
 	in := &batch.Batch{Len: 4, Cols: []*batch.Vector{b.Finish(), ts.Finish()}}
 	price := &expr.Column{Index: 0, Name: "price", Typ: schema.DecimalType(10, 2)}
 	when := &expr.Column{Index: 1, Name: "at", Typ: schema.TypeTimestamp}
@@ -45,6 +47,7 @@ func TestFilterAndEval(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		got, err := p.Filter(in)
 		if err != nil {
 			t.Fatal(err)
@@ -52,6 +55,7 @@ func TestFilterAndEval(t *testing.T) {
 		if len(got) != len(c.want) {
 			t.Errorf("%s: %v, want %v", expr.Format(c.e), got, c.want)
 		}
+
 		w := expr.Append(nil, c.e)
 		back, rest, err := expr.Decode(w)
 		if err != nil || len(rest) != 0 || !expr.Equal(back, c.e) {

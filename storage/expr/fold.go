@@ -5,8 +5,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Fold reduces the constant parts of e to literals. What depends on the time zone or the clock is reduced only when env is
-// given; with nil it stays. A constant part that fails to evaluate stays, too: it fails when a row needs it.
+// Fold reduces constant subexpressions to literals. With a nil env, anything that depends on the time zone or clock is
+// left alone. So is a constant that fails to evaluate: it fails only if a row needs it.
 func Fold(e Expr, env *Env) Expr {
 	return Rewrite(e, func(x Expr) Expr { return foldNode(x, env) })
 }
@@ -20,8 +20,9 @@ func foldNode(x Expr, env *Env) Expr {
 	case *Case:
 		return foldCase(x)
 	}
+
 	switch {
-	case makesFraction(x) || !allConstant(x.Args()) || env == nil && stable(x):
+	case makesFraction(x) || !allConstant(x.Args()) || env == nil && dependsOnEnv(x):
 		return x
 	case HasQuotient(x):
 		return foldQuotient(x, env)
@@ -31,20 +32,23 @@ func foldNode(x Expr, env *Env) Expr {
 
 // evaluate computes an expression without columns.
 func evaluate(x Expr, env *Env) Expr {
-	var unheard *Warnings // without an environment a warning would be lost, so what warns stays as it is
+	var discarded *Warnings // without an env a warning would be lost, so such expressions are not folded
 	if env == nil {
-		unheard = &Warnings{}
-		env = &Env{Warnings: unheard}
+		discarded = &Warnings{}
+		env = &Env{Warnings: discarded}
 	}
+
 	own := &Env{Zone: env.Zone, Now: env.Now, NoDictionary: true, Warnings: env.Warnings, inTry: env.inTry}
 	n, err := compileNode(x, own)
 	if err != nil {
 		return x
 	}
+
 	v, err := n.eval(&batch.Batch{Len: 1}, nil)
-	if err != nil || len(unheard.Since(0)) > 0 {
+	if err != nil || len(discarded.Since(0)) > 0 {
 		return x
 	}
+
 	out := v.Value(0)
 	out.Type = x.Type()
 	return &Literal{out}
@@ -57,7 +61,7 @@ func isLiteral(e Expr) (schema.Value, bool) {
 	return schema.Value{}, false
 }
 
-// foldLogic drops operands that change nothing and stops at one that decides.
+// foldLogic drops neutral operands and short-circuits on a decisive one.
 func foldLogic(l *Logic) Expr {
 	if l.Op == Not {
 		if v, ok := isLiteral(l.Operands[0]); ok {
@@ -68,6 +72,7 @@ func foldLogic(l *Logic) Expr {
 		}
 		return l
 	}
+
 	decides := int64(boolInt(l.Op == Or))
 	var out []Expr
 	for _, a := range l.Operands {
@@ -79,6 +84,7 @@ func foldLogic(l *Logic) Expr {
 			return a
 		}
 	}
+
 	switch {
 	case len(out) == 0:
 		return &Literal{schema.BoolValue(decides == 0)}
@@ -104,6 +110,7 @@ func foldCase(c *Case) Expr {
 		}
 		out.Whens, out.Thens = append(out.Whens, w), append(out.Thens, c.Thens[i])
 	}
+
 	switch {
 	case len(out.Whens) == len(c.Whens):
 		return c

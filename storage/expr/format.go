@@ -1,6 +1,7 @@
 package expr
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -55,7 +56,7 @@ func formatList(b *strings.Builder, x *In) {
 			b.WriteString(", ")
 		}
 		if i == listShown {
-			b.WriteString("... " + decimalText(len(x.List)-i) + " more")
+			b.WriteString("... " + strconv.Itoa(len(x.List)-i) + " more")
 			break
 		}
 		formatValue(b, v)
@@ -66,7 +67,7 @@ func formatList(b *strings.Builder, x *In) {
 }
 
 func formatCall(b *strings.Builder, x *Call) {
-	if op := fractionOp(x); len(op) == 1 { // the call around it says that it is exact
+	if op := fractionOp(x); len(op) == 1 { // the enclosing call already shows that it is exact
 		x = &Call{Name: op, Operands: x.Operands}
 	}
 	if len(x.Operands) == 2 && strings.Contains(infix, " "+x.Name+" ") {
@@ -77,11 +78,13 @@ func formatCall(b *strings.Builder, x *Call) {
 		b.WriteByte(')')
 		return
 	}
+
 	if len(x.Operands) == 1 && strings.HasPrefix(x.Name, "is ") {
 		format(b, x.Operands[0])
 		b.WriteString(" " + strings.ToUpper(x.Name))
 		return
 	}
+
 	b.WriteString(strings.ToUpper(x.Name))
 	b.WriteByte('(')
 	for i, a := range x.Operands {
@@ -101,6 +104,7 @@ func formatLogic(b *strings.Builder, x *Logic) {
 	case Or:
 		word = " OR "
 	}
+
 	b.WriteByte('(')
 	for i, a := range x.Operands {
 		if i > 0 {

@@ -43,6 +43,7 @@ func validFractionCall(c *Call) bool {
 			return false
 		}
 	}
+
 	n := len(c.Operands)
 	switch op := fractionOp(c); op {
 	case "value", "abs":
@@ -64,7 +65,7 @@ func validFractionCall(c *Call) bool {
 
 // RoundFraction rounds a fraction half away from zero to an exact type.
 func RoundFraction(f Expr, t schema.Type) Expr {
-	return fractionCall("round", Shown(t), f, integerLiteral(int64(t.Scale)))
+	return fractionCall("round", Shown(t), f, intConst(int64(t.Scale)))
 }
 
 // DivideExactly is the fraction a / b of fractions or exact numbers; NULL when b is 0.
@@ -72,19 +73,19 @@ func DivideExactly(a, b Expr) Expr { return fractionCall("/", schema.TypeBinary,
 
 func compareFractions(op kernel.Op, a, b Expr) Expr {
 	sign := fractionCall("sign", schema.TypeInt64, fractionCall("-", schema.TypeBinary, a, b))
-	return &Call{Name: comparisonNames[op], Operands: []Expr{sign, integerLiteral(0)}, Typ: schema.TypeBoolean}
+	return &Call{Name: comparisonNames[op], Operands: []Expr{sign, intConst(0)}, Typ: schema.TypeBoolean}
 }
 
-// residueUnit is how many parts the last shown digit has in a residue.
+// residueUnit is the number of residue units in the last displayed digit.
 const residueUnit = 1e18
 
 // SplitFraction prepares a fraction for SUM, since exact sums of many fractions grow without bound. It returns the
 // value rounded to t and, as an integer, the next 18 digits of what rounding dropped. Both add up in any order.
 func SplitFraction(f Expr, t schema.Type) (rounded, residue Expr) {
-	return RoundFraction(f, t), fractionCall("residue", schema.TypeInt64, f, integerLiteral(int64(t.Scale)))
+	return RoundFraction(f, t), fractionCall("residue", schema.TypeInt64, f, intConst(int64(t.Scale)))
 }
 
-// SumOfFractions joins the sums of the two parts of count fractions.
+// SumOfFractions recombines the sums of the two SplitFraction parts of count fractions.
 func SumOfFractions(rounded, residues, count Expr) Expr {
 	return fractionCall("sum", schema.TypeBinary, rounded, residues, count)
 }
@@ -111,7 +112,7 @@ func recoverSum(rounded, residues decimal.Int128, count int64) (units decimal.In
 	return units, part
 }
 
-// withoutEncoding returns an equal expression that need not encode fractions between its steps, nil if it knows none.
+// withoutEncoding returns an equivalent expression that avoids encoding intermediate fractions, or nil.
 func withoutEncoding(c *Call) Expr {
 	if c.Name == "=" && slices.ContainsFunc(c.Operands, makesFraction) {
 		return compareFractions(kernel.EQ, c.Operands[0], c.Operands[1])

@@ -17,20 +17,21 @@ func (n *fractionNode) bigRow(r *row) error {
 	if ok, err := t.evalBig(r); !ok {
 		return err
 	}
+
 	switch n.op {
 	case "":
 		r.extend(func(dst []byte) []byte { return appendBigFraction(dst, &t.num, &t.den) })
 	case "sign":
-		r.setI(int64(t.num.Sign()))
+		r.setInt(int64(t.num.Sign()))
 	case "double":
 		var num, den big.Float
 		f, _ := new(big.Float).SetPrec(53).Quo(num.SetInt(&t.num), den.SetInt(&t.den)).Float64()
-		r.setF(f)
+		r.setFloat(f)
 	case "residue":
 		t.roundBig(n.places(r), roundingOf(n.op))
 		t.num.Set(&t.spare)
 		t.roundBig(schema.MaxInt64Digits, roundingOf(n.op))
-		r.setI(t.num.Int64())
+		r.setInt(t.num.Int64())
 	default:
 		places := n.places(r)
 		t.roundBig(places, roundingOf(n.op))
@@ -38,7 +39,7 @@ func (n *fractionNode) bigRow(r *row) error {
 		if !fits {
 			w, fits = decimal.FromBig(&t.num)
 		}
-		if !fits || !r.fit(w, places, n.slow.typ) {
+		if !fits || !r.setRounded(w, places, n.slow.typ) {
 			return rangeError{n.slow.typ}
 		}
 	}

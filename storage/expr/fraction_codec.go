@@ -39,7 +39,8 @@ func appendRatio(dst []byte, x ratio) []byte {
 	for rest != 0 {
 		divisor, rest = rest, divisor%rest
 	}
-	return appendWords(dst, uint64(floor>>63)^1<<63, uint64(floor), places, uint64(x.num/divisor), uint64(x.den/divisor))
+	return appendWords(dst, uint64(floor>>63)^1<<63, uint64(floor), places, uint64(x.num/divisor),
+		uint64(x.den/divisor))
 }
 
 func appendBigFraction(dst []byte, num, den *big.Int) []byte {
@@ -56,7 +57,7 @@ func appendBigFraction(dst []byte, num, den *big.Int) []byte {
 	return append(appendWords(dst, uint64(floor.Hi)^1<<63, floor.Lo, places), x.String()...)
 }
 
-// readRatio decodes a fraction of two 64-bit integers; any other gives no ratio.
+// readRatio decodes a fraction of two 64-bit integers. Anything else yields the zero ratio.
 func readRatio(b []byte) ratio {
 	if len(b) != smallFractionBytes {
 		return ratio{}

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A row of a condition is one of these. What stands first decides under AND; OR is its mirror.
+// The outcomes of a predicate for one row, in order of precedence under AND. OR mirrors it.
 const (
 	no = iota
 	unknown
@@ -41,12 +41,13 @@ func leaves(rng *rand.Rand, rows int) ([]int, *batch.Vector) {
 	return truth, b.Finish()
 }
 
-// tree is a random condition over the columns, and what it gives for each row, told one row at a time.
+// tree returns a random predicate and its expected outcome per row.
 func tree(t *testing.T, rng *rand.Rand, columns [][]int, depth int) (expr.Expr, []int) {
 	if depth == 0 || rng.IntN(4) == 0 {
 		i := rng.IntN(len(columns))
 		return leaf(t, i), columns[i]
 	}
+
 	op := expr.LogicOp(rng.IntN(2))
 	l := &expr.Logic{Op: op}
 	want := []int(nil)
@@ -74,7 +75,8 @@ func settled(op expr.LogicOp, a, b int) int {
 	return b
 }
 
-// TestLogicAgainstRows compares nested AND and OR, whose operands fail for a quarter of their rows, with what each row gives by itself.
+// TestLogicAgainstRows compares nested AND and OR, whose operands fail for a quarter of their rows, with what each row
+// gives by itself.
 func TestLogicAgainstRows(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 9))
 	for n := range 1000 {
@@ -85,6 +87,7 @@ func TestLogicAgainstRows(t *testing.T) {
 			columns[i], v = leaves(rng, rows)
 			in.Cols = append(in.Cols, v)
 		}
+
 		e, want := tree(t, rng, columns, 1+rng.IntN(5))
 		bad, sel, pass := 0, []int32{}, []int32{}
 		for r, v := range want {
@@ -97,11 +100,13 @@ func TestLogicAgainstRows(t *testing.T) {
 			}
 			sel = append(sel, int32(r))
 		}
+
 		for _, eval := range []bool{false, true} {
 			if _, err := filtered(t, e, in, eval); (err != nil) != (bad > 0) {
 				t.Fatalf("tree %d, through eval %v: error %v, and %d rows fail: %s", n, eval, err, bad, e)
 			}
 		}
+
 		if in.Sel = sel; len(sel) == 0 {
 			continue
 		}
@@ -111,8 +116,7 @@ func TestLogicAgainstRows(t *testing.T) {
 	}
 }
 
-// TestLogicNestedDeep nests 60 times AND and OR whose operands all fail for some row. Each level may ask those below a few times at most, or it
-// would take 2^60 steps.
+// TestLogicNestedDeep nests failing AND and OR 60 deep, which would take 2^60 steps if each level repeated the search.
 func TestLogicNestedDeep(t *testing.T) {
 	for _, rows := range []int{1, 2, 2000} {
 		t.Run(fmt.Sprint(rows), func(t *testing.T) {
@@ -123,6 +127,7 @@ func TestLogicNestedDeep(t *testing.T) {
 				columns[i], v = leaves(rng, rows)
 				in.Cols = append(in.Cols, v)
 			}
+
 			e, want := leaf(t, 0), append([]int{}, columns[0]...)
 			for level := range 60 {
 				op := expr.LogicOp(level % 2)
@@ -131,6 +136,7 @@ func TestLogicNestedDeep(t *testing.T) {
 					want[r] = settled(op, want[r], columns[1+level%2][r])
 				}
 			}
+
 			sel, pass := []int32{}, []int32{}
 			for r, v := range want {
 				if v != fails {
@@ -140,11 +146,13 @@ func TestLogicNestedDeep(t *testing.T) {
 					pass = append(pass, int32(r))
 				}
 			}
+
 			for _, eval := range []bool{false, true} {
 				if _, err := filtered(t, e, in, eval); (err != nil) != (len(sel) < rows) {
 					t.Errorf("error %v, and %d rows fail", err, rows-len(sel))
 				}
 			}
+
 			in.Sel = sel
 			if got, err := filtered(t, e, in, false); len(sel) > 0 && (err != nil || !sameRows(got, pass)) {
 				t.Errorf("rows %v, %v; want %v", got, err, pass)

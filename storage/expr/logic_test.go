@@ -8,9 +8,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestLogicSparesErrors: whichever operand decides a row, wherever it stands, an operand that cannot be computed for that row is
-// not met; where nothing decides, it is the query's error.
-func TestLogicSparesErrors(t *testing.T) {
+// An operand that decides a row suppresses the errors of the others, in any order. On an undecided row the error fails
+// the query.
+func TestDecidedRowsSuppressErrors(t *testing.T) {
 	const big = 1 << 62
 	col := func(i int, values ...int64) (expr.Expr, *batch.Vector) {
 		b := batch.NewBuilder(schema.TypeInt64, len(values))
@@ -36,18 +36,22 @@ func TestLogicSparesErrors(t *testing.T) {
 		want   []int32
 		failed bool
 	}{
-		"FALSE after it":             {e: logic(expr.And, over(x), lit(schema.BoolValue(false)))},
-		"NULL after it":              {e: logic(expr.And, over(x), null)},
-		"TRUE after it":              {e: logic(expr.Or, over(x), lit(schema.BoolValue(true))), want: []int32{0, 1, 2, 3, 4}},
-		"NULL spares under OR, too":  {e: logic(expr.Or, over(x), null), want: []int32{0, 2}},
-		"TRUE under AND does not":    {e: logic(expr.And, over(x), lit(schema.BoolValue(true))), failed: true},
-		"another column excludes":    {e: logic(expr.And, over(x), is(z, 1)), want: []int32{2}},
-		"each excludes the other's":  {e: logic(expr.And, over(x), over(y), is(z, 1)), want: []int32{2}},
-		"and where neither does":     {e: logic(expr.And, over(x), over(y)), failed: true},
-		"an operand of OR decides":   {e: logic(expr.Or, over(x), is(y, 1)), want: []int32{0, 1, 2, 3}},
-		"under NOT":                  {e: logic(expr.Not, logic(expr.And, over(x), is(z, 1))), want: []int32{0, 3, 4}},
-		"AND in OR, NULL beside it":  {e: logic(expr.Or, logic(expr.And, over(x), is(z, 0)), is(y, 5)), failed: true},
-		"AND in OR, decided outside": {e: logic(expr.Or, logic(expr.And, over(x), is(z, 0)), is(y, 1), is(y, big)), want: []int32{0, 1, 2, 3}},
+		"FALSE after it": {e: logic(expr.And, over(x), lit(schema.BoolValue(false)))},
+		"NULL after it":  {e: logic(expr.And, over(x), null)},
+		"TRUE after it": {
+			e: logic(expr.Or, over(x), lit(schema.BoolValue(true))), want: []int32{0, 1, 2, 3, 4},
+		},
+		"NULL spares under OR, too": {e: logic(expr.Or, over(x), null), want: []int32{0, 2}},
+		"TRUE under AND does not":   {e: logic(expr.And, over(x), lit(schema.BoolValue(true))), failed: true},
+		"another column excludes":   {e: logic(expr.And, over(x), is(z, 1)), want: []int32{2}},
+		"each excludes the other's": {e: logic(expr.And, over(x), over(y), is(z, 1)), want: []int32{2}},
+		"and where neither does":    {e: logic(expr.And, over(x), over(y)), failed: true},
+		"an operand of OR decides":  {e: logic(expr.Or, over(x), is(y, 1)), want: []int32{0, 1, 2, 3}},
+		"under NOT":                 {e: logic(expr.Not, logic(expr.And, over(x), is(z, 1))), want: []int32{0, 3, 4}},
+		"AND in OR, NULL beside it": {e: logic(expr.Or, logic(expr.And, over(x), is(z, 0)), is(y, 5)), failed: true},
+		"AND in OR, decided outside": {
+			e: logic(expr.Or, logic(expr.And, over(x), is(z, 0)), is(y, 1), is(y, big)), want: []int32{0, 1, 2, 3},
+		},
 	} {
 		for _, op := range []bool{false, true} {
 			got, err := filtered(t, c.e, in, op)
@@ -68,10 +72,12 @@ func filtered(t *testing.T, e expr.Expr, in *batch.Batch, eval bool) (out []int3
 	if !eval {
 		return p.Filter(in)
 	}
+
 	v, err := p.Eval(in)
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range in.Len {
 		if x := v.Value(i); !x.Null && x.I != 0 {
 			out = append(out, int32(i))

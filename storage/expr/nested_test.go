@@ -9,8 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestNestedOverConstants computes sums, products and LIKE 60 levels deep over columns that are constant in a batch. Each level must ask
-// the one below once: twice would take 2^60 steps.
+// TestNestedOverConstants nests sums, products and LIKE 60 deep over constant vectors. Evaluating an operand twice per
+// level would take 2^60 steps.
 func TestNestedOverConstants(t *testing.T) {
 	const levels = 60
 	money, wide := schema.DecimalType(9, 2), schema.DecimalType(38, 0)
@@ -22,22 +22,31 @@ func TestNestedOverConstants(t *testing.T) {
 		{"+", schema.IntValue(schema.TypeInt64, 7), schema.IntValue(schema.TypeInt64, 1), "67"},
 		{"-", schema.FloatValue(7), schema.FloatValue(1), "-53"},
 		{"+", schema.IntValue(schema.TypeInt32, 7), schema.IntValue(money, 100), "67.00"},
-		{"*", schema.WideValue(wide, schema.IntValue(schema.TypeInt64, 7).Wide()), schema.IntValue(schema.TypeInt64, 1), "7"},
+		{
+			"*", schema.WideValue(wide, schema.IntValue(schema.TypeInt64, 7).Wide()),
+			schema.IntValue(schema.TypeInt64, 1), "7",
+		},
 		{"+", schema.IntValue(schema.TypeInt64, 7), schema.NullValue(schema.TypeInt64), "NULL"},
 		{"like", schema.TextValue("a"), schema.TextValue("0"), "true"}, // 0, 1, 0, ...
 	} {
-		e, next := expr.Expr(&expr.Column{Index: 0, Typ: c.first.Type}), expr.Expr(&expr.Column{Index: 1, Typ: c.next.Type})
+		e, next := expr.Expr(&expr.Column{Index: 0, Typ: c.first.Type}),
+			expr.Expr(&expr.Column{Index: 1, Typ: c.next.Type})
 		if c.op == "like" {
 			next = &expr.Literal{Value: c.next}
 		}
+
 		for range levels {
 			e = must(t, c.op, e, next)
 		}
+
 		p, err := expr.Compile(e, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		out, err := p.Eval(&batch.Batch{Len: 3, Cols: []*batch.Vector{batch.NewConst(c.first, 3), batch.NewConst(c.next, 3)}})
+
+		out, err := p.Eval(&batch.Batch{
+			Len: 3, Cols: []*batch.Vector{batch.NewConst(c.first, 3), batch.NewConst(c.next, 3)},
+		})
 		if err != nil {
 			t.Fatalf("%s: %v", c.op, err)
 		}
@@ -47,24 +56,29 @@ func TestNestedOverConstants(t *testing.T) {
 	}
 }
 
-// TestOperandsReadTwice nests functions that read an operand twice: COALESCE 60 levels deep is one of 61 arguments, and others are refused
-// before they come to 2^60 nodes.
+// TestOperandsReadTwice nests functions that read an operand twice: COALESCE 60 levels deep is one of 61 arguments, and
+// others are refused before they come to 2^60 nodes.
 func TestOperandsReadTwice(t *testing.T) {
 	x, y := &expr.Column{Index: 0, Typ: schema.TypeInt64}, &expr.Column{Index: 1, Typ: schema.TypeInt64}
 	e := expr.Expr(x)
 	for range 60 {
 		e = must(t, "coalesce", e, y)
 	}
+
 	if size := expr.Size(e, 1000); size > 400 {
 		t.Errorf("COALESCE of COALESCE has %d nodes", size)
 	}
+
 	p, err := expr.Compile(e, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	null, three := schema.NullValue(schema.TypeInt64), schema.IntValue(schema.TypeInt64, 3)
 	for _, in := range [][2]schema.Value{{null, three}, {three, null}, {null, null}} {
-		out, err := p.Eval(&batch.Batch{Len: 1, Cols: []*batch.Vector{batch.NewConst(in[0], 1), batch.NewConst(in[1], 1)}})
+		out, err := p.Eval(&batch.Batch{
+			Len: 1, Cols: []*batch.Vector{batch.NewConst(in[0], 1), batch.NewConst(in[1], 1)},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -72,12 +86,14 @@ func TestOperandsReadTwice(t *testing.T) {
 			t.Errorf("COALESCE of %v: %v", in, out.Value(0))
 		}
 	}
+
 	e = x
 	for range 60 {
 		if e, err = expr.NewCall("nullif", e, y); err != nil {
 			break
 		}
 	}
+
 	if got := errs.As(err); got == nil || got.Code != "too-deep" {
 		t.Errorf("NULLIF of NULLIF 60 levels deep: %v", err)
 	}

@@ -5,10 +5,14 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-var pow10Float = [...]float64{1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22}
+var pow10Float = [...]float64{
+	1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19,
+	1e20, 1e21, 1e22,
+}
 
 func parseFloatText(s []byte) float64 {
 	f, _ := strconv.ParseFloat(string(s), 64)
@@ -22,6 +26,7 @@ func leadingDouble(s string) (f float64, rest string) {
 	if i < len(s) && (s[i] == '+' || s[i] == '-') {
 		i++
 	}
+
 	start := i
 	i = digitsFrom(s, i)
 	n := i - start
@@ -32,6 +37,7 @@ func leadingDouble(s string) (f float64, rest string) {
 			i = j
 		}
 	}
+
 	if n == 0 {
 		return 0, s
 	}
@@ -67,7 +73,15 @@ func floatToInt(f float64, t schema.Type) (int64, bool) {
 	if f != f || f < -1<<63 || f >= 1<<63 {
 		return 0, false
 	}
+
 	lo, hi := intRange(t.Kind)
 	v := int64(f)
 	return v, v >= lo && v <= hi
+}
+
+func wideToFloat(w decimal.Int128, scale int) float64 {
+	if v, ok := w.Int64(); ok && scale <= 22 && v > -1<<53 && v < 1<<53 {
+		return float64(v) / pow10Float[scale]
+	}
+	return parseFloatText(w.Append(nil, scale))
 }

@@ -27,7 +27,16 @@ func call(t testing.TB, name string, args ...expr.Expr) schema.Value {
 
 // FuzzLike compares LIKE with the same pattern as a regular expression.
 func FuzzLike(f *testing.F) {
-	for _, s := range [][2]string{{"abc", "a%c"}, {"aab", "%_b"}, {"日本", "日_"}, {`a%c`, `a\%c`}, {"ababab", "%ab%ab"}, {"x", `\`}, {"", "%%"}, {"é", "__"}} {
+	for _, s := range [][2]string{
+		{"abc", "a%c"},
+		{"aab", "%_b"},
+		{"日本", "日_"},
+		{`a%c`, `a\%c`},
+		{"ababab", "%ab%ab"},
+		{"x", `\`},
+		{"", "%%"},
+		{"é", "__"},
+	} {
 		f.Add(s[0], s[1])
 	}
 	f.Fuzz(func(t *testing.T, text, pattern string) {
@@ -62,12 +71,16 @@ func likeExpression(pattern string) *regexp.Regexp {
 	return regexp.MustCompile(b.String())
 }
 
-// FuzzDateText reads what it writes: any date that a text is read as survives being written and read again, by the canonical
-// form and by a format.
+// FuzzDateText reads what it writes: any date that a text is read as survives being written and read again, by the
+// canonical form and by a format.
 func FuzzDateText(f *testing.F) {
-	for _, s := range []string{"2025-03-01", "2025-3-1 4:5:6.7", "20250301", "20250301101112", "99-12-31T23:59:59Z", "2025-03-01 10:00:00+02:00", "0000-00-00", "2024-02-30", "12:30", "-838:59:59", "1 2:3:4"} {
+	for _, s := range []string{
+		"2025-03-01", "2025-3-1 4:5:6.7", "20250301", "20250301101112", "99-12-31T23:59:59Z",
+		"2025-03-01 10:00:00+02:00", "0000-00-00", "2024-02-30", "12:30", "-838:59:59", "1 2:3:4",
+	} {
 		f.Add(s, "%Y-%m-%d %H:%i:%s.%f")
 	}
+
 	f.Add("1 Feb 2025", "%e %b %Y")
 	f.Fuzz(func(t *testing.T, text, format string) {
 		_ = call(t, "str_to_date", str(text), str(format))
@@ -76,6 +89,7 @@ func FuzzDateText(f *testing.F) {
 		if at.Null {
 			return
 		}
+
 		_ = call(t, "date_format", lit(at), str(format))
 		const full = "%Y-%m-%d %H:%i:%s.%f"
 		written := call(t, "date_format", lit(at), str(full))
@@ -88,7 +102,7 @@ func FuzzDateText(f *testing.F) {
 	})
 }
 
-// FuzzPattern demands that no pattern, JSON path or unit text brings the evaluator down.
+// FuzzPattern checks that no pattern, JSON path or unit causes a panic.
 func FuzzPattern(f *testing.F) {
 	f.Add("abc", "(a)(b", "i", "$.a[0]", "day_hour")
 	f.Add(`{"a":[1]}`, "a+", "c", `$."a"[0]`, "month")

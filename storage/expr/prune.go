@@ -1,6 +1,7 @@
 package expr
 
 import (
+	"github.com/assaydb/assay/storage/expr/like"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -10,7 +11,7 @@ type Verdict uint8
 
 // The verdicts.
 const (
-	Some Verdict = iota // cannot be told: read them
+	Some Verdict = iota // unknown: the rows must be read
 	None                // no row satisfies it
 	All                 // every row satisfies it
 )
@@ -18,9 +19,11 @@ const (
 // String names the verdict.
 func (v Verdict) String() string { return [...]string{"some", "none", "all"}[v] }
 
-// Prune judges a condition over rows of which only bounds are known. bound returns what is known of the column with an input
-// ordinal; rows is their number. None and All are certain; whatever is not understood is Some. NaN lies outside bounds, so DOUBLE
-// columns never give All, and give None only to conditions that NaN fails.
+// Prune evaluates a predicate against column bounds. bound returns the statistics of an input column, and rows is the
+// row count. None and All are guarantees; anything unsupported yields Some. With x in [10, 20] and no NULLs, x > 25 is
+// None, x > 5 is All and x > 15 is Some.
+//
+// Bounds exclude NaN, so DOUBLE columns never yield All, and yield None only for predicates that NaN fails.
 func Prune(e Expr, bound func(col int) (schema.Bound, bool), rows int64) Verdict {
 	p := pruner{bound: bound, rows: rows}
 	r := p.condition(e)
@@ -54,7 +57,7 @@ func (p *pruner) condition(e Expr) outcomes {
 	case *Call:
 		return p.call(x)
 	case *Column:
-		if r, ok := p.span(x); ok && x.Typ.Kind == schema.Boolean {
+		if r, ok := p.rangeOf(x); ok && x.Typ.Kind == schema.Boolean {
 			return r.compare(kernel.NE, schema.BoolValue(false))
 		}
 	}
@@ -82,6 +85,7 @@ func (p *pruner) logic(l *Logic) outcomes {
 		out.maybeFalse, out.maybeNull = allFalse, out.maybeNull && allNull
 		return out
 	}
+
 	out := outcomes{maybeTrue: true}
 	notFalse := true
 	for _, a := range l.Operands {
@@ -99,12 +103,13 @@ func (p *pruner) logic(l *Logic) outcomes {
 }
 
 func (p *pruner) in(x *In) outcomes {
-	r, ok := p.span(x.Operand)
+	r, ok := p.rangeOf(x.Operand)
 	if !ok {
 		return anything
 	}
+
 	out := outcomes{maybeNull: r.nulls || x.HasNull}
-	if r.some {
+	if r.hasValues {
 		for _, v := range x.List {
 			one := r.compare(kernel.EQ, v)
 			out.maybeTrue = out.maybeTrue || one.maybeTrue
@@ -130,13 +135,14 @@ func (p *pruner) call(c *Call) outcomes {
 	if op, ok := comparison(c.Name); ok {
 		return p.comparison(op, c)
 	}
+
 	switch c.Name {
 	case "is null", "is not null":
-		r, ok := p.span(c.Operands[0])
+		r, ok := p.rangeOf(c.Operands[0])
 		if !ok {
 			return anything
 		}
-		return negateIf(c.Name == "is not null", outcomes{maybeTrue: r.nulls, maybeFalse: r.some})
+		return negateIf(c.Name == "is not null", outcomes{maybeTrue: r.nulls, maybeFalse: r.hasValues})
 	case "is true", "is false", "is not true", "is not false":
 		return p.test(c)
 	case "like":
@@ -159,29 +165,31 @@ func (p *pruner) test(c *Call) outcomes {
 }
 
 func (p *pruner) comparison(op kernel.Op, c *Call) outcomes {
-	a, okA := p.span(c.Operands[0])
-	b, okB := p.span(c.Operands[1])
+	a, okA := p.rangeOf(c.Operands[0])
+	b, okB := p.rangeOf(c.Operands[1])
 	if !okA || !okB {
 		return anything
 	}
-	return a.against(op, b)
+	return a.compareRange(op, b)
 }
 
-// like knows that x LIKE 'abc%' lies between 'abc' and the next text that does not begin so.
+// like treats x LIKE 'abc%' as the range ['abc', 'abd').
 func (p *pruner) like(c *Call) outcomes {
 	pattern, ok := isLiteral(c.Operands[1])
-	r, known := p.span(c.Operands[0])
+	r, known := p.rangeOf(c.Operands[0])
 	if !ok || !known || len(c.Operands) > 2 {
 		return anything
 	}
 	if pattern.Null {
 		return outcomes{maybeNull: true}
 	}
-	prefix, exact := likePrefix(pattern.S)
-	out := outcomes{maybeTrue: r.some, maybeFalse: r.some, maybeNull: r.nulls}
-	if !r.some || prefix == "" {
+
+	prefix, exact := like.Prefix(pattern.S)
+	out := outcomes{maybeTrue: r.hasValues, maybeFalse: r.hasValues, maybeNull: r.nulls}
+	if !r.hasValues || prefix == "" {
 		return out
 	}
+
 	end, bounded := successor(prefix)
 	switch {
 	case r.max.S < prefix, bounded && r.min.S >= end, exact && r.min.S > prefix:

@@ -11,18 +11,24 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestPruneIsSound draws conditions and rows, computes the rows' bounds as segments keep them, and demands that None leaves
-// no row that satisfies the condition and All none that does not.
+// TestPruneIsSound draws conditions and rows, computes the rows' bounds as segments keep them, and demands that None
+// leaves no row that satisfies the condition and All none that does not.
 func TestPruneIsSound(t *testing.T) {
 	verdicts := map[expr.Verdict]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		r := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 11))
 		for range 20 {
 			e := prunable(r, 2)
-			env := &expr.Env{Zone: []*time.Location{nil, time.FixedZone("east", 14*3600), time.FixedZone("west", -12*3600)}[r.IntN(3)]}
+			env := &expr.Env{
+				Zone: []*time.Location{
+					nil, time.FixedZone("east", 14*3600), time.FixedZone("west", -12*3600),
+				}[r.IntN(3)],
+			}
 			_, values := randomBatch(r)
 			n := int64(len(values[0]))
-			v := expr.Prune(expr.Fold(e, env), func(c int) (schema.Bound, bool) { return boundOf(values[c]), c != 4 || r.IntN(2) == 0 }, n)
+			v := expr.Prune(expr.Fold(e, env), func(c int) (schema.Bound, bool) {
+				return boundOf(values[c]), c != 4 || r.IntN(2) == 0
+			}, n)
 			verdicts[v]++
 			for i := range n {
 				ok, err := holds(e, rowOf(values, int32(i)), env)
@@ -59,14 +65,19 @@ func prunable(r *rand.Rand, depth int) expr.Expr {
 	case n == 6:
 		e, err = expr.NewCall("like", c, str([]string{"a%", "ab%", "abc", "%", "1_%", "b%"}[r.IntN(6)]))
 	case n == 7 && columnTypes[i].IsTemporal():
-		e, err = expr.NewCall(comparisons[r.IntN(6)], call1([]string{"year", "date", "last_day", "to_days"}[r.IntN(4)], c), lit(schema.IntValue(schema.TypeInt64, 2023+int64(r.IntN(3)))))
+		e, err = expr.NewCall(comparisons[r.IntN(6)],
+			call1([]string{"year", "date", "last_day", "to_days"}[r.IntN(4)], c),
+			lit(schema.IntValue(schema.TypeInt64, 2023+int64(r.IntN(3)))))
 	case n == 9 && columnTypes[i].IsTemporal():
 		e, err = monotoneCall(r, c)
 	case n == 8:
-		e, err = expr.NewCall(comparisons[r.IntN(6)], c, &expr.Column{Index: (i + 1) % len(columnTypes), Name: "d", Typ: columnTypes[(i+1)%len(columnTypes)]})
+		e, err = expr.NewCall(comparisons[r.IntN(6)], c, &expr.Column{
+			Index: (i + 1) % len(columnTypes), Name: "d", Typ: columnTypes[(i+1)%len(columnTypes)],
+		})
 	default:
 		e, err = expr.NewCall(comparisons[r.IntN(6)], c, k())
 	}
+
 	if err != nil {
 		return lit(schema.BoolValue(true))
 	}
@@ -76,21 +87,27 @@ func prunable(r *rand.Rand, depth int) expr.Expr {
 func monotoneCall(r *rand.Rand, c expr.Expr) (expr.Expr, error) {
 	switch r.IntN(4) {
 	case 0:
-		return expr.NewCall(comparisons[r.IntN(6)], call1([]string{"month", "quarter"}[r.IntN(2)], c), num(int64(r.IntN(13))))
+		return expr.NewCall(comparisons[r.IntN(6)], call1([]string{"month", "quarter"}[r.IntN(2)], c),
+			num(int64(r.IntN(13))))
 	case 1:
-		f, err := expr.NewCall([]string{"date_add", "date_sub"}[r.IntN(2)], c, num(int64(r.IntN(40)-20)), str([]string{"month", "day", "hour", "year", "second"}[r.IntN(5)]))
+		f, err := expr.NewCall([]string{"date_add", "date_sub"}[r.IntN(2)], c, num(int64(r.IntN(40)-20)),
+			str([]string{"month", "day", "hour", "year", "second"}[r.IntN(5)]))
 		if err != nil {
 			return nil, err
 		}
-		return expr.NewCall(comparisons[r.IntN(6)], f, str([]string{"2023-11-14", "2024-02-29", "2025-01-01 12:00:00"}[r.IntN(3)]))
+		return expr.NewCall(comparisons[r.IntN(6)],
+			f, str([]string{"2023-11-14", "2024-02-29", "2025-01-01 12:00:00"}[r.IntN(3)]))
 	}
+
 	if r.IntN(2) == 0 {
 		f, err := expr.NewCall("date_format", c, str([]string{"%Y-%m", "%Y", "%Y%m%d"}[r.IntN(3)]))
 		if err != nil {
 			return nil, err
 		}
-		return expr.NewCall(comparisons[r.IntN(6)], f, str([]string{"2023-11", "2024", "20231114", "2025-01"}[r.IntN(4)]))
+		return expr.NewCall(comparisons[r.IntN(6)],
+			f, str([]string{"2023-11", "2024", "20231114", "2025-01"}[r.IntN(4)]))
 	}
+
 	f, err := expr.NewCall("date_trunc", str([]string{"month", "week", "year"}[r.IntN(3)]), c)
 	if err != nil {
 		return nil, err
@@ -123,6 +140,7 @@ func boundOf(values []schema.Value) schema.Bound {
 		if v.F == 0 {
 			v.F = 0
 		}
+
 		if b.Min.Null || v.Compare(b.Min) < 0 {
 			b.Min = v
 		}
@@ -133,7 +151,7 @@ func boundOf(values []schema.Value) schema.Bound {
 	return b
 }
 
-// TestPruneByCalendar: what MONTH, QUARTER, YEAR and intervals say of one month's rows.
+// TestPruneByCalendar prunes one month's rows by MONTH, QUARTER, YEAR and intervals.
 func TestPruneByCalendar(t *testing.T) {
 	at := func(text string) schema.Value {
 		v, err := time.Parse(time.DateOnly, text)
@@ -151,14 +169,16 @@ func TestPruneByCalendar(t *testing.T) {
 		e    expr.Expr
 		want expr.Verdict
 	}{
-		"another month":       {must(t, "=", call1("month", c), num(3)), expr.None},
-		"its month":           {must(t, "=", call1("month", c), num(4)), expr.All},
-		"another quarter":     {must(t, ">", call1("quarter", c), num(2)), expr.None},
-		"its quarter":         {must(t, "=", call1("quarter", c), num(2)), expr.All},
-		"another year":        {must(t, "=", call1("year", c), num(2024)), expr.None},
-		"a month and a week":  {must(t, ">=", add(7, "day"), str("2025-06-01")), expr.None},
-		"two months later":    {must(t, ">=", add(2, "month"), str("2025-05-20")), expr.All},
-		"minus some hours":    {must(t, "<", must(t, "date_sub", c, num(5), str("hour")), str("2025-03-28")), expr.None},
+		"another month":      {must(t, "=", call1("month", c), num(3)), expr.None},
+		"its month":          {must(t, "=", call1("month", c), num(4)), expr.All},
+		"another quarter":    {must(t, ">", call1("quarter", c), num(2)), expr.None},
+		"its quarter":        {must(t, "=", call1("quarter", c), num(2)), expr.All},
+		"another year":       {must(t, "=", call1("year", c), num(2024)), expr.None},
+		"a month and a week": {must(t, ">=", add(7, "day"), str("2025-06-01")), expr.None},
+		"two months later":   {must(t, ">=", add(2, "month"), str("2025-05-20")), expr.All},
+		"minus some hours": {
+			must(t, "<", must(t, "date_sub", c, num(5), str("hour")), str("2025-03-28")), expr.None,
+		},
 		"what cannot be told": {must(t, "=", call1("day", c), num(3)), expr.Some},
 	} {
 		if got := expr.Prune(expr.Fold(x.e, &expr.Env{}), april, 100); got != x.want {

@@ -12,13 +12,17 @@ import (
 
 // columnTypes are the columns of random batches.
 var columnTypes = []schema.Type{
-	schema.TypeInt64, schema.DecimalType(10, 2), schema.DecimalType(25, 4), schema.TypeDouble, schema.TypeVarchar, schema.TypeDate,
+	schema.TypeInt64, schema.DecimalType(10, 2), schema.DecimalType(25, 4), schema.TypeDouble, schema.TypeVarchar,
+	schema.TypeDate,
 	schema.TypeTimestamp, schema.TypeBoolean, schema.TypeUint64,
 	{Kind: schema.Int8},
 	schema.DecimalType(18, 3),
 }
 
-var words = []string{"", "a", "b", "abc", "ABC", "a%", "12", "-3.5", "2025-03-01", "2024-02-29 10:11:12", "é", "日本", "x y", "10:20:30", "%b%", "day", "month", "+02:00", "[a-c]+", `{"a":1}`, "$.a"}
+var words = []string{
+	"", "a", "b", "abc", "ABC", "a%", "12", "-3.5", "2025-03-01", "2024-02-29 10:11:12", "é", "日本", "x y", "10:20:30",
+	"%b%", "day", "month", "+02:00", "[a-c]+", `{"a":1}`, "$.a",
+}
 
 func randomValue(r *rand.Rand, t schema.Type) schema.Value {
 	small := r.IntN(4) > 0
@@ -27,7 +31,8 @@ func randomValue(r *rand.Rand, t schema.Type) schema.Value {
 	case schema.Boolean:
 		return schema.BoolValue(r.IntN(2) == 0)
 	case schema.Double:
-		return schema.FloatValue([]float64{0, math.Copysign(0, -1), 1, -1.5, 2.5, 1e18, -1e300, math.NaN(), math.Inf(1), 0.1}[r.IntN(10)])
+		return schema.FloatValue(
+			[]float64{0, math.Copysign(0, -1), 1, -1.5, 2.5, 1e18, -1e300, math.NaN(), math.Inf(1), 0.1}[r.IntN(10)])
 	case schema.Varchar:
 		return schema.TextValue(words[r.IntN(len(words))])
 	case schema.Date:
@@ -44,6 +49,7 @@ func randomValue(r *rand.Rand, t schema.Type) schema.Value {
 		}
 		return schema.IntValue(t, n+20)
 	}
+
 	if !small {
 		return schema.IntValue(t, []int64{math.MaxInt64, math.MinInt64, 1 << 40, -1 << 33}[r.IntN(4)])
 	}
@@ -62,7 +68,8 @@ func randomDecimal(r *rand.Rand, t schema.Type, n int64, small bool) schema.Valu
 	return schema.WideValue(t, w)
 }
 
-// randomBatch makes rows of every column in a random encoding, and a random selection; values[c][i] is what row i holds.
+// randomBatch makes rows of every column in a random encoding, and a random selection; values[c][i] is what row i
+// holds.
 func randomBatch(r *rand.Rand) (b *batch.Batch, values [][]schema.Value) {
 	n := 1 + r.IntN(40)
 	b = &batch.Batch{Len: n}
@@ -70,6 +77,7 @@ func randomBatch(r *rand.Rand) (b *batch.Batch, values [][]schema.Value) {
 		v, vals := randomVector(r, t, n)
 		b.Cols, values = append(b.Cols, v), append(values, vals)
 	}
+
 	if r.IntN(2) == 0 {
 		b.Sel = []int32{}
 		for i := range n {
@@ -86,10 +94,11 @@ func randomVector(r *rand.Rand, t schema.Type, n int) (*batch.Vector, []schema.V
 	for i := range pool {
 		pool[i] = randomValue(r, t)
 	}
+
 	nulls := r.IntN(2) == 0
 	vals := make([]schema.Value, n)
 	enc := batch.Encoding(r.IntN(4))
-	steady := r.IntN(2) == 0 // a dictionary whose codes come in long stretches
+	steady := r.IntN(2) == 0 // a dictionary vector with long runs
 	for i := range vals {
 		vals[i] = pool[r.IntN(len(pool))]
 		if enc == batch.Flat && r.IntN(2) == 0 {
@@ -101,6 +110,7 @@ func randomVector(r *rand.Rand, t schema.Type, n int) (*batch.Vector, []schema.V
 		if i > 0 && (enc == batch.Const || enc == batch.Runs && r.IntN(3) > 0) {
 			vals[i] = vals[i-1]
 		}
+
 		if i > 0 && enc == batch.Dict && steady && r.IntN(25) > 0 {
 			vals[i] = vals[i-1]
 		}
@@ -114,6 +124,7 @@ func encode(t schema.Type, enc batch.Encoding, vals []schema.Value) *batch.Vecto
 	for _, v := range vals {
 		flat.Value(v)
 	}
+
 	v := flat.Finish()
 	switch enc {
 	case batch.Const:
@@ -141,6 +152,7 @@ func encodeRuns(t schema.Type, vals []schema.Value) *batch.Vector {
 		nb.Value(v)
 		ends = append(ends, int32(i+1))
 	}
+
 	v := nb.Finish()
 	v.Enc, v.Ends, v.Len = batch.Runs, ends, len(vals)
 	return v
@@ -164,16 +176,22 @@ func encodeDict(t schema.Type, vals []schema.Value, valid []byte) *batch.Vector 
 		}
 		codes[i] = int32(k)
 	}
+
 	// An entry that no row uses, and that may well fail to evaluate.
 	extra := randomValue(rand.New(rand.NewPCG(1, uint64(len(vals)))), t)
 	unused := true
 	for _, e := range entries {
 		unused = unused && !same(e, extra)
 	}
+
 	if unused {
 		nb.Value(extra)
 	}
-	out := &batch.Vector{Type: t, Enc: batch.Dict, Len: len(vals), Codes: codes, Valid: valid, Dict: &batch.Dictionary{Values: nb.Finish()}}
+
+	out := &batch.Vector{
+		Type: t, Enc: batch.Dict, Len: len(vals), Codes: codes, Valid: valid,
+		Dict: &batch.Dictionary{Values: nb.Finish()},
+	}
 	if valid == nil && len(vals)%2 == 0 { // the hint of CodeRuns
 		for i := range codes {
 			if i+1 == len(codes) || codes[i+1] != codes[i] {
@@ -237,7 +255,10 @@ func (g *generator) node(depth int) (expr.Expr, error) {
 	case 4:
 		return expr.NewCast(sub(), columnTypes[g.r.IntN(len(columnTypes))], g.r.IntN(2) == 0)
 	case 5, 6:
-		ops := []string{"=", "<", ">=", "<>", "+", "-", "*", "/", "%", "div", "<=>", "between", "coalesce", "like", "concat", "is null", "year", "upper"}
+		ops := []string{
+			"=", "<", ">=", "<>", "+", "-", "*", "/", "%", "div", "<=>", "between", "coalesce", "like", "concat",
+			"is null", "year", "upper",
+		}
 		return g.call(ops[g.r.IntN(len(ops))], depth)
 	}
 	return g.call(g.names[g.r.IntN(len(g.names))], depth)

@@ -16,10 +16,12 @@ func TestStopEndsABatch(t *testing.T) {
 	for range rows {
 		texts.Text("abc")
 	}
+
 	e, err := expr.NewCall("reverse", &expr.Column{Index: 0, Name: "s", Typ: schema.TypeVarchar})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	gone, asked := errors.New("gone"), 0
 	p, err := expr.Compile(e, &expr.Env{Stop: func() error {
 		if asked++; asked == 2 {
@@ -30,7 +32,9 @@ func TestStopEndsABatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Eval(&batch.Batch{Cols: []*batch.Vector{texts.Finish()}, Len: rows}); !errors.Is(err, gone) || asked != 2 {
+
+	if _, err := p.Eval(&batch.Batch{Cols: []*batch.Vector{texts.Finish()}, Len: rows}); !errors.Is(err, gone) ||
+		asked != 2 {
 		t.Fatalf("stopped after %d questions with %v, want 2 and the cause", asked, err)
 	}
 }

@@ -30,7 +30,7 @@ func visit(e Expr, f func(Expr)) {
 	}
 }
 
-// Remap returns e with every column ordinal replaced by f of it.
+// Remap returns e with each column ordinal i replaced by f(i).
 func Remap(e Expr, f func(int) int) Expr {
 	return Rewrite(e, func(x Expr) Expr {
 		if c, ok := x.(*Column); ok {
@@ -40,8 +40,8 @@ func Remap(e Expr, f func(int) int) Expr {
 	})
 }
 
-// Rewrite rebuilds e bottom-up: f gets each node with its operands already rewritten and returns what takes its place, which
-// must have the same type. Nodes that nothing changed are shared.
+// Rewrite rebuilds e bottom-up. f receives each node with its operands already rewritten and returns a replacement of
+// the same type. Unchanged nodes are shared.
 func Rewrite(e Expr, f func(Expr) Expr) Expr {
 	switch x := e.(type) {
 	case *Call:
@@ -93,7 +93,8 @@ func rewriteAll(list []Expr, f func(Expr) Expr) ([]Expr, bool) {
 	return out, changed
 }
 
-// Equal reports whether two expressions are the same: same nodes, types, columns and constants. Names of columns do not count.
+// Equal reports whether two expressions are the same: same nodes, types, columns and constants. Names of columns do not
+// count.
 func Equal(a, b Expr) bool {
 	if a == nil || b == nil {
 		return a == nil && b == nil
@@ -146,14 +147,14 @@ func Conjuncts(e Expr) []Expr {
 	return []Expr{e}
 }
 
-// Size is how many nodes an expression has, one that is used several times counted each time. It counts no further than most.
-func Size(e Expr, most int) int {
+// Size counts the nodes of e, shared ones once per use, and stops at limit.
+func Size(e Expr, limit int) int {
 	n := 1
 	for _, a := range e.Args() {
-		if n >= most {
+		if n >= limit {
 			break
 		}
-		n += Size(a, most-n)
+		n += Size(a, limit-n)
 	}
 	return n
 }
@@ -167,15 +168,8 @@ func Depth(e Expr) int {
 	return d + 1
 }
 
-// Clock reports whether e depends on the query's time or time zone, so that results of it may not be kept across queries.
-func Clock(e Expr) bool {
-	found := false
-	visit(e, func(x Expr) { found = found || stable(x) })
-	return found
-}
-
-// stable reports whether the node itself reads the clock or the zone.
-func stable(e Expr) bool {
+// dependsOnEnv reports whether the node itself reads the clock or the zone.
+func dependsOnEnv(e Expr) bool {
 	switch x := e.(type) {
 	case *Call:
 		f := lookup(x.Name)

@@ -3,23 +3,27 @@ package expr
 import (
 	"bytes"
 	"unicode/utf8"
+
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // resultCheck is a warning about rows for which a function's result is likely not what its caller expects.
 type resultCheck struct {
 	code, message, hint string
-	applies             func(r *row) bool // after the row was computed
+	applies             func(r *row) bool // called after the row function
 }
 
 func resultChecks(c *Call) []resultCheck {
 	null := func(hint string) resultCheck {
 		return resultCheck{codeNotADate, "has no valid result and is NULL", hint, func(r *row) bool { return !r.set }}
 	}
-	const years = "dates lie in the years 1 to 9999"
+	const years = "dates must be in the years 1 to 9999"
 	clamped := resultCheck{
-		"time-clamped", "reaches the limit of TIME, 838:59:59, and is cut there",
+		"time-clamped", "reaches the limit of TIME, 838:59:59, and is clamped",
 		"b - a and TIMESTAMPDIFF(SECOND, a, b) have no such limit",
-		func(r *row) bool { return r.set && !isDated(c) && max(r.out.I[r.at], -r.out.I[r.at]) == maxTime },
+		func(r *row) bool {
+			return r.set && !isDated(c) && max(r.out.I[r.at], -r.out.I[r.at]) == timefmt.MaxTime
+		},
 	}
 
 	switch c.Name {
@@ -46,7 +50,8 @@ func resultChecks(c *Call) []resultCheck {
 			return nil
 		}
 		return []resultCheck{{
-			"ascii-boundary", `meets text outside ASCII, whose letters \b does not know`, `write (^|\W) and (\W|$)`,
+			"ascii-boundary", `is applied to text outside ASCII, but \b only recognizes ASCII letters`,
+			`write (^|\W) and (\W|$)`,
 			func(r *row) bool { return utf8.RuneCount(r.text(0)) < len(r.text(0)) && hasBoundary(r.text(1)) },
 		}}
 	}
@@ -61,7 +66,11 @@ func hasBoundary(pattern []byte) bool {
 func withResultChecks(c *Call, f rowFunc, env *Env) rowFunc {
 	for _, check := range resultChecks(c) {
 		compute := f
-		warn := env.warner(Warning{Code: check.code, Message: shortened(Format(c)) + " " + check.message, Hint: check.hint})
+		warn := env.warner(Warning{
+			Code:    check.code,
+			Message: abbreviate(Format(c)) + " " + check.message,
+			Hint:    check.hint,
+		})
 		f = func(r *row) error {
 			err := compute(r)
 			if err == nil && check.applies(r) {

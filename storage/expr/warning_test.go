@@ -9,7 +9,7 @@ import (
 )
 
 // A dictionary also holds the values of rows that a row filter hides.
-func TestOnlyLivingRowsWarn(t *testing.T) {
+func TestOnlySelectedRowsWarn(t *testing.T) {
 	values := batch.NewBuilder(schema.TypeVarchar, 2)
 	values.Text("12")
 	values.Text("positive")

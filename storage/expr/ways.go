@@ -2,7 +2,7 @@ package expr
 
 import "github.com/assaydb/assay/storage/ways"
 
-// The special ways of this package; package ways says why they are counted.
+// Coverage counters for the fast paths; see package ways.
 var (
 	wayDictionary     = ways.Taken("expression: once per dictionary entry")
 	wayDictionaryLate = ways.EnteredLate("expression: once per dictionary entry")

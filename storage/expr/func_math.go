@@ -1,0 +1,282 @@
+package expr
+
+import (
+	"math"
+
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func mathFunctions() []*function {
+	out := []*function{
+		numericFunction("abs", "ABS(x)", "The absolute value.", sameNumber, absRow),
+		numericFunction("sign", "SIGN(x)", "-1, 0 or 1.", func(Expr) schema.Type {
+			return schema.TypeInt64
+		}, func(*Call, *Env) (rowFunc, error) { return signRow, nil }),
+		numericFunction("ceil", "CEIL(x)", "The smallest integer not below x.",
+			wholeNumber, wholeRow(math.Ceil, 1), "ceiling"),
+		numericFunction("floor", "FLOOR(x)", "The largest integer not above x.", wholeNumber, wholeRow(math.Floor, -1)),
+		{
+			Function: Function{
+				"round", "math",
+				[]string{"ROUND(x)", "ROUND(x, digits)"},
+				"Rounds exact numbers half away from zero, DOUBLE half to even; digits may be negative.",
+				NullStrict, Immutable,
+			},
+			min:  1,
+			max:  2,
+			bind: bindRound,
+			row:  func(c *Call, _ *Env) (rowFunc, error) { return roundRow(c, false), nil },
+		},
+		{
+			Function: Function{
+				"truncate", "math",
+				[]string{"TRUNCATE(x)", "TRUNCATE(x, digits)"},
+				"Drops digits; digits may be negative. TRUNC(date, unit) is DATE_TRUNC.", NullStrict, Immutable,
+			},
+			aliases: []string{"trunc"},
+			min:     1,
+			max:     2,
+			bind:    bindTruncate,
+			row:     func(c *Call, _ *Env) (rowFunc, error) { return roundRow(c, true), nil },
+		},
+		{
+			Function: Function{"pi", "math", []string{"PI()"}, "3.141592653589793.", NullStrict, Immutable},
+			bind:     signature(schema.TypeDouble, "d"),
+			row:      stateless(func(r *row) error { r.setFloat(math.Pi); return nil }),
+		},
+		{
+			Function: Function{
+				"log", "math",
+				[]string{"LOG(x)", "LOG(base, x)"},
+				"The logarithm, natural without a base; NULL outside its domain.", NullStrict, Immutable,
+			},
+			min:  1,
+			max:  2,
+			bind: signature(schema.TypeDouble, "d"),
+			row:  stateless(logRow),
+		},
+		binaryDouble("pow", "POW(x, y)", "x to the power of y; overflow is an error.", power, "power"),
+		{
+			Function: Function{
+				"atan", "math", []string{"ATAN(x)", "ATAN(y, x)"}, "The arc tangent in radians.", NullStrict, Immutable,
+			},
+			aliases: []string{"atan2"},
+			min:     1,
+			max:     2,
+			bind:    signature(schema.TypeDouble, "d"),
+			row:     stateless(atanRow),
+		},
+		{
+			Function: Function{
+				"conv", "math",
+				[]string{"CONV(text, from, to)"},
+				"Converts an integer between bases 2 to 36; a negative base means signed.", NullStrict, Immutable,
+			},
+			min:  3,
+			max:  3,
+			bind: signature(schema.TypeVarchar, "tii"),
+			row:  newConvRow,
+		},
+		radixFunction("bin", 2), radixFunction("oct", 8),
+		divisorFunction("gcd", "The greatest common divisor."), divisorFunction("lcm", "The least common multiple."),
+		{
+			Function: Function{
+				"width_bucket", "math",
+				[]string{"WIDTH_BUCKET(x, low, high, n)"},
+				"The bucket of x among n equal buckets from low to high; 0 below and n + 1 above.",
+				NullStrict, Immutable,
+			},
+			min:  4,
+			max:  4,
+			bind: signature(schema.TypeInt64, "dddi"),
+			row:  stateless(widthBucketRow),
+		},
+		{
+			Function: Function{
+				"is_nan", "math", []string{"IS_NAN(x)"}, "Whether a DOUBLE is not a number.", NullStrict, Immutable,
+			},
+			aliases: []string{"isnan"},
+			min:     1,
+			max:     1,
+			bind:    signature(schema.TypeBoolean, "d"),
+			row:     stateless(func(r *row) error { r.setBool(math.IsNaN(r.f64(0))); return nil }),
+		},
+	}
+	return append(out, doubleFunctions()...)
+}
+
+func doubleFunctions() []*function {
+	positive := func(f func(float64) float64) func(float64) float64 {
+		return func(x float64) float64 {
+			if x <= 0 {
+				return math.NaN()
+			}
+			return f(x)
+		}
+	}
+	return []*function{
+		unaryDouble("sqrt", "The square root; NULL for negative numbers.", math.Sqrt),
+		unaryDouble("exp", "e to the power of x; overflow is an error.", math.Exp),
+		unaryDouble("ln", "The natural logarithm; NULL unless positive.", positive(math.Log)),
+		unaryDouble("log2", "The logarithm to base 2; NULL unless positive.", positive(math.Log2)),
+		unaryDouble("log10", "The logarithm to base 10; NULL unless positive.", positive(log10)),
+		unaryDouble("sin", "The sine of an angle in radians.", math.Sin),
+		unaryDouble("cos", "The cosine of an angle in radians.", math.Cos),
+		unaryDouble("tan", "The tangent of an angle in radians.", math.Tan),
+		unaryDouble("cot", "The cotangent of an angle in radians; an error at 0.",
+			func(x float64) float64 { return 1 / math.Tan(x) }),
+		unaryDouble("asin", "The arc sine; NULL outside -1 to 1.", math.Asin),
+		unaryDouble("acos", "The arc cosine; NULL outside -1 to 1.", math.Acos),
+		unaryDouble("cbrt", "The cube root.", math.Cbrt),
+		unaryDouble("sinh", "The hyperbolic sine.", math.Sinh),
+		unaryDouble("cosh", "The hyperbolic cosine.", math.Cosh),
+		unaryDouble("tanh", "The hyperbolic tangent.", math.Tanh),
+		unaryDouble("asinh", "The inverse hyperbolic sine.", math.Asinh),
+		unaryDouble("acosh", "The inverse hyperbolic cosine; NULL below 1.", math.Acosh),
+		unaryDouble("atanh", "The inverse hyperbolic tangent; NULL outside -1 to 1, an error at -1 and 1.", math.Atanh),
+		unaryDouble("degrees", "Radians to degrees.", func(x float64) float64 { return x * (180 / math.Pi) }),
+		unaryDouble("radians", "Degrees to radians.", func(x float64) float64 { return x * (math.Pi / 180) }),
+	}
+}
+
+// unaryDouble declares a function of one DOUBLE. For a finite argument, NaN becomes NULL and infinity an error.
+func unaryDouble(name, doc string, f func(float64) float64) *function {
+	return &function{
+		Function: Function{name, "math", []string{upperSignature(name, "x")}, doc, NullStrict, Immutable},
+		min:      1,
+		max:      1,
+		bind:     signature(schema.TypeDouble, "d"),
+		row:      stateless(func(r *row) error { return r.setFinite(f(r.f64(0)), r.f64(0)) }),
+	}
+}
+
+func binaryDouble(name, usage, doc string, f func(a, b float64) float64, aliases ...string) *function {
+	return &function{
+		Function: Function{name, "math", []string{usage}, doc, NullStrict, Immutable},
+		aliases:  aliases,
+		min:      2,
+		max:      2,
+		bind:     signature(schema.TypeDouble, "d"),
+		row:      stateless(func(r *row) error { return r.setFinite(f(r.f64(0), r.f64(1)), r.f64(0)) }),
+	}
+}
+
+func (r *row) setFinite(y, x float64) error {
+	switch {
+	case math.IsNaN(y) && !math.IsNaN(x):
+		return nil
+	case math.IsInf(y, 0) && !math.IsInf(x, 0):
+		return rangeError{schema.TypeDouble}
+	}
+	r.setFloat(y)
+	return nil
+}
+
+// numericFunction declares a function of one number of any type.
+func numericFunction(name, usage, doc string, typ func(Expr) schema.Type, row rowBuilder, aliases ...string) *function {
+	return &function{
+		Function: Function{name, "math", []string{usage}, doc, NullStrict, Immutable},
+		aliases:  aliases,
+		min:      1,
+		max:      1,
+		row:      row,
+		bind: func(f *function, args []Expr) (Expr, error) {
+			e, err := toNumber(args[0])
+			if err != nil || e.Type().Kind == schema.Null {
+				return &Literal{schema.NullValue(schema.TypeDouble)}, err
+			}
+			return &Call{Name: f.Name, Operands: []Expr{e}, Typ: typ(e)}, nil
+		},
+	}
+}
+
+func sameNumber(e Expr) schema.Type {
+	switch t := e.Type(); {
+	case t.IsUnsigned():
+		return schema.TypeUint64
+	case t.IsInteger():
+		return schema.TypeInt64
+	default:
+		return t
+	}
+}
+
+func absRow(c *Call, _ *Env) (rowFunc, error) {
+	t := c.Typ
+	return func(r *row) error {
+		if t.Kind == schema.Double {
+			r.setFloat(math.Abs(r.f64(0)))
+			return nil
+		}
+
+		w := r.wide(0)
+		if w.Sign() < 0 {
+			w, _ = w.Neg()
+		}
+		if !inRange(w, t) {
+			return rangeError{t}
+		}
+		r.setWide(w)
+		return nil
+	}, nil
+}
+
+func signRow(r *row) error {
+	if r.typ(0).Kind != schema.Double {
+		r.setInt(int64(r.wide(0).Sign()))
+		return nil
+	}
+
+	switch f := r.f64(0); {
+	case f > 0:
+		r.setInt(1)
+	case f < 0:
+		r.setInt(-1)
+	default:
+		r.setInt(0)
+	}
+	return nil
+}
+
+func widthBucketRow(r *row) error {
+	x, low, high, n := r.f64(0), r.f64(1), r.f64(2), r.i64(3)
+	if n < 1 || low == high || math.IsNaN(x) || math.IsInf(low, 0) || math.IsInf(high, 0) || n > math.MaxInt32 {
+		return wrongArgument("WIDTH_BUCKET needs at least one bucket, and bounds that differ")
+	}
+	if low > high {
+		x, low, high = -x, -low, -high
+	}
+
+	switch {
+	case x < low:
+		r.setInt(0)
+	case x >= high:
+		r.setInt(n + 1)
+	default:
+		r.setInt(min(int64((x-low)/(high-low)*float64(n)), n-1) + 1)
+	}
+	return nil
+}
+
+func logRow(r *row) error {
+	x := r.f64(len(r.in) - 1)
+	if x <= 0 {
+		return nil
+	}
+	if len(r.in) == 1 {
+		return r.setFinite(math.Log(x), x)
+	}
+	if b := r.f64(0); b > 0 && b != 1 {
+		return r.setFinite(math.Log(x)/math.Log(b), x)
+	}
+	return nil
+}
+
+func atanRow(r *row) error {
+	if len(r.in) == 1 {
+		r.setFloat(math.Atan(r.f64(0)))
+		return nil
+	}
+	r.setFloat(math.Atan2(r.f64(0), r.f64(1)))
+	return nil
+}

@@ -1,0 +1,71 @@
+package expr
+
+import (
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// infallibleFunctions never raise an error, whatever their operands.
+var infallibleFunctions = map[string]bool{
+	"=": true, "<>": true, "<": true, "<=": true, ">": true, ">=": true, "<=>": true, "like": true, "is null": true,
+	"is not null": true,
+	"is true":     true, "is not true": true, "is false": true, "is not false": true, "year": true, "month": true,
+	"coalesce": true,
+}
+
+// Certain reports whether e is known not to fail (by overflow, for example) for any row. Every plan must evaluate a
+// fallible expression on the same rows. Unknown functions count as fallible.
+func Certain(e Expr) bool {
+	switch x := e.(type) {
+	case nil:
+		return true
+	case *Column, *Literal, *Logic, *Case, *In:
+	case *Call:
+		if !infallibleFunctions[x.Name] && !cannotOverflow(x) {
+			return false
+		}
+	case *Cast:
+		if from := x.Operand.Type(); from != x.To &&
+			!(from.IsExact() && x.To.Kind == schema.Decimal && integerDigits(x.To) >= integerDigits(from) &&
+				x.To.Scale >= from.Scale) {
+			return false
+		}
+	default:
+		return false
+	}
+
+	for _, a := range e.Args() {
+		if !Certain(a) {
+			return false
+		}
+	}
+	return true
+}
+
+// cannotOverflow reports whether the operand types alone guarantee that a DECIMAL result fits.
+func cannotOverflow(c *Call) bool {
+	if len(c.Operands) != 2 || c.Typ.Kind != schema.Decimal {
+		return false
+	}
+
+	a, b := c.Operands[0].Type(), c.Operands[1].Type()
+	if !a.IsExact() || !b.IsExact() {
+		return false
+	}
+
+	precision, scale := digitsOf(c.Typ)
+	p, x := digits(c.Operands[0])
+	q, y := digits(c.Operands[1])
+	switch c.Name {
+	case "*":
+		return precision >= p+q && scale >= x+y
+	case "+", "-":
+		return precision-scale > max(p-x, q-y) && scale >= max(x, y)
+	}
+	return false
+}
+
+// integerDigits returns the maximum number of digits before the decimal point.
+func integerDigits(t schema.Type) int {
+	precision, scale := digitsOf(t)
+	return precision - scale
+}

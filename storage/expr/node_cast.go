@@ -1,0 +1,136 @@
+package expr
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func newCastNode(c *Cast, arg node, env *Env) (node, error) {
+	from := c.Operand.Type()
+	if from.Kind == schema.Null || sameBits(from, c.To) {
+		return &retypeNode{arg: arg, typ: c.To, null: from.Kind == schema.Null}, nil
+	}
+	if from.IsExact() && c.To.Kind == schema.Decimal && from.Class() == schema.ClassInt64 &&
+		from.Kind != schema.Uint64 && c.To.Class() == schema.ClassInt64 &&
+		c.To.Scale >= from.Scale && losslessDecimal(from, c.To) {
+		// Only the scale grows: one multiplication per row.
+		factor := schema.IntValue(schema.TypeInt64, decimal.Pow10Int64[c.To.Scale-from.Scale])
+		return &scaleNode{arg: arg, typ: c.To, factor: factor.I}, nil
+	}
+
+	if from.Kind == schema.Timestamp && c.To.Kind == schema.Date {
+		return newDatePartNode("date", c.To, func(day int64) int64 { return day }, nil, arg, env), nil
+	}
+
+	f := castFunc(from, c.To, zoneOf(env))
+	if f == nil {
+		return nil, badCast(c.Operand, c.To)
+	}
+	if c.Warn {
+		warn := env.warner(notADate(c.Operand, c.To))
+		return newRowNode(c, []node{arg}, true, func(r *row) error {
+			if !f(r) {
+				warn()
+			}
+			return nil
+		}), nil
+	}
+
+	return newRowNode(c, []node{arg}, true, func(r *row) error {
+		if !f(r) && !c.Try {
+			if from.IsNumeric() {
+				return rangeError{c.To}
+			}
+			return badCast(c.Operand, c.To)
+		}
+		return nil
+	}), nil
+}
+
+// losslessDecimal reports whether every value of an exact type fits a DECIMAL type.
+func losslessDecimal(from, to schema.Type) bool {
+	p, s := digitsOf(from)
+	return p-s <= int(to.Precision)-int(to.Scale) && s <= int(to.Scale)
+}
+
+// sameBits reports whether every value of one type is a value of the other with the same payload.
+func sameBits(from, to schema.Type) bool {
+	switch {
+	case from.Class() != to.Class():
+		return false
+	case from.IsText() && to.Kind == schema.Varchar, to.Kind == schema.Binary && from.IsText():
+		return true
+	case from.Kind == schema.Decimal && to.Kind == schema.Decimal:
+		return from.Scale == to.Scale && from.Precision <= to.Precision
+	case (from.IsInteger() || from.Kind == schema.Boolean) && to.Kind == schema.Decimal:
+		return from.Kind != schema.Uint64 && to.Scale == 0 && losslessDecimal(from, to)
+	case from.Kind == schema.Boolean && to.IsInteger():
+		return true
+	case from.IsInteger() && to.IsInteger():
+		return intKindContains(to.Kind, from.Kind)
+	}
+	return false
+}
+
+func intKindContains(to, from schema.Kind) bool {
+	if to == schema.Uint64 || from == schema.Uint64 {
+		return to == from || to == schema.Uint64 && from >= schema.Uint8
+	}
+	lo, hi := intRange(from)
+	l, h := intRange(to)
+	return l <= lo && hi <= h
+}
+
+// retypeNode changes a vector's type without touching its payload.
+type retypeNode struct {
+	arg  node
+	typ  schema.Type
+	null bool // the operand is an untyped NULL
+	out  batch.Vector
+}
+
+func (n *retypeNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	v, err := n.arg.eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	if n.null || v.AllNull() {
+		return constant(schema.NullValue(n.typ), b.Len), nil
+	}
+	n.out = *v
+	n.out.Type = n.typ
+	return &n.out, nil
+}
+
+// scaleNode rescales 64-bit DECIMALs to a larger scale. The result type rules out overflow.
+type scaleNode struct {
+	arg    node
+	typ    schema.Type
+	factor int64
+	buf    buffer
+	x      []int64
+	in     *batch.Vector // latest result of arg
+}
+
+func (n *scaleNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	v, err := n.arg.eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+
+	n.in = v
+	if v.Enc == batch.Const {
+		if v.IsNull(0) {
+			return constant(schema.NullValue(n.typ), b.Len), nil
+		}
+		return constant(schema.IntValue(n.typ, v.I[0]*n.factor), b.Len), nil
+	}
+
+	out := n.buf.reset(n.typ, b.Len)
+	for i, x := range flatInts(v, &n.x) {
+		out.I[i] = x * n.factor
+	}
+	out.Valid = rowValid(v)
+	return out, nil
+}

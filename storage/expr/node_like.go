@@ -1,0 +1,121 @@
+package expr
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr/like"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// likeNode matches a column against a constant pattern. If all rows are selected, 'abc%' is compared one word per row
+// and '%abc%' is searched for in the batch's text buffer as a whole.
+type likeNode struct {
+	*rowNode
+	m        *like.Matcher
+	finder   *kernel.Finder
+	prefix   []byte
+	isPrefix bool
+	sel      []int32
+}
+
+// newLikeNode returns nil unless pattern and escape are constants.
+func newLikeNode(c *Call, slow *rowNode) *likeNode {
+	escape := "\\"
+	for i, e := range c.Operands[1:] {
+		l, ok := e.(*Literal)
+		if !ok || l.Value.Null || l.Value.Type.Class() != schema.ClassBytes {
+			return nil
+		}
+		if i == 1 {
+			escape = l.Value.S
+		}
+	}
+
+	m, err := like.Compile(c.Operands[1].(*Literal).Value.S, escape)
+	if err != nil {
+		return nil // the row function reports it if a row gets that far
+	}
+
+	n := &likeNode{rowNode: slow, m: m}
+	n.prefix, n.isPrefix = m.AsPrefix()
+	if literal, ok := m.AsSubstring(); ok {
+		n.finder = kernel.NewFinder(literal)
+	}
+	return n
+}
+
+// selected lists the rows of a flat column of texts that match.
+func (n *likeNode) selected(v *batch.Vector, rows, dst []int32) ([]int32, error) {
+	if n.stop != nil {
+		if err := n.stop(); err != nil {
+			return dst, err
+		}
+	}
+
+	begin := len(dst)
+	switch all := rows == nil || len(rows) == v.Len; {
+	case all && n.isPrefix:
+		dst = kernel.SelectPrefix(dst, v.Data, v.Off[:v.Len+1], n.prefix)
+	case all && n.finder != nil:
+		dst = n.finder.Select(dst, v.Data, v.Off[:v.Len+1])
+	case rows == nil:
+		for i := range int32(v.Len) {
+			if n.m.Match(v.Data[v.Off[i]:v.Off[i+1]]) {
+				dst = append(dst, i)
+			}
+		}
+	default:
+		for _, i := range rows {
+			if n.m.Match(v.Data[v.Off[i]:v.Off[i+1]]) {
+				dst = append(dst, i)
+			}
+		}
+	}
+
+	if v.Valid != nil {
+		dst = append(dst[:begin], dropNulls(dst[begin:], v.Valid)...)
+	}
+	return dst, nil
+}
+
+func (n *likeNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
+	v, err := n.args[0].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	if v.Enc == batch.Flat {
+		return n.selected(v, rows, dst)
+	}
+	if v, err = n.evalWith(b, rows, v); err != nil {
+		return nil, err
+	}
+	return selectTrue(v, rows, dst), nil
+}
+
+func (n *likeNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	v, err := n.args[0].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	if v.Enc != batch.Flat {
+		return n.evalWith(b, rows, v)
+	}
+
+	sel, err := n.selected(v, rows, n.sel[:0])
+	if err != nil {
+		return nil, err
+	}
+
+	n.sel = sel
+	out := n.buf.reset(n.typ, b.Len)
+	clear(out.I)
+	for _, i := range sel {
+		out.I[i] = 1
+	}
+
+	if v.Valid != nil {
+		n.buf.valid = append(n.buf.valid[:0], v.Valid[:v.Len]...)
+		out.Valid = n.buf.valid
+	}
+	return out, nil
+}

@@ -1,0 +1,172 @@
+package expr
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// decodeInto writes the payload of every row of a vector in any encoding to dst.
+func decodeInto[T any](dst []T, payload func(*batch.Vector) []T, v *batch.Vector) {
+	switch v.Enc {
+	case batch.Flat:
+		copy(dst, payload(v))
+	case batch.Const:
+		c := payload(v)[0]
+		for i := range dst {
+			dst[i] = c
+		}
+	case batch.Dict:
+		values := payload(v.Dict.Values)
+		for i, c := range v.Codes[:len(dst)] {
+			dst[i] = values[c]
+		}
+	case batch.Runs:
+		lo, values := 0, payload(v)
+		for k, hi := range v.Ends {
+			for i := lo; i < int(hi); i++ {
+				dst[i] = values[k]
+			}
+			lo = int(hi)
+		}
+	}
+}
+
+func fillInts(dst []int64, c int64) {
+	for i := range dst {
+		dst[i] = c
+	}
+}
+
+// rowValid returns per-row validity, or nil if no row is NULL. The caller must handle a constant NULL first.
+func rowValid(v *batch.Vector) []byte {
+	switch {
+	case v.Valid == nil || v.Enc == batch.Const:
+		return nil
+	case v.Enc == batch.Runs:
+		out := make([]byte, v.Len)
+		lo := 0
+		for k, hi := range v.Ends {
+			for i := lo; i < int(hi); i++ {
+				out[i] = v.Valid[k]
+			}
+			lo = int(hi)
+		}
+		return out
+	}
+	return v.Valid[:v.Len]
+}
+
+// mergeValid marks the rows that are NULL in either operand.
+func mergeValid(buf *buffer, out, a, b *batch.Vector) {
+	x, y := rowValid(a), rowValid(b)
+	if x == nil && y == nil {
+		return
+	}
+	buf.valid = kernel.MergeValid(buf.valid, x, y)
+	out.Valid = buf.valid
+}
+
+// flatInts returns one 64-bit payload per row, decoding into scratch unless v is already flat.
+func flatInts(v *batch.Vector, scratch *[]int64) []int64 {
+	if v.Enc == batch.Flat {
+		return v.I[:v.Len]
+	}
+	*scratch = resize(*scratch, v.Len)
+	decodeInto(*scratch, func(p *batch.Vector) []int64 { return p.I }, v)
+	return *scratch
+}
+
+func flatFloats(v *batch.Vector, scratch *[]float64) []float64 {
+	if v.Enc == batch.Flat {
+		return v.F[:v.Len]
+	}
+	*scratch = resize(*scratch, v.Len)
+	decodeInto(*scratch, func(p *batch.Vector) []float64 { return p.F }, v)
+	return *scratch
+}
+
+func expandRuns(v *batch.Vector) *batch.Vector {
+	if v.Enc == batch.Runs {
+		return v.Flatten()
+	}
+	return v
+}
+
+func gather[T any](dst, values []T, codes []int32) {
+	for i, c := range codes {
+		dst[i] = values[c]
+	}
+}
+
+// cloneVector copies a vector out of its node's scratch memory.
+func cloneVector(v *batch.Vector) *batch.Vector {
+	b := batch.NewBuilder(v.Type, v.Len)
+	for i := range v.Len {
+		b.Row(v, i)
+	}
+	return b.Finish()
+}
+
+// copyFirst stores the first value of v, a non-text vector of the same type, in row i.
+func copyFirst(out *batch.Vector, i int, v *batch.Vector) {
+	switch out.Type.Class() {
+	case schema.ClassInt64:
+		out.I[i] = v.I[0]
+	case schema.ClassInt128:
+		out.W[i] = v.W[0]
+	case schema.ClassFloat64:
+		out.F[i] = v.F[0]
+	}
+}
+
+// dropNulls drops NULL rows in place.
+func dropNulls(rows []int32, valid []byte) []int32 {
+	k := 0
+	for _, r := range rows {
+		rows[k] = r
+		k += int(valid[r])
+	}
+	return rows[:k]
+}
+
+// selectTrue appends the rows (nil: all) for which a BOOLEAN vector is true.
+func selectTrue(v *batch.Vector, rows, dst []int32) []int32 {
+	switch v.Enc {
+	case batch.Const:
+		if v.IsNull(0) || v.I[0] == 0 {
+			return dst
+		}
+		return kernel.SelectValid(dst, nil, rows, v.Len)
+	case batch.Runs, batch.Dict:
+		v = v.Flatten()
+	}
+
+	start := len(dst)
+	dst = kernel.SelectTrue(dst, v.I[:v.Len], rows)
+	if v.Valid == nil {
+		return dst
+	}
+
+	k := start
+	for _, r := range dst[start:] {
+		dst[k] = r
+		k += int(v.Valid[r])
+	}
+	return dst[:k]
+}
+
+// selectCode appends the rows whose code is nonzero in table, a run at a time if v has runs.
+func selectCode(dst []int32, v *batch.Vector, table []byte, rows []int32) []int32 {
+	if ends := v.CodeRuns(); ends != nil && rows == nil {
+		return kernel.SelectCodeRuns(dst, v.Codes[:v.Len], ends, table)
+	}
+	return kernel.SelectCode(dst, v.Codes[:v.Len], table, v.Valid, rows)
+}
+
+func boolInt(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}

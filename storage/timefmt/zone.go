@@ -1,0 +1,138 @@
+package timefmt
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+)
+
+// OffsetName is an offset as +hh:mm.
+func OffsetName(seconds int) string {
+	sign := '+'
+	if seconds < 0 {
+		sign, seconds = '-', -seconds
+	}
+	return fmt.Sprintf("%c%02d:%02d", sign, seconds/3600, seconds/60%60)
+}
+
+// Zone converts between instants and wall clock times, both in microseconds since 1970. It caches offsets and is not
+// safe for concurrent use. The zero value and nil are UTC.
+type Zone struct {
+	loc *time.Location // nil for UTC
+	offsetRange
+	cache []offsetRange
+	next  int
+}
+
+// offsetRange is a range of instants [lo, hi) with one UTC offset.
+type offsetRange struct {
+	lo, hi, offset int64
+}
+
+// maxCachedRanges bounds the cache. A year with daylight saving time has two ranges.
+const maxCachedRanges = 64
+
+// NewZone returns a converter for loc; nil means UTC.
+func NewZone(loc *time.Location) *Zone {
+	if loc == nil || loc.String() == "UTC" {
+		return &Zone{}
+	}
+	return &Zone{loc: loc, offsetRange: offsetRange{lo: 1, hi: 0}}
+}
+
+// String returns the zone's name.
+func (z *Zone) String() string { return z.loc.String() }
+
+// Wall returns what a clock in the zone shows at an instant.
+func (z *Zone) Wall(us int64) int64 {
+	if z == nil || z.loc == nil {
+		return us
+	}
+	if us < z.lo || us >= z.hi {
+		z.find(us)
+	}
+	return us + z.offset
+}
+
+// Walls converts instants to wall clock times, using scratch unless the zone is UTC.
+func (z *Zone) Walls(scratch *[]int64, x []int64) []int64 {
+	if z == nil || z.loc == nil {
+		return x
+	}
+
+	*scratch = slices.Grow((*scratch)[:0], len(x))
+	out := (*scratch)[:len(x)]
+	now := z.offsetRange
+	for i, us := range x {
+		if us < now.lo || us >= now.hi {
+			z.find(us)
+			now = z.offsetRange
+		}
+		out[i] = us + now.offset
+	}
+	return out
+}
+
+// find selects the range that contains an instant.
+func (z *Zone) find(us int64) {
+	for _, s := range z.cache {
+		if us >= s.lo && us < s.hi {
+			z.offsetRange = s
+			return
+		}
+	}
+
+	t := time.UnixMicro(us).In(z.loc)
+	_, off := t.Zone()
+	z.offsetRange = offsetRange{lo: math.MinInt64, hi: math.MaxInt64, offset: int64(off) * MicrosPerSecond}
+	start, end := t.ZoneBounds()
+	if !start.IsZero() {
+		z.lo = start.UnixMicro()
+	}
+	if !end.IsZero() {
+		z.hi = end.UnixMicro()
+	}
+
+	if len(z.cache) < maxCachedRanges {
+		z.cache = append(z.cache, z.offsetRange)
+		return
+	}
+	z.cache[z.next] = z.offsetRange
+	z.next = (z.next + 1) % maxCachedRanges
+}
+
+// Instant returns the first moment at which the zone's clock shows wall or later: the earlier occurrence of a repeated
+// hour, or the end of a skipped one. Unlike time.Date it is monotonic, so wall clock ranges map to ranges without
+// overlaps or holes.
+func (z *Zone) Instant(wall int64) int64 {
+	if z == nil || z.loc == nil {
+		return wall
+	}
+	if us := wall - z.offset; us >= z.lo+MicrosPerDay && us < z.hi-MicrosPerDay {
+		return us
+	}
+
+	// Offsets are less than a day, so these are the offsets before and after any change nearby.
+	var tried [2]int64
+	for i, near := range [...]int64{wall - MicrosPerDay, wall + MicrosPerDay} {
+		if tried[i] = wall - (z.Wall(near) - near); z.Wall(tried[i]) == wall {
+			return tried[i]
+		}
+	}
+	z.find(tried[0]) // by the old offset, a skipped time lies after the change
+	return z.lo
+}
+
+// InstantAfterAdd converts the result of date arithmetic. A skipped time uses the offset of the side it was reached
+// from, so 01:45 plus 30 minutes is 03:15 rather than the end of the gap.
+func (z *Zone) InstantAfterAdd(wall int64, backwards bool) int64 {
+	us := z.Instant(wall)
+	if z.Wall(us) == wall {
+		return us
+	}
+	if !backwards {
+		us--
+	}
+	return wall - (z.Wall(us) - us)
+}

@@ -11,37 +11,38 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// coder turns the cells of one column into codes. It remembers which bytes gave which code, so a cell that was met before is
-// neither parsed nor checked nor hashed again, whatever its type. Different bytes may stand for one value and share its code.
+// coder maps the cells of one column to dictionary codes. It caches codes by raw bytes, so a repeated cell is not
+// parsed, validated or hashed again. Different bytes can share a code: in a DECIMAL column, 1.5 and 1.50 occupy two
+// slots and one dictionary entry.
 type coder struct {
 	dict  *dictionary
 	slots []slot
 	used  int
-	data  []byte // of the longer cells
+	data  []byte // bytes of the cells longer than maxCachedCell
 	off   []uint32
-	code  func(cell []byte) (int32, Reason) // of a cell that was not met before
-	sums  []schema.ColumnHash               // hashes of the entries behind the last vector
+	code  func(cell []byte) (int32, Reason) // called on a cache miss
+	sums  []schema.ColumnHash               // hashes of the last vector's dictionary entries
 }
 
-// slot is one cell that was met.
+// slot is an entry of the open-addressing cache.
 type slot struct {
 	head, tail uint64 // its first and last eight bytes
-	size       uint32 // its bytes, quotedCell if it stood in quotes; 0 is an empty slot
+	size       uint32 // length, with quotedCell set if quoted; 0 marks an empty slot
 	code       int32
-	long       int32 // where its bytes are kept when there are more than maxCachedCell
+	long       int32 // index into off, for cells longer than maxCachedCell
 }
 
 const (
 	quotedCell = 1 << 31
-	nullCode   = -2 // of a NULL word
-	noCode     = -1 // the dictionary takes no more
+	nullCode   = -2 // the cell is NULL
+	noCode     = -1 // the dictionary is full
 	minSlots   = 4
 	maxSlots   = 2 * maxEntries
 
-	maxKeptCells = 4 << 20 // bytes of a column's longer cells: a number may have a million zeros before it
+	maxLongCellBytes = 4 << 20 // per column; a number can have a million leading zeros
 )
 
-// cellKey returns the first and last eight bytes of a cell; a shorter one is padded with zeros and has no last.
+// cellKey returns the first and last eight bytes of a cell. A shorter cell is zero-padded and has a zero tail.
 func cellKey(data []byte, start, end uint32) (head, tail uint64) {
 	if int(start)+8 <= len(data) && end >= 8 {
 		return cellKeyWithin(data, start, end)
@@ -49,11 +50,11 @@ func cellKey(data []byte, start, end uint32) (head, tail uint64) {
 	return cellKeyAtEdge(data, start, end)
 }
 
-// cellKeyWithin is cellKey of a cell that has eight bytes of data on either side of where it would need them. Lengths differ from cell to
-// cell, so no branch asks for them.
+// cellKeyWithin is cellKey for a cell at least eight bytes from both ends of data. It is branch-free because cell
+// lengths are unpredictable.
 func cellKeyWithin(data []byte, start, end uint32) (head, tail uint64) {
 	n := end - start
-	head = binary.LittleEndian.Uint64(data[start:]) & (1<<(8*n) - 1) // all of it from eight bytes on
+	head = binary.LittleEndian.Uint64(data[start:]) & (1<<(8*n) - 1) // the mask is all ones for n >= 8
 	tail = binary.LittleEndian.Uint64(data[end-8:]) & uint64((7-int64(n))>>63)
 	return head, tail
 }
@@ -78,17 +79,18 @@ func (c *coder) find(cell []byte, head, tail uint64, size uint32) *slot {
 	mask := uint64(len(c.slots) - 1)
 	for h := mixKey(head, tail, size); ; h++ {
 		s := &c.slots[h&mask]
-		if s.size == 0 || s.head == head && s.tail == tail && s.size == size && (len(cell) <= maxCachedCell || bytes.Equal(cell, c.kept(s))) {
+		if s.size == 0 || s.head == head && s.tail == tail && s.size == size &&
+			(len(cell) <= maxCachedCell || bytes.Equal(cell, c.longCell(s))) {
 			return s
 		}
 	}
 }
 
-func (c *coder) kept(s *slot) []byte { return c.data[c.off[s.long]:c.off[s.long+1]] }
+func (c *coder) longCell(s *slot) []byte { return c.data[c.off[s.long]:c.off[s.long+1]] }
 
-// remember notes the code of a cell, while there is room.
+// remember caches the code of a cell unless the cache is full.
 func (c *coder) remember(s *slot, cell []byte, head, tail uint64, size uint32, code int32) {
-	if c.used >= maxSlots/2 || len(cell) > maxCachedCell && len(c.data)+len(cell) > maxKeptCells {
+	if c.used >= maxSlots/2 || len(cell) > maxCachedCell && len(c.data)+len(cell) > maxLongCellBytes {
 		return
 	}
 	*s = slot{head: head, tail: tail, size: size, code: code}
@@ -118,17 +120,23 @@ func (c *coder) grow() {
 	}
 }
 
-// coded converts a column to codes. ok is false when the dictionary takes no more, and the column is to be converted flat.
+// coded converts a column to codes. ok is false if the dictionary is full and the column must be converted flat.
 func (c *Converter) coded(ch *csvscan.Chunk, rows []rowRef, j int) (v *batch.Vector, bad, ok bool) {
 	k, text := &c.coders[j], c.plan.Types[j].Class() == schema.ClassBytes
-	if !k.dict.open() {
+	if !k.dict.isOpen() {
 		k.slots, k.data, k.off = nil, nil, nil
 		return nil, false, false
 	}
 	if k.slots == nil {
 		k.slots, k.off = make([]slot, minSlots), []uint32{0}
 	}
-	v = &batch.Vector{Type: c.plan.Types[j], Enc: batch.Dict, Len: len(rows), Codes: again(c, len(rows), func(o *batch.Vector) []int32 { return o.Codes })}
+
+	v = &batch.Vector{
+		Type:  c.plan.Types[j],
+		Enc:   batch.Dict,
+		Len:   len(rows),
+		Codes: reuse(c, len(rows), func(o *batch.Vector) []int32 { return o.Codes }),
+	}
 	nulls := 0
 	field, data, fields := uint32(c.plan.Fields[j]), ch.Data, ch.Fields
 	for i := range rows {
@@ -143,6 +151,7 @@ func (c *Converter) coded(ch *csvscan.Chunk, rows []rowRef, j int) (v *batch.Vec
 			nulls++
 			continue
 		}
+
 		var head, tail uint64
 		start, end := f.Start, f.End()
 		if int(start)+8 <= len(data) && end >= 8 { // as cellKey, which is too large to be inlined
@@ -150,15 +159,17 @@ func (c *Converter) coded(ch *csvscan.Chunk, rows []rowRef, j int) (v *batch.Vec
 		} else {
 			head, tail = cellKeyAtEdge(data, start, end)
 		}
+
 		cell := data[start:end]
 		s := &k.slots[mixKey(head, tail, size)&uint64(len(k.slots)-1)]
 		if s.head != head || s.tail != tail || s.size != size || len(cell) > maxCachedCell {
 			s = k.find(cell, head, tail, size)
 		}
+
 		code := s.code
 		if s.size == 0 {
 			var why Reason
-			code, why = c.meet(j, s, cell, f, slot{head: head, tail: tail, size: size})
+			code, why = c.cacheMiss(j, s, cell, f, slot{head: head, tail: tail, size: size})
 			if why != OK {
 				c.fault(i, j, why)
 				code, bad = 0, true
@@ -167,6 +178,7 @@ func (c *Converter) coded(ch *csvscan.Chunk, rows []rowRef, j int) (v *batch.Vec
 				return nil, false, false
 			}
 		}
+
 		v.Codes[i] = code
 		if code == nullCode {
 			v.Codes[i] = 0
@@ -177,7 +189,7 @@ func (c *Converter) coded(ch *csvscan.Chunk, rows []rowRef, j int) (v *batch.Vec
 	return k.finish(v, len(rows)-nulls), bad, true
 }
 
-// codeOf returns the code of one cell, nullCode for NULL and noCode when the dictionary takes no more.
+// codeOf returns the code of one cell, nullCode for NULL, or noCode if the dictionary is full.
 func (c *Converter) codeOf(data []byte, f csvscan.Field, j int) (int32, Reason) {
 	k, size := &c.coders[j], f.End()-f.Start
 	if f.Quoted() {
@@ -186,30 +198,30 @@ func (c *Converter) codeOf(data []byte, f csvscan.Field, j int) (int32, Reason) 
 	if size == 0 || size == quotedCell && k.dict.typ.Class() != schema.ClassBytes {
 		return nullCode, OK
 	}
+
 	cell := data[f.Start:f.End()]
 	head, tail := cellKey(data, f.Start, f.End())
 	s := k.find(cell, head, tail, size)
 	if s.size != 0 {
 		return s.code, OK
 	}
-	return c.meet(j, s, cell, f, slot{head: head, tail: tail, size: size})
+	return c.cacheMiss(j, s, cell, f, slot{head: head, tail: tail, size: size})
 }
 
-// meet gives a code to a cell that was not met before, and remembers it in slot s, where it belongs; as has its key.
-func (c *Converter) meet(j int, s *slot, cell []byte, f csvscan.Field, as slot) (int32, Reason) {
+// cacheMiss converts a new cell and caches its code in the empty slot s.
+func (c *Converter) cacheMiss(j int, s *slot, cell []byte, f csvscan.Field, key slot) (int32, Reason) {
 	k := &c.coders[j]
-	code, why := c.fresh(k, cell, f)
+	code, why := c.encodeCell(k, cell, f)
 	if c.watch != nil && code != nullCode {
 		c.hear(j, trim(cell), why)
 	}
 	if why == OK && code != noCode {
-		k.remember(s, cell, as.head, as.tail, as.size, code)
+		k.remember(s, cell, key.head, key.tail, key.size, code)
 	}
 	return code, why
 }
 
-// fresh converts a cell that was not met before.
-func (c *Converter) fresh(k *coder, cell []byte, f csvscan.Field) (int32, Reason) {
+func (c *Converter) encodeCell(k *coder, cell []byte, f csvscan.Field) (int32, Reason) {
 	switch {
 	case !f.Quoted() && len(c.plan.Rules.Null) > 0 && c.plan.Rules.isNull(cell):
 		return nullCode, OK
@@ -222,13 +234,13 @@ func (c *Converter) fresh(k *coder, cell []byte, f csvscan.Field) (int32, Reason
 
 // finish gives a coded vector its dictionary.
 func (k *coder) finish(v *batch.Vector, values int) *batch.Vector {
-	if v.Dict, k.sums = k.dict.take(values); v.Dict == nil {
+	if v.Dict, k.sums = k.dict.snapshot(values); v.Dict == nil {
 		return batch.NewConst(schema.NullValue(v.Type), v.Len)
 	}
 	return v
 }
 
-// newCode returns what turns a new cell of a column into a code.
+// newCode returns the function that converts a new cell of column j to a code.
 func (c *Converter) newCode(j int) func(cell []byte) (int32, Reason) {
 	t, d, rules := c.plan.Types[j], c.coders[j].dict, c.plan.rules(j)
 	switch t.Class() {
@@ -260,7 +272,7 @@ func codeOf[T any](parse func([]byte) (T, Reason), code func(T) int32) func([]by
 	}
 }
 
-// canonicalBits gives zero and NaN one form each, as a dictionary's entries are distinct.
+// canonicalBits normalizes zero and NaN, because dictionary entries must be distinct.
 func canonicalBits(f float64) uint64 {
 	switch {
 	case f == 0:

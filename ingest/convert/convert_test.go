@@ -26,8 +26,10 @@ var (
 // FuzzNumbers compares every number parser with strconv and math/big.
 func FuzzNumbers(f *testing.F) {
 	for _, s := range []string{
-		"0", "-1", "+5", "2.85", ".5", "5.", "-0.05", "1e5", "1E-400", "9223372036854775807", "-9223372036854775808", "9223372036854775808",
-		"18446744073709551616", "0.1234567890123456789", "99999999999999999999999999999999999999", "NaN", "-inf", "1e22", "1e23", "9007199254740993", "0000000000000000000001.5", "1.10000",
+		"0", "-1", "+5", "2.85", ".5", "5.", "-0.05", "1e5", "1E-400", "9223372036854775807", "-9223372036854775808",
+		"9223372036854775808",
+		"18446744073709551616", "0.1234567890123456789", "99999999999999999999999999999999999999", "NaN", "-inf",
+		"1e22", "1e23", "9007199254740993", "0000000000000000000001.5", "1.10000",
 	} {
 		f.Add(s, uint8(18), uint8(2))
 		f.Add(s, uint8(38), uint8(10))
@@ -47,7 +49,8 @@ func integers(t *testing.T, s string) {
 		t.Fatalf("int64 %q: %d %v, want %d %v", s, got, why, want, ok)
 	}
 	wantU, err := strconv.ParseUint(strings.TrimPrefix(s, "+"), 10, 64)
-	ok = err == nil && plainInt.MatchString(s) || strings.HasPrefix(s, "-") && strings.Trim(s[1:], "0") == "" && len(s) > 1
+	ok = err == nil && plainInt.MatchString(s) ||
+		strings.HasPrefix(s, "-") && strings.Trim(s[1:], "0") == "" && len(s) > 1
 	if got, why := convert.ParseUint64([]byte(s)); (why == convert.OK) != ok || ok && got != wantU {
 		t.Fatalf("uint64 %q: %d %v, want %d %v", s, got, why, wantU, ok)
 	}
@@ -60,7 +63,8 @@ func doubles(t *testing.T, s string) {
 		ok = false // too small: strconv gives 0
 	}
 	got, why := convert.ParseDouble([]byte(s), '.')
-	if (why == convert.OK) != ok || ok && math.Float64bits(got) != math.Float64bits(want) && !(got != got && want != want) {
+	if (why == convert.OK) != ok ||
+		ok && math.Float64bits(got) != math.Float64bits(want) && !(got != got && want != want) {
 		t.Fatalf("double %q: %v %v, want %v %v", s, got, why, want, ok)
 	}
 }
@@ -79,6 +83,7 @@ func decimals(t *testing.T, s string, precision, scale int) {
 	} else if len(s) >= 1000 {
 		return
 	}
+
 	wide, why := convert.ParseDecimal128([]byte(s), '.', precision, scale)
 	if (why == convert.OK) != (want != nil) || want != nil && wide.Big().Cmp(want) != 0 {
 		t.Fatalf("decimal(%d,%d) %q: %s %v, want %v", precision, scale, s, wide, why, want)
@@ -94,22 +99,31 @@ func decimals(t *testing.T, s string, precision, scale int) {
 // FuzzTimes compares dates and times with package time.
 func FuzzTimes(f *testing.F) {
 	for _, s := range []string{
-		"2025-01-20", "0001-01-01", "9999-12-31", "2024-02-29", "2023-02-29", "1900-02-29", "2025-01-20T07:21:26Z", "2025-01-20 07:21", "2025-01-20T07:21:26.123456+02:00",
-		"1969-12-31 23:59:59.999999", "2025-01-20T24:00:00Z", "2025-13-01", "2025-01-20T07:21:26.1234567Z", "2025-01-20 07:21:26-0530",
+		"2025-01-20", "0001-01-01", "9999-12-31", "2024-02-29", "2023-02-29", "1900-02-29", "2025-01-20T07:21:26Z",
+		"2025-01-20 07:21", "2025-01-20T07:21:26.123456+02:00",
+		"1969-12-31 23:59:59.999999", "2025-01-20T24:00:00Z", "2025-13-01", "2025-01-20T07:21:26.1234567Z",
+		"2025-01-20 07:21:26-0530",
 	} {
 		f.Add(s)
 	}
-	layouts := []string{"2006-01-02", "2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2006-01-02 15:04:05Z07:00", "2006-01-02T15:04:05", "2006-01-02T15:04"}
+
+	layouts := []string{
+		"2006-01-02", "2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00",
+		"2006-01-02 15:04:05Z07:00", "2006-01-02T15:04:05", "2006-01-02T15:04",
+	}
 	f.Fuzz(func(t *testing.T, s string) {
 		d, err := time.Parse("2006-01-02", s)
 		ok := err == nil && d.Year() > 0
-		if got, why := convert.ParseDate([]byte(s)); (why == convert.OK) != ok || ok && got != d.Unix()/86400 && got != schema.DayOf(d.UnixMicro()) {
+		if got, why := convert.ParseDate([]byte(s)); (why == convert.OK) != ok ||
+			ok && got != d.Unix()/86400 && got != schema.DayOf(d.UnixMicro()) {
 			t.Fatalf("date %q: %d %v, want %v", s, got, why, err)
 		}
+
 		got, why := convert.ParseTimestamp([]byte(s))
 		for _, l := range layouts {
 			x, err := time.Parse(l, s)
-			if err != nil || x.UTC().Year() < 1 || x.UTC().Year() > 9999 || !isoForm.MatchString(s) || strings.Contains(s, ",") || strings.ContainsAny(s, "+-") && len(s) > 16 && zoneHours(s) > 18 {
+			if err != nil || x.UTC().Year() < 1 || x.UTC().Year() > 9999 || !isoForm.MatchString(s) ||
+				strings.Contains(s, ",") || strings.ContainsAny(s, "+-") && len(s) > 16 && zoneHours(s) > 18 {
 				continue
 			}
 			if fine := x.Nanosecond()%1000 != 0; fine || digitsBehindPoint(s) > 9 {
@@ -175,7 +189,8 @@ func TestPatterns(t *testing.T) {
 
 func chunkOf(t testing.TB, text string) *csvscan.Chunk {
 	var c csvscan.Chunk
-	if err := csvscan.New(strings.NewReader(text), csvscan.Dialect{Delimiter: ',', Quote: '"'}, 0).Next(&c); err != nil {
+	if err := csvscan.New(strings.NewReader(text), csvscan.Dialect{Delimiter: ',', Quote: '"'}, 0).Next(
+		&c); err != nil {
 		t.Fatal(err)
 	}
 	return &c
@@ -265,6 +280,7 @@ func TestInfer(t *testing.T) {
 			}
 			b.WriteString("x," + cell + "\n")
 		}
+
 		ch := chunkOf(t, b.String())
 		inf := convert.NewInference(convert.Rules{}, 2)
 		inf.Observe(ch)
@@ -274,8 +290,12 @@ func TestInfer(t *testing.T) {
 			t.Errorf("%q is %s, want %s", c.cells, typ, c.want)
 			continue
 		}
+
 		// What was inferred holds every cell.
-		p := &convert.Plan{Types: []schema.Type{schema.TypeVarchar, typ}, Fields: []int{0, 1}, Width: 2, Rules: convert.Rules{Escape: '"'}, Forms: []convert.Form{{}, o.Form}}
+		p := &convert.Plan{
+			Types: []schema.Type{schema.TypeVarchar, typ}, Fields: []int{0, 1}, Width: 2,
+			Rules: convert.Rules{Escape: '"'}, Forms: []convert.Form{{}, o.Form},
+		}
 		if r := convert.NewConverter(p, nil, nil).Convert(ch, nil); len(r.Rejects) != 0 {
 			t.Errorf("%q inferred as %s rejects %v", c.cells, typ, r.Rejects[0].Reason)
 		}
@@ -283,13 +303,26 @@ func TestInfer(t *testing.T) {
 }
 
 func TestConvert(t *testing.T) {
-	types := []schema.Type{schema.TypeVarchar, {Kind: schema.Int8}, {Kind: schema.Uint16}, schema.DecimalType(5, 2), schema.DecimalType(38, 2), schema.TypeDouble, schema.TypeBoolean, schema.TypeDate, schema.TypeTimestamp, schema.TypeJSON}
-	p := &convert.Plan{Types: types, Fields: []int{0, 1, 2, 3, 4, 5, 6, 7, 8, -1}, Width: 9, Rules: convert.Rules{Null: []string{"NA"}, Escape: '"'}}
+	types := []schema.Type{
+		schema.TypeVarchar,
+		{Kind: schema.Int8},
+		{Kind: schema.Uint16},
+		schema.DecimalType(5, 2),
+		schema.DecimalType(38, 2), schema.TypeDouble, schema.TypeBoolean, schema.TypeDate, schema.TypeTimestamp,
+		schema.TypeJSON,
+	}
+	p := &convert.Plan{
+		Types: types, Fields: []int{0, 1, 2, 3, 4, 5, 6, 7, 8, -1}, Width: 9,
+		Rules: convert.Rules{Null: []string{"NA"}, Escape: '"'},
+	}
 	good := "x,-128,65535,999.99,99999999999999999999.5,1.5,yes,2025-01-02,2025-01-02 03:04,\n"
 	good = strings.TrimSuffix(good, ",\n") + "\n"
-	text := good + "\"a\"\"b\",,,,,,,,\nNA,NA,NA,NA,NA,NA,NA,NA,NA\n\"NA\",1,1,1,1,1,1,2025-01-01,2025-01-01\n\"\",\"\",1,1,1,1,1,2025-01-01,2025-01-01\n" +
-		"x,128,1,1,1,1,1,2025-01-01,2025-01-01\nx,1,-1,1,1,1,1,2025-01-01,2025-01-01\nx,1,1,1.001,1,1,1,2025-01-01,2025-01-01\nx,1,1,1000,1,1,1,2025-01-01,2025-01-01\n" +
-		"x,1,1,1,1,1,2,2025-01-01,2025-01-01\nx,1,1,1,1,1,1,2025-02-29,2025-01-01\nx,1,1,1,1,1,1,2025-01-01,2025-01-01 00:00:00.0000001\n"
+	text := good + "\"a\"\"b\",,,,,,,,\nNA,NA,NA,NA,NA,NA,NA,NA,NA\n\"NA\",1,1,1,1,1,1,2025-01-01,2025-01-01\n" +
+		"\"\",\"\",1,1,1,1,1,2025-01-01,2025-01-01\n" +
+		"x,128,1,1,1,1,1,2025-01-01,2025-01-01\nx,1,-1,1,1,1,1,2025-01-01,2025-01-01\n" +
+		"x,1,1,1.001,1,1,1,2025-01-01,2025-01-01\nx,1,1,1000,1,1,1,2025-01-01,2025-01-01\n" +
+		"x,1,1,1,1,1,2,2025-01-01,2025-01-01\nx,1,1,1,1,1,1,2025-02-29,2025-01-01\n" +
+		"x,1,1,1,1,1,1,2025-01-01,2025-01-01 00:00:00.0000001\n"
 	r := convert.NewConverter(p, nil, nil).Convert(chunkOf(t, text), nil)
 	var got []string
 	for i := range r.Batch.Len {
@@ -299,6 +332,7 @@ func TestConvert(t *testing.T) {
 		}
 		got = append(got, strings.Join(row, "|"))
 	}
+
 	want := []string{
 		"x|-128|65535|999.99|99999999999999999999.50|1.5|true|2025-01-02|2025-01-02T03:04:00Z|NULL",
 		`a"b|NULL|NULL|NULL|NULL|NULL|NULL|NULL|NULL|NULL`,
@@ -309,14 +343,20 @@ func TestConvert(t *testing.T) {
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("got\n%s", strings.Join(got, "\n"))
 	}
+
 	var why []convert.Reason
 	for _, x := range r.Rejects {
 		why = append(why, x.Reason)
 	}
-	wantWhy := []convert.Reason{convert.IntegerRange, convert.IntegerRange, convert.DecimalScale, convert.DecimalRange, convert.NotBoolean, convert.NoSuchDate, convert.TooFine}
+
+	wantWhy := []convert.Reason{
+		convert.IntegerRange, convert.IntegerRange, convert.DecimalScale, convert.DecimalRange, convert.NotBoolean,
+		convert.NoSuchDate, convert.TooFine,
+	}
 	if len(why) != len(wantWhy) {
 		t.Fatalf("rejects %v", why)
 	}
+
 	for i := range why {
 		if why[i] != wantWhy[i] {
 			t.Errorf("reject %d: %v, want %v", i, why[i], wantWhy[i])
@@ -344,12 +384,16 @@ func BenchmarkConvert(b *testing.B) {
 		cell string
 		typ  schema.Type
 	}{
-		"int": {"123456", schema.TypeInt64}, "decimal": {"123.45", schema.DecimalType(18, 3)}, "wide": {"123.45", schema.DecimalType(38, 3)}, "double": {"123.456e2", schema.TypeDouble},
-		"date": {"2025-01-20", schema.TypeDate}, "timestamp": {"2025-01-20T07:21:26Z", schema.TypeTimestamp}, "text": {"Glucose [Mass/volume] in Serum", schema.TypeVarchar},
+		"int": {"123456", schema.TypeInt64}, "decimal": {"123.45", schema.DecimalType(18, 3)},
+		"wide": {"123.45", schema.DecimalType(38, 3)}, "double": {"123.456e2", schema.TypeDouble},
+		"date": {"2025-01-20", schema.TypeDate}, "timestamp": {"2025-01-20T07:21:26Z", schema.TypeTimestamp},
+		"text": {"Glucose [Mass/volume] in Serum", schema.TypeVarchar},
 	} {
 		b.Run(name, func(b *testing.B) {
 			ch := chunkOf(b, strings.Repeat("x,"+c.cell+"\n", 2000))
-			conv := convert.NewConverter(&convert.Plan{Types: []schema.Type{c.typ}, Fields: []int{1}, Width: 2}, nil, nil)
+			conv := convert.NewConverter(&convert.Plan{
+				Types: []schema.Type{c.typ}, Fields: []int{1}, Width: 2,
+			}, nil, nil)
 			for b.Loop() {
 				conv.Convert(ch, nil)
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Converter turns chunks into batches by one plan.
+// Converter turns chunks into batches according to a Plan. It is not safe for concurrent use.
 type Converter struct {
 	plan   *Plan
 	coders []coder // per column
@@ -20,12 +20,12 @@ type Converter struct {
 	buf    []byte        // an unescaped cell
 	counts []uint32      // of codes
 	summed []bool        // per column
-	old    *batch.Vector // what the column was in an old result; nil for none
+	old    *batch.Vector // the current column in a recycled result, or nil
 
-	phrases          []*phrase
-	chunks, patience int // converted since phrases were looked for, and before they are again
+	groups          []*columnGroup
+	chunks, backoff int // chunks since the last search for column groups, and the backoff
 
-	watch *Watch      // nil: nobody wants to know what is new in the cells
+	watch *Watch      // nil unless the load is speculative
 	heard *[]Observed // what it had published when ears was made
 	ears  []ear       // per column
 	news  []bool      // per field of the chunk
@@ -43,7 +43,7 @@ type Result struct {
 	news []bool          // per field: a Watch may learn from its cells; nil without one
 }
 
-// Reject is a record of the chunk that was not converted. Column is -1 when the record as a whole is at fault.
+// Reject is a record that was not converted. Column is -1 if the whole record is malformed.
 type Reject struct {
 	Record int32
 	Column int32
@@ -51,8 +51,8 @@ type Reject struct {
 	Reason Reason
 }
 
-// NewConverter returns a converter for a plan, which must not change. Converters of one load share its dictionaries; nil gives
-// it some of its own. What is new in the cells is noted for a watch, which may be nil.
+// NewConverter returns a converter for a plan, which must not change afterwards. The converters of one load share its
+// dictionaries; nil creates private ones. watch may be nil.
 func NewConverter(p *Plan, shared *Dictionaries, watch *Watch) *Converter {
 	if shared == nil {
 		shared = NewDictionaries(p, false)
@@ -65,19 +65,20 @@ func NewConverter(p *Plan, shared *Dictionaries, watch *Watch) *Converter {
 	return c
 }
 
-// Convert converts a chunk. The batch holds nothing of the chunk's memory. Memory of an old result, which may be nil, is used again.
+// Convert converts a chunk, reusing the memory of old if it is not nil. The result does not alias the chunk.
 func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 	r := &Result{Records: int64(len(ch.Records)), raw: make([]*batch.Vector, len(c.plan.Types))}
 	if old == nil || len(old.raw) != len(r.raw) {
 		old = r
 	}
+
 	c.listen(r, old)
 	rows := c.check.rows(ch, c.plan.Width, &c.plan.Rules, &r.Rejects)
 	n := len(rows)
 	c.why = append(c.why[:0], make([]Reason, n)...)
 	c.where = append(c.where[:0], make([]int32, n)...)
 	b := &batch.Batch{Len: n, Cols: make([]*batch.Vector, len(c.plan.Types))}
-	bad := c.phrased(ch, rows, r, old)
+	bad := c.convertGroups(ch, rows, r, old)
 	for j := range c.plan.Types {
 		if r.raw[j] == nil {
 			var faults bool
@@ -87,28 +88,31 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 		}
 		b.Cols[j] = r.raw[j]
 	}
+
 	if bad {
 		b = c.drop(b, rows, r)
 	}
+
 	r.Batch = b
-	c.sum(r, bad)
+	c.hashColumns(r, bad)
 	c.regroup(ch, b)
 	return r
 }
 
-// sum hashes the columns. Where no row was dropped, those of a phrase are summed over its combinations.
-func (c *Converter) sum(r *Result, dropped bool) {
+// hashColumns computes the checksums. If no row was dropped, grouped columns are summed per combination.
+func (c *Converter) hashColumns(r *Result, dropped bool) {
 	n := len(r.Batch.Cols)
 	r.Hashes, r.Nulls = make([]schema.ColumnHash, n), make([]int64, n)
 	c.summed = append(c.summed[:0], make([]bool, n)...)
 	if !dropped {
-		for _, p := range c.phrases {
+		for _, p := range c.groups {
 			for k, j := range p.columns {
 				r.Hashes[j], r.Nulls[j] = p.hash(k, c.coders[j].sums)
 				c.summed[j] = true
 			}
 		}
 	}
+
 	for j, v := range r.Batch.Cols {
 		if !c.summed[j] {
 			r.Hashes[j], r.Nulls[j] = c.hash(v, j)
@@ -143,13 +147,13 @@ func mergeRejects(a, b []Reject) []Reject {
 	return append(append(out, a...), b...)
 }
 
-// rowRef is a record that has the right form.
+// rowRef is a well-formed record.
 type rowRef struct {
 	record int32
 	first  uint32 // its first field in the chunk
 }
 
-// checker finds the records of a chunk that have the right form.
+// checker finds the well-formed records of a chunk.
 type checker struct{ refs []rowRef }
 
 func (k *checker) rows(ch *csvscan.Chunk, width int, rules *Rules, rejects *[]Reject) []rowRef {
@@ -186,7 +190,7 @@ func form(ch *csvscan.Chunk, rec *csvscan.Record, width int, dirty bool, rules *
 	return OK
 }
 
-// tooLong reports whether a field is longer than the limit; only records that are could have one.
+// tooLong reports whether a field exceeds the limit.
 func tooLong(ch *csvscan.Chunk, rec *csvscan.Record, limit int) bool {
 	if limit <= 0 || int(rec.End-rec.Start) <= limit {
 		return false
@@ -221,12 +225,13 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	if t.Class() == schema.ClassBytes {
 		return c.textColumn(ch, rows, j, t.Kind == schema.JSON)
 	}
+
 	v := &batch.Vector{Type: t, Len: len(rows)}
 	rules := c.plan.rules(j)
 	point := rules.point()
 	switch t.Class() {
 	case schema.ClassInt64:
-		v.I = again(c, len(rows), func(o *batch.Vector) []int64 { return o.I })
+		v.I = reuse(c, len(rows), func(o *batch.Vector) []int64 { return o.I })
 		if t.Kind == schema.Timestamp && rules.DateFormat == nil && rules.TimestampFormat == nil {
 			return v, c.stamps(ch, rows, j, v)
 		}
@@ -234,10 +239,13 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	case schema.ClassInt128:
 		v.W = make([]decimal.Int128, len(rows))
 		p, s := int(t.Precision), int(t.Scale)
-		return v, fill(c, ch, rows, 0, len(rows), j, v, v.W, grouped(c, &rules, t, func(b []byte) (decimal.Int128, Reason) { return ParseDecimal128(b, point, p, s) }))
+		return v, fill(c, ch, rows, 0, len(rows), j, v, v.W,
+			grouped(c, &rules, t, func(b []byte) (decimal.Int128, Reason) { return ParseDecimal128(b, point, p, s) }))
 	}
-	v.F = again(c, len(rows), func(o *batch.Vector) []float64 { return o.F })
-	return v, fill(c, ch, rows, 0, len(rows), j, v, v.F, grouped(c, &rules, t, func(b []byte) (float64, Reason) { return ParseDouble(b, point) }))
+
+	v.F = reuse(c, len(rows), func(o *batch.Vector) []float64 { return o.F })
+	return v, fill(c, ch, rows, 0, len(rows), j, v, v.F,
+		grouped(c, &rules, t, func(b []byte) (float64, Reason) { return ParseDouble(b, point) }))
 }
 
 // grouped puts the removal of thousands marks before a parser, where the rules have any and the type is a number.
@@ -256,7 +264,10 @@ func grouped[T any](c *Converter, r *Rules, t schema.Type, parse func([]byte) (T
 }
 
 // fill parses the cells of rows lo to hi (exclusive) of a column that is not text.
-func fill[T any](c *Converter, ch *csvscan.Chunk, rows []rowRef, lo, hi, j int, v *batch.Vector, out []T, parse func([]byte) (T, Reason)) bool {
+func fill[T any](
+	c *Converter, ch *csvscan.Chunk, rows []rowRef, lo, hi, j int, v *batch.Vector, out []T,
+	parse func([]byte) (T, Reason),
+) bool {
 	field, words, bad := uint32(c.plan.Fields[j]), len(c.plan.Rules.Null) > 0, false
 	for i := lo; i < hi; i++ {
 		f := ch.Fields[rows[i].first+field]
@@ -268,6 +279,7 @@ func fill[T any](c *Converter, ch *csvscan.Chunk, rows []rowRef, lo, hi, j int, 
 		if cell[0] <= ' ' || cell[len(cell)-1] <= ' ' {
 			cell = trim(cell)
 		}
+
 		x, why := parse(cell)
 		if c.watch != nil {
 			c.hear(j, cell, why)
@@ -281,7 +293,7 @@ func fill[T any](c *Converter, ch *csvscan.Chunk, rows []rowRef, lo, hi, j int, 
 	return bad
 }
 
-// fault notes a bad cell. Of several in a row the leftmost column's counts, in whatever order they are found.
+// fault records a bad cell. The leftmost one in a row wins, regardless of conversion order.
 func (c *Converter) fault(row, column int, why Reason) {
 	if c.why[row] == OK || int32(column) < c.where[row] {
 		c.why[row], c.where[row] = why, int32(column)
@@ -290,7 +302,7 @@ func (c *Converter) fault(row, column int, why Reason) {
 
 func (c *Converter) setNull(v *batch.Vector, row int) {
 	if v.Valid == nil {
-		v.Valid = again(c, v.Len, func(o *batch.Vector) []byte { return o.Valid })
+		v.Valid = reuse(c, v.Len, func(o *batch.Vector) []byte { return o.Valid })
 		for i := range v.Valid {
 			v.Valid[i] = 1
 		}
@@ -298,8 +310,8 @@ func (c *Converter) setNull(v *batch.Vector, row int) {
 	v.Valid[row] = 0
 }
 
-// again returns n elements, in memory of the old vector where that has room; what they hold is left over.
-func again[T any](c *Converter, n int, of func(*batch.Vector) []T) []T {
+// reuse returns n elements with stale contents, from the recycled vector if it is large enough.
+func reuse[T any](c *Converter, n int, of func(*batch.Vector) []T) []T {
 	if c.old != nil {
 		if b := of(c.old); cap(b) >= n {
 			return b[:n]
@@ -328,6 +340,7 @@ func parser64(rules *Rules, t schema.Type) func([]byte) (int64, Reason) {
 	case schema.Uint64:
 		return func(b []byte) (int64, Reason) { u, why := ParseUint64(b); return int64(u), why }
 	}
+
 	lo, hi := intRange(t.Kind)
 	return func(b []byte) (int64, Reason) {
 		v, why := ParseInt64(b)
@@ -354,6 +367,7 @@ func timestamps(rules *Rules) func([]byte) (int64, Reason) {
 	case date == nil:
 		return stamp.ParseTimestamp
 	}
+
 	return func(b []byte) (int64, Reason) {
 		v, why := stamp.ParseTimestamp(b)
 		if why == NotTimestamp {

@@ -9,59 +9,65 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Dictionaries of a load.
+// Limits on the dictionaries of a load.
 const (
-	maxEntries    = 1 << 15 // distinct values beyond which a column is kept flat from there on
-	maxDictBytes  = 8 << 20 // of all columns: past it no column takes new entries, and those that meet one become flat
-	entryBytes    = 128     // about what an entry takes beside its text
-	freeEntries   = 1024    // distinct values that a column may have before they are held against its rows
-	rowsPerEntry  = 8       // rows beyond those that make an entry worth its while
-	maxCachedCell = 16      // bytes of a cell that is known by its bytes alone
+	maxEntries    = 1 << 15 // distinct values after which a column becomes flat
+	maxDictBytes  = 8 << 20 // over all columns; a column that needs more becomes flat
+	entryBytes    = 128     // approximate overhead per entry
+	freeEntries   = 1024    // entries allowed regardless of the row count
+	rowsPerEntry  = 8       // rows required for each further entry
+	maxCachedCell = 16      // longest cell that its cache key identifies exactly
 )
 
-// Dictionaries are those of all columns of one load. The converters of a load share them, so that a code means the same in
-// every chunk: later stages sort, hash and write codes, and look at a value once however many rows have it.
+// Dictionaries holds the dictionaries of one load. All converters share them, so a code means the same in every chunk
+// and later stages can sort, hash and write codes instead of values.
 type Dictionaries struct {
 	columns []dictionary
 	bytes   atomic.Int64
 }
 
-// NewDictionaries returns empty ones for the columns of a plan. With off no column is coded, for comparing the two.
+// NewDictionaries returns empty dictionaries for a plan. off disables dictionary encoding.
 func NewDictionaries(p *Plan, off bool) *Dictionaries {
 	d := &Dictionaries{columns: make([]dictionary, len(p.Types))}
 	for j, t := range p.Types {
-		d.columns[j] = dictionary{all: d, typ: t, family: batch.NewFamily(), closed: off || t.Class() == schema.ClassInt128 || t.Kind == schema.Boolean}
+		d.columns[j] = dictionary{
+			all:    d,
+			typ:    t,
+			family: batch.NewFamily(),
+			closed: off || t.Class() == schema.ClassInt128 || t.Kind == schema.Boolean,
+		}
 	}
 	return d
 }
 
-// dictionary is the distinct values of one column so far. Entries are only ever added, so what a snapshot holds never changes.
+// dictionary holds the distinct values of one column. It is append-only, so snapshots never change.
 type dictionary struct {
 	all    *Dictionaries
 	typ    schema.Type
 	family *batch.Family
 
 	mu     sync.Mutex
-	closed bool // for good: the column is flat
+	closed bool // the column is flat from now on
 	words  map[uint64]int32
 	texts  map[string]int32
 	values *batch.Vector
 	hashes []schema.ColumnHash
-	rows   int64 // that were coded, without NULLs
-	bytes  int64 // of the budget
+	rows   int64 // non-NULL rows encoded
+	bytes  int64 // charged to maxDictBytes
 	shared *batch.Dictionary
 }
 
-// word returns the code of a number by its bits, -1 when the dictionary takes no more.
+// word returns the code of a 64-bit payload, or -1 if the dictionary is full.
 func (d *dictionary) word(x uint64) int32 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if code, ok := d.words[x]; ok {
 		return code
 	}
-	if !d.room(0) {
+	if !d.reserve(0) {
 		return -1
 	}
+
 	code := int32(d.values.Len)
 	d.words[x] = code
 	if d.typ.Class() == schema.ClassFloat64 {
@@ -83,9 +89,10 @@ func (d *dictionary) text(b []byte) int32 {
 	if code, ok := d.texts[string(b)]; ok {
 		return code
 	}
-	if !d.room(len(b)) {
+	if !d.reserve(len(b)) {
 		return -1
 	}
+
 	code := int32(d.values.Len)
 	d.texts[string(b)] = code
 	d.values.Data = append(d.values.Data, b...)
@@ -95,8 +102,8 @@ func (d *dictionary) text(b []byte) int32 {
 	return code
 }
 
-// room tells whether one more entry may be added, and closes the column when not.
-func (d *dictionary) room(size int) bool {
+// reserve accounts for one more entry, or closes the dictionary and returns false.
+func (d *dictionary) reserve(size int) bool {
 	if d.values == nil {
 		d.values = &batch.Vector{Type: d.typ}
 		if d.typ.Class() == schema.ClassBytes {
@@ -108,6 +115,7 @@ func (d *dictionary) room(size int) bool {
 	if d.closed {
 		return false
 	}
+
 	d.bytes += int64(size) + entryBytes
 	if d.all.bytes.Add(int64(size)+entryBytes) > maxDictBytes || d.values.Len >= maxEntries {
 		d.close()
@@ -116,28 +124,28 @@ func (d *dictionary) room(size int) bool {
 	return true
 }
 
-// close ends the coding of the column. What was given out stays as it is.
+// close stops encoding the column. Existing snapshots stay valid.
 func (d *dictionary) close() {
 	d.closed, d.words, d.texts = true, nil, nil
 	d.all.bytes.Add(-d.bytes)
 }
 
-// open tells whether the column is coded still.
-func (d *dictionary) open() bool {
+func (d *dictionary) isOpen() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return !d.closed
 }
 
-// take counts rows that were coded and returns the dictionary as it is now, with the entries' hashes. A column whose entries
-// are too many for its rows is closed.
-func (d *dictionary) take(rows int) (*batch.Dictionary, []schema.ColumnHash) {
+// snapshot counts encoded rows and returns the current entries with their hashes. It closes a dictionary that has too
+// many entries for its rows.
+func (d *dictionary) snapshot(rows int) (*batch.Dictionary, []schema.ColumnHash) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.rows += int64(rows)
 	if d.values == nil || d.values.Len == 0 {
 		return nil, nil
 	}
+
 	n := d.values.Len
 	if !d.closed && int64(n) > freeEntries+d.rows/rowsPerEntry {
 		d.close()

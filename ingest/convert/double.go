@@ -8,11 +8,13 @@ import (
 
 // pow10 holds the powers of ten that a double holds exactly.
 var pow10 = [...]float64{
-	1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22,
+	1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19,
+	1e20, 1e21, 1e22,
 }
 
-// ParseDouble reads [+-]digits[.digits][e[+-]digits], or NaN, inf and infinity in any case. The result is the nearest double,
-// bit for bit what strconv gives, save that a number too small to be told from 0 is refused: up to 2^53 and 10^±22 one exact operation does it (Clinger 1990), else strconv is asked.
+// ParseDouble parses [+-]digits[.digits][e[+-]digits], or NaN, inf or infinity in any case. The result is bit-identical
+// to strconv's, except that underflow to 0 is rejected. Up to 2^53 and 10^±22 it takes one exact operation (Clinger
+// 1990).
 func ParseDouble(b []byte, point byte) (float64, Reason) {
 	neg, rest := sign(b)
 	var m uint64
@@ -31,11 +33,13 @@ func ParseDouble(b []byte, point byte) (float64, Reason) {
 			}
 			continue
 		}
+
 		if c != point || frac {
 			break
 		}
 		frac = true
 	}
+
 	if digits == 0 {
 		return doubleWord(neg, rest)
 	}
@@ -46,6 +50,7 @@ func ParseDouble(b []byte, point byte) (float64, Reason) {
 		}
 		exp += e
 	}
+
 	if m <= 1<<53 && exp >= -22 && exp <= 22 {
 		f := float64(m)
 		if exp < 0 {
@@ -66,10 +71,12 @@ func exponent(b []byte) (int, bool) {
 	if b[0] != 'e' && b[0] != 'E' {
 		return 0, false
 	}
+
 	neg, b := sign(b[1:])
 	if len(b) == 0 {
 		return 0, false
 	}
+
 	e := 0
 	for _, c := range b {
 		d := c - '0'
@@ -78,6 +85,7 @@ func exponent(b []byte) (int, bool) {
 		}
 		e = min(e*10+int(d), 9999)
 	}
+
 	if neg {
 		e = -e
 	}
@@ -107,6 +115,7 @@ func doubleSlow(b []byte, point byte) (float64, Reason) {
 		}
 		b = c
 	}
+
 	f, err := strconv.ParseFloat(unsafe.String(unsafe.SliceData(b), len(b)), 64)
 	switch {
 	case err == nil && f == 0 && !isZero(b): // 1e-400 is not 0

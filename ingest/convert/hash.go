@@ -19,11 +19,12 @@ func Hash(v *batch.Vector) (sum schema.ColumnHash, nulls int64) {
 	return sum, nulls
 }
 
-// hash is Hash of a column just converted: the hashes of entries are at hand.
+// hash is Hash for a freshly converted column, whose entry hashes are already known.
 func (c *Converter) hash(v *batch.Vector, j int) (sum schema.ColumnHash, nulls int64) {
 	if v.Enc != batch.Dict {
 		return Hash(v)
 	}
+
 	c.counts = append(c.counts[:0], make([]uint32, v.Dict.Values.Len)...)
 	for i, code := range v.Codes {
 		if v.Valid != nil && v.Valid[i] == 0 {
@@ -32,6 +33,7 @@ func (c *Converter) hash(v *batch.Vector, j int) (sum schema.ColumnHash, nulls i
 		}
 		c.counts[code]++
 	}
+
 	for code, n := range c.counts {
 		if n > 0 {
 			sum.AddTimes(c.coders[j].sums[code], uint64(n))
@@ -50,6 +52,7 @@ func hashCodes(v *batch.Vector) (sum schema.ColumnHash, nulls int64) {
 		}
 		counts[code]++
 	}
+
 	for code, n := range counts {
 		if n > 0 {
 			sum.AddTimes(hashAt(v.Dict.Values, code), n)

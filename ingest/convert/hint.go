@@ -2,7 +2,7 @@ package convert
 
 import "strings"
 
-// Hint is what a text cell looks like to a person, for warnings: it never changes a type.
+// Hint describes what a text cell resembles. It is used in messages and never changes a type.
 type Hint uint8
 
 // The hints.
@@ -21,20 +21,22 @@ const (
 )
 
 var hintText = [...]string{
-	NoHint:       "",
-	LooksDate:    "looks like dates, but which part is the day cannot be told: declare date_format, for example %d/%m/%Y or %m/%d/%Y",
+	NoHint: "",
+	LooksDate: "looks like dates, but which part is the day cannot be told: declare date_format, for example " +
+		"%d/%m/%Y or %m/%d/%Y",
 	LooksComma:   "looks like numbers with a decimal comma: declare decimal=,",
 	LooksMark:    "holds numbers with a comparison sign",
 	LooksNoDay:   "holds dates or times, and one that does not exist or lies outside the years 1 to 9999",
 	LooksFine:    "holds times, and one finer than microseconds, which is what TIMESTAMP keeps",
 	LooksGrouped: "looks like numbers with thousands marks: declare thousands= to have them taken off",
 	LooksUnit:    "holds numbers with a unit or a currency sign, which is not taken off",
-	LooksEither:  "looks like numbers, but whether the comma is the decimal point or a thousands mark cannot be told: declare decimal=, or thousands=,",
+	LooksEither: "looks like numbers, but whether the comma is the decimal point or a thousands mark cannot be " +
+		"told: declare decimal=, or thousands=,",
 	LooksMixed:   "looks like numbers or dates written in more than one way, which are not united",
 	LooksSpelled: "holds a word that often stands for NULL: declare null= if it does",
 }
 
-// String says it in words that follow a column's name.
+// String returns a phrase that follows a column's name.
 func (h Hint) String() string { return hintText[h] }
 
 func hintOf(b []byte) Hint {
@@ -42,6 +44,7 @@ func hintOf(b []byte) Hint {
 	case "NULL", "null", "NA", "N/A", "n/a", "na", "None", "none", "-", "\\N", ".":
 		return LooksSpelled
 	}
+
 	if len(b) > 40 {
 		return NoHint
 	}
@@ -56,7 +59,7 @@ func hintOf(b []byte) Hint {
 	return hintOfShape(b)
 }
 
-// hintOfShape looks at a cell with every run of digits written as one 9.
+// hintOfShape classifies a cell by its shape, in which each run of digits is one 9.
 func hintOfShape(b []byte) Hint {
 	var shape [40]byte
 	n := 0
@@ -69,6 +72,7 @@ func hintOfShape(b []byte) Hint {
 			n++
 		}
 	}
+
 	switch s := string(shape[:n]); s {
 	case "9/9/9", "9.9.9", "9-9-9", "9/9/9 9:9", "9/9/9 9:9:9", "9.9.9 9:9", "9.9.9 9:9:9", "9-9-9 9:9", "9-9-9 9:9:9":
 		return LooksDate
@@ -79,14 +83,15 @@ func hintOfShape(b []byte) Hint {
 	case ">9", "<9", ">9.9", "<9.9", ">=9", "<=9", "> 9", "< 9", "<9,9", ">9,9", ">= 9", "<= 9", "~9", "±9":
 		return LooksMark
 	}
-	if unit(shape[:n]) {
+
+	if hasUnit(shape[:n]) {
 		return LooksUnit
 	}
 	return NoHint
 }
 
-// unit reports whether a shape is a number with a currency sign before it, or a sign or a unit of at most eight bytes behind it.
-func unit(shape []byte) bool {
+// hasUnit reports whether a shape is a number with a currency prefix or a suffix of at most eight bytes.
+func hasUnit(shape []byte) bool {
 	s := string(shape)
 	for _, sign := range [...]string{"$", "€", "£", "¥", "USD", "EUR", "GBP", "CHF", "US$"} {
 		if rest, ok := strings.CutPrefix(s, sign); ok && numberShape(strings.TrimPrefix(rest, " ")) {

@@ -24,17 +24,19 @@ type Inference struct {
 type Observed struct {
 	Bools, Ints, Decimals, Doubles, Dates, Timestamps, Texts bool
 
-	Whole  int  // most digits before the point
-	Scale  int  // most digits behind it
-	Wide   bool // an integer beyond 64 bits
-	Long   bool // a number with more digits before the point than every DOUBLE holds, and not one that it holds by chance
+	Whole int  // most digits before the point
+	Scale int  // most digits behind it
+	Wide  bool // an integer beyond 64 bits
+	// a number with more digits before the point than every DOUBLE holds, and not one that it holds by chance
+	Long   bool
 	Values int64
 	Nulls  int64
 	Line   int64  // of the cell that made the type what it is
 	Cell   string // its text, cut to 64 bytes
 	Words  bool   // NaN or an infinity among the doubles
 	Hint   Hint   // what the first text cell looks like
-	Form   Form   // how the column writes its numbers or dates, where its cells prove that and the file's rules say otherwise
+	// how the column writes its numbers or dates, where its cells prove that and the file's rules say otherwise
+	Form Form
 
 	numbers formed
 	dates   shaped
@@ -129,6 +131,7 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, j int) {
 			o.Nulls++
 			continue
 		}
+
 		o.Values++
 		if o.Texts {
 			continue
@@ -163,6 +166,7 @@ func (n *Inference) classify(o *Observed, cell []byte) {
 	if n.rules.Thousands != 0 {
 		cell = ungroup(n.buf, cell, n.rules.point(), n.rules.Thousands)
 	}
+
 	c := cell[0]
 	if n.rules.DateFormat != nil || n.rules.TimestampFormat != nil {
 		if n.declared(o, cell) {
@@ -174,6 +178,7 @@ func (n *Inference) classify(o *Observed, cell []byte) {
 	if (c-'0' <= 9 || c == '-' || c == n.rules.point()) && n.numeric(o, cell) {
 		return
 	}
+
 	switch {
 	case isBoolWord(cell):
 		o.Bools = true
@@ -223,6 +228,7 @@ func (n *Inference) declared(o *Observed, cell []byte) bool {
 		o.Dates = true
 		return true
 	}
+
 	if _, why := stamp(cell); why == OK {
 		o.Timestamps = true
 		return true
@@ -236,10 +242,12 @@ func (n *Inference) numeric(o *Observed, cell []byte) bool {
 	if b[0] == '-' {
 		b = b[1:]
 	}
+
 	i := 0
 	for i < len(b) && b[i]-'0' <= 9 {
 		i++
 	}
+
 	whole := i
 	if whole > 1 && b[0] == '0' {
 		return false
@@ -247,6 +255,7 @@ func (n *Inference) numeric(o *Observed, cell []byte) bool {
 	if i == len(b) {
 		return whole > 0 && o.integer(cell, b)
 	}
+
 	scale := 0
 	if b[i] == n.rules.point() {
 		for i++; i < len(b) && b[i]-'0' <= 9; i++ {
@@ -266,6 +275,7 @@ func (n *Inference) numeric(o *Observed, cell []byte) bool {
 		o.Long = o.Long || whole > exactDigits
 		return true
 	}
+
 	if _, ok := exponent(b[i:]); !ok {
 		return false
 	}
@@ -289,6 +299,7 @@ func (o *Observed) integer(cell, digits []byte) bool {
 			o.Wide = true
 		}
 	}
+
 	o.Long = o.Long || len(digits) > exactDigits && !exactDouble(digits)
 	o.Ints = true
 	return true
@@ -349,7 +360,8 @@ func (o *Observed) inexact(t schema.Type) schema.Type {
 	return t
 }
 
-// DecimalFor returns the DECIMAL with room for whole digits before and scale digits behind the point, DOUBLE when none has.
+// DecimalFor returns the DECIMAL with room for whole digits before and scale digits behind the point, DOUBLE when none
+// has.
 func DecimalFor(whole, scale int) schema.Type {
 	switch {
 	case whole+scale <= schema.MaxInt64Digits:

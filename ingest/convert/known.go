@@ -2,8 +2,8 @@ package convert
 
 import "github.com/assaydb/assay/ingest/csvscan"
 
-// known remembers cells of one column that were looked at. What a column is said to be only ever widens, so a cell that was looked
-// at once tells nothing the second time; most columns of most files have few cells that differ.
+// known remembers cells of one column that were looked at. What a column is said to be only ever widens, so a cell that
+// was looked at once tells nothing the second time; most columns of most files have few cells that differ.
 type known struct{ cells []knownCell }
 
 type knownCell struct {
@@ -32,10 +32,12 @@ func (k *known) seen(data []byte, f csvscan.Field, width int) bool {
 		}
 		k.cells = make([]knownCell, n)
 	}
+
 	head, tail := cellKey(data, f.Start, f.End())
 	if f.Quoted() {
 		size |= quotedCell
 	}
+
 	c := &k.cells[mixKey(head, tail, size)&uint64(len(k.cells)-1)]
 	if c.head == head && c.tail == tail && c.size == size {
 		return true

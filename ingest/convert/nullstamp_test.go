@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestTimeThatMeansNull declares a time as the word for NULL, as systems without one write it, in a column that is coded and in one that is not.
+// Some systems write a sentinel timestamp for NULL.
 func TestTimeThatMeansNull(t *testing.T) {
 	p := &convert.Plan{
 		Types: []schema.Type{schema.TypeVarchar, schema.TypeTimestamp}, Fields: []int{0, 1}, Width: 2,
@@ -18,7 +18,8 @@ func TestTimeThatMeansNull(t *testing.T) {
 		r := convert.NewConverter(p, convert.NewDictionaries(p, flat), nil).Convert(ch, nil)
 		v := r.Batch.Cols[1]
 		if v.IsNull(0) || !v.IsNull(1) || v.IsNull(2) || r.Nulls[1] != 1 {
-			t.Errorf("flat %v: %v, %v, %v, %d NULLs; the second alone is one", flat, v.Value(0), v.Value(1), v.Value(2), r.Nulls[1])
+			t.Errorf("flat %v: %v, %v, %v, %d NULLs; the second alone is one",
+				flat, v.Value(0), v.Value(1), v.Value(2), r.Nulls[1])
 		}
 	}
 }

@@ -46,6 +46,7 @@ func digits64(b []byte) (u uint64, why Reason) {
 	if len(b) > 19 {
 		return digitsLong(b)
 	}
+
 	for _, c := range b {
 		d := c - '0'
 		if d > 9 {
@@ -69,19 +70,21 @@ func digitsLong(b []byte) (u uint64, why Reason) {
 		over = over || hi != 0 || carry != 0
 		u = sum
 	}
+
 	if over {
 		return 0, IntegerRange
 	}
 	return u, OK
 }
 
-// ParseDecimal64 reads [+-]digits[.digits] as an integer scaled by 10^scale with at most precision (<= 18) digits. point is the
-// decimal point. Fraction digits beyond the scale must be zeros.
+// ParseDecimal64 reads [+-]digits[.digits] as an integer scaled by 10^scale with at most precision (<= 18) digits.
+// point is the decimal point. Fraction digits beyond the scale must be zeros.
 func ParseDecimal64(b []byte, point byte, precision, scale int) (int64, Reason) {
 	neg, b := sign(b)
 	if len(b) > 19 {
 		return decimal64Long(neg, b, point, precision, scale)
 	}
+
 	var u uint64
 	at := -1
 	for i, c := range b {
@@ -94,6 +97,7 @@ func ParseDecimal64(b []byte, point byte, precision, scale int) (int64, Reason) 
 		}
 		at = i
 	}
+
 	frac := 0
 	if at >= 0 {
 		frac = len(b) - 1 - at
@@ -101,12 +105,14 @@ func ParseDecimal64(b []byte, point byte, precision, scale int) (int64, Reason) 
 	if len(b) == 0 || len(b) == 1 && at == 0 {
 		return 0, NotDecimal
 	}
+
 	for ; frac > scale; frac-- {
 		if u%10 != 0 {
 			return 0, DecimalScale
 		}
 		u /= 10
 	}
+
 	hi, u := bits.Mul64(u, uint64(decimal.Pow10Int64[scale-frac]))
 	if hi != 0 || u >= uint64(decimal.Pow10Int64[precision]) {
 		return 0, DecimalRange
@@ -138,7 +144,7 @@ func ParseDecimal128(b []byte, point byte, precision, scale int) (decimal.Int128
 	return decimalWide(neg, rest, point, precision, scale)
 }
 
-// decimalWide reads any number of digits; leading zeros and zeros behind the scale do not count.
+// decimalWide parses any number of digits, ignoring leading zeros and zeros beyond the scale.
 func decimalWide(neg bool, b []byte, point byte, precision, scale int) (w decimal.Int128, why Reason) {
 	seen, frac, inFrac, over := 0, 0, false, false
 	ten := decimal.FromInt64(10)
@@ -151,6 +157,7 @@ func decimalWide(neg bool, b []byte, point byte, precision, scale int) (w decima
 			inFrac = true
 			continue
 		}
+
 		seen++
 		if inFrac {
 			if frac++; frac > scale {
@@ -160,6 +167,7 @@ func decimalWide(neg bool, b []byte, point byte, precision, scale int) (w decima
 				continue
 			}
 		}
+
 		m, ok := w.Mul(ten)
 		if ok {
 			m, ok = m.AddInt64(int64(d))
@@ -167,6 +175,7 @@ func decimalWide(neg bool, b []byte, point byte, precision, scale int) (w decima
 		over = over || !ok
 		w = m
 	}
+
 	if seen == 0 {
 		return w, NotDecimal
 	}
@@ -174,12 +183,14 @@ func decimalWide(neg bool, b []byte, point byte, precision, scale int) (w decima
 		m, ok := w.Mul(decimal.Pow10(scale - frac))
 		w, over = m, !ok
 	}
+
 	switch {
 	case why != OK:
 		return decimal.Int128{}, why
 	case over || !w.Fits(precision):
 		return decimal.Int128{}, DecimalRange
 	}
+
 	if neg {
 		w, _ = w.Neg()
 	}

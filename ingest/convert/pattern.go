@@ -6,8 +6,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Pattern is a declared way to write dates or times, in the words of MySQL's STR_TO_DATE: %Y %y %m %c %d %e %H %k %h %I %l %i %s
-// %S %f %p %T %b %z %%. Everything else stands for itself. DD.MM.YYYY HH:mm:ss is understood too.
+// Pattern is a declared way to write dates or times, in the words of MySQL's STR_TO_DATE: %Y %y %m %c %d %e %H %k %h %I
+// %l %i %s %S %f %p %T %b %z %%. Everything else stands for itself. DD.MM.YYYY HH:mm:ss is understood too.
 type Pattern struct {
 	text  string
 	parts []byte // a verb, or 0 followed by a literal byte
@@ -23,6 +23,7 @@ func ParsePattern(text string) (*Pattern, error) {
 	if !strings.Contains(src, "%") {
 		src = spelled.Replace(src)
 	}
+
 	src = strings.ReplaceAll(src, "%T", "%H:%i:%s")
 	have := ""
 	for i := 0; i < len(src); i++ {
@@ -32,9 +33,11 @@ func ParsePattern(text string) (*Pattern, error) {
 			continue
 		}
 		if i++; i == len(src) || !strings.ContainsRune("YymcdeHkhIlisSfpbz%", rune(src[i])) {
-			return nil, errs.New(errs.Invalid, "bad-pattern", "date or time pattern %q: what follows %% is not known", text).
-				WithHint("use %%Y %%y %%m %%d %%H %%i (minutes) %%s %%f %%p %%b %%z")
+			return nil,
+				errs.New(errs.Invalid, "bad-pattern", "date or time pattern %q: what follows %% is not known", text).
+					WithHint("use %%Y %%y %%m %%d %%H %%i (minutes) %%s %%f %%p %%b %%z")
 		}
+
 		if src[i] == '%' {
 			p.parts = append(p.parts, 0, '%')
 			continue
@@ -42,8 +45,10 @@ func ParsePattern(text string) (*Pattern, error) {
 		have += src[i : i+1]
 		p.parts = append(p.parts, src[i])
 	}
+
 	if !strings.ContainsAny(have, "Yy") || !strings.ContainsAny(have, "mcb") || !strings.ContainsAny(have, "de") {
-		return nil, errs.New(errs.Invalid, "bad-pattern", "date or time pattern %q does not name a year, a month and a day", text)
+		return nil, errs.New(errs.Invalid, "bad-pattern",
+			"date or time pattern %q does not name a year, a month and a day", text)
 	}
 	p.hours = strings.ContainsAny(have, "HkhIl")
 	return p, nil
@@ -75,6 +80,7 @@ func (p *Pattern) Parse(b []byte, notForm Reason) (days, micros int64, why Reaso
 		}
 		b = b[n:]
 	}
+
 	if len(b) > 0 {
 		return 0, 0, notForm
 	}
@@ -111,6 +117,7 @@ func (f *fields) resolve() (days, micros int64, why Reason) {
 			f.h += 12
 		}
 	}
+
 	if f.h > 23 || f.min > 59 || f.s > 59 {
 		return 0, 0, NoSuchDate
 	}

@@ -47,6 +47,7 @@ func (p *Plan) rules(column int) Rules {
 	if p.Forms == nil || p.Forms[column].IsZero() {
 		return r
 	}
+
 	f := p.Forms[column]
 	if f.Point != 0 {
 		r.Point, r.Thousands = f.Point, f.Thousands

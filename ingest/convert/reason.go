@@ -62,16 +62,17 @@ var reasonText = [...]string{
 	NotNullWord:  "is a word that often stands for NULL: declare null= if it does",
 }
 
-// String is a phrase that follows "the cell", or a sentence of its own when the record as a whole is at fault.
+// String returns a phrase that follows "the cell", or a full sentence for a malformed record.
 func (r Reason) String() string { return reasonText[r] }
 
-// refine says more of a cell that its column cannot take, when its looks tell: the person who sent it must know what to mend.
+// refine replaces a generic reason with one that tells the sender what to fix.
 func refine(why Reason, cell []byte) Reason {
 	switch why {
 	case NotInteger, NotDecimal, NotDouble, NotDate, NotTimestamp, NotBoolean:
 	default:
 		return why
 	}
+
 	switch hintOf(cell) {
 	case LooksSpelled:
 		return NotNullWord
@@ -91,10 +92,10 @@ func refine(why Reason, cell []byte) Reason {
 	return why
 }
 
-// ofNumber is more where a number was wanted.
-func ofNumber(why, more Reason) Reason {
+// ofNumber returns specific if a number was expected.
+func ofNumber(why, specific Reason) Reason {
 	if why == NotInteger || why == NotDecimal || why == NotDouble {
-		return more
+		return specific
 	}
 	return why
 }

@@ -2,8 +2,8 @@ package convert
 
 import "math/bits"
 
-// datePatterns are the ways to write dates that a column can prove by its cells alone: all that a pattern reads and no other
-// order of day, month and year does. Years have four digits; with two, any part could be the year.
+// datePatterns are the ways to write dates that a column can prove by its cells alone: all that a pattern reads and no
+// other order of day, month and year does. Years have four digits; with two, any part could be the year.
 var datePatterns = [...]string{
 	"%d/%m/%Y", "%m/%d/%Y", "%Y/%m/%d",
 	"%d.%m.%Y", "%m.%d.%Y", "%Y.%m.%d",
@@ -59,10 +59,12 @@ func (s *shaped) date(cell []byte, patterns []*Pattern) bool {
 	if len(cell) < 8 || len(cell) > 40 {
 		return false
 	}
+
 	left := s.left
 	if !s.seen {
 		left = allShapes()
 	}
+
 	left.each(func(i int) bool {
 		_, _, why := patterns[i].Parse(cell, NotTimestamp)
 		return why == OK

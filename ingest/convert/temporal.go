@@ -5,7 +5,8 @@ const (
 	secondsPerDay   = 86_400
 )
 
-// civilDays returns the days from 1970-01-01 to a date of the proleptic Gregorian calendar (H. Hinnant, days_from_civil).
+// civilDays returns the days from 1970-01-01 to a date of the proleptic Gregorian calendar (H. Hinnant,
+// days_from_civil).
 func civilDays(y, m, d int) int64 {
 	if m <= 2 {
 		y--
@@ -31,8 +32,8 @@ func validDate(y, m, d int) Reason {
 	return OK
 }
 
-// two reads two digits; more than 99 when they are none.
-func two(b []byte) int {
+// twoDigits returns 100 for non-digits.
+func twoDigits(b []byte) int {
 	hi, lo := b[0]-'0', b[1]-'0'
 	if hi > 9 || lo > 9 {
 		return 100
@@ -50,7 +51,7 @@ func ParseDate(b []byte) (int64, Reason) {
 
 // isoDate reads the first ten bytes of b.
 func isoDate(b []byte) (int64, Reason) {
-	c, y, m, d := two(b), two(b[2:]), two(b[5:]), two(b[8:])
+	c, y, m, d := twoDigits(b), twoDigits(b[2:]), twoDigits(b[5:]), twoDigits(b[8:])
 	if b[4] != '-' || b[7] != '-' || c > 99 || y > 99 || m > 99 || d > 99 {
 		return 0, NotDate
 	}
@@ -67,6 +68,7 @@ func ParseTimestamp(b []byte) (int64, Reason) {
 	if len(b) < 10 {
 		return 0, NotTimestamp
 	}
+
 	days, why := isoDate(b)
 	if why != OK {
 		if why == NotDate {
@@ -74,6 +76,7 @@ func ParseTimestamp(b []byte) (int64, Reason) {
 		}
 		return 0, why
 	}
+
 	micros := days * secondsPerDay * microsPerSecond
 	if len(b) == 10 {
 		return micros, OK
@@ -81,10 +84,12 @@ func ParseTimestamp(b []byte) (int64, Reason) {
 	if b[10] != 'T' && b[10] != ' ' && b[10] != 't' {
 		return 0, NotTimestamp
 	}
+
 	t, n, why := isoTime(b[11:])
 	if why != OK {
 		return 0, why
 	}
+
 	offset, ok := zone(b[11+n:])
 	if !ok {
 		return 0, NotTimestamp
@@ -110,17 +115,20 @@ func isoTime(b []byte) (micros int64, n int, why Reason) {
 	if len(b) < 5 || b[2] != ':' {
 		return 0, 0, NotTimestamp
 	}
-	h, m, s := two(b), two(b[3:]), 0
+
+	h, m, s := twoDigits(b), twoDigits(b[3:]), 0
 	n = 5
 	if len(b) >= 8 && b[5] == ':' {
-		s, n = two(b[6:]), 8
+		s, n = twoDigits(b[6:]), 8
 	}
+
 	switch {
 	case h > 99 || m > 99 || s > 99:
 		return 0, 0, NotTimestamp
 	case h > 23 || m > 59 || s > 59:
 		return 0, 0, NoSuchDate
 	}
+
 	micros = int64(h*3600+m*60+s) * microsPerSecond
 	if n == 8 && len(b) > 9 && (b[8] == '.' || b[8] == ',') {
 		f, k, why := fraction(b[9:])
@@ -132,7 +140,7 @@ func isoTime(b []byte) (micros int64, n int, why Reason) {
 	return micros, n, OK
 }
 
-// fraction reads the digits behind the point as microseconds; digits beyond the sixth must be zeros.
+// fraction parses fractional seconds as microseconds. Digits after the sixth must be zeros.
 func fraction(b []byte) (micros int64, n int, why Reason) {
 	unit := int64(100_000)
 	for ; n < len(b) && b[n]-'0' <= 9; n++ {
@@ -143,6 +151,7 @@ func fraction(b []byte) (micros int64, n int, why Reason) {
 		micros += d * unit
 		unit /= 10
 	}
+
 	if n == 0 {
 		return 0, 0, NotTimestamp
 	}
@@ -160,23 +169,27 @@ func zone(b []byte) (int64, bool) {
 	if b[0] != '+' && b[0] != '-' || len(b) < 3 {
 		return 0, false
 	}
-	h, m, rest := two(b[1:]), 0, b[3:]
+
+	h, m, rest := twoDigits(b[1:]), 0, b[3:]
 	if len(rest) > 0 && rest[0] == ':' {
 		rest = rest[1:]
 		if len(rest) != 2 {
 			return 0, false
 		}
 	}
+
 	switch len(rest) {
 	case 0:
 	case 2:
-		m = two(rest)
+		m = twoDigits(rest)
 	default:
 		return 0, false
 	}
+
 	if h > 18 || m > 59 {
 		return 0, false
 	}
+
 	east := int64(h*3600+m*60) * microsPerSecond
 	if b[0] == '-' {
 		east = -east

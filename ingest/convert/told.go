@@ -5,15 +5,16 @@ import (
 	"slices"
 )
 
-// Told is a cell that changed what was known of its field. What an Inference knows only ever widens, so those of all parts of a file, each looked at by
-// itself, tell another Inference as much as the whole file.
+// Told is a cell that changed what was known of its field. What an Inference knows only ever widens, so those of all
+// parts of a file, each looked at by itself, tell another Inference as much as the whole file.
 type Told struct {
 	Field int    `json:"field"`
 	Line  int64  `json:"line"`
 	Cell  []byte `json:"cell"`
 }
 
-// Keep has the inference keep the cells that change what it knows, for Told. They are few: a column can only widen so often.
+// Keep has the inference keep the cells that change what it knows, for Told. They are few: a column can only widen so
+// often.
 func (n *Inference) Keep() { n.keeps = true }
 
 // Told returns the cells kept, in the order in which they came.
@@ -21,7 +22,9 @@ func (n *Inference) Told() []Told { return n.told }
 
 // Tell looks at what others were told, in the order of the file.
 func (n *Inference) Tell(all []Told) {
-	slices.SortStableFunc(all, func(a, b Told) int { return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Field, b.Field)) })
+	slices.SortStableFunc(all, func(a, b Told) int {
+		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Field, b.Field))
+	})
 	for i := range all {
 		t := &all[i]
 		if o := &n.cols[t.Field]; !o.Texts {

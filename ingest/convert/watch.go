@@ -7,10 +7,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Watch lets converters spare an Inference the cells that tell it nothing. What is known of a column only ever widens, so a cell
-// that an earlier state knew all about tells a later one nothing either: converters compare cells with the state published last,
-// while they parse them, and name the fields of a chunk in which any cell may say more. Those alone are looked at, in file
-// order, as without a Watch. Values and Nulls then count only what was looked at.
+// Watch lets converters spare an Inference the cells that tell it nothing. What is known of a column only ever widens,
+// so a cell that an earlier state knew all about tells a later one nothing either: converters compare cells with the
+// state published last, while they parse them, and name the fields of a chunk in which any cell may say more. Those
+// alone are looked at, in file order, as without a Watch. Values and Nulls then count only what was looked at.
 type Watch struct {
 	n       *Inference
 	known   atomic.Pointer[[]Observed]
@@ -20,8 +20,8 @@ type Watch struct {
 // NewWatch begins with everything being news.
 func NewWatch(n *Inference) *Watch { return &Watch{n: n} }
 
-// Observe looks at the fields of a converted chunk that have news, and publishes what is known now. It reports whether that has
-// changed. Chunks come in file order, from one goroutine.
+// Observe looks at the fields of a converted chunk that have news, and publishes what is known now. It reports whether
+// that has changed. Chunks come in file order, from one goroutine.
 func (w *Watch) Observe(ch *csvscan.Chunk, r *Result) (changed bool) {
 	var rows []rowRef
 	for j, news := range r.news {
@@ -35,9 +35,11 @@ func (w *Watch) Observe(ch *csvscan.Chunk, r *Result) (changed bool) {
 		w.n.observe(ch, rows, j)
 		changed = changed || w.current == nil || !w.n.cols[j].knowsAll(&w.current[j])
 	}
+
 	if !changed {
 		return false
 	}
+
 	known := append([]Observed(nil), w.n.cols...)
 	w.current = known
 	w.known.Store(&known)
@@ -74,13 +76,16 @@ func (c *Converter) listen(r *Result, old *Result) {
 	if c.watch == nil {
 		return
 	}
+
 	r.news = old.news
 	if len(r.news) != c.plan.Width {
 		r.news = make([]bool, c.plan.Width)
 	}
+
 	for j := range r.news {
 		r.news[j] = true
 	}
+
 	c.news = r.news
 	known := c.watch.known.Load()
 	if known == nil {
@@ -90,6 +95,7 @@ func (c *Converter) listen(r *Result, old *Result) {
 		c.heard = known
 		c.learn(*known)
 	}
+
 	for j := range c.ears {
 		if f := c.plan.Fields[j]; f >= 0 {
 			c.news[f] = c.ears[j].by == knowsLittle
@@ -117,7 +123,8 @@ func (c *Converter) knowledge(o *Observed, j int) knowledge {
 		return knowsAny
 	case o.Values == 0:
 		return knowsNothing
-	case r.Thousands != 0 || r.DateFormat != nil || r.TimestampFormat != nil || formed || o.numbers.seen || o.dates.seen || o.Doubles:
+	case r.Thousands != 0 || r.DateFormat != nil || r.TimestampFormat != nil || formed || o.numbers.seen ||
+		o.dates.seen || o.Doubles:
 		return knowsLittle
 	case (o.Dates || o.Timestamps) && (t.Kind == schema.Date || t.Kind == schema.Timestamp):
 		return knowsTimes
@@ -142,7 +149,8 @@ func (e *ear) knows(cell []byte, why Reason, point byte) bool {
 	case knowsAny:
 		return true
 	case knowsTimes:
-		return why == OK && (len(cell) == len("2006-01-02") && e.of.Dates || len(cell) > len("2006-01-02") && e.of.Timestamps)
+		return why == OK &&
+			(len(cell) == len("2006-01-02") && e.of.Dates || len(cell) > len("2006-01-02") && e.of.Timestamps)
 	case knowsNumbers:
 		return e.of.knowsNumber(cell, point)
 	case knowsWords:
@@ -157,20 +165,24 @@ func (o *Observed) knowsNumber(cell []byte, point byte) bool {
 	if len(b) > 0 && b[0] == '-' {
 		b = b[1:]
 	}
+
 	whole := 0
 	for whole < len(b) && b[whole]-'0' <= 9 {
 		whole++
 	}
+
 	if whole == 0 || whole > exactDigits || whole > 1 && b[0] == '0' || whole > o.Whole && b[0] != '0' {
 		return false
 	}
 	if whole == len(b) {
 		return o.Ints
 	}
+
 	scale := len(b) - whole - 1
 	if b[whole] != point || scale > o.Scale {
 		return false
 	}
+
 	for _, d := range b[whole+1:] {
 		if d-'0' > 9 {
 			return false

@@ -10,11 +10,14 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestPhrasesTellNothing: neighbouring cells that are looked up as one give what each of them gives by itself, whatever stands in quotes,
-// is NULL or at fault, while new combinations come and old ones stay away.
-func TestPhrasesTellNothing(t *testing.T) {
+// Looking up adjacent cells as a group must equal converting each one, with quotes, NULLs, bad cells and changing
+// combinations.
+func TestColumnGroupsMatchSingleCells(t *testing.T) {
 	cells := [][]string{
-		{"13146-4", "x", `"x"`, `"a ""b"""`, `x"`, "", `""`, "NA", `"NA"`, "a text longer than sixteen bytes", `"with, a delimiter"`},
+		{
+			"13146-4", "x", `"x"`, `"a ""b"""`, `x"`, "", `""`, "NA", `"NA"`, "a text longer than sixteen bytes",
+			`"with, a delimiter"`,
+		},
 		{"1", "22", "", "NA", "333", "4444", " 5"},
 		{"Sodium [Moles/volume] in Blood", "Sodium [Moles/volume] in Serum", `"x,y"`, "", `""`, "x"},
 		{"1.5", "2.25", "-0.1", "", "10"},
@@ -23,7 +26,10 @@ func TestPhrasesTellNothing(t *testing.T) {
 	}
 	bad := []string{"x", "1.2.3", "2025-13-01", "99999999999999999999"}
 	p := &convert.Plan{
-		Types: []schema.Type{schema.TypeVarchar, schema.TypeVarchar, schema.TypeInt64, schema.TypeVarchar, schema.DecimalType(12, 2), schema.TypeTimestamp},
+		Types: []schema.Type{
+			schema.TypeVarchar, schema.TypeVarchar, schema.TypeInt64, schema.TypeVarchar, schema.DecimalType(12, 2),
+			schema.TypeTimestamp,
+		},
 		// Columns are not in the order of the fields, and the last field has none.
 		Fields: []int{2, 0, 1, 5, 3, 4}, Width: 7,
 		Rules: convert.Rules{Null: []string{"NA"}, Escape: '"'},
@@ -41,6 +47,7 @@ func TestPhrasesTellNothing(t *testing.T) {
 			if round > 2 && n > 4 {
 				fresh = 700 // more than are kept, and in one round more numbers than a dictionary takes
 			}
+
 			for range fresh {
 				row := make([]string, len(cells))
 				for j := range row {
@@ -51,6 +58,7 @@ func TestPhrasesTellNothing(t *testing.T) {
 				}
 				combinations = append(combinations, strings.Join(row, ","))
 			}
+
 			var text strings.Builder
 			for i := range 600 + r.IntN(600) {
 				row := combinations[r.IntN(len(combinations))]
@@ -61,9 +69,11 @@ func TestPhrasesTellNothing(t *testing.T) {
 				}
 				fmt.Fprintf(&text, "%s,%d\n", row, i)
 			}
+
 			if n%7 == 6 {
 				combinations = nil
 			}
+
 			want := rowsOf(flat.Convert(chunkOf(t, text.String()), nil))
 			apart := chunkOf(t, text.String())
 			apart.Adjoining = false

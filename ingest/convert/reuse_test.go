@@ -10,21 +10,26 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestUsedMemoryTellsNothing: a converter that uses the memory of old results and one dictionary for all chunks gives what a new
-// converter gives for each chunk, with dictionaries and without.
-func TestUsedMemoryTellsNothing(t *testing.T) {
+// Recycled results and shared dictionaries must give the same output as a fresh converter per chunk.
+func TestReuseMatchesFreshConverter(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 8))
 	p := &convert.Plan{
-		Types: []schema.Type{schema.TypeVarchar, schema.TypeInt64, schema.TypeDouble, schema.DecimalType(12, 2), schema.TypeTimestamp, schema.TypeDate, schema.TypeBoolean, schema.DecimalType(30, 2), schema.TypeJSON},
+		Types: []schema.Type{
+			schema.TypeVarchar, schema.TypeInt64, schema.TypeDouble, schema.DecimalType(12, 2), schema.TypeTimestamp,
+			schema.TypeDate, schema.TypeBoolean, schema.DecimalType(30, 2), schema.TypeJSON,
+		},
 		Rules: convert.Rules{Null: []string{"NA"}, Escape: '"'},
 		Width: 9,
 	}
 	for j := range p.Types {
 		p.Fields = append(p.Fields, j)
 	}
+
 	cells := []string{
-		"", "NA", `"NA"`, `""`, "1", " 1", "1.0", "1.50", "-0", "0", "007", "NaN", "x", `"a ""b"" c"`, "2025-01-02", "2025-01-02 00:00:00", "2025-01-02T03:04:05Z", "true", "1e3",
-		"a text longer than sixteen bytes", "a text longer than sixteen byteS", `{"a":1}`, "123456789", "12345678", "1234567",
+		"", "NA", `"NA"`, `""`, "1", " 1", "1.0", "1.50", "-0", "0", "007", "NaN", "x", `"a ""b"" c"`, "2025-01-02",
+		"2025-01-02 00:00:00", "2025-01-02T03:04:05Z", "true", "1e3",
+		"a text longer than sixteen bytes", "a text longer than sixteen byteS", `{"a":1}`, "123456789",
+		"12345678", "1234567",
 	}
 	shared := convert.NewDictionaries(p, false)
 	used, flat := convert.NewConverter(p, shared, nil), convert.NewConverter(p, convert.NewDictionaries(p, true), nil)
@@ -40,11 +45,16 @@ func TestUsedMemoryTellsNothing(t *testing.T) {
 					row[j] = fmt.Sprint(n*i + j)
 				}
 			}
+
 			if r.IntN(3) > 0 { // most rows are sound
-				row = []string{row[0], "5", fmt.Sprint(i) + ".5", "1.5", "2025-01-02", "2025-01-0" + fmt.Sprint(1+i%9), "true", "2.25", `{"a":1}`}
+				row = []string{
+					row[0], "5", fmt.Sprint(i) + ".5", "1.5", "2025-01-02", "2025-01-0" + fmt.Sprint(1+i%9), "true",
+					"2.25", `{"a":1}`,
+				}
 			}
 			text.WriteString(strings.Join(row, ",") + "\n")
 		}
+
 		want := rowsOf(flat.Convert(chunkOf(t, text.String()), nil))
 		old = used.Convert(chunkOf(t, text.String()), old)
 		kept = other.Convert(chunkOf(t, text.String()), kept)

@@ -31,7 +31,7 @@ func (s *session) show(n *sqlparse.Show) (*Result, error) {
 	case sqlparse.ShowDatabases:
 		v = textTable([]string{"Database"}, []string{system.Database}, []string{"information_schema"})
 	case sqlparse.ShowVariables:
-		v = s.showVariables(n.Plain)
+		v = s.showVariables(n.Global)
 	case sqlparse.ShowWarnings:
 		// Warnings travel with each result; a session does not keep them.
 		v = textTable([]string{"Level", "Code", "Message"})
@@ -40,7 +40,7 @@ func (s *session) show(n *sqlparse.Show) (*Result, error) {
 	case sqlparse.ShowTableStatus:
 		v = s.showStatus(information)
 	case sqlparse.ShowFixed:
-		v = s.showFixed(n.What)
+		v = s.showFixed(n.Topic)
 	case sqlparse.ShowCreateDatabase:
 		v = textTable([]string{"Database", "Create Database"}, []string{n.Database, "CREATE DATABASE `" + n.Database + "`"})
 	default:

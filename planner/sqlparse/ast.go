@@ -4,7 +4,7 @@ package sqlparse
 // *Insert, *Delete, *Update, or a Query.
 type Statement interface{ statement() }
 
-// Query is a statement that gives rows: *Select, *SetOperation or *Rows.
+// Query is a statement that returns rows: *Select, *SetOperation or *Rows.
 type Query interface {
 	Statement
 	query()
@@ -16,11 +16,11 @@ type Select struct {
 	With     []CTE
 	Distinct bool
 	Items    []SelectItem
-	From     []TableExpr // joined by comma
+	From     []TableExpr // the comma-separated tables
 	Where    Expr
 	GroupBy  []Expr
 	Rollup   bool
-	Sets     [][]Expr // GROUPING SETS, each of expressions of GroupBy; nil for none
+	Sets     [][]Expr // GROUPING SETS, each a subset of GroupBy; nil if absent
 	GroupAll bool     // GROUP BY ALL: by every item without an aggregate
 	Having   Expr
 	Qualify  Expr // a condition on window functions
@@ -28,8 +28,8 @@ type Select struct {
 	OrderBy  []OrderItem
 	Limit    *Limit
 	LimitBy  *LimitBy    // applies before Limit
-	Into     []*Variable // user variables that get the columns of the one row
-	Alone    string      // the items are no rows' but values by themselves, in a clause of this name: nothing is aggregated
+	Into     []*Variable // user variables that receive the columns of the single result row
+	Alone    string      // if set, the items are standalone values of the clause so named, and aggregates are not allowed
 }
 
 // SetKind is a set operation.
@@ -42,7 +42,7 @@ const (
 	Except
 )
 
-// SetOperation is UNION, INTERSECT or EXCEPT, Distinct without ALL.
+// SetOperation is UNION, INTERSECT or EXCEPT. Distinct is set unless ALL was written.
 type SetOperation struct {
 	Pos
 	Kind        SetKind
@@ -74,11 +74,11 @@ type CTE struct {
 type SelectItem struct {
 	Pos
 	Star            bool
-	Except          []string // columns that the star leaves out
+	Except          []string // columns excluded from the star
 	Database, Table string
 	Expr            Expr
 	Alias           string
-	Text            string // as written, the column's name when there is no alias
+	Text            string // source text; names the column if there is no alias
 }
 
 // OrderItem is one element of ORDER BY.
@@ -91,7 +91,7 @@ type OrderItem struct {
 // NullOrder says where NULLs go.
 type NullOrder uint8
 
-// Where NULLs go: by default they are less than all values.
+// The NULL orders. By default NULL sorts before every value.
 const (
 	NullsDefault NullOrder = iota
 	NullsFirst
@@ -117,18 +117,18 @@ type TableExpr interface {
 type TableName struct {
 	Pos
 	Database, Name, Alias string
-	AsOf                  *AsOf   // nil for the newest
+	AsOf                  *AsOf   // nil for the current version
 	Sample                *Sample // nil for all rows
 }
 
-// AsOf names a state of the past by its catalog index, or with Time by when it was.
+// AsOf selects a past version of a table by catalog index or, if Time is set, by timestamp.
 type AsOf struct {
 	Pos
 	Time bool
 	At   Expr
 }
 
-// Sample is a share of a table's rows. Equal seeds choose equal rows.
+// Sample is a TABLESAMPLE clause. The same seed selects the same rows.
 type Sample struct {
 	Pos
 	Percent, Seed Expr
@@ -149,15 +149,15 @@ type Pivot struct {
 	Unpivot      bool
 	IncludeNulls bool // UNPIVOT keeps the rows whose values are all NULL
 	Source       TableExpr
-	Measures     []SelectItem // aggregates; of UNPIVOT the name of the column of values
+	Measures     []SelectItem // aggregates; for UNPIVOT, the name of the value column
 	For          Expr
-	In           []SelectItem // values; of UNPIVOT columns
+	In           []SelectItem // values; for UNPIVOT, columns
 	GroupBy      []Expr       // nil: all columns that PIVOT does not read
 	Alias        string
 	Columns      []string
 }
 
-// JoinKind is how a join treats rows without a partner.
+// JoinKind determines how a join treats unmatched rows.
 type JoinKind uint8
 
 // The joins.
@@ -178,17 +178,17 @@ type Join struct {
 	Using       []string
 }
 
-// Explain asks for the plan of a statement, and with Analyze for a run of it.
+// Explain is EXPLAIN. With Analyze the query is also executed.
 type Explain struct {
 	Analyze bool
 	JSON    bool
 	Query   Query
 }
 
-// ShowKind says what SHOW asks for.
+// ShowKind identifies the form of a SHOW statement.
 type ShowKind uint8
 
-// What SHOW can ask for.
+// The forms of SHOW.
 const (
 	ShowTables ShowKind = iota
 	ShowColumns
@@ -201,7 +201,7 @@ const (
 	ShowTableStatus
 	ShowCreateView
 	ShowCreateDatabase
-	ShowFixed // What says which: an answer that does not depend on tables
+	ShowFixed // a result that does not depend on any table; the statement names the topic
 )
 
 // Show is SHOW and DESCRIBE.
@@ -209,12 +209,12 @@ type Show struct {
 	Pos      // of the table, if any
 	Kind     ShowKind
 	Full     bool
-	Plain    bool   // of variables: as the server has them, whatever the session says
+	Global   bool   // SHOW GLOBAL VARIABLES: ignore session overrides
 	Database string // "" when none is named
 	Table    string
-	What     string // ShowFixed
+	Topic    string // the topic of ShowFixed
 	Like     string // pattern, "" for none
-	Where    Expr   // over the columns of the answer
+	Where    Expr   // evaluated over the result columns
 }
 
 // Use is USE name.
@@ -236,7 +236,7 @@ type CreateTable struct {
 	IfNotExists bool
 	Columns     []ColumnDef
 	Layout
-	Query   Query // AS SELECT: its rows, and its columns beside those that are declared
+	Query   Query // AS SELECT; its columns are added to the declared ones
 	Ignored []string
 }
 

@@ -6,103 +6,101 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// The bridge lets people write what they know from Athena, Trino, Postgres and DuckDB. It passes over the tokens once, before the
-// parser, and puts what MySQL's grammar lacks into forms that it has: x::DATE becomes `sql:cast`(x, 'DATE'). Names that begin with
-// "sql:" are turned into this package's tree by carried.go. The tree alone says what is meant; where a token lies matters for errors
-// only. A statement that the grammar takes as it is stays as it is: the rules look for what it refuses, or reads as an alias.
+// rewriter drives the pass over the tokens and rewrites the clauses of queries.
 type bridge struct {
-	*scanner
+	*Source
 	words  []string // per token: the word in upper case, "" for what is none or is quoted
 	edits  map[int]*edit
-	frames []frame
+	scopes []scope
 	next   int         // the token to look at
 	closes map[int]int // per parenthesis that opens, the one that closes it; nil before someone asks
 }
 
-// frame is one open parenthesis or CASE, or the statement itself. An operand is a name, a value, a call or a parenthesis; a term is
-// operands with arithmetic between them, up to the next comparison, comma or keyword.
-type frame struct {
-	head     int    // first token of the operand that this frame is part of
-	opening  int    // the parenthesis, -1 for what cannot hold a query
-	function int    // the name before the parenthesis, -1 for none
-	isCase   bool   // CASE ... END
-	clauses  bool   // the bridge carries clauses of that call
-	tail     string // put in behind the closing parenthesis
-	typeFrom int    // in CAST, the first token of the type; 0 before it
-	derived  bool   // a query in FROM
-	prefix   bool   // the keys of DISTINCT ON, which are no operand
-	window   bool   // the parenthesis of a window
-	unitAt   int    // ROWS, RANGE or GROUPS of the window; 0 before it
-	nulls    string // IGNORE NULLS that stood in the parentheses of a call, for its OVER
+// scope is the state of one open parenthesis or CASE, or of the statement itself.
+//
+// An operand is a name, literal, call or parenthesized expression. A term is a run of operands joined by arithmetic, up to the next comparison, comma or keyword. After reading "a = b + f(c)", the term starts at b and the operand at f. All positions are token indexes.
+type scope struct {
+	head        int    // first token of the operand that contains this scope
+	opening     int    // the opening parenthesis; -1 if the scope cannot contain a query
+	function    int    // the name before the parenthesis, -1 for none
+	isCase      bool   // CASE ... END
+	hasMarker   bool   // a clause of that call has been rewritten into a marker
+	tail        string // text to insert after the closing parenthesis
+	typeFrom    int    // in CAST, the first token of the type; 0 before it
+	derived     bool   // a query in FROM
+	distinctOn  bool   // the key list of DISTINCT ON, which is not an operand
+	window      bool   // a window specification
+	unitAt      int    // ROWS, RANGE or GROUPS of the window; 0 before it
+	nullsClause string // IGNORE NULLS found among the arguments, to be moved before OVER
 
-	term, operand int    // their first tokens, -1 before them
-	done          bool   // an operand ends at the token before
-	named         int    // the last token of that operand when it is a name, else -1
+	term, operand int    // first token of the current term and operand; -1 if none
+	afterOperand  bool   // the previous token ends an operand
+	nameEnd       int    // the last token of that operand when it is a name, else -1
 	call          int    // the function's name when it is a call, else -1
-	carried       bool   // and the bridge carries clauses of it
-	treated       string // and its nulls
-	unit          bool   // INTERVAL waits for its unit
+	callHasMarker bool   // hasMarker of that call's scope
+	callNulls     string // nullsClause of that call's scope
+	needsUnit     bool   // an INTERVAL still needs its unit
 	intervalAt    int    // the token of that INTERVAL
 
-	joined   bool // the term is a concatenation by ||
-	test     bool // the term ends a comparison that the bridge carries
-	compared bool // there was a comparison since the last AND, OR or comma
-	pipe     int  // the || that came after one, -1 for none
-	betweens int  // AND that belong to BETWEEN
+	inConcat     bool // the term is a concatenation by ||
+	inComparison bool // the term is the right side of a comparison marker
+	compared     bool // there was a comparison since the last AND, OR or comma
+	pipe         int  // first || after that comparison; -1 if none
+	betweens     int  // number of upcoming ANDs that belong to a BETWEEN
 
-	query
+	queryState
 }
 
-func newFrame(head, function int) frame {
-	return frame{head: head, opening: -1, function: function, term: -1, operand: -1, named: -1, call: -1, pipe: -1, query: query{body: -1, table: -1}}
+func newScope(head, function int) scope {
+	return scope{head: head, opening: -1, function: function, term: -1, operand: -1, nameEnd: -1, call: -1, pipe: -1, queryState: queryState{body: -1, table: -1}}
 }
 
 // bridged rewrites the statement where it must. It is linear in the text.
-func (s *scanner) bridged() error {
-	b := &bridge{scanner: s, words: make([]string, len(s.tokens)), edits: map[int]*edit{}, frames: []frame{newFrame(0, -1)}}
+func (s *Source) bridged() error {
+	b := &bridge{Source: s, words: make([]string, len(s.tokens)), edits: map[int]*edit{}, scopes: []scope{newScope(0, -1)}}
 	for i, t := range s.tokens {
-		b.words[i] = s.word(t)
+		b.words[i] = s.upperWord(t)
 		b.quoteVariable(i)
 		if s.text[t.start] == '[' {
-			b.instead(i, backticks(t.val))
+			b.replace(i, backticks(t.Value))
 		}
 	}
-	if err := b.escapes(); err != nil {
+	if err := b.rewriteEscapes(); err != nil {
 		return err
 	}
-	if b.are(0, "SHOW", "FUNCTIONS") {
-		b.instead(1, "FUNCTION STATUS")
+	if b.hasWords(0, "SHOW", "FUNCTIONS") {
+		b.replace(1, "FUNCTION STATUS")
 	}
-	b.assignments()
-	b.next = b.definition()
-	if err := b.takeLayout(b.next); err != nil {
+	b.rewriteSet()
+	b.next = b.skipDDL()
+	if err := b.extractLayout(b.next); err != nil {
 		return err
 	}
 	for b.next < len(s.tokens) {
 		b.next++
-		if err := b.token(b.next - 1); err != nil {
+		if err := b.visitToken(b.next - 1); err != nil {
 			return err
 		}
 	}
 	b.endQuery(len(s.tokens))
-	return s.rewrite(b.edits)
+	return s.Apply(b.edits)
 }
 
-// word is a token as an upper-case word when it is one, in no quotes.
-func (s *scanner) word(t token) string {
+// upperWord returns an unquoted word in upper case, and "" for any other token.
+func (s *Source) upperWord(t token) string {
 	if c := s.text[t.start]; c >= 0x80 || !isNameByte(c) || c >= '0' && c <= '9' {
 		return ""
 	}
-	switch t.typ {
+	switch t.Type {
 	case vt.HEX, vt.BIT_LITERAL, vt.NCHAR_STRING:
 		return ""
 	}
 	return strings.ToUpper(s.raw(t))
 }
 
-func (b *bridge) top() *frame { return &b.frames[len(b.frames)-1] }
+func (b *bridge) top() *scope { return &b.scopes[len(b.scopes)-1] }
 
-// wordAt is the word at token i, "" outside of the statement.
+// wordAt returns the word at token i, or "" if i is out of range.
 func (b *bridge) wordAt(i int) string {
 	if i < 0 || i >= len(b.words) {
 		return ""
@@ -110,16 +108,16 @@ func (b *bridge) wordAt(i int) string {
 	return b.words[i]
 }
 
-// typeAt is the type of token i, 0 outside of the statement.
+// typeAt returns the type of token i, or 0 if i is out of range.
 func (b *bridge) typeAt(i int) int {
 	if i < 0 || i >= len(b.tokens) {
 		return 0
 	}
-	return b.tokens[i].typ
+	return b.tokens[i].Type
 }
 
-// are reports whether the words from token i on are these.
-func (b *bridge) are(i int, words ...string) bool {
+// hasWords reports whether the given words start at token i.
+func (b *bridge) hasWords(i int, words ...string) bool {
 	for k, w := range words {
 		if b.wordAt(i+k) != w {
 			return false
@@ -128,98 +126,98 @@ func (b *bridge) are(i int, words ...string) bool {
 	return true
 }
 
-func (b *bridge) token(i int) error {
+func (b *bridge) visitToken(i int) error {
 	l, t := b.top(), b.tokens[i]
-	if l.typeFrom > 0 && t.typ != '(' && t.typ != ')' {
+	if l.typeFrom > 0 && t.Type != '(' && t.Type != ')' {
 		return nil
 	}
-	switch t.typ {
+	switch t.Type {
 	case '(':
-		return b.open(i)
+		return b.openParen(i)
 	case ')':
-		return b.close(i)
+		return b.closeParen(i)
 	case vt.COMMENT: // erased
 	case ',':
-		b.comma(i)
-	case castMark:
-		return b.castOperator(i)
+		b.visitComma(i)
+	case doubleColon:
+		return b.rewriteCastOperator(i)
 	case '=':
 		if b.typeAt(i+1) == '=' && b.tokens[i+1].start == t.end {
 			b.drop(i+1, i+1)
 			b.next = i + 2
 		}
-		return b.compare(i)
+		return b.beginComparison(i)
 	case '<', '>', vt.LE, vt.GE, vt.NE, vt.NULL_SAFE_EQUAL:
-		return b.compare(i)
+		return b.beginComparison(i)
 	case '*':
-		if l.done || l.clause != "SELECT" {
-			b.operator(i)
+		if l.afterOperand || l.clause != "SELECT" {
+			b.continueTerm(i)
 			return nil
 		}
-		return b.star(i, i)
+		return b.visitStar(i, i)
 	case '+', '-', '/', '%', '&', '|', '^', '~', '!', vt.SHIFT_LEFT, vt.SHIFT_RIGHT, vt.JSON_EXTRACT_OP, vt.JSON_UNQUOTE_EXTRACT_OP:
-		b.operator(i)
+		b.continueTerm(i)
 	default:
 		switch {
-		case t.typ == vt.OR && b.words[i] == "":
-			return b.concat(i)
+		case t.Type == vt.OR && b.words[i] == "":
+			return b.rewriteConcat(i)
 		case b.words[i] != "":
-			return b.keyword(i)
+			return b.visitWord(i)
 		case b.isName(i):
-			return b.name(i)
+			return b.visitName(i)
 		}
-		b.operand(i)
+		b.beginOperand(i)
 	}
 	return nil
 }
 
-// operand notes an operand that begins at a token.
-func (b *bridge) operand(i int) *frame {
+// beginOperand records that an operand starts at token i.
+func (b *bridge) beginOperand(i int) *scope {
 	l := b.top()
-	if l.done { // an alias
+	if l.afterOperand { // an alias
 		b.endTerm(i)
 	}
 	if l.term < 0 {
 		l.term = i
 	}
-	l.operand, l.done, l.named, l.call, l.carried, l.treated = i, true, -1, -1, false, ""
+	l.operand, l.afterOperand, l.nameEnd, l.call, l.callHasMarker, l.callNulls = i, true, -1, -1, false, ""
 	return l
 }
 
-// operator notes a sign or an arithmetic operator: the term goes on.
-func (b *bridge) operator(i int) {
+// continueTerm records a sign or an arithmetic operator.
+func (b *bridge) continueTerm(i int) {
 	l := b.top()
 	if l.term < 0 {
 		l.term = i
 	}
-	l.done = false
+	l.afterOperand = false
 }
 
-// endTerm closes what stands around the term that ends before token i.
+// endTerm closes the markers around the term that ends before token i.
 func (b *bridge) endTerm(i int) {
 	l := b.top()
-	if l.joined {
-		b.after(i-1, ")")
+	if l.inConcat {
+		b.insertAfter(i-1, ")")
 	}
-	if l.test {
-		b.after(i-1, ")")
+	if l.inComparison {
+		b.insertAfter(i-1, ")")
 	}
-	if l.past && l.done {
-		b.endPast(i)
+	if l.inAsOf && l.afterOperand {
+		b.endAsOf(i)
 	}
-	l.joined, l.test, l.done, l.unit = false, false, false, false
-	l.term, l.operand, l.named, l.call = -1, -1, -1, -1
+	l.inConcat, l.inComparison, l.afterOperand, l.needsUnit = false, false, false, false
+	l.term, l.operand, l.nameEnd, l.call = -1, -1, -1, -1
 }
 
-func (b *bridge) open(i int) error {
+func (b *bridge) openParen(i int) error {
 	l := b.top()
-	b.nameList(i)
-	if l.done && l.named == i-1 && l.named >= 0 {
-		b.frames = append(b.frames, newFrame(l.operand, i-1))
+	b.quoteNameList(i)
+	if l.afterOperand && l.nameEnd == i-1 && l.nameEnd >= 0 {
+		b.scopes = append(b.scopes, newScope(l.operand, i-1))
 		b.top().opening = i
-		return b.call(i)
+		return b.visitCall(i)
 	}
-	if l.done {
+	if l.afterOperand {
 		b.endTerm(i)
 	}
 	if l.term < 0 {
@@ -229,136 +227,136 @@ func (b *bridge) open(i int) error {
 		l.body = i
 	}
 	if l.clause == "VALUES" {
-		b.before(i, "ROW")
+		b.insertBefore(i, "ROW")
 	}
 	if l.function >= 0 && b.typeAt(i+1) == ')' && b.words[l.function] == "SETS" { // GROUPING SETS (())
-		b.instead(i, "`sql:none`")
+		b.replace(i, "`sql:none`")
 		b.drop(i+1, i+1)
-		l.done, b.next = true, i+2
+		l.afterOperand, b.next = true, i+2
 		return nil
 	}
-	next := newFrame(i, -1)
+	next := newScope(i, -1)
 	next.opening = i
 	next.window = l.clause == "WINDOW" && b.wordAt(i-1) == "AS"
-	if l.wants {
+	if l.expectsTable {
 		l.factor = i
-		next.derived = l.clause == "FROM" && b.holdsQuery(i)
-		next.clause, next.wants, l.wants, l.table = "FROM", !next.derived, false, -1
+		next.derived = l.clause == "FROM" && b.enclosesQuery(i)
+		next.clause, next.expectsTable, l.expectsTable, l.table = "FROM", !next.derived, false, -1
 	}
-	b.frames = append(b.frames, next)
+	b.scopes = append(b.scopes, next)
 	return nil
 }
 
-func (b *bridge) close(i int) error {
+func (b *bridge) closeParen(i int) error {
 	for b.top().isCase {
-		b.frames = b.frames[:len(b.frames)-1]
+		b.scopes = b.scopes[:len(b.scopes)-1]
 	}
-	if len(b.frames) == 1 {
-		return nil // the parser says what is wrong
+	if len(b.scopes) == 1 {
+		return nil // unbalanced; the parser reports it
 	}
 	b.endQuery(i)
 	inner := *b.top()
-	b.frames = b.frames[:len(b.frames)-1]
+	b.scopes = b.scopes[:len(b.scopes)-1]
 	if inner.typeFrom > 0 {
 		b.endCast(&inner, i)
 	}
 	if inner.tail != "" {
-		b.after(i, inner.tail)
+		b.insertAfter(i, inner.tail)
 	}
 	b.protectClauses(&inner, i)
 	if inner.derived {
-		b.nameQuery(i)
+		b.ensureAlias(i)
 		if l := b.top(); l.outerApply {
-			b.after(b.aliasEnd(i), "ON TRUE")
+			b.insertAfter(b.aliasEnd(i), "ON TRUE")
 			l.outerApply = false
 		}
 	}
-	if !inner.prefix {
-		b.ended(&inner)
+	if !inner.distinctOn {
+		b.endOperand(&inner)
 	}
 	return nil
 }
 
-// ended notes the operand of which a frame was the end.
-func (b *bridge) ended(inner *frame) {
+// endOperand records the operand that a closed scope completes.
+func (b *bridge) endOperand(inner *scope) {
 	l := b.top()
 	if l.term < 0 {
 		l.term = inner.head
 	}
-	l.operand, l.done, l.named, l.call, l.carried, l.treated = inner.head, true, -1, inner.function, inner.clauses, inner.nulls
+	l.operand, l.afterOperand, l.nameEnd, l.call, l.callHasMarker, l.callNulls = inner.head, true, -1, inner.function, inner.hasMarker, inner.nullsClause
 }
 
-func (b *bridge) comma(i int) {
+func (b *bridge) visitComma(i int) {
 	b.endTerm(i)
 	l := b.top()
 	l.compared, l.pipe, l.betweens = false, -1, 0
 	switch l.clause {
 	case "FROM", "ON":
-		l.clause, l.wants = "FROM", true
+		l.clause, l.expectsTable = "FROM", true
 	case "ORDER":
 		l.item = i + 1
 	case "WINDOW":
 		// The grammar reads the list only as WINDOW a AS (...), WINDOW b AS (...).
 		if b.isName(i+1) && b.wordAt(i+2) == "AS" {
-			b.after(i, "WINDOW")
+			b.insertAfter(i, "WINDOW")
 		}
 	}
 }
 
-// isName reports whether token i is a name in quotes or a word.
+// isName reports whether token i is a word or a quoted name.
 func (b *bridge) isName(i int) bool {
 	switch b.typeAt(i) {
 	case 0:
 		return false
 	case vt.ID:
 		return true
-	case vt.STRING: // between points and after FROM, "x" can only be a name
+	case vt.STRING: // next to a dot or in FROM, "x" can only be a name
 		return b.text[b.tokens[i].start] == '"' && (b.typeAt(i-1) == '.' || b.typeAt(i+1) == '.' || b.top().clause == "FROM")
 	}
 	return b.words[i] != ""
 }
 
-// name passes a name with all its parts.
-func (b *bridge) name(i int) error {
+// visitName consumes a possibly qualified name.
+func (b *bridge) visitName(i int) error {
 	last := i
 	for b.typeAt(last+1) == '.' && b.isName(last+2) {
 		last += 2
 	}
 	for k := i; k <= last; k += 2 {
-		b.quote(k)
+		b.quoteName(k)
 	}
-	l := b.operand(i)
+	l := b.beginOperand(i)
 	b.next = last + 1
 	if b.typeAt(last+1) == '.' && b.typeAt(last+2) == '*' && l.clause == "SELECT" {
-		return b.star(i, last+2)
+		return b.visitStar(i, last+2)
 	}
-	l.named = last
-	return b.relation(i, last)
+	l.nameEnd = last
+	return b.visitRelation(i, last)
 }
 
-// quote puts a name into the quotes that the grammar knows, if it needs some and has others.
-func (b *bridge) quote(i int) {
+// quoteName puts backticks around a double-quoted or non-ASCII name.
+func (b *bridge) quoteName(i int) {
 	t := b.tokens[i]
-	if c := b.text[t.start]; c == '"' || c != '`' && t.typ == vt.ID && strings.ContainsFunc(t.val, func(r rune) bool { return r >= 0x80 }) {
-		b.instead(i, backticks(t.val))
+	if c := b.text[t.start]; c == '"' || c != '`' && t.Type == vt.ID && strings.ContainsFunc(t.Value, func(r rune) bool { return r >= 0x80 }) {
+		b.replace(i, backticks(t.Value))
 	}
 }
 
-// quoteVariable does the same for a user variable.
+// quoteVariable is quoteName for a user variable.
 func (b *bridge) quoteVariable(i int) {
 	t := b.tokens[i]
-	if t.typ != vt.AT_ID {
+	if t.Type != vt.AT_ID {
 		return
 	}
 	if raw := b.raw(t); raw[1] == '\'' || raw[1] == '"' || strings.ContainsFunc(raw, func(r rune) bool { return r >= 0x80 }) && raw[1] != '`' {
-		b.instead(i, "@"+backticks(t.val))
+		b.replace(i, "@"+backticks(t.Value))
 	}
 }
 
 func backticks(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
-// definition passes over what defines tables, where most words mean something else, up to the query in it.
-func (b *bridge) definition() int {
+// skipDDL returns the first token of the query inside a DDL statement. Most keywords mean something else in DDL, so only names and column types are rewritten there.
+func (b *bridge) skipDDL() int {
 	switch b.typeAt(0) {
 	case vt.CREATE, vt.ALTER, vt.DROP, vt.SHOW, vt.USE, vt.DESC, vt.DESCRIBE:
 	default:
@@ -369,9 +367,9 @@ func (b *bridge) definition() int {
 			return i
 		}
 		if b.typeAt(i) == vt.ID {
-			b.quote(i)
+			b.quoteName(i)
 		}
-		b.columnType(i)
+		b.rewriteColumnType(i)
 	}
 	return len(b.tokens)
 }

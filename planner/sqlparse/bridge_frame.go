@@ -6,19 +6,21 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// frameWord looks at the words of a window's frame. GROUPS and EXCLUDE, which the grammar does not have, become marks among the keys of
-// its order: (ORDER BY x GROUPS 1 PRECEDING EXCLUDE TIES) is read as (ORDER BY x, `sql:groups`, `sql:exclude ties` ROWS 1 PRECEDING).
-func (b *bridge) frameWord(i int, w string) (ok bool, err error) {
+// visitFrameWord handles the keywords of a window frame. The grammar lacks GROUPS and EXCLUDE, so they become markers among the sort keys:
+//
+//	(ORDER BY x GROUPS 1 PRECEDING EXCLUDE TIES)
+//	(ORDER BY x, `sql:groups`, `sql:exclude ties` ROWS 1 PRECEDING)
+func (b *bridge) visitFrameWord(i int, w string) (ok bool, err error) {
 	l := b.top()
 	switch w {
 	case "ROWS", "RANGE", "GROUPS":
-		if l.unitAt > 0 || !l.done && b.typeAt(i-1) != '(' || !b.startsBound(i+1) {
+		if l.unitAt > 0 || !l.afterOperand && b.typeAt(i-1) != '(' || !b.startsBound(i+1) {
 			return false, nil
 		}
 		b.endTerm(i)
 		l.unitAt = i
 		if w == "GROUPS" {
-			b.instead(i, "ROWS")
+			b.replace(i, "ROWS")
 			b.markFrame("groups")
 		}
 		return true, nil
@@ -26,12 +28,12 @@ func (b *bridge) frameWord(i int, w string) (ok bool, err error) {
 		if l.unitAt == 0 {
 			return false, nil
 		}
-		return true, b.exclude(i)
+		return true, b.rewriteExclude(i)
 	}
 	return false, nil
 }
 
-// startsBound reports whether the bound of a frame begins at token i, or BETWEEN.
+// startsBound reports whether a frame bound or BETWEEN starts at token i.
 func (b *bridge) startsBound(i int) bool {
 	switch b.typeAt(i) {
 	case vt.BETWEEN, vt.UNBOUNDED, vt.CURRENT, vt.INTERVAL, vt.INTEGRAL, vt.DECIMAL, vt.FLOAT, vt.STRING, vt.VALUE_ARG:
@@ -40,10 +42,10 @@ func (b *bridge) startsBound(i int) bool {
 	return false
 }
 
-func (b *bridge) exclude(i int) error {
+func (b *bridge) rewriteExclude(i int) error {
 	for _, what := range []string{"CURRENT ROW", "GROUP", "TIES", "NO OTHERS"} {
 		words := strings.Fields(what)
-		if !b.are(i+1, words...) {
+		if !b.hasWords(i+1, words...) {
 			continue
 		}
 		b.endTerm(i)
@@ -54,15 +56,15 @@ func (b *bridge) exclude(i int) error {
 		}
 		return nil
 	}
-	return b.errorf(b.tokens[i].pos(), "syntax-error", 1064, "syntax error near %q", b.raw(b.tokens[i])).
+	return b.invalidf(b.tokens[i].pos(), "syntax-error", 1064, "syntax error near %q", b.raw(b.tokens[i])).
 		WithHint("write EXCLUDE CURRENT ROW, EXCLUDE GROUP, EXCLUDE TIES or EXCLUDE NO OTHERS")
 }
 
-// markFrame puts a mark behind the keys of the window's order.
+// applyFrameMarkers appends a marker to the window's sort keys.
 func (b *bridge) markFrame(name string) {
 	l, text := b.top(), ", `sql:"+name+"`"
 	if l.clause != "ORDER" {
 		l.clause, text = "ORDER", "ORDER BY `sql:"+name+"`"
 	}
-	b.after(l.unitAt-1, text)
+	b.insertAfter(l.unitAt-1, text)
 }

@@ -9,7 +9,7 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// isUnit reports whether a word is a unit of MySQL's intervals.
+// isUnit reports whether w is a MySQL interval unit.
 func isUnit(w string) bool {
 	switch w {
 	case "YEAR", "QUARTER", "MONTH", "WEEK", "DAY", "HOUR", "MINUTE", "SECOND", "MICROSECOND":
@@ -27,23 +27,22 @@ func isCompound(w string) bool {
 	return false
 }
 
-// interval passes INTERVAL. Where MySQL takes an interval it stays, and INTERVAL '1 month' becomes INTERVAL 1 MONTH.
-// Elsewhere it is a value: a call of TO_INTERVAL.
-func (b *bridge) interval(i int) error {
+// visitInterval handles INTERVAL. Where MySQL accepts an interval, it is only normalized: INTERVAL '1 month' becomes INTERVAL 1 MONTH. Elsewhere it becomes a call to TO_INTERVAL.
+func (b *bridge) visitInterval(i int) error {
 	l := b.top()
-	if l.done || !b.startsOperand(i+1) {
-		return b.name(i)
+	if l.afterOperand || !b.startsOperand(i+1) {
+		return b.visitName(i)
 	}
 	if l.term < 0 {
 		l.term = i
 	}
 	if b.typeAt(i+1) == vt.STRING && intervalUnit(b.wordAt(i+2)) == "" {
-		b.operand(i)
+		b.beginOperand(i)
 		b.next = i + 2
 		b.drop(i, i)
 		return b.intervalText(i+1, i, i+1)
 	}
-	l.unit, l.intervalAt = true, i
+	l.needsUnit, l.intervalAt = true, i
 	return nil
 }
 
@@ -55,44 +54,44 @@ func intervalUnit(w string) string {
 	return ""
 }
 
-// unit passes the unit behind INTERVAL x: DAYS becomes DAY, and DAY TO SECOND becomes DAY_SECOND.
-func (b *bridge) unit(i int, w string) bool {
+// visitUnit handles the unit after INTERVAL x: DAYS becomes DAY, and DAY TO SECOND becomes DAY_SECOND.
+func (b *bridge) visitUnit(i int, w string) bool {
 	name, last := intervalUnit(w), i
 	if name == "" {
 		return false
 	}
 	l := b.top()
-	l.unit, l.named, l.operand = false, -1, l.intervalAt
+	l.needsUnit, l.nameEnd, l.operand = false, -1, l.intervalAt
 	if both := name + "_" + b.wordAt(i+2); b.wordAt(i+1) == "TO" && isCompound(both) {
 		name, last = both, i+2
 		b.drop(i+1, last)
 		b.next = last + 1
 	}
 	switch {
-	case !isUnit(name) || !b.grammarTakesInterval(l.intervalAt, last):
+	case !isUnit(name) || !b.grammarAcceptsInterval(l.intervalAt, last):
 		b.intervalValue(l.intervalAt, "")
-		b.instead(i, ", '"+name+"')")
+		b.replace(i, ", '"+name+"')")
 	case name != w:
-		b.instead(i, name)
+		b.replace(i, name)
 	}
 	return true
 }
 
 // intervalValue opens the call of TO_INTERVAL at a token.
 func (b *bridge) intervalValue(at int, rest string) {
-	b.instead(at, "to_interval("+rest)
+	b.replace(at, "to_interval("+rest)
 	if fn := b.top().function; b.wordAt(fn) == "DATE_ADD" || b.wordAt(fn) == "DATE_SUB" {
 		if b.edits[fn] == nil {
-			b.instead(fn, backticks(b.words[fn])) // an ordinary call, which takes any expressions
+			b.replace(fn, backticks(b.words[fn])) // an ordinary call accepts any expressions
 		}
 	}
 }
 
-// grammarTakesInterval reports whether MySQL has a place for the interval between two tokens.
-func (b *bridge) grammarTakesInterval(first, last int) bool {
+// grammarAcceptsInterval reports whether MySQL allows an interval at tokens [first, last].
+func (b *bridge) grammarAcceptsInterval(first, last int) bool {
 	before, after := b.typeAt(first-1), b.typeAt(last+1)
 	switch {
-	case after == '*' || after == '/' || after == castMark || before == '*' || before == '/':
+	case after == '*' || after == '/' || after == doubleColon || before == '*' || before == '/':
 		return false
 	case before == '+' || before == '-':
 		return b.top().term < first-1 && !slices.Contains([]int{'+', '-', '*', '/'}, b.typeAt(first-2)) // not a sign
@@ -105,25 +104,24 @@ func (b *bridge) grammarTakesInterval(first, last int) bool {
 	return after == vt.PRECEDING || after == vt.FOLLOWING
 }
 
-// intervalText rewrites the string at a token, which belongs to the interval from first to last. After a plus or a
-// minus, that operator is repeated between the units.
+// intervalText rewrites the string literal of the interval in tokens [first, last]. A preceding + or - is repeated for each unit.
 func (b *bridge) intervalText(at, first, last int) error {
 	t := b.tokens[at]
-	span, ok := schema.ParseSpan(t.val)
+	span, ok := schema.ParseSpan(t.Value)
 	if !ok {
-		return b.errorf(t.pos(), "bad-interval", 1064, "%q is not an interval", clip(t.val)).
+		return b.invalidf(t.pos(), "bad-interval", 1064, "%q is not an interval", truncate(t.Value)).
 			WithHint("write INTERVAL '3' MONTH, or INTERVAL '1 day 12 hours'")
 	}
-	parts, op := intervalParts(t.val, span), b.typeAt(first-1)
-	if !b.grammarTakesInterval(first, last) || len(parts) > 1 && op != '+' && op != '-' {
-		b.intervalValue(at, "'"+t.val+"')")
+	parts, op := intervalParts(t.Value, span), b.typeAt(first-1)
+	if !b.grammarAcceptsInterval(first, last) || len(parts) > 1 && op != '+' && op != '-' {
+		b.intervalValue(at, "'"+t.Value+"')")
 		return nil
 	}
-	b.instead(at, "INTERVAL "+strings.Join(parts, " "+string(rune(op))+" INTERVAL "))
+	b.replace(at, "INTERVAL "+strings.Join(parts, " "+string(rune(op))+" INTERVAL "))
 	return nil
 }
 
-// intervalParts writes at most months, days and a time in MySQL's words. One number with its unit keeps that unit.
+// intervalParts splits a span into up to three MySQL intervals: months, days and time. A single number with a unit keeps its unit.
 func intervalParts(text string, s schema.Span) []string {
 	if fields := strings.Fields(strings.ToUpper(text)); len(fields) == 2 && isUnit(intervalUnit(fields[1])) {
 		if n, err := strconv.Atoi(fields[0]); err == nil {
@@ -150,12 +148,12 @@ func intervalParts(text string, s schema.Span) []string {
 	return out
 }
 
-// extract turns EXTRACT(f FROM x) into `sql:extract`('f', x) for the fields that MySQL does not have.
-func (b *bridge) extract(fn int) error {
+// rewriteExtract turns EXTRACT(f FROM x) into `sql:extract`('f', x) for the fields that MySQL does not have.
+func (b *bridge) rewriteExtract(fn int) error {
 	field, from := fn+2, fn+3
 	w := b.wordAt(field)
 	if b.typeAt(field) == vt.STRING {
-		w = strings.ToUpper(b.tokens[field].val)
+		w = strings.ToUpper(b.tokens[field].Value)
 	}
 	if w == "" || b.wordAt(from) != "FROM" {
 		return nil
@@ -167,8 +165,8 @@ func (b *bridge) extract(fn int) error {
 	if strings.ContainsFunc(w, func(r rune) bool { return (r < 'A' || r > 'Z') && r != '_' }) {
 		return b.syntaxError(b.tokens[field])
 	}
-	b.instead(fn, "`sql:extract`")
-	b.instead(field, "'"+strings.ToLower(w)+"'")
-	b.instead(from, ",")
+	b.replace(fn, "`sql:extract`")
+	b.replace(field, "'"+strings.ToLower(w)+"'")
+	b.replace(from, ",")
 	return nil
 }

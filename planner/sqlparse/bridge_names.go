@@ -6,28 +6,27 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// bracketedName reads [name] of SQL Server. What looks like an array or a subscript is none.
-func (s *scanner) bracketedName(at int) (token, bool) {
+// bracketedName scans SQL Server's [name], unless it looks like an array or a subscript.
+func (s *Source) bracketedName(at int) (token, bool) {
 	t, ok := s.delimitedName(at, "]")
-	if !ok || strings.ContainsAny(t.val[:1], `'"[`) {
+	if !ok || strings.ContainsAny(t.Value[:1], `'"[`) {
 		return t, false
 	}
-	numeric := strings.Trim(t.val, "0123456789.,:- ") == ""
+	numeric := strings.Trim(t.Value, "0123456789.,:- ") == ""
 	if n := len(s.tokens); n > 0 {
 		last := s.tokens[n-1]
-		operand := last.typ == vt.ID || last.typ == ')' || last.typ == vt.STRING
-		if last.typ == vt.ARRAY || last.typ == vt.IN || operand && numeric || last.end == at && s.endsOperand(n-1) {
+		operand := last.Type == vt.ID || last.Type == ')' || last.Type == vt.STRING
+		if last.Type == vt.ARRAY || last.Type == vt.IN || operand && numeric || last.end == at && s.endsOperand(n-1) {
 			return t, false
 		}
 	}
-	return t, !numeric || !strings.Contains(t.val, ",")
+	return t, !numeric || !strings.Contains(t.Value, ",")
 }
 
-// nameList reads "x" as a name in the parenthesis at token i if only names can stand there: the columns of a common
-// table expression, of an alias, of INSERT and of USING.
-func (b *bridge) nameList(i int) {
+// quoteNameList treats "x" as a name in the parenthesis at token i if only names are allowed there: the column list of a CTE, an alias, INSERT or USING.
+func (b *bridge) quoteNameList(i int) {
 	l := b.top()
-	ofTable := l.named == i-1 && i > 0 && (l.clause == "FROM" || l.clause == "" && l.table >= 0 && l.tableEnd == i-1)
+	ofTable := l.nameEnd == i-1 && i > 0 && (l.clause == "FROM" || l.clause == "" && l.table >= 0 && l.tableEnd == i-1)
 	end := i
 	for b.isAlias(end+1) && (end == i || b.typeAt(end) == ',') {
 		end += 2
@@ -53,18 +52,18 @@ func (b *bridge) definesCTE(i int) bool {
 
 func (b *bridge) afterMaterialized(i int) int {
 	switch {
-	case b.are(i, "NOT", "MATERIALIZED"):
+	case b.hasWords(i, "NOT", "MATERIALIZED"):
 		return i + 2
-	case b.are(i, "MATERIALIZED"):
+	case b.hasWords(i, "MATERIALIZED"):
 		return i + 1
 	}
 	return i
 }
 
-// cte passes the AS of a common table expression. MATERIALIZED is a hint that changes no result.
-func (b *bridge) cte(i int) {
+// visitCTE handles the AS of a common table expression. MATERIALIZED is only a hint and is dropped.
+func (b *bridge) visitCTE(i int) {
 	if i > 0 && b.definesCTE(i) {
-		b.quote(i - 1)
+		b.quoteName(i - 1)
 		b.next = b.afterMaterialized(i + 1)
 		b.drop(i+1, b.next-1)
 	}
@@ -72,16 +71,16 @@ func (b *bridge) cte(i int) {
 
 func (b *bridge) quoteAll(from, to int) {
 	for i := from; i < to; i++ {
-		b.quote(i)
+		b.quoteName(i)
 	}
 }
 
-// isAlias reports whether token i is a name where no string can stand.
+// isAlias is isName for positions where a string literal is not allowed.
 func (b *bridge) isAlias(i int) bool {
 	return b.isName(i) || b.typeAt(i) == vt.STRING && b.text[b.tokens[i].start] == '"'
 }
 
-// aliasEnd returns the last token of [AS] name [(columns)] behind token i, or i when no alias follows.
+// aliasEnd returns the last token of [AS] name [(columns)] after token i, or i if no alias follows.
 func (b *bridge) aliasEnd(i int) int {
 	switch {
 	case b.typeAt(i+1) == vt.AS && b.isAlias(i+2):
@@ -97,13 +96,13 @@ func (b *bridge) aliasEnd(i int) int {
 	return i
 }
 
-// qualifies reports whether a name stands before a point anywhere in the statement.
-func (s *scanner) qualifies(name string) bool {
+// isQualifier reports whether name precedes a dot anywhere in the statement.
+func (s *Source) isQualifier(name string) bool {
 	if s.qualifiers == nil {
 		s.qualifiers = map[string]bool{}
 		for i, t := range s.tokens {
 			if s.typeAt(i+1) == '.' {
-				s.qualifiers[strings.ToLower(t.val)] = true
+				s.qualifiers[strings.ToLower(t.Value)] = true
 			}
 		}
 	}

@@ -6,14 +6,14 @@ import vt "vitess.io/vitess/go/vt/sqlparser"
 // around it. The bridge appends outerBranch to such a query, so that the outer clauses land on a union instead.
 const outerBranch = "UNION ALL SELECT `sql:outer`"
 
-// protectClauses keeps the clauses of the query in a frame, which token end closes, apart from those around it.
-func (b *bridge) protectClauses(inner *frame, end int) {
+// protectClauses separates the clauses of the parenthesized query that closes at token end from the clauses around it.
+func (b *bridge) protectClauses(inner *scope, end int) {
 	open := inner.opening
-	if open < 0 || !b.holdsQuery(open) {
+	if open < 0 || !b.enclosesQuery(open) {
 		return
 	}
-	if b.typeAt(open-1) == ')' && b.top().afterCTE == open && !b.joinsQueries(end+1) {
-		b.after(end, outerBranch) // the grammar panics over WITH a AS (...) (SELECT ...)
+	if b.typeAt(open-1) == ')' && b.top().afterCTE == open && !b.continuesQuery(end+1) {
+		b.insertAfter(end, outerBranch) // Vitess panics on WITH a AS (...) (SELECT ...)
 	}
 	if w := b.wordAt(open - 1); w == "AS" || w == "MATERIALIZED" {
 		b.top().afterCTE = end + 1
@@ -26,16 +26,16 @@ func (b *bridge) protectClauses(inner *frame, end int) {
 	switch b.wordAt(next) {
 	case "ORDER", "LIMIT", "OFFSET", "FETCH":
 		if inner.clause == "LIMIT" || inner.limited || b.typeAt(open+1) == vt.WITH {
-			b.after(open, "(")
-			b.before(end, ") "+outerBranch)
+			b.insertAfter(open, "(")
+			b.insertBefore(end, ") "+outerBranch)
 		}
 	}
 }
 
-// isOuterBranch reports whether a branch of a union is outerBranch.
+// isOuterBranch reports whether n is the dummy union branch that the bridge appends to a parenthesized query.
 func isOuterBranch(n vt.TableStatement) bool {
 	s, ok := n.(*vt.Select)
-	return ok && marker(firstItem(s), "outer")
+	return ok && isMarker(firstItem(s), "outer")
 }
 
 // firstItem returns the first expression of a select list, nil for a star.
@@ -49,13 +49,13 @@ func firstItem(s *vt.Select) vt.Expr {
 	return nil
 }
 
-// parenthesized applies the clauses of a union with outerBranch to its left side.
+// parenthesized applies the clauses of such a dummy union to its left side.
 func parenthesized(q *SetOperation) Query {
 	if len(q.With) == 0 && len(q.OrderBy) == 0 && q.Limit == nil {
 		return q.Left
 	}
 	if s, ok := q.Left.(*Select); ok && len(q.With) == 0 && s.Limit == nil && s.LimitBy == nil {
-		// No rows are cut inside, so ORDER BY may still name columns that are not selected.
+		// There is no inner limit, so ORDER BY may still name columns that are not selected.
 		if s.Limit = q.Limit; len(q.OrderBy) > 0 {
 			s.OrderBy = q.OrderBy
 		}

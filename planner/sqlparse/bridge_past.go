@@ -2,8 +2,8 @@ package sqlparse
 
 import vt "vitess.io/vitess/go/vt/sqlparser"
 
-// past turns t FOR VERSION AS OF v into (SELECT * FROM t WHERE `sql:version`(v)) AS t. It reports whether this is such a clause.
-func (b *bridge) past(i int) bool {
+// rewriteAsOf turns t FOR VERSION AS OF v into (SELECT * FROM t WHERE `sql:version`(v)) AS t. It reports whether this is such a clause.
+func (b *bridge) rewriteAsOf(i int) bool {
 	l, word := b.top(), i
 	if b.words[i] == "FOR" {
 		word++
@@ -15,49 +15,49 @@ func (b *bridge) past(i int) bool {
 	case "TIMESTAMP", "SYSTEM_TIME":
 		form = "sql:timestamp"
 	}
-	if form == "" || !b.are(word+1, "AS", "OF") || l.table < 0 {
+	if form == "" || !b.hasWords(word+1, "AS", "OF") || l.table < 0 {
 		return false
 	}
 	b.endTerm(i)
-	b.before(l.table, "(SELECT * FROM")
-	b.instead(i, "WHERE `"+form+"`(")
+	b.insertBefore(l.table, "(SELECT * FROM")
+	b.replace(i, "WHERE `"+form+"`(")
 	b.drop(i+1, word+2)
 	b.next = word + 3
-	l.past = true
+	l.inAsOf = true
 	return true
 }
 
-// endPast ends the clause that past began, before token i, and names the table unless a name follows.
-func (b *bridge) endPast(i int) {
+// endAsOf closes an AS OF clause before token i.
+func (b *bridge) endAsOf(i int) {
 	l := b.top()
-	l.past = false
-	b.after(i-1, "))")
-	b.rename(i-1, i)
+	l.inAsOf = false
+	b.insertAfter(i-1, "))")
+	b.restoreTableName(i-1, i)
 }
 
-// rename gives the query that stands for a table the table's name, behind token at, unless token i begins another.
-func (b *bridge) rename(at, i int) {
+// restoreTableName appends a table's name, after token at, as the alias of the subquery that replaced it. It does nothing if an alias starts at token i.
+func (b *bridge) restoreTableName(at, i int) {
 	l := b.top()
 	if b.typeAt(i) != vt.AS && (!b.isName(i) || b.startsClause(i)) {
-		b.after(at, "AS "+backticks(b.tokens[l.tableEnd].val))
+		b.insertAfter(at, "AS "+backticks(b.tokens[l.tableEnd].Value))
 	}
 }
 
-// startsClause reports whether a word behind a table is more than a name for it.
+// startsClause reports whether the word at token i, after a table, starts a clause rather than an alias.
 func (b *bridge) startsClause(i int) bool {
 	switch b.wordAt(i) {
 	case "WHERE", "GROUP", "HAVING", "WINDOW", "LIMIT", "JOIN", "ON", "USING", "ORDER", "INNER", "CROSS", "LEFT", "RIGHT", "FULL", "NATURAL", "STRAIGHT_JOIN",
 		"QUALIFY", "UNION", "INTERSECT", "EXCEPT", "MINUS", "OFFSET", "FETCH", "FOR", "TABLESAMPLE":
 		return true
 	}
-	return b.vendorClause(i)
+	return b.startsVendorClause(i)
 }
 
-// sample turns t TABLESAMPLE BERNOULLI (10) REPEATABLE (3) into (SELECT * FROM t WHERE `sql:sample`(10, 3)) AS t.
-func (b *bridge) sample(i int) error {
+// rewriteSample turns t TABLESAMPLE BERNOULLI (10) REPEATABLE (3) into (SELECT * FROM t WHERE `sql:sample`(10, 3)) AS t.
+func (b *bridge) rewriteSample(i int) error {
 	l, at := b.top(), i+1
 	if l.table < 0 {
-		return b.cannot(i, i, "TABLESAMPLE of a query", "write it behind the name of a table")
+		return b.unsupportedSyntax(i, i, "TABLESAMPLE of a query", "write it after a table name")
 	}
 	if w := b.wordAt(at); w == "BERNOULLI" || w == "SYSTEM" {
 		at++
@@ -91,13 +91,13 @@ func (b *bridge) sample(i int) error {
 	}
 	b.endTerm(i)
 	b.drop(i, at-1)
-	b.before(l.table, "(SELECT * FROM")
-	b.instead(i, "WHERE `sql:sample`("+b.raw(b.tokens[percent])+", "+seed+"))")
-	b.rename(at-1, at)
-	l.done, b.next = true, at
+	b.insertBefore(l.table, "(SELECT * FROM")
+	b.replace(i, "WHERE `sql:sample`("+b.raw(b.tokens[percent])+", "+seed+"))")
+	b.restoreTableName(at-1, at)
+	l.afterOperand, b.next = true, at
 	return nil
 }
 
 func (b *bridge) badSample(from, to int) error {
-	return b.cannot(from, min(to, len(b.tokens)-1), "this form of TABLESAMPLE", "write TABLESAMPLE BERNOULLI (10) for ten percent of the rows, or LIMIT n")
+	return b.unsupportedSyntax(from, min(to, len(b.tokens)-1), "this form of TABLESAMPLE", "write TABLESAMPLE BERNOULLI (10) for ten percent of the rows, or LIMIT n")
 }

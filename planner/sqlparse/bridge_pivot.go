@@ -15,20 +15,20 @@ const (
 // pivotAt returns the parenthesis and the FOR of the PIVOT or UNPIVOT clause at token i; zeros when there is none.
 func (b *bridge) pivotAt(i int) (open, keyword int) {
 	w := b.wordAt(i)
-	if open = i + 1; w == "UNPIVOT" && (b.are(open, "INCLUDE", "NULLS") || b.are(open, "EXCLUDE", "NULLS")) {
+	if open = i + 1; w == "UNPIVOT" && (b.hasWords(open, "INCLUDE", "NULLS") || b.hasWords(open, "EXCLUDE", "NULLS")) {
 		open += 2
 	}
 	if w != "PIVOT" && w != "UNPIVOT" || b.typeAt(open) != '(' {
 		return 0, 0
 	}
-	if keyword = b.find(vt.FOR, open+1); keyword == 0 {
+	if keyword = b.findType(vt.FOR, open+1); keyword == 0 {
 		return 0, 0
 	}
 	return open, keyword
 }
 
-// find returns the first token of a type from token i on within the same parentheses, 0 for none.
-func (b *bridge) find(typ, i int) int {
+// findType returns the first token of the given type at or after i on the same nesting level, or 0.
+func (b *bridge) findType(typ, i int) int {
 	for ; i < len(b.tokens) && b.typeAt(i) != ')'; i++ {
 		switch b.typeAt(i) {
 		case typ:
@@ -40,21 +40,25 @@ func (b *bridge) find(typ, i int) int {
 	return 0
 }
 
-// pivot turns t PIVOT (SUM(x) FOR c IN (1, 2)) p into (t CROSS JOIN (SELECT `sql:pivot`, SUM(x), `sql:for`, c, 1, 2) p).
-// Behind ON it applies to the whole join, as in SQL Server and DuckDB.
-func (b *bridge) pivot(i int) error {
+// rewritePivot turns PIVOT and UNPIVOT into a join:
+//
+//	t PIVOT (SUM(x) FOR c IN (1, 2)) p
+//	(t CROSS JOIN (SELECT `sql:pivot`, SUM(x), `sql:for`, c, 1, 2) p)
+//
+// After ON it applies to the whole join, as in SQL Server and DuckDB.
+func (b *bridge) rewritePivot(i int) error {
 	l, form, hint := b.top(), strings.ToLower(b.words[i]), pivotHint
 	open, keyword := b.pivotAt(i)
-	in, end := b.find(vt.IN, keyword), b.closing(open)
+	in, end := b.findType(vt.IN, keyword), b.closing(open)
 	if form == "unpivot" {
 		hint = unpivotHint
 	}
 	if in == 0 || end == len(b.tokens) || b.typeAt(in+1) != '(' || b.startsQuery(in+1) || b.wordAt(in+2) == "ANY" {
-		return b.cannot(i, i, b.words[i]+" without a list behind IN", hint)
+		return b.unsupportedSyntax(i, i, b.words[i]+" without a list after IN", hint)
 	}
 	listEnd := b.closing(in + 1)
-	if listEnd+1 != end && !b.are(listEnd+1, "GROUP", "BY") {
-		return b.cannot(listEnd+1, end-1, "this behind the list of "+b.words[i], hint)
+	if listEnd+1 != end && !b.hasWords(listEnd+1, "GROUP", "BY") {
+		return b.unsupportedSyntax(listEnd+1, end-1, "this clause after the list of "+b.words[i], hint)
 	}
 
 	if b.quoteAll(keyword, in); form == "unpivot" {
@@ -64,30 +68,30 @@ func (b *bridge) pivot(i int) error {
 		form += " nulls"
 	}
 	b.endTerm(i)
-	b.instead(i, "CROSS JOIN")
+	b.replace(i, "CROSS JOIN")
 	b.drop(i+1, open-1)
-	b.after(open, "SELECT `sql:"+form+"`,")
-	b.instead(keyword, ", `sql:for`,")
-	b.instead(in, ",")
+	b.insertAfter(open, "SELECT `sql:"+form+"`,")
+	b.replace(keyword, ", `sql:for`,")
+	b.replace(in, ",")
 	b.drop(in+1, in+1)
 	b.drop(listEnd, listEnd)
 
 	last := b.aliasEnd(end)
 	if last == end {
-		b.after(end, "AS `sql:"+unnamed+"`")
+		b.insertAfter(end, "AS `sql:"+unnamed+"`")
 	}
 	if l.clause == "FROM" {
-		b.before(l.factor, "(")
-		b.after(last, ")")
+		b.insertBefore(l.factor, "(")
+		b.insertAfter(last, ")")
 	}
 	l.clause, l.table = "FROM", -1
-	b.frames = append(b.frames, newFrame(open, -1))
+	b.scopes = append(b.scopes, newScope(open, -1))
 	b.top().clause, b.next = "SELECT", open+1
 	return nil
 }
 
-// carriedPivot converts the join that the bridge wrote for PIVOT or UNPIVOT and returns any other as it is.
-func (c *converter) carriedPivot(j *Join) TableExpr {
+// pivotMarker converts the join that the bridge wrote for PIVOT or UNPIVOT. Other joins are returned unchanged.
+func (c *converter) pivotMarker(j *Join) TableExpr {
 	d, ok := j.Right.(*DerivedTable)
 	if !ok || j.Left == nil || j.On != nil || len(j.Using) > 0 {
 		return j
@@ -98,7 +102,7 @@ func (c *converter) carriedPivot(j *Join) TableExpr {
 	}
 	form := func(it SelectItem) string {
 		if name, ok := it.Expr.(*Column); ok {
-			return carried(name.Name)
+			return markerName(name.Name)
 		}
 		return ""
 	}

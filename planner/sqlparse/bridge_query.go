@@ -2,85 +2,85 @@ package sqlparse
 
 import vt "vitess.io/vitess/go/vt/sqlparser"
 
-// query is the state of a query that stands at a frame.
-type query struct {
-	clause string // SELECT, FROM, ON, WHERE, GROUP, HAVING, QUALIFY, WINDOW, ORDER, LIMIT, VALUES; "" before the first
-	wants  bool   // in FROM, the name of a table comes next
-	past   bool   // an AS OF is not ended yet
+// queryState is the part of a scope that tracks the clauses of a query.
+type queryState struct {
+	clause       string // SELECT, FROM, ON, WHERE, GROUP, HAVING, QUALIFY, WINDOW, ORDER, LIMIT, VALUES; "" before the first
+	expectsTable bool   // in FROM, the name of a table comes next
+	inAsOf       bool   // an AS OF clause is open
 
-	table, tableEnd int    // the tokens of the last table's name, -1 when it was no name
+	table, tableEnd int    // token range of the last table name; -1 if the last table was a query
 	factor          int    // first token of the last table or query in FROM
 	outerApply      bool   // the query that comes next needs ON TRUE
-	joins           []bool // joins that wait for ON or USING, true for FULL JOIN
-	item            int    // first token of the element of ORDER BY
+	joins           []bool // joins that still need ON or USING; true for FULL JOIN
+	item            int    // first token of the current ORDER BY item
 
-	windowed bool // there was a WINDOW clause
-	offset   bool // OFFSET came without LIMIT
-	limited  bool // TOP, DISTINCT ON or LIMIT BY cuts its rows
-	afterCTE int  // the token behind the last common table expression
+	hasWindow     bool // there was a WINDOW clause
+	pendingOffset bool // OFFSET came without LIMIT
+	limited       bool // the query has TOP, DISTINCT ON or LIMIT BY
+	afterCTE      int  // the token after the last common table expression
 
-	body       int      // first token of the last of the queries that set operations join, -1 before it
+	body       int      // first token of the current set operand; -1 if none
 	operations int      // UNION and EXCEPT so far
-	closers    []string // end the queries that a set operation of the bridge wraps
-	group      int      // how many of the closers lie around a group of INTERSECT, the group's own included; 0 without one
+	closers    []string // text that closes each wrapped set operand
+	group      int      // number of closers up to and including the open INTERSECT group; 0 if none
 }
 
-// most is MySQL's way to say LIMIT ALL.
-const most = "18446744073709551615"
+// limitAll is MySQL's idiom for LIMIT ALL.
+const limitAll = "18446744073709551615"
 
-// keyword passes a word, which may be a name all the same.
-func (b *bridge) keyword(i int) error {
+// visitWord handles an unquoted word, which may be a keyword or a name.
+func (b *bridge) visitWord(i int) error {
 	l, w := b.top(), b.words[i]
 	if l.window {
-		if ok, err := b.frameWord(i, w); ok || err != nil {
+		if ok, err := b.visitFrameWord(i, w); ok || err != nil {
 			return err
 		}
 	}
-	if l.done {
-		if ok, err := b.suffix(i, w); ok || err != nil {
+	if l.afterOperand {
+		if ok, err := b.visitSuffix(i, w); ok || err != nil {
 			return err
 		}
 	}
 	switch w {
 	case "SELECT", "VALUES":
-		return b.begin(i, w)
+		return b.beginQuery(i, w)
 	case "CASE":
-		inner := newFrame(i, -1)
+		inner := newScope(i, -1)
 		inner.isCase = true
-		b.frames = append(b.frames, inner)
+		b.scopes = append(b.scopes, inner)
 	case "END":
 		if !l.isCase {
-			return b.name(i)
+			return b.visitName(i)
 		}
 		b.endTerm(i)
 		inner := *l
-		b.frames = b.frames[:len(b.frames)-1]
-		b.ended(&inner)
+		b.scopes = b.scopes[:len(b.scopes)-1]
+		b.endOperand(&inner)
 	case "INTERVAL":
-		return b.interval(i)
-	case "E": // E'...' of Postgres, whose escapes are those of every string here
+		return b.visitInterval(i)
+	case "E": // Postgres's E'...'; ordinary strings already have the same escapes
 		if b.typeAt(i+1) != vt.STRING || b.tokens[i+1].start != b.tokens[i].end {
-			return b.name(i)
+			return b.visitName(i)
 		}
 		b.drop(i, i)
 	case "DATETIME":
-		return b.datetimeLiteral(i)
+		return b.visitDatetime(i)
 	case "DATE", "TIME", "TIMESTAMP":
 		if b.typeAt(i+1) != vt.STRING {
-			return b.name(i)
+			return b.visitName(i)
 		}
-		b.operand(i)
+		b.beginOperand(i)
 		b.next = i + 2
 	case "DIV", "MOD", "BINARY", "COLLATE":
-		if b.typeAt(i+1) == '(' && !l.done {
-			return b.name(i)
+		if b.typeAt(i+1) == '(' && !l.afterOperand {
+			return b.visitName(i)
 		}
-		b.operator(i)
+		b.continueTerm(i)
 	case "IN", "LIKE", "REGEXP", "RLIKE", "IS", "BETWEEN":
 		if w == "BETWEEN" {
 			l.betweens++
 		}
-		return b.compare(i)
+		return b.beginComparison(i)
 	case "AND":
 		b.endTerm(i)
 		if l.betweens > 0 {
@@ -92,100 +92,100 @@ func (b *bridge) keyword(i int) error {
 		b.endTerm(i)
 		l.compared, l.pipe, l.betweens = false, -1, 0
 	case "DISTINCT", "ALL":
-		return b.distinct(i)
+		return b.visitDistinct(i)
 	case "LATERAL":
-		if !l.wants || b.typeAt(i+1) != '(' {
-			return b.name(i)
+		if !l.expectsTable || b.typeAt(i+1) != '(' {
+			return b.visitName(i)
 		}
 	default:
-		return b.clauseWord(i, w)
+		return b.visitClauseWord(i, w)
 	}
 	return nil
 }
 
-// clauseWord passes the words that begin clauses; every other one is a name.
-func (b *bridge) clauseWord(i int, w string) error {
+// visitClauseWord handles the words that start clauses. Any other word is a name.
+func (b *bridge) visitClauseWord(i int, w string) error {
 	l := b.top()
 	if (w == "ORDER" || w == "GROUP") && b.wordAt(i+1) != "BY" || w == "WINDOW" && b.wordAt(i+2) != "AS" {
-		return b.name(i)
+		return b.visitName(i)
 	}
 	switch w {
 	case "FROM", "WHERE", "GROUP", "HAVING", "WINDOW", "LIMIT", "JOIN", "STRAIGHT_JOIN", "ON", "USING":
-		b.clause(i, w)
+		b.beginClause(i, w)
 	case "ORDER":
-		b.order(i)
+		b.visitOrder(i)
 	case "NULLS":
 		if l.clause != "ORDER" || b.wordAt(i+1) != "FIRST" && b.wordAt(i+1) != "LAST" {
-			return b.name(i)
+			return b.visitName(i)
 		}
-		b.nulls(i)
+		b.rewriteNullOrder(i)
 	case "BY":
-		return b.by(i)
+		return b.visitBy(i)
 	case "AS":
 		b.endTerm(i)
-		b.cte(i)
+		b.visitCTE(i)
 		if l.function >= 0 && isCast(b.words[l.function]) {
 			l.typeFrom = i + 1
 		}
 	case "ESCAPE":
-		if l.test {
-			l.test = false
+		if l.inComparison {
+			l.inComparison = false
 			b.endTerm(i)
-			l.test = true
-			b.instead(i, ",")
+			l.inComparison = true
+			b.replace(i, ",")
 			break
 		}
 		b.endTerm(i)
 	case "INTO", "UPDATE":
 		b.endTerm(i)
-		l.wants = true
+		l.expectsTable = true
 	case "ASC", "DESC":
 		b.endTerm(i)
-		l.done = true // clauses may follow
+		l.afterOperand = true // clauses may follow
 	case "NOT", "INNER", "CROSS", "SEPARATOR", "SET", "PARTITION", "WITH", "RECURSIVE", "EXPLAIN", "ANALYZE", "FOR", "EXISTS":
 		b.endTerm(i)
 	case "NATURAL":
 		if b.wordAt(i+1) == "FULL" {
-			return b.cannot(i, i+1, "NATURAL FULL JOIN", "write FULL JOIN ... USING (...)")
+			return b.unsupportedSyntax(i, i+1, "NATURAL FULL JOIN", "write FULL JOIN ... USING (...)")
 		}
 		b.endTerm(i)
 	case "LEFT", "RIGHT":
 		if b.typeAt(i+1) == '(' {
-			return b.name(i)
+			return b.visitName(i)
 		}
 		b.endTerm(i)
 	default:
-		if !l.done && b.groupingSet(i) {
+		if !l.afterOperand && b.rewriteGroupingSet(i) {
 			return nil
 		}
-		return b.name(i)
+		return b.visitName(i)
 	}
 	return nil
 }
 
-// begin passes SELECT and VALUES.
-func (b *bridge) begin(i int, w string) error {
+// beginQuery handles SELECT and VALUES.
+func (b *bridge) beginQuery(i int, w string) error {
 	l := b.top()
-	if w == "VALUES" && (l.done || b.typeAt(i-1) == '=' || b.typeAt(i-1) == ',') {
-		if l.done { // INSERT INTO t VALUES
+	if w == "VALUES" && (l.afterOperand || b.typeAt(i-1) == '=' || b.typeAt(i-1) == ',') {
+		if l.afterOperand { // INSERT INTO t VALUES
 			b.endTerm(i)
 			return nil
 		}
-		return b.name(i)
+		return b.visitName(i)
 	}
 	b.endTerm(i)
 	if l.body < 0 {
 		l.body = i
 	}
-	l.clause, l.wants, l.windowed, l.joins = w, false, false, nil
+	l.clause, l.expectsTable, l.hasWindow, l.joins = w, false, false, nil
 	if w == "SELECT" {
-		return b.selectPrefix(i)
+		return b.rewriteSelectPrefix(i)
 	}
 	return nil
 }
 
-// clause passes a word that begins a clause of a query, or FROM within a function.
-func (b *bridge) clause(i int, w string) {
+// beginClause handles a word that starts a query clause, or FROM inside a function call.
+func (b *bridge) beginClause(i int, w string) {
 	l := b.top()
 	b.endTerm(i)
 	if l.function >= 0 && l.clause == "" {
@@ -194,73 +194,73 @@ func (b *bridge) clause(i int, w string) {
 	l.compared, l.pipe, l.betweens = false, -1, 0
 	switch w {
 	case "JOIN", "STRAIGHT_JOIN":
-		l.clause, l.wants = "FROM", true
-		if b.takesCondition(i) {
-			l.joins = append(l.joins, b.isFull(i))
+		l.clause, l.expectsTable = "FROM", true
+		if b.acceptsCondition(i) {
+			l.joins = append(l.joins, b.isFullJoin(i))
 		}
 		return
 	case "ON", "USING":
-		b.joinCondition(i, w)
+		b.visitJoinCondition(i, w)
 		return
 	}
 	if w == "WHERE" && l.clause == "PREWHERE" {
-		b.instead(i, ") AND (")
+		b.replace(i, ") AND (")
 		return
 	}
 	b.endClause(i)
-	if w == "LIMIT" && b.limitBy(i) {
+	if w == "LIMIT" && b.rewriteLimitBy(i) {
 		return
 	}
-	l.clause, l.wants = w, w == "FROM"
+	l.clause, l.expectsTable = w, w == "FROM"
 	switch w {
 	case "WINDOW":
-		if l.windowed {
-			b.before(i, ",")
+		if l.hasWindow {
+			b.insertBefore(i, ",")
 		}
-		l.windowed = true
+		l.hasWindow = true
 	case "LIMIT":
-		b.limit(i)
+		b.visitLimit(i)
 	}
 }
 
-// endClause closes what the bridge put around the clause that ends before token i.
+// endClause closes the marker around the clause that ends before token i.
 func (b *bridge) endClause(i int) {
 	if l := b.top(); l.clause == "QUALIFY" || l.clause == "PREWHERE" || l.clause == "LIMIT BY" {
-		b.after(i-1, ")")
+		b.insertAfter(i-1, ")")
 		l.clause = ""
 	}
 }
 
-// endQuery ends the query of the frame before token i.
+// endQuery closes everything that is open in the current scope before token i.
 func (b *bridge) endQuery(i int) {
 	b.endTerm(i)
 	b.endClause(i)
 	b.endSets(i, 0)
-	if l := b.top(); l.offset {
-		b.after(i-1, ", "+most)
-		l.offset = false
+	if l := b.top(); l.pendingOffset {
+		b.insertAfter(i-1, ", "+limitAll)
+		l.pendingOffset = false
 	}
 }
 
-// by passes BY: what orders and groups begins behind it.
-func (b *bridge) by(i int) error {
+// visitBy handles the BY of ORDER BY and GROUP BY.
+func (b *bridge) visitBy(i int) error {
 	l := b.top()
 	b.endTerm(i)
 	l.item = i + 1
 	if l.clause == "GROUP" {
-		b.grouping(i + 1)
+		b.rewriteGroupByAll(i + 1)
 	}
-	// The rest of the columns decides where the first is equal, so ORDER BY ALL is ORDER BY 1.
+	// The remaining columns always break ties, so ORDER BY ALL is ORDER BY 1.
 	if next := b.wordAt(i + 2); l.clause == "ORDER" && b.wordAt(i+1) == "ALL" && next != "DESC" && next != "NULLS" {
-		b.instead(i+1, "1")
-		b.operand(i + 1)
+		b.replace(i+1, "1")
+		b.beginOperand(i + 1)
 		b.next = i + 2
 	}
 	return nil
 }
 
-// cannot refuses what stands from one token to another and says what to write.
-func (b *bridge) cannot(from, to int, what, hint string) error {
+// unsupported returns an error for the syntax in tokens [from, to].
+func (b *bridge) unsupportedSyntax(from, to int, what, hint string) error {
 	p := Pos{b.tokens[from].start, b.tokens[to].end - b.tokens[from].start}
-	return b.errorf(p, "unsupported-syntax", 1235, "not supported: %s", what).WithHint("%s", hint)
+	return b.invalidf(p, "unsupported-syntax", 1235, "not supported: %s", what).WithHint("%s", hint)
 }

@@ -1,8 +1,7 @@
 package sqlparse
 
-// setOperation passes UNION, INTERSECT and EXCEPT between two queries. The grammar has UNION only: a INTERSECT b becomes
-// a UNION SELECT * FROM (b) AS `sql:intersect`. INTERSECT binds tighter, so after another operation it opens a group.
-func (b *bridge) setOperation(i int, w string) {
+// visitSetOperation handles UNION, INTERSECT and EXCEPT. The grammar has only UNION, so a INTERSECT b becomes a UNION SELECT * FROM (b) AS `sql:intersect`. INTERSECT binds tighter, so after another operation it opens a group.
+func (b *bridge) visitSetOperation(i int, w string) {
 	l := b.top()
 	b.endTerm(i)
 	b.endClause(i)
@@ -12,7 +11,7 @@ func (b *bridge) setOperation(i int, w string) {
 	} else if l.group > 0 {
 		b.endSets(i, l.group)
 	} else if l.operations > 0 {
-		b.before(l.body, "(")
+		b.insertBefore(l.body, "(")
 		l.closers = append(l.closers, ")")
 		l.group = len(l.closers)
 	} else {
@@ -27,19 +26,19 @@ func (b *bridge) setOperation(i int, w string) {
 		if w == "INTERSECT" {
 			name = "sql:intersect"
 		}
-		b.instead(i, "UNION")
-		b.after(last, "SELECT * FROM (")
+		b.replace(i, "UNION")
+		b.insertAfter(last, "SELECT * FROM (")
 		l.closers = append(l.closers, ") AS `"+name+"`")
 	}
-	l.clause, l.body, l.wants = "", last+1, false
+	l.clause, l.body, l.expectsTable = "", last+1, false
 	b.next = last + 1
 }
 
-// endSets closes what set operations opened before token i, but for the outermost so many.
+// endSets closes the wrapped set operands before token i, except for the outermost keep.
 func (b *bridge) endSets(i, keep int) {
 	l := b.top()
 	for k := len(l.closers) - 1; k >= keep; k-- {
-		b.after(i-1, l.closers[k])
+		b.insertAfter(i-1, l.closers[k])
 	}
 	l.closers = l.closers[:min(keep, len(l.closers))]
 	if keep == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// TestBridge holds the trees of what analysts from other engines write.
+// TestBridge pins the trees for syntax from other engines.
 func TestBridge(t *testing.T) {
 	datadriven.Walk(t, "testdata/bridge", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) string {
@@ -22,7 +22,7 @@ func TestBridge(t *testing.T) {
 	})
 }
 
-// describe is an error with the place it points at.
+// describe formats an error with its position.
 func describe(sql string, err error) string {
 	e := errs.As(err)
 	out := "error"

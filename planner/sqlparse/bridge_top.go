@@ -2,17 +2,16 @@ package sqlparse
 
 import vt "vitess.io/vitess/go/vt/sqlparser"
 
-// selectPrefix turns TOP n and DISTINCT ON (a, b) behind the SELECT at token i into a first item: `sql:top`(n) or
-// `sql:distinct on`(a, b).
-func (b *bridge) selectPrefix(i int) error {
+// rewriteSelectPrefix turns TOP n or DISTINCT ON (a, b) after the SELECT at token i into a leading item, `sql:top`(n) or `sql:distinct on`(a, b).
+func (b *bridge) rewriteSelectPrefix(i int) error {
 	l := b.top()
-	if b.are(i+1, "DISTINCT", "ON") && b.typeAt(i+3) == '(' {
-		b.instead(i+1, "`sql:distinct on`")
+	if b.hasWords(i+1, "DISTINCT", "ON") && b.typeAt(i+3) == '(' {
+		b.replace(i+1, "`sql:distinct on`")
 		b.drop(i+2, i+2)
 		l.limited, b.next = true, i+4
-		inner := newFrame(i+1, -1)
-		inner.tail, inner.prefix = ",", true
-		b.frames = append(b.frames, inner)
+		inner := newScope(i+1, -1)
+		inner.tail, inner.distinctOn = ",", true
+		b.scopes = append(b.scopes, inner)
 		return nil
 	}
 
@@ -27,13 +26,13 @@ func (b *bridge) selectPrefix(i int) error {
 	case b.wordAt(i) != "TOP" || !b.isCount(count):
 		return nil
 	case b.wordAt(end+1) == "PERCENT" && b.typeAt(end+2) != ',' && b.typeAt(end+2) != vt.FROM:
-		return b.cannot(i, end+1, "TOP ... PERCENT",
+		return b.unsupportedSyntax(i, end+1, "TOP ... PERCENT",
 			"write QUALIFY ROW_NUMBER() OVER (ORDER BY ...) <= CEIL(COUNT(*) OVER () * n / 100)")
-	case b.are(end+1, "WITH", "TIES"):
-		return b.cannot(i, end+2, "TOP ... WITH TIES", "write QUALIFY RANK() OVER (ORDER BY ...) <= n")
+	case b.hasWords(end+1, "WITH", "TIES"):
+		return b.unsupportedSyntax(i, end+2, "TOP ... WITH TIES", "write QUALIFY RANK() OVER (ORDER BY ...) <= n")
 	}
-	b.instead(i, "`sql:top`(")
-	b.after(end, "),")
+	b.replace(i, "`sql:top`(")
+	b.insertAfter(end, "),")
 	l.limited, b.next = true, end+1
 	return nil
 }
@@ -42,9 +41,9 @@ func (b *bridge) isCount(i int) bool {
 	return b.typeAt(i) == vt.INTEGRAL || b.typeAt(i) == vt.VALUE_ARG
 }
 
-// limitBy turns LIMIT n [OFFSET m] BY a, b at token i into a last key of ORDER BY, `sql:limit by`(n, m, a, b), and
+// rewriteLimitBy turns LIMIT n [OFFSET m] BY a, b at token i into a last key of ORDER BY, `sql:limit by`(n, m, a, b), and
 // LIMIT m, n BY a into `sql:offset by`(m, n, a). It reports whether this is such a clause.
-func (b *bridge) limitBy(i int) bool {
+func (b *bridge) rewriteLimitBy(i int) bool {
 	l, by, call := b.top(), i+2, "`sql:limit by`("
 	if (b.typeAt(by) == ',' || b.wordAt(by) == "OFFSET") && b.isCount(by+1) {
 		by += 2
@@ -57,30 +56,30 @@ func (b *bridge) limitBy(i int) bool {
 	}
 	b.endSets(i, 0)
 	if l.clause == "ORDER" {
-		b.instead(i, ", "+call)
+		b.replace(i, ", "+call)
 	} else {
-		b.instead(i, "ORDER BY "+call)
+		b.replace(i, "ORDER BY "+call)
 	}
-	b.instead(i+2, ",")
+	b.replace(i+2, ",")
 	if by == i+2 {
-		b.before(by, ", 0")
+		b.insertBefore(by, ", 0")
 	}
-	b.instead(by, ",")
+	b.replace(by, ",")
 	l.clause, l.limited, b.next = "LIMIT BY", true, by+1
 	return true
 }
 
-// carriedForm returns the arguments of a call that the bridge wrote, and which form it is.
-func carriedForm(e vt.Expr) (string, []vt.Expr) {
+// splitMarker returns the name and arguments of a marker call.
+func splitMarker(e vt.Expr) (string, []vt.Expr) {
 	if n, ok := e.(*vt.FuncExpr); ok {
-		return carried(n.Name.String()), n.Exprs
+		return markerName(n.Name.String()), n.Exprs
 	}
 	return "", nil
 }
 
-// selectPrefix converts TOP or DISTINCT ON and reports whether the first item was one of them.
+// rewriteSelectPrefix converts TOP or DISTINCT ON and reports whether the first item was one of them.
 func (c *converter) selectPrefix(q *Select, n *vt.Select) bool {
-	switch form, args := carriedForm(firstItem(n)); {
+	switch form, args := splitMarker(firstItem(n)); {
 	case len(args) == 0 || len(n.SelectExprs.Exprs) < 2:
 		return false
 	case form == "top":
@@ -97,7 +96,7 @@ func (c *converter) selectPrefix(q *Select, n *vt.Select) bool {
 func (c *converter) orderAndLimits(q *Select, n *vt.Select) {
 	order, form, args := n.OrderBy, "", []vt.Expr(nil)
 	if len(order) > 0 {
-		form, args = carriedForm(order[len(order)-1].Expr)
+		form, args = splitMarker(order[len(order)-1].Expr)
 	}
 	if form != "limit by" && form != "offset by" || len(args) < 3 || q.LimitBy != nil {
 		q.OrderBy = c.orderBy(order)
@@ -116,5 +115,5 @@ func (c *converter) orderAndLimits(q *Select, n *vt.Select) {
 	if q.Limit != nil {
 		c.unsupportedAt(q.Pos, "TOP together with LIMIT, OFFSET or FETCH", "write LIMIT n OFFSET m")
 	}
-	q.Limit = c.limit(n.Limit)
+	q.Limit = c.limitClause(n.Limit)
 }

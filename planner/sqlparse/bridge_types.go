@@ -1,8 +1,7 @@
 package sqlparse
 
-// columnType brings the type of a column of CREATE or ALTER TABLE to the grammar's words, when token i is one that other dialects write:
-// STRING, DOUBLE PRECISION, TIMESTAMP WITH TIME ZONE.
-func (b *bridge) columnType(i int) {
+// rewriteColumnType translates a column type from another dialect at token i: STRING, DOUBLE PRECISION or TIMESTAMP WITH TIME ZONE.
+func (b *bridge) rewriteColumnType(i int) {
 	before := b.typeAt(i - 2)
 	if w := b.wordAt(i - 2); i < 2 || !b.isName(i-1) || before != '(' && before != ',' && w != "COLUMN" && w != "ADD" && w != "MODIFY" {
 		return
@@ -10,14 +9,14 @@ func (b *bridge) columnType(i int) {
 	switch b.words[i] {
 	case "STRING":
 		if b.typeAt(i+1) != '(' {
-			b.instead(i, "TEXT")
+			b.replace(i, "TEXT")
 		}
 	case "DOUBLE":
 		if b.wordAt(i+1) == "PRECISION" {
 			b.drop(i+1, i+1)
 		}
 	case "TIMESTAMP":
-		if w := b.wordAt(i + 1); (w == "WITH" || w == "WITHOUT") && b.are(i+2, "TIME", "ZONE") {
+		if w := b.wordAt(i + 1); (w == "WITH" || w == "WITHOUT") && b.hasWords(i+2, "TIME", "ZONE") {
 			b.drop(i+1, i+3)
 		}
 	}

@@ -2,24 +2,22 @@ package sqlparse
 
 import vt "vitess.io/vitess/go/vt/sqlparser"
 
-// unnamed is the alias that the bridge writes for a query in FROM without one, which MySQL's grammar asks for. Its columns are found by
-// their own names only, as in Postgres 16, Trino and DuckDB.
+// unnamed marks a derived table without an alias, which MySQL's grammar requires. Its columns resolve by unqualified name only, as in Postgres 16, Trino and DuckDB.
 const unnamed = "unnamed"
 
-// holdsQuery reports whether the parenthesis at token i, which stands in FROM, holds a query and not tables that are joined:
-// ((SELECT 1) UNION (SELECT 2)) is one, ((SELECT 1) x JOIN t) is not.
-func (b *bridge) holdsQuery(i int) bool {
+// enclosesQuery reports whether the parenthesis at token i encloses a query rather than a join: ((SELECT 1) UNION (SELECT 2)) does, ((SELECT 1) x JOIN t) does not.
+func (b *bridge) enclosesQuery(i int) bool {
 	for b.typeAt(i+1) == '(' {
 		if after := b.closing(i+1) + 1; b.typeAt(after) != ')' {
-			return b.joinsQueries(after) && b.startsQuery(i+1)
+			return b.continuesQuery(after) && b.startsQuery(i+1)
 		}
 		i++
 	}
 	return b.startsQuery(i + 1)
 }
 
-// joinsQueries reports whether token i goes on with a query that ended in front of it.
-func (b *bridge) joinsQueries(i int) bool {
+// continuesQuery reports whether token i continues the query that precedes it.
+func (b *bridge) continuesQuery(i int) bool {
 	switch b.wordAt(i) {
 	case "UNION", "INTERSECT", "EXCEPT", "MINUS", "ORDER", "LIMIT", "OFFSET", "FETCH":
 		return true
@@ -27,16 +25,16 @@ func (b *bridge) joinsQueries(i int) bool {
 	return false
 }
 
-// closing returns the parenthesis that closes the one at token i, or the end of the statement. The places of all are found at once.
+// closing returns the parenthesis that matches the one at token i, or the token count if there is none. The first call indexes all pairs.
 func (b *bridge) closing(i int) int {
 	if b.closes == nil {
 		b.closes = map[int]int{}
 		var open []int
 		for k, t := range b.tokens {
 			switch {
-			case t.typ == '(':
+			case t.Type == '(':
 				open = append(open, k)
-			case t.typ == ')' && len(open) > 0:
+			case t.Type == ')' && len(open) > 0:
 				b.closes[open[len(open)-1]] = k
 				open = open[:len(open)-1]
 			}
@@ -48,9 +46,9 @@ func (b *bridge) closing(i int) int {
 	return len(b.tokens)
 }
 
-// nameQuery names the query in FROM that ends at token i unless a name follows.
-func (b *bridge) nameQuery(i int) {
+// ensureAlias gives the derived table that ends at token i an alias if it has none.
+func (b *bridge) ensureAlias(i int) {
 	if b.typeAt(i+1) != vt.AS && (!b.isName(i+1) || b.startsClause(i+1)) {
-		b.after(i, "AS `sql:"+unnamed+"`")
+		b.insertAfter(i, "AS `sql:"+unnamed+"`")
 	}
 }

@@ -6,9 +6,8 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// carried is what the bridge put a name before for; "" for every other name. Someone who writes such a name in backticks gets what it
-// stands for, and an error when its arguments are others than the bridge gives.
-func carried(name string) string {
+// markerName returns a marker's name without its "sql:" prefix, or "" if name is not a marker. A user who writes a marker in backticks gets its meaning, or an error if the arguments do not fit.
+func markerName(name string) string {
 	form, ok := strings.CutPrefix(name, "sql:")
 	if !ok {
 		return ""
@@ -16,15 +15,15 @@ func carried(name string) string {
 	return form
 }
 
-// marker reports whether an expression is the column that the bridge writes for a word.
-func marker(e vt.Expr, form string) bool {
+// isMarker reports whether e is the given marker, written as a column.
+func isMarker(e vt.Expr, form string) bool {
 	n, ok := e.(*vt.ColName)
-	return ok && n.Qualifier.IsEmpty() && carried(n.Name.String()) == form
+	return ok && n.Qualifier.IsEmpty() && markerName(n.Name.String()) == form
 }
 
-// carriedCall converts a call that stands for a form of the bridge.
-func (c *converter) carriedCall(n *vt.FuncExpr, form string) Expr {
-	p := c.name(n.Name.String())
+// markerCall converts a marker that is written as a call.
+func (c *converter) markerCall(n *vt.FuncExpr, form string) Expr {
+	p := c.visit(n.Name.String())
 	if len(n.Exprs) < 2 {
 		c.unsupportedAt(p, "the name "+n.Name.String(), "")
 		return &Literal{Pos: p}
@@ -54,7 +53,7 @@ func (c *converter) carriedCall(n *vt.FuncExpr, form string) Expr {
 		}
 		return &Call{Pos: spanOf(args), Name: "=", Args: args, Operator: true}
 	case "limit by", "offset by":
-		c.unsupportedAt(p, "LIMIT ... BY at this place", "write SELECT * FROM (...) ORDER BY ... LIMIT n BY ...")
+		c.unsupportedAt(p, "LIMIT ... BY in this position", "write SELECT * FROM (...) ORDER BY ... LIMIT n BY ...")
 	case "ilike", "not ilike":
 		return negate(ilike(c.exprs(n.Exprs)), form == "not ilike")
 	case "is distinct", "is not distinct":
@@ -78,7 +77,7 @@ func ilike(args []Expr) Expr {
 	return out
 }
 
-// callClause adds to a call the clause that the bridge carries for it.
+// callClause attaches the clause in a marker to call. It returns false if the marker is malformed.
 func (c *converter) callClause(call *Call, e vt.Expr, form string) bool {
 	switch form {
 	case "filter":
@@ -86,7 +85,7 @@ func (c *converter) callClause(call *Call, e vt.Expr, form string) bool {
 		return true
 	case "over":
 		if n, ok := e.(*vt.CountStar); ok {
-			c.name("count")
+			c.visit("count")
 			call.Over = c.over(n.OverClause)
 			return call.Over != nil
 		}
@@ -95,25 +94,24 @@ func (c *converter) callClause(call *Call, e vt.Expr, form string) bool {
 		if !ok || len(n.OrderBy) == 0 {
 			return false
 		}
-		c.name("group_concat")
-		c.name("0")
+		c.visit("group_concat")
+		c.visit("0")
 		order := c.orderBy(n.OrderBy)
 		if n.Limit != nil {
-			call.Limit = c.limit(n.Limit)
+			call.Limit = c.limitClause(n.Limit)
 		}
 		if form == "order" {
 			call.OrderBy = order
 			return true
 		}
-		c.within(call, order)
+		c.withinGroup(call, order)
 		return true
 	}
 	return false
 }
 
-// within puts what WITHIN GROUP orders where the aggregate takes it: PERCENTILE_CONT(f) WITHIN GROUP (ORDER BY x) is
-// PERCENTILE_CONT(x, f), LISTAGG(x, ',') WITHIN GROUP (ORDER BY y) is LISTAGG(x, ',' ORDER BY y).
-func (c *converter) within(call *Call, order []OrderItem) {
+// withinGroup converts WITHIN GROUP to the aggregate's plain form: PERCENTILE_CONT(f) WITHIN GROUP (ORDER BY x) is PERCENTILE_CONT(x, f), and LISTAGG(x, ',') WITHIN GROUP (ORDER BY y) is LISTAGG(x, ',' ORDER BY y).
+func (c *converter) withinGroup(call *Call, order []OrderItem) {
 	switch call.Name {
 	case "percentile_cont", "percentile_disc", "mode":
 	default:
@@ -124,7 +122,7 @@ func (c *converter) within(call *Call, order []OrderItem) {
 		c.unsupportedAt(order[1].Expr.Position(), "WITHIN GROUP with several values", "order by one value")
 	}
 	if order[0].Desc && call.Name == "mode" {
-		call.OrderBy = order // it would decide ties
+		call.OrderBy = order // the direction breaks ties
 	} else if order[0].Desc {
 		if call.Name == "percentile_disc" || len(call.Args) != 1 {
 			c.unsupportedAt(call.Pos, "DESC in WITHIN GROUP of "+strings.ToUpper(call.Name), "order ascending and take 1 minus the fraction")

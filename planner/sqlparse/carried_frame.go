@@ -2,13 +2,13 @@ package sqlparse
 
 import vt "vitess.io/vitess/go/vt/sqlparser"
 
-// frameMarks parts the keys of a window's order from the marks that the bridge put behind them for its frame.
-func frameMarks(order vt.OrderBy) (vt.OrderBy, []string) {
+// frameMarkers separates a window's sort keys from the frame markers that the bridge appended to them.
+func frameMarkers(order vt.OrderBy) (vt.OrderBy, []string) {
 	var marks []string
 	keep := order[:0:0]
 	for _, o := range order {
-		if n, ok := o.Expr.(*vt.ColName); ok && n.Qualifier.IsEmpty() && isFrameMark(carried(n.Name.String())) {
-			marks = append(marks, carried(n.Name.String()))
+		if n, ok := o.Expr.(*vt.ColName); ok && n.Qualifier.IsEmpty() && isFrameMarker(markerName(n.Name.String())) {
+			marks = append(marks, markerName(n.Name.String()))
 			continue
 		}
 		keep = append(keep, o)
@@ -16,16 +16,16 @@ func frameMarks(order vt.OrderBy) (vt.OrderBy, []string) {
 	return keep, marks
 }
 
-func isFrameMark(form string) bool { return form == "groups" || exclusionOf(form) != ExcludeNone }
+func isFrameMarker(form string) bool { return form == "groups" || exclusionOf(form) != ExcludeNone }
 
 func exclusionOf(form string) FrameExclusion {
 	return map[string]FrameExclusion{"exclude current row": ExcludeCurrentRow, "exclude group": ExcludeGroup, "exclude ties": ExcludeTies}[form]
 }
 
-// markFrame gives a frame what its marks say.
-func (c *converter) markFrame(f *Frame, marks []string) {
+// applyFrameMarkers sets the frame's unit and exclusion.
+func (c *converter) applyFrameMarkers(f *Frame, marks []string) {
 	for _, m := range marks {
-		p := c.name("sql:" + m)
+		p := c.visit("sql:" + m)
 		switch {
 		case f == nil:
 			c.unsupportedAt(p, "the name sql:"+m, "")

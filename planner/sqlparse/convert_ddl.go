@@ -36,16 +36,16 @@ func (c *converter) createTable(n *vt.CreateTable) Statement {
 	return out
 }
 
-// tableClauses sorts what follows the columns into refused and ignored.
+// tableClauses refuses or ignores each clause after the column list.
 func (c *converter) tableClauses(spec *vt.TableSpec, out *CreateTable) {
 	if len(spec.Indexes) > 0 {
-		c.unsupportedAt(c.name("key"), "PRIMARY KEY, UNIQUE and KEY", "tables have no keys; PARTITION BY (...) ORDER BY (...) behind the columns makes filters fast")
+		c.unsupportedAt(c.visit("key"), "PRIMARY KEY, UNIQUE and KEY", "tables have no keys; PARTITION BY (...) ORDER BY (...) after the column list makes filters fast")
 	}
 	if len(spec.Constraints) > 0 {
 		c.unsupportedAt(out.Pos, "constraints", "")
 	}
 	if spec.PartitionOption != nil {
-		c.unsupportedAt(c.name("partition"), "this form of PARTITION BY", "write PARTITION BY (column, month(column), bucket(16, column))")
+		c.unsupportedAt(c.visit("partition"), "this form of PARTITION BY", "write PARTITION BY (column, month(column), bucket(16, column))")
 	}
 	for _, o := range spec.Options {
 		out.Ignored = append(out.Ignored, strings.ToUpper(o.Name))
@@ -53,7 +53,7 @@ func (c *converter) tableClauses(spec *vt.TableSpec, out *CreateTable) {
 }
 
 func (c *converter) columnDef(n *vt.ColumnDefinition, ignored *[]string) ColumnDef {
-	out := ColumnDef{Pos: c.name(n.Name.String()), Name: n.Name.String(), Type: columnType(n.Type)}
+	out := ColumnDef{Pos: c.visit(n.Name.String()), Name: n.Name.String(), Type: columnType(n.Type)}
 	o := n.Type.Options
 	if o == nil {
 		return out
@@ -64,15 +64,15 @@ func (c *converter) columnDef(n *vt.ColumnDefinition, ignored *[]string) ColumnD
 	if o.As != nil || o.Autoincrement || o.Reference != nil {
 		c.unsupportedAt(out.Pos, "generated columns, AUTO_INCREMENT and references", "")
 	}
-	note := func(on bool, what string) {
+	ignoreIf := func(on bool, what string) {
 		if on {
 			*ignored = append(*ignored, what+" of column "+n.Name.String())
 		}
 	}
-	note(o.Null != nil && !*o.Null, "NOT NULL")
-	note(o.Default != nil, "DEFAULT")
-	note(o.Comment != nil, "COMMENT")
-	note(o.Collate != "", "COLLATE")
+	ignoreIf(o.Null != nil && !*o.Null, "NOT NULL")
+	ignoreIf(o.Default != nil, "DEFAULT")
+	ignoreIf(o.Comment != nil, "COMMENT")
+	ignoreIf(o.Collate != "", "COLLATE")
 	return out
 }
 
@@ -108,11 +108,11 @@ func (c *converter) alterTable(n *vt.AlterTable) Statement {
 			def := c.columnDef(o.NewColDefinition, &ignored)
 			out.Actions = append(out.Actions, AlterAction{Kind: ModifyColumn, Old: def.Name, OldPos: def.Pos, Column: def})
 		case *vt.RenameColumn:
-			a := AlterAction{Kind: RenameColumn, Old: o.OldName.Name.String(), OldPos: c.name(o.OldName.Name.String())}
-			a.Column = ColumnDef{Pos: c.name(o.NewName.Name.String()), Name: o.NewName.Name.String()}
+			a := AlterAction{Kind: RenameColumn, Old: o.OldName.Name.String(), OldPos: c.visit(o.OldName.Name.String())}
+			a.Column = ColumnDef{Pos: c.visit(o.NewName.Name.String()), Name: o.NewName.Name.String()}
 			out.Actions = append(out.Actions, a)
 		case *vt.DropColumn:
-			out.Actions = append(out.Actions, AlterAction{Kind: DropColumn, Old: o.Name.Name.String(), OldPos: c.name(o.Name.Name.String())})
+			out.Actions = append(out.Actions, AlterAction{Kind: DropColumn, Old: o.Name.Name.String(), OldPos: c.visit(o.Name.Name.String())})
 		default:
 			c.unsupportedAt(out.Pos, "this form of ALTER TABLE", "ADD COLUMN, MODIFY COLUMN, RENAME COLUMN and DROP COLUMN are supported")
 		}
@@ -143,7 +143,7 @@ func (c *converter) show(n *vt.Show) Statement {
 			return out
 		}
 		if s.Command == vt.CreateDb {
-			return &Show{Pos: c.name(s.Op.Name.String()), Kind: ShowCreateDatabase, Database: s.Op.Name.String()}
+			return &Show{Pos: c.visit(s.Op.Name.String()), Kind: ShowCreateDatabase, Database: s.Op.Name.String()}
 		}
 		if s.Command == vt.CreateV {
 			out.Kind, out.Table = ShowCreateView, s.Op.Name.String()
@@ -156,17 +156,17 @@ func (c *converter) show(n *vt.Show) Statement {
 			vt.VariableSession: ShowVariables, vt.Warnings: ShowWarnings, vt.Function: ShowFunctions, vt.Index: ShowIndexes, vt.TableStatus: ShowTableStatus,
 		}
 		kind, ok := kinds[s.Command]
-		if out.What = showFixed(s.Command); out.What != "" {
+		if out.Topic = showFixed(s.Command); out.Topic != "" {
 			kind, ok = ShowFixed, true
 		}
 		if !ok {
 			break
 		}
 		out.Kind, out.Full, out.Table = kind, s.Full, s.Tbl.Name.String()
-		out.Plain = s.Command == vt.VariableGlobal
+		out.Global = s.Command == vt.VariableGlobal
 		out.Database = cmp.Or(s.DbName.String(), s.Tbl.Qualifier.String())
 		if name := cmp.Or(out.Table, out.Database); name != "" {
-			out.Pos = c.name(name)
+			out.Pos = c.visit(name)
 		}
 		if s.Filter != nil {
 			out.Like = s.Filter.Like

@@ -16,7 +16,7 @@ func (c *converter) exprs(list []vt.Expr) []Expr {
 	return out
 }
 
-// optional converts the expressions that are there.
+// optional converts the non-nil expressions.
 func (c *converter) optional(list ...vt.Expr) []Expr {
 	var out []Expr
 	for _, e := range list {
@@ -30,20 +30,20 @@ func (c *converter) optional(list ...vt.Expr) []Expr {
 func (c *converter) expr(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.ColName:
-		return c.column(n)
+		return c.columnRef(n)
 	case *vt.Literal:
 		return c.literal(n)
 	case *vt.NullVal:
-		return &Literal{Pos: c.name("null"), Kind: NullLiteral}
+		return &Literal{Pos: c.visit("null"), Kind: NullLiteral}
 	case vt.BoolVal:
 		if n {
-			return &Literal{Pos: c.name("true"), Kind: TrueLiteral}
+			return &Literal{Pos: c.visit("true"), Kind: TrueLiteral}
 		}
-		return &Literal{Pos: c.name("false"), Kind: FalseLiteral}
+		return &Literal{Pos: c.visit("false"), Kind: FalseLiteral}
 	case *vt.Argument:
-		t, _ := c.take(":" + n.Name)
+		t, _ := c.nextToken(":" + n.Name)
 		p := &Param{Pos{t.start, t.end - t.start}, n.Name}
-		if at := slices.Index(c.asked, t.start); at >= 0 { // the first ? is parameter 1, wherever the bridge has put it
+		if at := slices.Index(c.placeholders, t.start); at >= 0 { // number by source position, wherever the bridge moved it
 			p.Name = strconv.Itoa(at + 1)
 		}
 		return p
@@ -67,7 +67,7 @@ func (c *converter) expr(e vt.Expr) Expr {
 		q := c.query(n.Select)
 		return &Subquery{Pos: queryPos(q), Query: q}
 	case *vt.ExistsExpr:
-		p := c.name("exists")
+		p := c.visit("exists")
 		return &Subquery{Pos: p, Query: c.query(n.Subquery.Select), Exists: true}
 	}
 	return c.operator(e)
@@ -99,13 +99,13 @@ func (c *converter) operator(e vt.Expr) Expr {
 		return c.caseExpr(n)
 	case *vt.CastExpr:
 		if n.Array {
-			c.unsupportedAt(c.name("array"), "CAST to an array", "write JSON_ARRAY(x)")
+			c.unsupportedAt(c.visit("array"), "CAST to an array", "write JSON_ARRAY(x)")
 		}
 		return c.cast("cast", n.Expr, n.Type)
 	case *vt.ConvertExpr:
 		return c.cast("convert", n.Expr, n.Type)
 	case *vt.ConvertUsingExpr:
-		c.name("convert")
+		c.visit("convert")
 		return c.expr(n.Expr)
 	case *vt.IntervalDateExpr:
 		return c.interval(n)
@@ -113,12 +113,12 @@ func (c *converter) operator(e vt.Expr) Expr {
 	return c.function(e)
 }
 
-func (c *converter) column(n *vt.ColName) Expr {
+func (c *converter) columnRef(n *vt.ColName) Expr {
 	out := &Column{Database: n.Qualifier.Qualifier.String(), Table: n.Qualifier.Name.String(), Name: n.Name.String()}
 	if out.Table != "" {
 		c.qualified(out.Database, out.Table)
 	}
-	out.Pos = c.name(out.Name)
+	out.Pos = c.visit(out.Name)
 	return out
 }
 
@@ -149,9 +149,9 @@ func (c *converter) literal(n *vt.Literal) Expr {
 	default:
 		c.unsupportedAt(Pos{}, "this kind of literal", "")
 	}
-	t, ok := c.take(key)
+	t, ok := c.nextToken(key)
 	if !ok {
-		t, ok = c.take(strings.TrimPrefix(key, "-"))
+		t, ok = c.nextToken(strings.TrimPrefix(key, "-"))
 	}
 	if ok {
 		l.Pos = t.pos()
@@ -162,14 +162,14 @@ func (c *converter) literal(n *vt.Literal) Expr {
 
 func (c *converter) collate(n *vt.CollateExpr) Expr {
 	x := c.expr(n.Expr)
-	p := c.name(n.Collation)
+	p := c.visit(n.Collation)
 	if l := strings.ToLower(n.Collation); !strings.HasSuffix(l, "_bin") && l != "binary" {
 		c.unsupportedAt(p, "COLLATE "+n.Collation, "strings compare by bytes; write LOWER(x) to ignore case")
 	}
 	return x
 }
 
-// logic flattens a chain, which leans left, without recursion along it.
+// logic flattens a left-deep AND or OR chain without recursing along it.
 func (c *converter) logic(e vt.Expr, or bool) Expr {
 	var rights []vt.Expr
 	for {
@@ -235,7 +235,7 @@ func (c *converter) comparison(n *vt.ComparisonExpr) Expr {
 		return q
 	}
 	if n.Operator == vt.InOp || n.Operator == vt.NotInOp {
-		return c.in(n, left)
+		return c.inExpr(n, left)
 	}
 	args := []Expr{left, c.expr(n.Right)}
 	if n.Escape != nil {
@@ -268,7 +268,7 @@ func negate(e Expr, not bool) Expr {
 	return e
 }
 
-func (c *converter) in(n *vt.ComparisonExpr, left Expr) Expr {
+func (c *converter) inExpr(n *vt.ComparisonExpr, left Expr) Expr {
 	out := &In{Pos: left.Position(), Operand: left, Negate: n.Operator == vt.NotInOp}
 	switch r := n.Right.(type) {
 	case vt.ValTuple:
@@ -290,13 +290,13 @@ func (c *converter) isTest(n *vt.IsExpr) Expr {
 	case vt.IsFalseOp, vt.IsNotFalseOp:
 		word = "false"
 	}
-	c.name(word)
+	c.visit(word)
 	not := n.Right == vt.IsNotNullOp || n.Right == vt.IsNotTrueOp || n.Right == vt.IsNotFalseOp
 	return negate(&Call{Pos: x.Position(), Name: "is " + word, Args: []Expr{x}, Operator: true}, not)
 }
 
 func (c *converter) caseExpr(n *vt.CaseExpr) Expr {
-	out := &Case{Pos: c.name("case")}
+	out := &Case{Pos: c.visit("case")}
 	if n.Expr != nil {
 		out.Operand = c.expr(n.Expr)
 	}
@@ -311,7 +311,7 @@ func (c *converter) caseExpr(n *vt.CaseExpr) Expr {
 }
 
 func (c *converter) cast(name string, e vt.Expr, t *vt.ConvertType) Expr {
-	p := c.name(name)
+	p := c.visit(name)
 	out := c.castTo(c.expr(e), t)
 	out.Pos = p
 	return out
@@ -329,7 +329,7 @@ func (c *converter) castTo(x Expr, t *vt.ConvertType) *Cast {
 	return out
 }
 
-// spanOf covers the known places of expressions that are listed in order.
+// spanOf returns the range that covers the expressions, which must be in source order.
 func spanOf(list []Expr) Pos {
 	var out Pos
 	for _, e := range list {

@@ -6,7 +6,7 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// Name is a name and its place.
+// Name is an identifier with its position.
 type Name struct {
 	Pos
 	Name string
@@ -16,7 +16,7 @@ type Name struct {
 type Insert struct {
 	Pos     // of the table
 	Table   string
-	Columns []Name   // nil: all of the table's
+	Columns []Name   // nil for all columns
 	Rows    [][]Expr // VALUES; a nil expression is DEFAULT
 	Query   Query
 }
@@ -33,14 +33,14 @@ func (c *converter) insert(n *vt.Insert) Statement {
 	case n.Action == vt.ReplaceAct:
 		c.unsupportedAt(c.tokens[0].pos(), "REPLACE", "tables have no keys by which a row could be replaced; use UPDATE, or INSERT")
 	case bool(n.Ignore):
-		c.unsupportedAt(out.Pos, "INSERT IGNORE", "a row that does not fit fails the statement; TRY_CAST gives NULL for what cannot be converted")
+		c.unsupportedAt(out.Pos, "INSERT IGNORE", "a row that does not fit fails the statement; TRY_CAST returns NULL for values that cannot be converted")
 	case len(n.Partitions) > 0:
-		c.unsupportedAt(out.Pos, "PARTITION (...)", "rows find their partition by themselves")
+		c.unsupportedAt(out.Pos, "PARTITION (...)", "rows are assigned to partitions automatically")
 	case len(n.OnDup) > 0:
 		c.unsupportedAt(out.Pos, "ON DUPLICATE KEY UPDATE", "tables have no keys")
 	}
 	for _, col := range n.Columns {
-		out.Columns = append(out.Columns, Name{c.name(col.String()), col.String()})
+		out.Columns = append(out.Columns, Name{c.visit(col.String()), col.String()})
 	}
 	switch rows := n.Rows.(type) {
 	case vt.Values:
@@ -59,7 +59,7 @@ func (c *converter) valuesRow(row vt.ValTuple) []Expr {
 	out := make([]Expr, len(row))
 	for i, e := range row {
 		if _, ok := e.(*vt.Default); ok {
-			c.name("default")
+			c.visit("default")
 			continue
 		}
 		out[i] = c.expr(e)

@@ -6,25 +6,25 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// json converts the JSON functions, for each of which Vitess has a node.
-func (c *converter) json(e vt.Expr) Expr {
+// jsonFunc converts the JSON functions, for each of which Vitess has a node.
+func (c *converter) jsonFunc(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.JSONExtractExpr:
 		return c.callWith("json_extract", n.PathList, n.JSONDoc)
 	case *vt.JSONUnquoteExpr:
-		return c.call("json_unquote", n.JSONValue)
+		return c.namedCall("json_unquote", n.JSONValue)
 	case *vt.JSONValueExpr:
 		return c.jsonValue(n)
 	case *vt.JSONAttributesExpr:
-		return c.call(strings.ToLower(n.Type.ToString()), n.JSONDoc, n.Path)
+		return c.namedCall(strings.ToLower(n.Type.ToString()), n.JSONDoc, n.Path)
 	case *vt.JSONKeysExpr:
-		return c.call("json_keys", n.JSONDoc, n.Path)
+		return c.namedCall("json_keys", n.JSONDoc, n.Path)
 	case *vt.JSONContainsExpr:
 		return c.callWith("json_contains", n.PathList, n.Target, n.Candidate)
 	case *vt.JSONContainsPathExpr:
 		return c.callWith("json_contains_path", n.PathList, n.JSONDoc, n.OneOrAll)
 	case *vt.JSONOverlapsExpr:
-		return c.call("json_overlaps", n.JSONDoc1, n.JSONDoc2)
+		return c.namedCall("json_overlaps", n.JSONDoc1, n.JSONDoc2)
 	case *vt.JSONSearchExpr:
 		return c.callWith("json_search", n.PathList, n.JSONDoc, n.OneOrAll, n.SearchStr, n.EscapeChar)
 	case *vt.MemberOfExpr:
@@ -32,13 +32,13 @@ func (c *converter) json(e vt.Expr) Expr {
 		out.Pos = spanOf(out.Args)
 		return out
 	}
-	return c.jsonMaker(e)
+	return c.jsonConstructor(e)
 }
 
-const changesJSON = "JSON is read here and not changed; JSON_OBJECT and JSON_ARRAY make it anew"
+const modifyJSONHint = "JSON values cannot be modified; build new ones with JSON_OBJECT and JSON_ARRAY"
 
-// jsonMaker converts the functions that make JSON.
-func (c *converter) jsonMaker(e vt.Expr) Expr {
+// jsonConstructor converts the functions that build JSON.
+func (c *converter) jsonConstructor(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.JSONArrayExpr:
 		return c.callWith("json_array", n.Params)
@@ -49,44 +49,44 @@ func (c *converter) jsonMaker(e vt.Expr) Expr {
 		}
 		return c.callWith("json_object", pairs)
 	case *vt.JSONQuoteExpr:
-		return c.call("json_quote", n.StringArg)
+		return c.namedCall("json_quote", n.StringArg)
 	case *vt.JSONPrettyExpr:
-		return c.call("json_pretty", n.JSONVal)
+		return c.namedCall("json_pretty", n.JSONVal)
 	case *vt.PerformanceSchemaFuncExpr:
 		if n.Type == vt.FormatBytesType {
-			return c.call("format_bytes", n.Argument)
+			return c.namedCall("format_bytes", n.Argument)
 		}
 	}
-	name, hint := nodeName(e), "SHOW FUNCTIONS lists what there is"
+	name, hint := nodeName(e), "SHOW FUNCTIONS lists the available functions"
 	switch n := e.(type) {
 	case *vt.JSONValueModifierExpr:
-		name, hint = n.Type.ToString(), changesJSON
+		name, hint = n.Type.ToString(), modifyJSONHint
 	case *vt.JSONValueMergeExpr:
-		name, hint = n.Type.ToString(), changesJSON
+		name, hint = n.Type.ToString(), modifyJSONHint
 	case *vt.JSONRemoveExpr:
-		name, hint = "json_remove", changesJSON
+		name, hint = "json_remove", modifyJSONHint
 	}
-	c.unsupportedAt(c.name(strings.ToLower(name)), strings.ToUpper(name), hint)
+	c.unsupportedAt(c.visit(strings.ToLower(name)), strings.ToUpper(name), hint)
 	return &Literal{}
 }
 
 // callWith is call with a list after the first arguments.
 func (c *converter) callWith(name string, list []vt.Expr, first ...vt.Expr) Expr {
-	out := c.call(name, first...).(*Call)
+	out := c.namedCall(name, first...).(*Call)
 	if out.Args = append(out.Args, c.exprs(list)...); !out.Known() {
 		out.Pos = spanOf(out.Args) // json->path
 	}
 	return out
 }
 
-// jsonValue makes a cast of RETURNING. What does not fit the type is NULL, unless ERROR ON ERROR says otherwise.
+// jsonValue turns RETURNING into a cast. A value that does not fit becomes NULL, unless ERROR ON ERROR is given.
 func (c *converter) jsonValue(n *vt.JSONValueExpr) Expr {
-	call := c.call("json_value", n.JSONDoc, n.Path)
+	call := c.namedCall("json_value", n.JSONDoc, n.Path)
 	if r := n.EmptyOnResponse; r != nil && r.ResponseType != vt.NullJSONType {
-		c.unsupportedAt(call.Position(), "JSON_VALUE with ERROR or DEFAULT ON EMPTY", "JSON_VALUE gives NULL then; write COALESCE(JSON_VALUE(...), default)")
+		c.unsupportedAt(call.Position(), "JSON_VALUE with ERROR or DEFAULT ON EMPTY", "JSON_VALUE returns NULL in that case; write COALESCE(JSON_VALUE(...), default)")
 	}
 	if r := n.ErrorOnResponse; r != nil && r.ResponseType == vt.DefaultJSONType {
-		c.unsupportedAt(call.Position(), "JSON_VALUE with DEFAULT ON ERROR", "JSON_VALUE gives NULL then; write COALESCE(JSON_VALUE(...), default)")
+		c.unsupportedAt(call.Position(), "JSON_VALUE with DEFAULT ON ERROR", "JSON_VALUE returns NULL in that case; write COALESCE(JSON_VALUE(...), default)")
 	}
 	if n.ReturningType == nil {
 		return call

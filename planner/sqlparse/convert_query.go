@@ -15,11 +15,11 @@ func (c *converter) query(n vt.TableStatement) Query {
 	case *vt.Union:
 		return c.union(n)
 	case *vt.ValuesStatement:
-		q := &Rows{Pos: c.name("values")}
+		q := &Rows{Pos: c.visit("values")}
 		for _, row := range n.Rows {
 			q.Items = append(q.Items, c.exprs(row))
 		}
-		q.OrderBy, q.Limit = c.orderBy(n.Order), c.limit(n.Limit)
+		q.OrderBy, q.Limit = c.orderBy(n.Order), c.limitClause(n.Limit)
 		return q
 	}
 	c.unsupportedAt(Pos{}, nodeName(n), "")
@@ -27,21 +27,21 @@ func (c *converter) query(n vt.TableStatement) Query {
 }
 
 func (c *converter) union(n *vt.Union) Query {
-	q := &SetOperation{With: c.with(n.With), Distinct: n.Distinct}
+	q := &SetOperation{With: c.withClause(n.With), Distinct: n.Distinct}
 	q.Left = c.query(n.Left)
-	q.Pos = c.name("union")
+	q.Pos = c.visit("union")
 	right := n.Right
 	if wrapped, name := wrappedQuery(right); wrapped != nil {
-		c.itemSpans(&Select{}) // passes the SELECT around it
+		c.itemSpans(&Select{}) // skip the wrapper's SELECT
 		q.Kind, right = Intersect, wrapped
 		if name == "except" {
 			q.Kind = Except
 		}
 	}
 	q.Right = c.query(right)
-	q.OrderBy, q.Limit = c.orderBy(n.OrderBy), c.limit(n.Limit)
+	q.OrderBy, q.Limit = c.orderBy(n.OrderBy), c.limitClause(n.Limit)
 	if n.Into != nil {
-		c.unsupportedAt(q.Pos, "INTO behind a set operation", "write SET @x = (SELECT ...)")
+		c.unsupportedAt(q.Pos, "INTO after a set operation", "write SET @x = (SELECT ...)")
 	}
 	if isOuterBranch(n.Right) {
 		return parenthesized(q)
@@ -49,7 +49,7 @@ func (c *converter) union(n *vt.Union) Query {
 	return q
 }
 
-// wrappedQuery returns the query that the bridge wrapped to say INTERSECT or EXCEPT, and which.
+// wrappedQuery unwraps the right side of an INTERSECT or EXCEPT and returns the marker's name.
 func wrappedQuery(n vt.TableStatement) (vt.TableStatement, string) {
 	s, ok := n.(*vt.Select)
 	if !ok || len(s.From) != 1 {
@@ -60,50 +60,50 @@ func wrappedQuery(n vt.TableStatement) (vt.TableStatement, string) {
 		return nil, ""
 	}
 	d, ok := t.Expr.(*vt.DerivedTable)
-	name := carried(t.As.String())
+	name := markerName(t.As.String())
 	if !ok || name != "intersect" && name != "except" {
 		return nil, ""
 	}
 	return d.Select, name
 }
 
-func (c *converter) with(n *vt.With) []CTE {
+func (c *converter) withClause(n *vt.With) []CTE {
 	if n == nil {
 		return nil
 	}
 	var out []CTE
 	for _, e := range n.CTEs {
-		cte := CTE{Pos: c.name(e.ID.String()), Name: e.ID.String(), Recursive: n.Recursive}
-		cte.Columns = c.names(e.Columns)
+		cte := CTE{Pos: c.visit(e.ID.String()), Name: e.ID.String(), Recursive: n.Recursive}
+		cte.Columns = c.visitAll(e.Columns)
 		cte.Query = c.query(e.Subquery)
 		out = append(out, cte)
 	}
 	return out
 }
 
-func (c *converter) names(list vt.Columns) []string {
+func (c *converter) visitAll(list vt.Columns) []string {
 	var out []string
 	for _, n := range list {
-		c.name(n.String())
+		c.visit(n.String())
 		out = append(out, n.String())
 	}
 	return out
 }
 
 func (c *converter) selectQuery(n *vt.Select) *Select {
-	q := &Select{With: c.with(n.With), Distinct: n.Distinct}
+	q := &Select{With: c.withClause(n.With), Distinct: n.Distinct}
 	spans := c.itemSpans(q)
-	c.into(q.Pos, n.Into)
+	c.checkInto(q.Pos, n.Into)
 	if n.Lock != vt.NoLock {
 		c.unsupportedAt(q.Pos, strings.ToUpper(strings.TrimSpace(n.Lock.ToString())), "a query reads one snapshot and needs no locks")
 	}
 	if c.selectPrefix(q, n) {
-		q.Items = c.items(n.SelectExprs.Exprs[1:], spans[min(1, len(spans)):])
+		q.Items = c.selectItems(n.SelectExprs.Exprs[1:], spans[min(1, len(spans)):])
 	} else if n.SelectExprs != nil {
-		q.Items = c.items(n.SelectExprs.Exprs, spans)
+		q.Items = c.selectItems(n.SelectExprs.Exprs, spans)
 	}
 	for _, t := range n.From {
-		if t := c.table(t); t != nil {
+		if t := c.tableRef(t); t != nil {
 			q.From = append(q.From, t)
 		}
 	}
@@ -118,9 +118,9 @@ func (c *converter) selectQuery(n *vt.Select) *Select {
 	}
 	for _, list := range n.Windows {
 		for _, d := range list.Windows {
-			p := c.name(d.Name.String())
+			p := c.visit(d.Name.String())
 			w := c.windowSpec(d.WindowSpec)
-			if carried(d.Name.String()) == "qualify" && len(w.OrderBy) == 1 {
+			if markerName(d.Name.String()) == "qualify" && len(w.OrderBy) == 1 {
 				q.Qualify = w.OrderBy[0].Expr
 				continue
 			}
@@ -137,8 +137,8 @@ func (c *converter) selectQuery(n *vt.Select) *Select {
 	return q
 }
 
-// into refuses INTO files, and names that are no variables.
-func (c *converter) into(p Pos, n *vt.SelectInto) {
+// checkInto refuses INTO a file or a local variable.
+func (c *converter) checkInto(p Pos, n *vt.SelectInto) {
 	switch {
 	case n == nil:
 	case n.Type != vt.IntoVariables:
@@ -148,8 +148,7 @@ func (c *converter) into(p Pos, n *vt.SelectInto) {
 	}
 }
 
-// itemSpans finds the text of each element of the next select list: MySQL names a column after its expression as written. It
-// sets the query's place.
+// itemSpans returns the source range of each item in the next select list, because MySQL names a column after its expression as written. It also sets q.Pos.
 func (c *converter) itemSpans(q *Select) []Pos {
 	if len(c.selects) == 0 {
 		return nil
@@ -158,7 +157,7 @@ func (c *converter) itemSpans(q *Select) []Pos {
 	c.selects = c.selects[1:]
 	q.Pos = c.tokens[at].pos()
 	i := at + 1
-	for i < len(c.tokens) && isSelectOption(c.tokens[i].typ) {
+	for i < len(c.tokens) && isSelectOption(c.tokens[i].Type) {
 		i++
 	}
 	var spans []Pos
@@ -172,16 +171,16 @@ func (c *converter) itemSpans(q *Select) []Pos {
 	}
 	for ; i < len(c.tokens); i++ {
 		switch t := c.tokens[i]; {
-		case t.typ == '(':
+		case t.Type == '(':
 			depth++
-		case t.typ == ')':
+		case t.Type == ')':
 			if depth--; depth < 0 {
 				flush(i)
 				return spans
 			}
-		case depth == 0 && t.typ == ',':
+		case depth == 0 && t.Type == ',':
 			flush(i)
-		case depth == 0 && endsSelectList(t.typ):
+		case depth == 0 && endsSelectList(t.Type):
 			flush(i)
 			return spans
 		}
@@ -206,7 +205,7 @@ func endsSelectList(typ int) bool {
 	return false
 }
 
-func (c *converter) items(list []vt.SelectExpr, spans []Pos) []SelectItem {
+func (c *converter) selectItems(list []vt.SelectExpr, spans []Pos) []SelectItem {
 	out := make([]SelectItem, 0, len(list))
 	for i, e := range list {
 		item := SelectItem{}
@@ -222,11 +221,11 @@ func (c *converter) items(list []vt.SelectExpr, spans []Pos) []SelectItem {
 				item.Pos = c.qualified(item.Database, item.Table)
 			}
 		case *vt.AliasedExpr:
-			if c.carriedStar(e.Expr, &item) {
+			if c.starMarker(e.Expr, &item) {
 				break
 			}
 			item.Expr = c.expr(e.Expr)
-			item.Alias = c.alias(e.As.String())
+			item.Alias = c.visitAlias(e.As.String())
 		default:
 			c.unsupportedAt(item.Pos, nodeName(e), "")
 		}
@@ -235,21 +234,21 @@ func (c *converter) items(list []vt.SelectExpr, spans []Pos) []SelectItem {
 	return out
 }
 
-// carriedStar converts a star that the bridge wrote as a call with the columns that it leaves out.
-func (c *converter) carriedStar(e vt.Expr, item *SelectItem) bool {
+// starMarker converts the marker for * EXCEPT (...).
+func (c *converter) starMarker(e vt.Expr, item *SelectItem) bool {
 	n, ok := e.(*vt.FuncExpr)
-	if !ok || carried(n.Name.String()) != "star" {
+	if !ok || markerName(n.Name.String()) != "star" {
 		return false
 	}
 	item.Star, item.Table = true, n.Qualifier.String()
 	if item.Table != "" {
-		item.Pos = c.name(item.Table)
+		item.Pos = c.visit(item.Table)
 	}
-	c.name(n.Name.String())
+	c.visit(n.Name.String())
 	for _, x := range n.Exprs {
 		col, ok := c.expr(x).(*Column)
 		if !ok || col.Table != "" {
-			c.unsupportedAt(item.Pos, "* EXCEPT of what is not the name of a column", "write * EXCEPT (a, b)")
+			c.unsupportedAt(item.Pos, "* EXCEPT with anything but column names", "write * EXCEPT (a, b)")
 			break
 		}
 		item.Except = append(item.Except, col.Name)
@@ -257,23 +256,23 @@ func (c *converter) carriedStar(e vt.Expr, item *SelectItem) bool {
 	return true
 }
 
-// alias visits an alias, which may have been written as a string.
-func (c *converter) alias(s string) string {
+// visitAlias visits an alias, which may have been written as a string.
+func (c *converter) visitAlias(s string) string {
 	if s == "" {
 		return ""
 	}
-	if !c.name(s).Known() {
-		c.take("'" + s)
+	if !c.visit(s).Known() {
+		c.nextToken("'" + s)
 	}
 	return s
 }
 
-// qualified visits database.table and returns the place of the table.
+// qualified visits database.table and returns the position of the table.
 func (c *converter) qualified(database, table string) Pos {
 	if database != "" {
-		c.name(database)
+		c.visit(database)
 	}
-	return c.name(table)
+	return c.visit(table)
 }
 
 // target visits the table or view that a statement changes. DROP TABLE staging.labs must not drop assay.labs.
@@ -286,7 +285,7 @@ func (c *converter) target(database, table string) Pos {
 	return p
 }
 
-func (c *converter) table(n vt.TableExpr) TableExpr {
+func (c *converter) tableRef(n vt.TableExpr) TableExpr {
 	switch n := n.(type) {
 	case *vt.AliasedTableExpr:
 		return c.aliasedTable(n)
@@ -295,7 +294,7 @@ func (c *converter) table(n vt.TableExpr) TableExpr {
 	case *vt.ParenTableExpr:
 		var list []TableExpr
 		for _, e := range n.Exprs {
-			if t := c.table(e); t != nil {
+			if t := c.tableRef(e); t != nil {
 				list = append(list, t)
 			}
 		}
@@ -322,26 +321,26 @@ func (c *converter) aliasedTable(n *vt.AliasedTableExpr) TableExpr {
 	case vt.TableName:
 		t := &TableName{Database: e.Qualifier.String(), Name: e.Name.String()}
 		if strings.EqualFold(t.Name, "dual") && t.Database == "" {
-			c.name("dual")
+			c.visit("dual")
 			return nil
 		}
 		t.Pos = c.qualified(t.Database, t.Name)
 		if len(n.Partitions) > 0 {
 			c.unsupportedAt(t.Pos, "PARTITION (...)", "filter on the partition's column instead: partitions are pruned by WHERE")
 		}
-		t.Alias = c.alias(n.As.String())
+		t.Alias = c.visitAlias(n.As.String())
 		return t
 	case *vt.DerivedTable:
-		if t := c.carriedTable(n, e); t != nil {
+		if t := c.tableMarker(n, e); t != nil {
 			return t
 		}
 		d := &DerivedTable{Query: c.query(e.Select), Lateral: e.Lateral}
 		d.Alias = n.As.String()
-		d.Pos = c.name(d.Alias)
-		if carried(d.Alias) == unnamed {
+		d.Pos = c.visit(d.Alias)
+		if markerName(d.Alias) == unnamed {
 			d.Alias = ""
 		}
-		d.Columns = c.names(n.Columns)
+		d.Columns = c.visitAll(n.Columns)
 		return d
 	}
 	c.unsupportedAt(Pos{}, nodeName(n.Expr), "")
@@ -349,11 +348,11 @@ func (c *converter) aliasedTable(n *vt.AliasedTableExpr) TableExpr {
 }
 
 func (c *converter) join(n *vt.JoinTableExpr) TableExpr {
-	j := &Join{Left: c.table(n.LeftExpr), Pos: c.name("join")}
+	j := &Join{Left: c.tableRef(n.LeftExpr), Pos: c.visit("join")}
 	if !j.Known() {
-		j.Pos = c.name("straight_join")
+		j.Pos = c.visit("straight_join")
 	}
-	j.Right = c.table(n.RightExpr)
+	j.Right = c.tableRef(n.RightExpr)
 	switch n.Join {
 	case vt.LeftJoinType, vt.NaturalLeftJoinType:
 		j.Kind = LeftJoin
@@ -365,23 +364,23 @@ func (c *converter) join(n *vt.JoinTableExpr) TableExpr {
 		if n.Condition.On != nil {
 			j.On = c.expr(n.Condition.On)
 		}
-		j.Using = c.names(n.Condition.Using)
-		fullJoin(j)
+		j.Using = c.visitAll(n.Condition.Using)
+		stripFullJoinMarker(j)
 	}
-	return c.carriedPivot(j)
+	return c.pivotMarker(j)
 }
 
-// fullJoin takes out of the condition what the bridge put in to say FULL JOIN.
-func fullJoin(j *Join) {
+// stripFullJoinMarker turns j into a FULL JOIN if its condition has the marker.
+func stripFullJoinMarker(j *Join) {
 	if l, ok := j.On.(*Logic); ok && l.Or {
-		if m, ok := l.Operands[0].(*Column); ok && carried(m.Name) == "full" {
+		if m, ok := l.Operands[0].(*Column); ok && markerName(m.Name) == "full" {
 			j.Kind, l.Operands = FullJoin, l.Operands[1:]
 			if len(l.Operands) == 1 {
 				j.On = l.Operands[0]
 			}
 		}
 	}
-	if len(j.Using) > 1 && carried(j.Using[0]) == "full" {
+	if len(j.Using) > 1 && markerName(j.Using[0]) == "full" {
 		j.Kind, j.Using = FullJoin, j.Using[1:]
 	}
 }
@@ -391,14 +390,14 @@ func (c *converter) orderBy(list vt.OrderBy) []OrderItem {
 	for _, o := range list {
 		item, x := OrderItem{Desc: o.Direction == vt.DescOrder}, o.Expr
 		if n, ok := x.(*vt.FuncExpr); ok && len(n.Exprs) == 1 {
-			switch carried(n.Name.String()) {
+			switch markerName(n.Name.String()) {
 			case "nulls first":
 				item.Nulls = NullsFirst
 			case "nulls last":
 				item.Nulls = NullsLast
 			}
 			if item.Nulls != NullsDefault {
-				c.name(n.Name.String())
+				c.visit(n.Name.String())
 				x = n.Exprs[0]
 			}
 		}
@@ -408,7 +407,7 @@ func (c *converter) orderBy(list vt.OrderBy) []OrderItem {
 	return out
 }
 
-func (c *converter) limit(n *vt.Limit) *Limit {
+func (c *converter) limitClause(n *vt.Limit) *Limit {
 	if n == nil {
 		return nil
 	}

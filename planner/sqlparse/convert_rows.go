@@ -28,40 +28,40 @@ type Assignment struct {
 func (*Delete) statement() {}
 func (*Update) statement() {}
 
-// one returns the single table that a statement changes.
-func (c *converter) one(list []vt.TableExpr, what string) (name, alias string, p Pos) {
+// singleTable returns the single table that a statement changes.
+func (c *converter) singleTable(list []vt.TableExpr, what string) (name, alias string, p Pos) {
 	if len(list) == 1 {
 		if t, ok := list[0].(*vt.AliasedTableExpr); ok {
 			if n, ok := t.Expr.(vt.TableName); ok {
 				p = c.target(n.Qualifier.String(), n.Name.String())
-				return n.Name.String(), c.alias(t.As.String()), p
+				return n.Name.String(), c.visitAlias(t.As.String()), p
 			}
 		}
 	}
-	c.unsupportedAt(c.tokens[0].pos(), what+" of several tables at once", "name one table, and use a subquery in WHERE for what the others say")
+	c.unsupportedAt(c.tokens[0].pos(), what+" of several tables at once", "name one table, and use a subquery in WHERE to refer to the others")
 	return "", "", p
 }
 
-// noOrder refuses what MySQL adds to DELETE and UPDATE.
-func (c *converter) noOrder(p Pos, with *vt.With, ignore bool, order vt.OrderBy, limit *vt.Limit) {
+// checkModifiers refuses MySQL's extensions to DELETE and UPDATE.
+func (c *converter) checkModifiers(p Pos, with *vt.With, ignore bool, order vt.OrderBy, limit *vt.Limit) {
 	switch {
 	case with != nil:
 		c.unsupportedAt(c.tokens[0].pos(), "WITH before a statement that changes rows", "put the query into WHERE")
 	case ignore:
 		c.unsupportedAt(p, "IGNORE", "a value that does not fit fails the statement")
 	case len(order) > 0 || limit != nil:
-		c.unsupportedAt(p, "ORDER BY and LIMIT in a statement that changes rows", "say in WHERE which rows are meant")
+		c.unsupportedAt(p, "ORDER BY and LIMIT in a statement that changes rows", "select the rows with WHERE")
 	}
 }
 
 func (c *converter) deleteRows(n *vt.Delete) Statement {
 	out := &Delete{}
 	if len(n.Targets) > 0 {
-		c.unsupportedAt(c.tokens[0].pos(), "DELETE of several tables at once", "name one table, and use a subquery in WHERE for what the others say")
+		c.unsupportedAt(c.tokens[0].pos(), "DELETE of several tables at once", "name one table, and use a subquery in WHERE to refer to the others")
 		return out
 	}
-	out.Table, out.Alias, out.Pos = c.one(n.TableExprs, "DELETE")
-	c.noOrder(out.Pos, n.With, bool(n.Ignore), n.OrderBy, n.Limit)
+	out.Table, out.Alias, out.Pos = c.singleTable(n.TableExprs, "DELETE")
+	c.checkModifiers(out.Pos, n.With, bool(n.Ignore), n.OrderBy, n.Limit)
 	if len(n.Partitions) > 0 {
 		c.unsupportedAt(out.Pos, "PARTITION (...)", "filter on the partition's column instead")
 	}
@@ -73,16 +73,16 @@ func (c *converter) deleteRows(n *vt.Delete) Statement {
 
 func (c *converter) update(n *vt.Update) Statement {
 	out := &Update{}
-	out.Table, out.Alias, out.Pos = c.one(n.TableExprs, "UPDATE")
-	c.noOrder(out.Pos, n.With, bool(n.Ignore), n.OrderBy, n.Limit)
+	out.Table, out.Alias, out.Pos = c.singleTable(n.TableExprs, "UPDATE")
+	c.checkModifiers(out.Pos, n.With, bool(n.Ignore), n.OrderBy, n.Limit)
 	for _, u := range n.Exprs {
 		name := u.Name.Name.String()
 		if q := u.Name.Qualifier.Name.String(); q != "" {
-			c.name(q)
+			c.visit(q)
 		}
-		a := Assignment{Name: Name{c.name(name), name}}
+		a := Assignment{Name: Name{c.visit(name), name}}
 		if _, ok := u.Expr.(*vt.Default); ok {
-			c.name("default")
+			c.visit("default")
 		} else {
 			a.Value = c.expr(u.Expr)
 		}

@@ -6,15 +6,15 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// CreateView is CREATE VIEW, and ALTER VIEW, for which the view must be there. Ignored lists the clauses that have no meaning here.
+// CreateView is CREATE VIEW or ALTER VIEW; the latter requires an existing view. Ignored lists the clauses that have no effect here.
 type CreateView struct {
 	Pos
 	Name    string
 	Replace bool
 	Alter   bool
-	Columns []string // nil: those of the query
+	Columns []string // nil to use the query's names
 	Query   Query
-	Text    string // of the query, as written
+	Text    string // source text of the query
 	Ignored []string
 }
 
@@ -27,10 +27,10 @@ type DropView struct {
 func (*CreateView) statement() {}
 func (*DropView) statement()   {}
 
-// makesView reports whether a statement that begins with CREATE makes a view: words may stand between.
-func (s *scanner) makesView() bool {
+// createsView reports whether a CREATE statement creates a view. Options may precede the word VIEW.
+func (s *Source) createsView() bool {
 	for _, t := range s.tokens {
-		switch t.typ {
+		switch t.Type {
 		case vt.VIEW:
 			return true
 		case vt.AS, vt.TABLE:
@@ -42,26 +42,26 @@ func (s *scanner) makesView() bool {
 
 func (c *converter) createView(n *vt.CreateView) Statement {
 	out := &CreateView{Replace: n.IsReplace}
-	c.view(out, n.ViewName, n.Columns, n.Select, n.CheckOption, n.Security)
+	c.fillView(out, n.ViewName, n.Columns, n.Select, n.CheckOption, n.Security)
 	c.viewClauses(out, n.Algorithm != "", n.Definer != nil)
 	return out
 }
 
 func (c *converter) alterView(n *vt.AlterView) Statement {
 	out := &CreateView{Alter: true}
-	c.view(out, n.ViewName, n.Columns, n.Select, n.CheckOption, n.Security)
+	c.fillView(out, n.ViewName, n.Columns, n.Select, n.CheckOption, n.Security)
 	c.viewClauses(out, n.Algorithm != "", n.Definer != nil)
 	return out
 }
 
-func (c *converter) view(out *CreateView, name vt.TableName, columns vt.Columns, q vt.TableStatement, check, security string) {
+func (c *converter) fillView(out *CreateView, name vt.TableName, columns vt.Columns, q vt.TableStatement, check, security string) {
 	out.Name = name.Name.String()
 	out.Pos = c.target(name.Qualifier.String(), out.Name)
-	out.Columns = c.names(columns)
+	out.Columns = c.visitAll(columns)
 	out.Query = c.query(q)
 	out.Text = c.viewText(check != "")
 	if strings.EqualFold(security, "definer") {
-		c.unsupportedAt(out.Pos, "SQL SECURITY DEFINER", "a view shows everyone what they may see of its tables")
+		c.unsupportedAt(out.Pos, "SQL SECURITY DEFINER", "a view always runs with the privileges of the caller")
 	}
 	if check != "" {
 		out.Ignored = append(out.Ignored, "CHECK OPTION")
@@ -77,16 +77,16 @@ func (c *converter) viewClauses(out *CreateView, algorithm, definer bool) {
 	}
 }
 
-// viewText is what stands behind the view's AS, without a check option.
+// viewText returns the source text after the view's AS, without any check option.
 func (c *converter) viewText(checked bool) string {
 	from, to := 0, len(c.tokens)
-	for from < to && c.tokens[from].typ != vt.VIEW {
+	for from < to && c.tokens[from].Type != vt.VIEW {
 		from++
 	}
-	for from < to && c.tokens[from].typ != vt.AS {
+	for from < to && c.tokens[from].Type != vt.AS {
 		from++
 	}
-	for checked && to > from+1 && c.tokens[to-1].typ != vt.WITH {
+	for checked && to > from+1 && c.tokens[to-1].Type != vt.WITH {
 		to--
 	}
 	end := c.end
@@ -97,23 +97,23 @@ func (c *converter) viewText(checked bool) string {
 	if from+1 >= to {
 		return ""
 	}
-	return c.backticked(strings.TrimSpace(c.spacedComments(c.tokens[from+1].start, end)))
+	return c.normalizeQuotes(strings.TrimSpace(c.spacedComments(c.tokens[from+1].start, end)))
 }
 
-// backticked is a part of the statement as it reads without Options.
-func (s *scanner) backticked(text string) string {
+// normalizeQuotes rewrites part of the statement so that it means the same without Options.AnsiQuotes.
+func (s *Source) normalizeQuotes(text string) string {
 	if !s.options.AnsiQuotes {
 		return text
 	}
-	r := &scanner{text: text, options: s.options, parser: s.parser}
-	if r.scan() != nil {
+	r := &Source{text: text, options: s.options, parser: s.parser}
+	if r.tokenize() != nil {
 		return text
 	}
 	var out strings.Builder
 	from := 0
 	for _, t := range r.tokens {
 		if text[t.start] == '"' {
-			out.WriteString(text[from:t.start] + backticks(t.val))
+			out.WriteString(text[from:t.start] + backticks(t.Value))
 			from = t.end
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 // windowFunc converts the functions that need OVER.
 func (c *converter) windowFunc(n vt.WindowFunc) Expr {
-	out := &Call{Pos: c.name(n.WindowFuncName()), Name: strings.ToLower(n.WindowFuncName())}
+	out := &Call{Pos: c.visit(n.WindowFuncName()), Name: strings.ToLower(n.WindowFuncName())}
 	out.Args = c.optional(n.GetArgs()...)
 	if nulls := nullTreatment(n); nulls != nil {
 		out.IgnoreNulls = nulls.Type == vt.IgnoreNullsType
@@ -38,9 +38,9 @@ func (c *converter) over(n *vt.OverClause) *Window {
 	if n == nil {
 		return nil
 	}
-	p := c.name("over")
+	p := c.visit("over")
 	if n.WindowSpec == nil {
-		return &Window{Pos: c.name(n.WindowName.String()), Name: n.WindowName.String(), Whole: true}
+		return &Window{Pos: c.visit(n.WindowName.String()), Name: n.WindowName.String(), Whole: true}
 	}
 	w := c.windowSpec(n.WindowSpec)
 	w.Pos = p
@@ -50,10 +50,10 @@ func (c *converter) over(n *vt.OverClause) *Window {
 func (c *converter) windowSpec(n *vt.WindowSpecification) *Window {
 	w := &Window{Name: n.Name.String()}
 	if w.Name != "" {
-		c.name(w.Name)
+		c.visit(w.Name)
 	}
 	w.PartitionBy = c.exprs(n.PartitionClause)
-	order, marks := frameMarks(n.OrderClause)
+	order, marks := frameMarkers(n.OrderClause)
 	w.OrderBy = c.orderBy(order)
 	if f := n.FrameClause; f != nil {
 		w.Frame = &Frame{Start: c.frameBound(f.Start), End: FrameBound{Kind: CurrentRow}}
@@ -64,7 +64,7 @@ func (c *converter) windowSpec(n *vt.WindowSpecification) *Window {
 			w.Frame.Unit = RowsFrame
 		}
 	}
-	c.markFrame(w.Frame, marks)
+	c.applyFrameMarkers(w.Frame, marks)
 	return w
 }
 

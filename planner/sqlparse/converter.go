@@ -8,46 +8,47 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// converter turns Vitess's tree into this package's. It visits names and literals in the order of the text, so that the n-th
-// visit of a word is its n-th token: that is how nodes get their places.
+// locator recovers source positions, which Vitess's tree lacks, and records the first conversion error.
+//
+// The converters visit names and literals in source order, so the n-th visit of a word is its n-th token. In SELECT a, b FROM t WHERE a > 1 the word "a" has tokens 1 and 7: the select list gets 1 and WHERE gets 7.
 type converter struct {
-	*scanner
-	words   map[string][]int // token indexes by lower-case word; literals have a quote before it
+	*Source
+	words   map[string][]int // unvisited token indexes by tokenKey
 	selects []int            // token indexes of SELECT, in order
 	err     error            // the first failure
 }
 
-func newConverter(s *scanner) *converter {
-	c := &converter{scanner: s, words: make(map[string][]int, len(s.tokens))}
+func newConverter(s *Source) *converter {
+	c := &converter{Source: s, words: make(map[string][]int, len(s.tokens))}
 	for i, t := range s.tokens {
-		if t.typ == vt.SELECT {
+		if t.Type == vt.SELECT {
 			c.selects = append(c.selects, i)
 		}
-		if k := c.key(t); k != "" {
+		if k := c.tokenKey(t); k != "" {
 			c.words[k] = append(c.words[k], i)
 		}
 	}
 	return c
 }
 
-// key is what a token is looked up by: strings apart from words.
-func (c *converter) key(t token) string {
-	switch t.typ {
+// tokenKey returns the lookup key of a token. A prefix separates strings, parameters and variables from words.
+func (c *converter) tokenKey(t token) string {
+	switch t.Type {
 	case vt.STRING, vt.NCHAR_STRING, vt.HEX, vt.BIT_LITERAL:
-		return "'" + t.val
+		return "'" + t.Value
 	case vt.VALUE_ARG:
-		return ":" + strings.TrimPrefix(t.val, ":")
+		return ":" + strings.TrimPrefix(t.Value, ":")
 	case vt.AT_ID:
-		return "@" + strings.ToLower(t.val)
+		return "@" + strings.ToLower(t.Value)
 	case vt.AT_AT_ID:
-		_, name := variableScope(t.val)
+		_, name := variableScope(t.Value)
 		return "@@" + name
 	}
-	return strings.ToLower(t.val)
+	return strings.ToLower(t.Value)
 }
 
-// take returns the place of the next unvisited token of a word and whether there is one.
-func (c *converter) take(key string) (token, bool) {
+// nextToken returns the next unvisited token with the given key. The last one is never used up.
+func (c *converter) nextToken(key string) (token, bool) {
 	list := c.words[key]
 	if len(list) == 0 {
 		return token{}, false
@@ -58,15 +59,15 @@ func (c *converter) take(key string) (token, bool) {
 	return c.tokens[list[0]], true
 }
 
-// name visits an identifier or a function name.
-func (c *converter) name(s string) Pos {
-	if t, ok := c.take(strings.ToLower(s)); ok {
+// visit visits an identifier or a function name.
+func (c *converter) visit(s string) Pos {
+	if t, ok := c.nextToken(strings.ToLower(s)); ok {
 		return t.pos()
 	}
 	return Pos{}
 }
 
-// fail keeps the first error.
+// fail records the first error.
 func (c *converter) fail(err error) {
 	if c.err == nil {
 		c.err = err
@@ -81,7 +82,7 @@ func (c *converter) unsupportedAt(p Pos, what, hint string) {
 	c.fail(e)
 }
 
-// nodeName is the Vitess node's own name, for what has no conversion: the type's name without its Expr.
+// nodeName names an unsupported Vitess node for an error message.
 func nodeName(n any) string {
 	t := reflect.TypeOf(n)
 	for t.Kind() == reflect.Pointer {
@@ -107,15 +108,15 @@ func (c *converter) convert(tree vt.Statement) Statement {
 	case *vt.ExplainTab:
 		out := &Show{Kind: ShowColumns, Database: n.Table.Qualifier.String(), Table: n.Table.Name.String()}
 		if out.Pos = c.qualified(out.Database, out.Table); n.Wild != "" {
-			out.Like = c.tokens[len(c.tokens)-1].val // the grammar keeps the quotes
+			out.Like = c.tokens[len(c.tokens)-1].Value // the grammar keeps the quotes
 		}
 		return out
 	case *vt.Show:
 		return c.show(n)
 	case *vt.Set:
-		return c.set(n)
+		return c.setVariables(n)
 	case *vt.Use:
-		return &Use{Pos: c.name(n.DBName.String()), Database: n.DBName.String()}
+		return &Use{Pos: c.visit(n.DBName.String()), Database: n.DBName.String()}
 	case *vt.CreateTable:
 		return c.createTable(n)
 	case *vt.AlterTable:
@@ -135,7 +136,7 @@ func (c *converter) convert(tree vt.Statement) Statement {
 	case *vt.DropView:
 		return c.dropView(n)
 	}
-	c.unsupportedAt(c.tokens[0].pos(), nodeName(tree), "supported are SELECT, INSERT, UPDATE, DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")
+	c.unsupportedAt(c.tokens[0].pos(), nodeName(tree), "the supported statements are SELECT, INSERT, UPDATE, DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")
 	return nil
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 )
 
-// dump writes a tree without its places and texts: Select(Items: [..] From: [..]). Zero fields are left out.
+// dump prints a tree without positions, source text or zero fields: Select(Items: [..] From: [..]).
 func dump(v any) string {
 	var b strings.Builder
 	write(&b, reflect.ValueOf(v))

@@ -2,14 +2,14 @@ package sqlparse
 
 import "strings"
 
-// edit is what the grammar reads around and instead of a token.
+// edit is the text to insert around a token, or in place of it.
 type edit struct {
-	before, after []string // before: the last comes first, as what is put around something later lies outside
-	instead       string
+	before, after []string // prefixes are emitted in reverse, so later wrappers end up outermost
+	replacement   string
 	replaced      bool
 }
 
-func (b *bridge) at(i int) *edit {
+func (b *bridge) editAt(i int) *edit {
 	e := b.edits[i]
 	if e == nil {
 		e = &edit{}
@@ -18,101 +18,103 @@ func (b *bridge) at(i int) *edit {
 	return e
 }
 
-func (b *bridge) before(i int, text string) { b.at(i).before = append(b.at(i).before, text) }
-func (b *bridge) after(i int, text string)  { b.at(i).after = append(b.at(i).after, text) }
+func (b *bridge) insertBefore(i int, text string) {
+	b.editAt(i).before = append(b.editAt(i).before, text)
+}
+func (b *bridge) insertAfter(i int, text string) { b.editAt(i).after = append(b.editAt(i).after, text) }
 
-func (b *bridge) instead(i int, text string) {
-	e := b.at(i)
-	e.instead, e.replaced = text, true
+func (b *bridge) replace(i int, text string) {
+	e := b.editAt(i)
+	e.replacement, e.replaced = text, true
 }
 
-// drop leaves out the tokens from one to another.
+// drop removes tokens [from, to].
 func (b *bridge) drop(from, to int) {
 	for i := from; i <= to; i++ {
-		b.instead(i, "")
+		b.replace(i, "")
 	}
 }
 
-// piece is a stretch of the text that the grammar reads: copied from the statement, or standing for a part of it.
-type piece struct {
-	to     int // its end in the grammar's text
-	start  int // of what it is copied from or stands for
+// mapping ties a range of the rewritten text to the source range that it copies or replaces.
+type mapping struct {
+	to     int // end offset in the rewritten text
+	start  int // start offset in the source
 	end    int
 	copied bool
 }
 
-// writer puts the grammar's text together.
-type writer struct {
+// textBuilder assembles the rewritten text and its source map.
+type textBuilder struct {
 	strings.Builder
-	text   string
-	pieces []piece
-	done   int // what of the statement is passed
+	text     string
+	mappings []mapping
+	consumed int // source bytes consumed so far
 }
 
-func (w *writer) copy(to int) {
-	if to > w.done {
-		w.WriteString(w.text[w.done:to])
-		w.pieces = append(w.pieces, piece{w.Len(), w.done, to, true})
+func (w *textBuilder) copyTo(to int) {
+	if to > w.consumed {
+		w.WriteString(w.text[w.consumed:to])
+		w.mappings = append(w.mappings, mapping{w.Len(), w.consumed, to, true})
 	}
-	w.done = to
+	w.consumed = to
 }
 
-func (w *writer) put(t token, text string) {
+func (w *textBuilder) emit(t token, text string) {
 	w.WriteString(" " + text + " ")
-	w.pieces = append(w.pieces, piece{w.Len(), t.start, t.end, false})
+	w.mappings = append(w.mappings, mapping{w.Len(), t.start, t.end, false})
 }
 
-// rewrite applies the edits and scans the result, whose tokens keep their places in the statement.
-func (s *scanner) rewrite(edits map[int]*edit) error {
-	if len(edits) == 0 && !s.blanks {
+// apply applies edits, keyed by token index, and rescans the result. The new tokens keep their source positions.
+func (s *Source) Apply(edits map[int]*edit) error {
+	if len(edits) == 0 && !s.hasUnicodeSpace {
 		return nil
 	}
-	w := &writer{text: s.withoutDashComments()}
+	w := &textBuilder{text: s.withoutDashComments()}
 	for i, t := range s.tokens {
-		if s.blanks {
-			w.put(t, "")
-			w.done = t.start
+		if s.hasUnicodeSpace {
+			w.emit(t, "")
+			w.consumed = t.start
 		}
 		e := edits[i]
 		if e == nil {
-			w.copy(t.end)
+			w.copyTo(t.end)
 			continue
 		}
-		w.copy(t.start)
+		w.copyTo(t.start)
 		for k := len(e.before) - 1; k >= 0; k-- {
-			w.put(t, e.before[k])
+			w.emit(t, e.before[k])
 		}
 		if e.replaced {
-			w.put(t, e.instead)
-			w.done = t.end
+			w.emit(t, e.replacement)
+			w.consumed = t.end
 		}
-		w.copy(t.end)
+		w.copyTo(t.end)
 		for _, a := range e.after {
-			w.put(t, a)
+			w.emit(t, a)
 		}
 	}
-	return s.reread(w)
+	return s.rescan(w)
 }
 
-// reread takes the tokens of the grammar's text in the place of the statement's.
-func (s *scanner) reread(w *writer) error {
-	r := &scanner{text: w.String(), parser: s.parser}
-	if err := r.scan(); err != nil {
-		return s.errorf(s.tokens[0].pos(), "syntax-error", 1064, "syntax error")
+// rescan replaces the tokens with those of the rewritten text.
+func (s *Source) rescan(w *textBuilder) error {
+	r := &Source{text: w.String(), parser: s.parser}
+	if err := r.tokenize(); err != nil {
+		return s.invalidf(s.tokens[0].pos(), "syntax-error", 1064, "syntax error")
 	}
 	k := 0
 	for i, t := range r.tokens {
-		for w.pieces[k].to <= t.start {
+		for w.mappings[k].to <= t.start {
 			k++
 		}
-		p := w.pieces[k]
-		r.tokens[i].read = t.end
+		p := w.mappings[k]
+		r.tokens[i].rewrittenEnd = t.end
 		r.tokens[i].start, r.tokens[i].end = p.start, p.end
 		if p.copied {
-			back := p.to - p.end // the same distance at both ends
-			r.tokens[i].start, r.tokens[i].end = t.start-back, t.end-back
+			shift := p.to - p.end // a copied range is shifted as a whole
+			r.tokens[i].start, r.tokens[i].end = t.start-shift, t.end-shift
 		}
 	}
-	s.tokens, s.grammar = r.tokens, r.text
+	s.tokens, s.rewritten = r.tokens, r.text
 	return nil
 }

@@ -9,7 +9,7 @@ type Column struct {
 	Database, Table, Name string
 }
 
-// LiteralKind says what a literal is.
+// LiteralKind is the lexical class of a literal.
 type LiteralKind uint8
 
 // The literals.
@@ -29,7 +29,7 @@ const (
 	TimestampLiteral
 )
 
-// Literal is a constant. Quoted says that a string was written in double quotes.
+// Literal is a constant. Quoted is set for a string in double quotes.
 type Literal struct {
 	Pos
 	Kind   LiteralKind
@@ -43,7 +43,7 @@ type Param struct {
 	Name string
 }
 
-// Variable is @@name (System) or @name. Global says that the server's own value is meant: @@global.name.
+// Variable is @@name (System) or @name. Global is set for @@global.name.
 type Variable struct {
 	Pos
 	Name           string
@@ -134,8 +134,8 @@ type Quantified struct {
 // Window is an OVER clause, or a named window.
 type Window struct {
 	Pos
-	Name        string // of the window it refers to
-	Whole       bool   // OVER name: that window as it is
+	Name        string // the named window it refers to
+	Whole       bool   // OVER name, without parentheses
 	PartitionBy []Expr
 	OrderBy     []OrderItem
 	Frame       *Frame // nil when none is written
@@ -148,7 +148,7 @@ type Frame struct {
 	Exclude    FrameExclusion
 }
 
-// FrameUnit says what the bounds of a frame count in.
+// FrameUnit is the unit of a frame's bounds.
 type FrameUnit uint8
 
 // The units.
@@ -158,7 +158,7 @@ const (
 	GroupsFrame
 )
 
-// FrameExclusion is what a frame leaves out.
+// FrameExclusion is a frame's EXCLUDE clause.
 type FrameExclusion uint8
 
 // EXCLUDE NO OTHERS, CURRENT ROW, GROUP and TIES.
@@ -169,7 +169,7 @@ const (
 	ExcludeTies
 )
 
-// FrameBoundKind says what bounds a frame.
+// FrameBoundKind is the kind of a frame bound.
 type FrameBoundKind uint8
 
 // The bounds.

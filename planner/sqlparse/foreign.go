@@ -8,18 +8,17 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// castMark is the type of the token ::, which the grammar does not know.
-const castMark = -1
+// doubleColon is the type of the token ::, which the grammar does not know.
+const doubleColon = -1
 
-// foreign reads a token that the grammar's own tokenizer does not know: ::, names with letters outside ASCII, variables with such names or
-// with names in quotes, [names], braces, and with Options.AnsiQuotes "names".
-func (s *scanner) foreign(at int) (token, bool) {
+// scanForeign scans a token that Vitess's tokenizer lacks: ::, non-ASCII names, non-ASCII or quoted variables, [names], braces and, with Options.AnsiQuotes, "names".
+func (s *Source) scanForeign(at int) (token, bool) {
 	if at >= len(s.text) {
 		return token{}, false
 	}
 	switch c := s.text[at]; {
 	case c == ':' && strings.HasPrefix(s.text[at:], "::"):
-		return token{castMark, "::", at, at + 2, at + 2}, true
+		return token{doubleColon, "::", at, at + 2, at + 2}, true
 	case c == '"' && s.options.AnsiQuotes:
 		return s.quotedName(at)
 	case c == '[':
@@ -42,8 +41,8 @@ func isNameByte(c byte) bool {
 	return c == '_' || c == '$' || c >= utf8.RuneSelf || '0' <= c && c <= '9' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
 }
 
-// nameEnd finds the end of a name, in which letters of every language may stand, and whether it is all ASCII.
-func (s *scanner) nameEnd(at int) (end int, ascii bool) {
+// nameEnd returns the end of a name, which may contain any Unicode letter, and whether it is all ASCII.
+func (s *Source) nameEnd(at int) (end int, ascii bool) {
 	ascii = true
 	for end = at; end < len(s.text) && isNameByte(s.text[end]); {
 		if s.text[end] < utf8.RuneSelf {
@@ -60,26 +59,26 @@ func (s *scanner) nameEnd(at int) (end int, ascii bool) {
 	return end, ascii
 }
 
-// variableName reads @'name', @"name" and @name, if it has letters that the tokenizer does not know.
-func (s *scanner) variableName(at int) (token, bool) {
+// variableName scans @'name', @"name" and a non-ASCII @name.
+func (s *Source) variableName(at int) (token, bool) {
 	if at+1 == len(s.text) {
 		return token{}, false
 	}
 	if c := s.text[at+1]; c == '\'' || c == '"' {
 		t, ok := s.quotedName(at + 1)
-		return token{vt.AT_ID, t.val, at, t.end, t.end}, ok
+		return token{vt.AT_ID, t.Value, at, t.end, t.end}, ok
 	}
 	end, ascii := s.nameEnd(at + 1)
 	return token{vt.AT_ID, s.text[at+1 : end], at, end, end}, !ascii
 }
 
-// quotedName reads "name", in which "" stands for one quote. Another quote may stand in the place of ".
-func (s *scanner) quotedName(at int) (token, bool) {
+// quotedName scans a name enclosed in the quote character at the given offset.
+func (s *Source) quotedName(at int) (token, bool) {
 	return s.delimitedName(at, s.text[at:at+1])
 }
 
-// delimitedName reads a name up to a closing quote, which stands for itself when it is doubled.
-func (s *scanner) delimitedName(at int, quote string) (token, bool) {
+// delimitedName scans a name up to its closing quote. A doubled quote is an escaped quote.
+func (s *Source) delimitedName(at int, quote string) (token, bool) {
 	for end := at + 1; end < len(s.text); end++ {
 		if s.text[end] != quote[0] {
 			continue
@@ -94,8 +93,8 @@ func (s *scanner) delimitedName(at int, quote string) (token, bool) {
 	return token{}, false
 }
 
-// skipBlank passes blanks, those too that come along when a statement is copied from a document.
-func (s *scanner) skipBlank(i int) int {
+// skipSpace skips whitespace, including the Unicode spaces in text pasted from documents.
+func (s *Source) skipSpace(i int) int {
 	for i < len(s.text) {
 		switch c := s.text[i]; {
 		case c == ' ' || c == '\n' || c == '\r' || c == '\t':
@@ -105,7 +104,7 @@ func (s *scanner) skipBlank(i int) int {
 			if !unicode.IsSpace(r) && r != '\ufeff' && r != '\u200b' {
 				return i
 			}
-			s.blanks = true
+			s.hasUnicodeSpace = true
 			i += n
 		default:
 			return i

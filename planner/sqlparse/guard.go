@@ -13,20 +13,19 @@ const (
 	MaxNesting   = 500
 )
 
-// level is one open parenthesis or CASE. chain counts the operators since the last point where the tree cannot grow deeper;
-// joins counts joins and set operations, whose trees lean left.
-type level struct{ chain, joins, betweens int }
+// nestingLevel is one open parenthesis or CASE. chain counts the operators of the current expression; joins counts joins and set operations. Both produce left-deep trees.
+type nestingLevel struct{ chain, joins, betweens int }
 
 // checkNesting bounds the depth of every tree the tokens can make: parentheses, CASE, runs of NOT and signs, long chains of one
 // operator, joins and set operations. AND and OR chains are free, since they become one node.
-func (s *scanner) checkNesting() error {
-	stack := []level{{}}
+func (s *Source) checkNesting() error {
+	stack := []nestingLevel{{}}
 	depth := 0 // sum over the open levels
 	for i, t := range s.tokens {
 		top := &stack[len(stack)-1]
-		switch t.typ {
+		switch t.Type {
 		case '(', vt.CASE:
-			stack = append(stack, level{})
+			stack = append(stack, nestingLevel{})
 			depth++
 		case ')', vt.END:
 			if len(stack) > 1 {
@@ -51,7 +50,7 @@ func (s *scanner) checkNesting() error {
 			top.chain++
 			depth++
 		default:
-			if isOperator(t.typ) {
+			if isOperator(t.Type) {
 				top.chain++
 				depth++
 			}
@@ -75,43 +74,43 @@ func isOperator(typ int) bool {
 	return false
 }
 
-// checkTraps refuses what the grammar reads as something else than what it says in the dialects people come from.
-func (s *scanner) checkTraps() error {
+// checkMisreadings refuses syntax from other dialects that the grammar would silently read as something else.
+func (s *Source) checkMisreadings() error {
 	for i, t := range s.tokens {
-		if t.typ == vt.ID && isNumbered(s.raw(t)) {
-			return s.errorf(t.pos(), "positional-parameter", 1235, "not supported: positional parameters").WithHint("name it, :NAME, and pass param_NAME")
+		if t.Type == vt.ID && isNumbered(s.raw(t)) {
+			return s.invalidf(t.pos(), "positional-parameter", 1235, "not supported: positional parameters").WithHint("name it, :NAME, and pass param_NAME")
 		}
-		if err := s.foreignJoin(i); err != nil {
+		if err := s.checkJoinKind(i); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// isNumbered reports whether a word is a parameter of Postgres, $1.
+// isNumbered reports whether word is a Postgres parameter such as $1.
 func isNumbered(word string) bool {
 	digits, ok := strings.CutPrefix(word, "$")
 	return ok && digits != "" && strings.Trim(digits, "0123456789") == ""
 }
 
 // endsOperand reports whether token i can end a table or an expression, so that a word after it would be an alias.
-func (s *scanner) endsOperand(i int) bool {
+func (s *Source) endsOperand(i int) bool {
 	t := s.tokens[i]
-	return t.typ == ')' || (t.typ == vt.ID || t.val != "") && t.typ != vt.AS && t.typ != vt.FROM && t.typ != vt.JOIN && t.typ != vt.SELECT
+	return t.Type == ')' || (t.Type == vt.ID || t.Value != "") && t.Type != vt.AS && t.Type != vt.FROM && t.Type != vt.JOIN && t.Type != vt.SELECT
 }
 
-// checkVerb admits the statements that this package converts, so that the parser never meets the others.
-func (s *scanner) checkVerb() error {
+// checkVerb refuses unsupported kinds of statement before the parser sees them.
+func (s *Source) checkVerb() error {
 	first := s.tokens[0]
 	second := 0
 	if len(s.tokens) > 1 {
-		second = s.tokens[1].typ
+		second = s.tokens[1].Type
 	}
-	switch first.typ {
+	switch first.Type {
 	case vt.SELECT, vt.WITH, '(', vt.VALUES, vt.SHOW, vt.DESC, vt.DESCRIBE, vt.EXPLAIN, vt.DROP, vt.ALTER, vt.USE, vt.INSERT, vt.REPLACE, vt.UPDATE, vt.DELETE, vt.SET, vt.PREPARE, vt.EXECUTE, vt.DEALLOCATE:
 		return nil
 	case vt.CREATE:
-		if second == vt.TABLE || s.makesView() {
+		if second == vt.TABLE || s.createsView() {
 			return nil
 		}
 		return s.unsupported(first, "CREATE "+strings.ToUpper(s.rawAt(1)), "CREATE TABLE and CREATE VIEW are supported")
@@ -119,21 +118,21 @@ func (s *scanner) checkVerb() error {
 		return s.unsupported(first, "TRUNCATE", "use DELETE FROM, which can be reverted, or DROP TABLE")
 	}
 	if hint := s.dialectHint(0); hint != "" {
-		return s.unsupported(first, "a statement that begins with "+strings.ToUpper(clip(s.raw(first))), hint)
+		return s.unsupported(first, "a statement that begins with "+strings.ToUpper(truncate(s.raw(first))), hint)
 	}
-	if first.typ == vt.ID {
+	if first.Type == vt.ID {
 		return s.syntaxError(first)
 	}
-	return s.unsupported(first, strings.ToUpper(s.raw(first)), "supported are SELECT, INSERT, UPDATE, DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")
+	return s.unsupported(first, strings.ToUpper(s.raw(first)), "the supported statements are SELECT, INSERT, UPDATE, DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")
 }
 
-func (s *scanner) rawAt(i int) string {
+func (s *Source) rawAt(i int) string {
 	if i < len(s.tokens) {
 		return s.raw(s.tokens[i])
 	}
 	return ""
 }
 
-func (s *scanner) unsupported(t token, what, hint string) error {
+func (s *Source) unsupported(t token, what, hint string) error {
 	return Errorf(s.text, t.pos(), errs.Meaning, "unsupported-statement", 1235, "not supported yet: %s", what).WithHint("%s", hint)
 }

@@ -65,10 +65,10 @@ func dialectHints() []struct{ pattern, hint string } {
 		{", R _ )|,", "there are no raw strings; leave out the r and double each backslash"},
 		{"LAG|LEAD ( _ , _ +|-|*", "the offset is a whole number or a parameter"},
 		{"CONVERT|TRY_CONVERT ( _ ,|(", "write CAST(x AS type) or TRY_CAST(x AS type)"},
-		{", )|$|WHERE|GROUP|HAVING|ORDER|LIMIT|SELECT", "take out the comma at the end of the list"},
+		{", )|$|WHERE|GROUP|HAVING|ORDER|LIMIT|SELECT", "remove the comma at the end of the list"},
 		{"IN ( )", "write FALSE for an empty list"},
-		{"COUNT ( _ . *", "write COUNT(*), or COUNT(t.key) for the rows that have a partner"},
-		{"ROW_NUMBER|RANK|DENSE_RANK ( ) FROM|AS|,", "write OVER (ORDER BY ...) behind it"},
+		{"COUNT ( _ . *", "write COUNT(*), or COUNT(t.key) for the rows that have a match"},
+		{"ROW_NUMBER|RANK|DENSE_RANK ( ) FROM|AS|,", "write OVER (ORDER BY ...) after it"},
 		{"FIRST_VALUE|LAST_VALUE|LAG|LEAD ( _ ORDER", "write ORDER BY within OVER (...)"},
 		{") FILTER (", "write FILTER (WHERE condition)"},
 		{"GROUP BY ( )", "leave out GROUP BY, or write GROUP BY GROUPING SETS (())"},
@@ -78,14 +78,13 @@ func dialectHints() []struct{ pattern, hint string } {
 		{"USING", "write USING (a, b), with parentheses"},
 		{"NOT NULL $|)|AND|OR", "write x IS NOT NULL"},
 		{"STRUCT (", "write JSON_OBJECT('a', 1)"},
-		{"AS 0|1", "write a name or a label in quotes behind AS"},
+		{"AS 0|1", "write a name or a label in quotes after AS"},
 		{"^ WITH _", "write WITH name AS (SELECT ...)"},
 	}
 }
 
-// dialectHint returns the hint of the first pattern that holds token at, or ends at most two tokens before it: the
-// grammar often takes a foreign word for an alias and stops behind it.
-func (s *scanner) dialectHint(at int) string {
+// dialectHint returns the hint of the first pattern that covers token at or ends up to two tokens before it. The grammar often mistakes a foreign keyword for an alias and fails just after it.
+func (s *Source) dialectHint(at int) string {
 	for _, h := range dialectHints() {
 		parts := strings.Fields(h.pattern)
 		for from := max(-1, at-len(parts)-1); from <= at; from++ {
@@ -97,7 +96,7 @@ func (s *scanner) dialectHint(at int) string {
 	return ""
 }
 
-func (s *scanner) matches(from int, parts []string) bool {
+func (s *Source) matches(from int, parts []string) bool {
 	for k, part := range parts {
 		word := "^"
 		if i := from + k; i >= len(s.tokens) {

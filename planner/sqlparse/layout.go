@@ -6,18 +6,16 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// Layout says how the rows of a new table are cut and sorted, in the words of SHOW CREATE TABLE:
+// Layout is the partitioning and sort order of a new table, as SHOW CREATE TABLE prints them:
 //
 //	CREATE TABLE t (a TEXT, b DATETIME) PARTITION BY (a, month(b)) ORDER BY (a, b)
-//
-// The grammar knows other partitions, so the clause is read here and taken out before it.
 type Layout struct {
 	PartitionBy []Name // columns, or transforms of them: month(b)
 	SortBy      []Name
 }
 
-// takeLayout reads the clauses behind the columns of CREATE TABLE and leaves them out of what the grammar reads.
-func (b *bridge) takeLayout(end int) error {
+// extractLayout parses and removes the layout clauses of CREATE TABLE. The grammar's own PARTITION BY has a different syntax.
+func (b *bridge) extractLayout(end int) error {
 	if b.typeAt(0) != vt.CREATE || b.typeAt(1) != vt.TABLE {
 		return nil
 	}
@@ -29,12 +27,12 @@ func (b *bridge) takeLayout(end int) error {
 		case b.typeAt(i) == ')':
 			depth--
 		case depth > 0:
-		case (b.are(i, "PARTITION", "BY") || b.are(i, "PARTITIONED", "BY")) && b.typeAt(i+2) == '(':
+		case (b.hasWords(i, "PARTITION", "BY") || b.hasWords(i, "PARTITIONED", "BY")) && b.typeAt(i+2) == '(':
 			i = b.layoutList(i, i+2, &b.layout.PartitionBy)
-		case (b.are(i, "ORDER", "BY") || b.are(i, "SORTED", "BY")) && b.typeAt(i+2) == '(':
+		case (b.hasWords(i, "ORDER", "BY") || b.hasWords(i, "SORTED", "BY")) && b.typeAt(i+2) == '(':
 			i = b.layoutList(i, i+2, &b.layout.SortBy)
-		case b.are(i, "ORDER", "BY"):
-			return b.errorf(b.tokens[i].pos(), "syntax-error", 1064, "the sort key of a table stands in parentheses").WithHint("write ORDER BY (a, b)")
+		case b.hasWords(i, "ORDER", "BY"):
+			return b.invalidf(b.tokens[i].pos(), "syntax-error", 1064, "the sort key of a table must be in parentheses").WithHint("write ORDER BY (a, b)")
 		}
 	}
 	return nil
@@ -61,7 +59,7 @@ func (b *bridge) layoutList(from, open int, into *[]Name) int {
 			first, last := b.tokens[start], b.tokens[i-1]
 			text := b.text[first.start:last.end]
 			if start == i-1 {
-				text = first.val // without its quotes
+				text = first.Value // without its quotes
 			}
 			*into = append(*into, Name{Pos{first.start, last.end - first.start}, strings.ReplaceAll(text, "`", "")})
 		}
@@ -70,5 +68,5 @@ func (b *bridge) layoutList(from, open int, into *[]Name) int {
 			return i
 		}
 	}
-	return len(b.tokens) // the grammar says what is missing
+	return len(b.tokens) // unbalanced; the parser reports it
 }

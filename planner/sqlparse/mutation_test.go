@@ -10,8 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestMutations damages statements of other dialects token by token. Each must parse or fail with a classified error,
-// and what MySQL's grammar takes must keep its meaning.
+// TestMutations mutates statements from other dialects token by token. Each must parse or fail with a classified error, and valid MySQL must keep its meaning.
 func TestMutations(t *testing.T) {
 	foreign := regexp.MustCompile(`PIVOT|TOP|APPLY|LIMIT.*BY|PREWHERE|DISTINCT ON|MATERIALIZED|SOUNDS|\{\w|--\w`)
 	word := regexp.MustCompile(`'[^']*'|"[^"]*"|\[\w+]|(--)?\w+|\n|\S`)

@@ -9,8 +9,7 @@ import (
 // maxSuggestions is how many names an error offers.
 const maxSuggestions = 3
 
-// Nearest returns the names that name may be a misspelling of, best first: within an edit distance (adjacent swaps count one) of
-// a third of its length, or having it as a prefix. Case does not matter.
+// Nearest returns likely corrections for name, best first. A candidate qualifies if name is a prefix of it, or if their edit distance is at most a third of name's length. Case is ignored.
 func Nearest(name string, names []string) []string {
 	type scored struct {
 		name string
@@ -24,7 +23,7 @@ func Nearest(name string, names []string) []string {
 	var found []scored
 	for _, n := range names {
 		l := strings.ToLower(n)
-		d := distance(low, l)
+		d := editDistance(low, l)
 		if d <= limit || len(low) >= 3 && strings.HasPrefix(l, low) {
 			found = append(found, scored{n, d})
 		}
@@ -37,8 +36,8 @@ func Nearest(name string, names []string) []string {
 	return out
 }
 
-// distance is the optimal string alignment distance in bytes.
-func distance(a, b string) int {
+// editDistance is the optimal string alignment distance in bytes.
+func editDistance(a, b string) int {
 	prev2, prev, cur := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range prev {
 		prev[j] = j

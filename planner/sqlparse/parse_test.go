@@ -78,7 +78,7 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-// TestNesting holds that no text, however deep, reaches the parser past the limit, and that long flat lists pass.
+// TestNesting checks that text nested beyond the limit never reaches the parser, and that long flat lists do.
 func TestNesting(t *testing.T) {
 	rep := func(s string, n int) string { return strings.Repeat(s, n) }
 	const n = 100_000

@@ -7,15 +7,15 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// Prepare is PREPARE name FROM. The statement stands in a text, in a variable, or, as in Athena and Trino, where the text would.
+// Prepare is PREPARE name FROM. The statement is a string, a variable or, as in Athena and Trino, written inline.
 type Prepare struct {
 	Name
 	Text     string
-	From     int       // where Text begins in the statement that holds it as it is; 0 when it was in quotes
+	From     int       // source offset of an inline statement; 0 if it was quoted
 	Variable *Variable // nil when there is a Text
 }
 
-// Execute is EXECUTE name USING values. Of EXECUTE IMMEDIATE it has a text or a variable instead of the name.
+// Execute is EXECUTE name USING values. EXECUTE IMMEDIATE has a string or a variable instead of the name.
 type Execute struct {
 	Name
 	Immediate Expr
@@ -30,114 +30,113 @@ func (*Prepare) statement()    {}
 func (*Execute) statement()    {}
 func (*Deallocate) statement() {}
 
-// Needs is what a statement wants from outside.
+// Needs lists the inputs that a statement requires and the warnings from parsing it.
 type Needs struct {
-	Params    int       // how many ? it has
-	Variables []string  // user variables that it names, in lower case and in the order of the text
-	Warnings  []Warning // that its result has to carry
+	Params    int       // number of ? placeholders
+	Variables []string  // user variables, in lower case and source order
+	Warnings  []Warning // to be returned with the result
 
 	dashes []Pos
 }
 
-// Warning tells of something legal that is probably not what was meant.
+// Warning reports legal syntax that is probably a mistake.
 type Warning struct {
 	Code, Message string
 	Pos           Pos
 }
 
-func (s *scanner) needs() Needs {
-	n := Needs{Params: len(s.asked)}
+func (s *Source) needsOf() Needs {
+	n := Needs{Params: len(s.placeholders)}
 	for _, t := range s.tokens {
-		if t.typ == vt.AT_ID {
-			n.Variables = append(n.Variables, strings.ToLower(t.val))
+		if t.Type == vt.AT_ID {
+			n.Variables = append(n.Variables, strings.ToLower(t.Value))
 		}
 	}
 	return n
 }
 
-// prepared reads the statements about prepared ones, nil for any other. The grammar knows only MySQL's forms of them, and would not say where
-// their parts are.
-func (s *scanner) prepared() (Statement, error) {
-	switch s.tokens[0].typ {
+// parsePrepared parses PREPARE, EXECUTE and DEALLOCATE. It returns nil for any other statement.
+func (s *Source) parsePrepared() (Statement, error) {
+	switch s.tokens[0].Type {
 	case vt.PREPARE:
 		return s.prepare()
 	case vt.EXECUTE:
 		return s.execute(0)
 	case vt.EXPLAIN:
-		return s.explained()
+		return s.explainExecute()
 	case vt.DEALLOCATE, vt.DROP:
 		if s.typeAt(1) != vt.PREPARE {
 			break
 		}
 		name, err := s.preparedName(2)
 		if err == nil {
-			err = s.endsAt(3)
+			err = s.expectEnd(3)
 		}
 		return &Deallocate{name}, err
 	}
 	return nil, nil
 }
 
-func (s *scanner) typeAt(i int) int {
+func (s *Source) typeAt(i int) int {
 	if i < len(s.tokens) {
-		return s.tokens[i].typ
+		return s.tokens[i].Type
 	}
 	return 0
 }
 
 // preparedName reads token i as a name.
-func (s *scanner) preparedName(i int) (Name, error) {
+func (s *Source) preparedName(i int) (Name, error) {
 	if i >= len(s.tokens) {
-		return Name{}, s.endsEarly()
+		return Name{}, s.unexpectedEnd()
 	}
 	t := s.tokens[i]
-	if c := s.text[t.start]; t.typ != vt.ID && !isWord(strings.ToUpper(string(c))) {
+	if c := s.text[t.start]; t.Type != vt.ID && !isWord(strings.ToUpper(string(c))) {
 		return Name{}, s.syntaxError(t)
 	}
-	return Name{t.pos(), t.val}, nil
+	return Name{t.pos(), t.Value}, nil
 }
 
-func (s *scanner) endsEarly() error {
+func (s *Source) unexpectedEnd() error {
 	last := s.tokens[len(s.tokens)-1]
-	return s.errorf(Pos{last.end, 1}, "syntax-error", 1064, "syntax error: the statement ends too early after %q", s.raw(last))
+	return s.invalidf(Pos{last.end, 1}, "syntax-error", 1064, "syntax error: the statement ends too early after %q", s.raw(last))
 }
 
-// endsAt refuses whatever stands from token i on.
-func (s *scanner) endsAt(i int) error {
+// expectEnd returns an error if the statement continues at token i.
+func (s *Source) expectEnd(i int) error {
 	if i < len(s.tokens) {
 		return s.syntaxError(s.tokens[i])
 	}
 	return nil
 }
 
-func (s *scanner) prepare() (Statement, error) {
+func (s *Source) prepare() (Statement, error) {
 	name, err := s.preparedName(1)
 	switch {
 	case err != nil:
 		return nil, err
 	case len(s.tokens) < 4:
-		return nil, s.endsEarly()
-	case s.tokens[2].typ != vt.FROM:
+		return nil, s.unexpectedEnd()
+	case s.tokens[2].Type != vt.FROM:
 		return nil, s.syntaxError(s.tokens[2])
 	}
 	t := s.tokens[3]
-	switch t.typ {
+	switch t.Type {
 	case vt.STRING:
-		return &Prepare{Name: name, Text: t.val}, s.endsAt(4)
+		return &Prepare{Name: name, Text: t.Value}, s.expectEnd(4)
 	case vt.AT_ID:
-		return &Prepare{Name: name, Variable: &Variable{Pos: t.pos(), Name: t.val}}, s.endsAt(4)
+		return &Prepare{Name: name, Variable: &Variable{Pos: t.pos(), Name: t.Value}}, s.expectEnd(4)
 	}
 	return &Prepare{Name: name, Text: s.text[t.start:s.tokens[len(s.tokens)-1].end], From: t.start}, nil
 }
 
-// explained reads EXPLAIN EXECUTE, nil for what the grammar knows.
-func (s *scanner) explained() (Statement, error) {
-	how, at := &Explain{}, 1
+// explainExecute parses EXPLAIN EXECUTE. It returns nil for any other EXPLAIN.
+func (s *Source) explainExecute() (Statement, error) {
+	explain, at := &Explain{}, 1
 	if s.typeAt(at) == vt.ANALYZE {
-		how.Analyze = true
+		explain.Analyze = true
 		at++
 	} else if strings.EqualFold(s.rawAt(at), "format") && s.typeAt(at+1) == '=' && strings.EqualFold(s.rawAt(at+2), "json") {
-		how.JSON = true
+		explain.JSON = true
 		at += 3
 	}
 	if s.typeAt(at) != vt.EXECUTE || len(s.tokens) == at+1 {
@@ -147,21 +146,21 @@ func (s *scanner) explained() (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	out.Explain = how
+	out.Explain = explain
 	return out, nil
 }
 
 // execute reads EXECUTE, which is token i.
-func (s *scanner) execute(i int) (*Execute, error) {
+func (s *Source) execute(i int) (*Execute, error) {
 	out, at := &Execute{}, i+1
 	var err error
 	if strings.EqualFold(s.rawAt(at), "immediate") && len(s.tokens) > at+1 && s.typeAt(at+1) != vt.USING {
 		at++
-		switch t := s.tokens[at]; t.typ {
+		switch t := s.tokens[at]; t.Type {
 		case vt.STRING:
-			out.Immediate = &Literal{Pos: t.pos(), Kind: StringLiteral, Text: t.val}
+			out.Immediate = &Literal{Pos: t.pos(), Kind: StringLiteral, Text: t.Value}
 		case vt.AT_ID:
-			out.Immediate = &Variable{Pos: t.pos(), Name: t.val}
+			out.Immediate = &Variable{Pos: t.pos(), Name: t.Value}
 		default:
 			return nil, s.syntaxError(t)
 		}
@@ -171,25 +170,24 @@ func (s *scanner) execute(i int) (*Execute, error) {
 	if len(s.tokens) == at+1 {
 		return out, nil
 	}
-	if s.tokens[at+1].typ != vt.USING {
+	if s.tokens[at+1].Type != vt.USING {
 		return nil, s.syntaxError(s.tokens[at+1])
 	}
-	out.Using, err = s.using(at + 1)
+	out.Using, err = s.usingList(at + 1)
 	return out, err
 }
 
-// using reads the values behind token i. They are those of a row, for which the grammar has a form that is shorter than all that stands before
-// them here: so every value keeps its place.
-func (s *scanner) using(i int) ([]Expr, error) {
+// usingList parses the values after token i as VALUES ROW(...). That prefix is shorter than the text it replaces, so padding keeps every value at its source offset.
+func (s *Source) usingList(i int) ([]Expr, error) {
 	const form = "VALUES ROW("
 	from := s.tokens[i].end
 	if i+1 == len(s.tokens) {
-		return nil, s.endsEarly()
+		return nil, s.unexpectedEnd()
 	}
 	text := strings.Repeat(" ", from-len(form)) + form + s.text[from:s.tokens[len(s.tokens)-1].end] + ")"
 	stmt, err := ParseWith(text, s.options)
 	if err != nil {
-		return nil, s.replaced(err)
+		return nil, s.relocate(err)
 	}
 	if rows, ok := stmt.(*Rows); ok && len(rows.Items) == 1 && rows.OrderBy == nil && rows.Limit == nil {
 		return rows.Items[0], nil
@@ -197,14 +195,14 @@ func (s *scanner) using(i int) ([]Expr, error) {
 	return nil, s.syntaxError(s.tokens[i+1])
 }
 
-// replaced gives an error about a text that stands for this one the same place here.
-func (s *scanner) replaced(err error) error {
+// relocate points an error from the padded text at the original statement.
+func (s *Source) relocate(err error) error {
 	e := errs.As(err)
 	if e == nil || e.SQL == nil {
 		return err
 	}
 	if e.SQL.Offset >= s.tokens[len(s.tokens)-1].end {
-		return s.endsEarly()
+		return s.unexpectedEnd()
 	}
 	e.SQL = Locate(s.text, Pos{e.SQL.Offset, e.SQL.Length})
 	return e

@@ -6,57 +6,55 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// quoteReserved puts the words in backticks that MySQL reserves and that can only be names where they stand: between what waits for an
-// operand and what follows one, or behind AS. It reports whether there was one. Only statements that the grammar refuses come here, so
-// none changes its meaning.
-func (s *scanner) quoteReserved() bool {
+// quoteReserved puts backticks around reserved words that can only be names: in operand position or after AS. It reports whether it found any. It runs only after a parse failure, so no valid statement changes its meaning.
+func (s *Source) quoteReserved() bool {
 	var out strings.Builder
 	from := 0
 	tokens := make([]token, len(s.tokens))
 	for i, t := range s.tokens {
 		if s.reservedName(i) {
-			out.WriteString(s.grammar[from:t.read-len(t.val)] + "`" + t.val + "`")
-			from = t.read
-			t.typ = vt.ID
+			out.WriteString(s.rewritten[from:t.rewrittenEnd-len(t.Value)] + "`" + t.Value + "`")
+			from = t.rewrittenEnd
+			t.Type = vt.ID
 		}
-		t.read += out.Len() - from
+		t.rewrittenEnd += out.Len() - from
 		tokens[i] = t
 	}
 	if from == 0 {
 		return false
 	}
-	out.WriteString(s.grammar[from:])
-	s.tokens, s.grammar = tokens, out.String()
+	out.WriteString(s.rewritten[from:])
+	s.tokens, s.rewritten = tokens, out.String()
 	return true
 }
 
-func (s *scanner) reservedName(i int) bool {
+func (s *Source) reservedName(i int) bool {
 	t := s.tokens[i]
-	if t.typ == vt.ID || !isWord(strings.ToUpper(t.val)) || t.read < len(t.val) || s.grammar[t.read-len(t.val):t.read] != t.val || i == 0 {
-		return false // a name already, or no word
+	if t.Type == vt.ID || !isWord(strings.ToUpper(t.Value)) || t.rewrittenEnd < len(t.Value) || s.rewritten[t.rewrittenEnd-len(t.Value):t.rewrittenEnd] != t.Value || i == 0 {
+		return false // already a name, or not a word
 	}
-	switch t.typ {
+	switch t.Type {
 	case vt.STRING, vt.NULL, vt.TRUE, vt.FALSE, vt.UNKNOWN, vt.DEFAULT, vt.CURRENT_DATE, vt.CURRENT_TIME, vt.CURRENT_TIMESTAMP, vt.CURRENT_USER,
 		vt.LOCALTIME, vt.LOCALTIMESTAMP, vt.UTC_DATE, vt.UTC_TIME, vt.UTC_TIMESTAMP, vt.SELECT, vt.WITH, vt.VALUES, vt.VALUE_ARG, vt.HEX, vt.BIT_LITERAL, vt.NCHAR_STRING:
 		return false
 	}
 	next := 0
 	if i+1 < len(s.tokens) {
-		next = s.tokens[i+1].typ
+		next = s.tokens[i+1].Type
 	}
-	switch before := s.tokens[i-1].typ; {
+	switch before := s.tokens[i-1].Type; {
 	case before == '.' || before == vt.AS:
 		return true
 	case before == vt.FROM || before == vt.JOIN:
 		return next != '('
 	case next == '(':
-		return t.typ == vt.UNUSED && awaitsOperand(before)
+		return t.Type == vt.UNUSED && awaitsOperand(before)
 	default:
 		return awaitsOperand(before) && followsOperand(next)
 	}
 }
 
-// awaitsOperand reports whether an operand comes behind a token.
+// awaitsOperand reports whether an operand must follow a token of this type.
 func awaitsOperand(typ int) bool {
 	switch typ {
 	case ',', '(', '=', '<', '>', '+', '-', '*', '/', '%', vt.LE, vt.GE, vt.NE, vt.NULL_SAFE_EQUAL, vt.SELECT, vt.DISTINCT, vt.WHERE, vt.HAVING, vt.BY, vt.ON,
@@ -66,7 +64,7 @@ func awaitsOperand(typ int) bool {
 	return false
 }
 
-// followsOperand reports whether a token can stand right behind an operand, 0 being the end.
+// followsOperand reports whether a token of this type can follow an operand. Type 0 is the end of input.
 func followsOperand(typ int) bool {
 	switch typ {
 	case 0, ',', ')', '.', '=', '<', '>', '+', '-', '*', '/', '%', vt.LE, vt.GE, vt.NE, vt.NULL_SAFE_EQUAL, vt.FROM, vt.WHERE, vt.GROUP, vt.HAVING, vt.ORDER, vt.LIMIT,

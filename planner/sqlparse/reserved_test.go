@@ -21,7 +21,7 @@ func keywords() []string {
 	return out
 }
 
-// TestReservedNames holds that every keyword but a few can name a column and a table without quotes.
+// TestReservedNames checks that nearly every keyword can name a column or table without quotes.
 func TestReservedNames(t *testing.T) {
 	alone := " null true false unknown default current_date current_time current_timestamp current_user localtime localtimestamp utc_date utc_time utc_timestamp " +
 		" from as join select with values distinct distinctrow all case not binary interval exists dual "
@@ -51,7 +51,7 @@ func TestReservedNames(t *testing.T) {
 	}
 }
 
-// TestFunctionNames holds that every function can be called.
+// TestFunctionNames checks that every function can be called.
 func TestFunctionNames(t *testing.T) {
 	var names []string
 	for _, f := range expr.Functions() {

@@ -12,20 +12,20 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-// plain parses a statement without the bridge, as MySQL's grammar reads it; nil when it refuses the text.
-func plain(t *testing.T, text string) Statement {
+// parseUnbridged parses a statement without the bridge. It returns nil on failure.
+func parseUnbridged(t *testing.T, text string) Statement {
 	t.Helper()
 	parser, err := vt.New(vt.Options{MySQLServerVersion: "8.4.0"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &scanner{text: text, parser: parser}
-	for _, step := range []func() error{s.scan, s.checkNesting, s.checkVerb, s.checkTraps} {
+	s := &Source{text: text, parser: parser}
+	for _, step := range []func() error{s.tokenize, s.checkNesting, s.checkVerb, s.checkMisreadings} {
 		if step() != nil {
 			return nil
 		}
 	}
-	tree, err := s.read()
+	tree, err := s.runGrammar()
 	if err != nil {
 		return nil
 	}
@@ -36,23 +36,23 @@ func plain(t *testing.T, text string) Statement {
 	return stmt
 }
 
-// sameMeaning holds that what MySQL's grammar takes means the same with the bridge, places included.
+// sameMeaning checks that the bridge changes neither the tree nor the positions of valid MySQL.
 func sameMeaning(t *testing.T, text string) {
 	t.Helper()
-	want := plain(t, text)
-	if want == nil || trapped(text) {
+	want := parseUnbridged(t, text)
+	if want == nil || differsFromMySQL(text) {
 		return
 	}
 	got, err := Parse(text)
 	if err != nil {
-		t.Errorf("%s\n\twas taken without the bridge: %v", text, err)
+		t.Errorf("%s\n\tparses without the bridge: %v", text, err)
 	} else if !reflect.DeepEqual(got, want) {
 		t.Errorf("%s\n\tmeans something else with the bridge", text)
 	}
 }
 
-// trapped reports whether a statement has one of the forms that MySQL's grammar reads as an alias, as OR or, after EXPLAIN, as a table, and this package does not.
-func trapped(text string) bool {
+// differsFromMySQL reports whether text has a form that we deliberately read differently. MySQL takes these for an alias, a function, OR or, after EXPLAIN, a table.
+func differsFromMySQL(text string) bool {
 	up := strings.ToUpper(text)
 	for _, w := range []string{"||", "QUALIFY", "FULL", "SQL:", "MINUS", "EXCEPT", "INTERSECT", "CUBE", "ROLLUP", "\"", "EXECUTE", "TOP", "FINAL", "PREWHERE", "TRY_CONVERT"} {
 		if strings.Contains(up, w) {
@@ -62,10 +62,10 @@ func trapped(text string) bool {
 	return overwritten.MatchString(up)
 }
 
-// overwritten matches a query in parentheses whose own clauses the grammar may replace with those behind it.
+// overwritten matches a parenthesized query whose clauses the grammar may overwrite with the outer ones.
 var overwritten = regexp.MustCompile(`(?s)\(.*(LIMIT|WITH).*\).*(ORDER|LIMIT)`)
 
-// statements are those of the conformance scripts and of the planner's tests.
+// statements returns the SQL of the conformance scripts and the planner's tests.
 func statements(t testing.TB) []string {
 	t.Helper()
 	var out []string
@@ -94,7 +94,7 @@ func TestSameMeaning(t *testing.T) {
 	taken := 0
 	for _, sql := range statements(t) {
 		sameMeaning(t, sql)
-		if plain(t, sql) != nil {
+		if parseUnbridged(t, sql) != nil {
 			taken++
 		}
 	}
@@ -103,8 +103,7 @@ func TestSameMeaning(t *testing.T) {
 	}
 }
 
-// FuzzBridge holds that no text makes the bridge panic, that errors point into the text, that the grammar's text stays linear in the
-// statement's, and that nothing that MySQL's grammar takes changes its meaning.
+// FuzzBridge checks that the bridge never panics, that errors point into the text, that the rewritten text grows linearly, and that valid MySQL keeps its meaning.
 func FuzzBridge(f *testing.F) {
 	for i, sql := range statements(f) {
 		if i%7 == 0 || !strings.HasPrefix(sql, "SELECT") {
@@ -116,10 +115,10 @@ func FuzzBridge(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := &scanner{text: text, options: Options{AnsiQuotes: ansi}, parser: parser}
-		if s.scan() == nil && s.checkNesting() == nil {
-			if n := len(s.tokens); s.bridged() == nil && len(s.grammar) > len(text)+64*n {
-				t.Fatalf("%d bytes and %d tokens became %d bytes", len(text), n, len(s.grammar))
+		s := &Source{text: text, options: Options{AnsiQuotes: ansi}, parser: parser}
+		if s.tokenize() == nil && s.checkNesting() == nil {
+			if n := len(s.tokens); s.bridged() == nil && len(s.rewritten) > len(text)+64*n {
+				t.Fatalf("%d bytes and %d tokens became %d bytes", len(text), n, len(s.rewritten))
 			}
 		}
 		_, err = ParseWith(text, Options{AnsiQuotes: ansi})

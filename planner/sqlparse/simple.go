@@ -11,7 +11,7 @@ type Setting struct {
 	Pos
 	Name   string // lower case
 	User   bool   // @name
-	Global bool   // of the server, not of the session
+	Global bool   // server scope rather than session scope
 	Value  Expr   // nil for DEFAULT
 }
 
@@ -20,13 +20,13 @@ type Set struct{ Settings []Setting }
 
 func (*Set) statement() {}
 
-func (c *converter) set(n *vt.Set) Statement {
+func (c *converter) setVariables(n *vt.Set) Statement {
 	out := &Set{}
 	for _, e := range n.Exprs {
 		v := c.variable(e.Var)
 		x := Setting{Pos: v.Pos, Name: strings.ToLower(v.Name), User: !v.System, Global: v.Global}
 		if d, ok := e.Expr.(*vt.Default); ok && d.ColName == "" {
-			c.name("default")
+			c.visit("default")
 		} else {
 			x.Value = c.expr(e.Expr)
 		}
@@ -35,7 +35,7 @@ func (c *converter) set(n *vt.Set) Statement {
 	return out
 }
 
-// variable converts a variable; those of SET have no @ where they are the session's.
+// variable converts a variable. In SET, a session variable may be written without @@.
 func (c *converter) variable(n *vt.Variable) *Variable {
 	global, name := variableScope(n.Name.String())
 	out := &Variable{Name: name, System: n.Scope != vt.VariableScope, Global: global || n.Scope == vt.GlobalScope}
@@ -45,7 +45,7 @@ func (c *converter) variable(n *vt.Variable) *Variable {
 		keys = []string{"@" + strings.ToLower(out.Name)}
 	}
 	for _, key := range keys {
-		if t, ok := c.take(key); ok {
+		if t, ok := c.nextToken(key); ok {
 			out.Pos = t.pos()
 			break
 		}
@@ -53,7 +53,7 @@ func (c *converter) variable(n *vt.Variable) *Variable {
 	return out
 }
 
-// variableScope takes the scope off the name of a system variable, in lower case.
+// variableScope splits the scope from a system variable's name and lower-cases the name.
 func variableScope(name string) (global bool, plain string) {
 	name = strings.ToLower(name)
 	scope, plain, ok := strings.Cut(name, ".")
@@ -63,9 +63,9 @@ func variableScope(name string) (global bool, plain string) {
 	return scope == "global" || strings.HasPrefix(scope, "persist"), plain
 }
 
-// simple reads what clients send when they connect and the grammar does not know; nil for everything else.
-func (s *scanner) simple() Statement {
-	if s.tokens[0].typ != vt.SHOW {
+// parseClientShow parses the SHOW statements that clients send on connect and the grammar lacks. It returns nil for any other statement.
+func (s *Source) parseClientShow() Statement {
+	if s.tokens[0].Type != vt.SHOW {
 		return nil
 	}
 	at := 1
@@ -74,12 +74,12 @@ func (s *scanner) simple() Statement {
 	}
 	switch what := strings.ToLower(s.rawAt(at)); what {
 	case "grants", "processlist", "events", "errors":
-		return &Show{Pos: s.tokens[0].pos(), Kind: ShowFixed, What: what}
+		return &Show{Pos: s.tokens[0].pos(), Kind: ShowFixed, Topic: what}
 	}
 	return nil
 }
 
-// showFixed names the forms of SHOW whose answer does not depend on tables.
+// showFixed names the forms of SHOW whose result does not depend on any table.
 func showFixed(c vt.ShowCommandType) string {
 	switch c {
 	case vt.Charset:

@@ -8,10 +8,10 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Pos is a place in the statement's text, in bytes. Length 0 means that the place is not known.
+// Pos is a byte range in the statement's text. Length 0 means that the position is unknown.
 type Pos struct{ Offset, Length int }
 
-// Known reports whether the place is known.
+// Known reports whether the position is known.
 func (p Pos) Known() bool { return p.Length > 0 }
 
 // Position returns p; embedding a Pos makes a node positioned.
@@ -20,7 +20,7 @@ func (p Pos) Position() Pos { return p }
 // maxExcerpt bounds the excerpt of an error, in bytes.
 const maxExcerpt = 160
 
-// Locate turns a place in text into lines and columns; nil when it is not known. Columns count characters.
+// Locate converts p to a line and column, or returns nil if p is unknown. Columns count characters.
 func Locate(text string, p Pos) *errs.SQLPos {
 	if !p.Known() || p.Offset > len(text) {
 		return nil
@@ -34,7 +34,7 @@ func Locate(text string, p Pos) *errs.SQLPos {
 	}
 }
 
-// excerpt returns the line that holds offset, cut to what is near it.
+// excerpt returns the line that contains offset, trimmed around it.
 func excerpt(text string, start, offset int) string {
 	end := len(text)
 	if i := strings.IndexByte(text[offset:], '\n'); i >= 0 {

@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/cockroachdb/datadriven"
+
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/cockroachdb/datadriven"
 )
 
 // TestBridge pins the trees for syntax from other engines.
@@ -27,7 +28,8 @@ func describe(sql string, err error) string {
 	e := errs.As(err)
 	out := "error"
 	if e.SQL != nil {
-		out = fmt.Sprintf("error at %d %q", e.SQL.Column, sql[min(e.SQL.Offset, len(sql)):min(len(sql), e.SQL.Offset+e.SQL.Length)])
+		out = fmt.Sprintf("error at %d %q",
+			e.SQL.Column, sql[min(e.SQL.Offset, len(sql)):min(len(sql), e.SQL.Offset+e.SQL.Length)])
 	}
 	return out + ": " + e.Detail + "\nhint: " + e.Hint + "\n"
 }

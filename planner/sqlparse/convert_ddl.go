@@ -1,27 +1,27 @@
 package sqlparse
 
 import (
-	"cmp"
 	"strconv"
 	"strings"
 
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-func (c *converter) createTable(n *vt.CreateTable) Statement {
+func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 	out := &CreateTable{Name: n.Table.Name.String(), IfNotExists: n.IfNotExists, Layout: c.layout}
-	out.Pos = c.target(n.Table.Qualifier.String(), out.Name)
+	out.Pos = c.loc.target(n.Table.Qualifier.String(), out.Name)
 	switch {
 	case n.Temp:
-		c.unsupportedAt(out.Pos, "TEMPORARY tables", "")
+		c.loc.unsupportedAt(out.Pos, "TEMPORARY tables", "")
 	case n.IgnoreOrReplace != vt.NoIgnoreOrReplace:
-		c.unsupportedAt(out.Pos, "IGNORE and REPLACE before a query", "tables have no keys")
+		c.loc.unsupportedAt(out.Pos, "IGNORE and REPLACE before a query", "tables have no keys")
 	case n.OptLike != nil:
-		c.unsupportedAt(out.Pos, "CREATE TABLE ... LIKE", "SHOW CREATE TABLE prints the statement to copy")
+		c.loc.unsupportedAt(out.Pos, "CREATE TABLE ... LIKE", "SHOW CREATE TABLE prints the statement to copy")
 	case n.TableSpec == nil && n.Select == nil:
-		c.unsupportedAt(out.Pos, "CREATE TABLE without columns", "PUT /v1/tables/TABLE/load infers them")
+		c.loc.unsupportedAt(out.Pos, "CREATE TABLE without columns", "PUT /v1/tables/TABLE/load infers them")
 	}
-	if c.err != nil {
+
+	if c.loc.err != nil {
 		return nil
 	}
 	if n.TableSpec != nil {
@@ -31,39 +31,43 @@ func (c *converter) createTable(n *vt.CreateTable) Statement {
 		c.tableClauses(n.TableSpec, out)
 	}
 	if n.Select != nil {
-		out.Query = c.query(n.Select)
+		out.Query = c.queries.query(n.Select)
 	}
 	return out
 }
 
 // tableClauses refuses or ignores each clause after the column list.
-func (c *converter) tableClauses(spec *vt.TableSpec, out *CreateTable) {
+func (c *statementConverter) tableClauses(spec *vt.TableSpec, out *CreateTable) {
 	if len(spec.Indexes) > 0 {
-		c.unsupportedAt(c.visit("key"), "PRIMARY KEY, UNIQUE and KEY", "tables have no keys; PARTITION BY (...) ORDER BY (...) after the column list makes filters fast")
+		c.loc.unsupportedAt(c.loc.visit("key"), "PRIMARY KEY, UNIQUE and KEY",
+			"tables have no keys; PARTITION BY (...) ORDER BY (...) after the column list makes filters fast")
 	}
 	if len(spec.Constraints) > 0 {
-		c.unsupportedAt(out.Pos, "constraints", "")
+		c.loc.unsupportedAt(out.Pos, "constraints", "")
 	}
 	if spec.PartitionOption != nil {
-		c.unsupportedAt(c.visit("partition"), "this form of PARTITION BY", "write PARTITION BY (column, month(column), bucket(16, column))")
+		c.loc.unsupportedAt(c.loc.visit("partition"), "this form of PARTITION BY",
+			"write PARTITION BY (column, month(column), bucket(16, column))")
 	}
+
 	for _, o := range spec.Options {
 		out.Ignored = append(out.Ignored, strings.ToUpper(o.Name))
 	}
 }
 
-func (c *converter) columnDef(n *vt.ColumnDefinition, ignored *[]string) ColumnDef {
-	out := ColumnDef{Pos: c.visit(n.Name.String()), Name: n.Name.String(), Type: columnType(n.Type)}
+func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string) ColumnDef {
+	out := ColumnDef{Pos: c.loc.visit(n.Name.String()), Name: n.Name.String(), Type: columnType(n.Type)}
 	o := n.Type.Options
 	if o == nil {
 		return out
 	}
 	if o.KeyOpt != 0 {
-		c.unsupportedAt(out.Pos, "keys on columns", "tables have no keys")
+		c.loc.unsupportedAt(out.Pos, "keys on columns", "tables have no keys")
 	}
 	if o.As != nil || o.Autoincrement || o.Reference != nil {
-		c.unsupportedAt(out.Pos, "generated columns, AUTO_INCREMENT and references", "")
+		c.loc.unsupportedAt(out.Pos, "generated columns, AUTO_INCREMENT and references", "")
 	}
+
 	ignoreIf := func(on bool, what string) {
 		if on {
 			*ignored = append(*ignored, what+" of column "+n.Name.String())
@@ -91,91 +95,59 @@ func columnType(t *vt.ColumnType) string {
 	return s
 }
 
-func (c *converter) alterTable(n *vt.AlterTable) Statement {
+func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 	out := &AlterTable{Name: n.Table.Name.String()}
-	out.Pos = c.target(n.Table.Qualifier.String(), out.Name)
+	out.Pos = c.loc.target(n.Table.Qualifier.String(), out.Name)
 	var ignored []string
 	for _, o := range n.AlterOptions {
 		switch o := o.(type) {
 		case *vt.AddColumns:
 			if o.First || o.After != nil {
-				c.unsupportedAt(out.Pos, "FIRST and AFTER", "new columns come last")
+				c.loc.unsupportedAt(out.Pos, "FIRST and AFTER", "new columns come last")
 			}
 			for _, col := range o.Columns {
 				out.Actions = append(out.Actions, AlterAction{Kind: AddColumn, Column: c.columnDef(col, &ignored)})
 			}
 		case *vt.ModifyColumn:
 			def := c.columnDef(o.NewColDefinition, &ignored)
-			out.Actions = append(out.Actions, AlterAction{Kind: ModifyColumn, Old: def.Name, OldPos: def.Pos, Column: def})
+			out.Actions = append(out.Actions, AlterAction{
+				Kind:   ModifyColumn,
+				Old:    def.Name,
+				OldPos: def.Pos,
+				Column: def,
+			})
 		case *vt.RenameColumn:
-			a := AlterAction{Kind: RenameColumn, Old: o.OldName.Name.String(), OldPos: c.visit(o.OldName.Name.String())}
-			a.Column = ColumnDef{Pos: c.visit(o.NewName.Name.String()), Name: o.NewName.Name.String()}
+			a := AlterAction{
+				Kind:   RenameColumn,
+				Old:    o.OldName.Name.String(),
+				OldPos: c.loc.visit(o.OldName.Name.String()),
+			}
+			a.Column = ColumnDef{Pos: c.loc.visit(o.NewName.Name.String()), Name: o.NewName.Name.String()}
 			out.Actions = append(out.Actions, a)
 		case *vt.DropColumn:
-			out.Actions = append(out.Actions, AlterAction{Kind: DropColumn, Old: o.Name.Name.String(), OldPos: c.visit(o.Name.Name.String())})
+			out.Actions = append(out.Actions, AlterAction{
+				Kind:   DropColumn,
+				Old:    o.Name.Name.String(),
+				OldPos: c.loc.visit(o.Name.Name.String()),
+			})
 		default:
-			c.unsupportedAt(out.Pos, "this form of ALTER TABLE", "ADD COLUMN, MODIFY COLUMN, RENAME COLUMN and DROP COLUMN are supported")
+			c.loc.unsupportedAt(out.Pos, "this form of ALTER TABLE",
+				"ADD COLUMN, MODIFY COLUMN, RENAME COLUMN and DROP COLUMN are supported")
 		}
 	}
+
 	if len(out.Actions) == 0 {
-		c.unsupportedAt(out.Pos, "this form of ALTER TABLE", "ADD COLUMN, MODIFY COLUMN, RENAME COLUMN and DROP COLUMN are supported")
+		c.loc.unsupportedAt(out.Pos, "this form of ALTER TABLE",
+			"ADD COLUMN, MODIFY COLUMN, RENAME COLUMN and DROP COLUMN are supported")
 	}
 	return out
 }
 
-func (c *converter) dropTable(n *vt.DropTable) Statement {
+func (c *statementConverter) dropTable(n *vt.DropTable) Statement {
 	out := &DropTable{IfExists: n.IfExists}
 	for _, t := range n.FromTables {
-		p := c.target(t.Qualifier.String(), t.Name.String())
+		p := c.loc.target(t.Qualifier.String(), t.Name.String())
 		out.Tables = append(out.Tables, TableName{Pos: p, Database: t.Qualifier.String(), Name: t.Name.String()})
 	}
 	return out
-}
-
-func (c *converter) show(n *vt.Show) Statement {
-	out := &Show{}
-	switch s := n.Internal.(type) {
-	case *vt.ShowCreate:
-		out.Database = s.Op.Qualifier.String()
-		if s.Command == vt.CreateTbl {
-			out.Kind, out.Table = ShowCreateTable, s.Op.Name.String()
-			out.Pos = c.qualified(s.Op.Qualifier.String(), out.Table)
-			return out
-		}
-		if s.Command == vt.CreateDb {
-			return &Show{Pos: c.visit(s.Op.Name.String()), Kind: ShowCreateDatabase, Database: s.Op.Name.String()}
-		}
-		if s.Command == vt.CreateV {
-			out.Kind, out.Table = ShowCreateView, s.Op.Name.String()
-			out.Pos = c.qualified(s.Op.Qualifier.String(), out.Table)
-			return out
-		}
-	case *vt.ShowBasic:
-		kinds := map[vt.ShowCommandType]ShowKind{
-			vt.Table: ShowTables, vt.Column: ShowColumns, vt.Database: ShowDatabases, vt.Keyspace: ShowDatabases, vt.VariableGlobal: ShowVariables,
-			vt.VariableSession: ShowVariables, vt.Warnings: ShowWarnings, vt.Function: ShowFunctions, vt.Index: ShowIndexes, vt.TableStatus: ShowTableStatus,
-		}
-		kind, ok := kinds[s.Command]
-		if out.Topic = showFixed(s.Command); out.Topic != "" {
-			kind, ok = ShowFixed, true
-		}
-		if !ok {
-			break
-		}
-		out.Kind, out.Full, out.Table = kind, s.Full, s.Tbl.Name.String()
-		out.Global = s.Command == vt.VariableGlobal
-		out.Database = cmp.Or(s.DbName.String(), s.Tbl.Qualifier.String())
-		if name := cmp.Or(out.Table, out.Database); name != "" {
-			out.Pos = c.visit(name)
-		}
-		if s.Filter != nil {
-			out.Like = s.Filter.Like
-			if s.Filter.Filter != nil {
-				out.Where = c.expr(s.Filter.Filter)
-			}
-		}
-		return out
-	}
-	c.unsupportedAt(c.tokens[0].pos(), "this form of SHOW", "SHOW TABLES, COLUMNS, CREATE TABLE, DATABASES, VARIABLES, WARNINGS, FUNCTION STATUS and TABLE STATUS are supported")
-	return nil
 }

@@ -8,7 +8,7 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 )
 
-func (c *converter) exprs(list []vt.Expr) []Expr {
+func (c *exprConverter) exprList(list []vt.Expr) []Expr {
 	out := make([]Expr, len(list))
 	for i, e := range list {
 		out[i] = c.expr(e)
@@ -17,7 +17,7 @@ func (c *converter) exprs(list []vt.Expr) []Expr {
 }
 
 // optional converts the non-nil expressions.
-func (c *converter) optional(list ...vt.Expr) []Expr {
+func (c *exprConverter) optional(list ...vt.Expr) []Expr {
 	var out []Expr
 	for _, e := range list {
 		if e != nil {
@@ -27,30 +27,32 @@ func (c *converter) optional(list ...vt.Expr) []Expr {
 	return out
 }
 
-func (c *converter) expr(e vt.Expr) Expr {
+func (c *exprConverter) expr(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.ColName:
 		return c.columnRef(n)
 	case *vt.Literal:
 		return c.literal(n)
 	case *vt.NullVal:
-		return &Literal{Pos: c.visit("null"), Kind: NullLiteral}
+		return &Literal{Pos: c.loc.visit("null"), Kind: NullLiteral}
 	case vt.BoolVal:
 		if n {
-			return &Literal{Pos: c.visit("true"), Kind: TrueLiteral}
+			return &Literal{Pos: c.loc.visit("true"), Kind: TrueLiteral}
 		}
-		return &Literal{Pos: c.visit("false"), Kind: FalseLiteral}
+		return &Literal{Pos: c.loc.visit("false"), Kind: FalseLiteral}
 	case *vt.Argument:
-		t, _ := c.nextToken(":" + n.Name)
-		p := &Param{Pos{t.start, t.end - t.start}, n.Name}
-		if at := slices.Index(c.placeholders, t.start); at >= 0 { // number by source position, wherever the bridge moved it
+		t, _ := c.loc.nextToken(":" + n.Name)
+		p := &Param{Pos{Offset: t.Start, Length: t.End - t.Start}, n.Name}
+		if at := slices.Index(c.loc.src.Placeholders, t.Start); at >= 0 {
+			// number by source position, wherever the bridge moved it
 			p.Name = strconv.Itoa(at + 1)
 		}
 		return p
 	case *vt.Variable:
 		return c.variable(n)
 	case *vt.AssignmentExpr:
-		c.unsupportedAt(c.expr(n.Left).Position(), "an assignment within an expression, whose value would depend on the order in which rows are computed",
+		c.loc.unsupportedAt(c.expr(n.Left).Position(),
+			"an assignment within an expression, whose value would depend on the order in which rows are computed",
 			"write SET @x = ... by itself; running totals are SUM(x) OVER (ORDER BY ...)")
 		return &Literal{}
 	case *vt.IntroducerExpr:
@@ -58,22 +60,22 @@ func (c *converter) expr(e vt.Expr) Expr {
 	case *vt.CollateExpr:
 		return c.collate(n)
 	case vt.ValTuple:
-		items := c.exprs(n)
+		items := c.exprList(n)
 		if len(items) == 1 {
 			return items[0]
 		}
 		return &Tuple{spanOf(items), items}
 	case *vt.Subquery:
-		q := c.query(n.Select)
+		q := c.subquery(n.Select)
 		return &Subquery{Pos: queryPos(q), Query: q}
 	case *vt.ExistsExpr:
-		p := c.visit("exists")
-		return &Subquery{Pos: p, Query: c.query(n.Subquery.Select), Exists: true}
+		p := c.loc.visit("exists")
+		return &Subquery{Pos: p, Query: c.subquery(n.Subquery.Select), Exists: true}
 	}
 	return c.operator(e)
 }
 
-func (c *converter) operator(e vt.Expr) Expr {
+func (c *exprConverter) operator(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.AndExpr:
 		return c.logic(n, false)
@@ -99,13 +101,13 @@ func (c *converter) operator(e vt.Expr) Expr {
 		return c.caseExpr(n)
 	case *vt.CastExpr:
 		if n.Array {
-			c.unsupportedAt(c.visit("array"), "CAST to an array", "write JSON_ARRAY(x)")
+			c.loc.unsupportedAt(c.loc.visit("array"), "CAST to an array", "write JSON_ARRAY(x)")
 		}
 		return c.cast("cast", n.Expr, n.Type)
 	case *vt.ConvertExpr:
 		return c.cast("convert", n.Expr, n.Type)
 	case *vt.ConvertUsingExpr:
-		c.visit("convert")
+		c.loc.visit("convert")
 		return c.expr(n.Expr)
 	case *vt.IntervalDateExpr:
 		return c.interval(n)
@@ -113,16 +115,16 @@ func (c *converter) operator(e vt.Expr) Expr {
 	return c.function(e)
 }
 
-func (c *converter) columnRef(n *vt.ColName) Expr {
+func (c *exprConverter) columnRef(n *vt.ColName) Expr {
 	out := &Column{Database: n.Qualifier.Qualifier.String(), Table: n.Qualifier.Name.String(), Name: n.Name.String()}
 	if out.Table != "" {
-		c.qualified(out.Database, out.Table)
+		c.loc.qualified(out.Database, out.Table)
 	}
-	out.Pos = c.visit(out.Name)
+	out.Pos = c.loc.visit(out.Name)
 	return out
 }
 
-func (c *converter) literal(n *vt.Literal) Expr {
+func (c *exprConverter) literal(n *vt.Literal) Expr {
 	l := &Literal{Text: n.Val}
 	key := strings.ToLower(n.Val)
 	switch n.Type {
@@ -147,30 +149,31 @@ func (c *converter) literal(n *vt.Literal) Expr {
 	case vt.TimestampVal:
 		l.Kind, key = TimestampLiteral, "'"+n.Val
 	default:
-		c.unsupportedAt(Pos{}, "this kind of literal", "")
+		c.loc.unsupportedAt(Pos{}, "this kind of literal", "")
 	}
-	t, ok := c.nextToken(key)
+
+	t, ok := c.loc.nextToken(key)
 	if !ok {
-		t, ok = c.nextToken(strings.TrimPrefix(key, "-"))
+		t, ok = c.loc.nextToken(strings.TrimPrefix(key, "-"))
 	}
 	if ok {
-		l.Pos = t.pos()
-		l.Quoted = c.text[t.start] == '"'
+		l.Pos = t.Pos()
+		l.Quoted = c.loc.src.Text[t.Start] == '"'
 	}
 	return l
 }
 
-func (c *converter) collate(n *vt.CollateExpr) Expr {
+func (c *exprConverter) collate(n *vt.CollateExpr) Expr {
 	x := c.expr(n.Expr)
-	p := c.visit(n.Collation)
+	p := c.loc.visit(n.Collation)
 	if l := strings.ToLower(n.Collation); !strings.HasSuffix(l, "_bin") && l != "binary" {
-		c.unsupportedAt(p, "COLLATE "+n.Collation, "strings compare by bytes; write LOWER(x) to ignore case")
+		c.loc.unsupportedAt(p, "COLLATE "+n.Collation, "strings compare by bytes; write LOWER(x) to ignore case")
 	}
 	return x
 }
 
 // logic flattens a left-deep AND or OR chain without recursing along it.
-func (c *converter) logic(e vt.Expr, or bool) Expr {
+func (c *exprConverter) logic(e vt.Expr, or bool) Expr {
 	var rights []vt.Expr
 	for {
 		var l, r vt.Expr
@@ -184,6 +187,7 @@ func (c *converter) logic(e vt.Expr, or bool) Expr {
 		rights = append(rights, r)
 		e = l
 	}
+
 	out := &Logic{Or: or, Operands: []Expr{c.expr(e)}}
 	for i := len(rights) - 1; i >= 0; i-- {
 		out.Operands = append(out.Operands, c.expr(rights[i]))
@@ -192,7 +196,7 @@ func (c *converter) logic(e vt.Expr, or bool) Expr {
 	return out
 }
 
-func (c *converter) binary(op string, l, r vt.Expr) Expr {
+func (c *exprConverter) binary(op string, l, r vt.Expr) Expr {
 	args := []Expr{c.expr(l), c.expr(r)}
 	return &Call{Pos: spanOf(args), Name: op, Args: args, Operator: true}
 }
@@ -207,13 +211,14 @@ func binaryOp(op vt.BinaryExprOperator) string {
 	return op.ToString()
 }
 
-func (c *converter) unary(n *vt.UnaryExpr) Expr {
+func (c *exprConverter) unary(n *vt.UnaryExpr) Expr {
 	x := c.expr(n.Expr)
 	switch n.Operator {
 	case vt.UPlusOp, vt.NStringOp:
 		return x
 	case vt.UMinusOp:
-		if l, ok := x.(*Literal); ok && l.Kind >= IntegerLiteral && l.Kind <= FloatLiteral && !strings.HasPrefix(l.Text, "-") {
+		if l, ok := x.(*Literal); ok && l.Kind >= IntegerLiteral && l.Kind <= FloatLiteral &&
+			!strings.HasPrefix(l.Text, "-") {
 			l.Text = "-" + l.Text
 			return l
 		}
@@ -224,19 +229,20 @@ func (c *converter) unary(n *vt.UnaryExpr) Expr {
 	return &Not{x.Position(), x}
 }
 
-func (c *converter) comparison(n *vt.ComparisonExpr) Expr {
+func (c *exprConverter) comparison(n *vt.ComparisonExpr) Expr {
 	left := c.expr(n.Left)
 	if n.Modifier != vt.Missing {
 		sub, _ := n.Right.(*vt.Subquery)
 		q := &Quantified{Pos: left.Position(), Op: n.Operator.ToString(), All: n.Modifier == vt.All, Operand: left}
 		if sub != nil {
-			q.Query = c.query(sub.Select)
+			q.Query = c.subquery(sub.Select)
 		}
 		return q
 	}
 	if n.Operator == vt.InOp || n.Operator == vt.NotInOp {
 		return c.inExpr(n, left)
 	}
+
 	args := []Expr{left, c.expr(n.Right)}
 	if n.Escape != nil {
 		args = append(args, c.expr(n.Escape))
@@ -261,27 +267,20 @@ func comparisonOp(op vt.ComparisonExprOperator) (name string, not bool) {
 	return op.ToString(), false
 }
 
-func negate(e Expr, not bool) Expr {
-	if not {
-		return &Not{e.Position(), e}
-	}
-	return e
-}
-
-func (c *converter) inExpr(n *vt.ComparisonExpr, left Expr) Expr {
+func (c *exprConverter) inExpr(n *vt.ComparisonExpr, left Expr) Expr {
 	out := &In{Pos: left.Position(), Operand: left, Negate: n.Operator == vt.NotInOp}
 	switch r := n.Right.(type) {
 	case vt.ValTuple:
-		out.List = c.exprs(r)
+		out.List = c.exprList(r)
 	case *vt.Subquery:
-		out.Query = c.query(r.Select)
+		out.Query = c.subquery(r.Select)
 	default:
-		c.unsupportedAt(out.Pos, "this form of IN", "write IN (a, b)")
+		c.loc.unsupportedAt(out.Pos, "this form of IN", "write IN (a, b)")
 	}
 	return out
 }
 
-func (c *converter) isTest(n *vt.IsExpr) Expr {
+func (c *exprConverter) isTest(n *vt.IsExpr) Expr {
 	x := c.expr(n.Left)
 	word := "null"
 	switch n.Right {
@@ -290,13 +289,13 @@ func (c *converter) isTest(n *vt.IsExpr) Expr {
 	case vt.IsFalseOp, vt.IsNotFalseOp:
 		word = "false"
 	}
-	c.visit(word)
+	c.loc.visit(word)
 	not := n.Right == vt.IsNotNullOp || n.Right == vt.IsNotTrueOp || n.Right == vt.IsNotFalseOp
 	return negate(&Call{Pos: x.Position(), Name: "is " + word, Args: []Expr{x}, Operator: true}, not)
 }
 
-func (c *converter) caseExpr(n *vt.CaseExpr) Expr {
-	out := &Case{Pos: c.visit("case")}
+func (c *exprConverter) caseExpr(n *vt.CaseExpr) Expr {
+	out := &Case{Pos: c.loc.visit("case")}
 	if n.Expr != nil {
 		out.Operand = c.expr(n.Expr)
 	}
@@ -310,14 +309,14 @@ func (c *converter) caseExpr(n *vt.CaseExpr) Expr {
 	return out
 }
 
-func (c *converter) cast(name string, e vt.Expr, t *vt.ConvertType) Expr {
-	p := c.visit(name)
+func (c *exprConverter) cast(name string, e vt.Expr, t *vt.ConvertType) Expr {
+	p := c.loc.visit(name)
 	out := c.castTo(c.expr(e), t)
 	out.Pos = p
 	return out
 }
 
-func (c *converter) castTo(x Expr, t *vt.ConvertType) *Cast {
+func (c *exprConverter) castTo(x Expr, t *vt.ConvertType) *Cast {
 	out := &Cast{Operand: x, Type: strings.ToUpper(t.Type)}
 	if t.Length != nil {
 		out.Type += "(" + strconv.Itoa(*t.Length)
@@ -329,30 +328,60 @@ func (c *converter) castTo(x Expr, t *vt.ConvertType) *Cast {
 	return out
 }
 
-// spanOf returns the range that covers the expressions, which must be in source order.
-func spanOf(list []Expr) Pos {
-	var out Pos
-	for _, e := range list {
-		p := e.Position()
-		switch {
-		case !p.Known():
-		case !out.Known():
-			out = p
-		case p.Offset+p.Length > out.Offset+out.Length:
-			out.Length = p.Offset + p.Length - out.Offset
+// variable converts a variable. In SET, a session variable may be written without @@.
+func (c *exprConverter) variable(n *vt.Variable) *Variable {
+	global, name := variableScope(n.Name.String())
+	out := &Variable{Name: name, System: n.Scope != vt.VariableScope, Global: global || n.Scope == vt.GlobalScope}
+	keys := []string{"@@" + name, name}
+	if !out.System {
+		out.Name, out.Global = n.Name.String(), false
+		keys = []string{"@" + strings.ToLower(out.Name)}
+	}
+
+	for _, key := range keys {
+		if t, ok := c.loc.nextToken(key); ok {
+			out.Pos = t.Pos()
+			break
 		}
 	}
 	return out
 }
 
-func queryPos(q Query) Pos {
-	switch q := q.(type) {
-	case *Select:
-		return q.Pos
-	case *SetOperation:
-		return q.Pos
-	case *Rows:
-		return q.Pos
+func (c *exprConverter) orderBy(list vt.OrderBy) []OrderItem {
+	var out []OrderItem
+	for _, o := range list {
+		item, x := OrderItem{Desc: o.Direction == vt.DescOrder}, o.Expr
+		if n, ok := x.(*vt.FuncExpr); ok && len(n.Exprs) == 1 {
+			switch markerName(n.Name.String()) {
+			case "nulls first":
+				item.Nulls = NullsFirst
+			case "nulls last":
+				item.Nulls = NullsLast
+			}
+			if item.Nulls != NullsDefault {
+				c.loc.visit(n.Name.String())
+				x = n.Exprs[0]
+			}
+		}
+		item.Expr = c.expr(x)
+		out = append(out, item)
 	}
-	return Pos{}
+	return out
+}
+
+func (c *exprConverter) limitClause(n *vt.Limit) *Limit {
+	if n == nil {
+		return nil
+	}
+	l := &Limit{Count: c.expr(n.Rowcount)}
+	if n.Offset != nil {
+		l.Offset = c.expr(n.Offset)
+	}
+	return l
+}
+
+func (c *exprConverter) namedCall(name string, args ...vt.Expr) Expr {
+	out := &Call{Pos: c.loc.visit(name), Name: name}
+	out.Args = c.optional(args...)
+	return out
 }

@@ -8,17 +8,17 @@ import (
 )
 
 // function converts Vitess's dedicated function nodes back into calls by name.
-func (c *converter) function(e vt.Expr) Expr {
+func (c *exprConverter) function(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.FuncExpr:
 		return c.funcExpr(n)
 	case *vt.GroupConcatExpr:
 		return c.groupConcat(n)
 	case *vt.CountStar:
-		return &Call{Pos: c.visit("count"), Name: "count", Star: true, Over: c.over(n.OverClause)}
+		return &Call{Pos: c.loc.visit("count"), Name: "count", Star: true, Over: c.over(n.OverClause)}
 	case *vt.Count:
-		out := &Call{Pos: c.visit("count"), Name: "count", Distinct: n.Distinct}
-		out.Args, out.Over = c.exprs(n.Args), c.over(n.OverClause)
+		out := &Call{Pos: c.loc.visit("count"), Name: "count", Distinct: n.Distinct}
+		out.Args, out.Over = c.exprList(n.Args), c.over(n.OverClause)
 		return out
 	case *vt.AnyValue:
 		return c.namedCall("any_value", n.Arg)
@@ -30,17 +30,19 @@ func (c *converter) function(e vt.Expr) Expr {
 	return c.specialForm(e)
 }
 
-func (c *converter) funcExpr(n *vt.FuncExpr) Expr {
+func (c *exprConverter) funcExpr(n *vt.FuncExpr) Expr {
 	if form := markerName(n.Name.String()); form != "" {
 		return c.markerCall(n, form)
 	}
-	out := &Call{Pos: c.visit(n.Name.String()), Name: n.Name.Lowered()}
+
+	out := &Call{Pos: c.loc.visit(n.Name.String()), Name: n.Name.Lowered()}
 	args := n.Exprs
 	if len(args) > 1 && isMarker(args[0], "distinct") {
-		c.visit("sql:distinct")
+		c.loc.visit("sql:distinct")
 		out.Distinct, args = true, args[1:]
 	}
-	out.Args = c.exprs(args)
+
+	out.Args = c.exprList(args)
 	if x, ok := firstExpr(out.Args).(*Column); ok && out.Name == "get_format" && x.Table == "" {
 		out.Args[0] = &Literal{Pos: x.Pos, Kind: StringLiteral, Text: x.Name} // GET_FORMAT(DATE, 'EUR')
 	}
@@ -54,58 +56,36 @@ func firstExpr(list []Expr) Expr {
 	return list[0]
 }
 
-func (c *converter) namedCall(name string, args ...vt.Expr) Expr {
-	out := &Call{Pos: c.visit(name), Name: name}
-	out.Args = c.optional(args...)
-	return out
-}
-
-func (c *converter) aggregate(n vt.AggrFunc) Expr {
+func (c *exprConverter) aggregate(n vt.AggrFunc) Expr {
 	name := strings.ToLower(n.AggrName())
-	out := &Call{Pos: c.visit(name), Name: name}
+	out := &Call{Pos: c.loc.visit(name), Name: name}
 	if d, ok := n.(vt.DistinctableAggr); ok {
 		out.Distinct = d.IsDistinct()
 	}
-	out.Args = c.exprs(n.GetArgs())
+	out.Args = c.exprList(n.GetArgs())
 	if w, ok := n.(vt.WindowFunc); ok {
 		out.Over = c.over(w.GetOverClause())
 	}
 	return out
 }
 
-func (c *converter) groupConcat(n *vt.GroupConcatExpr) Expr {
-	out := &Call{Pos: c.visit("group_concat"), Name: "group_concat", Distinct: n.Distinct}
-	out.Args = c.exprs(n.Exprs)
+func (c *exprConverter) groupConcat(n *vt.GroupConcatExpr) Expr {
+	out := &Call{Pos: c.loc.visit("group_concat"), Name: "group_concat", Distinct: n.Distinct}
+	out.Args = c.exprList(n.Exprs)
 	out.OrderBy = c.orderBy(n.OrderBy)
 	out.Limit = c.limitClause(n.Limit)
-	sep := c.separator(n.Separator)
+	sep := c.loc.separator(n.Separator)
 	out.Separator = &sep
 	return out
 }
 
-// separator returns the string of a SEPARATOR clause. Vitess stores the whole clause as text, with its quotes escaped.
-func (c *converter) separator(clause string) string {
-	if clause == "" {
-		return vt.GroupConcatDefaultSeparator
-	}
-	if t, ok := c.nextToken("separator"); ok {
-		for i := range c.tokens {
-			if c.tokens[i].start > t.start && c.tokens[i].Type == vt.STRING {
-				c.nextToken("'" + c.tokens[i].Value)
-				return c.tokens[i].Value
-			}
-		}
-	}
-	return strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(clause), "separator '"), "'")
-}
-
 // specialForm converts the functions that have special syntax.
-func (c *converter) specialForm(e vt.Expr) Expr {
+func (c *exprConverter) specialForm(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.SubstrExpr:
-		p := c.visit("substring")
+		p := c.loc.visit("substring")
 		if !p.Known() {
-			p = c.visit("substr")
+			p = c.loc.visit("substr")
 		}
 		return &Call{Pos: p, Name: "substring", Args: c.optional(n.Name, n.From, n.To)}
 	case *vt.TrimFuncExpr:
@@ -115,23 +95,27 @@ func (c *converter) specialForm(e vt.Expr) Expr {
 	case *vt.InsertExpr:
 		return c.namedCall("insert", n.Str, n.Pos, n.Len, n.NewStr)
 	case *vt.CharExpr:
-		return &Call{Pos: c.visit("char"), Name: "char", Args: c.exprs(n.Exprs)}
+		return &Call{Pos: c.loc.visit("char"), Name: "char", Args: c.exprList(n.Exprs)}
 	case *vt.CurTimeFuncExpr:
-		out := &Call{Pos: c.visit(n.Name.String()), Name: n.Name.Lowered()}
+		out := &Call{Pos: c.loc.visit(n.Name.String()), Name: n.Name.Lowered()}
 		if n.Fsp > 0 {
 			out.Args = c.optional(vt.NewIntLiteral(strconv.Itoa(n.Fsp)))
 		}
 		return out
 	case *vt.TimestampDiffExpr:
-		out := &Call{Pos: c.visit("timestampdiff"), Name: "timestampdiff", Unit: strings.ToLower(n.Unit.ToString())}
+		out := &Call{Pos: c.loc.visit("timestampdiff"), Name: "timestampdiff", Unit: strings.ToLower(n.Unit.ToString())}
 		out.Args = c.optional(n.Expr1, n.Expr2)
 		return out
 	case *vt.ExtractFuncExpr:
-		out := &Call{Pos: c.visit("extract"), Name: "extract", Unit: strings.ToLower(n.IntervalType.ToString())}
+		out := &Call{Pos: c.loc.visit("extract"), Name: "extract", Unit: strings.ToLower(n.IntervalType.ToString())}
 		out.Args = c.optional(n.Expr)
 		return out
 	case *vt.IntervalFuncExpr:
-		return &Call{Pos: c.visit("interval"), Name: "interval", Args: append(c.optional(n.Expr), c.exprs(n.Exprs)...)}
+		return &Call{
+			Pos:  c.loc.visit("interval"),
+			Name: "interval",
+			Args: append(c.optional(n.Expr), c.exprList(n.Exprs)...),
+		}
 	case *vt.RegexpLikeExpr:
 		return c.namedCall("regexp_like", n.Expr, n.Pattern, n.MatchType)
 	case *vt.RegexpReplaceExpr:
@@ -144,7 +128,7 @@ func (c *converter) specialForm(e vt.Expr) Expr {
 	return c.jsonFunc(e)
 }
 
-func (c *converter) trim(n *vt.TrimFuncExpr) Expr {
+func (c *exprConverter) trim(n *vt.TrimFuncExpr) Expr {
 	name := "trim"
 	switch {
 	case n.TrimFuncType == vt.LTrimType:
@@ -152,7 +136,8 @@ func (c *converter) trim(n *vt.TrimFuncExpr) Expr {
 	case n.TrimFuncType == vt.RTrimType:
 		name = "rtrim"
 	}
-	p := c.visit(name)
+
+	p := c.loc.visit(name)
 	switch n.Type {
 	case vt.LeadingTrimType:
 		name = "ltrim"
@@ -164,25 +149,27 @@ func (c *converter) trim(n *vt.TrimFuncExpr) Expr {
 }
 
 // interval normalizes all date arithmetic to date_add or date_sub(date, amount) with a unit.
-func (c *converter) interval(n *vt.IntervalDateExpr) Expr {
+func (c *exprConverter) interval(n *vt.IntervalDateExpr) Expr {
 	out := &Call{Name: "date_add", Unit: "day"}
 	switch n.Syntax {
 	case vt.IntervalDateExprDateAdd:
-		out.Pos = c.visit("date_add")
+		out.Pos = c.loc.visit("date_add")
 	case vt.IntervalDateExprDateSub:
-		out.Pos, out.Name = c.visit("date_sub"), "date_sub"
+		out.Pos, out.Name = c.loc.visit("date_sub"), "date_sub"
 	case vt.IntervalDateExprAdddate:
-		out.Pos = c.visit("adddate")
+		out.Pos = c.loc.visit("adddate")
 	case vt.IntervalDateExprSubdate:
-		out.Pos, out.Name = c.visit("subdate"), "date_sub"
+		out.Pos, out.Name = c.loc.visit("subdate"), "date_sub"
 	case vt.IntervalDateExprBinarySub:
 		out.Name = "date_sub"
 	case vt.IntervalDateExprTimestampadd:
-		out.Pos = c.visit("timestampadd")
+		out.Pos = c.loc.visit("timestampadd")
 	}
+
 	if n.Unit != vt.IntervalNone {
 		out.Unit = strings.ToLower(n.Unit.ToString())
 	}
+
 	out.Args = c.optional(n.Date, n.Interval)
 	if !out.Known() {
 		out.Pos = spanOf(out.Args)

@@ -7,7 +7,7 @@ import (
 )
 
 // jsonFunc converts the JSON functions, for each of which Vitess has a node.
-func (c *converter) jsonFunc(e vt.Expr) Expr {
+func (c *exprConverter) jsonFunc(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.JSONExtractExpr:
 		return c.callWith("json_extract", n.PathList, n.JSONDoc)
@@ -38,7 +38,7 @@ func (c *converter) jsonFunc(e vt.Expr) Expr {
 const modifyJSONHint = "JSON values cannot be modified; build new ones with JSON_OBJECT and JSON_ARRAY"
 
 // jsonConstructor converts the functions that build JSON.
-func (c *converter) jsonConstructor(e vt.Expr) Expr {
+func (c *exprConverter) jsonConstructor(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.JSONArrayExpr:
 		return c.callWith("json_array", n.Params)
@@ -57,6 +57,7 @@ func (c *converter) jsonConstructor(e vt.Expr) Expr {
 			return c.namedCall("format_bytes", n.Argument)
 		}
 	}
+
 	name, hint := nodeName(e), "SHOW FUNCTIONS lists the available functions"
 	switch n := e.(type) {
 	case *vt.JSONValueModifierExpr:
@@ -66,31 +67,34 @@ func (c *converter) jsonConstructor(e vt.Expr) Expr {
 	case *vt.JSONRemoveExpr:
 		name, hint = "json_remove", modifyJSONHint
 	}
-	c.unsupportedAt(c.visit(strings.ToLower(name)), strings.ToUpper(name), hint)
+	c.loc.unsupportedAt(c.loc.visit(strings.ToLower(name)), strings.ToUpper(name), hint)
 	return &Literal{}
 }
 
 // callWith is call with a list after the first arguments.
-func (c *converter) callWith(name string, list []vt.Expr, first ...vt.Expr) Expr {
+func (c *exprConverter) callWith(name string, list []vt.Expr, first ...vt.Expr) Expr {
 	out := c.namedCall(name, first...).(*Call)
-	if out.Args = append(out.Args, c.exprs(list)...); !out.Known() {
+	if out.Args = append(out.Args, c.exprList(list)...); !out.Known() {
 		out.Pos = spanOf(out.Args) // json->path
 	}
 	return out
 }
 
 // jsonValue turns RETURNING into a cast. A value that does not fit becomes NULL, unless ERROR ON ERROR is given.
-func (c *converter) jsonValue(n *vt.JSONValueExpr) Expr {
+func (c *exprConverter) jsonValue(n *vt.JSONValueExpr) Expr {
 	call := c.namedCall("json_value", n.JSONDoc, n.Path)
 	if r := n.EmptyOnResponse; r != nil && r.ResponseType != vt.NullJSONType {
-		c.unsupportedAt(call.Position(), "JSON_VALUE with ERROR or DEFAULT ON EMPTY", "JSON_VALUE returns NULL in that case; write COALESCE(JSON_VALUE(...), default)")
+		c.loc.unsupportedAt(call.Position(), "JSON_VALUE with ERROR or DEFAULT ON EMPTY",
+			"JSON_VALUE returns NULL in that case; write COALESCE(JSON_VALUE(...), default)")
 	}
 	if r := n.ErrorOnResponse; r != nil && r.ResponseType == vt.DefaultJSONType {
-		c.unsupportedAt(call.Position(), "JSON_VALUE with DEFAULT ON ERROR", "JSON_VALUE returns NULL in that case; write COALESCE(JSON_VALUE(...), default)")
+		c.loc.unsupportedAt(call.Position(), "JSON_VALUE with DEFAULT ON ERROR",
+			"JSON_VALUE returns NULL in that case; write COALESCE(JSON_VALUE(...), default)")
 	}
 	if n.ReturningType == nil {
 		return call
 	}
+
 	out := c.castTo(call, n.ReturningType)
 	out.Pos = call.Position()
 	out.Try = n.ErrorOnResponse == nil || n.ErrorOnResponse.ResponseType != vt.ErrorJSONType

@@ -7,8 +7,8 @@ import (
 )
 
 // windowFunc converts the functions that need OVER.
-func (c *converter) windowFunc(n vt.WindowFunc) Expr {
-	out := &Call{Pos: c.visit(n.WindowFuncName()), Name: strings.ToLower(n.WindowFuncName())}
+func (c *exprConverter) windowFunc(n vt.WindowFunc) Expr {
+	out := &Call{Pos: c.loc.visit(n.WindowFuncName()), Name: strings.ToLower(n.WindowFuncName())}
 	out.Args = c.optional(n.GetArgs()...)
 	if nulls := nullTreatment(n); nulls != nil {
 		out.IgnoreNulls = nulls.Type == vt.IgnoreNullsType
@@ -34,25 +34,26 @@ func nullTreatment(n vt.WindowFunc) *vt.NullTreatmentClause {
 	return nil
 }
 
-func (c *converter) over(n *vt.OverClause) *Window {
+func (c *exprConverter) over(n *vt.OverClause) *Window {
 	if n == nil {
 		return nil
 	}
-	p := c.visit("over")
+	p := c.loc.visit("over")
 	if n.WindowSpec == nil {
-		return &Window{Pos: c.visit(n.WindowName.String()), Name: n.WindowName.String(), Whole: true}
+		return &Window{Pos: c.loc.visit(n.WindowName.String()), Name: n.WindowName.String(), Whole: true}
 	}
 	w := c.windowSpec(n.WindowSpec)
 	w.Pos = p
 	return w
 }
 
-func (c *converter) windowSpec(n *vt.WindowSpecification) *Window {
+func (c *exprConverter) windowSpec(n *vt.WindowSpecification) *Window {
 	w := &Window{Name: n.Name.String()}
 	if w.Name != "" {
-		c.visit(w.Name)
+		c.loc.visit(w.Name)
 	}
-	w.PartitionBy = c.exprs(n.PartitionClause)
+
+	w.PartitionBy = c.exprList(n.PartitionClause)
 	order, marks := frameMarkers(n.OrderClause)
 	w.OrderBy = c.orderBy(order)
 	if f := n.FrameClause; f != nil {
@@ -68,16 +69,35 @@ func (c *converter) windowSpec(n *vt.WindowSpecification) *Window {
 	return w
 }
 
-func (c *converter) frameBound(p *vt.FramePoint) FrameBound {
+func (c *exprConverter) frameBound(p *vt.FramePoint) FrameBound {
 	b := FrameBound{Kind: map[vt.FramePointType]FrameBoundKind{
-		vt.CurrentRowType: CurrentRow, vt.UnboundedPrecedingType: UnboundedPreceding, vt.UnboundedFollowingType: UnboundedFollowing,
-		vt.ExprPrecedingType: Preceding, vt.ExprFollowingType: Following,
+		vt.CurrentRowType:         CurrentRow,
+		vt.UnboundedPrecedingType: UnboundedPreceding,
+		vt.UnboundedFollowingType: UnboundedFollowing,
+		vt.ExprPrecedingType:      Preceding,
+		vt.ExprFollowingType:      Following,
 	}[p.Type]}
 	if p.Expr != nil {
 		b.Distance = c.expr(p.Expr)
 	}
+
 	if p.Unit != vt.IntervalNone {
 		b.Unit = strings.ToLower(p.Unit.ToString())
 	}
 	return b
+}
+
+// applyFrameMarkers sets the frame's unit and exclusion.
+func (c *exprConverter) applyFrameMarkers(f *Frame, marks []string) {
+	for _, m := range marks {
+		p := c.loc.visit("sql:" + m)
+		switch {
+		case f == nil:
+			c.loc.unsupportedAt(p, "the name sql:"+m, "")
+		case m == "groups":
+			f.Unit = GroupsFrame
+		default:
+			f.Exclude = exclusionOf(m)
+		}
+	}
 }

@@ -56,6 +56,7 @@ func writeStruct(b *strings.Builder, v reflect.Value) {
 			return
 		}
 	}
+
 	t := v.Type()
 	b.WriteString(t.Name() + "(")
 	first := true

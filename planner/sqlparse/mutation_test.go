@@ -10,7 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestMutations mutates statements from other dialects token by token. Each must parse or fail with a classified error, and valid MySQL must keep its meaning.
+// TestMutations mutates statements from other dialects token by token. Each must parse or fail with a classified error,
+// and valid MySQL must keep its meaning.
 func TestMutations(t *testing.T) {
 	foreign := regexp.MustCompile(`PIVOT|TOP|APPLY|LIMIT.*BY|PREWHERE|DISTINCT ON|MATERIALIZED|SOUNDS|\{\w|--\w`)
 	word := regexp.MustCompile(`'[^']*'|"[^"]*"|\[\w+]|(--)?\w+|\n|\S`)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -14,6 +15,7 @@ func TestPositions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	q := stmt.(*sqlparse.Select)
 	at := func(name string, p sqlparse.Pos, want string) {
 		t.Helper()
@@ -24,6 +26,7 @@ func TestPositions(t *testing.T) {
 	if q.Items[2].Text != "count(distinct a)" || q.Items[0].Text != "a" || q.Items[1].Text != "t.b AS x" {
 		t.Errorf("texts %+v", q.Items)
 	}
+
 	and := q.Where.(*sqlparse.Logic)
 	at("nope", and.Operands[1].(*sqlparse.Call).Args[0].Position(), "nope")
 	at("'a'", and.Operands[0].(*sqlparse.Call).Args[1].Position(), "'a'")
@@ -52,11 +55,20 @@ func TestErrors(t *testing.T) {
 		{"SELECT * FROM t SEMI JOIN u", "unsupported-syntax", "SEMI", errs.Invalid, ""},
 		{"SELECT a FROM t WHERE a = 1 || b = 2", "ambiguous-operator", "||", errs.Invalid, ""},
 		{"SELECT SUM(a) OVER (ORDER BY b GROUPS 3 BEFORE) FROM t", "syntax-error", "BEFORE", errs.Invalid, ""},
-		{"SELECT SUM(a) OVER (ORDER BY b ROWS CURRENT ROW EXCLUDE ALL) FROM t", "syntax-error", "EXCLUDE", errs.Invalid, ""},
+		{
+			"SELECT SUM(a) OVER (ORDER BY b ROWS CURRENT ROW EXCLUDE ALL) FROM t", "syntax-error", "EXCLUDE",
+			errs.Invalid, "",
+		},
 		{"SELECT SUM(a) IGNORE NULLS OVER (ORDER BY b) FROM t", "unsupported-syntax", "IGNORE NULLS", errs.Invalid, ""},
-		{"SELECT SUM(a + b RESPECT NULLS) OVER (ORDER BY b) FROM t", "unsupported-syntax", "RESPECT NULLS", errs.Invalid, ""},
+		{
+			"SELECT SUM(a + b RESPECT NULLS) OVER (ORDER BY b) FROM t", "unsupported-syntax", "RESPECT NULLS",
+			errs.Invalid, "",
+		},
 		{"SELECT a FROM t ORDER BY LAG(a IGNORE NULLS)", "syntax-error", "", errs.Invalid, ""},
-		{"SELECT RANK() OVER w FROM t WINDOW w AS (ORDER BY a), v AS (w), x AS (ORDR BY a)", "syntax-error", "BY", errs.Invalid, ""},
+		{
+			"SELECT RANK() OVER w FROM t WINDOW w AS (ORDER BY a), v AS (w), x AS (ORDR BY a)", "syntax-error", "BY",
+			errs.Invalid, "",
+		},
 		{"INSERT IGNORE INTO t VALUES (1)", "unsupported-syntax", "t", errs.Meaning, ""},
 		{"DELETE FROM t LIMIT 1", "unsupported-syntax", "t", errs.Meaning, ""},
 		{"CALL p()", "unsupported-statement", "CALL", errs.Meaning, ""},
@@ -103,6 +115,7 @@ func TestNesting(t *testing.T) {
 			t.Errorf("%s: %.80v", name, err)
 		}
 	}
+
 	for name, sql := range map[string]string{
 		"or":     "SELECT 1 FROM t WHERE a = 1" + rep(" OR a = 1", 20_000),
 		"and":    "SELECT 1 FROM t WHERE a = 1" + rep(" AND a BETWEEN 1 AND 2", 10_000),
@@ -114,30 +127,43 @@ func TestNesting(t *testing.T) {
 			t.Errorf("%s: %.200v", name, err)
 		}
 	}
-	if _, err := sqlparse.Parse(rep("x", sqlparse.MaxTextBytes+1)); errs.KindOf(err) != errs.TooLarge {
+
+	if _, err := sqlparse.Parse(rep("x", lex.MaxTextBytes+1)); errs.KindOf(err) != errs.TooLarge {
 		t.Errorf("long text: %v", err)
 	}
 }
 
 func TestForms(t *testing.T) {
 	for _, sql := range []string{
-		"SELECT DATE '2025-01-01', TIMESTAMP '2025-01-01 00:00:00', X'4D', 0x4D, b'101', TRUE, FALSE, NULL, -1, 1.5, 1e3",
-		"SELECT ts + INTERVAL 1 MONTH, DATE_ADD(ts, INTERVAL '1' DAY), ts - INTERVAL a HOUR, EXTRACT(YEAR FROM ts), TIMESTAMPDIFF(DAY, a, b) FROM t",
-		"SELECT SUBSTRING(a FROM 2 FOR 3), SUBSTR(a, 2), TRIM(BOTH 'x' FROM a), LTRIM(a), TRIM(a), LOCATE('a', b) FROM t",
+		"SELECT DATE '2025-01-01', TIMESTAMP '2025-01-01 00:00:00', X'4D', 0x4D, b'101', TRUE, FALSE, NULL, -1, " +
+			"1.5, 1e3",
+		"SELECT ts + INTERVAL 1 MONTH, DATE_ADD(ts, INTERVAL '1' DAY), ts - INTERVAL a HOUR, EXTRACT(YEAR FROM ts), " +
+			"TIMESTAMPDIFF(DAY, a, b) FROM t",
+		"SELECT SUBSTRING(a FROM 2 FOR 3), SUBSTR(a, 2), TRIM(BOTH 'x' FROM a), LTRIM(a), TRIM(a), LOCATE('a', " +
+			"b) FROM t",
 		"SELECT CAST(a AS CHAR(3)), CAST(a AS DECIMAL(10,2)), CONVERT(a, SIGNED), CONVERT(a USING utf8mb4) FROM t",
-		"SELECT GROUP_CONCAT(DISTINCT a, b ORDER BY c DESC SEPARATOR ';'), COUNT(DISTINCT a, b), STDDEV_POP(a), MEDIAN(a), QUANTILE(a, 0.5) FROM t",
-		"SELECT a FROM db.t AS x WHERE a NOT LIKE '%x' ESCAPE '|' AND b REGEXP 'a' AND c NOT IN (1, 2) AND d IS NOT NULL LIMIT 5, 10",
-		"SELECT CASE a WHEN 1 THEN 'x' ELSE 'y' END, IF(a, b, c), COALESCE(a, b), a DIV 2, a MOD 2, a % 2 FROM t LIMIT 10 OFFSET 5;",
+		"SELECT GROUP_CONCAT(DISTINCT a, b ORDER BY c DESC SEPARATOR ';'), COUNT(DISTINCT a, b), STDDEV_POP(a), " +
+			"MEDIAN(a), QUANTILE(a, 0.5) FROM t",
+		"SELECT a FROM db.t AS x WHERE a NOT LIKE '%x' ESCAPE '|' AND b REGEXP 'a' AND c NOT IN (1, 2) AND d IS NOT " +
+			"NULL LIMIT 5, 10",
+		"SELECT CASE a WHEN 1 THEN 'x' ELSE 'y' END, IF(a, b, c), COALESCE(a, b), a DIV 2, a MOD 2, a % 2 FROM t " +
+			"LIMIT 10 OFFSET 5;",
 		"SELECT ROW_NUMBER() OVER (PARTITION BY a ORDER BY b), SUM(a) OVER w FROM t WINDOW w AS (ORDER BY a)",
-		"SELECT LAG(a, :n, b + 1) OVER v, NTILE(4) OVER `w`, NTH_VALUE(a, 2) FROM FIRST RESPECT NULLS OVER (v) FROM t WINDOW w AS (ORDER BY a), v AS (w), `u` AS () ORDER BY a, b LIMIT 3",
-		"SELECT SUM(a) OVER (ORDER BY b ROWS 2 PRECEDING), SUM(a) OVER (ORDER BY b RANGE BETWEEN INTERVAL 7 DAY PRECEDING AND INTERVAL '1:2' HOUR_MINUTE FOLLOWING) FROM t",
+		"SELECT LAG(a, :n, b + 1) OVER v, NTILE(4) OVER `w`, NTH_VALUE(a, 2) FROM FIRST RESPECT NULLS OVER (v) FROM " +
+			"t WINDOW w AS (ORDER BY a), v AS (w), `u` AS () ORDER BY a, b LIMIT 3",
+		"SELECT SUM(a) OVER (ORDER BY b ROWS 2 PRECEDING), SUM(a) OVER (ORDER BY b RANGE BETWEEN INTERVAL 7 DAY " +
+			"PRECEDING AND INTERVAL '1:2' HOUR_MINUTE FOLLOWING) FROM t",
 		"WITH x AS (SELECT 1) SELECT * FROM x JOIN (SELECT 2 AS b) y USING (b) LEFT JOIN z ON z.a = y.a",
 		"SELECT a FROM t UNION ALL SELECT b FROM u ORDER BY 1",
 		"SELECT NOW(), CURDATE(), CURRENT_TIMESTAMP, @@version, :p FROM t",
-		"SHOW TABLES", "SHOW TABLES LIKE 'a%'", "SHOW COLUMNS FROM t", "SHOW FULL COLUMNS FROM t", "SHOW CREATE TABLE t", "SHOW DATABASES", "SHOW VARIABLES LIKE 'x'", "SHOW WARNINGS",
-		"DESCRIBE t", "DESC t", "EXPLAIN t", "EXPLAIN SELECT 1", "EXPLAIN ANALYZE SELECT 1", "EXPLAIN FORMAT=TREE SELECT 1", "USE assay",
-		"CREATE TABLE IF NOT EXISTS t (a INT NOT NULL COMMENT 'x', b DECIMAL(10,2) UNSIGNED, c DATETIME(6), d VARCHAR(20) DEFAULT 'x', e DOUBLE, f TEXT, g BOOLEAN, h JSON) ENGINE=InnoDB",
-		"ALTER TABLE t ADD COLUMN x INT, ADD COLUMN y TEXT", "ALTER TABLE t MODIFY COLUMN x BIGINT", "ALTER TABLE t RENAME COLUMN a TO b", "DROP TABLE IF EXISTS a, b",
+		"SHOW TABLES", "SHOW TABLES LIKE 'a%'", "SHOW COLUMNS FROM t", "SHOW FULL COLUMNS FROM t",
+		"SHOW CREATE TABLE t", "SHOW DATABASES", "SHOW VARIABLES LIKE 'x'", "SHOW WARNINGS",
+		"DESCRIBE t", "DESC t", "EXPLAIN t", "EXPLAIN SELECT 1", "EXPLAIN ANALYZE SELECT 1",
+		"EXPLAIN FORMAT=TREE SELECT 1", "USE assay",
+		"CREATE TABLE IF NOT EXISTS t (a INT NOT NULL COMMENT 'x', b DECIMAL(10,2) UNSIGNED, c DATETIME(6), d " +
+			"VARCHAR(20) DEFAULT 'x', e DOUBLE, f TEXT, g BOOLEAN, h JSON) ENGINE=InnoDB",
+		"ALTER TABLE t ADD COLUMN x INT, ADD COLUMN y TEXT", "ALTER TABLE t MODIFY COLUMN x BIGINT",
+		"ALTER TABLE t RENAME COLUMN a TO b", "DROP TABLE IF EXISTS a, b",
 		"SELECT status, value, comment, date, timestamp FROM t GROUP BY status WITH ROLLUP",
 	} {
 		_, err := sqlparse.Parse(sql)
@@ -148,7 +174,10 @@ func TestForms(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, s := range []string{"SELECT a FROM t WHERE b = 'x' LIMIT 1", "SELECT 1+1", "SHOW TABLES", "((((", "SELECT CASE END", "CREATE TABLE t (a INT)"} {
+	for _, s := range []string{
+		"SELECT a FROM t WHERE b = 'x' LIMIT 1", "SELECT 1+1", "SHOW TABLES", "((((", "SELECT CASE END",
+		"CREATE TABLE t (a INT)",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

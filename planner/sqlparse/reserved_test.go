@@ -23,12 +23,14 @@ func keywords() []string {
 
 // TestReservedNames checks that nearly every keyword can name a column or table without quotes.
 func TestReservedNames(t *testing.T) {
-	alone := " null true false unknown default current_date current_time current_timestamp current_user localtime localtimestamp utc_date utc_time utc_timestamp " +
+	alone := " null true false unknown default current_date current_time current_timestamp current_user localtime " +
+		"localtimestamp utc_date utc_time utc_timestamp " +
 		" from as join select with values distinct distinctrow all case not binary interval exists dual "
 	words := keywords()
 	if len(words) < 300 {
 		t.Fatalf("%d keywords", len(words))
 	}
+
 	for _, w := range words {
 		if strings.Contains(alone, " "+strings.ToLower(w)+" ") {
 			continue
@@ -57,18 +59,25 @@ func TestFunctionNames(t *testing.T) {
 	for _, f := range expr.Functions() {
 		names = append(names, f.Name)
 	}
+
 	for _, f := range aggregate.Functions() {
 		names = append(append(names, f.Name), f.Aliases...)
 	}
+
 	for _, name := range names {
-		if strings.ContainsAny(name, " <>=+-*/%&|^~!") || name == "between" || name == "div" || name == "like" || name == "regexp" {
+		if strings.ContainsAny(name, " <>=+-*/%&|^~!") || name == "between" || name == "div" || name == "like" ||
+			name == "regexp" {
 			continue
 		}
+
 		ok := false
-		for _, args := range []string{"()", "(a)", "(a, b)", "(a, b, c)", "(a, b, c, d)", "(YEAR FROM a)", "(a, INTERVAL 1 DAY)", "(DAY, a, b)"} {
+		for _, args := range []string{
+			"()", "(a)", "(a, b)", "(a, b, c)", "(a, b, c, d)", "(YEAR FROM a)", "(a, INTERVAL 1 DAY)", "(DAY, a, b)",
+		} {
 			_, err := sqlparse.Parse("SELECT " + name + args)
 			ok = ok || err == nil
 		}
+
 		if !ok {
 			t.Errorf("%s cannot be called", name)
 		}

@@ -1,55 +1,28 @@
 package sqlparse
 
 import (
-	"fmt"
-	"strings"
-	"unicode/utf8"
-
+	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
 	"github.com/assaydb/assay/storage/errs"
 )
 
+// This file exports the lexer's positions and diagnostics, which later planning steps use for their own errors.
+
 // Pos is a byte range in the statement's text. Length 0 means that the position is unknown.
-type Pos struct{ Offset, Length int }
+type Pos = lex.Pos
 
-// Known reports whether the position is known.
-func (p Pos) Known() bool { return p.Length > 0 }
+// Options selects between the readings of ambiguous syntax.
+type Options = lex.Options
 
-// Position returns p; embedding a Pos makes a node positioned.
-func (p Pos) Position() Pos { return p }
+// Warning reports legal syntax that is probably a mistake.
+type Warning = lex.Warning
 
-// maxExcerpt bounds the excerpt of an error, in bytes.
-const maxExcerpt = 160
+// Locate converts p to a line and column, or returns nil if p is unknown.
+func Locate(text string, p Pos) *errs.SQLPos { return lex.Locate(text, p) }
 
-// Locate converts p to a line and column, or returns nil if p is unknown. Columns count characters.
-func Locate(text string, p Pos) *errs.SQLPos {
-	if !p.Known() || p.Offset > len(text) {
-		return nil
-	}
-	start := strings.LastIndexByte(text[:p.Offset], '\n') + 1
-	return &errs.SQLPos{
-		Line:   strings.Count(text[:p.Offset], "\n") + 1,
-		Column: utf8.RuneCountInString(text[start:p.Offset]) + 1,
-		Offset: p.Offset, Length: p.Length,
-		Excerpt: excerpt(text, start, p.Offset),
-	}
-}
-
-// excerpt returns the line that contains offset, trimmed around it.
-func excerpt(text string, start, offset int) string {
-	end := len(text)
-	if i := strings.IndexByte(text[offset:], '\n'); i >= 0 {
-		end = offset + i
-	}
-	if end-start > maxExcerpt {
-		start = max(start, offset-maxExcerpt/2)
-		end = min(end, start+maxExcerpt)
-	}
-	return strings.ToValidUTF8(strings.TrimRight(text[start:end], "\r"), "")
-}
-
-// Errorf returns a classified error that points into text. errno is MySQL's.
+// Errorf returns a classified error that points into text. errno is the MySQL error number.
 func Errorf(text string, p Pos, kind errs.Kind, code string, errno int, format string, args ...any) *errs.Error {
-	e := errs.New(kind, code, "%s", fmt.Sprintf(format, args...))
-	e.MySQL = errno
-	return e.At(Locate(text, p))
+	return lex.Errorf(text, p, kind, code, errno, format, args...)
 }
+
+// Nearest returns the names that are likely corrections for a misspelled name, best first.
+func Nearest(name string, names []string) []string { return lex.Nearest(name, names) }

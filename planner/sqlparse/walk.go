@@ -2,7 +2,8 @@ package sqlparse
 
 import "slices"
 
-// Rewrite returns a copy of e with f applied to every node, bottom-up. It enters neither subqueries nor OVER clauses. Inner nodes are copied before f sees them, so f may modify them.
+// Rewrite returns a copy of e with f applied to every node, bottom-up. It enters neither subqueries nor OVER clauses.
+// Inner nodes are copied before f sees them, so f may modify them.
 func Rewrite(e Expr, f func(Expr) Expr) Expr {
 	all := func(list []Expr) []Expr {
 		out := slices.Clone(list)

@@ -1,0 +1,87 @@
+package sqlparse
+
+// ColumnDef is a column of CREATE or ALTER TABLE.
+type ColumnDef struct {
+	Pos
+	Name, Type string
+}
+
+// Layout is the partitioning and sort order of a new table, as SHOW CREATE TABLE prints them:
+//
+//	CREATE TABLE t (a TEXT, b DATETIME) PARTITION BY (a, month(b)) ORDER BY (a, b)
+type Layout struct {
+	PartitionBy []Name // columns, or transforms of them: month(b)
+	SortBy      []Name
+}
+
+// CreateTable is CREATE TABLE. Ignored lists the clauses that have no meaning here.
+type CreateTable struct {
+	Pos
+	Name        string
+	IfNotExists bool
+	Columns     []ColumnDef
+	Layout
+	Query   Query // AS SELECT; its columns are added to the declared ones
+	Ignored []string
+}
+
+func (*CreateTable) statement() {}
+
+// AlterKind is one change that ALTER TABLE makes.
+type AlterKind uint8
+
+// The changes.
+const (
+	AddColumn AlterKind = iota
+	ModifyColumn
+	RenameColumn
+	DropColumn
+)
+
+// AlterAction is one change. For RenameColumn, Column.Name is the new name.
+type AlterAction struct {
+	Kind   AlterKind
+	Old    string // ModifyColumn, RenameColumn, DropColumn
+	OldPos Pos
+	Column ColumnDef
+}
+
+// AlterTable is ALTER TABLE.
+type AlterTable struct {
+	Pos
+	Name    string
+	Actions []AlterAction
+}
+
+func (*AlterTable) statement() {}
+
+// DropTable is DROP TABLE.
+type DropTable struct {
+	Tables   []TableName
+	IfExists bool
+}
+
+func (*DropTable) statement() {}
+
+// CreateView is CREATE VIEW or ALTER VIEW; the latter requires an existing view. Ignored lists the clauses that have no
+// effect here.
+type CreateView struct {
+	Pos
+	Name    string
+	Replace bool
+	Alter   bool
+	Columns []string // nil to use the query's names
+	Query   Query
+	Text    string // source text of the query
+	Ignored []string
+}
+
+func (*CreateView) statement() {}
+
+// DropView is DROP VIEW.
+type DropView struct {
+	Views    []TableName
+	IfExists bool
+}
+
+func (*DropView) statement() {}

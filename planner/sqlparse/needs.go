@@ -1,0 +1,44 @@
+package sqlparse
+
+import (
+	"slices"
+	"strings"
+
+	vt "vitess.io/vitess/go/vt/sqlparser"
+
+	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Needs lists the inputs that a statement requires and the warnings from parsing it.
+type Needs struct {
+	Params    int       // number of ? placeholders
+	Variables []string  // user variables, in lower case and source order
+	Warnings  []Warning // to be returned with the result
+
+	dashes []Pos
+}
+
+func needsOf(s *lex.Source) Needs {
+	n := Needs{Params: len(s.Placeholders)}
+	for _, t := range s.Tokens {
+		if t.Type == vt.AT_ID {
+			n.Variables = append(n.Variables, strings.ToLower(t.Value))
+		}
+	}
+	return n
+}
+
+// InDashComment reports whether err points into text that Options.DashComments would treat as a comment.
+func (n Needs) InDashComment(err error) bool {
+	e := errs.As(err)
+	return e != nil && e.Kind == errs.Meaning && e.SQL != nil && slices.ContainsFunc(n.dashes, func(p Pos) bool {
+		return p.Offset < e.SQL.Offset+e.SQL.Length && e.SQL.Offset < p.Offset+p.Length
+	})
+}
+
+// SpaceComments adds a space after each -- in the statement that may start a comment.
+func (n Needs) SpaceComments(text string) string {
+	s := lex.Source{Text: text, Dashes: n.dashes, Options: Options{DashComments: true}}
+	return s.SpacedComments(0, len(text))
+}

@@ -9,55 +9,50 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Cluster tells where a query's stages can run. It must be safe for concurrent use.
+// Cluster provides the nodes that stages can run on. It must be safe for concurrent use.
 type Cluster interface {
-	// View is who can run what, for one query.
+	// View returns the current membership and placement, for one query.
 	View() View
 }
 
-// View does not change while a query uses it.
+// View is an immutable snapshot of the cluster.
 type View interface {
 	// Nodes are the live members, this node first.
 	Nodes() []Transport
-	// Holders appends to to the ordinals in Nodes of those that have a segment at hand, best first; none: any node can fetch it.
+	// Holders appends the indexes in Nodes of the nodes that store seg, best first. If there are none, any node can
+	// fetch it.
 	Holders(seg *schema.Segment, to []int) []int
 }
 
 // Transport runs fragments on one node. It must be safe for concurrent use.
 type Transport interface {
-	// Node names it, for EXPLAIN ANALYZE, errors, and for others that fetch what it keeps.
+	// Node returns the node's name, used in EXPLAIN ANALYZE, in errors and to address its exchange buffers.
 	Node() string
-	// Run starts a fragment. Cancelling ctx or closing the stream ends it on the other side, too. The stream of a fragment whose Output has
-	// an ID is a Keeping.
+	// Run starts a fragment. Canceling ctx or closing the stream also stops it on the remote side. If the fragment's
+	// Output has an ID, the stream is a BufferedStream.
 	Run(ctx context.Context, f *fragment.Fragment) (operator.Stream, error)
 }
 
-// Keeping is the stream of a fragment whose rows may stay on its node. Few rows are given as by any stream. Of more it gives none, and
-// Left says after the end what lies there, until Close.
+// BufferedStream is the stream of a fragment whose output may stay in an exchange buffer on its node. A small output is
+// streamed as usual. A large one yields no batches; the stream then reports the size of the buffer, which lives until
+// Close.
 type Keeping interface {
 	operator.Stream
 	Left() Left
 }
 
-// Left is what a node keeps of a fragment's rows.
+// BufferSize is the size of an exchange buffer.
 type Left struct{ Rows, Bytes int64 }
 
-// Peers reads rows that other nodes keep.
+// Peers reads exchange buffers on other nodes.
 type Peers interface {
-	// Fetch reads the parts that the first of from names from its node. The others are of the same node, and a stream that is a Following may go on to them.
+	// Fetch reads from[0]. The other entries are on the same node, and a ChainedStream may continue with them.
 	Fetch(ctx context.Context, from []fragment.Kept, fields []batch.Field) (operator.Stream, error)
 }
 
-// Following is a stream of kept rows behind whose end those of the next share may come.
-type Following interface {
+// ChainedStream reads several exchange buffers from one response.
+type ChainedStream interface {
 	operator.Stream
-	// Follow begins with the next share; false when it has to be asked for.
+	// NextBuffer advances to the next buffer. It returns false if that needs a new request.
 	Follow() bool
 }
-
-// alone is the cluster of one node.
-type alone struct{ local *Local }
-
-func (a alone) View() View                              { return a }
-func (a alone) Nodes() []Transport                      { return []Transport{a.local} }
-func (alone) Holders(_ *schema.Segment, to []int) []int { return append(to, 0) }

@@ -1,8 +1,15 @@
-// Package scatter runs a plan over the nodes of a Cluster: it deals segments to those that have them, sends each its share of a stage,
-// gives a share to another node when one fails or is slow, and runs stage 0 on the coordinator. planner/DESIGN.md, "Across nodes", says how
-// no row comes twice or is missing, and why nothing can wait for itself.
+// Package scatter runs a plan across the nodes of a cluster.
 //
-// Local runs fragments in this process, for the coordinator and, behind node/remote, for others; it also keeps rows that other nodes
-// fetch. Loopback is a cluster in one process for tests, through the wire forms. Goroutines start with the first Next and end before
-// Close of the stream returns. planner's Engine calls the package.
+// [Scatter.Run] executes stage 0 on the coordinator and splits the other stages into tasks (split.go). It schedules
+// them near their data (scheduler.go), retries failures and sends hedged requests for stragglers (hedge.go). A small
+// query is fused into one stage and runs locally instead (locality.go).
+//
+// Every row arrives exactly once. How that is ensured depends on the consumer:
+//
+//   - gather.go holds back a task's rows until it completes, so a retry starts from scratch.
+//   - merge.go streams sorted rows, and a retry skips the rows already delivered.
+//   - exchange.go leaves rows in exchange buffers on their nodes and recomputes a buffer that is lost.
+//
+// [Local] runs fragments in this process and owns its exchange buffers. [Loopback] is an in-process cluster for tests.
+// Goroutines start on the first Next and exit before Close returns.
 package scatter

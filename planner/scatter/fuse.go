@@ -6,9 +6,9 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 )
 
-// fuse makes one stage of a plan whose every stage runs in this process: each Receive becomes the root of its stage, and what is
-// done in two halves, as aggregation is, becomes whole. No row changes: states are exact, so that halving is invisible. Only what several read
-// stays a stage.
+// fuse collapses a plan that runs entirely in this process into one stage. Each Receive is replaced by its stage, and
+// two-phase operators become single-phase. Partial states are exact, so the result is the same. Only common subplans
+// remain separate stages.
 func fuse(p *fragment.Plan) *fragment.Plan {
 	out := *p
 	out.Stages = slices.Clone(p.Stages)
@@ -40,11 +40,11 @@ func fuseNode(p *fragment.Plan, n fragment.Node) fragment.Node {
 	case *fragment.Sort:
 		c := *n
 		c.Input = fuseNode(p, n.Input)
-		return onlySort(&c)
+		return fuseTopN(&c)
 	case *fragment.Window:
 		c := *n
 		c.Input = fuseNode(p, n.Input)
-		return onlyWindow(&c)
+		return fuseWindow(&c)
 	case *fragment.Limit:
 		c := *n
 		c.Input = fuseNode(p, n.Input)
@@ -52,7 +52,7 @@ func fuseNode(p *fragment.Plan, n fragment.Node) fragment.Node {
 	case *fragment.Aggregate:
 		c := *n
 		c.Input = fuseNode(p, n.Input)
-		return whole(&c)
+		return fuseAggregate(&c)
 	case *fragment.Expand:
 		c := *n
 		c.Input = fuseNode(p, n.Input)
@@ -71,42 +71,52 @@ func fuseNode(p *fragment.Plan, n fragment.Node) fragment.Node {
 	return n
 }
 
-// whole joins Final over Partial of the same keys and calls.
-func whole(n *fragment.Aggregate) fragment.Node {
+// fuseAggregate merges a Final aggregation with the matching Partial below it.
+func fuseAggregate(n *fragment.Aggregate) fragment.Node {
 	part, ok := n.Input.(*fragment.Aggregate)
-	if !ok || n.Mode != fragment.Final || part.Mode != fragment.Partial || len(n.Keys) != len(part.Keys) || len(n.Calls) != len(part.Calls) {
+	if !ok || n.Mode != fragment.Final || part.Mode != fragment.Partial || len(n.Keys) != len(part.Keys) ||
+		len(n.Calls) != len(part.Calls) {
 		return n
 	}
-	out := &fragment.Aggregate{Input: part.Input, Mode: fragment.Complete, Calls: slices.Clone(part.Calls), Weight: part.Weight}
+
+	out := &fragment.Aggregate{
+		Input:  part.Input,
+		Mode:   fragment.Complete,
+		Calls:  slices.Clone(part.Calls),
+		Weight: part.Weight,
+	}
 	for _, k := range n.Keys {
 		if k < 0 || k >= len(part.Keys) {
 			return n
 		}
 		out.Keys = append(out.Keys, part.Keys[k])
 	}
+
 	for i := range out.Calls {
 		out.Calls[i].Name = n.Calls[i].Name
 	}
 	return out
 }
 
-// onlySort drops a top-N with ties below the same one.
-func onlySort(n *fragment.Sort) fragment.Node {
-	if in, ok := n.Input.(*fragment.Sort); ok && n.Ties > 0 && in.Ties == n.Ties && in.Limit == n.Limit && in.Offset == 0 && slices.Equal(in.Keys, n.Keys) {
+// fuseTopN drops a top-N with ties below an identical one.
+func fuseTopN(n *fragment.Sort) fragment.Node {
+	if in, ok := n.Input.(*fragment.Sort); ok && n.Ties > 0 && in.Ties == n.Ties && in.Limit == n.Limit &&
+		in.Offset == 0 && slices.Equal(in.Keys, n.Keys) {
 		n.Input = in.Input
 	}
 	return n
 }
 
-// onlyWindow drops the order that was made for the way to the windows, and what left out rows before it: the operator divides rows
-// into partitions faster than it merges sorted ones.
-func onlyWindow(n *fragment.Window) fragment.Node {
+// fuseWindow drops the per-node sort and row limit below a window. The operator hash-partitions rows faster than it
+// merges sorted ones.
+func fuseWindow(n *fragment.Window) fragment.Node {
 	in, ok := n.Input.(*fragment.Sort)
 	if !ok || !n.Sorted || in.Limit >= 0 || in.Offset > 0 || !slices.Equal(in.Keys, n.Keys()) {
 		return n
 	}
 	n.Sorted, n.Input = false, in.Input
-	if part, ok := n.Input.(*fragment.Window); ok && len(part.Calls) == 0 && part.First == n.First && slices.Equal(part.Keys(), n.Keys()) {
+	if part, ok := n.Input.(*fragment.Window); ok && len(part.Calls) == 0 && part.First == n.First &&
+		slices.Equal(part.Keys(), n.Keys()) {
 		n.Input = part.Input
 	}
 	return n

@@ -4,26 +4,24 @@ import (
 	"context"
 	"errors"
 	"io"
-	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Local runs fragments in this process and keeps their rows for others. It is safe for concurrent use.
+// Local runs fragments in this process and serves their exchange buffers. It is safe for concurrent use.
 type Local struct {
-	node  string
-	env   operator.Env
-	peers Peers
-	kept  outputs
+	node    string
+	env     operator.Env
+	peers   Peers
+	buffers bufferRegistry
 }
 
-// NewLocal returns the transport to this process under the node's name. Peers reads what other nodes keep; nil: there are none.
+// NewLocal returns the Transport for this process. peers may be nil on a single node.
 func NewLocal(node string, env operator.Env, peers Peers) *Local {
-	return &Local{node: node, env: env, peers: peers, kept: outputs{all: map[schema.ID]*output{}}}
+	return &Local{node: node, env: env, peers: peers, buffers: bufferRegistry{byID: map[schema.ID]*exchangeBuffer{}}}
 }
 
 // Node returns the name.
@@ -31,50 +29,56 @@ func (l *Local) Node() string { return l.node }
 
 // Run starts the fragment.
 func (l *Local) Run(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
-	return l.run(ctx, f, operator.Inputs{}, nil)
+	return l.runWithInputs(ctx, f, operator.Inputs{}, nil)
 }
 
-// run starts a fragment with the streams of some stages; the others it fetches from the nodes that keep their rows. Memory is what the fragment's
-// grant is taken from, nil for the node's.
-func (l *Local) run(ctx context.Context, f *fragment.Fragment, inputs operator.Inputs, memory *operator.Grant) (operator.Stream, error) {
+// runWithInputs starts a fragment. Stages missing from inputs are fetched from exchange buffers. memory is the parent
+// of the fragment's grant; nil selects the node's.
+func (l *Local) runWithInputs(
+	ctx context.Context, f *fragment.Fragment, inputs operator.Inputs, memory *operator.Grant,
+) (operator.Stream, error) {
 	for _, r := range receives(f.Root, nil) {
 		if inputs[r.Stage] != nil {
 			continue
 		}
-		in := &fetching{local: l, fields: r.Output}
+		in := l.newFetchStream(r.Output)
 		for _, k := range f.Kept {
 			if k.Stage == r.Stage {
 				in.from = append(in.from, k)
 			}
 		}
-		if len(in.from) > 0 { // else the operator refuses: an input that is missing is not an empty one
+		if len(in.from) > 0 { // otherwise the operator fails: a missing input is not an empty one
 			inputs[r.Stage] = in
 		}
 	}
+
 	env := l.env
 	if memory != nil {
 		env.Memory = memory
 	}
+
 	s, err := operator.Run(ctx, env, f, inputs)
 	if err != nil {
 		return nil, err
 	}
-	n := &named{Stream: s, node: l.node}
+
+	n := &labeledStream{Stream: s, node: l.node}
 	if f.Output.ID.IsZero() {
 		return n, nil
 	}
-	return &keeping{named: n, local: l, to: f.Output}, nil
+	return &bufferingStream{labeledStream: n, local: l, to: f.Output}, nil
 }
 
-// Send writes rows that this node keeps, as frames with their end.
+// Send writes part of an exchange buffer as frames, followed by the end marker.
 func (l *Local) Send(ctx context.Context, k *fragment.Kept, to io.Writer) error {
-	r, err := l.kept.read(k)
+	r, err := l.buffers.newCursor(k)
 	if err != nil {
 		return err
 	}
-	w := batch.NewFrameWriter(to, r.of.fields)
+
+	w := batch.NewFrameWriter(to, r.buf.fields)
 	for {
-		b, frame, err := r.next()
+		b, frame, err := r.advance()
 		switch {
 		case err != nil:
 			return err
@@ -87,173 +91,70 @@ func (l *Local) Send(ctx context.Context, k *fragment.Kept, to io.Writer) error 
 		default:
 			return w.Close()
 		}
+
 		if err != nil {
 			return err
 		}
 	}
 }
 
-// named says in the statistics which node ran a stage.
-type named struct {
-	operator.Stream
-	node string
+// bufferingStream runs a fragment into an exchange buffer on the first Next. It returns a small output directly.
+type bufferingStream struct {
+	*labeledStream
+	local     *Local
+	to        fragment.Distribution
+	out       *exchangeBuffer
+	err       error
+	delivered int
 }
 
-// Lasting is part of operator.Lasting.
-func (n *named) Lasting() bool {
-	l, ok := n.Stream.(operator.Lasting)
-	return ok && l.Lasting()
-}
-
-func (n *named) Stats() *operator.Stats {
-	s := n.Stream.Stats()
-	if s != nil {
-		s.Node = n.node
-	}
-	return s
-}
-
-// LostError says that rows which a node kept cannot be read from it any more: who scattered the plan has them made again.
-type LostError struct {
-	Output schema.ID
-	Err    error
-}
-
-func (e *LostError) Error() string { return e.Err.Error() }
-func (e *LostError) Unwrap() error { return e.Err }
-
-// fetching reads the rows of a stage from one node after another.
-type fetching struct {
-	local  *Local
-	from   []fragment.Kept
-	fields []batch.Field
-	now    operator.Stream
-	given  int // batches of the node that is read
-	broken int // times that its stream broke off since the last of them
-}
-
-// mostBreaks is how often in a row a stream of kept rows may break off before they count as lost: making them anew costs far more than asking again.
-const mostBreaks = 4
-
-func (s *fetching) Fields() []batch.Field  { return s.fields }
-func (s *fetching) Stats() *operator.Stats { return nil }
-
-// Lasting is part of operator.Lasting: kept rows do not change, and frames have memory of their own.
-func (s *fetching) Lasting() bool { return true }
-
-func (s *fetching) Next(ctx context.Context) (*batch.Batch, error) {
-	for len(s.from) > 0 {
-		b, err := s.next(ctx)
-		if err != nil && ctx.Err() == nil {
-			if s.broken++; s.broken < mostBreaks && errs.Is(err, errs.Unavailable) {
-				_ = s.Close() // it has broken off already
-				continue
-			}
-			k := s.from[0]
-			return nil, &LostError{k.ID, errs.New(errs.Unavailable, "rows-lost", "node %s does not give the rows that it kept for this query: %w", k.Node, err)}
-		}
-		if b != nil || err != nil {
-			s.given, s.broken = s.given+1, 0
-			return b, err
-		}
-		s.from, s.given, s.broken = s.from[1:], 0, 0
-		if f, ok := s.now.(Following); ok && f.Follow() {
-			continue
-		}
-		if err := s.Close(); err != nil {
-			return nil, err
-		}
-	}
-	return nil, nil
-}
-
-// FetchedAtOnce is how many shares that lie on one node are asked for together.
-const FetchedAtOnce = 64
-
-// together are the next shares of one node.
-func (s *fetching) together() []fragment.Kept {
-	first := &s.from[0]
-	n := slices.IndexFunc(s.from, func(k fragment.Kept) bool {
-		return k.Node != first.Node || k.First != first.First || k.End != first.End
-	})
-	if n < 0 {
-		n = len(s.from)
-	}
-	return s.from[:min(n, FetchedAtOnce)]
-}
-
-func (s *fetching) next(ctx context.Context) (b *batch.Batch, err error) {
-	if s.now == nil {
-		k := &s.from[0]
-		switch {
-		case k.Node == s.local.node:
-			s.now, err = s.local.kept.open(k, s.fields)
-		case s.local.peers == nil:
-			err = errs.New(errs.Unavailable, "no-peers", "this node has no connection to others")
-		default:
-			s.now, err = s.local.peers.Fetch(ctx, s.together(), s.fields)
-		}
-		if err != nil {
-			s.now = nil
-			return nil, err
-		}
-		for range s.given { // kept rows come in the same batches each time
-			if b, err = s.now.Next(ctx); b == nil || err != nil {
-				return b, err
-			}
-		}
-	}
-	return s.now.Next(ctx)
-}
-
-func (s *fetching) Close() error {
-	if s.now == nil {
-		return nil
-	}
-	err := s.now.Close()
-	s.now = nil
-	return err
-}
-
-// keeping runs a fragment to its end at the first call and lays its rows out for those who will fetch them. Few rows it gives itself.
-type keeping struct {
-	*named
-	local *Local
-	to    fragment.Distribution
-	out   *output
-	err   error
-	given int
-}
-
-func (k *keeping) Next(ctx context.Context) (*batch.Batch, error) {
+func (k *bufferingStream) Next(ctx context.Context) (*batch.Batch, error) {
 	if k.out == nil && k.err == nil {
-		k.out = k.local.newOutput(k.Fields(), k.to)
-		if k.err = k.out.fill(ctx, k.named); k.err == nil && k.out.laid != nil {
-			k.local.kept.put(k.to.ID, k.out)
+		k.out = k.local.newBuffer(k.Fields(), k.to)
+		if k.err = k.out.fill(ctx, k.labeledStream); k.err == nil && k.out.frames != nil {
+			k.local.buffers.register(k.to.ID, k.out)
 		}
 	}
-	if k.err != nil || k.out.laid != nil || k.given == len(k.out.few) {
+	if k.err != nil || k.out.frames != nil || k.delivered == len(k.out.batches) {
 		return nil, k.err
 	}
-	k.given++
-	return k.out.few[k.given-1], nil
+	k.delivered++
+	return k.out.batches[k.delivered-1], nil
 }
 
-// Lasting is part of operator.Lasting.
-func (k *keeping) Lasting() bool { return true }
+// Lasting implements operator.Lasting.
+func (k *bufferingStream) Lasting() bool { return true }
 
-func (k *keeping) Left() Left {
-	if k.out == nil || k.out.laid == nil {
+func (k *bufferingStream) Left() Left {
+	if k.out == nil || k.out.frames == nil {
 		return Left{}
 	}
 	return Left{Rows: k.out.rows, Bytes: k.out.bytes}
 }
 
-func (k *keeping) Close() error {
-	err := k.named.Close()
+func (k *bufferingStream) Close() error {
+	err := k.labeledStream.Close()
 	if k.out != nil {
-		k.local.kept.drop(k.to.ID)
-		err = errors.Join(err, k.out.close())
+		k.local.buffers.unregister(k.to.ID)
+		err = errors.Join(err, k.out.release())
 	}
 	return err
+}
+
+func (l *Local) newBuffer(fields []batch.Field, to fragment.Distribution) *exchangeBuffer {
+	grant := l.env.Memory
+	if l.env.Debug.SpillAlways {
+		grant = grant.Child(1)
+	}
+	return &exchangeBuffer{
+		fields:     fields,
+		keys:       to.Keys,
+		partitions: max(to.Parts, 1),
+		grant:      grant,
+		dir:        l.env.TempDir,
+	}
+}
+
+func (l *Local) newFetchStream(fields []batch.Field, from ...fragment.Kept) *fetchStream {
+	return &fetchStream{node: l.node, buffers: &l.buffers, peers: l.peers, fields: fields, from: from}
 }

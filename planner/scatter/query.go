@@ -2,118 +2,60 @@ package scatter
 
 import (
 	"context"
-	"errors"
 	"sync"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 )
 
-// query is one plan on its way over one view.
+// query is the execution of one plan on one view of the cluster.
 type query struct {
 	*Scatter
 	plan  *fragment.Plan
 	view  View
 	nodes []Transport
-	deal  dealer
+	sched scheduler
 
-	passing *operator.Grant // of rows that wait here for the end of their share
+	holdback *operator.Grant // for the rows of incomplete tasks
 
-	// Of a plan some of whose stages are read more than once:
-	alone   bool            // everything runs in this process
-	memory  *operator.Grant // of all that the query does here; nil: each stage has a grant of its own
-	holding *operator.Grant // of the rows that are held for several readers
-	ctx     context.Context // of computing them
-	cancel  context.CancelFunc
-	tasks   sync.WaitGroup
+	// runLocalStage lets an exchange run its stage on the coordinator, where it may open further exchanges.
+	runLocalStage func(context.Context, *fragment.Fragment) (operator.Stream, error)
 
-	mu   sync.Mutex
-	kept map[int]*keptStage
+	// Used only by plans with common subplans.
+	fused         bool            // everything runs in this process
+	memory        *operator.Grant // shared by all local stages; if nil, each has its own grant
+	subplanMemory *operator.Grant // for the buffered rows of common subplans
+	ctx           context.Context // governs their computation
+	cancel        context.CancelFunc
+	wg            sync.WaitGroup
+
+	mu        sync.Mutex
+	exchanges map[int]*exchange
 }
 
-func (s *Scatter) query(p *fragment.Plan) *query {
+func (s *Scatter) newQuery(p *fragment.Plan) *query {
 	v := s.cluster.View()
-	q := &query{Scatter: s, plan: p, view: v, nodes: v.Nodes(), kept: map[int]*keptStage{}, passing: s.local.env.Memory.Child(passingBytes)}
-	q.deal = dealer{view: v, load: make([]int64, len(q.nodes)), used: make([]bool, len(q.nodes))}
+	q := &query{
+		Scatter:   s,
+		plan:      p,
+		view:      v,
+		nodes:     v.Nodes(),
+		exchanges: map[int]*exchange{},
+		holdback:  s.local.env.Memory.Child(holdbackBytes),
+	}
+	q.sched = scheduler{view: v, load: make([]int64, len(q.nodes)), used: make([]bool, len(q.nodes))}
 	for i, n := range q.nodes {
-		q.deal.load[i] = s.load(n.Node(), 0)
+		q.sched.load[i] = s.addLoad(n.Node(), 0)
 	}
 	return q
 }
 
-func (q *query) start(ctx context.Context) (operator.Stream, error) {
-	q.ctx, q.cancel = context.WithCancel(ctx)
-	if len(q.plan.Shared) > 0 {
-		limit := q.plan.Stages[0].MemoryLimit
-		q.memory = q.local.env.Memory.Child(limit)
-		q.holding = q.memory.Child(limit / 2)
-	}
-	s, err := q.here(ctx, &q.plan.Stages[0])
-	if err != nil {
-		return nil, errors.Join(err, q.end())
-	}
-	return &answer{s, q}, nil
-}
-
-// answer is the result: with it ends what nodes keep for the query.
-type answer struct {
-	operator.Stream
-	of *query
-}
-
-func (a *answer) Close() error {
-	a.of.cancel()
-	return errors.Join(a.Stream.Close(), a.of.end())
-}
-
-func (q *query) end() error {
-	q.cancel()
-	q.tasks.Wait()
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	var err error
-	for _, k := range q.kept {
-		err = errors.Join(err, k.close())
-	}
-	return err
-}
-
-// here runs a stage in this process over the streams of the stages that it receives from.
-func (q *query) here(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
-	inputs := operator.Inputs{}
-	for _, r := range receives(f.Root, nil) {
-		in, err := q.input(ctx, r)
-		if err != nil {
-			for _, in := range inputs {
-				err = errors.Join(err, in.Close())
-			}
-			return nil, err
-		}
-		inputs[r.Stage] = in
-	}
-	return q.local.run(ctx, f, inputs, q.memory)
-}
-
-// input starts nothing before its first Next.
-func (q *query) input(ctx context.Context, r *fragment.Receive) (operator.Stream, error) {
-	f := &q.plan.Stages[r.Stage]
-	switch {
-	case q.plan.Origin(r.Stage) != r.Stage:
-		return q.rereading(r.Stage), nil
-	case !q.spread(f):
-		return q.here(ctx, f)
-	case len(r.Keys) > 0:
-		return q.newSorted(ctx, f), nil
-	}
-	return q.newGathered(ctx, f), nil
-}
-
-// spread reports whether a stage runs on many nodes: where its segments are, or each over a share of what others have cut by hash.
-func (q *query) spread(f *fragment.Fragment) bool {
-	if q.alone {
+// isDistributed reports whether a stage runs on many nodes, because it reads either segments or a shuffle.
+func (q *query) isDistributed(f *fragment.Fragment) bool {
+	if q.fused {
 		return false
 	}
-	switch n := source(f.Root).(type) {
+	switch n := drivingLeaf(f.Root).(type) {
 	case *fragment.Scan:
 		return true
 	case *fragment.Receive:
@@ -122,34 +64,128 @@ func (q *query) spread(f *fragment.Fragment) bool {
 	return false
 }
 
-// keep returns the stage whose rows stay on the nodes.
-func (q *query) keep(stage int) *keptStage {
+// exchangeFor returns a stage's exchange, creating it on first use.
+func (q *query) exchangeFor(stage int) *exchange {
 	stage = q.plan.Origin(stage)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	k := q.kept[stage]
+
+	k := q.exchanges[stage]
 	if k == nil {
 		f := &q.plan.Stages[stage]
-		k = &keptStage{q: q, f: f, parts: 1, run: q.stageRun(f), shared: q.plan.SharedNumber(stage) > 0, done: make(chan struct{})}
-		if k.f.Output.Kind == fragment.Hash {
-			k.parts = max(64, 4*len(q.nodes))
+		k = &exchange{
+			q:          q,
+			f:          f,
+			partitions: 1,
+			run:        q.newStageRun(f),
+			shared:     q.plan.SharedNumber(stage) > 0,
+			done:       make(chan struct{}),
 		}
-		q.kept[stage] = k
+		if k.f.Output.Kind == fragment.Hash {
+			k.partitions = max(64, 4*len(q.nodes))
+		}
+		q.exchanges[stage] = k
 	}
 	return k
 }
 
-// fragment is what a node is sent for a piece of work. All that it reads is at hand by now.
-func (q *query) fragment(f *fragment.Fragment, w *work) *fragment.Fragment {
+// taskFragment builds the fragment to send for a task. Its input stages must be complete.
+func (q *query) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragment {
 	out := *f
-	out.Root = w.root
-	for _, r := range receives(w.root, nil) {
-		k := q.keep(r.Stage)
-		first, end := 0, k.parts
-		if r == w.root || r == source(w.root) || q.plan.Stages[r.Stage].Output.Kind == fragment.Hash { // both sides of a join that is cut by its keys
-			first, end = w.first, w.end
+	out.Root = t.root
+	for _, r := range receives(t.root, nil) {
+		k := q.exchangeFor(r.Stage)
+		first, end := 0, k.partitions
+		if r == t.root || r == drivingLeaf(t.root) || q.plan.Stages[r.Stage].Output.Kind == fragment.Hash {
+			// the last case is the build side of a shuffle join
+			first, end = t.first, t.end
 		}
-		out.Kept = append(out.Kept, k.list(r.Stage, first, end)...)
+		out.Kept = append(out.Kept, k.bufferRefs(r.Stage, first, end)...)
 	}
 	return &out
+}
+
+// newStageRun is the state shared by the tasks of one stage.
+type stageRun struct {
+	q       *query
+	f       *fragment.Fragment
+	stats   stageStats
+	latency latencyTracker
+}
+
+func (q *query) newStageRun(f *fragment.Fragment) *stageRun {
+	return &stageRun{q: q, f: f, latency: latencyTracker{initialDelay: q.hedgeDelay}}
+}
+
+// exchange is a stage whose output stays in exchange buffers on the producing nodes until the query ends. The next
+// stage fetches it from there. Small outputs are moved to the coordinator.
+//
+// In a GROUP BY over 3 nodes, each task hashes its partial groups into 64 partitions. When all tasks are complete,
+// three receivers fetch partitions 0-20, 21-41 and 42-63 from every buffer.
+type exchange struct {
+	q          *query
+	f          *fragment.Fragment
+	partitions int
+	run        *stageRun
+
+	once   sync.Once
+	err    error
+	shared bool          // several stages read it
+	done   chan struct{} // closed when a shared stage is complete
+
+	mu      sync.Mutex
+	outputs []*taskOutput
+}
+
+// taskOutput locates the exchange buffer of one task.
+type taskOutput struct {
+	recomputeMu sync.Mutex // serializes recomputation
+
+	task   *task
+	ref    fragment.Kept
+	size   Left
+	stream operator.Stream // keeps a remote buffer alive; nil for a local one
+	cancel context.CancelFunc
+	buffer *exchangeBuffer
+}
+
+func (ex *exchange) addOutput(s *taskOutput) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	ex.outputs = append(ex.outputs, s)
+}
+
+// bufferRefs returns references to partitions [first, end) of every buffer. The list is rotated so that different
+// receivers start on different nodes.
+func (ex *exchange) bufferRefs(stage, first, end int) []fragment.Kept {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	out := make([]fragment.Kept, 0, len(ex.outputs))
+	for i := range ex.outputs {
+		at := ex.outputs[(i+first*len(ex.outputs)/ex.partitions)%len(ex.outputs)].ref
+		at.Stage, at.First, at.End = stage, first, end
+		out = append(out, at)
+	}
+	return out
+}
+
+// bufferAt returns the current location of output i, or false past the end.
+func (ex *exchange) bufferAt(i int) (fragment.Kept, bool) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	if i >= len(ex.outputs) {
+		return fragment.Kept{}, false
+	}
+	at := ex.outputs[i].ref
+	at.First, at.End = 0, ex.partitions
+	return at, true
+}
+
+func (ex *exchange) totalSize() (rows, bytes int64) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	for _, s := range ex.outputs {
+		rows, bytes = rows+s.size.Rows, bytes+s.size.Bytes
+	}
+	return rows, bytes
 }

@@ -26,7 +26,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// table is segments of three columns; each scan gives those of the request, one batch a segment.
+// table is a fake three-column table that yields one batch per segment.
 type table struct {
 	schema   *schema.Table
 	segments []schema.Segment
@@ -69,12 +69,19 @@ func (s *fakeScan) Next(ctx context.Context) (*batch.Batch, error) {
 
 func newTable() *table {
 	t := &table{rows: map[schema.ID]*batch.Batch{}}
-	t.schema = &schema.Table{ID: 1, Name: "labs", Columns: []schema.Column{{ID: 1, Name: "test", Type: schema.TypeVarchar}, {ID: 2, Name: "value", Type: schema.DecimalType(10, 2)}, {ID: 3, Name: "ratio", Type: schema.TypeDouble}}}
+	t.schema = &schema.Table{
+		ID: 1, Name: "labs", Columns: []schema.Column{
+			{ID: 1, Name: "test", Type: schema.TypeVarchar},
+			{ID: 2, Name: "value", Type: schema.DecimalType(10, 2)},
+			{ID: 3, Name: "ratio", Type: schema.TypeDouble},
+		},
+	}
 	for i := range 9 {
 		var cols []*batch.Builder
 		for _, c := range t.schema.Columns {
 			cols = append(cols, batch.NewBuilder(c.Type, 0))
 		}
+
 		for k := range 200 {
 			n := i*200 + k
 			cols[0].Text(fmt.Sprintf("T%02d", n*7%31))
@@ -85,10 +92,12 @@ func newTable() *table {
 				cols[2].Float64(float64(n%13) / 10)
 			}
 		}
+
 		b := &batch.Batch{Len: 200}
 		for _, c := range cols {
 			b.Cols = append(b.Cols, c.Finish())
 		}
+
 		seg := schema.Segment{ID: schema.ID{byte(i)}, Table: 1, Rows: 200}
 		t.segments = append(t.segments, seg)
 		t.rows[seg.ID] = b
@@ -102,7 +111,14 @@ func (t *table) plans(tb testing.TB) map[string]*fragment.Plan {
 			name     string
 			distinct bool
 			arg      int
-		}{{"count", true, 0}, {"avg", false, 1}, {"sum", false, 2}, {"median", false, 1}, {"stddev_pop", false, 2}, {"min", false, 0}} {
+		}{
+			{"count", true, 0},
+			{"avg", false, 1},
+			{"sum", false, 2},
+			{"median", false, 1},
+			{"stddev_pop", false, 2},
+			{"min", false, 0},
+		} {
 			s, err := aggregate.Resolve(c.name, []schema.Type{t.schema.Columns[c.arg].Type}, c.distinct, nil, nil)
 			if err != nil {
 				tb.Fatal(err)
@@ -118,7 +134,9 @@ func (t *table) plans(tb testing.TB) map[string]*fragment.Plan {
 		for i := range keys {
 			finals = append(finals, i)
 		}
-		root := &fragment.Aggregate{Input: &fragment.Receive{Stage: 1, Output: part.Fields()}, Keys: finals, Calls: calls, Mode: fragment.Final}
+		root := &fragment.Aggregate{
+			Input: &fragment.Receive{Stage: 1, Output: part.Fields()}, Keys: finals, Calls: calls, Mode: fragment.Final,
+		}
 		return plan(root, part)
 	}
 	order := []fragment.SortKey{{Column: 1, Desc: true}, {Column: 0}}
@@ -127,7 +145,9 @@ func (t *table) plans(tb testing.TB) map[string]*fragment.Plan {
 		"no key": halves(),
 		"keys":   halves(0),
 		"rows":   plan(&fragment.Receive{Stage: 1, Output: scan.Fields()}, scan),
-		"sorted": plan(&fragment.Limit{Input: &fragment.Receive{Stage: 1, Output: scan.Fields(), Keys: order}, Count: 20}, local),
+		"sorted": plan(&fragment.Limit{
+			Input: &fragment.Receive{Stage: 1, Output: scan.Fields(), Keys: order}, Count: 20,
+		}, local),
 	}
 }
 
@@ -142,6 +162,7 @@ func rows(t testing.TB, s *scatter.Scatter, p *fragment.Plan) ([]string, *operat
 		t.Fatal(err)
 	}
 	defer st.Close()
+
 	var out []string
 	for {
 		b, err := st.Next(context.Background())
@@ -152,6 +173,7 @@ func rows(t testing.TB, s *scatter.Scatter, p *fragment.Plan) ([]string, *operat
 			sort.Strings(out)
 			return out, st.Stats()
 		}
+
 		b = b.Compact()
 		for i := range b.Len {
 			var cells []string
@@ -169,11 +191,11 @@ func TestSameOnEveryTransport(t *testing.T) {
 	env := operator.Env{Storage: src, Parallelism: 2}
 	apart := env
 	apart.Debug.NoFusion = true
-	one := scatter.NewLoopback(env, nil, "n1")
+	merged := scatter.NewLoopback(env, nil, "n1")
 	three := scatter.NewLoopback(env, func(s *schema.Segment) int { return int(s.ID[0]) % 3 }, "n1", "n2", "n3")
 	configs := map[string]scatter.Config{
 		"local":    {Local: scatter.NewLocal("n1", apart, nil)},
-		"loopback": {Local: one.Local(), Cluster: one},
+		"loopback": {Local: merged.Local(), Cluster: merged},
 		"three":    {Local: three.Local(), Cluster: three},
 	}
 	for name, p := range src.plans(t) {
@@ -181,6 +203,7 @@ func TestSameOnEveryTransport(t *testing.T) {
 		if len(want) == 0 {
 			t.Fatalf("%s: no rows", name)
 		}
+
 		for config, c := range configs {
 			got, stats := rows(t, scatter.New(c), p)
 			if !slices.Equal(got, want) {
@@ -196,7 +219,9 @@ func TestSameOnEveryTransport(t *testing.T) {
 // TestCloseEarly stops the senders, whose queue is bounded.
 func TestCloseEarly(t *testing.T) {
 	src := newTable()
-	s := scatter.New(scatter.Config{Local: scatter.NewLocal("local", operator.Env{Storage: src, Debug: operator.Debug{NoFusion: true}}, nil)})
+	s := scatter.New(scatter.Config{
+		Local: scatter.NewLocal("local", operator.Env{Storage: src, Debug: operator.Debug{NoFusion: true}}, nil),
+	})
 	st, err := s.Run(context.Background(), src.plans(t)["rows"])
 	if err != nil {
 		t.Fatal(err)
@@ -204,6 +229,7 @@ func TestCloseEarly(t *testing.T) {
 	if _, err := st.Next(context.Background()); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -211,18 +237,22 @@ func TestCloseEarly(t *testing.T) {
 
 func TestBadPlans(t *testing.T) {
 	s := scatter.New(scatter.Config{Local: scatter.NewLocal("local", operator.Env{Storage: newTable()}, nil)})
-	for _, p := range []*fragment.Plan{{}, plan(&fragment.Receive{Stage: 0}, &fragment.Values{}), plan(&fragment.Receive{Stage: 7}, &fragment.Values{})} {
+	for _, p := range []*fragment.Plan{
+		{},
+		plan(&fragment.Receive{Stage: 0}, &fragment.Values{}),
+		plan(&fragment.Receive{Stage: 7}, &fragment.Values{}),
+	} {
 		if _, err := s.Run(context.Background(), p); errs.KindOf(err) != errs.Invalid {
 			t.Errorf("got %v", err)
 		}
 	}
 }
 
-// moving is two nodes, of which the first is this process; the second has what was not brought here.
-type moving struct {
+// prefetchCluster has two nodes. The second stores every segment that the first has not prefetched.
+type prefetchCluster struct {
 	*scatter.Loopback
 	here  map[schema.ID]bool
-	asked atomic.Int64 // fragments that the second node got
+	asked atomic.Int64 // fragments sent to the second node
 }
 
 type counted struct {
@@ -235,31 +265,39 @@ func (c counted) Run(ctx context.Context, f *fragment.Fragment) (operator.Stream
 	return c.Transport.Run(ctx, f)
 }
 
-func (m *moving) View() scatter.View { return m }
-func (m *moving) Nodes() []scatter.Transport {
+func (m *prefetchCluster) View() scatter.View { return m }
+func (m *prefetchCluster) Nodes() []scatter.Transport {
 	return []scatter.Transport{m.Local(), counted{m.Loopback.Nodes()[1], &m.asked}}
 }
 
-func (m *moving) Holders(seg *schema.Segment, to []int) []int {
+func (m *prefetchCluster) Holders(seg *schema.Segment, to []int) []int {
 	if m.here[seg.ID] {
 		return append(to, 0)
 	}
 	return append(to, 1)
 }
 
-// TestSmallQueriesComeHome reads little in one process once all of it is there.
-func TestSmallQueriesComeHome(t *testing.T) {
+// A small query runs locally once its segments have been prefetched.
+func TestSmallQueriesRunLocally(t *testing.T) {
 	src := newTable()
-	m := &moving{Loopback: scatter.NewLoopback(operator.Env{Storage: src}, nil, "n1", "n2"), here: map[schema.ID]bool{src.segments[0].ID: true}}
+	m := &prefetchCluster{
+		Loopback: scatter.NewLoopback(operator.Env{Storage: src}, nil, "n1", "n2"),
+		here:     map[schema.ID]bool{src.segments[0].ID: true},
+	}
 	var wanted []schema.Segment
-	s := scatter.New(scatter.Config{Local: m.Local(), Cluster: m, Bring: func(away []schema.Segment) { wanted = append(wanted, away...) }})
+	s := scatter.New(scatter.Config{
+		Local: m.Local(), Cluster: m, Bring: func(missing []schema.Segment) { wanted = append(wanted, missing...) },
+	})
 	want, _ := rows(t, s, src.plans(t)["keys"])
 	if m.asked.Load() == 0 || len(wanted) != len(src.segments)-1 {
-		t.Fatalf("the other node was asked %d times, and %d of %d segments are wanted here", m.asked.Load(), len(wanted), len(src.segments))
+		t.Fatalf("the other node was asked %d times, and %d of %d segments are wanted here",
+			m.asked.Load(), len(wanted), len(src.segments))
 	}
+
 	for i := range wanted {
 		m.here[wanted[i].ID] = true
 	}
+
 	m.asked.Store(0)
 	got, _ := rows(t, s, src.plans(t)["keys"])
 	if m.asked.Load() != 0 || !slices.Equal(got, want) {
@@ -267,12 +305,12 @@ func TestSmallQueriesComeHome(t *testing.T) {
 	}
 }
 
-// many is segments by number, each of ten million rows.
-type many int64
+// syntheticSegments is a source of that many segments, of ten million rows each.
+type syntheticSegments int64
 
-func (m many) Count() int64 { return int64(m) }
+func (m syntheticSegments) Count() int64 { return int64(m) }
 
-func (m many) All() iter.Seq[*schema.Segment] {
+func (m syntheticSegments) All() iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
 		for i := range m {
 			seg := schema.Segment{Rows: 10_000_000, Bytes: 100_000_000}
@@ -284,39 +322,48 @@ func (m many) All() iter.Seq[*schema.Segment] {
 	}
 }
 
-// TestSharesOfAnExchangeGrow: all that is dealt arrives, in far fewer shares where everyone has to fetch from each of them.
-func TestSharesOfAnExchangeGrow(t *testing.T) {
-	c := scatter.NewLoopback(operator.Env{}, func(s *schema.Segment) int { return int(s.ID[15]) % 4 }, "a", "b", "c", "d")
+// A shuffle schedules every segment, in far fewer tasks than a gather.
+func TestShuffleTasksGrow(t *testing.T) {
+	c := scatter.NewLoopback(operator.Env{}, func(s *schema.Segment) int { return int(s.ID[15]) % 4 },
+		"a", "b", "c", "d")
 	over := scatter.New(scatter.Config{Local: c.Local(), Cluster: c})
 	count := func(to fragment.DistributionKind) (shares, segments int) {
-		scan := &fragment.Scan{Table: &schema.Table{}, Source: many(100_000)}
+		scan := &fragment.Scan{Table: &schema.Table{}, Source: syntheticSegments(100_000)}
 		plan := &fragment.Plan{Stages: []fragment.Fragment{
 			{Root: &fragment.Receive{Stage: 1}},
-			{Stage: 1, Root: &fragment.Aggregate{Input: scan, Mode: fragment.Partial}, Output: fragment.Distribution{Kind: to}},
+			{
+				Stage: 1, Root: &fragment.Aggregate{Input: scan, Mode: fragment.Partial},
+				Output: fragment.Distribution{Kind: to},
+			},
 		}}
 		r, err := over.Rehearse(plan)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for x := range r.Stage(1).Shares(t.Context()) {
 			shares, segments = shares+1, segments+x.Segments
 		}
 		return shares, segments
 	}
 	gathered, all := count(fragment.Single)
-	kept, same := count(fragment.Hash)
-	if all != 100_000 || same != all || kept*4 > gathered {
-		t.Errorf("%d segments in %d shares that are gathered, %d in %d that are kept", all, gathered, same, kept)
+	buffered, same := count(fragment.Hash)
+	if all != 100_000 || same != all || buffered*4 > gathered {
+		t.Errorf("%d segments in %d shares that are gathered, %d in %d that are kept", all, gathered, same, buffered)
 	}
 }
 
-// TestOthersHelpWithMuchWork: with all data here, other nodes are asked only where they save a time that one notices.
-func TestOthersHelpWithMuchWork(t *testing.T) {
+// With all data local, a query is distributed only if that saves noticeable time.
+func TestOnlyExpensiveQueriesAreDistributed(t *testing.T) {
 	src := newTable()
-	m := &moving{Loopback: scatter.NewLoopback(operator.Env{Storage: src, Parallelism: 2}, nil, "n1", "n2"), here: map[schema.ID]bool{}}
+	m := &prefetchCluster{
+		Loopback: scatter.NewLoopback(operator.Env{Storage: src, Parallelism: 2}, nil, "n1", "n2"),
+		here:     map[schema.ID]bool{},
+	}
 	for i := range src.segments {
 		m.here[src.segments[i].ID] = true
 	}
+
 	s := scatter.New(scatter.Config{Local: m.Local(), Cluster: m})
 	plan := *src.plans(t)["keys"]
 	near := func() bool {
@@ -336,6 +383,7 @@ func TestOthersHelpWithMuchWork(t *testing.T) {
 			t.Errorf("%v of work and %d bytes run here alone: %v", c.work, c.bytes, !c.near)
 		}
 	}
+
 	plan.Work, plan.Bytes = time.Second, 0
 	st, err := s.Run(t.Context(), &plan)
 	if err != nil {
@@ -347,6 +395,7 @@ func TestOthersHelpWithMuchWork(t *testing.T) {
 	if err := errors.Join(st.Close(), st.Close()); err != nil || !near() {
 		t.Errorf("a query that has ended still counts: %v", err)
 	}
+
 	delete(m.here, src.segments[0].ID)
 	r, err := s.Rehearse(&plan)
 	if err != nil {

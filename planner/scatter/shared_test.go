@@ -16,9 +16,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// joined are plans that join a stage with itself: groups, which meet in one place, and rows, which are cut between nodes for one reader and
-// sent to all of them for the other.
-func (t *table) joined(tb testing.TB) map[string]*fragment.Plan {
+// selfJoins returns plans that join a stage with itself: once over gathered groups, once over shuffled rows.
+func (t *table) selfJoins(tb testing.TB) map[string]*fragment.Plan {
 	tests := t.plans(tb)["keys"]
 	groups := tests.Stages[0].Root
 	rows := t.plans(tb)["rows"].Stages[1].Root
@@ -35,7 +34,13 @@ func (t *table) joined(tb testing.TB) map[string]*fragment.Plan {
 	cut := fragment.Distribution{Kind: fragment.Hash, Keys: []int{0}}
 	return map[string]*fragment.Plan{
 		"groups": {
-			Stages: []fragment.Fragment{{Root: once}, tests.Stages[1], {Stage: 2, Root: groups}, {Stage: 3, Root: groups}, {Stage: 4, Root: groups}},
+			Stages: []fragment.Fragment{
+				{Root: once},
+				tests.Stages[1],
+				{Stage: 2, Root: groups},
+				{Stage: 3, Root: groups},
+				{Stage: 4, Root: groups},
+			},
 			Fields: once.Fields(), Shared: map[int]int{3: 2, 4: 2},
 		},
 		"rows": {
@@ -51,7 +56,7 @@ func (t *table) joined(tb testing.TB) map[string]*fragment.Plan {
 	}
 }
 
-// TestSharedOnce holds that a stage which two read is computed once, wherever it runs, with the same rows for both.
+// A common subplan is computed once, wherever it runs, and both readers see the same rows.
 func TestSharedOnce(t *testing.T) {
 	src := newTable()
 	env := operator.Env{Storage: src, Parallelism: 2}
@@ -75,7 +80,8 @@ func TestSharedOnce(t *testing.T) {
 			}
 		}
 	}
-	for name, p := range src.joined(t) {
+
+	for name, p := range src.selfJoins(t) {
 		var first []string
 		for config, c := range configs {
 			got, stats := rows(t, scatter.New(c), p)
@@ -88,8 +94,10 @@ func TestSharedOnce(t *testing.T) {
 			if n := stats.Total().SegmentsTotal; n != int64(len(src.segments)) {
 				t.Errorf("%s, %s: %d segments were read, want each once", name, config, n)
 			}
-			if told := names(stats); !slices.Contains(told, "Shared 1") || !slices.Contains(told, "Reads shared 1") {
-				t.Errorf("%s, %s: the counters name %q", name, config, told)
+
+			if messages := names(stats); !slices.Contains(messages, "Shared 1") ||
+				!slices.Contains(messages, "Reads shared 1") {
+				t.Errorf("%s, %s: the counters name %q", name, config, messages)
 			}
 		}
 	}
@@ -103,36 +111,39 @@ func names(s *operator.Stats) []string {
 	return out
 }
 
-// TestSharedSpills keeps rows in a file where the query has no memory for them, and gives back all that it took.
+// A common subplan spills when memory is short and releases all its memory afterwards.
 func TestSharedSpills(t *testing.T) {
 	src := newTable()
 	memory := operator.NewGrant(0)
 	env := operator.Env{Storage: src, Memory: memory, TempDir: t.TempDir()}
-	want, _ := rows(t, scatter.New(scatter.Config{Local: scatter.NewLocal("n1", env, nil)}), src.joined(t)["rows"])
-	p := src.joined(t)["rows"]
+	want, _ := rows(t, scatter.New(scatter.Config{Local: scatter.NewLocal("n1", env, nil)}), src.selfJoins(t)["rows"])
+	p := src.selfJoins(t)["rows"]
 	for i := range p.Stages {
 		p.Stages[i].MemoryLimit = 64 << 10
 	}
+
 	got, _ := rows(t, scatter.New(scatter.Config{Local: scatter.NewLocal("n1", env, nil)}), p)
 	if !slices.Equal(got, want) {
 		t.Errorf("%d rows with little memory, want %d", len(got), len(want))
 	}
+
 	left, err := os.ReadDir(env.TempDir)
 	if err != nil || len(left) > 0 || memory.Used() != 0 {
 		t.Errorf("%d files and %d bytes are left, %v", len(left), memory.Used(), err)
 	}
 }
 
-// TestSharedFailsAndStops: an error reaches whoever reads, and a reader that is closed or cancelled leaves nothing running.
+// An error reaches every reader, and a closed or canceled reader leaves nothing running.
 func TestSharedFailsAndStops(t *testing.T) {
 	src := newTable()
 	for _, debug := range []operator.Debug{{}, {NoFusion: true}} {
 		s := scatter.New(scatter.Config{Local: scatter.NewLocal("n1", operator.Env{Storage: src, Debug: debug}, nil)})
 		ctx, cancel := context.WithCancel(t.Context())
-		st, err := s.Run(ctx, src.joined(t)["rows"])
+		st, err := s.Run(ctx, src.selfJoins(t)["rows"])
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		cancel()
 		if _, err := st.Next(ctx); errs.KindOf(err) != errs.Canceled {
 			t.Errorf("cancelled: %v", err)
@@ -140,10 +151,11 @@ func TestSharedFailsAndStops(t *testing.T) {
 		if err := st.Close(); err != nil {
 			t.Error(err)
 		}
+
 		gone := newTable()
 		delete(gone.rows, gone.segments[4].ID)
 		s = scatter.New(scatter.Config{Local: scatter.NewLocal("n1", operator.Env{Storage: gone, Debug: debug}, nil)})
-		st, err = s.Run(t.Context(), src.joined(t)["groups"])
+		st, err = s.Run(t.Context(), src.selfJoins(t)["groups"])
 		if err == nil {
 			_, err = st.Next(t.Context())
 			err = errors.Join(err, st.Close())
@@ -154,12 +166,12 @@ func TestSharedFailsAndStops(t *testing.T) {
 	}
 }
 
-// TestBadShares refuses a stage that would wait for itself.
-func TestBadShares(t *testing.T) {
+// A stage that would wait for itself is rejected.
+func TestCyclicSubplansAreRejected(t *testing.T) {
 	src := newTable()
 	s := scatter.New(scatter.Config{Local: scatter.NewLocal("n1", operator.Env{Storage: src}, nil)})
 	for _, shared := range []map[int]int{{3: 2, 4: 3}, {3: 0, 4: 2}, {3: 9, 4: 2}, {3: 2, 4: 2, 1: 2}} {
-		p := src.joined(t)["groups"]
+		p := src.selfJoins(t)["groups"]
 		p.Shared = shared
 		if _, err := s.Run(t.Context(), p); errs.KindOf(err) != errs.Invalid {
 			t.Errorf("%v: %v", shared, err)

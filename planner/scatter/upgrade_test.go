@@ -13,7 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// upgrading is two nodes, of which the second holds all segments and is of an older release.
+// upgrading has two nodes. The second stores all segments and runs an older release.
 type upgrading struct {
 	*scatter.Loopback
 	asked atomic.Int64
@@ -35,7 +35,9 @@ func (olderNode) Run(context.Context, *fragment.Fragment) (operator.Stream, erro
 
 func TestUnknownFunctionGoesToAnotherNode(t *testing.T) {
 	src := newTable()
-	u := &upgrading{Loopback: scatter.NewLoopback(operator.Env{Storage: src}, func(*schema.Segment) int { return 1 }, "n1", "n2")}
+	u := &upgrading{
+		Loopback: scatter.NewLoopback(operator.Env{Storage: src}, func(*schema.Segment) int { return 1 }, "n1", "n2"),
+	}
 	for name, p := range src.plans(t) {
 		u.asked.Store(0)
 		want, _ := rows(t, scatter.New(scatter.Config{Local: u.Local()}), p)

@@ -2,7 +2,7 @@ package scatter
 
 import "github.com/assaydb/assay/storage/ways"
 
-// The special ways of this package; package ways says why they are counted.
+// Counters for this package's fast paths; see package ways.
 var (
 	wayShared        = ways.Taken("plan: shared subplan")
 	wayExchange      = ways.Taken("exchange: rows kept by partition")

@@ -5,14 +5,15 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// pile is the rows of one part that wait until they are worth a frame: columns that are flat, or numbered as long as all rows came so.
-type pile struct {
+// batchBuilder accumulates one partition's rows until they fill a frame. A column stays numbered while all its input
+// is; otherwise it is flat.
+type batchBuilder struct {
 	cols []batch.Vector
 	rows int
 }
 
-// plain gives columns in the two encodings that a pile takes.
-func plain(b *batch.Batch) *batch.Batch {
+// normalizeEncodings converts every column to flat or numbered encoding.
+func normalizeEncodings(b *batch.Batch) *batch.Batch {
 	b = b.Compact()
 	out := &batch.Batch{Len: b.Len, Cols: make([]*batch.Vector, len(b.Cols))}
 	for i, v := range b.Cols {
@@ -24,8 +25,8 @@ func plain(b *batch.Batch) *batch.Batch {
 	return out
 }
 
-// add appends the listed rows of a plain batch.
-func (p *pile) add(b *batch.Batch, rows []int32) {
+// appendRows appends the given rows of a normalized batch.
+func (p *batchBuilder) appendRows(b *batch.Batch, rows []int32) {
 	if p.cols == nil {
 		p.cols = make([]batch.Vector, len(b.Cols))
 	}
@@ -35,8 +36,8 @@ func (p *pile) add(b *batch.Batch, rows []int32) {
 	p.rows += len(rows)
 }
 
-// take gives the rows, which are valid until the next are added.
-func (p *pile) take() *batch.Batch {
+// finishBatch returns the accumulated rows, valid until the next append.
+func (p *batchBuilder) finishBatch() *batch.Batch {
 	b := &batch.Batch{Len: p.rows}
 	for i := range p.cols {
 		c := p.cols[i]
@@ -54,22 +55,25 @@ func addRows(to, v *batch.Vector, rows []int32) {
 	case to.Enc == batch.Numbered && (v.Enc != batch.Numbered || *v.Digits != *to.Digits):
 		*to = *to.Flatten()
 	}
+
 	if to.Enc == batch.Flat {
 		v = v.Flatten()
 	}
+
 	addValid(to, v, rows)
 	to.Len += len(rows)
 	if to.Enc == batch.Numbered {
-		to.N = pick(to.N, v.N, rows)
+		to.N = appendSelected(to.N, v.N, rows)
 		return
 	}
+
 	switch v.Type.Class() {
 	case schema.ClassInt64:
-		to.I = pick(to.I, v.I, rows)
+		to.I = appendSelected(to.I, v.I, rows)
 	case schema.ClassInt128:
-		to.W = pick(to.W, v.W, rows)
+		to.W = appendSelected(to.W, v.W, rows)
 	case schema.ClassFloat64:
-		to.F = pick(to.F, v.F, rows)
+		to.F = appendSelected(to.F, v.F, rows)
 	case schema.ClassBytes:
 		addTexts(to, v, rows)
 	}
@@ -79,9 +83,11 @@ func addValid(to, v *batch.Vector, rows []int32) {
 	if v.Valid == nil && to.Valid == nil {
 		return
 	}
+
 	for len(to.Valid) < to.Len {
 		to.Valid = append(to.Valid, 1)
 	}
+
 	for _, r := range rows {
 		valid := byte(1)
 		if v.Valid != nil {
@@ -91,7 +97,7 @@ func addValid(to, v *batch.Vector, rows []int32) {
 	}
 }
 
-func pick[T any](to, from []T, rows []int32) []T {
+func appendSelected[T any](to, from []T, rows []int32) []T {
 	for _, r := range rows {
 		to = append(to, from[r])
 	}

@@ -1,0 +1,72 @@
+package scatter
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// LostError reports that an exchange buffer can no longer be read. The coordinator recomputes it.
+type LostError struct {
+	Output schema.ID
+	Err    error
+}
+
+func (e *LostError) Error() string { return e.Err.Error() }
+
+func (e *LostError) Unwrap() error { return e.Err }
+
+// isRetryable reports whether another node might succeed. Errors in the statement and exceeded limits are the same
+// everywhere.
+func isRetryable(err error) bool {
+	switch errs.KindOf(err) {
+	case errs.Unavailable, errs.Corrupt, errs.Busy, errs.DiskFull, errs.Canceled:
+		return true
+	}
+	// During an upgrade, an older node refuses functions that it does not know with this code.
+	e := errs.As(err)
+	return e != nil && e.Code == "bad-expression"
+}
+
+type failure struct {
+	node string
+	err  error
+}
+
+type failures []failure
+
+// summarize returns an error that names each node's failure and one of the task's segments.
+func (f failures) summarize(t *task) error {
+	var messages []string
+	for _, x := range f {
+		if s := x.node + ": " + x.err.Error(); !slices.Contains(messages, s) {
+			messages = append(messages, s)
+		}
+	}
+
+	last := f[len(f)-1].err
+	what := "a part of the query"
+	if n := len(t.segments); n > 0 {
+		what = "the part of the query that reads segment " + t.segments[0].ID.String()
+		if n > 1 {
+			what += fmt.Sprintf(" and %d more", n-1)
+		}
+	}
+
+	e := errs.New(errs.Unavailable, "no-node", "no node could run %s: %s", what, strings.Join(messages, "; "))
+	if k := errs.As(last); k != nil && k.Kind == errs.Corrupt {
+		e.Kind, e.Code = k.Kind, k.Code
+	}
+	e.Cause = silentCause{last}
+	return e.WithHint("check the listed nodes and try again")
+}
+
+// silentCause wraps a cause whose text is already part of the message.
+type silentCause struct{ error }
+
+func (silentCause) Error() string { return "" }
+
+func (q silentCause) Unwrap() error { return q.error }

@@ -1,0 +1,116 @@
+package scatter
+
+import (
+	"context"
+	"slices"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// fetchStream reads a list of exchange buffers in sequence.
+type fetchStream struct {
+	node    string // this node
+	buffers *bufferRegistry
+	peers   Peers
+
+	from      []fragment.Kept
+	fields    []batch.Field
+	current   operator.Stream
+	delivered int // batches returned from the current buffer
+	retries   int // consecutive failures since the last batch
+}
+
+// maxFetchAttempts is the number of consecutive failures after which a buffer counts as lost. Recomputing costs far
+// more than refetching.
+const maxFetchAttempts = 4
+
+// MaxBuffersPerFetch is the maximum number of buffers in one request.
+const FetchedAtOnce = 64
+
+func (s *fetchStream) Fields() []batch.Field { return s.fields }
+
+func (s *fetchStream) Stats() *operator.Stats { return nil }
+
+// Lasting implements operator.Lasting: buffers are immutable and frames own their memory.
+func (s *fetchStream) Lasting() bool { return true }
+
+func (s *fetchStream) Next(ctx context.Context) (*batch.Batch, error) {
+	for len(s.from) > 0 {
+		b, err := s.readCurrent(ctx)
+		if err != nil && ctx.Err() == nil {
+			if s.retries++; s.retries < maxFetchAttempts && errs.Is(err, errs.Unavailable) {
+				_ = s.Close() // already broken
+				continue
+			}
+			k := s.from[0]
+			return nil, &LostError{
+				k.ID, errs.New(errs.Unavailable, "rows-lost",
+					"cannot fetch this query's exchange buffer from node %s: %w", k.Node, err),
+			}
+		}
+
+		if b != nil || err != nil {
+			s.delivered, s.retries = s.delivered+1, 0
+			return b, err
+		}
+
+		s.from, s.delivered, s.retries = s.from[1:], 0, 0
+		if f, ok := s.current.(ChainedStream); ok && f.Follow() {
+			continue
+		}
+		if err := s.Close(); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// nextRequest returns the leading buffers that one request can fetch.
+func (s *fetchStream) nextRequest() []fragment.Kept {
+	first := &s.from[0]
+	n := slices.IndexFunc(s.from, func(k fragment.Kept) bool {
+		return k.Node != first.Node || k.First != first.First || k.End != first.End
+	})
+	if n < 0 {
+		n = len(s.from)
+	}
+	return s.from[:min(n, FetchedAtOnce)]
+}
+
+func (s *fetchStream) readCurrent(ctx context.Context) (b *batch.Batch, err error) {
+	if s.current == nil {
+		k := &s.from[0]
+		switch {
+		case k.Node == s.node:
+			s.current, err = s.buffers.openStream(k, s.fields)
+		case s.peers == nil:
+			err = errs.New(errs.Unavailable, "no-peers", "this node has no connection to its peers")
+		default:
+			s.current, err = s.peers.Fetch(ctx, s.nextRequest(), s.fields)
+		}
+
+		if err != nil {
+			s.current = nil
+			return nil, err
+		}
+
+		for range s.delivered { // resume: a buffer always yields the same batches
+			if b, err = s.current.Next(ctx); b == nil || err != nil {
+				return b, err
+			}
+		}
+	}
+	return s.current.Next(ctx)
+}
+
+func (s *fetchStream) Close() error {
+	if s.current == nil {
+		return nil
+	}
+	err := s.current.Close()
+	s.current = nil
+	return err
+}

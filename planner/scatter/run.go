@@ -1,0 +1,124 @@
+package scatter
+
+import (
+	"context"
+	"errors"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+)
+
+// Run starts a plan. The stream must be closed; closing it, or cancelling ctx, stops every stage.
+func (s *Scatter) Run(ctx context.Context, p *fragment.Plan) (operator.Stream, error) {
+	if err := checkPlan(p); err != nil {
+		return nil, err
+	}
+	q := s.newQuery(p)
+	if q.shouldRunLocally() {
+		return q.runFused(ctx)
+	}
+	return q.runStages(ctx)
+}
+
+func (q *query) runFused(ctx context.Context) (out operator.Stream, err error) {
+	if q.plan = fuse(q.plan); len(q.plan.Shared) == 0 {
+		out, err = q.local.runWithInputs(ctx, &q.plan.Stages[0], nil, nil)
+	} else {
+		q.fused = true
+		out, err = q.runStages(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	q.running.Add(1)
+	return &localResult{Stream: out, owner: q.Scatter}, nil
+}
+
+// localResult counts toward the node's load until it is closed.
+type localResult struct {
+	operator.Stream
+	owner  *Scatter
+	closed bool
+}
+
+// Lasting implements operator.Lasting.
+func (n *localResult) Lasting() bool {
+	l, ok := n.Stream.(operator.Lasting)
+	return ok && l.Lasting()
+}
+
+func (n *localResult) Close() error {
+	if !n.closed {
+		n.closed = true
+		n.owner.running.Add(-1)
+	}
+	return n.Stream.Close()
+}
+
+func (q *query) runStages(ctx context.Context) (operator.Stream, error) {
+	q.runLocalStage = q.runOnCoordinator
+	q.ctx, q.cancel = context.WithCancel(ctx)
+	if len(q.plan.Shared) > 0 {
+		limit := q.plan.Stages[0].MemoryLimit
+		q.memory = q.local.env.Memory.Child(limit)
+		q.subplanMemory = q.memory.Child(limit / 2)
+	}
+	s, err := q.runOnCoordinator(ctx, &q.plan.Stages[0])
+	if err != nil {
+		return nil, errors.Join(err, q.cleanUp())
+	}
+	return &resultStream{s, q}, nil
+}
+
+// resultStream releases the query's exchange buffers when it is closed.
+type resultStream struct {
+	operator.Stream
+	q *query
+}
+
+func (a *resultStream) Close() error {
+	a.q.cancel()
+	return errors.Join(a.Stream.Close(), a.q.cleanUp())
+}
+
+func (q *query) cleanUp() error {
+	q.cancel()
+	q.wg.Wait()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	var err error
+	for _, k := range q.exchanges {
+		err = errors.Join(err, k.releaseAll())
+	}
+	return err
+}
+
+// runOnCoordinator runs a stage in this process, streaming from its input stages.
+func (q *query) runOnCoordinator(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
+	inputs := operator.Inputs{}
+	for _, r := range receives(f.Root, nil) {
+		in, err := q.openInput(ctx, r)
+		if err != nil {
+			for _, in := range inputs {
+				err = errors.Join(err, in.Close())
+			}
+			return nil, err
+		}
+		inputs[r.Stage] = in
+	}
+	return q.local.runWithInputs(ctx, f, inputs, q.memory)
+}
+
+// openInput returns the stream for a Receive. No work starts before its first Next.
+func (q *query) openInput(ctx context.Context, r *fragment.Receive) (operator.Stream, error) {
+	f := &q.plan.Stages[r.Stage]
+	switch {
+	case q.plan.Origin(r.Stage) != r.Stage:
+		return q.newSubplanStream(r.Stage), nil
+	case !q.isDistributed(f):
+		return q.runOnCoordinator(ctx, f)
+	case len(r.Keys) > 0:
+		return q.newMergeStream(ctx, f), nil
+	}
+	return q.newGatherStream(ctx, f), nil
+}

@@ -1,0 +1,161 @@
+package scatter
+
+import (
+	"context"
+	"iter"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// readFraction is the fraction of a segment's bytes that a scan's columns make up.
+type readFraction float64
+
+func scanFraction(scan *fragment.Scan) readFraction {
+	all := int64(0)
+	for i := range scan.Segments {
+		all += scan.Segments[i].Bytes
+	}
+	if scan.Bytes <= 0 || all <= scan.Bytes {
+		return 1
+	}
+	return readFraction(scan.Bytes) / readFraction(all)
+}
+
+func (p readFraction) scale(bytes int64) int64 { return int64(p * readFraction(bytes)) }
+
+// Task sizes. They bound the work lost with a node. Tasks that do not aggregate are small, because their rows are held
+// back until they complete.
+const (
+	taskRows         = 1 << 19
+	blockingTaskRows = 1 << 28
+	rowsPerReceiver  = 1 << 17 // shuffled rows that justify one more receiving node
+	passThroughRows  = 1 << 13 // rows per shuffle task whose output is as large as its input
+	// segments in the first tasks of all nodes together; small, so that work starts during scheduling
+	initialSegments = 1024
+	maxTaskSegments = 4096
+	// Every receiver of a shuffle fetches from every task. To limit the number of tasks in a huge scan, a node's task
+	// size doubles after this many.
+	tasksPerDoubling = 32
+)
+
+// splitStage divides a stage into tasks, lazily. With onePerNode, each node gets at most one.
+func (q *query) splitStage(ctx context.Context, f *fragment.Fragment, onePerNode bool) iter.Seq[*task] {
+	switch n := drivingLeaf(f.Root).(type) {
+	case *fragment.Scan:
+		return q.scanTasks(ctx, f, n, onePerNode)
+	case *fragment.Receive:
+		return q.shuffleTasks(f, n, onePerNode)
+	}
+	return func(func(*task) bool) {}
+}
+
+func (q *query) scanTasks(
+	ctx context.Context, f *fragment.Fragment, scan *fragment.Scan, onePerNode bool,
+) iter.Seq[*task] {
+	maxRows := int64(taskRows)
+	if isBlocking(f.Root) {
+		maxRows = blockingTaskRows
+	}
+
+	return func(yield func(*task) bool) {
+		open, emitted := make([]*taskBuilder, len(q.nodes)), make([]int, len(q.nodes))
+		maxSegments, read := make([]int, len(q.nodes)), scanFraction(scan)
+		for seg, ordinal := range scanSegments(scan) {
+			bytes := read.scale(seg.Bytes)
+			n := q.sched.assignSegment(seg, bytes)
+			if open[n] == nil {
+				open[n], maxSegments[n] = &taskBuilder{}, min(max(initialSegments/len(q.nodes), 16, 2*maxSegments[n]),
+					maxTaskSegments)
+			}
+
+			open[n].addSegment(scan, seg, ordinal)
+			open[n].bytes += bytes
+			if onePerNode ||
+				len(open[n].segments) < maxSegments[n] && open[n].rows < maxRows<<(emitted[n]/tasksPerDoubling) {
+				continue
+			}
+			if f.Output.Kind == fragment.Hash {
+				emitted[n]++
+			}
+			if ctx.Err() != nil || !yield(open[n].buildTask(q, f, scan, n)) {
+				return
+			}
+			open[n] = nil
+		}
+
+		for n, s := range open {
+			if s != nil && !yield(s.buildTask(q, f, scan, n)) {
+				return
+			}
+		}
+	}
+}
+
+// taskBuilder collects the segments of a scan task.
+type taskBuilder struct {
+	segments    []schema.Segment
+	ordinals    []int32
+	rows, bytes int64
+}
+
+// addSegment adds a segment with only the bounds that the scan can use, which keeps the fragment small.
+func (s *taskBuilder) addSegment(scan *fragment.Scan, seg *schema.Segment, ordinal int32) {
+	slim := *seg
+	slim.Bounds, slim.Added, slim.Removed = nil, 0, 0
+	for _, c := range scan.Columns {
+		if b, ok := seg.Bound(c); ok {
+			slim.Bounds = append(slim.Bounds, b)
+		}
+	}
+	s.segments, s.ordinals = append(s.segments, slim), append(s.ordinals, ordinal)
+	s.rows += seg.Rows
+}
+
+func (s *taskBuilder) buildTask(q *query, f *fragment.Fragment, scan *fragment.Scan, node int) *task {
+	c := *scan
+	c.Source, c.Segments, c.Ordinal = nil, s.segments, s.ordinals
+	return &task{
+		root:     withLeaf(f.Root, &c),
+		node:     node,
+		bytes:    s.bytes,
+		segments: s.segments,
+		tried:    make([]bool, len(q.nodes)),
+	}
+}
+
+// shuffleTasks divides a stage by the partitions of its input. A small input stays on the coordinator.
+func (q *query) shuffleTasks(f *fragment.Fragment, r *fragment.Receive, onePerNode bool) iter.Seq[*task] {
+	return func(yield func(*task) bool) {
+		k := q.exchangeFor(r.Stage)
+		rows, bytes := k.totalSize()
+		count := min(len(q.nodes), int(rows/rowsPerReceiver)+1)
+		if !onePerNode {
+			rowsPerTask := int64(passThroughRows)
+			if reduces(f.Root) {
+				rowsPerTask = taskRows
+			}
+			count = min(k.partitions, max(count, int(rows/rowsPerTask)))
+		}
+
+		for i := range count {
+			t := &task{
+				root:  f.Root,
+				bytes: bytes / int64(count),
+				first: i * k.partitions / count,
+				end:   (i + 1) * k.partitions / count,
+				tried: make([]bool, len(q.nodes)),
+			}
+			if t.node = i; !onePerNode {
+				t.node = 0
+				if count > 1 {
+					t.node = q.sched.assignAnywhere(t.bytes)
+				}
+			}
+
+			if !yield(t) {
+				return
+			}
+		}
+	}
+}

@@ -88,7 +88,7 @@ func (s *session) cut(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err 
 	}
 	opts := physical.Options{
 		Query: s.planID(), Past: s.version, Zone: s.req.Zone, Memory: s.limits.MemoryBytes,
-		NoPrune: s.req.Debug.NoPrune, NoMetadata: s.req.Debug.NoMetadata || s.req.Debug.NoRules, NoStandIns: s.req.Debug.NoStandIns || s.req.Debug.NoRules,
+		NoPrune: s.req.Debug.NoPrune, NoMetadata: s.req.Debug.NoMetadata || s.req.Debug.NoRules, NoPreAggregation: s.req.Debug.NoStandIns || s.req.Debug.NoRules,
 		NoReorder: s.req.Debug.NoReorder, NoEager: s.req.Debug.NoEager || s.req.Debug.NoRules, LazySegments: s.req.Debug.LazySegments, Nodes: s.scatter.Nodes(), Exchange: s.req.Debug.Exchange,
 	}
 	if s.costs.from != nil {
@@ -107,10 +107,10 @@ func (s *session) cut(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err 
 func (s *session) build(tree logical.Node, opts physical.Options) (*physical.Plan, error) {
 	for {
 		plan, err := physical.Build(logical.Narrow(tree), s.snap, opts)
-		if err != nil || len(plan.Apart) == 0 {
+		if err != nil || len(plan.Inline) == 0 {
 			return plan, err
 		}
-		tree = logical.Apart(tree, plan.Apart)
+		tree = logical.Apart(tree, plan.Inline)
 	}
 }
 

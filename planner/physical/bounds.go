@@ -7,21 +7,22 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// bounds tells what is known of a scan's columns in one segment: the catalog's statistics, what the partition implies, and for
-// virtual columns the live deliveries.
-func bounds(n *logical.Scan, seg *schema.Segment) func(int) (schema.Bound, bool) {
+// segmentBounds returns the known bounds of a scan's columns in one segment. They come from the catalog's statistics,
+// the partition value or, for virtual columns, the live deliveries.
+func segmentBounds(n *logical.Scan, seg *schema.Segment) func(int) (schema.Bound, bool) {
 	return func(col int) (schema.Bound, bool) {
 		id := n.Columns[col]
 		if id >= schema.VirtualSourceID {
 			return virtualBound(id, seg)
 		}
 		if k, ok := seg.Bound(id); ok {
-			return retyped(n.Table, k)
+			return checkBoundType(n.Table, k)
 		}
+
 		for i, p := range n.Table.PartitionBy {
 			if p.Column == id && i < len(seg.Partition) {
 				if k, ok := partitionBound(n.Table, p, seg, seg.Partition[i]); ok {
-					return retyped(n.Table, k)
+					return checkBoundType(n.Table, k)
 				}
 			}
 		}
@@ -29,8 +30,8 @@ func bounds(n *logical.Scan, seg *schema.Segment) func(int) (schema.Bound, bool)
 	}
 }
 
-// retyped refuses bounds of a type that the column no longer has: they were written before an ALTER.
-func retyped(t *schema.Table, k schema.Bound) (schema.Bound, bool) {
+// checkBoundType rejects bounds written before an ALTER changed the column's type.
+func checkBoundType(t *schema.Table, k schema.Bound) (schema.Bound, bool) {
 	i := t.ColumnByID(k.Column)
 	return k, i >= 0 && k.Min.Type == t.Columns[i].Type && k.Max.Type == t.Columns[i].Type
 }
@@ -52,9 +53,11 @@ func virtualBound(id uint32, seg *schema.Segment) (schema.Bound, bool) {
 		default:
 			return out, false
 		}
+
 		if !p.Live {
 			continue
 		}
+
 		v := schema.TextValue(text)
 		if !found || v.Compare(out.Min) < 0 {
 			out.Min = v
@@ -67,7 +70,7 @@ func virtualBound(id uint32, seg *schema.Segment) (schema.Bound, bool) {
 	return out, found
 }
 
-// partitionBound spans the column values that a partition value stands for.
+// partitionBound returns the range of column values that maps to a partition value.
 func partitionBound(t *schema.Table, p schema.Transform, seg *schema.Segment, v schema.Value) (schema.Bound, bool) {
 	typ := t.Columns[t.ColumnByID(p.Column)].Type
 	out := schema.Bound{Column: p.Column, Min: v, Max: v}
@@ -75,6 +78,7 @@ func partitionBound(t *schema.Table, p schema.Transform, seg *schema.Segment, v 
 		out.Min, out.Max, out.Nulls = schema.NullValue(typ), schema.NullValue(typ), seg.Rows
 		return out, p.Kind != schema.Bucket
 	}
+
 	at := func(y, m, d int) int64 { return time.Date(y, time.Month(m), d, 0, 0, 0, 0, time.UTC).Unix() / 86_400 }
 	var lo, hi int64 // days, hi exclusive
 	switch n := int(v.I); p.Kind {
@@ -90,10 +94,12 @@ func partitionBound(t *schema.Table, p schema.Transform, seg *schema.Segment, v 
 	default:
 		return out, false
 	}
+
 	if typ.Kind == schema.Date {
 		out.Min, out.Max = schema.IntValue(typ, lo), schema.IntValue(typ, hi-1)
 		return out, true
 	}
+
 	const day = 86_400_000_000
 	out.Min, out.Max = schema.IntValue(typ, lo*day), schema.IntValue(typ, hi*day-1)
 	return out, true

@@ -1,6 +1,8 @@
-// Package physical turns a logical plan into fragments: it takes the segments that a snapshot holds, drops those that cannot
-// matter, answers from statistics what needs no reading, reckons the bytes that the rest will cost, and cuts the plan where rows
-// cross from the segments' nodes to the coordinator.
+// Package physical turns a logical plan into fragments that can run on a cluster.
 //
-// Build is pure and synchronous. Cost grows with the segments of the tables named, never with rows.
+// [Build] prunes the segments of a [Snapshot], computes what it can from metadata, orders joins by cost and starts a
+// new stage wherever rows cross between nodes. The resulting [Plan] has an upper bound on the bytes to read. Start
+// reading in build.go.
+//
+// Build starts no goroutines. Its cost grows with the number of segments, never with the number of rows.
 package physical

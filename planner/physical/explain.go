@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/window"
 )
 
 // Explain writes the plan as lines: the estimate, then each stage as a tree.
@@ -15,50 +16,52 @@ func (p *Plan) Explain() []string {
 		if p.Origin(s.Stage) != s.Stage {
 			continue
 		}
+
 		where := "where the segments are"
 		switch {
-		case s.Stage == 0 || p.SharedNumber(s.Stage) > 0 && !p.spread(s.Root):
+		case s.Stage == 0 || p.SharedNumber(s.Stage) > 0 && !p.isDistributed(s.Root):
 			where = "coordinator"
 		case s.Output.Kind == fragment.Broadcast:
 			where += ", to every node"
 		case s.Output.Kind == fragment.Hash:
 			where += ", cut between nodes"
-		case p.receivesShare(s.Root):
+		case p.readsShuffle(s.Root):
 			where = "a share on each node"
 		}
+
 		if k := p.SharedNumber(s.Stage); k > 0 {
 			where += fmt.Sprintf(", shared %d", k)
 		}
 		out = append(out, fmt.Sprintf("stage %d (%s)", s.Stage, where))
-		out = p.tree(out, s.Root, 1)
+		out = p.appendTree(out, s.Root, 1)
 	}
 	return out
 }
 
-// receivesShare tells of a stage over rows that were cut between nodes.
-func (p *Plan) receivesShare(n fragment.Node) bool {
-	r, ok := source(n).(*fragment.Receive)
+// readsShuffle reports whether a stage reads hash-partitioned rows.
+func (p *Plan) readsShuffle(n fragment.Node) bool {
+	r, ok := drivingLeaf(n).(*fragment.Receive)
 	return ok && p.Stages[r.Stage].Output.Kind == fragment.Hash
 }
 
-// spread tells of a stage that many nodes run.
-func (p *Plan) spread(n fragment.Node) bool {
-	_, ok := source(n).(*fragment.Scan)
-	return ok || p.receivesShare(n)
+// isDistributed reports whether a stage runs on many nodes.
+func (p *Plan) isDistributed(n fragment.Node) bool {
+	_, ok := drivingLeaf(n).(*fragment.Scan)
+	return ok || p.readsShuffle(n)
 }
 
-// source is the leaf under all first inputs.
-func source(n fragment.Node) fragment.Node {
+// drivingLeaf returns the leaf reached by following first inputs.
+func drivingLeaf(n fragment.Node) fragment.Node {
 	for len(n.Inputs()) > 0 {
 		n = n.Inputs()[0]
 	}
 	return n
 }
 
-func (p *Plan) tree(out []string, n fragment.Node, depth int) []string {
+func (p *Plan) appendTree(out []string, n fragment.Node, depth int) []string {
 	out = append(out, strings.Repeat("  ", depth)+p.describe(n))
 	for _, in := range n.Inputs() {
-		out = p.tree(out, in, depth+1)
+		out = p.appendTree(out, in, depth+1)
 	}
 	return out
 }
@@ -89,7 +92,7 @@ func (p *Plan) describe(n fragment.Node) string {
 		return "Limit" + describeLimit(n.Count, n.Offset)
 	case *fragment.HashJoin:
 		s := describeJoin(n)
-		if rows, ok := p.rows[n]; ok {
+		if rows, ok := p.joinRows[n]; ok {
 			s += fmt.Sprintf(" rows~%d", rows)
 		}
 		return s
@@ -120,8 +123,10 @@ func (p *Plan) describeScan(n *fragment.Scan) string {
 	for _, f := range n.Fields() {
 		cols = append(cols, f.Name)
 	}
+
 	cost := p.scans[n]
-	s := fmt.Sprintf("Scan %s [%s] segments=%d/%d bytes<=%d", n.Table.Name, strings.Join(cols, ", "), cost.segments, cost.total, cost.bytes)
+	s := fmt.Sprintf("Scan %s [%s] segments=%d/%d bytes<=%d", n.Table.Name, strings.Join(cols, ", "), cost.segments,
+		cost.total, cost.bytes)
 	if n.StandIns.Totals != nil {
 		s += " by totals"
 	}
@@ -141,9 +146,11 @@ func describeAggregate(n *fragment.Aggregate) string {
 	for _, k := range n.Keys {
 		keys = append(keys, fields[k].Name)
 	}
+
 	for _, c := range n.Calls {
 		calls = append(calls, c.Name)
 	}
+
 	s := "Aggregate " + mode
 	if len(keys) > 0 {
 		s += " by " + strings.Join(keys, ", ")
@@ -157,7 +164,8 @@ func describeAggregate(n *fragment.Aggregate) string {
 func describeJoin(n *fragment.HashJoin) string {
 	s := "Hash join " + n.Kind.String()
 	for i := range n.ProbeKeys {
-		s += map[bool]string{true: " on ", false: " and "}[i == 0] + expr.Format(n.ProbeKeys[i]) + " = " + expr.Format(n.BuildKeys[i])
+		s += map[bool]string{true: " on ", false: " and "}[i == 0] + expr.Format(n.ProbeKeys[i]) + " = " +
+			expr.Format(n.BuildKeys[i])
 	}
 	if n.Cond != nil {
 		s += " where " + expr.Format(n.Cond)
@@ -185,6 +193,46 @@ func describeLimit(count, offset int64) string {
 	}
 	if offset > 0 {
 		s += fmt.Sprintf(" offset %d", offset)
+	}
+	return s
+}
+
+func describeExpand(n *fragment.Expand) string {
+	fields := n.Input.Fields()
+	sets := make([]string, len(n.Sets))
+	for i, s := range n.Sets {
+		var names []string
+		for _, k := range s {
+			names = append(names, fields[k].Name)
+		}
+		sets[i] = "(" + strings.Join(names, ", ") + ")"
+	}
+	return fmt.Sprintf("Grouping sets %s", strings.Join(sets, ", "))
+}
+
+func describeWindow(n *fragment.Window) string {
+	s := "Window"
+	var parts, calls []string
+	fields := n.Input.Fields()
+	for _, c := range n.Partition {
+		parts = append(parts, fields[c].Name)
+	}
+
+	for _, c := range n.Calls {
+		calls = append(calls, c.Name)
+	}
+
+	if len(parts) > 0 {
+		s += " by " + strings.Join(parts, ", ")
+	}
+	if n.Peers > 0 {
+		s += " order " + describeKeys(n.Input, n.Order[:n.Peers])
+	}
+	if len(calls) > 0 {
+		s += " computing " + strings.Join(calls, ", ")
+	}
+	if n.First.By != window.AllRows {
+		s += fmt.Sprintf(" first %d by %s", n.First.Rows, n.First.By)
 	}
 	return s
 }

@@ -2,7 +2,7 @@ package physical
 
 import "github.com/assaydb/assay/storage/ways"
 
-// The special ways of this package; package ways says why they are counted.
+// Counters for this package's fast paths; see package ways.
 var (
 	wayTableCount   = ways.Taken("plan: count from the catalog")
 	wayMetadata     = ways.Taken("plan: aggregates from the catalog")

@@ -10,14 +10,17 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// standIns lets the scan below a grouping give rows that stand for several, where the grouping cannot tell: each value of a row group
-// once when its rows differ in one stored column alone, or a few rows with the totals of row groups that pass whole. The scan decides row
-// group by row group, since it alone knows what is stored; row by row is always allowed.
-func (b *builder) standIns(agg *fragment.Aggregate) {
+// allowPreAggregation lets the scan below agg return weighted, pre-aggregated rows where the result is the same.
+//
+// For SELECT code, COUNT(*) ... GROUP BY code, a row group with 60,000 rows and 3 codes can yield 3 rows with their
+// counts. A row group that passes the filter entirely can yield its stored totals. The scan decides for each row group
+// and may always return plain rows, so the byte estimate is not reduced.
+func (b *builder) allowPreAggregation(agg *fragment.Aggregate) {
 	leaf, chain := scanBelow(agg.Input)
-	if leaf == nil || b.opts.NoStandIns {
+	if leaf == nil || b.opts.NoPreAggregation {
 		return
 	}
+
 	uncounted := true
 	for _, c := range agg.Calls {
 		switch aggregate.WeightOf(c.Spec) {
@@ -27,17 +30,19 @@ func (b *builder) standIns(agg *fragment.Aggregate) {
 			uncounted = false
 		}
 	}
+
 	s := scan.PreAggregation{ByValue: byValue(leaf, uncounted)}
 	if len(chain) == 0 && !b.opts.NoMetadata && !b.opts.NoPrune {
-		s.Totals = totals(agg, leaf)
+		s.Totals = neededTotals(agg, leaf)
 	}
+
 	switch {
 	case s.Totals == nil && !s.ByValue:
 		return
 	case s.Totals == nil && uncounted:
 		s.Uncounted = true
 	default:
-		agg.Weight = 1 + weigh(leaf, chain)
+		agg.Weight = 1 + addWeightColumn(leaf, chain)
 		if s.Totals != nil {
 			s.Totals = append(s.Totals, 0)
 		}
@@ -45,8 +50,8 @@ func (b *builder) standIns(agg *fragment.Aggregate) {
 	leaf.StandIns = s
 }
 
-// byValue reports whether rows may well differ in one stored column alone, of those that the scan gives. What a filter reads besides
-// does not matter for row groups that pass whole.
+// byValue reports whether the scan's output is likely to vary in only one stored column. Filter-only columns do not
+// matter for row groups that pass entirely.
 func byValue(scan *fragment.Scan, uncounted bool) bool {
 	if len(scan.Columns) == 1 || uncounted {
 		return len(scan.Columns) == 1 && scan.Columns[0] < schema.VirtualSourceID
@@ -60,7 +65,8 @@ func byValue(scan *fragment.Scan, uncounted bool) bool {
 	return varied <= 1 && len(scan.Columns) > 0
 }
 
-// scanBelow finds the scan under projections and filters, which it lists from the bottom up; nil when something else is there.
+// scanBelow returns the scan under a chain of projections and filters, and that chain bottom-up. It returns nil if any
+// other operator intervenes.
 func scanBelow(n fragment.Node) (scan *fragment.Scan, chain []fragment.Node) {
 	for {
 		switch x := n.(type) {
@@ -77,8 +83,9 @@ func scanBelow(n fragment.Node) (scan *fragment.Scan, chain []fragment.Node) {
 	}
 }
 
-// weigh adds the column of weights behind the scan's output and carries it up; it returns its ordinal at the top.
-func weigh(scan *fragment.Scan, chain []fragment.Node) int {
+// addWeightColumn appends the weight column to the scan's output, threads it through chain and returns its ordinal at
+// the top.
+func addWeightColumn(scan *fragment.Scan, chain []fragment.Node) int {
 	at := scan.Output
 	scan.Columns = slices.Insert(slices.Clone(scan.Columns), at, schema.RowWeightID)
 	scan.Output++
@@ -90,9 +97,14 @@ func weigh(scan *fragment.Scan, chain []fragment.Node) int {
 			return i
 		})
 	}
+
 	for _, n := range chain {
 		if p, ok := n.(*fragment.Project); ok {
-			p.Exprs = append(slices.Clone(p.Exprs), &expr.Column{Index: at, Name: fragment.RowWeightName, Typ: schema.TypeInt64})
+			p.Exprs = append(slices.Clone(p.Exprs), &expr.Column{
+				Index: at,
+				Name:  fragment.RowWeightName,
+				Typ:   schema.TypeInt64,
+			})
 			p.Names = append(slices.Clone(p.Names), fragment.RowWeightName)
 			at = len(p.Exprs) - 1
 		}
@@ -100,8 +112,9 @@ func weigh(scan *fragment.Scan, chain []fragment.Node) int {
 	return at
 }
 
-// totals says what a grouping needs of each output column of its scan, nil where the totals of row groups cannot give it.
-func totals(agg *fragment.Aggregate, leaf *fragment.Scan) []scan.Need {
+// neededTotals returns the totals that agg needs for each output column of scan, or nil if row group totals cannot
+// serve it.
+func neededTotals(agg *fragment.Aggregate, leaf *fragment.Scan) []scan.Need {
 	out := make([]scan.Need, leaf.Output)
 	for _, k := range agg.Keys {
 		if !oftenConstant(leaf.Table, leaf.Columns[k]) {
@@ -109,6 +122,7 @@ func totals(agg *fragment.Aggregate, leaf *fragment.Scan) []scan.Need {
 		}
 		out[k] |= scan.NeedValue
 	}
+
 	for _, c := range agg.Calls {
 		need := needOf(c)
 		for _, a := range c.Args {
@@ -118,12 +132,14 @@ func totals(agg *fragment.Aggregate, leaf *fragment.Scan) []scan.Need {
 	return out
 }
 
-// oftenConstant tells of columns that may well be constant within a row group: others are not worth the question.
+// oftenConstant reports whether a column is likely to be constant within a row group.
 func oftenConstant(t *schema.Table, id uint32) bool {
 	if id >= schema.VirtualSourceID || len(t.SortBy) > 0 && t.SortBy[0] == id {
 		return true
 	}
-	return slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == id && p.Kind == schema.Identity })
+	return slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool {
+		return p.Column == id && p.Kind == schema.Identity
+	})
 }
 
 func needOf(c fragment.AggregateCall) scan.Need {

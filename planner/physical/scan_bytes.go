@@ -8,13 +8,14 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxAsked bounds how many segments one estimate may look up in statistics files.
-const maxAsked = 1024
+// maxStatsLookups bounds how many segments one estimate may look up in statistics files.
+const maxStatsLookups = 1024
 
-// estimate reckons the compressed bytes of some columns of some segments. Of a delivery that is read whole the catalog knows the
-// bytes per column. Of a part of one, the statistics files do; where they cannot be asked, each segment takes its share by rows,
-// and segments of deliveries without figures count whole.
-func (b *builder) estimate(columns []uint32, list []survivor) int64 {
+// estimateBytes estimates the compressed size of some columns in some segments.
+//
+// The catalog has exact column sizes for whole deliveries, and the statistics files have them per segment. If neither
+// applies, a delivery's size is prorated by rows. A delivery without column sizes counts all its bytes.
+func (b *builder) estimateBytes(columns []uint32, list []candidate) int64 {
 	costs := map[schema.ID]*deliveryCost{}
 	for _, seg := range list {
 		for _, p := range seg.Parts {
@@ -27,23 +28,24 @@ func (b *builder) estimate(columns []uint32, list []survivor) int64 {
 			c.wanted += p.Rows
 		}
 	}
-	total, asked := int64(0), 0
+
+	total, lookups := int64(0), 0
 	for _, seg := range list {
-		if b.opts.SegmentBytes != nil && asked < maxAsked && !everyPartWhole(costs, seg) {
-			asked++
+		if b.opts.SegmentBytes != nil && lookups < maxStatsLookups && !everyPartWhole(costs, seg) {
+			lookups++
 			if n, ok := b.opts.SegmentBytes(seg.Segment, columns); ok {
 				total += n
 				continue
 			}
 		}
 		for _, p := range seg.Parts {
-			total += costs[p.Delivery].share(seg.Segment, p)
+			total += costs[p.Delivery].partBytes(seg.Segment, p)
 		}
 	}
 	return total
 }
 
-func everyPartWhole(costs map[schema.ID]*deliveryCost, seg survivor) bool {
+func everyPartWhole(costs map[schema.ID]*deliveryCost, seg candidate) bool {
 	for _, p := range seg.Parts {
 		if !costs[p.Delivery].whole() {
 			return false
@@ -52,12 +54,12 @@ func everyPartWhole(costs map[schema.ID]*deliveryCost, seg survivor) bool {
 	return true
 }
 
-// deliveryCost is what some columns of a whole delivery cost.
+// deliveryCost is the size of some columns of a whole delivery.
 type deliveryCost struct {
 	known       bool
 	bytes, rows int64
-	wanted      int64 // rows of it in the segments to read
-	counted     bool  // whole, and in the estimate already
+	wanted      int64 // its rows in the segments to read
+	counted     bool  // already added to the estimate in full
 }
 
 func (c *deliveryCost) whole() bool { return c.known && c.wanted == c.rows }
@@ -75,7 +77,7 @@ func newDeliveryCost(d *catalog.Delivery, found bool, columns []uint32) *deliver
 	return c
 }
 
-func (c *deliveryCost) share(seg *schema.Segment, p schema.Part) int64 {
+func (c *deliveryCost) partBytes(seg *schema.Segment, p schema.Part) int64 {
 	if !c.known {
 		return mulDiv(seg.Bytes, p.Rows, max(seg.Rows, 1))
 	}
@@ -89,7 +91,7 @@ func (c *deliveryCost) share(seg *schema.Segment, p schema.Part) int64 {
 	return c.bytes
 }
 
-// mulDiv is a*b/c rounded up, exact also where a*b leaves 64 bits; a result past int64 is capped.
+// mulDiv returns a*b/c rounded up. It uses a 128-bit product and saturates at MaxInt64.
 func mulDiv(a, b, c int64) int64 {
 	if a <= 0 || b <= 0 {
 		return 0

@@ -1,0 +1,82 @@
+package physical
+
+import (
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/logical"
+)
+
+// groupingSets aggregates once by all keys and expands the partial states into every set, so each row is read and
+// grouped only once. As in MySQL, empty input yields no total row.
+func (b *builder) groupingSets(p subplan, agg fragment.Aggregate, sets [][]int, rows int64) subplan {
+	partial := agg
+	partial.Mode = fragment.Partial
+	in := subplan{node: &partial, distributed: p.distributed, rows: rows}
+	expand := func(p subplan) subplan {
+		p.node, p.rows = &fragment.Expand{Input: p.node, Keys: len(agg.Keys), Sets: sets},
+			saturatingMul(p.rows, int64(len(sets)))
+		return p
+	}
+	final := fragment.Aggregate{Calls: agg.Calls, Mode: fragment.Final}
+	for i := range len(agg.Keys) + 1 {
+		final.Keys = append(final.Keys, i)
+	}
+
+	if p.distributed && b.shouldShuffle(rows, len(agg.Keys)) {
+		in = b.shuffle(expand(in), final.Keys)
+	} else {
+		in = expand(b.gather(in))
+	}
+	final.Input = in.node
+	return subplan{node: &final, distributed: in.distributed, rows: in.rows}
+}
+
+// planAggregate plans a partial aggregation next to the data and a final one over the partial states.
+func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
+	if v := b.fromMetadata(n); v != nil {
+		return subplan{node: v, rows: 1}, nil
+	}
+
+	p, err := b.planInput(n.Input)
+	if err != nil {
+		return p, err
+	}
+
+	agg, rows := fragment.Aggregate{Mode: fragment.Complete}, guessGroups(p.rows, len(n.Keys))
+	agg.Input, agg.Keys, agg.Calls = aggregateInputs(p.node, n)
+	b.addGroupingWork(agg.Input, agg.Keys, p.rows)
+	if n.Sets == nil {
+		if states := b.eagerAggregate(&agg); states != nil {
+			return b.mergePartials(&agg, subplan{node: states, distributed: p.distributed, rows: rows}), nil
+		}
+	}
+
+	b.allowPreAggregation(&agg)
+	if n.Sets != nil {
+		return b.groupingSets(p, agg, n.Sets, rows), nil
+	}
+	if !p.distributed {
+		return subplan{node: &agg, rows: rows}, nil
+	}
+
+	partial := agg
+	partial.Mode = fragment.Partial
+	return b.mergePartials(&agg, subplan{node: &partial, distributed: true, rows: rows}), nil
+}
+
+// mergePartials shuffles or gathers partial states and adds the final aggregation.
+func (b *builder) mergePartials(agg *fragment.Aggregate, in subplan) subplan {
+	rows := in.rows
+	// The partial output begins with the keys.
+	final := fragment.Aggregate{Calls: agg.Calls, Mode: fragment.Final}
+	for i := range agg.Keys {
+		final.Keys = append(final.Keys, i)
+	}
+
+	if in.distributed && b.shouldShuffle(rows, len(agg.Keys)) {
+		in = b.shuffle(in, final.Keys)
+	} else {
+		in = b.gather(in)
+	}
+	final.Input = in.node
+	return subplan{node: &final, distributed: in.distributed, rows: rows}
+}

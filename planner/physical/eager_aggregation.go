@@ -1,0 +1,393 @@
+package physical
+
+import (
+	"math"
+	"slices"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+)
+
+// Eager aggregation (Yan and Larson 1995) groups one side of a join into partial states before the join and merges the
+// states after it.
+//
+//	SELECT o.region, SUM(l.qty) FROM lines l JOIN offers o USING (supplier) GROUP BY o.region
+//
+// With 3,000,000 lines, 5,000 suppliers and 80 offers each, the join yields 240,000,000 rows. Summing the lines by
+// supplier first leaves 5,000 states and 400,000 joined rows.
+//
+// A state with several matches is merged once per match, just as its rows would have been counted, so the other side
+// need not be unique. States are exact and cannot fail, and an expression that can fail is never moved below a join.
+// Neither results nor errors depend on the rewrite.
+
+// preAggregated is a subtree that produces partial states instead of rows.
+type preAggregated struct {
+	node      fragment.Node
+	keys      []expr.Expr // the requested keys, over the node's columns
+	states    int         // ordinal of the first state column
+	reduction float64     // output rows per original row
+}
+
+// Approximate costs in nanoseconds.
+const (
+	pairWork  = 10  // join and group one of several matches of a row
+	testWork  = 35  // test a pair against a residual predicate
+	stateWork = 40  // join and merge a state
+	sendWork  = 100 // send a state to another node
+)
+
+// eagerAggregate pushes agg below a join and returns the input for its final phase, or nil if that does not pay.
+func (b *builder) eagerAggregate(agg *fragment.Aggregate) *fragment.Project {
+	if b.opts.NoEager {
+		return nil
+	}
+
+	in := agg.Input.Fields()
+	column := func(i int) expr.Expr { return &expr.Column{Index: i, Name: in[i].Name, Typ: in[i].Type} }
+	var keys []expr.Expr
+	for _, k := range agg.Keys {
+		keys = append(keys, column(k))
+	}
+
+	g := &eagerRewrite{b: b, calls: agg.Calls}
+	var args []expr.Expr
+	for _, c := range agg.Calls {
+		if aggregate.WeightOf(c.Spec) == aggregate.WeightRefused || c.Spec.Distinct { // the state grows with the input
+			return nil
+		}
+		if c.Spec.Name == "histogram" { // an oversized histogram fails, even if the join would drop its group
+			return nil
+		}
+		if aggregate.KeepsValues(c.Spec) { // the state is no smaller than the rows
+			return nil
+		}
+		for _, a := range c.Args {
+			args = append(args, column(a))
+		}
+	}
+
+	e := g.pushDown(agg.Input, keys, args)
+	if e == nil {
+		return nil
+	}
+
+	wayEager.Hit()
+	out := &fragment.Project{Input: e.node, Exprs: e.keys}
+	for _, k := range agg.Keys {
+		out.Names = append(out.Names, in[k].Name)
+	}
+
+	for i, f := range e.node.Fields()[e.states : e.states+g.width] {
+		out.Exprs, out.Names = append(out.Exprs, &expr.Column{Index: e.states + i, Name: f.Name, Typ: f.Type}),
+			append(out.Names, f.Name)
+	}
+	return out
+}
+
+// eagerRewrite is one aggregation being pushed below joins.
+type eagerRewrite struct {
+	b     *builder
+	calls []fragment.AggregateCall
+	width int // number of state columns
+}
+
+// pushDown aggregates below the lowest join in n where that pays. keys and args refer to n's columns.
+func (g *eagerRewrite) pushDown(n fragment.Node, keys, args []expr.Expr) *preAggregated {
+	switch n := n.(type) {
+	case *fragment.Project:
+		return g.pushDown(n.Input, substituteColumns(keys, n.Exprs), substituteColumns(args, n.Exprs))
+	case *fragment.Filter:
+		return g.belowFilter(n, keys, args)
+	case *fragment.HashJoin:
+		return g.belowJoin(n, keys, args)
+	}
+	return nil
+}
+
+// belowFilter adds the filter's condition to the grouping keys.
+func (g *eagerRewrite) belowFilter(n *fragment.Filter, keys, args []expr.Expr) *preAggregated {
+	e := g.pushDown(n.Input, append(slices.Clone(keys), n.Cond), args)
+	if e == nil {
+		return nil
+	}
+	last := len(e.keys) - 1
+	e.node, e.keys = &fragment.Filter{Input: e.node, Cond: e.keys[last]}, e.keys[:last]
+	return e
+}
+
+// sideKeys is the set of expressions by which one side of a join is grouped.
+type sideKeys struct {
+	side        logical.Side
+	list        []expr.Expr
+	from, width int   // that side's column range in the join's output
+	compared    []int // indexes of the join keys in list
+}
+
+func (c *sideKeys) has(column int) bool { return column >= c.from && column < c.from+c.width }
+
+// add adds e itself if it reads only this side and cannot fail. Otherwise it adds the columns that e reads from this
+// side.
+func (c *sideKeys) add(e expr.Expr) {
+	columns := expr.Columns(e)
+	if len(columns) > 0 && !slices.ContainsFunc(columns, func(k int) bool { return !c.has(k) }) && expr.Certain(e) {
+		c.index(expr.Remap(e, func(k int) int { return k - c.from }))
+		return
+	}
+	expr.Rewrite(e, func(x expr.Expr) expr.Expr {
+		if k, ok := x.(*expr.Column); ok && c.has(k.Index) {
+			c.index(&expr.Column{Index: k.Index - c.from, Name: k.Name, Typ: k.Typ})
+		}
+		return x
+	})
+}
+
+func (c *sideKeys) index(e expr.Expr) int {
+	i := slices.IndexFunc(c.list, func(o expr.Expr) bool { return expr.Equal(o, e) })
+	if i < 0 {
+		i = len(c.list)
+		c.list = append(c.list, e)
+	}
+	return i
+}
+
+// joinKeys returns the join keys over the grouped side.
+func (c *sideKeys) joinKeys(e *preAggregated) []expr.Expr {
+	out := make([]expr.Expr, len(c.compared))
+	for i, k := range c.compared {
+		out[i] = e.keys[k]
+	}
+	return out
+}
+
+// belowJoin groups the side of a join that the aggregates read. For a non-inner join that must be the probe side, where
+// every row of a group is emitted equally often.
+func (g *eagerRewrite) belowJoin(n *fragment.HashJoin, keys, args []expr.Expr) *preAggregated {
+	width := len(n.Probe.Fields())
+	sides := logical.Side(0)
+	for _, a := range args {
+		sides |= logical.Sides(a, width)
+	}
+
+	if sides == logical.LeftSide|logical.RightSide ||
+		slices.ContainsFunc(args, func(a expr.Expr) bool { return !expr.Certain(a) }) {
+		return nil
+	}
+
+	side := sides
+	if side == 0 { // COUNT(*) works on either side
+		side = logical.LeftSide
+	}
+
+	c := &sideKeys{side: side, width: width}
+	in, compared, rows := n.Probe, n.ProbeKeys, n.ProbeRows
+	if side == logical.RightSide {
+		if n.Kind != fragment.InnerJoin {
+			return nil
+		}
+		c.from, c.width = width, len(n.Build.Fields())
+		in, compared, rows = n.Build, n.BuildKeys, n.BuildRows
+	}
+
+	for _, k := range compared {
+		c.compared = append(c.compared, c.index(k))
+	}
+
+	for _, k := range keys {
+		c.add(k)
+	}
+
+	if n.Cond != nil {
+		c.add(n.Cond)
+	}
+
+	inner := make([]expr.Expr, len(args))
+	for i, a := range args {
+		inner[i] = expr.Remap(a, func(k int) int { return k - c.from })
+	}
+
+	e := g.groupInput(in, c.list, inner, g.volumeOf(n, float64(rows)))
+	if e == nil {
+		return nil
+	}
+	return c.rejoin(g, n, e, keys)
+}
+
+// groupInput groups a join's input, or pushes further into it.
+func (g *eagerRewrite) groupInput(in fragment.Node, keys, args []expr.Expr, m joinVolume) *preAggregated {
+	if r, ok := in.(*fragment.Receive); ok && len(r.Keys) == 0 && g.b.readers[r.Stage] == nil &&
+		g.b.stages[r.Stage].Output.Kind != fragment.Hash {
+		// The stage groups before it sends anything.
+		e := g.groupInput(g.b.stages[r.Stage].Root, keys, args, m)
+		if e != nil {
+			g.b.stages[r.Stage].Root = e.node
+			e.node = &fragment.Receive{Stage: r.Stage, Output: e.node.Fields()}
+		}
+		return e
+	}
+
+	if e := g.pushDown(in, keys, args); e != nil {
+		return e
+	}
+	return g.groupHere(in, keys, args, m)
+}
+
+// joinVolume estimates one side's input rows, the join's output pairs and the pairs tested by its residual predicate.
+type joinVolume struct{ rows, pairs, tested float64 }
+
+func (g *eagerRewrite) volumeOf(n *fragment.HashJoin, rows float64) joinVolume {
+	m := joinVolume{rows: rows, pairs: float64(g.b.plan.joinRows[n])}
+	if n.Cond != nil {
+		if m.tested = m.pairs; n.Kind == fragment.InnerJoin {
+			m.tested /= defaultSelectivity
+		}
+	}
+	return m
+}
+
+// favorsEager compares grouping after the join with grouping before it. A row with a single match is cheaper to join
+// than to group by another column.
+func (m joinVolume) favorsEager(groups, state float64) bool {
+	partners, late := math.Max(m.pairs/m.rows, 1), m.tested*testWork
+	if partners >= 2 {
+		late += m.pairs * pairWork
+	}
+	perRow := float64(rowWork)
+	if groups >= manyGroups {
+		perRow = groupWork
+	}
+	return late > 2*(m.rows*perRow+groups*partners*state)
+}
+
+// groupHere adds a partial aggregation over in, or returns nil if that does not pay.
+func (g *eagerRewrite) groupHere(in fragment.Node, keys, args []expr.Expr, m joinVolume) *preAggregated {
+	groups := g.groupsOf(in, keys, m.rows)
+	if groups == 0 || m.rows < 1 {
+		return nil
+	}
+
+	a := argumentList{allColumns: true}
+	partial := &fragment.Aggregate{Mode: fragment.Partial}
+	e := &preAggregated{node: partial, states: len(keys), reduction: groups / m.rows}
+	for i, k := range keys {
+		partial.Keys = append(partial.Keys, a.ordinal(k, expr.Format(k)))
+		e.keys = append(e.keys, &expr.Column{Index: i, Name: expr.Format(k), Typ: k.Type()})
+	}
+
+	for _, c := range g.calls {
+		call := c
+		call.Args = nil
+		for range c.Args {
+			call.Args = append(call.Args, a.ordinal(args[0], expr.Format(args[0])))
+			args = args[1:]
+		}
+		partial.Calls = append(partial.Calls, call)
+	}
+
+	partial.Input = a.projectOver(in, partial.Keys, partial.Calls)
+	state := float64(stateWork)
+	if g.b.opts.Nodes > 1 {
+		state += sendWork
+	}
+
+	totalsHelp := m.pairs >= m.rows/2 && groups < m.rows/rowsPerTotal && g.canUseTotals(partial)
+	if !m.favorsEager(groups, state) && !totalsHelp {
+		return nil
+	}
+
+	g.b.allowPreAggregation(partial)
+	g.width = len(partial.Fields()) - len(partial.Keys)
+	return e
+}
+
+// rowsPerTotal is the group size from which whole row groups are likely to share one key.
+const rowsPerTotal = 64
+
+// canUseTotals reports whether the scan below a single-key aggregation can return row group totals instead of rows.
+func (g *eagerRewrite) canUseTotals(partial *fragment.Aggregate) bool {
+	scan, ok := partial.Input.(*fragment.Scan)
+	return ok && len(partial.Keys) == 1 && !g.b.opts.NoPreAggregation && !g.b.opts.NoMetadata && !g.b.opts.NoPrune &&
+		neededTotals(partial, scan) != nil
+}
+
+// groupsOf estimates an upper bound on the number of groups. It returns 0 if unknown.
+func (g *eagerRewrite) groupsOf(in fragment.Node, keys []expr.Expr, rows float64) float64 {
+	out := 1.0
+	var seen []int
+	for _, k := range keys {
+		for _, c := range expr.Columns(k) {
+			if slices.Contains(seen, c) {
+				continue
+			}
+			seen = append(seen, c)
+			s, ok := g.b.columnStats(in, c)
+			if !ok || s.Distinct <= 0 {
+				return 0
+			}
+			out *= float64(s.Distinct) + 1 // NULL
+		}
+	}
+	return math.Min(out, rows)
+}
+
+// rejoin rebuilds the join over the grouped side and remaps keys to its output.
+func (c *sideKeys) rejoin(g *eagerRewrite, n *fragment.HashJoin, e *preAggregated, keys []expr.Expr) *preAggregated {
+	out := *n
+	at := joinRemapper{sideKeys: c, keys: e.keys}
+	if c.side == logical.LeftSide {
+		out.Probe, out.ProbeKeys, at.shift = e.node, c.joinKeys(e), len(e.node.Fields())-c.width
+		out.ProbeRows = scaleRows(n.ProbeRows, e.reduction)
+	} else {
+		out.Build, out.BuildKeys = e.node, c.joinKeys(e)
+		out.BuildRows = scaleRows(n.BuildRows, e.reduction)
+	}
+	if n.Cond != nil {
+		out.Cond = at.remapExpr(n.Cond)
+	}
+
+	g.b.plan.joinRows[&out] = scaleRows(g.b.plan.joinRows[n], e.reduction)
+	moved := &preAggregated{node: &out, states: c.from + e.states, reduction: e.reduction}
+	for _, k := range keys {
+		moved.keys = append(moved.keys, at.remapExpr(k))
+	}
+	return moved
+}
+
+func scaleRows(rows int64, by float64) int64 { return int64(math.Max(float64(rows)*by, 1)) }
+
+// joinRemapper maps expressions over a join's old columns to its columns after one side is grouped.
+type joinRemapper struct {
+	*sideKeys
+	keys  []expr.Expr // the side's keys, over its new columns
+	shift int         // how far the build columns move if the probe side is grouped
+}
+
+func (p *joinRemapper) remapExpr(e expr.Expr) expr.Expr {
+	if k := p.lookupKey(e); k != nil {
+		return k
+	}
+	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
+		c, ok := x.(*expr.Column)
+		switch {
+		case !ok:
+			return x
+		case p.has(c.Index):
+			return p.lookupKey(x)
+		}
+		return &expr.Column{Index: c.Index + p.shift, Name: c.Name, Typ: c.Typ}
+	})
+}
+
+// lookupKey returns the remapped e if it is one of the side's keys, or nil.
+func (p *joinRemapper) lookupKey(e expr.Expr) expr.Expr {
+	if len(expr.Columns(e)) == 0 {
+		return nil
+	}
+	own := expr.Remap(e, func(k int) int { return k - p.from })
+	i := slices.IndexFunc(p.list, func(o expr.Expr) bool { return expr.Equal(o, own) })
+	if i < 0 {
+		return nil
+	}
+	return expr.Remap(p.keys[i], func(k int) int { return k + p.from })
+}

@@ -1,0 +1,143 @@
+package physical
+
+import (
+	"bytes"
+	"iter"
+	"slices"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// candidate is a segment that survived pruning. allMatch is set if every row passes the filter.
+type candidate struct {
+	*schema.Segment
+	allMatch bool
+}
+
+func (s candidate) liveRows() int64 {
+	n := int64(0)
+	for _, p := range s.Parts {
+		if p.Live {
+			n += p.Rows
+		}
+	}
+	return n
+}
+
+// scanPredicate puts the policy's row filter before the query's own.
+func scanPredicate(n *logical.Scan) expr.Expr {
+	switch {
+	case n.RowFilter == nil:
+		return n.Filter
+	case n.Filter == nil:
+		return n.RowFilter
+	}
+	ops := append(slices.Clone(expr.Conjuncts(n.RowFilter)), expr.Conjuncts(n.Filter)...)
+	return &expr.Logic{Op: expr.And, Operands: ops}
+}
+
+// pruneSegments returns the candidates in ID order and the table's total segment count.
+func (b *builder) pruneSegments(n *logical.Scan) (found []candidate, total int64) {
+	for s := range b.candidates(n) {
+		found = append(found, s)
+	}
+	slices.SortFunc(found, func(x, y candidate) int { return bytes.Compare(x.ID[:], y.ID[:]) })
+	return found, b.snap.Totals(n.Table.ID).Segments
+}
+
+// candidates yields the segments that may match, in catalog order. It only reads the builder, so it can be called after
+// planning.
+func (b *builder) candidates(n *logical.Scan) iter.Seq[candidate] {
+	return func(yield func(candidate) bool) {
+		cond := scanPredicate(n)
+		for seg := range b.snap.SegmentsWhere(n.Table.ID, b.coarseFilter(n, cond)) {
+			s := candidate{seg, cond == nil}
+			if s.liveRows() == 0 {
+				continue
+			}
+			if cond != nil && !b.opts.NoPrune {
+				switch expr.Prune(cond, segmentBounds(n, seg), seg.Rows) {
+				case expr.None:
+					continue
+				case expr.All:
+					s.allMatch = true
+				}
+			}
+
+			if !yield(s) {
+				return
+			}
+		}
+	}
+}
+
+// mayMatch tests a summary of several segments against cond.
+func (b *builder) mayMatch(n *logical.Scan, cond expr.Expr, seg *schema.Segment) bool {
+	return cond == nil || b.opts.NoPrune || expr.Prune(cond, segmentBounds(n, seg), seg.Rows) != expr.None
+}
+
+// coarseFilter prunes packed groups of segments before they are decoded.
+func (b *builder) coarseFilter(n *logical.Scan, cond expr.Expr) func(*catalog.Coarse) bool {
+	return func(c *catalog.Coarse) bool {
+		return b.mayMatch(n, cond, &schema.Segment{Partition: c.Partition, Bounds: c.Bounds, Rows: max(c.Rows, 1)})
+	}
+}
+
+// residualScan builds a scan without the conjuncts that all candidate rows pass, and without the columns that only
+// those conjuncts read.
+func (b *builder) residualScan(n *logical.Scan, found []candidate) *fragment.Scan {
+	out := &fragment.Scan{Table: n.Table, Columns: slices.Clone(n.Columns[:n.Output]), Output: n.Output}
+	cond := scanPredicate(n)
+	if cond == nil {
+		return out
+	}
+
+	var residual []expr.Expr
+	for _, c := range expr.Conjuncts(cond) {
+		if b.opts.NoPrune || !allRowsPass(n, c, found) {
+			residual = append(residual, c)
+		}
+	}
+
+	switch len(residual) {
+	case 0:
+		return out
+	case 1:
+		out.Filter = residual[0]
+	default:
+		out.Filter = &expr.Logic{Op: expr.And, Operands: residual}
+	}
+
+	out.Filter = expr.Remap(out.Filter, func(i int) int {
+		at := slices.Index(out.Columns, n.Columns[i])
+		if at < 0 {
+			at = len(out.Columns)
+			out.Columns = append(out.Columns, n.Columns[i])
+		}
+		return at
+	})
+	return out
+}
+
+func allRowsPass(n *logical.Scan, cond expr.Expr, found []candidate) bool {
+	for _, s := range found {
+		if !s.allMatch && expr.Prune(cond, segmentBounds(n, s.Segment), s.Rows) != expr.All {
+			return false
+		}
+	}
+	return true
+}
+
+// recordPolicy records a table's row filter and byte limit in the plan.
+func (b *builder) recordPolicy(n *logical.Scan) {
+	if n.RowFilter != nil {
+		b.plan.rowFiltered[n.Table.ID] = true
+	}
+	if n.MaxBytes > 0 && (b.plan.policyLimit == 0 || n.MaxBytes < b.plan.policyLimit) {
+		b.plan.policyLimit = n.MaxBytes
+	}
+}

@@ -1,0 +1,125 @@
+package physical
+
+import (
+	"iter"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// defaultLazySegments is the segment count from which a scan is planned from partition summaries.
+const defaultLazySegments = maxStatsLookups
+
+// planLazyScan plans a scan of a large table from partition summaries, without decoding its segments. They are listed
+// and pruned further while the scan runs. It returns nil if few segments remain, so that an exact estimate is cheap, or
+// if the query depends on their order.
+func (b *builder) planLazyScan(n *logical.Scan, rows int64) *subplan {
+	threshold, total := b.opts.lazySegments(), b.snap.Totals(n.Table.ID).Segments
+	if rows >= 0 || total < threshold || readsPosition(n) {
+		return nil
+	}
+
+	found, summaries := b.prunePartitions(n)
+	var segments, live int64
+	for _, x := range summaries {
+		segments, live = segments+x.Segments, live+x.Rows
+	}
+
+	if 0 < segments && segments < threshold {
+		return nil
+	}
+
+	b.plan.Segments, b.plan.Total = b.plan.Segments+segments, b.plan.Total+total
+	b.recordPolicy(n)
+	if segments == 0 {
+		return &subplan{node: valuesNode(&logical.Values{Columns: n.Fields()})}
+	}
+
+	s := b.residualScan(n, found)
+	s.Source = &segmentSource{b: b, n: n, count: segments}
+	cost := scanCost{sumBytes(summaries, s.Columns), segments, total}
+	b.plan.scans[s] = cost
+	b.plan.Bytes += cost.bytes
+	return &subplan{node: s, distributed: true, rows: guessFiltered(live, s.Filter), baseRows: live}
+}
+
+func (o *Options) lazySegments() int64 {
+	if o.LazySegments != 0 {
+		return o.LazySegments
+	}
+	return defaultLazySegments
+}
+
+func readsPosition(n *logical.Scan) bool {
+	for _, id := range n.Columns {
+		if id == schema.RowPositionID {
+			return true
+		}
+	}
+	return false
+}
+
+// prunePartitions returns the partitions that may match, each in the form of one segment. Virtual columns have no
+// bounds at this level.
+func (b *builder) prunePartitions(n *logical.Scan) (found []candidate, summaries []*catalog.Summary) {
+	cond := scanPredicate(n)
+	keep := func(first []schema.Value) bool {
+		return b.mayMatch(n, cond, &schema.Segment{Partition: first, Rows: 1})
+	}
+	for x := range b.snap.Summaries(n.Table.ID, keep) {
+		s := candidate{&schema.Segment{Partition: x.Partition, Bounds: x.Bounds, Rows: x.Stored}, cond == nil}
+		if cond != nil && !b.opts.NoPrune {
+			switch expr.Prune(cond, segmentBounds(n, s.Segment), s.Rows) {
+			case expr.None:
+				continue
+			case expr.All:
+				s.allMatch = true
+			}
+		}
+		found, summaries = append(found, s), append(summaries, x)
+	}
+	return found, summaries
+}
+
+// sumBytes returns an upper bound on the size of the columns.
+func sumBytes(list []*catalog.Summary, columns []uint32) int64 {
+	total := int64(0)
+	for _, x := range list {
+		total += x.Other
+		for _, c := range x.Columns {
+			for _, id := range columns {
+				if c.Column == id {
+					total += c.Bytes
+				}
+			}
+		}
+	}
+	return total
+}
+
+// segmentSource walks the segments of a scan that the filter does not rule out.
+type segmentSource struct {
+	b     *builder
+	n     *logical.Scan
+	count int64
+}
+
+var _ fragment.Source = (*segmentSource)(nil)
+
+// Count returns an upper bound on the number of segments.
+func (s *segmentSource) Count() int64 { return s.count }
+
+// All yields the segments by partition and age.
+func (s *segmentSource) All() iter.Seq[*schema.Segment] {
+	wayLazySegments.Hit()
+	return func(yield func(*schema.Segment) bool) {
+		for found := range s.b.candidates(s.n) {
+			if !yield(found.Segment) {
+				return
+			}
+		}
+	}
+}

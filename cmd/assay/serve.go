@@ -122,7 +122,7 @@ func (a *app) logger(s *config.Settings) *slog.Logger {
 // newServer introduces the node's parts to the HTTP server.
 func (a *app) newServer(n *node.Node, s *config.Settings, log *slog.Logger) (*server.Server, error) {
 	admin := n.Admin(version)
-	parts := server.Parts{Engine: n.Engine(), Loader: n.Loader(), Catalog: n.Catalog(), Keeper: n, Cluster: admin, Jobs: n.Jobs(), Uploads: n.Uploads(), Inboxes: n.Inboxes(), Logger: log.With("part", "http")}
+	parts := server.Dependencies{Engine: n.Engine(), Loader: n.Loader(), Catalog: n.Catalog(), Node: n, Cluster: admin, Jobs: n.Jobs(), Uploads: n.Uploads(), Inboxes: n.Inboxes(), Logger: log.With("part", "http")}
 	if s.Certs != "" {
 		parts.Members = admin
 	}
@@ -139,6 +139,6 @@ func (a *app) newServer(n *node.Node, s *config.Settings, log *slog.Logger) (*se
 	if err != nil {
 		return nil, err
 	}
-	n.Serve(server.MemberPattern, srv.Member)
+	n.Serve(server.MemberPattern, srv.ServePeer)
 	return srv, nil
 }

@@ -1,7 +1,6 @@
-// Package auth tells who a request comes from. Bearer tokens are read from a file once, kept as hashes and compared in constant
-// time, so that neither a core dump nor a stopwatch gives one away.
+// Package auth authenticates requests by bearer token. Tokens are read from a file once, stored as hashes and compared in constant time, so that neither a core dump nor a timing attack reveals them.
 //
-// Tokens is immutable and safe for any number of goroutines. http/server is its caller.
+// Tokens is immutable and safe for concurrent use.
 package auth
 
 import (
@@ -17,7 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// MinTokenBytes is the least length of a token: shorter ones can be guessed.
+// MinTokenBytes is the minimum token length; shorter tokens could be guessed.
 const MinTokenBytes = 16
 
 // Tokens are the accepted bearer tokens.
@@ -28,8 +27,7 @@ type entry struct {
 	hash [sha256.Size]byte
 }
 
-// ReadFile reads a token file: a token a line, or a name and a token with space between; # begins a comment line. Whoever has a name's token sees what
-// was done under that name.
+// ReadFile reads a token file. Each line is "TOKEN", "NAME TOKEN" or a # comment. Tokens with the same name are the same principal and can see each other's work.
 func ReadFile(name string) (*Tokens, error) {
 	raw, err := os.ReadFile(name)
 	if err != nil {
@@ -44,7 +42,7 @@ func ReadFile(name string) (*Tokens, error) {
 			continue
 		}
 		if len(words) > 2 || len(words[len(words)-1]) < MinTokenBytes {
-			return nil, errs.New(errs.Invalid, "bad-token-file", "%s:%d: expected a token of at least %d characters, with a name before it or none", name, n, MinTokenBytes)
+			return nil, errs.New(errs.Invalid, "bad-token-file", "%s:%d: expected an optional name and a token of at least %d characters", name, n, MinTokenBytes)
 		}
 		e := entry{name: "token-1", hash: sha256.Sum256([]byte(words[len(words)-1]))}
 		if len(words) == 2 {
@@ -58,28 +56,27 @@ func ReadFile(name string) (*Tokens, error) {
 		return nil, errs.New(errs.Invalid, "bad-token-file", "read %s: %w", name, err)
 	}
 	if len(t.entries) == 0 {
-		return nil, errs.New(errs.Invalid, "bad-token-file", "%s holds no token", name).WithHint("write one a line, for example from: openssl rand -hex 32")
+		return nil, errs.New(errs.Invalid, "bad-token-file", "%s contains no tokens", name).WithHint("add one token per line; generate one with: openssl rand -hex 32")
 	}
 	if len(unnamed) > 1 {
-		t.tellApart(unnamed)
+		t.nameByHash(unnamed)
 	}
 	return t, nil
 }
 
-// tellApart names tokens without a name by what they are, not by their places: when a line goes, those behind it would come into the names, and to the
-// results, of others; and so they would where the nodes of a cluster have their lines in another order.
-func (t *Tokens) tellApart(unnamed []int) {
+// nameByHash derives the names of unnamed tokens from their hashes. With names based on position, removing a line, or ordering the file differently on another node, would give a token access to someone else's results.
+func (t *Tokens) nameByHash(unnamed []int) {
 	for _, i := range unnamed {
-		again := sha256.Sum256(append([]byte("name "), t.entries[i].hash[:]...))
-		t.entries[i].name = fmt.Sprintf("token-%x", again[:4])
+		digest := sha256.Sum256(append([]byte("name "), t.entries[i].hash[:]...))
+		t.entries[i].name = fmt.Sprintf("token-%x", digest[:4])
 	}
 }
 
-// Identify returns the name behind the request's bearer token. Every entry is compared, found or not, so that time tells nothing.
+// Identify returns the name of the request's bearer token. It always compares every entry, to avoid a timing leak.
 func (t *Tokens) Identify(r *http.Request) (string, error) {
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !strings.EqualFold(scheme, "Bearer") || token == "" {
-		return "", errs.New(errs.Unauthed, "no-token", "this server wants a bearer token").WithHint("send the header Authorization: Bearer TOKEN, or set ASSAY_TOKEN for the command line")
+		return "", errs.New(errs.Unauthed, "no-token", "this server requires a bearer token").WithHint("send the header Authorization: Bearer TOKEN, or set ASSAY_TOKEN for the command line")
 	}
 	hash := sha256.Sum256([]byte(strings.TrimSpace(token)))
 	found := ""
@@ -89,7 +86,7 @@ func (t *Tokens) Identify(r *http.Request) (string, error) {
 		}
 	}
 	if found == "" {
-		return "", errs.New(errs.Unauthed, "bad-token", "the bearer token is not known here")
+		return "", errs.New(errs.Unauthed, "bad-token", "invalid bearer token")
 	}
 	return found, nil
 }

@@ -55,8 +55,8 @@ func TestNamesStay(t *testing.T) {
 		return who
 	}
 	first := name(a+b+c, b)
-	if again := name(c+b, b); again != first {
-		t.Errorf("it was %s and is %s", first, again)
+	if digest := name(c+b, b); digest != first {
+		t.Errorf("it was %s and is %s", first, digest)
 	}
 	if other := name(b+c, c); other == first || other == name(a+b+c, a) {
 		t.Errorf("two tokens are called %s", other)

@@ -1,7 +1,6 @@
-// Package client talks to the HTTP API: statements whose rows stream, uploads that are sent again after a lost reply, and the small
-// JSON calls of the command line.
+// Package client is the Go client for the HTTP API. Start with New, then use Client.Run for SQL, Client.Load or Client.Resume for files, and Client.Call or List for any other endpoint, with the types of http/api.
 //
-// A Client is safe for any number of goroutines and starts none of its own beyond net/http's.
+// A Client is safe for concurrent use and starts no goroutines of its own.
 package client
 
 import (
@@ -21,31 +20,30 @@ import (
 
 // Client calls one server, or the nodes of one cluster.
 type Client struct {
-	base    string // of the first; requests are made for it, and sent to whichever is there
+	base    string // the first address; send redirects each request to the current server
 	servers *servers
 	token   string
 	http    *http.Client
 }
 
-// New returns a client of the server at base, such as http://127.0.0.1:8080. Of several addresses, separated by commas, the next is taken
-// when one is gone. An empty token sends none.
+// New returns a client for the server at base, such as http://127.0.0.1:8080. Given several comma-separated addresses, it fails over from one to the next. The token may be empty.
 func New(base, token string) (*Client, error) {
 	s, err := parseServers(base)
 	if err != nil {
 		return nil, err
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.DisableCompression = true                    // on one machine compressing costs more than sending
-	transport.MaxIdleConnsPerHost = transport.MaxIdleConns // or all but two of many requests at once begin with a new connection
+	transport.DisableCompression = true                    // locally, compression costs more than it saves
+	transport.MaxIdleConnsPerHost = transport.MaxIdleConns // the default of 2 makes concurrent requests redial
 	transport.ExpectContinueTimeout = 2 * time.Second
 	transport.DialContext = (&net.Dialer{Timeout: 10 * time.Second}).DialContext
 	return &Client{base: s.all[0], servers: s, token: token, http: &http.Client{Transport: transport}}, nil
 }
 
-// Close drops idle connections. The client may be used again after it.
+// Close closes idle connections. The client remains usable.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// Problem is an error that the server answered with (RFC 9457).
+// Problem is an error response from the server (RFC 9457).
 type Problem struct {
 	Title       string    `json:"title"`
 	Status      int       `json:"status"`
@@ -55,12 +53,12 @@ type Problem struct {
 	SQL         *Position `json:"sql"`
 	Suggestions []string  `json:"suggestions"`
 
-	RetryAfter time.Duration `json:"-"` // as the server asks, 0 when it does not
+	RetryAfter time.Duration `json:"-"` // 0 if the server sent no Retry-After
 
-	upload string // that the refusal is about
+	upload string // path of the upload concerned, if any
 }
 
-// Position is a place in a statement; Line and Column count from 1.
+// Position is a location in a statement. Line and Column start at 1.
 type Position struct {
 	Line    int    `json:"line"`
 	Column  int    `json:"column"`
@@ -69,11 +67,11 @@ type Position struct {
 	Excerpt string `json:"excerpt"`
 }
 
-// Error is the detail with what helps: the place, names that may have been meant, what to do.
+// Error returns the detail together with the position, suggestions and hint.
 func (p *Problem) Error() string {
 	s := p.Detail
 	if s == "" {
-		s = fmt.Sprintf("the server answered %d %s", p.Status, p.Title)
+		s = fmt.Sprintf("the server responded with %d %s", p.Status, p.Title)
 	}
 	if p.SQL != nil && p.SQL.Line > 0 {
 		s = fmt.Sprintf("line %d, column %d: %s", p.SQL.Line, p.SQL.Column, s)
@@ -87,23 +85,23 @@ func (p *Problem) Error() string {
 	return s
 }
 
-// Unreachable is a failure to get any answer.
+// Unreachable reports that the server did not respond.
 type Unreachable struct {
 	Base string
 	Err  error
 }
 
 func (u *Unreachable) Error() string {
-	return fmt.Sprintf("no answer from %s: %v", u.Base, u.Err)
+	return fmt.Sprintf("no response from %s: %v", u.Base, u.Err)
 }
 
-// Unwrap returns what happened.
+// Unwrap returns the transport error.
 func (u *Unreachable) Unwrap() error { return u.Err }
 
-// maxErrorBytes of an error's body are read.
+// maxErrorBytes limits how much of an error response is read.
 const maxErrorBytes = 1 << 20
 
-// do sends a request and turns answers of 400 and more into a Problem.
+// do sends an authenticated request. A status of 400 or above becomes a Problem.
 func (c *Client) do(req *http.Request) (*http.Response, error) {
 	if c.token != "" {
 		req.Header.Set("Authorization", "Bearer "+c.token)
@@ -111,7 +109,7 @@ func (c *Client) do(req *http.Request) (*http.Response, error) {
 	return c.send(req)
 }
 
-// sendOnce sends it to one server.
+// sendOnce sends a request to one server, without failover.
 func (c *Client) sendOnce(req *http.Request, base string) (*http.Response, error) {
 	resp, err := c.http.Do(req)
 	if err != nil {
@@ -140,7 +138,7 @@ func (c *Client) sendOnce(req *http.Request, base string) (*http.Response, error
 	return nil, p
 }
 
-// Call sends in as JSON, unless it is nil, and reads the JSON answer into out, unless it is nil.
+// Call sends in as JSON and decodes the response into out. Either may be nil.
 func (c *Client) Call(ctx context.Context, method, path string, in, out any) error {
 	var body io.Reader
 	if in != nil {
@@ -152,7 +150,7 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 	}
 	req, err := http.NewRequestWithContext(ctx, method, c.base+path, body)
 	if err != nil {
-		return fmt.Errorf("make the request: %w", err)
+		return fmt.Errorf("build request: %w", err)
 	}
 	if in != nil {
 		req.Header.Set("Content-Type", "application/json")
@@ -167,16 +165,16 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 		return err
 	}
 	if err := json.NewDecoder(resp.Body).Decode(out); err != nil {
-		return fmt.Errorf("read the answer of %s: %w", path, err)
+		return fmt.Errorf("read response from %s: %w", path, err)
 	}
 	return nil
 }
 
-// Download copies an answer's body to w.
+// Download copies the response body of a GET to w.
 func (c *Client) Download(ctx context.Context, path string, w io.Writer) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base+path, nil)
 	if err != nil {
-		return fmt.Errorf("make the request: %w", err)
+		return fmt.Errorf("build request: %w", err)
 	}
 	resp, err := c.do(req)
 	if err != nil {
@@ -184,7 +182,7 @@ func (c *Client) Download(ctx context.Context, path string, w io.Writer) error {
 	}
 	defer resp.Body.Close()
 	if _, err := io.Copy(w, resp.Body); err != nil {
-		return fmt.Errorf("the answer of %s was cut: %w", path, err)
+		return fmt.Errorf("the response from %s was truncated: %w", path, err)
 	}
 	return nil
 }
@@ -194,7 +192,7 @@ func List[T any](ctx context.Context, c *Client, path string) ([]T, error) {
 	return ListWhere[T](ctx, c, path, nil)
 }
 
-// ListWhere reads all pages of a list with further parameters.
+// ListWhere is like List with additional URL parameters.
 func ListWhere[T any](ctx context.Context, c *Client, path string, where url.Values) ([]T, error) {
 	more := ""
 	if len(where) > 0 {

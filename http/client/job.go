@@ -12,10 +12,10 @@ import (
 	"time"
 )
 
-// Job is a job as the server shows it.
+// Job is the status of a long-running operation.
 type Job struct {
 	ID         string            `json:"id"`
-	Node       string            `json:"node,omitempty"` // where it runs, in lists
+	Node       string            `json:"node,omitempty"` // set only in lists
 	Kind       string            `json:"kind"`
 	Subject    map[string]string `json:"subject"`
 	State      string            `json:"state"`
@@ -26,26 +26,25 @@ type Job struct {
 	Rejects    int64             `json:"rejects"`
 	Done       int64             `json:"done"`
 	Total      int64             `json:"total"`
-	Remaining  int64             `json:"remaining,omitempty"` // of Total, while it runs
+	Remaining  int64             `json:"remaining,omitempty"` // Total minus Done, while running
 	Started    time.Time         `json:"started_at"`
 	Ended      *time.Time        `json:"ended_at"`
 	Result     json.RawMessage   `json:"result"`
 	Error      *Problem          `json:"error"`
 }
 
-// Running reports whether the job has still to end.
+// Running reports whether the job is still running.
 func (j *Job) Running() bool { return j.State == "RUNNING" }
 
-// JobPath is where a job is.
+// JobPath returns the URL path of a job.
 func JobPath(id string) string { return "/v1/jobs/" + url.PathEscape(id) }
 
-// Follow watches a job to its end and returns it with its result. seen is called with each event. Streams that break off are asked for
-// again behind the last event, for as long as ctx lasts.
+// Follow waits for a job to end and returns it with its result, calling seen for each event. It resumes an interrupted event stream until ctx is done.
 func (c *Client) Follow(ctx context.Context, id string, seen func(*Job)) (*Job, error) {
 	last := ""
 	for wait := time.Second / 4; ; wait = min(2*wait, maxPause) {
 		before := last
-		ended, err := c.follow(ctx, id, &last, seen)
+		ended, err := c.readEvents(ctx, id, &last, seen)
 		if ended {
 			out := &Job{}
 			return out, c.Call(ctx, http.MethodGet, JobPath(id), nil, out)
@@ -64,11 +63,11 @@ func (c *Client) Follow(ctx context.Context, id string, seen func(*Job)) (*Job, 
 	}
 }
 
-// follow reads one stream of events; ended tells that the job's end was among them.
-func (c *Client) follow(ctx context.Context, id string, last *string, seen func(*Job)) (ended bool, err error) {
+// readEvents consumes one event stream and reports whether the job has ended.
+func (c *Client) readEvents(ctx context.Context, id string, last *string, seen func(*Job)) (ended bool, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base+JobPath(id)+"/events", nil)
 	if err != nil {
-		return false, fmt.Errorf("make the request: %w", err)
+		return false, fmt.Errorf("build request: %w", err)
 	}
 	if *last != "" {
 		req.Header.Set("Last-Event-ID", *last)
@@ -95,7 +94,7 @@ func (c *Client) follow(ctx context.Context, id string, last *string, seen func(
 		}
 	}
 	if ended || lines.Err() == nil && *last != "" {
-		// A stream that ends cleanly behind the last event of an ended job has nothing more to say.
+		// A stream resumed after the final event closes without sending anything, so check the job itself.
 		return c.hasEnded(ctx, id, ended)
 	}
 	return false, nil

@@ -16,15 +16,15 @@ import (
 // Upload is one file to load. Open is called for every attempt.
 type Upload struct {
 	Table  string
-	Name   string     // of the file, for messages and its .gz or .zst ending
+	Name   string     // file name, used in messages and to detect .gz or .zst
 	Values url.Values // source, period and the other parameters
 	Open   func() (io.ReadCloser, error)
-	Tries  int // attempts in all; 0 means 5
-	// Retrying is told before each further attempt.
+	Tries  int // maximum number of attempts; 0 means 5
+	// Retrying, if set, is called before each retry.
 	Retrying func(err error, wait time.Duration)
 }
 
-// Receipt is the part of a receipt that the command line shows; Raw is all of it.
+// Receipt has the most commonly used fields of a receipt. Raw is the complete JSON.
 type Receipt struct {
 	DeliveryID   string   `json:"delivery_id"`
 	Table        string   `json:"table"`
@@ -44,11 +44,10 @@ type Receipt struct {
 	Raw          []byte   `json:"-"`
 }
 
-// maxPause bounds what a server can make an upload wait between attempts.
+// maxPause caps the retry delay, including one requested by the server.
 const maxPause = 30 * time.Second
 
-// Load sends a file and returns its receipt. Sending the same file again is a no-op on the server, so an attempt whose reply was
-// lost is repeated.
+// Load sends a file and returns its receipt. Loading the same file twice is a no-op, so it is safe to retry after a lost response.
 func (c *Client) Load(ctx context.Context, up Upload) (*Receipt, error) {
 	tries := up.Tries
 	if tries == 0 {
@@ -99,7 +98,7 @@ func (c *Client) loadOnce(ctx context.Context, up Upload) (*Receipt, error) {
 	path := "/v1/tables/" + url.PathEscape(up.Table) + "/load?" + values.Encode()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPut, c.base+path, body)
 	if err != nil {
-		return nil, fmt.Errorf("make the request: %w", err)
+		return nil, fmt.Errorf("build request: %w", err)
 	}
 	req.ContentLength = lengthOf(body)
 	req.Header.Set("Content-Type", "text/csv")
@@ -111,7 +110,7 @@ func (c *Client) loadOnce(ctx context.Context, up Upload) (*Receipt, error) {
 	defer resp.Body.Close()
 	raw, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, &Unreachable{Base: c.base, Err: fmt.Errorf("the receipt was cut: %w", err)}
+		return nil, &Unreachable{Base: c.base, Err: fmt.Errorf("the receipt was truncated: %w", err)}
 	}
 	r := &Receipt{Raw: raw}
 	if err := json.Unmarshal(raw, r); err != nil {
@@ -120,8 +119,7 @@ func (c *Client) loadOnce(ctx context.Context, up Upload) (*Receipt, error) {
 	return r, nil
 }
 
-// lengthOf is how many bytes a file has left, and -1 where nobody knows. A body of known length is sent in one piece, which the system
-// copies from a file to the connection by itself; one that is not goes out in chunks, through this process.
+// lengthOf returns the bytes remaining in a regular file, or -1 if unknown. A known length lets the kernel copy the file straight to the socket; otherwise the body is chunked in user space.
 func lengthOf(body io.Reader) int64 {
 	f, ok := body.(*os.File)
 	if !ok {
@@ -132,7 +130,7 @@ func lengthOf(body io.Reader) int64 {
 		return -1
 	}
 	at, err := f.Seek(0, io.SeekCurrent)
-	if err != nil || at >= info.Size() { // an empty file among them: zero would mean that the length is not known
+	if err != nil || at >= info.Size() { // includes empty files: net/http treats a length of 0 as unknown
 		return -1
 	}
 	return info.Size() - at

@@ -15,29 +15,28 @@ import (
 	"time"
 )
 
-// Resumable is a file to send in pieces, each checked and on the server's disk before the next: whatever breaks off, it goes on from
-// there, also in another process that names the same Fingerprint.
+// Resumable is a file to upload in chunks. Each chunk is verified and durable before the next is sent, so an interrupted upload can be resumed, even by another process that uses the same Fingerprint.
 type Resumable struct {
 	Upload
 	File        io.ReaderAt
 	Size        int64
-	Fingerprint string // the same for the same file, and for no other
-	// Sent is told how many bytes the server has; Loading follows the load. Neither may be nil.
+	Fingerprint string // identifies the file across processes
+	// Sent receives the upload offset and Loading the progress of the load. Both are required.
 	Sent    func(offset int64)
 	Loading func(*Job)
 }
 
 const (
-	pieceBytes  = 16 << 20
-	staleTries  = 8 // attempts in a row that bring nothing, before the upload is given up; it can still be resumed
-	tusVersion  = "1.0.0"
-	offsetMedia = "application/offset+octet-stream"
+	chunkBytes      = 16 << 20
+	maxStalledTries = 8 // consecutive attempts without progress; the upload can still be resumed later
+	tusVersion      = "1.0.0"
+	offsetMedia     = "application/offset+octet-stream"
 
 	statusChecksumMismatch = 460
 )
 
-// remote is an upload as the server shows it.
-type remote struct {
+// remoteUpload is the server's state of an upload.
+type remoteUpload struct {
 	ID          string  `json:"id"`
 	Length      int64   `json:"length"`
 	Offset      int64   `json:"offset"`
@@ -45,14 +44,14 @@ type remote struct {
 	Job         *string `json:"job"`
 }
 
-func (u *remote) path() string { return "/v1/uploads/" + url.PathEscape(u.ID) }
+func (u *remoteUpload) path() string { return "/v1/uploads/" + url.PathEscape(u.ID) }
 
-// Resume sends what the server does not have yet, has it loaded, and returns the receipt.
+// Resume uploads the part of the file that the server is missing, loads the file and returns the receipt.
 func (c *Client) Resume(ctx context.Context, up Resumable) (*Receipt, error) {
 	job, err := c.sendAndCommit(ctx, &up)
 	var p *Problem
 	if errors.As(err, &p) && (p.Code == "upload-committed" || p.Code == "job-forgotten") {
-		// The upload that is there was loaded with other parameters, and is spent.
+		// The existing upload was committed with different parameters and cannot be reused.
 		if _, err := c.tus(ctx, http.MethodDelete, p.upload, nil); err != nil {
 			return nil, err
 		}
@@ -91,23 +90,23 @@ func (c *Client) sendAndCommit(ctx context.Context, up *Resumable) (*Job, error)
 	return j, err
 }
 
-// sendAll brings the upload to its end, through failures that may pass.
-func (c *Client) sendAll(ctx context.Context, up *Resumable) (*remote, error) {
-	var u *remote
-	for tries, best, wait := staleTries, int64(-1), time.Second/2; ; wait *= 2 {
-		err := c.find(ctx, up, &u)
+// sendAll completes the upload, retrying transient failures.
+func (c *Client) sendAll(ctx context.Context, up *Resumable) (*remoteUpload, error) {
+	var u *remoteUpload
+	for tries, best, wait := maxStalledTries, int64(-1), time.Second/2; ; wait *= 2 {
+		err := c.findOrCreate(ctx, up, &u)
 		for err == nil && u.Offset < u.Length && u.Job == nil {
 			up.Sent(u.Offset)
-			err = c.sendPiece(ctx, up, u)
+			err = c.sendChunk(ctx, up, u)
 		}
 		if err == nil {
 			up.Sent(u.Length)
 			return u, nil
 		}
 		if u != nil && u.Offset > best {
-			best, tries, wait = u.Offset, staleTries, time.Second/2
+			best, tries, wait = u.Offset, maxStalledTries, time.Second/2
 		}
-		if tries--; tries == 0 || !passing(err) {
+		if tries--; tries == 0 || !canResume(err) {
 			return nil, err
 		}
 		pause := min(wait, maxPause)
@@ -122,15 +121,15 @@ func (c *Client) sendAll(ctx context.Context, up *Resumable) (*remote, error) {
 	}
 }
 
-// passing adds to transient what another try from the right offset mends.
-func passing(err error) bool {
+// canResume reports whether retrying from the server's offset may succeed.
+func canResume(err error) bool {
 	var p *Problem
 	return transient(err) || errors.As(err, &p) && (p.Code == "offset-mismatch" || p.Status == statusChecksumMismatch)
 }
 
-// find looks for the upload on the server, and begins it where there is none.
-func (c *Client) find(ctx context.Context, up *Resumable, u **remote) error {
-	all, err := List[remote](ctx, c, "/v1/uploads")
+// findOrCreate looks up the upload by fingerprint and creates it if it does not exist.
+func (c *Client) findOrCreate(ctx context.Context, up *Resumable, u **remoteUpload) error {
+	all, err := List[remoteUpload](ctx, c, "/v1/uploads")
 	if err != nil {
 		return err
 	}
@@ -141,19 +140,19 @@ func (c *Client) find(ctx context.Context, up *Resumable, u **remote) error {
 		}
 	}
 	metadata := "filename " + base64.StdEncoding.EncodeToString([]byte(up.Name)) + ",fingerprint " + base64.StdEncoding.EncodeToString([]byte(up.Fingerprint))
-	answer, err := c.tus(ctx, http.MethodPost, "/v1/uploads", nil, "Upload-Length", strconv.FormatInt(up.Size, 10), "Upload-Metadata", metadata)
+	header, err := c.tus(ctx, http.MethodPost, "/v1/uploads", nil, "Upload-Length", strconv.FormatInt(up.Size, 10), "Upload-Metadata", metadata)
 	if err != nil {
 		return err
 	}
-	id := answer.Get("Location")
-	*u = &remote{ID: id[len("/v1/uploads/"):], Length: up.Size}
+	id := header.Get("Location")
+	*u = &remoteUpload{ID: id[len("/v1/uploads/"):], Length: up.Size}
 	return nil
 }
 
 func (c *Client) tus(ctx context.Context, method, path string, body io.Reader, header ...string) (http.Header, error) {
 	req, err := http.NewRequestWithContext(ctx, method, c.base+path, body)
 	if err != nil {
-		return nil, fmt.Errorf("make the request: %w", err)
+		return nil, fmt.Errorf("build request: %w", err)
 	}
 	req.Header.Set("Tus-Resumable", tusVersion)
 	for i := 0; i+1 < len(header); i += 2 {
@@ -167,27 +166,27 @@ func (c *Client) tus(ctx context.Context, method, path string, body io.Reader, h
 	return resp.Header, nil
 }
 
-func (c *Client) sendPiece(ctx context.Context, up *Resumable, u *remote) error {
-	piece := make([]byte, min(pieceBytes, u.Length-u.Offset))
-	if _, err := up.File.ReadAt(piece, u.Offset); err != nil && !errors.Is(err, io.EOF) {
+func (c *Client) sendChunk(ctx context.Context, up *Resumable, u *remoteUpload) error {
+	chunk := make([]byte, min(chunkBytes, u.Length-u.Offset))
+	if _, err := up.File.ReadAt(chunk, u.Offset); err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read the file: %w", err)
 	}
-	sum := sha256.Sum256(piece)
-	answer, err := c.tus(ctx, http.MethodPatch, u.path(), bytes.NewReader(piece), "Content-Type", offsetMedia,
+	sum := sha256.Sum256(chunk)
+	header, err := c.tus(ctx, http.MethodPatch, u.path(), bytes.NewReader(chunk), "Content-Type", offsetMedia,
 		"Upload-Offset", strconv.FormatInt(u.Offset, 10), "Upload-Checksum", "sha256 "+base64.StdEncoding.EncodeToString(sum[:]))
 	if err != nil {
 		return err
 	}
-	at, err := strconv.ParseInt(answer.Get("Upload-Offset"), 10, 64)
+	at, err := strconv.ParseInt(header.Get("Upload-Offset"), 10, 64)
 	if err != nil || at <= u.Offset || at > u.Length {
-		return fmt.Errorf("the server answered with offset %q behind %d", answer.Get("Upload-Offset"), u.Offset)
+		return fmt.Errorf("the server returned invalid offset %q after %d", header.Get("Upload-Offset"), u.Offset)
 	}
 	u.Offset = at
 	return nil
 }
 
-// commit has the upload loaded; again, it gives the same job.
-func (c *Client) commit(ctx context.Context, up *Resumable, u *remote) (*Job, error) {
+// commit starts the load. It is idempotent: a retry returns the same job.
+func (c *Client) commit(ctx context.Context, up *Resumable, u *remoteUpload) (*Job, error) {
 	values := map[string]string{"table": up.Table}
 	for k := range up.Values {
 		values[k] = up.Values.Get(k)

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 )
 
-// servers are the addresses of a cluster's nodes. One is used until it is gone, then the next.
+// servers is a failover list of node addresses.
 type servers struct {
 	all []string
 	at  atomic.Uint32
@@ -22,12 +22,12 @@ func parseServers(text string) (*servers, error) {
 	for _, base := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' }) {
 		u, err := url.Parse(base)
 		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-			return nil, fmt.Errorf("%q is not the address of a server, like http://127.0.0.1:8080", base)
+			return nil, fmt.Errorf("%q is not a server URL such as http://127.0.0.1:8080", base)
 		}
 		s.all = append(s.all, strings.TrimRight(u.String(), "/"))
 	}
 	if len(s.all) == 0 {
-		return nil, errors.New("no address of a server is given, like http://127.0.0.1:8080")
+		return nil, errors.New("a server URL such as http://127.0.0.1:8080 is required")
 	}
 	return s, nil
 }
@@ -37,25 +37,25 @@ func (s *servers) current() (at uint32, base string) {
 	return at, s.all[int(at)%len(s.all)]
 }
 
-// leave goes on to the next server, unless someone else has.
-func (s *servers) leave(at uint32) { s.at.CompareAndSwap(at, at+1) }
+// failOver advances to the next server, unless another request already has.
+func (s *servers) failOver(at uint32) { s.at.CompareAndSwap(at, at+1) }
 
-// send sends a request to the current server and, where that is gone and repeating is safe, to the next ones.
+// send sends a request to the current server. If that is down and a retry is safe, it tries the others.
 func (c *Client) send(req *http.Request) (*http.Response, error) {
 	path := strings.TrimPrefix(req.URL.String(), c.base)
 	for tries := len(c.servers.all); ; {
 		at, base := c.servers.current()
 		u, err := url.Parse(base + path)
 		if err != nil {
-			return nil, fmt.Errorf("make the request: %w", err)
+			return nil, fmt.Errorf("build request: %w", err)
 		}
 		req.URL, req.Host = u, ""
 		resp, err := c.sendOnce(req, base)
-		if err == nil || !gone(err) {
+		if err == nil || !shouldFailOver(err) {
 			return resp, err
 		}
-		c.servers.leave(at)
-		if tries--; tries == 0 || !repeatable(req, err) {
+		c.servers.failOver(at)
+		if tries--; tries == 0 || !safeToRetry(req, err) {
 			return nil, err
 		}
 		if req.GetBody != nil {
@@ -66,22 +66,22 @@ func (c *Client) send(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// gone reports whether another server should be asked from now on.
-func gone(err error) bool {
+// shouldFailOver reports whether later requests should go to another server.
+func shouldFailOver(err error) bool {
 	var down *Unreachable
 	var p *Problem
-	return errors.As(err, &down) || errors.As(err, &p) && refusedByNode(p)
+	return errors.As(err, &down) || errors.As(err, &p) && isDraining(p)
 }
 
-// refusedByNode reports whether a node refused a request unseen, for its own state.
-func refusedByNode(p *Problem) bool {
+// isDraining reports whether a node refused a request without processing it because it is shutting down.
+func isDraining(p *Problem) bool {
 	return p.Status == http.StatusServiceUnavailable && p.Code == "draining"
 }
 
-// repeatable reports whether a request that failed may be sent again: it changes nothing, or never arrived.
-func repeatable(req *http.Request, err error) bool {
+// safeToRetry reports whether a failed request is read-only or was never processed.
+func safeToRetry(req *http.Request, err error) bool {
 	if req.Body != nil && req.Body != http.NoBody && req.GetBody == nil {
-		return false // its body is spent
+		return false // the body cannot be replayed
 	}
 	if req.Method == http.MethodGet || req.Method == http.MethodHead || req.Method == http.MethodOptions {
 		return true

@@ -22,17 +22,17 @@ type Statement struct {
 	Format string            // json, ndjson, csv, tsv, arrow, parquet or table
 	Params map[string]string // values of :NAME
 	DryRun bool
-	// MaxRows bounds the result, 0 for no bound of this request.
+	// MaxRows limits the result; 0 sets no per-request limit.
 	MaxRows int64
-	Timeout time.Duration // 0 for the server's own
-	Cache   string        // use or bypass kept results; empty for the server's own
-	// AnsiQuotes makes "x" a name and not a string.
+	Timeout time.Duration // 0 for the server's default
+	Cache   string        // "use" or "bypass" the result cache; empty for the server's default
+	// AnsiQuotes treats "x" as an identifier instead of a string.
 	AnsiQuotes bool
-	// Session is what the last statement's Summary gave; empty for a new one.
+	// Session is the previous statement's Summary.Session, or empty for a new session.
 	Session string
 }
 
-// Summary is what the server says of a result beside its rows.
+// Summary is the metadata of a result.
 type Summary struct {
 	QueryID      string
 	Rows         string
@@ -41,7 +41,7 @@ type Summary struct {
 	Session      string   // for the next statement: variables and prepared statements
 }
 
-// Run runs a statement and copies its result to w as it comes. An error may come after part of the result was written.
+// Run executes a statement and streams its result to w. It may fail after writing part of the result.
 func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, error) {
 	values := url.Values{"format": {st.Format}}
 	for name, v := range st.Params {
@@ -64,7 +64,7 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.base+"/v1/sql?"+values.Encode(), strings.NewReader(st.SQL))
 	if err != nil {
-		return nil, fmt.Errorf("make the request: %w", err)
+		return nil, fmt.Errorf("build request: %w", err)
 	}
 	req.Header.Set("Content-Type", "application/sql")
 	if st.Session != "" {
@@ -79,10 +79,10 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		return nil, fmt.Errorf("the result was cut, the rows so far are not the whole answer: %w", err)
+		return nil, fmt.Errorf("the result was cut off and is incomplete: %w", err)
 	}
 	if !st.DryRun && resp.Trailer.Get("Assay-Status") != "ok" {
-		return nil, errors.New("the result was cut, the rows so far are not the whole answer: it has no closing status")
+		return nil, errors.New("the result was cut off and is incomplete: it has no closing status")
 	}
 	return &Summary{
 		QueryID: resp.Header.Get("Assay-Query-Id"), Rows: resp.Trailer.Get("Assay-Rows"),

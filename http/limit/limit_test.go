@@ -12,21 +12,21 @@ import (
 )
 
 func TestGateRefusesWhatIsTooMuch(t *testing.T) {
-	g := limit.NewGate("loads", 1, time.Millisecond)
-	leave, err := g.Enter(context.Background())
+	s := limit.NewSemaphore("loads", 1, time.Millisecond)
+	release, err := s.Acquire(context.Background())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := g.Enter(context.Background()); !errs.Is(err, errs.Busy) {
+	if _, err := s.Acquire(context.Background()); !errs.Is(err, errs.Busy) {
 		t.Errorf("second caller: %v, want Busy", err)
 	}
-	leave()
-	if leave, err = g.Enter(context.Background()); err != nil {
+	release()
+	if release, err = s.Acquire(context.Background()); err != nil {
 		t.Errorf("after leave: %v", err)
 	}
-	leave()
-	if g.Running() != 0 {
-		t.Errorf("%d running", g.Running())
+	release()
+	if s.Running() != 0 {
+		t.Errorf("%d running", s.Running())
 	}
 }
 

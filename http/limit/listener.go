@@ -5,9 +5,9 @@ import (
 	"sync"
 )
 
-// Listener accepts at most so many connections at once; more wait in the kernel's backlog.
-func Listener(l net.Listener, most int) net.Listener {
-	return &listener{Listener: l, slots: make(chan struct{}, most), closed: make(chan struct{})}
+// Listener limits the open connections of l. Further connections wait in the kernel's backlog.
+func Listener(l net.Listener, capacity int) net.Listener {
+	return &listener{Listener: l, slots: make(chan struct{}, capacity), closed: make(chan struct{})}
 }
 
 type listener struct {
@@ -28,7 +28,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		<-l.slots
 		return nil, err
 	}
-	return &conn{Conn: c, leave: sync.OnceFunc(func() { <-l.slots })}, nil
+	return &conn{Conn: c, release: sync.OnceFunc(func() { <-l.slots })}, nil
 }
 
 func (l *listener) Close() error {
@@ -38,10 +38,10 @@ func (l *listener) Close() error {
 
 type conn struct {
 	net.Conn
-	leave func()
+	release func()
 }
 
 func (c *conn) Close() error {
-	defer c.leave()
+	defer c.release()
 	return c.Conn.Close()
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/labstack/echo/v4"
 )
 
-// newRouter is all that this program knows of echo: it matches paths. Handlers are net/http functions.
-func newRouter(routes []route, wrap func(route) http.Handler, log func(w http.ResponseWriter, r *http.Request, err error)) http.Handler {
+// newRouter matches paths to routes. It is the only use of echo; handlers are plain net/http functions.
+func newRouter(routes []route, wrap func(route) http.Handler, onError func(w http.ResponseWriter, r *http.Request, err error)) http.Handler {
 	e := echo.New()
 	e.HideBanner, e.HidePort = true, true
 	e.IPExtractor = echo.ExtractIPDirect() // forwarded headers can be forged by anyone
-	e.HTTPErrorHandler = func(err error, c echo.Context) { log(c.Response(), c.Request(), unmatched(err, c.Request())) }
+	e.HTTPErrorHandler = func(err error, c echo.Context) { onError(c.Response(), c.Request(), unmatched(err, c.Request())) }
 	for _, rt := range routes {
 		h := wrap(rt)
 		serve := func(c echo.Context) error {
@@ -33,8 +33,7 @@ func newRouter(routes []route, wrap func(route) http.Handler, log func(w http.Re
 	return e
 }
 
-// pathValue undoes the escapes of a path component. echo matches the raw path where there is one, so that an escaped slash stays
-// within its component, and hands out the pieces as they were sent.
+// pathValue unescapes a path component. When a request has a raw path, echo matches against it, so that an escaped slash stays inside its component, and returns the components still escaped.
 func pathValue(r *http.Request, sent string) string {
 	if r.URL.RawPath == "" {
 		return sent
@@ -54,11 +53,11 @@ func unmatched(err error, r *http.Request) error {
 	if he, ok := err.(*echo.HTTPError); ok { //nolint:errorlint // echo returns its own sentinel unwrapped
 		switch he.Code {
 		case http.StatusNotFound:
-			e := errs.New(errs.NotFound, "no-route", "there is nothing at %q", r.URL.Path)
+			e := errs.New(errs.NotFound, "no-route", "no endpoint at %q", r.URL.Path)
 			if short := strings.TrimRight(r.URL.Path, "/"); short != r.URL.Path && short != "" {
-				return e.WithHint("paths have no slash at the end").Suggest(short)
+				return e.WithHint("remove the trailing slash").Suggest(short)
 			}
-			return e.WithHint("see /v1/openapi.json for what there is")
+			return e.WithHint("see /v1/openapi.json for the list of endpoints")
 		case http.StatusMethodNotAllowed:
 			return methodError{r.Method, r.URL.Path}
 		}
@@ -66,7 +65,7 @@ func unmatched(err error, r *http.Request) error {
 	return err
 }
 
-// methodError has a status that no errs kind maps to.
+// methodError is a 405, which no errs.Kind maps to.
 type methodError struct{ method, path string }
 
-func (e methodError) Error() string { return e.path + " does not take " + e.method }
+func (e methodError) Error() string { return e.path + " does not support " + e.method }

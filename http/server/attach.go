@@ -23,9 +23,9 @@ type attachView struct {
 	CatalogIndex uint64 `json:"catalog_index"`
 }
 
-// handleAttach makes a table of Parquet files that others wrote, or refreshes the list of files of one.
+// attach creates a table from external Parquet files, or refreshes the file list of an attached table.
 func (s *Server) handleAttach(w http.ResponseWriter, r *http.Request) error {
-	in, err := decoded(r, maxJSONBytes)
+	in, err := decompressBody(r, maxJSONBytes)
 	if err != nil {
 		return err
 	}
@@ -38,10 +38,10 @@ func (s *Server) handleAttach(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if body.Location == "" {
-		return errs.New(errs.Invalid, "no-location", "the body names no location").
+		return errs.New(errs.Invalid, "no-location", "location is required").
 			WithHint(`send {"location":"file:///DIR/","format":"parquet"} or an s3://BUCKET/PREFIX/`)
 	}
-	out, err := s.parts.Loader.Attach(r.Context(), &ingest.AttachRequest{Table: r.PathValue("t"), Location: body.Location, Format: body.Format, Exclude: body.Exclude})
+	out, err := s.deps.Loader.Attach(r.Context(), &ingest.AttachRequest{Table: r.PathValue("t"), Location: body.Location, Format: body.Format, Exclude: body.Exclude})
 	if err != nil {
 		return err
 	}
@@ -49,6 +49,6 @@ func (s *Server) handleAttach(w http.ResponseWriter, r *http.Request) error {
 	if out.Created {
 		status = http.StatusCreated
 	}
-	v := attachView{tableView: viewOf(s.parts.Catalog.Snapshot(), out.Table), Files: out.Files, Unchanged: out.Unchanged, CatalogIndex: out.CatalogIndex}
+	v := attachView{tableView: describeTable(s.deps.Catalog.Snapshot(), out.Table), Files: out.Files, Unchanged: out.Unchanged, CatalogIndex: out.CatalogIndex}
 	return writeJSON(w, status, v)
 }

@@ -17,52 +17,51 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// States of background work.
+// States of a background query.
 const (
-	stateQueued    = "QUEUED"
-	stateRunning   = "RUNNING"
-	stateSucceeded = "SUCCEEDED"
-	stateFailed    = "FAILED"
-	stateCanceled  = "CANCELED"
+	StateQueued    = "QUEUED"
+	StateRunning   = "RUNNING"
+	StateSucceeded = "SUCCEEDED"
+	StateFailed    = "FAILED"
+	StateCanceled  = "CANCELED"
 )
 
 const (
-	maxQueued  = 256              // background queries that wait
-	sweepEvery = 10 * time.Minute // expired results are looked for
-	keepMeta   = 7 * 24 * time.Hour
-	metaFile   = "query.json"
-	resultFile = "result.arrow"
+	maxQueued       = 256              // queries that are queued or running
+	sweepEvery      = 10 * time.Minute // how often expired results are removed
+	statusRetention = 7 * 24 * time.Hour
+	statusFile      = "query.json"
+	resultFile      = "result.arrow"
 )
 
-// background runs queries whose results are kept on disk: DIR/<id>/query.json and result.arrow. What is known of a query survives a
-// restart; a query that ran during one has failed.
-type background struct {
-	cfg     Config
-	engine  Engine
-	log     *slog.Logger
-	metrics *metrics
-	ctx     context.Context
-	stop    context.CancelFunc
-	wait    sync.WaitGroup
-	slots   chan struct{}
-	formats chan struct{} // results being re-encoded: each takes memory and disk
+// Runner runs background queries and stores their results. It is safe for concurrent use.
+type Runner struct {
+	cfg      Config
+	engine   Engine
+	log      *slog.Logger
+	metrics  *metrics
+	ctx      context.Context
+	stop     context.CancelFunc
+	wg       sync.WaitGroup
+	running  chan struct{}
+	encoding chan struct{} // semaphore for re-encoding results, which uses memory and disk
 
 	mu   sync.Mutex
-	byID map[schema.ID]*asked
+	byID map[schema.ID]*trackedQuery
 }
 
-// asked is one background query. Guarded by background.mu.
-type asked struct {
-	queryView
+// trackedQuery is one background query. It is guarded by Runner.mu.
+type trackedQuery struct {
+	Status
 	cancel context.CancelFunc
-	res    *planner.Result // while it runs
+	res    *planner.Result // set while the query runs
 }
 
-// queryView is what clients see of it and what query.json holds. The SQL itself is not kept: it may hold values.
-type queryView struct {
+// Status describes a query to clients and is stored in query.json. It omits the SQL, which may contain patient data.
+type Status struct {
 	ID           schema.ID   `json:"id"`
 	State        string      `json:"state"`
-	Who          string      `json:"who,omitempty"`
+	Principal    string      `json:"who,omitempty"`
 	Created      time.Time   `json:"created_at"`
 	Ended        *time.Time  `json:"ended_at,omitempty"`
 	Expires      *time.Time  `json:"expires_at,omitempty"`
@@ -76,57 +75,57 @@ type queryView struct {
 	Warnings []planner.Warning `json:"warnings,omitempty"`
 }
 
-func (v *queryView) ended() bool { return v.Ended != nil }
+func (v *Status) ended() bool { return v.Ended != nil }
 
-func openBackground(cfg Config, engine Engine, log *slog.Logger, m *metrics) (*background, error) {
+func openBackground(cfg Config, engine Engine, log *slog.Logger, m *metrics) (*Runner, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o750); err != nil {
-		return nil, fmt.Errorf("create the folder of results: %w", err)
+		return nil, fmt.Errorf("create results directory: %w", err)
 	}
-	b := &background{cfg: cfg, engine: engine, log: log, metrics: m, slots: make(chan struct{}, cfg.MaxBackground), formats: make(chan struct{}, cfg.MaxBackground), byID: map[schema.ID]*asked{}}
+	b := &Runner{cfg: cfg, engine: engine, log: log, metrics: m, running: make(chan struct{}, cfg.MaxBackground), encoding: make(chan struct{}, cfg.MaxBackground), byID: map[schema.ID]*trackedQuery{}}
 	b.ctx, b.stop = context.WithCancel(context.Background())
-	if err := b.recover(); err != nil {
+	if err := b.restore(); err != nil {
 		return nil, err
 	}
-	b.wait.Go(b.sweep)
+	b.wg.Go(b.sweep)
 	return b, nil
 }
 
-func (b *background) path(id schema.ID, name string) string {
+func (b *Runner) path(id schema.ID, name string) string {
 	return filepath.Join(b.cfg.Dir, id.String(), name)
 }
 
-// recover reads what earlier runs left.
-func (b *background) recover() error {
+// restore loads the queries of earlier processes and fails any that were still running.
+func (b *Runner) restore() error {
 	entries, err := os.ReadDir(b.cfg.Dir)
 	if err != nil {
-		return fmt.Errorf("read the folder of results: %w", err)
+		return fmt.Errorf("read results directory: %w", err)
 	}
 	for _, e := range entries {
 		id, err := schema.ParseID(e.Name())
 		if err != nil {
 			continue
 		}
-		a := &asked{}
-		raw, err := os.ReadFile(b.path(id, metaFile))
-		if err != nil || json.Unmarshal(raw, &a.queryView) != nil || a.ID != id {
+		a := &trackedQuery{}
+		raw, err := os.ReadFile(b.path(id, statusFile))
+		if err != nil || json.Unmarshal(raw, &a.Status) != nil || a.ID != id {
 			os.RemoveAll(b.path(id, ""))
 			continue
 		}
 		b.byID[id] = a
 		if !a.ended() {
-			p, _ := problemOf(errs.New(errs.Unavailable, "restarted", "the node stopped while the query ran"))
-			b.end(a, stateFailed, &p)
+			p, _ := problemOf(errs.New(errs.Unavailable, "restarted", "the node stopped while the query was running"))
+			b.recordEnd(a, StateFailed, &p)
 		}
 	}
 	return nil
 }
 
-// submit accepts a query to run as soon as there is a slot.
-func (b *background) submit(req *planner.Request) (queryView, error) {
+// Submit queues a query.
+func (b *Runner) Submit(req *planner.Request) (Status, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.ctx.Err() != nil {
-		return queryView{}, errs.New(errs.Unavailable, "draining", "this node is shutting down")
+		return Status{}, errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
 	waiting := 0
 	for _, a := range b.byID {
@@ -135,36 +134,36 @@ func (b *background) submit(req *planner.Request) (queryView, error) {
 		}
 	}
 	if waiting >= maxQueued {
-		return queryView{}, errs.New(errs.Busy, "busy", "%d background queries wait already", waiting)
+		return Status{}, errs.New(errs.Busy, "busy", "%d background queries are already queued", waiting)
 	}
-	a := &asked{queryView: queryView{ID: schema.NewID(), State: stateQueued, Who: req.Principal.Name, Created: time.Now().UTC()}}
+	a := &trackedQuery{Status: Status{ID: schema.NewID(), State: StateQueued, Principal: req.Principal.Name, Created: time.Now().UTC()}}
 	if err := os.MkdirAll(b.path(a.ID, ""), 0o750); err != nil {
-		return queryView{}, fmt.Errorf("create the folder of a result: %w", err)
+		return Status{}, fmt.Errorf("create result directory: %w", err)
 	}
 	if err := b.save(a); err != nil {
-		return queryView{}, err
+		return Status{}, err
 	}
 	b.byID[a.ID] = a
 	var ctx context.Context
 	ctx, a.cancel = context.WithCancel(b.ctx)
-	b.wait.Go(func() { b.run(ctx, a, req) })
-	return a.queryView, nil
+	b.wg.Go(func() { b.run(ctx, a, req) })
+	return a.Status, nil
 }
 
-// save writes query.json under a temporary name first. It is called with mu held.
-func (b *background) save(a *asked) error {
-	name := b.path(a.ID, metaFile)
-	if err := os.WriteFile(name+".tmp", marshal(a.queryView), 0o640); err != nil {
-		return fmt.Errorf("write the state of a query: %w", err)
+// save replaces query.json atomically. The caller holds mu.
+func (b *Runner) save(a *trackedQuery) error {
+	name := b.path(a.ID, statusFile)
+	if err := os.WriteFile(name+".tmp", marshal(a.Status), 0o640); err != nil {
+		return fmt.Errorf("write query status: %w", err)
 	}
 	return os.Rename(name+".tmp", name)
 }
 
-func (b *background) run(ctx context.Context, a *asked, req *planner.Request) {
+func (b *Runner) run(ctx context.Context, a *trackedQuery, req *planner.Request) {
 	defer a.cancel()
 	select {
-	case b.slots <- struct{}{}:
-		defer func() { <-b.slots }()
+	case b.running <- struct{}{}:
+		defer func() { <-b.running }()
 	case <-ctx.Done():
 		b.finish(a, ctx.Err())
 		return
@@ -172,14 +171,14 @@ func (b *background) run(ctx context.Context, a *asked, req *planner.Request) {
 	b.finish(a, b.execute(ctx, a, req))
 }
 
-// execute runs a query. A panic fails the query alone: no handler is there to catch it, and it would end the node.
-func (b *background) execute(ctx context.Context, a *asked, req *planner.Request) (err error) {
+// execute runs a query. It recovers from panics because no HTTP handler is on the stack to do so.
+func (b *Runner) execute(ctx context.Context, a *trackedQuery, req *planner.Request) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = bugOf(p, b.log.With("query", a.ID.String()))
 		}
 	}()
-	b.update(a, func() { a.State = stateRunning })
+	b.update(a, func() { a.State = StateRunning })
 	res, err := b.engine.Query(ctx, req)
 	if err != nil {
 		return err
@@ -187,7 +186,7 @@ func (b *background) execute(ctx context.Context, a *asked, req *planner.Request
 	defer func() {
 		b.update(a, func() { a.res = nil })
 		res.Close()
-		b.metrics.query(res.Stats(), err)
+		b.metrics.observeQuery(res.Stats(), err)
 	}()
 	b.update(a, func() { a.res, a.CatalogIndex = res, res.CatalogIndex })
 	rows, size, err := saveResult(ctx, b.path(a.ID, resultFile), res, b.cfg.MaxResult)
@@ -196,68 +195,68 @@ func (b *background) execute(ctx context.Context, a *asked, req *planner.Request
 	return err
 }
 
-func (b *background) update(a *asked, change func()) {
+func (b *Runner) update(a *trackedQuery, change func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	change()
 	if err := b.save(a); err != nil {
-		b.log.Warn("the state of a background query was not kept", "query", a.ID.String(), "error", err)
+		b.log.Warn("cannot save background query status", "query", a.ID.String(), "error", err)
 	}
 }
 
 // finish records how a query ended.
-func (b *background) finish(a *asked, err error) {
+func (b *Runner) finish(a *trackedQuery, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if err == nil {
-		b.end(a, stateSucceeded, nil)
+		b.recordEnd(a, StateSucceeded, nil)
 		return
 	}
-	state := stateFailed
+	state := StateFailed
 	if errs.Is(classify(err), errs.Canceled) {
-		if state = stateCanceled; b.ctx.Err() != nil {
-			// Nobody canceled it: it may be asked again.
-			state, err = stateFailed, errs.New(errs.Unavailable, "restarted", "the node stopped while the query ran")
+		if state = StateCanceled; b.ctx.Err() != nil {
+			// Shutdown canceled the query, not the client, so report a retryable error.
+			state, err = StateFailed, errs.New(errs.Unavailable, "restarted", "the node stopped while the query was running")
 		}
 	}
 	p, _ := problemOf(err)
 	if p.Status == 500 {
 		b.log.Error("background query failed", "query", a.ID.String(), "error", err)
 	}
-	b.end(a, state, &p)
+	b.recordEnd(a, state, &p)
 	os.Remove(b.path(a.ID, resultFile))
 }
 
-func (b *background) end(a *asked, state string, p *problem) {
+func (b *Runner) recordEnd(a *trackedQuery, state string, p *problem) {
 	now := time.Now().UTC()
-	expires := now.Add(b.cfg.KeepResults)
+	expires := now.Add(b.cfg.ResultRetention)
 	a.State, a.Error, a.Ended, a.Expires = state, p, &now, &expires
 	if err := b.save(a); err != nil {
-		b.log.Warn("the end of a background query was not kept", "query", a.ID.String(), "error", err)
+		b.log.Warn("cannot save final background query status", "query", a.ID.String(), "error", err)
 	}
 }
 
-// has reports whether a query is known here, whoever asked it.
-func (b *background) has(id schema.ID) bool {
+// Has reports whether this node knows the query, regardless of its owner.
+func (b *Runner) Has(id schema.ID) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.byID[id] != nil
 }
 
-// find returns a query as it is now; other callers' queries do not exist for the caller.
-func (b *background) find(id schema.ID, who string) (queryView, error) {
+// Get returns the status of a query. Queries of other principals are reported as not found.
+func (b *Runner) Get(id schema.ID, principal string) (Status, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	a, ok := b.byID[id]
-	if !ok || a.Who != who {
-		return queryView{}, errs.New(errs.NotFound, "unknown-query", "there is no background query %s", id)
+	if !ok || a.Principal != principal {
+		return Status{}, errs.New(errs.NotFound, "unknown-query", "there is no background query %s", id)
 	}
-	return a.now(), nil
+	return a.current(), nil
 }
 
-// now is the view with the progress so far.
-func (a *asked) now() queryView {
-	v := a.queryView
+// current returns the status with up-to-date statistics.
+func (a *trackedQuery) current() Status {
+	v := a.Status
 	if a.res != nil {
 		st := statsOf(a.res.Stats())
 		v.Stats = &st
@@ -265,24 +264,24 @@ func (a *asked) now() queryView {
 	return v
 }
 
-// list returns the caller's queries, newest first.
-func (b *background) list(who string) []queryView {
+// List returns a principal's queries, newest first.
+func (b *Runner) List(principal string) []Status {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	var out []queryView
+	var out []Status
 	for _, a := range b.byID {
-		if a.Who == who {
-			out = append(out, a.now())
+		if a.Principal == principal {
+			out = append(out, a.current())
 		}
 	}
-	slices.SortFunc(out, func(x, y queryView) int { return strings.Compare(y.ID.String(), x.ID.String()) })
+	slices.SortFunc(out, func(x, y Status) int { return strings.Compare(y.ID.String(), x.ID.String()) })
 	return out
 }
 
-// cancel stops a query that runs, or drops the result of one that has ended.
-func (b *background) cancel(id schema.ID, who string) (queryView, error) {
-	if _, err := b.find(id, who); err != nil {
-		return queryView{}, err
+// Cancel stops a running query, or discards the result of a finished one.
+func (b *Runner) Cancel(id schema.ID, principal string) (Status, error) {
+	if _, err := b.Get(id, principal); err != nil {
+		return Status{}, err
 	}
 	b.mu.Lock()
 	a := b.byID[id]
@@ -292,23 +291,23 @@ func (b *background) cancel(id schema.ID, who string) (queryView, error) {
 		a.cancel()
 	}
 	b.mu.Unlock()
-	return b.find(id, who)
+	return b.Get(id, principal)
 }
 
-// expire removes a result and remembers that it was there. It is called with mu held.
-func (b *background) expire(a *asked) {
+// expire deletes a result but retains the query's status. The caller holds mu.
+func (b *Runner) expire(a *trackedQuery) {
 	a.Expired = true
 	left, _ := filepath.Glob(b.path(a.ID, "result.*"))
 	for _, name := range left {
 		os.Remove(name)
 	}
 	if err := b.save(a); err != nil {
-		b.log.Warn("the expiry of a result was not kept", "query", a.ID.String(), "error", err)
+		b.log.Warn("cannot record result expiry", "query", a.ID.String(), "error", err)
 	}
 }
 
-// sweep expires results until close.
-func (b *background) sweep() {
+// sweep expires results periodically until Close.
+func (b *Runner) sweep() {
 	tick := time.NewTicker(sweepEvery)
 	defer tick.Stop()
 	for {
@@ -321,13 +320,13 @@ func (b *background) sweep() {
 	}
 }
 
-func (b *background) expireOld(now time.Time) {
+func (b *Runner) expireOld(now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for id, a := range b.byID {
 		switch {
 		case !a.ended():
-		case now.Sub(*a.Ended) > b.cfg.KeepResults+keepMeta:
+		case now.Sub(*a.Ended) > b.cfg.ResultRetention+statusRetention:
 			os.RemoveAll(b.path(id, ""))
 			delete(b.byID, id)
 		case !a.Expired && now.After(*a.Expires):
@@ -336,8 +335,8 @@ func (b *background) expireOld(now time.Time) {
 	}
 }
 
-// busy reports whether a query runs or waits.
-func (b *background) busy() bool {
+// Busy reports whether any query is queued or running.
+func (b *Runner) Busy() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, a := range b.byID {
@@ -348,8 +347,8 @@ func (b *background) busy() bool {
 	return false
 }
 
-// close cancels what runs and waits for it.
-func (b *background) close() {
+// Close cancels all queries and waits for them to stop.
+func (b *Runner) Close() {
 	b.stop()
-	b.wait.Wait()
+	b.wg.Wait()
 }

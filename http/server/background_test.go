@@ -56,10 +56,10 @@ func TestManyAskForAResult(t *testing.T) {
 	}
 	done := make(chan struct{})
 	go func() { asking.Wait(); close(done) }()
-	for most := 0; ; {
+	for limit := 0; ; {
 		made, err := filepath.Glob(filepath.Join(r.dir, "*", "result.parquet.*.tmp"))
-		if most = max(most, len(made)); err != nil || most > 2 {
-			t.Errorf("%d are made at once: %v", most, err)
+		if limit = max(limit, len(made)); err != nil || limit > 2 {
+			t.Errorf("%d are made at once: %v", limit, err)
 			break
 		}
 		select {

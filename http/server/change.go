@@ -31,7 +31,7 @@ type changedPlace struct {
 	State    string      `json:"state"`
 }
 
-func changeOf(snap *catalog.Snapshot, c *catalog.Change) changeView {
+func describeChange(snap *catalog.Snapshot, c *catalog.Change) changeView {
 	v := changeView{ID: c.ID, Kind: c.Kind, State: "live", Statement: c.Statement, By: c.By, At: time.UnixMicro(c.At).UTC(), Rows: c.Rows, Index: c.Index, Deliveries: []changedPlace{}}
 	if t, ok := snap.TableByID(c.Table); ok {
 		v.Table = t.Name
@@ -40,7 +40,7 @@ func changeOf(snap *catalog.Snapshot, c *catalog.Change) changeView {
 		v.State = "reverted"
 	}
 	for _, d := range snap.ChangedBy(c.ID) {
-		v.Deliveries = append(v.Deliveries, changedPlace{d.ID, d.Replaced, deliveryOf(v.Table, snap, d).State})
+		v.Deliveries = append(v.Deliveries, changedPlace{d.ID, d.Replaced, describeDelivery(v.Table, snap, d).State})
 	}
 	return v
 }
@@ -52,7 +52,7 @@ func (s *Server) handleChanges(w http.ResponseWriter, r *http.Request) error {
 	}
 	all := snap.Changes(t.ID)
 	slices.Reverse(all)
-	out, err := pageOf(paramsOf(r), slices.Values(all), func(c catalog.Change) string { return c.ID.String() }, func(c catalog.Change) any { return changeOf(snap, &c) })
+	out, err := paginate(paramsOf(r), slices.Values(all), func(c catalog.Change) string { return c.ID.String() }, func(c catalog.Change) any { return describeChange(snap, &c) })
 	if err != nil {
 		return err
 	}
@@ -64,12 +64,12 @@ func (s *Server) handleChange(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	snap := s.parts.Catalog.Snapshot()
+	snap := s.deps.Catalog.Snapshot()
 	c, ok := snap.Change(id)
 	if !ok {
 		return errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
 	}
-	return writeJSON(w, http.StatusOK, changeOf(snap, &c))
+	return writeJSON(w, http.StatusOK, describeChange(snap, &c))
 }
 
 func (s *Server) handleRevertChange(w http.ResponseWriter, r *http.Request) error {
@@ -77,12 +77,12 @@ func (s *Server) handleRevertChange(w http.ResponseWriter, r *http.Request) erro
 	if err != nil {
 		return err
 	}
-	if _, ok := s.parts.Catalog.Snapshot().Change(id); !ok {
+	if _, ok := s.deps.Catalog.Snapshot().Change(id); !ok {
 		return errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
 	}
-	c, err := s.parts.Loader.RevertChange(r.Context(), id)
+	c, err := s.deps.Loader.RevertChange(r.Context(), id)
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, changeOf(s.parts.Catalog.Snapshot(), c))
+	return writeJSON(w, http.StatusOK, describeChange(s.deps.Catalog.Snapshot(), c))
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 )
 
-// handleCompact starts merging a table's small segments.
 func (s *Server) handleCompact(w http.ResponseWriter, r *http.Request) error {
 	_, t, err := s.tableOf(r)
 	if err != nil {
@@ -17,8 +16,8 @@ func (s *Server) handleCompact(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	spec := job.Spec{Kind: "compact", Subject: map[string]string{"table": t.Name}}
-	j, err := s.parts.Jobs.Start(spec, func(ctx context.Context, rep *job.Reporter) (any, error) {
-		return s.parts.Keeper.Compact(ctx, t.ID, rep.Count)
+	j, err := s.deps.Jobs.Start(spec, func(ctx context.Context, rep *job.Reporter) (any, error) {
+		return s.deps.Node.Compact(ctx, t.ID, rep.Count)
 	})
 	if err != nil {
 		return err

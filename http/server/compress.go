@@ -13,7 +13,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// acceptedEncoding picks how to compress a response: zstd before gzip, nothing unless the client asks.
+// acceptedEncoding picks the response compression from an Accept-Encoding header, preferring zstd to gzip.
 func acceptedEncoding(header string) string {
 	best, bestQ := "", 0.0
 	for part := range strings.SplitSeq(header, ",") {
@@ -29,20 +29,19 @@ func acceptedEncoding(header string) string {
 	return best
 }
 
-// flushCloser is a compressor, or nothing in its place.
+// flushCloser is a compressor or a pass-through.
 type flushCloser interface {
 	io.Writer
 	Flush() error
 	Close() error
 }
 
-type plain struct{ io.Writer }
+type uncompressed struct{ io.Writer }
 
-func (plain) Flush() error { return nil }
-func (plain) Close() error { return nil }
+func (uncompressed) Flush() error { return nil }
+func (uncompressed) Close() error { return nil }
 
-// compressTo announces the encoding and returns what to write to. Close ends the compressed stream and leaves w open; a response that
-// fails must not be closed.
+// compressTo sets Content-Encoding and returns the writer for the body. Close ends the compressed stream and leaves w open. Do not call it after a failure: the stream would look complete.
 func compressTo(w http.ResponseWriter, encoding string) (flushCloser, error) {
 	w.Header().Add("Vary", "Accept-Encoding")
 	switch encoding {
@@ -53,11 +52,11 @@ func compressTo(w http.ResponseWriter, encoding string) (flushCloser, error) {
 		w.Header().Set("Content-Encoding", "gzip")
 		return kgzip.NewWriterLevel(w, kgzip.BestSpeed)
 	}
-	return plain{w}, nil
+	return uncompressed{w}, nil
 }
 
-// decoded undoes the Content-Encoding of a small request body; limit bounds what comes out, so a bomb gives 413.
-func decoded(r *http.Request, limit int64) (io.Reader, error) {
+// decompressBody decodes the Content-Encoding of a small request body. The limit applies to the output, so a decompression bomb results in 413.
+func decompressBody(r *http.Request, limit int64) (io.Reader, error) {
 	var body io.Reader = r.Body
 	switch encoding := strings.ToLower(r.Header.Get("Content-Encoding")); encoding {
 	case "", "identity":
@@ -74,18 +73,18 @@ func decoded(r *http.Request, limit int64) (io.Reader, error) {
 		}
 		body = z.IOReadCloser()
 	default:
-		return nil, errs.New(errs.MediaType, "bad-encoding", "Content-Encoding %q is not known", encoding).WithHint("use gzip, zstd or none")
+		return nil, errs.New(errs.MediaType, "bad-encoding", "Content-Encoding %q is not supported", encoding).WithHint("use gzip, zstd or none")
 	}
-	return &bounded{r: body, left: limit, limit: limit}, nil
+	return &limitedReader{r: body, left: limit, limit: limit}, nil
 }
 
-// bounded fails once more than limit bytes have come.
-type bounded struct {
+// limitedReader fails after more than limit bytes.
+type limitedReader struct {
 	r           io.Reader
 	left, limit int64
 }
 
-func (b *bounded) Read(p []byte) (int, error) {
+func (b *limitedReader) Read(p []byte) (int, error) {
 	if int64(len(p)) > b.left+1 {
 		p = p[:b.left+1]
 	}

@@ -50,7 +50,7 @@ type deliveryView struct {
 	Replaced   []schema.ID   `json:"replaced"`
 }
 
-func deliveryOf(table string, snap *catalog.Snapshot, d *catalog.Delivery) deliveryView {
+func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery) deliveryView {
 	v := deliveryView{
 		ID: d.ID, Table: table, Source: d.Source, Period: d.Period, State: "live", SHA256: d.SHA256, BytesIn: d.BytesIn,
 		RecordsIn: d.RecordsIn, Accepted: d.Accepted, Rejected: d.Rejected, Segments: d.Segments, Bytes: d.Bytes,
@@ -87,18 +87,18 @@ func (s *Server) handleDeliveries(w http.ResponseWriter, r *http.Request) error 
 			}
 		}
 	}
-	out, err := pageOf(q, wanted, func(v deliveryView) string { return v.ID.String() }, func(v deliveryView) any { return v })
+	out, err := paginate(q, wanted, func(v deliveryView) string { return v.ID.String() }, func(v deliveryView) any { return v })
 	if err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, out)
 }
 
-// allDeliveries lists what waits for a decision or was rejected, newest first, and then what is or was in force.
+// allDeliveries yields the held and rejected deliveries, newest first, followed by the committed ones.
 func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[deliveryView] {
 	return func(yield func(deliveryView) bool) {
 		for _, h := range slices.Backward(snap.HeldOf(t.ID)) {
-			v := deliveryOf(t.Name, snap, &h.Delivery)
+			v := describeDelivery(t.Name, snap, &h.Delivery)
 			v.State, v.Open = ingest.StateHeld, h.Delivery.Rejected
 			if h.Rejected {
 				v.State = ingest.StateRejected
@@ -108,7 +108,7 @@ func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[deliveryVie
 			}
 		}
 		for d := range snap.Deliveries(t.ID) {
-			if !yield(deliveryOf(t.Name, snap, d)) {
+			if !yield(describeDelivery(t.Name, snap, d)) {
 				return
 			}
 		}
@@ -117,22 +117,22 @@ func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[deliveryVie
 
 func deliveryID(r *http.Request) (schema.ID, error) { return schema.ParseID(r.PathValue("id")) }
 
-// handleDelivery answers with the receipt, and with the state the delivery has now.
+// get responds with the receipt and the current state of the delivery.
 func (s *Server) handleDelivery(w http.ResponseWriter, r *http.Request) error {
 	id, err := deliveryID(r)
 	if err != nil {
 		return err
 	}
-	snap := s.parts.Catalog.Snapshot()
-	receipt, err := s.parts.Loader.Receipt(r.Context(), id)
+	snap := s.deps.Catalog.Snapshot()
+	receipt, err := s.deps.Loader.Receipt(r.Context(), id)
 	if err != nil {
 		return err
 	}
 	d, ok := snap.Delivery(id)
 	if !ok {
-		return writeJSON(w, http.StatusOK, receipt) // held or rejected, as it says
+		return writeJSON(w, http.StatusOK, receipt) // held or rejected; the receipt has the state
 	}
-	v := deliveryOf(receipt.Table, snap, d)
+	v := describeDelivery(receipt.Table, snap, d)
 	return writeJSON(w, http.StatusOK, struct {
 		*ingest.Receipt
 		State      string     `json:"state"`
@@ -140,7 +140,7 @@ func (s *Server) handleDelivery(w http.ResponseWriter, r *http.Request) error {
 	}{receipt, v.State, v.Superseded})
 }
 
-// handleRejects sends the rejected records: NDJSON, or CSV under .csv or when Accept asks for it.
+// rejects sends the rejected records as NDJSON, or as CSV if the path or the Accept header asks for it.
 func (s *Server) handleRejects(w http.ResponseWriter, r *http.Request) error {
 	id, err := deliveryID(r)
 	if err != nil {
@@ -151,20 +151,20 @@ func (s *Server) handleRejects(w http.ResponseWriter, r *http.Request) error {
 	if csv {
 		format, media = ingest.RejectsCSV, "text/csv; charset=utf-8; header=present"
 	}
-	in, err := s.parts.Loader.Rejects(r.Context(), id, format)
+	in, err := s.deps.Loader.Rejects(r.Context(), id, format)
 	if err != nil {
 		return err
 	}
 	return sendRejects(w, r, in, media)
 }
 
-// handleResend sends the rejected lines as the sender wrote them, to be corrected and sent back.
+// resend sends the rejected lines verbatim, so that the sender can correct and reload them.
 func (s *Server) handleResend(w http.ResponseWriter, r *http.Request) error {
 	id, err := deliveryID(r)
 	if err != nil {
 		return err
 	}
-	in, err := s.parts.Loader.Resend(r.Context(), id)
+	in, err := s.deps.Loader.Resend(r.Context(), id)
 	if err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func (s *Server) handleRevert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	receipt, err := s.parts.Loader.Revert(r.Context(), id)
+	receipt, err := s.deps.Loader.Revert(r.Context(), id)
 	if err != nil {
 		return err
 	}

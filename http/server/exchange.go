@@ -12,99 +12,98 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// exchange is one request's response writer: it counts, and it pushes the connection's deadline ahead of every write, so that a
-// slow result may take hours and a client that reads nothing may not.
-type exchange struct {
+// requestState is the response writer of a request, together with what the middleware knows about that request.
+//
+// It renews the write deadline before every write. With an idle limit of 60 s, a result can stream for hours, but a client that stops reading is disconnected after a minute.
+type requestState struct {
 	http.ResponseWriter
-	control *http.ResponseController
-	idle    time.Duration
-	streams bool // HTTP/2: see ease
-	status  int
-	bytes   int64
-	query   *query
-	queryID string // for the access log
-	who     string
-	relayed bool   // another member passed the request on, and knows who asks
-	token   string // of the client's session, empty without one
-	session *sessions.State
+	control      *http.ResponseController
+	idle         time.Duration
+	http2        bool // see clearDeadline
+	status       int
+	bytes        int64
+	params       *urlParams
+	queryID      string // for the access log
+	principal    string
+	relayed      bool   // another member authenticated and forwarded the request
+	sessionToken string // the encoded session, if any
+	session      *sessions.State
 }
 
-func (x *exchange) Unwrap() http.ResponseWriter { return x.ResponseWriter }
+func (x *requestState) Unwrap() http.ResponseWriter { return x.ResponseWriter }
 
-func (x *exchange) WriteHeader(status int) {
+func (x *requestState) WriteHeader(status int) {
 	if status >= 200 && x.status == 0 {
 		x.status = status
 	}
 	x.ResponseWriter.WriteHeader(status)
 }
 
-func (x *exchange) Write(p []byte) (int, error) {
+func (x *requestState) Write(p []byte) (int, error) {
 	if x.status == 0 {
 		x.status = http.StatusOK
 	}
-	x.hurry()
+	x.extendDeadline()
 	n, err := x.ResponseWriter.Write(p)
-	x.ease()
+	x.clearDeadline()
 	x.bytes += int64(n)
 	return n, err
 }
 
-// FlushError is for http.ResponseController.
-func (x *exchange) FlushError() error {
-	x.hurry()
-	defer x.ease()
+// FlushError supports http.ResponseController.
+func (x *requestState) FlushError() error {
+	x.extendDeadline()
+	defer x.clearDeadline()
 	return x.control.Flush()
 }
 
-// hurry gives the client its time to take what is written next.
-func (x *exchange) hurry() {
-	x.control.SetWriteDeadline(time.Now().Add(x.idle)) //nolint:errcheck // a connection without deadlines is a test's
+// extendDeadline gives the client another idle period to accept the next write.
+func (x *requestState) extendDeadline() {
+	x.control.SetWriteDeadline(time.Now().Add(x.idle)) //nolint:errcheck // fails only on test writers
 }
 
-// ease lifts the deadline between writes. On a connection of HTTP/1 it means writes alone; a stream of HTTP/2 is cut when its time has come, though
-// nothing waits to be written but the next rows are still computed.
-func (x *exchange) ease() {
-	if x.streams {
+// clearDeadline lifts the deadline between writes on HTTP/2, which resets a stream at the deadline even if no write is pending and the server is still computing rows. On HTTP/1 the deadline affects only writes.
+func (x *requestState) clearDeadline() {
+	if x.http2 {
 		x.control.SetWriteDeadline(time.Time{}) //nolint:errcheck // as above
 	}
 }
 
-// patientBody reads a request body under a deadline for each read instead of one for all: uploads may take hours, silence may not.
-// The deadline is lifted at the body's end, since net/http then reads on in the background and would take its passing for the client's
-// leaving. It stays after any other failure, and holds from the start for a body that no handler reads: net/http itself reads what
-// is left before it answers, and would wait for a silent client for ever.
+// idleTimeoutBody applies a deadline to each read of a request body, so an upload may take hours but may not stall.
 //
-// HTTP/2 does not read what is left, and its deadline strikes also while the server itself is busy and reads nothing: there it holds for reads alone.
-type patientBody struct {
+// On HTTP/1 the deadline is cleared at EOF, because net/http continues to read in the background and would mistake a timeout for a disconnect. It remains after any other error, and also covers bodies that no handler reads: net/http drains the body before responding and would otherwise wait forever for a stalled client.
+//
+// HTTP/2 does not drain the body, and its deadline fires even when no read is pending, so there it is set only during reads.
+type idleTimeoutBody struct {
 	io.ReadCloser
 	control *http.ResponseController
 	idle    time.Duration
-	streams bool // HTTP/2
+	http2   bool
 }
 
-func (b *patientBody) Read(p []byte) (int, error) {
+func (b *idleTimeoutBody) Read(p []byte) (int, error) {
 	b.control.SetReadDeadline(time.Now().Add(b.idle)) //nolint:errcheck // as above
 	n, err := b.ReadCloser.Read(p)
-	if errors.Is(err, io.EOF) || b.streams && err == nil {
+	if errors.Is(err, io.EOF) || b.http2 && err == nil {
 		b.control.SetReadDeadline(time.Time{}) //nolint:errcheck // as above
 	}
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return n, errs.New(errs.Timeout, "upload-stalled", "nothing of the body arrived for %s", b.idle)
+		return n, errs.New(errs.Timeout, "upload-stalled", "no request data was received for %s", b.idle)
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return n, errs.New(errs.Invalid, "body-cut", "the connection ended before the body did: %w", err)
+		return n, errs.New(errs.Invalid, "body-cut", "the connection closed before the body was complete: %w", err)
 	}
 	return n, err
 }
 
-type exchangeKey struct{}
+type stateKey struct{}
 
-// exchangeOf finds the exchange of a running request.
-func exchangeOf(r *http.Request) *exchange {
-	x, _ := r.Context().Value(exchangeKey{}).(*exchange)
+// stateOf returns the state that the middleware attached to r.
+func stateOf(r *http.Request) *requestState {
+	x, _ := r.Context().Value(stateKey{}).(*requestState)
 	return x
 }
 
-func withExchange(r *http.Request, x *exchange) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x))
+func withState(r *http.Request, x *requestState) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), stateKey{}, x))
 }

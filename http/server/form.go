@@ -15,27 +15,30 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// maxFormFiles bounds the files of one form, and so its answer.
+// maxFormFiles limits the files in a form, and therefore the size of the response.
 const maxFormFiles = 1000
 
-// uploadForm reads a multipart form part by part. A field counts for the files behind it, and may be given anew between two files; fields
-// behind the last file could only be passed over, so they fail it before it is committed.
+// uploadForm streams a multipart form. A field applies to all later files until it is set again:
+//
+//	source=H1, period=2025-01, a.csv, period=2025-02, b.csv
+//
+// loads a.csv into H1/2025-01 and b.csv into H1/2025-02. A field after the last file could only be ignored, so it fails that file before the commit.
 type uploadForm struct {
-	parts  *multipart.Reader
-	url    url.Values // parameters of the URL, which no field repeats
-	fields url.Values
-	fresh  url.Values      // fields since the last file
-	next   *multipart.Part // the file that comes next; nil when none does
-	files  int
-	err    error // the form cannot be read any further
+	parts   *multipart.Reader
+	url     url.Values // URL parameters, which fields must not repeat
+	fields  url.Values
+	pending url.Values      // fields since the last file
+	next    *multipart.Part // the next file, or nil
+	files   int
+	err     error // the form cannot be read any further
 }
 
-func newUploadForm(r *http.Request, q *query) (*uploadForm, error) {
+func newUploadForm(r *http.Request, q *urlParams) (*uploadForm, error) {
 	header := r.Header.Get("Content-Type")
 	kind, params, err := mime.ParseMediaType(header)
 	if err != nil || kind != "multipart/form-data" || params["boundary"] == "" {
-		// Taken as the body, the form's own lines would become rows of the table.
-		return nil, errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not taken here", header).
+		// If the form were loaded as a plain body, its boundaries and headers would become rows.
+		return nil, errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", header).
 			WithHint("send the file as the body, or as multipart/form-data with its boundary")
 	}
 	f := &uploadForm{parts: multipart.NewReader(r.Body, params["boundary"]), url: q.values, fields: url.Values{}}
@@ -50,61 +53,61 @@ func newUploadForm(r *http.Request, q *query) (*uploadForm, error) {
 
 // advance reads up to the next file.
 func (f *uploadForm) advance() error {
-	f.next, f.fresh = nil, url.Values{}
+	f.next, f.pending = nil, url.Values{}
 	for {
 		part, err := f.parts.NextPart()
 		switch {
 		case errors.Is(err, io.EOF):
-			for name := range f.fresh {
+			for name := range f.pending {
 				if f.files > 0 {
-					return f.broken(errs.New(errs.Invalid, "late-field", "the form's field %q stands behind the last file, which was not loaded", name).WithHint("put every field before the files that it is for"))
+					return f.fail(errs.New(errs.Invalid, "late-field", "form field %q follows the last file, so that file was not loaded", name).WithHint("put each field before the files it applies to"))
 				}
 			}
 			return nil
 		case err != nil:
-			return f.broken(errs.New(errs.Invalid, "bad-form", "the multipart form breaks off or cannot be read: %w", err))
+			return f.fail(errs.New(errs.Invalid, "bad-form", "the multipart form is truncated or malformed: %w", err))
 		case part.FileName() != "":
 			f.next = part
 			return nil
 		}
-		if err := f.field(part); err != nil {
-			return f.broken(err)
+		if err := f.readField(part); err != nil {
+			return f.fail(err)
 		}
 	}
 }
 
-func (f *uploadForm) broken(err error) error {
+func (f *uploadForm) fail(err error) error {
 	f.err = err
 	return err
 }
 
-func (f *uploadForm) field(part *multipart.Part) error {
+func (f *uploadForm) readField(part *multipart.Part) error {
 	name := part.FormName()
 	if !slices.Contains(bodyParams(), name) {
 		return unknownParameter(name, bodyParams())
 	}
-	if f.url.Has(name) || f.fresh.Has(name) {
+	if f.url.Has(name) || f.pending.Has(name) {
 		return repeatedParameter(name)
 	}
-	text, err := io.ReadAll(&bounded{r: part, left: maxFieldBytes, limit: maxFieldBytes})
+	text, err := io.ReadAll(&limitedReader{r: part, left: maxFieldBytes, limit: maxFieldBytes})
 	if err != nil {
 		return err
 	}
-	f.fresh.Set(name, string(text))
+	f.pending.Set(name, string(text))
 	return nil
 }
 
-// take begins the next file and returns its parameters.
-func (f *uploadForm) take() (*formFile, *query) {
-	maps.Copy(f.fields, f.fresh)
+// nextFile returns the next file and its parameters.
+func (f *uploadForm) nextFile() (*formFile, *urlParams) {
+	maps.Copy(f.fields, f.pending)
 	values := url.Values{}
 	maps.Copy(values, f.url)
 	maps.Copy(values, f.fields)
 	f.files++
-	return &formFile{Part: f.next, form: f}, &query{values: values}
+	return &formFile{Part: f.next, form: f}, &urlParams{values: values}
 }
 
-// formFile is one file of a form. Its end is told only when what follows it is known to be in order.
+// formFile is one file of a form. It reports EOF only after the fields that follow it have been validated.
 type formFile struct {
 	*multipart.Part
 	form  *uploadForm
@@ -112,7 +115,6 @@ type formFile struct {
 	err   error
 }
 
-// Read gives the file's bytes.
 func (f *formFile) Read(p []byte) (int, error) {
 	if f.err != nil {
 		return 0, f.err
@@ -120,16 +122,16 @@ func (f *formFile) Read(p []byte) (int, error) {
 	n, err := f.Part.Read(p)
 	switch {
 	case errors.Is(err, io.EOF):
-		err = f.end()
+		err = f.finish()
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		err = errs.New(errs.Invalid, "bad-form", "the multipart form breaks off: %w", err)
+		err = errs.New(errs.Invalid, "bad-form", "the multipart form is truncated: %w", err)
 	}
 	f.err = err
 	return n, err
 }
 
-// end goes on to the next file, once.
-func (f *formFile) end() error {
+// finish advances the form to the next file. It is idempotent.
+func (f *formFile) finish() error {
 	if f.ended {
 		return io.EOF
 	}
@@ -142,10 +144,10 @@ func (f *formFile) end() error {
 
 // formAnswer is how the files of a form went, in their order.
 type formAnswer struct {
-	Files  []fileAnswer `json:"files"`
-	Loaded int          `json:"loaded"`
-	Same   int          `json:"duplicates"`
-	Failed int          `json:"failed"`
+	Files      []fileAnswer `json:"files"`
+	Loaded     int          `json:"loaded"`
+	Duplicates int          `json:"duplicates"`
+	Failed     int          `json:"failed"`
 }
 
 // fileAnswer is what the file would have been answered by itself.
@@ -156,9 +158,8 @@ type fileAnswer struct {
 	Problem *problem        `json:"problem,omitempty"`
 }
 
-// loadForm loads the files of a form, each as a delivery of its own: one that fails does not stop the others. A form of one file is
-// answered like that file.
-func (s *Server) loadForm(w http.ResponseWriter, r *http.Request, q *query) error {
+// loadForm loads each file of a form as a separate delivery; one failure does not stop the rest. A form with a single file gets the same response as a plain upload.
+func (s *Server) loadForm(w http.ResponseWriter, r *http.Request, q *urlParams) error {
 	form, err := newUploadForm(r, q)
 	if err != nil {
 		return err
@@ -167,9 +168,9 @@ func (s *Server) loadForm(w http.ResponseWriter, r *http.Request, q *query) erro
 	var first error
 	slots := map[string]string{}
 	for form.next != nil && form.err == nil {
-		file, own := form.take()
+		file, fileParams := form.nextFile()
 		name := file.FileName()
-		receipt, err := s.loadPart(r, file, own, slots)
+		receipt, err := s.loadPart(r, file, fileParams, slots)
 		switch {
 		case err != nil && form.files == 1 && (form.next == nil || form.err != nil):
 			return err
@@ -181,7 +182,7 @@ func (s *Server) loadForm(w http.ResponseWriter, r *http.Request, q *query) erro
 		}
 		out.add(name, receipt, err)
 		if form.files == maxFormFiles && form.next != nil {
-			first = errs.New(errs.Limit, "too-many-files", "the form has more than %d files; those behind were not loaded", maxFormFiles)
+			first = errs.New(errs.Limit, "too-many-files", "the form has more than %d files; the rest were not loaded", maxFormFiles)
 			break
 		}
 	}
@@ -195,21 +196,21 @@ func (s *Server) loadForm(w http.ResponseWriter, r *http.Request, q *query) erro
 	return writeJSON(w, status, &out)
 }
 
-// loadPart loads one file and goes on to the next one, whatever became of it.
-func (s *Server) loadPart(r *http.Request, file *formFile, q *query, slots map[string]string) (receipt *ingest.Receipt, err error) {
+// loadPart loads one file and advances to the next, even if the load fails.
+func (s *Server) loadPart(r *http.Request, file *formFile, q *urlParams, slots map[string]string) (receipt *ingest.Receipt, err error) {
 	defer func() {
-		if e := file.end(); e != io.EOF && err == nil {
+		if e := file.finish(); e != io.EOF && err == nil {
 			receipt, err = nil, e
 		}
 	}()
-	if err := slotOfName(q, file.FileName()); err != nil {
+	if err := applyPattern(q, file.FileName()); err != nil {
 		return nil, err
 	}
 	q.values.Del("pattern")
 	slot := fmt.Sprintf("%q %q", q.text("source"), q.text("period"))
 	if other, taken := slots[slot]; taken && q.text("mode") != "append" && q.text("amends") == "" && slot != `"" ""` {
 		return nil, errs.New(errs.Invalid, "same-slot", "%s and %s cannot replace one another in the slot %s", other, file.FileName(), slot).
-			WithHint("give each file its source and period in fields before it, or by pattern; or load with mode=append")
+			WithHint("set source and period before each file, use pattern, or load with mode=append")
 	}
 	slots[slot] = file.FileName()
 	return s.loadFile(r, q, file, file.FileName(), file.Header.Get("Content-Type"))
@@ -224,7 +225,7 @@ func (a *formAnswer) add(name string, receipt *ingest.Receipt, err error) {
 		a.Failed++
 	case receipt.Duplicate:
 		one.Status = receiptStatus(receipt)
-		a.Same++
+		a.Duplicates++
 	default:
 		one.Status = receiptStatus(receipt)
 		a.Loaded++
@@ -232,16 +233,14 @@ func (a *formAnswer) add(name string, receipt *ingest.Receipt, err error) {
 	a.Files = append(a.Files, one)
 }
 
-// formError is the first failure among the files of a form, with how all of them went.
+// FormError is the first failure in a multi-file form, together with the outcome of every file.
 type formError struct {
-	first error
-	all   *formAnswer
+	First  error
+	Result *formAnswer
 }
 
-// Error tells the first failure.
 func (e *formError) Error() string {
-	return fmt.Sprintf("%d of %d files failed, the others are loaded; first %s", e.all.Failed, len(e.all.Files), e.first)
+	return fmt.Sprintf("%d of %d files failed, the rest were loaded; first error: %s", e.Result.Failed, len(e.Result.Files), e.First)
 }
 
-// Unwrap gives the first failure.
-func (e *formError) Unwrap() error { return e.first }
+func (e *formError) Unwrap() error { return e.First }

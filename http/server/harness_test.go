@@ -51,10 +51,10 @@ type rig struct {
 type setup struct {
 	cfg    server.Config
 	tls    *tls.Config
-	tokens server.Identifier
+	tokens server.Authenticator
 	level  slog.Level
 	peers  server.Members
-	staff  server.Operator // nil: staff
+	staff  server.ClusterAdmin // nil: staff
 	loader func(server.Loader) server.Loader
 	engine func(server.Engine) server.Engine
 }
@@ -92,7 +92,7 @@ func (keeper) Memory(string) float64    { return 0 }
 func (keeper) DDL(string, string) (string, error) { return "SELECT 1", nil }
 
 // staff stands for the cluster's administration: verification that never ends, and what a test puts in place of the rest.
-type staff struct{ server.Operator }
+type staff struct{ server.ClusterAdmin }
 
 func (staff) Everywhere(ctx context.Context, kind string, _ func(done, total int64)) (any, error) {
 	if kind != "verify" {
@@ -149,7 +149,7 @@ func start(t *testing.T, with setup) *rig {
 	return r
 }
 
-func openParts(t *testing.T, log *slog.Logger) server.Parts {
+func openParts(t *testing.T, log *slog.Logger) server.Dependencies {
 	t.Helper()
 	dir := t.TempDir()
 	store, err := storage.Open(storage.Config{Dir: dir, Logger: log})
@@ -193,7 +193,7 @@ func openParts(t *testing.T, log *slog.Logger) server.Parts {
 	t.Cleanup(func() { inboxes.Close() })
 	env := operator.Env{Storage: store, Memory: operator.NewGrant(256 << 20), TempDir: t.TempDir(), Parallelism: 2, Logger: log}
 	engine := planner.New(planner.Config{Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}), Logger: log})
-	return server.Parts{Engine: engine, Loader: loader, Catalog: cat, Keeper: keeper{}, Cluster: staff{}, Jobs: jobs, Uploads: uploads, Inboxes: inboxes, Logger: log}
+	return server.Dependencies{Engine: engine, Loader: loader, Catalog: cat, Node: keeper{}, Cluster: staff{}, Jobs: jobs, Uploads: uploads, Inboxes: inboxes, Logger: log}
 }
 
 // answer is a whole response.

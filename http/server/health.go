@@ -6,18 +6,16 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// handleHealthz says that the process answers.
 func (s *Server) handleHealthz(w http.ResponseWriter, _ *http.Request) error {
 	return writeJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 }
 
-// handleReadyz says whether the node can serve.
 func (s *Server) handleReadyz(w http.ResponseWriter, _ *http.Request) error {
 	if s.draining.Load() {
 		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
-	if err := s.parts.Keeper.Ready(); err != nil {
-		return errs.New(errs.Unavailable, "not-ready", "this node cannot serve: %w", err)
+	if err := s.deps.Node.Ready(); err != nil {
+		return errs.New(errs.Unavailable, "not-ready", "this node is not ready: %w", err)
 	}
 	return writeJSON(w, http.StatusOK, map[string]string{"status": "ready"})
 }

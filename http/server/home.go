@@ -14,31 +14,31 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// home is a kind of thing that lives on the node that took it, and is reached through every node.
-type home string
+// Kind is a type of node-local resource: one that stays on the node that created it but is reachable through any node.
+type Kind string
 
-// The kinds; each is a collection below /v1.
+// Each Kind is a collection under /v1.
 const (
-	jobsHome    home = "jobs"
-	uploadsHome home = "uploads"
-	queriesHome home = "queries"
-	inboxesHome home = "inboxes"
+	jobsHome    Kind = "jobs"
+	uploadsHome Kind = "uploads"
+	queriesHome Kind = "queries"
+	inboxesHome Kind = "inboxes"
 )
 
-const maxOwners = 10_000 // remembered
+const maxOwners = 10_000 // capacity of the owner cache
 
-// named is what a request's path calls the thing.
-func (h home) named(r *http.Request) string {
+// NameIn returns the name or ID of the resource that r addresses.
+func (h Kind) NameIn(r *http.Request) string {
 	if h == inboxesHome {
 		return r.PathValue("name")
 	}
 	return r.PathValue("id")
 }
 
-// here reports whether this node has the thing, or must say itself what is wrong with its name.
-func (s *Server) here(h home, name string) bool {
+// isLocal reports whether this node should respond for a resource: either it owns it or the name is malformed.
+func (s *Server) isLocal(h Kind, name string) bool {
 	if h == inboxesHome {
-		_, err := s.parts.Inboxes.Get(name)
+		_, err := s.deps.Inboxes.Get(name)
 		return !errs.Is(err, errs.NotFound)
 	}
 	id, err := schema.ParseID(name)
@@ -47,53 +47,55 @@ func (s *Server) here(h home, name string) bool {
 	}
 	switch h {
 	case jobsHome:
-		_, err = s.parts.Jobs.Get(id)
+		_, err = s.deps.Jobs.Get(id)
 	case uploadsHome:
-		_, err = s.parts.Uploads.Get(id)
+		_, err = s.deps.Uploads.Get(id)
 	case queriesHome:
-		return s.queries.has(id) || s.runs(id) != nil
+		return s.queries.Has(id) || s.runs(id) != nil
 	}
 	return !errs.Is(err, errs.NotFound)
 }
 
-// elsewhere finds the member that has what a request is about: "" when that is this node, or nobody.
-func (s *Server) elsewhere(rt route, r *http.Request) (string, error) {
-	if rt.home == "" || s.parts.Members == nil || exchangeOf(r).relayed {
+// remoteOwner returns the member that owns the resource r addresses, or "" if this node or no node does.
+func (s *Server) remoteOwner(rt route, r *http.Request) (string, error) {
+	if rt.home == "" || s.deps.Members == nil || stateOf(r).relayed {
 		return "", nil
 	}
-	name := rt.home.named(r)
-	if s.here(rt.home, name) {
+	name := rt.home.NameIn(r)
+	if s.isLocal(rt.home, name) {
 		return "", nil
 	}
-	return s.owner(r.Context(), rt.home, name)
+	return s.Owner(r.Context(), rt.home, name)
 }
 
-// owner asks all members at once who has something. Who has a job, an upload or a query has it for good and is remembered.
-func (s *Server) owner(ctx context.Context, h home, name string) (string, error) {
+// Owner asks all members in parallel and returns the one that has a resource, or "". Jobs, uploads and queries never move, so their owners are cached.
+//
+// If a member does not respond, the resource may be there. The error is then Unavailable, so that clients retry; a 404 would make them start over.
+func (s *Server) Owner(ctx context.Context, h Kind, name string) (string, error) {
 	key := string(h) + "/" + name
-	if node := s.owners.get(key); node != "" && slices.Contains(s.parts.Members.Others(), node) {
+	if node := s.owners.get(key); node != "" && slices.Contains(s.deps.Members.Others(), node) {
 		return node, nil
 	}
-	found, silent := "", []string(nil)
-	for node, a := range askAll(ctx, s.parts.Members, func(ctx context.Context, node string) (bool, error) { return s.asked(ctx, node, h, name) }) {
+	found, unreachable := "", []string(nil)
+	for node, a := range fanOut(ctx, s.deps.Members, func(ctx context.Context, node string) (bool, error) { return s.probe(ctx, node, h, name) }) {
 		if a.err != nil {
-			silent = append(silent, node)
-		} else if a.got {
+			unreachable = append(unreachable, node)
+		} else if a.value {
 			found = node
 			break
 		}
 	}
 	switch {
 	case found != "" && h != inboxesHome:
-		s.owners.put(key, found)
-	case found == "" && len(silent) > 0:
-		return "", errs.New(errs.Unavailable, "node-unreachable", "%s is on none of the nodes that answer, and %s cannot be asked", key, nodeList(silent)).
-			WithHint("try again, or see what assay cluster status says of it")
+		s.owners.set(key, found)
+	case found == "" && len(unreachable) > 0:
+		return "", errs.New(errs.Unavailable, "node-unreachable", "%s was not found on any reachable node, and %s did not respond", key, nodeList(unreachable)).
+			WithHint("try again, or check assay cluster status")
 	}
 	return found, nil
 }
 
-// nodeList names nodes in a sentence.
+// nodeList formats node IDs for a message.
 func nodeList(nodes []string) string {
 	slices.Sort(nodes)
 	if len(nodes) == 1 {
@@ -102,85 +104,84 @@ func nodeList(nodes []string) string {
 	return "nodes " + strings.Join(nodes, ", ")
 }
 
-// replyOf is what one member answered.
-type replyOf[T any] struct {
-	got T
-	err error
+type memberReply[T any] struct {
+	value T
+	err   error
 }
 
-// askAll asks all members at once, each within its time, and yields their answers as they come. Stopping early cancels the rest.
-func askAll[T any](ctx context.Context, members Members, ask func(ctx context.Context, node string) (T, error)) func(yield func(string, replyOf[T]) bool) {
-	return func(yield func(string, replyOf[T]) bool) {
+// fanOut calls all members in parallel, each with its own timeout, and yields the responses as they arrive. Stopping early cancels the remaining calls.
+func fanOut[T any](ctx context.Context, members Members, call func(ctx context.Context, node string) (T, error)) func(yield func(string, memberReply[T]) bool) {
+	return func(yield func(string, memberReply[T]) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		var wait sync.WaitGroup
 		defer wait.Wait()
 		defer cancel()
-		type answer struct {
+		type nodeReply struct {
 			node string
-			replyOf[T]
+			memberReply[T]
 		}
 		nodes := members.Others()
-		answers := make(chan answer, len(nodes))
+		results := make(chan nodeReply, len(nodes))
 		for _, node := range nodes {
 			wait.Go(func() {
 				ctx, cancel := context.WithTimeout(ctx, members.Patience(node))
 				defer cancel()
-				got, err := ask(ctx, node)
-				answers <- answer{node, replyOf[T]{got, err}}
+				got, err := call(ctx, node)
+				results <- nodeReply{node, memberReply[T]{got, err}}
 			})
 		}
 		for range nodes {
-			if a := <-answers; !yield(a.node, a.replyOf) {
+			if a := <-results; !yield(a.node, a.memberReply) {
 				return
 			}
 		}
 	}
 }
 
-// asked asks one member whether it has something.
-func (s *Server) asked(ctx context.Context, node string, h home, name string) (has bool, err error) {
-	err = s.askMember(ctx, node, hasPath+string(h)+"/"+url.PathEscape(name), "", &has)
+// probe asks one member whether it has a resource.
+func (s *Server) probe(ctx context.Context, node string, h Kind, name string) (has bool, err error) {
+	err = s.getJSON(ctx, node, hasPath+string(h)+"/"+url.PathEscape(name), "", &has)
 	return has, err
 }
 
-// askMember reads a member's JSON answer to a question of who.
-func (s *Server) askMember(ctx context.Context, node, path, who string, out any) error {
+// getJSON sends a GET to a member on behalf of a principal and decodes the response.
+func (s *Server) getJSON(ctx context.Context, node, path, principal string, out any) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, path, nil)
 	if err != nil {
-		return fmt.Errorf("make the request: %w", err)
+		return fmt.Errorf("build request: %w", err)
 	}
-	r.Header.Set(whoHeader, who)
-	resp, err := s.parts.Members.Call(ctx, node, r)
+	r.Header.Set(principalHeader, principal)
+	resp, err := s.deps.Members.Call(ctx, node, r)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
-	if status := resp.Header.Get(answerHeader); status != "" && status != "200" {
-		return errs.New(errs.Unavailable, "bad-answer", "node %s answered with status %s", node, status)
+	if status := resp.Header.Get(statusHeader); status != "" && status != "200" {
+		return errs.New(errs.Unavailable, "bad-answer", "node %s responded with status %s", node, status)
 	}
 	if err := json.NewDecoder(resp.Body).Decode(out); err != nil {
-		return errs.New(errs.Unavailable, "bad-answer", "read the answer of node %s: %w", node, err)
+		return errs.New(errs.Unavailable, "bad-answer", "read response from node %s: %w", node, err)
 	}
 	return nil
 }
 
-// owners remembers which member has what, a bounded number of things.
-type owners struct {
+// ownerCache is a bounded map from resource to owning member.
+type ownerCache struct {
 	mu    sync.Mutex
 	nodes map[string]string
 }
 
-func (o *owners) get(key string) string {
+func (o *ownerCache) get(key string) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.nodes[key]
 }
 
-func (o *owners) put(key, node string) {
+func (o *ownerCache) set(key, node string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.nodes == nil || len(o.nodes) >= maxOwners {
-		o.nodes = map[string]string{} // they are found again by asking
+		o.nodes = map[string]string{} // evict everything; a miss costs only one fan-out
 	}
 	o.nodes[key] = node
 }

@@ -69,7 +69,7 @@ func cluster(t *testing.T, size int, with setup) (*wires, []*rig) {
 		with.peers, with.cfg.Node = end{w, id}, id
 		rigs[i] = start(t, with)
 		port := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-			if err := rigs[i].srv.Member(out, r); err != nil {
+			if err := rigs[i].srv.ServePeer(out, r); err != nil {
 				out.WriteHeader(http.StatusInternalServerError)
 			}
 		}))

@@ -9,12 +9,12 @@ import (
 )
 
 func (s *Server) handleInboxes(w http.ResponseWriter, r *http.Request) error {
-	own := listOf(s, s.parts.Inboxes.List(), func(v inbox.View) string { return v.Name }, func(v inbox.View) any { return v })
+	own := listOf(s, s.deps.Inboxes.List(), func(v inbox.View) string { return v.Name }, func(v inbox.View) any { return v })
 	return s.writeEverywhere(w, r, own, strings.Compare)
 }
 
 func (s *Server) handleInbox(w http.ResponseWriter, r *http.Request) error {
-	v, err := s.parts.Inboxes.Get(r.PathValue("name"))
+	v, err := s.deps.Inboxes.Get(r.PathValue("name"))
 	if err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func (s *Server) handlePutInbox(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(r, &spec); err != nil {
 		return err
 	}
-	v, err := s.parts.Inboxes.Put(r.PathValue("name"), spec)
+	v, err := s.deps.Inboxes.Put(r.PathValue("name"), spec)
 	if err != nil {
 		return err
 	}
@@ -34,21 +34,21 @@ func (s *Server) handlePutInbox(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (s *Server) handleDeleteInbox(w http.ResponseWriter, r *http.Request) error {
-	if err := s.parts.Inboxes.Delete(r.PathValue("name")); err != nil {
+	if err := s.deps.Inboxes.Delete(r.PathValue("name")); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }
 
-// handleInboxObjects lists the objects of a state, of all states for "".
+// objects returns a handler that lists the objects in the given state, or all objects if state is empty.
 func (s *Server) handleInboxObjects(state string) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		all, err := s.parts.Inboxes.Objects(r.PathValue("name"), state)
+		all, err := s.deps.Inboxes.Objects(r.PathValue("name"), state)
 		if err != nil {
 			return err
 		}
-		out, err := pageOf(paramsOf(r), slices.Values(all), func(o inbox.Object) string { return o.Key }, func(o inbox.Object) any { return o })
+		out, err := paginate(paramsOf(r), slices.Values(all), func(o inbox.Object) string { return o.Key }, func(o inbox.Object) any { return o })
 		if err != nil {
 			return err
 		}
@@ -57,7 +57,7 @@ func (s *Server) handleInboxObjects(state string) func(http.ResponseWriter, *htt
 }
 
 func (s *Server) handleRetryInbox(w http.ResponseWriter, r *http.Request) error {
-	n, err := s.parts.Inboxes.Revive(r.PathValue("name"), paramsOf(r).text("key"))
+	n, err := s.deps.Inboxes.Revive(r.PathValue("name"), paramsOf(r).text("key"))
 	if err != nil {
 		return err
 	}

@@ -15,19 +15,19 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// keepAlive is how often a silent stream of events says that it is still there.
+// keepAlive is the interval between comments on an idle event stream.
 const keepAlive = 15 * time.Second
 
-// jobView is a job as the API shows it: its failure is a problem like any other.
-type jobView struct {
+// jobResponse is a job as the API shows it: its failure is a problem like any other.
+type jobResponse struct {
 	job.Job
 	Failure   *struct{} `json:"failure,omitempty"`   // hides the stored form
-	Remaining *int64    `json:"remaining,omitempty"` // of Total, while it runs
+	Remaining *int64    `json:"remaining,omitempty"` // Total minus Done, while running
 	Error     *problem  `json:"error,omitempty"`
 }
 
-func jobViewOf(j job.Job) jobView {
-	v := jobView{Job: j}
+func describeJob(j job.Job) jobResponse {
+	v := jobResponse{Job: j}
 	if left := j.Total - j.Done; j.Total > 0 && !j.State.Ended() {
 		v.Remaining = &left
 	}
@@ -38,13 +38,13 @@ func jobViewOf(j job.Job) jobView {
 	return v
 }
 
-// counted is upkeep that counts what it does.
-type counted func(ctx context.Context, report func(done, total int64)) (any, error)
+// jobFunc is the body of a job that reports progress as a count.
+type jobFunc func(ctx context.Context, report func(done, total int64)) (any, error)
 
-// handleStartJob starts upkeep, one of a kind at a time on this node.
-func (s *Server) handleStartJob(kind string, do counted) func(http.ResponseWriter, *http.Request) error {
+// start returns a handler that starts a job. A node runs one job of each kind at a time.
+func (s *Server) handleStartJob(kind string, do jobFunc) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, _ *http.Request) error {
-		j, err := s.parts.Jobs.Start(job.Spec{Kind: kind, Exclusive: true}, func(ctx context.Context, r *job.Reporter) (any, error) { return do(ctx, r.Count) })
+		j, err := s.deps.Jobs.Start(job.Spec{Kind: kind, Exclusive: true}, func(ctx context.Context, r *job.Reporter) (any, error) { return do(ctx, r.Count) })
 		if err != nil {
 			return err
 		}
@@ -52,17 +52,17 @@ func (s *Server) handleStartJob(kind string, do counted) func(http.ResponseWrite
 	}
 }
 
-// acceptJob answers that a job is under way.
+// acceptJob responds with 202 and the job's location.
 func acceptJob(w http.ResponseWriter, j job.Job) error {
 	w.Header().Set("Location", "/v1/jobs/"+j.ID.String())
-	return writeJSON(w, http.StatusAccepted, jobViewOf(j))
+	return writeJSON(w, http.StatusAccepted, describeJob(j))
 }
 
 func (s *Server) handleJobs(w http.ResponseWriter, r *http.Request) error {
-	q, all := paramsOf(r), s.parts.Jobs.List()
+	q, all := paramsOf(r), s.deps.Jobs.List()
 	kind, state := q.text("kind"), q.text("state")
 	all = slices.DeleteFunc(all, func(j job.Job) bool { return kind != "" && j.Kind != kind || state != "" && string(j.State) != state })
-	own := listOf(s, all, func(j job.Job) string { return j.ID.String() }, func(j job.Job) any { return jobViewOf(j) })
+	own := listOf(s, all, func(j job.Job) string { return j.ID.String() }, func(j job.Job) any { return describeJob(j) })
 	return s.writeEverywhere(w, r, own, newestFirst)
 }
 
@@ -73,20 +73,20 @@ func (s *Server) handleJob(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	j, err := s.parts.Jobs.Get(id)
+	j, err := s.deps.Jobs.Get(id)
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, jobViewOf(j))
+	return writeJSON(w, http.StatusOK, describeJob(j))
 }
 
-// handleCancelJob asks a job to end: 202 while it has still to, 200 when it has ended.
+// cancel responds with 202 while the job is still stopping, and with 200 once it has ended.
 func (s *Server) handleCancelJob(w http.ResponseWriter, r *http.Request) error {
 	id, err := jobID(r)
 	if err != nil {
 		return err
 	}
-	j, err := s.parts.Jobs.Cancel(id)
+	j, err := s.deps.Jobs.Cancel(id)
 	if err != nil {
 		return err
 	}
@@ -94,10 +94,10 @@ func (s *Server) handleCancelJob(w http.ResponseWriter, r *http.Request) error {
 	if j.State.Ended() {
 		status = http.StatusOK
 	}
-	return writeJSON(w, status, jobViewOf(j))
+	return writeJSON(w, status, describeJob(j))
 }
 
-// handleJobEvents sends a job's events (server-sent events) until it has ended. Last-Event-ID goes on behind an event.
+// events streams server-sent events until the job ends. Last-Event-ID resumes after the given event.
 func (s *Server) handleJobEvents(w http.ResponseWriter, r *http.Request) error {
 	id, err := jobID(r)
 	if err != nil {
@@ -106,10 +106,10 @@ func (s *Server) handleJobEvents(w http.ResponseWriter, r *http.Request) error {
 	after := uint64(0)
 	if text := r.Header.Get("Last-Event-ID"); text != "" {
 		if after, err = strconv.ParseUint(text, 10, 64); err != nil {
-			return errs.New(errs.Invalid, "bad-event-id", "Last-Event-ID %q is not one that this server gave", text)
+			return errs.New(errs.Invalid, "bad-event-id", "Last-Event-ID %q was not issued by this server", text)
 		}
 	}
-	watch, err := s.parts.Jobs.Watch(id, after)
+	watch, err := s.deps.Jobs.Watch(id, after)
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (s *Server) handleJobEvents(w http.ResponseWriter, r *http.Request) error {
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("Cache-Control", "no-store")
-	h.Set("X-Accel-Buffering", "no") // proxies that gather would hold events back
+	h.Set("X-Accel-Buffering", "no") // a buffering proxy would delay events
 	w.WriteHeader(http.StatusOK)
 	ctx, stop := context.WithCancel(r.Context())
 	defer stop()
@@ -137,18 +137,18 @@ func (s *Server) sendEvents(ctx context.Context, w http.ResponseWriter, watch Wa
 		if err := control.Flush(); err != nil {
 			return abort{err}
 		}
-		one, cancel := context.WithTimeout(ctx, keepAlive)
-		j, err := watch.Next(one)
-		silent := one.Err() != nil && ctx.Err() == nil
+		waitCtx, cancel := context.WithTimeout(ctx, keepAlive)
+		j, err := watch.Next(waitCtx)
+		idle := waitCtx.Err() != nil && ctx.Err() == nil
 		cancel()
 		switch {
 		case err == nil:
 			err = sendEvent(w, j, &phase)
 		case errors.Is(err, io.EOF):
 			return control.Flush()
-		case silent:
+		case idle:
 			_, err = io.WriteString(w, ": still here\n\n")
-		default: // the client went, or the node stops: whoever still cares comes back with Last-Event-ID
+		default: // the client left or the node is draining; clients resume with Last-Event-ID
 			return nil
 		}
 		if err != nil {
@@ -166,6 +166,6 @@ func sendEvent(w io.Writer, j job.Job, phase *string) error {
 		name = "phase"
 	}
 	*phase = j.Phase
-	_, err := fmt.Fprintf(w, "id: %d\nevent: %s\ndata: %s\n\n", j.Event, name, marshal(jobViewOf(j)))
+	_, err := fmt.Fprintf(w, "id: %d\nevent: %s\ndata: %s\n\n", j.Event, name, marshal(describeJob(j)))
 	return err
 }

@@ -15,17 +15,17 @@ import (
 // loadParams are the parameters of an upload.
 func loadParams() []string { return ingest.RequestParameters() }
 
-// bodyParams are those of an upload that is a request's body: pattern reads the slot out of a file's name.
+// loadParams lists the parameters of a direct load. "pattern" derives the slot from the file name.
 func bodyParams() []string { return append(loadParams(), "pattern") }
 
-// handleLoad takes one file and answers with its receipt, or the files of a form and answers with theirs.
+// load loads the request body, or each file of a multipart form.
 func (s *Server) handleLoad(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
-	leave, err := s.loads.Enter(r.Context())
+	release, err := s.loads.Acquire(r.Context())
 	if err != nil {
 		return err
 	}
-	defer leave()
+	defer release()
 	r.Body = http.MaxBytesReader(w, r.Body, s.cfg.MaxUpload)
 	if strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "multipart/") {
 		return s.loadForm(w, r, q)
@@ -40,9 +40,8 @@ func (s *Server) handleLoad(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// loadFile loads one file with the parameters of q.
-func (s *Server) loadFile(r *http.Request, q *query, body io.Reader, name, contentType string) (*ingest.Receipt, error) {
-	if err := slotOfName(q, name); err != nil {
+func (s *Server) loadFile(r *http.Request, q *urlParams, body io.Reader, name, contentType string) (*ingest.Receipt, error) {
+	if err := applyPattern(q, name); err != nil {
 		return nil, err
 	}
 	req, err := ingest.ParseRequest(q.text)
@@ -53,19 +52,19 @@ func (s *Server) loadFile(r *http.Request, q *query, body io.Reader, name, conte
 	if req.Options.Format == "" {
 		req.Options.Format = string(source.FormatOfType(contentType))
 	}
-	receipt, err := s.parts.Loader.Load(r.Context(), req)
-	s.metrics.load(receipt, err)
+	receipt, err := s.deps.Loader.Load(r.Context(), req)
+	s.metrics.observeLoad(receipt, err)
 	return receipt, err
 }
 
-// slotOfName reads source and period out of a file's name, where a pattern is given.
-func slotOfName(q *query, name string) error {
+// applyPattern sets source and period from the file name if the request has a pattern.
+func applyPattern(q *urlParams, name string) error {
 	text := q.text("pattern")
 	if text == "" {
 		return nil
 	}
 	if q.values.Has("source") || q.values.Has("period") {
-		return errs.New(errs.Invalid, "pattern-and-slot", "pattern reads the slot out of the file's name: leave out source and period")
+		return errs.New(errs.Invalid, "pattern-and-slot", "pattern derives the slot from the file name; omit source and period")
 	}
 	p, err := naming.Parse(text)
 	if err != nil {
@@ -73,14 +72,14 @@ func slotOfName(q *query, name string) error {
 	}
 	slot, ok := p.MatchEnd(name)
 	if !ok {
-		return errs.New(errs.Invalid, "pattern-mismatch", "the file's name %q does not end like %s", name, p)
+		return errs.New(errs.Invalid, "pattern-mismatch", "file name %q does not match %s", name, p)
 	}
 	q.values.Set("source", slot.Source)
 	q.values.Set("period", slot.Period)
 	return nil
 }
 
-// receiptStatus is the status of a load that went well.
+// receiptStatus returns the HTTP status of a successful load.
 func receiptStatus(receipt *ingest.Receipt) int {
 	switch {
 	case receipt.Duplicate || receipt.Rehearsal:

@@ -11,11 +11,11 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// anySource stands in a path for the mapping of all sources that have none of their own.
+// anySource names the default mapping, used by sources that have none of their own.
 const anySource = "*"
 
-// mappingView is a mapping as clients see it.
-type mappingView struct {
+// mappingResponse is a mapping with the table and source it applies to.
+type mappingResponse struct {
 	Table  string `json:"table"`
 	Source string `json:"source"`
 	*ingest.Mapping
@@ -28,12 +28,12 @@ func sourceOf(r *http.Request) string {
 	return ""
 }
 
-func viewOfMapping(table string, d catalog.Document) (mappingView, error) {
+func describeMapping(table string, d catalog.Document) (mappingResponse, error) {
 	m, err := ingest.DecodeMapping(d.Body)
 	if d.Name == "" {
 		d.Name = anySource
 	}
-	return mappingView{table, d.Name, m}, err
+	return mappingResponse{table, d.Name, m}, err
 }
 
 func (s *Server) handleMappings(w http.ResponseWriter, r *http.Request) error {
@@ -41,15 +41,15 @@ func (s *Server) handleMappings(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var views []mappingView
+	var views []mappingResponse
 	for _, d := range snap.Documents(ingest.MappingKind, t.ID) {
-		v, err := viewOfMapping(t.Name, d)
+		v, err := describeMapping(t.Name, d)
 		if err != nil {
 			return err
 		}
 		views = append(views, v)
 	}
-	out, err := pageOf(paramsOf(r), slices.Values(views), func(v mappingView) string { return v.Source }, func(v mappingView) any { return v })
+	out, err := paginate(paramsOf(r), slices.Values(views), func(v mappingResponse) string { return v.Source }, func(v mappingResponse) any { return v })
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (s *Server) handleMapping(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return errs.New(errs.NotFound, "unknown-mapping", "table %q has no mapping for source %q", t.Name, r.PathValue("source"))
 	}
-	v, err := viewOfMapping(t.Name, d)
+	v, err := describeMapping(t.Name, d)
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (s *Server) handlePutMapping(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	in, err := decoded(r, maxJSONBytes)
+	in, err := decompressBody(r, maxJSONBytes)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (s *Server) handlePutMapping(w http.ResponseWriter, r *http.Request) error 
 	if err := s.putDocument(r, d); err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, mappingView{t.Name, r.PathValue("source"), m})
+	return writeJSON(w, http.StatusOK, mappingResponse{t.Name, r.PathValue("source"), m})
 }
 
 func (s *Server) handleDeleteMapping(w http.ResponseWriter, r *http.Request) error {
@@ -109,6 +109,6 @@ func (s *Server) handleDeleteMapping(w http.ResponseWriter, r *http.Request) err
 }
 
 func (s *Server) putDocument(r *http.Request, d catalog.Document) error {
-	_, err := s.parts.Catalog.Propose(r.Context(), &catalog.PutDocument{Document: d, At: time.Now().UnixMicro()})
+	_, err := s.deps.Catalog.Propose(r.Context(), &catalog.PutDocument{Document: d, At: time.Now().UnixMicro()})
 	return err
 }

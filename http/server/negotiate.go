@@ -10,8 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// mediaTypes are what clients may ask for in Accept.
-func mediaType(name string) (encode.Format, bool) {
+// formatOfMedia maps a media type in an Accept header to a result format.
+func formatOfMedia(name string) (encode.Format, bool) {
 	switch name {
 	case "application/json", "application/*", "*/*", "text/*":
 		return encode.JSON, true
@@ -31,16 +31,15 @@ func mediaType(name string) (encode.Format, bool) {
 	return "", false
 }
 
-// formatOf chooses the response format: format= wins, then the best of Accept, then JSON. An Accept that names only what is not
-// made here is answered with JSON too, as browsers' would be.
-func formatOf(r *http.Request, q *query) (encode.Format, error) {
+// negotiateFormat picks the result format: format= if given, else the best match in Accept, else JSON. An Accept header with no supported type, such as a browser's, also gets JSON.
+func negotiateFormat(r *http.Request, q *urlParams) (encode.Format, error) {
 	if v := q.text("format"); v != "" {
 		for _, f := range encode.Formats() {
 			if string(f) == v {
 				return f, nil
 			}
 		}
-		return "", errs.New(errs.Invalid, "bad-format", "format=%q is not known", v).WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
+		return "", errs.New(errs.Invalid, "bad-format", "format=%q is not supported", v).WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
 	}
 	best, bestQ := encode.JSON, 0.0
 	for part := range strings.SplitSeq(r.Header.Get("Accept"), ",") {
@@ -52,14 +51,14 @@ func formatOf(r *http.Request, q *query) (encode.Format, error) {
 		if v, ok := params["q"]; ok {
 			weight, _ = strconv.ParseFloat(v, 64)
 		}
-		if f, ok := mediaType(name); ok && weight > bestQ {
+		if f, ok := formatOfMedia(name); ok && weight > bestQ {
 			best, bestQ = f, weight
 		}
 	}
 	return best, nil
 }
 
-// disposition makes a response a download. The name loses everything a header or a file system could trip over.
+// disposition returns the Content-Disposition of a download, replacing characters that are unsafe in headers or file names.
 func disposition(name string, f encode.Format) string {
 	clean := strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || strings.ContainsRune(`/\:*?"<>|`, r) {

@@ -25,7 +25,7 @@ func openAPI(routes []route, version string) object {
 			item = object{}
 			paths[rt.path] = item
 		}
-		item[strings.ToLower(rt.method)] = operation(rt)
+		item[strings.ToLower(rt.method)] = describeOperation(rt)
 	}
 	return object{
 		"openapi":  "3.1.0",
@@ -36,7 +36,7 @@ func openAPI(routes []route, version string) object {
 			"securitySchemes": object{"bearer": object{"type": "http", "scheme": "bearer"}},
 			"schemas":         object{"Problem": problemSchema()},
 			"responses": object{"Problem": object{
-				"description": "what went wrong, RFC 9457",
+				"description": "problem details (RFC 9457)",
 				"content":     object{"application/problem+json": object{"schema": object{"$ref": "#/components/schemas/Problem"}}},
 			}},
 		},
@@ -44,21 +44,21 @@ func openAPI(routes []route, version string) object {
 }
 
 func problemSchema() object {
-	text, whole := object{"type": "string"}, object{"type": "integer"}
-	position := object{"type": "object", "properties": object{"line": whole, "column": whole, "offset": whole, "length": whole, "excerpt": text, "prepared": text}}
+	text, integer := object{"type": "string"}, object{"type": "integer"}
+	position := object{"type": "object", "properties": object{"line": integer, "column": integer, "offset": integer, "length": integer, "excerpt": text, "prepared": text}}
 	return object{
 		"type": "object", "required": []string{"type", "title", "status", "detail", "code"},
 		"properties": object{
-			"type": text, "title": text, "status": whole, "detail": text, "code": text, "hint": text, "sql": position,
+			"type": text, "title": text, "status": integer, "detail": text, "code": text, "hint": text, "sql": position,
 			"suggestions": object{"type": "array", "items": text},
-			"mysql":       object{"type": "object", "properties": object{"errno": whole, "sqlstate": text}},
+			"mysql":       object{"type": "object", "properties": object{"errno": integer, "sqlstate": text}},
 		},
 	}
 }
 
 var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
 
-func operation(rt route) object {
+func describeOperation(rt route) object {
 	var params []object
 	for _, m := range pathParameter.FindAllStringSubmatch(rt.path, -1) {
 		params = append(params, object{"name": m[1], "in": "path", "required": true, "schema": object{"type": "string"}})
@@ -75,11 +75,11 @@ func operation(rt route) object {
 	}
 	if rt.session {
 		for _, p := range []object{{"name": sessionHeader, "in": "header"}, {"name": sessionCookie, "in": "cookie"}} {
-			p["description"], p["schema"] = "the session, as the last answer that changed it gave it; the header goes before the cookie", object{"type": "string"}
+			p["description"], p["schema"] = "the session most recently returned; the header overrides the cookie", object{"type": "string"}
 			params = append(params, p)
 		}
 	}
-	op := object{"operationId": rt.id, "summary": rt.summary, "tags": []string{rt.tag}, "responses": responses(rt)}
+	op := object{"operationId": rt.id, "summary": rt.summary, "tags": []string{rt.tag}, "responses": describeResponses(rt)}
 	if len(params) > 0 {
 		op["parameters"] = params
 	}
@@ -96,7 +96,7 @@ func operation(rt route) object {
 	return op
 }
 
-func responses(rt route) object {
+func describeResponses(rt route) object {
 	out := object{"default": object{"$ref": "#/components/responses/Problem"}}
 	for _, a := range rt.answers {
 		r := object{"description": a.says}
@@ -105,7 +105,7 @@ func responses(rt route) object {
 		}
 		if rt.session && a.status == http.StatusOK {
 			r["headers"] = object{sessionHeader: object{
-				"description": "the session, when the statement changed it; also as the cookie " + sessionCookie, "schema": object{"type": "string"},
+				"description": "the session, if changed; also set as the cookie " + sessionCookie, "schema": object{"type": "string"},
 			}}
 		}
 		out[strconv.Itoa(a.status)] = r

@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Bounds of lists.
+// Page sizes.
 const (
 	defaultLimit = 100
 	maxLimit     = 10_000
@@ -21,9 +21,8 @@ type page struct {
 	Unreachable []string `json:"unreachable_nodes,omitempty"` // what they have is missing
 }
 
-// pageOf takes limit items after the cursor. A cursor is the key of the last item seen: keys are stable and the sequence's order
-// does not change, so nothing that stays is skipped or shown twice.
-func pageOf[T any](q *query, seq iter.Seq[T], key func(T) string, show func(T) any) (*page, error) {
+// paginate returns up to limit items after the cursor, which encodes the key of the last item seen. Keys and their order are stable, so an item that exists throughout is neither skipped nor repeated.
+func paginate[T any](q *urlParams, seq iter.Seq[T], key func(T) string, show func(T) any) (*page, error) {
 	limit := int(q.count("limit", defaultLimit, maxLimit))
 	if q.err != nil {
 		return nil, q.err
@@ -33,7 +32,7 @@ func pageOf[T any](q *query, seq iter.Seq[T], key func(T) string, show func(T) a
 	}
 	after, err := base64.RawURLEncoding.DecodeString(q.text("cursor"))
 	if err != nil {
-		return nil, errs.New(errs.Invalid, "bad-cursor", "cursor=%q is not one that this server gave", q.text("cursor"))
+		return nil, errs.New(errs.Invalid, "bad-cursor", "cursor=%q was not issued by this server", q.text("cursor"))
 	}
 	out, skipping, last := &page{Items: []any{}}, len(after) > 0, ""
 	for item := range seq {
@@ -50,7 +49,7 @@ func pageOf[T any](q *query, seq iter.Seq[T], key func(T) string, show func(T) a
 		out.Items = append(out.Items, show(item))
 	}
 	if skipping {
-		return nil, errs.New(errs.Gone, "cursor-gone", "what the cursor pointed at is gone").WithHint("list from the beginning")
+		return nil, errs.New(errs.Gone, "cursor-gone", "the item at the cursor no longer exists").WithHint("restart the listing without a cursor")
 	}
 	return out, nil
 }

@@ -13,15 +13,14 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// query is the URL's parameters, read strictly: the first thing wrong is kept in err, so that a handler asks once.
-type query struct {
+// urlParams parses URL parameters strictly. The first error is sticky, so a handler checks err only once.
+type urlParams struct {
 	values url.Values
 	err    error
 }
 
-// queryOf parses the URL and refuses parameters that are not among known: a misspelt limit must not be a missing one. Names that
-// begin with param_ are the statement's own.
-func queryOf(r *http.Request, known ...string) (*query, error) {
+// parseParams parses the query string and rejects unknown parameters, so that a misspelled limit is not silently ignored. The known name "param_" matches every SQL parameter param_NAME.
+func parseParams(r *http.Request, known ...string) (*urlParams, error) {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return nil, errs.New(errs.Invalid, "bad-query-string", "the query string cannot be read: %w", err)
@@ -37,34 +36,34 @@ func queryOf(r *http.Request, known ...string) (*query, error) {
 			return nil, repeatedParameter(name)
 		}
 	}
-	return &query{values: values}, nil
+	return &urlParams{values: values}, nil
 }
 
 func unknownParameter(name string, known []string) error {
-	e := errs.New(errs.Invalid, "unknown-parameter", "there is no parameter %q here", name)
+	e := errs.New(errs.Invalid, "unknown-parameter", "unknown parameter %q", name)
 	if len(known) == 0 {
-		return e.WithHint("this path takes none")
+		return e.WithHint("this endpoint has no parameters")
 	}
 	shown := strings.ReplaceAll(strings.Join(known, ", "), "param_", "param_NAME")
-	return e.WithHint("known are: %s", shown).Suggest(sqlparse.Nearest(name, known)...)
+	return e.WithHint("valid parameters: %s", shown).Suggest(sqlparse.Nearest(name, known)...)
 }
 
-// paramsOf returns the URL's parameters, which were checked against the route's list before its handler ran.
-func paramsOf(r *http.Request) *query { return exchangeOf(r).query }
+// paramsOf returns the URL parameters, which the middleware has already checked against the route.
+func paramsOf(r *http.Request) *urlParams { return stateOf(r).params }
 
 func repeatedParameter(name string) error {
 	return errs.New(errs.Invalid, "repeated-parameter", "the parameter %q is given more than once", name)
 }
 
-func (q *query) fail(name, value, want string) {
+func (q *urlParams) fail(name, value, want string) {
 	if q.err == nil {
 		q.err = errs.New(errs.Invalid, "bad-parameter", "%s=%q is not %s", name, value, want)
 	}
 }
 
-func (q *query) text(name string) string { return q.values.Get(name) }
+func (q *urlParams) text(name string) string { return q.values.Get(name) }
 
-func (q *query) flag(name string) bool {
+func (q *urlParams) flag(name string) bool {
 	switch v := q.values.Get(name); v {
 	case "":
 		if q.values.Has(name) {
@@ -81,19 +80,19 @@ func (q *query) flag(name string) bool {
 	}
 }
 
-func (q *query) count(name string, fallback, most int64) int64 {
+func (q *urlParams) count(name string, fallback, limit int64) int64 {
 	v := q.values.Get(name)
 	if v == "" {
 		return fallback
 	}
 	n, err := strconv.ParseInt(v, 10, 64)
-	if err != nil || n < 0 || n > most {
-		q.fail(name, v, "a whole number from 0 to "+strconv.FormatInt(most, 10))
+	if err != nil || n < 0 || n > limit {
+		q.fail(name, v, "an integer from 0 to "+strconv.FormatInt(limit, 10))
 	}
 	return n
 }
 
-func (q *query) bytes(name string) int64 {
+func (q *urlParams) bytes(name string) int64 {
 	v := q.values.Get(name)
 	if v == "" {
 		return 0
@@ -105,7 +104,7 @@ func (q *query) bytes(name string) int64 {
 	return n
 }
 
-func (q *query) duration(name string) time.Duration {
+func (q *urlParams) duration(name string) time.Duration {
 	v := q.values.Get(name)
 	if v == "" {
 		return 0

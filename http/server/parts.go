@@ -23,43 +23,42 @@ type Engine interface {
 	Cancel(id schema.ID) bool
 }
 
-// Loader loads uploads and knows their receipts. It is safe for concurrent use.
+// Loader loads files and manages the resulting deliveries. It is safe for concurrent use.
 type Loader interface {
 	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
 	Revert(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
-	// RevertChange puts back what a statement deleted or updated.
+	// RevertChange undoes a DELETE or UPDATE.
 	RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error)
 	Approve(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
 	Receipt(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
 	Rejects(ctx context.Context, delivery schema.ID, format ingest.RejectFormat) (io.ReadCloser, error)
-	// Resend is a delivery's rejected lines as they were sent, with an error column in front.
+	// Resend returns a delivery's rejected lines verbatim, prefixed with an error column.
 	Resend(ctx context.Context, delivery schema.ID) (io.ReadCloser, error)
-	// Attach makes a table of Parquet files that others wrote, in place.
+	// Attach creates a table from external Parquet files without copying them.
 	Attach(ctx context.Context, req *ingest.AttachRequest) (*ingest.Attached, error)
 }
 
-// Catalog gives immutable views and takes changes.
+// Catalog provides snapshots and accepts commands. Handlers write to it only through raft/tables.
 type Catalog interface {
 	Snapshot() *catalog.Snapshot
 	Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error)
 }
 
-// Keeper is the node around the parts: what only it knows.
-type Keeper interface {
-	// Ready says why the node cannot serve, nil when it can.
+// Node is the local node.
+type Node interface {
+	// Ready returns the reason why the node cannot serve requests, or nil.
 	Ready() error
-	// Compact merges a table's small segments and returns when none is left to merge; Compacted counts what compaction has done since the
-	// start: "jobs", "refused", "failed", "segments_in", "segments_out", "bytes_in", "bytes_out", "rows", "seconds".
+	// Compact merges a table's small segments until none are left to merge. Compacted returns a compaction counter; metrics.go lists the names.
 	Compact(ctx context.Context, table uint32, report func(done, total int64)) (any, error)
 	Compacted(what string) float64
-	// Memory counts bytes of memory: "granted" to queries that run, "hot" pages and dictionaries kept between them, and the "limit" of all.
+	// Memory returns a size in bytes: "granted" to running queries, "hot" for cached pages and dictionaries, or the overall "limit".
 	Memory(what string) float64
-	// DDL is the statement that makes another engine read a table's mirror.
+	// DDL returns the statement that lets another engine read a table's mirror.
 	DDL(table, engine string) (string, error)
 }
 
-// Jobs is the book of work that outlives a request.
+// Jobs tracks work that outlives a request.
 type Jobs interface {
 	Start(spec job.Spec, do job.Work) (job.Job, error)
 	Get(id schema.ID) (job.Job, error)
@@ -68,7 +67,7 @@ type Jobs interface {
 	Watch(id schema.ID, after uint64) (*job.Watcher, error)
 }
 
-// Uploads keeps files that arrive in pieces until they are loaded.
+// Uploads stores resumable uploads until they are loaded.
 type Uploads interface {
 	Limit() int64
 	Create(length int64, metadata string) (upload.Upload, error)
@@ -80,7 +79,7 @@ type Uploads interface {
 	Commit(ctx context.Context, id schema.ID, table string, params map[string]string) (job.Job, error)
 }
 
-// Inboxes watch folders and prefixes of object stores.
+// Inboxes manages watched directories and object store prefixes.
 type Inboxes interface {
 	Put(name string, spec inbox.Spec) (inbox.View, error)
 	Get(name string) (inbox.View, error)
@@ -90,78 +89,77 @@ type Inboxes interface {
 	Revive(name, key string) (int, error)
 }
 
-// Members reaches the other nodes of a cluster, over the port that only members can use. It is safe for concurrent use.
+// Members reaches the other nodes over the peer port. It is safe for concurrent use.
 type Members interface {
-	// Others are the ids of all members but this one.
+	// Others returns the IDs of all members except this one.
 	Others() []string
-	// Patience is how long to wait for a member's answer to a small question: shorter for one that seems to be gone.
+	// Patience returns the timeout for a small request to a member. It is shorter if the member appears to be down.
 	Patience(node string) time.Duration
-	// Call sends r, whose URL has only path and query, to a member and returns its answer of 2xx; any other is an error. Cancelling ctx
-	// cuts the connection.
+	// Call sends r, whose URL has only a path and a query, to a member. Any status other than 2xx is an error. Canceling ctx closes the connection.
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// Identifier tells whose request it is; nil lets everyone in.
-type Identifier interface {
+// Authenticator returns the principal that sent a request.
+type Authenticator interface {
 	Identify(r *http.Request) (string, error)
 }
 
-// Parts are what a Server works with.
-type Parts struct {
+// Dependencies are the components that a Server exposes over HTTP.
+type Dependencies struct {
 	Engine  Engine
 	Loader  Loader
 	Catalog Catalog
-	Keeper  Keeper
-	Cluster Operator
+	Node    Node
+	Cluster ClusterAdmin
 	Jobs    Jobs
 	Uploads Uploads
 	Inboxes Inboxes
-	Members Members    // nil: the node is alone
-	Tokens  Identifier // nil: no authentication
+	Members Members       // nil on a standalone node
+	Tokens  Authenticator // nil disables authentication
 	Logger  *slog.Logger
 }
 
-// Config bounds a Server. Zero values mean the defaults.
+// Config configures a Server. Zero values select the defaults.
 type Config struct {
-	Version       string
-	Node          string        // id of this node; lists of what lives on one node name it
-	Dir           string        // results of background queries; required
-	Settings      any           // shown at /v1/config; must marshal to JSON and hold no secret
-	MaxLoads      int           // uploads at once; default 4
-	MaxUpload     int64         // bytes of one upload as sent; default 1 TiB
-	MaxConns      int           // open connections; default 4096
-	HeaderTimeout time.Duration // for the whole header of a request; default 10 s
-	IdleRead      time.Duration // longest silence of a client that sends a body; default 60 s
-	IdleWrite     time.Duration // longest refusal of a client to take more; default 60 s
-	MaxBackground int           // background queries at once; default 2
-	MaxResult     int64         // bytes of one kept result; default 4 GiB
-	KeepResults   time.Duration // how long they are kept; default 24 h
+	Version         string
+	Node            string        // ID of this node, shown in cluster-wide lists
+	Dir             string        // directory for background query results; required
+	Settings        any           // shown at /v1/config; must marshal to JSON and contain no secrets
+	MaxLoads        int           // concurrent loads; default 4
+	MaxUpload       int64         // bytes per upload, before decompression; default 1 TiB
+	MaxConns        int           // open connections; default 4096
+	HeaderTimeout   time.Duration // time to receive the request headers; default 10 s
+	IdleRead        time.Duration // how long a client may stall while sending; default 60 s
+	IdleWrite       time.Duration // how long a client may stall while receiving; default 60 s
+	MaxBackground   int           // concurrent background queries; default 2
+	MaxResult       int64         // bytes per stored result; default 4 GiB
+	ResultRetention time.Duration // retention of stored results; default 24 h
 }
 
-// Limits without a setting.
+// Fixed limits.
 const (
-	maxHeaderBytes = 64 << 10
-	maxSQLBytes    = 256 << 10
-	maxJSONBytes   = 4 << 20
-	maxFieldBytes  = 64 << 10
-	idleTimeout    = 2 * time.Minute
-	gateWait       = 2 * time.Second
+	maxHeaderBytes   = 64 << 10
+	maxSQLBytes      = 256 << 10
+	maxJSONBytes     = 4 << 20
+	maxFieldBytes    = 64 << 10
+	idleTimeout      = 2 * time.Minute
+	loadQueueTimeout = 2 * time.Second
 )
 
 func (c Config) withDefaults() Config {
-	orInt(&c.MaxLoads, 4)
-	orInt(&c.MaxUpload, 1<<40)
-	orInt(&c.MaxConns, 4096)
-	orInt(&c.HeaderTimeout, 10*time.Second)
-	orInt(&c.IdleRead, time.Minute)
-	orInt(&c.IdleWrite, time.Minute)
-	orInt(&c.MaxBackground, 2)
-	orInt(&c.MaxResult, 4<<30)
-	orInt(&c.KeepResults, 24*time.Hour)
+	setDefault(&c.MaxLoads, 4)
+	setDefault(&c.MaxUpload, 1<<40)
+	setDefault(&c.MaxConns, 4096)
+	setDefault(&c.HeaderTimeout, 10*time.Second)
+	setDefault(&c.IdleRead, time.Minute)
+	setDefault(&c.IdleWrite, time.Minute)
+	setDefault(&c.MaxBackground, 2)
+	setDefault(&c.MaxResult, 4<<30)
+	setDefault(&c.ResultRetention, 24*time.Hour)
 	return c
 }
 
-func orInt[T int | int64 | time.Duration](v *T, otherwise T) {
+func setDefault[T int | int64 | time.Duration](v *T, otherwise T) {
 	if *v <= 0 {
 		*v = otherwise
 	}

@@ -33,55 +33,55 @@ type mysqlCode struct {
 	SQLState string `json:"sqlstate"`
 }
 
-// outcome is how a kind of failure looks from outside.
-type outcome struct {
+// httpMapping is the HTTP representation of an errs.Kind.
+type httpMapping struct {
 	status int
 	title  string
-	code   string // when the error has none of its own
-	retry  int    // seconds, 0 for no Retry-After
+	code   string // used if the error has no code
+	retry  int    // Retry-After in seconds; 0 omits the header
 }
 
-const statusClientClosed = 499 // nginx's number for a client that went away; only logs see it
+const statusClientClosed = 499
 
-func outcomeOf(kind errs.Kind) outcome {
+func mappingOf(kind errs.Kind) httpMapping {
 	switch kind {
 	case errs.Invalid:
-		return outcome{http.StatusBadRequest, "Bad request", "bad-request", 0}
+		return httpMapping{http.StatusBadRequest, "Bad request", "bad-request", 0}
 	case errs.Meaning:
-		return outcome{http.StatusUnprocessableEntity, "Cannot be done as asked", "unprocessable", 0}
+		return httpMapping{http.StatusUnprocessableEntity, "Unprocessable request", "unprocessable", 0}
 	case errs.NotFound:
-		return outcome{http.StatusNotFound, "Not found", "not-found", 0}
+		return httpMapping{http.StatusNotFound, "Not found", "not-found", 0}
 	case errs.Denied:
-		return outcome{http.StatusForbidden, "Not allowed", "denied", 0}
+		return httpMapping{http.StatusForbidden, "Not allowed", "denied", 0}
 	case errs.Unauthed:
-		return outcome{http.StatusUnauthorized, "Not authenticated", "unauthenticated", 0}
+		return httpMapping{http.StatusUnauthorized, "Not authenticated", "unauthenticated", 0}
 	case errs.Conflict:
-		return outcome{http.StatusConflict, "Conflict", "conflict", 0}
+		return httpMapping{http.StatusConflict, "Conflict", "conflict", 0}
 	case errs.Gone:
-		return outcome{http.StatusGone, "Gone", "gone", 0}
+		return httpMapping{http.StatusGone, "Gone", "gone", 0}
 	case errs.TooLarge:
-		return outcome{http.StatusRequestEntityTooLarge, "Too large", "too-large", 0}
+		return httpMapping{http.StatusRequestEntityTooLarge, "Too large", "too-large", 0}
 	case errs.MediaType:
-		return outcome{http.StatusUnsupportedMediaType, "Unsupported media type", "unsupported-media-type", 0}
+		return httpMapping{http.StatusUnsupportedMediaType, "Unsupported media type", "unsupported-media-type", 0}
 	case errs.Limit:
-		return outcome{http.StatusUnprocessableEntity, "Limit exceeded", "limit-exceeded", 0}
+		return httpMapping{http.StatusUnprocessableEntity, "Limit exceeded", "limit-exceeded", 0}
 	case errs.Busy:
-		return outcome{http.StatusTooManyRequests, "Too many requests", "busy", 1}
+		return httpMapping{http.StatusTooManyRequests, "Too many requests", "busy", 1}
 	case errs.Unavailable:
-		return outcome{http.StatusServiceUnavailable, "Unavailable", "unavailable", 2}
+		return httpMapping{http.StatusServiceUnavailable, "Unavailable", "unavailable", 2}
 	case errs.DiskFull:
-		return outcome{http.StatusInsufficientStorage, "Disk full", "disk-full", 0}
+		return httpMapping{http.StatusInsufficientStorage, "Disk full", "disk-full", 0}
 	case errs.Canceled:
-		return outcome{statusClientClosed, "Canceled", "canceled", 0}
+		return httpMapping{statusClientClosed, "Canceled", "canceled", 0}
 	case errs.Timeout:
-		return outcome{http.StatusGatewayTimeout, "Timed out", "timeout", 0}
+		return httpMapping{http.StatusGatewayTimeout, "Timed out", "timeout", 0}
 	case errs.Corrupt:
-		return outcome{http.StatusInternalServerError, "Corrupt data", "corrupt", 0}
+		return httpMapping{http.StatusInternalServerError, "Corrupt data", "corrupt", 0}
 	}
-	return outcome{http.StatusInternalServerError, "Internal error", "internal", 0}
+	return httpMapping{http.StatusInternalServerError, "Internal error", "internal", 0}
 }
 
-// classify gives a kind to the errors that the standard library makes at this edge.
+// Classify assigns a kind to the standard library errors that occur while serving a request.
 func classify(err error) error {
 	if errs.As(err) != nil {
 		return err
@@ -89,23 +89,23 @@ func classify(err error) error {
 	var large *http.MaxBytesError
 	switch {
 	case errors.As(err, &large):
-		return errs.New(errs.TooLarge, "body-too-large", "the body is larger than the limit of %d bytes", large.Limit).WithHint("of uploads, the node's setting --max-upload raises it")
+		return errs.New(errs.TooLarge, "body-too-large", "the body is larger than the limit of %d bytes", large.Limit).WithHint("for uploads, raise the limit with --max-upload")
 	case errors.Is(err, context.DeadlineExceeded):
-		return errs.New(errs.Timeout, "timeout", "the time limit passed")
+		return errs.New(errs.Timeout, "timeout", "the request timed out")
 	case errors.Is(err, context.Canceled):
 		return errs.New(errs.Canceled, "canceled", "the request was canceled")
 	}
 	return err
 }
 
-// problemOf describes an error. The text of an unclassified one stays in the log: it may hold what is not the caller's.
-func problemOf(err error) (problem, outcome) {
+// From converts an error to a problem. The text of an unclassified error is withheld because it may reveal data that is not the caller's.
+func problemOf(err error) (problem, httpMapping) {
 	err = classify(err)
-	o := outcomeOf(errs.KindOf(err))
+	o := mappingOf(errs.KindOf(err))
 	p := problem{Type: "about:blank", Title: o.title, Status: o.status, Code: o.code}
 	e := errs.As(err)
 	if e == nil {
-		p.Detail = "an internal error happened; the server's log has it"
+		p.Detail = "internal error; see the server log for details"
 		return p, o
 	}
 	plain := *e
@@ -117,7 +117,7 @@ func problemOf(err error) (problem, outcome) {
 	}
 	var form *formError
 	if errors.As(err, &form) {
-		p.formAnswer, p.Detail = form.all, fmt.Sprintf("%d of %d files failed, the others are loaded; first %s", form.all.Failed, len(form.all.Files), p.Detail)
+		p.formAnswer, p.Detail = form.Result, fmt.Sprintf("%d of %d files failed, the rest were loaded; first error: %s", form.Result.Failed, len(form.Result.Files), p.Detail)
 	}
 	if own := statusOf(err); own != 0 {
 		p.Status, o.status = own, own
@@ -128,16 +128,16 @@ func problemOf(err error) (problem, outcome) {
 	return p, o
 }
 
-// statusOf is the status that a protocol prescribes for an error, 0 when none does.
+// PrescribedStatus returns the status of the StatusError in err's chain, or 0.
 func statusOf(err error) int {
 	var own statusError
 	if errors.As(err, &own) {
-		return own.status
+		return own.Status
 	}
 	return 0
 }
 
-// mysqlOf is the MySQL code of an error: the one the SQL layer knew, else one chosen by kind.
+// mysqlOf returns the MySQL code set by the SQL layer, or a default for the error's kind.
 func mysqlOf(e *errs.Error) *mysqlCode {
 	errno := e.MySQL
 	if errno == 0 {
@@ -167,7 +167,7 @@ func mysqlOf(e *errs.Error) *mysqlCode {
 	return &mysqlCode{Errno: errno, SQLState: state}
 }
 
-// writeProblem answers with an error.
+// Write sends err as a problem response and returns its status.
 func writeProblem(w http.ResponseWriter, err error) int {
 	p, o := problemOf(err)
 	h := w.Header()
@@ -182,6 +182,6 @@ func writeProblem(w http.ResponseWriter, err error) int {
 	}
 	w.WriteHeader(o.status)
 	body, _ := json.Marshal(p)
-	w.Write(append(body, '\n')) //nolint:errcheck // the client has gone; there is no one left to tell
+	w.Write(append(body, '\n')) //nolint:errcheck // the client has disconnected
 	return o.status
 }

@@ -21,9 +21,9 @@ func (s *Server) handleStartQuery(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	// A statement that changes something belongs to /v1/sql, whose caller waits for the outcome.
+	// Writes must go through /v1/sql, where the caller waits for the outcome.
 	req.ReadOnly, req.Detached = true, true
-	v, err := s.queries.submit(req)
+	v, err := s.queries.Submit(req)
 	if err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func (s *Server) handleStartQuery(w http.ResponseWriter, r *http.Request) error 
 }
 
 func (s *Server) handleQueries(w http.ResponseWriter, r *http.Request) error {
-	own := listOf(s, s.queries.list(whoOf(r)), func(v queryView) string { return v.ID.String() }, func(v queryView) any { return v })
+	own := listOf(s, s.queries.List(principalOf(r)), func(v Status) string { return v.ID.String() }, func(v Status) any { return v })
 	return s.writeEverywhere(w, r, own, newestFirst)
 }
 
@@ -41,7 +41,7 @@ func (s *Server) handleQuery(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	v, err := s.queries.find(id, whoOf(r))
+	v, err := s.queries.Get(id, principalOf(r))
 	if err != nil {
 		return err
 	}
@@ -53,20 +53,20 @@ func (s *Server) handleCancelQuery(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return err
 	}
-	if q := s.runs(id); q != nil && q.Principal == whoOf(r) {
-		s.parts.Engine.Cancel(id)
-		return writeJSON(w, http.StatusOK, queryView{ID: id, State: stateCanceled, Who: q.Principal, Created: q.Started})
+	if q := s.runs(id); q != nil && q.Principal == principalOf(r) {
+		s.deps.Engine.Cancel(id)
+		return writeJSON(w, http.StatusOK, Status{ID: id, State: StateCanceled, Principal: q.Principal, Created: q.Started})
 	}
-	v, err := s.queries.cancel(id, whoOf(r))
+	v, err := s.queries.Cancel(id, principalOf(r))
 	if err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, v)
 }
 
-// runs finds a statement that runs here, by the id that its answer has in Assay-Query-Id.
+// findRunning looks up a statement on this node by its Assay-Query-Id.
 func (s *Server) runs(id schema.ID) *planner.Running {
-	for _, q := range s.parts.Engine.Running() {
+	for _, q := range s.deps.Engine.Running() {
 		if q.ID == id {
 			return &q
 		}
@@ -74,26 +74,26 @@ func (s *Server) runs(id schema.ID) *planner.Running {
 	return nil
 }
 
-// handleResults sends a kept result. Each format is made once, as a file, so that Range and ETag work on stable bytes.
+// results serves a stored result, with support for Range and ETag.
 func (s *Server) handleResults(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
 	id, err := schema.ParseID(r.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	format, err := formatOf(r, q)
+	format, err := negotiateFormat(r, q)
 	if err != nil {
 		return err
 	}
-	v, err := s.queries.find(id, whoOf(r))
+	v, err := s.queries.Get(id, principalOf(r))
 	if err != nil {
 		return err
 	}
-	if err := v.readable(); err != nil {
+	if err := v.CheckResult(); err != nil {
 		return err
 	}
 	defuse := q.text("download") != ""
-	f, err := s.queries.open(r.Context(), v, format, defuse)
+	f, err := s.queries.OpenResult(r.Context(), v, format, defuse)
 	if err != nil {
 		return err
 	}
@@ -109,27 +109,27 @@ func (s *Server) handleResults(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// readable says why a query has no result to read.
-func (v *queryView) readable() error {
+// CheckResult returns the reason why the query has no result to read, or nil.
+func (v *Status) CheckResult() error {
 	switch {
 	case v.Expired:
 		return errs.New(errs.Gone, "result-expired", "the result of query %s has expired", v.ID).WithHint("run the query again")
 	case !v.ended():
 		return errs.New(errs.Conflict, "query-running", "query %s is %s: there is no result yet", v.ID, v.State)
-	case v.State != stateSucceeded:
+	case v.State != StateSucceeded:
 		return errs.New(errs.Conflict, "query-failed", "query %s is %s: there is no result", v.ID, v.State)
 	}
 	return nil
 }
 
-// saveResult writes a result as an Arrow stream and fails past limit bytes.
+// saveResult writes a result as an Arrow stream of at most limit bytes.
 func saveResult(ctx context.Context, name string, res *planner.Result, limit int64) (rows, size int64, err error) {
 	f, err := os.Create(name)
 	if err != nil {
 		return 0, 0, fmt.Errorf("create the result: %w", err)
 	}
 	defer f.Close()
-	out := &capped{w: f, limit: limit}
+	out := &limitedWriter{w: f, limit: limit}
 	first, err := res.Next(ctx)
 	if err != nil {
 		return 0, 0, err
@@ -141,21 +141,21 @@ func saveResult(ctx context.Context, name string, res *planner.Result, limit int
 	return rows, out.size, f.Close()
 }
 
-// capped fails once more than limit bytes are written.
-type capped struct {
+// limitedWriter fails after more than limit bytes.
+type limitedWriter struct {
 	w           io.Writer
 	size, limit int64
 }
 
-func (c *capped) Write(p []byte) (int, error) {
+func (c *limitedWriter) Write(p []byte) (int, error) {
 	if c.size += int64(len(p)); c.size > c.limit {
-		return 0, errs.New(errs.Limit, "result-too-large", "the result is larger than %d bytes, the most that is kept", c.limit).WithHint("stream it from /v1/sql instead")
+		return 0, errs.New(errs.Limit, "result-too-large", "the result exceeds the storage limit of %d bytes", c.limit).WithHint("stream it from /v1/sql instead")
 	}
 	return c.w.Write(p)
 }
 
-// open opens the result in a format, making the file of that format when it is asked for the first time.
-func (b *background) open(ctx context.Context, v queryView, format encode.Format, defuse bool) (*os.File, error) {
+// OpenResult opens a result in the given format. Each format is encoded to a file on first use, so that Range and ETag refer to stable bytes.
+func (b *Runner) OpenResult(ctx context.Context, v Status, format encode.Format, defuse bool) (*os.File, error) {
 	name := b.path(v.ID, "result"+format.Extension())
 	if format == encode.Arrow {
 		name = b.path(v.ID, resultFile)
@@ -166,12 +166,12 @@ func (b *background) open(ctx context.Context, v queryView, format encode.Format
 		return f, nil
 	}
 	select {
-	case b.formats <- struct{}{}:
-		defer func() { <-b.formats }()
+	case b.encoding <- struct{}{}:
+		defer func() { <-b.encoding }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if f, err := os.Open(name); err == nil { // made meanwhile
+	if f, err := os.Open(name); err == nil { // another request encoded it while we waited
 		return f, nil
 	}
 	tmp := name + "." + schema.NewID().String() + ".tmp"
@@ -180,7 +180,7 @@ func (b *background) open(ctx context.Context, v queryView, format encode.Format
 		return nil, err
 	}
 	if err := os.Rename(tmp, name); err != nil {
-		return nil, fmt.Errorf("keep the result as %s: %w", format, err)
+		return nil, fmt.Errorf("store the result as %s: %w", format, err)
 	}
 	f, err := os.Open(name)
 	if err != nil {
@@ -189,8 +189,8 @@ func (b *background) open(ctx context.Context, v queryView, format encode.Format
 	return f, nil
 }
 
-// convert re-encodes the kept Arrow stream.
-func (b *background) convert(ctx context.Context, v queryView, name string, format encode.Format, opts encode.Options) error {
+// convert re-encodes the stored Arrow stream.
+func (b *Runner) convert(ctx context.Context, v Status, name string, format encode.Format, opts encode.Options) error {
 	in, err := os.Open(b.path(v.ID, resultFile))
 	if err != nil {
 		return errs.New(errs.Gone, "result-expired", "the result of query %s is gone: %w", v.ID, err)
@@ -206,7 +206,7 @@ func (b *background) convert(ctx context.Context, v queryView, name string, form
 		return fmt.Errorf("create the result as %s: %w", format, err)
 	}
 	defer f.Close()
-	enc, err := encode.New(format, &capped{w: f, limit: 16 * b.cfg.MaxResult}, rows.Fields, opts)
+	enc, err := encode.New(format, &limitedWriter{w: f, limit: 16 * b.cfg.MaxResult}, rows.Fields, opts)
 	if err != nil {
 		return err
 	}

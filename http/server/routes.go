@@ -20,7 +20,7 @@ type route struct {
 	answers      []answer
 	public       bool // needs no token
 	session      bool // takes the client's session
-	home         home // what the path names lives on one node: the request is passed to it
+	home         Kind // what the path names lives on one node: the request is passed to it
 	handle       func(http.ResponseWriter, *http.Request) error
 }
 
@@ -176,10 +176,10 @@ func (s *Server) clusterRoutes() []route {
 		{method: "POST", path: "/v1/verify", id: "startVerify", tag: "cluster", summary: "Have every node read its files through their checksums", answers: job, handle: s.handleStartJob("verify", s.everywhere("verify"))},
 		{method: "POST", path: "/v1/repair", id: "startRepair", tag: "cluster", summary: "Have every node bring back what is damaged or missing, and remove orphans", answers: job, handle: s.handleStartJob("repair", s.everywhere("repair"))},
 		{method: "POST", path: "/v1/rebalance", id: "startRebalance", tag: "cluster", summary: "Follow how segments move to the nodes where they belong", answers: job, handle: s.handleStartJob("rebalance", func(ctx context.Context, report func(done, total int64)) (any, error) {
-			return s.parts.Cluster.Rebalance(ctx, report)
+			return s.deps.Cluster.Rebalance(ctx, report)
 		})},
 		{method: "GET", path: "/v1/backups", id: "listBackups", tag: "cluster", summary: "List the backups of the catalog, newest first", query: lists(), answers: one(200, jsonMedia, "a page of backups"), handle: s.handleBackups},
-		{method: "POST", path: "/v1/backups", id: "createBackup", tag: "cluster", summary: "Make a backup of the catalog", answers: job, handle: s.handleStartJob("backup", func(ctx context.Context, _ func(done, total int64)) (any, error) { return s.parts.Cluster.Backup(ctx) })},
+		{method: "POST", path: "/v1/backups", id: "createBackup", tag: "cluster", summary: "Make a backup of the catalog", answers: job, handle: s.handleStartJob("backup", func(ctx context.Context, _ func(done, total int64)) (any, error) { return s.deps.Cluster.Backup(ctx) })},
 		{method: "GET", path: "/v1/jobs", id: "listJobs", tag: "cluster", summary: "List jobs, newest first, without their results", query: append(lists(), "kind", "state"), answers: one(200, jsonMedia, "a page of jobs"), handle: s.handleJobs},
 		{method: "GET", path: "/v1/jobs/{id}", home: jobsHome, id: "getJob", tag: "cluster", summary: "State and result of a job", answers: one(200, jsonMedia, "the job"), handle: s.handleJob},
 		{method: "DELETE", path: "/v1/jobs/{id}", home: jobsHome, id: "cancelJob", tag: "cluster", summary: "Cancel a job", answers: []answer{{202, jsonMedia, "the job, about to end"}, {200, jsonMedia, "the job, ended"}}, handle: s.handleCancelJob},

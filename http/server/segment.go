@@ -34,7 +34,7 @@ func (s *Server) handlePartitions(w http.ResponseWriter, r *http.Request) error 
 		}
 		p.Rows, p.Bytes, p.Segments = p.Rows+seg.Rows, p.Bytes+seg.Bytes, p.Segments+1
 	}
-	out, err := pageOf(q, sortedValues(byPath), func(p *partitionView) string { return "p" + p.Path }, func(p *partitionView) any { return p })
+	out, err := paginate(q, sortedValues(byPath), func(p *partitionView) string { return "p" + p.Path }, func(p *partitionView) any { return p })
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (s *Server) handleSegments(w http.ResponseWriter, r *http.Request) error {
 		}
 		return v
 	}
-	out, err := pageOf(q, snap.Segments(t.ID), func(seg *schema.Segment) string { return seg.ID.String() }, show)
+	out, err := paginate(q, snap.Segments(t.ID), func(seg *schema.Segment) string { return seg.ID.String() }, show)
 	if err != nil {
 		return err
 	}

@@ -17,29 +17,29 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Server answers the HTTP API. New makes one; Serve runs until Shutdown.
+// Server serves the HTTP API. It owns the listener lifecycle and the middleware; the handlers do the rest.
 type Server struct {
 	cfg      Config
-	parts    Parts
+	deps     Dependencies
 	log      *slog.Logger
 	metrics  *metrics
-	loads    *limit.Gate
-	replies  *replies
-	queries  *background
-	owners   owners
+	loads    *limit.Semaphore
+	replies  *Cache
+	queries  *Runner
+	owners   ownerCache
 	routes   []route
 	http     *http.Server
 	draining atomic.Bool
-	drained  context.Context // ends when draining begins: streams of events end then
+	drained  context.Context // canceled when draining begins, which ends event streams
 	drain    context.CancelFunc
-	running  atomic.Int64 // requests of other than public routes
+	running  atomic.Int64 // requests in flight, excluding public routes
 }
 
 // New builds a server from its parts.
-func New(cfg Config, parts Parts) (*Server, error) {
+func New(cfg Config, parts Dependencies) (*Server, error) {
 	cfg = cfg.withDefaults()
 	s := &Server{
-		cfg: cfg, parts: parts, log: parts.Logger, loads: limit.NewGate("uploads (max-loads)", cfg.MaxLoads, gateWait),
+		cfg: cfg, deps: parts, log: parts.Logger, loads: limit.NewSemaphore("uploads (max-loads)", cfg.MaxLoads, loadQueueTimeout),
 		replies: newReplies(),
 	}
 	s.drained, s.drain = context.WithCancel(context.Background())
@@ -53,21 +53,21 @@ func New(cfg Config, parts Parts) (*Server, error) {
 	}
 	s.routes = s.table()
 	s.http = &http.Server{
-		Handler:           s.patiently(newRouter(s.routes, s.wrap, s.unrouted)),
+		Handler:           s.withBodyDeadline(newRouter(s.routes, s.wrap, s.unrouted)),
 		ReadHeaderTimeout: cfg.HeaderTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,
 		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
-		// ReadTimeout and WriteTimeout would bound whole uploads and results: exchange and patientBody set a deadline for every
+		// ReadTimeout and WriteTimeout would bound whole uploads and results: exchange and idleTimeoutBody set a deadline for every
 		// single read and write instead.
 	}
 	return s, nil
 }
 
-// Handler is the API without a listener.
+// Handler returns the API as an http.Handler.
 func (s *Server) Handler() http.Handler { return s.http.Handler }
 
-// Serve answers on l until Shutdown. With tlsConfig it speaks TLS alone.
+// Serve accepts connections on l until Shutdown. If tlsConfig is not nil, it accepts only TLS.
 func (s *Server) Serve(l net.Listener, tlsConfig *tls.Config) error {
 	l = limit.Listener(l, s.cfg.MaxConns)
 	var err error
@@ -83,7 +83,7 @@ func (s *Server) Serve(l net.Listener, tlsConfig *tls.Config) error {
 	return fmt.Errorf("serve HTTP: %w", err)
 }
 
-// ServeAdmin answers profiles and metrics on l, which must be a loopback listener, until ctx ends.
+// ServeAdmin serves profiles and metrics until ctx is done. l must be a loopback listener.
 func (s *Server) ServeAdmin(ctx context.Context, l net.Listener) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
@@ -101,43 +101,43 @@ func (s *Server) ServeAdmin(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// Drain makes /readyz and every new request answer 503, so that balancers and clients look elsewhere, while what runs goes on.
+// Drain makes /readyz and all new requests return 503, so that load balancers and clients go elsewhere. Running requests continue.
 func (s *Server) Drain() {
 	s.draining.Store(true)
 	s.drain()
 }
 
-// drainPoll is how often Shutdown looks whether something still runs.
+// drainPoll is how often Shutdown checks for running work.
 const drainPoll = 10 * time.Millisecond
 
-// Shutdown drains: it waits for running requests and background queries until ctx ends, and cuts what is left. The listener stays open meanwhile: a balancer must be able to see /readyz say no.
+// Shutdown drains the server, waits for running requests and background queries until ctx is done, and aborts the rest. The listener stays open while it waits, so that a load balancer sees /readyz fail instead of a refused connection.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.Drain()
-	s.settle(ctx)
-	s.queries.close()
+	s.waitIdle(ctx)
+	s.queries.Close()
 	err := s.http.Shutdown(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
-		s.log.Warn("cutting requests that still run")
+		s.log.Warn("aborting requests that are still running")
 		err = s.http.Close()
 	}
 	return err
 }
 
-// patiently bounds the silence before a body of HTTP/1 begins, also one that nothing will read: see patientBody.
-func (s *Server) patiently(next http.Handler) http.Handler {
+// withBodyDeadline sets the initial read deadline of an HTTP/1 body, even if no handler reads it. See idleTimeoutBody.
+func (s *Server) withBodyDeadline(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 && r.ProtoMajor < 2 {
-			http.NewResponseController(w).SetReadDeadline(time.Now().Add(s.cfg.IdleRead)) //nolint:errcheck // a connection without deadlines is a test's
+			http.NewResponseController(w).SetReadDeadline(time.Now().Add(s.cfg.IdleRead)) //nolint:errcheck // fails only on test writers
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// settle waits until nothing runs or ctx ends.
-func (s *Server) settle(ctx context.Context) {
+// waitIdle waits until no work is running or ctx is done.
+func (s *Server) waitIdle(ctx context.Context) {
 	tick := time.NewTicker(drainPoll)
 	defer tick.Stop()
-	for s.running.Load() > 0 || s.queries.busy() {
+	for s.running.Load() > 0 || s.queries.Busy() {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -146,24 +146,23 @@ func (s *Server) settle(ctx context.Context) {
 	}
 }
 
-// wrap puts around a handler what every request gets: counting, deadlines, authentication, the access log, and an end for errors
-// and panics.
+// wrap adds the middleware to a route: deadlines, authentication, error and panic handling, metrics and the access log.
 func (s *Server) wrap(rt route) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if e, ok := w.(interface{ Unwrap() http.ResponseWriter }); ok {
-			w = e.Unwrap() // echo's own writer counts what is counted here already
+			w = e.Unwrap() // bypass echo's writer; requestState already counts bytes
 		}
 		control, start := http.NewResponseController(w), time.Now()
-		x := &exchange{ResponseWriter: w, control: control, idle: s.cfg.IdleWrite, streams: r.ProtoMajor >= 2}
-		r.Body = &patientBody{ReadCloser: r.Body, control: control, idle: s.cfg.IdleRead, streams: x.streams}
-		r = withExchange(r, x)
-		err := s.run(rt, x, r)
+		x := &requestState{ResponseWriter: w, control: control, idle: s.cfg.IdleWrite, http2: r.ProtoMajor >= 2}
+		r.Body = &idleTimeoutBody{ReadCloser: r.Body, control: control, idle: s.cfg.IdleRead, http2: x.http2}
+		r = withState(r, x)
+		err := s.dispatch(rt, x, r)
 		s.finish(rt, x, r, err, time.Since(start))
-		x.hurry() // what is still in buffers
+		x.extendDeadline() // for the final flush by net/http
 	})
 }
 
-func (s *Server) run(rt route, x *exchange, r *http.Request) (err error) {
+func (s *Server) dispatch(rt route, x *requestState, r *http.Request) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = bugOf(p, s.log.With("route", rt.path))
@@ -174,13 +173,13 @@ func (s *Server) run(rt route, x *exchange, r *http.Request) (err error) {
 		s.running.Add(1)
 		defer s.running.Add(-1)
 	}
-	if err := s.identify(rt, x, r); err != nil {
+	if err := s.authenticate(rt, x, r); err != nil {
 		return err
 	}
 	if s.draining.Load() && !rt.public {
 		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
-	if x.query, err = queryOf(r, rt.query...); err != nil && !rt.public {
+	if x.params, err = parseParams(r, rt.query...); err != nil && !rt.public {
 		return err
 	}
 	if rt.session {
@@ -188,10 +187,10 @@ func (s *Server) run(rt route, x *exchange, r *http.Request) (err error) {
 			return err
 		}
 	}
-	if node, err := s.elsewhere(rt, r); err != nil {
+	if node, err := s.remoteOwner(rt, r); err != nil {
 		return err
 	} else if node != "" {
-		return s.relay(x, r, node)
+		return s.Forward(x, r, node)
 	}
 	if key := r.Header.Get("Idempotency-Key"); key != "" && rt.method == http.MethodPost {
 		return s.replies.once(key, x, r, rt.handle)
@@ -199,43 +198,42 @@ func (s *Server) run(rt route, x *exchange, r *http.Request) (err error) {
 	return rt.handle(x, r)
 }
 
-// bugOf makes an error of a panic. The panic's value may hold data; the stack does not.
+// FromPanic logs a recovered panic and returns an error for the client. It logs the stack but not the value, which may contain patient data.
 func bugOf(p any, log *slog.Logger) error {
-	log.Error("panic while answering", "type", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
-	return errs.New(errs.Internal, "internal", "the server hit a bug while it answered; its log has the place")
+	log.Error("panic while serving request", "type", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
+	return errs.New(errs.Internal, "internal", "the server hit a bug; see its log for the stack trace")
 }
 
-// identify finds out who asks. What another member passes on was authenticated there.
-func (s *Server) identify(rt route, x *exchange, r *http.Request) (err error) {
-	if x.who, x.relayed = r.Context().Value(relayKey{}).(string); x.relayed || rt.public {
+// authenticate sets the principal. A forwarded request was already authenticated by the first node.
+func (s *Server) authenticate(rt route, x *requestState, r *http.Request) (err error) {
+	if x.principal, x.relayed = r.Context().Value(principalKey{}).(string); x.relayed || rt.public {
 		return nil
 	}
-	if s.parts.Tokens == nil {
-		return refuseSites(r)
+	if s.deps.Tokens == nil {
+		return rejectCrossSite(r)
 	}
-	x.who, err = s.parts.Tokens.Identify(r)
+	x.principal, err = s.deps.Tokens.Identify(r)
 	return err
 }
 
-// finish answers a failure that has no answer yet, aborts one that has begun, and logs. Nothing of the body, the SQL or the token
-// reaches the log.
-func (s *Server) finish(rt route, x *exchange, r *http.Request, err error, took time.Duration) {
+// finish logs the request and reports its error: as a problem if nothing has been sent yet, otherwise by aborting the connection. Bodies, SQL and tokens are never logged.
+func (s *Server) finish(rt route, x *requestState, r *http.Request, err error, elapsed time.Duration) {
 	status := x.status
 	if err != nil && status == 0 {
 		status = writeProblem(x, err)
 	} else if status == 0 {
 		status = http.StatusOK
 	}
-	s.metrics.request(rt, status, took)
+	s.metrics.observeRequest(rt, status, elapsed)
 	attrs := []any{
 		"method", rt.method, "route", rt.path, "status", status, "bytes", x.bytes,
-		"ms", float64(took.Microseconds()) / 1000, "remote", r.RemoteAddr,
+		"ms", float64(elapsed.Microseconds()) / 1000, "remote", r.RemoteAddr,
 	}
 	if x.queryID != "" {
 		attrs = append(attrs, "query", x.queryID)
 	}
-	if x.who != "" {
-		attrs = append(attrs, "who", x.who)
+	if x.principal != "" {
+		attrs = append(attrs, "who", x.principal)
 	}
 	s.logAccess(rt, status, err, attrs)
 	if err != nil && x.status != 0 && x.status < 400 {
@@ -252,7 +250,7 @@ func (s *Server) logAccess(rt route, status int, err error, attrs []any) {
 		p, _ := problemOf(err)
 		attrs = append(attrs, "code", p.Code)
 		if status >= 500 && errs.As(err) == nil {
-			// Unclassified errors are bugs or the machine's; their text names files and calls, never values.
+			// Unclassified errors come from bugs or the OS. They mention files and calls, never values.
 			attrs = append(attrs, "error", err.Error())
 		}
 		if status >= 500 {
@@ -262,23 +260,23 @@ func (s *Server) logAccess(rt route, status int, err error, attrs []any) {
 	s.log.Log(context.Background(), level, "request", attrs...)
 }
 
-// unrouted answers paths and methods that no route takes.
+// writeUnrouted responds to a path or method that matches no route.
 func (s *Server) unrouted(w http.ResponseWriter, r *http.Request, err error) {
 	var method methodError
 	if errors.As(err, &method) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusMethodNotAllowed)
 		p := problem{Type: "about:blank", Title: "Method not allowed", Status: http.StatusMethodNotAllowed, Code: "method-not-allowed", Detail: method.Error()}
-		w.Write(append(marshal(p), '\n')) //nolint:errcheck // the client has gone; there is no one left to tell
+		w.Write(append(marshal(p), '\n')) //nolint:errcheck // the client has disconnected
 		return
 	}
 	writeProblem(w, err)
 }
 
-// whoOf names the caller, empty without authentication.
-func whoOf(r *http.Request) string {
-	if x := exchangeOf(r); x != nil {
-		return x.who
+// principalOf returns the caller's name, which is empty if authentication is off.
+func principalOf(r *http.Request) string {
+	if x := stateOf(r); x != nil {
+		return x.principal
 	}
 	return ""
 }

@@ -11,22 +11,20 @@ const (
 	sessionCookie = "assay_session"
 )
 
-// readSession finds the session that a request carries. A cookie that cannot be read is forgotten by the answer, or else each of the client's
-// statements would be refused.
-func (x *exchange) readSession(r *http.Request) (err error) {
-	x.token = sessionOf(r)
-	x.session, err = sessions.Parse(x.token)
+// readSession decodes the request's session. An invalid cookie is deleted, since it would otherwise fail every later statement too.
+func (x *requestState) readSession(r *http.Request) (err error) {
+	x.sessionToken = sessionToken(r)
+	x.session, err = sessions.Parse(x.sessionToken)
 	if _, own := r.Header[sessionHeader]; err != nil && !own {
-		gone := cookieOf(r, "")
+		gone := newSessionCookie(r, "")
 		gone.MaxAge = -1
 		http.SetCookie(x, gone)
 	}
 	return err
 }
 
-// sessionOf is the token that a request carries, empty for none. The header goes before the cookie, also when it is empty: so a client can leave
-// a session out that its cookies hold.
-func sessionOf(r *http.Request) string {
+// sessionToken returns the encoded session, if any. Even an empty header overrides the cookie, which lets a client opt out of the session in its cookie jar.
+func sessionToken(r *http.Request) string {
 	if given, ok := r.Header[sessionHeader]; ok {
 		return given[0]
 	}
@@ -36,25 +34,24 @@ func sessionOf(r *http.Request) string {
 	return ""
 }
 
-// giveSession sends a session that has changed, as a header for programs and as a cookie for browsers and curl.
-func giveSession(w http.ResponseWriter, r *http.Request, s *sessions.State) {
+// writeSession sends a changed session as a header for programs and as a cookie for browsers and curl. GET may change a session because no data changes.
+func writeSession(w http.ResponseWriter, r *http.Request, s *sessions.State) {
 	if s == nil {
 		return
 	}
 	w.Header().Set(sessionHeader, s.Token())
-	if !fromElsewhere(r) {
-		http.SetCookie(w, cookieOf(r, s.Token()))
+	if !isCrossSite(r) {
+		http.SetCookie(w, newSessionCookie(r, s.Token()))
 	}
 }
 
-// cookieOf lives as long as the browser's own session. Nothing but this API sees it, and no page of another site can have it sent.
-func cookieOf(r *http.Request, token string) *http.Cookie {
+// newSessionCookie returns a cookie that lasts for the browser session, is visible only to this API and is never sent cross-site.
+func newSessionCookie(r *http.Request, token string) *http.Cookie {
 	return &http.Cookie{Name: sessionCookie, Value: token, Path: "/v1", HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode}
 }
 
-// fromElsewhere reports whether a page of another site made the browser send this. Such a page must not be able to change what the user's own
-// statements mean.
-func fromElsewhere(r *http.Request) bool {
+// isCrossSite reports whether a page from another origin triggered the request. Such a page must not be able to change the meaning of the user's own statements.
+func isCrossSite(r *http.Request) bool {
 	site := r.Header.Get("Sec-Fetch-Site")
 	return site == "cross-site" || site == "same-site"
 }

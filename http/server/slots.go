@@ -15,9 +15,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// readJSON reads a whole JSON body strictly.
+// readJSON decodes the request body; see decodeJSON.
 func readJSON(r *http.Request, into any) error {
-	in, err := decoded(r, maxJSONBytes)
+	in, err := decompressBody(r, maxJSONBytes)
 	if err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (s *Server) handleDeleteDocument(kind string) func(http.ResponseWriter, *ht
 	}
 }
 
-// expectationOf reads what is expected of a table, nil for nothing.
+// expectationOf returns a table's expectations, or nil if it has none.
 func expectationOf(snap *catalog.Snapshot, t *schema.Table) (*coverage.Expectation, error) {
 	doc, ok := snap.Document(coverage.Kind, t.ID, "")
 	if !ok {
@@ -61,7 +61,7 @@ func (s *Server) handleExpectations(w http.ResponseWriter, r *http.Request) erro
 		return err
 	}
 	if e == nil {
-		return errs.New(errs.NotFound, "no-expectations", "nothing is expected of table %q in particular", t.Name)
+		return errs.New(errs.NotFound, "no-expectations", "table %q has no expectations", t.Name)
 	}
 	return writeJSON(w, http.StatusOK, e)
 }
@@ -84,8 +84,8 @@ func (s *Server) handlePutExpectations(w http.ResponseWriter, r *http.Request) e
 	return writeJSON(w, http.StatusOK, e)
 }
 
-// checksView is a table's checks, and whether they are its own.
-type checksView struct {
+// checksResponse is a table's checks, and whether they are the defaults.
+type checksResponse struct {
 	ingest.Checks
 	Default bool `json:"default"`
 }
@@ -99,10 +99,10 @@ func (s *Server) handleChecks(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, checksView{c, !own})
+	return writeJSON(w, http.StatusOK, checksResponse{c, !own})
 }
 
-// handlePutChecks takes the checks; what the body leaves out is as it is by default.
+// put replaces the checks. Omitted fields get their default values.
 func (s *Server) handlePutChecks(w http.ResponseWriter, r *http.Request) error {
 	_, t, err := s.tableOf(r)
 	if err != nil {
@@ -118,14 +118,14 @@ func (s *Server) handlePutChecks(w http.ResponseWriter, r *http.Request) error {
 	if err := s.putDocument(r, catalog.Document{Kind: ingest.ChecksKind, Table: t.ID, Body: c.Body()}); err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, checksView{c, false})
+	return writeJSON(w, http.StatusOK, checksResponse{c, false})
 }
 
 func (s *Server) handleCoverage(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
 	state, source, period := q.text("state"), q.text("source"), q.text("period")
 	if state != "" && !slices.Contains(coverage.States(), state) {
-		return errs.New(errs.Invalid, "bad-parameter", "state=%q is not known", state).WithHint("use one of %s", strings.Join(coverage.States(), ", "))
+		return errs.New(errs.Invalid, "bad-parameter", "state=%q is not supported", state).WithHint("use one of %s", strings.Join(coverage.States(), ", "))
 	}
 	slots, err := s.slots(q.text("table"))
 	if err != nil {
@@ -138,16 +138,16 @@ func (s *Server) handleCoverage(w http.ResponseWriter, r *http.Request) error {
 			}
 		}
 	}
-	out, err := pageOf(q, wanted, func(s *coverage.Slot) string { return s.Table + "\x00" + s.Key() }, func(s *coverage.Slot) any { return s })
+	out, err := paginate(q, wanted, func(s *coverage.Slot) string { return s.Table + "\x00" + s.Key() }, func(s *coverage.Slot) any { return s })
 	if err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, out)
 }
 
-// slots reports on one table, or on every one that something is expected of.
+// slots yields the slots of the named table or, if name is empty, of every table that has expectations.
 func (s *Server) slots(name string) (iter.Seq[*coverage.Slot], error) {
-	snap, now := s.parts.Catalog.Snapshot(), time.Now()
+	snap, now := s.deps.Catalog.Snapshot(), time.Now()
 	var tables []*schema.Table
 	if name != "" {
 		t, ok := snap.Table(name)
@@ -189,7 +189,7 @@ func (s *Server) handleApprove(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	receipt, err := s.parts.Loader.Approve(r.Context(), id, whoOf(r))
+	receipt, err := s.deps.Loader.Approve(r.Context(), id, principalOf(r))
 	if err != nil {
 		return err
 	}
@@ -201,7 +201,7 @@ func (s *Server) handleReject(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	receipt, err := s.parts.Loader.Reject(r.Context(), id, paramsOf(r).text("reason"), whoOf(r))
+	receipt, err := s.deps.Loader.Reject(r.Context(), id, paramsOf(r).text("reason"), principalOf(r))
 	if err != nil {
 		return err
 	}

@@ -19,33 +19,33 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// sqlParams are the parameters of a statement.
+// sqlParams lists the URL parameters of a statement.
 func sqlParams() []string {
 	return []string{"q", "format", "dry_run", "timeout", "max_bytes", "max_rows", "at", "min_index", "cache", "tz", "ansi_quotes", "download", "param_"}
 }
 
-// handleSQL runs one statement and streams its result.
+// run executes one statement and streams its result.
 func (s *Server) handleSQL(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
 	req, err := s.statement(r, q)
 	if err != nil {
 		return err
 	}
-	format, err := formatOf(r, q)
+	format, err := negotiateFormat(r, q)
 	if err != nil {
 		return err
 	}
-	res, err := s.parts.Engine.Query(r.Context(), req)
+	res, err := s.deps.Engine.Query(r.Context(), req)
 	if err != nil {
-		s.metrics.query(planner.Stats{}, err)
+		s.metrics.observeQuery(planner.Stats{}, err)
 		return err
 	}
 	defer res.Close()
-	if x := exchangeOf(r); x != nil {
+	if x := stateOf(r); x != nil {
 		x.queryID = res.QueryID.String()
 	}
-	describe(w.Header(), res)
-	giveSession(w, r, res.Session)
+	setResultHeaders(w.Header(), res)
+	writeSession(w, r, res.Session)
 	if req.DryRun {
 		return writeJSON(w, http.StatusOK, dryRun(res))
 	}
@@ -54,21 +54,21 @@ func (s *Server) handleSQL(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	err = s.stream(w, r, res, format, q.text("download"))
-	s.metrics.query(res.Stats(), err)
+	s.metrics.observeQuery(res.Stats(), err)
 	return err
 }
 
-// statement reads the SQL, its parameters and its limits.
-func (s *Server) statement(r *http.Request, q *query) (*planner.Request, error) {
+// parseStatement reads the SQL, its parameters and its limits from a request.
+func (s *Server) statement(r *http.Request, q *urlParams) (*planner.Request, error) {
 	req := &planner.Request{
 		Params: map[string]any{}, DryRun: q.flag("dry_run"), Timeout: q.duration("timeout"), MaxBytes: q.bytes("max_bytes"),
 		MaxRows: q.count("max_rows", 0, math.MaxInt64), At: uint64(q.count("at", 0, math.MaxInt64)),
 		MinIndex: uint64(q.count("min_index", 0, math.MaxInt64)), Zone: q.text("tz"), Cache: q.text("cache"), AnsiQuotes: q.flag("ansi_quotes"), OwnQuotes: q.values.Has("ansi_quotes"),
-		ReadOnly: r.Method != http.MethodPost, Principal: planner.Principal{Name: whoOf(r)},
-		Key: r.Header.Get("Idempotency-Key"), Session: exchangeOf(r).session,
+		ReadOnly: r.Method != http.MethodPost, Principal: planner.Principal{Name: principalOf(r)},
+		Key: r.Header.Get("Idempotency-Key"), Session: stateOf(r).session,
 	}
 	if req.At == 0 && q.values.Has("at") {
-		q.fail("at", q.text("at"), "a catalog index, which counts from 1")
+		q.fail("at", q.text("at"), "a catalog index (1 or greater)")
 	}
 	if q.err != nil {
 		return nil, q.err
@@ -86,7 +86,7 @@ func (s *Server) statement(r *http.Request, q *query) (*planner.Request, error) 
 	}
 	if req.SQL = q.text("q"); r.Method == http.MethodPost {
 		if req.SQL != "" {
-			return nil, errs.New(errs.Invalid, "bad-parameter", "q= belongs to GET: with POST the statement is the body")
+			return nil, errs.New(errs.Invalid, "bad-parameter", "q= is only for GET; with POST, send the statement as the body")
 		}
 		if err := readStatement(r, req); err != nil {
 			return nil, err
@@ -96,12 +96,12 @@ func (s *Server) statement(r *http.Request, q *query) (*planner.Request, error) 
 	case strings.TrimSpace(req.SQL) == "":
 		return nil, errs.New(errs.Invalid, "empty-statement", "there is no SQL in the request").WithHint("send it as the body of a POST, or as ?q= of a GET")
 	case len(req.SQL) > maxSQLBytes:
-		return nil, errs.New(errs.TooLarge, "statement-too-long", "the statement has %d bytes, at most %d are taken", len(req.SQL), maxSQLBytes)
+		return nil, errs.New(errs.TooLarge, "statement-too-long", "the statement is %d bytes long; the limit is %d", len(req.SQL), maxSQLBytes)
 	}
 	return req, nil
 }
 
-// readStatement reads a POST body: JSON, or the SQL itself. curl -d calls anything a form, so that type is text too.
+// readStatement reads a POST body, either JSON or plain SQL. curl -d labels any body as a form, so a form counts as plain SQL.
 func readStatement(r *http.Request, req *planner.Request) error {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil {
@@ -111,7 +111,7 @@ func readStatement(r *http.Request, req *planner.Request) error {
 	if kind == "application/json" {
 		limit = maxJSONBytes
 	}
-	body, err := decoded(r, limit)
+	body, err := decompressBody(r, limit)
 	if err != nil {
 		return err
 	}
@@ -126,13 +126,13 @@ func readStatement(r *http.Request, req *planner.Request) error {
 		req.SQL = string(text)
 		return nil
 	}
-	return errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not taken here", kind).WithHint("send text/plain, application/sql or application/json")
+	return errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", kind).WithHint("send text/plain, application/sql or application/json")
 }
 
 func readJSONStatement(text []byte, req *planner.Request) error {
 	var body struct {
 		SQL    string `json:"sql"`
-		Params any    `json:"params"` // by name, or a list for ?
+		Params any    `json:"params"` // an object for :name, or an array for ?
 	}
 	if err := decodeJSON(text, &body); err != nil {
 		return err
@@ -144,7 +144,7 @@ func readJSONStatement(text []byte, req *planner.Request) error {
 	}
 	for name, v := range named {
 		if _, both := req.Params[name]; both {
-			return errs.New(errs.Invalid, "repeated-parameter", "the parameter %q is in the URL and in the body", name)
+			return errs.New(errs.Invalid, "repeated-parameter", "parameter %q is given in both the URL and the body", name)
 		}
 		value, err := paramValue(name, v)
 		if err != nil {
@@ -155,7 +155,7 @@ func readJSONStatement(text []byte, req *planner.Request) error {
 	return nil
 }
 
-// paramNames gives the values of a list the names 1, 2 and so on, which are those of ? in the statement.
+// paramNames names positional parameters "1", "2" and so on, matching the ? placeholders.
 func paramNames(params any) (map[string]any, error) {
 	switch p := params.(type) {
 	case nil:
@@ -169,10 +169,10 @@ func paramNames(params any) (map[string]any, error) {
 		}
 		return named, nil
 	}
-	return nil, errs.New(errs.Invalid, "bad-parameter", "params is neither an object nor a list")
+	return nil, errs.New(errs.Invalid, "bad-parameter", "params must be an object or an array")
 }
 
-// paramValue keeps numbers exact: one that is no int64 is passed as its text and takes the type of its place.
+// paramValue preserves precision: a number that is not an int64 is passed as text and gets its type from the context.
 func paramValue(name string, v any) (any, error) {
 	switch v := v.(type) {
 	case nil, bool, string:
@@ -183,11 +183,11 @@ func paramValue(name string, v any) (any, error) {
 		}
 		return v.String(), nil
 	}
-	return nil, errs.New(errs.Invalid, "bad-parameter", "the parameter %q is a list or an object; a single value is expected", name)
+	return nil, errs.New(errs.Invalid, "bad-parameter", "parameter %q must be a single value, not an array or object", name)
 }
 
-// describe sets the headers that every answer to a statement has.
-func describe(h http.Header, res *planner.Result) {
+// setResultHeaders sets the headers common to all statement responses.
+func setResultHeaders(h http.Header, res *planner.Result) {
 	h.Set("Assay-Query-Id", res.QueryID.String())
 	h.Set("Assay-Catalog-Index", strconv.FormatUint(res.CatalogIndex, 10))
 	h.Set("Assay-Estimate", "bytes="+strconv.FormatInt(res.Estimate.Bytes, 10)+
@@ -195,7 +195,7 @@ func describe(h http.Header, res *planner.Result) {
 	setWarnings(h, res.Warnings)
 }
 
-// headerText keeps text fit for a header.
+// headerText truncates and sanitizes s for use as a header value.
 func headerText(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {
@@ -215,8 +215,7 @@ func dryRun(res *planner.Result) any {
 	}{true, append([]batch.Field{}, res.Fields...), errs.Estimate(res.Estimate), res.CatalogIndex, res.Warnings}
 }
 
-// stream sends the rows. Until the first batch is there nothing is sent, so that whatever fails before has its own status; what
-// fails later aborts the connection, because a cut result must not look whole.
+// streamResult sends the rows. Nothing is written before the first batch is ready, so early failures get a proper status. A later failure aborts the connection, because a truncated result must not look complete.
 func (s *Server) stream(w http.ResponseWriter, r *http.Request, res *planner.Result, f encode.Format, download string) error {
 	first, err := res.Next(r.Context())
 	if err != nil {
@@ -237,7 +236,7 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, res *planner.Res
 	if err != nil {
 		return err
 	}
-	body := &warnedBody{flushCloser: compressed, header: h, res: res}
+	body := &warningWriter{flushCloser: compressed, header: h, res: res}
 	rows, err := copyRows(r.Context(), body, res, first, f, encode.Options{Defuse: download != ""}, flusher(w, body))
 	if err == nil {
 		err = body.Close()
@@ -252,10 +251,10 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, res *planner.Res
 	return nil
 }
 
-// flushEvery is how long a trickle of rows may wait in buffers.
+// flushEvery limits how long the rows of a slow query stay buffered.
 const flushEvery = 500 * time.Millisecond
 
-// flusher returns a function that sends what is buffered when the last time was long ago.
+// flusher returns a function that flushes at most once per flushEvery.
 func flusher(w http.ResponseWriter, body flushCloser) func() error {
 	control, last := http.NewResponseController(w), time.Now()
 	return func() error {
@@ -270,7 +269,7 @@ func flusher(w http.ResponseWriter, body flushCloser) func() error {
 	}
 }
 
-// copyRows encodes a result whose first batch has been fetched already.
+// CopyRows encodes a result whose first batch, b, has already been fetched. It calls flush after each batch and returns the row count.
 func copyRows(ctx context.Context, w io.Writer, res *planner.Result, b *batch.Batch, f encode.Format, opts encode.Options, flush func() error) (int64, error) {
 	enc, err := encode.New(f, w, res.Fields, opts)
 	if err != nil {
@@ -328,7 +327,7 @@ func decodeJSON(text []byte, into any) error {
 	d.UseNumber()
 	if err := d.Decode(into); err != nil {
 		if e := errs.As(err); e != nil {
-			e.Kind = errs.Meaning // it was read and does not do, such as an unknown type
+			e.Kind = errs.Meaning // well-formed but unacceptable, such as an unknown type
 			return e
 		}
 		return errs.New(errs.Invalid, "bad-json", "the JSON body cannot be read at byte %d: %s", d.InputOffset(), strings.TrimPrefix(err.Error(), "json: "))

@@ -154,7 +154,7 @@ func TestDisconnectCancels(t *testing.T) {
 	r.load(t, "t", numbers(manyRows))
 	for _, sql := range []string{"SELECT n, s, s, s, s FROM t", "SELECT COUNT(*) FROM t WHERE REGEXP_REPLACE(REPEAT(s, 20), '(a|b|1)+x?', 'y') = 'no'"} {
 		before := strings.Count(r.log.String(), "route=/v1/sql")
-		ctx, leave := context.WithCancel(t.Context())
+		ctx, release := context.WithCancel(t.Context())
 		req, err := http.NewRequestWithContext(ctx, http.MethodPost, r.url+"/v1/sql?format=ndjson", strings.NewReader(sql))
 		if err != nil {
 			t.Fatal(err)
@@ -164,14 +164,14 @@ func TestDisconnectCancels(t *testing.T) {
 			resp, err := r.http.Do(req)
 			if err == nil {
 				_, err = bufio.NewReader(resp.Body).ReadString('\n') // and then reads no more
-				leave()
+				release()
 				resp.Body.Close()
 			}
 			left <- err
 		}()
 		if strings.Contains(sql, "REGEXP") {
 			eventually(t, "the query's start", func() bool { return strings.Contains(r.send(t, "GET", "/metrics", "").body, "assay_queries_running 1") })
-			leave()
+			release()
 		}
 		if err := <-left; err != nil && !errors.Is(err, context.Canceled) {
 			t.Error(err)
@@ -180,7 +180,7 @@ func TestDisconnectCancels(t *testing.T) {
 		if log := r.log.String(); !strings.Contains(log[strings.LastIndex(log, "route=/v1/sql"):], "code=") {
 			t.Errorf("%s: it ended well: %s", sql, log)
 		}
-		leave()
+		release()
 	}
 	eventually(t, "no running query", func() bool { return strings.Contains(r.send(t, "GET", "/metrics", "").body, "assay_queries_running 0") })
 }

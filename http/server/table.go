@@ -48,7 +48,7 @@ type tableView struct {
 	Attached *schema.Attachment `json:"attached,omitempty"` // where the files of others lie that make up the table
 }
 
-func viewOf(snap *catalog.Snapshot, t *schema.Table) tableView {
+func describeTable(snap *catalog.Snapshot, t *schema.Table) tableView {
 	v := tableView{ID: t.ID, Version: t.Version, Inferred: t.Inferred}
 	v.Name, v.Codec = t.Name, t.Codec
 	policy := t.Evolve()
@@ -70,9 +70,9 @@ func viewOf(snap *catalog.Snapshot, t *schema.Table) tableView {
 	return v
 }
 
-// tableOf finds the table of the path.
+// tableOf looks up the table named in the request path.
 func (s *Server) tableOf(r *http.Request) (*catalog.Snapshot, *schema.Table, error) {
-	snap, name := s.parts.Catalog.Snapshot(), r.PathValue("t")
+	snap, name := s.deps.Catalog.Snapshot(), r.PathValue("t")
 	if t, ok := snap.Table(name); ok {
 		return snap, t, nil
 	}
@@ -81,9 +81,9 @@ func (s *Server) tableOf(r *http.Request) (*catalog.Snapshot, *schema.Table, err
 
 func (s *Server) handleTables(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
-	snap := s.parts.Catalog.Snapshot()
+	snap := s.deps.Catalog.Snapshot()
 	tables := slices.SortedFunc(slices.Values(snap.Tables()), func(a, b *schema.Table) int { return strings.Compare(a.Name, b.Name) })
-	out, err := pageOf(q, slices.Values(tables), func(t *schema.Table) string { return t.Name }, func(t *schema.Table) any { return viewOf(snap, t) })
+	out, err := paginate(q, slices.Values(tables), func(t *schema.Table) string { return t.Name }, func(t *schema.Table) any { return describeTable(snap, t) })
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (s *Server) handleTable(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, viewOf(snap, t))
+	return writeJSON(w, http.StatusOK, describeTable(snap, t))
 }
 
 // handlePutTable creates a table, or changes one: new columns may be added at the end and the codec changed; the same definition
@@ -109,7 +109,7 @@ func (s *Server) handlePutTable(w http.ResponseWriter, r *http.Request) error {
 	if body.Name != "" && !strings.EqualFold(body.Name, name) {
 		return errs.New(errs.Invalid, "bad-table", "the path names table %q and the body %q", name, body.Name)
 	}
-	old, exists := s.parts.Catalog.Snapshot().Table(name)
+	old, exists := s.deps.Catalog.Snapshot().Table(name)
 	if !exists {
 		if err := schema.CheckReserved(name); err != nil {
 			return err
@@ -130,19 +130,19 @@ func (s *Server) handlePutTable(w http.ResponseWriter, r *http.Request) error {
 	if exists {
 		cmd.Expect = old.Version
 	}
-	if _, err := s.parts.Catalog.Propose(r.Context(), cmd); err != nil {
+	if _, err := s.deps.Catalog.Propose(r.Context(), cmd); err != nil {
 		return err
 	}
-	snap := s.parts.Catalog.Snapshot()
+	snap := s.deps.Catalog.Snapshot()
 	now, ok := snap.Table(name)
 	if !ok {
 		return errs.New(errs.Conflict, "table-dropped", "the table %q was dropped meanwhile", name)
 	}
-	return writeJSON(w, status, viewOf(snap, now))
+	return writeJSON(w, status, describeTable(snap, now))
 }
 
 func readTable(r *http.Request) (*tableBody, error) {
-	in, err := decoded(r, maxJSONBytes)
+	in, err := decompressBody(r, maxJSONBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func readTable(r *http.Request) (*tableBody, error) {
 // would give them, since the sort and partition keys refer to columns by id.
 func (b *tableBody) apply(t *schema.Table, exists bool) error {
 	if len(b.Columns) == 0 && !exists {
-		return errs.New(errs.Meaning, "no-columns", "a new table needs columns").WithHint("or load a file into it: the columns are inferred then")
+		return errs.New(errs.Meaning, "no-columns", "a new table needs columns").WithHint("or load a file into the table to infer its columns")
 	}
 	if err := b.applyColumns(t, exists); err != nil {
 		return err
@@ -192,7 +192,7 @@ func (b *tableBody) apply(t *schema.Table, exists bool) error {
 	for _, name := range b.SortBy {
 		i := t.Column(name)
 		if i < 0 {
-			return errs.New(errs.Meaning, "unknown-column", "sort_by names the column %q, which the table does not have", name)
+			return errs.New(errs.Meaning, "unknown-column", "sort_by refers to unknown column %q", name)
 		}
 		t.SortBy = append(t.SortBy, t.Columns[i].ID)
 	}
@@ -201,7 +201,7 @@ func (b *tableBody) apply(t *schema.Table, exists bool) error {
 
 func (b *tableBody) applyColumns(t *schema.Table, exists bool) error {
 	if exists && len(b.Columns) > 0 && len(b.Columns) < len(t.Columns) {
-		return errs.New(errs.Conflict, "column-removed", "table %q has %d columns and the body %d: columns cannot be removed", t.Name, len(t.Columns), len(b.Columns))
+		return errs.New(errs.Conflict, "column-removed", "columns cannot be removed: table %q has %d, but the request lists %d", t.Name, len(t.Columns), len(b.Columns))
 	}
 	columns, next := slices.Clone(t.Columns), max(1, t.NextColumn)
 	for i, c := range b.Columns {
@@ -234,7 +234,7 @@ func (s *Server) handleDropTable(w http.ResponseWriter, r *http.Request) error {
 	if _, _, err := s.tableOf(r); err != nil {
 		return err
 	}
-	if _, err := s.parts.Catalog.Propose(r.Context(), &catalog.DropTable{Name: r.PathValue("t")}); err != nil {
+	if _, err := s.deps.Catalog.Propose(r.Context(), &catalog.DropTable{Name: r.PathValue("t")}); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusNoContent)
@@ -246,7 +246,7 @@ func (s *Server) handleDDL(w http.ResponseWriter, r *http.Request) error {
 	if _, _, err := s.tableOf(r); err != nil {
 		return err
 	}
-	text, err := s.parts.Keeper.DDL(r.PathValue("t"), q.text("for"))
+	text, err := s.deps.Node.DDL(r.PathValue("t"), q.text("for"))
 	if err != nil {
 		return err
 	}

@@ -30,11 +30,10 @@ const (
 	tusChecksums  = "sha1,sha256,sha512"
 	offsetMedia   = "application/offset+octet-stream"
 
-	statusChecksumMismatch = 460 // tus's own
+	statusChecksumMismatch = 460 // defined by tus
 )
 
-// tus puts around a handler what every answer of the protocol has. Requests of the protocol must name its version; others, which only
-// look, need not.
+// withTus adds the tus response headers and checks the protocol version. Unless strict is set, the version may be omitted, for clients that only read.
 func (s *Server) tus(strict bool, handle func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		h := w.Header()
@@ -42,61 +41,61 @@ func (s *Server) tus(strict bool, handle func(http.ResponseWriter, *http.Request
 		h.Set("Cache-Control", "no-store")
 		if v := r.Header.Get("Tus-Resumable"); v != tusVersion && (strict || v != "") {
 			h.Set("Tus-Version", tusVersion)
-			return statusError{http.StatusPreconditionFailed, errs.New(errs.Invalid, "tus-version", "Tus-Resumable is %q, this server speaks %s", v, tusVersion).
+			return statusError{http.StatusPreconditionFailed, errs.New(errs.Invalid, "tus-version", "Tus-Resumable is %q, but this server supports %s", v, tusVersion).
 				WithHint("send the header Tus-Resumable: %s", tusVersion)}
 		}
 		return handle(w, r)
 	}
 }
 
-// statusError is an error whose status its protocol prescribes.
+// StatusError is an error whose HTTP status is prescribed by a protocol such as tus.
 type statusError struct {
-	status int
-	err    error
+	Status int
+	Err    error
 }
 
-func (e statusError) Error() string { return e.err.Error() }
-func (e statusError) Unwrap() error { return e.err }
+func (e statusError) Error() string { return e.Err.Error() }
+func (e statusError) Unwrap() error { return e.Err }
 
 func (s *Server) handleTusOptions(w http.ResponseWriter, _ *http.Request) error {
 	h := w.Header()
 	h.Set("Tus-Resumable", tusVersion)
 	h.Set("Tus-Version", tusVersion)
 	h.Set("Tus-Extension", tusExtensions)
-	h.Set("Tus-Max-Size", strconv.FormatInt(s.parts.Uploads.Limit(), 10))
+	h.Set("Tus-Max-Size", strconv.FormatInt(s.deps.Uploads.Limit(), 10))
 	h.Set("Tus-Checksum-Algorithm", tusChecksums)
 	h.Set("Allow", "OPTIONS, GET, HEAD, POST, PATCH, DELETE")
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }
 
-func showUpload(h http.Header, u upload.Upload) {
+func setUploadHeaders(h http.Header, u upload.Upload) {
 	h.Set("Upload-Offset", strconv.FormatInt(u.Offset, 10))
 	h.Set("Upload-Expires", u.Expires.Format(http.TimeFormat))
 }
 
 func (s *Server) handleCreateUpload(w http.ResponseWriter, r *http.Request) error {
 	if r.Header.Get("Upload-Concat") != "" || r.Header.Get("Upload-Defer-Length") != "" {
-		return errs.New(errs.Invalid, "tus-extension", "Upload-Concat and Upload-Defer-Length are extensions that this server does not have").WithHint("it has %s", tusExtensions)
+		return errs.New(errs.Invalid, "tus-extension", "Upload-Concat and Upload-Defer-Length are not supported").WithHint("supported extensions: %s", tusExtensions)
 	}
 	length, err := strconv.ParseInt(r.Header.Get("Upload-Length"), 10, 64)
 	if err != nil || length < 0 {
-		return errs.New(errs.Invalid, "bad-upload-length", "Upload-Length %q is not the number of bytes to come", r.Header.Get("Upload-Length"))
+		return errs.New(errs.Invalid, "bad-upload-length", "Upload-Length %q is not a valid byte count", r.Header.Get("Upload-Length"))
 	}
 	metadata := r.Header.Get("Upload-Metadata")
 	if _, err := upload.ParseMetadata(metadata); err != nil {
 		return err
 	}
-	u, err := s.parts.Uploads.Create(length, metadata)
+	u, err := s.deps.Uploads.Create(length, metadata)
 	if err != nil {
 		return err
 	}
 	w.Header().Set("Location", "/v1/uploads/"+u.ID.String())
 	if r.Header.Get("Content-Type") == offsetMedia {
-		// What breaks off here does not take the upload away: the client asks for its offset and goes on.
-		got, err := s.appendPiece(w, r, u.ID, 0)
+		// The upload survives an interrupted body: the client fetches the offset and resumes.
+		got, err := s.appendChunk(w, r, u.ID, 0)
 		if err != nil {
-			s.log.Info("an upload broke off with its creation", "upload", u.ID.String(), "offset", got.Offset, "error", err)
+			s.log.Info("upload interrupted during creation", "upload", u.ID.String(), "offset", got.Offset, "error", err)
 			if statusOf(err) == statusChecksumMismatch {
 				return err
 			}
@@ -105,25 +104,25 @@ func (s *Server) handleCreateUpload(w http.ResponseWriter, r *http.Request) erro
 			u = got
 		}
 	}
-	showUpload(w.Header(), u)
+	setUploadHeaders(w.Header(), u)
 	w.WriteHeader(http.StatusCreated)
 	return nil
 }
 
 func uploadID(r *http.Request) (schema.ID, error) { return schema.ParseID(r.PathValue("id")) }
 
-// handleUpload answers GET with JSON and, the same without its body, HEAD as tus wants it.
+// get serves both GET, with a JSON body, and the tus HEAD request.
 func (s *Server) handleUpload(w http.ResponseWriter, r *http.Request) error {
 	id, err := uploadID(r)
 	if err != nil {
 		return err
 	}
-	u, err := s.parts.Uploads.Get(id)
+	u, err := s.deps.Uploads.Get(id)
 	if err != nil {
 		return err
 	}
 	h := w.Header()
-	showUpload(h, u)
+	setUploadHeaders(h, u)
 	h.Set("Upload-Length", strconv.FormatInt(u.Length, 10))
 	if u.Metadata != "" {
 		h.Set("Upload-Metadata", u.Metadata)
@@ -136,7 +135,7 @@ func (s *Server) handleUpload(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (s *Server) handleUploads(w http.ResponseWriter, r *http.Request) error {
-	own := listOf(s, s.parts.Uploads.List(), func(u upload.Upload) string { return u.ID.String() }, func(u upload.Upload) any { return u })
+	own := listOf(s, s.deps.Uploads.List(), func(u upload.Upload) string { return u.ID.String() }, func(u upload.Upload) any { return u })
 	return s.writeEverywhere(w, r, own, newestFirst)
 }
 
@@ -146,15 +145,15 @@ func (s *Server) handlePatchUpload(w http.ResponseWriter, r *http.Request) error
 		return err
 	}
 	if media := r.Header.Get("Content-Type"); media != offsetMedia {
-		return errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not taken here", media).WithHint("send %s", offsetMedia)
+		return errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", media).WithHint("send %s", offsetMedia)
 	}
 	offset, err := strconv.ParseInt(r.Header.Get("Upload-Offset"), 10, 64)
 	if err != nil || offset < 0 {
 		return errs.New(errs.Invalid, "bad-upload-offset", "Upload-Offset %q is not a number of bytes", r.Header.Get("Upload-Offset"))
 	}
-	u, err := s.appendPiece(w, r, id, offset)
+	u, err := s.appendChunk(w, r, id, offset)
 	if !u.ID.IsZero() {
-		showUpload(w.Header(), u)
+		setUploadHeaders(w.Header(), u)
 	}
 	if err != nil {
 		return err
@@ -163,27 +162,26 @@ func (s *Server) handlePatchUpload(w http.ResponseWriter, r *http.Request) error
 	return nil
 }
 
-// appendPiece hands a request's body to the upload. A newer request for the same upload ends this one's waiting for more.
-func (s *Server) appendPiece(w http.ResponseWriter, r *http.Request, id schema.ID, offset int64) (upload.Upload, error) {
+// appendChunk appends the request body to an upload. A newer request for the same upload interrupts this one.
+func (s *Server) appendChunk(w http.ResponseWriter, r *http.Request, id schema.ID, offset int64) (upload.Upload, error) {
 	if r.Header.Get("Content-Encoding") != "" {
-		return upload.Upload{}, errs.New(errs.MediaType, "bad-encoding", "the pieces of an upload are taken as they are, without Content-Encoding").WithHint("compress the file itself")
+		return upload.Upload{}, errs.New(errs.MediaType, "bad-encoding", "Content-Encoding is not supported for upload chunks").WithHint("compress the file itself")
 	}
-	body := &interruptible{Reader: r.Body, control: http.NewResponseController(w), header: w.Header()}
+	body := &interruptibleBody{Reader: r.Body, control: http.NewResponseController(w), header: w.Header()}
 	p := upload.Piece{Offset: offset, Body: body, Length: r.ContentLength, Interrupt: body.interrupt}
 	var err error
-	if p.Sum, p.Want, err = checksumOf(r.Header.Get("Upload-Checksum")); err != nil {
+	if p.Sum, p.Want, err = parseChecksum(r.Header.Get("Upload-Checksum")); err != nil {
 		return upload.Upload{}, err
 	}
-	u, err := s.parts.Uploads.Append(r.Context(), id, p)
+	u, err := s.deps.Uploads.Append(r.Context(), id, p)
 	if errors.Is(err, upload.ErrChecksum) {
 		err = statusError{statusChecksumMismatch, errs.New(errs.Invalid, "checksum-mismatch", "%s", err)}
 	}
 	return u, err
 }
 
-// interruptible is a body whose reading another request can end. Once it has been read to its end, the connection is net/http's again:
-// a deadline set then would look like the client's leaving, to this request and to every later one of the connection.
-type interruptible struct {
+// interruptibleBody lets another request interrupt a read. After EOF the connection belongs to net/http again, and setting a deadline would look like a disconnect to this and every later request on it.
+type interruptibleBody struct {
 	io.Reader
 	control *http.ResponseController
 	mu      sync.Mutex
@@ -191,8 +189,7 @@ type interruptible struct {
 	done    bool
 }
 
-// Read gives the body's bytes.
-func (b *interruptible) Read(p []byte) (int, error) {
+func (b *interruptibleBody) Read(p []byte) (int, error) {
 	n, err := b.Reader.Read(p)
 	if err != nil {
 		b.mu.Lock()
@@ -202,17 +199,17 @@ func (b *interruptible) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (b *interruptible) interrupt() {
+func (b *interruptibleBody) interrupt() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if !b.done {
-		b.header.Set("Connection", "close")   // the end may have been read a moment ago
-		b.control.SetReadDeadline(time.Now()) //nolint:errcheck // a connection without deadlines is a test's
+		b.header.Set("Connection", "close")   // in case this races with EOF
+		b.control.SetReadDeadline(time.Now()) //nolint:errcheck // fails only on test writers
 	}
 }
 
-// checksumOf reads "sha1 Base64".
-func checksumOf(text string) (hash.Hash, []byte, error) {
+// parseChecksum parses an Upload-Checksum header, such as "sha1 BASE64".
+func parseChecksum(text string) (hash.Hash, []byte, error) {
 	if text == "" {
 		return nil, nil, nil
 	}
@@ -226,11 +223,11 @@ func checksumOf(text string) (hash.Hash, []byte, error) {
 	case "sha512":
 		h = sha512.New()
 	default:
-		return nil, nil, errs.New(errs.Invalid, "bad-checksum", "Upload-Checksum names %q; known are %s", name, tusChecksums)
+		return nil, nil, errs.New(errs.Invalid, "bad-checksum", "Upload-Checksum algorithm %q is not one of %s", name, tusChecksums)
 	}
 	want, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil || len(want) != h.Size() {
-		return nil, nil, errs.New(errs.Invalid, "bad-checksum", "Upload-Checksum is no %s in Base64", name)
+		return nil, nil, errs.New(errs.Invalid, "bad-checksum", "Upload-Checksum is not a base64-encoded %s digest", name)
 	}
 	return h, want, nil
 }
@@ -240,14 +237,14 @@ func (s *Server) handleDeleteUpload(w http.ResponseWriter, r *http.Request) erro
 	if err != nil {
 		return err
 	}
-	if err := s.parts.Uploads.Remove(r.Context(), id); err != nil {
+	if err := s.deps.Uploads.Remove(r.Context(), id); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }
 
-// handlePostUpload is for clients that can send GET and POST only.
+// override serves clients that can send only GET and POST.
 func (s *Server) handlePostUpload(w http.ResponseWriter, r *http.Request) error {
 	switch method := r.Header.Get("X-HTTP-Method-Override"); strings.ToUpper(method) {
 	case http.MethodPatch:
@@ -272,14 +269,14 @@ func (s *Server) handlePreview(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := s.parts.Uploads.Preview(r.Context(), id, opts)
+	found, err := s.deps.Uploads.Preview(r.Context(), id, opts)
 	if err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, found)
 }
 
-// handleCommitUpload begins the load of a finished upload. The parameters stand in the URL or in a form.
+// commit starts loading a completed upload.
 func (s *Server) handleCommitUpload(w http.ResponseWriter, r *http.Request) error {
 	id, err := uploadID(r)
 	if err != nil {
@@ -291,23 +288,23 @@ func (s *Server) handleCommitUpload(w http.ResponseWriter, r *http.Request) erro
 	}
 	table := params["table"]
 	if table == "" {
-		return errs.New(errs.Invalid, "missing-table", "the commit names no table").WithHint("give table=")
+		return errs.New(errs.Invalid, "missing-table", "a table is required").WithHint("add table=NAME")
 	}
 	delete(params, "table")
-	j, err := s.parts.Uploads.Commit(r.Context(), id, table, params)
+	j, err := s.deps.Uploads.Commit(r.Context(), id, table, params)
 	if err != nil {
 		return err
 	}
 	return acceptJob(w, j)
 }
 
-// commitValues are the parameters of a commit, from the URL and, as a form or as JSON, from the body.
+// commitValues merges the parameters from the URL with those in a form or JSON body.
 func commitValues(r *http.Request) (map[string]string, error) {
 	known, out := append([]string{"table"}, loadParams()...), map[string]string{}
 	for name, v := range paramsOf(r).values {
 		out[name] = v[0]
 	}
-	in, err := decoded(r, maxJSONBytes)
+	in, err := decompressBody(r, maxJSONBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -329,7 +326,7 @@ func commitValues(r *http.Request) (map[string]string, error) {
 			given[name] = strings.Join(v, "")
 		}
 	default:
-		err = errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not taken here", media).WithHint("give the parameters in the URL, as a form or as JSON")
+		err = errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", media).WithHint("give the parameters in the URL, as a form or as JSON")
 	}
 	for name, v := range given {
 		if !slices.Contains(known, name) {

@@ -35,9 +35,8 @@ func warningsJSON(list []planner.Warning) []byte {
 	return marshal(list)
 }
 
-// warnedBody is the body of a result whose warnings may arise at any row. Those known when its first byte is written
-// or flushed become headers, later ones trailers. Encoders buffer, so a short result has all of them in headers.
-type warnedBody struct {
+// warningWriter reports warnings, which can arise at any row. Warnings known before the first write or flush become headers; later ones become trailers. Encoders buffer, so a short result has only headers.
+type warningWriter struct {
 	flushCloser
 	header   http.Header
 	res      *planner.Result
@@ -45,24 +44,24 @@ type warnedBody struct {
 	inHeader int
 }
 
-func (b *warnedBody) start() {
+func (b *warningWriter) start() {
 	if !b.started {
 		b.started, b.inHeader = true, len(b.res.Warnings)
 		setWarnings(b.header, b.res.Warnings)
 	}
 }
 
-func (b *warnedBody) Write(p []byte) (int, error) {
+func (b *warningWriter) Write(p []byte) (int, error) {
 	b.start()
 	return b.flushCloser.Write(p)
 }
 
-func (b *warnedBody) Flush() error {
+func (b *warningWriter) Flush() error {
 	b.start()
 	return b.flushCloser.Flush()
 }
 
-func (b *warnedBody) Close() error {
+func (b *warningWriter) Close() error {
 	b.start()
 	size := 0
 	for _, w := range b.res.Warnings[b.inHeader:] {

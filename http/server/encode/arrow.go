@@ -11,10 +11,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// typeKey is the field metadata that holds the SQL type, which Arrow's type does not tell in full (JSON, TIME).
+// typeKey is the field metadata key for the SQL type, which the Arrow type does not always determine (JSON, TIME).
 const typeKey = "assay.type"
 
-// arrowWriter writes an IPC stream with uncompressed buffers, which every reader takes.
+// arrowWriter writes an IPC stream. Buffers are uncompressed, which every reader supports.
 type arrowWriter struct {
 	w      *ipc.Writer
 	schema *arrow.Schema
@@ -40,14 +40,13 @@ func (a *arrowWriter) Batch(b *batch.Batch) error {
 
 func (a *arrowWriter) Finish(Footer) error { return a.w.Close() }
 
-// ArrowRows are the rows of a stream that an Arrow Writer of this package made. The IPC reader trusts the lengths it finds, so it is for
-// files that this node wrote alone.
+// ArrowRows reads an Arrow stream written by this package. The IPC reader trusts the lengths in its input, so use it only on files that this node wrote.
 type ArrowRows struct {
 	Fields []batch.Field
 	r      *ipc.Reader
 }
 
-// ReadArrow opens such a stream.
+// ReadArrow opens an Arrow stream; see ArrowRows.
 func ReadArrow(in io.Reader) (*ArrowRows, error) {
 	r, err := ipc.NewReader(in)
 	if err != nil {
@@ -79,7 +78,7 @@ func fieldType(f arrow.Field) (schema.Type, error) {
 	return t, nil
 }
 
-// Next returns the next rows, nil at the end.
+// Next returns the next batch, or nil at the end.
 func (a *ArrowRows) Next(ctx context.Context) (*batch.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err

@@ -1,6 +1,4 @@
-// Package encode turns the batches of one result into the bytes of one response format: json, ndjson, csv, tsv, arrow, parquet or
-// aligned text.
+// Package encode writes query results as JSON, NDJSON, CSV, TSV, Arrow, Parquet or aligned text. CopyRows encodes a whole result; New returns a Writer for individual batches.
 //
-// A Writer belongs to one goroutine and one result. It buffers little (see flushBytes; the table format holds back its first
-// thousand rows to find the widths) and writes what it has at the end of every batch, so that a slow query still shows progress.
+// A Writer serves one result on one goroutine. Text formats flush after every batch, so that a slow query shows progress; the table format first buffers up to 1,000 rows to size its columns.
 package encode

@@ -60,7 +60,7 @@ func (j *jsonWriter) Finish(f Footer) error {
 	return j.flush()
 }
 
-// ndjsonWriter writes one object a row.
+// ndjsonWriter writes one object per row.
 type ndjsonWriter struct {
 	sink
 	keys [][]byte // `{"a":`, `,"b":`, ...
@@ -90,11 +90,10 @@ func (n *ndjsonWriter) Batch(b *batch.Batch) error {
 
 func (n *ndjsonWriter) Finish(Footer) error { return n.flush() }
 
-// exactDigits is how many significant digits every reader of JSON numbers keeps: those that parse to a double keep 15.
-const exactDigits = 1_000_000_000_000_000
+// exactLimit is the smallest 16-digit number. JSON parsers that use doubles preserve only 15 significant digits.
+const exactLimit = 1_000_000_000_000_000
 
-// appendJSON appends one cell. Integers and decimals of more than 15 significant digits, and doubles that JSON has no number for,
-// are strings.
+// appendJSON appends one cell. NaN, infinities, and integers or decimals with more than 15 digits are written as strings.
 func appendJSON(dst []byte, v *batch.Vector, row int) []byte {
 	if v.IsNull(row) {
 		return append(dst, "null"...)
@@ -122,7 +121,7 @@ func appendJSONInt(dst []byte, t schema.Type, x int64) []byte {
 	case schema.Date, schema.Timestamp, schema.Time:
 		return append(schema.IntValue(t, x).AppendText(append(dst, '"')), '"')
 	}
-	long := x >= exactDigits || x <= -exactDigits || t.Kind == schema.Uint64 && x < 0
+	long := x >= exactLimit || x <= -exactLimit || t.Kind == schema.Uint64 && x < 0
 	if long {
 		dst = append(dst, '"')
 	}
@@ -141,7 +140,7 @@ func appendJSONInt(dst []byte, t schema.Type, x int64) []byte {
 }
 
 func appendJSONWide(dst []byte, w decimal.Int128, scale int) []byte {
-	if x, ok := w.Int64(); ok && x < exactDigits && x > -exactDigits {
+	if x, ok := w.Int64(); ok && x < exactLimit && x > -exactLimit {
 		return w.Append(dst, scale)
 	}
 	return append(w.Append(append(dst, '"'), scale), '"')

@@ -9,8 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// parquetWriter writes a Parquet file, zstd-compressed. Column names that come twice get a number, since Parquet readers find columns by
-// name; types that no table can have become text.
+// parquetWriter writes a zstd-compressed Parquet file. Duplicate column names are numbered, since readers look columns up by name. Types that a table cannot store become text.
 type parquetWriter struct {
 	w       *segment.Writer
 	columns []schema.Column
@@ -25,7 +24,7 @@ func newParquet(w io.Writer, fields []batch.Field) *parquetWriter {
 	return &parquetWriter{w: segment.NewWriter(w, segment.Options{Table: t, ID: schema.NewID(), Bare: true}), columns: t.Columns}
 }
 
-// distinctNames gives columns that share a name a number: a, a_2, a_3.
+// distinctNames numbers duplicate column names: a, a_2, a_3.
 func distinctNames(fields []batch.Field) []string {
 	taken := map[string]bool{}
 	for _, f := range fields {
@@ -59,7 +58,7 @@ func (p *parquetWriter) Batch(b *batch.Batch) error {
 	return p.w.Write(out)
 }
 
-// asText turns a vector into VARCHAR by the canonical text of its values.
+// asText converts a vector to VARCHAR.
 func asText(v *batch.Vector) *batch.Vector {
 	b := batch.NewBuilder(schema.TypeVarchar, v.Len)
 	for row := range v.Len {

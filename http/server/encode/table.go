@@ -9,22 +9,21 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 )
 
-// Rows are held back to find the column widths: so many of them, or so many bytes with what aligns them. Later rows that are wider stand out, and
-// so do cells that are wider than any screen, or each row would be filled up to them.
+// Column widths are computed from a sample, limited in rows and in padded bytes. Wider cells after the sample overflow their column. So do cells above maxColumnWidth, or every row would be padded to match.
 const (
-	tableSample = 1000
-	tableHeld   = 4 << 20
-	tableWidest = 1000
+	maxSampleRows  = 1000
+	maxSampleBytes = 4 << 20
+	maxColumnWidth = 1000
 )
 
-// tableWriter writes text for people: columns aligned, numbers to the right, NULL as NULL, control characters visible.
+// tableWriter writes human-readable text with aligned columns, right-justified numbers and escaped control characters.
 type tableWriter struct {
 	sink
-	fields []batch.Field
-	widths []int
-	held   [][]string
-	bytes  int  // of held
-	open   bool // widths are fixed and the header is written
+	fields    []batch.Field
+	widths    []int
+	sample    [][]string
+	bytes     int  // size of sample
+	streaming bool // widths are fixed and the header is written
 }
 
 func newTable(w io.Writer, fields []batch.Field) *tableWriter {
@@ -41,25 +40,25 @@ func (t *tableWriter) Batch(b *batch.Batch) error {
 		for i, v := range b.Cols {
 			cells[i] = cellText(v, row)
 		}
-		if t.open {
+		if t.streaming {
 			t.line(cells)
 			return
 		}
-		if t.hold(cells); len(t.held) == tableSample || t.bytes+len(t.held)*t.width() >= tableHeld {
-			t.release()
+		if t.addToSample(cells); len(t.sample) == maxSampleRows || t.bytes+len(t.sample)*t.width() >= maxSampleBytes {
+			t.flushSample()
 		}
 	})
 }
 
-func (t *tableWriter) hold(cells []string) {
-	t.held = append(t.held, cells)
+func (t *tableWriter) addToSample(cells []string) {
+	t.sample = append(t.sample, cells)
 	for i, c := range cells {
-		t.widths[i] = max(t.widths[i], min(text.StringWidth(c), tableWidest))
+		t.widths[i] = max(t.widths[i], min(text.StringWidth(c), maxColumnWidth))
 		t.bytes += len(c)
 	}
 }
 
-// width is that of a row.
+// width returns the total width of a row.
 func (t *tableWriter) width() (sum int) {
 	for _, w := range t.widths {
 		sum += w
@@ -74,7 +73,7 @@ func cellText(v *batch.Vector, row int) string {
 	return printable(string(appendPlain(nil, v, row)))
 }
 
-// printable keeps one row on one line and terminals unharmed.
+// printable escapes control characters, which would break the line or be interpreted by a terminal.
 func printable(s string) string {
 	if !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0 }) {
 		return s
@@ -83,9 +82,9 @@ func printable(s string) string {
 	return strings.ReplaceAll(q[1:len(q)-1], `\"`, `"`)
 }
 
-// release writes the header and the rows held back.
-func (t *tableWriter) release() {
-	t.open = true
+// flushSample writes the header and the sampled rows.
+func (t *tableWriter) flushSample() {
+	t.streaming = true
 	if len(t.fields) == 0 {
 		return
 	}
@@ -101,10 +100,10 @@ func (t *tableWriter) release() {
 		t.buf = append(t.buf, strings.Repeat("-", w+2)...)
 	}
 	t.buf = append(t.buf, '\n')
-	for _, cells := range t.held {
+	for _, cells := range t.sample {
 		t.line(cells)
 	}
-	t.held = nil
+	t.sample = nil
 }
 
 func (t *tableWriter) line(cells []string) {
@@ -127,8 +126,8 @@ func (t *tableWriter) line(cells []string) {
 }
 
 func (t *tableWriter) Finish(f Footer) error {
-	if !t.open {
-		t.release()
+	if !t.streaming {
+		t.flushSample()
 	}
 	if len(t.fields) > 0 {
 		t.buf = strconv.AppendInt(append(t.buf, '('), f.Rows, 10)

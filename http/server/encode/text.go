@@ -53,8 +53,7 @@ func formulaStart(s []byte) bool {
 	return len(s) > 0 && bytes.IndexByte([]byte("=+-@\t\r"), s[0]) >= 0
 }
 
-// appendQuoted appends text as a CSV cell. Defused cells begin with an apostrophe, which spreadsheets take to mean "text"; numbers
-// and times never need it.
+// appendQuoted appends text as a CSV cell. To prevent formula injection, defuse prefixes risky cells with an apostrophe, which marks them as text in a spreadsheet. Numbers and times never need it.
 func appendQuoted(dst, s []byte, defuse bool) []byte {
 	risky := defuse && formulaStart(s)
 	if len(s) > 0 && !risky && !bytes.ContainsAny(s, ",\"\r\n") {
@@ -94,8 +93,7 @@ func appendPlain(dst []byte, v *batch.Vector, row int) []byte {
 	return schema.IntValue(v.Type, p.I[k]).AppendText(dst)
 }
 
-// tsvWriter writes a header and rows with tabs between; TAB, LF, CR and backslash are escaped with a backslash and NULL is \N, as
-// MySQL's and ClickHouse's tools read it.
+// tsvWriter writes tab-separated values with a header, in the dialect of MySQL and ClickHouse: TAB, LF, CR and backslash are escaped with a backslash, and NULL is \N.
 type tsvWriter struct {
 	sink
 	defuse bool

@@ -21,7 +21,7 @@ const (
 	Table   Format = "table"
 )
 
-// Formats lists all of them.
+// Formats lists the supported formats.
 func Formats() []Format { return []Format{JSON, NDJSON, CSV, TSV, Arrow, Parquet, Table} }
 
 // ContentType is the media type that a format is sent as.
@@ -58,19 +58,19 @@ type Writer interface {
 	Finish(Footer) error
 }
 
-// Footer is what is known at the end; formats without room for it leave it out.
+// Footer is the metadata known at the end of a result. Formats that cannot represent it omit it.
 type Footer struct {
 	Rows     int64
 	Stats    []byte // a JSON object
 	Warnings []byte // a JSON array, nil when there is none
 }
 
-// Options of a Writer.
+// Options configures a Writer.
 type Options struct {
-	Defuse bool // csv and tsv: make cells that a spreadsheet would run as a formula plain text
+	Defuse bool // CSV and TSV: escape cells that a spreadsheet would run as formulas
 }
 
-// New returns a writer of a format to w. The caller closes w.
+// New returns a Writer that encodes to w in format f. The caller closes w.
 func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, error) {
 	switch f {
 	case JSON:
@@ -91,10 +91,10 @@ func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, err
 	return nil, errs.New(errs.Invalid, "bad-format", "there is no format %q", f).WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
 }
 
-// flushBytes is how much text is gathered before it is written.
+// flushBytes is the buffer size at which text is written out.
 const flushBytes = 64 << 10
 
-// sink gathers appended text and writes it in large pieces.
+// sink buffers appended text.
 type sink struct {
 	w   io.Writer
 	buf []byte
@@ -111,7 +111,7 @@ func (s *sink) flush() error {
 	return err
 }
 
-// rows calls row for every living row of b and flushes as the buffer fills and at the end.
+// rows calls row for every selected row of b, flushing when the buffer fills and at the end.
 func (s *sink) rows(b *batch.Batch, row func(i int)) error {
 	if b.Sel != nil {
 		for _, i := range b.Sel {

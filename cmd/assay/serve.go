@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server"
+	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/spf13/cobra"
@@ -139,6 +140,6 @@ func (a *app) newServer(n *node.Node, s *config.Settings, log *slog.Logger) (*se
 	if err != nil {
 		return nil, err
 	}
-	n.Serve(server.MemberPattern, srv.ServePeer)
+	n.Serve(relay.Pattern, srv.ServePeer)
 	return srv, nil
 }

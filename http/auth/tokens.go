@@ -1,4 +1,5 @@
-// Package auth authenticates requests by bearer token. Tokens are read from a file once, stored as hashes and compared in constant time, so that neither a core dump nor a timing attack reveals them.
+// Package auth authenticates requests by bearer token. Tokens are read from a file once, stored as hashes and compared
+// in constant time, so that neither a core dump nor a timing attack reveals them.
 //
 // Tokens is immutable and safe for concurrent use.
 package auth
@@ -27,12 +28,14 @@ type entry struct {
 	hash [sha256.Size]byte
 }
 
-// ReadFile reads a token file. Each line is "TOKEN", "NAME TOKEN" or a # comment. Tokens with the same name are the same principal and can see each other's work.
+// ReadFile reads a token file. Each line is "TOKEN", "NAME TOKEN" or a # comment. Tokens with the same name are the
+// same principal and can see each other's work.
 func ReadFile(name string) (*Tokens, error) {
 	raw, err := os.ReadFile(name)
 	if err != nil {
 		return nil, errs.New(errs.Invalid, "bad-token-file", "read the token file: %w", err)
 	}
+
 	t := &Tokens{}
 	var unnamed []int
 	lines := bufio.NewScanner(bytes.NewReader(raw))
@@ -42,8 +45,10 @@ func ReadFile(name string) (*Tokens, error) {
 			continue
 		}
 		if len(words) > 2 || len(words[len(words)-1]) < MinTokenBytes {
-			return nil, errs.New(errs.Invalid, "bad-token-file", "%s:%d: expected an optional name and a token of at least %d characters", name, n, MinTokenBytes)
+			return nil, errs.New(errs.Invalid, "bad-token-file",
+				"%s:%d: expected an optional name and a token of at least %d characters", name, n, MinTokenBytes)
 		}
+
 		e := entry{name: "token-1", hash: sha256.Sum256([]byte(words[len(words)-1]))}
 		if len(words) == 2 {
 			e.name = words[0]
@@ -52,11 +57,13 @@ func ReadFile(name string) (*Tokens, error) {
 		}
 		t.entries = append(t.entries, e)
 	}
+
 	if err := lines.Err(); err != nil {
 		return nil, errs.New(errs.Invalid, "bad-token-file", "read %s: %w", name, err)
 	}
 	if len(t.entries) == 0 {
-		return nil, errs.New(errs.Invalid, "bad-token-file", "%s contains no tokens", name).WithHint("add one token per line; generate one with: openssl rand -hex 32")
+		return nil, errs.New(errs.Invalid, "bad-token-file", "%s contains no tokens", name).
+			WithHint("add one token per line; generate one with: openssl rand -hex 32")
 	}
 	if len(unnamed) > 1 {
 		t.nameByHash(unnamed)
@@ -64,7 +71,8 @@ func ReadFile(name string) (*Tokens, error) {
 	return t, nil
 }
 
-// nameByHash derives the names of unnamed tokens from their hashes. With names based on position, removing a line, or ordering the file differently on another node, would give a token access to someone else's results.
+// nameByHash derives the names of unnamed tokens from their hashes. With names based on position, removing a line, or
+// ordering the file differently on another node, would give a token access to someone else's results.
 func (t *Tokens) nameByHash(unnamed []int) {
 	for _, i := range unnamed {
 		digest := sha256.Sum256(append([]byte("name "), t.entries[i].hash[:]...))
@@ -76,8 +84,10 @@ func (t *Tokens) nameByHash(unnamed []int) {
 func (t *Tokens) Identify(r *http.Request) (string, error) {
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !strings.EqualFold(scheme, "Bearer") || token == "" {
-		return "", errs.New(errs.Unauthed, "no-token", "this server requires a bearer token").WithHint("send the header Authorization: Bearer TOKEN, or set ASSAY_TOKEN for the command line")
+		return "", errs.New(errs.Unauthed, "no-token", "this server requires a bearer token").
+			WithHint("send the header Authorization: Bearer TOKEN, or set ASSAY_TOKEN for the command line")
 	}
+
 	hash := sha256.Sum256([]byte(strings.TrimSpace(token)))
 	found := ""
 	for i := range t.entries {
@@ -85,6 +95,7 @@ func (t *Tokens) Identify(r *http.Request) (string, error) {
 			found = t.entries[i].name
 		}
 	}
+
 	if found == "" {
 		return "", errs.New(errs.Unauthed, "bad-token", "invalid bearer token")
 	}

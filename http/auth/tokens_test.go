@@ -25,9 +25,11 @@ func TestIdentify(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for header, want := range map[string]string{
 		"Bearer aaaaaaaaaaaaaaaaaaaa": "token-1", "bearer bbbbbbbbbbbbbbbbbbbb": "lab",
-		"": "", "Bearer": "", "Bearer ": "", "Bearer aaaaaaaaaaaaaaaaaaa": "", "Basic aaaaaaaaaaaaaaaaaaaa": "", "Bearer #": "",
+		"": "", "Bearer": "", "Bearer ": "", "Bearer aaaaaaaaaaaaaaaaaaa": "", "Basic aaaaaaaaaaaaaaaaaaaa": "",
+		"Bearer #": "",
 	} {
 		r := &http.Request{Header: http.Header{"Authorization": {header}}}
 		got, err := tokens.Identify(r)
@@ -40,8 +42,8 @@ func TestIdentify(t *testing.T) {
 	}
 }
 
-// TestNamesStay: a token without a name keeps the one that it gets, whatever becomes of the lines around it, and gets no other's.
-func TestNamesStay(t *testing.T) {
+// The generated name of an unnamed token does not depend on the other lines of the file.
+func TestGeneratedNamesAreStable(t *testing.T) {
 	const a, b, c = "aaaaaaaaaaaaaaaaaaaa\n", "bbbbbbbbbbbbbbbbbbbb\n", "cccccccccccccccccccc\n"
 	name := func(file, token string) string {
 		tokens, err := read(t, file)
@@ -58,6 +60,7 @@ func TestNamesStay(t *testing.T) {
 	if digest := name(c+b, b); digest != first {
 		t.Errorf("it was %s and is %s", first, digest)
 	}
+
 	if other := name(b+c, c); other == first || other == name(a+b+c, a) {
 		t.Errorf("two tokens are called %s", other)
 	}

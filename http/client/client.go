@@ -1,4 +1,5 @@
-// Package client is the Go client for the HTTP API. Start with New, then use Client.Run for SQL, Client.Load or Client.Resume for files, and Client.Call or List for any other endpoint, with the types of http/api.
+// Package client is the Go client for the HTTP API. Start with New, then use Client.Run for SQL, Client.Load or
+// Client.Resume for files, and Client.Call or List for any other endpoint, with the types of http/api.
 //
 // A Client is safe for concurrent use and starts no goroutines of its own.
 package client
@@ -16,6 +17,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/assaydb/assay/http/api"
 )
 
 // Client calls one server, or the nodes of one cluster.
@@ -26,7 +29,8 @@ type Client struct {
 	http    *http.Client
 }
 
-// New returns a client for the server at base, such as http://127.0.0.1:8080. Given several comma-separated addresses, it fails over from one to the next. The token may be empty.
+// New returns a client for the server at base, such as http://127.0.0.1:8080. Given several comma-separated addresses,
+// it fails over from one to the next. The token may be empty.
 func New(base, token string) (*Client, error) {
 	s, err := parseServers(base)
 	if err != nil {
@@ -79,6 +83,7 @@ func (p *Problem) Error() string {
 	if len(p.Suggestions) > 0 {
 		s += "; did you mean " + strings.Join(p.Suggestions, ", ") + "?"
 	}
+
 	if p.Hint != "" {
 		s += " (" + p.Hint + ")"
 	}
@@ -122,15 +127,18 @@ func (c *Client) sendOnce(req *http.Request, base string) (*http.Response, error
 		}
 		return nil, &Unreachable{Base: base, Err: err}
 	}
+
 	if resp.StatusCode < 400 {
 		return resp, nil
 	}
 	defer resp.Body.Close()
+
 	p := &Problem{Status: resp.StatusCode, Title: http.StatusText(resp.StatusCode)}
 	raw, _ := io.ReadAll(io.LimitReader(resp.Body, maxErrorBytes))
 	if json.Unmarshal(raw, p) != nil {
 		p.Detail = ""
 	}
+
 	p.Status = resp.StatusCode
 	if seconds, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil && seconds > 0 {
 		p.RetryAfter = time.Duration(seconds) * time.Second
@@ -148,6 +156,7 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 		}
 		body = bytes.NewReader(text)
 	}
+
 	req, err := http.NewRequestWithContext(ctx, method, c.base+path, body)
 	if err != nil {
 		return fmt.Errorf("build request: %w", err)
@@ -155,11 +164,13 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 	if in != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}
+
 	resp, err := c.do(req)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
+
 	if out == nil {
 		_, err = io.Copy(io.Discard, resp.Body)
 		return err
@@ -176,11 +187,13 @@ func (c *Client) Download(ctx context.Context, path string, w io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("build request: %w", err)
 	}
+
 	resp, err := c.do(req)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
+
 	if _, err := io.Copy(w, resp.Body); err != nil {
 		return fmt.Errorf("the response from %s was truncated: %w", path, err)
 	}
@@ -198,13 +211,12 @@ func ListWhere[T any](ctx context.Context, c *Client, path string, where url.Val
 	if len(where) > 0 {
 		more = "&" + where.Encode()
 	}
+
 	all, cursor := []T{}, ""
 	for {
-		var page struct {
-			Items      []T     `json:"items"`
-			NextCursor *string `json:"next_cursor"`
-		}
-		if err := c.Call(ctx, http.MethodGet, path+"?limit=1000&cursor="+url.QueryEscape(cursor)+more, nil, &page); err != nil {
+		var page api.Page[T]
+		if err := c.Call(ctx, http.MethodGet, path+"?limit=1000&cursor="+url.QueryEscape(cursor)+more, nil,
+			&page); err != nil {
 			return nil, err
 		}
 		all = append(all, page.Items...)

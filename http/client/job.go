@@ -39,7 +39,8 @@ func (j *Job) Running() bool { return j.State == "RUNNING" }
 // JobPath returns the URL path of a job.
 func JobPath(id string) string { return "/v1/jobs/" + url.PathEscape(id) }
 
-// Follow waits for a job to end and returns it with its result, calling seen for each event. It resumes an interrupted event stream until ctx is done.
+// Follow waits for a job to end and returns it with its result, calling seen for each event. It resumes an interrupted
+// event stream until ctx is done.
 func (c *Client) Follow(ctx context.Context, id string, seen func(*Job)) (*Job, error) {
 	last := ""
 	for wait := time.Second / 4; ; wait = min(2*wait, maxPause) {
@@ -55,6 +56,7 @@ func (c *Client) Follow(ctx context.Context, id string, seen func(*Job)) (*Job, 
 		if last != before {
 			wait = time.Second / 4
 		}
+
 		select {
 		case <-time.After(wait):
 		case <-ctx.Done():
@@ -72,11 +74,13 @@ func (c *Client) readEvents(ctx context.Context, id string, last *string, seen f
 	if *last != "" {
 		req.Header.Set("Last-Event-ID", *last)
 	}
+
 	resp, err := c.do(req)
 	if err != nil {
 		return false, err
 	}
 	defer resp.Body.Close()
+
 	lines := bufio.NewScanner(resp.Body)
 	lines.Buffer(nil, 8<<20)
 	for lines.Scan() {
@@ -93,6 +97,7 @@ func (c *Client) readEvents(ctx context.Context, id string, last *string, seen f
 			ended = !j.Running()
 		}
 	}
+
 	if ended || lines.Err() == nil && *last != "" {
 		// A stream resumed after the final event closes without sending anything, so check the job itself.
 		return c.hasEnded(ctx, id, ended)

@@ -47,18 +47,21 @@ type Receipt struct {
 // maxPause caps the retry delay, including one requested by the server.
 const maxPause = 30 * time.Second
 
-// Load sends a file and returns its receipt. Loading the same file twice is a no-op, so it is safe to retry after a lost response.
+// Load sends a file and returns its receipt. Loading the same file twice is a no-op, so it is safe to retry after a
+// lost response.
 func (c *Client) Load(ctx context.Context, up Upload) (*Receipt, error) {
 	tries := up.Tries
 	if tries == 0 {
 		tries = 5
 	}
+
 	for wait := time.Second / 2; ; wait *= 2 {
 		receipt, err := c.loadOnce(ctx, up)
 		tries--
 		if err == nil || tries == 0 || !transient(err) {
 			return receipt, err
 		}
+
 		pause := wait
 		if p := (*Problem)(nil); errors.As(err, &p) {
 			pause = max(wait, min(p.RetryAfter, maxPause))
@@ -66,6 +69,7 @@ func (c *Client) Load(ctx context.Context, up Upload) (*Receipt, error) {
 		if up.Retrying != nil {
 			up.Retrying(err, pause)
 		}
+
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
@@ -90,16 +94,19 @@ func (c *Client) loadOnce(ctx context.Context, up Upload) (*Receipt, error) {
 		return nil, err
 	}
 	defer body.Close()
+
 	values := url.Values{}
 	for k, v := range up.Values {
 		values[k] = v
 	}
+
 	values.Set("filename", up.Name)
 	path := "/v1/tables/" + url.PathEscape(up.Table) + "/load?" + values.Encode()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPut, c.base+path, body)
 	if err != nil {
 		return nil, fmt.Errorf("build request: %w", err)
 	}
+
 	req.ContentLength = lengthOf(body)
 	req.Header.Set("Content-Type", "text/csv")
 	req.Header.Set("Expect", "100-continue")
@@ -108,10 +115,12 @@ func (c *Client) loadOnce(ctx context.Context, up Upload) (*Receipt, error) {
 		return nil, err
 	}
 	defer resp.Body.Close()
+
 	raw, err := io.ReadAll(resp.Body)
 	if err != nil {
 		return nil, &Unreachable{Base: c.base, Err: fmt.Errorf("the receipt was truncated: %w", err)}
 	}
+
 	r := &Receipt{Raw: raw}
 	if err := json.Unmarshal(raw, r); err != nil {
 		return nil, fmt.Errorf("read the receipt (status %s): %w", strconv.Itoa(resp.StatusCode), err)
@@ -119,16 +128,19 @@ func (c *Client) loadOnce(ctx context.Context, up Upload) (*Receipt, error) {
 	return r, nil
 }
 
-// lengthOf returns the bytes remaining in a regular file, or -1 if unknown. A known length lets the kernel copy the file straight to the socket; otherwise the body is chunked in user space.
+// lengthOf returns the bytes remaining in a regular file, or -1 if unknown. A known length lets the kernel copy the
+// file straight to the socket; otherwise the body is chunked in user space.
 func lengthOf(body io.Reader) int64 {
 	f, ok := body.(*os.File)
 	if !ok {
 		return -1
 	}
+
 	info, err := f.Stat()
 	if err != nil || !info.Mode().IsRegular() {
 		return -1
 	}
+
 	at, err := f.Seek(0, io.SeekCurrent)
 	if err != nil || at >= info.Size() { // includes empty files: net/http treats a length of 0 as unknown
 		return -1

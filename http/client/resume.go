@@ -13,9 +13,12 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"github.com/assaydb/assay/http/api"
 )
 
-// Resumable is a file to upload in chunks. Each chunk is verified and durable before the next is sent, so an interrupted upload can be resumed, even by another process that uses the same Fingerprint.
+// Resumable is a file to upload in chunks. Each chunk is verified and durable before the next is sent, so an
+// interrupted upload can be resumed, even by another process that uses the same Fingerprint.
 type Resumable struct {
 	Upload
 	File        io.ReaderAt
@@ -29,10 +32,7 @@ type Resumable struct {
 const (
 	chunkBytes      = 16 << 20
 	maxStalledTries = 8 // consecutive attempts without progress; the upload can still be resumed later
-	tusVersion      = "1.0.0"
-	offsetMedia     = "application/offset+octet-stream"
 
-	statusChecksumMismatch = 460
 )
 
 // remoteUpload is the server's state of an upload.
@@ -60,6 +60,7 @@ func (c *Client) Resume(ctx context.Context, up Resumable) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	j, err := c.Follow(ctx, job.ID, up.Loading)
 	if err != nil {
 		return nil, err
@@ -70,6 +71,7 @@ func (c *Client) Resume(ctx context.Context, up Resumable) (*Receipt, error) {
 	if !j.Running() && j.State != "SUCCEEDED" {
 		return nil, fmt.Errorf("job %s was %s", j.ID, j.State)
 	}
+
 	r := &Receipt{Raw: append(j.Result, '\n')}
 	if err := json.Unmarshal(j.Result, r); err != nil {
 		return nil, fmt.Errorf("read the receipt of job %s: %w", j.ID, err)
@@ -99,6 +101,7 @@ func (c *Client) sendAll(ctx context.Context, up *Resumable) (*remoteUpload, err
 			up.Sent(u.Offset)
 			err = c.sendChunk(ctx, up, u)
 		}
+
 		if err == nil {
 			up.Sent(u.Length)
 			return u, nil
@@ -109,10 +112,12 @@ func (c *Client) sendAll(ctx context.Context, up *Resumable) (*remoteUpload, err
 		if tries--; tries == 0 || !canResume(err) {
 			return nil, err
 		}
+
 		pause := min(wait, maxPause)
 		if up.Retrying != nil {
 			up.Retrying(err, pause)
 		}
+
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
@@ -124,7 +129,8 @@ func (c *Client) sendAll(ctx context.Context, up *Resumable) (*remoteUpload, err
 // canResume reports whether retrying from the server's offset may succeed.
 func canResume(err error) bool {
 	var p *Problem
-	return transient(err) || errors.As(err, &p) && (p.Code == "offset-mismatch" || p.Status == statusChecksumMismatch)
+	return transient(err) ||
+		errors.As(err, &p) && (p.Code == "offset-mismatch" || p.Status == api.StatusChecksumMismatch)
 }
 
 // findOrCreate looks up the upload by fingerprint and creates it if it does not exist.
@@ -133,17 +139,22 @@ func (c *Client) findOrCreate(ctx context.Context, up *Resumable, u **remoteUplo
 	if err != nil {
 		return err
 	}
+
 	for i := range all {
 		if all[i].Fingerprint == up.Fingerprint && all[i].Length == up.Size {
 			*u = &all[i]
 			return nil
 		}
 	}
-	metadata := "filename " + base64.StdEncoding.EncodeToString([]byte(up.Name)) + ",fingerprint " + base64.StdEncoding.EncodeToString([]byte(up.Fingerprint))
-	header, err := c.tus(ctx, http.MethodPost, "/v1/uploads", nil, "Upload-Length", strconv.FormatInt(up.Size, 10), "Upload-Metadata", metadata)
+
+	metadata := "filename " + base64.StdEncoding.EncodeToString([]byte(up.Name)) + ",fingerprint " +
+		base64.StdEncoding.EncodeToString([]byte(up.Fingerprint))
+	header, err := c.tus(ctx, http.MethodPost, "/v1/uploads", nil, "Upload-Length", strconv.FormatInt(up.Size, 10),
+		"Upload-Metadata", metadata)
 	if err != nil {
 		return err
 	}
+
 	id := header.Get("Location")
 	*u = &remoteUpload{ID: id[len("/v1/uploads/"):], Length: up.Size}
 	return nil
@@ -154,10 +165,12 @@ func (c *Client) tus(ctx context.Context, method, path string, body io.Reader, h
 	if err != nil {
 		return nil, fmt.Errorf("build request: %w", err)
 	}
-	req.Header.Set("Tus-Resumable", tusVersion)
+
+	req.Header.Set("Tus-Resumable", api.TusVersion)
 	for i := 0; i+1 < len(header); i += 2 {
 		req.Header.Set(header[i], header[i+1])
 	}
+
 	resp, err := c.do(req)
 	if err != nil {
 		return nil, err
@@ -171,12 +184,15 @@ func (c *Client) sendChunk(ctx context.Context, up *Resumable, u *remoteUpload) 
 	if _, err := up.File.ReadAt(chunk, u.Offset); err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read the file: %w", err)
 	}
+
 	sum := sha256.Sum256(chunk)
-	header, err := c.tus(ctx, http.MethodPatch, u.path(), bytes.NewReader(chunk), "Content-Type", offsetMedia,
-		"Upload-Offset", strconv.FormatInt(u.Offset, 10), "Upload-Checksum", "sha256 "+base64.StdEncoding.EncodeToString(sum[:]))
+	header, err := c.tus(ctx, http.MethodPatch, u.path(), bytes.NewReader(chunk), "Content-Type", api.TusChunkMedia,
+		"Upload-Offset", strconv.FormatInt(u.Offset, 10), "Upload-Checksum",
+		"sha256 "+base64.StdEncoding.EncodeToString(sum[:]))
 	if err != nil {
 		return err
 	}
+
 	at, err := strconv.ParseInt(header.Get("Upload-Offset"), 10, 64)
 	if err != nil || at <= u.Offset || at > u.Length {
 		return fmt.Errorf("the server returned invalid offset %q after %d", header.Get("Upload-Offset"), u.Offset)
@@ -191,6 +207,7 @@ func (c *Client) commit(ctx context.Context, up *Resumable, u *remoteUpload) (*J
 	for k := range up.Values {
 		values[k] = up.Values.Get(k)
 	}
+
 	for wait := time.Second / 2; ; wait = min(2*wait, maxPause) {
 		j := &Job{}
 		err := c.Call(ctx, http.MethodPost, u.path()+"/commit", values, j)

@@ -49,11 +49,13 @@ func (c *Client) send(req *http.Request) (*http.Response, error) {
 		if err != nil {
 			return nil, fmt.Errorf("build request: %w", err)
 		}
+
 		req.URL, req.Host = u, ""
 		resp, err := c.sendOnce(req, base)
 		if err == nil || !shouldFailOver(err) {
 			return resp, err
 		}
+
 		c.servers.failOver(at)
 		if tries--; tries == 0 || !safeToRetry(req, err) {
 			return nil, err

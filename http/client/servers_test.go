@@ -12,13 +12,13 @@ import (
 	"github.com/assaydb/assay/http/client"
 )
 
-// TestNextServer: a client goes on with the next node when one is gone, and repeats only what is safe to repeat.
+// A client fails over to the next node and retries only requests that are safe to repeat.
 func TestNextServer(t *testing.T) {
 	var posts, asked atomic.Int32
 	draining := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		asked.Add(1)
 		w.WriteHeader(http.StatusServiceUnavailable)
-		io.WriteString(w, `{"code":"draining","detail":"going"}`) // a test's
+		io.WriteString(w, `{"code":"draining","detail":"going"}`)
 	}))
 	defer draining.Close()
 	cuts := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -30,7 +30,7 @@ func TestNextServer(t *testing.T) {
 	defer cuts.Close()
 	fine := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		io.WriteString(w, strconv.Quote(r.Method+" "+r.URL.String()+" "+string(body))) // a test's
+		io.WriteString(w, strconv.Quote(r.Method+" "+r.URL.String()+" "+string(body)))
 	}))
 	defer fine.Close()
 	gone := httptest.NewServer(nil)
@@ -46,7 +46,8 @@ func TestNextServer(t *testing.T) {
 		err = c.Call(t.Context(), method, "/x?y=1", in, &out)
 		return out, err
 	}
-	if got, err := call([]string{gone.URL, draining.URL, fine.URL}, http.MethodPost, "in"); err != nil || got != `POST /x?y=1 "in"` {
+	if got, err := call([]string{gone.URL, draining.URL, fine.URL}, http.MethodPost, "in"); err != nil ||
+		got != `POST /x?y=1 "in"` {
 		t.Errorf("POST that never arrived: %q, %v", got, err)
 	}
 	if got, err := call([]string{cuts.URL, fine.URL}, http.MethodGet, nil); err != nil || got != "GET /x?y=1 " {

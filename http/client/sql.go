@@ -12,9 +12,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
-)
 
-const sessionHeader = "Assay-Session"
+	"github.com/assaydb/assay/http/api"
+)
 
 // Statement is one SQL statement to run.
 type Statement struct {
@@ -47,6 +47,7 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	for name, v := range st.Params {
 		values.Set("param_"+name, v)
 	}
+
 	if st.DryRun {
 		values.Set("dry_run", "1")
 	}
@@ -59,35 +60,42 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	if st.Cache != "" {
 		values.Set("cache", st.Cache)
 	}
+
 	if st.MaxRows > 0 {
 		values.Set("max_rows", strconv.FormatInt(st.MaxRows, 10))
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.base+"/v1/sql?"+values.Encode(), strings.NewReader(st.SQL))
+
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.base+"/v1/sql?"+values.Encode(),
+		strings.NewReader(st.SQL))
 	if err != nil {
 		return nil, fmt.Errorf("build request: %w", err)
 	}
+
 	req.Header.Set("Content-Type", "application/sql")
 	if st.Session != "" {
-		req.Header.Set(sessionHeader, st.Session)
+		req.Header.Set(api.SessionHeader, st.Session)
 	}
+
 	resp, err := c.do(req)
 	if err != nil {
 		return nil, err
 	}
 	defer resp.Body.Close()
+
 	if _, err := io.Copy(w, resp.Body); err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 		return nil, fmt.Errorf("the result was cut off and is incomplete: %w", err)
 	}
-	if !st.DryRun && resp.Trailer.Get("Assay-Status") != "ok" {
+	if !st.DryRun && resp.Trailer.Get(api.StatusTrailer) != "ok" {
 		return nil, errors.New("the result was cut off and is incomplete: it has no closing status")
 	}
+
 	return &Summary{
-		QueryID: resp.Header.Get("Assay-Query-Id"), Rows: resp.Trailer.Get("Assay-Rows"),
-		BytesScanned: resp.Trailer.Get("Assay-Bytes-Scanned"),
-		Warnings:     slices.Concat(resp.Header.Values("Assay-Warning"), resp.Trailer.Values("Assay-Warning")),
-		Session:      cmp.Or(resp.Header.Get(sessionHeader), st.Session),
+		QueryID: resp.Header.Get(api.QueryIDHeader), Rows: resp.Trailer.Get(api.RowsTrailer),
+		BytesScanned: resp.Trailer.Get(api.BytesScannedTrailer),
+		Warnings:     slices.Concat(resp.Header.Values(api.WarningHeader), resp.Trailer.Values(api.WarningHeader)),
+		Session:      cmp.Or(resp.Header.Get(api.SessionHeader), st.Session),
 	}, nil
 }

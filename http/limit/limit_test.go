@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-func TestGateRefusesWhatIsTooMuch(t *testing.T) {
+func TestSemaphoreRefusesWhenFull(t *testing.T) {
 	s := limit.NewSemaphore("loads", 1, time.Millisecond)
 	release, err := s.Acquire(context.Background())
 	if err != nil {
@@ -20,21 +20,24 @@ func TestGateRefusesWhatIsTooMuch(t *testing.T) {
 	if _, err := s.Acquire(context.Background()); !errs.Is(err, errs.Busy) {
 		t.Errorf("second caller: %v, want Busy", err)
 	}
+
 	release()
 	if release, err = s.Acquire(context.Background()); err != nil {
 		t.Errorf("after leave: %v", err)
 	}
+
 	release()
 	if s.Running() != 0 {
 		t.Errorf("%d running", s.Running())
 	}
 }
 
-func TestListenerHoldsBack(t *testing.T) {
+func TestListenerLimitsConnections(t *testing.T) {
 	inner, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Skip("no loopback network:", err)
 	}
+
 	l := limit.Listener(inner, 1)
 	accepted := make(chan net.Conn)
 	go func() {
@@ -47,6 +50,7 @@ func TestListenerHoldsBack(t *testing.T) {
 			accepted <- c
 		}
 	}()
+
 	for range 2 {
 		c, err := net.Dial("tcp", inner.Addr().String())
 		if err != nil {
@@ -54,16 +58,18 @@ func TestListenerHoldsBack(t *testing.T) {
 		}
 		defer c.Close()
 	}
+
 	first := <-accepted
 	select {
 	case <-accepted:
 		t.Fatal("a second connection was accepted beside the first")
 	case <-time.After(20 * time.Millisecond):
 	}
+
 	first.Close()
 	second := <-accepted
 	second.Close()
-	second.Close() // twice must free one slot only
+	second.Close() // a second Close must not release another permit
 	if err := l.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
 		t.Error(err)
 	}

@@ -32,7 +32,8 @@ func (s *Semaphore) Acquire(ctx context.Context) (release func(), err error) {
 	case <-ctx.Done():
 		return nil, errs.New(errs.Canceled, "canceled", "the request was canceled while queued: %w", ctx.Err())
 	case <-timeout.C:
-		return nil, errs.New(errs.Busy, "busy", "too many concurrent %s: the limit is %d", s.what, cap(s.permits)).WithHint("try again shortly")
+		return nil, errs.New(errs.Busy, "busy", "too many concurrent %s: the limit is %d", s.what, cap(s.permits)).
+			WithHint("try again shortly")
 	}
 }
 

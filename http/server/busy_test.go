@@ -11,13 +11,13 @@ import (
 	"github.com/assaydb/assay/ingest"
 )
 
-// shortIdle is how long clients may be silent in these tests, and busyFor how long the server is.
+// shortIdle is the idle limit in these tests; busyFor is how long the server stalls.
 const (
 	shortIdle = 500 * time.Millisecond
 	busyFor   = 3 * shortIdle
 )
 
-// busyLoader does something else for a while once it has read a little.
+// busyLoader pauses after its first read.
 type busyLoader struct{ server.Loader }
 
 func (l busyLoader) Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error) {
@@ -37,7 +37,7 @@ func (b *busyReader) Read(p []byte) (int, error) {
 	return b.Reader.Read(p)
 }
 
-// TestBusyServer: the limits on silent clients do not strike while the server itself is busy, in no protocol.
+// Idle limits must not fire while the server itself is busy, on HTTP/1 or HTTP/2.
 func TestBusyServer(t *testing.T) {
 	for _, proto := range []int{1, 2} {
 		with := setup{loader: func(l server.Loader) server.Loader { return busyLoader{l} }}
@@ -45,15 +45,18 @@ func TestBusyServer(t *testing.T) {
 		if proto == 2 {
 			with.tls = serverTLS(t)
 		}
+
 		r := start(t, with)
 		if a := r.send(t, "PUT", "/v1/tables/t/load", numbers(500_000)); a.status != 201 || a.proto != proto {
 			t.Errorf("a load over HTTP/%d: %d %s", a.proto, a.status, a.body)
 		}
+
 		a := r.send(t, "POST", "/v1/verify", "")
 		var job struct{ ID string }
 		if err := json.Unmarshal([]byte(a.body), &job); err != nil {
 			t.Fatalf("%v: %s", err, a.body)
 		}
+
 		time.AfterFunc(busyFor, func() { r.send(t, "DELETE", "/v1/jobs/"+job.ID, "") })
 		if all := r.events(t, "/v1/jobs/"+job.ID+"/events", "", nil); len(all) == 0 || all[len(all)-1].name != "end" {
 			t.Errorf("events over HTTP/%d that were silent for a while: %+v", proto, all)

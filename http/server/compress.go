@@ -39,15 +39,18 @@ type flushCloser interface {
 type uncompressed struct{ io.Writer }
 
 func (uncompressed) Flush() error { return nil }
+
 func (uncompressed) Close() error { return nil }
 
-// compressTo sets Content-Encoding and returns the writer for the body. Close ends the compressed stream and leaves w open. Do not call it after a failure: the stream would look complete.
+// compressTo sets Content-Encoding and returns the writer for the body. Close ends the compressed stream and leaves w
+// open. Do not call it after a failure: the stream would look complete.
 func compressTo(w http.ResponseWriter, encoding string) (flushCloser, error) {
 	w.Header().Add("Vary", "Accept-Encoding")
 	switch encoding {
 	case "zstd":
 		w.Header().Set("Content-Encoding", "zstd")
-		return zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))
+		return zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
+			zstd.WithWindowSize(1<<20))
 	case "gzip":
 		w.Header().Set("Content-Encoding", "gzip")
 		return kgzip.NewWriterLevel(w, kgzip.BestSpeed)
@@ -55,7 +58,8 @@ func compressTo(w http.ResponseWriter, encoding string) (flushCloser, error) {
 	return uncompressed{w}, nil
 }
 
-// decompressBody decodes the Content-Encoding of a small request body. The limit applies to the output, so a decompression bomb results in 413.
+// decompressBody decodes the Content-Encoding of a small request body. The limit applies to the output, so a
+// decompression bomb results in 413.
 func decompressBody(r *http.Request, limit int64) (io.Reader, error) {
 	var body io.Reader = r.Body
 	switch encoding := strings.ToLower(r.Header.Get("Content-Encoding")); encoding {
@@ -73,7 +77,8 @@ func decompressBody(r *http.Request, limit int64) (io.Reader, error) {
 		}
 		body = z.IOReadCloser()
 	default:
-		return nil, errs.New(errs.MediaType, "bad-encoding", "Content-Encoding %q is not supported", encoding).WithHint("use gzip, zstd or none")
+		return nil, errs.New(errs.MediaType, "bad-encoding", "Content-Encoding %q is not supported", encoding).
+			WithHint("use gzip, zstd or none")
 	}
 	return &limitedReader{r: body, left: limit, limit: limit}, nil
 }

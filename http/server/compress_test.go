@@ -7,7 +7,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-// TestCompressedBodies: every path that takes JSON or a form takes it compressed.
+// Every endpoint that accepts JSON or a form also accepts it compressed.
 func TestCompressedBodies(t *testing.T) {
 	r := start(t, setup{})
 	r.load(t, "t", "n\n1\n")
@@ -15,6 +15,7 @@ func TestCompressedBodies(t *testing.T) {
 	if a := r.patch(t, upload, 0, "n\n2\n"); a.status != 204 {
 		t.Fatalf("%d %s", a.status, a.body)
 	}
+
 	for _, c := range []struct{ method, path, media, body string }{
 		{"PUT", "/v1/tables/t/checks", "application/json", `{}`},
 		{"PUT", "/v1/tables/t/mappings/H1", "application/json", `{}`},
@@ -25,7 +26,8 @@ func TestCompressedBodies(t *testing.T) {
 		if _, err := z.Write([]byte(c.body)); err != nil || z.Close() != nil {
 			t.Fatal(err)
 		}
-		if a := r.send(t, c.method, c.path, packed.String(), "Content-Encoding", "gzip", "Content-Type", c.media); a.status/100 != 2 {
+		if a := r.send(t, c.method, c.path, packed.String(), "Content-Encoding", "gzip", "Content-Type",
+			c.media); a.status/100 != 2 {
 			t.Errorf("%s %s: %d %s", c.method, c.path, a.status, a.body)
 		}
 	}

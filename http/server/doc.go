@@ -1,7 +1,9 @@
-// Package server is the HTTP API: routes, handlers and result encoders. API.md's contract is its table of routes (routes.go), from
-// which the OpenAPI document is made.
+// Package server implements the HTTP API described in docs/http.md.
 //
-// A Server is built from Parts that cmd introduces; the interfaces it needs of them are in parts.go. Handlers are plain net/http
-// functions that return an error; adapter.go is the only file that knows echo. One goroutine runs per connection (net/http), one per
-// running background query, and one that sweeps expired results; all of them end in Shutdown.
+// New builds a Server from a Config and its Dependencies. A request passes through router.go and middleware.go to a
+// handler. Each resource has a handle_*.go file with its routes and a handler type that has only the dependencies it
+// needs; routes.go wires them together.
+//
+// Besides net/http's goroutine per connection, only package background runs goroutines that outlive a request. Shutdown
+// stops them all.
 package server

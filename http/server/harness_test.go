@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/server"
+	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
@@ -33,68 +34,69 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/golang/glog.(*fileSink).flushDaemon")) // lives as long as the process
+	// lives as long as the process
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/golang/glog.(*fileSink).flushDaemon"))
 }
 
-// rig is a server on its real parts: a catalog, a store, a loader and an engine in a folder of their own.
-type rig struct {
-	dir    string // of kept results
+// testServer is a server with a real catalog, store, loader and engine in a temporary directory.
+type testServer struct {
+	dir    string // stored results
 	url    string
 	addr   string
 	srv    *server.Server
-	log    *lines
+	log    *logBuffer
 	http   *http.Client
 	served chan error
 }
 
-// setup is what a test changes of a rig.
+// setup customizes a testServer.
 type setup struct {
 	cfg    server.Config
 	tls    *tls.Config
 	tokens server.Authenticator
 	level  slog.Level
-	peers  server.Members
-	staff  server.ClusterAdmin // nil: staff
+	peers  relay.Members
+	admin  server.ClusterAdmin // default stubAdmin
 	loader func(server.Loader) server.Loader
 	engine func(server.Engine) server.Engine
 }
 
-// lines is a log that a test reads.
-type lines struct {
+// logBuffer captures log output.
+type logBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (l *lines) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.Write(p)
 }
 
-func (l *lines) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.String()
 }
 
-// keeper stands for the node: these tests ask it for nothing but its readiness.
-type keeper struct{}
+// stubNode is a node that is always ready.
+type stubNode struct{}
 
-func (keeper) Ready() error { return nil }
-func (keeper) Compact(_ context.Context, table uint32, report func(done, total int64)) (any, error) {
+func (stubNode) Ready() error { return nil }
+func (stubNode) Compact(_ context.Context, table uint32, report func(done, total int64)) (any, error) {
 	report(1, 1)
 	return map[string]uint32{"table": table}, nil
 }
 
-func (keeper) Compacted(string) float64 { return 0 }
-func (keeper) Memory(string) float64    { return 0 }
+func (stubNode) Compacted(string) float64 { return 0 }
+func (stubNode) Memory(string) float64    { return 0 }
 
-func (keeper) DDL(string, string) (string, error) { return "SELECT 1", nil }
+func (stubNode) DDL(string, string) (string, error) { return "SELECT 1", nil }
 
-// staff stands for the cluster's administration: verification that never ends, and what a test puts in place of the rest.
-type staff struct{ server.ClusterAdmin }
+// stubAdmin implements only a verify job that runs until it is canceled.
+type stubAdmin struct{ server.ClusterAdmin }
 
-func (staff) Everywhere(ctx context.Context, kind string, _ func(done, total int64)) (any, error) {
+func (stubAdmin) Everywhere(ctx context.Context, kind string, _ func(done, total int64)) (any, error) {
 	if kind != "verify" {
 		return nil, errors.New("not in this test")
 	}
@@ -102,37 +104,42 @@ func (staff) Everywhere(ctx context.Context, kind string, _ func(done, total int
 	return nil, ctx.Err()
 }
 
-func (staff) Lag(string) float64 { return 0 }
+func (stubAdmin) Lag(string) float64 { return 0 }
 
-func start(t *testing.T, with setup) *rig {
+func start(t *testing.T, with setup) *testServer {
 	t.Helper()
-	r := &rig{log: &lines{}, served: make(chan error, 1)}
+	r := &testServer{log: &logBuffer{}, served: make(chan error, 1)}
 	parts := openParts(t, slog.New(slog.NewTextHandler(r.log, &slog.HandlerOptions{Level: with.level})))
 	parts.Tokens, parts.Members = with.tokens, with.peers
-	if with.staff != nil {
-		parts.Cluster = with.staff
+	if with.admin != nil {
+		parts.Cluster = with.admin
 	}
 	if with.loader != nil {
 		parts.Loader = with.loader(parts.Loader)
 	}
+
 	if with.engine != nil {
 		parts.Engine = with.engine(parts.Engine)
 	}
+
 	with.cfg.Dir = filepath.Join(t.TempDir(), "results")
 	r.dir = with.cfg.Dir
 	var err error
 	if r.srv, err = server.New(with.cfg, parts); err != nil {
 		t.Fatal(err)
 	}
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	scheme, transport := "http://", &http.Transport{DisableCompression: true}
 	if with.tls != nil {
 		scheme = "https://"
 		transport.TLSClientConfig, transport.ForceAttemptHTTP2 = clientTLS(t, with.tls), true
 	}
+
 	r.addr, r.url, r.http = l.Addr().String(), scheme+l.Addr().String(), &http.Client{Transport: transport}
 	go func() { r.served <- r.srv.Serve(l, with.tls) }()
 	t.Cleanup(func() {
@@ -173,41 +180,59 @@ func openParts(t *testing.T, log *slog.Logger) server.Dependencies {
 	if err := cat.Ready(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	loader, err := ingest.New(ingest.Config{Store: store, Catalog: cat, TempDir: filepath.Join(dir, "ingest"), Logger: log})
+
+	loader, err := ingest.New(ingest.Config{
+		Store: store, Catalog: cat, TempDir: filepath.Join(dir, "ingest"), Logger: log,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	jobs, err := job.Open(job.Config{Dir: filepath.Join(dir, "jobs"), Logger: log})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { jobs.Close() })
-	uploads, err := upload.Open(upload.Config{Dir: filepath.Join(dir, "uploads"), Loader: loader, Jobs: jobs, Slots: make(chan struct{}, 2), Logger: log})
+	uploads, err := upload.Open(upload.Config{
+		Dir: filepath.Join(dir, "uploads"), Loader: loader, Jobs: jobs, Slots: make(chan struct{}, 2), Logger: log,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	inboxes, err := inbox.OpenInboxes(inbox.Settings{Dir: filepath.Join(dir, "inboxes"), Roots: []string{os.TempDir()}, Loader: loader, Slots: make(chan struct{}, 2), Logger: log})
+
+	inboxes, err := inbox.OpenInboxes(inbox.Settings{
+		Dir: filepath.Join(dir, "inboxes"), Roots: []string{os.TempDir()}, Loader: loader,
+		Slots: make(chan struct{}, 2), Logger: log,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { inboxes.Close() })
-	env := operator.Env{Storage: store, Memory: operator.NewGrant(256 << 20), TempDir: t.TempDir(), Parallelism: 2, Logger: log}
-	engine := planner.New(planner.Config{Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}), Logger: log})
-	return server.Dependencies{Engine: engine, Loader: loader, Catalog: cat, Node: keeper{}, Cluster: staff{}, Jobs: jobs, Uploads: uploads, Inboxes: inboxes, Logger: log}
+	env := operator.Env{
+		Storage: store, Memory: operator.NewGrant(256 << 20), TempDir: t.TempDir(), Parallelism: 2, Logger: log,
+	}
+	engine := planner.New(planner.Config{
+		Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}),
+		Logger: log,
+	})
+	return server.Dependencies{
+		Engine: engine, Loader: loader, Catalog: cat, Node: stubNode{}, Cluster: stubAdmin{}, Jobs: jobs,
+		Uploads: uploads, Inboxes: inboxes, Logger: log,
+	}
 }
 
-// answer is a whole response.
-type answer struct {
+// response is a fully read HTTP response.
+type response struct {
 	status  int
 	header  http.Header
 	trailer http.Header
 	body    string
 	proto   int
-	cut     error // the body ended too early
+	readErr error // the body ended too early
 }
 
-// code is the code of a problem.
-func (a answer) code() string {
+// code returns the problem code, if any.
+func (a response) code() string {
 	var p struct{ Code string }
 	if json.Unmarshal([]byte(a.body), &p) != nil {
 		return ""
@@ -215,31 +240,34 @@ func (a answer) code() string {
 	return p.Code
 }
 
-// send makes a request; header holds names and values in turn.
-func (r *rig) send(t *testing.T, method, path, body string, header ...string) answer {
+// send makes a request. header alternates names and values.
+func (r *testServer) send(t *testing.T, method, path, body string, header ...string) response {
 	t.Helper()
 	var in io.Reader
 	if body != "" {
 		in = strings.NewReader(body)
 	}
+
 	req, err := http.NewRequestWithContext(t.Context(), method, r.url+path, in)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := 0; i+1 < len(header); i += 2 {
 		req.Header.Set(header[i], header[i+1])
 	}
+
 	resp, err := r.http.Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
 	text, err := io.ReadAll(resp.Body)
-	return answer{resp.StatusCode, resp.Header, resp.Trailer, string(text), resp.ProtoMajor, err}
+	return response{resp.StatusCode, resp.Header, resp.Trailer, string(text), resp.ProtoMajor, err}
 }
 
 // load puts a CSV into a table.
-func (r *rig) load(t *testing.T, table, csv string) {
+func (r *testServer) load(t *testing.T, table, csv string) {
 	t.Helper()
 	if a := r.send(t, "PUT", "/v1/tables/"+table+"/load", csv); a.status != http.StatusCreated {
 		t.Fatalf("load: %d %s", a.status, a.body)
@@ -256,7 +284,7 @@ func numbers(n int) string {
 	return b.String()
 }
 
-// eventually waits for something that other goroutines bring about.
+// eventually polls until a condition holds.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !is(); time.Sleep(5 * time.Millisecond) {
@@ -266,10 +294,10 @@ func eventually(t *testing.T, what string, is func() bool) {
 	}
 }
 
-// fixed lets one token in.
-type fixed string
+// singleToken accepts exactly one token.
+type singleToken string
 
-func (f fixed) Identify(r *http.Request) (string, error) {
+func (f singleToken) Identify(r *http.Request) (string, error) {
 	if r.Header.Get("Authorization") != "Bearer "+string(f) {
 		return "", errs.New(errs.Unauthed, "bad-token", "the bearer token is not known here")
 	}

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/assaydb/assay/http/limit"
+	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
 	"github.com/prometheus/client_golang/prometheus"
@@ -24,30 +26,50 @@ type metrics struct {
 	scanned  *prometheus.CounterVec
 }
 
-func newMetrics(s *Server) *metrics {
+func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
 	m := &metrics{
 		registry: prometheus.NewRegistry(),
-		requests: counters("assay_http_requests_total", "Requests served, by route and status.", "method", "route", "status"),
+		requests: counters("assay_http_requests_total", "Requests served, by route and status.",
+			"method", "route", "status"),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "assay_http_request_seconds", Help: "Time from request headers to last response byte, by route.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 4, 10),
 		}, []string{"route"}),
-		loads:   counters("assay_loads_total", "Completed loads, by outcome.", "outcome"),
-		rows:    counters("assay_load_rows_total", "Rows accepted or rejected by loads.", "fate"),
-		bytesIn: prometheus.NewCounter(prometheus.CounterOpts{Name: "assay_load_bytes_total", Help: "Decoded bytes of accepted uploads."}),
+		loads: counters("assay_loads_total", "Completed loads, by outcome.", "outcome"),
+		rows:  counters("assay_load_rows_total", "Rows accepted or rejected by loads.", "fate"),
+		bytesIn: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "assay_load_bytes_total",
+			Help: "Decoded bytes of accepted uploads.",
+		}),
 		queries: counters("assay_queries_total", "Completed statements, by outcome.", "outcome"),
 		scanned: counters("assay_query_scanned_total", "Rows and compressed bytes read by queries.", "unit"),
 	}
 	m.registry.MustRegister(m.requests, m.seconds, m.loads, m.rows, m.bytesIn, m.queries, m.scanned,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	m.gauge("assay_catalog_index", "Last catalog index applied on this node.", func() float64 { return float64(s.deps.Catalog.Snapshot().Index()) })
-	m.gauge("assay_catalog_tables", "Tables in the catalog.", func() float64 { return float64(len(s.deps.Catalog.Snapshot().Tables())) })
-	m.gauge("assay_memory_granted_bytes", "Memory granted to running queries.", func() float64 { return s.deps.Node.Memory("granted") })
-	m.gauge("assay_memory_hot_bytes", "Memory used by cached pages and dictionaries.", func() float64 { return s.deps.Node.Memory("hot") })
-	m.gauge("assay_memory_limit_bytes", "Soft memory limit of the node.", func() float64 { return s.deps.Node.Memory("limit") })
-	m.gauge("assay_queries_running", "Statements running or queued.", func() float64 { return float64(len(s.deps.Engine.Running())) })
-	m.gauge("assay_loads_running", "Uploads being converted.", func() float64 { return float64(s.loads.Running()) })
-	for _, c := range [][3]string{
+	m.registerNodeGauges(deps, loads)
+	m.registerLagGauges(deps.Cluster)
+	m.registerCompactionCounters(deps.Node)
+	return m
+}
+
+func (m *metrics) registerNodeGauges(deps Dependencies, loads *limit.Semaphore) {
+	m.gauge("assay_catalog_index", "Last catalog index applied on this node.",
+		func() float64 { return float64(deps.Catalog.Snapshot().Index()) })
+	m.gauge("assay_catalog_tables", "Tables in the catalog.",
+		func() float64 { return float64(len(deps.Catalog.Snapshot().Tables())) })
+	m.gauge("assay_memory_granted_bytes", "Memory granted to running queries.",
+		func() float64 { return deps.Node.Memory("granted") })
+	m.gauge("assay_memory_hot_bytes", "Memory used by cached pages and dictionaries.",
+		func() float64 { return deps.Node.Memory("hot") })
+	m.gauge("assay_memory_limit_bytes", "Soft memory limit of the node.",
+		func() float64 { return deps.Node.Memory("limit") })
+	m.gauge("assay_queries_running", "Statements running or queued.",
+		func() float64 { return float64(len(deps.Engine.Running())) })
+	m.gauge("assay_loads_running", "Uploads being converted.", func() float64 { return float64(loads.Running()) })
+}
+
+func (m *metrics) registerLagGauges(cluster Overview) {
+	for _, c := range []struct{ key, name, help string }{
 		{"leader", "assay_raft_leader", "1 if this node is the Raft leader, else 0."},
 		{"leaderless", "assay_raft_leaderless", "1 while this node knows of no leader, else 0."},
 		{"raft", "assay_raft_behind_commands", "Raft log entries received but not yet applied."},
@@ -59,9 +81,12 @@ func newMetrics(s *Server) *metrics {
 		{"mirror_bytes", "assay_mirror_behind_bytes", "Size of the pending objects."},
 		{"backup_seconds", "assay_backup_age_seconds", "Age of the latest catalog backup; 0 if none."},
 	} {
-		m.gauge(c[1], c[2], func() float64 { return s.deps.Cluster.Lag(c[0]) })
+		m.gauge(c.name, c.help, func() float64 { return cluster.Lag(c.key) })
 	}
-	for _, c := range [][3]string{
+}
+
+func (m *metrics) registerCompactionCounters(node Node) {
+	for _, c := range []struct{ key, name, help string }{
 		{"jobs", "assay_compaction_jobs_total", "Compactions committed."},
 		{"refused", "assay_compaction_refused_total", "Compactions discarded after a catalog conflict."},
 		{"failed", "assay_compaction_failed_total", "Compactions that failed."},
@@ -72,9 +97,9 @@ func newMetrics(s *Server) *metrics {
 		{"rows", "assay_compaction_rows_total", "Rows rewritten by compaction."},
 		{"seconds", "assay_compaction_seconds_total", "Time spent compacting."},
 	} {
-		m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: c[1], Help: c[2]}, func() float64 { return s.deps.Node.Compacted(c[0]) }))
+		m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: c.name, Help: c.help},
+			func() float64 { return node.Compacted(c.key) }))
 	}
-	return m
 }
 
 func counters(name, help string, labels ...string) *prometheus.CounterVec {
@@ -106,6 +131,7 @@ func (m *metrics) observeLoad(r *ingest.Receipt, err error) {
 		m.loads.WithLabelValues("duplicate").Inc()
 		return
 	}
+
 	m.loads.WithLabelValues("committed").Inc()
 	m.rows.WithLabelValues("accepted").Add(float64(r.Accepted))
 	m.rows.WithLabelValues("rejected").Add(float64(r.Rejected))
@@ -115,7 +141,7 @@ func (m *metrics) observeLoad(r *ingest.Receipt, err error) {
 func (m *metrics) observeQuery(st planner.Stats, err error) {
 	outcome := "ok"
 	if err != nil {
-		p, _ := problemOf(err)
+		p := problem.From(err)
 		outcome = p.Code
 	}
 	m.queries.WithLabelValues(outcome).Inc()

@@ -31,7 +31,8 @@ func formatOfMedia(name string) (encode.Format, bool) {
 	return "", false
 }
 
-// negotiateFormat picks the result format: format= if given, else the best match in Accept, else JSON. An Accept header with no supported type, such as a browser's, also gets JSON.
+// negotiateFormat picks the result format: format= if given, else the best match in Accept, else JSON. An Accept header
+// with no supported type, such as a browser's, also gets JSON.
 func negotiateFormat(r *http.Request, q *urlParams) (encode.Format, error) {
 	if v := q.text("format"); v != "" {
 		for _, f := range encode.Formats() {
@@ -39,8 +40,10 @@ func negotiateFormat(r *http.Request, q *urlParams) (encode.Format, error) {
 				return f, nil
 			}
 		}
-		return "", errs.New(errs.Invalid, "bad-format", "format=%q is not supported", v).WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
+		return "", errs.New(errs.Invalid, "bad-format", "format=%q is not supported", v).
+			WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
 	}
+
 	best, bestQ := encode.JSON, 0.0
 	for part := range strings.SplitSeq(r.Header.Get("Accept"), ",") {
 		name, params, err := mime.ParseMediaType(part)
@@ -58,7 +61,8 @@ func negotiateFormat(r *http.Request, q *urlParams) (encode.Format, error) {
 	return best, nil
 }
 
-// disposition returns the Content-Disposition of a download, replacing characters that are unsafe in headers or file names.
+// disposition returns the Content-Disposition of a download, replacing characters that are unsafe in headers or file
+// names.
 func disposition(name string, f encode.Format) string {
 	clean := strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || strings.ContainsRune(`/\:*?"<>|`, r) {

@@ -5,11 +5,21 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/assaydb/assay/http/api"
 )
 
-// handleOpenAPI answers with a document made from the route table, so that the two cannot disagree.
-func (s *Server) handleOpenAPI(w http.ResponseWriter, _ *http.Request) error {
-	return writeJSON(w, http.StatusOK, openAPI(s.routes, s.cfg.Version))
+// withOpenAPI adds a route for the OpenAPI document of the given routes, including the new one.
+func withOpenAPI(routes []route, version string) []route {
+	routes = append(routes, route{
+		method: "GET", path: "/v1/openapi.json",
+		id: "getOpenAPI", tag: "cluster", summary: "Get this document",
+		responses: okJSON("an OpenAPI 3.1 document"),
+		handle: func(w http.ResponseWriter, _ *http.Request) error {
+			return writeJSON(w, http.StatusOK, openAPI(routes, version))
+		},
+	})
+	return routes
 }
 
 type object = map[string]any
@@ -18,6 +28,7 @@ func openAPI(routes []route, version string) object {
 	if version == "" {
 		version = "unknown"
 	}
+
 	paths := object{}
 	for _, rt := range routes {
 		item, _ := paths[rt.path].(object)
@@ -27,6 +38,7 @@ func openAPI(routes []route, version string) object {
 		}
 		item[strings.ToLower(rt.method)] = describeOperation(rt)
 	}
+
 	return object{
 		"openapi":  "3.1.0",
 		"info":     object{"title": "Assay", "version": version, "summary": "Land CSVs, query them with SQL."},
@@ -37,7 +49,9 @@ func openAPI(routes []route, version string) object {
 			"schemas":         object{"Problem": problemSchema()},
 			"responses": object{"Problem": object{
 				"description": "problem details (RFC 9457)",
-				"content":     object{"application/problem+json": object{"schema": object{"$ref": "#/components/schemas/Problem"}}},
+				"content": object{
+					"application/problem+json": object{"schema": object{"$ref": "#/components/schemas/Problem"}},
+				},
 			}},
 		},
 	}
@@ -45,7 +59,17 @@ func openAPI(routes []route, version string) object {
 
 func problemSchema() object {
 	text, integer := object{"type": "string"}, object{"type": "integer"}
-	position := object{"type": "object", "properties": object{"line": integer, "column": integer, "offset": integer, "length": integer, "excerpt": text, "prepared": text}}
+	position := object{
+		"type": "object",
+		"properties": object{
+			"line":     integer,
+			"column":   integer,
+			"offset":   integer,
+			"length":   integer,
+			"excerpt":  text,
+			"prepared": text,
+		},
+	}
 	return object{
 		"type": "object", "required": []string{"type", "title", "status", "detail", "code"},
 		"properties": object{
@@ -61,35 +85,56 @@ var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
 func describeOperation(rt route) object {
 	var params []object
 	for _, m := range pathParameter.FindAllStringSubmatch(rt.path, -1) {
-		params = append(params, object{"name": m[1], "in": "path", "required": true, "schema": object{"type": "string"}})
+		params = append(params, object{
+			"name":     m[1],
+			"in":       "path",
+			"required": true,
+			"schema":   object{"type": "string"},
+		})
 	}
-	for _, name := range rt.query {
+
+	for _, name := range rt.params {
 		p := object{"name": name, "in": "query", "schema": object{"type": "string"}}
 		if name == "param_" {
 			p = object{
-				"name": "params", "in": "query", "description": "param_NAME is the value of :NAME in the statement", "style": "form", "explode": true,
-				"schema": object{"type": "object", "additionalProperties": object{"type": "string"}},
+				"name":        "params",
+				"in":          "query",
+				"description": "param_NAME is the value of :NAME in the statement",
+				"style":       "form",
+				"explode":     true,
+				"schema":      object{"type": "object", "additionalProperties": object{"type": "string"}},
 			}
 		}
 		params = append(params, p)
 	}
+
 	if rt.session {
-		for _, p := range []object{{"name": sessionHeader, "in": "header"}, {"name": sessionCookie, "in": "cookie"}} {
-			p["description"], p["schema"] = "the session most recently returned; the header overrides the cookie", object{"type": "string"}
+		for _, p := range []object{
+			{"name": api.SessionHeader, "in": "header"}, {"name": sessionCookie, "in": "cookie"},
+		} {
+			p["description"], p["schema"] = "the session most recently returned; the header overrides the cookie",
+				object{"type": "string"}
 			params = append(params, p)
 		}
 	}
-	op := object{"operationId": rt.id, "summary": rt.summary, "tags": []string{rt.tag}, "responses": describeResponses(rt)}
+
+	op := object{
+		"operationId": rt.id,
+		"summary":     rt.summary,
+		"tags":        []string{rt.tag},
+		"responses":   describeResponses(rt),
+	}
 	if len(params) > 0 {
 		op["parameters"] = params
 	}
-	if rt.body != "" {
+	if len(rt.accepts) > 0 {
 		content := object{}
-		for _, media := range append([]string{rt.body}, rt.bodies...) {
+		for _, media := range rt.accepts {
 			content[media] = object{"schema": object{}}
 		}
 		op["requestBody"] = object{"content": content}
 	}
+
 	if rt.public {
 		op["security"] = []object{{}}
 	}
@@ -98,14 +143,15 @@ func describeOperation(rt route) object {
 
 func describeResponses(rt route) object {
 	out := object{"default": object{"$ref": "#/components/responses/Problem"}}
-	for _, a := range rt.answers {
-		r := object{"description": a.says}
+	for _, a := range rt.responses {
+		r := object{"description": a.description}
 		if a.media != "" {
 			r["content"] = object{a.media: object{"schema": object{}}}
 		}
 		if rt.session && a.status == http.StatusOK {
-			r["headers"] = object{sessionHeader: object{
-				"description": "the session, if changed; also set as the cookie " + sessionCookie, "schema": object{"type": "string"},
+			r["headers"] = object{api.SessionHeader: object{
+				"description": "the session, if changed; also set as the cookie " + sessionCookie,
+				"schema":      object{"type": "string"},
 			}}
 		}
 		out[strconv.Itoa(a.status)] = r

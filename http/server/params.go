@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/bytesize"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // urlParams parses URL parameters strictly. The first error is sticky, so a handler checks err only once.
@@ -19,12 +21,14 @@ type urlParams struct {
 	err    error
 }
 
-// parseParams parses the query string and rejects unknown parameters, so that a misspelled limit is not silently ignored. The known name "param_" matches every SQL parameter param_NAME.
+// parseParams parses the query string and rejects unknown parameters, so that a misspelled limit is not silently
+// ignored. The known name "param_" matches every SQL parameter param_NAME.
 func parseParams(r *http.Request, known ...string) (*urlParams, error) {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return nil, errs.New(errs.Invalid, "bad-query-string", "the query string cannot be read: %w", err)
 	}
+
 	for name, given := range values {
 		if strings.HasPrefix(name, "param_") && slices.Contains(known, "param_") {
 			name = "param_"
@@ -50,6 +54,18 @@ func unknownParameter(name string, known []string) error {
 
 // paramsOf returns the URL parameters, which the middleware has already checked against the route.
 func paramsOf(r *http.Request) *urlParams { return stateOf(r).params }
+
+// pathID parses the {id} in the request path.
+func pathID(r *http.Request) (schema.ID, error) { return schema.ParseID(r.PathValue("id")) }
+
+// tableOf looks up the table named in the request path.
+func tableOf(cat Catalog, r *http.Request) (*catalog.Snapshot, *schema.Table, error) {
+	snap, name := cat.Snapshot(), r.PathValue("t")
+	if t, ok := snap.Table(name); ok {
+		return snap, t, nil
+	}
+	return snap, nil, errs.New(errs.NotFound, "unknown-table", "there is no table %q", name)
+}
 
 func repeatedParameter(name string) error {
 	return errs.New(errs.Invalid, "repeated-parameter", "the parameter %q is given more than once", name)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestRefusals sends what clients get wrong: each has its own status and code, and never 500.
+// Each client mistake has its own status and code, and none is a 500.
 func TestRefusals(t *testing.T) {
 	r := start(t, setup{})
 	r.load(t, "t", "id,name,v\n1,x,2.850\n2,,\n")
@@ -47,7 +47,10 @@ func TestRefusals(t *testing.T) {
 		{"POST", "/v1/sql?timeout=30", "SELECT 1", "", 400, "bad-parameter", "30s"},
 		{"POST", "/v1/sql?timeout=1ns", "SELECT * FROM t", "", 504, "query-timeout", ""},
 		{"POST", "/v1/sql?max_bytes=some", "SELECT 1", "", 400, "bad-parameter", ""},
-		{"POST", "/v1/sql?max_bytes=1", "SELECT * FROM t", "", 422, "scan-limit-exceeded", `"segments":1,"segments_total":1`},
+		{
+			"POST", "/v1/sql?max_bytes=1", "SELECT * FROM t", "", 422, "scan-limit-exceeded",
+			`"segments":1,"segments_total":1`,
+		},
 		{"POST", "/v1/sql?max_rows=1", "SELECT * FROM t", "", 422, "row-limit-exceeded", ""},
 		{"POST", "/v1/sql?cache=never", "SELECT 1", "", 400, "bad-parameter", ""},
 		{"POST", "/v1/sql?tz=Mars", "SELECT 1", "", 400, "bad-parameter", ""},
@@ -56,14 +59,20 @@ func TestRefusals(t *testing.T) {
 		{"POST", "/v1/sql?param_b=1", "SELECT :a", "", 400, "unbound-parameter", "param_a"},
 		{"POST", "/v1/sql", "", "", 400, "empty-statement", ""},
 		{"POST", "/v1/sql", "SELEC 1", "", 400, "syntax-error", `"mysql":{"errno":1064,"sqlstate":"42000"}`},
-		{"POST", "/v1/sql", "SELECT\n nme FROM t", "", 422, "unknown-column", `"line":2,"column":2,"offset":8,"length":3`},
+		{
+			"POST", "/v1/sql", "SELECT\n nme FROM t", "", 422, "unknown-column",
+			`"line":2,"column":2,"offset":8,"length":3`,
+		},
 		{"POST", "/v1/sql", "SELECT nme FROM t", "", 422, "unknown-column", `"suggestions":["name"]`},
 		{"POST", "/v1/sql", "SELECT 1 FROM tt", "", 404, "unknown-table", `"errno":1146`},
 		{"POST", "/v1/sql", strings.Repeat("x", 256<<10+1), "", 413, "body-too-large", ""},
 		{"POST", "/v1/sql", `{"sql":1}`, "application/json", 400, "bad-json", ""},
 		{"POST", "/v1/sql", `{"sql":"SELECT 1","parms":{}}`, "application/json", 400, "bad-json", "parms"},
 		{"POST", "/v1/sql", `{"sql":"SELECT :a","params":{"a":[1]}}`, "application/json", 400, "bad-parameter", ""},
-		{"POST", "/v1/sql?param_a=1", `{"sql":"SELECT :a","params":{"a":1}}`, "application/json", 400, "repeated-parameter", ""},
+		{
+			"POST", "/v1/sql?param_a=1", `{"sql":"SELECT :a","params":{"a":1}}`, "application/json", 400,
+			"repeated-parameter", "",
+		},
 		{"POST", "/v1/sql", "<sql/>", "text/xml", 415, "bad-content-type", "application/sql"},
 		{"POST", "/v1/tables/t/load?sorce=x", "id\n1\n", "", 400, "unknown-parameter", `"source"]`},
 		{"POST", "/v1/tables/t/load", "x", "multipart/mixed; boundary=b", 415, "bad-content-type", ""},
@@ -76,7 +85,8 @@ func TestRefusals(t *testing.T) {
 	} {
 		a := r.send(t, c.method, c.path, c.body, "Content-Type", c.contentType)
 		if a.status != c.status || c.code != "" && a.code() != c.code || !strings.Contains(a.body, c.in) {
-			t.Errorf("%s %s %.60q: %d %s; want %d %s with %q", c.method, c.path, c.body, a.status, a.body, c.status, c.code, c.in)
+			t.Errorf("%s %s %.60q: %d %s; want %d %s with %q",
+				c.method, c.path, c.body, a.status, a.body, c.status, c.code, c.in)
 		}
 		if got := a.header.Get("Content-Type"); got != "application/problem+json" {
 			t.Errorf("%s %s: Content-Type %q", c.method, c.path, got)
@@ -84,22 +94,28 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestMethods: what a path does not take is 405 with Allow, HEAD is GET without its body, OPTIONS lists.
+// An unsupported method gets 405 with Allow, HEAD is GET without a body, and OPTIONS lists the methods.
 func TestMethods(t *testing.T) {
 	r := start(t, setup{})
 	a := r.send(t, "PATCH", "/v1/sql", "")
 	if a.status != 405 || a.code() != "method-not-allowed" || a.header.Get("Allow") != "OPTIONS, GET, HEAD, POST" {
 		t.Errorf("PATCH: %d %v %s", a.status, a.header, a.body)
 	}
-	if a = r.send(t, "OPTIONS", "/v1/tables/t", ""); a.status != 204 || !strings.Contains(a.header.Get("Allow"), "DELETE") {
+	if a = r.send(t, "OPTIONS", "/v1/tables/t", ""); a.status != 204 ||
+		!strings.Contains(a.header.Get("Allow"), "DELETE") {
 		t.Errorf("OPTIONS: %d %v", a.status, a.header)
 	}
-	for _, path := range []string{"/healthz", "/readyz", "/v1/tables", "/v1/sql?q=SELECT+1&format=csv", "/v1/openapi.json", "/metrics"} {
+
+	for _, path := range []string{
+		"/healthz", "/readyz", "/v1/tables", "/v1/sql?q=SELECT+1&format=csv", "/v1/openapi.json", "/metrics",
+	} {
 		if a = r.send(t, "HEAD", path, ""); a.status != 200 || a.body != "" {
 			t.Errorf("HEAD %s: %d %q", path, a.status, a.body)
 		}
 	}
-	if a = r.send(t, "HEAD", "/v1/sql?q=SELECT+1&format=csv", ""); a.header.Get("Assay-Query-Id") == "" || !strings.HasPrefix(a.header.Get("Content-Type"), "text/csv") {
+
+	if a = r.send(t, "HEAD", "/v1/sql?q=SELECT+1&format=csv", ""); a.header.Get("Assay-Query-Id") == "" ||
+		!strings.HasPrefix(a.header.Get("Content-Type"), "text/csv") {
 		t.Errorf("HEAD of a statement: %v", a.header)
 	}
 	if a = r.send(t, "HEAD", "/v1/tables/none", ""); a.status != 404 {
@@ -107,10 +123,12 @@ func TestMethods(t *testing.T) {
 	}
 }
 
-// TestNamesInPaths: escapes in a path component are undone once, wherever net/http keeps them.
+// Path components are unescaped exactly once.
 func TestNamesInPaths(t *testing.T) {
 	r := start(t, setup{})
-	for escaped, name := range map[string]string{"a%2Db": "a-b", "my%20table": "my table", "100%25": "100%", "caf%C3%A9": "café", "a+b": "a+b"} {
+	for escaped, name := range map[string]string{
+		"a%2Db": "a-b", "my%20table": "my table", "100%25": "100%", "caf%C3%A9": "café", "a+b": "a+b",
+	} {
 		a := r.send(t, "PUT", "/v1/tables/"+escaped, `{"columns":[{"name":"x","type":"INT"}]}`)
 		var v struct{ Name string }
 		if json.Unmarshal([]byte(a.body), &v) != nil || a.status != 201 || v.Name != name {
@@ -120,6 +138,7 @@ func TestNamesInPaths(t *testing.T) {
 			t.Errorf("%s: %d", escaped, a.status)
 		}
 	}
+
 	var list struct {
 		Items      []struct{ Name string }
 		NextCursor *string `json:"next_cursor"`
@@ -138,6 +157,7 @@ func TestNamesInPaths(t *testing.T) {
 			break
 		}
 	}
+
 	if want := []string{"100%", "a+b", "a-b", "café", "my table"}; !slices.Equal(names, want) {
 		t.Errorf("listed %q, want %q", names, want)
 	}

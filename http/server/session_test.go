@@ -9,13 +9,13 @@ import (
 )
 
 // row is the first row of a result as CSV.
-func row(a answer) string {
+func row(a response) string {
 	_, rest, _ := strings.Cut(a.body, "\n")
 	first, _, _ := strings.Cut(rest, "\n")
 	return first
 }
 
-// TestSessionCookie goes on in a session as curl -b jar -c jar does.
+// A session continues through a cookie jar, as with curl -b jar -c jar.
 func TestSessionCookie(t *testing.T) {
 	r := start(t, setup{})
 	r.load(t, "t", numbers(5))
@@ -33,15 +33,16 @@ func TestSessionCookie(t *testing.T) {
 			t.Errorf("%s: %d %s", step.sql, a.status, a.body)
 		}
 	}
-	if a := r.send(t, "GET", "/v1/sql?format=csv&tz=UTC&q="+url.QueryEscape("SELECT FROM_UNIXTIME(0) = '1970-01-01', @n"), ""); row(a) != "true,4" {
+
+	if a := r.send(t, "GET", "/v1/sql?format=csv&tz=UTC&q="+
+		url.QueryEscape("SELECT FROM_UNIXTIME(0) = '1970-01-01', @n"), ""); row(a) != "true,4" {
 		t.Errorf("with a zone of its own: %s", a.body)
 	}
 }
 
-// TestSessionHeader holds what goes to and fro.
 func TestSessionHeader(t *testing.T) {
 	r := start(t, setup{})
-	set := func(sql, token string) (answer, string) {
+	set := func(sql, token string) (response, string) {
 		a := r.send(t, "POST", "/v1/sql?format=csv", sql, "Assay-Session", token)
 		return a, a.header.Get("Assay-Session")
 	}
@@ -49,29 +50,37 @@ func TestSessionHeader(t *testing.T) {
 	if got := first.header.Get("Set-Cookie"); got != "assay_session="+one+"; Path=/v1; HttpOnly; SameSite=Strict" {
 		t.Errorf("the cookie is %q", got)
 	}
+
 	_, two := set("SET @a = 'two'", one)
 	if a, again := set("SELECT @a", two); row(a) != "two" || again != "" || a.header.Get("Set-Cookie") != "" {
 		t.Errorf("a statement that changes nothing: %s %v", a.body, a.header)
 	}
+
 	for _, c := range []struct{ header, want string }{{one, "one"}, {"", ""}} {
-		if a := r.send(t, "POST", "/v1/sql?format=csv", "SELECT @a", "Assay-Session", c.header, "Cookie", "assay_session="+two); row(a) != c.want {
+		if a := r.send(t, "POST", "/v1/sql?format=csv", "SELECT @a",
+			"Assay-Session", c.header, "Cookie", "assay_session="+two); row(a) != c.want {
 			t.Errorf("the header %q beside a cookie: %s", c.header, a.body)
 		}
 	}
-	if a := r.send(t, "GET", "/v1/sql?q=SET+@a=5", "", "Sec-Fetch-Site", "cross-site"); a.status != 200 || a.header.Get("Set-Cookie") != "" {
+
+	if a := r.send(t, "GET", "/v1/sql?q=SET+@a=5", "", "Sec-Fetch-Site", "cross-site"); a.status != 200 ||
+		a.header.Get("Set-Cookie") != "" {
 		t.Errorf("a page of another site gets %v", a.header)
 	}
-	if a := r.send(t, "POST", "/v1/sql?dry_run=1", "SET @a = 5"); a.status != 200 || a.header.Get("Assay-Session") != "" {
+	if a := r.send(t, "POST", "/v1/sql?dry_run=1", "SET @a = 5"); a.status != 200 ||
+		a.header.Get("Assay-Session") != "" {
 		t.Errorf("a dry run gives %d %v", a.status, a.header)
 	}
 }
 
-// TestBrokenSession is refused once: the cookie is forgotten.
+// An invalid session cookie fails one request and is then deleted.
 func TestBrokenSession(t *testing.T) {
 	r := start(t, setup{})
-	if a := r.send(t, "GET", "/v1/sql?q=SELECT+1", "", "Assay-Session", "AQAB"); a.status != 400 || a.code() != "bad-session" || a.header.Get("Set-Cookie") != "" {
+	if a := r.send(t, "GET", "/v1/sql?q=SELECT+1", "", "Assay-Session", "AQAB"); a.status != 400 ||
+		a.code() != "bad-session" || a.header.Get("Set-Cookie") != "" {
 		t.Errorf("a header: %d %s %v", a.status, a.body, a.header)
 	}
+
 	jar, _ := cookiejar.New(nil)
 	home, _ := url.Parse(r.url + "/v1/sql")
 	jar.SetCookies(home, []*http.Cookie{{Name: "assay_session", Value: "broken", Path: "/v1"}})
@@ -84,8 +93,8 @@ func TestBrokenSession(t *testing.T) {
 	}
 }
 
-// TestSessionOfOneKey holds that an answer is given again only to the same words in the same session.
-func TestSessionOfOneKey(t *testing.T) {
+// A response is replayed only within the same session.
+func TestIdempotencyKeyIsPerSession(t *testing.T) {
 	r := start(t, setup{})
 	token := func(sql string) string { return r.send(t, "POST", "/v1/sql", sql).header.Get("Assay-Session") }
 	one, two := token("SET @a = 1"), token("SET @a = 2")
@@ -103,7 +112,7 @@ func TestSessionInTheBackground(t *testing.T) {
 	session := r.send(t, "POST", "/v1/sql", "SET @a = 'x1'").header.Get("Assay-Session")
 	for sql, want := range map[string]string{"SELECT @a AS a": "x1", "SET @a = 2": "detached-session"} {
 		at := r.send(t, "POST", "/v1/queries", sql, "Assay-Session", session).header.Get("Location")
-		var a answer
+		var a response
 		eventually(t, "the end of "+sql, func() bool {
 			a = r.send(t, "GET", at, "")
 			return strings.Contains(a.body, "ended_at")
@@ -117,7 +126,7 @@ func TestSessionInTheBackground(t *testing.T) {
 	}
 }
 
-// TestSecureSession: under TLS the cookie never leaves it.
+// Under TLS the session cookie is marked Secure.
 func TestSecureSession(t *testing.T) {
 	r := start(t, setup{tls: serverTLS(t)})
 	if a := r.send(t, "POST", "/v1/sql", "SET @a = 1"); !strings.Contains(a.header.Get("Set-Cookie"), "; Secure") {

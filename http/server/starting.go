@@ -10,17 +10,22 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Starting responds to every request on l with 503 until end is called, so that clients try another node while this one replays its log. The listener stays open.
+// Starting responds to every request on l with 503 until end is called, so that clients try another node while this one
+// replays its log. The listener stays open.
 func Starting(l *net.TCPListener, tlsConfig *tls.Config) (end func()) {
 	loan := &borrowedListener{TCPListener: l}
 	s := &http.Server{
-		ReadHeaderTimeout: time.Second, TLSConfig: tlsConfig, ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug),
+		ReadHeaderTimeout: time.Second,
+		TLSConfig:         tlsConfig,
+		ErrorLog:          slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug),
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Connection", "close")
-			writeProblem(w, errs.New(errs.Unavailable, "starting", "this node is still starting").WithHint("try again in a few seconds, or use another node"))
+			problem.Write(w, errs.New(errs.Unavailable, "starting", "this node is still starting").
+				WithHint("try again in a few seconds, or use another node"))
 		}),
 	}
 	done := make(chan struct{})
@@ -32,6 +37,7 @@ func Starting(l *net.TCPListener, tlsConfig *tls.Config) (end func()) {
 			_ = s.Serve(loan)
 		}
 	}()
+
 	return func() {
 		loan.reclaimed.Store(true)
 		_ = l.SetDeadline(time.Now()) // wakes Accept

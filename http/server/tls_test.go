@@ -12,13 +12,14 @@ import (
 	"time"
 )
 
-// serverTLS is a certificate of its own for 127.0.0.1.
+// serverTLS returns a self-signed certificate for 127.0.0.1.
 func serverTLS(t *testing.T) *tls.Config {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
 		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, IsCA: true, BasicConstraintsValid: true,
@@ -27,10 +28,13 @@ func serverTLS(t *testing.T) *tls.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}, MinVersion: tls.VersionTLS12}
+
+	return &tls.Config{
+		Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}, MinVersion: tls.VersionTLS12,
+	}
 }
 
-// clientTLS trusts it.
+// clientTLS trusts the server's certificate.
 func clientTLS(t *testing.T, c *tls.Config) *tls.Config {
 	t.Helper()
 	pool := x509.NewCertPool()

@@ -3,11 +3,11 @@ package server
 import (
 	"fmt"
 	"net/http"
+	"strings"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner"
 )
-
-const warningHeader = "Assay-Warning"
 
 // maxTrailerWarningBytes bounds the warnings in a trailer: Go's HTTP client refuses trailers of more than 4 KiB.
 const maxTrailerWarningBytes = 3000
@@ -20,22 +20,25 @@ func warningText(w planner.Warning) string {
 	return text
 }
 
+// headerText truncates and sanitizes s for use as a header value.
+func headerText(s string) string {
+	return strings.Map(func(r rune) rune {
+		if r < ' ' || r > '~' {
+			return '?'
+		}
+		return r
+	}, s[:min(len(s), 1000)])
+}
+
 func setWarnings(h http.Header, list []planner.Warning) {
-	h.Del(warningHeader)
+	h.Del(api.WarningHeader)
 	for _, w := range list {
-		h.Add(warningHeader, warningText(w))
+		h.Add(api.WarningHeader, warningText(w))
 	}
 }
 
-// warningsJSON is the value of "warnings" in a JSON result, nil if there are none.
-func warningsJSON(list []planner.Warning) []byte {
-	if len(list) == 0 {
-		return nil
-	}
-	return marshal(list)
-}
-
-// warningWriter reports warnings, which can arise at any row. Warnings known before the first write or flush become headers; later ones become trailers. Encoders buffer, so a short result has only headers.
+// warningWriter reports warnings, which can arise at any row. Warnings known before the first write or flush become
+// headers; later ones become trailers. Encoders buffer, so a short result has only headers.
 type warningWriter struct {
 	flushCloser
 	header   http.Header
@@ -69,7 +72,7 @@ func (b *warningWriter) Close() error {
 		if size += len(text); size > maxTrailerWarningBytes {
 			break
 		}
-		b.header.Add(http.TrailerPrefix+warningHeader, text)
+		b.header.Add(http.TrailerPrefix+api.WarningHeader, text)
 	}
 	return b.flushCloser.Close()
 }

@@ -13,7 +13,7 @@ func TestWarningsReachEveryFormat(t *testing.T) {
 	eventually(t, "the result", func() bool { return strings.Contains(r.send(t, "GET", kept, "").body, "SUCCEEDED") })
 
 	for _, format := range []string{"json", "ndjson", "csv", "tsv", "arrow", "parquet", "table"} {
-		for i, a := range []answer{
+		for i, a := range []response{
 			r.send(t, "POST", "/v1/sql?format="+format, sql, "Idempotency-Key", format),
 			r.send(t, "POST", "/v1/sql?format="+format, sql, "Idempotency-Key", format),
 			r.send(t, "GET", kept+"/results?format="+format, ""),

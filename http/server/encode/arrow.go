@@ -40,7 +40,8 @@ func (a *arrowWriter) Batch(b *batch.Batch) error {
 
 func (a *arrowWriter) Finish(Footer) error { return a.w.Close() }
 
-// ArrowRows reads an Arrow stream written by this package. The IPC reader trusts the lengths in its input, so use it only on files that this node wrote.
+// ArrowRows reads an Arrow stream written by this package. The IPC reader trusts the lengths in its input, so use it
+// only on files that this node wrote.
 type ArrowRows struct {
 	Fields []batch.Field
 	r      *ipc.Reader
@@ -52,6 +53,7 @@ func ReadArrow(in io.Reader) (*ArrowRows, error) {
 	if err != nil {
 		return nil, errs.New(errs.Corrupt, "bad-arrow", "this is not an Arrow stream: %w", err)
 	}
+
 	rows := &ArrowRows{r: r}
 	for _, f := range r.Schema().Fields() {
 		t, err := fieldType(f)

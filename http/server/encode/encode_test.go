@@ -15,7 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// sample has a column of every type, with a NULL in each, an edge value, and one dead row.
+// sample has a column of every type, each with a NULL and an edge value, and one unselected row.
 func sample() ([]batch.Field, *batch.Batch) {
 	wide := schema.DecimalType(38, 4)
 	columns := []struct {
@@ -56,6 +56,7 @@ func write(t testing.TB, f encode.Format, opts encode.Options, fields []batch.Fi
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	rows := int64(0)
 	for _, b := range batches {
 		rows += int64(b.Alive())
@@ -63,6 +64,7 @@ func write(t testing.TB, f encode.Format, opts encode.Options, fields []batch.Fi
 			t.Fatal(err)
 		}
 	}
+
 	if err := w.Finish(encode.Footer{Rows: rows, Stats: []byte(`{"x":1}`)}); err != nil {
 		t.Fatal(err)
 	}
@@ -76,17 +78,36 @@ func TestGolden(t *testing.T) {
 		opts   encode.Options
 		want   string
 	}{
-		{encode.JSON, encode.Options{}, `{"columns":[{"name":"b","type":"BOOLEAN"},{"name":"i","type":"BIGINT"},{"name":"t","type":"TINYINT"},{"name":"u","type":"BIGINT UNSIGNED"},{"name":"d","type":"DECIMAL(12,3)"},{"name":"w","type":"DECIMAL(38,4)"},{"name":"f","type":"DOUBLE"},{"name":"day","type":"DATE"},{"name":"ts","type":"TIMESTAMP"},{"name":"tm","type":"TIME"},{"name":"s","type":"VARCHAR"},{"name":"e","type":"VARCHAR"}],"rows":[
+		{
+			encode.JSON,
+			encode.Options{},
+			`{"columns":[{"name":"b","type":"BOOLEAN"},{"name":"i","type":"BIGINT"},{"name":"t","type":"TINYINT"},{"name":"u","type":"BIGINT UNSIGNED"},{"name":"d","type":"DECIMAL(12,3)"},{"name":"w","type":"DECIMAL(38,4)"},{"name":"f","type":"DOUBLE"},{"name":"day","type":"DATE"},{"name":"ts","type":"TIMESTAMP"},{"name":"tm","type":"TIME"},{"name":"s","type":"VARCHAR"},{"name":"e","type":"VARCHAR"}],"rows":[
 [true,"1000000000000000",-7,"18446744073709551615",2.850,"1844674407370955.1616","-Infinity","2025-01-20","2025-01-20T07:21:26.5Z","-25:00:00","=a,\"b\"\nc\u0001é` + "\ufffd" + `",""],
 [null,null,null,null,null,null,null,null,null,null,null,null]],
 "row_count":2,"stats":{"x":1}}
-`},
-		{encode.NDJSON, encode.Options{}, `{"b":true,"i":"1000000000000000","t":-7,"u":"18446744073709551615","d":2.850,"w":"1844674407370955.1616","f":"-Infinity","day":"2025-01-20","ts":"2025-01-20T07:21:26.5Z","tm":"-25:00:00","s":"=a,\"b\"\nc\u0001é` + "\ufffd" + `","e":""}
+`,
+		},
+		{
+			encode.NDJSON,
+			encode.Options{},
+			`{"b":true,"i":"1000000000000000","t":-7,"u":"18446744073709551615","d":2.850,"w":"1844674407370955.1616","f":"-Infinity","day":"2025-01-20","ts":"2025-01-20T07:21:26.5Z","tm":"-25:00:00","s":"=a,\"b\"\nc\u0001é` + "\ufffd" + `","e":""}
 {"b":null,"i":null,"t":null,"u":null,"d":null,"w":null,"f":null,"day":null,"ts":null,"tm":null,"s":null,"e":null}
-`},
-		{encode.CSV, encode.Options{}, "b,i,t,u,d,w,f,day,ts,tm,s,e\ntrue,1000000000000000,-7,18446744073709551615,2.850,1844674407370955.1616,-Inf,2025-01-20,2025-01-20T07:21:26.5Z,-25:00:00,\"=a,\"\"b\"\"\nc\x01é\xff\",\"\"\n,,,,,,,,,,,\n"},
-		{encode.CSV, encode.Options{Defuse: true}, "b,i,t,u,d,w,f,day,ts,tm,s,e\ntrue,1000000000000000,-7,18446744073709551615,2.850,1844674407370955.1616,-Inf,2025-01-20,2025-01-20T07:21:26.5Z,-25:00:00,\"'=a,\"\"b\"\"\nc\x01é\xff\",\"\"\n,,,,,,,,,,,\n"},
-		{encode.TSV, encode.Options{}, "b\ti\tt\tu\td\tw\tf\tday\tts\ttm\ts\te\ntrue\t1000000000000000\t-7\t18446744073709551615\t2.850\t1844674407370955.1616\t-Inf\t2025-01-20\t2025-01-20T07:21:26.5Z\t-25:00:00\t=a,\"b\"\\nc\x01é\xff\t\n" + strings.Repeat("\\N\t", 11) + "\\N\n"},
+`,
+		},
+		{
+			encode.CSV, encode.Options{}, "b,i,t,u,d,w,f,day,ts,tm,s,e\n" +
+				"true,1000000000000000,-7,18446744073709551615,2.850,1844674407370955.1616,-Inf,2025-01-20,2025-01-20T07:21:26.5Z,-25:00:00,\"=a,\"\"b\"\"\nc\x01é\xff\",\"\"\n,,,,,,,,,,,\n",
+		},
+		{
+			encode.CSV,
+			encode.Options{Defuse: true},
+			"b,i,t,u,d,w,f,day,ts,tm,s,e\n" +
+				"true,1000000000000000,-7,18446744073709551615,2.850,1844674407370955.1616,-Inf,2025-01-20,2025-01-20T07:21:26.5Z,-25:00:00,\"'=a,\"\"b\"\"\nc\x01é\xff\",\"\"\n,,,,,,,,,,,\n",
+		},
+		{
+			encode.TSV, encode.Options{}, "b\ti\tt\tu\td\tw\tf\tday\tts\ttm\ts\te\n" +
+				"true\t1000000000000000\t-7\t18446744073709551615\t2.850\t1844674407370955.1616\t-Inf\t2025-01-20\t2025-01-20T07:21:26.5Z\t-25:00:00\t=a,\"b\"\\nc\x01é\xff\t\n" + strings.Repeat("\\N\t", 11) + "\\N\n",
+		},
 	} {
 		if got := write(t, c.format, c.opts, fields, b); got != c.want {
 			t.Errorf("%s:\n%s\nwant:\n%s", c.format, got, c.want)
@@ -108,7 +129,8 @@ func TestDefuseCoversEveryStart(t *testing.T) {
 	fields := []batch.Field{{Name: "=cmd", Type: schema.TypeVarchar}}
 	for _, start := range []string{"=", "+", "-", "@", "\t", "\r"} {
 		v := batch.NewConst(schema.TextValue(start+"1"), 1)
-		out := write(t, encode.CSV, encode.Options{Defuse: true}, fields, &batch.Batch{Len: 1, Cols: []*batch.Vector{v}})
+		out := write(t, encode.CSV, encode.Options{Defuse: true}, fields,
+			&batch.Batch{Len: 1, Cols: []*batch.Vector{v}})
 		rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
 		if err != nil || rows[0][0] != "'=cmd" || !strings.HasPrefix(rows[1][0], "'") {
 			t.Errorf("%q: %q, %v", start, rows, err)
@@ -117,9 +139,14 @@ func TestDefuseCoversEveryStart(t *testing.T) {
 }
 
 func TestTable(t *testing.T) {
-	fields := []batch.Field{{Name: "name", Type: schema.TypeVarchar}, {Name: "n", Type: schema.TypeInt64}, {Name: "note", Type: schema.TypeVarchar}}
+	fields := []batch.Field{
+		{Name: "name", Type: schema.TypeVarchar},
+		{Name: "n", Type: schema.TypeInt64},
+		{Name: "note", Type: schema.TypeVarchar},
+	}
 	b := &batch.Batch{Len: 2}
-	names, ns, notes := batch.NewBuilder(schema.TypeVarchar, 2), batch.NewBuilder(schema.TypeInt64, 2), batch.NewBuilder(schema.TypeVarchar, 2)
+	names, ns, notes := batch.NewBuilder(schema.TypeVarchar, 2), batch.NewBuilder(schema.TypeInt64, 2),
+		batch.NewBuilder(schema.TypeVarchar, 2)
 	names.Text("日本")
 	names.Text("a\nb")
 	ns.Int64(7)
@@ -127,15 +154,16 @@ func TestTable(t *testing.T) {
 	notes.Null()
 	notes.Text("\x1b[31mred")
 	b.Cols = []*batch.Vector{names.Finish(), ns.Finish(), notes.Finish()}
-	want := " name |     n | note\n------+-------+-----------\n 日本 |     7 | NULL\n a\\nb | 12345 | \\x1b[31mred\n(2 rows)\n"
+	want := " name |     n | note\n------+-------+-----------\n 日本 |     7 | NULL\n a\\nb | 12345 | \\x1b[31mred\n" +
+		"(2 rows)\n"
 	got := write(t, encode.Table, encode.Options{}, fields, b)
 	if strings.ReplaceAll(got, "-", "") != strings.ReplaceAll(want, "-", "") {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
-// TestArrowComesBack reads what was written and compares it as JSON, which shows every type.
-func TestArrowComesBack(t *testing.T) {
+// The comparison uses JSON, which can represent every type.
+func TestArrowRoundTrip(t *testing.T) {
 	fields, b := sample()
 	stream := write(t, encode.Arrow, encode.Options{}, fields, b, b)
 	rows, err := encode.ReadArrow(strings.NewReader(stream))
@@ -143,6 +171,7 @@ func TestArrowComesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer rows.Close()
+
 	var back []*batch.Batch
 	for {
 		got, err := rows.Next(context.Background())
@@ -154,7 +183,9 @@ func TestArrowComesBack(t *testing.T) {
 		}
 		back = append(back, got)
 	}
-	if got, want := write(t, encode.JSON, encode.Options{}, rows.Fields, back...), write(t, encode.JSON, encode.Options{}, fields, b, b); got != want {
+
+	if got, want := write(t, encode.JSON, encode.Options{}, rows.Fields, back...),
+		write(t, encode.JSON, encode.Options{}, fields, b, b); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
@@ -172,6 +203,7 @@ func FuzzJSONString(f *testing.F) {
 	for _, s := range []string{"", "a", "\"\\\x00\x1f", "é\xff\xfe", "\u2028", "日本"} {
 		f.Add(s)
 	}
+
 	fields := []batch.Field{{Name: "s", Type: schema.TypeVarchar}}
 	f.Fuzz(func(t *testing.T, s string) {
 		v := batch.NewConst(schema.TextValue(s), 1)
@@ -188,14 +220,21 @@ func FuzzJSONString(f *testing.F) {
 
 func benchmark(b *testing.B, f encode.Format) {
 	const rows = 8192
-	names, ns, ds, ts := batch.NewBuilder(schema.TypeVarchar, rows), batch.NewBuilder(schema.TypeInt64, rows), batch.NewBuilder(schema.DecimalType(12, 3), rows), batch.NewBuilder(schema.TypeVarchar, rows)
+	names, ns, ds, ts := batch.NewBuilder(schema.TypeVarchar, rows), batch.NewBuilder(schema.TypeInt64, rows),
+		batch.NewBuilder(schema.DecimalType(12, 3), rows), batch.NewBuilder(schema.TypeVarchar, rows)
 	for i := range rows {
 		names.Text("Hemoglobin [Mass/volume] in Blood")
 		ns.Int64(int64(i))
 		ds.Int64(int64(i) * 17)
 		ts.Text("H0042")
 	}
-	fields := []batch.Field{{Name: "name", Type: schema.TypeVarchar}, {Name: "n", Type: schema.TypeInt64}, {Name: "d", Type: schema.DecimalType(12, 3)}, {Name: "h", Type: schema.TypeVarchar}}
+
+	fields := []batch.Field{
+		{Name: "name", Type: schema.TypeVarchar},
+		{Name: "n", Type: schema.TypeInt64},
+		{Name: "d", Type: schema.DecimalType(12, 3)},
+		{Name: "h", Type: schema.TypeVarchar},
+	}
 	data := &batch.Batch{Len: rows, Cols: []*batch.Vector{names.Finish(), ns.Finish(), ds.Finish(), ts.Finish()}}
 	size := 0
 	for b.Loop() {
@@ -208,7 +247,7 @@ func BenchmarkJSON(b *testing.B)  { benchmark(b, encode.JSON) }
 func BenchmarkCSV(b *testing.B)   { benchmark(b, encode.CSV) }
 func BenchmarkArrow(b *testing.B) { benchmark(b, encode.Arrow) }
 
-// TestTableOfLongCells: rows are held back for their widths, but not without bound, and one long cell does not fill up all others.
+// The width sample is bounded, and one long cell does not pad every other row.
 func TestTableOfLongCells(t *testing.T) {
 	long := batch.NewBuilder(schema.TypeVarchar, 20)
 	last := batch.NewBuilder(schema.TypeVarchar, 20)
@@ -216,15 +255,18 @@ func TestTableOfLongCells(t *testing.T) {
 		long.Value(schema.TextValue(strings.Repeat("x", 1<<20)))
 		last.Value(schema.TextValue("y"))
 	}
+
 	fields := []batch.Field{{Name: "long", Type: schema.TypeVarchar}, {Name: "last", Type: schema.TypeVarchar}}
 	var out bytes.Buffer
 	w, err := encode.New(encode.Table, &out, fields, encode.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Batch(&batch.Batch{Len: 20, Cols: []*batch.Vector{long.Finish(), last.Finish()}}); err != nil || out.Len() < 16<<20 {
+	if err := w.Batch(&batch.Batch{Len: 20, Cols: []*batch.Vector{long.Finish(), last.Finish()}}); err != nil ||
+		out.Len() < 16<<20 {
 		t.Errorf("of 20 MiB only %d bytes were written: %v", out.Len(), err)
 	}
+
 	short := batch.NewBuilder(schema.TypeVarchar, 1)
 	short.Value(schema.TextValue("z"))
 	one := short.Finish()
@@ -234,8 +276,8 @@ func TestTableOfLongCells(t *testing.T) {
 	}
 }
 
-// TestArrowOfAPiece: batches are mostly pieces of longer vectors, whose texts do not begin where their bytes do.
-func TestArrowOfAPiece(t *testing.T) {
+// Most batches are slices of longer vectors, whose string offsets do not start at zero.
+func TestArrowOfSlicedVector(t *testing.T) {
 	fields := []batch.Field{{Name: "s", Type: schema.TypeVarchar}}
 	piece := &batch.Vector{Type: schema.TypeVarchar, Len: 2, Off: []uint32{5, 8, 10}, Data: []byte("firstonetwrest")}
 	text := write(t, encode.Arrow, encode.Options{}, fields, &batch.Batch{Len: 2, Cols: []*batch.Vector{piece}})

@@ -93,11 +93,13 @@ func (n *ndjsonWriter) Finish(Footer) error { return n.flush() }
 // exactLimit is the smallest 16-digit number. JSON parsers that use doubles preserve only 15 significant digits.
 const exactLimit = 1_000_000_000_000_000
 
-// appendJSON appends one cell. NaN, infinities, and integers or decimals with more than 15 digits are written as strings.
+// appendJSON appends one cell. NaN, infinities, and integers or decimals with more than 15 digits are written as
+// strings.
 func appendJSON(dst []byte, v *batch.Vector, row int) []byte {
 	if v.IsNull(row) {
 		return append(dst, "null"...)
 	}
+
 	p, k := v.Index(row)
 	switch v.Type.Class() {
 	case schema.ClassBytes:
@@ -121,10 +123,12 @@ func appendJSONInt(dst []byte, t schema.Type, x int64) []byte {
 	case schema.Date, schema.Timestamp, schema.Time:
 		return append(schema.IntValue(t, x).AppendText(append(dst, '"')), '"')
 	}
+
 	long := x >= exactLimit || x <= -exactLimit || t.Kind == schema.Uint64 && x < 0
 	if long {
 		dst = append(dst, '"')
 	}
+
 	switch t.Kind {
 	case schema.Uint64:
 		dst = strconv.AppendUint(dst, uint64(x), 10)
@@ -133,6 +137,7 @@ func appendJSONInt(dst []byte, t schema.Type, x int64) []byte {
 	default:
 		dst = strconv.AppendInt(dst, x, 10)
 	}
+
 	if long {
 		dst = append(dst, '"')
 	}
@@ -168,7 +173,8 @@ func appendHex(dst, b []byte) []byte {
 	return append(dst, '"')
 }
 
-// appendString appends a JSON string. Runs that need no escape are copied whole; bytes that are not UTF-8 become U+FFFD.
+// appendString appends a JSON string. Runs that need no escape are copied whole; bytes that are not UTF-8 become
+// U+FFFD.
 func appendString(dst, s []byte) []byte {
 	dst = append(dst, '"')
 	start := 0
@@ -184,6 +190,7 @@ func appendString(dst, s []byte) []byte {
 				continue
 			}
 		}
+
 		dst = append(dst, s[start:i]...)
 		dst = appendEscape(dst, c)
 		i++
@@ -203,6 +210,7 @@ func appendEscape(dst []byte, c byte) []byte {
 	case '\t':
 		return append(dst, '\\', 't')
 	}
+
 	if c >= utf8.RuneSelf {
 		return append(dst, "\ufffd"...)
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// parquetWriter writes a zstd-compressed Parquet file. Duplicate column names are numbered, since readers look columns up by name. Types that a table cannot store become text.
+// parquetWriter writes a zstd-compressed Parquet file. Duplicate column names are numbered, since readers look columns
+// up by name. Types that a table cannot store become text.
 type parquetWriter struct {
 	w       *segment.Writer
 	columns []schema.Column
@@ -21,7 +22,10 @@ func newParquet(w io.Writer, fields []batch.Field) *parquetWriter {
 	for i, f := range fields {
 		t.Columns = append(t.Columns, schema.Column{ID: uint32(i + 1), Name: names[i], Type: storable(f.Type)})
 	}
-	return &parquetWriter{w: segment.NewWriter(w, segment.Options{Table: t, ID: schema.NewID(), Bare: true}), columns: t.Columns}
+	return &parquetWriter{
+		w:       segment.NewWriter(w, segment.Options{Table: t, ID: schema.NewID(), Bare: true}),
+		columns: t.Columns,
+	}
 }
 
 // distinctNames numbers duplicate column names: a, a_2, a_3.
@@ -30,6 +34,7 @@ func distinctNames(fields []batch.Field) []string {
 	for _, f := range fields {
 		taken[f.Name] = true
 	}
+
 	out, seen := make([]string, len(fields)), map[string]bool{}
 	for i, f := range fields {
 		name := f.Name

@@ -9,7 +9,8 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 )
 
-// Column widths are computed from a sample, limited in rows and in padded bytes. Wider cells after the sample overflow their column. So do cells above maxColumnWidth, or every row would be padded to match.
+// Column widths are computed from a sample, limited in rows and in padded bytes. Wider cells after the sample overflow
+// their column. So do cells above maxColumnWidth, or every row would be padded to match.
 const (
 	maxSampleRows  = 1000
 	maxSampleBytes = 4 << 20
@@ -88,10 +89,12 @@ func (t *tableWriter) flushSample() {
 	if len(t.fields) == 0 {
 		return
 	}
+
 	names := make([]string, len(t.fields))
 	for i, f := range t.fields {
 		names[i] = printable(f.Name)
 	}
+
 	t.line(names)
 	for i, w := range t.widths {
 		if i > 0 {
@@ -99,6 +102,7 @@ func (t *tableWriter) flushSample() {
 		}
 		t.buf = append(t.buf, strings.Repeat("-", w+2)...)
 	}
+
 	t.buf = append(t.buf, '\n')
 	for _, cells := range t.sample {
 		t.line(cells)
@@ -111,6 +115,7 @@ func (t *tableWriter) line(cells []string) {
 		if i > 0 {
 			t.buf = append(t.buf, " |"...)
 		}
+
 		pad := strings.Repeat(" ", max(0, t.widths[i]-text.StringWidth(c)))
 		t.buf = append(t.buf, ' ')
 		switch {

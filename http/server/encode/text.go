@@ -53,16 +53,19 @@ func formulaStart(s []byte) bool {
 	return len(s) > 0 && bytes.IndexByte([]byte("=+-@\t\r"), s[0]) >= 0
 }
 
-// appendQuoted appends text as a CSV cell. To prevent formula injection, defuse prefixes risky cells with an apostrophe, which marks them as text in a spreadsheet. Numbers and times never need it.
+// appendQuoted appends text as a CSV cell. To prevent formula injection, defuse prefixes risky cells with an
+// apostrophe, which marks them as text in a spreadsheet. Numbers and times never need it.
 func appendQuoted(dst, s []byte, defuse bool) []byte {
 	risky := defuse && formulaStart(s)
 	if len(s) > 0 && !risky && !bytes.ContainsAny(s, ",\"\r\n") {
 		return append(dst, s...)
 	}
+
 	dst = append(dst, '"')
 	if risky {
 		dst = append(dst, '\'')
 	}
+
 	for {
 		i := bytes.IndexByte(s, '"')
 		if i < 0 {
@@ -84,6 +87,7 @@ func appendPlain(dst []byte, v *batch.Vector, row int) []byte {
 	case schema.ClassBytes:
 		return append(dst, p.Data[p.Off[k]:p.Off[k+1]]...)
 	}
+
 	switch {
 	case v.Type.Kind == schema.Decimal:
 		return decimal.AppendInt64(dst, p.I[k], int(v.Type.Scale))
@@ -93,7 +97,8 @@ func appendPlain(dst []byte, v *batch.Vector, row int) []byte {
 	return schema.IntValue(v.Type, p.I[k]).AppendText(dst)
 }
 
-// tsvWriter writes tab-separated values with a header, in the dialect of MySQL and ClickHouse: TAB, LF, CR and backslash are escaped with a backslash, and NULL is \N.
+// tsvWriter writes tab-separated values with a header, in the dialect of MySQL and ClickHouse: TAB, LF, CR and
+// backslash are escaped with a backslash, and NULL is \N.
 type tsvWriter struct {
 	sink
 	defuse bool
@@ -124,6 +129,7 @@ func appendBackslashed(dst, s []byte) []byte {
 		if i < 0 {
 			return append(dst, s...)
 		}
+
 		dst = append(append(dst, s[:i]...), '\\')
 		switch s[i] {
 		case '\t':

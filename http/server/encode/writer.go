@@ -51,8 +51,8 @@ func (f Format) Extension() string {
 	return "." + string(f)
 }
 
-// Writer encodes one result. Batch is called for each batch and Finish once after the last; a result that fails in the middle
-// gets no Finish.
+// Writer encodes one result. Batch is called for each batch and Finish once after the last; a result that fails in the
+// middle gets no Finish.
 type Writer interface {
 	Batch(b *batch.Batch) error
 	Finish(Footer) error
@@ -88,7 +88,8 @@ func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, err
 	case Parquet:
 		return newParquet(w, fields), nil
 	}
-	return nil, errs.New(errs.Invalid, "bad-format", "there is no format %q", f).WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
+	return nil, errs.New(errs.Invalid, "bad-format", "there is no format %q", f).
+		WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
 }
 
 // flushBytes is the buffer size at which text is written out.
@@ -123,6 +124,7 @@ func (s *sink) rows(b *batch.Batch, row func(i int)) error {
 		}
 		return s.flush()
 	}
+
 	for i := range b.Len {
 		if row(i); s.full() {
 			if err := s.flush(); err != nil {

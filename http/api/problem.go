@@ -1,0 +1,27 @@
+package api
+
+import (
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Problem is the body of every error response (RFC 9457).
+type Problem struct {
+	Type        string         `json:"type"`
+	Title       string         `json:"title"`
+	Status      int            `json:"status"`
+	Detail      string         `json:"detail"`
+	Code        string         `json:"code"` // stable, unlike Detail
+	Hint        string         `json:"hint,omitempty"`
+	SQL         *errs.SQLPos   `json:"sql,omitempty"`
+	Suggestions []string       `json:"suggestions,omitempty"`
+	MySQL       *MySQLCode     `json:"mysql,omitempty"`
+	Estimate    *errs.Estimate `json:"estimate,omitempty"` // set for scan-limit-exceeded
+
+	*FormResult // set if a multi-file form failed
+}
+
+// MySQLCode identifies the equivalent MySQL error.
+type MySQLCode struct {
+	Errno    int    `json:"errno"`
+	SQLState string `json:"sqlstate"`
+}

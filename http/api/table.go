@@ -1,0 +1,62 @@
+package api
+
+import (
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// TableDefinition is the body of PUT /v1/tables/{t}. Omitted fields are left unchanged.
+type TableDefinition struct {
+	Name        string       `json:"name,omitempty"`
+	Columns     []Column     `json:"columns,omitempty"`
+	PartitionBy []string     `json:"partition_by,omitempty"`
+	SortBy      []string     `json:"sort_by,omitempty"`
+	Codec       schema.Codec `json:"codec,omitempty"`
+	Policy      *Policy      `json:"policy,omitempty"`
+}
+
+// Column is a column of a table.
+type Column struct {
+	Name string      `json:"name"`
+	Type schema.Type `json:"type"`
+}
+
+// Policy controls schema evolution by loads. Empty fields select the default: an inferred table adapts to its files,
+// and a declared table does not.
+type Policy struct {
+	Columns string `json:"columns,omitempty"` // add, ignore or refuse
+	Widen   string `json:"widen,omitempty"`   // yes or no
+}
+
+// Table is the definition and size of a table.
+type Table struct {
+	TableDefinition
+	ID         uint32 `json:"id"`
+	Version    uint32 `json:"version"`
+	Inferred   bool   `json:"inferred"`
+	Rows       int64  `json:"rows"`
+	Bytes      int64  `json:"bytes"`
+	Segments   int64  `json:"segments"`
+	Deliveries int64  `json:"deliveries"`
+
+	Attached *schema.Attachment `json:"attached,omitempty"` // location of the external files, if any
+}
+
+// AttachRequest is the body of POST /v1/tables/{t}/attach.
+type AttachRequest struct {
+	Location string   `json:"location"`
+	Format   string   `json:"format"`
+	Exclude  []string `json:"exclude"` // column names
+}
+
+// AttachedTable is the response to an AttachRequest.
+type AttachedTable struct {
+	Table
+	AttachOutcome
+}
+
+// AttachOutcome describes the effect of an AttachRequest.
+type AttachOutcome struct {
+	Files        int    `json:"files"`
+	Unchanged    bool   `json:"unchanged"` // the same files were already attached
+	CatalogIndex uint64 `json:"catalog_index"`
+}

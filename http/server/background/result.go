@@ -1,0 +1,140 @@
+package background
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// saveResult writes a result as an Arrow stream of at most limit bytes.
+func saveResult(ctx context.Context, name string, res *planner.Result, limit int64) (rows, size int64, err error) {
+	f, err := os.Create(name)
+	if err != nil {
+		return 0, 0, fmt.Errorf("create the result: %w", err)
+	}
+	defer f.Close()
+
+	out := &limitedWriter{w: f, limit: limit}
+	first, err := res.Next(ctx)
+	if err != nil {
+		return 0, 0, err
+	}
+
+	rows, err = encode.CopyRows(ctx, out, res, first, encode.Arrow, encode.Options{}, func() error { return nil })
+	if err != nil {
+		return rows, out.size, err
+	}
+	return rows, out.size, f.Close()
+}
+
+// limitedWriter fails after more than limit bytes.
+type limitedWriter struct {
+	w           io.Writer
+	size, limit int64
+}
+
+func (c *limitedWriter) Write(p []byte) (int, error) {
+	if c.size += int64(len(p)); c.size > c.limit {
+		return 0, errs.New(errs.Limit, "result-too-large", "the result exceeds the storage limit of %d bytes", c.limit).
+			WithHint("stream it from /v1/sql instead")
+	}
+	return c.w.Write(p)
+}
+
+// OpenResult opens a result in the given format. Each format is encoded to a file on first use, so that Range and ETag
+// refer to stable bytes.
+func (r *Runner) OpenResult(ctx context.Context, status Status, format encode.Format, defuse bool) (*os.File, error) {
+	name := r.path(status.ID, "result"+format.Extension())
+	if format == encode.Arrow {
+		name = r.path(status.ID, resultFile)
+	} else if defuse {
+		name = r.path(status.ID, "result.defused"+format.Extension())
+	}
+	if f, err := os.Open(name); err == nil {
+		return f, nil
+	}
+
+	select {
+	case r.encoding <- struct{}{}:
+		defer func() { <-r.encoding }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+
+	if f, err := os.Open(name); err == nil { // another request encoded it while we waited
+		return f, nil
+	}
+
+	tmp := name + "." + schema.NewID().String() + ".tmp"
+	defer os.Remove(tmp)
+	if err := r.convert(ctx, status, tmp, format, encode.Options{Defuse: defuse}); err != nil {
+		return nil, err
+	}
+	if err := os.Rename(tmp, name); err != nil {
+		return nil, fmt.Errorf("store the result as %s: %w", format, err)
+	}
+
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, fmt.Errorf("open the result: %w", err)
+	}
+	return f, nil
+}
+
+// convert re-encodes the stored Arrow stream.
+func (r *Runner) convert(
+	ctx context.Context, status Status, name string, format encode.Format, opts encode.Options,
+) error {
+	in, err := os.Open(r.path(status.ID, resultFile))
+	if err != nil {
+		return errs.New(errs.Gone, "result-expired", "the result of query %s is gone: %w", status.ID, err)
+	}
+	defer in.Close()
+
+	rows, err := encode.ReadArrow(bufio.NewReaderSize(in, 1<<20))
+	if err != nil {
+		return fmt.Errorf("read the result: %w", err)
+	}
+	defer rows.Close()
+
+	f, err := os.Create(name)
+	if err != nil {
+		return fmt.Errorf("create the result as %s: %w", format, err)
+	}
+	defer f.Close()
+
+	enc, err := encode.New(format, &limitedWriter{w: f, limit: 16 * r.cfg.MaxResult}, rows.Fields, opts)
+	if err != nil {
+		return err
+	}
+
+	for {
+		batch, err := rows.Next(ctx)
+		if err != nil {
+			return err
+		}
+		if batch == nil {
+			break
+		}
+		if err := enc.Batch(batch); err != nil {
+			return err
+		}
+	}
+
+	if err := enc.Finish(encode.Footer{
+		Rows:     status.Rows,
+		Stats:    api.MustMarshal(status.Stats),
+		Warnings: encode.WarningsJSON(status.Warnings),
+	}); err != nil {
+		return err
+	}
+	return f.Close()
+}

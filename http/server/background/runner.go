@@ -1,0 +1,340 @@
+// Package background runs queries detached from their request and stores the results on disk:
+//
+//	DIR/ID/query.json    the Status
+//	DIR/ID/result.arrow  the rows
+//	DIR/ID/result.csv    other formats, encoded on first use
+//
+// Both survive a restart; a query that was running at the time fails. A Runner uses one goroutine per unfinished query
+// and one to expire results. Close stops them all.
+package background
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+const (
+	maxQueued       = 256              // queries that are queued or running
+	sweepEvery      = 10 * time.Minute // how often expired results are removed
+	statusRetention = 7 * 24 * time.Hour
+	statusFile      = "query.json"
+	resultFile      = "result.arrow"
+)
+
+// Engine runs SQL.
+type Engine interface {
+	Query(ctx context.Context, req *planner.Request) (*planner.Result, error)
+}
+
+// Config configures a Runner. All fields are required.
+type Config struct {
+	Dir             string
+	MaxRunning      int   // concurrent queries
+	MaxResult       int64 // bytes per stored result
+	ResultRetention time.Duration
+	Engine          Engine
+	Observe         func(planner.Stats, error) // called after each executed query
+	Logger          *slog.Logger
+}
+
+// Runner runs background queries and stores their results. It is safe for concurrent use.
+type Runner struct {
+	cfg      Config
+	ctx      context.Context
+	stop     context.CancelFunc
+	wg       sync.WaitGroup
+	running  chan struct{}
+	encoding chan struct{} // semaphore for re-encoding results, which uses memory and disk
+
+	mu   sync.Mutex
+	byID map[schema.ID]*trackedQuery
+}
+
+// trackedQuery is one background query. It is guarded by Runner.mu.
+type trackedQuery struct {
+	Status
+	cancel context.CancelFunc
+	res    *planner.Result // set while the query runs
+}
+
+// Open loads the stored queries and starts the expiry loop.
+func Open(cfg Config) (*Runner, error) {
+	if err := os.MkdirAll(cfg.Dir, 0o750); err != nil {
+		return nil, fmt.Errorf("create results directory: %w", err)
+	}
+
+	r := &Runner{
+		cfg:      cfg,
+		running:  make(chan struct{}, cfg.MaxRunning),
+		encoding: make(chan struct{}, cfg.MaxRunning),
+		byID:     map[schema.ID]*trackedQuery{},
+	}
+	r.ctx, r.stop = context.WithCancel(context.Background())
+	if err := r.restore(); err != nil {
+		return nil, err
+	}
+	r.wg.Go(r.sweep)
+	return r, nil
+}
+
+func (r *Runner) path(id schema.ID, name string) string {
+	return filepath.Join(r.cfg.Dir, id.String(), name)
+}
+
+// restore loads the queries of earlier processes and fails any that were still running.
+func (r *Runner) restore() error {
+	entries, err := os.ReadDir(r.cfg.Dir)
+	if err != nil {
+		return fmt.Errorf("read results directory: %w", err)
+	}
+
+	for _, e := range entries {
+		id, err := schema.ParseID(e.Name())
+		if err != nil {
+			continue
+		}
+
+		q := &trackedQuery{}
+		raw, err := os.ReadFile(r.path(id, statusFile))
+		if err != nil || json.Unmarshal(raw, &q.Status) != nil || q.ID != id {
+			os.RemoveAll(r.path(id, ""))
+			continue
+		}
+
+		r.byID[id] = q
+		if !q.ended() {
+			p := problem.From(errs.New(errs.Unavailable, "restarted", "the node stopped while the query was running"))
+			r.recordEnd(q, StateFailed, &p)
+		}
+	}
+	return nil
+}
+
+// Submit queues a query.
+func (r *Runner) Submit(req *planner.Request) (Status, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.ctx.Err() != nil {
+		return Status{}, errs.New(errs.Unavailable, "draining", "this node is shutting down")
+	}
+
+	waiting := 0
+	for _, q := range r.byID {
+		if !q.ended() {
+			waiting++
+		}
+	}
+
+	if waiting >= maxQueued {
+		return Status{}, errs.New(errs.Busy, "busy", "%d background queries are already queued", waiting)
+	}
+
+	q := &trackedQuery{
+		Status: Status{
+			ID:        schema.NewID(),
+			State:     StateQueued,
+			Principal: req.Principal.Name,
+			Created:   time.Now().UTC(),
+		},
+	}
+	if err := os.MkdirAll(r.path(q.ID, ""), 0o750); err != nil {
+		return Status{}, fmt.Errorf("create result directory: %w", err)
+	}
+
+	if err := r.save(q); err != nil {
+		return Status{}, err
+	}
+
+	r.byID[q.ID] = q
+	var ctx context.Context
+	ctx, q.cancel = context.WithCancel(r.ctx)
+	r.wg.Go(func() { r.run(ctx, q, req) })
+	return q.Status, nil
+}
+
+// save replaces query.json atomically. The caller holds mu.
+func (r *Runner) save(q *trackedQuery) error {
+	name := r.path(q.ID, statusFile)
+	if err := os.WriteFile(name+".tmp", api.MustMarshal(q.Status), 0o640); err != nil {
+		return fmt.Errorf("write query status: %w", err)
+	}
+	return os.Rename(name+".tmp", name)
+}
+
+func (r *Runner) run(ctx context.Context, q *trackedQuery, req *planner.Request) {
+	defer q.cancel()
+	select {
+	case r.running <- struct{}{}:
+		defer func() { <-r.running }()
+	case <-ctx.Done():
+		r.finish(q, ctx.Err())
+		return
+	}
+	r.finish(q, r.execute(ctx, q, req))
+}
+
+// execute runs a query. It recovers from panics because no HTTP handler is on the stack to do so.
+func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Request) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = problem.FromPanic(p, r.cfg.Logger.With("query", q.ID.String()))
+		}
+	}()
+
+	r.update(q, func() { q.State = StateRunning })
+	res, err := r.cfg.Engine.Query(ctx, req)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		r.update(q, func() { q.res = nil })
+		res.Close()
+		r.cfg.Observe(res.Stats(), err)
+	}()
+
+	r.update(q, func() { q.res, q.CatalogIndex = res, res.CatalogIndex })
+	rows, size, err := saveResult(ctx, r.path(q.ID, resultFile), res, r.cfg.MaxResult)
+	st := encode.StatsOf(res.Stats())
+	r.update(q, func() {
+		q.Rows, q.ResultBytes = rows, size
+		q.Stats, q.Warnings = &st, res.Warnings
+	})
+	return err
+}
+
+func (r *Runner) update(q *trackedQuery, change func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change()
+	if err := r.save(q); err != nil {
+		r.cfg.Logger.Warn("cannot save background query status", "query", q.ID.String(), "error", err)
+	}
+}
+
+// finish records how a query ended.
+func (r *Runner) finish(q *trackedQuery, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err == nil {
+		r.recordEnd(q, StateSucceeded, nil)
+		return
+	}
+
+	state := StateFailed
+	if errs.Is(problem.Classify(err), errs.Canceled) {
+		state = StateCanceled
+		if r.ctx.Err() != nil {
+			// Shutdown canceled the query, not the client, so report a retryable error.
+			state, err = StateFailed,
+				errs.New(errs.Unavailable, "restarted", "the node stopped while the query was running")
+		}
+	}
+
+	p := problem.From(err)
+	if p.Status == 500 {
+		r.cfg.Logger.Error("background query failed", "query", q.ID.String(), "error", err)
+	}
+	r.recordEnd(q, state, &p)
+	os.Remove(r.path(q.ID, resultFile))
+}
+
+func (r *Runner) recordEnd(q *trackedQuery, state string, p *api.Problem) {
+	now := time.Now().UTC()
+	expires := now.Add(r.cfg.ResultRetention)
+	q.State, q.Error = state, p
+	q.Ended, q.Expires = &now, &expires
+	if err := r.save(q); err != nil {
+		r.cfg.Logger.Warn("cannot save final background query status", "query", q.ID.String(), "error", err)
+	}
+}
+
+// Has reports whether this node knows the query, regardless of its owner.
+func (r *Runner) Has(id schema.ID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.byID[id] != nil
+}
+
+// Get returns the status of a query. Queries of other principals are reported as not found.
+func (r *Runner) Get(id schema.ID, principal string) (Status, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	q, ok := r.byID[id]
+	if !ok || q.Principal != principal {
+		return Status{}, errs.New(errs.NotFound, "unknown-query", "there is no background query %s", id)
+	}
+	return q.current(), nil
+}
+
+// current returns the status with up-to-date statistics.
+func (q *trackedQuery) current() Status {
+	status := q.Status
+	if q.res != nil {
+		st := encode.StatsOf(q.res.Stats())
+		status.Stats = &st
+	}
+	return status
+}
+
+// List returns a principal's queries, newest first.
+func (r *Runner) List(principal string) []Status {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var out []Status
+	for _, q := range r.byID {
+		if q.Principal == principal {
+			out = append(out, q.current())
+		}
+	}
+	slices.SortFunc(out, func(x, y Status) int { return strings.Compare(y.ID.String(), x.ID.String()) })
+	return out
+}
+
+// Cancel stops a running query, or discards the result of a finished one.
+func (r *Runner) Cancel(id schema.ID, principal string) (Status, error) {
+	if _, err := r.Get(id, principal); err != nil {
+		return Status{}, err
+	}
+	r.mu.Lock()
+	q := r.byID[id]
+	if q.ended() {
+		r.expire(q)
+	} else {
+		q.cancel()
+	}
+	r.mu.Unlock()
+	return r.Get(id, principal)
+}
+
+// Busy reports whether any query is queued or running.
+func (r *Runner) Busy() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, q := range r.byID {
+		if !q.ended() {
+			return true
+		}
+	}
+	return false
+}
+
+// Close cancels all queries and waits for them to stop.
+func (r *Runner) Close() {
+	r.stop()
+	r.wg.Wait()
+}

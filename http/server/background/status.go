@@ -1,0 +1,54 @@
+package background
+
+import (
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// States of a background query.
+const (
+	StateQueued    = "QUEUED"
+	StateRunning   = "RUNNING"
+	StateSucceeded = "SUCCEEDED"
+	StateFailed    = "FAILED"
+	StateCanceled  = "CANCELED"
+)
+
+// Status describes a query to clients and is stored in query.json. It omits the SQL, which may contain patient data.
+type Status struct {
+	ID           schema.ID    `json:"id"`
+	State        string       `json:"state"`
+	Principal    string       `json:"who,omitempty"`
+	Created      time.Time    `json:"created_at"`
+	Ended        *time.Time   `json:"ended_at,omitempty"`
+	Expires      *time.Time   `json:"expires_at,omitempty"`
+	CatalogIndex uint64       `json:"catalog_index"`
+	Rows         int64        `json:"rows"`
+	ResultBytes  int64        `json:"result_bytes"`
+	Stats        *api.Stats   `json:"stats,omitempty"`
+	Error        *api.Problem `json:"error,omitempty"`
+	Expired      bool         `json:"expired,omitempty"`
+
+	Warnings []planner.Warning `json:"warnings,omitempty"`
+}
+
+func (status *Status) ended() bool { return status.Ended != nil }
+
+// CheckResult returns the reason why the query has no result to read, or nil.
+func (status *Status) CheckResult() error {
+	switch {
+	case status.Expired:
+		return errs.New(errs.Gone, "result-expired", "the result of query %s has expired", status.ID).
+			WithHint("run the query again")
+	case !status.ended():
+		return errs.New(errs.Conflict, "query-running", "query %s is %s: there is no result yet",
+			status.ID, status.State)
+	case status.State != StateSucceeded:
+		return errs.New(errs.Conflict, "query-failed", "query %s is %s: there is no result", status.ID, status.State)
+	}
+	return nil
+}

@@ -1,0 +1,51 @@
+package server
+
+import (
+	"time"
+)
+
+// Config configures a Server. Zero values select the defaults.
+type Config struct {
+	Version         string
+	Node            string        // ID of this node, shown in cluster-wide lists
+	Dir             string        // directory for background query results; required
+	Settings        any           // shown at /v1/config; must marshal to JSON and contain no secrets
+	MaxLoads        int           // concurrent loads; default 4
+	MaxUpload       int64         // bytes per upload, before decompression; default 1 TiB
+	MaxConns        int           // open connections; default 4096
+	HeaderTimeout   time.Duration // time to receive the request headers; default 10 s
+	IdleRead        time.Duration // how long a client may stall while sending; default 60 s
+	IdleWrite       time.Duration // how long a client may stall while receiving; default 60 s
+	MaxBackground   int           // concurrent background queries; default 2
+	MaxResult       int64         // bytes per stored result; default 4 GiB
+	ResultRetention time.Duration // retention of stored results; default 24 h
+}
+
+// Fixed limits.
+const (
+	maxHeaderBytes   = 64 << 10
+	maxSQLBytes      = 256 << 10
+	maxJSONBytes     = 4 << 20
+	maxFieldBytes    = 64 << 10
+	idleTimeout      = 2 * time.Minute
+	loadQueueTimeout = 2 * time.Second
+)
+
+func (c Config) withDefaults() Config {
+	setDefault(&c.MaxLoads, 4)
+	setDefault(&c.MaxUpload, 1<<40)
+	setDefault(&c.MaxConns, 4096)
+	setDefault(&c.HeaderTimeout, 10*time.Second)
+	setDefault(&c.IdleRead, time.Minute)
+	setDefault(&c.IdleWrite, time.Minute)
+	setDefault(&c.MaxBackground, 2)
+	setDefault(&c.MaxResult, 4<<30)
+	setDefault(&c.ResultRetention, 24*time.Hour)
+	return c
+}
+
+func setDefault[T int | int64 | time.Duration](v *T, otherwise T) {
+	if *v <= 0 {
+		*v = otherwise
+	}
+}

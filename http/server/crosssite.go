@@ -1,0 +1,36 @@
+package server
+
+import (
+	"net"
+	"net/http"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// rejectCrossSite guards against cross-site request forgery and DNS rebinding. A node without tokens trusts every
+// client on this machine, which would otherwise include any page open in a browser. With tokens the check is
+// unnecessary, because browsers never send one on their own.
+func rejectCrossSite(r *http.Request) error {
+	if err := http.NewCrossOriginProtection().Check(r); err != nil {
+		return errs.New(errs.Denied, "other-site", "cross-site requests are not allowed").
+			WithHint("use a non-browser client, or start the node with --token-file")
+	}
+	if r.TLS == nil && !isLocalName(r.Host) {
+		return errs.New(errs.Denied, "other-site",
+			"host name %q is not accepted without token authentication, to prevent DNS rebinding", r.Host).
+			WithHint("connect or proxy to 127.0.0.1 or localhost, or start the node with --token-file")
+	}
+	return nil
+}
+
+// isLocalName reports whether a host is an IP address or a name that no outsider can register. The owner of any other
+// name could point it at this machine and read the responses from a web page. Under TLS, the certificate prevents that.
+func isLocalName(hostport string) bool {
+	host, _, err := net.SplitHostPort(hostport)
+	if err != nil {
+		host = strings.Trim(hostport, "[]")
+	}
+	host = strings.TrimSuffix(strings.ToLower(host), ".")
+	return !strings.Contains(host, ".") || strings.HasSuffix(host, ".localhost") || net.ParseIP(host) != nil
+}

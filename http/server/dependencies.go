@@ -1,0 +1,160 @@
+package server
+
+import (
+	"context"
+	"io"
+	"iter"
+	"log/slog"
+	"net/http"
+
+	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/inbox"
+	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Engine runs SQL. Each Result is used by one goroutine.
+type Engine interface {
+	Query(ctx context.Context, req *planner.Request) (*planner.Result, error)
+	Running() []planner.Running
+	Cancel(id schema.ID) bool
+}
+
+// Loader loads files and manages the resulting deliveries. It is safe for concurrent use.
+type Loader interface {
+	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
+	Revert(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
+	// RevertChange undoes a DELETE or UPDATE.
+	RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error)
+	Approve(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
+	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
+	Receipt(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
+	Rejects(ctx context.Context, delivery schema.ID, format ingest.RejectFormat) (io.ReadCloser, error)
+	// Resend returns a delivery's rejected lines verbatim, prefixed with an error column.
+	Resend(ctx context.Context, delivery schema.ID) (io.ReadCloser, error)
+	// Attach creates a table from external Parquet files without copying them.
+	Attach(ctx context.Context, req *ingest.AttachRequest) (*ingest.Attached, error)
+}
+
+// Catalog provides snapshots and accepts commands. Handlers write to it only through raft/tables.
+type Catalog interface {
+	Snapshot() *catalog.Snapshot
+	Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error)
+}
+
+// Node is the local node.
+type Node interface {
+	// Ready returns the reason why the node cannot serve requests, or nil.
+	Ready() error
+	// Compact merges a table's small segments until none are left to merge. Compacted returns a compaction counter;
+	// metrics.go lists the names.
+	Compact(ctx context.Context, table uint32, report func(done, total int64)) (any, error)
+	Compacted(what string) float64
+	// Memory returns a size in bytes: "granted" to running queries, "hot" for cached pages and dictionaries, or the
+	// overall "limit".
+	Memory(what string) float64
+	// DDL returns the statement that lets another engine read a table's mirror.
+	DDL(table, engine string) (string, error)
+}
+
+// ClusterAdmin administers the cluster; node/admin implements it. Results of type any must marshal to JSON.
+type ClusterAdmin interface {
+	Overview
+	Membership
+	Maintenance
+}
+
+// Overview reports the state of the cluster as seen from this node.
+type Overview interface {
+	// Cluster returns a status summary. Peers returns the members with their Raft log positions.
+	Cluster(ctx context.Context) any
+	Peers(ctx context.Context) any
+	// Nodes yields the members in ID order.
+	Nodes(ctx context.Context) iter.Seq2[string, any]
+	Node(ctx context.Context, id string) (any, error)
+	// Lag returns one measure of how far this node is behind; metrics.go lists the names.
+	Lag(what string) float64
+}
+
+// Membership changes the members, the leader and the replication factor.
+type Membership interface {
+	// Drainable returns the reason why a node cannot be drained, or nil.
+	Drainable(id string) error
+	// Drain returns once all of the node's files are stored on other nodes. Undrain returns the node to service.
+	Drain(ctx context.Context, id string, report func(done, total int64)) (any, error)
+	Undrain(ctx context.Context, id string) error
+	// Plan is a dry run of Decommission, which drains a node and then removes it.
+	Plan(ctx context.Context, id string) (any, error)
+	Decommission(ctx context.Context, id string, report func(done, total int64)) (any, error)
+	// Remove removes a node without draining it.
+	Remove(ctx context.Context, id string, force bool) error
+	// Transfer hands leadership to the given node, or to any voter if to is empty, and returns the new leader.
+	Transfer(ctx context.Context, to string) (string, error)
+	SetReplicas(ctx context.Context, n int) error
+}
+
+// Maintenance runs cluster-wide maintenance.
+type Maintenance interface {
+	// Everywhere runs "verify" or "repair" on every node and merges the results.
+	Everywhere(ctx context.Context, kind string, report func(done, total int64)) (any, error)
+	// Rebalance returns once every segment is on its assigned nodes.
+	Rebalance(ctx context.Context, report func(done, total int64)) (any, error)
+	// Backups lists the catalog backups, newest first. Backup creates one.
+	Backups(ctx context.Context) ([]any, error)
+	Backup(ctx context.Context) (any, error)
+}
+
+// Jobs tracks work that outlives a request.
+type Jobs interface {
+	Start(spec job.Spec, do job.Work) (job.Job, error)
+	Get(id schema.ID) (job.Job, error)
+	List() []job.Job
+	Cancel(id schema.ID) (job.Job, error)
+	Watch(id schema.ID, after uint64) (*job.Watcher, error)
+}
+
+// Uploads stores resumable uploads until they are loaded.
+type Uploads interface {
+	Limit() int64
+	Create(length int64, metadata string) (upload.Upload, error)
+	Append(ctx context.Context, id schema.ID, p upload.Piece) (upload.Upload, error)
+	Get(id schema.ID) (upload.Upload, error)
+	List() []upload.Upload
+	Remove(ctx context.Context, id schema.ID) error
+	Preview(ctx context.Context, id schema.ID, opts ingest.Options) (*ingest.Sniffed, error)
+	Commit(ctx context.Context, id schema.ID, table string, params map[string]string) (job.Job, error)
+}
+
+// Inboxes manages watched directories and object store prefixes.
+type Inboxes interface {
+	Put(name string, spec inbox.Spec) (inbox.View, error)
+	Get(name string) (inbox.View, error)
+	List() []inbox.View
+	Delete(name string) error
+	Objects(name, state string) ([]inbox.Object, error)
+	Revive(name, key string) (int, error)
+}
+
+// Authenticator returns the principal that sent a request.
+type Authenticator interface {
+	Identify(r *http.Request) (string, error)
+}
+
+// Dependencies are the components that a Server exposes over HTTP.
+type Dependencies struct {
+	Engine  Engine
+	Loader  Loader
+	Catalog Catalog
+	Node    Node
+	Cluster ClusterAdmin
+	Jobs    Jobs
+	Uploads Uploads
+	Inboxes Inboxes
+	Members relay.Members // nil on a standalone node
+	Tokens  Authenticator // nil disables authentication
+	Logger  *slog.Logger
+}

@@ -1,0 +1,60 @@
+package encode
+
+import (
+	"context"
+	"io"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/batch"
+)
+
+// CopyRows encodes a result whose first batch, b, has already been fetched. It calls flush after each batch and returns
+// the row count.
+func CopyRows(
+	ctx context.Context, w io.Writer, res *planner.Result, b *batch.Batch, f Format, opts Options, flush func() error,
+) (int64, error) {
+	enc, err := New(f, w, res.Fields, opts)
+	if err != nil {
+		return 0, err
+	}
+
+	rows := int64(0)
+	for b != nil {
+		rows += int64(b.Alive())
+		if err := enc.Batch(b); err != nil {
+			return rows, err
+		}
+		if err := flush(); err != nil {
+			return rows, err
+		}
+		if b, err = res.Next(ctx); err != nil {
+			return rows, err
+		}
+	}
+	footer := Footer{Rows: rows, Stats: api.MustMarshal(StatsOf(res.Stats())), Warnings: WarningsJSON(res.Warnings)}
+	return rows, enc.Finish(footer)
+}
+
+// StatsOf converts query statistics to their JSON form.
+func StatsOf(st planner.Stats) api.Stats {
+	return api.Stats{
+		RowsScanned:     st.RowsScanned,
+		BytesScanned:    st.BytesScanned,
+		SegmentsTotal:   st.SegmentsTotal,
+		SegmentsPruned:  st.SegmentsPruned,
+		RowGroupsTotal:  st.RowGroupsTotal,
+		RowGroupsPruned: st.RowGroupsPruned,
+		ElapsedMS:       float64(st.Elapsed.Microseconds()) / 1000,
+		Nodes:           st.Nodes,
+		Cache:           st.Cache,
+	}
+}
+
+// WarningsJSON is the value of "warnings" in a JSON result, nil if there are none.
+func WarningsJSON(list []planner.Warning) []byte {
+	if len(list) == 0 {
+		return nil
+	}
+	return api.MustMarshal(list)
+}

@@ -1,0 +1,111 @@
+package server
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// changeHandlers serves the history of DELETE and UPDATE statements.
+type changeHandlers struct {
+	catalog Catalog
+	loader  Loader
+}
+
+func (h changeHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/tables/{t}/changes", handle: h.list,
+			id: "listChanges", tag: "deliveries",
+			summary:   "List DELETE and UPDATE statements, newest first",
+			params:    pageParams(),
+			responses: okJSON("a page of changes"),
+		},
+		{
+			method: "GET", path: "/v1/changes/{id}", handle: h.get,
+			id: "getChange", tag: "deliveries",
+			summary:   "Get a change: author, time, row count and affected deliveries",
+			responses: okJSON("the change"),
+		},
+		{
+			method: "POST", path: "/v1/changes/{id}/revert", handle: h.revert,
+			id: "revertChange", tag: "deliveries",
+			summary:   "Undo a DELETE or UPDATE statement",
+			responses: okJSON("the change"),
+		},
+	}
+}
+
+func (h changeHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	all := snap.Changes(t.ID)
+	slices.Reverse(all)
+
+	key := func(c catalog.Change) string { return c.ID.String() }
+	return writePage(w, r, slices.Values(all), key, func(c catalog.Change) any { return describeChange(snap, &c) })
+}
+
+func (h changeHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	snap := h.catalog.Snapshot()
+	c, ok := snap.Change(id)
+	if !ok {
+		return errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
+	}
+	return writeJSON(w, http.StatusOK, describeChange(snap, &c))
+}
+
+func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	if _, ok := h.catalog.Snapshot().Change(id); !ok {
+		return errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
+	}
+	c, err := h.loader.RevertChange(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, describeChange(h.catalog.Snapshot(), c))
+}
+
+func describeChange(snap *catalog.Snapshot, c *catalog.Change) api.Change {
+	v := api.Change{
+		ID:         c.ID,
+		Kind:       c.Kind,
+		State:      "live",
+		Statement:  c.Statement,
+		By:         c.By,
+		At:         time.UnixMicro(c.At).UTC(),
+		Rows:       c.Rows,
+		Index:      c.Index,
+		Deliveries: []api.ChangedDelivery{},
+	}
+	if t, ok := snap.TableByID(c.Table); ok {
+		v.Table = t.Name
+	}
+
+	if c.Reverted != 0 {
+		v.State = "reverted"
+	}
+
+	for _, d := range snap.ChangedBy(c.ID) {
+		v.Deliveries = append(v.Deliveries, api.ChangedDelivery{
+			ID:       d.ID,
+			Replaced: d.Replaced,
+			State:    describeDelivery(v.Table, snap, d).State,
+		})
+	}
+	return v
+}

@@ -1,0 +1,92 @@
+package server
+
+import (
+	"net/http"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+)
+
+// checkHandlers serves the checks that compare a delivery with the previous period.
+type checkHandlers struct {
+	catalog Catalog
+}
+
+func (h checkHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/tables/{t}/checks", handle: h.get,
+			id: "getChecks", tag: "slots",
+			summary:   "Get the checks that compare a delivery with the previous period",
+			responses: okJSON("the checks"),
+		},
+		{
+			method: "PUT", path: "/v1/tables/{t}/checks", handle: h.put,
+			id: "putChecks", tag: "slots",
+			summary:   "Set the checks, and whether a failed check holds the delivery",
+			accepts:   []string{jsonMedia},
+			responses: okJSON("the checks"),
+		},
+		{
+			method: "DELETE", path: "/v1/tables/{t}/checks", handle: deleteDocument(h.catalog, ingest.ChecksKind),
+			id: "deleteChecks", tag: "slots",
+			summary:   "Reset the checks to their defaults",
+			responses: []response{{204, "", "reset"}},
+		},
+	}
+}
+
+// checksResponse is a table's checks, and whether they are the defaults.
+type checksResponse struct {
+	ingest.Checks
+	Default bool `json:"default"`
+}
+
+func (h checkHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	c, own, err := ingest.ChecksOf(snap, t.ID)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, checksResponse{c, !own})
+}
+
+// put replaces the checks. Omitted fields get their default values.
+func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
+	_, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	c := ingest.DefaultChecks()
+	if err := readJSON(r, &c); err != nil {
+		return err
+	}
+	if err := c.Validate(); err != nil {
+		return err
+	}
+
+	doc := catalog.Document{Kind: ingest.ChecksKind, Table: t.ID, Body: c.Body()}
+	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, checksResponse{c, false})
+}
+
+// deleteDocument returns a handler that deletes a table's document of the given kind.
+func deleteDocument(cat Catalog, kind string) handlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		_, t, err := tableOf(cat, r)
+		if err != nil {
+			return err
+		}
+		if err := tables.DeleteDocument(r.Context(), cat, kind, t.ID, ""); err != nil {
+			return err
+		}
+		w.WriteHeader(http.StatusNoContent)
+		return nil
+	}
+}

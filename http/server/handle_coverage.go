@@ -1,0 +1,161 @@
+package server
+
+import (
+	"iter"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/ingest/coverage"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// coverageHandlers serves expectations, and the report of which expected deliveries have arrived.
+type coverageHandlers struct {
+	catalog Catalog
+}
+
+func (h coverageHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/tables/{t}/expectations", handle: h.getExpectations,
+			id: "getExpectations", tag: "slots",
+			summary:   "Get the expected deliveries of a table",
+			responses: okJSON("the expectations"),
+		},
+		{
+			method: "PUT", path: "/v1/tables/{t}/expectations", handle: h.putExpectations,
+			id: "putExpectations", tag: "slots",
+			summary:   "Set the expected deliveries of a table",
+			accepts:   []string{jsonMedia},
+			responses: okJSON("the expectations"),
+		},
+		{
+			method: "DELETE", path: "/v1/tables/{t}/expectations", handle: deleteDocument(h.catalog, coverage.Kind),
+			id: "deleteExpectations", tag: "slots",
+			summary:   "Delete the expectations of a table",
+			responses: []response{{204, "", "deleted"}},
+		},
+		{
+			method: "GET", path: "/v1/coverage", handle: h.report,
+			id: "getCoverage", tag: "slots",
+			summary:   "List slots with their state (expected, missing, held, loaded) and marks, such as late",
+			params:    pageParams("table", "source", "period", "state"),
+			responses: okJSON("a page of slots"),
+		},
+	}
+}
+
+func (h coverageHandlers) getExpectations(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	e, err := expectationOf(snap, t)
+	if err != nil {
+		return err
+	}
+	if e == nil {
+		return errs.New(errs.NotFound, "no-expectations", "table %q has no expectations", t.Name)
+	}
+	return writeJSON(w, http.StatusOK, e)
+}
+
+func (h coverageHandlers) putExpectations(w http.ResponseWriter, r *http.Request) error {
+	_, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	e := &coverage.Expectation{}
+	if err := readJSON(r, e); err != nil {
+		return err
+	}
+	if err := e.Check(); err != nil {
+		return err
+	}
+
+	doc := catalog.Document{Kind: coverage.Kind, Table: t.ID, Body: e.Body()}
+	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, e)
+}
+
+func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	state, source, period := q.text("state"), q.text("source"), q.text("period")
+	if state != "" && !slices.Contains(coverage.States(), state) {
+		return errs.New(errs.Invalid, "bad-parameter", "state=%q is not supported", state).
+			WithHint("use one of %s", strings.Join(coverage.States(), ", "))
+	}
+	slots, err := h.slots(q.text("table"))
+	if err != nil {
+		return err
+	}
+	wanted := func(yield func(*coverage.Slot) bool) {
+		for slot := range slots {
+			selected := (state == "" || slot.Is(state)) && matches(source, slot.Source) && matches(period, slot.Period)
+			if selected && !yield(slot) {
+				return
+			}
+		}
+	}
+
+	key := func(s *coverage.Slot) string { return s.Table + "\x00" + s.Key() }
+	return writePage(w, r, wanted, key, asIs)
+}
+
+// slots yields the slots of the named table or, if name is empty, of every table that has expectations.
+func (h coverageHandlers) slots(name string) (iter.Seq[*coverage.Slot], error) {
+	snap, now := h.catalog.Snapshot(), time.Now()
+	var selected []*schema.Table
+	if name != "" {
+		t, ok := snap.Table(name)
+		if !ok {
+			return nil, errs.New(errs.NotFound, "unknown-table", "there is no table %q", name)
+		}
+		selected = append(selected, t)
+	} else {
+		selected = slices.SortedFunc(slices.Values(snap.Tables()),
+			func(a, b *schema.Table) int { return strings.Compare(a.Name, b.Name) })
+	}
+
+	var all []iter.Seq[*coverage.Slot]
+	for _, t := range selected {
+		e, err := expectationOf(snap, t)
+		if err != nil {
+			return nil, err
+		}
+		if e == nil && name == "" {
+			continue
+		}
+		report, err := coverage.Report(snap, t, e, now)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, report)
+	}
+
+	return func(yield func(*coverage.Slot) bool) {
+		for _, report := range all {
+			for slot := range report {
+				if !yield(slot) {
+					return
+				}
+			}
+		}
+	}, nil
+}
+
+// expectationOf returns a table's expectations, or nil if it has none.
+func expectationOf(snap *catalog.Snapshot, t *schema.Table) (*coverage.Expectation, error) {
+	doc, ok := snap.Document(coverage.Kind, t.ID, "")
+	if !ok {
+		return nil, nil
+	}
+	return coverage.Parse(doc.Body)
+}

@@ -1,0 +1,186 @@
+package server
+
+import (
+	"iter"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// deliveryHandlers serves receipts and the decisions on deliveries.
+type deliveryHandlers struct {
+	catalog Catalog
+	loader  Loader
+}
+
+func (h deliveryHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/tables/{t}/deliveries", handle: h.list,
+			id: "listDeliveries", tag: "tables",
+			summary:   "List deliveries, newest first; filter by source and period for a slot's history",
+			params:    pageParams("source", "period", "state"),
+			responses: okJSON("a page of deliveries"),
+		},
+		{
+			method: "GET", path: "/v1/deliveries/{id}", handle: h.get,
+			id: "getDelivery", tag: "deliveries",
+			summary:   "Get the receipt and state of a delivery",
+			responses: okJSON("the receipt"),
+		},
+		{
+			method: "POST", path: "/v1/deliveries/{id}/revert", handle: h.revert,
+			id: "revertDelivery", tag: "deliveries",
+			summary:   "Revert a delivery and restore the one it replaced",
+			responses: okJSON("the receipt of the reverted delivery"),
+		},
+		{
+			method: "POST", path: "/v1/deliveries/{id}/approve", handle: h.approve,
+			id: "approveDelivery", tag: "slots",
+			summary:   "Approve a held delivery",
+			responses: okJSON("the receipt"),
+		},
+		{
+			method: "POST", path: "/v1/deliveries/{id}/reject", handle: h.reject,
+			id: "rejectDelivery", tag: "slots",
+			summary:   "Reject a held delivery",
+			params:    []string{"reason"},
+			responses: okJSON("the receipt"),
+		},
+	}
+}
+
+func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	source, period, state := q.text("source"), q.text("period"), q.text("state")
+	wanted := func(yield func(api.Delivery) bool) {
+		for v := range allDeliveries(snap, t) {
+			selected := matches(source, v.Source) && matches(period, v.Period) && matches(state, v.State)
+			if selected && !yield(v) {
+				return
+			}
+		}
+	}
+
+	key := func(v api.Delivery) string { return v.ID.String() }
+	return writePage(w, r, wanted, key, asIs)
+}
+
+// allDeliveries yields the held and rejected deliveries, newest first, followed by the committed ones.
+func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[api.Delivery] {
+	return func(yield func(api.Delivery) bool) {
+		for _, h := range slices.Backward(snap.HeldOf(t.ID)) {
+			v := describeDelivery(t.Name, snap, &h.Delivery)
+			v.State, v.Open = ingest.StateHeld, h.Delivery.Rejected
+			if h.Rejected {
+				v.State = ingest.StateRejected
+			}
+			if !yield(v) {
+				return
+			}
+		}
+		for d := range snap.Deliveries(t.ID) {
+			if !yield(describeDelivery(t.Name, snap, d)) {
+				return
+			}
+		}
+	}
+}
+
+// get responds with the receipt and the current state of the delivery.
+func (h deliveryHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	snap := h.catalog.Snapshot()
+	receipt, err := h.loader.Receipt(r.Context(), id)
+	if err != nil {
+		return err
+	}
+
+	d, ok := snap.Delivery(id)
+	if !ok {
+		return writeJSON(w, http.StatusOK, receipt) // held or rejected; the receipt has the state
+	}
+
+	v := describeDelivery(receipt.Table, snap, d)
+	return writeJSON(w, http.StatusOK, struct {
+		*ingest.Receipt
+		State      string     `json:"state"`
+		Superseded *schema.ID `json:"superseded_by,omitempty"`
+	}{receipt, v.State, v.Superseded})
+}
+
+func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	receipt, err := h.loader.Revert(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, receipt)
+}
+
+func (h deliveryHandlers) approve(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	receipt, err := h.loader.Approve(r.Context(), id, principalOf(r))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, receipt)
+}
+
+func (h deliveryHandlers) reject(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	receipt, err := h.loader.Reject(r.Context(), id, paramsOf(r).text("reason"), principalOf(r))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, receipt)
+}
+
+func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery) api.Delivery {
+	v := api.Delivery{
+		ID: d.ID, Table: table, Source: d.Source, Period: d.Period, State: "live", SHA256: d.SHA256, BytesIn: d.BytesIn,
+		RecordsIn: d.RecordsIn, Accepted: d.Accepted, Rejected: d.Rejected, Segments: d.Segments, Bytes: d.Bytes,
+		LoadedAt: time.UnixMicro(d.LoadedAt).UTC(), Added: d.Added, Removed: d.Removed,
+		Replaced: append([]schema.ID{}, d.Replaced...),
+	}
+	if !d.Amends.IsZero() {
+		v.Amends = &d.Amends
+	}
+
+	v.Deleted = d.Gone
+	if !d.Changed.IsZero() {
+		v.Change = &d.Changed
+	}
+
+	v.Amended = snap.Amended(d)
+	v.Open = d.Rejected - v.Amended
+	if !d.LiveAt(snap.Index()) {
+		v.State = "reverted"
+		if !d.Superseded.IsZero() {
+			v.State, v.Superseded = "superseded", &d.Superseded
+		}
+	}
+	return v
+}

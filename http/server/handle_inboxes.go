@@ -1,0 +1,124 @@
+package server
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/ingest/inbox"
+)
+
+// inboxHandlers serves inboxes, which load files from watched locations.
+type inboxHandlers struct {
+	inboxes Inboxes
+	lister  clusterLister
+}
+
+func (h inboxHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/inboxes", handle: h.list,
+			id: "listInboxes", tag: "inboxes",
+			summary:   "List inboxes",
+			params:    pageParams(),
+			responses: okJSON("a page of inboxes"),
+		},
+		{
+			method: "GET", path: "/v1/inboxes/{name}", handle: h.get,
+			id: "getInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary:   "Get an inbox and its status",
+			responses: okJSON("the inbox"),
+		},
+		{
+			method: "PUT", path: "/v1/inboxes/{name}", handle: h.put,
+			id: "putInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary:   "Watch a directory or an object store prefix",
+			accepts:   []string{jsonMedia},
+			responses: okJSON("the inbox"),
+		},
+		{
+			method: "DELETE", path: "/v1/inboxes/{name}", handle: h.remove,
+			id: "deleteInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary:   "Remove an inbox; loaded data is not affected",
+			responses: []response{{204, "", "deleted"}},
+		},
+		{
+			method: "GET", path: "/v1/inboxes/{name}/objects", handle: h.objects(""),
+			id: "listInboxObjects", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary:   "List the objects of an inbox with their states",
+			params:    pageParams(),
+			responses: okJSON("a page of objects"),
+		},
+		{
+			method: "GET", path: "/v1/inboxes/{name}/dead", handle: h.objects(inbox.Dead),
+			id: "listDeadObjects", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary:   "List objects that failed permanently",
+			params:    pageParams(),
+			responses: okJSON("a page of objects"),
+		},
+		{
+			method: "POST", path: "/v1/inboxes/{name}/retry", handle: h.retry,
+			id: "retryInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary:   "Retry all dead objects, or the one given by key",
+			params:    []string{"key"},
+			responses: okJSON("the number of objects requeued"),
+		},
+	}
+}
+
+func (h inboxHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	key := func(v inbox.View) string { return v.Name }
+	local := localItems(h.inboxes.List(), key, asIs)
+	return h.lister.write(w, r, local, strings.Compare)
+}
+
+func (h inboxHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	v, err := h.inboxes.Get(r.PathValue("name"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, v)
+}
+
+func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
+	var spec inbox.Spec
+	if err := readJSON(r, &spec); err != nil {
+		return err
+	}
+	v, err := h.inboxes.Put(r.PathValue("name"), spec)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, v)
+}
+
+func (h inboxHandlers) remove(w http.ResponseWriter, r *http.Request) error {
+	if err := h.inboxes.Delete(r.PathValue("name")); err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// objects returns a handler that lists the objects in the given state, or all objects if state is empty.
+func (h inboxHandlers) objects(state string) handlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		all, err := h.inboxes.Objects(r.PathValue("name"), state)
+		if err != nil {
+			return err
+		}
+
+		key := func(o inbox.Object) string { return o.Key }
+		return writePage(w, r, slices.Values(all), key, asIs)
+	}
+}
+
+func (h inboxHandlers) retry(w http.ResponseWriter, r *http.Request) error {
+	n, err := h.inboxes.Revive(r.PathValue("name"), paramsOf(r).text("key"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, api.InboxRetry{Retried: n})
+}

@@ -1,0 +1,200 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// jobHandlers serves the status and events of jobs.
+type jobHandlers struct {
+	jobs    Jobs
+	lister  clusterLister
+	drained context.Context
+}
+
+func (h jobHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/jobs", handle: h.list,
+			id: "listJobs", tag: "cluster",
+			summary:   "List jobs, newest first, without their results",
+			params:    pageParams("kind", "state"),
+			responses: okJSON("a page of jobs"),
+		},
+		{
+			method: "GET", path: "/v1/jobs/{id}", handle: h.get,
+			id: "getJob", tag: "cluster", nodeLocal: relay.Jobs,
+			summary:   "Get the status and result of a job",
+			responses: okJSON("the job"),
+		},
+		{
+			method: "DELETE", path: "/v1/jobs/{id}", handle: h.cancel,
+			id: "cancelJob", tag: "cluster", nodeLocal: relay.Jobs,
+			summary: "Cancel a job",
+			responses: []response{
+				{202, jsonMedia, "the job, which is stopping"},
+				{200, jsonMedia, "the job, which has ended"},
+			},
+		},
+		{
+			method: "GET", path: "/v1/jobs/{id}/events", handle: h.events,
+			id: "watchJob", tag: "cluster", nodeLocal: relay.Jobs,
+			summary:   "Stream a job's events; resume with Last-Event-ID",
+			responses: []response{{200, eventMedia, "server-sent events: phase, progress, end"}},
+		},
+	}
+}
+
+func (h jobHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	q, all := paramsOf(r), h.jobs.List()
+	kind, state := q.text("kind"), q.text("state")
+	all = slices.DeleteFunc(all, func(j job.Job) bool {
+		return !matches(kind, j.Kind) || !matches(state, string(j.State))
+	})
+	key := func(j job.Job) string { return j.ID.String() }
+	local := localItems(all, key, func(j job.Job) any { return describeJob(j) })
+	return h.lister.write(w, r, local, newestFirst)
+}
+
+func (h jobHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	j, err := h.jobs.Get(id)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, describeJob(j))
+}
+
+// cancel responds with 202 while the job is still stopping, and with 200 once it has ended.
+func (h jobHandlers) cancel(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	j, err := h.jobs.Cancel(id)
+	if err != nil {
+		return err
+	}
+
+	status := http.StatusAccepted
+	if j.State.Ended() {
+		status = http.StatusOK
+	}
+	return writeJSON(w, status, describeJob(j))
+}
+
+// events streams server-sent events until the job ends. Last-Event-ID resumes after the given event.
+func (h jobHandlers) events(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	after := uint64(0)
+	if text := r.Header.Get("Last-Event-ID"); text != "" {
+		if after, err = strconv.ParseUint(text, 10, 64); err != nil {
+			return errs.New(errs.Invalid, "bad-event-id", "Last-Event-ID %q was not issued by this server", text)
+		}
+	}
+
+	watch, err := h.jobs.Watch(id, after)
+	if err != nil {
+		return err
+	}
+	defer watch.Close()
+
+	header := w.Header()
+	header.Set("Content-Type", "text/event-stream")
+	header.Set("Cache-Control", "no-store")
+	header.Set("X-Accel-Buffering", "no") // a buffering proxy would delay events
+	w.WriteHeader(http.StatusOK)
+	ctx, stop := context.WithCancel(r.Context())
+	defer stop()
+	defer context.AfterFunc(h.drained, stop)()
+	return sendEvents(ctx, w, watch)
+}
+
+// keepAlive is the interval between comments on an idle event stream.
+const keepAlive = 15 * time.Second
+
+func sendEvents(ctx context.Context, w http.ResponseWriter, watch *job.Watcher) error {
+	control, phase := http.NewResponseController(w), ""
+	for {
+		if err := control.Flush(); err != nil {
+			return err
+		}
+
+		waitCtx, cancel := context.WithTimeout(ctx, keepAlive)
+		j, err := watch.Next(waitCtx)
+		idle := waitCtx.Err() != nil && ctx.Err() == nil
+		cancel()
+		switch {
+		case err == nil:
+			err = sendEvent(w, j, &phase)
+		case errors.Is(err, io.EOF):
+			return control.Flush()
+		case idle:
+			_, err = io.WriteString(w, ": still here\n\n")
+		default: // the client left or the node is draining; clients resume with Last-Event-ID
+			return nil
+		}
+
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func sendEvent(w io.Writer, j job.Job, phase *string) error {
+	name := "progress"
+	switch {
+	case j.State.Ended():
+		name = "end"
+	case j.Phase != *phase:
+		name = "phase"
+	}
+	*phase = j.Phase
+	_, err := fmt.Fprintf(w, "id: %d\nevent: %s\ndata: %s\n\n", j.Event, name, api.MustMarshal(describeJob(j)))
+	return err
+}
+
+// jobResponse is a job whose stored failure is replaced by a problem.
+type jobResponse struct {
+	job.Job
+	api.JobOutcome
+	Failure *struct{} `json:"failure,omitempty"` // always nil; shadows Job.Failure
+}
+
+func describeJob(j job.Job) jobResponse {
+	v := jobResponse{Job: j}
+	if left := j.Total - j.Done; j.Total > 0 && !j.State.Ended() {
+		v.Remaining = &left
+	}
+	if j.Failure != nil {
+		p := problem.From(j.Failure.Err())
+		v.Error = &p
+	}
+	return v
+}
+
+// acceptJob responds with 202 and the job's location.
+func acceptJob(w http.ResponseWriter, j job.Job) error {
+	w.Header().Set("Location", "/v1/jobs/"+j.ID.String())
+	return writeJSON(w, http.StatusAccepted, describeJob(j))
+}

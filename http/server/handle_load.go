@@ -1,0 +1,147 @@
+package server
+
+import (
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/assaydb/assay/http/limit"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/failpoint"
+)
+
+// loadHandlers serves loads whose data is the request body.
+type loadHandlers struct {
+	loader    Loader
+	loads     *limit.Semaphore
+	maxUpload int64
+	metrics   *metrics
+}
+
+func (h loadHandlers) routes() []route {
+	formats := []string{
+		csvMedia, ndjsonMedia, "application/jsonl", "application/vnd.apache.parquet", "multipart/form-data",
+	}
+	receipts := []response{
+		{201, jsonMedia, "the receipt"},
+		{200, jsonMedia, "the receipt of a duplicate or a rehearsal; for a multi-file form, a list"},
+		{202, jsonMedia, "the receipt of a delivery that is held for approval"},
+	}
+
+	return []route{
+		{
+			method: "PUT", path: "/v1/tables/{t}/load", handle: h.load,
+			id: "putLoad", tag: "load",
+			summary:   "Load a CSV, JSON Lines or Parquet file, or the files of a form",
+			params:    loadParams(),
+			accepts:   formats,
+			responses: receipts,
+		},
+		{
+			method: "POST", path: "/v1/tables/{t}/load", handle: h.load,
+			id: "postLoad", tag: "load",
+			summary:   "Load a CSV, JSON Lines or Parquet file, or the files of a form",
+			params:    loadParams(),
+			accepts:   formats,
+			responses: receipts,
+		},
+	}
+}
+
+// loadParams lists the parameters of a direct load. "pattern" derives the slot from the file name.
+func loadParams() []string { return append(ingest.RequestParameters(), "pattern") }
+
+// load loads the request body, or each file of a multipart form.
+func (h loadHandlers) load(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	release, err := h.loads.Acquire(r.Context())
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	r.Body = http.MaxBytesReader(w, r.Body, h.maxUpload)
+	if strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "multipart/") {
+		return h.loadForm(w, r, q)
+	}
+
+	receipt, err := h.loadFile(r, q, r.Body, q.text("filename"), r.Header.Get("Content-Type"))
+	if err != nil {
+		return err
+	}
+
+	failpoint.Hit("load/answering")
+	err = writeReceipt(w, receipt)
+	failpoint.Hit("load/answered")
+	return err
+}
+
+func (h loadHandlers) loadFile(
+	r *http.Request, q *urlParams, body io.Reader, name, contentType string,
+) (*ingest.Receipt, error) {
+	if err := applyPattern(q, name); err != nil {
+		return nil, err
+	}
+	req, err := ingest.ParseRequest(q.text)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Table = r.PathValue("t")
+	req.Encoding = r.Header.Get("Content-Encoding")
+	req.Body, req.FileName = body, name
+	if req.Options.Format == "" {
+		req.Options.Format = string(source.FormatOfType(contentType))
+	}
+	receipt, err := h.loader.Load(r.Context(), req)
+	h.metrics.observeLoad(receipt, err)
+	return receipt, err
+}
+
+// applyPattern sets source and period from the file name if the request has a pattern.
+func applyPattern(q *urlParams, name string) error {
+	text := q.text("pattern")
+	if text == "" {
+		return nil
+	}
+	if q.values.Has("source") || q.values.Has("period") {
+		return errs.New(errs.Invalid, "pattern-and-slot",
+			"pattern derives the slot from the file name; omit source and period")
+	}
+
+	p, err := naming.Parse(text)
+	if err != nil {
+		return err
+	}
+
+	slot, ok := p.MatchEnd(name)
+	if !ok {
+		return errs.New(errs.Invalid, "pattern-mismatch", "file name %q does not match %s", name, p)
+	}
+
+	q.values.Set("source", slot.Source)
+	q.values.Set("period", slot.Period)
+	return nil
+}
+
+// receiptStatus returns the HTTP status of a successful load.
+func receiptStatus(receipt *ingest.Receipt) int {
+	switch {
+	case receipt.Duplicate || receipt.Rehearsal:
+		return http.StatusOK
+	case receipt.State == ingest.StateHeld:
+		return http.StatusAccepted
+	}
+	return http.StatusCreated
+}
+
+func writeReceipt(w http.ResponseWriter, receipt *ingest.Receipt) error {
+	status := receiptStatus(receipt)
+	if status != http.StatusOK {
+		w.Header().Set("Location", "/v1/deliveries/"+receipt.DeliveryID.String())
+	}
+	return writeJSON(w, status, receipt)
+}

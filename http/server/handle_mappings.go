@@ -1,0 +1,144 @@
+package server
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// mappingHandlers serves mappings, which set a source's column names and load options.
+type mappingHandlers struct {
+	catalog Catalog
+}
+
+func (h mappingHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/tables/{t}/mappings", handle: h.list,
+			id: "listMappings", tag: "load",
+			summary:   "List source mappings",
+			params:    pageParams(),
+			responses: okJSON("a page of mappings"),
+		},
+		{
+			method: "GET", path: "/v1/tables/{t}/mappings/{source}", handle: h.get,
+			id: "getMapping", tag: "load",
+			summary:   "Get a source's column mapping and load options",
+			responses: okJSON("the mapping"),
+		},
+		{
+			method: "PUT", path: "/v1/tables/{t}/mappings/{source}", handle: h.put,
+			id: "putMapping", tag: "load",
+			summary:   "Set a source's column mapping and load options",
+			accepts:   []string{jsonMedia},
+			responses: okJSON("the mapping"),
+		},
+		{
+			method: "DELETE", path: "/v1/tables/{t}/mappings/{source}", handle: h.remove,
+			id: "deleteMapping", tag: "load",
+			summary:   "Delete a source's mapping",
+			responses: []response{{204, "", "deleted"}},
+		},
+	}
+}
+
+func (h mappingHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	var views []mappingResponse
+	for _, d := range snap.Documents(ingest.MappingKind, t.ID) {
+		v, err := describeMapping(t.Name, d)
+		if err != nil {
+			return err
+		}
+		views = append(views, v)
+	}
+
+	key := func(v mappingResponse) string { return v.Source }
+	return writePage(w, r, slices.Values(views), key, asIs)
+}
+
+func (h mappingHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+
+	d, ok := snap.Document(ingest.MappingKind, t.ID, sourceOf(r))
+	if !ok {
+		return errs.New(errs.NotFound, "unknown-mapping", "table %q has no mapping for source %q",
+			t.Name, r.PathValue("source"))
+	}
+
+	v, err := describeMapping(t.Name, d)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, v)
+}
+
+func (h mappingHandlers) put(w http.ResponseWriter, r *http.Request) error {
+	_, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+
+	text, err := readBody(r, maxJSONBytes)
+	if err != nil {
+		return err
+	}
+
+	m, err := ingest.ParseMapping(text)
+	if err != nil {
+		return err
+	}
+
+	d := catalog.Document{Kind: ingest.MappingKind, Table: t.ID, Name: sourceOf(r), Body: m.Encode()}
+	if err := tables.PutDocument(r.Context(), h.catalog, d); err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, mappingResponse{t.Name, r.PathValue("source"), m})
+}
+
+func (h mappingHandlers) remove(w http.ResponseWriter, r *http.Request) error {
+	_, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	if err := tables.DeleteDocument(r.Context(), h.catalog, ingest.MappingKind, t.ID, sourceOf(r)); err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// anySource names the default mapping, used by sources that have none of their own.
+const anySource = "*"
+
+// mappingResponse is a mapping with the table and source it applies to.
+type mappingResponse struct {
+	Table  string `json:"table"`
+	Source string `json:"source"`
+	*ingest.Mapping
+}
+
+func sourceOf(r *http.Request) string {
+	if s := r.PathValue("source"); s != anySource {
+		return s
+	}
+	return ""
+}
+
+func describeMapping(table string, d catalog.Document) (mappingResponse, error) {
+	m, err := ingest.DecodeMapping(d.Body)
+	if d.Name == "" {
+		d.Name = anySource
+	}
+	return mappingResponse{table, d.Name, m}, err
+}

@@ -1,0 +1,148 @@
+package server
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/assaydb/assay/ingest/job"
+)
+
+// nodeHandlers serves cluster membership.
+type nodeHandlers struct {
+	cluster ClusterAdmin
+	jobs    Jobs
+}
+
+func (h nodeHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/nodes", handle: h.list,
+			id: "listNodes", tag: "cluster",
+			summary:   "List nodes with their status",
+			params:    pageParams(),
+			responses: okJSON("a page of nodes"),
+		},
+		{
+			method: "GET", path: "/v1/nodes/{id}", handle: h.get,
+			id: "getNode", tag: "cluster",
+			summary:   "Get a node",
+			responses: okJSON("the node"),
+		},
+		{
+			method: "DELETE", path: "/v1/nodes/{id}", handle: h.remove,
+			id: "removeNode", tag: "cluster",
+			summary:   "Remove a node immediately; with force, files that only it has come from the mirror",
+			params:    []string{"force"},
+			responses: []response{{204, "", "removed"}},
+		},
+		{
+			method: "POST", path: "/v1/nodes/{id}/drain", handle: h.drain,
+			id: "drainNode", tag: "cluster",
+			summary:   "Move a node's segments to other nodes",
+			responses: []response{{202, jsonMedia, "the job, with the number of files remaining"}},
+		},
+		{
+			method: "DELETE", path: "/v1/nodes/{id}/drain", handle: h.undrain,
+			id: "undrainNode", tag: "cluster",
+			summary:   "Return a drained node to service",
+			responses: okJSON("the node"),
+		},
+		{
+			method: "POST", path: "/v1/nodes/{id}/decommission", handle: h.decommission,
+			id: "decommissionNode", tag: "cluster",
+			summary: "Drain a node, then remove it",
+			params:  []string{"dry_run"},
+			responses: []response{
+				{202, jsonMedia, "the job"},
+				{200, jsonMedia, "the plan, with dry_run"},
+			},
+		},
+	}
+}
+
+func (h nodeHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	nodes := func(yield func(keyedItem) bool) {
+		for id, v := range h.cluster.Nodes(r.Context()) {
+			if !yield(keyedItem{id, v}) {
+				return
+			}
+		}
+	}
+
+	key := func(i keyedItem) string { return i.key }
+	return writePage(w, r, nodes, key, func(i keyedItem) any { return i.view })
+}
+
+func (h nodeHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	v, err := h.cluster.Node(r.Context(), r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, v)
+}
+
+func (h nodeHandlers) remove(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	force := q.flag("force")
+	if q.err != nil {
+		return q.err
+	}
+	if err := h.cluster.Remove(r.Context(), r.PathValue("id"), force); err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+func (h nodeHandlers) drain(w http.ResponseWriter, r *http.Request) error {
+	id := r.PathValue("id")
+	if err := h.cluster.Drainable(id); err != nil {
+		return err
+	}
+	return h.startJob(w, "drain", id, h.cluster.Drain)
+}
+
+func (h nodeHandlers) undrain(w http.ResponseWriter, r *http.Request) error {
+	id := r.PathValue("id")
+	if err := h.cluster.Undrain(r.Context(), id); err != nil {
+		return err
+	}
+	return h.get(w, r)
+}
+
+func (h nodeHandlers) decommission(w http.ResponseWriter, r *http.Request) error {
+	q, id := paramsOf(r), r.PathValue("id")
+	dry := q.flag("dry_run")
+	if q.err != nil {
+		return q.err
+	}
+
+	plan, err := h.cluster.Plan(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	if dry {
+		return writeJSON(w, http.StatusOK, plan)
+	}
+	return h.startJob(w, "decommission", id, h.cluster.Decommission)
+}
+
+// startJob starts a job for a node. If the same job is already running, it responds with that one.
+func (h nodeHandlers) startJob(
+	w http.ResponseWriter, kind, id string, do func(context.Context, string, func(done, total int64)) (any, error),
+) error {
+	for _, j := range h.jobs.List() {
+		if j.Kind == kind && j.Subject["node"] == id && !j.State.Ended() {
+			return acceptJob(w, j)
+		}
+	}
+
+	j, err := h.jobs.Start(job.Spec{Kind: kind, Subject: map[string]string{"node": id}},
+		func(ctx context.Context, rep *job.Reporter) (any, error) {
+			return do(ctx, id, rep.Count)
+		})
+	if err != nil {
+		return err
+	}
+	return acceptJob(w, j)
+}

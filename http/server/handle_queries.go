@@ -1,0 +1,165 @@
+package server
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/assaydb/assay/http/server/background"
+	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// queryHandlers serves background queries and their stored results.
+type queryHandlers struct {
+	engine  Engine
+	queries *background.Runner
+	lister  clusterLister
+}
+
+func (h queryHandlers) routes() []route {
+	return []route{
+		{
+			method: "POST", path: "/v1/queries", handle: h.start,
+			id: "startQuery", tag: "queries",
+			summary:   "Run a read-only statement in the background",
+			params:    sqlParams(),
+			accepts:   []string{sqlMedia},
+			session:   true,
+			responses: []response{{202, jsonMedia, "the query"}},
+		},
+		{
+			method: "GET", path: "/v1/queries", handle: h.list,
+			id: "listQueries", tag: "queries",
+			summary:   "List background queries",
+			params:    pageParams(),
+			responses: okJSON("a page of queries"),
+		},
+		{
+			method: "GET", path: "/v1/queries/{id}", handle: h.get,
+			id: "getQuery", tag: "queries", nodeLocal: relay.Queries,
+			summary:   "Get the status of a background query",
+			responses: okJSON("the query"),
+		},
+		{
+			method: "DELETE", path: "/v1/queries/{id}", handle: h.cancel,
+			id: "cancelQuery", tag: "queries", nodeLocal: relay.Queries,
+			summary:   "Cancel a background or /v1/sql query, or discard a stored result",
+			responses: okJSON("the query"),
+		},
+		{
+			method: "GET", path: "/v1/queries/{id}/results", handle: h.results,
+			id: "getResults", tag: "queries", nodeLocal: relay.Queries,
+			summary:   "Get the result of a background query; supports Range and If-None-Match",
+			params:    []string{"format", "download"},
+			responses: okJSON("the rows"),
+		},
+	}
+}
+
+func (h queryHandlers) start(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	req, err := parseStatement(r, q)
+	if err != nil {
+		return err
+	}
+
+	// Writes must go through /v1/sql, where the caller waits for the outcome.
+	req.ReadOnly, req.Detached = true, true
+	v, err := h.queries.Submit(req)
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Location", "/v1/queries/"+v.ID.String())
+	return writeJSON(w, http.StatusAccepted, v)
+}
+
+func (h queryHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	key := func(v background.Status) string { return v.ID.String() }
+	local := localItems(h.queries.List(principalOf(r)), key, asIs)
+	return h.lister.write(w, r, local, newestFirst)
+}
+
+func (h queryHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	v, err := h.queries.Get(id, principalOf(r))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, v)
+}
+
+func (h queryHandlers) cancel(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	if q := findRunning(h.engine, id); q != nil && q.Principal == principalOf(r) {
+		h.engine.Cancel(id)
+		return writeJSON(w, http.StatusOK, background.Status{
+			ID:        id,
+			State:     background.StateCanceled,
+			Principal: q.Principal,
+			Created:   q.Started,
+		})
+	}
+
+	v, err := h.queries.Cancel(id, principalOf(r))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, v)
+}
+
+// findRunning looks up a statement on this node by its Assay-Query-Id.
+func findRunning(engine Engine, id schema.ID) *planner.Running {
+	for _, q := range engine.Running() {
+		if q.ID == id {
+			return &q
+		}
+	}
+	return nil
+}
+
+// results serves a stored result, with support for Range and ETag.
+func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	format, err := negotiateFormat(r, q)
+	if err != nil {
+		return err
+	}
+
+	v, err := h.queries.Get(id, principalOf(r))
+	if err != nil {
+		return err
+	}
+	if err := v.CheckResult(); err != nil {
+		return err
+	}
+
+	defuse := q.text("download") != ""
+	f, err := h.queries.OpenResult(r.Context(), v, format, defuse)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	header := w.Header()
+	header.Set("Content-Type", format.ContentType())
+	header.Set("ETag", fmt.Sprintf("%q", fmt.Sprintf("%s-%s-%t", v.ID, format, defuse)))
+	setWarnings(header, v.Warnings)
+	if defuse {
+		header.Set("Content-Disposition", disposition(q.text("download"), format))
+	}
+	http.ServeContent(w, r, "", v.Ended.Truncate(time.Second), f)
+	return nil
+}

@@ -1,0 +1,91 @@
+package server
+
+import (
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/assaydb/assay/ingest"
+)
+
+// rejectHandlers serves the rejected records of deliveries.
+type rejectHandlers struct {
+	loader Loader
+}
+
+func (h rejectHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/deliveries/{id}/rejects", handle: h.rejects,
+			id: "getRejects", tag: "deliveries",
+			summary:   "Get rejected records with line, offset, column, reason and raw bytes",
+			responses: []response{{200, ndjsonMedia, "the records"}},
+		},
+		{
+			method: "GET", path: "/v1/deliveries/{id}/rejects.csv", handle: h.rejects,
+			id: "getRejectsCSV", tag: "deliveries",
+			summary:   "Get rejected records as CSV",
+			responses: []response{{200, csvMedia, "the records"}},
+		},
+		{
+			method: "GET", path: "/v1/deliveries/{id}/rejects.ndjson", handle: h.rejects,
+			id: "getRejectsNDJSON", tag: "deliveries",
+			summary:   "Get rejected records as NDJSON",
+			responses: []response{{200, ndjsonMedia, "the records"}},
+		},
+		{
+			method: "GET", path: "/v1/deliveries/{id}/resend.csv", handle: h.resend,
+			id: "getResend", tag: "deliveries",
+			summary:   "Get the original rejected lines with an error column, to correct and load with amends=",
+			responses: []response{{200, csvMedia, "the lines"}},
+		},
+	}
+}
+
+// rejects sends the rejected records as NDJSON, or as CSV if the path or the Accept header asks for it.
+func (h rejectHandlers) rejects(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	format, media := ingest.RejectsNDJSON, "application/x-ndjson"
+	csv := strings.HasSuffix(r.URL.Path, ".csv") ||
+		!strings.HasSuffix(r.URL.Path, ".ndjson") && strings.Contains(r.Header.Get("Accept"), "text/csv")
+	if csv {
+		format, media = ingest.RejectsCSV, "text/csv; charset=utf-8; header=present"
+	}
+
+	in, err := h.loader.Rejects(r.Context(), id, format)
+	if err != nil {
+		return err
+	}
+	return sendRejects(w, r, in, media)
+}
+
+// resend sends the rejected lines verbatim, so that the sender can correct and reload them.
+func (h rejectHandlers) resend(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	in, err := h.loader.Resend(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Disposition", `attachment; filename="rejects-`+id.String()+`.csv"`)
+	return sendRejects(w, r, in, "text/csv; charset=utf-8")
+}
+
+func sendRejects(w http.ResponseWriter, r *http.Request, in io.ReadCloser, media string) error {
+	defer in.Close()
+	w.Header().Set("Content-Type", media)
+	body, err := compressTo(w, acceptedEncoding(r.Header.Get("Accept-Encoding")))
+	if err != nil {
+		return err
+	}
+	if _, err := io.Copy(body, in); err != nil {
+		return err
+	}
+	return body.Close()
+}

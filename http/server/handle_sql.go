@@ -1,0 +1,161 @@
+package server
+
+import (
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// sqlHandlers serves statements whose results stream to the client.
+type sqlHandlers struct {
+	engine  Engine
+	metrics *metrics
+}
+
+func (h sqlHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/sql", handle: h.run,
+			id: "querySQL", tag: "sql",
+			summary:   "Run a read-only statement",
+			params:    sqlParams(),
+			session:   true,
+			responses: okJSON("the rows, in the requested format"),
+		},
+		{
+			method: "POST", path: "/v1/sql", handle: h.run,
+			id: "runSQL", tag: "sql",
+			summary:   "Run a statement",
+			params:    sqlParams(),
+			accepts:   []string{sqlMedia},
+			session:   true,
+			responses: okJSON("the rows, in the requested format"),
+		},
+	}
+}
+
+// run executes one statement and streams its result.
+func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	req, err := parseStatement(r, q)
+	if err != nil {
+		return err
+	}
+
+	format, err := negotiateFormat(r, q)
+	if err != nil {
+		return err
+	}
+
+	res, err := h.engine.Query(r.Context(), req)
+	if err != nil {
+		h.metrics.observeQuery(planner.Stats{}, err)
+		return err
+	}
+	defer res.Close()
+
+	if state := stateOf(r); state != nil {
+		state.queryID = res.QueryID.String()
+	}
+
+	setResultHeaders(w.Header(), res)
+	writeSession(w, r, res.Session)
+	if req.DryRun {
+		return writeJSON(w, http.StatusOK, dryRun(res))
+	}
+	if r.Method == http.MethodHead {
+		w.Header().Set("Content-Type", format.ContentType())
+		return nil
+	}
+
+	err = streamResult(w, r, res, format, q.text("download"))
+	h.metrics.observeQuery(res.Stats(), err)
+	return err
+}
+
+// setResultHeaders sets the headers common to all statement responses.
+func setResultHeaders(h http.Header, res *planner.Result) {
+	h.Set(api.QueryIDHeader, res.QueryID.String())
+	h.Set(api.CatalogIndexHeader, strconv.FormatUint(res.CatalogIndex, 10))
+	h.Set(api.EstimateHeader, "bytes="+strconv.FormatInt(res.Estimate.Bytes, 10)+
+		", segments="+strconv.FormatInt(res.Estimate.Segments, 10)+"/"+strconv.FormatInt(res.Estimate.SegmentsTotal,
+		10))
+	setWarnings(h, res.Warnings)
+}
+
+func dryRun(res *planner.Result) any {
+	return struct {
+		DryRun   bool              `json:"dry_run"`
+		Columns  []batch.Field     `json:"columns"`
+		Estimate errs.Estimate     `json:"estimate"`
+		Index    uint64            `json:"catalog_index"`
+		Warnings []planner.Warning `json:"warnings,omitempty"`
+	}{true, append([]batch.Field{}, res.Fields...), errs.Estimate(res.Estimate), res.CatalogIndex, res.Warnings}
+}
+
+// streamResult sends the rows. Nothing is written before the first batch is ready, so early failures get a proper
+// status. A later failure aborts the connection, because a truncated result must not look complete.
+func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f encode.Format, download string) error {
+	first, err := res.Next(r.Context())
+	if err != nil {
+		return err
+	}
+
+	h := w.Header()
+	h.Set("Content-Type", f.ContentType())
+	h.Set("Trailer", "Assay-Rows, Assay-Bytes-Scanned, Assay-Status")
+	h.Set("Cache-Control", "no-store")
+	if download != "" {
+		h.Set("Content-Disposition", disposition(download, f))
+	}
+
+	encoding := ""
+	if f != encode.Parquet {
+		encoding = acceptedEncoding(r.Header.Get("Accept-Encoding"))
+	}
+
+	compressed, err := compressTo(w, encoding)
+	if err != nil {
+		return err
+	}
+
+	body := &warningWriter{flushCloser: compressed, header: h, res: res}
+	rows, err := encode.CopyRows(r.Context(), body, res, first, f, encode.Options{Defuse: download != ""},
+		flusher(w, body))
+	if err == nil {
+		err = body.Close()
+	}
+	if err != nil {
+		return err
+	}
+
+	stats := res.Stats()
+	h.Set(api.RowsTrailer, strconv.FormatInt(rows, 10))
+	h.Set(api.BytesScannedTrailer, strconv.FormatInt(stats.BytesScanned, 10))
+	h.Set(api.StatusTrailer, "ok")
+	return nil
+}
+
+// flushEvery limits how long the rows of a slow query stay buffered.
+const flushEvery = 500 * time.Millisecond
+
+// flusher returns a function that flushes at most once per flushEvery.
+func flusher(w http.ResponseWriter, body flushCloser) func() error {
+	control, last := http.NewResponseController(w), time.Now()
+	return func() error {
+		if time.Since(last) < flushEvery {
+			return nil
+		}
+		last = time.Now()
+		if err := body.Flush(); err != nil {
+			return err
+		}
+		return control.Flush()
+	}
+}

@@ -1,0 +1,266 @@
+package server
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// tableHandlers serves table definitions and whole-table operations.
+type tableHandlers struct {
+	catalog Catalog
+	loader  Loader
+	node    Node
+	jobs    Jobs
+}
+
+func (h tableHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/tables", handle: h.list,
+			id: "listTables", tag: "tables",
+			summary:   "List tables",
+			params:    pageParams(),
+			responses: okJSON("a page of tables"),
+		},
+		{
+			method: "GET", path: "/v1/tables/{t}", handle: h.get,
+			id: "getTable", tag: "tables",
+			summary:   "Get the definition and size of a table",
+			responses: okJSON("the table"),
+		},
+		{
+			method: "PUT", path: "/v1/tables/{t}", handle: h.put,
+			id: "putTable", tag: "tables",
+			summary: "Create a table or extend its definition",
+			accepts: []string{jsonMedia},
+			responses: []response{
+				{201, jsonMedia, "the new table"},
+				{200, jsonMedia, "the updated table"},
+			},
+		},
+		{
+			method: "DELETE", path: "/v1/tables/{t}", handle: h.drop,
+			id: "dropTable", tag: "tables",
+			summary:   "Drop a table",
+			responses: []response{{204, "", "dropped"}},
+		},
+		{
+			method: "POST", path: "/v1/tables/{t}/attach", handle: h.attach,
+			id: "attachTable", tag: "tables",
+			summary: "Create a table from external Parquet files, or refresh its file list",
+			accepts: []string{jsonMedia},
+			responses: []response{
+				{201, jsonMedia, "the new table"},
+				{200, jsonMedia, "the refreshed table"},
+			},
+		},
+		{
+			method: "POST", path: "/v1/tables/{t}/compact", handle: h.compact,
+			id: "compactTable", tag: "tables",
+			summary:   "Merge a table's small segments",
+			responses: []response{{202, jsonMedia, "the job"}},
+		},
+		{
+			method: "GET", path: "/v1/tables/{t}/ddl", handle: h.ddl,
+			id: "getDDL", tag: "tables",
+			summary:   "Get the DDL that lets another engine read the table's mirror",
+			params:    []string{"for"},
+			responses: []response{{200, sqlMedia, "the statement"}},
+		},
+	}
+}
+
+func (h tableHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	snap := h.catalog.Snapshot()
+	sorted := slices.SortedFunc(slices.Values(snap.Tables()),
+		func(a, b *schema.Table) int { return strings.Compare(a.Name, b.Name) })
+
+	key := func(t *schema.Table) string { return t.Name }
+	return writePage(w, r, slices.Values(sorted), key, func(t *schema.Table) any { return describeTable(snap, t) })
+}
+
+func (h tableHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, describeTable(snap, t))
+}
+
+func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
+	text, err := readBody(r, maxJSONBytes)
+	if err != nil {
+		return err
+	}
+
+	var body api.TableDefinition
+	if len(bytes.TrimSpace(text)) > 0 {
+		if err := decodeJSON(text, &body); err != nil {
+			return err
+		}
+	}
+
+	name := r.PathValue("t")
+	if body.Name != "" && !strings.EqualFold(body.Name, name) {
+		return errs.New(errs.Invalid, "bad-table", "the table is %q in the path but %q in the body", name, body.Name)
+	}
+
+	created, err := tables.Put(r.Context(), h.catalog, name, definitionOf(&body))
+	if err != nil {
+		return err
+	}
+
+	snap := h.catalog.Snapshot()
+	t, ok := snap.Table(name)
+	if !ok {
+		return errs.New(errs.Conflict, "table-dropped", "table %q was dropped concurrently", name)
+	}
+
+	status := http.StatusOK
+	if created {
+		status = http.StatusCreated
+	}
+	return writeJSON(w, status, describeTable(snap, t))
+}
+
+func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
+	if _, _, err := tableOf(h.catalog, r); err != nil {
+		return err
+	}
+	if err := tables.Drop(r.Context(), h.catalog, r.PathValue("t")); err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// attach creates a table from external Parquet files, or refreshes the file list of an attached table.
+func (h tableHandlers) attach(w http.ResponseWriter, r *http.Request) error {
+	var body api.AttachRequest
+	if err := readJSON(r, &body); err != nil {
+		return err
+	}
+	if body.Location == "" {
+		return errs.New(errs.Invalid, "no-location", "location is required").
+			WithHint(`send {"location":"file:///DIR/","format":"parquet"} or an s3://BUCKET/PREFIX/`)
+	}
+
+	out, err := h.loader.Attach(r.Context(), &ingest.AttachRequest{
+		Table:    r.PathValue("t"),
+		Location: body.Location,
+		Format:   body.Format,
+		Exclude:  body.Exclude,
+	})
+	if err != nil {
+		return err
+	}
+
+	status := http.StatusOK
+	if out.Created {
+		status = http.StatusCreated
+	}
+
+	v := api.AttachedTable{
+		Table:         describeTable(h.catalog.Snapshot(), out.Table),
+		AttachOutcome: api.AttachOutcome{Files: out.Files, Unchanged: out.Unchanged, CatalogIndex: out.CatalogIndex},
+	}
+	return writeJSON(w, status, v)
+}
+
+func (h tableHandlers) compact(w http.ResponseWriter, r *http.Request) error {
+	_, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	if err := t.RefuseAttached("their segments are not merged"); err != nil {
+		return err
+	}
+
+	spec := job.Spec{Kind: "compact", Subject: map[string]string{"table": t.Name}}
+	j, err := h.jobs.Start(spec, func(ctx context.Context, rep *job.Reporter) (any, error) {
+		return h.node.Compact(ctx, t.ID, rep.Count)
+	})
+	if err != nil {
+		return err
+	}
+	return acceptJob(w, j)
+}
+
+func (h tableHandlers) ddl(w http.ResponseWriter, r *http.Request) error {
+	q := paramsOf(r)
+	if _, _, err := tableOf(h.catalog, r); err != nil {
+		return err
+	}
+	text, err := h.node.DDL(r.PathValue("t"), q.text("for"))
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/sql; charset=utf-8")
+	_, err = io.WriteString(w, text)
+	return err
+}
+
+func describeTable(snap *catalog.Snapshot, t *schema.Table) api.Table {
+	v := api.Table{ID: t.ID, Version: t.Version, Inferred: t.Inferred}
+	v.Name, v.Codec = t.Name, t.Codec
+	policy := t.Evolve()
+	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
+	if t.IsAttached() {
+		v.Attached = &t.Attached
+	}
+
+	for _, c := range t.Columns {
+		v.Columns = append(v.Columns, api.Column{Name: c.Name, Type: c.Type})
+	}
+
+	for _, p := range t.PartitionBy {
+		v.PartitionBy = append(v.PartitionBy, p.Text(t))
+	}
+
+	for _, id := range t.SortBy {
+		v.SortBy = append(v.SortBy, t.Columns[t.ColumnByID(id)].Name)
+	}
+
+	in := snap.Totals(t.ID)
+	v.Rows, v.Bytes, v.Segments, v.Deliveries = in.Rows, in.Bytes, in.Segments, in.Deliveries
+	return v
+}
+
+func definitionOf(body *api.TableDefinition) *tables.Definition {
+	def := &tables.Definition{
+		PartitionBy: body.PartitionBy,
+		SortBy:      body.SortBy,
+		Codec:       body.Codec,
+		Policy:      (*tables.Policy)(body.Policy),
+	}
+	for _, c := range body.Columns {
+		def.Columns = append(def.Columns, schema.Column{Name: c.Name, Type: c.Type})
+	}
+	return def
+}
+
+// ParseTable decodes an api.Table or api.TableDefinition and returns the table and its row count.
+func ParseTable(text []byte) (*schema.Table, int64, error) {
+	var v api.Table
+	if err := json.Unmarshal(text, &v); err != nil {
+		return nil, 0, errs.New(errs.Invalid, "bad-table", "invalid table definition: %w", err).
+			WithHint("use the response of GET /v1/tables/{t}")
+	}
+
+	t := &schema.Table{Name: cmp.Or(v.Name, "table"), Codec: schema.CodecZstd, Inferred: v.Inferred}
+	return t, v.Rows, definitionOf(&v.TableDefinition).Apply(t)
+}

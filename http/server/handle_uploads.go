@@ -1,0 +1,346 @@
+package server
+
+import (
+	"errors"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// uploadHandlers serves resumable uploads, using the tus protocol.
+type uploadHandlers struct {
+	uploads Uploads
+	lister  clusterLister
+	log     *slog.Logger
+}
+
+func (h uploadHandlers) routes() []route {
+	return []route{
+		{
+			method: "OPTIONS", path: "/v1/uploads", handle: h.options,
+			id: "describeUploads", tag: "uploads",
+			summary:   "Get the supported tus version and extensions",
+			responses: []response{{204, "", "see the Tus-* headers"}},
+		},
+		{
+			method: "POST", path: "/v1/uploads", handle: withTus(true, h.create),
+			id: "createUpload", tag: "uploads",
+			summary:   "Create a resumable upload (tus 1.0), optionally with its first chunk",
+			accepts:   []string{api.TusChunkMedia},
+			responses: []response{{201, "", "created; see the Location header"}},
+		},
+		{
+			method: "GET", path: "/v1/uploads", handle: h.list,
+			id: "listUploads", tag: "uploads",
+			summary:   "List uploads, newest first",
+			params:    pageParams(),
+			responses: okJSON("a page of uploads"),
+		},
+		{
+			method: "GET", path: "/v1/uploads/{id}", handle: withTus(false, h.get),
+			id: "getUpload", tag: "uploads", nodeLocal: relay.Uploads,
+			summary:   "Get the progress of an upload; tus clients use HEAD",
+			responses: okJSON("the upload"),
+		},
+		{
+			method: "PATCH", path: "/v1/uploads/{id}", handle: withTus(true, h.patch),
+			id: "appendUpload", tag: "uploads", nodeLocal: relay.Uploads,
+			summary:   "Append a chunk; data up to the returned offset is durable",
+			accepts:   []string{api.TusChunkMedia},
+			responses: []response{{204, "", "appended"}},
+		},
+		{
+			method: "DELETE", path: "/v1/uploads/{id}", handle: withTus(true, h.remove),
+			id: "deleteUpload", tag: "uploads", nodeLocal: relay.Uploads,
+			summary:   "Discard an upload",
+			responses: []response{{204, "", "deleted"}},
+		},
+		{
+			method: "POST", path: "/v1/uploads/{id}", handle: withTus(true, h.override),
+			id: "overrideUpload", tag: "uploads", nodeLocal: relay.Uploads,
+			summary:   "Send PATCH, DELETE or HEAD through X-HTTP-Method-Override",
+			accepts:   []string{api.TusChunkMedia},
+			responses: []response{{204, "", "done"}},
+		},
+		{
+			method: "GET", path: "/v1/uploads/{id}/preview", handle: h.preview,
+			id: "previewUpload", tag: "uploads", nodeLocal: relay.Uploads,
+			summary:   "Preview the first MiB: dialect, columns, types and sample rows",
+			params:    ingest.DialectParameters(),
+			responses: okJSON("the preview"),
+		},
+		{
+			method: "POST", path: "/v1/uploads/{id}/commit", handle: h.commit,
+			id: "commitUpload", tag: "uploads", nodeLocal: relay.Uploads,
+			summary:   "Start a job that loads a completed upload",
+			params:    commitParams(),
+			responses: []response{{202, jsonMedia, "the job; repeating the request returns the same job"}},
+		},
+	}
+}
+
+func (h uploadHandlers) options(w http.ResponseWriter, _ *http.Request) error {
+	header := w.Header()
+	header.Set("Tus-Resumable", api.TusVersion)
+	header.Set("Tus-Version", api.TusVersion)
+	header.Set("Tus-Extension", tusExtensions)
+	header.Set("Tus-Max-Size", strconv.FormatInt(h.uploads.Limit(), 10))
+	header.Set("Tus-Checksum-Algorithm", tusChecksums)
+	header.Set("Allow", "OPTIONS, GET, HEAD, POST, PATCH, DELETE")
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+func (h uploadHandlers) create(w http.ResponseWriter, r *http.Request) error {
+	if r.Header.Get("Upload-Concat") != "" || r.Header.Get("Upload-Defer-Length") != "" {
+		return errs.New(errs.Invalid, "tus-extension", "Upload-Concat and Upload-Defer-Length are not supported").
+			WithHint("supported extensions: %s", tusExtensions)
+	}
+
+	length, err := strconv.ParseInt(r.Header.Get("Upload-Length"), 10, 64)
+	if err != nil || length < 0 {
+		return errs.New(errs.Invalid, "bad-upload-length", "Upload-Length %q is not a valid byte count",
+			r.Header.Get("Upload-Length"))
+	}
+
+	metadata := r.Header.Get("Upload-Metadata")
+	if _, err := upload.ParseMetadata(metadata); err != nil {
+		return err
+	}
+
+	u, err := h.uploads.Create(length, metadata)
+	if err != nil {
+		return err
+	}
+
+	w.Header().Set("Location", "/v1/uploads/"+u.ID.String())
+	if r.Header.Get("Content-Type") == api.TusChunkMedia {
+		// The upload survives an interrupted body: the client fetches the offset and resumes.
+		got, err := h.appendChunk(w, r, u.ID, 0)
+		if err != nil {
+			h.log.Info("upload interrupted during creation",
+				"upload", u.ID.String(), "offset", got.Offset, "error", err)
+			if problem.PrescribedStatus(err) == api.StatusChecksumMismatch {
+				return err
+			}
+		}
+		if got.ID == u.ID {
+			u = got
+		}
+	}
+
+	setUploadHeaders(w.Header(), u)
+	w.WriteHeader(http.StatusCreated)
+	return nil
+}
+
+func (h uploadHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	key := func(u upload.Upload) string { return u.ID.String() }
+	local := localItems(h.uploads.List(), key, asIs)
+	return h.lister.write(w, r, local, newestFirst)
+}
+
+// get serves both GET, with a JSON body, and the tus HEAD request.
+func (h uploadHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	u, err := h.uploads.Get(id)
+	if err != nil {
+		return err
+	}
+
+	header := w.Header()
+	setUploadHeaders(header, u)
+	header.Set("Upload-Length", strconv.FormatInt(u.Length, 10))
+	if u.Metadata != "" {
+		header.Set("Upload-Metadata", u.Metadata)
+	}
+	if r.Method == http.MethodHead {
+		w.WriteHeader(http.StatusOK)
+		return nil
+	}
+	return writeJSON(w, http.StatusOK, u)
+}
+
+func (h uploadHandlers) patch(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	if media := r.Header.Get("Content-Type"); media != api.TusChunkMedia {
+		return errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", media).
+			WithHint("send %s", api.TusChunkMedia)
+	}
+
+	offset, err := strconv.ParseInt(r.Header.Get("Upload-Offset"), 10, 64)
+	if err != nil || offset < 0 {
+		return errs.New(errs.Invalid, "bad-upload-offset", "Upload-Offset %q is not a number of bytes",
+			r.Header.Get("Upload-Offset"))
+	}
+
+	u, err := h.appendChunk(w, r, id, offset)
+	if !u.ID.IsZero() {
+		setUploadHeaders(w.Header(), u)
+	}
+	if err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// appendChunk appends the request body to an upload. A newer request for the same upload interrupts this one.
+func (h uploadHandlers) appendChunk(
+	w http.ResponseWriter, r *http.Request, id schema.ID, offset int64,
+) (upload.Upload, error) {
+	if r.Header.Get("Content-Encoding") != "" {
+		return upload.Upload{}, errs.New(errs.MediaType, "bad-encoding",
+			"Content-Encoding is not supported for upload chunks").WithHint("compress the file itself")
+	}
+
+	body := &interruptibleBody{Reader: r.Body, control: http.NewResponseController(w), header: w.Header()}
+	p := upload.Piece{Offset: offset, Body: body, Length: r.ContentLength, Interrupt: body.interrupt}
+	var err error
+	if p.Sum, p.Want, err = parseChecksum(r.Header.Get("Upload-Checksum")); err != nil {
+		return upload.Upload{}, err
+	}
+
+	u, err := h.uploads.Append(r.Context(), id, p)
+	if errors.Is(err, upload.ErrChecksum) {
+		err = problem.StatusError{
+			Status: api.StatusChecksumMismatch,
+			Err:    errs.New(errs.Invalid, "checksum-mismatch", "%s", err),
+		}
+	}
+	return u, err
+}
+
+func (h uploadHandlers) remove(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	if err := h.uploads.Remove(r.Context(), id); err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// override serves clients that can send only GET and POST.
+func (h uploadHandlers) override(w http.ResponseWriter, r *http.Request) error {
+	switch method := r.Header.Get("X-HTTP-Method-Override"); strings.ToUpper(method) {
+	case http.MethodPatch:
+		return h.patch(w, r)
+	case http.MethodDelete:
+		return h.remove(w, r)
+	case http.MethodHead:
+		r.Method = http.MethodHead
+		return h.get(w, r)
+	default:
+		return errs.New(errs.Invalid, "bad-method-override",
+			"a POST to an upload needs X-HTTP-Method-Override: PATCH, DELETE or HEAD; it is %q", method).
+			WithHint("to load the upload, POST to %s/commit", r.URL.Path)
+	}
+}
+
+func (h uploadHandlers) preview(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	opts, err := ingest.ParseOptions(paramsOf(r).text)
+	if err != nil {
+		return err
+	}
+
+	found, err := h.uploads.Preview(r.Context(), id, opts)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, found)
+}
+
+// commit starts loading a completed upload.
+func (h uploadHandlers) commit(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+
+	params, err := commitValues(r)
+	if err != nil {
+		return err
+	}
+
+	table := params["table"]
+	if table == "" {
+		return errs.New(errs.Invalid, "missing-table", "a table is required").WithHint("add table=NAME")
+	}
+
+	delete(params, "table")
+	j, err := h.uploads.Commit(r.Context(), id, table, params)
+	if err != nil {
+		return err
+	}
+	return acceptJob(w, j)
+}
+
+// commitValues merges the parameters from the URL with those in a form or JSON body.
+func commitValues(r *http.Request) (map[string]string, error) {
+	known, out := commitParams(), map[string]string{}
+	for name, v := range paramsOf(r).values {
+		out[name] = v[0]
+	}
+
+	body, err := readBody(r, maxJSONBytes)
+	if err != nil {
+		return nil, err
+	}
+
+	given := map[string]string{}
+	switch media := r.Header.Get("Content-Type"); {
+	case len(body) == 0:
+	case strings.HasPrefix(media, jsonMedia):
+		err = decodeJSON(body, &given)
+	case strings.HasPrefix(media, "application/x-www-form-urlencoded"):
+		var form url.Values
+		if form, err = url.ParseQuery(string(body)); err != nil {
+			err = errs.New(errs.Invalid, "bad-form", "the form cannot be read: %w", err)
+		}
+		for name, v := range form {
+			given[name] = strings.Join(v, "")
+		}
+	default:
+		err = errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", media).
+			WithHint("give the parameters in the URL, as a form or as JSON")
+	}
+
+	for name, v := range given {
+		if !slices.Contains(known, name) {
+			return nil, unknownParameter(name, known)
+		}
+		if _, twice := out[name]; twice {
+			return nil, repeatedParameter(name)
+		}
+		out[name] = v
+	}
+	return out, err
+}
+
+func commitParams() []string { return append([]string{"table"}, ingest.RequestParameters()...) }

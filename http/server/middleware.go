@@ -1,0 +1,139 @@
+package server
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// withBodyDeadline sets the initial read deadline of an HTTP/1 body, even if no handler reads it. See idleTimeoutBody.
+func (s *Server) withBodyDeadline(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.ContentLength != 0 && r.ProtoMajor < 2 {
+			//nolint:errcheck // fails only on test writers
+			http.NewResponseController(w).SetReadDeadline(time.Now().Add(s.cfg.IdleRead))
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// wrap adds the middleware to a route: deadlines, authentication, error and panic handling, metrics and the access log.
+func (s *Server) wrap(rt route) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if e, ok := w.(interface{ Unwrap() http.ResponseWriter }); ok {
+			w = e.Unwrap() // bypass echo's writer; requestState already counts bytes
+		}
+		control, start := http.NewResponseController(w), time.Now()
+		state := &requestState{ResponseWriter: w, control: control, idle: s.cfg.IdleWrite, http2: r.ProtoMajor >= 2}
+		r.Body = &idleTimeoutBody{ReadCloser: r.Body, control: control, idle: s.cfg.IdleRead, http2: state.http2}
+		r = withState(r, state)
+		err := s.dispatch(rt, state, r)
+		s.finish(rt, state, r, err, time.Since(start))
+		state.extendDeadline() // for the final flush by net/http
+	})
+}
+
+func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = problem.FromPanic(p, s.log.With("route", rt.path))
+		}
+	}()
+
+	state.Header().Set("X-Content-Type-Options", "nosniff")
+	if !rt.public {
+		s.running.Add(1)
+		defer s.running.Add(-1)
+	}
+	if err := s.authenticate(rt, state, r); err != nil {
+		return err
+	}
+	if s.draining.Load() && !rt.public {
+		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
+	}
+
+	if state.params, err = parseParams(r, rt.params...); err != nil && !rt.public {
+		return err
+	}
+	if rt.session {
+		if err := state.readSession(r); err != nil {
+			return err
+		}
+	}
+	if node, err := s.remoteOwner(rt, r); err != nil {
+		return err
+	} else if node != "" {
+		return s.relay.Forward(state, r, node, state.principal)
+	}
+
+	if key := r.Header.Get("Idempotency-Key"); key != "" && rt.method == http.MethodPost {
+		// The session is part of the scope because it can change the meaning of a statement.
+		scope := state.principal + "\x00" + r.URL.Path + "\x00" + state.sessionToken
+		return s.replies.Do(state, r, scope, key, rt.handle)
+	}
+	return rt.handle(state, r)
+}
+
+// authenticate sets the principal. A forwarded request was already authenticated by the first node.
+func (s *Server) authenticate(rt route, state *requestState, r *http.Request) (err error) {
+	if state.principal, state.relayed = relay.Principal(r); state.relayed || rt.public {
+		return nil
+	}
+	if s.deps.Tokens == nil {
+		return rejectCrossSite(r)
+	}
+	state.principal, err = s.deps.Tokens.Identify(r)
+	return err
+}
+
+// finish logs the request and reports its error: as a problem if nothing has been sent yet, otherwise by aborting the
+// connection. Bodies, SQL and tokens are never logged.
+func (s *Server) finish(rt route, state *requestState, r *http.Request, err error, elapsed time.Duration) {
+	status := state.status
+	if err != nil && status == 0 {
+		status = problem.Write(state, err)
+	} else if status == 0 {
+		status = http.StatusOK
+	}
+
+	s.metrics.observeRequest(rt, status, elapsed)
+	attrs := []any{
+		"method", rt.method, "route", rt.path, "status", status, "bytes", state.bytes,
+		"ms", float64(elapsed.Microseconds()) / 1000, "remote", r.RemoteAddr,
+	}
+	if state.queryID != "" {
+		attrs = append(attrs, "query", state.queryID)
+	}
+	if state.principal != "" {
+		attrs = append(attrs, "who", state.principal)
+	}
+
+	s.logAccess(rt, status, err, attrs)
+	if err != nil && state.status != 0 && state.status < 400 {
+		panic(http.ErrAbortHandler)
+	}
+}
+
+func (s *Server) logAccess(rt route, status int, err error, attrs []any) {
+	level := slog.LevelInfo
+	if rt.public {
+		level = slog.LevelDebug
+	}
+	if err != nil {
+		p := problem.From(err)
+		attrs = append(attrs, "code", p.Code)
+		if status >= 500 && errs.As(err) == nil {
+			// Unclassified errors come from bugs or the OS. They mention files and calls, never values.
+			attrs = append(attrs, "error", err.Error())
+		}
+		if status >= 500 {
+			level = slog.LevelError
+		}
+	}
+	s.log.Log(context.Background(), level, "request", attrs...)
+}

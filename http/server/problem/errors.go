@@ -1,0 +1,50 @@
+package problem
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// StatusError is an error whose HTTP status is prescribed by a protocol such as tus.
+type StatusError struct {
+	Status int
+	Err    error
+}
+
+func (e StatusError) Error() string { return e.Err.Error() }
+
+func (e StatusError) Unwrap() error { return e.Err }
+
+// PrescribedStatus returns the status of the StatusError in err's chain, or 0.
+func PrescribedStatus(err error) int {
+	var prescribed StatusError
+	if errors.As(err, &prescribed) {
+		return prescribed.Status
+	}
+	return 0
+}
+
+// FormError is the first failure in a multi-file form, together with the outcome of every file.
+type FormError struct {
+	First  error
+	Result *api.FormResult
+}
+
+func (e *FormError) Error() string {
+	return fmt.Sprintf("%d of %d files failed, the rest were loaded; first error: %s",
+		e.Result.Failed, len(e.Result.Files), e.First)
+}
+
+func (e *FormError) Unwrap() error { return e.First }
+
+// FromPanic logs a recovered panic and returns an error for the client. It logs the stack but not the value, which may
+// contain patient data.
+func FromPanic(p any, log *slog.Logger) error {
+	log.Error("panic while serving request", "type", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
+	return errs.New(errs.Internal, "internal", "the server hit a bug; see its log for the stack trace")
+}

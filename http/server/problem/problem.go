@@ -1,0 +1,140 @@
+// Package problem converts errors to RFC 9457 problem responses. It has the only mapping from error kinds to HTTP
+// statuses and MySQL codes. Start with From and Write.
+package problem
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// StatusClientClosed is nginx's status for a request that the client abandoned.
+const StatusClientClosed = 499
+
+// httpMapping is the HTTP representation of an errs.Kind.
+type httpMapping struct {
+	status int
+	title  string
+	code   string // used if the error has no code
+	retry  int    // Retry-After in seconds; 0 omits the header
+}
+
+func mappingOf(kind errs.Kind) httpMapping {
+	switch kind {
+	case errs.Invalid:
+		return httpMapping{http.StatusBadRequest, "Bad request", "bad-request", 0}
+	case errs.Meaning:
+		return httpMapping{http.StatusUnprocessableEntity, "Unprocessable request", "unprocessable", 0}
+	case errs.NotFound:
+		return httpMapping{http.StatusNotFound, "Not found", "not-found", 0}
+	case errs.Denied:
+		return httpMapping{http.StatusForbidden, "Not allowed", "denied", 0}
+	case errs.Unauthed:
+		return httpMapping{http.StatusUnauthorized, "Not authenticated", "unauthenticated", 0}
+	case errs.Conflict:
+		return httpMapping{http.StatusConflict, "Conflict", "conflict", 0}
+	case errs.Gone:
+		return httpMapping{http.StatusGone, "Gone", "gone", 0}
+	case errs.TooLarge:
+		return httpMapping{http.StatusRequestEntityTooLarge, "Too large", "too-large", 0}
+	case errs.MediaType:
+		return httpMapping{http.StatusUnsupportedMediaType, "Unsupported media type", "unsupported-media-type", 0}
+	case errs.Limit:
+		return httpMapping{http.StatusUnprocessableEntity, "Limit exceeded", "limit-exceeded", 0}
+	case errs.Busy:
+		return httpMapping{http.StatusTooManyRequests, "Too many requests", "busy", 1}
+	case errs.Unavailable:
+		return httpMapping{http.StatusServiceUnavailable, "Unavailable", "unavailable", 2}
+	case errs.DiskFull:
+		return httpMapping{http.StatusInsufficientStorage, "Disk full", "disk-full", 0}
+	case errs.Canceled:
+		return httpMapping{StatusClientClosed, "Canceled", "canceled", 0}
+	case errs.Timeout:
+		return httpMapping{http.StatusGatewayTimeout, "Timed out", "timeout", 0}
+	case errs.Corrupt:
+		return httpMapping{http.StatusInternalServerError, "Corrupt data", "corrupt", 0}
+	}
+	return httpMapping{http.StatusInternalServerError, "Internal error", "internal", 0}
+}
+
+// Classify assigns a kind to the standard library errors that occur while serving a request.
+func Classify(err error) error {
+	if errs.As(err) != nil {
+		return err
+	}
+
+	var large *http.MaxBytesError
+	switch {
+	case errors.As(err, &large):
+		return errs.New(errs.TooLarge, "body-too-large", "the body is larger than the limit of %d bytes", large.Limit).
+			WithHint("for uploads, raise the limit with --max-upload")
+	case errors.Is(err, context.DeadlineExceeded):
+		return errs.New(errs.Timeout, "timeout", "the request timed out")
+	case errors.Is(err, context.Canceled):
+		return errs.New(errs.Canceled, "canceled", "the request was canceled")
+	}
+	return err
+}
+
+// From converts an error to a problem. The text of an unclassified error is withheld because it may reveal data that is
+// not the caller's.
+func From(err error) api.Problem {
+	err = Classify(err)
+	m := mappingOf(errs.KindOf(err))
+	p := api.Problem{Type: "about:blank", Title: m.title, Status: m.status, Code: m.code}
+	e := errs.As(err)
+	if e == nil {
+		p.Detail = "internal error; see the server log for details"
+		return p
+	}
+
+	plain := *e
+	plain.Hint = ""
+	p.Detail, p.Hint = plain.Error(), e.Hint
+	p.SQL = e.SQL
+	p.Suggestions = e.Suggestions
+	p.Estimate = e.Estimate
+	if e.Code != "" {
+		p.Code = e.Code
+	}
+
+	var form *FormError
+	if errors.As(err, &form) {
+		p.FormResult = form.Result
+		p.Detail = fmt.Sprintf("%d of %d files failed, the rest were loaded; first error: %s",
+			form.Result.Failed, len(form.Result.Files), p.Detail)
+	}
+	if status := PrescribedStatus(err); status != 0 {
+		p.Status = status
+	}
+	if e.SQL != nil || e.MySQL != 0 {
+		p.MySQL = mysqlOf(e)
+	}
+	return p
+}
+
+// Write sends err as a problem response and returns its status.
+func Write(w http.ResponseWriter, err error) int {
+	p := From(err)
+	h := w.Header()
+	h.Del("Content-Encoding")
+	h.Del("Content-Disposition")
+	h.Set("Content-Type", "application/problem+json")
+	if retry := mappingOf(errs.KindOf(Classify(err))).retry; retry > 0 {
+		h.Set("Retry-After", strconv.Itoa(retry))
+	}
+	if p.Status == http.StatusUnauthorized {
+		h.Set("WWW-Authenticate", `Bearer realm="assay"`)
+	}
+
+	w.WriteHeader(p.Status)
+	body, _ := json.Marshal(p)
+	w.Write(append(body, '\n')) //nolint:errcheck // the client has disconnected
+	return p.Status
+}

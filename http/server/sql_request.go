@@ -1,0 +1,173 @@
+package server
+
+import (
+	"encoding/json"
+	"math"
+	"mime"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// sqlParams lists the URL parameters of a statement.
+func sqlParams() []string {
+	return []string{
+		"q", "format", "dry_run", "timeout", "max_bytes", "max_rows", "at", "min_index", "cache", "tz", "ansi_quotes",
+		"download", "param_",
+	}
+}
+
+// parseStatement reads the SQL, its parameters and its limits from a request.
+func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
+	req := &planner.Request{
+		Params:     map[string]any{},
+		DryRun:     q.flag("dry_run"),
+		Timeout:    q.duration("timeout"),
+		MaxBytes:   q.bytes("max_bytes"),
+		MaxRows:    q.count("max_rows", 0, math.MaxInt64),
+		At:         uint64(q.count("at", 0, math.MaxInt64)),
+		MinIndex:   uint64(q.count("min_index", 0, math.MaxInt64)),
+		Zone:       q.text("tz"),
+		Cache:      q.text("cache"),
+		AnsiQuotes: q.flag("ansi_quotes"),
+		OwnQuotes:  q.values.Has("ansi_quotes"),
+		ReadOnly:   r.Method != http.MethodPost,
+		Principal:  planner.Principal{Name: principalOf(r)},
+		Key:        r.Header.Get("Idempotency-Key"),
+		Session:    stateOf(r).session,
+	}
+	if req.At == 0 && q.values.Has("at") {
+		q.fail("at", q.text("at"), "a catalog index (1 or greater)")
+	}
+
+	if q.err != nil {
+		return nil, q.err
+	}
+	if req.Cache != "" && req.Cache != "use" && req.Cache != "bypass" {
+		return nil, errs.New(errs.Invalid, "bad-parameter", "cache=%q is not use or bypass", req.Cache)
+	}
+	if _, err := expr.Location(req.Zone); err != nil {
+		return nil, errs.New(errs.Invalid, "bad-parameter", "tz=%q is not a known time zone", req.Zone).
+			WithHint("use an IANA name like Europe/Berlin, or an offset like %%2B01:00")
+	}
+
+	for name, v := range q.values {
+		if key, ok := strings.CutPrefix(name, "param_"); ok {
+			req.Params[key] = v[0]
+		}
+	}
+
+	if req.SQL = q.text("q"); r.Method == http.MethodPost {
+		if req.SQL != "" {
+			return nil, errs.New(errs.Invalid, "bad-parameter",
+				"q= is only for GET; with POST, send the statement as the body")
+		}
+		if err := readStatement(r, req); err != nil {
+			return nil, err
+		}
+	}
+
+	switch {
+	case strings.TrimSpace(req.SQL) == "":
+		return nil, errs.New(errs.Invalid, "empty-statement", "there is no SQL in the request").
+			WithHint("send it as the body of a POST, or as ?q= of a GET")
+	case len(req.SQL) > maxSQLBytes:
+		return nil, errs.New(errs.TooLarge, "statement-too-long", "the statement is %d bytes long; the limit is %d",
+			len(req.SQL), maxSQLBytes)
+	}
+	return req, nil
+}
+
+// readStatement reads a POST body, either JSON or plain SQL. curl -d labels any body as a form, so a form counts as
+// plain SQL.
+func readStatement(r *http.Request, req *planner.Request) error {
+	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if err != nil {
+		kind = "text/plain"
+	}
+
+	limit := int64(maxSQLBytes)
+	if kind == "application/json" {
+		limit = maxJSONBytes
+	}
+
+	text, err := readBody(r, limit)
+	if err != nil {
+		return err
+	}
+
+	switch kind {
+	case "application/json":
+		return readJSONStatement(text, req)
+	case "text/plain", "application/sql", "application/x-www-form-urlencoded":
+		req.SQL = string(text)
+		return nil
+	}
+	return errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", kind).
+		WithHint("send text/plain, application/sql or application/json")
+}
+
+func readJSONStatement(text []byte, req *planner.Request) error {
+	var body struct {
+		SQL    string `json:"sql"`
+		Params any    `json:"params"` // an object for :name, or an array for ?
+	}
+	if err := decodeJSON(text, &body); err != nil {
+		return err
+	}
+
+	req.SQL = body.SQL
+	named, err := paramNames(body.Params)
+	if err != nil {
+		return err
+	}
+
+	for name, v := range named {
+		if _, both := req.Params[name]; both {
+			return errs.New(errs.Invalid, "repeated-parameter", "parameter %q is given in both the URL and the body",
+				name)
+		}
+		value, err := paramValue(name, v)
+		if err != nil {
+			return err
+		}
+		req.Params[name] = value
+	}
+	return nil
+}
+
+// paramNames names positional parameters "1", "2" and so on, matching the ? placeholders.
+func paramNames(params any) (map[string]any, error) {
+	switch p := params.(type) {
+	case nil:
+		return nil, nil
+	case map[string]any:
+		return p, nil
+	case []any:
+		named := make(map[string]any, len(p))
+		for i, v := range p {
+			named[strconv.Itoa(i+1)] = v
+		}
+		return named, nil
+	}
+	return nil, errs.New(errs.Invalid, "bad-parameter", "params must be an object or an array")
+}
+
+// paramValue preserves precision: a number that is not an int64 is passed as text and gets its type from the context.
+func paramValue(name string, v any) (any, error) {
+	switch v := v.(type) {
+	case nil, bool, string:
+		return v, nil
+	case json.Number:
+		if n, err := v.Int64(); err == nil {
+			return n, nil
+		}
+		return v.String(), nil
+	}
+	return nil, errs.New(errs.Invalid, "bad-parameter", "parameter %q must be a single value, not an array or object",
+		name)
+}

@@ -30,7 +30,7 @@ func TestRefusals(t *testing.T) {
 		{"PUT", "/v1/tables/t", `{"columns":[{"name":"id","type":"INT"}]}`, "", 409, "column-removed", ""},
 		{"PUT", "/v1/tables/n", `{"name":"m","columns":[]}`, "", 400, "bad-table", ""},
 		{"DELETE", "/v1/tables/n", "", "", 404, "unknown-table", ""},
-		{"GET", "/v1/tables/t?limit=1", "", "", 400, "unknown-parameter", "takes none"},
+		{"GET", "/v1/tables/t?limit=1", "", "", 400, "unknown-parameter", "has no parameters"},
 		{"GET", "/v1/tables?limt=1", "", "", 400, "unknown-parameter", `"suggestions":["limit"]`},
 		{"GET", "/v1/tables?limit=-1", "", "", 400, "bad-parameter", ""},
 		{"GET", "/v1/tables?limit=1&limit=2", "", "", 400, "repeated-parameter", ""},

@@ -25,21 +25,26 @@ func get(t testing.TB, url string, header ...string) (int, string) {
 	return do(t, req)
 }
 
-// TestAPI asks one node for what needs all of its parts.
+// TestAPI covers the endpoints that need a complete node.
 func TestAPI(t *testing.T) {
 	n := start(t, filepath.Join(t.TempDir(), "data"))
 	if status, text := put(t, n.url, "t", "s", "p", []byte("a,b\n1,x\n2,=y\n3,\n")); status != http.StatusCreated {
 		t.Fatalf("load: status %d: %s", status, text)
 	}
+
 	t.Run("openapi", func(t *testing.T) { checkOpenAPI(t, n.url) })
 	t.Run("metrics", func(t *testing.T) { checkMetrics(t, n.url) })
 	t.Run("problems", func(t *testing.T) { checkProblems(t, n.url) })
 	t.Run("background", func(t *testing.T) { checkBackground(t, n.url) })
-	for _, path := range []string{"/healthz", "/readyz", "/v1/cluster", "/v1/config", "/v1/raft/peers", "/v1/nodes", "/v1/nodes/n1", "/v1/tables/t/segments", "/v1/tables/t/partitions", "/v1/tables/t/deliveries", "/v1/tables/t/ddl?for=duckdb"} {
+	for _, path := range []string{
+		"/healthz", "/readyz", "/v1/cluster", "/v1/config", "/v1/raft/peers", "/v1/nodes", "/v1/nodes/n1",
+		"/v1/tables/t/segments", "/v1/tables/t/partitions", "/v1/tables/t/deliveries", "/v1/tables/t/ddl?for=duckdb",
+	} {
 		if status, text := get(t, n.url+path); status != http.StatusOK {
 			t.Errorf("%s: status %d: %s", path, status, text)
 		}
 	}
+
 	if _, text := get(t, n.url+"/v1/sql?format=csv&download=x&q=SELECT+b+FROM+t+WHERE+a=2"); text != "b\n\"'=y\"\n" {
 		t.Errorf("download: %q", text)
 	}
@@ -51,7 +56,9 @@ func checkOpenAPI(t *testing.T, base string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range []string{"/v1/sql", "/v1/tables/{t}/load", "/v1/deliveries/{id}/rejects.csv", "/v1/queries/{id}/results"} {
+	for _, path := range []string{
+		"/v1/sql", "/v1/tables/{t}/load", "/v1/deliveries/{id}/rejects.csv", "/v1/queries/{id}/results",
+	} {
 		if doc.Paths.Value(path) == nil {
 			t.Errorf("the document has no %s", path)
 		}
@@ -60,20 +67,27 @@ func checkOpenAPI(t *testing.T, base string) {
 
 // checkMetrics pins every name: dashboards depend on them.
 func checkMetrics(t *testing.T, base string) {
-	ask(t, base, "SELECT COUNT(*) FROM t")
+	queryCSV(t, base, "SELECT COUNT(*) FROM t")
 	_, text := get(t, base+"/metrics")
 	var names []string
 	for _, m := range regexp.MustCompile(`(?m)^# TYPE (assay_\w+) `).FindAllStringSubmatch(text, -1) {
 		names = append(names, m[1])
 	}
+
 	want := []string{
-		"assay_backup_age_seconds", "assay_catalog_index", "assay_catalog_tables", "assay_compaction_failed_total", "assay_compaction_input_bytes_total",
+		"assay_backup_age_seconds", "assay_catalog_index", "assay_catalog_tables", "assay_compaction_failed_total",
+		"assay_compaction_input_bytes_total",
 		"assay_compaction_input_segments_total", "assay_compaction_jobs_total", "assay_compaction_output_bytes_total",
 		"assay_compaction_output_segments_total", "assay_compaction_refused_total", "assay_compaction_rows_total",
-		"assay_compaction_seconds_total", "assay_copies_extra_bytes", "assay_copies_missing_bytes", "assay_copies_missing_files", "assay_http_request_seconds", "assay_http_requests_total", "assay_load_bytes_total",
-		"assay_load_rows_total", "assay_loads_running", "assay_loads_total", "assay_memory_granted_bytes", "assay_memory_hot_bytes",
-		"assay_memory_limit_bytes", "assay_mirror_behind_bytes", "assay_mirror_behind_commands", "assay_mirror_behind_objects",
-		"assay_queries_running", "assay_queries_total", "assay_query_scanned_total", "assay_raft_behind_commands", "assay_raft_leader",
+		"assay_compaction_seconds_total", "assay_copies_extra_bytes", "assay_copies_missing_bytes",
+		"assay_copies_missing_files", "assay_http_request_seconds", "assay_http_requests_total",
+		"assay_load_bytes_total",
+		"assay_load_rows_total", "assay_loads_running", "assay_loads_total", "assay_memory_granted_bytes",
+		"assay_memory_hot_bytes",
+		"assay_memory_limit_bytes", "assay_mirror_behind_bytes", "assay_mirror_behind_commands",
+		"assay_mirror_behind_objects",
+		"assay_queries_running", "assay_queries_total", "assay_query_scanned_total", "assay_raft_behind_commands",
+		"assay_raft_leader",
 		"assay_raft_leaderless",
 	}
 	if !slices.Equal(names, want) {
@@ -109,6 +123,7 @@ func checkBackground(t *testing.T, base string) {
 	if err != nil || resp.StatusCode != http.StatusAccepted {
 		t.Fatalf("start: %v, %v", resp, err)
 	}
+
 	resp.Body.Close()
 	query := base + resp.Header.Get("Location")
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
@@ -120,16 +135,20 @@ func checkBackground(t *testing.T, base string) {
 			t.Fatal(text)
 		}
 	}
+
 	if _, text := get(t, query+"/results?format=csv"); text != "a,b\n1,x\n2,=y\n3,\n" {
 		t.Errorf("results %q", text)
 	}
-	if status, text := get(t, query+"/results?format=csv", "Range", "bytes=4-6"); status != http.StatusPartialContent || text != "1,x" {
+	if status, text := get(t, query+"/results?format=csv", "Range", "bytes=4-6"); status != http.StatusPartialContent ||
+		text != "1,x" {
 		t.Errorf("range: status %d, %q", status, text)
 	}
+
 	req, err := http.NewRequest(http.MethodDelete, query, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	do(t, req)
 	if status, _ := get(t, query+"/results"); status != http.StatusGone {
 		t.Errorf("after it was dropped: status %d", status)

@@ -55,7 +55,7 @@ func refuses(t *testing.T, what string, status int, text string, want int, parts
 	}
 }
 
-// parquetOf writes the answer of a query as a Parquet file, as some other program might have.
+// parquetOf writes a query result as a stand-alone Parquet file.
 func parquetOf(t *testing.T, base, sql, name string) {
 	t.Helper()
 	status, text := get(t, base+"/v1/sql?format=parquet&q="+url.QueryEscape(sql))
@@ -70,18 +70,23 @@ func parquetOf(t *testing.T, base, sql, name string) {
 	}
 }
 
-const attachCSV = "hospital,month,n,amount,at,note\nH1,2025-01,1,1.50,2025-01-02 03:04:05,first\nH1,2025-01,2,-0.25,2025-01-03 00:00:00,\nH2,2025-01,3,7.00,2025-01-04 00:00:00,\"a,b\"\nH2,2025-02,4,0.00,2025-02-01 00:00:00,x\n"
+const attachCSV = "hospital,month,n,amount,at,note\nH1,2025-01,1,1.50,2025-01-02 03:04:05,first\n" +
+	"H1,2025-01,2,-0.25,2025-01-03 00:00:00,\nH2,2025-01,3,7.00,2025-01-04 00:00:00,\"a,b\"\n" +
+	"H2,2025-02,4,0.00,2025-02-01 00:00:00,x\n"
 
-// lake writes a folder of Hive-style paths: two hospitals, two files.
+// lake writes a Hive-style directory with two hospitals and two files.
 func lake(t *testing.T, base string) string {
 	t.Helper()
 	if status, text := put(t, base, "src", "s", "p", []byte(attachCSV)); status != http.StatusCreated {
 		t.Fatalf("load: status %d: %s", status, text)
 	}
+
 	dir := t.TempDir()
 	for _, h := range []string{"H1", "H2"} {
-		parquetOf(t, base, "SELECT n, amount, at, note FROM src WHERE hospital = '"+h+"' ORDER BY n", filepath.Join(dir, "hospital="+h, "part-0.parquet"))
+		parquetOf(t, base, "SELECT n, amount, at, note FROM src WHERE hospital = '"+h+"' ORDER BY n",
+			filepath.Join(dir, "hospital="+h, "part-0.parquet"))
 	}
+
 	for _, name := range []string{"_SUCCESS", ".part-0.parquet.crc", "readme.txt"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("x"), 0o644); err != nil {
 			t.Fatal(err)
@@ -98,21 +103,30 @@ func TestAttach(t *testing.T) {
 	if status != http.StatusCreated {
 		t.Fatalf("attach: status %d: %s", status, text)
 	}
-	for _, part := range []string{`"files":2`, `"rows":4`, `"attached":{"location":"file://` + dir + `/","format":"parquet"}`, `"partition_by":["hospital"]`} {
+
+	for _, part := range []string{
+		`"files":2`, `"rows":4`, `"attached":{"location":"file://` + dir + `/","format":"parquet"}`,
+		`"partition_by":["hospital"]`,
+	} {
 		if !strings.Contains(text, part) {
 			t.Errorf("attach: %s does not say %s", text, part)
 		}
 	}
+
 	check := func(base string) {
 		t.Helper()
-		answers(t, base, "SELECT hospital, COUNT(*), SUM(amount), MAX(at) FROM visits GROUP BY hospital ORDER BY 1", "hospital,COUNT(*),SUM(amount),MAX(at)\nH1,2,1.25,2025-01-03T00:00:00Z\nH2,2,7.00,2025-02-01T00:00:00Z\n")
+		answers(t, base, "SELECT hospital, COUNT(*), SUM(amount), MAX(at) FROM visits GROUP BY hospital ORDER BY 1",
+			"hospital,COUNT(*),SUM(amount),MAX(at)\nH1,2,1.25,2025-01-03T00:00:00Z\nH2,2,7.00,2025-02-01T00:00:00Z\n")
 		answers(t, base, "SELECT n, note FROM visits WHERE hospital = 'H2' AND note LIKE '%,%'", "n,note\n3,\"a,b\"\n")
-		answers(t, base, "SELECT MIN(at), COUNT(*), COUNT(note) FROM visits", "MIN(at),COUNT(*),COUNT(note)\n2025-01-02T03:04:05Z,4,3\n")
+		answers(t, base, "SELECT MIN(at), COUNT(*), COUNT(note) FROM visits",
+			"MIN(at),COUNT(*),COUNT(note)\n2025-01-02T03:04:05Z,4,3\n")
 	}
 	check(p.url)
-	if status, text := attach(t, p.url, "visits", "file://"+dir+"/"); status != http.StatusOK || !strings.Contains(text, `"unchanged":true`) {
+	if status, text := attach(t, p.url, "visits", "file://"+dir+"/"); status != http.StatusOK ||
+		!strings.Contains(text, `"unchanged":true`) {
 		t.Errorf("attach again: status %d: %s", status, text)
 	}
+
 	t.Run("refusals", func(t *testing.T) { checkAttachRefusals(t, p.url, dir) })
 	t.Run("shown", func(t *testing.T) { checkAttachShown(t, p.url, dir) })
 	if c := drained(t, p.url); c.Mirror.Error != "" {
@@ -121,6 +135,7 @@ func TestAttach(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(data, "mirror", "live", "visits", "*")); len(left) > 0 {
 		t.Errorf("the mirror copied %v", left)
 	}
+
 	p.stop()
 	p = serve(t, bin, data)
 	check(p.url) // from the catalog on disk
@@ -132,6 +147,7 @@ func TestAttach(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "hospital=H1", "part-0.parquet")); err != nil {
 		t.Errorf("dropping the table touched a file: %v", err)
 	}
+
 	if status, _ := query(t, p.url, "SELECT 1 FROM visits"); status != http.StatusNotFound {
 		t.Errorf("a dropped table answers with status %d", status)
 	}
@@ -153,7 +169,8 @@ func checkAttachRefusals(t *testing.T, base, dir string) {
 	parquetOf(t, base, "SELECT n, amount FROM src", filepath.Join(odd, "a.parquet"))
 	parquetOf(t, base, "SELECT n, note AS amount FROM src", filepath.Join(odd, "b.parquet"))
 	status, text = attach(t, base, "x", "file://"+odd)
-	refuses(t, "different types", status, text, http.StatusUnprocessableEntity, "b.parquet", "amount", "VARCHAR", "DECIMAL")
+	refuses(t, "different types", status, text, http.StatusUnprocessableEntity,
+		"b.parquet", "amount", "VARCHAR", "DECIMAL")
 	for _, sql := range []string{"ALTER TABLE visits ADD COLUMN z INT"} {
 		req, _ := http.NewRequest(http.MethodPost, base+"/v1/sql", strings.NewReader(sql))
 		status, text := do(t, req)
@@ -162,14 +179,20 @@ func checkAttachRefusals(t *testing.T, base, dir string) {
 }
 
 func checkAttachShown(t *testing.T, base, dir string) {
-	for _, sql := range []string{"SHOW CREATE TABLE visits", "SHOW TABLE STATUS LIKE 'visits'", "SELECT * FROM information_schema.tables WHERE table_name = 'visits'"} {
+	for _, sql := range []string{
+		"SHOW CREATE TABLE visits", "SHOW TABLE STATUS LIKE 'visits'",
+		"SELECT * FROM information_schema.tables WHERE table_name = 'visits'",
+	} {
 		if status, text := query(t, base, sql); status != http.StatusOK || !strings.Contains(text, "file://"+dir) {
 			t.Errorf("%s: status %d: %s does not say where the files are", sql, status, text)
 		}
 	}
-	if status, text := get(t, base+"/v1/tables/visits/segments"); status != http.StatusOK || !strings.Contains(text, "part-0.parquet") {
+
+	if status, text := get(t, base+"/v1/tables/visits/segments"); status != http.StatusOK ||
+		!strings.Contains(text, "part-0.parquet") {
 		t.Errorf("segments: status %d: %s", status, text)
 	}
+
 	_, text := get(t, base+"/v1/tables/visits/deliveries")
 	var page struct {
 		Items []struct {
@@ -179,9 +202,11 @@ func checkAttachShown(t *testing.T, base, dir string) {
 	if err := json.Unmarshal([]byte(text), &page); err != nil || len(page.Items) != 1 {
 		t.Fatalf("deliveries: %v: %s", err, text)
 	}
-	if status, text := get(t, base+"/v1/deliveries/"+page.Items[0].ID); status != http.StatusOK && status != http.StatusNotFound {
+	if status, text := get(t, base+"/v1/deliveries/"+page.Items[0].ID); status != http.StatusOK &&
+		status != http.StatusNotFound {
 		t.Errorf("delivery: status %d: %s", status, text)
 	}
+
 	req, _ := http.NewRequest(http.MethodPost, fmt.Sprintf("%s/v1/deliveries/%s/revert", base, page.Items[0].ID), nil)
 	status, text := do(t, req)
 	refuses(t, "revert", status, text, http.StatusConflict, "attached-table")
@@ -190,20 +215,24 @@ func checkAttachShown(t *testing.T, base, dir string) {
 	}
 }
 
-// checkAttachChanged changes a file, removes it and takes it as it is.
+// checkAttachChanged modifies and removes a file, then attaches the table again.
 func checkAttachChanged(t *testing.T, base, dir string) {
 	name := filepath.Join(dir, "hospital=H2", "part-0.parquet")
 	parquetOf(t, base, "SELECT n, amount, at, note FROM src WHERE n = 3", name)
 	status, text := query(t, base, "SELECT SUM(amount) FROM visits")
-	refuses(t, "a changed file", status, text, http.StatusConflict, "attached-file-changed", "hospital=H2/part-0.parquet", "attach")
-	answers(t, base, "SELECT SUM(n) FROM visits WHERE hospital = 'H1'", "SUM(n)\n3\n") // its file is as it was
-	if status, text := attach(t, base, "visits", "file://"+dir); status != http.StatusOK || strings.Contains(text, `"unchanged":true`) {
+	refuses(t, "a changed file", status, text, http.StatusConflict, "attached-file-changed",
+		"hospital=H2/part-0.parquet", "attach")
+	answers(t, base, "SELECT SUM(n) FROM visits WHERE hospital = 'H1'", "SUM(n)\n3\n") // its file is unchanged
+	if status, text := attach(t, base, "visits", "file://"+dir); status != http.StatusOK ||
+		strings.Contains(text, `"unchanged":true`) {
 		t.Errorf("attach again: status %d: %s", status, text)
 	}
+
 	answers(t, base, "SELECT SUM(amount) FROM visits", "SUM(amount)\n8.25\n")
 	if err := os.Remove(name); err != nil {
 		t.Fatal(err)
 	}
+
 	status, text = query(t, base, "SELECT SUM(amount) FROM visits")
 	refuses(t, "a missing file", status, text, http.StatusConflict, "attached-file-missing", "part-0.parquet")
 	if status, text := attach(t, base, "visits", "file://"+dir); status != http.StatusOK {
@@ -212,7 +241,7 @@ func checkAttachChanged(t *testing.T, base, dir string) {
 	answers(t, base, "SELECT SUM(amount), COUNT(*) FROM visits", "SUM(amount),COUNT(*)\n1.25,2\n")
 }
 
-// TestAttachRoots lets callers attach below the roots alone, links included.
+// Only locations under the attach roots are allowed, even through symbolic links.
 func TestAttachRoots(t *testing.T) {
 	bin := binary(t)
 	open := serve(t, bin, filepath.Join(t.TempDir(), "open"))
@@ -221,12 +250,18 @@ func TestAttachRoots(t *testing.T) {
 	if err := os.Symlink(dir, filepath.Join(root, "link")); err != nil {
 		t.Skip("no symbolic links here:", err)
 	}
+
 	parquetOf(t, open.url, "SELECT n FROM src", filepath.Join(root, "in", "a.parquet"))
-	if err := os.Symlink(filepath.Join(dir, "hospital=H1", "part-0.parquet"), filepath.Join(root, "in", "b.parquet")); err != nil {
+	if err := os.Symlink(filepath.Join(dir, "hospital=H1", "part-0.parquet"),
+		filepath.Join(root, "in", "b.parquet")); err != nil {
 		t.Fatal(err)
 	}
+
 	p := serve(t, bin, filepath.Join(t.TempDir(), "closed"), "--attach-root", root)
-	for name, location := range map[string]string{"outside": dir, "a link": filepath.Join(root, "link"), "dots": root + "/../", "a file behind a link": filepath.Join(root, "in", "b.parquet"), "s3": ""} {
+	for name, location := range map[string]string{
+		"outside": dir, "a link": filepath.Join(root, "link"), "dots": root + "/../",
+		"a file behind a link": filepath.Join(root, "in", "b.parquet"), "s3": "",
+	} {
 		location = "file://" + location
 		if name == "s3" {
 			location = "s3://bucket/x/"
@@ -234,9 +269,12 @@ func TestAttachRoots(t *testing.T) {
 		status, text := attach(t, p.url, "x", location)
 		refuses(t, name, status, text, http.StatusForbidden, "attach-not-allowed", "--attach-root")
 	}
-	if status, text := attach(t, p.url, "x", "file://"+filepath.Join(root, "in", "a.parquet")); status != http.StatusCreated {
+
+	if status, text := attach(t, p.url,
+		"x", "file://"+filepath.Join(root, "in", "a.parquet")); status != http.StatusCreated {
 		t.Errorf("inside: status %d: %s", status, text)
 	}
+
 	answers(t, p.url, "SELECT SUM(n) FROM x", "SUM(n)\n10\n")
 	none := serve(t, bin, filepath.Join(t.TempDir(), "none"), "--attach-root", "none")
 	status, text := attach(t, none.url, "x", "file://"+dir)
@@ -261,14 +299,20 @@ func TestAttachBucket(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for i, location := range []string{"s3://assay/lake/", "s3://assay/lake?endpoint=" + url.QueryEscape(endpoint), "s3://assay/lake/hospital=H2/part-0.parquet"} {
+
+	for i, location := range []string{
+		"s3://assay/lake/", "s3://assay/lake?endpoint=" + url.QueryEscape(endpoint),
+		"s3://assay/lake/hospital=H2/part-0.parquet",
+	} {
 		table := fmt.Sprintf("t%d", i)
 		if status, text := attach(t, p.url, table, location); status != http.StatusCreated {
 			t.Fatalf("%s: status %d: %s", location, status, text)
 		}
 		answers(t, p.url, "SELECT SUM(n) FROM "+table+" WHERE n > 2", "SUM(n)\n7\n")
 	}
-	answers(t, p.url, "SELECT hospital, SUM(amount) FROM t0 GROUP BY hospital ORDER BY 1", "hospital,SUM(amount)\nH1,1.25\nH2,7.00\n")
+
+	answers(t, p.url, "SELECT hospital, SUM(amount) FROM t0 GROUP BY hospital ORDER BY 1",
+		"hospital,SUM(amount)\nH1,1.25\nH2,7.00\n")
 	status, text := attach(t, p.url, "x", "s3://assay/other/")
 	refuses(t, "another prefix", status, text, http.StatusForbidden, "attach-not-allowed")
 	status, text = attach(t, p.url, "x", "s3://assay/lake/?endpoint=http://127.0.0.1:1")
@@ -276,11 +320,13 @@ func TestAttachBucket(t *testing.T) {
 	if err := os.Remove(filepath.Join(g, "lake", "hospital=H2", "part-0.parquet")); err != nil {
 		t.Fatal(err)
 	}
+
 	status, text = query(t, p.url, "SELECT SUM(n) FROM t0")
-	refuses(t, "a missing object", status, text, http.StatusConflict, "attached-file-missing", "hospital=H2/part-0.parquet")
+	refuses(t, "a missing object", status, text, http.StatusConflict, "attached-file-missing",
+		"hospital=H2/part-0.parquet")
 }
 
-// gateway starts an S3 server and returns its endpoint and the folder of its bucket.
+// gateway starts an S3 server and returns its endpoint and bucket directory.
 func gateway(t *testing.T) (endpoint, dir string) {
 	g := objecttest.NewGateway(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", objecttest.AccessKey)
@@ -288,7 +334,7 @@ func gateway(t *testing.T) (endpoint, dir string) {
 	return g.Endpoint, g.Dir
 }
 
-// TestAttachedIsVerifiedAndRestored looks at attached files as verify does, and restores a catalog that names them.
+// Verification covers attached files, and a restored catalog still refers to them.
 func TestAttachedIsVerifiedAndRestored(t *testing.T) {
 	bin, data := binary(t), filepath.Join(t.TempDir(), "data")
 	p := serve(t, bin, data)
@@ -296,43 +342,51 @@ func TestAttachedIsVerifiedAndRestored(t *testing.T) {
 	if status, text := attach(t, p.url, "visits", "file://"+dir); status != http.StatusCreated {
 		t.Fatalf("attach: status %d: %s", status, text)
 	}
-	if text := runJob(t, p.url, "verify"); !strings.Contains(text, `"damaged":[]`) {
+	if text := completeJob(t, p.url, "verify"); !strings.Contains(text, `"damaged":[]`) {
 		t.Errorf("verify: %s", text)
 	}
+
 	drained(t, p.url)
 	p.stop()
 	back := filepath.Join(t.TempDir(), "back")
-	if out, err := exec.Command(bin, "restore", "--from", "file://"+filepath.Join(data, "mirror"), "--data", back).CombinedOutput(); err != nil {
+	if out, err := exec.Command(bin, "restore", "--from", "file://"+filepath.Join(data, "mirror"), "--data", back).
+		CombinedOutput(); err != nil {
 		t.Fatalf("restore: %v: %s", err, out)
 	}
+
 	p = serve(t, bin, back, "--mirror", "none")
 	answers(t, p.url, "SELECT COUNT(*), SUM(n) FROM visits WHERE hospital LIKE 'H%'", "COUNT(*),SUM(n)\n4,10\n")
 	name := filepath.Join(dir, "hospital=H2", "part-0.parquet")
 	if err := os.Truncate(name, 100); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, kind := range []string{"verify", "repair"} {
-		if text := runJob(t, p.url, kind); !strings.Contains(text, "part-0.parquet") || !strings.Contains(text, "changed") {
+		if text := completeJob(t, p.url, kind); !strings.Contains(text, "part-0.parquet") ||
+			!strings.Contains(text, "changed") {
 			t.Errorf("%s: %s", kind, text)
 		}
 	}
+
 	if info, err := os.Stat(name); err != nil || info.Size() != 100 {
 		t.Errorf("a repair touched the file: %v %v", info, err)
 	}
 }
 
-// runJob runs a job to its end and returns it.
-func runJob(t *testing.T, base, kind string) string {
+// completeJob runs a job to its end and returns it.
+func completeJob(t *testing.T, base, kind string) string {
 	t.Helper()
 	req, _ := http.NewRequest(http.MethodPost, base+"/v1/"+kind, nil)
 	status, text := do(t, req)
 	if status != http.StatusAccepted {
 		t.Fatalf("%s: status %d: %s", kind, status, text)
 	}
+
 	var j struct{ ID, State string }
 	if err := json.Unmarshal([]byte(text), &j); err != nil {
 		t.Fatal(err)
 	}
+
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
 		_, text = get(t, base+"/v1/jobs/"+j.ID)
 		if err := json.Unmarshal([]byte(text), &j); err != nil {

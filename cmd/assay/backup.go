@@ -4,41 +4,55 @@ import (
 	"context"
 	"time"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/storage/bytesize"
 	"github.com/spf13/cobra"
 )
 
-func (a *app) backupCommand() *cobra.Command {
-	return group("backup", "List and make backups of the catalog", a.backupListCommand(), a.backupCreateCommand())
+// backupCmd implements "assay backup".
+type backupCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
 }
 
-func (a *app) backupListCommand() *cobra.Command {
+func (bc backupCmd) command() *cobra.Command {
+	return cli.Group("backup", "List and create catalog backups",
+		bc.listCommand(),
+		bc.createCommand(),
+	)
+}
+
+func (bc backupCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{
-		Use: "list", Short: "List the backups of the catalog, newest first", Args: cobra.NoArgs,
-		Long: "List the backups of the catalog, newest first. They are kept in the mirror, beside the segments; assay restore brings one back.",
+		Use:   "list",
+		Short: "List catalog backups, newest first",
+		Args:  cobra.NoArgs,
+		Long: `List catalog backups, newest first. They are stored in the mirror with the segments. Use 'assay
+restore' to restore one.`,
 	}
-	listFlag(cmd, &format)
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, _ []string) error {
+	cli.FormatFlag(cmd, &format)
+	cmd.RunE = bc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := client.List[admin.Backup](ctx, c, "/v1/backups")
 		if err != nil {
 			return err
 		}
-		return printList(a, format, all, []string{"backup", "made", "catalog index", "size"}, func(b admin.Backup) []any {
+		header := []string{"backup", "created", "catalog index", "size"}
+		return cli.PrintList(bc.term, format, all, header, func(b admin.Backup) []any {
 			return []any{b.Name, b.Made.Format(time.DateTime), b.CatalogIndex, bytesize.Format(b.Bytes)}
 		})
 	})
 	return cmd
 }
 
-func (a *app) backupCreateCommand() *cobra.Command {
+func (bc backupCmd) createCommand() *cobra.Command {
 	j := jobFlags{}
-	cmd := &cobra.Command{Use: "create", Short: "Make a backup of the catalog now", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "create", Short: "Back up the catalog now", Args: cobra.NoArgs}
 	j.add(cmd)
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, _ []string) error {
-		return a.startJob(ctx, c, &j, "/v1/backups")
+	cmd.RunE = bc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
+		return startJob(ctx, bc.term, c, &j, "/v1/backups")
 	})
 	return cmd
 }

@@ -6,48 +6,72 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/node/certs"
 	"github.com/spf13/cobra"
 )
 
-func (a *app) certCommand() *cobra.Command {
-	cmd := group("cert", "Make and keep the certificates by which the nodes of a cluster know one another",
-		a.certNewCommand(), a.certShowCommand(), a.certRenewCommand(), a.certRotateGossipCommand(), a.certRotateAuthorityCommand())
-	cmd.Long = "Make and keep the certificates by which the nodes of a cluster know one another. DIR holds the authority (DIR/ca, whose key should stay\n" +
-		"on this machine) and a folder for each node, to be copied to it and named with assay serve --certs. Nodes take new files within seconds,\n" +
-		"without a restart. Those who have an authority of their own need none of this: the files are described by `assay cert new --help`."
+// certCmd implements "assay cert".
+type certCmd struct {
+	term cli.Terminal
+}
+
+func (cc certCmd) command() *cobra.Command {
+	cmd := cli.Group("cert", "Manage the certificates that nodes use to authenticate each other",
+		cc.newCommand(),
+		cc.showCommand(),
+		cc.renewCommand(),
+		cc.rotateGossipCommand(),
+		cc.rotateAuthorityCommand(),
+	)
+	cmd.Long = `Manage the certificates that nodes use to authenticate each other.
+
+DIR contains the certificate authority (DIR/ca, whose key should stay on this machine) and one
+directory per node. Copy each to its node and pass it to 'assay serve --certs'. Nodes pick up new
+files within seconds, without a restart. To use your own authority instead, see 'assay cert new
+--help'.`
 	return cmd
 }
 
-func (a *app) certNewCommand() *cobra.Command {
+func (cc certCmd) newCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
-		Use: "new --out DIR NODE[=HOST,...]...", Short: "Make certificates for nodes, and an authority if there is none in DIR", Args: cobra.MinimumNArgs(1),
-		Long: "Make a folder for each node with ca.crt, node.crt, node.key and gossip.key, and an authority that signs them if DIR has none yet.\n" +
-			"The hosts are names and addresses for which the certificate is also good for HTTPS (--tls-cert); between nodes they do not matter.\n\n" +
-			"Certificates of another authority work as well: PEM files of the same names, fit for server and client use, that name the node as\n" +
-			"URI assay://node/ID or as common name. gossip.key is a line with 32 random bytes in base64, the same on all nodes.",
-		Example: "  assay cert new --out certs n1 n2 n3\n  assay cert new --out certs n4=n4.example.org,10.0.0.4",
+		Use:   "new --out DIR NODE[=HOST,...]...",
+		Short: "Create node certificates, and an authority if DIR has none",
+		Args:  cobra.MinimumNArgs(1),
+		Long: `Create a directory for each node with ca.crt, node.crt, node.key and gossip.key, and a certificate
+authority if DIR has none. HOST names and addresses make the certificate valid for HTTPS too
+(--tls-cert); they are not used between nodes.
+
+You can also use your own authority. Provide PEM files with the same names, valid for server and
+client authentication, that identify the node by the URI assay://node/ID or by common name.
+gossip.key is one line of 32 random bytes in base64, identical on all nodes.`,
+		Example: `  assay cert new --out certs n1 n2 n3
+  assay cert new --out certs n4=n4.example.org,10.0.0.4`,
 	}
-	cmd.Flags().StringVar(&dir, "out", "", "folder of the authority and its nodes (required)")
+	cmd.Flags().StringVar(&dir, "out", "", "directory for the authority and node certificates (required)")
 	cmd.MarkFlagRequired("out") //nolint:errcheck // the flag exists
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		nodes, err := certNodes(args)
 		if err != nil {
 			return err
 		}
-		authority, made, err := certs.NewAuthority(dir)
+
+		authority, created, err := certs.NewAuthority(dir)
 		if err != nil {
 			return err
 		}
 		if err := authority.Add(nodes); err != nil {
 			return err
 		}
-		if made {
-			fmt.Fprintf(a.out, "made an authority in %s: keep its key safe, whoever has it can make nodes\n", filepath.Join(dir, "ca"))
+		if created {
+			fmt.Fprintf(cc.term.Out, "created an authority in %s; protect its key, which can add nodes to the "+
+				"cluster\n", filepath.Join(dir, "ca"))
 		}
+
 		for _, n := range nodes {
-			fmt.Fprintf(a.out, "node %s: copy %s to it and start it with --node-id %s --certs FOLDER\n", n.ID, filepath.Join(dir, n.ID), n.ID)
+			fmt.Fprintf(cc.term.Out, "node %s: copy %s to it and start it with --node-id %s --certs DIR\n",
+				n.ID, filepath.Join(dir, n.ID), n.ID)
 		}
 		return nil
 	}
@@ -60,14 +84,15 @@ func certNodes(args []string) ([]certs.Node, error) {
 		id, hosts, listed := strings.Cut(arg, "=")
 		nodes[i].ID = id
 		if err := certs.CheckID(id); err != nil {
-			return nil, usageError{err}
+			return nil, cli.Usage(err)
 		}
 		if !listed {
 			continue
 		}
+
 		for host := range strings.SplitSeq(hosts, ",") {
 			if host == "" || strings.ContainsAny(host, " /") {
-				return nil, usageError{fmt.Errorf("%q has an empty or impossible host; write NODE=HOST,HOST", arg)}
+				return nil, cli.Usagef("%q has an empty or invalid host; use NODE=HOST,HOST", arg)
 			}
 			nodes[i].Hosts = append(nodes[i].Hosts, host)
 		}
@@ -75,19 +100,23 @@ func certNodes(args []string) ([]certs.Node, error) {
 	return nodes, nil
 }
 
-func (a *app) certShowCommand() *cobra.Command {
+func (cc certCmd) showCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{
-		Use: "show DIR", Short: "Say whose certificates a folder holds, until when, and what to do", Args: cobra.ExactArgs(1),
-		Long: "Say whose certificates a folder holds, until when, and what to do. DIR is that of an authority or that of one node.",
+		Use:   "show DIR",
+		Short: "List certificates with their expiry dates and any action needed",
+		Args:  cobra.ExactArgs(1),
+		Long: `List certificates with their expiry dates and any action needed. DIR is the directory of an
+authority or of one node.`,
 	}
-	listFlag(cmd, &format)
+	cli.FormatFlag(cmd, &format)
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		all, err := certs.Inspect(args[0])
 		if err != nil {
 			return err
 		}
-		return printList(a, format, all, []string{"name", "kind", "until", "state", "hosts", "what to do"}, func(s certs.Status) []any {
+		header := []string{"name", "kind", "until", "state", "hosts", "what to do"}
+		return cli.PrintList(cc.term, format, all, header, func(s certs.Status) []any {
 			until := "-"
 			if !s.Until.IsZero() {
 				until = s.Until.Format(time.DateOnly)
@@ -98,58 +127,73 @@ func (a *app) certShowCommand() *cobra.Command {
 	return cmd
 }
 
-func (a *app) certRenewCommand() *cobra.Command {
+func (cc certCmd) renewCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "renew DIR [NODE]...", Short: "Give nodes new certificates and keys, for another year; without a name, all", Args: cobra.MinimumNArgs(1),
+		Use:   "renew DIR [NODE]...",
+		Short: "Issue new one-year certificates and keys (default all nodes)",
+		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			authority, err := certs.OpenAuthority(args[0])
 			if err != nil {
 				return err
 			}
+
 			nodes, err := authority.Renew(args[1:]...)
 			if err != nil {
 				return err
 			}
+
 			for _, id := range nodes {
-				fmt.Fprintf(a.out, "node %s: copy %s to it; it takes the new files by itself\n", id, filepath.Join(args[0], id))
+				fmt.Fprintf(cc.term.Out, "node %s: copy %s to it; the new files are picked up automatically\n",
+					id, filepath.Join(args[0], id))
 			}
 			return nil
 		},
 	}
 }
 
-func (a *app) certRotateGossipCommand() *cobra.Command {
-	return a.certRotateCommand("rotate-gossip-key", "Replace the key of the gossip, in three steps", "gossip.key", (*certs.Authority).RotateGossipKey)
+func (cc certCmd) rotateGossipCommand() *cobra.Command {
+	return cc.rotateCommand("rotate-gossip-key", "Rotate the gossip key in three steps",
+		"gossip.key", (*certs.Authority).RotateGossipKey)
 }
 
-func (a *app) certRotateAuthorityCommand() *cobra.Command {
-	return a.certRotateCommand("rotate-authority", "Replace the authority, in three steps", "the four files", (*certs.Authority).RotateAuthority)
+func (cc certCmd) rotateAuthorityCommand() *cobra.Command {
+	return cc.rotateCommand("rotate-authority", "Rotate the certificate authority in three steps", "the four files",
+		(*certs.Authority).RotateAuthority)
 }
 
-func (a *app) certRotateCommand(use, short, files string, rotate func(*certs.Authority) (certs.Step, error)) *cobra.Command {
+func (cc certCmd) rotateCommand(
+	use, short, files string, rotate func(*certs.Authority) (certs.Step, error),
+) *cobra.Command {
 	return &cobra.Command{
-		Use: use + " DIR", Short: short, Args: cobra.ExactArgs(1),
-		Long: short + ", while all nodes run: the nodes learn the new one, use it, forget the old one. Each call takes one step.\n" +
-			"Copy " + files + " to every node after each of them, and wait ten seconds before the next.",
+		Use:   use + " DIR",
+		Short: short,
+		Args:  cobra.ExactArgs(1),
+		Long: short + ", without downtime.\nEach run performs one step: introduce the new one, switch to it, remove " +
+			"the old one.\nCopy " + files + " to every node after each step, then wait ten seconds.",
 		RunE: func(_ *cobra.Command, args []string) error {
 			authority, err := certs.OpenAuthority(args[0])
 			if err != nil {
 				return err
 			}
+
 			step, err := rotate(authority)
 			if err != nil {
 				return err
 			}
-			said := map[certs.Step]string{
-				certs.Introduced: "step 1 of 3: the new one is made and will be accepted beside the old one",
-				certs.Switched:   "step 2 of 3: the new one is put to use, the old one still accepted",
-				certs.Finished:   "step 3 of 3: the old one is gone",
+
+			message := map[certs.Step]string{
+				certs.Introduced: "step 1 of 3: the new one was created; both will be accepted",
+				certs.Switched:   "step 2 of 3: the new one is in use; the old one is still accepted",
+				certs.Finished:   "step 3 of 3: the old one was removed",
 			}[step]
 			next := "; then run this again"
 			if step == certs.Finished {
-				next = "; then it is done"
+				next = " to finish"
 			}
-			_, err = fmt.Fprintf(a.out, "%s\ncopy %s of each node below %s to it%s\n", said, files, args[0], next)
+
+			_, err = fmt.Fprintf(cc.term.Out, "%s\ncopy %s from each node's directory in %s to that node%s\n",
+				message, files, args[0], next)
 			return err
 		},
 	}

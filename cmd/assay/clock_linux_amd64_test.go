@@ -15,29 +15,33 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// clockVariable names a file of eight bytes: by how many seconds a server's clock is ahead of this machine's. It may change at any time.
+// clockVariable names an 8-byte file with a server's clock offset in seconds, which may change at any time.
 const clockVariable = "ASSAY_TEST_CLOCK"
 
-// ownClock gives this process a clock of its own if the environment says so. Programs in Go ask the kernel's page in their own memory for the time, so
-// neither a preloaded library nor a namespace moves it; but that page can be written by whoever it belongs to.
-func ownClock() error {
+// installFakeClock offsets this process's clock if clockVariable is set. Go reads the time through the vDSO, so neither
+// LD_PRELOAD nor a time namespace works, but a process can patch its own vDSO.
+func installFakeClock() error {
 	name := os.Getenv(clockVariable)
 	if name == "" {
 		return nil
 	}
+
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
+
 	ahead, err := unix.Mmap(int(f.Fd()), 0, 8, unix.PROT_READ, unix.MAP_SHARED)
 	if err != nil {
 		return fmt.Errorf("map %s: %w", name, err)
 	}
+
 	at, err := clockFunction()
 	if err != nil {
 		return err
 	}
+
 	memory, err := os.OpenFile("/proc/self/mem", os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -47,8 +51,8 @@ func ownClock() error {
 	return err
 }
 
-// clockCode asks the kernel and adds the seconds at an address to the time of day:
-// clock_gettime(clock in EDI, *timespec in RSI).
+// clockCode returns machine code for clock_gettime(clock in EDI, *timespec in RSI) that makes the system call and adds
+// the offset stored at an address.
 func clockCode(seconds uintptr) []byte {
 	code := []byte{
 		0xb8, 228, 0, 0, 0, // mov eax, SYS_clock_gettime
@@ -71,28 +75,34 @@ func clockFunction() (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	for line := range strings.Lines(string(maps)) {
 		var from, to int64
 		if _, err := fmt.Sscanf(line, "%x-%x", &from, &to); err != nil || !strings.Contains(line, "[vdso]") {
 			continue
 		}
+
 		memory, err := os.Open("/proc/self/mem")
 		if err != nil {
 			return 0, err
 		}
 		defer memory.Close()
+
 		image := make([]byte, to-from)
 		if _, err := memory.ReadAt(image, from); err != nil {
 			return 0, err
 		}
+
 		f, err := elf.NewFile(bytes.NewReader(image))
 		if err != nil {
 			return 0, err
 		}
+
 		symbols, err := f.DynamicSymbols()
 		if err != nil {
 			return 0, err
 		}
+
 		for _, s := range symbols {
 			if s.Name == "__vdso_clock_gettime" {
 				return from + int64(s.Value), nil
@@ -102,24 +112,24 @@ func clockFunction() (int64, error) {
 	return 0, errors.New("this process has no function of the kernel's that tells the time")
 }
 
-// ownClocks tells that servers can have clocks of their own here.
-const ownClocks = true
+// fakeClocks reports whether this platform supports per-server clocks.
+const fakeClocks = true
 
-// wristwatch is the clock of one server as a test sets it.
-type wristwatch struct{ name string }
+// fakeClock controls the clock of one server.
+type fakeClock struct{ name string }
 
-func newWristwatch(t testing.TB, name string) wristwatch {
+func newFakeClock(t testing.TB, name string) fakeClock {
 	t.Helper()
-	w := wristwatch{name}
+	w := fakeClock{name}
 	w.set(t, 0)
 	return w
 }
 
-// environment makes a server look at it.
-func (w wristwatch) environment() string { return clockVariable + "=" + w.name }
+// environment returns the variables that make a server use the clock.
+func (w fakeClock) environment() string { return clockVariable + "=" + w.name }
 
-// set puts the clock ahead of this machine's, or behind.
-func (w wristwatch) set(t testing.TB, ahead time.Duration) {
+// set sets the offset from the real time.
+func (w fakeClock) set(t testing.TB, ahead time.Duration) {
 	t.Helper()
 	f, err := os.OpenFile(w.name, os.O_CREATE|os.O_WRONLY, 0o600) // in place: the server has it mapped
 	if err != nil {

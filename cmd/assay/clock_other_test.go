@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// ownClocks tells that servers can have clocks of their own here.
-const ownClocks = false
+// fakeClocks reports whether this platform supports per-server clocks.
+const fakeClocks = false
 
-func ownClock() error { return nil }
+func installFakeClock() error { return nil }
 
-// wristwatch is the clock of one server as a test sets it: here nothing.
-type wristwatch struct{}
+// fakeClock is a no-op on this platform.
+type fakeClock struct{}
 
-func newWristwatch(testing.TB, string) wristwatch { return wristwatch{} }
+func newFakeClock(testing.TB, string) fakeClock { return fakeClock{} }
 
-func (wristwatch) environment() string { return "ASSAY_TEST_CLOCK=" }
+func (fakeClock) environment() string { return "ASSAY_TEST_CLOCK=" }
 
-func (wristwatch) set(testing.TB, time.Duration) {}
+func (fakeClock) set(testing.TB, time.Duration) {}

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/node/admin"
 )
 
-// node asks any node how one of them is.
+// node fetches the status of one node.
 func (f *fleet) node(id string) (n admin.Node) {
 	f.t.Helper()
 	if err := json.Unmarshal([]byte(f.run("node", "show", id)), &n); err != nil {
@@ -19,8 +19,8 @@ func (f *fleet) node(id string) (n admin.Node) {
 	return n
 }
 
-// held is how many files a node has.
-func (f *fleet) held(id string) int64 {
+// fileCount returns the number of files on a node.
+func (f *fleet) fileCount(id string) int64 {
 	f.t.Helper()
 	n := f.node(id)
 	if n.Report == nil || n.Held == nil {
@@ -29,7 +29,7 @@ func (f *fleet) held(id string) int64 {
 	return n.Held.Files
 }
 
-// TestClusterMembers has nodes come and go while clients load and ask: one that only queries, one that is drained and removed, one that was wiped.
+// TestClusterMembers changes membership under load: a query-only node, a decommissioned node and a wiped node.
 func TestClusterMembers(t *testing.T) {
 	notShort(t)
 	f := newFleet(t, 4, site{flags: []string{"--mirror", "none", "--compact-every", "2s"}})
@@ -43,7 +43,7 @@ func TestClusterMembers(t *testing.T) {
 	}
 
 	gone := f.members[1]
-	if out := f.run("node", "decommission", gone.id, "--dry-run"); !strings.Contains(out, "can go") {
+	if out := f.run("node", "decommission", gone.id, "--dry-run"); !strings.Contains(out, "can be removed") {
 		t.Errorf("a dry run: %s", out)
 	}
 	if n := f.node(gone.id); n.State != "ready" {
@@ -52,7 +52,7 @@ func TestClusterMembers(t *testing.T) {
 	began := time.Now()
 	f.run("node", "drain", gone.id, "--wait")
 	t.Logf("drained after %v", time.Since(began).Round(10*time.Millisecond))
-	gone.p.kill() // nobody may need it from here on
+	gone.p.kill() // the node must no longer be needed
 	gone.wipe()
 	f.run("node", "remove", gone.id)
 	f.members = slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return m == gone })
@@ -65,15 +65,15 @@ func TestClusterMembers(t *testing.T) {
 	f.healthy()
 
 	m := f.members[2]
-	before := f.held(m.id)
+	before := f.fileCount(m.id)
 	m.p.kill()
 	m.wipe()
 	began = time.Now()
 	m.start()
 	f.healthy()
-	if after := f.held(m.id); after < before/2 { // clients load all the time, compaction merges
+	if after := f.fileCount(m.id); after < before/2 { // clients load all the time, compaction merges
 		t.Errorf("a wiped node has %d files, it had %d", after, before)
 	}
 	t.Logf("a wiped node was whole after %v", time.Since(began).Round(10*time.Millisecond))
-	f.settle(c)
+	f.checkConsistency(c)
 }

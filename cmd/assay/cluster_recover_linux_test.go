@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestClusterLostMajority loses two of three nodes for good. The third begins a new cluster with all it has, and the others join that: one with an
-// empty disk, one with the segments it had.
+// After two of three nodes are lost, the survivor forms a new cluster. The others rejoin, one with an empty disk and
+// one with its old segments.
 func TestClusterLostMajority(t *testing.T) {
 	notShort(t)
 	f := newFleet(t, 3, site{flags: []string{"--mirror", "none", "--replicas", "3"}})
@@ -20,9 +20,9 @@ func TestClusterLostMajority(t *testing.T) {
 	f.healthy()
 	left := f.members[2]
 	command := []string{"raft", "recover", "--data", left.data}
-	f.refused(command, "in use by another process")
+	f.mustFail(command, "in use by another process")
 	left.p.stop()
-	f.refused(command, "still answer: n1 at ", "n2 at ")
+	f.mustFail(command, "still answer: n1 at ", "n2 at ")
 	left.start()
 	f.healthy()
 	f.members[0].p.kill()
@@ -32,13 +32,14 @@ func TestClusterLostMajority(t *testing.T) {
 		t.Errorf("advice when the majority is lost: %+v, %v", h, err)
 	}
 	left.p.stop()
-	if out := f.run(append(command, "--dry-run")...); !strings.Contains(out, "lost: nodes n1, n2") || !strings.Contains(out, "nothing was changed") {
+	if out := f.run(append(command, "--dry-run")...); !strings.Contains(out, "lost: nodes n1, n2") ||
+		!strings.Contains(out, "nothing was changed") {
 		t.Errorf("what would happen: %s", out)
 	}
 	t.Log(f.run(command...))
 
-	f.refused(command, "has not run yet")
-	left.start() // with its segments on one node instead of three it is not healthy yet
+	f.mustFail(command, "has not run yet")
+	left.start() // still under-replicated, so not yet healthy
 	seen.check(t, left.url, true)
 	f.load(seen, left, "anew")
 
@@ -49,7 +50,7 @@ func TestClusterLostMajority(t *testing.T) {
 	f.members[1].start()
 	f.healthy()
 	for i, m := range f.members {
-		f.load(seen, m, fmt.Sprint("s", i)) // in the place of what was there
+		f.load(seen, m, fmt.Sprint("s", i)) // replaces the earlier delivery
 	}
 	f.healthy()
 	for _, m := range f.members {
@@ -58,18 +59,18 @@ func TestClusterLostMajority(t *testing.T) {
 	f.verified()
 }
 
-// load has one node load a small file, which must work.
+// load loads a small file through one node.
 func (f *fleet) load(seen *ledger, m *member, source string, values ...string) {
 	f.t.Helper()
 	body, p := file(seen.next(), 300)
-	op := &operation{place{"kills", source}, slotValues(source, values...), body, showing(p)}
+	op := &operation{slotKey{"kills", source}, slotValues(source, values...), body, showing(p)}
 	if _, ok, err := seen.run(m.url, op); err != nil || !ok {
 		f.fail("load on %s: %v", m.id, err)
 	}
 }
 
-// refused runs a command that must fail and say certain things.
-func (f *fleet) refused(command []string, words ...string) {
+// mustFail runs a command that must fail with the given messages.
+func (f *fleet) mustFail(command []string, words ...string) {
 	f.t.Helper()
 	out, err := f.try(command...)
 	for _, w := range words {

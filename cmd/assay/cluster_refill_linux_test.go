@@ -15,24 +15,28 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// refillFor is how long a wiped node may take until it is whole.
+// refillFor is the time allowed for a wiped node to recover.
 const refillFor = 20 * time.Minute
 
-// TestSoakRefill wipes a node that holds ASSAY_REFILL_GB (10) of data, and one that holds the files of ASSAY_REFILL_FILES (12000) small
-// deliveries. Both must be whole again without a hand.
+// A wiped node recovers without intervention, both with ASSAY_REFILL_GB (10) of data and with ASSAY_REFILL_FILES
+// (12000) small deliveries.
 func TestSoakRefill(t *testing.T) {
 	if os.Getenv("ASSAY_SOAK") == "" {
 		t.Skip("set ASSAY_SOAK: it writes 30 GB and takes some minutes")
 	}
+
 	t.Run("large", func(t *testing.T) {
 		f := newFleet(t, 3, site{flags: []string{"--mirror", "none", "--replicas", "3"}})
 		f.loadRandom(asked("ASSAY_REFILL_GB", 10))
 		f.refill(f.members[2])
 	})
 	t.Run("small files", func(t *testing.T) {
-		f := newFleet(t, 3, site{flags: []string{"--mirror", "none", "--replicas", "3", "--compact", "off", "--admin", "127.0.0.1:0"}})
+		f := newFleet(t, 3, site{
+			flags: []string{"--mirror", "none", "--replicas", "3", "--compact", "off", "--admin", "127.0.0.1:0"},
+		})
 		hospitals := asked("ASSAY_REFILL_FILES", 12000) / 60
-		t.Log(f.run("bench", "load", "--hospitals", fmt.Sprint(hospitals), "--months", "60", "--rows", fmt.Sprint(hospitals*60*20), "--skew", "1", "--parallel", "16"))
+		t.Log(f.run("bench", "load", "--hospitals", fmt.Sprint(hospitals), "--months", "60", "--rows",
+			fmt.Sprint(hospitals*60*20), "--skew", "1", "--parallel", "16"))
 		f.refill(f.members[2])
 	})
 }
@@ -58,10 +62,11 @@ func (f *fleet) refill(m *member) {
 	if after := f.node(m.id).Held; *after != *before {
 		f.fail("node %s holds %+v, it held %+v", m.id, *after, *before)
 	}
-	f.t.Logf("%d files, %.1f GB on the disk, were back after %v, %.1f s of processor time", before.Files, float64(m.onDisk())/1e9, took.Round(100*time.Millisecond), engine.ProcessCPU(m.p.cmd.Process.Pid).Seconds())
+	f.t.Logf("%d files, %.1f GB on the disk, were back after %v, %.1f s of processor time", before.Files,
+		float64(m.onDisk())/1e9, took.Round(100*time.Millisecond), engine.ProcessCPU(m.p.cmd.Process.Pid).Seconds())
 }
 
-// onDisk is how many bytes the files of a node have.
+// onDisk returns the total size of a node's files.
 func (m *member) onDisk() (n int64) {
 	err := filepath.WalkDir(m.data, func(_ string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -79,7 +84,7 @@ func (m *member) onDisk() (n int64) {
 	return n
 }
 
-// loadRandom loads so many GB that do not compress: the same file for one slot after the other.
+// loadRandom loads incompressible data by sending the same file to successive slots.
 func (f *fleet) loadRandom(gb int) {
 	f.t.Helper()
 	const size = 1 << 28
@@ -87,6 +92,7 @@ func (f *fleet) loadRandom(gb int) {
 	if err := writeRandom(name, size); err != nil {
 		f.t.Fatal(err)
 	}
+
 	f.run("table", "create", "noise", "--column", "id:BIGINT", "--column", "noise:VARCHAR", "--codec", "none")
 	var work errgroup.Group
 	work.SetLimit(2)
@@ -99,6 +105,7 @@ func (f *fleet) loadRandom(gb int) {
 			return nil
 		})
 	}
+
 	if err := work.Wait(); err != nil {
 		f.fail("%v", err)
 	}

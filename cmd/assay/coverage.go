@@ -5,72 +5,74 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"time"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/ingest/coverage"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
 
-// slotView is a slot as /v1/coverage shows it.
-type slotView struct {
-	Table      string     `json:"table"`
-	Source     string     `json:"source"`
-	Period     string     `json:"period"`
-	State      string     `json:"state"`
-	Marks      []string   `json:"marks"`
-	Due        *time.Time `json:"due_at,omitempty"`
-	Loaded     *time.Time `json:"loaded_at,omitempty"`
-	Rows       int64      `json:"rows"`
-	Rejected   int64      `json:"rejected"`
-	Deliveries []string   `json:"deliveries"`
-	Superseded int        `json:"superseded"`
+// coverageCmd implements "assay coverage".
+type coverageCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
 }
 
-func (a *app) coverageCommand() *cobra.Command {
+func (cc coverageCmd) command() *cobra.Command {
 	var format string
-	filter := map[string]*string{"table": new(string), "source": new(string), "period": new(string), "state": new(string)}
-	cmd := &cobra.Command{
-		Use: "coverage", Short: "Show which deliveries are there, missing, late, held or with rejects", Args: cobra.NoArgs,
-		Long: "Show how every slot stands that is expected (PUT /v1/tables/T/expectations) or has a delivery.\n" +
-			"States: expected, missing, held, loaded. Marks: late, with_rejects, superseded, unexpected, held.",
-		Example: "  assay coverage --table labs --state missing\n  assay coverage --period 2025-01 -o json",
+	filter := map[string]*string{
+		"table":  new(string),
+		"source": new(string),
+		"period": new(string),
+		"state":  new(string),
 	}
-	listFlag(cmd, &format)
-	cmd.Flags().StringVarP(filter["table"], "table", "t", "", "of this table (default: of all that something is expected of)")
-	cmd.Flags().StringVar(filter["source"], "source", "", "of this source")
-	cmd.Flags().StringVar(filter["period"], "period", "", "of this period")
-	cmd.Flags().StringVar(filter["state"], "state", "", "of this state or with this mark")
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, _ []string) error {
+	cmd := &cobra.Command{
+		Use:   "coverage",
+		Short: "Show which deliveries are loaded, missing, late, held or have rejects",
+		Args:  cobra.NoArgs,
+		Long: `Show every slot that has a delivery or is expected (PUT /v1/tables/T/expectations).
+
+States: expected, missing, held, loaded.
+Marks: late, with_rejects, superseded, unexpected, held.`,
+		Example: `  assay coverage --table labs --state missing
+  assay coverage --period 2025-01 -o json`,
+	}
+	cli.FormatFlag(cmd, &format)
+	cmd.Flags().StringVarP(filter["table"], "table", "t", "", "filter by table (default all tables with expectations)")
+	cmd.Flags().StringVar(filter["source"], "source", "", "filter by source")
+	cmd.Flags().StringVar(filter["period"], "period", "", "filter by period")
+	cmd.Flags().StringVar(filter["state"], "state", "", "filter by state or mark")
+	cmd.RunE = cc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		v := url.Values{}
 		for name, text := range filter {
 			if *text != "" {
 				v.Set(name, *text)
 			}
 		}
-		all, err := client.ListWhere[slotView](ctx, c, "/v1/coverage", v)
+
+		all, err := client.ListWhere[coverage.Slot](ctx, c, "/v1/coverage", v)
 		if err != nil {
 			return err
 		}
-		err = printList(a, format, all, []string{"table", "period", "source", "state", "marks", "rows", "rejected", "due", "loaded"}, func(s slotView) []any {
-			return []any{s.Table, s.Period, s.Source, s.State, strings.Join(s.Marks, ","), s.Rows, s.Rejected, dayOf(s.Due), dayOf(s.Loaded)}
+
+		header := []string{"table", "period", "source", "state", "marks", "rows", "rejected", "due", "loaded"}
+		err = cli.PrintList(cc.term, format, all, header, func(s coverage.Slot) []any {
+			return []any{
+				s.Table, s.Period, s.Source, s.State, strings.Join(s.Marks, ","), s.Rows, s.Rejected, dateText(s.Due),
+				dateText(s.Loaded),
+			}
 		})
 		if err == nil && format == "table" {
-			fmt.Fprintln(a.err, coverageSummary(all))
+			fmt.Fprintln(cc.term.Err, coverageSummary(all))
 		}
 		return err
 	})
 	return cmd
 }
 
-func dayOf(at *time.Time) string {
-	if at == nil {
-		return "-"
-	}
-	return at.Format(time.DateOnly)
-}
-
 // coverageSummary counts by state and mark.
-func coverageSummary(all []slotView) string {
+func coverageSummary(all []coverage.Slot) string {
 	count := map[string]int{}
 	for _, s := range all {
 		count[s.State]++
@@ -80,32 +82,14 @@ func coverageSummary(all []slotView) string {
 			}
 		}
 	}
-	text := fmt.Sprintf("%d slots", len(all))
-	for _, name := range []string{"loaded", "missing", "expected", "held", "late", "with_rejects", "superseded", "unexpected"} {
+
+	text := plural.Count(len(all), "slot")
+	for _, name := range []string{
+		"loaded", "missing", "expected", "held", "late", "with_rejects", "superseded", "unexpected",
+	} {
 		if n := count[name]; n > 0 {
 			text += fmt.Sprintf(", %d %s", n, strings.ReplaceAll(name, "_", " "))
 		}
 	}
 	return text
-}
-
-func (a *app) deliveryDecideCommand(verb, short, done string) *cobra.Command {
-	var reason string
-	cmd := &cobra.Command{Use: verb + " ID", Short: short, Args: cobra.ExactArgs(1)}
-	if verb == "reject" {
-		cmd.Flags().StringVar(&reason, "reason", "", "why, for whoever asks later")
-	}
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, args []string) error {
-		path := deliveryPath(args[0]) + "/" + verb
-		if reason != "" {
-			path += "?reason=" + url.QueryEscape(reason)
-		}
-		var r client.Receipt
-		if err := c.Call(ctx, "POST", path, nil, &r); err != nil {
-			return err
-		}
-		_, err := fmt.Fprintf(a.out, "delivery %s of %s is %s\n", r.DeliveryID, r.Table, done)
-		return err
-	})
-	return cmd
 }

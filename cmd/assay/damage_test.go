@@ -12,21 +12,22 @@ import (
 	"time"
 )
 
-// damaged is a node's folder with a little of everything: two tables, a replaced slot, rejects, a mirror.
-type damaged struct {
+// damageFixture is a data directory with two tables, a replaced slot, rejects and a mirror.
+type damageFixture struct {
 	bin, data string
 	receipt   receipt // of the delivery with rejects
 	answers   []string
 }
 
 var damagedQuestions = []string{
-	"SELECT COUNT(*), SUM(a), MIN(b), MAX(b) FROM t", "SELECT _source, COUNT(*), BIT_XOR(CRC32(b)) FROM t GROUP BY _source ORDER BY 1", "SELECT * FROM u ORDER BY a",
+	"SELECT COUNT(*), SUM(a), MIN(b), MAX(b) FROM t",
+	"SELECT _source, COUNT(*), BIT_XOR(CRC32(b)) FROM t GROUP BY _source ORDER BY 1", "SELECT * FROM u ORDER BY a",
 }
 
-// newDamaged makes the folder; its node is stopped in order, the mirror complete.
-func newDamaged(t *testing.T) *damaged {
+// newDamageFixture builds the directory and stops its node cleanly, with the mirror complete.
+func newDamageFixture(t *testing.T) *damageFixture {
 	t.Helper()
-	d := &damaged{bin: binary(t), data: filepath.Join(t.TempDir(), "data")}
+	d := &damageFixture{bin: binary(t), data: filepath.Join(t.TempDir(), "data")}
 	p := serve(t, d.bin, d.data)
 	load := func(table, source, body string) (r receipt) {
 		status, text := put(t, p.url, table, source, "2025-01", []byte(body))
@@ -40,6 +41,7 @@ func newDamaged(t *testing.T) *damaged {
 	for i := range 2000 {
 		fmt.Fprintf(&big, "%d,text %d\n", i, i*7919%2003)
 	}
+
 	load("t", "H1", "a,b\n1,old\n")
 	load("t", "H1", big.String())
 	load("t", "H2", "a,b\n7,x\n8,y\n")
@@ -49,6 +51,7 @@ func newDamaged(t *testing.T) *damaged {
 	for i := range 400 {
 		fmt.Fprintf(&dirty, "%d,row %d\n", i, i)
 	}
+
 	d.receipt = load("t", "H3", dirty.String()+"1,2,3,4\n")
 	d.answers = d.ask(t, p)
 	drained(t, p.url)
@@ -56,16 +59,16 @@ func newDamaged(t *testing.T) *damaged {
 	return d
 }
 
-func (d *damaged) ask(t *testing.T, p *process) (out []string) {
+func (d *damageFixture) ask(t *testing.T, p *process) (out []string) {
 	t.Helper()
 	for _, q := range damagedQuestions {
-		out = append(out, ask(t, p.url, q))
+		out = append(out, queryCSV(t, p.url, q))
 	}
 	return out
 }
 
-// same checks that a node answers as before.
-func (d *damaged) same(t *testing.T, p *process) {
+// checkUnchanged checks that a node returns the original results.
+func (d *damageFixture) checkUnchanged(t *testing.T, p *process) {
 	t.Helper()
 	for i, got := range d.ask(t, p) {
 		if got != d.answers[i] {
@@ -74,8 +77,8 @@ func (d *damaged) same(t *testing.T, p *process) {
 	}
 }
 
-// only finds the file that a pattern below the data folder names.
-func (d *damaged) only(t *testing.T, pattern string) string {
+// onlyFile returns the single file in the data directory that matches a glob.
+func (d *damageFixture) onlyFile(t *testing.T, pattern string) string {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(d.data, pattern))
 	if err != nil || len(names) == 0 {
@@ -84,8 +87,8 @@ func (d *damaged) only(t *testing.T, pattern string) string {
 	return names[0]
 }
 
-// largest finds the longest file of a pattern.
-func (d *damaged) largest(t *testing.T, pattern string) (name string) {
+// largest returns the largest file that matches a glob.
+func (d *damageFixture) largest(t *testing.T, pattern string) (name string) {
 	t.Helper()
 	names, _ := filepath.Glob(filepath.Join(d.data, pattern))
 	var most int64 = -1
@@ -137,24 +140,27 @@ func mentions(t *testing.T, log, file string) {
 	}
 }
 
-// TestDamagedCatalogIsRebuilt flips bits in the catalog of a stopped node whose mirror is complete: it tells, and answers from the mirror.
+// A node with a corrupt catalog reports the damage and rebuilds the catalog from a complete mirror.
 func TestDamagedCatalogIsRebuilt(t *testing.T) {
-	d := newDamaged(t)
+	d := newDamageFixture(t)
 	log := filepath.Join(d.data, "raft", "raft.db")
 	epoch := uint64(1)
 	rebuilt := func(file string) {
 		t.Helper()
 		p := serve(t, d.bin, d.data)
 		mentions(t, p.log(), file)
-		d.same(t, p)
+		d.checkUnchanged(t, p)
 		c := clusterOf(t, p.url)
 		if c.Epoch != epoch+1 {
 			t.Errorf("epoch %d after one rebuild of epoch %d", c.Epoch, epoch)
 		}
+
 		epoch = c.Epoch
-		if status, text := put(t, p.url, "u", fmt.Sprint("after ", epoch), "p", []byte("a\n9\n")); status != http.StatusCreated {
+		if status, text := put(t, p.url, "u", fmt.Sprint("after ", epoch),
+			"p", []byte("a\n9\n")); status != http.StatusCreated {
 			t.Fatalf("a load after a rebuild: %d: %s", status, text)
 		}
+
 		d.answers = d.ask(t, p)
 		drained(t, p.url)
 		p.stop()
@@ -162,17 +168,20 @@ func TestDamagedCatalogIsRebuilt(t *testing.T) {
 			t.Fatal("rebuild after damage to", file, p.log())
 		}
 	}
-	flip(t, log, 16+20) // a head of the file
+	flip(t, log, 16+20) // a file header
 	rebuilt("raft.db")
 	flipText(t, log, "after 2") // an entry of the log
 	rebuilt("raft.db")
-	flip(t, d.only(t, "raft/snapshots/*/state.bin"), -40) // the rebuilt catalog is a snapshot, which the log does not cover
+
+	// the rebuilt catalog is a snapshot, which the log does not cover
+	flip(t, d.onlyFile(t, "raft/snapshots/*/state.bin"), -40)
 	rebuilt("snapshots")
-	flip(t, d.only(t, "raft/snapshots/*/meta.json"), 30)
+	flip(t, d.onlyFile(t, "raft/snapshots/*/meta.json"), 30)
 	rebuilt("snapshots")
 	if err := os.Truncate(log, 9000); err != nil {
 		t.Fatal(err)
 	}
+
 	rebuilt("raft.db")
 	if kept, _ := filepath.Glob(filepath.Join(d.data, "raft", "damaged", "*")); len(kept) < 5 {
 		t.Errorf("the damaged files that were kept: %v", kept)
@@ -183,22 +192,26 @@ func TestDamagedCatalogIsRebuilt(t *testing.T) {
 	rebuilt("no catalog")
 }
 
-// TestDamagedCatalogWithoutACompleteMirror must not start: what to do is said, and works.
+// With an incomplete mirror the node refuses to start, and the advice it prints works.
 func TestDamagedCatalogWithoutACompleteMirror(t *testing.T) {
-	d := newDamaged(t)
-	if err := os.Remove(filepath.Join(d.data, "MIRROR-COMPLETE")); err != nil { // as after a crash in the middle of loads
+	d := newDamageFixture(t)
+	if err := os.Remove(filepath.Join(d.data, "MIRROR-COMPLETE")); err != nil {
+		// as after a crash in the middle of loads
 		t.Fatal(err)
 	}
+
 	flip(t, filepath.Join(d.data, "raft", "raft.db"), 16+20)
 	_, err := launch(t, d.bin, d.data)
 	if err == nil {
 		t.Fatal("a node started on a damaged catalog and an incomplete mirror")
 	}
+
 	mentions(t, err.Error(), "raft.db")
 	_, command, ok := strings.Cut(err.Error(), "what the mirror has: ")
 	if !ok {
 		t.Fatalf("the error tells no command: %v", err)
 	}
+
 	command, _, _ = strings.Cut(command, "\n")
 	cmd := exec.Command("sh", "-c", strings.TrimSuffix(command, ")"))
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(d.bin)+":"+os.Getenv("PATH"))
@@ -206,55 +219,67 @@ func TestDamagedCatalogWithoutACompleteMirror(t *testing.T) {
 		t.Fatalf("%s: %v: %s", command, err, out)
 	}
 	p := serve(t, d.bin, d.data)
-	d.same(t, p)
+	d.checkUnchanged(t, p)
 }
 
 func TestDamagedCatalogWithoutAMirror(t *testing.T) {
-	d := newDamaged(t)
+	d := newDamageFixture(t)
 	lost := filepath.Join(t.TempDir(), "half")
 	if err := os.CopyFS(filepath.Join(lost, "segments"), os.DirFS(filepath.Join(d.data, "segments"))); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := launch(t, d.bin, lost); err == nil || !strings.Contains(err.Error(), "no catalog") || !strings.Contains(err.Error(), "assay restore") {
+	if _, err := launch(t, d.bin, lost); err == nil || !strings.Contains(err.Error(), "no catalog") ||
+		!strings.Contains(err.Error(), "assay restore") {
 		t.Errorf("half a restore: got %v", err)
 	}
+
 	flip(t, filepath.Join(d.data, "raft", "raft.db"), 16+20)
 	if _, err := launch(t, d.bin, d.data, "--mirror", "none"); err == nil || !strings.Contains(err.Error(), "raft.db") {
 		t.Errorf("got %v, want an error that names raft.db", err)
 	}
 }
 
-// TestDamagedFilesAreHealed flips bits in the files of deliveries, while the node runs and while it does not.
+// TestDamagedFilesAreHealed corrupts delivery files, both while the node is running and while it is stopped.
 func TestDamagedFilesAreHealed(t *testing.T) {
 	for _, running := range []bool{true, false} {
 		t.Run(fmt.Sprintf("running=%v", running), func(t *testing.T) {
-			d := newDamaged(t)
+			d := newDamageFixture(t)
 			var p *process
 			if running {
 				p = serve(t, d.bin, d.data)
 			}
+
 			segment := d.largest(t, "segments/1/*/*.parquet")
 			own := filepath.Join("segments", "*", d.receipt.DeliveryID)
-			spoiled := []string{segment, d.only(t, own+"/receipt.json"), d.only(t, own+"/rejects*"), d.only(t, own+"/*.stats")}
+			spoiled := []string{
+				segment, d.onlyFile(t, own+"/receipt.json"), d.onlyFile(t, own+"/rejects*"),
+				d.onlyFile(t, own+"/*.stats"),
+			}
 			for _, name := range spoiled {
 				flip(t, name, 60)
 			}
+
 			if !running {
 				p = serve(t, d.bin, d.data)
 			}
-			d.same(t, p)
-			if status, text := get(t, p.url+"/v1/deliveries/"+d.receipt.DeliveryID); status != http.StatusOK || !strings.Contains(text, d.receipt.SHA256) {
+
+			d.checkUnchanged(t, p)
+			if status, text := get(t, p.url+"/v1/deliveries/"+d.receipt.DeliveryID); status != http.StatusOK ||
+				!strings.Contains(text, d.receipt.SHA256) {
 				t.Errorf("receipt: %d: %s", status, text)
 			}
-			if status, text := get(t, p.url+"/v1/deliveries/"+d.receipt.DeliveryID+"/rejects.csv"); status != http.StatusOK || !strings.Contains(text, "1,2,3,4") {
+			if status, text := get(t, p.url+"/v1/deliveries/"+d.receipt.DeliveryID+
+				"/rejects.csv"); status != http.StatusOK || !strings.Contains(text, "1,2,3,4") {
 				t.Errorf("rejects: %d: %s", status, text)
 			}
+
 			job(t, p.url, "repair")
 			for _, name := range spoiled {
 				if !strings.Contains(p.log(), filepath.Base(name)) {
 					t.Errorf("nothing names %s in: %s", name, p.log())
 				}
 			}
+
 			if out := job(t, p.url, "verify"); !strings.Contains(out, `"damaged":[]`) {
 				t.Errorf("after the repair: %s", out)
 			}
@@ -265,22 +290,25 @@ func TestDamagedFilesAreHealed(t *testing.T) {
 	}
 }
 
-// TestDamagedMirrorIsRewritten flips bits in the mirror's objects: a verification tells, and they are written again.
+// Verification reports corrupt mirror objects, and they are rewritten.
 func TestDamagedMirrorIsRewritten(t *testing.T) {
-	d := newDamaged(t)
+	d := newDamageFixture(t)
 	p := serve(t, d.bin, d.data)
 	drained(t, p.url)
 	spoiled := []string{
-		d.only(t, "mirror/live/u/*.parquet"), d.only(t, "mirror/kept/1/*.parquet"), d.only(t, "mirror/deliveries/*/receipt.json"),
-		d.only(t, "mirror/catalog/log/*"), d.only(t, "mirror/catalog/snapshots/*"),
+		d.onlyFile(t, "mirror/live/u/*.parquet"), d.onlyFile(t, "mirror/kept/1/*.parquet"),
+		d.onlyFile(t, "mirror/deliveries/*/receipt.json"),
+		d.onlyFile(t, "mirror/catalog/log/*"), d.onlyFile(t, "mirror/catalog/snapshots/*"),
 	}
 	for _, name := range spoiled {
 		flip(t, name, 60)
 	}
+
 	out := job(t, p.url, "verify")
 	for _, name := range spoiled {
 		mentions(t, out, strings.TrimPrefix(name, filepath.Join(d.data, "mirror")+"/"))
 	}
+
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		if out = job(t, p.url, "verify"); strings.Contains(out, `"damaged":[]`) {
 			break
@@ -289,40 +317,44 @@ func TestDamagedMirrorIsRewritten(t *testing.T) {
 			t.Fatal(out)
 		}
 	}
+
 	p.stop()
 	back := filepath.Join(t.TempDir(), "back")
-	if out, err := exec.Command(d.bin, "restore", "--from", "file://"+filepath.Join(d.data, "mirror"), "--data", back).CombinedOutput(); err != nil {
+	if out, err := exec.Command(d.bin, "restore", "--from", "file://"+filepath.Join(d.data, "mirror"), "--data", back).
+		CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	d.same(t, serve(t, d.bin, back, "--mirror", "none"))
+	d.checkUnchanged(t, serve(t, d.bin, back, "--mirror", "none"))
 }
 
-// TestDamageEverywhereIsTold flips the same segment here and in the mirror: an error that names it, never a wrong answer.
-func TestDamageEverywhereIsTold(t *testing.T) {
-	d := newDamaged(t)
+// A segment that is corrupt both locally and in the mirror yields an error naming it, never a wrong result.
+func TestDamageEverywhereIsReported(t *testing.T) {
+	d := newDamageFixture(t)
 	segment := d.largest(t, "segments/1/*/*.parquet")
 	flip(t, segment, 400)
-	flip(t, d.only(t, "mirror/live/t/"+filepath.Base(segment)), 400)
+	flip(t, d.onlyFile(t, "mirror/live/t/"+filepath.Base(segment)), 400)
 	p := serve(t, d.bin, d.data)
-	status, text := get(t, p.url+"/v1/sql?q=SELECT+MAX(CONCAT(a,b))+FROM+t") // no answer from statistics alone
+	status, text := get(t, p.url+"/v1/sql?q=SELECT+MAX(CONCAT(a,b))+FROM+t") // cannot be computed from statistics alone
 	if status == http.StatusOK || !strings.Contains(text, filepath.Base(segment)) {
 		t.Errorf("status %d: %s", status, text)
 	}
-	if got := ask(t, p.url, damagedQuestions[2]); got != d.answers[2] {
+	if got := queryCSV(t, p.url, damagedQuestions[2]); got != d.answers[2] {
 		t.Errorf("another table: %q", got)
 	}
+
 	if _, err := os.Stat(segment); err != nil {
 		t.Errorf("the last copy of a damaged segment is gone: %v", err)
 	}
 }
 
-// job runs a maintenance job and returns its end.
+// job runs a maintenance job and returns its final state.
 func job(t *testing.T, base, kind string) string {
 	t.Helper()
 	resp, err := http.Post(base+"/v1/"+kind, "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	resp.Body.Close()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		_, text := get(t, base+resp.Header.Get("Location"))

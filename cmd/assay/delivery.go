@@ -8,60 +8,64 @@ import (
 	"os"
 	"time"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/spf13/cobra"
 )
 
-// deliveryView is a delivery as lists show it.
-type deliveryView struct {
-	ID       string    `json:"delivery_id"`
-	Table    string    `json:"table"`
-	Source   string    `json:"source"`
-	Period   string    `json:"period"`
-	State    string    `json:"state"`
-	SHA256   string    `json:"sha256"`
-	BytesIn  int64     `json:"bytes_in"`
-	Accepted int64     `json:"accepted"`
-	Rejected int64     `json:"rejected"`
-	LoadedAt time.Time `json:"loaded_at"`
+// deliveryCmd implements "assay delivery".
+type deliveryCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
 }
 
-func (a *app) deliveryCommand() *cobra.Command {
-	return group("delivery", "List, show and revert deliveries, and read their rejects", a.deliveryListCommand(), a.deliveryShowCommand(), a.deliveryRevertCommand(),
-		a.deliveryDecideCommand("approve", "Bring a held delivery into force", "in force"),
-		a.deliveryDecideCommand("reject", "Give a held delivery up", "rejected"), a.deliveryRejectsCommand())
+func (dc deliveryCmd) command() *cobra.Command {
+	return cli.Group("delivery", "List, show and revert deliveries, and read their rejects",
+		dc.listCommand(),
+		dc.showCommand(),
+		dc.revertCommand(),
+		dc.decideCommand("approve", "Approve a held delivery", "live"),
+		dc.decideCommand("reject", "Reject a held delivery", "rejected"),
+		dc.rejectsCommand(),
+	)
 }
 
 func deliveryPath(id string) string { return "/v1/deliveries/" + url.PathEscape(id) }
 
-func (a *app) deliveryListCommand() *cobra.Command {
+func (dc deliveryCmd) listCommand() *cobra.Command {
 	var format, table string
 	cmd := &cobra.Command{Use: "list", Short: "List deliveries, newest first", Args: cobra.NoArgs}
-	listFlag(cmd, &format)
-	cmd.Flags().StringVarP(&table, "table", "t", "", "of this table only")
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, _ []string) error {
+	cli.FormatFlag(cmd, &format)
+	cmd.Flags().StringVarP(&table, "table", "t", "", "filter by table")
+	cmd.RunE = dc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := deliveriesOf(ctx, c, table)
 		if err != nil {
 			return err
 		}
-		return printList(a, format, all, []string{"delivery", "table", "source", "period", "state", "accepted", "rejected", "loaded"}, func(d deliveryView) []any {
-			return []any{d.ID, d.Table, d.Source, d.Period, d.State, d.Accepted, d.Rejected, d.LoadedAt.Format(time.DateTime)}
+		header := []string{"delivery", "table", "source", "period", "state", "accepted", "rejected", "loaded"}
+		return cli.PrintList(dc.term, format, all, header, func(d api.Delivery) []any {
+			return []any{
+				d.ID, d.Table, d.Source, d.Period, d.State, d.Accepted, d.Rejected, d.LoadedAt.Format(time.DateTime),
+			}
 		})
 	})
 	return cmd
 }
 
-func deliveriesOf(ctx context.Context, c *client.Client, table string) ([]deliveryView, error) {
+func deliveriesOf(ctx context.Context, c *client.Client, table string) ([]api.Delivery, error) {
 	if table != "" {
-		return client.List[deliveryView](ctx, c, tablePath(table)+"/deliveries")
+		return client.List[api.Delivery](ctx, c, tablePath(table)+"/deliveries")
 	}
-	tables, err := client.List[tableView](ctx, c, "/v1/tables")
+
+	tables, err := client.List[api.Table](ctx, c, "/v1/tables")
 	if err != nil {
 		return nil, err
 	}
-	all := []deliveryView{}
+
+	all := []api.Delivery{}
 	for _, t := range tables {
-		some, err := client.List[deliveryView](ctx, c, tablePath(t.Name)+"/deliveries")
+		some, err := client.List[api.Delivery](ctx, c, tablePath(t.Name)+"/deliveries")
 		if err != nil {
 			return nil, err
 		}
@@ -70,70 +74,103 @@ func deliveriesOf(ctx context.Context, c *client.Client, table string) ([]delive
 	return all, nil
 }
 
-func (a *app) deliveryShowCommand() *cobra.Command {
+func (dc deliveryCmd) showCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "show ID", Short: "Show a delivery's receipt as JSON", Args: cobra.ExactArgs(1),
-		RunE: a.served(func(ctx context.Context, c *client.Client, args []string) error {
+		Use:   "show ID",
+		Short: "Show a delivery's receipt as JSON",
+		Args:  cobra.ExactArgs(1),
+		RunE: dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var receipt map[string]any
 			if err := c.Call(ctx, http.MethodGet, deliveryPath(args[0]), nil, &receipt); err != nil {
 				return err
 			}
-			return a.printJSON(receipt)
+			return dc.term.PrintJSON(receipt)
 		}),
 	}
 }
 
-func (a *app) deliveryRevertCommand() *cobra.Command {
+func (dc deliveryCmd) revertCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "revert ID", Short: "Take a delivery out of force and put back what it replaced", Args: cobra.ExactArgs(1),
-		RunE: a.served(func(ctx context.Context, c *client.Client, args []string) error {
+		Use:   "revert ID",
+		Short: "Revert a delivery and restore the one it replaced",
+		Args:  cobra.ExactArgs(1),
+		RunE: dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var r client.Receipt
 			if err := c.Call(ctx, http.MethodPost, deliveryPath(args[0])+"/revert", nil, &r); err != nil {
 				return err
 			}
-			back := "nothing was there before it"
+			back := "it had not replaced anything"
 			if r.Replaced != nil {
-				back = *r.Replaced + " is back in force"
+				back = *r.Replaced + " is live again"
 			}
-			_, err := fmt.Fprintf(a.out, "delivery %s is out of force; %s\n", args[0], back)
+			_, err := fmt.Fprintf(dc.term.Out, "delivery %s reverted; %s\n", args[0], back)
 			return err
 		}),
 	}
 }
 
-func (a *app) deliveryRejectsCommand() *cobra.Command {
+func (dc deliveryCmd) rejectsCommand() *cobra.Command {
 	var (
 		format, file string
 		resend       bool
 	)
 	cmd := &cobra.Command{
-		Use: "rejects ID", Short: "Print a delivery's rejected records", Args: cobra.ExactArgs(1),
-		Long: "Print a delivery's rejected records with line, offset, column and reason, or with --resend as the sender wrote them, with an error\n" +
-			"column in front: correct them and send them back with 'assay load FILE --table T --amends ID'.",
+		Use:   "rejects ID",
+		Short: "Print a delivery's rejected records",
+		Args:  cobra.ExactArgs(1),
+		Long: `Print a delivery's rejected records with line, offset, column and reason.
+
+With --resend, print the original lines prefixed with an error column. Correct them, then load them
+with 'assay load FILE --table T --amends ID'.`,
 	}
-	cmd.Flags().BoolVar(&resend, "resend", false, "the sender's own lines, to be corrected and sent back")
+	cmd.Flags().BoolVar(&resend, "resend", false, "print the original lines, for correcting and reloading")
 	cmd.Flags().StringVarP(&format, "output", "o", "csv", "csv or ndjson")
 	cmd.Flags().StringVarP(&file, "file", "f", "", "write to this file")
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, args []string) error {
+	cmd.RunE = dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		if format != "csv" && format != "ndjson" {
-			return usageError{fmt.Errorf("-o %s is not csv or ndjson", format)}
+			return cli.Usagef("-o %s is not csv or ndjson", format)
 		}
-		path, w := deliveryPath(args[0])+"/rejects."+format, a.out
+
+		path, w := deliveryPath(args[0])+"/rejects."+format, dc.term.Out
 		if resend {
 			path = deliveryPath(args[0]) + "/resend.csv"
 		}
 		if file == "" {
 			return c.Download(ctx, path, w)
 		}
+
 		f, err := os.Create(file)
 		if err != nil {
 			return fmt.Errorf("create the file: %w", err)
 		}
 		defer f.Close()
+
 		if err := c.Download(ctx, path, f); err != nil {
 			return err
 		}
 		return f.Close()
+	})
+	return cmd
+}
+
+func (dc deliveryCmd) decideCommand(verb, short, done string) *cobra.Command {
+	var reason string
+	cmd := &cobra.Command{Use: verb + " ID", Short: short, Args: cobra.ExactArgs(1)}
+	if verb == "reject" {
+		cmd.Flags().StringVar(&reason, "reason", "", "reason to record with the decision")
+	}
+
+	cmd.RunE = dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
+		path := deliveryPath(args[0]) + "/" + verb
+		if reason != "" {
+			path += "?reason=" + url.QueryEscape(reason)
+		}
+		var r client.Receipt
+		if err := c.Call(ctx, "POST", path, nil, &r); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintf(dc.term.Out, "delivery %s of %s is %s\n", r.DeliveryID, r.Table, done)
+		return err
 	})
 	return cmd
 }

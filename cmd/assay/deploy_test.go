@@ -6,9 +6,11 @@ import (
 	"github.com/assaydb/assay/node/config"
 )
 
-// TestDeployedSettings: the example that operators begin with must be one that a node takes.
+// The example configuration in deploy/ must be valid.
 func TestDeployedSettings(t *testing.T) {
-	s, err := config.Load(config.Source{File: "../../deploy/assay.toml", Lookup: func(string) (string, bool) { return "", false }})
+	s, err := config.Load(config.Source{
+		File: "../../deploy/assay.toml", Lookup: func(string) (string, bool) { return "", false },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,11 +5,12 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Exit codes, as API.md lists them.
+// Exit codes. Scripts depend on these values.
 const (
 	exitOK          = 0
 	exitError       = 1
@@ -24,20 +25,15 @@ const (
 	exitInterrupted = 130
 )
 
-// Codes of the errors of a load whose rejects passed the limit; with on_bad_row=reject_file the first one does.
+// Error codes of a load with too many rejects. With on_bad_row=reject_file, one is too many.
 const (
 	codeTooManyRejects = "too-many-rejects"
 	codeBadRow         = "bad-row"
 )
 
-// usageError marks a command line that cannot be meant.
-type usageError struct{ error }
-
-func (u usageError) Unwrap() error { return u.error }
-
 func exitCode(ctx context.Context, err error) int {
 	var (
-		usage   usageError
+		usage   cli.UsageError
 		problem *client.Problem
 		down    *client.Unreachable
 	)
@@ -71,6 +67,7 @@ func exitOfProblem(p *client.Problem) int {
 	case http.StatusRequestEntityTooLarge, http.StatusTooManyRequests:
 		return exitLimit
 	}
+
 	switch p.Code {
 	case codeTooManyRejects, codeBadRow:
 		return exitRejects
@@ -80,7 +77,7 @@ func exitOfProblem(p *client.Problem) int {
 	return exitError
 }
 
-// exitOfKind covers what commands do without a server.
+// exitOfKind maps errors from commands that run without a server.
 func exitOfKind(err error) int {
 	e := errs.As(err)
 	if e == nil {
@@ -89,6 +86,7 @@ func exitOfKind(err error) int {
 	if e.Code == codeTooManyRejects || e.Code == codeBadRow {
 		return exitRejects
 	}
+
 	switch e.Kind {
 	case errs.NotFound, errs.Gone:
 		return exitNotFound

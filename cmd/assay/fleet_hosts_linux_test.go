@@ -14,10 +14,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hosts is a small network of its own: a switch, and for each node a host with a cable to it. What the nodes say to each other crosses it.
+// hosts is a private network for peer traffic: a bridge, and a network namespace per node.
 type hosts struct{ name string }
 
-// newHosts makes the switch, or skips the test where that is not allowed.
+// newHosts creates the bridge, or skips the test if that is not permitted.
 func newHosts(t testing.TB) *hosts {
 	t.Helper()
 	if os.Geteuid() != 0 {
@@ -26,6 +26,7 @@ func newHosts(t testing.TB) *hosts {
 	if _, err := exec.LookPath("ip"); err != nil {
 		t.Skip("hosts of their own need the command ip (Debian: iproute2)")
 	}
+
 	h := &hosts{fmt.Sprintf("assay%d-%04x-", os.Getpid(), crc32.ChecksumIEEE([]byte(t.Name()))&0xffff)}
 	if out, err := exec.Command("ip", "netns", "add", h.name+"0").CombinedOutput(); err != nil {
 		t.Skipf("no network of its own here: %v %s", err, out)
@@ -59,18 +60,19 @@ func (h *hosts) add(t testing.TB, number int) (ip string) {
 	return hostIP(number)
 }
 
-// inside is a command as it runs on a node's host. (ip netns exec would also keep file systems mounted that are unmounted here.)
+// inside wraps a command to run in a node's namespace. Unlike ip netns exec, it does not pin mounted file systems.
 func (h *hosts) inside(number int, args []string) []string {
 	return append([]string{"nsenter", fmt.Sprint("--net=/run/netns/", h.name, number)}, args...)
 }
 
-// deafen loses everything that one node sends to another, without a sign to either: the sender is told a hardware address that nobody has.
-func (h *hosts) deafen(t testing.TB, from, to int) {
-	h.ip(t, "-n", fmt.Sprint(h.name, from), "neigh", "replace", hostIP(to), "lladdr", "02:00:00:00:00:99", "dev", "cable", "nud", "permanent")
+// blackhole silently drops traffic from one node to another by giving the sender a wrong MAC address.
+func (h *hosts) blackhole(t testing.TB, from, to int) {
+	h.ip(t, "-n", fmt.Sprint(h.name, from), "neigh", "replace", hostIP(to),
+		"lladdr", "02:00:00:00:00:99", "dev", "cable", "nud", "permanent")
 }
 
-// mend ends that.
-func (h *hosts) mend(t testing.TB, from, to int) {
+// heal undoes blackhole.
+func (h *hosts) heal(t testing.TB, from, to int) {
 	h.ip(t, "-n", fmt.Sprint(h.name, from), "neigh", "del", hostIP(to), "dev", "cable")
 }
 
@@ -83,8 +85,8 @@ func (h *hosts) plug(t testing.TB, number int) {
 	h.ip(t, "-n", h.name+"0", "link", "set", fmt.Sprint("port", number), "up")
 }
 
-// door is an address on this host that leads to one on a node's own loopback, whatever is cut between the nodes.
-func (h *hosts) door(t testing.TB, number int, address string) string {
+// proxy returns a local address that forwards to a node's loopback, regardless of partitions.
+func (h *hosts) proxy(t testing.TB, number int, address string) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -110,17 +112,18 @@ func (h *hosts) pass(c net.Conn, number int, address string) {
 		return
 	}
 	defer in.Close()
+
 	var one sync.Once
 	over := func() { one.Do(func() { c.Close(); in.Close() }) }
 	go func() {
-		_, _ = io.Copy(in, c) // either end may go at any time: that is what is tested
+		_, _ = io.Copy(in, c) // either side may close at any time
 		over()
 	}()
 	_, _ = io.Copy(c, in)
 	over()
 }
 
-// dial connects from a node's host. The thread that went there ends with its goroutine.
+// dial connects from inside a node's namespace. The locked thread exits with its goroutine.
 func (h *hosts) dial(number int, address string) (c net.Conn, err error) {
 	done := make(chan struct{})
 	go func() {

@@ -21,7 +21,7 @@ import (
 	"github.com/assaydb/assay/storage/storagetest"
 )
 
-// fleet is a cluster of servers in processes of their own, on this machine.
+// fleet is a local cluster with one process per node.
 type fleet struct {
 	site
 	t       testing.TB
@@ -30,15 +30,15 @@ type fleet struct {
 	members []*member
 }
 
-// site is where a fleet runs and how.
+// site configures a fleet's environment.
 type site struct {
-	hosts *hosts   // a network of their own, whose cables can be cut; nil: all are on the loopback
-	disk  int64    // bytes of each server's own disk, which can fail; 0: they share one
+	hosts *hosts   // a network that can be partitioned; nil uses loopback
+	disk  int64    // size of each server's fault-injecting disk; 0 shares the host's
 	flags []string // of every server
 	env   []string
 }
 
-// member is one of them. Its addresses stay when it starts anew.
+// member is one node of a fleet. Its addresses survive restarts.
 type member struct {
 	of           *fleet
 	number       int
@@ -48,7 +48,7 @@ type member struct {
 	peer, gossip string
 	flags        []string
 	disk         *storagetest.LoopDisk
-	clock        wristwatch
+	clock        fakeClock
 	p            *process
 }
 
@@ -87,7 +87,7 @@ func (f *fleet) certify(members ...*member) {
 	f.run(args...)
 }
 
-// run does what an operator does.
+// run runs an assay command against the fleet.
 func (f *fleet) run(args ...string) string {
 	f.t.Helper()
 	out, err := f.try(args...)
@@ -104,7 +104,7 @@ func (f *fleet) try(args ...string) (string, error) {
 	return string(out), err
 }
 
-// urls are all nodes, as a client may know them.
+// urls returns the addresses of all nodes.
 func (f *fleet) urls() string {
 	var all []string
 	for _, m := range f.members {
@@ -118,10 +118,11 @@ func (f *fleet) newMember() *member {
 	if n := len(f.members); n > 0 {
 		number = f.members[n-1].number + 1
 	}
+
 	m := &member{of: f, number: number, id: fmt.Sprintf("n%d", number)}
 	f.members = append(f.members, m)
 	m.data = filepath.Join(f.dir, m.id)
-	m.clock = newWristwatch(f.t, m.data+".clock")
+	m.clock = newFakeClock(f.t, m.data+".clock")
 	if f.disk > 0 {
 		m.disk = storagetest.NewLoopDisk(f.t, f.disk)
 		m.data = filepath.Join(m.disk.Mount, "data")
@@ -129,15 +130,16 @@ func (f *fleet) newMember() *member {
 	if f.hosts != nil {
 		ip := f.hosts.add(f.t, number)
 		m.http, m.peer, m.gossip = "127.0.0.1:8080", ip+":7950", ip+":7946"
-		m.url = f.hosts.door(f.t, number, m.http)
+		m.url = f.hosts.proxy(f.t, number, m.http)
 		return m
 	}
+
 	m.http, m.peer, m.gossip = freePort(f.t), freePort(f.t), freePort(f.t)
 	m.url = "http://" + m.http
 	return m
 }
 
-// freePort finds a port below those that the system gives away by itself: it must stay free until a server takes it, and while that is down.
+// freePort picks a port below the ephemeral range, so that it stays free while its server is down.
 func freePort(t testing.TB) string {
 	t.Helper()
 	for range 100 {
@@ -150,12 +152,13 @@ func freePort(t testing.TB) string {
 	return ""
 }
 
-// start runs the server. All but the first are told of the others; so is the first when it comes back.
+// start starts the server. Every start except the one that bootstraps the cluster passes --join.
 func (m *member) start() {
 	f := m.of
 	f.t.Helper()
 	args := []string{
-		"serve", "--data", m.data, "--certs", filepath.Join(f.dir, "certs", m.id), "--http", m.http, "--peer", m.peer, "--gossip", m.gossip, "--log-level", "info",
+		"serve", "--data", m.data, "--certs", filepath.Join(f.dir, "certs", m.id), "--http", m.http, "--peer", m.peer,
+		"--gossip", m.gossip, "--log-level", "info",
 	}
 	if m.p != nil || m != f.members[0] {
 		var others []string
@@ -166,10 +169,12 @@ func (m *member) start() {
 		}
 		args = append(args, "--join", strings.Join(others, ","))
 	}
+
 	args = slices.Concat([]string{f.bin}, args, f.flags, m.flags)
 	if f.hosts != nil {
 		args = f.hosts.inside(m.number, args)
 	}
+
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = slices.Concat(os.Environ(), f.env, []string{m.clock.environment()})
 	p, err := launchCommand(f.t, cmd)
@@ -209,7 +214,7 @@ func (m *member) health() (h clusterHealth, err error) {
 	return h, m.get("/v1/cluster", &h)
 }
 
-// get asks the API within a time, for servers may hang.
+// get sends a GET with a timeout, since servers may hang.
 func (m *member) get(path string, into any) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
@@ -217,11 +222,13 @@ func (m *member) get(path string, into any) error {
 	if err != nil {
 		return err
 	}
+
 	resp, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
+
 	text, err := io.ReadAll(resp.Body)
 	if err == nil && resp.StatusCode != http.StatusOK {
 		err = fmt.Errorf("status %d: %s", resp.StatusCode, text)
@@ -233,12 +240,12 @@ func (m *member) get(path string, into any) error {
 	return errors.Join(err, json.Unmarshal(text, into))
 }
 
-// query asks one node in SQL.
+// query runs SQL on one node.
 func (m *member) query(sql string) (answer string, err error) {
 	return answer, m.get("/v1/sql?format=csv&q="+url.QueryEscape(sql), &answer)
 }
 
-// missing is how many files are on their way to where they belong.
+// missing returns the number of files not yet on their assigned nodes.
 func (h *clusterHealth) missing() (n int64) {
 	for _, m := range h.Members {
 		n += m.Files.Missing.Files
@@ -246,11 +253,11 @@ func (h *clusterHealth) missing() (n int64) {
 	return n
 }
 
-// healthyFor is how long a cluster may take to be whole again, or to bring back another hundredth of the files that a wiped node lacks: long,
-// since the machine may be busy with much else.
+// healthyFor is the time allowed to become healthy, or to restore another 1% of a wiped node's files. It is generous
+// because the machine may be busy.
 const healthyFor = 3 * time.Minute
 
-// healthy waits until all nodes say that all are healthy, at one catalog index.
+// healthy waits until every node reports a healthy cluster at the same catalog index.
 func (f *fleet) healthy() {
 	f.t.Helper()
 	f.healthyWithin(healthyFor)
@@ -266,16 +273,19 @@ func (f *fleet) healthyWithin(patience time.Duration) {
 			for _, o := range h.Members {
 				even = even && o.Index == h.Index
 			}
+
 			if even {
 				break
 			}
+
 			switch left := h.missing(); {
 			case err != nil:
-			case left > missing: // clients go on, and a node that came back learns only by and by what it lacks
+			case left > missing: // clients keep loading, and a returning node discovers missing files gradually
 				missing = left
 			case left < missing-missing/100:
 				deadline, missing = time.Now().Add(patience), left
 			}
+
 			if time.Now().After(deadline) {
 				f.fail("node %s says after %v: %+v %v", m.id, patience, h, err)
 			}
@@ -284,8 +294,8 @@ func (f *fleet) healthyWithin(patience time.Duration) {
 	}
 }
 
-// keepLogs writes all logs to the folder that ASSAY_TEST_LOGS names, for whoever wants to know where time went.
-func (f *fleet) keepLogs() {
+// saveLogs copies all logs to the directory in ASSAY_TEST_LOGS.
+func (f *fleet) saveLogs() {
 	dir := os.Getenv("ASSAY_TEST_LOGS")
 	for _, m := range f.members {
 		if dir == "" || m.p == nil {
@@ -297,15 +307,18 @@ func (f *fleet) keepLogs() {
 	}
 }
 
-// fail ends the test with the ends of all logs.
+// fail fails the test and prints the tail of every log.
 func (f *fleet) fail(format string, args ...any) {
 	f.t.Helper()
 	for _, m := range f.members {
 		if m.p == nil {
 			continue
 		}
-		lines := slices.DeleteFunc(strings.Split(m.p.log(), "\n"), func(line string) bool { // what is written all the time says little
-			for _, often := range []string{"msg=request", `msg="query ended"`, `msg="delivery loaded"`, `msg="another node did not take a copy"`} {
+
+		lines := slices.DeleteFunc(strings.Split(m.p.log(), "\n"), func(line string) bool { // skip routine lines
+			for _, often := range []string{
+				"msg=request", `msg="query ended"`, `msg="delivery loaded"`, `msg="another node did not take a copy"`,
+			} {
 				if strings.Contains(line, often) {
 					return true
 				}
@@ -317,13 +330,14 @@ func (f *fleet) fail(format string, args ...any) {
 	f.t.Fatalf(format, args...)
 }
 
-// leader is the node that leads, as any node that answers sees it.
+// leader returns the leader according to any responsive node.
 func (f *fleet) leader() *member {
 	f.t.Helper()
 	for deadline := time.Now().Add(healthyFor); time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
 		for _, m := range f.members {
 			h, err := m.health()
-			if i := slices.IndexFunc(f.members, func(o *member) bool { return o.id == h.Leader }); err == nil && i >= 0 {
+			if i := slices.IndexFunc(f.members, func(o *member) bool { return o.id == h.Leader }); err == nil &&
+				i >= 0 {
 				return f.members[i]
 			}
 		}
@@ -332,7 +346,7 @@ func (f *fleet) leader() *member {
 	return nil
 }
 
-// takeover is how long after a moment another node led for the first time, by the nodes' own logs.
+// takeover returns the time until another node became leader, according to the logs.
 func (f *fleet) takeover(since time.Time) (first time.Duration, found bool) {
 	for _, m := range f.members {
 		for line := range strings.Lines(m.p.log()) {

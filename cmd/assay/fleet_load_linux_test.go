@@ -10,43 +10,49 @@ import (
 	"time"
 )
 
-// traffic is clients of a fleet: some load, some ask. Each goes to any node and to the next when one gives no answer, as clients of a cluster do.
+// traffic is a set of clients that load and query a fleet, failing over between nodes.
 type traffic struct {
 	fleet   *fleet
-	nodes   []*member // those that clients know
+	nodes   []*member // the nodes known to clients
 	seen    *ledger
-	steady  string // the right answer to steadyQuery
+	steady  string // the expected result of steadyQuery
 	stop    chan struct{}
 	running sync.WaitGroup
 
 	mu      sync.Mutex
-	gaps    map[string]time.Duration // longest time from a client's first try to its answer, since reset
+	gaps    map[string]time.Duration // worst latency including retries, since the last report
 	answers int
 	wrong   []string
 }
 
 const (
-	steadyQuery = "SELECT _source, COUNT(*), SUM(value), BIT_XOR(CRC32(note)) FROM steady GROUP BY _source ORDER BY _source"
+	steadyQuery = "SELECT _source, COUNT(*), SUM(value), BIT_XOR(CRC32(note)) FROM steady GROUP BY _source ORDER " +
+		"BY _source"
 	clientWaits = 4 * time.Second // for one node
-	giveUpAfter = 2 * time.Minute // a client that got no answer anywhere
+	giveUpAfter = 2 * time.Minute // when a client gives up on all nodes
 )
 
-// newTraffic loads what is asked all the time and starts the clients.
+// newTraffic loads the table for steadyQuery and starts the clients.
 func newTraffic(f *fleet) *traffic {
-	c := &traffic{fleet: f, nodes: slices.Clone(f.members), seen: newLedger(), stop: make(chan struct{}), gaps: map[string]time.Duration{}}
+	c := &traffic{
+		fleet: f, nodes: slices.Clone(f.members), seen: newLedger(), stop: make(chan struct{}),
+		gaps: map[string]time.Duration{},
+	}
 	c.seen.failing = true
 	for i := range 8 {
 		body, p := file(c.seen.next(), 2000)
 		source := fmt.Sprint("s", i)
-		c.do(rand.New(rand.NewPCG(1, 1)), &operation{place{"steady", source}, slotValues(source), body, showing(p)})
+		c.do(rand.New(rand.NewPCG(1, 1)), &operation{slotKey{"steady", source}, slotValues(source), body, showing(p)})
 	}
-	f.healthy() // a node that lags gives the answer of a moment ago, whole, but another than the one expected here
+
+	f.healthy() // a lagging node would return a consistent but older result
 	answer, err := f.members[0].query(steadyQuery)
 	if err != nil {
 		f.fail("the first answer: %v", err)
 	}
+
 	c.steady = answer
-	for i, work := range []func(*rand.Rand){c.replaces, c.appends, c.asks, c.asks} {
+	for i, work := range []func(*rand.Rand){c.replaces, c.appends, c.queryLoop, c.queryLoop} {
 		c.running.Go(func() { work(rand.New(rand.NewPCG(uint64(i), 7))) })
 	}
 	return c
@@ -69,7 +75,7 @@ func (c *traffic) stopped() bool {
 
 // do sends an operation until it is acknowledged.
 func (c *traffic) do(rng *rand.Rand, op *operation) {
-	c.patiently("loads", rng, func(ctx context.Context, m *member) bool {
+	c.withFailover("loads", rng, func(ctx context.Context, m *member) bool {
 		_, ok, err := c.seen.runWithin(ctx, m.url, op)
 		if err != nil {
 			c.complain("node %s: %v", m.id, err)
@@ -78,8 +84,8 @@ func (c *traffic) do(rng *rand.Rand, op *operation) {
 	})
 }
 
-// patiently tries one node after another.
-func (c *traffic) patiently(what string, rng *rand.Rand, try func(context.Context, *member) bool) {
+// withFailover tries one node after another.
+func (c *traffic) withFailover(what string, rng *rand.Rand, try func(context.Context, *member) bool) {
 	began := time.Now()
 	for at := rng.IntN(len(c.nodes)); ; at++ {
 		ctx, cancel := context.WithTimeout(context.Background(), clientWaits)
@@ -107,12 +113,12 @@ func (c *traffic) complain(format string, args ...any) {
 	c.wrong = append(c.wrong, time.Now().Format("15:04:05.000 ")+fmt.Sprintf(format, args...))
 }
 
-// replaces corrects the same few slots again and again.
+// replaces corrects the same few slots repeatedly.
 func (c *traffic) replaces(rng *rand.Rand) {
 	for n := 0; !c.stopped(); n++ {
 		source := fmt.Sprint("replaced-", n%3)
 		body, p := file(c.seen.next(), 50+rng.IntN(400))
-		c.do(rng, &operation{place{"kills", source}, slotValues(source), body, showing(p)})
+		c.do(rng, &operation{slotKey{"kills", source}, slotValues(source), body, showing(p)})
 	}
 }
 
@@ -125,15 +131,17 @@ func (c *traffic) appends(rng *rand.Rand) {
 		for range 3 {
 			body, p := file(c.seen.next(), 30)
 			prints = append(prints, p)
-			c.do(rng, &operation{place{table, source}, slotValues(source, "mode", "append"), body, showing(prints...)})
+			c.do(rng, &operation{
+				slotKey{table, source}, slotValues(source, "mode", "append"), body, showing(prints...),
+			})
 		}
 	}
 }
 
-// asks compares the same answer all the time: a part of the rows would be another.
-func (c *traffic) asks(rng *rand.Rand) {
+// queryLoop repeats one query, whose result would change if any rows were missing.
+func (c *traffic) queryLoop(rng *rand.Rand) {
 	for !c.stopped() {
-		c.patiently("queries", rng, func(_ context.Context, m *member) bool {
+		c.withFailover("queries", rng, func(_ context.Context, m *member) bool {
 			answer, err := m.query(steadyQuery)
 			if err == nil && answer != c.steady {
 				c.complain("node %s answers %q, right is %q", m.id, answer, c.steady)
@@ -148,12 +156,13 @@ func (c *traffic) asks(rng *rand.Rand) {
 func (c *traffic) report() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	out := fmt.Sprintf("longest wait: loads %v, queries %v", c.gaps["loads"].Round(time.Millisecond), c.gaps["queries"].Round(time.Millisecond))
+	out := fmt.Sprintf("longest wait: loads %v, queries %v",
+		c.gaps["loads"].Round(time.Millisecond), c.gaps["queries"].Round(time.Millisecond))
 	clear(c.gaps)
 	return out
 }
 
-// violations are what must not be, so far.
+// violations returns the invariant violations so far.
 func (c *traffic) violations() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()

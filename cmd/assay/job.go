@@ -10,32 +10,49 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
 
-func (a *app) jobCommand() *cobra.Command {
-	return group("job", "List, show, watch and cancel jobs", a.jobListCommand(), a.jobShowCommand(), a.jobWatchCommand(), a.jobCancelCommand())
+// jobCmd implements "assay job".
+type jobCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
 }
 
-func (a *app) jobListCommand() *cobra.Command {
+func (jc jobCmd) command() *cobra.Command {
+	return cli.Group("job", "List, show, watch and cancel jobs",
+		jc.listCommand(),
+		jc.showCommand(),
+		jc.watchCommand(),
+		jc.cancelCommand(),
+	)
+}
+
+func (jc jobCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List jobs, newest first", Args: cobra.NoArgs}
-	listFlag(cmd, &format)
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, _ []string) error {
+	cli.FormatFlag(cmd, &format)
+	cmd.RunE = jc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := client.List[client.Job](ctx, c, "/v1/jobs")
 		if err != nil {
 			return err
 		}
-		return printList(a, format, all, []string{"job", "node", "kind", "state", "phase", "progress", "started", "about"}, func(j client.Job) []any {
-			return []any{j.ID, orDash(j.Node), j.Kind, j.State, j.Phase, jobProgress(&j), j.Started.Format(time.DateTime), subjectText(j.Subject)}
+		header := []string{"job", "node", "kind", "state", "phase", "progress", "started", "about"}
+		return cli.PrintList(jc.term, format, all, header, func(j client.Job) []any {
+			return []any{
+				j.ID, orDash(j.Node), j.Kind, j.State, j.Phase, jobProgress(&j), j.Started.Format(time.DateTime),
+				subjectText(j.Subject),
+			}
 		})
 	})
 	return cmd
 }
 
-// subjectText says what a job is about on one line.
+// subjectText formats a job's subject as key=value pairs.
 func subjectText(subject map[string]string) string {
 	var parts []string
 	for _, k := range slices.Sorted(maps.Keys(subject)) {
@@ -44,7 +61,7 @@ func subjectText(subject map[string]string) string {
 	return strings.Join(parts, " ")
 }
 
-// jobProgress says how far a job is, by what it counts.
+// jobProgress formats a job's non-zero counters.
 func jobProgress(j *client.Job) string {
 	var parts []string
 	if j.Total > 0 {
@@ -54,68 +71,77 @@ func jobProgress(j *client.Job) string {
 		parts = append(parts, bytesize.Format(j.Bytes))
 	}
 	if j.Rows > 0 {
-		parts = append(parts, fmt.Sprintf("%d rows", j.Rows))
+		parts = append(parts, plural.Count(j.Rows, "row"))
 	}
+
 	if j.Rejects > 0 {
 		parts = append(parts, fmt.Sprintf("%d rejected", j.Rejects))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func (a *app) jobShowCommand() *cobra.Command {
+func (jc jobCmd) showCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "show ID", Short: "Show a job with its result as JSON", Args: cobra.ExactArgs(1),
-		RunE: a.served(func(ctx context.Context, c *client.Client, args []string) error {
+		Use:   "show ID",
+		Short: "Show a job with its result as JSON",
+		Args:  cobra.ExactArgs(1),
+		RunE: jc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var j map[string]any
 			if err := c.Call(ctx, http.MethodGet, client.JobPath(args[0]), nil, &j); err != nil {
 				return err
 			}
-			return a.printJSON(j)
+			return jc.term.PrintJSON(j)
 		}),
 	}
 }
 
-func (a *app) jobCancelCommand() *cobra.Command {
+func (jc jobCmd) cancelCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "cancel ID", Short: "Cancel a job", Args: cobra.ExactArgs(1),
-		RunE: a.served(func(ctx context.Context, c *client.Client, args []string) error {
+		Use:   "cancel ID",
+		Short: "Cancel a job",
+		Args:  cobra.ExactArgs(1),
+		RunE: jc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var j client.Job
 			if err := c.Call(ctx, http.MethodDelete, client.JobPath(args[0]), nil, &j); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(a.out, "job %s is %s\n", j.ID, j.State)
+			_, err := fmt.Fprintf(jc.term.Out, "job %s is %s\n", j.ID, j.State)
 			return err
 		}),
 	}
 }
 
-func (a *app) jobWatchCommand() *cobra.Command {
+func (jc jobCmd) watchCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "watch ID", Short: "Follow a job until it has ended, and print its result", Args: cobra.ExactArgs(1),
-		Long: "Follow a job until it has ended: a line for every phase goes to standard error, the result as JSON to standard output.\n" +
-			"The exit code is that of the job's error.",
-		RunE: a.served(func(ctx context.Context, c *client.Client, args []string) error {
+		Use:   "watch ID",
+		Short: "Wait for a job to end and print its result",
+		Args:  cobra.ExactArgs(1),
+		Long: `Wait for a job to end. Each phase is reported on standard error, and the result is printed as JSON
+on standard output. The exit code reflects the job's error, if any.`,
+		RunE: jc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			phase := ""
 			j, err := c.Follow(ctx, args[0], func(j *client.Job) {
 				if j.Phase != phase {
 					phase = j.Phase
-					fmt.Fprintf(a.err, "%s: %s\n", phase, jobProgress(j))
+					fmt.Fprintf(jc.term.Err, "%s: %s\n", phase, jobProgress(j))
 				}
 			})
 			if err != nil {
 				return err
 			}
+
 			if j.Error != nil {
 				return j.Error
 			}
 			if len(j.Result) == 0 {
 				return nil
 			}
+
 			var result any
 			if err := json.Unmarshal(j.Result, &result); err != nil {
 				return fmt.Errorf("read the job's result: %w", err)
 			}
-			return a.printJSON(result)
+			return jc.term.PrintJSON(result)
 		}),
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// fingerprint tells one file's rows from any other's.
+// fingerprint identifies the rows of a file.
 type fingerprint struct {
 	Rows, Sum int64
 	Xor       uint64
@@ -35,44 +35,45 @@ func file(seed, rows int) ([]byte, fingerprint) {
 	return b, want
 }
 
-const printQuery = `SELECT _source, _delivery, COUNT(*), SUM(value), BIT_XOR(CRC32(CONCAT(source_id, '|', value, '|', note))) FROM %s GROUP BY _source, _delivery`
+const printQuery = `SELECT _source, _delivery, COUNT(*), SUM(value), BIT_XOR(CRC32(CONCAT(source_id, '|', value, ` +
+	`'|', note))) FROM %s GROUP BY _source, _delivery`
 
-// place is a slot of a table.
-type place struct{ table, source string }
+// slotKey identifies a slot.
+type slotKey struct{ table, source string }
 
-// inForce is what a slot shows: the prints of its deliveries, in order. It is a text so that it can be compared.
-type inForce string
+// slotState is the ordered fingerprints of a slot's live deliveries, as a comparable string.
+type slotState string
 
-func showing(prints ...fingerprint) inForce {
+func showing(prints ...fingerprint) slotState {
 	slices.SortFunc(prints, func(a, b fingerprint) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
-	return inForce(fmt.Sprint(prints))
+	return slotState(fmt.Sprint(prints))
 }
 
-// operation is one request that changes a slot, and what the slot shows once it has happened.
+// operation is a request that changes a slot, with the resulting state.
 type operation struct {
-	at     place
+	at     slotKey
 	values url.Values
 	body   []byte
-	then   inForce
+	then   slotState
 }
 
-// ledger knows what each slot may show: what its acknowledged operations led to, or with the one in flight on top of it.
+// ledger models the allowed states of each slot: after its acknowledged operations, with or without the one in flight.
 type ledger struct {
 	mu      sync.Mutex
-	sure    map[place]inForce
-	flying  map[place]*operation
+	sure    map[slotKey]slotState
+	flying  map[slotKey]*operation
 	acks    int
 	again   int
 	serial  int
-	touched map[string]bool // tables to look at next
-	failing bool            // answers that blame the server are no surprise: its disk may fail
+	touched map[string]bool // tables to check next
+	failing bool            // 5xx responses are expected because disks may fail
 }
 
 func newLedger() *ledger {
-	return &ledger{sure: map[place]inForce{}, flying: map[place]*operation{}, touched: map[string]bool{}}
+	return &ledger{sure: map[slotKey]slotState{}, flying: map[slotKey]*operation{}, touched: map[string]bool{}}
 }
 
-// acknowledged counts the operations that were, so far.
+// acknowledged returns the number of acknowledged operations.
 func (l *ledger) acknowledged() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -86,7 +87,7 @@ func (l *ledger) next() int {
 	return l.serial
 }
 
-// receipt is what tests look at.
+// receipt has the fields that tests check.
 type receipt struct {
 	DeliveryID string `json:"delivery_id"`
 	Duplicate  bool   `json:"duplicate"`
@@ -94,7 +95,8 @@ type receipt struct {
 	SHA256     string `json:"sha256"`
 }
 
-// run sends an operation. ok tells that it was acknowledged; an answer that is neither an acknowledgement nor a cut is an error.
+// run sends an operation and reports whether it was acknowledged. Anything but success or a dropped connection is an
+// error.
 func (l *ledger) run(base string, op *operation) (r receipt, ok bool, err error) {
 	return l.runWithin(context.Background(), base, op)
 }
@@ -111,6 +113,7 @@ func (l *ledger) runWithin(ctx context.Context, base string, op *operation) (r r
 	if status/100 != 2 || json.Unmarshal(text, &r) != nil {
 		return r, false, fmt.Errorf("%v %v: status %d: %s", op.at, op.values, status, text)
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.flying, op.at)
@@ -124,10 +127,12 @@ func (op *operation) send(ctx context.Context, base string) (status int, text []
 	if id := op.values.Get("revert"); id != "" {
 		to = base + "/v1/deliveries/" + id + "/revert"
 	}
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(op.body))
 	if err != nil {
 		return 0, nil, true
 	}
+
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return 0, nil, true
@@ -137,7 +142,7 @@ func (op *operation) send(ctx context.Context, base string) (status int, text []
 	return resp.StatusCode, text, err != nil
 }
 
-// resend repeats half of the uploads whose answer never came, as clients do: afterwards they have happened, once.
+// resend retries half of the unacknowledged uploads, which must then have taken effect exactly once.
 func (l *ledger) resend(t *testing.T, base string) {
 	t.Helper()
 	l.mu.Lock()
@@ -162,31 +167,35 @@ func (l *ledger) first(t *testing.T, base string) {
 	n := l.next()
 	body, p := file(n, 3)
 	source := fmt.Sprintf("first-%d", n)
-	op := &operation{place{"kills", source}, url.Values{"source": {source}, "period": {"p"}}, body, showing(p)}
+	op := &operation{slotKey{"kills", source}, url.Values{"source": {source}, "period": {"p"}}, body, showing(p)}
 	if _, ok, err := l.run(base, op); !ok {
 		t.Errorf("the first load after a restart: %v", err)
 	}
 }
 
-// check compares what the slots show with what they may show; afterwards what they show is sure. all looks at every table, else
-// only at those touched since the last look.
+// check compares the slots with the model, then adopts the observed state. Unless all is set, it checks only the tables
+// touched since the last call.
 func (l *ledger) check(t *testing.T, base string, all bool) {
 	t.Helper()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if all {
 		for at := range l.sure {
 			l.touched[at.table] = true
 		}
 	}
-	existing := " " + strings.ReplaceAll(ask(t, base, "SELECT table_name FROM information_schema.tables"), "\n", " ")
-	got := map[place]inForce{}
+
+	existing := " " + strings.ReplaceAll(queryCSV(t, base, "SELECT table_name FROM information_schema.tables"),
+		"\n", " ")
+	got := map[slotKey]slotState{}
 	for table := range l.touched {
 		if strings.Contains(existing, " "+table+" ") {
 			l.read(t, base, table, got)
 		}
 	}
-	for at := range l.places() {
+
+	for at := range l.slotKeys() {
 		op := l.flying[at]
 		if got[at] != l.sure[at] && (op == nil || got[at] != op.then) {
 			t.Errorf("slot %v shows %q, acknowledged is %q, in flight %+v", at, got[at], l.sure[at], op)
@@ -197,6 +206,7 @@ func (l *ledger) check(t *testing.T, base string, all bool) {
 		}
 		l.sure[at] = got[at]
 	}
+
 	for at := range got {
 		if _, known := l.sure[at]; !known {
 			t.Errorf("slot %v shows %q and was never sent", at, got[at])
@@ -206,15 +216,17 @@ func (l *ledger) check(t *testing.T, base string, all bool) {
 	clear(l.touched)
 }
 
-// places are the slots of the tables looked at.
-func (l *ledger) places() map[place]bool {
-	out := map[place]bool{}
+// slotKeys returns the slots of the tables being checked.
+func (l *ledger) slotKeys() map[slotKey]bool {
+	out := map[slotKey]bool{}
 	for at := range l.sure {
 		out[at] = l.touched[at.table]
 	}
+
 	for at := range l.flying {
 		out[at] = true
 	}
+
 	for at, look := range out {
 		if !look {
 			delete(out, at)
@@ -223,18 +235,19 @@ func (l *ledger) places() map[place]bool {
 	return out
 }
 
-func (l *ledger) read(t *testing.T, base, table string, into map[place]inForce) {
+func (l *ledger) read(t *testing.T, base, table string, into map[slotKey]slotState) {
 	t.Helper()
-	prints := map[place][]fingerprint{}
-	for line := range strings.Lines(ask(t, base, fmt.Sprintf(printQuery, table))) {
+	prints := map[slotKey][]fingerprint{}
+	for line := range strings.Lines(queryCSV(t, base, fmt.Sprintf(printQuery, table))) {
 		cells := strings.Split(strings.TrimSpace(line), ",")
 		var p fingerprint
 		if _, err := fmt.Sscan(strings.Join(cells[2:], " "), &p.Rows, &p.Sum, &p.Xor); err != nil {
 			continue // the header
 		}
-		at := place{table, cells[0]}
+		at := slotKey{table, cells[0]}
 		prints[at] = append(prints[at], p)
 	}
+
 	for at, list := range prints {
 		into[at] = showing(list...)
 	}

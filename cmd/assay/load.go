@@ -2,21 +2,26 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"time"
 
-	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/spf13/cobra"
 )
 
-// loadFlags are those of assay load.
+// loadCmd implements "assay load".
+type loadCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
+}
+
 type loadFlags struct {
 	table, source, period string
 	mode, ack, onBadRow   string
@@ -30,59 +35,75 @@ type loadFlags struct {
 	parallel              int
 }
 
-func (a *app) loadCommand() *cobra.Command {
+func (lc loadCmd) command() *cobra.Command {
 	f := &loadFlags{}
 	cmd := &cobra.Command{
-		Use: "load FILE... --table T", Short: "Load files of CSV, JSON Lines or Parquet (also .gz and .zst) into a table",
-		Long: "Load files into a table, which is created from the first one if it does not exist. Their format is seen; --set format= declares it.\n" +
-			"--source and --period name the slot: a later file of the same slot replaces this one, and the same file again changes nothing.\n" +
-			"FILE may be a pattern like 'data/*.csv'; - reads standard input. With --pattern the slot is read out of each file's path.\n" +
-			"Several files are loaded side by side; one that fails does not stop the others, and the exit code is that of the first failure.\n" +
-			"--resume sends the file in checked pieces and goes on where an earlier attempt stopped.",
-		Example: "  assay load labs.csv --table labs --source H0042 --period 2025-01\n  assay load 'in/*/*.csv.gz' --table labs --pattern '{source}/{period}.csv.gz'\n" +
-			"  assay load labs.csv.gz --table labs --source H0042 --period 2025-01 --resume",
+		Use:   "load FILE... --table T",
+		Short: "Load CSV, JSON Lines or Parquet files (also .gz and .zst) into a table",
+		Long: `Load files into a table, creating it from the first file if necessary. The format is detected unless
+you set it with --set format=. FILE may be a glob such as 'data/*.csv', or - for standard input.
+
+--source and --period identify the slot; --pattern derives them from each file's path instead. A
+later file for the same slot replaces the earlier one. Loading the same file again changes nothing.
+
+Files are loaded in parallel. One failure does not stop the rest, and the exit code reflects the
+first failure. --resume uploads in checksummed chunks and continues an interrupted attempt.`,
+		Example: `  assay load labs.csv --table labs --source H0042 --period 2025-01
+  assay load 'in/*/*.csv.gz' --table labs --pattern '{source}/{period}.csv.gz'
+  assay load labs.csv.gz --table labs --source H0042 --period 2025-01 --resume`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error { return a.load(cmd.Context(), f, args) },
+		RunE: func(cmd *cobra.Command, args []string) error { return lc.run(cmd.Context(), f, args) },
 	}
 	fl := cmd.Flags()
 	fl.StringVarP(&f.table, "table", "t", "", "table to load into (required)")
-	fl.StringVar(&f.source, "source", "", "who delivers, for example a hospital")
-	fl.StringVar(&f.period, "period", "", "what time it covers, for example 2025-01")
-	fl.StringVar(&f.mode, "mode", "", "replace or append (default replace when the slot is named)")
-	fl.StringVar(&f.ack, "ack", "", "local, quorum or mirror: where the data must be before the receipt")
+	fl.StringVar(&f.source, "source", "", "sender of the data, such as a hospital")
+	fl.StringVar(&f.period, "period", "", "period that the data covers, such as 2025-01")
+	fl.StringVar(&f.mode, "mode", "", "replace or append (default replace if a slot is given)")
+	fl.StringVar(&f.ack, "ack", "", "durability required before the receipt: local, quorum or mirror")
 	fl.StringVar(&f.onBadRow, "on-bad-row", "", "reject_row or reject_file")
-	fl.StringVar(&f.maxRejects, "max-rejects", "", "share or number of rows that may be rejected, like 0.1% or 250 (default 1%)")
+	fl.StringVar(&f.maxRejects, "max-rejects",
+		"", "maximum rejected rows, as a percentage or count: 0.1%, 250 (default 1%)")
 	fl.StringVar(&f.types, "types", "", "auto, or text to keep every column of a new table as text")
 	fl.StringArrayVar(&f.options, "set", nil, "override detection: "+strings.Join(ingest.DialectParameters(), "= ")+"=")
-	fl.BoolVar(&f.force, "force", false, "put a superseded delivery back in force")
-	fl.StringVar(&f.amends, "amends", "", "the delivery whose rejected lines these are, corrected")
-	fl.BoolVar(&f.rehearse, "rehearse", false, "check everything and commit nothing")
-	fl.BoolVar(&f.resume, "resume", false, "send in pieces that are kept, and go on where an earlier attempt stopped")
-	fl.StringVar(&f.pattern, "pattern", "", "read source and period out of the end of each file's path, like '{source}/{period}.csv*'")
-	fl.IntVar(&f.parallel, "parallel", 4, "files sent at once")
+	fl.BoolVar(&f.force, "force", false, "make a superseded delivery live again")
+	fl.StringVar(&f.amends, "amends", "", "ID of the delivery whose rejected lines this file corrects")
+	fl.BoolVar(&f.rehearse, "rehearse", false, "validate the load without committing it")
+	fl.BoolVar(&f.resume, "resume", false, "upload in chunks and continue an interrupted attempt")
+	fl.StringVar(&f.pattern,
+		"pattern", "", "derive the slot from the end of each path, such as '{source}/{period}.csv*'")
+	fl.IntVar(&f.parallel, "parallel", 4, "number of files to send in parallel")
 	fl.StringVar(&f.rejects, "rejects", "", "write the rejected records to this file as CSV")
-	fl.StringVarP(&f.output, "output", "o", "table", "table or json: how receipts are printed")
+	fl.StringVarP(&f.output, "output", "o", "table", "receipt format: table or json")
 	cmd.MarkFlagRequired("table") //nolint:errcheck // the flag exists
 	return cmd
 }
 
-// values are the URL parameters of the upload.
+// values returns the URL parameters of the load.
 func (f *loadFlags) values() (url.Values, error) {
 	v := url.Values{}
 	for name, text := range map[string]string{
-		"source": f.source, "period": f.period, "mode": f.mode, "ack": f.ack, "on_bad_row": f.onBadRow, "max_rejects": f.maxRejects, "types": f.types, "amends": f.amends,
+		"source":      f.source,
+		"period":      f.period,
+		"mode":        f.mode,
+		"ack":         f.ack,
+		"on_bad_row":  f.onBadRow,
+		"max_rejects": f.maxRejects,
+		"types":       f.types,
+		"amends":      f.amends,
 	} {
 		if text != "" {
 			v.Set(name, text)
 		}
 	}
+
 	for _, o := range f.options {
 		name, text, ok := strings.Cut(o, "=")
 		if !ok {
-			return nil, usageError{fmt.Errorf("--set %q is not NAME=VALUE", o)}
+			return nil, cli.Usagef("--set %q is not NAME=VALUE", o)
 		}
 		v.Set(name, text)
 	}
+
 	if f.force {
 		v.Set("force", "1")
 	}
@@ -92,36 +113,94 @@ func (f *loadFlags) values() (url.Values, error) {
 	return v, nil
 }
 
-func (a *app) load(ctx context.Context, f *loadFlags, args []string) error {
-	if f.output != "table" && f.output != "json" {
-		return usageError{fmt.Errorf("-o %s is not table or json", f.output)}
+func (lc loadCmd) run(ctx context.Context, f *loadFlags, args []string) error {
+	if err := cli.CheckFormat(f.output); err != nil {
+		return err
 	}
+
 	values, err := f.values()
 	if err != nil {
 		return err
 	}
+
 	files, err := f.files(args, values)
 	if err != nil {
 		return err
 	}
-	c, err := a.client()
+
+	c, err := lc.remote.Client()
 	if err != nil {
-		return usageError{err}
+		return cli.Usage(err)
 	}
+
 	var rejects *rejectsFile
 	if f.rejects != "" {
 		out, err := os.Create(f.rejects)
 		if err != nil {
-			return fmt.Errorf("create the file of rejects: %w", err)
+			return fmt.Errorf("create the rejects file: %w", err)
 		}
 		defer out.Close()
 		rejects = &rejectsFile{out: out}
 	}
-	return (&loading{app: a, flags: f, client: c, rejects: rejects}).all(ctx, files)
+	return (&batchLoad{term: lc.term, flags: f, client: c, rejects: rejects}).loadAll(ctx, files)
 }
 
-// expand resolves patterns; a name without pattern stands for itself.
-func expand(args []string) ([]string, error) {
+// fileLoad is one file to load, with its parameters.
+type fileLoad struct {
+	name   string
+	values url.Values
+}
+
+// files expands the arguments and assigns each file its slot. It fails before anything is sent if two files would
+// replace each other.
+func (f *loadFlags) files(args []string, values url.Values) ([]fileLoad, error) {
+	names, err := expandGlobs(args)
+	if err != nil {
+		return nil, err
+	}
+	if f.parallel < 1 || f.parallel > 64 {
+		return nil, cli.Usagef("--parallel %d is not between 1 and 64", f.parallel)
+	}
+	if f.resume && slices.Contains(names, "-") {
+		return nil, cli.Usagef("--resume needs a file: standard input cannot be read again")
+	}
+
+	var pattern *naming.Pattern
+	if f.pattern != "" {
+		if f.source != "" || f.period != "" {
+			return nil, cli.Usagef("--pattern derives the slot from the path; omit --source and --period")
+		}
+		if pattern, err = naming.Parse(f.pattern); err != nil {
+			return nil, cli.Usage(err)
+		}
+	}
+
+	out := make([]fileLoad, 0, len(names))
+	slots := map[naming.Slot]string{}
+	for _, name := range names {
+		one := fileLoad{name, maps.Clone(values)}
+		slot := naming.Slot{Source: f.source, Period: f.period}
+		if pattern != nil {
+			var ok bool
+			if slot, ok = pattern.MatchEnd(filepath.ToSlash(name)); !ok {
+				return nil, cli.Usagef("%s does not match %s", name, pattern)
+			}
+			one.values.Set("source", slot.Source)
+			one.values.Set("period", slot.Period)
+		}
+
+		if other, taken := slots[slot]; taken && slot != (naming.Slot{}) && f.mode != "append" {
+			return nil, cli.Usagef("%s and %s cannot replace one another in the slot %s/%s: load them one by one, or "+
+				"with --mode append", other, name, slot.Source, slot.Period)
+		}
+		slots[slot] = name
+		out = append(out, one)
+	}
+	return out, nil
+}
+
+// expandGlobs expands the arguments that contain wildcards.
+func expandGlobs(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {
 		if arg == "-" || !strings.ContainsAny(arg, "*?[") {
@@ -130,67 +209,12 @@ func expand(args []string) ([]string, error) {
 		}
 		found, err := filepath.Glob(arg)
 		if err != nil {
-			return nil, usageError{fmt.Errorf("%q is not a pattern: %w", arg, err)}
+			return nil, cli.Usagef("invalid glob %q: %w", arg, err)
 		}
 		if len(found) == 0 {
-			return nil, usageError{fmt.Errorf("no file matches %q", arg)}
+			return nil, cli.Usagef("no file matches %q", arg)
 		}
 		files = append(files, found...)
 	}
 	return files, nil
-}
-
-func (a *app) upload(table, name string, values url.Values) (client.Upload, *progress, error) {
-	up := client.Upload{Table: table, Name: filepath.Base(name), Values: values}
-	up.Retrying = func(err error, wait time.Duration) {
-		fmt.Fprintf(a.err, "%s: %v; trying again in %s\n", name, err, wait)
-	}
-	if name == "-" {
-		p := a.newProgress("standard input", 0)
-		up.Name, up.Tries = "", 1 // it can be read once only
-		up.Open = func() (io.ReadCloser, error) { return &counted{io.NopCloser(a.in), p}, nil }
-		return up, p, nil
-	}
-	st, err := os.Stat(name)
-	if err != nil {
-		return up, nil, errors.Unwrap(err)
-	}
-	if st.IsDir() {
-		return up, nil, usageError{errors.New("is a folder, not a file")}
-	}
-	p := a.newProgress(filepath.Base(name), st.Size())
-	up.Open = func() (io.ReadCloser, error) {
-		in, err := os.Open(name)
-		if err != nil {
-			return nil, err
-		}
-		p.set(0) // another attempt begins anew
-		return &counted{in, p}, nil
-	}
-	return up, p, nil
-}
-
-func (a *app) printReceipt(format, name string, r *client.Receipt) error {
-	for _, w := range r.Warnings {
-		fmt.Fprintf(a.err, "%s: %s\n", name, w)
-	}
-	if format == "json" {
-		_, err := a.out.Write(r.Raw)
-		return err
-	}
-	what := "loaded"
-	switch {
-	case r.Rehearsal && r.State == "held":
-		what = "would hold for approval"
-	case r.Rehearsal:
-		what = "would load"
-	case r.State == "held":
-		what = "held for approval:"
-	case r.Duplicate:
-		what = "already there:"
-	case r.Replaced != nil:
-		what = "replaced " + *r.Replaced + ":"
-	}
-	_, err := fmt.Fprintf(a.out, "%s: %s %d rows into %s, %d rejected, delivery %s\n", name, what, r.Accepted, r.Table, r.Rejected, r.DeliveryID)
-	return err
 }

@@ -1,4 +1,7 @@
-// Command assay is the whole of Assay: the server and its client.
+// Command assay is the Assay server and its command-line client.
+//
+// root.go builds the command tree. Each top-level command has a file named after it, with a type that holds its
+// dependencies. serve.go shows how a node is assembled.
 package main
 
 import (
@@ -7,6 +10,8 @@ import (
 	"os/signal"
 	"syscall"
 	_ "time/tzdata" // queries name time zones, and machines may have no database of them
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 )
 
 // version is set by the linker.
@@ -15,7 +20,7 @@ var version = "unknown"
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
-	code := run(ctx, os.Args[1:], terminal{in: os.Stdin, out: os.Stdout, err: os.Stderr, lookup: os.LookupEnv})
+	code := run(ctx, os.Args[1:], cli.Terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr, LookupEnv: os.LookupEnv})
 	stop()
 	os.Exit(code)
 }

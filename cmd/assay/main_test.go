@@ -13,12 +13,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"assay": func() {
-		if err := ownClock(); err != nil {
+		if err := installFakeClock(); err != nil {
 			fmt.Fprintln(os.Stderr, "no clock of its own:", err)
 			os.Exit(1)
 		}
@@ -26,40 +27,43 @@ func TestMain(m *testing.M) {
 	}})
 }
 
-// node is a server in this process.
+// testNode is an in-process server.
 type testNode struct {
 	url  string
 	stop context.CancelFunc
 	done chan int
 }
 
-// start runs assay serve on a folder and waits until it answers.
+// start runs assay serve on a directory and waits until it is ready.
 func start(t testing.TB, data string, flags ...string) *testNode {
 	t.Helper()
-	a := &app{terminal: terminal{in: nil, out: io.Discard, err: io.Discard, lookup: func(string) (string, bool) { return "", false }}}
 	ctx, stop := context.WithCancel(context.Background())
 	n := &testNode{stop: stop, done: make(chan int, 1)}
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.err = log
+
+	sc := serveCmd{cli.Terminal{Out: io.Discard, Err: log, LookupEnv: func(string) (string, bool) { return "", false }}}
 	ready := make(chan string, 1)
-	cmd := a.serveCommand()
+	cmd := sc.command()
 	if err := cmd.ParseFlags(append([]string{"--data", data, "--http", "127.0.0.1:0"}, flags...)); err != nil {
 		t.Fatal(err)
 	}
-	settings, err := a.settings(cmd, "")
+
+	settings, err := sc.settings(cmd, "")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	failed := make(chan error, 1)
 	go func() {
-		err := a.serve(ctx, settings, func(address string) { ready <- address })
+		err := runNode(ctx, sc.term, settings, func(address string) { ready <- address })
 		failed <- err
 		n.done <- exitCode(ctx, err)
 		log.Close()
 	}()
+
 	select {
 	case n.url = <-ready:
 	case err := <-failed:
@@ -71,7 +75,7 @@ func start(t testing.TB, data string, flags ...string) *testNode {
 	return n
 }
 
-// close stops the node and waits for its end; it may be called twice.
+// close stops the node and waits for it. It is idempotent.
 func (n *testNode) close() {
 	n.stop()
 	if n.done != nil {
@@ -80,7 +84,7 @@ func (n *testNode) close() {
 	}
 }
 
-// TestScripts runs the command line in testdata/script against a node of their own; one that wants other settings starts it itself.
+// TestScripts runs each script in testdata/script against a fresh node.
 func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
@@ -99,11 +103,12 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// until runs a command again and again until its output matches: until 'PATTERN' assay inbox list.
+// until runs a command repeatedly until its output matches: until 'PATTERN' assay inbox list.
 func until(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: until PATTERN command...")
 	}
+
 	pattern, err := regexp.Compile("(?m)" + args[0])
 	ts.Check(err)
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
@@ -123,6 +128,7 @@ func code(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: code N command...")
 	}
+
 	err := ts.Exec(args[1], args[2:]...)
 	got := 0
 	if err != nil {

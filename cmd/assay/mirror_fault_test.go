@@ -16,12 +16,12 @@ import (
 	"github.com/assaydb/assay/storage/object/objecttest"
 )
 
-// flaky stands before an S3 server, refuses requests and loses replies until it is told to behave.
+// flaky is an S3 proxy that fails requests and drops responses.
 type flaky struct {
 	address string
 	mu      sync.Mutex
 	via     http.RoundTripper
-	silent  chan struct{} // closed at the end of a time without any answer; nil: it answers
+	silent  chan struct{} // closed when a pause ends; nil if not paused
 }
 
 func newFlaky(t *testing.T, endpoint string, faults objecttest.Faults) *flaky {
@@ -30,18 +30,20 @@ func newFlaky(t *testing.T, endpoint string, faults objecttest.Faults) *flaky {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f := &flaky{via: objecttest.NewFaultyTransport(11, faults)}
 	server := httptest.NewServer(&httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(to)
 			r.Out.Host = r.In.Host // which the signature covers
 		},
-		Transport:    roundTrip(f.pass),
-		ErrorHandler: func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) }, // the client sees a cut connection
+		Transport: roundTrip(f.pass),
+		// the client sees a cut connection
+		ErrorHandler: func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) },
 	})
 	f.address = server.URL
 	t.Cleanup(server.Close)
-	t.Cleanup(f.speak)
+	t.Cleanup(f.resume)
 	return f
 }
 
@@ -66,14 +68,14 @@ func (f *flaky) behave() {
 	f.via = http.DefaultTransport
 }
 
-// hush lets every request wait until speak.
-func (f *flaky) hush() {
+// pause blocks every request until resume.
+func (f *flaky) pause() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.silent = make(chan struct{})
 }
 
-func (f *flaky) speak() {
+func (f *flaky) resume() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.silent != nil {
@@ -86,12 +88,12 @@ type roundTrip func(*http.Request) (*http.Response, error)
 
 func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// TestMirrorOnFlakyS3 loads onto a server that answers three requests in ten with 503 and loses one reply in ten: nothing is lost and
-// nothing is doubled, neither here nor in the mirror.
+// Nothing is lost or duplicated when S3 fails 30% of requests with 503 and drops 10% of responses.
 func TestMirrorOnFlakyS3(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for many retries")
 	}
+
 	b := newBucket(t)
 	b.p.kill()
 	proxy := newFlaky(t, b.Endpoint, objecttest.Faults{Refuse: 0.3, LoseReply: 0.1, Truncate: 0.05})
@@ -104,20 +106,27 @@ func TestMirrorOnFlakyS3(t *testing.T) {
 			for range 2 {
 				source := fmt.Sprintf("c%d", client) // each slot is replaced once
 				body, p := file(seen.next(), 60)
-				op := &operation{place{"kills", source}, slotValues(source, "ack", []string{"mirror", "quorum", "local"}[client]), body, showing(p)}
+				op := &operation{
+					slotKey{"kills", source},
+					slotValues(source, "ack", []string{"mirror", "quorum", "local"}[client]),
+					body, showing(p),
+				}
 				if _, ok, err := seen.run(b.p.url, op); err != nil || !ok {
 					t.Errorf("%v: %v", source, err)
 				}
 			}
 		})
 	}
+
 	wait.Wait()
 	seen.check(t, b.p.url, true)
 	proxy.behave()
 	drained(t, b.p.url)
-	if live, err := filepath.Glob(filepath.Join(b.Dir, "flaky", "live", "kills", "*.parquet")); err != nil || len(live) != 3 {
+	if live, err := filepath.Glob(filepath.Join(b.Dir, "flaky", "live", "kills", "*.parquet")); err != nil ||
+		len(live) != 3 {
 		t.Errorf("live: %v, %v, want one segment for each of 3 slots", live, err)
 	}
+
 	b.p.stop()
 	back := filepath.Join(t.TempDir(), "back")
 	if out, err := exec.Command(b.bin, "restore", "--from", b.url, "--data", back).CombinedOutput(); err != nil {
@@ -126,25 +135,28 @@ func TestMirrorOnFlakyS3(t *testing.T) {
 	seen.check(t, serve(t, b.bin, back, "--mirror", "none").url, true)
 }
 
-// TestRestoreTellsWhatIsMissing takes objects away from a mirror: the restore names them and leaves nothing that starts.
-func TestRestoreTellsWhatIsMissing(t *testing.T) {
+// A restore from an incomplete mirror names the missing objects and leaves no startable directory.
+func TestRestoreReportsMissingObjects(t *testing.T) {
 	b := newBucket(t)
 	b.fill(t)
 	drained(t, b.p.url)
 	b.p.stop()
 	for what, pattern := range map[string]string{
-		"segment": "live/flat/*.parquet", "log entry": "catalog/log/00000000000000000004.cmd", "snapshot": "catalog/snapshots/*", "side file": "deliveries/*/receipt.json",
+		"segment": "live/flat/*.parquet", "log entry": "catalog/log/00000000000000000004.cmd",
+		"snapshot": "catalog/snapshots/*", "side file": "deliveries/*/receipt.json",
 	} {
 		t.Run(what, func(t *testing.T) {
 			found, err := filepath.Glob(filepath.Join(b.Dir, "m", filepath.FromSlash(pattern)))
 			if err != nil || len(found) == 0 {
 				t.Fatal(pattern, found, err)
 			}
+
 			name := found[0]
 			whole, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for how, spoil := range map[string]func(){
 				"missing": func() { os.Remove(name) },
 				"damaged": func() { flip(t, name, len(whole)/2) },
@@ -153,19 +165,23 @@ func TestRestoreTellsWhatIsMissing(t *testing.T) {
 				back := filepath.Join(t.TempDir(), "back")
 				out, err := exec.Command(b.bin, "restore", "--from", b.url, "--data", back).CombinedOutput()
 				base, _, _ := strings.Cut(strings.TrimLeft(filepath.Base(name), "0"), ".")
-				if err == nil || base != "" && !strings.Contains(string(out), base) && !(how == "missing" && what == "snapshot") {
+				if err == nil ||
+					base != "" && !strings.Contains(string(out), base) && !(how == "missing" && what == "snapshot") {
 					t.Errorf("%s %s: %v: %s does not name %q", how, what, err, out, base)
 				}
-				if p, err := launch(t, b.bin, back, "--mirror", "none"); err == nil && what != "snapshot" && what != "log entry" {
+				if p, err := launch(t, b.bin, back, "--mirror", "none"); err == nil && what != "snapshot" &&
+					what != "log entry" {
 					p.kill()
 					t.Errorf("%s %s: half a restore starts", how, what)
 				}
+
 				if err := os.WriteFile(name, whole, 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
 		})
 	}
+
 	back := filepath.Join(t.TempDir(), "back")
 	if out, err := exec.Command(b.bin, "restore", "--from", b.url, "--data", back).CombinedOutput(); err != nil {
 		t.Fatalf("with everything in place again: %v: %s", err, out)

@@ -18,7 +18,7 @@ import (
 // bucket is a node that mirrors to a real S3 server.
 type bucket struct {
 	*objecttest.Gateway
-	t              testing.TB // whose end is the processes' end
+	t              testing.TB // its cleanup stops the processes
 	bin, data, url string
 	p              *process
 }
@@ -48,9 +48,11 @@ func (b *bucket) send(t *testing.T, table, query, body string) (r receipt) {
 	return r
 }
 
-// oddValues are partition values that paths, URLs and Hive each have their own mind about; the last two are the empty text and NULL.
+// oddValues are partition values that paths, URLs and Hive escape differently. The last two are the empty string and
+// NULL.
 var oddValues = []string{
-	"plain", "a b", " lead", "größe ☃", "100%", "%41", "x=y", "a/b", "..", ".", "a+b", "it's", "q?&#;:", "A", "a", "*[x]{y}", "$HOME", `back\slash`, "~", "",
+	"plain", "a b", " lead", "größe ☃", "100%", "%41", "x=y", "a/b", "..", ".", "a+b", "it's", "q?&#;:", "A", "a",
+	"*[x]{y}", "$HOME", `back\slash`, "~", "",
 }
 
 func oddCSV() string {
@@ -70,21 +72,24 @@ func (b *bucket) fill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	req.Header.Set("Content-Type", "application/json")
 	if status, text := do(t, req); status/100 != 2 {
 		t.Fatal(text)
 	}
+
 	b.send(t, "odd", "source=H1&period=p&ack=mirror", oddCSV())
 	b.send(t, "flat", "source=H1&period=p&ack=quorum", "a,b\n1,x\n2,y\n")
 	b.send(t, "flat", "source=H1&period=p&ack=mirror", "a,b\n10,x\n20,y\n30,z\n")
 	b.send(t, "flat", "source=H2&period=p", "a,b\n100,old\n")
 	r := b.send(t, "flat", "source=H2&period=p", "a,b\n200,new\n")
 	b.send(t, "flat", "source=H2&period=p2&mode=append", "a,b\n1000,more\n")
-	if resp, err := http.Post(b.p.url+"/v1/deliveries/"+r.DeliveryID+"/revert", "", nil); err != nil || resp.StatusCode != http.StatusOK {
+	if resp, err := http.Post(b.p.url+"/v1/deliveries/"+r.DeliveryID+"/revert", "", nil); err != nil ||
+		resp.StatusCode != http.StatusOK {
 		t.Fatal(resp, err)
 	}
 	b.send(t, "gone", "source=H1&period=p", "a\n1\n")
-	ask(t, b.p.url, "DROP TABLE gone")
+	queryCSV(t, b.p.url, "DROP TABLE gone")
 }
 
 var mirrorQuestions = []string{
@@ -92,7 +97,7 @@ var mirrorQuestions = []string{
 	"SELECT _source, _period, COUNT(*) FROM flat GROUP BY _source, _period ORDER BY 1, 2",
 }
 
-// read asks another engine through the printed statement.
+// read queries another engine using the generated DDL.
 func (b *bucket) read(t *testing.T, engine, base, table, sql string) [][]string {
 	t.Helper()
 	status, ddl := get(t, base+"/v1/tables/"+table+"/ddl?for="+engine)
@@ -102,7 +107,8 @@ func (b *bucket) read(t *testing.T, engine, base, table, sql string) [][]string 
 	if engine == "duckdb" { // without its S3 extension: the server keeps each object as a file
 		ddl = strings.ReplaceAll(ddl[strings.Index(ddl, "CREATE OR REPLACE VIEW"):], "s3://"+b.Bucket+"/", b.Dir+"/")
 	} else {
-		ddl = strings.Replace(ddl, "*.parquet',", "*.parquet', '"+objecttest.AccessKey+"', '"+objecttest.SecretKey+"',", 1)
+		ddl = strings.Replace(ddl, "*.parquet',", "*.parquet', '"+objecttest.AccessKey+"', '"+objecttest.SecretKey+"',",
+			1)
 	}
 	return askRival(t, engine, ddl, sql)
 }
@@ -117,10 +123,12 @@ func askRival(t *testing.T, engine, setup, sql string) (rows [][]string) {
 	if _, err := os.Stat(filepath.Join(dir, "node_modules")); err != nil {
 		t.Skip("the rival engines are not installed: make rivals")
 	}
+
 	request, err := json.Marshal(map[string]any{"setup": []string{setup}, "sql": sql})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.Command("node", "query.mjs", engine)
 	cmd.Dir, cmd.Stdin = dir, bytes.NewReader(request)
 	var stderr bytes.Buffer
@@ -129,10 +137,12 @@ func askRival(t *testing.T, engine, setup, sql string) (rows [][]string) {
 	if err != nil {
 		t.Fatalf("%s: %v\n%s\n%s", engine, err, stderr.String(), setup)
 	}
+
 	var loose [][]*string
 	if err := json.Unmarshal(out, &loose); err != nil {
 		t.Fatalf("%s answered %s: %v", engine, out, err)
 	}
+
 	for _, row := range loose {
 		var cells []string
 		for _, cell := range row {
@@ -147,32 +157,34 @@ func askRival(t *testing.T, engine, setup, sql string) (rows [][]string) {
 	return rows
 }
 
-// TestMirrorOnS3 takes a node, a real S3 server and its outages from the first load to a restored node.
+// TestMirrorOnS3 goes from the first load through S3 outages to a restored node.
 func TestMirrorOnS3(t *testing.T) {
 	b := newBucket(t)
 	b.fill(t)
 	var want []string
 	for _, q := range mirrorQuestions {
-		want = append(want, ask(t, b.p.url, q))
+		want = append(want, queryCSV(t, b.p.url, q))
 	}
 	before := drained(t, b.p.url)
 
 	t.Run("outage", func(t *testing.T) { b.outage(t) })
 	t.Run("rivals", func(t *testing.T) { b.rivals(t) })
 	t.Run("restore", func(t *testing.T) {
-		ask(t, b.p.url, "DROP TABLE late")
+		queryCSV(t, b.p.url, "DROP TABLE late")
 		drained(t, b.p.url)
 		b.p.kill()
 		back := filepath.Join(t.TempDir(), "back")
 		if out, err := exec.Command(b.bin, "restore", "--from", b.url, "--data", back).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
+
 		p := serve(b.t, b.bin, back, "--mirror", b.url)
 		for i, q := range mirrorQuestions {
-			if got := ask(t, p.url, q); got != want[i] {
+			if got := queryCSV(t, p.url, q); got != want[i] {
 				t.Errorf("%s\ngave %q\nwant %q", q, got, want[i])
 			}
 		}
+
 		after := drained(t, p.url)
 		if after.Epoch != before.Epoch+1 || after.Index < before.Index {
 			t.Errorf("restored %+v from %+v", after, before)
@@ -185,18 +197,20 @@ func TestMirrorOnS3(t *testing.T) {
 	})
 }
 
-// outage loads while the server is away, over a kill of the node.
+// outage loads while S3 is down and kills the node in between.
 func (b *bucket) outage(t *testing.T) {
 	b.Stop()
 	for i := range 5 {
 		b.send(t, "late", fmt.Sprintf("source=H%d&period=p", i), fmt.Sprintf("a\n%d\n", i))
 	}
+
 	b.p.kill()
 	b.p = serve(b.t, b.bin, b.data, "--mirror", b.url)
 	b.send(t, "late", "source=H0&period=p", "a\n100\n")
-	if got := ask(t, b.p.url, "SELECT SUM(a) FROM late"); !strings.Contains(got, "110") {
+	if got := queryCSV(t, b.p.url, "SELECT SUM(a) FROM late"); !strings.Contains(got, "110") {
 		t.Errorf("while the server is away: %q", got)
 	}
+
 	b.Start(t)
 	drained(t, b.p.url)
 	live, err := filepath.Glob(filepath.Join(b.Dir, "m", "live", "late", "*.parquet"))
@@ -205,7 +219,7 @@ func (b *bucket) outage(t *testing.T) {
 	}
 }
 
-// rivals compares what other engines read with what the node answers, row by row.
+// rivals compares the results of other engines with the node's, row by row.
 func (b *bucket) rivals(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(b.Dir, "m", "live", "gone", "*")); len(left) != 0 {
 		t.Errorf("a dropped table is still in live/: %v", left)
@@ -216,12 +230,14 @@ func (b *bucket) rivals(t *testing.T) {
 			if want := [][]string{{"5", "1160", "more", "z"}}; fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Errorf("flat: %v, want %v", got, want)
 			}
+
 			odd := b.read(t, engine, b.p.url, "odd", "SELECT p, n FROM odd ORDER BY n")
 			for i, v := range append(slices.Clone(oddValues), "NULL") {
 				if want := fmt.Sprint(1 << i); i >= len(odd) || odd[i][0] != v || odd[i][1] != want {
 					t.Errorf("row %d: %q, want %q, %s", i, odd[min(i, len(odd)-1)], v, want)
 				}
 			}
+
 			if len(odd) != len(oddValues)+1 {
 				t.Errorf("%d rows: %q", len(odd), odd)
 			}

@@ -8,39 +8,58 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
 
-func nodePath(id string) string { return "/v1/nodes/" + url.PathEscape(id) }
-
-func (a *app) nodeCommand() *cobra.Command {
-	return group("node", "List, show, drain and remove nodes", a.nodeListCommand(), a.nodeShowCommand(), a.nodeDrainCommand(), a.nodeDecommissionCommand(), a.nodeRemoveCommand())
+// nodeCmd implements "assay node".
+type nodeCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
 }
 
-func (a *app) nodeListCommand() *cobra.Command {
+func nodePath(id string) string { return "/v1/nodes/" + url.PathEscape(id) }
+
+func (nc nodeCmd) command() *cobra.Command {
+	return cli.Group("node", "List, show, drain and remove nodes",
+		nc.listCommand(),
+		nc.showCommand(),
+		nc.drainCommand(),
+		nc.decommissionCommand(),
+		nc.removeCommand(),
+	)
+}
+
+func (nc nodeCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List the nodes of the cluster", Args: cobra.NoArgs}
-	listFlag(cmd, &format)
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, _ []string) error {
+	cli.FormatFlag(cmd, &format)
+	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := client.List[admin.Node](ctx, c, "/v1/nodes")
 		if err != nil {
 			return err
 		}
-		return a.printNodes(format, all)
+		return printNodes(nc.term, format, all)
 	})
 	return cmd
 }
 
-func (a *app) printNodes(format string, all []admin.Node) error {
-	return printList(a, format, all, []string{"node", "state", "raft", "role", "version", "behind", "files", "missing", "free", "zone", "http"}, func(n admin.Node) []any {
-		said := []any{"-", "-", "-", "-", "-", "-"}
-		if r := n.Report; r != nil {
-			said = []any{raftText(&n), r.Version, n.Behind, filesText(r.Held), r.Files.Missing.Files, freeText(r.Disk)}
+func printNodes(term cli.Terminal, format string, all []admin.Node) error {
+	header := []string{"node", "state", "raft", "role", "version", "behind", "files", "missing", "free", "zone", "http"}
+	return cli.PrintList(term, format, all, header, func(n admin.Node) []any {
+		r := n.Report
+		if r == nil {
+			return []any{n.ID, n.State, "-", n.Role, "-", "-", "-", "-", "-", orDash(n.Zone), orDash(n.HTTP)}
 		}
-		return []any{n.ID, n.State, said[0], n.Role, said[1], said[2], said[3], said[4], said[5], orDash(n.Zone), orDash(n.HTTP)}
+
+		return []any{
+			n.ID, n.State, raftText(&n), n.Role, r.Version, n.Behind,
+			filesText(r.Held), r.Files.Missing.Files, freeText(r.Disk), orDash(n.Zone), orDash(n.HTTP),
+		}
 	})
 }
 
@@ -68,99 +87,102 @@ func freeText(d *admin.Disk) string {
 	return bytesize.Format(d.Free)
 }
 
-func orDash(text string) string {
-	if text == "" {
-		return "-"
-	}
-	return text
-}
-
-func (a *app) nodeShowCommand() *cobra.Command {
+func (nc nodeCmd) showCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "show ID", Short: "Show a node as JSON", Args: cobra.ExactArgs(1),
-		RunE: a.served(func(ctx context.Context, c *client.Client, args []string) error {
+		Use:   "show ID",
+		Short: "Show a node as JSON",
+		Args:  cobra.ExactArgs(1),
+		RunE: nc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var v map[string]any
 			if err := c.Call(ctx, http.MethodGet, nodePath(args[0]), nil, &v); err != nil {
 				return err
 			}
-			return a.printJSON(v)
+			return nc.term.PrintJSON(v)
 		}),
 	}
 }
 
-func (a *app) nodeDrainCommand() *cobra.Command {
+func (nc nodeCmd) drainCommand() *cobra.Command {
 	var undo bool
 	j := jobFlags{}
 	cmd := &cobra.Command{
-		Use: "drain ID", Short: "Have a node give its segments to the others", Args: cobra.ExactArgs(1),
-		Long: "Have a node give its segments to the others. It goes on answering queries, and is drained when others have all it had.\n" +
-			"Afterwards remove it, or put it to use again with --undo.",
+		Use:   "drain ID",
+		Short: "Move a node's segments to other nodes",
+		Args:  cobra.ExactArgs(1),
+		Long: `Move a node's segments to other nodes. The node continues to serve queries. Once it is drained,
+remove it, or return it to service with --undo.`,
 	}
 	j.add(cmd)
-	cmd.Flags().BoolVar(&undo, "undo", false, "put the node to use again")
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, args []string) error {
+	cmd.Flags().BoolVar(&undo, "undo", false, "return the node to service")
+	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		if !undo {
-			return a.startJob(ctx, c, &j, nodePath(args[0])+"/drain")
+			return startJob(ctx, nc.term, c, &j, nodePath(args[0])+"/drain")
 		}
 		if err := c.Call(ctx, http.MethodDelete, nodePath(args[0])+"/drain", nil, nil); err != nil {
 			return err
 		}
-		_, err := fmt.Fprintf(a.out, "node %s is in use\n", args[0])
+		_, err := fmt.Fprintf(nc.term.Out, "node %s is back in service\n", args[0])
 		return err
 	})
 	return cmd
 }
 
-func (a *app) nodeDecommissionCommand() *cobra.Command {
+func (nc nodeCmd) decommissionCommand() *cobra.Command {
 	var dry bool
 	j := jobFlags{}
 	cmd := &cobra.Command{
-		Use: "decommission ID", Short: "Drain a node, then remove it from the cluster", Args: cobra.ExactArgs(1),
-		Long: "Drain a node, then remove it from the cluster: nothing it has is lost. With --dry-run, say what would happen.",
+		Use:   "decommission ID",
+		Short: "Drain a node, then remove it from the cluster",
+		Args:  cobra.ExactArgs(1),
+		Long:  `Drain a node, then remove it from the cluster without losing data.`,
 	}
 	j.add(cmd)
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing")
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, args []string) error {
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show the plan without changing anything")
+	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		path := nodePath(args[0]) + "/decommission"
 		if !dry {
-			return a.startJob(ctx, c, &j, path)
+			return startJob(ctx, nc.term, c, &j, path)
 		}
+
 		var v admin.Plan
 		if err := c.Call(ctx, http.MethodPost, path+"?dry_run=1", nil, &v); err != nil {
 			return err
 		}
 		if j.format == "json" {
-			return a.printJSON(v)
+			return nc.term.PrintJSON(v)
 		}
-		_, err := fmt.Fprintln(a.out, leaveText(&v))
+		_, err := fmt.Fprintln(nc.term.Out, planText(&v))
 		return err
 	})
 	return cmd
 }
 
-func leaveText(v *admin.Plan) string {
+func planText(v *admin.Plan) string {
 	if !v.Possible {
-		return fmt.Sprintf("node %s cannot go now: %s", v.Node, v.Why)
+		return fmt.Sprintf("node %s cannot be removed now: %s", v.Node, v.Why)
 	}
-	text := fmt.Sprintf("node %s can go: %d files (%s) would be copied to other nodes", v.Node, v.Copies.Files, bytesize.Format(v.Copies.Bytes))
+	text := fmt.Sprintf("node %s can be removed: %s (%s) would be copied to other nodes",
+		v.Node, plural.Count(v.Copies.Files, "file"), bytesize.Format(v.Copies.Bytes))
 	if !v.Fits {
-		text += ", which lack the room for them"
+		text += ", which do not have enough space"
 	}
 	if v.Replicas < v.Wanted {
-		text += fmt.Sprintf("; segments would have %d copies, not %d", v.Replicas, v.Wanted)
+		text += fmt.Sprintf("; segments would have %s instead of %d", plural.Count(v.Replicas, "replica"), v.Wanted)
 	}
 	return text
 }
 
-func (a *app) nodeRemoveCommand() *cobra.Command {
+func (nc nodeCmd) removeCommand() *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
-		Use: "remove ID", Short: "Remove a node that is drained or gone for good", Args: cobra.ExactArgs(1),
-		Long: "Remove a node from the cluster at once. It is refused when the others would have no majority, or lack something that the node has.\n" +
-			"With --force it is enough that the mirror has it.",
+		Use:   "remove ID",
+		Short: "Remove a drained or permanently lost node",
+		Args:  cobra.ExactArgs(1),
+		Long: `Remove a node from the cluster immediately. This is refused if the remaining nodes would lose quorum
+or if the node has the only replica of a file. With --force, a copy in the mirror is sufficient.`,
 	}
-	cmd.Flags().BoolVar(&force, "force", false, "let what only this node has come from the mirror")
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, args []string) error {
+	cmd.Flags().BoolVar(&force, "force", false, "rely on the mirror for files that only this node has")
+	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		path := nodePath(args[0])
 		if force {
 			path += "?force=1"
@@ -168,7 +190,7 @@ func (a *app) nodeRemoveCommand() *cobra.Command {
 		if err := c.Call(ctx, http.MethodDelete, path, nil, nil); err != nil {
 			return err
 		}
-		_, err := fmt.Fprintf(a.out, "node %s is removed\n", args[0])
+		_, err := fmt.Fprintf(nc.term.Out, "node %s removed\n", args[0])
 		return err
 	})
 	return cmd

@@ -16,25 +16,25 @@ import (
 	"time"
 )
 
-// process is a server in a process of its own: one that can be killed.
+// process is a server in a child process.
 type process struct {
 	cmd  *exec.Cmd
 	url  string
 	mu   sync.Mutex
-	text strings.Builder // what it wrote to standard error
-	read chan struct{}   // closed at the end of that
+	text strings.Builder // standard error
+	read chan struct{}   // closed at EOF of standard error
 }
 
-// binary gives a path under which this test binary is assay: testscript.Main runs main when it is called by a command's name.
+// binary returns a path that runs this test binary as assay; testscript.Main dispatches on the program name.
 func binary(t testing.TB) string {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	bin := filepath.Join(t.TempDir(), "assay")
-	// A second name of the same file, for a command that starts itself again asks the system what it is: by a symbolic link it would find, and
-	// run, all tests.
+	// Use a hard link. A command that re-executes itself would resolve a symbolic link and run the whole test suite.
 	if err := os.Link(self, bin); err == nil {
 		return bin
 	}
@@ -44,13 +44,13 @@ func binary(t testing.TB) string {
 	return bin
 }
 
-// launch starts assay serve and waits until it listens or ends; an error tells how it ended.
+// launch starts assay serve and waits until it listens or exits.
 func launch(t testing.TB, bin, data string, flags ...string) (*process, error) {
 	t.Helper()
 	return launchIn(t, nil, bin, data, flags...)
 }
 
-// launchIn is launch with more in the environment.
+// launchIn is like launch with extra environment variables.
 func launchIn(t testing.TB, environment []string, bin, data string, flags ...string) (*process, error) {
 	t.Helper()
 	cmd := exec.Command(bin, append([]string{"serve", "--data", data, "--http", "127.0.0.1:0"}, flags...)...)
@@ -58,7 +58,7 @@ func launchIn(t testing.TB, environment []string, bin, data string, flags ...str
 	return launchCommand(t, cmd)
 }
 
-// launchCommand does that for a command that runs a server in the end.
+// launchCommand is like launch for a wrapper command.
 func launchCommand(t testing.TB, cmd *exec.Cmd) (*process, error) {
 	t.Helper()
 	p := &process{cmd: cmd, read: make(chan struct{})}
@@ -69,6 +69,7 @@ func launchCommand(t testing.TB, cmd *exec.Cmd) (*process, error) {
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	ready := make(chan string, 1)
 	go func() {
 		defer close(p.read)
@@ -109,10 +110,10 @@ func (p *process) log() string {
 	return p.text.String()
 }
 
-// kill ends the process as kill -9 does and waits until it is gone; it may be called again.
+// kill sends SIGKILL and waits for the process. It is idempotent.
 func (p *process) kill() { p.end(syscall.SIGKILL) }
 
-// stop ends the process as an operator does.
+// stop shuts the process down gracefully.
 func (p *process) stop() { p.end(syscall.SIGTERM) }
 
 func (p *process) end(how os.Signal) {
@@ -129,7 +130,7 @@ type mirrorState struct {
 	Error    string `json:"error"`
 }
 
-// clusterState is what tests ask of /v1/cluster.
+// clusterState has the fields of /v1/cluster that tests check.
 type clusterState struct {
 	Index  uint64      `json:"catalog_index"`
 	Epoch  uint64      `json:"epoch"`

@@ -9,75 +9,98 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
 
-func (a *app) restoreCommand() *cobra.Command {
+// restoreCmd implements "assay restore".
+type restoreCmd struct {
+	term cli.Terminal
+}
+
+func (rc restoreCmd) command() *cobra.Command {
 	var from, data, backup string
 	var lazy, gap bool
 	cmd := &cobra.Command{
-		Use: "restore --from URL --data DIR [--backup NAME]", Short: "Rebuild a node's data folder from its mirror", Args: cobra.NoArgs,
-		Long: "Rebuild a node's data folder from its mirror: the catalog, then every segment, each checked against its SHA-256.\n" +
-			"Start a node on the folder afterwards. An interrupted restore may be repeated: what is there and sound is kept.\n" +
-			"The node begins a cluster of its own, which others can join. The old one must not run any more: both would write to the mirror.",
-		Example: "  assay restore --from file:///backup/assay --data ./new-data\n  assay restore --from 's3://bucket/prefix?region=us-east-1' --data ./new-data\n" +
-			"  assay restore --from file:///backup/assay --data ./new-data --backup latest",
+		Use:   "restore --from URL --data DIR [--backup NAME]",
+		Short: "Rebuild a node's data directory from its mirror",
+		Args:  cobra.NoArgs,
+		Long: `Rebuild a node's data directory from its mirror: first the catalog, then every segment, verified by
+SHA-256. An interrupted restore can be rerun and keeps the intact files.
+
+A node started on the directory forms a new cluster that others can join. Stop the old cluster
+first, or both will write to the mirror.`,
+		Example: `  assay restore --from file:///backup/assay --data ./new-data
+  assay restore --from 's3://bucket/prefix?region=us-east-1' --data ./new-data
+  assay restore --from file:///backup/assay --data ./new-data --backup latest`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.restore(cmd.Context(), node.RestoreOptions{From: from, Data: data, Backup: backup, Lazy: lazy, AllowGap: gap})
+			return rc.run(cmd.Context(), node.RestoreOptions{
+				From:     from,
+				Data:     data,
+				Backup:   backup,
+				Lazy:     lazy,
+				AllowGap: gap,
+			})
 		},
 	}
 	fl := cmd.Flags()
-	fl.StringVar(&from, "from", "", "mirror to restore from: file:///DIR or s3://BUCKET/PREFIX?endpoint=URL&region=R (required)")
-	fl.StringVar(&data, "data", "", "data folder to make (required)")
-	fl.StringVar(&backup, "backup", "", "go back to this backup of the catalog, or to the latest; without it everything up to the newest command comes back")
+	fl.StringVar(&from,
+		"from", "", "mirror to restore from: file:///DIR or s3://BUCKET/PREFIX?endpoint=URL&region=R (required)")
+	fl.StringVar(&data, "data", "", "data directory to create (required)")
+	fl.StringVar(&backup, "backup", "", "catalog backup to restore, or latest (default: replay the whole log)")
 	fl.BoolVar(&lazy, "lazy", false, "leave segments in the mirror; each is fetched when a query first needs it")
-	fl.BoolVar(&gap, "allow-gap", false, "where the catalog's log has a hole, take what comes before it instead of failing")
+	fl.BoolVar(&gap, "allow-gap", false, "if the catalog log has a gap, restore up to it instead of failing")
 	cmd.MarkFlagRequired("from") //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists
 	return cmd
 }
 
-func (a *app) restore(ctx context.Context, o node.RestoreOptions) error {
-	if err := emptyEnough(o.Data); err != nil {
+func (rc restoreCmd) run(ctx context.Context, o node.RestoreOptions) error {
+	if err := checkNoCatalog(o.Data); err != nil {
 		return err
 	}
-	var p *progress
+
+	var p *cli.Progress
 	defer func() {
 		if p != nil {
-			p.end()
+			p.End()
 		}
 	}()
-	var told int64
-	o.Logger = slog.New(slog.NewTextHandler(a.err, &slog.HandlerOptions{Level: slog.LevelWarn}))
+
+	var reported int64
+	o.Logger = slog.New(slog.NewTextHandler(rc.term.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	o.Progress = func(done, total int64) {
 		if p == nil {
-			p = a.newProgress("restore", total)
+			p = rc.term.NewProgress("restore", total)
 		}
-		p.add(done - told)
-		told = done
+		p.Add(done - reported)
+		reported = done
 	}
 	out, err := node.Restore(ctx, o)
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.out, "restored catalog index %d and %d files, %s, into %s\n", out.Index, out.Files, bytesize.Format(out.Bytes), o.Data)
+
+	_, err = fmt.Fprintf(rc.term.Out, "restored catalog index %d and %s, %s, into %s\n",
+		out.Index, plural.Count(out.Files, "file"), bytesize.Format(out.Bytes), o.Data)
 	return err
 }
 
-// emptyEnough refuses a folder that holds a catalog: a restore must not mix two.
-func emptyEnough(data string) error {
+// checkNoCatalog refuses a directory that already has a catalog, so that a restore never mixes two.
+func checkNoCatalog(data string) error {
 	d, err := os.Open(filepath.Join(data, "raft"))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("look into the data folder: %w", err)
+		return fmt.Errorf("read the data directory: %w", err)
 	}
 	defer d.Close()
 	if _, err := d.Readdirnames(1); errors.Is(err, io.EOF) {
 		return nil
 	}
-	return usageError{fmt.Errorf("%s holds a catalog already: restore into a new folder", data)}
+	return cli.Usagef("%s already contains a catalog; restore into a new directory", data)
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// sender sends one kind of operations until it is told to stop or the server is gone.
+// sender sends one kind of operation until it is stopped or the server dies.
 type sender struct {
 	*ledger
 	base string
@@ -15,7 +15,7 @@ type sender struct {
 	fail func(string)
 }
 
-// do sends one operation and tells whether to go on.
+// do sends one operation and reports whether to continue.
 func (c *sender) do(op *operation) (receipt, bool) {
 	select {
 	case <-c.stop:
@@ -42,18 +42,18 @@ func (c *sender) newTables(round int) {
 	for n := 0; n < 8; n++ {
 		table := fmt.Sprintf("new_%d_%d", round, n)
 		body, p := file(c.next(), 20)
-		if _, ok := c.do(&operation{place{table, "s"}, slotValues("s"), body, showing(p)}); !ok {
+		if _, ok := c.do(&operation{slotKey{table, "s"}, slotValues("s"), body, showing(p)}); !ok {
 			return
 		}
 	}
 }
 
-// replace corrects the same few slots again and again.
+// replace corrects the same few slots repeatedly.
 func (c *sender) replace(int) {
 	for n := 0; ; n++ {
 		source := fmt.Sprintf("replaced-%d", n%3)
 		body, p := file(c.next(), 50+n%400)
-		if _, ok := c.do(&operation{place{"kills", source}, slotValues(source), body, showing(p)}); !ok {
+		if _, ok := c.do(&operation{slotKey{"kills", source}, slotValues(source), body, showing(p)}); !ok {
 			return
 		}
 	}
@@ -67,15 +67,17 @@ func (c *sender) appends(round int) {
 		for range 4 {
 			body, p := file(c.next(), 30)
 			prints = append(prints, p)
-			if _, ok := c.do(&operation{place{"kills", source}, slotValues(source, "mode", "append"), body, showing(prints...)}); !ok {
+			if _, ok := c.do(&operation{
+				slotKey{"kills", source}, slotValues(source, "mode", "append"), body, showing(prints...),
+			}); !ok {
 				return
 			}
 		}
 	}
 }
 
-// compacts has the segments of what the others load merged all the time. It acknowledges nothing: what it must not do is change an
-// answer, whenever it is killed.
+// compacts continuously compacts the other senders' tables. It records nothing in the ledger, since compaction must
+// never change a result.
 func (c *sender) compacts(int) {
 	for {
 		select {
@@ -83,26 +85,30 @@ func (c *sender) compacts(int) {
 			return
 		case <-time.After(30 * time.Millisecond):
 		}
+
 		resp, err := http.Post(c.base+"/v1/tables/kills/compact", "", nil)
 		if err != nil {
 			continue // the server is gone
 		}
+
 		resp.Body.Close()
-		if resp.StatusCode != http.StatusAccepted && resp.StatusCode != http.StatusNotFound && resp.StatusCode < 500 && resp.StatusCode != http.StatusTooManyRequests {
+		if resp.StatusCode != http.StatusAccepted && resp.StatusCode != http.StatusNotFound && resp.StatusCode < 500 &&
+			resp.StatusCode != http.StatusTooManyRequests {
 			c.fail("compact: " + resp.Status)
 		}
 	}
 }
 
-// reverts replaces a file and takes that back.
+// reverts replaces a file and reverts the replacement.
 func (c *sender) reverts(round int) {
 	for n := 0; ; n++ {
-		at := place{"kills", fmt.Sprintf("reverted-%d-%d", round, n)}
+		at := slotKey{"kills", fmt.Sprintf("reverted-%d-%d", round, n)}
 		first, p := file(c.next(), 40)
 		second, q := file(c.next(), 60)
 		if _, ok := c.do(&operation{at, slotValues(at.source), first, showing(p)}); !ok {
 			return
 		}
+
 		r, ok := c.do(&operation{at, slotValues(at.source), second, showing(q)})
 		if !ok {
 			return
@@ -119,7 +125,7 @@ func (c *sender) mirrored(round int) {
 		source := fmt.Sprintf("mirrored-%d-%d", round, n)
 		body, p := file(c.next(), 35)
 		ack := []string{"mirror", "quorum"}[n%2]
-		if _, ok := c.do(&operation{place{"kills", source}, slotValues(source, "ack", ack), body, showing(p)}); !ok {
+		if _, ok := c.do(&operation{slotKey{"kills", source}, slotValues(source, "ack", ack), body, showing(p)}); !ok {
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/http/server/relay"
@@ -16,32 +17,43 @@ import (
 	"github.com/spf13/pflag"
 )
 
-func (a *app) serveCommand() *cobra.Command {
+// serveCmd implements "assay serve".
+type serveCmd struct {
+	term cli.Terminal
+}
+
+func (sc serveCmd) command() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "serve --data DIR", Short: "Run a node", Args: cobra.NoArgs,
-		Long: "Run a node on a data folder. Every flag is also a variable (--node-id: ASSAY_NODE_ID) and a key of the file that --config names\n" +
-			"(node_id = \"n1\"). A flag wins over the environment, which wins over the file.",
-		Example: "  assay serve --data ./assay-data\n  assay serve --config /etc/assay.toml",
+		Use:   "serve --data DIR",
+		Short: "Run a node",
+		Args:  cobra.NoArgs,
+		Long: `Run a node. Every flag can also be set as an environment variable (--node-id is ASSAY_NODE_ID) or in
+the --config file (node_id = "n1"). Flags override the environment, which overrides the file.`,
+		Example: `  assay serve --data ./assay-data
+  assay serve --config /etc/assay.toml`,
 	}
-	file := cmd.Flags().String("config", "", "TOML file of settings")
+	file := cmd.Flags().String("config", "", "TOML configuration file")
 	for _, f := range config.Flags() {
 		cmd.Flags().String(f.Name, f.Default, f.Usage)
 	}
+
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		settings, err := a.settings(cmd, *file)
+		settings, err := sc.settings(cmd, *file)
 		if err != nil {
-			return usageError{err}
+			return cli.Usage(err)
 		}
-		return a.serve(cmd.Context(), settings, func(address string) { fmt.Fprintf(a.err, "assay: listening on %s\n", address) })
+		return runNode(cmd.Context(), sc.term, settings, func(address string) {
+			fmt.Fprintf(sc.term.Err, "assay: listening on %s\n", address)
+		})
 	}
 	return cmd
 }
 
-// settings merges the flags that were given with the environment and the file.
-func (a *app) settings(cmd *cobra.Command, file string) (*config.Settings, error) {
-	src := config.Source{File: file, Flags: map[string]string{}, Lookup: a.lookup}
+// settings merges the explicitly set flags with the environment and the configuration file.
+func (sc serveCmd) settings(cmd *cobra.Command, file string) (*config.Settings, error) {
+	src := config.Source{File: file, Flags: map[string]string{}, Lookup: sc.term.LookupEnv}
 	if src.File == "" {
-		src.File = a.env("ASSAY_CONFIG")
+		src.File = sc.term.Env("ASSAY_CONFIG")
 	}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if f.Name != "config" {
@@ -51,19 +63,22 @@ func (a *app) settings(cmd *cobra.Command, file string) (*config.Settings, error
 	return config.Load(src)
 }
 
-// serve is the life of a node: open, start, wait, close in reverse. ready is told the address once requests are answered.
-func (a *app) serve(ctx context.Context, settings *config.Settings, ready func(address string)) (err error) {
-	log := a.logger(settings)
+// runNode opens a node, serves until ctx is done and shuts down in reverse order. It calls ready with the URL once
+// requests are accepted.
+func runNode(
+	ctx context.Context, term cli.Terminal, settings *config.Settings, ready func(address string),
+) (err error) {
+	log := newLogger(term, settings)
 
-	// The listener comes first: a port that is taken is found out before a log is replayed.
+	// Listen first, to detect a port conflict before replaying the log.
 	listener, err := net.Listen("tcp", settings.HTTP)
 	if err != nil {
 		return fmt.Errorf("listen: %w", err)
 	}
 	defer listener.Close()
-	settings.HTTP = listener.Addr().String() // port 0 has become a real one, which other nodes are told
+	settings.HTTP = listener.Addr().String() // advertise the real port if 0 was requested
 
-	tlsConfig, err := tlsOf(settings, log)
+	tlsConfig, err := httpsConfig(settings, log)
 	if err != nil {
 		return err
 	}
@@ -74,10 +89,10 @@ func (a *app) serve(ctx context.Context, settings *config.Settings, ready func(a
 		started()
 		return err
 	}
-	// The node closes last, when no request can reach it any more.
+	// Close the node last, once no request can reach it.
 	defer func() { err = errors.Join(err, n.Close()) }()
 
-	srv, err := a.newServer(n, settings, log)
+	srv, err := newServer(n, settings, log)
 	started()
 	if err != nil {
 		return err
@@ -87,7 +102,7 @@ func (a *app) serve(ctx context.Context, settings *config.Settings, ready func(a
 	if settings.Admin != "" {
 		admin, err := net.Listen("tcp", settings.Admin)
 		if err != nil {
-			return errors.Join(fmt.Errorf("listen for the admin: %w", err), srv.Shutdown(ctx))
+			return errors.Join(fmt.Errorf("listen on the admin address: %w", err), srv.Shutdown(ctx))
 		}
 		adminCtx, stop := context.WithCancel(context.Background())
 		defer stop()
@@ -104,39 +119,56 @@ func (a *app) serve(ctx context.Context, settings *config.Settings, ready func(a
 	case <-ctx.Done():
 		log.Info("stopping", "drain", settings.DrainTimeout)
 	}
-	// What runs may finish within the limit; the context that ended is no measure for it.
+	// ctx is normally canceled by now, so draining needs its own deadline.
 	drain, stop := context.WithTimeout(context.Background(), settings.DrainTimeout)
 	defer stop()
 	return errors.Join(err, srv.Shutdown(drain))
 }
 
-func (a *app) logger(s *config.Settings) *slog.Logger {
+func newLogger(term cli.Terminal, s *config.Settings) *slog.Logger {
 	var level slog.Level
 	level.UnmarshalText([]byte(s.LogLevel)) //nolint:errcheck // the settings allow only levels
 	opts := &slog.HandlerOptions{Level: level}
 	if s.LogFormat == "json" {
-		return slog.New(slog.NewJSONHandler(a.err, opts))
+		return slog.New(slog.NewJSONHandler(term.Err, opts))
 	}
-	return slog.New(slog.NewTextHandler(a.err, opts))
+	return slog.New(slog.NewTextHandler(term.Err, opts))
 }
 
-// newServer introduces the node's parts to the HTTP server.
-func (a *app) newServer(n *node.Node, s *config.Settings, log *slog.Logger) (*server.Server, error) {
+// newServer connects the node's components to an HTTP server.
+func newServer(n *node.Node, s *config.Settings, log *slog.Logger) (*server.Server, error) {
 	admin := n.Admin(version)
-	parts := server.Dependencies{Engine: n.Engine(), Loader: n.Loader(), Catalog: n.Catalog(), Node: n, Cluster: admin, Jobs: n.Jobs(), Uploads: n.Uploads(), Inboxes: n.Inboxes(), Logger: log.With("part", "http")}
-	if s.Certs != "" {
-		parts.Members = admin
+	deps := server.Dependencies{
+		Engine:  n.Engine(),
+		Loader:  n.Loader(),
+		Catalog: n.Catalog(),
+		Node:    n,
+		Cluster: admin,
+		Jobs:    n.Jobs(),
+		Uploads: n.Uploads(),
+		Inboxes: n.Inboxes(),
+		Logger:  log.With("part", "http"),
 	}
+	if s.Certs != "" {
+		deps.Members = admin
+	}
+
 	if s.TokenFile != "" {
 		tokens, err := auth.ReadFile(s.TokenFile)
 		if err != nil {
 			return nil, err
 		}
-		parts.Tokens = tokens
+		deps.Tokens = tokens
 	}
+
 	srv, err := server.New(server.Config{
-		Version: version, Node: s.NodeID, Dir: n.ResultDir(), Settings: s.Items(), MaxLoads: s.MaxLoads, MaxUpload: s.MaxUpload,
-	}, parts)
+		Version:   version,
+		Node:      s.NodeID,
+		Dir:       n.ResultDir(),
+		Settings:  s.Items(),
+		MaxLoads:  s.MaxLoads,
+		MaxUpload: s.MaxUpload,
+	}, deps)
 	if err != nil {
 		return nil, err
 	}

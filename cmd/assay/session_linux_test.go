@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestSessionOnEveryNode sets on one node and reads on the other, as curl -b jar -c jar would, also after the first has begun anew.
+// A session set on one node works on another, even after the first has restarted.
 func TestSessionOnEveryNode(t *testing.T) {
 	notShort(t)
 	f := newFleet(t, 2, site{flags: []string{"--mirror", "none"}})
@@ -16,6 +16,7 @@ func TestSessionOnEveryNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	client := &http.Client{Jar: jar}
 	ask := func(m *member, sql string) string {
 		t.Helper()
@@ -43,11 +44,14 @@ func TestSessionOnEveryNode(t *testing.T) {
 	f.healthy()
 	const shown = "n,ward,zone,at\n2,north,Asia/Kolkata,2025-01-01T00:00:00Z\n"
 	for _, m := range f.members {
-		if got := ask(m, "SELECT COUNT(*) AS n, MAX(ward) AS ward, @@time_zone AS zone, MIN(at) AS at FROM visits WHERE ward = @ward AND at = @since"); got != shown {
+		if got := ask(m, "SELECT COUNT(*) AS n, MAX(ward) AS ward, @@time_zone AS zone, MIN(at) AS at FROM visits "+
+			"WHERE ward = @ward AND at = @since"); got != shown {
 			t.Errorf("node %s: %s", m.id, got)
 		}
 	}
-	if out := f.run("sql", "-o", "csv", "-c", "SET @a = 2; PREPARE p FROM SELECT @a * ?; EXECUTE p USING 21"); !strings.Contains(out, "42") {
+
+	if out := f.run("sql", "-o", "csv", "-c",
+		"SET @a = 2; PREPARE p FROM SELECT @a * ?; EXECUTE p USING 21"); !strings.Contains(out, "42") {
 		t.Errorf("the command line: %s", out)
 	}
 }

@@ -10,113 +10,139 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/spf13/cobra"
 )
 
-// sqlFlags are those of assay sql.
+// sqlCmd implements "assay sql".
+type sqlCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
+}
+
 type sqlFlags struct {
 	command, file, output string
 	params                []string
 	dryRun, ansiQuotes    bool
 	timeout               time.Duration
 	maxRows               int64
-	given                 bool // -c was there, if only with an empty text
+	given                 bool // -c was given, possibly empty
 }
 
-func (a *app) sqlCommand() *cobra.Command {
+func (sc sqlCmd) command() *cobra.Command {
 	f := &sqlFlags{}
 	cmd := &cobra.Command{
-		Use: "sql", Short: "Run SQL: one command, a file, or a prompt",
-		Example: "  assay sql\n  assay sql -c 'SELECT COUNT(*) FROM labs'\n  assay sql -f q.sql -o csv > out.csv\n  assay sql -c 'SELECT * FROM labs WHERE hospital_id = :h' -p h=H0042",
-		Args:    cobra.NoArgs,
+		Use:   "sql",
+		Short: "Run SQL from the command line, a file or an interactive prompt",
+		Example: `  assay sql
+  assay sql -c 'SELECT COUNT(*) FROM labs'
+  assay sql -f q.sql -o csv > out.csv
+  assay sql -c 'SELECT * FROM labs WHERE hospital_id = :h' -p h=H0042`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.given = cmd.Flags().Changed("command")
-			return a.sql(cmd.Context(), f)
+			return sc.run(cmd.Context(), f)
 		},
 	}
 	fl := cmd.Flags()
-	fl.StringVarP(&f.command, "command", "c", "", "statements to run, with ; between")
+	fl.StringVarP(&f.command, "command", "c", "", "statements to run, separated by semicolons")
 	fl.StringVarP(&f.file, "file", "f", "", "file of statements to run, - for standard input")
 	fl.StringVarP(&f.output, "output", "o", "table", "table, csv, tsv, json, ndjson, arrow or parquet")
 	fl.StringArrayVarP(&f.params, "param", "p", nil, "NAME=VALUE: value of :NAME in the statement")
-	fl.DurationVar(&f.timeout, "timeout", 0, "limit of each statement, like 30s (default the server's)")
+	fl.DurationVar(&f.timeout, "timeout", 0, "time limit per statement, such as 30s (default set by the server)")
 	fl.Int64Var(&f.maxRows, "max-rows", 0, "fail when a result has more rows than this")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "plan and estimate only: nothing is scanned")
-	fl.BoolVar(&f.ansiQuotes, "ansi-quotes", false, `read "x" as a name, not as a string`)
+	fl.BoolVar(&f.ansiQuotes, "ansi-quotes", false, `read "x" as an identifier, not a string`)
 	cmd.MarkFlagsMutuallyExclusive("command", "file")
 	return cmd
 }
 
-func (a *app) sql(ctx context.Context, f *sqlFlags) error {
+func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 	if !slices.Contains([]string{"table", "csv", "tsv", "json", "ndjson", "arrow", "parquet"}, f.output) {
-		return usageError{fmt.Errorf("-o %s is not table, csv, tsv, json, ndjson, arrow or parquet", f.output)}
+		return cli.Usagef("-o %s is not table, csv, tsv, json, ndjson, arrow or parquet", f.output)
 	}
+
 	params := map[string]string{}
 	for _, p := range f.params {
 		name, v, ok := strings.Cut(p, "=")
 		if !ok || name == "" {
-			return usageError{fmt.Errorf("-p %q is not NAME=VALUE", p)}
+			return cli.Usagef("-p %q is not NAME=VALUE", p)
 		}
 		params[name] = v
 	}
-	c, err := a.client()
+
+	c, err := sc.remote.Client()
 	if err != nil {
-		return usageError{err}
+		return cli.Usage(err)
 	}
-	st := client.Statement{Format: f.output, Params: params, DryRun: f.dryRun, AnsiQuotes: f.ansiQuotes, Timeout: f.timeout, MaxRows: f.maxRows}
-	script, given, err := a.script(f)
+
+	st := client.Statement{
+		Format:     f.output,
+		Params:     params,
+		DryRun:     f.dryRun,
+		AnsiQuotes: f.ansiQuotes,
+		Timeout:    f.timeout,
+		MaxRows:    f.maxRows,
+	}
+	script, given, err := sc.script(f)
 	if err != nil {
 		return err
 	}
+
 	if !given {
-		return a.prompt(ctx, c, st)
+		return sc.prompt(ctx, c, st)
 	}
+
 	statements := splitStatements(script)
 	if len(statements) == 0 {
-		return usageError{errors.New("there is no statement to run")}
+		return cli.Usagef("there is no statement to run")
 	}
+
 	for _, text := range statements {
 		st.SQL = text
-		if err := a.runStatement(ctx, c, &st); err != nil {
+		if err := sc.runStatement(ctx, c, &st); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// script is the text to run, if any was given: -c, -f, or standard input that is no terminal.
-func (a *app) script(f *sqlFlags) (text string, given bool, err error) {
+// script returns the SQL from -c, -f or redirected standard input, if any.
+func (sc sqlCmd) script(f *sqlFlags) (text string, given bool, err error) {
 	var raw []byte
 	switch {
 	case f.given:
 		return f.command, true, nil
 	case f.file != "" && f.file != "-":
 		raw, err = os.ReadFile(f.file)
-	case f.file == "-" || !interactive(a.in):
-		raw, err = io.ReadAll(a.in)
+	case f.file == "-" || !cli.IsTerminal(sc.term.In):
+		raw, err = io.ReadAll(sc.term.In)
 	default:
 		return "", false, nil
 	}
+
 	if err != nil {
 		return "", true, fmt.Errorf("read the statements: %w", err)
 	}
 	return string(raw), true, nil
 }
 
-// runStatement runs a statement, and has the next one go on in the session that it leaves.
-func (a *app) runStatement(ctx context.Context, c *client.Client, st *client.Statement) error {
+// runStatement runs a statement and stores the resulting session in st for the next one.
+func (sc sqlCmd) runStatement(ctx context.Context, c *client.Client, st *client.Statement) error {
 	start := time.Now()
-	sum, err := c.Run(ctx, *st, a.out)
+	sum, err := c.Run(ctx, *st, sc.term.Out)
 	if err != nil {
 		return withExcerpt(err)
 	}
+
 	st.Session = sum.Session
 	for _, w := range sum.Warnings {
-		fmt.Fprintln(a.err, "warning:", w)
+		fmt.Fprintln(sc.term.Err, "warning:", w)
 	}
-	if st.Format == "table" && interactive(a.err) {
-		fmt.Fprintf(a.err, "%s\n", time.Since(start).Round(time.Millisecond))
+
+	if st.Format == "table" && cli.IsTerminal(sc.term.Err) {
+		fmt.Fprintf(sc.term.Err, "%s\n", time.Since(start).Round(time.Millisecond))
 	}
 	return nil
 }

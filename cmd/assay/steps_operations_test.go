@@ -18,10 +18,10 @@ import (
 	"github.com/assaydb/assay/http/client"
 )
 
-// stepwise is something that a client asks for, again and again until it is acknowledged.
+// stepwise is an operation that a client retries until it is acknowledged.
 type stepwise struct {
 	name    string
-	steps   []string       // what the names of its own steps begin with
+	steps   []string       // name prefixes of its own steps
 	hits    map[string]int // of steps that come more than once
 	prepare func(*testing.T, *subject)
 	act     func(context.Context, *subject) (delivery string, acked bool)
@@ -29,17 +29,17 @@ type stepwise struct {
 	states  string // of the deliveries, by period
 }
 
-// owns reports whether a step is the operation's own, which it must come to.
+// owns reports whether the operation must reach a step.
 func (op *stepwise) owns(step string) bool {
 	return slices.ContainsFunc(op.steps, func(prefix string) bool { return strings.HasPrefix(step, prefix) })
 }
 
-// subject is what an operation is done to.
+// subject is the target of an operation.
 type subject struct {
 	base, inbox string
-	delivery    string // that is decided on
+	delivery    string // the delivery to decide on
 	watched     bool   // the inbox is acknowledged
-	refused     string // an answer that no repetition mends
+	refused     string // a response that no retry can fix
 }
 
 const (
@@ -47,7 +47,7 @@ const (
 	fewRows  = 3 // so few that the delivery is held
 )
 
-// lines are rows as a file has them, and a query gives them.
+// lines returns rows in the form shared by files and query results.
 func lines(first, n int) string {
 	var b strings.Builder
 	for i := range n {
@@ -61,29 +61,45 @@ func operations() []stepwise {
 	commands := []string{"catalog/"}
 	return []stepwise{
 		{
-			name: "upload", steps: []string{"upload/", "record/", "job/"}, act: inPieces(many), rows: many, states: "2025-01 live",
-			hits: map[string]int{"upload/offset-written": 2, "upload/offset-noted": 2, "record/written": 6, "record/renamed": 6},
+			name: "upload", steps: []string{"upload/", "record/", "job/"}, act: inPieces(many), rows: many,
+			states: "2025-01 live",
+			hits: map[string]int{
+				"upload/offset-written": 2, "upload/offset-noted": 2, "record/written": 6, "record/renamed": 6,
+			},
 		},
 		{
-			name: "load", steps: []string{"load/", "draft/", "catalog/"}, act: loads("2025-01", many, 201), rows: many, states: "2025-01 live",
-			hits: map[string]int{"draft/file-written": 3, "draft/file-synced": 3, "draft/table-synced": 2},
+			name: "load", steps: []string{"load/", "draft/", "catalog/"}, act: loads("2025-01", many, 201), rows: many,
+			states: "2025-01 live",
+			hits:   map[string]int{"draft/file-written": 3, "draft/file-synced": 3, "draft/table-synced": 2},
 		},
 		{
-			name: "insert", steps: []string{"statement/", "catalog/"}, prepare: prepareTable, act: says("INSERT INTO labs VALUES ('A', 1), ('A', 2), ('A', 1 + 2)"),
+			name: "insert", steps: []string{"statement/", "catalog/"}, prepare: prepareTable,
+			act:  execute("INSERT INTO labs VALUES ('A', 1), ('A', 2), ('A', 1 + 2)"),
 			rows: lines(1, 3), states: " live",
 		},
 		{
-			name: "delete", steps: []string{"statement/", "change/", "catalog/"}, prepare: prepareChange, act: says("DELETE FROM labs WHERE n IN (100, 200)"), hits: map[string]int{"statement/written": 2, "statement/sealed": 2},
-			rows: lines(101, manyRows-1) + lines(201, fewRows-1), states: "2025-01 live, 2025-01 superseded, 2025-02 live, 2025-02 superseded",
+			name: "delete", steps: []string{"statement/", "change/", "catalog/"}, prepare: prepareChange,
+			act:    execute("DELETE FROM labs WHERE n IN (100, 200)"),
+			hits:   map[string]int{"statement/written": 2, "statement/sealed": 2},
+			rows:   lines(101, manyRows-1) + lines(201, fewRows-1),
+			states: "2025-01 live, 2025-01 superseded, 2025-02 live, 2025-02 superseded",
 		},
 		{
-			name: "update", steps: []string{"change/"}, prepare: prepareChange, act: says("UPDATE labs SET n = n + 200 WHERE n < 200"),
+			name: "update", steps: []string{"change/"}, prepare: prepareChange,
+			act:  execute("UPDATE labs SET n = n + 200 WHERE n < 200"),
 			rows: lines(200, fewRows) + lines(300, manyRows), states: "2025-01 live, 2025-01 superseded, 2025-02 live",
 		},
-		{name: "inbox", steps: []string{"inbox/"}, prepare: fillInbox(many), act: watches, rows: many, states: "2025-01 live"},
-		{name: "hold", steps: append(commands, "hold/"), prepare: prepareHold, act: loads("2025-02", few, 202), rows: many, states: "2025-01 live, 2025-02 held"},
 		{
-			name: "approve", steps: append(commands, "approve/", "decide/"), prepare: prepareDecision, act: decides("approve", 200),
+			name: "inbox", steps: []string{"inbox/"}, prepare: fillInbox(many), act: watches, rows: many,
+			states: "2025-01 live",
+		},
+		{
+			name: "hold", steps: append(commands, "hold/"), prepare: prepareHold, act: loads("2025-02", few, 202),
+			rows: many, states: "2025-01 live, 2025-02 held",
+		},
+		{
+			name: "approve", steps: append(commands, "approve/", "decide/"), prepare: prepareDecision,
+			act:  decides("approve", 200),
 			rows: many + few, states: "2025-01 live, 2025-02 live",
 		},
 		{
@@ -91,25 +107,29 @@ func operations() []stepwise {
 			rows: many, states: "2025-01 live, 2025-02 rejected",
 		},
 		{
-			name: "revert", steps: append(commands, "revert/"), prepare: prepareRevert, act: decides("revert", 200, 409), // 409: the one whose answer was lost had its effect
+			// 409: an earlier attempt succeeded but its response was lost
+			name: "revert", steps: append(commands, "revert/"), prepare: prepareRevert,
+			act:  decides("revert", 200, 409),
 			rows: many, states: "2025-01 live, 2025-01 reverted",
 		},
 	}
 }
 
-// post sends one request; not acknowledged when there is no answer, or one that may change.
+// post sends one request. A missing or retryable response counts as unacknowledged.
 func (s *subject) post(ctx context.Context, path, body string, want ...int) (delivery string, acked bool) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.base+path, strings.NewReader(body))
 	if err != nil {
 		s.refused = err.Error()
 		return "", false
 	}
+
 	req.Header.Set("Content-Type", "text/csv")
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return "", false
 	}
 	defer resp.Body.Close()
+
 	text, err := io.ReadAll(resp.Body)
 	if err != nil || resp.StatusCode == http.StatusServiceUnavailable {
 		return "", false
@@ -118,6 +138,7 @@ func (s *subject) post(ctx context.Context, path, body string, want ...int) (del
 		s.refused = fmt.Sprintf("%s: %d %s", path, resp.StatusCode, text)
 		return "", false
 	}
+
 	var r struct {
 		ID string `json:"delivery_id"`
 	}
@@ -133,24 +154,28 @@ func loads(period, rows string, status int) func(context.Context, *subject) (str
 	}
 }
 
-// says sends a statement that changes rows, each time under the same key.
-func says(sql string) func(context.Context, *subject) (string, bool) {
+// execute sends a write statement, always with the same idempotency key.
+func execute(sql string) func(context.Context, *subject) (string, bool) {
 	return func(ctx context.Context, s *subject) (string, bool) {
-		req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.base+"/v1/sql?format=csv", strings.NewReader(sql))
+		req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.base+"/v1/sql?format=csv",
+			strings.NewReader(sql))
 		if err != nil {
 			s.refused = err.Error()
 			return "", false
 		}
+
 		req.Header.Set("Idempotency-Key", "once")
 		resp, err := http.DefaultClient.Do(req)
 		if err != nil {
 			return "", false
 		}
 		defer resp.Body.Close()
+
 		text, err := io.ReadAll(resp.Body)
 		if err != nil || resp.StatusCode == http.StatusServiceUnavailable {
 			return "", false
 		}
+
 		_, row, _ := strings.Cut(string(text), "\n")
 		id, _, ok := strings.Cut(row, ",")
 		if !ok || resp.StatusCode != http.StatusOK {
@@ -178,9 +203,12 @@ func inPieces(rows string) func(context.Context, *subject) (string, bool) {
 			return "", false
 		}
 		defer c.Close()
+
 		r, err := c.Resume(ctx, client.Resumable{
-			Upload: client.Upload{Table: "labs", Name: "a.csv", Values: url.Values{"source": {"A"}, "period": {"2025-01"}}},
-			File:   bytes.NewReader(text), Size: int64(len(text)), Fingerprint: "a",
+			Upload: client.Upload{
+				Table: "labs", Name: "a.csv", Values: url.Values{"source": {"A"}, "period": {"2025-01"}},
+			},
+			File: bytes.NewReader(text), Size: int64(len(text)), Fingerprint: "a",
 			Sent: func(int64) {}, Loading: func(*client.Job) {},
 		})
 		if err != nil {
@@ -204,14 +232,18 @@ func fillInbox(rows string) func(*testing.T, *subject) {
 	}
 }
 
-// watches makes the inbox, unless that was acknowledged, and waits for its object.
+// watches creates the inbox if necessary and waits for its object to load.
 func watches(ctx context.Context, s *subject) (string, bool) {
 	c, err := client.New(s.base, "")
 	if err != nil {
 		return "", false
 	}
 	defer c.Close()
-	spec := map[string]string{"location": "file://" + s.inbox, "pattern": "{source}/{period}.csv", "table": "labs", "every": "1s", "settle": "0s"}
+
+	spec := map[string]string{
+		"location": "file://" + s.inbox, "pattern": "{source}/{period}.csv", "table": "labs", "every": "1s",
+		"settle": "0s",
+	}
 	var v struct{ Loaded, Retry, Dead int }
 	if !s.watched {
 		if c.Call(ctx, http.MethodPut, "/v1/inboxes/in", spec, &v) != nil {
@@ -219,6 +251,7 @@ func watches(ctx context.Context, s *subject) (string, bool) {
 		}
 		s.watched = true
 	}
+
 	for ctx.Err() == nil {
 		if c.Call(ctx, http.MethodGet, "/v1/inboxes/in", nil, &v) == nil && v.Loaded == 1 {
 			return "", true
@@ -234,7 +267,8 @@ func watches(ctx context.Context, s *subject) (string, bool) {
 
 func prepareTable(t *testing.T, s *subject) {
 	t.Helper()
-	if status, text := send(t, "PUT", s.base+"/v1/tables/labs", `{"columns":[{"name":"name","type":"VARCHAR"},{"name":"n","type":"BIGINT"}]}`); status != 201 {
+	if status, text := send(t, "PUT", s.base+"/v1/tables/labs",
+		`{"columns":[{"name":"name","type":"VARCHAR"},{"name":"n","type":"BIGINT"}]}`); status != 201 {
 		t.Fatalf("%d: %s", status, text)
 	}
 }
@@ -248,7 +282,8 @@ func prepareChange(t *testing.T, s *subject) {
 func prepareHold(t *testing.T, s *subject) {
 	t.Helper()
 	prepareTable(t, s)
-	if status, text := send(t, "PUT", s.base+"/v1/tables/labs/checks", `{"on_breach":"hold","rows_change":0.5}`); status != 200 {
+	if status, text := send(t, "PUT", s.base+"/v1/tables/labs/checks",
+		`{"on_breach":"hold","rows_change":0.5}`); status != 200 {
 		t.Fatalf("%d: %s", status, text)
 	}
 	s.prepared(t, loads("2025-01", lines(100, manyRows), 201))

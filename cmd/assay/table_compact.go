@@ -6,44 +6,41 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
 
-// compacted is what a compaction job came to.
-type compacted struct {
-	Jobs           int     `json:"jobs"`
-	SegmentsBefore int64   `json:"segments_before"`
-	SegmentsAfter  int64   `json:"segments_after"`
-	BytesBefore    int64   `json:"bytes_before"`
-	BytesAfter     int64   `json:"bytes_after"`
-	RowsRewritten  int64   `json:"rows_rewritten"`
-	Seconds        float64 `json:"elapsed_seconds"`
-}
-
-func (a *app) tableCompactCommand() *cobra.Command {
+func (tc tableCmd) compactCommand() *cobra.Command {
 	var wait bool
 	var format string
 	cmd := &cobra.Command{
-		Use: "compact TABLE", Short: "Merge a table's small segments now", Args: cobra.ExactArgs(1),
-		Long: "Merge a table's small segments into larger ones, partition by partition, sorted by the table's sort key. Answers do not change; segments\n" +
-			"that were replaced are kept for as long as history is. Without --wait the job's id is printed, for `assay job watch ID`.",
+		Use:   "compact TABLE",
+		Short: "Merge a table's small segments now",
+		Args:  cobra.ExactArgs(1),
+		Long: `Merge a table's small segments within each partition, ordered by the sort key. Query results do not
+change. Replaced segments are retained as long as history is.
+
+Without --wait, print the job ID for use with 'assay job watch'.`,
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "wait until none is left to merge, and tell what was done")
-	listFlag(cmd, &format)
-	cmd.RunE = a.served(func(ctx context.Context, c *client.Client, args []string) error {
+	cmd.Flags().BoolVar(&wait, "wait", false, "wait for compaction to finish and print a summary")
+	cli.FormatFlag(cmd, &format)
+	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		var j client.Job
 		if err := c.Call(ctx, http.MethodPost, tablePath(args[0])+"/compact", nil, &j); err != nil {
 			return err
 		}
 		if !wait {
 			if format == "json" {
-				return a.printJSON(j)
+				return tc.term.PrintJSON(j)
 			}
-			_, err := fmt.Fprintf(a.out, "job %s has begun\n", j.ID)
+			_, err := fmt.Fprintf(tc.term.Out, "job %s started\n", j.ID)
 			return err
 		}
+
 		end, err := c.Follow(ctx, j.ID, func(*client.Job) {})
 		if err != nil {
 			return err
@@ -51,20 +48,21 @@ func (a *app) tableCompactCommand() *cobra.Command {
 		if end.Error != nil {
 			return end.Error
 		}
-		return a.printCompacted(args[0], format, end.Result)
+		return tc.printCompacted(args[0], format, end.Result)
 	})
 	return cmd
 }
 
-func (a *app) printCompacted(table, format string, result json.RawMessage) error {
-	var d compacted
+func (tc tableCmd) printCompacted(table, format string, result json.RawMessage) error {
+	var d compact.Done
 	if err := json.Unmarshal(result, &d); err != nil {
 		return fmt.Errorf("read the job's result: %w", err)
 	}
 	if format == "json" {
-		return a.printJSON(d)
+		return tc.term.PrintJSON(d)
 	}
-	_, err := fmt.Fprintf(a.out, "table %s: %d segments became %d, %s became %s, %d rows rewritten in %.1f s\n", table, d.SegmentsBefore, d.SegmentsAfter,
-		bytesize.Format(d.BytesBefore), bytesize.Format(d.BytesAfter), d.RowsRewritten, d.Seconds)
+	_, err := fmt.Fprintf(tc.term.Out, "table %s: %s -> %d, %s -> %s, %s rewritten in %.1f s\n",
+		table, plural.Count(d.SegmentsBefore, "segment"), d.SegmentsAfter, bytesize.Format(d.BytesBefore),
+		bytesize.Format(d.BytesAfter), plural.Count(d.RowsRewritten, "row"), d.Seconds)
 	return err
 }

@@ -4,14 +4,18 @@ import (
 	"fmt"
 	"runtime"
 
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/spf13/cobra"
 )
 
-func (a *app) versionCommand() *cobra.Command {
+func versionCommand(term cli.Terminal) *cobra.Command {
 	return &cobra.Command{
-		Use: "version", Short: "Print the version", Args: cobra.NoArgs,
+		Use:   "version",
+		Short: "Print the version",
+		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			_, err := fmt.Fprintf(a.out, "assay %s %s/%s %s\n", version, runtime.GOOS, runtime.GOARCH, runtime.Version())
+			_, err := fmt.Fprintf(term.Out, "assay %s %s/%s %s\n",
+				version, runtime.GOOS, runtime.GOARCH, runtime.Version())
 			return err
 		},
 	}

@@ -15,7 +15,7 @@ import (
 	"unsafe"
 )
 
-// pty opens a pseudo-terminal: what the test holds, and what the command gets.
+// pty opens a pseudo-terminal and returns the test's end and the command's end.
 func pty(t *testing.T) (master, slave *os.File) {
 	t.Helper()
 	master, err := os.OpenFile("/dev/ptmx", os.O_RDWR|syscall.O_NOCTTY, 0)
@@ -29,10 +29,13 @@ func pty(t *testing.T) (master, slave *os.File) {
 			t.Skip("no pseudo-terminals here:", e)
 		}
 	}
+
 	size := [4]uint16{24, 120} // rows and columns; a terminal without any gets no line editing
-	if _, _, e := syscall.Syscall(syscall.SYS_IOCTL, master.Fd(), syscall.TIOCSWINSZ, uintptr(unsafe.Pointer(&size))); e != 0 {
+	if _, _, e := syscall.Syscall(syscall.SYS_IOCTL, master.Fd(), syscall.TIOCSWINSZ,
+		uintptr(unsafe.Pointer(&size))); e != 0 {
 		t.Skip("the pseudo-terminal takes no size:", e)
 	}
+
 	slave, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|syscall.O_NOCTTY, 0)
 	if err != nil {
 		t.Skip("no pseudo-terminals here:", err)
@@ -53,7 +56,7 @@ func (s *screen) Write(p []byte) (int, error) {
 	return s.text.Write(p)
 }
 
-// wait returns once the screen shows text beyond what was there.
+// wait blocks until text appears in new output.
 func (s *screen) wait(t *testing.T, from int, text string) int {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
@@ -69,8 +72,8 @@ func (s *screen) wait(t *testing.T, from int, text string) int {
 	}
 }
 
-// TestPrompt drives assay sql as a person at a terminal does: a statement over two lines, an error, completion, ^C on a line and on a query
-// that runs, and a way out; then the history is there.
+// TestPrompt drives the interactive shell: a two-line statement, an error, completion, Ctrl-C on a line and on a
+// running query, exit, and the saved history.
 func TestPrompt(t *testing.T) {
 	n := start(t, filepath.Join(t.TempDir(), "data"))
 	var csv strings.Builder
@@ -78,26 +81,32 @@ func TestPrompt(t *testing.T) {
 	for i := range 60_000 {
 		fmt.Fprintf(&csv, "H%d,row %d\n", i%7, i)
 	}
+
 	if status, text := put(t, n.url, "labresults", "s", "p", []byte(csv.String())); status != 201 {
 		t.Fatalf("load: %d %s", status, text)
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	home := t.TempDir()
 	bin := filepath.Join(home, "assay")
 	if err := os.Symlink(self, bin); err != nil {
 		t.Skip("no symbolic links here:", err)
 	}
+
 	master, slave := pty(t)
 	cmd := exec.Command(bin, "sql")
-	cmd.Env = append(os.Environ(), "ASSAY_URL="+n.url, "HOME="+home, "XDG_CONFIG_HOME="+filepath.Join(home, "config"), "TERM=xterm")
+	cmd.Env = append(os.Environ(), "ASSAY_URL="+n.url, "HOME="+home, "XDG_CONFIG_HOME="+filepath.Join(home, "config"),
+		"TERM=xterm")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = slave, slave, slave
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	s := &screen{}
 	go io.Copy(s, master) // ends with the terminal
 	write := func(text string) {
@@ -128,6 +137,7 @@ func TestPrompt(t *testing.T) {
 			t.Fatal("the query never ran")
 		}
 	}
+
 	write("\x03")
 	at = s.wait(t, at, "canceled")
 	s.wait(t, at, "assay> ")
@@ -135,6 +145,7 @@ func TestPrompt(t *testing.T) {
 	if err := cmd.Wait(); err != nil {
 		t.Errorf("the prompt ended with %v", err)
 	}
+
 	history, err := os.ReadFile(filepath.Join(home, "config", "assay", "history"))
 	if err != nil || !strings.Contains(string(history), "SELECT COUNT(*) AS n FROM labresults;") {
 		t.Errorf("history %q: %v", history, err)

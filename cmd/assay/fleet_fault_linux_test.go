@@ -11,15 +11,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// trouble is one fault: begin returns what ends it.
-type trouble struct {
+// fault is an injectable failure. begin returns the function that ends it.
+type fault struct {
 	name  string
 	needs need
 	begin func(f *fleet, m *member) (end func())
-	least time.Duration // it shows only after a while
+	least time.Duration // takes a while to have an effect
 }
 
-// need is what a fleet must have for a trouble.
+// need is what a fault requires of the fleet.
 type need int
 
 const (
@@ -29,19 +29,19 @@ const (
 	clocks
 )
 
-// has reports whether a trouble can be made here.
+// has reports whether the fleet supports a fault.
 func (f *fleet) has(n need) bool {
-	return n == nothing || n == hostsApart && f.hosts != nil || n == ownDisks && f.disk > 0 || n == clocks && ownClocks
+	return n == nothing || n == hostsApart && f.hosts != nil || n == ownDisks && f.disk > 0 || n == clocks && fakeClocks
 }
 
-func troubles() []trouble {
-	return []trouble{
+func faults() []fault {
+	return []fault{
 		{"kill -9", nothing, func(_ *fleet, m *member) func() {
 			m.p.kill()
 			return m.start
 		}, 0},
 		{"pause (SIGSTOP)", nothing, func(_ *fleet, m *member) func() {
-			_ = m.p.cmd.Process.Signal(syscall.SIGSTOP) // it runs: its end would show elsewhere
+			_ = m.p.cmd.Process.Signal(syscall.SIGSTOP) // an unexpected exit is detected elsewhere
 			return func() { _ = m.p.cmd.Process.Signal(syscall.SIGCONT) }
 		}, 0},
 		{"wiped disk", nothing, func(_ *fleet, m *member) func() {
@@ -63,9 +63,9 @@ func troubles() []trouble {
 		{"not heard by the others", hostsApart, func(f *fleet, m *member) func() { return f.cut(m, true) }, 0},
 		{"two that do not reach each other", hostsApart, func(f *fleet, m *member) func() {
 			a, b := m.number, f.members[m.number%len(f.members)].number
-			f.hosts.deafen(f.t, a, b)
-			f.hosts.deafen(f.t, b, a)
-			return func() { f.hosts.mend(f.t, a, b); f.hosts.mend(f.t, b, a) }
+			f.hosts.blackhole(f.t, a, b)
+			f.hosts.blackhole(f.t, b, a)
+			return func() { f.hosts.heal(f.t, a, b); f.hosts.heal(f.t, b, a) }
 		}, 0},
 		{"full disk", ownDisks, full, 0},
 		{"failing disk", ownDisks, func(f *fleet, m *member) func() {
@@ -94,7 +94,7 @@ func jump(ahead time.Duration) func(*fleet, *member) func() {
 	}
 }
 
-// cut loses what goes from or to a node, one way.
+// cut drops a node's traffic in one direction.
 func (f *fleet) cut(m *member, from bool) (mend func()) {
 	each := func(do func(t testing.TB, from, to int)) {
 		for _, o := range f.members {
@@ -107,12 +107,12 @@ func (f *fleet) cut(m *member, from bool) (mend func()) {
 			}
 		}
 	}
-	each(f.hosts.deafen)
-	return func() { each(f.hosts.mend) }
+	each(f.hosts.blackhole)
+	return func() { each(f.hosts.heal) }
 }
 
-// keepDoing does something again and again, until its end is called.
-func keepDoing(step func()) (end func()) {
+// repeat calls a function in a loop until stopped.
+func repeat(step func()) (end func()) {
 	stop, ended := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -125,19 +125,21 @@ func keepDoing(step func()) (end func()) {
 			}
 		}
 	}()
+
 	return func() {
 		close(stop)
 		<-ended
 	}
 }
 
-// full takes all room on a node's disk, and what comes free as well.
+// full fills a node's disk and keeps it full.
 func full(f *fleet, m *member) func() {
 	ballast, err := os.Create(filepath.Join(m.disk.Mount, "ballast"))
 	if err != nil {
 		f.t.Error(err)
 		return func() {}
 	}
+
 	size := int64(0)
 	take := func() {
 		for n := int64(64 << 20); n >= 4096; n /= 2 {
@@ -147,7 +149,7 @@ func full(f *fleet, m *member) func() {
 		}
 	}
 	take()
-	end := keepDoing(func() {
+	end := repeat(func() {
 		take()
 		time.Sleep(50 * time.Millisecond)
 	})
@@ -158,10 +160,10 @@ func full(f *fleet, m *member) func() {
 	}
 }
 
-// slow has every write wait for up to a third of a second: a disk that has far too much to do.
+// slow simulates an overloaded disk by delaying each write by up to a third of a second.
 func slow(f *fleet, m *member) func() {
 	f.t.Cleanup(m.disk.Thaw)
-	return keepDoing(func() {
+	return repeat(func() {
 		if err := m.disk.Freeze(); err != nil {
 			f.t.Errorf("freeze the disk: %v", err)
 		}
@@ -171,13 +173,14 @@ func slow(f *fleet, m *member) func() {
 	})
 }
 
-// suffer has a node go through a fault while clients load and ask.
-func (f *fleet) suffer(c *traffic, one trouble, m *member, hold time.Duration) {
+// inject applies a fault to a node while clients run.
+func (f *fleet) inject(c *traffic, one fault, m *member, hold time.Duration) {
 	f.t.Helper()
 	role := "a follower"
 	if f.leader() == m {
 		role = "the leader"
 	}
+
 	c.report()
 	hold = max(hold, one.least)
 	start := time.Now()
@@ -190,29 +193,33 @@ func (f *fleet) suffer(c *traffic, one trouble, m *member, hold time.Duration) {
 	if took, found := f.takeover(start); found && role == "the leader" && one.needs != clocks {
 		waits += fmt.Sprintf(", another leader after %v", took.Round(10*time.Millisecond))
 	}
+
 	if wrong := c.violations(); wrong != "" {
 		f.fail("%s of %s: %s", one.name, m.id, wrong)
 	}
-	f.t.Logf("%s, %s (%s), for %v: %s; healthy again after %v", one.name, m.id, role, hold, waits, time.Since(began).Round(100*time.Millisecond))
+	f.t.Logf("%s, %s (%s), for %v: %s; healthy again after %v",
+		one.name, m.id, role, hold, waits, time.Since(began).Round(100*time.Millisecond))
 }
 
-// settle stops the clients and holds what every node shows against what was acknowledged.
-func (f *fleet) settle(c *traffic) {
+// checkConsistency stops the clients and compares every node's data with the acknowledged operations.
+func (f *fleet) checkConsistency(c *traffic) {
 	f.t.Helper()
 	c.end()
 	f.healthy()
-	f.keepLogs()
+	f.saveLogs()
 	for _, m := range f.members {
 		c.seen.check(f.t.(*testing.T), m.url, true)
 	}
+
 	f.verified()
 	if wrong := c.violations(); wrong != "" {
 		f.fail("%s", wrong)
 	}
-	f.t.Logf("%d answers, %d operations acknowledged: nothing lost, nothing twice, no wrong answer", c.answers, c.seen.acks)
+	f.t.Logf("%d answers, %d operations acknowledged: nothing lost, nothing twice, no wrong answer",
+		c.answers, c.seen.acks)
 }
 
-// verified has all nodes read all their files through their checksums.
+// verified verifies all files on all nodes.
 func (f *fleet) verified() {
 	f.t.Helper()
 	f.run("verify", "--wait") // which is an error when a file is damaged

@@ -12,30 +12,34 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/peterh/liner"
 )
 
 func keywords() []string {
 	return []string{
-		"SELECT", "FROM", "WHERE", "GROUP BY", "ORDER BY", "HAVING", "LIMIT", "OFFSET", "DISTINCT", "COUNT(*)", "COUNT(DISTINCT",
-		"BETWEEN", "IN (", "LIKE", "REGEXP", "IS NULL", "IS NOT NULL", "CASE WHEN", "INTERVAL", "EXPLAIN", "EXPLAIN ANALYZE", "SHOW TABLES", "DESCRIBE", "CREATE TABLE", "ALTER TABLE", "DROP TABLE",
+		"SELECT", "FROM", "WHERE", "GROUP BY", "ORDER BY", "HAVING", "LIMIT", "OFFSET", "DISTINCT", "COUNT(*)",
+		"COUNT(DISTINCT",
+		"BETWEEN", "IN (", "LIKE", "REGEXP", "IS NULL", "IS NOT NULL", "CASE WHEN", "INTERVAL", "EXPLAIN",
+		"EXPLAIN ANALYZE", "SHOW TABLES", "DESCRIBE", "CREATE TABLE", "ALTER TABLE", "DROP TABLE",
 	}
 }
 
-// prompt reads statements until the end of input. ^C drops the line being typed, or cancels the statement that runs.
-func (a *app) prompt(ctx context.Context, c *client.Client, st client.Statement) error {
+// prompt runs the interactive shell. Ctrl-C discards the current line or cancels the running statement.
+func (sc sqlCmd) prompt(ctx context.Context, c *client.Client, st client.Statement) error {
 	line := liner.NewLiner()
 	defer line.Close()
 	line.SetCtrlCAborts(true)
 	line.SetMultiLineMode(true)
-	line.SetCompleter(completer(append(names(ctx, c), functions(ctx, c)...)))
+	line.SetCompleter(completer(append(schemaNames(ctx, c), functionNames(ctx, c)...)))
 	history := historyFile()
 	if f, err := os.Open(history); err == nil {
-		line.ReadHistory(f) //nolint:errcheck // a broken history is no reason to stop
+		line.ReadHistory(f) //nolint:errcheck // history is best effort
 		f.Close()
 	}
-	fmt.Fprintln(a.err, "Statements end with ; and \\q leaves.")
+
+	fmt.Fprintln(sc.term.Err, "End statements with a semicolon. Type \\q to quit.")
 	for {
 		text, err := readStatement(line)
 		switch {
@@ -48,11 +52,11 @@ func (a *app) prompt(ctx context.Context, c *client.Client, st client.Statement)
 			return fmt.Errorf("read the prompt: %w", err)
 		}
 		line.AppendHistory(strings.Join(strings.Fields(text), " "))
-		a.answer(c, &st, text)
+		sc.runInput(c, &st, text)
 	}
 }
 
-// readStatement gathers lines until a statement is complete.
+// readStatement reads lines until a statement is complete.
 func readStatement(line *liner.State) (string, error) {
 	text := ""
 	for {
@@ -60,15 +64,18 @@ func readStatement(line *liner.State) (string, error) {
 		if text != "" {
 			prompt = "    -> "
 		}
+
 		more, err := line.Prompt(prompt)
 		if err != nil {
 			return "", err
 		}
+
 		switch strings.TrimSpace(more) {
 		case `\q`, "quit", "exit":
 			return "", io.EOF
 		}
-		if text += more + "\n"; complete(text) {
+
+		if text += more + "\n"; endsStatement(text) {
 			return text, nil
 		}
 		if strings.TrimSpace(text) == "" {
@@ -77,25 +84,25 @@ func readStatement(line *liner.State) (string, error) {
 	}
 }
 
-// answer runs the statements of one input; ^C cancels the one that runs and skips the rest.
-func (a *app) answer(c *client.Client, st *client.Statement, text string) {
+// runInput runs the statements of one input. Ctrl-C cancels the current one and skips the rest.
+func (sc sqlCmd) runInput(c *client.Client, st *client.Statement, text string) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	for _, s := range splitStatements(text) {
 		st.SQL = s
-		if err := a.runStatement(ctx, c, st); err != nil {
+		if err := sc.runStatement(ctx, c, st); err != nil {
 			if ctx.Err() != nil {
 				err = errors.New("canceled")
 			}
-			fmt.Fprintln(a.err, "error:", err)
+			fmt.Fprintln(sc.term.Err, "error:", err)
 			return
 		}
 	}
 }
 
-// names are the tables and columns of the server, as far as it answers.
-func names(ctx context.Context, c *client.Client) (out []string) {
-	tables, err := client.List[tableView](ctx, c, "/v1/tables")
+// schemaNames returns table and column names for completion, or nil on error.
+func schemaNames(ctx context.Context, c *client.Client) (out []string) {
+	tables, err := client.List[api.Table](ctx, c, "/v1/tables")
 	if err != nil {
 		return nil
 	}
@@ -108,16 +115,18 @@ func names(ctx context.Context, c *client.Client) (out []string) {
 	return out
 }
 
-// functions are those of the server with an open parenthesis, as far as it answers.
-func functions(ctx context.Context, c *client.Client) (out []string) {
+// functionNames returns "NAME(" for each SQL function, or nil on error.
+func functionNames(ctx context.Context, c *client.Client) (out []string) {
 	var table bytes.Buffer
 	if _, err := c.Run(ctx, client.Statement{SQL: "SHOW FUNCTION STATUS", Format: "csv"}, &table); err != nil {
 		return nil
 	}
+
 	rows, err := csv.NewReader(&table).ReadAll()
 	if err != nil || len(rows) == 0 {
 		return nil
 	}
+
 	for _, r := range rows[1:] {
 		if name, signature := r[0], r[2]; strings.Contains(signature, name+"(") {
 			out = append(out, name+"(")
@@ -155,11 +164,11 @@ func saveHistory(line *liner.State, name string) {
 	if name == "" || os.MkdirAll(filepath.Dir(name), 0o700) != nil {
 		return
 	}
-	// Statements may hold values that are nobody else's business.
+	// Statements may contain patient data, so the file is private.
 	f, err := os.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return
 	}
 	defer f.Close()
-	line.WriteHistory(f) //nolint:errcheck // a lost history is no reason to fail
+	line.WriteHistory(f) //nolint:errcheck // history is best effort
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/node/certs"
 )
 
-// TestRenewedCertificate: the HTTP API takes a new certificate without a restart, and keeps the old one while the new files do not fit together.
+// The server picks up a new certificate without a restart, and uses the old one while the new files do not match.
 func TestRenewedCertificate(t *testing.T) {
 	dir := t.TempDir()
 	authority, _, err := certs.NewAuthority(dir)
@@ -21,12 +21,17 @@ func TestRenewedCertificate(t *testing.T) {
 	if err := authority.Add([]certs.Node{{ID: "n1"}}); err != nil {
 		t.Fatal(err)
 	}
-	r := &renewed{cert: filepath.Join(dir, "n1", certs.CertFile), key: filepath.Join(dir, "n1", certs.KeyFile), log: slog.New(slog.DiscardHandler)}
-	if err := r.read(); err != nil {
+
+	r := &reloadingCert{
+		cert: filepath.Join(dir, "n1", certs.CertFile), key: filepath.Join(dir, "n1", certs.KeyFile),
+		log: slog.New(slog.DiscardHandler),
+	}
+	if err := r.reload(); err != nil {
 		t.Fatal(err)
 	}
+
 	later := func() []byte {
-		r.looked = time.Time{}
+		r.checked = time.Time{}
 		pair, err := r.get(nil)
 		if err != nil {
 			t.Fatal(err)
@@ -38,9 +43,11 @@ func TestRenewedCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := authority.Renew("n1"); err != nil {
 		t.Fatal(err)
 	}
+
 	newKey, err := os.ReadFile(r.key)
 	if err != nil {
 		t.Fatal(err)
@@ -51,6 +58,7 @@ func TestRenewedCertificate(t *testing.T) {
 	if !bytes.Equal(later(), old) {
 		t.Error("half of the new files took the old certificate away")
 	}
+
 	if err := os.WriteFile(r.key, newKey, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -28,9 +28,11 @@ func TestSplitStatements(t *testing.T) {
 	}
 }
 
-func TestComplete(t *testing.T) {
-	for text, want := range map[string]bool{"SELECT 1;": true, "SELECT 1; -- x\n": true, "SELECT 1": false, "SELECT ';'": false, "": false, "-- ;": false} {
-		if complete(text) != want {
+func TestEndsStatement(t *testing.T) {
+	for text, want := range map[string]bool{
+		"SELECT 1;": true, "SELECT 1; -- x\n": true, "SELECT 1": false, "SELECT ';'": false, "": false, "-- ;": false,
+	} {
+		if endsStatement(text) != want {
 			t.Errorf("complete(%q) = %v", text, !want)
 		}
 	}

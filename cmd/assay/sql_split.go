@@ -1,9 +1,11 @@
 package main
 
-import "strings"
+import (
+	"strings"
+)
 
-// splitStatements cuts a script at its semicolons, leaving those in strings, quoted names and comments alone, as MySQL's client
-// does. Pieces that hold nothing but space and comments are left out; the semicolon is not part of a piece.
+// splitStatements splits a script at semicolons outside strings, quoted names and comments, like the MySQL client. It
+// drops the semicolons, and statements that contain only whitespace and comments.
 func splitStatements(script string) []string {
 	var out []string
 	start, content := 0, false
@@ -20,6 +22,7 @@ func splitStatements(script string) []string {
 		}
 		i = n
 	}
+
 	if content {
 		out = append(out, strings.TrimSpace(script[start:]))
 	}
@@ -30,8 +33,8 @@ func isSpace(c byte) bool {
 	return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v'
 }
 
-// commentAt reports whether a comment begins here: #, /*, or --. Without a space behind it, -- may be two minus signs,
-// which the server decides; so it hides a semicolon only at the start of a line.
+// commentAt reports whether a comment (#, /* or --) starts at i. Without a following space, -- may be two minus signs,
+// which the server decides; it then hides a semicolon only at the start of a line.
 func commentAt(s string, i int) bool {
 	rest, dashes := strings.CutPrefix(s[i:], "--")
 	if !dashes {
@@ -42,7 +45,7 @@ func commentAt(s string, i int) bool {
 	return !strings.Contains(line, ";") || isSpace(line[0]) || before == "" || strings.HasSuffix(before, "\n")
 }
 
-// tokenEnd is where the string, name, comment or single byte at i ends.
+// tokenEnd returns the end of the string, quoted name, comment or single byte at i.
 func tokenEnd(s string, i int) int {
 	switch c := s[i]; {
 	case strings.HasPrefix(s[i:], "/*"):
@@ -74,8 +77,8 @@ func quoteEnd(s string, i int) int {
 	return len(s)
 }
 
-// complete reports whether a text at the prompt ends its last statement.
-func complete(text string) bool {
+// endsStatement reports whether the last token of text is a semicolon.
+func endsStatement(text string) bool {
 	last := byte(0)
 	for i := 0; i < len(text); {
 		n := tokenEnd(text, i)

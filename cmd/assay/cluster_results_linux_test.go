@@ -7,9 +7,8 @@ import (
 	"github.com/assaydb/assay/storage/object/objecttest"
 )
 
-// TestClusterAnswers loads LabBench on one of three nodes, an S3 server beside them, and asks all of them: each answer has the bytes that a
-// single node gives.
-func TestClusterAnswers(t *testing.T) {
+// After LabBench is loaded through one of three nodes, every node returns the same bytes as a standalone node.
+func TestClusterResults(t *testing.T) {
 	notShort(t)
 	g := objecttest.NewGateway(t)
 	f := newFleet(t, 3, site{
@@ -20,6 +19,7 @@ func TestClusterAnswers(t *testing.T) {
 	for _, url := range []string{f.members[0].url, alone.url} {
 		f.run("bench", "load", "--url", url, "--rows", "200000", "--hospitals", "20", "--months", "12")
 	}
+
 	f.healthy()
 	for _, q := range workload.LabBench() {
 		want, err := alone.query(q.SQL)
@@ -28,7 +28,8 @@ func TestClusterAnswers(t *testing.T) {
 		}
 		for _, m := range f.members {
 			if got, err := m.query(q.SQL); err != nil || got != want {
-				t.Errorf("%s on node %s: %v, %d bytes:\n%.500s\na single node gives %d bytes:\n%.500s", q.Name, m.id, err, len(got), got, len(want), want)
+				t.Errorf("%s on node %s: %v, %d bytes:\n%.500s\na single node gives %d bytes:\n%.500s",
+					q.Name, m.id, err, len(got), got, len(want), want)
 			}
 		}
 	}

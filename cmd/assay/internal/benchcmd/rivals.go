@@ -1,0 +1,203 @@
+package benchcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/bench/contest"
+	"github.com/assaydb/assay/bench/report"
+	"github.com/assaydb/assay/bench/rival"
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/spf13/cobra"
+)
+
+type rivalFlags struct {
+	cfg    contest.Config
+	tracks []string
+	output string
+	out    string
+	page   string
+}
+
+func (bc benchCmd) rivalsCommand() *cobra.Command {
+	f := &rivalFlags{}
+	cmd := &cobra.Command{
+		Use:   "rivals",
+		Short: "Benchmark Assay against DuckDB and ClickHouse",
+		Long: `Benchmark Assay against DuckDB and ClickHouse on this machine. The engines take turns, with the same
+data, queries and thread count. Results are compared value by value before any timing counts.
+
+Pinned versions of the other engines are installed from npm if missing (about 615 MB in the user
+cache directory, or in $ASSAY_RIVALS). Without npm, only Assay runs.
+
+Tracks:
+  same         all engines read the same Parquet files, written by DuckDB with its defaults
+               (LabBench, Q01 to Q24)
+  own          each engine loads the same CSV into its own format; also reports load time and size
+  wide         like own, with 28 queries over 60-column events (W01 to W28)
+  cardinality  like own, with 12 queries over nearly unique keys, 10 million by default (H01 to H12)
+  tpch         like own, with the 22 TPC-H queries (T01 to T22)
+  ssb          like own, with the 13 Star Schema Benchmark queries (S11 to S43)
+  load         time until a CSV is durable, verified and queryable, against DuckDB's COPY to Parquet
+               (L01 to L03)
+
+A ratio is the fastest rival's best hot time divided by Assay's. Times below 3 ms count as equal,
+and ratios are capped at 10 in means.`,
+		Example: `  assay bench rivals --rows 2000000
+  assay bench rivals --track own --queries Q05,Q06 --runs 9 -o json --out results`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return bc.rivals(cmd.Context(), f) },
+	}
+	fl := cmd.Flags()
+	fl.StringSliceVar(&f.tracks, "track", []string{"same", "own"},
+		"tracks to run: "+strings.Join(contest.Tracks(), " ")+", or all")
+	fl.Int64Var(&f.cfg.Rows, "rows", 0,
+		"rows of data (default 2000000; wide 1000000; cardinality 15000000; tpch and ssb by scale)")
+	fl.Float64Var(&f.cfg.Scale, "scale", 0, "scale factor for tpch and ssb; 1 is 6 million order lines (default 1)")
+	fl.Int64Var(&f.cfg.Keys, "keys", 0, "distinct keys in the cardinality track (default two thirds of the rows)")
+	fl.Uint64Var(&f.cfg.Seed, "seed", 1, "random seed")
+	fl.IntVar(&f.cfg.Runs, "runs", 5, "hot runs of each query on each engine, after one warm-up")
+	fl.IntVar(&f.cfg.Threads, "threads", 0, "threads per engine (default one per CPU)")
+	fl.StringSliceVar(&f.cfg.Queries, "queries", nil, "queries to run, such as Q01,Q06 (default all)")
+	fl.StringSliceVar(&f.cfg.Engines, "engines", contest.Engines(), "engines to run")
+	fl.BoolVar(&f.cfg.Cold, "cold", false, "also run each query on a restarted engine with an empty page cache")
+	fl.BoolVar(&f.cfg.Split, "split", false, "use one CSV per hospital and month instead of a single file")
+	fl.StringVar(&f.cfg.Work, "work", "", "scratch directory to keep; its CSVs are reused (default a temporary one)")
+	fl.StringVar(&f.cfg.Binary, "binary", "", "assay binary to measure (default this one)")
+	fl.StringVar(&f.out, "out", "", "directory to write TRACK.json and TRACK.svg to")
+	fl.StringVar(&f.page,
+		"page", "", "Markdown file to update between <!-- bench: TRACK --> and <!-- end: TRACK -->; needs --out")
+	fl.StringSliceVar(&f.cfg.Flags, "serve-flags", nil,
+		"extra flags for assay serve, such as --serve-flags=--memory=2GiB")
+	cli.FormatFlag(cmd, &f.output)
+	return cmd
+}
+
+func (bc benchCmd) rivals(ctx context.Context, f *rivalFlags) error {
+	cfg := &f.cfg
+	if err := cli.CheckFormat(f.output); err != nil {
+		return err
+	}
+	if err := checkPage(f.page); err != nil {
+		return err
+	}
+	if f.page != "" && f.out == "" {
+		return cli.Usagef("--page needs --out, because the page links to the plot")
+	}
+
+	cfg.Say = bc.logger("bench rivals")
+	if slices.Contains(f.tracks, "all") {
+		f.tracks = contest.Tracks()
+	}
+
+	for _, t := range f.tracks {
+		cfg.Track = t
+		if err := cfg.Check(); err != nil {
+			return cli.Usage(err)
+		}
+	}
+
+	cleanup, err := applyDefaults(&cfg.Work, &cfg.Binary, &cfg.Threads)
+	if err != nil {
+		return err
+	}
+	defer cleanup()
+
+	if err := bc.findRivals(ctx, cfg); err != nil {
+		return err
+	}
+	return bc.runTracks(ctx, f)
+}
+
+// findRivals records where the other engines are installed, or why they are unavailable.
+func (bc benchCmd) findRivals(ctx context.Context, cfg *contest.Config) error {
+	dir, err := rival.Find(ctx, func(s string) { cfg.Say("%s", s) }, filepath.Join("bench", "rival"))
+	if errors.Is(err, rival.ErrNoNode) {
+		cfg.NoRivals = err.Error()
+		cfg.Say("%v: Assay runs alone", err)
+		return nil
+	}
+	cfg.Modules = dir
+	return err
+}
+
+// runTracks runs the tracks in order. Mismatched results are reported at the end, after all output is written.
+func (bc benchCmd) runTracks(ctx context.Context, f *rivalFlags) error {
+	var differ []string
+	for _, track := range f.tracks {
+		cfg := f.cfg
+		cfg.Track = track
+		r, err := contest.Run(ctx, cfg)
+		if err != nil {
+			return fmt.Errorf("track %s: %w", track, err)
+		}
+		if err := bc.writeTrack(f, r); err != nil {
+			return err
+		}
+
+		for _, q := range r.Queries {
+			if q.State == report.StateDiffers {
+				differ = append(differ, track+" "+q.Name)
+			}
+		}
+	}
+
+	if len(differ) > 0 {
+		return fmt.Errorf("results differ: %s", strings.Join(differ, ", "))
+	}
+	return nil
+}
+
+// writeTrack prints a result and writes the files selected by --out and --page.
+func (bc benchCmd) writeTrack(f *rivalFlags, r *report.Result) error {
+	if f.out != "" {
+		if err := bc.writeTrackFiles(f, r); err != nil {
+			return err
+		}
+	}
+	if f.output == "json" {
+		return r.Write(bc.term.Out)
+	}
+	return r.Table(bc.term.Out)
+}
+
+func (bc benchCmd) writeTrackFiles(f *rivalFlags, r *report.Result) error {
+	name, plot := filepath.Join(f.out, r.Track+".json"), filepath.Join(f.out, r.Track+".svg")
+	if err := writeFile(name, r.Write); err != nil {
+		return err
+	}
+
+	f.cfg.Say("result written to %s", name)
+	if r.Score == nil {
+		f.cfg.Say("no plot: nothing was compared")
+		return nil
+	}
+	if err := writeFile(plot, r.Plot); err != nil {
+		return err
+	}
+	if f.page == "" {
+		return nil
+	}
+
+	rel, err := filepath.Rel(filepath.Dir(f.page), plot)
+	if err != nil {
+		return fmt.Errorf("resolve the plot's relative path: %w", err)
+	}
+
+	old, err := os.ReadFile(f.page)
+	if err != nil {
+		return fmt.Errorf("read the page: %w", err)
+	}
+
+	page, err := r.Into(old, filepath.ToSlash(rel))
+	if err != nil {
+		return fmt.Errorf("%s: %w", f.page, err)
+	}
+	f.cfg.Say("table and plot written to %s", f.page)
+	return os.WriteFile(f.page, page, 0o644)
+}

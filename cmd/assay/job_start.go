@@ -1,0 +1,60 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/client"
+	"github.com/spf13/cobra"
+)
+
+// jobFlags are the flags shared by commands that start a job.
+type jobFlags struct {
+	wait   bool
+	format string
+}
+
+func (j *jobFlags) add(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&j.wait, "wait", false, "wait for the job to end and print its result")
+	cli.FormatFlag(cmd, &j.format)
+}
+
+// startJob starts a job and prints its ID or, with --wait, its result.
+func startJob(ctx context.Context, term cli.Terminal, c *client.Client, f *jobFlags, path string) error {
+	_, err := runJob(ctx, term, c, f, path)
+	return err
+}
+
+// runJob is like startJob but also returns the result, which is nil without --wait.
+func runJob(
+	ctx context.Context, term cli.Terminal, c *client.Client, f *jobFlags, path string,
+) (json.RawMessage, error) {
+	var j client.Job
+	if err := c.Call(ctx, http.MethodPost, path, nil, &j); err != nil {
+		return nil, err
+	}
+	if !f.wait {
+		if f.format == "json" {
+			return nil, term.PrintJSON(j)
+		}
+		_, err := fmt.Fprintf(term.Out, "job %s started; follow it with: assay job watch %[1]s\n", j.ID)
+		return nil, err
+	}
+
+	end, err := c.Follow(ctx, j.ID, func(*client.Job) {})
+	if err != nil {
+		return nil, err
+	}
+	if end.Error != nil {
+		return nil, end.Error
+	}
+
+	var result any
+	if err := json.Unmarshal(end.Result, &result); err != nil {
+		return nil, fmt.Errorf("read the job's result: %w", err)
+	}
+	return end.Result, term.PrintJSON(result)
+}

@@ -1,0 +1,218 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/storage/plural"
+)
+
+// batchLoad loads files in parallel. mu serializes the output and guards the totals.
+type batchLoad struct {
+	term    cli.Terminal
+	flags   *loadFlags
+	client  *client.Client
+	rejects *rejectsFile
+
+	mu                 sync.Mutex
+	loaded, duplicates int
+	accepted, rejected int64
+	failed             []error
+}
+
+func (l *batchLoad) loadAll(ctx context.Context, files []fileLoad) error {
+	if len(files) == 1 {
+		if err := l.loadFile(ctx, files[0]); err != nil {
+			return fmt.Errorf("%s: %w", files[0].name, err)
+		}
+		return nil
+	}
+
+	next := make(chan fileLoad)
+	var wait sync.WaitGroup
+	for range min(l.flags.parallel, len(files)) {
+		wait.Go(func() {
+			for f := range next {
+				if err := l.loadFile(ctx, f); err != nil {
+					l.fail(fmt.Errorf("%s: %w", f.name, err))
+				}
+			}
+		})
+	}
+
+	for _, f := range files {
+		next <- f
+	}
+
+	close(next)
+	wait.Wait()
+	return l.summary(ctx, len(files))
+}
+
+func (l *batchLoad) fail(err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.failed = append(l.failed, err)
+	fmt.Fprintln(l.term.Err, err)
+}
+
+func (l *batchLoad) summary(ctx context.Context, files int) error {
+	fmt.Fprintf(l.term.Err, "%s: %d loaded, %d already there, %d failed; %s, %d rejected\n",
+		plural.Count(files, "file"), l.loaded, l.duplicates, len(l.failed), plural.Count(l.accepted, "row"), l.rejected)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if len(l.failed) > 0 {
+		return fmt.Errorf("%d of %d files failed; first error: %w", len(l.failed), files, l.failed[0])
+	}
+	return nil
+}
+
+func (l *batchLoad) loadFile(ctx context.Context, f fileLoad) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
+	r, err := l.send(ctx, f)
+	if err != nil {
+		return err
+	}
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if r.Duplicate {
+		l.duplicates++
+	} else {
+		l.loaded++
+	}
+
+	l.accepted += r.Accepted
+	l.rejected += r.Rejected
+	if err := l.printReceipt(f.name, r); err != nil {
+		return err
+	}
+	if l.rejects == nil || r.Rejected == 0 || r.Rehearsal {
+		return nil
+	}
+
+	return l.rejects.add(func(w io.Writer) error {
+		return l.client.Download(ctx, "/v1/deliveries/"+r.DeliveryID+"/rejects.csv", w)
+	})
+}
+
+func (l *batchLoad) send(ctx context.Context, f fileLoad) (*client.Receipt, error) {
+	if l.flags.resume {
+		return l.resume(ctx, f)
+	}
+	up, p, err := l.newUpload(f.name, f.values)
+	if err != nil {
+		return nil, err
+	}
+	r, err := l.client.Load(ctx, up)
+	p.End()
+	return r, err
+}
+
+func (l *batchLoad) newUpload(name string, values url.Values) (client.Upload, *cli.Progress, error) {
+	up := client.Upload{Table: l.flags.table, Name: filepath.Base(name), Values: values}
+	up.Retrying = func(err error, wait time.Duration) {
+		fmt.Fprintf(l.term.Err, "%s: %v; trying again in %s\n", name, err, wait)
+	}
+	if name == "-" {
+		p := l.term.NewProgress("standard input", 0)
+		up.Name, up.Tries = "", 1 // standard input cannot be replayed
+		up.Open = func() (io.ReadCloser, error) { return p.Reader(io.NopCloser(l.term.In)), nil }
+		return up, p, nil
+	}
+
+	st, err := os.Stat(name)
+	if err != nil {
+		return up, nil, errors.Unwrap(err)
+	}
+	if st.IsDir() {
+		return up, nil, cli.Usagef("is a directory, not a file")
+	}
+
+	p := l.term.NewProgress(filepath.Base(name), st.Size())
+	up.Open = func() (io.ReadCloser, error) {
+		in, err := os.Open(name)
+		if err != nil {
+			return nil, err
+		}
+		p.Set(0) // a retry starts over
+		return p.Reader(in), nil
+	}
+	return up, p, nil
+}
+
+func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
+	for _, w := range r.Warnings {
+		fmt.Fprintf(l.term.Err, "%s: %s\n", name, w)
+	}
+
+	if l.flags.output == "json" {
+		_, err := l.term.Out.Write(r.Raw)
+		return err
+	}
+
+	what := "loaded"
+	switch {
+	case r.Rehearsal && r.State == "held":
+		what = "would hold for approval"
+	case r.Rehearsal:
+		what = "would load"
+	case r.State == "held":
+		what = "held for approval:"
+	case r.Duplicate:
+		what = "already there:"
+	case r.Replaced != nil:
+		what = "replaced " + *r.Replaced + ":"
+	}
+
+	_, err := fmt.Fprintf(l.term.Out, "%s: %s %s into %s, %d rejected, delivery %s\n",
+		name, what, plural.Count(r.Accepted, "row"), r.Table, r.Rejected, r.DeliveryID)
+	return err
+}
+
+// rejectsFile concatenates the rejects of several files under one header.
+type rejectsFile struct {
+	out       io.Writer
+	hasHeader bool
+}
+
+func (r *rejectsFile) add(copyTo func(io.Writer) error) error {
+	w := &headerSkipper{out: r.out, skip: r.hasHeader}
+	r.hasHeader = true
+	return copyTo(w)
+}
+
+// headerSkipper drops the first line written to it if skip is set.
+type headerSkipper struct {
+	out  io.Writer
+	skip bool
+}
+
+func (h *headerSkipper) Write(p []byte) (int, error) {
+	rest := p
+	if h.skip {
+		at := bytes.IndexByte(p, '\n')
+		if at < 0 {
+			return len(p), nil
+		}
+		h.skip, rest = false, p[at+1:]
+	}
+	if _, err := h.out.Write(rest); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}

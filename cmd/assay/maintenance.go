@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/spf13/cobra"
+)
+
+// maintenanceCmd implements "assay verify", "assay repair" and "assay rebalance".
+type maintenanceCmd struct {
+	term   cli.Terminal
+	remote *cli.Remote
+}
+
+// verifySummary is the part of a verify or repair result that determines the exit code.
+type verifySummary struct {
+	Damaged  []json.RawMessage `json:"damaged"`
+	Repaired int64             `json:"repaired"`
+	Failed   []struct {
+		Node    string `json:"node"`
+		Problem string `json:"problem"`
+	} `json:"failed"`
+}
+
+// err reports unrepaired damage and nodes on which the job failed.
+func (r *verifySummary) err() error {
+	if n := int64(len(r.Damaged)) - r.Repaired; n > 0 {
+		return fmt.Errorf("found %s", plural.Count(n, "damaged file"))
+	}
+	if len(r.Failed) > 0 {
+		return fmt.Errorf("the job failed on node %s: %s", r.Failed[0].Node, r.Failed[0].Problem)
+	}
+	return nil
+}
+
+func (mc maintenanceCmd) jobCommand(use, short, long string) *cobra.Command {
+	f := jobFlags{}
+	cmd := &cobra.Command{Use: use, Short: short, Long: long, Args: cobra.NoArgs}
+	f.add(cmd)
+	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
+		result, err := runJob(ctx, mc.term, c, &f, "/v1/"+use)
+		if err != nil || result == nil {
+			return err
+		}
+		var r verifySummary
+		if err := json.Unmarshal(result, &r); err != nil {
+			return fmt.Errorf("read the job's result: %w", err)
+		}
+		return r.err()
+	})
+	return cmd
+}
+
+func (mc maintenanceCmd) verifyCommand() *cobra.Command {
+	return mc.jobCommand("verify", "Verify the checksums of all files on all nodes",
+		`Verify the checksums of all files on every node and in the mirror, and reconcile them with the
+delivery records. With --wait, the exit code is 1 if anything is damaged.`)
+}
+
+func (mc maintenanceCmd) repairCommand() *cobra.Command {
+	return mc.jobCommand("repair", "Verify files and restore damaged or missing ones",
+		`Verify the files on every node, restore damaged or missing ones from other nodes or the mirror, and
+remove orphans.`)
+}
+
+func (mc maintenanceCmd) rebalanceCommand() *cobra.Command {
+	return mc.jobCommand("rebalance", "Track the movement of segments to their assigned nodes",
+		`Track rebalancing after nodes have joined, left or changed. Segments move automatically; this
+command only reports the progress.`)
+}

@@ -26,6 +26,7 @@ func verifyAll(t *testing.T, s *storage.Store, got *storage.Sealed, when string)
 		}
 		release()
 	}
+
 	err := s.Verify(t.Context(), pointers(got.Segments), func(_ *schema.Segment, err error) {
 		if err != nil {
 			t.Fatalf("%s: %v", when, err)
@@ -53,11 +54,14 @@ func attempt(t *testing.T, s *storage.Store, id schema.ID) (*storage.Sealed, err
 		return nil, err
 	}
 	defer d.Abort()
+
 	for _, h := range []string{"H1", "H2"} {
-		if err := d.Write(t.Context(), []schema.Value{schema.TextValue(h)}, storagetest.Source(storagetest.Rows(h, 0, 50))); err != nil {
+		if err := d.Write(t.Context(), []schema.Value{schema.TextValue(h)},
+			storagetest.Source(storagetest.Rows(h, 0, 50))); err != nil {
 			return nil, err
 		}
 	}
+
 	got, err := d.Finish(t.Context())
 	if err != nil {
 		return nil, err
@@ -66,8 +70,8 @@ func attempt(t *testing.T, s *storage.Store, id schema.ID) (*storage.Sealed, err
 	return got, err
 }
 
-// TestPowerCutAtEveryCall cuts the power before each file system call of a load. What was acknowledged before is there; the
-// load under way is whole or absent, whole for sure once acknowledged.
+// TestPowerCutAtEveryCall cuts the power before each file system call of a load. What was acknowledged before is there;
+// the load under way is whole or absent, whole for sure once acknowledged.
 func TestPowerCutAtEveryCall(t *testing.T) {
 	for n := 1; ; n++ {
 		disk := storagetest.NewDisk("/data")
@@ -82,17 +86,19 @@ func TestPowerCutAtEveryCall(t *testing.T) {
 			s := open(t, storage.Config{Dir: "/data", FS: after})
 			when := fmt.Sprintf("cut at call %d, seed %d", n, seed)
 			verifyAll(t, s, before, when)
-			there, herr := s.HasDelivery(7, id)
+			found, herr := s.HasDelivery(7, id)
 			if herr != nil {
 				t.Fatal(herr)
 			}
-			if err == nil && !there {
+			if err == nil && !found {
 				t.Fatalf("%s: an acknowledged delivery is gone", when)
 			}
-			if there {
+
+			if found {
 				verifyAll(t, s, got, when)
 			}
 		}
+
 		if calls < n {
 			if err != nil {
 				t.Fatalf("the power never went, yet %v", err)
@@ -117,14 +123,16 @@ func TestFailureAtEveryCall(t *testing.T) {
 			when := fmt.Sprintf("%v at call %d", failure, n)
 			if err == nil {
 				verifyAll(t, s, got, when)
-			} else if full := slices.Contains([]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}, failure); full && !errs.Is(err, errs.DiskFull) && !strings.Contains(err.Error(), "cannot be read") {
+			} else if full := slices.Contains([]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}, failure); full &&
+				!errs.Is(err, errs.DiskFull) && !strings.Contains(err.Error(), "cannot be read") {
 				t.Fatalf("%s: %v is not told as a full disk", when, err)
 			}
+
 			verifyAll(t, s, before, when)
-			if again, err := attempt(t, s, schema.NewID()); err != nil {
+			if retry, err := attempt(t, s, schema.NewID()); err != nil {
 				t.Fatalf("%s: the next load fails: %v", when, err)
 			} else {
-				verifyAll(t, s, again, when)
+				verifyAll(t, s, retry, when)
 			}
 			if err := s.Close(t.Context()); err != nil {
 				t.Fatalf("%s: close: %v", when, err)
@@ -132,6 +140,7 @@ func TestFailureAtEveryCall(t *testing.T) {
 			if left := disk.Opened(); len(left) > 0 {
 				t.Fatalf("%s: the store left %d files open: %q", when, len(left), left)
 			}
+
 			if calls < n {
 				break
 			}

@@ -8,20 +8,21 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// diskError classifies what the operating system said: a full disk or quota is the operator's to solve and keeps the node
-// answering; an input/output error means the device lost something.
-func diskError(doing, name string, err error) error {
+// diskError adds context to an operating system error and classifies a full disk, which the node survives, and an I/O
+// error, which means that the device lost data. It returns nil if err is nil.
+func diskError(op, name string, err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case errs.As(err) != nil:
-		return fmt.Errorf("%s %s: %w", doing, name, err)
+		return fmt.Errorf("%s %s: %w", op, name, err)
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return errs.New(errs.DiskFull, "disk-full", "%s %s: %w", doing, name, err).
-			WithHint("free space on the data disk or raise the quota; queries go on, nothing acknowledged is lost")
+		return errs.New(errs.DiskFull, "disk-full", "%s %s: %w", op, name, err).
+			WithHint("free space on the data disk or raise the quota; queries keep working and no acknowledged " +
+				"data is lost")
 	case errors.Is(err, syscall.EIO):
-		return errs.New(errs.Internal, "disk-io", "%s %s: the device reports an input/output error: %w", doing, name, err).
+		return errs.New(errs.Internal, "disk-io", "%s %s: the device reports an input/output error: %w", op, name, err).
 			WithHint("check the disk and the kernel log")
 	}
-	return fmt.Errorf("%s %s: %w", doing, name, err)
+	return fmt.Errorf("%s %s: %w", op, name, err)
 }

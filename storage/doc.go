@@ -1,10 +1,10 @@
-// Package storage is one node's store of segments: it writes them so that an acknowledgement holds through a power cut, reads
-// them for queries, notices damage and heals it from the mirror, and tells which files nobody needs.
+// Package storage is one node's segment store. It writes segments so that an acknowledged delivery survives a power
+// cut, opens them for queries, detects corruption, and heals it from a replica or the mirror.
 //
-// Store is opened once per data folder. Begin gives a Draft, which takes the rows of one delivery partition by partition and is
-// sealed (whole, durable, read back) or aborted. Scan reads segments; OpenSegment, OpenFile and Verify serve it and others.
-// Object stores live in storage/object, Parquet in storage/segment; node/mirror puts the two together.
+// [Open] returns the [Store] of a data directory. [Store.Begin] starts a [Draft], which receives the rows of one
+// delivery partition by partition and is then sealed or aborted. [Store.Scan] reads segments. The file format is in
+// package segment, predicate evaluation in package scan.
 //
-// The package runs no goroutine of its own outside a call, apart from a scan's readers, which end with it. A Store may be used
-// from any goroutine; a Draft from one at a time. Importers: ingest, planner/operator, node and cmd.
+// A Store is safe for concurrent use and has no background goroutines. A Draft is used by one goroutine at a time; it
+// syncs and verifies completed files in goroutines that exit before Finish or Abort returns.
 package storage

@@ -8,8 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// count adds the rows of a batch to the deliveries that it names.
-func (s *draftSegment) count(deliveries *batch.Vector) {
+func (s *draftSegment) countDeliveryRows(deliveries *batch.Vector) {
 	if s.parts == nil {
 		s.parts = map[string]int64{}
 	}
@@ -19,10 +18,12 @@ func (s *draftSegment) count(deliveries *batch.Vector) {
 		}
 		return
 	}
+
 	rows := make([]int64, deliveries.Dict.Values.Len)
 	for _, c := range deliveries.Codes[:deliveries.Len] {
 		rows[c]++
 	}
+
 	for c, n := range rows {
 		if n > 0 {
 			s.parts[string(deliveries.Dict.Values.Bytes(c))] += n
@@ -30,19 +31,23 @@ func (s *draftSegment) count(deliveries *batch.Vector) {
 	}
 }
 
-// partsOr lists the deliveries whose rows the segment holds, or the only one.
+// partsOr returns the segment's rows per delivery, or only if the batches had no delivery column.
 func (s *draftSegment) partsOr(only schema.Part) []schema.Part {
 	if s.parts == nil {
 		return []schema.Part{only}
 	}
+
 	var parts []schema.Part
 	for text, n := range s.parts {
 		id, err := schema.ParseID(text)
 		if err != nil {
-			panic("BUG: a row's delivery is no id: " + err.Error())
+			panic("BUG: a row's delivery is not a valid ID: " + err.Error())
 		}
 		parts = append(parts, schema.Part{Delivery: id, Rows: n, Live: true})
 	}
-	slices.SortFunc(parts, func(a, b schema.Part) int { return strings.Compare(string(a.Delivery[:]), string(b.Delivery[:])) })
+
+	slices.SortFunc(parts, func(a, b schema.Part) int {
+		return strings.Compare(string(a.Delivery[:]), string(b.Delivery[:]))
+	})
 	return parts
 }

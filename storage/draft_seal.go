@@ -4,24 +4,23 @@ import (
 	"context"
 	"io"
 	"path/filepath"
-	"strings"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // finish waits until every file is durable and every segment has been read back.
 func (d *Draft) finish(ctx context.Context) error {
-	stop := context.AfterFunc(ctx, d.settle.cancel)
+	stop := context.AfterFunc(ctx, d.syncs.cancel)
 	defer stop()
-	if err := d.fileTold(); err != nil {
+	if err := d.flushPendingStats(); err != nil {
 		return err
 	}
-	if err := d.settle.wait(); err != nil {
+	if err := d.syncs.wait(); err != nil {
 		return err
 	}
-	for _, p := range d.parts {
+
+	for _, p := range d.partitions {
 		if len(p.segments) > 0 && d.opts.For.IsZero() {
 			d.files = append(d.files, p.stats)
 		}
@@ -35,30 +34,36 @@ func (d *Draft) summary() *Sealed {
 		Delivery: d.id, Table: d.table.ID, ColumnBytes: map[uint32]int64{},
 		Hashes: make([]schema.ColumnHash, len(d.table.Columns)), Nulls: make([]int64, len(d.table.Columns)),
 	}
-	for _, p := range d.parts {
+	for _, p := range d.partitions {
 		for _, seg := range p.segments {
-			r.add(d, p, seg)
+			r.addSegment(d, p, seg)
 		}
 	}
 	return r
 }
 
-// add counts one segment in.
-func (r *Sealed) add(d *Draft, p *draftPartition, seg *draftSegment) {
+func (r *Sealed) addSegment(d *Draft, p *draftPartition, seg *draftSegment) {
 	r.Segments = append(r.Segments, schema.Segment{
 		ID: seg.id, Table: d.table.ID, Delivery: d.id, Partition: p.values,
 		Rows: seg.info.Rows, Bytes: seg.info.Bytes, SHA256: seg.info.SHA256, Bounds: seg.info.Bounds(),
-		Parts: seg.partsOr(schema.Part{Delivery: d.id, Source: d.opts.Source, Period: d.opts.Period, Rows: seg.info.Rows, Live: true}),
+		Parts: seg.partsOr(schema.Part{
+			Delivery: d.id,
+			Source:   d.opts.Source,
+			Period:   d.opts.Period,
+			Rows:     seg.info.Rows,
+			Live:     true,
+		}),
 	})
 	seg.addTo(r)
 }
 
-// writeFile writes and syncs one side file in the draft's folder.
+// writeFile writes and syncs a side file in the draft's directory.
 func (d *Draft) writeFile(name string, write func(io.Writer) error) (FileRef, error) {
 	if err := checkFileName(name); err != nil {
 		return FileRef{}, err
 	}
-	out, err := d.store.create(filepath.Join(d.dir, name))
+
+	out, err := d.store.dir.create(filepath.Join(d.dir, name))
 	if err != nil {
 		return FileRef{}, err
 	}
@@ -72,45 +77,43 @@ func (d *Draft) writeFile(name string, write func(io.Writer) error) (FileRef, er
 	return FileRef{Name: name, Bytes: out.n, SHA256: out.digest()}, nil
 }
 
-// checkFileName keeps side files inside their folder and apart from segments.
-func checkFileName(name string) error {
-	if name == "" || len(name) > 128 || strings.ContainsAny(name, "/\\\x00") || name[0] == '.' || strings.HasSuffix(name, ".parquet") {
-		return errs.New(errs.Invalid, "bad-file-name", "%q cannot name a side file", name)
-	}
-	return nil
-}
-
-// publish moves the folder to its final place. The order is what a power cut respects: the contents of files, the names in the
-// folder, the parent of the target, the move, both parents.
+// publish renames the draft's directory to its final path. To survive a power cut, changes become durable in this
+// order: file contents (already synced), the draft's directory entries, the table's directory, and the rename in both
+// parents.
 func (d *Draft) publish() error {
 	s := d.store
-	table := s.tableDir(d.table.ID)
-	if err := s.fs.SyncDir(d.dir); err != nil {
-		return diskError("sync folder", d.dir, err)
+	table := s.dir.tableDir(d.table.ID)
+	if err := s.dir.syncDir(d.dir); err != nil {
+		return err
 	}
+
 	failpoint.Hit("draft/folder-synced")
 	if err := s.fs.MkdirAll(table); err != nil {
-		return diskError("make folder", table, err)
+		return diskError("create directory", table, err)
 	}
+
 	failpoint.Hit("draft/target-made")
-	if err := s.fs.SyncDir(s.path(segmentsDir)); err != nil {
-		return diskError("sync folder", s.path(segmentsDir), err)
+	if err := s.dir.syncDir(s.dir.path(segmentsDir)); err != nil {
+		return err
 	}
+
 	failpoint.Hit("draft/target-synced")
-	final := s.deliveryDir(d.table.ID, d.id)
+	final := s.dir.deliveryDir(d.table.ID, d.id)
 	if err := s.fs.Rename(d.dir, final); err != nil {
 		return diskError("move draft to", final, err)
 	}
+
 	failpoint.Hit("draft/moved")
 	d.state = sealed // from here on nothing is deleted: a failure below leaves the outcome unknown
 	d.result.Files = d.files
 	for c := range d.result.Copies() {
 		s.inventory.add(c.Key())
 	}
-	s.release(d.id)
-	for _, dir := range []string{table, s.path(draftsDir)} {
-		if err := s.fs.SyncDir(dir); err != nil {
-			return diskError("sync folder", dir, err)
+
+	s.unregisterDraft(d.id)
+	for _, dir := range []string{table, s.dir.path(draftsDir)} {
+		if err := s.dir.syncDir(dir); err != nil {
+			return err
 		}
 		failpoint.Hit("draft/table-synced")
 	}

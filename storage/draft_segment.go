@@ -17,17 +17,21 @@ import (
 type draftSegment struct {
 	id     schema.ID
 	draft  *Draft
-	out    *outFile
+	out    *fileWriter
 	writer *segment.Writer
-	info   segment.Info        // once closed
-	hashes []schema.ColumnHash // as read back
-	parts  map[string]int64    // rows by delivery, when the batches name it
+	info   segment.Info        // set by close
+	hashes []schema.ColumnHash // set by readBack
+	parts  map[string]int64    // rows per delivery, if the batches have a delivery column
 }
 
-func newDraftSegment(d *Draft, id schema.ID, out *outFile) *draftSegment {
+func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 	opt := segment.Options{
-		Table: d.table, ID: id, Delivery: d.delivery(), RowGroupRows: d.store.cfg.RowGroupRows, PageRows: d.store.cfg.PageRows,
-		Parallel: d.store.parallel(),
+		Table:        d.table,
+		ID:           id,
+		Delivery:     d.delivery(),
+		RowGroupRows: d.store.cfg.RowGroupRows,
+		PageRows:     d.store.cfg.PageRows,
+		Parallel:     d.store.parallelism(),
 	}
 	if d.writer == nil {
 		d.writer = segment.NewWriter(out, opt)
@@ -37,19 +41,18 @@ func newDraftSegment(d *Draft, id schema.ID, out *outFile) *draftSegment {
 	return &draftSegment{id: id, draft: d, out: out, writer: d.writer}
 }
 
-// full tells whether the segment has reached a limit.
 func (s *draftSegment) full(c Config) bool {
 	return s.writer.Rows() >= c.RollRows || s.out.n >= c.RollBytes || s.writer.Laden()
 }
 
 func (s *draftSegment) write(b *batch.Batch) error {
 	if n := len(s.draft.table.Columns); len(b.Cols) > n {
-		s.count(b.Cols[n])
+		s.countDeliveryRows(b.Cols[n])
 	}
 	return s.writer.Write(b)
 }
 
-// close completes the file; settle is left to do.
+// close writes the footer. The file is not durable until syncAndVerify.
 func (s *draftSegment) close() (err error) {
 	if s.info, err = s.writer.Close(); err != nil {
 		s.out.abandon()
@@ -59,8 +62,7 @@ func (s *draftSegment) close() (err error) {
 	return nil
 }
 
-// settle makes the content durable and reads it back.
-func (s *draftSegment) settle(ctx context.Context) error {
+func (s *draftSegment) syncAndVerify(ctx context.Context) error {
 	if err := s.out.finish(); err != nil {
 		return fmt.Errorf("write segment %s: %w", s.id, err)
 	}
@@ -68,38 +70,49 @@ func (s *draftSegment) settle(ctx context.Context) error {
 		return fmt.Errorf("read back segment %s: %w", s.id, err)
 	}
 	failpoint.Hit("draft/segment-settled")
-	return s.tell(ctx)
+	return s.notifyDurable(ctx)
 }
 
-// tell shows the segment to whoever wants to copy it.
-func (s *draftSegment) tell(ctx context.Context) error {
+// notifyDurable offers the segment for replication.
+func (s *draftSegment) notifyDurable(ctx context.Context) error {
 	d := s.draft
 	if d.opts.Settled == nil {
 		return nil
 	}
-	body, err := d.store.openRaw(s.out.name)
+
+	body, err := d.store.dir.openRaw(s.out.name)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
-	return d.opts.Settled(ctx, CopyOf{Table: d.table.ID, Delivery: d.id, Segment: s.id, Bytes: s.info.Bytes, SHA256: s.info.SHA256}, body)
+
+	return d.opts.Settled(ctx, CopyOf{
+		Table:    d.table.ID,
+		Delivery: d.id,
+		Segment:  s.id,
+		Bytes:    s.info.Bytes,
+		SHA256:   s.info.SHA256,
+	}, body)
 }
 
-// readBack opens the file anew, decodes every value through the query reader and compares rows, hashes and the whole file's
-// digest with what the writer believes it wrote.
+// readBack reopens the file, decodes every value through the query reader, and compares the row count, column hashes
+// and file digest with the writer's.
 func (s *draftSegment) readBack(ctx context.Context) error {
 	f, err := s.draft.store.fs.Open(s.out.name)
 	if err != nil {
 		return diskError("open", s.out.name, err)
 	}
 	defer f.Close()
+
 	st, err := f.Stat()
 	if err != nil {
 		return diskError("stat", s.out.name, err)
 	}
 	if st.Size() != s.info.Bytes {
-		return errs.New(errs.Corrupt, "read-back", "%s has %d bytes, %d were written", filepath.Base(s.out.name), st.Size(), s.info.Bytes)
+		return errs.New(errs.Corrupt, "read-back", "%s has %d bytes, %d were written",
+			filepath.Base(s.out.name), st.Size(), s.info.Bytes)
 	}
+
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return segment.Verify(ctx, f, st.Size(), s.id.String(), s.info.SHA256) })
 	var hashes []schema.ColumnHash
@@ -107,7 +120,7 @@ func (s *draftSegment) readBack(ctx context.Context) error {
 	group.Go(func() error {
 		file, err := segment.Open(ctx, f, st.Size(), s.id.String())
 		if err == nil {
-			hashes, rows, err = file.HashColumns(ctx, s.draft.store.parallel())
+			hashes, rows, err = file.HashColumns(ctx, s.draft.store.parallelism())
 		}
 		return err
 	})
@@ -121,24 +134,25 @@ func (s *draftSegment) compare(hashes []schema.ColumnHash, rows int64) error {
 	if rows != s.info.Rows {
 		return errs.New(errs.Corrupt, "read-back", "segment %s has %d rows, %d were written", s.id, rows, s.info.Rows)
 	}
-	for i := range s.info.Columns { // the hash alone: slim may clear the sketches meanwhile
+	for i := range s.info.Columns { // read only Hash: trimStats may be clearing the sketches concurrently
 		if hashes[i] != s.info.Columns[i].Hash {
-			return errs.New(errs.Corrupt, "read-back", "segment %s: column %q does not read back as it was written", s.id, s.draft.table.Columns[i].Name)
+			return errs.New(errs.Corrupt, "read-back", "segment %s: column %q does not read back as it was written",
+				s.id, s.draft.table.Columns[i].Name)
 		}
 	}
 	s.hashes = hashes[:len(s.info.Columns)]
 	return nil
 }
 
-// slim drops what only the statistics file needs: an upload may make thousands of segments.
-func (s *draftSegment) slim() {
+// trimStats frees the data that only the statistics file needs, since an upload may produce thousands of segments.
+func (s *draftSegment) trimStats() {
 	s.info.RowGroups = nil
 	for i := range s.info.Columns {
 		s.info.Columns[i].Distinct = segment.Sketch{}
 	}
 }
 
-// addTo counts the segment into its delivery's totals.
+// addTo adds the segment to its delivery's totals.
 func (s *draftSegment) addTo(r *Sealed) {
 	r.Rows += s.info.Rows
 	r.Bytes += s.info.Bytes

@@ -13,14 +13,14 @@ import (
 
 // draftPartition is one partition's segments, and the one being written.
 type draftPartition struct {
-	values   []schema.Value
-	segments []*draftSegment
-	open     *draftSegment
-	stats    FileRef  // once settled
-	told     [][]byte // statistics that are not filed yet: see Await
+	values       []schema.Value
+	segments     []*draftSegment
+	open         *draftSegment
+	stats        FileRef  // set once the statistics file is durable
+	pendingStats [][]byte // encoded statistics, buffered for Adopt
 }
 
-// writePartition streams batches into segments, beginning a new one at the limits and with every stream.
+// writePartition writes batches into segments. It starts a new segment for each stream and at the size limits.
 func (d *Draft) writePartition(ctx context.Context, values []schema.Value, streams []Stream) error {
 	p, err := d.addPartition(values)
 	if err != nil {
@@ -31,7 +31,7 @@ func (d *Draft) writePartition(ctx context.Context, values []schema.Value, strea
 			return err
 		}
 	}
-	return d.settleStats(p)
+	return d.finishStats(p)
 }
 
 func (d *Draft) writeStream(ctx context.Context, p *draftPartition, values []schema.Value, next Stream) error {
@@ -41,7 +41,7 @@ func (d *Draft) writeStream(ctx context.Context, p *draftPartition, values []sch
 			return err
 		}
 		if b == nil {
-			return d.roll(p)
+			return d.closeSegment(p)
 		}
 		if err := d.writeBatch(ctx, p, b); err != nil {
 			return fmt.Errorf("delivery %s, partition %q: %w", d.id, d.table.PartitionPath(values), err)
@@ -51,26 +51,29 @@ func (d *Draft) writeStream(ctx context.Context, p *draftPartition, values []sch
 
 func (d *Draft) addPartition(values []schema.Value) (*draftPartition, error) {
 	if len(values) != len(d.table.PartitionBy) {
-		return nil, errs.New(errs.Internal, "bad-partition", "BUG: %d partition values for the %d of table %q", len(values), len(d.table.PartitionBy), d.table.Name)
+		return nil, errs.New(errs.Internal, "bad-partition", "BUG: %d partition values for the %d of table %q",
+			len(values), len(d.table.PartitionBy), d.table.Name)
 	}
 	key := schema.PartitionKey(values)
-	if d.paths[key] != nil {
-		return nil, errs.New(errs.Internal, "bad-partition", "BUG: partition %q is written twice", d.table.PartitionPath(values))
+	if d.byKey[key] != nil {
+		return nil, errs.New(errs.Internal, "bad-partition", "BUG: partition %q is written twice",
+			d.table.PartitionPath(values))
 	}
 	return d.newPartition(key, values), nil
 }
 
 func (d *Draft) newPartition(key string, values []schema.Value) *draftPartition {
 	p := &draftPartition{values: slices.Clone(values)}
-	d.paths[key], d.parts = p, append(d.parts, p)
+	d.byKey[key], d.partitions = p, append(d.partitions, p)
 	return p
 }
 
-// writeBatch writes the living rows of a batch, cutting it where a segment is full.
+// writeBatch writes the selected rows of a batch, splitting it where a segment is full.
 func (d *Draft) writeBatch(ctx context.Context, p *draftPartition, b *batch.Batch) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+
 	b = b.Compact()
 	for lo := 0; lo < b.Len; {
 		if p.open == nil {
@@ -78,12 +81,13 @@ func (d *Draft) writeBatch(ctx context.Context, p *draftPartition, b *batch.Batc
 				return err
 			}
 		}
+
 		hi := int(min(int64(b.Len), int64(lo)+d.store.cfg.RollRows-p.open.writer.Rows()))
-		if err := p.open.write(slice(b, lo, hi)); err != nil {
+		if err := p.open.write(sliceBatch(b, lo, hi)); err != nil {
 			return err
 		}
 		if p.open.full(d.store.cfg) {
-			if err := d.roll(p); err != nil {
+			if err := d.closeSegment(p); err != nil {
 				return err
 			}
 		}
@@ -92,7 +96,7 @@ func (d *Draft) writeBatch(ctx context.Context, p *draftPartition, b *batch.Batc
 	return nil
 }
 
-func slice(b *batch.Batch, lo, hi int) *batch.Batch {
+func sliceBatch(b *batch.Batch, lo, hi int) *batch.Batch {
 	if lo == 0 && hi == b.Len {
 		return b
 	}
@@ -105,7 +109,7 @@ func slice(b *batch.Batch, lo, hi int) *batch.Batch {
 
 func (d *Draft) openSegment(p *draftPartition) error {
 	id := schema.NewID()
-	out, err := d.store.create(filepath.Join(d.dir, SegmentFile(id)))
+	out, err := d.store.dir.create(filepath.Join(d.dir, SegmentFile(id)))
 	if err != nil {
 		return err
 	}
@@ -114,27 +118,29 @@ func (d *Draft) openSegment(p *draftPartition) error {
 	return nil
 }
 
-// roll ends the partition's open segment, if it has one.
-func (d *Draft) roll(p *draftPartition) error {
+// closeSegment ends the partition's open segment, if it has one.
+func (d *Draft) closeSegment(p *draftPartition) error {
 	if p.open == nil {
 		return nil
 	}
+
 	seg := p.open
 	p.open = nil
 	if err := seg.close(); err != nil {
 		return fmt.Errorf("write segment %s: %w", seg.id, err)
 	}
+
 	p.segments = append(p.segments, seg)
-	if err := d.settle.add(seg.settle); err != nil { // another file failed first, so nobody will finish this one
+	if err := d.syncs.start(seg.syncAndVerify); err != nil { // another file failed, so this one will never be synced
 		seg.out.abandon()
 		return err
 	}
 	return nil
 }
 
-// abandon closes what is open.
+// abandon closes any open segment files.
 func (d *Draft) abandon() {
-	for _, p := range d.parts {
+	for _, p := range d.partitions {
 		if p.open != nil {
 			p.open.out.abandon()
 			p.open = nil

@@ -10,26 +10,27 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Inventory knows which files of deliveries are in a store, without asking the disk. It costs some 40 bytes a file; a store has none until
-// the first call of Inventory. The zero value is one that nobody asked for.
+// Inventory is an in-memory set of the store's files, at about 40 bytes per file. It records that a file was installed
+// completely, not that it is still intact. It stays empty until the first call of Store.Inventory, so a single node
+// pays nothing for it.
 type Inventory struct {
-	mu    sync.RWMutex
-	used  map[schema.ID]uint32 // by CopyOf.Key: seconds after since at which it came or was opened last; nil: not wanted
-	since time.Time
-	fresh map[schema.ID]bool // changed while the folders are walked, whose listing may be older: came or went; nil: nobody walks
-	came  []CopyOf           // by healing, since the last Came; at most maxCame
-	news  chan struct{}
+	mu           sync.RWMutex
+	lastUsed     map[schema.ID]uint32 // file key -> last arrival or open, in seconds after since; nil while disabled
+	since        time.Time
+	changed      map[schema.ID]bool // added (true) or removed during a walk; overrides its listing; nil between walks
+	healedFiles  []CopyOf           // healed files not yet collected
+	healedSignal chan struct{}
 
-	walk sync.Mutex // one walk at a time
+	walkMu sync.Mutex // one walk at a time
 }
 
-// maxCame bounds what nobody asks for. What is lost is found by whoever compares everything.
-const maxCame = 1 << 16
+// maxHealed limits the backlog of healed files. Files beyond it are found by the next full comparison with the catalog.
+const maxHealed = 1 << 16
 
-// Inventory returns the store's inventory, made by a walk over its folders the first time.
+// Inventory returns the store's inventory. The first call builds it by walking the data directory.
 func (s *Store) Inventory() (*Inventory, error) {
 	s.inventory.mu.RLock()
-	known := s.inventory.used != nil && s.inventory.fresh == nil
+	known := s.inventory.lastUsed != nil && s.inventory.changed == nil
 	s.inventory.mu.RUnlock()
 	if known {
 		return &s.inventory, nil
@@ -37,33 +38,35 @@ func (s *Store) Inventory() (*Inventory, error) {
 	return &s.inventory, s.TakeStock()
 }
 
-// TakeStock walks over the folders and puts the inventory right: someone else may have deleted files.
+// TakeStock walks the data directory and corrects the inventory, in case files were deleted externally.
 func (s *Store) TakeStock() error {
 	v := &s.inventory
-	v.walk.Lock()
-	defer v.walk.Unlock()
+	v.walkMu.Lock()
+	defer v.walkMu.Unlock()
+
 	v.mu.Lock()
-	if v.used == nil {
-		v.used, v.since, v.news = map[schema.ID]uint32{}, time.Now(), make(chan struct{}, 1)
+	if v.lastUsed == nil {
+		v.lastUsed, v.since, v.healedSignal = map[schema.ID]uint32{}, time.Now(), make(chan struct{}, 1)
 	}
-	v.fresh = map[schema.ID]bool{}
+
+	v.changed = map[schema.ID]bool{}
 	v.mu.Unlock()
-	there := map[schema.ID]bool{}
+	found := map[schema.ID]bool{}
 	var failed error
-	err := s.eachDelivery(func(o Orphan) {
-		entries, err := s.fs.ReadDir(s.deliveryDir(o.Table, o.Delivery))
+	err := s.dir.eachDelivery(func(o Orphan) {
+		entries, err := s.fs.ReadDir(s.dir.deliveryDir(o.Table, o.Delivery))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			failed = diskError("read folder", s.deliveryDir(o.Table, o.Delivery), err)
+			failed = diskError("read directory", s.dir.deliveryDir(o.Table, o.Delivery), err)
 		}
 		for _, e := range entries {
-			there[nameKey(o.Delivery, e.Name())] = true
+			found[nameKey(o.Delivery, e.Name())] = true
 		}
 	})
-	v.settle(there, errors.Join(err, failed) == nil)
+	v.reconcile(found, errors.Join(err, failed) == nil)
 	return errors.Join(err, failed)
 }
 
-// nameKey is CopyOf.Key for a name in a delivery's folder.
+// nameKey returns the inventory key of a file in a delivery's directory.
 func nameKey(delivery schema.ID, name string) schema.ID {
 	if id, ok := segmentID(name); ok {
 		return id
@@ -71,32 +74,34 @@ func nameKey(delivery schema.ID, name string) schema.ID {
 	return fileKey(delivery, name)
 }
 
-// settle takes over what a walk found: all that was there and, if the walk was complete, nothing else; but for what changed meanwhile.
-func (v *Inventory) settle(there map[schema.ID]bool, complete bool) {
+// reconcile adds the files that a walk found and, if the walk was complete, removes all others. Changes made during the
+// walk take precedence.
+func (v *Inventory) reconcile(found map[schema.ID]bool, complete bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	for key := range there {
-		_, known := v.used[key]
-		if _, changed := v.fresh[key]; !known && !changed {
-			v.used[key] = 0
+	for key := range found {
+		_, known := v.lastUsed[key]
+		if _, changed := v.changed[key]; !known && !changed {
+			v.lastUsed[key] = 0
 		}
 	}
-	for key := range v.used {
-		if complete && !there[key] && !v.fresh[key] {
-			delete(v.used, key)
+
+	for key := range v.lastUsed {
+		if complete && !found[key] && !v.changed[key] {
+			delete(v.lastUsed, key)
 		}
 	}
-	v.fresh = nil
+	v.changed = nil
 }
 
-// now is the time as used counts it. mu is held.
+// now returns the current time in the unit of lastUsed. mu is held.
 func (v *Inventory) now() uint32 { return uint32(time.Since(v.since)/time.Second) + 1 }
 
-// Has reports whether a file is here, by CopyOf.Key.
+// Has reports whether the file with the given key is on this node.
 func (v *Inventory) Has(key schema.ID) bool {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	_, ok := v.used[key]
+	_, ok := v.lastUsed[key]
 	return ok
 }
 
@@ -104,81 +109,81 @@ func (v *Inventory) Has(key schema.ID) bool {
 func (v *Inventory) Len() int {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return len(v.used)
+	return len(v.lastUsed)
 }
 
-// Used returns how long ago a file came or a scan opened it; what nobody touched since the inventory was made counts as older than that.
+// Used returns the time since a file arrived or was last opened. An untouched file counts as older than the inventory.
 func (v *Inventory) Used(key schema.ID) time.Duration {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return time.Duration(v.now()-v.used[key]) * time.Second
+	return time.Duration(v.now()-v.lastUsed[key]) * time.Second
 }
 
-// Came returns the files that healing has fetched since the last call, and the channel that tells of new ones.
+// Came returns the files healed since the last call, and a channel that signals new ones.
 func (v *Inventory) Came() ([]CopyOf, <-chan struct{}) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	out := v.came
-	v.came = nil
-	return out, v.news
+	out := v.healedFiles
+	v.healedFiles = nil
+	return out, v.healedSignal
 }
 
-// add notes a file that is in place.
 func (v *Inventory) add(key schema.ID) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.used != nil {
-		v.used[key] = v.now()
+	if v.lastUsed != nil {
+		v.lastUsed[key] = v.now()
 	}
-	if v.fresh != nil {
-		v.fresh[key] = true
+	if v.changed != nil {
+		v.changed[key] = true
 	}
 }
 
-// healed notes a file that a reader missed.
-func (v *Inventory) healed(c CopyOf) {
+func (v *Inventory) recordHealed(c CopyOf) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.used == nil || len(v.came) == maxCame {
+	if v.lastUsed == nil || len(v.healedFiles) == maxHealed {
 		return
 	}
-	v.came = append(v.came, c)
+	v.healedFiles = append(v.healedFiles, c)
 	select {
-	case v.news <- struct{}{}:
+	case v.healedSignal <- struct{}{}:
 	default:
 	}
 }
 
-// touch notes that a file is used.
+// touch updates a file's time of last use. It takes the write lock at most once per second and file.
 func (v *Inventory) touch(key schema.ID) {
 	v.mu.RLock()
 	now := uint32(0)
-	if v.used != nil {
+	if v.lastUsed != nil {
 		now = v.now()
 	}
-	used, ok := v.used[key]
+
+	used, ok := v.lastUsed[key]
 	v.mu.RUnlock()
 	if !ok || used == now {
 		return
 	}
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if _, ok := v.used[key]; ok {
-		v.used[key] = now
+	if _, ok := v.lastUsed[key]; ok {
+		v.lastUsed[key] = now
 	}
 }
 
 func (v *Inventory) remove(key schema.ID) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	delete(v.used, key)
-	if v.fresh != nil {
-		v.fresh[key] = false
+	delete(v.lastUsed, key)
+	if v.changed != nil {
+		v.changed[key] = false
 	}
 }
 
-// keyOf is the key of a file by its path.
-func keyOf(path string) (key schema.ID, ok bool) {
+// pathKey returns the inventory key of the file at path.
+func pathKey(path string) (key schema.ID, ok bool) {
 	delivery, err := schema.ParseID(filepath.Base(filepath.Dir(path)))
 	return nameKey(delivery, filepath.Base(path)), err == nil
 }

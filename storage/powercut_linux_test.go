@@ -18,6 +18,7 @@ func TestPowerCutOnExt4(t *testing.T) {
 	if os.Getenv("ASSAY_SOAK") != "" {
 		rounds = 100
 	}
+
 	d := storagetest.NewLoopDisk(t, 256<<20)
 	dir := filepath.Join(d.Mount, "data")
 	var acked []*storage.Sealed
@@ -26,6 +27,7 @@ func TestPowerCutOnExt4(t *testing.T) {
 		for _, got := range acked {
 			verifyAll(t, s, got, fmt.Sprintf("round %d", round))
 		}
+
 		results := make(chan *storage.Sealed)
 		go func() {
 			defer close(results)
@@ -37,6 +39,7 @@ func TestPowerCutOnExt4(t *testing.T) {
 				results <- got
 			}
 		}()
+
 		acked = append(acked, <-results)
 		after := time.After(time.Duration(round*37%150) * time.Millisecond)
 		for going := true; going; {
@@ -47,6 +50,7 @@ func TestPowerCutOnExt4(t *testing.T) {
 				going = false
 			}
 		}
+
 		done := make(chan struct{})
 		go func() { // what is acknowledged while the cut is under way is a promise too
 			defer close(done)
@@ -54,15 +58,18 @@ func TestPowerCutOnExt4(t *testing.T) {
 				acked = append(acked, got)
 			}
 		}()
+
 		d.CutPower(t)
 		<-done
 		s.Close(t.Context())
 		d.Remount(t)
 	}
+
 	s := open(t, storage.Config{Dir: dir})
 	for _, got := range acked {
 		verifyAll(t, s, got, "at the end")
 	}
+
 	if err := s.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/vfs"
 )
 
-// RawFile is a local file's bytes, unchecked: for copying to where they will be checked.
+// RawFile gives unverified access to a local file, for copying it to a receiver that verifies it.
 type RawFile struct {
 	*io.SectionReader
 	file vfs.File
@@ -18,24 +18,25 @@ type RawFile struct {
 // Close closes the file.
 func (r *RawFile) Close() error { return r.file.Close() }
 
-// OpenRaw opens a segment's local file without a look inside.
+// OpenRaw opens a segment's local file without verifying it.
 func (s *Store) OpenRaw(seg *schema.Segment) (*RawFile, error) {
 	if seg.Location != "" {
-		return nil, errs.New(errs.Invalid, "attached-file", "%s is attached: it is read where it lies and never copied", seg.Location)
+		return nil, errs.New(errs.Invalid, "attached-file", "%s is attached: it is read in place and never copied",
+			seg.Location)
 	}
-	return s.openRaw(s.SegmentPath(seg))
+	return s.dir.openRaw(s.SegmentPath(seg))
 }
 
-// OpenRawFile opens a side file the same way.
+// OpenRawFile opens a side file without verifying it.
 func (s *Store) OpenRawFile(table uint32, delivery schema.ID, name string) (*RawFile, error) {
 	if err := checkFileName(name); err != nil {
 		return nil, err
 	}
-	return s.openRaw(filepath.Join(s.deliveryDir(table, delivery), name))
+	return s.dir.openRaw(filepath.Join(s.dir.deliveryDir(table, delivery), name))
 }
 
-func (s *Store) openRaw(name string) (*RawFile, error) {
-	f, err := s.fs.Open(name)
+func (d *dataDir) openRaw(name string) (*RawFile, error) {
+	f, err := d.fs.Open(name)
 	if err != nil {
 		return nil, diskError("open", name, err)
 	}

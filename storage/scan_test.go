@@ -21,11 +21,13 @@ func total(ctx context.Context, s *storage.Store, got *storage.Sealed) (int64, [
 	for _, c := range t.Columns {
 		req.Columns = append(req.Columns, c.ID)
 	}
+
 	sc, err := s.Scan(ctx, req)
 	if err != nil {
 		return 0, nil, err
 	}
 	defer sc.Close()
+
 	var rows int64
 	sums := make([]schema.ColumnHash, len(t.Columns))
 	for r := sc.Reader(); ; {
@@ -41,18 +43,19 @@ func total(ctx context.Context, s *storage.Store, got *storage.Sealed) (int64, [
 	}
 }
 
-// TestScanHealsAnyFlip flips one bit anywhere in a segment: with a mirror the answer is right, without one it is right (the bit
-// did not matter) or an error that names the file.
+// TestScanHealsAnyFlip flips one bit anywhere in a segment: with a mirror the answer is right, without one it is right
+// (the bit did not matter) or an error that names the file.
 func TestScanHealsAnyFlip(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, storage.Config{Dir: dir})
 	got := seal(t, s, 20_000)
-	shelf := keep(t, s, got)
+	shelf := newMemoryFetcher(t, s, got)
 	rnd := rand.New(rand.NewPCG(1, 2))
 	rounds := 60
 	if os.Getenv("ASSAY_SOAK") != "" {
 		rounds = 3000
 	}
+
 	refused := 0
 	for range rounds {
 		seg := &got.Segments[rnd.IntN(len(got.Segments))]
@@ -62,6 +65,7 @@ func TestScanHealsAnyFlip(t *testing.T) {
 		if err := os.WriteFile(s.SegmentPath(seg), bad, 0o640); err != nil {
 			t.Fatal(err)
 		}
+
 		s = open(t, storage.Config{Dir: dir}) // nothing is kept open
 		rows, sums, err := total(t.Context(), s, got)
 		if err == nil {
@@ -72,15 +76,18 @@ func TestScanHealsAnyFlip(t *testing.T) {
 				t.Fatalf("without a mirror: %v, want Corrupt naming segment %s", err, seg.ID)
 			}
 		}
+
 		s.SetFetcher(shelf)
 		if rows, sums, err = total(t.Context(), s, got); err != nil {
 			t.Fatal(err)
 		}
+
 		checkTotal(t, got, rows, sums)
 		if err := os.WriteFile(s.SegmentPath(seg), sound, 0o640); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if refused == 0 {
 		t.Fatal("no flip was noticed")
 	}
@@ -102,13 +109,16 @@ func checkTotal(t *testing.T, got *storage.Sealed, rows int64, sums []schema.Col
 func TestScanHealsWhileReading(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 300_000)
-	s.SetFetcher(keep(t, s, got))
+	s.SetFetcher(newMemoryFetcher(t, s, got))
 	tab := storagetest.Table()
-	sc, err := s.Scan(t.Context(), &scan.Request{Table: tab, Segments: got.Segments[:1], Output: 1, Columns: []uint32{2, 5}})
+	sc, err := s.Scan(t.Context(), &scan.Request{
+		Table: tab, Segments: got.Segments[:1], Output: 1, Columns: []uint32{2, 5},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer sc.Close()
+
 	r := sc.Reader()
 	seen := map[int64]bool{}
 	for n := 0; ; n++ {
@@ -119,6 +129,7 @@ func TestScanHealsWhileReading(t *testing.T) {
 		if b == nil {
 			break
 		}
+
 		b = b.Compact()
 		for i := range b.Len {
 			v := b.Cols[0].Int64(i)
@@ -127,20 +138,22 @@ func TestScanHealsWhileReading(t *testing.T) {
 			}
 			seen[v] = true
 		}
+
 		if n == 0 {
-			spoil(t, s.SegmentPath(&got.Segments[0]))
+			corrupt(t, s.SegmentPath(&got.Segments[0]))
 		}
 	}
+
 	if len(seen) != 300_000 {
 		t.Fatalf("%d rows, want 300000", len(seen))
 	}
-	if aside, _ := s.Quarantined(); len(aside) != 1 {
-		t.Fatalf("set aside: %v", aside)
+	if target, _ := s.Quarantined(); len(target) != 1 {
+		t.Fatalf("set aside: %v", target)
 	}
 }
 
-// spoil overwrites the middle of a file in place, as a failing disk does under an open reader.
-func spoil(t *testing.T, path string) {
+// corrupt overwrites the middle of a file in place, as a failing disk does under an open reader.
+func corrupt(t *testing.T, path string) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)

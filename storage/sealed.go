@@ -9,15 +9,15 @@ type FileRef struct {
 	SHA256 schema.Digest
 }
 
-// Sealed is what a draft became: durable, read back, in its final place, not yet in the catalog.
+// Sealed describes a delivery that is durable, verified and at its final path, but not yet in the catalog.
 type Sealed struct {
 	Delivery    schema.ID
 	Table       uint32
-	Segments    []schema.Segment    // complete but for Added and Removed; Parts has the one delivery, live
+	Segments    []schema.Segment    // Added and Removed are not set yet
 	Files       []FileRef           // statistics, rejects, receipt and the like
-	Hashes      []schema.ColumnHash // per table column, of the values read back from disk through the query reader
+	Hashes      []schema.ColumnHash // per table column, computed from the values read back from disk
 	Nulls       []int64             // per table column
 	Rows        int64
-	Bytes       int64            // of the segments
+	Bytes       int64            // total size of the segments
 	ColumnBytes map[uint32]int64 // stored bytes by column id
 }

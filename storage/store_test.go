@@ -45,13 +45,18 @@ func trySeal(ctx context.Context, s *storage.Store, id schema.ID, n int) (*stora
 		return nil, err
 	}
 	defer d.Abort()
+
 	for _, h := range []string{"H1", "H2"} {
 		next := storagetest.Source(storagetest.Rows(h, 0, n/2), storagetest.Rows(h, n/2, n-n/2))
 		if err := d.Write(ctx, []schema.Value{schema.TextValue(h)}, next); err != nil {
 			return nil, err
 		}
 	}
-	if err := d.File("receipt.json", func(w io.Writer) error { _, err := w.Write([]byte(`{"ok":true}`)); return err }); err != nil {
+
+	if err := d.File("receipt.json", func(w io.Writer) error {
+		_, err := w.Write([]byte(`{"ok":true}`))
+		return err
+	}); err != nil {
 		return nil, err
 	}
 	return d.Seal(ctx)
@@ -63,6 +68,7 @@ func TestSealAndRead(t *testing.T) {
 	if got.Rows != 2000 || len(got.Segments) != 6 {
 		t.Fatalf("%d rows in %d segments, want 2000 in 6", got.Rows, len(got.Segments))
 	}
+
 	want := storagetest.Hashes(storagetest.Rows("H1", 0, 1000), storagetest.Rows("H2", 0, 1000))
 	if !slices.Equal(got.Hashes, want) {
 		t.Fatalf("hashes %v, want %v", got.Hashes, want)
@@ -70,6 +76,7 @@ func TestSealAndRead(t *testing.T) {
 	if got.Nulls[4] != 200 || got.Nulls[0] != 0 {
 		t.Fatalf("nulls %v", got.Nulls)
 	}
+
 	sum := make([]schema.ColumnHash, len(want))
 	for i := range got.Segments {
 		f, release, err := s.OpenSegment(t.Context(), &got.Segments[i])
@@ -85,9 +92,11 @@ func TestSealAndRead(t *testing.T) {
 		}
 		release()
 	}
+
 	if !slices.Equal(sum, want) {
 		t.Fatal("what is read differs from what was written")
 	}
+
 	for _, f := range got.Files {
 		r, err := s.OpenFile(t.Context(), got.Table, got.Delivery, f)
 		if err != nil {
@@ -95,6 +104,7 @@ func TestSealAndRead(t *testing.T) {
 		}
 		r.Close()
 	}
+
 	if err := s.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -139,11 +149,13 @@ func TestDraftRefuses(t *testing.T) {
 	if _, err := s.Begin(t.Context(), id, storagetest.Table(), storage.DraftOptions{}); !errs.Is(err, errs.Conflict) {
 		t.Fatalf("a second draft of one delivery: %v", err)
 	}
+
 	for _, name := range []string{"", "../x", "a/b", ".x", "x.parquet", strings.Repeat("x", 200)} {
 		if err := d.File(name, func(io.Writer) error { return nil }); !errs.Is(err, errs.Invalid) {
 			t.Errorf("file name %q: %v", name, err)
 		}
 	}
+
 	d.Abort()
 	d.Abort()
 	if _, err := d.Seal(t.Context()); err == nil {
@@ -185,6 +197,7 @@ func TestRemovedSegmentStaysReadableWhileOpen(t *testing.T) {
 	if _, _, err := f.HashColumns(t.Context(), 2); err != nil {
 		t.Fatalf("an open segment became unreadable: %v", err)
 	}
+
 	closed := make(chan error)
 	go func() { closed <- s.Close(context.Background()) }()
 	release()
@@ -204,6 +217,7 @@ func TestOrphans(t *testing.T) {
 	if err != nil || len(young) != 0 {
 		t.Fatalf("fresh deliveries are orphans: %v, %v", young, err)
 	}
+
 	old, err := s.Orphans(known, time.Now().Add(time.Hour))
 	if err != nil || len(old) != 1 || old[0].Delivery != b.Delivery || old[0].Table != b.Table {
 		t.Fatalf("orphans %v, %v; want %s", old, err, b.Delivery)
@@ -211,30 +225,31 @@ func TestOrphans(t *testing.T) {
 	if err := s.RemoveDelivery(old[0].Table, old[0].Delivery); err != nil {
 		t.Fatal(err)
 	}
+
 	readAll(t, s, a)
 	if old, _ = s.Orphans(known, time.Now().Add(time.Hour)); len(old) != 0 {
 		t.Fatalf("still there: %v", old)
 	}
 }
 
-// shelf is a Fetcher that kept copies.
-type shelf struct {
+// memoryFetcher is a Fetcher that kept copies.
+type memoryFetcher struct {
 	segments map[schema.ID][]byte
 	files    map[string][]byte
 	fetched  int
 }
 
-func (h *shelf) Fetch(_ context.Context, s *schema.Segment, w io.Writer) error {
+func (h *memoryFetcher) Fetch(_ context.Context, s *schema.Segment, w io.Writer) error {
 	h.fetched++
-	return give(w, h.segments[s.ID])
+	return serveBytes(w, h.segments[s.ID])
 }
 
-func (h *shelf) FetchFile(_ context.Context, _ uint32, _ schema.ID, name string, w io.Writer) error {
+func (h *memoryFetcher) FetchFile(_ context.Context, _ uint32, _ schema.ID, name string, w io.Writer) error {
 	h.fetched++
-	return give(w, h.files[name])
+	return serveBytes(w, h.files[name])
 }
 
-func give(w io.Writer, b []byte) error {
+func serveBytes(w io.Writer, b []byte) error {
 	if b == nil {
 		return errs.New(errs.NotFound, "nowhere", "not on the shelf")
 	}
@@ -242,8 +257,8 @@ func give(w io.Writer, b []byte) error {
 	return err
 }
 
-func keep(t *testing.T, s *storage.Store, got *storage.Sealed) *shelf {
-	h := &shelf{segments: map[schema.ID][]byte{}, files: map[string][]byte{}}
+func newMemoryFetcher(t *testing.T, s *storage.Store, got *storage.Sealed) *memoryFetcher {
+	h := &memoryFetcher{segments: map[schema.ID][]byte{}, files: map[string][]byte{}}
 	for i := range got.Segments {
 		h.segments[got.Segments[i].ID] = read(t, s.SegmentPath(&got.Segments[i]))
 	}
@@ -276,21 +291,24 @@ func TestHealOnOpen(t *testing.T) {
 			dir := t.TempDir()
 			s := open(t, storage.Config{Dir: dir})
 			got := seal(t, s, 1000)
-			h := keep(t, s, got)
+			h := newMemoryFetcher(t, s, got)
 			if err := damage(s.SegmentPath(&got.Segments[0])); err != nil {
 				t.Fatal(err)
 			}
-			if _, _, err := s.OpenSegment(t.Context(), &got.Segments[0]); !errs.Is(err, errs.Corrupt) || !strings.Contains(err.Error(), got.Segments[0].ID.String()) {
+			if _, _, err := s.OpenSegment(t.Context(), &got.Segments[0]); !errs.Is(err, errs.Corrupt) ||
+				!strings.Contains(err.Error(), got.Segments[0].ID.String()) {
 				t.Fatalf("without a mirror: %v, want Corrupt naming the file", err)
 			}
+
 			s.SetFetcher(h)
 			readAll(t, s, got)
 			if h.fetched == 0 {
 				t.Fatal("nothing was fetched")
 			}
-			aside, err := s.Quarantined()
-			if err != nil || (name == "missing" || name == "folder") != (len(aside) == 0) {
-				t.Fatalf("set aside: %v, %v", aside, err)
+
+			target, err := s.Quarantined()
+			if err != nil || (name == "missing" || name == "folder") != (len(target) == 0) {
+				t.Fatalf("set aside: %v, %v", target, err)
 			}
 		})
 	}
@@ -311,13 +329,14 @@ func flip(path string, at int64) error {
 func TestHealRefusesABadCopy(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 100)
-	h := keep(t, s, got)
+	h := newMemoryFetcher(t, s, got)
 	h.segments[got.Segments[0].ID] = bytes.ToUpper(h.segments[got.Segments[0].ID])
 	s.SetFetcher(h)
 	path := s.SegmentPath(&got.Segments[0])
 	if err := flip(path, -20); err != nil {
 		t.Fatal(err)
 	}
+
 	before := read(t, path)
 	if _, _, err := s.OpenSegment(t.Context(), &got.Segments[0]); !errs.Is(err, errs.Corrupt) {
 		t.Fatalf("got %v, want Corrupt", err)
@@ -330,11 +349,12 @@ func TestHealRefusesABadCopy(t *testing.T) {
 func TestReportAndVerify(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 1000)
-	s.SetFetcher(keep(t, s, got))
+	s.SetFetcher(newMemoryFetcher(t, s, got))
 	seg := &got.Segments[1]
 	if err := flip(s.SegmentPath(seg), 200); err != nil {
 		t.Fatal(err)
 	}
+
 	var bad []*schema.Segment
 	all := func(yield func(*schema.Segment) bool) {
 		for i := range got.Segments {
@@ -354,6 +374,7 @@ func TestReportAndVerify(t *testing.T) {
 	if err != nil || len(bad) != 1 || bad[0].ID != seg.ID {
 		t.Fatalf("found %v, %v; want segment %s", bad, err, seg.ID)
 	}
+
 	if err := s.Verify(t.Context(), all, func(_ *schema.Segment, err error) {
 		if err != nil {
 			t.Error(err)
@@ -363,7 +384,8 @@ func TestReportAndVerify(t *testing.T) {
 	}
 }
 
-// TestVerifyCountsRows finds rows that the catalog counts otherwise than the footers have them, though every byte is in place.
+// TestVerifyCountsRows finds rows that the catalog counts otherwise than the footers have them, though every byte is in
+// place.
 func TestVerifyCountsRows(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 1000)
@@ -391,17 +413,19 @@ func TestVerifyCountsRows(t *testing.T) {
 func TestSideFileHeals(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 100)
-	s.SetFetcher(keep(t, s, got))
+	s.SetFetcher(newMemoryFetcher(t, s, got))
 	ref := got.Files[0]
 	path := filepath.Join(filepath.Dir(s.SegmentPath(&got.Segments[0])), ref.Name)
 	if err := flip(path, 0); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := s.OpenFile(t.Context(), got.Table, got.Delivery, ref)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
+
 	if b, err := io.ReadAll(r); err != nil || string(b) != `{"ok":true}` {
 		t.Fatalf("%q, %v", b, err)
 	}

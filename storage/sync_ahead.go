@@ -1,38 +1,40 @@
 package storage
 
-// syncAheadBytes is what is written of a file before it is first synced beside the writing, and between two such syncs: the sync that
-// makes the whole file durable then finds most of it on the disk, where it would keep the last row group's reader waiting.
+// syncAheadBytes is the interval between background syncs. They leave little work for the final sync, which the
+// read-back has to wait for.
 const syncAheadBytes = 4 << 20
 
-// syncAhead begins a sync of what was written so far, unless one is under way. One that fails is told by whoever waits for it: the
-// kernel may have dropped what it could not write, and a later sync would not say so again.
-func (o *outFile) syncAhead() {
-	if o.n-o.asked < syncAheadBytes {
+// syncAhead starts a background sync unless one is running. A failure is remembered for awaitSync: the kernel may have
+// dropped the dirty pages, and a later sync would report success.
+func (o *fileWriter) syncAhead() {
+	if o.n-o.syncOffset < syncAheadBytes {
 		return
 	}
-	if o.early != nil {
+	if o.syncDone != nil {
 		select {
-		case err := <-o.early:
-			o.early, o.failed = nil, err
+		case err := <-o.syncDone:
+			o.syncDone, o.syncErr = nil, err
 		default:
 			return
 		}
 	}
-	if o.failed != nil {
+
+	if o.syncErr != nil {
 		return
 	}
-	early := make(chan error, 1)
-	o.asked, o.early = o.n, early
-	go func() { early <- o.file.Sync() }()
+
+	done := make(chan error, 1)
+	o.syncOffset, o.syncDone = o.n, done
+	go func() { done <- o.file.Sync() }()
 }
 
-// awaitSync returns once no sync is under way, with the error of any.
-func (o *outFile) awaitSync() error {
-	if o.early != nil {
-		if err := <-o.early; o.failed == nil {
-			o.failed = err
+// awaitSync waits for the background sync and returns the first error of any.
+func (o *fileWriter) awaitSync() error {
+	if o.syncDone != nil {
+		if err := <-o.syncDone; o.syncErr == nil {
+			o.syncErr = err
 		}
-		o.early = nil
+		o.syncDone = nil
 	}
-	return o.failed
+	return o.syncErr
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/assaydb/assay/storage/vfs"
 )
 
-// lossy fails one sync of files, the failing-th, and none after it, as a kernel does that has dropped what it could not write.
+// lossy fails one sync of files, the failing-th, and none after it, as a kernel does that has dropped what it could not
+// write.
 type lossy struct {
 	vfs.FS
 	failing int64
@@ -37,7 +38,8 @@ func (f *lossyFile) Sync() error {
 	return f.File.Sync()
 }
 
-// TestSyncAhead: a large file is synced while it is written, and a sync that fails then fails the draft though the last one succeeds.
+// TestSyncAhead: a large file is synced while it is written, and a sync that fails then fails the draft though the last
+// one succeeds.
 func TestSyncAhead(t *testing.T) {
 	for failing := range int64(4) {
 		disk := &lossy{FS: vfs.OS{}, failing: failing}
@@ -46,6 +48,7 @@ func TestSyncAhead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		disk.syncs.Store(0)
 		err = d.File("large", func(w io.Writer) error {
 			block := make([]byte, 1<<20)
@@ -60,6 +63,7 @@ func TestSyncAhead(t *testing.T) {
 		if n < 2 && err == nil {
 			t.Errorf("%d syncs of a file of 64 MiB", n)
 		}
+
 		if failed := err != nil; failed != (failing > 0 && failing <= n) {
 			t.Errorf("sync %d of %d failed: %v", failing, n, err)
 		}

@@ -28,7 +28,8 @@ var benchTable = &schema.Table{
 	},
 }
 
-// benchSegment holds rows like LabBench's: few codes in order, values of some thousand kinds, times, a patient per 8 rows.
+// benchSegment holds rows like LabBench's: few codes in order, values of some thousand kinds, times, a patient per 8
+// rows.
 func benchSegment(b *testing.B) (*memoryOpener, schema.Segment) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	var buf bytes.Buffer
@@ -47,6 +48,7 @@ func benchSegment(b *testing.B) (*memoryOpener, schema.Segment) {
 			b.Fatal(err)
 		}
 	}
+
 	info, err := w.Close()
 	if err != nil {
 		b.Fatal(err)
@@ -128,6 +130,7 @@ func benchDrain(b *testing.B, opener *memoryOpener, req *scan.Request) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	r := s.Reader()
 	for {
 		x, err := r.Next(context.Background())
@@ -138,21 +141,25 @@ func benchDrain(b *testing.B, opener *memoryOpener, req *scan.Request) {
 			break
 		}
 	}
+
 	if err := s.Close(); err != nil {
 		b.Fatal(err)
 	}
 }
 
-// BenchmarkSmallSegments reads two columns of 200 segments of 5,000 rows, as a table partitioned by hospital and month has
-// them: what opening costs shows here. The indexes are cached, as a store does it.
+// BenchmarkSmallSegments reads two columns of 200 segments of 5,000 rows, as a table partitioned by hospital and month
+// has them: what opening costs shows here. The indexes are cached, as a store does it.
 func BenchmarkSmallSegments(b *testing.B) {
 	const rows, count = 5000, 200
-	opener := &cachedOpener{memoryOpener: memoryOpener{files: map[schema.ID][]byte{}}, cache: segment.NewCache(64 << 20)}
+	opener := &cachedOpener{
+		memoryOpener: memoryOpener{files: map[schema.ID][]byte{}}, cache: segment.NewCache(64 << 20),
+	}
 	req := &scan.Request{Table: benchTable, Columns: []uint32{1, 2}, Output: 2}
 	for s := range count {
 		seg := smallSegment(b, opener, s, rows)
 		req.Segments = append(req.Segments, seg)
 	}
+
 	for b.Loop() {
 		sc, err := scan.New(opener, req, scan.Options{})
 		if err != nil {
@@ -175,12 +182,14 @@ func smallSegment(b *testing.B, opener *cachedOpener, s, rows int) schema.Segmen
 		}
 		x.Cols = append(x.Cols, col.Finish())
 	}
+
 	var buf bytes.Buffer
 	id := schema.ID{8, byte(s), byte(s >> 8)}
 	w := segment.NewWriter(&buf, segment.Options{Table: benchTable, ID: id})
 	if err := w.Write(x); err != nil {
 		b.Fatal(err)
 	}
+
 	info, err := w.Close()
 	if err != nil {
 		b.Fatal(err)

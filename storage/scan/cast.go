@@ -11,27 +11,30 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Columns only ever widen: a table's later version may read an older file's integers as wider integers, decimals or doubles,
-// dates as timestamps, and anything as text. Every cast here is exact, except that to DOUBLE, which rounds to nearest.
+// Schema changes only widen columns: integers to wider integers, decimals or doubles, dates to timestamps, and anything
+// to text. All casts here are exact except the one to DOUBLE, which rounds to nearest.
 
-// castVector returns v as type to, keeping dictionaries where the cast keeps entries distinct.
+// castVector returns v cast to another type. Dictionary vectors are flattened.
 func castVector(v *batch.Vector, to schema.Type) (*batch.Vector, error) {
 	if v.Type == to {
 		return v, nil
 	}
+
 	out := *v
 	out.Type = to
-	if sameForm(v.Type, to) && v.Enc != batch.Dict {
+	if sameRepresentation(v.Type, to) && v.Enc != batch.Dict {
 		return &out, nil
 	}
 	if v.Enc == batch.Dict {
 		v = v.Flatten()
 	}
+
 	b := batch.NewBuilder(to, v.Len)
 	n := v.Len
 	if v.Enc == batch.Const {
 		n = 1
 	}
+
 	for i := range n {
 		x, err := castValue(v.Value(i), to)
 		if err != nil {
@@ -39,6 +42,7 @@ func castVector(v *batch.Vector, to schema.Type) (*batch.Vector, error) {
 		}
 		b.Value(x)
 	}
+
 	w := b.Finish()
 	if v.Enc == batch.Const {
 		w.Enc, w.Len = batch.Const, v.Len
@@ -46,7 +50,7 @@ func castVector(v *batch.Vector, to schema.Type) (*batch.Vector, error) {
 	return w, nil
 }
 
-// castDictionary casts the entries of a dictionary once for a row group; nil when two could become equal.
+// castDictionary casts the entries of a dictionary. It returns nil if the cast could make two entries equal.
 func castDictionary(d *batch.Dictionary, to schema.Type) (*batch.Dictionary, error) {
 	if to.Kind == schema.Double {
 		return nil, nil
@@ -58,8 +62,8 @@ func castDictionary(d *batch.Dictionary, to schema.Type) (*batch.Dictionary, err
 	return &batch.Dictionary{Values: values}, nil
 }
 
-// sameForm tells whether payloads of one type are those of the other.
-func sameForm(from, to schema.Type) bool {
+// sameRepresentation reports whether the cast leaves payloads unchanged.
+func sameRepresentation(from, to schema.Type) bool {
 	switch {
 	case from.IsInteger() && to.IsInteger():
 		return true
@@ -71,14 +75,13 @@ func sameForm(from, to schema.Type) bool {
 	return from.IsText() && to.IsText()
 }
 
-// castValue casts one value.
 func castValue(v schema.Value, to schema.Type) (schema.Value, error) {
 	switch {
 	case v.Null:
 		return schema.NullValue(to), nil
 	case v.Type == to:
 		return v, nil
-	case sameForm(v.Type, to):
+	case sameRepresentation(v.Type, to):
 		v.Type = to
 		return v, nil
 	case to.IsText():
@@ -91,7 +94,7 @@ func castValue(v schema.Value, to schema.Type) (schema.Value, error) {
 	case v.Type.Kind == schema.Date && to.Kind == schema.Timestamp:
 		return castDate(v, to)
 	}
-	return schema.Value{}, castError(v.Type, to, "the types do not widen so")
+	return schema.Value{}, castError(v.Type, to, "not a widening conversion")
 }
 
 func castDecimal(v schema.Value, to schema.Type) (schema.Value, error) {
@@ -114,7 +117,7 @@ func castError(from, to schema.Type, why string) error {
 	return errs.New(errs.Internal, "bad-widening", "a stored %s cannot be read as %s: %s", from, to, why)
 }
 
-// castBound casts bounds, where the cast keeps the order.
+// castBound casts bounds. It returns false if the cast does not preserve order.
 func castBound(b schema.Bound, to schema.Type) (schema.Bound, bool) {
 	from := b.Min.Type
 	if from == to {
@@ -129,7 +132,6 @@ func castBound(b schema.Bound, to schema.Type) (schema.Bound, bool) {
 	return b, err1 == nil && err2 == nil
 }
 
-// columnError says which column an error is about.
-func columnError(f *scanFile, c scanColumn, err error) error {
+func columnError(f *segmentFile, c columnSpec, err error) error {
 	return fmt.Errorf("segment %s, column %d: %w", f.seg.ID, c.id, err)
 }

@@ -16,10 +16,13 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// oldSegment is a file written when the table was younger: an INT, a DECIMAL(5,1), a DATE and a VARCHAR, two rows and a NULL.
+// oldSegment is a file written when the table was younger: an INT, a DECIMAL(5,1), a DATE and a VARCHAR, two rows and a
+// NULL.
 func oldSegment(t *testing.T) (*memoryOpener, schema.Segment) {
 	t.Helper()
-	types := []schema.Type{schema.TypeInt32, schema.DecimalType(5, 1), schema.TypeDate, schema.TypeVarchar, schema.TypeInt64}
+	types := []schema.Type{
+		schema.TypeInt32, schema.DecimalType(5, 1), schema.TypeDate, schema.TypeVarchar, schema.TypeInt64,
+	}
 	table := &schema.Table{ID: 5, Name: "old", Version: 1, Codec: schema.CodecNone}
 	b := &batch.Batch{Len: 3}
 	for i, typ := range types {
@@ -30,21 +33,26 @@ func oldSegment(t *testing.T) (*memoryOpener, schema.Segment) {
 		c.Value(schema.Value{Type: typ, I: -27, S: ""})
 		b.Cols = append(b.Cols, c.Finish())
 	}
+
 	var buf bytes.Buffer
 	w := segment.NewWriter(&buf, segment.Options{Table: table, ID: schema.ID{1}, Delivery: schema.ID{2}})
 	if err := w.Write(b); err != nil {
 		t.Fatal(err)
 	}
+
 	info, err := w.Close()
 	if err != nil {
 		t.Fatal(err)
 	}
-	seg := schema.Segment{ID: schema.ID{1}, Table: 5, Rows: 3, Bytes: info.Bytes, Delivery: schema.ID{2}, Bounds: info.Bounds()}
+
+	seg := schema.Segment{
+		ID: schema.ID{1}, Table: 5, Rows: 3, Bytes: info.Bytes, Delivery: schema.ID{2}, Bounds: info.Bounds(),
+	}
 	return &memoryOpener{files: map[schema.ID][]byte{{1}: buf.Bytes()}}, seg
 }
 
-// TestOlderFilesReadAsTheTableIsNow widens every column and adds one.
-func TestOlderFilesReadAsTheTableIsNow(t *testing.T) {
+// TestOlderFilesUseCurrentSchema widens every column and adds one.
+func TestOlderFilesUseCurrentSchema(t *testing.T) {
 	opener, seg := oldSegment(t)
 	now := &schema.Table{ID: 5, Name: "old", Version: 2, Columns: []schema.Column{
 		{ID: 1, Name: "a", Type: schema.TypeInt64},
@@ -55,14 +63,18 @@ func TestOlderFilesReadAsTheTableIsNow(t *testing.T) {
 		{ID: 6, Name: "new", Type: schema.TypeVarchar},
 	}}
 	for _, opt := range []scan.Options{{}, {NoDictionary: true}} {
-		s, err := scan.New(opener, &scan.Request{Table: now, Columns: []uint32{1, 2, 3, 4, 5, 6}, Output: 6, Segments: []schema.Segment{seg}}, opt)
+		s, err := scan.New(opener, &scan.Request{
+			Table: now, Columns: []uint32{1, 2, 3, 4, 5, 6}, Output: 6, Segments: []schema.Segment{seg},
+		}, opt)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		got, err := drain(s.Reader())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		want := []string{
 			"15|1.500|1970-01-16T00:00:00Z|x|15|NULL",
 			"NULL|NULL|NULL|NULL|NULL|NULL",
@@ -77,7 +89,9 @@ func TestOlderFilesReadAsTheTableIsNow(t *testing.T) {
 // TestPruningOfOlderFiles compares a widened column with a value of its new type.
 func TestPruningOfOlderFiles(t *testing.T) {
 	opener, seg := oldSegment(t)
-	now := &schema.Table{ID: 5, Name: "old", Version: 2, Columns: []schema.Column{{ID: 2, Name: "b", Type: schema.DecimalType(20, 3)}}}
+	now := &schema.Table{
+		ID: 5, Name: "old", Version: 2, Columns: []schema.Column{{ID: 2, Name: "b", Type: schema.DecimalType(20, 3)}},
+	}
 	typ := now.Columns[0].Type
 	for _, c := range []struct {
 		value  string
@@ -89,10 +103,14 @@ func TestPruningOfOlderFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := scan.New(opener, &scan.Request{Table: now, Columns: []uint32{2}, Output: 1, Filter: e, Segments: []schema.Segment{seg}}, scan.Options{})
+
+		s, err := scan.New(opener, &scan.Request{
+			Table: now, Columns: []uint32{2}, Output: 1, Filter: e, Segments: []schema.Segment{seg},
+		}, scan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		got, err := drain(s.Reader())
 		if err != nil || len(got) != c.rows || s.Stats().SegmentsPruned != c.pruned {
 			t.Errorf("b >= %s: %q, %v, %+v", c.value, got, err, s.Stats())
@@ -108,15 +126,19 @@ func TestScanNamesTheDamagedFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	file[f.Stats(0, 0).Offset+f.Stats(0, 0).Bytes-1] ^= 1
 	table := &schema.Table{ID: 5, Name: "old", Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeInt32}}}
-	s, err := scan.New(opener, &scan.Request{Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg}}, scan.Options{})
+	s, err := scan.New(opener, &scan.Request{
+		Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg},
+	}, scan.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := drain(s.Reader()); !errs.Is(err, errs.Corrupt) || !strings.Contains(err.Error(), seg.ID.String()) {
 		t.Error(err)
 	}
+
 	if err := s.Close(); err != nil || opener.open != 0 {
 		t.Error("files left open", opener.open, err)
 	}
@@ -126,10 +148,13 @@ func TestScanNamesTheDamagedFile(t *testing.T) {
 func TestScanStopsWithItsContext(t *testing.T) {
 	opener, seg := oldSegment(t)
 	table := &schema.Table{ID: 5, Name: "old", Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeInt32}}}
-	s, err := scan.New(opener, &scan.Request{Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg}}, scan.Options{})
+	s, err := scan.New(opener, &scan.Request{
+		Table: table, Columns: []uint32{1}, Output: 1, Segments: []schema.Segment{seg},
+	}, scan.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if _, err := s.Reader().Next(ctx); !errors.Is(err, context.Canceled) {

@@ -11,14 +11,16 @@ import (
 type gatherer struct {
 	cols  []*batch.Vector
 	owned []batch.Vector
-	codes [][]int32 // kept here while a column comes without a dictionary
+	codes [][]int32 // retains the buffers while a column arrives without a dictionary
 }
 
 // gather returns the listed rows of each column, valid until the next call. Dictionaries and constants are kept.
 func (g *gatherer) gather(cols []*batch.Vector, rows []int32) []*batch.Vector {
 	if g.owned == nil {
-		g.owned, g.cols, g.codes = make([]batch.Vector, len(cols)), make([]*batch.Vector, len(cols)), make([][]int32, len(cols))
+		g.owned, g.cols, g.codes = make([]batch.Vector, len(cols)), make([]*batch.Vector, len(cols)),
+			make([][]int32, len(cols))
 	}
+
 	for i, v := range cols {
 		out := &g.owned[i]
 		out.Type, out.Enc, out.Len = v.Type, v.Enc, len(rows)
@@ -29,24 +31,27 @@ func (g *gatherer) gather(cols []*batch.Vector, rows []int32) []*batch.Vector {
 			g.cols[i] = &c
 			continue
 		}
+
 		valid := out.Valid[:0]
 		if v.Valid != nil {
-			valid = pick(valid, v.Valid, rows)
+			valid = gatherRows(valid, v.Valid, rows)
 		}
+
 		out.Valid = valid
 		out.Dict, out.Codes = nil, nil
 		switch v.Enc {
 		case batch.Dict:
-			g.codes[i] = pick(g.codes[i][:0], v.Codes, rows)
+			g.codes[i] = gatherRows(g.codes[i][:0], v.Codes, rows)
 			out.Dict, out.Codes = v.Dict, g.codes[i]
-			out.Ends = pickEnds(out.Ends[:0], v.CodeRuns(), rows)
+			out.Ends = gatherRunEnds(out.Ends[:0], v.CodeRuns(), rows)
 		case batch.Numbered:
-			out.N, out.Digits = pick(out.N[:0], v.N, rows), v.Digits
+			out.N, out.Digits = gatherRows(out.N[:0], v.N, rows), v.Digits
 		case batch.UUIDs:
-			out.W = pick(out.W[:0], v.W, rows)
+			out.W = gatherRows(out.W[:0], v.W, rows)
 		default:
 			gatherPayload(out, v, rows)
 		}
+
 		if v.Valid == nil {
 			g.cols[i] = withoutNulls(out)
 		}
@@ -54,7 +59,7 @@ func (g *gatherer) gather(cols []*batch.Vector, rows []int32) []*batch.Vector {
 	return g.cols
 }
 
-// withoutNulls is a view of v that says so; v itself keeps its buffer of validity for later.
+// withoutNulls returns a view of v with nil Valid. v retains its validity buffer for reuse.
 func withoutNulls(v *batch.Vector) *batch.Vector {
 	view := *v
 	view.Valid = nil
@@ -65,11 +70,11 @@ func withoutNulls(v *batch.Vector) *batch.Vector {
 func gatherPayload(out, v *batch.Vector, rows []int32) {
 	switch v.Type.Class() {
 	case schema.ClassInt64:
-		out.I = pick(out.I[:0], v.I, rows)
+		out.I = gatherRows(out.I[:0], v.I, rows)
 	case schema.ClassInt128:
-		out.W = pick(out.W[:0], v.W, rows)
+		out.W = gatherRows(out.W[:0], v.W, rows)
 	case schema.ClassFloat64:
-		out.F = pick(out.F[:0], v.F, rows)
+		out.F = gatherRows(out.F[:0], v.F, rows)
 	case schema.ClassBytes:
 		out.Data, out.Off = out.Data[:0], append(out.Off[:0], 0)
 		for _, r := range rows {
@@ -79,8 +84,9 @@ func gatherPayload(out, v *batch.Vector, rows []int32) {
 	}
 }
 
-// pickEnds appends where the stretches end of which rows are left, counted in these rows.
-func pickEnds(dst, ends, rows []int32) []int32 {
+// gatherRunEnds appends the ends of the runs that survive a selection. For example, ends [4 8 12] and rows [1 2 9]
+// yield [2 3].
+func gatherRunEnds(dst, ends, rows []int32) []int32 {
 	at := 0
 	for _, end := range ends {
 		n, _ := slices.BinarySearch(rows[at:], end)
@@ -92,7 +98,7 @@ func pickEnds(dst, ends, rows []int32) []int32 {
 	return dst
 }
 
-func pick[T any](dst, src []T, rows []int32) []T {
+func gatherRows[T any](dst, src []T, rows []int32) []T {
 	at := len(dst)
 	dst = slices.Grow(dst, len(rows))[:at+len(rows)]
 	for i, r := range rows {

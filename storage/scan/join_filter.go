@@ -8,41 +8,41 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// KeyFilter leaves out rows whose value in a column is not in a set, which a join knows only after the scan was made, when it has read its
-// other side. It may let rows pass that are not of the set: whoever asks joins what is left. Set is called before the first Reader is
-// asked for rows, or never.
+// KeyFilter is a runtime join filter: it drops rows whose key does not occur on the build side. Row groups and pages
+// are pruned by their bounds; the remaining rows are tested after the scan's own predicate and before output columns
+// are decoded. False positives are allowed, because the join checks again.
 type KeyFilter struct {
 	Column int // ordinal in Columns, of ClassInt64
 	set    atomic.Pointer[kernel.KeySet]
 }
 
-// Set tells the values.
+// Set supplies the keys of the build side. It must be called before the first call of Reader.Next, or not at all.
 func (f *KeyFilter) Set(s *kernel.KeySet) { f.set.Store(s) }
 
-// keyStep is one reader's part of a KeyFilter.
-type keyStep struct {
+// joinFilter is the per-reader state of a KeyFilter.
+type joinFilter struct {
 	*KeyFilter
-	in, out int // rows seen and left
-	off     bool
-	sel     []int32
+	in, out  int // rows tested and rows passed
+	disabled bool
+	sel      []int32
 
 	dict  *batch.Dictionary
-	table []byte // 1 for entries of the set
+	table []byte // per entry of dict: 1 if it is in the set
 }
 
-// worthwhile is after how many rows a filter is judged; it goes on when it leaves out one row in eight at least.
-const worthwhile = 1 << 16
+// joinFilterTrialRows is the number of rows after which a filter is disabled if it drops less than one row in eight.
+const joinFilterTrialRows = 1 << 16
 
-// keys applies what joins know of the window's rows.
-func (r *scanReader) keys(lo, hi int, sel []int32) ([]int32, error) {
-	for _, k := range r.steps {
+func (r *reader) applyJoinFilters(lo, hi int, sel []int32) ([]int32, error) {
+	for _, k := range r.joinFilters {
 		set := k.set.Load()
-		if set == nil || k.off || sel != nil && len(sel) == 0 {
+		if set == nil || k.disabled || sel != nil && len(sel) == 0 {
 			continue
 		}
-		if err := r.column(k.Column, lo, hi); err != nil {
+		if err := r.materialize(k.Column, lo, hi); err != nil {
 			return nil, err
 		}
+
 		in := hi - lo
 		if sel != nil {
 			in = len(sel)
@@ -50,15 +50,16 @@ func (r *scanReader) keys(lo, hi int, sel []int32) ([]int32, error) {
 		if sel = k.apply(set, r.cols[k.Column], sel); sel == nil {
 			sel = []int32{}
 		}
+
 		k.in, k.out = k.in+in, k.out+len(sel)
 		wayJoinKeys.Hit()
-		k.off = k.in > worthwhile && k.out > k.in/8*7
-		wayJoinKeysLeft.HitIf(k.off)
+		k.disabled = k.in > joinFilterTrialRows && k.out > k.in/8*7
+		wayJoinKeysLeft.HitIf(k.disabled)
 	}
 	return sel, nil
 }
 
-func (k *keyStep) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []int32 {
+func (k *joinFilter) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []int32 {
 	if v.Enc != batch.Dict {
 		k.sel = set.Select(k.sel[:0], v, rows)
 		return k.sel
@@ -77,11 +78,12 @@ func (k *keyStep) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []int
 	return k.sel
 }
 
-// keysMiss reports whether no row within some bounds can have a value of the joins' sets.
+// keysMiss reports whether the bounds exclude every key of some join filter.
 func (s *tableScan) keysMiss(bound func(ordinal int) (schema.Bound, bool)) bool {
 	if s.opt.NoPruning {
 		return false
 	}
+
 	for _, k := range s.req.Keys {
 		set := k.set.Load()
 		if set == nil {
@@ -97,8 +99,8 @@ func (s *tableScan) keysMiss(bound func(ordinal int) (schema.Bound, bool)) bool 
 	return false
 }
 
-// groupMissesKeys looks at a row group that was queued, maybe before the sets were known.
-func (s *tableScan) groupMissesKeys(u *scanUnit) bool {
+// groupMissesKeys prunes a row group as it leaves the queue; the keys may have been unknown when it entered.
+func (s *tableScan) groupMissesKeys(u *workUnit) bool {
 	if len(s.req.Keys) == 0 {
 		return false
 	}
@@ -110,9 +112,9 @@ func (s *tableScan) groupMissesKeys(u *scanUnit) bool {
 	return true
 }
 
-// pageMissesKeys looks at the reader's page.
-func (r *scanReader) pageMissesKeys(rows int) (miss bool, err error) {
-	if len(r.steps) == 0 {
+// pageMissesKeys applies keysMiss to the current page.
+func (r *reader) pageMissesKeys(rows int) (miss bool, err error) {
+	if len(r.joinFilters) == 0 {
 		return false, nil
 	}
 	miss = r.scan.keysMiss(func(k int) (schema.Bound, bool) {

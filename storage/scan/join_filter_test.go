@@ -9,11 +9,11 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestKeyFiltersKeepAllPartners tells a scan which values of a column have partners: no row with one of them may be missing, and no row
-// may come that does not pass the filter.
-func TestKeyFiltersKeepAllPartners(t *testing.T) {
+// TestKeyFiltersKeepAllMatches tells a scan which values of a column have partners: no row with one of them may be
+// missing, and no row may come that does not pass the filter.
+func TestKeyFiltersKeepAllMatches(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawWorld(t)
+		w := drawFixture(t)
 		filter := w.drawFilter(t)
 		column := slices.Index(scanColumns, rapid.SampledFrom([]uint32{2, 4, 5, 7}).Draw(t, "column"))
 		has := map[int64]bool{}
@@ -22,17 +22,20 @@ func TestKeyFiltersKeepAllPartners(t *testing.T) {
 				has[r[column].I] = true
 			}
 		}
+
 		var values []int64
 		for v := range has {
 			values = append(values, v)
 		}
+
 		all := w.expected(t, filter)
 		var want []string
 		for _, r := range w.rows {
 			if !r[column].Null && has[r[column].I] {
-				want = append(want, (&world{rows: []row{r}}).expected(t, filter)...)
+				want = append(want, (&fixture{rows: []row{r}}).expected(t, filter)...)
 			}
 		}
+
 		for _, opt := range []scan.Options{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}} {
 			told, never := &scan.KeyFilter{Column: column}, &scan.KeyFilter{Column: column}
 			told.Set(kernel.NewKeySet(values, nil))

@@ -7,29 +7,34 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// filter applies the steps one after another to the rows that are left. When one cannot be computed for some row, those behind it
-// decide together with it: a row that one of them excludes needs no answer from the others.
-func (r *scanReader) filter(lo, hi int, sel []int32) ([]int32, error) {
-	watched := r.order.left > 0
+// filter evaluates the predicate on rows [lo, hi) of the current page. Each step sees only the rows that passed the
+// previous steps, and its columns are decoded only if there are any.
+//
+// If a step fails for some row, it is evaluated again together with all later steps: the error does not count if one of
+// them excludes that row.
+func (r *reader) filter(lo, hi int, sel []int32) ([]int32, error) {
+	sampling := r.order.samplesLeft > 0
 	for k, i := range r.order.steps {
 		if sel != nil && len(sel) == 0 {
 			break
 		}
-		if r.answered(i) {
+		if r.provenByStats(i) {
 			continue
 		}
+
 		in, begin := hi-lo, time.Time{}
 		if sel != nil {
 			in = len(sel)
 		}
-		if watched {
+		if sampling {
 			begin = time.Now()
 		}
-		if err := r.columnsOf(i, lo, hi); err != nil {
+		if err := r.materializeStep(i, lo, hi); err != nil {
 			return nil, err
 		}
+
 		got, err := r.programs[i].Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel})
-		if err != nil && k+1 < len(r.programs) && r.stopped() == nil {
+		if err != nil && k+1 < len(r.programs) && r.contextErr() == nil {
 			return r.filterRest(k, lo, hi, sel)
 		}
 		if err != nil {
@@ -38,19 +43,21 @@ func (r *scanReader) filter(lo, hi int, sel []int32) ([]int32, error) {
 		if sel = got; sel == nil {
 			sel = []int32{} // no rows; nil would mean all of them
 		}
-		if watched {
-			r.order.note(i, in, len(sel), time.Since(begin))
+
+		if sampling {
+			r.order.observe(i, in, len(sel), time.Since(begin))
 		}
 	}
-	if watched {
+
+	if sampling {
 		r.reorder()
 	}
 	return sel, nil
 }
 
-// answered reports whether the page's statistics say that every row passes a step.
-func (r *scanReader) answered(step int) bool {
-	for _, c := range r.scan.steps[step].parts {
+// provenByStats reports whether statistics show that every row passes a step.
+func (r *reader) provenByStats(step int) bool {
+	for _, c := range r.scan.steps[step].conjuncts {
 		if !r.passed[c] {
 			return false
 		}
@@ -58,21 +65,22 @@ func (r *scanReader) answered(step int) bool {
 	return true
 }
 
-func (r *scanReader) reorder() {
-	r.order.left--
+func (r *reader) reorder() {
+	r.order.samplesLeft--
 	r.order.sort()
 	clear(r.rest)
 }
 
-// filterRest applies the steps from the k-th on as one.
-func (r *scanReader) filterRest(k, lo, hi int, sel []int32) ([]int32, error) {
+// filterRest evaluates step k and all later steps as one conjunction.
+func (r *reader) filterRest(k, lo, hi int, sel []int32) ([]int32, error) {
 	all := &expr.Logic{Op: expr.And}
 	for _, i := range r.order.steps[k:] {
 		all.Operands = append(all.Operands, expr.Conjuncts(r.scan.steps[i].expr)...)
-		if err := r.columnsOf(i, lo, hi); err != nil {
+		if err := r.materializeStep(i, lo, hi); err != nil {
 			return nil, err
 		}
 	}
+
 	if r.rest[k] == nil {
 		p, err := expr.Compile(all, r.env)
 		if err != nil {
@@ -83,10 +91,9 @@ func (r *scanReader) filterRest(k, lo, hi int, sel []int32) ([]int32, error) {
 	return r.rest[k].Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel})
 }
 
-// columnsOf decodes what a step reads.
-func (r *scanReader) columnsOf(step, lo, hi int) error {
+func (r *reader) materializeStep(step, lo, hi int) error {
 	for _, k := range r.scan.steps[step].columns {
-		if err := r.column(k, lo, hi); err != nil {
+		if err := r.materialize(k, lo, hi); err != nil {
 			return err
 		}
 	}

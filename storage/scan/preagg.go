@@ -2,50 +2,58 @@ package scan
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// PreAggregation says which rows a scan may give in place of others. A row that stands for several says for how many in the column
-// RowWeightID, and whoever folds it counts it so often. What cannot be told cheaply, and all of a segment with dead rows, comes row by
-// row with a weight of 1.
+// PreAggregation lets a scan replace the rows of a row group with a few weighted rows. The weight is in the column
+// schema.RowWeightID, and the consumer counts each row that many times, so no partial aggregate state has to pass from
+// storage to the operator.
+//
+// For example, a row group of 1,000 rows with min 2, max 9 and sum 5,010 becomes
+//
+//	value    2   9     5   6
+//	weight   1   1   989   9
+//
+// which has the same COUNT, MIN, MAX, SUM and AVG. Where no cheap replacement exists, and in segments with dead rows,
+// the scan returns ordinary rows of weight 1. Row filters and masks are unaffected: they are conjuncts of the predicate
+// and projections above the scan.
 type PreAggregation struct {
-	// ByValue: of a row group whose rows differ in one stored column alone, of those in filter and output, each value of that column may
-	// come once, with the number of its rows. The filter is asked once a value.
+	// ByValue applies to row groups in which only one stored column of the filter and output varies. Each of its
+	// distinct values is filtered once and returned with its row count.
 	ByValue bool
-	// Uncounted: with ByValue and one column, weights need not be right; each value must come at least once.
+	// Uncounted, with ByValue and a single column, means that the consumer ignores weights, as MIN and DISTINCT do.
 	Uncounted bool
-	// Totals says per output column what must be the same in the stand-ins of a row group whose every row passes: as many rows, and
-	// of each column what is needed. Statistics answer that, and nothing of the row group is read. Nil forbids it.
+	// Totals applies to row groups in which every row passes the filter. It lists the properties to preserve for each
+	// output column; rows are then synthesized from statistics without reading a page. Nil disables it.
 	Totals []Need
 }
 
-// Need is what of a column is asked of the stand-ins of many rows; the bits add up.
+// Need is a bit set of the column properties that pre-aggregated rows must preserve.
 type Need uint8
 
-// The needs.
+// Column properties.
 const (
-	NeedCount    Need = 1 << iota // how many rows are not NULL
-	NeedExtremes                  // the least and the greatest value
-	NeedSum                       // the sum of the values
-	NeedValue                     // the values themselves: all rows must have the same
-	needAll      = NeedCount | NeedExtremes | NeedSum | NeedValue
+	NeedCount    Need = 1 << iota // number of non-NULL values
+	NeedExtremes                  // minimum and maximum
+	NeedSum                       // sum
+	NeedValue                     // the value itself, so the column must be constant
 )
 
-// standPlan is what a scan makes of StandIns: ordinals, -1 for none.
-type standPlan struct {
-	weight  int
-	byValue bool
-	value   int // the one column to come by value; -1: it depends on the row group
-	counted bool
-	certain bool   // no condition of the filter can fail
-	totals  []Need // nil: never
-	err     error
+// preAggPlan is a validated PreAggregation. weight and value are column ordinals, or -1.
+type preAggPlan struct {
+	weight     int
+	byValue    bool
+	value      int // the varying column; -1 if it depends on the row group
+	counted    bool
+	infallible bool   // the predicate cannot raise an error
+	totals     []Need // nil if disabled
 }
 
-func planStandIns(s *tableScan) standPlan {
-	p, want := standPlan{weight: -1, value: -1}, &s.req.StandIns
+func planPreAggregation(s *tableScan) (preAggPlan, error) {
+	p, want := preAggPlan{weight: -1, value: -1}, &s.req.StandIns
 	stored, columns := -1, 0
 	for k, c := range s.columns {
 		if c.id == schema.RowWeightID {
@@ -55,41 +63,49 @@ func planStandIns(s *tableScan) standPlan {
 		stored = k
 		columns++
 	}
-	bad := want.ByValue && !want.Uncounted && p.weight < 0 || want.Totals != nil && (p.weight < 0 || len(want.Totals) != s.req.Output)
+
 	one := columns == 1 && s.columns[stored].id < schema.VirtualSourceID
-	if bad || want.ByValue && (columns == 0 || want.Uncounted && !one) || p.weight >= s.req.Output {
-		p.err = errs.New(errs.Internal, "bad-scan", "scan of table %q: stand-ins for %d columns, weight in column %d of %d", s.req.Table.Name, columns, p.weight, s.req.Output)
-		return p
+	needsWeight := want.ByValue && !want.Uncounted || want.Totals != nil
+	badWeight := needsWeight && p.weight < 0 || p.weight >= s.req.Output
+	badTotals := want.Totals != nil && len(want.Totals) != s.req.Output
+	badByValue := want.ByValue && (columns == 0 || want.Uncounted && !one)
+	if badWeight || badTotals || badByValue {
+		return p, errs.New(errs.Internal, "bad-scan",
+			"scan of table %q: invalid pre-aggregation of %d columns, weight in column %d of %d",
+			s.req.Table.Name, columns, p.weight, s.req.Output)
 	}
+
 	if s.opt.NoStandIns || s.opt.NoPruning || s.top != nil {
-		return p
+		return p, nil
 	}
 	if want.ByValue && !s.opt.NoDictionary {
-		// A large dictionary of texts that may come as numbers is dearer to look at than the numbers of the rows.
+		// Reading a large string dictionary costs more than reading the rows as batch.Numbered. Asking for counts makes
+		// Histogram decline such dictionaries.
 		p.byValue, p.counted = true, !want.Uncounted || len(s.req.Numbered) > 0
 		if one {
 			p.value = stored
 		}
-		p.certain = s.req.Filter == nil || expr.Certain(s.req.Filter)
+		p.infallible = s.req.Filter == nil || expr.Certain(s.req.Filter)
 	}
 	p.totals = want.Totals
-	return p
+	return p, nil
 }
 
-// standIn is rows of one column that stand for many: a value, and for how many rows.
-type standIn struct {
+// weightedValue represents a number of rows with the same value.
+type weightedValue struct {
 	value schema.Value
 	rows  int64
 }
 
-// totals returns rows that stand for all of the row group, nil when its statistics do not tell enough.
-func (r *scanReader) totals() *batch.Batch {
-	p := &r.scan.stand
-	if p.totals == nil || !r.unit.all || anyDead(r.unit.file.parts) {
+// totals synthesizes weighted rows for the whole row group. It returns nil if the statistics are insufficient.
+func (r *reader) totals() *batch.Batch {
+	p := &r.scan.preAgg
+	if p.totals == nil || !r.unit.allMatch || anyDead(r.unit.file.parts) {
 		return nil
 	}
+
 	rows := r.unit.file.RowGroupRows(r.unit.group)
-	lists := make([][]standIn, r.scan.req.Output)
+	lists := make([][]weightedValue, r.scan.req.Output)
 	for k := range lists {
 		if k == p.weight {
 			continue
@@ -101,20 +117,22 @@ func (r *scanReader) totals() *batch.Batch {
 	return r.zip(lists, rows)
 }
 
-// columnTotals finds a few values that have the count, extremes and sum of a column's rows, as far as those are needed. NULLs come last.
-func (r *scanReader) columnTotals(k int, rows int64, need Need) []standIn {
+// columnTotals synthesizes weighted values that preserve the needed properties of a column. NULL comes last.
+func (r *reader) columnTotals(k int, rows int64, need Need) []weightedValue {
 	b, ok := r.scan.groupBound(r.unit.file, r.unit.group, k, rows)
 	if !ok || b.Nulls < 0 || b.Nulls > rows {
 		return nil
 	}
-	n, null := rows-b.Nulls, standIn{schema.NullValue(r.scan.columns[k].typ), b.Nulls}
+
+	n, null := rows-b.Nulls, weightedValue{schema.NullValue(r.scan.columns[k].typ), b.Nulls}
 	if n == 0 {
-		return []standIn{null}
+		return []weightedValue{null}
 	}
 	if b.Min.Null || b.Max.Null || need&^NeedCount != 0 && !b.Exact {
 		return nil
 	}
-	out := []standIn{{b.Min, n}}
+
+	out := []weightedValue{{b.Min, n}}
 	switch same := b.Exact && b.Min.Compare(b.Max) == 0; {
 	case need&NeedValue != 0 && (!same || b.Nulls > 0):
 		return nil
@@ -122,61 +140,67 @@ func (r *scanReader) columnTotals(k int, rows int64, need Need) []standIn {
 	case n < 2:
 		return nil
 	case need&NeedSum == 0:
-		out = []standIn{{b.Min, 1}, {b.Max, n - 1}}
+		out = []weightedValue{{b.Min, 1}, {b.Max, n - 1}}
 	default:
 		if out = r.sumTotals(k, b, n); out == nil {
 			return nil
 		}
 	}
+
 	if b.Nulls > 0 {
 		out = append(out, null)
 	}
 	return out
 }
 
-// sumTotals finds n values, between the extremes and with them, that have the sum of the column: the rest of it is spread evenly.
-func (r *scanReader) sumTotals(k int, b schema.Bound, n int64) []standIn {
+// sumTotals synthesizes n values with the column's sum: the minimum, the maximum, and the rest spread evenly.
+func (r *reader) sumTotals(k int, b schema.Bound, n int64) []weightedValue {
 	f, c := r.unit.file, r.scan.columns[k]
 	column := f.Column(c.id)
 	if column < 0 || f.Columns()[column].Type != c.typ {
 		return nil
 	}
+
 	sum, ok := f.Sum(r.unit.group, column)
 	if !ok {
 		return nil
 	}
+
 	sum, _ = sum.Sub(b.Min.Wide())
 	sum, _ = sum.Sub(b.Max.Wide())
-	out := []standIn{{b.Min, 1}, {b.Max, 1}}
+	out := []weightedValue{{b.Min, 1}, {b.Max, 1}}
 	if n == 2 {
 		return out
 	}
-	q, rest, ok := sum.QuoRem(wide(n - 2))
+
+	q, rest, ok := sum.QuoRem(decimal.FromInt64(n - 2))
 	if ok && rest.Sign() < 0 {
 		q, _ = q.AddInt64(-1)
 		rest, _ = rest.AddInt64(n - 2)
 	}
+
 	mean, fits := q.Int64()
 	more, _ := rest.Int64()
 	if !ok || !fits || mean < b.Min.I || mean > b.Max.I || mean == b.Max.I && more > 0 {
 		return nil
 	}
 	if n-2-more > 0 {
-		out = append(out, standIn{schema.IntValue(c.typ, mean), n - 2 - more})
+		out = append(out, weightedValue{schema.IntValue(c.typ, mean), n - 2 - more})
 	}
 	if more > 0 {
-		out = append(out, standIn{schema.IntValue(c.typ, mean+1), more})
+		out = append(out, weightedValue{schema.IntValue(c.typ, mean+1), more})
 	}
 	return out
 }
 
-// zip lays the columns' stand-ins side by side: a row ends where one of them does.
-func (r *scanReader) zip(lists [][]standIn, rows int64) *batch.Batch {
+// zip combines the weighted values of all columns into rows. A row ends wherever a value of any column ends.
+func (r *reader) zip(lists [][]weightedValue, rows int64) *batch.Batch {
 	builders := make([]*batch.Builder, len(lists))
 	for k, c := range r.scan.columns[:len(lists)] {
 		builders[k] = batch.NewBuilder(c.typ, 8)
 	}
-	n, weight := 0, r.scan.stand.weight
+
+	n, weight := 0, r.scan.preAgg.weight
 	for left := rows; left > 0; n++ {
 		step := left
 		for k, l := range lists {
@@ -184,6 +208,7 @@ func (r *scanReader) zip(lists [][]standIn, rows int64) *batch.Batch {
 				step = min(step, l[0].rows)
 			}
 		}
+
 		for k := range lists {
 			if k == weight {
 				builders[k].Int64(step)
@@ -196,6 +221,7 @@ func (r *scanReader) zip(lists [][]standIn, rows int64) *batch.Batch {
 		}
 		left -= step
 	}
+
 	out := &batch.Batch{Len: n, Cols: make([]*batch.Vector, len(builders))}
 	for k, b := range builders {
 		out.Cols[k] = b.Finish()

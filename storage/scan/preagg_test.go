@@ -18,10 +18,11 @@ import (
 	"pgregory.net/rapid"
 )
 
-// skewedWorld has columns of one value, of few and of many, with and without NULLs, in segments with dead rows and without.
-func skewedWorld(t *rapid.T) *world {
+// skewedFixture has columns of one value, of few and of many, with and without NULLs, in segments with dead rows and
+// without.
+func skewedFixture(t *rapid.T) *fixture {
 	hot := segment.NewHot(rapid.SampledFrom([]int64{-1, 20_000, 1 << 20}).Draw(t, "hot"))
-	w := &world{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
+	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
 	rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
 	for s := range 1 + rng.IntN(3) {
 		var pools [8][]schema.Value
@@ -33,6 +34,7 @@ func skewedWorld(t *rapid.T) *world {
 			}
 			nulls[k] = rng.IntN(2) * rng.IntN(4)
 		}
+
 		w.skewedSegment(t, rng, s, func(k int) schema.Value {
 			if rng.IntN(10) < nulls[k] {
 				return schema.NullValue(scanTable.Columns[k].Type)
@@ -43,9 +45,12 @@ func skewedWorld(t *rapid.T) *world {
 	return w
 }
 
-func (w *world) skewedSegment(t *rapid.T, rng *rand.Rand, s int, cell func(k int) schema.Value) {
+func (w *fixture) skewedSegment(t *rapid.T, rng *rand.Rand, s int, cell func(k int) schema.Value) {
 	id := schema.ID{0xBB, byte(s)}
-	parts := []schema.Part{{Delivery: schema.ID{byte(s), 1}, Source: "H1", Live: true}, {Delivery: schema.ID{byte(s), 2}, Source: "H2", Live: rng.IntN(3) > 0}}
+	parts := []schema.Part{
+		{Delivery: schema.ID{byte(s), 1}, Source: "H1", Live: true},
+		{Delivery: schema.ID{byte(s), 2}, Source: "H2", Live: rng.IntN(3) > 0},
+	}
 	parts = parts[:1+rng.IntN(2)]
 	var rows []row
 	for range 1 + rng.IntN(400) {
@@ -55,26 +60,33 @@ func (w *world) skewedSegment(t *rapid.T, rng *rand.Rand, s int, cell func(k int
 		}
 		rows = append(rows, r)
 	}
+
 	sort.SliceStable(rows, func(a, b int) bool { return rows[a][0].Compare(rows[b][0]) < 0 })
 	deliveries := make([]schema.ID, len(rows))
 	for i, r := range rows {
 		p := &parts[rng.IntN(len(parts))]
 		p.Rows++
 		if deliveries[i] = p.Delivery; p.Live {
-			w.rows = append(w.rows, append(slices.Clone(r), schema.TextValue(p.Source), schema.TextValue(p.Delivery.String()),
-				schema.TextValue(id.String()), schema.IntValue(schema.TypeInt64, int64(s)<<40|int64(i))))
+			w.rows = append(w.rows,
+				append(slices.Clone(r), schema.TextValue(p.Source), schema.TextValue(p.Delivery.String()),
+					schema.TextValue(id.String()), schema.IntValue(schema.TypeInt64, int64(s)<<40|int64(i))))
 		}
 	}
-	opt := segment.Options{Table: scanTable, ID: id, Delivery: parts[0].Delivery, PageRows: []int{16, 1000}[rng.IntN(2)], RowGroupRows: []int{90, 1000}[rng.IntN(2)]}
+
+	opt := segment.Options{
+		Table: scanTable, ID: id, Delivery: parts[0].Delivery, PageRows: []int{16, 1000}[rng.IntN(2)],
+		RowGroupRows: []int{90, 1000}[rng.IntN(2)],
+	}
 	file, info := writeRows(t, rows, deliveries, opt)
 	w.opener.files[id] = file
 	w.segments = append(w.segments, schema.Segment{
-		ID: id, Table: scanTable.ID, Delivery: parts[0].Delivery, Rows: info.Rows, Bytes: info.Bytes, Parts: parts, Bounds: info.Bounds(1, 2, 5),
+		ID: id, Table: scanTable.ID, Delivery: parts[0].Delivery, Rows: info.Rows, Bytes: info.Bytes, Parts: parts,
+		Bounds: info.Bounds(1, 2, 5),
 	})
 }
 
 // passing lists the rows that pass a filter over scanColumns.
-func (w *world) passing(t *rapid.T, filter expr.Expr) (out []row) {
+func (w *fixture) passing(t *rapid.T, filter expr.Expr) (out []row) {
 	b := &batch.Batch{Len: len(w.rows)}
 	for k := range scanColumns {
 		c := batch.NewBuilder(columnExpr(k).Type(), len(w.rows))
@@ -83,17 +95,21 @@ func (w *world) passing(t *rapid.T, filter expr.Expr) (out []row) {
 		}
 		b.Cols = append(b.Cols, c.Finish())
 	}
+
 	if filter == nil || b.Len == 0 {
 		return w.rows
 	}
+
 	p, err := expr.Compile(filter, &expr.Env{NoDictionary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	sel, err := p.Filter(b)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, i := range sel {
 		out = append(out, w.rows[i])
 	}
@@ -101,7 +117,7 @@ func (w *world) passing(t *rapid.T, filter expr.Expr) (out []row) {
 }
 
 // conditions draws up to two conditions on some columns.
-func (w *world) conditions(t *rapid.T, columns ...int) expr.Expr {
+func (w *fixture) conditions(t *rapid.T, columns ...int) expr.Expr {
 	var list []expr.Expr
 	for range rapid.IntRange(0, 2).Draw(t, "conditions") {
 		k := rapid.SampledFrom(columns).Draw(t, "column")
@@ -111,12 +127,14 @@ func (w *world) conditions(t *rapid.T, columns ...int) expr.Expr {
 		}
 		list = append(list, drawCondition(t, columnExpr(k), v))
 	}
+
 	switch len(list) {
 	case 0:
 		return nil
 	case 1:
 		return list[0]
 	}
+
 	e, err := expr.NewLogic(expr.And, list...)
 	if err != nil {
 		t.Fatal(err)
@@ -125,7 +143,7 @@ func (w *world) conditions(t *rapid.T, columns ...int) expr.Expr {
 }
 
 // weighted reads a scan to its end: rows with their weights, 1 where there is no column of them.
-func (w *world) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows []row, weights []int64) {
+func (w *fixture) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows []row, weights []int64) {
 	req.Table, req.Segments, req.Source, req.SourceCount = scanTable, w.segments, nil, 0
 	if rapid.Bool().Draw(t, "source") {
 		req.Segments, req.SourceCount = w.segments[:1], int64(len(w.segments)-1)
@@ -137,10 +155,12 @@ func (w *world) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows 
 			}
 		}
 	}
+
 	s, err := scan.New(w.opener, req, opt)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	readers := []scan.Reader{s.Reader(), s.Reader()}
 	for i := 0; len(readers) > 0; i++ {
 		r := readers[i%len(readers)]
@@ -152,6 +172,7 @@ func (w *world) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows 
 			readers = slices.DeleteFunc(readers, func(x scan.Reader) bool { return x == r })
 			continue
 		}
+
 		b = b.Compact()
 		for i := range b.Len {
 			var r row
@@ -166,6 +187,7 @@ func (w *world) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows 
 			rows, weights = append(rows, r), append(weights, n)
 		}
 	}
+
 	if err := s.Close(); err != nil || w.opener.open != 0 {
 		t.Fatal("files left open", w.opener.open, err)
 	}
@@ -175,19 +197,22 @@ func (w *world) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows 
 	return rows, weights
 }
 
-var standInOptions = []scan.Options{{}, {}, {NoStandIns: true}, {NoHot: true}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}}
+var preAggOptions = []scan.Options{
+	{}, {}, {NoStandIns: true}, {NoHot: true}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true},
+}
 
 // TestByValue reads one column by its values and compares with its rows.
 func TestByValue(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	rapid.Check(t, func(t *rapid.T) {
-		w := skewedWorld(t)
+		w := skewedFixture(t)
 		k := rapid.IntRange(0, 7).Draw(t, "of")
 		filter := w.conditions(t, k)
 		want := map[string]int64{}
 		for _, r := range w.passing(t, filter) {
 			want[r[k].String()]++
 		}
+
 		id := scanTable.Columns[k].ID
 		moved := func(to int) expr.Expr {
 			if filter == nil {
@@ -195,25 +220,31 @@ func TestByValue(t *testing.T) {
 			}
 			return expr.Remap(filter, func(int) int { return to })
 		}
-		for _, opt := range standInOptions {
+		for _, opt := range preAggOptions {
 			rows, weights := w.weighted(t, &scan.Request{
-				Columns: []uint32{schema.RowWeightID, id}, Output: 2, Filter: moved(1), StandIns: scan.PreAggregation{ByValue: true},
+				Columns: []uint32{schema.RowWeightID, id}, Output: 2, Filter: moved(1),
+				StandIns: scan.PreAggregation{ByValue: true},
 			}, opt)
 			got := map[string]int64{}
 			for i, r := range rows {
 				got[r[0].String()] += weights[i]
 			}
+
 			if fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Fatalf("%+v: got %v\nwant %v", opt, got, want)
 			}
+
 			rows, weights = w.weighted(t, &scan.Request{
-				Columns: []uint32{schema.RowWeightID, id}, Output: 1, Filter: moved(1), StandIns: scan.PreAggregation{ByValue: true},
+				Columns: []uint32{schema.RowWeightID, id}, Output: 1, Filter: moved(1),
+				StandIns: scan.PreAggregation{ByValue: true},
 			}, opt)
 			if total := sumOf(weights); len(weights) != len(rows) || total != sumOfMap(want) {
 				t.Fatalf("%+v: %d rows, want %d", opt, total, sumOfMap(want))
 			}
+
 			rows, _ = w.weighted(t, &scan.Request{
-				Columns: []uint32{id}, Output: 1, Filter: moved(0), StandIns: scan.PreAggregation{ByValue: true, Uncounted: true},
+				Columns: []uint32{id}, Output: 1, Filter: moved(0),
+				StandIns: scan.PreAggregation{ByValue: true, Uncounted: true},
 			}, opt)
 			for _, r := range rows {
 				if want[r[0].String()] == 0 {
@@ -221,6 +252,7 @@ func TestByValue(t *testing.T) {
 				}
 				got[r[0].String()] = -1
 			}
+
 			for v, n := range got {
 				if n != -1 {
 					t.Fatalf("%+v: %q is missing", opt, v)
@@ -230,17 +262,19 @@ func TestByValue(t *testing.T) {
 	})
 }
 
-// TestByValueAmongOthers reads columns of which most are constant in many row groups, and compares with the rows.
-func TestByValueAmongOthers(t *testing.T) {
+// TestByValueWithConstantColumns reads columns of which most are constant in many row groups, and compares with the
+// rows.
+func TestByValueWithConstantColumns(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	fewer := 0
 	rapid.Check(t, func(t *rapid.T) {
-		w := skewedWorld(t)
+		w := skewedFixture(t)
 		req := &scan.Request{StandIns: scan.PreAggregation{ByValue: true}}
 		of := rapid.SliceOfNDistinct(rapid.IntRange(0, 10), 1, 3, rapid.ID).Draw(t, "of")
 		for _, k := range of {
 			req.Columns = append(req.Columns, scanColumns[k])
 		}
+
 		req.Columns = append(req.Columns, schema.RowWeightID)
 		req.Output = len(req.Columns)
 		by := []int{0, 1, 4, 5}
@@ -251,6 +285,7 @@ func TestByValueAmongOthers(t *testing.T) {
 			}
 			req.Filter = expr.Remap(filter, func(i int) int { return req.Output + slices.Index(by, i) })
 		}
+
 		want := map[string]int64{}
 		for _, r := range w.passing(t, filter) {
 			text := ""
@@ -259,7 +294,8 @@ func TestByValueAmongOthers(t *testing.T) {
 			}
 			want[text]++
 		}
-		for _, opt := range standInOptions {
+
+		for _, opt := range preAggOptions {
 			rows, weights := w.weighted(t, req, opt)
 			got := map[string]int64{}
 			for i, r := range rows {
@@ -269,6 +305,7 @@ func TestByValueAmongOthers(t *testing.T) {
 				}
 				got[text] += weights[i]
 			}
+
 			if fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Fatalf("%+v, filter %v: got %v\nwant %v", opt, filter, got, want)
 			}
@@ -300,8 +337,10 @@ func sumOfMap(m map[string]int64) (n int64) {
 func TestTotals(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	rapid.Check(t, func(t *rapid.T) {
-		w := skewedWorld(t)
-		req := &scan.Request{Columns: []uint32{schema.RowWeightID}, StandIns: scan.PreAggregation{Totals: []scan.Need{0}}}
+		w := skewedFixture(t)
+		req := &scan.Request{
+			Columns: []uint32{schema.RowWeightID}, StandIns: scan.PreAggregation{Totals: []scan.Need{0}},
+		}
 		var of []int
 		for range rapid.IntRange(0, 3).Draw(t, "columns") {
 			k := rapid.IntRange(0, 8).Draw(t, "of")
@@ -316,6 +355,7 @@ func TestTotals(t *testing.T) {
 			}
 			req.StandIns.Totals = append(req.StandIns.Totals, need)
 		}
+
 		req.Output = len(req.Columns)
 		filter := w.conditions(t, 0, 1, 4, 5)
 		if filter != nil {
@@ -324,8 +364,9 @@ func TestTotals(t *testing.T) {
 			}
 			req.Filter = expr.Remap(filter, func(i int) int { return req.Output + slices.Index([]int{0, 1, 4, 5}, i) })
 		}
+
 		passing := w.passing(t, filter)
-		for _, opt := range standInOptions {
+		for _, opt := range preAggOptions {
 			rows, weights := w.weighted(t, req, opt)
 			if sumOf(weights) != int64(len(passing)) {
 				t.Fatalf("%+v: %d rows, want %d", opt, sumOf(weights), len(passing))
@@ -362,10 +403,12 @@ func summary(need scan.Need, n int, at func(int) (schema.Value, int64)) string {
 		if count == 0 || v.Compare(greatest) > 0 {
 			greatest = v
 		}
+
 		if count += times; need&scan.NeedSum != 0 {
 			sum, _ = sum.Add(decimal.MulInt64(v.I, times))
 		}
 	}
+
 	out := fmt.Sprint(count, nulls)
 	if need&scan.NeedExtremes != 0 && count > 0 {
 		out += fmt.Sprint(" from ", least, " to ", greatest)

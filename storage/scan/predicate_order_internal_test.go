@@ -20,7 +20,7 @@ func TestStepsKeepBarriers(t *testing.T) {
 		return e
 	}
 	num := func(i int64) expr.Expr { return &expr.Literal{Value: schema.IntValue(schema.TypeInt64, i)} }
-	var filter []condition
+	var filter []conjunct
 	for _, e := range []expr.Expr{
 		call("=", call("+", col(0), num(1)), num(2)), // of the policy
 		call("<", col(1), num(9)),                    // of the policy
@@ -28,12 +28,14 @@ func TestStepsKeepBarriers(t *testing.T) {
 		call(">", col(1), num(3)),
 		call("<", col(2), col(3)),
 	} {
-		filter = append(filter, newCondition(e))
+		filter = append(filter, newConjunct(e))
 	}
+
 	var got [][]int
 	for _, s := range newSteps(filter, Options{}) {
-		got = append(got, s.parts)
+		got = append(got, s.conjuncts)
 	}
+
 	if want := [][]int{{1, 3}, {4}, {0}, {2}}; !slices.EqualFunc(got, want, slices.Equal[[]int]) {
 		t.Errorf("steps %v, want %v", got, want)
 	}
@@ -42,22 +44,24 @@ func TestStepsKeepBarriers(t *testing.T) {
 	}
 }
 
-// TestFilterOrderFollowsWhatItSees: a step that drops much for little goes first, and fixed ones never move.
-func TestFilterOrderFollowsWhatItSees(t *testing.T) {
-	steps := []scanStep{{plain: true}, {plain: true}, {}, {}}
+// TestFilterOrderAdapts: a step that drops much for little goes first, and fixed ones never move.
+func TestFilterOrderAdapts(t *testing.T) {
+	steps := []filterStep{{leakproof: true}, {leakproof: true}, {}, {}}
 	o := newFilterOrder(steps)
-	o.begin()
-	o.note(0, 8000, 7900, 80*time.Microsecond)
-	o.note(1, 7900, 100, 8*time.Microsecond)
-	o.note(3, 100, 0, time.Microsecond)
+	o.beginRowGroup()
+	o.observe(0, 8000, 7900, 80*time.Microsecond)
+	o.observe(1, 7900, 100, 8*time.Microsecond)
+	o.observe(3, 100, 0, time.Microsecond)
 	if o.sort(); !slices.Equal(o.steps, []int{1, 0, 2, 3}) {
 		t.Errorf("order %v", o.steps)
 	}
+
 	for range 20 { // the data changes
-		o.begin()
-		o.note(1, 8000, 8000, 80*time.Microsecond)
-		o.note(0, 8000, 80, 8*time.Microsecond)
+		o.beginRowGroup()
+		o.observe(1, 8000, 8000, 80*time.Microsecond)
+		o.observe(0, 8000, 80, 8*time.Microsecond)
 	}
+
 	if o.sort(); !slices.Equal(o.steps, []int{0, 1, 2, 3}) {
 		t.Errorf("order %v after the data changed", o.steps)
 	}

@@ -9,49 +9,56 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// keep says how many rows of something can pass the filter.
-type keep uint8
+// match says which rows of a segment, row group or page satisfy the predicate, as far as statistics can tell.
+type match uint8
 
 const (
-	keepSome keep = iota
-	keepNone
-	keepAll
+	matchSome match = iota
+	matchNone
+	matchAll
 )
 
-// judge asks every conjunct what it makes of the bounds: none if one passes nothing, all if each passes everything. It marks in
-// passed, when not nil, the conjuncts that pass everything.
-func (s *tableScan) judge(rows int64, bound func(ordinal int) (schema.Bound, bool), passed []bool) keep {
+// matchBounds tests the predicate against column bounds. For a column with min 10, max 20 and no NULLs:
+//
+//	x > 25   matchNone   the rows are pruned
+//	x > 15   matchSome   the rows are decoded and filtered
+//	x > 5    matchAll    the rows are emitted without evaluating the predicate
+//
+// If passed is not nil, the conjuncts that every row satisfies are marked in it.
+func (s *tableScan) matchBounds(rows int64, bound func(ordinal int) (schema.Bound, bool), passed []bool) match {
 	if len(s.filter) == 0 {
-		return keepAll
+		return matchAll
 	}
 	if s.opt.NoPruning {
-		return keepSome
+		return matchSome
 	}
-	verdict := keepAll
+
+	verdict := matchAll
 	for i := range s.filter {
 		switch expr.Prune(s.filter[i].expr, bound, rows) {
 		case expr.None:
-			return keepNone
+			return matchNone
 		case expr.All:
 			if passed != nil {
 				passed[i] = true
 			}
 		default:
-			verdict = keepSome
+			verdict = matchSome
 		}
 	}
 	return verdict
 }
 
-// judgeSegment judges by what the catalog knows.
-func (s *tableScan) judgeSegment(f *scanFile) keep {
+// matchSegment uses only the catalog's bounds, so the file need not be open.
+func (s *tableScan) matchSegment(f *segmentFile) match {
 	if !anyLive(f.parts) {
-		return keepNone // whatever the options say: no row of it may be seen
+		return matchNone // even with NoPruning: its rows are not visible
 	}
-	if s.top != nil && !s.opt.NoPruning && s.top.beyond(s.segmentBound(f.seg)) {
-		return keepNone
+	if s.top != nil && !s.opt.NoPruning && s.top.excludes(s.topSegmentBound(f.seg)) {
+		return matchNone
 	}
-	return s.judge(f.seg.Rows, func(k int) (schema.Bound, bool) {
+
+	return s.matchBounds(f.seg.Rows, func(k int) (schema.Bound, bool) {
 		c := s.columns[k]
 		if b, ok := virtualBound(f, c.id); ok {
 			return b, true
@@ -64,9 +71,9 @@ func (s *tableScan) judgeSegment(f *scanFile) keep {
 	}, nil)
 }
 
-// segmentBound is what the catalog knows of the column whose first rows are wanted. Bounds of a DOUBLE leave NaN out, and NaN is
-// the largest; what is not known is NULL.
-func (s *tableScan) segmentBound(seg *schema.Segment) schema.Bound {
+// topSegmentBound returns the catalog's bounds of the TopN column, or NULL bounds if there are none. DOUBLE bounds are
+// unusable because they exclude NaN, which sorts last.
+func (s *tableScan) topSegmentBound(seg *schema.Segment) schema.Bound {
 	c := s.columns[s.top.Column]
 	b, ok := seg.Bound(c.id)
 	if ok && c.typ.Kind != schema.Double {
@@ -78,16 +85,18 @@ func (s *tableScan) segmentBound(seg *schema.Segment) schema.Bound {
 	return schema.Bound{Column: c.id, Min: null, Max: null}
 }
 
-// virtualBound covers the values of a virtual column over the deliveries that are alive.
-func virtualBound(f *scanFile, id uint32) (b schema.Bound, ok bool) {
+// virtualBound returns the bounds of a virtual column over the segment's live deliveries.
+func virtualBound(f *segmentFile, id uint32) (b schema.Bound, ok bool) {
 	for _, p := range f.parts {
 		if !p.Live {
 			continue
 		}
+
 		text, known := partValue(f.seg, p, id)
 		if !known {
 			return b, false
 		}
+
 		v := schema.TextValue(text)
 		if !ok || v.S < b.Min.S {
 			b.Min = v
@@ -101,84 +110,70 @@ func virtualBound(f *scanFile, id uint32) (b schema.Bound, ok bool) {
 	return b, ok
 }
 
-// partValue returns a virtual column's value for the rows of one delivery.
-func partValue(seg *schema.Segment, p schema.Part, id uint32) (string, bool) {
-	switch id {
-	case schema.VirtualSourceID:
-		return p.Source, true
-	case schema.VirtualPeriodID:
-		return p.Period, true
-	case schema.VirtualDeliveryID:
-		return p.Delivery.String(), true
-	case schema.VirtualSegmentID:
-		return seg.ID.String(), true
-	}
-	return "", false
-}
-
-// judgeGroups lists the row groups that may hold rows, by the file's statistics and bloom filters.
-func (s *tableScan) judgeGroups(f *scanFile) ([]*scanUnit, error) {
-	var units []*scanUnit
+// pruneRowGroups returns the row groups that statistics and bloom filters cannot rule out.
+func (s *tableScan) pruneRowGroups(f *segmentFile) ([]*workUnit, error) {
+	var units []*workUnit
 	first := int64(0)
 	for g := range f.RowGroups() {
 		s.counts.groups.Add(1)
 		rows := f.RowGroupRows(g)
-		u := &scanUnit{file: f, group: g, first: first, all: f.all}
+		u := &workUnit{file: f, group: g, firstRow: first, allMatch: f.allMatch}
 		first += rows
-		verdict := keepAll
-		if !f.all {
-			verdict = s.judgeGroup(f, g, rows)
+		verdict := matchAll
+		if !f.allMatch {
+			verdict = s.matchRowGroup(f, g, rows)
 		}
-		if verdict == keepSome && !s.opt.NoPruning {
+		if verdict == matchSome && !s.opt.NoPruning {
 			miss, err := s.bloomsMiss(f, g)
 			if err != nil {
 				return nil, err
 			}
 			if miss {
 				wayBloom.Hit()
-				verdict = keepNone
+				verdict = matchNone
 			}
 		}
-		if verdict == keepNone {
+
+		if verdict == matchNone {
 			wayGroupPruned.Hit()
 			s.counts.groupsPruned.Add(1)
 			continue
 		}
-		u.all = verdict == keepAll
+		u.allMatch = verdict == matchAll
 		units = append(units, u)
 	}
-	s.promising(units)
+	s.sortForTopN(units)
 	return units, nil
 }
 
-// promising puts row groups first that may hold the rows wanted first: so the bound on the others is soon tight.
-func (s *tableScan) promising(units []*scanUnit) {
+// sortForTopN puts the row groups with the best bounds first, so that the threshold tightens early.
+func (s *tableScan) sortForTopN(units []*workUnit) {
 	if s.top == nil || s.opt.NoPruning {
 		return
 	}
 	for _, u := range units {
 		if b, ok := s.groupBound(u.file, u.group, s.top.Column, u.file.RowGroupRows(u.group)); ok {
-			u.promise = s.top.promise(b)
+			u.bestPrefix = s.top.bestPrefix(b)
 		}
 	}
-	slices.SortStableFunc(units, func(a, b *scanUnit) int { return cmp.Compare(a.promise, b.promise) })
+	slices.SortStableFunc(units, func(a, b *workUnit) int { return cmp.Compare(a.bestPrefix, b.bestPrefix) })
 }
 
-// unwanted reports whether a row group lies beyond the rows wanted, by what has been read since it was queued.
-func (s *tableScan) unwanted(u *scanUnit) bool {
-	if s.top == nil || u.promise <= s.top.limit.Load() {
+// beyondTopN prunes a row group as it leaves the queue; the threshold may have tightened since it entered.
+func (s *tableScan) beyondTopN(u *workUnit) bool {
+	if s.top == nil || u.bestPrefix <= s.top.limit.Load() {
 		return false
 	}
 	s.counts.groupsPruned.Add(1)
 	return true
 }
 
-func (s *tableScan) judgeGroup(f *scanFile, group int, rows int64) keep {
-	return s.judge(rows, func(k int) (schema.Bound, bool) { return s.groupBound(f, group, k, rows) }, nil)
+func (s *tableScan) matchRowGroup(f *segmentFile, group int, rows int64) match {
+	return s.matchBounds(rows, func(k int) (schema.Bound, bool) { return s.groupBound(f, group, k, rows) }, nil)
 }
 
-// groupBound returns what is known of a requested column in a row group.
-func (s *tableScan) groupBound(f *scanFile, group, k int, rows int64) (schema.Bound, bool) {
+// groupBound returns the bounds of requested column k in a row group.
+func (s *tableScan) groupBound(f *segmentFile, group, k int, rows int64) (schema.Bound, bool) {
 	return s.bound(f, k, rows, func(column int) (boundStats, bool) {
 		st := f.Stats(group, column)
 		return boundStats{st.Min, st.Max, st.Nulls, st.Exact, st.NaN}, true
@@ -192,17 +187,21 @@ type boundStats struct {
 	exact, nan bool
 }
 
-// bound returns what is known of a requested column in some rows of a file.
-func (s *tableScan) bound(f *scanFile, k int, rows int64, stats func(column int) (boundStats, bool)) (schema.Bound, bool) {
+// bound returns the bounds of requested column k in a row group or page, whose statistics come from stats.
+func (s *tableScan) bound(
+	f *segmentFile, k int, rows int64, stats func(column int) (boundStats, bool),
+) (schema.Bound, bool) {
 	c := s.columns[k]
 	if b, ok := virtualBound(f, c.id); ok || c.id == schema.RowPositionID || c.id == schema.RowWeightID {
 		return b, ok
 	}
+
 	column := f.Column(c.id)
-	if column < 0 { // the column is younger than the file: NULL everywhere
+	if column < 0 { // added after the file was written, so NULL in every row
 		null := schema.NullValue(c.typ)
 		return schema.Bound{Column: c.id, Min: null, Max: null, Nulls: rows, Exact: true}, true
 	}
+
 	st, ok := stats(column)
 	if !ok || st.nan {
 		return schema.Bound{}, false
@@ -210,18 +209,21 @@ func (s *tableScan) bound(f *scanFile, k int, rows int64, stats func(column int)
 	return castBound(schema.Bound{Column: c.id, Min: st.min, Max: st.max, Nulls: st.nulls, Exact: st.exact}, c.typ)
 }
 
-// bloomsMiss asks the bloom filters of columns that must equal some value.
-func (s *tableScan) bloomsMiss(f *scanFile, group int) (bool, error) {
+// bloomsMiss reports whether a bloom filter rules out one of the equality conjuncts.
+func (s *tableScan) bloomsMiss(f *segmentFile, group int) (bool, error) {
 	var r segment.ChunkReader
 	for i := range s.filter {
 		c := &s.filter[i]
 		if c.equal < 0 {
 			continue
 		}
+
 		column := f.Column(s.columns[c.equal].id)
-		if column < 0 || f.Columns()[column].Type != s.columns[c.equal].typ || s.columns[c.equal].id == schema.VirtualDeliveryID {
+		if column < 0 || f.Columns()[column].Type != s.columns[c.equal].typ ||
+			s.columns[c.equal].id == schema.VirtualDeliveryID {
 			continue
 		}
+
 		r.Reset(f.File, group, column)
 		may, err := r.MayContain(c.values)
 		s.counts.bytes.Add(r.TakeBytesRead())

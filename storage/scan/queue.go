@@ -11,71 +11,80 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// scanQueue hands out row groups. A reader that finds none opens the next segment and puts its row groups in; meanwhile the
-// others wait, or open further segments themselves, so a single large segment is still shared by all.
-type scanQueue struct {
-	scan *tableScan
-	open SegmentOpener
+// queue distributes row groups among readers. A reader that finds it empty opens the next segment and enqueues its row
+// groups. The other readers open further segments or wait, so even a single segment is read in parallel.
+type queue struct {
+	scan   *tableScan
+	opener SegmentOpener
 
 	mu      sync.Mutex
-	order   []int // in which segments are opened, by ordinal
-	next    int   // the next of order
+	order   []int // indexes into Request.Segments, in opening order
+	next    int   // position in order
 	source  *segmentSource
-	units   []*scanUnit
+	units   []*workUnit
 	opening int
-	changed chan struct{} // closed when units arrive or opening ends
-	files   map[*scanFile]bool
-	err     error // of the first segment that failed to open: every reader gets it
+	changed chan struct{} // closed whenever a reader finishes opening a segment
+	files   map[*segmentFile]bool
+	err     error // first failure to open a segment; returned to every reader
 	closed  bool
 }
 
-// scanFile is one open segment; the last row group to finish releases it.
-type scanFile struct {
+// segmentFile is an open segment. It is released when its last row group is done.
+type segmentFile struct {
 	*segment.File
-	seg     *schema.Segment
-	ordinal int64
-	parts   []schema.Part
-	release func()
-	left    int
-	all     bool // every row of the segment passes the filter, by its statistics
+	seg      *schema.Segment
+	ordinal  int64
+	parts    []schema.Part
+	release  func()
+	refs     int
+	allMatch bool // statistics prove that every row passes the filter
 }
 
-// scanUnit is one row group to read.
-type scanUnit struct {
-	file  *scanFile
-	group int
-	first int64 // its first row within the segment
-	all   bool  // every row passes the filter
+// workUnit is one row group to read.
+type workUnit struct {
+	file     *segmentFile
+	group    int
+	firstRow int64 // its first row within the segment
+	allMatch bool  // statistics prove that every row passes the filter
 
-	promise uint64 // with Request.Top: the least prefix that a row can have
+	bestPrefix uint64 // with TopN: the smallest sort key prefix that a row can have
 }
 
-func newScanQueue(s *tableScan, open SegmentOpener) *scanQueue {
-	return &scanQueue{scan: s, open: open, order: s.openingOrder(), source: newSegmentSource(s), changed: make(chan struct{}), files: map[*scanFile]bool{}}
+func newQueue(s *tableScan, open SegmentOpener) *queue {
+	return &queue{
+		scan:    s,
+		opener:  open,
+		order:   s.openingOrder(),
+		source:  newSegmentSource(s),
+		changed: make(chan struct{}),
+		files:   map[*segmentFile]bool{},
+	}
 }
 
-// openingOrder is the order given, save that segments go first that may hold the rows wanted first.
+// openingOrder returns the order of the request or, with TopN, the segments with the best bounds first.
 func (s *tableScan) openingOrder() []int {
 	order := make([]int, len(s.req.Segments))
 	for i := range order {
 		order[i] = i
 	}
+
 	if s.top == nil || s.opt.NoPruning {
 		return order
 	}
-	promises := make([]uint64, len(order))
+
+	prefixes := make([]uint64, len(order))
 	for i := range order {
-		promises[i] = s.top.promise(s.segmentBound(&s.req.Segments[i]))
+		prefixes[i] = s.top.bestPrefix(s.topSegmentBound(&s.req.Segments[i]))
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(promises[a], promises[b]) })
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(prefixes[a], prefixes[b]) })
 	return order
 }
 
-// take returns the next row group, nil when there is none left.
-func (q *scanQueue) take(ctx context.Context) (*scanUnit, error) {
+// pop returns the next row group, or nil if none is left.
+func (q *queue) pop(ctx context.Context) (*workUnit, error) {
 	q.mu.Lock()
 	for {
-		if err := q.refusal(ctx); err != nil {
+		if err := q.checkUsable(ctx); err != nil {
 			q.mu.Unlock()
 			return nil, err
 		}
@@ -85,12 +94,13 @@ func (q *scanQueue) take(ctx context.Context) (*scanUnit, error) {
 			q.mu.Unlock()
 			return u, nil
 		}
+
 		seg, ordinal := q.nextSegment()
 		switch {
 		case seg != nil:
 			q.opening++
 			q.mu.Unlock()
-			units, err := q.expandHealed(ctx, seg, ordinal)
+			units, err := q.expandWithRetry(ctx, seg, ordinal)
 			q.mu.Lock()
 			q.opening--
 			q.units = append(q.units, units...)
@@ -108,7 +118,7 @@ func (q *scanQueue) take(ctx context.Context) (*scanUnit, error) {
 	}
 }
 
-func (q *scanQueue) refusal(ctx context.Context) error {
+func (q *queue) checkUsable(ctx context.Context) error {
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -118,8 +128,8 @@ func (q *scanQueue) refusal(ctx context.Context) error {
 	return q.err
 }
 
-// wait gives up the lock until something changed.
-func (q *scanQueue) wait(ctx context.Context) {
+// wait releases mu until another reader has opened a segment or ctx is done.
+func (q *queue) wait(ctx context.Context) {
 	changed := q.changed
 	q.mu.Unlock()
 	select {
@@ -130,7 +140,7 @@ func (q *scanQueue) wait(ctx context.Context) {
 }
 
 // nextSegment returns the next segment to open and its ordinal, nil when there is none. mu is held.
-func (q *scanQueue) nextSegment() (*schema.Segment, int64) {
+func (q *queue) nextSegment() (*schema.Segment, int64) {
 	req := q.scan.req
 	if q.next == len(q.order) {
 		return q.source.next()
@@ -143,28 +153,31 @@ func (q *scanQueue) nextSegment() (*schema.Segment, int64) {
 	return &req.Segments[i], int64(i)
 }
 
-// expand opens a segment that may hold rows and lists its row groups that may.
-func (q *scanQueue) expand(ctx context.Context, seg *schema.Segment, ordinal int64) ([]*scanUnit, error) {
+// expand opens a segment, unless it can be pruned, and returns the row groups that survive pruning.
+func (q *queue) expand(ctx context.Context, seg *schema.Segment, ordinal int64) ([]*workUnit, error) {
 	s := q.scan
-	f := &scanFile{seg: seg, ordinal: ordinal, parts: partsOf(seg)}
-	verdict := s.judgeSegment(f)
-	if verdict == keepNone || seg.Rows == 0 {
+	f := &segmentFile{seg: seg, ordinal: ordinal, parts: partsOf(seg)}
+	verdict := s.matchSegment(f)
+	if verdict == matchNone || seg.Rows == 0 {
 		s.counts.segmentsPruned.Add(1)
 		return nil, nil
 	}
-	f.all = verdict == keepAll
+
+	f.allMatch = verdict == matchAll
 	if err := q.openFile(ctx, f); err != nil {
 		return nil, err
 	}
-	units, err := s.judgeGroups(f)
+
+	units, err := s.pruneRowGroups(f)
 	if err != nil {
 		f.release()
 		return nil, err
 	}
+
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	f.left = len(units)
-	if f.left == 0 || q.closed {
+	f.refs = len(units)
+	if f.refs == 0 || q.closed {
 		f.release()
 		return nil, nil
 	}
@@ -172,8 +185,8 @@ func (q *scanQueue) expand(ctx context.Context, seg *schema.Segment, ordinal int
 	return units, nil
 }
 
-func (q *scanQueue) openFile(ctx context.Context, f *scanFile) error {
-	file, release, err := q.open.OpenSegment(ctx, f.seg)
+func (q *queue) openFile(ctx context.Context, f *segmentFile) error {
+	file, release, err := q.opener.OpenSegment(ctx, f.seg)
 	if err != nil {
 		return err
 	}
@@ -183,6 +196,7 @@ func (q *scanQueue) openFile(ctx context.Context, f *scanFile) error {
 			return err
 		}
 	}
+
 	if err := file.Check(f.seg); err != nil {
 		release()
 		return err
@@ -191,11 +205,11 @@ func (q *scanQueue) openFile(ctx context.Context, f *scanFile) error {
 	return nil
 }
 
-// done tells that a row group has been read to its end.
-func (q *scanQueue) done(u *scanUnit) {
+// done marks a row group as finished and releases its file after the last one.
+func (q *queue) done(u *workUnit) {
 	q.mu.Lock()
-	u.file.left--
-	last := u.file.left == 0 && q.files[u.file]
+	u.file.refs--
+	last := u.file.refs == 0 && q.files[u.file]
 	if last {
 		delete(q.files, u.file)
 	}
@@ -205,7 +219,7 @@ func (q *scanQueue) done(u *scanUnit) {
 	}
 }
 
-func (q *scanQueue) close() {
+func (q *queue) close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.closed = true
@@ -215,25 +229,4 @@ func (q *scanQueue) close() {
 	}
 	clear(q.files)
 	q.units = nil
-}
-
-// partsOf returns the deliveries of a segment; one that names none holds its own.
-func partsOf(seg *schema.Segment) []schema.Part {
-	if len(seg.Parts) > 0 {
-		return seg.Parts
-	}
-	return []schema.Part{{Delivery: seg.Delivery, Rows: seg.Rows, Live: true}}
-}
-
-// anyLive and anyDead look at a segment's deliveries.
-func anyLive(parts []schema.Part) bool { return somePart(parts, true) }
-func anyDead(parts []schema.Part) bool { return somePart(parts, false) }
-
-func somePart(parts []schema.Part, live bool) bool {
-	for _, p := range parts {
-		if p.Live == live {
-			return true
-		}
-	}
-	return false
 }

@@ -7,26 +7,27 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
-// Request asks for some columns of some segments of one table.
+// Request describes a scan of one table.
 type Request struct {
-	Table    *schema.Table // the version to read as: older segments are cast, missing columns are NULL
-	Columns  []uint32      // column ids, virtual ones and schema.RowPositionID too
-	Output   int           // only the first Output columns are filled in the batches; the rest serve Filter
-	Filter   expr.Expr     // BOOLEAN over Columns by ordinal, nil for all rows
+	Table    *schema.Table // schema version to read as: older segments are cast, missing columns are NULL
+	Columns  []uint32      // column IDs; may include virtual columns and schema.RowPositionID
+	Output   int           // batches hold the first Output columns; the rest only serve Filter
+	Filter   expr.Expr     // predicate over Columns, by ordinal; nil selects all rows
 	Segments []schema.Segment
-	Ordinal  []int32 // per segment, the high part of RowPositionID; nil counts from 0
-	// Source gives further segments, which are unpacked as readers ask for them, at most SourceCount.
+	Ordinal  []int32 // high bits of RowPositionID for each segment; nil counts from 0
+	// Source yields up to SourceCount more segments, lazily, after those in Segments.
 	Source      iter.Seq[*schema.Segment]
 	SourceCount int64
 	Zone        string         // time zone for expressions in Filter
-	Top         *TopN          // only the first rows in the order of a column are wanted; nil: all rows
-	Numbered    []int          // ordinals of text columns that may be given as batch.Numbered, page by page
-	StandIns    PreAggregation // rows that may stand for several
-	Keys        []*KeyFilter   // of joins that read this scan; not with StandIns
+	Top         *TopN          // optional
+	Numbered    []int          // ordinals of text columns that may be returned as batch.Numbered
+	StandIns    PreAggregation // which pre-aggregated rows the consumer accepts
+	Keys        []*KeyFilter   // pushed down by joins; incompatible with pre-aggregation
 
-	Warnings *expr.Warnings // receives those of Filter; nil discards them
+	Warnings *expr.Warnings // collects warnings raised by Filter; nil discards them
 }
 
 // Scan is a running scan. Reader and Stats may be called from any goroutine.
@@ -39,15 +40,20 @@ type Scan interface {
 	Close() error
 }
 
-// Reader gives batches until the end, which is (nil, nil) for ever after. A batch is valid until the next call.
+// Reader returns batches until it is exhausted, and (nil, nil) from then on. A batch is valid until the next call.
 type Reader interface {
 	Next(ctx context.Context) (*batch.Batch, error)
 }
 
-// Stats counts work done and saved. Bytes are compressed bytes of the column chunks touched.
+// Stats counts the work that a scan did and avoided. BytesScanned counts compressed bytes.
 type Stats struct {
 	RowsScanned, BytesScanned       int64
 	SegmentsTotal, SegmentsPruned   int64
 	RowGroupsTotal, RowGroupsPruned int64
 	PagesTotal, PagesPruned         int64
+}
+
+// SegmentOpener opens segments for a scan. The scan calls release exactly once, when it is done with the file.
+type SegmentOpener interface {
+	OpenSegment(ctx context.Context, s *schema.Segment) (f *segment.File, release func(), err error)
 }

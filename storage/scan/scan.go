@@ -10,52 +10,56 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// tableScan is a Scan over segments of one table: what does not change while it runs, the queue, and the counters.
+// tableScan implements Scan. It holds what the readers share: the immutable plan, the queue and the counters.
 type tableScan struct {
 	req     *Request
 	opt     Options
 	zone    *time.Location
-	columns []scanColumn
-	filter  []condition
-	steps   []scanStep // filter as it is evaluated
-	top     *topBound  // nil: every row is wanted
-	stand   standPlan  // what rows may be given in place of a row group's
-	queue   *scanQueue
-	counts  scanCounts
+	columns []columnSpec
+	filter  []conjunct
+	steps   []filterStep  // filter, grouped for evaluation
+	top     *topThreshold // nil without TopN
+	preAgg  preAggPlan
+	queue   *queue
+	counts  counters
 }
 
-// scanColumn is one requested column.
-type scanColumn struct {
+type columnSpec struct {
 	id  uint32
 	typ schema.Type
 }
 
-// condition is one conjunct of the filter. They are evaluated one after another, so that a column that only a later one
-// needs is decoded only for pages where something is left.
-type condition struct {
+// conjunct is one AND-ed term of the predicate.
+type conjunct struct {
 	expr    expr.Expr
 	columns []int          // ordinals it reads
-	equal   int            // ordinal of the column it compares with values, -1 for other conditions
-	values  []schema.Value // the row must have one of these
+	equal   int            // for = and IN with constants, the column's ordinal; otherwise -1
+	values  []schema.Value // those constants
 }
 
-type scanCounts struct {
+type counters struct {
 	rows, bytes, segments, segmentsPruned, groups, groupsPruned, pages, pagesPruned atomic.Int64
 }
 
-// New prepares a scan. Nothing is opened before a Reader asks.
+// New prepares a scan. No file is opened until a Reader needs it.
 func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	if req.Top != nil && req.Source != nil {
-		req = req.listed()
+		req = req.withSourceDrained()
 	}
+
 	s := &tableScan{req: req, opt: opt, zone: time.UTC}
 	if req.Top != nil && (req.Top.Column < 0 || req.Top.Column >= len(req.Columns)) {
-		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: the first rows of column %d of %d are wanted", req.Table.Name, req.Top.Column, len(req.Columns))
+		return nil, errs.New(errs.Internal, "bad-scan",
+			"scan of table %q: top-N column %d is out of range (%d columns)",
+			req.Table.Name, req.Top.Column, len(req.Columns))
 	}
-	if req.Output < 0 || req.Output > len(req.Columns) || (req.Ordinal != nil && len(req.Ordinal) != len(req.Segments)) {
-		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: %d output columns of %d, %d ordinals for %d segments",
+	if req.Output < 0 || req.Output > len(req.Columns) ||
+		(req.Ordinal != nil && len(req.Ordinal) != len(req.Segments)) {
+		return nil, errs.New(errs.Internal, "bad-scan",
+			"scan of table %q: %d output columns of %d, %d ordinals for %d segments",
 			req.Table.Name, req.Output, len(req.Columns), len(req.Ordinal), len(req.Segments))
 	}
+
 	if req.Zone != "" {
 		zone, err := expr.Location(req.Zone)
 		if err != nil {
@@ -64,8 +68,10 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 		s.zone = zone
 	}
 	if len(req.Keys) > 0 && (req.StandIns.ByValue || len(req.StandIns.Totals) > 0) {
-		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: rows that stand for several cannot be joined", req.Table.Name)
+		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: pre-aggregated rows cannot be joined",
+			req.Table.Name)
 	}
+
 	for _, id := range req.Columns {
 		c, err := requestedColumn(req.Table, id)
 		if err != nil {
@@ -73,44 +79,49 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 		}
 		s.columns = append(s.columns, c)
 	}
+
 	if req.Filter != nil {
 		for _, e := range expr.Conjuncts(req.Filter) {
-			s.filter = append(s.filter, newCondition(e))
+			s.filter = append(s.filter, newConjunct(e))
 		}
 	}
+
 	s.steps = newSteps(s.filter, opt)
 	if req.Top != nil && !opt.NoTop {
-		s.top = newTopBound(req.Top)
+		s.top = newTopThreshold(req.Top)
 	}
-	if s.stand = planStandIns(s); s.stand.err != nil {
-		return nil, s.stand.err
+
+	var err error
+	if s.preAgg, err = planPreAggregation(s); err != nil {
+		return nil, err
 	}
-	s.queue = newScanQueue(s, open)
+
+	s.queue = newQueue(s, open)
 	s.counts.segments.Store(int64(len(req.Segments)) + req.SourceCount)
 	return s, nil
 }
 
-// filtered reports whether a condition reads a column.
-func (s *tableScan) filtered(column int) bool {
-	return slices.ContainsFunc(s.filter, func(c condition) bool { return slices.Contains(c.columns, column) })
+// filtersOn reports whether the predicate reads a column.
+func (s *tableScan) filtersOn(column int) bool {
+	return slices.ContainsFunc(s.filter, func(c conjunct) bool { return slices.Contains(c.columns, column) })
 }
 
-func requestedColumn(t *schema.Table, id uint32) (scanColumn, error) {
+func requestedColumn(t *schema.Table, id uint32) (columnSpec, error) {
 	switch id {
 	case schema.VirtualSourceID, schema.VirtualPeriodID, schema.VirtualDeliveryID, schema.VirtualSegmentID:
-		return scanColumn{id, schema.TypeVarchar}, nil
+		return columnSpec{id, schema.TypeVarchar}, nil
 	case schema.RowPositionID, schema.RowWeightID:
-		return scanColumn{id, schema.TypeInt64}, nil
+		return columnSpec{id, schema.TypeInt64}, nil
 	}
 	i := t.ColumnByID(id)
 	if i < 0 {
-		return scanColumn{}, errs.New(errs.Internal, "unknown-column", "table %q has no column with id %d", t.Name, id)
+		return columnSpec{}, errs.New(errs.Internal, "unknown-column", "table %q has no column with id %d", t.Name, id)
 	}
-	return scanColumn{id, t.Columns[i].Type}, nil
+	return columnSpec{id, t.Columns[i].Type}, nil
 }
 
-func newCondition(e expr.Expr) condition {
-	c := condition{expr: e, columns: expr.Columns(e), equal: -1}
+func newConjunct(e expr.Expr) conjunct {
+	c := conjunct{expr: e, columns: expr.Columns(e), equal: -1}
 	switch n := e.(type) {
 	case *expr.In:
 		if col, ok := n.Operand.(*expr.Column); ok && !n.Negate {

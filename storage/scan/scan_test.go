@@ -84,7 +84,8 @@ func drawCell(t *rapid.T, typ schema.Type) schema.Value {
 		}
 		return schema.FloatValue(f)
 	case typ.Class() == schema.ClassBytes:
-		return schema.TextValue(rapid.OneOf(rapid.SampledFrom([]string{"", "a", "b", "10000-0"}), rapid.StringN(0, 4, 100)).Draw(t, "s"))
+		return schema.TextValue(
+			rapid.OneOf(rapid.SampledFrom([]string{"", "a", "b", "10000-0"}), rapid.StringN(0, 4, 100)).Draw(t, "s"))
 	case typ.Class() == schema.ClassInt128:
 		return schema.Value{Type: typ, W: schema.IntValue(schema.TypeInt64, rapid.Int64().Draw(t, "w")).Wide()}
 	case typ.Kind == schema.Boolean:
@@ -107,16 +108,19 @@ func writeRows(t *rapid.T, rows []row, deliveries []schema.ID, opt segment.Optio
 		}
 		cols = append(cols, b.Finish())
 	}
+
 	b := batch.NewBuilder(schema.TypeVarchar, len(rows))
 	for _, d := range deliveries {
 		b.Text(d.String())
 	}
+
 	cols = append(cols, b.Finish())
 	var buf bytes.Buffer
 	w := segment.NewWriter(&buf, opt)
 	if err := w.Write(&batch.Batch{Cols: cols, Len: len(rows)}); err != nil {
 		t.Fatal(err)
 	}
+
 	info, err := w.Close()
 	if err != nil {
 		t.Fatal(err)
@@ -124,8 +128,8 @@ func writeRows(t *rapid.T, rows []row, deliveries []schema.ID, opt segment.Optio
 	return buf.Bytes(), info
 }
 
-// world is some segments and the rows that a query may see.
-type world struct {
+// fixture is some segments and the rows that a query may see.
+type fixture struct {
 	opener   *memoryOpener
 	segments []schema.Segment
 	top      *scan.TopN
@@ -134,9 +138,9 @@ type world struct {
 	rows     []row // alive, with _source, _delivery, _segment and position appended
 }
 
-func drawWorld(t *rapid.T) *world {
+func drawFixture(t *rapid.T) *fixture {
 	hot := segment.NewHot(rapid.SampledFrom([]int64{-1, 5_000, 1 << 20}).Draw(t, "hot"))
-	w := &world{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
+	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
 	for s := range rapid.IntRange(1, 3).Draw(t, "segments") {
 		w.addSegment(t, s)
 	}
@@ -146,7 +150,7 @@ func drawWorld(t *rapid.T) *world {
 	return w
 }
 
-func (w *world) addSegment(t *rapid.T, s int) {
+func (w *fixture) addSegment(t *rapid.T, s int) {
 	rows := drawRows(t, rapid.IntRange(1, 60).Draw(t, "rows"))
 	parts := make([]schema.Part, rapid.IntRange(1, 3).Draw(t, "parts"))
 	for i := range parts {
@@ -155,6 +159,7 @@ func (w *world) addSegment(t *rapid.T, s int) {
 			Live: rapid.IntRange(0, 3).Draw(t, "live") > 0,
 		}
 	}
+
 	deliveries := make([]schema.ID, len(rows))
 	id := schema.ID{0xAA, byte(s)}
 	for i, r := range rows {
@@ -167,17 +172,23 @@ func (w *world) addSegment(t *rapid.T, s int) {
 			w.rows = append(w.rows, full)
 		}
 	}
+
 	file, info := writeRows(t, rows, deliveries, segment.Options{
 		Table: scanTable, ID: id, Delivery: parts[0].Delivery,
-		PageRows: rapid.SampledFrom([]int{4, 16, 1000}).Draw(t, "page"), RowGroupRows: rapid.SampledFrom([]int{20, 1000}).Draw(t, "group"),
+		PageRows:     rapid.SampledFrom([]int{4, 16, 1000}).Draw(t, "page"),
+		RowGroupRows: rapid.SampledFrom([]int{20, 1000}).Draw(t, "group"),
 	})
 	w.opener.files[id] = file
 	w.segments = append(w.segments, schema.Segment{
-		ID: id, Table: scanTable.ID, Delivery: parts[0].Delivery, Rows: info.Rows, Bytes: info.Bytes, Parts: parts, Bounds: info.Bounds(1, 2, 5),
+		ID: id, Table: scanTable.ID, Delivery: parts[0].Delivery, Rows: info.Rows, Bytes: info.Bytes, Parts: parts,
+		Bounds: info.Bounds(1, 2, 5),
 	})
 }
 
-var scanColumns = []uint32{1, 2, 3, 4, 5, 6, 7, 8, schema.VirtualSourceID, schema.VirtualDeliveryID, schema.VirtualSegmentID, schema.RowPositionID}
+var scanColumns = []uint32{
+	1, 2, 3, 4, 5, 6, 7, 8, schema.VirtualSourceID, schema.VirtualDeliveryID, schema.VirtualSegmentID,
+	schema.RowPositionID,
+}
 
 func columnExpr(i int) expr.Expr {
 	types := []schema.Type{}
@@ -189,7 +200,7 @@ func columnExpr(i int) expr.Expr {
 }
 
 // drawFilter draws up to three conditions, some of them equal to a row's own value.
-func (w *world) drawFilter(t *rapid.T) expr.Expr {
+func (w *fixture) drawFilter(t *rapid.T) expr.Expr {
 	var conds []expr.Expr
 	for range rapid.IntRange(0, 3).Draw(t, "conditions") {
 		k := rapid.IntRange(0, 8).Draw(t, "column")
@@ -200,12 +211,14 @@ func (w *world) drawFilter(t *rapid.T) expr.Expr {
 		}
 		conds = append(conds, drawCondition(t, col, v))
 	}
+
 	switch len(conds) {
 	case 0:
 		return nil
 	case 1:
 		return conds[0]
 	}
+
 	e, err := expr.NewLogic(expr.And, conds...)
 	if err != nil {
 		t.Fatal(err)
@@ -221,10 +234,13 @@ func drawCondition(t *rapid.T, col expr.Expr, v schema.Value) expr.Expr {
 	case "is null":
 		e, err = expr.NewCall("is null", col)
 	case "in":
-		e, err = expr.NewIn(col, []expr.Expr{&expr.Literal{Value: v}, &expr.Literal{Value: drawCell(t, col.Type())}}, rapid.Bool().Draw(t, "not"))
+		e, err = expr.NewIn(col, []expr.Expr{
+			&expr.Literal{Value: v}, &expr.Literal{Value: drawCell(t, col.Type())},
+		}, rapid.Bool().Draw(t, "not"))
 	default:
 		e, err = expr.NewCall(op, col, &expr.Literal{Value: v})
 	}
+
 	if err != nil {
 		t.Fatal(op, err)
 	}
@@ -232,10 +248,11 @@ func drawCondition(t *rapid.T, col expr.Expr, v schema.Value) expr.Expr {
 }
 
 // expected evaluates the filter over plain rows.
-func (w *world) expected(t *rapid.T, filter expr.Expr) []string {
+func (w *fixture) expected(t *rapid.T, filter expr.Expr) []string {
 	if len(w.rows) == 0 {
 		return nil
 	}
+
 	b := &batch.Batch{Len: len(w.rows)}
 	for k := range scanColumns {
 		c := batch.NewBuilder(columnExpr(k).Type(), len(w.rows))
@@ -244,6 +261,7 @@ func (w *world) expected(t *rapid.T, filter expr.Expr) []string {
 		}
 		b.Cols = append(b.Cols, c.Finish())
 	}
+
 	if filter != nil {
 		p, err := expr.Compile(filter, &expr.Env{NoDictionary: true})
 		if err != nil {
@@ -271,14 +289,16 @@ func texts(b *batch.Batch) (out []string) {
 }
 
 // runScan reads all rows with some readers at once.
-func runScan(t require, w *world, filter expr.Expr, opt scan.Options, readers int) []string {
+func runScan(t require, w *fixture, filter expr.Expr, opt scan.Options, readers int) []string {
 	sc, err := scan.New(w.opener, &scan.Request{
-		Table: scanTable, Columns: scanColumns, Output: len(scanColumns), Filter: filter, Segments: w.segments, Top: w.top,
+		Table: scanTable, Columns: scanColumns, Output: len(scanColumns), Filter: filter, Segments: w.segments,
+		Top:      w.top,
 		Numbered: w.numbered, Keys: w.keys,
 	}, opt)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var mu sync.Mutex
 	var out []string
 	var failed error
@@ -294,6 +314,7 @@ func runScan(t require, w *world, filter expr.Expr, opt scan.Options, readers in
 			}
 		})
 	}
+
 	group.Wait()
 	if failed != nil {
 		t.Fatal(failed)
@@ -322,15 +343,24 @@ func drain(r scan.Reader) (out []string, err error) {
 	}
 }
 
-// TestScanOptionsDoNotChangeTheAnswer compares the scan, with everything on and with each part off, to a plain evaluation.
-func TestScanOptionsDoNotChangeTheAnswer(t *testing.T) {
+// TestOptionsDoNotChangeResults compares the scan, with everything on and with each part off, to a plain evaluation.
+func TestOptionsDoNotChangeResults(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawWorld(t)
+		w := drawFixture(t)
 		filter := w.drawFilter(t)
 		want := w.expected(t, filter)
 		sort.Strings(want)
-		for _, opt := range []scan.Options{{}, {NoPruning: true}, {NoLateColumns: true}, {NoFilterOrder: true}, {NoDictionary: true}, {NoHot: true}, {NoRuns: true}, {}} {
+		for _, opt := range []scan.Options{
+			{},
+			{NoPruning: true},
+			{NoLateColumns: true},
+			{NoFilterOrder: true},
+			{NoDictionary: true},
+			{NoHot: true},
+			{NoRuns: true},
+			{},
+		} {
 			got := runScan(t, w, filter, opt, rapid.IntRange(1, 3).Draw(t, "readers"))
 			sort.Strings(got)
 			if !slices.Equal(got, want) {

@@ -7,12 +7,12 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// segmentSource draws segments from Request.Source as readers ask for them. The queue's lock guards it.
+// segmentSource pulls segments from Request.Source on demand. The queue's mutex guards it.
 type segmentSource struct {
-	scan  *tableScan
-	pull  func() (*schema.Segment, bool) // nil at the end
-	stop  func()
-	drawn int64
+	scan   *tableScan
+	pull   func() (*schema.Segment, bool) // nil at the end
+	stop   func()
+	pulled int64
 }
 
 func newSegmentSource(s *tableScan) *segmentSource {
@@ -23,19 +23,19 @@ func newSegmentSource(s *tableScan) *segmentSource {
 	return src
 }
 
-// next returns a segment and its ordinal, nil at the end. What the source left out counts as pruned.
+// next returns a segment and its ordinal, or nil at the end. Segments that the source skipped count as pruned.
 func (s *segmentSource) next() (*schema.Segment, int64) {
 	if s.pull == nil {
 		return nil, 0
 	}
 	seg, ok := s.pull()
 	if !ok {
-		s.scan.counts.segmentsPruned.Add(max(0, s.scan.req.SourceCount-s.drawn))
+		s.scan.counts.segmentsPruned.Add(max(0, s.scan.req.SourceCount-s.pulled))
 		s.close()
 		return nil, 0
 	}
-	s.drawn++
-	return seg, int64(len(s.scan.req.Segments)) + s.drawn - 1
+	s.pulled++
+	return seg, int64(len(s.scan.req.Segments)) + s.pulled - 1
 }
 
 func (s *segmentSource) close() {
@@ -45,8 +45,8 @@ func (s *segmentSource) close() {
 	s.pull = nil
 }
 
-// listed returns the request with every segment listed, for scans that open them in an order of their own.
-func (r *Request) listed() *Request {
+// withSourceDrained returns a copy of the request with all segments in Segments, so that they can be reordered.
+func (r *Request) withSourceDrained() *Request {
 	out := *r
 	out.Source, out.SourceCount, out.Segments = nil, 0, slices.Clone(r.Segments)
 	for seg := range r.Source {

@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sync"
@@ -12,34 +13,37 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TopN says that of the scan's rows only the first Rows in the order of one column are wanted. The scan leaves out rows that
-// are certainly beyond them, ties stay in: whoever asks sorts what is left.
+// TopN tells a scan that only the first Rows rows, ordered by one column, are needed. The scan drops rows that are
+// certain to sort later and keeps ties; the consumer still has to sort.
+//
+// For ORDER BY x LIMIT 3, once the readers have returned 4, 7 and 9, the threshold is 9. Segments, row groups and pages
+// whose minimum exceeds 9 are pruned, and other rows above 9 are dropped before further columns are decoded. Values are
+// compared by their 64-bit sort key prefix.
 type TopN struct {
 	Column int // ordinal in Columns
 	Desc   bool
 	Rows   int
 }
 
-// topBound is what the readers of a scan know together: the best prefixes of rows given so far. Once there are Rows of them no
-// row beyond the worst of them is wanted, wherever it lies.
-type topBound struct {
+// topThreshold is shared by the readers of a scan. It holds the best Rows prefixes returned so far.
+type topThreshold struct {
 	TopN
-	limit atomic.Uint64 // greatest prefix still wanted
+	limit atomic.Uint64 // largest prefix that still qualifies
 	mu    sync.Mutex
 	best  prefixHeap
 }
 
-func newTopBound(t *TopN) *topBound {
+func newTopThreshold(t *TopN) *topThreshold {
 	if t == nil || t.Rows < 1 {
 		return nil
 	}
-	b := &topBound{TopN: *t}
+	b := &topThreshold{TopN: *t}
 	b.limit.Store(math.MaxUint64)
 	return b
 }
 
-// offer tells of rows that were given out, by their prefixes.
-func (t *topBound) offer(prefixes []uint64) {
+// tighten records the prefixes of rows that a reader has returned.
+func (t *topThreshold) tighten(prefixes []uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, p := range prefixes {
@@ -50,14 +54,14 @@ func (t *topBound) offer(prefixes []uint64) {
 	}
 }
 
-// beyond reports whether every row within the bound is unwanted.
-func (t *topBound) beyond(b schema.Bound) bool {
+// excludes reports whether every value within b is beyond the threshold.
+func (t *topThreshold) excludes(b schema.Bound) bool {
 	limit := t.limit.Load()
-	return limit < math.MaxUint64 && t.promise(b) > limit
+	return limit < math.MaxUint64 && t.bestPrefix(b) > limit
 }
 
-// promise is the least prefix that a row within the bound can have.
-func (t *topBound) promise(b schema.Bound) uint64 {
+// bestPrefix returns the smallest prefix that a value within b can have.
+func (t *topThreshold) bestPrefix(b schema.Bound) uint64 {
 	best := b.Min
 	if t.Desc {
 		best = b.Max
@@ -68,57 +72,47 @@ func (t *topBound) promise(b schema.Bound) uint64 {
 	return sortkey.Prefix(batch.NewConst(best, 1), 0, t.Desc)
 }
 
-// prefixHeap keeps the smallest prefixes, the largest of them first.
+// prefixHeap is a bounded max-heap that retains the smallest prefixes.
 type prefixHeap []uint64
 
-func (h *prefixHeap) add(p uint64, most int) {
+func (h *prefixHeap) add(p uint64, capacity int) {
 	switch {
-	case len(*h) < most:
+	case len(*h) < capacity:
 		*h = append(*h, p)
-		if len(*h) == most {
-			slices.SortFunc(*h, func(a, b uint64) int { return -compareUint(a, b) }) // a descending list is a heap
+		if len(*h) == capacity {
+			slices.SortFunc(*h, func(a, b uint64) int { return cmp.Compare(b, a) }) // a descending list is a heap
 		}
 	case p < (*h)[0]:
 		(*h)[0] = p
-		h.sink()
+		h.siftDown()
 	}
 }
 
-func compareUint(a, b uint64) int {
-	switch {
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
-}
-
-func (h *prefixHeap) sink() {
+func (h *prefixHeap) siftDown() {
 	s, i := *h, 0
 	for {
-		kid := 2*i + 1
-		if kid >= len(s) {
+		child := 2*i + 1
+		if child >= len(s) {
 			return
 		}
-		if kid+1 < len(s) && s[kid+1] > s[kid] {
-			kid++
+		if child+1 < len(s) && s[child+1] > s[child] {
+			child++
 		}
-		if s[kid] <= s[i] {
+		if s[child] <= s[i] {
 			return
 		}
-		s[i], s[kid] = s[kid], s[i]
-		i = kid
+		s[i], s[child] = s[child], s[i]
+		i = child
 	}
 }
 
-// topFilter is one reader's part: scratch, and what it knows of a dictionary.
+// topFilter is the per-reader state of a TopN.
 type topFilter struct {
-	bound    *topBound
-	prefixes []uint64 // of a flat window's payloads
-	given    []uint64 // of the rows that are left
-	sel      []int32
-	local    prefixHeap
+	threshold *topThreshold
+	prefixes  []uint64 // scratch for flat vectors
+	selected  []uint64 // prefixes of the rows that apply selected
+	sel       []int32
+	local     prefixHeap
 
 	dict    *batch.Dictionary
 	entries []uint64 // prefix per entry
@@ -126,29 +120,33 @@ type topFilter struct {
 	limit   uint64
 }
 
-// apply returns the rows of a window that are still wanted: those within the bound and, when more than Rows of them are left,
-// within the window's own best. rows nil means all.
+// apply selects the rows of a window that are within the threshold and among the window's own best Rows. A nil rows
+// means all rows.
 func (f *topFilter) apply(v *batch.Vector, rows []int32) []int32 {
-	limit := f.bound.limit.Load()
+	limit := f.threshold.limit.Load()
 	if limit < math.MaxUint64 {
-		rows = f.within(v, rows, limit)
+		rows = f.selectWithin(v, rows, limit)
 	}
+
 	n := v.Len
 	if rows != nil {
 		n = len(rows)
 	}
-	f.given = f.given[:0]
+
+	f.selected = f.selected[:0]
 	for i := range n {
-		f.given = append(f.given, f.prefix(v, rowAt(rows, i)))
+		f.selected = append(f.selected, f.prefix(v, rowAt(rows, i)))
 	}
-	if n <= f.bound.Rows {
+
+	if n <= f.threshold.Rows {
 		return rows
 	}
+
 	f.local = f.local[:0]
-	for _, p := range f.given {
-		f.local.add(p, f.bound.Rows)
+	for _, p := range f.selected {
+		f.local.add(p, f.threshold.Rows)
 	}
-	return f.cut(rows, f.local[0])
+	return f.narrow(rows, f.local[0])
 }
 
 func rowAt(rows []int32, i int) int {
@@ -158,60 +156,60 @@ func rowAt(rows []int32, i int) int {
 	return int(rows[i])
 }
 
-// cut keeps the rows whose prefix in given is within the limit.
-func (f *topFilter) cut(rows []int32, limit uint64) []int32 {
+// narrow keeps the selected rows whose prefix is at most limit.
+func (f *topFilter) narrow(rows []int32, limit uint64) []int32 {
 	out, k := f.sel[:0], 0
-	for i, p := range f.given {
+	for i, p := range f.selected {
 		if p <= limit {
 			out = append(out, int32(rowAt(rows, i)))
-			f.given[k] = p
+			f.selected[k] = p
 			k++
 		}
 	}
-	f.given, f.sel = f.given[:k], out
+	f.selected, f.sel = f.selected[:k], out
 	return out
 }
 
-// prefix is the prefix of one row; those of dictionary entries are kept.
+// prefix returns the sort key prefix of a row. Prefixes of dictionary entries are cached.
 func (f *topFilter) prefix(v *batch.Vector, row int) uint64 {
 	if v.Enc == batch.Dict && !v.IsNull(row) {
-		f.learn(v.Dict)
+		f.cachePrefixes(v.Dict)
 		return f.entries[v.Codes[row]]
 	}
-	return sortkey.Prefix(v, row, f.bound.Desc)
+	return sortkey.Prefix(v, row, f.threshold.Desc)
 }
 
-func (f *topFilter) learn(d *batch.Dictionary) {
+func (f *topFilter) cachePrefixes(d *batch.Dictionary) {
 	if f.dict != d {
-		f.dict, f.entries, f.table = d, sortkey.Prefixes(f.entries[:0], d.Values, d.Values.Len, f.bound.Desc), f.table[:0]
+		f.dict, f.entries, f.table = d, sortkey.Prefixes(f.entries[:0], d.Values, d.Values.Len, f.threshold.Desc),
+			f.table[:0]
 	}
 }
 
-// within selects the rows whose prefix is within the limit.
-func (f *topFilter) within(v *batch.Vector, rows []int32, limit uint64) []int32 {
-	nullWanted := sortkey.Prefix(batch.NewConst(schema.NullValue(v.Type), 1), 0, f.bound.Desc) <= limit
+// selectWithin selects the rows whose prefix is within the limit.
+func (f *topFilter) selectWithin(v *batch.Vector, rows []int32, limit uint64) []int32 {
+	nullWanted := sortkey.Prefix(batch.NewConst(schema.NullValue(v.Type), 1), 0, f.threshold.Desc) <= limit
 	simple := v.Valid == nil || !nullWanted
 	switch {
 	case v.Enc == batch.Const:
-		if sortkey.Prefix(v, 0, f.bound.Desc) > limit {
+		if sortkey.Prefix(v, 0, f.threshold.Desc) > limit {
 			return []int32{}
 		}
 		return rows
 	case v.Enc == batch.Dict && simple:
-		f.mark(v.Dict, limit)
+		f.markEntries(v.Dict, limit)
 		f.sel = kernel.SelectCode(f.sel[:0], v.Codes[:v.Len], f.table, v.Valid, rows)
 	case v.Enc == batch.Flat && v.Valid == nil:
-		f.prefixes = sortkey.Prefixes(f.prefixes[:0], v, v.Len, f.bound.Desc)
+		f.prefixes = sortkey.Prefixes(f.prefixes[:0], v, v.Len, f.threshold.Desc)
 		f.sel = kernel.SelectConst(kernel.LE, f.sel[:0], f.prefixes, limit, rows)
 	default:
-		f.oneByOne(v, rows, limit)
+		f.selectRowByRow(v, rows, limit)
 	}
 	return f.sel
 }
 
-// mark sets the table of a dictionary for a limit.
-func (f *topFilter) mark(d *batch.Dictionary, limit uint64) {
-	f.learn(d)
+func (f *topFilter) markEntries(d *batch.Dictionary, limit uint64) {
+	f.cachePrefixes(d)
 	if len(f.table) > 0 && f.limit == limit {
 		return
 	}
@@ -225,7 +223,7 @@ func (f *topFilter) mark(d *batch.Dictionary, limit uint64) {
 	}
 }
 
-func (f *topFilter) oneByOne(v *batch.Vector, rows []int32, limit uint64) {
+func (f *topFilter) selectRowByRow(v *batch.Vector, rows []int32, limit uint64) {
 	n := v.Len
 	if rows != nil {
 		n = len(rows)

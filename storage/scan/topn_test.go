@@ -14,24 +14,28 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestTopKeepsTheFirstRows asks for the first rows by some column: every row up to the last of them, ties too, must be given,
-// however many readers share the bound and whatever else is switched off, and no row that does not pass.
+// TestTopKeepsTheFirstRows asks for the first rows by some column: every row up to the last of them, ties too, must be
+// given, however many readers share the bound and whatever else is switched off, and no row that does not pass.
 func TestTopKeepsTheFirstRows(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawWorld(t)
+		w := drawFixture(t)
 		filter := w.drawFilter(t)
 		top := &scan.TopN{
-			Column: rapid.IntRange(0, len(scanColumns)-1).Draw(t, "key"), Desc: rapid.Bool().Draw(t, "desc"), Rows: rapid.IntRange(1, 20).Draw(t, "first"),
+			Column: rapid.IntRange(0, len(scanColumns)-1).Draw(t, "key"), Desc: rapid.Bool().Draw(t, "desc"),
+			Rows: rapid.IntRange(1, 20).Draw(t, "first"),
 		}
 		want, rest := w.first(t, filter, top)
-		for _, opt := range []scan.Options{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}, {NoTop: true}} {
+		for _, opt := range []scan.Options{
+			{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}, {NoTop: true},
+		} {
 			w.top = top
 			got := runScan(t, w, filter, opt, rapid.IntRange(1, 3).Draw(t, "readers"))
 			w.top = nil
 			more, ok := without(got, want)
 			if !ok {
-				t.Fatalf("%+v, %+v: of %d rows %q some are missing in %d rows %q", opt, top, len(want), want, len(got), got)
+				t.Fatalf("%+v, %+v: of %d rows %q some are missing in %d rows %q",
+					opt, top, len(want), want, len(got), got)
 			}
 			if more, ok = without(rest, more); !ok || opt.NoTop && len(more) > 0 {
 				t.Fatalf("%+v, %+v: %d rows, wanted %d of %d", opt, top, len(got), len(want), len(want)+len(rest))
@@ -41,7 +45,7 @@ func TestTopKeepsTheFirstRows(t *testing.T) {
 }
 
 // first gives the rows that pass the filter: those up to the last one wanted, and the others.
-func (w *world) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, rest []string) {
+func (w *fixture) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, rest []string) {
 	key := func(r row) schema.Value { return r[top.Column] }
 	order := func(a, b row) int {
 		if c := key(a).Compare(key(b)); !top.Desc {
@@ -52,14 +56,15 @@ func (w *world) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, rest 
 	}
 	var passing []row
 	for _, r := range w.rows {
-		one := &world{rows: []row{r}}
+		one := &fixture{rows: []row{r}}
 		if len(one.expected(t, filter)) == 1 {
 			passing = append(passing, r)
 		}
 	}
+
 	slices.SortStableFunc(passing, order)
 	for _, r := range passing {
-		text := (&world{rows: []row{r}}).expected(t, nil)[0]
+		text := (&fixture{rows: []row{r}}).expected(t, nil)[0]
 		if order(r, passing[min(top.Rows, len(passing))-1]) <= 0 {
 			want = append(want, text)
 		} else {
@@ -75,11 +80,13 @@ func without(all, some []string) ([]string, bool) {
 	for _, s := range all {
 		counts[s]++
 	}
+
 	for _, s := range some {
 		if counts[s]--; counts[s] < 0 {
 			return nil, false
 		}
 	}
+
 	var out []string
 	for s, n := range counts {
 		for range n {
@@ -89,29 +96,37 @@ func without(all, some []string) ([]string, bool) {
 	return out, true
 }
 
-// TestTopReadsLittle asks for ten rows of many: statistics must spare most pages, and most rows of the others must stay behind.
+// TestTopReadsLittle asks for ten rows of many: statistics must spare most pages, and most rows of the others must stay
+// behind.
 func TestTopReadsLittle(t *testing.T) {
 	const rows = 40_000
 	table := &schema.Table{ID: 3, Name: "top", Version: 1, Columns: []schema.Column{
-		{ID: 1, Name: "few", Type: schema.TypeInt64}, {ID: 2, Name: "many", Type: schema.TypeInt64}, {ID: 3, Name: "text", Type: schema.TypeVarchar},
+		{ID: 1, Name: "few", Type: schema.TypeInt64},
+		{ID: 2, Name: "many", Type: schema.TypeInt64},
+		{ID: 3, Name: "text", Type: schema.TypeVarchar},
 	}}
-	b := &batch.Batch{Len: rows, Cols: []*batch.Vector{{Type: schema.TypeInt64, Len: rows}, {Type: schema.TypeInt64, Len: rows}}}
+	b := &batch.Batch{
+		Len: rows, Cols: []*batch.Vector{{Type: schema.TypeInt64, Len: rows}, {Type: schema.TypeInt64, Len: rows}},
+	}
 	text := batch.NewBuilder(schema.TypeVarchar, rows)
 	for i := range int64(rows) {
 		b.Cols[0].I = append(b.Cols[0].I, i*2654435761%1000)
 		b.Cols[1].I = append(b.Cols[1].I, i*i%1_000_003+i/2)
 		text.Text(string(rune('a' + i*40503%65521%26)))
 	}
+
 	b.Cols = append(b.Cols, text.Finish())
 	var buf bytes.Buffer
 	w := segment.NewWriter(&buf, segment.Options{Table: table, ID: schema.ID{1}, PageRows: 100, RowGroupRows: 4000})
 	if err := w.Write(b); err != nil {
 		t.Fatal(err)
 	}
+
 	info, err := w.Close()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	opener := &memoryOpener{files: map[schema.ID][]byte{{1}: buf.Bytes()}}
 	for column := range 2 {
 		s, err := scan.New(opener, &scan.Request{
@@ -121,6 +136,7 @@ func TestTopReadsLittle(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		given, err := drainQuietly(s.Reader())
 		if err != nil {
 			t.Fatal(err)

@@ -2,7 +2,7 @@ package scan
 
 import "github.com/assaydb/assay/storage/ways"
 
-// The special ways of this package; package ways says why they are counted.
+// Counters of this package's fast paths; see package ways.
 var (
 	wayTotals       = ways.Taken("scan: totals from statistics")
 	wayTotalsLate   = ways.EnteredLate("scan: totals from statistics")
@@ -24,16 +24,16 @@ var (
 	wayUUIDs        = ways.Taken("scan: UUIDs as numbers")
 )
 
-// countWay counts how a row group is given, and how that differs from the previous one. A row group that is done as
-// soon as it is decided was answered by totals.
-func (s *standing) countWay() {
-	changed := func(from, to standState) bool { return s.before == from && s.state == to }
-	wayTotals.HitIf(s.state == standDone)
-	wayTotalsLate.HitIf(changed(standRows, standDone))
-	wayTotalsLeft.HitIf(changed(standDone, standRows))
-	wayTotalsMerged.HitIf(changed(standDone, standValues) || changed(standValues, standDone))
-	wayWeighted.HitIf(s.state == standValues)
-	wayWeightedLate.HitIf(changed(standRows, standValues))
-	wayWeightedLeft.HitIf(changed(standValues, standRows))
-	s.before = s.state
+// countWay counts the mode chosen for a row group and any change from the previous one. A row group that is done right
+// after the choice was served from totals.
+func (s *preAggCursor) countWay() {
+	changed := func(from, to emitMode) bool { return s.previous == from && s.state == to }
+	wayTotals.HitIf(s.state == emitDone)
+	wayTotalsLate.HitIf(changed(emitRows, emitDone))
+	wayTotalsLeft.HitIf(changed(emitDone, emitRows))
+	wayTotalsMerged.HitIf(changed(emitDone, emitValues) || changed(emitValues, emitDone))
+	wayWeighted.HitIf(s.state == emitValues)
+	wayWeightedLate.HitIf(changed(emitRows, emitValues))
+	wayWeightedLeft.HitIf(changed(emitValues, emitRows))
+	s.previous = s.state
 }

@@ -54,8 +54,9 @@ func TestReceivedDeliveryIsReadLikeAnyOther(t *testing.T) {
 			t.Fatalf("%s is not here", &c)
 		}
 	}
-	if aside, err := b.Quarantined(); err != nil || len(aside) > 0 {
-		t.Fatalf("set aside: %v, %v", aside, err)
+
+	if target, err := b.Quarantined(); err != nil || len(target) > 0 {
+		t.Fatalf("set aside: %v, %v", target, err)
 	}
 }
 
@@ -66,17 +67,22 @@ func TestReceiveRefusesOtherBytes(t *testing.T) {
 	good := read(t, a.SegmentPath(&got.Segments[0]))
 	bad := bytes.Clone(good)
 	bad[len(bad)/2] ^= 1
-	for name, body := range map[string][]byte{"flipped": bad, "short": good[:len(good)-1], "long": append(bytes.Clone(good), 0), "empty": nil} {
+	for name, body := range map[string][]byte{
+		"flipped": bad, "short": good[:len(good)-1], "long": append(bytes.Clone(good), 0), "empty": nil,
+	} {
 		if err := b.Receive(t.Context(), c, bytes.NewReader(body)); !errs.Is(err, errs.Corrupt) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	if b.HasCopy(c) || inventory(t, b).Has(c.Key()) {
 		t.Fatal("a refused file is here")
 	}
-	if left, _ := os.ReadDir(filepath.Join(filepath.Dir(b.SegmentPath(&got.Segments[0])), "../../../tmp")); len(left) > 0 {
+	if left, _ := os.ReadDir(filepath.Join(filepath.Dir(b.SegmentPath(&got.Segments[0])), "../../../tmp")); len(
+		left) > 0 {
 		t.Fatalf("left behind: %v", left)
 	}
+
 	c.Segment, c.File = schema.ID{}, "../../../x"
 	if err := b.Receive(t.Context(), c, bytes.NewReader(good)); !errs.Is(err, errs.Invalid) {
 		t.Fatalf("a name that leaves the folder: %v", err)
@@ -92,8 +98,8 @@ func TestReceiveReplacesADamagedFile(t *testing.T) {
 	}
 	copyAll(t, a, b, got)
 	verifyAll(t, b, got, "after the second copy")
-	if aside, err := b.Quarantined(); err != nil || len(aside) != 1 {
-		t.Fatalf("set aside: %v, %v", aside, err)
+	if target, err := b.Quarantined(); err != nil || len(target) != 1 {
+		t.Fatalf("set aside: %v, %v", target, err)
 	}
 }
 
@@ -127,16 +133,19 @@ func TestDroppedCopyStaysReadableWhileOpen(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for c := range got.Copies() {
 		if err := s.DropCopy(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if _, _, err := f.HashColumns(t.Context(), 1); err != nil {
 		t.Fatalf("an open segment became unreadable: %v", err)
 	}
+
 	release()
-	if there, err := s.HasDelivery(got.Table, got.Delivery); there || err != nil {
+	if found, err := s.HasDelivery(got.Table, got.Delivery); found || err != nil {
 		t.Fatalf("the empty folder is still there: %v", err)
 	}
 	if _, err := s.OpenCopy(storage.SegmentCopy(seg)); !errs.Is(err, errs.NotFound) {
@@ -144,8 +153,8 @@ func TestDroppedCopyStaysReadableWhileOpen(t *testing.T) {
 	}
 }
 
-// TestPowerCutWhileReceiving cuts the power before each call while two files come, the first goes, and comes again: a file is whole or absent, and whole
-// for sure once it was acknowledged.
+// TestPowerCutWhileReceiving cuts the power before each call while two files come, the first goes, and comes again: a
+// file is whole or absent, and whole for sure once it was acknowledged.
 func TestPowerCutWhileReceiving(t *testing.T) {
 	from := open(t, storage.Config{Dir: "/data", FS: storagetest.NewDisk("/data")})
 	got := seal(t, from, 40)
@@ -166,14 +175,16 @@ func TestPowerCutWhileReceiving(t *testing.T) {
 		calls := disk.Calls()
 		for seed := range uint64(4) {
 			after := open(t, storage.Config{Dir: "/data", FS: disk.PowerCut(seed)})
-			there := inventory(t, after).Has(c.Key())
-			if err == nil && !there {
+			found := inventory(t, after).Has(c.Key())
+			if err == nil && !found {
 				t.Fatalf("cut at call %d, seed %d: an acknowledged copy is gone", n, seed)
 			}
-			if there {
-				verifyAll(t, after, &storage.Sealed{Segments: got.Segments[:1]}, fmt.Sprintf("cut at call %d, seed %d", n, seed))
+			if found {
+				verifyAll(t, after, &storage.Sealed{Segments: got.Segments[:1]},
+					fmt.Sprintf("cut at call %d, seed %d", n, seed))
 			}
 		}
+
 		if calls < n {
 			if err != nil {
 				t.Fatalf("the power never went, yet %v", err)
@@ -183,7 +194,7 @@ func TestPowerCutWhileReceiving(t *testing.T) {
 	}
 }
 
-func TestInventoryFollows(t *testing.T) {
+func TestInventoryTracksChanges(t *testing.T) {
 	dir := t.TempDir()
 	first := open(t, storage.Config{Dir: dir})
 	old := seal(t, first, 10)
@@ -203,6 +214,7 @@ func TestInventoryFollows(t *testing.T) {
 	if err := s.RemoveDelivery(old.Table, old.Delivery); err != nil {
 		t.Fatal(err)
 	}
+
 	has("removed", old, false)
 	if n := len(slices.Collect(fresh.Copies())); v.Len() != n {
 		t.Fatalf("%d files, want %d", v.Len(), n)
@@ -213,61 +225,68 @@ func TestInventoryFollows(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "segments"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	has("deleted by someone else", fresh, true)
 	if err := s.TakeStock(); err != nil {
 		t.Fatal(err)
 	}
+
 	has("after taking stock", fresh, false)
 	if v.Len() != 0 {
 		t.Fatalf("%d files, want none", v.Len())
 	}
 }
 
-// lenders are several places of a file.
-type lenders struct {
-	shelf
+// multiFetcher are several places of a file.
+type multiFetcher struct {
+	memoryFetcher
 	refused int
 }
 
-func (l *lenders) Refused(context.Context, storage.Fetcher, storage.CopyOf) { l.refused++ }
+func (l *multiFetcher) Refused(context.Context, storage.Fetcher, storage.CopyOf) { l.refused++ }
 
-func (l *lenders) Sources(storage.CopyOf) iter.Seq[storage.Fetcher] {
-	bad := &shelf{segments: map[schema.ID][]byte{}}
+func (l *multiFetcher) Sources(storage.CopyOf) iter.Seq[storage.Fetcher] {
+	bad := &memoryFetcher{segments: map[schema.ID][]byte{}}
 	for id, b := range l.segments {
 		bad.segments[id] = bytes.ToUpper(b)
 	}
-	return slices.Values([]storage.Fetcher{&shelf{}, bad, &l.shelf})
+	return slices.Values([]storage.Fetcher{&memoryFetcher{}, bad, &l.memoryFetcher})
 }
 
 func TestHealAsksTheNextSource(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 100)
-	l := &lenders{shelf: *keep(t, s, got)}
+	l := &multiFetcher{memoryFetcher: *newMemoryFetcher(t, s, got)}
 	s.SetFetcher(l)
 	v := inventory(t, s)
 	c := storage.SegmentCopy(&got.Segments[0])
 	if err := s.DropCopy(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
+
 	verifyAll(t, s, got, "from the third source")
 	if came, _ := v.Came(); len(came) != 1 || came[0] != c || l.refused != 1 {
 		t.Fatalf("came: %v, refused: %d", came, l.refused)
 	}
 }
 
-func TestSegmentsAreShownWhenSettled(t *testing.T) {
+func TestDurableSegmentsAreReported(t *testing.T) {
 	s, other := open(t, storage.Config{RollRows: 100}), open(t, storage.Config{})
 	id := schema.NewID()
-	d, err := s.Begin(t.Context(), id, storagetest.Table(), storage.DraftOptions{Settled: func(ctx context.Context, c storage.CopyOf, body *storage.RawFile) error {
-		return other.Receive(ctx, c, io.NewSectionReader(body, 0, body.Size()))
-	}})
+	d, err := s.Begin(t.Context(), id, storagetest.Table(),
+		storage.DraftOptions{Settled: func(ctx context.Context, c storage.CopyOf, body *storage.RawFile) error {
+			return other.Receive(ctx, c, io.NewSectionReader(body, 0, body.Size()))
+		}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer d.Abort()
-	if err := d.Write(t.Context(), []schema.Value{schema.TextValue("H1")}, storagetest.Source(storagetest.Rows("H1", 0, 350))); err != nil {
+
+	if err := d.Write(t.Context(), []schema.Value{schema.TextValue("H1")},
+		storagetest.Source(storagetest.Rows("H1", 0, 350))); err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := d.Seal(t.Context())
 	if err != nil || len(got.Segments) != 4 {
 		t.Fatalf("%d segments, %v", len(got.Segments), err)

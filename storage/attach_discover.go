@@ -16,78 +16,84 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// SurveyedFile is a file of others as it was found: what a table needs to know to read it.
+// SurveyedFile describes an external Parquet file, with everything needed to attach it to a table.
 type SurveyedFile struct {
-	Location    string // of this file
+	Location    string
 	Bytes, Rows int64
 	Footer      schema.Digest
 	Columns     []schema.Column // without ids
 	Refused     []segment.Refused
 	ColumnBytes []int64
-	Bounds      []schema.Bound // of columns where statistics tell; Column is the ordinal
-	Path        []PathValue    // key=value folders below the location
+	Bounds      []schema.Bound // for columns with usable statistics; Bound.Column is the ordinal
+	Path        []PathValue    // key=value directories below the location
 }
 
-// PathValue is one key=value folder of a Hive-style path.
+// PathValue is one key=value directory of a Hive-style path.
 type PathValue struct {
 	Key, Value string
 	Null       bool
 }
 
-// MaxAttachedFiles is the most files of one table.
+// MaxAttachedFiles is the maximum number of files attached to one table.
 const MaxAttachedFiles = 100_000
 
-// surveyParallel is how many files are looked at at once: their footers wait for disks and networks.
-const surveyParallel = 16
+// footerReaders is the number of footers read concurrently. The work is I/O-bound.
+const footerReaders = 16
 
-// Survey lists the Parquet files at a location, a file or a folder and what lies below it, in the order of their names, and reads the footer
-// of each. In folders, files without the ending .parquet and names that begin with a dot or an underscore are passed over, as
-// everyone does.
+// Survey lists the Parquet files at a location in name order and reads their footers. A directory is searched
+// recursively. As in other engines, the search skips files without the .parquet extension and names that start with a
+// dot or an underscore.
 func (s *Store) Survey(ctx context.Context, location string) ([]SurveyedFile, error) {
-	u, err := attachURL(location)
+	u, err := parseLocation(location)
 	if err != nil {
 		return nil, err
 	}
-	list := s.surveyFolder
+
+	list := s.attached.listLocal
 	if u.Scheme == "s3" {
-		list = s.surveyBucket
+		list = s.attached.listBucket
 	}
+
 	files, err := list(ctx, u)
 	if err != nil {
 		return nil, err
 	}
 	if len(files) == 0 {
 		return nil, errs.New(errs.NotFound, "no-files", "there are no Parquet files at %s", u.Redacted()).
-			WithHint("in a folder, files count whose names end with .parquet")
+			WithHint("in a directory, only files ending in .parquet are attached")
 	}
+
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(surveyParallel)
+	g.SetLimit(footerReaders)
 	for i := range files {
-		g.Go(func() error { return s.surveyFile(ctx, &files[i]) })
+		g.Go(func() error { return s.attached.readFooter(ctx, &files[i]) })
 	}
 	return files, g.Wait()
 }
 
-// surveyFile reads one footer.
-func (s *Store) surveyFile(ctx context.Context, f *SurveyedFile) error {
+func (r *attachResolver) readFooter(ctx context.Context, f *SurveyedFile) error {
 	seg := &schema.Segment{Location: f.Location}
-	p, err := s.place(ctx, f.Location)
+	p, err := r.resolve(ctx, f.Location)
 	if err != nil {
 		return err
 	}
-	now, err := p.stamp(ctx)
+
+	now, err := p.stat(ctx)
 	if err != nil {
-		return missing(err, seg)
+		return attachedFileError(err, seg)
 	}
+
 	h, err := p.open(ctx)
 	if err != nil {
-		return missing(err, seg)
+		return attachedFileError(err, seg)
 	}
 	defer h.Close()
+
 	file, err := segment.OpenForeign(ctx, h, now.bytes, f.Location)
 	if err != nil {
-		return unreadable(err)
+		return asUserError(err)
 	}
+
 	f.Bytes, f.Rows, f.Footer = now.bytes, file.Rows(), file.FooterDigest()
 	f.Columns, f.Refused, f.ColumnBytes = file.Columns(), file.Refused(), file.ColumnBytes()
 	for k := range f.Columns {
@@ -98,16 +104,15 @@ func (s *Store) surveyFile(ctx context.Context, f *SurveyedFile) error {
 	return nil
 }
 
-// unreadable makes of a damaged file a mistake of whoever names it: nothing of ours is damaged.
-func unreadable(err error) error {
+// asUserError reclassifies corruption: the user named a bad file, and none of our data is damaged.
+func asUserError(err error) error {
 	if e := errs.As(err); e != nil && e.Kind == errs.Corrupt {
 		return errs.New(errs.Meaning, e.Code, "%w", err)
 	}
 	return err
 }
 
-// wanted reports whether a file below the location counts.
-func wanted(rel string) bool {
+func isDataFile(rel string) bool {
 	for _, part := range strings.Split(rel, "/") {
 		if strings.HasPrefix(part, ".") || strings.HasPrefix(part, "_") {
 			return false
@@ -116,27 +121,30 @@ func wanted(rel string) bool {
 	return strings.HasSuffix(strings.ToLower(rel), ".parquet")
 }
 
-func tooMany(u *url.URL) error {
-	return errs.New(errs.Limit, "too-many-files", "there are more than %d Parquet files at %s", MaxAttachedFiles, u.Redacted()).
-		WithHint("attach parts of them as tables of their own")
+func errTooManyFiles(u *url.URL) error {
+	return errs.New(errs.Limit, "too-many-files", "there are more than %d Parquet files at %s",
+		MaxAttachedFiles, u.Redacted()).
+		WithHint("split the files across several tables")
 }
 
-// surveyFolder lists a local file or folder.
-func (s *Store) surveyFolder(ctx context.Context, u *url.URL) (files []SurveyedFile, err error) {
+// listLocal lists a local file or directory.
+func (r *attachResolver) listLocal(ctx context.Context, u *url.URL) (files []SurveyedFile, err error) {
 	name, err := object.FolderPath(u)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.cfg.Attach.allowsFile(name); err != nil {
+	if _, err := r.policy.allowsFile(name); err != nil {
 		return nil, err
 	}
+
 	info, err := os.Stat(name)
 	if err != nil {
-		return nil, surveyError(name, err)
+		return nil, listError(name, err)
 	}
 	if !info.IsDir() {
 		return []SurveyedFile{{Location: fileURL(name)}}, nil
 	}
+
 	err = filepath.WalkDir(name, func(full string, e fs.DirEntry, err error) error {
 		if err == nil {
 			err = ctx.Err()
@@ -144,29 +152,31 @@ func (s *Store) surveyFolder(ctx context.Context, u *url.URL) (files []SurveyedF
 		if err != nil || e.IsDir() {
 			return err
 		}
+
 		rel, err := filepath.Rel(name, full)
-		if rel = filepath.ToSlash(rel); err != nil || !wanted(rel) {
+		if rel = filepath.ToSlash(rel); err != nil || !isDataFile(rel) {
 			return err
 		}
-		if files = append(files, SurveyedFile{Location: fileURL(full), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
-			return tooMany(u)
+		if files = append(files,
+			SurveyedFile{Location: fileURL(full), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
+			return errTooManyFiles(u)
 		}
 		return nil
 	})
 	if err != nil {
-		return nil, surveyError(name, err)
+		return nil, listError(name, err)
 	}
 	return files, nil
 }
 
-func surveyError(name string, err error) error {
+func listError(name string, err error) error {
 	switch {
 	case errs.As(err) != nil:
 		return err
 	case os.IsNotExist(err):
-		return errs.New(errs.NotFound, "no-files", "there is no file or folder %s", name)
+		return errs.New(errs.NotFound, "no-files", "there is no file or directory %s", name)
 	case os.IsPermission(err):
-		return errs.New(errs.Denied, "unreadable-folder", "%s may not be read by this server: %w", name, err)
+		return errs.New(errs.Denied, "unreadable-folder", "%s is not readable by this server: %w", name, err)
 	}
 	return err
 }
@@ -175,12 +185,13 @@ func fileURL(name string) string {
 	return (&url.URL{Scheme: "file", Path: filepath.ToSlash(name)}).String()
 }
 
-// surveyBucket lists an object, or what begins with a prefix that ends with a slash.
-func (s *Store) surveyBucket(ctx context.Context, u *url.URL) (files []SurveyedFile, err error) {
-	store, key, err := s.bucket(ctx, u)
+// listBucket lists a single object, or all objects under a prefix.
+func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []SurveyedFile, err error) {
+	store, key, err := r.bucket(ctx, u)
 	if err != nil {
 		return nil, err
 	}
+
 	at := func(key string) string {
 		one := *u
 		one.Path, one.RawPath = "/"+key, ""
@@ -194,15 +205,17 @@ func (s *Store) surveyBucket(ctx context.Context, u *url.URL) (files []SurveyedF
 		if !errs.Is(err, errs.NotFound) {
 			return nil, err
 		}
-		key += "/" // a folder whose slash was left out
+		key += "/" // a prefix without its trailing slash
 	}
+
 	err = object.Each(ctx, store, key, func(i object.Info) error {
 		rel := strings.TrimPrefix(i.Key, key)
-		if !wanted(rel) {
+		if !isDataFile(rel) {
 			return nil
 		}
-		if files = append(files, SurveyedFile{Location: at(i.Key), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
-			return tooMany(u)
+		if files = append(files,
+			SurveyedFile{Location: at(i.Key), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
+			return errTooManyFiles(u)
 		}
 		return nil
 	})
@@ -212,7 +225,7 @@ func (s *Store) surveyBucket(ctx context.Context, u *url.URL) (files []SurveyedF
 // hiveNull is how Hive writes NULL in a path.
 const hiveNull = "__HIVE_DEFAULT_PARTITION__"
 
-// pathValues reads the key=value folders of a path.
+// pathValues parses the key=value directories of a path.
 func pathValues(rel string) (out []PathValue) {
 	for _, part := range strings.Split(path.Dir(rel), "/") {
 		key, value, ok := strings.Cut(part, "=")

@@ -1,0 +1,80 @@
+package storage
+
+import (
+	"bufio"
+	"crypto/sha256"
+	"hash"
+
+	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/vfs"
+)
+
+// fileWriter writes a new file sequentially, counting and hashing the bytes.
+type fileWriter struct {
+	name string
+	file vfs.File
+	buf  *bufio.Writer
+	sum  hash.Hash // nil for segments, which segment.Writer hashes
+	n    int64
+
+	syncOffset int64      // value of n when the last background sync started
+	syncDone   chan error // result of the running background sync, or nil
+	syncErr    error      // error of a finished background sync
+}
+
+// writeBuffer is sized to coalesce small writes. Column chunks are larger and bypass it.
+const writeBuffer = 64 << 10
+
+func (d *dataDir) create(name string) (*fileWriter, error) {
+	f, err := d.fs.Create(name)
+	if err != nil {
+		return nil, diskError("create", name, err)
+	}
+	return &fileWriter{name: name, file: f, buf: bufio.NewWriterSize(f, writeBuffer), sum: sha256.New()}, nil
+}
+
+// Write implements io.Writer.
+func (o *fileWriter) Write(p []byte) (int, error) {
+	n, err := o.buf.Write(p)
+	if o.sum != nil {
+		o.sum.Write(p[:n])
+	}
+	o.n += int64(n)
+	o.syncAhead()
+	return n, diskError("write", o.name, err)
+}
+
+func (o *fileWriter) digest() (d schema.Digest) {
+	o.sum.Sum(d[:0])
+	return d
+}
+
+// finish syncs and closes the file. Its name is durable only after the directory is synced too.
+func (o *fileWriter) finish() error {
+	syncErr := o.awaitSync()
+	err := o.buf.Flush()
+	o.buf = nil
+	if err != nil {
+		o.file.Close()
+		return diskError("write", o.name, err)
+	}
+	if syncErr != nil {
+		o.file.Close()
+		return diskError("sync", o.name, syncErr)
+	}
+
+	failpoint.Hit("draft/file-written")
+	if err := o.file.Sync(); err != nil {
+		o.file.Close()
+		return diskError("sync", o.name, err)
+	}
+	failpoint.Hit("draft/file-synced")
+	return diskError("close", o.name, o.file.Close())
+}
+
+// abandon closes the file without flushing it.
+func (o *fileWriter) abandon() {
+	_ = o.awaitSync() // the sync is still using the descriptor
+	o.file.Close()
+}

@@ -1,0 +1,82 @@
+package scan
+
+import (
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
+)
+
+// beginPage tests the page's statistics against the predicate, TopN and join filters, and reports whether the page must
+// be read.
+func (r *reader) beginPage(rows int) (bool, error) {
+	s := r.scan
+	s.counts.pages.Add(1)
+	verdict := matchAll
+	clear(r.passed)
+	var err error
+	if !r.unit.allMatch {
+		verdict, err = r.matchPage(rows)
+	}
+	if err == nil && verdict != matchNone && r.top != nil {
+		verdict, err = r.matchTopN(rows, verdict)
+	}
+
+	miss := false
+	if err == nil && verdict != matchNone {
+		miss, err = r.pageMissesKeys(rows)
+	}
+	if err != nil {
+		return false, err
+	}
+	if verdict == matchNone || miss {
+		wayPagePruned.Hit()
+		s.counts.pagesPruned.Add(1)
+		return false, nil
+	}
+
+	s.counts.rows.Add(int64(rows))
+	wayPagePasses.HitIf(verdict == matchAll && !r.unit.allMatch)
+	r.lo, r.pageMatches = 0, verdict == matchAll
+	if s.opt.NoLateColumns {
+		return true, r.decodeColumns(len(r.sources))
+	}
+	return true, nil
+}
+
+func (r *reader) matchPage(rows int) (match, error) {
+	var failed error
+	passed := r.passed
+	if r.scan.opt.NoFilterOrder {
+		passed = nil
+	}
+
+	verdict := r.scan.matchBounds(int64(rows), func(k int) (schema.Bound, bool) {
+		b, ok, err := r.pageBound(k, rows)
+		if err != nil {
+			failed = err
+		}
+		return b, ok
+	}, passed)
+	return verdict, failed
+}
+
+// pageBound returns the bounds of requested column k in the current page.
+func (r *reader) pageBound(k, rows int) (b schema.Bound, ok bool, err error) {
+	b, ok = r.scan.bound(r.unit.file, k, int64(rows), func(int) (boundStats, bool) {
+		var st segment.PageStats
+		st, err = r.sources[k].chunk.PageStats(r.page)
+		return boundStats{st.Min, st.Max, st.Nulls, false, st.NaN}, err == nil
+	})
+	return b, ok, err
+}
+
+// matchTopN downgrades verdict to matchNone if the whole page is beyond the TopN threshold.
+func (r *reader) matchTopN(rows int, verdict match) (match, error) {
+	if r.scan.opt.NoPruning {
+		return verdict, nil
+	}
+	b, ok, err := r.pageBound(r.top.threshold.Column, rows)
+	if ok && r.top.threshold.excludes(b) {
+		verdict = matchNone
+	}
+	return verdict, err
+}

@@ -84,7 +84,7 @@ func (s *Store) loadAttached(p externalFile, seg *schema.Segment) (io.Closer, *s
 		h.Close()
 		return nil, nil, err
 	}
-	return &attachedHandle{h, now}, file.WithHot(s.pages), nil
+	return &attachedHandle{h, now}, file.WithPageCache(s.pages), nil
 }
 
 func errAttachedChanged(seg *schema.Segment, why string) error {

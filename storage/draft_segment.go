@@ -42,7 +42,7 @@ func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 }
 
 func (s *draftSegment) full(c Config) bool {
-	return s.writer.Rows() >= c.RollRows || s.out.n >= c.RollBytes || s.writer.Laden()
+	return s.writer.Rows() >= c.RollRows || s.out.n >= c.RollBytes || s.writer.IndexFull()
 }
 
 func (s *draftSegment) write(b *batch.Batch) error {

@@ -65,5 +65,5 @@ func (s *Store) checkSegment(h vfs.File, name string, seg *schema.Segment) (*seg
 	if err != nil {
 		return nil, err
 	}
-	return file.WithHot(s.pages), file.Check(seg)
+	return file.WithPageCache(s.pages), file.Check(seg)
 }

@@ -63,8 +63,8 @@ type Store struct {
 	inventory Inventory
 
 	files   *fileCache
-	indexes *segment.Cache // separate from files: parsing an index costs more than opening its file
-	pages   *segment.Hot
+	indexes *segment.IndexCache // separate from files: parsing an index costs more than opening its file
+	pages   *segment.PageCache
 
 	mu      sync.Mutex
 	fetcher Fetcher
@@ -83,8 +83,8 @@ func Open(cfg Config) (*Store, error) {
 		dir:      newDataDir(cfg.FS, cfg.Dir),
 		attached: &attachResolver{policy: cfg.Attach, buckets: map[object.S3Config]object.Store{}},
 		files:    newFileCache(cfg.MaxOpen),
-		indexes:  segment.NewCache(cfg.IndexCacheBytes),
-		pages:    segment.NewHot(cfg.Hot),
+		indexes:  segment.NewIndexCache(cfg.IndexCacheBytes),
+		pages:    segment.NewPageCache(cfg.Hot),
 		fetcher:  cfg.Fetcher,
 		drafts:   map[schema.ID]bool{},
 	}
@@ -147,8 +147,8 @@ func (s *Store) HotBytes() int64 { return s.pages.Bytes() }
 // invalidate evicts a changed or deleted segment from all caches. Open handles stay valid.
 func (s *Store) invalidate(id schema.ID) {
 	s.files.invalidate(id)
-	s.indexes.Forget(id)
-	s.pages.Forget(id)
+	s.indexes.Invalidate(id)
+	s.pages.Invalidate(id)
 }
 
 // Close rejects new work and waits until all scans have released their files or ctx is done.

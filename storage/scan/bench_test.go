@@ -152,7 +152,7 @@ func benchDrain(b *testing.B, opener *memoryOpener, req *scan.Request) {
 func BenchmarkSmallSegments(b *testing.B) {
 	const rows, count = 5000, 200
 	opener := &cachedOpener{
-		memoryOpener: memoryOpener{files: map[schema.ID][]byte{}}, cache: segment.NewCache(64 << 20),
+		memoryOpener: memoryOpener{files: map[schema.ID][]byte{}}, cache: segment.NewIndexCache(64 << 20),
 	}
 	req := &scan.Request{Table: benchTable, Columns: []uint32{1, 2}, Output: 2}
 	for s := range count {
@@ -200,7 +200,7 @@ func smallSegment(b *testing.B, opener *cachedOpener, s, rows int) schema.Segmen
 
 type cachedOpener struct {
 	memoryOpener
-	cache *segment.Cache
+	cache *segment.IndexCache
 }
 
 func (o *cachedOpener) OpenSegment(ctx context.Context, s *schema.Segment) (*segment.File, func(), error) {

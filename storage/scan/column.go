@@ -27,7 +27,7 @@ type columnSource struct {
 // reset points the source at a row group.
 func (c *columnSource) reset(u *workUnit, opt Options) {
 	c.unit, c.page, c.vec = u, -1, nil
-	c.chunk.FlatCodes, c.chunk.NoHot, c.chunk.NoRuns = opt.NoDictionary, opt.NoHot, opt.NoRuns
+	c.chunk.FlatCodes, c.chunk.NoCache, c.chunk.NoRuns = opt.NoDictionary, opt.NoHot, opt.NoRuns
 	c.stored, c.constant, c.parts = false, nil, nil
 	f := u.file
 	switch {

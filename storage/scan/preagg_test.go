@@ -21,7 +21,7 @@ import (
 // skewedFixture has columns of one value, of few and of many, with and without NULLs, in segments with dead rows and
 // without.
 func skewedFixture(t *rapid.T) *fixture {
-	hot := segment.NewHot(rapid.SampledFrom([]int64{-1, 20_000, 1 << 20}).Draw(t, "hot"))
+	hot := segment.NewPageCache(rapid.SampledFrom([]int64{-1, 20_000, 1 << 20}).Draw(t, "hot"))
 	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
 	rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
 	for s := range 1 + rng.IntN(3) {

@@ -87,7 +87,7 @@ func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 
 	r.preAgg.state, r.preAgg.next = emitValues, 0
 	r.preAgg.values, r.preAgg.rows, r.preAgg.nulls = h.Values, h.Rows, h.Nulls
-	if h.Pages {
+	if h.FromPages {
 		r.scan.counts.pages.Add(int64(r.unit.file.Pages(r.unit.group)))
 		r.scan.counts.rows.Add(r.unit.file.RowGroupRows(r.unit.group))
 		return nil, nil

@@ -24,7 +24,7 @@ type memoryOpener struct {
 	mu    sync.Mutex
 	files map[schema.ID][]byte
 	open  int
-	hot   *segment.Hot
+	hot   *segment.PageCache
 }
 
 func (o *memoryOpener) OpenSegment(ctx context.Context, s *schema.Segment) (*segment.File, func(), error) {
@@ -36,7 +36,7 @@ func (o *memoryOpener) OpenSegment(ctx context.Context, s *schema.Segment) (*seg
 		return nil, nil, err
 	}
 	o.open++
-	return f.WithHot(o.hot), func() { o.mu.Lock(); o.open--; o.mu.Unlock() }, nil
+	return f.WithPageCache(o.hot), func() { o.mu.Lock(); o.open--; o.mu.Unlock() }, nil
 }
 
 var scanTable = &schema.Table{
@@ -139,7 +139,7 @@ type fixture struct {
 }
 
 func drawFixture(t *rapid.T) *fixture {
-	hot := segment.NewHot(rapid.SampledFrom([]int64{-1, 5_000, 1 << 20}).Draw(t, "hot"))
+	hot := segment.NewPageCache(rapid.SampledFrom([]int64{-1, 5_000, 1 << 20}).Draw(t, "hot"))
 	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
 	for s := range rapid.IntRange(1, 3).Draw(t, "segments") {
 		w.addSegment(t, s)

@@ -35,7 +35,10 @@ var benchColumns = []struct {
 	{"ids", schema.TypeVarchar, func(rng *rand.Rand, _ int) schema.Value {
 		return schema.TextValue(fmt.Sprintf("P%09d", rng.IntN(100_000_000)))
 	}},
-	{"double", schema.TypeDouble, func(rng *rand.Rand, _ int) schema.Value { return schema.FloatValue(rng.NormFloat64()) }},
+	{
+		"double", schema.TypeDouble,
+		func(rng *rand.Rand, _ int) schema.Value { return schema.FloatValue(rng.NormFloat64()) },
+	},
 	{"nulls98", schema.TypeVarchar, func(rng *rand.Rand, i int) schema.Value {
 		if rng.IntN(50) > 0 {
 			return schema.NullValue(schema.TypeVarchar)
@@ -125,13 +128,19 @@ func BenchmarkWriteCodes(b *testing.B) {
 	for i := range 200 {
 		v.Text(fmt.Sprintf("Hospital number %03d", i))
 	}
+
 	dict.Values = v.Finish()
 	rng := rand.New(rand.NewPCG(1, 1))
 	codes := make([]int32, batch.MaxRows)
 	for i := range codes {
 		codes[i] = rng.Int32N(200)
 	}
-	x := &batch.Batch{Len: batch.MaxRows, Cols: []*batch.Vector{{Type: schema.TypeVarchar, Enc: batch.Dict, Len: batch.MaxRows, Dict: dict, Codes: codes}}}
+
+	x := &batch.Batch{
+		Len: batch.MaxRows, Cols: []*batch.Vector{
+			{Type: schema.TypeVarchar, Enc: batch.Dict, Len: batch.MaxRows, Dict: dict, Codes: codes},
+		},
+	}
 	table := tableOf(schema.CodecZstd, schema.TypeVarchar)
 	for b.Loop() {
 		w := segment.NewWriter(io.Discard, segment.Options{Table: table})
@@ -155,10 +164,11 @@ func BenchmarkOpen(b *testing.B) {
 		}
 	})
 	b.Run("cached", func(b *testing.B) {
-		cache := segment.NewCache(1 << 20)
+		cache := segment.NewIndexCache(1 << 20)
 		id := schema.ID{9}
 		for b.Loop() {
-			if _, err := cache.Open(context.Background(), bytes.NewReader(file), int64(len(file)), "x", id); err != nil {
+			if _, err := cache.Open(context.Background(), bytes.NewReader(file), int64(len(file)),
+				"x", id); err != nil {
 				b.Fatal(err)
 			}
 		}
@@ -169,7 +179,7 @@ func BenchmarkOpen(b *testing.B) {
 func TestCacheKeepsWithinItsLimit(t *testing.T) {
 	table := tableOf(schema.CodecNone, schema.TypeInt64)
 	v := &batch.Vector{Type: schema.TypeInt64, Len: 3, I: []int64{1, 2, 3}}
-	cache := segment.NewCache(10 << 10)
+	cache := segment.NewIndexCache(10 << 10)
 	opened := 0
 	for i := range 100 {
 		id := schema.ID{byte(i % 50)}
@@ -178,6 +188,7 @@ func TestCacheKeepsWithinItsLimit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		got, err := readColumn(f, 0)
 		if err != nil || len(got) != 3 || !slices.IsSortedFunc(got, schema.Value.Compare) {
 			t.Fatal(got, err)
@@ -187,5 +198,5 @@ func TestCacheKeepsWithinItsLimit(t *testing.T) {
 		}
 		opened++
 	}
-	cache.Forget(schema.ID{49})
+	cache.Invalidate(schema.ID{49})
 }

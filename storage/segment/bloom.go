@@ -3,31 +3,34 @@ package segment
 import (
 	"math"
 
-	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/schema"
 	"github.com/parquet-go/parquet-go/bloom"
 	"github.com/parquet-go/parquet-go/bloom/xxhash"
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
-// A bloom filter is worth its bytes where equality is asked of many distinct values: names and numbers of patients, orders,
-// samples. Fewer than bloomMinEntries are found in the dictionary itself; longer texts are prose.
+// Bloom filters pay off for equality lookups on high-cardinality columns, such as patient, order and sample IDs. With
+// fewer than bloomMinEntries values the dictionary does the same job, and long strings are free text.
 const (
 	bloomMinEntries   = 1024
 	bloomMaxTextBytes = 40 // mean length
-	bloomBitsPerValue = 10 // about 1 % of false hits
+	bloomBitsPerValue = 10 // about 1% false positives
 )
 
-// wantsBloom decides by the finished chunk's values.
-func (c *column) wantsBloom() bool {
+func (c *columnBuffer) wantsBloom() bool {
 	if c.sorted {
 		return false
 	}
+
 	values := c.values()
 	if values.Len < bloomMinEntries {
 		return false
 	}
+
 	switch {
 	case c.Type.Kind == schema.Varchar:
 		return len(values.Data)/values.Len <= bloomMaxTextBytes
@@ -35,14 +38,6 @@ func (c *column) wantsBloom() bool {
 		return true
 	}
 	return false
-}
-
-// values returns the dictionary's entries or the values themselves.
-func (c *column) values() *batch.Vector {
-	if c.coded {
-		return c.dict.entries
-	}
-	return c.flat
 }
 
 // encodeBloom returns a split-block bloom filter as Parquet stores it and the length of its header.
@@ -60,14 +55,14 @@ func encodeBloom(values *batch.Vector) ([]byte, int, error) {
 	return append(head, filter.Bytes()...), len(head), err
 }
 
-// bloomHash is XXH64 of the value's plain encoding, as Parquet says.
+// bloomHash returns the XXH64 of the value's PLAIN encoding, as the Parquet specification requires.
 func bloomHash(v *batch.Vector, k int) uint64 {
-	switch physicalOf(v.Type) {
-	case physBytes:
-		return xxhash.Sum64(payloadBytes(v, k))
-	case physInt32:
+	switch encoding.PhysicalOf(v.Type) {
+	case encoding.ByteArray:
+		return xxhash.Sum64(encoding.PayloadBytes(v, k))
+	case encoding.Int32:
 		return xxhash.Sum64Uint32(uint32(v.I[k]))
-	case physDouble:
+	case encoding.Double:
 		return xxhash.Sum64Uint64(math.Float64bits(v.F[k]))
 	}
 	return xxhash.Sum64Uint64(uint64(v.I[k]))

@@ -7,13 +7,14 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
-// maxBoundBytes is where a text bound is cut.
+// maxBoundBytes is the length to which string bounds are truncated.
 const maxBoundBytes = 64
 
-// extremes finds the payload indexes of the smallest and largest value; NaN is left out and reported. lo is -1 when there is
-// no value at all.
+// extremes holds the payload indexes of the smallest and largest value, or -1 if there are no values. NaN is excluded
+// and recorded separately.
 type extremes struct {
 	lo, hi int
 	nan    bool
@@ -27,12 +28,14 @@ func comparePayload(v *batch.Vector, a, b int) int {
 	case schema.ClassFloat64:
 		return schema.CompareFloat(v.F[a], v.F[b])
 	case schema.ClassBytes:
-		return bytes.Compare(payloadBytes(v, a), payloadBytes(v, b))
+		return bytes.Compare(encoding.PayloadBytes(v, a), encoding.PayloadBytes(v, b))
 	}
+
 	x, y := v.I[a], v.I[b]
 	if v.Type.Kind == schema.Uint64 {
-		x, y = x^-1<<63, y^-1<<63 // order of the bit patterns as unsigned numbers
+		x, y = x^-1<<63, y^-1<<63 // flip the sign bits to compare as unsigned
 	}
+
 	switch {
 	case x < y:
 		return -1
@@ -42,7 +45,7 @@ func comparePayload(v *batch.Vector, a, b int) int {
 	return 0
 }
 
-func (e *extremes) see(v *batch.Vector, k int) {
+func (e *extremes) update(v *batch.Vector, k int) {
 	if k == e.lo || k == e.hi {
 		return
 	}
@@ -54,6 +57,7 @@ func (e *extremes) see(v *batch.Vector, k int) {
 		e.lo, e.hi = k, k
 		return
 	}
+
 	if comparePayload(v, k, e.lo) < 0 {
 		e.lo = k
 	} else if comparePayload(v, k, e.hi) > 0 {
@@ -61,29 +65,29 @@ func (e *extremes) see(v *batch.Vector, k int) {
 	}
 }
 
-// codeMarks remembers which entries a page has shown already, so that each is compared once.
+// codeMarks tracks the dictionary entries already seen on a page, so that each is compared only once.
 type codeMarks struct {
-	page []uint32 // per entry: the last page it was seen on
-	turn uint32
+	lastPage []uint32 // per entry: the last page it was seen on
+	current  uint32
 }
 
-// extremesOfCodes looks at the entries that codes name.
+// extremesOfCodes returns the extremes of the entries that codes refer to.
 func (m *codeMarks) extremesOfCodes(entries *batch.Vector, codes []int32) extremes {
-	if len(m.page) < entries.Len {
-		m.page, m.turn = make([]uint32, max(entries.Len, 2*len(m.page))), 0
+	if len(m.lastPage) < entries.Len {
+		m.lastPage, m.current = make([]uint32, max(entries.Len, 2*len(m.lastPage))), 0
 	}
-	m.turn++
+	m.current++
 	e := extremes{lo: -1, hi: -1}
 	for _, c := range codes {
-		if m.page[c] != m.turn {
-			m.page[c] = m.turn
-			e.see(entries, int(c))
+		if m.lastPage[c] != m.current {
+			m.lastPage[c] = m.current
+			e.update(entries, int(c))
 		}
 	}
 	return e
 }
 
-// extremesOfRange looks at payloads from to to (exclusive).
+// extremesOfRange returns the extremes of payloads [from, to).
 func extremesOfRange(v *batch.Vector, from, to int) extremes {
 	if v.Type.Class() == schema.ClassInt64 && v.Type.Kind != schema.Uint64 && from < to {
 		return extremesOfInts(v.I, from, to)
@@ -94,19 +98,20 @@ func extremesOfRange(v *batch.Vector, from, to int) extremes {
 	if v.Type.Class() == schema.ClassBytes && from < to {
 		return extremesOfTexts(v, from, to)
 	}
+
 	e := extremes{lo: -1, hi: -1}
 	for k := from; k < to; k++ {
-		e.see(v, k)
+		e.update(v, k)
 	}
 	return e
 }
 
-// extremesOfTexts compares the first eight bytes as one number, which nearly always tells.
+// extremesOfTexts compares the first eight bytes as an integer, which almost always decides the order.
 func extremesOfTexts(v *batch.Vector, from, to int) extremes {
 	lo, hi := from, from
-	least, most := textHead(v, from), textHead(v, from)
+	least, most := textPrefix(v, from), textPrefix(v, from)
 	for k := from + 1; k < to; k++ {
-		head := textHead(v, k)
+		head := textPrefix(v, k)
 		if head <= least && (head < least || comparePayload(v, k, lo) < 0) {
 			lo, least = k, head
 		}
@@ -117,8 +122,8 @@ func extremesOfTexts(v *batch.Vector, from, to int) extremes {
 	return extremes{lo: lo, hi: hi}
 }
 
-// textHead is the first eight bytes of a text as a number that orders like them, with zeros for those that it does not have.
-func textHead(v *batch.Vector, k int) uint64 {
+// textPrefix returns the first eight bytes of a string, zero-padded, as a big-endian integer.
+func textPrefix(v *batch.Vector, k int) uint64 {
 	at, end := v.Off[k], v.Off[k+1]
 	if int(at)+8 > len(v.Data) {
 		var head [8]byte
@@ -162,27 +167,28 @@ func extremesOfFloats(x []float64, from, to int) extremes {
 	return e
 }
 
-// bounds turns payload indexes into values, text cut to maxBoundBytes. Without values both are NULL.
+// bounds returns the extreme values, with strings truncated to maxBoundBytes. Both are NULL if there are no values.
 func (e extremes) bounds(v *batch.Vector) (lo, hi schema.Value, exact bool) {
 	if e.lo < 0 {
 		return schema.NullValue(v.Type), schema.NullValue(v.Type), !e.nan
 	}
+
 	lo, hi = v.Value(e.lo), v.Value(e.hi)
 	exact = !e.nan
 	if v.Type.Class() != schema.ClassBytes {
 		return lo, hi, exact
 	}
 	if len(lo.S) > maxBoundBytes {
-		lo.S, exact = cutDown(lo.S), false
+		lo.S, exact = truncateLower(lo.S), false
 	}
 	if len(hi.S) > maxBoundBytes {
-		hi.S, exact = cutUp(hi.S), false
+		hi.S, exact = truncateUpper(hi.S), false
 	}
 	return lo, hi, exact
 }
 
-// cutDown shortens a lower bound to a prefix, which orders before it, at a character's edge where there is one.
-func cutDown(s string) string {
+// truncateLower shortens a lower bound to a prefix, at a character boundary if possible.
+func truncateLower(s string) string {
 	n := maxBoundBytes
 	for n > maxBoundBytes-utf8.UTFMax && !utf8.RuneStart(s[n]) {
 		n--
@@ -190,10 +196,10 @@ func cutDown(s string) string {
 	return s[:n]
 }
 
-// cutUp shortens an upper bound to something that orders after it: the prefix with its last character raised. A prefix of
-// nothing but the last character of all stays whole.
-func cutUp(s string) string {
-	p := []rune(cutDown(s))
+// truncateUpper shortens an upper bound to a prefix and increments its last character: "abc..." becomes "abd". It
+// returns s unchanged if no character can be incremented.
+func truncateUpper(s string) string {
+	p := []rune(truncateLower(s))
 	if !utf8.ValidString(s) {
 		return s
 	}

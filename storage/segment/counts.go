@@ -12,25 +12,25 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// A chunk with a small dictionary has, behind the bloom filters of its row group, how many rows have each entry: one uvarint an
-// entry, in their order. Questions that read one column are answered from entries and counts, without a page. Chunks of numbers
-// have their exact sum in the index besides. No Parquet reader is told of either.
+// Two aggregates are stored per chunk so that queries can skip its pages. A chunk with a small dictionary has the row
+// count of each entry, as uvarints after the row group's bloom filters. A chunk of exact numbers has its sum in the
+// index. The Parquet footer refers to neither.
 
-// countsRef says where the counts lie; size 0 says that there are none.
+// countsRef locates the entry counts in the file. size is 0 if there are none.
 type countsRef struct {
-	offset int64
-	size   uint32
-	sum    uint64 // XXH3
+	offset   int64
+	size     uint32
+	checksum uint64 // XXH3
 }
 
 const (
-	// countsShare is the part of a row group's bytes that its counts may take together: smallest first, the others are left out.
-	countsShare = 200
-	// countsMinRows is how many rows an entry must stand for on average, else counts save little.
+	// countsBudgetDivisor limits the counts of a row group to 1/200 of its size. The smallest are written first.
+	countsBudgetDivisor = 200
+	// countsMinRows is the average number of rows per entry below which counts save too little.
 	countsMinRows = 8
 )
 
-// encodeCounts returns the stored form, nil when it is not worth having.
+// encodeCounts returns the stored form of counts, or nil if they are not worth storing.
 func encodeCounts(counts []uint64, rows int) []byte {
 	if len(counts)*countsMinRows > rows {
 		return nil
@@ -42,23 +42,24 @@ func encodeCounts(counts []uint64, rows int) []byte {
 	return out
 }
 
-// writeCounts writes the counts of a row group, as many as its share allows.
+// writeCounts writes as many of a row group's entry counts as fit in the budget.
 func (s *Writer) writeCounts(g *rowGroup, done []encodedColumn) error {
-	room, order := 0, make([]int, 0, len(done))
+	budget, order := 0, make([]int, 0, len(done))
 	for i, c := range g.chunks {
-		room += int(c.Bytes)
-		if len(done[i].rows) > 0 {
+		budget += int(c.Bytes)
+		if len(done[i].counts) > 0 {
 			order = append(order, i)
 		}
 	}
-	room /= countsShare
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(len(done[a].rows), len(done[b].rows)) })
+
+	budget /= countsBudgetDivisor
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(len(done[a].counts), len(done[b].counts)) })
 	for _, i := range order {
-		b := done[i].rows
-		if room -= len(b); room < 0 {
+		b := done[i].counts
+		if budget -= len(b); budget < 0 {
 			return nil
 		}
-		g.chunks[i].counts = countsRef{offset: s.out.n, size: uint32(len(b)), sum: xxh3.Hash(b)}
+		g.chunks[i].counts = countsRef{offset: s.out.n, size: uint32(len(b)), checksum: xxh3.Hash(b)}
 		if _, err := s.out.Write(b); err != nil {
 			return err
 		}
@@ -66,15 +67,15 @@ func (s *Writer) writeCounts(g *rowGroup, done []encodedColumn) error {
 	return nil
 }
 
-// total is the sum of a column of numbers in 64 bits: of a row group's rows it cannot leave 128.
-func (c *column) total(counts []uint64) (decimal.Int128, bool) {
+// sum adds up a column of 64-bit exact numbers. The sum of one row group cannot overflow 128 bits.
+func (c *columnBuffer) sum(counts []uint64) (decimal.Int128, bool) {
 	if !summable(c.Type) {
 		return decimal.Int128{}, false
 	}
-	if c.coded {
-		return sumOfCounts(c.dict.entries, counts), true
+	if c.dictEncoded {
+		return sumOfCounts(c.dict.Entries, counts), true
 	}
-	return addTotal(decimal.Int128{}, c.flat), true
+	return addValues(decimal.Int128{}, c.flat), true
 }
 
 func summable(t schema.Type) bool {
@@ -88,8 +89,8 @@ func sumOfCounts(entries *batch.Vector, counts []uint64) (sum decimal.Int128) {
 	return sum
 }
 
-// addTotal adds the values of a flat or constant vector; those of a dictionary are added by their counts.
-func addTotal(sum decimal.Int128, v *batch.Vector) decimal.Int128 {
+// addValues adds a Flat or Const vector to sum. Dict vectors are summed by sumOfCounts.
+func addValues(sum decimal.Int128, v *batch.Vector) decimal.Int128 {
 	switch {
 	case v.AllNull():
 	case v.Enc == batch.Const:
@@ -110,51 +111,57 @@ func addTotal(sum decimal.Int128, v *batch.Vector) decimal.Int128 {
 
 // Sum returns the exact sum of a column in a row group, in units of its scale, and whether it is known.
 func (f *File) Sum(group, column int) (decimal.Int128, bool) {
-	c := f.x.groups[group].chunks[column]
-	return c.sum, c.summed
+	c := f.index.groups[group].chunks[column]
+	return c.sum, c.hasSum
 }
 
-// storedCounts reads how many rows have each entry of the dictionary as stored, nil when the chunk does not tell.
+// storedCounts reads the row count of each dictionary entry, in stored order. It returns nil if there are none.
 func (r *ChunkReader) storedCounts() ([]uint32, error) {
-	c := &r.c.counts
+	c := &r.chunk.counts
 	if c.size == 0 {
 		return nil, nil
 	}
-	if err := r.fetch(c.offset, c.size, c.sum, "rows per dictionary entry"); err != nil {
+	if err := r.fetch(c.offset, c.size, c.checksum, "rows per dictionary entry"); err != nil {
 		return nil, err
 	}
+
 	w := &wire{b: r.raw}
-	out, total := make([]uint32, r.c.Entries), int64(0)
+	out, total := make([]uint32, r.chunk.Entries), int64(0)
 	for k := range out {
 		out[k] = w.uint32("rows of an entry")
 		total += int64(out[k])
 	}
-	if w.err == nil && (len(w.b) > 0 || total != r.f.x.groups[r.group].rows-r.c.Nulls) {
+
+	if w.err == nil && (len(w.b) > 0 || total != r.file.index.groups[r.group].rows-r.chunk.Nulls) {
 		w.fail("rows per entry")
 	}
 	return out, w.err
 }
 
-// checkTotals compares sum and counts as stored with those of the rows: counts by entry, and the sum of what has no entry.
+// checkTotals verifies the stored sum and counts against those computed from the pages. flat is the sum of the values
+// that counts does not cover.
 func (r *ChunkReader) checkTotals(flat decimal.Int128, counts []uint64) error {
-	if r.dict != nil && r.c.summed {
+	if r.dict != nil && r.chunk.hasSum {
 		flat, _ = flat.Add(sumOfCounts(r.dict.Values, counts))
 	}
 	return r.guard(func() error {
-		if r.c.summed && flat != r.c.sum {
-			return fmt.Errorf("the values add up to %s, the index says %s", flat, r.c.sum)
+		if r.chunk.hasSum && flat != r.chunk.sum {
+			return fmt.Errorf("the values add up to %s, the index says %s", flat, r.chunk.sum)
 		}
+
 		stored, err := r.storedCounts()
 		if err != nil || stored == nil {
 			return err
 		}
+
 		for k, n := range stored {
 			at := k
 			if r.remap != nil {
 				at = int(r.remap[k])
 			}
 			if at >= len(counts) || counts[at] != uint64(n) {
-				return fmt.Errorf("entry %d of the dictionary has %d rows by the index, not as many by the pages", k, n)
+				return fmt.Errorf("entry %d of the dictionary has a stored count of %d, which the pages contradict",
+					k, n)
 			}
 		}
 		return nil

@@ -26,19 +26,25 @@ func everyType(t require, codec schema.Codec, rows int) ([]byte, segment.Info) {
 		}
 		b.Cols = append(b.Cols, col.Finish())
 	}
-	return write(t, table, segment.Options{ID: schema.ID{9}, Delivery: schema.ID{8}, PageRows: 512, RowGroupRows: 1536}, b)
+
+	return write(t, table, segment.Options{
+		ID: schema.ID{9}, Delivery: schema.ID{8}, PageRows: 512, RowGroupRows: 1536,
+	}, b)
 }
 
 func someValue(rng *rand.Rand, t schema.Type, row int, unique bool) schema.Value {
 	if rng.IntN(10) == 0 {
 		return schema.NullValue(t)
 	}
+
 	switch t.Class() {
 	case schema.ClassFloat64:
 		return schema.FloatValue(rng.NormFloat64())
 	case schema.ClassBytes:
 		if unique {
-			return schema.Value{Type: t, S: "P" + strings.Repeat("0", 3) + string(rune('A'+row%26)) + string(rune(0x4e00+row))}
+			return schema.Value{
+				Type: t, S: "P" + strings.Repeat("0", 3) + string(rune('A'+row%26)) + string(rune(0x4e00+row)),
+			}
 		}
 		return schema.Value{Type: t, S: strings.Repeat("ab", rng.IntN(5))}
 	case schema.ClassInt128:
@@ -54,10 +60,12 @@ func checkAll(file []byte) ([]schema.ColumnHash, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	hashes, _, err := f.HashColumns(context.Background(), 2)
 	if err != nil {
 		return nil, err
 	}
+
 	var r segment.ChunkReader
 	for g := range f.RowGroups() {
 		for k, c := range f.Columns() {
@@ -80,17 +88,21 @@ func checkAll(file []byte) ([]schema.ColumnHash, error) {
 
 func zeroOf(t schema.Type) schema.Value { return schema.Value{Type: t} }
 
-// TestBitFlips flips single bits all over files of each codec: the answer is right or the error is Corrupt and names the file.
+// TestBitFlips flips single bits all over files of each codec: the answer is right or the error is Corrupt and names
+// the file.
 func TestBitFlips(t *testing.T) {
-	segment.OnlyWhenLong(t)
+	segment.SkipIfShort(t)
 	const flips = 600
-	for _, codec := range []schema.Codec{schema.CodecZstd, schema.CodecSnappy, schema.CodecGzip, schema.CodecLZ4, schema.CodecNone} {
+	for _, codec := range []schema.Codec{
+		schema.CodecZstd, schema.CodecSnappy, schema.CodecGzip, schema.CodecLZ4, schema.CodecNone,
+	} {
 		t.Run(string(codec), func(t *testing.T) {
 			file, _ := everyType(t, codec, 1600)
 			want, err := checkAll(file)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			rng := rand.New(rand.NewPCG(3, 4))
 			found := 0
 			for i := range flips {
@@ -112,6 +124,7 @@ func TestBitFlips(t *testing.T) {
 					}
 				}
 			}
+
 			// The rest hit Parquet's own page index, which the query reader does not use.
 			if found < flips*8/10 {
 				t.Errorf("%d of %d flips were found", found, flips)
@@ -120,8 +133,8 @@ func TestBitFlips(t *testing.T) {
 	}
 }
 
-// TestCutFiles opens every prefix class of a file: never more than an error.
-func TestCutFiles(t *testing.T) {
+// TestTruncatedFiles opens every prefix class of a file: never more than an error.
+func TestTruncatedFiles(t *testing.T) {
 	file, _ := everyType(t, schema.CodecZstd, 700)
 	for n := 0; n < len(file); n += 1 + n/50 {
 		if _, err := checkAll(file[:n]); !errs.Is(err, errs.Corrupt) {
@@ -143,6 +156,7 @@ func FuzzOpen(f *testing.F) {
 		}
 		f.Add(golden)
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if _, err := checkAll(b); err != nil && !errs.Is(err, errs.Corrupt) {
 			t.Fatal(err)

@@ -1,12 +1,13 @@
-// Package segment writes and reads segments: immutable Parquet files of one partition, and the statistics files beside them.
+// Package segment writes and reads segments, the immutable Parquet files of one partition, and their statistics files.
 //
-// A Writer takes batches and gives one file and an Info; Open gives a File, whose Chunks decode one column of one row group
-// page by page into batch vectors, dictionary codes kept as they are stored. Cache keeps parsed indexes and open files.
-// DESIGN.md in this folder says how a file is laid out and why.
+// A [Writer] turns batches into a file. Values are buffered per column (write_buffer.go) until a row group is full
+// (write_rowgroup.go), then encoded and compressed into pages (write_page.go).
 //
-// A Writer encodes Options.Parallel columns of a full row group at once and HashColumns reads as many row groups, in goroutines that have
-// ended when the call returns; nothing else starts any. A Writer and a Chunk belong to one goroutine; a File may be shared.
+// [Open] returns a [File], and a [ChunkReader] decodes one column of one row group page by page into vectors,
+// preserving dictionary codes (read_page.go). [OpenForeign] offers the same API for Parquet files from other programs.
+// [IndexCache] and [PageCache] hold parsed indexes and decoded pages between queries. All decoding runs under one
+// recover (guard.go), so corrupt input becomes errs.Corrupt. The file layout is drawn in index.go.
 //
-// It alone imports parquet-go: its typed encodings, codecs, bloom filters and Thrift structures. Everything that decodes runs
-// behind one recover (guard.go), so that damaged bytes become errs.Corrupt with the file's name.
+// A File may be shared; a Writer or ChunkReader belongs to one goroutine. Writer and File.HashColumns work in parallel,
+// in goroutines that exit before the call returns.
 package segment

@@ -6,42 +6,44 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
+	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
 
 // File is an open segment. It is immutable and safe for concurrent use; it does not own the ReaderAt.
 type File struct {
-	r      io.ReaderAt
-	name   string
-	size   int64
-	x      *index
-	memory int64
-	hot    *Hot // decoded pages that are kept; nil keeps none
+	r         io.ReaderAt
+	name      string
+	size      int64
+	index     *index
+	memory    int64
+	pageCache *PageCache // optional
 
 	foreign *foreignFile // nil for segments
 }
 
-// tailBytes is what Open reads first: footer and index of a usual segment in one read.
+// tailBytes is the size of Open's first read, which covers the footer and index of a typical segment.
 const tailBytes = 128 << 10
 
-// maxTailBytes bounds what a damaged length can make Open read: 10,000 columns in a hundred row groups take less.
+// maxTailBytes limits the read caused by a corrupt length. It is enough for 10,000 columns in 100 row groups.
 const maxTailBytes = 256 << 20
 
 // minFileBytes is magic, index tail, an empty footer's length and magic.
-const minFileBytes = int64(len(parquetMagic) + indexTailBytes + footerTailBytes)
+const minFileBytes = int64(len(parquetmeta.Magic) + indexTailBytes + footerTailBytes)
 
-const footerTailBytes = 4 + len(parquetMagic)
+const footerTailBytes = 4 + len(parquetmeta.Magic)
 
-// Open reads and verifies a segment's index and footer. name appears in errors: a path or the segment's id. Damage anywhere in
-// what is read is errs.Corrupt.
+// Open reads and verifies a segment's index and footer, and returns errs.Corrupt if either is damaged. name identifies
+// the file in errors.
 func Open(ctx context.Context, r io.ReaderAt, size int64, name string) (*File, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	f := &File{r: r, name: name, size: size}
-	p := place{file: name, group: -1}
+	p := location{file: name, group: -1}
 	if err := guard(p, func() error { return f.open(size) }); err != nil {
 		return nil, err
 	}
@@ -52,34 +54,38 @@ func (f *File) open(size int64) error {
 	if size < minFileBytes {
 		return fmt.Errorf("%d bytes are too few for a segment", size)
 	}
-	tail, err := f.tail(size, tailBytes)
+
+	tail, err := f.readTail(size, tailBytes)
 	if err != nil {
 		return err
 	}
+
 	footer, err := footerLength(tail, size)
 	if err != nil {
 		return err
 	}
 	if footer+int64(indexTailBytes) > int64(len(tail)) { // thousands of columns
-		if tail, err = f.tail(size, footer+int64(indexTailBytes)); err != nil {
+		if tail, err = f.readTail(size, footer+int64(indexTailBytes)); err != nil {
 			return err
 		}
 	}
+
 	body, err := indexLength(tail, size, footer)
 	if err != nil {
 		return err
 	}
+
 	need := footer + int64(indexTailBytes) + body
 	if need > int64(len(tail)) {
-		if tail, err = f.tail(size, need); err != nil {
+		if tail, err = f.readTail(size, need); err != nil {
 			return err
 		}
 	}
 	return f.load(tail[int64(len(tail))-need:], body, size-need)
 }
 
-// tail reads the last n bytes of the file, or all of a smaller one.
-func (f *File) tail(size, n int64) ([]byte, error) {
+// readTail reads the last n bytes of the file, or all of a smaller one.
+func (f *File) readTail(size, n int64) ([]byte, error) {
 	if n > maxTailBytes {
 		return nil, fmt.Errorf("a footer and index of %d bytes are larger than any that Assay writes", n)
 	}
@@ -87,10 +93,10 @@ func (f *File) tail(size, n int64) ([]byte, error) {
 	return tail, readAt(f.r, tail, size-int64(len(tail)))
 }
 
-// footerLength returns the bytes of the Parquet footer with its tail.
+// footerLength returns the size of the Parquet footer, including its length field and magic.
 func footerLength(tail []byte, size int64) (int64, error) {
 	n := len(tail)
-	if string(tail[n-len(parquetMagic):]) != parquetMagic {
+	if string(tail[n-len(parquetmeta.Magic):]) != parquetmeta.Magic {
 		return 0, fmt.Errorf("no Parquet magic at the end")
 	}
 	length := int64(binary.LittleEndian.Uint32(tail[n-footerTailBytes:])) + int64(footerTailBytes)
@@ -100,7 +106,7 @@ func footerLength(tail []byte, size int64) (int64, error) {
 	return length, nil
 }
 
-// indexLength returns the bytes of the index body, which ends before the footer.
+// indexLength returns the size of the index body.
 func indexLength(tail []byte, size, footer int64) (int64, error) {
 	end := int64(len(tail)) - footer
 	if string(tail[end-int64(len(indexMagic)):end]) != indexMagic {
@@ -119,6 +125,7 @@ func (f *File) load(tail []byte, body, dataEnd int64) error {
 	if xxh3.Hash(tail[:body]) != sum {
 		return fmt.Errorf("the index does not match its checksum")
 	}
+
 	x, err := decodeIndex(tail[:body], dataEnd)
 	if err != nil {
 		return err
@@ -126,68 +133,74 @@ func (f *File) load(tail []byte, body, dataEnd int64) error {
 	if xxh3.Hash128(tail[body+int64(indexTailBytes):]) != x.footer {
 		return fmt.Errorf("the Parquet footer does not match its checksum")
 	}
-	head := make([]byte, len(parquetMagic))
+
+	head := make([]byte, len(parquetmeta.Magic))
 	if err := readAt(f.r, head, 0); err != nil {
 		return err
 	}
-	if string(head) != parquetMagic {
+	if string(head) != parquetmeta.Magic {
 		return fmt.Errorf("no Parquet magic at the start")
 	}
-	f.x = x
-	f.memory = 4 * int64(len(tail)) // directories are kept, bounds and chunks decoded
+
+	f.index = x
+	f.memory = 4 * int64(len(tail)) // estimate: raw page directories plus decoded chunks
 	return nil
 }
 
-// Check compares the file with what the catalog says of it.
+// Check verifies that the file has the segment ID, table and row count in the catalog.
 func (f *File) Check(s *schema.Segment) error {
-	if f.x.segment != s.ID || f.x.rows != s.Rows || f.x.table != s.Table {
-		return errs.New(errs.Corrupt, "wrong-segment", "segment %s: the file holds segment %s of table %d with %d rows, the catalog has table %d and %d rows",
-			s.ID, f.x.segment, f.x.table, f.x.rows, s.Table, s.Rows)
+	if f.index.segment != s.ID || f.index.rows != s.Rows || f.index.table != s.Table {
+		return errs.New(errs.Corrupt, "wrong-segment",
+			"segment %s: the file holds segment %s of table %d with %d rows, the catalog has table %d and %d rows",
+			s.ID, f.index.segment, f.index.table, f.index.rows, s.Table, s.Rows)
 	}
 	return nil
 }
 
-// Rows returns the rows of the file.
-func (f *File) Rows() int64 { return f.x.rows }
+// Rows returns the number of rows in the file.
+func (f *File) Rows() int64 { return f.index.rows }
 
 // ID returns the segment's id.
-func (f *File) ID() schema.ID { return f.x.segment }
+func (f *File) ID() schema.ID { return f.index.segment }
 
-// Columns returns the stored columns: the table's at the version of writing, then _delivery.
-func (f *File) Columns() []schema.Column { return f.x.columns }
+// Columns returns the stored columns: the table's columns at the time of writing, followed by _delivery.
+func (f *File) Columns() []schema.Column { return f.index.columns }
 
 // Column returns the ordinal of the column with the id, -1 when the file has none.
-func (f *File) Column(id uint32) int {
-	for i, c := range f.x.columns {
-		if c.ID == id {
-			return i
-		}
-	}
-	return -1
-}
+func (f *File) Column(id uint32) int { return f.index.columnByID(id) }
 
 // RowGroups returns the number of row groups.
-func (f *File) RowGroups() int { return len(f.x.groups) }
+func (f *File) RowGroups() int { return len(f.index.groups) }
 
-// RowGroupRows returns the rows of one row group.
-func (f *File) RowGroupRows(group int) int64 { return f.x.groups[group].rows }
+// RowGroupRows returns the number of rows in a row group.
+func (f *File) RowGroupRows(group int) int64 { return f.index.groups[group].rows }
 
-// PageRows returns the rows of every page but the last of a row group.
-func (f *File) PageRows() int { return f.x.pageRows }
+// PageRows returns the number of rows per page. The last page of a row group may have fewer.
+func (f *File) PageRows() int { return f.index.pageRows }
 
 // Pages returns the number of pages of each column in a row group.
 func (f *File) Pages(group int) int {
-	return int((f.x.groups[group].rows + int64(f.x.pageRows) - 1) / int64(f.x.pageRows))
+	return int((f.index.groups[group].rows + int64(f.index.pageRows) - 1) / int64(f.index.pageRows))
 }
 
-// Stats returns what is known of a column in a row group.
+// Stats returns the statistics of a column in a row group.
 func (f *File) Stats(group, column int) ChunkStats {
-	return f.x.groups[group].chunks[column].ChunkStats
+	return f.index.groups[group].chunks[column].ChunkStats
 }
 
-// MemBytes is what the parsed index holds in memory.
+// MemBytes estimates the memory used by the parsed index.
 func (f *File) MemBytes() int64 { return f.memory }
 
-func (f *File) place(group, column int) place {
-	return place{file: f.name, group: group, column: f.x.columns[column].Name, foreign: f.foreign != nil}
+func (f *File) location(group, column int) location {
+	return location{file: f.name, group: group, column: f.index.columns[column].Name, foreign: f.foreign != nil}
+}
+
+// String names the file, for logs.
+func (f *File) String() string { return fmt.Sprintf("segment %s", f.name) }
+
+// WithPageCache returns a view of the file that caches decoded pages in h, which may be nil.
+func (f *File) WithPageCache(h *PageCache) *File {
+	out := *f
+	out.pageCache = h
+	return &out
 }

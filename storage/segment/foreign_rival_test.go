@@ -22,6 +22,7 @@ func askMany(t *testing.T, dir, engine string, setup []string, sql string) [][]*
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	script := filepath.Join(dir, "query.mjs")
 	cmd := exec.Command("node", script, engine)
 	cmd.Stdin = strings.NewReader(string(request))
@@ -31,6 +32,7 @@ func askMany(t *testing.T, dir, engine string, setup []string, sql string) [][]*
 	if err != nil {
 		t.Fatalf("%s: %v: %s", engine, err, stderr.String())
 	}
+
 	var rows [][]*string
 	if err := json.Unmarshal(out, &rows); err != nil {
 		t.Fatalf("%s: %v: %.200s", engine, err, out)
@@ -50,14 +52,17 @@ func openForeign(t *testing.T, name string) *segment.File {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f, err := segment.OpenForeign(context.Background(), h, info.Size(), name)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	table := &schema.Table{ID: 1, Name: "t"}
 	for i, c := range f.Columns() {
 		table.Columns = append(table.Columns, schema.Column{ID: uint32(i + 1), Name: c.Name, Type: c.Type})
 	}
+
 	bound, err := f.Bind(table, &schema.Segment{ID: schema.NewID(), Table: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -130,11 +135,14 @@ func compareWithDuckDB(t *testing.T, dir, name string) {
 	for _, c := range f.Columns() {
 		exprs = append(exprs, duckText(c))
 	}
-	sql := fmt.Sprintf("SELECT %s FROM read_parquet('%s', file_row_number=true) ORDER BY file_row_number", strings.Join(exprs, ", "), name)
+
+	sql := fmt.Sprintf("SELECT %s FROM read_parquet('%s', file_row_number=true) ORDER BY file_row_number",
+		strings.Join(exprs, ", "), name)
 	rows := askMany(t, dir, "duckdb", []string{"SET TimeZone='UTC'"}, sql)
 	if int64(len(rows)) != f.Rows() {
 		t.Fatalf("%d rows, DuckDB reads %d", f.Rows(), len(rows))
 	}
+
 	for _, flat := range []bool{false, true} {
 		got := readAll(t, f, flat)
 		for k, c := range f.Columns() {
@@ -194,11 +202,14 @@ func checkForeignBloom(t *testing.T, r *segment.ChunkReader, name string, values
 	}
 }
 
-func checkBounds(t *testing.T, name string, values []schema.Value, lo, hi schema.Value, nulls int64, unknown, exact, counted bool) {
+func checkBounds(
+	t *testing.T, name string, values []schema.Value, lo, hi schema.Value, nulls int64, unknown, exact, counted bool,
+) {
 	t.Helper()
 	if unknown {
 		return
 	}
+
 	n, hitLo, hitHi := int64(0), false, false
 	for _, v := range values {
 		switch {
@@ -212,6 +223,7 @@ func checkBounds(t *testing.T, name string, values []schema.Value, lo, hi schema
 			hitLo, hitHi = hitLo || v.Compare(lo) == 0, hitHi || v.Compare(hi) == 0
 		}
 	}
+
 	if counted && nulls != segment.Unknown && n != nulls || !counted && (n > 0) != (nulls > 0) && nulls != 1 {
 		t.Errorf("%s: %d NULLs, statistics tell of %d", name, n, nulls)
 	}
@@ -220,7 +232,8 @@ func checkBounds(t *testing.T, name string, values []schema.Value, lo, hi schema
 	}
 }
 
-// duckTypes is a table of every type that DuckDB writes and we read, with NULLs, extremes, long and short texts, few and many values.
+// duckTypes is a table of every type that DuckDB writes and we read, with NULLs, extremes, long and short texts, few
+// and many values.
 const duckTypes = `SELECT
  CASE WHEN i%7=3 THEN NULL ELSE i%2=0 END AS b,
  CASE WHEN i%5=1 THEN NULL ELSE (i%256-128)::TINYINT END AS i8, (i%65536-32768)::SMALLINT AS i16, ((i*2654435761)%4294967296-2147483648)::INTEGER AS i32,
@@ -248,7 +261,9 @@ func TestForeignFilesOfDuckDB(t *testing.T) {
 				if codec == "snappy" {
 					rows = 24_000 // several of our pages in a row group
 				}
-				statement := fmt.Sprintf("COPY (%s) TO '%s' (FORMAT parquet, CODEC '%s', PARQUET_VERSION %s, ROW_GROUP_SIZE 18432)", strings.Replace(duckTypes, "ROWS", strconv.Itoa(rows), 1), name, codec, version)
+				statement := fmt.Sprintf("COPY (%s) TO '%s' (FORMAT parquet, CODEC '%s', PARQUET_VERSION %s, "+
+					"ROW_GROUP_SIZE 18432)", strings.Replace(duckTypes, "ROWS", strconv.Itoa(rows), 1), name,
+					codec, version)
 				askMany(t, dir, "duckdb", []string{"SET threads=1", "SET TimeZone='UTC'", statement}, "SELECT 1")
 				compareWithDuckDB(t, dir, name)
 			})
@@ -268,7 +283,9 @@ func TestForeignFilesOfClickHouse(t *testing.T) {
 		t.Run(codec, func(t *testing.T) {
 			t.Parallel()
 			name := filepath.Join(t.TempDir(), "c.parquet")
-			write := fmt.Sprintf("%s INTO OUTFILE '%s' FORMAT Parquet SETTINGS output_format_parquet_compression_method='%s', output_format_parquet_row_group_size=18000, output_format_parquet_data_page_size=9000, output_format_parquet_string_as_string=1",
+			write := fmt.Sprintf("%s INTO OUTFILE '%s' FORMAT Parquet SETTINGS "+
+				"output_format_parquet_compression_method='%s', output_format_parquet_row_group_size=18000, "+
+				"output_format_parquet_data_page_size=9000, output_format_parquet_string_as_string=1",
 				strings.Replace(houseTypes, "ROWS", "20000", 1), name, codec)
 			askMany(t, dir, "clickhouse", []string{write}, "SELECT 1")
 			compareWithDuckDB(t, dir, name)

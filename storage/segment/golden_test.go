@@ -19,8 +19,8 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew: only for a new format version")
 
-// goldenSegment holds one column of each type and three rows, so many times: a value, NULL, an extreme. It has no general
-// compression, so that its bytes depend on nothing but this package and parquet-go's encodings.
+// goldenSegment holds one column of each type and three rows, so many times: a value, NULL, an extreme. It has no
+// general compression, so that its bytes depend on nothing but this package and parquet-go's encodings.
 func goldenSegment(t require, times int) ([]byte, segment.Info) {
 	table := tableOf(schema.CodecNone, columnTypes...)
 	b := &batch.Batch{Len: 3 * times}
@@ -49,6 +49,7 @@ func goldenValue(t schema.Type, extreme bool) schema.Value {
 		}
 		return schema.Value{Type: t, W: w}
 	}
+
 	lo, hi := intRange(t)
 	if extreme {
 		return schema.IntValue(t, hi)
@@ -67,6 +68,7 @@ func golden(t *testing.T, name string, got []byte) []byte {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -77,13 +79,13 @@ func golden(t *testing.T, name string, got []byte) []byte {
 	return want
 }
 
-func TestSegmentFormatStays(t *testing.T) {
+func TestSegmentGolden(t *testing.T) {
 	file, info := goldenSegment(t, 30)
 	readGolden(t, golden(t, "segment_v2.parquet", file), info)
 }
 
-// TestSegmentFormatBefore reads what releases before version 2 wrote: without sums and rows per entry.
-func TestSegmentFormatBefore(t *testing.T) {
+// TestSegmentVersion1 reads what releases before version 2 wrote: without sums and rows per entry.
+func TestSegmentVersion1(t *testing.T) {
 	old, err := os.ReadFile("testdata/segment_v1.parquet")
 	if err != nil {
 		t.Fatal(err)
@@ -125,8 +127,8 @@ func goldenStats(t require) *segment.StatsFile {
 
 var byUnexported = cmp.AllowUnexported(segment.Sketch{})
 
-func TestStatisticsFormatStays(t *testing.T) {
-	segment.OnlyWhenLong(t)
+func TestStatisticsGolden(t *testing.T) {
+	segment.SkipIfShort(t)
 	s := goldenStats(t)
 	old := golden(t, "segment_v1.stats", s.Append(nil))
 	got, err := segment.DecodeStats(old)
@@ -139,7 +141,7 @@ func TestStatisticsFormatStays(t *testing.T) {
 }
 
 func TestStatisticsOfLargeColumns(t *testing.T) {
-	segment.OnlyWhenLong(t)
+	segment.SkipIfShort(t)
 	_, info := everyType(t, schema.CodecZstd, 5000)
 	s := &segment.StatsFile{Columns: tableOf(schema.CodecZstd, append(columnTypes, schema.TypeVarchar)...).Columns}
 	s.Segments = []segment.SegmentStats{{ID: schema.ID{1}, Info: info}}
@@ -150,6 +152,7 @@ func TestStatisticsOfLargeColumns(t *testing.T) {
 	if diff := cmp.Diff(s, got, byUnexported); diff != "" {
 		t.Error(diff)
 	}
+
 	last := info.Columns[len(info.Columns)-1]
 	if n := last.Distinct.Estimate(); n < 4200 || n > 4800 {
 		t.Errorf("the sketch tells of %d distinct values, there are about 4,500", n)

@@ -9,16 +9,16 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// place says which part of a file is being read, for errors.
-type place struct {
+// location identifies the part of a file being read, for error messages.
+type location struct {
 	file   string
 	group  int // -1: the file as a whole
 	column string
 
-	foreign bool // by another writer
+	foreign bool
 }
 
-func (p place) String() string {
+func (p location) String() string {
 	what := "segment"
 	if p.foreign {
 		what = "file"
@@ -29,10 +29,9 @@ func (p place) String() string {
 	return fmt.Sprintf("%s %s, row group %d, column %q", what, p.file, p.group, p.column)
 }
 
-// guard is the one recover around parquet-go: its decoders index and slice by what the bytes say, and damaged bytes that slip
-// past the checksums must become an error that names the file, never end the process. Errors of fn are classified: a failed
-// read stays what it is, everything else is damage.
-func guard(p place, fn func() error) (err error) {
+// guard runs fn and classifies its error: I/O failures become errs.Unavailable, unclassified errors errs.Corrupt. It is
+// the only recover around parquet-go, whose decoders can panic on corrupt bytes that get past the checksums.
+func guard(p location, fn func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = p.corrupt(fmt.Errorf("decoder panicked: %v", r))
@@ -41,7 +40,7 @@ func guard(p place, fn func() error) (err error) {
 	return p.classify(fn())
 }
 
-func (p place) classify(err error) error {
+func (p location) classify(err error) error {
 	switch {
 	case err == nil:
 		return nil
@@ -53,22 +52,22 @@ func (p place) classify(err error) error {
 	return p.corrupt(err)
 }
 
-func (p place) corrupt(err error) error {
+func (p location) corrupt(err error) error {
 	if p.foreign {
 		return errs.New(errs.Corrupt, "unreadable-file", "%s cannot be read: %w", p, err)
 	}
 	return errs.New(errs.Corrupt, "corrupt-segment", "%s is damaged: %w", p, err).
-		WithHint("the copy is set aside and another one read, where there is one")
+		WithHint("if another copy exists, it is used and this one is quarantined")
 }
 
-// readError marks failures of the file under us, as opposed to what its bytes say.
+// readError marks an I/O failure, as opposed to invalid contents.
 type readError struct{ error }
 
 func (e readError) Unwrap() error { return e.error }
 
 func isReadError(err error) bool { return errors.As(err, new(readError)) }
 
-// readAt fills b from offset. A file shorter than its index says is damage.
+// readAt fills b from offset. A short read counts as corruption.
 func readAt(r io.ReaderAt, b []byte, offset int64) error {
 	n, err := r.ReadAt(b, offset)
 	switch {

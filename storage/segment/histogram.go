@@ -7,76 +7,81 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
-// Histogram is a column of a row group by its values: each of them, and how many rows have it.
+// Histogram lists the distinct values of a chunk and their row counts.
 type Histogram struct {
 	Values *batch.Vector // Flat, without NULLs; nil when every row is NULL
-	Rows   []uint32      // per value, 0 for one that no row has; nil when nobody counted, and every value has a row
-	Nulls  int64         // rows without a value, when counted
+	Rows   []uint32      // count per value, possibly 0; nil if not counted, and then every value occurs
+	Nulls  int64         // number of NULL rows, if counted
 
-	Pages bool // pages were read, or would have been but for what is kept of them
+	FromPages bool // counting required the pages, now or before it was cached
 }
 
-// rowsOfEntries is what is kept of a chunk: rows per entry of its dictionary as the cache has it.
-type rowsOfEntries struct {
-	rows  []uint32
-	pages bool  // they came from the pages
-	bytes int64 // that were read for it
+// entryCounts holds the row count of each entry of a chunk's cached dictionary.
+type entryCounts struct {
+	rows      []uint32
+	fromPages bool  // counted from the pages
+	bytes     int64 // bytes read to get the counts
 }
 
-// histogramMinRows is how many rows an entry must stand for on average before pages are decoded to count them.
+// histogramMinRows is the average number of rows per entry that justifies decoding pages to count them.
 const histogramMinRows = 16
 
-// Histogram gives the column by its values, nil where it is not stored so that this is cheap: then its pages are to be read. With
-// counted false it may leave the counting out. What it gives must not be changed; it stays valid after Reset.
+// Histogram returns the chunk's distinct values, or nil if reading its pages would be cheaper. If counted is false, it
+// may omit the counts. The result is read-only and stays valid after Reset.
 func (r *ChunkReader) Histogram(counted bool) (*Histogram, error) {
-	rows := r.f.x.groups[r.group].rows
+	rows := r.file.index.groups[r.group].rows
 	if r.FlatCodes || rows > 1<<31 {
 		return nil, nil
 	}
-	if v := r.constant(0); v != nil {
+	if v := r.constantPage(0); v != nil {
 		if v.AllNull() {
 			return &Histogram{Nulls: rows}, nil
 		}
-		return &Histogram{Values: batch.NewConst(r.c.Min, 1).Flatten(), Rows: []uint32{uint32(rows)}}, nil
+		return &Histogram{Values: batch.NewConst(r.chunk.Min, 1).Flatten(), Rows: []uint32{uint32(rows)}}, nil
 	}
-	var known *rowsOfEntries
-	if r.hot != nil {
-		known = r.hot.rows.Load()
+
+	var cached *entryCounts
+	if r.cached != nil {
+		cached = r.cached.counts.Load()
 	}
-	own := r.c.foreign == nil && r.c.encoding == encodingDictionary && r.c.Nulls >= 0
-	if own && (r.c.counts.size > 0 || !counted || known != nil) {
-		return r.ownHistogram(known)
+
+	native := r.chunk.foreign == nil && r.chunk.encoding == encoding.Dictionary && r.chunk.Nulls >= 0
+	if native && (r.chunk.counts.size > 0 || !counted || cached != nil) {
+		return r.nativeHistogram(cached)
 	}
-	if known == nil {
+	if cached == nil {
 		var err error
-		if known, err = r.countPages(); known == nil || err != nil {
+		if cached, err = r.countPages(); cached == nil || err != nil {
 			return nil, err
 		}
-		if r.hot != nil {
-			keep(r.hot, &r.hot.rows, known, int64(4*len(known.rows)))
+		if r.cached != nil {
+			storeOnce(r.cached, &r.cached.counts, cached, int64(4*len(cached.rows)))
 		}
 	} else {
-		r.read += known.bytes
+		r.bytesRead += cached.bytes
 	}
-	return r.histogramOf(known, rows)
+	return r.histogramOf(cached, rows)
 }
 
-// ownHistogram answers from the dictionary, with the counts that are stored or were made before.
-func (r *ChunkReader) ownHistogram(known *rowsOfEntries) (*Histogram, error) {
+// nativeHistogram builds a segment's histogram from its dictionary and any cached or stored counts.
+func (r *ChunkReader) nativeHistogram(cached *entryCounts) (*Histogram, error) {
 	d, err := r.Dictionary()
 	if d == nil || err != nil {
 		return nil, err
 	}
-	if known != nil {
-		r.read += known.bytes
-		return &Histogram{Values: d.Values, Rows: known.rows, Nulls: r.c.Nulls, Pages: known.pages}, nil
+	if cached != nil {
+		r.bytesRead += cached.bytes
+		return &Histogram{Values: d.Values, Rows: cached.rows, Nulls: r.chunk.Nulls, FromPages: cached.fromPages}, nil
 	}
-	h := &Histogram{Values: d.Values, Nulls: r.c.Nulls}
-	if r.c.counts.size == 0 {
+
+	h := &Histogram{Values: d.Values, Nulls: r.chunk.Nulls}
+	if r.chunk.counts.size == 0 {
 		return h, nil
 	}
+
 	err = r.guard(func() error {
 		h.Rows, err = r.storedCounts()
 		return err
@@ -91,78 +96,85 @@ func (r *ChunkReader) ownHistogram(known *rowsOfEntries) (*Histogram, error) {
 		}
 		h.Rows = moved
 	}
-	if r.hot != nil {
-		keep(r.hot, &r.hot.rows, &rowsOfEntries{rows: h.Rows, bytes: int64(r.c.counts.size)}, int64(4*len(h.Rows)))
+
+	if r.cached != nil {
+		storeOnce(r.cached, &r.cached.counts, &entryCounts{rows: h.Rows, bytes: int64(r.chunk.counts.size)},
+			int64(4*len(h.Rows)))
 	}
 	return h, nil
 }
 
-func (r *ChunkReader) histogramOf(known *rowsOfEntries, rows int64) (*Histogram, error) {
+func (r *ChunkReader) histogramOf(cached *entryCounts, rows int64) (*Histogram, error) {
 	var d *batch.Dictionary
-	if r.c.foreign != nil {
-		d = r.keptDictionary()
+	if r.chunk.foreign != nil {
+		d = r.knownDictionary()
 	} else {
 		var err error
 		if d, err = r.Dictionary(); err != nil {
 			return nil, err
 		}
 	}
-	if d == nil || d.Values.Len != len(known.rows) {
+	if d == nil || d.Values.Len != len(cached.rows) {
 		return nil, nil
 	}
-	h := &Histogram{Values: d.Values, Rows: known.rows, Nulls: rows, Pages: true}
-	for _, n := range known.rows {
+
+	h := &Histogram{Values: d.Values, Rows: cached.rows, Nulls: rows, FromPages: true}
+	for _, n := range cached.rows {
 		h.Nulls -= int64(n)
 	}
 	return h, nil
 }
 
-// keptDictionary is that of a chunk by another writer, whose reader knows it once a page was looked at.
-func (r *ChunkReader) keptDictionary() *batch.Dictionary {
+// knownDictionary returns the dictionary of a foreign chunk, which is available only after a page has been read.
+func (r *ChunkReader) knownDictionary() *batch.Dictionary {
 	if r.dict != nil {
 		return r.dict
 	}
-	if r.hot != nil {
-		if known := r.hot.dict.Load(); known != nil {
-			return known.Dictionary
+	if r.cached != nil {
+		if cached := r.cached.dict.Load(); cached != nil {
+			return cached.Dictionary
 		}
 	}
 	return nil
 }
 
-// countPages decodes the column and counts codes; nil when some page does not come in codes of one dictionary, or entries are too
-// many for it to be worth while.
-func (r *ChunkReader) countPages() (*rowsOfEntries, error) {
-	if r.c.foreign == nil && (r.c.encoding != encodingDictionary || int64(r.c.Entries)*histogramMinRows > r.f.x.groups[r.group].rows) {
+// countPages decodes the chunk and counts its codes. It returns nil if some page is not dictionary-encoded or the
+// dictionary is too large to be worthwhile.
+func (r *ChunkReader) countPages() (*entryCounts, error) {
+	if r.chunk.foreign == nil && (r.chunk.encoding != encoding.Dictionary ||
+		int64(r.chunk.Entries)*histogramMinRows > r.file.index.groups[r.group].rows) {
 		return nil, nil
 	}
-	if _, err := r.Dictionary(); err != nil { // its bytes are counted apart
+	if _, err := r.Dictionary(); err != nil { // its bytes are counted separately
 		return nil, err
 	}
-	before := r.read
+
+	before := r.bytesRead
 	var c codeCounter
-	for i := range r.f.Pages(r.group) {
+	for i := range r.file.Pages(r.group) {
 		v, err := r.Page(i)
 		if err != nil {
 			return nil, err
 		}
-		if !c.add(v) || int64(len(c.rows))*histogramMinRows > r.f.x.groups[r.group].rows {
+		if !c.add(v) || int64(len(c.rows))*histogramMinRows > r.file.index.groups[r.group].rows {
 			return nil, nil
 		}
 	}
+
 	if c.dict == nil {
 		return nil, nil
 	}
+
 	r.dict = c.dict
 	c.finish()
-	return &rowsOfEntries{rows: c.rows, pages: true, bytes: r.read - before}, nil
+	return &entryCounts{rows: c.rows, fromPages: true, bytes: r.bytesRead - before}, nil
 }
 
 // codeCounter counts the rows of each entry of one dictionary.
 type codeCounter struct {
 	dict     *batch.Dictionary
 	rows     []uint32
-	lanes    []uint32        // of kernel.CountCodes
+	lanes    []uint32        // scratch for kernel.CountCodes
 	constant []*batch.Vector // pages of one value before the dictionary was seen
 }
 
@@ -191,6 +203,7 @@ func (c *codeCounter) add(v *batch.Vector) bool {
 			}
 		}
 	}
+
 	if c.dict != v.Dict {
 		return false
 	}
@@ -200,11 +213,12 @@ func (c *codeCounter) add(v *batch.Vector) bool {
 
 func (c *codeCounter) finish() { kernel.AddLanes(c.rows, c.lanes) }
 
-// constantEntry finds the entry that a constant page is made of, -1 when it is not one of the dictionary.
+// constantEntry returns the code of a constant page's value, or -1 if v is not constant or not in the dictionary.
 func constantEntry(d *batch.Dictionary, v *batch.Vector) int {
 	if d == nil || v.Enc != batch.Const || v.Valid != nil {
 		return -1
 	}
+
 	switch e := d.Values; e.Type.Class() {
 	case schema.ClassInt64:
 		return slices.Index(e.I[:e.Len], v.I[0])
@@ -213,9 +227,9 @@ func constantEntry(d *batch.Dictionary, v *batch.Vector) int {
 	case schema.ClassFloat64:
 		return slices.IndexFunc(e.F[:e.Len], func(x float64) bool { return x == v.F[0] || x != x && v.F[0] != v.F[0] })
 	default:
-		want := payloadBytes(v, 0)
+		want := encoding.PayloadBytes(v, 0)
 		for k := range e.Len {
-			if bytes.Equal(payloadBytes(e, k), want) {
+			if bytes.Equal(encoding.PayloadBytes(e, k), want) {
 				return k
 			}
 		}

@@ -15,7 +15,7 @@ import (
 func checkHistograms(t *testing.T, f *segment.File, noHot bool) (given, unread int) {
 	t.Helper()
 	all := readAll(t, f, true)
-	r := segment.ChunkReader{NoHot: noHot}
+	r := segment.ChunkReader{NoCache: noHot}
 	at := int64(0)
 	for g := range f.RowGroups() {
 		rows := f.RowGroupRows(g)
@@ -24,6 +24,7 @@ func checkHistograms(t *testing.T, f *segment.File, noHot bool) (given, unread i
 			for _, v := range all[k][at : at+rows] {
 				want[shownExactly(v)]++
 			}
+
 			for _, counted := range []bool{true, false, true} {
 				r.Reset(f, g, k)
 				h, err := r.Histogram(counted)
@@ -33,8 +34,9 @@ func checkHistograms(t *testing.T, f *segment.File, noHot bool) (given, unread i
 				if h == nil {
 					continue
 				}
+
 				given++
-				if !h.Pages {
+				if !h.FromPages {
 					unread++
 				}
 				compareHistogram(t, c.Name, h, want, counted)
@@ -71,6 +73,7 @@ func compareHistogram(t *testing.T, name string, h *segment.Histogram, want map[
 			}
 		}
 	}
+
 	if h.Rows == nil && h.Values != nil {
 		for v := range got {
 			if v != "null" {
@@ -84,9 +87,10 @@ func compareHistogram(t *testing.T, name string, h *segment.Histogram, want map[
 }
 
 func TestHistograms(t *testing.T) {
-	segment.OnlyWhenLong(t)
+	segment.SkipIfShort(t)
 	const rows = 40_000
-	table := tableOf(schema.CodecZstd, schema.TypeVarchar, schema.TypeInt64, schema.TypeDouble, schema.DecimalType(30, 2), schema.TypeBoolean, schema.TypeInt32, schema.TypeDate)
+	table := tableOf(schema.CodecZstd, schema.TypeVarchar, schema.TypeInt64, schema.TypeDouble,
+		schema.DecimalType(30, 2), schema.TypeBoolean, schema.TypeInt32, schema.TypeDate)
 	b := &batch.Batch{Len: rows}
 	for k, c := range table.Columns {
 		col := batch.NewBuilder(c.Type, rows)
@@ -103,6 +107,7 @@ func TestHistograms(t *testing.T) {
 				col.Null()
 				continue
 			}
+
 			switch c.Type.Class() {
 			case schema.ClassBytes:
 				col.Text(string(rune('a' + i%9)))
@@ -119,13 +124,15 @@ func TestHistograms(t *testing.T) {
 		}
 		b.Cols = append(b.Cols, col.Finish())
 	}
+
 	file, info := write(t, table, segment.Options{ID: schema.ID{1}, PageRows: 1000, RowGroupRows: 16_000}, b)
 	f := open(t, file)
 	if _, _, err := f.HashColumns(context.Background(), 2); err != nil {
 		t.Fatal(err)
 	}
-	for _, hot := range []*segment.Hot{nil, segment.NewHot(1 << 30), segment.NewHot(100_000)} {
-		given, unread := checkHistograms(t, f.WithHot(hot), hot == nil)
+
+	for _, hot := range []*segment.PageCache{nil, segment.NewPageCache(1 << 30), segment.NewPageCache(100_000)} {
+		given, unread := checkHistograms(t, f.WithPageCache(hot), hot == nil)
 		if given < 2*len(info.RowGroups)*len(table.Columns) || unread < given/2 {
 			t.Errorf("%d chunks by value, %d of them unread", given, unread)
 		}
@@ -134,13 +141,13 @@ func TestHistograms(t *testing.T) {
 
 // TestHistogramsCountPages reads a file without stored counts.
 func TestHistogramsCountPages(t *testing.T) {
-	segment.OnlyWhenLong(t)
+	segment.SkipIfShort(t)
 	columns := foreignColumns()
 	raw, _ := writeForeign(t, columns, 2500, 1100)
 	f := bind(t, raw)
-	for _, hot := range []*segment.Hot{nil, segment.NewHot(1 << 30)} {
+	for _, hot := range []*segment.PageCache{nil, segment.NewPageCache(1 << 30)} {
 		for range 2 {
-			if given, _ := checkHistograms(t, f.WithHot(hot), hot == nil); given == 0 {
+			if given, _ := checkHistograms(t, f.WithPageCache(hot), hot == nil); given == 0 {
 				t.Error("no chunk came by value")
 			}
 		}
@@ -162,6 +169,7 @@ func TestDamagedCounts(t *testing.T) {
 			t.Errorf("byte %d: nobody noticed", i)
 		}
 	}
+
 	if seen == 0 {
 		t.Error("no counts found")
 	}

@@ -7,21 +7,31 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// index is what a File knows of its contents: everything that the query reader needs to find, check and decode pages. It is
-// stored in front of the Parquet footer in our own checksummed form, since neither the footer nor page headers nor the page
-// index have a checksum in Parquet.
+// index holds everything needed to find, verify and decode the pages of a file. Parquet has no checksum for its footer,
+// page headers or page index, so a segment stores this index too, where other readers ignore it:
+//
+//	"PAR1"
+//	for each row group:
+//		chunks: [dictionary page], data pages (V2)
+//		bloom filters
+//		entry counts                        Assay only
+//	column indexes, offset indexes
+//	index body, length:4, XXH3:8, "ASYX"    Assay only
+//	Parquet footer, length:4, "PAR1"
+//
+// index_wire.go defines the body.
 type index struct {
 	segment, delivery schema.ID
 	table, version    uint32
 	pageRows          int
-	footer            xxh3.Uint128 // of the Parquet footer with its length and magic
+	footer            xxh3.Uint128 // checksum of the Parquet footer with its length and magic
 	columns           []schema.Column
 	optional          []bool
 	rows              int64
 	groups            []rowGroup
 }
 
-// IndexVersion is the version of the index's form. Version 2 added sums and the rows per dictionary entry; version 1 is read.
+// Versions of the index format. Version 2 added sums and entry counts; version 1 is still readable.
 const (
 	IndexVersion       = 2
 	oldestIndexVersion = 1
@@ -50,6 +60,7 @@ func (x *index) append(dst []byte) []byte {
 		dst = append(dst, flags(x.optional[i]))
 		dst = appendText(dst, c.Name)
 	}
+
 	dst = appendUint(dst, len(x.groups))
 	for _, g := range x.groups {
 		dst = appendUint(dst, g.rows)
@@ -57,6 +68,7 @@ func (x *index) append(dst []byte) []byte {
 			dst = c.append(dst)
 		}
 	}
+
 	body := dst[start:]
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(len(body)))
 	dst = binary.LittleEndian.AppendUint64(dst, xxh3.Hash(body))
@@ -64,7 +76,8 @@ func (x *index) append(dst []byte) []byte {
 }
 
 func (c *chunk) append(dst []byte) []byte {
-	dst = append(dst, byte(c.encoding), byte(c.codec), flags(c.Exact, c.NaN, c.dict.size > 0, c.bloom.size > 0, c.counts.size > 0, c.summed))
+	dst = append(dst, byte(c.encoding), byte(c.codec),
+		flags(c.Exact, c.NaN, c.dict.size > 0, c.bloom.size > 0, c.counts.size > 0, c.hasSum))
 	dst = appendValue(appendValue(dst, c.Min), c.Max)
 	dst = appendUint(dst, c.Nulls)
 	dst = appendUint(dst, c.Offset)
@@ -75,19 +88,21 @@ func (c *chunk) append(dst []byte) []byte {
 		dst = binary.LittleEndian.AppendUint64(dst, c.Digest)
 		dst = c.dict.appendPlace(dst)
 	}
+
 	if c.bloom.size > 0 {
 		dst = appendUint(dst, c.bloom.offset)
 		dst = appendUint(appendUint(dst, c.bloom.size), c.bloom.header)
-		dst = binary.LittleEndian.AppendUint64(dst, c.bloom.sum)
+		dst = binary.LittleEndian.AppendUint64(dst, c.bloom.checksum)
 	}
 	if c.counts.size > 0 {
 		dst = appendUint(appendUint(dst, c.counts.offset), c.counts.size)
-		dst = binary.LittleEndian.AppendUint64(dst, c.counts.sum)
+		dst = binary.LittleEndian.AppendUint64(dst, c.counts.checksum)
 	}
-	if c.summed {
+	if c.hasSum {
 		dst = binary.LittleEndian.AppendUint64(dst, c.sum.Lo)
 		dst = binary.LittleEndian.AppendUint64(dst, uint64(c.sum.Hi))
 	}
+
 	var dir []byte
 	for i := range c.pages {
 		p := &c.pages[i]
@@ -105,5 +120,15 @@ func (p *page) appendPlace(dst []byte) []byte {
 	for _, n := range [...]uint32{p.size, p.header, p.levels, p.raw, p.rows} {
 		dst = appendUint(dst, n)
 	}
-	return binary.LittleEndian.AppendUint64(dst, p.sum)
+	return binary.LittleEndian.AppendUint64(dst, p.checksum)
+}
+
+// columnByID returns the ordinal of the column with the id, -1 when there is none.
+func (x *index) columnByID(id uint32) int {
+	for i, c := range x.columns {
+		if c.ID == id {
+			return i
+		}
+	}
+	return -1
 }

@@ -2,29 +2,30 @@ package segment
 
 import "github.com/assaydb/assay/storage/schema"
 
-// Limits of a segment's parts.
+// Defaults of Options.
 const (
-	// DefaultRowGroupRows is the most rows of a row group: enough that a dictionary is worth its page, few enough that a file
-	// of a million rows still feeds several readers (DESIGN.md has the figures).
+	// DefaultRowGroupRows is large enough to amortize a dictionary, and small enough that a file of a million rows
+	// keeps four readers busy.
 	DefaultRowGroupRows = 256 << 10
 	// DefaultRowGroupBytes closes a row group early when its values grow past it, which bounds the writer's memory.
 	DefaultRowGroupBytes = 32 << 20
-	// DefaultPageRows is the rows of a page: the same in every column, so that a page ordinal names the same rows everywhere.
+	// DefaultPageRows is the number of rows per page. It is the same in every column, so a page ordinal identifies the
+	// same rows in all of them.
 	DefaultPageRows = 16 << 10
 )
 
-// manyColumns is where a table is so wide that what is kept of each column counts: its row groups are closed at half the
-// bytes, and columns keep no memory from one to the next.
+// Above wideTableColumns, per-column overhead of a few kilobytes outweighs the data. Such wide tables use row groups of
+// half the size, free their buffers after each, and omit sketches and row groups from the statistics file.
 const (
-	manyColumns = 1024
-	maxChunks   = 16 << 10 // of a segment of such a table
+	wideTableColumns = 1024
+	maxChunks        = 16 << 10 // per segment of a wide table
 )
 
-// Options say what a Writer makes. Table is needed; the zero value of the others means the default.
+// Options configures a Writer. Table is required; zero values select the defaults.
 type Options struct {
 	Table    *schema.Table
-	ID       schema.ID // of the segment
-	Delivery schema.ID // stored in every row's _delivery, unless batches bring that column themselves
+	ID       schema.ID // segment ID
+	Delivery schema.ID // value of _delivery, unless the batches supply that column
 
 	RowGroupRows  int
 	RowGroupBytes int64
@@ -32,7 +33,7 @@ type Options struct {
 
 	Parallel int // columns encoded at once; 0 means one
 
-	Bare bool // leave _delivery out: a query's result as Parquet, not a segment of a table
+	Bare bool // omit _delivery, for writing a query result as Parquet
 }
 
 func (o Options) withDefaults() Options {
@@ -42,7 +43,7 @@ func (o Options) withDefaults() Options {
 	if o.RowGroupBytes <= 0 {
 		o.RowGroupBytes = DefaultRowGroupBytes
 	}
-	if o.Table != nil && len(o.Table.Columns) > manyColumns {
+	if o.Table != nil && len(o.Table.Columns) > wideTableColumns {
 		o.RowGroupBytes = min(o.RowGroupBytes, DefaultRowGroupBytes/2)
 	}
 	if o.PageRows <= 0 {

@@ -27,6 +27,7 @@ func rivalDir(t *testing.T) string {
 	if testing.Short() {
 		t.Skip("DuckDB and ClickHouse read the same in the long tests")
 	}
+
 	dir := os.Getenv("ASSAY_RIVALS")
 	if dir == "" {
 		dir = filepath.Join("..", "..", "bench", "rival")
@@ -47,14 +48,17 @@ func ask(t *testing.T, dir, engine, sql string) [][]*string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	script, err := filepath.Abs(filepath.Join("..", "..", "bench", "rival", "query.mjs"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// The script finds its modules beside itself, so it runs from where they are installed.
 	if local := filepath.Join(dir, "query.mjs"); fileExists(local) {
 		script, _ = filepath.Abs(local)
 	}
+
 	cmd := exec.Command("node", script, engine)
 	cmd.Stdin = strings.NewReader(string(request))
 	var stderr strings.Builder
@@ -63,6 +67,7 @@ func ask(t *testing.T, dir, engine, sql string) [][]*string {
 	if err != nil {
 		t.Fatalf("%s: %v: %s", engine, err, stderr.String())
 	}
+
 	var rows [][]*string
 	if err := json.Unmarshal(out, &rows); err != nil {
 		t.Fatalf("%s: %v: %.200s", engine, err, out)
@@ -79,19 +84,27 @@ func fileExists(path string) bool {
 var rivalTypes = map[string]map[string]string{
 	"duckdb": {
 		"BOOLEAN": "BOOLEAN", "TINYINT": "TINYINT", "SMALLINT": "SMALLINT", "INT": "INTEGER", "BIGINT": "BIGINT",
-		"TINYINT UNSIGNED": "UTINYINT", "SMALLINT UNSIGNED": "USMALLINT", "INT UNSIGNED": "UINTEGER", "BIGINT UNSIGNED": "UBIGINT",
-		"DECIMAL(9,2)": "DECIMAL(9,2)", "DECIMAL(18,3)": "DECIMAL(18,3)", "DECIMAL(38,10)": "DECIMAL(38,10)", "DOUBLE": "DOUBLE",
-		"DATE": "DATE", "TIMESTAMP": "TIMESTAMP WITH TIME ZONE", "VARCHAR": "VARCHAR", "JSON": "VARCHAR",
+		"TINYINT UNSIGNED": "UTINYINT", "SMALLINT UNSIGNED": "USMALLINT", "INT UNSIGNED": "UINTEGER",
+		"BIGINT UNSIGNED": "UBIGINT",
+		"DECIMAL(9,2)":    "DECIMAL(9,2)", "DECIMAL(18,3)": "DECIMAL(18,3)", "DECIMAL(38,10)": "DECIMAL(38,10)",
+		"DOUBLE": "DOUBLE",
+		"DATE":   "DATE", "TIMESTAMP": "TIMESTAMP WITH TIME ZONE", "VARCHAR": "VARCHAR", "JSON": "VARCHAR",
 	},
 	"clickhouse": {
-		"BOOLEAN": "Nullable(Bool)", "TINYINT": "Nullable(Int8)", "SMALLINT": "Nullable(Int16)", "INT": "Nullable(Int32)", "BIGINT": "Nullable(Int64)",
-		"TINYINT UNSIGNED": "Nullable(UInt8)", "SMALLINT UNSIGNED": "Nullable(UInt16)", "INT UNSIGNED": "Nullable(UInt32)", "BIGINT UNSIGNED": "Nullable(UInt64)",
-		"DECIMAL(9,2)": "Nullable(Decimal(9, 2))", "DECIMAL(18,3)": "Nullable(Decimal(18, 3))", "DECIMAL(38,10)": "Nullable(Decimal(38, 10))",
-		"DOUBLE": "Nullable(Float64)", "DATE": "Nullable(Date32)", "TIMESTAMP": "Nullable(DateTime64(6, 'UTC'))", "VARCHAR": "Nullable(String)", "JSON": "Nullable(String)",
+		"BOOLEAN": "Nullable(Bool)", "TINYINT": "Nullable(Int8)", "SMALLINT": "Nullable(Int16)",
+		"INT": "Nullable(Int32)", "BIGINT": "Nullable(Int64)",
+		"TINYINT UNSIGNED": "Nullable(UInt8)", "SMALLINT UNSIGNED": "Nullable(UInt16)",
+		"INT UNSIGNED": "Nullable(UInt32)", "BIGINT UNSIGNED": "Nullable(UInt64)",
+		"DECIMAL(9,2)": "Nullable(Decimal(9, 2))", "DECIMAL(18,3)": "Nullable(Decimal(18, 3))",
+		"DECIMAL(38,10)": "Nullable(Decimal(38, 10))",
+		"DOUBLE":         "Nullable(Float64)", "DATE": "Nullable(Date32)",
+		"TIMESTAMP": "Nullable(DateTime64(6, 'UTC'))",
+		"VARCHAR":   "Nullable(String)", "JSON": "Nullable(String)",
 	},
 }
 
-// rivalValue stays in the ranges that both engines can hold: ClickHouse's Date32 is 1900 to 2299, DECIMAL(38) has 38 digits.
+// rivalValue stays in the ranges that both engines can hold: ClickHouse's Date32 is 1900 to 2299, DECIMAL(38) has 38
+// digits.
 func rivalValue(rng *rand.Rand, t schema.Type, row int) schema.Value {
 	switch {
 	case row%11 == 3:
@@ -101,7 +114,9 @@ func rivalValue(rng *rand.Rand, t schema.Type, row int) schema.Value {
 	case t.Kind == schema.Timestamp:
 		return schema.IntValue(t, (rng.Int64N(100_000)-20_000)*86_400_000_000+rng.Int64N(1_000_000)*(int64(row)%2))
 	case t.IsText() && row%5 == 0:
-		return schema.Value{Type: t, S: []string{"", "µg/dL", "日本語", "line\nend \"quoted\"", "{\"a\":[1,null]}"}[rng.IntN(5)]}
+		return schema.Value{
+			Type: t, S: []string{"", "µg/dL", "日本語", "line\nend \"quoted\"", "{\"a\":[1,null]}"}[rng.IntN(5)],
+		}
 	case t.IsText() && row%2 == 0:
 		return schema.Value{Type: t, S: "id" + strconv.Itoa(row)}
 	case t.IsText():
@@ -113,6 +128,7 @@ func rivalValue(rng *rand.Rand, t schema.Type, row int) schema.Value {
 		w, _ = w.Mul(schema.IntValue(schema.TypeInt64, rng.Int64N(1<<60)).Wide())
 		return schema.Value{Type: t, W: w}
 	}
+
 	lo, hi := intRange(t)
 	edge := []int64{lo, hi, max(lo, 0), min(hi, 1)}
 	if row%3 == 0 {
@@ -137,7 +153,10 @@ func rivalFile(t *testing.T, codec schema.Codec, rows int) (string, *schema.Tabl
 		}
 		b.Cols = append(b.Cols, col.Finish())
 	}
-	file, _ := write(t, table, segment.Options{ID: schema.ID{1}, Delivery: schema.ID{2}, PageRows: 1000, RowGroupRows: 5000}, b)
+
+	file, _ := write(t, table, segment.Options{
+		ID: schema.ID{1}, Delivery: schema.ID{2}, PageRows: 1000, RowGroupRows: 5000,
+	}, b)
 	path := filepath.Join(t.TempDir(), "all.parquet")
 	if err := os.WriteFile(path, file, 0o644); err != nil {
 		t.Fatal(err)
@@ -148,7 +167,9 @@ func rivalFile(t *testing.T, codec schema.Codec, rows int) (string, *schema.Tabl
 // TestRivalsReadSegments lets DuckDB and ClickHouse read a file with every type, in every codec.
 func TestRivalsReadSegments(t *testing.T) {
 	dir := rivalDir(t)
-	for i, codec := range []schema.Codec{schema.CodecZstd, schema.CodecSnappy, schema.CodecGzip, schema.CodecLZ4, schema.CodecNone} {
+	for i, codec := range []schema.Codec{
+		schema.CodecZstd, schema.CodecSnappy, schema.CodecGzip, schema.CodecLZ4, schema.CodecNone,
+	} {
 		rows := 12_000
 		if i > 0 {
 			rows = 3_000
@@ -190,11 +211,14 @@ func checkRivalValues(t *testing.T, dir, engine, path string, table *schema.Tabl
 	for i, c := range table.Columns {
 		exprs[i] = rivalExpr(engine, c)
 	}
-	sql := "SELECT " + strings.Join(exprs, ", ") + " FROM " + source(engine, path) + " ORDER BY " + table.Columns[0].Name
+
+	sql := "SELECT " + strings.Join(exprs, ", ") + " FROM " + source(engine, path) + " ORDER BY " +
+		table.Columns[0].Name
 	rows := ask(t, dir, engine, sql)
 	if len(rows) != cols[0].Len {
 		t.Fatalf("%d rows, want %d", len(rows), cols[0].Len)
 	}
+
 	for r, row := range rows {
 		for k := range table.Columns {
 			want := rivalText(cols[k].Value(r))
@@ -255,9 +279,9 @@ func trimZeros(s string) string {
 	return s
 }
 
-// TestRivalsPruneRightly lets the engines use our statistics, page indexes and bloom filters: whatever they skip, the answer
-// must be that of a count over the values.
-func TestRivalsPruneRightly(t *testing.T) {
+// TestRivalsPruneCorrectly lets the engines use our statistics, page indexes and bloom filters: whatever they skip, the
+// answer must be that of a count over the values.
+func TestRivalsPruneCorrectly(t *testing.T) {
 	dir := rivalDir(t)
 	path, table, cols := rivalFile(t, schema.CodecZstd, 12_000)
 	text := slices.IndexFunc(table.Columns, func(c schema.Column) bool { return c.Type == schema.TypeVarchar })
@@ -265,12 +289,14 @@ func TestRivalsPruneRightly(t *testing.T) {
 		var conditions []string
 		var want []int
 		for _, row := range []int{7, 4_001, 11_998} {
-			conditions = append(conditions, table.Columns[0].Name+" = "+strconv.Itoa(row), table.Columns[0].Name+" >= "+strconv.Itoa(row))
+			conditions = append(conditions, table.Columns[0].Name+" = "+strconv.Itoa(row),
+				table.Columns[0].Name+" >= "+strconv.Itoa(row))
 			want = append(want, 1, 12_000-row)
 			v := cols[text].Value(row)
 			conditions = append(conditions, table.Columns[text].Name+" = '"+v.S+"'")
 			want = append(want, countEqual(cols[text], v))
 		}
+
 		for i, c := range conditions {
 			rows := ask(t, dir, engine, "SELECT count(*) FROM "+source(engine, path)+" WHERE "+c)
 			if got := *rows[0][0]; got != strconv.Itoa(want[i]) {
@@ -289,8 +315,8 @@ func countEqual(v *batch.Vector, x schema.Value) (n int) {
 	return n
 }
 
-// TestParquetGoReadsSegments opens a segment with parquet-go's own reader, which reads page indexes and bloom filters that the
-// query reader leaves alone.
+// TestParquetGoReadsSegments opens a segment with parquet-go's own reader, which reads page indexes and bloom filters
+// that the query reader leaves alone.
 func TestParquetGoReadsSegments(t *testing.T) {
 	file, info := everyType(t, schema.CodecZstd, 5000)
 	f, err := parquet.OpenFile(bytes.NewReader(file), int64(len(file)))
@@ -300,6 +326,7 @@ func TestParquetGoReadsSegments(t *testing.T) {
 	if f.NumRows() != info.Rows || len(f.RowGroups()) != len(info.RowGroups) {
 		t.Fatalf("%d rows in %d row groups", f.NumRows(), len(f.RowGroups()))
 	}
+
 	blooms := 0
 	for g, group := range f.RowGroups() {
 		for k, c := range group.ColumnChunks()[:len(info.Columns)] {
@@ -310,6 +337,7 @@ func TestParquetGoReadsSegments(t *testing.T) {
 			}
 		}
 	}
+
 	if blooms == 0 {
 		t.Error("no bloom filter was written")
 	}
@@ -327,6 +355,7 @@ func checkPageIndex(t *testing.T, c parquet.ColumnChunk, g segment.RowGroupStats
 			t.Fatal("column index", err)
 		}
 	}
+
 	pages := c.Pages()
 	defer pages.Close()
 	rows := int64(0)
@@ -344,6 +373,7 @@ func checkPageIndex(t *testing.T, c parquet.ColumnChunk, g segment.RowGroupStats
 		rows += p.NumRows()
 		parquet.Release(p)
 	}
+
 	if rows != g.Rows {
 		t.Errorf("%d rows in pages, %d in the row group", rows, g.Rows)
 	}
@@ -354,12 +384,14 @@ func checkBloom(t *testing.T, f *segment.File, group, column int, b parquet.Bloo
 	if f.Columns()[column].Type != schema.TypeVarchar {
 		return
 	}
+
 	var r segment.ChunkReader
 	r.Reset(f, group, column)
 	v, err := r.Page(0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range v.Len {
 		if v.IsNull(i) {
 			continue
@@ -383,14 +415,17 @@ func TestRivalsReadIdentifiers(t *testing.T) {
 		ids.Text(fmt.Sprintf("P%09d", n))
 		numbers.Int64(n)
 	}
+
 	b := &batch.Batch{Len: rows, Cols: []*batch.Vector{ids.Finish(), numbers.Finish()}}
 	file, _ := write(t, table, segment.Options{ID: schema.ID{1}, Delivery: schema.ID{2}}, b)
 	path := filepath.Join(t.TempDir(), "ids.parquet")
 	if err := os.WriteFile(path, file, 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, engine := range []string{"duckdb", "clickhouse"} {
-		got := ask(t, dir, engine, "SELECT count(*) FROM "+source(engine, path)+" WHERE CAST(substr(id, 2) AS BIGINT) = n AND length(id) = 10")
+		got := ask(t, dir, engine,
+			"SELECT count(*) FROM "+source(engine, path)+" WHERE CAST(substr(id, 2) AS BIGINT) = n AND length(id) = 10")
 		if *got[0][0] != strconv.Itoa(rows) {
 			t.Errorf("%s finds %s of %d identifiers", engine, *got[0][0], rows)
 		}

@@ -47,6 +47,7 @@ func write(t require, table *schema.Table, opt segment.Options, batches ...*batc
 			t.Fatal(err)
 		}
 	}
+
 	info, err := w.Close()
 	if err != nil {
 		t.Fatal(err)
@@ -135,6 +136,7 @@ func drawVector(t *rapid.T, typ schema.Type, n int) *batch.Vector {
 	for i := range pool {
 		pool[i] = drawValue(t, typ)
 	}
+
 	nulls := rapid.SampledFrom([]int{0, 0, 1, 9, 10}).Draw(t, "nulls")
 	sorted := rapid.Bool().Draw(t, "runs")
 	b := batch.NewBuilder(typ, n)
@@ -162,7 +164,8 @@ func TestWrittenValuesAreRead(t *testing.T) {
 		v := drawVector(t, typ, n)
 		opt := segment.Options{
 			ID: schema.ID{1}, Delivery: schema.ID{2},
-			PageRows: rapid.SampledFrom([]int{8, 32, 1000}).Draw(t, "page"), RowGroupRows: rapid.SampledFrom([]int{40, 1000}).Draw(t, "group"),
+			PageRows:     rapid.SampledFrom([]int{8, 32, 1000}).Draw(t, "page"),
+			RowGroupRows: rapid.SampledFrom([]int{40, 1000}).Draw(t, "group"),
 		}
 		file, info := write(t, table, opt, &batch.Batch{Cols: []*batch.Vector{v}, Len: n})
 		f := open(t, file)
@@ -170,9 +173,11 @@ func TestWrittenValuesAreRead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if len(got) != n || info.Rows != int64(n) || info.Bytes != int64(len(file)) {
 			t.Fatalf("%d rows read, %d told, %d written", len(got), info.Rows, n)
 		}
+
 		for i := range got {
 			if !same(got[i], v.Value(i)) {
 				t.Fatalf("row %d: read %v, wrote %v", i, got[i], v.Value(i))
@@ -191,6 +196,7 @@ func TestResetWriterWritesTheSame(t *testing.T) {
 			n := rapid.IntRange(1, 200).Draw(t, "rows")
 			batches = append(batches, &batch.Batch{Len: n, Cols: []*batch.Vector{drawVector(t, typ, n)}})
 		}
+
 		fill := func(w *segment.Writer, b *batch.Batch) segment.Info {
 			if err := w.Write(b); err != nil {
 				t.Fatal(err)

@@ -3,17 +3,19 @@ package segment
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
-// meanRun is the mean length from which stretches of equal codes are worth telling.
-const meanRun = 16
+// minMeanRun is the average length from which runs of equal codes are worth reporting.
+const minMeanRun = 16
 
-// runEnds appends where stretches of equal codes end; it gives up, with nothing appended, as soon as they prove too short.
+// runEnds appends the end of each run of equal codes. It appends nothing if the runs turn out to be too short.
 func runEnds(dst, codes []int32) []int32 {
-	most := len(dst) + len(codes)/meanRun
+	most := len(dst) + len(codes)/minMeanRun
 	if len(codes) == 0 || most == len(dst) {
 		return dst
 	}
+
 	old := len(dst)
 	last := codes[0]
 	for i, c := range codes {
@@ -28,8 +30,8 @@ func runEnds(dst, codes []int32) []int32 {
 	return append(dst, int32(len(codes)))
 }
 
-// packRuns returns a page as it is kept when its codes come in long stretches: one code a stretch, under Runs with a dictionary,
-// a form that does not leave this package. Any other page gives nil.
+// packRuns returns the cached form of a page with long runs, or nil for other pages. The form has one code per run:
+// batch.Runs with a dictionary, a combination that never leaves this package.
 func packRuns(v *batch.Vector) *batch.Vector {
 	ends := v.CodeRuns()
 	if ends == nil {
@@ -39,25 +41,27 @@ func packRuns(v *batch.Vector) *batch.Vector {
 	for k, end := range ends {
 		codes[k] = v.Codes[end-1]
 	}
-	return &batch.Vector{Type: v.Type, Enc: batch.Runs, Len: v.Len, Dict: v.Dict, Codes: codes, Ends: exact(ends)}
+	return &batch.Vector{Type: v.Type, Enc: batch.Runs, Len: v.Len, Dict: v.Dict, Codes: codes, Ends: cloneExact(ends)}
 }
 
-// unpack gives a kept page in the form that everyone knows. Writing codes out is cheaper than to have them fetched from
-// memory, where a page of them would lie.
-func (r *ChunkReader) unpack(v *batch.Vector) *batch.Vector {
+// expandCached converts a cached page to a standard encoding. Expanding runs is faster than loading a full page of
+// codes from main memory.
+func (r *ChunkReader) expandCached(v *batch.Vector) *batch.Vector {
 	if v.Enc == batch.UUIDs {
-		return v.SpellUUIDs(&r.spelled)
+		return v.SpellUUIDs(&r.uuidText)
 	}
 	if v.Enc != batch.Runs {
 		return v
 	}
-	r.codeb = grow(r.codeb, v.Len)
+
+	r.codeBuf = encoding.Resize(r.codeBuf, v.Len)
 	lo := 0
 	for k, end := range v.Ends {
-		kernel.FillCodes(r.codeb[lo:end], v.Codes[k])
+		kernel.FillCodes(r.codeBuf[lo:end], v.Codes[k])
 		lo = int(end)
 	}
-	r.vec = batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: v.Dict, Codes: r.codeb, Ends: v.Ends}
+
+	r.vec = batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: v.Dict, Codes: r.codeBuf, Ends: v.Ends}
 	if r.NoRuns {
 		r.vec.Ends = nil
 	}

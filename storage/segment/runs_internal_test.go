@@ -19,19 +19,22 @@ func TestRunEnds(t *testing.T) {
 				codes[i] = int32(r.IntN(5))
 			}
 		}
+
 		var want []int32
 		for i := range codes {
 			if i+1 == n || codes[i+1] != codes[i] {
 				want = append(want, int32(i+1))
 			}
 		}
+
 		got := runEnds(nil, codes)
-		if len(want)*meanRun > n || n == 0 {
+		if len(want)*minMeanRun > n || n == 0 {
 			want = nil
 		}
 		if len(got) != len(want) {
 			t.Fatalf("%d rows: stretches end at %v, want %v", n, got, want)
 		}
+
 		for k := range want {
 			if got[k] != want[k] {
 				t.Fatalf("%d rows: stretches end at %v, want %v", n, got, want)

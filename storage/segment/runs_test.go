@@ -11,7 +11,8 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// runsSegment makes a segment whose first column comes in stretches, its second in shorter ones, and whose third has NULLs.
+// runsSegment makes a segment whose first column comes in stretches, its second in shorter ones, and whose third has
+// NULLs.
 func runsSegment(t *testing.T, id schema.ID) []byte {
 	const rows = 4000
 	b := &batch.Batch{Len: rows}
@@ -31,6 +32,7 @@ func runsSegment(t *testing.T, id schema.ID) []byte {
 		}
 		b.Cols = append(b.Cols, col.Finish())
 	}
+
 	var buf bytes.Buffer
 	w := segment.NewWriter(&buf, segment.Options{Table: hotTable, ID: id, PageRows: 500, RowGroupRows: 2000})
 	if err := w.Write(b); err != nil {
@@ -75,16 +77,20 @@ func trueRuns(t *testing.T, v *batch.Vector, ends []int32) {
 	}
 }
 
-// TestRunsAreTold reads pages that come in stretches cold, into the cache and out of it, and compares with reading without them.
-func TestRunsAreTold(t *testing.T) {
+// TestRunsAreReported reads pages that come in stretches cold, into the cache and out of it, and compares with reading
+// without them.
+func TestRunsAreReported(t *testing.T) {
 	file := runsSegment(t, schema.NewID())
-	hot := segment.NewHot(1 << 20)
+	hot := segment.NewPageCache(1 << 20)
 	f := openHot(t, file, hot)
 	want, told := runCells(t, f, segment.ChunkReader{FlatCodes: true})
 	if told != 0 {
 		t.Error("values have no codes that could run")
 	}
-	for name, r := range map[string]segment.ChunkReader{"cold": {NoHot: true}, "hot": {}, "hot again": {}, "without": {NoRuns: true}} {
+
+	for name, r := range map[string]segment.ChunkReader{
+		"cold": {NoCache: true}, "hot": {}, "hot again": {}, "without": {NoRuns: true},
+	} {
 		got, told := runCells(t, f, r)
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: cells differ", name)
@@ -95,9 +101,9 @@ func TestRunsAreTold(t *testing.T) {
 	}
 }
 
-// TestRunsAreKeptSmall compares what the cache holds with the codes of every row.
-func TestRunsAreKeptSmall(t *testing.T) {
-	hot := segment.NewHot(1 << 20)
+// TestRunsAreCachedCompactly compares what the cache holds with the codes of every row.
+func TestRunsAreCachedCompactly(t *testing.T) {
+	hot := segment.NewPageCache(1 << 20)
 	f := openHot(t, runsSegment(t, schema.NewID()), hot)
 	r := segment.ChunkReader{}
 	for g := range f.RowGroups() {
@@ -108,6 +114,7 @@ func TestRunsAreKeptSmall(t *testing.T) {
 			}
 		}
 	}
+
 	if hot.Bytes() > 4*4000/2 {
 		t.Errorf("%d bytes are kept of 4000 rows in stretches of 70", hot.Bytes())
 	}

@@ -5,8 +5,8 @@ import (
 	"math/bits"
 )
 
-// Sketch estimates a number of distinct values: HyperLogLog (Flajolet and others 2007) with 4,096 registers, so with a standard
-// error of 1.6 %. NULL does not count. The zero Sketch is empty; sketches of parts merge into that of the whole.
+// Sketch estimates the number of distinct non-NULL values. It is a HyperLogLog (Flajolet et al., 2007) with 4,096
+// registers and a standard error of 1.6%. The zero value is empty.
 type Sketch struct{ registers []uint8 }
 
 const (
@@ -24,7 +24,7 @@ func (s *Sketch) add(hash uint64) {
 	}
 }
 
-// Merge adds what another sketch has seen.
+// Merge makes s the sketch of the union of s and o.
 func (s *Sketch) Merge(o Sketch) {
 	if o.registers == nil {
 		return
@@ -42,6 +42,7 @@ func (s *Sketch) Estimate() int64 {
 	if s.registers == nil {
 		return 0
 	}
+
 	sum, empty := 0.0, 0
 	for _, r := range s.registers {
 		sum += 1 / float64(uint64(1)<<r)
@@ -49,9 +50,10 @@ func (s *Sketch) Estimate() int64 {
 			empty++
 		}
 	}
+
 	const m = float64(sketchRegisters)
 	estimate := 0.7213 / (1 + 1.079/m) * m * m / sum
-	if estimate <= 2.5*m && empty > 0 { // few values: count the registers that were never hit
+	if estimate <= 2.5*m && empty > 0 { // small range: use linear counting
 		estimate = m * math.Log(m/float64(empty))
 	}
 	return int64(estimate + 0.5)

@@ -10,26 +10,33 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// StatsFile is the statistics of the segments of one partition and delivery (or compaction). It lies beside them, locally and
-// in the mirror, so that costs can be told exactly without opening a segment.
+// StatsFile holds the statistics of the segments that one delivery or compaction wrote in one partition. It is stored
+// next to them, locally and in the mirror, so that scan costs can be computed without opening a segment.
 type StatsFile struct {
 	Table    uint32
-	Version  uint32 // of the table
+	Version  uint32 // schema version of the table
 	Delivery schema.ID
-	Columns  []schema.Column // what Info's columns are, in order
+	Columns  []schema.Column // in the order of Info.Columns
 	Segments []SegmentStats
 }
 
-// SegmentStats is what a Writer told of one segment.
+// SegmentStats holds the statistics of one segment.
 type SegmentStats struct {
 	ID schema.ID
 	Info
 }
 
-// StatsVersion is the version of the statistics file's form.
+// StatsVersion is the version of the statistics file format.
 const StatsVersion = 1
 
-// A statistics file is the magic, the version, the body in the form of wire.go, and the XXH3-128 of all before it.
+// The file format, in the notation of index_wire.go:
+//
+//	file       "ASTS" version:1 body XXH3-128:16 (of everything before it)
+//	body       table tableVersion delivery:16 n {id type name} n {segment}
+//	segment    id:16 rows bytes sha256:32 {column} n {rows {chunk}}
+//	column     flags:1 min max nulls bytes hash:16 sketch
+//	chunk      flags:1 min max nulls offset bytes entries digest:8
+//	sketch     n {gap register:1}, or sparseLimit+1 registers:4096
 const (
 	statsMagic    = "ASTS"
 	statsSumBytes = 16
@@ -45,10 +52,12 @@ func (s *StatsFile) Append(dst []byte) []byte {
 	for _, c := range s.Columns {
 		dst = appendText(appendType(appendUint(dst, c.ID), c.Type), c.Name)
 	}
+
 	dst = appendUint(dst, len(s.Segments))
 	for i := range s.Segments {
 		dst = s.Segments[i].append(dst)
 	}
+
 	sum := xxh3.Hash128(dst[start:])
 	dst = binary.LittleEndian.AppendUint64(dst, sum.Lo)
 	return binary.LittleEndian.AppendUint64(dst, sum.Hi)
@@ -61,6 +70,7 @@ func (s *SegmentStats) append(dst []byte) []byte {
 	for i := range s.Columns {
 		dst = s.Columns[i].append(dst)
 	}
+
 	dst = appendUint(dst, len(s.RowGroups))
 	for _, g := range s.RowGroups {
 		dst = appendUint(dst, g.Rows)
@@ -91,7 +101,8 @@ func (c *ChunkStats) append(dst []byte) []byte {
 // sparseLimit is the number of registers in use up to which a sketch is written register by register.
 const sparseLimit = sketchRegisters / 4
 
-// append writes a count and pairs of gap and register when few registers are in use, else a count past the limit and all.
+// append writes a count and pairs of gap and register when few registers are in use, else a count past the limit and
+// all.
 func (s *Sketch) append(dst []byte) []byte {
 	used := 0
 	for _, r := range s.registers {
@@ -99,9 +110,11 @@ func (s *Sketch) append(dst []byte) []byte {
 			used++
 		}
 	}
+
 	if used > sparseLimit {
 		return append(appendUint(dst, sparseLimit+1), s.registers...)
 	}
+
 	dst = appendUint(dst, used)
 	last := -1
 	for i, r := range s.registers {
@@ -113,7 +126,7 @@ func (s *Sketch) append(dst []byte) []byte {
 	return dst
 }
 
-// DecodeStats reads a statistics file. Damage is errs.Corrupt.
+// DecodeStats decodes a statistics file. It returns errs.Corrupt if the file is damaged.
 func DecodeStats(b []byte) (*StatsFile, error) {
 	s, err := decodeStats(b)
 	if err != nil {
@@ -130,6 +143,7 @@ func decodeStats(b []byte) (*StatsFile, error) {
 	if v := b[head-1]; v != StatsVersion {
 		return nil, fmt.Errorf("version %d, this build reads %d", v, StatsVersion)
 	}
+
 	body, tail := b[:len(b)-statsSumBytes], b[len(b)-statsSumBytes:]
 	sum := xxh3.Uint128{Lo: binary.LittleEndian.Uint64(tail), Hi: binary.LittleEndian.Uint64(tail[8:])}
 	if xxh3.Hash128(body) != sum {
@@ -146,12 +160,14 @@ func decodeStatsBody(body []byte) (*StatsFile, error) {
 		c.Name = w.text("column name")
 		s.Columns = append(s.Columns, c)
 	}
+
 	for range w.count("segments", minSegmentStats) {
 		s.Segments = append(s.Segments, w.segmentStats(s.Columns))
 		if w.err != nil {
 			return nil, w.err
 		}
 	}
+
 	if w.err == nil && len(w.b) > 0 {
 		w.fail("end of statistics")
 	}
@@ -173,9 +189,11 @@ func (w *wire) segmentStats(columns []schema.Column) (s SegmentStats) {
 		w.fail("column statistics")
 		return s
 	}
+
 	for _, c := range columns {
 		s.Columns = append(s.Columns, w.columnStats(c))
 	}
+
 	for range w.count("row groups", 1+len(columns)*minChunkStats) {
 		g := RowGroupStats{Rows: w.int64("rows")}
 		for _, c := range columns {
@@ -190,7 +208,13 @@ func (w *wire) segmentStats(columns []schema.Column) (s SegmentStats) {
 
 func (w *wire) columnStats(c schema.Column) ColumnStats {
 	f := w.byte("flags")
-	s := ColumnStats{Column: c.ID, Exact: f&flagExact != 0, NaN: f&flagNaN != 0, Min: w.value("min", c.Type), Max: w.value("max", c.Type)}
+	s := ColumnStats{
+		Column: c.ID,
+		Exact:  f&flagExact != 0,
+		NaN:    f&flagNaN != 0,
+		Min:    w.value("min", c.Type),
+		Max:    w.value("max", c.Type),
+	}
 	s.Nulls, s.Bytes = w.int64("nulls"), w.int64("bytes")
 	s.Hash.Lo, s.Hash.Hi = w.uint64("hash"), w.uint64("hash")
 	s.Distinct = w.sketch()
@@ -213,6 +237,7 @@ func (w *wire) sketch() (s Sketch) {
 	if n == 0 || w.err != nil {
 		return s
 	}
+
 	s.registers = make([]uint8, sketchRegisters)
 	if n > sparseLimit {
 		copy(s.registers, w.bytes("sketch", sketchRegisters))
@@ -226,6 +251,7 @@ func (w *wire) sketch() (s Sketch) {
 			s.registers[at] = w.byte("sketch")
 		}
 	}
+
 	for _, r := range s.registers {
 		if r > maxRegister {
 			w.fail("sketch")

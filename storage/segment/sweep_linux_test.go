@@ -13,22 +13,28 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// TestSweep rewrites a segment with other sizes of row groups and pages and logs bytes and CPU time: the figures behind the
-// defaults in DESIGN.md. ASSAY_SWEEP names a segment file of real data; without it there is nothing to measure.
+// TestSweep rewrites a segment with other sizes of row groups and pages and logs bytes and CPU time: the figures behind
+// the defaults in DESIGN.md. ASSAY_SWEEP names a segment file of real data; without it there is nothing to measure.
 func TestSweep(t *testing.T) {
 	path := os.Getenv("ASSAY_SWEEP")
 	if path == "" {
 		t.Skip("ASSAY_SWEEP is not set")
 	}
+
 	file, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	in, err := segment.Open(context.Background(), bytes.NewReader(file), int64(len(file)), path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	table := &schema.Table{ID: 1, Name: "sweep", Version: 1, Codec: schema.CodecZstd, SortBy: []uint32{3, 1, 6}, Columns: in.Columns()[:len(in.Columns())-1]}
+
+	table := &schema.Table{
+		ID: 1, Name: "sweep", Version: 1, Codec: schema.CodecZstd, SortBy: []uint32{3, 1, 6},
+		Columns: in.Columns()[:len(in.Columns())-1],
+	}
 	for _, o := range []segment.Options{
 		{RowGroupRows: 64 << 10},
 		{RowGroupRows: 128 << 10},
@@ -49,14 +55,17 @@ func TestSweep(t *testing.T) {
 		if _, err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		wrote := cpuTime(t) - begin
 		f, err := segment.Open(context.Background(), bytes.NewReader(out.Bytes()), int64(out.Len()), "sweep")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		begin = cpuTime(t)
 		pages(t, f, true, func(*batch.Vector) {})
-		t.Logf("row groups of %7d, pages of %6d: %9d bytes, rewritten in %6d ms, read in %5d ms", o.RowGroupRows, o.PageRows, out.Len(), wrote.Milliseconds(), (cpuTime(t) - begin).Milliseconds())
+		t.Logf("row groups of %7d, pages of %6d: %9d bytes, rewritten in %6d ms, read in %5d ms",
+			o.RowGroupRows, o.PageRows, out.Len(), wrote.Milliseconds(), (cpuTime(t) - begin).Milliseconds())
 	}
 }
 

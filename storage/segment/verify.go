@@ -3,26 +3,25 @@ package segment
 import (
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"io"
 	"sync"
 	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
-	"golang.org/x/sync/errgroup"
 )
 
-// HashColumns reads every page through the query reader, parallel chunks at a time, and returns the hash of each stored column,
-// in the order of Columns (the table's, then _delivery), and the rows read. What a seal compares with the hashes of what was
-// converted.
+// HashColumns decodes every page through the query reader, using parallel goroutines. It returns the hash of each
+// column in Columns and the row count, which a load compares with those of its input.
 func (f *File) HashColumns(ctx context.Context, parallel int) ([]schema.ColumnHash, int64, error) {
-	if f.x.rows < parallelRows {
+	if f.index.rows < parallelRows {
 		parallel = 1
 	}
-	h := &columnHasher{f: f, sums: make([]schema.ColumnHash, len(f.x.columns))}
+	h := &columnHasher{f: f, sums: make([]schema.ColumnHash, len(f.index.columns))}
 	group, ctx := errgroup.WithContext(ctx)
 	for range max(1, parallel) {
 		group.Go(func() error { return h.run(ctx) })
@@ -30,53 +29,57 @@ func (f *File) HashColumns(ctx context.Context, parallel int) ([]schema.ColumnHa
 	if err := group.Wait(); err != nil {
 		return nil, 0, err
 	}
-	return h.sums, f.x.rows, nil
+	return h.sums, f.index.rows, nil
 }
 
 // columnHasher hashes the chunks of a file in any order: sums do not depend on it.
 type columnHasher struct {
 	f    *File
-	next atomic.Int64 // chunk to hash
+	next atomic.Int64 // index of the next chunk
 	mu   sync.Mutex
 	sums []schema.ColumnHash
 }
 
 func (h *columnHasher) run(ctx context.Context) error {
 	var r ChunkReader
-	columns := len(h.f.x.columns)
+	columns := len(h.f.index.columns)
 	for {
 		i := int(h.next.Add(1) - 1)
-		if i >= columns*len(h.f.x.groups) {
+		if i >= columns*len(h.f.index.groups) {
 			return nil
 		}
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+
 		var sum schema.ColumnHash
 		r.Reset(h.f, i/columns, i%columns)
 		if err := r.hash(&sum, h.f.Pages(i/columns)); err != nil {
 			return err
 		}
+
 		h.mu.Lock()
 		h.sums[i%columns].Add(sum)
 		h.mu.Unlock()
 	}
 }
 
-// hash adds the chunk's values; a dictionary entry is hashed once, however many rows have it. What the index says of the chunk as a
-// whole, and answers are made from, is compared with the rows.
+// hash adds the chunk's values to sum, hashing each dictionary entry only once. It also verifies the stored sum and
+// entry counts, since queries rely on them.
 func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int) error {
 	dict, err := r.Dictionary()
 	if err != nil {
 		return err
 	}
+
 	var counts []uint64
 	if dict != nil {
 		counts = make([]uint64, dict.Values.Len)
 	}
+
 	var total decimal.Int128
 	for i := range pages {
-		v, err := r.stored(i)
+		v, err := r.storedPage(i)
 		if err != nil {
 			return err
 		}
@@ -85,22 +88,24 @@ func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int) error {
 			continue
 		}
 		hashVector(sum, v, counts)
-		if r.c.summed {
-			total = addTotal(total, v)
+		if r.chunk.hasSum {
+			total = addValues(total, v)
 		}
 	}
+
 	if err := r.checkTotals(total, counts); err != nil {
 		return err
 	}
+
 	for k, n := range counts {
 		sum.AddTimes(hashPayload(dict.Values, k), n)
 	}
 	return nil
 }
 
-// stored is Page without the short cut over the statistics: verification must look at the bytes.
-func (r *ChunkReader) stored(i int) (*batch.Vector, error) {
-	err := r.guard(func() error { return r.page(i) })
+// storedPage is like Page but always reads the bytes, even if statistics show that the page is constant.
+func (r *ChunkReader) storedPage(i int) (*batch.Vector, error) {
+	err := r.guard(func() error { return r.decodePage(i) })
 	return &r.vec, err
 }
 
@@ -117,6 +122,7 @@ func hashVector(sum *schema.ColumnHash, v *batch.Vector, counts []uint64) {
 		addHashes(sum, v)
 		return
 	}
+
 	nulls := uint64(0)
 	for i := range v.Len {
 		switch {
@@ -131,7 +137,7 @@ func hashVector(sum *schema.ColumnHash, v *batch.Vector, counts []uint64) {
 	sum.AddTimes(schema.HashNull(), nulls)
 }
 
-// addHashes adds those of a flat vector without NULLs.
+// addHashes adds the hashes of a flat vector without NULLs.
 func addHashes(sum *schema.ColumnHash, v *batch.Vector) {
 	switch v.Type.Class() {
 	case schema.ClassInt64:
@@ -147,7 +153,7 @@ func addHashes(sum *schema.ColumnHash, v *batch.Vector) {
 	}
 }
 
-// Verify compares the whole file's SHA-256 with the one given: the check of last resort, at the speed of the disk.
+// Verify reads the whole file and checks its SHA-256.
 func Verify(ctx context.Context, r io.ReaderAt, size int64, name string, want schema.Digest) error {
 	h := sha256.New()
 	buf := make([]byte, min(size, 1<<20))
@@ -157,17 +163,16 @@ func Verify(ctx context.Context, r io.ReaderAt, size int64, name string, want sc
 		}
 		n := min(size-at, int64(len(buf)))
 		if err := readAt(r, buf[:n], at); err != nil {
-			return place{file: name, group: -1}.classify(err)
+			return location{file: name, group: -1}.classify(err)
 		}
 		h.Write(buf[:n])
 		at += n
 	}
+
 	var got schema.Digest
 	if h.Sum(got[:0]); got != want {
-		return errs.New(errs.Corrupt, "corrupt-segment", "segment %s is damaged: its SHA-256 is %s, the catalog has %s", name, got, want)
+		return errs.New(errs.Corrupt, "corrupt-segment", "segment %s is damaged: its SHA-256 is %s, the catalog has %s",
+			name, got, want)
 	}
 	return nil
 }
-
-// String names the file, for logs.
-func (f *File) String() string { return fmt.Sprintf("segment %s", f.name) }

@@ -25,6 +25,7 @@ func appendValue(dst []byte, v schema.Value) []byte {
 	if v.Null {
 		return append(dst, 0)
 	}
+
 	dst = append(dst, 1)
 	switch v.Type.Class() {
 	case schema.ClassInt128:
@@ -38,26 +39,8 @@ func appendValue(dst []byte, v schema.Value) []byte {
 	return binary.AppendVarint(dst, v.I)
 }
 
-// appendPlain appends Parquet's PLAIN form of a single value, without a length.
-func appendPlain(dst []byte, v schema.Value) []byte {
-	switch physicalOf(v.Type) {
-	case physBool:
-		return append(dst, byte(v.I))
-	case physInt32:
-		return binary.LittleEndian.AppendUint32(dst, uint32(v.I))
-	case physDouble:
-		return binary.LittleEndian.AppendUint64(dst, math.Float64bits(v.F))
-	case physBytes:
-		return append(dst, v.S...)
-	case physFixed16:
-		dst = binary.BigEndian.AppendUint64(dst, uint64(v.W.Hi))
-		return binary.BigEndian.AppendUint64(dst, v.W.Lo)
-	}
-	return binary.LittleEndian.AppendUint64(dst, uint64(v.I))
-}
-
-// wire reads what the appenders wrote. The first fault sticks; every read after it gives zeros, so callers check err once per
-// loop and at the end.
+// wire reads what the appenders wrote. The first fault sticks; every read after it gives zeros, so callers check err
+// once per loop and at the end.
 type wire struct {
 	b   []byte
 	err error
@@ -156,6 +139,7 @@ func (w *wire) value(what string, t schema.Type) schema.Value {
 	default:
 		w.fail(what)
 	}
+
 	v := schema.Value{Type: t}
 	switch t.Class() {
 	case schema.ClassInt128:

@@ -7,45 +7,34 @@ import (
 	"io"
 	"math"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
+	"github.com/assaydb/assay/storage/segment/compression"
+	"github.com/assaydb/assay/storage/segment/encoding"
+	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
 
-// Writer makes one segment. It holds at most one row group in memory.
+// Writer writes one segment. It buffers at most one row group.
 type Writer struct {
 	opt      Options
-	out      *output
-	columns  []*column // the table's, then _delivery
-	x        *index
+	out      *hashingWriter
+	columns  []*columnBuffer // the table's, then _delivery
+	index    *index
 	encoders []*chunkEncoder // at least one
-	err      error           // the first failure; the file is useless after it
+	err      error           // sticky; the file is unusable after a failure
 }
 
-// Info is what a Writer knows of the file it made.
-type Info struct {
-	Rows      int64
-	Bytes     int64
-	SHA256    schema.Digest
-	Columns   []ColumnStats   // one per table column, in the table's order
-	RowGroups []RowGroupStats // none of a table of more than manyColumns: the segment's own index has them
-}
-
-// RowGroupStats is what is known of one row group.
-type RowGroupStats struct {
-	Rows   int64
-	Chunks []ChunkStats // one per table column, in the table's order
-}
-
-// output counts and hashes what goes to the file.
-type output struct {
+// hashingWriter counts and hashes the bytes written to the file.
+type hashingWriter struct {
 	w   io.Writer
 	n   int64
 	sum hash.Hash
 }
 
-func (o *output) Write(b []byte) (int, error) {
+func (o *hashingWriter) Write(b []byte) (int, error) {
 	n, err := o.w.Write(b)
 	o.n += int64(n)
 	o.sum.Write(b[:n])
@@ -56,53 +45,66 @@ func (o *output) Write(b []byte) (int, error) {
 func NewWriter(w io.Writer, opt Options) *Writer {
 	opt = opt.withDefaults()
 	t := opt.Table
-	s := &Writer{opt: opt, out: &output{w: w, sum: sha256.New()}}
-	s.x = &index{segment: opt.ID, delivery: opt.Delivery, table: t.ID, version: t.Version, pageRows: opt.PageRows}
+	s := &Writer{opt: opt, out: &hashingWriter{w: w, sum: sha256.New()}}
+	s.index = &index{segment: opt.ID, delivery: opt.Delivery, table: t.ID, version: t.Version, pageRows: opt.PageRows}
 	for _, c := range t.Columns {
 		s.addColumn(c, true)
 		s.columns[len(s.columns)-1].sorted = len(t.SortBy) > 0 && t.SortBy[0] == c.ID
 	}
+
 	if !opt.Bare {
 		s.addColumn(deliveryColumn(), false)
 	}
+
 	for range min(opt.Parallel, len(s.columns)) {
-		s.encoders = append(s.encoders, &chunkEncoder{values: newValueEncoder(), codecs: sharedCodecs, codec: codecOf(t.Codec), pageRows: opt.PageRows})
+		s.encoders = append(s.encoders, &chunkEncoder{
+			values:   encoding.NewEncoder(),
+			codec:    compression.CodecOf(t.Codec),
+			pageRows: opt.PageRows,
+		})
 	}
 	return s
 }
 
-// Reset readies a closed or failed writer for another segment of the same table and delivery; its memory is used again.
+// Reset prepares a closed or failed writer for another segment of the same table and delivery, reusing its buffers.
 func (s *Writer) Reset(w io.Writer, id schema.ID) {
 	s.opt.ID, s.err = id, nil
-	s.out = &output{w: w, sum: sha256.New()}
-	s.x = &index{
-		segment: id, delivery: s.x.delivery, table: s.x.table, version: s.x.version, pageRows: s.x.pageRows,
-		columns: s.x.columns, optional: s.x.optional,
+	s.out = &hashingWriter{w: w, sum: sha256.New()}
+	s.index = &index{
+		segment:  id,
+		delivery: s.index.delivery,
+		table:    s.index.table,
+		version:  s.index.version,
+		pageRows: s.index.pageRows,
+		columns:  s.index.columns,
+		optional: s.index.optional,
 	}
 	for _, c := range s.columns {
-		c.plainFor, c.summary = 0, &columnSummary{many: c.summary.many}
+		c.plainFor, c.summary = 0, &columnSummary{wideTable: c.summary.wideTable}
 		c.reset()
 	}
 }
 
 func (s *Writer) addColumn(c schema.Column, optional bool) {
-	s.columns = append(s.columns, newColumn(c, optional, len(s.opt.Table.Columns) > manyColumns))
-	s.x.columns, s.x.optional = append(s.x.columns, c), append(s.x.optional, optional)
+	s.columns = append(s.columns, newColumnBuffer(c, optional, len(s.opt.Table.Columns) > wideTableColumns))
+	s.index.columns, s.index.optional = append(s.index.columns, c), append(s.index.optional, optional)
 }
 
-// Write appends the living rows of a batch. Its columns are the table's in order; a further one, when there, is the rows'
-// _delivery (compaction needs that). The batch is not kept.
+// Write appends the selected rows of b and does not retain it. b has the table's columns in order, optionally followed
+// by _delivery, which compaction supplies.
 func (s *Writer) Write(b *batch.Batch) error {
 	if s.err != nil {
 		return s.err
 	}
+
 	b = b.Compact()
 	cols, err := s.inputs(b)
 	if err != nil {
 		return err
 	}
+
 	for lo := 0; lo < b.Len; {
-		hi := s.take(cols, lo, b.Len)
+		hi := s.stepEnd(cols, lo, b.Len)
 		for i, v := range cols {
 			s.columns[i].appendRows(v, lo, hi)
 		}
@@ -120,12 +122,15 @@ func (s *Writer) Write(b *batch.Batch) error {
 func (s *Writer) inputs(b *batch.Batch) ([]*batch.Vector, error) {
 	n := len(s.opt.Table.Columns)
 	if len(b.Cols) != n && (s.opt.Bare || len(b.Cols) != n+1) {
-		return nil, errs.New(errs.Internal, "segment-columns", "segment %s: a batch has %d columns, table %q has %d", s.opt.ID, len(b.Cols), s.opt.Table.Name, n)
+		return nil, errs.New(errs.Internal, "segment-columns", "segment %s: a batch has %d columns, table %q has %d",
+			s.opt.ID, len(b.Cols), s.opt.Table.Name, n)
 	}
+
 	cols := make([]*batch.Vector, 0, n+1)
 	for i, v := range b.Cols {
 		if v.Type.Class() != s.columns[i].Type.Class() || v.Len != b.Len {
-			return nil, errs.New(errs.Internal, "segment-columns", "segment %s: column %q has type %s and %d rows in a batch, want %s and %d",
+			return nil, errs.New(errs.Internal, "segment-columns",
+				"segment %s: column %q has type %s and %d rows in a batch, want %s and %d",
 				s.opt.ID, s.columns[i].Name, v.Type, v.Len, s.columns[i].Type, b.Len)
 		}
 		if v.Enc == batch.Runs {
@@ -133,19 +138,20 @@ func (s *Writer) inputs(b *batch.Batch) ([]*batch.Vector, error) {
 		}
 		cols = append(cols, v)
 	}
+
 	if len(cols) == n && !s.opt.Bare {
 		cols = append(cols, batch.NewConst(schema.TextValue(s.opt.Delivery.String()), b.Len))
 	}
 	return cols, nil
 }
 
-// takeRows is how many rows are added between two looks at the row group's size.
-const takeRows = 1024
+// stepRows is the number of rows appended between checks of the row group's size.
+const stepRows = 1024
 
-// take returns the end of the rows from lo that are added in one step: fewer when long texts would carry the row group far
-// past its bytes, but at least one.
-func (s *Writer) take(cols []*batch.Vector, lo, n int) int {
-	hi := min(n, lo+takeRows, lo+s.opt.RowGroupRows-s.columns[0].rows)
+// stepEnd returns the end of the next range of rows to append. The range is shortened, to no less than one row, if long
+// strings would take the row group far past its size limit.
+func (s *Writer) stepEnd(cols []*batch.Vector, lo, n int) int {
+	hi := min(n, lo+stepRows, lo+s.opt.RowGroupRows-s.columns[0].rows)
 	for i, v := range cols {
 		for hi > lo+1 && s.columns[i].textBytes(v, lo, hi) > s.opt.RowGroupBytes {
 			hi = lo + (hi-lo)/2
@@ -153,26 +159,6 @@ func (s *Writer) take(cols []*batch.Vector, lo, n int) int {
 	}
 	return hi
 }
-
-// textBytes is what the texts of some rows will take in the column, at most: nothing where they are coded there too.
-func (c *column) textBytes(v *batch.Vector, lo, hi int) (n int64) {
-	switch {
-	case v.Type.Class() != schema.ClassBytes:
-	case v.Enc == batch.Flat:
-		n = int64(v.Off[hi] - v.Off[lo])
-	case c.coded:
-	case v.Enc == batch.Const:
-		n = int64(hi-lo) * int64(len(v.Data))
-	case v.Enc == batch.Dict && len(v.Dict.Values.Data) > shortTexts:
-		for _, code := range v.Codes[lo:hi] {
-			n += int64(v.Dict.Values.Off[code+1] - v.Dict.Values.Off[code])
-		}
-	}
-	return n
-}
-
-// shortTexts is the size of a dictionary whose entries need not be looked at: takeRows of the longest are no row group yet.
-const shortTexts = DefaultRowGroupBytes / 2 / takeRows
 
 func (s *Writer) memBytes() (n int64) {
 	for _, c := range s.columns {
@@ -182,25 +168,24 @@ func (s *Writer) memBytes() (n int64) {
 }
 
 // Rows returns the rows written so far.
-func (s *Writer) Rows() int64 { return s.x.rows + int64(s.columns[0].rows) }
+func (s *Writer) Rows() int64 { return s.index.rows + int64(s.columns[0].rows) }
 
-// Laden reports that what is known of the chunks written so far takes about as much memory as it should: a table of many columns has
-// many, and few rows in each.
-func (s *Writer) Laden() bool {
-	return len(s.opt.Table.Columns) > manyColumns && len(s.x.groups)*len(s.columns) >= maxChunks
+// IndexFull reports whether the segment should be closed to limit the memory of its index. Only wide tables get there.
+func (s *Writer) IndexFull() bool {
+	return len(s.opt.Table.Columns) > wideTableColumns && len(s.index.groups)*len(s.columns) >= maxChunks
 }
 
-// Bytes estimates the size of the file so far: what is written plus what is gathered, uncompressed.
+// Bytes estimates the current file size as the bytes written plus the uncompressed bytes buffered.
 func (s *Writer) Bytes() int64 { return s.out.n + s.memBytes() }
 
-// maxRowGroups is what Parquet's ordinal of a row group can count.
+// maxRowGroups is the limit of Parquet's 16-bit row group ordinal.
 const maxRowGroups = math.MaxInt16
 
-func (s *Writer) begin() error {
+func (s *Writer) writeMagic() error {
 	if s.out.n > 0 {
 		return nil
 	}
-	if _, err := io.WriteString(s.out, parquetMagic); err != nil {
+	if _, err := io.WriteString(s.out, parquetmeta.Magic); err != nil {
 		return fmt.Errorf("write segment %s: %w", s.opt.ID, err)
 	}
 	return nil
@@ -211,32 +196,36 @@ func (s *Writer) Close() (Info, error) {
 	if s.err != nil {
 		return Info{}, s.err
 	}
+
 	s.err = errs.New(errs.Internal, "segment-closed", "segment %s is closed", s.opt.ID)
 	if s.columns[0].rows > 0 {
 		if err := s.flush(); err != nil {
 			return Info{}, err
 		}
 	}
-	if err := s.finish(); err != nil {
+	if err := s.writeFooter(); err != nil {
 		return Info{}, fmt.Errorf("write segment %s: %w", s.opt.ID, err)
 	}
 	return s.info(), nil
 }
 
-func (s *Writer) finish() error {
-	if err := s.begin(); err != nil {
+func (s *Writer) writeFooter() error {
+	if err := s.writeMagic(); err != nil {
 		return err
 	}
-	b := &footerBuilder{x: s.x}
-	if err := b.pageIndexes(s.out); err != nil {
+
+	b := &footerBuilder{index: s.index}
+	if err := b.writePageIndexes(s.out); err != nil {
 		return err
 	}
+
 	footer, err := b.footer()
 	if err != nil {
 		return err
 	}
-	s.x.footer = xxh3.Hash128(footer)
-	if _, err := s.out.Write(s.x.append(nil)); err != nil {
+
+	s.index.footer = xxh3.Hash128(footer)
+	if _, err := s.out.Write(s.index.append(nil)); err != nil {
 		return err
 	}
 	_, err = s.out.Write(footer)
@@ -244,7 +233,7 @@ func (s *Writer) finish() error {
 }
 
 func (s *Writer) info() Info {
-	in := Info{Rows: s.x.rows, Bytes: s.out.n}
+	in := Info{Rows: s.index.rows, Bytes: s.out.n}
 	s.out.sum.Sum(in.SHA256[:0])
 	n := len(s.opt.Table.Columns)
 	for _, c := range s.columns[:n] {
@@ -255,10 +244,12 @@ func (s *Writer) info() Info {
 		}
 		in.Columns = append(in.Columns, st)
 	}
-	if n > manyColumns {
+
+	if n > wideTableColumns {
 		return in
 	}
-	for _, g := range s.x.groups {
+
+	for _, g := range s.index.groups {
 		r := RowGroupStats{Rows: g.rows, Chunks: make([]ChunkStats, 0, n)}
 		for _, c := range g.chunks[:n] {
 			r.Chunks = append(r.Chunks, c.ChunkStats)
@@ -266,26 +257,4 @@ func (s *Writer) info() Info {
 		in.RowGroups = append(in.RowGroups, r)
 	}
 	return in
-}
-
-// Bounds returns the columns' bounds in the catalog's form, for the listed column ids; all columns when ids is nil. A column
-// with NaN has none: NaN orders after every number and lies outside Min and Max.
-func (in *Info) Bounds(ids ...uint32) []schema.Bound {
-	var out []schema.Bound
-	for _, c := range in.Columns {
-		if c.NaN || !wanted(ids, c.Column) {
-			continue
-		}
-		out = append(out, schema.Bound{Column: c.Column, Min: c.Min, Max: c.Max, Nulls: c.Nulls, Exact: c.Exact})
-	}
-	return out
-}
-
-func wanted(ids []uint32, id uint32) bool {
-	for _, x := range ids {
-		if x == id {
-			return true
-		}
-	}
-	return ids == nil
 }

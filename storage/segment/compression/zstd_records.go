@@ -1,0 +1,170 @@
+package compression
+
+import (
+	"encoding/binary"
+
+	"github.com/klauspost/compress/huff0"
+)
+
+// RecordCompressor writes standard zstd frames (RFC 8878) for strings of equal length with common bytes, such as
+// identifiers:
+//
+//	P000123456 P000654321 P000222333
+//	^^^^       ^^^^       ^^^^          size 10, 4 common bytes
+//
+// Every zstd sequence is then the same, "6 literals, then a match of length 4 at offset 10". No match search is needed,
+// and RLE mode encodes the sequences in zero bits. The frames are about a quarter smaller than the general encoder's
+// and several times faster to produce.
+type RecordCompressor struct {
+	huffman  huff0.Scratch
+	literals []byte
+}
+
+// RecordLayout describes the bytes that the strings of a page have in common.
+type RecordLayout struct {
+	Size   int // length of each string; 0 if the page has no usable layout
+	common int // length of the run of common bytes
+	end    int // offset at which the run ends; less than common if it starts in the previous string
+}
+
+const (
+	minRecords       = 1024 // smaller pages use the general encoder
+	minMatch         = 3    // zstd's minimum match length
+	maxMatch         = 34   // longest match whose code needs no extra bits
+	maxLiterals      = 15   // longest literal run whose code needs no extra bits
+	zstdBlock        = 128 << 10
+	frameMagic       = 0xFD2FB528
+	frameDescriptor  = 2<<6 | 1<<5 // four-byte content size, single segment
+	blockRaw         = 0
+	blockCompressed  = 2
+	literalsRaw      = 0
+	literalsHuff     = 2
+	sequenceModesRLE = 1<<6 | 1<<4 | 1<<2 // RLE mode for literal lengths, offsets and match lengths
+)
+
+// DetectLayout returns the layout of strings [from, to).
+func DetectLayout(off []uint32, data []byte, from, to int) (f RecordLayout) {
+	size := int(off[from+1] - off[from])
+	if to-from < minRecords || size <= minMatch || size > maxMatch+maxLiterals {
+		return f
+	}
+
+	for i := from; i < to; i++ {
+		if int(off[i+1]-off[i]) != size {
+			return f
+		}
+	}
+
+	first := data[off[from]:off[from+1]]
+	var differs [maxMatch + maxLiterals]byte
+	for text := data[off[from]:off[to]]; len(text) > 0; text = text[size:] {
+		for k, b := range first {
+			differs[k] |= text[k] ^ b
+		}
+	}
+
+	// Find the longest run of common bytes, which may wrap around into the next string.
+	run := 0
+	for k := range 2 * size {
+		if run++; differs[k%size] != 0 {
+			run = 0
+		}
+		if run > f.common && run < size {
+			f.common, f.end = run, k%size+1
+		}
+	}
+
+	f.common = min(f.common, maxMatch)
+	if f.common < minMatch || size-f.common > maxLiterals {
+		return RecordLayout{}
+	}
+	f.Size = size
+	return f
+}
+
+// Compress appends a frame for src, whose last texts bytes are strings with layout f. It returns false if the caller
+// should use the general encoder instead.
+func (p *RecordCompressor) Compress(dst, src []byte, texts int, f RecordLayout) ([]byte, bool) {
+	head := len(src) - texts + f.end // through the first complete run of common bytes
+	if f.end < f.common {
+		head += f.Size // the first string has only part of the run
+	}
+
+	literals := f.Size - f.common
+	dst = binary.LittleEndian.AppendUint32(dst, frameMagic)
+	dst = binary.LittleEndian.AppendUint32(append(dst, frameDescriptor), uint32(len(src)))
+	if head > zstdBlock {
+		return dst, false
+	}
+
+	dst = append(appendBlockHeader(dst, blockRaw, head, false), src[:head]...)
+	src = src[head:]
+	// The first match has an explicit offset, the record size. Later matches use the repeat offset.
+	dst = appendBlockHeader(dst, blockCompressed, 1+literals+6, false)
+	dst = append(append(dst, byte(literalsRaw|literals<<3)), src[:literals]...)
+	offset := uint(f.Size + 3)
+	code := uint(0)
+	for offset>>(code+1) > 0 {
+		code++
+	}
+
+	// Sequences section: count, modes, the three codes, and the offset's extra bits followed by the end marker.
+	dst = append(dst, 1, sequenceModesRLE, byte(literals), byte(code), byte(f.common-3),
+		byte(offset&(1<<code-1)|1<<code))
+	src = src[f.Size:]
+	for len(src) > 0 {
+		n := min(len(src)/f.Size, zstdBlock/f.Size)
+		if n == 0 {
+			return append(appendBlockHeader(dst, blockRaw, len(src), true), src...), true
+		}
+		var ok bool
+		if dst, ok = p.appendBlock(dst, src[:n*f.Size], n, f, len(src) == n*f.Size); !ok {
+			return dst, false
+		}
+		src = src[n*f.Size:]
+	}
+	return dst, true
+}
+
+// appendBlock appends a compressed block of n records.
+func (p *RecordCompressor) appendBlock(dst, src []byte, n int, f RecordLayout, last bool) ([]byte, bool) {
+	literals := f.Size - f.common
+	p.literals = p.literals[:0]
+	for at := 0; at < len(src); at += f.Size {
+		p.literals = append(p.literals, src[at:at+literals]...)
+	}
+
+	p.huffman.Reuse = huff0.ReusePolicyNone
+	packed, _, err := huff0.Compress4X(p.literals, &p.huffman)
+	if err != nil { // too short or incompressible
+		return dst, false
+	}
+
+	at := len(dst)
+	dst = append(dst, 0, 0, 0) // block header, filled in below
+	// Literals section header: type, size format, and two 18-bit sizes.
+	sizes := uint64(literalsHuff|3<<2) | uint64(len(p.literals))<<4 | uint64(len(packed))<<22
+	dst = append(dst, byte(sizes), byte(sizes>>8), byte(sizes>>16), byte(sizes>>24), byte(sizes>>32))
+	dst = append(dst, packed...)
+	switch {
+	case n < 128:
+		dst = append(dst, byte(n))
+	case n < 0x7F00:
+		dst = append(dst, byte(n>>8+128), byte(n))
+	default:
+		dst = append(dst, 255, byte(n-0x7F00), byte((n-0x7F00)>>8))
+	}
+
+	const repeatOffset = 0
+	dst = append(dst, sequenceModesRLE, byte(literals), repeatOffset, byte(f.common-3), 1) // only the end marker
+	appendBlockHeader(dst[:at], blockCompressed, len(dst)-at-3, last)
+	return dst, true
+}
+
+func appendBlockHeader(dst []byte, kind, size int, last bool) []byte {
+	x := kind<<1 | size<<3
+	if last {
+		x |= 1
+	}
+	return append(dst, byte(x), byte(x>>8), byte(x>>16))
+}

@@ -1,0 +1,304 @@
+package segment
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"io"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/foreign"
+	"github.com/assaydb/assay/storage/segment/parquetmeta"
+)
+
+// foreignFile holds the metadata that only foreign files have.
+type foreignFile struct {
+	footer      schema.Digest
+	unsupported []Refused
+	sizes       []int64 // stored bytes per column
+}
+
+// Refused is a column that cannot be read, and why.
+type Refused struct{ Name, Why string }
+
+// OpenForeign opens a Parquet file written by another program. Its columns have no IDs until Bind. There are no
+// reliable checksums, so every count and offset is validated before use; inconsistencies are errs.Corrupt.
+func OpenForeign(ctx context.Context, r io.ReaderAt, size int64, name string) (*File, error) {
+	return openForeign(ctx, r, size, name, nil)
+}
+
+// openForeign reuses the index of known, which may be nil, if the footer is unchanged.
+func openForeign(ctx context.Context, r io.ReaderAt, size int64, name string, cached *File) (*File, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	f := &File{r: r, name: name, size: size, foreign: &foreignFile{}}
+	if err := guard(f.fileLocation(), func() error { return f.openForeign(cached) }); err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+func (f *File) fileLocation() location {
+	return location{file: f.name, group: -1, foreign: f.foreign != nil}
+}
+
+func (f *File) openForeign(cached *File) error {
+	if f.size < int64(2*len(parquetmeta.Magic)+4) {
+		return fmt.Errorf("%d bytes are too few for a Parquet file", f.size)
+	}
+
+	tail, err := f.readTail(f.size, tailBytes)
+	if err != nil {
+		return err
+	}
+
+	length, err := foreignFooterLength(tail, f.size)
+	if err != nil {
+		return err
+	}
+	if length > int64(len(tail)) {
+		if tail, err = f.readTail(f.size, length); err != nil {
+			return err
+		}
+	}
+
+	footer := tail[int64(len(tail))-length:]
+	f.foreign.footer = sha256.Sum256(footer)
+	if cached != nil && cached.size == f.size && cached.foreign.footer == f.foreign.footer {
+		f.index, f.foreign, f.memory = cached.index, cached.foreign, cached.memory
+		return nil
+	}
+
+	meta, err := parquetmeta.DecodeFooter(footer[:len(footer)-footerTailBytes])
+	if err != nil {
+		return err
+	}
+	if err := f.buildIndex(meta, f.size-length); err != nil {
+		return err
+	}
+	f.memory = int64(len(f.index.groups)*len(f.index.columns))*chunkMemory + 1<<10
+	return nil
+}
+
+// foreignFooterLength returns the size of the Parquet footer, including its length field and magic.
+func foreignFooterLength(tail []byte, size int64) (int64, error) {
+	switch magic := string(tail[len(tail)-len(parquetmeta.Magic):]); magic {
+	case parquetmeta.Magic:
+	case "PARE":
+		return 0, fmt.Errorf("encrypted files are not supported")
+	default:
+		return 0, fmt.Errorf("it is not a Parquet file: there is no Parquet magic at the end")
+	}
+
+	length := int64(binary.LittleEndian.Uint32(tail[len(tail)-footerTailBytes:])) + int64(footerTailBytes)
+	if length > maxForeignFooter {
+		return 0, fmt.Errorf("a footer of %d bytes: the limit max_footer_bytes is %d", length, maxForeignFooter)
+	}
+	if length > size-int64(len(parquetmeta.Magic)) {
+		return 0, fmt.Errorf("a footer of %d bytes in a file of %d", length, size)
+	}
+	return length, nil
+}
+
+// Limits of foreign files.
+const (
+	maxForeignRows   = 1 << 40 // per file; a row position has 40 bits
+	maxForeignGroup  = 1 << 31 // rows per row group
+	maxForeignFooter = 64 << 20
+	chunkMemory      = 640 // approximate bytes of index per chunk
+)
+
+// buildIndex converts a footer into an index. end is the footer's offset; all pages must precede it.
+func (f *File) buildIndex(meta *parquetmeta.Footer, end int64) error {
+	if meta.Encrypted {
+		return fmt.Errorf("encrypted files are not supported")
+	}
+
+	leaves, total, err := foreign.Columns(meta, func(name, reason string) {
+		f.foreign.unsupported = append(f.foreign.unsupported, Refused{name, reason})
+	})
+	if err != nil {
+		return err
+	}
+
+	f.index = &index{}
+	for _, l := range leaves {
+		f.index.columns = append(f.index.columns, schema.Column{Name: l.Name, Type: l.Type})
+	}
+
+	f.foreign.sizes = make([]int64, len(leaves))
+	by := foreign.CreatedBy(meta.CreatedBy)
+	var raw int64 // largest average value size of any chunk
+	for i := range meta.RowGroups {
+		g := &meta.RowGroups[i]
+		if g.Rows < 0 || g.Rows > maxForeignGroup || len(g.Columns) != total {
+			return fmt.Errorf("row group %d has %d rows and %d column chunks, the schema %d",
+				i, g.Rows, len(g.Columns), total)
+		}
+		if g.Rows == 0 {
+			continue
+		}
+
+		group := rowGroup{rows: g.Rows, chunks: make([]*chunk, len(leaves))}
+		for k, l := range leaves {
+			m := &g.Columns[l.Ordinal]
+			fc, err := l.NewChunk(m, g.Rows, end, by)
+			if err != nil {
+				return fmt.Errorf("row group %d, column %q: %w", i, l.Name, err)
+			}
+
+			stats := foreignChunkStats(l, &m.Stats, g.Rows, by)
+			stats.Offset, stats.Bytes = fc.Start, fc.End-fc.Start
+			group.chunks[k] = &chunk{ChunkStats: stats, foreign: fc}
+			f.foreign.sizes[k] += group.chunks[k].Bytes
+			raw = max(raw, m.UncompressedSize/g.Rows)
+		}
+		f.index.rows += g.Rows
+		f.index.groups = append(f.index.groups, group)
+	}
+
+	if f.index.rows != meta.Rows || f.index.rows > maxForeignRows {
+		return fmt.Errorf("the footer has %d rows, but its row groups have %d", meta.Rows, f.index.rows)
+	}
+	f.index.pageRows = pageRowsFor(raw)
+	return nil
+}
+
+// pageRowsFor chooses fewer rows per page for long values, aiming at no more than 16 MiB.
+func pageRowsFor(rowBytes int64) int {
+	rows := DefaultPageRows
+	for rows > 64 && int64(rows)*rowBytes > 16<<20 {
+		rows /= 2
+	}
+	return rows
+}
+
+// FooterDigest returns the SHA-256 of a foreign file's footer, which is used to detect changes.
+func (f *File) FooterDigest() schema.Digest { return f.foreign.footer }
+
+// Refused lists the columns of a foreign file that cannot be read.
+func (f *File) Refused() []Refused { return f.foreign.unsupported }
+
+// ColumnBytes returns the stored bytes of each column of a foreign file.
+func (f *File) ColumnBytes() []int64 { return f.foreign.sizes }
+
+// Bind returns a view of a foreign file whose columns have the IDs of the table columns with the same names. Partition
+// columns that the file lacks become constants, with the values that seg took from the file's path.
+func (f *File) Bind(t *schema.Table, seg *schema.Segment) (*File, error) {
+	x := &index{
+		segment:  seg.ID,
+		delivery: seg.Delivery,
+		table:    t.ID,
+		version:  t.Version,
+		rows:     f.index.rows,
+		pageRows: f.index.pageRows,
+		groups:   f.index.groups,
+	}
+	x.columns = make([]schema.Column, len(f.index.columns))
+	for k, c := range f.index.columns {
+		x.columns[k] = c
+		i := t.Column(c.Name)
+		if i < 0 || x.columnByID(t.Columns[i].ID) >= 0 {
+			continue // not part of the table
+		}
+		if x.columns[k].ID = t.Columns[i].ID; t.Columns[i].Type != c.Type {
+			return nil, errs.New(errs.Conflict, "attached-file-changed",
+				"file %s: column %q is %s, table %q has it as %s", f.name, c.Name, c.Type, t.Name, t.Columns[i].Type).
+				WithHint("attach the files again")
+		}
+	}
+
+	for i, p := range t.PartitionBy {
+		if p.Kind == schema.Identity && i < len(seg.Partition) && x.columnByID(p.Column) < 0 {
+			x.addConstant(t.Columns[t.ColumnByID(p.Column)], seg.Partition[i])
+		}
+	}
+
+	return &File{
+		r:         f.r,
+		name:      f.name,
+		size:      f.size,
+		index:     x,
+		memory:    f.memory,
+		pageCache: f.pageCache,
+		foreign:   f.foreign,
+	}, nil
+}
+
+// InPagesOf returns an uncached view of a foreign file with at most the given rows per page, to limit memory use.
+func (f *File) InPagesOf(rows int) *File {
+	g, x := *f, *f.index
+	x.pageRows = max(1, min(rows, x.pageRows))
+	g.index, g.pageCache = &x, nil
+	return &g
+}
+
+// ChunkPlace returns the file range of a column chunk.
+func (f *File) ChunkPlace(group, column int) (offset, bytes int64) {
+	c := f.index.groups[group].chunks[column]
+	return c.Offset, c.Bytes
+}
+
+// addConstant adds a column that has one value in every row.
+func (x *index) addConstant(c schema.Column, v schema.Value) {
+	x.columns = append(x.columns, c)
+	groups := make([]rowGroup, len(x.groups))
+	for i, g := range x.groups {
+		k := &chunk{ChunkStats: ChunkStats{Min: v, Max: v, Exact: true}, foreign: &foreign.Chunk{Rows: g.rows}}
+		if v.Null {
+			k.Nulls = g.rows
+		}
+		groups[i] = rowGroup{rows: g.rows, chunks: append(append(make([]*chunk, 0, len(g.chunks)+1), g.chunks...), k)}
+	}
+	x.groups = groups
+}
+
+// Bound merges a foreign column's bounds over all row groups. It returns false if any of them lacks statistics.
+func (f *File) Bound(column int) (schema.Bound, bool) {
+	t := f.index.columns[column].Type
+	b := schema.Bound{Column: uint32(column), Min: schema.NullValue(t), Max: schema.NullValue(t), Exact: true}
+	for _, g := range f.index.groups {
+		c := &g.chunks[column].ChunkStats
+		if c.Nulls == Unknown || c.NaN {
+			return b, false
+		}
+		b.Nulls += c.Nulls
+		b.Exact = b.Exact && c.Exact
+		if b.Min.Null || !c.Min.Null && c.Min.Compare(b.Min) < 0 {
+			b.Min = c.Min
+		}
+		if b.Max.Null || !c.Max.Null && c.Max.Compare(b.Max) > 0 {
+			b.Max = c.Max
+		}
+	}
+	return b, len(f.index.groups) > 0
+}
+
+// Unknown is the NULL count of a foreign chunk whose writer did not record one.
+const Unknown int64 = -1
+
+// foreignChunkStats extracts the reliable parts of a writer's statistics. Without reliable bounds, Min and Max are NULL
+// and NaN is set, which prevents all pruning.
+func foreignChunkStats(l *foreign.Column, s *parquetmeta.Statistics, rows int64, by foreign.CreatedBy) ChunkStats {
+	out := ChunkStats{Min: schema.NullValue(l.Type), Max: schema.NullValue(l.Type), Nulls: s.Nulls, NaN: true}
+	if !l.Optional {
+		out.Nulls = 0
+	}
+	if out.Nulls < 0 || out.Nulls > rows {
+		out.Nulls = Unknown
+		return out
+	}
+	if out.Nulls == rows {
+		out.NaN, out.Exact = false, true
+		return out
+	}
+
+	if lo, hi, ok := l.Bounds(s, by); ok {
+		out.Min, out.Max, out.NaN = lo, hi, false
+		out.Exact = l.HasExactBounds(s)
+	}
+	return out
+}

@@ -1,0 +1,66 @@
+package foreign
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+
+	"github.com/assaydb/assay/storage/segment/compression"
+	"github.com/assaydb/assay/storage/segment/parquetmeta"
+)
+
+// Chunk locates the pages of one column in one row group. It may be shared by concurrent Readers.
+type Chunk struct {
+	Column     *Column
+	codec      int32
+	Start, End int64 // file range of the pages, including the dictionary
+	Rows       int64
+
+	BloomOffset                        int64
+	offsetIndex, columnIndex           int64
+	offsetIndexBytes, ColumnIndexBytes int32
+
+	distinctDigest atomic.Uint64 // XXH3 of the dictionary page once it is known to have no duplicates; else 0
+}
+
+// NewChunk validates the metadata of one of the column's chunks. end is the offset of the footer.
+func (l *Column) NewChunk(m *parquetmeta.ColumnChunk, rows, end int64, by CreatedBy) (*Chunk, error) {
+	switch {
+	case m.External:
+		return nil, fmt.Errorf("it is stored in another file or is encrypted")
+	case m.Physical != l.physical || m.Name != l.Name:
+		return nil, fmt.Errorf("the column chunk is of %q with physical type %d, the schema has type %d",
+			m.Name, m.Physical, l.physical)
+	case m.Values != rows:
+		return nil, fmt.Errorf("%d values in %d rows", m.Values, rows)
+	}
+
+	if err := compression.CheckSupported(m.Codec); err != nil {
+		return nil, err
+	}
+
+	start := m.DataPageOffset
+	if m.DictionaryPageOffset > 0 && m.DictionaryPageOffset < start {
+		start = m.DictionaryPageOffset
+	}
+
+	size := m.CompressedSize
+	if strings.HasPrefix(string(by), "parquet-mr version 1.2") {
+		size = min(size+100, end-start) // this version omits the dictionary header (PARQUET-816)
+	}
+	if start < int64(len(parquetmeta.Magic)) || !parquetmeta.InFile(start, size, end) {
+		return nil, fmt.Errorf("%d bytes at offset %d, the data ends at %d", m.CompressedSize, start, end)
+	}
+
+	fc := &Chunk{Column: l, codec: m.Codec, Start: start, End: start + size, Rows: rows, BloomOffset: m.BloomOffset}
+	if parquetmeta.InFile(m.OffsetIndex, int64(m.OffsetIndexLength), end) {
+		fc.offsetIndex, fc.offsetIndexBytes = m.OffsetIndex, m.OffsetIndexLength
+	}
+	if parquetmeta.InFile(m.ColumnIndex, int64(m.ColumnIndexLength), end) {
+		fc.columnIndex, fc.ColumnIndexBytes = m.ColumnIndex, m.ColumnIndexLength
+	}
+	if !parquetmeta.InFile(m.BloomOffset, 1, end) {
+		fc.BloomOffset = 0
+	}
+	return fc, nil
+}

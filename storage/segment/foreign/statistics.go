@@ -1,0 +1,140 @@
+package foreign
+
+import (
+	"encoding/binary"
+	"math"
+	"strings"
+
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
+	"github.com/assaydb/assay/storage/segment/parquetmeta"
+)
+
+// HasExactBounds reports whether the bounds occur in the data. Integer bounds do; strings may be truncated, and
+// floating-point statistics hide NaN.
+func (l *Column) HasExactBounds(s *parquetmeta.Statistics) bool {
+	switch l.conv {
+	case fromBool, fromInt32, fromUint32, fromInt64, fromMillis:
+		return s.Min != nil && s.Max != nil && !s.Inexact
+	case fromText:
+		return s.ExactMin && s.ExactMax
+	}
+	return false
+}
+
+// CreatedBy is the created_by field of a footer, which identifies the writer.
+type CreatedBy string
+
+// usesTypeOrder reports whether the writer is known to follow TYPE_ORDER without declaring it.
+func (w CreatedBy) usesTypeOrder() bool {
+	return strings.HasPrefix(string(w), "DuckDB") || strings.HasPrefix(string(w), "ClickHouse")
+}
+
+// Bounds decodes the minimum and maximum, if they are reliable. Writers compared the deprecated fields as signed
+// values, so those are used for signed numbers only.
+//
+// Source: Statistics and ColumnOrder in parquet.thrift.
+func (l *Column) Bounds(s *parquetmeta.Statistics, by CreatedBy) (lo, hi schema.Value, ok bool) {
+	least, greatest := s.Min, s.Max
+	if least == nil && greatest == nil {
+		if l.conv == fromText || l.conv == fromUint32 || l.Type.IsUnsigned() {
+			return lo, hi, false
+		}
+		least, greatest = s.LegacyMin, s.LegacyMax
+	} else if !l.typeOrdered && !by.usesTypeOrder() {
+		return lo, hi, false
+	}
+	if least == nil || greatest == nil {
+		return lo, hi, false
+	}
+	return l.boundPair(least, greatest)
+}
+
+func (l *Column) boundPair(least, greatest []byte) (lo, hi schema.Value, ok bool) {
+	lo, ok1 := l.bound(least, false)
+	hi, ok2 := l.bound(greatest, true)
+	return lo, hi, ok1 && ok2 && lo.Compare(hi) <= 0
+}
+
+// bound decodes one PLAIN value. A type whose order writers have disagreed on (INT96, decimals in bytes, UUID) has
+// none.
+func (l *Column) bound(b []byte, upper bool) (schema.Value, bool) {
+	v := schema.Value{Type: l.Type}
+	switch l.conv {
+	case fromBool:
+		if len(b) != 1 || b[0] > 1 {
+			return v, false
+		}
+		v.I = int64(b[0])
+		return v, true
+	case fromText:
+		v.S = string(b)
+		return v, true
+	case fromFloat, fromDouble:
+		if len(b) != l.width {
+			return v, false
+		}
+		v.F = math.Float64frombits(binary.LittleEndian.Uint64(append(b[:len(b):len(b)], make([]byte, 8-len(b))...)))
+		if l.conv == fromFloat {
+			v.F = float64(math.Float32frombits(binary.LittleEndian.Uint32(b)))
+		}
+		v.F = encoding.CanonicalFloat(v.F)
+		return v, v.F == v.F
+	case fromInt96, fromUUID, fromDecimal:
+		return v, false
+	}
+	return l.integerBound(b, upper)
+}
+
+func (l *Column) integerBound(b []byte, upper bool) (schema.Value, bool) {
+	v := schema.Value{Type: l.Type}
+	switch {
+	case len(b) != l.width:
+		return v, false
+	case l.conv == fromUint32:
+		v.I = int64(binary.LittleEndian.Uint32(b))
+		return v, true
+	case l.width == 4:
+		v.I = int64(int32(binary.LittleEndian.Uint32(b)))
+	default:
+		v.I = int64(binary.LittleEndian.Uint64(b))
+	}
+
+	if l.conv == fromNanos { // round outwards; such values are rejected when read
+		q, rest := v.I/1000, v.I%1000
+		switch {
+		case upper && rest > 0:
+			q++
+		case !upper && rest < 0:
+			q--
+		}
+		v.I = q
+	}
+
+	x := [1]int64{v.I}
+	form := l.conv
+	if form == fromNanos {
+		form = fromInt64
+	}
+
+	check := *l
+	check.conv = form
+	if check.normalizeInts(x[:]) != nil {
+		return v, false
+	}
+	v.I = x[0]
+	return v, true
+}
+
+// BloomCompatible reports whether values are stored exactly as in a segment, and so have the same bloom filter hash.
+func (l *Column) BloomCompatible() bool {
+	switch l.conv {
+	case fromText:
+		return l.physical == parquetmeta.TypeByteArray
+	case fromInt32, fromUint32:
+		return encoding.PhysicalOf(l.Type) == encoding.Int32
+	case fromInt64:
+		return encoding.PhysicalOf(l.Type) == encoding.Int64
+	}
+	return false
+}

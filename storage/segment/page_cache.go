@@ -1,0 +1,222 @@
+package segment
+
+import (
+	"cmp"
+	"container/list"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// PageCache holds decoded pages, dictionaries, entry counts, page directories and bloom filters, up to a limit in
+// bytes. Entries have been verified and are immutable. It is safe for concurrent use.
+//
+// Chunks are evicted in LRU order. To resist large scans, a nearly full cache admits only one new chunk in admitEvery.
+// Repeated scans of more data than the limit then still get hits, whereas plain LRU would always have just evicted the
+// chunk needed next.
+type PageCache struct {
+	mu     sync.Mutex
+	limit  int64
+	used   int64
+	misses uint
+	chunks map[schema.ID]map[chunkKey]*list.Element
+	lru    *list.List // *cachedChunk, most recently used first
+}
+
+// chunkKey identifies a chunk within its segment.
+type chunkKey struct{ group, column int32 }
+
+// cachedChunk is the cache entry of one chunk. Its fields are filled in as they are read.
+type cachedChunk struct {
+	cache     *PageCache
+	id        schema.ID
+	key       chunkKey
+	bytes     int64 // guarded by cache.mu
+	evicted   bool  // guarded by cache.mu; readers may still hold an evicted chunk
+	directory atomic.Pointer[[]page]
+	dict      atomic.Pointer[cachedDictionary]
+	bloom     atomic.Pointer[[]byte]
+	counts    atomic.Pointer[entryCounts]
+	pages     []atomic.Pointer[batch.Vector]
+	numbers   []atomic.Pointer[batch.Vector] // pages as batch.Numbered, or notNumbered
+}
+
+// cachedDictionary is a dictionary whose entries, if numeric, are sorted, so that a range predicate on values becomes a
+// range predicate on codes. remap translates stored codes, and is nil if they are unchanged.
+type cachedDictionary struct {
+	*batch.Dictionary
+	remap   []int32
+	numbers atomic.Pointer[batch.Vector] // the entries as numbers
+}
+
+const (
+	admitEvery         = 8
+	chunkOverheadBytes = 256 // a chunk's own structures
+	pageOverheadBytes  = 328 // a page's vector, pointers and directory entry
+)
+
+// NewPageCache returns a cache of at most limit bytes. A limit of zero or less disables it.
+func NewPageCache(limit int64) *PageCache {
+	return &PageCache{limit: limit, chunks: map[schema.ID]map[chunkKey]*list.Element{}, lru: list.New()}
+}
+
+// chunk returns or creates the entry for a chunk of n pages. It returns nil if the chunk is not admitted.
+func (h *PageCache) chunk(id schema.ID, key chunkKey, n int) *cachedChunk {
+	if h == nil || h.limit <= 0 {
+		return nil
+	}
+
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if e := h.chunks[id][key]; e != nil {
+		h.lru.MoveToFront(e)
+		return e.Value.(*cachedChunk)
+	}
+	if h.used > h.limit-h.limit/16 {
+		if h.misses++; h.misses%admitEvery != 0 {
+			return nil
+		}
+	}
+
+	c := &cachedChunk{
+		cache:   h,
+		id:      id,
+		key:     key,
+		pages:   make([]atomic.Pointer[batch.Vector], n),
+		numbers: make([]atomic.Pointer[batch.Vector], n),
+	}
+	if h.chunks[id] == nil {
+		h.chunks[id] = map[chunkKey]*list.Element{}
+	}
+
+	h.chunks[id][key] = h.lru.PushFront(c)
+	h.charge(c, int64(chunkOverheadBytes+n*pageOverheadBytes))
+	return c
+}
+
+// charge adds n bytes to a chunk and evicts chunks until the cache is within its limit. mu is held.
+func (h *PageCache) charge(c *cachedChunk, n int64) {
+	if c.evicted {
+		return
+	}
+	c.bytes += n
+	h.used += n
+	for h.used > h.limit && h.lru.Len() > 0 {
+		h.evict(h.lru.Back())
+	}
+}
+
+func (h *PageCache) evict(e *list.Element) {
+	c := h.lru.Remove(e).(*cachedChunk)
+	if delete(h.chunks[c.id], c.key); len(h.chunks[c.id]) == 0 {
+		delete(h.chunks, c.id)
+	}
+	h.used -= c.bytes
+	c.evicted = true
+}
+
+// Bytes returns the current size of the cache.
+func (h *PageCache) Bytes() int64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.used
+}
+
+// Invalidate evicts all chunks of a segment.
+func (h *PageCache) Invalidate(id schema.ID) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, e := range h.chunks[id] {
+		h.evict(e)
+	}
+}
+
+// storeOnce sets a field of c and charges its bytes, unless another reader has already set it.
+func storeOnce[T any](c *cachedChunk, at *atomic.Pointer[T], x *T, bytes int64) {
+	if !at.CompareAndSwap(nil, x) {
+		return
+	}
+	c.cache.mu.Lock()
+	defer c.cache.mu.Unlock()
+	c.cache.charge(c, bytes)
+}
+
+// storeDictionary caches a sorted copy of d unless another reader got there first. It returns the cached dictionary and
+// its remap, so that all readers of the chunk use the same one.
+func (c *cachedChunk) storeDictionary(d *batch.Dictionary) (*batch.Dictionary, []int32) {
+	if c.dict.Load() == nil {
+		sorted := sortDictionary(d)
+		storeOnce(c, &c.dict, sorted, sorted.Values.MemBytes()+int64(4*len(sorted.remap)))
+	}
+	cached := c.dict.Load()
+	return cached.Dictionary, cached.remap
+}
+
+// storePage caches a compact copy of a decoded page, since the reader reuses its buffers.
+func (c *cachedChunk) storePage(i int, v *batch.Vector) *batch.Vector {
+	entry := packRuns(v)
+	if entry == nil {
+		if entry = batch.UUIDsOf(v); entry != nil { // 16 bytes per row instead of 40
+			entry.Valid = cloneExact(entry.Valid)
+		}
+	}
+	if entry == nil {
+		entry = cloneVector(v)
+	}
+	storeOnce(c, &c.pages[i], entry, entry.MemBytes())
+	return entry
+}
+
+func cloneVector(v *batch.Vector) *batch.Vector {
+	out := *v
+	out.Ends = nil
+	out.Valid, out.Codes, out.Off = cloneExact(v.Valid), cloneExact(v.Codes), cloneExact(v.Off)
+	out.I, out.W, out.F, out.Data = cloneExact(v.I), cloneExact(v.W), cloneExact(v.F), cloneExact(v.Data)
+	out.N = cloneExact(v.N)
+	return &out
+}
+
+// cloneExact is like slices.Clone but leaves no spare capacity.
+func cloneExact[T any](s []T) []T {
+	if s == nil {
+		return nil
+	}
+	out := make([]T, len(s))
+	copy(out, s)
+	return out
+}
+
+// sortDictionary sorts the entries of a dictionary of numbers.
+func sortDictionary(d *batch.Dictionary) *cachedDictionary {
+	v := d.Values
+	var compare func(a, b int32) int
+	switch {
+	case v.Type.Kind == schema.Uint64:
+		compare = func(a, b int32) int { return cmp.Compare(uint64(v.I[a]), uint64(v.I[b])) }
+	case v.Type.Class() == schema.ClassInt64:
+		compare = func(a, b int32) int { return cmp.Compare(v.I[a], v.I[b]) }
+	case v.Type.Class() == schema.ClassFloat64:
+		compare = func(a, b int32) int { return schema.CompareFloat(v.F[a], v.F[b]) }
+	default:
+		return &cachedDictionary{Dictionary: d}
+	}
+
+	order := make([]int32, v.Len)
+	for k := range order {
+		order[k] = int32(k)
+	}
+
+	if slices.IsSortedFunc(order, compare) {
+		return &cachedDictionary{Dictionary: &batch.Dictionary{Values: v, Ascending: true}}
+	}
+
+	slices.SortFunc(order, compare)
+	remap := make([]int32, v.Len)
+	for code, k := range order {
+		remap[k] = int32(code)
+	}
+	return &cachedDictionary{Dictionary: &batch.Dictionary{Values: v.Gather(order), Ascending: true}, remap: remap}
+}

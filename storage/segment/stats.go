@@ -1,0 +1,136 @@
+package segment
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
+)
+
+// ColumnStats holds the statistics of one column of a segment.
+type ColumnStats struct {
+	Column   uint32 // column id
+	Min, Max schema.Value
+	Exact    bool // Min and Max occur in the data; false if they are truncated or NaN is set
+	NaN      bool // some value is NaN, which Min and Max do not cover
+	Nulls    int64
+	Bytes    int64  // stored: pages with their headers, dictionaries and bloom filters
+	Distinct Sketch // empty for wide tables
+	Hash     schema.ColumnHash
+}
+
+// columnSummary gathers ColumnStats over the row groups of a file.
+type columnSummary struct {
+	ColumnStats
+	seen      bool
+	wideTable bool // no sketch: in a wide table, sketches would outweigh the data
+}
+
+func (s *columnSummary) addChunk(c *chunk) {
+	s.Bytes += c.Bytes + int64(c.bloom.size)
+	s.Nulls += c.Nulls
+	if !s.seen {
+		s.Min, s.Max, s.Exact, s.NaN, s.seen = c.Min, c.Max, c.Exact, c.NaN, true
+		return
+	}
+
+	s.NaN = s.NaN || c.NaN
+	s.Exact = s.Exact && c.Exact
+	if s.Min.Null || (!c.Min.Null && c.Min.Compare(s.Min) < 0) {
+		s.Min = c.Min
+	}
+	if s.Max.Null || (!c.Max.Null && c.Max.Compare(s.Max) > 0) {
+		s.Max = c.Max
+	}
+}
+
+// addHashes adds the hashes of a chunk's values, each dictionary entry hashed once.
+func (s *columnSummary) addHashes(c *columnBuffer, counts []uint64) {
+	if c.dictEncoded {
+		for k, n := range counts {
+			h := hashPayload(c.dict.Entries, k)
+			s.Hash.AddTimes(h, n)
+			s.sketch(h.Hi)
+		}
+	} else {
+		s.addFlat(c.flat)
+	}
+	s.Hash.AddTimes(schema.HashNull(), uint64(c.rows-c.nonNullRows()))
+}
+
+func (s *columnSummary) sketch(hash uint64) {
+	if !s.wideTable {
+		s.Distinct.add(hash)
+	}
+}
+
+// addFlat adds the hashes of values without a dictionary.
+func (s *columnSummary) addFlat(v *batch.Vector) {
+	if v.Type.Class() != schema.ClassInt64 {
+		for k := range v.Len {
+			h := hashPayload(v, k)
+			s.Hash.Add(h)
+			s.sketch(h.Hi)
+		}
+		return
+	}
+
+	sum := s.Hash
+	for _, x := range v.I[:v.Len] {
+		h := schema.HashInt64(x)
+		sum.Add(h)
+		s.sketch(h.Hi)
+	}
+	s.Hash = sum
+}
+
+// hashPayload hashes payload k of a flat vector as schema.ColumnHash defines.
+func hashPayload(v *batch.Vector, k int) schema.ColumnHash {
+	switch v.Type.Class() {
+	case schema.ClassInt128:
+		return schema.HashInt128(v.W[k].Hi, v.W[k].Lo)
+	case schema.ClassFloat64:
+		return schema.HashFloat64(v.F[k])
+	case schema.ClassBytes:
+		return schema.HashBytes(encoding.PayloadBytes(v, k))
+	}
+	return schema.HashInt64(v.I[k])
+}
+
+// countCodes returns how often each of n codes occurs.
+func countCodes(codes []int32, n int) []uint64 {
+	counts := make([]uint64, n)
+	for _, c := range codes {
+		counts[c]++
+	}
+	return counts
+}
+
+// Info describes a completed segment file.
+type Info struct {
+	Rows      int64
+	Bytes     int64
+	SHA256    schema.Digest
+	Columns   []ColumnStats   // one per table column, in the table's order
+	RowGroups []RowGroupStats // nil for wide tables, which have them only in the index
+}
+
+// RowGroupStats holds the statistics of one row group.
+type RowGroupStats struct {
+	Rows   int64
+	Chunks []ChunkStats // one per table column, in the table's order
+}
+
+// Bounds returns catalog bounds for the given column IDs, or for all columns if ids is nil. Columns with NaN are
+// omitted, because NaN sorts after Max.
+func (in *Info) Bounds(ids ...uint32) []schema.Bound {
+	var out []schema.Bound
+	for _, c := range in.Columns {
+		if c.NaN || ids != nil && !slices.Contains(ids, c.Column) {
+			continue
+		}
+		out = append(out, schema.Bound{Column: c.Column, Min: c.Min, Max: c.Max, Nulls: c.Nulls, Exact: c.Exact})
+	}
+	return out
+}

@@ -222,9 +222,6 @@ func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []Su
 	return files, err
 }
 
-// hiveNull is how Hive writes NULL in a path.
-const hiveNull = "__HIVE_DEFAULT_PARTITION__"
-
 // pathValues parses the key=value directories of a path.
 func pathValues(rel string) (out []PathValue) {
 	for _, part := range strings.Split(path.Dir(rel), "/") {
@@ -233,7 +230,7 @@ func pathValues(rel string) (out []PathValue) {
 			continue
 		}
 		v := PathValue{Key: unescaped(key), Value: unescaped(value)}
-		if v.Value == hiveNull {
+		if v.Value == schema.HiveNull {
 			v.Value, v.Null = "", true
 		}
 		out = append(out, v)

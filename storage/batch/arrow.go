@@ -12,8 +12,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ArrowType maps a SQL type: integers by their width, DECIMAL to decimal128, DATE to date32, TIMESTAMP to microseconds UTC, TIME to
-// a duration in microseconds, text and JSON to utf8.
+// ArrowType maps a SQL type: integers by their width, DECIMAL to decimal128, DATE to date32, TIMESTAMP to microseconds
+// UTC, TIME to a duration in microseconds, text and JSON to utf8.
 func ArrowType(t schema.Type) arrow.DataType {
 	switch t.Kind {
 	case schema.Null:
@@ -61,12 +61,14 @@ func ArrowSchema(fields []Field) *arrow.Schema {
 	return arrow.NewSchema(out, nil)
 }
 
-// ToArrow returns the living rows as an Arrow record. It shares memory with b where the forms agree, so it is valid as long as b;
-// the caller releases it.
+// ToArrow returns the selected rows as an Arrow record, which the caller must release. The record may share memory with
+// b and is valid only as long as b is.
 func ToArrow(s *arrow.Schema, b *Batch) (arrow.Record, error) {
 	if len(b.Cols) != s.NumFields() {
-		return nil, errs.New(errs.Internal, "bug", "BUG: a batch of %d columns for a schema of %d", len(b.Cols), s.NumFields())
+		return nil, errs.New(errs.Internal, "bug", "BUG: a batch of %d columns for a schema of %d",
+			len(b.Cols), s.NumFields())
 	}
+
 	b = b.Compact()
 	cols := make([]arrow.Array, len(b.Cols))
 	for i, v := range b.Cols {
@@ -74,6 +76,7 @@ func ToArrow(s *arrow.Schema, b *Batch) (arrow.Record, error) {
 		cols[i] = array.MakeFromData(data)
 		data.Release()
 	}
+
 	rec := array.NewRecord(s, cols, int64(b.Len))
 	for _, c := range cols {
 		c.Release()
@@ -85,11 +88,12 @@ func arrowData(t arrow.DataType, v *Vector, n int) arrow.ArrayData {
 	if t.ID() == arrow.NULL {
 		return array.NewData(t, n, []*memory.Buffer{nil}, nil, n, 0)
 	}
+
 	valid, nulls := bitmap(v.Valid, n)
 	buffers := []*memory.Buffer{valid}
 	switch v.Type.Class() {
 	case schema.ClassBytes:
-		off, data := fromZero(v.Off[:n+1], v.Data)
+		off, data := rebaseOffsets(v.Off[:n+1], v.Data)
 		buffers = append(buffers, memory.NewBufferBytes(bytesOf(off)), memory.NewBufferBytes(data))
 	case schema.ClassFloat64:
 		buffers = append(buffers, memory.NewBufferBytes(bytesOf(v.F[:n])))
@@ -101,9 +105,9 @@ func arrowData(t arrow.DataType, v *Vector, n int) arrow.ArrayData {
 	return array.NewData(t, n, buffers, nil, nulls, 0)
 }
 
-// fromZero has the offsets of a piece of a longer vector begin at 0. Arrow's writer cuts off the text before the first one, and leaves the offsets as
-// they are: whoever reads them finds other texts, or none.
-func fromZero(off []uint32, data []byte) ([]uint32, []byte) {
+// rebaseOffsets makes the offsets of a sliced vector start at 0. Arrow's writer trims the data before the first offset
+// but does not adjust the offsets, so readers would see the wrong strings.
+func rebaseOffsets(off []uint32, data []byte) ([]uint32, []byte) {
 	first := off[0]
 	if first == 0 {
 		return off, data
@@ -115,7 +119,7 @@ func fromZero(off []uint32, data []byte) ([]uint32, []byte) {
 	return moved, data[first:off[len(off)-1]]
 }
 
-// bytesOf views numbers as bytes; Arrow's buffers are little-endian as are the machines Assay is built for.
+// bytesOf reinterprets numbers as bytes. Arrow buffers and all supported platforms are little-endian.
 func bytesOf[T uint32 | int64 | float64](s []T) []byte {
 	if len(s) == 0 {
 		return []byte{}

@@ -21,7 +21,8 @@ var arrowTypes = []schema.Type{
 	{Kind: schema.Uint8},
 	{Kind: schema.Uint16},
 	{Kind: schema.Uint32},
-	schema.TypeUint64, schema.DecimalType(9, 2), schema.DecimalType(38, 10), schema.TypeDouble, schema.TypeDate, schema.TypeTimestamp,
+	schema.TypeUint64, schema.DecimalType(9, 2), schema.DecimalType(38, 10), schema.TypeDouble, schema.TypeDate,
+	schema.TypeTimestamp,
 	schema.TypeTime, schema.TypeVarchar, schema.TypeJSON, schema.TypeBinary, schema.TypeNull,
 }
 
@@ -29,14 +30,18 @@ func drawCell(t *rapid.T, typ schema.Type) schema.Value {
 	if typ.Kind == schema.Null || rapid.IntRange(0, 3).Draw(t, "null") == 0 {
 		return schema.NullValue(typ)
 	}
+
 	switch typ.Class() {
 	case schema.ClassBytes:
 		return schema.Value{Type: typ, S: rapid.StringN(0, 20, 40).Draw(t, "s")}
 	case schema.ClassFloat64:
 		return schema.FloatValue(rapid.Float64().Draw(t, "f"))
 	case schema.ClassInt128:
-		return schema.Value{Type: typ, W: decimal.Int128{Hi: rapid.Int64().Draw(t, "hi"), Lo: rapid.Uint64().Draw(t, "lo")}}
+		return schema.Value{
+			Type: typ, W: decimal.Int128{Hi: rapid.Int64().Draw(t, "hi"), Lo: rapid.Uint64().Draw(t, "lo")},
+		}
 	}
+
 	x := rapid.Int64().Draw(t, "i")
 	switch typ.Kind {
 	case schema.Boolean:
@@ -68,11 +73,13 @@ func drawBatch(t *rapid.T) (*batch.Batch, []batch.Field, [][]schema.Value) {
 			b.Sel = append(b.Sel, int32(i))
 		}
 	}
+
 	if len(b.Sel) == n {
 		b.Sel = nil
 	} else if b.Sel == nil {
 		b.Sel = []int32{}
 	}
+
 	for _, typ := range arrowTypes {
 		fields = append(fields, batch.Field{Name: typ.String(), Type: typ})
 		col := batch.NewBuilder(typ, n)

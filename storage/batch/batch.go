@@ -2,14 +2,14 @@ package batch
 
 import "github.com/assaydb/assay/storage/schema"
 
-// Batch is Len rows of some columns. Sel, when not nil, lists the rows that are alive, ascending; nil means all.
+// Batch holds Len rows of some columns. Sel lists the selected rows in ascending order; nil selects all.
 type Batch struct {
 	Cols []*Vector
 	Len  int
 	Sel  []int32
 }
 
-// Alive returns the number of rows that are alive.
+// Alive returns the number of selected rows.
 func (b *Batch) Alive() int {
 	if b.Sel != nil {
 		return len(b.Sel)

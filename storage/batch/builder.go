@@ -5,13 +5,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Builder grows a flat vector row by row or piece by piece. The zero Builder is not usable; call NewBuilder.
+// Builder builds a flat vector incrementally. Create one with NewBuilder.
 type Builder struct {
 	v     Vector
 	class schema.Class
 }
 
-// NewBuilder returns an empty builder with room for capacity rows.
+// NewBuilder returns an empty builder with the given capacity in rows.
 func NewBuilder(t schema.Type, capacity int) *Builder {
 	b := &Builder{v: Vector{Type: t}, class: t.Class()}
 	switch b.class {
@@ -27,13 +27,13 @@ func NewBuilder(t schema.Type, capacity int) *Builder {
 	return b
 }
 
-// Len returns the rows so far.
+// Len returns the number of rows appended.
 func (b *Builder) Len() int { return b.v.Len }
 
 // MemBytes counts the bytes held so far.
 func (b *Builder) MemBytes() int64 { return b.v.MemBytes() }
 
-func (b *Builder) valid(n int) {
+func (b *Builder) markValid(n int) {
 	b.v.Len += n
 	if b.v.Valid != nil {
 		for range n {
@@ -50,6 +50,7 @@ func (b *Builder) Null() {
 			b.v.Valid[i] = 1
 		}
 	}
+
 	b.v.Valid = append(b.v.Valid, 0)
 	b.v.Len++
 	switch b.class {
@@ -65,26 +66,26 @@ func (b *Builder) Null() {
 }
 
 // Int64 appends a ClassInt64 payload.
-func (b *Builder) Int64(x int64) { b.v.I = append(b.v.I, x); b.valid(1) }
+func (b *Builder) Int64(x int64) { b.v.I = append(b.v.I, x); b.markValid(1) }
 
 // Int128 appends a ClassInt128 payload.
-func (b *Builder) Int128(x decimal.Int128) { b.v.W = append(b.v.W, x); b.valid(1) }
+func (b *Builder) Int128(x decimal.Int128) { b.v.W = append(b.v.W, x); b.markValid(1) }
 
 // Float64 appends a ClassFloat64 payload.
-func (b *Builder) Float64(x float64) { b.v.F = append(b.v.F, x); b.valid(1) }
+func (b *Builder) Float64(x float64) { b.v.F = append(b.v.F, x); b.markValid(1) }
 
 // Bytes appends a ClassBytes payload, copying it.
 func (b *Builder) Bytes(x []byte) {
 	b.v.Data = append(b.v.Data, x...)
 	b.v.Off = append(b.v.Off, uint32(len(b.v.Data)))
-	b.valid(1)
+	b.markValid(1)
 }
 
 // Text appends a ClassBytes payload.
 func (b *Builder) Text(x string) {
 	b.v.Data = append(b.v.Data, x...)
 	b.v.Off = append(b.v.Off, uint32(len(b.v.Data)))
-	b.valid(1)
+	b.markValid(1)
 }
 
 // Value appends a scalar of the builder's type.
@@ -111,6 +112,7 @@ func (b *Builder) Row(v *Vector, row int) {
 		b.Null()
 		return
 	}
+
 	p, k := v.Index(row)
 	switch b.class {
 	case schema.ClassInt64:

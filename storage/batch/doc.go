@@ -1,8 +1,9 @@
-// Package batch holds the columnar rows that operators pass on: Batch, Vector and the selection of rows that are alive.
+// Package batch defines the columnar data that operators exchange.
 //
-// A Vector is one column in one of four encodings (flat, dictionary, constant, runs) and one of four classes
-// (schema.Class). Kernels take the fast encodings apart; everyone else uses the row accessors, which work on all of them.
+// A [Batch] is a set of columns plus a selection of rows. A [Vector] is one column, in one [Encoding] and one
+// schema.Class. Kernels specialize on the encoding; other code uses the row accessors, which work for all of them.
+// [FrameWriter] and [FrameReader] carry batches between nodes.
 //
-// Ownership: a batch returned by a Next is valid until the following Next of the same source and must not be changed by
-// the receiver; who wants to keep rows copies them. Vectors hold no locks; sharing read-only is safe.
+// A batch returned by Next is read-only and valid until the next call of Next on the same source; copy rows to retain
+// them. Vectors are safe for concurrent reads.
 package batch

@@ -1,13 +1,13 @@
 package batch
 
-// Family is what dictionaries have in common that grow out of one another: a code stands for the same value in all of them, and
-// the longer ones hold the entries of the shorter. It is an identity and holds nothing; two families are never equal.
+// Family identifies successive versions of an append-only dictionary. A code has the same value in every version that
+// contains it. Families are compared by pointer, so the struct must not be zero-sized.
 type Family struct{ _ byte }
 
-// NewFamily returns a family of its own.
+// NewFamily returns a new, unique Family.
 func NewFamily() *Family { return new(Family) }
 
-// Extends reports whether codes of o mean the same in d.
+// Extends reports whether every code of o has the same value in d.
 func (d *Dictionary) Extends(o *Dictionary) bool {
 	return d == o || d.Family != nil && d.Family == o.Family && d.Values.Len >= o.Values.Len
 }

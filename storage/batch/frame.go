@@ -9,15 +9,15 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// Between nodes batches travel in frames, each whole in itself:
+// Batches travel between nodes in self-contained, little-endian frames:
 //
 //	| version 2 | 3 zero bytes | length u32 | XXH3-64 of the payload u64 | payload |
 //
-// all little-endian. A frame of length zero ends the stream: one that merely stops was cut. The payload is columns as they lie in memory
-// (framecolumn.go), so that writing one is copying and reading one is looking whether it can be true.
+// An empty frame ends the stream, so truncation is detected. The payload uses the in-memory layout of the columns
+// (frame_payload.go): encoding is a copy, and decoding only validates.
 const (
-	frameVersion = 2
-	frameHeader  = 16
+	frameVersion     = 2
+	frameHeaderBytes = 16
 )
 
 // MaxFrameBytes is the longest payload a FrameReader accepts.
@@ -25,10 +25,10 @@ const MaxFrameBytes = 256 << 20
 
 // FrameWriter writes batches as frames.
 type FrameWriter struct {
-	w      io.Writer
-	fields []Field
-	buf    []byte
-	given  bool
+	w       io.Writer
+	fields  []Field
+	buf     []byte
+	noReuse bool
 }
 
 // NewFrameWriter returns a writer of batches with the given columns.
@@ -36,35 +36,37 @@ func NewFrameWriter(w io.Writer, fields []Field) *FrameWriter {
 	return &FrameWriter{w: w, fields: fields}
 }
 
-// Give has the underlying writer own the bytes of every frame that it is given from now on, and returns f.
+// Give makes f allocate a new buffer for every frame, so that the underlying writer may retain it. It returns f.
 func (f *FrameWriter) Give() *FrameWriter {
-	f.given = true
+	f.noReuse = true
 	return f
 }
 
-// Write sends the living rows of b in one frame, or in several when one would be too long.
+// Write sends the selected rows of b, in several frames if they exceed MaxFrameBytes.
 func (f *FrameWriter) Write(b *Batch) error {
 	b = b.Compact()
-	if need := int(b.MemBytes()) + frameHeader + 64*len(b.Cols) + 8; cap(f.buf) < need {
+	if need := int(b.MemBytes()) + frameHeaderBytes + 64*len(b.Cols) + 8; cap(f.buf) < need {
 		f.buf = make([]byte, 0, need)
 	}
-	frame, err := appendPayload(append(f.buf[:0], make([]byte, frameHeader)...), b, f.fields)
-	if f.buf = frame; f.given {
+
+	frame, err := appendPayload(append(f.buf[:0], make([]byte, frameHeaderBytes)...), b, f.fields)
+	if f.buf = frame; f.noReuse {
 		f.buf = nil
 	}
 	if err != nil {
 		return err
 	}
-	if len(frame)-frameHeader <= MaxFrameBytes {
+	if len(frame)-frameHeaderBytes <= MaxFrameBytes {
 		return f.send(frame)
 	}
-	return f.halves(b)
+	return f.writeHalves(b)
 }
 
-func (f *FrameWriter) halves(b *Batch) error {
+func (f *FrameWriter) writeHalves(b *Batch) error {
 	if b.Len < 2 {
 		return errs.New(errs.Limit, "frame-too-large", "one row is larger than %d bytes", MaxFrameBytes)
 	}
+
 	for _, cut := range [][2]int{{0, b.Len / 2}, {b.Len / 2, b.Len}} {
 		part := &Batch{Len: cut[1] - cut[0]}
 		for _, c := range b.Cols {
@@ -78,7 +80,7 @@ func (f *FrameWriter) halves(b *Batch) error {
 }
 
 func (f *FrameWriter) send(frame []byte) error {
-	payload := frame[frameHeader:]
+	payload := frame[frameHeaderBytes:]
 	frame[0] = frameVersion
 	binary.LittleEndian.PutUint32(frame[4:], uint32(len(payload)))
 	binary.LittleEndian.PutUint64(frame[8:], xxh3.Hash(payload))
@@ -87,7 +89,7 @@ func (f *FrameWriter) send(frame []byte) error {
 }
 
 // Close writes the end of the stream. It does not close the underlying writer.
-func (f *FrameWriter) Close() error { return f.send(make([]byte, frameHeader)) }
+func (f *FrameWriter) Close() error { return f.send(make([]byte, frameHeaderBytes)) }
 
 // FrameReader reads what a FrameWriter wrote.
 type FrameReader struct {
@@ -101,31 +103,34 @@ func NewFrameReader(r io.Reader, fields []Field) *FrameReader {
 	return &FrameReader{r: r, fields: fields}
 }
 
-// Next returns the next batch, which owns its memory; nil at the end and for ever after.
+// Next returns the next batch, which owns its memory, or nil once the stream has ended.
 func (f *FrameReader) Next() (*Batch, error) {
 	if f.done {
 		return nil, nil
 	}
-	payload, err := f.payload()
+	payload, err := f.readPayload()
 	if err != nil || payload == nil {
 		return nil, err
 	}
 	return DecodePayload(payload, f.fields)
 }
 
-func (f *FrameReader) payload() ([]byte, error) {
-	var head [frameHeader]byte
+func (f *FrameReader) readPayload() ([]byte, error) {
+	var head [frameHeaderBytes]byte
 	if _, err := io.ReadFull(f.r, head[:]); err != nil {
 		return nil, fmt.Errorf("read frame: %w", noEOF(err))
 	}
+
 	n := int(binary.LittleEndian.Uint32(head[4:]))
 	switch {
 	case head[0] != frameVersion || head[1]|head[2]|head[3] != 0:
-		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame has version %d, this node reads %d", head[0], frameVersion)
+		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame has version %d, this node reads %d",
+			head[0], frameVersion)
 	case n > MaxFrameBytes:
 		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame of %d bytes is longer than %d", n, MaxFrameBytes)
 	}
-	payload, err := f.take(n)
+
+	payload, err := f.readGrowing(n)
 	if err != nil {
 		return nil, err
 	}
@@ -139,8 +144,9 @@ func (f *FrameReader) payload() ([]byte, error) {
 	return payload, nil
 }
 
-// take reads n bytes in steps, so that a lying length costs no more memory than bytes that really came.
-func (f *FrameReader) take(n int) ([]byte, error) {
+// readGrowing reads n bytes into a buffer that grows as they arrive, so a corrupt length cannot force a huge
+// allocation.
+func (f *FrameReader) readGrowing(n int) ([]byte, error) {
 	out := make([]byte, min(n, 1<<20))
 	for at := 0; ; {
 		if _, err := io.ReadFull(f.r, out[at:]); err != nil {
@@ -162,7 +168,8 @@ func noEOF(err error) error {
 	return err
 }
 
-// DecodeFrame reads a whole frame that this process wrote and kept in memory; its checksum is not looked at. The batch shares its memory.
+// DecodeFrame decodes a frame that never left this process, without verifying its checksum. The batch points into
+// frame.
 func DecodeFrame(frame []byte, fields []Field) (*Batch, error) {
-	return DecodePayload(frame[frameHeader:], fields)
+	return DecodePayload(frame[frameHeaderBytes:], fields)
 }

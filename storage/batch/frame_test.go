@@ -27,11 +27,13 @@ func TestFramesRoundTrip(t *testing.T) {
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		r := batch.NewFrameReader(&buf, fields)
 		got, err := r.Next()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		sameRows(t, got, b, fields, want)
 		for range 2 {
 			if end, err := r.Next(); end != nil || err != nil {
@@ -50,7 +52,8 @@ func goldenFrame(t testing.TB) ([]byte, []batch.Field) {
 		{Name: "const", Type: schema.DecimalType(38, 2)},
 		{Name: "numbered", Type: schema.TypeVarchar},
 	}
-	n, s, entries := batch.NewBuilder(fields[0].Type, 2), batch.NewBuilder(fields[1].Type, 2), batch.NewBuilder(schema.TypeVarchar, 1)
+	n, s, entries := batch.NewBuilder(fields[0].Type, 2), batch.NewBuilder(fields[1].Type, 2),
+		batch.NewBuilder(schema.TypeVarchar, 1)
 	n.Int64(-7)
 	n.Null()
 	s.Text("assay")
@@ -59,15 +62,22 @@ func goldenFrame(t testing.TB) ([]byte, []batch.Field) {
 	cols := []*batch.Vector{
 		n.Finish(),
 		s.Finish(),
-		{Type: schema.TypeVarchar, Enc: batch.Dict, Len: 2, Codes: []int32{0, 0}, Valid: []byte{1, 0}, Dict: &batch.Dictionary{Values: entries.Finish()}},
+		{
+			Type: schema.TypeVarchar, Enc: batch.Dict, Len: 2, Codes: []int32{0, 0}, Valid: []byte{1, 0},
+			Dict: &batch.Dictionary{Values: entries.Finish()},
+		},
 		batch.NewConst(schema.Value{Type: schema.DecimalType(38, 2), W: decimal.Int128{Hi: -1, Lo: 1}}, 2),
-		{Type: schema.TypeVarchar, Enc: batch.Numbered, Len: 2, N: []uint32{7, 4711}, Digits: &batch.Digits{Prefix: "P", Width: 6}},
+		{
+			Type: schema.TypeVarchar, Enc: batch.Numbered, Len: 2, N: []uint32{7, 4711},
+			Digits: &batch.Digits{Prefix: "P", Width: 6},
+		},
 	}
 	var buf bytes.Buffer
 	w := batch.NewFrameWriter(&buf, fields)
 	if err := w.Write(&batch.Batch{Len: 2, Cols: cols}); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -83,10 +93,12 @@ func TestGoldenFrame(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want, err := hex.DecodeString(string(bytes.TrimSpace(text)))
 	if err != nil {
 		t.Fatal(err)
@@ -94,11 +106,13 @@ func TestGoldenFrame(t *testing.T) {
 	if !bytes.Equal(got, want) {
 		t.Errorf("the frame of version 2 changed:\n got %x\nwant %x", got, want)
 	}
+
 	b, err := batch.NewFrameReader(bytes.NewReader(want), fields).Next()
 	if err != nil || b.Len != 2 || b.Cols[0].Int64(0) != -7 || !b.Cols[0].IsNull(1) {
 		t.Fatalf("read back %+v, %v", b, err)
 	}
-	if s := string(b.Cols[2].Bytes(0)) + " " + string(b.Cols[4].Bytes(1)); s != "mmol/L P004711" || !b.Cols[2].IsNull(1) || b.Cols[3].Int128(1).Lo != 1 {
+	if s := string(b.Cols[2].Bytes(0)) + " " + string(b.Cols[4].Bytes(1)); s != "mmol/L P004711" ||
+		!b.Cols[2].IsNull(1) || b.Cols[3].Int128(1).Lo != 1 {
 		t.Fatalf("read back %q, %+v", s, b)
 	}
 }
@@ -117,11 +131,13 @@ func TestDamagedFrames(t *testing.T) {
 	if err := read(frame); err != nil {
 		t.Fatal(err)
 	}
+
 	for n := range frame {
 		if read(frame[:n]) == nil {
 			t.Fatalf("a stream cut after %d of %d bytes looks whole", n, len(frame))
 		}
 	}
+
 	for i := range frame {
 		bad := bytes.Clone(frame)
 		bad[i] ^= 1 << (i % 8)
@@ -136,7 +152,9 @@ func TestNullColumnsAlone(t *testing.T) {
 	fields := []batch.Field{{Name: "n", Type: schema.Type{Kind: schema.Null}}}
 	var buf bytes.Buffer
 	w := batch.NewFrameWriter(&buf, fields)
-	if err := w.Write(&batch.Batch{Cols: []*batch.Vector{batch.NewConst(schema.NullValue(fields[0].Type), 1<<20)}, Len: 1 << 20}); err != nil {
+	if err := w.Write(&batch.Batch{
+		Cols: []*batch.Vector{batch.NewConst(schema.NullValue(fields[0].Type), 1<<20)}, Len: 1 << 20,
+	}); err != nil {
 		t.Fatal(err)
 	}
 	b, err := batch.NewFrameReader(&buf, fields).Next()
@@ -145,7 +163,8 @@ func TestNullColumnsAlone(t *testing.T) {
 	}
 }
 
-// TestFrameOfOtherColumns refuses a frame whose schema is not the expected one, and one that names a thousand million columns.
+// TestFrameOfOtherColumns refuses a frame whose schema is not the expected one, and one that names a thousand million
+// columns.
 func TestFrameOfOtherColumns(t *testing.T) {
 	frame, fields := goldenFrame(t)
 	n := binary.LittleEndian.Uint32(frame[4:])

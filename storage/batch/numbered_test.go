@@ -40,6 +40,7 @@ func TestNumbersOfForms(t *testing.T) {
 				}
 				texts[i] = fmt.Sprintf("%s%0*d", head, width, n)
 			}
+
 			null := func(i int) bool { return i%7 == 3 }
 			v := textColumn(texts, null)
 			got := batch.Numbers(v)
@@ -52,6 +53,7 @@ func TestNumbersOfForms(t *testing.T) {
 			if got == nil {
 				t.Fatalf("%q is not numbered", texts)
 			}
+
 			flat := got.Flatten()
 			for i, s := range texts {
 				if null(i) {
@@ -93,6 +95,7 @@ func TestNumbersRefused(t *testing.T) {
 			t.Errorf("%q is numbered: %v %v", texts, v.N, v.Digits)
 		}
 	}
+
 	all := textColumn([]string{"P1", "P2"}, func(int) bool { return true })
 	if batch.Numbers(all) != nil {
 		t.Error("NULLs alone are numbered")
@@ -108,11 +111,13 @@ func FuzzNumbers(f *testing.F) {
 		for part := range bytes.SplitSeq(in, []byte{'\n'}) {
 			texts = append(texts, string(part))
 		}
+
 		v := textColumn(texts, never)
 		got := batch.Numbers(v)
 		if got == nil {
 			return
 		}
+
 		for i, s := range texts {
 			if n, ok := got.Digits.Parse([]byte(s)); !ok || n != got.N[i] || string(got.Bytes(i)) != s {
 				t.Fatalf("%q became %d", s, got.N[i])
@@ -126,6 +131,7 @@ func TestNumberedReshaped(t *testing.T) {
 	for i := range texts {
 		texts[i] = fmt.Sprintf("S%07d", i*i)
 	}
+
 	text := textColumn(texts, func(i int) bool { return i%5 == 0 })
 	v := batch.Numbers(text)
 	rows := []int32{1, 4, 5, 99, 7}
@@ -139,6 +145,7 @@ func TestNumberedReshaped(t *testing.T) {
 			}
 		}
 	}
+
 	b := batch.NewBuilder(schema.TypeVarchar, 0)
 	b.Append(v, rows)
 	if got := b.Finish(); string(got.Bytes(0)) != texts[1] || !got.IsNull(2) {
@@ -152,6 +159,7 @@ func BenchmarkNumbers(b *testing.B) {
 		for i := range texts {
 			texts[i] = fmt.Sprintf(form, i*7919%10000)
 		}
+
 		v := textColumn(texts, never)
 		n := batch.Numbers(v)
 		b.Run(fmt.Sprintf("parse/"+form, 0), func(b *testing.B) {
@@ -169,7 +177,8 @@ func BenchmarkNumbers(b *testing.B) {
 	}
 }
 
-// TestNumbersRefuseOtherBytes puts every byte at every place of an identifier: whatever has numbers must be spelled as it was.
+// TestNumbersRefuseOtherBytes puts every byte at every place of an identifier: whatever has numbers must be spelled as
+// it was.
 func TestNumbersRefuseOtherBytes(t *testing.T) {
 	for _, id := range []string{"20471133", "K0731945", "900000017744", "case-0000001234"} {
 		for at := range len(id) {

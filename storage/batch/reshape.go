@@ -17,19 +17,19 @@ func (v *Vector) Flatten() *Vector {
 		out.Type, out.Valid = v.Type, v.Valid
 		return out
 	case Numbered:
-		return v.texts()
+		return v.formatNumbered()
 	case UUIDs:
-		return v.SpellUUIDs(&Vector{})
+		return v.FormatUUIDs(&Vector{})
 	case Runs:
-		return v.writeOut()
+		return v.expandRuns()
 	}
+
 	b := NewBuilder(v.Type, v.Len)
 	b.Append(v, nil)
 	return b.Finish()
 }
 
-// writeOut writes runs out row by row.
-func (v *Vector) writeOut() *Vector {
+func (v *Vector) expandRuns() *Vector {
 	rows := make([]int32, 0, v.Len)
 	for k, end := range v.Ends {
 		for len(rows) < int(end) {
@@ -72,6 +72,7 @@ func (v *Vector) Gather(rows []int32) *Vector {
 	case Runs:
 		v = v.Flatten()
 	}
+
 	out := gatherPayload(v, rows)
 	out.Valid = gatherValid(v.Valid, rows)
 	return out
@@ -81,12 +82,14 @@ func gatherValid(valid []byte, rows []int32) []byte {
 	if valid == nil {
 		return nil
 	}
+
 	out := make([]byte, len(rows))
 	all := byte(1)
 	for i, r := range rows {
 		out[i] = valid[r]
 		all &= valid[r]
 	}
+
 	if all == 1 {
 		return nil
 	}
@@ -158,13 +161,14 @@ func (v *Vector) Slice(lo, hi int) *Vector {
 			out.Off = v.Off[lo : hi+1]
 		}
 	}
+
 	if v.Valid != nil {
 		out.Valid = v.Valid[lo:hi]
 	}
 	return &out
 }
 
-// sliceEnds returns where the stretches within rows lo to hi (exclusive) end, counted from lo.
+// sliceEnds returns the run ends within rows [lo, hi), relative to lo.
 func sliceEnds(ends []int32, lo, hi int) []int32 {
 	if len(ends) == 0 || lo >= hi {
 		return nil
@@ -179,7 +183,7 @@ func sliceEnds(ends []int32, lo, hi int) []int32 {
 	return out
 }
 
-// Compact returns the batch with only its living rows and no selection; b itself when every row is alive.
+// Compact returns a batch of just the selected rows, or b itself if it has no selection.
 func (b *Batch) Compact() *Batch {
 	if b.Sel == nil {
 		return b

@@ -15,7 +15,10 @@ func stretches(r *rand.Rand, n int) *batch.Vector {
 	for k := range 9 {
 		entries.Int64(int64(100 * k))
 	}
-	v := &batch.Vector{Type: schema.TypeInt64, Enc: batch.Dict, Len: n, Dict: &batch.Dictionary{Values: entries.Finish()}}
+
+	v := &batch.Vector{
+		Type: schema.TypeInt64, Enc: batch.Dict, Len: n, Dict: &batch.Dictionary{Values: entries.Finish()},
+	}
 	for len(v.Codes) < n {
 		code := int32(r.IntN(9))
 		for range min(1+r.IntN(12), n-len(v.Codes)) {
@@ -52,6 +55,7 @@ func checkRuns(t *testing.T, v *batch.Vector) {
 	if ends == nil {
 		t.Fatalf("no stretches: %v of %d rows", v.Ends, v.Len)
 	}
+
 	at := int32(0)
 	for _, end := range ends {
 		if end <= at {
@@ -69,7 +73,9 @@ func checkRuns(t *testing.T, v *batch.Vector) {
 func TestCodeRunsOnlyWhereTrue(t *testing.T) {
 	v := stretches(rand.New(rand.NewPCG(2, 1)), 20)
 	for name, w := range map[string]batch.Vector{
-		"with NULL":   {Type: v.Type, Enc: batch.Dict, Len: 20, Dict: v.Dict, Codes: v.Codes, Ends: v.Ends, Valid: make([]byte, 20)},
+		"with NULL": {
+			Type: v.Type, Enc: batch.Dict, Len: 20, Dict: v.Dict, Codes: v.Codes, Ends: v.Ends, Valid: make([]byte, 20),
+		},
 		"another end": {Type: v.Type, Enc: batch.Dict, Len: 19, Dict: v.Dict, Codes: v.Codes[:19], Ends: v.Ends},
 		"gathered":    *v.Gather([]int32{0, 7, 19}),
 		"flat":        {Type: v.Type, Len: 20, I: make([]int64, 20), Ends: v.Ends},

@@ -17,14 +17,16 @@ func TestEightDigitsExhaustively(t *testing.T) {
 	for n := range halves {
 		halves[n] = uint64(binary.LittleEndian.Uint32(fmt.Appendf(nil, "%04d", n)))
 	}
+
 	step := 1
 	if testing.Short() {
 		step = 99
 	}
+
 	for high := 0; high < len(halves); high += step {
 		for low, digits := range &halves {
 			n, text := uint32(10_000*high+low), halves[high]|digits<<32
-			if notDigits(text) != 0 || eightNumber(text) != n || eightDigits(n) != text {
+			if notDigits(text) != 0 || parseEightDigits(text) != n || formatEightDigits(n) != text {
 				t.Fatalf("%08d does not make the round trip", n)
 			}
 		}
@@ -41,11 +43,12 @@ func TestAdjacentBytes(t *testing.T) {
 			if (notDigits(x) == 0) != (len(bytes.Trim(text, "0123456789")) == 0) {
 				t.Fatalf("notDigits misjudges %q", text)
 			}
-			n, bad := eightHex(x)
+
+			n, bad := parseEightHex(x)
 			if (bad == 0) != (len(bytes.Trim(text, "0123456789abcdef")) == 0) {
 				t.Fatalf("eightHex misjudges %q", text)
 			}
-			if bad == 0 && (fmt.Sprintf("%08x", n) != string(text) || hexEight(n) != x) {
+			if bad == 0 && (fmt.Sprintf("%08x", n) != string(text) || formatEightHex(n) != x) {
 				t.Fatalf("%q became %x", text, n)
 			}
 		}
@@ -63,6 +66,7 @@ func survives(t *testing.T, encode func(*Vector) *Vector, usual, odd string) boo
 			b.Text(usual)
 		}
 	}
+
 	in := b.Finish()
 	v := encode(in)
 	if v != nil && (!bytes.Equal(v.Flatten().Data, in.Data) || string(v.Bytes(pad)) != odd) {
@@ -86,15 +90,17 @@ func everyByteEverywhere(t *testing.T, encode func(*Vector) *Vector, usual strin
 
 func TestIdentifiersRoundTrip(t *testing.T) {
 	for _, prefix := range []string{"", "\x00", "Lab-7/a", "Lab-7/ab", "Lab-7/abc"} {
-		for width := 1; width <= digitsMost; width++ {
-			everyByteEverywhere(t, Numbers, prefix+"0000004294967290"[digitsMost-width:])
+		for width := 1; width <= maxDigits; width++ {
+			everyByteEverywhere(t, Numbers, prefix+"0000004294967290"[maxDigits-width:])
 		}
 	}
+
 	for n := 1<<32 - 2; n < 1<<32+2; n++ {
 		if survives(t, Numbers, "0000000001", strconv.Itoa(n)) != (n < 1<<32) {
 			t.Errorf("%d is on the wrong side of the limit", n)
 		}
 	}
+
 	if long := strings.Repeat("x", 1<<16) + "12"; survives(t, Numbers, long, long) {
 		t.Error("a prefix that no frame can describe is numbered")
 	}

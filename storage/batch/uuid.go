@@ -7,20 +7,19 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// UUIDLen is the length of a UUID's text, 8-4-4-4-12 digits of a lower-case hexadecimal number.
+// UUIDLen is the length of a UUID in canonical form: 8-4-4-4-12 lower-case hexadecimal digits.
 const UUIDLen = 36
 
-// ParseUUID returns the number that a text spells, false when it is no UUID in this form: two texts are equal exactly when their
-// numbers are.
+// ParseUUID parses a UUID. It accepts only the canonical form, so two strings are equal exactly when their numbers are.
 func ParseUUID(b []byte) (hi, lo uint64, ok bool) {
 	if len(b) != UUIDLen || b[8]&b[13]&b[18]&b[23] != '-' || b[8]|b[13]|b[18]|b[23] != '-' {
 		return 0, 0, false
 	}
 	le := binary.LittleEndian
-	a, bad0 := eightHex(le.Uint64(b))
-	c, bad1 := eightHex(uint64(le.Uint32(b[9:])) | uint64(le.Uint32(b[14:]))<<32)
-	d, bad2 := eightHex(uint64(le.Uint32(b[19:])) | uint64(le.Uint32(b[24:]))<<32)
-	e, bad3 := eightHex(le.Uint64(b[28:]))
+	a, bad0 := parseEightHex(le.Uint64(b))
+	c, bad1 := parseEightHex(uint64(le.Uint32(b[9:])) | uint64(le.Uint32(b[14:]))<<32)
+	d, bad2 := parseEightHex(uint64(le.Uint32(b[19:])) | uint64(le.Uint32(b[24:]))<<32)
+	e, bad3 := parseEightHex(le.Uint64(b[28:]))
 	return a<<32 | c, d<<32 | e, bad0|bad1|bad2|bad3 == 0
 }
 
@@ -36,20 +35,20 @@ func AppendUUID(dst []byte, hi, lo uint64) []byte {
 func putUUID(b []byte, hi, lo uint64) {
 	le := binary.LittleEndian
 	b = b[:UUIDLen]
-	le.PutUint64(b, hexEight(hi>>32))
-	c, d := hexEight(hi&0xffffffff), hexEight(lo>>32)
+	le.PutUint64(b, formatEightHex(hi>>32))
+	c, d := formatEightHex(hi&0xffffffff), formatEightHex(lo>>32)
 	le.PutUint32(b[9:], uint32(c))
 	le.PutUint32(b[14:], uint32(c>>32))
 	le.PutUint32(b[19:], uint32(d))
 	le.PutUint32(b[24:], uint32(d>>32))
-	le.PutUint64(b[28:], hexEight(lo&0xffffffff))
+	le.PutUint64(b[28:], formatEightHex(lo&0xffffffff))
 }
 
 const ones = 0x0101010101010101
 
-// eightHex is the number of eight hexadecimal digits, the first in the lowest byte; bad is not 0 when some are none: the
-// digits are spelled again and compared with x, so every value that passes has made the round trip.
-func eightHex(x uint64) (n, bad uint64) {
+// parseEightHex parses eight hexadecimal digits, the first in the lowest byte. It formats the result again and compares
+// it with x; bad is non-zero if they differ.
+func parseEightHex(x uint64) (n, bad uint64) {
 	v := x&(0x0f*ones) + 9*(x>>6&ones)
 	bad = hexDigits(v) ^ x | v&(0xf0*ones)
 	v = (v<<4 | v>>8) & 0x00ff00ff00ff00ff
@@ -57,8 +56,8 @@ func eightHex(x uint64) (n, bad uint64) {
 	return (v<<16 | v>>32) & 0xffffffff, bad
 }
 
-// hexEight spells 32 bits, the first digit in the lowest byte.
-func hexEight(n uint64) uint64 {
+// formatEightHex formats 32 bits with the first digit in the lowest byte.
+func formatEightHex(n uint64) uint64 {
 	v := (n>>16 | n<<32) & 0x0000ffff0000ffff
 	v = (v>>8 | v<<16) & 0x00ff00ff00ff00ff
 	v = (v>>4 | v<<8) & (0x0f * ones)
@@ -68,11 +67,13 @@ func hexEight(n uint64) uint64 {
 // hexDigits turns bytes below 16 into digits.
 func hexDigits(v uint64) uint64 { return v + '0'*ones + ('a'-'0'-10)*((v+6*ones)>>4&ones) }
 
-// UUIDsOf returns a flat column of texts as UUIDs, nil unless all its values are some. It shares the validity of v.
+// UUIDsOf converts a flat string vector to UUIDs, or returns nil unless all values are canonical UUIDs. The result
+// shares v's validity.
 func UUIDsOf(v *Vector) *Vector {
 	if v.Enc != Flat || v.Type.Kind != schema.Varchar || v.Len == 0 {
 		return nil
 	}
+
 	var out *Vector
 	for i := range v.Len {
 		if v.Valid != nil && v.Valid[i] == 0 {
@@ -82,7 +83,7 @@ func UUIDsOf(v *Vector) *Vector {
 		if !ok {
 			return nil
 		}
-		if out == nil { // not before one was found
+		if out == nil { // allocate lazily: most columns fail on the first row
 			out = &Vector{Type: v.Type, Enc: UUIDs, Len: v.Len, Valid: v.Valid, W: make([]decimal.Int128, v.Len)}
 		}
 		out.W[i] = decimal.Int128{Hi: int64(hi), Lo: lo}
@@ -90,8 +91,8 @@ func UUIDsOf(v *Vector) *Vector {
 	return out
 }
 
-// SpellUUIDs makes into the flat column that v stands for, in into's own memory where it is enough.
-func (v *Vector) SpellUUIDs(into *Vector) *Vector {
+// FormatUUIDs writes the flat form of v to into, reusing its buffers, and returns into.
+func (v *Vector) FormatUUIDs(into *Vector) *Vector {
 	off, data := into.Off, into.Data
 	if cap(off) <= v.Len {
 		off = make([]uint32, v.Len+1)
@@ -99,6 +100,7 @@ func (v *Vector) SpellUUIDs(into *Vector) *Vector {
 	if cap(data) < v.Len*UUIDLen {
 		data = make([]byte, v.Len*UUIDLen)
 	}
+
 	off, data = off[:v.Len+1], data[:v.Len*UUIDLen]
 	off[0] = 0
 	for i, w := range v.W[:v.Len] {

@@ -13,7 +13,8 @@ import (
 // parseUUID is the scalar twin of ParseUUID.
 func parseUUID(s string) (string, bool) {
 	parts := strings.Split(s, "-")
-	if len(parts) != 5 || len(parts[0]) != 8 || len(parts[1]) != 4 || len(parts[2]) != 4 || len(parts[3]) != 4 || len(parts[4]) != 12 {
+	if len(parts) != 5 || len(parts[0]) != 8 || len(parts[1]) != 4 || len(parts[2]) != 4 || len(parts[3]) != 4 ||
+		len(parts[4]) != 12 {
 		return "", false
 	}
 	b, err := hex.DecodeString(strings.Join(parts, ""))
@@ -24,8 +25,10 @@ func TestUUID(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := batch.AppendUUID([]byte("x"), rapid.Uint64().Draw(t, "hi"), rapid.Uint64().Draw(t, "lo"))[1:]
 		if rapid.Bool().Draw(t, "spoil") {
-			text[rapid.IntRange(0, len(text)-1).Draw(t, "at")] = rapid.SampledFrom([]byte("0f-gGF/:`@\x00\xff\xb0")).Draw(t, "with")
+			text[rapid.IntRange(0, len(text)-1).Draw(t, "at")] = rapid.SampledFrom([]byte("0f-gGF/:`@\x00\xff\xb0")).
+				Draw(t, "with")
 		}
+
 		want, valid := parseUUID(string(text))
 		hi, lo, ok := batch.ParseUUID(text)
 		if ok != valid {

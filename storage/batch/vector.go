@@ -5,7 +5,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// MaxRows is the most rows a batch carries: small enough that a few columns stay in L2.
+// MaxRows is the maximum size of a batch, chosen so that a few columns fit in the L2 cache.
 const MaxRows = 8192
 
 // Encoding is how a vector holds its rows.
@@ -17,17 +17,21 @@ const (
 	Dict                     // payload is in Dict.Values, index = Codes[row]
 	Const                    // payload index 0 for every row; Valid has one element or is nil
 	Runs                     // payload index k for rows Ends[k-1] <= row < Ends[k]; Valid is per run
-	Numbered                 // texts of one form by their numbers, N and Digits; given only to who asked for it
-	UUIDs                    // texts that are all UUIDs by their numbers, W; given as Numbered is
+	Numbered                 // identifiers as numbers, in N and Digits; only for consumers that opt in
+	UUIDs                    // UUIDs as numbers, in W; only for consumers that accept Numbered
 )
 
-// Vector is one column of Len rows.
+// Vector is one column of Len rows. The rows 7, 7, NULL, 9 can be encoded as:
 //
-// Valid is nil when no row is NULL; else Valid[i] is 1 for a value and 0 for NULL. Under Flat, Dict, Numbered and UUIDs it has Len
-// elements, under Const one, under Runs one per run. The payload of a NULL row is unspecified but readable, and its code is in range.
-// The payload lies in the field of Type.Class(): I, W, F, or Off and Data (value k is Data[Off[k]:Off[k+1]]).
+//	Flat   I [7 7 ? 9]                   Valid [1 1 0 1]
+//	Dict   Dict [7 9], Codes [0 0 ? 1]   Valid [1 1 0 1]
+//	Runs   I [7 ? 9], Ends [2 3 4]       Valid [1 0 1]
 //
-// Ends under Dict is a hint that may be missing: see CodeRuns. Whoever changes Codes or Valid of a copy must drop it.
+// Valid is nil if no row is NULL. Otherwise it has one element per row, except under Const (one in total) and Runs (one
+// per run). The payload of a NULL row is unspecified but readable, and its code is in range. Type.Class selects the
+// payload field: I, W, F, or Off and Data, where value k is Data[Off[k]:Off[k+1]].
+//
+// Under Dict, Ends is an optional hint; see CodeRuns. Code that changes Codes or Valid in a copy must clear it.
 type Vector struct {
 	Type  schema.Type
 	Enc   Encoding
@@ -48,12 +52,12 @@ type Vector struct {
 	Digits *Digits  // Numbered
 }
 
-// Dictionary is the distinct values behind codes. It is shared by all batches of a row group, so results computed once per
-// entry are kept by the pointer's identity.
+// Dictionary holds the distinct values that codes refer to. All batches of a row group share one, so per-entry results
+// can be cached by its address.
 type Dictionary struct {
 	Values *Vector // Flat, without NULLs, at least one entry; entries are distinct
-	Family *Family // of dictionaries that grow; nil for one by itself
-	// Ascending tells that Values are numbers in ascending order (NaN last), so that codes compare as they do.
+	Family *Family // set if the dictionary is one version of a growing one
+	// Ascending means that Values are numbers in ascending order, NaN last, so codes compare like their values.
 	Ascending bool
 }
 
@@ -104,8 +108,8 @@ func (v *Vector) IsNull(row int) bool {
 	return v.Valid[row] == 0
 }
 
-// CodeRuns returns where stretches of equal codes end, the last one at Len, when a dictionary vector without NULL knows it, and nil
-// otherwise. Stretches are long where it is given, so that work can be done once for each.
+// CodeRuns returns the end of each run of equal codes, the last being Len, or nil if they are unknown. They are known
+// only for Dict vectors with long runs and no NULLs, where working run by run pays off.
 func (v *Vector) CodeRuns() []int32 {
 	if v.Enc != Dict || v.Valid != nil || len(v.Ends) == 0 || int(v.Ends[len(v.Ends)-1]) != v.Len {
 		return nil
@@ -134,11 +138,12 @@ func (v *Vector) Bytes(row int) []byte {
 	return p.Data[p.Off[k]:p.Off[k+1]:p.Off[k+1]]
 }
 
-// Value returns a row as a scalar: for edges and slow paths.
+// Value returns a row as a scalar. It is too slow for inner loops.
 func (v *Vector) Value(row int) schema.Value {
 	if v.IsNull(row) {
 		return schema.NullValue(v.Type)
 	}
+
 	out := schema.Value{Type: v.Type}
 	switch v.Type.Class() {
 	case schema.ClassInt64:
@@ -159,6 +164,7 @@ func NewConst(val schema.Value, n int) *Vector {
 	if val.Null {
 		v.Valid = []byte{0}
 	}
+
 	switch val.Type.Class() {
 	case schema.ClassInt64:
 		v.I = []int64{val.I}
@@ -175,5 +181,6 @@ func NewConst(val schema.Value, n int) *Vector {
 
 // MemBytes counts the bytes that the vector itself holds; a shared dictionary is not counted.
 func (v *Vector) MemBytes() int64 {
-	return int64(len(v.Valid) + 8*len(v.I) + 16*len(v.W) + 8*len(v.F) + 4*len(v.Off) + len(v.Data) + 4*len(v.Codes) + 4*len(v.Ends) + 4*len(v.N))
+	return int64(len(v.Valid) + 8*len(v.I) + 16*len(v.W) + 8*len(v.F) + 4*len(v.Off) + len(v.Data) + 4*len(v.Codes) +
+		4*len(v.Ends) + 4*len(v.N))
 }

@@ -1,4 +1,4 @@
-// Package bytesize reads and writes byte counts as people type them: "4GiB", "50GB", "512M", "1048576".
+// Package bytesize parses and formats human-readable byte counts such as "4GiB", "50GB", "512M" and "1048576".
 package bytesize
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// units are powers of 1000 for k, M, G, T, P and of 1024 with an i, as SI and IEC have them.
+// units holds the SI (powers of 1000) and IEC (powers of 1024) suffixes.
 var units = map[string]float64{
 	"": 1, "b": 1,
 	"k": 1e3, "kb": 1e3, "m": 1e6, "mb": 1e6, "g": 1e9, "gb": 1e9, "t": 1e12, "tb": 1e12, "p": 1e15, "pb": 1e15,
@@ -24,7 +24,8 @@ func Parse(s string) (int64, error) {
 	unit, known := units[strings.ToLower(strings.TrimSpace(text[cut:]))]
 	n, err := strconv.ParseFloat(text[:cut], 64)
 	if err != nil || !known || n < 0 || math.IsInf(n, 0) || n*unit >= math.MaxInt64 {
-		return 0, errs.New(errs.Invalid, "bad-size", "%q is not a byte count", s).WithHint("write it like 4GiB, 50GB or 1048576")
+		return 0, errs.New(errs.Invalid, "bad-size", "%q is not a byte count", s).
+			WithHint("write it like 4GiB, 50GB or 1048576")
 	}
 	return int64(n * unit), nil
 }

@@ -9,7 +9,8 @@ import (
 
 func TestParse(t *testing.T) {
 	for text, want := range map[string]int64{
-		"0": 0, "17": 17, "17B": 17, "4GiB": 4 << 30, "4gib": 4 << 30, "50GB": 50e9, "1.5 MiB": 3 << 19, "2k": 2000, "2Ki": 2048, " 1TB ": 1e12,
+		"0": 0, "17": 17, "17B": 17, "4GiB": 4 << 30, "4gib": 4 << 30, "50GB": 50e9, "1.5 MiB": 3 << 19, "2k": 2000,
+		"2Ki": 2048, " 1TB ": 1e12,
 	} {
 		if got, err := bytesize.Parse(text); err != nil || got != want {
 			t.Errorf("Parse(%q) = %d, %v; want %d", text, got, err, want)
@@ -23,7 +24,10 @@ func TestParse(t *testing.T) {
 }
 
 func TestFormat(t *testing.T) {
-	for n, want := range map[int64]string{0: "0 B", 1023: "1023 B", 1536: "1.5 KiB", 1 << 30: "1.0 GiB", 1<<30 - 1: "1.0 GiB", math.MinInt64: "-8192.0 PiB"} {
+	for n, want := range map[int64]string{
+		0: "0 B", 1023: "1023 B", 1536: "1.5 KiB", 1 << 30: "1.0 GiB", 1<<30 - 1: "1.0 GiB",
+		math.MinInt64: "-8192.0 PiB",
+	} {
 		if got := bytesize.Format(n); got != want {
 			t.Errorf("Format(%d) = %q, want %q", n, got, want)
 		}

@@ -12,7 +12,7 @@ type Int128 struct {
 	Lo uint64
 }
 
-// Largest and smallest values, and the bounds of 38 decimal digits.
+// The largest and smallest Int128.
 var (
 	Max = Int128{Hi: math.MaxInt64, Lo: math.MaxUint64}
 	Min = Int128{Hi: math.MinInt64}
@@ -120,16 +120,19 @@ func (x Int128) Mul(y Int128) (Int128, bool) {
 	if xh != 0 && yh != 0 {
 		return Int128{}, false
 	}
+
 	hi, lo := bits.Mul64(xl, yl)
 	c1, m1 := bits.Mul64(xh, yl)
 	c2, m2 := bits.Mul64(xl, yh)
 	if c1 != 0 || c2 != 0 {
 		return Int128{}, false
 	}
+
 	hi, carry := bits.Add64(hi, m1, 0)
 	if carry != 0 {
 		return Int128{}, false
 	}
+
 	hi, carry = bits.Add64(hi, m2, 0)
 	if carry != 0 {
 		return Int128{}, false
@@ -157,6 +160,7 @@ func quoRem128(xh, xl, yh, yl uint64) (qh, ql, rh, rl uint64) {
 		ql, rl = bits.Div64(xh, xl, yl)
 		return qh, ql, 0, rl
 	}
+
 	// The quotient fits in 64 bits: estimate it from the normalised high words and correct by at most one (Knuth D).
 	n := uint(bits.LeadingZeros64(yh))
 	vh := yh<<n | yl>>(64-n)
@@ -165,6 +169,7 @@ func quoRem128(xh, xl, yh, yl uint64) (qh, ql, rh, rl uint64) {
 	if q > 0 {
 		q--
 	}
+
 	ph, pl := mul128by64(yh, yl, q)
 	rl, b := bits.Sub64(xl, pl, 0)
 	rh, _ = bits.Sub64(xh, ph, b)

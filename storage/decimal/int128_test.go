@@ -8,7 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestArithmeticAgainstBig compares every operation with math/big over values drawn near the edges as well as at random.
+// TestArithmeticAgainstBig compares every operation with math/big over values drawn near the edges as well as at
+// random.
 func TestArithmeticAgainstBig(t *testing.T) {
 	lo, hi := decimal.Min.Big(), decimal.Max.Big()
 	fits := func(b *big.Int) bool { return b.Cmp(lo) >= 0 && b.Cmp(hi) <= 0 }
@@ -42,6 +43,7 @@ func TestArithmeticAgainstBig(t *testing.T) {
 			check("/", q, ok, bq)
 			check("%", m, true, bm)
 		}
+
 		if x.Cmp(y) != bx.Cmp(by) {
 			t.Fatalf("cmp %s %s", x, y)
 		}
@@ -54,7 +56,9 @@ func TestArithmeticAgainstBig(t *testing.T) {
 }
 
 func TestDivRound(t *testing.T) {
-	for _, c := range []struct{ x, y, want int64 }{{5, 2, 3}, {-5, 2, -3}, {4, 3, 1}, {5, 3, 2}, {-4, -3, 1}, {1, 2, 1}, {1, -2, -1}, {0, 7, 0}} {
+	for _, c := range []struct{ x, y, want int64 }{
+		{5, 2, 3}, {-5, 2, -3}, {4, 3, 1}, {5, 3, 2}, {-4, -3, 1}, {1, 2, 1}, {1, -2, -1}, {0, 7, 0},
+	} {
 		got, ok := decimal.FromInt64(c.x).DivRound(decimal.FromInt64(c.y))
 		if !ok || got != decimal.FromInt64(c.want) {
 			t.Errorf("%d / %d = %s, want %d", c.x, c.y, got, c.want)
@@ -63,7 +67,9 @@ func TestDivRound(t *testing.T) {
 }
 
 func TestText(t *testing.T) {
-	for _, s := range []string{"0", "-1", "2.850", "-0.05", "99999999999999999999999999999999999999", "-12345678901234567890.1234567890"} {
+	for _, s := range []string{
+		"0", "-1", "2.850", "-0.05", "99999999999999999999999999999999999999", "-12345678901234567890.1234567890",
+	} {
 		x, scale, ok := decimal.Parse(s)
 		if !ok {
 			t.Fatalf("parse %q", s)

@@ -29,8 +29,8 @@ func (x Int128) Fits(digits int) bool {
 	return ok && x.Cmp(p) < 0 && x.Cmp(n) > 0
 }
 
-// Rescale moves x from one scale to another, rounding half away from zero when digits are dropped. It reports whether the
-// result fits in 128 bits.
+// Rescale moves x from one scale to another, rounding half away from zero when digits are dropped. It reports whether
+// the result fits in 128 bits.
 func (x Int128) Rescale(from, to int) (Int128, bool) {
 	switch {
 	case to == from:
@@ -52,6 +52,7 @@ func (x Int128) DivRound(y Int128) (Int128, bool) {
 	if !ok || r == (Int128{}) {
 		return q, ok
 	}
+
 	rh, rl := r.abs()
 	yh, yl := y.abs()
 	// 2*|r| >= |y| without overflow: |r| >= |y| - |r|.
@@ -60,6 +61,7 @@ func (x Int128) DivRound(y Int128) (Int128, bool) {
 	if dl < rl {
 		b = 1
 	}
+
 	dl -= rl
 	dh -= rh + b
 	if rh > dh || (rh == dh && rl >= dl) {

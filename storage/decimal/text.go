@@ -21,10 +21,12 @@ func (x Int128) Append(dst []byte, scale int) []byte {
 	if v, ok := x.Int64(); ok {
 		return AppendInt64(dst, v, scale)
 	}
+
 	hi, lo := x.abs()
 	if x.Hi < 0 {
 		dst = append(dst, '-')
 	}
+
 	var buf [48]byte
 	digits := appendUint128(buf[:0], hi, lo)
 	if scale == 0 {
@@ -66,8 +68,8 @@ func appendScaled(dst, digits []byte, scale int) []byte {
 	return append(dst, digits[cut:]...)
 }
 
-// Parse reads a plain decimal ([+-]digits[.digits], no exponent, no spaces) and returns its integer, its scale (count of
-// fraction digits as written) and whether it is one and fits in 38 digits.
+// Parse parses [+-]digits[.digits], without exponent or spaces, into a scaled integer and the number of fraction
+// digits. ok is false if s is malformed or has more than 38 digits.
 func Parse[T string | []byte](s T) (x Int128, scale int, ok bool) {
 	i, neg := 0, false
 	if len(s) > 0 && (s[0] == '-' || s[0] == '+') {
@@ -80,6 +82,7 @@ func Parse[T string | []byte](s T) (x Int128, scale int, ok bool) {
 		}
 		return FromInt64(v), scale, true
 	}
+
 	point, seen := -1, 0
 	ten := FromInt64(10)
 	for ; i < len(s); i++ {
@@ -94,6 +97,7 @@ func Parse[T string | []byte](s T) (x Int128, scale int, ok bool) {
 		if c < '0' || c > '9' {
 			return Int128{}, 0, false
 		}
+
 		seen++
 		m, fits := x.Mul(ten)
 		if !fits {
@@ -103,6 +107,7 @@ func Parse[T string | []byte](s T) (x Int128, scale int, ok bool) {
 			return Int128{}, 0, false
 		}
 	}
+
 	if seen == 0 || !x.Fits(MaxDigits) {
 		return Int128{}, 0, false
 	}
@@ -118,11 +123,12 @@ func Parse[T string | []byte](s T) (x Int128, scale int, ok bool) {
 	return x, scale, true
 }
 
-// parseShort is Parse after the sign for texts whose digits fit 64 bits; ok is false for all others, good or bad.
+// parseShort is the fast path of Parse for up to 18 digits starting at s[i]. ok is false for any other input.
 func parseShort[T string | []byte](s T, i int) (v int64, scale int, ok bool) {
 	if len(s)-i > 19 {
 		return 0, 0, false
 	}
+
 	point, digits := -1, 0
 	for ; i < len(s); i++ {
 		c := s[i]
@@ -136,6 +142,7 @@ func parseShort[T string | []byte](s T, i int) (v int64, scale int, ok bool) {
 			return 0, 0, false
 		}
 	}
+
 	if digits == 0 || digits > 18 {
 		return 0, 0, false
 	}

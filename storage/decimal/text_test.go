@@ -9,7 +9,9 @@ import (
 
 // FuzzParse writes what it reads: the text comes back save for signs and leading zeros.
 func FuzzParse(f *testing.F) {
-	for _, s := range []string{"0", "-1.50", "+.5", "5.", "007", "99999999999999999999999999999999999999", "1e5", "--1", ".", ""} {
+	for _, s := range []string{
+		"0", "-1.50", "+.5", "5.", "007", "99999999999999999999999999999999999999", "1e5", "--1", ".", "",
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

@@ -1,6 +1,7 @@
-// Package durable keeps small records in files of their own: written whole or not at all, there after a power cut, and checked when
-// they are read. It is for state that belongs to one node and not to the catalog: jobs, uploads on their way, what an inbox has seen.
+// Package durable stores small records, one per file, atomically, durably and with a checksum. It is for node-local
+// state that does not belong in the catalog: jobs, uploads in progress and inbox history.
 //
-// A record file is one line, "assay KIND VERSION CHECKSUM", and the body behind it, which is the rest of the file. The checksum is the
-// XXH3-64 of the body, seeded with that of what stands before it, in hexadecimal. All functions may be called from any goroutine; two writers of one path must agree among themselves. No goroutines.
+// A record file is the line "assay KIND VERSION CHECKSUM" followed by the body. The checksum is the hexadecimal XXH3-64
+// of the body, seeded with the hash of the first three words. The functions are safe for concurrent use, but callers
+// must serialize writes to the same path.
 package durable

@@ -24,6 +24,7 @@ func TestRecord(t *testing.T) {
 	if err := durable.Write(path, "job", 1, []byte("{\"id\":1}\n")); err != nil {
 		t.Fatal(err)
 	}
+
 	raw, err := os.ReadFile(path)
 	if err != nil || string(raw) != golden {
 		t.Errorf("on disk %q (%v), want %q", raw, err, golden)
@@ -34,6 +35,7 @@ func TestRecord(t *testing.T) {
 	if _, _, err := durable.Read(path, "upload"); !errs.Is(err, errs.Corrupt) {
 		t.Errorf("as another kind: %v", err)
 	}
+
 	if err := os.WriteFile(path+".tmp", []byte("half"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
-// Package errs holds the kinds of failure that everyone uses and the one error type that carries a kind, a stable code, a
-// sentence for the reader, and a place in a statement.
+// Package errs defines [Error], which carries a [Kind], a stable code, a message for the user and, optionally, a hint
+// and a position in an SQL statement.
 //
-// A kind is set where it is known and kept through wrapping with %w. The edges (HTTP, MySQL wire, command line) each have one
-// table from kind to status. Details and hints must not contain data values from tables; they may quote the caller's own input.
+// The kind is set where the cause is known and survives wrapping with %w. Details and hints may quote the caller's own
+// input but must never contain values from tables.
 package errs

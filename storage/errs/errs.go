@@ -5,52 +5,52 @@ import (
 	"fmt"
 )
 
-// Kind says what sort of failure an error is. It is set where it is known, once; the edges map it to an HTTP status, a MySQL
-// error code and a process exit code.
+// Kind classifies an error. It determines the HTTP status, the MySQL error number and the process exit code.
 type Kind uint8
 
-// The kinds. Internal is the zero value: an error nobody classified is our fault, never the user's.
+// Error kinds, with their HTTP status. Internal is the zero value, so an unclassified error is never blamed on the
+// user.
 const (
 	Internal    Kind = iota
 	Invalid          // malformed request, syntax, bad parameter (400)
-	Meaning          // well-formed but wrong: unknown column, type, mapping (422)
-	NotFound         // no such thing, or none the caller may see (404)
+	Meaning          // semantic error: unknown column, wrong type or mapping (422)
+	NotFound         // does not exist or is hidden from the caller (404)
 	Denied           // authenticated but not allowed (403)
-	Unauthed         // no or wrong credentials (401)
-	Conflict         // the state says no: superseded, exists, changed meanwhile (409)
-	Gone             // it was there and has expired (410)
+	Unauthed         // missing or invalid credentials (401)
+	Conflict         // superseded, already exists or changed concurrently (409)
+	Gone             // expired (410)
 	TooLarge         // a body or text over its limit (413)
-	MediaType        // content type or encoding not taken (415)
+	MediaType        // unsupported content type or encoding (415)
 	Limit            // a stated limit of the query or load was exceeded (422)
 	Busy             // try again later (429)
-	Unavailable      // no leader, draining, cannot reach (503)
-	DiskFull         // no room left on a disk (507)
+	Unavailable      // no leader, draining or unreachable (503)
+	DiskFull         // out of disk space (507)
 	Corrupt          // bytes that do not match their checksum (500, names the file)
-	Canceled         // the caller went away (499)
+	Canceled         // canceled by the caller (499)
 	Timeout          // the deadline passed (504 or 408)
 )
 
 // Error is a classified failure. Only Kind and Detail are always set.
 type Error struct {
 	Kind        Kind
-	Code        string // stable kebab-case word for programs, for example "unknown-column"
-	Detail      string // one sentence for the person who gets it: what, where, why
+	Code        string // stable, machine-readable identifier such as "unknown-column"
+	Detail      string // one sentence for the user: what failed, where and why
 	Hint        string // what to do, one sentence; may be empty
 	SQL         *SQLPos
 	Suggestions []string
-	MySQL       int // MySQL errno when the SQL layer knows one; 0 lets the edge choose by Kind
+	MySQL       int // MySQL error number; 0 derives it from Kind
 	Cause       error
-	Estimate    *Estimate // of the scan that went over a limit
+	Estimate    *Estimate // set if a scan limit was exceeded
 }
 
-// Estimate is what a query would read, known before it runs.
+// Estimate is the amount of data that a query would read, computed before it runs.
 type Estimate struct {
 	Bytes         int64 `json:"bytes"`
 	Segments      int64 `json:"segments"`
 	SegmentsTotal int64 `json:"segments_total"`
 }
 
-// SQLPos is a place in a statement. Line and Column count from 1, Offset and Length are bytes from 0.
+// SQLPos is a position in a statement. Line and Column start at 1; Offset and Length are in bytes, starting at 0.
 type SQLPos struct {
 	Line    int    `json:"line"`
 	Column  int    `json:"column"`
@@ -58,7 +58,7 @@ type SQLPos struct {
 	Length  int    `json:"length"`
 	Excerpt string `json:"excerpt"`
 
-	Prepared string `json:"prepared,omitempty"` // name of the prepared statement whose text this is; empty for the text that was sent
+	Prepared string `json:"prepared,omitempty"` // set if the position is in a prepared statement: its name
 }
 
 // Error returns the detail and, where they exist, the cause and the hint.
@@ -81,39 +81,40 @@ func (e *Error) Unwrap() error { return e.Cause }
 // New returns an error of the given kind. A %w verb in format records the cause.
 func New(kind Kind, code, format string, args ...any) *Error {
 	err := fmt.Errorf(format, args...)
-	return &Error{Kind: kind, Code: code, Detail: err.Error(), Cause: quiet(errors.Unwrap(err))}
+	return &Error{Kind: kind, Code: code, Detail: err.Error(), Cause: hideMessage(errors.Unwrap(err))}
 }
 
-// WithHint sets what the reader should do and returns e.
+// WithHint sets the advice for the user and returns e.
 func (e *Error) WithHint(format string, args ...any) *Error {
 	e.Hint = fmt.Sprintf(format, args...)
 	return e
 }
 
-// At sets the place in the statement and returns e.
+// At sets the position in the statement and returns e.
 func (e *Error) At(pos *SQLPos) *Error {
 	e.SQL = pos
 	return e
 }
 
-// Suggest adds names the reader may have meant and returns e.
+// Suggest adds names that the user may have meant and returns e.
 func (e *Error) Suggest(names ...string) *Error {
 	e.Suggestions = append(e.Suggestions, names...)
 	return e
 }
 
-// quiet keeps a cause for errors.Is and errors.As without printing it twice: New already formatted it into the detail.
-func quiet(err error) error {
+// hideMessage keeps a cause for errors.Is and errors.As without printing it twice: New already formatted it into the
+// detail.
+func hideMessage(err error) error {
 	if err == nil {
 		return nil
 	}
-	return silent{err}
+	return hiddenCause{err}
 }
 
-type silent struct{ error }
+type hiddenCause struct{ error }
 
-func (silent) Error() string   { return "" }
-func (s silent) Unwrap() error { return s.error }
+func (hiddenCause) Error() string   { return "" }
+func (s hiddenCause) Unwrap() error { return s.error }
 
 // KindOf returns the kind of the outermost classified error in err's chain, Internal when there is none.
 func KindOf(err error) Kind {

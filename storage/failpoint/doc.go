@@ -1,4 +1,4 @@
-// Package failpoint names the steps at which a crash must lose nothing. In an ordinary build Hit does nothing and costs nothing. In
-// one with the build tag failpoint, the process kills itself as kill -9 does at the step that ASSAY_FAILPOINT names, so that a test
-// can try each of them, where a kill at a random moment finds the narrow ones by luck alone.
+// Package failpoint marks the steps at which a crash must not lose data. In a normal build, Hit compiles to nothing.
+// With the build tag failpoint, the process kills itself at the step named by ASSAY_FAILPOINT, so tests can cover
+// narrow windows that a randomly timed kill would miss.
 package failpoint

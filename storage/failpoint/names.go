@@ -1,9 +1,9 @@
 package failpoint
 
-// Names are all steps, in the order in which a file passes them: as it is received, recorded, loaded, sealed, committed; then those of
-// inboxes and decisions. A test of cmd/assay holds them against the calls of Hit.
+// Names lists all failpoints, roughly in the order in which a file passes them. A test in cmd/assay checks the list
+// against the calls of Hit.
 var Names = []string{
-	// An upload in pieces.
+	// Resumable uploads.
 	"upload/data-made",
 	"upload/created",
 	"upload/bytes-written",
@@ -18,7 +18,7 @@ var Names = []string{
 	"upload/spent",
 	"upload/truncated",
 
-	// A record file of a job, an upload or an inbox, and a job.
+	// Durable records and jobs.
 	"record/written",
 	"record/synced",
 	"record/renamed",
@@ -27,7 +27,7 @@ var Names = []string{
 	"job/worked",
 	"job/ended",
 
-	// A load.
+	// Loads.
 	"load/spool-made",
 	"load/spooled",
 	"load/converted",
@@ -39,13 +39,13 @@ var Names = []string{
 	"load/answering",
 	"load/answered",
 
-	// The rows of a statement.
+	// SQL statements that write rows.
 	"statement/written",
 	"statement/sealed",
 	"change/proposing",
 	"change/proposed",
 
-	// The files of a delivery.
+	// Drafts.
 	"draft/made",
 	"draft/file-written",
 	"draft/file-synced",
@@ -57,13 +57,13 @@ var Names = []string{
 	"draft/table-synced",
 	"draft/sealed",
 
-	// A command of the catalog.
+	// Catalog commands.
 	"catalog/to-be-logged",
 	"catalog/logged",
 	"catalog/applying",
 	"catalog/applied",
 
-	// An inbox.
+	// Inboxes.
 	"inbox/spec-kept",
 	"inbox/listed",
 	"inbox/due",
@@ -71,7 +71,7 @@ var Names = []string{
 	"inbox/loaded",
 	"inbox/recorded",
 
-	// What becomes of a delivery.
+	// Holding, approving and reverting deliveries.
 	"hold/proposing",
 	"hold/proposed",
 	"approve/checked",

@@ -10,19 +10,20 @@ import (
 	"sync/atomic"
 )
 
-// The environment of a process that is to die: the step, as NAME or NAME:N for its N-th hit; and a file, hits before whose existence
-// do not count, so that a test can prepare in the same process. Without the file all count.
+// stepVariable selects the failpoint: NAME, or NAME:N for its Nth hit. afterVariable optionally names a file; hits are
+// ignored until it exists, so that a test can do its setup in the same process.
 const (
 	stepVariable  = "ASSAY_FAILPOINT"
 	afterVariable = "ASSAY_FAILPOINT_AFTER"
 )
 
-// wanted is the environment, read once.
-var wanted = sync.OnceValue(func() (w struct {
+type trigger struct {
 	name, after string
 	hit         int64
-},
-) {
+}
+
+// armed is the failpoint that the environment selects.
+var armed = sync.OnceValue(func() (w trigger) {
 	name, n, counted := strings.Cut(os.Getenv(stepVariable), ":")
 	w.name, w.after, w.hit = name, os.Getenv(afterVariable), 1
 	if counted {
@@ -36,9 +37,9 @@ var wanted = sync.OnceValue(func() (w struct {
 
 var hits atomic.Int64
 
-// Hit kills the process at the wanted hit of the wanted step.
+// Hit kills the process if this is the selected hit of the selected failpoint.
 func Hit(name string) {
-	w := wanted()
+	w := armed()
 	if name != w.name {
 		return
 	}
@@ -48,8 +49,9 @@ func Hit(name string) {
 	if hits.Add(1) != w.hit {
 		return
 	}
+
 	if self, err := os.FindProcess(os.Getpid()); err != nil || self.Kill() != nil {
 		panic("BUG: failpoint: the process cannot kill itself")
 	}
-	select {} // until it is dead: nothing behind the step may happen
+	select {} // the caller must not proceed while the signal is delivered
 }

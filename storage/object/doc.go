@@ -1,10 +1,8 @@
-// Package object is the object store behind the mirror: a small interface and three implementations, a local folder, memory
-// and anything that speaks S3.
+// Package object provides the [Store] interface to object storage, with implementations for S3, a local directory and
+// memory. [Open] chooses one by URL.
 //
-// Store is the interface; Open picks the implementation from a URL. Keys are slash-separated relative names
-// ("live/labs/hospital_id=H0042/0198.parquet"); each implementation keeps them below its own folder or prefix, and a key that
-// would climb out of it is refused. Writes are whole or absent: no reader ever sees half an object.
+// Keys are slash-separated relative names such as "live/labs/hospital_id=H0042/0198.parquet". Keys that could escape
+// the store's directory or prefix are rejected. Writes are atomic: a reader never sees part of an object.
 //
-// The package starts no goroutines that outlive a call. A Store may be used from any goroutine. It is the one owner of the
-// S3 client: nobody else imports it.
+// Stores are safe for concurrent use and start no goroutines that outlive a call.
 package object

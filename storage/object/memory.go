@@ -10,10 +10,7 @@ import (
 	"time"
 )
 
-// pageKeys is how many objects one page of a listing holds.
-const pageKeys = 1000
-
-// Memory is a store that lasts as long as the process.
+// Memory is an in-memory Store.
 type Memory struct {
 	mu      sync.RWMutex
 	objects map[string]memoryObject
@@ -48,50 +45,36 @@ func (m *Memory) Upload(ctx context.Context, key string, body io.Reader) error {
 }
 
 func (m *Memory) put(ctx context.Context, key string, body io.Reader, absent bool) error {
-	if err := begin(ctx, key); err != nil {
+	if err := checkCall(ctx, key); err != nil {
 		return err
 	}
 	if err := rewind(body); err != nil {
 		return err
 	}
+
 	data, err := io.ReadAll(body)
 	if err != nil {
 		return err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if _, ok := m.objects[key]; ok && absent {
-		return exists(m, key)
+		return errExists(m, key)
 	}
 	m.objects[key] = memoryObject{data, time.Now().UTC()}
 	return nil
 }
 
-// begin checks what every call checks.
-func begin(ctx context.Context, key string) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	return CheckKey(key)
-}
-
-func rewind(body io.Reader) error {
-	if s, ok := body.(io.Seeker); ok {
-		_, err := s.Seek(0, io.SeekStart)
-		return err
-	}
-	return nil
-}
-
 func (m *Memory) find(ctx context.Context, key string) (memoryObject, error) {
-	if err := begin(ctx, key); err != nil {
+	if err := checkCall(ctx, key); err != nil {
 		return memoryObject{}, err
 	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	o, ok := m.objects[key]
 	if !ok {
-		return o, notFound(m, key)
+		return o, errNotFound(m, key)
 	}
 	return o, nil
 }
@@ -111,7 +94,7 @@ func (m *Memory) GetRange(ctx context.Context, key string, off, n int64) (io.Rea
 	if err != nil {
 		return nil, err
 	}
-	if off, n, err = cut(key, off, n, int64(len(o.data))); err != nil {
+	if off, n, err = clampRange(key, off, n, int64(len(o.data))); err != nil {
 		return nil, err
 	}
 	return io.NopCloser(bytes.NewReader(o.data[off : off+n])), nil
@@ -128,6 +111,7 @@ func (m *Memory) List(ctx context.Context, prefix, cursor string) (Page, error) 
 	if err := ctx.Err(); err != nil {
 		return Page{}, err
 	}
+
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	var all []Info
@@ -138,14 +122,6 @@ func (m *Memory) List(ctx context.Context, prefix, cursor string) (Page, error) 
 	}
 	slices.SortFunc(all, func(a, b Info) int { return strings.Compare(a.Key, b.Key) })
 	return firstPage(all), nil
-}
-
-// firstPage cuts a sorted listing; the cursor is the last key given.
-func firstPage(all []Info) Page {
-	if len(all) <= pageKeys {
-		return Page{Items: all}
-	}
-	return Page{Items: all[:pageKeys], Next: all[pageKeys-1].Key}
 }
 
 // Copy implements Store.
@@ -159,7 +135,7 @@ func (m *Memory) Copy(ctx context.Context, from, to string) error {
 
 // Delete implements Store.
 func (m *Memory) Delete(ctx context.Context, key string) error {
-	if err := begin(ctx, key); err != nil {
+	if err := checkCall(ctx, key); err != nil {
 		return err
 	}
 	m.mu.Lock()

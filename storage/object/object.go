@@ -8,30 +8,29 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Store keeps objects by key. Errors carry kinds: NotFound for an absent key, Conflict for a PutIfAbsent that lost, Denied,
-// DiskFull, Unavailable for everything that may work later. After Unavailable the outcome of a write is unknown: read it back.
+// Store stores objects by key. Its errors have the kinds NotFound, Conflict (from PutIfAbsent), Denied, DiskFull, or
+// Unavailable for anything transient. After Unavailable, the outcome of a write is unknown until it is read back.
 type Store interface {
-	// Put writes an object in place of any other under its key. The body is read from its start, more than once if an
-	// attempt fails.
+	// Put creates or replaces an object. Each attempt reads body from the start.
 	Put(ctx context.Context, key string, body io.ReadSeeker) error
-	// PutIfAbsent writes an object only where none is: Conflict otherwise. A lost reply can turn one's own success into
-	// Conflict; whoever must know compares what is there.
+	// PutIfAbsent creates an object, or returns Conflict if it exists. A lost response can turn the caller's own
+	// success into Conflict; compare the contents to tell the difference.
 	PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker) error
 	// Upload writes an object of unknown size from a stream, in parts when it is large, within bounded memory.
 	Upload(ctx context.Context, key string, body io.Reader) error
 	// Get opens an object for reading.
 	Get(ctx context.Context, key string) (io.ReadCloser, error)
-	// GetRange opens n bytes from off; the range is cut at the object's end.
+	// GetRange opens n bytes at off, or fewer if the object ends first.
 	GetRange(ctx context.Context, key string, off, n int64) (io.ReadCloser, error)
-	// Head returns size and time.
+	// Head returns an object's metadata.
 	Head(ctx context.Context, key string) (Info, error)
-	// List returns objects whose key begins with prefix in ascending order of keys, from the cursor on ("" begins).
+	// List returns the objects with the given key prefix in key order, starting after cursor, which may be empty.
 	List(ctx context.Context, prefix, cursor string) (Page, error)
-	// Copy copies an object within the store, in place of any other.
+	// Copy copies an object within the store, replacing the target.
 	Copy(ctx context.Context, from, to string) error
-	// Delete removes an object; an absent one is no error.
+	// Delete removes an object. Deleting a missing object succeeds.
 	Delete(ctx context.Context, key string) error
-	// String names the place for people, without credentials.
+	// String returns the store's location, without credentials.
 	String() string
 }
 
@@ -40,10 +39,10 @@ type Info struct {
 	Key      string
 	Bytes    int64
 	Modified time.Time
-	ETag     string // names the version's content; "" where the store has none
+	ETag     string // empty if the store has no ETags
 }
 
-// Page is one piece of a listing. Next is the cursor of the following piece, "" at the end.
+// Page is one page of a listing. Next is the cursor for the following page, or empty after the last.
 type Page struct {
 	Items []Info
 	Next  string
@@ -56,11 +55,13 @@ func Each(ctx context.Context, s Store, prefix string, fn func(Info) error) erro
 		if err != nil {
 			return err
 		}
+
 		for _, item := range page.Items {
 			if err := fn(item); err != nil {
 				return err
 			}
 		}
+
 		if page.Next == "" {
 			return nil
 		}
@@ -68,10 +69,10 @@ func Each(ctx context.Context, s Store, prefix string, fn func(Info) error) erro
 	}
 }
 
-// MaxKeyBytes is the longest key: what S3 takes less room for a prefix.
+// MaxKeyBytes is the maximum key length: S3's limit minus an allowance for the prefix.
 const MaxKeyBytes = 900
 
-// CheckKey refuses keys that some implementation could not keep safely.
+// CheckKey rejects keys that are not safe in every implementation.
 func CheckKey(key string) error {
 	bad := func(why string) error { return errs.New(errs.Invalid, "bad-object-key", "object key %q %s", key, why) }
 	switch {
@@ -85,16 +86,17 @@ func CheckKey(key string) error {
 	return checkParts(key, bad)
 }
 
-// checkParts looks at each path component: none may be empty, dots, or hold what a file system or URL would read differently.
+// checkParts rejects path components that are empty, too long, or special to a file system or URL.
 func checkParts(key string, bad func(string) error) error {
 	start := 0
 	for i := 0; i <= len(key); i++ {
 		if i < len(key) && key[i] != '/' {
 			if key[i] < ' ' || key[i] == 0x7f || key[i] == '\\' {
-				return bad("holds a control character or a backslash")
+				return bad("contains a control character or a backslash")
 			}
 			continue
 		}
+
 		part := key[start:i]
 		if part == "" || part == "." || part == ".." {
 			return bad("has an empty or dotted component")
@@ -107,10 +109,45 @@ func checkParts(key string, bad func(string) error) error {
 	return nil
 }
 
-func notFound(s Store, key string) error {
+func errNotFound(s Store, key string) error {
 	return errs.New(errs.NotFound, "object-not-found", "no object %q in %s", key, s)
 }
 
-func exists(s Store, key string) error {
-	return errs.New(errs.Conflict, "object-exists", "object %q exists already in %s", key, s)
+func errExists(s Store, key string) error {
+	return errs.New(errs.Conflict, "object-exists", "object %q already exists in %s", key, s)
+}
+
+// clampRange truncates a range to the object's size. A range that starts past the end is an error.
+func clampRange(key string, off, n, size int64) (int64, int64, error) {
+	if off < 0 || n < 0 || off > size {
+		return 0, 0, errs.New(errs.Invalid, "bad-range", "object %q has size %d; offset %d is out of range",
+			key, size, off)
+	}
+	return off, min(n, size-off), nil
+}
+
+func checkCall(ctx context.Context, key string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return CheckKey(key)
+}
+
+func rewind(body io.Reader) error {
+	if s, ok := body.(io.Seeker); ok {
+		_, err := s.Seek(0, io.SeekStart)
+		return err
+	}
+	return nil
+}
+
+// pageKeys is how many objects one page of a listing holds.
+const pageKeys = 1000
+
+// firstPage returns the first page of a sorted listing. The cursor is its last key.
+func firstPage(all []Info) Page {
+	if len(all) <= pageKeys {
+		return Page{Items: all}
+	}
+	return Page{Items: all[:pageKeys], Next: all[pageKeys-1].Key}
 }

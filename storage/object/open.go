@@ -9,18 +9,19 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Open opens the store that a URL names:
+// Open opens the store at a URL:
 //
 //	file:///DIR
-//	s3://BUCKET/PREFIX?endpoint=http://127.0.0.1:9000&region=us-east-1&addressing=path|virtual&checksums=supported|required
+//	s3://BUCKET/PREFIX?endpoint=http://127.0.0.1:9000&region=us-east-1
 //
-// Keys never stand in the URL: they come from the environment (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and the SDK's other
-// sources), or from the caller through OpenS3.
+// An s3 URL also accepts addressing=path|virtual and checksums=supported|required. It never contains credentials; see
+// S3Config for their sources.
 func Open(ctx context.Context, location string) (Store, error) {
 	u, err := url.Parse(location)
 	if err != nil {
-		return nil, badURL(location, "is no URL")
+		return nil, badURL(location, "is not a valid URL")
 	}
+
 	switch u.Scheme {
 	case "file":
 		dir, err := FolderPath(u)
@@ -46,7 +47,7 @@ func badURL(location, why string) error {
 		WithHint("write file:///DIR or s3://BUCKET/PREFIX?endpoint=http://HOST:PORT&region=REGION")
 }
 
-// FolderPath returns the folder of a file URL.
+// FolderPath returns the local path of a file URL.
 func FolderPath(u *url.URL) (string, error) {
 	if u.Host != "" && u.Host != "localhost" || !strings.HasPrefix(u.Path, "/") || u.RawQuery != "" || u.User != nil {
 		return "", badURL(u.String(), "must have an absolute path and nothing else")
@@ -58,7 +59,7 @@ func FolderPath(u *url.URL) (string, error) {
 func ParseS3(u *url.URL) (S3Config, error) {
 	c := S3Config{Bucket: u.Host, Prefix: strings.Trim(u.Path, "/")}
 	if u.User != nil {
-		return c, badURL(u.String(), "holds credentials; put them in the environment")
+		return c, badURL(u.String(), "contains credentials; put them in the environment")
 	}
 	if c.Bucket == "" {
 		return c, badURL(u.String(), "names no bucket")
@@ -68,10 +69,12 @@ func ParseS3(u *url.URL) (S3Config, error) {
 			return c, err
 		}
 	}
+
 	q, err := url.ParseQuery(u.RawQuery)
 	if err != nil {
 		return c, badURL(u.String(), "has a query that cannot be read")
 	}
+
 	for name, values := range q {
 		if err := c.set(u, name, values[0]); err != nil {
 			return c, err
@@ -80,7 +83,7 @@ func ParseS3(u *url.URL) (S3Config, error) {
 	return c, nil
 }
 
-// set takes one query parameter; an unknown one is a mistake, not a wish to ignore.
+// set applies one query parameter and rejects unknown ones.
 func (c *S3Config) set(u *url.URL, name, value string) error {
 	switch name {
 	case "endpoint":

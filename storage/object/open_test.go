@@ -14,8 +14,12 @@ func TestParseS3(t *testing.T) {
 	for text, want := range map[string]object.S3Config{
 		"s3://b":      {Bucket: "b"},
 		"s3://b/p/q/": {Bucket: "b", Prefix: "p/q"},
-		"s3://b/p?endpoint=http://127.0.0.1:9000&region=eu-west-1": {Bucket: "b", Prefix: "p", Endpoint: "http://127.0.0.1:9000", Region: "eu-west-1"},
-		"s3://b?addressing=virtual&checksums=required":             {Bucket: "b", VirtualHost: true, ChecksumsRequired: true},
+		"s3://b/p?endpoint=http://127.0.0.1:9000&region=eu-west-1": {
+			Bucket: "b", Prefix: "p", Endpoint: "http://127.0.0.1:9000", Region: "eu-west-1",
+		},
+		"s3://b?addressing=virtual&checksums=required": {
+			Bucket: "b", VirtualHost: true, ChecksumsRequired: true,
+		},
 	} {
 		u, err := url.Parse(text)
 		if err != nil {
@@ -34,7 +38,8 @@ func TestParseS3(t *testing.T) {
 func TestOpenRefuses(t *testing.T) {
 	for _, text := range []string{
 		"", "labs", "ftp://x/y", "file://host/dir", "file://relative", "file:relative", "s3:///p", "s3://k:secret@b/p",
-		"s3://b?endpoint=nonsense", "s3://b?endpoint=http://u:secret@h", "s3://b?wrong=1", "s3://b/a/../b", "s3://b?addressing=x", "s3://b?region=%zz",
+		"s3://b?endpoint=nonsense", "s3://b?endpoint=http://u:secret@h", "s3://b?wrong=1", "s3://b/a/../b",
+		"s3://b?addressing=x", "s3://b?region=%zz",
 	} {
 		_, err := object.Open(t.Context(), text)
 		if !errs.Is(err, errs.Invalid) {

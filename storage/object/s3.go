@@ -13,7 +13,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
-// S3 is a store in a bucket of anything that speaks S3, below a prefix.
+// S3 is a Store under a prefix of an S3-compatible bucket.
 type S3 struct {
 	client   *s3.Client
 	transfer *transfermanager.Client
@@ -35,20 +35,14 @@ func (s *S3) String() string {
 	return strings.TrimSuffix("s3://"+s.bucket+"/"+s.prefix, "/")
 }
 
-// Ping makes sure that the bucket is there and may be read.
-func (s *S3) Ping(ctx context.Context) error {
-	_, err := s.client.HeadBucket(ctx, &s3.HeadBucketInput{Bucket: &s.bucket})
-	return s.failed("reach", s.prefix, err)
-}
-
 func (s *S3) key(ctx context.Context, key string) (*string, error) {
-	if err := begin(ctx, key); err != nil {
+	if err := checkCall(ctx, key); err != nil {
 		return nil, err
 	}
 	return aws.String(s.prefix + key), nil
 }
 
-// Put implements Store. Bodies above the threshold go in parts, so that a failing part is repeated, not the whole.
+// Put implements Store. Large bodies use multipart upload, so that only a failed part is retried.
 func (s *S3) Put(ctx context.Context, key string, body io.ReadSeeker) error {
 	size, err := body.Seek(0, io.SeekEnd)
 	if err == nil {
@@ -83,7 +77,7 @@ func (s *S3) put(ctx context.Context, key string, body io.ReadSeeker, size int64
 	_, err = s.client.PutObject(ctx, &s3.PutObjectInput{
 		Bucket: &s.bucket, Key: k, Body: body, ContentLength: &size, IfNoneMatch: ifNoneMatch,
 	})
-	return s.failed("write", key, err)
+	return s.wrapError("write", key, err)
 }
 
 // Upload implements Store.
@@ -93,7 +87,7 @@ func (s *S3) Upload(ctx context.Context, key string, body io.Reader) error {
 		return err
 	}
 	_, err = s.transfer.UploadObject(ctx, &transfermanager.UploadObjectInput{Bucket: &s.bucket, Key: k, Body: body})
-	return s.failed("write", key, err)
+	return s.wrapError("write", key, err)
 }
 
 // Get implements Store.
@@ -110,14 +104,16 @@ func (s *S3) GetRange(ctx context.Context, key string, off, n int64) (io.ReadClo
 		_, err := s.Head(ctx, key)
 		return io.NopCloser(strings.NewReader("")), err
 	}
+
 	span := "bytes=" + strconv.FormatInt(off, 10) + "-" + strconv.FormatInt(off+n-1, 10)
 	body, err := s.get(ctx, key, &span)
 	if statusOf(err) != 416 {
 		return body, err
 	}
+
 	info, err := s.Head(ctx, key) // S3 refuses a range at the very end, which is merely empty
 	if err == nil {
-		_, _, err = cut(key, off, n, info.Bytes)
+		_, _, err = clampRange(key, off, n, info.Bytes)
 	}
 	if err != nil {
 		return nil, err
@@ -132,9 +128,9 @@ func (s *S3) get(ctx context.Context, key string, span *string) (io.ReadCloser, 
 	}
 	out, err := s.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &s.bucket, Key: k, Range: span})
 	if err != nil {
-		return nil, s.failed("read", key, err)
+		return nil, s.wrapError("read", key, err)
 	}
-	return &body{s: s, key: key, r: s.idle.watch(out.Body)}, nil
+	return &s3Body{s: s, key: key, r: s.idle.watch(out.Body)}, nil
 }
 
 // Head implements Store.
@@ -145,7 +141,7 @@ func (s *S3) Head(ctx context.Context, key string) (Info, error) {
 	}
 	out, err := s.client.HeadObject(ctx, &s3.HeadObjectInput{Bucket: &s.bucket, Key: k})
 	if err != nil {
-		return Info{}, s.failed("look up", key, err)
+		return Info{}, s.wrapError("look up", key, err)
 	}
 	return Info{key, aws.ToInt64(out.ContentLength), aws.ToTime(out.LastModified), aws.ToString(out.ETag)}, nil
 }
@@ -156,18 +152,23 @@ func (s *S3) List(ctx context.Context, prefix, cursor string) (Page, error) {
 	if cursor != "" {
 		in.StartAfter = aws.String(s.prefix + cursor)
 	}
+
 	out, err := s.client.ListObjectsV2(ctx, in)
 	if err != nil {
-		return Page{}, s.failed("list", prefix, err)
+		return Page{}, s.wrapError("list", prefix, err)
 	}
+
 	var page Page
 	for _, o := range out.Contents {
 		key := strings.TrimPrefix(aws.ToString(o.Key), s.prefix)
 		if CheckKey(key) == nil { // some tools leave "folder/" objects
-			page.Items = append(page.Items, Info{key, aws.ToInt64(o.Size), aws.ToTime(o.LastModified), aws.ToString(o.ETag)})
+			page.Items = append(page.Items, Info{
+				key, aws.ToInt64(o.Size), aws.ToTime(o.LastModified), aws.ToString(o.ETag),
+			})
 		}
 		page.Next = key
 	}
+
 	if !aws.ToBool(out.IsTruncated) {
 		page.Next = ""
 	}
@@ -187,7 +188,7 @@ func (s *S3) Copy(ctx context.Context, from, to string) error {
 	_, err = s.client.CopyObject(ctx, &s3.CopyObjectInput{
 		Bucket: &s.bucket, Key: target, CopySource: aws.String(escapeSource(s.bucket + "/" + *source)),
 	})
-	return s.failed("copy", from, err)
+	return s.wrapError("copy", from, err)
 }
 
 // Delete implements Store.
@@ -197,14 +198,14 @@ func (s *S3) Delete(ctx context.Context, key string) error {
 		return err
 	}
 	_, err = s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &s.bucket, Key: k})
-	if err = s.failed("delete", key, err); errs.Is(err, errs.NotFound) {
+	if err = s.wrapError("delete", key, err); errs.Is(err, errs.NotFound) {
 		return nil
 	}
 	return err
 }
 
-// escapeSource writes a copy's source for its header. Servers differ in whether they read "+" as a space there, so everything
-// but slashes is escaped.
+// escapeSource writes a copy's source for its header. Servers differ in whether they read "+" as a space there, so
+// everything but slashes is escaped.
 func escapeSource(path string) string {
 	parts := strings.Split(path, "/")
 	for i, p := range parts {

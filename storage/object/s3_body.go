@@ -7,14 +7,14 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// body is an object being read; a failure in the middle is worth another attempt.
-type body struct {
+// s3Body is an object being read. It classifies read errors as transient.
+type s3Body struct {
 	s   *S3
 	key string
 	r   io.ReadCloser
 }
 
-func (b *body) Read(p []byte) (int, error) {
+func (b *s3Body) Read(p []byte) (int, error) {
 	n, err := b.r.Read(p)
 	if err != nil && err != io.EOF {
 		err = errs.New(errs.Unavailable, "object-read", "read object %q from %s: %w", b.key, b.s, err)
@@ -22,34 +22,34 @@ func (b *body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (b *body) Close() error { return b.r.Close() }
+func (b *s3Body) Close() error { return b.r.Close() }
 
-// idleLimit is how long a body may stay silent. A server that stops sending in the middle would otherwise hold a reader for
-// ever: the context alone knows no such limit, and a limit on the whole would cut slow but living transfers.
+// idleLimit is the longest wait for the next bytes of a body. Without it a stalled server would block the reader
+// forever, and an overall deadline would abort transfers that are merely slow.
 type idleLimit time.Duration
 
 func (l idleLimit) watch(r io.ReadCloser) io.ReadCloser {
-	w := &watched{r: r, limit: time.Duration(l)}
+	w := &idleReader{r: r, limit: time.Duration(l)}
 	w.timer = time.AfterFunc(w.limit, func() { r.Close() })
 	return w
 }
 
-type watched struct {
+type idleReader struct {
 	r     io.ReadCloser
 	limit time.Duration
 	timer *time.Timer
 }
 
-func (w *watched) Read(p []byte) (int, error) {
+func (w *idleReader) Read(p []byte) (int, error) {
 	w.timer.Reset(w.limit)
 	n, err := w.r.Read(p)
 	if !w.timer.Stop() && err != nil && err != io.EOF {
-		err = errs.New(errs.Unavailable, "object-silent", "nothing came for %s: %w", w.limit, err)
+		err = errs.New(errs.Unavailable, "object-silent", "no data received for %s: %w", w.limit, err)
 	}
 	return n, err
 }
 
-func (w *watched) Close() error {
+func (w *idleReader) Close() error {
 	w.timer.Stop()
 	return w.r.Close()
 }

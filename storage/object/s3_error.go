@@ -9,21 +9,22 @@ import (
 	"github.com/aws/smithy-go"
 )
 
-// failed classifies an error of the S3 client. Whatever is not known for sure may work later: Unavailable.
-func (s *S3) failed(doing, key string, err error) error {
+// wrapError classifies an error of the S3 client. Unrecognized errors count as transient.
+func (s *S3) wrapError(op, key string, err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
+
 	kind, code := s3Kind(err)
 	switch kind {
 	case errs.NotFound:
 		if s3Code(err) != "NoSuchBucket" {
-			return notFound(s, key)
+			return errNotFound(s, key)
 		}
 	case errs.Conflict:
-		return exists(s, key)
+		return errExists(s, key)
 	}
-	return errs.New(kind, code, "%s object %q in %s: %w", doing, key, s, err)
+	return errs.New(kind, code, "%s object %q in %s: %w", op, key, s, err)
 }
 
 func s3Kind(err error) (errs.Kind, string) {
@@ -35,6 +36,7 @@ func s3Kind(err error) (errs.Kind, string) {
 	case "AccessDenied", "InvalidAccessKeyId", "SignatureDoesNotMatch", "Forbidden":
 		return errs.Denied, "object-denied"
 	}
+
 	switch statusOf(err) {
 	case 404:
 		return errs.NotFound, "object-not-found"

@@ -18,37 +18,47 @@ import (
 	"github.com/aws/smithy-go/logging"
 )
 
-// S3Config says where a bucket is. Bucket is required. Without keys the SDK's usual sources are asked: environment
-// (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY), shared files, web identity, instance role.
+// S3Config locates a bucket. Only Bucket is required. Without AccessKey, credentials come from the SDK's default chain:
+// AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, shared files, web identity, instance role.
 type S3Config struct {
 	Bucket, Prefix       string
-	Endpoint             string // http(s)://host[:port]; empty is Amazon's
-	Region               string // default us-east-1, which most other servers take
-	VirtualHost          bool   // address the bucket in the host name; default is the path when Endpoint is set
+	Endpoint             string // http(s)://host[:port]; empty means AWS
+	Region               string // default us-east-1, which most other servers accept
+	VirtualHost          bool   // use virtual-hosted instead of path-style addressing with Endpoint
 	AccessKey, SecretKey string
-	ChecksumsRequired    bool // send checksums only where the protocol demands: for servers that do not know the newer ones
-	Attempts             int  // of each request, with exponential backoff and jitter; default 8
+	ChecksumsRequired    bool // send checksums only where required, for older servers
+	Attempts             int  // per request, with exponential backoff and jitter; default 8
 	MaxBackoff           time.Duration
-	IdleTimeout          time.Duration     // longest silence of the server; default 30 s
-	Transport            http.RoundTripper // for tests and special networks; nil is a fresh one
+	IdleTimeout          time.Duration     // maximum wait for data from the server; default 30 s
+	Transport            http.RoundTripper // optional
 }
 
-// OpenS3 prepares a store in a bucket. Nothing is sent yet; Ping tries it.
+// OpenS3 returns a store for a bucket without contacting it.
 func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 	if c.Bucket == "" {
-		return nil, errs.New(errs.Invalid, "bad-object-url", "an S3 store needs a bucket").WithHint("write s3://BUCKET/PREFIX")
+		return nil, errs.New(errs.Invalid, "bad-object-url", "an S3 store needs a bucket").
+			WithHint("write s3://BUCKET/PREFIX")
 	}
+
 	c = c.withDefaults()
 	base, err := config.LoadDefaultConfig(ctx, c.options()...)
 	if err != nil {
 		return nil, errs.New(errs.Invalid, "bad-object-store", "S3 configuration: %w", err)
 	}
+
 	client := s3.NewFromConfig(base, c.apply)
 	transfer := transfermanager.New(client, func(o *transfermanager.Options) {
-		o.PartSizeBytes, o.MultipartUploadThreshold, o.Concurrency, o.FailTimeout = partBytes, partBytes, 2, c.IdleTimeout
+		o.PartSizeBytes, o.MultipartUploadThreshold, o.Concurrency, o.FailTimeout = partBytes, partBytes,
+			2, c.IdleTimeout
 		o.RequestChecksumCalculation = c.checksums()
 	})
-	return &S3{client: client, transfer: transfer, bucket: c.Bucket, prefix: c.Prefix, idle: idleLimit(c.IdleTimeout)}, nil
+	return &S3{
+		client:   client,
+		transfer: transfer,
+		bucket:   c.Bucket,
+		prefix:   c.Prefix,
+		idle:     idleLimit(c.IdleTimeout),
+	}, nil
 }
 
 func (c S3Config) withDefaults() S3Config {
@@ -64,13 +74,14 @@ func (c S3Config) withDefaults() S3Config {
 	if c.IdleTimeout == 0 {
 		c.IdleTimeout = 30 * time.Second
 	}
+
 	if c.Prefix = strings.Trim(c.Prefix, "/"); c.Prefix != "" {
 		c.Prefix += "/"
 	}
 	return c
 }
 
-// newClient bounds every phase but the transfer itself, which the idle limit watches. It is the SDK's own kind of client, so
+// newClient sets timeouts for every phase except the body, which idleLimit covers. It uses the SDK's client type so
 // that AWS_CA_BUNDLE works.
 func newClient(idle time.Duration) *awshttp.BuildableClient {
 	return awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
@@ -88,13 +99,14 @@ func (c S3Config) options() []func(*config.LoadOptions) error {
 		config.WithRetryer(c.retryer),
 	}
 	if c.AccessKey != "" {
-		opts = append(opts, config.WithCredentialsProvider(credentials.NewStaticCredentialsProvider(c.AccessKey, c.SecretKey, "")))
+		opts = append(opts,
+			config.WithCredentialsProvider(credentials.NewStaticCredentialsProvider(c.AccessKey, c.SecretKey, "")))
 	}
 	return opts
 }
 
-// retryer repeats what may work later. The SDK's own rate limiter is off: it gives up for good when a server refuses many
-// requests for a while, and the mirror would rather be slow.
+// retryer retries transient errors. The SDK's retry quota is disabled, because it stops retrying after a burst of
+// failures and the mirror should slow down rather than fail.
 func (c S3Config) retryer() aws.Retryer {
 	return retry.NewStandard(func(o *retry.StandardOptions) {
 		o.MaxAttempts = c.Attempts

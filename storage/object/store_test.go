@@ -79,6 +79,7 @@ func TestS3Faults(t *testing.T) {
 			t.Fatalf("object %d came back as %d bytes: %v", i, len(got), err)
 		}
 	}
+
 	n := 0
 	if err := object.Each(t.Context(), s, "", func(object.Info) error { n++; return nil }); err != nil || n != 60 {
 		t.Fatalf("%d objects, want 60: %v", n, err)
@@ -107,11 +108,13 @@ func TestFolderLeavesNothingOutside(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, k := range []string{"../out", "a/../../out", "/out", ".tmp/x", "."} {
 		if s.Put(t.Context(), k, bytes.NewReader(nil)) == nil {
 			t.Errorf("key %q was taken", k)
 		}
 	}
+
 	if entries, _ := os.ReadDir(root); len(entries) != 1 {
 		t.Fatalf("files outside the folder: %v", entries)
 	}

@@ -2,29 +2,30 @@ package schema
 
 import "github.com/assaydb/assay/storage/errs"
 
-// Attachment says where the files of an attached table lie: Parquet that others wrote, read in place. The zero value is a table of
-// our own.
+// Attachment locates the files of an attached table: external Parquet files that are read in place. It is zero for
+// ordinary tables.
 type Attachment struct {
-	Location string `json:"location"` // as it was given: a file or s3 URL of a file or folder
+	Location string `json:"location"` // file or s3 URL, as given by the user
 	Format   string `json:"format"`
 }
 
 // FormatParquet is the one format that can be attached.
 const FormatParquet = "parquet"
 
-// IsAttached reports whether the table's files are others'.
+// IsAttached reports whether the table consists of external files.
 func (t *Table) IsAttached() bool { return t.Attached != Attachment{} }
 
-// RefuseAttached is the error of whoever would change the rows or the definition of an attached table; nil for any other.
+// RefuseAttached returns the error for an attempt to modify an attached table, or nil if t is not attached.
 func (t *Table) RefuseAttached(what string) error {
 	if !t.IsAttached() {
 		return nil
 	}
-	return errs.New(errs.Conflict, "attached-table", "table %q is attached to %s, which others write: %s", t.Name, t.Attached.Location, what).
+	return errs.New(errs.Conflict, "attached-table", "table %q is attached to %s and is read-only: %s",
+		t.Name, t.Attached.Location, what).
 		WithHint("change the files there and attach them again, or load into another table")
 }
 
-// Describe says in words where an attached table's files are; empty for any other table.
+// Describe returns a description of an attached table's location, or "" for other tables.
 func (t *Table) Describe() string {
 	if !t.IsAttached() {
 		return ""

@@ -1,6 +1,5 @@
-// Package schema holds the words everyone shares about tables: types, columns, table definitions, partition transforms, scalar
-// values, segment descriptors and the order-independent column hash.
+// Package schema defines the data model: [Table], [Column], [Type], [Value], the partition [Transform], the [Segment]
+// descriptor and the order-independent [ColumnHash].
 //
-// It is the ground floor beside storage/errs: plain data with no goroutines and no input or output. Values of these types are
-// immutable once published; whoever wants to change one makes a copy.
+// These are plain data, with no I/O. They are immutable once published; copy one to change it.
 package schema

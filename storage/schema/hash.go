@@ -10,11 +10,11 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// ColumnHash is the sum mod 2^128 of the XXH3-128 hashes of a column's values: the same for any order of the rows and for any
-// cut into segments. It shows that what was stored is what was converted; it is no defence against a forger.
+// ColumnHash is the sum, modulo 2^128, of the XXH3-128 hashes of a column's values, so it is independent of row order
+// and segment boundaries. It detects accidental differences between loaded and stored data, but not tampering.
 type ColumnHash struct{ Hi, Lo uint64 }
 
-// Seeds tell the classes apart, so that the number 0, the empty string and NULL differ.
+// Each class has its own seed, so that 0, the empty string and NULL hash differently.
 const (
 	seedInt64   = 1
 	seedInt128  = 2

@@ -1,7 +1,5 @@
 package schema
 
-// Sums over whole columns: the class is looked at once and not for every value.
-
 // AddInt64s adds the hashes of ClassInt64 values.
 func (h *ColumnHash) AddInt64s(values []int64) {
 	sum := *h

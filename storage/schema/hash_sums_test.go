@@ -29,14 +29,17 @@ func TestHashSums(t *testing.T) {
 		ints.Add(schema.HashInt64(is[i]))
 		floats.Add(schema.HashFloat64(fs[i]))
 	}
+
 	texts.AddTexts(off, data)
 	if texts != want {
 		t.Errorf("texts: %v, want %v", texts, want)
 	}
+
 	var got schema.ColumnHash
 	if got.AddInt64s(is); got != ints {
 		t.Errorf("ints: %v, want %v", got, ints)
 	}
+
 	got = schema.ColumnHash{}
 	if got.AddFloat64s(fs); got != floats {
 		t.Errorf("floats: %v, want %v", got, floats)
@@ -52,6 +55,7 @@ func BenchmarkHashSums(b *testing.B) {
 		data = fmt.Appendf(data, "P%09d", i*7919)
 		off = append(off, uint32(len(data)))
 	}
+
 	var sum schema.ColumnHash
 	b.Run("ints", func(b *testing.B) {
 		b.SetBytes(8 * n)

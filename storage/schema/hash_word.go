@@ -2,8 +2,8 @@ package schema
 
 import "math/bits"
 
-// XXH3-128 of eight bytes, written out (XXH3_len_4to8_128b of the reference): most values are of that size, and the general
-// function spends more time on finding the right case than on hashing.
+// Constants of XXH3_len_4to8_128b in the reference implementation. hashWord specializes it because most values are
+// eight bytes long, and the general function spends more time dispatching than hashing.
 
 const (
 	xxhPrime64 = 0x9E3779B185EBCA87
@@ -13,7 +13,7 @@ const (
 	xxhFlip = 0xdb979083e96dd4de ^ 0x1f67b3b7a4a44072
 )
 
-// hashWord is hashOf the eight bytes of x, little-endian, under a seed below 256.
+// hashWord equals hashOf for the eight little-endian bytes of x. The seed must be below 256.
 func hashWord(x, seed uint64) ColumnHash {
 	seed |= seed << 56
 	flip := uint64(xxhFlip)

@@ -17,11 +17,13 @@ func TestHashWord(t *testing.T) {
 		x := r.Uint64() >> (i % 64)
 		var b [8]byte
 		binary.LittleEndian.PutUint64(b[:], x)
-		if want, got := xxh3.Hash128Seed(b[:], 1), schema.HashInt64(int64(x)); got != (schema.ColumnHash{Hi: want.Hi, Lo: want.Lo}) {
+		if want, got := xxh3.Hash128Seed(b[:], 1),
+			schema.HashInt64(int64(x)); got != (schema.ColumnHash{Hi: want.Hi, Lo: want.Lo}) {
 			t.Fatalf("%d: %v, want %v", x, got, want)
 		}
 		if f := math.Float64frombits(x); f == f && f != 0 {
-			if want, got := xxh3.Hash128Seed(b[:], 3), schema.HashFloat64(f); got != (schema.ColumnHash{Hi: want.Hi, Lo: want.Lo}) {
+			if want, got := xxh3.Hash128Seed(b[:], 3),
+				schema.HashFloat64(f); got != (schema.ColumnHash{Hi: want.Hi, Lo: want.Lo}) {
 				t.Fatalf("%g: %v, want %v", f, got, want)
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// ID is a UUIDv7: deliveries, segments, queries, jobs. IDs made later sort later.
+// ID is a UUIDv7 that identifies a delivery, segment, query or job. IDs sort by creation time.
 type ID [16]byte
 
 // NewID returns a fresh UUIDv7.

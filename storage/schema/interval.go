@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 )
 
-// Span is a length of time as calendars need it: months and days have no fixed number of microseconds.
+// Span is a calendar duration. Months and days are separate because their length varies.
 type Span struct{ Months, Days, Micros int64 }
 
 // MonthStep is one month in the payload of a MonthInterval, which is months * MonthStep + microseconds. The
@@ -39,6 +39,7 @@ func appendInterval(dst []byte, k Kind, v int64) []byte {
 		}
 		dst = append(dst, ' ')
 	}
+
 	if v != 0 && micros%microsPerDay == 0 {
 		return dst[:len(dst)-1]
 	}
@@ -102,9 +103,9 @@ func (s *Span) Add(n decimal.Int128, scale int, unit Span) bool {
 	exact, ok := n.Mul(decimal.FromInt64(unit.Months + unit.Days*microsPerDay + unit.Micros))
 	rounded, _ := exact.Rescale(scale, 0)
 	v, fits := rounded.Int64()
-	const mostDays = 36_500_000
-	within := func(v, most int64) bool { return v >= -most && v <= most }
-	if !ok || !fits || !within(v, mostDays*microsPerDay) {
+	const maxDays = 36_500_000
+	within := func(v, limit int64) bool { return v >= -limit && v <= limit }
+	if !ok || !fits || !within(v, maxDays*microsPerDay) {
 		return false
 	}
 
@@ -120,7 +121,7 @@ func (s *Span) Add(n decimal.Int128, scale int, unit Span) bool {
 	default:
 		s.Micros += v
 	}
-	return within(s.Months, 1_200_000) && within(s.Days, mostDays) && within(s.Micros, mostDays*microsPerDay)
+	return within(s.Months, 1_200_000) && within(s.Days, maxDays) && within(s.Micros, maxDays*microsPerDay)
 }
 
 // addClock adds [-]hh:mm[:ss[.ffffff]].

@@ -25,7 +25,9 @@ func TestParseSpan(t *testing.T) {
 			t.Errorf("%q is %v, want %v", text, got, want)
 		}
 	}
-	for _, text := range []string{"", "3", "day", "1.5 months", "1:2:3:4", "1:-2", "1 day'", "99999999999999999 weeks"} {
+	for _, text := range []string{
+		"", "3", "day", "1.5 months", "1:2:3:4", "1:-2", "1 day'", "99999999999999999 weeks",
+	} {
 		if got, ok := ParseSpan(text); ok {
 			t.Errorf("%q is read as %v", text, got)
 		}

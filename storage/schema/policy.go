@@ -5,7 +5,8 @@ import "github.com/assaydb/assay/storage/errs"
 // ColumnsPolicy says what a load does with columns that its table does not have.
 type ColumnsPolicy uint8
 
-// The policies for new columns. The default adds them to a table that was inferred and refuses the file for a declared one.
+// The policies for new columns. The default adds them to a table that was inferred and refuses the file for a declared
+// one.
 const (
 	ColumnsDefault ColumnsPolicy = iota
 	ColumnsAdd
@@ -13,7 +14,7 @@ const (
 	ColumnsRefuse
 )
 
-// WidenPolicy says whether a load may widen a column's type where the cast of what is stored is exact.
+// WidenPolicy says whether a load may widen a column's type, provided that stored values convert exactly.
 type WidenPolicy uint8
 
 // The policies for wider values. The default widens the columns of a table that was inferred and no others.
@@ -23,7 +24,7 @@ const (
 	WidenNo
 )
 
-// Policy is how a table's definition may follow what is loaded into it.
+// Policy controls schema evolution: how loads may change a table's definition.
 type Policy struct {
 	Columns ColumnsPolicy
 	Widen   WidenPolicy
@@ -42,18 +43,22 @@ func ParsePolicy(columns, widen string) (p Policy, err error) {
 			break
 		}
 	}
+
 	if p.Columns > ColumnsRefuse {
-		return Policy{}, errs.New(errs.Invalid, "bad-policy", "columns=%q is not known", columns).WithHint("use add, ignore or refuse")
+		return Policy{}, errs.New(errs.Invalid, "bad-policy", "columns=%q is not a valid policy", columns).
+			WithHint("use add, ignore or refuse")
 	}
+
 	for p.Widen = WidenDefault; p.Widen <= WidenNo; p.Widen++ {
 		if p.Widen.String() == widen {
 			return p, nil
 		}
 	}
-	return Policy{}, errs.New(errs.Invalid, "bad-policy", "widen=%q is not known", widen).WithHint("use yes or no")
+	return Policy{}, errs.New(errs.Invalid, "bad-policy", "widen=%q is not a valid policy", widen).
+		WithHint("use yes or no")
 }
 
-// Evolve is the policy in force, the defaults resolved.
+// Evolve returns the table's policy with the defaults resolved.
 func (t *Table) Evolve() Policy {
 	p := t.Policy
 	if p.Columns == ColumnsDefault {

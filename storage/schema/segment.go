@@ -4,20 +4,20 @@ package schema
 type Segment struct {
 	ID        ID
 	Table     uint32
-	Delivery  ID      // the delivery (or compaction) that wrote it: names its local folder
+	Delivery  ID      // the delivery or compaction that wrote it; names its directory
 	Partition []Value // one per Table.PartitionBy
 	Rows      int64
 	Bytes     int64
 	SHA256    Digest // of the whole file
 	Bounds    []Bound
 	Parts     []Part // the deliveries whose rows it holds, at least one
-	Location  string // set for attached files only: where the file lies; empty means the store's own place
-	Added     uint64 // catalog index at which it came into force
-	Removed   uint64 // catalog index at which it left; 0 while in force
+	Location  string // URL of an attached file; otherwise empty
+	Added     uint64 // catalog index at which it became live
+	Removed   uint64 // catalog index at which it was removed; 0 while live
 }
 
-// Bound is what is known of one column of a segment. Min and Max are bounds that need not be attained (long text is cut, up
-// for Max) unless Exact. Both are NULL when every row is NULL. NaN and -0 never enter them.
+// Bound holds the statistics used to prune by one column. Unless Exact is set, Min and Max need not occur in the data,
+// because long strings are truncated. Both are NULL if every row is. They are never NaN or -0.
 type Bound struct {
 	Column uint32 // column id
 	Min    Value
@@ -26,16 +26,16 @@ type Bound struct {
 	Exact  bool
 }
 
-// Part is one delivery's share of a segment.
+// Part describes the rows of one delivery within a segment.
 type Part struct {
 	Delivery ID
 	Source   string
 	Period   string
 	Rows     int64
-	Live     bool // false: superseded, its rows must not be seen
+	Live     bool // false if superseded; scans then skip its rows
 }
 
-// Bound returns what is known of the column with the id.
+// Bound returns the bounds of the column with the given ID.
 func (s *Segment) Bound(column uint32) (Bound, bool) {
 	for _, b := range s.Bounds {
 		if b.Column == column {
@@ -45,7 +45,7 @@ func (s *Segment) Bound(column uint32) (Bound, bool) {
 	return Bound{}, false
 }
 
-// LiveAt reports whether the segment is in force at a catalog index.
+// LiveAt reports whether the segment is live at a catalog index.
 func (s *Segment) LiveAt(index uint64) bool {
 	return s.Added <= index && (s.Removed == 0 || s.Removed > index)
 }

@@ -6,13 +6,13 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// StatsName is the name of the statistics file of one partition within its delivery's folder. It follows from the values
-// alone, so whoever holds a segment finds its statistics without a look at the catalog.
+// StatsName returns the name of a partition's statistics file within its delivery's directory. It depends only on the
+// partition values, so it can be derived from a Segment without the catalog.
 func StatsName(partition []Value) string {
 	return fmt.Sprintf("%016x.stats", xxh3.HashString(PartitionKey(partition)))
 }
 
-// PartitionKey is equal for equal partition values only.
+// PartitionKey encodes partition values as a map key.
 func PartitionKey(partition []Value) string {
 	var text []byte
 	for _, v := range partition {

@@ -28,7 +28,8 @@ const (
 	CodecNone   Codec = "none"
 )
 
-// Column is one column of a table. ID is its identity for ever (Parquet's field id): names may be reused, ids never.
+// Column is one column of a table. ID, which is also the Parquet field ID, is permanent; unlike a name, it is never
+// reused.
 type Column struct {
 	ID   uint32 `json:"id"`
 	Name string `json:"name"`
@@ -47,7 +48,7 @@ type Table struct {
 	NextColumn  uint32      `json:"next_column"` // the next unused column id
 	Inferred    bool        `json:"inferred"`    // made by a load, not declared: types may be widened by later loads
 	Policy      Policy      `json:"policy"`      // how loads may change the definition
-	Attached    Attachment  `json:"attached"`    // where the files of others lie that make up the table
+	Attached    Attachment  `json:"attached"`    // zero unless the table consists of external files
 	View        *View       `json:"view,omitempty"`
 }
 
@@ -64,7 +65,7 @@ func (t *Table) Column(name string) int {
 // ColumnByID returns the ordinal of the column with the id, -1 when there is none.
 func (t *Table) ColumnByID(id uint32) int {
 	if i := int(id) - 1; i >= 0 && i < len(t.Columns) && t.Columns[i].ID == id {
-		return i // where it is unless columns were dropped: tables may have thousands
+		return i // fast path: no column before it was dropped
 	}
 	return slices.IndexFunc(t.Columns, func(c Column) bool { return c.ID == id })
 }
@@ -77,15 +78,16 @@ const (
 	VirtualSegment  = "_segment"
 )
 
-// Virtual column ids, above every id a table can give out.
+// IDs of virtual columns, above all IDs of table columns.
 const (
 	VirtualSourceID   uint32 = 0xFFFF_FF01
 	VirtualPeriodID   uint32 = 0xFFFF_FF02
 	VirtualDeliveryID uint32 = 0xFFFF_FF03
 	VirtualSegmentID  uint32 = 0xFFFF_FF04
-	// RowPositionID is the internal BIGINT column of scans that breaks ties: segment ordinal << 40 | row. It has no name in SQL.
+	// RowPositionID is the internal BIGINT column of scans that breaks ties: segment ordinal << 40 | row. It has no
+	// name in SQL.
 	RowPositionID uint32 = 0xFFFF_FF05
-	// RowWeightID is the internal BIGINT column of scans whose rows may stand for several: for how many. It has no name in SQL.
+	// RowWeightID is the internal BIGINT column that holds the weight of a pre-aggregated row. It has no name in SQL.
 	RowWeightID uint32 = 0xFFFF_FF06
 )
 
@@ -99,8 +101,8 @@ func VirtualColumns() []Column {
 	}
 }
 
-// ValidateName checks a table or column name: 1 to 128 bytes of UTF-8 without control characters, path separators or quotes;
-// column names may not begin with an underscore that would hide a virtual column.
+// ValidateName checks a table or column name: 1 to 128 bytes of UTF-8 without control characters, path separators or
+// quotes; column names may not begin with an underscore that would hide a virtual column.
 func ValidateName(what, name string) error {
 	bad := func(why string) error {
 		return errs.New(errs.Meaning, "bad-name", "%s name %q %s", what, name, why)
@@ -115,11 +117,13 @@ func ValidateName(what, name string) error {
 	case name == "." || name == "..":
 		return bad("is reserved")
 	}
+
 	for _, r := range name {
 		if r < ' ' || r == 0x7f || strings.ContainsRune("/\\`\"'", r) {
-			return bad("holds a control character, a slash or a quote")
+			return bad("contains a control character, a slash or a quote")
 		}
 	}
+
 	for _, v := range VirtualColumns() {
 		if strings.EqualFold(v.Name, name) {
 			return bad("is the name of a virtual column")
@@ -134,8 +138,10 @@ func (t *Table) Validate() error {
 		return err
 	}
 	if len(t.Columns) == 0 || len(t.Columns) > MaxColumns {
-		return errs.New(errs.Meaning, "bad-table", "table %q has %d columns", t.Name, len(t.Columns)).WithHint("1 to %d are allowed", MaxColumns)
+		return errs.New(errs.Meaning, "bad-table", "table %q has %d columns", t.Name, len(t.Columns)).
+			WithHint("1 to %d are allowed", MaxColumns)
 	}
+
 	seen := make(map[string]bool, len(t.Columns))
 	for _, c := range t.Columns {
 		if err := ValidateName("column", c.Name); err != nil {
@@ -143,13 +149,15 @@ func (t *Table) Validate() error {
 		}
 		low := strings.ToLower(c.Name)
 		if seen[low] {
-			return errs.New(errs.Meaning, "duplicate-column", "table %q has two columns named %q (names are case-insensitive)", t.Name, c.Name)
+			return errs.New(errs.Meaning, "duplicate-column",
+				"table %q has two columns named %q (names are case-insensitive)", t.Name, c.Name)
 		}
 		seen[low] = true
 		if c.Type.Kind == Null || c.Type.Kind > JSON {
 			return errs.New(errs.Meaning, "bad-type", "column %q cannot have type %s", c.Name, c.Type)
 		}
 	}
+
 	if t.IsView() {
 		return t.validateView()
 	}
@@ -158,8 +166,11 @@ func (t *Table) Validate() error {
 
 func (t *Table) validateLayout() error {
 	if len(t.PartitionBy) > MaxPartitions || len(t.SortBy) > MaxSortKeys {
-		return errs.New(errs.Meaning, "bad-table", "table %q: at most %d partition columns and %d sort columns are allowed", t.Name, MaxPartitions, MaxSortKeys)
+		return errs.New(errs.Meaning, "bad-table",
+			"table %q: at most %d partition columns and %d sort columns are allowed",
+			t.Name, MaxPartitions, MaxSortKeys)
 	}
+
 	keys := map[string]bool{}
 	for _, p := range t.PartitionBy {
 		if err := p.Validate(t); err != nil {
@@ -171,20 +182,24 @@ func (t *Table) validateLayout() error {
 			keys[k] = true
 		}
 	}
+
 	for i, id := range t.SortBy {
 		if t.ColumnByID(id) < 0 || slices.Index(t.SortBy, id) != i {
-			return errs.New(errs.Meaning, "bad-sort-key", "table %q: sort column %d is unknown or named twice", t.Name, id)
+			return errs.New(errs.Meaning, "bad-sort-key", "table %q: sort column %d is unknown or named twice",
+				t.Name, id)
 		}
 	}
+
 	switch t.Codec {
 	case CodecZstd, CodecSnappy, CodecGzip, CodecLZ4, CodecNone:
 		return nil
 	}
-	return errs.New(errs.Meaning, "bad-codec", "table %q: no codec %q", t.Name, t.Codec).WithHint("use zstd, snappy, gzip, lz4 or none")
+	return errs.New(errs.Meaning, "bad-codec", "table %q: no codec %q", t.Name, t.Codec).
+		WithHint("use zstd, snappy, gzip, lz4 or none")
 }
 
-// ReservedTable reports whether a name is that of a system table: no new table may take it. One that is there already keeps it, and
-// hides the system table.
+// ReservedTable reports whether name belongs to a system table. New tables cannot use it; an existing table with that
+// name shadows the system table.
 func ReservedTable(name string) bool {
 	return strings.EqualFold(name, "deliveries") || strings.EqualFold(name, "rejects")
 }
@@ -192,7 +207,8 @@ func ReservedTable(name string) bool {
 // CheckReserved refuses a system table's name for a new table.
 func CheckReserved(name string) error {
 	if ReservedTable(name) {
-		return errs.New(errs.Meaning, "reserved-name", "%q is a system table: SELECT * FROM assay.%s", name, strings.ToLower(name)).WithHint("give the table another name")
+		return errs.New(errs.Meaning, "reserved-name", "%q is a system table: SELECT * FROM assay.%s",
+			name, strings.ToLower(name)).WithHint("give the table another name")
 	}
 	return nil
 }

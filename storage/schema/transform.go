@@ -2,12 +2,14 @@ package schema
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // TransformKind says how a column's value becomes a partition value.
@@ -31,7 +33,8 @@ type Transform struct {
 
 var transformNames = [...]string{"identity", "year", "month", "day", "bucket"}
 
-// Key is the name of the partition in Hive-style paths: the column's own name for identity, else column_month and the like.
+// Key is the name of the partition in Hive-style paths: the column's own name for identity, else column_month and the
+// like.
 func (p Transform) Key(t *Table) string {
 	i := t.ColumnByID(p.Column)
 	if i < 0 {
@@ -70,12 +73,14 @@ func ParseTransform(t *Table, s string) (Transform, error) {
 		if !strings.HasSuffix(arg, ")") {
 			return bad("unbalanced parenthesis")
 		}
+
 		name := strings.ToLower(strings.TrimSpace(arg[:i]))
 		arg = strings.TrimSpace(arg[i+1 : len(arg)-1])
-		kind := indexOf(transformNames[:], name)
+		kind := slices.Index(transformNames[:], name)
 		if kind < 0 {
 			return bad("no such transform")
 		}
+
 		p.Kind = TransformKind(kind)
 		if p.Kind == Bucket {
 			n, rest, ok := strings.Cut(arg, ",")
@@ -86,6 +91,7 @@ func ParseTransform(t *Table, s string) (Transform, error) {
 			p.Buckets, arg = uint32(buckets), strings.TrimSpace(rest)
 		}
 	}
+
 	i := t.Column(arg)
 	if i < 0 {
 		return bad("no such column")
@@ -94,34 +100,29 @@ func ParseTransform(t *Table, s string) (Transform, error) {
 	return p, p.Validate(t)
 }
 
-func indexOf(list []string, s string) int {
-	for i, v := range list {
-		if v == s {
-			return i
-		}
-	}
-	return -1
-}
-
 // Validate checks that the transform applies to its column.
 func (p Transform) Validate(t *Table) error {
 	i := t.ColumnByID(p.Column)
 	if i < 0 {
 		return errs.New(errs.Meaning, "bad-partition", "table %q: a partition column does not exist", t.Name)
 	}
+
 	c := t.Columns[i]
 	switch p.Kind {
 	case Year, Month, Day:
 		if c.Type.Kind != Date && c.Type.Kind != Timestamp {
-			return errs.New(errs.Meaning, "bad-partition", "partition %s: column %q is %s, a DATE or TIMESTAMP is needed", p.Text(t), c.Name, c.Type)
+			return errs.New(errs.Meaning, "bad-partition",
+				"partition %s: column %q is %s, a DATE or TIMESTAMP is needed", p.Text(t), c.Name, c.Type)
 		}
 	case Bucket:
 		if p.Buckets < 1 || p.Buckets > 65_536 {
-			return errs.New(errs.Meaning, "bad-partition", "partition %s: the bucket count must lie between 1 and 65536", p.Text(t))
+			return errs.New(errs.Meaning, "bad-partition", "partition %s: the bucket count must be between 1 and 65536",
+				p.Text(t))
 		}
 	case Identity:
 		if c.Type.Kind == Double {
-			return errs.New(errs.Meaning, "bad-partition", "partition %s: a DOUBLE cannot be a partition", p.Text(t)).WithHint("use bucket(N, %s)", c.Name)
+			return errs.New(errs.Meaning, "bad-partition", "partition %s: a DOUBLE cannot be a partition", p.Text(t)).
+				WithHint("use bucket(N, %s)", c.Name)
 		}
 	default:
 		return errs.New(errs.Meaning, "bad-partition", "partition transform %d is unknown", p.Kind)
@@ -129,8 +130,8 @@ func (p Transform) Validate(t *Table) error {
 	return nil
 }
 
-// ResultType is the type of the partition value: the column's own for identity, INT for the others (years, months and days
-// since 1970; bucket number).
+// ResultType is the type of the partition value: the column's own for identity, INT for the others (years, months and
+// days since 1970; bucket number).
 func (p Transform) ResultType(column Type) Type {
 	if p.Kind == Identity {
 		return column
@@ -149,6 +150,7 @@ func (p Transform) Apply(v Value) Value {
 	if p.Kind == Bucket {
 		return IntValue(TypeInt32, int64(bucketHash(v)%uint64(p.Buckets)))
 	}
+
 	days := v.I
 	if v.Type.Kind == Timestamp {
 		days = DayOf(v.I)
@@ -156,6 +158,7 @@ func (p Transform) Apply(v Value) Value {
 	if p.Kind == Day {
 		return IntValue(TypeInt32, days)
 	}
+
 	y, m, _ := time.Unix(days*86_400, 0).UTC().Date()
 	if p.Kind == Year {
 		return IntValue(TypeInt32, int64(y-1970))
@@ -176,6 +179,7 @@ func (p Transform) PathValue(v Value) string {
 	if v.Null {
 		return HiveNull
 	}
+
 	floorMonth := func() time.Time { return time.Date(1970, time.Month(1+v.I), 1, 0, 0, 0, 0, time.UTC) }
 	switch p.Kind {
 	case Year:
@@ -190,8 +194,8 @@ func (p Transform) PathValue(v Value) string {
 	return v.String()
 }
 
-// PartitionPath returns the Hive-style path of partition values, "hospital_id=H0042/collected_at_month=2025-01", without
-// slashes at its ends; empty for a table without partitions.
+// PartitionPath returns the Hive-style path of partition values, "hospital_id=H0042/collected_at_month=2025-01",
+// without slashes at its ends; empty for a table without partitions.
 func (t *Table) PartitionPath(values []Value) string {
 	parts := make([]string, len(values))
 	for i, p := range t.PartitionBy {
@@ -200,17 +204,19 @@ func (t *Table) PartitionPath(values []Value) string {
 	return strings.Join(parts, "/")
 }
 
-// escapePath applies Hive's percent escapes, so that no value can climb out of its folder. The empty string becomes %00, which
-// no valid value produces: Hive itself would read an empty value as NULL.
+// escapePath applies Hive's percent-encoding, so that no value can escape its directory. The empty string, which Hive
+// would read as NULL, becomes %00; no valid value produces that.
 func escapePath(s string) string {
 	if s == "" {
 		return "%00"
 	}
+
 	const hex = "0123456789ABCDEF"
 	var b strings.Builder
 	for i := 0; i < len(s); i++ {
 		c := s[i]
-		if c < ' ' || c >= 0x7f || strings.IndexByte("\"#%'*/:=?\\{}[]^ ~.&+$<>|;,!@()`", c) >= 0 && !(c == '.' && i > 0) {
+		if c < ' ' || c >= 0x7f || strings.IndexByte("\"#%'*/:=?\\{}[]^ ~.&+$<>|;,!@()`", c) >= 0 &&
+			!(c == '.' && i > 0) {
 			b.WriteByte('%')
 			b.WriteByte(hex[c>>4])
 			b.WriteByte(hex[c&15])

@@ -11,7 +11,8 @@ import (
 // Kind is the family of a type.
 type Kind uint8
 
-// The kinds, in their order on disk and wire: append only. Null is the type of a bare NULL literal and never of a stored column.
+// The kinds, in their order on disk and wire: append only. Null is the type of a bare NULL literal and never of a
+// stored column.
 const (
 	Null Kind = iota
 	Boolean
@@ -45,10 +46,12 @@ type Class uint8
 
 // The classes: which slice of a batch.Vector holds the values.
 const (
-	ClassInt64   Class = iota // BOOLEAN 0/1, all integers (BIGINT UNSIGNED as its bit pattern), DECIMAL(p<=18) scaled, DATE days, TIMESTAMP and TIME microseconds
-	ClassInt128               // DECIMAL(p>18) scaled
-	ClassFloat64              // DOUBLE
-	ClassBytes                // VARCHAR, JSON, binary
+	// BOOLEAN 0/1, all integers (BIGINT UNSIGNED as its bit pattern), DECIMAL(p<=18) scaled, DATE days, TIMESTAMP and
+	// TIME microseconds
+	ClassInt64   Class = iota
+	ClassInt128        // DECIMAL(p>18) scaled
+	ClassFloat64       // DOUBLE
+	ClassBytes         // VARCHAR, JSON, binary
 )
 
 // MaxInt64Digits is the widest DECIMAL precision that is held in 64 bits.
@@ -146,10 +149,14 @@ func (t Type) String() string {
 
 // typeNames maps every accepted spelling, upper case and without parameters, to a kind.
 var typeNames = map[string]Kind{
-	"BOOLEAN": Boolean, "BOOL": Boolean, "TINYINT": Int8, "SMALLINT": Int16, "INT": Int32, "INTEGER": Int32, "MEDIUMINT": Int32, "BIGINT": Int64,
-	"TINYINT UNSIGNED": Uint8, "SMALLINT UNSIGNED": Uint16, "INT UNSIGNED": Uint32, "INTEGER UNSIGNED": Uint32, "MEDIUMINT UNSIGNED": Uint32, "BIGINT UNSIGNED": Uint64,
-	"DECIMAL": Decimal, "NUMERIC": Decimal, "DEC": Decimal, "DOUBLE": Double, "DOUBLE PRECISION": Double, "FLOAT": Double, "REAL": Double,
-	"DATE": Date, "TIMESTAMP": Timestamp, "DATETIME": Timestamp, "VARCHAR": Varchar, "TEXT": Varchar, "STRING": Varchar, "CHAR": Varchar,
+	"BOOLEAN": Boolean, "BOOL": Boolean, "TINYINT": Int8, "SMALLINT": Int16, "INT": Int32, "INTEGER": Int32,
+	"MEDIUMINT": Int32, "BIGINT": Int64,
+	"TINYINT UNSIGNED": Uint8, "SMALLINT UNSIGNED": Uint16, "INT UNSIGNED": Uint32, "INTEGER UNSIGNED": Uint32,
+	"MEDIUMINT UNSIGNED": Uint32, "BIGINT UNSIGNED": Uint64,
+	"DECIMAL": Decimal, "NUMERIC": Decimal, "DEC": Decimal, "DOUBLE": Double, "DOUBLE PRECISION": Double,
+	"FLOAT": Double, "REAL": Double,
+	"DATE": Date, "TIMESTAMP": Timestamp, "DATETIME": Timestamp, "VARCHAR": Varchar, "TEXT": Varchar, "STRING": Varchar,
+	"CHAR":     Varchar,
 	"TINYTEXT": Varchar, "MEDIUMTEXT": Varchar, "LONGTEXT": Varchar, "JSON": JSON,
 }
 
@@ -169,6 +176,7 @@ func ParseType(s string) (Type, error) {
 		params = name[i+1 : j]
 		name = name[:i] + name[j+1:]
 	}
+
 	kind, ok := typeNames[strings.Join(strings.Fields(name), " ")]
 	if !ok {
 		return bad("no such type")
@@ -181,6 +189,7 @@ func ParseType(s string) (Type, error) {
 		}
 		return Type{Kind: kind}, nil
 	}
+
 	p, sc, err := decimalParams(params)
 	if err != nil {
 		return bad(err.Error())
@@ -193,6 +202,7 @@ func decimalParams(params string) (precision, scale int, err error) {
 	if params == "" {
 		return 10, 0, nil
 	}
+
 	ps, ss, two := strings.Cut(params, ",")
 	if precision, err = strconv.Atoi(strings.TrimSpace(ps)); err != nil {
 		return 0, 0, fmt.Errorf("the precision must be a whole number")
@@ -203,10 +213,11 @@ func decimalParams(params string) (precision, scale int, err error) {
 		}
 	}
 	if precision < 1 || precision > 38 {
-		return 0, 0, fmt.Errorf("the precision must lie between 1 and 38")
+		return 0, 0, fmt.Errorf("the precision must be between 1 and 38")
 	}
+
 	if scale < 0 || scale > precision {
-		return 0, 0, fmt.Errorf("the scale must lie between 0 and the precision")
+		return 0, 0, fmt.Errorf("the scale must be between 0 and the precision")
 	}
 	return precision, scale, nil
 }

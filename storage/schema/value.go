@@ -66,6 +66,7 @@ func (v Value) Compare(w Value) int {
 	if v.Null || w.Null {
 		return cmp.Compare(b2i(w.Null), b2i(v.Null))
 	}
+
 	switch v.Type.Class() {
 	case ClassInt128:
 		return v.W.Cmp(w.W)
@@ -74,6 +75,7 @@ func (v Value) Compare(w Value) int {
 	case ClassBytes:
 		return cmp.Compare(v.S, w.S)
 	}
+
 	if v.Type.Kind == Uint64 {
 		return cmp.Compare(uint64(v.I), uint64(w.I))
 	}
@@ -105,6 +107,7 @@ func (v Value) AppendText(dst []byte) []byte {
 	if v.Null {
 		return dst
 	}
+
 	switch v.Type.Kind {
 	case Boolean:
 		return strconv.AppendBool(dst, v.I != 0)
@@ -157,8 +160,8 @@ func AppendDate(dst []byte, days int64) []byte {
 	return time.Unix(days*86_400, 0).UTC().AppendFormat(dst, "2006-01-02")
 }
 
-// AppendTimestamp appends YYYY-MM-DDTHH:MM:SS[.ffffff]Z for microseconds since 1970-01-01 UTC; trailing zeros of the fraction
-// are dropped.
+// AppendTimestamp appends YYYY-MM-DDTHH:MM:SS[.ffffff]Z for microseconds since 1970-01-01 UTC; trailing zeros of the
+// fraction are dropped.
 func AppendTimestamp(dst []byte, micros int64) []byte {
 	return time.UnixMicro(micros).UTC().AppendFormat(dst, "2006-01-02T15:04:05.999999Z")
 }
@@ -170,6 +173,7 @@ func AppendTime(dst []byte, micros int64) []byte {
 		dst = append(dst, '-')
 		u = -u
 	}
+
 	s, frac := u/microsPerSecond, u%microsPerSecond
 	dst = pad2(dst, s/3600)
 	dst = append(dst, ':')
@@ -200,6 +204,5 @@ func DayOf(micros int64) int64 {
 	return d
 }
 
-// Feed gives rows one after another until there are none or yield refuses one; it returns yield's error. It may be run any number of
-// times, and reads nothing before it is.
+// Feed calls yield for each row and returns the first error. It is lazy and may be run any number of times.
 type Feed = func(ctx context.Context, yield func(row []Value) error) error

@@ -81,7 +81,7 @@ func (r *ChunkReader) asNumbers(v *batch.Vector) *batch.Vector {
 	case v.Enc == batch.Flat:
 		n = batch.Numbers(v)
 	case v.Enc == batch.Dict && v.Dict.Values.Len >= minNumberedEntries:
-		n = r.entryNumbers(v.Dict).Entries(v)
+		n = r.entryNumbers(v.Dict).LookupNumbers(v)
 	}
 	if n == nil {
 		return v

@@ -48,7 +48,7 @@ func packRuns(v *batch.Vector) *batch.Vector {
 // codes from main memory.
 func (r *ChunkReader) expandCached(v *batch.Vector) *batch.Vector {
 	if v.Enc == batch.UUIDs {
-		return v.SpellUUIDs(&r.uuidText)
+		return v.FormatUUIDs(&r.uuidText)
 	}
 	if v.Enc != batch.Runs {
 		return v

@@ -16,8 +16,9 @@ import (
 	"github.com/assaydb/assay/storage/vfs"
 )
 
-// Disk is a file system in memory that forgets what was not synced. Like POSIX, and unlike most real file systems, it promises
-// nothing beyond that: after a power cut each unsynced name and each unsynced file may be old, new, or cut short.
+// Disk is an in-memory file system with only the durability that POSIX guarantees, which is less than most real ones
+// provide. After a power cut, each unsynced directory entry is old or new, and each unsynced file old, new or
+// truncated.
 type Disk struct {
 	mu      sync.Mutex
 	root    *node
@@ -30,40 +31,40 @@ type Disk struct {
 
 var _ vfs.FS = (*Disk)(nil)
 
-// ErrPower is what every call gives once the power is gone.
-var ErrPower = errors.New("the power is gone")
+// ErrPower is the error of every call after a power cut.
+var ErrPower = errors.New("power failure")
 
 type node struct {
-	entries, durable map[string]*node // of a folder
-	data, synced     []byte           // of a file
+	entries, durable map[string]*node // directories only
+	data, synced     []byte           // files only
 }
 
-// NewDisk returns an empty disk with one durable folder.
+// NewDisk returns a disk that contains only the durable directory dir.
 func NewDisk(dir string) *Disk {
-	d := &Disk{root: newFolder(), open: map[*diskFile]bool{}}
+	d := &Disk{root: newDir(), open: map[*diskFile]bool{}}
 	at := d.root
 	for _, name := range parts(dir) {
-		next := newFolder()
+		next := newDir()
 		at.entries[name], at.durable[name] = next, next
 		at = next
 	}
 	return d
 }
 
-func newFolder() *node { return &node{entries: map[string]*node{}, durable: map[string]*node{}} }
+func newDir() *node { return &node{entries: map[string]*node{}, durable: map[string]*node{}} }
 
 func parts(name string) []string {
 	return strings.FieldsFunc(path.Clean(name), func(r rune) bool { return r == '/' })
 }
 
-// FailAt makes the n-th call from now fail with err; with cut, the power goes there: that call and all later ones fail.
+// FailAt makes the nth call from now fail with err. If cut is set, all later calls fail too.
 func (d *Disk) FailAt(n int, err error, cut bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.calls, d.failAt, d.failure, d.cut = 0, n, err, cut
 }
 
-// Opened lists the files that are open: after a store is closed, each is one that it forgot.
+// Opened lists the open files, for detecting leaks.
 func (d *Disk) Opened() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -87,7 +88,7 @@ func (d *Disk) Calls() int {
 	return d.calls
 }
 
-// PowerCut returns the disk as it may be found after the power came back.
+// PowerCut returns one possible state of the disk after a power cut.
 func (d *Disk) PowerCut(seed uint64) *Disk {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -102,23 +103,24 @@ func (n *node) survive(rnd *rand.Rand) *node {
 		}
 		return &node{data: bytes.Clone(data), synced: bytes.Clone(data)}
 	}
-	out := newFolder()
+
+	out := newDir()
 	names := maps.Clone(n.entries)
 	maps.Copy(names, n.durable)
 	for name := range names {
-		kept := n.durable[name]
-		if n.entries[name] != kept && rnd.IntN(2) == 0 {
-			kept = n.entries[name]
+		survivor := n.durable[name]
+		if n.entries[name] != survivor && rnd.IntN(2) == 0 {
+			survivor = n.entries[name]
 		}
-		if kept != nil {
-			s := kept.survive(rnd)
+		if survivor != nil {
+			s := survivor.survive(rnd)
 			out.entries[name], out.durable[name] = s, s
 		}
 	}
 	return out
 }
 
-// call counts a call and fails it when its turn has come. mu is held by the caller.
+// call counts a call and returns the injected failure, if any. mu is held.
 func (d *Disk) call() error {
 	d.calls++
 	if d.failAt > 0 && (d.calls == d.failAt || d.cut && d.calls > d.failAt) {
@@ -139,28 +141,28 @@ func (d *Disk) find(name string) (*node, error) {
 	return at, nil
 }
 
-// do runs a call on the folder of a name.
-func (d *Disk) do(name string, fn func(folder *node, base string) error) error {
+// do counts a call and runs fn on the parent directory of name.
+func (d *Disk) do(name string, fn func(dir *node, base string) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err := d.call(); err != nil {
 		return err
 	}
-	folder, err := d.find(path.Dir(name))
+	dir, err := d.find(path.Dir(name))
 	if err != nil {
 		return err
 	}
-	return fn(folder, path.Base(name))
+	return fn(dir, path.Base(name))
 }
 
 // Create implements vfs.FS.
 func (d *Disk) Create(name string) (f vfs.File, err error) {
-	err = d.do(name, func(folder *node, base string) error {
-		if folder.entries[base] != nil {
+	err = d.do(name, func(dir *node, base string) error {
+		if dir.entries[base] != nil {
 			return &fs.PathError{Op: "create", Path: name, Err: fs.ErrExist}
 		}
-		folder.entries[base] = &node{data: []byte{}}
-		f = d.handle(folder.entries[base], base)
+		dir.entries[base] = &node{data: []byte{}}
+		f = d.handle(dir.entries[base], base)
 		return nil
 	})
 	return f, err
@@ -168,8 +170,8 @@ func (d *Disk) Create(name string) (f vfs.File, err error) {
 
 // Open implements vfs.FS.
 func (d *Disk) Open(name string) (f vfs.File, err error) {
-	err = d.do(name, func(folder *node, base string) error {
-		n := folder.entries[base]
+	err = d.do(name, func(dir *node, base string) error {
+		n := dir.entries[base]
 		if n == nil {
 			return &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
 		}
@@ -181,12 +183,12 @@ func (d *Disk) Open(name string) (f vfs.File, err error) {
 
 // Rename implements vfs.FS.
 func (d *Disk) Rename(from, to string) error {
-	return d.do(to, func(folder *node, base string) error {
+	return d.do(to, func(dir *node, base string) error {
 		source, err := d.find(path.Dir(from))
 		if err != nil || source.entries[path.Base(from)] == nil {
 			return &fs.PathError{Op: "rename", Path: from, Err: fs.ErrNotExist}
 		}
-		folder.entries[base] = source.entries[path.Base(from)]
+		dir.entries[base] = source.entries[path.Base(from)]
 		delete(source.entries, path.Base(from))
 		return nil
 	})
@@ -194,18 +196,18 @@ func (d *Disk) Rename(from, to string) error {
 
 // Remove implements vfs.FS.
 func (d *Disk) Remove(name string) error {
-	return d.do(name, func(folder *node, base string) error {
-		if n := folder.entries[base]; n != nil && len(n.entries) > 0 {
+	return d.do(name, func(dir *node, base string) error {
+		if n := dir.entries[base]; n != nil && len(n.entries) > 0 {
 			return &fs.PathError{Op: "remove", Path: name, Err: syscall.ENOTEMPTY}
 		}
-		delete(folder.entries, base)
+		delete(dir.entries, base)
 		return nil
 	})
 }
 
 // RemoveAll implements vfs.FS.
 func (d *Disk) RemoveAll(name string) error {
-	err := d.do(name, func(folder *node, base string) error { delete(folder.entries, base); return nil })
+	err := d.do(name, func(dir *node, base string) error { delete(dir.entries, base); return nil })
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -219,10 +221,11 @@ func (d *Disk) MkdirAll(name string) error {
 	if err := d.call(); err != nil {
 		return err
 	}
+
 	at := d.root
 	for _, p := range parts(name) {
 		if at.entries[p] == nil {
-			at.entries[p] = newFolder()
+			at.entries[p] = newDir()
 		}
 		at = at.entries[p]
 	}
@@ -231,16 +234,16 @@ func (d *Disk) MkdirAll(name string) error {
 
 // SyncDir implements vfs.FS.
 func (d *Disk) SyncDir(name string) error {
-	return d.do(path.Join(name, "x"), func(folder *node, _ string) error {
-		folder.durable = maps.Clone(folder.entries)
+	return d.do(path.Join(name, "x"), func(dir *node, _ string) error {
+		dir.durable = maps.Clone(dir.entries)
 		return nil
 	})
 }
 
 // ReadDir implements vfs.FS.
 func (d *Disk) ReadDir(name string) (list []fs.DirEntry, err error) {
-	err = d.do(path.Join(name, "x"), func(folder *node, _ string) error {
-		for base, n := range folder.entries {
+	err = d.do(path.Join(name, "x"), func(dir *node, _ string) error {
+		for base, n := range dir.entries {
 			list = append(list, fs.FileInfoToDirEntry(diskInfo{base, n}))
 		}
 		return nil
@@ -250,8 +253,8 @@ func (d *Disk) ReadDir(name string) (list []fs.DirEntry, err error) {
 
 // Stat implements vfs.FS.
 func (d *Disk) Stat(name string) (info fs.FileInfo, err error) {
-	err = d.do(name, func(folder *node, base string) error {
-		n := folder.entries[base]
+	err = d.do(name, func(dir *node, base string) error {
+		n := dir.entries[base]
 		if n == nil {
 			return &fs.PathError{Op: "stat", Path: name, Err: fs.ErrNotExist}
 		}
@@ -327,7 +330,7 @@ func (f *diskFile) Sync() error {
 
 func (f *diskFile) Stat() (fs.FileInfo, error) { return diskInfo{f.name, f.node}, nil }
 
-// Close lets go of the file even when it fails, as the system does.
+// Close releases the file even if it fails, like close(2).
 func (f *diskFile) Close() error {
 	f.disk.mu.Lock()
 	defer f.disk.mu.Unlock()

@@ -1,3 +1,3 @@
-// Package storagetest holds what tests of the store and of its users share: a small table with rows, a file system that fails
-// at the n-th call and one whose power can be cut. For tests only.
+// Package storagetest provides fixtures for tests of the store and its users: a small table with rows, an in-memory
+// file system with fault injection ([Disk]), and a real one whose power can be cut ([LoopDisk]).
 package storagetest

@@ -11,17 +11,18 @@ import (
 	"unsafe"
 )
 
-// LoopDisk is an ext4 file system in a file, mounted through a loop device: one whose power can be cut, and that can hang or be full.
+// LoopDisk is an ext4 file system on a loop device. It can lose power, hang or fill up.
 type LoopDisk struct{ Image, Mount string }
 
 // NewLoopDisk makes and mounts one of the given size, or skips the test where that is not allowed.
 func NewLoopDisk(t testing.TB, bytes int64) *LoopDisk {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Skip("a file system of its own needs root")
+		t.Skip("mounting a file system requires root")
 	}
-	above := t.TempDir()
-	d := &LoopDisk{filepath.Join(t.TempDir(), "disk.img"), filepath.Join(above, "disk")}
+
+	parent := t.TempDir()
+	d := &LoopDisk{filepath.Join(t.TempDir(), "disk.img"), filepath.Join(parent, "disk")}
 	if err := os.Mkdir(d.Mount, 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -31,15 +32,17 @@ func NewLoopDisk(t testing.TB, bytes int64) *LoopDisk {
 	if err := os.Truncate(d.Image, bytes); err != nil {
 		t.Fatal(err)
 	}
+
 	if out, err := exec.Command("mkfs.ext4", "-q", "-F", d.Image).CombinedOutput(); err != nil {
 		t.Skipf("no ext4 here: %v %s", err, out)
 	}
-	// Whoever makes a mount namespace meanwhile, as containers do, gets a copy of this mount and would keep the file system alive for ever.
-	// Below a shared mount the copy goes when this one does.
-	if out, err := exec.Command("mount", "--bind", "--make-shared", above, above).CombinedOutput(); err != nil {
+
+	// A mount namespace created in the meantime, by a container for example, gets a copy of the mount and would keep
+	// the file system alive. Under a shared mount, unmounting propagates to the copy.
+	if out, err := exec.Command("mount", "--bind", "--make-shared", parent, parent).CombinedOutput(); err != nil {
 		t.Skipf("nothing can be mounted here: %v %s", err, out)
 	}
-	t.Cleanup(func() { _ = exec.Command("umount", above).Run() })
+	t.Cleanup(func() { _ = exec.Command("umount", parent).Run() })
 	if out, err := d.attach(); err != nil {
 		t.Skipf("no loop devices here: %v %s", err, out)
 	}
@@ -62,11 +65,11 @@ func (d *LoopDisk) CutPower(t testing.TB) {
 	}
 }
 
-// Freeze has every write wait until Thaw, as a disk that hangs does.
+// Freeze blocks all writes until Thaw, like a hung disk.
 func (d *LoopDisk) Freeze() error { return d.control(0xc0045877) } // FIFREEZE
 
-// Thaw lets them go on. A disk that is not frozen stays as it is.
-func (d *LoopDisk) Thaw() { _ = d.control(0xc0045878) } // FITHAW; an error says that there was nothing to do
+// Thaw undoes Freeze. It does nothing if the disk is not frozen.
+func (d *LoopDisk) Thaw() { _ = d.control(0xc0045878) } // FITHAW
 
 func (d *LoopDisk) control(request uintptr) error {
 	f, err := os.Open(d.Mount)
@@ -95,7 +98,7 @@ func (d *LoopDisk) attach() ([]byte, error) {
 	return exec.Command("mount", "-o", "loop", d.Image, d.Mount).CombinedOutput()
 }
 
-// openFiles lists what this process still has open on the disk: each is a file that somebody forgot to close.
+// openFiles lists the files that this process has leaked on the disk.
 func (d *LoopDisk) openFiles() []string {
 	var out []string
 	fds, _ := filepath.Glob("/proc/self/fd/*")
@@ -107,7 +110,7 @@ func (d *LoopDisk) openFiles() []string {
 	return out
 }
 
-// detach tries for a while: a process that was killed lets go of its files only after it is gone.
+// detach retries for a while, because a killed process releases its files only when it has exited.
 func (d *LoopDisk) detach() (out []byte, err error) {
 	for range 100 {
 		if out, err = exec.Command("umount", d.Mount).CombinedOutput(); err == nil {

@@ -24,13 +24,14 @@ func Table() *schema.Table {
 	}
 }
 
-// Rows returns n rows of Table for one hospital, counting from a number on. Every tenth comment is NULL.
+// Rows returns n rows of Table for one hospital, numbered starting at from. Every tenth comment is NULL.
 func Rows(hospital string, from, n int) *batch.Batch {
 	t := Table()
 	b := make([]*batch.Builder, len(t.Columns))
 	for i, c := range t.Columns {
 		b[i] = batch.NewBuilder(c.Type, n)
 	}
+
 	for i := from; i < from+n; i++ {
 		b[0].Text(hospital)
 		b[1].Int64(int64(i))
@@ -42,6 +43,7 @@ func Rows(hospital string, from, n int) *batch.Batch {
 			b[4].Text(fmt.Sprintf("comment number %d, %x", i, uint64(i)*0x9E3779B97F4A7C15))
 		}
 	}
+
 	out := &batch.Batch{Len: n}
 	for _, c := range b {
 		out.Cols = append(out.Cols, c.Finish())
@@ -49,7 +51,7 @@ func Rows(hospital string, from, n int) *batch.Batch {
 	return out
 }
 
-// Source returns a next function that gives the batches one after another.
+// Source returns a stream of the given batches.
 func Source(batches ...*batch.Batch) func(context.Context) (*batch.Batch, error) {
 	return func(ctx context.Context) (*batch.Batch, error) {
 		if len(batches) == 0 || ctx.Err() != nil {

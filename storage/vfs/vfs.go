@@ -6,7 +6,8 @@ import (
 	"os"
 )
 
-// FS is the part of a file system that the store uses. Names are absolute or relative to the process, as with package os.
+// FS is the part of a file system that the store uses. Names are absolute or relative to the process, as with package
+// os.
 type FS interface {
 	// Create makes a new file for writing and reading; it fails when the name exists.
 	Create(name string) (File, error)
@@ -16,7 +17,7 @@ type FS interface {
 	Remove(name string) error
 	RemoveAll(path string) error
 	MkdirAll(path string) error
-	// SyncDir makes the names in a folder durable.
+	// SyncDir makes the entries of a directory durable.
 	SyncDir(path string) error
 	ReadDir(path string) ([]fs.DirEntry, error)
 	Stat(name string) (fs.FileInfo, error)
@@ -28,8 +29,8 @@ type File interface {
 	io.Writer
 	io.ReaderAt
 	io.Closer
-	// Sync makes the content durable. After a failure the content is unknown for good: the kernel may have dropped it. It may run
-	// beside Write, and then covers what was written before it.
+	// Sync makes all earlier writes durable, and may run concurrently with Write. After a failure the contents are
+	// permanently unknown, because the kernel may have dropped them.
 	Sync() error
 	Stat() (fs.FileInfo, error)
 }

@@ -1,10 +1,9 @@
-// Package ways counts how often the engine takes each of its special ways: the fast paths, containers and spills that
-// the shape and size of the data choose. Each of them can be wrong alone, and line coverage does not tell whether a
-// checked answer ever depended on one. The differential tester (bench/hunt) reads the counters and fails when one of
-// them stays at zero.
+// Package ways counts how often the engine takes each data-dependent path: fast paths, specialized containers and
+// spills. Each can have its own bugs, and line coverage does not show whether a verified result ever depended on it.
+// The differential tester (bench/hunt) fails if a counter stays at zero.
 //
-// A way declares its counters in package variables beside its code. Like coverage counters they belong to the process,
-// and no answer depends on them. They are safe for concurrent use. Count once per batch or decision, never per row.
+// Counters are declared as package variables next to the code they count. Like coverage counters, they are process-wide
+// and never affect results. They are safe for concurrent use. Count once per batch or decision, never per row.
 package ways
 
 import (
@@ -13,7 +12,7 @@ import (
 	"sync/atomic"
 )
 
-// Counter counts one event of one way.
+// Counter counts one event of one path.
 type Counter struct {
 	Way   string // "group keys: packed"
 	Event string // "taken", "entered late", "left early" or "merged with ..."
@@ -29,16 +28,16 @@ func declare(way, event string) *Counter {
 	return c
 }
 
-// Taken declares the counter for uses of a way.
+// Taken declares the counter for uses of a path.
 func Taken(way string) *Counter { return declare(way, "taken") }
 
-// EnteredLate declares the counter for a way that takes over after another has already processed rows.
+// EnteredLate declares the counter for a path that takes over after another has already processed rows.
 func EnteredLate(way string) *Counter { return declare(way, "entered late") }
 
-// LeftEarly declares the counter for a way that gives up before the input ends.
+// LeftEarly declares the counter for a path that is abandoned before the input ends.
 func LeftEarly(way string) *Counter { return declare(way, "left early") }
 
-// Merged declares the counter for a way whose state is combined with the state of another.
+// Merged declares the counter for a path whose state is merged with that of another.
 func Merged(way, other string) *Counter { return declare(way, "merged with "+other) }
 
 // Hit counts the event once.
@@ -54,7 +53,7 @@ func (c *Counter) HitIf(happened bool) {
 // Hits returns the number of events since the process started.
 func (c *Counter) Hits() int64 { return c.hits.Load() }
 
-// All returns every declared counter, sorted by way. The events of a way keep the order of their declaration.
+// All returns all counters, sorted by path and then in declaration order.
 func All() []*Counter {
 	all := slices.Clone(declared)
 	slices.SortStableFunc(all, func(a, b *Counter) int { return cmp.Compare(a.Way, b.Way) })

@@ -27,7 +27,7 @@ func Conform(t *testing.T, open func(t *testing.T) object.Store) {
 	}
 }
 
-// Body returns n bytes that differ by seed.
+// Body returns n pseudo-random bytes.
 func Body(n int, seed uint64) []byte {
 	b := make([]byte, n)
 	rand.NewChaCha8([32]byte{byte(seed), byte(seed >> 8)}).Read(b)
@@ -85,6 +85,7 @@ func putAndGet(t *testing.T, s object.Store) {
 			t.Fatalf("head of %q: %+v, want %d bytes", key, info, n)
 		}
 	}
+
 	r := bytes.NewReader(Body(100, 2))
 	r.Seek(50, io.SeekStart) // a body is read from its start
 	must(t, s.Put(t.Context(), "a/b0", r))
@@ -113,7 +114,7 @@ func conditional(t *testing.T, s object.Store) {
 	wantObject(t, s, "log/1", []byte("third"))
 }
 
-// race has many writers of one key: one wins, and what is kept is the winner's.
+// race checks that exactly one of several concurrent PutIfAbsent calls wins, and that its body is stored.
 func race(t *testing.T, s object.Store) {
 	var wins atomic.Int64
 	var winner atomic.Int64
@@ -129,6 +130,7 @@ func race(t *testing.T, s object.Store) {
 			}
 		})
 	}
+
 	wg.Wait()
 	if wins.Load() != 1 {
 		t.Fatalf("%d writers won, want 1", wins.Load())
@@ -139,7 +141,9 @@ func race(t *testing.T, s object.Store) {
 func ranges(t *testing.T, s object.Store) {
 	data := Body(1000, 3)
 	put(t, s, "r", data)
-	for _, c := range []struct{ off, n, want int64 }{{0, 10, 10}, {990, 10, 10}, {990, 100, 10}, {0, 1000, 1000}, {5, 0, 0}, {1000, 5, 0}} {
+	for _, c := range []struct{ off, n, want int64 }{
+		{0, 10, 10}, {990, 10, 10}, {990, 100, 10}, {0, 1000, 1000}, {5, 0, 0}, {1000, 5, 0},
+	} {
 		r, err := s.GetRange(t.Context(), "r", c.off, c.n)
 		must(t, err)
 		got, err := io.ReadAll(r)
@@ -149,8 +153,9 @@ func ranges(t *testing.T, s object.Store) {
 			t.Fatalf("range %d+%d: got %d bytes, want %d", c.off, c.n, len(got), c.want)
 		}
 	}
+
 	if _, err := s.GetRange(t.Context(), "r", 2000, 5); err == nil {
-		t.Fatal("a range past the end was given")
+		t.Fatal("a range past the end was accepted")
 	}
 	_, err := s.GetRange(t.Context(), "r", -1, 5)
 	wantKind(t, err, errs.Invalid)
@@ -161,14 +166,17 @@ func list(t *testing.T, s object.Store) {
 	for _, k := range all {
 		put(t, s, k+"/leaf", []byte(k))
 	}
+
 	want := make([]string, len(all))
 	for i, k := range all {
 		want[i] = k + "/leaf"
 	}
+
 	slices.Sort(want)
 	if got := keys(t, s, ""); !slices.Equal(got, want) {
 		t.Fatalf("got  %v\nwant %v", got, want)
 	}
+
 	for _, prefix := range []string{"a/", "a", "a/b", "b/c/", "b/c/d", "zz"} {
 		var some []string
 		for _, k := range want {
@@ -180,6 +188,7 @@ func list(t *testing.T, s object.Store) {
 			t.Fatalf("prefix %q: got %v, want %v", prefix, got, some)
 		}
 	}
+
 	for i, k := range want {
 		page, err := s.List(t.Context(), "", k)
 		must(t, err)
@@ -213,7 +222,9 @@ func copyAndDelete(t *testing.T, s object.Store) {
 }
 
 func oddKeys(t *testing.T, s object.Store) {
-	for _, k := range []string{"live/Tabelle größer/h=%C3%A4%20b/x.parquet", "a b+c/d=e&f/g?h#i", "q/%00", "q/%2F%2e%2e", "über/日本"} {
+	for _, k := range []string{
+		"live/Tabelle größer/h=%C3%A4%20b/x.parquet", "a b+c/d=e&f/g?h#i", "q/%00", "q/%2F%2e%2e", "über/日本",
+	} {
 		put(t, s, k, []byte(k))
 		wantObject(t, s, k, []byte(k))
 		must(t, s.Copy(t.Context(), k, "copy/"+k))
@@ -226,7 +237,10 @@ func oddKeys(t *testing.T, s object.Store) {
 }
 
 func badKeys(t *testing.T, s object.Store) {
-	for _, k := range []string{"", "/", "/a", "a/", "a//b", ".", "..", "../a", "a/../b", "a/./b", "a\x00b", "a\nb", `a\b`, strings.Repeat("x", 901), strings.Repeat("y", 256)} {
+	for _, k := range []string{
+		"", "/", "/a", "a/", "a//b", ".", "..", "../a", "a/../b", "a/./b", "a\x00b", "a\nb", `a\b`,
+		strings.Repeat("x", 901), strings.Repeat("y", 256),
+	} {
 		wantKind(t, s.Put(t.Context(), k, strings.NewReader("x")), errs.Invalid)
 		_, err := s.Get(t.Context(), k)
 		wantKind(t, err, errs.Invalid)

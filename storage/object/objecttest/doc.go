@@ -1,3 +1,3 @@
-// Package objecttest holds what every object store must do (Conform), stores and transports that fail on purpose (Faulty,
-// FaultyTransport), and a real S3 server to test against (Server). For tests only.
+// Package objecttest provides a conformance suite for object stores ([Conform]), fault injection ([Faulty],
+// [FaultyTransport]) and a real S3 server for tests ([Server]).
 package objecttest

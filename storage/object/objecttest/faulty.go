@@ -12,17 +12,17 @@ import (
 	"github.com/assaydb/assay/storage/object"
 )
 
-// Faults are the chances, from 0 to 1, of each way to fail.
+// Faults holds the probability, from 0 to 1, of each kind of failure.
 type Faults struct {
 	Refuse    float64 // the call fails and does nothing, as with 503
 	LoseReply float64 // a write is applied and then reported as failed
-	Truncate  float64 // a body that is read ends early with an error
-	Shorten   float64 // a body that is read ends early as if it were whole
+	Truncate  float64 // a response body ends early with an error
+	Shorten   float64 // a response body ends early without an error
 	Silence   float64 // the call waits for SilentFor, then fails
 	SilentFor time.Duration
 }
 
-// Faulty wraps a store and fails by chance, reproducibly by seed.
+// Faulty wraps a store and injects random failures, reproducibly for a given seed.
 type Faulty struct {
 	object.Store
 	mu     sync.Mutex
@@ -61,10 +61,16 @@ func (f *Faulty) roll() (o outcome) {
 	defer f.mu.Unlock()
 	f.calls++
 	hit := func(p float64) bool { return p > 0 && f.rnd.Float64() < p }
-	o = outcome{refuse: hit(f.faults.Refuse), lose: hit(f.faults.LoseReply), truncate: hit(f.faults.Truncate), shorten: hit(f.faults.Shorten)}
+	o = outcome{
+		refuse:   hit(f.faults.Refuse),
+		lose:     hit(f.faults.LoseReply),
+		truncate: hit(f.faults.Truncate),
+		shorten:  hit(f.faults.Shorten),
+	}
 	if hit(f.faults.Silence) {
 		o.silent, o.refuse = f.faults.SilentFor, true
 	}
+
 	if o != (outcome{}) {
 		f.failed++
 	}
@@ -75,7 +81,7 @@ func unavailable(what string) error {
 	return errs.New(errs.Unavailable, "object-store", "injected: %s", what)
 }
 
-// before waits and refuses as rolled.
+// before injects the delay and failure that precede a call.
 func (o outcome) before(ctx context.Context) error {
 	if o.silent > 0 {
 		select {
@@ -159,15 +165,18 @@ func (f *Faulty) read(ctx context.Context, call func() (io.ReadCloser, error)) (
 	if err := o.before(ctx); err != nil {
 		return nil, err
 	}
+
 	r, err := call()
 	if err != nil || !o.truncate && !o.shorten {
 		return r, err
 	}
 	defer r.Close()
+
 	data, err := io.ReadAll(r)
 	if err != nil {
 		return nil, err
 	}
+
 	var rest io.Reader = bytes.NewReader(nil)
 	if o.truncate {
 		rest = cutOff{}

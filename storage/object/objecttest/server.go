@@ -13,36 +13,38 @@ import (
 	"github.com/assaydb/assay/storage/object"
 )
 
-// The keys of the server that Server starts.
+// Credentials of the test server.
 const (
 	AccessKey = "assay"
 	SecretKey = "assay-secret"
 )
 
-// Server starts versitygw, a real S3 server, over a folder and returns its endpoint and a bucket in it. Without the program
-// the test is skipped: `make tools` puts it into .tools/bin, or ASSAY_VERSITYGW names it.
+// Server starts the S3 server versitygw and returns its endpoint and a bucket. It skips the test if the program is
+// missing; install it with `make tools` or set ASSAY_VERSITYGW.
 func Server(t *testing.T) (endpoint, bucket string) {
 	t.Helper()
 	g := NewGateway(t)
 	return g.Endpoint, g.Bucket
 }
 
-// Gateway is a running S3 server that can be stopped and started again over the same folder.
+// Gateway is an S3 server that can be stopped and restarted with the same data.
 type Gateway struct {
 	Endpoint, Bucket string
-	Dir              string // the bucket's folder: each object is a file in it
+	Dir              string // the bucket's directory, with one file per object
 	program, data    string
 	iam, address     string
 	cmd              *exec.Cmd
 }
 
-// NewGateway starts one, as Server does.
+// NewGateway starts a Gateway, or skips the test like Server.
 func NewGateway(t *testing.T) *Gateway {
 	t.Helper()
-	g := &Gateway{program: find(), Bucket: "assay"}
+	g := &Gateway{program: findGateway(), Bucket: "assay"}
 	if g.program == "" {
-		t.Skip("no versitygw: go install github.com/versity/versitygw/cmd/versitygw@v1.8.0 into .tools/bin, or set ASSAY_VERSITYGW")
+		t.Skip("no versitygw: go install github.com/versity/versitygw/cmd/versitygw@v1.8.0 into .tools/bin, or set " +
+			"ASSAY_VERSITYGW")
 	}
+
 	dir := t.TempDir()
 	g.data, g.iam, g.address = filepath.Join(dir, "data"), filepath.Join(dir, "iam"), freeAddress(t)
 	g.Dir, g.Endpoint = filepath.Join(g.data, g.Bucket), "http://"+g.address
@@ -82,8 +84,8 @@ func ServerStore(t *testing.T, endpoint, bucket, prefix string) object.Store {
 	return s
 }
 
-// find looks where the program may be: named outright, in a tools folder above, on the path.
-func find() string {
+// findGateway looks for versitygw in ASSAY_VERSITYGW, in .tools/bin of each ancestor directory, and on the PATH.
+func findGateway() string {
 	if p := os.Getenv("ASSAY_VERSITYGW"); p != "" {
 		return p
 	}
@@ -114,5 +116,5 @@ func await(t *testing.T, endpoint string) {
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	t.Fatal(fmt.Errorf("the S3 server at %s does not answer", endpoint))
+	t.Fatal(fmt.Errorf("the S3 server at %s does not respond", endpoint))
 }

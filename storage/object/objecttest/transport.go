@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// FaultyTransport fails HTTP requests by chance: below a client that must repeat them.
+// FaultyTransport injects random failures into HTTP requests, to test a client's retries.
 type FaultyTransport struct {
 	Base http.RoundTripper
 	mu   sync.Mutex
@@ -17,8 +17,8 @@ type FaultyTransport struct {
 	f    Faults
 }
 
-// NewFaultyTransport wraps the default transport. Refuse answers 503, LoseReply drops the answer of a request that was served,
-// Truncate ends the body of a GET early.
+// NewFaultyTransport wraps the default transport. Refuse responds with 503, LoseReply drops the response to a request
+// that was served, and Truncate cuts off the body of a GET.
 func NewFaultyTransport(seed uint64, f Faults) *FaultyTransport {
 	return &FaultyTransport{Base: http.DefaultTransport, rnd: rand.New(rand.NewPCG(seed, 2)), f: f}
 }
@@ -37,6 +37,7 @@ func (t *FaultyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 		return slowDown(r), nil
 	}
+
 	resp, err := t.Base.RoundTrip(r)
 	if err != nil {
 		return nil, err
@@ -55,8 +56,14 @@ func (t *FaultyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 func slowDown(r *http.Request) *http.Response {
 	const text = `<?xml version="1.0"?><Error><Code>SlowDown</Code><Message>injected</Message></Error>`
 	return &http.Response{
-		StatusCode: http.StatusServiceUnavailable, Status: "503 Slow Down", Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: http.Header{"Content-Type": {"application/xml"}}, Body: io.NopCloser(bytes.NewReader([]byte(text))), Request: r,
+		StatusCode: http.StatusServiceUnavailable,
+		Status:     "503 Slow Down",
+		Proto:      "HTTP/1.1",
+		ProtoMajor: 1,
+		ProtoMinor: 1,
+		Header:     http.Header{"Content-Type": {"application/xml"}},
+		Body:       io.NopCloser(bytes.NewReader([]byte(text))),
+		Request:    r,
 	}
 }
 

@@ -52,15 +52,15 @@ func (l *Column) NewChunk(m *parquetmeta.ColumnChunk, rows, end int64, by Create
 		return nil, fmt.Errorf("%d bytes at offset %d, the data ends at %d", m.CompressedSize, start, end)
 	}
 
-	fc := &Chunk{Column: l, codec: m.Codec, Start: start, End: start + size, Rows: rows, BloomOffset: m.BloomOffset}
+	chunk := &Chunk{Column: l, codec: m.Codec, Start: start, End: start + size, Rows: rows, BloomOffset: m.BloomOffset}
 	if parquetmeta.InFile(m.OffsetIndex, int64(m.OffsetIndexLength), end) {
-		fc.offsetIndex, fc.offsetIndexBytes = m.OffsetIndex, m.OffsetIndexLength
+		chunk.offsetIndex, chunk.offsetIndexBytes = m.OffsetIndex, m.OffsetIndexLength
 	}
 	if parquetmeta.InFile(m.ColumnIndex, int64(m.ColumnIndexLength), end) {
-		fc.columnIndex, fc.ColumnIndexBytes = m.ColumnIndex, m.ColumnIndexLength
+		chunk.columnIndex, chunk.ColumnIndexBytes = m.ColumnIndex, m.ColumnIndexLength
 	}
 	if !parquetmeta.InFile(m.BloomOffset, 1, end) {
-		fc.BloomOffset = 0
+		chunk.BloomOffset = 0
 	}
-	return fc, nil
+	return chunk, nil
 }

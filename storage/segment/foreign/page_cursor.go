@@ -31,10 +31,10 @@ const (
 	maxPageBytes    = 256 << 20 // uncompressed
 )
 
-func (p *pageCursor) reset(src Source, fc *Chunk) {
-	p.src, p.chunk, p.locations = src, fc, nil
-	p.offset, p.firstRow = fc.Start, 0
-	p.window, p.windowOffset = p.window[:0], fc.Start
+func (p *pageCursor) reset(src Source, chunk *Chunk) {
+	p.src, p.chunk, p.locations = src, chunk, nil
+	p.offset, p.firstRow = chunk.Start, 0
+	p.window, p.windowOffset = p.window[:0], chunk.Start
 }
 
 // bytes returns n stored bytes at offset, valid until the next call. If short is set, it may return fewer at the end of

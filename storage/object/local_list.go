@@ -7,36 +7,38 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
-// List implements Store. It walks only folders that the prefix and cursor leave in question, in the order of keys, and stops
-// when the page is full.
-func (f *Folder) List(ctx context.Context, prefix, cursor string) (Page, error) {
-	w := &folderWalk{ctx: ctx, dir: f.dir, prefix: prefix, cursor: cursor}
+// List implements Store. It walks, in key order, only the directories that can match, and stops when the page is full.
+func (f *Local) List(ctx context.Context, prefix, cursor string) (Page, error) {
+	w := &dirWalk{ctx: ctx, dir: f.dir, prefix: prefix, cursor: cursor}
 	err := w.walk("")
 	if err != nil && !errors.Is(err, fs.SkipAll) {
-		return Page{}, folderError("list", f.dir, err)
+		return Page{}, fileError("list", f.dir, err)
 	}
 	return firstPage(w.found), nil
 }
 
-type folderWalk struct {
+type dirWalk struct {
 	ctx            context.Context
 	dir            string
 	prefix, cursor string
 	found          []Info
 }
 
-// walk visits one folder; base is its key with a slash at the end, or empty.
-func (w *folderWalk) walk(base string) error {
+// walk visits one directory. base is its key with a trailing slash, or empty for the root.
+func (w *dirWalk) walk(base string) error {
 	if err := w.ctx.Err(); err != nil {
 		return err
 	}
+
 	entries, err := w.read(base)
 	if err != nil {
 		return err
 	}
+
 	for _, e := range entries {
 		if err := w.visit(base, e); err != nil {
 			return err
@@ -45,8 +47,8 @@ func (w *folderWalk) walk(base string) error {
 	return nil
 }
 
-// read lists a folder in the order of keys: a folder sorts as if its name ended with a slash, which os.ReadDir does not know.
-func (w *folderWalk) read(base string) ([]fs.DirEntry, error) {
+// read lists a directory in key order. Unlike in os.ReadDir, a subdirectory sorts as if its name ended with a slash.
+func (w *dirWalk) read(base string) ([]fs.DirEntry, error) {
 	entries, err := os.ReadDir(filepath.Join(w.dir, filepath.FromSlash(base)))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil // removed since its parent was read
@@ -55,7 +57,7 @@ func (w *folderWalk) read(base string) ([]fs.DirEntry, error) {
 	return entries, err
 }
 
-func (w *folderWalk) visit(base string, e fs.DirEntry) error {
+func (w *dirWalk) visit(base string, e fs.DirEntry) error {
 	key := path.Join(base, e.Name())
 	if base == "" && strings.HasPrefix(key, ".") {
 		return nil
@@ -66,9 +68,11 @@ func (w *folderWalk) visit(base string, e fs.DirEntry) error {
 	if !strings.HasPrefix(key, w.prefix) || key <= w.cursor {
 		return nil
 	}
+
 	if !e.Type().IsRegular() {
-		return nil // a link may lead out of the folder, and a pipe is waited for without end
+		return nil // a symlink could escape the store, and a pipe would block
 	}
+
 	info, err := e.Info()
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -76,6 +80,7 @@ func (w *folderWalk) visit(base string, e fs.DirEntry) error {
 	if err != nil {
 		return err
 	}
+
 	w.found = append(w.found, Info{Key: key, Bytes: info.Size(), Modified: info.ModTime().UTC()})
 	if len(w.found) > pageKeys {
 		return fs.SkipAll
@@ -83,8 +88,8 @@ func (w *folderWalk) visit(base string, e fs.DirEntry) error {
 	return nil
 }
 
-// descend enters a folder unless nothing in it can match.
-func (w *folderWalk) descend(key string) error {
+// descend enters a directory unless nothing in it can match.
+func (w *dirWalk) descend(key string) error {
 	if !strings.HasPrefix(key, w.prefix) && !strings.HasPrefix(w.prefix, key) {
 		return nil
 	}
@@ -92,4 +97,14 @@ func (w *folderWalk) descend(key string) error {
 		return nil // every key in it comes before the cursor
 	}
 	return w.walk(key)
+}
+
+func sortEntries(entries []fs.DirEntry) {
+	name := func(e fs.DirEntry) string {
+		if e.IsDir() {
+			return e.Name() + "/"
+		}
+		return e.Name()
+	}
+	slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(name(a), name(b)) })
 }

@@ -8,13 +8,15 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestPieces collects rows of vectors of every encoding and compares them one by one.
-func TestPieces(t *testing.T) {
+// TestCollector collects rows of vectors of every encoding and compares them one by one.
+func TestCollector(t *testing.T) {
 	rng := rand.New(rand.NewPCG(8, 9))
 	types := []schema.Type{schema.TypeInt64, schema.DecimalType(30, 2), schema.TypeDouble, schema.TypeVarchar}
 	for round := range 400 {
 		typ := types[round%len(types)]
-		shapes := [][]batch.Encoding{{batch.Flat}, {batch.Dict}, {batch.Const}, {batch.Flat, batch.Dict, batch.Const}}[round/4%4]
+		shapes := [][]batch.Encoding{
+			{batch.Flat}, {batch.Dict}, {batch.Const}, {batch.Flat, batch.Dict, batch.Const},
+		}[round/4%4]
 		a, b := batch.NewPieces(typ), batch.NewPieces(typ)
 		var want, later []schema.Value
 		shared := dictionaryOf(rng, typ)
@@ -29,20 +31,24 @@ func TestPieces(t *testing.T) {
 					}
 				}
 			}
+
 			to, list := a, &want
 			if rng.IntN(3) == 0 {
 				to, list = b, &later
 			}
+
 			to.Add(v, rows)
 			for i := range v.Len {
 				if rows == nil {
 					*list = append(*list, v.Value(i))
 				}
 			}
+
 			for _, r := range rows {
 				*list = append(*list, v.Value(int(r)))
 			}
 		}
+
 		a.Take(b)
 		want = append(want, later...)
 		var got *batch.Vector
@@ -53,14 +59,17 @@ func TestPieces(t *testing.T) {
 		} else {
 			got = a.Finish()
 		}
+
 		if got.Len != len(want) || got.Type != typ {
 			t.Fatalf("%s: %d rows, want %d", got.Type, got.Len, len(want))
 		}
+
 		for i, x := range want {
 			if got.Value(i) != x {
 				t.Fatalf("%s, row %d: %v, want %v", typ, i, got.Value(i), x)
 			}
 		}
+
 		if got.Enc == batch.Dict {
 			seen := map[schema.Value]bool{}
 			for i := range got.Dict.Values.Len {
@@ -106,11 +115,13 @@ func pieceOf(rng *rand.Rand, typ schema.Type, enc batch.Encoding, shared *batch.
 		}
 		return batch.NewConst(valueOf(rng, typ), n)
 	}
+
 	b, valid := batch.NewBuilder(typ, n), make([]byte, n)
 	codes := make([]int32, n)
 	if rng.IntN(2) == 0 {
 		shared = dictionaryOf(rng, typ)
 	}
+
 	nulls := rng.IntN(2) == 0
 	for i := range n {
 		codes[i], valid[i] = int32(rng.IntN(shared.Values.Len)), 1
@@ -121,9 +132,11 @@ func pieceOf(rng *rand.Rand, typ schema.Type, enc batch.Encoding, shared *batch.
 		}
 		b.Value(valueOf(rng, typ))
 	}
+
 	if enc == batch.Flat {
 		return b.Finish()
 	}
+
 	v := &batch.Vector{Type: typ, Enc: batch.Dict, Len: n, Codes: codes, Dict: shared}
 	if nulls {
 		v.Valid = valid

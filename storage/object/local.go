@@ -16,33 +16,32 @@ import (
 	"github.com/google/uuid"
 )
 
-// Folder is a store in a local folder, one file an object: what a plain Parquet reader can be pointed at. Writes go to a
-// temporary name in .tmp beside the objects, are synced and moved, and the folders synced, so an object that a Put
-// acknowledged survives a power cut.
-type Folder struct {
+// Local is a Store in a local directory, with one plain file per object. Writes go to .tmp, are synced, and are then
+// durably renamed, so an acknowledged object survives a power cut.
+type Local struct {
 	dir string
 }
 
-var _ Store = (*Folder)(nil)
+var _ Store = (*Local)(nil)
 
-const folderTemp = ".tmp"
+const tempDir = ".tmp"
 
-// OpenFolder opens a store in a folder, making it when new.
-func OpenFolder(dir string) (*Folder, error) {
+// OpenFolder opens a store in dir, creating the directory if necessary.
+func OpenFolder(dir string) (*Local, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}
-	tmp := filepath.Join(dir, folderTemp)
+	tmp := filepath.Join(dir, tempDir)
 	if err := os.MkdirAll(tmp, 0o750); err != nil {
-		return nil, folderError("make folder", tmp, err)
+		return nil, fileError("create directory", tmp, err)
 	}
 	clearTemp(tmp)
-	return &Folder{dir: dir}, syncDir(dir)
+	return &Local{dir: dir}, syncDir(dir)
 }
 
-// clearTemp removes what crashed writes left. Another process may be writing into the same folder now, so only what is older
-// than any write goes; what cannot be removed does no harm.
+// clearTemp removes the leftovers of crashed writes, on a best-effort basis. It spares recent files, which another
+// process may still be writing.
 func clearTemp(tmp string) {
 	entries, _ := os.ReadDir(tmp)
 	for _, e := range entries {
@@ -53,15 +52,14 @@ func clearTemp(tmp string) {
 }
 
 // String implements Store.
-func (f *Folder) String() string { return "file://" + f.dir }
+func (f *Local) String() string { return "file://" + f.dir }
 
-// Dir returns the folder.
-func (f *Folder) Dir() string { return f.dir }
+// Dir returns the store's directory.
+func (f *Local) Dir() string { return f.dir }
 
-// path returns where an object lies. CheckKey has refused everything that would leave the folder; names that begin with a dot
-// at the top are the store's own.
-func (f *Folder) path(ctx context.Context, key string) (string, error) {
-	if err := begin(ctx, key); err != nil {
+// path validates a key and returns its file path. Top-level names that start with a dot are reserved.
+func (f *Local) path(ctx context.Context, key string) (string, error) {
+	if err := checkCall(ctx, key); err != nil {
 		return "", err
 	}
 	if key[0] == '.' {
@@ -71,12 +69,12 @@ func (f *Folder) path(ctx context.Context, key string) (string, error) {
 }
 
 // Put implements Store.
-func (f *Folder) Put(ctx context.Context, key string, body io.ReadSeeker) error {
+func (f *Local) Put(ctx context.Context, key string, body io.ReadSeeker) error {
 	return f.put(ctx, key, body, os.Rename)
 }
 
 // PutIfAbsent implements Store: a hard link, unlike a rename, never replaces.
-func (f *Folder) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker) error {
+func (f *Local) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker) error {
 	err := f.put(ctx, key, body, func(tmp, path string) error {
 		if err := os.Link(tmp, path); err != nil {
 			return err
@@ -84,17 +82,17 @@ func (f *Folder) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker
 		return os.Remove(tmp)
 	})
 	if errors.Is(err, fs.ErrExist) {
-		return exists(f, key)
+		return errExists(f, key)
 	}
 	return err
 }
 
 // Upload implements Store.
-func (f *Folder) Upload(ctx context.Context, key string, body io.Reader) error {
+func (f *Local) Upload(ctx context.Context, key string, body io.Reader) error {
 	return f.put(ctx, key, body, os.Rename)
 }
 
-func (f *Folder) put(ctx context.Context, key string, body io.Reader, place func(tmp, path string) error) error {
+func (f *Local) put(ctx context.Context, key string, body io.Reader, move func(tmp, path string) error) error {
 	path, err := f.path(ctx, key)
 	if err != nil {
 		return err
@@ -102,24 +100,26 @@ func (f *Folder) put(ctx context.Context, key string, body io.Reader, place func
 	if err := rewind(body); err != nil {
 		return err
 	}
-	tmp := filepath.Join(f.dir, folderTemp, uuid.NewString())
+
+	tmp := filepath.Join(f.dir, tempDir, uuid.NewString())
 	defer os.Remove(tmp)
 	if err := writeSynced(ctx, tmp, body); err != nil {
-		return folderError("write", path, err)
+		return fileError("write", path, err)
 	}
-	if err := f.place(tmp, path, place); err != nil {
-		return folderError("write", path, err)
+	if err := f.install(tmp, path, move); err != nil {
+		return fileError("write", path, err)
 	}
 	return syncDir(filepath.Dir(path))
 }
 
-// place moves a complete file to its name. A Delete beside it may remove the folder that was just made: then make it again.
-func (f *Folder) place(tmp, path string, place func(tmp, path string) error) error {
+// install moves a complete file to its path. It retries because a concurrent Delete may remove the new parent
+// directory.
+func (f *Local) install(tmp, path string, move func(tmp, path string) error) error {
 	for attempt := 0; ; attempt++ {
 		if err := f.makeParents(path); err != nil {
 			return err
 		}
-		err := place(tmp, path)
+		err := move(tmp, path)
 		if !errors.Is(err, fs.ErrNotExist) || attempt == 10 {
 			return err
 		}
@@ -141,7 +141,7 @@ func writeSynced(ctx context.Context, name string, body io.Reader) error {
 	return err
 }
 
-// contextReader stops a long copy when the caller has gone.
+// contextReader makes a long copy cancelable.
 type contextReader struct {
 	ctx context.Context
 	r   io.Reader
@@ -154,8 +154,8 @@ func (c contextReader) Read(p []byte) (int, error) {
 	return c.r.Read(p)
 }
 
-// makeParents makes the folders above path and syncs the parent of each new one.
-func (f *Folder) makeParents(path string) error {
+// makeParents durably creates the ancestors of path.
+func (f *Local) makeParents(path string) error {
 	dir := filepath.Dir(path)
 	if _, err := os.Stat(dir); err == nil || dir == f.dir {
 		return nil
@@ -172,36 +172,37 @@ func (f *Folder) makeParents(path string) error {
 func syncDir(dir string) error {
 	d, err := os.Open(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // removed again by a Delete: nothing is left to be made durable
+		return nil // removed by a concurrent Delete; nothing to sync
 	}
 	if err != nil {
-		return folderError("sync folder", dir, err)
+		return fileError("sync directory", dir, err)
 	}
 	defer d.Close()
-	return folderError("sync folder", dir, d.Sync())
+	return fileError("sync directory", dir, d.Sync())
 }
 
-func (f *Folder) open(ctx context.Context, key string) (*os.File, error) {
+func (f *Local) open(ctx context.Context, key string) (*os.File, error) {
 	path, err := f.path(ctx, key)
 	if err != nil {
 		return nil, err
 	}
+
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		return nil, notFound(f, key)
+		return nil, errNotFound(f, key)
 	}
 	if err != nil {
-		return nil, folderError("open", path, err)
+		return nil, fileError("open", path, err)
 	}
 	if info, err := file.Stat(); err != nil || info.IsDir() {
 		file.Close()
-		return nil, notFound(f, key)
+		return nil, errNotFound(f, key)
 	}
 	return file, nil
 }
 
 // Get implements Store.
-func (f *Folder) Get(ctx context.Context, key string) (io.ReadCloser, error) {
+func (f *Local) Get(ctx context.Context, key string) (io.ReadCloser, error) {
 	file, err := f.open(ctx, key)
 	if err != nil {
 		return nil, err
@@ -210,14 +211,15 @@ func (f *Folder) Get(ctx context.Context, key string) (io.ReadCloser, error) {
 }
 
 // GetRange implements Store.
-func (f *Folder) GetRange(ctx context.Context, key string, off, n int64) (io.ReadCloser, error) {
+func (f *Local) GetRange(ctx context.Context, key string, off, n int64) (io.ReadCloser, error) {
 	file, err := f.open(ctx, key)
 	if err != nil {
 		return nil, err
 	}
+
 	info, err := file.Stat()
 	if err == nil {
-		off, n, err = cut(key, off, n, info.Size())
+		off, n, err = clampRange(key, off, n, info.Size())
 	}
 	if err != nil {
 		file.Close()
@@ -232,7 +234,7 @@ type section struct {
 }
 
 // Head implements Store.
-func (f *Folder) Head(ctx context.Context, key string) (Info, error) {
+func (f *Local) Head(ctx context.Context, key string) (Info, error) {
 	file, err := f.open(ctx, key)
 	if err != nil {
 		return Info{}, err
@@ -240,13 +242,13 @@ func (f *Folder) Head(ctx context.Context, key string) (Info, error) {
 	defer file.Close()
 	info, err := file.Stat()
 	if err != nil {
-		return Info{}, folderError("stat", key, err)
+		return Info{}, fileError("stat", key, err)
 	}
 	return Info{Key: key, Bytes: info.Size(), Modified: info.ModTime().UTC()}, nil
 }
 
 // Copy implements Store.
-func (f *Folder) Copy(ctx context.Context, from, to string) error {
+func (f *Local) Copy(ctx context.Context, from, to string) error {
 	file, err := f.open(ctx, from)
 	if err != nil {
 		return err
@@ -255,8 +257,8 @@ func (f *Folder) Copy(ctx context.Context, from, to string) error {
 	return f.Put(ctx, to, file)
 }
 
-// Delete implements Store. Folders that become empty go too, as they would not exist in a real object store.
-func (f *Folder) Delete(ctx context.Context, key string) error {
+// Delete implements Store. It also removes directories that become empty, which a real object store would not have.
+func (f *Local) Delete(ctx context.Context, key string) error {
 	path, err := f.path(ctx, key)
 	if err != nil {
 		return err
@@ -265,25 +267,28 @@ func (f *Folder) Delete(ctx context.Context, key string) error {
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 			return nil
 		}
-		return folderError("remove", path, err)
+		return fileError("remove", path, err)
 	}
+
 	for dir := filepath.Dir(path); dir != f.dir && os.Remove(dir) == nil; {
 		dir = filepath.Dir(dir)
 	}
 	return nil
 }
 
-// folderError classifies an operating system's error.
-func folderError(doing, path string, err error) error {
+// fileError classifies an operating system's error.
+func fileError(op, path string, err error) error {
 	switch {
-	case err == nil, errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded), errors.Is(err, fs.ErrExist):
+	case err == nil, errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded),
+		errors.Is(err, fs.ErrExist):
 		return err
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return errs.New(errs.DiskFull, "disk-full", "%s %s: %w", doing, path, err).WithHint("free space on the mirror's disk")
+		return errs.New(errs.DiskFull, "disk-full", "%s %s: %w", op, path, err).
+			WithHint("free space on the mirror's disk")
 	case errors.Is(err, fs.ErrPermission):
-		return errs.New(errs.Denied, "object-denied", "%s %s: %w", doing, path, err)
+		return errs.New(errs.Denied, "object-denied", "%s %s: %w", op, path, err)
 	case errors.Is(err, syscall.ENAMETOOLONG), strings.Contains(err.Error(), "file name too long"):
-		return errs.New(errs.Invalid, "bad-object-key", "%s %s: %w", doing, path, err)
+		return errs.New(errs.Invalid, "bad-object-key", "%s %s: %w", op, path, err)
 	}
-	return fmt.Errorf("%s %s: %w", doing, path, err)
+	return fmt.Errorf("%s %s: %w", op, path, err)
 }

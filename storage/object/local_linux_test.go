@@ -9,7 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/object"
 )
 
-// TestOnlyFilesAreObjects: whoever may put files into a folder that others read cannot have them read a file elsewhere, nor wait for ever.
+// TestOnlyFilesAreObjects: whoever may put files into a folder that others read cannot have them read a file elsewhere,
+// nor wait for ever.
 func TestOnlyFilesAreObjects(t *testing.T) {
 	dir, elsewhere := t.TempDir(), filepath.Join(t.TempDir(), "tokens")
 	if err := os.WriteFile(elsewhere, []byte("secret"), 0o600); err != nil {
@@ -21,13 +22,16 @@ func TestOnlyFilesAreObjects(t *testing.T) {
 	if err := os.Symlink(elsewhere, filepath.Join(dir, "a.csv")); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := syscall.Mkfifo(filepath.Join(dir, "c.csv"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	f, err := object.OpenFolder(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	page, err := f.List(t.Context(), "", "")
 	if err != nil || len(page.Items) != 1 || page.Items[0].Key != "b.csv" {
 		t.Errorf("%+v, %v", page, err)

@@ -1,12 +1,13 @@
 package batch
 
 import (
-	"encoding/binary"
 	"fmt"
 	"io"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/wire"
 )
 
 // Batches travel between nodes in self-contained, little-endian frames:
@@ -19,6 +20,18 @@ const (
 	frameVersion     = 2
 	frameHeaderBytes = 16
 )
+
+type frameHeader struct {
+	version  uint32 // includes the three zero bytes
+	length   uint32
+	checksum uint64
+}
+
+func (h *frameHeader) wire(w *wire.Codec) {
+	wire.Fixed32(w, &h.version)
+	wire.Fixed32(w, &h.length)
+	wire.Fixed64(w, &h.checksum)
+}
 
 // MaxFrameBytes is the longest payload a FrameReader accepts.
 const MaxFrameBytes = 256 << 20
@@ -81,9 +94,8 @@ func (f *FrameWriter) writeHalves(b *Batch) error {
 
 func (f *FrameWriter) send(frame []byte) error {
 	payload := frame[frameHeaderBytes:]
-	frame[0] = frameVersion
-	binary.LittleEndian.PutUint32(frame[4:], uint32(len(payload)))
-	binary.LittleEndian.PutUint64(frame[8:], xxh3.Hash(payload))
+	h := frameHeader{version: frameVersion, length: uint32(len(payload)), checksum: xxh3.Hash(payload)}
+	h.wire(wire.NewWriter(frame[:0])) // fills the space reserved before the payload
 	_, err := f.w.Write(frame)
 	return err
 }
@@ -121,11 +133,13 @@ func (f *FrameReader) readPayload() ([]byte, error) {
 		return nil, fmt.Errorf("read frame: %w", noEOF(err))
 	}
 
-	n := int(binary.LittleEndian.Uint32(head[4:]))
+	var h frameHeader
+	h.wire(wire.NewReader(head[:]))
+	n := int(h.length)
 	switch {
-	case head[0] != frameVersion || head[1]|head[2]|head[3] != 0:
+	case h.version != frameVersion:
 		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame has version %d, this node reads %d",
-			head[0], frameVersion)
+			h.version, frameVersion)
 	case n > MaxFrameBytes:
 		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame of %d bytes is longer than %d", n, MaxFrameBytes)
 	}
@@ -134,7 +148,7 @@ func (f *FrameReader) readPayload() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if xxh3.Hash(payload) != binary.LittleEndian.Uint64(head[8:]) {
+	if xxh3.Hash(payload) != h.checksum {
 		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame does not match its checksum")
 	}
 	if n == 0 {

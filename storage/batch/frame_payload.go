@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
 // A frame's payload is the row count and the column count, u32 each, followed by the columns:
@@ -30,13 +31,36 @@ const (
 	formNulls = 0x80
 )
 
+type payloadHeader struct{ rows, columns uint32 }
+
+func (h *payloadHeader) wire(w *wire.Codec) {
+	wire.Fixed32(w, &h.rows)
+	wire.Fixed32(w, &h.columns)
+}
+
+type columnHeader struct {
+	typ  schema.Type
+	form byte
+	size uint32
+}
+
+func (h *columnHeader) wire(w *wire.Codec) {
+	wire.Byte(w, &h.typ.Kind)
+	wire.Byte(w, &h.typ.Precision)
+	wire.Byte(w, &h.typ.Scale)
+	wire.Byte(w, &h.form)
+	wire.Fixed32(w, &h.size)
+}
+
 func appendPayload(dst []byte, b *Batch, fields []Field) ([]byte, error) {
 	if len(b.Cols) != len(fields) {
 		return dst, errs.New(errs.Internal, "bug", "BUG: a batch of %d columns for a frame of %d",
 			len(b.Cols), len(fields))
 	}
-	dst = binary.LittleEndian.AppendUint32(dst, uint32(b.Len))
-	dst = binary.LittleEndian.AppendUint32(dst, uint32(len(b.Cols)))
+	w := wire.NewWriter(dst)
+	h := payloadHeader{rows: uint32(b.Len), columns: uint32(len(b.Cols))}
+	h.wire(w)
+	dst = w.Output()
 	for i, v := range b.Cols {
 		dst = appendColumn(dst, v, fields[i].Type, b.Len)
 	}
@@ -66,8 +90,10 @@ func appendHeader(dst []byte, t schema.Type, form byte, size int, valid []byte) 
 	if valid != nil {
 		form |= formNulls
 	}
-	dst = binary.LittleEndian.AppendUint32(append(dst, byte(t.Kind), t.Precision, t.Scale, form), uint32(size))
-	return appendPadded(dst, valid)
+	w := wire.NewWriter(dst)
+	h := columnHeader{typ: t, form: form, size: uint32(size)}
+	h.wire(w)
+	return appendPadded(w.Output(), valid)
 }
 
 // appendFlat appends the first n payloads of v as a flat column.
@@ -127,42 +153,24 @@ func rawBytes[T int32 | uint32 | int64 | float64 | decimal.Int128](s []T) []byte
 	return unsafe.Slice((*byte)(unsafe.Pointer(&s[0])), len(s)*int(unsafe.Sizeof(s[0])))
 }
 
-// payloadReader is what is left of a payload. After the first piece that is cut short or contradicts itself, bad is
-// true and all others are empty.
-type payloadReader struct {
-	b   []byte
-	bad bool
-}
+// payloadReader decodes the columns of a payload without copying their buffers. Errors are sticky.
+type payloadReader struct{ w wire.Codec }
 
-func (p *payloadReader) fail() { p.b, p.bad = nil, true }
+func (p *payloadReader) fail()        { p.w.Failf("malformed column") }
+func (p *payloadReader) failed() bool { return p.w.Err() != nil }
 
-func (p *payloadReader) u32() uint32 {
-	if len(p.b) < 4 {
-		p.fail()
-		return 0
-	}
-	x := binary.LittleEndian.Uint32(p.b)
-	p.b = p.b[4:]
-	return x
-}
-
-// buffer takes n bytes and what fills them up.
+// buffer returns the next n bytes and skips their padding.
 func (p *payloadReader) buffer(n int) []byte {
-	whole := (n + 7) &^ 7
-	if n < 0 || whole > len(p.b) {
-		p.fail()
-		return nil
-	}
-	out := p.b[:n:n]
-	p.b = p.b[whole:]
-	return out
+	b := p.w.Next(n)
+	p.w.Next(-n & 7)
+	return b
 }
 
 // readNumbers returns the next buffer as n numbers. It copies only if the buffer is misaligned.
 func readNumbers[T int32 | uint32 | int64 | float64 | decimal.Int128](p *payloadReader, n int) []T {
 	var zero T
 	size := int(unsafe.Sizeof(zero))
-	if n > len(p.b)/size {
+	if n > p.w.Remaining()/size {
 		p.fail()
 		return nil
 	}
@@ -183,36 +191,38 @@ func readNumbers[T int32 | uint32 | int64 | float64 | decimal.Int128](p *payload
 // DecodePayload decodes a frame's payload. It validates every length, offset and code, so the batch cannot cause an
 // out-of-bounds access. The batch points into payload.
 func DecodePayload(payload []byte, fields []Field) (*Batch, error) {
-	p := &payloadReader{b: payload}
-	rows, columns := p.u32(), p.u32()
-	if p.bad || rows > math.MaxInt32 || int64(columns) != int64(len(fields)) {
+	p := &payloadReader{w: *wire.NewReader(payload)}
+	var h payloadHeader
+	h.wire(&p.w)
+	if p.failed() || h.rows > math.MaxInt32 || int64(h.columns) != int64(len(fields)) {
 		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame has %d columns, %d were expected",
-			columns, len(fields))
+			h.columns, len(fields))
 	}
 
-	b := &Batch{Len: int(rows), Cols: make([]*Vector, len(fields))}
+	b := &Batch{Len: int(h.rows), Cols: make([]*Vector, len(fields))}
 	for i, f := range fields {
-		if b.Cols[i] = p.column(f.Type, b.Len, true); p.bad {
+		if b.Cols[i] = p.column(f.Type, b.Len, true); p.failed() {
 			return nil, errs.New(errs.Corrupt, "bad-frame", "column %q of a frame is malformed, or not %s",
 				f.Name, f.Type)
 		}
 	}
 
-	if len(p.b) > 0 {
-		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame is %d bytes longer than its columns", len(p.b))
+	if p.w.Remaining() > 0 {
+		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame is %d bytes longer than its columns", p.w.Remaining())
 	}
 	return b, nil
 }
 
 // column decodes a column of n rows. Unless outer is set, it must be flat.
 func (p *payloadReader) column(t schema.Type, n int, outer bool) *Vector {
-	head := p.buffer(8)
-	if p.bad || head[0] != byte(t.Kind) || head[1] != t.Precision || head[2] != t.Scale {
+	var h columnHeader
+	h.wire(&p.w)
+	if p.failed() || h.typ.Kind != t.Kind || h.typ.Precision != t.Precision || h.typ.Scale != t.Scale {
 		p.fail()
 		return nil
 	}
 
-	form, size := head[3], int(binary.LittleEndian.Uint32(head[4:]))
+	form, size := h.form, int(h.size)
 	v := &Vector{Type: t, Len: n}
 	if form&formNulls != 0 {
 		v.Valid = p.valid(n)
@@ -225,13 +235,13 @@ func (p *payloadReader) column(t schema.Type, n int, outer bool) *Vector {
 	case !outer || t.Class() != schema.ClassBytes && form == formNumbered:
 		p.fail()
 	case form == formConst:
-		if v = p.column(t, 1, false); !p.bad {
+		if v = p.column(t, 1, false); !p.failed() {
 			v.Enc, v.Len = Const, n
 		}
 	case form == formDict:
 		v.Enc, v.Codes = Dict, readNumbers[int32](p, n)
 		v.Dict = &Dictionary{Values: p.column(t, size, false)}
-		if !p.bad && !codesFit(v) {
+		if !p.failed() && !codesFit(v) {
 			p.fail()
 		}
 	case form == formNumbered:
@@ -264,7 +274,7 @@ func (p *payloadReader) flat(v *Vector, size int) {
 	case schema.ClassBytes:
 		v.Off = readNumbers[uint32](p, v.Len+1)
 		v.Data = p.buffer(size)
-		if !p.bad && !offsetsFit(v) {
+		if !p.failed() && !offsetsFit(v) {
 			p.fail()
 		}
 	}

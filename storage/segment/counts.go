@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
+	"github.com/assaydb/assay/storage/wire"
 )
 
 // Two aggregates are stored per chunk so that queries can skip its pages. A chunk with a small dictionary has the row
@@ -125,17 +127,15 @@ func (r *ChunkReader) storedCounts() ([]uint32, error) {
 		return nil, err
 	}
 
-	w := &wire{b: r.raw}
+	w := wire.NewReader(r.raw)
 	out, total := make([]uint32, r.chunk.Entries), int64(0)
 	for k := range out {
-		out[k] = w.uint32("rows of an entry")
+		wire.Uvarint(w, &out[k])
 		total += int64(out[k])
 	}
 
-	if w.err == nil && (len(w.b) > 0 || total != r.file.index.groups[r.group].rows-r.chunk.Nulls) {
-		w.fail("rows per entry")
-	}
-	return out, w.err
+	require(w, total == r.file.index.groups[r.group].rows-r.chunk.Nulls, "total of entry counts")
+	return out, w.End()
 }
 
 // checkTotals verifies the stored sum and counts against those computed from the pages. flat is the sum of the values

@@ -4,10 +4,14 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"math"
+	"slices"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
+	"github.com/assaydb/assay/storage/wire"
 )
 
 // StatsFile holds the statistics of the segments that one delivery or compaction wrote in one partition. It is stored
@@ -45,85 +49,13 @@ const (
 // Append appends the encoded file.
 func (s *StatsFile) Append(dst []byte) []byte {
 	start := len(dst)
-	dst = append(append(dst, statsMagic...), StatsVersion)
-	dst = appendUint(appendUint(dst, s.Table), s.Version)
-	dst = append(dst, s.Delivery[:]...)
-	dst = appendUint(dst, len(s.Columns))
-	for _, c := range s.Columns {
-		dst = appendText(appendType(appendUint(dst, c.ID), c.Type), c.Name)
-	}
-
-	dst = appendUint(dst, len(s.Segments))
-	for i := range s.Segments {
-		dst = s.Segments[i].append(dst)
-	}
+	w := wire.NewWriter(append(append(dst, statsMagic...), StatsVersion))
+	s.wire(w)
+	dst = w.Output()
 
 	sum := xxh3.Hash128(dst[start:])
 	dst = binary.LittleEndian.AppendUint64(dst, sum.Lo)
 	return binary.LittleEndian.AppendUint64(dst, sum.Hi)
-}
-
-func (s *SegmentStats) append(dst []byte) []byte {
-	dst = append(dst, s.ID[:]...)
-	dst = appendUint(appendUint(dst, s.Rows), s.Bytes)
-	dst = append(dst, s.SHA256[:]...)
-	for i := range s.Columns {
-		dst = s.Columns[i].append(dst)
-	}
-
-	dst = appendUint(dst, len(s.RowGroups))
-	for _, g := range s.RowGroups {
-		dst = appendUint(dst, g.Rows)
-		for i := range g.Chunks {
-			dst = g.Chunks[i].append(dst)
-		}
-	}
-	return dst
-}
-
-func (c *ColumnStats) append(dst []byte) []byte {
-	dst = append(dst, flags(c.Exact, c.NaN))
-	dst = appendValue(appendValue(dst, c.Min), c.Max)
-	dst = appendUint(appendUint(dst, c.Nulls), c.Bytes)
-	dst = binary.LittleEndian.AppendUint64(dst, c.Hash.Lo)
-	dst = binary.LittleEndian.AppendUint64(dst, c.Hash.Hi)
-	return c.Distinct.append(dst)
-}
-
-func (c *ChunkStats) append(dst []byte) []byte {
-	dst = append(dst, flags(c.Exact, c.NaN))
-	dst = appendValue(appendValue(dst, c.Min), c.Max)
-	dst = appendUint(appendUint(appendUint(dst, c.Nulls), c.Offset), c.Bytes)
-	dst = appendUint(dst, c.Entries)
-	return binary.LittleEndian.AppendUint64(dst, c.Digest)
-}
-
-// sparseLimit is the number of registers in use up to which a sketch is written register by register.
-const sparseLimit = sketchRegisters / 4
-
-// append writes a count and pairs of gap and register when few registers are in use, else a count past the limit and
-// all.
-func (s *Sketch) append(dst []byte) []byte {
-	used := 0
-	for _, r := range s.registers {
-		if r > 0 {
-			used++
-		}
-	}
-
-	if used > sparseLimit {
-		return append(appendUint(dst, sparseLimit+1), s.registers...)
-	}
-
-	dst = appendUint(dst, used)
-	last := -1
-	for i, r := range s.registers {
-		if r > 0 {
-			dst = append(appendUint(dst, i-last), r)
-			last = i
-		}
-	}
-	return dst
 }
 
 // DecodeStats decodes a statistics file. It returns errs.Corrupt if the file is damaged.
@@ -153,109 +85,120 @@ func decodeStats(b []byte) (*StatsFile, error) {
 }
 
 func decodeStatsBody(body []byte) (*StatsFile, error) {
-	w := &wire{b: body}
-	s := &StatsFile{Table: w.uint32("table"), Version: w.uint32("table version"), Delivery: w.id("delivery")}
-	for range w.count("columns", 5) {
-		c := schema.Column{ID: w.uint32("column id"), Type: w.typ("column type")}
-		c.Name = w.text("column name")
-		s.Columns = append(s.Columns, c)
-	}
-
-	for range w.count("segments", minSegmentStats) {
-		s.Segments = append(s.Segments, w.segmentStats(s.Columns))
-		if w.err != nil {
-			return nil, w.err
-		}
-	}
-
-	if w.err == nil && len(w.b) > 0 {
-		w.fail("end of statistics")
-	}
-	return s, w.err
+	s, w := &StatsFile{}, wire.NewReader(body)
+	s.wire(w)
+	return s, w.End()
 }
 
-// The least bytes of a segment, a column and a chunk.
+// Lower bounds on encoded sizes, for checking counts before allocating.
 const (
+	minColumnDef    = 1 + 3 + 1
 	minSegmentStats = 16 + 2 + 32 + 1
 	minColumnStats  = 1 + 2 + 2 + 16 + 1
 	minChunkStats   = 1 + 2 + 4 + 8
 )
 
-func (w *wire) segmentStats(columns []schema.Column) (s SegmentStats) {
-	s.ID = w.id("segment")
-	s.Rows, s.Bytes = w.int64("rows"), w.int64("bytes")
-	copy(s.SHA256[:], w.bytes("digest", len(s.SHA256)))
-	if len(columns)*minColumnStats > len(w.b) {
-		w.fail("column statistics")
-		return s
+func (s *StatsFile) wire(w *wire.Codec) {
+	wire.Uvarint(w, &s.Table)
+	wire.Uvarint(w, &s.Version)
+	w.Raw(s.Delivery[:])
+	for i := range wire.Slice(w, &s.Columns, minColumnDef, wire.NoLimit) {
+		wire.Uvarint(w, &s.Columns[i].ID)
+		wireType(w, &s.Columns[i].Type)
+		w.String(&s.Columns[i].Name)
 	}
 
-	for _, c := range columns {
-		s.Columns = append(s.Columns, w.columnStats(c))
+	for i := range wire.Slice(w, &s.Segments, minSegmentStats+len(s.Columns)*minColumnStats, wire.NoLimit) {
+		s.Segments[i].wire(w, s.Columns)
 	}
-
-	for range w.count("row groups", 1+len(columns)*minChunkStats) {
-		g := RowGroupStats{Rows: w.int64("rows")}
-		for _, c := range columns {
-			g.Chunks = append(g.Chunks, w.chunkStats(c.Type))
-		}
-		if s.RowGroups = append(s.RowGroups, g); w.err != nil {
-			break
-		}
-	}
-	return s
 }
 
-func (w *wire) columnStats(c schema.Column) ColumnStats {
-	f := w.byte("flags")
-	s := ColumnStats{
-		Column: c.ID,
-		Exact:  f&flagExact != 0,
-		NaN:    f&flagNaN != 0,
-		Min:    w.value("min", c.Type),
-		Max:    w.value("max", c.Type),
+func (s *SegmentStats) wire(w *wire.Codec, columns []schema.Column) {
+	w.Raw(s.ID[:])
+	wire.Uvarint(w, &s.Rows)
+	wire.Uvarint(w, &s.Bytes)
+	w.Raw(s.SHA256[:])
+
+	if w.Reading() {
+		s.Columns = make([]ColumnStats, len(columns))
 	}
-	s.Nulls, s.Bytes = w.int64("nulls"), w.int64("bytes")
-	s.Hash.Lo, s.Hash.Hi = w.uint64("hash"), w.uint64("hash")
-	s.Distinct = w.sketch()
-	return s
+	for i := range s.Columns {
+		s.Columns[i].wire(w, &columns[i])
+	}
+
+	for i := range wire.Slice(w, &s.RowGroups, 1+len(columns)*minChunkStats, wire.NoLimit) {
+		s.RowGroups[i].wire(w, columns)
+	}
 }
 
-func (w *wire) chunkStats(t schema.Type) ChunkStats {
-	f := w.byte("flags")
-	s := ChunkStats{Exact: f&flagExact != 0, NaN: f&flagNaN != 0, Min: w.value("min", t), Max: w.value("max", t)}
-	s.Nulls, s.Offset, s.Bytes = w.int64("nulls"), w.int64("offset"), w.int64("bytes")
-	s.Entries, s.Digest = int(w.uint32("entries")), w.uint64("digest")
-	return s
+func (c *ColumnStats) wire(w *wire.Codec, column *schema.Column) {
+	if w.Reading() {
+		c.Column = column.ID
+	}
+
+	w.Flags(&c.Exact, &c.NaN)
+	wireValue(w, &c.Min, column.Type)
+	wireValue(w, &c.Max, column.Type)
+	wire.Uvarint(w, &c.Nulls)
+	wire.Uvarint(w, &c.Bytes)
+	wire.Fixed64(w, &c.Hash.Lo)
+	wire.Fixed64(w, &c.Hash.Hi)
+	c.Distinct.wire(w)
 }
 
-// maxRegister is the rank of a hash whose counted bits are all zero.
-const maxRegister = 64 - sketchBits + 1
+func (g *RowGroupStats) wire(w *wire.Codec, columns []schema.Column) {
+	wire.Uvarint(w, &g.Rows)
+	if w.Reading() {
+		g.Chunks = make([]ChunkStats, len(columns))
+	}
+	for i := range g.Chunks {
+		g.Chunks[i].wire(w, columns[i].Type)
+	}
+}
 
-func (w *wire) sketch() (s Sketch) {
-	n := w.uint("sketch")
-	if n == 0 || w.err != nil {
-		return s
+func (c *ChunkStats) wire(w *wire.Codec, t schema.Type) {
+	w.Flags(&c.Exact, &c.NaN)
+	wireValue(w, &c.Min, t)
+	wireValue(w, &c.Max, t)
+	wire.Uvarint(w, &c.Nulls)
+	wire.Uvarint(w, &c.Offset)
+	wire.Uvarint(w, &c.Bytes)
+	wire.Bounded(w, &c.Entries, min(math.MaxUint32, math.MaxInt))
+	wire.Fixed64(w, &c.Digest)
+}
+
+const (
+	sparseLimit = sketchRegisters / 4 // most non-zero registers in the sparse form
+	maxRegister = 64 - sketchBits + 1 // rank of a hash whose counted bits are all zero
+)
+
+func (s *Sketch) wire(w *wire.Codec) {
+	used := min(len(s.registers)-bytes.Count(s.registers, []byte{0}), sparseLimit+1)
+	wire.Uvarint(w, &used)
+	if used == 0 {
+		return
+	}
+	if w.Reading() {
+		s.registers = make([]uint8, sketchRegisters)
 	}
 
-	s.registers = make([]uint8, sketchRegisters)
-	if n > sparseLimit {
-		copy(s.registers, w.bytes("sketch", sketchRegisters))
-	} else {
-		at := -1
-		for range n {
-			if at += int(w.uint32("sketch")); at < 0 || at >= sketchRegisters {
-				w.fail("sketch")
-				return Sketch{}
-			}
-			s.registers[at] = w.byte("sketch")
+	if used > sparseLimit {
+		w.Raw(s.registers)
+		require(w, !slices.ContainsFunc(s.registers, func(r uint8) bool { return r > maxRegister }), "sketch register")
+		return
+	}
+
+	at := -1
+	for range used {
+		gap := 1
+		for !w.Reading() && s.registers[at+gap] == 0 {
+			gap++
 		}
-	}
-
-	for _, r := range s.registers {
-		if r > maxRegister {
-			w.fail("sketch")
+		wire.Bounded(w, &gap, sketchRegisters-1-at)
+		if at += gap; at < 0 {
+			failInvalid(w, "sketch gap")
+			return
 		}
+		wire.Enum(w, &s.registers[at], maxRegister, "sketch register")
 	}
-	return s
 }

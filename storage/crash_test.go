@@ -13,7 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/storagetest"
 )
 
-// verifyAll fails unless every segment of a sealed delivery is whole.
+// verifyAll fails unless every segment of a sealed delivery is intact.
 func verifyAll(t *testing.T, s *storage.Store, got *storage.Sealed, when string) {
 	t.Helper()
 	for i := range got.Segments {
@@ -47,7 +47,7 @@ func pointers(list []schema.Segment) func(func(*schema.Segment) bool) {
 	}
 }
 
-// attempt seals one more delivery; what Finish told is kept even when Seal then fails.
+// attempt seals another delivery. It returns the result of Finish even if Seal fails.
 func attempt(t *testing.T, s *storage.Store, id schema.ID) (*storage.Sealed, error) {
 	d, err := s.Begin(t.Context(), id, storagetest.Table(), storage.DraftOptions{Source: "H9"})
 	if err != nil {
@@ -70,8 +70,8 @@ func attempt(t *testing.T, s *storage.Store, id schema.ID) (*storage.Sealed, err
 	return got, err
 }
 
-// TestPowerCutAtEveryCall cuts the power before each file system call of a load. What was acknowledged before is there;
-// the load under way is whole or absent, whole for sure once acknowledged.
+// TestPowerCutAtEveryCall cuts the power before each file system call of a load. Acknowledged deliveries must survive,
+// and an unacknowledged one must be complete or absent.
 func TestPowerCutAtEveryCall(t *testing.T) {
 	for n := 1; ; n++ {
 		disk := storagetest.NewDisk("/data")
@@ -109,7 +109,8 @@ func TestPowerCutAtEveryCall(t *testing.T) {
 	}
 }
 
-// TestFailureAtEveryCall fails each call once: the load fails for good or succeeds whole, and the store goes on.
+// TestFailureAtEveryCall fails each call once. The load must fail or succeed as a whole, and the store must stay
+// usable.
 func TestFailureAtEveryCall(t *testing.T) {
 	for _, failure := range []syscall.Errno{syscall.ENOSPC, syscall.EIO, syscall.EDQUOT} {
 		for n := 1; ; n++ {

@@ -39,10 +39,10 @@ func newFileCache(limit int) *fileCache {
 }
 
 // acquire returns the open file of a segment, calling load if necessary. Concurrent callers share one call of load.
-func (o *fileCache) acquire(
+func (c *fileCache) acquire(
 	ctx context.Context, id schema.ID, load func() (io.Closer, *segment.File, error),
 ) (*openFile, error) {
-	f, mustOpen, err := o.ref(id)
+	f, mustOpen, err := c.ref(id)
 	if err != nil {
 		return nil, err
 	}
@@ -54,91 +54,91 @@ func (o *fileCache) acquire(
 	select {
 	case <-f.loaded:
 	case <-ctx.Done():
-		o.release(f)
+		c.release(f)
 		return nil, ctx.Err()
 	}
 
 	if f.err != nil {
-		o.drop(f)
-		o.release(f)
+		c.drop(f)
+		c.release(f)
 		return nil, f.err
 	}
 	return f, nil
 }
 
 // ref takes a reference and reports whether the caller must open the file.
-func (o *fileCache) ref(id schema.ID) (f *openFile, mustOpen bool, err error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.closed {
+func (c *fileCache) ref(id schema.ID) (f *openFile, mustOpen bool, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
 		return nil, false, errClosed()
 	}
 
-	f = o.files[id]
+	f = c.files[id]
 	if f == nil {
 		f, mustOpen = &openFile{id: id, loaded: make(chan struct{})}, true
-		o.files[id] = f
+		c.files[id] = f
 	}
 	if f.idleElem != nil {
-		o.idle.Remove(f.idleElem)
+		c.idle.Remove(f.idleElem)
 		f.idleElem = nil
 	}
 
 	f.refs++
-	o.users++
+	c.users++
 	return f, mustOpen, nil
 }
 
-func (o *fileCache) release(f *openFile) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+func (c *fileCache) release(f *openFile) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	f.refs--
-	o.users--
+	c.users--
 	switch {
 	case f.refs > 0:
 	case f.dropped:
 		f.close()
 	default:
-		f.idleElem = o.idle.PushBack(f)
-		o.evict()
+		f.idleElem = c.idle.PushBack(f)
+		c.evict()
 	}
 
-	if o.closed && o.users == 0 {
-		close(o.drained)
+	if c.closed && c.users == 0 {
+		close(c.drained)
 	}
 }
 
 // evict closes idle files beyond the limit. mu is held.
-func (o *fileCache) evict() {
-	for o.idle.Len() > 0 && (o.closed || len(o.files) > o.limit) {
-		f := o.idle.Remove(o.idle.Front()).(*openFile)
-		delete(o.files, f.id)
+func (c *fileCache) evict() {
+	for c.idle.Len() > 0 && (c.closed || len(c.files) > c.limit) {
+		f := c.idle.Remove(c.idle.Front()).(*openFile)
+		delete(c.files, f.id)
 		f.close()
 	}
 }
 
 // drop removes a file from the cache so that the next acquire reopens it. Current users keep their handle.
-func (o *fileCache) drop(f *openFile) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if f.dropped || o.files[f.id] != f {
+func (c *fileCache) drop(f *openFile) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if f.dropped || c.files[f.id] != f {
 		return
 	}
-	delete(o.files, f.id)
+	delete(c.files, f.id)
 	f.dropped = true
 	if f.idleElem != nil {
-		o.idle.Remove(f.idleElem)
+		c.idle.Remove(f.idleElem)
 		f.idleElem = nil
 		f.close()
 	}
 }
 
-func (o *fileCache) invalidate(id schema.ID) {
-	o.mu.Lock()
-	f := o.files[id]
-	o.mu.Unlock()
+func (c *fileCache) invalidate(id schema.ID) {
+	c.mu.Lock()
+	f := c.files[id]
+	c.mu.Unlock()
 	if f != nil {
-		o.drop(f)
+		c.drop(f)
 	}
 }
 
@@ -150,17 +150,17 @@ func (f *openFile) close() {
 }
 
 // close rejects new users, waits for the current ones and closes all files.
-func (o *fileCache) close(ctx context.Context) error {
-	o.mu.Lock()
-	first := !o.closed
-	o.closed = true
-	o.evict()
-	if first && o.users == 0 {
-		close(o.drained)
+func (c *fileCache) close(ctx context.Context) error {
+	c.mu.Lock()
+	first := !c.closed
+	c.closed = true
+	c.evict()
+	if first && c.users == 0 {
+		close(c.drained)
 	}
-	o.mu.Unlock()
+	c.mu.Unlock()
 	select {
-	case <-o.drained:
+	case <-c.drained:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

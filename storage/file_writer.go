@@ -35,46 +35,46 @@ func (d *dataDir) create(name string) (*fileWriter, error) {
 }
 
 // Write implements io.Writer.
-func (o *fileWriter) Write(p []byte) (int, error) {
-	n, err := o.buf.Write(p)
-	if o.sum != nil {
-		o.sum.Write(p[:n])
+func (w *fileWriter) Write(p []byte) (int, error) {
+	n, err := w.buf.Write(p)
+	if w.sum != nil {
+		w.sum.Write(p[:n])
 	}
-	o.n += int64(n)
-	o.syncAhead()
-	return n, diskError("write", o.name, err)
+	w.n += int64(n)
+	w.syncAhead()
+	return n, diskError("write", w.name, err)
 }
 
-func (o *fileWriter) digest() (d schema.Digest) {
-	o.sum.Sum(d[:0])
+func (w *fileWriter) digest() (d schema.Digest) {
+	w.sum.Sum(d[:0])
 	return d
 }
 
 // finish syncs and closes the file. Its name is durable only after the directory is synced too.
-func (o *fileWriter) finish() error {
-	syncErr := o.awaitSync()
-	err := o.buf.Flush()
-	o.buf = nil
+func (w *fileWriter) finish() error {
+	syncErr := w.awaitSync()
+	err := w.buf.Flush()
+	w.buf = nil
 	if err != nil {
-		o.file.Close()
-		return diskError("write", o.name, err)
+		w.file.Close()
+		return diskError("write", w.name, err)
 	}
 	if syncErr != nil {
-		o.file.Close()
-		return diskError("sync", o.name, syncErr)
+		w.file.Close()
+		return diskError("sync", w.name, syncErr)
 	}
 
 	failpoint.Hit("draft/file-written")
-	if err := o.file.Sync(); err != nil {
-		o.file.Close()
-		return diskError("sync", o.name, err)
+	if err := w.file.Sync(); err != nil {
+		w.file.Close()
+		return diskError("sync", w.name, err)
 	}
 	failpoint.Hit("draft/file-synced")
-	return diskError("close", o.name, o.file.Close())
+	return diskError("close", w.name, w.file.Close())
 }
 
 // abandon closes the file without flushing it.
-func (o *fileWriter) abandon() {
-	_ = o.awaitSync() // the sync is still using the descriptor
-	o.file.Close()
+func (w *fileWriter) abandon() {
+	_ = w.awaitSync() // the sync is still using the descriptor
+	w.file.Close()
 }

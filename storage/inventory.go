@@ -76,109 +76,109 @@ func nameKey(delivery schema.ID, name string) schema.ID {
 
 // reconcile adds the files that a walk found and, if the walk was complete, removes all others. Changes made during the
 // walk take precedence.
-func (v *Inventory) reconcile(found map[schema.ID]bool, complete bool) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
+func (inv *Inventory) reconcile(found map[schema.ID]bool, complete bool) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
 	for key := range found {
-		_, known := v.lastUsed[key]
-		if _, changed := v.changed[key]; !known && !changed {
-			v.lastUsed[key] = 0
+		_, known := inv.lastUsed[key]
+		if _, changed := inv.changed[key]; !known && !changed {
+			inv.lastUsed[key] = 0
 		}
 	}
 
-	for key := range v.lastUsed {
-		if complete && !found[key] && !v.changed[key] {
-			delete(v.lastUsed, key)
+	for key := range inv.lastUsed {
+		if complete && !found[key] && !inv.changed[key] {
+			delete(inv.lastUsed, key)
 		}
 	}
-	v.changed = nil
+	inv.changed = nil
 }
 
 // now returns the current time in the unit of lastUsed. mu is held.
-func (v *Inventory) now() uint32 { return uint32(time.Since(v.since)/time.Second) + 1 }
+func (inv *Inventory) now() uint32 { return uint32(time.Since(inv.since)/time.Second) + 1 }
 
 // Has reports whether the file with the given key is on this node.
-func (v *Inventory) Has(key schema.ID) bool {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	_, ok := v.lastUsed[key]
+func (inv *Inventory) Has(key schema.ID) bool {
+	inv.mu.RLock()
+	defer inv.mu.RUnlock()
+	_, ok := inv.lastUsed[key]
 	return ok
 }
 
 // Len is the number of files.
-func (v *Inventory) Len() int {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	return len(v.lastUsed)
+func (inv *Inventory) Len() int {
+	inv.mu.RLock()
+	defer inv.mu.RUnlock()
+	return len(inv.lastUsed)
 }
 
 // Used returns the time since a file arrived or was last opened. An untouched file counts as older than the inventory.
-func (v *Inventory) Used(key schema.ID) time.Duration {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	return time.Duration(v.now()-v.lastUsed[key]) * time.Second
+func (inv *Inventory) Used(key schema.ID) time.Duration {
+	inv.mu.RLock()
+	defer inv.mu.RUnlock()
+	return time.Duration(inv.now()-inv.lastUsed[key]) * time.Second
 }
 
 // Came returns the files healed since the last call, and a channel that signals new ones.
-func (v *Inventory) Came() ([]CopyOf, <-chan struct{}) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	out := v.healedFiles
-	v.healedFiles = nil
-	return out, v.healedSignal
+func (inv *Inventory) Came() ([]CopyOf, <-chan struct{}) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	out := inv.healedFiles
+	inv.healedFiles = nil
+	return out, inv.healedSignal
 }
 
-func (v *Inventory) add(key schema.ID) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.lastUsed != nil {
-		v.lastUsed[key] = v.now()
+func (inv *Inventory) add(key schema.ID) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if inv.lastUsed != nil {
+		inv.lastUsed[key] = inv.now()
 	}
-	if v.changed != nil {
-		v.changed[key] = true
+	if inv.changed != nil {
+		inv.changed[key] = true
 	}
 }
 
-func (v *Inventory) recordHealed(c CopyOf) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.lastUsed == nil || len(v.healedFiles) == maxHealed {
+func (inv *Inventory) recordHealed(c CopyOf) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if inv.lastUsed == nil || len(inv.healedFiles) == maxHealed {
 		return
 	}
-	v.healedFiles = append(v.healedFiles, c)
+	inv.healedFiles = append(inv.healedFiles, c)
 	select {
-	case v.healedSignal <- struct{}{}:
+	case inv.healedSignal <- struct{}{}:
 	default:
 	}
 }
 
 // touch updates a file's time of last use. It takes the write lock at most once per second and file.
-func (v *Inventory) touch(key schema.ID) {
-	v.mu.RLock()
+func (inv *Inventory) touch(key schema.ID) {
+	inv.mu.RLock()
 	now := uint32(0)
-	if v.lastUsed != nil {
-		now = v.now()
+	if inv.lastUsed != nil {
+		now = inv.now()
 	}
 
-	used, ok := v.lastUsed[key]
-	v.mu.RUnlock()
+	used, ok := inv.lastUsed[key]
+	inv.mu.RUnlock()
 	if !ok || used == now {
 		return
 	}
 
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if _, ok := v.lastUsed[key]; ok {
-		v.lastUsed[key] = now
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if _, ok := inv.lastUsed[key]; ok {
+		inv.lastUsed[key] = now
 	}
 }
 
-func (v *Inventory) remove(key schema.ID) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	delete(v.lastUsed, key)
-	if v.changed != nil {
-		v.changed[key] = false
+func (inv *Inventory) remove(key schema.ID) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	delete(inv.lastUsed, key)
+	if inv.changed != nil {
+		inv.changed[key] = false
 	}
 }
 

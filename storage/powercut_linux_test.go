@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/storagetest"
 )
 
-// TestPowerCutOnExt4 loads until the power goes at some moment, and looks at what a real file system kept.
+// TestPowerCutOnExt4 cuts the power to a real file system during a series of loads and checks what survived.
 func TestPowerCutOnExt4(t *testing.T) {
 	rounds := 4
 	if os.Getenv("ASSAY_SOAK") != "" {
@@ -52,7 +52,7 @@ func TestPowerCutOnExt4(t *testing.T) {
 		}
 
 		done := make(chan struct{})
-		go func() { // what is acknowledged while the cut is under way is a promise too
+		go func() { // deliveries acknowledged during the cut must survive too
 			defer close(done)
 			for got := range results {
 				acked = append(acked, got)

@@ -47,7 +47,7 @@ func TestReceivedDeliveryIsReadLikeAnyOther(t *testing.T) {
 	a, b := open(t, storage.Config{}), open(t, storage.Config{})
 	got := seal(t, a, 100)
 	copyAll(t, a, b, got)
-	copyAll(t, a, b, got) // needless, and no harm
+	copyAll(t, a, b, got) // redundant but harmless
 	verifyAll(t, b, got, "after copying")
 	for c := range got.Copies() {
 		if !b.HasCopy(c) || !inventory(t, b).Has(c.Key()) {
@@ -153,8 +153,8 @@ func TestDroppedCopyStaysReadableWhileOpen(t *testing.T) {
 	}
 }
 
-// TestPowerCutWhileReceiving cuts the power before each call while two files come, the first goes, and comes again: a
-// file is whole or absent, and whole for sure once it was acknowledged.
+// TestPowerCutWhileReceiving cuts the power before each call while two files are received and the first is dropped and
+// received again. An acknowledged file must be complete, any other complete or absent.
 func TestPowerCutWhileReceiving(t *testing.T) {
 	from := open(t, storage.Config{Dir: "/data", FS: storagetest.NewDisk("/data")})
 	got := seal(t, from, 40)
@@ -237,7 +237,7 @@ func TestInventoryTracksChanges(t *testing.T) {
 	}
 }
 
-// multiFetcher are several places of a file.
+// multiFetcher is a Fetcher with several sources.
 type multiFetcher struct {
 	memoryFetcher
 	refused int

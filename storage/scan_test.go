@@ -43,8 +43,8 @@ func total(ctx context.Context, s *storage.Store, got *storage.Sealed) (int64, [
 	}
 }
 
-// TestScanHealsAnyFlip flips one bit anywhere in a segment: with a mirror the answer is right, without one it is right
-// (the bit did not matter) or an error that names the file.
+// TestScanHealsAnyFlip flips one bit of a segment. With a mirror the result must be correct; without one it must be
+// correct or an error that names the file.
 func TestScanHealsAnyFlip(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, storage.Config{Dir: dir})
@@ -105,7 +105,7 @@ func checkTotal(t *testing.T, got *storage.Sealed, rows int64, sums []schema.Col
 	}
 }
 
-// TestScanHealsWhileReading damages a page after rows before it were given.
+// TestScanHealsWhileReading corrupts a page after the scan has returned earlier rows.
 func TestScanHealsWhileReading(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 300_000)

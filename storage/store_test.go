@@ -232,7 +232,7 @@ func TestOrphans(t *testing.T) {
 	}
 }
 
-// memoryFetcher is a Fetcher that kept copies.
+// memoryFetcher serves copies from memory.
 type memoryFetcher struct {
 	segments map[schema.ID][]byte
 	files    map[string][]byte
@@ -384,8 +384,7 @@ func TestReportAndVerify(t *testing.T) {
 	}
 }
 
-// TestVerifyCountsRows finds rows that the catalog counts otherwise than the footers have them, though every byte is in
-// place.
+// TestVerifyCountsRows checks that Verify detects a wrong row count in the catalog even if the file is intact.
 func TestVerifyCountsRows(t *testing.T) {
 	s := open(t, storage.Config{})
 	got := seal(t, s, 1000)

@@ -6,35 +6,35 @@ const syncAheadBytes = 4 << 20
 
 // syncAhead starts a background sync unless one is running. A failure is remembered for awaitSync: the kernel may have
 // dropped the dirty pages, and a later sync would report success.
-func (o *fileWriter) syncAhead() {
-	if o.n-o.syncOffset < syncAheadBytes {
+func (w *fileWriter) syncAhead() {
+	if w.n-w.syncOffset < syncAheadBytes {
 		return
 	}
-	if o.syncDone != nil {
+	if w.syncDone != nil {
 		select {
-		case err := <-o.syncDone:
-			o.syncDone, o.syncErr = nil, err
+		case err := <-w.syncDone:
+			w.syncDone, w.syncErr = nil, err
 		default:
 			return
 		}
 	}
 
-	if o.syncErr != nil {
+	if w.syncErr != nil {
 		return
 	}
 
 	done := make(chan error, 1)
-	o.syncOffset, o.syncDone = o.n, done
-	go func() { done <- o.file.Sync() }()
+	w.syncOffset, w.syncDone = w.n, done
+	go func() { done <- w.file.Sync() }()
 }
 
 // awaitSync waits for the background sync and returns the first error of any.
-func (o *fileWriter) awaitSync() error {
-	if o.syncDone != nil {
-		if err := <-o.syncDone; o.syncErr == nil {
-			o.syncErr = err
+func (w *fileWriter) awaitSync() error {
+	if w.syncDone != nil {
+		if err := <-w.syncDone; w.syncErr == nil {
+			w.syncErr = err
 		}
-		o.syncDone = nil
+		w.syncDone = nil
 	}
-	return o.syncErr
+	return w.syncErr
 }

@@ -13,8 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/vfs"
 )
 
-// lossy fails one sync of files, the failing-th, and none after it, as a kernel does that has dropped what it could not
-// write.
+// lossy fails a single file sync and lets later ones succeed, like a kernel that has dropped the dirty pages.
 type lossy struct {
 	vfs.FS
 	failing int64
@@ -38,8 +37,7 @@ func (f *lossyFile) Sync() error {
 	return f.File.Sync()
 }
 
-// TestSyncAhead: a large file is synced while it is written, and a sync that fails then fails the draft though the last
-// one succeeds.
+// TestSyncAhead checks that a failed background sync fails the draft even though the final sync succeeds.
 func TestSyncAhead(t *testing.T) {
 	for failing := range int64(4) {
 		disk := &lossy{FS: vfs.OS{}, failing: failing}

@@ -95,7 +95,7 @@ func drawBatch(t *rapid.T) (*batch.Batch, []batch.Field, [][]schema.Value) {
 	return b, fields, want
 }
 
-// sameRows compares the living rows of b with what was read back.
+// sameRows compares the selected rows of b with the decoded ones.
 func sameRows(t *rapid.T, got, b *batch.Batch, fields []batch.Field, want [][]schema.Value) {
 	if got.Len != b.Alive() {
 		t.Fatalf("%d rows, want %d", got.Len, b.Alive())

@@ -84,7 +84,7 @@ func goldenFrame(t testing.TB) ([]byte, []batch.Field) {
 	return buf.Bytes(), fields
 }
 
-// TestGoldenFrame holds the bytes between nodes.
+// TestGoldenFrame pins the wire format.
 func TestGoldenFrame(t *testing.T) {
 	got, fields := goldenFrame(t)
 	path := filepath.Join("testdata", "frame-v2.hex")
@@ -117,7 +117,7 @@ func TestGoldenFrame(t *testing.T) {
 	}
 }
 
-// TestDamagedFrames refuses every cut and every flipped bit.
+// TestDamagedFrames checks that every truncation and bit flip is rejected.
 func TestDamagedFrames(t *testing.T) {
 	frame, fields := goldenFrame(t)
 	read := func(b []byte) error {
@@ -147,7 +147,7 @@ func TestDamagedFrames(t *testing.T) {
 	}
 }
 
-// TestNullColumnsAlone holds more rows than the frame has bits.
+// TestNullColumnsAlone round-trips a frame with more rows than bits.
 func TestNullColumnsAlone(t *testing.T) {
 	fields := []batch.Field{{Name: "n", Type: schema.Type{Kind: schema.Null}}}
 	var buf bytes.Buffer
@@ -163,8 +163,7 @@ func TestNullColumnsAlone(t *testing.T) {
 	}
 }
 
-// TestFrameOfOtherColumns refuses a frame whose schema is not the expected one, and one that names a thousand million
-// columns.
+// TestFrameOfOtherColumns checks that frames with the wrong schema or a billion columns are rejected.
 func TestFrameOfOtherColumns(t *testing.T) {
 	frame, fields := goldenFrame(t)
 	n := binary.LittleEndian.Uint32(frame[4:])
@@ -179,7 +178,7 @@ func TestFrameOfOtherColumns(t *testing.T) {
 	}
 }
 
-// FuzzFrame reads payloads of any bytes: an error or a batch whose every value can be read, never a panic.
+// FuzzFrame checks that any payload yields an error or a fully readable batch.
 func FuzzFrame(f *testing.F) {
 	frame, fields := goldenFrame(f)
 	n := binary.LittleEndian.Uint32(frame[4:])

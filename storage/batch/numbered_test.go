@@ -24,7 +24,7 @@ func textColumn(texts []string, null func(i int) bool) *batch.Vector {
 
 func never(int) bool { return false }
 
-// TestNumbersOfForms compares the parsing of columns with that of each text, whatever the lengths of prefix and digits.
+// TestNumbersOfForms compares vectorized and scalar parsing for all prefix lengths and widths.
 func TestNumbersOfForms(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	for prefix := range 12 {
@@ -73,7 +73,7 @@ func TestNumbersOfForms(t *testing.T) {
 	}
 }
 
-// TestNumbersRefused is what no column of numbers may hold.
+// TestNumbersRefused lists columns that have no Numbered form.
 func TestNumbersRefused(t *testing.T) {
 	for _, texts := range [][]string{
 		{"P0001", "P0002", "Q0003"},
@@ -177,8 +177,7 @@ func BenchmarkNumbers(b *testing.B) {
 	}
 }
 
-// TestNumbersRefuseOtherBytes puts every byte at every place of an identifier: whatever has numbers must be spelled as
-// it was.
+// TestNumbersRefuseOtherBytes tries every byte at every position of an identifier. Any accepted value must round-trip.
 func TestNumbersRefuseOtherBytes(t *testing.T) {
 	for _, id := range []string{"20471133", "K0731945", "900000017744", "case-0000001234"} {
 		for at := range len(id) {

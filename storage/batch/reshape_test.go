@@ -9,8 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// stretches is a dictionary vector of n rows that knows where its codes run.
-func stretches(r *rand.Rand, n int) *batch.Vector {
+// vectorWithRuns returns a Dict vector of n rows with run ends.
+func vectorWithRuns(r *rand.Rand, n int) *batch.Vector {
 	entries := batch.NewBuilder(schema.TypeInt64, 9)
 	for k := range 9 {
 		entries.Int64(int64(100 * k))
@@ -29,12 +29,12 @@ func stretches(r *rand.Rand, n int) *batch.Vector {
 	return v
 }
 
-// TestSliceKeepsCodeRuns compares every window of a vector that knows its stretches with the rows themselves.
+// TestSliceKeepsCodeRuns checks the run ends of every slice of a vector against its rows.
 func TestSliceKeepsCodeRuns(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 40 {
 		n := 1 + r.IntN(60)
-		v := stretches(r, n)
+		v := vectorWithRuns(r, n)
 		for lo := range n {
 			for hi := lo; hi <= n; hi++ {
 				s := v.Slice(lo, hi)
@@ -71,7 +71,7 @@ func checkRuns(t *testing.T, v *batch.Vector) {
 }
 
 func TestCodeRunsOnlyWhereTrue(t *testing.T) {
-	v := stretches(rand.New(rand.NewPCG(2, 1)), 20)
+	v := vectorWithRuns(rand.New(rand.NewPCG(2, 1)), 20)
 	for name, w := range map[string]batch.Vector{
 		"with NULL": {
 			Type: v.Type, Enc: batch.Dict, Len: 20, Dict: v.Dict, Codes: v.Codes, Ends: v.Ends, Valid: make([]byte, 20),

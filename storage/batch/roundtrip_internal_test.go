@@ -55,7 +55,8 @@ func TestAdjacentBytes(t *testing.T) {
 	}
 }
 
-// survives encodes a column with odd among usual texts, and reports whether it was encoded. If so it must be unchanged.
+// survives encodes a column in which odd appears among valid strings, and reports whether it was accepted. If so, it
+// must round-trip.
 func survives(t *testing.T, encode func(*Vector) *Vector, usual, odd string) bool {
 	pad := 1 + 16/len(usual) // rows at the edges of a column are parsed byte by byte
 	b := NewBuilder(schema.TypeVarchar, 0)

@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 )
 
-// FuzzParse writes what it reads: the text comes back save for signs and leading zeros.
+// FuzzParse checks that parsed text round-trips, apart from signs and leading zeros.
 func FuzzParse(f *testing.F) {
 	for _, s := range []string{
 		"0", "-1.50", "+.5", "5.", "007", "99999999999999999999999999999999999999", "1e5", "--1", ".", "",

@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// golden is the format on disk: a change of it needs a new version of whatever is kept.
+// golden pins the on-disk format. Changing it requires a new version of every record kind.
 const golden = "assay job 1 3c013f639095fdb7\n{\"id\":1}\n"
 
 func TestRecord(t *testing.T) {
@@ -47,7 +47,7 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-// TestRecordDamage cuts the record at every place and flips each of its bits.
+// TestRecordDamage truncates the record at every position and flips each bit.
 func TestRecordDamage(t *testing.T) {
 	for n := range len(golden) {
 		if _, _, err := durable.Parse([]byte(golden[:n]), "job"); err == nil {

@@ -9,8 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/object"
 )
 
-// TestOnlyFilesAreObjects: whoever may put files into a folder that others read cannot have them read a file elsewhere,
-// nor wait for ever.
+// TestOnlyFilesAreObjects checks that a symlink or pipe in the directory cannot expose other files or block a reader.
 func TestOnlyFilesAreObjects(t *testing.T) {
 	dir, elsewhere := t.TempDir(), filepath.Join(t.TempDir(), "tokens")
 	if err := os.WriteFile(elsewhere, []byte("secret"), 0o600); err != nil {

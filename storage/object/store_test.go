@@ -46,7 +46,7 @@ func fake(t *testing.T, c object.S3Config) object.Store {
 }
 
 func TestS3Fake(t *testing.T) {
-	// The fake answers a range with the whole object's checksum, which the client rightly refuses.
+	// The fake sends the whole object's checksum with a range, which the client correctly rejects.
 	objecttest.Conform(t, func(t *testing.T) object.Store { return fake(t, object.S3Config{ChecksumsRequired: true}) })
 }
 
@@ -59,7 +59,7 @@ func TestS3Server(t *testing.T) {
 	})
 }
 
-// TestS3Faults puts a failing network under the client: every write must come through once, whole.
+// TestS3Faults checks that every write arrives intact over a failing network.
 func TestS3Faults(t *testing.T) {
 	s := fake(t, object.S3Config{
 		Attempts: 30, MaxBackoff: time.Millisecond,

@@ -28,8 +28,8 @@ var benchTable = &schema.Table{
 	},
 }
 
-// benchSegment holds rows like LabBench's: few codes in order, values of some thousand kinds, times, a patient per 8
-// rows.
+// benchSegment returns LabBench-like rows: a few sorted codes, a few thousand distinct values, timestamps, and one
+// patient per eight rows.
 func benchSegment(b *testing.B) (*memoryOpener, schema.Segment) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	var buf bytes.Buffer
@@ -96,7 +96,7 @@ func BenchmarkScan(b *testing.B) {
 	cases := []struct {
 		name   string
 		filter expr.Expr
-		output []uint32 // columns to give, as ids
+		output []uint32 // output column IDs
 	}{
 		{"code", nil, []uint32{1}},
 		{"value", nil, []uint32{2}},
@@ -147,8 +147,8 @@ func benchDrain(b *testing.B, opener *memoryOpener, req *scan.Request) {
 	}
 }
 
-// BenchmarkSmallSegments reads two columns of 200 segments of 5,000 rows, as a table partitioned by hospital and month
-// has them: what opening costs shows here. The indexes are cached, as a store does it.
+// BenchmarkSmallSegments measures per-segment overhead on 200 segments of 5,000 rows, typical of a table partitioned by
+// hospital and month. Indexes are cached, as in a Store.
 func BenchmarkSmallSegments(b *testing.B) {
 	const rows, count = 5000, 200
 	opener := &cachedOpener{

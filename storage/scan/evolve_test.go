@@ -16,8 +16,8 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// oldSegment is a file written when the table was younger: an INT, a DECIMAL(5,1), a DATE and a VARCHAR, two rows and a
-// NULL.
+// oldSegment returns a file with an earlier schema (INT, DECIMAL(5,1), DATE, VARCHAR), two rows of values and one of
+// NULLs.
 func oldSegment(t *testing.T) (*memoryOpener, schema.Segment) {
 	t.Helper()
 	types := []schema.Type{

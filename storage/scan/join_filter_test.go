@@ -9,8 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestKeyFiltersKeepAllMatches tells a scan which values of a column have partners: no row with one of them may be
-// missing, and no row may come that does not pass the filter.
+// TestKeyFiltersKeepAllMatches checks that a join filter drops no matching row and that the predicate still applies.
 func TestKeyFiltersKeepAllMatches(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := drawFixture(t)

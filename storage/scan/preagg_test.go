@@ -142,7 +142,7 @@ func (w *fixture) conditions(t *rapid.T, columns ...int) expr.Expr {
 	return e
 }
 
-// weighted reads a scan to its end: rows with their weights, 1 where there is no column of them.
+// weighted drains a scan and returns its rows and their weights, which default to 1.
 func (w *fixture) weighted(t *rapid.T, req *scan.Request, opt scan.Options) (rows []row, weights []int64) {
 	req.Table, req.Segments, req.Source, req.SourceCount = scanTable, w.segments, nil, 0
 	if rapid.Bool().Draw(t, "source") {
@@ -385,7 +385,7 @@ func TestTotals(t *testing.T) {
 
 func summed(k int) bool { return k < 8 && scanTable.Columns[k].Type.IsExact() && k != 7 }
 
-// summary tells of a column what is needed.
+// summary formats the needed properties of a column.
 func summary(need scan.Need, n int, at func(int) (schema.Value, int64)) string {
 	count, sum, nulls := int64(0), decimal.Int128{}, int64(0)
 	var least, greatest schema.Value

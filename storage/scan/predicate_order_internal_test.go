@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestStepsKeepBarriers: what could fail, or take longer for some values, stays behind everything that stood before it.
+// TestStepsKeepBarriers checks that a conjunct that is not leakproof never moves ahead of an earlier one.
 func TestStepsKeepBarriers(t *testing.T) {
 	col := func(i int) expr.Expr { return &expr.Column{Index: i, Name: "c", Typ: schema.TypeInt64} }
 	call := func(name string, args ...expr.Expr) expr.Expr {
@@ -22,8 +22,8 @@ func TestStepsKeepBarriers(t *testing.T) {
 	num := func(i int64) expr.Expr { return &expr.Literal{Value: schema.IntValue(schema.TypeInt64, i)} }
 	var filter []conjunct
 	for _, e := range []expr.Expr{
-		call("=", call("+", col(0), num(1)), num(2)), // of the policy
-		call("<", col(1), num(9)),                    // of the policy
+		call("=", call("+", col(0), num(1)), num(2)), // row policy
+		call("<", col(1), num(9)),                    // row policy
 		call("=", call("*", col(2), col(2)), num(4)),
 		call(">", col(1), num(3)),
 		call("<", col(2), col(3)),
@@ -44,7 +44,7 @@ func TestStepsKeepBarriers(t *testing.T) {
 	}
 }
 
-// TestFilterOrderAdapts: a step that drops much for little goes first, and fixed ones never move.
+// TestFilterOrderAdapts checks that cheap, selective steps move to the front and that fixed steps never move.
 func TestFilterOrderAdapts(t *testing.T) {
 	steps := []filterStep{{leakproof: true}, {leakproof: true}, {}, {}}
 	o := newFilterOrder(steps)

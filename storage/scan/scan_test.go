@@ -80,7 +80,7 @@ func drawCell(t *rapid.T, typ schema.Type) schema.Value {
 	case typ.Class() == schema.ClassFloat64:
 		f := rapid.OneOf(rapid.Float64(), rapid.SampledFrom([]float64{0, 1, 2, nan})).Draw(t, "f")
 		if f == 0 {
-			f = 0 // segments keep one zero
+			f = 0 // segments normalize -0
 		}
 		return schema.FloatValue(f)
 	case typ.Class() == schema.ClassBytes:
@@ -128,7 +128,7 @@ func writeRows(t *rapid.T, rows []row, deliveries []schema.ID, opt segment.Optio
 	return buf.Bytes(), info
 }
 
-// fixture is some segments and the rows that a query may see.
+// fixture is a set of segments and their visible rows.
 type fixture struct {
 	opener   *memoryOpener
 	segments []schema.Segment
@@ -275,7 +275,7 @@ func (w *fixture) expected(t *rapid.T, filter expr.Expr) []string {
 	return texts(b)
 }
 
-// texts writes each living row as text, so that rows can be compared as sets.
+// texts formats each selected row, so that results can be compared as sets.
 func texts(b *batch.Batch) (out []string) {
 	b = b.Compact()
 	for i := range b.Len {

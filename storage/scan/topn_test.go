@@ -14,8 +14,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestTopKeepsTheFirstRows asks for the first rows by some column: every row up to the last of them, ties too, must be
-// given, however many readers share the bound and whatever else is switched off, and no row that does not pass.
+// TestTopKeepsTheFirstRows checks that a TopN scan returns the top rows and their ties, and only rows that pass the
+// filter, for any number of readers and any options.
 func TestTopKeepsTheFirstRows(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	rapid.Check(t, func(t *rapid.T) {
@@ -44,7 +44,7 @@ func TestTopKeepsTheFirstRows(t *testing.T) {
 	})
 }
 
-// first gives the rows that pass the filter: those up to the last one wanted, and the others.
+// first splits the rows that pass the filter into the top rows and the rest.
 func (w *fixture) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, rest []string) {
 	key := func(r row) schema.Value { return r[top.Column] }
 	order := func(a, b row) int {
@@ -74,7 +74,7 @@ func (w *fixture) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, res
 	return want, rest
 }
 
-// without takes some rows out of all; false when one is not there.
+// without removes some from all. It returns false if a row is missing.
 func without(all, some []string) ([]string, bool) {
 	counts := map[string]int{}
 	for _, s := range all {
@@ -96,8 +96,7 @@ func without(all, some []string) ([]string, bool) {
 	return out, true
 }
 
-// TestTopReadsLittle asks for ten rows of many: statistics must spare most pages, and most rows of the others must stay
-// behind.
+// TestTopReadsLittle checks that a top-10 scan prunes most pages and drops most rows of the others.
 func TestTopReadsLittle(t *testing.T) {
 	const rows = 40_000
 	table := &schema.Table{ID: 3, Name: "top", Version: 1, Columns: []schema.Column{

@@ -10,7 +10,7 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// TestHashSums holds sums over columns to the hashes of the values one by one.
+// TestHashSums compares the bulk functions with hashing each value.
 func TestHashSums(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	var ints, floats, texts, want schema.ColumnHash

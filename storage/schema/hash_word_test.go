@@ -10,7 +10,7 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// TestHashWord holds the hash written out for eight bytes to the library's.
+// TestHashWord compares hashWord with the xxh3 library.
 func TestHashWord(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range 10_000 {

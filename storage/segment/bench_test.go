@@ -121,7 +121,7 @@ func BenchmarkRead(b *testing.B) {
 	}
 }
 
-// BenchmarkWriteCodes writes a column whose batches share a dictionary, as ingest gives them.
+// BenchmarkWriteCodes writes batches that share a dictionary, like those from ingest.
 func BenchmarkWriteCodes(b *testing.B) {
 	dict := &batch.Dictionary{Values: batch.NewConst(schema.TextValue(""), 1)}
 	v := batch.NewBuilder(schema.TypeVarchar, 200)

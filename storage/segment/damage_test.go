@@ -88,8 +88,8 @@ func checkAll(file []byte) ([]schema.ColumnHash, error) {
 
 func zeroOf(t schema.Type) schema.Value { return schema.Value{Type: t} }
 
-// TestBitFlips flips single bits all over files of each codec: the answer is right or the error is Corrupt and names
-// the file.
+// TestBitFlips flips single bits throughout files of each codec. Reading must return correct data or a Corrupt error
+// that names the file.
 func TestBitFlips(t *testing.T) {
 	segment.SkipIfShort(t)
 	const flips = 600
@@ -106,7 +106,7 @@ func TestBitFlips(t *testing.T) {
 			rng := rand.New(rand.NewPCG(3, 4))
 			found := 0
 			for i := range flips {
-				at := i * len(file) / flips // every region of the file gets its share
+				at := i * len(file) / flips // cover every region of the file
 				at = min(len(file)-1, at+rng.IntN(1+len(file)/flips))
 				bad := bytes.Clone(file)
 				bad[at] ^= 1 << rng.IntN(8)
@@ -133,7 +133,7 @@ func TestBitFlips(t *testing.T) {
 	}
 }
 
-// TestTruncatedFiles opens every prefix class of a file: never more than an error.
+// TestTruncatedFiles checks that opening a truncated file fails cleanly.
 func TestTruncatedFiles(t *testing.T) {
 	file, _ := everyType(t, schema.CodecZstd, 700)
 	for n := 0; n < len(file); n += 1 + n/50 {

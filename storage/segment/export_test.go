@@ -2,7 +2,7 @@ package segment
 
 import "testing"
 
-// SkipIfShort skips what one goroutine does alone: the short form is for the race detector.
+// SkipIfShort skips a single-threaded test in short mode, which is meant for the race detector.
 func SkipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {

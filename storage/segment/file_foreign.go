@@ -125,8 +125,8 @@ func (f *File) buildIndex(meta *parquetmeta.Footer, end int64) error {
 	}
 
 	f.index = &index{}
-	for _, l := range leaves {
-		f.index.columns = append(f.index.columns, schema.Column{Name: l.Name, Type: l.Type})
+	for _, col := range leaves {
+		f.index.columns = append(f.index.columns, schema.Column{Name: col.Name, Type: col.Type})
 	}
 
 	f.foreign.sizes = make([]int64, len(leaves))
@@ -143,14 +143,14 @@ func (f *File) buildIndex(meta *parquetmeta.Footer, end int64) error {
 		}
 
 		group := rowGroup{rows: g.Rows, chunks: make([]*chunk, len(leaves))}
-		for k, l := range leaves {
-			m := &g.Columns[l.Ordinal]
-			fc, err := l.NewChunk(m, g.Rows, end, by)
+		for k, col := range leaves {
+			m := &g.Columns[col.Ordinal]
+			fc, err := col.NewChunk(m, g.Rows, end, by)
 			if err != nil {
-				return fmt.Errorf("row group %d, column %q: %w", i, l.Name, err)
+				return fmt.Errorf("row group %d, column %q: %w", i, col.Name, err)
 			}
 
-			stats := foreignChunkStats(l, &m.Stats, g.Rows, by)
+			stats := foreignChunkStats(col, &m.Stats, g.Rows, by)
 			stats.Offset, stats.Bytes = fc.Start, fc.End-fc.Start
 			group.chunks[k] = &chunk{ChunkStats: stats, foreign: fc}
 			f.foreign.sizes[k] += group.chunks[k].Bytes
@@ -282,9 +282,9 @@ const Unknown int64 = -1
 
 // foreignChunkStats extracts the reliable parts of a writer's statistics. Without reliable bounds, Min and Max are NULL
 // and NaN is set, which prevents all pruning.
-func foreignChunkStats(l *foreign.Column, s *parquetmeta.Statistics, rows int64, by foreign.CreatedBy) ChunkStats {
-	out := ChunkStats{Min: schema.NullValue(l.Type), Max: schema.NullValue(l.Type), Nulls: s.Nulls, NaN: true}
-	if !l.Optional {
+func foreignChunkStats(col *foreign.Column, s *parquetmeta.Statistics, rows int64, by foreign.CreatedBy) ChunkStats {
+	out := ChunkStats{Min: schema.NullValue(col.Type), Max: schema.NullValue(col.Type), Nulls: s.Nulls, NaN: true}
+	if !col.Optional {
 		out.Nulls = 0
 	}
 	if out.Nulls < 0 || out.Nulls > rows {
@@ -296,9 +296,9 @@ func foreignChunkStats(l *foreign.Column, s *parquetmeta.Statistics, rows int64,
 		return out
 	}
 
-	if lo, hi, ok := l.Bounds(s, by); ok {
+	if lo, hi, ok := col.Bounds(s, by); ok {
 		out.Min, out.Max, out.NaN = lo, hi, false
-		out.Exact = l.HasExactBounds(s)
+		out.Exact = col.HasExactBounds(s)
 	}
 	return out
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 )
 
-// exploreForeign opens bytes as a file of another writer and reads whatever they tell of. Errors are answers; panics
-// and pages of a wrong length are not.
+// exploreForeign opens bytes as a foreign file and reads all of it. Errors are acceptable; panics and pages of the
+// wrong length are not.
 func exploreForeign(t testing.TB, raw []byte) {
 	f, err := segment.OpenForeign(context.Background(), bytes.NewReader(raw), int64(len(raw)), "fuzz.parquet")
 	if err != nil {
@@ -82,7 +82,7 @@ func foreignSeeds(t testing.TB) (seeds [][]byte) {
 	return seeds
 }
 
-// FuzzOpenForeign opens and reads files that nobody vouches for.
+// FuzzOpenForeign opens and reads untrusted files.
 func FuzzOpenForeign(f *testing.F) {
 	for _, raw := range foreignSeeds(f) {
 		f.Add(raw)
@@ -90,8 +90,7 @@ func FuzzOpenForeign(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw []byte) { exploreForeign(t, raw) })
 }
 
-// TestForeignFlips flips bits of sound files: an error or an answer, never a panic, and no memory that the file's size
-// does not justify.
+// TestForeignFlips flips bits in valid files. Reading must neither panic nor allocate out of proportion to the file.
 func TestForeignFlips(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 9))
 	rounds := 1500
@@ -104,7 +103,7 @@ func TestForeignFlips(t *testing.T) {
 			damaged := bytes.Clone(raw)
 			for range 1 + rng.IntN(3) {
 				at := rng.IntN(len(damaged))
-				if rng.IntN(2) == 0 { // the footer, which is most of what can go wrong
+				if rng.IntN(2) == 0 { // favor the footer, where most can go wrong
 					at = len(damaged) - 1 - rng.IntN(min(len(damaged), 2500))
 				}
 				damaged[at] ^= 1 << rng.IntN(8)

@@ -15,8 +15,8 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// askMany runs statements on an engine, the last of which answers.
-func askMany(t *testing.T, dir, engine string, setup []string, sql string) [][]*string {
+// queryMany runs statements on an engine and returns the result of the last.
+func queryMany(t *testing.T, dir, engine string, setup []string, sql string) [][]*string {
 	t.Helper()
 	request, err := json.Marshal(map[string]any{"sql": sql, "setup": setup})
 	if err != nil {
@@ -93,7 +93,7 @@ func readAll(t *testing.T, f *segment.File, flat bool) [][]schema.Value {
 	return out
 }
 
-// duckText is the expression by which DuckDB shows a column as shown shows ours.
+// duckText returns the DuckDB expression that formats a column the way shown does.
 func duckText(c schema.Column) string {
 	name := `"` + strings.ReplaceAll(c.Name, `"`, `""`) + `"`
 	switch c.Type.Kind {
@@ -127,7 +127,7 @@ func sameShown(v schema.Value, want string) bool {
 	return shown(v) == want
 }
 
-// compareWithDuckDB reads a file by both and compares value by value.
+// compareWithDuckDB reads a file with both engines and compares every value.
 func compareWithDuckDB(t *testing.T, dir, name string) {
 	t.Helper()
 	f := openForeign(t, name)
@@ -138,7 +138,7 @@ func compareWithDuckDB(t *testing.T, dir, name string) {
 
 	sql := fmt.Sprintf("SELECT %s FROM read_parquet('%s', file_row_number=true) ORDER BY file_row_number",
 		strings.Join(exprs, ", "), name)
-	rows := askMany(t, dir, "duckdb", []string{"SET TimeZone='UTC'"}, sql)
+	rows := queryMany(t, dir, "duckdb", []string{"SET TimeZone='UTC'"}, sql)
 	if int64(len(rows)) != f.Rows() {
 		t.Fatalf("%d rows, DuckDB reads %d", f.Rows(), len(rows))
 	}
@@ -164,7 +164,7 @@ func compareWithDuckDB(t *testing.T, dir, name string) {
 	}
 }
 
-// compareStats holds statistics against values: no value lies outside of bounds, and exact bounds are attained.
+// compareStats checks that all values are within the bounds and that exact bounds occur in the data.
 func compareStats(t *testing.T, f *segment.File, got [][]schema.Value) {
 	t.Helper()
 	var r segment.ChunkReader
@@ -215,7 +215,7 @@ func checkBounds(
 		switch {
 		case v.Null:
 			n++
-		case v.F != v.F: // statistics do not tell of NaN
+		case v.F != v.F: // statistics exclude NaN
 		case lo.Null || v.Compare(lo) < 0 || v.Compare(hi) > 0:
 			t.Errorf("%s: %v lies outside of %v to %v", name, v, lo, hi)
 			return
@@ -235,16 +235,27 @@ func checkBounds(
 // duckTypes is a table of every type that DuckDB writes and we read, with NULLs, extremes, long and short texts, few
 // and many values.
 const duckTypes = `SELECT
- CASE WHEN i%7=3 THEN NULL ELSE i%2=0 END AS b,
- CASE WHEN i%5=1 THEN NULL ELSE (i%256-128)::TINYINT END AS i8, (i%65536-32768)::SMALLINT AS i16, ((i*2654435761)%4294967296-2147483648)::INTEGER AS i32,
- CASE WHEN i=3 THEN 9223372036854775807 WHEN i=4 THEN -9223372036854775808 ELSE i*1000003 END::BIGINT AS i64,
- (i%256)::UTINYINT AS u8, (i%65536)::USMALLINT AS u16, ((i*2654435761)%4294967296)::UINTEGER AS u32, CASE WHEN i=2 THEN 18446744073709551615 ELSE i END::UBIGINT AS u64,
- (i%1000/10.0)::DECIMAL(4,1) AS d4, ((i-5000)*1.01)::DECIMAL(9,2) AS d9, (i*12345.678)::DECIMAL(18,3) AS d18, CASE WHEN i%3=0 THEN NULL ELSE (i-7000)::DECIMAL(38,10)*123456789.0123456789 END::DECIMAL(38,10) AS d38,
- (i/3.0)::FLOAT AS f, CASE WHEN i%11=0 THEN 'nan'::DOUBLE WHEN i%13=0 THEN -0.0 WHEN i%17=0 THEN 'infinity'::DOUBLE ELSE i*1.1 END AS d,
- DATE '1900-01-01' + (i%90000)::INTEGER AS day, TIMESTAMP '1969-12-31 23:59:59.999999' + INTERVAL (i*3601) SECOND AS ts, (TIMESTAMP '2020-01-01' + INTERVAL (i) MINUTE)::TIMESTAMPTZ AS tz,
- (TIMESTAMP '2020-01-01' + INTERVAL (i) SECOND)::TIMESTAMP_MS AS tms, (TIMESTAMP '2020-01-01 00:00:00.000123' + INTERVAL (i) SECOND)::TIMESTAMP_NS AS tns, (TIMESTAMP '2020-01-01' + INTERVAL (i) SECOND)::TIMESTAMP_S AS tsec,
- CASE WHEN i%4=0 THEN NULL ELSE 'code-'||(i%50) END AS few, 'P'||lpad((i*7919%1000003)::VARCHAR,9,'0') AS many, CASE i%6 WHEN 0 THEN '' WHEN 1 THEN 'µg/dL' WHEN 2 THEN '日本語' WHEN 3 THEN repeat('long ',i%40) ELSE NULL END AS txt,
- '{"a":'||i||'}' AS js, NULL::INTEGER AS nothing, ('00000000-0000-0000-0000-'||lpad(i::VARCHAR,12,'0'))::UUID AS u, 'same' AS one, CASE WHEN i<1700 THEN 'x' ELSE 'y'||i END AS late, (i%3)::INTEGER AS runs
+	CASE WHEN i%7=3 THEN NULL ELSE i%2=0 END AS b,
+	CASE WHEN i%5=1 THEN NULL ELSE (i%256-128)::TINYINT END AS i8, (i%65536-32768)::SMALLINT AS i16,
+	((i*2654435761)%4294967296-2147483648)::INTEGER AS i32,
+	CASE WHEN i=3 THEN 9223372036854775807 WHEN i=4 THEN -9223372036854775808 ELSE i*1000003 END::BIGINT AS i64,
+	(i%256)::UTINYINT AS u8, (i%65536)::USMALLINT AS u16, ((i*2654435761)%4294967296)::UINTEGER AS u32,
+	CASE WHEN i=2 THEN 18446744073709551615 ELSE i END::UBIGINT AS u64,
+	(i%1000/10.0)::DECIMAL(4,1) AS d4, ((i-5000)*1.01)::DECIMAL(9,2) AS d9, (i*12345.678)::DECIMAL(18,3) AS d18,
+	CASE WHEN i%3=0 THEN NULL ELSE (i-7000)::DECIMAL(38,10)*123456789.0123456789 END::DECIMAL(38,10) AS d38,
+	(i/3.0)::FLOAT AS f,
+	CASE WHEN i%11=0 THEN 'nan'::DOUBLE WHEN i%13=0 THEN -0.0 WHEN i%17=0 THEN 'infinity'::DOUBLE ELSE i*1.1 END AS d,
+	DATE '1900-01-01' + (i%90000)::INTEGER AS day,
+	TIMESTAMP '1969-12-31 23:59:59.999999' + INTERVAL (i*3601) SECOND AS ts,
+	(TIMESTAMP '2020-01-01' + INTERVAL (i) MINUTE)::TIMESTAMPTZ AS tz,
+	(TIMESTAMP '2020-01-01' + INTERVAL (i) SECOND)::TIMESTAMP_MS AS tms,
+	(TIMESTAMP '2020-01-01 00:00:00.000123' + INTERVAL (i) SECOND)::TIMESTAMP_NS AS tns,
+	(TIMESTAMP '2020-01-01' + INTERVAL (i) SECOND)::TIMESTAMP_S AS tsec,
+	CASE WHEN i%4=0 THEN NULL ELSE 'code-'||(i%50) END AS few, 'P'||lpad((i*7919%1000003)::VARCHAR,9,'0') AS many,
+	CASE i%6 WHEN 0 THEN '' WHEN 1 THEN 'µg/dL' WHEN 2 THEN '日本語' WHEN 3 THEN repeat('long ',i%40) ELSE NULL END AS txt,
+	'{"a":'||i||'}' AS js, NULL::INTEGER AS nothing,
+	('00000000-0000-0000-0000-'||lpad(i::VARCHAR,12,'0'))::UUID AS u, 'same' AS one,
+	CASE WHEN i<1700 THEN 'x' ELSE 'y'||i END AS late, (i%3)::INTEGER AS runs
 FROM range(ROWS) r(i)`
 
 func TestForeignFilesOfDuckDB(t *testing.T) {
@@ -264,18 +275,22 @@ func TestForeignFilesOfDuckDB(t *testing.T) {
 				statement := fmt.Sprintf("COPY (%s) TO '%s' (FORMAT parquet, CODEC '%s', PARQUET_VERSION %s, "+
 					"ROW_GROUP_SIZE 18432)", strings.Replace(duckTypes, "ROWS", strconv.Itoa(rows), 1), name,
 					codec, version)
-				askMany(t, dir, "duckdb", []string{"SET threads=1", "SET TimeZone='UTC'", statement}, "SELECT 1")
+				queryMany(t, dir, "duckdb", []string{"SET threads=1", "SET TimeZone='UTC'", statement}, "SELECT 1")
 				compareWithDuckDB(t, dir, name)
 			})
 		}
 	}
 }
 
-// houseTypes is what ClickHouse writes of its own types.
-const houseTypes = `SELECT number%2=0 AS b, toInt8(number%256-128) AS i8, toInt64(number*1000003) AS i64, toUInt8(number%256) AS u8, toUInt32(number*2654435761%4294967296) AS u32,
- toUInt64(number) AS u64, toDecimal32(number%1000,2) AS d9, toDecimal64(number,3) AS d18, toDecimal128(number,10) AS d38, toFloat32(number/3) AS f, number*1.1 AS d,
- toDate32('1950-01-01')+number AS day, toDateTime64(number*3601,6,'UTC') AS ts, if(number%3=0, NULL, 'code-'||toString(number%50)) AS few, 'P'||toString(number*7919%1000003) AS many,
- CAST('x'||toString(number%5) AS LowCardinality(String)) AS low, toUUID('00000000-0000-0000-0000-00000000000a') AS u, number AS sorted FROM numbers(ROWS)`
+// clickHouseTypes is a table of ClickHouse's own types.
+const clickHouseTypes = `SELECT number%2=0 AS b, toInt8(number%256-128) AS i8, toInt64(number*1000003) AS i64,
+	toUInt8(number%256) AS u8, toUInt32(number*2654435761%4294967296) AS u32,
+	toUInt64(number) AS u64, toDecimal32(number%1000,2) AS d9, toDecimal64(number,3) AS d18,
+	toDecimal128(number,10) AS d38, toFloat32(number/3) AS f, number*1.1 AS d,
+	toDate32('1950-01-01')+number AS day, toDateTime64(number*3601,6,'UTC') AS ts,
+	if(number%3=0, NULL, 'code-'||toString(number%50)) AS few, 'P'||toString(number*7919%1000003) AS many,
+	CAST('x'||toString(number%5) AS LowCardinality(String)) AS low,
+	toUUID('00000000-0000-0000-0000-00000000000a') AS u, number AS sorted FROM numbers(ROWS)`
 
 func TestForeignFilesOfClickHouse(t *testing.T) {
 	dir := rivalDir(t)
@@ -286,8 +301,8 @@ func TestForeignFilesOfClickHouse(t *testing.T) {
 			write := fmt.Sprintf("%s INTO OUTFILE '%s' FORMAT Parquet SETTINGS "+
 				"output_format_parquet_compression_method='%s', output_format_parquet_row_group_size=18000, "+
 				"output_format_parquet_data_page_size=9000, output_format_parquet_string_as_string=1",
-				strings.Replace(houseTypes, "ROWS", "20000", 1), name, codec)
-			askMany(t, dir, "clickhouse", []string{write}, "SELECT 1")
+				strings.Replace(clickHouseTypes, "ROWS", "20000", 1), name, codec)
+			queryMany(t, dir, "clickhouse", []string{write}, "SELECT 1")
 			compareWithDuckDB(t, dir, name)
 		})
 	}

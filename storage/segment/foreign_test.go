@@ -19,7 +19,7 @@ import (
 	"github.com/parquet-go/parquet-go/encoding"
 )
 
-// ColumnChunk is a column that parquet-go writes: its type there, its values, and what they must be here.
+// foreignColumn is a test column: its parquet-go type, its values and the expected Assay values.
 type foreignColumn struct {
 	node  parquet.Node
 	typ   schema.Type
@@ -268,7 +268,7 @@ func checkForeign(
 	}
 }
 
-// checkBackwards reads the pages of a column from the last to the first: each must be what it is in order.
+// checkBackwards checks that reading a column's pages in reverse order yields the same values.
 func checkBackwards(t *testing.T, f *segment.File) {
 	t.Helper()
 	want := readAll(t, f, false)

@@ -19,8 +19,8 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew: only for a new format version")
 
-// goldenSegment holds one column of each type and three rows, so many times: a value, NULL, an extreme. It has no
-// general compression, so that its bytes depend on nothing but this package and parquet-go's encodings.
+// goldenSegment has one column of each type and repeats three rows: a value, NULL and an extreme. It is uncompressed,
+// so its bytes depend only on this package and parquet-go's encodings.
 func goldenSegment(t require, times int) ([]byte, segment.Info) {
 	table := tableOf(schema.CodecNone, columnTypes...)
 	b := &batch.Batch{Len: 3 * times}
@@ -84,7 +84,7 @@ func TestSegmentGolden(t *testing.T) {
 	readGolden(t, golden(t, "segment_v2.parquet", file), info)
 }
 
-// TestSegmentVersion1 reads what releases before version 2 wrote: without sums and rows per entry.
+// TestSegmentVersion1 reads a file with index version 1, which has no sums or entry counts.
 func TestSegmentVersion1(t *testing.T) {
 	old, err := os.ReadFile("testdata/segment_v1.parquet")
 	if err != nil {
@@ -113,7 +113,7 @@ func readGolden(t *testing.T, file []byte, info segment.Info) {
 
 func goldenStats(t require) *segment.StatsFile {
 	_, info := goldenSegment(t, 1)
-	old, err := os.ReadFile("testdata/segment_v1.parquet") // the segment that the golden bytes tell of
+	old, err := os.ReadFile("testdata/segment_v1.parquet") // the segment that the golden file describes
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// checkHistograms compares what a file gives by value with its rows, and returns how many chunks it gave.
+// checkHistograms compares each chunk's histogram with its rows and returns how many chunks had one.
 func checkHistograms(t *testing.T, f *segment.File, noHot bool) (given, unread int) {
 	t.Helper()
 	all := readAll(t, f, true)
@@ -154,7 +154,7 @@ func TestHistogramsCountPages(t *testing.T) {
 	}
 }
 
-// TestDamagedCounts bends stored counts behind their checksum's back: the read-back of a load must see it.
+// TestDamagedCounts corrupts stored counts and checks that the read-back of a load detects it.
 func TestDamagedCounts(t *testing.T) {
 	file, _ := goldenSegment(t, 30)
 	seen := 0

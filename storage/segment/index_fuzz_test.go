@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// FuzzDecodeIndex goes behind the checksums, where FuzzOpen hardly ever gets: index and statistics bodies, then the
-// pages that they tell of. Nothing may panic or ask for memory that the input's size does not justify.
+// FuzzDecodeIndex bypasses the checksums, which FuzzOpen rarely gets past, to decode index bodies, statistics and page
+// directories. Nothing may panic or allocate out of proportion to the input.
 func FuzzDecodeIndex(f *testing.F) {
 	var file bytes.Buffer
 	t := &schema.Table{

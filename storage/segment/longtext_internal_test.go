@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// longTexts is a dictionary of texts of 100 KB, and rows that have them in turn.
+// longTexts returns rows that cycle through a dictionary of 100 KB strings.
 func longTexts(first, entries, rows int) *batch.Vector {
 	words := batch.NewBuilder(schema.TypeVarchar, entries)
 	for i := range entries {
@@ -26,8 +26,8 @@ func longTexts(first, entries, rows int) *batch.Vector {
 	return v
 }
 
-// TestLongTextsThatRepeat writes a few long texts that thousands of rows share, and then so many others that the
-// dictionary grows past its limit: the rows must not be spelled out for that.
+// TestLongTextsThatRepeat writes a few long strings shared by thousands of rows, then overflows the dictionary. The
+// writer must not expand the shared strings.
 func TestLongTextsThatRepeat(t *testing.T) {
 	SkipIfShort(t)
 	table := &schema.Table{

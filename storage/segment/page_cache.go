@@ -64,73 +64,73 @@ func NewPageCache(limit int64) *PageCache {
 }
 
 // chunk returns or creates the entry for a chunk of n pages. It returns nil if the chunk is not admitted.
-func (h *PageCache) chunk(id schema.ID, key chunkKey, n int) *cachedChunk {
-	if h == nil || h.limit <= 0 {
+func (pc *PageCache) chunk(id schema.ID, key chunkKey, n int) *cachedChunk {
+	if pc == nil || pc.limit <= 0 {
 		return nil
 	}
 
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if e := h.chunks[id][key]; e != nil {
-		h.lru.MoveToFront(e)
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	if e := pc.chunks[id][key]; e != nil {
+		pc.lru.MoveToFront(e)
 		return e.Value.(*cachedChunk)
 	}
-	if h.used > h.limit-h.limit/16 {
-		if h.misses++; h.misses%admitEvery != 0 {
+	if pc.used > pc.limit-pc.limit/16 {
+		if pc.misses++; pc.misses%admitEvery != 0 {
 			return nil
 		}
 	}
 
 	c := &cachedChunk{
-		cache:   h,
+		cache:   pc,
 		id:      id,
 		key:     key,
 		pages:   make([]atomic.Pointer[batch.Vector], n),
 		numbers: make([]atomic.Pointer[batch.Vector], n),
 	}
-	if h.chunks[id] == nil {
-		h.chunks[id] = map[chunkKey]*list.Element{}
+	if pc.chunks[id] == nil {
+		pc.chunks[id] = map[chunkKey]*list.Element{}
 	}
 
-	h.chunks[id][key] = h.lru.PushFront(c)
-	h.charge(c, int64(chunkOverheadBytes+n*pageOverheadBytes))
+	pc.chunks[id][key] = pc.lru.PushFront(c)
+	pc.charge(c, int64(chunkOverheadBytes+n*pageOverheadBytes))
 	return c
 }
 
 // charge adds n bytes to a chunk and evicts chunks until the cache is within its limit. mu is held.
-func (h *PageCache) charge(c *cachedChunk, n int64) {
+func (pc *PageCache) charge(c *cachedChunk, n int64) {
 	if c.evicted {
 		return
 	}
 	c.bytes += n
-	h.used += n
-	for h.used > h.limit && h.lru.Len() > 0 {
-		h.evict(h.lru.Back())
+	pc.used += n
+	for pc.used > pc.limit && pc.lru.Len() > 0 {
+		pc.evict(pc.lru.Back())
 	}
 }
 
-func (h *PageCache) evict(e *list.Element) {
-	c := h.lru.Remove(e).(*cachedChunk)
-	if delete(h.chunks[c.id], c.key); len(h.chunks[c.id]) == 0 {
-		delete(h.chunks, c.id)
+func (pc *PageCache) evict(e *list.Element) {
+	c := pc.lru.Remove(e).(*cachedChunk)
+	if delete(pc.chunks[c.id], c.key); len(pc.chunks[c.id]) == 0 {
+		delete(pc.chunks, c.id)
 	}
-	h.used -= c.bytes
+	pc.used -= c.bytes
 	c.evicted = true
 }
 
 // Bytes returns the current size of the cache.
-func (h *PageCache) Bytes() int64 {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.used
+func (pc *PageCache) Bytes() int64 {
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	return pc.used
 }
 
 // Invalidate evicts all chunks of a segment.
-func (h *PageCache) Invalidate(id schema.ID) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for _, e := range h.chunks[id] {
-		h.evict(e)
+func (pc *PageCache) Invalidate(id schema.ID) {
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	for _, e := range pc.chunks[id] {
+		pc.evict(e)
 	}
 }
 

@@ -21,8 +21,8 @@ var hotTable = &schema.Table{
 	},
 }
 
-// hotSegment makes a segment of several row groups and pages, with NULLs.
-func hotSegment(t *testing.T, id schema.ID) []byte {
+// cacheTestSegment makes a segment of several row groups and pages, with NULLs.
+func cacheTestSegment(t *testing.T, id schema.ID) []byte {
 	const rows = 2000
 	b := &batch.Batch{Len: rows}
 	for k, c := range hotTable.Columns {
@@ -61,7 +61,7 @@ func openHot(t *testing.T, file []byte, hot *segment.PageCache) *segment.File {
 	return f.WithPageCache(hot)
 }
 
-// pages gives every page of a file to see and counts the bytes read.
+// pages calls see for every page of a file and counts the bytes read.
 func pages(t *testing.T, f *segment.File, noHot bool, see func(*batch.Vector)) (read int64) {
 	r := segment.ChunkReader{NoCache: noHot}
 	for g := range f.RowGroups() {
@@ -94,7 +94,7 @@ func cells(t *testing.T, f *segment.File, noHot bool) (out []string, read int64)
 // TestCachedPagesMatch reads with caches of all sizes, many times and from many goroutines: the rows and the bytes
 // counted never change, and the limit holds.
 func TestCachedPagesMatch(t *testing.T) {
-	file := hotSegment(t, schema.ID{1})
+	file := cacheTestSegment(t, schema.ID{1})
 	want, bytes := cells(t, openHot(t, file, nil), false)
 	for _, limit := range []int64{-1, 0, 1, 3000, 20_000, 1 << 30} {
 		hot := segment.NewPageCache(limit)
@@ -118,11 +118,11 @@ func TestCachedPagesMatch(t *testing.T) {
 	}
 }
 
-// TestPageCacheOutlivesFile reads a file whose bytes are gone: what was kept was checked when it was read. What is
-// forgotten is read, and checked, again.
+// TestPageCacheOutlivesFile checks that cached pages need no I/O, and that invalidated ones are read and verified
+// again.
 func TestPageCacheOutlivesFile(t *testing.T) {
 	id := schema.ID{2}
-	file := hotSegment(t, id)
+	file := cacheTestSegment(t, id)
 	hot := segment.NewPageCache(1 << 30)
 	f := openHot(t, file, hot)
 	want, _ := cells(t, f, false)
@@ -143,20 +143,19 @@ func TestPageCacheOutlivesFile(t *testing.T) {
 	}
 }
 
-// TestPageCacheResistsScans reads three files in turn, of which the cache holds one and a half: some of it must be
-// found each time.
+// TestPageCacheResistsScans cycles through three files with a cache for one and a half. Every round must have hits.
 func TestPageCacheResistsScans(t *testing.T) {
 	var files []*segment.File
 	all := segment.NewPageCache(1 << 30)
 	for i := range 3 {
-		files = append(files, openHot(t, hotSegment(t, schema.ID{byte(i + 3)}), all))
+		files = append(files, openHot(t, cacheTestSegment(t, schema.ID{byte(i + 3)}), all))
 		cells(t, files[i], false)
 	}
 
 	hot := segment.NewPageCache(all.Bytes() / 2)
 	var readers []*countingReader
 	for i := range files {
-		b := hotSegment(t, schema.ID{byte(i + 3)})
+		b := cacheTestSegment(t, schema.ID{byte(i + 3)})
 		c := &countingReader{b: bytes.NewReader(b)}
 		f, err := segment.Open(context.Background(), c, int64(len(b)), "hot")
 		if err != nil {

@@ -50,7 +50,7 @@ func (r *ChunkReader) HeldBytes() int64 {
 	return r.foreign.MemBytes()
 }
 
-// Reader returns a reader for the current chunk, which must be foreign.
+// foreignReader returns a reader for the current chunk, which must be foreign.
 func (r *ChunkReader) foreignReader() *foreign.Reader {
 	if r.foreign == nil {
 		r.foreign = &foreign.Reader{}

@@ -54,7 +54,7 @@ func idSegment(t *testing.T) []byte {
 	return buf.Bytes()
 }
 
-// TestNumberedPages compares pages as numbers with pages as texts, kept and not, in every order of asking.
+// TestNumberedPages compares the Numbered and string forms of pages, with and without a cache, in every call order.
 func TestNumberedPages(t *testing.T) {
 	file := idSegment(t)
 	plain := openHot(t, file, nil)

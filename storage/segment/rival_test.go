@@ -41,8 +41,8 @@ func rivalDir(t *testing.T) string {
 	return dir
 }
 
-// ask runs one statement on an engine.
-func ask(t *testing.T, dir, engine, sql string) [][]*string {
+// query runs one statement on an engine.
+func query(t *testing.T, dir, engine, sql string) [][]*string {
 	t.Helper()
 	request, err := json.Marshal(map[string]any{"sql": sql, "setup": []string{}})
 	if err != nil {
@@ -54,7 +54,7 @@ func ask(t *testing.T, dir, engine, sql string) [][]*string {
 		t.Fatal(err)
 	}
 
-	// The script finds its modules beside itself, so it runs from where they are installed.
+	// The script resolves modules relative to itself, so it must run where they are installed.
 	if local := filepath.Join(dir, "query.mjs"); fileExists(local) {
 		script, _ = filepath.Abs(local)
 	}
@@ -194,7 +194,7 @@ func source(engine, path string) string {
 func checkRivalTypes(t *testing.T, dir, engine, path string, table *schema.Table) {
 	t.Helper()
 	verb := map[string]string{"duckdb": "DESCRIBE SELECT * FROM ", "clickhouse": "DESCRIBE TABLE "}[engine]
-	rows := ask(t, dir, engine, verb+source(engine, path))
+	rows := query(t, dir, engine, verb+source(engine, path))
 	if len(rows) != len(table.Columns)+1 {
 		t.Fatalf("%d columns, want %d and _delivery", len(rows), len(table.Columns))
 	}
@@ -214,7 +214,7 @@ func checkRivalValues(t *testing.T, dir, engine, path string, table *schema.Tabl
 
 	sql := "SELECT " + strings.Join(exprs, ", ") + " FROM " + source(engine, path) + " ORDER BY " +
 		table.Columns[0].Name
-	rows := ask(t, dir, engine, sql)
+	rows := query(t, dir, engine, sql)
 	if len(rows) != cols[0].Len {
 		t.Fatalf("%d rows, want %d", len(rows), cols[0].Len)
 	}
@@ -279,8 +279,8 @@ func trimZeros(s string) string {
 	return s
 }
 
-// TestRivalsPruneCorrectly lets the engines use our statistics, page indexes and bloom filters: whatever they skip, the
-// answer must be that of a count over the values.
+// TestRivalsPruneCorrectly checks that other engines return correct counts when they prune with our statistics, page
+// indexes and bloom filters.
 func TestRivalsPruneCorrectly(t *testing.T) {
 	dir := rivalDir(t)
 	path, table, cols := rivalFile(t, schema.CodecZstd, 12_000)
@@ -298,7 +298,7 @@ func TestRivalsPruneCorrectly(t *testing.T) {
 		}
 
 		for i, c := range conditions {
-			rows := ask(t, dir, engine, "SELECT count(*) FROM "+source(engine, path)+" WHERE "+c)
+			rows := query(t, dir, engine, "SELECT count(*) FROM "+source(engine, path)+" WHERE "+c)
 			if got := *rows[0][0]; got != strconv.Itoa(want[i]) {
 				t.Errorf("%s: %s gives %s rows, want %d", engine, c, got, want[i])
 			}
@@ -402,7 +402,7 @@ func checkBloom(t *testing.T, f *segment.File, group, column int, b parquet.Bloo
 	}
 }
 
-// TestRivalsReadIdentifiers: pages of texts of one form have zstd frames of our own making.
+// TestRivalsReadIdentifiers checks that other engines decode the frames of compression.RecordCompressor.
 func TestRivalsReadIdentifiers(t *testing.T) {
 	dir := rivalDir(t)
 	const rows = 40_000
@@ -424,7 +424,7 @@ func TestRivalsReadIdentifiers(t *testing.T) {
 	}
 
 	for _, engine := range []string{"duckdb", "clickhouse"} {
-		got := ask(t, dir, engine,
+		got := query(t, dir, engine,
 			"SELECT count(*) FROM "+source(engine, path)+" WHERE CAST(substr(id, 2) AS BIGINT) = n AND length(id) = 10")
 		if *got[0][0] != strconv.Itoa(rows) {
 			t.Errorf("%s finds %s of %d identifiers", engine, *got[0][0], rows)

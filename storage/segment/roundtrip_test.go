@@ -89,7 +89,7 @@ func readColumn(f *segment.File, column int) (out []schema.Value, err error) {
 	return out, nil
 }
 
-// same compares as the store must keep values: NaN equals NaN.
+// same compares two values, treating NaN as equal to NaN.
 func same(a, b schema.Value) bool { return a.Null == b.Null && a.Type == b.Type && a.Compare(b) == 0 }
 
 // drawValue draws a value of a type, extremes more often than chance would.
@@ -186,7 +186,7 @@ func TestWrittenValuesAreRead(t *testing.T) {
 	})
 }
 
-// TestResetWriterWritesTheSame: a writer used again leaves no trace of the segment before.
+// TestResetWriterWritesTheSame checks that a reused writer produces the same bytes as a new one.
 func TestResetWriterWritesTheSame(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		typ := rapid.SampledFrom([]schema.Type{schema.TypeVarchar, schema.TypeInt64, schema.TypeDouble}).Draw(t, "type")

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestRunEnds compares with the plainest way, at lengths on both sides of what is worth telling.
+// TestRunEnds compares with a naive implementation, for run lengths on both sides of minMeanRun.
 func TestRunEnds(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 3000 {

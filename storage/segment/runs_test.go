@@ -11,8 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// runsSegment makes a segment whose first column comes in stretches, its second in shorter ones, and whose third has
-// NULLs.
+// runsSegment returns a segment with three columns: long runs, shorter runs, and NULLs.
 func runsSegment(t *testing.T, id schema.ID) []byte {
 	const rows = 4000
 	b := &batch.Batch{Len: rows}
@@ -44,7 +43,7 @@ func runsSegment(t *testing.T, id schema.ID) []byte {
 	return buf.Bytes()
 }
 
-// runCells reads a file and gives its cells and how many pages told of stretches, having looked whether they are true.
+// runCells verifies the run ends in a file and returns its cells and the number of pages that had run ends.
 func runCells(t *testing.T, f *segment.File, r segment.ChunkReader) (cells []string, told int) {
 	for g := range f.RowGroups() {
 		for k := range f.Columns() {
@@ -77,8 +76,7 @@ func trueRuns(t *testing.T, v *batch.Vector, ends []int32) {
 	}
 }
 
-// TestRunsAreReported reads pages that come in stretches cold, into the cache and out of it, and compares with reading
-// without them.
+// TestRunsAreReported reads pages with runs uncached, on a cache miss and on a hit, and compares with NoRuns.
 func TestRunsAreReported(t *testing.T) {
 	file := runsSegment(t, schema.NewID())
 	hot := segment.NewPageCache(1 << 20)
@@ -101,7 +99,7 @@ func TestRunsAreReported(t *testing.T) {
 	}
 }
 
-// TestRunsAreCachedCompactly compares what the cache holds with the codes of every row.
+// TestRunsAreCachedCompactly compares the cache's size with that of one code per row.
 func TestRunsAreCachedCompactly(t *testing.T) {
 	hot := segment.NewPageCache(1 << 20)
 	f := openHot(t, runsSegment(t, schema.NewID()), hot)

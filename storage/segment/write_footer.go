@@ -17,7 +17,7 @@ import (
 // FormatVersion is the version of a segment's layout as a whole, in the footer's key-value metadata.
 const FormatVersion = 1
 
-// CreatedBy must not change with releases: it is part of the bytes that the format promises.
+// createdBy must not change with releases: it is part of the bytes that the format promises.
 const createdBy = "assay version 1"
 
 // footerBuilder builds the metadata for standard Parquet readers: the page index and the footer.
@@ -158,7 +158,7 @@ func boundBytes(v schema.Value, sign float64) []byte {
 	return []byte{}
 }
 
-// ColumnIndex returns false if some page has no usable bounds.
+// columnIndex returns false if some page has no usable bounds.
 func columnIndex(c *chunk) (ci format.ColumnIndex, ok bool) {
 	if encoding.PhysicalOf(c.Min.Type) == encoding.Fixed16 {
 		return ci, false

@@ -11,8 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// TestParallelMatchesSerial: how many columns are encoded at once changes no byte, and how many chunks are read at once
-// no hash.
+// TestParallelMatchesSerial checks that parallelism changes neither the bytes written nor the hashes read.
 func TestParallelMatchesSerial(t *testing.T) {
 	var types []schema.Type
 	for _, c := range benchColumns {

@@ -22,7 +22,7 @@ func lz4Block(t *testing.T, src []byte) []byte {
 	return dst[:n]
 }
 
-// TestHadoopLZ4 reads the framing of Hadoop, in one block and in two, and the bare block that some writers meant.
+// TestHadoopLZ4 covers Hadoop's framing with one and two blocks, and the bare block that some writers use.
 func TestHadoopLZ4(t *testing.T) {
 	text := []byte(strings.Repeat("lab results ", 100))
 	frame := func(blocks ...[]byte) (out []byte) {
@@ -44,11 +44,11 @@ func TestHadoopLZ4(t *testing.T) {
 	}
 
 	if err := u.Decompress(parquetmeta.CodecLZ4, make([]byte, len(text)+1), frame(text)); err == nil {
-		t.Error("a block of another size was taken")
+		t.Error("a block of another size was accepted")
 	}
 }
 
-// TestDecompressIsBounded gives more and less than a page claims.
+// TestDecompressIsBounded checks that pages larger or smaller than declared are rejected.
 func TestDecompressIsBounded(t *testing.T) {
 	var bomb bytes.Buffer
 	w := gzip.NewWriter(&bomb)
@@ -62,7 +62,7 @@ func TestDecompressIsBounded(t *testing.T) {
 	var u Decompressor
 	for _, size := range []int{1000, 11 << 20} {
 		if err := u.Decompress(parquetmeta.CodecGzip, make([]byte, size), bomb.Bytes()); err == nil {
-			t.Errorf("10 MiB were taken for %d bytes", size)
+			t.Errorf("10 MiB were accepted as %d bytes", size)
 		}
 	}
 }

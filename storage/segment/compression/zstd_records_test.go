@@ -9,7 +9,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// identifiers are texts of one length with something before and behind the digits.
+// identifiers returns fixed-length strings of digits with a prefix and a suffix.
 func identifiers(r *rand.Rand, before, behind string, digits, n int) (off []uint32, data []byte) {
 	off = append(off, 0)
 	for range n {

@@ -21,36 +21,36 @@ type DictBuilder struct {
 
 // NewDictBuilder returns an empty dictionary for values of type t.
 func NewDictBuilder(t schema.Type) *DictBuilder {
-	n := &DictBuilder{Class: t.Class()}
-	n.Reset(t)
-	return n
+	d := &DictBuilder{Class: t.Class()}
+	d.Reset(t)
+	return d
 }
 
 // Reset removes all entries and reuses their memory.
-func (n *DictBuilder) Reset(t schema.Type) {
-	if n.Entries == nil {
-		n.Entries = &batch.Vector{Type: t}
+func (d *DictBuilder) Reset(t schema.Type) {
+	if d.Entries == nil {
+		d.Entries = &batch.Vector{Type: t}
 	}
-	Truncate(n.Entries)
-	n.hashes = n.hashes[:0]
-	if n.slots == nil || len(n.slots) > 1<<12 {
-		n.slots = make([]int32, minSlots)
+	Truncate(d.Entries)
+	d.hashes = d.hashes[:0]
+	if d.slots == nil || len(d.slots) > 1<<12 {
+		d.slots = make([]int32, minSlots)
 	} else {
-		clear(n.slots)
+		clear(d.slots)
 	}
-	n.mask = uint64(len(n.slots) - 1)
+	d.mask = uint64(len(d.slots) - 1)
 }
 
 // Release frees all memory. Reset must be called before the next use.
-func (n *DictBuilder) Release() {
-	*n = DictBuilder{Class: n.Class, Entries: &batch.Vector{Type: n.Entries.Type}}
+func (d *DictBuilder) Release() {
+	*d = DictBuilder{Class: d.Class, Entries: &batch.Vector{Type: d.Entries.Type}}
 }
 
 // minSlots is small because a table may have 10,000 columns, and the slots grow quickly.
 const minSlots = 16
 
 // Len returns the number of entries.
-func (n *DictBuilder) Len() int { return n.Entries.Len }
+func (d *DictBuilder) Len() int { return d.Entries.Len }
 
 const goldenRatio = 0x9E3779B97F4A7C15
 
@@ -60,106 +60,106 @@ func mix(x uint64) uint64 {
 }
 
 // InternInt64 returns the code of x, adding an entry if necessary.
-func (n *DictBuilder) InternInt64(x int64) int32 {
+func (d *DictBuilder) InternInt64(x int64) int32 {
 	for h := mix(uint64(x)); ; h++ {
-		c := n.slots[h&n.mask]
+		c := d.slots[h&d.mask]
 		if c == 0 {
-			n.Entries.I = append(n.Entries.I, x)
-			return n.insert(h, 0)
+			d.Entries.I = append(d.Entries.I, x)
+			return d.insert(h, 0)
 		}
-		if n.Entries.I[c-1] == x {
+		if d.Entries.I[c-1] == x {
 			return c - 1
 		}
 	}
 }
 
-func (n *DictBuilder) internFloat64(x float64) int32 {
+func (d *DictBuilder) internFloat64(x float64) int32 {
 	bits := math.Float64bits(x)
 	for h := mix(bits); ; h++ {
-		c := n.slots[h&n.mask]
+		c := d.slots[h&d.mask]
 		if c == 0 {
-			n.Entries.F = append(n.Entries.F, x)
-			return n.insert(h, 0)
+			d.Entries.F = append(d.Entries.F, x)
+			return d.insert(h, 0)
 		}
-		if math.Float64bits(n.Entries.F[c-1]) == bits {
+		if math.Float64bits(d.Entries.F[c-1]) == bits {
 			return c - 1
 		}
 	}
 }
 
-func (n *DictBuilder) internBytes(x []byte) int32 {
+func (d *DictBuilder) internBytes(x []byte) int32 {
 	hash := xxh3.Hash(x)
 	for h := hash; ; h++ {
-		c := n.slots[h&n.mask]
+		c := d.slots[h&d.mask]
 		if c == 0 {
-			n.Entries.Data = append(n.Entries.Data, x...)
-			n.Entries.Off = append(n.Entries.Off, uint32(len(n.Entries.Data)))
-			return n.insert(h, uint32(hash>>32))
+			d.Entries.Data = append(d.Entries.Data, x...)
+			d.Entries.Off = append(d.Entries.Off, uint32(len(d.Entries.Data)))
+			return d.insert(h, uint32(hash>>32))
 		}
-		if n.hashes[c-1] == uint32(hash>>32) && bytes.Equal(PayloadBytes(n.Entries, int(c-1)), x) {
+		if d.hashes[c-1] == uint32(hash>>32) && bytes.Equal(PayloadBytes(d.Entries, int(c-1)), x) {
 			return c - 1
 		}
 	}
 }
 
 // Intern interns payload k of a vector of the same class.
-func (n *DictBuilder) Intern(p *batch.Vector, k int) int32 {
-	switch n.Class {
+func (d *DictBuilder) Intern(p *batch.Vector, k int) int32 {
+	switch d.Class {
 	case schema.ClassInt64:
-		return n.InternInt64(p.I[k])
+		return d.InternInt64(p.I[k])
 	case schema.ClassFloat64:
-		return n.internFloat64(CanonicalFloat(p.F[k]))
+		return d.internFloat64(CanonicalFloat(p.F[k]))
 	case schema.ClassBytes:
-		return n.internBytes(PayloadBytes(p, k))
+		return d.internBytes(PayloadBytes(p, k))
 	}
 
 	x := p.W[k]
 	for h := mix(x.Lo ^ mix(uint64(x.Hi))); ; h++ {
-		c := n.slots[h&n.mask]
+		c := d.slots[h&d.mask]
 		if c == 0 {
-			n.Entries.W = append(n.Entries.W, x)
-			return n.insert(h, 0)
+			d.Entries.W = append(d.Entries.W, x)
+			return d.insert(h, 0)
 		}
-		if n.Entries.W[c-1] == x {
+		if d.Entries.W[c-1] == x {
 			return c - 1
 		}
 	}
 }
 
 // insert assigns the next code to the entry just appended and stores it in slot h.
-func (n *DictBuilder) insert(h uint64, hash uint32) int32 {
-	if n.Class == schema.ClassBytes {
-		n.hashes = append(n.hashes, hash)
+func (d *DictBuilder) insert(h uint64, hash uint32) int32 {
+	if d.Class == schema.ClassBytes {
+		d.hashes = append(d.hashes, hash)
 	}
-	n.Entries.Len++
-	n.slots[h&n.mask] = int32(n.Entries.Len)
-	if 2*n.Entries.Len > len(n.slots) {
-		n.grow()
+	d.Entries.Len++
+	d.slots[h&d.mask] = int32(d.Entries.Len)
+	if 2*d.Entries.Len > len(d.slots) {
+		d.grow()
 	}
-	return int32(n.Entries.Len - 1)
+	return int32(d.Entries.Len - 1)
 }
 
-func (n *DictBuilder) grow() {
-	n.slots = make([]int32, 4*len(n.slots))
-	n.mask = uint64(len(n.slots) - 1)
-	for k := range n.Entries.Len {
-		h := n.rehash(k)
-		for n.slots[h&n.mask] != 0 {
+func (d *DictBuilder) grow() {
+	d.slots = make([]int32, 4*len(d.slots))
+	d.mask = uint64(len(d.slots) - 1)
+	for k := range d.Entries.Len {
+		h := d.rehash(k)
+		for d.slots[h&d.mask] != 0 {
 			h++
 		}
-		n.slots[h&n.mask] = int32(k + 1)
+		d.slots[h&d.mask] = int32(k + 1)
 	}
 }
 
-func (n *DictBuilder) rehash(k int) uint64 {
-	switch n.Class {
+func (d *DictBuilder) rehash(k int) uint64 {
+	switch d.Class {
 	case schema.ClassInt64:
-		return mix(uint64(n.Entries.I[k]))
+		return mix(uint64(d.Entries.I[k]))
 	case schema.ClassFloat64:
-		return mix(math.Float64bits(n.Entries.F[k]))
+		return mix(math.Float64bits(d.Entries.F[k]))
 	case schema.ClassBytes:
-		return xxh3.Hash(PayloadBytes(n.Entries, k))
+		return xxh3.Hash(PayloadBytes(d.Entries, k))
 	}
-	x := n.Entries.W[k]
+	x := d.Entries.W[k]
 	return mix(x.Lo ^ mix(uint64(x.Hi)))
 }

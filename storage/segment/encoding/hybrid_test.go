@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestHybridIncremental decodes runs in pieces of every size: as a whole or not, the values are the same.
+// TestHybridIncremental checks that decoding and skipping in steps of any size yields the same values.
 func TestHybridIncremental(t *testing.T) {
 	codes := make([]int32, 0, 3000)
 	for i := range 3000 {
@@ -38,7 +38,7 @@ func TestHybridIncremental(t *testing.T) {
 
 			for i, c := range got {
 				if c != codes[at+i] {
-					t.Fatalf("pieces of %d: value %d is %d, not %d", step, at+i, c, codes[at+i])
+					t.Fatalf("steps of %d: value %d is %d, not %d", step, at+i, c, codes[at+i])
 				}
 			}
 			at += n

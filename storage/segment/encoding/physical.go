@@ -7,11 +7,11 @@ import (
 )
 
 // Physical is the Parquet physical type in which a segment stores a column.
-type physical uint8
+type Physical uint8
 
 // Physical types that segments use.
 const (
-	Bool physical = iota
+	Bool Physical = iota
 	Int32
 	Int64
 	Double
@@ -23,7 +23,7 @@ const (
 const maxInt32Digits = 9
 
 // PhysicalOf returns the physical type for a column type.
-func PhysicalOf(t schema.Type) physical {
+func PhysicalOf(t schema.Type) Physical {
 	switch t.Kind {
 	case schema.Boolean:
 		return Bool
@@ -45,7 +45,7 @@ func PhysicalOf(t schema.Type) physical {
 }
 
 // Parquet returns the type's identifier in parquet.thrift.
-func (p physical) Parquet() format.Type {
+func (p Physical) Parquet() format.Type {
 	return [...]format.Type{
 		format.Boolean, format.Int32, format.Int64, format.Double, format.ByteArray, format.FixedLenByteArray,
 	}[p]

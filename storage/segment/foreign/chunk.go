@@ -24,13 +24,13 @@ type Chunk struct {
 }
 
 // NewChunk validates the metadata of one of the column's chunks. end is the offset of the footer.
-func (l *Column) NewChunk(m *parquetmeta.ColumnChunk, rows, end int64, by CreatedBy) (*Chunk, error) {
+func (col *Column) NewChunk(m *parquetmeta.ColumnChunk, rows, end int64, by CreatedBy) (*Chunk, error) {
 	switch {
 	case m.External:
 		return nil, fmt.Errorf("it is stored in another file or is encrypted")
-	case m.Physical != l.physical || m.Name != l.Name:
-		return nil, fmt.Errorf("the column chunk is of %q with physical type %d, the schema has type %d",
-			m.Name, m.Physical, l.physical)
+	case m.Physical != col.physical || m.Name != col.Name:
+		return nil, fmt.Errorf("the column chunk belongs to %q with physical type %d, the schema has type %d",
+			m.Name, m.Physical, col.physical)
 	case m.Values != rows:
 		return nil, fmt.Errorf("%d values in %d rows", m.Values, rows)
 	}
@@ -52,7 +52,14 @@ func (l *Column) NewChunk(m *parquetmeta.ColumnChunk, rows, end int64, by Create
 		return nil, fmt.Errorf("%d bytes at offset %d, the data ends at %d", m.CompressedSize, start, end)
 	}
 
-	chunk := &Chunk{Column: l, codec: m.Codec, Start: start, End: start + size, Rows: rows, BloomOffset: m.BloomOffset}
+	chunk := &Chunk{
+		Column:      col,
+		codec:       m.Codec,
+		Start:       start,
+		End:         start + size,
+		Rows:        rows,
+		BloomOffset: m.BloomOffset,
+	}
 	if parquetmeta.InFile(m.OffsetIndex, int64(m.OffsetIndexLength), end) {
 		chunk.offsetIndex, chunk.offsetIndexBytes = m.OffsetIndex, m.OffsetIndexLength
 	}

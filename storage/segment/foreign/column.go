@@ -47,9 +47,9 @@ const (
 	firstMicro, lastMicro = firstDay * microsPerDay, (lastDay+1)*microsPerDay - 1
 )
 
-// newLeaf maps a leaf of the schema, or returns why it is unsupported.
-func newLeaf(e *parquetmeta.SchemaElement, chunk int) (*Column, error) {
-	l := &Column{
+// newColumn maps a leaf of the schema, or returns why it is unsupported.
+func newColumn(e *parquetmeta.SchemaElement, chunk int) (*Column, error) {
+	col := &Column{
 		Name:     e.Name,
 		Ordinal:  chunk,
 		physical: e.Physical,
@@ -64,19 +64,19 @@ func newLeaf(e *parquetmeta.SchemaElement, chunk int) (*Column, error) {
 		if e.Length <= 0 || e.Length > maxFixedBytes {
 			return nil, fmt.Errorf("its values have a fixed length of %d bytes", e.Length)
 		}
-		l.width = int(e.Length)
+		col.width = int(e.Length)
 	}
-	if err := l.annotate(e); err != nil {
+	if err := col.annotate(e); err != nil {
 		return nil, err
 	}
-	return l, l.checkPhysicalType(e)
+	return col, col.checkPhysicalType(e)
 }
 
 // maxFixedBytes bounds FIXED_LEN_BYTE_ARRAY.
 const maxFixedBytes = 1 << 16
 
 // annotate derives the type and conversion from the logical type or, failing that, the legacy converted type.
-func (l *Column) annotate(e *parquetmeta.SchemaElement) error {
+func (col *Column) annotate(e *parquetmeta.SchemaElement) error {
 	a := e.Logical
 	if a.Kind == 0 {
 		a = convertedType(e)
@@ -84,26 +84,27 @@ func (l *Column) annotate(e *parquetmeta.SchemaElement) error {
 
 	switch a.Kind {
 	case 0, parquetmeta.LogicalUnknown:
-		return l.setUnannotated()
+		return col.setUnannotated()
 	case parquetmeta.LogicalString, parquetmeta.LogicalEnum:
-		l.conv, l.Type = fromText, schema.TypeVarchar
+		col.conv, col.Type = fromText, schema.TypeVarchar
 	case parquetmeta.LogicalJSON:
-		l.conv, l.Type = fromText, schema.TypeJSON
+		col.conv, col.Type = fromText, schema.TypeJSON
 	case parquetmeta.LogicalUUID:
-		l.conv, l.Type = fromUUID, schema.TypeVarchar
+		col.conv, col.Type = fromUUID, schema.TypeVarchar
 	case parquetmeta.LogicalDecimal:
-		return l.setDecimal(a.Precision, a.Scale)
+		return col.setDecimal(a.Precision, a.Scale)
 	case parquetmeta.LogicalDate:
-		l.conv, l.Type = fromInt32, schema.TypeDate
-		l.setRange(firstDay, lastDay)
+		col.conv, col.Type = fromInt32, schema.TypeDate
+		col.setRange(firstDay, lastDay)
 	case parquetmeta.LogicalTimestamp:
-		l.conv, l.Type = [...]conversion{fromInt64, fromMillis, fromInt64, fromNanos}[a.Unit&3], schema.TypeTimestamp
-		l.setRange(firstMicro, lastMicro)
+		col.conv, col.Type = [...]conversion{fromInt64, fromMillis, fromInt64, fromNanos}[a.Unit&3],
+			schema.TypeTimestamp
+		col.setRange(firstMicro, lastMicro)
 		if a.Unit < 1 || a.Unit > 3 {
 			return fmt.Errorf("its time unit is unknown")
 		}
 	case parquetmeta.LogicalInteger:
-		return l.setInteger(a.Bits, a.Signed)
+		return col.setInteger(a.Bits, a.Signed)
 	default:
 		return fmt.Errorf("%s cannot be read", logicalName(a.Kind))
 	}
@@ -133,104 +134,104 @@ const kindInterval = -1
 
 // convertedType translates a legacy ConvertedType into a logical type.
 func convertedType(e *parquetmeta.SchemaElement) parquetmeta.LogicalType {
-	l := parquetmeta.LogicalType{Precision: e.Precision, Scale: e.Scale, UTC: true}
+	t := parquetmeta.LogicalType{Precision: e.Precision, Scale: e.Scale, UTC: true}
 	switch c := e.Converted; {
 	case c == parquetmeta.ConvertedUTF8:
-		l.Kind = parquetmeta.LogicalString
+		t.Kind = parquetmeta.LogicalString
 	case c == parquetmeta.ConvertedMap || c == parquetmeta.ConvertedMapKeyValue:
-		l.Kind = parquetmeta.LogicalMap
+		t.Kind = parquetmeta.LogicalMap
 	case c == parquetmeta.ConvertedList:
-		l.Kind = parquetmeta.LogicalList
+		t.Kind = parquetmeta.LogicalList
 	case c == parquetmeta.ConvertedEnum:
-		l.Kind = parquetmeta.LogicalEnum
+		t.Kind = parquetmeta.LogicalEnum
 	case c == parquetmeta.ConvertedDecimal:
-		l.Kind = parquetmeta.LogicalDecimal
+		t.Kind = parquetmeta.LogicalDecimal
 	case c == parquetmeta.ConvertedDate:
-		l.Kind = parquetmeta.LogicalDate
+		t.Kind = parquetmeta.LogicalDate
 	case c == parquetmeta.ConvertedTimeMillis || c == parquetmeta.ConvertedTimeMicros:
-		l.Kind, l.Unit = parquetmeta.LogicalTime, 1+int(c-parquetmeta.ConvertedTimeMillis)
+		t.Kind, t.Unit = parquetmeta.LogicalTime, 1+int(c-parquetmeta.ConvertedTimeMillis)
 	case c == parquetmeta.ConvertedTimestampMillis || c == parquetmeta.ConvertedTimestampMicros:
-		l.Kind, l.Unit = parquetmeta.LogicalTimestamp, 1+int(c-parquetmeta.ConvertedTimestampMillis)
+		t.Kind, t.Unit = parquetmeta.LogicalTimestamp, 1+int(c-parquetmeta.ConvertedTimestampMillis)
 	case c >= parquetmeta.ConvertedUint8 && c <= parquetmeta.ConvertedUint64:
-		l.Kind, l.Bits = parquetmeta.LogicalInteger, 8<<(c-parquetmeta.ConvertedUint8)
+		t.Kind, t.Bits = parquetmeta.LogicalInteger, 8<<(c-parquetmeta.ConvertedUint8)
 	case c >= parquetmeta.ConvertedInt8 && c <= parquetmeta.ConvertedInt64:
-		l.Kind, l.Bits, l.Signed = parquetmeta.LogicalInteger, 8<<(c-parquetmeta.ConvertedInt8), true
+		t.Kind, t.Bits, t.Signed = parquetmeta.LogicalInteger, 8<<(c-parquetmeta.ConvertedInt8), true
 	case c == parquetmeta.ConvertedJSON:
-		l.Kind = parquetmeta.LogicalJSON
+		t.Kind = parquetmeta.LogicalJSON
 	case c == parquetmeta.ConvertedBSON:
-		l.Kind = parquetmeta.LogicalBSON
+		t.Kind = parquetmeta.LogicalBSON
 	case c == parquetmeta.ConvertedInterval:
-		l.Kind = kindInterval
+		t.Kind = kindInterval
 	}
-	return l
+	return t
 }
 
 // setUnannotated maps a column by its physical type alone. Byte arrays are assumed to be text, as most are.
-func (l *Column) setUnannotated() error {
-	switch l.physical {
+func (col *Column) setUnannotated() error {
+	switch col.physical {
 	case parquetmeta.TypeBoolean:
-		l.conv, l.Type = fromBool, schema.TypeBoolean
+		col.conv, col.Type = fromBool, schema.TypeBoolean
 	case parquetmeta.TypeInt32:
-		l.conv, l.Type = fromInt32, schema.TypeInt32
+		col.conv, col.Type = fromInt32, schema.TypeInt32
 	case parquetmeta.TypeInt64:
-		l.conv, l.Type = fromInt64, schema.TypeInt64
+		col.conv, col.Type = fromInt64, schema.TypeInt64
 	case parquetmeta.TypeInt96:
-		l.conv, l.Type = fromInt96, schema.TypeTimestamp
-		l.setRange(firstMicro, lastMicro)
+		col.conv, col.Type = fromInt96, schema.TypeTimestamp
+		col.setRange(firstMicro, lastMicro)
 	case parquetmeta.TypeFloat:
-		l.conv, l.Type = fromFloat, schema.TypeDouble
+		col.conv, col.Type = fromFloat, schema.TypeDouble
 	case parquetmeta.TypeDouble:
-		l.conv, l.Type = fromDouble, schema.TypeDouble
+		col.conv, col.Type = fromDouble, schema.TypeDouble
 	default:
-		l.conv, l.Type = fromText, schema.TypeVarchar
+		col.conv, col.Type = fromText, schema.TypeVarchar
 	}
 	return nil
 }
 
-func (l *Column) setRange(lo, hi int64) { l.ranged, l.lo, l.hi = true, lo, hi }
+func (col *Column) setRange(lo, hi int64) { col.ranged, col.lo, col.hi = true, lo, hi }
 
-func (l *Column) setInteger(bits int32, signed bool) error {
+func (col *Column) setInteger(bits int32, signed bool) error {
 	at := map[int32]int{8: 0, 16: 1, 32: 2, 64: 3}
 	k, ok := at[bits]
 	if !ok {
 		return fmt.Errorf("integers of %d bits cannot be read", bits)
 	}
 
-	l.conv = fromInt64
+	col.conv = fromInt64
 	if bits < 64 {
-		l.conv = fromInt32
+		col.conv = fromInt32
 	}
 	if signed {
-		l.Type = schema.Type{Kind: schema.Int8 + schema.Kind(k)}
+		col.Type = schema.Type{Kind: schema.Int8 + schema.Kind(k)}
 		if bits < 32 {
-			l.setRange(-1<<(bits-1), 1<<(bits-1)-1)
+			col.setRange(-1<<(bits-1), 1<<(bits-1)-1)
 		}
 		return nil
 	}
 
-	l.Type = schema.Type{Kind: schema.Uint8 + schema.Kind(k)}
+	col.Type = schema.Type{Kind: schema.Uint8 + schema.Kind(k)}
 	if bits < 32 {
-		l.setRange(0, 1<<bits-1)
+		col.setRange(0, 1<<bits-1)
 	} else if bits == 32 {
-		l.conv = fromUint32
+		col.conv = fromUint32
 	}
 	return nil
 }
 
-func (l *Column) setDecimal(precision, scale int32) error {
+func (col *Column) setDecimal(precision, scale int32) error {
 	if precision < 1 || precision > decimal.MaxDigits || scale < 0 || scale > precision {
 		return fmt.Errorf("DECIMAL(%d,%d) cannot be read: precision must be 1 to %d",
 			precision, scale, decimal.MaxDigits)
 	}
 
-	l.Type = schema.DecimalType(int(precision), int(scale))
-	switch l.physical {
+	col.Type = schema.DecimalType(int(precision), int(scale))
+	switch col.physical {
 	case parquetmeta.TypeInt32:
-		l.conv = fromInt32
+		col.conv = fromInt32
 	case parquetmeta.TypeInt64:
-		l.conv = fromInt64
+		col.conv = fromInt64
 	default:
-		l.conv = fromDecimal
+		col.conv = fromDecimal
 	}
 
 	if precision <= schema.MaxInt64Digits {
@@ -238,38 +239,38 @@ func (l *Column) setDecimal(precision, scale int32) error {
 		for range precision {
 			top *= 10
 		}
-		l.setRange(1-top, top-1)
+		col.setRange(1-top, top-1)
 	}
 	return nil
 }
 
 // checkPhysicalType checks that the annotation fits the physical type.
-func (l *Column) checkPhysicalType(e *parquetmeta.SchemaElement) error {
+func (col *Column) checkPhysicalType(e *parquetmeta.SchemaElement) error {
 	ok := false
-	switch l.conv {
+	switch col.conv {
 	case fromBool:
-		ok = l.physical == parquetmeta.TypeBoolean
+		ok = col.physical == parquetmeta.TypeBoolean
 	case fromInt32, fromUint32:
-		ok = l.physical == parquetmeta.TypeInt32 && l.Type.Class() == schema.ClassInt64
+		ok = col.physical == parquetmeta.TypeInt32 && col.Type.Class() == schema.ClassInt64
 	case fromInt64, fromMillis, fromNanos:
-		ok = l.physical == parquetmeta.TypeInt64 && l.Type.Class() == schema.ClassInt64
+		ok = col.physical == parquetmeta.TypeInt64 && col.Type.Class() == schema.ClassInt64
 	case fromInt96:
-		ok = l.physical == parquetmeta.TypeInt96
+		ok = col.physical == parquetmeta.TypeInt96
 	case fromFloat:
-		ok = l.physical == parquetmeta.TypeFloat
+		ok = col.physical == parquetmeta.TypeFloat
 	case fromDouble:
-		ok = l.physical == parquetmeta.TypeDouble
+		ok = col.physical == parquetmeta.TypeDouble
 	case fromText:
-		ok = l.physical == parquetmeta.TypeByteArray || l.physical == parquetmeta.TypeFixedLenByteArray
+		ok = col.physical == parquetmeta.TypeByteArray || col.physical == parquetmeta.TypeFixedLenByteArray
 	case fromUUID:
-		ok = l.physical == parquetmeta.TypeFixedLenByteArray && l.width == 16
+		ok = col.physical == parquetmeta.TypeFixedLenByteArray && col.width == 16
 	case fromDecimal:
-		ok = l.physical == parquetmeta.TypeByteArray || l.physical == parquetmeta.TypeFixedLenByteArray
+		ok = col.physical == parquetmeta.TypeByteArray || col.physical == parquetmeta.TypeFixedLenByteArray
 	}
 
 	if !ok {
 		return fmt.Errorf("its annotation (logical type %d, converted type %d) does not fit its physical type %d",
-			e.Logical.Kind, e.Converted, l.physical)
+			e.Logical.Kind, e.Converted, col.physical)
 	}
 	return nil
 }

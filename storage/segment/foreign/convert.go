@@ -11,10 +11,10 @@ import (
 )
 
 // appendFixed converts n fixed-width values.
-func (l *Column) appendFixed(p *encoding.Values, raw []byte, n int) error {
-	switch l.conv {
+func (col *Column) appendFixed(p *encoding.Values, raw []byte, n int) error {
+	switch col.conv {
 	case fromInt32, fromUint32:
-		return l.appendInt32(p, raw, n)
+		return col.appendInt32(p, raw, n)
 	case fromInt64, fromMillis, fromNanos:
 		at := len(p.Ints)
 		p.Ints = encoding.Reserve(p.Ints, n)[:at+n]
@@ -22,27 +22,27 @@ func (l *Column) appendFixed(p *encoding.Values, raw []byte, n int) error {
 		for i := range out {
 			out[i] = int64(binary.LittleEndian.Uint64(raw[8*i:]))
 		}
-		return l.normalizeInts(out)
+		return col.normalizeInts(out)
 	case fromInt96:
-		return l.appendInt96(p, raw, n)
+		return col.appendInt96(p, raw, n)
 	case fromFloat, fromDouble:
-		l.appendFloats(p, raw, n)
+		col.appendFloats(p, raw, n)
 		return nil
 	}
 
 	for i := range n {
-		if err := l.appendBytes(p, raw[i*l.width:(i+1)*l.width]); err != nil {
+		if err := col.appendBytes(p, raw[i*col.width:(i+1)*col.width]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (l *Column) appendInt32(p *encoding.Values, raw []byte, n int) error {
+func (col *Column) appendInt32(p *encoding.Values, raw []byte, n int) error {
 	at := len(p.Ints)
 	p.Ints = encoding.Reserve(p.Ints, n)[:at+n]
 	out := p.Ints[at:]
-	if l.conv == fromUint32 {
+	if col.conv == fromUint32 {
 		for i := range out {
 			out[i] = int64(binary.LittleEndian.Uint32(raw[4*i:]))
 		}
@@ -52,16 +52,16 @@ func (l *Column) appendInt32(p *encoding.Values, raw []byte, n int) error {
 	for i := range out {
 		out[i] = int64(int32(binary.LittleEndian.Uint32(raw[4*i:])))
 	}
-	return l.normalizeInts(out)
+	return col.normalizeInts(out)
 }
 
 // normalizeInts converts timestamps to microseconds and checks the range of all integers.
-func (l *Column) normalizeInts(x []int64) error {
-	switch l.conv {
+func (col *Column) normalizeInts(x []int64) error {
+	switch col.conv {
 	case fromMillis:
 		for i, v := range x {
 			if v > math.MaxInt64/1000 || v < math.MinInt64/1000 {
-				return l.errOutOfRange(v, " milliseconds")
+				return col.errOutOfRange(v, " milliseconds")
 			}
 			x[i] = v * 1000
 		}
@@ -75,13 +75,13 @@ func (l *Column) normalizeInts(x []int64) error {
 		}
 	}
 
-	if !l.ranged {
+	if !col.ranged {
 		return nil
 	}
 
 	bad := int64(0)
 	for _, v := range x {
-		bad |= (v - l.lo) | (l.hi - v)
+		bad |= (v - col.lo) | (col.hi - v)
 	}
 
 	if bad >= 0 {
@@ -89,19 +89,19 @@ func (l *Column) normalizeInts(x []int64) error {
 	}
 
 	for _, v := range x { // find the culprit; the subtractions may merely have overflowed
-		if v < l.lo || v > l.hi {
-			return l.errOutOfRange(v, "")
+		if v < col.lo || v > col.hi {
+			return col.errOutOfRange(v, "")
 		}
 	}
 	return nil
 }
 
-func (l *Column) errOutOfRange(v int64, unit string) error {
-	return fmt.Errorf("the stored value %d%s is outside the range of %s", v, unit, l.Type)
+func (col *Column) errOutOfRange(v int64, unit string) error {
+	return fmt.Errorf("the stored value %d%s is outside the range of %s", v, unit, col.Type)
 }
 
 // appendInt96 converts legacy timestamps: eight bytes of nanoseconds within the day, then the Julian day.
-func (l *Column) appendInt96(p *encoding.Values, raw []byte, n int) error {
+func (col *Column) appendInt96(p *encoding.Values, raw []byte, n int) error {
 	for i := range n {
 		nanos, day := int64(binary.LittleEndian.Uint64(raw[12*i:])),
 			int64(int32(binary.LittleEndian.Uint32(raw[12*i+8:])))
@@ -115,14 +115,14 @@ func (l *Column) appendInt96(p *encoding.Values, raw []byte, n int) error {
 		}
 		p.Ints = append(p.Ints, (day-julianEpoch)*microsPerDay+nanos/1000)
 	}
-	return l.normalizeInts(p.Ints[len(p.Ints)-n:])
+	return col.normalizeInts(p.Ints[len(p.Ints)-n:])
 }
 
-func (l *Column) appendFloats(p *encoding.Values, raw []byte, n int) {
+func (col *Column) appendFloats(p *encoding.Values, raw []byte, n int) {
 	at := len(p.Floats)
 	p.Floats = encoding.Reserve(p.Floats, n)[:at+n]
 	out := p.Floats[at:]
-	if l.conv == fromFloat {
+	if col.conv == fromFloat {
 		for i := range out {
 			out[i] = encoding.CanonicalFloat(float64(math.Float32frombits(binary.LittleEndian.Uint32(raw[4*i:]))))
 		}
@@ -134,7 +134,7 @@ func (l *Column) appendFloats(p *encoding.Values, raw []byte, n int) {
 }
 
 // appendTexts converts n PLAIN byte arrays and returns the number of bytes consumed.
-func (l *Column) appendTexts(p *encoding.Values, raw []byte, n int) (int, error) {
+func (col *Column) appendTexts(p *encoding.Values, raw []byte, n int) (int, error) {
 	at, from := 0, len(p.Data)
 	p.Off = encoding.Reserve(p.Off, n)
 	for range n {
@@ -146,8 +146,8 @@ func (l *Column) appendTexts(p *encoding.Values, raw []byte, n int) (int, error)
 		if at += 4; size > len(raw)-at {
 			return 0, fmt.Errorf("a text of %d bytes, but only %d remain", size, len(raw)-at)
 		}
-		if l.conv != fromText {
-			if err := l.appendBytes(p, raw[at:at+size]); err != nil {
+		if col.conv != fromText {
+			if err := col.appendBytes(p, raw[at:at+size]); err != nil {
 				return 0, err
 			}
 		} else {
@@ -157,7 +157,7 @@ func (l *Column) appendTexts(p *encoding.Values, raw []byte, n int) (int, error)
 		at += size
 	}
 
-	if l.conv != fromText {
+	if col.conv != fromText {
 		return at, nil
 	}
 	return at, p.CheckText(from, n)
@@ -180,14 +180,14 @@ func skipTexts(raw []byte, n int) (int, error) {
 }
 
 // appendBytes converts one byte string: a text, a UUID or a decimal.
-func (l *Column) appendBytes(p *encoding.Values, b []byte) error {
-	switch l.conv {
+func (col *Column) appendBytes(p *encoding.Values, b []byte) error {
+	switch col.conv {
 	case fromUUID:
 		p.Data = appendUUID(p.Data, b)
 		p.Off = append(p.Off, uint32(len(p.Data)))
 		return p.CheckTextLimit()
 	case fromDecimal:
-		return l.appendDecimal(p, b)
+		return col.appendDecimal(p, b)
 	}
 	from := len(p.Data)
 	p.Data = append(p.Data, b...)
@@ -208,13 +208,13 @@ func appendUUID(dst, b []byte) []byte {
 }
 
 // appendDecimal reads a big-endian two's complement number of any length.
-func (l *Column) appendDecimal(p *encoding.Values, b []byte) error {
+func (col *Column) appendDecimal(p *encoding.Values, b []byte) error {
 	w, ok := int128FromBigEndian(b)
-	if !ok || !w.Fits(int(l.Type.Precision)) {
+	if !ok || !w.Fits(int(col.Type.Precision)) {
 		return fmt.Errorf("a stored number of %d bytes (%x) has more than the %d digits of %s",
-			len(b), b[:min(len(b), 20)], l.Type.Precision, l.Type)
+			len(b), b[:min(len(b), 20)], col.Type.Precision, col.Type)
 	}
-	if l.Type.Class() == schema.ClassInt128 {
+	if col.Type.Class() == schema.ClassInt128 {
 		p.Wide = append(p.Wide, w)
 	} else {
 		p.Ints = append(p.Ints, int64(w.Lo))

@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
-// TestLevelsIncremental does the same for levels, packed from either end.
+// TestLevelsIncremental converts BIT_PACKED levels and decodes them in steps of every size.
 func TestLevelsIncremental(t *testing.T) {
 	const rows = 203
 	old := make([]byte, (rows+7)/8)
@@ -31,7 +31,7 @@ func TestLevelsIncremental(t *testing.T) {
 			n := min(step, rows-at)
 			got, ones, err := h.AppendLevels(nil, n)
 			if err != nil || !bytes.Equal(got, want[at:at+n]) || ones != bytes.Count(want[at:at+n], []byte{1}) {
-				t.Fatalf("pieces of %d at %d: %v %v", step, at, got, err)
+				t.Fatalf("steps of %d at %d: %v %v", step, at, got, err)
 			}
 			if counted, err := counter.SkipLevels(n); err != nil || counted != ones {
 				t.Fatalf("%d counted, not %d: %v", counted, ones, err)

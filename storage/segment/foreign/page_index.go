@@ -14,13 +14,13 @@ type chunkIndex struct {
 }
 
 // loadIndex reads the page index on first use. It returns nil unless both parts exist and are consistent.
-func (x *Reader) loadIndex() *chunkIndex {
-	if x.indexLoaded {
-		return x.index
+func (r *Reader) loadIndex() *chunkIndex {
+	if r.indexLoaded {
+		return r.index
 	}
 
-	x.indexLoaded, x.index = true, nil
-	p := &x.pages
+	r.indexLoaded, r.index = true, nil
+	p := &r.pages
 	if p.chunk.offsetIndexBytes <= 0 || p.chunk.ColumnIndexBytes <= 0 ||
 		p.chunk.ColumnIndexBytes > maxColumnIndexBytes {
 		return nil
@@ -42,19 +42,19 @@ func (x *Reader) loadIndex() *chunkIndex {
 	if err != nil || n == 0 || p.locations[0].FirstRow != 0 || !sameLength {
 		return nil
 	}
-	x.index = &chunkIndex{locations: p.locations, bounds: b}
-	return x.index
+	r.index = &chunkIndex{locations: p.locations, bounds: b}
+	return r.index
 }
 
 // RangeBounds merges the bounds of the stored pages that overlap rows [first, end). lo and hi are NULL if all rows are,
 // and nulls reports whether some may be. ok is false if the chunk has no usable page index.
-func (x *Reader) RangeBounds(first, end int64) (lo, hi schema.Value, nulls, ok bool) {
-	i, l := x.loadIndex(), x.column
+func (r *Reader) RangeBounds(first, end int64) (lo, hi schema.Value, nulls, ok bool) {
+	i, col := r.loadIndex(), r.column
 	if i == nil {
 		return lo, hi, false, false
 	}
 
-	lo, hi = schema.NullValue(l.Type), schema.NullValue(l.Type)
+	lo, hi = schema.NullValue(col.Type), schema.NullValue(col.Type)
 	counted := i.bounds.NullCounts != nil
 	for k, p := range i.locations {
 		if p.FirstRow >= end || k+1 < len(i.locations) && i.locations[k+1].FirstRow <= first {
@@ -65,7 +65,7 @@ func (x *Reader) RangeBounds(first, end int64) (lo, hi schema.Value, nulls, ok b
 			continue
 		}
 
-		a, b, ok := l.boundPair(i.bounds.Min[k], i.bounds.Max[k])
+		a, b, ok := col.boundPair(i.bounds.Min[k], i.bounds.Max[k])
 		if !ok {
 			return lo, hi, false, false
 		}
@@ -77,5 +77,5 @@ func (x *Reader) RangeBounds(first, end int64) (lo, hi schema.Value, nulls, ok b
 		}
 		nulls = nulls || !counted || i.bounds.NullCounts[k] != 0
 	}
-	return lo, hi, nulls && l.Optional, true
+	return lo, hi, nulls && col.Optional, true
 }

@@ -55,80 +55,80 @@ type Reader struct {
 }
 
 // Reset points the reader at a chunk and retains its buffers.
-func (x *Reader) Reset(src Source, c *Chunk) {
-	x.pages.reset(src, c)
-	x.column = c.Column
-	x.dict, x.dictLoaded = nil, false
-	x.indexLoaded = false
-	x.rows = 0
+func (r *Reader) Reset(src Source, c *Chunk) {
+	r.pages.reset(src, c)
+	r.column = c.Column
+	r.dict, r.dictLoaded = nil, false
+	r.indexLoaded = false
+	r.rows = 0
 }
 
 // Read returns rows [first, first+n) of the chunk, valid until the next call. A single run is returned as a constant
 // only if allowConst is set.
-func (x *Reader) Read(first int64, n int, allowConst bool) (*batch.Vector, error) {
-	if err := x.loadDictionary(); err != nil {
+func (r *Reader) Read(first int64, n int, allowConst bool) (*batch.Vector, error) {
+	if err := r.loadDictionary(); err != nil {
 		return nil, err
 	}
-	if err := x.seek(first); err != nil {
+	if err := r.seek(first); err != nil {
 		return nil, err
 	}
-	return x.assemble(n, allowConst)
+	return r.assemble(n, allowConst)
 }
 
 // MemBytes returns the memory that the reader retains between calls.
-func (x *Reader) MemBytes() int64 {
-	n := int64(cap(x.pages.window)+cap(x.pages.body)+cap(x.valid)) + 4*int64(cap(x.codes)) + x.vec.MemBytes()
-	if x.dict != nil {
-		n += x.dict.values.MemBytes() + 4*int64(len(x.dict.remap))
+func (r *Reader) MemBytes() int64 {
+	n := int64(cap(r.pages.window)+cap(r.pages.body)+cap(r.valid)) + 4*int64(cap(r.codes)) + r.vec.MemBytes()
+	if r.dict != nil {
+		n += r.dict.values.MemBytes() + 4*int64(len(r.dict.remap))
 	}
 	return n
 }
 
 // loadDictionary reads the chunk's first page if it is a dictionary.
-func (x *Reader) loadDictionary() error {
-	if x.dictLoaded {
+func (r *Reader) loadDictionary() error {
+	if r.dictLoaded {
 		return nil
 	}
 
-	p := &x.pages
+	p := &r.pages
 	if p.chunk.Start == p.chunk.End {
 		return fmt.Errorf("the column chunk has no bytes")
 	}
 
 	h, err := p.header()
 	if err == nil && h.Kind == parquetmeta.PageDict {
-		if x.dict, err = readDictionary(p, &h); err == nil {
+		if r.dict, err = readDictionary(p, &h); err == nil {
 			p.advance(&h)
 		}
-		if x.dict != nil {
-			x.dict.adopt(p.src.ShareDictionary(x.dict.shared))
+		if r.dict != nil {
+			r.dict.adopt(p.src.ShareDictionary(r.dict.shared))
 		}
 	}
-	x.dictLoaded = err == nil
+	r.dictLoaded = err == nil
 	return err
 }
 
 // row is the next row to be read.
-func (x *Reader) row() int64 { return x.first + int64(x.consumed) }
+func (r *Reader) row() int64 { return r.first + int64(r.consumed) }
 
 // seek moves to a row. Seeking backwards restarts from the beginning of the chunk.
-func (x *Reader) seek(row int64) error {
-	if x.rows > 0 && row < x.row() || x.rows == 0 && row < x.pages.firstRow {
-		x.rows = 0
-		x.pages.offset, x.pages.firstRow = x.pages.chunk.Start, 0
+func (r *Reader) seek(row int64) error {
+	if r.rows > 0 && row < r.row() || r.rows == 0 && row < r.pages.firstRow {
+		r.rows = 0
+		r.pages.offset, r.pages.firstRow = r.pages.chunk.Start, 0
 	}
-	for x.rows == 0 || row >= x.first+int64(x.rows) {
-		if err := x.nextPage(row); err != nil {
+	for r.rows == 0 || row >= r.first+int64(r.rows) {
+		if err := r.nextPage(row); err != nil {
 			return err
 		}
 	}
-	return x.skip(int(row - x.row()))
+	return r.skip(int(row - r.row()))
 }
 
 // nextPage loads the next page that holds a row at or after the given one.
-func (x *Reader) nextPage(row int64) error {
-	p := &x.pages
-	x.rows = 0
+func (r *Reader) nextPage(row int64) error {
+	p := &r.pages
+	r.rows = 0
 	for {
 		if p.firstRow < row {
 			p.seekByIndex(row)
@@ -149,8 +149,8 @@ func (x *Reader) nextPage(row int64) error {
 				h.Rows, h.Values, p.chunk.Rows-p.firstRow)
 		}
 		if data && p.firstRow+int64(h.Rows) > row {
-			x.first = p.firstRow
-			if err := x.loadPage(&h); err != nil {
+			r.first = p.firstRow
+			if err := r.loadPage(&h); err != nil {
 				return fmt.Errorf("page at offset %d: %w", p.offset, err)
 			}
 			p.advance(&h)
@@ -161,70 +161,70 @@ func (x *Reader) nextPage(row int64) error {
 }
 
 // loadPage decompresses a data page and prepares to decode it.
-func (x *Reader) loadPage(h *parquetmeta.PageHeader) error {
-	stored, err := x.pages.stored(h)
+func (r *Reader) loadPage(h *parquetmeta.PageHeader) error {
+	stored, err := r.pages.stored(h)
 	if err != nil {
 		return err
 	}
 
 	var levels, body []byte
 	if h.Kind == parquetmeta.PageDataV2 {
-		levels, body, err = x.splitV2(h, stored)
+		levels, body, err = r.splitV2(h, stored)
 	} else {
-		levels, body, err = x.splitV1(h, stored)
+		levels, body, err = r.splitV1(h, stored)
 	}
 	if err != nil {
 		return err
 	}
-	if err := x.countNulls(h, levels); err != nil {
+	if err := r.countNulls(h, levels); err != nil {
 		return err
 	}
 
-	if err := x.values.begin(x.column, h.Encoding, body, int(h.Rows)-x.nulls); err != nil {
+	if err := r.values.begin(r.column, h.Encoding, body, int(h.Rows)-r.nulls); err != nil {
 		return err
 	}
 
-	x.coded = x.values.kind == valueCodes
-	if x.coded && x.dict == nil && int(h.Rows) > x.nulls {
+	r.coded = r.values.kind == valueCodes
+	if r.coded && r.dict == nil && int(h.Rows) > r.nulls {
 		return fmt.Errorf("codes without a dictionary")
 	}
-	x.rows, x.consumed = int(h.Rows), 0
+	r.rows, r.consumed = int(h.Rows), 0
 	return nil
 }
 
 // countNulls scans the levels once, so that they can be ignored in pages without NULLs.
-func (x *Reader) countNulls(h *parquetmeta.PageHeader, levels []byte) error {
-	x.nulls = 0
-	if x.column.Optional && (len(levels) > 0 || h.Nulls != 0) {
-		x.levels.Reset(levels, 1)
-		ones, err := x.levels.SkipLevels(int(h.Rows))
+func (r *Reader) countNulls(h *parquetmeta.PageHeader, levels []byte) error {
+	r.nulls = 0
+	if r.column.Optional && (len(levels) > 0 || h.Nulls != 0) {
+		r.levels.Reset(levels, 1)
+		ones, err := r.levels.SkipLevels(int(h.Rows))
 		if err != nil {
 			return fmt.Errorf("levels: %w", err)
 		}
-		x.levels.Reset(levels, 1)
-		x.nulls = int(h.Rows) - ones
+		r.levels.Reset(levels, 1)
+		r.nulls = int(h.Rows) - ones
 	}
 
-	if h.Nulls >= 0 && int(h.Nulls) != x.nulls {
-		return fmt.Errorf("levels indicate %d NULLs, but the header says %d", x.nulls, h.Nulls)
+	if h.Nulls >= 0 && int(h.Nulls) != r.nulls {
+		return fmt.Errorf("levels indicate %d NULLs, but the header says %d", r.nulls, h.Nulls)
 	}
 	return nil
 }
 
 // splitV2 separates levels, which are never compressed, from values.
-func (x *Reader) splitV2(h *parquetmeta.PageHeader, stored []byte) (levels, body []byte, err error) {
+func (r *Reader) splitV2(h *parquetmeta.PageHeader, stored []byte) (levels, body []byte, err error) {
 	before := int64(h.DefinitionBytes) + int64(h.RepetitionBytes)
 	if before > int64(len(stored)) || before > int64(h.UncompressedSize) {
 		return nil, nil, fmt.Errorf("levels of %d bytes in a page of %d", before, len(stored))
 	}
-	body, err = x.pages.decompress(stored[before:], int64(h.UncompressedSize)-before, h.Compressed)
+	body, err = r.pages.decompress(stored[before:], int64(h.UncompressedSize)-before, h.Compressed)
 	return stored[h.RepetitionBytes:before], body, err
 }
 
 // splitV1 decompresses the page and separates levels from values.
-func (x *Reader) splitV1(h *parquetmeta.PageHeader, stored []byte) (levels, body []byte, err error) {
-	body, err = x.pages.decompress(stored, int64(h.UncompressedSize), true)
-	if err != nil || !x.column.Optional {
+func (r *Reader) splitV1(h *parquetmeta.PageHeader, stored []byte) (levels, body []byte, err error) {
+	body, err = r.pages.decompress(stored, int64(h.UncompressedSize), true)
+	if err != nil || !r.column.Optional {
 		return nil, body, err
 	}
 	if h.LevelEncoding == parquetmeta.EncBitPacked {
@@ -256,147 +256,147 @@ func splitBitPacked(body []byte, rows int) (levels, rest []byte, err error) {
 }
 
 // skip discards n rows of the current page.
-func (x *Reader) skip(n int) error {
+func (r *Reader) skip(n int) error {
 	if n == 0 {
 		return nil
 	}
-	x.consumed += n
+	r.consumed += n
 	present := n
-	if x.nulls > 0 {
+	if r.nulls > 0 {
 		var err error
-		if present, err = x.levels.SkipLevels(n); err != nil {
+		if present, err = r.levels.SkipLevels(n); err != nil {
 			return fmt.Errorf("levels: %w", err)
 		}
 	}
-	return x.values.skip(present)
+	return r.values.skip(present)
 }
 
 // assemble decodes the next n rows, which may span several pages.
-func (x *Reader) assemble(n int, allowConst bool) (*batch.Vector, error) {
-	x.vec = batch.Vector{Type: x.column.Type, Len: n}
-	if v := x.constant(n); v != nil && allowConst {
-		return v, x.skip(n)
+func (r *Reader) assemble(n int, allowConst bool) (*batch.Vector, error) {
+	r.vec = batch.Vector{Type: r.column.Type, Len: n}
+	if v := r.constant(n); v != nil && allowConst {
+		return v, r.skip(n)
 	}
 
-	x.valid, x.codes = x.valid[:0], x.codes[:0]
-	x.flat.Reset()
+	r.valid, r.codes = r.valid[:0], r.codes[:0]
+	r.flat.Reset()
 	done, coded := 0, true // all pages so far were dictionary-encoded
 	for done < n {
-		if x.consumed == x.rows {
-			if err := x.nextPage(x.first + int64(x.rows)); err != nil {
+		if r.consumed == r.rows {
+			if err := r.nextPage(r.first + int64(r.rows)); err != nil {
 				return nil, err
 			}
 		}
 
-		k := min(n-done, x.rows-x.consumed)
-		present, err := x.readLevels(done, k)
+		k := min(n-done, r.rows-r.consumed)
+		present, err := r.readLevels(done, k)
 		if err != nil {
 			return nil, err
 		}
-		if coded && !x.coded && present > 0 {
+		if coded && !r.coded && present > 0 {
 			coded = false
-			if len(x.codes) > 0 {
-				x.flat.AppendCodes(x.dict.values, x.codes)
+			if len(r.codes) > 0 {
+				r.flat.AppendCodes(r.dict.values, r.codes)
 			}
 		}
 
-		if err := x.readValues(coded, present); err != nil {
+		if err := r.readValues(coded, present); err != nil {
 			return nil, err
 		}
-		x.consumed += k
+		r.consumed += k
 		done += k
 	}
-	x.finish(coded)
-	return &x.vec, nil
+	r.finish(coded)
+	return &r.vec, nil
 }
 
 // constant returns the next n rows if they are all NULL or a single run, and nil otherwise.
-func (x *Reader) constant(n int) *batch.Vector {
-	if x.rows-x.consumed < n {
+func (r *Reader) constant(n int) *batch.Vector {
+	if r.rows-r.consumed < n {
 		return nil
 	}
-	if x.nulls == x.rows {
-		return batch.NewConst(schema.NullValue(x.column.Type), n)
+	if r.nulls == r.rows {
+		return batch.NewConst(schema.NullValue(r.column.Type), n)
 	}
-	if !x.coded || x.nulls > 0 || x.dict == nil {
+	if !r.coded || r.nulls > 0 || r.dict == nil {
 		return nil
 	}
 
-	code, one := x.values.codes.PeekRun(n)
-	if !one || uint32(code) >= uint32(x.dict.stored) {
+	code, one := r.values.codes.PeekRun(n)
+	if !one || uint32(code) >= uint32(r.dict.stored) {
 		return nil
 	}
-	return batch.NewConst(x.dict.values.Value(int(x.dict.code(code))), n)
+	return batch.NewConst(r.dict.values.Value(int(r.dict.code(code))), n)
 }
 
 // readLevels appends the validity of k rows after the first done rows and returns how many are not NULL.
-func (x *Reader) readLevels(done, k int) (present int, err error) {
-	if x.nulls == 0 {
-		if len(x.valid) > 0 {
-			x.valid = encoding.AppendOnes(x.valid, k)
+func (r *Reader) readLevels(done, k int) (present int, err error) {
+	if r.nulls == 0 {
+		if len(r.valid) > 0 {
+			r.valid = encoding.AppendOnes(r.valid, k)
 		}
 		return k, nil
 	}
-	if len(x.valid) == 0 {
-		x.valid = encoding.AppendOnes(x.valid, done)
+	if len(r.valid) == 0 {
+		r.valid = encoding.AppendOnes(r.valid, done)
 	}
-	if x.valid, present, err = x.levels.AppendLevels(x.valid, k); err != nil {
+	if r.valid, present, err = r.levels.AppendLevels(r.valid, k); err != nil {
 		return 0, fmt.Errorf("levels: %w", err)
 	}
 	return present, nil
 }
 
 // readValues appends n values to codes if coded is set, and to flat otherwise.
-func (x *Reader) readValues(coded bool, n int) error {
+func (r *Reader) readValues(coded bool, n int) error {
 	if n == 0 {
 		return nil
 	}
-	if !x.coded {
-		return x.values.append(&x.flat, n)
+	if !r.coded {
+		return r.values.append(&r.flat, n)
 	}
 
-	at := len(x.codes)
+	at := len(r.codes)
 	if !coded {
 		at = 0
 	}
-	if n > x.values.left {
-		return fmt.Errorf("%d codes, but only %d remain", n, x.values.left)
+	if n > r.values.left {
+		return fmt.Errorf("%d codes, but only %d remain", n, r.values.left)
 	}
 
 	var err error
-	x.values.left -= n
-	if x.codes, err = x.values.codes.Append(x.codes[:at], n); err != nil {
+	r.values.left -= n
+	if r.codes, err = r.values.codes.Append(r.codes[:at], n); err != nil {
 		return err
 	}
-	if err := encoding.CheckCodes(x.codes[at:], x.dict.stored); err != nil {
+	if err := encoding.CheckCodes(r.codes[at:], r.dict.stored); err != nil {
 		return err
 	}
 
-	x.dict.translate(x.codes[at:])
+	r.dict.translate(r.codes[at:])
 	if !coded {
-		x.flat.AppendCodes(x.dict.values, x.codes)
+		r.flat.AppendCodes(r.dict.values, r.codes)
 	}
 	return nil
 }
 
 // finish builds vec from the decoded levels and values.
-func (x *Reader) finish(coded bool) {
-	v := &x.vec
-	if len(x.valid) > 0 {
-		v.Valid = x.valid
+func (r *Reader) finish(coded bool) {
+	v := &r.vec
+	if len(r.valid) > 0 {
+		v.Valid = r.valid
 	}
-	if coded && x.dict == nil { // all rows are NULL
+	if coded && r.dict == nil { // all rows are NULL
 		*v = *batch.NewConst(schema.NullValue(v.Type), v.Len)
 		return
 	}
 	if coded {
-		v.Enc, v.Dict, v.Codes = batch.Dict, x.dict.shared, x.codes
+		v.Enc, v.Dict, v.Codes = batch.Dict, r.dict.shared, r.codes
 		if v.Valid != nil {
-			x.codes = encoding.SpreadRows(x.codes, v.Valid)
-			v.Codes = x.codes
+			r.codes = encoding.SpreadRows(r.codes, v.Valid)
+			v.Codes = r.codes
 		}
 		return
 	}
-	x.flat.AssignTo(v)
-	x.flat.Spread(v)
+	r.flat.AssignTo(v)
+	r.flat.Spread(v)
 }

@@ -26,12 +26,12 @@ func Columns(meta *parquetmeta.Footer, reject func(name, reason string)) (leaves
 			return nil, 0, err
 		}
 
-		switch l, why := topLevelColumn(e, total); {
+		switch col, why := topLevelColumn(e, total); {
 		case why != "":
 			reject(e.Name, why)
 		default:
-			l.typeOrdered = total < len(meta.TypeOrdered) && meta.TypeOrdered[total]
-			leaves = append(leaves, l)
+			col.typeOrdered = total < len(meta.TypeOrdered) && meta.TypeOrdered[total]
+			leaves = append(leaves, col)
 		}
 		at, total = next, total+below
 	}
@@ -59,11 +59,11 @@ func topLevelColumn(e *parquetmeta.SchemaElement, chunk int) (*Column, string) {
 		return nil, "it is repeated (several values per row)"
 	}
 
-	l, err := newLeaf(e, chunk)
+	col, err := newColumn(e, chunk)
 	if err != nil {
 		return nil, err.Error()
 	}
-	return l, ""
+	return col, ""
 }
 
 // maxSchemaDepth bounds nesting.

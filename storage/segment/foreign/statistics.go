@@ -12,8 +12,8 @@ import (
 
 // HasExactBounds reports whether the bounds occur in the data. Integer bounds do; strings may be truncated, and
 // floating-point statistics hide NaN.
-func (l *Column) HasExactBounds(s *parquetmeta.Statistics) bool {
-	switch l.conv {
+func (col *Column) HasExactBounds(s *parquetmeta.Statistics) bool {
+	switch col.conv {
 	case fromBool, fromInt32, fromUint32, fromInt64, fromMillis:
 		return s.Min != nil && s.Max != nil && !s.Inexact
 	case fromText:
@@ -34,33 +34,33 @@ func (w CreatedBy) usesTypeOrder() bool {
 // values, so those are used for signed numbers only.
 //
 // Source: Statistics and ColumnOrder in parquet.thrift.
-func (l *Column) Bounds(s *parquetmeta.Statistics, by CreatedBy) (lo, hi schema.Value, ok bool) {
+func (col *Column) Bounds(s *parquetmeta.Statistics, by CreatedBy) (lo, hi schema.Value, ok bool) {
 	least, greatest := s.Min, s.Max
 	if least == nil && greatest == nil {
-		if l.conv == fromText || l.conv == fromUint32 || l.Type.IsUnsigned() {
+		if col.conv == fromText || col.conv == fromUint32 || col.Type.IsUnsigned() {
 			return lo, hi, false
 		}
 		least, greatest = s.LegacyMin, s.LegacyMax
-	} else if !l.typeOrdered && !by.usesTypeOrder() {
+	} else if !col.typeOrdered && !by.usesTypeOrder() {
 		return lo, hi, false
 	}
 	if least == nil || greatest == nil {
 		return lo, hi, false
 	}
-	return l.boundPair(least, greatest)
+	return col.boundPair(least, greatest)
 }
 
-func (l *Column) boundPair(least, greatest []byte) (lo, hi schema.Value, ok bool) {
-	lo, ok1 := l.bound(least, false)
-	hi, ok2 := l.bound(greatest, true)
+func (col *Column) boundPair(least, greatest []byte) (lo, hi schema.Value, ok bool) {
+	lo, ok1 := col.bound(least, false)
+	hi, ok2 := col.bound(greatest, true)
 	return lo, hi, ok1 && ok2 && lo.Compare(hi) <= 0
 }
 
 // bound decodes one PLAIN value. A type whose order writers have disagreed on (INT96, decimals in bytes, UUID) has
 // none.
-func (l *Column) bound(b []byte, upper bool) (schema.Value, bool) {
-	v := schema.Value{Type: l.Type}
-	switch l.conv {
+func (col *Column) bound(b []byte, upper bool) (schema.Value, bool) {
+	v := schema.Value{Type: col.Type}
+	switch col.conv {
 	case fromBool:
 		if len(b) != 1 || b[0] > 1 {
 			return v, false
@@ -71,11 +71,11 @@ func (l *Column) bound(b []byte, upper bool) (schema.Value, bool) {
 		v.S = string(b)
 		return v, true
 	case fromFloat, fromDouble:
-		if len(b) != l.width {
+		if len(b) != col.width {
 			return v, false
 		}
 		v.F = math.Float64frombits(binary.LittleEndian.Uint64(append(b[:len(b):len(b)], make([]byte, 8-len(b))...)))
-		if l.conv == fromFloat {
+		if col.conv == fromFloat {
 			v.F = float64(math.Float32frombits(binary.LittleEndian.Uint32(b)))
 		}
 		v.F = encoding.CanonicalFloat(v.F)
@@ -83,24 +83,24 @@ func (l *Column) bound(b []byte, upper bool) (schema.Value, bool) {
 	case fromInt96, fromUUID, fromDecimal:
 		return v, false
 	}
-	return l.integerBound(b, upper)
+	return col.integerBound(b, upper)
 }
 
-func (l *Column) integerBound(b []byte, upper bool) (schema.Value, bool) {
-	v := schema.Value{Type: l.Type}
+func (col *Column) integerBound(b []byte, upper bool) (schema.Value, bool) {
+	v := schema.Value{Type: col.Type}
 	switch {
-	case len(b) != l.width:
+	case len(b) != col.width:
 		return v, false
-	case l.conv == fromUint32:
+	case col.conv == fromUint32:
 		v.I = int64(binary.LittleEndian.Uint32(b))
 		return v, true
-	case l.width == 4:
+	case col.width == 4:
 		v.I = int64(int32(binary.LittleEndian.Uint32(b)))
 	default:
 		v.I = int64(binary.LittleEndian.Uint64(b))
 	}
 
-	if l.conv == fromNanos { // round outwards; such values are rejected when read
+	if col.conv == fromNanos { // round outwards; such values are rejected when read
 		q, rest := v.I/1000, v.I%1000
 		switch {
 		case upper && rest > 0:
@@ -112,12 +112,12 @@ func (l *Column) integerBound(b []byte, upper bool) (schema.Value, bool) {
 	}
 
 	x := [1]int64{v.I}
-	form := l.conv
+	form := col.conv
 	if form == fromNanos {
 		form = fromInt64
 	}
 
-	check := *l
+	check := *col
 	check.conv = form
 	if check.normalizeInts(x[:]) != nil {
 		return v, false
@@ -127,14 +127,14 @@ func (l *Column) integerBound(b []byte, upper bool) (schema.Value, bool) {
 }
 
 // BloomCompatible reports whether values are stored exactly as in a segment, and so have the same bloom filter hash.
-func (l *Column) BloomCompatible() bool {
-	switch l.conv {
+func (col *Column) BloomCompatible() bool {
+	switch col.conv {
 	case fromText:
-		return l.physical == parquetmeta.TypeByteArray
+		return col.physical == parquetmeta.TypeByteArray
 	case fromInt32, fromUint32:
-		return encoding.PhysicalOf(l.Type) == encoding.Int32
+		return encoding.PhysicalOf(col.Type) == encoding.Int32
 	case fromInt64:
-		return encoding.PhysicalOf(l.Type) == encoding.Int64
+		return encoding.PhysicalOf(col.Type) == encoding.Int64
 	}
 	return false
 }

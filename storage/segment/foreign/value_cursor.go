@@ -49,8 +49,8 @@ type decodeScratch struct {
 const maxPageValues = 1 << 24
 
 // begin positions the cursor at the start of a page of n values.
-func (v *valueCursor) begin(l *Column, enc int32, body []byte, n int) error {
-	v.column, v.body, v.at, v.left = l, body, 0, n
+func (v *valueCursor) begin(col *Column, enc int32, body []byte, n int) error {
+	v.column, v.body, v.at, v.left = col, body, 0, n
 	switch enc {
 	case parquetmeta.EncRLEDictionary, parquetmeta.EncPlainDictionary:
 		v.kind = valueCodes
@@ -74,7 +74,7 @@ func (v *valueCursor) begin(l *Column, enc int32, body []byte, n int) error {
 		return err
 	}
 
-	if got := v.decoded.Len(l.Type.Class()); got != n {
+	if got := v.decoded.Len(col.Type.Class()); got != n {
 		return fmt.Errorf("%d values, expected %d", got, n)
 	}
 	return nil

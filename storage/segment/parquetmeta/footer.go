@@ -25,7 +25,7 @@ type SchemaElement struct {
 	Logical    LogicalType
 }
 
-// LogicalType is the LogicalType union; kind is its field id, 0 for none.
+// LogicalType is the LogicalType union; Kind is its field ID, 0 for none.
 type LogicalType struct {
 	Kind      int
 	Scale     int32
@@ -49,7 +49,7 @@ type ColumnChunk struct {
 	Codec                int32
 	Name                 string // the path, its components joined with dots
 	Values               int64
-	UncompressedSize     int64 // uncompressed bytes
+	UncompressedSize     int64
 	CompressedSize       int64
 	DataPageOffset       int64
 	DictionaryPageOffset int64 // 0: none
@@ -72,65 +72,65 @@ type Statistics struct {
 
 // DecodeFooter reads the Thrift structure of a footer.
 func DecodeFooter(b []byte) (*Footer, error) {
-	c := &thriftReader{b: b}
+	r := &thriftReader{b: b}
 	f := &Footer{Rows: -1}
-	c.fields(func(id int, k compactKind) bool {
+	r.fields(func(id int, k compactKind) bool {
 		switch id {
 		case 2:
-			c.list(k, compactStruct, 1, func() { f.Schema = append(f.Schema, c.schemaElement()) })
+			r.list(k, compactStruct, 1, func() { f.Schema = append(f.Schema, r.schemaElement()) })
 		case 3:
-			f.Rows = c.int(k)
+			f.Rows = r.int(k)
 		case 4:
-			c.list(k, compactStruct, 1, func() { f.RowGroups = append(f.RowGroups, c.rowGroup()) })
+			r.list(k, compactStruct, 1, func() { f.RowGroups = append(f.RowGroups, r.rowGroup()) })
 		case 6:
-			f.CreatedBy = string(c.bytes(k))
+			f.CreatedBy = string(r.bytes(k))
 		case 7:
-			c.list(k, compactStruct, 1, func() { f.TypeOrdered = append(f.TypeOrdered, c.columnOrder()) })
+			r.list(k, compactStruct, 1, func() { f.TypeOrdered = append(f.TypeOrdered, r.columnOrder()) })
 		case 8:
 			f.Encrypted = true
-			c.skip(k)
+			r.skip(k)
 		default:
 			return false
 		}
 		return true
 	})
-	if c.err != nil {
-		return nil, fmt.Errorf("the footer cannot be read: %w", c.err)
+	if r.err != nil {
+		return nil, fmt.Errorf("the footer cannot be read: %w", r.err)
 	}
 	return f, nil
 }
 
 // columnOrder reports whether a column's order is TYPE_ORDER.
-func (c *thriftReader) columnOrder() (typed bool) {
-	c.fields(func(id int, _ compactKind) bool {
+func (r *thriftReader) columnOrder() (typed bool) {
+	r.fields(func(id int, _ compactKind) bool {
 		typed = typed || id == 1
 		return false
 	})
 	return typed
 }
 
-func (c *thriftReader) schemaElement() SchemaElement {
+func (r *thriftReader) schemaElement() SchemaElement {
 	e := SchemaElement{Physical: -1, Converted: -1}
-	c.fields(func(id int, k compactKind) bool {
+	r.fields(func(id int, k compactKind) bool {
 		switch id {
 		case 1:
-			e.Physical = c.int32(k)
+			e.Physical = r.int32(k)
 		case 2:
-			e.Length = c.int32(k)
+			e.Length = r.int32(k)
 		case 3:
-			e.Repetition = c.int32(k)
+			e.Repetition = r.int32(k)
 		case 4:
-			e.Name = string(c.bytes(k))
+			e.Name = string(r.bytes(k))
 		case 5:
-			e.Children = c.int32(k)
+			e.Children = r.int32(k)
 		case 6:
-			e.Converted = c.int32(k)
+			e.Converted = r.int32(k)
 		case 7:
-			e.Scale = c.int32(k)
+			e.Scale = r.int32(k)
 		case 8:
-			e.Precision = c.int32(k)
+			e.Precision = r.int32(k)
 		case 10:
-			c.structure(k, func(id int, k compactKind) bool { return c.logicalType(&e.Logical, id, k) })
+			r.structure(k, func(id int, k compactKind) bool { return r.logicalType(&e.Logical, id, k) })
 		default:
 			return false
 		}
@@ -140,22 +140,22 @@ func (c *thriftReader) schemaElement() SchemaElement {
 }
 
 // logicalType reads one member of the LogicalType union.
-func (c *thriftReader) logicalType(l *LogicalType, id int, k compactKind) bool {
+func (r *thriftReader) logicalType(l *LogicalType, id int, k compactKind) bool {
 	l.Kind = id
-	c.structure(k, func(field int, k compactKind) bool {
+	r.structure(k, func(field int, k compactKind) bool {
 		switch {
 		case id == LogicalDecimal && field == 1:
-			l.Scale = c.int32(k)
+			l.Scale = r.int32(k)
 		case id == LogicalDecimal && field == 2:
-			l.Precision = c.int32(k)
+			l.Precision = r.int32(k)
 		case (id == LogicalTime || id == LogicalTimestamp) && field == 1:
-			l.UTC = c.bool(k)
+			l.UTC = r.bool(k)
 		case (id == LogicalTime || id == LogicalTimestamp) && field == 2:
-			c.structure(k, func(unit int, _ compactKind) bool { l.Unit = unit; return false })
+			r.structure(k, func(unit int, _ compactKind) bool { l.Unit = unit; return false })
 		case id == LogicalInteger && field == 1:
-			l.Bits = c.int32(k)
+			l.Bits = r.int32(k)
 		case id == LogicalInteger && field == 2:
-			l.Signed = c.bool(k)
+			l.Signed = r.bool(k)
 		default:
 			return false
 		}
@@ -164,14 +164,14 @@ func (c *thriftReader) logicalType(l *LogicalType, id int, k compactKind) bool {
 	return true
 }
 
-func (c *thriftReader) rowGroup() RowGroup {
+func (r *thriftReader) rowGroup() RowGroup {
 	g := RowGroup{Rows: -1}
-	c.fields(func(id int, k compactKind) bool {
+	r.fields(func(id int, k compactKind) bool {
 		switch id {
 		case 1:
-			c.list(k, compactStruct, 1, func() { g.Columns = append(g.Columns, c.columnChunk()) })
+			r.list(k, compactStruct, 1, func() { g.Columns = append(g.Columns, r.columnChunk()) })
 		case 3:
-			g.Rows = c.int(k)
+			g.Rows = r.int(k)
 		default:
 			return false
 		}
@@ -180,25 +180,25 @@ func (c *thriftReader) rowGroup() RowGroup {
 	return g
 }
 
-func (c *thriftReader) columnChunk() ColumnChunk {
+func (r *thriftReader) columnChunk() ColumnChunk {
 	col := ColumnChunk{Physical: -1}
-	c.fields(func(id int, k compactKind) bool {
+	r.fields(func(id int, k compactKind) bool {
 		switch id {
 		case 1:
-			col.External = len(c.bytes(k)) > 0 || col.External
+			col.External = len(r.bytes(k)) > 0 || col.External
 		case 3:
-			c.structure(k, func(id int, k compactKind) bool { return c.columnMeta(&col, id, k) })
+			r.structure(k, func(id int, k compactKind) bool { return r.columnMeta(&col, id, k) })
 		case 4:
-			col.OffsetIndex = c.int(k)
+			col.OffsetIndex = r.int(k)
 		case 5:
-			col.OffsetIndexLength = c.int32(k)
+			col.OffsetIndexLength = r.int32(k)
 		case 6:
-			col.ColumnIndex = c.int(k)
+			col.ColumnIndex = r.int(k)
 		case 7:
-			col.ColumnIndexLength = c.int32(k)
+			col.ColumnIndexLength = r.int32(k)
 		case 8, 9:
 			col.External = true
-			c.skip(k)
+			r.skip(k)
 		default:
 			return false
 		}
@@ -207,37 +207,37 @@ func (c *thriftReader) columnChunk() ColumnChunk {
 	return col
 }
 
-func (c *thriftReader) columnMeta(col *ColumnChunk, id int, k compactKind) bool {
+func (r *thriftReader) columnMeta(col *ColumnChunk, id int, k compactKind) bool {
 	switch id {
 	case 1:
-		col.Physical = c.int32(k)
+		col.Physical = r.int32(k)
 	case 3:
 		first := true
-		c.list(k, compactBinary, 1, func() {
+		r.list(k, compactBinary, 1, func() {
 			if !first {
 				col.Name += "."
 			}
 			first = false
-			col.Name += string(c.bytes(compactBinary))
+			col.Name += string(r.bytes(compactBinary))
 		})
 	case 4:
-		col.Codec = c.int32(k)
+		col.Codec = r.int32(k)
 	case 5:
-		col.Values = c.int(k)
+		col.Values = r.int(k)
 	case 6:
-		col.UncompressedSize = c.int(k)
+		col.UncompressedSize = r.int(k)
 	case 7:
-		col.CompressedSize = c.int(k)
+		col.CompressedSize = r.int(k)
 	case 9:
-		col.DataPageOffset = c.int(k)
+		col.DataPageOffset = r.int(k)
 	case 11:
-		col.DictionaryPageOffset = c.int(k)
+		col.DictionaryPageOffset = r.int(k)
 	case 12:
-		col.Stats = c.statistics(k)
+		col.Stats = r.statistics(k)
 	case 14:
-		col.BloomOffset = c.int(k)
+		col.BloomOffset = r.int(k)
 	case 15:
-		_ = c.int32(k) // bloom filter length; its own header has it too
+		_ = r.int32(k) // bloom filter length; its own header has it too
 	default:
 		return false
 	}
@@ -245,25 +245,25 @@ func (c *thriftReader) columnMeta(col *ColumnChunk, id int, k compactKind) bool 
 }
 
 // statistics reads a Statistics structure. An empty but present bound is not nil.
-func (c *thriftReader) statistics(k compactKind) Statistics {
+func (r *thriftReader) statistics(k compactKind) Statistics {
 	s := Statistics{Nulls: -1}
-	c.structure(k, func(id int, k compactKind) bool {
+	r.structure(k, func(id int, k compactKind) bool {
 		switch id {
 		case 1:
-			s.LegacyMax = c.bytes(k)
+			s.LegacyMax = r.bytes(k)
 		case 2:
-			s.LegacyMin = c.bytes(k)
+			s.LegacyMin = r.bytes(k)
 		case 3:
-			s.Nulls = c.int(k)
+			s.Nulls = r.int(k)
 		case 5:
-			s.Max = c.bytes(k)
+			s.Max = r.bytes(k)
 		case 6:
-			s.Min = c.bytes(k)
+			s.Min = r.bytes(k)
 		case 7:
-			s.ExactMax = c.bool(k)
+			s.ExactMax = r.bool(k)
 			s.Inexact = s.Inexact || !s.ExactMax
 		case 8:
-			s.ExactMin = c.bool(k)
+			s.ExactMin = r.bool(k)
 			s.Inexact = s.Inexact || !s.ExactMin
 		default:
 			return false

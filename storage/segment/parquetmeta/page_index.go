@@ -9,22 +9,22 @@ type PageLocation struct {
 
 // DecodeOffsetIndex decodes the page locations of a chunk.
 func DecodeOffsetIndex(b []byte) (locations []PageLocation, err error) {
-	c := &thriftReader{b: b}
-	c.fields(func(id int, k compactKind) bool {
+	r := &thriftReader{b: b}
+	r.fields(func(id int, k compactKind) bool {
 		if id != 1 {
 			return false
 		}
 
-		c.list(k, compactStruct, 1, func() {
+		r.list(k, compactStruct, 1, func() {
 			var p PageLocation
-			c.fields(func(id int, k compactKind) bool {
+			r.fields(func(id int, k compactKind) bool {
 				switch id {
 				case 1:
-					p.Offset = c.int(k)
+					p.Offset = r.int(k)
 				case 2:
-					p.Size = c.int32(k)
+					p.Size = r.int32(k)
 				case 3:
-					p.FirstRow = c.int(k)
+					p.FirstRow = r.int(k)
 				default:
 					return false
 				}
@@ -34,7 +34,7 @@ func DecodeOffsetIndex(b []byte) (locations []PageLocation, err error) {
 		})
 		return true
 	})
-	return locations, c.err
+	return locations, r.err
 }
 
 // ColumnIndex is a column index: bounds per page.
@@ -46,21 +46,21 @@ type ColumnIndex struct {
 
 // DecodeColumnIndex decodes the page bounds of a chunk.
 func DecodeColumnIndex(raw []byte) (b ColumnIndex, err error) {
-	c := &thriftReader{b: raw}
-	c.fields(func(id int, k compactKind) bool {
+	r := &thriftReader{b: raw}
+	r.fields(func(id int, k compactKind) bool {
 		switch id {
 		case 1:
-			b.NullPages = c.bools(k)
+			b.NullPages = r.bools(k)
 		case 2:
-			c.list(k, compactBinary, 1, func() { b.Min = append(b.Min, c.bytes(compactBinary)) })
+			r.list(k, compactBinary, 1, func() { b.Min = append(b.Min, r.bytes(compactBinary)) })
 		case 3:
-			c.list(k, compactBinary, 1, func() { b.Max = append(b.Max, c.bytes(compactBinary)) })
+			r.list(k, compactBinary, 1, func() { b.Max = append(b.Max, r.bytes(compactBinary)) })
 		case 5:
-			c.list(k, compactI64, 1, func() { b.NullCounts = append(b.NullCounts, c.zigzag()) })
+			r.list(k, compactI64, 1, func() { b.NullCounts = append(b.NullCounts, r.zigzag()) })
 		default:
 			return false
 		}
 		return true
 	})
-	return b, c.err
+	return b, r.err
 }

@@ -38,47 +38,47 @@ const (
 // maxCompactDepth bounds nesting; Parquet's deepest structure has nine levels.
 const maxCompactDepth = 32
 
-func (c *thriftReader) fail(format string, args ...any) {
-	if c.err == nil {
-		c.err = fmt.Errorf("at byte %d: %s", c.pos, fmt.Sprintf(format, args...))
+func (r *thriftReader) fail(format string, args ...any) {
+	if r.err == nil {
+		r.err = fmt.Errorf("at byte %d: %s", r.pos, fmt.Sprintf(format, args...))
 	}
-	c.pos = len(c.b)
+	r.pos = len(r.b)
 }
 
-func (c *thriftReader) byte() byte {
-	if c.pos >= len(c.b) {
-		c.fail("input is truncated")
+func (r *thriftReader) byte() byte {
+	if r.pos >= len(r.b) {
+		r.fail("input is truncated")
 		return 0
 	}
-	c.pos++
-	return c.b[c.pos-1]
+	r.pos++
+	return r.b[r.pos-1]
 }
 
-func (c *thriftReader) uvarint() uint64 {
-	v, n := binary.Uvarint(c.b[c.pos:])
+func (r *thriftReader) uvarint() uint64 {
+	v, n := binary.Uvarint(r.b[r.pos:])
 	if n <= 0 {
-		c.fail("truncated varint")
+		r.fail("truncated varint")
 		return 0
 	}
-	c.pos += n
+	r.pos += n
 	return v
 }
 
-func (c *thriftReader) zigzag() int64 {
-	u := c.uvarint()
+func (r *thriftReader) zigzag() int64 {
+	u := r.uvarint()
 	return int64(u>>1) ^ -int64(u&1)
 }
 
 // fields calls read with every field of a structure. read returns false for a field that it does not know, which is
 // then skipped.
-func (c *thriftReader) fields(read func(id int, k compactKind) bool) {
-	if c.depth++; c.depth > maxCompactDepth {
-		c.fail("structures are nested more than %d deep", maxCompactDepth)
+func (r *thriftReader) fields(read func(id int, k compactKind) bool) {
+	if r.depth++; r.depth > maxCompactDepth {
+		r.fail("structures are nested more than %d deep", maxCompactDepth)
 	}
 
 	last := 0
-	for c.err == nil {
-		h := c.byte()
+	for r.err == nil {
+		h := r.byte()
 		k := compactKind(h & 0x0f)
 		if k == compactStop {
 			break
@@ -86,41 +86,41 @@ func (c *thriftReader) fields(read func(id int, k compactKind) bool) {
 		if d := int(h >> 4); d != 0 {
 			last += d
 		} else {
-			last = int(int16(c.zigzag()))
+			last = int(int16(r.zigzag()))
 		}
 
-		if c.err == nil && !read(last, k) {
-			c.skip(k)
+		if r.err == nil && !read(last, k) {
+			r.skip(k)
 		}
 	}
-	c.depth--
+	r.depth--
 }
 
 // list calls read for every element of a list whose elements have the wanted kind and take at least size bytes each.
-func (c *thriftReader) list(k, want compactKind, size int, read func()) {
-	n, of := c.listHeader(k)
+func (r *thriftReader) list(k, want compactKind, size int, read func()) {
+	n, of := r.listHeader(k)
 	if n > 0 && of != want {
-		c.fail("a list holds elements of kind %d, not %d", of, want)
+		r.fail("a list holds elements of kind %d, not %d", of, want)
 	}
-	if n > (len(c.b)-c.pos)/size {
-		c.fail("a list of %d elements in %d bytes", n, len(c.b)-c.pos)
+	if n > (len(r.b)-r.pos)/size {
+		r.fail("a list of %d elements in %d bytes", n, len(r.b)-r.pos)
 	}
-	for ; n > 0 && c.err == nil; n-- {
+	for ; n > 0 && r.err == nil; n-- {
 		read()
 	}
 }
 
-func (c *thriftReader) listHeader(k compactKind) (n int, of compactKind) {
+func (r *thriftReader) listHeader(k compactKind) (n int, of compactKind) {
 	if k != compactList && k != compactSet {
-		c.fail("expected a list, found kind %d", k)
+		r.fail("expected a list, found kind %d", k)
 		return 0, 0
 	}
 
-	h := c.byte()
+	h := r.byte()
 	if n = int(h >> 4); n == 15 {
-		u := c.uvarint()
-		if u > uint64(len(c.b)) {
-			c.fail("a list of %d elements", u)
+		u := r.uvarint()
+		if u > uint64(len(r.b)) {
+			r.fail("a list of %d elements", u)
 			return 0, 0
 		}
 		n = int(u)
@@ -128,125 +128,125 @@ func (c *thriftReader) listHeader(k compactKind) (n int, of compactKind) {
 	return n, compactKind(h & 0x0f)
 }
 
-func (c *thriftReader) int(k compactKind) int64 {
+func (r *thriftReader) int(k compactKind) int64 {
 	switch k {
 	case compactI16, compactI32, compactI64:
-		return c.zigzag()
+		return r.zigzag()
 	case compactByte:
-		return int64(int8(c.byte()))
+		return int64(int8(r.byte()))
 	}
-	c.fail("expected a number, found kind %d", k)
+	r.fail("expected a number, found kind %d", k)
 	return 0
 }
 
 // int32 is a number that Parquet declares as i32.
-func (c *thriftReader) int32(k compactKind) int32 {
-	v := c.int(k)
+func (r *thriftReader) int32(k compactKind) int32 {
+	v := r.int(k)
 	if v != int64(int32(v)) {
-		c.fail("the number %d does not fit 32 bits", v)
+		r.fail("the number %d does not fit 32 bits", v)
 	}
 	return int32(v)
 }
 
-func (c *thriftReader) bool(k compactKind) bool {
+func (r *thriftReader) bool(k compactKind) bool {
 	if k != compactTrue && k != compactFalse {
-		c.fail("expected a boolean, found kind %d", k)
+		r.fail("expected a boolean, found kind %d", k)
 	}
 	return k == compactTrue
 }
 
 // bytes returns a binary field without copying it.
-func (c *thriftReader) bytes(k compactKind) []byte {
+func (r *thriftReader) bytes(k compactKind) []byte {
 	if k != compactBinary {
-		c.fail("expected bytes, found kind %d", k)
+		r.fail("expected bytes, found kind %d", k)
 		return nil
 	}
-	return c.next(c.uvarint())
+	return r.next(r.uvarint())
 }
 
-func (c *thriftReader) next(n uint64) []byte {
-	if n > uint64(len(c.b)-c.pos) {
-		c.fail("%d bytes announced, %d left", n, len(c.b)-c.pos)
+func (r *thriftReader) next(n uint64) []byte {
+	if n > uint64(len(r.b)-r.pos) {
+		r.fail("%d bytes announced, %d left", n, len(r.b)-r.pos)
 		return nil
 	}
-	c.pos += int(n)
-	return c.b[c.pos-int(n) : c.pos : c.pos]
+	r.pos += int(n)
+	return r.b[r.pos-int(n) : r.pos : r.pos]
 }
 
 // structure reads a nested structure.
-func (c *thriftReader) structure(k compactKind, read func(id int, k compactKind) bool) {
+func (r *thriftReader) structure(k compactKind, read func(id int, k compactKind) bool) {
 	if k != compactStruct {
-		c.fail("expected a struct, found kind %d", k)
+		r.fail("expected a struct, found kind %d", k)
 		return
 	}
-	c.fields(read)
+	r.fields(read)
 }
 
-func (c *thriftReader) skip(k compactKind) {
+func (r *thriftReader) skip(k compactKind) {
 	switch k {
 	case compactTrue, compactFalse:
 	case compactByte:
-		c.byte()
+		r.byte()
 	case compactI16, compactI32, compactI64:
-		c.uvarint()
+		r.uvarint()
 	case compactDouble:
-		c.next(8)
+		r.next(8)
 	case compactUUID:
-		c.next(16)
+		r.next(16)
 	case compactBinary:
-		c.next(c.uvarint())
+		r.next(r.uvarint())
 	case compactList, compactSet:
-		n, of := c.listHeader(k)
-		c.skipElements(n, of)
+		n, of := r.listHeader(k)
+		r.skipElements(n, of)
 	case compactMap:
-		c.skipMap()
+		r.skipMap()
 	case compactStruct:
-		c.fields(func(int, compactKind) bool { return false })
+		r.fields(func(int, compactKind) bool { return false })
 	default:
-		c.fail("unknown kind %d", k)
+		r.fail("unknown kind %d", k)
 	}
 }
 
 // skipElements skips the elements of a list, where a boolean takes a whole byte.
-func (c *thriftReader) skipElements(n int, of compactKind) {
-	if c.depth++; c.depth > maxCompactDepth {
-		c.fail("lists are nested more than %d deep", maxCompactDepth)
+func (r *thriftReader) skipElements(n int, of compactKind) {
+	if r.depth++; r.depth > maxCompactDepth {
+		r.fail("lists are nested more than %d deep", maxCompactDepth)
 	}
 	if of == compactTrue || of == compactFalse {
 		of = compactByte
 	}
-	for ; n > 0 && c.err == nil; n-- {
-		c.skip(of)
+	for ; n > 0 && r.err == nil; n-- {
+		r.skip(of)
 	}
-	c.depth--
+	r.depth--
 }
 
-func (c *thriftReader) skipMap() {
-	n := c.uvarint()
+func (r *thriftReader) skipMap() {
+	n := r.uvarint()
 	if n == 0 {
 		return
 	}
-	if n > uint64(len(c.b)) {
-		c.fail("a map of %d entries", n)
+	if n > uint64(len(r.b)) {
+		r.fail("a map of %d entries", n)
 		return
 	}
 
-	kinds := c.byte()
-	for ; n > 0 && c.err == nil; n-- {
-		c.skipElements(1, compactKind(kinds>>4))
-		c.skipElements(1, compactKind(kinds&0x0f))
+	kinds := r.byte()
+	for ; n > 0 && r.err == nil; n-- {
+		r.skipElements(1, compactKind(kinds>>4))
+		r.skipElements(1, compactKind(kinds&0x0f))
 	}
 }
 
 // bools reads a list of booleans, a byte each: 1 is true, 0 (or 2, by other writers) false.
-func (c *thriftReader) bools(k compactKind) (out []bool) {
-	n, of := c.listHeader(k)
-	if n > 0 && of != compactTrue && of != compactFalse || n > len(c.b)-c.pos {
-		c.fail("a list of %d booleans of kind %d", n, of)
+func (r *thriftReader) bools(k compactKind) (out []bool) {
+	n, of := r.listHeader(k)
+	if n > 0 && of != compactTrue && of != compactFalse || n > len(r.b)-r.pos {
+		r.fail("a list of %d booleans of kind %d", n, of)
 		return nil
 	}
-	for ; n > 0 && c.err == nil; n-- {
-		out = append(out, c.byte() == 1)
+	for ; n > 0 && r.err == nil; n-- {
+		out = append(out, r.byte() == 1)
 	}
 	return out
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/pipeline"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
@@ -158,7 +159,7 @@ func stage(ctx context.Context, env operator.Env, plan *fragment.Plan, k int, fr
 		}
 		inputs[in] = &replay{held: from[in]}
 	}
-	s, err := operator.Run(ctx, env, &plan.Stages[k], inputs)
+	s, err := pipeline.Run(ctx, env, &plan.Stages[k], inputs)
 	if err != nil {
 		return nil, err
 	}

@@ -1,11 +1,15 @@
-// Package operator runs one fragment on one node: it turns the fragment's tree of nodes into pipelines of vectorised operators
-// over storage scans and gives a Stream of batches.
+// Package operator defines the contract of vectorized query operators, and implements the streaming ones: scan, values,
+// filter, project, expand, union and limit.
 //
-// Run starts nothing until the first Next. From then on up to Env.Parallelism goroutines read, filter, project and aggregate
-// side by side, each with its own state; blocking operators (aggregation, sort) merge those states. Every goroutine ends before
-// Close returns. Memory is reserved from Env.Memory before it grows; aggregation, sort, join and windows spill to Env.TempDir when the grant
-// refuses, and fail with errs.Limit when spilling cannot help.
+// Start with these types:
 //
-// The same fragment gives the same rows with any parallelism, batch cut or grant; without a Sort, in any order.
-// planner/scatter calls this package; nobody else does.
+//   - Stream is the output of a running fragment, and Env holds the resources it may use.
+//   - Operator is one worker of a plan node. A Pipe is all the workers of that node.
+//   - Runtime owns a fragment's goroutines, memory Grant and spill files.
+//
+// The blocking operators are in the subpackages grouping, join and sorting. Package pipeline assembles a fragment.
+//
+// Execution is pull-based. Only Runtime.Parallel and Runtime.Gather start goroutines, and all of them end before
+// Stream.Close returns. A blocking operator reserves memory as it grows, spills when a reservation is denied, and fails
+// with errs.Limit if spilling cannot help.
 package operator

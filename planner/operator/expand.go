@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -10,50 +11,51 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// expandPull gives each batch once for every grouping set. No row is copied: keys that a set leaves out are a constant NULL.
-type expandPull struct {
-	in    puller
-	node  *fragment.Expand
-	types []batch.Field
-	stats *counters
-	at    *batch.Batch
-	set   int // the next one of at
-	out   batch.Batch
+// expandOp emits each batch once per grouping set. It copies no rows: keys outside the set become constant NULLs.
+type expandOp struct {
+	in      Operator
+	node    *fragment.Expand
+	types   []batch.Field
+	stats   *Counters
+	current *batch.Batch
+	set     int // next grouping set for current
+	out     batch.Batch
 }
 
-func (r *runner) expand(n *fragment.Expand) (*pipe, error) {
-	in, err := r.build(n.Input)
-	if err != nil {
-		return nil, err
+// NewExpand repeats the rows of in for each grouping set, and inserts the number of the set after the keys.
+func NewExpand(_ *Runtime, n *fragment.Expand, in *Pipe) (*Pipe, error) {
+	if n.Keys < 0 || n.Keys > len(in.Fields) || len(n.Sets) == 0 {
+		return nil, errs.New(errs.Invalid, "bad-fragment",
+			"invalid grouping sets (sets: %d, keys: %d, input columns: %d)", len(n.Sets), n.Keys, len(in.Fields))
 	}
-	if n.Keys < 0 || n.Keys > len(in.fields) || len(n.Sets) == 0 {
-		return nil, errs.New(errs.Invalid, "bad-fragment", "%d grouping sets are over %d of %d columns", len(n.Sets), n.Keys, len(in.fields))
-	}
+
 	for _, s := range n.Sets {
 		for _, k := range s {
 			if k < 0 || k >= n.Keys {
-				return nil, columnError("a grouping set", k, n.Keys)
+				return nil, ColumnError("a grouping set", k, n.Keys)
 			}
 		}
 	}
-	c := &counters{name: "Expand", detail: describe("%d grouping sets", len(n.Sets)), inputs: []*counters{in.stats}}
-	p := &pipe{fields: n.Fields(), stats: c}
-	for _, pull := range in.pulls {
-		p.pulls = append(p.pulls, &expandPull{in: pull, node: n, types: in.fields, stats: c})
+
+	c := &Counters{Name: "Expand", Detail: fmt.Sprintf("%d grouping sets", len(n.Sets)), Inputs: []*Counters{in.Stats}}
+	p := &Pipe{Fields: n.Fields(), Stats: c}
+	for _, worker := range in.Workers {
+		p.Workers = append(p.Workers, &expandOp{in: worker, node: n, types: in.Fields, stats: c})
 	}
 	return p, nil
 }
 
-func (p *expandPull) next(ctx context.Context) (*batch.Batch, error) {
-	if p.at == nil || p.set == len(p.node.Sets) {
-		b, err := p.in.next(ctx)
+func (p *expandOp) Next(ctx context.Context) (*batch.Batch, error) {
+	if p.current == nil || p.set == len(p.node.Sets) {
+		b, err := p.in.Next(ctx)
 		if b == nil || err != nil {
-			p.at = nil
+			p.current = nil
 			return nil, err
 		}
-		p.at, p.set = b, 0
+		p.current, p.set = b, 0
 	}
-	b := p.at
+
+	b := p.current
 	p.out = batch.Batch{Len: b.Len, Sel: b.Sel}
 	for k := range p.node.Keys {
 		c := b.Cols[k]
@@ -62,9 +64,10 @@ func (p *expandPull) next(ctx context.Context) (*batch.Batch, error) {
 		}
 		p.out.Cols = append(p.out.Cols, c)
 	}
+
 	p.out.Cols = append(p.out.Cols, batch.NewConst(schema.IntValue(schema.TypeInt64, int64(p.set)), b.Len))
 	p.out.Cols = append(p.out.Cols, b.Cols[p.node.Keys:]...)
 	p.set++
-	p.stats.emitted(&p.out)
+	p.stats.CountOutput(&p.out)
 	return &p.out, nil
 }

@@ -2,7 +2,8 @@ package operator
 
 import "sync/atomic"
 
-// Grant is an amount of memory that may be used, taken from a parent that may be smaller. It is safe for concurrent use.
+// Grant is a memory budget. Grants form a tree (node, query, fragment), and a reservation counts against all ancestors.
+// A Grant is safe for concurrent use.
 type Grant struct {
 	parent     *Grant
 	limit      int64
@@ -15,7 +16,7 @@ func NewGrant(limit int64) *Grant { return &Grant{limit: limit} }
 // Child returns a grant within g; a nil g is unlimited.
 func (g *Grant) Child(limit int64) *Grant { return &Grant{parent: g, limit: limit} }
 
-// Reserve takes n bytes and reports whether they were there; on false nothing was taken.
+// Reserve reserves n bytes and reports whether it succeeded. On failure nothing is reserved.
 func (g *Grant) Reserve(n int64) bool {
 	if g == nil {
 		return true
@@ -35,7 +36,7 @@ func (g *Grant) raisePeak(used int64) {
 	}
 }
 
-// overdraw is Reserve against the limit of the topmost grant alone, which is the node's.
+// overdraw is like Reserve but checks only the limit of the root grant, which is the node's.
 func (g *Grant) overdraw(n int64) bool {
 	if g.parent == nil {
 		return g.Reserve(n)
@@ -47,7 +48,7 @@ func (g *Grant) overdraw(n int64) bool {
 	return true
 }
 
-// Force takes n bytes even past every limit.
+// Force reserves n bytes regardless of any limit.
 func (g *Grant) Force(n int64) {
 	for ; g != nil; g = g.parent {
 		if used := g.used.Add(n); n > 0 {
@@ -56,16 +57,16 @@ func (g *Grant) Force(n int64) {
 	}
 }
 
-// Release gives n bytes back.
+// Release returns n bytes to the grant.
 func (g *Grant) Release(n int64) { g.Force(-n) }
 
-// Used returns the bytes taken now, Peak the most at any moment, Limit what was granted (0 is unlimited).
+// Used returns the bytes currently reserved.
 func (g *Grant) Used() int64 { return g.used.Load() }
 
-// Peak returns the most bytes taken at any moment.
+// Peak returns the high-water mark of Used.
 func (g *Grant) Peak() int64 { return g.peak.Load() }
 
-// Limit returns the bytes granted, by whichever grant above allows least; 0 for no limit.
+// Limit returns the smallest limit of g and its ancestors, or 0 if there is none.
 func (g *Grant) Limit() (least int64) {
 	for ; g != nil; g = g.parent {
 		if g.limit > 0 && (least == 0 || g.limit < least) {

@@ -2,93 +2,66 @@ package operator
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// limitPull passes count rows after skipping offset, then reports the end without asking for more; Close then stops what runs.
-type limitPull struct {
-	in            puller
+// limitOp skips offset rows, emits count rows and then stops pulling. Closing the stream ends any remaining work.
+type limitOp struct {
+	in            Operator
 	offset, count int64
 	unlimited     bool
-	run           *runner
-	stats         *counters
+	stats         *Counters
 	out           batch.Batch
-	senders       []Stopper // told once no more is wanted
+	senders       []Stopper // stopped once the limit is reached
 }
 
-// Stopper is a Stream of other nodes that can end them before it is closed.
-type Stopper interface{ Stop() }
-
-// limit reads a plain chain of scans with one reader, in the order of segments and rows, so that the rows it passes are the same
-// on every run; anything else is deterministic only if its input is ordered.
-func (r *runner) limit(n *fragment.Limit) (*pipe, error) {
-	parallel := r.env.Parallelism
-	if chain(n.Input) {
-		r.env.Parallelism = 1
+// NewLimit returns a single worker that applies n to the rows of in, and then stops the senders.
+func NewLimit(r *Runtime, n *fragment.Limit, in *Pipe, senders []Stopper) *Pipe {
+	c := &Counters{Name: "Limit", Detail: fmt.Sprintf("%d offset %d", n.Count, n.Offset), Inputs: []*Counters{in.Stats}}
+	op := &limitOp{
+		in:        r.Gather(in).Workers[0],
+		offset:    n.Offset,
+		count:     n.Count,
+		unlimited: n.Count < 0,
+		stats:     c,
+		senders:   senders,
 	}
-	in, err := r.build(n.Input)
-	r.env.Parallelism = parallel
-	if err != nil {
-		return nil, err
-	}
-	c := &counters{name: "Limit", detail: describe("%d offset %d", n.Count, n.Offset), inputs: []*counters{in.stats}}
-	return &pipe{
-		pulls:  []puller{&limitPull{in: r.single(in).pulls[0], offset: n.Offset, count: n.Count, unlimited: n.Count < 0, run: r, stats: c, senders: r.senders(n.Input)}},
-		fields: in.fields, stats: c,
-	}, nil
+	return &Pipe{Workers: []Operator{op}, Fields: in.Fields, Stats: c}
 }
 
-// senders lists the streams of which a limit alone reads, row by row.
-func (r *runner) senders(n fragment.Node) []Stopper {
-	switch n := n.(type) {
-	case *fragment.Receive:
-		if s, ok := r.inputs[n.Stage].(Stopper); ok {
-			return []Stopper{s}
-		}
-	case *fragment.Filter:
-		return r.senders(n.Input)
-	case *fragment.Project:
-		return r.senders(n.Input)
-	}
-	return nil
+// Truncate applies an offset and a limit to one worker, without appearing in Stats. A negative count means no limit.
+func Truncate(in Operator, offset, count int64) Operator {
+	return &limitOp{in: in, offset: offset, count: count, unlimited: count < 0, stats: &Counters{}}
 }
 
-// chain reports whether a node is a scan under filters and projections only.
-func chain(n fragment.Node) bool {
-	switch n := n.(type) {
-	case *fragment.Scan:
-		return true
-	case *fragment.Filter:
-		return chain(n.Input)
-	case *fragment.Project:
-		return chain(n.Input)
-	}
-	return false
-}
-
-func (l *limitPull) next(ctx context.Context) (*batch.Batch, error) {
+func (l *limitOp) Next(ctx context.Context) (*batch.Batch, error) {
 	for l.unlimited || l.count > 0 {
-		b, err := l.in.next(ctx)
+		b, err := l.in.Next(ctx)
 		if b == nil || err != nil {
 			return nil, err
 		}
+
 		n := int64(b.Alive())
 		if l.offset >= n {
 			l.offset -= n
 			continue
 		}
+
 		lo, hi := l.offset, n
 		if !l.unlimited {
 			hi = min(n, lo+l.count)
 			l.count -= hi - lo
 		}
+
 		l.offset = 0
-		l.cut(b, int(lo), int(hi))
-		l.stats.emitted(&l.out)
+		l.sliceRows(b, int(lo), int(hi))
+		l.stats.CountOutput(&l.out)
 		return &l.out, nil
 	}
+
 	for _, s := range l.senders {
 		s.Stop()
 	}
@@ -96,7 +69,7 @@ func (l *limitPull) next(ctx context.Context) (*batch.Batch, error) {
 	return nil, nil
 }
 
-func (l *limitPull) cut(b *batch.Batch, lo, hi int) {
+func (l *limitOp) sliceRows(b *batch.Batch, lo, hi int) {
 	l.out = *b
 	switch {
 	case b.Sel != nil:

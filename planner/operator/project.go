@@ -10,92 +10,96 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// projectPull computes expressions; plain columns pass through untouched.
-type projectPull struct {
-	in    puller
-	once  []projection // what several expressions hold; they read it behind the input's columns
-	exprs []projection
-	stats *counters
-	out   batch.Batch
-	todo  []batch.Batch // parts of the last input, the next one last
+// projectOp evaluates expressions. Plain columns pass through untouched.
+type projectOp struct {
+	in      Operator
+	common  []Projection // common subexpressions, appended to the input columns
+	exprs   []Projection
+	stats   *Counters
+	out     batch.Batch
+	pending []batch.Batch // stack of unprocessed parts of the last input batch
 }
 
-type projection struct {
-	column int // pass this column through; -1: evaluate
-	prog   *expr.Program
+// Projection computes one output column. It is not safe for concurrent use.
+type Projection struct {
+	Column  int // the input ordinal to pass through, or -1 to evaluate Program
+	Program *expr.Program
 }
 
-func (r *runner) project(n *fragment.Project) (*pipe, error) {
-	in, err := r.build(n.Input)
-	if err != nil {
-		return nil, err
-	}
-	c := &counters{name: "Project", inputs: []*counters{in.stats}}
-	p := &pipe{fields: n.Fields(), stats: c}
-	once, exprs := r.common(n.Exprs, len(in.fields))
-	for _, pull := range in.pulls {
-		pp := &projectPull{in: pull, stats: c}
-		if pp.once, err = r.projections(once, len(in.fields), &r.expr); err != nil {
+// NewProject evaluates n.Exprs for every row of in.
+func NewProject(r *Runtime, n *fragment.Project, in *Pipe) (*Pipe, error) {
+	c := &Counters{Name: "Project", Inputs: []*Counters{in.Stats}}
+	p := &Pipe{Fields: n.Fields(), Stats: c}
+	common, exprs := r.extractCommon(n.Exprs, len(in.Fields))
+	for _, worker := range in.Workers {
+		var err error
+		pp := &projectOp{in: worker, stats: c}
+		if pp.common, err = CompileProjections(common, len(in.Fields), &r.ExprEnv); err != nil {
 			return nil, err
 		}
-		if pp.exprs, err = r.projections(exprs, len(in.fields)+len(once), &r.expr); err != nil {
+		if pp.exprs, err = CompileProjections(exprs, len(in.Fields)+len(common), &r.ExprEnv); err != nil {
 			return nil, err
 		}
-		p.pulls = append(p.pulls, pp)
+		p.Workers = append(p.Workers, pp)
 	}
 	return p, nil
 }
 
-// common takes out of expressions what several of them hold, or one of them more than once.
-func (r *runner) common(list []expr.Expr, columns int) (once, rest []expr.Expr) {
-	if r.env.Debug.NoCommon {
+// extractCommon factors out the subexpressions that occur more than once.
+func (r *Runtime) extractCommon(list []expr.Expr, columns int) (common, rest []expr.Expr) {
+	if r.Env.Debug.NoCommon {
 		return nil, list
 	}
+
 	folded := slices.Clone(list)
 	for i, e := range list {
-		if f := expr.Fold(e, &r.expr); f.Type() == e.Type() {
+		if f := expr.Fold(e, &r.ExprEnv); f.Type() == e.Type() {
 			folded[i] = f
 		}
 	}
-	if once, rest = expr.Common(folded, columns); len(once) == 0 {
+
+	if common, rest = expr.Common(folded, columns); len(common) == 0 {
 		return nil, list
 	}
 	wayCommon.Hit()
-	return once, rest
+	return common, rest
 }
 
-func (r *runner) projections(list []expr.Expr, columns int, env *expr.Env) ([]projection, error) {
-	out := make([]projection, len(list))
+// CompileProjections compiles expressions over an input with the given number of columns.
+func CompileProjections(list []expr.Expr, columns int, env *expr.Env) ([]Projection, error) {
+	out := make([]Projection, len(list))
 	for i, e := range list {
-		out[i].column = -1
+		out[i].Column = -1
 		if c, ok := e.(*expr.Column); ok {
 			if c.Index < 0 || c.Index >= columns {
-				return nil, columnError("a projection", c.Index, columns)
+				return nil, ColumnError("a projection", c.Index, columns)
 			}
-			out[i].column = c.Index
+			out[i].Column = c.Index
 			continue
 		}
+
 		prog, err := expr.Compile(e, env)
 		if err != nil {
 			return nil, err
 		}
-		out[i].prog = prog
+		out[i].Program = prog
 	}
 	return out, nil
 }
 
-func (p *projectPull) next(ctx context.Context) (*batch.Batch, error) {
-	if len(p.todo) == 0 {
-		b, err := p.in.next(ctx)
+func (p *projectOp) Next(ctx context.Context) (*batch.Batch, error) {
+	if len(p.pending) == 0 {
+		b, err := p.in.Next(ctx)
 		if b == nil || err != nil {
 			return nil, err
 		}
-		p.todo = append(p.todo, *b)
+		p.pending = append(p.pending, *b)
 	}
+
 	begin := time.Now()
 	for {
-		last := len(p.todo) - 1
-		b := p.todo[last]
+		last := len(p.pending) - 1
+		b := p.pending[last]
 		cols, err := p.eval(&b)
 		if expr.TooMuch(err) && b.Alive() > 1 {
 			p.halve(b)
@@ -104,45 +108,46 @@ func (p *projectPull) next(ctx context.Context) (*batch.Batch, error) {
 		if err != nil {
 			return nil, err
 		}
-		p.todo = p.todo[:last]
+
+		p.pending = p.pending[:last]
 		p.out = batch.Batch{Cols: cols, Len: b.Len, Sel: b.Sel}
-		p.stats.nanos.Add(int64(time.Since(begin)))
-		p.stats.emitted(&p.out)
+		p.stats.Nanos.Add(int64(time.Since(begin)))
+		p.stats.CountOutput(&p.out)
 		return &p.out, nil
 	}
 }
 
-func (p *projectPull) eval(b *batch.Batch) ([]*batch.Vector, error) {
-	if len(p.once) > 0 {
-		once, err := computed(p.once, b)
+func (p *projectOp) eval(b *batch.Batch) ([]*batch.Vector, error) {
+	if len(p.common) > 0 {
+		common, err := evalProjections(p.common, b)
 		if err != nil {
 			return nil, err
 		}
-		b = &batch.Batch{Cols: slices.Concat(b.Cols, once), Len: b.Len, Sel: b.Sel}
+		b = &batch.Batch{Cols: slices.Concat(b.Cols, common), Len: b.Len, Sel: b.Sel}
 	}
-	return computed(p.exprs, b)
+	return evalProjections(p.exprs, b)
 }
 
-// halve puts two halves in the place of a part whose texts are too much at once: what a projection makes is not reserved, so it must be
-// small beside the query's memory.
-func (p *projectPull) halve(b batch.Batch) {
+// halve replaces the pending batch b, whose results are too large, with its two halves. The output of a projection is
+// not reserved, so it must stay small relative to the grant.
+func (p *projectOp) halve(b batch.Batch) {
 	rows := b.Sel
 	if rows == nil {
-		rows = everyRow(b.Len)
+		rows = AllRows(b.Len)
 	}
 	first, second := b, b
 	first.Sel, second.Sel = rows[:len(rows)/2], rows[len(rows)/2:]
-	p.todo = append(p.todo[:len(p.todo)-1], second, first)
+	p.pending = append(p.pending[:len(p.pending)-1], second, first)
 }
 
-func computed(list []projection, b *batch.Batch) ([]*batch.Vector, error) {
+func evalProjections(list []Projection, b *batch.Batch) ([]*batch.Vector, error) {
 	cols := make([]*batch.Vector, len(list))
 	for i, e := range list {
-		if e.column >= 0 {
-			cols[i] = b.Cols[e.column]
+		if e.Column >= 0 {
+			cols[i] = b.Cols[e.Column]
 			continue
 		}
-		v, err := e.prog.Eval(b)
+		v, err := e.Program.Eval(b)
 		if err != nil {
 			return nil, err
 		}

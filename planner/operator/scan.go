@@ -9,58 +9,77 @@ import (
 	"github.com/assaydb/assay/storage/scan"
 )
 
-// scanPull reads one storage reader.
-type scanPull struct {
+// scanOp wraps one storage reader.
+type scanOp struct {
 	reader scan.Reader
-	stats  *counters
+	stats  *Counters
 	output int
 	out    batch.Batch
 }
 
-// scan opens a storage scan with n readers, which share its row groups.
-func (r *runner) scan(n *fragment.Scan, readers int) (*pipe, error) {
+// ScanHints is what the operators above a scan have pushed down into it.
+type ScanHints struct {
+	Top      *scan.TopN        // only the first rows in this order are needed
+	Numbered []int             // text columns that may be returned as batch.Numbered
+	Keys     []*scan.KeyFilter // runtime join filters
+}
+
+// NewScan opens a storage scan whose workers share its row groups.
+func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 	req := &scan.Request{
-		Table: n.Table, Columns: n.Columns, Output: n.Output, Filter: n.Filter, Segments: n.Segments, Ordinal: n.Ordinal, Zone: r.expr.Zone.String(),
-		Top: r.top[n], Numbered: r.numbered[n], StandIns: n.StandIns, Keys: r.keyed[n], Warnings: r.expr.Warnings,
+		Table:    n.Table,
+		Columns:  n.Columns,
+		Output:   n.Output,
+		Filter:   n.Filter,
+		Segments: n.Segments,
+		Ordinal:  n.Ordinal,
+		Zone:     r.ExprEnv.Zone.String(),
+		Top:      hints.Top,
+		Numbered: hints.Numbered,
+		StandIns: n.StandIns,
+		Keys:     hints.Keys,
+		Warnings: r.ExprEnv.Warnings,
 	}
 	if n.Source != nil {
 		req.Source, req.SourceCount = n.Source.All(), n.Source.Count()
 	}
-	sc, err := r.env.Storage.Scan(r.ctx, req)
+
+	sc, err := r.Env.Storage.Scan(r.ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	r.close = append(r.close, sc.Close)
-	c := &counters{name: "Scan", detail: n.Table.Name}
+
+	r.closers = append(r.closers, sc.Close)
+	c := &Counters{Name: "Scan", Detail: n.Table.Name}
 	c.scan = func() *scan.Stats { s := sc.Stats(); return &s }
-	p := &pipe{fields: n.Fields(), stats: c}
-	for range readers {
-		p.pulls = append(p.pulls, &scanPull{reader: sc.Reader(), stats: c, output: n.Output})
+	p := &Pipe{Fields: n.Fields(), Stats: c}
+	for range r.scanReaders(n) {
+		p.Workers = append(p.Workers, &scanOp{reader: sc.Reader(), stats: c, output: n.Output})
 	}
 	return p, nil
 }
 
-// readerRows is how many rows of a share are worth a reader: each has groups of its own, which are merged afterwards, while other nodes
-// are at work, too.
-const readerRows = 1 << 19
+// rowsPerReader is the number of rows in a task that justify another reader. Each reader builds its own groups, which
+// must be merged later, and other nodes already provide parallelism.
+const rowsPerReader = 1 << 19
 
-// readers is how many read a scan side by side.
-func (r *runner) readers(n *fragment.Scan) int {
-	if !r.share || n.Source != nil {
-		return r.env.Parallelism
+// scanReaders returns the number of parallel readers for a scan.
+func (r *Runtime) scanReaders(n *fragment.Scan) int {
+	if !r.Distributed || n.Source != nil {
+		return r.Env.Parallelism
 	}
 	rows := int64(0)
 	for i := range n.Segments {
 		rows += n.Segments[i].Rows
 	}
-	return int(min(int64(r.env.Parallelism), rows/readerRows+1))
+	return int(min(int64(r.Env.Parallelism), rows/rowsPerReader+1))
 }
 
-func (s *scanPull) next(ctx context.Context) (*batch.Batch, error) {
+func (s *scanOp) Next(ctx context.Context) (*batch.Batch, error) {
 	for {
 		begin := time.Now()
 		b, err := s.reader.Next(ctx)
-		s.stats.nanos.Add(int64(time.Since(begin)))
+		s.stats.Nanos.Add(int64(time.Since(begin)))
 		if b == nil || err != nil {
 			return nil, err
 		}
@@ -68,13 +87,11 @@ func (s *scanPull) next(ctx context.Context) (*batch.Batch, error) {
 			continue
 		}
 		s.out = batch.Batch{Cols: b.Cols[:s.output], Len: b.Len, Sel: b.Sel}
-		s.stats.emitted(&s.out)
+		s.stats.CountOutput(&s.out)
 		return &s.out, nil
 	}
 }
 
-// emitted counts a batch out.
-func (c *counters) emitted(b *batch.Batch) {
-	c.rows.Add(int64(b.Alive()))
-	c.batches.Add(1)
-}
+// MaxPushedLimit is the largest top-N that is pushed into a scan or an aggregation, each of which keeps a heap of that
+// size.
+const MaxPushedLimit = 1 << 16

@@ -4,17 +4,18 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 )
 
-// Stats is what one operator did, and those it read from: EXPLAIN ANALYZE prints it.
+// Stats describes the work of one operator and its inputs. EXPLAIN ANALYZE prints it.
 type Stats struct {
 	Name         string        `json:"name"`
 	Detail       string        `json:"detail,omitempty"`
 	Rows         int64         `json:"rows"`    // rows out
 	Batches      int64         `json:"batches"` // batches out
 	Elapsed      time.Duration `json:"elapsed_ns"`
-	PeakBytes    int64         `json:"peak_bytes,omitempty"`    // memory reserved at most
+	PeakBytes    int64         `json:"peak_bytes,omitempty"`    // peak reservation
 	SpilledBytes int64         `json:"spilled_bytes,omitempty"` // written to spill files
 	SpilledFiles int64         `json:"spilled_files,omitempty"`
 	Scan         *scan.Stats   `json:"scan,omitempty"`
@@ -22,31 +23,38 @@ type Stats struct {
 	Inputs       []*Stats      `json:"inputs,omitempty"`
 }
 
-// counters is the live, shared form of Stats: workers add to it. Elapsed is summed over workers and includes the inputs below in
-// the same pipeline.
-type counters struct {
-	name, detail   string
-	rows, batches  atomic.Int64
-	nanos          atomic.Int64
-	peak, reserved atomic.Int64
-	spilled, files atomic.Int64
-	scan           func() *scan.Stats
-	remote         func() *Stats
-	inputs         []*counters
+// Counters is the live form of Stats, shared by the workers of a node. Nanos is summed over the workers.
+type Counters struct {
+	Name, Detail               string
+	rows, batches              atomic.Int64
+	Nanos                      atomic.Int64
+	peak, Reserved             atomic.Int64
+	SpilledBytes, SpilledFiles atomic.Int64
+	scan                       func() *scan.Stats
+	Remote                     func() *Stats
+	Inputs                     []*Counters
 }
 
-func (c *counters) snapshot() *Stats {
-	if c.remote != nil {
-		return c.remote()
+func (c *Counters) snapshot() *Stats {
+	if c.Remote != nil {
+		return c.Remote()
 	}
+
 	s := &Stats{
-		Name: c.name, Detail: c.detail, Rows: c.rows.Load(), Batches: c.batches.Load(), Elapsed: time.Duration(c.nanos.Load()),
-		PeakBytes: c.peak.Load(), SpilledBytes: c.spilled.Load(), SpilledFiles: c.files.Load(),
+		Name:         c.Name,
+		Detail:       c.Detail,
+		Rows:         c.rows.Load(),
+		Batches:      c.batches.Load(),
+		Elapsed:      time.Duration(c.Nanos.Load()),
+		PeakBytes:    c.peak.Load(),
+		SpilledBytes: c.SpilledBytes.Load(),
+		SpilledFiles: c.SpilledFiles.Load(),
 	}
 	if c.scan != nil {
 		s.Scan = c.scan()
 	}
-	for _, in := range c.inputs {
+
+	for _, in := range c.Inputs {
 		if st := in.snapshot(); st != nil {
 			s.Inputs = append(s.Inputs, st)
 		}
@@ -63,6 +71,7 @@ func (s *Stats) Total() scan.Stats {
 	if s.Scan != nil {
 		t = *s.Scan
 	}
+
 	for _, in := range s.Inputs {
 		u := in.Total()
 		t.RowsScanned += u.RowsScanned
@@ -75,4 +84,21 @@ func (s *Stats) Total() scan.Stats {
 		t.PagesPruned += u.PagesPruned
 	}
 	return t
+}
+
+// CountOutput records an output batch.
+func (c *Counters) CountOutput(b *batch.Batch) {
+	c.rows.Add(int64(b.Alive()))
+	c.batches.Add(1)
+}
+
+// addReserved adjusts the reserved bytes and tracks their peak.
+func (c *Counters) addReserved(n int64) {
+	now := c.Reserved.Add(n)
+	for {
+		p := c.peak.Load()
+		if now <= p || c.peak.CompareAndSwap(p, now) {
+			return
+		}
+	}
 }

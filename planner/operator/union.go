@@ -8,50 +8,51 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// unionPull gives the rows of one puller of each branch, branch after branch.
-type unionPull struct {
-	in    []puller
-	stats *counters
+// unionOp concatenates one worker of each branch.
+type unionOp struct {
+	in    []Operator
+	stats *Counters
 }
 
-// union puts the branches behind one another: worker i reads the i-th puller of every branch.
-func (r *runner) union(n *fragment.Union) (*pipe, error) {
+// NewUnion returns the UNION ALL of the branches. Worker i reads worker i of each branch in turn.
+func NewUnion(n *fragment.Union, branches []*Pipe) (*Pipe, error) {
 	if len(n.Branches) == 0 {
 		return nil, errs.New(errs.Invalid, "bad-fragment", "a union has no branch")
 	}
-	c := &counters{name: "Union"}
-	p := &pipe{fields: n.Fields(), stats: c}
-	for _, b := range n.Branches {
-		in, err := r.build(b)
-		if err != nil {
-			return nil, err
+
+	c := &Counters{Name: "Union"}
+	p := &Pipe{Fields: n.Fields(), Stats: c}
+	for _, in := range branches {
+		if len(in.Fields) != len(p.Fields) {
+			return nil, errs.New(errs.Invalid, "bad-fragment", "a branch of a union has %d columns, not %d",
+				len(in.Fields), len(p.Fields))
 		}
-		if len(in.fields) != len(p.fields) {
-			return nil, errs.New(errs.Invalid, "bad-fragment", "a branch of a union has %d columns, not %d", len(in.fields), len(p.fields))
-		}
-		for i, f := range in.fields {
-			if f.Type != p.fields[i].Type {
-				return nil, errs.New(errs.Invalid, "bad-fragment", "column %d of a union is %s in one branch and %s in another", i, p.fields[i].Type, f.Type)
+
+		for i, f := range in.Fields {
+			if f.Type != p.Fields[i].Type {
+				return nil, errs.New(errs.Invalid, "bad-fragment",
+					"column %d of a union is %s in one branch and %s in another", i, p.Fields[i].Type, f.Type)
 			}
 		}
-		c.inputs = append(c.inputs, in.stats)
-		for i, pull := range in.pulls {
-			if i == len(p.pulls) {
-				p.pulls = append(p.pulls, &unionPull{stats: c})
+
+		c.Inputs = append(c.Inputs, in.Stats)
+		for i, worker := range in.Workers {
+			if i == len(p.Workers) {
+				p.Workers = append(p.Workers, &unionOp{stats: c})
 			}
-			w := p.pulls[i].(*unionPull)
-			w.in = append(w.in, pull)
+			w := p.Workers[i].(*unionOp)
+			w.in = append(w.in, worker)
 		}
 	}
 	return p, nil
 }
 
-func (u *unionPull) next(ctx context.Context) (*batch.Batch, error) {
+func (u *unionOp) Next(ctx context.Context) (*batch.Batch, error) {
 	for len(u.in) > 0 {
-		b, err := u.in[0].next(ctx)
+		b, err := u.in[0].Next(ctx)
 		if b != nil || err != nil {
 			if b != nil {
-				u.stats.emitted(b)
+				u.stats.CountOutput(b)
 			}
 			return b, err
 		}

@@ -11,61 +11,65 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// valuesPull gives constant rows, and then those of the feed.
-type valuesPull struct {
+// valuesOp emits the constant rows, followed by the rows of the feed.
+type valuesOp struct {
 	node  *fragment.Values
 	size  int
 	at    int
 	feed  func() ([]schema.Value, error, bool)
-	stats *counters
+	stats *Counters
 }
 
-func (r *runner) values(n *fragment.Values) (*pipe, error) {
+// NewValues returns a single worker that emits the rows of n.
+func NewValues(r *Runtime, n *fragment.Values) (*Pipe, error) {
 	for _, row := range n.Rows {
 		if len(row) != len(n.Types) {
-			return nil, errs.New(errs.Invalid, "bad-fragment", "a constant row has %d columns, not %d", len(row), len(n.Types))
+			return nil, errs.New(errs.Invalid, "bad-fragment", "a constant row has %d columns, not %d",
+				len(row), len(n.Types))
 		}
 	}
-	c := &counters{name: "Values"}
-	v := &valuesPull{node: n, size: r.env.Debug.BatchRows, stats: c}
+
+	c := &Counters{Name: "Values"}
+	v := &valuesOp{node: n, size: r.Env.Debug.BatchRows, stats: c}
 	if n.Feed != nil {
-		next, stop := iter.Pull2(feeding(r.ctx, n.Feed))
+		next, stop := iter.Pull2(feedRows(r.ctx, n.Feed))
 		v.feed = next
-		r.close = append(r.close, func() error { stop(); return nil })
+		r.closers = append(r.closers, func() error { stop(); return nil })
 	}
-	return &pipe{pulls: []puller{v}, fields: n.Fields(), stats: c}, nil
+	return &Pipe{Workers: []Operator{v}, Fields: n.Fields(), Stats: c}, nil
 }
 
-// errEnough ends a feed of which no more is wanted.
-var errEnough = errors.New("no more rows are wanted")
+// errStopFeed ends a feed early.
+var errStopFeed = errors.New("feed stopped")
 
-// feeding turns a feed into a sequence of rows, of which the last may be an error.
-func feeding(ctx context.Context, feed schema.Feed) iter.Seq2[[]schema.Value, error] {
+// feedRows adapts a feed to an iterator. An error, if any, comes last.
+func feedRows(ctx context.Context, feed schema.Feed) iter.Seq2[[]schema.Value, error] {
 	return func(yield func([]schema.Value, error) bool) {
 		err := feed(ctx, func(row []schema.Value) error {
 			if !yield(row, nil) {
-				return errEnough
+				return errStopFeed
 			}
 			return nil
 		})
-		if err != nil && !errors.Is(err, errEnough) {
+		if err != nil && !errors.Is(err, errStopFeed) {
 			yield(nil, err)
 		}
 	}
 }
 
-func (v *valuesPull) next(context.Context) (*batch.Batch, error) {
+func (v *valuesOp) Next(context.Context) (*batch.Batch, error) {
 	rows := v.node.Rows[v.at:min(len(v.node.Rows), v.at+v.size)]
 	v.at += len(rows)
 	if len(rows) == 0 && v.feed != nil {
 		var err error
-		if rows, err = v.fed(); err != nil {
+		if rows, err = v.readFeed(); err != nil {
 			return nil, err
 		}
 	}
 	if len(rows) == 0 {
 		return nil, nil
 	}
+
 	b := &batch.Batch{Len: len(rows)}
 	for i, t := range v.node.Types {
 		col := batch.NewBuilder(t, len(rows))
@@ -74,24 +78,26 @@ func (v *valuesPull) next(context.Context) (*batch.Batch, error) {
 		}
 		b.Cols = append(b.Cols, col.Finish())
 	}
-	v.stats.emitted(b)
+	v.stats.CountOutput(b)
 	return b, nil
 }
 
-// maxFedBytes bounds the text of one batch of a feed, whose rows may be long.
-const maxFedBytes = 4 << 20
+// maxFeedBytes bounds the text in one batch from a feed, whose rows may be wide.
+const maxFeedBytes = 4 << 20
 
-// fed takes the next rows of the feed.
-func (v *valuesPull) fed() (rows [][]schema.Value, err error) {
-	for bytes := 0; len(rows) < v.size && bytes < maxFedBytes; {
+// readFeed returns up to one batch of rows from the feed.
+func (v *valuesOp) readFeed() (rows [][]schema.Value, err error) {
+	for bytes := 0; len(rows) < v.size && bytes < maxFeedBytes; {
 		row, err, ok := v.feed()
 		if err != nil || !ok {
 			v.feed = nil
 			return rows, err
 		}
 		if len(row) != len(v.node.Types) {
-			return nil, errs.New(errs.Internal, "bug", "BUG: a row of a feed has %d columns, not %d", len(row), len(v.node.Types))
+			return nil, errs.New(errs.Internal, "bug", "BUG: a row of a feed has %d columns, not %d",
+				len(row), len(v.node.Types))
 		}
+
 		rows = append(rows, row)
 		for i := range row {
 			bytes += len(row[i].S)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/pipeline"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -57,7 +58,7 @@ func (l *Local) runWithInputs(
 		env.Memory = memory
 	}
 
-	s, err := operator.Run(ctx, env, f, inputs)
+	s, err := pipeline.Run(ctx, env, f, inputs)
 	if err != nil {
 		return nil, err
 	}

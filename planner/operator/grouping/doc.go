@@ -1,0 +1,14 @@
+// Package grouping implements hash aggregation (GROUP BY). New returns its workers.
+//
+// An aggTable pairs a groupkey.Table, which maps keys to group IDs, with one accumulator per aggregate call. An
+// aggregation runs in three phases:
+//
+//  1. One goroutine per input worker feeds a sink. With few groups, the sink updates its own table. With many, it
+//     appends to a rowLog, which is flushed into cache-sized tables that all sinks share.
+//  2. The tables are merged: into one if they are small, otherwise partition by partition (radixMerge).
+//  3. Workers claim finished tables and emit the groups that survive the Demand from above.
+//
+// A table that exceeds the memory grant is written to 32 files by key hash (spill_write.go). A partition that is still
+// too large is repartitioned (spill_read.go) until it has at most eight groups. Those are finished one aggregate at a
+// time: DISTINCT, MODE and HISTOGRAM by value hash, and percentiles in several passes (spill_large.go).
+package grouping

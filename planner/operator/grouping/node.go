@@ -1,0 +1,152 @@
+package grouping
+
+import (
+	"sync"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// aggNode is a validated Aggregate node and the resources that all of its tables share.
+type aggNode struct {
+	rt       *operator.Runtime
+	node     *fragment.Aggregate
+	in       *operator.Pipe
+	keyTypes []schema.Type
+	fields   []batch.Field // of the output
+	inputs   []callInput
+	specs    []aggregate.Spec
+	stats    *operator.Counters
+	demand   *Demand // nil: materialize every group
+
+	spillMu sync.Mutex
+	spilled *aggSpill // set once anything has spilled
+}
+
+// callInput holds the input ordinals of a call's arguments (or state columns) and of its filter, -1 for none.
+type callInput struct {
+	args   []int
+	filter int
+}
+
+var aggregateNames = [...]string{
+	fragment.Partial:  "Aggregate partial",
+	fragment.Final:    "Aggregate final",
+	fragment.Complete: "Aggregate",
+}
+
+// resolve checks the ordinals and finds every call's input columns.
+func (a *aggNode) resolve(columns int) error {
+	check := func(what string, c int) error {
+		if c < 0 || c >= columns {
+			return operator.ColumnError(what, c, columns)
+		}
+		return nil
+	}
+	for _, k := range a.node.Keys {
+		if err := check("a group key", k); err != nil {
+			return err
+		}
+		a.keyTypes = append(a.keyTypes, a.in.Fields[k].Type)
+	}
+
+	if w := a.node.Weight; w > 0 {
+		if err := check("the weight of an aggregate", w-1); err != nil {
+			return err
+		}
+		if err := a.checkWeights(); err != nil {
+			return err
+		}
+	}
+
+	next := len(a.node.Keys)
+	for _, c := range a.node.Calls {
+		a.specs = append(a.specs, c.Spec)
+		in := callInput{args: c.Args, filter: c.Filter}
+		types, err := aggregate.StateTypes(c.Spec)
+		if err != nil {
+			return err
+		}
+		if a.node.Mode == fragment.Final {
+			in = callInput{filter: -1}
+			for range types {
+				in.args = append(in.args, next)
+				next++
+			}
+		} else if len(c.Args) != len(c.Spec.Args) {
+			return errs.New(errs.Invalid, "bad-fragment", "aggregate %s takes %d columns, not %d",
+				c.Spec.Name, len(c.Spec.Args), len(c.Args))
+		}
+
+		for _, arg := range in.args {
+			if err := check("an aggregate", arg); err != nil {
+				return err
+			}
+		}
+
+		if in.filter >= columns {
+			return operator.ColumnError("an aggregate's filter", in.filter, columns)
+		}
+		a.inputs = append(a.inputs, in)
+	}
+	return nil
+}
+
+// checkWeights rejects pre-aggregated rows for a final aggregation and for calls that must see every row.
+func (a *aggNode) checkWeights() error {
+	if a.node.Mode == fragment.Final || a.in.Fields[a.node.Weight-1].Type != schema.TypeInt64 {
+		return errs.New(errs.Invalid, "bad-fragment", "the %s has no weights in column %d",
+			aggregateNames[a.node.Mode], a.node.Weight-1)
+	}
+	for _, c := range a.node.Calls {
+		if aggregate.WeightOf(c.Spec) == aggregate.WeightRefused {
+			return errs.New(errs.Invalid, "bad-fragment", "aggregate %s takes no weights", c.Spec.Name)
+		}
+	}
+	return nil
+}
+
+// isFinal reports whether the input consists of partial states.
+func (a *aggNode) isFinal() bool { return a.node.Mode == fragment.Final }
+
+func (a *aggNode) newState(spec aggregate.Spec) (aggregate.State, error) {
+	st, err := aggregate.New(spec)
+	if x, ok := st.(aggregate.NumberTaker); ok && a.rt.Env.Debug.NoNumbers {
+		x.TakeNoNumbers()
+	}
+	return st, err
+}
+
+// maxScanRows returns an upper bound on the rows of the scan below n, or 0 if unknown.
+func maxScanRows(n fragment.Node) int64 {
+	rows := int64(0)
+	for {
+		switch x := n.(type) {
+		case *fragment.Filter:
+			n = x.Input
+		case *fragment.Project:
+			n = x.Input
+		case *fragment.Scan:
+			for i := range x.Segments {
+				rows += x.Segments[i].Rows
+			}
+			return rows
+		default:
+			return 0
+		}
+	}
+}
+
+// rootSpill returns the top-level spill partitions, creating them on first use.
+func (a *aggNode) rootSpill() (_ *aggSpill, err error) {
+	a.spillMu.Lock()
+	defer a.spillMu.Unlock()
+	if a.spilled == nil {
+		a.spilled, err = newAggSpill(a.rt.Spill, a.stats, 0)
+	}
+	return a.spilled, err
+}

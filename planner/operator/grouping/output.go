@@ -1,0 +1,77 @@
+package grouping
+
+import (
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator/groupkey"
+	"github.com/assaydb/assay/storage/batch"
+)
+
+// groupOutput is one worker's cursor over finished tables. It emits batches of results or partial states.
+type groupOutput struct {
+	table    *aggTable
+	pos      int
+	selected []int32 // the groups to emit, unless all is set
+	all      bool
+	pruner   groupPruner
+	ids      []int32
+	out      batch.Batch
+	scratch  logScratch
+	spare    groupkey.Spare // the previous partition's key storage, for reuse
+}
+
+func (o *groupOutput) start(a *aggNode, t *aggTable) (err error) {
+	o.table, o.pos = t, 0
+	o.selected, o.all, err = o.pruner.prune(a, t)
+	return err
+}
+
+func (o *groupOutput) releaseTable() {
+	if o.table != nil {
+		o.table.release()
+		if o.table.layout != nil {
+			o.table.keys.Recycle(&o.spare)
+		}
+	}
+	o.table = nil
+}
+
+// nextGroups returns at most one batch of group IDs.
+func (o *groupOutput) nextGroups(limit int) []int32 {
+	left := len(o.selected) - o.pos
+	if o.all {
+		left = o.table.numGroups() - o.pos
+	}
+	if left <= 0 {
+		return nil
+	}
+
+	n := o.table.groupsPerBatch(left, limit)
+	o.pos += n
+	if !o.all {
+		return o.selected[o.pos-n : o.pos]
+	}
+
+	o.ids = o.ids[:0]
+	for g := o.pos - n; g < o.pos; g++ {
+		o.ids = append(o.ids, int32(g))
+	}
+	return o.ids
+}
+
+func (o *groupOutput) next(a *aggNode) (*batch.Batch, error) {
+	if o.table == nil {
+		return nil, nil
+	}
+
+	ids := o.nextGroups(a.rt.Env.Debug.BatchRows)
+	if len(ids) == 0 {
+		return nil, nil
+	}
+
+	cols, err := o.table.columns(ids, a.node.Mode == fragment.Partial, a.demand)
+	if err != nil {
+		return nil, err
+	}
+	o.out = batch.Batch{Cols: cols, Len: len(ids)}
+	return &o.out, nil
+}

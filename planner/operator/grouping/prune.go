@@ -1,0 +1,247 @@
+package grouping
+
+import (
+	"math"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// groupPruner applies a Demand to the tables of one worker. HAVING drops groups outright. LIMIT n drops the groups that
+// rank below the n-th best that any worker has seen; ties survive.
+type groupPruner struct {
+	cond  *expr.Program
+	best  []int64 // min-heap of the best ranks so far
+	ids   []int32
+	ranks []int64 // parallel to ids, if there is a limit
+	cols  []*batch.Vector
+}
+
+// minPruneGroups is the smallest table that is worth pruning.
+const minPruneGroups = 64
+
+// prune returns the surviving groups in order, or all = true if it did not prune.
+func (p *groupPruner) prune(a *aggNode, t *aggTable) (ids []int32, all bool, err error) {
+	l := a.demand
+	if l == nil || l.having == nil && l.top == nil || t.numGroups() < minPruneGroups {
+		return nil, true, nil
+	}
+	if l.having != nil && p.cond == nil {
+		if p.cond, err = expr.Compile(l.having, &a.rt.ExprEnv); err != nil {
+			return nil, false, err
+		}
+	}
+
+	wayLateHaving.HitIf(l.having != nil)
+	p.ids, p.ranks = p.ids[:0], p.ranks[:0]
+	for at := 0; at < t.numGroups(); {
+		n := min(t.numGroups()-at, batch.MaxRows)
+		if err := p.evaluate(a, t, at, n); err != nil {
+			return nil, false, err
+		}
+		at += n
+	}
+
+	if l.top == nil {
+		return p.ids, false, nil
+	}
+
+	wayLateTop.Hit()
+	bound, survivors := l.top.bound.Load(), p.ids[:0]
+	for i, id := range p.ids {
+		if p.ranks[i] >= bound {
+			survivors = append(survivors, id)
+		}
+	}
+	return survivors, false, nil
+}
+
+// evaluate filters and ranks the n groups starting with group at.
+func (p *groupPruner) evaluate(a *aggNode, t *aggTable, at, n int) error {
+	l, begin := a.demand, len(p.ids)
+	for g := at; g < at+n; g++ {
+		p.ids = append(p.ids, int32(g))
+	}
+
+	if err := p.computeResults(a, t, p.ids[begin:]); err != nil {
+		return err
+	}
+
+	var sel []int32
+	if l.having != nil {
+		var err error
+		if sel, err = p.cond.Filter(&batch.Batch{Len: n, Cols: p.cols}); err != nil {
+			return err
+		}
+		p.ids = p.ids[:begin]
+		for _, k := range sel {
+			p.ids = append(p.ids, int32(at)+k)
+		}
+	}
+
+	if l.top != nil {
+		p.rank(l.top, p.cols[l.top.column], sel, len(p.ids)-begin)
+	}
+	return nil
+}
+
+// computeResults computes the result columns that pruning reads, and any that can fail: an error must not depend on
+// which groups were pruned.
+func (p *groupPruner) computeResults(a *aggNode, t *aggTable, ids []int32) error {
+	if p.cols == nil {
+		p.cols = make([]*batch.Vector, len(a.fields))
+	}
+
+	needed := map[int]bool{}
+	if a.demand.top != nil {
+		needed[a.demand.top.column] = true
+	}
+	if a.demand.having != nil {
+		for _, c := range expr.Columns(a.demand.having) {
+			needed[c] = true
+		}
+	}
+
+	for i, st := range t.states {
+		c := len(a.keyTypes) + i
+		if !needed[c] && cannotFail(t.specs[i].Name, t.specs[i].Args) {
+			continue
+		}
+		b := batch.NewBuilder(t.specs[i].Result, len(ids))
+		if err := st.Result(b, ids); err != nil {
+			return err
+		}
+		p.cols[c] = b.Finish()
+	}
+	return nil
+}
+
+// cannotFail reports whether an aggregate has a result for any input. Sums and means of 64-bit integers always fit the
+// widest decimal.
+func cannotFail(name string, args []schema.Type) bool {
+	switch name {
+	case "count", "min", "max", "any_value":
+		return true
+	case "sum", "avg":
+		return args[0].Class() == schema.ClassInt64
+	}
+	return false
+}
+
+// rank records the ranks of the selected groups and raises the shared bound.
+func (p *groupPruner) rank(top *topGroups, v *batch.Vector, sel []int32, n int) {
+	bound := top.bound.Load()
+	for k := range n {
+		row := k
+		if sel != nil {
+			row = int(sel[k])
+		}
+
+		x := rankOf(v, row)
+		if !top.desc {
+			x = ^x
+		}
+
+		p.ranks = append(p.ranks, x)
+		if x < bound || len(p.best) == top.rows && x <= p.best[0] {
+			continue
+		}
+		p.pushRank(x, top.rows)
+	}
+
+	if len(p.best) < top.rows {
+		return
+	}
+
+	for bound := top.bound.Load(); p.best[0] > bound && !top.bound.CompareAndSwap(bound, p.best[0]); {
+		bound = top.bound.Load()
+	}
+}
+
+// pushRank adds x to the heap, evicting the worst rank if it is full.
+func (p *groupPruner) pushRank(x int64, limit int) {
+	h := p.best
+	if len(h) < limit {
+		h = append(h, x)
+		for i := len(h) - 1; i > 0 && h[i] < h[(i-1)/2]; i = (i - 1) / 2 {
+			h[i], h[(i-1)/2] = h[(i-1)/2], h[i]
+		}
+		p.best = h
+		return
+	}
+
+	i := 0
+	for {
+		c := 2*i + 1
+		if c+1 < len(h) && h[c+1] < h[c] {
+			c++
+		}
+		if c >= len(h) || x <= h[c] {
+			break
+		}
+		h[i] = h[c]
+		i = c
+	}
+	h[i] = x
+}
+
+// isRankable reports whether rankOf supports t.
+func isRankable(t schema.Type) bool {
+	c := t.Class()
+	return c == schema.ClassInt64 || c == schema.ClassFloat64 || c == schema.ClassInt128
+}
+
+// rankOf maps a value to an integer monotonically. NULL ranks lowest.
+func rankOf(v *batch.Vector, row int) int64 {
+	if v.IsNull(row) {
+		return worstRank
+	}
+
+	switch v.Type.Class() {
+	case schema.ClassFloat64:
+		return rankFloat(v.F[row])
+	case schema.ClassInt128:
+		w := v.W[row]
+		switch {
+		case w.Hi > 0 || w.Hi == 0 && w.Lo > math.MaxInt64:
+			return math.MaxInt64
+		case w.Hi < -1 || w.Hi == -1 && int64(w.Lo) >= 0:
+			return math.MinInt64
+		}
+		return int64(w.Lo)
+	}
+
+	if v.Type.Kind == schema.Uint64 {
+		return v.I[row] ^ math.MinInt64
+	}
+	return v.I[row]
+}
+
+// rankFloat orders doubles as SQL does: -0 is 0 and NaN is above all.
+func rankFloat(x float64) int64 {
+	switch {
+	case x == 0:
+		return 0
+	case x != x:
+		return math.MaxInt64
+	}
+	b := int64(math.Float64bits(x))
+	return b ^ int64(uint64(b>>63)>>1)
+}
+
+// usableDemand returns the part of l that the aggregation can exploit, or nil.
+func (a *aggNode) usableDemand(l *Demand) *Demand {
+	if l == nil || a.node.Mode == fragment.Partial || len(a.keyTypes) == 0 || a.rt.Env.Debug.NoLateGroups {
+		return nil
+	}
+	if l.top != nil &&
+		(l.top.column < len(a.keyTypes) || l.top.column >= len(a.fields) || !isRankable(a.fields[l.top.column].Type)) {
+		l.top = nil
+	}
+	if l.top == nil && l.having == nil && l.used == nil {
+		return nil
+	}
+	return l
+}

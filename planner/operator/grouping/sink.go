@@ -1,0 +1,137 @@
+package grouping
+
+import (
+	"sync"
+
+	"github.com/assaydb/assay/planner/operator/spill"
+	"github.com/assaydb/assay/storage/batch"
+)
+
+// sink receives the rows of one input worker. It aggregates them directly into its table until there are many groups,
+// and logs them from then on.
+type sink struct {
+	table    *aggTable
+	shared   *logTargets
+	log      *rowLog   // set once there are many groups
+	denseLog *denseLog // set once there are many groups with dense numeric keys
+}
+
+// logTargets holds the tables that the logs of all sinks flush into. Each is created by the first sink that needs it.
+type logTargets struct {
+	mu     sync.Mutex
+	hashed *logTables
+	dense  *logTables
+}
+
+// consume aggregates or logs the selected rows of b.
+func (s *sink) consume(b *batch.Batch) error {
+	defer s.updateLogBytes()
+
+	t := s.table
+	weighted := t.weights(b) != nil // pre-aggregated rows are never logged
+	wayLogWithWeights.HitIf(weighted && (s.log != nil || s.denseLog != nil))
+	if s.denseLog != nil && !weighted {
+		var err error
+		if b, err = s.denseLog.addInRange(b); b == nil || err != nil {
+			return err
+		}
+	}
+	if s.log != nil && !weighted {
+		wayHashLog.Hit()
+		return s.log.add(b, nil)
+	}
+
+	if err := t.updateDirect(b); err != nil || s.log != nil {
+		return err
+	}
+
+	t.directRows += b.Alive()
+	if !t.shouldLog(b) || !t.canLog() {
+		return nil
+	}
+	s.startLog(b)
+	return nil
+}
+
+func (s *sink) rowLogs() (out []*rowLog) {
+	if s.log != nil {
+		out = append(out, s.log)
+	}
+	if s.denseLog != nil {
+		out = append(out, s.denseLog.rowLog)
+	}
+	return out
+}
+
+// logFor returns the log that flushes into tables, or nil.
+func (s *sink) logFor(tables *logTables) *rowLog {
+	for _, l := range s.rowLogs() {
+		if l.tables == tables {
+			return l
+		}
+	}
+	return nil
+}
+
+// reserveOrSpill grows the reservation to the table's size, and spills if that fails or force is set.
+func (s *sink) reserveOrSpill(force bool) error {
+	empty := s.table.groups == 0 && s.log == nil && s.denseLog == nil
+	if !force && s.table.tryFit() || empty {
+		return nil
+	}
+	return s.spill()
+}
+
+// startLog switches the sink to logging rows, by dense offset if possible and otherwise by hash. The first worker to
+// get here decides for all.
+func (s *sink) startLog(b *batch.Batch) {
+	t, a := s.table, s.table.agg
+	s.shared.mu.Lock()
+	defer s.shared.mu.Unlock()
+
+	if s.shared.dense == nil && s.shared.hashed == nil {
+		if f, _ := t.findDenseRange(b.Cols[t.keyOrdinals[0]]); f != nil {
+			s.shared.dense = a.newLogTables(f, nil, 0)
+		}
+	}
+	if s.shared.dense != nil && s.denseLog == nil {
+		wayNumberLogLate.Hit()
+		s.denseLog = &denseLog{rowLog: newRowLog(s.shared.dense), keyRange: s.shared.dense.layout.Dense}
+		return
+	}
+
+	if s.shared.hashed == nil {
+		bits := logBits
+		if n := maxScanRows(a.node.Input); n > 0 && n <= smallScanRows {
+			bits = spill.FanoutBits
+		}
+		s.shared.hashed = a.newLogTables(nil, t.textSpans(b), bits)
+	}
+	wayHashLogLate.Hit()
+	s.log = newRowLog(s.shared.hashed)
+}
+
+func (s *sink) updateLogBytes() {
+	s.table.logBytes = 0
+	if s.log != nil {
+		s.table.logBytes += s.log.bytes()
+	}
+	if s.denseLog != nil {
+		s.table.logBytes += s.denseLog.bytes()
+	}
+}
+
+// spill flushes the logs, and spills both the shared tables and the sink's own.
+func (s *sink) spill() error {
+	for _, l := range s.rowLogs() {
+		wayAggSpillLogs.Hit()
+		if err := l.flushAll(); err != nil {
+			return err
+		}
+		if err := l.tables.spill(&l.scratch); err != nil {
+			return err
+		}
+	}
+	s.updateLogBytes()
+	return s.table.spill()
+}

@@ -1,0 +1,118 @@
+package grouping
+
+import (
+	"math/bits"
+	"slices"
+
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/spill"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+)
+
+// spill moves the table into the aggregation's spill partitions and leaves it empty.
+func (t *aggTable) spill() error {
+	s, err := t.agg.rootSpill()
+	if err != nil {
+		return err
+	}
+	return t.spillTo(s)
+}
+
+func (t *aggTable) spillTo(s *aggSpill) error {
+	defer t.release()
+	if t.groups == 0 {
+		return t.reset()
+	}
+	if t.frameBuf == nil {
+		t.frameBuf = &spill.Buffer{}
+	}
+
+	parts := [][]int32{{0}}
+	if t.keys != nil {
+		parts = t.keys.Partition(spill.FanoutBits*s.level, spill.FanoutBits)
+		s.countKeys(t.keys, parts)
+	}
+
+	for p, groups := range parts {
+		if err := t.spillPart(s, p, groups); err != nil {
+			return err
+		}
+	}
+	return t.reset()
+}
+
+// stateParts returns the number of frames to divide a state into. Writing a frame copies it several times.
+func stateParts(bytes int64) int { return min(1<<bits.Len64(uint64(bytes/(2*frameBytes))), 32) }
+
+func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
+	parts := stateParts(t.bytes() / int64(t.groups))
+	for chunk := range slices.Chunk(groups, t.groupsPerBatch(len(groups), batch.MaxRows)) {
+		for part := range parts {
+			if err := t.agg.rt.Err(); err != nil {
+				return err
+			}
+			cols, err := t.stateColumns(chunk, part, parts)
+			if err != nil {
+				return err
+			}
+			written, err := s.files[p].Write(&batch.Batch{Cols: cols, Len: len(chunk)}, t.frameBuf)
+			if err != nil {
+				return err
+			}
+			t.agg.stats.SpilledBytes.Add(written)
+		}
+	}
+	return nil
+}
+
+// stateColumns returns the keys and part p of n of the states. An indivisible state goes entirely into part 0.
+func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, error) {
+	if n == 1 {
+		return t.columns(groups, true, nil)
+	}
+
+	wayAggSpillPieces.Hit()
+	var out []*batch.Builder
+	for _, k := range t.agg.keyTypes {
+		out = append(out, batch.NewBuilder(k, len(groups)))
+	}
+
+	if t.keys != nil {
+		t.keys.Emit(out, groups)
+	}
+
+	for i, st := range t.states {
+		spec := t.specs[i]
+		types, err := aggregate.StateTypes(spec)
+		if err != nil {
+			return nil, err
+		}
+
+		var cols []*batch.Builder
+		for _, typ := range types {
+			cols = append(cols, batch.NewBuilder(typ, len(groups)))
+		}
+
+		if sp, ok := st.(aggregate.Divisible); ok {
+			sp.AppendPart(cols, groups, p, n)
+		} else if p == 0 {
+			st.AppendState(cols, groups)
+		} else if err := appendEmpty(spec, cols, len(groups)); err != nil {
+			return nil, err
+		}
+		out = append(out, cols...)
+	}
+	return operator.FinishAll(out), nil
+}
+
+// appendEmpty appends the state of n empty groups.
+func appendEmpty(spec aggregate.Spec, cols []*batch.Builder, n int) error {
+	st, err := aggregate.New(spec)
+	if err != nil {
+		return err
+	}
+	st.Grow(1)
+	st.AppendState(cols, make([]int32, n))
+	return nil
+}

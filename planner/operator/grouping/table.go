@@ -1,0 +1,237 @@
+package grouping
+
+import (
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
+	"github.com/assaydb/assay/planner/operator/spill"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// aggTable holds the groups of one worker or one partition: their keys and one state per aggregate call. It is not safe
+// for concurrent use.
+type aggTable struct {
+	agg         *aggNode
+	keys        *groupkey.Table // nil without key columns
+	specs       []aggregate.Spec
+	states      []aggregate.State
+	layout      *groupkey.RowLayout // set if logged rows are flushed into this table
+	part        int                 // the partition of those rows
+	merge       bool                // input columns are states
+	keyOrdinals []int
+	inputs      []callInput
+	groups      int
+	directRows  int // rows aggregated without a log
+
+	frameBuf       *spill.Buffer
+	reserved       int64 // bytes reserved from the grant
+	logBytes       int64 // size of the owning sink's logs, which share the reservation
+	gids           []int32
+	runs           []aggregate.Run
+	keyRuns        groupkey.Runs
+	inRuns         bool // the last batch had runs of equal keys, which are cheaper to aggregate than to log
+	keyCols        []*batch.Vector
+	argCols        []*batch.Vector
+	sel, selGroups []int32
+}
+
+func (a *aggNode) newTable() (*aggTable, error) {
+	t := &aggTable{agg: a, merge: a.isFinal(), keyOrdinals: a.node.Keys, inputs: a.inputs, specs: a.specs}
+	return t, t.reset()
+}
+
+// newStateTable returns a table that reads the spill format: keys, then states.
+func (a *aggNode) newStateTable() (*aggTable, error) {
+	t := &aggTable{agg: a, merge: true, specs: a.specs}
+	at := 0
+	for range a.keyTypes {
+		t.keyOrdinals = append(t.keyOrdinals, at)
+		at++
+	}
+
+	for _, s := range a.specs {
+		types, err := aggregate.StateTypes(s)
+		if err != nil {
+			return nil, err
+		}
+		in := callInput{filter: -1}
+		for range types {
+			in.args = append(in.args, at)
+			at++
+		}
+		t.inputs = append(t.inputs, in)
+	}
+	return t, t.reset()
+}
+
+// reset empties the table.
+func (t *aggTable) reset() error {
+	t.states = t.states[:0]
+	for _, spec := range t.specs {
+		st, err := t.agg.newState(spec)
+		if err != nil {
+			return err
+		}
+		t.states = append(t.states, st)
+	}
+
+	t.groups, t.directRows = 0, 0
+	switch {
+	case t.layout != nil:
+		t.keys = groupkey.NewRowTable(t.agg.keyTypes, t.layout, t.part)
+	case len(t.agg.keyTypes) > 0:
+		t.keys = groupkey.NewTable(t.agg.keyTypes, t.agg.rt.Env.Debug)
+	}
+	return nil
+}
+
+func (t *aggTable) numGroups() int { return t.groups }
+
+func (t *aggTable) growTo(n int) {
+	t.groups = n
+	for _, st := range t.states {
+		st.Grow(n)
+	}
+}
+
+// absorb merges the listed groups of another table into this one.
+func (t *aggTable) absorb(o *aggTable, from []int32) error {
+	to := make([]int32, len(from))
+	if t.keys != nil {
+		t.keys.InternFrom(to, o.keys, from)
+		t.growTo(t.keys.Len())
+	} else if len(from) > 0 {
+		t.growTo(1)
+	}
+
+	for i, st := range t.states {
+		if err := st.Absorb(o.states[i], from, to); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *aggTable) bytes() int64 {
+	n := int64(0)
+	if t.keys != nil {
+		n = t.keys.Bytes()
+	}
+
+	for _, st := range t.states {
+		n += st.Bytes()
+	}
+
+	return n + t.logBytes
+}
+
+// tryFit is fits, after shrinking the states if necessary.
+func (t *aggTable) tryFit() bool { return t.fits() || t.shrink() && t.fits() }
+
+// shrink compacts the states and reports whether any of them supports it.
+func (t *aggTable) shrink() (supported bool) {
+	for _, st := range t.states {
+		if s, ok := st.(aggregate.Shrinker); ok {
+			s.Shrink()
+			supported = true
+		}
+	}
+	return supported
+}
+
+// fits tries to grow the reservation to the table's size. A small ungrouped aggregate always fits: it must not fail
+// because the operators below it have exhausted the grant.
+func (t *aggTable) fits() bool {
+	want := (t.bytes() + operator.ReserveStep - 1) / operator.ReserveStep * operator.ReserveStep
+	if t.keys == nil && want <= operator.ReserveStep {
+		return true
+	}
+	return want <= t.reserved || t.reserve(want-t.reserved)
+}
+
+func (t *aggTable) reserve(n int64) bool {
+	if !t.agg.rt.Reserve(t.agg.stats, n) {
+		return false
+	}
+	t.reserved += n
+	return true
+}
+
+// release returns the reservation. The table must have been reset, or not be used again.
+func (t *aggTable) release() {
+	t.agg.rt.Release(t.agg.stats, t.reserved)
+	t.reserved = 0
+}
+
+// columns returns the keys of the listed groups and their results, or their states if partial is set. If no key is
+// used, all keys are NULL.
+func (t *aggTable) columns(groups []int32, partial bool, demand *Demand) ([]*batch.Vector, error) {
+	var out []*batch.Builder
+	var numbered *batch.Vector
+	if partial && t.keys != nil {
+		numbered = t.keys.EmitNumbered(groups)
+	}
+
+	read := false
+	for i, k := range t.agg.keyTypes {
+		out = append(out, batch.NewBuilder(k, len(groups)))
+		read = read || demand.needs(i)
+	}
+
+	if t.keys != nil && read && numbered == nil {
+		t.keys.Emit(out, groups)
+	}
+
+	for i, st := range t.states {
+		spec := t.specs[i]
+		if !partial {
+			b := batch.NewBuilder(spec.Result, len(groups))
+			if err := st.Result(b, groups); err != nil {
+				return nil, err
+			}
+			out = append(out, b)
+			continue
+		}
+
+		types, err := aggregate.StateTypes(spec)
+		if err != nil {
+			return nil, err
+		}
+
+		var cols []*batch.Builder
+		for _, typ := range types {
+			cols = append(cols, batch.NewBuilder(typ, len(groups)))
+		}
+		st.AppendState(cols, groups)
+		out = append(out, cols...)
+	}
+
+	vecs := make([]*batch.Vector, len(out))
+	for i, b := range out {
+		if vecs[i] = b.Finish(); i < len(t.agg.keyTypes) && !read {
+			vecs[i] = batch.NewConst(schema.NullValue(t.agg.keyTypes[i]), len(groups))
+		}
+	}
+
+	if numbered != nil {
+		vecs[0] = numbered
+	}
+	return vecs, nil
+}
+
+// frameBytes is the target size of a batch of states.
+const frameBytes = 4 << 20
+
+// groupsPerBatch returns how many of n groups go into one batch: fewer than limit if their states are large.
+func (t *aggTable) groupsPerBatch(n, limit int) int {
+	groupBytes := t.bytes()/int64(max(t.groups, 1)) + 1
+	return max(1, min(n, limit, int(frameBytes/groupBytes)))
+}
+
+// mayLoad reports whether a table being read back may grow to the given size. A small table is always allowed, like the
+// frame buffers; otherwise a worker would keep repartitioning while another holds the grant.
+func (t *aggTable) mayLoad(bytes int64) bool {
+	return bytes <= t.reserved || t.reserve(bytes-t.reserved) ||
+		bytes <= min(max(t.agg.rt.Grant.Limit()/8, 4*operator.ReserveStep), frameBytes)
+}

@@ -1,0 +1,176 @@
+package grouping
+
+import (
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+)
+
+// loadKeys sets t.keyCols to the key columns of b, in encodings that the key table supports.
+func (t *aggTable) loadKeys(b *batch.Batch) {
+	t.keyCols = t.keyCols[:0]
+	plain := t.agg.rt.Env.Debug.NoDirectGroups
+	for _, k := range t.keyOrdinals {
+		v := b.Cols[k]
+		if v.Enc == batch.Runs || v.Enc == batch.Numbered || v.Enc == batch.UUIDs || plain && v.Enc == batch.Dict {
+			v = v.Flatten()
+		}
+		t.keyCols = append(t.keyCols, v)
+	}
+}
+
+// assignGroups finds the group of every selected row.
+func (t *aggTable) assignGroups(b *batch.Batch, rows *aggregate.Rows) {
+	t.gids = sizedGroups(t.gids, rows.Len)
+	t.keys.Intern(t.gids, t.keyCols, b)
+	t.detectRuns(rows)
+}
+
+func sizedGroups(s []int32, n int) []int32 {
+	if cap(s) < n {
+		return make([]int32, max(n, batch.MaxRows))[:n]
+	}
+	return s[:n]
+}
+
+// minGroupRun is the mean run length at which updating states run by run pays off.
+const minGroupRun = 8
+
+// runSample is the number of runs after which detectRuns may give up early.
+const runSample = 64
+
+// detectRuns sets rows.Runs if the group IDs form long runs, and rows.Groups otherwise.
+func (t *aggTable) detectRuns(rows *aggregate.Rows) {
+	gids := t.gids
+	limit := len(gids) / minGroupRun
+	t.runs = t.runs[:0]
+	for i := 1; i < len(gids); i++ {
+		if gids[i] == gids[i-1] {
+			continue
+		}
+		if n := len(t.runs); n >= limit || n > runSample && n*minGroupRun > 2*i {
+			rows.Groups = gids
+			return
+		}
+		t.runs = append(t.runs, aggregate.Run{End: int32(i), Group: gids[i-1]})
+	}
+	rows.Runs = append(t.runs, aggregate.Run{End: int32(len(gids)), Group: gids[len(gids)-1]})
+	t.runs = rows.Runs
+}
+
+// assignRuns looks up one group per run of equal keys. Sort key columns, and columns that depend on them, arrive in
+// runs. It returns false if some key column does not, or if the combined runs are too short.
+func (t *aggTable) assignRuns(b *batch.Batch, rows *aggregate.Rows) bool {
+	for _, v := range t.keyCols {
+		if !groupkey.HasRuns(v) {
+			return false
+		}
+	}
+
+	s := &t.keyRuns
+	if !s.Split(b, t.keyCols, minGroupRun) {
+		return false
+	}
+
+	t.gids = sizedGroups(t.gids, len(s.Heads))
+	t.keys.Intern(t.gids, t.keyCols, &batch.Batch{Len: b.Len, Sel: s.Heads})
+	t.runs = t.runs[:0]
+	for k, g := range t.gids {
+		t.runs = append(t.runs, aggregate.Run{End: s.Ends[k], Group: g})
+	}
+	rows.Runs = t.runs
+	return true
+}
+
+func (t *aggTable) updateDirect(b *batch.Batch) error {
+	n := b.Alive()
+	if n == 0 {
+		return nil
+	}
+
+	rows := aggregate.Rows{Len: n, Sel: b.Sel}
+	if t.keys == nil {
+		if t.groups == 0 {
+			t.growTo(1)
+		}
+	} else {
+		t.loadKeys(b)
+		hadRuns := t.inRuns
+		if t.inRuns = t.assignRuns(b, &rows); !t.inRuns {
+			t.assignGroups(b, &rows)
+		}
+		wayKeyRuns.HitIf(t.inRuns)
+		wayKeyRunsLate.HitIf(t.inRuns && !hadRuns && t.groups > 0)
+		wayKeyRunsLeft.HitIf(hadRuns && !t.inRuns)
+		if t.keys.Len() > t.groups {
+			t.growTo(t.keys.Len())
+		}
+	}
+
+	for i, st := range t.states {
+		if err := t.updateCall(i, st, b, rows); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *aggTable) updateCall(i int, st aggregate.State, b *batch.Batch, rows aggregate.Rows) error {
+	in := t.inputs[i]
+	t.argCols = t.argCols[:0]
+	for _, c := range in.args {
+		t.argCols = append(t.argCols, b.Cols[c])
+	}
+
+	if in.filter >= 0 {
+		rows = t.applyFilter(b, &rows, b.Cols[in.filter])
+		if rows.Len == 0 {
+			return nil
+		}
+	}
+	if t.merge {
+		return st.Merge(&rows, t.argCols)
+	}
+	if w := t.weights(b); w != nil {
+		if st, ok := st.(aggregate.Weighted); ok {
+			return st.UpdateWeighted(&rows, t.argCols, w)
+		}
+	}
+	return st.Update(&rows, t.argCols)
+}
+
+// weights returns the number of source rows behind each pre-aggregated row of b. It returns nil for ordinary rows,
+// which include all logged rows.
+func (t *aggTable) weights(b *batch.Batch) []int64 {
+	if t.merge || t.agg.node.Weight == 0 {
+		return nil
+	}
+	v := b.Cols[t.agg.node.Weight-1]
+	if v == nil || v.Enc == batch.Const && v.I[0] == 1 {
+		return nil
+	}
+	return v.Flatten().I
+}
+
+// applyFilter returns the rows for which the call's FILTER condition is true.
+func (t *aggTable) applyFilter(b *batch.Batch, all *aggregate.Rows, cond *batch.Vector) aggregate.Rows {
+	t.sel, t.selGroups = t.sel[:0], t.selGroups[:0]
+	run := 0
+	for k := range b.Alive() {
+		row := operator.RowAt(b, k)
+		if cond.IsNull(row) || cond.Int64(row) == 0 {
+			continue
+		}
+		t.sel = append(t.sel, int32(row))
+		if t.keys != nil {
+			t.selGroups = append(t.selGroups, all.Group(k, &run))
+		}
+	}
+
+	r := aggregate.Rows{Len: len(t.sel), Sel: t.sel}
+	if t.keys != nil {
+		r.Groups = t.selGroups
+	}
+	return r
+}

@@ -1,0 +1,38 @@
+package grouping
+
+import "github.com/assaydb/assay/storage/ways"
+
+// Coverage counters for the fast paths of this package; see package ways.
+var (
+	wayKeyRuns     = ways.Taken("group keys: runs")
+	wayKeyRunsLate = ways.EnteredLate("group keys: runs")
+	wayKeyRunsLeft = ways.LeftEarly("group keys: runs")
+
+	wayHashLog           = ways.Taken("row log: by hash")
+	wayHashLogLate       = ways.EnteredLate("row log: by hash")
+	wayHashLogSpilled    = ways.Merged("row log: by hash", "spill")
+	wayLogWithWeights    = ways.Merged("row log: either", "weighted rows")
+	wayNumberLog         = ways.Taken("row log: by number")
+	wayNumberLogLate     = ways.EnteredLate("row log: by number")
+	wayNumberLogLeft     = ways.LeftEarly("row log: by number")
+	wayNumberLogWithHash = ways.Merged("row log: by number", "by hash")
+	wayNumberLogSpilled  = ways.Merged("row log: by number", "spill")
+	wayIdentifierLog     = ways.Taken("row log: identifiers as numbers")
+	wayIdentifierLogLeft = ways.LeftEarly("row log: identifiers as numbers")
+	wayArenaTexts        = ways.Taken("row log: texts in an arena")
+	wayLogFolded         = ways.Taken("row log: folded before the end")
+	wayLogDeferred       = ways.Taken("row log: folding deferred")
+
+	wayRadixMerge = ways.Taken("aggregation: radix merge")
+	wayLateHaving = ways.Taken("aggregation: HAVING before rows are made")
+	wayLateTop    = ways.Taken("aggregation: top-N before rows are made")
+
+	wayAggSpill        = ways.Taken("aggregation spill: by key")
+	wayAggSpillLogs    = ways.Merged("aggregation spill: by key", "row logs")
+	wayAggSpillAgain   = ways.Taken("aggregation spill: partition divided again")
+	wayAggSpillPieces  = ways.Taken("aggregation spill: state in pieces")
+	wayAggSpillForward = ways.Taken("aggregation spill: large group forwarded")
+	waySpillByValue    = ways.Taken("aggregation spill: large group by value")
+	waySpillSelection  = ways.Taken("aggregation spill: percentile in passes")
+	waySpillBoth       = ways.Merged("aggregation spill: percentile in passes", "large group by value")
+)

@@ -1,0 +1,61 @@
+package join
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// alwaysEncodeRows is the size up to which a column is dictionary encoded even if all its values differ. Copying its
+// texts for every probe row would cost more.
+const alwaysEncodeRows = 1 << 16
+
+// dictionaryEncode encodes a text or integer column, so that operators above the join can work on codes. A long column
+// of mostly distinct values is returned unchanged.
+func dictionaryEncode(v *batch.Vector) *batch.Vector {
+	class := v.Type.Class()
+	if v.Enc == batch.Dict || v.Len == 0 || v.AllNull() || class != schema.ClassBytes && class != schema.ClassInt64 {
+		return v
+	}
+	if v.Len > alwaysEncodeRows {
+		const sampleSize = 1 << 12
+		sample := make([]int32, 0, sampleSize+1)
+		for r := 0; r < v.Len; r += v.Len / sampleSize {
+			sample = append(sample, int32(r))
+		}
+		if _, first := distinctCodes(v.Gather(sample)); len(first) > len(sample)/2 {
+			return v
+		}
+	}
+
+	codes, first := distinctCodes(v)
+	if len(first) == 0 {
+		return v
+	}
+	if v.Valid != nil {
+		for r, c := range codes {
+			codes[r] = max(c, 0)
+		}
+	}
+
+	return &batch.Vector{
+		Type:  v.Type,
+		Enc:   batch.Dict,
+		Len:   v.Len,
+		Valid: v.Valid,
+		Codes: codes,
+		Dict:  &batch.Dictionary{Values: v.Gather(first)},
+	}
+}
+
+// distinctCodes assigns equal codes to equal values and -1 to NULL, and lists the first row of each code.
+func distinctCodes(v *batch.Vector) (codes, first []int32) {
+	t := &hashTable{keys: []*batch.Vector{v.Flatten()}, rows: v.Len}
+	codes = make([]int32, v.Len)
+	first = make([]int32, 0, t.assignGroups(codes))
+	for r, c := range codes {
+		if int(c) == len(first) {
+			first = append(first, int32(r))
+		}
+	}
+	return codes, first
+}

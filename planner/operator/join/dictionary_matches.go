@@ -1,0 +1,77 @@
+package join
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+)
+
+// dictMatches holds the matches of every entry of one probe-key dictionary. Each entry is looked up once; a probe row
+// then costs one array access per used build column.
+//
+// For example, if the entries [HB, K, NA] match the build rows [7, none, 2], the probe codes [0 0 2 1] yield the build
+// rows [7 7 2] and drop the last row.
+type dictMatches struct {
+	group    []int32 // per entry, -1 for none
+	row      []int32 // per entry: the matching row if build keys are unique, 0 for none
+	found    []byte  // per entry: 1 if it has a match
+	allFound bool
+	codes    [][]int32 // per build column and entry: the code of the match, computed on demand
+	valid    [][]byte  // per build column and entry: 0 if the match is NULL or missing, computed on demand
+}
+
+func newDictMatches(group []int32, columns int) *dictMatches {
+	e := &dictMatches{group: group, row: make([]int32, len(group)), found: make([]byte, len(group)), allFound: true}
+	for i, g := range group {
+		if g < 0 {
+			e.allFound = false
+			continue
+		}
+		e.row[i], e.found[i] = g, 1
+	}
+	e.codes, e.valid = make([][]int32, columns), make([][]byte, columns)
+	return e
+}
+
+// selectMatched appends the rows whose key has a match. A nil rows means all rows.
+func (e *dictMatches) selectMatched(dst []int32, v *batch.Vector, rows []int32) []int32 {
+	ends := v.CodeRuns()
+	if ends == nil || rows != nil {
+		return kernel.SelectCode(dst, v.Codes[:v.Len], e.found, v.Valid, rows)
+	}
+	return kernel.SelectCodeRuns(dst, v.Codes, ends, e.found)
+}
+
+// matchCache holds the matches of the most recent probe dictionaries.
+type matchCache struct {
+	table   *hashTable
+	dicts   [8]*batch.Dictionary
+	entries [8]*dictMatches
+	next    int
+}
+
+func (c *matchCache) get(d *batch.Dictionary, t *hashTable, k *keyEvaluator) *dictMatches {
+	if c.table != t {
+		*c = matchCache{table: t}
+	}
+	for i, x := range c.dicts {
+		if x == d {
+			return c.entries[i]
+		}
+	}
+	e := newDictMatches(k.lookup(d.Values, t), len(t.cols))
+	c.dicts[c.next], c.entries[c.next] = d, e
+	c.next = (c.next + 1) % len(c.dicts)
+	return e
+}
+
+// lookup returns the group of each value of a single key column, which is constant or flat without NULLs.
+func (k *keyEvaluator) lookup(v *batch.Vector, t *hashTable) []int32 {
+	vecs := []*batch.Vector{v}
+	hashes := make([]uint64, v.Len)
+	k.hasher.Hash(hashes, v, nil, false)
+	groups := make([]int32, v.Len)
+	for i := range groups {
+		groups[i] = t.find(hashes[i], vecs, i)
+	}
+	return groups
+}

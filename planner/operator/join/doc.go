@@ -1,0 +1,9 @@
+// Package join implements the hash join: inner, left, semi, anti and NOT IN.
+//
+// New returns the workers. A collector per build-side worker accumulates rows, which become one read-only hashTable. A
+// prober per probe-side worker then emits the matches. If the build side exceeds the memory grant, both sides are
+// partitioned to disk and joined partition by partition (a Grace hash join). swappedJoin builds on the left side when
+// that is much smaller.
+//
+// The build side is drained by one goroutine per worker. Probing runs on the callers' goroutines.
+package join

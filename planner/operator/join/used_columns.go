@@ -1,0 +1,116 @@
+package join
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// UsedColumns marks the output columns of each join that are read above it. The others are never gathered. A join
+// without an entry uses all of its columns.
+type UsedColumns map[*fragment.HashJoin][]bool
+
+// FindUsedColumns analyzes the joins of a plan.
+func FindUsedColumns(root fragment.Node) UsedColumns {
+	u := UsedColumns{}
+	u.findUsed(root, nil)
+	return u
+}
+
+// findUsed records the joins at and below n. cols are the used columns of n; nil means all.
+func (u UsedColumns) findUsed(n fragment.Node, cols []bool) {
+	switch x := n.(type) {
+	case *fragment.Project:
+		u.findUsed(x.Input, usedByProject(x, cols))
+	case *fragment.Filter:
+		if cols != nil {
+			cols = markColumns(cols, 0, x.Cond)
+		}
+		u.findUsed(x.Input, cols)
+	case *fragment.Aggregate:
+		u.findUsed(x.Input, usedByAggregate(x))
+	case *fragment.HashJoin:
+		u.findUsedOfJoin(x, cols)
+	default:
+		for _, in := range n.Inputs() {
+			u.findUsed(in, nil)
+		}
+	}
+}
+
+// usedByProject marks the inputs of a projection. Expressions are evaluated even if their result is unused.
+func usedByProject(n *fragment.Project, cols []bool) []bool {
+	out := make([]bool, len(n.Input.Fields()))
+	for i, e := range n.Exprs {
+		if _, ok := e.(*expr.Column); ok && cols != nil && !cols[i] {
+			continue
+		}
+		out = markColumns(out, 0, e)
+	}
+	return out
+}
+
+// usedByAggregate marks the inputs of an aggregation. A final one reads all columns, by position.
+func usedByAggregate(n *fragment.Aggregate) []bool {
+	if n.Mode == fragment.Final {
+		return nil
+	}
+
+	out := make([]bool, len(n.Input.Fields()))
+	mark := func(c int) {
+		if c >= 0 && c < len(out) { // invalid ordinals are rejected when the node is built
+			out[c] = true
+		}
+	}
+	for _, k := range n.Keys {
+		mark(k)
+	}
+
+	for _, c := range n.Calls {
+		for _, a := range c.Args {
+			mark(a)
+		}
+		mark(c.Filter)
+	}
+	return out
+}
+
+// markColumns returns a copy of cols in which the columns that e reads are set. cols[0] stands for column shift.
+func markColumns(cols []bool, shift int, e expr.Expr) []bool {
+	out := append([]bool(nil), cols...)
+	if e == nil {
+		return out
+	}
+	for _, c := range expr.Columns(e) {
+		if c -= shift; c >= 0 && c < len(out) {
+			out[c] = true
+		}
+	}
+	return out
+}
+
+func (u UsedColumns) findUsedOfJoin(n *fragment.HashJoin, cols []bool) {
+	probe := len(n.Probe.Fields())
+	if !n.Kind.Pairs() { // only the compared columns of the build side
+		rest := make([]bool, len(n.Build.Fields()))
+		if cols == nil {
+			cols = slices.Repeat([]bool{true}, probe)
+		}
+		cols = append(cols[:probe:probe], rest...)
+	}
+	if cols == nil {
+		u.findUsed(n.Probe, nil)
+		u.findUsed(n.Build, nil)
+		return
+	}
+
+	cols = markColumns(cols, 0, n.Cond)
+	u[n] = cols
+	left, right := cols[:probe], cols[probe:]
+	for i := range n.ProbeKeys {
+		left, right = markColumns(left, 0, n.ProbeKeys[i]), markColumns(right, 0, n.BuildKeys[i])
+	}
+	u.findUsed(n.Probe, left)
+	u.findUsed(n.Build, right)
+}

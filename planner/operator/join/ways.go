@@ -1,0 +1,17 @@
+package join
+
+import "github.com/assaydb/assay/storage/ways"
+
+// Coverage counters for the fast paths of this package; see package ways.
+var (
+	wayJoinArray          = ways.Taken("join: integers in an array")
+	wayJoinIntegers       = ways.Taken("join: integers in a hash table")
+	wayJoinHashes         = ways.Taken("join: general keys")
+	wayJoinCodes          = ways.Taken("join: probe by dictionary codes")
+	wayJoinCodesLeft      = ways.LeftEarly("join: probe by dictionary codes")
+	wayJoinSwapped        = ways.Taken("join: sides swapped")
+	wayJoinSwappedSpilled = ways.Merged("join: sides swapped", "spill")
+
+	wayJoinSpill      = ways.Taken("spill: join")
+	wayJoinSpillAgain = ways.Taken("spill: join, repartitioned")
+)

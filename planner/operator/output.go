@@ -1,0 +1,73 @@
+package operator
+
+import (
+	"context"
+	"sync"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// fragmentStream is the output of a running fragment.
+type fragmentStream struct {
+	rt       *Runtime
+	root     *Pipe
+	fields   []batch.Field
+	stable   bool
+	err      error
+	once     sync.Once
+	closeErr error
+}
+
+// NewStream returns the output of root, the pipe of n. Closing the stream shuts r down.
+func NewStream(r *Runtime, n fragment.Node, root *Pipe) Stream {
+	_, stable := n.(*fragment.Aggregate) // it builds new vectors for every batch
+	return &fragmentStream{rt: r, root: r.Gather(root), fields: n.Fields(), stable: stable}
+}
+
+// Fields returns the output columns.
+func (s *fragmentStream) Fields() []batch.Field { return s.fields }
+
+// Stable implements StableStream.
+func (s *fragmentStream) Lasting() bool { return s.stable }
+
+// Next returns the next batch.
+func (s *fragmentStream) Next(ctx context.Context) (b *batch.Batch, err error) {
+	if s.err != nil {
+		return nil, s.err
+	}
+	defer func() {
+		if err != nil {
+			s.err = err
+			s.rt.cancel(err)
+		}
+	}()
+	defer recoverPanic(&err)
+
+	stop := context.AfterFunc(ctx, func() { s.rt.cancel(context.Cause(ctx)) })
+	defer stop()
+	if err := s.rt.Err(); err != nil {
+		return nil, err
+	}
+
+	b, err = s.root.Workers[0].Next(s.rt.ctx)
+	if err != nil {
+		return nil, s.rt.cause(err)
+	}
+	return b, nil
+}
+
+// Close cancels the fragment, waits for its goroutines and frees its resources.
+func (s *fragmentStream) Close() error {
+	s.once.Do(func() {
+		if s.err == nil {
+			s.err = errs.New(errs.Canceled, "canceled", "the query was closed")
+		}
+		s.closeErr = s.rt.Shutdown(s.err)
+	})
+	return s.closeErr
+}
+
+// Stats returns the counters of the tree.
+func (s *fragmentStream) Stats() *Stats { return s.root.Stats.snapshot() }

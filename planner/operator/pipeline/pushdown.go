@@ -1,0 +1,29 @@
+package pipeline
+
+import (
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/scan"
+)
+
+// pushdown collects the hints that operators pass to the scans below them. An operator must push before its input is
+// built.
+type pushdown struct {
+	debug      operator.Debug
+	top        map[*fragment.Scan]*scan.TopN
+	numbered   map[*fragment.Scan][]int
+	keyFilters map[*fragment.Scan][]*scan.KeyFilter
+}
+
+func newPushdown(debug operator.Debug) *pushdown {
+	return &pushdown{
+		debug:      debug,
+		top:        map[*fragment.Scan]*scan.TopN{},
+		numbered:   map[*fragment.Scan][]int{},
+		keyFilters: map[*fragment.Scan][]*scan.KeyFilter{},
+	}
+}
+
+func (p *pushdown) hintsFor(n *fragment.Scan) operator.ScanHints {
+	return operator.ScanHints{Top: p.top[n], Numbered: p.numbered[n], Keys: p.keyFilters[n]}
+}

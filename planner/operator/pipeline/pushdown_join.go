@@ -1,0 +1,144 @@
+package pipeline
+
+import (
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator/join"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// pushKeyFilters attaches a runtime filter to the scans below one side of a join, for each key that is an integer
+// column. That side must not have been built yet.
+func (p *pushdown) pushKeyFilters(side fragment.Node, keys []expr.Expr) []join.KeyFilter {
+	if p.debug.NoKeyFilters {
+		return nil
+	}
+
+	var out []join.KeyFilter
+	for i, k := range keys {
+		c, ok := k.(*expr.Column)
+		if !ok || c.Typ.Class() != schema.ClassInt64 || c.Typ.Kind == schema.Uint64 {
+			// unsigned values sort differently
+			continue
+		}
+		f := join.KeyFilter{Key: i}
+		if p.pushKeyFilter(side, c.Index, &f); len(f.Scans) > 0 {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// pushKeyFilter follows a column down to its scans, as long as dropping a row there only drops the rows derived from
+// it. It stops at expressions that can fail, such as an overflowing product, so that filters never hide an error.
+func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter) {
+	if column < 0 || column >= len(n.Fields()) {
+		return // rejected when the node is built
+	}
+	switch x := n.(type) {
+	case *fragment.Scan:
+		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID {
+			return
+		}
+		if !expr.Certain(x.Filter) || x.StandIns.ByValue || x.StandIns.Totals != nil {
+			return
+		}
+		k := &scan.KeyFilter{Column: column}
+		p.keyFilters[x] = append(p.keyFilters[x], k)
+		f.Scans = append(f.Scans, k)
+	case *fragment.Filter:
+		if expr.Certain(narrowSumTypes(x.Input, x.Cond)) {
+			p.pushKeyFilter(x.Input, column, f)
+		}
+	case *fragment.Project:
+		for _, e := range x.Exprs {
+			if !expr.Certain(narrowSumTypes(x.Input, e)) {
+				return
+			}
+		}
+		if c, ok := x.Exprs[column].(*expr.Column); ok {
+			p.pushKeyFilter(x.Input, c.Index, f)
+		}
+	case *fragment.Aggregate:
+		if column < len(x.Keys) && resultsCannotFail(x) {
+			p.pushKeyFilter(x.Input, x.Keys[column], f)
+		}
+	case *fragment.HashJoin:
+		p.pushThroughJoin(x, column, f)
+	}
+}
+
+// pushThroughJoin follows a column into both sides of a join where they are equal in every output row. An outer join
+// pads a dropped build row with NULL, which matches nothing above either.
+func (p *pushdown) pushThroughJoin(x *fragment.HashJoin, column int, f *join.KeyFilter) {
+	if !expr.Certain(x.Cond) {
+		return
+	}
+
+	width := len(x.Probe.Fields())
+	probe, build := column, column-width
+	if column >= width {
+		probe = -1
+	}
+
+	for i := range x.ProbeKeys {
+		probeKey, probeOK := x.ProbeKeys[i].(*expr.Column)
+		buildKey, buildOK := x.BuildKeys[i].(*expr.Column)
+		switch {
+		case !probeOK || !buildOK || probeKey.Typ != buildKey.Typ:
+		case probe == probeKey.Index && build < 0 && x.Kind != fragment.NotInJoin: // NOT IN must see NULL keys
+			build = buildKey.Index
+		case probe < 0 && build == buildKey.Index && x.Kind == fragment.InnerJoin:
+			probe = probeKey.Index
+		}
+	}
+
+	if probe >= 0 {
+		p.pushKeyFilter(x.Probe, probe, f)
+	}
+	if build >= 0 {
+		p.pushKeyFilter(x.Build, build, f)
+	}
+}
+
+// narrowSumTypes gives the sums that e reads the precision they can actually reach. A sum may be declared with 38
+// digits, but it takes 10^19 rows to gain 19 digits over its argument.
+func narrowSumTypes(over fragment.Node, e expr.Expr) expr.Expr {
+	agg, ok := over.(*fragment.Aggregate)
+	if !ok || e == nil || agg.Mode == fragment.Partial { // a partial aggregation emits states
+		return e
+	}
+
+	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
+		c, ok := x.(*expr.Column)
+		if !ok || c.Index < len(agg.Keys) || c.Index >= len(agg.Keys)+len(agg.Calls) || c.Typ.Kind != schema.Decimal {
+			return x
+		}
+		if s := agg.Calls[c.Index-len(agg.Keys)].Spec; s.Name == "sum" && s.Args[0].Kind == schema.Decimal &&
+			int(s.Args[0].Precision)+19 < int(c.Typ.Precision) {
+			return &expr.Column{
+				Index: c.Index,
+				Name:  c.Name,
+				Typ:   schema.DecimalType(int(s.Args[0].Precision)+19, int(c.Typ.Scale)),
+			}
+		}
+		return x
+	})
+}
+
+// resultsCannotFail reports whether all calls are counts, extremes, or sums that cannot overflow.
+func resultsCannotFail(n *fragment.Aggregate) bool {
+	for _, c := range n.Calls {
+		switch c.Spec.Name {
+		case "count", "min", "max":
+		case "sum", "avg":
+			if t := c.Spec.Args[0]; t.Class() != schema.ClassInt64 {
+				return false
+			}
+		default:
+			return false
+		}
+	}
+	return true
+}

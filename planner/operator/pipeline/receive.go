@@ -1,0 +1,79 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/sorting"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// receiveOp reads the output of another stage.
+type receiveOp struct {
+	in    operator.Stream
+	stats *operator.Counters
+}
+
+func (s *receiveOp) Next(ctx context.Context) (*batch.Batch, error) {
+	b, err := s.in.Next(ctx)
+	if b != nil && s.stats != nil {
+		s.stats.CountOutput(b)
+	}
+	return b, err
+}
+
+// newReceive reads the rows of another stage. Sorted senders are merged. Unsorted rows are spread over all workers, so
+// that a final aggregation can run in parallel.
+func newReceive(r *operator.Runtime, n *fragment.Receive, inputs operator.Inputs) (*operator.Pipe, error) {
+	in, ok := inputs[n.Stage]
+	if !ok {
+		return nil, errs.New(errs.Invalid, "bad-fragment", "stage %d was not sent to this node", n.Stage)
+	}
+
+	c := &operator.Counters{
+		Name:   "Receive",
+		Detail: fmt.Sprintf("stage %d", n.Stage),
+		Inputs: []*operator.Counters{{Remote: in.Stats}},
+	}
+	p := &operator.Pipe{Fields: n.Output, Stats: c}
+	m, separable := in.(operator.Merger)
+	if len(n.Keys) > 0 && separable && len(m.Parts()) > 1 {
+		var sources []operator.Operator
+		for _, part := range m.Parts() {
+			sources = append(sources, &receiveOp{in: part})
+		}
+		p.Workers = []operator.Operator{sorting.NewMerge(sources, n.Output, n.Keys, r.Env.Debug.BatchRows, c)}
+		return p, nil
+	}
+
+	if len(n.Keys) > 0 || r.Env.Parallelism == 1 {
+		p.Workers = []operator.Operator{&receiveOp{in: in, stats: c}}
+		return p, nil
+	}
+
+	op := &sharedReceiveOp{in: &receiveOp{in: in, stats: c}}
+	for range r.Env.Parallelism {
+		p.Workers = append(p.Workers, op)
+	}
+	return p, nil
+}
+
+// sharedReceiveOp lets several goroutines take turns at one stream. Each owns the batches it gets.
+type sharedReceiveOp struct {
+	mu sync.Mutex
+	in *receiveOp
+}
+
+func (s *sharedReceiveOp) Next(ctx context.Context) (*batch.Batch, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	b, err := s.in.Next(ctx)
+	if b == nil || err != nil {
+		return nil, err
+	}
+	return operator.Held(s.in.in, b), nil
+}

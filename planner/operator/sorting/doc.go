@@ -1,0 +1,6 @@
+// Package sorting implements the operators that order rows: external sort and top-N (NewSort), the k-way merge of
+// sorted streams (NewMerge), and windows (NewWindow), whose functions are in storage/kernel/window.
+//
+// All use a rowOrder, which breaks ties by the remaining columns and so makes results deterministic. Input is drained
+// by one goroutine per worker, each with its own sorter.
+package sorting

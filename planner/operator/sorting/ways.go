@@ -1,0 +1,14 @@
+package sorting
+
+import "github.com/assaydb/assay/storage/ways"
+
+// Coverage counters for the fast paths of this package; see package ways.
+var (
+	waySortSpill    = ways.Taken("spill: sort")
+	wayTopThreshold = ways.Taken("sort: top-N threshold")
+	wayWindowParts  = ways.Taken("window: hash parts in memory")
+	wayWindowRuns   = ways.Taken("window: merged runs")
+	wayWindowSorted = ways.Taken("window: sorted input")
+	wayWindowLarge  = ways.Taken("window: partition longer than a stretch")
+	wayWindowFirst  = ways.Taken("window: first rows pruned")
+)

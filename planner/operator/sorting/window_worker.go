@@ -1,0 +1,103 @@
+package sorting
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/batch"
+)
+
+// NewWindow returns the workers of a Window node: the rows of in, with one more column per window function.
+func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe) (*operator.Pipe, error) {
+	if n.Sorted {
+		in = r.Gather(in)
+	}
+
+	w := &windowNode{
+		rt:     r,
+		node:   n,
+		in:     in,
+		fields: n.Fields(),
+		stats:  &operator.Counters{Name: "Window", Inputs: []*operator.Counters{in.Stats}},
+	}
+	if err := w.validate(); err != nil {
+		return nil, err
+	}
+
+	w.order = newOrder(n.Keys(), len(in.Fields))
+	w.stats.Detail = fmt.Sprintf("%d partition columns, %d functions", len(n.Partition), len(n.Calls))
+	p := &operator.Pipe{Fields: w.fields, Stats: w.stats}
+	for i := range in.Workers {
+		p.Workers = append(p.Workers, &windowOp{node: w, first: i == 0})
+	}
+	return p, nil
+}
+
+// windowOp emits evaluated rows. Workers claim hash parts in turn; merged input goes to the first worker only.
+type windowOp struct {
+	node  *windowNode
+	first bool
+	done  bool
+	rows  *batch.Batch
+	at    int
+	out   batch.Batch
+}
+
+func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
+	w := p.node
+	if err := w.prepare(ctx); err != nil || p.done {
+		return nil, err
+	}
+
+	for p.rows == nil || p.at >= p.rows.Len {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+
+		b, err := p.nextChunk(ctx)
+		if b == nil || err != nil {
+			p.finish()
+			return nil, err
+		}
+
+		begin := time.Now()
+		if p.rows, err = w.evaluate(b); err != nil {
+			return nil, err
+		}
+		p.at = 0
+		w.stats.Nanos.Add(int64(time.Since(begin)))
+	}
+
+	hi := min(p.rows.Len, p.at+w.rt.Env.Debug.BatchRows)
+	p.out = batch.Batch{Len: hi - p.at, Cols: make([]*batch.Vector, len(p.rows.Cols))}
+	for i, c := range p.rows.Cols {
+		p.out.Cols[i] = c.Slice(p.at, hi)
+	}
+
+	p.at = hi
+	w.stats.CountOutput(&p.out)
+	return &p.out, nil
+}
+
+// finish ends this worker. The last one frees the rows, since the operators above may need the memory.
+func (p *windowOp) finish() {
+	p.rows, p.out, p.done = nil, batch.Batch{}, true
+	if w := p.node; w.ended.Add(1) == int64(len(w.in.Workers)) {
+		w.parts, w.chunks = nil, nil
+		w.rt.Release(w.stats, w.stats.Reserved.Load())
+	}
+}
+
+func (p *windowOp) nextChunk(ctx context.Context) (*batch.Batch, error) {
+	switch w := p.node; {
+	case w.parts != nil:
+		return w.parts.next(), nil
+	case !p.first:
+		return nil, nil
+	default:
+		return w.chunks.Next(ctx)
+	}
+}

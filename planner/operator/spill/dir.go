@@ -1,0 +1,75 @@
+package spill
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// dirPrefix starts the name of every spill directory. A node removes leftovers from a crash at startup.
+const dirPrefix = "spill-"
+
+// Hash joins and aggregations spill into Fanout files per level, selected by FanoutBits bits of the key hash.
+const (
+	FanoutBits = 5
+	Fanout     = 1 << FanoutBits
+)
+
+// Dir is the directory for one query's spill files. It is created with the first file, and is safe for concurrent use.
+type Dir struct {
+	root  string
+	query schema.ID
+	mu    sync.Mutex
+	path  string
+	files []*File
+}
+
+// NewDir returns the spill directory of a query below root. If root is empty, Create fails with errs.Limit.
+func NewDir(root string, query schema.ID) *Dir { return &Dir{root: root, query: query} }
+
+// Create creates a spill file. The name is only a debugging aid and need not be unique.
+func (d *Dir) Create(name string) (*File, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.root == "" {
+		return nil, errs.New(errs.Limit, "memory-limit-exceeded",
+			"the query needs more memory than its grant, and this node has no spill directory")
+	}
+	if d.path == "" {
+		if err := os.MkdirAll(d.root, 0o700); err != nil {
+			return nil, fmt.Errorf("create spill directory: %w", err)
+		}
+		p, err := os.MkdirTemp(d.root, dirPrefix+d.query.String()+"-")
+		if err != nil {
+			return nil, fmt.Errorf("create spill directory: %w", err)
+		}
+		d.path = p
+	}
+
+	f, err := os.Create(filepath.Join(d.path, fmt.Sprintf("%06d-%s", len(d.files), name)))
+	if err != nil {
+		return nil, fmt.Errorf("create spill file: %w", err)
+	}
+
+	s := &File{f: f, w: bufio.NewWriterSize(f, bufferBytes)}
+	d.files = append(d.files, s)
+	return s, nil
+}
+
+// Remove closes all files and deletes the directory.
+func (d *Dir) Remove() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, s := range d.files {
+		s.f.Close()
+	}
+	if d.path == "" {
+		return nil
+	}
+	return os.RemoveAll(d.path)
+}

@@ -38,6 +38,15 @@ func Enum[T ~uint8](w *Codec, p *T, last T, name string) {
 	}
 }
 
+// Version codes the version byte of a format that has only one version. A reader rejects any other.
+func (w *Codec) Version(want byte) {
+	version := want
+	Byte(w, &version)
+	if version != want {
+		w.Failf("unknown format version %d", version)
+	}
+}
+
 // Bool codes *p as one byte, 0 or 1.
 func (w *Codec) Bool(p *bool) {
 	switch {
@@ -105,6 +114,21 @@ func Bounded[T Integer](w *Codec, p *T, limit T) {
 		w.Failf("%d exceeds the limit of %d", uint64(*p), uint64(limit))
 		*p = 0
 	}
+}
+
+// Unsigned64 codes the two's complement of *p in LEB128. It suits values that are rarely negative: unlike Varint it
+// spends no bit on the sign, and unlike Uvarint it round-trips every value.
+func Unsigned64(w *Codec, p *int64) {
+	if !w.reading {
+		w.buf = binary.AppendUvarint(w.buf, uint64(*p))
+		return
+	}
+
+	v, ok := w.shortUvarint()
+	if !ok {
+		v = w.longUvarint()
+	}
+	*p = int64(v)
 }
 
 // Varint codes *p in zigzag LEB128. A reader rejects values that do not fit in T.

@@ -37,6 +37,15 @@ func (w *Codec) String(p *string) {
 	}
 }
 
+// OwnedString is like String, but the decoded string never points into the input.
+func (w *Codec) OwnedString(p *string) {
+	if w.reading {
+		*p = string(w.nextPrefixed())
+	} else {
+		w.String(p)
+	}
+}
+
 // Bytes codes *p with a length prefix. The decoded slice points into the input.
 func (w *Codec) Bytes(p *[]byte) {
 	if w.reading {
@@ -81,6 +90,20 @@ func Slice[S ~[]E, E any](w *Codec, p *S, minBytes, limit int) S {
 		if n > 0 {
 			*p = make(S, n)
 		}
+	}
+	return *p
+}
+
+// ReuseSlice is like Slice, but a reader overwrites the existing backing array if it is large enough.
+func ReuseSlice[S ~[]E, E any](w *Codec, p *S, minBytes, limit int) S {
+	n := w.Count(len(*p), minBytes, limit)
+	switch {
+	case !w.reading:
+	case n > cap(*p):
+		*p = make(S, n)
+	default:
+		*p = (*p)[:n]
+		clear(*p)
 	}
 	return *p
 }

@@ -26,9 +26,14 @@ type record struct {
 	Columns []uint32
 	Tags    []string
 	Parent  *int16
+	Count   int64
+	Owner   string
 }
 
 func (r *record) wire(w *wire.Codec) {
+	w.Version(3)
+	wire.Unsigned64(w, &r.Count)
+	w.OwnedString(&r.Owner)
 	wire.Byte(w, &r.Kind)
 	w.Bool(&r.A)
 	w.Flags(&r.B, &r.C)
@@ -42,6 +47,7 @@ func (r *record) wire(w *wire.Codec) {
 	for i := range wire.Slice(w, &r.Columns, 1, wire.NoLimit) {
 		wire.Uvarint(w, &r.Columns[i])
 	}
+
 	wire.List(w, &r.Tags, 1, wire.NoLimit, w.String)
 	if wire.Optional(w, &r.Parent) {
 		wire.Varint(w, r.Parent)
@@ -158,6 +164,15 @@ func TestFieldsDoNotAllocate(t *testing.T) {
 	})
 	if allocs != 0 {
 		t.Errorf("%v allocations, want 0", allocs)
+	}
+}
+
+func TestReuseSliceClearsInPlace(t *testing.T) {
+	old := []int{7, 8, 9}
+	s := old
+	wire.ReuseSlice(wire.NewStringReader("\x02ab"), &s, 1, wire.NoLimit)
+	if len(s) != 2 || !reflect.DeepEqual(old, []int{0, 0, 9}) {
+		t.Errorf("got %v in %v", s, old)
 	}
 }
 

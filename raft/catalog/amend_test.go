@@ -37,7 +37,8 @@ func TestAmendments(t *testing.T) {
 	if got := snap.Amended(d); got != 11 {
 		t.Fatalf("amended %d", got)
 	}
-	if _, err := m.Apply(catalog.Encode(&catalog.RevertDelivery{Delivery: id(10), At: 10 * day})); errs.As(err) == nil || errs.As(err).Code != "amended" {
+	if _, err := m.Apply(catalog.Encode(&catalog.RevertDelivery{Delivery: id(10), At: 10 * day})); errs.As(
+		err) == nil || errs.As(err).Code != "amended" {
 		t.Fatal(err)
 	}
 	apply(t, m, commit(1, 30, "H1", "2025-01", 11*day))
@@ -56,7 +57,9 @@ func TestAmendments(t *testing.T) {
 func TestDocuments(t *testing.T) {
 	m := withTable(t)
 	put := func(name, body string) error {
-		_, err := m.Apply(catalog.Encode(&catalog.PutDocument{Document: catalog.Document{Kind: "mapping", Table: 1, Name: name, Body: body}, At: day}))
+		_, err := m.Apply(catalog.Encode(&catalog.PutDocument{
+			Document: catalog.Document{Kind: "mapping", Table: 1, Name: name, Body: body}, At: day,
+		}))
 		return err
 	}
 	for _, name := range []string{"b", "a"} {
@@ -64,6 +67,7 @@ func TestDocuments(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	index := m.Snapshot().Index()
 	if err := put("a", "body of a"); err != nil || m.Snapshot().Index() != index {
 		t.Fatalf("the same again: %v, index %d", err, m.Snapshot().Index())
@@ -74,12 +78,14 @@ func TestDocuments(t *testing.T) {
 	if err := put("a", ""); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := put("a", ""); !errs.Is(err, errs.NotFound) {
 		t.Fatal(err)
 	}
 	if _, ok := m.Snapshot().Document("mapping", 1, "a"); ok {
 		t.Fatal("it is still there")
 	}
+
 	apply(t, m, &catalog.DropTable{Name: "labs", At: 2 * day})
 	if all := m.Snapshot().Documents("mapping", 1); len(all) != 0 {
 		t.Fatalf("%+v", all)

@@ -1,135 +1,159 @@
 package catalog
 
 import (
+	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxCompactInputs bounds the deliveries and compactions that one command replaces.
+// maxCompactInputs limits the deliveries and compactions that one Compact replaces.
 const maxCompactInputs = 100_000
 
-func (s *state) applyCompact(c *Compact) (Result, error) {
-	f := folding{state: s, c: c, rows: map[schema.ID]int64{}}
-	if err := f.check(); err != nil {
+func (c *Compact) apply(s *state) (Result, error) {
+	op := compactOp{state: s, cmd: c, rows: map[schema.ID]int64{}}
+	if err := op.check(); err != nil {
 		return Result{}, err
 	}
-	if err := f.readInputs(); err != nil {
+	if err := op.readInputs(); err != nil {
 		return Result{}, err
 	}
-	if err := f.readOutputs(); err != nil {
+	if err := op.checkOutputs(); err != nil {
 		return Result{}, err
 	}
-	return f.commit(), nil
+	return op.commit(), nil
 }
 
-// folding is one Compact under way.
-type folding struct {
-	*state
-	c         *Compact
-	def       *schema.Table
-	partition string
-	number    uint32
-	inputs    []entryKey
-	rows      map[schema.ID]int64 // rows of each delivery that went in and have not come out
+// compactOp is the working state of one Compact.
+type compactOp struct {
+	state           *state
+	cmd             *Compact
+	def             *schema.Table
+	partition       string
+	partitionNumber uint32
+	inputs          []entryKey
+	rows            map[schema.ID]int64 // per delivery: input rows not yet found in the outputs
 }
 
-func (f *folding) check() error {
-	t, ok := f.tableByID(f.c.Table, f.index)
-	if !ok || !t.live(f.index) {
-		return errs.New(errs.NotFound, "unknown-table", "table %d, which was compacted, does not exist (any more)", f.c.Table)
+func (op *compactOp) check() error {
+	t, ok := op.state.tables.byID(op.cmd.Table, op.state.index)
+	if !ok || !t.live(op.state.index) {
+		return errs.New(errs.NotFound, "unknown-table", "table %d, which was compacted, does not exist or was dropped",
+			op.cmd.Table)
 	}
-	f.def = t.def
-	if err := f.def.RefuseAttached("they are not compacted"); err != nil {
+
+	op.def = t.def
+	if err := op.def.RefuseAttached("they are not compacted"); err != nil {
 		return err
 	}
-	if f.c.ID.IsZero() || f.c.StartedAt == 0 || len(f.c.Inputs) == 0 || len(f.c.Inputs) > maxCompactInputs {
-		return errs.New(errs.Invalid, "bad-compaction", "a compaction needs an id, the time at which it began, and 1 to %d inputs; it has %d", maxCompactInputs, len(f.c.Inputs))
+	if op.cmd.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Inputs) == 0 || len(op.cmd.Inputs) > maxCompactInputs {
+		return errs.New(errs.Invalid, "bad-compaction",
+			"a compaction needs an ID, a start time, and 1 to %d inputs; it has %d",
+			maxCompactInputs, len(op.cmd.Inputs))
 	}
-	if _, taken := f.ids.get(idKey(f.c.ID)); taken {
-		return errs.New(errs.Conflict, "compaction-exists", "there is a compaction or delivery %s already", f.c.ID)
+	if _, taken := op.state.ids.Get(idKey(op.cmd.ID)); taken {
+		return errs.New(errs.Conflict, "compaction-exists", "compaction or delivery %s already exists", op.cmd.ID)
 	}
-	if f.c.StartedAt < f.newest-orphanAge {
-		return errs.New(errs.Conflict, "stale-load", "the compaction began at %s, more than 24 hours before the newest commit (%s): its files may have been removed as orphans",
-			clockText(f.c.StartedAt), clockText(f.newest))
+
+	if op.cmd.StartedAt < op.state.lastCommit-orphanAge {
+		return errs.New(errs.Conflict, "stale-load", "the compaction began at %s, more than 24 hours before the "+
+			"newest commit (%s): its files may have been removed as orphans",
+			formatMicros(op.cmd.StartedAt), formatMicros(op.state.lastCommit))
 	}
-	f.partition = string(appendValues(nil, f.c.Partition))
-	p, ok := f.parts.get(partKey{f.c.Table, f.partition})
+
+	op.partition = packed.PartitionKey(op.cmd.Partition)
+	p, ok := op.state.partitions.Get(partitionKey{op.cmd.Table, op.partition})
 	if !ok {
-		return f.stale(f.c.Inputs[0])
+		return op.errStale(op.cmd.Inputs[0])
 	}
-	f.number = p.number
+	op.partitionNumber = p.number
 	return nil
 }
 
-// stale refuses a compaction one of whose inputs is not what it was.
-func (f *folding) stale(input schema.ID) error {
-	return errs.New(errs.Conflict, "compaction-stale", "the segments of %s in this partition are not in force any more", input).
-		WithHint("look at the partition again")
+func (op *compactOp) errStale(input schema.ID) error {
+	return errs.New(errs.Conflict, "compaction-stale", "the segments of %s in this partition are no longer live",
+		input).
+		WithHint("plan the compaction again")
 }
 
-// readInputs finds the segments that leave and counts the rows of each delivery in them.
-func (f *folding) readInputs() error {
+// readInputs resolves the input groups and counts each delivery's rows in them.
+func (op *compactOp) readInputs() error {
 	seen := map[entryKey]bool{}
-	for _, id := range f.c.Inputs {
-		k, ok := f.ids.get(idKey(id))
-		if !ok || k.table != f.c.Table || seen[k] {
-			return f.stale(id)
+	for _, id := range op.cmd.Inputs {
+		k, ok := op.state.ids.Get(idKey(id))
+		if !ok || k.table != op.cmd.Table || seen[k] {
+			return op.errStale(id)
 		}
+
 		seen[k] = true
-		e, _ := f.entries.get(k)
-		offset, there := f.groups.get(groupKey{f.number, k.seq})
-		if _, folded := f.folds.get(groupKey{f.number, k.seq}); !there || folded || e.removed != 0 {
-			return f.stale(id)
+		e, _ := op.state.entries.Get(k)
+		offset, present := op.state.groups.Get(groupKey{op.partitionNumber, k.seq})
+		if _, compacted := op.state.compacted.Get(groupKey{op.partitionNumber, k.seq}); !present || compacted ||
+			e.removed != 0 {
+			return op.errStale(id)
 		}
-		f.head().eachFile(&e, id, offset, func(seg *schema.Segment) {
+
+		group := groupAt(e.blob, offset)
+		eachSegment(&group, func(seg *schema.Segment) {
+			if seg.Parts == nil {
+				op.rows[id] += seg.Rows
+			}
 			for _, p := range seg.Parts {
-				f.rows[p.Delivery] += p.Rows
+				op.rows[p.Delivery] += p.Rows
 			}
 		})
-		f.inputs = append(f.inputs, k)
+		op.inputs = append(op.inputs, k)
 	}
 	return nil
 }
 
-// readOutputs checks that every row of every delivery comes out again, but for those of deliveries past retention.
-func (f *folding) readOutputs() error {
-	for i := range f.c.Segments {
-		if err := f.readOutput(&f.c.Segments[i]); err != nil {
+// checkOutputs verifies that the outputs contain every input row. Only a purged delivery may be left out, and then
+// entirely.
+func (op *compactOp) checkOutputs() error {
+	for i := range op.cmd.Segments {
+		if err := op.checkOutput(&op.cmd.Segments[i]); err != nil {
 			return err
 		}
 	}
-	for id, left := range f.rows {
+
+	for id, left := range op.rows {
 		if left == 0 {
 			continue
 		}
-		if k, ok := f.ids.get(idKey(id)); ok && left > 0 {
-			if e, _ := f.entries.get(k); e.purged && !f.cameOut(id) {
+		if k, ok := op.state.ids.Get(idKey(id)); ok && left > 0 {
+			if e, _ := op.state.entries.Get(k); e.purged && !op.inOutputs(id) {
 				continue
 			}
 		}
-		return errs.New(errs.Invalid, "rows-not-conserved", "compaction %s lacks %d rows of delivery %s", f.c.ID, left, id)
+		return errs.New(errs.Invalid, "rows-not-conserved", "compaction %s is missing %s of delivery %s",
+			op.cmd.ID, plural.Count(left, "row"), id)
 	}
 	return nil
 }
 
-func (f *folding) readOutput(seg *schema.Segment) error {
+func (op *compactOp) checkOutput(seg *schema.Segment) error {
 	left := seg.Rows
 	for _, p := range seg.Parts {
-		if _, known := f.rows[p.Delivery]; !known || p.Rows <= 0 {
-			return errs.New(errs.Invalid, "rows-not-conserved", "segment %s holds %d rows of delivery %s, of which none went in", seg.ID, p.Rows, p.Delivery)
+		if _, known := op.rows[p.Delivery]; !known || p.Rows <= 0 {
+			return errs.New(errs.Invalid, "rows-not-conserved",
+				"segment %s has %s of delivery %s, which is not among the inputs",
+				seg.ID, plural.Count(p.Rows, "row"), p.Delivery)
 		}
-		f.rows[p.Delivery] -= p.Rows
+		op.rows[p.Delivery] -= p.Rows
 		left -= p.Rows
 	}
-	if seg.ID.IsZero() || seg.Bytes < 0 || left != 0 || len(seg.Parts) == 0 || string(appendValues(nil, seg.Partition)) != f.partition {
-		return errs.New(errs.Invalid, "bad-segment", "segment %s of compaction %s: id, rows, parts or partition cannot be right", seg.ID, f.c.ID)
+
+	partsMatch := len(seg.Parts) > 0 && left == 0
+	if seg.ID.IsZero() || seg.Bytes < 0 || !partsMatch || packed.PartitionKey(seg.Partition) != op.partition {
+		return errs.New(errs.Invalid, "bad-segment",
+			"segment %s of compaction %s: invalid ID, row count, parts or partition", seg.ID, op.cmd.ID)
 	}
 	return nil
 }
 
-func (f *folding) cameOut(id schema.ID) bool {
-	for i := range f.c.Segments {
-		for _, p := range f.c.Segments[i].Parts {
+func (op *compactOp) inOutputs(id schema.ID) bool {
+	for i := range op.cmd.Segments {
+		for _, p := range op.cmd.Segments[i].Parts {
 			if p.Delivery == id {
 				return true
 			}
@@ -138,78 +162,78 @@ func (f *folding) cameOut(id schema.ID) bool {
 	return false
 }
 
-// commit lets the inputs leave and the outputs enter. What retention will let go is the inputs, so they wait in the queue under the
-// compaction's name.
-func (f *folding) commit() Result {
-	at := f.begin(f.c.At)
-	k := entryKey{f.c.Table, f.nextSeq}
-	f.nextSeq++
-	for _, in := range f.inputs {
-		f.fold(groupKey{f.number, in.seq}, in, f.index, true)
+// commit replaces the inputs with the outputs. The compaction's key goes into the purge queue, where it stands for its
+// inputs.
+func (op *compactOp) commit() Result {
+	at := op.state.advance(op.cmd.At)
+	k := entryKey{op.cmd.Table, op.state.nextSeq}
+	op.state.nextSeq++
+	for _, in := range op.inputs {
+		op.state.markCompacted(groupKey{op.partitionNumber, in.seq}, in, op.state.index, true)
 	}
+
 	d := Delivery{
-		ID: f.c.ID, Table: f.c.Table, Compaction: true, ColumnBytes: f.c.ColumnBytes, Files: f.c.Files, Replaced: f.c.Inputs,
-		LoadedAt: f.c.At, Segments: int32(len(f.c.Segments)),
+		ID:          op.cmd.ID,
+		Table:       op.cmd.Table,
+		Compaction:  true,
+		ColumnBytes: op.cmd.ColumnBytes,
+		Files:       op.cmd.Files,
+		Replaced:    op.cmd.Inputs,
+		LoadedAt:    op.cmd.At,
+		Segments:    int32(len(op.cmd.Segments)),
 	}
-	for i := range f.c.Segments {
-		d.Rows, d.Bytes = d.Rows+f.c.Segments[i].Rows, d.Bytes+f.c.Segments[i].Bytes
+	for i := range op.cmd.Segments {
+		d.Rows += op.cmd.Segments[i].Rows
+		d.Bytes += op.cmd.Segments[i].Bytes
 	}
+
 	d.Accepted, d.RecordsIn = d.Rows, d.Rows
-	p := pack(&d, f.kept(), f.optionsNumber(d.Options))
-	e := entry{blob: p.blob, added: f.index, compaction: true}
-	f.putEntry(k, e)
-	f.indexEntry(k, &e, &d)
-	for _, g := range p.groups {
-		f.groups.set(groupKey{f.number, k.seq}, g.offset)
+	blob, positions := packEntry(&d, op.trimmedOutputs(), op.state.options.intern(d.Options))
+	e := entry{blob: blob, added: op.state.index, compaction: true}
+	op.state.entries.Set(k, e)
+	op.state.indexEntry(k, &e, &d)
+	for _, g := range positions {
+		op.state.groups.Set(groupKey{op.partitionNumber, k.seq}, g.Offset)
 	}
-	f.touchPart(f.c.Table, f.partition)
-	f.putRemoved(removedKey{f.index, k}, at)
-	f.count(k, &e, &d, 1)
+
+	op.state.touchPartition(op.cmd.Table, op.partition)
+	op.state.purgeQueue.Set(purgeKey{op.state.index, k}, at)
+	op.state.updateTotals(k, &e, &d, 1)
 	out := d
-	out.Added = f.index
-	return Result{Delivery: &out, Table: f.def}
+	out.Added = op.state.index
+	return Result{Delivery: &out, Table: op.def}
 }
 
-// kept is the outputs as the catalog keeps them: what a part says of its delivery comes from the catalog.
-func (f *folding) kept() []schema.Segment {
-	kept := make([]schema.Segment, len(f.c.Segments))
-	for i, seg := range f.c.Segments {
-		seg.Bounds = coarse(f.def, seg.Bounds)
+// trimmedOutputs returns the outputs as the catalog stores them. Each part's source and period come from the catalog,
+// not from the command.
+func (op *compactOp) trimmedOutputs() []schema.Segment {
+	trimmed := make([]schema.Segment, len(op.cmd.Segments))
+	for i, seg := range op.cmd.Segments {
+		seg.Bounds = packed.PruningBounds(op.def, seg.Bounds)
 		parts := make([]schema.Part, len(seg.Parts))
 		for j, p := range seg.Parts {
 			parts[j] = schema.Part{Delivery: p.Delivery, Rows: p.Rows}
-			if _, _, d, ok := f.find(p.Delivery); ok {
+			if _, _, d, ok := op.state.find(p.Delivery); ok {
 				parts[j].Source, parts[j].Period = d.Source, d.Period
 			}
 		}
 		seg.Parts = parts
-		kept[i] = seg
+		trimmed[i] = seg
 	}
-	return kept
+	return trimmed
 }
 
-// fold takes one entry's share of a partition out of force; counted says that the entry is in the table's totals.
-func (s *state) fold(g groupKey, k entryKey, at uint64, counted bool) {
-	e, d := s.load(k)
+// markCompacted records that a compaction replaced group g at the given index. counted says whether the entry is
+// included in the table's totals.
+func (s *state) markCompacted(g groupKey, k entryKey, at uint64, counted bool) {
+	e, d := s.mustGet(k)
 	if counted {
-		s.count(k, &e, d, -1)
+		s.updateTotals(k, &e, d, -1)
 	}
-	f := folded{at, k.table}
-	s.folds.set(g, f)
-	s.sum.add(hashFold(g, f))
-	e.folded = true
-	s.putEntry(k, e)
+	s.compacted.Set(g, compactionMark{at, k.table})
+	e.hasCompacted = true
+	s.entries.Set(k, e)
 	if counted {
-		s.count(k, &e, d, 1)
+		s.updateTotals(k, &e, d, 1)
 	}
 }
-
-// unfold forgets that a share was folded: it is past retention.
-func (s *state) unfold(g groupKey) {
-	if f, ok := s.folds.get(g); ok {
-		s.sum.sub(hashFold(g, f))
-		s.folds.delete(g)
-	}
-}
-
-func hashFold(g groupKey, f folded) []byte { return appendFold([]byte{byte(frameFolds)}, g, f) }

@@ -1,186 +1,195 @@
 package catalog
 
-// purgeLimit is how many deliveries one PurgeExpired forgets at most when it does not say.
-const purgeLimit = 10_000
+import (
+	"iter"
 
-// applyPurge forgets what left longer ago than the retention. Of a delivery in a table that lives, the bare record stays: its
-// content must be known as superseded however late it comes again.
-func (s *state) applyPurge(c *PurgeExpired) Result {
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// defaultPurgeLimit applies when PurgeExpired.Limit is 0.
+const defaultPurgeLimit = 10_000
+
+// apply purges everything retired longer ago than the retention period. While its table exists, a purged delivery
+// leaves its record as a tombstone, so that superseded content is recognized however late it is re-sent.
+func (c *PurgeExpired) apply(s *state) (Result, error) {
 	limit := int(c.Limit)
 	if limit == 0 {
-		limit = purgeLimit
+		limit = defaultPurgeLimit
 	}
-	p := &purge{state: s, before: c.Now - s.retention, limit: limit}
-	s.index++ // as if it happened; taken back when there is nothing to do
+
+	p := &purgeOp{state: s, cutoff: c.Now - s.retention, limit: limit}
+	s.index++ // rolled back below if nothing has expired
 	clock := s.clock
 	s.clock = max(s.clock, c.Now)
-	p.tables()
-	p.deliveries()
+	p.purgeTables()
+	p.drainQueue()
 	if !p.changed {
 		s.index--
 		s.clock = clock
 	}
-	return p.res
+	return p.res, nil
 }
 
-// purge is one PurgeExpired under way.
-type purge struct {
-	*state
-	before  int64 // what left at this time or earlier goes
+// purgeOp is the working state of one PurgeExpired.
+type purgeOp struct {
+	state   *state
+	cutoff  int64 // everything retired at or before this time is purged
 	limit   int
 	changed bool
 	res     Result
 }
 
-// full reports whether the limit is reached and, if so, remembers that there is more.
-func (p *purge) full() bool {
+// limitReached reports whether the command has purged its quota, and sets Result.More accordingly.
+func (p *purgeOp) limitReached() bool {
 	p.res.More = len(p.res.Purged) >= p.limit
 	return p.res.More
 }
 
-func (p *purge) forget(table uint32, d *Delivery, removed uint64) {
+func (p *purgeOp) recordPurged(table uint32, d *Delivery, removed uint64) {
 	if !d.Purged {
 		p.res.Purged = append(p.res.Purged, Purged{Table: table, Delivery: d.ID})
 	}
-	p.horizon = max(p.horizon, removed)
+	p.state.horizon = max(p.state.horizon, removed)
 	p.changed = true
 }
 
-func (p *purge) deliveries() {
-	for !p.full() {
-		var k removedKey
+func (p *purgeOp) drainQueue() {
+	for !p.limitReached() {
+		var k purgeKey
 		found := false
-		p.removed.all(func(key removedKey, at int64) bool {
-			k, found = key, at <= p.before
+		p.state.purgeQueue.All(func(key purgeKey, at int64) bool {
+			k, found = key, at <= p.cutoff
 			return false
 		})
 		if !found {
 			break
 		}
-		p.strip(k)
+		p.purgeEntry(k)
 	}
 	if p.changed {
-		p.oldSpans()
+		p.purgeIntervals()
 	}
 }
 
-// strip leaves nothing of a delivery but its record.
-func (p *purge) strip(k removedKey) {
-	e, d := p.load(k.entryKey)
+// purgeEntry reduces a delivery to its tombstone, or purges a compaction's inputs.
+func (p *purgeOp) purgeEntry(k purgeKey) {
+	e, d := p.state.mustGet(k.entryKey)
 	if e.compaction {
-		p.inputs(k, e, d)
+		p.purgeInputs(k, e, d)
 		return
 	}
-	p.forget(k.table, d, k.index)
-	p.dropRemoved(k)
-	p.dropGroups(k.entryKey, e.blob)
+	p.recordPurged(k.table, d, k.index)
+	p.state.purgeQueue.Delete(k)
+	p.state.dropGroups(k.entryKey, e.blob)
 	d.Purged, d.Files, d.ColumnBytes = true, nil, nil
-	e.blob, e.purged = pack(d, nil, p.optionsNumber(d.Options)).blob, true
-	p.putEntry(k.entryKey, e)
+	e.purged = true
+	p.state.repack(k.entryKey, e, d, nil)
 }
 
-func (s *state) dropGroups(k entryKey, blob string) {
-	must(groups(blob, func(h groupHead, _ uint32, _ string) {
-		if part, ok := s.parts.get(partKey{k.table, h.partition}); ok {
-			s.groups.delete(groupKey{part.number, k.seq})
-			s.unfold(groupKey{part.number, k.seq})
+// purgeIntervals drops the past live intervals that no snapshot can see any more.
+func (p *purgeOp) purgeIntervals() {
+	var expired []intervalKey
+	for k, end := range p.state.intervals.All {
+		if end <= p.state.horizon {
+			expired = append(expired, k)
 		}
-	}))
-}
-
-// oldSpans forgets stays in force that no view can show any more.
-func (p *purge) oldSpans() {
-	type span struct {
-		k   spanKey
-		end uint64
 	}
-	var old []span
-	p.spans.all(func(k spanKey, end uint64) bool {
-		if end <= p.horizon {
-			old = append(old, span{k, end})
-		}
-		return true
-	})
-	for _, o := range old {
-		p.dropSpan(o.k, o.end)
+	for _, k := range expired {
+		p.state.intervals.Delete(k)
 	}
 }
 
-// tables forgets old definitions, and dropped tables with all they held.
-func (p *purge) tables() {
+// purgeTables drops expired definitions, and dropped tables with their contents.
+func (p *purgeOp) purgeTables() {
 	var old []tableEntry
-	p.state.tables.all(func(_ tableKey, e tableEntry) bool {
-		if e.removed != 0 && e.removedAt <= p.before {
+	for _, e := range p.state.tables.versions.All {
+		if e.removed != 0 && e.removedAt <= p.cutoff {
 			old = append(old, e)
 		}
-		return true
-	})
+	}
+
 	for _, e := range old {
-		if e.dropped && !p.content(&e) {
+		if e.dropped && !p.purgeContents(&e) {
 			return
 		}
-		p.dropTableEntry(&e)
-		p.horizon = max(p.horizon, e.removed)
+		p.state.tables.remove(&e)
+		p.state.horizon = max(p.state.horizon, e.removed)
 		p.changed = true
 	}
 }
 
-// content forgets what a dropped table held and reports whether it was all within the limit.
-func (p *purge) content(t *tableEntry) bool {
-	for !p.full() {
+// purgeContents purges the entries of a dropped table and reports whether it finished within the limit.
+func (p *purgeOp) purgeContents(t *tableEntry) bool {
+	for !p.limitReached() {
 		var k entryKey
 		found := false
-		p.entries.ascend(entryKey{table: t.def.ID}, func(key entryKey, _ entry) bool {
+		p.state.entries.Ascend(entryKey{table: t.def.ID}, func(key entryKey, _ entry) bool {
 			k, found = key, key.table == t.def.ID
 			return false
 		})
 		if !found {
-			p.dropParts(t.def.ID)
+			p.state.partitions.deleteWhile(partitionKey{table: t.def.ID},
+				func(k partitionKey) bool { return k.table == t.def.ID })
 			return true
 		}
-		e, d := p.load(k)
-		p.forget(k.table, d, t.removed)
-		p.dropGroups(k, e.blob)
-		p.dropRemoved(removedKey{e.removed, k})
+
+		e, d := p.state.mustGet(k)
+		p.recordPurged(k.table, d, t.removed)
+		p.state.dropGroups(k, e.blob)
+		p.state.purgeQueue.Delete(purgeKey{e.removed, k})
 		if e.compaction {
-			p.dropRemoved(removedKey{e.added, k})
+			p.state.purgeQueue.Delete(purgeKey{e.added, k})
 		}
-		p.dropSpans(k)
-		p.dropEntry(k, &e, d)
+		p.state.intervals.deleteWhile(intervalKey{entryKey: k}, func(i intervalKey) bool { return i.entryKey == k })
+		p.state.dropEntry(k, &e, d)
 	}
 	return false
 }
 
-func (s *state) dropSpans(k entryKey) {
-	for {
-		var key spanKey
-		var end uint64
-		found := false
-		s.spans.ascend(spanKey{entryKey: k}, func(sk spanKey, e uint64) bool {
-			key, end, found = sk, e, sk.entryKey == k
-			return false
-		})
-		if !found {
+func (c *SetRetention) apply(s *state) (Result, error) {
+	if c.Micros < 0 {
+		return Result{}, errs.New(errs.Invalid, "bad-retention",
+			"the retention cannot be negative, got %d microseconds", c.Micros)
+	}
+	if c.Micros != s.retention {
+		s.advance(0)
+		s.retention = c.Micros
+	}
+	return Result{}, nil
+}
+
+// Expired returns the deliveries that PurgeExpired{Now: now} would purge. Their files are needed until it is applied.
+func (s *Snapshot) Expired(now int64) iter.Seq[*Delivery] {
+	before := now - s.state.retention
+	return func(yield func(*Delivery) bool) {
+		if !s.expiredTables(before, yield) {
 			return
 		}
-		s.dropSpan(key, end)
+		s.state.purgeQueue.All(func(k purgeKey, at int64) bool {
+			if at > before {
+				return false
+			}
+			if t, ok := s.state.tables.byID(k.table, s.state.index); ok && t.dropped && t.removedAt <= before {
+				return true // already yielded with its table
+			}
+			d, ok := s.resolver().delivery(k.entryKey)
+			return !ok || yield(d)
+		})
 	}
 }
 
-func (s *state) dropParts(table uint32) {
-	type part struct {
-		k partKey
-		p partition
-	}
-	var all []part
-	s.parts.ascend(partKey{table: table}, func(k partKey, p partition) bool {
-		if k.table != table {
-			return false
+func (s *Snapshot) expiredTables(before int64, yield func(*Delivery) bool) bool {
+	more := true
+	s.state.tables.versions.All(func(_ tableKey, t tableEntry) bool {
+		if !t.dropped || t.removedAt > before {
+			return true
 		}
-		all = append(all, part{k, p})
-		return true
+		for d := range s.Deliveries(t.def.ID) {
+			if more = d.Purged || yield(d); !more {
+				break
+			}
+		}
+		return more
 	})
-	for _, x := range all {
-		s.dropPart(x.k, x.p)
-	}
+	return more
 }

@@ -8,39 +8,44 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func (s *state) applyPutTable(c *PutTable) (Result, error) {
-	if old, ok := s.tableByName(c.Table.Name, s.index); ok {
+func (c *PutTable) apply(s *state) (Result, error) {
+	if old, ok := s.tables.byName(c.Table.Name, s.index); ok {
 		if err := old.def.RefuseAttached("its definition follows from them and cannot be changed"); err != nil {
 			return Result{}, err
 		}
 	}
 	if c.Table.IsAttached() {
-		return Result{}, errs.New(errs.Invalid, "bad-attachment", "table %q cannot be attached without its files", c.Table.Name)
+		return Result{}, errs.New(errs.Invalid, "bad-attachment", "table %q cannot be attached without its files",
+			c.Table.Name)
 	}
+
 	def, err := s.define(&c.Table, c.Expect)
 	if err != nil {
 		return Result{}, err
 	}
-	s.install(def, s.begin(c.At))
+	s.installTable(def, s.advance(c.At))
 	return Result{Table: def}, nil
 }
 
-// define completes a definition: it becomes a new table when expect is 0, else the next version of the named one.
+// define completes a definition, as a new table if expect is 0 and otherwise as the next version of the named table.
 func (s *state) define(t *schema.Table, expect uint32) (*schema.Table, error) {
 	def := *t
 	def.Columns = slices.Clone(t.Columns)
-	old, exists := s.tableByName(t.Name, s.index)
+	old, exists := s.tables.byName(t.Name, s.index)
 	switch {
 	case expect == 0 && exists:
-		return nil, errs.New(errs.Conflict, "table-exists", "%s %q exists already, at version %d", old.def.Noun(), old.def.Name, old.def.Version)
+		return nil, errs.New(errs.Conflict, "table-exists", "%s %q already exists, at version %d",
+			old.def.Noun(), old.def.Name, old.def.Version)
 	case expect != 0 && !exists:
-		return nil, unknownTable(t.Name)
+		return nil, errUnknownTable(t.Name)
 	case expect != 0 && old.def.Version != expect:
-		return nil, tableChanged(old.def, expect)
+		return nil, errTableChanged(old.def, expect)
 	case exists && old.def.IsView() != t.IsView():
-		return nil, errs.New(errs.Conflict, "table-exists", "%q exists already and is a %s", old.def.Name, old.def.Noun()).WithHint("use another name, or drop it first")
+		return nil, errs.New(errs.Conflict, "table-exists", "%q already exists and is a %s",
+			old.def.Name, old.def.Noun()).WithHint("use another name, or drop it first")
 	case exists && old.def.IsAttached() != t.IsAttached():
-		return nil, errs.New(errs.Conflict, "attached-table", "table %q exists already: a table is either attached to files of others or loaded, not both", old.def.Name).
+		return nil, errs.New(errs.Conflict, "attached-table",
+			"table %q already exists: a table is either attached to external files or loaded, not both", old.def.Name).
 			WithHint("use another name, or drop the table first")
 	case expect == 0:
 		if err := s.defineNew(&def); err != nil {
@@ -58,61 +63,68 @@ func (s *state) defineNew(def *schema.Table) error {
 	if def.ID == 0 {
 		def.ID = s.nextTable
 	}
-	if _, taken := s.tableByID(def.ID, s.index); taken || def.ID == math.MaxUint32 {
+	if _, taken := s.tables.byID(def.ID, s.index); taken || def.ID == math.MaxUint32 {
 		return errs.New(errs.Conflict, "table-id-taken", "table %q cannot have id %d: it is taken", def.Name, def.ID).
 			WithHint("try again with the next free id, %d", s.nextTable)
 	}
 	def.Version = 1
 	def.NextColumn = max(def.NextColumn, 1)
-	return numberColumns(def, nil)
+	return assignColumnIDs(def, nil)
 }
 
 func (s *state) defineNext(def, old *schema.Table) error {
 	def.ID, def.Name, def.Version, def.NextColumn = old.ID, old.Name, old.Version+1, old.NextColumn
-	if err := numberColumns(def, old); err != nil {
+	if err := assignColumnIDs(def, old); err != nil {
 		return err
 	}
 	if s.isEmpty(old.ID) {
 		return nil
 	}
 	if !slices.Equal(def.PartitionBy, old.PartitionBy) {
-		return errs.New(errs.Conflict, "partition-change", "table %q holds data: its partition columns cannot change", old.Name).
+		return errs.New(errs.Conflict, "partition-change", "table %q holds data: its partition columns cannot change",
+			old.Name).
 			WithHint("create a new table with the partitions you want and load into it")
 	}
+
 	for _, p := range old.PartitionBy {
 		i, j := def.ColumnByID(p.Column), old.ColumnByID(p.Column)
 		if i < 0 || def.Columns[i].Type != old.Columns[j].Type {
-			return errs.New(errs.Conflict, "partition-change", "table %q is partitioned by %q and holds data: that column cannot change or go", old.Name, old.Columns[j].Name)
+			return errs.New(errs.Conflict, "partition-change",
+				"table %q is partitioned by %q and holds data: that column cannot be changed or dropped",
+				old.Name, old.Columns[j].Name)
 		}
 	}
 	return nil
 }
 
-// isEmpty reports whether nothing was ever loaded into the table, or all of it was purged with an earlier table of that id.
+// isEmpty reports whether the table has no entries, not even tombstones.
 func (s *state) isEmpty(table uint32) bool {
 	empty := true
-	s.entries.ascend(entryKey{table: table}, func(k entryKey, _ entry) bool {
+	s.entries.Ascend(entryKey{table: table}, func(k entryKey, _ entry) bool {
 		empty = k.table != table
 		return false
 	})
 	return empty
 }
 
-// numberColumns checks the ids that columns bring and gives ids to those without. A column may keep its id or take an unused
-// one, never that of a column which was dropped: old files still hold it.
-func numberColumns(def, old *schema.Table) error {
+// assignColumnIDs validates the existing column IDs and assigns the missing ones. The ID of a dropped column is never
+// reused, because old files still contain it.
+func assignColumnIDs(def, old *schema.Table) error {
 	next, seen := def.NextColumn, make(map[uint32]bool, len(def.Columns))
 	for i := range def.Columns {
 		c := &def.Columns[i]
 		if c.ID == 0 {
 			continue
 		}
-		if seen[c.ID] || c.ID >= schema.VirtualSourceID || old != nil && c.ID < old.NextColumn && old.ColumnByID(c.ID) < 0 {
-			return errs.New(errs.Meaning, "bad-column-id", "column %q of table %q cannot have id %d: it is or was another column's", c.Name, def.Name, c.ID)
+		if seen[c.ID] || c.ID >= schema.VirtualSourceID ||
+			old != nil && c.ID < old.NextColumn && old.ColumnByID(c.ID) < 0 {
+			return errs.New(errs.Meaning, "bad-column-id",
+				"column %q of table %q cannot have id %d: another column uses or used it", c.Name, def.Name, c.ID)
 		}
 		seen[c.ID] = true
 		next = max(next, c.ID+1)
 	}
+
 	for i := range def.Columns {
 		if c := &def.Columns[i]; c.ID == 0 {
 			c.ID = next
@@ -123,38 +135,40 @@ func numberColumns(def, old *schema.Table) error {
 	return nil
 }
 
-// install makes def the table's definition as of the command under way.
-func (s *state) install(def *schema.Table, at int64) {
-	if old, ok := s.tableByName(def.Name, s.index-1); ok {
+// installTable makes def the table's definition as of the current command.
+func (s *state) installTable(def *schema.Table, at int64) {
+	if old, ok := s.tables.byName(def.Name, s.index-1); ok {
 		old.removed, old.removedAt = s.index, at
-		s.putTable(old)
+		s.tables.upsert(old)
 	}
-	s.putTable(tableEntry{def: def, added: s.index})
+	s.tables.upsert(tableEntry{def: def, added: s.index})
 	s.nextTable = max(s.nextTable, def.ID+1)
 }
 
-// applyDropTable marks the table alone: what it holds is out of force because the table is, however much it is.
-func (s *state) applyDropTable(c *DropTable) error {
-	e, ok := s.tableByName(c.Name, s.index)
+// apply marks only the table. Its deliveries are retired implicitly, so the cost does not depend on their number.
+func (c *DropTable) apply(s *state) (Result, error) {
+	e, ok := s.tables.byName(c.Name, s.index)
 	if !ok {
-		return unknownTable(c.Name)
+		return Result{}, errUnknownTable(c.Name)
 	}
 	if c.Expect != 0 && e.def.Version != c.Expect {
-		return tableChanged(e.def, c.Expect)
+		return Result{}, errTableChanged(e.def, c.Expect)
 	}
-	e.removedAt = s.begin(c.At)
+
+	e.removedAt = s.advance(c.At)
 	e.removed, e.dropped = s.index, true
-	s.putTable(e)
-	s.totals.delete(uintKey(e.def.ID))
-	s.dropDocuments(e.def.ID)
-	return nil
+	s.tables.upsert(e)
+	s.totals.Delete(uintKey(e.def.ID))
+	s.documents.dropTable(e.def.ID)
+	return Result{}, nil
 }
 
-func unknownTable(name string) error {
+func errUnknownTable(name string) error {
 	return errs.New(errs.NotFound, "unknown-table", "there is no table %q", name)
 }
 
-func tableChanged(t *schema.Table, expect uint32) error {
-	return errs.New(errs.Conflict, "table-changed", "table %q is at version %d, the change was made for version %d", t.Name, t.Version, expect).
+func errTableChanged(t *schema.Table, expect uint32) error {
+	return errs.New(errs.Conflict, "table-changed", "table %q is at version %d, but the change expects version %d",
+		t.Name, t.Version, expect).
 		WithHint("read the table again and repeat the change")
 }

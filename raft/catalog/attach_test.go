@@ -9,15 +9,24 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// attachOf is the commit that attaches one file to a table.
+// attachOf returns a commit that attaches one file to a table.
 func attachOf(name string, table uint32, delivery byte, rows int64) *catalog.CommitDelivery {
 	def := schema.Table{
-		Name: name, Codec: schema.CodecNone, Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeInt64}}, NextColumn: 2,
-		Attached: schema.Attachment{Location: "file:///lake/", Format: schema.FormatParquet},
+		Name: name, Codec: schema.CodecNone, Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeInt64}},
+		NextColumn: 2,
+		Attached:   schema.Attachment{Location: "file:///lake/", Format: schema.FormatParquet},
 	}
-	d := catalog.Delivery{ID: id(int(delivery)), Table: table, Named: true, SHA256: schema.Digest{delivery}, Accepted: rows, RecordsIn: rows, LoadedAt: day}
-	seg := schema.Segment{ID: id(int(delivery) + 100), Table: table, Delivery: d.ID, Rows: rows, Bytes: 10, SHA256: schema.Digest{9, delivery}, Location: "file:///lake/a.parquet"}
-	return &catalog.CommitDelivery{Delivery: d, Segments: []schema.Segment{seg}, Table: &def, Replace: true, Force: true, StartedAt: day}
+	d := catalog.Delivery{
+		ID: id(int(delivery)), Table: table, Named: true, SHA256: schema.Digest{delivery}, Accepted: rows,
+		RecordsIn: rows, LoadedAt: day,
+	}
+	seg := schema.Segment{
+		ID: id(int(delivery) + 100), Table: table, Delivery: d.ID, Rows: rows, Bytes: 10,
+		SHA256: schema.Digest{9, delivery}, Location: "file:///lake/a.parquet",
+	}
+	return &catalog.CommitDelivery{
+		Delivery: d, Segments: []schema.Segment{seg}, Table: &def, Replace: true, Force: true, StartedAt: day,
+	}
 }
 
 func TestAttachedTables(t *testing.T) {
@@ -25,12 +34,18 @@ func TestAttachedTables(t *testing.T) {
 	if _, err := m.Apply(catalog.Encode(attachOf("lake", 0, 1, 5))); err != nil {
 		t.Fatal(err)
 	}
+
 	table, ok := m.Snapshot().Table("lake")
 	if !ok || !table.IsAttached() || table.Attached.Location != "file:///lake/" {
 		t.Fatalf("%+v", table)
 	}
+
 	refused := map[string]catalog.Command{
-		"alter":      &catalog.PutTable{Table: schema.Table{Name: "lake", Codec: schema.CodecZstd, Columns: []schema.Column{{Name: "b", Type: schema.TypeInt64}}}, Expect: 1},
+		"alter": &catalog.PutTable{
+			Table: schema.Table{
+				Name: "lake", Codec: schema.CodecZstd, Columns: []schema.Column{{Name: "b", Type: schema.TypeInt64}},
+			}, Expect: 1,
+		},
 		"revert":     &catalog.RevertDelivery{Delivery: id(1), At: day},
 		"bare table": &catalog.PutTable{Table: *attachOf("other", 0, 1, 1).Table},
 	}
@@ -46,25 +61,30 @@ func TestAttachedTables(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	if m.Snapshot().StateHash() != before {
 		t.Error("a refused command changed the state")
 	}
+
 	again := attachOf("lake", table.ID, 4, 7)
 	again.Expect = table.Version
 	if _, err := m.Apply(catalog.Encode(again)); err != nil {
 		t.Fatal(err)
 	}
+
 	checkAttached(t, m.Snapshot(), table.ID)
 	var saved bytes.Buffer
 	if err := m.Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	back := catalog.New()
-	if err := back.Load(&saved); err != nil {
+
+	restored := catalog.New()
+	if err := restored.Load(&saved); err != nil {
 		t.Fatal(err)
 	}
-	checkAttached(t, back.Snapshot(), table.ID)
-	if back.Snapshot().StateHash() != m.Snapshot().StateHash() {
+
+	checkAttached(t, restored.Snapshot(), table.ID)
+	if restored.Snapshot().StateHash() != m.Snapshot().StateHash() {
 		t.Error("the state hash did not survive")
 	}
 }

@@ -11,10 +11,11 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// segmentsInBench is the size that the catalog must carry.
+// segmentsInBench is the catalog's design size.
 const segmentsInBench = 2_000_000
 
-// bulk returns the command that loads delivery n: segments of one hospital over 24 months, as LabBench's files make them.
+// bulk returns the command that loads delivery n: segments of one hospital over 24 months, as LabBench's files make
+// them.
 func bulk(n, segments int) []byte {
 	hospital := fmt.Sprintf("H%04d", n%200)
 	d := delivery(1, n, hospital, fmt.Sprintf("2025-%05d", n/200), day)
@@ -23,9 +24,11 @@ func bulk(n, segments int) []byte {
 	for c := range uint32(16) {
 		d.ColumnBytes = append(d.ColumnBytes, catalog.ColumnBytes{Column: c + 1, Bytes: 1 << 20})
 	}
+
 	for _, name := range []string{"rejects.ndjson.zst", fmt.Sprintf("%016x.stats", xxh3.HashString(hospital))} {
 		d.Files = append(d.Files, catalog.File{Name: name, Bytes: 1 << 16, SHA256: digest(n)})
 	}
+
 	c := &catalog.CommitDelivery{Delivery: d, Replace: true, Expect: 1, StartedAt: day}
 	for i := range segments {
 		c.Segments = append(c.Segments, segment(&c.Delivery, n*segments+i+1, hospital, 660+int64(i%24), 1_000_000))
@@ -33,14 +36,14 @@ func bulk(n, segments int) []byte {
 	return catalog.Encode(c)
 }
 
-// cpuSeconds is the processor time this process has used: what remains meaningful on a busy machine. It includes the collector.
+// cpuSeconds returns the process's CPU time, including GC. Unlike wall time, it is meaningful on a busy machine.
 func cpuSeconds() float64 {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
 	return float64(u.Utime.Nano()+u.Stime.Nano()) / 1e9
 }
 
-// filled applies deliveries of so many segments each, in batches as a group commit gives them.
+// filled returns a machine with the given deliveries, applied in batches as by group commit.
 func filled(b testing.TB, deliveries, segments int) *catalog.Machine {
 	m := withTable(b)
 	const batch = 64
@@ -50,6 +53,7 @@ func filled(b testing.TB, deliveries, segments int) *catalog.Machine {
 		for i := n; i < min(n+batch, deliveries); i++ {
 			cmds = append(cmds, bulk(i+1, segments))
 		}
+
 		from := cpuSeconds()
 		b.(*testing.B).StartTimer()
 		m.ApplyBatch(cmds, func(_ int, _ catalog.Result, err error) {
@@ -74,7 +78,7 @@ func heap() uint64 {
 
 var shapes = []struct{ deliveries, segments int }{{20_000, 100}, {200_000, 10}, {2_000_000, 1}}
 
-// BenchmarkApply says how fast commands are applied and what the catalog then weighs.
+// BenchmarkApply measures command throughput and the resulting heap size.
 func BenchmarkApply(b *testing.B) {
 	for _, s := range shapes {
 		b.Run(fmt.Sprintf("deliveries=%d/segments=%d", s.deliveries, s.segments), func(b *testing.B) {
@@ -93,16 +97,17 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// BenchmarkSnapshotFile says how fast the state is written and loaded.
+// BenchmarkSnapshotFile measures saving and loading the state.
 func BenchmarkSnapshotFile(b *testing.B) {
 	for _, s := range shapes {
 		var file bytes.Buffer
 		b.Run(fmt.Sprintf("deliveries=%d/segments=%d", s.deliveries, s.segments), func(b *testing.B) {
 			b.StopTimer()
 			m := filled(b, s.deliveries, s.segments)
-			if err := m.Save(&file); err != nil { // else the buffer's growth is most of what is measured
+			if err := m.Save(&file); err != nil { // keeps buffer growth out of the measurement
 				b.Fatal(err)
 			}
+
 			b.Run("save", func(b *testing.B) {
 				from := cpuSeconds()
 				defer func() { b.ReportMetric((cpuSeconds()-from)/float64(b.N), "cpu-s/op") }()
@@ -122,9 +127,11 @@ func BenchmarkSnapshotFile(b *testing.B) {
 					b.ReportMetric(float64(heap()-before)/float64(s.deliveries*s.segments), "heap-B/segment")
 					runtime.KeepAlive(loaded)
 				}()
+
 				b.SetBytes(int64(file.Len()))
 				from := cpuSeconds()
 				defer func() { b.ReportMetric((cpuSeconds()-from)/float64(b.N), "cpu-s/op") }()
+
 				for b.Loop() {
 					loaded = catalog.New()
 					if err := loaded.Load(bytes.NewReader(file.Bytes())); err != nil {
@@ -174,8 +181,8 @@ func BenchmarkPlan(b *testing.B) {
 	})
 }
 
-// BenchmarkApplyOne measures one command with its own snapshot, on a catalog of two million segments: the cost must not depend
-// on the size.
+// BenchmarkApplyOne measures one command with its own snapshot, on a catalog of two million segments: the cost must not
+// depend on the size.
 func BenchmarkApplyOne(b *testing.B) {
 	b.StopTimer()
 	m := filled(b, segmentsInBench/100, 100)

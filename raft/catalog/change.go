@@ -2,277 +2,238 @@ package catalog
 
 import (
 	"bytes"
-	"encoding/binary"
+	"cmp"
 	"slices"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
-// ChangeRows puts new forms of deliveries in place of them, all in one step: each without the rows that a statement deleted, or with
-// others in place of those that it updated. A form belongs to the same slot, stands for the same content and keeps the books of the delivery
-// as it was loaded; reverting it puts that back. It is refused when
+// ChangeRows atomically replaces deliveries with the rewrites that a DELETE or UPDATE produced. It is refused if
 //   - the table's version is not Expect,
-//   - one of the deliveries is not in force any more (replaced, reverted or changed: look again),
-//   - a form has not exactly the rows of its delivery but those that are Gone,
-//   - StartedAt is more than 24 hours before the newest commit.
+//   - one of the deliveries is no longer live (the statement must be run again),
+//   - a rewrite's row count is not that of its original minus the deleted rows,
+//   - StartedAt is more than 24 hours before the latest commit.
+//
+// A rewrite inherits its original's slot, content digest, rejects, ledger and amendments. Re-sending the original file
+// is therefore a duplicate and does not restore deleted rows; neither does reverting a later file in the slot. Only
+// reverting the rewrite or the whole change does, until retention expires.
+//
+// Whole deliveries are rewritten because they are the unit of replacement, revert and purge. The price is that changing
+// one row rewrites its entire delivery.
 type ChangeRows struct {
 	Change    Change
 	Expect    uint32
-	StartedAt int64 // microseconds since 1970
+	StartedAt int64 // Unix microseconds
 	Forms     []Form
 }
 
-// Form is a delivery as a change leaves it.
+// Rewrite is the new version of a delivery after a change.
 type Form struct {
-	Of          schema.ID // the delivery that is changed
-	ID          schema.ID // of the form; names its folder
-	Gone        int64     // rows that are not in it any more
+	Of          schema.ID // the original delivery
+	ID          schema.ID // also the name of its directory
+	Gone        int64     // rows deleted
 	ColumnBytes []ColumnBytes
 	Files       []File
 	Segments    []schema.Segment
 }
 
-// Change is the record of a statement that deleted or updated rows. It stays when the deliveries are past retention.
+// Change is the audit record of a DELETE or UPDATE. It is retained as long as its table.
 type Change struct {
 	ID         schema.ID
 	Table      uint32
 	Kind       string // "delete" or "update"
 	Statement  string // at most MaxStatementBytes
 	By         string
-	At         int64 // proposer's clock, microseconds since 1970
+	At         int64 // proposer's clock, Unix microseconds
 	Rows       int64 // deleted or updated
-	Deliveries int64 // in which they were; set by the catalog
+	Deliveries int64 // number rewritten; set by the catalog
 	Index      uint64
-	Reverted   int64 // when the change was reverted as a whole, microseconds since 1970; 0 for never
+	Reverted   int64 // when the whole change was reverted, Unix microseconds; 0 if it was not
 }
 
-// Bounds of a change.
+// Limits of a change.
 const (
-	// MaxForms is how many deliveries one statement may change.
+	// MaxRewrites is the number of deliveries that one statement may change.
 	MaxForms          = 10_000
 	MaxStatementBytes = 4 << 10
 	changeKind        = "change"
 	changeVersion     = 1
 )
 
-func (*ChangeRows) kind() commandKind { return kindChangeRows }
-
-func appendChange(b []byte, c *Change) []byte {
-	b = binary.AppendUvarint(append(b, c.ID[:]...), uint64(c.Table))
-	b = appendString(appendString(appendString(b, c.Kind), c.Statement), c.By)
-	for _, n := range [...]int64{c.At, c.Rows, c.Deliveries, int64(c.Index), c.Reverted} {
-		b = binary.AppendVarint(b, n)
-	}
-	return b
+// changeOp is the working state of one ChangeRows.
+type changeOp struct {
+	state     *state
+	cmd       *ChangeRows
+	def       *schema.Table
+	originals []entryKey
+	rewrites  []Delivery
 }
 
-func (r *reader) change() Change {
-	c := Change{ID: r.id(), Table: r.uint32(), Kind: r.string(), Statement: r.string(), By: r.string()}
-	c.At, c.Rows, c.Deliveries = r.varint(), r.varint(), r.varint()
-	c.Index, c.Reverted = uint64(r.varint()), r.varint()
-	return c
-}
-
-func appendChangeRows(b []byte, c *ChangeRows) []byte {
-	b = binary.AppendUvarint(appendChange(b, &c.Change), uint64(c.Expect))
-	b = binary.AppendVarint(b, c.StartedAt)
-	b = binary.AppendUvarint(b, uint64(len(c.Forms)))
-	for i := range c.Forms {
-		f := &c.Forms[i]
-		b = append(append(b, f.Of[:]...), f.ID[:]...)
-		b = appendDetails(binary.AppendVarint(b, f.Gone), &Delivery{ColumnBytes: f.ColumnBytes, Files: f.Files})
-		b = binary.AppendUvarint(b, uint64(len(f.Segments)))
-		for j := range f.Segments {
-			b = appendSegment(b, &f.Segments[j], &Delivery{ID: f.ID, Table: c.Change.Table})
-		}
-	}
-	return b
-}
-
-func (r *reader) changeRows() *ChangeRows {
-	c := &ChangeRows{Change: r.change(), Expect: r.uint32(), StartedAt: r.varint()}
-	if n := r.count(16 + 16 + 5); n > 0 {
-		c.Forms = make([]Form, n)
-	}
-	for i := range c.Forms {
-		f := &c.Forms[i]
-		f.Of, f.ID, f.Gone = r.id(), r.id(), r.varint()
-		var d Delivery
-		if r.details(&d); len(d.Replaced) > 0 {
-			r.fail("a form that replaces more than its delivery")
-		}
-		f.ColumnBytes, f.Files = d.ColumnBytes, d.Files
-		if n := r.count(16 + 32 + 5); n > 0 {
-			f.Segments = make([]schema.Segment, n)
-		}
-		for j := range f.Segments {
-			r.segment(&f.Segments[j], &Delivery{ID: f.ID, Table: c.Change.Table})
-		}
-	}
-	return c
-}
-
-// changing is one ChangeRows under way.
-type changing struct {
-	*state
-	c   *ChangeRows
-	def *schema.Table
-	of  []entryKey
-	new []Delivery
-}
-
-func (s *state) applyChange(c *ChangeRows) (Result, error) {
-	x := changing{state: s, c: c}
-	if err := x.check(); err != nil {
+func (c *ChangeRows) apply(s *state) (Result, error) {
+	op := changeOp{state: s, cmd: c}
+	if err := op.check(); err != nil {
 		return Result{}, err
 	}
 	seen := map[schema.ID]bool{c.Change.ID: true}
 	for i := range c.Forms {
-		if err := x.form(&c.Forms[i], seen); err != nil {
+		if err := op.addRewrite(&c.Forms[i], seen); err != nil {
 			return Result{}, err
 		}
 	}
-	return x.commit(), nil
+	return op.commit(), nil
 }
 
-func (x *changing) check() error {
-	c := &x.c.Change
-	t, ok := x.tableByID(c.Table, x.index)
-	if !ok || !t.live(x.index) || t.def.IsView() {
-		return errs.New(errs.NotFound, "unknown-table", "table %d, whose rows were changed, does not exist (any more)", c.Table)
+func (op *changeOp) check() error {
+	c := &op.cmd.Change
+	t, ok := op.state.tables.byID(c.Table, op.state.index)
+	if !ok || !t.live(op.state.index) || t.def.IsView() {
+		return errs.New(errs.NotFound, "unknown-table",
+			"table %d, whose rows were changed, does not exist or was dropped", c.Table)
 	}
-	x.def = t.def
-	if err := x.def.RefuseAttached("its rows cannot be changed here"); err != nil {
+
+	op.def = t.def
+	if err := op.def.RefuseAttached("its rows cannot be changed here"); err != nil {
 		return err
 	}
-	if x.def.Version != x.c.Expect {
-		return tableChanged(x.def, x.c.Expect)
+	if op.def.Version != op.cmd.Expect {
+		return errTableChanged(op.def, op.cmd.Expect)
 	}
+
 	known := c.Kind == "delete" || c.Kind == "update"
-	if !known || c.ID.IsZero() || x.c.StartedAt == 0 || c.Rows < 0 || len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes || len(x.c.Forms) == 0 || len(x.c.Forms) > MaxForms {
-		return errs.New(errs.Invalid, "bad-change", "a change needs a kind, an id, the time at which it began, a statement of at most %d bytes and 1 to %d deliveries; it has %d",
-			MaxStatementBytes, MaxForms, len(x.c.Forms))
+	incomplete := c.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Forms) == 0
+	tooLarge := len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes || len(op.cmd.Forms) > MaxForms
+	if !known || incomplete || tooLarge || c.Rows < 0 {
+		return errs.New(errs.Invalid, "bad-change", "a change needs a kind, an ID, a start time, a statement of at "+
+			"most %d bytes and 1 to %d deliveries; it has %d",
+			MaxStatementBytes, MaxForms, len(op.cmd.Forms))
 	}
-	if _, taken := x.findChange(c.ID); taken || x.isDelivery(c.ID) {
-		return errs.New(errs.Conflict, "change-exists", "there is a change or delivery %s already", c.ID)
+	if _, taken := op.state.findChange(c.ID); taken || op.state.isDelivery(c.ID) {
+		return errs.New(errs.Conflict, "change-exists", "change or delivery %s already exists", c.ID)
 	}
-	if x.c.StartedAt < x.newest-orphanAge {
-		return errs.New(errs.Conflict, "stale-load", "the statement began at %s, more than 24 hours before the newest commit (%s): its files may have been removed as orphans",
-			clockText(x.c.StartedAt), clockText(x.newest))
+
+	if op.cmd.StartedAt < op.state.lastCommit-orphanAge {
+		return errs.New(errs.Conflict, "stale-load", "the statement began at %s, more than 24 hours before the "+
+			"newest commit (%s): its files may have been removed as orphans",
+			formatMicros(op.cmd.StartedAt), formatMicros(op.state.lastCommit))
 	}
 	return nil
 }
 
-func (s *state) isDelivery(id schema.ID) bool {
-	_, ok := s.ids.get(idKey(id))
-	return ok
-}
-
-// form checks one form against its delivery and completes it with what stays as it was.
-func (x *changing) form(f *Form, seen map[schema.ID]bool) error {
-	k, e, old, ok := x.find(f.Of)
-	if !ok || k.table != x.c.Change.Table || e.compaction || e.removed != 0 || seen[f.Of] {
-		return errs.New(errs.Conflict, "rows-changed", "delivery %s, some of whose rows the statement changes, is not in force any more", f.Of).
+// addRewrite validates a rewrite against its original and fills in the inherited fields.
+func (op *changeOp) addRewrite(f *Form, seen map[schema.ID]bool) error {
+	k, e, old, ok := op.state.find(f.Of)
+	if !ok || k.table != op.cmd.Change.Table || e.compaction || e.removed != 0 || seen[f.Of] {
+		return errs.New(errs.Conflict, "rows-changed", "delivery %s, which the statement changes, is no longer live",
+			f.Of).
 			WithHint("run the statement again")
 	}
-	if f.ID.IsZero() || x.isDelivery(f.ID) || seen[f.ID] {
-		return errs.New(errs.Conflict, "delivery-exists", "there is a delivery %s already", f.ID)
+	if f.ID.IsZero() || op.state.isDelivery(f.ID) || seen[f.ID] {
+		return errs.New(errs.Conflict, "delivery-exists", "delivery %s already exists", f.ID)
 	}
+
 	seen[f.Of], seen[f.ID] = true, true
-	rows, err := checkSegments(f.ID, f.Segments, x.def)
+	rows, err := checkSegments(f.ID, f.Segments, op.def)
 	if err != nil {
 		return err
 	}
 	if f.Gone < 0 || rows != old.Accepted-f.Gone {
-		return errs.New(errs.Invalid, "rows-not-conserved", "delivery %s had %d rows, of which %d go; its new form %s has %d", f.Of, old.Accepted, f.Gone, f.ID, rows)
+		return errs.New(errs.Invalid, "rows-not-conserved",
+			"delivery %s had %s with %d to delete, but its rewrite %s has %d",
+			f.Of, plural.Count(old.Accepted, "row"), f.Gone, f.ID, rows)
 	}
+
 	d := *old
-	d.ID, d.Table, d.Changed = f.ID, k.table, x.c.Change.ID
+	d.ID, d.Table, d.Changed = f.ID, k.table, op.cmd.Change.ID
 	d.Accepted, d.Gone = rows, old.Gone+f.Gone
 	d.ColumnBytes, d.Files, d.Replaced = f.ColumnBytes, f.Files, []schema.ID{f.Of}
-	x.of, x.new = append(x.of, k), append(x.new, d)
+	op.originals, op.rewrites = append(op.originals, k), append(op.rewrites, d)
 	return nil
 }
 
-func (x *changing) commit() Result {
-	at := x.begin(x.c.Change.At)
-	x.newest = max(x.newest, x.c.Change.At)
-	for i := range x.new {
-		e, old := x.load(x.of[i])
-		x.leave(x.of[i], e, old, x.nextSeq, at)
-		x.enter(&x.new[i], x.c.Forms[i].Segments, x.def)
+func (op *changeOp) commit() Result {
+	at := op.state.advance(op.cmd.Change.At)
+	op.state.lastCommit = max(op.state.lastCommit, op.cmd.Change.At)
+	for i := range op.rewrites {
+		e, old := op.state.mustGet(op.originals[i])
+		op.state.retire(op.originals[i], e, old, op.state.nextSeq, at)
+		op.state.addDelivery(&op.rewrites[i], op.cmd.Forms[i].Segments, op.def)
 	}
-	change := x.c.Change
-	change.At, change.Index, change.Deliveries, change.Reverted = at, x.index, int64(len(x.new)), 0
-	x.putChange(&change)
-	return Result{Table: x.def, Change: &change}
+	change := op.cmd.Change
+	change.At, change.Index, change.Deliveries, change.Reverted = at, op.state.index, int64(len(op.rewrites)), 0
+	op.state.documents.storeChange(&change)
+	return Result{Table: op.def, Change: &change}
 }
 
-func (s *state) putChange(c *Change) {
-	body := string(appendChange([]byte{changeVersion}, c))
-	s.putDocument(Document{Kind: changeKind, Table: c.Table, Name: c.ID.String(), Body: body})
+func (ds *documentSet) storeChange(c *Change) {
+	w := wire.NewWriter([]byte{changeVersion})
+	c.wire(w)
+	ds.upsert(Document{Kind: changeKind, Table: c.Table, Name: c.ID.String(), Body: string(w.Output())})
 }
 
-func readChange(body string) Change {
-	r := &reader{s: body}
-	if v := r.byte(); v != changeVersion {
-		r.fail("a change of version %d", v)
-	}
-	c := r.change()
-	must(r.end())
+func readChange(body string) (c Change) {
+	r := wire.NewStringReader(body)
+	r.Version(changeVersion)
+	c.wire(r)
+	must(r.End())
 	return c
 }
 
 func (s *state) findChange(id schema.ID) (Change, bool) {
 	for _, t := range s.head().Tables() {
-		if body, ok := s.documents.get(documentKey{table: t.ID, kind: changeKind, name: id.String()}); ok {
+		if body, ok := s.documents.bodies.Get(documentKey{table: t.ID, kind: changeKind, name: id.String()}); ok {
 			return readChange(body), true
 		}
 	}
 	return Change{}, false
 }
 
-// formsOf returns the entries that a change made, oldest first.
-func (s *state) formsOf(change schema.ID) (forms []entryKey) {
-	s.changes.ascend(amendKey{amended: change}, func(k amendKey, _ struct{}) bool {
-		if k.amended == change {
-			forms = append(forms, k.entryKey)
+// rewritesOf returns the entries that a change produced, oldest first.
+func (s *state) rewritesOf(change schema.ID) (rewrites []entryKey) {
+	s.changes.Ascend(refKey{target: change}, func(k refKey, _ struct{}) bool {
+		if k.target == change {
+			rewrites = append(rewrites, k.entryKey)
 		}
-		return k.amended == change
+		return k.target == change
 	})
-	return forms
+	return rewrites
 }
 
-// revertChange puts back every delivery that a statement changed, or none when one of them has been replaced or changed since.
+// revertChange restores every delivery that a statement rewrote. It fails if any rewrite has since been replaced or
+// changed again.
 func (s *state) revertChange(c Change, now int64) (Result, error) {
-	forms := s.formsOf(c.ID)
-	back := make([][]entryKey, len(forms))
-	for i, k := range forms {
-		e, d := s.load(k)
+	rewrites := s.rewritesOf(c.ID)
+	restored := make([][]entryKey, len(rewrites))
+	for i, k := range rewrites {
+		e, d := s.mustGet(k)
 		if e.removed != 0 {
-			return Result{}, errs.New(errs.Conflict, "not-in-force", "delivery %s is not in force any more as the statement left it", d.ID).
-				WithHint("revert what came later first, or revert the statement's other deliveries one by one")
+			return Result{}, errs.New(errs.Conflict, "not-in-force",
+				"delivery %s, written by the statement, is no longer live", d.ID).
+				WithHint("revert the later changes first, or revert the statement's other deliveries one by one")
 		}
 		var err error
-		if back[i], err = s.revertible(d); err != nil {
+		if restored[i], err = s.planRevert(d); err != nil {
 			return Result{}, err
 		}
 	}
-	at := s.begin(now)
-	for i, k := range forms {
-		e, d := s.load(k)
-		s.leave(k, e, d, 0, at)
-		for _, old := range back[i] {
-			s.comeBack(old)
+
+	at := s.advance(now)
+	for i, k := range rewrites {
+		e, d := s.mustGet(k)
+		s.retire(k, e, d, 0, at)
+		for _, old := range restored[i] {
+			s.restore(old)
 		}
 	}
+
 	c.Reverted = at
-	s.putChange(&c)
+	s.documents.storeChange(&c)
 	return Result{Change: &c}, nil
 }
 
-// Change returns the record of a statement that changed rows. Like documents, it has no history.
+// Change returns the record of a DELETE or UPDATE. Like documents, these records are not versioned.
 func (s *Snapshot) Change(id schema.ID) (Change, bool) { return s.state.findChange(id) }
 
 // Changes returns the statements that changed rows of a table, oldest first.
@@ -282,18 +243,15 @@ func (s *Snapshot) Changes(table uint32) []Change {
 		all = append(all, readChange(d.Body))
 	}
 	slices.SortFunc(all, func(a, b Change) int {
-		if a.Index != b.Index {
-			return int(min(1, max(-1, int64(a.Index)-int64(b.Index))))
-		}
-		return bytes.Compare(a.ID[:], b.ID[:])
+		return cmp.Or(cmp.Compare(a.Index, b.Index), bytes.Compare(a.ID[:], b.ID[:]))
 	})
 	return all
 }
 
-// ChangedBy returns the deliveries as a change left them, in force or not.
+// ChangedBy returns the rewrites that a change produced, live or not.
 func (s *Snapshot) ChangedBy(change schema.ID) (all []*Delivery) {
-	for _, k := range s.state.formsOf(change) {
-		if d, ok := s.delivery(k); ok {
+	for _, k := range s.state.rewritesOf(change) {
+		if d, ok := s.resolver().delivery(k); ok {
 			all = append(all, d)
 		}
 	}

@@ -35,10 +35,18 @@ func samples() map[string]catalog.Command {
 		Partition: []schema.Value{schema.NullValue(schema.TypeVarchar)},
 		Bounds: []schema.Bound{
 			{Column: 9, Min: schema.FloatValue(-1.5), Max: schema.FloatValue(2)},
-			{Column: 10, Min: schema.WideValue(wide, decimal.FromInt64(-5)), Max: schema.WideValue(wide, decimal.Max), Nulls: 1},
-			{Column: 11, Min: schema.NullValue(schema.TypeDate), Max: schema.NullValue(schema.TypeDate), Nulls: 12, Exact: true},
+			{
+				Column: 10, Min: schema.WideValue(wide, decimal.FromInt64(-5)),
+				Max: schema.WideValue(wide, decimal.Max), Nulls: 1,
+			},
+			{
+				Column: 11, Min: schema.NullValue(schema.TypeDate), Max: schema.NullValue(schema.TypeDate),
+				Nulls: 12, Exact: true,
+			},
 		},
-		Parts: []schema.Part{{Delivery: id(70), Source: "a", Period: "b", Rows: 3, Live: true}, {Delivery: id(71), Rows: 9}},
+		Parts: []schema.Part{
+			{Delivery: id(70), Source: "a", Period: "b", Rows: 3, Live: true}, {Delivery: id(71), Rows: 9},
+		},
 	}
 	full.Segments = append(full.Segments, other)
 	attached := labs("outside")
@@ -48,6 +56,7 @@ func samples() map[string]catalog.Command {
 	for i := range attach.Segments {
 		attach.Segments[i].Location = "file:///data/labs/part-0.parquet"
 	}
+
 	return map[string]catalog.Command{
 		"put-table":       &catalog.PutTable{Table: labs("labs"), Expect: 2, At: day},
 		"drop-table":      &catalog.DropTable{Name: "labs", Expect: 3, At: 2 * day},
@@ -61,14 +70,22 @@ func samples() map[string]catalog.Command {
 		"set-identity":    &catalog.SetIdentity{Catalog: id(9), Mirror: "s3://bucket/assay"},
 		"purge-expired":   &catalog.PurgeExpired{Now: 9 * day, Limit: 100},
 		"set-retention":   &catalog.SetRetention{Micros: 30 * day},
-		"put-document":    &catalog.PutDocument{Document: catalog.Document{Kind: "mapping", Table: 3, Name: "H0042", Body: `{"columns":{}}`}, At: 4 * day},
+		"put-document": &catalog.PutDocument{
+			Document: catalog.Document{Kind: "mapping", Table: 3, Name: "H0042", Body: `{"columns":{}}`}, At: 4 * day,
+		},
 
 		"compact": compaction(3, 90, 660, map[int]int64{40: 10, 41: 5}),
 
-		"hold-delivery":   &catalog.HoldDelivery{Commit: *amending(1, 50, 40), Reason: "rows: 10, 40 in the period before", At: 5 * day},
-		"decide-delivery": &catalog.DecideDelivery{Delivery: id(50), Approve: true, Reason: "checked by phone", By: "ann", At: 6 * day},
+		"hold-delivery": &catalog.HoldDelivery{
+			Commit: *amending(1, 50, 40), Reason: "rows: 10, 40 in the period before", At: 5 * day,
+		},
+		"decide-delivery": &catalog.DecideDelivery{
+			Delivery: id(50), Approve: true, Reason: "checked by phone", By: "ann", At: 6 * day,
+		},
 
-		"put-view":           &catalog.PutTable{Table: view("sick", "SELECT COUNT(*) FROM labs WHERE value > 9"), Expect: 3, At: 7 * day},
+		"put-view": &catalog.PutTable{
+			Table: view("sick", "SELECT COUNT(*) FROM labs WHERE value > 9"), Expect: 3, At: 7 * day,
+		},
 		"change-rows":        changing(3, 70, 40, 4),
 		"put-table-v2":       putPolicy(),
 		"commit-delivery-v2": amending(1, 50, 40),
@@ -77,7 +94,8 @@ func samples() map[string]catalog.Command {
 
 func drainingMember() catalog.Member {
 	return catalog.Member{
-		ID: "n2", Address: "10.0.0.2:7950", Role: catalog.RoleAll, HTTP: "https://10.0.0.2:7900", Zone: "rack 4", Weight: 3, State: catalog.MemberDraining,
+		ID: "n2", Address: "10.0.0.2:7950", Role: catalog.RoleAll, HTTP: "https://10.0.0.2:7900", Zone: "rack 4",
+		Weight: 3, State: catalog.MemberDraining,
 	}
 }
 
@@ -87,12 +105,14 @@ func putPolicy() catalog.Command {
 	return &catalog.PutTable{Table: t, Expect: 2, At: day}
 }
 
-// amending is a load of one segment of ten rows that corrects the rejects of another, its ledger kept.
+// amending returns a ten-row load with a ledger that amends another delivery.
 func amending(table uint32, n, amends int) *catalog.CommitDelivery {
 	c := commit(table, n, "H1", "2025-01", 9*day)
 	c.Replace, c.Delivery.Append, c.Delivery.Amends = false, true, id(amends)
 	c.Delivery.RecordsIn, c.Delivery.Rejected, c.Delivery.Header = 11, 1, 1
-	c.Delivery.Ledger = catalog.Ledger{Text: 1<<20 + 3, Accepted: 1 << 20, Rejected: 1, Aside: 2, Preamble: 2, Trailer: 1}
+	c.Delivery.Ledger = catalog.Ledger{
+		Text: 1<<20 + 3, Accepted: 1 << 20, Rejected: 1, Aside: 2, Preamble: 2, Trailer: 1,
+	}
 	return c
 }
 
@@ -104,16 +124,19 @@ func golden(t *testing.T, name string, got []byte) {
 			t.Fatal(err)
 		}
 	}
+
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want, err := hex.DecodeString(string(bytes.TrimSpace(text)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(got, want) {
-		t.Errorf("%s: the format changed: nodes of the last release could not read this\n got %x\nwant %x", name, got, want)
+		t.Errorf("%s: the format changed: nodes of the last release could not read this\n got %x\nwant %x",
+			name, got, want)
 	}
 }
 
@@ -121,12 +144,12 @@ func TestCommandsGolden(t *testing.T) {
 	for name, c := range samples() {
 		b := catalog.Encode(c)
 		golden(t, "command-"+name, b)
-		back, err := catalog.Decode(b)
+		restored, err := catalog.Decode(b)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if !reflect.DeepEqual(back, c) {
-			t.Errorf("%s: decoded to %+v, want %+v", name, back, c)
+		if !reflect.DeepEqual(restored, c) {
+			t.Errorf("%s: decoded to %+v, want %+v", name, restored, c)
 		}
 	}
 }
@@ -154,7 +177,7 @@ func TestHostileCountsDoNotAllocate(t *testing.T) {
 	}
 }
 
-// FuzzDecode feeds any bytes with a right checksum: what decodes must encode to the same bytes.
+// FuzzDecode feeds arbitrary bytes with a valid checksum. Anything that decodes must re-encode identically.
 func FuzzDecode(f *testing.F) {
 	for _, c := range samples() {
 		b := catalog.Encode(c)

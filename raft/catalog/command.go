@@ -1,14 +1,24 @@
 package catalog
 
-import "github.com/assaydb/assay/storage/schema"
+import (
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
+)
 
-// Command is one change of the catalog. Commands are pure data: everything that could differ between nodes (clocks, ids) is
-// decided by the proposer. Apply either does all of a command or nothing.
-type Command interface{ kind() commandKind }
+// Command is one atomic change to the catalog. Commands are plain data: the proposer decides everything that could
+// differ between nodes, such as times and IDs.
+type Command interface {
+	kind() commandKind
+	wire(w *wire.Codec)
+
+	// apply validates the command, then calls s.advance and modifies s. It must leave s untouched on an error or a
+	// no-op.
+	apply(s *state) (Result, error)
+}
 
 type commandKind uint8
 
-// The commands, in their order on disk: append only.
+// Command kinds are stored on disk: append only.
 const (
 	kindPutTable commandKind = 1 + iota
 	kindDropTable
@@ -27,115 +37,157 @@ const (
 	kindChangeRows
 )
 
-// PutTable creates a table (Expect 0; Conflict when the name exists) or replaces its definition when its version is Expect.
-// The catalog assigns id and version, and ids to the columns that have none; a new table may bring its own unused id.
-// The partition columns cannot change while the table holds deliveries.
+// PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
+// catalog assigns the version and any missing table and column IDs. Partition columns cannot change while the table has
+// deliveries.
 type PutTable struct {
 	Table  schema.Table
 	Expect uint32
-	At     int64 // proposer's clock, microseconds since 1970
+	At     int64 // proposer's clock, Unix microseconds
 }
 
-// DropTable removes a table and everything in it from the live state. Its name is free at once, for a table with a new id.
+// DropTable retires a table and its contents. The name can be reused immediately, by a table with a new ID.
 type DropTable struct {
 	Name   string
 	Expect uint32 // version, 0 for any
-	At     int64  // proposer's clock, microseconds since 1970
+	At     int64  // proposer's clock, Unix microseconds
 }
 
-// CommitDelivery brings a delivery and its segments into force in one step. With Replace, every delivery in force in its slot
-// leaves; otherwise it is added. It is refused when
-//   - the table's version is not Expect (someone altered it: convert again),
-//   - the same content is in force in the slot already (the result names it),
-//   - the same content was superseded there and Force is not set,
-//   - StartedAt is more than 24 hours before the newest commit (its files may be gone as orphans),
-//   - its segments do not hold the rows it accepted.
+// CommitDelivery atomically makes a delivery and its segments live. With Replace it supersedes the live deliveries in
+// its slot; otherwise it is appended. It has no effect if
+//   - the table's version is not Expect (the loader must convert again),
+//   - the same content is already live in the slot (the result names that delivery),
+//   - the same content was superseded in the slot and Force is not set,
+//   - StartedAt is more than 24 hours before the latest commit (its files may have been deleted as orphans),
+//   - the segments' row count differs from the number of accepted records.
 //
-// A load that makes its table or widens it says so here, so that both happen or neither: Table is then the definition the rows
-// were converted under, complete with column ids (as Snapshot.Define gives it). With Expect 0 the table must not exist.
+// A load that creates or widens its table sets Table, so that both changes are atomic. Table is the definition used to
+// convert the rows, as completed by Snapshot.Define. With Expect 0 the table must not exist.
 type CommitDelivery struct {
 	Delivery  Delivery
 	Segments  []schema.Segment
 	Replace   bool
 	Force     bool
 	Expect    uint32
-	StartedAt int64         // microseconds since 1970
-	Table     *schema.Table // nil when the table stays as it is
+	StartedAt int64         // Unix microseconds
+	Table     *schema.Table // nil if the definition is unchanged
 }
 
-// RevertDelivery takes a delivery out of force and puts back the ones it replaced. Refused when it is not in force, or when
-// what it replaced is past retention (Gone). Given the id of a change, it does so with every delivery as that left it, or with none.
+// RevertDelivery retires a live delivery and restores the ones it replaced. It fails with Gone if those are past
+// retention. Given the ID of a change, it atomically reverts all of that change's rewrites.
 type RevertDelivery struct {
 	Delivery schema.ID
-	At       int64 // proposer's clock, microseconds since 1970
+	At       int64 // proposer's clock, Unix microseconds
 }
 
-// PurgeExpired forgets what left the live state longer ago than the retention, oldest first. At most Limit deliveries go in one
-// command (0 for 10,000), so that none holds up the others; Result.More says that some are left. Files may be deleted once the
-// command is applied, not before: until then a revert or an older view may need them.
+// PurgeExpired drops everything retired longer ago than the retention period, oldest first. To avoid stalling other
+// commands it purges at most Limit deliveries (0 means 10,000) and then sets Result.More. Files may be deleted only
+// after the command is applied: until then a revert or a historical snapshot may need them.
 type PurgeExpired struct {
-	Now   int64 // proposer's clock, microseconds since 1970
+	Now   int64 // proposer's clock, Unix microseconds
 	Limit uint32
 }
 
-// SetRetention sets how long what was replaced, reverted or dropped is kept.
+// SetRetention sets how long replaced, reverted and dropped data is retained.
 type SetRetention struct {
 	Micros int64
 }
 
-// PutDocument puts a document in place of the one of its kind, table and name, or takes that away when its body is empty. The
-// table must be there.
+// PutDocument creates or replaces a document, or deletes it if the body is empty. The table must exist.
 type PutDocument struct {
 	Document Document
-	At       int64 // proposer's clock, microseconds since 1970
+	At       int64 // proposer's clock, Unix microseconds
 }
 
-// Compact puts segments in place of others of one partition that hold the same rows. Inputs names the deliveries and earlier
-// compactions whose segments of that partition leave, all of each. It is refused when
-//   - an input is not in force there any more (someone was faster: look again),
-//   - a delivery's rows are not all in the outputs, unless it is past retention and none of them are,
-//   - StartedAt is more than 24 hours before the newest commit.
+// Compact replaces segments of one partition with others that contain the same rows. Inputs names deliveries and
+// earlier compactions; all of their segments in that partition are replaced. It is refused if
+//   - an input is no longer live in the partition (the caller must plan again),
+//   - the outputs lack rows of a delivery, unless it is past retention and omitted entirely,
+//   - StartedAt is more than 24 hours before the latest commit.
 //
-// Which deliveries are in force does not change. Views of before see the inputs, until retention lets them go.
+// The set of live deliveries does not change. Rows of retired deliveries are carried along because a revert may need
+// them. Historical snapshots see the inputs until retention expires.
 type Compact struct {
-	ID          schema.ID // of the compaction; names its folder as a delivery's id does
+	ID          schema.ID // also the name of its directory, as for a delivery
 	Table       uint32
 	Partition   []schema.Value
 	Inputs      []schema.ID
-	Segments    []schema.Segment // with Parts; none when all that is left of the inputs is past retention
+	Segments    []schema.Segment // with Parts; empty if all input rows are past retention
 	ColumnBytes []ColumnBytes
 	Files       []File
-	StartedAt   int64 // microseconds since 1970
-	At          int64 // proposer's clock, microseconds since 1970
+	StartedAt   int64 // Unix microseconds
+	At          int64 // proposer's clock, Unix microseconds
 }
 
 func (*PutTable) kind() commandKind       { return kindPutTable }
 func (*DropTable) kind() commandKind      { return kindDropTable }
 func (*CommitDelivery) kind() commandKind { return kindCommitDelivery }
 func (*RevertDelivery) kind() commandKind { return kindRevertDelivery }
+func (*PutMember) kind() commandKind      { return kindPutMember }
+func (*RemoveMember) kind() commandKind   { return kindRemoveMember }
 func (*PurgeExpired) kind() commandKind   { return kindPurgeExpired }
 func (*SetRetention) kind() commandKind   { return kindSetRetention }
 func (*PutDocument) kind() commandKind    { return kindPutDocument }
 func (*Compact) kind() commandKind        { return kindCompact }
 func (*HoldDelivery) kind() commandKind   { return kindHoldDelivery }
 func (*DecideDelivery) kind() commandKind { return kindDecideDelivery }
+func (*SetReplicas) kind() commandKind    { return kindSetReplicas }
+func (*SetIdentity) kind() commandKind    { return kindSetIdentity }
+func (*ChangeRows) kind() commandKind     { return kindChangeRows }
 
-// Result is what applying a command gave.
+// newCommand returns a zero command of the given kind, or nil if the kind is unknown.
+func newCommand(k commandKind) Command {
+	switch k {
+	case kindPutTable:
+		return new(PutTable)
+	case kindDropTable:
+		return new(DropTable)
+	case kindCommitDelivery:
+		return new(CommitDelivery)
+	case kindRevertDelivery:
+		return new(RevertDelivery)
+	case kindPutMember:
+		return new(PutMember)
+	case kindRemoveMember:
+		return new(RemoveMember)
+	case kindPurgeExpired:
+		return new(PurgeExpired)
+	case kindSetRetention:
+		return new(SetRetention)
+	case kindPutDocument:
+		return new(PutDocument)
+	case kindCompact:
+		return new(Compact)
+	case kindHoldDelivery:
+		return new(HoldDelivery)
+	case kindDecideDelivery:
+		return new(DecideDelivery)
+	case kindSetReplicas:
+		return new(SetReplicas)
+	case kindSetIdentity:
+		return new(SetIdentity)
+	case kindChangeRows:
+		return new(ChangeRows)
+	}
+	return nil
+}
+
+// Result is the outcome of a command.
 type Result struct {
-	Index    uint64        // catalog index after the command; a refused or needless command leaves it as it was
+	Index    uint64        // catalog index after the command; unchanged by a refusal or a no-op
 	Table    *schema.Table // PutTable, CommitDelivery, Compact
-	Delivery *Delivery     // CommitDelivery, RevertDelivery, Compact: as it now stands; for a duplicate, the one in force
-	Same     bool          // CommitDelivery: the content was in force already, nothing changed
-	Held     bool          // HoldDelivery, DecideDelivery: the delivery waits for a decision, or was rejected; it is not in force
-	Purged   []Purged      // PurgeExpired: what was forgotten
-	More     bool          // PurgeExpired: the limit was reached, propose it again
+	Delivery *Delivery     // CommitDelivery, RevertDelivery, Compact: its new state; for a duplicate, the live one
+	Same     bool          // CommitDelivery: the content was already live, nothing changed
+	Held     bool          // HoldDelivery, DecideDelivery: the delivery awaits approval or was rejected
+	Purged   []Purged      // PurgeExpired
+	More     bool          // PurgeExpired: the limit was reached; propose it again
 	Change   *Change       // ChangeRows, and RevertDelivery of a change
 }
 
-// Purged names a delivery or compaction whose folder may be deleted, or what of it.
+// Purged names the files of a delivery or compaction that may now be deleted.
 type Purged struct {
 	Table    uint32
 	Delivery schema.ID
-	Segments []schema.ID // these alone, the rest is in use; nil for the whole folder
-	Files    []string    // with Segments: side files that go with them
+	Segments []schema.ID // only these segments; nil for the whole directory
+	Files    []string    // side files that belong to Segments
 }

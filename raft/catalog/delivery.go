@@ -2,55 +2,56 @@ package catalog
 
 import "github.com/assaydb/assay/storage/schema"
 
-// Delivery is one file (or one upload) from one source for one period, as the catalog keeps it: counts and digests. Its details
-// (column hashes, warnings, rejects) lie in the files that Files names.
+// Delivery is the catalog's record of one upload from one source for one period: counts and digests. Details such as
+// column hashes, warnings and rejects are stored in Files.
 type Delivery struct {
 	ID      schema.ID
 	Table   uint32
-	Source  string // "" with an empty Period: the slot is the content's own hash
+	Source  string // if Source and Period are both empty, the content digest identifies the slot
 	Period  string
-	Named   bool          // source or period was given: the slot can be replaced
+	Named   bool          // a source or period was given, so the delivery can be replaced
 	SHA256  schema.Digest // of the decoded bytes
-	Options schema.Digest // of the parse options that change the outcome
+	Options schema.Digest // of the parse options that affect the result
 	Append  bool          // mode=append
 
-	// Compaction marks the record of a compaction: it has no slot and is no delivery to anyone but those who look after files. Replaced
-	// names its inputs until they are past retention.
+	// Compaction marks the record of a compaction. It has no slot, and only code that manages files treats it as a
+	// delivery. Replaced lists its inputs until they are purged.
 	Compaction bool
 
 	BytesIn                                      int64 // decoded
 	RecordsIn, Accepted, Rejected, Blank, Header int64
-	Ledger                                       Ledger        // where the text's bytes went; zero in deliveries of before version 2
-	Amends                                       schema.ID     // the delivery whose rejects this one brings corrected; zero for none
-	Changed                                      schema.ID     // the statement that made it out of the one delivery that it replaced; zero for what was loaded
-	Gone                                         int64         // accepted records that statements have deleted since: RecordsIn = Accepted + Gone + Rejected
-	ColumnBytes                                  []ColumnBytes // stored bytes per column, for estimates
+
+	Ledger      Ledger        // zero before format version 2
+	Amends      schema.ID     // the delivery whose rejects this one corrects, if any
+	Changed     schema.ID     // the change that produced this rewrite; zero for a load
+	Gone        int64         // rows deleted by statements: RecordsIn = Accepted + Gone + Rejected
+	ColumnBytes []ColumnBytes // stored bytes per column, for estimates
 
 	Files    []File      // statistics, rejects, receipt
-	Replaced []schema.ID // deliveries this one took out of force
-	Segments int32       // in its own folder, those included that a compaction put others in place of, until retention lets them go
+	Replaced []schema.ID // the deliveries that this one superseded
+	Segments int32       // in its own directory, including compacted ones until they are purged
 	Rows     int64
 	Bytes    int64 // of Segments
 
-	LoadedAt   int64 // microseconds since 1970, from the loader's clock
+	LoadedAt   int64 // loader's clock, Unix microseconds
 	Added      uint64
-	Removed    uint64    // 0 while in force
-	Superseded schema.ID // the delivery that took its place; zero when reverted or in force
-	Purged     bool      // past retention: its segments and files are gone, only this record is left
+	Removed    uint64    // 0 while live
+	Superseded schema.ID // its successor; zero if live or reverted
+	Purged     bool      // past retention: only this record remains
 }
 
-// Ledger accounts for every byte of a delivery's text, which is its decoded bytes as UTF-8 with a UTF-8 mark: Text = Accepted +
-// Rejected + Aside. Line ends count with their record. Preamble and Trailer count the lines that the dialect sets aside before
-// the header and behind the last record; they are no records, and their bytes are among Aside with those of marks, headers and blank lines.
+// Ledger accounts for every byte of a delivery's text, measured after decoding to UTF-8: Text = Accepted + Rejected +
+// Aside. Line terminators count towards their record. Aside covers byte order marks, headers, blank lines, the preamble
+// and the trailer.
 type Ledger struct {
 	Text, Accepted, Rejected, Aside int64 // bytes
 	Preamble, Trailer               int64 // lines
 }
 
-// IsZero reports whether nothing was accounted for.
+// IsZero reports whether the ledger is empty.
 func (l Ledger) IsZero() bool { return l == Ledger{} }
 
-// Slot names what a delivery can replace: a source's period when Named, else its own content.
+// Slot is the unit of replacement: a source and period if Named, otherwise the delivery's own content.
 type Slot struct {
 	Source, Period string
 	Named          bool
@@ -59,8 +60,8 @@ type Slot struct {
 // Slot returns the delivery's slot.
 func (d *Delivery) Slot() Slot { return Slot{Source: d.Source, Period: d.Period, Named: d.Named} }
 
-// with is a delivery of some content into the slot, as far as it takes to look for others like it.
-func (s Slot) with(sha, options schema.Digest) *Delivery {
+// probe returns a delivery with just the fields needed to search the slot index.
+func (s Slot) probe(sha, options schema.Digest) *Delivery {
 	return &Delivery{Source: s.Source, Period: s.Period, Named: s.Named, SHA256: sha, Options: options}
 }
 
@@ -70,14 +71,14 @@ type ColumnBytes struct {
 	Bytes  int64
 }
 
-// File is a side file of a delivery: its name within the delivery's folder and its digest.
+// File is a side file in a delivery's directory.
 type File struct {
 	Name   string
 	Bytes  int64
 	SHA256 schema.Digest
 }
 
-// LiveAt reports whether the delivery is in force at a catalog index.
+// LiveAt reports whether the delivery is live at a catalog index.
 func (d *Delivery) LiveAt(index uint64) bool {
 	return d.Added <= index && (d.Removed == 0 || d.Removed > index)
 }

@@ -1,7 +1,12 @@
-// Package catalog is the replicated state: tables, deliveries, segments, members. It is pure and deterministic: no clocks, no
-// randomness, no input or output of its own, no goroutines but those of Load, which end with it.
+// Package catalog is the replicated state machine: tables, deliveries, segments and members. It is deterministic and
+// uses no clocks, randomness or I/O of its own.
 //
-// A Machine applies Commands, as bytes, one after another (raft/consensus feeds it; tests may). Readers take its newest Snapshot
-// from any goroutine: an immutable view at one index, also of the past until retention ends. Encode and Decode are the commands'
-// wire and disk form; Save and Load are the whole state's.
+// Start with three types. A [Command] describes a change. The [Machine] applies encoded commands in order. A [Snapshot]
+// is an immutable view at one index, current or historical, that any goroutine may read.
+//
+// An entry is a delivery or a compaction; a group is an entry's segments in one partition. A delivery is live from its
+// commit until it is retired (superseded, reverted or dropped), and is purged once the retention period has passed.
+//
+// [Encode] and [Decode] serialize commands; [Snapshot.Save] and [Machine.Load] serialize the whole state. Only Load
+// starts goroutines, and it waits for them.
 package catalog

@@ -2,14 +2,13 @@ package catalog
 
 import (
 	"cmp"
-	"encoding/binary"
 	"strings"
 
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Document is a small text that belongs to a table and means nothing to the catalog: a mapping template, say. Its kind and name
-// find it. Documents have no history: a view of an earlier index shows those of now.
+// Document is a small opaque text attached to a table, such as a mapping template. Documents are not versioned: a
+// historical snapshot shows the current ones.
 type Document struct {
 	Kind  string // "mapping"
 	Table uint32
@@ -25,7 +24,7 @@ type documentKey struct {
 	kind, name string
 }
 
-func (a documentKey) compare(b documentKey) int {
+func (a documentKey) Compare(b documentKey) int {
 	if c := cmp.Compare(a.table, b.table); c != 0 {
 		return c
 	}
@@ -37,80 +36,58 @@ func (a documentKey) compare(b documentKey) int {
 
 func (d *Document) key() documentKey { return documentKey{d.Table, d.Kind, d.Name} }
 
-func appendDocument(b []byte, d *Document) []byte {
-	b = appendString(b, d.Kind)
-	b = binary.AppendUvarint(b, uint64(d.Table))
-	return appendString(appendString(b, d.Name), d.Body)
+// documentSet stores user documents and, under their own kinds, held deliveries, change records and the identity.
+type documentSet struct {
+	bodies hashedTree[documentKey, string]
 }
 
-func (r *reader) document() Document {
-	return Document{Kind: strings.Clone(r.string()), Table: r.uint32(), Name: strings.Clone(r.string()), Body: strings.Clone(r.string())}
+func (ds *documentSet) upsert(d Document) { ds.bodies.Set(d.key(), d.Body) }
+
+// dropTable deletes all documents of a table.
+func (ds *documentSet) dropTable(table uint32) {
+	ds.bodies.deleteWhile(documentKey{table: table}, func(k documentKey) bool { return k.table == table })
 }
 
-func hashDocument(d *Document) []byte { return appendDocument([]byte{byte(frameDocuments)}, d) }
-
-func (s *state) putDocument(d Document) {
-	s.dropDocument(d.key())
-	s.documents.set(d.key(), d.Body)
-	s.sum.add(hashDocument(&d))
-}
-
-func (s *state) dropDocument(k documentKey) {
-	if body, ok := s.documents.get(k); ok {
-		s.sum.sub(hashDocument(&Document{Kind: k.kind, Table: k.table, Name: k.name, Body: body}))
-		s.documents.delete(k)
-	}
-}
-
-// dropDocuments forgets what belongs to a table that is dropped: the next of its name has another id.
-func (s *state) dropDocuments(table uint32) {
-	var keys []documentKey
-	s.documents.ascend(documentKey{table: table}, func(k documentKey, _ string) bool {
-		if k.table == table {
-			keys = append(keys, k)
-		}
-		return k.table == table
-	})
-	for _, k := range keys {
-		s.dropDocument(k)
-	}
-}
-
-func (s *state) applyPutDocument(c *PutDocument) error {
+func (c *PutDocument) apply(s *state) (Result, error) {
 	d := &c.Document
 	switch {
 	case d.Kind == "" || len(d.Kind) > 64 || len(d.Name) > 1024:
-		return errs.New(errs.Invalid, "bad-document", "a document needs a kind of at most 64 bytes and a name of at most 1024")
+		return Result{}, errs.New(errs.Invalid, "bad-document",
+			"a document needs a kind of at most 64 bytes and a name of at most 1024")
 	case len(d.Body) > MaxDocumentBytes:
-		return errs.New(errs.TooLarge, "document-too-large", "the %s %q is %d bytes long, at most %d are allowed", d.Kind, d.Name, len(d.Body), MaxDocumentBytes)
-	case !s.inForce(d.Table):
-		return errs.New(errs.NotFound, "unknown-table", "there is no table %d for the %s %q", d.Table, d.Kind, d.Name)
+		return Result{}, errs.New(errs.TooLarge, "document-too-large",
+			"the %s %q is %d bytes long, at most %d are allowed", d.Kind, d.Name, len(d.Body), MaxDocumentBytes)
+	case !s.tableIsLive(d.Table):
+		return Result{}, errs.New(errs.NotFound, "unknown-table", "there is no table %d for the %s %q",
+			d.Table, d.Kind, d.Name)
 	}
-	old, exists := s.documents.get(d.key())
+
+	old, exists := s.documents.bodies.Get(d.key())
 	if d.Body == "" && !exists {
-		return errs.New(errs.NotFound, "unknown-"+d.Kind, "there is no %s %q", d.Kind, d.Name)
+		return Result{}, errs.New(errs.NotFound, "unknown-"+d.Kind, "there is no %s %q", d.Kind, d.Name)
 	}
 	if exists && old == d.Body {
-		return nil
+		return Result{}, nil
 	}
-	s.begin(c.At)
+
+	s.advance(c.At)
 	if d.Body == "" {
-		s.dropDocument(d.key())
+		s.documents.bodies.Delete(d.key())
 	} else {
-		s.putDocument(*d)
+		s.documents.upsert(*d)
 	}
-	return nil
+	return Result{}, nil
 }
 
 // Document returns the document of a kind, table and name.
 func (s *Snapshot) Document(kind string, table uint32, name string) (Document, bool) {
-	body, ok := s.state.documents.get(documentKey{table, kind, name})
+	body, ok := s.state.documents.bodies.Get(documentKey{table, kind, name})
 	return Document{Kind: kind, Table: table, Name: name, Body: body}, ok
 }
 
-// Documents returns the documents of a kind that a table has, by name.
+// Documents returns a table's documents of one kind, sorted by name.
 func (s *Snapshot) Documents(kind string, table uint32) (all []Document) {
-	s.state.documents.ascend(documentKey{table: table, kind: kind}, func(k documentKey, body string) bool {
+	s.state.documents.bodies.Ascend(documentKey{table: table, kind: kind}, func(k documentKey, body string) bool {
 		if k.table != table || k.kind != kind {
 			return false
 		}

@@ -1,34 +1,37 @@
 package catalog
 
 import (
-	"encoding/binary"
-
+	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
-// frameKind says what a frame of the snapshot file holds; it also keeps the hashes of different things apart.
+// frameKind identifies the contents of a snapshot frame. It also prefixes each item's input to the state hash.
 type frameKind byte
 
-// The frames, in their order in the file: append only.
+// Frame kinds, in file order: append only.
 const (
 	frameScalars frameKind = 1 + iota
 	frameTables
 	frameMembers
 	framePartitions
-	frameOptions // before the deliveries, which name them
+	frameOptions // must precede the entries, which refer to them
 	frameEntries
-	frameRemoved
-	frameSpans
+	framePurgeQueue
+	frameIntervals
 	frameDocuments
-	frameFolds
+	frameCompacted
 	frameDetailedMembers
 	frameReplicas
 
-	frameEnd  frameKind = 0xff
-	frameEnd2 frameKind = 9 // of version 2, which knew no documents
+	frameEnd   frameKind = 0xff
+	frameEndV2 frameKind = 9 // the end marker of version 2, which had no documents
 )
 
-var frameNames = [...]string{"?", "scalars", "tables", "members", "partitions", "options", "deliveries", "removed", "spans", "documents", "compacted", "members", "replicas"}
+var frameNames = [...]string{
+	"?", "scalars", "tables", "members", "partitions", "options", "deliveries", "removed", "spans", "documents",
+	"compacted", "members", "replicas",
+}
 
 func (k frameKind) String() string {
 	switch {
@@ -40,91 +43,101 @@ func (k frameKind) String() string {
 	return "unknown"
 }
 
-func appendScalars(b []byte, s *scalars) []byte {
-	b = binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(b, s.epoch), s.index), s.horizon)
-	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, s.clock), s.newest), s.retention)
-	for _, n := range [...]uint32{s.nextTable, s.nextSeq, s.nextPart} {
-		b = binary.AppendUvarint(b, uint64(n))
+func (s *scalars) wireScalars(w *wire.Codec) {
+	wire.Uvarint(w, &s.epoch)
+	wire.Uvarint(w, &s.index)
+	wire.Uvarint(w, &s.horizon)
+	wire.Varint(w, &s.clock)
+	wire.Varint(w, &s.lastCommit)
+	wire.Varint(w, &s.retention)
+	wire.Uvarint(w, &s.nextTable)
+	wire.Uvarint(w, &s.nextSeq)
+	wire.Uvarint(w, &s.nextPartition)
+}
+
+// An itemCodec codes one key and value of a tree, for snapshot frames and for the state hash. A writer gets the pair; a
+// reader gets zeros and returns the pair. Pointers would force every item onto the heap.
+type itemCodec[K, V any] func(*wire.Codec, K, V) (K, V)
+
+func readItem[K, V any](r *wire.Codec, code itemCodec[K, V]) (k K, v V) { return code(r, k, v) }
+
+func wireTableItem(w *wire.Codec, _ tableKey, e tableEntry) (tableKey, tableEntry) {
+	if w.Reading() {
+		e.def = new(schema.Table)
 	}
-	return b
+	packed.WireTable(w, e.def)
+	wire.Uvarint(w, &e.added)
+	wire.Uvarint(w, &e.removed)
+	wire.Varint(w, &e.removedAt)
+	w.Bool(&e.dropped)
+	return e.key(), e
 }
 
-func (r *reader) scalars() (s scalars) {
-	s.epoch, s.index, s.horizon = r.uvarint(), r.uvarint(), r.uvarint()
-	s.clock, s.newest, s.retention = r.varint(), r.varint(), r.varint()
-	s.nextTable, s.nextSeq, s.nextPart = r.uint32(), r.uint32(), r.uint32()
-	return s
-}
-
-func appendTableEntry(b []byte, e *tableEntry) []byte {
-	b = appendTable(b, e.def)
-	b = binary.AppendUvarint(binary.AppendUvarint(b, e.added), e.removed)
-	return appendBool(binary.AppendVarint(b, e.removedAt), e.dropped)
-}
-
-func (r *reader) tableEntry() tableEntry {
-	return tableEntry{def: r.table(), added: r.uvarint(), removed: r.uvarint(), removedAt: r.varint(), dropped: r.bool()}
-}
-
-func appendPart(b []byte, k partKey, p partition) []byte {
-	b = appendString(binary.AppendUvarint(b, uint64(k.table)), k.values)
-	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(p.number)), p.changed)
-}
-
-func (r *reader) part() (k partKey, p partition) {
-	k.table, k.values = r.uint32(), r.string()
-	p.number, p.changed = r.uint32(), r.uvarint()
+func wirePartitionItem(w *wire.Codec, k partitionKey, p partition) (partitionKey, partition) {
+	wire.Uvarint(w, &k.table)
+	w.OwnedString(&k.values)
+	wire.Uvarint(w, &p.number)
+	wire.Uvarint(w, &p.changed)
 	return k, p
 }
 
-func appendOptions(b []byte, n uint32, digest schema.Digest) []byte {
-	return append(binary.AppendUvarint(b, uint64(n)), digest[:]...)
+func wireOptionsItem(w *wire.Codec, n uintKey, digest schema.Digest) (uintKey, schema.Digest) {
+	wire.Uvarint(w, &n)
+	w.Raw(digest[:])
+	return n, digest
 }
 
-// appendEntryHead writes all of an entry but its blob.
-func appendEntryHead(b []byte, k entryKey, e *entry) []byte {
-	b = appendEntryKey(b, k)
-	b = binary.AppendUvarint(binary.AppendUvarint(b, e.added), e.removed)
-	b = binary.AppendUvarint(b, uint64(e.successor))
-	return appendBool(appendBool(b, e.spans), e.purged)
+func (k *entryKey) wire(w *wire.Codec) {
+	wire.Uvarint(w, &k.table)
+	wire.Uvarint(w, &k.seq)
 }
 
-func (r *reader) entryHead() (k entryKey, e entry) {
-	k = r.entryKey()
-	e.added, e.removed, e.successor = r.uvarint(), r.uvarint(), r.uint32()
-	e.spans, e.purged = r.bool(), r.bool()
+func (e *entry) wireLifecycle(w *wire.Codec) {
+	wire.Uvarint(w, &e.added)
+	wire.Uvarint(w, &e.removed)
+	wire.Uvarint(w, &e.successor)
+	w.Bool(&e.restored)
+	w.Bool(&e.purged)
+}
+
+func wireEntryItem(w *wire.Codec, k entryKey, e entry) (entryKey, entry) {
+	k.wire(w)
+	e.wireLifecycle(w)
+	w.OwnedString(&e.blob) // allocated separately so that a purge frees it
 	return k, e
 }
 
-func appendEntryKey(b []byte, k entryKey) []byte {
-	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(k.table)), uint64(k.seq))
+func wirePurgeItem(w *wire.Codec, k purgeKey, at int64) (purgeKey, int64) {
+	wire.Uvarint(w, &k.index)
+	k.wire(w)
+	wire.Varint(w, &at)
+	return k, at
 }
 
-func (r *reader) entryKey() entryKey { return entryKey{table: r.uint32(), seq: r.uint32()} }
-
-func appendRemoved(b []byte, k removedKey, at int64) []byte {
-	b = appendEntryKey(binary.AppendUvarint(b, k.index), k.entryKey)
-	return binary.AppendVarint(b, at)
+func wireIntervalItem(w *wire.Codec, k intervalKey, end uint64) (intervalKey, uint64) {
+	k.wire(w)
+	wire.Uvarint(w, &k.added)
+	wire.Uvarint(w, &end)
+	return k, end
 }
 
-func (r *reader) removed() (removedKey, int64) {
-	return removedKey{index: r.uvarint(), entryKey: r.entryKey()}, r.varint()
+func wireDocumentItem(w *wire.Codec, k documentKey, body string) (documentKey, string) {
+	d := Document{Kind: k.kind, Table: k.table, Name: k.name, Body: body}
+	d.wire(w)
+	return d.key(), d.Body
 }
 
-func appendSpan(b []byte, k spanKey, end uint64) []byte {
-	return binary.AppendUvarint(binary.AppendUvarint(appendEntryKey(b, k.entryKey), k.added), end)
+func wireCompactedItem(w *wire.Codec, g groupKey, mark compactionMark) (groupKey, compactionMark) {
+	wire.Uvarint(w, &mark.table)
+	wire.Uvarint(w, &g.seq)
+	wire.Uvarint(w, &g.partition)
+	wire.Uvarint(w, &mark.at)
+	return g, mark
 }
 
-func (r *reader) span() (spanKey, uint64) {
-	return spanKey{entryKey: r.entryKey(), added: r.uvarint()}, r.uvarint()
-}
-
-func appendFold(b []byte, g groupKey, f folded) []byte {
-	b = appendEntryKey(b, entryKey{f.table, g.seq})
-	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(g.partition)), f.at)
-}
-
-func (r *reader) fold() (groupKey, folded) {
-	k := r.entryKey()
-	return groupKey{partition: r.uint32(), seq: k.seq}, folded{table: k.table, at: r.uvarint()}
+func wireMemberItem(w *wire.Codec, kind frameKind, m *Member) {
+	m.wire(w)
+	if kind == frameDetailedMembers {
+		m.wireDetails(w)
+	}
 }

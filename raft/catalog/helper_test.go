@@ -40,7 +40,7 @@ func labs(name string) schema.Table {
 	}
 }
 
-// view is a query by name.
+// view returns a view definition.
 func view(name, query string) schema.Table {
 	return schema.Table{
 		Name: name, Codec: schema.CodecNone, Columns: []schema.Column{{Name: "n", Type: schema.TypeInt64}},
@@ -48,12 +48,18 @@ func view(name, query string) schema.Table {
 	}
 }
 
-// changing takes rows out of a delivery of ten.
+// changing deletes rows from a ten-row delivery.
 func changing(table uint32, n, of int, gone int64) *catalog.ChangeRows {
 	c := &catalog.ChangeRows{
-		Change: catalog.Change{ID: id(n), Table: table, Kind: "delete", Statement: "DELETE FROM labs WHERE value IS NULL", By: "ann", At: 9 * day, Rows: gone}, Expect: 1, StartedAt: 9 * day,
+		Change: catalog.Change{
+			ID: id(n), Table: table, Kind: "delete", Statement: "DELETE FROM labs WHERE value IS NULL", By: "ann",
+			At: 9 * day, Rows: gone,
+		}, Expect: 1, StartedAt: 9 * day,
 	}
-	f := catalog.Form{Of: id(of), ID: id(n + 1), Gone: gone, ColumnBytes: []catalog.ColumnBytes{{Column: 1, Bytes: 7}}, Files: []catalog.File{{Name: "receipt.json", Bytes: 812, SHA256: digest(n)}}}
+	f := catalog.Form{
+		Of: id(of), ID: id(n + 1), Gone: gone, ColumnBytes: []catalog.ColumnBytes{{Column: 1, Bytes: 7}},
+		Files: []catalog.File{{Name: "receipt.json", Bytes: 812, SHA256: digest(n)}},
+	}
 	if gone < 10 {
 		f.Segments = []schema.Segment{segment(&catalog.Delivery{ID: f.ID, Table: table}, n+2, "HH1", 660, 10-gone)}
 	}
@@ -68,9 +74,18 @@ func segment(d *catalog.Delivery, n int, hospital string, month int64, rows int6
 		ID: id(n), Table: d.Table, Delivery: d.ID, Rows: rows, Bytes: rows * 11, SHA256: digest(n),
 		Partition: []schema.Value{schema.TextValue(hospital), schema.IntValue(schema.TypeInt32, month)},
 		Bounds: []schema.Bound{
-			{Column: 3, Min: schema.TextValue(fmt.Sprintf("%04d-1", n%400)), Max: schema.TextValue(fmt.Sprintf("%04d-9", n%400+9)), Exact: true},
-			{Column: 2, Min: schema.IntValue(schema.TypeTimestamp, lo), Max: schema.IntValue(schema.TypeTimestamp, lo+30*day-1), Exact: true},
-			{Column: 4, Min: schema.IntValue(schema.DecimalType(12, 3), 0), Max: schema.IntValue(schema.DecimalType(12, 3), 9), Nulls: 3},
+			{
+				Column: 3, Min: schema.TextValue(fmt.Sprintf("%04d-1", n%400)),
+				Max: schema.TextValue(fmt.Sprintf("%04d-9", n%400+9)), Exact: true,
+			},
+			{
+				Column: 2, Min: schema.IntValue(schema.TypeTimestamp, lo),
+				Max: schema.IntValue(schema.TypeTimestamp, lo+30*day-1), Exact: true,
+			},
+			{
+				Column: 4, Min: schema.IntValue(schema.DecimalType(12, 3), 0),
+				Max: schema.IntValue(schema.DecimalType(12, 3), 9), Nulls: 3,
+			},
 		},
 	}
 }
@@ -87,7 +102,9 @@ func delivery(table uint32, n int, source, period string, clock int64) catalog.D
 
 // commit is a load of one segment of ten rows.
 func commit(table uint32, n int, source, period string, clock int64) *catalog.CommitDelivery {
-	c := &catalog.CommitDelivery{Delivery: delivery(table, n, source, period, clock), Replace: true, Expect: 1, StartedAt: clock}
+	c := &catalog.CommitDelivery{
+		Delivery: delivery(table, n, source, period, clock), Replace: true, Expect: 1, StartedAt: clock,
+	}
 	c.Segments = []schema.Segment{segment(&c.Delivery, n, "H"+source, 660, 10)}
 	return c
 }
@@ -101,12 +118,13 @@ func apply(t testing.TB, m *catalog.Machine, c catalog.Command) catalog.Result {
 	return res
 }
 
-// compaction puts one segment in place of those of some deliveries in a partition of month, given the rows of each.
+// compaction merges the given deliveries' rows of one month into one segment.
 func compaction(table uint32, n int, month int64, rows map[int]int64) *catalog.Compact {
 	seg := segment(&catalog.Delivery{ID: id(n), Table: table}, n+1, "HH1", month, 0)
 	c := &catalog.Compact{
 		ID: id(n), Table: table, Partition: seg.Partition, StartedAt: 9 * day, At: 9 * day,
-		ColumnBytes: []catalog.ColumnBytes{{Column: 1, Bytes: 7}}, Files: []catalog.File{{Name: schema.StatsName(seg.Partition), Bytes: 40, SHA256: digest(n)}},
+		ColumnBytes: []catalog.ColumnBytes{{Column: 1, Bytes: 7}},
+		Files:       []catalog.File{{Name: schema.StatsName(seg.Partition), Bytes: 40, SHA256: digest(n)}},
 	}
 	for d := range 100 {
 		if rows[d] > 0 {
@@ -116,6 +134,7 @@ func compaction(table uint32, n int, month int64, rows map[int]int64) *catalog.C
 			seg.Parts = append(seg.Parts, schema.Part{Delivery: id(d), Rows: rows[d]})
 		}
 	}
+
 	if seg.Rows > 0 {
 		c.Segments = []schema.Segment{seg}
 	} else {

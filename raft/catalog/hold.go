@@ -1,37 +1,39 @@
 package catalog
 
 import (
-	"encoding/binary"
+	"cmp"
 	"slices"
 
+	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
-// A delivery that is held is a commit that waits: the whole command is kept as a document of its table and brought into force, or
-// given up, by a later command. Until then no entry, index or total knows of it, so that no query can.
+// A held delivery is a deferred commit. The whole command is stored as a document of its table until a later command
+// approves or rejects it. It appears in no entry, index or total, so queries cannot see it.
 
-// HoldDelivery keeps a commit until someone decides. It is refused like the commit would be; content that is in force or held in the
-// slot already is a no-op. A commit that would replace a slot takes the place of one that is held for it.
+// HoldDelivery stores a commit for approval. It is validated like the commit itself, and is a no-op if the content is
+// already live or held in the slot. A replacing commit rejects anything held for its slot.
 type HoldDelivery struct {
 	Commit CommitDelivery
 	Reason string // why it is held, at most MaxReasonBytes
-	At     int64  // proposer's clock, microseconds since 1970
+	At     int64  // proposer's clock, Unix microseconds
 }
 
-// DecideDelivery brings a held delivery into force or rejects it. A rejected one is remembered without its segments.
+// DecideDelivery approves or rejects a held delivery. A rejected delivery is recorded without its segments.
 type DecideDelivery struct {
 	Delivery schema.ID
 	Approve  bool
 	Reason   string // of a rejection
 	By       string
-	At       int64 // proposer's clock, microseconds since 1970
+	At       int64 // proposer's clock, Unix microseconds
 }
 
-// Bounds of what is held.
+// Limits of held deliveries.
 const (
 	MaxReasonBytes = 4 << 10
-	// MaxHeld is how many deliveries of one table may wait at once; as many rejected ones are remembered.
+	// MaxHeld limits the deliveries awaiting approval per table, and separately the rejected ones on record.
 	MaxHeld = 1000
 )
 
@@ -40,85 +42,91 @@ const (
 	heldVersion = 1
 )
 
-// Held is a delivery that waits for a decision, or was rejected.
+// Held is a delivery that awaits approval or was rejected.
 type Held struct {
 	Delivery Delivery
 	Replace  bool
 	Rejected bool
 	Reason   string
 	By       string // who rejected it
-	At       int64  // when it was held or rejected, microseconds since 1970
+	At       int64  // when it was held or rejected, Unix microseconds
 	Segments []schema.Segment
 
 	commit CommitDelivery
-	table  schema.Table // as the rows were converted under it
+	table  schema.Table // the definition used to convert the rows
 }
 
 func (h *Held) id() schema.ID { return h.commit.Delivery.ID }
 
-func (h *Held) body() string {
-	b := appendBool([]byte{heldVersion}, h.Rejected)
-	b = binary.AppendVarint(appendString(appendString(b, h.Reason), h.By), h.At)
-	return string(appendCommit(appendTable(b, &h.table), &h.commit))
+func (h *Held) wire(w *wire.Codec) {
+	w.Version(heldVersion)
+	w.Bool(&h.Rejected)
+	w.String(&h.Reason)
+	w.String(&h.By)
+	wire.Varint(w, &h.At)
+	packed.WireTable(w, &h.table)
+	h.commit.wire(w)
 }
 
-func readHeld(body string) (*Held, error) {
-	r := &reader{s: body}
-	if v := r.byte(); v != heldVersion {
-		r.fail("a held delivery of version %d", v)
-	}
-	h := &Held{Rejected: r.bool(), Reason: r.string(), By: r.string(), At: r.varint(), table: *r.table()}
-	h.commit = *r.commit()
-	h.Delivery, h.Replace, h.Segments = h.commit.Delivery, h.commit.Replace, h.commit.Segments
-	return h, r.end()
+func readHeld(body string) *Held {
+	h := new(Held)
+	r := wire.NewStringReader(body)
+	h.wire(r)
+	must(r.End())
+
+	h.Delivery = h.commit.Delivery
+	h.Replace = h.commit.Replace
+	h.Segments = h.commit.Segments
+	return h
 }
 
-func waitingKey(table uint32, id schema.ID) documentKey {
+func heldDocumentKey(table uint32, id schema.ID) documentKey {
 	return documentKey{table: table, kind: heldKind, name: id.String()}
 }
 
-// heldOf returns what is held or was rejected of a table, oldest first.
-func (s *state) heldOf(table uint32) (all []*Held) {
-	s.documents.ascend(documentKey{table: table, kind: heldKind}, func(k documentKey, body string) bool {
+// heldOf returns a table's held and rejected deliveries, oldest first.
+func (ds *documentSet) heldOf(table uint32) (all []*Held) {
+	ds.bodies.Ascend(documentKey{table: table, kind: heldKind}, func(k documentKey, body string) bool {
 		if k.table != table || k.kind != heldKind {
 			return false
 		}
-		h, err := readHeld(body)
-		must(err)
-		all = append(all, h)
+		all = append(all, readHeld(body))
 		return true
 	})
-	slices.SortStableFunc(all, func(a, b *Held) int { return int(min(1, max(-1, a.At-b.At))) })
+	slices.SortStableFunc(all, func(a, b *Held) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 
 func (s *state) findHeld(id schema.ID) (h *Held, ok bool) {
 	for _, t := range s.head().Tables() {
-		if body, found := s.documents.get(waitingKey(t.ID, id)); found {
-			h, err := readHeld(body)
-			must(err)
-			return h, true
+		if body, found := s.documents.bodies.Get(heldDocumentKey(t.ID, id)); found {
+			return readHeld(body), true
 		}
 	}
 	return nil, false
 }
 
-func (s *state) putHeld(h *Held) {
-	s.putDocument(Document{Kind: heldKind, Table: h.table.ID, Name: h.id().String(), Body: h.body()})
+func (ds *documentSet) storeHeld(h *Held) {
+	w := wire.NewWriter(nil)
+	h.wire(w)
+	ds.upsert(Document{Kind: heldKind, Table: h.table.ID, Name: h.id().String(), Body: string(w.Output())})
 }
 
-func (s *state) applyHold(c *HoldDelivery) (Result, error) {
+func (c *HoldDelivery) apply(s *state) (Result, error) {
 	d := c.Commit.Delivery
-	current, exists := s.commitTable(&c.Commit)
+	current, exists := s.targetTable(&c.Commit)
 	if !exists || c.Commit.Table != nil && c.Commit.Expect == 0 {
-		return Result{}, errs.New(errs.Conflict, "table-changed", "the table for which the delivery was to be held does not exist (any more)")
+		return Result{}, errs.New(errs.Conflict, "table-changed",
+			"the table for which the delivery was to be held does not exist or was dropped")
 	}
+
 	d.Table = current.ID
-	if res, err := s.repeated(&d, c.Commit.Force); err != nil || res.Same {
+	if res, err := s.checkDuplicate(&d, c.Commit.Force); err != nil || res.Same {
 		res.Table = current
 		return res, err
 	}
-	def, err := s.commitDefinition(&c.Commit, current, true)
+
+	def, err := s.definitionAfter(&c.Commit, current, true)
 	if err != nil {
 		return Result{}, err
 	}
@@ -126,10 +134,12 @@ func (s *state) applyHold(c *HoldDelivery) (Result, error) {
 		return Result{}, err
 	}
 	if len(c.Reason) > MaxReasonBytes {
-		return Result{}, errs.New(errs.TooLarge, "reason-too-large", "the reason to hold delivery %s has more than %d bytes", d.ID, MaxReasonBytes)
+		return Result{}, errs.New(errs.TooLarge, "reason-too-large",
+			"the reason to hold delivery %s has more than %d bytes", d.ID, MaxReasonBytes)
 	}
+
 	waiting := 0
-	for _, h := range s.heldOf(d.Table) {
+	for _, h := range s.documents.heldOf(d.Table) {
 		if h.Rejected {
 			continue
 		}
@@ -138,103 +148,111 @@ func (s *state) applyHold(c *HoldDelivery) (Result, error) {
 		}
 		waiting++
 	}
+
 	if waiting >= MaxHeld {
-		return Result{}, errs.New(errs.Limit, "too-many-held", "%d deliveries of table %q wait for a decision, which is the limit", waiting, current.Name).
+		return Result{}, errs.New(errs.Limit, "too-many-held",
+			"%d deliveries of table %q are awaiting approval, which is the limit", waiting, current.Name).
 			WithHint("approve or reject some of them")
 	}
-	at := s.begin(c.At)
-	s.outdate(&c.Commit, d.Table, d.ID, at)
+
+	at := s.advance(c.At)
+	s.documents.rejectOutdated(&c.Commit, d.Table, d.ID, at)
 	h := &Held{Reason: c.Reason, At: at, commit: c.Commit, table: *def}
 	h.commit.Delivery.Table = d.Table
-	s.putHeld(h)
+	s.documents.storeHeld(h)
 	return Result{Delivery: &d, Table: current, Held: true}, nil
 }
 
-// outdate rejects what is held for a slot that a commit replaces: approved later, it would put the older file over the newer.
-func (s *state) outdate(c *CommitDelivery, table uint32, by schema.ID, at int64) {
+// rejectOutdated rejects the deliveries held for a slot that c replaces. Approving one later would overwrite the newer
+// file with an older one.
+func (ds *documentSet) rejectOutdated(c *CommitDelivery, table uint32, by schema.ID, at int64) {
 	if !c.Replace || !c.Delivery.Named {
 		return
 	}
-	for _, h := range s.heldOf(table) {
+	for _, h := range ds.heldOf(table) {
 		if !h.Rejected && h.Delivery.Slot() == c.Delivery.Slot() && h.id() != by {
-			s.rejectHeld(h, "a later file of its slot came: delivery "+by.String(), "", at)
+			// This text is replicated state: rewording it would make old and new nodes diverge.
+			ds.rejectHeld(h, "a later file of its slot came: delivery "+by.String(), "", at)
 		}
 	}
 }
 
-// rejectHeld keeps the record of what was rejected, and forgets the oldest of them beyond the bound.
-func (s *state) rejectHeld(h *Held, reason, by string, at int64) {
-	h.Rejected, h.Reason, h.By, h.At = true, reason, by, at
+// rejectHeld records a rejection and drops the oldest rejections beyond MaxHeld.
+func (ds *documentSet) rejectHeld(h *Held, reason, by string, at int64) {
+	h.Rejected = true
+	h.Reason = reason
+	h.By = by
+	h.At = at
 	h.commit.Segments, h.commit.Table = nil, nil
-	s.putHeld(h)
-	rejected := s.heldOf(h.table.ID)
+	ds.storeHeld(h)
+	rejected := ds.heldOf(h.table.ID)
 	rejected = slices.DeleteFunc(rejected, func(o *Held) bool { return !o.Rejected })
 	for _, old := range rejected[:max(0, len(rejected)-MaxHeld)] {
-		s.dropDocument(waitingKey(old.table.ID, old.id()))
+		ds.bodies.Delete(heldDocumentKey(old.table.ID, old.id()))
 	}
 }
 
-func (s *state) applyDecide(c *DecideDelivery) (Result, error) {
+func (c *DecideDelivery) apply(s *state) (Result, error) {
 	if len(c.Reason) > MaxReasonBytes || len(c.By) > MaxReasonBytes {
-		return Result{}, errs.New(errs.TooLarge, "reason-too-large", "a reason has at most %d bytes", MaxReasonBytes)
+		return Result{}, errs.New(errs.TooLarge, "reason-too-large", "a reason is limited to %d bytes", MaxReasonBytes)
 	}
+
 	h, ok := s.findHeld(c.Delivery)
 	if !ok {
 		if _, _, d, known := s.find(c.Delivery); known {
 			if c.Approve && d.Removed == 0 {
-				return Result{Delivery: s.dressed(c.Delivery), Same: true}, nil // approved already
+				d, _ = s.head().Delivery(c.Delivery)
+				return Result{Delivery: d, Same: true}, nil // already approved
 			}
-			return Result{}, errs.New(errs.Conflict, "not-held", "delivery %s does not wait for a decision", c.Delivery)
+			return Result{}, errs.New(errs.Conflict, "not-held", "delivery %s is not awaiting approval", c.Delivery)
 		}
 		return Result{}, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", c.Delivery)
 	}
+
 	if h.Rejected {
 		if c.Approve {
-			return Result{}, errs.New(errs.Conflict, "already-rejected", "delivery %s was rejected: %s", c.Delivery, h.Reason).WithHint("load the file again")
+			return Result{}, errs.New(errs.Conflict, "already-rejected", "delivery %s was rejected: %s",
+				c.Delivery, h.Reason).WithHint("load the file again")
 		}
 		return Result{Delivery: &h.Delivery, Same: true, Held: true}, nil
 	}
 	if !c.Approve {
-		s.rejectHeld(h, c.Reason, c.By, s.begin(c.At))
+		s.documents.rejectHeld(h, c.Reason, c.By, s.advance(c.At))
 		return Result{Delivery: &h.Delivery, Held: true}, nil
 	}
 	return s.approve(h)
 }
 
-// dressed is a delivery as it stands.
-func (s *state) dressed(id schema.ID) *Delivery {
-	d, _ := s.head().Delivery(id)
-	return d
-}
-
-// approve does the commit that was held, as if it came now.
+// approve applies a held commit as if it had just arrived.
 func (s *state) approve(h *Held) (Result, error) {
 	c := h.commit
-	c.StartedAt = max(c.StartedAt, s.newest) // its files were never orphans: the catalog knew of them
+	c.StartedAt = max(c.StartedAt, s.lastCommit) // its files were never orphans: the catalog referenced them
 	if c.Table == nil {
-		current, exists := s.commitTable(&c)
+		current, exists := s.targetTable(&c)
 		if exists && current.Version != c.Expect {
-			if err := h.fits(current); err != nil {
+			if err := h.checkCompatible(current); err != nil {
 				return Result{}, err
 			}
 			c.Expect = current.Version
 		}
 	}
-	res, err := s.applyCommit(&c)
+
+	res, err := c.apply(s)
 	if err != nil {
 		return res, err
 	}
 	if res.Same {
-		s.begin(0) // the content came into force by another way
+		s.advance(0) // the content went live through another commit
 	}
-	s.dropDocument(waitingKey(h.table.ID, h.id()))
+	s.documents.bodies.Delete(heldDocumentKey(h.table.ID, h.id()))
 	return res, nil
 }
 
-// fits reports whether rows that were converted under an older definition can stand under the present one: columns may have come, but
-// none that the rows have may have another type, and the partitions must be cut alike.
-func (h *Held) fits(now *schema.Table) error {
-	changed := errs.New(errs.Conflict, "table-changed", "table %q was altered since delivery %s was held", now.Name, h.id()).WithHint("reject it and load the file again")
+// checkCompatible verifies that the held rows are valid under the table's current definition. Columns may have been
+// added, but existing types and the partitioning must be unchanged.
+func (h *Held) checkCompatible(now *schema.Table) error {
+	changed := errs.New(errs.Conflict, "table-changed", "table %q was altered since delivery %s was held",
+		now.Name, h.id()).WithHint("reject it and load the file again")
 	if !slices.Equal(h.table.PartitionBy, now.PartitionBy) {
 		return changed
 	}
@@ -246,14 +264,13 @@ func (h *Held) fits(now *schema.Table) error {
 	return nil
 }
 
-// Held returns a delivery that waits for a decision, or was rejected.
+// Held returns a delivery that awaits approval or was rejected.
 func (s *Snapshot) Held(id schema.ID) (*Held, bool) { return s.state.findHeld(id) }
 
-// HeldOf returns the deliveries of a table that wait for a decision or were rejected, oldest first. Like documents, they have no
-// history: a view of an earlier index shows those of now.
-func (s *Snapshot) HeldOf(table uint32) []*Held { return s.state.heldOf(table) }
+// HeldOf returns a table's held and rejected deliveries, oldest first. Like documents, they are not versioned.
+func (s *Snapshot) HeldOf(table uint32) []*Held { return s.state.documents.heldOf(table) }
 
-// Keeps reports whether the catalog wants a delivery's files: it is there, or waits for a decision.
+// References reports whether a delivery is in the catalog or awaits approval, so that its files are not orphans.
 func (s *Snapshot) Keeps(id schema.ID) bool {
 	if _, ok := s.Delivery(id); ok {
 		return true

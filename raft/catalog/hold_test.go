@@ -8,13 +8,15 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// held is a table with a delivery in force and, for the same slot, one that waits.
+// held returns a table with a live and a held delivery in the same slot.
 func held(t *testing.T) *catalog.Machine {
 	t.Helper()
 	m := catalog.New()
 	apply(t, m, &catalog.PutTable{Table: labs("labs"), At: day})
 	apply(t, m, commit(1, 10, "H1", "2025-01", 2*day))
-	res := apply(t, m, &catalog.HoldDelivery{Commit: *commit(1, 20, "H1", "2025-01", 3*day), Reason: "rows", At: 3 * day})
+	res := apply(t, m, &catalog.HoldDelivery{
+		Commit: *commit(1, 20, "H1", "2025-01", 3*day), Reason: "rows", At: 3 * day,
+	})
 	if !res.Held || res.Same || res.Delivery.ID != id(20) {
 		t.Fatalf("hold: %+v", res)
 	}
@@ -46,22 +48,27 @@ func TestHeldIsNotVisible(t *testing.T) {
 	if _, ok := s.Delivery(id(20)); ok {
 		t.Error("a held delivery is among the deliveries")
 	}
+
 	for seg := range s.AllSegments() {
 		if seg.Delivery == id(20) {
 			t.Error("a held delivery's segment is listed")
 		}
 	}
-	if h, ok := s.Held(id(20)); !ok || h.Rejected || h.Reason != "rows" || len(h.Segments) != 1 || !s.Keeps(id(20)) || s.Keeps(id(21)) {
+
+	if h, ok := s.Held(id(20)); !ok || h.Rejected || h.Reason != "rows" || len(h.Segments) != 1 || !s.Keeps(id(20)) ||
+		s.Keeps(id(21)) {
 		t.Errorf("held: %+v %v", h, ok)
 	}
 	if got := s.Totals(1).Rows; got != 10 {
 		t.Errorf("%d rows in force", got)
 	}
-	// The state goes through a file and is the same.
+
+	// The state survives a save and load.
 	var file bytes.Buffer
 	if err := s.Save(&file); err != nil {
 		t.Fatal(err)
 	}
+
 	again := catalog.New()
 	if err := again.Load(&file); err != nil {
 		t.Fatal(err)
@@ -75,15 +82,18 @@ func TestHeldIsNotVisible(t *testing.T) {
 func TestApprove(t *testing.T) {
 	m := held(t)
 	same := commit(1, 20, "H1", "2025-01", 3*day)
-	if res := apply(t, m, &catalog.HoldDelivery{Commit: *same, At: 4 * day}); !res.Same || !res.Held || res.Delivery.ID != id(20) {
+	if res := apply(t, m, &catalog.HoldDelivery{Commit: *same, At: 4 * day}); !res.Same || !res.Held ||
+		res.Delivery.ID != id(20) {
 		t.Errorf("the same content again: %+v", res)
 	}
-	// A day and a half of other loads must not make it stale: the catalog kept its files.
+
+	// A day and a half of other loads must not make it stale, since the catalog references its files.
 	apply(t, m, commit(1, 30, "H2", "2025-01", 5*day))
 	res := apply(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, By: "ann", At: 5 * day})
 	if res.Held || res.Delivery.ID != id(20) || len(res.Delivery.Replaced) != 1 || res.Delivery.Replaced[0] != id(10) {
 		t.Fatalf("approve: %+v", res)
 	}
+
 	s := m.Snapshot()
 	if d, ok := s.Delivery(id(20)); !ok || d.Removed != 0 {
 		t.Errorf("after approval: %+v", d)
@@ -94,6 +104,7 @@ func TestApprove(t *testing.T) {
 	if res := apply(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 6 * day}); !res.Same {
 		t.Errorf("approved twice: %+v", res)
 	}
+
 	refuseWhole(t, m, &catalog.DecideDelivery{Delivery: id(20), At: 6 * day}, "not-held")
 	refuseWhole(t, m, &catalog.DecideDelivery{Delivery: id(99), At: 6 * day}, "unknown-delivery")
 	apply(t, m, &catalog.RevertDelivery{Delivery: id(20), At: 7 * day})
@@ -106,17 +117,18 @@ func TestRejectHeld(t *testing.T) {
 	m := held(t)
 	apply(t, m, &catalog.DecideDelivery{Delivery: id(20), Reason: "wrong month", By: "bob", At: 4 * day})
 	s := m.Snapshot()
-	if h, ok := s.Held(id(20)); !ok || !h.Rejected || h.Reason != "wrong month" || h.By != "bob" || len(h.Segments) != 0 || s.Keeps(id(20)) {
+	if h, ok := s.Held(id(20)); !ok || !h.Rejected || h.Reason != "wrong month" || h.By != "bob" ||
+		len(h.Segments) != 0 || s.Keeps(id(20)) {
 		t.Errorf("rejected: %+v", h)
 	}
 	refuseWhole(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 5 * day}, "already-rejected")
 	if res := apply(t, m, &catalog.DecideDelivery{Delivery: id(20), At: 5 * day}); !res.Same {
 		t.Errorf("rejected twice: %+v", res)
 	}
-	apply(t, m, commit(1, 21, "H1", "2025-01", 5*day)) // the same file may come again
+	apply(t, m, commit(1, 21, "H1", "2025-01", 5*day)) // the same file may be re-sent
 }
 
-// TestHeldIsOutdated: a newer file of the slot, in force or held, takes the place of the one that waits.
+// A newer file for the slot, live or held, rejects the held one.
 func TestHeldIsOutdated(t *testing.T) {
 	for name, c := range map[string]catalog.Command{
 		"commit": commit(1, 40, "H1", "2025-01", 4*day),
@@ -129,6 +141,7 @@ func TestHeldIsOutdated(t *testing.T) {
 		}
 		refuseWhole(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 5 * day}, "already-rejected")
 	}
+
 	m := held(t)
 	apply(t, m, commit(1, 40, "H1", "2025-02", 4*day))
 	if h, _ := m.Snapshot().Held(id(20)); h.Rejected {
@@ -143,7 +156,9 @@ func TestHeldAndTheTable(t *testing.T) {
 	more.Columns[len(more.Columns)-1].Name, more.Columns[len(more.Columns)-1].ID = "extra", 0
 	apply(t, m, &catalog.PutTable{Table: more, Expect: 1, At: 4 * day})
 	apply(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 5 * day})
-	refuseWhole(t, m, &catalog.HoldDelivery{Commit: *commit(1, 50, "H1", "2025-01", 6*day), At: 6 * day}, "table-changed")
+	refuseWhole(t, m, &catalog.HoldDelivery{
+		Commit: *commit(1, 50, "H1", "2025-01", 6*day), At: 6 * day,
+	}, "table-changed")
 
 	m = held(t)
 	apply(t, m, &catalog.DropTable{Name: "labs", At: 4 * day})

@@ -13,6 +13,7 @@ func TestIdentity(t *testing.T) {
 	if got, mirror := m.Snapshot().Identity(); !got.IsZero() || mirror != "" {
 		t.Fatalf("a new catalog is %s, mirrored to %q", got, mirror)
 	}
+
 	apply(t, m, &catalog.SetIdentity{Catalog: id(1), Mirror: "s3://a/b"})
 	index := m.Snapshot().Index()
 	apply(t, m, &catalog.SetIdentity{Catalog: id(1), Mirror: "s3://a/b"})
@@ -22,16 +23,19 @@ func TestIdentity(t *testing.T) {
 	if _, err := m.Apply(catalog.Encode(&catalog.SetIdentity{Catalog: id(2)})); !errs.Is(err, errs.Conflict) {
 		t.Errorf("another identity: %v", err)
 	}
+
 	var saved bytes.Buffer
 	if err := m.Save(&saved); err != nil {
 		t.Fatal(err)
 	}
-	back := catalog.New()
-	if err := back.Load(&saved); err != nil {
+
+	restored := catalog.New()
+	if err := restored.Load(&saved); err != nil {
 		t.Fatal(err)
 	}
-	apply(t, back, &catalog.SetIdentity{Catalog: id(1)})
-	if got, mirror := back.Snapshot().Identity(); got != id(1) || mirror != "" {
+
+	apply(t, restored, &catalog.SetIdentity{Catalog: id(1)})
+	if got, mirror := restored.Snapshot().Identity(); got != id(1) || mirror != "" {
 		t.Errorf("%s, mirrored to %q", got, mirror)
 	}
 	if got, mirror := m.Snapshot().Identity(); got != id(1) || mirror != "s3://a/b" {

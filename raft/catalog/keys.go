@@ -10,42 +10,28 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// entryKey is a delivery's place: seq counts deliveries in the order they were committed, from 1.
+// entryKey is the primary key of an entry. seq numbers entries in commit order, from 1.
 type entryKey struct{ table, seq uint32 }
 
-func (a entryKey) compare(b entryKey) int {
+func (a entryKey) Compare(b entryKey) int {
 	if c := cmp.Compare(a.table, b.table); c != 0 {
 		return c
 	}
 	return cmp.Compare(a.seq, b.seq)
 }
 
-// entry is a delivery as the catalog holds it. The rest of the record is packed.
-type entry struct {
-	blob      string
-	added     uint64 // latest time it came into force
-	removed   uint64 // 0 while in force
-	successor uint32 // seq of the delivery that took its place, 0 for none
-	spans     bool   // was in force before as well: see state.spans
-	purged    bool
-
-	compaction bool // derived
-	folded     bool // derived: a share of it is in state.folds
-}
-
 type idKey schema.ID
 
-func (a idKey) compare(b idKey) int { return bytes.Compare(a[:], b[:]) }
+func (a idKey) Compare(b idKey) int { return bytes.Compare(a[:], b[:]) }
 
-// digestKey is a digest as a key.
 type digestKey schema.Digest
 
-func (a digestKey) compare(b digestKey) int { return bytes.Compare(a[:], b[:]) }
+func (a digestKey) Compare(b digestKey) int { return bytes.Compare(a[:], b[:]) }
 
-// slotKey finds the deliveries of a slot. Equal hashes of two slots are told apart by the records.
+// slotKey indexes deliveries by slot. Hash collisions are resolved by comparing the records.
 type slotKey struct{ table, hash, seq uint32 }
 
-func (a slotKey) compare(b slotKey) int {
+func (a slotKey) Compare(b slotKey) int {
 	if c := cmp.Compare(a.table, b.table); c != 0 {
 		return c
 	}
@@ -55,71 +41,77 @@ func (a slotKey) compare(b slotKey) int {
 	return cmp.Compare(a.seq, b.seq)
 }
 
-// slotted is what the index of slots says of a delivery: four bytes of its content's digest, the last bit of which is whether it is in force. A slot that is
-// corrected every few minutes has thousands of deliveries, and hardly any of them need be read to replace the newest.
-type slotted uint32
+// slotTag is a value of the slot index: 31 bits of the content digest, and liveness in the lowest bit. A frequently
+// corrected slot has thousands of deliveries; the tag lets a commit skip nearly all of them without decoding.
+type slotTag uint32
 
-func slottedAs(d *Delivery, live bool) slotted {
-	return slotted(binary.BigEndian.Uint32(d.SHA256[4:])&^1 | uint32(boolByte(live)))
+func newSlotTag(d *Delivery, live bool) slotTag {
+	return slotTag(binary.BigEndian.Uint32(d.SHA256[4:])&^1 | uint32(boolByte(live)))
 }
 
-func (v slotted) live() bool { return v&1 == 1 }
+func (v slotTag) live() bool { return v&1 == 1 }
 
-// maybe reports whether the content may be that of another delivery: if not, it is not.
-func (v slotted) maybe(d *Delivery) bool { return v&^1 == slottedAs(d, false) }
+// mayMatch reports whether the content could equal d's. There are no false negatives.
+func (v slotTag) mayMatch(d *Delivery) bool { return v&^1 == newSlotTag(d, false) }
 
 func slotHash(d *Delivery) uint32 {
 	var scratch [128]byte
 	b := append(scratch[:0], boolByte(d.Named))
 	if d.Named {
-		b = appendString(appendString(b, d.Source), d.Period)
+		b = append(binary.AppendUvarint(b, uint64(len(d.Source))), d.Source...)
+		b = append(binary.AppendUvarint(b, uint64(len(d.Period))), d.Period...)
 	} else {
 		b = append(append(b, d.SHA256[:]...), d.Options[:]...)
 	}
 	return uint32(xxh3.Hash(b))
 }
 
-func boolByte(b bool) byte { return flagIf(b, 1) }
+func boolByte(b bool) byte {
+	if b {
+		return 1
+	}
+	return 0
+}
 
-// partKey is a partition of a table: its encoded values.
-type partKey struct {
+// partitionKey identifies a partition by its encoded values.
+type partitionKey struct {
 	table  uint32
 	values string
 }
 
-func (a partKey) compare(b partKey) int {
+func (a partitionKey) Compare(b partitionKey) int {
 	if c := cmp.Compare(a.table, b.table); c != 0 {
 		return c
 	}
 	return strings.Compare(a.values, b.values)
 }
 
-// partition is what is known of one; its number stands for it in groupKey.
+// partition has the number that represents a partition in groupKey, and the index of its last change.
 type partition struct {
 	number  uint32
 	changed uint64 // catalog index
 }
 
-// groupKey finds the deliveries that have segments in a partition; the value is the group's offset in the packed delivery.
+// groupKey indexes entries by partition. It maps to the group's offset in the entry's blob.
 type groupKey struct{ partition, seq uint32 }
 
-func (a groupKey) compare(b groupKey) int {
+func (a groupKey) Compare(b groupKey) int {
 	if c := cmp.Compare(a.partition, b.partition); c != 0 {
 		return c
 	}
 	return cmp.Compare(a.seq, b.seq)
 }
 
-// folded says at which index a compaction put others in place of a share, and in which table.
-type folded struct {
+// compactionMark records the index at which a compaction replaced a group.
+type compactionMark struct {
 	at    uint64
 	table uint32
 }
 
-// heldKey finds the compactions that hold rows of a delivery; both are seqs.
-type heldKey struct{ table, delivery, compaction uint32 }
+// mergeKey links a delivery to a compaction that contains rows of it, both by seq.
+type mergeKey struct{ table, delivery, compaction uint32 }
 
-func (a heldKey) compare(b heldKey) int {
+func (a mergeKey) Compare(b mergeKey) int {
 	if c := cmp.Compare(a.table, b.table); c != 0 {
 		return c
 	}
@@ -135,60 +127,47 @@ type tableKey struct {
 	added uint64
 }
 
-func (a tableKey) compare(b tableKey) int {
+func (a tableKey) Compare(b tableKey) int {
 	if c := strings.Compare(a.name, b.name); c != 0 {
 		return c
 	}
 	return cmp.Compare(a.added, b.added)
 }
 
-// tableIDKey orders them by id.
+// tableIDKey orders the versions of a table's definition by ID.
 type tableIDKey struct {
 	id    uint32
 	added uint64
 }
 
-func (a tableIDKey) compare(b tableIDKey) int {
+func (a tableIDKey) Compare(b tableIDKey) int {
 	if c := cmp.Compare(a.id, b.id); c != 0 {
 		return c
 	}
 	return cmp.Compare(a.added, b.added)
 }
 
-// tableEntry is one version of a definition and when it held.
-type tableEntry struct {
-	def       *schema.Table
-	added     uint64
-	removed   uint64 // 0 for the current version
-	removedAt int64  // microseconds since 1970
-	dropped   bool   // it was the last version
-}
-
-func (e *tableEntry) live(index uint64) bool {
-	return e.added <= index && (e.removed == 0 || e.removed > index)
-}
-
-// removedKey is the queue of what retention will let go, in the order in which it left.
-type removedKey struct {
+// purgeKey orders the purge queue by the index of retirement.
+type purgeKey struct {
 	index uint64
 	entryKey
 }
 
-func (a removedKey) compare(b removedKey) int {
+func (a purgeKey) Compare(b purgeKey) int {
 	if c := cmp.Compare(a.index, b.index); c != 0 {
 		return c
 	}
-	return a.entryKey.compare(b.entryKey)
+	return a.entryKey.Compare(b.entryKey)
 }
 
-// spanKey is an earlier stay in force of a delivery that came back; the value is when it ended.
-type spanKey struct {
+// intervalKey identifies an earlier live interval of a restored delivery. It maps to the interval's end.
+type intervalKey struct {
 	entryKey
 	added uint64
 }
 
-func (a spanKey) compare(b spanKey) int {
-	if c := a.entryKey.compare(b.entryKey); c != 0 {
+func (a intervalKey) Compare(b intervalKey) int {
+	if c := a.entryKey.Compare(b.entryKey); c != 0 {
 		return c
 	}
 	return cmp.Compare(a.added, b.added)
@@ -196,8 +175,21 @@ func (a spanKey) compare(b spanKey) int {
 
 type uintKey uint32
 
-func (a uintKey) compare(b uintKey) int { return cmp.Compare(a, b) }
+func (a uintKey) Compare(b uintKey) int { return cmp.Compare(a, b) }
 
 type stringKey string
 
-func (a stringKey) compare(b stringKey) int { return strings.Compare(string(a), string(b)) }
+func (a stringKey) Compare(b stringKey) int { return strings.Compare(string(a), string(b)) }
+
+// refKey indexes entries by an ID they refer to: the delivery they amend, or the change that produced them.
+type refKey struct {
+	target schema.ID
+	entryKey
+}
+
+func (a refKey) Compare(b refKey) int {
+	if c := bytes.Compare(a.target[:], b.target[:]); c != 0 {
+		return c
+	}
+	return a.entryKey.Compare(b.entryKey)
+}

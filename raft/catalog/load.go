@@ -7,25 +7,26 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/wire"
 )
 
-// Load replaces the state by what Save wrote. Every byte is checked, the state hash is computed again, and an error names the
-// frame and its place in the file; the machine is then as it was.
+// Load replaces the state with a saved snapshot, verifying every checksum and the state hash. On failure the machine is
+// unchanged and the error names the frame and its offset.
 func (m *Machine) Load(r io.Reader) error {
 	l := newLoader(r, 1<<16)
 	if err := l.run(); err != nil {
 		return err
 	}
-	l.state.setGeneration(m.state.entries.gen + 1)
+	l.state.setGeneration(m.state.generation + 1)
 	m.state = l.state
 	m.publish()
 	return nil
 }
 
-// frame is the place of one in the file.
+// frame locates a frame in the file.
 type frame struct {
 	number uint64
 	kind   frameKind
@@ -34,7 +35,7 @@ type frame struct {
 
 // loader reads one snapshot file.
 type loader struct {
-	frame   // under way
+	frame   // the current one
 	in      *bufio.Reader
 	state   *state
 	entries entriesLoader
@@ -43,21 +44,23 @@ type loader struct {
 
 func newLoader(r io.Reader, buffer int) *loader {
 	s := newState()
-	entries := entriesLoader{state: s, entries: builder[entryKey, entry]{tree: &s.entries}}
+	entries := entriesLoader{state: s, entries: btree.NewBuilder(&s.entries.Tree)}
 	return &loader{in: bufio.NewReaderSize(r, buffer), state: s, entries: entries}
 }
 
-// head reads what stands before the frames.
-func (l *loader) head() error {
+// readHeader reads the magic string and the version.
+func (l *loader) readHeader() error {
 	head := make([]byte, len(snapshotMagic)+1)
 	if _, err := io.ReadFull(l.in, head); err != nil {
-		return l.cut(err)
+		return l.readError(err)
 	}
 	if string(head[:len(snapshotMagic)]) != snapshotMagic {
-		return l.corrupt(errors.New("these are not the first bytes of a catalog snapshot"))
+		return l.corrupt(errors.New("not a catalog snapshot"))
 	}
-	if l.version = head[len(snapshotMagic)]; l.version < snapshotOldest || l.version > snapshotVersion {
-		return errs.New(errs.Corrupt, "snapshot-version", "catalog snapshot has format version %d, this release reads %d to %d", l.version, snapshotOldest, snapshotVersion).
+	if l.version = head[len(snapshotMagic)]; l.version < snapshotVersionOldest || l.version > snapshotVersion {
+		return errs.New(errs.Corrupt, "snapshot-version",
+			"catalog snapshot has format version %d, this release reads %d to %d",
+			l.version, snapshotVersionOldest, snapshotVersion).
 			WithHint("upgrade this node, or use another copy of the snapshot")
 	}
 	l.offset = int64(len(head))
@@ -65,62 +68,65 @@ func (l *loader) head() error {
 }
 
 func (l *loader) run() error {
-	if err := l.head(); err != nil {
+	if err := l.readHeader(); err != nil {
 		return err
 	}
 	var err error
 	for err == nil && l.kind != frameEnd {
-		err = l.next()
+		err = l.readFrame()
 	}
-	return l.first(err)
+	return l.firstError(err)
 }
 
-// first returns the damage in deliveries before err, or err.
-func (l *loader) first(err error) error {
+// firstError returns the error of an earlier frame that was still being decoded, or else err.
+func (l *loader) firstError(err error) error {
 	if before := l.entries.wait(); before != nil {
 		return before
 	}
 	return err
 }
 
-// next reads a frame and adds what it holds to the state.
-func (l *loader) next() error {
-	var head [frameHeadBytes]byte
+// readFrame adds the next frame's contents to the state.
+func (l *loader) readFrame() error {
+	var head [frameHeaderBytes]byte
 	if _, err := io.ReadFull(l.in, head[:]); err != nil {
-		return l.cut(err)
+		return l.readError(err)
 	}
+
 	n := binary.LittleEndian.Uint32(head[1:])
 	if n > frameMaxBytes {
-		return l.corrupt(fmt.Errorf("it announces %d bytes", n))
+		return l.corrupt(fmt.Errorf("length %d exceeds the limit", n))
 	}
-	read := l.items
+
+	read := l.readItems
 	if frameKind(head[0]) == frameEntries && l.kind <= frameEntries {
-		read = l.deliveries
+		read = l.readEntries
 	}
 	if err := read(head, int(n)+checksumBytes); err != nil {
 		return err
 	}
+
 	l.number++
-	l.offset += int64(frameHeadBytes + int(n) + checksumBytes)
+	l.offset += int64(frameHeaderBytes + int(n) + checksumBytes)
 	return nil
 }
 
-// read returns the next n bytes in buf's memory or, if that is too short, in more. It takes memory as the bytes come, whatever was announced.
+// read reads n bytes into buf. n is untrusted, so the buffer grows only as data arrives.
 func (l *loader) read(buf []byte, n int) ([]byte, error) {
 	for buf = buf[:0]; len(buf) < n; {
 		from, more := len(buf), min(n-len(buf), max(2*frameTargetSize, len(buf)))
 		buf = slices.Grow(buf, more)[:from+more]
 		if _, err := io.ReadFull(l.in, buf[from:]); err != nil {
-			return nil, l.cut(err)
+			return nil, l.readError(err)
 		}
 	}
 	return buf, nil
 }
 
-// deliveries has a frame of them decoded while the loader reads on.
-func (l *loader) deliveries(head [frameHeadBytes]byte, n int) error {
+// readEntries reads a frame of entries and starts decoding it in the background.
+func (l *loader) readEntries(head [frameHeaderBytes]byte, n int) error {
 	l.kind = frameEntries
-	f, err := l.entries.next()
+	f, err := l.entries.acquireFrame()
 	if err != nil {
 		return err
 	}
@@ -134,161 +140,181 @@ func (l *loader) deliveries(head [frameHeadBytes]byte, n int) error {
 
 var errChecksum = errors.New("its checksum does not match")
 
-// items reads a frame of anything else. Every delivery must be there by then.
-func (l *loader) items(head [frameHeadBytes]byte, n int) error {
+// readItems reads a frame of any other kind, after waiting for pending entries.
+func (l *loader) readItems(head [frameHeaderBytes]byte, n int) error {
 	if err := l.entries.wait(); err != nil {
 		return err
 	}
+
 	b, err := l.read(nil, n)
 	if err != nil {
 		return err
 	}
-	payload, sum := string(b[:n-checksumBytes]), binary.LittleEndian.Uint64(b[n-checksumBytes:])
-	if frameSum(head[:], payload, l.number) != sum {
+
+	payload, sum := b[:n-checksumBytes], binary.LittleEndian.Uint64(b[n-checksumBytes:])
+	if frameChecksum(head[:], payload, l.number) != sum {
 		return l.corrupt(errChecksum)
 	}
+
 	kind := l.kindOf(frameKind(head[0]))
 	if kind < l.kind || kind == 0 || kind > frameReplicas && kind != frameEnd {
 		return l.corrupt(fmt.Errorf("a frame of kind %d after one of kind %d", kind, l.kind))
 	}
-	if err := l.entries.index(); err != nil {
+	if err := l.entries.buildIndexes(); err != nil {
 		return l.corrupt(err)
 	}
-	if l.kind = kind; kind == frameEnd {
-		return l.end(payload)
+
+	l.kind = kind
+	if kind == frameEnd {
+		return l.checkEnd(payload)
 	}
-	r := &reader{s: payload}
-	for r.err == nil && r.left() > 0 {
-		l.item(r)
+
+	r := wire.NewReader(payload)
+	for r.Remaining() > 0 {
+		l.loadItem(r)
 	}
-	if r.err != nil {
-		return l.corrupt(r.err)
+
+	if r.Err() != nil {
+		return l.corrupt(r.Err())
 	}
 	return nil
 }
 
-// newestFrame is the last kind of frame that each version of the file knows.
-var newestFrame = [snapshotVersion + 1]frameKind{3: frameDocuments, 4: frameFolds, 5: frameReplicas, 6: frameReplicas}
+// newestFrame is the highest frame kind of each file version.
+var newestFrame = [snapshotVersion + 1]frameKind{
+	3: frameDocuments,
+	4: frameCompacted,
+	5: frameReplicas,
+	6: frameReplicas,
+}
 
-// kindOf translates a frame's kind from the file's version.
+// kindOf maps a stored frame kind to the current numbering, or to 0 if the file's version does not have it.
 func (l *loader) kindOf(k frameKind) frameKind {
 	switch {
-	case l.version > snapshotOldest:
+	case l.version > snapshotVersionOldest:
 		if k != frameEnd && k > newestFrame[l.version] {
 			return 0
 		}
 		return k
-	case k == frameEnd2:
+	case k == frameEndV2:
 		return frameEnd
-	case k > frameEnd2:
+	case k > frameEndV2:
 		return 0
 	}
 	return k
 }
 
-// end checks the last frame: the number of frames, the hash of all they held, and that nothing follows.
-func (l *loader) end(payload string) error {
-	r := &reader{s: payload}
-	n, hash := r.uvarint(), StateHash(r.id())
-	if err := r.end(); err != nil {
+// checkEnd verifies the frame count, the state hash and the absence of trailing data.
+func (l *loader) checkEnd(payload []byte) error {
+	r := wire.NewReader(payload)
+	var n uint64
+	var hash StateHash
+	wire.Uvarint(r, &n)
+	r.Raw(hash[:])
+	if err := r.End(); err != nil {
 		return l.corrupt(err)
 	}
 	if n != l.number {
-		return l.corrupt(fmt.Errorf("%d frames announced, %d found", n, l.number))
+		return l.corrupt(fmt.Errorf("frame count is %d, found %d", n, l.number))
 	}
+
 	if l.state.hash() != hash {
 		return l.corrupt(errors.New("the state hash does not match"))
 	}
-	if need := l.state.snapshotVersion(); max(need, l.version) > snapshotBefore && need != l.version {
-		return l.corrupt(fmt.Errorf("version %d for what version %d says", l.version, need))
+	if need := l.state.snapshotVersion(); max(need, l.version) > snapshotVersionBase && need != l.version {
+		return l.corrupt(fmt.Errorf("marked as version %d, but the contents are version %d", l.version, need))
 	}
 	if _, err := l.in.ReadByte(); err != io.EOF {
-		return l.corrupt(errors.New("bytes follow the last frame"))
+		return l.corrupt(errors.New("trailing data after the last frame"))
 	}
 	return nil
 }
 
 func (f *frame) corrupt(err error) error {
-	return errs.New(errs.Corrupt, "corrupt-snapshot", "catalog snapshot, frame %d (%s) at byte %d: %w", f.number, f.kind, f.offset, err).
+	return errs.New(errs.Corrupt, "corrupt-snapshot", "catalog snapshot, frame %d (%s) at byte %d: %w",
+		f.number, f.kind, f.offset, err).
 		WithHint("use another copy of the snapshot: an older one, another node's, or the mirror's")
 }
 
-func (l *loader) cut(err error) error {
+func (l *loader) readError(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return l.corrupt(errors.New("the file ends within it"))
+		return l.corrupt(errors.New("the file is truncated"))
 	}
 	return fmt.Errorf("read catalog snapshot at byte %d: %w", l.offset, err)
 }
 
-func (l *loader) item(r *reader) {
+// loadItem adds one item to the state. After an error it may add garbage, but the state is then discarded.
+func (l *loader) loadItem(r *wire.Codec) {
 	s := l.state
 	switch l.kind {
 	case frameScalars:
-		s.scalars = r.scalars()
+		s.wireScalars(r)
 	case frameTables:
-		if e := r.tableEntry(); r.err == nil {
-			s.putTable(e)
-		}
-	case frameMembers:
-		l.member(r, false)
+		_, e := readItem(r, wireTableItem)
+		s.tables.upsert(e)
+	case frameMembers, frameDetailedMembers:
+		l.loadMember(r)
 	case framePartitions:
-		k, p := r.part()
-		k.values = strings.Clone(k.values)
-		s.putPart(k, p)
+		s.partitions.Set(readItem(r, wirePartitionItem))
 	case frameOptions:
-		s.putOptions(r.uint32(), r.digest())
-	case frameRemoved:
-		k, at := r.removed()
-		s.putRemoved(k, at)
-	case frameSpans:
-		k, end := r.span()
-		s.putSpan(k, end)
-	case frameFolds:
-		l.fold(r)
-	case frameDetailedMembers:
-		l.member(r, true)
-	case frameReplicas:
-		l.replicas(r)
+		s.options.add(readItem(r, wireOptionsItem))
+	case framePurgeQueue:
+		s.purgeQueue.Set(readItem(r, wirePurgeItem))
+	case frameIntervals:
+		s.intervals.Set(readItem(r, wireIntervalItem))
 	case frameDocuments:
-		if d := r.document(); r.err == nil {
-			s.putDocument(d)
+		s.documents.bodies.Set(readItem(r, wireDocumentItem))
+	case frameCompacted:
+		l.loadCompacted(r)
+	case frameReplicas:
+		duplicate := s.replicas != 0
+		wire.Bounded(r, &s.replicas, MaxReplicas)
+		if duplicate || s.replicas == 0 {
+			r.Failf("the number of replicas is zero or set twice")
 		}
 	}
 }
 
-func (l *loader) member(r *reader, detailed bool) {
-	m := r.member(detailed)
-	if _, twice := l.state.members.get(stringKey(m.ID)); r.err == nil && twice {
-		r.fail("member %q is there twice", m.ID)
+func (l *loader) loadMember(r *wire.Codec) {
+	var m Member
+	wireMemberItem(r, l.kind, &m)
+	if _, duplicate := l.state.members.Get(stringKey(m.ID)); duplicate {
+		r.Failf("member %q is listed twice", m.ID)
 	}
-	if r.err == nil {
-		l.state.putMember(m)
-	}
+	l.state.members.Set(stringKey(m.ID), m)
 }
 
-func (l *loader) replicas(r *reader) {
-	n := r.uint32()
-	if r.err == nil && (n == 0 || n > MaxReplicas || l.state.replicas != 0) {
-		r.fail("%d replicas", n)
+// loadCompacted marks a group as compacted. The group must exist and not be marked yet.
+func (l *loader) loadCompacted(r *wire.Codec) {
+	g, mark := readItem(r, wireCompactedItem)
+	if r.Err() != nil {
+		return
 	}
-	if r.err == nil {
-		l.state.setReplicas(n)
-	}
-}
 
-// fold marks a share as replaced by a compaction. The share must be there, and not be marked twice.
-func (l *loader) fold(r *reader) {
 	s := l.state
-	g, f := r.fold()
-	if r.err != nil {
+	k := entryKey{mark.table, g.seq}
+	e, hasEntry := s.entries.Get(k)
+	_, hasGroup := s.groups.Get(g)
+	_, duplicate := s.compacted.Get(g)
+	inRange := mark.at > 0 && mark.at <= s.index
+	if !hasEntry || !hasGroup || duplicate || !inRange {
+		r.Failf("delivery %d of table %d cannot have been compacted at index %d", g.seq, mark.table, mark.at)
 		return
 	}
-	k := entryKey{f.table, g.seq}
-	e, known := s.entries.get(k)
-	_, there := s.groups.get(g)
-	if _, twice := s.folds.get(g); !known || !there || twice || f.at == 0 || f.at > s.index {
-		r.fail("delivery %d of table %d cannot have been compacted at index %d", g.seq, f.table, f.at)
-		return
+	s.markCompacted(g, k, mark.at, e.removed == 0 && s.tableIsLive(k.table))
+}
+
+// Peek returns the epoch and index of a saved snapshot. It reads and verifies only the first frame.
+func Peek(r io.Reader) (epoch, index uint64, err error) {
+	l := newLoader(r, 4<<10)
+	if err := l.readHeader(); err != nil {
+		return 0, 0, err
 	}
-	s.fold(g, k, f.at, e.removed == 0 && s.inForce(k.table))
+	if err := l.firstError(l.readFrame()); err != nil {
+		return 0, 0, err
+	}
+	if l.kind != frameScalars {
+		return 0, 0, l.corrupt(errors.New("the first frame has no epoch"))
+	}
+	return l.state.epoch, l.state.index, nil
 }

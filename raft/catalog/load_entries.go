@@ -1,50 +1,53 @@
 package catalog
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
-	"unsafe"
 
+	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
-// Deliveries are nearly all of a snapshot. Each of their frames is checked and decoded by a goroutine of its own, while the loader reads on
-// and takes what is ready, in the file's order. The indexes are built when the last has come.
+// Entries make up nearly all of a snapshot, so their frames are verified and decoded in parallel while the loader reads
+// ahead. Results are collected in file order, which makes the first corruption the one reported. After the last frame
+// the trees are bulk-loaded from sorted keys, which is several times faster than inserting.
 
-// entriesLoader gathers the deliveries of a snapshot.
+// entriesLoader collects the entries of a snapshot.
 type entriesLoader struct {
-	state   *state
-	entries builder[entryKey, entry]
-	ahead   []*entryFrame // being decoded, in their order
-	spare   []*entryFrame
-	found   []derived
-	damage  error // the first there is in the file
+	state    *state
+	entries  *btree.Builder[entryKey, entry]
+	inFlight []*entryFrame // being decoded, in file order
+	free     []*entryFrame
+	keys     []indexKeys
+	err      error // the first in file order
 }
 
-// derived is what the indexes take from a frame's deliveries.
-type derived struct {
-	ids        []pair[idKey, entryKey]
-	slots      []pair[slotKey, slotted]
-	groups     []pair[groupKey, uint32]
-	amendments []pair[amendKey, struct{}]
-	changes    []pair[amendKey, struct{}]
-	holds      []pair[idKey, entryKey] // the deliveries in a compaction's segments, and the compaction
+// indexKeys is one frame's contribution to the secondary indexes.
+type indexKeys struct {
+	ids        []btree.Pair[idKey, entryKey]
+	slots      []btree.Pair[slotKey, slotTag]
+	groups     []btree.Pair[groupKey, uint32]
+	amendments []btree.Pair[refKey, struct{}]
+	changes    []btree.Pair[refKey, struct{}]
+	merges     []btree.Pair[idKey, entryKey] // delivery ID to a compaction that contains its rows
 }
 
-// next returns a frame to read into; when enough are under way, it waits for the oldest.
-func (l *entriesLoader) next() (*entryFrame, error) {
-	if len(l.ahead) > runtime.GOMAXPROCS(0) {
-		if err := l.take(); err != nil {
+// acquireFrame returns a frame to read into. If too many are in flight, it waits for the oldest.
+func (l *entriesLoader) acquireFrame() (*entryFrame, error) {
+	if len(l.inFlight) > runtime.GOMAXPROCS(0) {
+		if err := l.collectOldest(); err != nil {
 			return nil, err
 		}
 	}
-	if n := len(l.spare); n > 0 {
-		f := l.spare[n-1]
-		l.spare = l.spare[:n-1]
+	if n := len(l.free); n > 0 {
+		f := l.free[n-1]
+		l.free = l.free[:n-1]
 		return f, nil
 	}
 	return &entryFrame{state: l.state}, nil
@@ -52,89 +55,93 @@ func (l *entriesLoader) next() (*entryFrame, error) {
 
 func (l *entriesLoader) start(f *entryFrame) {
 	f.done = make(chan struct{})
-	l.ahead = append(l.ahead, f)
+	l.inFlight = append(l.inFlight, f)
 	go func() {
 		defer close(f.done)
 		f.err = f.decode()
 	}()
 }
 
-// take waits for the oldest frame and adds its deliveries, unless there was damage before.
-func (l *entriesLoader) take() error {
-	f := l.ahead[0]
-	l.ahead = l.ahead[1:]
+// collectOldest waits for the oldest frame and adds its entries, unless an error has occurred.
+func (l *entriesLoader) collectOldest() error {
+	f := l.inFlight[0]
+	l.inFlight = l.inFlight[1:]
 	<-f.done
-	if l.damage == nil {
+	if l.err == nil {
 		if f.err == nil {
 			f.err = l.add(f)
 		}
 		if f.err != nil {
-			l.damage = f.corrupt(f.err)
+			l.err = f.corrupt(f.err)
 		}
 	}
-	l.spare = append(l.spare, f)
-	return l.damage
+	l.free = append(l.free, f)
+	return l.err
 }
 
 func (l *entriesLoader) add(f *entryFrame) error {
 	for i := range f.entries {
-		if k := f.entries[i].key; !l.entries.add(k, f.entries[i].val) {
-			return fmt.Errorf("delivery %d of table %d is out of its order", k.seq, k.table)
+		if k := f.entries[i].Key; !l.entries.Add(k, f.entries[i].Value) {
+			return fmt.Errorf("delivery %d of table %d is out of order", k.seq, k.table)
 		}
 	}
-	l.state.sum.plus(f.sum)
+
+	l.state.entries.sum.add(f.sum)
 	for table, t := range f.totals {
 		if t != nil {
-			sum, _ := l.state.totals.get(uintKey(table))
-			l.state.totals.set(uintKey(table), sum.plus(*t))
+			sum, _ := l.state.totals.Get(uintKey(table))
+			l.state.totals.Set(uintKey(table), sum.plus(*t))
 		}
 	}
-	l.found = append(l.found, f.found.clone())
+	l.keys = append(l.keys, f.keys.clone())
 	return nil
 }
 
-// wait takes all that is under way.
+// wait collects all frames in flight.
 func (l *entriesLoader) wait() error {
-	for len(l.ahead) > 0 {
-		_ = l.take()
+	for len(l.inFlight) > 0 {
+		_ = l.collectOldest()
 	}
-	return l.damage
+	return l.err
 }
 
-// index ends the deliveries: it builds their tree and, side by side, the indexes.
-func (l *entriesLoader) index() error {
-	if err := l.wait(); err != nil || l.found == nil {
+// buildIndexes finishes the entry tree and builds the secondary indexes concurrently.
+func (l *entriesLoader) buildIndexes() error {
+	if err := l.wait(); err != nil || l.keys == nil {
 		return err
 	}
-	s, found := l.state, l.found
-	l.entries.finish()
-	l.found, l.spare = nil, nil
+
+	s, found := l.state, l.keys
+	l.entries.Finish()
+	l.keys, l.free = nil, nil
 	ids, groups := true, true
-	var all sync.WaitGroup
-	all.Go(func() {
-		ids = fill(&s.ids, gather(found, func(d *derived) *[]pair[idKey, entryKey] { return &d.ids }))
-		s.hold(gather(found, func(d *derived) *[]pair[idKey, entryKey] { return &d.holds }))
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		ids = btree.Fill(&s.ids, gather(found, func(d *indexKeys) *[]btree.Pair[idKey, entryKey] { return &d.ids }))
+		s.buildMergeIndex(gather(found, func(d *indexKeys) *[]btree.Pair[idKey, entryKey] { return &d.merges }))
 	})
-	all.Go(func() {
-		fill(&s.slots, gather(found, func(d *derived) *[]pair[slotKey, slotted] { return &d.slots }))
+	wg.Go(func() {
+		btree.Fill(&s.slots, gather(found, func(d *indexKeys) *[]btree.Pair[slotKey, slotTag] { return &d.slots }))
 	})
-	all.Go(func() {
-		groups = fill(&s.groups, gather(found, func(d *derived) *[]pair[groupKey, uint32] { return &d.groups }))
-		fill(&s.amendments, gather(found, func(d *derived) *[]pair[amendKey, struct{}] { return &d.amendments }))
-		fill(&s.changes, gather(found, func(d *derived) *[]pair[amendKey, struct{}] { return &d.changes }))
+	wg.Go(func() {
+		groups = btree.Fill(&s.groups,
+			gather(found, func(d *indexKeys) *[]btree.Pair[groupKey, uint32] { return &d.groups }))
+		btree.Fill(&s.amendments,
+			gather(found, func(d *indexKeys) *[]btree.Pair[refKey, struct{}] { return &d.amendments }))
+		btree.Fill(&s.changes, gather(found, func(d *indexKeys) *[]btree.Pair[refKey, struct{}] { return &d.changes }))
 	})
-	all.Wait()
+	wg.Wait()
 	switch {
 	case !ids:
 		return errors.New("two deliveries have the same id")
 	case !groups:
-		return errors.New("a delivery lies in the same partition twice")
+		return errors.New("a delivery lists the same partition twice")
 	}
 	return nil
 }
 
-// gather moves one list of every frame into a single one.
-func gather[T any](found []derived, list func(*derived) *[]T) []T {
+// gather concatenates one list from every frame and releases the originals.
+func gather[T any](found []indexKeys, list func(*indexKeys) *[]T) []T {
 	n := 0
 	for i := range found {
 		n += len(*list(&found[i]))
@@ -148,106 +155,111 @@ func gather[T any](found []derived, list func(*derived) *[]T) []T {
 	return all
 }
 
-// hold builds the index of the compactions that hold rows of a delivery. The ids must be there.
-func (s *state) hold(holds []pair[idKey, entryKey]) {
-	keys := make([]pair[heldKey, struct{}], 0, len(holds))
-	for _, h := range holds {
-		if part, ok := s.ids.get(h.key); ok {
-			keys = append(keys, pair[heldKey, struct{}]{key: heldKey{h.val.table, part.seq, h.val.seq}})
+// buildMergeIndex fills s.merges. It requires s.ids.
+func (s *state) buildMergeIndex(merges []btree.Pair[idKey, entryKey]) {
+	keys := make([]btree.Pair[mergeKey, struct{}], 0, len(merges))
+	for _, h := range merges {
+		if part, ok := s.ids.Get(h.Key); ok {
+			keys = append(keys, pairOf(mergeKey{h.Value.table, part.seq, h.Value.seq}, struct{}{}))
 		}
 	}
-	slices.SortFunc(keys, func(a, b pair[heldKey, struct{}]) int { return a.key.compare(b.key) })
-	fill(&s.held, slices.Compact(keys))
+	slices.SortFunc(keys, func(a, b btree.Pair[mergeKey, struct{}]) int { return a.Key.Compare(b.Key) })
+	btree.Fill(&s.merges, slices.Compact(keys))
 }
 
-// entryFrame is a frame of deliveries. Whoever decodes it reads the state, which stands still until all frames of deliveries are taken.
+// entryFrame is a frame of entries. Its decoder reads the state's tables, partitions and options, which do not change
+// until all entry frames are collected.
 type entryFrame struct {
 	frame
 	state *state
-	head  [frameHeadBytes]byte
+	head  [frameHeaderBytes]byte
 	body  []byte // payload and checksum; reused
 	done  chan struct{}
 	err   error
 
-	entries []pair[entryKey, entry] // reused, like the lists of found
-	found   derived
+	entries []btree.Pair[entryKey, entry] // reused, like keys
+	keys    indexKeys
 	sum     hash128
-	totals  map[uint32]*Totals // nil for a table that is not in force
+	totals  map[uint32]*Totals // nil for a dropped table
 
-	delivery Delivery       // reused
-	bounds   []schema.Bound // reused
-	scratch  []byte         // reused
+	delivery Delivery     // reused
+	group    packed.Group // reused
+	scratch  []byte       // reused
 }
 
 func (f *entryFrame) decode() error {
-	// The text is that of reused memory: nothing that stays may be a window into it.
-	body := unsafe.String(unsafe.SliceData(f.body), len(f.body))
-	payload, sum := body[:len(body)-checksumBytes], &reader{s: body[len(body)-checksumBytes:]}
-	if frameSum(f.head[:], payload, f.number) != sum.word() {
+	payload, sum := f.body[:len(f.body)-checksumBytes], f.body[len(f.body)-checksumBytes:]
+	if frameChecksum(f.head[:], payload, f.number) != binary.LittleEndian.Uint64(sum) {
 		return errChecksum
 	}
-	f.entries, f.sum, f.totals = f.entries[:0], hash128{}, map[uint32]*Totals{}
-	f.found.reset()
-	r := &reader{s: payload}
-	for r.err == nil && r.left() > 0 {
-		f.entry(r)
+
+	f.entries = f.entries[:0]
+	f.sum = hash128{}
+	f.totals = map[uint32]*Totals{}
+	f.keys.reset()
+
+	r := wire.NewReader(payload)
+	for r.Remaining() > 0 {
+		f.decodeEntry(r)
 	}
-	return r.err
+	return r.Err()
 }
 
-// entry reads a delivery and what the indexes need of it, which proves that it can be unpacked.
-func (f *entryFrame) entry(r *reader) {
-	k, e := r.entryHead()
-	e.blob = strings.Clone(r.string()) // a string of its own, so that a purge frees it
-	if r.err != nil {
+// decodeEntry decodes one entry and its index keys, which also validates the blob.
+func (f *entryFrame) decodeEntry(r *wire.Codec) {
+	k, e := wireEntryItem(r, entryKey{}, entry{})
+	if r.Err() != nil {
 		return
 	}
+
 	d := &f.delivery
-	if err := f.state.recordInto(d, e.blob); err != nil {
-		r.fail("delivery %d of table %d: %v", k.seq, k.table, err)
+	if err := unpackRecord(d, e.blob, &f.state.options); err != nil {
+		r.Failf("delivery %d of table %d: %v", k.seq, k.table, err)
 		return
 	}
+
 	e.compaction = d.Compaction
-	err := groupsInto(e.blob, &f.bounds, func(h groupHead, offset uint32, files string) {
+	err := decodeGroups(e.blob, &f.group, func(group *packed.Group) {
 		if d.Compaction {
-			f.mixed(r, k, files)
+			f.indexMerged(r, k, group)
 		}
-		if p, ok := f.state.parts.get(partKey{k.table, h.partition}); ok {
-			f.found.groups = append(f.found.groups, pair[groupKey, uint32]{offset, groupKey{p.number, k.seq}})
+		if p, ok := f.state.partitions.Get(partitionKey{k.table, group.Partition}); ok {
+			f.keys.groups = append(f.keys.groups, pairOf(groupKey{p.number, k.seq}, group.Offset))
 		} else {
-			r.fail("delivery %s lies in a partition that is not listed", d.ID)
+			r.Failf("delivery %s refers to an unknown partition", d.ID)
 		}
 	})
 	if err != nil {
-		r.fail("delivery %s: %v", d.ID, err)
+		r.Failf("delivery %s: %v", d.ID, err)
 	}
-	f.scratch = appendEntryHash(f.scratch[:0], k, &e)
-	f.sum.add(f.scratch)
-	f.entries = append(f.entries, pair[entryKey, entry]{e, k})
-	f.found.add(k, d, e.removed == 0)
-	if t := f.table(k.table); t != nil && e.removed == 0 {
-		t.add(d, d.own(), 1) // what compactions took the place of is counted out with frameFolds
+
+	f.scratch = appendEntryHashInput(f.scratch[:0], k, &e)
+	f.sum.add(hashOf(f.scratch))
+	f.entries = append(f.entries, pairOf(k, e))
+	f.keys.add(k, d, e.removed == 0)
+	if t := f.totalsOf(k.table); t != nil && e.removed == 0 {
+		t.add(d, d.totals(), 1) // compacted groups are subtracted when frameCompacted is read
 	}
 }
 
-// mixed checks a compaction's segments and notes whose rows they hold.
-func (f *entryFrame) mixed(r *reader, k entryKey, files string) {
-	for in := (&reader{s: files}); in.left() > 0 && r.err == nil; {
-		var seg schema.Segment
-		if in.file(&seg); in.err != nil || len(seg.Parts) == 0 {
-			r.fail("a compacted segment cannot be read, or is of no delivery: %v", in.err)
+// indexMerged validates a compaction's segments and records which deliveries they contain.
+func (f *entryFrame) indexMerged(r *wire.Codec, k entryKey, g *packed.Group) {
+	r.Fail(g.Unpack(func(seg *schema.Segment) bool {
+		if len(seg.Parts) == 0 {
+			r.Failf("compacted segment %s has no parts", seg.ID)
 		}
 		for i := range seg.Parts {
-			f.found.holds = append(f.found.holds, pair[idKey, entryKey]{k, idKey(seg.Parts[i].Delivery)})
+			f.keys.merges = append(f.keys.merges, pairOf(idKey(seg.Parts[i].Delivery), k))
 		}
-	}
+		return r.Err() == nil
+	}))
 }
 
-// table returns where the deliveries of a table are counted, nil if it is not in force.
-func (f *entryFrame) table(id uint32) *Totals {
+// totalsOf returns the frame's totals for a table, or nil if the table is dropped.
+func (f *entryFrame) totalsOf(id uint32) *Totals {
 	t, known := f.totals[id]
 	if !known {
-		if f.state.inForce(id) {
+		if f.state.tableIsLive(id) {
 			t = new(Totals)
 		}
 		f.totals[id] = t
@@ -255,25 +267,31 @@ func (f *entryFrame) table(id uint32) *Totals {
 	return t
 }
 
-func (x *derived) add(k entryKey, d *Delivery, live bool) {
-	x.ids = append(x.ids, pair[idKey, entryKey]{k, idKey(d.ID)})
+func (x *indexKeys) add(k entryKey, d *Delivery, live bool) {
+	x.ids = append(x.ids, pairOf(idKey(d.ID), k))
 	if d.Compaction {
 		return
 	}
-	x.slots = append(x.slots, pair[slotKey, slotted]{slottedAs(d, live), slotKey{k.table, slotHash(d), k.seq}})
+	x.slots = append(x.slots, pairOf(slotKey{k.table, slotHash(d), k.seq}, newSlotTag(d, live)))
 	if !d.Amends.IsZero() {
-		x.amendments = append(x.amendments, pair[amendKey, struct{}]{key: amendKey{d.Amends, k}})
+		x.amendments = append(x.amendments, pairOf(refKey{d.Amends, k}, struct{}{}))
 	}
 	if !d.Changed.IsZero() {
-		x.changes = append(x.changes, pair[amendKey, struct{}]{key: amendKey{d.Changed, k}})
+		x.changes = append(x.changes, pairOf(refKey{d.Changed, k}, struct{}{}))
 	}
 }
 
-func (x *derived) reset() {
-	*x = derived{x.ids[:0], x.slots[:0], x.groups[:0], x.amendments[:0], x.changes[:0], x.holds[:0]}
+func (x *indexKeys) reset() {
+	*x = indexKeys{x.ids[:0], x.slots[:0], x.groups[:0], x.amendments[:0], x.changes[:0], x.merges[:0]}
 }
 
-// clone copies the lists, each as long as it need be.
-func (x *derived) clone() derived {
-	return derived{slices.Clone(x.ids), slices.Clone(x.slots), slices.Clone(x.groups), slices.Clone(x.amendments), slices.Clone(x.changes), slices.Clone(x.holds)}
+func (x *indexKeys) clone() indexKeys {
+	return indexKeys{
+		slices.Clone(x.ids), slices.Clone(x.slots), slices.Clone(x.groups), slices.Clone(x.amendments),
+		slices.Clone(x.changes), slices.Clone(x.merges),
+	}
+}
+
+func pairOf[K btree.Ordered[K], V any](k K, v V) btree.Pair[K, V] {
+	return btree.Pair[K, V]{Key: k, Value: v}
 }

@@ -30,7 +30,7 @@ func manyFrames(t *testing.T) *catalog.Machine {
 	return m
 }
 
-// deliveries returns where the frames of deliveries begin, by their numbers.
+// deliveries returns the offsets of the entry frames by frame number.
 func deliveries(b []byte, checksum int) (numbers, offsets []int) {
 	for number, at := 0, magicBytes; at < len(b); number++ {
 		if b[at] == deliveriesFrame {
@@ -41,20 +41,21 @@ func deliveries(b []byte, checksum int) (numbers, offsets []int) {
 	return numbers, offsets
 }
 
-// TestLoadGoesOn loads many deliveries and does the same to both catalogs afterwards: the indexes, which are no part of the state hash,
-// must lead to the same.
-func TestLoadGoesOn(t *testing.T) {
+// The state hash does not cover the secondary indexes, so this test applies the same commands to the original and the
+// loaded catalog.
+func TestLoadRebuildsIndexes(t *testing.T) {
 	m, other := manyFrames(t), catalog.New()
 	if err := other.Load(bytes.NewReader(save(t, m))); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, m := range []*catalog.Machine{m, other} {
 		for n := 1; n < 9000; n += 7 {
 			if _, ok := m.Snapshot().Delivery(id(n)); !ok {
 				t.Fatalf("delivery %d cannot be found", n)
 			}
 		}
-		for n := 1; n < 9000; n += 50 { // a new file in the slot of one before
+		for n := 1; n < 9000; n += 50 { // replaces an earlier delivery
 			res := apply(t, m, commit(1, 20_000+n, fmt.Sprintf("H%04d", n%200), fmt.Sprintf("2025-%05d", n/200), 2*day))
 			if len(res.Delivery.Replaced) != 1 || res.Delivery.Replaced[0] != id(n) {
 				t.Fatalf("delivery %d replaced %v", n, res.Delivery.Replaced)
@@ -62,10 +63,12 @@ func TestLoadGoesOn(t *testing.T) {
 		}
 		apply(t, m, &catalog.PurgeExpired{Now: 20 * day})
 	}
+
 	a, b := m.Snapshot(), other.Snapshot()
 	if a.StateHash() != b.StateHash() || a.Totals(1) != b.Totals(1) || !bytes.Equal(save(t, m), save(t, other)) {
 		t.Fatal("the loaded catalog went another way")
 	}
+
 	segments := func(s *catalog.Snapshot) (n int) {
 		for range s.Segments(1) {
 			n++
@@ -77,23 +80,25 @@ func TestLoadGoesOn(t *testing.T) {
 	}
 }
 
-// TestFirstDamageIsTold damages two frames that are decoded side by side, and the length of the one behind them.
-func TestFirstDamageIsTold(t *testing.T) {
+// The test corrupts two frames that are decoded concurrently, and the length of the next.
+func TestFirstCorruptionIsReported(t *testing.T) {
 	b := save(t, manyFrames(t))
 	numbers, offsets := deliveries(b, sumBytes)
 	if len(numbers) < 3 {
 		t.Fatalf("only %d frames of deliveries", len(numbers))
 	}
+
 	b[offsets[0]+headBytes+1000] ^= 1
 	b[offsets[1]+headBytes+10] ^= 1
 	b[offsets[2]+4] ^= 0x80
 	err := catalog.New().Load(bytes.NewReader(b))
-	if want := fmt.Sprintf("frame %d (deliveries) at byte %d: its checksum", numbers[0], offsets[0]); !errs.Is(err, errs.Corrupt) || !strings.Contains(err.Error(), want) {
+	if want := fmt.Sprintf("frame %d (deliveries) at byte %d: its checksum",
+		numbers[0], offsets[0]); !errs.Is(err, errs.Corrupt) || !strings.Contains(err.Error(), want) {
 		t.Fatalf("%v, want %s", err, want)
 	}
 }
 
-// TestDeliveriesOutOfOrder swaps frames and repeats one, with right checksums.
+// The test swaps and repeats frames, with valid checksums.
 func TestDeliveriesOutOfOrder(t *testing.T) {
 	b := unsummed(save(t, manyFrames(t)))
 	_, at := deliveries(b, 0)
@@ -103,7 +108,7 @@ func TestDeliveriesOutOfOrder(t *testing.T) {
 		"repeated": slices.Concat(first, first, second),
 	} {
 		err := catalog.New().Load(bytes.NewReader(summed(slices.Concat(b[:at[0]], frames, b[at[2]:]))))
-		if !errs.Is(err, errs.Corrupt) || !strings.Contains(err.Error(), "out of its order") {
+		if !errs.Is(err, errs.Corrupt) || !strings.Contains(err.Error(), "out of order") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

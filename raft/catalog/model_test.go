@@ -25,7 +25,7 @@ type model struct {
 	all     map[int]*modelDelivery
 	order   []int
 	views   map[uint64][]int // live content by index
-	folds   []modelFold      // compactions whose inputs are kept
+	folds   []modelFold      // compactions whose inputs are not purged yet
 
 	queries map[uint64]map[string]string // of the views, by index and name
 	redone  []int64                      // when versions of views were replaced
@@ -55,7 +55,10 @@ type modelDelivery struct {
 }
 
 func newModel() *model {
-	return &model{queries: map[uint64]map[string]string{}, tables: map[string]*modelTable{}, dropped: map[uint32]int64{}, next: 1, all: map[int]*modelDelivery{}, views: map[uint64][]int{0: nil}}
+	return &model{
+		queries: map[uint64]map[string]string{}, tables: map[string]*modelTable{}, dropped: map[uint32]int64{}, next: 1,
+		all: map[int]*modelDelivery{}, views: map[uint64][]int{0: nil},
+	}
 }
 
 func (m *model) tableLive(id uint32) bool {
@@ -67,18 +70,20 @@ func (m *model) tableLive(id uint32) bool {
 	return false
 }
 
-// view makes a view, or with replace puts another query in its place.
+// view creates or replaces a view.
 func (m *model) view(name, query string, expect uint32, at int64) bool {
 	t := m.tables[name]
 	if (t != nil) != (expect > 0) || t != nil && (t.query == "" || t.version != expect) {
 		return false
 	}
+
 	m.bump(at)
 	if t == nil {
 		m.tables[name] = &modelTable{id: m.next, version: 1, query: query}
 		m.next++
 		return true
 	}
+
 	m.tables[name] = &modelTable{id: t.id, version: t.version + 1, query: query}
 	m.redone = append(m.redone, m.clock)
 	return true
@@ -135,12 +140,15 @@ func (m *model) commit(n, content int, table uint32, slot string, replace, force
 	if !m.tableLive(table) {
 		return false
 	}
+
 	var seen *modelDelivery
 	for _, o := range m.order {
-		if d := m.all[o]; d.table == table && d.slot == slot && d.content == content && (seen == nil || seen.removed != 0) {
+		if d := m.all[o]; d.table == table && d.slot == slot && d.content == content &&
+			(seen == nil || seen.removed != 0) {
 			seen = d
 		}
 	}
+
 	if seen != nil && seen.removed == 0 {
 		return true
 	}
@@ -150,6 +158,7 @@ func (m *model) commit(n, content int, table uint32, slot string, replace, force
 	if m.all[n] != nil {
 		return false
 	}
+
 	m.bump(at)
 	m.newest = max(m.newest, at)
 	d := &modelDelivery{n: n, content: content, table: table, slot: slot, rows: rows}
@@ -159,25 +168,28 @@ func (m *model) commit(n, content int, table uint32, slot string, replace, force
 			d.replaced = append(d.replaced, o)
 		}
 	}
+
 	m.all[n] = d
 	m.order = append(m.order, n)
 	return true
 }
 
-// change puts a form with fewer rows in place of some deliveries.
-func (m *model) change(change int, forms map[int]*modelDelivery, at int64) bool {
-	for of := range forms {
+// change replaces some deliveries with smaller rewrites.
+func (m *model) change(change int, rewrites map[int]*modelDelivery, at int64) bool {
+	for of := range rewrites {
 		if d := m.all[of]; d == nil || d.removed != 0 || !m.tableLive(d.table) {
 			return false
 		}
 	}
-	if len(forms) == 0 {
+
+	if len(rewrites) == 0 {
 		return false
 	}
+
 	m.bump(at)
 	m.newest = max(m.newest, at)
-	for _, of := range slices.Sorted(maps.Keys(forms)) {
-		old, d := m.all[of], forms[of]
+	for _, of := range slices.Sorted(maps.Keys(rewrites)) {
+		old, d := m.all[of], rewrites[of]
 		d.content, d.table, d.slot, d.replaced, d.change = old.content, old.table, old.slot, []int{of}, change
 		old.removed, old.removedAt, old.successor = m.index, m.clock, d.n
 		m.all[d.n] = d
@@ -186,9 +198,9 @@ func (m *model) change(change int, forms map[int]*modelDelivery, at int64) bool 
 	return true
 }
 
-// revertChange does with all deliveries of a change what revert does with one, or nothing.
+// revertChange reverts all deliveries of a change, or none.
 func (m *model) revertChange(change int, at int64) bool {
-	var forms []int
+	var rewrites []int
 	for _, n := range m.order {
 		d := m.all[n]
 		if d.change != change || change == 0 {
@@ -197,13 +209,15 @@ func (m *model) revertChange(change int, at int64) bool {
 		if !m.tableLive(d.table) || !m.revertible(d) {
 			return false
 		}
-		forms = append(forms, n)
+		rewrites = append(rewrites, n)
 	}
-	if len(forms) == 0 {
+
+	if len(rewrites) == 0 {
 		return false
 	}
+
 	m.bump(at)
-	for _, n := range forms {
+	for _, n := range rewrites {
 		m.leave(m.all[n])
 	}
 	return true
@@ -219,7 +233,7 @@ func (m *model) revert(n int, at int64) bool {
 	return true
 }
 
-// leave takes a delivery out of force and puts back what it replaced.
+// leave retires a delivery and restores its predecessors.
 func (m *model) leave(d *modelDelivery) {
 	d.removed, d.removedAt, d.successor = m.index, m.clock, 0
 	for _, o := range d.replaced {
@@ -231,6 +245,7 @@ func (m *model) revertible(d *modelDelivery) bool {
 	if d.removed != 0 {
 		return false
 	}
+
 	for _, o := range d.replaced {
 		old := m.all[o]
 		if old == nil || old.purged || old.removed == 0 {
@@ -258,11 +273,13 @@ func (m *model) purge(now int64) {
 		m.order = slices.DeleteFunc(m.order, func(n int) bool { return m.all[n].table == id })
 		maps.DeleteFunc(m.all, func(_ int, d *modelDelivery) bool { return d.table == id })
 	}
+
 	for _, d := range m.all {
 		if d.removed != 0 && !d.purged && d.removedAt <= before {
 			d.purged, changed = true, true
 		}
 	}
+
 	redone := len(m.redone)
 	m.redone = slices.DeleteFunc(m.redone, func(at int64) bool { return at <= before })
 	changed = changed || len(m.redone) < redone
@@ -273,7 +290,7 @@ func (m *model) purge(now int64) {
 	}
 }
 
-// run is a machine beside its model.
+// run pairs a machine with its model.
 type run struct {
 	*rapid.T
 	m     *catalog.Machine
@@ -287,6 +304,7 @@ func (r *run) do(c catalog.Command, want bool) {
 	if (err == nil) != want {
 		r.Fatalf("%T %+v: got %v, the model says accepted=%v", c, c, err, want)
 	}
+
 	after := r.m.Snapshot()
 	if res.Index != r.model.index || after.Index() != r.model.index {
 		r.Fatalf("%T: index %d, the model is at %d", c, after.Index(), r.model.index)
@@ -326,27 +344,35 @@ func (r *run) Commit(t *rapid.T) {
 	r.do(c, r.model.commit(n, content, table, slot, c.Replace, c.Force, r.clock, c.Delivery.Accepted))
 }
 
-// Change takes rows out of some deliveries of a table; now and then out of one that is not in force.
+// Change deletes rows from some deliveries, occasionally from a retired one.
 func (r *run) Change(t *rapid.T) {
 	r.T = t
 	_, table := r.table()
 	n := 20_000 + 10*len(r.model.views)
-	c := &catalog.ChangeRows{Change: catalog.Change{ID: id(n), Table: table, Kind: "delete", Statement: "DELETE", At: r.tick()}, Expect: 1, StartedAt: r.clock}
-	forms := map[int]*modelDelivery{}
+	c := &catalog.ChangeRows{
+		Change: catalog.Change{ID: id(n), Table: table, Kind: "delete", Statement: "DELETE", At: r.tick()}, Expect: 1,
+		StartedAt: r.clock,
+	}
+	rewrites := map[int]*modelDelivery{}
 	for _, of := range r.model.order {
 		d := r.model.all[of]
-		if d.table != table || d.removed != 0 && rapid.IntRange(0, 20).Draw(t, "gone") > 0 || len(forms) == 9 || rapid.Bool().Draw(t, "leave") {
+		if d.table != table || d.removed != 0 && rapid.IntRange(0, 20).Draw(t, "gone") > 0 || len(rewrites) == 9 ||
+			rapid.Bool().Draw(t, "leave") {
 			continue
 		}
-		form := &modelDelivery{n: n + len(forms) + 1, rows: rapid.Int64Range(0, d.rows).Draw(t, "rows")}
-		forms[of] = form
+
+		form := &modelDelivery{n: n + len(rewrites) + 1, rows: rapid.Int64Range(0, d.rows).Draw(t, "rows")}
+		rewrites[of] = form
 		f := catalog.Form{Of: id(of), ID: id(form.n), Gone: d.rows - form.rows}
 		if form.rows > 0 {
-			f.Segments = []schema.Segment{segment(&catalog.Delivery{ID: f.ID, Table: table}, 1000*form.n, "H", rapid.Int64Range(0, 1).Draw(t, "month"), form.rows)}
+			f.Segments = []schema.Segment{
+				segment(&catalog.Delivery{ID: f.ID, Table: table}, 1000*form.n,
+					"H", rapid.Int64Range(0, 1).Draw(t, "month"), form.rows),
+			}
 		}
 		c.Forms = append(c.Forms, f)
 	}
-	r.do(c, r.model.change(n, forms, r.clock))
+	r.do(c, r.model.change(n, rewrites, r.clock))
 }
 
 func (r *run) RevertChange(t *rapid.T) {
@@ -375,7 +401,8 @@ func (r *run) View(t *rapid.T) {
 	if old := r.model.tables[name]; old != nil && rapid.Bool().Draw(t, "replace") {
 		expect = old.version
 	}
-	r.do(&catalog.PutTable{Table: view(name, query), Expect: expect, At: r.tick()}, r.model.view(name, query, expect, r.clock))
+	r.do(&catalog.PutTable{Table: view(name, query), Expect: expect, At: r.tick()},
+		r.model.view(name, query, expect, r.clock))
 }
 
 func (r *run) DropView(t *rapid.T) {
@@ -409,7 +436,7 @@ func (r *run) Purge(t *rapid.T) {
 	r.do(&catalog.PurgeExpired{Now: now}, true)
 }
 
-// Compact merges some of what is in force in one partition, and carries what is out of force along unless it is past retention.
+// Compact merges some live groups of one partition, carrying along retired rows that are not purged yet.
 func (r *run) Compact(t *rapid.T) {
 	r.T = t
 	_, table := r.table()
@@ -431,6 +458,7 @@ func (r *run) Compact(t *rapid.T) {
 			c.Inputs = append(c.Inputs, seg.Delivery)
 		}
 	}
+
 	for _, in := range c.Inputs {
 		for seg := range snap.SegmentsOf(in) {
 			for _, p := range seg.Parts {
@@ -440,13 +468,18 @@ func (r *run) Compact(t *rapid.T) {
 			}
 		}
 	}
+
 	want := len(c.Inputs) > 0 && c.StartedAt >= r.model.newest-day
 	for d, n := range rows {
-		seg := segment(&catalog.Delivery{ID: c.ID, Table: table}, 5000+rapid.IntRange(1, 1<<20).Draw(t, "segment"), "H", month, n)
+		seg := segment(&catalog.Delivery{ID: c.ID, Table: table}, 5000+rapid.IntRange(1, 1<<20).Draw(t, "segment"),
+			"H", month, n)
 		seg.Parts = []schema.Part{{Delivery: d, Rows: n}}
 		c.Segments = append(c.Segments, seg)
 	}
-	slices.SortFunc(c.Segments, func(a, b schema.Segment) int { return bytes.Compare(a.Parts[0].Delivery[:], b.Parts[0].Delivery[:]) })
+
+	slices.SortFunc(c.Segments, func(a, b schema.Segment) int {
+		return bytes.Compare(a.Parts[0].Delivery[:], b.Parts[0].Delivery[:])
+	})
 	if len(c.Segments) > 1 { // two deliveries in one segment
 		a, b := &c.Segments[0], c.Segments[1]
 		a.Parts, a.Rows = append(a.Parts, b.Parts...), a.Rows+b.Rows
@@ -465,11 +498,13 @@ func (r *run) Reload(t *rapid.T) {
 	if err := r.m.Save(&b); err != nil {
 		t.Fatal(err)
 	}
+
 	other := catalog.New()
 	if err := other.Load(&b); err != nil {
 		t.Fatal(err)
 	}
-	if other.Snapshot().StateHash() != r.m.Snapshot().StateHash() || other.Snapshot().Counts() != r.m.Snapshot().Counts() {
+	if other.Snapshot().StateHash() != r.m.Snapshot().StateHash() ||
+		other.Snapshot().Counts() != r.m.Snapshot().Counts() {
 		t.Fatalf("a reloaded machine differs: %+v, %+v", other.Snapshot().Counts(), r.m.Snapshot().Counts())
 	}
 	r.m = other
@@ -485,6 +520,7 @@ func deliveriesWithSegments(s *catalog.Snapshot) (ids []int) {
 			}
 		}
 	}()
+
 	for _, t := range s.Tables() {
 		checkSummaries(s, t.ID)
 		var totals catalog.Totals
@@ -503,14 +539,17 @@ func deliveriesWithSegments(s *catalog.Snapshot) (ids []int) {
 				}
 			}
 		}
+
 		var parts catalog.Totals
 		for p := range s.Partitions(t.ID) {
 			parts.Rows, parts.Segments = parts.Rows+p.Totals.Rows, parts.Segments+p.Totals.Segments
 		}
+
 		if parts.Rows != totals.Rows {
 			panic(fmt.Sprintf("partitions %+v, counted %+v", parts, totals))
 		}
-		if got := s.Totals(t.ID); got.Rows != totals.Rows || got.Segments < totals.Segments { // a segment without a row in force is not shown
+		if got := s.Totals(t.ID); got.Rows != totals.Rows || got.Segments < totals.Segments {
+			// segments without live rows are hidden
 			panic(fmt.Sprintf("totals %+v, counted %+v", got, totals))
 		}
 	}
@@ -518,7 +557,7 @@ func deliveriesWithSegments(s *catalog.Snapshot) (ids []int) {
 	return ids
 }
 
-// checkSummaries compares what is kept of each partition with its segments.
+// checkSummaries compares each partition's summary with its segments.
 func checkSummaries(s *catalog.Snapshot, table uint32) {
 	for range 2 {
 		want := map[string]*catalog.Summary{}
@@ -527,6 +566,7 @@ func checkSummaries(s *catalog.Snapshot, table uint32) {
 			if want[k] == nil {
 				want[k] = &catalog.Summary{Partition: seg.Partition}
 			}
+
 			x := want[k]
 			x.Segments++
 			live := int64(0)
@@ -537,12 +577,14 @@ func checkSummaries(s *catalog.Snapshot, table uint32) {
 			}
 			x.Rows, x.Stored = x.Rows+live, x.Stored+seg.Rows
 		}
+
 		for x := range s.Summaries(table, func([]schema.Value) bool { return true }) {
 			k := fmt.Sprint(x.Partition)
 			w := want[k]
 			if w == nil || x.Segments != w.Segments || x.Rows != w.Rows || x.Stored != w.Stored {
 				panic(fmt.Sprintf("partition %s at %d: %+v, want %+v", k, s.Index(), x, w))
 			}
+
 			for _, b := range x.Bounds {
 				for seg := range s.Segments(table) {
 					o, ok := seg.Bound(b.Column)
@@ -553,6 +595,7 @@ func checkSummaries(s *catalog.Snapshot, table uint32) {
 			}
 			delete(want, k)
 		}
+
 		if len(want) > 0 {
 			panic(fmt.Sprintf("partitions are missing: %v", want))
 		}
@@ -574,13 +617,14 @@ func viewsIn(s *catalog.Snapshot) map[string]string {
 	return all
 }
 
-// Check compares the views that can still be had, and each delivery.
+// Check compares the retained snapshots and every delivery with the model.
 func (r *run) Check(t *rapid.T) {
 	s := r.m.Snapshot()
 	for index, want := range r.model.views {
 		if index < r.model.index && index%3 != uint64(len(r.model.views))%3 {
-			continue // older views take turns
+			continue // rotate through the older snapshots
 		}
+
 		view, err := s.At(index)
 		if (err != nil) != (index < s.Horizon()) {
 			t.Fatalf("At(%d) with horizon %d: %v", index, s.Horizon(), err)
@@ -592,18 +636,21 @@ func (r *run) Check(t *rapid.T) {
 			t.Fatalf("at index %d: views %v, want %v", index, viewsIn(view), r.model.queries[index])
 		}
 	}
+
 	for n, m := range r.model.all {
 		d, ok := s.Delivery(id(n))
-		if !ok || d.Purged != m.purged || r.model.tableLive(m.table) && (d.Removed != m.removed || m.successor != 0 && d.Superseded != id(m.successor)) {
+		if !ok || d.Purged != m.purged || r.model.tableLive(m.table) &&
+			(d.Removed != m.removed || m.successor != 0 && d.Superseded != id(m.successor)) {
 			t.Fatalf("delivery %d is %+v, the model has %+v", n, d, m)
 		}
 	}
 }
 
-// TestAgainstModel walks the same paths each time, for what CI says must not depend on luck: ASSAY_SEED=random walks new ones.
+// TestAgainstModel uses fixed seeds to keep CI deterministic. Set ASSAY_SEED=random to explore.
 func TestAgainstModel(t *testing.T) {
 	if os.Getenv("ASSAY_SEED") != "random" && flag.Lookup("rapid.seed").Value.String() == "0" {
-		if err := flag.Set("rapid.seed", "6481596056244598192"); err != nil { // its paths met a summary that had not changed with a delivery
+		if err := flag.Set("rapid.seed", "6481596056244598192"); err != nil {
+			// regression: a stale cached summary
 			t.Fatal(err)
 		}
 	}
@@ -611,7 +658,9 @@ func TestAgainstModel(t *testing.T) {
 		r := &run{T: t, m: catalog.New(), model: newModel(), clock: day}
 		r.Put(t)
 		t.Repeat(map[string]func(*rapid.T){
-			"commit": r.Commit, "commit2": r.Commit, "put": r.Put, "drop": r.Drop, "revert": r.Revert, "change": r.Change, "revert change": r.RevertChange, "view": r.View, "drop view": r.DropView, "purge": r.Purge, "compact": r.Compact, "compact2": r.Compact, "reload": r.Reload,
+			"commit": r.Commit, "commit2": r.Commit, "put": r.Put, "drop": r.Drop, "revert": r.Revert,
+			"change": r.Change, "revert change": r.RevertChange, "view": r.View, "drop view": r.DropView,
+			"purge": r.Purge, "compact": r.Compact, "compact2": r.Compact, "reload": r.Reload,
 			"": r.Check,
 		})
 	})

@@ -5,77 +5,78 @@ import (
 	"encoding/binary"
 	"io"
 
-	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/wire"
 	"github.com/zeebo/xxh3"
 )
 
-// A snapshot file is a magic word, a version byte, and frames:
+// A snapshot file is a magic string, a version byte and a sequence of frames:
 //
-//	kind (1 byte), payload length (4, little-endian), payload, XXH3-64 of the frame seeded with its number
+//	kind (1 byte) | payload length (4, little-endian) | payload | XXH3-64 seeded with the frame's number
 //
-// The seed makes a frame valid at its own place only. The last frame ends the file and holds the number of frames before it and
-// the state hash, which whoever loads the file computes again.
+// The seed detects reordered frames. The last frame has the number of preceding frames and the state hash, which the
+// loader recomputes.
 const (
-	snapshotMagic   = "ASSAYCAT"
-	snapshotVersion = 6 // 5 had no views and no changed rows, 4 no details of members, 3 no compactions, 2 no documents
-	snapshotMembers = 5
-	snapshotBefore  = 4 // is written while it can say everything, for the releases before
-	snapshotOldest  = 2
-	frameHeadBytes  = 5
-	frameTargetSize = 1 << 20   // a frame is closed once it is this long
-	frameMaxBytes   = 128 << 20 // a frame holds at least one delivery, so it may be as long as a command
+	snapshotMagic          = "ASSAYCAT"
+	snapshotVersion        = 6 // added views and changed rows; 5 member details; 4 compactions; 3 documents
+	snapshotVersionMembers = 5
+	snapshotVersionBase    = 4 // the oldest version written
+	snapshotVersionOldest  = 2
+	frameHeaderBytes       = 5
+	frameTargetSize        = 1 << 20   // a frame is flushed at this size
+	frameMaxBytes          = 128 << 20 // entries are never split, so a frame can be as large as a command
 )
 
-// Save writes the state behind the newest snapshot; commands may be applied meanwhile.
+// Save writes the latest snapshot. Commands may be applied concurrently.
 func (m *Machine) Save(w io.Writer) error { return m.Snapshot().Save(w) }
 
-// Save writes the whole state behind the view in the snapshot format, streaming.
+// Save streams the whole underlying state to w, even if s is historical.
 func (s *Snapshot) Save(w io.Writer) error {
-	out := &frameWriter{w: bufio.NewWriterSize(w, 1<<16)}
+	out := &frameWriter{w: bufio.NewWriterSize(w, 1<<16), payload: wire.NewWriter(nil)}
 	_, out.err = out.w.WriteString(snapshotMagic + string([]byte{s.state.snapshotVersion()}))
 	s.state.writeFrames(out)
 	hash := s.state.hash()
-	out.frame(frameEnd, append(binary.AppendUvarint(nil, out.number), hash[:]...))
+	out.writeFrame(frameEnd, append(binary.AppendUvarint(nil, out.number), hash[:]...))
 	if out.err != nil {
 		return out.err
 	}
 	return out.w.Flush()
 }
 
-// frameWriter gathers items into frames of one kind.
+// frameWriter batches items of one kind into frames.
 type frameWriter struct {
-	w      *bufio.Writer
-	number uint64
-	kind   frameKind
-	buf    []byte
-	err    error
+	w       *bufio.Writer
+	number  uint64
+	kind    frameKind
+	payload *wire.Codec
+	err     error
 }
 
-// item appends one item of a kind and reports whether to go on.
-func (f *frameWriter) item(kind frameKind, appendTo func([]byte) []byte) bool {
-	if kind != f.kind || len(f.buf) >= frameTargetSize {
+// nextItem returns the writer for one more item, starting a new frame if necessary.
+func (f *frameWriter) nextItem(kind frameKind) *wire.Codec {
+	if kind != f.kind || len(f.payload.Output()) >= frameTargetSize {
 		f.flush()
 		f.kind = kind
 	}
-	f.buf = appendTo(f.buf)
-	return f.err == nil
+	return f.payload
 }
 
 func (f *frameWriter) flush() {
-	if len(f.buf) > 0 {
-		f.frame(f.kind, f.buf)
-		f.buf = f.buf[:0]
+	if b := f.payload.Output(); len(b) > 0 {
+		f.writeFrame(f.kind, b)
+		f.payload = wire.NewWriter(b[:0])
 	}
 }
 
-func (f *frameWriter) frame(kind frameKind, payload []byte) {
+func (f *frameWriter) writeFrame(kind frameKind, payload []byte) {
 	if f.err != nil {
 		return
 	}
-	var head [frameHeadBytes]byte
+
+	var head [frameHeaderBytes]byte
 	head[0] = byte(kind)
 	binary.LittleEndian.PutUint32(head[1:], uint32(len(payload)))
-	sum := binary.LittleEndian.AppendUint64(nil, frameSum(head[:], string(payload), f.number))
+	sum := binary.LittleEndian.AppendUint64(nil, frameChecksum(head[:], payload, f.number))
 	for _, b := range [...][]byte{head[:], payload, sum} {
 		if _, f.err = f.w.Write(b); f.err != nil {
 			return
@@ -84,69 +85,62 @@ func (f *frameWriter) frame(kind frameKind, payload []byte) {
 	f.number++
 }
 
-// frameSum is the checksum of a frame at its place in the file.
-func frameSum(head []byte, payload string, number uint64) uint64 {
-	return xxh3.HashStringSeed(payload, xxh3.HashSeed(head, number))
+func frameChecksum(head []byte, payload []byte, number uint64) uint64 {
+	return xxh3.HashSeed(payload, xxh3.HashSeed(head, number))
 }
 
 func (s *state) writeFrames(out *frameWriter) {
-	out.item(frameScalars, func(b []byte) []byte { return appendScalars(b, &s.scalars) })
-	s.tables.all(func(_ tableKey, e tableEntry) bool {
-		return out.item(frameTables, func(b []byte) []byte { return appendTableEntry(b, &e) })
-	})
+	s.wireScalars(out.nextItem(frameScalars))
+	writeTree(out, frameTables, &s.tables.versions, wireTableItem)
 	s.writeMembers(out, frameMembers)
-	s.parts.all(func(k partKey, p partition) bool {
-		return out.item(framePartitions, func(b []byte) []byte { return appendPart(b, k, p) })
-	})
-	s.options.all(func(n uintKey, digest schema.Digest) bool {
-		return out.item(frameOptions, func(b []byte) []byte { return appendOptions(b, uint32(n), digest) })
-	})
-	s.entries.all(func(k entryKey, e entry) bool {
-		return out.item(frameEntries, func(b []byte) []byte { return appendString(appendEntryHead(b, k, &e), e.blob) })
-	})
-	s.removed.all(func(k removedKey, at int64) bool {
-		return out.item(frameRemoved, func(b []byte) []byte { return appendRemoved(b, k, at) })
-	})
-	s.spans.all(func(k spanKey, end uint64) bool {
-		return out.item(frameSpans, func(b []byte) []byte { return appendSpan(b, k, end) })
-	})
-	s.documents.all(func(k documentKey, body string) bool {
-		d := Document{Kind: k.kind, Table: k.table, Name: k.name, Body: body}
-		return out.item(frameDocuments, func(b []byte) []byte { return appendDocument(b, &d) })
-	})
-	s.folds.all(func(g groupKey, f folded) bool {
-		return out.item(frameFolds, func(b []byte) []byte { return appendFold(b, g, f) })
-	})
+	writeTree(out, framePartitions, &s.partitions, wirePartitionItem)
+	writeTree(out, frameOptions, &s.options.digests, wireOptionsItem)
+	writeTree(out, frameEntries, &s.entries, wireEntryItem)
+	writeTree(out, framePurgeQueue, &s.purgeQueue, wirePurgeItem)
+	writeTree(out, frameIntervals, &s.intervals, wireIntervalItem)
+	writeTree(out, frameDocuments, &s.documents.bodies, wireDocumentItem)
+	writeTree(out, frameCompacted, &s.compacted, wireCompactedItem)
 	s.writeMembers(out, frameDetailedMembers)
 	if s.replicas != 0 {
-		out.item(frameReplicas, func(b []byte) []byte { return appendReplicas(b, s.replicas) })
+		wire.Uvarint(out.nextItem(frameReplicas), &s.replicas)
 	}
 	out.flush()
 }
 
-// writeMembers writes the members that stand in frames of a kind.
-func (s *state) writeMembers(out *frameWriter, kind frameKind) {
-	s.members.all(func(_ stringKey, m Member) bool {
-		return m.frame() != kind || out.item(kind, func(b []byte) []byte { return appendMember(b, &m) })
+func writeTree[K btree.Ordered[K], V any](out *frameWriter, kind frameKind, t *hashedTree[K, V], code itemCodec[K, V]) {
+	t.All(func(k K, v V) bool {
+		code(out.nextItem(kind), k, v)
+		return out.err == nil
 	})
 }
 
-// snapshotVersion is the oldest version that can say the state, of those the releases before write.
-func (s *state) snapshotVersion() byte {
-	version := byte(snapshotBefore)
-	if s.replicas != 0 {
-		version = snapshotMembers
-	}
-	s.members.all(func(_ stringKey, m Member) bool {
-		if m.detailed() {
-			version = snapshotMembers
+// writeMembers writes the members that belong in frames of the given kind.
+func (s *state) writeMembers(out *frameWriter, kind frameKind) {
+	for _, m := range s.members.All {
+		if m.frame() == kind {
+			wireMemberItem(out.nextItem(kind), kind, &m)
 		}
-		return version == snapshotBefore
+	}
+}
+
+// snapshotVersion returns the oldest version that can represent the state, so that older releases can load it.
+func (s *state) snapshotVersion() byte {
+	version := byte(snapshotVersionBase)
+	if s.replicas != 0 {
+		version = snapshotVersionMembers
+	}
+
+	s.members.All(func(_ stringKey, m Member) bool {
+		if m.detailed() {
+			version = snapshotVersionMembers
+		}
+		return version == snapshotVersionBase
 	})
-	if s.changes.size > 0 {
+	if s.changes.Len() > 0 {
 		version = snapshotVersion
 	}
-	s.tables.all(func(_ tableKey, e tableEntry) bool {
+
+	s.tables.versions.All(func(_ tableKey, e tableEntry) bool {
 		if e.def.IsView() {
 			version = snapshotVersion
 		}

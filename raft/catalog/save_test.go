@@ -13,7 +13,7 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// history is a machine that has been through everything a snapshot must hold.
+// history returns a machine that exercises every part of the snapshot format.
 func history(t testing.TB) *catalog.Machine {
 	m := withTable(t)
 	apply(t, m, &catalog.PutMember{Member: catalog.Member{ID: "n1", Address: "a:1", Role: "all"}})
@@ -25,10 +25,16 @@ func history(t testing.TB) *catalog.Machine {
 	apply(t, m, commit(1, 13, "", "", 9*day))
 	apply(t, m, &catalog.PutTable{Table: labs("old"), At: 9 * day})
 	apply(t, m, commit(2, 14, "H2", "2025-02", 9*day))
-	apply(t, m, &catalog.PutDocument{Document: catalog.Document{Kind: "mapping", Table: 2, Name: "H2", Body: "gone"}, At: 9 * day})
+	apply(t, m, &catalog.PutDocument{
+		Document: catalog.Document{Kind: "mapping", Table: 2, Name: "H2", Body: "gone"}, At: 9 * day,
+	})
 	apply(t, m, &catalog.DropTable{Name: "old", At: 9 * day})
-	apply(t, m, &catalog.PutDocument{Document: catalog.Document{Kind: "mapping", Table: 1, Name: "H1", Body: "first"}, At: 9 * day})
-	apply(t, m, &catalog.PutDocument{Document: catalog.Document{Kind: "mapping", Table: 1, Name: "H1", Body: "kept"}, At: 9 * day})
+	apply(t, m, &catalog.PutDocument{
+		Document: catalog.Document{Kind: "mapping", Table: 1, Name: "H1", Body: "first"}, At: 9 * day,
+	})
+	apply(t, m, &catalog.PutDocument{
+		Document: catalog.Document{Kind: "mapping", Table: 1, Name: "H1", Body: "kept"}, At: 9 * day,
+	})
 	apply(t, m, amending(1, 15, 11))
 	apply(t, m, commit(1, 16, "H1", "2025-03", 9*day))
 	apply(t, m, compaction(1, 91, 660, map[int]int64{11: 10, 15: 10, 16: 10}))
@@ -54,22 +60,25 @@ func TestSnapshotGolden(t *testing.T) {
 	if other.Snapshot().StateHash() != m.Snapshot().StateHash() || !bytes.Equal(save(t, other), b) {
 		t.Fatal("the loaded state is another")
 	}
+
 	other.BumpEpoch()
 	if other.Snapshot().Epoch() != 2 || other.Snapshot().StateHash() == m.Snapshot().StateHash() {
 		t.Fatal("a new epoch has the same state hash")
 	}
 }
 
-// TestSnapshotOfTheLastVersion reads a file that the release before documents and ledgers wrote.
-func TestSnapshotOfTheLastVersion(t *testing.T) {
+// The file predates documents and ledgers.
+func TestSnapshotVersion2(t *testing.T) {
 	text, err := os.ReadFile("testdata/snapshot-v2.hex")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	b, err := hex.DecodeString(strings.TrimSpace(string(text)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m := catalog.New()
 	if err := m.Load(bytes.NewReader(b)); err != nil {
 		t.Fatal(err)
@@ -77,6 +86,7 @@ func TestSnapshotOfTheLastVersion(t *testing.T) {
 	if d, ok := m.Snapshot().Delivery(id(11)); !ok || d.Accepted != 10 || !d.Ledger.IsZero() {
 		t.Fatalf("%+v", d)
 	}
+
 	apply(t, m, amending(1, 60, 11))
 	if got := m.Snapshot().Amendments(id(11)); len(got) != 1 || got[0].Ledger.Aside != 2 {
 		t.Fatalf("%+v", got)
@@ -89,14 +99,17 @@ func TestSnapshotBeforeCompactions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	b, err := hex.DecodeString(strings.TrimSpace(string(text)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m := catalog.New()
 	if err := m.Load(bytes.NewReader(b)); err != nil {
 		t.Fatal(err)
 	}
+
 	apply(t, m, compaction(1, 91, 660, map[int]int64{11: 10, 15: 10}))
 	if got := m.Snapshot().Totals(1); got.Segments != 2 || got.Rows != 30 {
 		t.Fatalf("%+v", got)
@@ -115,17 +128,19 @@ func TestEveryFlippedBitOfASnapshotIsFound(t *testing.T) {
 		}
 		b[i/8] ^= 1 << (i % 8)
 	}
+
 	for n := range len(b) {
 		if err := m.Load(bytes.NewReader(b[:n])); !errs.Is(err, errs.Corrupt) {
 			t.Fatalf("cut after %d bytes: %v", n, err)
 		}
 	}
+
 	if m.Snapshot().StateHash() != empty {
 		t.Fatal("a failed load changed the state")
 	}
 }
 
-// FuzzLoad feeds snapshots whose checksums are right and whose contents are anything: an error or a state, never a panic.
+// FuzzLoad feeds arbitrary frames with valid checksums. Load must not panic.
 func FuzzLoad(f *testing.F) {
 	f.Add(unsummed(save(f, history(f))))
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -136,15 +151,15 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-// A snapshot is eight bytes of magic and one of version, then frames: kind, length (u32), payload, and a checksum of all that and of the
-// frame's number.
+// A snapshot is eight bytes of magic and one of version, then frames: kind, length (u32), payload, and a checksum of
+// all that and of the frame's number.
 const (
 	magicBytes = len("ASSAYCAT") + 1
 	headBytes  = 5
 	sumBytes   = 8
 )
 
-// unsummed drops the frames' checksums, so that a mutation need not hit them.
+// unsummed strips the frame checksums so that the fuzzer need not guess them.
 func unsummed(b []byte) []byte {
 	out, b := bytes.Clone(b[:magicBytes]), b[magicBytes:]
 	for len(b) > 0 {
@@ -154,11 +169,12 @@ func unsummed(b []byte) []byte {
 	return out
 }
 
-// summed puts right checksums behind the frames as far as they go.
+// summed appends a valid checksum to each complete frame.
 func summed(b []byte) []byte {
 	if len(b) < magicBytes {
 		return b
 	}
+
 	out, b := bytes.Clone(b[:magicBytes]), b[magicBytes:]
 	for number := uint64(0); len(b) >= headBytes; number++ {
 		n := uint64(binary.LittleEndian.Uint32(b[1:])) + headBytes

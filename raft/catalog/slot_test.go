@@ -8,7 +8,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 )
 
-// replaced is a slot that was replaced so many times.
+// replaced returns a machine with one slot replaced the given number of times.
 func replaced(t testing.TB, times int) *catalog.Machine {
 	m := withTable(t)
 	for i := range times {
@@ -17,8 +17,7 @@ func replaced(t testing.TB, times int) *catalog.Machine {
 	return m
 }
 
-// TestReplacingDoesNotReadTheHistory: a slot may be corrected every few minutes. If each correction read all before it, a node that starts would apply its log
-// for minutes.
+// A slot may be corrected every few minutes. If each commit read all its predecessors, log replay would take minutes.
 func TestReplacingDoesNotReadTheHistory(t *testing.T) {
 	n := 1 << 20
 	cost := func(m *catalog.Machine) float64 {
@@ -32,6 +31,7 @@ func TestReplacingDoesNotReadTheHistory(t *testing.T) {
 	if old > 2*young { // the trees are deeper
 		t.Errorf("replacing a delivery takes %v allocations after 1500 others, %v after 20", old, young)
 	}
+
 	loaded := catalog.New()
 	if err := loaded.Load(bytes.NewReader(save(t, m))); err != nil {
 		t.Fatal(err)

@@ -1,7 +1,9 @@
 package catalog
 
-// IndexAt returns the newest index up to which no delivery had come or left later than a time, in microseconds since 1970 by the clocks
-// of those who proposed it. It walks all deliveries.
+import "time"
+
+// IndexAt returns the last index before any delivery was added or retired later than micros (Unix microseconds, by the
+// proposers' clocks). It scans all deliveries.
 func (s *Snapshot) IndexAt(micros int64) uint64 {
 	next := s.index + 1
 	for d := range s.AllDeliveries() {
@@ -9,11 +11,16 @@ func (s *Snapshot) IndexAt(micros int64) uint64 {
 			next = min(next, d.Added)
 		}
 	}
-	s.state.removed.all(func(k removedKey, at int64) bool {
+	for k, at := range s.state.purgeQueue.All {
 		if at > micros {
 			next = min(next, k.index)
 		}
-		return true
-	})
+	}
 	return next - 1
+}
+
+// StartTime returns the StartedAt value, in Unix microseconds, for an operation of the given age. It is relative to the
+// catalog's clock: otherwise one commit from a node that runs days ahead would make all other loads look stale.
+func (s *Snapshot) Began(now time.Time, age time.Duration) int64 {
+	return max(now.UnixMicro(), s.state.lastCommit) - age.Microseconds()
 }

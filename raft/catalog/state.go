@@ -1,122 +1,102 @@
 package catalog
 
-import (
-	"encoding/binary"
-	"math/bits"
+import "github.com/assaydb/assay/raft/btree"
 
-	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
-)
-
-// DefaultRetention is how long what left the live state is kept, in microseconds: 7 days.
+// DefaultRetention is how long retired data is retained, in microseconds: 7 days.
 const DefaultRetention int64 = 7 * 24 * 3600 * 1_000_000
 
-// state is the whole catalog. Only a Machine (or a rehearsal, on its own copy) changes it; frozen copies serve readers.
+// state is the whole catalog. Only a Machine modifies it, or a dry run its own fork; readers get frozen copies.
 type state struct {
+	// Replicated: saved in snapshots and covered by the state hash.
 	scalars
-	sum hash128 // of everything below that is not derived
+	tables     tableSet
+	documents  documentSet
+	options    optionsDict
+	members    hashedTree[stringKey, Member]
+	entries    hashedTree[entryKey, entry]
+	partitions hashedTree[partitionKey, partition]
+	purgeQueue hashedTree[purgeKey, int64] // time of retirement, Unix microseconds
+	intervals  hashedTree[intervalKey, uint64]
+	compacted  hashedTree[groupKey, compactionMark]
+	replicas   uint32 // 0 until SetReplicas
 
-	tables   tree[tableKey, tableEntry]
-	members  tree[stringKey, Member]
-	entries  tree[entryKey, entry]
-	parts    tree[partKey, partition]
-	removed  tree[removedKey, int64] // when it left, microseconds since 1970
-	spans    tree[spanKey, uint64]
-	folds    tree[groupKey, folded]       // shares that a compaction put others in place of
-	options  tree[uintKey, schema.Digest] // of parse options, by the number that packed deliveries have for them
-	tableIDs tree[tableIDKey, tableKey]   // derived
-	ids      tree[idKey, entryKey]        // derived
-	slots    tree[slotKey, slotted]       // derived
-	groups   tree[groupKey, uint32]       // derived
-	totals   tree[uintKey, Totals]        // derived: live deliveries per table
+	// Secondary indexes: rebuilt by Load.
+	ids        btree.Tree[idKey, entryKey]
+	slots      btree.Tree[slotKey, slotTag]
+	groups     btree.Tree[groupKey, uint32]
+	totals     btree.Tree[uintKey, Totals] // by table
+	amendments btree.Tree[refKey, struct{}]
+	changes    btree.Tree[refKey, struct{}]
+	merges     btree.Tree[mergeKey, struct{}]
 
-	optionIDs tree[digestKey, uint32] // derived
-	documents tree[documentKey, string]
-
-	replicas uint32 // how many members hold a segment; 0 while nobody said
-
-	amendments tree[amendKey, struct{}] // derived
-	changes    tree[amendKey, struct{}] // derived: deliveries by the statement that changed them
-	held       tree[heldKey, struct{}]  // derived
-
-	summaries *summaries // what readers keep; nil in rehearsals, which must leave nothing behind
+	generation uint64        // of all trees
+	summaries  *summaryCache // nil in a dry run, which must not pollute the cache
 }
 
-// scalars are the single numbers of the state.
+// scalars are the state's counters and clocks.
 type scalars struct {
-	epoch     uint64
-	index     uint64
-	horizon   uint64 // the oldest index that can still be seen
-	clock     int64  // the newest proposer's clock seen: what leaves, leaves at this time, so times grow with the index
-	newest    int64  // clock of the newest commit
-	retention int64  // microseconds
-	nextTable uint32
-	nextSeq   uint32
-	nextPart  uint32
+	epoch         uint64
+	index         uint64
+	horizon       uint64 // the oldest readable index
+	clock         int64  // highest proposer clock seen; stamps retirements so that they expire in index order
+	lastCommit    int64  // time of the latest commit
+	retention     int64  // microseconds
+	nextTable     uint32
+	nextSeq       uint32
+	nextPartition uint32
 }
 
 func newState() *state {
-	s := &state{scalars: scalars{epoch: 1, retention: DefaultRetention, nextTable: 1, nextSeq: 1, nextPart: 1}, summaries: &summaries{}}
+	s := &state{
+		scalars:   scalars{epoch: 1, retention: DefaultRetention, nextTable: 1, nextSeq: 1, nextPartition: 1},
+		summaries: &summaryCache{},
+	}
+	s.tables.versions.hash = itemHasher(frameTables, wireTableItem)
+	s.documents.bodies.hash = itemHasher(frameDocuments, wireDocumentItem)
+	s.options.digests.hash = itemHasher(frameOptions, wireOptionsItem)
+	s.members.hash = hashMember
+	s.entries.hash = hashEntry
+	s.partitions.hash = itemHasher(framePartitions, wirePartitionItem)
+	s.purgeQueue.hash = itemHasher(framePurgeQueue, wirePurgeItem)
+	s.intervals.hash = itemHasher(frameIntervals, wireIntervalItem)
+	s.compacted.hash = itemHasher(frameCompacted, wireCompactedItem)
+
 	s.setGeneration(1)
 	return s
 }
 
-// freeze returns a copy that never changes.
+// freeze returns an immutable copy.
 func (s *state) freeze() *state {
-	view := *s
-	s.setGeneration(s.entries.gen + 1)
-	return &view
+	frozen := *s
+	s.setGeneration(s.generation + 1)
+	return &frozen
 }
 
-// private is the generation of rehearsals: no published node has it.
-const private = 1 << 63
+// forkGeneration is a generation that no published tree node has.
+const forkGeneration = 1 << 63
 
-// fork returns a copy of a frozen state that may be changed without anyone seeing it.
+// fork returns a private, mutable copy of a frozen state.
 func (s *state) fork() *state {
 	c := *s
 	c.summaries = nil
-	c.setGeneration(private)
+	c.setGeneration(forkGeneration)
 	return &c
 }
 
 func (s *state) setGeneration(gen uint64) {
-	s.tables.gen, s.members.gen, s.entries.gen, s.parts.gen, s.removed.gen, s.spans.gen = gen, gen, gen, gen, gen, gen
-	s.tableIDs.gen, s.ids.gen, s.slots.gen, s.groups.gen, s.totals.gen = gen, gen, gen, gen, gen
-	s.options.gen, s.optionIDs.gen, s.documents.gen = gen, gen, gen
-	s.amendments.gen, s.folds.gen, s.held.gen, s.changes.gen = gen, gen, gen, gen
+	s.generation = gen
+	for _, tree := range [...]interface{ SetGeneration(uint64) }{
+		&s.tables.versions, &s.tables.ids, &s.documents.bodies, &s.options.digests, &s.options.numbers,
+		&s.members, &s.entries, &s.partitions, &s.purgeQueue, &s.intervals, &s.compacted,
+		&s.ids, &s.slots, &s.groups, &s.totals, &s.amendments, &s.changes, &s.merges,
+	} {
+		tree.SetGeneration(gen)
+	}
 }
 
-// hash128 is a sum mod 2^128 of hashes of parts of the state: each change subtracts the old part and adds the new, so the hash
-// of two million segments costs nothing to keep.
-type hash128 struct{ hi, lo uint64 }
-
-func (h *hash128) add(b []byte) {
-	u := xxh3.Hash128(b)
-	h.plus(hash128{u.Hi, u.Lo})
-}
-
-func (h *hash128) plus(o hash128) {
-	var c uint64
-	h.lo, c = bits.Add64(h.lo, o.lo, 0)
-	h.hi, _ = bits.Add64(h.hi, o.hi, c)
-}
-
-func (h *hash128) sub(b []byte) {
-	u := xxh3.Hash128(b)
-	var c uint64
-	h.lo, c = bits.Sub64(h.lo, u.Lo, 0)
-	h.hi, _ = bits.Sub64(h.hi, u.Hi, c)
-}
-
-// StateHash is a 128-bit hash of the catalog's content: equal states have equal hashes, whatever way led to them.
-type StateHash [16]byte
-
-// hash returns the hash of the state with its scalars.
-func (s *state) hash() StateHash {
-	h := s.sum
-	h.add(append([]byte{byte(frameScalars)}, appendScalars(nil, &s.scalars)...))
-	var out StateHash
-	binary.BigEndian.PutUint64(out[:8], h.hi)
-	binary.BigEndian.PutUint64(out[8:], h.lo)
-	return out
+// advance assigns the current command its index, moves the catalog clock forward to at, and returns the clock.
+func (s *state) advance(at int64) int64 {
+	s.index++
+	s.clock = max(s.clock, at)
+	return s.clock
 }

@@ -7,15 +7,18 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestSummariesAddUp: the bytes of whole deliveries come out, rounded up once a share, and what is turned down is not asked about.
+// Summaries add up to the deliveries' sizes, rounded up once per group, and pruned partitions are not visited.
 func TestSummariesAddUp(t *testing.T) {
 	m := withTable(t)
 	for n := range 20 {
 		c := commit(1, 100+n, "H", "2025-"+string(rune('A'+n)), day)
-		c.Segments = []schema.Segment{segment(&c.Delivery, 1000+2*n, "H7", int64(n%5), 4), segment(&c.Delivery, 1001+2*n, "H8", int64(n%5), 6)}
+		c.Segments = []schema.Segment{
+			segment(&c.Delivery, 1000+2*n, "H7", int64(n%5), 4), segment(&c.Delivery, 1001+2*n, "H8", int64(n%5), 6),
+		}
 		c.Delivery.ColumnBytes = []catalog.ColumnBytes{{Column: 1, Bytes: 1001}, {Column: 4, Bytes: 77}}
 		apply(t, m, c)
 	}
+
 	for range 2 {
 		sums, rows, segments := map[uint32]int64{}, int64(0), int64(0)
 		for x := range m.Snapshot().Summaries(1, func([]schema.Value) bool { return true }) {
@@ -27,9 +30,12 @@ func TestSummariesAddUp(t *testing.T) {
 				t.Fatalf("%+v", x)
 			}
 		}
-		if rows != 200 || segments != 40 || sums[1] < 20*1001 || sums[1] > 20*1001+40 || sums[4] < 20*77 || sums[4] > 20*77+40 {
+
+		if rows != 200 || segments != 40 || sums[1] < 20*1001 || sums[1] > 20*1001+40 || sums[4] < 20*77 ||
+			sums[4] > 20*77+40 {
 			t.Errorf("%d rows, %d segments, %v", rows, segments, sums)
 		}
+
 		asked, got := 0, 0
 		for x := range m.Snapshot().Summaries(1, func(first []schema.Value) bool {
 			asked++
@@ -39,16 +45,19 @@ func TestSummariesAddUp(t *testing.T) {
 				t.Errorf("%+v", x)
 			}
 		}
+
 		if asked != 2 || got != 5 {
 			t.Errorf("%d partitions after %d questions", got, asked)
 		}
 	}
-	// A view of before does not see what came later, though the newest has been summed up.
+
+	// A historical snapshot must not see a newer cached summary.
 	apply(t, m, commit(1, 500, "7", "later", day))
 	old, err := m.Snapshot().At(m.Snapshot().Index() - 1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, s := range []*catalog.Snapshot{m.Snapshot(), old, m.Snapshot(), old} {
 		n := int64(0)
 		for x := range s.Summaries(1, func([]schema.Value) bool { return true }) {

@@ -16,6 +16,7 @@ func TestViewsAndTablesShareTheirNames(t *testing.T) {
 	if !ok || v.Version != 2 || v.View.Query != "SELECT 2" {
 		t.Fatalf("%+v", v)
 	}
+
 	before, err := m.Snapshot().At(m.Snapshot().Index() - 1)
 	if err != nil {
 		t.Fatal(err)
@@ -23,6 +24,7 @@ func TestViewsAndTablesShareTheirNames(t *testing.T) {
 	if old, ok := before.View("sick"); !ok || old.View.Query != "SELECT 1" {
 		t.Fatalf("%+v", old)
 	}
+
 	load, named := commit(v.ID, 40, "H1", "2025-01", 2*day), commit(0, 41, "H1", "2025-01", 2*day)
 	def := labs("sick")
 	load.Expect, named.Table, named.Expect = 2, &def, 0
@@ -38,12 +40,13 @@ func TestViewsAndTablesShareTheirNames(t *testing.T) {
 			t.Errorf("%T: %v", bad, err)
 		}
 	}
+
 	if _, err := m.Apply(catalog.Encode(&catalog.PutTable{Table: view("empty", "")})); !errs.Is(err, errs.Invalid) {
 		t.Error(err)
 	}
 }
 
-// TestViewsInSnapshots: without views a file is what releases before read; with them it says so.
+// Only a snapshot with views uses the new format version.
 func TestViewsInSnapshots(t *testing.T) {
 	m := history(t)
 	old := save(t, m)
@@ -53,13 +56,16 @@ func TestViewsInSnapshots(t *testing.T) {
 	if old[8] != 4 || now[8] != 6 {
 		t.Fatalf("versions %d and %d, want 4 and 6", old[8], now[8])
 	}
+
 	other := catalog.New()
 	if err := other.Load(bytes.NewReader(now)); err != nil {
 		t.Fatal(err)
 	}
-	if v, ok := other.Snapshot().View("sick"); !ok || v.View.Names[0] != "COUNT(*)" || other.Snapshot().StateHash() != m.Snapshot().StateHash() {
+	if v, ok := other.Snapshot().View("sick"); !ok || v.View.Names[0] != "COUNT(*)" ||
+		other.Snapshot().StateHash() != m.Snapshot().StateHash() {
 		t.Fatalf("%+v", v)
 	}
+
 	now[8] = 5
 	if err := other.Load(bytes.NewReader(now)); !errs.Is(err, errs.Corrupt) {
 		t.Fatal(err)

@@ -1,5 +1,5 @@
-// Package placement says which members of a cluster should hold a segment: a pure function of the catalog's members, so that it is
-// never stored and every node works out the same.
+// Package placement decides which members should store a segment. Placement is a pure function of the catalog's
+// members, so it is never stored and every node computes the same result.
 //
-// Rule is weighted rendezvous hashing with zones. It never changes after New, starts no goroutines and is safe for concurrent use.
+// [Rule] implements weighted rendezvous hashing with zones. It is immutable and safe for concurrent use.
 package placement

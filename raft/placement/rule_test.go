@@ -44,9 +44,11 @@ func TestSharesFollowWeights(t *testing.T) {
 		for i := range many {
 			count[rule.Holders(segment(i), nil)[0]]++
 		}
+
 		for _, m := range list {
 			sum += float64(max(m.Weight, 1))
 		}
+
 		for _, m := range list {
 			want := many * float64(max(m.Weight, 1)) / sum
 			if got := count[m.ID]; math.Abs(got-want) > 5*math.Sqrt(want) {
@@ -56,8 +58,8 @@ func TestSharesFollowWeights(t *testing.T) {
 	}
 }
 
-// TestOnlyWhatMustMove adds and removes a member: copies go to the new one or come from the old one, and nowhere else.
-func TestOnlyWhatMustMove(t *testing.T) {
+// Adding or removing a member moves only that member's replicas.
+func TestMinimalMovement(t *testing.T) {
 	all := members(8, func(i int, m *catalog.Member) { m.Weight = uint32(1 + i%2) })
 	before, after := placement.New(all[:7], 3), placement.New(all, 3)
 	moved := 0
@@ -75,30 +77,34 @@ func TestOnlyWhatMustMove(t *testing.T) {
 			t.Fatalf("segment %d moved from %v to %v and n8", i, a, left)
 		}
 	}
-	if want := 3 * many * 2 / 11; moved > want { // a part of its weight's share, since no member holds a segment twice
+
+	if want := 3 * many * 2 / 11; moved > want { // less than proportional, since no member stores a segment twice
 		t.Errorf("%d segments moved, want at most %d", moved, want)
 	}
 }
 
-func TestZonesStandApart(t *testing.T) {
+func TestReplicasSpanZones(t *testing.T) {
 	for _, c := range []struct{ zones, replicas int }{{3, 2}, {3, 3}, {2, 3}, {1, 2}, {2, 5}} {
 		list := members(9, func(i int, m *catalog.Member) { m.Zone = fmt.Sprint("z", i%c.zones) })
 		zone := map[string]string{}
 		for _, m := range list {
 			zone[m.ID] = m.Zone
 		}
+
 		rule := placement.New(list, c.replicas)
 		for i := range 2000 {
 			got, in := rule.Holders(segment(i), nil), map[string]int{}
 			for _, id := range got {
 				in[zone[id]]++
 			}
+
 			even := (c.replicas + c.zones - 1) / c.zones
 			for z, n := range in {
 				if n > even {
 					t.Fatalf("%d replicas in %d zones: %v has %d in %s", c.replicas, c.zones, got, n, z)
 				}
 			}
+
 			if slices.Sort(got); len(slices.Compact(got)) != c.replicas {
 				t.Fatalf("%d replicas in %d zones: holders %v", c.replicas, c.zones, got)
 			}
@@ -106,7 +112,7 @@ func TestZonesStandApart(t *testing.T) {
 	}
 }
 
-func TestWhoHoldsNothing(t *testing.T) {
+func TestIneligibleMembers(t *testing.T) {
 	list := members(5, func(i int, m *catalog.Member) {
 		m.Role = []string{"all", "query", "all", "", "all"}[i]
 		m.State = []string{"", "", "draining", "", "drained"}[i]
@@ -118,6 +124,7 @@ func TestWhoHoldsNothing(t *testing.T) {
 	if got := rule.Holders(segment(1), nil); len(got) != 2 || rule.Replicas() != 2 {
 		t.Fatalf("three replicas on two members: %v", got)
 	}
+
 	if rule.Holds("n2", segment(1)) || !rule.Holds("n1", segment(1)) {
 		t.Fatal("Holds and Holders disagree")
 	}
@@ -126,8 +133,8 @@ func TestWhoHoldsNothing(t *testing.T) {
 	}
 }
 
-// TestOrderOfMembersIsNoMatter also compares what tells rules apart.
-func TestOrderOfMembersIsNoMatter(t *testing.T) {
+// The test also covers fingerprints.
+func TestMemberOrderIsIrrelevant(t *testing.T) {
 	list := members(6, func(i int, m *catalog.Member) { m.Zone = fmt.Sprint(i % 4) })
 	a := placement.New(list, 2)
 	slices.Reverse(list)
@@ -137,7 +144,9 @@ func TestOrderOfMembersIsNoMatter(t *testing.T) {
 			t.Fatalf("%v and %v", x, y)
 		}
 	}
-	if a.Fingerprint() != b.Fingerprint() || a.Fingerprint() == placement.New(list, 3).Fingerprint() || a.Fingerprint() == placement.New(list[1:], 2).Fingerprint() {
+
+	if a.Fingerprint() != b.Fingerprint() || a.Fingerprint() == placement.New(list, 3).Fingerprint() ||
+		a.Fingerprint() == placement.New(list[1:], 2).Fingerprint() {
 		t.Fatal("fingerprints")
 	}
 }
@@ -148,16 +157,22 @@ func TestGolden(t *testing.T) {
 		rule *placement.Rule
 		want uint64
 	}{
-		"equal":   {placement.New(members(5, nil), 2), 0x23ab5f83968147d3},
-		"weights": {placement.New(members(7, func(i int, m *catalog.Member) { m.Weight = uint32(i) }), 3), 0xe4c125b6d2c43c85},
-		"zones":   {placement.New(members(7, func(i int, m *catalog.Member) { m.Zone = fmt.Sprint("z", i%3) }), 2), 0x11f7f0f9a20b2d3e},
+		"equal": {placement.New(members(5, nil), 2), 0x23ab5f83968147d3},
+		"weights": {
+			placement.New(members(7, func(i int, m *catalog.Member) { m.Weight = uint32(i) }), 3), 0xe4c125b6d2c43c85,
+		},
+		"zones": {
+			placement.New(members(7, func(i int, m *catalog.Member) { m.Zone = fmt.Sprint("z", i%3) }), 2),
+			0x11f7f0f9a20b2d3e,
+		},
 	} {
 		h := xxh3.New()
 		for i := range 10_000 {
 			fmt.Fprintln(h, c.rule.Holders(segment(i), nil))
 		}
 		if got := h.Sum64(); got != c.want {
-			t.Errorf("%s: placement changed: 0x%016x, want 0x%016x; segment 0 is on %v", name, got, c.want, c.rule.Holders(segment(0), nil))
+			t.Errorf("%s: placement changed: 0x%016x, want 0x%016x; segment 0 is on %v",
+				name, got, c.want, c.rule.Holders(segment(0), nil))
 		}
 	}
 }

@@ -1,4 +1,4 @@
-// Package catalogtest gives tests a catalog without replication.
+// Package catalogtest provides an unreplicated catalog for tests.
 package catalogtest
 
 import (
@@ -9,19 +9,19 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Log is a catalog of one process that several nodes of a test may share. Commands go through the codec and the machine, as they do on every
-// node. It has the methods of consensus.Log that packages ask for, and is safe for concurrent use.
+// Log is an in-process substitute for consensus.Log that several test nodes may share. Commands pass through the real
+// codec and state machine. It is safe for concurrent use.
 type Log struct {
 	mu       sync.Mutex
 	machine  *catalog.Machine
-	commands [][]byte // at index i+1; nil once compacted
+	commands [][]byte // element i has catalog index i+1; nil once compacted
 	more     chan struct{}
 }
 
 // New returns an empty catalog.
 func New() *Log { return &Log{machine: catalog.New(), more: make(chan struct{})} }
 
-// Snapshot returns the catalog as of now.
+// Snapshot returns the current catalog.
 func (l *Log) Snapshot() *catalog.Snapshot { return l.machine.Snapshot() }
 
 // Propose applies a command.
@@ -38,10 +38,10 @@ func (l *Log) Propose(_ context.Context, c catalog.Command) (catalog.Result, err
 	return res, err
 }
 
-// Barrier returns at once: what was committed is applied.
+// Barrier returns immediately, because commands are applied synchronously.
 func (l *Log) Barrier(context.Context) error { return nil }
 
-// WaitIndex waits until an index is there.
+// WaitIndex waits until the catalog reaches index.
 func (l *Log) WaitIndex(ctx context.Context, index uint64) error {
 	if index == 0 {
 		return nil
@@ -76,6 +76,7 @@ func (l *Log) command(ctx context.Context, i uint64) ([]byte, error) {
 			}
 			return l.commands[i], nil
 		}
+
 		more := l.more
 		l.mu.Unlock()
 		select {
@@ -86,7 +87,7 @@ func (l *Log) command(ctx context.Context, i uint64) ([]byte, error) {
 	}
 }
 
-// Compact forgets the commands so far.
+// Compact discards the commands logged so far.
 func (l *Log) Compact() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

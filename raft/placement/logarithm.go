@@ -2,8 +2,8 @@ package placement
 
 import "math"
 
-// minusLog returns -ln(u) for 0 < u < 1, correct to about ten digits and to the last bit the same on every processor: math.Log differs
-// between architectures, and compilers fuse a product with a sum where the product is not converted.
+// minusLog returns -ln(u) for 0 < u < 1, accurate to about ten digits and bit-identical on every CPU, which math.Log is
+// not. The explicit conversions prevent fused multiply-add.
 func minusLog(u float64) float64 {
 	raw := math.Float64bits(u)
 	exp := float64(int(raw>>52) - 1022)
@@ -12,6 +12,7 @@ func minusLog(u float64) float64 {
 		frac *= 2
 		exp--
 	}
+
 	s := (frac - 1) / (frac + 1) // ln(frac) = 2 atanh(s), |s| < 0.172
 	z := float64(s * s)
 	sum := float64(1.0/13*z) + 1.0/11

@@ -1,0 +1,148 @@
+package catalog
+
+import (
+	"strings"
+
+	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// dropEntry removes an entry and its index keys, except for its groups.
+func (s *state) dropEntry(k entryKey, e *entry, d *Delivery) {
+	s.entries.Delete(k)
+	s.ids.Delete(idKey(d.ID))
+	s.slots.Delete(slotKey{k.table, slotHash(d), k.seq})
+	if !d.Amends.IsZero() {
+		s.amendments.Delete(refKey{d.Amends, k})
+	}
+	if !d.Changed.IsZero() {
+		s.changes.Delete(refKey{d.Changed, k})
+	}
+	s.eachMergeKey(k, e, d, func(h mergeKey) { s.merges.Delete(h) })
+}
+
+// eachMergeKey visits the keys that link a compaction to the deliveries it contains.
+func (s *state) eachMergeKey(k entryKey, e *entry, d *Delivery, fn func(mergeKey)) {
+	if !d.Compaction {
+		return
+	}
+	eachGroup(e.blob, func(group *packed.Group) {
+		eachSegment(group, func(seg *schema.Segment) {
+			for i := range seg.Parts {
+				if part, ok := s.ids.Get(idKey(seg.Parts[i].Delivery)); ok {
+					fn(mergeKey{k.table, part.seq, k.seq})
+				}
+			}
+		})
+	})
+}
+
+// indexEntry adds a new entry to the secondary indexes, except for its groups.
+func (s *state) indexEntry(k entryKey, e *entry, d *Delivery) {
+	s.ids.Set(idKey(d.ID), k)
+	if d.Compaction {
+		s.eachMergeKey(k, e, d, func(h mergeKey) { s.merges.Set(h, struct{}{}) })
+		return
+	}
+	s.indexSlot(k, d, e.removed == 0)
+	if !d.Amends.IsZero() {
+		s.amendments.Set(refKey{d.Amends, k}, struct{}{})
+	}
+	if !d.Changed.IsZero() {
+		s.changes.Set(refKey{d.Changed, k}, struct{}{})
+	}
+}
+
+// indexSlot updates a delivery's slot tag. It must be called whenever liveness changes.
+func (s *state) indexSlot(k entryKey, d *Delivery, live bool) {
+	s.slots.Set(slotKey{k.table, slotHash(d), k.seq}, newSlotTag(d, live))
+}
+
+// touchPartition marks a partition as changed by the current command, creating it if necessary, and returns its number.
+func (s *state) touchPartition(table uint32, values string) uint32 {
+	k := partitionKey{table, values}
+	p, ok := s.partitions.Get(k)
+	if !ok {
+		k.values = strings.Clone(values) // a substring would keep the whole blob alive
+		p.number = s.nextPartition
+		s.nextPartition++
+	} else if p.changed == s.index {
+		return p.number
+	}
+	p.changed = s.index
+	s.partitions.Set(k, p)
+	return p.number
+}
+
+// find returns the entry and record of a delivery.
+func (s *state) find(id schema.ID) (entryKey, entry, *Delivery, bool) {
+	k, ok := s.ids.Get(idKey(id))
+	if !ok {
+		return k, entry{}, nil, false
+	}
+	e, d := s.mustGet(k)
+	return k, e, d, true
+}
+
+// mustGet returns an entry that is known to exist, and its record.
+func (s *state) mustGet(k entryKey) (entry, *Delivery) {
+	e, ok := s.entries.Get(k)
+	if !ok {
+		panic("BUG: catalog index refers to a missing entry")
+	}
+	d := new(Delivery)
+	must(unpackRecord(d, e.blob, &s.options))
+	return e, d
+}
+
+// entry is a delivery or compaction in memory: its lifecycle fields, and a blob with everything else (see packEntry).
+type entry struct {
+	blob      string
+	added     uint64 // index at which it last became live
+	removed   uint64 // 0 while live
+	successor uint32 // seq of the delivery that superseded it, or 0
+	restored  bool   // has earlier live intervals in state.intervals
+	purged    bool
+
+	compaction   bool // derived
+	hasCompacted bool // derived: one of its groups is in state.compacted
+}
+
+// withLifecycle fills in the fields of d that are stored in the entry rather than the blob.
+func (s *state) withLifecycle(d *Delivery, k entryKey, e *entry, life interval) *Delivery {
+	d.Table, d.Added, d.Removed, d.Purged = k.table, life.added, life.removed, e.purged
+	if life.removed != 0 && life.removed == e.removed && e.successor != 0 {
+		_, next := s.mustGet(entryKey{k.table, e.successor})
+		d.Superseded = next.ID
+	}
+	return d
+}
+
+func (s *state) isDelivery(id schema.ID) bool {
+	_, ok := s.ids.Get(idKey(id))
+	return ok
+}
+
+// repack stores e with a new blob and updates the offsets of its groups.
+func (s *state) repack(k entryKey, e entry, d *Delivery, segments []schema.Segment) {
+	var positions []packed.Position
+	e.blob, positions = packEntry(d, segments, s.options.intern(d.Options))
+	s.entries.Set(k, e)
+
+	for _, pos := range positions {
+		part, ok := s.partitions.Get(partitionKey{k.table, pos.Partition})
+		if !ok {
+			panic("BUG: entry refers to an unknown partition")
+		}
+		s.groups.Set(groupKey{part.number, k.seq}, pos.Offset)
+	}
+}
+
+func (s *state) dropGroups(k entryKey, blob string) {
+	eachGroup(blob, func(group *packed.Group) {
+		if part, ok := s.partitions.Get(partitionKey{k.table, group.Partition}); ok {
+			s.groups.Delete(groupKey{part.number, k.seq})
+			s.compacted.Delete(groupKey{part.number, k.seq})
+		}
+	})
+}

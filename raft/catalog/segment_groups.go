@@ -1,0 +1,111 @@
+package catalog
+
+import (
+	"iter"
+
+	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// SegmentGroup is the segments of one delivery or compaction in one partition. It is the unit of input to Compact.
+type Share struct {
+	Entry      schema.ID
+	Compaction bool
+	Live, Dead GroupSize // segments with and without live rows
+	Stale      int       // segments with both live and retired rows
+	Forgotten  bool      // some rows belong to purged deliveries and can be dropped
+}
+
+// GroupSize sums a set of segments.
+type GroupSize struct {
+	Segments    int
+	Rows, Bytes int64
+}
+
+func (z *GroupSize) add(seg *schema.Segment) {
+	z.Segments++
+	z.Rows += seg.Rows
+	z.Bytes += seg.Bytes
+}
+
+// SegmentGroups lists the groups, oldest first, of each partition that changed after the given index. Only mixed groups
+// are unpacked.
+func (s *Snapshot) Shares(table uint32, after uint64) iter.Seq2[[]schema.Value, []Share] {
+	return func(yield func([]schema.Value, []Share) bool) {
+		if _, ok := s.TableByID(table); !ok {
+			return
+		}
+		s.state.partitions.Ascend(partitionKey{table: table}, func(k partitionKey, p partition) bool {
+			if k.table != table {
+				return false
+			}
+			if p.changed <= after {
+				return true
+			}
+			list := s.groupsIn(table, p.number)
+			return len(list) == 0 || yield(packed.PartitionValues(k.values, nil), list)
+		})
+	}
+}
+
+// SegmentGroupsOf lists the groups of one partition, oldest first.
+func (s *Snapshot) SharesOf(table uint32, partition []schema.Value) []Share {
+	p, ok := s.state.partitions.Get(partitionKey{table, packed.PartitionKey(partition)})
+	if _, exists := s.TableByID(table); !ok || !exists {
+		return nil
+	}
+	return s.groupsIn(table, p.number)
+}
+
+func (s *Snapshot) groupsIn(table, number uint32) (list []Share) {
+	s.state.groups.Ascend(groupKey{partition: number}, func(g groupKey, offset uint32) bool {
+		if g.partition != number {
+			return false
+		}
+		k := entryKey{table, g.seq}
+		e, _ := s.state.entries.Get(k)
+		if life, ok := s.resolver().interval(k, &e); ok && life.removed == 0 &&
+			!(e.hasCompacted && s.resolver().isCompacted(g)) {
+			list = append(list, s.describeGroup(&e, offset))
+		}
+		return true
+	})
+	return list
+}
+
+func (s *Snapshot) describeGroup(e *entry, offset uint32) Share {
+	out := Share{Entry: ownerOf(e.blob).Delivery, Compaction: e.compaction}
+	group := groupAt(e.blob, offset)
+	if !group.Mixed {
+		out.Live = GroupSize{group.Segments, group.Rows, group.Bytes}
+		return out
+	}
+
+	eachSegment(&group, func(seg *schema.Segment) {
+		s.resolver().markLive(seg.Parts)
+		live := 0
+		for _, p := range seg.Parts {
+			live += int(boolByte(p.Live))
+			out.Forgotten = out.Forgotten || !p.Live && s.isPurged(p.Delivery)
+		}
+
+		switch {
+		case live == 0:
+			out.Dead.add(seg)
+			return
+		case live < len(seg.Parts):
+			out.Stale++
+		}
+		out.Live.add(seg)
+	})
+	return out
+}
+
+func (s *Snapshot) isPurged(id schema.ID) bool {
+	k, ok := s.state.ids.Get(idKey(id))
+	if !ok {
+		return false
+	}
+	e, _ := s.state.entries.Get(k)
+	return e.purged
+}

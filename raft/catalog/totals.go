@@ -1,0 +1,83 @@
+package catalog
+
+import "github.com/assaydb/assay/raft/catalog/packed"
+
+// Totals counts the live contents of a table.
+type Totals struct {
+	Deliveries, Segments, Rows, Bytes int64
+}
+
+// add adds (sign 1) or subtracts (sign -1) an entry. Rows count towards their delivery wherever they are stored;
+// segments and bytes count towards the entry that owns the files.
+func (t *Totals) add(d *Delivery, own Totals, sign int64) {
+	if !d.Compaction {
+		t.Deliveries += sign
+		t.Rows += sign * d.Rows
+	}
+	t.Segments += sign * own.Segments
+	t.Bytes += sign * own.Bytes
+}
+
+func (t Totals) plus(o Totals) Totals {
+	return Totals{t.Deliveries + o.Deliveries, t.Segments + o.Segments, t.Rows + o.Rows, t.Bytes + o.Bytes}
+}
+
+func (d *Delivery) totals() Totals {
+	return Totals{Segments: int64(d.Segments), Rows: d.Rows, Bytes: d.Bytes}
+}
+
+func (s *state) updateTotals(k entryKey, e *entry, d *Delivery, sign int64) {
+	t, _ := s.totals.Get(uintKey(k.table))
+	t.add(d, s.head().resolver().uncompactedTotals(k, e, d), sign)
+	s.totals.Set(uintKey(k.table), t)
+}
+
+// Counts are sizes of the catalog, for metrics.
+type Counts struct {
+	Tables, Members  int
+	Deliveries       int // including retired ones and compactions
+	Live             Totals
+	Removed, Dropped int // entries and tables waiting to be purged
+}
+
+// Counts returns the sizes of the underlying state without scanning deliveries.
+func (s *Snapshot) Counts() Counts {
+	c := Counts{Members: s.state.members.Len(), Deliveries: s.state.entries.Len(), Removed: s.state.purgeQueue.Len()}
+	for _, e := range s.state.tables.versions.All {
+		c.Tables += int(boolByte(e.removed == 0 && !e.def.IsView()))
+		c.Dropped += int(boolByte(e.dropped))
+	}
+	for _, t := range s.state.totals.All {
+		c.Live = c.Live.plus(t)
+	}
+	return c
+}
+
+// Totals returns a table's live totals. A historical snapshot has to scan the table's entries.
+func (s *Snapshot) Totals(table uint32) (t Totals) {
+	if s.index == s.state.index {
+		t, _ = s.state.totals.Get(uintKey(table))
+		return t
+	}
+	s.resolver().eachLive(table, func(k entryKey, e *entry, d *Delivery) {
+		t.add(d, s.resolver().uncompactedTotals(k, e, d), 1)
+	})
+	return t
+}
+
+// ColumnBytes returns the stored size of each column of a table's live data.
+func (s *Snapshot) ColumnBytes(table uint32) map[uint32]int64 {
+	sum := make(map[uint32]int64)
+	s.resolver().eachLive(table, func(k entryKey, e *entry, d *Delivery) {
+		rows := int64(0)
+		eachGroup(e.blob, func(group *packed.Group) {
+			if _, compacted := s.resolver().compactedAt(k, group.Partition); !compacted {
+				rows += group.Rows
+			}
+		})
+		for _, c := range d.ColumnBytes {
+			sum[c.Column] += int64(float64(c.Bytes) * float64(rows) / float64(max(d.Rows, 1)))
+		}
+	})
+	return sum
+}

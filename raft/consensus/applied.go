@@ -4,22 +4,21 @@ import (
 	"context"
 	"errors"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/hashicorp/raft"
 )
 
-// Applied calls fn, in the caller's goroutine, with every command that changed the catalog after the given index, in order and
-// without gaps, and goes on until ctx ends, fn fails or the node closes. Commands that were refused or changed nothing have no
-// index and are left out.
+// Applied calls fn, on the caller's goroutine, with every command that changed the catalog after the given index, in
+// order and without gaps. It runs until ctx is done, fn fails or the node closes. Refused commands and no-ops have no
+// index and are skipped. fn may retain cmd.
 //
-// When the commands are not in the log any more the error is Gone, "log-compacted": ship a snapshot and go on from its index.
-// The bytes belong to fn.
+// If a command is no longer in the log, the error is Gone ("log-compacted"): ship a snapshot and resume from its index.
 func (l *Log) Applied(ctx context.Context, after uint64, fn func(index uint64, cmd []byte) error) error {
 	for index := after + 1; ; index++ {
 		at, err := l.locate(ctx, index)
 		if err != nil {
 			return err
 		}
+
 		var entry raft.Log
 		err = l.logs.GetLog(at, &entry)
 		if errors.Is(err, raft.ErrLogNotFound) {
@@ -34,27 +33,23 @@ func (l *Log) Applied(ctx context.Context, after uint64, fn func(index uint64, c
 	}
 }
 
-// locate waits for a catalog index and returns where in the log it is.
+// locate waits for a catalog index and returns its Raft index.
 func (l *Log) locate(ctx context.Context, index uint64) (uint64, error) {
 	for {
-		at, where, more := l.machine.find(index)
+		at, where, advanced := l.fsm.lookup(index)
 		switch where {
-		case inLog:
+		case indexInLog:
 			return at, nil
-		case compacted:
+		case indexCompacted:
 			return 0, errCompacted(index)
 		}
+
 		select {
-		case <-more:
+		case <-advanced:
 		case <-l.done:
 			return 0, errClosing()
 		case <-ctx.Done():
 			return 0, ctx.Err()
 		}
 	}
-}
-
-func errCompacted(index uint64) error {
-	return errs.New(errs.Gone, "log-compacted", "catalog command %d is not in the log any more", index).
-		WithHint("ship a snapshot and go on from its index")
 }

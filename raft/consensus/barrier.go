@@ -9,74 +9,74 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Barrier returns when everything committed before it was called is applied here, whichever node leads.
+// Barrier returns once everything committed before the call has been applied locally. It works on any node.
 func (l *Log) Barrier(ctx context.Context) error {
 	if l.closed.Load() {
 		return errClosing()
 	}
-	ctx, cancel := l.bounded(ctx)
+
+	ctx, cancel := l.withDeadline(ctx)
 	defer cancel()
 	if l.conf.Network == nil {
-		_, err := l.confirm(ctx)
+		_, err := l.leaderBarrier(ctx)
 		return err
 	}
+
 	for {
-		index, err := l.newest(ctx)
+		index, err := l.readIndex(ctx)
 		if err == nil {
-			return l.catchUp(ctx, index)
+			return l.waitApplied(ctx, index)
 		}
-		if !errs.Is(err, errs.Unavailable) && !errs.Is(err, errs.Busy) || !l.pause(ctx) {
+		if !errs.Is(err, errs.Unavailable) && !errs.Is(err, errs.Busy) || !l.backoff(ctx) {
 			return err
 		}
 	}
 }
 
-// newest is the entry that the state machine must have applied to show everything committed so far.
-func (l *Log) newest(ctx context.Context) (uint64, error) {
+// readIndex returns the Raft index that this node must apply to see everything committed so far.
+func (l *Log) readIndex(ctx context.Context) (uint64, error) {
 	to, err := l.awaitLeader(ctx)
 	if err != nil {
 		return 0, err
 	}
 	if to.id == l.conf.NodeID {
-		return l.confirm(ctx)
+		return l.leaderBarrier(ctx)
 	}
-	answer, err := l.conf.Forward(ctx, to.id, kindBarrier, nil)
+
+	response, err := l.conf.Forward(ctx, to.id, kindBarrier, nil)
 	if err != nil {
 		return 0, err
 	}
-	if len(answer) != 8 {
-		return 0, errs.New(errs.Internal, "bad-answer", "node %s answered a barrier with %d bytes", to.id, len(answer))
+	if len(response) != 8 {
+		return 0, errs.New(errs.Internal, "bad-answer", "node %s sent a barrier response of length %d",
+			to.id, len(response))
 	}
-	return binary.BigEndian.Uint64(answer), nil
+	return binary.BigEndian.Uint64(response), nil
 }
 
-// confirm proves that this node leads and has applied all there is. It costs an entry of the log: Raft's cheaper question to the
-// followers can be answered by a heartbeat that one of them took before it elected another leader.
-func (l *Log) confirm(ctx context.Context) (uint64, error) {
+// leaderBarrier proves that this node is the leader and is fully applied. It costs a log entry because the cheaper
+// VerifyLeader is not linearizable: it counts heartbeats that a follower acknowledged before electing another leader.
+func (l *Log) leaderBarrier(ctx context.Context) (uint64, error) {
 	err := wait(ctx, l.raft.Barrier(remaining(ctx)))
 	switch {
 	case err == nil:
-		index, _, _ := l.machine.progress()
+		index, _, _ := l.fsm.progress()
 		return index, nil
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost):
-		return 0, l.noLeader()
+		return 0, l.errNoLeader()
 	}
 	return 0, errNoBarrier(err)
 }
 
-func errNoBarrier(err error) error {
-	return errs.New(errs.Unavailable, "no-barrier", "the newest catalog state could not be confirmed: %w", err).WithHint("try again")
-}
-
-// catchUp waits until the state machine has applied an entry.
-func (l *Log) catchUp(ctx context.Context, index uint64) error {
+// waitApplied waits until the state machine has applied a Raft index.
+func (l *Log) waitApplied(ctx context.Context, index uint64) error {
 	for {
-		at, _, more := l.machine.progress()
+		at, _, advanced := l.fsm.progress()
 		if at >= index {
 			return nil
 		}
 		select {
-		case <-more:
+		case <-advanced:
 		case <-l.done:
 			return errClosing()
 		case <-ctx.Done():

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/consensus"
 )
 
-// BenchmarkPropose measures durable commands a second: one after another, and from many callers who share syncs.
+// BenchmarkPropose measures durable commands per second, sequentially and with group commit.
 func BenchmarkPropose(b *testing.B) {
 	for _, callers := range []int{1, 64, 512} {
 		b.Run(fmt.Sprintf("callers=%d", callers), func(b *testing.B) {

@@ -3,35 +3,38 @@ package consensus
 import (
 	"slices"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
-// clockFresh is for how long what a node said of its clock is gone by, in state intervals.
-const clockFresh = 5
+// clockMaxAge is how long a node's reported clock stays usable, in state intervals.
+const clockMaxAge = 5
 
-// Passed returns a time that has come by this node's clock and by most nodes': whoever deletes what is old must not go by one clock that has jumped ahead.
+// SafeNow returns the earlier of the local time and the cluster's median time. Expiry must use it, so that one clock
+// jumping ahead cannot delete history.
 func (l *Log) Passed() time.Time {
 	now := time.Now()
-	if most := l.most(); !most.IsZero() && most.Before(now) {
-		return most
+	if median := l.monitor.medianClock(); !median.IsZero() && median.Before(now) {
+		return median
 	}
 	return now
 }
 
-// most is the time that half the nodes or more have reached, zero where that is not known.
-func (l *Log) most() time.Time {
-	fresh := clockFresh * l.conf.StateInterval
-	if l.conf.Network == nil {
+// medianClock returns the lower median of the nodes' clocks, or zero if it is unknown.
+func (m *monitor) medianClock() time.Time {
+	maxAge := clockMaxAge * m.conf.StateInterval
+	if m.conf.Network == nil {
 		return time.Time{}
 	}
-	if !l.IsLeader() {
-		l.told.mu.Lock()
-		defer l.told.mu.Unlock()
-		return since(l.told.table.Clock, l.told.at, fresh)
+	if m.raft.State() != raft.Leader {
+		state, at := m.view.latest()
+		return extrapolate(state.Clock, at, maxAge)
 	}
+
 	clocks := []time.Time{time.Now()}
-	for _, s := range l.raft.GetConfiguration().Configuration().Servers {
-		if h, ok := l.reach.last(string(s.ID)); ok {
-			if t := since(h.state.Clock, h.at, fresh); !t.IsZero() {
+	for _, s := range m.raft.GetConfiguration().Configuration().Servers {
+		if h, ok := m.peers.lastReport(string(s.ID)); ok {
+			if t := extrapolate(h.state.Clock, h.at, maxAge); !t.IsZero() {
 				clocks = append(clocks, t)
 			}
 		}
@@ -40,10 +43,11 @@ func (l *Log) most() time.Time {
 	return clocks[(len(clocks)-1)/2]
 }
 
-// since is a clock that showed some microseconds at a moment here, as it is now; zero when that is too long ago.
-func since(clock int64, at time.Time, fresh time.Duration) time.Time {
+// extrapolate advances a remote clock reading, received at local time at, to now. It returns zero if the reading is
+// stale.
+func extrapolate(clock int64, at time.Time, maxAge time.Duration) time.Time {
 	passed := time.Since(at)
-	if clock == 0 || passed > fresh {
+	if clock == 0 || passed > maxAge {
 		return time.Time{}
 	}
 	return time.UnixMicro(clock).Add(passed)

@@ -35,10 +35,12 @@ func TestThreeNodes(t *testing.T) {
 		for i := range 3 {
 			w.start(fmt.Sprintf("n%d", i))
 		}
+
 		w.voters(3)
 		for i, id := range w.up() {
 			w.put(id, fmt.Sprintf("m%d", i))
 		}
+
 		w.agree()
 		w.replays("n0")
 		w.replays("n2")
@@ -47,6 +49,7 @@ func TestThreeNodes(t *testing.T) {
 		for i, id := range w.up() {
 			w.put(id, fmt.Sprintf("m%d", 10+i))
 		}
+
 		w.start(old)
 		w.voters(3)
 		w.put(old, "m20")
@@ -54,7 +57,7 @@ func TestThreeNodes(t *testing.T) {
 	})
 }
 
-// replays checks that a node's log gives every command, in order, that made its state.
+// replays checks that replaying a node's log reproduces its state.
 func (w *world) replays(id string) {
 	w.t.Helper()
 	l, replica := w.log(id), catalog.New()

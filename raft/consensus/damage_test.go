@@ -13,7 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// reopenDamaged opens a folder whose files may be damaged: it must report Corrupt or come up with the state it had.
+// reopenDamaged opens a possibly corrupt directory. It must either fail with Corrupt or have its previous state.
 func reopenDamaged(t *testing.T, dir string, want *catalog.Snapshot, what string) (reported bool) {
 	t.Helper()
 	l, err := consensus.Open(config(dir))
@@ -23,11 +23,13 @@ func reopenDamaged(t *testing.T, dir string, want *catalog.Snapshot, what string
 		}
 		return true
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	if err := l.Ready(ctx); err != nil {
 		t.Fatalf("%s: %v", what, err)
 	}
+
 	got := l.Snapshot()
 	closeLog(t, l)
 	if got.Index() != want.Index() || got.StateHash() != want.StateHash() {
@@ -54,28 +56,32 @@ func TestFlippedBitsInLogAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	reported := 0
 	flips := 60
 	if os.Getenv("ASSAY_SOAK") != "" {
 		flips = 2000
 	}
+
 	for i := range flips {
 		at := (i*2654435761 + 17) % len(whole)
 		if i < 16 {
-			at = (i%2)*4096 + 16 + i*3 // the heads
+			at = (i%2)*4096 + 16 + i*3 // the meta pages
 		}
+
 		work := t.TempDir()
 		copyDir(t, dir, work)
-		bad := append([]byte(nil), whole...)
-		bad[at] ^= 1 << (i % 8)
-		if err := os.WriteFile(filepath.Join(work, "raft.db"), bad, 0o600); err != nil {
+		unfit := append([]byte(nil), whole...)
+		unfit[at] ^= 1 << (i % 8)
+		if err := os.WriteFile(filepath.Join(work, "raft.db"), unfit, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		if reopenDamaged(t, work, want, fmt.Sprintf("bit %d of byte %d flipped", i%8, at)) {
 			reported++
 		}
 	}
-	if reported < 16 { // the heads; most other pages are free
+
+	if reported < 16 { // the meta pages; most others are free
 		t.Fatalf("only %d of %d flips were reported", reported, flips)
 	}
 	if err := os.Truncate(path, int64(len(whole))/2); err != nil {
@@ -95,6 +101,7 @@ func TestDamagedSnapshot(t *testing.T) {
 	if err := l.Compact(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	propose(t, l, 10, 15)
 	want := l.Snapshot()
 	closeLog(t, l)
@@ -129,10 +136,12 @@ func spoil(t *testing.T, dir string) {
 	if len(files) != 1 {
 		t.Fatalf("snapshots: %v", files)
 	}
+
 	b, err := os.ReadFile(files[0])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	b[len(b)/2] ^= 4
 	if err := os.WriteFile(files[0], b, 0o600); err != nil {
 		t.Fatal(err)

@@ -1,12 +1,11 @@
-// Package consensus replicates the catalog with hashicorp/raft. One node is a cluster of one voter: the same code path.
+// Package consensus replicates the catalog with hashicorp/raft. A standalone node is a cluster with one voter.
 //
-// A Log takes commands (Propose), tells when they are durable and applied, hands out the catalog's snapshots, and feeds the
-// mirror's log shipping (Applied). Its own parts are the log and stable store on bbolt with a checksum in every entry, the wrapper
-// that gives up on a disk that hangs, and the state machine that hands commands to catalog.Machine.
+// Start with [Open], [Config] and [Log]. [Log.Propose] replicates and applies a command, [Log.Snapshot] reads the local
+// catalog, [Log.Barrier] makes that read linearizable, and [Log.Applied] streams commands for log shipping.
 //
-// With a Network, nodes make a cluster: any of them takes commands and barriers and asks the leader through Config.Forward; the other
-// side hands the request to Log.Serve. Join adds a node, Remove takes one out, and the leader sees to the votes.
+// With a [Network], any node accepts requests and relays them through Config.Forward to the leader's [Log.Serve].
+// [Log.Join] and [Log.Remove] change the membership; the leader chooses the voters.
 //
-// Goroutines: those of hashicorp/raft, one per store operation while it runs, and with a Network one that does the leader's duties. All methods of Log may be called from any
-// goroutine; Close ends everything and is called last.
+// In addition to Raft's goroutines, a clustered node runs the leader loop, the disk watchdog, a filter for incoming
+// RPCs and short-lived commit notifiers. Log is safe for concurrent use, and [Log.Close] stops them all.
 package consensus

@@ -7,19 +7,19 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Hurry keeps the store given to Config.WrapStore from waiting for the disk: simulated clusters lose no power.
-func Hurry(s raft.LogStore) raft.LogStore {
-	s.(*announcedStore).log.disk.db.NoSync = true
+// NoSync disables fsync on the store passed to Config.WrapStore. Simulated clusters never lose power.
+func NoSync(s raft.LogStore) raft.LogStore {
+	s.(*hookedStore).log.disk.DisableSync()
 	return s
 }
 
-// Corrupt changes the catalog of one node behind Raft's back, so that at the same index it differs.
+// Corrupt makes one node's catalog diverge without changing its index.
 func Corrupt(l *Log) {
-	l.machine.mu.Lock()
-	defer l.machine.mu.Unlock()
+	l.fsm.mu.Lock()
+	defer l.fsm.mu.Unlock()
 	other, index := catalog.New(), l.Snapshot().Index()
 	for i := range index {
 		_, _ = other.Apply(catalog.Encode(&catalog.PutMember{Member: catalog.Member{ID: "wrong", Role: fmt.Sprint(i)}}))
 	}
-	l.machine.catalog = other
+	l.fsm.catalog = other
 }

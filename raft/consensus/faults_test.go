@@ -54,16 +54,16 @@ func (s *stuckStore) hang() (release func()) {
 	return func() { close(gate) }
 }
 
-// register is one member of the catalog as clients see it: operations set, take away and read its zone.
+// register models one catalog member: operations set, remove and read its zone.
 type register struct {
 	key, set     string
 	take, read   bool
-	got          string // of a read, and of a take: empty when there was nothing
+	got          string // of a read or removal; empty if absent
 	unknown      bool
 	called, done int64
 }
 
-// history gathers what clients did. Its clock only counts, so that no two events are at the same time.
+// history records client operations on a logical clock, so no two events coincide.
 type history struct {
 	clock atomic.Int64
 	mu    sync.Mutex
@@ -88,15 +88,19 @@ func (h *history) run(l *consensus.Log, r *register) {
 			r.got, err = "", nil
 		}
 	default:
-		_, err = l.Propose(ctx, &catalog.PutMember{Member: catalog.Member{ID: r.key, Role: catalog.RoleQuery, Zone: r.set}})
+		_, err = l.Propose(ctx, &catalog.PutMember{
+			Member: catalog.Member{ID: r.key, Role: catalog.RoleQuery, Zone: r.set},
+		})
 	}
+
 	r.done = h.clock.Add(1)
 	if e := errs.As(err); e != nil && e.Code != "outcome-unknown" {
-		return // never begun
+		return // never started
 	}
 	if err != nil {
 		r.unknown, r.done = true, math.MaxInt64
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.all = append(h.all, r)
@@ -111,6 +115,7 @@ func (h *history) linearizable() (porcupine.CheckResult, int) {
 			unknown++
 		}
 	}
+
 	model := porcupine.Model{
 		Partition: func(ops []porcupine.Operation) [][]porcupine.Operation {
 			of := map[string][]porcupine.Operation{}
@@ -139,8 +144,8 @@ func (h *history) linearizable() (porcupine.CheckResult, int) {
 	return porcupine.CheckOperationsTimeout(model, ops, time.Minute), unknown
 }
 
-// TestFaults has clients on every node while nodes are killed, cut off and hang. Nothing acknowledged may be lost, nothing may happen twice,
-// and in the end all nodes are the same.
+// TestFaults runs clients on every node while nodes crash, partition and stall. No acknowledged command may be lost or
+// applied twice, and all nodes must converge.
 func TestFaults(t *testing.T) {
 	seeds := 6
 	if testing.Short() {
@@ -159,7 +164,7 @@ func TestSoakFaults(t *testing.T) {
 	if err != nil {
 		t.Skip("a soak test: ASSAY_SOAK=10m runs it for ten minutes")
 	}
-	for begun, seed := time.Now(), uint64(time.Now().UnixNano()); time.Since(begun) < d; seed++ {
+	for started, seed := time.Now(), uint64(time.Now().UnixNano()); time.Since(started) < d; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { faults(t, seed, 3+2*int(seed%2)) })
 		})
@@ -170,10 +175,10 @@ func faults(t *testing.T, seed uint64, nodes int) {
 	var mu sync.Mutex
 	disks := map[string]*stuckStore{}
 	w := newWorld(t, func(id string, c *consensus.Config) {
-		c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval, c.VoterPatience = 150, 10, time.Second, 5*time.Second
+		c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval, c.VoterTimeout = 150, 10, time.Second, 5*time.Second
 		c.WrapStore = func(inner raft.LogStore) raft.LogStore {
 			s := newStuckStore()
-			s.LogStore = consensus.Hurry(inner)
+			s.LogStore = consensus.NoSync(inner)
 			mu.Lock()
 			defer mu.Unlock()
 			disks[id] = s
@@ -183,6 +188,7 @@ func faults(t *testing.T, seed uint64, nodes int) {
 	for i := range nodes {
 		w.start(fmt.Sprintf("n%d", i))
 	}
+
 	w.voters(nodes)
 	w.lossy.Store(7)
 	h := &history{}
@@ -191,18 +197,20 @@ func faults(t *testing.T, seed uint64, nodes int) {
 	for c := range nodes {
 		clients.Go(func() { client(w, h, rand.New(rand.NewPCG(seed, uint64(c))), c, stop) })
 	}
+
 	r := rand.New(rand.NewPCG(seed, 99))
 	for range 12 {
 		node := fmt.Sprintf("n%d", r.IntN(nodes))
 		if r.IntN(2) == 0 && w.leader() != "" {
 			node = w.leader()
 		}
+
 		release := func() {}
 		switch r.IntN(6) {
 		case 0:
 			w.kill(node)
 			release = func() { w.start(node) }
-		case 5: // it comes back with an empty disk, which the others can bear only while all have their votes
+		case 5: // it returns wiped, which is safe only while all nodes are voters
 			w.voters(nodes)
 			w.kill(node)
 			if err := os.RemoveAll(filepath.Join(w.dir, node)); err != nil {
@@ -223,11 +231,13 @@ func faults(t *testing.T, seed uint64, nodes int) {
 			_ = w.log(node).Transfer(ctx, "")
 			cancel()
 		}
+
 		time.Sleep(time.Duration(r.IntN(9000)) * time.Millisecond)
 		w.heal()
 		release()
 		time.Sleep(time.Duration(r.IntN(2000)) * time.Millisecond)
 	}
+
 	close(stop)
 	clients.Wait()
 	w.voters(nodes)
@@ -250,11 +260,13 @@ func client(w *world, h *history, r *rand.Rand, number int, stop chan struct{}) 
 			return
 		case <-time.After(time.Duration(r.IntN(200)) * time.Millisecond):
 		}
+
 		up := w.up()
 		l := w.log(up[number%len(up)])
 		if l == nil {
 			continue
 		}
+
 		op := &register{key: fmt.Sprintf("x%d", r.IntN(5))}
 		switch r.IntN(5) {
 		case 0, 1:
@@ -268,30 +280,32 @@ func client(w *world, h *history, r *rand.Rand, number int, stop chan struct{}) 
 	}
 }
 
-// TestHungLeaderDisk: a leader whose disk hangs loses the leadership, and commands go on elsewhere.
+// A leader with a stalled disk steps down, and commands continue elsewhere.
 func TestHungLeaderDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disks := map[string]*stuckStore{}
 		w := newWorld(t, func(id string, c *consensus.Config) {
 			c.WrapStore = func(inner raft.LogStore) raft.LogStore {
 				disks[id] = newStuckStore()
-				disks[id].LogStore = consensus.Hurry(inner)
+				disks[id].LogStore = consensus.NoSync(inner)
 				return disks[id]
 			}
 		})
 		for i := range 3 {
 			w.start(fmt.Sprintf("n%d", i))
 		}
+
 		w.voters(3)
-		old, begun := w.leader(), time.Now()
+		old, started := w.leader(), time.Now()
 		release := disks[old].hang()
 		others := slices.DeleteFunc(w.up(), func(id string) bool { return id == old })
-		w.put(others[0], "m1") // it waits for the next leader: nothing is an error for the caller
-		if took := time.Since(begun); took > 10*time.Second {
+		w.put(others[0], "m1") // waits for the next leader without an error
+		if took := time.Since(started); took > 10*time.Second {
 			t.Errorf("it took %v until another leader had the command through", took)
 		} else {
 			t.Logf("the command was through after %v", took)
 		}
+
 		release()
 		w.voters(3)
 		w.put(old, "m2")

@@ -9,46 +9,49 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// machine is Raft's state machine: it hands commands to the catalog and remembers where in the log each catalog index came from.
-type machine struct {
+// fsm adapts the catalog to raft.FSM and maps catalog indexes to Raft indexes.
+//
+// The two differ because only commands that change the catalog get a catalog index. If entries 11 to 14 are a commit, a
+// barrier, a refused command and a commit, and base is 5, then raftIndexes is [11, 14] for catalog indexes 6 and 7.
+type fsm struct {
 	catalog *catalog.Machine
 
-	mu       sync.Mutex
-	raftLast uint64        // newest Raft index applied
-	raftTerm uint64        // its term
-	base     uint64        // catalog index before positions[0]
-	position []uint64      // Raft index of each catalog index after base
-	advanced chan struct{} // closed and replaced when commands were applied
+	mu          sync.Mutex
+	raftLast    uint64        // last applied Raft index
+	raftTerm    uint64        // its term
+	base        uint64        // the catalog index before raftIndexes[0]
+	raftIndexes []uint64      // Raft index of each catalog index after base
+	advanced    chan struct{} // closed and replaced on every apply
 
-	waiting map[tagID]chan outcome // of what was proposed here
-	hashes  [hashesKept]hashed     // of the newest catalog indexes, each at its index modulo hashesKept
+	subscribers map[tagID]chan outcome   // local proposals
+	hashes      [hashHistory]indexedHash // ring buffer by catalog index
 }
 
-// hashesKept is for how many catalog indexes other nodes can compare their state with this one's.
-const hashesKept = 4096
+// hashHistory is the number of recent state hashes retained for comparison with other nodes.
+const hashHistory = 4096
 
-type hashed struct {
+type indexedHash struct {
 	epoch, index uint64
 	hash         catalog.StateHash
 }
 
-var _ raft.BatchingFSM = (*machine)(nil)
+var _ raft.BatchingFSM = (*fsm)(nil)
 
-func newMachine() *machine {
-	return &machine{catalog: catalog.New(), advanced: make(chan struct{}), waiting: map[tagID]chan outcome{}}
+func newFSM() *fsm {
+	return &fsm{catalog: catalog.New(), advanced: make(chan struct{}), subscribers: map[tagID]chan outcome{}}
 }
 
-// outcome is what Raft carries from the state machine to whoever proposed.
+// outcome is the state machine's response to a proposal.
 type outcome struct {
 	res catalog.Result
 	err error
 }
 
 // Apply applies one entry.
-func (m *machine) Apply(l *raft.Log) any { return m.ApplyBatch([]*raft.Log{l})[0] }
+func (m *fsm) Apply(l *raft.Log) any { return m.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies entries and lets readers see them all at once.
-func (m *machine) ApplyBatch(logs []*raft.Log) []any {
+// ApplyBatch applies entries and publishes them together.
+func (m *fsm) ApplyBatch(logs []*raft.Log) []any {
 	out := make([]any, len(logs))
 	cmds, at := make([][]byte, 0, len(logs)), make([]int, 0, len(logs))
 	for i, l := range logs {
@@ -58,165 +61,166 @@ func (m *machine) ApplyBatch(logs []*raft.Log) []any {
 		t, tagged := readTag(l.Extensions)
 		switch {
 		case tagged && t.term != l.Term:
-			out[i] = outcome{err: errLapsed}
-		case tagged && len(l.Data) == 0: // opens a term
+			out[i] = outcome{err: errWrongTerm}
+		case tagged && len(l.Data) == 0: // see openTerm
 			out[i] = outcome{}
 		default:
 			cmds, at = append(cmds, l.Data), append(at, i)
 		}
 	}
+
 	index, epoch := m.catalog.Snapshot().Index(), m.catalog.Snapshot().Epoch()
 	var positions []uint64
-	var hashes []hashed
+	var hashes []indexedHash
 	failpoint.Hit("catalog/applying")
 	m.catalog.ApplyBatch(cmds, func(i int, res catalog.Result, err error) {
 		out[at[i]] = outcome{res, err}
 		if res.Index > index {
 			index = res.Index
 			positions = append(positions, logs[at[i]].Index)
-			hashes = append(hashes, hashed{epoch, index, m.catalog.StateHash()})
+			hashes = append(hashes, indexedHash{epoch, index, m.catalog.StateHash()})
 		}
 	})
 	last := logs[len(logs)-1]
 	m.mu.Lock()
-	m.position = append(m.position, positions...)
-	m.remember(hashes...)
-	m.tell(logs, out)
-	m.advance(last.Index, last.Term)
+	m.raftIndexes = append(m.raftIndexes, positions...)
+	m.recordHashesLocked(hashes...)
+	m.notifyLocked(logs, out)
+	m.advanceLocked(last.Index, last.Term)
 	m.mu.Unlock()
 	failpoint.Hit("catalog/applied")
 	return out
 }
 
-// expect returns where the outcome of an entry will come, once this node has applied it.
-func (m *machine) expect(id tagID) <-chan outcome {
+// subscribe returns a channel that receives an entry's outcome once it is applied locally.
+func (m *fsm) subscribe(id tagID) <-chan outcome {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	c := make(chan outcome, 1)
-	m.waiting[id] = c
+	m.subscribers[id] = c
 	return c
 }
 
-func (m *machine) forget(id tagID) {
+func (m *fsm) unsubscribe(id tagID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	delete(m.waiting, id)
+	delete(m.subscribers, id)
 }
 
-// tell gives the outcomes to those that expect them. mu is held.
-func (m *machine) tell(logs []*raft.Log, out []any) {
+// notifyLocked delivers outcomes to their subscribers.
+func (m *fsm) notifyLocked(logs []*raft.Log, out []any) {
 	for i, l := range logs {
-		if t, tagged := readTag(l.Extensions); tagged && len(m.waiting) > 0 {
-			if c := m.waiting[t.id]; c != nil {
+		if t, tagged := readTag(l.Extensions); tagged && len(m.subscribers) > 0 {
+			if c := m.subscribers[t.id]; c != nil {
 				c <- out[i].(outcome)
-				delete(m.waiting, t.id)
+				delete(m.subscribers, t.id)
 			}
 		}
 	}
 }
 
-// remember keeps hashes to compare. mu is held.
-func (m *machine) remember(hashes ...hashed) {
+func (m *fsm) recordHashesLocked(hashes ...indexedHash) {
 	for _, h := range hashes {
-		m.hashes[h.index%hashesKept] = h
+		m.hashes[h.index%hashHistory] = h
 	}
 }
 
-// hashAt returns the hash of the state at a catalog index, if it is not too old.
-func (m *machine) hashAt(epoch, index uint64) (catalog.StateHash, bool) {
+// hashAt returns the state hash at a recent catalog index.
+func (m *fsm) hashAt(epoch, index uint64) (catalog.StateHash, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	h := m.hashes[index%hashesKept]
+	h := m.hashes[index%hashHistory]
 	return h.hash, h.index == index && h.epoch == epoch
 }
 
-// progress returns the newest entry applied, its term, and what is closed when there is more.
-func (m *machine) progress() (index, term uint64, more <-chan struct{}) {
+// progress returns the last applied index and term, and a channel that is closed when they advance.
+func (m *fsm) progress() (index, term uint64, advanced <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.raftLast, m.raftTerm, m.advanced
 }
 
-// advance says how far the state is. mu is held.
-func (m *machine) advance(index, term uint64) {
+// advanceLocked records the last applied entry and wakes all waiters.
+func (m *fsm) advanceLocked(index, term uint64) {
 	m.raftLast, m.raftTerm = index, term
 	close(m.advanced)
 	m.advanced = make(chan struct{})
 }
 
-// place is where a catalog index is in the log.
-type place uint8
+// indexStatus says whether a catalog index is in the log.
+type indexStatus uint8
 
 const (
-	inLog place = iota
-	toCome
-	compacted
+	indexInLog indexStatus = iota
+	indexInFuture
+	indexCompacted
 )
 
-// find returns the Raft index of a catalog index; for one to come, what is closed when there is more.
-func (m *machine) find(index uint64) (uint64, place, <-chan struct{}) {
+// lookup returns the Raft index of a catalog index. For a future index it returns a channel to wait on.
+func (m *fsm) lookup(index uint64) (uint64, indexStatus, <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch {
 	case index <= m.base:
-		return 0, compacted, nil
-	case index > m.base+uint64(len(m.position)):
-		return 0, toCome, m.advanced
+		return 0, indexCompacted, nil
+	case index > m.base+uint64(len(m.raftIndexes)):
+		return 0, indexInFuture, m.advanced
 	}
-	return m.position[index-m.base-1], inLog, nil
+	return m.raftIndexes[index-m.base-1], indexInLog, nil
 }
 
-// trim forgets the positions of deleted entries.
-func (m *machine) trim(first, last uint64) {
+// trim drops the mappings of deleted entries.
+func (m *fsm) trim(first, last uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	n := 0
-	for n < len(m.position) && m.position[n] >= first && m.position[n] <= last {
+	for n < len(m.raftIndexes) && m.raftIndexes[n] >= first && m.raftIndexes[n] <= last {
 		n++
 	}
 	m.base += uint64(n)
-	m.position = append([]uint64(nil), m.position[n:]...)
+	m.raftIndexes = append([]uint64(nil), m.raftIndexes[n:]...)
 }
 
-// Snapshot returns an immutable view; it is written while commands go on being applied.
-func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+// Snapshot returns an immutable view that can be persisted while commands are applied.
+func (m *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return &view{m.catalog.Snapshot(), m.raftLast, m.raftTerm}, nil
+	return &fsmSnapshot{m.catalog.Snapshot(), m.raftLast, m.raftTerm}, nil
 }
 
-// Restore replaces the state by a snapshot's, whole or not at all: everything is read and checked before readers see any of it.
-func (m *machine) Restore(rc io.ReadCloser) error {
-	head, err := readHead(rc)
+// Restore atomically replaces the state. Readers see nothing until the whole snapshot is verified.
+func (m *fsm) Restore(rc io.ReadCloser) error {
+	head, err := readSnapshotHeader(rc)
 	if err == nil {
 		err = m.catalog.Load(rc)
 	}
 	if err != nil {
-		reject(rc, err)
+		quarantineReceived(rc, err)
 		return err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.catalog.Snapshot()
-	m.base, m.position = s.Index(), nil
-	m.remember(hashed{s.Epoch(), s.Index(), s.StateHash()})
-	for id, c := range m.waiting {
-		c <- outcome{err: errSkipped}
-		delete(m.waiting, id)
+	m.base, m.raftIndexes = s.Index(), nil
+	m.recordHashesLocked(indexedHash{s.Epoch(), s.Index(), s.StateHash()})
+	for id, c := range m.subscribers {
+		c <- outcome{err: errSkippedBySnapshot}
+		delete(m.subscribers, id)
 	}
-	m.advance(head.index, head.term)
+	m.advanceLocked(head.index, head.term)
 	return nil
 }
 
-// view is a snapshot on its way to a file or another node.
-type view struct {
+// fsmSnapshot implements raft.FSMSnapshot.
+type fsmSnapshot struct {
 	catalog     *catalog.Snapshot
 	index, term uint64
 }
 
 // Persist writes the snapshot.
-func (v *view) Persist(sink raft.SnapshotSink) error {
-	_, err := sink.Write(appendHead(nil, head{v.index, v.term}))
+func (v *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
+	_, err := sink.Write(appendSnapshotHeader(nil, logPosition{v.index, v.term}))
 	if err == nil {
 		err = v.catalog.Save(sink)
 	}
@@ -227,12 +231,12 @@ func (v *view) Persist(sink raft.SnapshotSink) error {
 	return sink.Close()
 }
 
-// Release does nothing: the view is garbage like any other.
-func (v *view) Release() {}
+// Release does nothing; the garbage collector frees the view.
+func (v *fsmSnapshot) Release() {}
 
-// reset goes back to the empty catalog, after a damaged snapshot that the log replaces as a whole.
-func (m *machine) reset() {
+// reset empties the catalog so that the log can be replayed in place of a corrupt snapshot.
+func (m *fsm) reset() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.catalog, m.base, m.position, m.raftLast, m.raftTerm = catalog.New(), 0, nil, 0, 0
+	m.catalog, m.base, m.raftIndexes, m.raftLast, m.raftTerm = catalog.New(), 0, nil, 0, 0
 }

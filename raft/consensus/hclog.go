@@ -9,10 +9,11 @@ import (
 	"strings"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
-// raftLogger lets hashicorp/raft log through slog. It is one level quieter (its "info" is our debug: elections of a healthy
-// start) and passes numbers, names and errors on, never bytes or structures, which could hold data.
+// raftLogger adapts slog to hclog. It demotes everything below errors by one level, since Raft logs routine elections
+// as info. It never logs byte slices or structs, which could contain user data.
 type raftLogger struct {
 	out     *slog.Logger
 	name    string
@@ -25,18 +26,23 @@ var _ hclog.Logger = (*raftLogger)(nil)
 
 // Log writes one message.
 func (l *raftLogger) Log(level hclog.Level, msg string, args ...any) {
-	if level == hclog.Error && ofPeers(msg) {
+	if level == hclog.Error && isPeerFailure(msg) {
 		level = hclog.Debug
 	}
 	lv := slogLevel(level)
 	if l.out.Enabled(context.Background(), lv) {
-		l.out.Log(context.Background(), lv, l.name+": "+msg, clean(append(l.implied[:len(l.implied):len(l.implied)], args...))...)
+		l.out.Log(context.Background(), lv, l.name+": "+msg,
+			redact(append(l.implied[:len(l.implied):len(l.implied)], args...))...)
 	}
 }
 
-// ofPeers tells what Raft says many times a second of a node that is down: the leader reports that once.
-func ofPeers(msg string) bool {
-	for _, begin := range [...]string{"failed to heartbeat", "failed to appendEntries", "failed to pipeline", "failed to make requestVote", "failed to make requestPreVote", "failed to send snapshot", "failed to decode incoming"} {
+// isPeerFailure matches the errors that Raft repeats many times a second while a node is down. peerTracker logs the
+// outage once instead.
+func isPeerFailure(msg string) bool {
+	for _, begin := range [...]string{
+		"failed to heartbeat", "failed to appendEntries", "failed to pipeline", "failed to make requestVote",
+		"failed to make requestPreVote", "failed to send snapshot", "failed to decode incoming",
+	} {
 		if strings.HasPrefix(msg, begin) {
 			return true
 		}
@@ -56,26 +62,25 @@ func slogLevel(level hclog.Level) slog.Level {
 	return slog.LevelDebug - 4
 }
 
-// clean keeps what may be logged.
-func clean(args []any) []any {
-	kept := make([]any, len(args))
+// redact replaces unsafe arguments with their type names.
+func redact(args []any) []any {
+	safe := make([]any, len(args))
 	for i, a := range args {
 		switch a := a.(type) {
 		case string, bool, int, int64, uint64, float64, error:
-			kept[i] = a
+			safe[i] = a
+		case raft.ServerID, raft.ServerAddress:
+			safe[i] = fmt.Sprint(a)
 		case fmt.Stringer:
-			kept[i] = a.String()
+			safe[i] = a.String()
 		default:
-			kept[i] = fmt.Sprintf("(%T)", a)
-			if fmt.Sprintf("%T", a) == "raft.ServerID" || fmt.Sprintf("%T", a) == "raft.ServerAddress" {
-				kept[i] = fmt.Sprint(a)
-			}
+			safe[i] = fmt.Sprintf("(%T)", a)
 		}
 	}
-	return kept
+	return safe
 }
 
-// Trace and the others below write at their level.
+// Trace writes at trace level.
 func (l *raftLogger) Trace(msg string, args ...any) { l.Log(hclog.Trace, msg, args...) }
 
 // Debug writes at debug level.
@@ -94,7 +99,7 @@ func (l *raftLogger) enabled(level hclog.Level) bool {
 	return l.out.Enabled(context.Background(), slogLevel(level))
 }
 
-// IsTrace and the others below report whether a level is written at all.
+// IsTrace reports whether trace messages are written.
 func (l *raftLogger) IsTrace() bool { return l.enabled(hclog.Trace) }
 
 // IsDebug reports whether debug messages are written.
@@ -109,7 +114,7 @@ func (l *raftLogger) IsWarn() bool { return l.enabled(hclog.Warn) }
 // IsError reports whether errors are written.
 func (l *raftLogger) IsError() bool { return l.enabled(hclog.Error) }
 
-// ImpliedArgs returns what With added.
+// ImpliedArgs returns the arguments added by With.
 func (l *raftLogger) ImpliedArgs() []any { return l.implied }
 
 // With returns a logger that adds args to every message.
@@ -125,7 +130,7 @@ func (l *raftLogger) Name() string { return l.name }
 // Named returns a logger whose name is extended.
 func (l *raftLogger) Named(name string) hclog.Logger { return l.ResetNamed(l.name + "." + name) }
 
-// ResetNamed returns a logger of another name.
+// ResetNamed returns a logger with the given name.
 func (l *raftLogger) ResetNamed(name string) hclog.Logger {
 	c := *l
 	c.name = name
@@ -150,7 +155,7 @@ func (l *raftLogger) StandardLogger(opts *hclog.StandardLoggerOptions) *log.Logg
 	return log.New(l.StandardWriter(opts), "", 0)
 }
 
-// StandardWriter returns a writer of lines.
+// StandardWriter returns a writer that logs each write as a warning.
 func (l *raftLogger) StandardWriter(*hclog.StandardLoggerOptions) io.Writer { return lineWriter{l} }
 
 type lineWriter struct{ l *raftLogger }

@@ -8,13 +8,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// lead is a leader and its term.
-type lead struct {
+// leadership is a leader and its term.
+type leadership struct {
 	id   string
 	term uint64
 }
 
-// Leader returns the id and address of the leader as far as this node knows, empty strings for none.
+// Leader returns the ID and address of the known leader, or empty strings.
 func (l *Log) Leader() (id, address string) {
 	a, i := l.raft.LeaderWithID()
 	if m, ok := l.Snapshot().Member(string(i)); ok && m.Address != "" {
@@ -27,36 +27,36 @@ func (l *Log) Leader() (id, address string) {
 // IsLeader reports whether this node leads.
 func (l *Log) IsLeader() bool { return l.raft.State() == raft.Leader }
 
-// Lead reports whether this node believes that it leads, and in which term.
+// LeaderTerm returns the current term and whether this node believes that it is that term's leader.
 func (l *Log) Lead() (term uint64, leads bool) {
 	term = l.raft.CurrentTerm()
 	return term, l.IsLeader() && l.raft.CurrentTerm() == term
 }
 
-// awaitLeader waits until this node knows a leader, but not for long: a cluster that works finds a new one in seconds.
-func (l *Log) awaitLeader(ctx context.Context) (lead, error) {
-	ctx, cancel := context.WithTimeout(ctx, l.conf.LeaderPatience)
+// awaitLeader waits briefly for a leader to be known. A healthy cluster elects one within seconds.
+func (l *Log) awaitLeader(ctx context.Context) (leadership, error) {
+	ctx, cancel := context.WithTimeout(ctx, l.conf.LeaderWaitTimeout)
 	defer cancel()
 	for {
 		term := l.raft.CurrentTerm()
 		_, id := l.raft.LeaderWithID()
 		if id != "" && l.raft.CurrentTerm() == term {
-			return lead{string(id), term}, nil
+			return leadership{string(id), term}, nil
 		}
-		if !l.pause(ctx) {
+		if !l.backoff(ctx) {
 			if l.closed.Load() {
-				return lead{}, errClosing()
+				return leadership{}, errClosing()
 			}
-			return lead{}, l.noLeader()
+			return leadership{}, l.errNoLeader()
 		}
 	}
 }
 
-const retryPause = 20 * time.Millisecond
+const retryDelay = 20 * time.Millisecond
 
-// pause waits a moment and reports whether there is time left.
-func (l *Log) pause(ctx context.Context) bool {
-	t := time.NewTimer(retryPause)
+// backoff sleeps before a retry. It returns false if ctx is done or the node is closing.
+func (l *Log) backoff(ctx context.Context) bool {
+	t := time.NewTimer(retryDelay)
 	defer t.Stop()
 	select {
 	case <-t.C:
@@ -67,20 +67,21 @@ func (l *Log) pause(ctx context.Context) bool {
 	return false
 }
 
-func (l *Log) noLeader() error {
+func (l *Log) errNoLeader() error {
 	e := errs.New(errs.Unavailable, codeNoLeader, "this node does not lead the catalog")
 	if id, addr := l.Leader(); id != "" && id != l.conf.NodeID {
 		return e.WithHint("send it to the leader, node %s at %s", id, addr)
 	}
-	return e.WithHint("no leader is known; try again in a second, or look whether most of the voting nodes are up")
+	return e.WithHint("no leader is known; try again in a second, or check that a quorum of voters is up")
 }
 
-// askLeader has the leader do something, whichever node it is, and goes to the next when it turns out not to lead any more.
-func (l *Log) askLeader(ctx context.Context, kind string, body []byte) (answer []byte, err error) {
+// callLeader sends a request to the leader, local or remote, and retries as long as the request was not started.
+func (l *Log) callLeader(ctx context.Context, kind string, body []byte) (response []byte, err error) {
 	if l.closed.Load() {
 		return nil, errClosing()
 	}
-	ctx, cancel := l.bounded(ctx)
+
+	ctx, cancel := l.withDeadline(ctx)
 	defer cancel()
 	for {
 		to, err := l.awaitLeader(ctx)
@@ -88,12 +89,24 @@ func (l *Log) askLeader(ctx context.Context, kind string, body []byte) (answer [
 			return nil, err
 		}
 		if to.id == l.conf.NodeID {
-			answer, err = l.serveLeader(ctx, kind, body)
+			response, err = l.serveLeader(ctx, kind, body)
 		} else {
-			answer, err = l.conf.Forward(ctx, to.id, kind, body)
+			response, err = l.conf.Forward(ctx, to.id, kind, body)
 		}
-		if !notBegun(err) || !l.pause(ctx) {
-			return answer, err
+		if !isNotStarted(err) || !l.backoff(ctx) {
+			return response, err
 		}
 	}
+}
+
+// VerifyLeader returns nil if a quorum acknowledged this node as leader no earlier than one heartbeat before the call.
+// Unlike Barrier, it writes no entry and guarantees nothing about the applied state.
+func (l *Log) StillLeads(ctx context.Context) error {
+	if l.closed.Load() {
+		return errClosing()
+	}
+	if err := wait(ctx, l.raft.VerifyLeader()); err != nil {
+		return l.errNoLeader()
+	}
+	return nil
 }

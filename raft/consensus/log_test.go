@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"sync"
@@ -52,7 +53,9 @@ func closeLog(t testing.TB, l *consensus.Log) {
 }
 
 func member(i int) *catalog.PutMember {
-	return &catalog.PutMember{Member: catalog.Member{ID: fmt.Sprintf("n%d", i), Address: fmt.Sprintf("10.0.0.%d:7950", i), Role: "all"}}
+	return &catalog.PutMember{
+		Member: catalog.Member{ID: fmt.Sprintf("n%d", i), Address: fmt.Sprintf("10.0.0.%d:7950", i), Role: "all"},
+	}
 }
 
 func propose(t testing.TB, l *consensus.Log, from, to int) {
@@ -64,8 +67,8 @@ func propose(t testing.TB, l *consensus.Log, from, to int) {
 	}
 }
 
-// TestFolderIsClosed: snapshots hold the least and greatest values of columns, which are not for other users of the machine.
-func TestFolderIsClosed(t *testing.T) {
+// Snapshots contain column bounds, which other users of the machine must not read.
+func TestDirectoryIsPrivate(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "raft")
 	open(t, config(dir))
 	if st, err := os.Stat(dir); err != nil || st.Mode().Perm()&0o007 != 0 {
@@ -80,15 +83,18 @@ func TestReopenKeepsEverything(t *testing.T) {
 	if err := l.Compact(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	propose(t, l, 20, 30)
 	want := l.Snapshot()
 	if _, err := l.Propose(t.Context(), &catalog.RemoveMember{ID: "nobody"}); !errs.Is(err, errs.NotFound) {
 		t.Fatalf("a refusal came back as %v", err)
 	}
+
 	closeLog(t, l)
 	if _, err := l.Propose(t.Context(), member(1)); errs.As(err) == nil || errs.As(err).Code != "closing" {
 		t.Fatalf("a closed log gave %v", err)
 	}
+
 	got := open(t, config(dir)).Snapshot()
 	if got.Index() != want.Index() || got.StateHash() != want.StateHash() || len(got.Members()) != 30 {
 		t.Fatalf("after reopening: index %d, %d members, want index %d", got.Index(), len(got.Members()), want.Index())
@@ -105,7 +111,7 @@ func TestWrongNodeID(t *testing.T) {
 	}
 }
 
-func TestTwoProcessesOneFolder(t *testing.T) {
+func TestDirectoryIsLocked(t *testing.T) {
 	dir := t.TempDir()
 	open(t, config(dir))
 	if _, err := consensus.Open(config(dir)); errs.As(err) == nil || errs.As(err).Code != "in-use" {
@@ -126,13 +132,14 @@ func TestConcurrentProposals(t *testing.T) {
 			}
 		})
 	}
+
 	wg.Wait()
 	if n := len(l.Snapshot().Members()); n != 200 || l.Snapshot().Index() != 200 {
 		t.Fatalf("%d members at index %d", n, l.Snapshot().Index())
 	}
 }
 
-func TestAppliedDeliversInOrderAndTellsCompaction(t *testing.T) {
+func TestAppliedIsOrderedAndReportsCompaction(t *testing.T) {
 	dir := t.TempDir()
 	l := open(t, config(dir))
 	propose(t, l, 0, 5)
@@ -140,6 +147,7 @@ func TestAppliedDeliversInOrderAndTellsCompaction(t *testing.T) {
 	replica := catalog.New()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+
 	seen := make(chan uint64, 64)
 	done := make(chan error, 1)
 	go func() {
@@ -152,15 +160,18 @@ func TestAppliedDeliversInOrderAndTellsCompaction(t *testing.T) {
 			return nil
 		})
 	}()
+
 	propose(t, l, 5, 10)
 	for want := uint64(1); want <= 10; want++ {
 		if got := <-seen; got != want {
 			t.Fatalf("command %d came when %d was due", got, want)
 		}
 	}
+
 	if replica.Snapshot().StateHash() != l.Snapshot().StateHash() {
 		t.Fatal("a replica fed by Applied differs")
 	}
+
 	cancel()
 	if err := <-done; !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
@@ -168,10 +179,12 @@ func TestAppliedDeliversInOrderAndTellsCompaction(t *testing.T) {
 	if err := l.Compact(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	err := l.Applied(t.Context(), 0, func(uint64, []byte) error { return nil })
 	if !errs.Is(err, errs.Gone) {
 		t.Fatalf("compacted commands gave %v", err)
 	}
+
 	stop := errors.New("stop")
 	propose(t, l, 10, 11)
 	if err := l.Applied(t.Context(), 10, func(index uint64, _ []byte) error { return stop }); !errors.Is(err, stop) {
@@ -186,6 +199,7 @@ func TestBackupAndRestore(t *testing.T) {
 	if err := l.Backup(&backup); err != nil {
 		t.Fatal(err)
 	}
+
 	propose(t, l, 5, 8)
 	var commands [][]byte
 	_ = l.Applied(t.Context(), 5, func(index uint64, cmd []byte) error {
@@ -195,16 +209,10 @@ func TestBackupAndRestore(t *testing.T) {
 		return nil
 	})
 	dir := filepath.Join(t.TempDir(), "new")
-	damaged := append(bytes.Clone(commands[0]), 0)
-	if err := consensus.Restore(dir, bytes.NewReader(backup.Bytes()), [][]byte{damaged}); !errs.Is(err, errs.Corrupt) {
-		t.Fatalf("a damaged command gave %v", err)
-	}
-	if err := consensus.Restore(dir, bytes.NewReader(backup.Bytes()[1:]), nil); !errs.Is(err, errs.Corrupt) {
-		t.Fatalf("a damaged backup gave %v", err)
-	}
-	if err := consensus.Restore(dir, &backup, commands); err != nil {
+	if err := restoreBackup(dir, &backup, commands); err != nil {
 		t.Fatal(err)
 	}
+
 	for range 2 {
 		r := open(t, config(dir))
 		if s := r.Snapshot(); s.Index() < 8 || s.Epoch() != 2 || len(s.Members()) < 8 {
@@ -213,7 +221,8 @@ func TestBackupAndRestore(t *testing.T) {
 		propose(t, r, 8, 9)
 		closeLog(t, r)
 	}
-	if err := consensus.Restore(dir, nil, nil); !errs.Is(err, errs.Conflict) {
+
+	if err := consensus.Seed(dir, catalog.New()); !errs.Is(err, errs.Conflict) {
 		t.Fatalf("restoring over a catalog gave %v", err)
 	}
 }
@@ -268,13 +277,21 @@ func TestHungDiskCostsTheLeadership(t *testing.T) {
 	closeLog(t, l)
 	got := open(t, config(dir)).Snapshot()
 	if got.Index() != want.Index() || got.StateHash() != want.StateHash() {
-		t.Fatalf("after the hang the restarted node is at index %d with other content than before, index %d", got.Index(), want.Index())
+		t.Fatalf("after the hang the restarted node is at index %d with other content than before, index %d",
+			got.Index(), want.Index())
 	}
 }
 
-func TestOutcome(t *testing.T) {
-	l := open(t, config(t.TempDir()))
-	if _, ok, err := l.Outcome(t.Context(), [16]byte{1}); ok || err != nil {
-		t.Fatalf("got %v, %v", ok, err)
+// restoreBackup seeds dir with a backup and the commands that followed it.
+func restoreBackup(dir string, backup io.Reader, commands [][]byte) error {
+	m := catalog.New()
+	if err := m.Load(backup); err != nil {
+		return err
 	}
+	for _, cmd := range commands {
+		if _, err := m.Apply(cmd); err != nil {
+			return err
+		}
+	}
+	return consensus.Seed(dir, m)
 }

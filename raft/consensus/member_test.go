@@ -58,7 +58,7 @@ func (w *world) votes(ids ...string) {
 
 func TestVotesFollowTheMembers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, func(_ string, c *consensus.Config) { c.VoterPatience = 5 * time.Second })
+		w := newWorld(t, func(_ string, c *consensus.Config) { c.VoterTimeout = 5 * time.Second })
 		w.start("n0")
 		w.start("n1")
 		w.put("n1", "m1")
@@ -68,14 +68,15 @@ func TestVotesFollowTheMembers(t *testing.T) {
 		w.start("n3")
 		w.put("n3", "m2")
 		w.kill("n1")
-		w.votes("n0", "n2", "n3") // the vote of a node that is gone goes to another
+		w.votes("n0", "n2", "n3") // a lost voter is replaced
 		w.start("n1")
 		w.change(w.leader(), func(m *catalog.Member) { m.State = catalog.MemberDraining })
 		drained := w.leader()
 		w.until("the draining node still leads", func() bool { return w.leader() != "" && w.leader() != drained })
 		w.votes(slices.DeleteFunc([]string{"n0", "n1", "n2", "n3"}, func(id string) bool { return id == drained })...)
 
-		if err := w.log("n1").Remove(seconds(20), w.leader(), false); errs.As(err) == nil || errs.As(err).Code != "not-drained" {
+		if err := w.log("n1").Remove(seconds(20), w.leader(), false); errs.As(err) == nil ||
+			errs.As(err).Code != "not-drained" {
 			t.Fatalf("removing a node that holds segments: %v", err)
 		}
 		w.change(drained, func(m *catalog.Member) { m.State = catalog.MemberDrained })
@@ -88,7 +89,8 @@ func TestVotesFollowTheMembers(t *testing.T) {
 		}
 		w.until("two members have more than one vote", func() bool {
 			id := w.leader()
-			return id != "" && id != gone && len(w.log(id).Servers()) == 2 && len(w.log(id).Snapshot().Members()) == 4 // with m1 and m2
+			// with m1 and m2
+			return id != "" && id != gone && len(w.log(id).Servers()) == 2 && len(w.log(id).Snapshot().Members()) == 4
 		})
 		w.kill(drained)
 		w.kill(gone)
@@ -97,7 +99,7 @@ func TestVotesFollowTheMembers(t *testing.T) {
 	})
 }
 
-// TestOneNodeBecomesThree: a folder that was written by a node alone begins a cluster, and cannot be opened alone after that.
+// A standalone directory can start a cluster, but cannot be opened standalone afterwards.
 func TestOneNodeBecomesThree(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -108,10 +110,12 @@ func TestOneNodeBecomesThree(t *testing.T) {
 		for i := range 3 {
 			w.start(fmt.Sprintf("n%d", i))
 		}
+
 		w.voters(3)
 		if _, ok := w.log("n2").Snapshot().Member("n24"); !ok {
 			t.Error("what the node had alone did not reach the others")
 		}
+
 		w.agree()
 		w.kill("n0")
 		if _, err := consensus.Open(conf); errs.As(err) == nil || errs.As(err).Code != "not-alone" {
@@ -120,7 +124,7 @@ func TestOneNodeBecomesThree(t *testing.T) {
 	})
 }
 
-// TestAllNodesMove: after all nodes were down and came back at other addresses, they find each other by what the gossip says.
+// If all nodes restart at new addresses, they find each other through gossip.
 func TestAllNodesMove(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var w *world
@@ -128,12 +132,14 @@ func TestAllNodesMove(t *testing.T) {
 		for i := range 3 {
 			w.start(fmt.Sprintf("n%d", i))
 		}
+
 		w.voters(3)
 		w.put("n0", "m1")
 		all := w.up()
 		for _, id := range all {
 			w.kill(id)
 		}
+
 		addresses := map[string]string{}
 		for _, id := range all {
 			addresses[id] = w.open(id)
@@ -143,12 +149,17 @@ func TestAllNodesMove(t *testing.T) {
 				}
 			}
 		}
+
 		for id, address := range addresses {
 			w.join(id, address)
 			if m, _ := w.log(id).Snapshot().Member(id); m.Address != address {
-				w.until(id+" is at its old address", func() bool { m, _ := w.log(id).Snapshot().Member(id); return m.Address == address })
+				w.until(id+" is at its old address", func() bool {
+					m, _ := w.log(id).Snapshot().Member(id)
+					return m.Address == address
+				})
 			}
 		}
+
 		w.voters(3)
 		w.put("n1", "m2")
 		w.agree()
@@ -161,6 +172,7 @@ func TestTransfer(t *testing.T) {
 		for i := range 3 {
 			w.start(fmt.Sprintf("n%d", i))
 		}
+
 		w.voters(3)
 		for _, to := range w.up() {
 			if err := w.log("n1").Transfer(seconds(10), to); err != nil {
@@ -169,14 +181,15 @@ func TestTransfer(t *testing.T) {
 			w.until(to+" does not lead", func() bool { return w.leader() == to })
 			w.put("n0", "m-"+to)
 		}
+
 		if err := w.log("n1").Transfer(seconds(10), "n9"); !errs.Is(err, errs.Conflict) {
 			t.Fatal(err)
 		}
 	})
 }
 
-// TestFoldersAndClusters: what is not a node's own, or not of its cluster, is refused.
-func TestFoldersAndClusters(t *testing.T) {
+// A directory of another node or cluster is refused.
+func TestForeignDirectoriesAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		for i := range 3 {
@@ -189,8 +202,9 @@ func TestFoldersAndClusters(t *testing.T) {
 		if err := os.CopyFS(filepath.Join(w.dir, "n3"), os.DirFS(filepath.Join(w.dir, "n2"))); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := consensus.Open(consensus.Config{Dir: filepath.Join(w.dir, "n3"), NodeID: "n3"}); errs.As(err) == nil || errs.As(err).Code != "wrong-node-id" {
-			t.Fatalf("a copied folder under another name: %v", err)
+		if _, err := consensus.Open(consensus.Config{Dir: filepath.Join(w.dir, "n3"), NodeID: "n3"}); errs.As(
+			err) == nil || errs.As(err).Code != "wrong-node-id" {
+			t.Fatalf("a copied directory under another name: %v", err)
 		}
 
 		if err := os.RemoveAll(filepath.Join(w.dir, "n2")); err != nil { // its disk is new
@@ -205,7 +219,7 @@ func TestFoldersAndClusters(t *testing.T) {
 		if err := w.log("n0").Backup(&backup); err != nil {
 			t.Fatal(err)
 		}
-		if err := consensus.Restore(filepath.Join(w.dir, "n4"), &backup, nil); err != nil {
+		if err := restoreBackup(filepath.Join(w.dir, "n4"), &backup, nil); err != nil {
 			t.Fatal(err)
 		}
 		p := &port{w: w, id: "n4", address: "n4:1", closed: make(chan struct{})}
@@ -219,17 +233,18 @@ func TestFoldersAndClusters(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer l.Close()
-		err = l.Join(seconds(10), catalog.Member{ID: "n4", Address: "n4:1"}, func(ctx context.Context, kind string, body []byte) ([]byte, error) {
-			return w.forward(ctx, "n4", "n0", kind, body)
-		})
+		err = l.Join(seconds(10), catalog.Member{ID: "n4", Address: "n4:1"},
+			func(ctx context.Context, kind string, body []byte) ([]byte, error) {
+				return w.forward(ctx, "n4", "n0", kind, body)
+			})
 		if errs.As(err) == nil || errs.As(err).Code != "other-cluster" {
 			t.Fatalf("a restored catalog joins another cluster: %v", err)
 		}
 	})
 }
 
-// TestSecondNodeOfAName: while a node is up, another cannot take its place.
-func TestSecondNodeOfAName(t *testing.T) {
+// A second node cannot take the ID of one that is up.
+func TestDuplicateNodeID(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		w.start("n0")
@@ -245,35 +260,41 @@ func TestSecondNodeOfAName(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer l.Close()
-		err = l.Join(seconds(10), catalog.Member{ID: "n1", Address: "elsewhere:1"}, func(ctx context.Context, kind string, body []byte) ([]byte, error) {
-			return w.forward(ctx, "n1", "n0", kind, body)
-		})
+
+		err = l.Join(seconds(10), catalog.Member{ID: "n1", Address: "elsewhere:1"},
+			func(ctx context.Context, kind string, body []byte) ([]byte, error) {
+				return w.forward(ctx, "n1", "n0", kind, body)
+			})
 		if errs.As(err) == nil || errs.As(err).Code != "node-id-taken" {
 			t.Fatal(err)
 		}
 	})
 }
 
-// TestInstalledSnapshot: a node that was away too long gets the leader's snapshot, whole or, when it was damaged on the way, not at all.
+// A node that lags too far installs the leader's snapshot atomically, and rejects one corrupted in transit.
 func TestInstalledSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, func(_ string, c *consensus.Config) { c.TrailingLogs = 1 })
 		for i := range 3 {
 			w.start(fmt.Sprintf("n%d", i))
 		}
+
 		w.voters(3)
 		away := "n1"
 		if w.leader() == away {
 			away = "n2"
 		}
+
 		before := w.log(away).Snapshot().Index()
 		w.isolate(away)
 		for i := range 50 {
 			w.put(w.leader(), fmt.Sprintf("m%d", i))
 		}
+
 		if err := w.log(w.leader()).Compact(seconds(10)); err != nil {
 			t.Fatal(err)
 		}
+
 		w.put(w.leader(), "last")
 		w.spoilt.Store(1) // the first snapshot that passes
 		states := map[uint64]bool{}
@@ -287,17 +308,21 @@ func TestInstalledSnapshot(t *testing.T) {
 				time.Sleep(time.Millisecond)
 			}
 		}()
+
 		w.heal()
 		<-watched
 		if w.spoilt.Load() != 0 {
 			t.Fatal("no snapshot passed")
 		}
+
 		for index := range states {
-			if index > before+1 && index < before+50 { // the first command was on its way when the node was cut off
+			if index > before+1 && index < before+50 { // the first command was in flight when the node was cut off
 				t.Errorf("index %d was seen, between the old state and the snapshot", index)
 			}
 		}
-		if err := w.log(away).Applied(seconds(1), before, func(uint64, []byte) error { return nil }); !errs.Is(err, errs.Gone) {
+
+		if err := w.log(away).Applied(seconds(1), before, func(uint64, []byte) error { return nil }); !errs.Is(err,
+			errs.Gone) {
 			t.Errorf("commands that came as a snapshot: %v", err)
 		}
 		if damaged, err := os.ReadDir(filepath.Join(w.dir, away, "damaged")); err != nil || len(damaged) != 1 {
@@ -306,6 +331,7 @@ func TestInstalledSnapshot(t *testing.T) {
 		if _, settled := w.log(away).Settled(); !settled {
 			t.Error("the node claims to wait for commands")
 		}
+
 		w.agree()
 		w.kill(away)
 		w.start(away)
@@ -313,7 +339,7 @@ func TestInstalledSnapshot(t *testing.T) {
 	})
 }
 
-// spoil damages a catalog snapshot on its way, once.
+// spoil corrupts one snapshot in transit.
 func (w *world) spoil(b []byte) []byte {
 	if at := strings.Index(string(b), "ASSAYCAT"); at >= 0 && w.spoilt.CompareAndSwap(1, 0) {
 		b = bytes.Clone(b)
@@ -322,8 +348,8 @@ func (w *world) spoil(b []byte) []byte {
 	return b
 }
 
-// TestDifferenceIsFound: two nodes with another state at the same index are named.
-func TestDifferenceIsFound(t *testing.T) {
+// Nodes with different states at the same index are reported.
+func TestDivergenceIsDetected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		w.start("n0")
@@ -331,7 +357,11 @@ func TestDifferenceIsFound(t *testing.T) {
 		w.put("n0", "m1")
 		w.agree()
 		consensus.Corrupt(w.log("n1"))
-		w.until("the difference is not found", func() bool { return slices.Equal(w.log("n0").Status().Diverged, []string{"n1"}) })
-		w.until("the other node does not hear of it", func() bool { return slices.Equal(w.log("n1").Status().Diverged, []string{"n1"}) })
+		w.until("the difference is not found", func() bool {
+			return slices.Equal(w.log("n0").Status().Diverged, []string{"n1"})
+		})
+		w.until("the other node does not hear of it", func() bool {
+			return slices.Equal(w.log("n1").Status().Diverged, []string{"n1"})
+		})
 	})
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestOneOfThreeGoesOn: what a follower knows, acknowledged a moment before all went down, is the beginning of a new cluster; an interruption between
-// the two renames is completed.
-func TestOneOfThreeGoesOn(t *testing.T) {
+// A surviving follower starts a new cluster that includes the last acknowledged command, even if recovery is
+// interrupted between its two renames.
+func TestRecoverFromLostQuorum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		for i := range 3 {
@@ -34,7 +34,8 @@ func TestOneOfThreeGoesOn(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := still.Machine.Snapshot()
-		if still.Node != "n2" || got.Index() != want.Index() || got.StateHash() != want.StateHash() || still.Newest.IsZero() {
+		if still.Node != "n2" || got.Index() != want.Index() || got.StateHash() != want.StateHash() ||
+			still.Newest.IsZero() {
 			t.Errorf("a stopped node knows index %d, it had %d: %+v", got.Index(), want.Index(), still)
 		}
 		old := filepath.Join(w.dir, "old")
@@ -44,7 +45,7 @@ func TestOneOfThreeGoesOn(t *testing.T) {
 		if _, err := consensus.Read(dir, slog.New(slog.DiscardHandler)); !errs.Is(err, errs.Conflict) {
 			t.Errorf("before the first start: %v", err)
 		}
-		if err := os.Rename(dir, dir+".next"); err != nil { // as if it had been cut there
+		if err := os.Rename(dir, dir+".next"); err != nil { // simulate the interruption
 			t.Fatal(err)
 		}
 		if done, err := consensus.Finish(dir); !done || err != nil {
@@ -60,7 +61,7 @@ func TestOneOfThreeGoesOn(t *testing.T) {
 			t.Errorf("the new cluster begins at epoch %d, index %d", s.Epoch(), s.Index())
 		}
 		w.put("n2", "m2")
-		for i := range 2 { // those that join get what was before the new beginning, too
+		for i := range 2 { // joining nodes also get the recovered state
 			if err := os.RemoveAll(filepath.Join(w.dir, fmt.Sprintf("n%d", i))); err != nil {
 				t.Fatal(err)
 			}

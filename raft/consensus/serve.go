@@ -7,54 +7,56 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// What nodes ask of each other through Config.Forward.
+// Request kinds of Config.Forward.
 const (
 	kindPropose  = "propose"  // a tag and a command, to the leader
-	kindBarrier  = "barrier"  // answered by an index of the log, 8 bytes, big-endian
-	kindState    = "state"    // what the leader knows, JSON; answered by where the node stands, JSON
+	kindBarrier  = "barrier"  // returns a Raft index, 8 bytes big-endian
+	kindState    = "state"    // a clusterState; returns a nodeState, both JSON
 	kindJoin     = "join"     // a joinRequest, to any member
-	kindTakeIn   = "take-in"  // the same, to the leader
-	kindRemove   = "remove"   // a removal, JSON, to the leader
-	kindTransfer = "transfer" // the id of the node that is to lead, or nothing, to the leader
+	kindAdmit    = "take-in"  // a joinRequest, to the leader
+	kindRemove   = "remove"   // a removeRequest as JSON, to the leader
+	kindTransfer = "transfer" // the next leader's ID or nothing, to the leader
 )
 
-// Serve answers what another node's Forward brought. Only members may ask, save for "join", where the asking node must be the one
-// that the request names: JoiningNode tells which that is.
+// Serve handles a request sent with Config.Forward. The caller must ensure that the sender is a member or, for "join",
+// the node that JoiningNode returns.
 func (l *Log) Serve(ctx context.Context, kind string, body []byte) ([]byte, error) {
 	if l.closed.Load() {
 		return nil, errClosing()
 	}
 	if l.conf.Network == nil {
-		return nil, errs.New(errs.Unavailable, "alone", "node %s runs alone and takes in no others", l.conf.NodeID).WithHint("start it with certificates and a peer address")
+		return nil, errs.New(errs.Unavailable, "alone", "node %s runs standalone and does not accept peers",
+			l.conf.NodeID).WithHint("start it with certificates and a peer address")
 	}
-	ctx, cancel := l.bounded(ctx)
+
+	ctx, cancel := l.withDeadline(ctx)
 	defer cancel()
 	switch kind {
 	case kindPropose:
 		return nil, l.servePropose(ctx, body)
 	case kindBarrier:
-		index, err := l.confirm(ctx)
+		index, err := l.leaderBarrier(ctx)
 		return binary.BigEndian.AppendUint64(nil, index), err
 	case kindState:
-		return l.serveState(body)
+		return l.monitor.serveState(body)
 	case kindJoin:
-		return l.askLeader(ctx, kindTakeIn, body)
+		return l.callLeader(ctx, kindAdmit, body)
 	}
 	return l.serveLeader(ctx, kind, body)
 }
 
-// serveLeader does what only the leader can.
+// serveLeader handles the leader-only requests.
 func (l *Log) serveLeader(ctx context.Context, kind string, body []byte) ([]byte, error) {
 	if !l.IsLeader() {
-		return nil, l.noLeader()
+		return nil, l.errNoLeader()
 	}
 	switch kind {
-	case kindTakeIn:
-		return l.takeIn(ctx, body)
+	case kindAdmit:
+		return l.membership.admit(ctx, l.streams.cluster.Load(), body)
 	case kindRemove:
-		return nil, l.serveRemove(ctx, body)
+		return nil, l.membership.serveRemove(ctx, body)
 	case kindTransfer:
 		return nil, l.transfer(ctx, string(body))
 	}
-	return nil, errs.New(errs.Invalid, "bad-request", "no node knows how to answer %q", kind).WithHint("upgrade this node")
+	return nil, errs.New(errs.Invalid, "bad-request", "unknown request kind %q", kind).WithHint("upgrade this node")
 }

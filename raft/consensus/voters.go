@@ -2,90 +2,98 @@ package consensus
 
 import "slices"
 
-// seat is one node as the rule for votes sees it.
-type seat struct {
-	id     string
-	member bool // it is in the catalog
-	voter  bool
-	self   bool // it leads
-	wanted bool // it may vote: its role is all, and it stays
-	going  bool // it must go now, replaced or not
-	up     bool // it answers
-	lost   bool // it has not answered for long
-	ready  bool // it is up and has caught up
+// serverState is one node as planVoters sees it.
+type serverState struct {
+	id       string
+	member   bool // in the catalog
+	voter    bool
+	self     bool // the leader
+	eligible bool // may vote: stores data and is staying
+	leaving  bool // must be demoted, even without a replacement
+	up       bool // reachable
+	lost     bool // unreachable for too long
+	ready    bool // reachable and caught up
 }
 
-// step is one change of the configuration.
+// step is one configuration change.
 type step struct {
-	do action
-	id string
+	action action
+	id     string
 }
 
 type action uint8
 
 const (
-	nothing action = iota
+	noAction action = iota
 	promote
 	demote
-	handOver // the leadership, since this node must lose its vote
-	drop     // a server that is no member any more
+	transferLeadership // because the leader must be demoted
+	removeServer       // it is no longer a member
 )
 
-// votes is how many nodes should vote among those that may: an odd number, since an even one bears no more failures.
-func votes(able int) int {
+// targetVoters returns the desired number of voters. It is odd because one more would tolerate no more failures.
+func targetVoters(eligible int) int {
 	switch {
-	case able <= 2:
+	case eligible <= 2:
 		return 1
-	case able <= 4:
+	case eligible <= 4:
 		return 3
 	}
 	return 5
 }
 
-// plan returns the next step towards the right voters. A vote that must move is given before it is taken, so that no step leaves a
-// cluster that one failure could stop if it could be had otherwise; and votes grow by two, since two voters bear less than one.
-func plan(seats []seat) step {
-	var able, good, voters int
-	var candidates, bad []seat
-	for _, s := range seats {
-		if s.wanted {
-			able++
+// planVoters returns the next step towards the desired voters. It promotes before it demotes, to preserve fault
+// tolerance, and grows only with two candidates at hand, because two voters are less available than one.
+//
+// With voters a, b and c, of which c is lost, and a caught-up non-voter d, successive calls return "promote d", "demote
+// c" and nothing. Without d, c remains a voter.
+func planVoters(servers []serverState) step {
+	var eligible, good, voters int
+	var candidates, unfit []serverState
+	for _, s := range servers {
+		if s.eligible {
+			eligible++
 		}
+
 		switch {
-		case s.voter && s.wanted && !s.lost:
+		case s.voter && s.eligible && !s.lost:
 			good++
 		case s.voter:
-			bad = append(bad, s)
-		case s.wanted && s.ready:
+			unfit = append(unfit, s)
+		case s.eligible && s.ready:
 			candidates = append(candidates, s)
 		case !s.member:
-			return step{drop, s.id}
+			return step{removeServer, s.id}
 		}
+
 		if s.voter {
 			voters++
 		}
 	}
-	want := votes(able)
-	grows := len(bad) > 0 || voters%2 == 0 || len(candidates) >= 2
+
+	want := targetVoters(eligible)
+	grows := len(unfit) > 0 || voters%2 == 0 || len(candidates) >= 2
 	next := step{}
 	switch {
 	case good < want && len(candidates) > 0 && grows:
 		return step{promote, candidates[0].id}
-	case len(bad) > 0:
-		next = retire(seats, bad, good, want)
+	case len(unfit) > 0:
+		next = demoteUnfit(servers, unfit, good, want)
 	case voters > want:
-		next = surplus(seats)
+		next = demoteExtra(servers)
 	}
-	if next.do == demote && !bears(seats, next.id) {
+
+	if next.action == demote && !hasQuorumWithout(servers, next.id) {
 		return step{}
 	}
 	return next
 }
 
-// bears reports whether most voters are up once one has lost its vote: else that could not be decided, nor anything after it.
-func bears(seats []seat, without string) bool {
+// hasQuorumWithout reports whether a quorum is reachable after demoting a node. If not, neither the demotion nor any
+// later entry could commit.
+func hasQuorumWithout(servers []serverState, without string) bool {
 	voters, up := 0, 0
-	for _, s := range seats {
+	for _, s := range servers {
 		if s.voter && s.id != without {
 			voters++
 			if s.up {
@@ -96,49 +104,50 @@ func bears(seats []seat, without string) bool {
 	return up > voters/2
 }
 
-// retire takes the vote of one that should not have it, once the others are enough. One that must go does not wait for that.
-func retire(seats, bad []seat, good, want int) step {
-	slices.SortStableFunc(bad, func(a, b seat) int { return rank(a) - rank(b) })
-	for _, s := range bad {
+// demoteUnfit demotes an ineligible or lost voter once enough good ones exist. A leaving node does not wait for that.
+func demoteUnfit(servers, unfit []serverState, good, want int) step {
+	slices.SortStableFunc(unfit, func(a, b serverState) int { return demotionRank(a) - demotionRank(b) })
+	for _, s := range unfit {
 		switch {
-		case good == 0 || good < want && !s.going:
+		case good == 0 || good < want && !s.leaving:
 		case !s.self:
 			return step{demote, s.id}
 		default:
-			return succession(seats)
+			return chooseSuccessor(servers)
 		}
 	}
 	return step{}
 }
 
-// succession hands the leadership to a voter that stays.
-func succession(seats []seat) step {
-	for _, s := range seats {
-		if s.voter && s.wanted && s.up && !s.self {
-			return step{handOver, s.id}
+// chooseSuccessor transfers leadership to a voter that is staying.
+func chooseSuccessor(servers []serverState) step {
+	for _, s := range servers {
+		if s.voter && s.eligible && s.up && !s.self {
+			return step{transferLeadership, s.id}
 		}
 	}
 	return step{}
 }
 
-// rank orders those that lose their vote: who is down, who must go, and the leader last.
-func rank(s seat) int {
+// demotionRank orders voters for demotion: unreachable first, then leaving, and the leader last.
+func demotionRank(s serverState) int {
 	switch {
 	case s.self:
 		return 3
 	case !s.up:
 		return 0
-	case s.going:
+	case s.leaving:
 		return 1
 	}
 	return 2
 }
 
-// surplus takes the vote of one that is down, else of the last by id that does not lead.
-func surplus(seats []seat) step {
-	var last seat
-	for _, s := range seats {
-		if s.voter && !s.self && (last.id == "" || rank(s) < rank(last) || rank(s) == rank(last) && s.id > last.id) {
+// demoteExtra demotes an unreachable voter, or else the follower with the highest ID.
+func demoteExtra(servers []serverState) step {
+	var last serverState
+	for _, s := range servers {
+		if s.voter && !s.self && (last.id == "" || demotionRank(s) < demotionRank(last) ||
+			demotionRank(s) == demotionRank(last) && s.id > last.id) {
 			last = s
 		}
 	}

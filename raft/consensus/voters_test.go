@@ -7,112 +7,123 @@ import (
 	"pgregory.net/rapid"
 )
 
-// apply does a step and fails when it stops the cluster.
-func apply(t rapid.TB, seats []seat, s step) []seat {
+// apply performs a step and fails the test if that loses the quorum.
+func apply(t rapid.TB, servers []serverState, s step) []serverState {
 	t.Helper()
-	for i := range seats {
-		at := &seats[i]
+	for i := range servers {
+		at := &servers[i]
 		switch {
-		case s.do == handOver:
+		case s.action == transferLeadership:
 			at.self = at.id == s.id
 		case at.id != s.id:
-		case s.do == promote:
+		case s.action == promote:
 			at.voter = true
-		case s.do == demote:
+		case s.action == demote:
 			if at.self {
-				t.Fatalf("the leader lost its vote: %+v", seats)
+				t.Fatalf("the leader lost its vote: %+v", servers)
 			}
 			at.voter = false
-		case s.do == drop:
-			return append(seats[:i:i], seats[i+1:]...)
+		case s.action == removeServer:
+			return append(servers[:i:i], servers[i+1:]...)
 		}
 	}
-	if !bears(seats, "") {
-		t.Fatalf("%+v leaves too few voters that are up: %+v", s, seats)
+
+	if !hasQuorumWithout(servers, "") {
+		t.Fatalf("%+v leaves too few voters that are up: %+v", s, servers)
 	}
-	return seats
+	return servers
 }
 
-func settleVotes(t rapid.TB, seats []seat) []seat {
+func settleVotes(t rapid.TB, servers []serverState) []serverState {
 	t.Helper()
-	for range 4 * len(seats) {
-		s := plan(seats)
-		if s.do == nothing {
-			return seats
+	for range 4 * len(servers) {
+		s := planVoters(servers)
+		if s.action == noAction {
+			return servers
 		}
-		seats = apply(t, seats, s)
+		servers = apply(t, servers, s)
 	}
-	t.Fatalf("the votes do not come to rest: %+v", seats)
+	t.Fatalf("the votes do not come to rest: %+v", servers)
 	return nil
 }
 
-// TestVotesComeToRest: from any state that works, every step leaves one that works, and they end.
-func TestVotesComeToRest(t *testing.T) {
+// From any state with a quorum, every step preserves it and the steps terminate.
+func TestVoterPlanConverges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		seats := make([]seat, rapid.IntRange(1, 9).Draw(t, "nodes"))
+		servers := make([]serverState, rapid.IntRange(1, 9).Draw(t, "nodes"))
 		flip := func(name string) bool { return rapid.Bool().Draw(t, name) }
-		for i := range seats {
-			s := &seats[i]
+		for i := range servers {
+			s := &servers[i]
 			s.id, s.member, s.voter, s.up = fmt.Sprintf("n%d", i), flip("member"), flip("voter"), flip("up")
 			s.lost, s.ready = !s.up && flip("lost"), s.up && flip("ready")
-			s.wanted = s.member && flip("wanted")
-			s.going = !s.member
+			s.eligible = s.member && flip("wanted")
+			s.leaving = !s.member
 		}
-		seats[0].voter, seats[0].self, seats[0].up, seats[0].ready, seats[0].lost = true, true, true, true, false
-		if !bears(seats, "") {
+
+		servers[0].voter, servers[0].self, servers[0].up, servers[0].ready, servers[0].lost = true, true,
+			true, true, false
+		if !hasQuorumWithout(servers, "") {
 			t.Skip("it has no quorum")
 		}
-		settleVotes(t, seats)
+		settleVotes(t, servers)
 	})
 }
 
-// TestVotesOfHealthyClusters checks the numbers, and that votes move in steps which bear a failure.
+// TestVotesOfHealthyClusters checks the voter counts, and that every step tolerates a failure.
 func TestVotesOfHealthyClusters(t *testing.T) {
 	for n, want := range map[int]int{1: 1, 2: 1, 3: 3, 4: 3, 5: 5, 6: 5, 50: 5} {
-		seats := make([]seat, n)
-		for i := range seats {
-			seats[i] = seat{id: fmt.Sprintf("n%02d", i), member: true, wanted: true, up: true, ready: true, voter: i == 0, self: i == 0}
+		servers := make([]serverState, n)
+		for i := range servers {
+			servers[i] = serverState{
+				id: fmt.Sprintf("n%02d", i), member: true, eligible: true, up: true, ready: true,
+				voter: i == 0, self: i == 0,
+			}
 		}
-		seats = settleVotes(t, seats)
-		if got := voters(seats); got != want {
+
+		servers = settleVotes(t, servers)
+		if got := voters(servers); got != want {
 			t.Errorf("%d nodes: %d voters, want %d", n, got, want)
 		}
 		if n < 4 {
 			continue
 		}
-		seats[0].wanted = false // the leader drains: another gets its vote first
-		if s := plan(seats); n != 5 && s.do != promote {
+
+		servers[0].eligible = false // the leader drains: another gets its vote first
+		if s := planVoters(servers); n != 5 && s.action != promote {
 			t.Errorf("%d nodes, the leader drains: first %+v", n, s)
 		}
-		seats = settleVotes(t, seats)
-		if seats[0].voter || seats[0].self || voters(seats) != votes(n-1) {
-			t.Errorf("%d nodes, the leader drained: %+v", n, seats)
+
+		servers = settleVotes(t, servers)
+		if servers[0].voter || servers[0].self || voters(servers) != targetVoters(n-1) {
+			t.Errorf("%d nodes, the leader drained: %+v", n, servers)
 		}
 	}
 }
 
-// TestLostVoter: a voter that is gone keeps its vote until another can have it.
+// A lost voter is demoted only once it can be replaced.
 func TestLostVoter(t *testing.T) {
-	seats := []seat{
-		{id: "a", member: true, wanted: true, up: true, ready: true, voter: true, self: true},
-		{id: "b", member: true, wanted: true, up: true, ready: true, voter: true},
-		{id: "c", member: true, wanted: true, voter: true, lost: true},
+	servers := []serverState{
+		{id: "a", member: true, eligible: true, up: true, ready: true, voter: true, self: true},
+		{id: "b", member: true, eligible: true, up: true, ready: true, voter: true},
+		{id: "c", member: true, eligible: true, voter: true, lost: true},
 	}
-	if s := plan(seats); s.do != nothing {
+	if s := planVoters(servers); s.action != noAction {
 		t.Fatalf("%+v", s)
 	}
-	seats = append(seats, seat{id: "d", member: true, wanted: true, up: true, ready: true})
-	if s := plan(seats); s != (step{promote, "d"}) {
+
+	servers = append(servers, serverState{id: "d", member: true, eligible: true, up: true, ready: true})
+	if s := planVoters(servers); s != (step{promote, "d"}) {
 		t.Fatalf("%+v", s)
 	}
-	seats = settleVotes(t, seats)
-	if seats[2].voter || voters(seats) != 3 {
-		t.Fatalf("%+v", seats)
+
+	servers = settleVotes(t, servers)
+	if servers[2].voter || voters(servers) != 3 {
+		t.Fatalf("%+v", servers)
 	}
 }
 
-func voters(seats []seat) (n int) {
-	for _, s := range seats {
+func voters(servers []serverState) (n int) {
+	for _, s := range servers {
 		if s.voter {
 			n++
 		}

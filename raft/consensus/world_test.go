@@ -25,7 +25,7 @@ type world struct {
 	tune func(id string, c *consensus.Config)
 
 	spoilt atomic.Int32 // 1: damage the next snapshot
-	lossy  atomic.Int32 // one in so many answers is lost, 0 for none
+	lossy  atomic.Int32 // one in this many responses is lost; 0 for none
 	sent   atomic.Int32
 	late   sync.WaitGroup
 
@@ -38,7 +38,8 @@ type world struct {
 
 func newWorld(t testing.TB, tune func(id string, c *consensus.Config)) *world {
 	w := &world{
-		t: t, dir: t.TempDir(), tune: tune, ports: map[string]*port{}, logs: map[string]*consensus.Log{}, cut: map[[2]string]bool{}, lives: map[string]int{},
+		t: t, dir: t.TempDir(), tune: tune, ports: map[string]*port{}, logs: map[string]*consensus.Log{},
+		cut: map[[2]string]bool{}, lives: map[string]int{},
 	}
 	t.Cleanup(func() {
 		w.heal()
@@ -50,44 +51,52 @@ func newWorld(t testing.TB, tune func(id string, c *consensus.Config)) *world {
 	return w
 }
 
-// start runs a node; the first of a world begins the cluster, the others join it.
+// start runs a node. The first bootstraps the cluster and the others join it.
 func (w *world) start(id string) {
 	w.t.Helper()
 	w.join(id, w.open(id))
 }
 
-// open starts a node that does not ask the others yet. Each time it has another address, which it returns.
+// open starts a node without joining, at a fresh address that it returns.
 func (w *world) open(id string) string {
 	w.t.Helper()
 	w.mu.Lock()
 	w.lives[id]++
-	p := &port{w: w, id: id, address: fmt.Sprintf("%s-%d:7950", id, w.lives[id]), in: make(chan net.Conn), closed: make(chan struct{})}
+	p := &port{
+		w: w, id: id, address: fmt.Sprintf("%s-%d:7950", id, w.lives[id]), in: make(chan net.Conn),
+		closed: make(chan struct{}),
+	}
 	w.ports[p.address] = p
 	first := len(w.lives) == 1
 	w.mu.Unlock()
 	conf := consensus.Config{
-		Dir: filepath.Join(w.dir, id), NodeID: id, Network: p, Join: !first, StateInterval: 200 * time.Millisecond, WrapStore: consensus.Hurry,
+		Dir: filepath.Join(w.dir, id), NodeID: id, Network: p, Join: !first, StateInterval: 200 * time.Millisecond,
+		WrapStore: consensus.NoSync,
 		Forward: func(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
 			return w.forward(ctx, id, node, kind, body)
 		},
 	}
 	if os.Getenv("RAFT_LOG") != "" {
-		conf.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug})).With("at", id)
+		conf.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug})).
+			With("at", id)
 	}
+
 	if w.tune != nil {
 		w.tune(id, &conf)
 	}
+
 	l, err := consensus.Open(conf)
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	w.mu.Lock()
 	w.logs[id] = l
 	w.mu.Unlock()
 	return p.address
 }
 
-// find is what the gossip says: where a node is now.
+// find simulates gossip: it returns a node's current address.
 func (w *world) find(id string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -99,16 +108,16 @@ func (w *world) find(id string) string {
 	return ""
 }
 
-// join has a node ask the others until one takes it in.
+// join retries until a member admits the node.
 func (w *world) join(id, address string) {
 	w.t.Helper()
 	l := w.log(id)
 	m := catalog.Member{ID: id, Address: address, Role: catalog.RoleAll, HTTP: "https://" + id}
-	ask := func(ctx context.Context, kind string, body []byte) (answer []byte, err error) {
+	send := func(ctx context.Context, kind string, body []byte) (response []byte, err error) {
 		for _, other := range w.up() {
 			if other != id || len(w.lives) == 1 {
-				if answer, err = w.forward(ctx, id, other, kind, body); err == nil {
-					return answer, nil
+				if response, err = w.forward(ctx, id, other, kind, body); err == nil {
+					return response, nil
 				}
 			}
 		}
@@ -117,7 +126,7 @@ func (w *world) join(id, address string) {
 	var err error
 	for range 40 {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-		err = l.Join(ctx, m, ask)
+		err = l.Join(ctx, m, send)
 		cancel()
 		if err == nil {
 			return
@@ -144,7 +153,7 @@ func (w *world) up() (ids []string) {
 	return ids
 }
 
-// kill ends a node without a word to the others.
+// kill stops a node abruptly.
 func (w *world) kill(id string) {
 	w.mu.Lock()
 	l := w.logs[id]
@@ -160,12 +169,13 @@ func (w *world) kill(id string) {
 	for _, p := range ports {
 		_ = p.Close()
 	}
+
 	if err := l.Close(); err != nil {
 		w.t.Error(err)
 	}
 }
 
-// stop ends a node in good order.
+// stop shuts a node down gracefully.
 func (w *world) stop(id string) {
 	l := w.log(id)
 	if err := l.Close(); err != nil {
@@ -176,7 +186,7 @@ func (w *world) stop(id string) {
 	w.mu.Unlock()
 }
 
-// sever cuts the way from one node to another; heal mends all.
+// sever cuts the link from one node to another until heal is called.
 func (w *world) sever(from, to string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -205,16 +215,18 @@ func (w *world) passes(from, to string) bool {
 	return !w.cut[[2]string{from, to}]
 }
 
-// forward is a request and its answer over the links. What is on the way when a link is cut is lost, and so is every so many-th answer
-// of a lossy world, or the request itself, which then arrives later.
+// forward simulates a request and its response. Cutting a link loses messages in flight. A lossy world also drops some
+// responses and delays some requests.
 func (w *world) forward(ctx context.Context, from, to, kind string, body []byte) ([]byte, error) {
 	l := w.log(to)
 	if l == nil {
-		return nil, errs.New(errs.Unavailable, "node-unreachable", "connect to %s: %w", to, &net.OpError{Op: "dial", Err: errors.New("refused")})
+		return nil, errs.New(errs.Unavailable, "node-unreachable", "connect to %s: %w",
+			to, &net.OpError{Op: "dial", Err: errors.New("refused")})
 	}
 	if !w.passes(from, to) {
 		return nil, w.lost(ctx, to)
 	}
+
 	n := int32(0)
 	if lossy := w.lossy.Load(); lossy > 0 && kind == "propose" {
 		n = w.sent.Add(1) % lossy
@@ -226,17 +238,18 @@ func (w *world) forward(ctx context.Context, from, to, kind string, body []byte)
 		})
 		return nil, errs.New(errs.Unavailable, "node-unreachable", "node %s broke off", to)
 	}
-	answer, err := l.Serve(ctx, kind, body)
+
+	response, err := l.Serve(ctx, kind, body)
 	if n == 2 || !w.passes(to, from) {
 		return nil, w.lost(ctx, to)
 	}
 	if e := errs.As(err); e != nil {
-		return nil, errs.New(e.Kind, e.Code, "%s", e.Detail) // causes do not travel
+		return nil, errs.New(e.Kind, e.Code, "%s", e.Detail) // wrapped causes are not serialized
 	}
-	return answer, err
+	return response, err
 }
 
-// lost is what a caller sees some time after its connection broke.
+// lost simulates the delayed error of a broken connection.
 func (w *world) lost(ctx context.Context, to string) error {
 	select {
 	case <-ctx.Done():
@@ -284,6 +297,7 @@ func (p *port) Dial(ctx context.Context, address string) (net.Conn, error) {
 		<-ctx.Done()
 		return nil, &net.OpError{Op: "dial", Err: ctx.Err()}
 	}
+
 	a, b := net.Pipe()
 	select {
 	case to.in <- &wire{Conn: b, w: p.w, from: to.id, to: p.id}:
@@ -294,7 +308,7 @@ func (p *port) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return nil, errors.Join(&net.OpError{Op: "dial", Err: errors.New("refused")}, a.Close(), b.Close())
 }
 
-// wire is one end of a connection. While its way is cut a write waits, as TCP's would go on trying.
+// wire is one end of a connection. Writes block while the link is cut, as TCP would keep retransmitting.
 type wire struct {
 	net.Conn
 	w        *world
@@ -337,8 +351,8 @@ func (c *wire) Close() error {
 // until waits for a condition, at most a minute.
 func (w *world) until(what string, ok func() bool) {
 	w.t.Helper()
-	for begun := time.Now(); !ok(); time.Sleep(10 * time.Millisecond) {
-		if time.Since(begun) > time.Minute {
+	for started := time.Now(); !ok(); time.Sleep(10 * time.Millisecond) {
+		if time.Since(started) > time.Minute {
 			for _, id := range w.up() {
 				w.t.Logf("%+v", w.log(id).Status())
 			}
@@ -347,7 +361,7 @@ func (w *world) until(what string, ok func() bool) {
 	}
 }
 
-// voters waits until so many nodes have votes, and reach the leader.
+// voters waits for the given number of reachable voters.
 func (w *world) voters(n int) {
 	w.t.Helper()
 	w.until(fmt.Sprintf("there are not %d voters", n), func() bool {
@@ -375,7 +389,7 @@ func (w *world) leader() string {
 	return ""
 }
 
-// agree waits until all nodes have applied the same, and compares it.
+// agree waits until all nodes reach the same index, then compares their states.
 func (w *world) agree() {
 	w.t.Helper()
 	var first *catalog.Snapshot
@@ -384,13 +398,15 @@ func (w *world) agree() {
 		if err := w.log(id).Barrier(ctx); err != nil {
 			w.t.Fatalf("barrier on %s: %v", id, err)
 		}
+
 		cancel()
 		s := w.log(id).Snapshot()
 		if first == nil {
 			first = s
 		}
 		if s.Index() != first.Index() || s.Epoch() != first.Epoch() || s.StateHash() != first.StateHash() {
-			w.t.Fatalf("node %s is at index %d, epoch %d, the first at %d, %d; their states differ", id, s.Index(), s.Epoch(), first.Index(), first.Epoch())
+			w.t.Fatalf("node %s is at index %d, epoch %d, the first at %d, %d; their states differ",
+				id, s.Index(), s.Epoch(), first.Index(), first.Epoch())
 		}
 		if d := w.log(id).Status().Diverged; len(d) > 0 {
 			w.t.Fatalf("%v were found to differ", d)

@@ -1,4 +1,4 @@
-package consensus
+package logstore
 
 import (
 	"path/filepath"
@@ -7,13 +7,14 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestDeleteEverything deletes a log of many pages at once, as a follower does when a snapshot takes the place of its log.
+// TestDeleteEverything deletes a multi-page log at once, as a follower does when it installs a snapshot.
 func TestDeleteEverything(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "raft.db")
-	s, err := openStore(path)
+	s, err := Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	store := func(from, to uint64) {
 		t.Helper()
 		var logs []*raft.Log
@@ -36,25 +37,28 @@ func TestDeleteEverything(t *testing.T) {
 	if err := s.DeleteRange(1, 500); err != nil {
 		t.Fatal(err)
 	}
+
 	check(0, 0)
 	store(801, 1300)
-	store(1001, 1002) // takes the place of all behind it
+	store(1001, 1002) // truncates everything after it
 	check(801, 1002)
 	if err := s.DeleteRange(801, 950); err != nil {
 		t.Fatal(err)
 	}
+
 	check(951, 1002)
 	if s.DeleteRange(960, 970) == nil || s.StoreLogs([]*raft.Log{{Index: 1004}}) == nil {
 		t.Fatal("a gap was made")
 	}
-	if err := s.close(); err != nil {
+	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if s, err = openStore(path); err != nil {
+	if s, err = Open(path); err != nil {
 		t.Fatal(err)
 	}
+
 	check(951, 1002)
-	if err := s.close(); err != nil {
+	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -7,17 +7,18 @@ import (
 	"time"
 )
 
-// TestFollowersLearnSoon: what is committed is known on every node at once, though Raft itself repeats it only twice a second.
-func TestFollowersLearnSoon(t *testing.T) {
+// Followers learn of a commit well before Raft's CommitTimeout.
+func TestFollowersLearnCommitsPromptly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		for i := range 3 {
 			w.start(fmt.Sprintf("n%d", i))
 		}
+
 		w.voters(3)
 		for i := range 12 {
 			time.Sleep(time.Duration(i) * 300 * time.Millisecond)
-			begun, id := time.Now(), fmt.Sprintf("m%d", i)
+			started, id := time.Now(), fmt.Sprintf("m%d", i)
 			w.put(w.up()[i%3], id)
 			for _, node := range w.up() {
 				for {
@@ -27,7 +28,8 @@ func TestFollowersLearnSoon(t *testing.T) {
 					time.Sleep(time.Millisecond)
 				}
 			}
-			if took := time.Since(begun); took > 50*time.Millisecond {
+
+			if took := time.Since(started); took > 50*time.Millisecond {
 				t.Errorf("command %d was known everywhere after %v", i, took)
 			}
 		}

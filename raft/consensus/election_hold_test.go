@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// watchedStore tells of entries once they are stored.
+// watchedStore reports entries after storing them.
 type watchedStore struct {
 	raft.LogStore
 	stored func()
@@ -24,15 +24,15 @@ func (s *watchedStore) StoreLogs(logs []*raft.Log) error {
 	return s.LogStore.StoreLogs(logs)
 }
 
-// TestWipedNodeDoesNotElectItself: the log of a cluster begins when its first node had the only vote. When that node comes back with an empty disk and loses
-// the others halfway through, it must not lead a cluster of its own.
+// The log starts with the first node as sole voter. If that node returns wiped and is cut off during replay, it must
+// not form its own cluster.
 func TestWipedNodeDoesNotElectItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var armed atomic.Bool
 		var w *world
 		w = newWorld(t, func(id string, c *consensus.Config) {
 			c.WrapStore = func(inner raft.LogStore) raft.LogStore {
-				return &watchedStore{consensus.Hurry(inner), func() {
+				return &watchedStore{consensus.NoSync(inner), func() {
 					if id == "n0" && armed.CompareAndSwap(true, false) {
 						w.isolate(id)
 					}
@@ -40,11 +40,12 @@ func TestWipedNodeDoesNotElectItself(t *testing.T) {
 			}
 		})
 		w.start("n0")
-		for i := range 1200 { // more than go in one request
+		for i := range 1200 { // more than fit in one request
 			if _, err := w.log("n0").Propose(seconds(10), &catalog.SetRetention{Micros: int64(i + 1)}); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		w.start("n1")
 		w.start("n2")
 		w.voters(3)
@@ -52,10 +53,11 @@ func TestWipedNodeDoesNotElectItself(t *testing.T) {
 		if err := os.RemoveAll(filepath.Join(w.dir, "n0")); err != nil {
 			t.Fatal(err)
 		}
+
 		w.until("nobody leads", func() bool { return w.leader() != "" })
 		armed.Store(true)
 		w.start("n0")
-		quiet := func(when string) {
+		onHold := func(when string) {
 			t.Helper()
 			time.Sleep(20 * time.Second)
 			s := w.log("n0").Status()
@@ -66,15 +68,17 @@ func TestWipedNodeDoesNotElectItself(t *testing.T) {
 				t.Fatalf("%s: a node with %d old entries leads a cluster of its own", when, s.LastLog)
 			}
 		}
-		quiet("cut off")
+		onHold("cut off")
 		w.kill("n0")
 		address := w.open("n0")
-		quiet("started again")
+		onHold("started again")
 		w.heal()
 		w.join("n0", address)
 		w.voters(3)
 		w.agree()
-		w.until("n0 does not get the leadership", func() bool { return w.log("n1").Transfer(seconds(10), "n0") == nil && w.leader() == "n0" })
+		w.until("n0 does not get the leadership", func() bool {
+			return w.log("n1").Transfer(seconds(10), "n0") == nil && w.leader() == "n0"
+		})
 		w.put("n1", "m1")
 	})
 }

@@ -1,4 +1,4 @@
-package consensus
+package logstore
 
 import (
 	"os"
@@ -7,9 +7,8 @@ import (
 
 const keepSize = 1 // FALLOC_FL_KEEP_SIZE
 
-// reserve gives a file room on the disk up to a length, without changing its size. Where the file system cannot, nothing is lost
-// but the reserve.
-func reserve(path string, bytes int64) error {
+// preallocate reserves disk space for the file without changing its size. Not every file system supports it.
+func preallocate(path string, bytes int64) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -1,0 +1,182 @@
+package logstore
+
+import (
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// errDiskStalled reports an operation that timed out. It may still take effect.
+var errDiskStalled = errors.New("the disk is not responding")
+
+// TimeoutStore fails operations that exceed a time limit. A leader with a stalled disk would otherwise keep sending
+// heartbeats indefinitely; an error makes it step down.
+//
+// A timed-out write keeps running. Later writes queue behind it and time out in turn, which preserves the order on
+// disk.
+type TimeoutStore struct {
+	raft.LogStore
+	limit      time.Duration
+	writing    chan struct{} // semaphore: one write at a time
+	writeStart atomic.Int64  // start of the running write, Unix nanoseconds; 0 if idle
+	lastWrite  atomic.Int64  // end of the last successful write
+	trimmed    func(first, last uint64)
+}
+
+// NewTimeoutStore wraps inner. It calls trimmed after each successful deletion.
+func NewTimeoutStore(inner raft.LogStore, limit time.Duration, trimmed func(first, last uint64)) *TimeoutStore {
+	return &TimeoutStore{LogStore: inner, limit: limit, writing: make(chan struct{}, 1), trimmed: trimmed}
+}
+
+// IsMonotonic reports that the log has no gaps.
+func (b *TimeoutStore) IsMonotonic() bool { return true }
+
+// StoreLog stores one entry.
+func (b *TimeoutStore) StoreLog(l *raft.Log) error { return b.StoreLogs([]*raft.Log{l}) }
+
+// StoreLogs stores entries or times out. It copies them because Raft may reuse them once it returns.
+func (b *TimeoutStore) StoreLogs(logs []*raft.Log) error {
+	copies := make([]*raft.Log, len(logs))
+	for i, l := range logs {
+		c := *l
+		copies[i] = &c
+	}
+	return b.write(func() error { return b.LogStore.StoreLogs(copies) })
+}
+
+// trimStep is the number of old entries deleted per transaction. A large snapshot can make hundreds of thousands
+// obsolete, and deleting them at once would block appends long enough to look like a disk stall.
+const trimStep = 1024
+
+// DeleteRange deletes entries or times out. A prefix is deleted in steps so that appends can interleave.
+func (b *TimeoutStore) DeleteRange(first, last uint64) error {
+	newest, err := b.LastIndex()
+	if err != nil {
+		return err
+	}
+	for last < newest && last-first >= trimStep {
+		if err := b.trim(first, first+trimStep-1); err != nil {
+			return err
+		}
+		first += trimStep
+	}
+	return b.trim(first, last)
+}
+
+func (b *TimeoutStore) trim(first, last uint64) error {
+	err := b.write(func() error { return b.LogStore.DeleteRange(first, last) })
+	if err == nil {
+		b.trimmed(first, last)
+	}
+	return err
+}
+
+// GetLog reads an entry or times out.
+func (b *TimeoutStore) GetLog(index uint64, l *raft.Log) error {
+	type result struct {
+		log raft.Log
+		err error
+	}
+	done := make(chan result, 1)
+	go func() {
+		var a result
+		a.err = b.LogStore.GetLog(index, &a.log)
+		done <- a
+	}()
+
+	timer := time.NewTimer(b.limit)
+	defer timer.Stop()
+	select {
+	case a := <-done:
+		if a.err == nil {
+			*l = a.log
+		}
+		return a.err
+	case <-timer.C:
+		return b.errTimeout("read")
+	}
+}
+
+// Probe syncs an empty write to find out whether the disk responds.
+func (b *TimeoutStore) Probe() error {
+	return b.write(func() error { return b.LogStore.StoreLogs(nil) })
+}
+
+// queueTimeout returns how long a write waits for the running one, whose elapsed time counts against the limit.
+func (b *TimeoutStore) queueTimeout() time.Duration {
+	return max(b.limit-b.BusyFor(), b.limit/8)
+}
+
+// BusyFor returns how long the current write has been running, or 0 if there is none.
+func (b *TimeoutStore) BusyFor() time.Duration {
+	began := b.writeStart.Load()
+	if began == 0 {
+		return 0
+	}
+	return max(time.Since(time.Unix(0, began)), 1)
+}
+
+// LastWrite returns when the last successful write ended.
+func (b *TimeoutStore) LastWrite() time.Time { return time.Unix(0, b.lastWrite.Load()) }
+
+func (b *TimeoutStore) write(op func() error) error {
+	timer := time.NewTimer(b.queueTimeout())
+	defer timer.Stop()
+	select {
+	case b.writing <- struct{}{}:
+	case <-timer.C:
+		return b.errTimeout("write")
+	}
+
+	timer.Reset(b.limit)
+	b.writeStart.Store(time.Now().UnixNano())
+	done := make(chan error, 1)
+	go func() {
+		err := op()
+		if err == nil {
+			b.lastWrite.Store(time.Now().UnixNano())
+		}
+		b.writeStart.Store(0)
+		<-b.writing
+		done <- err
+	}()
+
+	select {
+	case err := <-done:
+		return err
+	case <-timer.C:
+		return b.errTimeout("write")
+	}
+}
+
+// Stable wraps the store of the term and vote so that its writes wait for any running log write. A node with a stalled
+// disk would otherwise win the next election too. These writes never time out, because Raft panics if they fail.
+func (b *TimeoutStore) Stable(inner raft.StableStore) raft.StableStore {
+	return &stableStore{inner, b.writing}
+}
+
+type stableStore struct {
+	raft.StableStore
+	writing chan struct{}
+}
+
+// Set stores a value durably, however long that takes.
+func (s *stableStore) Set(key, val []byte) error {
+	s.writing <- struct{}{}
+	defer func() { <-s.writing }()
+	return s.StableStore.Set(key, val)
+}
+
+// SetUint64 stores a number durably.
+func (s *stableStore) SetUint64(key []byte, val uint64) error {
+	s.writing <- struct{}{}
+	defer func() { <-s.writing }()
+	return s.StableStore.SetUint64(key, val)
+}
+
+func (b *TimeoutStore) errTimeout(what string) error {
+	return fmt.Errorf("raft log: %s took longer than %v: %w", what, b.limit, errDiskStalled)
+}

@@ -9,30 +9,30 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func (s *session) alterTable(n *sqlparse.AlterTable) (*Result, error) {
-	old, _, err := s.binder().Find(n.Name, n.Pos)
+func (s *execution) alterTable(n *sqlparse.AlterTable) (*Result, error) {
+	old, _, err := s.newBinder().Find(n.Name, n.Pos)
 	if err != nil {
 		return nil, err
 	}
 	t := *old
 	t.Columns = slices.Clone(old.Columns)
 	for _, a := range n.Actions {
-		if err := s.alter(&t, a); err != nil {
+		if err := s.applyAlter(&t, a); err != nil {
 			return nil, err
 		}
 	}
 	res, err := s.propose(&catalog.PutTable{Table: t, Expect: old.Version, At: s.now().UnixMicro()})
-	return res, s.placed(err, n.Pos, 0)
+	return res, s.withPosition(err, n.Pos, 0)
 }
 
-func (s *session) alter(t *schema.Table, a sqlparse.AlterAction) error {
+func (s *execution) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 	if a.Kind == sqlparse.AddColumn {
 		typ, err := s.columnType(a.Column)
 		if err != nil {
 			return err
 		}
 		if t.Column(a.Column.Name) >= 0 {
-			return s.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060, "table %q has a column %q already", t.Name, a.Column.Name)
+			return s.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060, "table %q already has a column %q", t.Name, a.Column.Name)
 		}
 		t.Columns = append(t.Columns, schema.Column{Name: a.Column.Name, Type: typ})
 		return nil
@@ -44,7 +44,7 @@ func (s *session) alter(t *schema.Table, a sqlparse.AlterAction) error {
 	switch a.Kind {
 	case sqlparse.RenameColumn:
 		if j := t.Column(a.Column.Name); j >= 0 && j != i {
-			return s.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060, "table %q has a column %q already", t.Name, a.Column.Name)
+			return s.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060, "table %q already has a column %q", t.Name, a.Column.Name)
 		}
 		t.Columns[i].Name = a.Column.Name
 	case sqlparse.DropColumn:
@@ -55,7 +55,7 @@ func (s *session) alter(t *schema.Table, a sqlparse.AlterAction) error {
 			return err
 		}
 		if !widens(t.Columns[i].Type, typ) {
-			return s.errorf(a.OldPos, errs.Meaning, "unsafe-type-change", 1235, "column %q is %s; values of it may not fit %s", a.Old, t.Columns[i].Type, typ).
+			return s.errorf(a.OldPos, errs.Meaning, "unsafe-type-change", 1235, "column %q is %s; its values may not fit %s", a.Old, t.Columns[i].Type, typ).
 				WithHint("integers may grow, DECIMAL may gain digits, DATE may become TIMESTAMP, anything may become VARCHAR")
 		}
 		t.Columns[i].Type = typ
@@ -63,7 +63,7 @@ func (s *session) alter(t *schema.Table, a sqlparse.AlterAction) error {
 	return nil
 }
 
-func (s *session) dropColumn(t *schema.Table, i int, a sqlparse.AlterAction) error {
+func (s *execution) dropColumn(t *schema.Table, i int, a sqlparse.AlterAction) error {
 	id := t.Columns[i].ID
 	used := slices.Contains(t.SortBy, id) || slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == id })
 	if used {
@@ -81,7 +81,7 @@ func columnNames(t *schema.Table) []string {
 	return out
 }
 
-// widens reports whether every value of one type is a value of the other, so that files written before can be read as after.
+// widens reports whether every value of from fits in to, so that existing segments stay readable.
 func widens(from, to schema.Type) bool {
 	switch {
 	case from == to || to.Kind == schema.Varchar:

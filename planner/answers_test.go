@@ -109,28 +109,28 @@ func questions() []string {
 	}
 }
 
-// TestSameAnswers holds that no optimisation and no wire changes an answer.
-func TestSameAnswers(t *testing.T) {
+// TestSameResults checks that neither optimizations nor distribution change a result.
+func TestSameResults(t *testing.T) {
 	near, far := newNode(t, false), newNode(t, true)
 	loadResults(t, near)
 	loadResults(t, far)
 	ctx := context.Background()
 	for _, sql := range questions() {
 		plain := planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true}
-		want, err := answer(ctx, near, sql, plain)
+		want, err := resultText(ctx, near, sql, plain)
 		if err != nil {
 			t.Errorf("%s: %v", sql, err)
 			continue
 		}
-		for _, d := range []planner.Debug{{}, {NoPrune: true}, {NoMetadata: true}, {NoStandIns: true}, {NoShare: true}, {LazySegments: 1}, {NoRules: true}} {
-			got, err := answer(ctx, near, sql, d)
+		for _, d := range []planner.Debug{{}, {NoPrune: true}, {NoMetadata: true}, {NoPreAggregation: true}, {NoShare: true}, {LazySegments: 1}, {NoRules: true}} {
+			got, err := resultText(ctx, near, sql, d)
 			if err != nil || !slices.Equal(got, want) {
 				t.Errorf("%s with %+v: %v\n  got  %q\n  want %q", sql, d, err, got, want)
 			}
 		}
 		// Another node gives its segments other ids, so rows picked by position may differ in which, not in how many.
 		for _, exchange := range []int64{-1, 1} {
-			got, err := answer(ctx, far, sql, planner.Debug{LazySegments: int64(len(sql) % 2), Exchange: exchange})
+			got, err := resultText(ctx, far, sql, planner.Debug{LazySegments: int64(len(sql) % 2), Exchange: exchange})
 			if err != nil || len(got) != len(want) || !strings.Contains(sql, "LIMIT") && !slices.Equal(got, want) {
 				t.Errorf("%s over the wire, exchange %d: %v\n  got  %q\n  want %q", sql, exchange, err, got, want)
 			}
@@ -138,8 +138,8 @@ func TestSameAnswers(t *testing.T) {
 	}
 }
 
-// answer returns the rows as text, sorted where the statement leaves their order open.
-func answer(ctx context.Context, n *node, sql string, d planner.Debug) ([]string, error) {
+// resultText returns the rows as text, sorted where the statement leaves their order open.
+func resultText(ctx context.Context, n *node, sql string, d planner.Debug) ([]string, error) {
 	rows, _, err := texts(ctx, n.engine, &planner.Request{SQL: sql, Debug: d})
 	var out []string
 	for _, r := range rows {
@@ -151,7 +151,7 @@ func answer(ctx context.Context, n *node, sql string, d planner.Debug) ([]string
 	return out, err
 }
 
-// TestAnalyze holds that EXPLAIN ANALYZE runs the statement and tells what it read.
+// TestAnalyze checks that EXPLAIN ANALYZE runs the statement and reports what it read.
 func TestAnalyze(t *testing.T) {
 	n := newNode(t, true)
 	loadResults(t, n)
@@ -180,7 +180,7 @@ func TestAlteredTable(t *testing.T) {
 		}
 	}
 	for _, d := range []planner.Debug{{}, {NoPrune: true, NoMetadata: true}} {
-		got, err := answer(context.Background(), n, "SELECT COUNT(*), COUNT(extra), MIN(age), COUNT(DISTINCT kind) FROM results WHERE age >= 0", d)
+		got, err := resultText(context.Background(), n, "SELECT COUNT(*), COUNT(extra), MIN(age), COUNT(DISTINCT kind) FROM results WHERE age >= 0", d)
 		if err != nil || !slices.Equal(got, []string{"240|0|0|5"}) {
 			t.Errorf("%+v: %q, %v", d, got, err)
 		}

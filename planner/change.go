@@ -16,10 +16,11 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A statement that deletes or updates rows asks first which deliveries have some of them, and then writes each of those anew: with the
-// rows that stay, or with other values in those that are meant. All of it reads the statement's one snapshot.
+// DELETE and UPDATE run as queries on the statement's snapshot. The first counts the matching rows per delivery. Each affected delivery is then rewritten from a second query. For UPDATE t SET x = 0 WHERE c, that is:
+//
+//	SELECT CASE WHEN c IS TRUE THEN 0 ELSE x END, ... FROM t WHERE <this delivery>
 
-// Alteration is rows of some deliveries that go or become others.
+// Alteration describes a DELETE or UPDATE as a set of rewritten deliveries.
 type Alteration struct {
 	Table *schema.Table
 	Kind  string // "delete" or "update"
@@ -28,18 +29,18 @@ type Alteration struct {
 	Statement
 }
 
-// AlteredPart is what a statement makes of one delivery.
+// AlteredPart is the new content of one delivery.
 type AlteredPart struct {
 	Delivery schema.ID
-	Gone     int64 // rows that it loses
+	Deleted  int64 // number of rows deleted
 
-	// Open gives the rows that it has afterwards, in any order and with the table's columns.
+	// Open streams the delivery's new rows, in any order, with the table's columns.
 	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
 }
 
-// altering is one DELETE or UPDATE under way.
-type altering struct {
-	*session
+// mutation is one DELETE or UPDATE in progress.
+type mutation struct {
+	*execution
 	table *schema.Table
 	name  sqlparse.TableName
 	kind  string
@@ -47,58 +48,58 @@ type altering struct {
 	set   []sqlparse.Assignment
 }
 
-func (s *session) deleteRows(n *sqlparse.Delete) (*Result, error) {
-	return s.alterRows(&altering{session: s, kind: "delete", where: n.Where, name: sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias}})
+func (s *execution) deleteRows(n *sqlparse.Delete) (*Result, error) {
+	return s.mutate(&mutation{execution: s, kind: "delete", where: n.Where, name: sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias}})
 }
 
-func (s *session) updateRows(n *sqlparse.Update) (*Result, error) {
-	return s.alterRows(&altering{session: s, kind: "update", where: n.Where, set: n.Set, name: sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias}})
+func (s *execution) updateRows(n *sqlparse.Update) (*Result, error) {
+	return s.mutate(&mutation{execution: s, kind: "update", where: n.Where, set: n.Set, name: sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias}})
 }
 
-func (s *session) alterRows(a *altering) (*Result, error) {
-	t, access, err := s.writable(a.name.Name, a.name.Pos)
+func (s *execution) mutate(a *mutation) (*Result, error) {
+	t, access, err := s.writableTable(a.name.Name, a.name.Pos)
 	if err != nil {
 		return nil, err
 	}
 	if access.RowFilter != nil || len(access.Masks) > 0 {
-		return nil, s.errorf(a.name.Pos, errs.Denied, "partly-visible", 1142, "you see only a part of table %q: a delivery is written anew as a whole, so its rows cannot be changed by you", t.Name)
+		return nil, s.errorf(a.name.Pos, errs.Denied, "partly-visible", 1142, "you see only a part of table %q: deliveries are rewritten whole, so you cannot change its rows", t.Name)
 	}
 	a.table = t
-	words := s.words()
-	if done, err := s.writer.Changed(&words); err != nil {
+	info := s.statementInfo()
+	if done, err := s.writer.Changed(&info); err != nil {
 		return nil, err
 	} else if done != nil {
-		return s.altered(done, true), nil
+		return s.changeResult(done, true), nil
 	}
-	if err := a.check(); err != nil {
+	if err := a.checkAssignments(); err != nil {
 		return nil, err
 	}
-	found, res, err := a.find()
+	found, res, err := a.findAffected()
 	if res != nil || err != nil {
 		return res, err
 	}
 	if len(found) == 0 {
-		return s.altered(&catalog.Change{Index: s.snap.Index()}, false), nil
+		return s.changeResult(&catalog.Change{Index: s.snap.Index()}, false), nil
 	}
-	out := &Alteration{Table: t, Kind: a.kind, Statement: words}
+	out := &Alteration{Table: t, Kind: a.kind, Statement: info}
 	for _, f := range found {
 		out.Rows += f.rows
 		part := AlteredPart{Delivery: f.id, Open: a.opener(f)}
 		if a.kind == "delete" {
-			part.Gone = f.rows
+			part.Deleted = f.rows
 		}
 		out.Parts = append(out.Parts, part)
 	}
 	done, err := s.writer.Change(s.ctx, out)
 	if err != nil {
-		return nil, s.placed(err, a.name.Pos, 0)
+		return nil, s.withPosition(err, a.name.Pos, 0)
 	}
-	return s.altered(done, false), nil
+	return s.changeResult(done, false), nil
 }
 
-// check finds what is wrong with SET before anything is read, and warns of what may be rounded.
-func (a *altering) check() error {
-	b := a.runner()
+// checkAssignments validates SET before any data is read, and warns about possible rounding.
+func (a *mutation) checkAssignments() error {
+	b := a.executingBinder()
 	q := &sqlparse.Select{Pos: a.name.Pos, From: []sqlparse.TableExpr{&a.name}}
 	var columns []*schema.Column
 	for i, set := range a.set {
@@ -128,9 +129,8 @@ func (a *altering) check() error {
 	return err
 }
 
-// warnOfOldValues tells of values that read a column assigned before them: all are computed from the row as it was, as in standard SQL,
-// while MySQL goes on with the new value.
-func (a *altering) warnOfOldValues(b *bind.Binder, tree logical.Node, assigned []*schema.Column, values []sqlparse.SelectItem) {
+// warnOfOldValues warns if a value reads a column assigned earlier in SET. Like standard SQL we use the old value, whereas MySQL uses the new one.
+func (a *mutation) warnOfOldValues(b *bind.Binder, tree logical.Node, assigned []*schema.Column, values []sqlparse.SelectItem) {
 	row, ok := tree.(*logical.Project)
 	if !ok {
 		return
@@ -148,37 +148,37 @@ func (a *altering) warnOfOldValues(b *bind.Binder, tree logical.Node, assigned [
 	}
 }
 
-// matching is a delivery with rows that the statement means.
-type matching struct {
+// affectedDelivery is a delivery and its number of matching rows.
+type affectedDelivery struct {
 	id   schema.ID
 	rows int64
 }
 
-// find counts the rows that are meant by delivery, in the order of their ids.
-func (a *altering) find() ([]matching, *Result, error) {
-	delivery := a.column(schema.VirtualDelivery)
+// findAffected counts the matching rows per delivery, in ID order. A dry run returns a Result instead.
+func (a *mutation) findAffected() ([]affectedDelivery, *Result, error) {
+	delivery := a.columnRef(schema.VirtualDelivery)
 	q := &sqlparse.Select{
 		Pos: a.name.Pos, From: []sqlparse.TableExpr{&a.name}, Where: a.where, GroupBy: []sqlparse.Expr{delivery},
 		Items: []sqlparse.SelectItem{{Pos: a.name.Pos, Expr: delivery}, {Pos: a.name.Pos, Expr: &sqlparse.Call{Pos: a.name.Pos, Name: "count", Star: true}}},
 	}
-	b := a.runner()
+	b := a.executingBinder()
 	tree, err := b.Bind(q)
 	if err != nil {
 		return nil, nil, err
 	}
-	rows, res, err := a.rowsOf(b, tree)
+	rows, res, err := a.openRows(b, tree)
 	if res != nil || err != nil {
 		return nil, res, err
 	}
-	defer rows.close() //nolint:errcheck // all rows have come by then, or there is an error already
-	var out []matching
+	defer rows.close() //nolint:errcheck // already drained or failed
+	var out []affectedDelivery
 	for {
 		g, err := rows.next(a.ctx)
 		if err != nil {
 			return nil, nil, err
 		}
 		if g == nil {
-			slices.SortFunc(out, func(x, y matching) int { return cmp.Compare(x.id.String(), y.id.String()) })
+			slices.SortFunc(out, func(x, y affectedDelivery) int { return cmp.Compare(x.id.String(), y.id.String()) })
 			return out, nil, nil
 		}
 		g = g.Compact()
@@ -187,27 +187,27 @@ func (a *altering) find() ([]matching, *Result, error) {
 			if err != nil {
 				return nil, nil, err
 			}
-			out = append(out, matching{id, g.Cols[1].Value(i).I})
+			out = append(out, affectedDelivery{id, g.Cols[1].Value(i).I})
 		}
 		if len(out) > catalog.MaxForms {
-			return nil, nil, a.errorf(a.name.Pos, errs.Limit, "too-many-deliveries", 0, "the rows lie in more than %d deliveries, which is the most that one statement changes", catalog.MaxForms).
-				WithHint("name a source or a range of periods in WHERE, and go on with the next")
+			return nil, nil, a.errorf(a.name.Pos, errs.Limit, "too-many-deliveries", 0, "the rows span more than %d deliveries, the limit for one statement", catalog.MaxForms).
+				WithHint("name a source or a range of periods in WHERE, and repeat for the rest")
 		}
 	}
 }
 
-func (a *altering) column(name string) *sqlparse.Column {
+func (a *mutation) columnRef(name string) *sqlparse.Column {
 	return &sqlparse.Column{Pos: a.name.Pos, Table: cmp.Or(a.name.Alias, a.name.Name), Name: name}
 }
 
-// opener returns what reads a delivery's rows as they are afterwards.
-func (a *altering) opener(m matching) func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
+// opener returns the AlteredPart.Open function for a delivery.
+func (a *mutation) opener(m affectedDelivery) func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
 	return func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
 		if d, ok := a.snap.Delivery(m.id); ok && a.kind == "delete" && d.Accepted == m.rows {
 			return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
 		}
-		b := a.runner()
-		tree, err := b.Bind(a.after(m.id))
+		b := a.executingBinder()
+		tree, err := b.Bind(a.rewriteQuery(m.id))
 		if err == nil {
 			all := make([]int, len(a.table.Columns))
 			for i := range all {
@@ -218,7 +218,7 @@ func (a *altering) opener(m matching) func(context.Context) (func(context.Contex
 		if err != nil {
 			return nil, nil, err
 		}
-		rows, _, err := a.rowsOf(b, tree)
+		rows, _, err := a.openRows(b, tree)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -226,34 +226,34 @@ func (a *altering) opener(m matching) func(context.Context) (func(context.Contex
 	}
 }
 
-// after is the query for the rows of a delivery once the statement is done.
-func (a *altering) after(delivery schema.ID) *sqlparse.Select {
+// rewriteQuery builds the query for a delivery's new rows.
+func (a *mutation) rewriteQuery(delivery schema.ID) *sqlparse.Select {
 	p := a.name.Pos
 	of := &sqlparse.Call{Pos: p, Name: "=", Operator: true, Args: []sqlparse.Expr{
-		a.column(schema.VirtualDelivery), &sqlparse.Literal{Pos: p, Kind: sqlparse.StringLiteral, Text: delivery.String()},
+		a.columnRef(schema.VirtualDelivery), &sqlparse.Literal{Pos: p, Kind: sqlparse.StringLiteral, Text: delivery.String()},
 	}}
 	q := &sqlparse.Select{Pos: p, From: []sqlparse.TableExpr{&a.name}, Where: of}
 	if a.kind == "delete" {
-		stays := &sqlparse.Not{Pos: p, Operand: a.meant()}
+		stays := &sqlparse.Not{Pos: p, Operand: a.matchExpr()}
 		q.Where = &sqlparse.Logic{Pos: p, Operands: []sqlparse.Expr{of, stays}}
 	}
 	for _, c := range a.table.Columns {
-		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: a.value(&c), Alias: c.Name})
+		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: a.newValue(&c), Alias: c.Name})
 	}
 	return q
 }
 
-// meant is true for the rows that the statement means, false for all others.
-func (a *altering) meant() sqlparse.Expr {
+// matchExpr returns the WHERE condition with NULL mapped to false.
+func (a *mutation) matchExpr() sqlparse.Expr {
 	if a.where == nil {
 		return &sqlparse.Literal{Pos: a.name.Pos, Kind: sqlparse.TrueLiteral}
 	}
 	return &sqlparse.Call{Pos: a.name.Pos, Name: "is true", Operator: true, Args: []sqlparse.Expr{a.where}}
 }
 
-// value is what a column holds afterwards. Only rows that are meant compute a new one, so only they can fail.
-func (a *altering) value(c *schema.Column) sqlparse.Expr {
-	old := a.column(c.Name)
+// newValue returns the expression for a column's new content. Only matching rows evaluate the assignment, so only they can fail.
+func (a *mutation) newValue(c *schema.Column) sqlparse.Expr {
+	old := a.columnRef(c.Name)
 	i := slices.IndexFunc(a.set, func(s sqlparse.Assignment) bool { return a.table.Column(s.Name.Name) == a.table.ColumnByID(c.ID) })
 	if i < 0 {
 		return old
@@ -263,13 +263,13 @@ func (a *altering) value(c *schema.Column) sqlparse.Expr {
 		to = &sqlparse.Literal{Pos: a.set[i].Pos, Kind: sqlparse.NullLiteral}
 	}
 	to = &sqlparse.Cast{Pos: a.set[i].Pos, Operand: to, Type: c.Type.String()}
-	return &sqlparse.Case{Pos: a.set[i].Pos, Whens: []sqlparse.Expr{a.meant()}, Thens: []sqlparse.Expr{to}, Else: old}
+	return &sqlparse.Case{Pos: a.set[i].Pos, Whens: []sqlparse.Expr{a.matchExpr()}, Thens: []sqlparse.Expr{to}, Else: old}
 }
 
-// altered answers with what a change came to.
-func (s *session) altered(c *catalog.Change, again bool) *Result {
-	if again {
-		s.warnings = append(s.warnings, repeated())
+// changeResult builds the result of a DELETE or UPDATE.
+func (s *execution) changeResult(c *catalog.Change, replayed bool) *Result {
+	if replayed {
+		s.warnings = append(s.warnings, replayWarning())
 	}
 	id := schema.NullValue(schema.TypeVarchar)
 	if !c.ID.IsZero() {
@@ -279,7 +279,7 @@ func (s *session) altered(c *catalog.Change, again bool) *Result {
 		Columns: []batch.Field{{Name: "change_id", Type: schema.TypeVarchar}, {Name: "rows", Type: schema.TypeInt64}, {Name: "deliveries", Type: schema.TypeInt64}},
 		Rows:    [][]schema.Value{{id, schema.IntValue(schema.TypeInt64, c.Rows), schema.IntValue(schema.TypeInt64, c.Deliveries)}},
 	}
-	res := s.constant(v)
-	res.CatalogIndex, res.Changed = c.Index, !again && !c.ID.IsZero()
+	res := s.constantResult(v)
+	res.CatalogIndex, res.Changed = c.Index, !replayed && !c.ID.IsZero()
 	return res
 }

@@ -13,44 +13,43 @@ type Statistics interface {
 	Stats(ctx context.Context, s *schema.Segment) (*segment.StatsFile, error)
 }
 
-// costs remembers the bytes per column of segments that estimates asked about: the file of one holds all of its partition and
-// delivery. Segments never change, so nothing is ever stale.
-type costs struct {
-	from  Statistics
-	mu    sync.Mutex
-	known map[schema.ID]map[uint32]int64
+// statsCache caches column sizes and column statistics for planning. One statistics file covers all segments of a partition and delivery. Segments are immutable, so sizes never go stale.
+type statsCache struct {
+	files    Statistics
+	mu       sync.Mutex
+	segments map[schema.ID]map[uint32]int64
 
-	columns map[columnKey]knownColumn
+	columns map[columnKey]cachedColumn
 }
 
-// maxKnownCosts bounds what is remembered: about 60 MB at 16 columns.
-const maxKnownCosts = 1 << 16
+// maxCachedStats bounds the cache to about 60 MB at 16 columns.
+const maxCachedStats = 1 << 16
 
-// bytes returns the compressed bytes of some columns of a segment, false when its statistics cannot be read.
-func (c *costs) bytes(ctx context.Context, seg *schema.Segment, columns []uint32) (int64, bool) {
-	sizes, ok := c.sizes(ctx, seg)
+// segmentBytes returns the compressed bytes of some columns of a segment, false when its statistics cannot be read.
+func (c *statsCache) segmentBytes(ctx context.Context, seg *schema.Segment, columns []uint32) (int64, bool) {
+	sizes, ok := c.columnSizes(ctx, seg)
 	total := int64(0)
 	for _, id := range columns {
-		total += sizes[id] // none of a column that is younger than the segment, or virtual
+		total += sizes[id] // 0 for a virtual column or one added after the segment
 	}
 	return total, ok
 }
 
-func (c *costs) sizes(ctx context.Context, seg *schema.Segment) (map[uint32]int64, bool) {
+func (c *statsCache) columnSizes(ctx context.Context, seg *schema.Segment) (map[uint32]int64, bool) {
 	c.mu.Lock()
-	sizes, ok := c.known[seg.ID]
+	sizes, ok := c.segments[seg.ID]
 	c.mu.Unlock()
 	if ok {
 		return sizes, true
 	}
-	file, err := c.from.Stats(ctx, seg)
+	file, err := c.files.Stats(ctx, seg)
 	if err != nil {
 		return nil, false
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.known) > maxKnownCosts {
-		clear(c.known)
+	if len(c.segments) > maxCachedStats {
+		clear(c.segments)
 	}
 	for i := range file.Segments {
 		s := &file.Segments[i]
@@ -58,8 +57,8 @@ func (c *costs) sizes(ctx context.Context, seg *schema.Segment) (map[uint32]int6
 		for k := range s.Columns {
 			bytes[s.Columns[k].Column] = s.Columns[k].Bytes
 		}
-		c.known[s.ID] = bytes
+		c.segments[s.ID] = bytes
 	}
-	sizes, ok = c.known[seg.ID]
+	sizes, ok = c.segments[seg.ID]
 	return sizes, ok
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// createFrom makes a table of a query's rows: both come into force by one command, or neither does.
-func (s *session) createFrom(n *sqlparse.CreateTable, t schema.Table) (*Result, error) {
+// createFrom runs CREATE TABLE ... AS SELECT. One catalog command commits both the table and its rows.
+func (s *execution) createFrom(n *sqlparse.CreateTable, t schema.Table) (*Result, error) {
 	if s.writer == nil {
-		return nil, noWriter()
+		return nil, noWriterError()
 	}
-	b := s.runner()
+	b := s.executingBinder()
 	tree, err := b.Bind(n.Query)
 	if err != nil {
 		s.warn(b.Warnings)
@@ -24,23 +24,23 @@ func (s *session) createFrom(n *sqlparse.CreateTable, t schema.Table) (*Result, 
 	if err != nil {
 		return nil, err
 	}
-	if err := s.layOut(n, &t); err != nil {
+	if err := s.applyLayout(n, &t); err != nil {
 		return nil, err
 	}
 	def, err := s.snap.Define(&t, 0)
 	if err != nil {
-		return nil, s.placed(err, n.Pos, 1050)
+		return nil, s.withPosition(err, n.Pos, 1050)
 	}
-	// Whoever makes a table meanwhile takes the next id, under which these rows would else be written for nothing.
+	// A concurrent CREATE TABLE would claim the next ID and waste the rows written under it.
 	def.ID += 1 + rand.Uint32N(1<<12)
 	if tree, err = b.Assigned(tree, def, columns, n.Pos); err != nil {
 		return nil, err
 	}
-	return s.deliver(b, tree, &Insertion{Table: def, Statement: s.words()}, n.Pos)
+	return s.writeRows(b, tree, &Insertion{Table: def, Statement: s.statementInfo()}, n.Pos)
 }
 
-// layOut sets the partitions and the sort key of a new table. They name columns by id, so the columns get theirs.
-func (s *session) layOut(n *sqlparse.CreateTable, t *schema.Table) error {
+// applyLayout sets a new table's partitioning and sort key. Both refer to column IDs, so it assigns those first.
+func (s *execution) applyLayout(n *sqlparse.CreateTable, t *schema.Table) error {
 	if len(n.PartitionBy)+len(n.SortBy) == 0 {
 		return nil
 	}
@@ -50,12 +50,12 @@ func (s *session) layOut(n *sqlparse.CreateTable, t *schema.Table) error {
 	for _, p := range n.PartitionBy {
 		by, err := schema.ParseTransform(t, p.Name)
 		if err != nil {
-			return s.placed(err, p.Pos, 1054)
+			return s.withPosition(err, p.Pos, 1054)
 		}
 		t.PartitionBy = append(t.PartitionBy, by)
 	}
 	for _, c := range n.SortBy {
-		i, err := s.binder().TableColumn(t, c)
+		i, err := s.newBinder().TableColumn(t, c)
 		if err != nil {
 			return err
 		}
@@ -64,9 +64,8 @@ func (s *session) layOut(n *sqlparse.CreateTable, t *schema.Table) error {
 	return nil
 }
 
-// columnsOf adds the query's columns to those that are declared, and returns which of the table's each is. One that is declared keeps the
-// type it has there.
-func (s *session) columnsOf(n *sqlparse.CreateTable, t *schema.Table, fields []batch.Field) ([]int, error) {
+// columnsOf adds the query's columns to the declared ones and returns the table ordinal of each. A declared column keeps its declared type.
+func (s *execution) columnsOf(n *sqlparse.CreateTable, t *schema.Table, fields []batch.Field) ([]int, error) {
 	out := make([]int, len(fields))
 	seen := map[int]bool{}
 	for i, f := range fields {
@@ -79,7 +78,7 @@ func (s *session) columnsOf(n *sqlparse.CreateTable, t *schema.Table, fields []b
 			t.Columns = append(t.Columns, schema.Column{Name: f.Name, Type: f.Type})
 		}
 		if seen[at] {
-			return nil, s.errorf(n.Pos, errs.Meaning, "duplicate-column", 1060, "the query gives two columns named %q", f.Name).WithHint("name them apart: ... AS name")
+			return nil, s.errorf(n.Pos, errs.Meaning, "duplicate-column", 1060, "the query returns two columns named %q", f.Name).WithHint("give them distinct names: ... AS name")
 		}
 		if schema.ValidateName("column", f.Name) != nil {
 			return nil, s.errorf(n.Pos, errs.Meaning, "bad-name", 1166, "column %d of the query, %s, needs a name", i+1, f.Name).WithHint("write ... AS name")
@@ -89,19 +88,19 @@ func (s *session) columnsOf(n *sqlparse.CreateTable, t *schema.Table, fields []b
 	return out, nil
 }
 
-// createdBefore answers for a statement that made its table before.
-func (s *session) createdBefore(n *sqlparse.CreateTable, t *schema.Table) (*Result, error) {
+// replayCreate returns the earlier result if a request with the same idempotency key created t.
+func (s *execution) replayCreate(n *sqlparse.CreateTable, t *schema.Table) (*Result, error) {
 	if n.Query == nil || s.writer == nil || s.req.Key == "" {
 		return nil, nil
 	}
-	if _, _, err := s.binder().Find(t.Name, n.Pos); err != nil {
-		return nil, nil //nolint:nilerr // it is another's, and exists
+	if _, _, err := s.newBinder().Find(t.Name, n.Pos); err != nil {
+		return nil, nil //nolint:nilerr // not visible to this principal; the caller reports that it exists
 	}
-	words := s.words()
-	done, err := s.writer.Repeated(s.ctx, t.Name, &words)
-	return s.written(done, true), err
+	info := s.statementInfo()
+	done, err := s.writer.Repeated(s.ctx, t.Name, &info)
+	return s.insertResult(done, true), err
 }
 
-func noWriter() error {
-	return errs.New(errs.Unavailable, "no-writer", "this node takes no changes of rows")
+func noWriterError() error {
+	return errs.New(errs.Unavailable, "no-writer", "this node does not accept writes")
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// propose sends a change, or with a dry run only tries it.
-func (s *session) propose(c catalog.Command) (*Result, error) {
-	res := s.constant(&logical.Values{})
+// propose commits a catalog command. A dry run only validates it.
+func (s *execution) propose(c catalog.Command) (*Result, error) {
+	res := s.constantResult(&logical.Values{})
 	if s.req.DryRun {
 		_, err := s.snap.Rehearse(c)
 		return res, err
@@ -23,12 +23,12 @@ func (s *session) propose(c catalog.Command) (*Result, error) {
 	return res, nil
 }
 
-func (s *session) errorf(p sqlparse.Pos, kind errs.Kind, code string, errno int, format string, args ...any) *errs.Error {
+func (s *execution) errorf(p sqlparse.Pos, kind errs.Kind, code string, errno int, format string, args ...any) *errs.Error {
 	return sqlparse.Errorf(s.req.SQL, p, kind, code, errno, format, args...)
 }
 
-// placed gives an error from the catalog its place.
-func (s *session) placed(err error, p sqlparse.Pos, errno int) error {
+// withPosition adds a source position and a MySQL error number to an error that lacks them.
+func (s *execution) withPosition(err error, p sqlparse.Pos, errno int) error {
 	if e := errs.As(err); e != nil && e.SQL == nil {
 		e.SQL = sqlparse.Locate(s.req.SQL, p)
 		if e.Code == "duplicate-column" {
@@ -41,22 +41,22 @@ func (s *session) placed(err error, p sqlparse.Pos, errno int) error {
 	return err
 }
 
-func (s *session) createTable(n *sqlparse.CreateTable) (*Result, error) {
+func (s *execution) createTable(n *sqlparse.CreateTable) (*Result, error) {
 	if v, ok := s.snap.View(n.Name); ok {
-		return nil, s.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q exists already, as a view", v.Name)
+		return nil, s.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q already exists as a view", v.Name)
 	}
 	if t, ok := s.snap.Table(n.Name); ok {
-		if done, err := s.createdBefore(n, t); done != nil || err != nil {
+		if done, err := s.replayCreate(n, t); done != nil || err != nil {
 			return done, err
 		}
 		if !n.IfNotExists {
-			return nil, s.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "table %q exists already", t.Name)
+			return nil, s.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "table %q already exists", t.Name)
 		}
-		s.warnings = append(s.warnings, Warning{Code: "table-exists", Message: "table " + t.Name + " exists already and was left as it is"})
-		return s.constant(&logical.Values{}), nil
+		s.warnings = append(s.warnings, Warning{Code: "table-exists", Message: "table " + t.Name + " already exists and was not changed"})
+		return s.constantResult(&logical.Values{}), nil
 	}
 	if err := schema.CheckReserved(n.Name); err != nil {
-		return nil, s.placed(err, n.Pos, 1050)
+		return nil, s.withPosition(err, n.Pos, 1050)
 	}
 	t := schema.Table{Name: n.Name, Codec: schema.CodecZstd}
 	for _, c := range n.Columns {
@@ -66,18 +66,18 @@ func (s *session) createTable(n *sqlparse.CreateTable) (*Result, error) {
 		}
 		t.Columns = append(t.Columns, schema.Column{Name: c.Name, Type: typ})
 	}
-	s.ignored(n.Ignored)
+	s.warnIgnored(n.Ignored)
 	if n.Query != nil {
 		return s.createFrom(n, t)
 	}
-	if err := s.layOut(n, &t); err != nil {
+	if err := s.applyLayout(n, &t); err != nil {
 		return nil, err
 	}
 	res, err := s.propose(&catalog.PutTable{Table: t, At: s.now().UnixMicro()})
-	return res, s.placed(err, n.Pos, 1050)
+	return res, s.withPosition(err, n.Pos, 1050)
 }
 
-func (s *session) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
+func (s *execution) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
 	t, err := schema.ParseType(c.Type)
 	if err != nil {
 		return t, s.errorf(c.Pos, errs.Meaning, "bad-type", 1064, "column %q cannot have type %s", c.Name, c.Type).
@@ -86,24 +86,24 @@ func (s *session) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
 	return t, nil
 }
 
-func (s *session) dropTable(n *sqlparse.DropTable) (*Result, error) {
+func (s *execution) dropTable(n *sqlparse.DropTable) (*Result, error) {
 	if len(n.Tables) != 1 {
 		return nil, s.errorf(n.Tables[1].Pos, errs.Meaning, "unsupported-syntax", 1235, "not supported yet: dropping several tables at once").
-			WithHint("drop them one by one: each is its own change of the catalog")
+			WithHint("drop them one by one: each is a separate catalog change")
 	}
 	name := n.Tables[0]
-	t, _, err := s.binder().Find(name.Name, name.Pos)
-	if v, ok := s.binder().FindView(name.Name); ok {
+	t, _, err := s.newBinder().Find(name.Name, name.Pos)
+	if v, ok := s.newBinder().FindView(name.Name); ok {
 		return nil, s.errorf(name.Pos, errs.Meaning, "view", 1051, "%q is a view, not a table", v.Name).WithHint("use DROP VIEW")
 	}
 	switch {
 	case err != nil && n.IfExists && errs.Is(err, errs.NotFound):
 		s.warnings = append(s.warnings, Warning{Code: "unknown-table", Message: "there is no table " + name.Name})
-		return s.constant(&logical.Values{}), nil
+		return s.constantResult(&logical.Values{}), nil
 	case err != nil:
 		errs.As(err).MySQL = 1051
 		return nil, err
 	}
 	res, err := s.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: s.now().UnixMicro()})
-	return res, s.placed(err, name.Pos, 1051)
+	return res, s.withPosition(err, name.Pos, 1051)
 }

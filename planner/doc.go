@@ -1,7 +1,6 @@
-// Package planner turns one SQL statement into a running query: Engine parses it (planner/sqlparse), binds it against one
-// catalog snapshot and rewrites it (planner/logical), cuts it into fragments (planner/physical), has them run through a Scatter,
-// and hands the batches to the caller.
+// Package planner runs SQL statements.
 //
-// Engine is safe for use by any number of goroutines and starts none that outlive a query. Each Result belongs to one goroutine
-// and must be closed. Callers are http/server, http/mysql and tests; nothing below this package may import it.
+// [Engine.Query] takes a [Request] and returns a [Result]. It parses the text (sqlparse), resolves it against one catalog snapshot (bind), optimizes it (logical), splits it into stages (physical), waits for a permit (admission) and starts it (scatter). Begin with dispatch.go, then plan.go.
+//
+// An Engine is safe for concurrent use and starts no goroutine that outlives a query. Each Result belongs to one goroutine and must be closed.
 package planner

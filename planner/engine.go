@@ -24,19 +24,19 @@ type Catalog interface {
 // Scatter runs a plan; *scatter.Scatter is one. It must be safe for concurrent use; cancelling ctx stops the plan everywhere.
 type Scatter interface {
 	Run(ctx context.Context, p *fragment.Plan) (operator.Stream, error)
-	// Nodes is over how many nodes a plan would be spread.
+	// Nodes returns the number of nodes available to a plan.
 	Nodes() int
 }
 
-// Config of an Engine. Catalog and Scatter are required.
+// Config configures an Engine. Catalog and Scatter are required.
 type Config struct {
 	Catalog Catalog
 	Scatter Scatter
 	Policy  bind.Policy // nil allows everyone everything
 
 	Writer     Writer     // nil: statements cannot change rows
-	Rejects    Rejects    // what assay.rejects reads; nil: it is empty
-	Statistics Statistics // for exact estimates of parts of deliveries; nil: by shares of rows
+	Rejects    Rejects    // source of assay.rejects; if nil, that table is empty
+	Statistics Statistics // refines estimates; if nil, sizes are prorated by rows
 	Limits     Limits
 	Now        func() time.Time // nil is time.Now
 	Logger     *slog.Logger     // nil discards
@@ -44,17 +44,17 @@ type Config struct {
 
 // Engine runs statements.
 type Engine struct {
-	catalog Catalog
-	scatter Scatter
-	policy  bind.Policy
-	limits  Limits
-	now     func() time.Time
-	log     *slog.Logger
-	gate    *admission.Queue
-	queries *registry
-	costs   *costs
-	rejects Rejects
-	writer  Writer
+	catalog    Catalog
+	scatter    Scatter
+	policy     bind.Policy
+	limits     Limits
+	now        func() time.Time
+	log        *slog.Logger
+	queue      *admission.Queue
+	queries    *registry
+	statistics *statsCache
+	rejects    Rejects
+	writer     Writer
 }
 
 // New returns an Engine.
@@ -71,25 +71,25 @@ func New(c Config) *Engine {
 	c.Limits = c.Limits.withDefaults()
 	return &Engine{
 		catalog: c.Catalog, scatter: c.Scatter, policy: c.Policy, limits: c.Limits, now: c.Now, log: c.Logger,
-		gate: newGate(c.Limits), queries: newRegistry(),
+		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
 		rejects: c.Rejects, writer: c.Writer,
-		costs: &costs{from: c.Statistics, known: map[schema.ID]map[uint32]int64{}},
+		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]int64{}},
 	}
 }
 
-// Limits returns the limits in force, defaults filled in.
+// Limits returns the effective limits, including defaults.
 func (e *Engine) Limits() Limits { return e.limits }
 
 // Query accepts one statement. It returns once the columns are known: a failure before that is the returned error, one after it
 // comes from Next. The result must be closed. Cancelling ctx stops the query.
 func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
-	s, err := e.begin(ctx, req)
+	s, err := e.newExecution(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	res, err := s.run()
+	res, err := s.parseAndRun()
 	if err != nil {
-		err = s.explainError(err)
+		err = s.annotateError(err)
 		s.end()
 		e.log.Info("query refused", "query", s.id, "kind", errs.KindOf(err), "code", codeOf(err))
 		return nil, err
@@ -98,8 +98,8 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 	res.Warnings = append(res.Warnings, s.warnings...)
 	res.raised = s.env.Warnings
 	res.collectWarnings()
-	if res.run == nil {
-		res.run = &fixed{end: s.end}
+	if res.source == nil {
+		res.source = &constantRows{end: s.end}
 	}
 	return res, nil
 }
@@ -107,7 +107,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 // Cancel stops a running query and reports whether there was one.
 func (e *Engine) Cancel(id schema.ID) bool { return e.queries.cancel(id) }
 
-// Running lists the queries that run or wait for their turn, oldest first.
+// Running lists the running and queued queries, oldest first.
 func (e *Engine) Running() []Running { return e.queries.list() }
 
 func codeOf(err error) string {

@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/golang/glog.(*fileSink).flushDaemon"))
 }
 
-// canned gives a number of batches of ten rows each, or waits for its context when there are none.
+// canned yields a fixed number of ten-row batches. With none, it blocks until its context ends.
 type canned struct {
 	batches int
 	nodes   int
@@ -151,7 +151,7 @@ func TestBusy(t *testing.T) {
 	}
 }
 
-// TestReadOnly holds that nothing but reading passes where only reading is allowed.
+// A read-only request refuses every write.
 func TestReadOnly(t *testing.T) {
 	e := engine(t, 0, planner.Limits{})
 	for _, sql := range []string{"CREATE TABLE x (a INT)", "ALTER TABLE labs ADD COLUMN x INT", "DROP TABLE labs"} {
@@ -165,7 +165,7 @@ func TestReadOnly(t *testing.T) {
 	}
 }
 
-// TestDryRunChangesNothing holds for every statement that could.
+// TestDryRunChangesNothing covers every kind of statement that writes.
 func TestDryRunChangesNothing(t *testing.T) {
 	c := labsCatalog(t)
 	e := planner.New(planner.Config{Catalog: c, Scatter: &canned{}})

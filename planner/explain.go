@@ -12,10 +12,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// explain answers with the plan as text, and with ANALYZE runs it and adds what each operator did.
-func (s *session) explain(n *sqlparse.Explain) (*Result, error) {
-	s.onlyPlans = !n.Analyze
-	plan, err := s.plan(n.Query)
+// explain returns the plan as text. With ANALYZE it also runs the plan and adds operator statistics.
+func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
+	s.planOnly = !n.Analyze
+	plan, err := s.planQuery(n.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -34,17 +34,17 @@ func (s *session) explain(n *sqlparse.Explain) (*Result, error) {
 	for _, l := range lines {
 		v.Rows = append(v.Rows, []schema.Value{schema.TextValue(l)})
 	}
-	res := s.constant(v)
-	res.Estimate = estimate(plan)
+	res := s.constantResult(v)
+	res.Estimate = estimateOf(plan)
 	return res, nil
 }
 
 // analyze runs the plan to its end, dropping the rows.
-func (s *session) analyze(plan *physical.Plan) ([]string, error) {
+func (s *execution) analyze(plan *physical.Plan) ([]string, error) {
 	if err := s.checkBytes(plan); err != nil {
 		return nil, err
 	}
-	r, err := s.start(plan)
+	r, err := s.startPlan(plan)
 	if err != nil {
 		return nil, err
 	}
@@ -59,13 +59,13 @@ func (s *session) analyze(plan *physical.Plan) ([]string, error) {
 		}
 		r.returned.Add(int64(b.Alive()))
 	}
-	st, tree := r.current(), r.stream.Stats()
+	st, tree := r.liveStats(), r.stream.Stats()
 	out := []string{fmt.Sprintf("run: rows=%d, rows scanned=%d, bytes scanned=%d, row groups=%d/%d, nodes=%d, time=%s",
 		st.RowsReturned, st.RowsScanned, st.BytesScanned, st.RowGroupsTotal-st.RowGroupsPruned, st.RowGroupsTotal, st.Nodes, st.Elapsed)}
-	return runTree(out, tree, 1), r.stream.Close()
+	return appendStatsTree(out, tree, 1), r.stream.Close()
 }
 
-func runTree(out []string, s *operator.Stats, depth int) []string {
+func appendStatsTree(out []string, s *operator.Stats, depth int) []string {
 	if s == nil {
 		return out
 	}
@@ -89,7 +89,7 @@ func runTree(out []string, s *operator.Stats, depth int) []string {
 	}
 	out = append(out, line)
 	for _, in := range s.Inputs {
-		out = runTree(out, in, depth+1)
+		out = appendStatsTree(out, in, depth+1)
 	}
 	return out
 }

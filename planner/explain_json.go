@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// planNode is a line of a plan's text with those that are indented below it.
+// planNode is one line of EXPLAIN output with its children.
 type planNode struct {
 	Operator string      `json:"operator"`
 	Detail   string      `json:"detail,omitempty"`
 	Inputs   []*planNode `json:"inputs,omitempty"`
 }
 
-// planJSON gives the lines of a plan as one JSON document: what is indented below a line is its input.
+// planJSON converts indented EXPLAIN lines to a JSON tree.
 func planJSON(lines []string) string {
 	root := &planNode{}
 	open := []*planNode{root}

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestGrowth plans statements whose trees would double at every step: each gets a plan or an error that says what is too much, soon.
+// Statements whose trees would grow exponentially quickly get either a plan or a limit error.
 func TestGrowth(t *testing.T) {
 	e := planner.New(planner.Config{Catalog: labsCatalog(t), Scatter: &canned{nodes: 3}, Now: clock})
 	nested := func(n int, begin, end string) string {

@@ -5,8 +5,8 @@ import (
 	"github.com/assaydb/assay/planner/physical"
 )
 
-// past gives the tables as they were, for FOR VERSION AS OF and FOR TIMESTAMP AS OF.
-func (s *session) past(at int64, byTime bool) (bind.Tables, uint64, error) {
+// tablesAsOf resolves FOR VERSION AS OF and FOR TIMESTAMP AS OF.
+func (s *execution) tablesAsOf(at int64, byTime bool) (bind.Tables, uint64, error) {
 	index := uint64(at)
 	if byTime {
 		index = s.snap.IndexAt(at)
@@ -15,8 +15,8 @@ func (s *session) past(at int64, byTime bool) (bind.Tables, uint64, error) {
 	return snap, index, err
 }
 
-// version is the snapshot of a scan that reads the past, which binding has asked for before.
-func (s *session) version(index uint64) physical.Snapshot {
+// snapshotAt returns the snapshot for an AS OF scan. Binding has already validated the index.
+func (s *execution) snapshotAt(index uint64) physical.Snapshot {
 	snap, err := s.snap.At(index)
 	if err != nil {
 		return s.snap

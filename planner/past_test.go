@@ -10,8 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// ask returns the answer to a statement in every way that plans can be made.
-func (n *node) ask(t *testing.T, sql string) string {
+// queryAllWays runs a statement under every planner configuration and returns its result.
+func (n *node) queryAllWays(t *testing.T, sql string) string {
 	t.Helper()
 	out := ""
 	for i, d := range []planner.Debug{{}, {NoMetadata: true}, {NoRules: true, NoPrune: true}, {NoMetadata: true, LazySegments: 1}} {
@@ -27,7 +27,7 @@ func (n *node) ask(t *testing.T, sql string) string {
 	return out
 }
 
-// TestAsOf reads tables as they were beside the same tables as they are.
+// TestAsOf reads past and current versions of a table in one query.
 func TestAsOf(t *testing.T) {
 	n := newNode(t, false)
 	n.propose(t, &catalog.PutTable{Table: resultsTable()})
@@ -37,37 +37,37 @@ func TestAsOf(t *testing.T) {
 		at = append(at, n.catalog.Snapshot().Index())
 	}
 	for i, want := range []string{"10", "20", "30"} {
-		if got := n.ask(t, fmt.Sprintf("SELECT COUNT(*) FROM results FOR VERSION AS OF %d", at[i])); got != want {
+		if got := n.queryAllWays(t, fmt.Sprintf("SELECT COUNT(*) FROM results FOR VERSION AS OF %d", at[i])); got != want {
 			t.Errorf("as of %d there were %s rows, want %s", at[i], got, want)
 		}
 	}
 	both := fmt.Sprintf("SELECT COUNT(*), COUNT(then.taken) FROM results AS now LEFT JOIN results FOR VERSION AS OF %d AS then ON now.taken = then.taken AND now.age = then.age WHERE now.age >= 0", at[0])
-	if got := n.ask(t, both); got != "30|10" {
+	if got := n.queryAllWays(t, both); got != "30|10" {
 		t.Errorf("%s gave %s", both, got)
 	}
 	tab, _ := n.catalog.Snapshot().Table("results")
 	n.propose(t, &catalog.RevertDelivery{Delivery: n.catalog.Snapshot().Slot(tab.ID, "A1", "2025-01")[0].ID, At: clock().UnixMicro()})
-	if got := n.ask(t, "SELECT COUNT(*) FROM results"); got != "20" {
+	if got := n.queryAllWays(t, "SELECT COUNT(*) FROM results"); got != "20" {
 		t.Errorf("after the revert there are %s rows", got)
 	}
 	before, after := clock().Add(-1).Format("2006-01-02 15:04:05"), clock().AddDate(0, 0, 1).Format("2006-01-02")
-	if got := n.ask(t, "SELECT COUNT(*) FROM results FOR TIMESTAMP AS OF TIMESTAMP '"+after+"'"); got != "20" {
+	if got := n.queryAllWays(t, "SELECT COUNT(*) FROM results FOR TIMESTAMP AS OF TIMESTAMP '"+after+"'"); got != "20" {
 		t.Errorf("a day later there are %s rows", got)
 	}
-	if got := n.ask(t, "SELECT COUNT(*) FROM results FOR TIMESTAMP AS OF '"+before+"'"); got != "30" {
+	if got := n.queryAllWays(t, "SELECT COUNT(*) FROM results FOR TIMESTAMP AS OF '"+before+"'"); got != "30" {
 		t.Errorf("a second before the revert there were %s rows", got)
 	}
 	_, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: "SELECT 1 FROM results FOR VERSION AS OF 1000000"})
 	want(t, err, errs.Invalid, "index-ahead")
 }
 
-// TestSample holds that a sample has about its share of the rows, is the same however the statement is planned, and that a filter takes
+// TestSample checks that a sample has about its share of the rows, is the same however the statement is planned, and that a filter takes
 // its rows out of the sample.
 func TestSample(t *testing.T) {
 	n := newNode(t, false)
 	loadResults(t, n)
 	number := func(sql string) int {
-		k, err := strconv.Atoi(n.ask(t, sql))
+		k, err := strconv.Atoi(n.queryAllWays(t, sql))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -85,8 +85,8 @@ func TestSample(t *testing.T) {
 	if whole := number("SELECT COUNT(*) FROM " + sample); parts != whole {
 		t.Errorf("filters leave %d rows of a sample of %d", parts, whole)
 	}
-	if n.ask(t, "SELECT * FROM "+sample+" ORDER BY taken, age LIMIT 5") == n.ask(t, "SELECT * FROM results TABLESAMPLE (50) REPEATABLE (4) ORDER BY taken, age LIMIT 5") {
+	if n.queryAllWays(t, "SELECT * FROM "+sample+" ORDER BY taken, age LIMIT 5") == n.queryAllWays(t, "SELECT * FROM results TABLESAMPLE (50) REPEATABLE (4) ORDER BY taken, age LIMIT 5") {
 		t.Error("the seed changes nothing")
 	}
-	n.ask(t, "SELECT taken FROM "+sample+" LIMIT 3")
+	n.queryAllWays(t, "SELECT taken FROM "+sample+" LIMIT 3")
 }

@@ -13,13 +13,13 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// suggest adds the names that a wrong one may stand for.
-func suggest(err error, name string, names []string) error {
+// withSuggestions adds likely corrections for a misspelled name to err.
+func withSuggestions(err error, name string, names []string) error {
 	return errs.As(err).Suggest(sqlparse.Nearest(name, names)...)
 }
 
-// prepare keeps a statement under a name, once it is known to be one.
-func (s *session) prepare(n *sqlparse.Prepare) (*Result, error) {
+// prepare validates a statement and stores it in the session.
+func (s *execution) prepare(n *sqlparse.Prepare) (*Result, error) {
 	p := sessions.Prepared{Text: n.Text, AnsiQuotes: s.req.AnsiQuotes}
 	if n.Variable != nil {
 		var err error
@@ -27,22 +27,22 @@ func (s *session) prepare(n *sqlparse.Prepare) (*Result, error) {
 			return nil, err
 		}
 	}
-	err := s.inspect(p)
+	err := s.validatePrepared(p)
 	if _, needs, _ := parsePrepared(p); needs.InDashComment(err) {
 		p.Text = needs.SpaceComments(p.Text)
-		s.warnings = []Warning{{Code: "ambiguous-comment", Message: "-- without a blank is read as a comment"}}
-		err = s.inspect(p)
+		s.warnings = []Warning{{Code: "ambiguous-comment", Message: "-- without a space is read as a comment"}}
+		err = s.validatePrepared(p)
 	}
 	if err != nil {
-		return nil, s.inPrepared(err, n)
+		return nil, s.locatePrepareError(err, n)
 	}
 	next := s.client.Clone()
 	next.Prepared[lower(n.Name.Name)] = p
-	return s.keep(next)
+	return s.saveSession(next)
 }
 
 // textOf is the statement that a user variable holds.
-func (s *session) textOf(v *sqlparse.Variable) (string, error) {
+func (s *execution) textOf(v *sqlparse.Variable) (string, error) {
 	val, ok := s.client.Variables[lower(v.Name)]
 	if ok && val.Type.IsText() && val.S != "" {
 		return val.S, nil
@@ -51,14 +51,14 @@ func (s *session) textOf(v *sqlparse.Variable) (string, error) {
 		return "", s.errorf(v.Pos, errs.Meaning, "no-statement", 1064, "@%s is a %s and holds no statement", v.Name, val.Type)
 	}
 	e := s.errorf(v.Pos, errs.Meaning, "no-statement", 1064, "@%s is not set", v.Name)
-	return "", suggest(e, v.Name, slices.Collect(maps.Keys(s.client.Variables)))
+	return "", withSuggestions(e, v.Name, slices.Collect(maps.Keys(s.client.Variables)))
 }
 
-// inPrepared gives an error in a statement that is prepared its place. One that stands there as it is has it in the text that was sent.
-func (s *session) inPrepared(err error, n *sqlparse.Prepare) error {
+// locatePrepareError maps an error in an inline statement to its position in the PREPARE text.
+func (s *execution) locatePrepareError(err error, n *sqlparse.Prepare) error {
 	e := errs.As(err)
 	if e == nil || n.From == 0 {
-		return named(err, n.Name.Name)
+		return inPreparedStatement(err, n.Name.Name)
 	}
 	if e.SQL != nil {
 		e.SQL = sqlparse.Locate(s.req.SQL, sqlparse.Pos{Offset: e.SQL.Offset + n.From, Length: e.SQL.Length})
@@ -66,8 +66,8 @@ func (s *session) inPrepared(err error, n *sqlparse.Prepare) error {
 	return err
 }
 
-// named says of an error in which prepared statement it is, by name or, for EXECUTE IMMEDIATE, without one.
-func named(err error, name string) error {
+// inPreparedStatement prefixes err with the name of the prepared statement. The name is empty for EXECUTE IMMEDIATE.
+func inPreparedStatement(err error, name string) error {
 	e := errs.As(err)
 	if e == nil {
 		return err
@@ -77,18 +77,18 @@ func named(err error, name string) error {
 		return err
 	}
 	out := *e
-	if out.Detail = "in the text that is executed: " + e.Detail; name != "" {
+	if out.Detail = "in the executed text: " + e.Detail; name != "" {
 		out.Detail = "in the prepared statement " + strconv.Quote(name) + ": " + e.Detail
 	}
 	if e.SQL != nil {
-		place := *e.SQL
-		place.Prepared, out.SQL = name, &place
+		pos := *e.SQL
+		pos.Prepared, out.SQL = name, &pos
 	}
 	return &out
 }
 
-// inspect finds what is wrong with a statement before it has its values.
-func (s *session) inspect(p sessions.Prepared) error {
+// validatePrepared binds a statement with NULL for any missing value. If values were missing, only errors about names and access count.
+func (s *execution) validatePrepared(p sessions.Prepared) error {
 	stmt, _, err := parsePrepared(p)
 	if err != nil {
 		return err
@@ -102,14 +102,14 @@ func (s *session) inspect(p sessions.Prepared) error {
 			plain := *q
 			plain.Into, n = nil, &plain
 		}
-		_, err = probe.binder().Bind(n)
+		_, err = probe.newBinder().Bind(n)
 	case *sqlparse.Explain:
-		_, err = probe.binder().Bind(n.Query)
+		_, err = probe.newBinder().Bind(n.Query)
 	case *sqlparse.Insert, *sqlparse.Delete, *sqlparse.Update:
-		_, err = probe.statement(stmt)
+		_, err = probe.dispatch(stmt)
 	}
 	if e := errs.As(err); missing && e != nil && !slices.Contains([]string{"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "read-only-table", "system-table"}, e.Code) {
-		return nil // with the values it may be right
+		return nil // it may be valid with real values
 	}
 	return err
 }
@@ -127,40 +127,40 @@ func parsePrepared(p sessions.Prepared) (sqlparse.Statement, sqlparse.Needs, err
 	return stmt, needs, err
 }
 
-// execute runs a prepared statement. From here on the statement at hand is that one.
-func (s *session) execute(n *sqlparse.Execute) (*Result, error) {
-	p, err := s.executed(n)
+// executePrepared replaces the current statement with a prepared one and runs it.
+func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
+	p, err := s.resolveExecute(n)
 	if err != nil {
 		return nil, err
 	}
-	if s.using, err = s.values("USING", n.Using); err != nil {
+	if s.using, err = s.evalExprs("USING", n.Using); err != nil {
 		return nil, err
 	}
 	stmt, needs, err := parsePrepared(p)
 	if err != nil {
-		return nil, named(err, n.Name.Name)
+		return nil, inPreparedStatement(err, n.Name.Name)
 	}
 	req := *s.req
-	if req.Params, err = s.bound(n, needs.Params); err != nil {
+	if req.Params, err = s.executeParams(n, needs.Params); err != nil {
 		return nil, err
 	}
 	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
 	s.req, s.needs, s.executing = &req, needs, n
 	s.warn(needs.Warnings)
 	if n.Explain == nil {
-		return s.statement(stmt)
+		return s.dispatch(stmt)
 	}
 	q, ok := stmt.(sqlparse.Query)
 	if !ok {
 		return nil, s.errorf(sqlparse.Pos{Length: 1}, errs.Meaning, "unsupported-syntax", 1235, "only queries can be explained")
 	}
-	how := *n.Explain
-	how.Query = q
-	return s.explain(&how)
+	explain := *n.Explain
+	explain.Query = q
+	return s.explain(&explain)
 }
 
-// executed finds what EXECUTE names.
-func (s *session) executed(n *sqlparse.Execute) (sessions.Prepared, error) {
+// resolveExecute returns the statement that EXECUTE refers to.
+func (s *execution) resolveExecute(n *sqlparse.Execute) (sessions.Prepared, error) {
 	switch x := n.Immediate.(type) {
 	case *sqlparse.Literal:
 		return sessions.Prepared{Text: x.Text, AnsiQuotes: s.req.AnsiQuotes}, nil
@@ -171,26 +171,26 @@ func (s *session) executed(n *sqlparse.Execute) (sessions.Prepared, error) {
 	return s.findPrepared(n.Name)
 }
 
-func (s *session) findPrepared(n sqlparse.Name) (sessions.Prepared, error) {
+func (s *execution) findPrepared(n sqlparse.Name) (sessions.Prepared, error) {
 	p, ok := s.client.Prepared[lower(n.Name)]
 	if ok {
 		return p, nil
 	}
 	e := s.errorf(n.Pos, errs.NotFound, "unknown-statement", 1243, "there is no prepared statement %q in this session", n.Name)
 	if len(s.client.Prepared) == 0 {
-		e.WithHint("the client keeps the session: it must send back what the answer to PREPARE gave it")
+		e.WithHint("the client keeps the session: it must send back the token from the response to PREPARE")
 	}
-	return p, suggest(e, n.Name, slices.Collect(maps.Keys(s.client.Prepared)))
+	return p, withSuggestions(e, n.Name, slices.Collect(maps.Keys(s.client.Prepared)))
 }
 
-// bound are the parameters of a prepared statement: the request's own, and the values behind USING for ?.
-func (s *session) bound(n *sqlparse.Execute, wanted int) (map[string]any, error) {
+// executeParams merges the request's parameters with the values after USING.
+func (s *execution) executeParams(n *sqlparse.Execute, wanted int) (map[string]any, error) {
 	out := maps.Clone(s.req.Params)
 	if out == nil {
 		out = map[string]any{}
 	}
 	if _, own := out["1"]; len(s.using) != wanted && (len(s.using) > 0 || !own) {
-		return nil, s.errorf(sqlparse.Pos{Length: len("EXECUTE")}, errs.Meaning, "parameter-count", 1210, "values for the ? of the prepared statement: %d are wanted, %d given", wanted, len(s.using)).
+		return nil, s.errorf(sqlparse.Pos{Length: len("EXECUTE")}, errs.Meaning, "parameter-count", 1210, "wrong number of values for the prepared statement: expected %d, got %d", wanted, len(s.using)).
 			WithHint("write EXECUTE name USING with a value for each ?")
 	}
 	for i, v := range s.using {
@@ -199,19 +199,17 @@ func (s *session) bound(n *sqlparse.Execute, wanted int) (map[string]any, error)
 	return out, nil
 }
 
-// deallocate forgets a prepared statement.
-func (s *session) deallocate(n *sqlparse.Deallocate) (*Result, error) {
+func (s *execution) deallocate(n *sqlparse.Deallocate) (*Result, error) {
 	if _, err := s.findPrepared(n.Name); err != nil {
 		return nil, err
 	}
 	next := s.client.Clone()
 	delete(next.Prepared, lower(n.Name.Name))
-	return s.keep(next)
+	return s.saveSession(next)
 }
 
-// signed marks the text of a statement that changes rows with what the session gave it, when a key may bring it again: other values make another
-// statement.
-func (s *session) signed(text string) string {
+// withValuesHash prefixes text with a hash of the session values it uses. Reusing an idempotency key with other values then counts as a different statement.
+func (s *execution) withValuesHash(text string) string {
 	var b []byte
 	for _, name := range s.needs.Variables {
 		b = expr.AppendValue(b, s.client.Variables[name])

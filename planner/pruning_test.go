@@ -30,7 +30,7 @@ func (n *node) unpruned(t testing.TB) *node {
 	return &out
 }
 
-// longCode is a text that statistics cut: those of two codes differ only past the cut.
+// longCode returns a string that statistics truncate. Two codes differ only after the truncation point.
 func longCode(k int) string { return fmt.Sprintf("%s%d", strings.Repeat("Z", 80), k) }
 
 // randomRows are one hospital's month, with all that statistics find hard: NULLs, NaN, -0, long texts, columns of NULLs alone.
@@ -134,9 +134,9 @@ var everyAnswer = []string{
 	"SELECT COUNT(*), MIN(code), MAX(code), MIN(taken), MAX(taken), COUNT(code), COUNT(taken) FROM results WHERE %s",
 }
 
-// TestPruningNeverChangesAnAnswer puts random conditions to random histories of a table (loads, replacements, reverts, a new
+// TestPruningPreservesResults puts random conditions to random histories of a table (loads, replacements, reverts, a new
 // column, a wider one), with all that leaves something unread and without any of it, now and at earlier catalog indexes.
-func TestPruningNeverChangesAnAnswer(t *testing.T) {
+func TestPruningPreservesResults(t *testing.T) {
 	histories, conditions := 4, 60
 	if testing.Short() {
 		histories, conditions = 2, 30
@@ -146,11 +146,11 @@ func TestPruningNeverChangesAnAnswer(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 7))
 			n := newNodeWith(t, false, storageOfSmallGroups())
 			n.propose(t, &catalog.PutTable{Table: resultsTable()})
-			type moment struct {
+			type timestamp struct {
 				index       uint64
 				sql, answer string
 			}
-			var past []moment
+			var past []timestamp
 			for step := range 18 {
 				change(t, r, n)
 				switch step {
@@ -160,11 +160,11 @@ func TestPruningNeverChangesAnAnswer(t *testing.T) {
 					alter(t, n, "ALTER TABLE results ADD COLUMN extra INT")
 				}
 				sql := fmt.Sprintf(everyAnswer[step%len(everyAnswer)], predicate(r, 1))
-				got, err := answer(t.Context(), n, sql, planner.Debug{NoPrune: true, NoMetadata: true})
+				got, err := resultText(t.Context(), n, sql, planner.Debug{NoPrune: true, NoMetadata: true})
 				if err != nil {
 					t.Fatalf("%s: %v", sql, err)
 				}
-				past = append(past, moment{n.catalog.Snapshot().Index(), sql, strings.Join(got, "\n")})
+				past = append(past, timestamp{n.catalog.Snapshot().Index(), sql, strings.Join(got, "\n")})
 			}
 			for _, m := range past {
 				got, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: m.sql, At: m.index})
@@ -176,7 +176,7 @@ func TestPruningNeverChangesAnAnswer(t *testing.T) {
 			pruned := int64(0)
 			for i := range conditions {
 				sql := fmt.Sprintf(everyAnswer[i%len(everyAnswer)], predicate(r, 2))
-				want, err := answer(t.Context(), full, sql, planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true})
+				want, err := resultText(t.Context(), full, sql, planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true})
 				if err != nil {
 					t.Errorf("%s: %v", sql, err)
 					continue
@@ -212,7 +212,7 @@ func alter(t testing.TB, n *node, sql string) {
 	}
 }
 
-// joined is the answer as one text, its rows in the order of their text.
+// joined returns the result as one string, with its rows sorted.
 func joined(rows [][]string) string {
 	var out []string
 	for _, r := range rows {

@@ -6,7 +6,7 @@ import (
 	"github.com/assaydb/assay/planner"
 )
 
-// TestAnsiQuotes holds that "x" is a name when that is asked for, and stays one in a view that others read.
+// TestAnsiQuotes checks that "x" is a name when that is asked for, and stays one in a view that others read.
 func TestAnsiQuotes(t *testing.T) {
 	n := newNode(t, false)
 	loadResults(t, n)

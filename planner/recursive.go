@@ -10,16 +10,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// rows runs a part of the statement whose rows the rest is planned for, and returns them.
-func (s *session) rows(b *bind.Binder, tree logical.Node) (_ [][]schema.Value, err error) {
-	plan, err := s.cut(b, tree)
+// materialize runs a subquery to completion and returns its rows.
+func (s *execution) materialize(b *bind.Binder, tree logical.Node) (_ [][]schema.Value, err error) {
+	plan, err := s.planTree(b, tree)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.checkBytes(plan); err != nil {
 		return nil, err
 	}
-	if err := s.takeTurn(plan); err != nil {
+	if err := s.admit(plan); err != nil {
 		return nil, err
 	}
 	stream, err := s.scatter.Run(s.ctx, plan.Plan)
@@ -27,10 +27,10 @@ func (s *session) rows(b *bind.Binder, tree logical.Node) (_ [][]schema.Value, e
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, stream.Close()) }()
-	return s.gathered(stream)
+	return s.collectRows(stream)
 }
 
-func (s *session) gathered(stream operator.Stream) ([][]schema.Value, error) {
+func (s *execution) collectRows(stream operator.Stream) ([][]schema.Value, error) {
 	var out [][]schema.Value
 	bytes := 0
 	for {

@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Running is a query under way. SQL is its text: show it only to who sent it and to operators of the node.
+// Running describes a query in progress. Show its SQL only to its sender and to the node's operators.
 type Running struct {
 	ID        schema.ID
 	Principal string
@@ -19,23 +19,23 @@ type Running struct {
 	Started   time.Time
 }
 
-// registry knows the running queries.
+// registry tracks the running queries.
 type registry struct {
 	mu      sync.Mutex
-	queries map[schema.ID]entry
+	queries map[schema.ID]registeredQuery
 }
 
-type entry struct {
+type registeredQuery struct {
 	Running
 	cancel context.CancelCauseFunc
 }
 
-func newRegistry() *registry { return &registry{queries: map[schema.ID]entry{}} }
+func newRegistry() *registry { return &registry{queries: map[schema.ID]registeredQuery{}} }
 
 func (r *registry) add(q Running, cancel context.CancelCauseFunc) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.queries[q.ID] = entry{q, cancel}
+	r.queries[q.ID] = registeredQuery{q, cancel}
 }
 
 func (r *registry) remove(id schema.ID) {

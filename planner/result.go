@@ -19,28 +19,28 @@ type Result struct {
 	Estimate     Estimate
 	Warnings     []Warning       // grows with Next; complete once Next has returned the end
 	Changed      bool            // the statement changed the catalog
-	Session      *sessions.State // what the statement made of the client's session; nil when it is as it was
+	Session      *sessions.State // the updated session; nil if unchanged
 
-	run       rows
+	source    rowSource
 	raised    *expr.Warnings
 	collected int // how many of raised are in Warnings
 }
 
-// rows is what stands behind a Result.
-type rows interface {
+// rowSource produces the rows of a Result.
+type rowSource interface {
 	next(ctx context.Context) (*batch.Batch, error)
 	stats() Stats
 	close() error
 }
 
-// Estimate is what planning knows before anything is read.
+// Estimate is the planner's bound on the data that a query reads.
 type Estimate struct {
 	Bytes         int64 // compressed bytes of the columns and segments that will be read, at most
 	Segments      int64 // segments to read
 	SegmentsTotal int64 // live segments of the tables named
 }
 
-// Stats is what a query has done so far; it is final once Next has returned the end.
+// Stats reports a query's progress. It is final once Next has returned the end.
 type Stats struct {
 	RowsScanned, BytesScanned       int64
 	SegmentsTotal, SegmentsPruned   int64
@@ -51,16 +51,15 @@ type Stats struct {
 	Cache                           string // "hit", "miss" or "bypass"
 }
 
-// Next returns the next rows, valid until the following call, and (nil, nil) at the end and ever after. After an error the
-// result is over and the rows that came before it are not the whole answer.
+// Next returns the next batch, valid until the following call. At the end it keeps returning (nil, nil). An error ends the result, and the rows returned so far are incomplete.
 func (r *Result) Next(ctx context.Context) (*batch.Batch, error) {
-	b, err := r.run.next(ctx)
+	b, err := r.source.next(ctx)
 	r.collectWarnings()
 	return b, err
 }
 
 // Stats may be called at any time.
-func (r *Result) Stats() Stats { return r.run.stats() }
+func (r *Result) Stats() Stats { return r.source.stats() }
 
 // Close stops the query if it still runs and frees what it holds. It may be called twice.
-func (r *Result) Close() error { return r.run.close() }
+func (r *Result) Close() error { return r.source.close() }

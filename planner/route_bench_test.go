@@ -16,24 +16,24 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// crew is fifty members that answer at once, and tells when the first was asked.
-type crew struct {
+// instantCluster has fifty nodes that respond immediately. It records the time of the first request.
+type instantCluster struct {
 	rule  *placement.Rule
 	nodes []scatter.Transport
 	at    map[string]int
 
-	begun atomic.Int64 // since the last query began, in nanoseconds; 0 while nobody was asked
+	begun atomic.Int64 // nanoseconds from the query's start to its first request; 0 before that
 	since time.Time
 	sent  atomic.Int64
 }
 
 type member struct {
-	*crew
+	*instantCluster
 	name string
 }
 
-func newCrew(n int) *crew {
-	c := &crew{at: map[string]int{}}
+func newCrew(n int) *instantCluster {
+	c := &instantCluster{at: map[string]int{}}
 	var members []catalog.Member
 	for i := range n {
 		name := fmt.Sprintf("n%02d", i+1)
@@ -45,9 +45,9 @@ func newCrew(n int) *crew {
 	return c
 }
 
-func (c *crew) View() scatter.View         { return c }
-func (c *crew) Nodes() []scatter.Transport { return c.nodes }
-func (c *crew) Holders(seg *schema.Segment, to []int) []int {
+func (c *instantCluster) View() scatter.View         { return c }
+func (c *instantCluster) Nodes() []scatter.Transport { return c.nodes }
+func (c *instantCluster) Holders(seg *schema.Segment, to []int) []int {
 	var room [4]string
 	for _, n := range c.rule.Holders(seg.ID, room[:0]) {
 		to = append(to, c.at[n])
@@ -64,11 +64,11 @@ func (m member) Run(_ context.Context, f *fragment.Fragment) (operator.Stream, e
 	return &canned{fields: f.Root.Fields()}, err
 }
 
-// BenchmarkRoute plans queries over 100,000 segments and deals them to fifty members: until the first fragment is on its way, and until all are.
+// BenchmarkRoute schedules 100,000 segments on fifty nodes and measures the time to the first and last fragment.
 func BenchmarkRoute(b *testing.B) {
 	c := newCrew(50)
 	over := scatter.New(scatter.Config{Local: scatter.NewLocal("n01", operator.Env{}, nil), Cluster: c})
-	e := planner.New(planner.Config{Catalog: crowd(b, 1000), Scatter: over})
+	e := planner.New(planner.Config{Catalog: largeCatalog(b, 1000), Scatter: over})
 	for _, q := range []struct{ name, sql string }{
 		{"point", "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},
 		{"month", "SELECT AVG(value) FROM labs WHERE collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},

@@ -10,31 +10,32 @@ import (
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 func equalFold(a, b string) bool { return strings.EqualFold(a, b) }
 
-// fixed gives at most one batch that is known already.
-type fixed struct {
+// constantRows yields at most one precomputed batch.
+type constantRows struct {
 	rows *batch.Batch
 	done Stats
 	end  func()
 }
 
-func (f *fixed) next(context.Context) (*batch.Batch, error) {
+func (f *constantRows) next(context.Context) (*batch.Batch, error) {
 	b := f.rows
 	f.rows = nil
 	return b, nil
 }
 
-func (f *fixed) stats() Stats { return f.done }
+func (f *constantRows) stats() Stats { return f.done }
 
-func (f *fixed) close() error {
+func (f *constantRows) close() error {
 	f.end()
 	return nil
 }
 
-// rowsBatch lays constant rows out in columns.
+// rowsBatch converts constant rows to a batch.
 func rowsBatch(v *logical.Values) *batch.Batch {
 	out := &batch.Batch{Len: len(v.Rows)}
 	for i, f := range v.Columns {
@@ -47,22 +48,22 @@ func rowsBatch(v *logical.Values) *batch.Batch {
 	return out
 }
 
-// streaming passes on what runs, counts it and enforces the limit on rows.
-type streaming struct {
-	*session
-	stream  operator.Stream
-	plan    *physical.Plan
-	maxRows int64
-	failed  error
-	over    bool
-	closed  bool
+// queryRows streams a running plan, counts its rows and enforces max_rows.
+type queryRows struct {
+	*execution
+	stream    operator.Stream
+	plan      *physical.Plan
+	maxRows   int64
+	failed    error
+	exhausted bool
+	closed    bool
 
 	returned atomic.Int64
 	final    atomic.Pointer[Stats]
 }
 
-func (r *streaming) next(ctx context.Context) (*batch.Batch, error) {
-	if r.failed != nil || r.over {
+func (r *queryRows) next(ctx context.Context) (*batch.Batch, error) {
+	if r.failed != nil || r.exhausted {
 		return nil, r.failed
 	}
 	// The stream runs under the query's own context; a caller that gives up on this call gives up on the query.
@@ -71,40 +72,40 @@ func (r *streaming) next(ctx context.Context) (*batch.Batch, error) {
 	stop()
 	switch {
 	case err != nil:
-		r.failed = r.explainError(err)
+		r.failed = r.annotateError(err)
 		return nil, r.failed
 	case b == nil:
-		r.over = true
-		r.finish()
+		r.exhausted = true
+		r.freezeStats()
 		return nil, nil
 	}
 	if n := r.returned.Add(int64(b.Alive())); r.maxRows > 0 && n > r.maxRows {
-		r.failed = errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %d rows (max_rows)", r.maxRows).WithHint("add LIMIT, aggregate, or raise max_rows")
+		r.failed = errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %s (max_rows)", plural.Count(r.maxRows, "row")).WithHint("add LIMIT, aggregate, or raise max_rows")
 		return nil, r.failed
 	}
 	return b, nil
 }
 
-func (r *streaming) stats() Stats {
+func (r *queryRows) stats() Stats {
 	if done := r.final.Load(); done != nil {
 		return *done
 	}
-	return r.current()
+	return r.liveStats()
 }
 
-func (r *streaming) current() Stats {
-	s := r.planned(r.plan)
+func (r *queryRows) liveStats() Stats {
+	s := r.planStats(r.plan)
 	s.RowsReturned = r.returned.Load()
 	tree := r.stream.Stats()
 	t := tree.Total()
 	s.RowsScanned, s.BytesScanned = t.RowsScanned, t.BytesScanned
 	s.SegmentsPruned += t.SegmentsPruned
 	s.RowGroupsTotal, s.RowGroupsPruned = t.RowGroupsTotal, t.RowGroupsPruned
-	s.Nodes = max(1, len(nodes(tree, map[string]bool{})))
+	s.Nodes = max(1, len(collectNodes(tree, map[string]bool{})))
 	return s
 }
 
-func nodes(s *operator.Stats, seen map[string]bool) map[string]bool {
+func collectNodes(s *operator.Stats, seen map[string]bool) map[string]bool {
 	if s == nil {
 		return seen
 	}
@@ -112,29 +113,29 @@ func nodes(s *operator.Stats, seen map[string]bool) map[string]bool {
 		seen[s.Node] = true
 	}
 	for _, in := range s.Inputs {
-		nodes(in, seen)
+		collectNodes(in, seen)
 	}
 	return seen
 }
 
-// finish keeps the counters before the stream that holds them goes away.
-func (r *streaming) finish() {
+// freezeStats copies the counters before the stream is closed.
+func (r *queryRows) freezeStats() {
 	if r.final.Load() == nil {
-		s := r.current()
+		s := r.liveStats()
 		r.final.Store(&s)
 	}
 }
 
-func (r *streaming) close() error {
+func (r *queryRows) close() error {
 	if r.closed {
 		return nil
 	}
 	r.closed = true
-	r.finish()
+	r.freezeStats()
 	err := r.stream.Close()
 	s := r.stats()
 	r.end()
 	r.log.Info("query ended", "query", r.id, "rows", s.RowsReturned, "rows_scanned", s.RowsScanned, "bytes_scanned", s.BytesScanned,
-		"elapsed", s.Elapsed, "complete", r.over, "code", codeOf(r.failed))
+		"elapsed", s.Elapsed, "complete", r.exhausted, "code", codeOf(r.failed))
 	return err
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// crowd fills a catalog with deliveries of 100 segments each: a hospital's file over 24 months.
-func crowd(b *testing.B, deliveries int) memory {
+// largeCatalog fills a catalog with deliveries of 100 segments each: a hospital's file over 24 months.
+func largeCatalog(b *testing.B, deliveries int) memory {
 	b.Helper()
 	m := catalog.New()
 	if _, err := m.Apply(catalog.Encode(&catalog.PutTable{Table: labsTable()})); err != nil {
@@ -42,7 +42,7 @@ func crowd(b *testing.B, deliveries int) memory {
 
 // BenchmarkPlanAtScale plans statements over two million segments: what each costs before anything is read.
 func BenchmarkPlanAtScale(b *testing.B) {
-	e := planner.New(planner.Config{Catalog: crowd(b, 20_000), Scatter: &canned{}})
+	e := planner.New(planner.Config{Catalog: largeCatalog(b, 20_000), Scatter: &canned{}})
 	for name, sql := range map[string]string{
 		"count":                   "SELECT COUNT(*) FROM labs",
 		"min-max":                 "SELECT MIN(collected_at), MAX(collected_at) FROM labs",

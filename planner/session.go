@@ -15,42 +15,42 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// session is one statement from its acceptance to its end.
-type session struct {
+// execution is the state of one statement from acceptance to completion.
+type execution struct {
 	*Engine
 	req      *Request
 	id       schema.ID
 	started  time.Time
 	ctx      context.Context
-	end      func() // idempotent: cancels, leaves the registry, gives back the turn
+	end      func() // cancels, unregisters and releases the permit; idempotent
 	snap     *catalog.Snapshot
 	env      *expr.Env
 	warnings []Warning
-	release  func() // the turn, nil when none was taken
-	plans    int    // so far
+	release  func() // releases the admission permit; nil before admission
+	plans    int    // number of plans built so far
 
-	onlyPlans bool // nothing may run
+	planOnly bool // EXPLAIN without ANALYZE: nothing may run
 
-	client    *sessions.State // the client's session as it is by now
-	changed   bool            // by this statement
-	missing   *bool           // see bind.Binder.Missing
-	needs     sqlparse.Needs
-	executing *sqlparse.Execute // whose prepared statement this is, nil for none
-	using     []schema.Value    // its values for ?
+	client         *sessions.State // the client's current session
+	sessionChanged bool
+	missing        *bool // see bind.Binder.Missing
+	needs          sqlparse.Needs
+	executing      *sqlparse.Execute // the EXECUTE being run, if any
+	using          []schema.Value    // its values for ?
 }
 
-// planID is what the nodes know a plan by: the statement's own id for the first.
-func (s *session) planID() schema.ID {
+// planID returns an ID for the next plan. The first plan uses the statement's ID.
+func (s *execution) planID() schema.ID {
 	if s.plans++; s.plans > 1 {
 		return schema.NewID()
 	}
 	return s.id
 }
 
-// begin sets up the deadline and the registry.
-func (e *Engine) begin(ctx context.Context, req *Request) (*session, error) {
-	req = inherit(req)
-	zone, err := location(req.Zone)
+// newExecution validates a request, sets its deadline and registers it.
+func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, error) {
+	req = withSessionDefaults(req)
+	zone, err := parseZone(req.Zone)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func (e *Engine) begin(ctx context.Context, req *Request) (*session, error) {
 		return nil, errs.New(errs.Invalid, "bad-parameter", "cache=%q is not known", req.Cache).WithHint("use cache=use or cache=bypass")
 	}
 	now := e.now()
-	s := &session{Engine: e, req: req, id: schema.NewID(), started: now, env: &expr.Env{Zone: zone, Now: now.UnixMicro()}, client: cmp.Or(req.Session, &sessions.State{})}
+	s := &execution{Engine: e, req: req, id: schema.NewID(), started: now, env: &expr.Env{Zone: zone, Now: now.UnixMicro()}, client: cmp.Or(req.Session, &sessions.State{})}
 	timeout := e.limits.Timeout
 	if req.Timeout > 0 {
 		timeout = min(timeout, req.Timeout)
@@ -84,7 +84,7 @@ func (e *Engine) begin(ctx context.Context, req *Request) (*session, error) {
 	return s, nil
 }
 
-func location(zone string) (*time.Location, error) {
+func parseZone(zone string) (*time.Location, error) {
 	loc, err := expr.Location(zone)
 	if err != nil {
 		return nil, errs.New(errs.Invalid, "bad-parameter", "tz=%q is not a time zone", zone).WithHint("use an IANA name such as Europe/Vienna, or an offset such as +01:00, with %%2B for + in a URL")
@@ -92,8 +92,8 @@ func location(zone string) (*time.Location, error) {
 	return loc, nil
 }
 
-// deadline ends the statement after a time, for that reason.
-func (s *session) deadline(limit time.Duration, cause error) {
+// addTimeout cancels the statement with cause after limit.
+func (s *execution) addTimeout(limit time.Duration, cause error) {
 	ctx, stop := context.WithTimeoutCause(s.ctx, limit, cause)
 	end := s.end
 	s.ctx, s.end = ctx, func() {
@@ -102,11 +102,11 @@ func (s *session) deadline(limit time.Duration, cause error) {
 	}
 }
 
-// explainError replaces a bare context error by the reason for which the context ended, and names the prepared statement that failed.
-func (s *session) explainError(err error) error {
+// annotateError replaces a bare context error with its cause, and names the prepared statement that failed.
+func (s *execution) annotateError(err error) error {
 	if errs.As(err) != nil && errs.KindOf(err) != errs.Internal {
 		if s.executing != nil {
-			return named(err, s.executing.Name.Name)
+			return inPreparedStatement(err, s.executing.Name.Name)
 		}
 		return err
 	}
@@ -123,8 +123,8 @@ func (s *session) explainError(err error) error {
 	return errs.New(errs.Canceled, "query-canceled", "the caller went away")
 }
 
-// view takes the statement's one snapshot.
-func (s *session) view() error {
+// pinSnapshot selects the snapshot that the whole statement reads.
+func (s *execution) pinSnapshot() error {
 	if s.req.MinIndex > 0 {
 		if err := s.catalog.WaitIndex(s.ctx, s.req.MinIndex); err != nil {
 			return err
@@ -139,79 +139,79 @@ func (s *session) view() error {
 	return err
 }
 
-func (s *session) binder() *bind.Binder {
+func (s *execution) newBinder() *bind.Binder {
 	return &bind.Binder{
 		Sizes: func(table uint32) (rows, bytes int64) {
 			k := s.snap.Totals(table)
 			return k.Rows, k.Bytes
 		},
-		Text: s.req.SQL, Tables: s.snap, Policy: s.policy, Params: s.req.Params, Env: s.env, Past: s.past,
+		Text: s.req.SQL, Tables: s.snap, Policy: s.policy, Params: s.req.Params, Env: s.env, Past: s.tablesAsOf,
 		Principal: bind.Principal{Name: s.req.Principal.Name, Roles: s.req.Principal.Roles},
-		Settings:  s.settings(), User: s.client.Variables, Missing: s.missing,
+		Settings:  s.effectiveSettings(), User: s.client.Variables, Missing: s.missing,
 	}
 }
 
-// run parses the statement and does what it says.
-func (s *session) run() (*Result, error) {
+// parseAndRun runs the statement, retrying with --x as a comment if necessary.
+func (s *execution) parseAndRun() (*Result, error) {
 	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes}
 	res, err := s.runWith(options)
 	if s.executing == nil && s.needs.InDashComment(err) {
-		// SELECT a --note has no meaning as a - -note. Binding failed, so nothing has been done yet.
+		// SELECT a --note did not bind as a - -note. Nothing has run yet, so a retry is safe.
 		options.DashComments, s.warnings = true, nil
 		return s.runWith(options)
 	}
 	return res, err
 }
 
-func (s *session) runWith(options sqlparse.Options) (*Result, error) {
+func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 	stmt, needs, err := sqlparse.ParseNeeds(s.req.SQL, options)
 	if err != nil {
 		return nil, err
 	}
 	s.needs = needs
 	s.warn(needs.Warnings)
-	if err := s.view(); err != nil {
+	if err := s.pinSnapshot(); err != nil {
 		return nil, err
 	}
-	res, err := s.statement(stmt)
+	res, err := s.dispatch(stmt)
 	if err != nil {
 		return nil, err
 	}
 	if res.CatalogIndex == 0 {
 		res.CatalogIndex = s.snap.Index()
 	}
-	if s.changed {
+	if s.sessionChanged {
 		res.Session = s.client
 	}
 	return res, nil
 }
 
-func (s *session) statement(stmt sqlparse.Statement) (*Result, error) {
+func (s *execution) dispatch(stmt sqlparse.Statement) (*Result, error) {
 	switch n := stmt.(type) {
 	case sqlparse.Query:
-		s.hurry()
+		s.applyMaxExecutionTime()
 		if q, ok := n.(*sqlparse.Select); ok && len(q.Into) > 0 {
-			return s.into(q)
+			return s.selectInto(q)
 		}
-		return s.query(s.limited(n))
+		return s.runQuery(s.withSelectLimit(n))
 	case *sqlparse.Explain:
-		s.hurry()
+		s.applyMaxExecutionTime()
 		return s.explain(n)
 	case *sqlparse.Show:
-		return s.show(n)
+		return s.tableFor(n)
 	case *sqlparse.Use:
-		return s.use(n)
+		return s.useDatabase(n)
 	case *sqlparse.Set:
-		return s.set(n)
+		return s.runSet(n)
 	case *sqlparse.Prepare:
 		return s.prepare(n)
 	case *sqlparse.Execute:
-		return s.execute(n)
+		return s.executePrepared(n)
 	case *sqlparse.Deallocate:
 		return s.deallocate(n)
 	}
 	if s.req.ReadOnly {
-		return nil, readOnly()
+		return nil, readOnlyError()
 	}
 	switch n := stmt.(type) {
 	case *sqlparse.CreateTable:
@@ -234,13 +234,13 @@ func (s *session) statement(stmt sqlparse.Statement) (*Result, error) {
 	return nil, errs.New(errs.Internal, "bug", "BUG: no way to run %T", stmt)
 }
 
-func readOnly() error {
+func readOnlyError() error {
 	e := errs.New(errs.Invalid, "read-only", "this request may only read, and the statement changes something").WithHint("send it with POST")
 	e.MySQL = 1290
 	return e
 }
 
-func (s *session) warn(list []bind.Warning) {
+func (s *execution) warn(list []bind.Warning) {
 	for _, w := range list {
 		out := Warning{Code: w.Code, Message: w.Message}
 		if p := sqlparse.Locate(s.req.SQL, w.Pos); p != nil {

@@ -36,7 +36,7 @@ func (c *conversation) must(sql string) string {
 	return out
 }
 
-// TestPreparedByAnother: whoever sends a session has his own rights and no more.
+// A session from another user grants no extra privileges.
 func TestPreparedByAnother(t *testing.T) {
 	e := planner.New(planner.Config{Catalog: labsCatalog(t), Scatter: &canned{nodes: 1}, Policy: onlyFor{}})
 	c := &conversation{T: t, engine: e, who: "owner"}
@@ -76,7 +76,7 @@ func TestReadOnlySession(t *testing.T) {
 	}
 }
 
-// TestSessionLimit: max_execution_time ends queries, and the request's own limit goes before it.
+// max_execution_time ends queries, and the request's own timeout overrides it.
 func TestSessionLimit(t *testing.T) {
 	n := newNode(t, false)
 	c := &conversation{T: t, engine: n.engine}
@@ -96,7 +96,7 @@ func TestSessionLimit(t *testing.T) {
 	}
 }
 
-// TestFullSession: what does not fit is refused, and the session stays as it was.
+// A change that overflows the session is refused and leaves it intact.
 func TestFullSession(t *testing.T) {
 	c := &conversation{T: t, engine: newNode(t, false).engine}
 	c.must("SET @a = 'kept'")

@@ -7,20 +7,21 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// set is SET. All values are computed before any of them counts, as in MySQL, and an error leaves the session as it was.
-func (s *session) set(n *sqlparse.Set) (*Result, error) {
+// runSet runs SET. As in MySQL, all values are computed before any is assigned. An error leaves the session unchanged.
+func (s *execution) runSet(n *sqlparse.Set) (*Result, error) {
 	var list []sqlparse.Expr
 	for _, x := range n.Settings {
-		e, err := s.toSet(x)
+		e, err := s.settingExpr(x)
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, e)
 	}
-	values, err := s.values("SET", list)
+	values, err := s.evalExprs("SET", list)
 	if err != nil {
 		return nil, err
 	}
@@ -28,15 +29,15 @@ func (s *session) set(n *sqlparse.Set) (*Result, error) {
 	for i, x := range n.Settings {
 		if x.User {
 			next.SetVariable(x.Name, values[i])
-		} else if err := s.setting(next, x, values[i]); err != nil {
+		} else if err := s.assign(next, x, values[i]); err != nil {
 			return nil, err
 		}
 	}
-	return s.keep(next)
+	return s.saveSession(next)
 }
 
-// toSet is the expression that a variable is set to. A bare word is one of the values that a system variable may have.
-func (s *session) toSet(x sqlparse.Setting) (sqlparse.Expr, error) {
+// settingExpr returns the expression to assign. For a system variable, a bare word is a string.
+func (s *execution) settingExpr(x sqlparse.Setting) (sqlparse.Expr, error) {
 	word, _ := x.Value.(*sqlparse.Column)
 	switch {
 	case x.Value == nil && x.User:
@@ -49,22 +50,22 @@ func (s *session) toSet(x sqlparse.Setting) (sqlparse.Expr, error) {
 	return x.Value, nil
 }
 
-// keep makes a session the client's.
-func (s *session) keep(next *sessions.State) (*Result, error) {
+// saveSession makes next the session that is returned to the client.
+func (s *execution) saveSession(next *sessions.State) (*Result, error) {
 	if s.req.Detached {
-		return nil, errs.New(errs.Meaning, "detached-session", "the session cannot be changed here: it travels with the answer, for which nobody waits").WithHint("send the statement to /v1/sql")
+		return nil, errs.New(errs.Meaning, "detached-session", "the session cannot be changed here: no client is waiting to receive it").WithHint("send the statement to /v1/sql")
 	}
 	if err := next.Pack(); err != nil {
 		return nil, err
 	}
 	if !s.req.DryRun {
-		s.client, s.changed = next, true
+		s.client, s.sessionChanged = next, true
 	}
-	return s.constant(&logical.Values{}), nil
+	return s.constantResult(&logical.Values{}), nil
 }
 
-// values computes the expressions of a clause, which stand by themselves.
-func (s *session) values(clause string, list []sqlparse.Expr) ([]schema.Value, error) {
+// evalExprs evaluates the standalone expressions of a clause.
+func (s *execution) evalExprs(clause string, list []sqlparse.Expr) ([]schema.Value, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
@@ -72,16 +73,16 @@ func (s *session) values(clause string, list []sqlparse.Expr) ([]schema.Value, e
 	for _, e := range list {
 		q.Items = append(q.Items, sqlparse.SelectItem{Pos: e.Position(), Expr: e, Text: "value"})
 	}
-	rows, _, err := s.few(q)
+	rows, _, err := s.evalSmallQuery(q)
 	if err != nil {
 		return nil, err
 	}
 	return rows[0], nil
 }
 
-// few runs a query of which a row or two are wanted. With a dry run all that takes reading is NULL.
-func (s *session) few(q *sqlparse.Select) ([][]schema.Value, []batch.Field, error) {
-	b := s.runner()
+// evalSmallQuery runs a query that should return one row. A dry run returns NULLs unless the query is constant.
+func (s *execution) evalSmallQuery(q *sqlparse.Select) ([][]schema.Value, []batch.Field, error) {
+	b := s.executingBinder()
 	tree, err := b.BindForVariables(q)
 	s.warn(b.Warnings)
 	if err != nil {
@@ -98,11 +99,11 @@ func (s *session) few(q *sqlparse.Select) ([][]schema.Value, []batch.Field, erro
 		}
 		return [][]schema.Value{row}, fields, nil
 	}
-	rows, err := s.rows(b, tree)
+	rows, err := s.materialize(b, tree)
 	return rows, fields, err
 }
 
-// constantRow is the one row of a query that reads nothing, nil for any other and for one that fails.
+// constantRow folds a query without input to its single row. It returns nil if that is not possible.
 func constantRow(tree logical.Node, env *expr.Env) []schema.Value {
 	p, ok := tree.(*logical.Project)
 	if !ok {
@@ -122,28 +123,28 @@ func constantRow(tree logical.Node, env *expr.Env) []schema.Value {
 	return row
 }
 
-// into is SELECT ... INTO @a, @b: the columns of the one row that the query gives.
-func (s *session) into(q *sqlparse.Select) (*Result, error) {
+// selectInto runs SELECT ... INTO @a, @b.
+func (s *execution) selectInto(q *sqlparse.Select) (*Result, error) {
 	names, plain := q.Into, *q
 	plain.Into = nil
 	if plain.Limit == nil {
 		plain.Limit = &sqlparse.Limit{Count: &sqlparse.Literal{Kind: sqlparse.IntegerLiteral, Text: "2"}}
 	}
-	rows, fields, err := s.few(&plain)
+	rows, fields, err := s.evalSmallQuery(&plain)
 	switch {
 	case err != nil:
 		return nil, err
 	case len(fields) != len(names):
-		return nil, s.errorf(names[0].Pos, errs.Meaning, "column-count", 1222, "the query gives %d columns for %d variables", len(fields), len(names))
+		return nil, s.errorf(names[0].Pos, errs.Meaning, "column-count", 1222, "the query returns %s for %s", plural.Count(len(fields), "column"), plural.Count(len(names), "variable"))
 	case len(rows) > 1:
-		return nil, s.errorf(names[0].Pos, errs.Meaning, "several-rows", 1172, "the query gives more than one row").WithHint("aggregate, or add LIMIT 1")
+		return nil, s.errorf(names[0].Pos, errs.Meaning, "several-rows", 1172, "the query returns more than one row").WithHint("aggregate, or add LIMIT 1")
 	case len(rows) == 0:
-		s.warnings = append(s.warnings, Warning{Code: "no-rows", Message: "the query gave no row, and the variables keep their values"})
-		return s.constant(&logical.Values{}), nil
+		s.warnings = append(s.warnings, Warning{Code: "no-rows", Message: "the query returned no rows; the variables are unchanged"})
+		return s.constantResult(&logical.Values{}), nil
 	}
 	next := s.client.Clone()
 	for i, v := range names {
 		next.SetVariable(lower(v.Name), rows[0][i])
 	}
-	return s.keep(next)
+	return s.saveSession(next)
 }

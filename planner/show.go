@@ -18,8 +18,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// show answers SHOW and DESCRIBE with constant rows.
-func (s *session) show(n *sqlparse.Show) (*Result, error) {
+// tableFor returns the result of SHOW or DESCRIBE.
+func (s *execution) tableFor(n *sqlparse.Show) (*Result, error) {
 	information, err := s.showsInformation(n)
 	if err != nil {
 		return nil, err
@@ -49,16 +49,16 @@ func (s *session) show(n *sqlparse.Show) (*Result, error) {
 		}
 	}
 	if n.Like != "" {
-		if v.Rows, err = like(v.Rows, n.Like); err != nil {
+		if v.Rows, err = filterLike(v.Rows, n.Like); err != nil {
 			return nil, err
 		}
 	}
 	if n.Where != nil {
-		if err := s.binder().Keep(v, n.Where); err != nil {
+		if err := s.newBinder().Keep(v, n.Where); err != nil {
 			return nil, err
 		}
 	}
-	return s.constant(v), nil
+	return s.constantResult(v), nil
 }
 
 func textTable(names []string, rows ...[]string) *logical.Values {
@@ -76,8 +76,8 @@ func textTable(names []string, rows ...[]string) *logical.Values {
 	return v
 }
 
-// like keeps the rows whose first column matches a LIKE pattern, in any case, as SHOW does.
-func like(rows [][]schema.Value, pattern string) ([][]schema.Value, error) {
+// filterLike keeps the rows whose first column matches a LIKE pattern, ignoring case.
+func filterLike(rows [][]schema.Value, pattern string) ([][]schema.Value, error) {
 	col := &expr.Column{Name: "name", Typ: schema.TypeVarchar}
 	cond, err := expr.NewCall("like", col, &expr.Literal{Value: schema.TextValue(strings.ToLower(pattern))})
 	if err != nil {
@@ -102,7 +102,7 @@ func like(rows [][]schema.Value, pattern string) ([][]schema.Value, error) {
 	return out, nil
 }
 
-func (s *session) showTables(n *sqlparse.Show, information bool) *logical.Values {
+func (s *execution) showTables(n *sqlparse.Show, information bool) *logical.Values {
 	v := textTable([]string{"Tables_in_" + cmp.Or(lower(n.Database), system.Database), "Table_type"})
 	if !n.Full {
 		v.Columns = v.Columns[:1]
@@ -113,11 +113,11 @@ func (s *session) showTables(n *sqlparse.Show, information bool) *logical.Values
 		}
 		return v
 	}
-	for _, t := range s.binder().Visible() {
+	for _, t := range s.newBinder().Visible() {
 		row := []schema.Value{schema.TextValue(t.Name), schema.TextValue("BASE TABLE")}
 		v.Rows = append(v.Rows, row[:len(v.Columns)])
 	}
-	for _, t := range s.binder().Views() {
+	for _, t := range s.newBinder().Views() {
 		row := []schema.Value{schema.TextValue(t.Name), schema.TextValue("VIEW")}
 		v.Rows = append(v.Rows, row[:len(v.Columns)])
 	}
@@ -126,11 +126,11 @@ func (s *session) showTables(n *sqlparse.Show, information bool) *logical.Values
 }
 
 // showVariables lists the session's variables, or the server's own.
-func (s *session) showVariables(plain bool) *logical.Values {
+func (s *execution) showVariables(global bool) *logical.Values {
 	v := textTable([]string{"Variable_name", "Value"})
 	vars := system.Variables()
-	if !plain {
-		maps.Copy(vars, s.settings())
+	if !global {
+		maps.Copy(vars, s.effectiveSettings())
 	}
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		v.Rows = append(v.Rows, []schema.Value{schema.TextValue(name), schema.TextValue(vars[name].String())})
@@ -146,12 +146,12 @@ func showFunctions() *logical.Values {
 	return v
 }
 
-// showTable answers what is asked about one table.
-func (s *session) showTable(n *sqlparse.Show, information bool) (*logical.Values, error) {
-	if v, ok := s.binder().FindView(n.Table); ok && !information {
+// showTable handles the forms of SHOW that describe one table or view.
+func (s *execution) showTable(n *sqlparse.Show, information bool) (*logical.Values, error) {
+	if v, ok := s.newBinder().FindView(n.Table); ok && !information {
 		return s.showView(n, v)
 	}
-	t, err := s.binder().Describe(&sqlparse.TableName{Pos: n.Pos, Database: n.Database, Name: n.Table})
+	t, err := s.newBinder().Describe(&sqlparse.TableName{Pos: n.Pos, Database: n.Database, Name: n.Table})
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func (s *session) showTable(n *sqlparse.Show, information bool) (*logical.Values
 	return nil, errs.New(errs.Internal, "bug", "BUG: no SHOW of kind %d", n.Kind)
 }
 
-// createText writes a statement that makes the table again; a codec and what is attached are comments.
+// createText returns the CREATE TABLE statement for t. The codec and any attached location appear as comments.
 func createText(t *schema.Table) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "CREATE TABLE `%s` (\n", t.Name)

@@ -7,8 +7,8 @@ import (
 	"github.com/assaydb/assay/planner/system"
 )
 
-// showFixed answers what tools ask a MySQL server about itself when they connect.
-func (s *session) showFixed(what string) *logical.Values {
+// showFixed handles the SHOW statements that MySQL tools send when they connect.
+func (s *execution) showFixed(what string) *logical.Values {
 	none := func(names ...string) *logical.Values { return textTable(names) }
 	switch what {
 	case "charset":
@@ -39,8 +39,8 @@ func (s *session) showFixed(what string) *logical.Values {
 	return none("Database", "Table", "In_use", "Name_locked") // open tables
 }
 
-// showProcesses lists the principal's own statements under way on this node.
-func (s *session) showProcesses() *logical.Values {
+// showProcesses lists the principal's own running statements on this node.
+func (s *execution) showProcesses() *logical.Values {
 	v := textTable([]string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info"})
 	for _, q := range s.queries.list() {
 		if q.Principal == s.req.Principal.Name {

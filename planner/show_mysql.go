@@ -12,10 +12,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Drivers read the answers of SHOW by position as well as by name, so these have MySQL's columns in MySQL's order.
+// Drivers read SHOW results by position as well as by name, so these have MySQL's columns in MySQL's order.
 
 // showsInformation reports whether SHOW asks about information_schema, and refuses a database that does not exist.
-func (s *session) showsInformation(n *sqlparse.Show) (bool, error) {
+func (s *execution) showsInformation(n *sqlparse.Show) (bool, error) {
 	switch lower(n.Database) {
 	case "", system.Database:
 		return false, nil
@@ -26,9 +26,9 @@ func (s *session) showsInformation(n *sqlparse.Show) (bool, error) {
 		WithHint("the databases are %s and information_schema", system.Database)
 }
 
-// showStatus tells how much the catalog counts in each table. Segments and Deliveries follow MySQL's columns.
-func (s *session) showStatus(information bool) *logical.Values {
-	text, whole, moment := schema.TypeVarchar, schema.TypeInt64, schema.TypeTimestamp
+// showStatus returns each table's totals. Segments and Deliveries come after MySQL's columns.
+func (s *execution) showStatus(information bool) *logical.Values {
+	text, integer, timestamp := schema.TypeVarchar, schema.TypeInt64, schema.TypeTimestamp
 	v := &logical.Values{}
 	add := func(t schema.Type, names ...string) {
 		for _, n := range names {
@@ -36,25 +36,25 @@ func (s *session) showStatus(information bool) *logical.Values {
 		}
 	}
 	add(text, "Name", "Engine")
-	add(whole, "Version")
+	add(integer, "Version")
 	add(text, "Row_format")
-	add(whole, "Rows", "Avg_row_length", "Data_length", "Max_data_length", "Index_length", "Data_free", "Auto_increment")
-	add(moment, "Create_time", "Update_time", "Check_time")
+	add(integer, "Rows", "Avg_row_length", "Data_length", "Max_data_length", "Index_length", "Data_free", "Auto_increment")
+	add(timestamp, "Create_time", "Update_time", "Check_time")
 	add(text, "Collation")
-	add(whole, "Checksum")
+	add(integer, "Checksum")
 	add(text, "Create_options", "Comment")
-	add(whole, "Segments", "Deliveries")
+	add(integer, "Segments", "Deliveries")
 	if information {
 		return v
 	}
 
-	none, never := schema.NullValue(whole), schema.NullValue(moment)
-	for _, t := range s.binder().Visible() {
+	none, never := schema.NullValue(integer), schema.NullValue(timestamp)
+	for _, t := range s.newBinder().Visible() {
 		k := s.snap.Totals(t.ID)
-		v.Rows = append(v.Rows, append(textValues(t.Name, "Assay"), number(10), schema.TextValue("Compressed"),
-			number(k.Rows), number(k.Bytes/max(k.Rows, 1)), number(k.Bytes), number(0), number(0), number(0), none,
+		v.Rows = append(v.Rows, append(textValues(t.Name, "Assay"), intValue(10), schema.TextValue("Compressed"),
+			intValue(k.Rows), intValue(k.Bytes/max(k.Rows, 1)), intValue(k.Bytes), intValue(0), intValue(0), intValue(0), none,
 			never, never, never, schema.TextValue("utf8mb4_bin"), none, schema.TextValue(""),
-			schema.TextValue(t.Describe()), number(k.Segments), number(k.Deliveries)))
+			schema.TextValue(t.Describe()), intValue(k.Segments), intValue(k.Deliveries)))
 	}
 	return v
 }

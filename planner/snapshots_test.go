@@ -12,8 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestReadersSeeOneWholeDelivery asks from a hundred readers while a slot is replaced again and again: every answer, from
-// metadata, a scan or a grouping, is that of one of the two files.
+// A hundred readers query a slot while it is replaced repeatedly. Every result must reflect exactly one whole delivery.
 func TestReadersSeeOneWholeDelivery(t *testing.T) {
 	n := newNode(t, false)
 	loadResults(t, n)
@@ -73,22 +72,22 @@ func TestReadersSeeOneWholeDelivery(t *testing.T) {
 	readers.Wait()
 }
 
-// TestTravel asks at every index of a history: replace, revert, drop, and past what retention has kept.
-func TestTravel(t *testing.T) {
+// TestTimeTravel queries every index of a history with a replace, a revert and a drop, and beyond retention.
+func TestTimeTravel(t *testing.T) {
 	n := newNode(t, false)
 	n.propose(t, &catalog.PutTable{Table: resultsTable()})
 	const sql = "SELECT COUNT(*), SUM(age) FROM results"
-	type moment struct {
+	type timestamp struct {
 		index  uint64
 		answer string
 	}
-	var past []moment
+	var past []timestamp
 	mark := func() {
 		rows, res, err := texts(t.Context(), n.engine, &planner.Request{SQL: sql})
 		if err != nil || res.CatalogIndex != n.catalog.Snapshot().Index() {
 			t.Fatalf("%+v, %v", res, err)
 		}
-		past = append(past, moment{res.CatalogIndex, joined(rows)})
+		past = append(past, timestamp{res.CatalogIndex, joined(rows)})
 	}
 	mark()
 	for _, count := range []int{10, 20, 30} {
@@ -117,7 +116,7 @@ func TestTravel(t *testing.T) {
 	want(t, err, errs.Gone, "history-expired")
 }
 
-// TestMinIndexWaits holds that a query waits for the index it needs and sees what came with it.
+// TestMinIndexWaits checks that a query waits for the index it needs and sees what came with it.
 func TestMinIndexWaits(t *testing.T) {
 	n := newNode(t, false)
 	loadResults(t, n)

@@ -12,27 +12,27 @@ import (
 // columnKey names a column of a table.
 type columnKey struct{ table, column uint32 }
 
-// knownColumn is what was learned of a column when its table had so many rows.
-type knownColumn struct {
+// cachedColumn is a column's statistics and the table's row count when they were sampled.
+type cachedColumn struct {
 	physical.ColumnStats
 	rows int64
 }
 
-// maxLearned bounds of how many segments the statistics are read to learn about a column.
-const maxLearned = 32
+// maxSampledSegments bounds the segments whose statistics are read for one column.
+const maxSampledSegments = 32
 
-// column tells what the statistics of some segments know of a column. It is learned again when the table has grown or shrunk by a quarter.
-func (c *costs) column(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32) (physical.ColumnStats, bool) {
+// columnStats returns a column's statistics. They are resampled once the table has grown or shrunk by a quarter.
+func (c *statsCache) columnStats(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32) (physical.ColumnStats, bool) {
 	rows := snap.Totals(t.ID).Rows
 	key := columnKey{t.ID, id}
 	c.mu.Lock()
 	known, ok := c.columns[key]
 	c.mu.Unlock()
 	if !ok || 4*known.rows < 3*rows || 3*known.rows > 4*rows {
-		known = knownColumn{c.learn(ctx, snap, t, id, rows), rows}
+		known = cachedColumn{c.sampleColumn(ctx, snap, t, id, rows), rows}
 		c.mu.Lock()
-		if c.columns == nil || len(c.columns) > maxKnownCosts {
-			c.columns = map[columnKey]knownColumn{}
+		if c.columns == nil || len(c.columns) > maxCachedStats {
+			c.columns = map[columnKey]cachedColumn{}
 		}
 		c.columns[key] = known
 		c.mu.Unlock()
@@ -40,16 +40,16 @@ func (c *costs) column(ctx context.Context, snap *catalog.Snapshot, t *schema.Ta
 	return known.ColumnStats, known.Distinct > 0
 }
 
-// learn merges the statistics of the first segments. A column of which most values are different there has as many more in the others.
-func (c *costs) learn(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32, rows int64) physical.ColumnStats {
+// sampleColumn merges the statistics of the first segments. If most sampled values are distinct, the count is extrapolated to the whole table.
+func (c *statsCache) sampleColumn(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32, rows int64) physical.ColumnStats {
 	var sketch segment.Sketch
 	var out physical.ColumnStats
 	seen, read := int64(0), 0
 	for seg := range snap.SegmentsWhere(t.ID, func(*catalog.Coarse) bool { return true }) {
-		if read++; read > maxLearned {
+		if read++; read > maxSampledSegments {
 			break
 		}
-		file, err := c.from.Stats(ctx, seg)
+		file, err := c.files.Stats(ctx, seg)
 		if err != nil {
 			return physical.ColumnStats{}
 		}
@@ -60,7 +60,7 @@ func (c *costs) learn(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 			for k := range file.Segments[i].Columns {
 				if s := &file.Segments[i].Columns[k]; s.Column == id {
 					sketch.Merge(s.Distinct)
-					widen(&out, s)
+					extendBounds(&out, s)
 				}
 			}
 		}
@@ -72,7 +72,7 @@ func (c *costs) learn(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 	return out
 }
 
-func widen(out *physical.ColumnStats, s *segment.ColumnStats) {
+func extendBounds(out *physical.ColumnStats, s *segment.ColumnStats) {
 	if s.Min.Null || s.Max.Null {
 		return
 	}

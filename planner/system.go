@@ -21,11 +21,11 @@ type Rejects interface {
 type Reject = struct {
 	Line, ByteOffset    int64
 	Column, Reason, Raw string
-	RawBytes            int64 // of the record, of which Raw may be the beginning
+	RawBytes            int64 // full length of the record; Raw may be truncated
 }
 
-// fillSystem puts the rows into the system tables of a plan.
-func (s *session) fillSystem(b *bind.Binder, n logical.Node) (logical.Node, error) {
+// populate fills in the system tables of an optimized plan. Doing it that late lets pushed-down predicates skip rejects files.
+func (s *execution) populate(b *bind.Binder, n logical.Node) (logical.Node, error) {
 	var failed error
 	out := logical.Replace(n, func(n logical.Node) logical.Node {
 		v, ok := n.(*logical.Values)
@@ -42,7 +42,7 @@ func (s *session) fillSystem(b *bind.Binder, n logical.Node) (logical.Node, erro
 	return out, failed
 }
 
-func (s *session) systemRows(b *bind.Binder, v *logical.Values) error {
+func (s *execution) systemRows(b *bind.Binder, v *logical.Values) error {
 	if rows, ok := b.Information(v.Source); ok {
 		v.Rows = rows
 		return nil
@@ -50,7 +50,7 @@ func (s *session) systemRows(b *bind.Binder, v *logical.Values) error {
 	if s.catalogRows(b, v) {
 		return nil
 	}
-	heads, err := s.wanted(b.Open(), v.Hint)
+	heads, err := s.rejectSources(b.Open(), v.Hint)
 	if err != nil || s.rejects == nil || len(heads) == 0 {
 		return err
 	}
@@ -61,8 +61,8 @@ func (s *session) systemRows(b *bind.Binder, v *logical.Values) error {
 	return nil
 }
 
-// deliveryHead is what every system table says of a delivery.
-func (s *session) deliveryHead(t *schema.Table, d *catalog.Delivery) []schema.Value {
+// deliveryHead returns the leading columns that the deliveries and rejects tables share.
+func (s *execution) deliveryHead(t *schema.Table, d *catalog.Delivery) []schema.Value {
 	state := "live"
 	if !d.LiveAt(s.snap.Index()) {
 		state = "reverted"
@@ -76,7 +76,7 @@ func (s *session) deliveryHead(t *schema.Table, d *catalog.Delivery) []schema.Va
 	}
 }
 
-func (s *session) deliveryRows(tables []*schema.Table) (rows [][]schema.Value) {
+func (s *execution) deliveryRows(tables []*schema.Table) (rows [][]schema.Value) {
 	for _, t := range tables {
 		for d := range s.snap.Deliveries(t.ID) {
 			rows = append(rows, append(s.deliveryHead(t, d), s.deliveryRest(d)...))
@@ -85,7 +85,7 @@ func (s *session) deliveryRows(tables []*schema.Table) (rows [][]schema.Value) {
 	return rows
 }
 
-func (s *session) deliveryRest(d *catalog.Delivery) []schema.Value {
+func (s *execution) deliveryRest(d *catalog.Delivery) []schema.Value {
 	mode := "replace"
 	if d.Append || !d.Named {
 		mode = "append"
@@ -104,8 +104,8 @@ func (s *session) deliveryRest(d *catalog.Delivery) []schema.Value {
 	return append(out, schema.IntValue(schema.TypeInt64, int64(d.Removed)))
 }
 
-// changeRows lists the statements that changed rows of tables. Their text can hold anything that the tables do.
-func (s *session) changeRows(tables []*schema.Table) (rows [][]schema.Value) {
+// changeRows lists the statements that changed rows. Their text may contain table data.
+func (s *execution) changeRows(tables []*schema.Table) (rows [][]schema.Value) {
 	for _, t := range tables {
 		for _, c := range s.snap.Changes(t.ID) {
 			state := "live"
@@ -115,7 +115,7 @@ func (s *session) changeRows(tables []*schema.Table) (rows [][]schema.Value) {
 			row := textValues(c.ID.String(), t.Name, c.Kind, state)
 			row = append(row, schema.IntValue(schema.TypeTimestamp, c.At), schema.TextValue(c.By), schema.TextValue(c.Statement))
 			for _, n := range [...]int64{c.Rows, c.Deliveries, int64(c.Index)} {
-				row = append(row, number(n))
+				row = append(row, intValue(n))
 			}
 			rows = append(rows, row)
 		}
@@ -123,23 +123,23 @@ func (s *session) changeRows(tables []*schema.Table) (rows [][]schema.Value) {
 	return rows
 }
 
-// rejecting is a delivery whose rejects are to be read.
-type rejecting struct {
+// rejectSource is a delivery whose rejects are to be read.
+type rejectSource struct {
 	d    *catalog.Delivery
 	head []schema.Value
 }
 
-// wanted lists the deliveries with rejects that a condition on the columns of deliveries leaves over.
-func (s *session) wanted(tables []*schema.Table, hint expr.Expr) ([]rejecting, error) {
-	var all []rejecting
+// rejectSources lists the deliveries that have rejects and pass the delivery-level part of hint.
+func (s *execution) rejectSources(tables []*schema.Table, hint expr.Expr) ([]rejectSource, error) {
+	var all []rejectSource
 	for _, t := range tables {
 		for d := range s.snap.Deliveries(t.ID) {
 			if d.Rejected > 0 && !d.Purged {
-				all = append(all, rejecting{d, s.deliveryHead(t, d)})
+				all = append(all, rejectSource{d, s.deliveryHead(t, d)})
 			}
 		}
 	}
-	cond := onDelivery(hint)
+	cond := deliveryPredicate(hint)
 	if cond == nil || len(all) == 0 {
 		return all, nil
 	}
@@ -153,17 +153,17 @@ func (s *session) wanted(tables []*schema.Table, hint expr.Expr) ([]rejecting, e
 	}
 	keep, err := p.Filter(rowsBatch(heads))
 	if err != nil {
-		return all, nil //nolint:nilerr // the condition stands above and fails there, for the rows that are there
+		return all, nil //nolint:nilerr // the filter above reports the error
 	}
-	var left []rejecting
+	var left []rejectSource
 	for _, i := range keep {
 		left = append(left, all[i])
 	}
 	return left, nil
 }
 
-// onDelivery returns the conjuncts that read nothing but what is the same for all rejects of a delivery.
-func onDelivery(hint expr.Expr) expr.Expr {
+// deliveryPredicate returns the conjuncts that read only delivery-level columns.
+func deliveryPredicate(hint expr.Expr) expr.Expr {
 	var out []expr.Expr
 	if hint != nil {
 		for _, c := range expr.Conjuncts(hint) {
@@ -181,8 +181,8 @@ func onDelivery(hint expr.Expr) expr.Expr {
 	return &expr.Logic{Op: expr.And, Operands: out}
 }
 
-// rejectFeed reads the rejects of deliveries while a statement asks for them: however many there are, few are in memory.
-func rejectFeed(rejects Rejects, from []rejecting) schema.Feed {
+// rejectFeed streams rejects on demand, in bounded memory.
+func rejectFeed(rejects Rejects, from []rejectSource) schema.Feed {
 	return func(ctx context.Context, yield func([]schema.Value) error) error {
 		for _, r := range from {
 			err := rejects.EachReject(ctx, r.d, func(x Reject) error {

@@ -9,12 +9,12 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func number(n int64) schema.Value { return schema.IntValue(schema.TypeInt64, n) }
+func intValue(n int64) schema.Value { return schema.IntValue(schema.TypeInt64, n) }
 
 func textValues(list ...string) []schema.Value { return textTable(nil, list).Rows[0] }
 
-// segmentFeed gives the segments in force of tables while a statement asks for them, and how many there are: too many to lay out at once.
-func (s *session) segmentFeed(tables []*schema.Table) (schema.Feed, int64) {
+// segmentFeed streams the live segments of tables, which may be too many to materialize, and returns their count.
+func (s *execution) segmentFeed(tables []*schema.Table) (schema.Feed, int64) {
 	total := int64(0)
 	for _, t := range tables {
 		total += s.snap.Totals(t.ID).Segments
@@ -23,7 +23,7 @@ func (s *session) segmentFeed(tables []*schema.Table) (schema.Feed, int64) {
 		for _, t := range tables {
 			for seg := range s.snap.Segments(t.ID) {
 				row := textValues(seg.ID.String(), t.Name, seg.Delivery.String(), t.PartitionPath(seg.Partition), seg.SHA256.String())
-				if err := yield(append(row, number(seg.Rows), number(seg.Bytes), number(int64(seg.Added)))); err != nil {
+				if err := yield(append(row, intValue(seg.Rows), intValue(seg.Bytes), intValue(int64(seg.Added)))); err != nil {
 					return err
 				}
 			}
@@ -32,18 +32,18 @@ func (s *session) segmentFeed(tables []*schema.Table) (schema.Feed, int64) {
 	}, total
 }
 
-func (s *session) partitionRows(tables []*schema.Table) (rows [][]schema.Value) {
+func (s *execution) partitionRows(tables []*schema.Table) (rows [][]schema.Value) {
 	for _, t := range tables {
 		for p := range s.snap.Partitions(t.ID) {
 			k := p.Totals
-			rows = append(rows, append(textValues(t.Name, t.PartitionPath(p.Values)), number(k.Rows), number(k.Bytes), number(k.Segments), number(k.Deliveries), number(int64(p.LastChanged))))
+			rows = append(rows, append(textValues(t.Name, t.PartitionPath(p.Values)), intValue(k.Rows), intValue(k.Bytes), intValue(k.Segments), intValue(k.Deliveries), intValue(int64(p.LastChanged))))
 		}
 	}
 	return rows
 }
 
-// queryRows lists the principal's own statements: another's text is nobody's business.
-func (s *session) queryRows() (rows [][]schema.Value) {
+// runningRows lists only the principal's own statements, since SQL text may be confidential.
+func (s *execution) runningRows() (rows [][]schema.Value) {
 	for _, q := range s.queries.list() {
 		if q.Principal == s.req.Principal.Name {
 			rows = append(rows, append(textValues(q.ID.String(), q.Principal, q.SQL), schema.IntValue(schema.TypeTimestamp, q.Started.UnixMicro())))
@@ -52,7 +52,7 @@ func (s *session) queryRows() (rows [][]schema.Value) {
 	return rows
 }
 
-func (s *session) nodeRows() (rows [][]schema.Value) {
+func (s *execution) nodeRows() (rows [][]schema.Value) {
 	for _, m := range s.snap.Members() {
 		state := m.State
 		if state == "" {
@@ -63,8 +63,8 @@ func (s *session) nodeRows() (rows [][]schema.Value) {
 	return rows
 }
 
-// metricRows has what the engine knows of itself and of the catalog; /metrics has more.
-func (s *session) metricRows() (rows [][]schema.Value) {
+// metricRows returns the engine and catalog subset of /metrics.
+func (s *execution) metricRows() (rows [][]schema.Value) {
 	c := s.snap.Counts()
 	for _, m := range []struct {
 		name  string
@@ -83,8 +83,8 @@ func (s *session) metricRows() (rows [][]schema.Value) {
 	return rows
 }
 
-// catalogRows fills the system tables that the catalog and the engine answer; false for the others.
-func (s *session) catalogRows(b *bind.Binder, v *logical.Values) bool {
+// catalogRows fills a system table that is backed by the catalog or the engine. It returns false for any other.
+func (s *execution) catalogRows(b *bind.Binder, v *logical.Values) bool {
 	switch v.Source {
 	case system.Deliveries:
 		v.Rows = s.deliveryRows(b.Visible())
@@ -95,7 +95,7 @@ func (s *session) catalogRows(b *bind.Binder, v *logical.Values) bool {
 	case system.Partitions:
 		v.Rows = s.partitionRows(b.Open())
 	case system.Queries:
-		v.Rows = s.queryRows()
+		v.Rows = s.runningRows()
 	case system.Nodes:
 		v.Rows = s.nodeRows()
 	case system.Metrics:

@@ -17,8 +17,8 @@ import (
 
 func lower(name string) string { return strings.ToLower(name) }
 
-// inherit puts what the client's session says where the request says nothing.
-func inherit(req *Request) *Request {
+// withSessionDefaults fills the request's unset options from its session.
+func withSessionDefaults(req *Request) *Request {
 	if req.Session == nil || len(req.Session.Settings) == 0 {
 		return req
 	}
@@ -32,7 +32,7 @@ func inherit(req *Request) *Request {
 	return &out
 }
 
-// zoneName is a value of time_zone as a request would name the zone. The server's own clock is in UTC.
+// zoneName converts a time_zone value to a request's zone name. SYSTEM is UTC.
 func zoneName(value string) string {
 	if equalFold(value, "system") || value == "+00:00" {
 		return "UTC"
@@ -40,8 +40,8 @@ func zoneName(value string) string {
 	return value
 }
 
-// settings are the session variables that differ from the server's, for this statement.
-func (s *session) settings() map[string]schema.Value {
+// effectiveSettings are the session variables that differ from the server's, for this statement.
+func (s *execution) effectiveSettings() map[string]schema.Value {
 	out := maps.Clone(s.client.Settings)
 	if out == nil {
 		out = map[string]schema.Value{}
@@ -52,14 +52,14 @@ func (s *session) settings() map[string]schema.Value {
 	return out
 }
 
-// setting gives a system variable a value in a session. Those without a meaning here keep theirs.
-func (s *session) setting(next *sessions.State, x sqlparse.Setting, v schema.Value) error {
+// assign validates a system variable and stores it in next. Variables without effect are left unchanged.
+func (s *execution) assign(next *sessions.State, x sqlparse.Setting, v schema.Value) error {
 	if x.Global {
-		return s.errorf(x.Pos, errs.Meaning, "global-variable", 1227, "%s cannot be set for everybody: what all nodes do is said when they are started", x.Name).
+		return s.errorf(x.Pos, errs.Meaning, "global-variable", 1227, "%s cannot be set globally: server settings are fixed at startup", x.Name).
 			WithHint("write SET SESSION %s = ... for your own statements", x.Name)
 	}
 	check := map[string]func(sqlparse.Setting, schema.Value) (schema.Value, error){
-		"time_zone": s.timeZone, "sql_mode": s.sqlMode, "max_execution_time": s.wholeNumber, "sql_select_limit": s.wholeNumber,
+		"time_zone": s.timeZone, "sql_mode": s.sqlMode, "max_execution_time": s.nonNegativeInt, "sql_select_limit": s.nonNegativeInt,
 		"div_precision_increment": s.divisionDigits,
 	}[x.Name]
 	if check == nil {
@@ -76,12 +76,12 @@ func (s *session) setting(next *sessions.State, x sqlparse.Setting, v schema.Val
 	return err
 }
 
-// wrongValue refuses a value of a variable.
-func (s *session) wrongValue(x sqlparse.Setting, v schema.Value, want string) error {
+// wrongValue returns the error for an invalid value.
+func (s *execution) wrongValue(x sqlparse.Setting, v schema.Value, want string) error {
 	return s.errorf(x.Value.Position(), errs.Meaning, "bad-variable", 1231, "%s cannot be %s", x.Name, v).WithHint("%s", want)
 }
 
-func (s *session) timeZone(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+func (s *execution) timeZone(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
 	if loc, err := expr.Location(zoneName(v.S)); err == nil && v.Type.IsText() && v.S != "" {
 		if c := v.S[0]; c == '+' || c == '-' {
 			v = schema.TextValue(loc.String())
@@ -93,23 +93,23 @@ func (s *session) timeZone(x sqlparse.Setting, v schema.Value) (schema.Value, er
 	return v, e
 }
 
-// wholeNumber takes a count in the type that its default has.
-func (s *session) wholeNumber(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+// nonNegativeInt validates a count and converts it to the variable's type.
+func (s *execution) nonNegativeInt(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
 	if v.Null || !v.Type.IsInteger() || v.I < 0 && v.Type.Kind != schema.Uint64 {
-		return v, s.wrongValue(x, v, "use a whole number that is not negative, or DEFAULT")
+		return v, s.wrongValue(x, v, "use a non-negative integer, or DEFAULT")
 	}
 	return schema.IntValue(system.Variables()[x.Name].Type, v.I), nil
 }
 
 // divisionDigits checks div_precision_increment. MySQL clamps it to 0..30, with a warning.
-func (s *session) divisionDigits(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
-	const most = 30
+func (s *execution) divisionDigits(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+	const limit = 30
 	if v.Null || !v.Type.IsInteger() {
 		err := s.wrongValue(x, v, "use a whole number from 0 to 30, or DEFAULT")
 		errs.As(err).MySQL = 1232
 		return v, err
 	}
-	out := schema.IntValue(schema.TypeInt64, int64(min(max(v.Wide().Float64(), 0), most)))
+	out := schema.IntValue(schema.TypeInt64, int64(min(max(v.Wide().Float64(), 0), limit)))
 	if out.I != v.I {
 		message := x.Name + " goes from 0 to 30 and is now " + out.String()
 		s.warnings = append(s.warnings, Warning{Code: "variable-clamped", Message: message, MySQL: 1292})
@@ -117,8 +117,8 @@ func (s *session) divisionDigits(x sqlparse.Setting, v schema.Value) (schema.Val
 	return out, nil
 }
 
-// ignoredVariable takes what clients set when they connect and what changes nothing.
-func (s *session) ignoredVariable(x sqlparse.Setting, v schema.Value) error {
+// ignoredVariable accepts variables that clients set on connect but that have no effect.
+func (s *execution) ignoredVariable(x sqlparse.Setting, v schema.Value) error {
 	known, ok := system.Variables()[x.Name]
 	text := v.String()
 	switch {
@@ -129,18 +129,18 @@ func (s *session) ignoredVariable(x sqlparse.Setting, v schema.Value) error {
 	case ok:
 		s.warnings = append(s.warnings, Warning{Code: "variable-ignored", Message: x.Name + " keeps its value, " + known.String()})
 		return nil
-	case x.Value == nil && slices.Contains(meaningless(), x.Name):
+	case x.Value == nil && slices.Contains(noOpVariables(), x.Name):
 		return nil
-	case slices.Contains(meaningless(), x.Name):
-		s.warnings = append(s.warnings, Warning{Code: "variable-ignored", Message: x.Name + " means nothing here"})
+	case slices.Contains(noOpVariables(), x.Name):
+		s.warnings = append(s.warnings, Warning{Code: "variable-ignored", Message: x.Name + " has no effect here"})
 		return nil
 	}
 	return s.errorf(x.Pos, errs.Meaning, "unknown-variable", 1193, "there is no system variable %q", x.Name).
-		WithHint("a variable of your own begins with @").Suggest(sqlparse.Nearest(x.Name, slices.Collect(maps.Keys(system.Variables())))...)
+		WithHint("user variables start with @").Suggest(sqlparse.Nearest(x.Name, slices.Collect(maps.Keys(system.Variables())))...)
 }
 
-// meaningless are session variables of MySQL that tools set and that concern what is not here: its buffers, locks, keys and protocol.
-func meaningless() []string {
+// noOpVariables lists MySQL session variables for features that do not exist here: its buffers, locks, keys and protocol.
+func noOpVariables() []string {
 	return []string{
 		"auto_increment_increment", "auto_increment_offset", "big_tables", "bulk_insert_buffer_size", "character_set_database", "character_set_filesystem", "collation_database",
 		"completion_type", "cte_max_recursion_depth", "default_storage_engine", "foreign_key_checks", "information_schema_stats_expiry", "innodb_lock_wait_timeout", "innodb_strict_mode",
@@ -152,36 +152,36 @@ func meaningless() []string {
 	}
 }
 
-// limited gives a query without LIMIT that of sql_select_limit.
-func (s *session) limited(q sqlparse.Query) sqlparse.Query {
+// withSelectLimit applies sql_select_limit to a query without LIMIT.
+func (s *execution) withSelectLimit(q sqlparse.Query) sqlparse.Query {
 	v, ok := s.client.Settings["sql_select_limit"]
 	if !ok {
 		return q
 	}
-	most := &sqlparse.Limit{Count: &sqlparse.Literal{Kind: sqlparse.IntegerLiteral, Text: v.String()}}
+	limit := &sqlparse.Limit{Count: &sqlparse.Literal{Kind: sqlparse.IntegerLiteral, Text: v.String()}}
 	switch n := q.(type) {
 	case *sqlparse.Select:
 		out := *n
-		out.Limit = cmp.Or(n.Limit, most)
+		out.Limit = cmp.Or(n.Limit, limit)
 		return &out
 	case *sqlparse.SetOperation:
 		out := *n
-		out.Limit = cmp.Or(n.Limit, most)
+		out.Limit = cmp.Or(n.Limit, limit)
 		return &out
 	case *sqlparse.Rows:
 		out := *n
-		out.Limit = cmp.Or(n.Limit, most)
+		out.Limit = cmp.Or(n.Limit, limit)
 		return &out
 	}
 	return q
 }
 
-// hurry holds a query to max_execution_time, unless the request has a limit of its own.
-func (s *session) hurry() {
+// applyMaxExecutionTime enforces max_execution_time, unless the request has its own timeout.
+func (s *execution) applyMaxExecutionTime() {
 	v, ok := s.client.Settings["max_execution_time"]
 	if !ok || s.req.Timeout > 0 || v.I <= 0 {
 		return
 	}
 	limit := time.Duration(min(v.I, int64(s.limits.Timeout/time.Millisecond))) * time.Millisecond
-	s.deadline(limit, errs.New(errs.Timeout, "query-timeout", "the query ran longer than the session's max_execution_time of %s", limit))
+	s.addTimeout(limit, errs.New(errs.Timeout, "query-timeout", "the query ran longer than the session's max_execution_time of %s", limit))
 }

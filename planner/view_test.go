@@ -27,8 +27,8 @@ func (onlyFor) Access(p bind.Principal, t *schema.Table) (bind.Access, error) {
 	return a, nil
 }
 
-// TestAViewShowsNobodyMore: what a policy hides of a table stays hidden behind views of views.
-func TestAViewShowsNobodyMore(t *testing.T) {
+// Rows hidden by a policy stay hidden behind nested views.
+func TestViewsRespectPolicies(t *testing.T) {
 	e := planner.New(planner.Config{Catalog: labsCatalog(t), Scatter: &canned{nodes: 1}, Policy: onlyFor{}})
 	ask := func(who, sql string) ([][]string, error) {
 		rows, _, err := texts(t.Context(), e, &planner.Request{SQL: sql, Principal: planner.Principal{Name: who}})
@@ -58,7 +58,7 @@ func TestAViewShowsNobodyMore(t *testing.T) {
 	}
 }
 
-// TestViewsWithinViews: neither depth nor width can be made to run away.
+// The depth and width of nested views are both bounded.
 func TestViewsWithinViews(t *testing.T) {
 	e := engine(t, 1, planner.Limits{})
 	var err error

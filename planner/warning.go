@@ -28,7 +28,7 @@ func (r *Result) collectWarnings() {
 }
 
 // strictError is MySQL's strict mode: a lossy conversion fails a statement that changes rows.
-func (s *session) strictError() error {
+func (s *execution) strictError() error {
 	for _, w := range s.env.Warnings.Since(0) {
 		if w.MySQL != 0 {
 			err := errs.New(errs.Meaning, w.Code, "%s; nothing was changed", w.Message).WithHint("%s", w.Hint)

@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/planner"
 )
 
-// windowQuestions have one answer each: where an order leaves ties, it is decided by what the statement reads.
-func windowQuestions() []string {
+// windowQueries are deterministic: the columns that each one reads break any ties.
+func windowQueries() []string {
 	return []string{
 		"SELECT hospital, code, ROW_NUMBER() OVER (PARTITION BY hospital, code ORDER BY value) AS n, value FROM results ORDER BY 1, 2, 3",
 		"SELECT code, value, LAG(value, 2, -1) OVER (PARTITION BY code ORDER BY value), LEAD(age) OVER (PARTITION BY code ORDER BY value) FROM results",
@@ -43,14 +43,14 @@ func windowQuestions() []string {
 	}
 }
 
-// TestWindowAnswers holds that no rule, no pruning and no wire changes what windows answer.
-func TestWindowAnswers(t *testing.T) {
+// TestWindowResults checks that rules, pruning and distribution do not change the results of windows.
+func TestWindowResults(t *testing.T) {
 	near, far := newNode(t, false), newNode(t, true)
 	loadResults(t, near)
 	loadResults(t, far)
 	ctx := context.Background()
-	for _, sql := range windowQuestions() {
-		want, err := answer(ctx, near, sql, planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true})
+	for _, sql := range windowQueries() {
+		want, err := resultText(ctx, near, sql, planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true})
 		if err != nil {
 			t.Errorf("%s: %v", sql, err)
 			continue
@@ -58,7 +58,7 @@ func TestWindowAnswers(t *testing.T) {
 		slices.Sort(want)
 		for _, n := range []*node{near, far} {
 			for _, d := range []planner.Debug{{}, {NoRules: true}} {
-				got, err := answer(ctx, n, sql, d)
+				got, err := resultText(ctx, n, sql, d)
 				if slices.Sort(got); err != nil || !slices.Equal(got, want) { // windows have an ORDER BY of their own
 					t.Errorf("%s with %+v, far %v: %v\n  got  %.2000q\n  want %.2000q", sql, d, n == far, err, got, want)
 				}

@@ -20,7 +20,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
 
 // sample is a plan with every node.
 func sample(t testing.TB) *fragment.Plan {
@@ -114,7 +114,7 @@ func windows(t testing.TB) *fragment.Plan {
 	return &fragment.Plan{Fields: root.Fields(), Stages: []fragment.Fragment{{Query: schema.ID{5}, Root: root}}}
 }
 
-// frames is a plan with what windows took later: groups, exclusion, and values without NULLs or from the last.
+// frames is a plan with the extended window features: GROUPS, EXCLUDE, IGNORE NULLS and FROM LAST.
 func frames(t testing.TB) *fragment.Plan {
 	p := windows(t)
 	n := p.Stages[0].Root.(*fragment.Window)
@@ -131,10 +131,10 @@ func sets(t testing.TB) *fragment.Plan {
 	return &fragment.Plan{Fields: root.Fields(), Stages: []fragment.Fragment{{Query: schema.ID{6}, Root: root}}}
 }
 
-// kept is a plan with what version 3 added.
-func kept(t testing.TB) *fragment.Plan {
+// buffered is a plan with what version 3 added.
+func buffered(t testing.TB) *fragment.Plan {
 	p := joins(t)
-	p.Stages[0].Kept = []fragment.Kept{{Stage: 1, Node: "n2", ID: schema.ID{8}, First: 3, End: 64}, {Stage: 1, Node: "n1", ID: schema.ID{9}, End: 1}}
+	p.Stages[0].Buffers = []fragment.Kept{{Stage: 1, Node: "n2", ID: schema.ID{8}, First: 3, End: 64}, {Stage: 1, Node: "n1", ID: schema.ID{9}, End: 1}}
 	p.Stages[1].Output = fragment.Distribution{Kind: fragment.Hash, Keys: []int{0}, ID: schema.ID{8}, Parts: 64}
 	return p
 }
@@ -152,11 +152,11 @@ func medians(t testing.TB) *fragment.Plan {
 	return p
 }
 
-// TestGolden holds the wire forms of versions 4 and 3 and their way back, and reads those of versions 1 and 2.
+// TestGolden pins the encoding of versions 3 and 4 and checks that all versions decode.
 func TestGolden(t *testing.T) {
 	golden(t, "plan-medians-v4.hex", medians(t))
 	golden(t, "plan-v4.hex", sample(t))
-	golden(t, "plan-kept-v3.hex", kept(t))
+	golden(t, "plan-kept-v3.hex", buffered(t))
 	golden(t, "plan-sets-v3.hex", sets(t))
 	golden(t, "plan-frames-v3.hex", frames(t))
 	readBack(t, stored(t, "plan-v3.hex"), sample(t))
@@ -226,9 +226,9 @@ func TestCutAndTrailing(t *testing.T) {
 	}
 }
 
-// FuzzDecode feeds the decoder anything: it must not panic, and what it takes it must write back and read as the same.
+// FuzzDecode checks that the decoder never panics and that accepted input round-trips.
 func FuzzDecode(f *testing.F) {
-	for _, s := range slices.Concat(sample(f).Stages, joins(f).Stages, weighted(f).Stages, windows(f).Stages, frames(f).Stages, sets(f).Stages, kept(f).Stages) {
+	for _, s := range slices.Concat(sample(f).Stages, joins(f).Stages, weighted(f).Stages, windows(f).Stages, frames(f).Stages, sets(f).Stages, buffered(f).Stages) {
 		b, err := fragment.Append(nil, &s)
 		if err != nil {
 			f.Fatal(err)

@@ -173,7 +173,7 @@ func (d *decoder) fragment() (f Fragment) {
 	if d.version >= 3 {
 		f.Output.ID, f.Output.Parts = d.id(), d.count(MaxParts, 0)
 		for range d.count(maxKept, 20) {
-			f.Kept = append(f.Kept, d.kept())
+			f.Buffers = append(f.Buffers, d.kept())
 		}
 	}
 	f.Root = d.node()

@@ -1,6 +1,4 @@
-// Package fragment holds the plan as it crosses the wire: relational nodes with typed expressions and segment descriptors, and the
-// versioned codec for them.
+// Package fragment defines the physical plan that nodes exchange, and its versioned wire format.
 //
-// A Fragment is whole in itself; a Plan is the fragments of one query. The types are immutable once built. planner/physical makes
-// them, planner/scatter sends them, planner/operator runs them.
+// A [Plan] is a list of stages. Each is a self-contained [Fragment]: a tree of [Node] values with typed expressions and segment descriptors. [Append] and [Decode] convert a fragment to and from bytes. All types are immutable once built.
 package fragment

@@ -105,8 +105,8 @@ func (e *encoder) fragment(f *Fragment) {
 	e.ints(f.Output.Keys)
 	e.id(f.Output.ID)
 	e.count(f.Output.Parts)
-	e.count(len(f.Kept))
-	for _, k := range f.Kept {
+	e.count(len(f.Buffers))
+	for _, k := range f.Buffers {
 		e.count(k.Stage)
 		e.text(k.Node)
 		e.id(k.ID)
@@ -299,7 +299,7 @@ func (e *encoder) constants(n *Values) {
 	}
 	rows := n.Rows
 	if n.Feed != nil {
-		if rows, e.err = n.fed(); e.err != nil {
+		if rows, e.err = n.drainFeed(); e.err != nil {
 			return
 		}
 	}
@@ -362,15 +362,15 @@ func (e *encoder) table(t *schema.Table) {
 	e.flag(t.Inferred)
 }
 
-// fed reads a feed out.
-func (n *Values) fed() ([][]schema.Value, error) {
+// drainFeed reads a feed out.
+func (n *Values) drainFeed() ([][]schema.Value, error) {
 	rows, bytes := slices.Clone(n.Rows), 0
 	err := n.Feed(context.Background(), func(row []schema.Value) error {
 		for _, v := range row {
 			bytes += len(v.S) + 16
 		}
-		if len(rows) == MaxFed || bytes > MaxFedBytes {
-			return errs.New(errs.Limit, "too-many-rows-sent", "the statement would send more than %d rows or %d bytes of a system table to another node", MaxFed, MaxFedBytes).
+		if len(rows) == MaxFed || bytes > MaxFeedBytes {
+			return errs.New(errs.Limit, "too-many-rows-sent", "the statement would send more than %d rows or %d bytes of a system table to another node", MaxFed, MaxFeedBytes).
 				WithHint("name a delivery: WHERE delivery_id = '...', or a table, source or period")
 		}
 		rows = append(rows, row)

@@ -7,8 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Expand gives each row of its input once for every grouping set. The first Keys columns are grouping keys: those that a set does not name
-// are NULL. Behind them comes the ordinal of the set, then the other columns as they are.
+// Expand emits each input row once per grouping set. The first Keys columns are grouping keys, set to NULL where the set omits them. They are followed by the set's ordinal and the remaining columns.
 type Expand struct {
 	Input Node
 	Keys  int
@@ -18,7 +17,7 @@ type Expand struct {
 // Inputs returns the one input.
 func (n *Expand) Inputs() []Node { return []Node{n.Input} }
 
-// Fields are the keys, the set, and the others.
+// Fields returns the keys, the set ordinal and the remaining columns.
 func (n *Expand) Fields() []batch.Field {
 	in := n.Input.Fields()
 	keys := min(n.Keys, len(in))

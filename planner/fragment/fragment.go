@@ -13,17 +13,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Fragment is the piece of a plan that one node runs, whole in itself: it names no catalog object that the receiver would have
-// to look up.
+// Fragment is the part of a plan that one node runs. It is self-contained: the receiver needs no catalog lookups.
 type Fragment struct {
 	Query        schema.ID
 	Stage        int    // its stage in the Plan
-	CatalogIndex uint64 // the snapshot that the query took
+	CatalogIndex uint64 // the query's snapshot
 	Zone         string // IANA time zone of the request; "" is UTC
 	MemoryLimit  int64  // bytes granted on this node before it must spill
 	Root         Node
 	Output       Distribution
-	Kept         []Kept // rows of other stages that it reads from the nodes that keep them
+	Buffers      []Kept // the exchange buffers it reads
 }
 
 // Distribution says where a fragment's rows go.
@@ -31,24 +30,23 @@ type Distribution struct {
 	Kind DistributionKind
 	Keys []int // output ordinals, for Hash and Range
 
-	// ID names the rows where they stay on their node, cut into Parts by the hash of Keys, until the receivers fetch them; it is set when
-	// a plan is scattered. Zero: they go to who asked for the fragment.
+	// ID names the exchange buffer for the output, which is hashed by Keys into Parts partitions. It is assigned at run time. If it is zero, rows are streamed to the requester.
 	ID    schema.ID
 	Parts int
 }
 
-// Kept is rows of a stage that lie on a node: some of the parts into which they were cut.
+// BufferRef refers to a range of partitions in an exchange buffer on some node.
 type Kept struct {
 	Stage      int
 	Node       string
 	ID         schema.ID
-	First, End int // parts, End exclusive
+	First, End int // partitions [First, End)
 }
 
-// MaxParts bounds into how many parts the rows of one fragment are cut.
+// MaxParts is the maximum number of partitions in an exchange buffer.
 const MaxParts = 4096
 
-// DistributionKind is one of the four.
+// DistributionKind is how rows are routed to their consumers.
 type DistributionKind uint8
 
 // The distributions, in their order on the wire: append only.
@@ -59,22 +57,20 @@ const (
 	Range
 )
 
-// Plan is a query cut into stages. Stage 0 runs on the coordinator and gives the result; the others run where their scans'
-// segments are, and stage k's rows reach the Receive nodes that name k.
+// Plan is a query divided into stages. Stage 0 runs on the coordinator and produces the result. The others run near their segments and feed the Receive nodes that name them.
 type Plan struct {
 	Stages []Fragment
 	Fields []batch.Field // of the result
 
-	// Work and Bytes are what it takes in all, by the estimate: processor time, and compressed bytes to read. They say where to run it.
+	// Work and Bytes are the estimated CPU time and compressed bytes to read. They decide where the plan runs.
 	Work  time.Duration
 	Bytes int64
 
-	// Shared names stages that stand for the reading of another one, by which that is: it is computed once, however many read it. Nodes get
-	// fragments that say where its rows lie, and never a plan, so that this does not cross the wire.
+	// Shared maps each reader stage to the common subplan that it aliases. It is not encoded: other nodes receive only fragments with buffer references.
 	Shared map[int]int
 }
 
-// Origin is the stage that computes what a stage gives: itself, unless it stands for the reading of another one.
+// Origin returns the stage that computes a stage's rows: the aliased subplan for a reader, otherwise the stage itself.
 func (p *Plan) Origin(stage int) int {
 	if of, ok := p.Shared[stage]; ok {
 		return of
@@ -82,7 +78,7 @@ func (p *Plan) Origin(stage int) int {
 	return stage
 }
 
-// SharedNumber counts the stages that are read more than once; 0 for others.
+// SharedNumber numbers the common subplans from 1. It returns 0 for other stages.
 func (p *Plan) SharedNumber(stage int) int {
 	of := slices.Sorted(maps.Values(p.Shared))
 	return slices.Index(slices.Compact(of), p.Origin(stage)) + 1
@@ -106,18 +102,16 @@ type Scan struct {
 	Filter   expr.Expr // BOOLEAN or nil
 	Segments []schema.Segment
 	Ordinal  []int32 // per segment: its ordinal among all segments of the query, for RowPositionID
-	Source   Source  // of the segments where they are not listed; the wire lists them
+	Source   Source  // lazy alternative to Segments; expanded when encoded
 	StandIns scan.PreAggregation
 
-	// Bytes is about how many compressed bytes its columns take in all segments, 0 when that is unknown. It says where to scan, and does not
-	// cross the wire.
+	// Bytes is the estimated compressed size to read, or 0 if unknown. It is used for scheduling and is not encoded.
 	Bytes int64
 }
 
-// Source is the segments of a scan in a form that need not be unpacked before the scan asks for them. It may be walked more than once,
-// from any goroutine.
+// Source lists a scan's segments lazily. It may be iterated repeatedly, from any goroutine.
 type Source interface {
-	// Count bounds how many there are.
+	// Count returns an upper bound on the number of segments.
 	Count() int64
 	All() iter.Seq[*schema.Segment]
 }
@@ -148,10 +142,10 @@ type Project struct {
 	Names []string
 }
 
-// AggregateMode says which half of an aggregation a node does.
+// AggregateMode is the phase of an aggregation.
 type AggregateMode uint8
 
-// The modes, in their order on the wire: append only. Partial puts out keys and states; Final reads those; Complete does both.
+// The modes, in wire order: append only. Partial emits keys and states, Final merges them, and Complete does both.
 const (
 	Partial AggregateMode = iota
 	Final
@@ -173,8 +167,7 @@ type Aggregate struct {
 	Keys  []int
 	Calls []AggregateCall
 	Mode  AggregateMode
-	// Weight is one more than the ordinal of the input column that tells for how many rows each stands; 0: each for itself. Final has
-	// none.
+	// Weight is 1 plus the ordinal of the weight column of pre-aggregated input, or 0 for plain rows. Final has no weights.
 	Weight int
 }
 
@@ -184,8 +177,7 @@ type SortKey struct {
 	Desc   bool
 }
 
-// Sort orders its input; Limit < 0 means all rows, else it is a top-N that keeps Offset+Limit rows. With Ties above 0 it keeps the
-// rows after those, too, that are equal to the last in so many leading keys.
+// Sort orders its input. With Limit >= 0 it is a top-N of Offset+Limit rows. With Ties > 0 it also keeps the rows that equal the last one in the first Ties keys.
 type Sort struct {
 	Input  Node
 	Keys   []SortKey
@@ -201,24 +193,23 @@ type Limit struct {
 	Offset int64
 }
 
-// Values gives constant rows.
+// Values produces constant rows.
 type Values struct {
 	Rows  [][]schema.Value
 	Names []string
 	Types []schema.Type
 
-	// Feed gives further rows where they are too many to be laid out; nil for none. It does not cross the wire: a fragment that leaves the
-	// process has its rows read out first, up to MaxFed of them.
+	// Feed, if set, streams further rows that are too many to materialize. Encoding a fragment drains it, up to MaxFeedRows.
 	Feed schema.Feed
 }
 
-// Limits of the rows that a fragment takes along instead of a feed.
+// Limits on the rows of a Feed that can be sent to another node.
 const (
-	MaxFed      = 1_000_000
-	MaxFedBytes = 256 << 20
+	MaxFed       = 1_000_000
+	MaxFeedBytes = 256 << 20
 )
 
-// Receive gives the rows of another stage. Keys, when set, says that every sender's rows arrive sorted so and are merged.
+// Receive reads the rows of another stage. If Keys is set, each sender's rows are sorted by it and are merged.
 type Receive struct {
 	Stage  int
 	Output []batch.Field

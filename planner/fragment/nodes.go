@@ -60,10 +60,10 @@ func (n *Scan) field(id uint32) batch.Field {
 	return batch.Field{Name: RowPositionName, Type: schema.TypeInt64}
 }
 
-// Fields are those of the input.
+// Fields returns the input's columns.
 func (n *Filter) Fields() []batch.Field { return n.Input.Fields() }
 
-// Fields are the expressions'.
+// Fields returns one column per expression.
 func (n *Project) Fields() []batch.Field {
 	out := make([]batch.Field, len(n.Exprs))
 	for i, e := range n.Exprs {
@@ -98,10 +98,10 @@ func (n *Aggregate) Fields() []batch.Field {
 	return out
 }
 
-// Fields are those of the input.
+// Fields returns the input's columns.
 func (n *Sort) Fields() []batch.Field { return n.Input.Fields() }
 
-// Fields are those of the input.
+// Fields returns the input's columns.
 func (n *Limit) Fields() []batch.Field { return n.Input.Fields() }
 
 // Fields are the names and types.
@@ -116,5 +116,5 @@ func (n *Values) Fields() []batch.Field {
 	return out
 }
 
-// Fields are the sender's.
+// Fields returns the sender's columns.
 func (n *Receive) Fields() []batch.Field { return n.Output }

@@ -7,10 +7,9 @@ import (
 	"github.com/assaydb/assay/storage/kernel/window"
 )
 
-// Window computes window functions that share their partitions and their order. Its output is the input's columns, then the calls,
-// in any order of rows. Rows of a partition are ordered by Order, of which the first Peers keys say which rows are peers and the
-// others decide among those. Without calls it only leaves out the rows past First of each partition. Sorted says that the rows come
-// ordered by Partition and Order already.
+// Window computes window functions that share a partitioning and an order. It outputs the input columns and then the calls, in no particular row order.
+//
+// The first Peers keys of Order define peer rows, and the rest break ties. Without calls, Window only drops the rows beyond First in each partition. Sorted means that the input is already ordered by Partition and Order.
 type Window struct {
 	Input     Node
 	Partition []int
@@ -49,18 +48,17 @@ func (n *Window) Keys() []SortKey {
 	return append(out, n.Order...)
 }
 
-// later reports whether a function has what windows did not have at first. Such nodes have a tag of their own, so that who does not
-// know it refuses them, and all others are written as they always were.
-func (n *Window) later() bool {
+// isExtended reports whether n uses features that the original window encoding lacks. Such nodes get their own tag, which older releases refuse.
+func (n *Window) isExtended() bool {
 	return slices.ContainsFunc(n.Calls, func(c WindowCall) bool {
 		s := c.Spec
-		nulls := n.Peers > 1 && s.Frame.Values() > 0 // NULLs may lie at the other end than by nature
+		nulls := n.Peers > 1 && s.Frame.Values() > 0 // an extra key may have moved NULLs to the other end
 		return nulls || s.Frame.Unit > window.ByRows || s.Frame.Exclude != window.ExcludeNone || s.IgnoreNulls || s.FromLast
 	})
 }
 
 func (e *encoder) window(n *Window) {
-	later := n.later()
+	later := n.isExtended()
 	if later {
 		e.byte(tagWindowFrames)
 	} else {

@@ -43,7 +43,7 @@ func (l *Local) runWithInputs(
 			continue
 		}
 		in := l.newFetchStream(r.Output)
-		for _, k := range f.Kept {
+		for _, k := range f.Buffers {
 			if k.Stage == r.Stage {
 				in.from = append(in.from, k)
 			}

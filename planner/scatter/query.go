@@ -100,7 +100,7 @@ func (q *query) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragment {
 			// the last case is the build side of a shuffle join
 			first, end = t.first, t.end
 		}
-		out.Kept = append(out.Kept, k.bufferRefs(r.Stage, first, end)...)
+		out.Buffers = append(out.Buffers, k.bufferRefs(r.Stage, first, end)...)
 	}
 	return &out
 }

@@ -30,7 +30,7 @@ func decode(raw []byte) (*State, error) {
 		s.Prepared[name] = Prepared{text, flags == 1}
 	}
 	if d.bad || len(d.b) > 0 {
-		return nil, broken("is damaged")
+		return nil, invalidToken("is damaged")
 	}
 	return s, nil
 }
@@ -86,7 +86,7 @@ func (d *decoder) values() map[string]schema.Value {
 			break
 		}
 		v, rest, err := expr.DecodeValue(d.b)
-		if d.bad = err != nil || !sound(v); d.bad {
+		if d.bad = err != nil || !isValid(v); d.bad {
 			break
 		}
 		d.b, out[name] = rest, v
@@ -94,8 +94,8 @@ func (d *decoder) values() map[string]schema.Value {
 	return out
 }
 
-// sound reports whether a value is one that its type has.
-func sound(v schema.Value) bool {
+// isValid reports whether v is a non-NULL value within the range of its type.
+func isValid(v schema.Value) bool {
 	if v.Null {
 		return false
 	}
@@ -103,8 +103,8 @@ func sound(v schema.Value) bool {
 	case schema.Boolean:
 		return v.I == 0 || v.I == 1
 	case schema.Int8, schema.Int16, schema.Int32:
-		most := int64(1) << (8<<(v.Type.Kind-schema.Int8) - 1)
-		return v.I >= -most && v.I < most
+		limit := int64(1) << (8<<(v.Type.Kind-schema.Int8) - 1)
+		return v.I >= -limit && v.I < limit
 	case schema.Uint8, schema.Uint16, schema.Uint32:
 		return v.I >= 0 && v.I < int64(1)<<(8<<(v.Type.Kind-schema.Uint8))
 	case schema.Decimal:

@@ -1,7 +1,6 @@
-// Package sessions holds what a client carries from one statement to the next: session variables that were set, user variables and
-// prepared statements. No node keeps any of it. The client gets a State as a token and sends it along, so that every node can answer the
-// next statement, also after a restart.
+// Package sessions encodes the state that a client carries between statements: session variables, user variables and prepared statements.
 //
-// A State is a value: it is never changed once made, and any number of goroutines may read it. It carries no rights; whoever writes a token by
-// hand gets what SET and PREPARE would have given. Callers are planner, which reads and makes states, and http/server, which passes tokens on.
+// Nodes store none of it. The client receives a [State] as a token and sends it back, so any node can serve the next statement, even after a restart. A token is checksummed but not signed, because it grants no privileges: a forged one achieves nothing that SET and PREPARE could not.
+//
+// A State is immutable once packed and is safe for concurrent reads.
 package sessions

@@ -9,10 +9,10 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// mostNamed is how many of the largest parts an error names.
-const mostNamed = 3
+// maxListed is how many of the largest entries an error lists.
+const maxListed = 3
 
-// tooLarge says what takes the room.
+// tooLarge returns an error that lists the largest entries.
 func (s *State) tooLarge(size, limit int) error {
 	type part struct {
 		what  string
@@ -27,9 +27,9 @@ func (s *State) tooLarge(size, limit int) error {
 	}
 	slices.SortFunc(parts, func(a, b part) int { return cmp.Or(cmp.Compare(b.bytes, a.bytes), cmp.Compare(a.what, b.what)) })
 	var named []string
-	for _, p := range parts[:min(len(parts), mostNamed)] {
+	for _, p := range parts[:min(len(parts), maxListed)] {
 		named = append(named, fmt.Sprintf("%s with %d characters", p.what, p.bytes))
 	}
-	return errs.New(errs.Limit, "session-too-large", "the session would take %d bytes, and its client can carry %d; most is taken by %s", size, limit, strings.Join(named, ", ")).
-		WithHint("make room with DEALLOCATE PREPARE name or SET @x = NULL, or send long statements as they are")
+	return errs.New(errs.Limit, "session-too-large", "the session would take %d bytes, but the limit is %d; the largest entries are %s", size, limit, strings.Join(named, ", ")).
+		WithHint("free space with DEALLOCATE PREPARE name or SET @x = NULL, or send long statements directly")
 }

@@ -15,16 +15,16 @@ type State struct {
 	token string
 }
 
-// Prepared is a statement that PREPARE has kept. AnsiQuotes says how it was read then, which is how it is read ever after.
+// Prepared is a prepared statement. AnsiQuotes is fixed at PREPARE time.
 type Prepared struct {
 	Text       string
 	AnsiQuotes bool
 }
 
-// Token is what the client gets. A new state has one once it is packed.
+// Token returns the encoded state. It is empty until Pack is called.
 func (s *State) Token() string { return s.token }
 
-// Clone returns a copy to change, in which every map is there.
+// Clone returns a mutable copy with non-nil maps.
 func (s *State) Clone() *State {
 	out := &State{Settings: map[string]schema.Value{}, Variables: map[string]schema.Value{}, Prepared: map[string]Prepared{}}
 	if s != nil {
@@ -35,7 +35,7 @@ func (s *State) Clone() *State {
 	return out
 }
 
-// SetVariable gives a user variable a value. One that is NULL is as good as none.
+// SetVariable assigns a user variable. Assigning NULL deletes it.
 func (s *State) SetVariable(name string, v schema.Value) {
 	if delete(s.Variables, name); !v.Null {
 		s.Variables[name] = v

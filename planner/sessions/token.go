@@ -11,23 +11,26 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// A token is, in base64 for URLs, a version byte, a byte that says how the state is packed, the CRC-32C of the state's bytes, and those: as
-// state.go of this version writes them, plain or deflated with a dictionary, whichever is shorter.
+// A token is the URL-safe base64 encoding of:
+//
+//	version (1 byte) | compression (1 byte) | CRC-32C of the state (4 bytes) | state
+//
+// The state (see codec.go) is plain or deflated, whichever is shorter.
 const (
 	tokenVersion = 1
 	plain        = 0
 	deflated     = 1
-	headBytes    = 6
+	headerBytes  = 6
 )
 
 const (
-	// MaxTokenBytes leaves a cookie room for its name and attributes: browsers keep 4096 bytes of them all.
+	// MaxTokenBytes leaves space for a cookie's name and attributes within the browser limit of 4096 bytes.
 	MaxTokenBytes = 3900
 	// MaxStateBytes bounds what a token unpacks to.
 	MaxStateBytes = 16 << 10
 )
 
-// Pack makes the token of a new state, which is complete from then on. One that does not fit is refused with what takes the room.
+// Pack computes the token, after which s must not change. It fails if the state is too large.
 func (s *State) Pack() error {
 	raw := s.append(nil)
 	if len(raw) > MaxStateBytes {
@@ -52,27 +55,27 @@ func Parse(token string) (*State, error) {
 		return nil, nil
 	}
 	if len(token) > MaxTokenBytes {
-		return nil, broken("has %d bytes, at most %d are taken", len(token), MaxTokenBytes)
+		return nil, invalidToken("has %d bytes, at most %d are allowed", len(token), MaxTokenBytes)
 	}
 	all, err := base64.RawURLEncoding.Strict().DecodeString(token)
 	switch {
 	case err != nil:
-		return nil, broken("holds characters that no token has")
-	case len(all) < headBytes:
-		return nil, broken("is cut short")
+		return nil, invalidToken("contains invalid characters")
+	case len(all) < headerBytes:
+		return nil, invalidToken("is cut short")
 	case all[0] > tokenVersion:
-		return nil, broken("was made by a newer release (version %d, known are those up to %d)", all[0], tokenVersion)
+		return nil, invalidToken("was made by a newer release (version %d, this node supports up to %d)", all[0], tokenVersion)
 	case all[0] != tokenVersion || all[1] > deflated:
-		return nil, broken("is damaged")
+		return nil, invalidToken("is damaged")
 	}
-	raw := all[headBytes:]
+	raw := all[headerBytes:]
 	if all[1] == deflated {
 		if raw, err = inflate(raw); err != nil {
 			return nil, err
 		}
 	}
 	if checksum(raw) != binary.LittleEndian.Uint32(all[2:]) {
-		return nil, broken("is damaged")
+		return nil, invalidToken("is damaged")
 	}
 	s, err := decode(raw)
 	if err == nil {
@@ -83,8 +86,8 @@ func Parse(token string) (*State, error) {
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
-func broken(format string, args ...any) error {
-	return errs.New(errs.Invalid, "bad-session", "the session cannot be read: it "+format, args...).WithHint("leave it out and begin a new one")
+func invalidToken(format string, args ...any) error {
+	return errs.New(errs.Invalid, "bad-session", "the session cannot be read: it "+format, args...).WithHint("omit it to start a new session")
 }
 
 func deflate(raw []byte) []byte {
@@ -93,20 +96,20 @@ func deflate(raw []byte) []byte {
 	if err != nil {
 		panic("BUG: deflate: " + err.Error())
 	}
-	w.Write(raw) //nolint:errcheck // a buffer takes everything
+	w.Write(raw) //nolint:errcheck // a bytes.Buffer cannot fail
 	w.Close()    //nolint:errcheck // as above
 	return out.Bytes()
 }
 
-// inflate unpacks no more than a state may have, whatever the bytes would come to.
+// inflate decompresses at most MaxStateBytes.
 func inflate(b []byte) ([]byte, error) {
 	r := flate.NewReaderDict(bytes.NewReader(b), []byte(dictionary))
 	raw, err := io.ReadAll(io.LimitReader(r, MaxStateBytes+1))
 	if err != nil {
-		return nil, broken("is damaged")
+		return nil, invalidToken("is damaged")
 	}
 	if len(raw) > MaxStateBytes {
-		return nil, broken("unpacks to more than %d bytes", MaxStateBytes)
+		return nil, invalidToken("unpacks to more than %d bytes", MaxStateBytes)
 	}
 	return raw, nil
 }

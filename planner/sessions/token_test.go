@@ -21,7 +21,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden token anew")
+var rewrite = flag.Bool("rewrite", false, "rewrite the golden token")
 
 // sample has a value of every type that a variable can have.
 func sample() *sessions.State {
@@ -50,8 +50,7 @@ func packed(t testing.TB, s *sessions.State) string {
 	return s.Token()
 }
 
-// TestGolden reads the token that the first release wrote, and holds that the same state still has the same bytes. How well they are packed may
-// change.
+// TestGolden decodes a token from the first release and pins the uncompressed bytes. Compression may change.
 func TestGolden(t *testing.T) {
 	const file = "testdata/token-v1.txt"
 	token := packed(t, sample())
@@ -91,7 +90,7 @@ func unpack(t *testing.T, token string) []byte {
 	return out.Bytes()
 }
 
-// pack makes a token of whatever bytes, with a right checksum.
+// pack wraps arbitrary bytes in a token with a valid checksum.
 func pack(raw []byte, deflate bool) string {
 	out := binary.LittleEndian.AppendUint32([]byte{1, 0}, crc32.Checksum(raw, crc32.MakeTable(crc32.Castagnoli)))
 	if deflate {
@@ -115,7 +114,7 @@ func TestRefusals(t *testing.T) {
 		t.Fatalf("true: %v", err)
 	}
 	for name, c := range map[string]struct{ token, want string }{
-		"no base64":         {"a+/=", "characters that no token has"},
+		"no base64":         {"a+/=", "invalid characters"},
 		"short":             {"AQAB", "is cut short"},
 		"newer":             {base64.RawURLEncoding.EncodeToString(newer), "a newer release"},
 		"too long":          {strings.Repeat("A", sessions.MaxTokenBytes+1), "at most 3900"},
@@ -137,7 +136,7 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	for i := range good { // no single character that is another one makes another session
+	for i := range good { // changing one character never yields a different session
 		for _, c := range "Aq_9" {
 			if s, err := sessions.Parse(good[:i] + string(c) + good[i+1:]); err == nil && !reflect.DeepEqual(s.Clone(), sample()) {
 				t.Fatalf("with %c as character %d the token says %+v", c, i, s)
@@ -146,8 +145,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestRoom fills a session until it is refused: what was taken before always fits, and the error names what takes the room.
-func TestRoom(t *testing.T) {
+// TestSizeLimit fills a session until it is refused and checks that the error lists the largest entries.
+func TestSizeLimit(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	s, last := sample(), ""
 	for i := range 1000 {
@@ -189,7 +188,7 @@ func TestEmpty(t *testing.T) {
 	}
 }
 
-// FuzzParse holds that no token makes the reader panic, and that every state it gives has one form, which reads back to the same.
+// FuzzParse checks that Parse never panics and that accepted states round-trip.
 func FuzzParse(f *testing.F) {
 	f.Add(packed(f, sample()), []byte{0, 0, 0})
 	f.Add("", []byte{0, 1, 1, 'x', 1, 0, 0, 0, 2, 0})
@@ -204,7 +203,7 @@ func FuzzParse(f *testing.F) {
 			}
 			again := s.Clone()
 			if err := again.Pack(); errs.Is(err, errs.Limit) {
-				continue // it was packed better than here
+				continue // the input was compressed better than Pack does
 			} else if err != nil {
 				t.Fatal(err)
 			}

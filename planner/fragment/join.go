@@ -29,7 +29,9 @@ func (k JoinKind) Pairs() bool { return k == InnerJoin || k == LeftJoin }
 
 // HashJoin builds a hash table from Build, spilling if necessary, and probes it with Probe.
 //
-// Rows match if all keys are equal and Cond is true; without keys every pair is tested. ProbeKeys and BuildKeys refer to their own side and have pairwise equal types. The output is the probe columns, followed by the build columns if Kind.Pairs. Cond always refers to both.
+// Rows match if all keys are equal and Cond is true; without keys every pair is tested. ProbeKeys and BuildKeys refer
+// to their own side and have pairwise equal types. The output is the probe columns, followed by the build columns if
+// Kind.Pairs. Cond always refers to both.
 type HashJoin struct {
 	Kind                 JoinKind
 	Probe, Build         Node

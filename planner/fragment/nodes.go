@@ -2,66 +2,30 @@ package fragment
 
 import (
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel/aggregate"
-	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/expr"
 )
 
-// Inputs is empty: a scan is a leaf.
-func (*Scan) Inputs() []Node { return nil }
+// Filter keeps the rows for which Cond is true.
+type Filter struct {
+	Input Node
+	Cond  expr.Expr
+}
 
 // Inputs returns the one input.
 func (n *Filter) Inputs() []Node { return []Node{n.Input} }
 
-// Inputs returns the one input.
-func (n *Project) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the one input.
-func (n *Aggregate) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the one input.
-func (n *Sort) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the one input.
-func (n *Limit) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs is empty: constants are a leaf.
-func (*Values) Inputs() []Node { return nil }
-
-// Inputs is empty: the other stage is not part of this tree.
-func (*Receive) Inputs() []Node { return nil }
-
-// Fields names the columns passed on.
-func (n *Scan) Fields() []batch.Field {
-	out := make([]batch.Field, n.Output)
-	for i, id := range n.Columns[:n.Output] {
-		out[i] = n.field(id)
-	}
-	return out
-}
-
-// How EXPLAIN shows the internal columns of schema.RowPositionID and schema.RowWeightID.
-const (
-	RowPositionName = "_position"
-	RowWeightName   = "_weight"
-)
-
-func (n *Scan) field(id uint32) batch.Field {
-	if k := n.Table.ColumnByID(id); k >= 0 {
-		return batch.Field{Name: n.Table.Columns[k].Name, Type: n.Table.Columns[k].Type}
-	}
-	for _, v := range schema.VirtualColumns() {
-		if v.ID == id {
-			return batch.Field{Name: v.Name, Type: v.Type}
-		}
-	}
-	if id == schema.RowWeightID {
-		return batch.Field{Name: RowWeightName, Type: schema.TypeInt64}
-	}
-	return batch.Field{Name: RowPositionName, Type: schema.TypeInt64}
-}
-
 // Fields returns the input's columns.
 func (n *Filter) Fields() []batch.Field { return n.Input.Fields() }
+
+// Project computes expressions.
+type Project struct {
+	Input Node
+	Exprs []expr.Expr
+	Names []string
+}
+
+// Inputs returns the one input.
+func (n *Project) Inputs() []Node { return []Node{n.Input} }
 
 // Fields returns one column per expression.
 func (n *Project) Fields() []batch.Field {
@@ -75,46 +39,64 @@ func (n *Project) Fields() []batch.Field {
 	return out
 }
 
-// Fields are the keys, then one column per call or, for Partial, the columns of its state.
-func (n *Aggregate) Fields() []batch.Field {
-	in := n.Input.Fields()
-	out := make([]batch.Field, 0, len(n.Keys)+len(n.Calls))
-	for _, k := range n.Keys {
-		out = append(out, in[k])
-	}
-	for _, c := range n.Calls {
-		if n.Mode != Partial {
-			out = append(out, batch.Field{Name: c.Name, Type: c.Spec.Result})
-			continue
-		}
-		types, err := aggregate.StateTypes(c.Spec)
-		if err != nil {
-			types = nil // the operator reports it when it makes the state
-		}
-		for _, t := range types {
-			out = append(out, batch.Field{Name: c.Name, Type: t})
-		}
-	}
-	return out
+// SortKey is one ordering column. NULL is smallest.
+type SortKey struct {
+	Column int
+	Desc   bool
 }
+
+// Sort orders its input. With Limit >= 0 it is a top-N of Offset+Limit rows. With Ties > 0 it also keeps the rows that
+// equal the last one in the first Ties keys.
+type Sort struct {
+	Input  Node
+	Keys   []SortKey
+	Limit  int64
+	Offset int64
+	Ties   int
+}
+
+// Inputs returns the one input.
+func (n *Sort) Inputs() []Node { return []Node{n.Input} }
 
 // Fields returns the input's columns.
 func (n *Sort) Fields() []batch.Field { return n.Input.Fields() }
 
+// Limit passes Count rows after skipping Offset; Count < 0 means all.
+type Limit struct {
+	Input  Node
+	Count  int64
+	Offset int64
+}
+
+// Inputs returns the one input.
+func (n *Limit) Inputs() []Node { return []Node{n.Input} }
+
 // Fields returns the input's columns.
 func (n *Limit) Fields() []batch.Field { return n.Input.Fields() }
 
-// Fields are the names and types.
-func (n *Values) Fields() []batch.Field {
-	out := make([]batch.Field, len(n.Types))
-	for i, t := range n.Types {
-		out[i].Type = t
-		if i < len(n.Names) {
-			out[i].Name = n.Names[i]
-		}
-	}
-	return out
+// Receive reads the rows of another stage. If Keys is set, each sender's rows are sorted by it and are merged.
+type Receive struct {
+	Stage  int
+	Output []batch.Field
+	Keys   []SortKey
 }
+
+// Inputs is empty: the other stage is not part of this tree.
+func (*Receive) Inputs() []Node { return nil }
 
 // Fields returns the sender's columns.
 func (n *Receive) Fields() []batch.Field { return n.Output }
+
+// Union concatenates its branches, which have the same column types. The first branch names the columns.
+type Union struct{ Branches []Node }
+
+// Inputs returns the branches.
+func (n *Union) Inputs() []Node { return n.Branches }
+
+// Fields returns the first branch's columns.
+func (n *Union) Fields() []batch.Field {
+	if len(n.Branches) == 0 {
+		return nil
+	}
+	return n.Branches[0].Fields()
+}

@@ -26,7 +26,11 @@ func (s *State) Token() string { return s.token }
 
 // Clone returns a mutable copy with non-nil maps.
 func (s *State) Clone() *State {
-	out := &State{Settings: map[string]schema.Value{}, Variables: map[string]schema.Value{}, Prepared: map[string]Prepared{}}
+	out := &State{
+		Settings:  map[string]schema.Value{},
+		Variables: map[string]schema.Value{},
+		Prepared:  map[string]Prepared{},
+	}
 	if s != nil {
 		maps.Copy(out.Settings, s.Settings)
 		maps.Copy(out.Variables, s.Variables)

@@ -32,15 +32,17 @@ const (
 
 // Pack computes the token, after which s must not change. It fails if the state is too large.
 func (s *State) Pack() error {
-	raw := s.append(nil)
+	raw := s.encode()
 	if len(raw) > MaxStateBytes {
 		return s.tooLarge(len(raw), MaxStateBytes)
 	}
+
 	out := []byte{tokenVersion, plain}
 	out = binary.LittleEndian.AppendUint32(out, checksum(raw))
 	if small := deflate(raw); len(small) < len(raw) {
 		out[1], raw = deflated, small
 	}
+
 	text := base64.RawURLEncoding.EncodeToString(append(out, raw...))
 	if len(text) > MaxTokenBytes {
 		return s.tooLarge(len(text), MaxTokenBytes)
@@ -57,6 +59,7 @@ func Parse(token string) (*State, error) {
 	if len(token) > MaxTokenBytes {
 		return nil, invalidToken("has %d bytes, at most %d are allowed", len(token), MaxTokenBytes)
 	}
+
 	all, err := base64.RawURLEncoding.Strict().DecodeString(token)
 	switch {
 	case err != nil:
@@ -64,10 +67,12 @@ func Parse(token string) (*State, error) {
 	case len(all) < headerBytes:
 		return nil, invalidToken("is cut short")
 	case all[0] > tokenVersion:
-		return nil, invalidToken("was made by a newer release (version %d, this node supports up to %d)", all[0], tokenVersion)
+		return nil, invalidToken("was made by a newer release (version %d, this node supports up to %d)",
+			all[0], tokenVersion)
 	case all[0] != tokenVersion || all[1] > deflated:
 		return nil, invalidToken("is damaged")
 	}
+
 	raw := all[headerBytes:]
 	if all[1] == deflated {
 		if raw, err = inflate(raw); err != nil {
@@ -77,17 +82,20 @@ func Parse(token string) (*State, error) {
 	if checksum(raw) != binary.LittleEndian.Uint32(all[2:]) {
 		return nil, invalidToken("is damaged")
 	}
+
 	s, err := decode(raw)
-	if err == nil {
-		s.token = token
+	if err != nil {
+		return nil, invalidToken("is damaged")
 	}
-	return s, err
+	s.token = token
+	return s, nil
 }
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
 func invalidToken(format string, args ...any) error {
-	return errs.New(errs.Invalid, "bad-session", "the session cannot be read: it "+format, args...).WithHint("omit it to start a new session")
+	return errs.New(errs.Invalid, "bad-session", "the session cannot be read: it "+format, args...).
+		WithHint("omit it to start a new session")
 }
 
 func deflate(raw []byte) []byte {

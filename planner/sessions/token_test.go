@@ -28,12 +28,18 @@ func sample() *sessions.State {
 	s := (*sessions.State)(nil).Clone()
 	s.Settings["time_zone"] = schema.TextValue("Europe/Vienna")
 	s.Settings["max_execution_time"] = schema.IntValue(schema.TypeInt64, 2500)
-	s.Prepared["top"] = sessions.Prepared{Text: "SELECT test_code, COUNT(*) AS n FROM labs WHERE collected_at >= ? GROUP BY test_code ORDER BY n DESC LIMIT ?"}
+	s.Prepared["top"] = sessions.Prepared{
+		Text: "SELECT test_code, COUNT(*) AS n FROM labs WHERE collected_at >= ? GROUP BY test_code ORDER BY n " +
+			"DESC LIMIT ?",
+	}
 	s.Prepared["größte"] = sessions.Prepared{Text: `SELECT MAX("value") FROM labs`, AnsiQuotes: true}
 	for i, v := range []schema.Value{
-		schema.BoolValue(true), schema.IntValue(schema.Type{Kind: schema.Int8}, -128), schema.IntValue(schema.TypeInt64, -1<<63), schema.IntValue(schema.TypeUint64, -1),
-		schema.WideValue(schema.DecimalType(6, 3), decimal.FromInt64(2850)), schema.WideValue(schema.DecimalType(38, 4), decimal.Pow10(37)), schema.FloatValue(1e-300),
-		schema.IntValue(schema.TypeDate, 20_000), schema.IntValue(schema.TypeTimestamp, 1_735_689_600_000_001), schema.IntValue(schema.TypeTime, -5), schema.TextValue("é\x00'"),
+		schema.BoolValue(true), schema.IntValue(schema.Type{Kind: schema.Int8}, -128),
+		schema.IntValue(schema.TypeInt64, -1<<63), schema.IntValue(schema.TypeUint64, -1),
+		schema.WideValue(schema.DecimalType(6, 3), decimal.FromInt64(2850)),
+		schema.WideValue(schema.DecimalType(38, 4), decimal.Pow10(37)), schema.FloatValue(1e-300),
+		schema.IntValue(schema.TypeDate, 20_000), schema.IntValue(schema.TypeTimestamp, 1_735_689_600_000_001),
+		schema.IntValue(schema.TypeTime, -5), schema.TextValue("é\x00'"),
 		{Type: schema.TypeJSON, S: `{"a":[1]}`},
 		schema.TextValue(""),
 	} {
@@ -59,14 +65,17 @@ func TestGolden(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	raw, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	kept, plain, _ := strings.Cut(strings.TrimSpace(string(raw)), "\n")
 	if got := hex.EncodeToString(unpack(t, token)); got != plain {
 		t.Errorf("the state's bytes changed:\n got %s\nwant %s", got, plain)
 	}
+
 	got, err := sessions.Parse(kept)
 	if err != nil || !reflect.DeepEqual(got.Clone(), sample()) {
 		t.Errorf("the kept token gives %+v, %v", got, err)
@@ -83,6 +92,7 @@ func unpack(t *testing.T, token string) []byte {
 	if all[1] == 0 {
 		return all[6:]
 	}
+
 	var out bytes.Buffer
 	if _, err := out.ReadFrom(flate.NewReaderDict(bytes.NewReader(all[6:]), []byte(sessions.Dictionary))); err != nil {
 		t.Fatal(err)
@@ -113,6 +123,7 @@ func TestRefusals(t *testing.T) {
 	if _, err := sessions.Parse(variable(byte(schema.Boolean), 2)); err != nil {
 		t.Fatalf("true: %v", err)
 	}
+
 	for name, c := range map[string]struct{ token, want string }{
 		"no base64":         {"a+/=", "invalid characters"},
 		"short":             {"AQAB", "is cut short"},
@@ -136,9 +147,11 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	for i := range good { // changing one character never yields a different session
 		for _, c := range "Aq_9" {
-			if s, err := sessions.Parse(good[:i] + string(c) + good[i+1:]); err == nil && !reflect.DeepEqual(s.Clone(), sample()) {
+			if s, err := sessions.Parse(good[:i] + string(c) + good[i+1:]); err == nil &&
+				!reflect.DeepEqual(s.Clone(), sample()) {
 				t.Fatalf("with %c as character %d the token says %+v", c, i, s)
 			}
 		}
@@ -154,6 +167,7 @@ func TestSizeLimit(t *testing.T) {
 		for k := range text {
 			text[k] = byte('!' + r.IntN(90))
 		}
+
 		s = s.Clone()
 		s.Prepared[fmt.Sprintf("p%d", i)] = sessions.Prepared{Text: string(text)}
 		err := s.Pack()
@@ -164,7 +178,9 @@ func TestSizeLimit(t *testing.T) {
 			last = token
 			continue
 		}
-		if !errs.Is(err, errs.Limit) || !strings.Contains(err.Error(), `"top" with 108 characters`) || !strings.Contains(err.Error(), "DEALLOCATE PREPARE") {
+
+		if !errs.Is(err, errs.Limit) || !strings.Contains(err.Error(), `"top" with 108 characters`) ||
+			!strings.Contains(err.Error(), "DEALLOCATE PREPARE") {
 			t.Errorf("%v", err)
 		}
 		if _, err := sessions.Parse(last); err != nil || i < 20 {
@@ -201,12 +217,14 @@ func FuzzParse(f *testing.F) {
 				}
 				continue
 			}
+
 			again := s.Clone()
 			if err := again.Pack(); errs.Is(err, errs.Limit) {
 				continue // the input was compressed better than Pack does
 			} else if err != nil {
 				t.Fatal(err)
 			}
+
 			back, err := sessions.Parse(again.Token())
 			if err != nil || fmt.Sprintf("%+v", back.Clone()) != fmt.Sprintf("%+v", s.Clone()) {
 				t.Fatalf("%+v came back as %+v, %v", s, back, err)

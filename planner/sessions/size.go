@@ -22,14 +22,21 @@ func (s *State) tooLarge(size, limit int) error {
 	for name, p := range s.Prepared {
 		parts = append(parts, part{fmt.Sprintf("the prepared statement %q", name), len(p.Text)})
 	}
+
 	for name, v := range s.Variables {
 		parts = append(parts, part{"@" + name, len(v.String())})
 	}
-	slices.SortFunc(parts, func(a, b part) int { return cmp.Or(cmp.Compare(b.bytes, a.bytes), cmp.Compare(a.what, b.what)) })
+
+	slices.SortFunc(parts, func(a, b part) int {
+		return cmp.Or(cmp.Compare(b.bytes, a.bytes), cmp.Compare(a.what, b.what))
+	})
 	var named []string
 	for _, p := range parts[:min(len(parts), maxListed)] {
 		named = append(named, fmt.Sprintf("%s with %d characters", p.what, p.bytes))
 	}
-	return errs.New(errs.Limit, "session-too-large", "the session would take %d bytes, but the limit is %d; the largest entries are %s", size, limit, strings.Join(named, ", ")).
+
+	return errs.New(errs.Limit, "session-too-large",
+		"the session would take %d bytes, but the limit is %d; the largest entries are %s",
+		size, limit, strings.Join(named, ", ")).
 		WithHint("free space with DEALLOCATE PREPARE name or SET @x = NULL, or send long statements directly")
 }

@@ -1,0 +1,85 @@
+package fragment
+
+import (
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/wire"
+)
+
+// Append appends the encoding of f to dst.
+func Append(dst []byte, f *Fragment) ([]byte, error) {
+	return encode(dst, func(c *codec) { c.wireFragment(f) })
+}
+
+// Decode decodes a fragment that occupies all of b.
+func Decode(b []byte) (*Fragment, error) {
+	f := &Fragment{}
+	if err := decode(b, func(c *codec) { c.wireFragment(f) }); err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+func encode(dst []byte, body func(*codec)) ([]byte, error) {
+	c := &codec{w: wire.NewWriter(dst), version: defaultVersion}
+	c.wireHeader()
+	body(c)
+
+	out := c.w.Output()
+	out[len(dst)+1] = c.version // the body may have raised it
+	return out, c.w.End()
+}
+
+func decode(b []byte, body func(*codec)) error {
+	c := &codec{w: wire.NewReader(b)}
+	c.wireHeader()
+	body(c)
+
+	if err := c.w.End(); err != nil {
+		// Always Corrupt, even for an unknown function: coordinators of every release retry that on another node.
+		return errs.New(errs.Corrupt, "bad-fragment", "malformed fragment: %s", err.Error())
+	}
+	return nil
+}
+
+func (c *codec) wireHeader() {
+	first := byte(magic)
+	wire.Byte(c.w, &first)
+	wire.Byte(c.w, &c.version)
+
+	switch {
+	case first != magic:
+		c.w.Failf("bad magic byte %#x", first)
+	case c.version < oldestVersion || c.version > newestVersion:
+		c.w.Failf("its version is %d, this node reads %d to %d", c.version, oldestVersion, newestVersion)
+	}
+}
+
+func (c *codec) wireFragment(f *Fragment) {
+	c.w.Raw(f.Query[:])
+	wire.Bounded(c.w, &f.Stage, maxStages)
+	wire.Uvarint(c.w, &f.CatalogIndex)
+	c.w.String(&f.Zone)
+	wire.Varint(c.w, &f.MemoryLimit)
+	wire.Enum(c.w, &f.Output.Kind, Range, "distribution")
+	c.wireOrdinals(&f.Output.Keys)
+
+	if c.version >= 3 {
+		c.w.Raw(f.Output.ID[:])
+		wire.Bounded(c.w, &f.Output.Parts, MaxParts)
+		for i := range wire.Slice(c.w, &f.Buffers, 20, maxBufferRefs) {
+			c.wireBufferRef(&f.Buffers[i])
+		}
+	}
+	c.wireNode(&f.Root)
+}
+
+func (c *codec) wireBufferRef(ref *Kept) {
+	wire.Bounded(c.w, &ref.Stage, maxStages)
+	c.w.String(&ref.Node)
+	c.w.Raw(ref.ID[:])
+	wire.Bounded(c.w, &ref.First, MaxParts)
+	wire.Bounded(c.w, &ref.End, MaxParts)
+	if c.w.Reading() && ref.First > ref.End {
+		c.w.Failf("invalid partition range %d to %d", ref.First, ref.End)
+	}
+}

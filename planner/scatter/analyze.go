@@ -35,7 +35,7 @@ func (r *stageRun) statsTree(name string) *operator.Stats {
 }
 
 // sharedStats returns the EXPLAIN ANALYZE node for one reader of a common subplan.
-func (q *query) sharedStats(stage int) *operator.Stats {
+func (q *queryRun) sharedStats(stage int) *operator.Stats {
 	of, number := q.plan.Origin(stage), q.plan.SharedNumber(stage)
 	for k, o := range q.plan.Shared {
 		if o == of && k < stage {

@@ -14,15 +14,15 @@ import (
 
 // subplanStream feeds all rows of a common subplan to a local operator.
 type subplanStream struct {
-	q          *query
-	exchange   *exchange
+	q          *queryRun
+	exchange   *exchangeStage
 	stage      int // the reader's alias stage
 	nextOutput int // index of the next task output
 	current    operator.Stream
 	fetched    *exchangeBuffer // local copy of a remote buffer
 }
 
-func (q *query) newSubplanStream(stage int) *subplanStream {
+func (q *queryRun) newSubplanStream(stage int) *subplanStream {
 	wayShared.Hit()
 	return &subplanStream{q: q, exchange: q.exchangeFor(stage), stage: stage}
 }

@@ -16,7 +16,7 @@ import (
 
 // awaitInputs completes every stage that f reads. A fragment is sent only after that, and fetching a buffer needs no
 // admission permit, so fragments never wait for each other and cannot deadlock.
-func (q *query) awaitInputs(ctx context.Context, f *fragment.Fragment) error {
+func (q *queryRun) awaitInputs(ctx context.Context, f *fragment.Fragment) error {
 	for _, r := range receives(f.Root, nil) {
 		if err := q.exchangeFor(r.Stage).materialize(ctx); err != nil {
 			return err
@@ -25,7 +25,7 @@ func (q *query) awaitInputs(ctx context.Context, f *fragment.Fragment) error {
 	return nil
 }
 
-func (ex *exchange) compute(ctx context.Context) error {
+func (ex *exchangeStage) compute(ctx context.Context) error {
 	switch {
 	case ex.q.isDistributed(ex.f):
 	case ex.shared && ex.partitions == 1:
@@ -50,7 +50,7 @@ func (ex *exchange) compute(ctx context.Context) error {
 
 // consolidate reduces the requests per receiver: it merges the small local outputs and sorts the rest by node, so that
 // they can be fetched together.
-func (ex *exchange) consolidate(ctx context.Context) error {
+func (ex *exchangeStage) consolidate(ctx context.Context) error {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	var small, large []*taskOutput
@@ -76,7 +76,7 @@ func (ex *exchange) consolidate(ctx context.Context) error {
 }
 
 // mergeOutputs combines several local outputs into one.
-func (ex *exchange) mergeOutputs(ctx context.Context, list []*taskOutput) (*taskOutput, error) {
+func (ex *exchangeStage) mergeOutputs(ctx context.Context, list []*taskOutput) (*taskOutput, error) {
 	var all []*batch.Batch
 	for _, s := range list {
 		all = append(all, s.buffer.batches...)
@@ -92,7 +92,7 @@ func (ex *exchange) mergeOutputs(ctx context.Context, list []*taskOutput) (*task
 }
 
 // computeOnCoordinator runs a stage that scans nothing.
-func (ex *exchange) computeOnCoordinator(ctx context.Context) error {
+func (ex *exchangeStage) computeOnCoordinator(ctx context.Context) error {
 	f := *ex.f
 	f.Output.ID, f.Output.Parts = schema.NewID(), ex.partitions
 	s, err := ex.q.runLocalStage(ctx, &f)
@@ -108,7 +108,7 @@ func (ex *exchange) computeOnCoordinator(ctx context.Context) error {
 }
 
 // runTask computes one task. Its buffer outlives ctx and stays until the query ends.
-func (ex *exchange) runTask(ctx context.Context, t *task) (*taskOutput, error) {
+func (ex *exchangeStage) runTask(ctx context.Context, t *task) (*taskOutput, error) {
 	done, err := runHedged(ctx, ex.run, t, func(ctx context.Context, node Transport) (*taskOutput, error) {
 		f := ex.q.taskFragment(ex.f, t)
 		f.Output.ID, f.Output.Parts = schema.NewID(), ex.partitions
@@ -140,7 +140,7 @@ func (ex *exchange) runTask(ctx context.Context, t *task) (*taskOutput, error) {
 }
 
 // drain reads a BufferedStream to its end and returns the location of its rows.
-func (ex *exchange) drain(ctx context.Context, s operator.Stream, node string, id schema.ID) (*taskOutput, error) {
+func (ex *exchangeStage) drain(ctx context.Context, s operator.Stream, node string, id schema.ID) (*taskOutput, error) {
 	var small []*batch.Batch
 	for {
 		b, err := s.Next(ctx)
@@ -165,7 +165,7 @@ func (ex *exchange) drain(ctx context.Context, s operator.Stream, node string, i
 }
 
 // bufferLocally stores rows in an exchange buffer on this node.
-func (ex *exchange) bufferLocally(ctx context.Context, rows []*batch.Batch) (*taskOutput, error) {
+func (ex *exchangeStage) bufferLocally(ctx context.Context, rows []*batch.Batch) (*taskOutput, error) {
 	out := ex.q.local.newBuffer(ex.f.Root.Fields(), fragment.Distribution{Keys: ex.f.Output.Keys, Parts: ex.partitions})
 	s := &taskOutput{ref: fragment.Kept{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()}, buffer: out}
 	for _, b := range rows {
@@ -179,9 +179,9 @@ func (ex *exchange) bufferLocally(ctx context.Context, rows []*batch.Batch) (*ta
 }
 
 // recompute reruns the task whose buffer was lost. Concurrent callers share one rerun.
-func (q *query) recompute(ctx context.Context, id schema.ID) error {
+func (q *queryRun) recompute(ctx context.Context, id schema.ID) error {
 	q.mu.Lock()
-	var all []*exchange
+	var all []*exchangeStage
 	for _, k := range q.exchanges {
 		all = append(all, k)
 	}
@@ -201,7 +201,7 @@ func (q *query) recompute(ctx context.Context, id schema.ID) error {
 	return nil // already replaced
 }
 
-func (ex *exchange) replaceOutput(ctx context.Context, old *taskOutput) error {
+func (ex *exchangeStage) replaceOutput(ctx context.Context, old *taskOutput) error {
 	old.recomputeMu.Lock()
 	defer old.recomputeMu.Unlock()
 	ex.mu.Lock()
@@ -229,7 +229,7 @@ func (ex *exchange) replaceOutput(ctx context.Context, old *taskOutput) error {
 	return old.release(ex.q)
 }
 
-func (s *taskOutput) release(q *query) error {
+func (s *taskOutput) release(q *queryRun) error {
 	if s.buffer != nil {
 		q.local.buffers.unregister(s.ref.ID)
 		return s.buffer.release()
@@ -240,7 +240,7 @@ func (s *taskOutput) release(q *query) error {
 	return s.stream.Close()
 }
 
-func (ex *exchange) releaseAll() error {
+func (ex *exchangeStage) releaseAll() error {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	var err error
@@ -253,7 +253,7 @@ func (ex *exchange) releaseAll() error {
 
 // materialize computes the stage once. A common subplan runs under the query's context, so a reader that gives up
 // cancels only its own wait.
-func (ex *exchange) materialize(ctx context.Context) error {
+func (ex *exchangeStage) materialize(ctx context.Context) error {
 	if !ex.shared {
 		ex.once.Do(func() { ex.err = ex.compute(ctx) })
 		return ex.err
@@ -277,7 +277,7 @@ func (ex *exchange) materialize(ctx context.Context) error {
 
 // materializeLocally runs a common subplan in this process. Its batches may use half of the query's memory before they
 // spill.
-func (ex *exchange) materializeLocally(ctx context.Context) error {
+func (ex *exchangeStage) materializeLocally(ctx context.Context) error {
 	f := *ex.f
 	f.Stage = 0 // stage 0 tells the operators that they see all rows
 	s, err := ex.q.runLocalStage(ctx, &f)
@@ -336,4 +336,4 @@ func (r *stageRun) forEachTask(ctx context.Context, do func(ctx context.Context,
 }
 
 // maxTasksInFlight bounds the running and queued tasks of a stage.
-func (q *query) maxTasksInFlight() int { return tasksPerNode*len(q.nodes) + 2 }
+func (q *queryRun) maxTasksInFlight() int { return tasksPerNode*len(q.nodes) + 2 }

@@ -20,7 +20,7 @@ type gatherStream struct {
 	wg     sync.WaitGroup
 }
 
-func (q *query) newGatherStream(ctx context.Context, f *fragment.Fragment) *gatherStream {
+func (q *queryRun) newGatherStream(ctx context.Context, f *fragment.Fragment) *gatherStream {
 	g := &gatherStream{stageRun: q.newStageRun(f), queue: make(chan batchOrError, queueBatches)}
 	g.ctx, g.cancel = context.WithCancel(ctx)
 	return g

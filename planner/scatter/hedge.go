@@ -155,7 +155,7 @@ func (r *stageRun) hedgeTarget(t *task, since time.Duration, running int) int {
 
 // nextNode returns the untried node that stores most of the task's segments, breaking ties by load. It returns -1 if
 // all have been tried.
-func (q *query) nextNode(t *task) int {
+func (q *queryRun) nextNode(t *task) int {
 	stored := make([]int, len(q.nodes))
 	for i := range t.segments[:min(len(t.segments), 64)] {
 		for n := range stored {

@@ -20,7 +20,7 @@ const (
 )
 
 // shouldRunLocally reports whether the whole query is best run in this process.
-func (q *query) shouldRunLocally() bool {
+func (q *queryRun) shouldRunLocally() bool {
 	if q.local.env.Debug.NoFusion || len(q.nodes) == 0 || q.nodes[0] != Transport(q.local) {
 		return false
 	}
@@ -28,7 +28,7 @@ func (q *query) shouldRunLocally() bool {
 }
 
 // distributionGain estimates the latency saved by using all nodes, given this node's current load.
-func (q *query) distributionGain() time.Duration {
+func (q *queryRun) distributionGain() time.Duration {
 	cores := time.Duration(max(q.local.env.Parallelism, 1))
 	localTime := max(q.plan.Work/cores*time.Duration(1+q.running.Load()),
 		time.Duration(float64(q.plan.Bytes)/diskBytesPerSecond*float64(time.Second)))
@@ -36,7 +36,7 @@ func (q *query) distributionGain() time.Duration {
 }
 
 // smallAndLocal reports whether the query is small and its data is local. It starts a prefetch if only data is missing.
-func (q *query) smallAndLocal() bool {
+func (q *queryRun) smallAndLocal() bool {
 	missing, ok := q.isSmall()
 	if ok && len(missing) > 0 {
 		q.prefetch(missing)
@@ -45,11 +45,11 @@ func (q *query) smallAndLocal() bool {
 }
 
 // isSmall reports whether the query is best run locally, and which segments are missing for that.
-func (q *query) isSmall() (missing []schema.Segment, ok bool) {
+func (q *queryRun) isSmall() (missing []schema.Segment, ok bool) {
 	if q.distributionGain() > minDistributionGain {
 		return nil, false
 	}
-	r := footprint{query: q}
+	r := footprint{queryRun: q}
 	for k := range q.plan.Stages {
 		if q.plan.Origin(k) == k && !r.addTree(q.plan.Stages[k].Root) {
 			return nil, false
@@ -60,7 +60,7 @@ func (q *query) isSmall() (missing []schema.Segment, ok bool) {
 
 // footprint accumulates the segments that a query reads.
 type footprint struct {
-	*query
+	*queryRun
 	segments     int
 	missingBytes int64
 	missing      []schema.Segment // not stored on this node

@@ -29,7 +29,7 @@ type mergeInput struct {
 	queue chan batchOrError
 }
 
-func (q *query) newMergeStream(ctx context.Context, f *fragment.Fragment) *mergeStream {
+func (q *queryRun) newMergeStream(ctx context.Context, f *fragment.Fragment) *mergeStream {
 	s := &mergeStream{stageRun: q.newStageRun(f)}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	for range q.nodes {

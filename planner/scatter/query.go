@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 )
 
-// query is the execution of one plan on one view of the cluster.
-type query struct {
+// queryRun is the execution of one plan on one view of the cluster.
+type queryRun struct {
 	*Scatter
 	plan  *fragment.Plan
 	view  View
@@ -30,17 +30,17 @@ type query struct {
 	wg            sync.WaitGroup
 
 	mu        sync.Mutex
-	exchanges map[int]*exchange
+	exchanges map[int]*exchangeStage
 }
 
-func (s *Scatter) newQuery(p *fragment.Plan) *query {
+func (s *Scatter) newQuery(p *fragment.Plan) *queryRun {
 	v := s.cluster.View()
-	q := &query{
+	q := &queryRun{
 		Scatter:   s,
 		plan:      p,
 		view:      v,
 		nodes:     v.Nodes(),
-		exchanges: map[int]*exchange{},
+		exchanges: map[int]*exchangeStage{},
 		holdback:  s.local.env.Memory.Child(holdbackBytes),
 	}
 	q.sched = scheduler{view: v, load: make([]int64, len(q.nodes)), used: make([]bool, len(q.nodes))}
@@ -51,7 +51,7 @@ func (s *Scatter) newQuery(p *fragment.Plan) *query {
 }
 
 // isDistributed reports whether a stage runs on many nodes, because it reads either segments or a shuffle.
-func (q *query) isDistributed(f *fragment.Fragment) bool {
+func (q *queryRun) isDistributed(f *fragment.Fragment) bool {
 	if q.fused {
 		return false
 	}
@@ -65,7 +65,7 @@ func (q *query) isDistributed(f *fragment.Fragment) bool {
 }
 
 // exchangeFor returns a stage's exchange, creating it on first use.
-func (q *query) exchangeFor(stage int) *exchange {
+func (q *queryRun) exchangeFor(stage int) *exchangeStage {
 	stage = q.plan.Origin(stage)
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -73,7 +73,7 @@ func (q *query) exchangeFor(stage int) *exchange {
 	k := q.exchanges[stage]
 	if k == nil {
 		f := &q.plan.Stages[stage]
-		k = &exchange{
+		k = &exchangeStage{
 			q:          q,
 			f:          f,
 			partitions: 1,
@@ -90,7 +90,7 @@ func (q *query) exchangeFor(stage int) *exchange {
 }
 
 // taskFragment builds the fragment to send for a task. Its input stages must be complete.
-func (q *query) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragment {
+func (q *queryRun) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragment {
 	out := *f
 	out.Root = t.root
 	for _, r := range receives(t.root, nil) {
@@ -107,23 +107,23 @@ func (q *query) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragment {
 
 // newStageRun is the state shared by the tasks of one stage.
 type stageRun struct {
-	q       *query
+	q       *queryRun
 	f       *fragment.Fragment
 	stats   stageStats
 	latency latencyTracker
 }
 
-func (q *query) newStageRun(f *fragment.Fragment) *stageRun {
+func (q *queryRun) newStageRun(f *fragment.Fragment) *stageRun {
 	return &stageRun{q: q, f: f, latency: latencyTracker{initialDelay: q.hedgeDelay}}
 }
 
-// exchange is a stage whose output stays in exchange buffers on the producing nodes until the query ends. The next
+// exchangeStage is a stage whose output stays in exchange buffers on the producing nodes until the query ends. The next
 // stage fetches it from there. Small outputs are moved to the coordinator.
 //
 // In a GROUP BY over 3 nodes, each task hashes its partial groups into 64 partitions. When all tasks are complete,
 // three receivers fetch partitions 0-20, 21-41 and 42-63 from every buffer.
-type exchange struct {
-	q          *query
+type exchangeStage struct {
+	q          *queryRun
 	f          *fragment.Fragment
 	partitions int
 	run        *stageRun
@@ -149,7 +149,7 @@ type taskOutput struct {
 	buffer *exchangeBuffer
 }
 
-func (ex *exchange) addOutput(s *taskOutput) {
+func (ex *exchangeStage) addOutput(s *taskOutput) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	ex.outputs = append(ex.outputs, s)
@@ -157,7 +157,7 @@ func (ex *exchange) addOutput(s *taskOutput) {
 
 // bufferRefs returns references to partitions [first, end) of every buffer. The list is rotated so that different
 // receivers start on different nodes.
-func (ex *exchange) bufferRefs(stage, first, end int) []fragment.Kept {
+func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.Kept {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	out := make([]fragment.Kept, 0, len(ex.outputs))
@@ -170,7 +170,7 @@ func (ex *exchange) bufferRefs(stage, first, end int) []fragment.Kept {
 }
 
 // bufferAt returns the current location of output i, or false past the end.
-func (ex *exchange) bufferAt(i int) (fragment.Kept, bool) {
+func (ex *exchangeStage) bufferAt(i int) (fragment.Kept, bool) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	if i >= len(ex.outputs) {
@@ -181,7 +181,7 @@ func (ex *exchange) bufferAt(i int) (fragment.Kept, bool) {
 	return at, true
 }
 
-func (ex *exchange) totalSize() (rows, bytes int64) {
+func (ex *exchangeStage) totalSize() (rows, bytes int64) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	for _, s := range ex.outputs {

@@ -20,7 +20,7 @@ func (s *Scatter) Run(ctx context.Context, p *fragment.Plan) (operator.Stream, e
 	return q.runStages(ctx)
 }
 
-func (q *query) runFused(ctx context.Context) (out operator.Stream, err error) {
+func (q *queryRun) runFused(ctx context.Context) (out operator.Stream, err error) {
 	if q.plan = fuse(q.plan); len(q.plan.Shared) == 0 {
 		out, err = q.local.runWithInputs(ctx, &q.plan.Stages[0], nil, nil)
 	} else {
@@ -55,7 +55,7 @@ func (n *localResult) Close() error {
 	return n.Stream.Close()
 }
 
-func (q *query) runStages(ctx context.Context) (operator.Stream, error) {
+func (q *queryRun) runStages(ctx context.Context) (operator.Stream, error) {
 	q.runLocalStage = q.runOnCoordinator
 	q.ctx, q.cancel = context.WithCancel(ctx)
 	if len(q.plan.Shared) > 0 {
@@ -73,7 +73,7 @@ func (q *query) runStages(ctx context.Context) (operator.Stream, error) {
 // resultStream releases the query's exchange buffers when it is closed.
 type resultStream struct {
 	operator.Stream
-	q *query
+	q *queryRun
 }
 
 func (a *resultStream) Close() error {
@@ -81,7 +81,7 @@ func (a *resultStream) Close() error {
 	return errors.Join(a.Stream.Close(), a.q.cleanUp())
 }
 
-func (q *query) cleanUp() error {
+func (q *queryRun) cleanUp() error {
 	q.cancel()
 	q.wg.Wait()
 	q.mu.Lock()
@@ -94,7 +94,7 @@ func (q *query) cleanUp() error {
 }
 
 // runOnCoordinator runs a stage in this process, streaming from its input stages.
-func (q *query) runOnCoordinator(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
+func (q *queryRun) runOnCoordinator(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
 	inputs := operator.Inputs{}
 	for _, r := range receives(f.Root, nil) {
 		in, err := q.openInput(ctx, r)
@@ -110,7 +110,7 @@ func (q *query) runOnCoordinator(ctx context.Context, f *fragment.Fragment) (ope
 }
 
 // openInput returns the stream for a Receive. No work starts before its first Next.
-func (q *query) openInput(ctx context.Context, r *fragment.Receive) (operator.Stream, error) {
+func (q *queryRun) openInput(ctx context.Context, r *fragment.Receive) (operator.Stream, error) {
 	f := &q.plan.Stages[r.Stage]
 	switch {
 	case q.plan.Origin(r.Stage) != r.Stage:

@@ -11,7 +11,7 @@ import (
 
 // Simulation makes the same scheduling, retry and hedging decisions as Run without executing anything. The caller owns
 // the clock and supplies durations. It is not safe for concurrent use.
-type Rehearsal struct{ q *query }
+type Rehearsal struct{ q *queryRun }
 
 // Simulate starts a simulation on the current view of the cluster.
 func (s *Scatter) Rehearse(p *fragment.Plan) (*Rehearsal, error) {

@@ -40,7 +40,7 @@ const (
 )
 
 // splitStage divides a stage into tasks, lazily. With onePerNode, each node gets at most one.
-func (q *query) splitStage(ctx context.Context, f *fragment.Fragment, onePerNode bool) iter.Seq[*task] {
+func (q *queryRun) splitStage(ctx context.Context, f *fragment.Fragment, onePerNode bool) iter.Seq[*task] {
 	switch n := drivingLeaf(f.Root).(type) {
 	case *fragment.Scan:
 		return q.scanTasks(ctx, f, n, onePerNode)
@@ -50,7 +50,7 @@ func (q *query) splitStage(ctx context.Context, f *fragment.Fragment, onePerNode
 	return func(func(*task) bool) {}
 }
 
-func (q *query) scanTasks(
+func (q *queryRun) scanTasks(
 	ctx context.Context, f *fragment.Fragment, scan *fragment.Scan, onePerNode bool,
 ) iter.Seq[*task] {
 	maxRows := int64(taskRows)
@@ -112,7 +112,7 @@ func (s *taskBuilder) addSegment(scan *fragment.Scan, seg *schema.Segment, ordin
 	s.rows += seg.Rows
 }
 
-func (s *taskBuilder) buildTask(q *query, f *fragment.Fragment, scan *fragment.Scan, node int) *task {
+func (s *taskBuilder) buildTask(q *queryRun, f *fragment.Fragment, scan *fragment.Scan, node int) *task {
 	c := *scan
 	c.Source, c.Segments, c.Ordinal = nil, s.segments, s.ordinals
 	return &task{
@@ -125,7 +125,7 @@ func (s *taskBuilder) buildTask(q *query, f *fragment.Fragment, scan *fragment.S
 }
 
 // shuffleTasks divides a stage by the partitions of its input. A small input stays on the coordinator.
-func (q *query) shuffleTasks(f *fragment.Fragment, r *fragment.Receive, onePerNode bool) iter.Seq[*task] {
+func (q *queryRun) shuffleTasks(f *fragment.Fragment, r *fragment.Receive, onePerNode bool) iter.Seq[*task] {
 	return func(yield func(*task) bool) {
 		k := q.exchangeFor(r.Stage)
 		rows, bytes := k.totalSize()

@@ -7,7 +7,9 @@ const shortQueryBytes = 64 << 20
 
 // newAdmissionQueue returns the queue that limits concurrent queries. Each principal is a tenant.
 func newAdmissionQueue(l Limits) *admission.Queue {
-	return admission.New(admission.Limits{Running: l.MaxConcurrent, Waiting: l.MaxQueue, Wait: l.QueueWait, Busy: func() error {
-		return admission.Refused("too-many-queries", "%d queries are already running (max_concurrent)", l.MaxConcurrent)
-	}})
+	return admission.New(
+		admission.Limits{Running: l.MaxConcurrent, Waiting: l.MaxQueue, Wait: l.QueueWait, Busy: func() error {
+			return admission.Refused("too-many-queries", "%d queries are already running (max_concurrent)",
+				l.MaxConcurrent)
+		}})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -21,7 +20,8 @@ type Catalog interface {
 	WaitIndex(ctx context.Context, index uint64) error
 }
 
-// Scatter runs a plan; *scatter.Scatter is one. It must be safe for concurrent use; cancelling ctx stops the plan everywhere.
+// Scatter runs a plan; *scatter.Scatter is one. It must be safe for concurrent use; cancelling ctx stops the plan
+// everywhere.
 type Scatter interface {
 	Run(ctx context.Context, p *fragment.Plan) (operator.Stream, error)
 	// Nodes returns the number of nodes available to a plan.
@@ -68,6 +68,7 @@ func New(c Config) *Engine {
 	if c.Policy == nil {
 		c.Policy = bind.AllowAll{}
 	}
+
 	c.Limits = c.Limits.withDefaults()
 	return &Engine{
 		catalog: c.Catalog, scatter: c.Scatter, policy: c.Policy, limits: c.Limits, now: c.Now, log: c.Logger,
@@ -80,39 +81,8 @@ func New(c Config) *Engine {
 // Limits returns the effective limits, including defaults.
 func (e *Engine) Limits() Limits { return e.limits }
 
-// Query accepts one statement. It returns once the columns are known: a failure before that is the returned error, one after it
-// comes from Next. The result must be closed. Cancelling ctx stops the query.
-func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
-	s, err := e.newExecution(ctx, req)
-	if err != nil {
-		return nil, err
-	}
-	res, err := s.parseAndRun()
-	if err != nil {
-		err = s.annotateError(err)
-		s.end()
-		e.log.Info("query refused", "query", s.id, "kind", errs.KindOf(err), "code", codeOf(err))
-		return nil, err
-	}
-	res.QueryID = s.id
-	res.Warnings = append(res.Warnings, s.warnings...)
-	res.raised = s.env.Warnings
-	res.collectWarnings()
-	if res.source == nil {
-		res.source = &constantRows{end: s.end}
-	}
-	return res, nil
-}
-
 // Cancel stops a running query and reports whether there was one.
 func (e *Engine) Cancel(id schema.ID) bool { return e.queries.cancel(id) }
 
 // Running lists the running and queued queries, oldest first.
 func (e *Engine) Running() []Running { return e.queries.list() }
-
-func codeOf(err error) string {
-	if k := errs.As(err); k != nil {
-		return k.Code
-	}
-	return ""
-}

@@ -71,14 +71,18 @@ func TestLimits(t *testing.T) {
 	want(t, err, errs.Limit, "row-limit-exceeded")
 	_, _, err = texts(ctx, e, &planner.Request{SQL: anySQL, MaxBytes: 100})
 	want(t, err, errs.Limit, "scan-limit-exceeded")
-	if _, res, err := texts(ctx, e, &planner.Request{SQL: anySQL, MaxBytes: 100, DryRun: true}); err != nil || res.Estimate.Bytes <= 100 {
+	if _, res, err := texts(ctx, e, &planner.Request{SQL: anySQL, MaxBytes: 100, DryRun: true}); err != nil ||
+		res.Estimate.Bytes <= 100 {
 		t.Fatalf("dry run: %v", err)
 	}
-	if rows, res, err := texts(ctx, e, &planner.Request{SQL: anySQL, MaxRows: 30, Cache: "bypass"}); err != nil || len(rows) != 30 {
+
+	if rows, res, err := texts(ctx, e, &planner.Request{SQL: anySQL, MaxRows: 30, Cache: "bypass"}); err != nil ||
+		len(rows) != 30 {
 		t.Fatalf("%d rows, %v", len(rows), err)
 	} else if s := res.Stats(); s.RowsReturned != 30 || s.Cache != "bypass" || s.SegmentsTotal != 12 {
 		t.Fatalf("stats %+v", s)
 	}
+
 	_, _, err = texts(ctx, e, &planner.Request{SQL: anySQL, Zone: "Mars/Base"})
 	want(t, err, errs.Invalid, "bad-parameter")
 	_, _, err = texts(ctx, e, &planner.Request{SQL: anySQL, At: 999})
@@ -136,15 +140,18 @@ func TestBusy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_, err = e.Query(ctx, &planner.Request{SQL: anySQL})
 	want(t, err, errs.Busy, "too-many-queries")
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	second, err := e.Query(ctx, &planner.Request{SQL: anySQL})
 	if err != nil {
 		t.Fatalf("the turn was not given back: %v", err)
 	}
+
 	_ = second.Close()
 	if n := len(e.Running()); n != 0 {
 		t.Fatalf("%d queries left", n)
@@ -158,7 +165,9 @@ func TestReadOnly(t *testing.T) {
 		_, err := e.Query(context.Background(), &planner.Request{SQL: sql, ReadOnly: true})
 		want(t, err, errs.Invalid, "read-only")
 	}
-	for _, sql := range []string{"SHOW TABLES", "DESCRIBE labs", "EXPLAIN SELECT 1 FROM labs", "SELECT COUNT(*) FROM labs", "USE assay"} {
+	for _, sql := range []string{
+		"SHOW TABLES", "DESCRIBE labs", "EXPLAIN SELECT 1 FROM labs", "SELECT COUNT(*) FROM labs", "USE assay",
+	} {
 		if _, _, err := texts(context.Background(), e, &planner.Request{SQL: sql, ReadOnly: true}); err != nil {
 			t.Errorf("%s: %v", sql, err)
 		}
@@ -182,12 +191,16 @@ func TestDryRunChangesNothing(t *testing.T) {
 
 func FuzzQuery(f *testing.F) {
 	for _, s := range []string{
-		"SELECT age, COUNT(*) AS n FROM labs GROUP BY age HAVING n > 1 ORDER BY n LIMIT 3", "SELECT DISTINCT sex FROM labs WHERE value BETWEEN 1 AND 2.5",
-		"SELECT MAX(value) - MIN(value) FROM labs WHERE collected_at >= '2025-01-01'", "WITH x AS (SELECT age FROM labs) SELECT * FROM x LIMIT 1, 2",
-		"SHOW TABLES LIKE 'l%'", "ALTER TABLE labs ADD COLUMN x INT", "SELECT CASE WHEN age > 3 THEN 'a' END, \"value\" FROM labs AS l",
+		"SELECT age, COUNT(*) AS n FROM labs GROUP BY age HAVING n > 1 ORDER BY n LIMIT 3",
+		"SELECT DISTINCT sex FROM labs WHERE value BETWEEN 1 AND 2.5",
+		"SELECT MAX(value) - MIN(value) FROM labs WHERE collected_at >= '2025-01-01'",
+		"WITH x AS (SELECT age FROM labs) SELECT * FROM x LIMIT 1, 2",
+		"SHOW TABLES LIKE 'l%'",
+		"ALTER TABLE labs ADD COLUMN x INT", "SELECT CASE WHEN age > 3 THEN 'a' END, \"value\" FROM labs AS l",
 	} {
 		f.Add(s)
 	}
+
 	e := planner.New(planner.Config{Catalog: labsCatalog(f), Scatter: &canned{}, Now: clock})
 	f.Fuzz(func(t *testing.T, sql string) {
 		for _, text := range []string{sql, "EXPLAIN " + sql} {

@@ -19,6 +19,7 @@ func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	lines := plan.Explain()
 	if n.Analyze && !s.req.DryRun {
 		more, err := s.analyze(plan)
@@ -30,10 +31,12 @@ func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
 	if n.JSON {
 		lines = []string{planJSON(lines)}
 	}
+
 	v := &logical.Values{Columns: []batch.Field{{Name: "plan", Type: schema.TypeVarchar}}}
 	for _, l := range lines {
 		v.Rows = append(v.Rows, []schema.Value{schema.TextValue(l)})
 	}
+
 	res := s.constantResult(v)
 	res.Estimate = estimateOf(plan)
 	return res, nil
@@ -44,10 +47,12 @@ func (s *execution) analyze(plan *physical.Plan) ([]string, error) {
 	if err := s.checkBytes(plan); err != nil {
 		return nil, err
 	}
+
 	r, err := s.startPlan(plan)
 	if err != nil {
 		return nil, err
 	}
+
 	for {
 		b, err := r.stream.Next(s.ctx)
 		if err != nil {
@@ -59,9 +64,11 @@ func (s *execution) analyze(plan *physical.Plan) ([]string, error) {
 		}
 		r.returned.Add(int64(b.Alive()))
 	}
+
 	st, tree := r.liveStats(), r.stream.Stats()
 	out := []string{fmt.Sprintf("run: rows=%d, rows scanned=%d, bytes scanned=%d, row groups=%d/%d, nodes=%d, time=%s",
-		st.RowsReturned, st.RowsScanned, st.BytesScanned, st.RowGroupsTotal-st.RowGroupsPruned, st.RowGroupsTotal, st.Nodes, st.Elapsed)}
+		st.RowsReturned, st.RowsScanned, st.BytesScanned, st.RowGroupsTotal-st.RowGroupsPruned, st.RowGroupsTotal,
+		st.Nodes, st.Elapsed)}
 	return appendStatsTree(out, tree, 1), r.stream.Close()
 }
 
@@ -69,6 +76,7 @@ func appendStatsTree(out []string, s *operator.Stats, depth int) []string {
 	if s == nil {
 		return out
 	}
+
 	line := strings.Repeat("  ", depth) + s.Name
 	if s.Detail != "" {
 		line += " " + s.Detail
@@ -76,6 +84,7 @@ func appendStatsTree(out []string, s *operator.Stats, depth int) []string {
 	if s.Node != "" {
 		line += " on " + s.Node
 	}
+
 	line += fmt.Sprintf(" rows=%d batches=%d time=%s", s.Rows, s.Batches, s.Elapsed)
 	if s.PeakBytes > 0 {
 		line += fmt.Sprintf(" memory=%d", s.PeakBytes)
@@ -87,6 +96,7 @@ func appendStatsTree(out []string, s *operator.Stats, depth int) []string {
 		line += fmt.Sprintf(" scanned rows=%d bytes=%d row groups=%d/%d pages=%d/%d", k.RowsScanned, k.BytesScanned,
 			k.RowGroupsTotal-k.RowGroupsPruned, k.RowGroupsTotal, k.PagesTotal-k.PagesPruned, k.PagesTotal)
 	}
+
 	out = append(out, line)
 	for _, in := range s.Inputs {
 		out = appendStatsTree(out, in, depth+1)

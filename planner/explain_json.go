@@ -29,6 +29,7 @@ func planJSON(lines []string) string {
 		parent.Inputs = append(parent.Inputs, n)
 		open, depths = append(open, n), append(depths, depth)
 	}
+
 	out, err := json.MarshalIndent(struct {
 		Plan []*planNode `json:"plan"`
 	}{root.Inputs}, "", "  ")

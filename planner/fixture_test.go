@@ -69,6 +69,7 @@ func labsTable() schema.Table {
 		c.ID = uint32(i + 1)
 		t.Columns = append(t.Columns, c)
 	}
+
 	t.PartitionBy = []schema.Transform{{Kind: schema.Identity, Column: 1}, {Kind: schema.Month, Column: 6}}
 	t.SortBy = []uint32{3, 6}
 	return t
@@ -77,11 +78,15 @@ func labsTable() schema.Table {
 // delivery is one hospital's month: one segment of a thousand rows.
 func delivery(table uint32, n, hospital, month int) *catalog.CommitDelivery {
 	name := fmt.Sprintf("H%04d", hospital)
-	d := catalog.Delivery{ID: id(n), Table: table, Source: name, Period: fmt.Sprintf("2025-%02d", month+1), Named: true, Rows: 1000, Accepted: 1000, RecordsIn: 1000}
+	d := catalog.Delivery{
+		ID: id(n), Table: table, Source: name, Period: fmt.Sprintf("2025-%02d", month+1), Named: true, Rows: 1000,
+		Accepted: 1000, RecordsIn: 1000,
+	}
 	binary.BigEndian.PutUint64(d.SHA256[:], uint64(n))
 	for c := uint32(1); c <= 16; c++ {
 		d.ColumnBytes = append(d.ColumnBytes, catalog.ColumnBytes{Column: c, Bytes: int64(c) * 100})
 	}
+
 	lo, hi := monthStart(month0+month), monthStart(month0+month+1)-1
 	text := schema.TextValue
 	seg := schema.Segment{
@@ -89,7 +94,10 @@ func delivery(table uint32, n, hospital, month int) *catalog.CommitDelivery {
 		Partition: []schema.Value{text(name), schema.IntValue(schema.TypeInt32, int64(month0+month))},
 		Bounds: []schema.Bound{
 			{Column: 3, Min: text("1000-0"), Max: text("9999-9"), Exact: true},
-			{Column: 6, Min: schema.IntValue(schema.TypeTimestamp, lo+5_000_000), Max: schema.IntValue(schema.TypeTimestamp, hi-5_000_000), Exact: true},
+			{
+				Column: 6, Min: schema.IntValue(schema.TypeTimestamp, lo+5_000_000),
+				Max: schema.IntValue(schema.TypeTimestamp, hi-5_000_000), Exact: true,
+			},
 		},
 	}
 	binary.BigEndian.PutUint64(seg.SHA256[:], uint64(n))
@@ -126,6 +134,7 @@ func texts(ctx context.Context, e *planner.Engine, req *planner.Request) ([][]st
 		return nil, nil, err
 	}
 	defer res.Close()
+
 	var out [][]string
 	for {
 		b, err := res.Next(ctx)
@@ -148,6 +157,7 @@ func describe(err error) string {
 	if e == nil {
 		return "unclassified: " + err.Error()
 	}
+
 	s := fmt.Sprintf("%s (%d): %s", e.Code, e.MySQL, e.Detail)
 	if e.SQL != nil {
 		s += fmt.Sprintf("\nat %d:%d+%d", e.SQL.Line, e.SQL.Column, e.SQL.Length)

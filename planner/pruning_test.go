@@ -19,21 +19,27 @@ import (
 // unpruned returns an engine over the node's data that looks at every row group and page, whatever the statistics say.
 func (n *node) unpruned(t testing.TB) *node {
 	t.Helper()
-	store, err := storage.Open(storage.Config{Dir: n.dir, Scan: scan.Options{NoPruning: true, NoLateColumns: true, NoFilterOrder: true, NoDictionary: true}})
+	store, err := storage.Open(storage.Config{
+		Dir: n.dir, Scan: scan.Options{NoPruning: true, NoLateColumns: true, NoFilterOrder: true, NoDictionary: true},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = store.Close(context.Background()) })
 	env := operator.Env{Storage: store, TempDir: t.TempDir(), Parallelism: 2, Memory: operator.NewGrant(1 << 28)}
 	out := *n
-	out.engine = planner.New(planner.Config{Catalog: n.catalog, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil)}), Now: clock})
+	out.engine = planner.New(planner.Config{
+		Catalog: n.catalog, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil)}),
+		Now: clock,
+	})
 	return &out
 }
 
 // longCode returns a string that statistics truncate. Two codes differ only after the truncation point.
 func longCode(k int) string { return fmt.Sprintf("%s%d", strings.Repeat("Z", 80), k) }
 
-// randomRows are one hospital's month, with all that statistics find hard: NULLs, NaN, -0, long texts, columns of NULLs alone.
+// randomRows are one hospital's month, with all that statistics find hard: NULLs, NaN, -0, long texts, columns of NULLs
+// alone.
 func randomRows(r *rand.Rand, hospital, month int) [][]string {
 	var out [][]string
 	empty := r.IntN(5) == 0 // value and flag hold nothing
@@ -48,11 +54,13 @@ func randomRows(r *rand.Rand, hospital, month int) [][]string {
 		if r.IntN(12) == 0 {
 			code = longCode(r.IntN(3))
 		}
+
 		ratio := []string{"", "NaN", "-0", "0", "1.5", "-2.25", "1e300"}[r.IntN(7)]
 		out = append(out, []string{
 			fmt.Sprintf("H%d", hospital), code,
 			fmt.Sprintf("2025-%02d-%02d %02d:%02d:00", month, 1+r.IntN(28), r.IntN(24), r.IntN(60)),
-			pick(20, fmt.Sprintf("%d.%02d", r.IntN(90)-20, r.IntN(100))), fmt.Sprint(r.IntN(80)), ratio, pick(40, []string{"L", "H", "''"}[r.IntN(3)]),
+			pick(20, fmt.Sprintf("%d.%02d", r.IntN(90)-20, r.IntN(100))), fmt.Sprint(r.IntN(80)), ratio,
+			pick(40, []string{"L", "H", "''"}[r.IntN(3)]),
 		})
 	}
 	return out
@@ -66,6 +74,7 @@ func atom(r *rand.Rand) string {
 	if r.IntN(8) == 0 {
 		code = "'" + longCode(r.IntN(4)) + "'"
 	}
+
 	forms := []string{
 		fmt.Sprintf("hospital %s 'H%d'", op, r.IntN(5)),
 		fmt.Sprintf("hospital IN ('H%d', 'H%d', 'nowhere')", r.IntN(5), r.IntN(5)),
@@ -115,10 +124,12 @@ func change(t testing.TB, r *rand.Rand, n *node) {
 		n.propose(t, &catalog.RevertDelivery{Delivery: slot[0].ID, At: clock().UnixMicro()})
 		return
 	}
+
 	rows := randomRows(r, hospital, month)
 	if r.IntN(3) == 0 { // a delivery over several partitions
 		rows = append(rows, randomRows(r, 1+r.IntN(3), 1+r.IntN(4))...)
 	}
+
 	for i := range rows {
 		for len(rows[i]) < len(tab.Columns) {
 			rows[i] = append(rows[i], fmt.Sprint(r.IntN(9)))
@@ -128,19 +139,22 @@ func change(t testing.TB, r *rand.Rand, n *node) {
 }
 
 var everyAnswer = []string{
-	"SELECT COUNT(*), COUNT(value), SUM(value), MIN(taken), MAX(code), MIN(flag), MAX(ratio), COUNT(flag), MAX(age) FROM results WHERE %s",
+	"SELECT COUNT(*), COUNT(value), SUM(value), MIN(taken), MAX(code), MIN(flag), MAX(ratio), COUNT(flag), MAX(age) " +
+		"FROM results WHERE %s",
 	"SELECT hospital, code, taken, value, age, ratio, flag FROM results WHERE %s",
 	"SELECT hospital, COUNT(*), AVG(value) FROM results WHERE %s GROUP BY hospital",
 	"SELECT COUNT(*), MIN(code), MAX(code), MIN(taken), MAX(taken), COUNT(code), COUNT(taken) FROM results WHERE %s",
 }
 
-// TestPruningPreservesResults puts random conditions to random histories of a table (loads, replacements, reverts, a new
-// column, a wider one), with all that leaves something unread and without any of it, now and at earlier catalog indexes.
+// TestPruningPreservesResults puts random conditions to random histories of a table (loads, replacements, reverts, a
+// new column, a wider one), with all that leaves something unread and without any of it, now and at earlier catalog
+// indexes.
 func TestPruningPreservesResults(t *testing.T) {
 	histories, conditions := 4, 60
 	if testing.Short() {
 		histories, conditions = 2, 30
 	}
+
 	for seed := range histories {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 7))
@@ -159,6 +173,7 @@ func TestPruningPreservesResults(t *testing.T) {
 				case 10:
 					alter(t, n, "ALTER TABLE results ADD COLUMN extra INT")
 				}
+
 				sql := fmt.Sprintf(everyAnswer[step%len(everyAnswer)], predicate(r, 1))
 				got, err := resultText(t.Context(), n, sql, planner.Debug{NoPrune: true, NoMetadata: true})
 				if err != nil {
@@ -166,38 +181,47 @@ func TestPruningPreservesResults(t *testing.T) {
 				}
 				past = append(past, timestamp{n.catalog.Snapshot().Index(), sql, strings.Join(got, "\n")})
 			}
+
 			for _, m := range past {
 				got, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: m.sql, At: m.index})
 				if err != nil || joined(got) != m.answer {
 					t.Errorf("%s at %d: %v\n  got  %s\n  then %s", m.sql, m.index, err, joined(got), m.answer)
 				}
 			}
+
 			full := n.unpruned(t)
 			pruned := int64(0)
 			for i := range conditions {
 				sql := fmt.Sprintf(everyAnswer[i%len(everyAnswer)], predicate(r, 2))
-				want, err := resultText(t.Context(), full, sql, planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true})
+				want, err := resultText(t.Context(), full, sql,
+					planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true})
 				if err != nil {
 					t.Errorf("%s: %v", sql, err)
 					continue
 				}
+
 				segments := int64(0)
-				for _, d := range []planner.Debug{{NoMetadata: true}, {}, {NoPrune: true}, {NoMetadata: true, LazySegments: 1}} {
+				for _, d := range []planner.Debug{
+					{NoMetadata: true}, {}, {NoPrune: true}, {NoMetadata: true, LazySegments: 1},
+				} {
 					rows, res, err := texts(t.Context(), n.engine, &planner.Request{SQL: sql, Debug: d})
 					if err != nil || joined(rows) != strings.Join(want, "\n") {
-						t.Errorf("%s with %+v: %v\n  got  %s\n  want %s", sql, d, err, joined(rows), strings.Join(want, "\n"))
+						t.Errorf("%s with %+v: %v\n  got  %s\n  want %s",
+							sql, d, err, joined(rows), strings.Join(want, "\n"))
 						continue
 					}
 					if d == (planner.Debug{NoMetadata: true}) {
 						segments = res.Estimate.Segments
 					}
 					if d.LazySegments > 0 && res.Estimate.Segments < segments {
-						t.Errorf("%s: %d segments are planned by partitions, %d one by one", sql, res.Estimate.Segments, segments)
+						t.Errorf("%s: %d segments are planned by partitions, %d one by one",
+							sql, res.Estimate.Segments, segments)
 					}
 					st := res.Stats()
 					pruned += st.SegmentsPruned + st.RowGroupsPruned
 				}
 			}
+
 			if pruned == 0 {
 				t.Error("nothing was ever pruned")
 			}

@@ -1,17 +1,22 @@
 package planner
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // Request is one statement to run and the limits it runs under. Zero values mean the engine's defaults.
 type Request struct {
-	SQL      string
-	Params   map[string]any // values of :NAME: nil, bool, any integer or float, string or time.Time; strings adopt the type of their context
-	At       uint64         // run at this catalog index; 0 is the newest
-	MinIndex uint64         // first wait until this catalog index is applied here
+	SQL string
+	// values of :NAME: nil, bool, any integer or float, string or time.Time; strings adopt the type of their context
+	Params   map[string]any
+	At       uint64 // run at this catalog index; 0 is the newest
+	MinIndex uint64 // first wait until this catalog index is applied here
 	Timeout  time.Duration
 	MaxBytes int64 // refuse when the estimate exceeds it, before anything is read; 0 is the engine's limit
 	MaxRows  int64 // fail when the result grows past it; 0 is the engine's limit
@@ -19,7 +24,8 @@ type Request struct {
 	Cache    string // "use" (default) or "bypass"
 	DryRun   bool   // plan and estimate only
 	ReadOnly bool   // refuse statements that change anything
-	// AnsiQuotes makes "x" a name, as in standard SQL. Otherwise the session's sql_mode decides, and the default is a string.
+	// AnsiQuotes makes "x" a name, as in standard SQL. Otherwise the session's sql_mode decides, and the default is a
+	// string.
 	AnsiQuotes bool
 	OwnQuotes  bool // AnsiQuotes overrides the session even if false
 	// Session is the client's state, or nil. Zone, Timeout and AnsiQuotes override its variables.
@@ -75,8 +81,49 @@ func (l Limits) withDefaults() Limits {
 	if l.MaxQueue <= 0 {
 		l.MaxQueue = 64
 	}
+
 	if l.MemoryBytes <= 0 {
 		l.MemoryBytes = 1 << 30
 	}
 	return l
+}
+
+// withSessionDefaults fills the request's unset options from its session.
+func withSessionDefaults(req *Request) *Request {
+	if req.Session == nil || len(req.Session.Settings) == 0 {
+		return req
+	}
+	out := *req
+	if out.Zone == "" {
+		out.Zone = zoneName(req.Session.Settings["time_zone"].S)
+	}
+	if !out.OwnQuotes && !out.AnsiQuotes {
+		out.AnsiQuotes = slices.Contains(strings.Split(req.Session.Settings["sql_mode"].S, ","), "ANSI_QUOTES")
+	}
+	return &out
+}
+
+// zoneName converts a time_zone value to a request's zone name. SYSTEM is UTC.
+func zoneName(value string) string {
+	if strings.EqualFold(value, "system") || value == "+00:00" {
+		return "UTC"
+	}
+	return value
+}
+
+func parseZone(zone string) (*time.Location, error) {
+	loc, err := expr.Location(zone)
+	if err != nil {
+		return nil, errs.New(errs.Invalid, "bad-parameter", "tz=%q is not a time zone", zone).
+			WithHint("use an IANA name such as Europe/Vienna, or an offset such as +01:00, with %%2B for + in a URL")
+	}
+	return loc, nil
+}
+
+// stricterLimit returns the stricter of two limits, where 0 means none.
+func stricterLimit(a, b int64) int64 {
+	if a <= 0 || b > 0 && b < a {
+		return b
+	}
+	return a
 }

@@ -1,17 +1,20 @@
 package planner
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
+	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Result is an accepted statement: its columns are known and its rows come from Next. It belongs to one goroutine. Close must be
-// called; it cancels what still runs.
+// Result is an accepted statement: its columns are known and its rows come from Next. It belongs to one goroutine.
+// Close must be called; it cancels what still runs.
 type Result struct {
 	QueryID      schema.ID
 	Fields       []batch.Field
@@ -51,7 +54,8 @@ type Stats struct {
 	Cache                           string // "hit", "miss" or "bypass"
 }
 
-// Next returns the next batch, valid until the following call. At the end it keeps returning (nil, nil). An error ends the result, and the rows returned so far are incomplete.
+// Next returns the next batch, valid until the following call. At the end it keeps returning (nil, nil). An error ends
+// the result, and the rows returned so far are incomplete.
 func (r *Result) Next(ctx context.Context) (*batch.Batch, error) {
 	b, err := r.source.next(ctx)
 	r.collectWarnings()
@@ -63,3 +67,46 @@ func (r *Result) Stats() Stats { return r.source.stats() }
 
 // Close stops the query if it still runs and frees what it holds. It may be called twice.
 func (r *Result) Close() error { return r.source.close() }
+
+// Warning reports something legal that is probably not what was meant.
+type Warning struct {
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	MySQL   int    `json:"mysql_errno,omitempty"` // MySQL's number for the same warning
+	Line    int    `json:"line,omitempty"`
+	Column  int    `json:"column,omitempty"`
+}
+
+// collectWarnings appends the warnings that evaluation has raised since the last call.
+func (r *Result) collectWarnings() {
+	fresh := r.raised.Since(r.collected)
+	r.collected += len(fresh)
+	slices.SortFunc(fresh, func(a, b expr.Warning) int { return cmp.Compare(a.Message, b.Message) })
+	for _, w := range fresh {
+		r.Warnings = append(r.Warnings, Warning{Code: w.Code, Message: w.Message + "; " + w.Hint, MySQL: w.MySQL})
+	}
+}
+
+// constantRows yields at most one precomputed batch.
+type constantRows struct {
+	rows *batch.Batch
+	done Stats
+	end  func()
+}
+
+func (f *constantRows) next(context.Context) (*batch.Batch, error) {
+	b := f.rows
+	f.rows = nil
+	return b, nil
+}
+
+func (f *constantRows) stats() Stats { return f.done }
+
+func (f *constantRows) close() error {
+	f.end()
+	return nil
+}
+
+func estimateOf(p *physical.Plan) Estimate {
+	return Estimate{Bytes: p.Bytes, Segments: p.Segments, SegmentsTotal: p.Total}
+}

@@ -70,7 +70,10 @@ func BenchmarkRoute(b *testing.B) {
 	over := scatter.New(scatter.Config{Local: scatter.NewLocal("n01", operator.Env{}, nil), Cluster: c})
 	e := planner.New(planner.Config{Catalog: largeCatalog(b, 1000), Scatter: over})
 	for _, q := range []struct{ name, sql string }{
-		{"point", "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},
+		{
+			"point", "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND " +
+				"collected_at < '2025-04-01'",
+		},
 		{"month", "SELECT AVG(value) FROM labs WHERE collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},
 		{"all", "SELECT test_code, AVG(value) FROM labs GROUP BY test_code"},
 	} {

@@ -18,6 +18,7 @@ func largeCatalog(b *testing.B, deliveries int) memory {
 	if _, err := m.Apply(catalog.Encode(&catalog.PutTable{Table: labsTable()})); err != nil {
 		b.Fatal(err)
 	}
+
 	for n := 1; n <= deliveries; n++ {
 		c := delivery(1, n, n%200, 0)
 		one := c.Segments[0]
@@ -29,9 +30,15 @@ func largeCatalog(b *testing.B, deliveries int) memory {
 			binary.BigEndian.PutUint64(seg.ID[8:], uint64(1_000_000_000+n*100+i))
 			seg.Rows = 10
 			seg.Partition = []schema.Value{one.Partition[0], schema.IntValue(schema.TypeInt32, int64(month0+month))}
-			seg.Bounds = []schema.Bound{one.Bounds[0], {Column: 6, Min: schema.IntValue(schema.TypeTimestamp, lo), Max: schema.IntValue(schema.TypeTimestamp, hi), Exact: true}}
+			seg.Bounds = []schema.Bound{
+				one.Bounds[0], {
+					Column: 6, Min: schema.IntValue(schema.TypeTimestamp, lo),
+					Max: schema.IntValue(schema.TypeTimestamp, hi), Exact: true,
+				},
+			}
 			c.Segments = append(c.Segments, seg)
 		}
+
 		c.Delivery.Period = fmt.Sprintf("part-%d", n)
 		if _, err := m.Apply(catalog.Encode(c)); err != nil {
 			b.Fatal(err)
@@ -44,10 +51,12 @@ func largeCatalog(b *testing.B, deliveries int) memory {
 func BenchmarkPlanAtScale(b *testing.B) {
 	e := planner.New(planner.Config{Catalog: largeCatalog(b, 20_000), Scatter: &canned{}})
 	for name, sql := range map[string]string{
-		"count":                   "SELECT COUNT(*) FROM labs",
-		"min-max":                 "SELECT MIN(collected_at), MAX(collected_at) FROM labs",
-		"month-of-one-hospital":   "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND collected_at < '2025-04-01'",
-		"month-of-every-hospital": "SELECT AVG(value) FROM labs WHERE collected_at >= '2025-03-01' AND collected_at < '2025-04-01'",
+		"count":   "SELECT COUNT(*) FROM labs",
+		"min-max": "SELECT MIN(collected_at), MAX(collected_at) FROM labs",
+		"month-of-one-hospital": "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= " +
+			"'2025-03-01' AND collected_at < '2025-04-01'",
+		"month-of-every-hospital": "SELECT AVG(value) FROM labs WHERE collected_at >= '2025-03-01' AND collected_at " +
+			"< '2025-04-01'",
 	} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()

@@ -20,7 +20,9 @@ type conversation struct {
 
 func (c *conversation) ask(sql string) (string, error) {
 	c.Helper()
-	rows, res, err := texts(c.Context(), c.engine, &planner.Request{SQL: sql, Session: c.session, Principal: planner.Principal{Name: c.who}})
+	rows, res, err := texts(c.Context(), c.engine, &planner.Request{
+		SQL: sql, Session: c.session, Principal: planner.Principal{Name: c.who},
+	})
 	if err == nil && res.Session != nil {
 		c.session = res.Session
 	}
@@ -45,7 +47,8 @@ func TestPreparedByAnother(t *testing.T) {
 	c.who = "guest"
 	_, err := c.ask("EXECUTE all_labs")
 	want(t, err, errs.NotFound, "unknown-table")
-	if !strings.Contains(err.Error(), `in the prepared statement "all_labs"`) || errs.As(err).SQL.Prepared != "all_labs" || errs.As(err).SQL.Offset != 21 {
+	if !strings.Contains(err.Error(), `in the prepared statement "all_labs"`) ||
+		errs.As(err).SQL.Prepared != "all_labs" || errs.As(err).SQL.Offset != 21 {
 		t.Errorf("%v at %+v", err, errs.As(err).SQL)
 	}
 	_, err = c.ask("PREPARE mine FROM SELECT COUNT(*) FROM labs")
@@ -81,15 +84,20 @@ func TestSessionLimit(t *testing.T) {
 	n := newNode(t, false)
 	c := &conversation{T: t, engine: n.engine}
 	c.must("SET max_execution_time = 1")
-	const long = "WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 5000) SELECT COUNT(*) FROM r"
+	const long = "WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 5000) SELECT " +
+		"COUNT(*) FROM r"
 	_, err := c.ask(long)
 	want(t, err, errs.Timeout, "query-timeout")
 	if !strings.Contains(err.Error(), "max_execution_time") {
 		t.Error(err)
 	}
-	if _, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: "SELECT 1", Session: c.session, Timeout: time.Minute}); err != nil {
+
+	if _, _, err := texts(t.Context(), n.engine, &planner.Request{
+		SQL: "SELECT 1", Session: c.session, Timeout: time.Minute,
+	}); err != nil {
 		t.Error(err)
 	}
+
 	c.must("SET max_execution_time = DEFAULT")
 	if c.session.Settings["max_execution_time"].I != 0 {
 		t.Errorf("%+v", c.session)

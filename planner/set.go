@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"strings"
+
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -21,15 +23,18 @@ func (s *execution) runSet(n *sqlparse.Set) (*Result, error) {
 		}
 		list = append(list, e)
 	}
+
 	values, err := s.evalExprs("SET", list)
 	if err != nil {
 		return nil, err
 	}
-	next := s.client.Clone()
+
+	next := s.session.Clone()
+	setter := variableSetter{sql: s.req.SQL, onWarning: s.addWarning}
 	for i, x := range n.Settings {
 		if x.User {
 			next.SetVariable(x.Name, values[i])
-		} else if err := s.assign(next, x, values[i]); err != nil {
+		} else if err := setter.assign(next, x, values[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -41,7 +46,8 @@ func (s *execution) settingExpr(x sqlparse.Setting) (sqlparse.Expr, error) {
 	word, _ := x.Value.(*sqlparse.Column)
 	switch {
 	case x.Value == nil && x.User:
-		return nil, s.errorf(x.Pos, errs.Invalid, "syntax-error", 1064, "@%s has no default", x.Name).WithHint("write SET @%s = NULL", x.Name)
+		return nil, s.errorf(x.Pos, errs.Invalid, "syntax-error", 1064, "@%s has no default", x.Name).
+			WithHint("write SET @%s = NULL", x.Name)
 	case x.Value == nil:
 		return &sqlparse.Literal{Pos: x.Pos, Kind: sqlparse.NullLiteral}, nil
 	case word != nil && word.Table == "" && !x.User:
@@ -53,13 +59,15 @@ func (s *execution) settingExpr(x sqlparse.Setting) (sqlparse.Expr, error) {
 // saveSession makes next the session that is returned to the client.
 func (s *execution) saveSession(next *sessions.State) (*Result, error) {
 	if s.req.Detached {
-		return nil, errs.New(errs.Meaning, "detached-session", "the session cannot be changed here: no client is waiting to receive it").WithHint("send the statement to /v1/sql")
+		return nil, errs.New(errs.Meaning, "detached-session",
+			"the session cannot be changed here: no client is waiting to receive it").
+			WithHint("send the statement to /v1/sql")
 	}
 	if err := next.Pack(); err != nil {
 		return nil, err
 	}
 	if !s.req.DryRun {
-		s.client, s.sessionChanged = next, true
+		s.session, s.sessionChanged = next, true
 	}
 	return s.constantResult(&logical.Values{}), nil
 }
@@ -88,6 +96,7 @@ func (s *execution) evalSmallQuery(q *sqlparse.Select) ([][]schema.Value, []batc
 	if err != nil {
 		return nil, nil, err
 	}
+
 	fields := tree.Fields()
 	if row := constantRow(tree, s.env); row != nil {
 		return [][]schema.Value{row}, fields, nil
@@ -112,6 +121,7 @@ func constantRow(tree logical.Node, env *expr.Env) []schema.Value {
 	if in, ok := p.Input.(*logical.Values); !ok || len(in.Rows) != 1 || len(in.Columns) > 0 {
 		return nil
 	}
+
 	row := make([]schema.Value, len(p.Exprs))
 	for i, e := range p.Exprs {
 		l, ok := expr.Fold(e, env).(*expr.Literal)
@@ -130,21 +140,25 @@ func (s *execution) selectInto(q *sqlparse.Select) (*Result, error) {
 	if plain.Limit == nil {
 		plain.Limit = &sqlparse.Limit{Count: &sqlparse.Literal{Kind: sqlparse.IntegerLiteral, Text: "2"}}
 	}
+
 	rows, fields, err := s.evalSmallQuery(&plain)
 	switch {
 	case err != nil:
 		return nil, err
 	case len(fields) != len(names):
-		return nil, s.errorf(names[0].Pos, errs.Meaning, "column-count", 1222, "the query returns %s for %s", plural.Count(len(fields), "column"), plural.Count(len(names), "variable"))
+		return nil, s.errorf(names[0].Pos, errs.Meaning, "column-count", 1222, "the query returns %s for %s",
+			plural.Count(len(fields), "column"), plural.Count(len(names), "variable"))
 	case len(rows) > 1:
-		return nil, s.errorf(names[0].Pos, errs.Meaning, "several-rows", 1172, "the query returns more than one row").WithHint("aggregate, or add LIMIT 1")
+		return nil, s.errorf(names[0].Pos, errs.Meaning, "several-rows", 1172, "the query returns more than one row").
+			WithHint("aggregate, or add LIMIT 1")
 	case len(rows) == 0:
-		s.warnings = append(s.warnings, Warning{Code: "no-rows", Message: "the query returned no rows; the variables are unchanged"})
+		s.addWarning(Warning{Code: "no-rows", Message: "the query returned no rows; the variables are unchanged"})
 		return s.constantResult(&logical.Values{}), nil
 	}
-	next := s.client.Clone()
+
+	next := s.session.Clone()
 	for i, v := range names {
-		next.SetVariable(lower(v.Name), rows[0][i])
+		next.SetVariable(strings.ToLower(v.Name), rows[0][i])
 	}
 	return s.saveSession(next)
 }

@@ -15,19 +15,20 @@ import (
 // Drivers read SHOW results by position as well as by name, so these have MySQL's columns in MySQL's order.
 
 // showsInformation reports whether SHOW asks about information_schema, and refuses a database that does not exist.
-func (s *execution) showsInformation(n *sqlparse.Show) (bool, error) {
-	switch lower(n.Database) {
+func (h *showHandler) showsInformation(n *sqlparse.Show) (bool, error) {
+	switch strings.ToLower(n.Database) {
 	case "", system.Database:
 		return false, nil
 	case "information_schema":
 		return true, nil
 	}
-	return false, s.errorf(n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", n.Database).
-		WithHint("the databases are %s and information_schema", system.Database)
+	return false,
+		sqlparse.Errorf(h.sql, n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", n.Database).
+			WithHint("the databases are %s and information_schema", system.Database)
 }
 
 // showStatus returns each table's totals. Segments and Deliveries come after MySQL's columns.
-func (s *execution) showStatus(information bool) *logical.Values {
+func (h *showHandler) showStatus(information bool) *logical.Values {
 	text, integer, timestamp := schema.TypeVarchar, schema.TypeInt64, schema.TypeTimestamp
 	v := &logical.Values{}
 	add := func(t schema.Type, names ...string) {
@@ -38,7 +39,8 @@ func (s *execution) showStatus(information bool) *logical.Values {
 	add(text, "Name", "Engine")
 	add(integer, "Version")
 	add(text, "Row_format")
-	add(integer, "Rows", "Avg_row_length", "Data_length", "Max_data_length", "Index_length", "Data_free", "Auto_increment")
+	add(integer, "Rows", "Avg_row_length", "Data_length", "Max_data_length", "Index_length", "Data_free",
+		"Auto_increment")
 	add(timestamp, "Create_time", "Update_time", "Check_time")
 	add(text, "Collation")
 	add(integer, "Checksum")
@@ -49,10 +51,11 @@ func (s *execution) showStatus(information bool) *logical.Values {
 	}
 
 	none, never := schema.NullValue(integer), schema.NullValue(timestamp)
-	for _, t := range s.newBinder().Visible() {
-		k := s.snap.Totals(t.ID)
+	for _, t := range h.newBinder().Visible() {
+		k := h.snap.Totals(t.ID)
 		v.Rows = append(v.Rows, append(textValues(t.Name, "Assay"), intValue(10), schema.TextValue("Compressed"),
-			intValue(k.Rows), intValue(k.Bytes/max(k.Rows, 1)), intValue(k.Bytes), intValue(0), intValue(0), intValue(0), none,
+			intValue(k.Rows), intValue(k.Bytes/max(k.Rows, 1)), intValue(k.Bytes), intValue(0), intValue(0),
+			intValue(0), none,
 			never, never, never, schema.TextValue("utf8mb4_bin"), none, schema.TextValue(""),
 			schema.TextValue(t.Describe()), intValue(k.Segments), intValue(k.Deliveries)))
 	}
@@ -71,6 +74,7 @@ func showColumns(t *schema.Table, full bool) *logical.Values {
 	if full {
 		v = textTable(strings.Fields("Field Type Collation Null Key Default Extra Privileges Comment"))
 	}
+
 	for _, c := range t.Columns {
 		key, collation := "", ""
 		if slices.Contains(t.SortBy, c.ID) {

@@ -40,11 +40,13 @@ func TestReadersSeeOneWholeDelivery(t *testing.T) {
 			allowed[sql][ask(sql)] = true
 		}
 	}
+
 	for _, sql := range questions {
 		if len(allowed[sql]) != 2 {
 			t.Fatalf("%s does not tell the files apart", sql)
 		}
 	}
+
 	ended := make(chan struct{})
 	var readers sync.WaitGroup
 	for i := range 100 {
@@ -65,6 +67,7 @@ func TestReadersSeeOneWholeDelivery(t *testing.T) {
 			}
 		})
 	}
+
 	for i := range 6 {
 		n.load(t, "results", "A1", "2025-02", files[i%2])
 	}
@@ -94,12 +97,16 @@ func TestTimeTravel(t *testing.T) {
 		n.load(t, "results", "A1", "2025-01", rowsOf(1, 1, count))
 		mark()
 	}
+
 	tab, _ := n.catalog.Snapshot().Table("results")
-	n.propose(t, &catalog.RevertDelivery{Delivery: n.catalog.Snapshot().Slot(tab.ID, "A1", "2025-01")[0].ID, At: clock().UnixMicro()})
+	n.propose(t, &catalog.RevertDelivery{
+		Delivery: n.catalog.Snapshot().Slot(tab.ID, "A1", "2025-01")[0].ID, At: clock().UnixMicro(),
+	})
 	mark()
 	if past[4].answer != past[2].answer || past[4].answer == past[3].answer {
 		t.Fatalf("a revert gave %s after %v", past[4].answer, past)
 	}
+
 	n.propose(t, &catalog.DropTable{Name: "results", At: clock().UnixMicro()})
 	_, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: sql})
 	want(t, err, errs.NotFound, "unknown-table")
@@ -111,6 +118,7 @@ func TestTimeTravel(t *testing.T) {
 			}
 		}
 	}
+
 	n.propose(t, &catalog.PurgeExpired{Now: clock().UnixMicro() + 2*catalog.DefaultRetention})
 	_, _, err = texts(t.Context(), n.engine, &planner.Request{SQL: sql, At: past[1].index})
 	want(t, err, errs.Gone, "history-expired")
@@ -123,22 +131,27 @@ func TestMinIndexWaits(t *testing.T) {
 	index := n.catalog.Snapshot().Index()
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
+
 	rows, res, err := texts(ctx, n.engine, &planner.Request{SQL: "SELECT COUNT(*) FROM results", MinIndex: index})
 	if err != nil || res.CatalogIndex < index || joined(rows) != "240" {
 		t.Fatalf("%q at %d, %v", rows, res.CatalogIndex, err)
 	}
-	_, _, err = texts(ctx, n.engine, &planner.Request{SQL: "SELECT COUNT(*) FROM results", MinIndex: index + 1, Timeout: time.Millisecond})
+
+	_, _, err = texts(ctx, n.engine, &planner.Request{
+		SQL: "SELECT COUNT(*) FROM results", MinIndex: index + 1, Timeout: time.Millisecond,
+	})
 	want(t, err, errs.Timeout, "query-timeout")
 }
 
-// TestEstimateIsWhatAScanReads compares the estimate, known before the run, with the bytes that the run then reads: the same where
-// no row group is left out and no column is a constant, never less than was read.
+// TestEstimateIsWhatAScanReads compares the estimate, known before the run, with the bytes that the run then reads: the
+// same where no row group is left out and no column is a constant, never less than was read.
 func TestEstimateIsWhatAScanReads(t *testing.T) {
 	n := newNodeWith(t, false, storageOfSmallGroups())
 	n.propose(t, &catalog.PutTable{Table: resultsTable()})
 	for m := 1; m <= 4; m++ {
 		n.load(t, "results", "A1", fmt.Sprintf("2025-%02d", m), append(rowsOf(1, m, 400), rowsOf(2, m, 100)...))
 	}
+
 	for sql, exact := range map[string]bool{
 		"SELECT SUM(value), COUNT(flag), MAX(ratio) FROM results":                              true,
 		"SELECT * FROM results":                                                                false,
@@ -156,7 +169,9 @@ func TestEstimateIsWhatAScanReads(t *testing.T) {
 		if over < 0 || over == res.Estimate.Bytes || exact && over != 0 {
 			t.Errorf("%s: estimated at %d bytes, read %d", sql, res.Estimate.Bytes, res.Stats().BytesScanned)
 		}
-		_, _, err = texts(t.Context(), n.engine, &planner.Request{SQL: sql, MaxBytes: res.Estimate.Bytes - 1, Debug: planner.Debug{NoMetadata: true}})
+		_, _, err = texts(t.Context(), n.engine, &planner.Request{
+			SQL: sql, MaxBytes: res.Estimate.Bytes - 1, Debug: planner.Debug{NoMetadata: true},
+		})
 		want(t, err, errs.Limit, "scan-limit-exceeded")
 	}
 }
@@ -170,6 +185,7 @@ func TestWhatPrunes(t *testing.T) {
 			n.load(t, "results", fmt.Sprintf("A%d", h), fmt.Sprintf("2025-%02d", m), rowsOf(h, m, 40))
 		}
 	}
+
 	for _, c := range []struct {
 		where    string
 		segments int64
@@ -203,7 +219,9 @@ func TestWhatPrunes(t *testing.T) {
 	} {
 		var sum string
 		for _, d := range []planner.Debug{{NoPrune: true, NoMetadata: true, NoRules: true}, {}} {
-			rows, res, err := texts(t.Context(), n.engine, &planner.Request{SQL: "SELECT SUM(age) FROM results WHERE " + c.where, Debug: d})
+			rows, res, err := texts(t.Context(), n.engine, &planner.Request{
+				SQL: "SELECT SUM(age) FROM results WHERE " + c.where, Debug: d,
+			})
 			if err != nil {
 				t.Fatalf("%s: %v", c.where, err)
 			}
@@ -212,8 +230,11 @@ func TestWhatPrunes(t *testing.T) {
 			} else if got := joined(rows); got != sum {
 				t.Errorf("%s: the sum is %s, without pruning %s", c.where, got, sum)
 			}
-			if st := res.Stats(); d == (planner.Debug{}) && (res.Estimate.Segments != c.segments || (st.RowGroupsPruned > 0) != c.groups) {
-				t.Errorf("%s: %d segments are left, want %d; %d of %d row groups pruned; sum %s", c.where, res.Estimate.Segments, c.segments, st.RowGroupsPruned, st.RowGroupsTotal, joined(rows))
+
+			if st := res.Stats(); d == (planner.Debug{}) &&
+				(res.Estimate.Segments != c.segments || (st.RowGroupsPruned > 0) != c.groups) {
+				t.Errorf("%s: %d segments are left, want %d; %d of %d row groups pruned; sum %s",
+					c.where, res.Estimate.Segments, c.segments, st.RowGroupsPruned, st.RowGroupsTotal, joined(rows))
 			}
 		}
 	}

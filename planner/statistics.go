@@ -2,12 +2,72 @@ package planner
 
 import (
 	"context"
+	"sync"
 
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
+
+// Statistics reads the statistics file that holds a segment's column sizes.
+type Statistics interface {
+	Stats(ctx context.Context, s *schema.Segment) (*segment.StatsFile, error)
+}
+
+// statsCache caches column sizes and column statistics for planning. One statistics file covers all segments of a
+// partition and delivery. Segments are immutable, so sizes never go stale.
+type statsCache struct {
+	files    Statistics
+	mu       sync.Mutex
+	segments map[schema.ID]map[uint32]int64
+
+	columns map[columnKey]cachedColumn
+}
+
+// maxCachedStats bounds the cache to about 60 MB at 16 columns.
+const maxCachedStats = 1 << 16
+
+// segmentBytes returns the compressed bytes of some columns of a segment, false when its statistics cannot be read.
+func (c *statsCache) segmentBytes(ctx context.Context, seg *schema.Segment, columns []uint32) (int64, bool) {
+	sizes, ok := c.columnSizes(ctx, seg)
+	total := int64(0)
+	for _, id := range columns {
+		total += sizes[id] // 0 for a virtual column or one added after the segment
+	}
+	return total, ok
+}
+
+func (c *statsCache) columnSizes(ctx context.Context, seg *schema.Segment) (map[uint32]int64, bool) {
+	c.mu.Lock()
+	sizes, ok := c.segments[seg.ID]
+	c.mu.Unlock()
+	if ok {
+		return sizes, true
+	}
+
+	file, err := c.files.Stats(ctx, seg)
+	if err != nil {
+		return nil, false
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.segments) > maxCachedStats {
+		clear(c.segments)
+	}
+
+	for i := range file.Segments {
+		s := &file.Segments[i]
+		bytes := make(map[uint32]int64, len(s.Columns))
+		for k := range s.Columns {
+			bytes[s.Columns[k].Column] = s.Columns[k].Bytes
+		}
+		c.segments[s.ID] = bytes
+	}
+	sizes, ok = c.segments[seg.ID]
+	return sizes, ok
+}
 
 // columnKey names a column of a table.
 type columnKey struct{ table, column uint32 }
@@ -22,7 +82,9 @@ type cachedColumn struct {
 const maxSampledSegments = 32
 
 // columnStats returns a column's statistics. They are resampled once the table has grown or shrunk by a quarter.
-func (c *statsCache) columnStats(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32) (physical.ColumnStats, bool) {
+func (c *statsCache) columnStats(
+	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32,
+) (physical.ColumnStats, bool) {
 	rows := snap.Totals(t.ID).Rows
 	key := columnKey{t.ID, id}
 	c.mu.Lock()
@@ -40,8 +102,11 @@ func (c *statsCache) columnStats(ctx context.Context, snap *catalog.Snapshot, t 
 	return known.ColumnStats, known.Distinct > 0
 }
 
-// sampleColumn merges the statistics of the first segments. If most sampled values are distinct, the count is extrapolated to the whole table.
-func (c *statsCache) sampleColumn(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32, rows int64) physical.ColumnStats {
+// sampleColumn merges the statistics of the first segments. If most sampled values are distinct, the count is
+// extrapolated to the whole table.
+func (c *statsCache) sampleColumn(
+	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32, rows int64,
+) physical.ColumnStats {
 	var sketch segment.Sketch
 	var out physical.ColumnStats
 	seen, read := int64(0), 0
@@ -49,10 +114,12 @@ func (c *statsCache) sampleColumn(ctx context.Context, snap *catalog.Snapshot, t
 		if read++; read > maxSampledSegments {
 			break
 		}
+
 		file, err := c.files.Stats(ctx, seg)
 		if err != nil {
 			return physical.ColumnStats{}
 		}
+
 		for i := range file.Segments {
 			if file.Segments[i].ID != seg.ID {
 				continue
@@ -66,6 +133,7 @@ func (c *statsCache) sampleColumn(ctx context.Context, snap *catalog.Snapshot, t
 		}
 		seen += seg.Rows
 	}
+
 	if out.Distinct = sketch.Estimate(); seen > 0 && 2*out.Distinct > seen {
 		out.Distinct = int64(float64(out.Distinct) * float64(max(rows, seen)) / float64(seen))
 	}

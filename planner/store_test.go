@@ -47,9 +47,11 @@ func newNodeWith(t testing.TB, loopback bool, cfg storage.Config) *node {
 	env := operator.Env{Storage: store, TempDir: t.TempDir(), Parallelism: 2, Memory: operator.NewGrant(1 << 28)}
 	c := scatter.Config{Local: scatter.NewLocal("local", env, nil)}
 	if loopback {
-		far := scatter.NewLoopback(env, func(s *schema.Segment) int { return int(s.ID[len(s.ID)-1]) % 3 }, "far", "farther", "farthest")
+		far := scatter.NewLoopback(env, func(s *schema.Segment) int { return int(s.ID[len(s.ID)-1]) % 3 },
+			"far", "farther", "farthest")
 		c.Local, c.Cluster = far.Local(), far
 	}
+
 	n := &node{dir: cfg.Dir, store: store, catalog: memory{catalog.New()}}
 	n.engine = planner.New(planner.Config{Catalog: n.catalog, Statistics: store, Scatter: scatter.New(c), Now: clock})
 	return n
@@ -72,6 +74,7 @@ func (n *node) load(t testing.TB, table, source, period string, rows [][]string)
 	if !ok {
 		t.Fatalf("no table %s", table)
 	}
+
 	n.loads++
 	d := catalog.Delivery{ID: schema.NewID(), Table: tab.ID, Source: source, Period: period, Named: true}
 	binary.BigEndian.PutUint64(d.SHA256[:], uint64(n.loads))
@@ -79,6 +82,7 @@ func (n *node) load(t testing.TB, table, source, period string, rows [][]string)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, p := range partitions(t, tab, rows) {
 		batches := []*batch.Batch{p.batch(tab)}
 		next := func(context.Context) (*batch.Batch, error) {
@@ -93,17 +97,22 @@ func (n *node) load(t testing.TB, table, source, period string, rows [][]string)
 			t.Fatal(err)
 		}
 	}
+
 	sealed, err := draft.Seal(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for id, bytes := range sealed.ColumnBytes {
 		d.ColumnBytes = append(d.ColumnBytes, catalog.ColumnBytes{Column: id, Bytes: bytes})
 	}
+
 	slices.SortFunc(d.ColumnBytes, func(a, b catalog.ColumnBytes) int { return int(a.Column) - int(b.Column) })
 	d.Rows, d.Bytes, d.Segments = sealed.Rows, sealed.Bytes, int32(len(sealed.Segments))
 	d.Accepted, d.RecordsIn = sealed.Rows, sealed.Rows
-	n.propose(t, &catalog.CommitDelivery{Delivery: d, Segments: sealed.Segments, Replace: true, Expect: tab.Version, StartedAt: clock().UnixMicro()})
+	n.propose(t, &catalog.CommitDelivery{
+		Delivery: d, Segments: sealed.Segments, Replace: true, Expect: tab.Version, StartedAt: clock().UnixMicro(),
+	})
 }
 
 type partition struct {
@@ -120,10 +129,12 @@ func partitions(t testing.TB, tab *schema.Table, rows [][]string) []*partition {
 		for i, cell := range r {
 			row[i] = parse(t, cell, tab.Columns[i].Type)
 		}
+
 		var key []schema.Value
 		for _, p := range tab.PartitionBy {
 			key = append(key, p.Apply(row[tab.ColumnByID(p.Column)]))
 		}
+
 		i := slices.IndexFunc(out, func(p *partition) bool { return slices.Equal(p.values, key) })
 		if i < 0 {
 			i = len(out)
@@ -131,6 +142,7 @@ func partitions(t testing.TB, tab *schema.Table, rows [][]string) []*partition {
 		}
 		out[i].rows = append(out[i].rows, row)
 	}
+
 	for _, p := range out {
 		slices.SortStableFunc(p.rows, func(a, b []schema.Value) int {
 			for _, id := range tab.SortBy {
@@ -168,10 +180,12 @@ func parse(t testing.TB, cell string, typ schema.Type) schema.Value {
 	if typ.IsText() {
 		return schema.Value{Type: typ, S: strings.TrimSuffix(strings.TrimPrefix(cell, "'"), "'")}
 	}
+
 	e, err := expr.NewCast(&expr.Literal{Value: schema.TextValue(cell)}, typ, false)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	l, ok := expr.Fold(e, &expr.Env{}).(*expr.Literal)
 	if !ok {
 		t.Fatalf("%q is not a %s", cell, typ)

@@ -14,7 +14,9 @@ import (
 func (n *node) queryAllWays(t *testing.T, sql string) string {
 	t.Helper()
 	out := ""
-	for i, d := range []planner.Debug{{}, {NoMetadata: true}, {NoRules: true, NoPrune: true}, {NoMetadata: true, LazySegments: 1}} {
+	for i, d := range []planner.Debug{
+		{}, {NoMetadata: true}, {NoRules: true, NoPrune: true}, {NoMetadata: true, LazySegments: 1},
+	} {
 		rows, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: sql, Debug: d})
 		if err != nil {
 			t.Fatalf("%s: %v", sql, err)
@@ -36,20 +38,28 @@ func TestAsOf(t *testing.T) {
 		n.load(t, "results", "A1", "2025-01", rowsOf(1, 1, count))
 		at = append(at, n.catalog.Snapshot().Index())
 	}
+
 	for i, want := range []string{"10", "20", "30"} {
-		if got := n.queryAllWays(t, fmt.Sprintf("SELECT COUNT(*) FROM results FOR VERSION AS OF %d", at[i])); got != want {
+		if got := n.queryAllWays(t,
+			fmt.Sprintf("SELECT COUNT(*) FROM results FOR VERSION AS OF %d", at[i])); got != want {
 			t.Errorf("as of %d there were %s rows, want %s", at[i], got, want)
 		}
 	}
-	both := fmt.Sprintf("SELECT COUNT(*), COUNT(then.taken) FROM results AS now LEFT JOIN results FOR VERSION AS OF %d AS then ON now.taken = then.taken AND now.age = then.age WHERE now.age >= 0", at[0])
+
+	both := fmt.Sprintf("SELECT COUNT(*), COUNT(then.taken) FROM results AS now LEFT JOIN results FOR VERSION AS OF "+
+		"%d AS then ON now.taken = then.taken AND now.age = then.age WHERE now.age >= 0", at[0])
 	if got := n.queryAllWays(t, both); got != "30|10" {
 		t.Errorf("%s gave %s", both, got)
 	}
+
 	tab, _ := n.catalog.Snapshot().Table("results")
-	n.propose(t, &catalog.RevertDelivery{Delivery: n.catalog.Snapshot().Slot(tab.ID, "A1", "2025-01")[0].ID, At: clock().UnixMicro()})
+	n.propose(t, &catalog.RevertDelivery{
+		Delivery: n.catalog.Snapshot().Slot(tab.ID, "A1", "2025-01")[0].ID, At: clock().UnixMicro(),
+	})
 	if got := n.queryAllWays(t, "SELECT COUNT(*) FROM results"); got != "20" {
 		t.Errorf("after the revert there are %s rows", got)
 	}
+
 	before, after := clock().Add(-1).Format("2006-01-02 15:04:05"), clock().AddDate(0, 0, 1).Format("2006-01-02")
 	if got := n.queryAllWays(t, "SELECT COUNT(*) FROM results FOR TIMESTAMP AS OF TIMESTAMP '"+after+"'"); got != "20" {
 		t.Errorf("a day later there are %s rows", got)
@@ -61,8 +71,8 @@ func TestAsOf(t *testing.T) {
 	want(t, err, errs.Invalid, "index-ahead")
 }
 
-// TestSample checks that a sample has about its share of the rows, is the same however the statement is planned, and that a filter takes
-// its rows out of the sample.
+// TestSample checks that a sample has about its share of the rows, is the same however the statement is planned, and
+// that a filter takes its rows out of the sample.
 func TestSample(t *testing.T) {
 	n := newNode(t, false)
 	loadResults(t, n)
@@ -80,12 +90,15 @@ func TestSample(t *testing.T) {
 			t.Errorf("%d percent of %d rows are %d", percent, all, k)
 		}
 	}
+
 	const sample = "results TABLESAMPLE (50) REPEATABLE (3)"
-	parts := number("SELECT COUNT(*) FROM "+sample+" WHERE age < 40") + number("SELECT COUNT(*) FROM "+sample+" WHERE age >= 40")
+	parts := number("SELECT COUNT(*) FROM "+sample+" WHERE age < 40") +
+		number("SELECT COUNT(*) FROM "+sample+" WHERE age >= 40")
 	if whole := number("SELECT COUNT(*) FROM " + sample); parts != whole {
 		t.Errorf("filters leave %d rows of a sample of %d", parts, whole)
 	}
-	if n.queryAllWays(t, "SELECT * FROM "+sample+" ORDER BY taken, age LIMIT 5") == n.queryAllWays(t, "SELECT * FROM results TABLESAMPLE (50) REPEATABLE (4) ORDER BY taken, age LIMIT 5") {
+	if n.queryAllWays(t, "SELECT * FROM "+sample+" ORDER BY taken, age LIMIT 5") == n.queryAllWays(t,
+		"SELECT * FROM results TABLESAMPLE (50) REPEATABLE (4) ORDER BY taken, age LIMIT 5") {
 		t.Error("the seed changes nothing")
 	}
 	n.queryAllWays(t, "SELECT taken FROM "+sample+" LIMIT 3")

@@ -9,65 +9,76 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func (s *execution) alterTable(n *sqlparse.AlterTable) (*Result, error) {
-	old, _, err := s.newBinder().Find(n.Name, n.Pos)
+func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
+	old, _, err := d.exec.newBinder().Find(n.Name, n.Pos)
 	if err != nil {
 		return nil, err
 	}
+
 	t := *old
 	t.Columns = slices.Clone(old.Columns)
 	for _, a := range n.Actions {
-		if err := s.applyAlter(&t, a); err != nil {
+		if err := d.applyAlter(&t, a); err != nil {
 			return nil, err
 		}
 	}
-	res, err := s.propose(&catalog.PutTable{Table: t, Expect: old.Version, At: s.now().UnixMicro()})
-	return res, s.withPosition(err, n.Pos, 0)
+	res, err := d.propose(&catalog.PutTable{Table: t, Expect: old.Version, At: d.exec.now().UnixMicro()})
+	return res, d.exec.withPosition(err, n.Pos, 0)
 }
 
-func (s *execution) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
+func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 	if a.Kind == sqlparse.AddColumn {
-		typ, err := s.columnType(a.Column)
+		typ, err := d.columnType(a.Column)
 		if err != nil {
 			return err
 		}
 		if t.Column(a.Column.Name) >= 0 {
-			return s.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060, "table %q already has a column %q", t.Name, a.Column.Name)
+			return d.exec.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060,
+				"table %q already has a column %q", t.Name, a.Column.Name)
 		}
 		t.Columns = append(t.Columns, schema.Column{Name: a.Column.Name, Type: typ})
 		return nil
 	}
+
 	i := t.Column(a.Old)
 	if i < 0 {
-		return s.errorf(a.OldPos, errs.Meaning, "unknown-column", 1054, "table %q has no column %q", t.Name, a.Old).Suggest(sqlparse.Nearest(a.Old, columnNames(t))...)
+		return d.exec.errorf(a.OldPos, errs.Meaning, "unknown-column", 1054, "table %q has no column %q",
+			t.Name, a.Old).
+			Suggest(sqlparse.Nearest(a.Old, columnNames(t))...)
 	}
+
 	switch a.Kind {
 	case sqlparse.RenameColumn:
 		if j := t.Column(a.Column.Name); j >= 0 && j != i {
-			return s.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060, "table %q already has a column %q", t.Name, a.Column.Name)
+			return d.exec.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060,
+				"table %q already has a column %q", t.Name, a.Column.Name)
 		}
 		t.Columns[i].Name = a.Column.Name
 	case sqlparse.DropColumn:
-		return s.dropColumn(t, i, a)
+		return d.dropColumn(t, i, a)
 	case sqlparse.ModifyColumn:
-		typ, err := s.columnType(a.Column)
+		typ, err := d.columnType(a.Column)
 		if err != nil {
 			return err
 		}
 		if !widens(t.Columns[i].Type, typ) {
-			return s.errorf(a.OldPos, errs.Meaning, "unsafe-type-change", 1235, "column %q is %s; its values may not fit %s", a.Old, t.Columns[i].Type, typ).
-				WithHint("integers may grow, DECIMAL may gain digits, DATE may become TIMESTAMP, anything may become VARCHAR")
+			return d.exec.errorf(a.OldPos, errs.Meaning, "unsafe-type-change", 1235,
+				"column %q is %s; its values may not fit %s", a.Old, t.Columns[i].Type, typ).
+				WithHint("integers may grow, DECIMAL may gain digits, DATE may become TIMESTAMP, anything may " +
+					"become VARCHAR")
 		}
 		t.Columns[i].Type = typ
 	}
 	return nil
 }
 
-func (s *execution) dropColumn(t *schema.Table, i int, a sqlparse.AlterAction) error {
+func (d *ddlHandler) dropColumn(t *schema.Table, i int, a sqlparse.AlterAction) error {
 	id := t.Columns[i].ID
-	used := slices.Contains(t.SortBy, id) || slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == id })
+	used := slices.Contains(t.SortBy, id) ||
+		slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == id })
 	if used {
-		return s.errorf(a.OldPos, errs.Meaning, "column-in-use", 1235, "column %q is in the table's partition or sort key", a.Old)
+		return d.exec.errorf(a.OldPos, errs.Meaning, "column-in-use", 1235,
+			"column %q is in the table's partition or sort key", a.Old)
 	}
 	t.Columns = slices.Delete(t.Columns, i, i+1)
 	return nil
@@ -87,7 +98,10 @@ func widens(from, to schema.Type) bool {
 	case from == to || to.Kind == schema.Varchar:
 		return true
 	case from.IsInteger() && to.IsInteger():
-		return integerBits(to) > integerBits(from) && (from.IsUnsigned() || !to.IsUnsigned()) || from.IsUnsigned() == to.IsUnsigned() && integerBits(to) >= integerBits(from)
+		if from.IsUnsigned() == to.IsUnsigned() {
+			return integerBits(to) >= integerBits(from)
+		}
+		return from.IsUnsigned() && integerBits(to) > integerBits(from)
 	case from.Kind == schema.Decimal && to.Kind == schema.Decimal:
 		return to.Scale >= from.Scale && to.Precision-to.Scale >= from.Precision-from.Scale
 	case from.IsInteger() && to.Kind == schema.Decimal:

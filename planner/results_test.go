@@ -31,7 +31,8 @@ func resultsTable() schema.Table {
 	return t
 }
 
-// loadResults loads two hospitals' months; the first month of the first is loaded twice, so that a superseded delivery exists.
+// loadResults loads two hospitals' months; the first month of the first is loaded twice, so that a superseded delivery
+// exists.
 func loadResults(t testing.TB, n *node) {
 	t.Helper()
 	n.propose(t, &catalog.PutTable{Table: resultsTable()})
@@ -69,21 +70,26 @@ func questions() []string {
 	return []string{
 		"SELECT COUNT(*) FROM results",
 		"SELECT COUNT(*), COUNT(value), MIN(value), MAX(taken), MIN(code), MAX(ratio) FROM results",
-		"SELECT COUNT(*), MIN(taken), MAX(taken) FROM results WHERE hospital = 'H1' AND taken >= '2025-02-01' AND taken < '2025-03-01'",
+		"SELECT COUNT(*), MIN(taken), MAX(taken) FROM results WHERE hospital = 'H1' AND taken >= '2025-02-01' AND " +
+			"taken < '2025-03-01'",
 		"SELECT COUNT(*) FROM results WHERE taken >= '2025-02-10'",
 		"SELECT COUNT(*) FROM results WHERE taken > '2030-01-01'",
 		"SELECT SUM(value), AVG(value) FROM results WHERE hospital = 'nowhere'",
 		"SELECT hospital, code, COUNT(*) AS n, SUM(value), AVG(ratio) FROM results GROUP BY 1, 2 ORDER BY n DESC",
-		"SELECT code, MEDIAN(value), COUNT(DISTINCT age, flag) FROM results GROUP BY code HAVING COUNT(*) > 10 AND code <> 'C1' ORDER BY code",
+		"SELECT code, MEDIAN(value), COUNT(DISTINCT age, flag) FROM results GROUP BY code HAVING COUNT(*) > 10 AND " +
+			"code <> 'C1' ORDER BY code",
 		"SELECT DISTINCT flag, code FROM results ORDER BY 1, 2",
 		"SELECT * FROM results LIMIT 7",
 		"SELECT * FROM results LIMIT 5 OFFSET 55",
 		"SELECT age, value FROM results WHERE value > 50 LIMIT 3",
 		"SELECT age FROM results ORDER BY value DESC, age LIMIT 4 OFFSET 2",
 		"SELECT age, value FROM results WHERE flag IS NULL ORDER BY age",
-		"SELECT MONTH(taken) AS m, GROUP_CONCAT(DISTINCT code ORDER BY code DESC SEPARATOR '/') FROM results GROUP BY m ORDER BY m",
-		"SELECT x.h, MAX(x.n) FROM (SELECT hospital AS h, YEAR(taken) AS y, MONTH(taken) AS m, COUNT(*) AS n FROM results GROUP BY h, y, m) AS x WHERE x.m > 1 GROUP BY x.h ORDER BY 1",
-		"WITH top AS (SELECT code, value FROM results ORDER BY value DESC LIMIT 10) SELECT code, COUNT(*) FROM top GROUP BY code ORDER BY code",
+		"SELECT MONTH(taken) AS m, GROUP_CONCAT(DISTINCT code ORDER BY code DESC SEPARATOR '/') FROM results GROUP " +
+			"BY m ORDER BY m",
+		"SELECT x.h, MAX(x.n) FROM (SELECT hospital AS h, YEAR(taken) AS y, MONTH(taken) AS m, COUNT(*) AS n FROM " +
+			"results GROUP BY h, y, m) AS x WHERE x.m > 1 GROUP BY x.h ORDER BY 1",
+		"WITH top AS (SELECT code, value FROM results ORDER BY value DESC LIMIT 10) SELECT code, COUNT(*) FROM top " +
+			"GROUP BY code ORDER BY code",
 		"SELECT COUNT(*) FROM (SELECT age FROM results LIMIT 13) AS t",
 		"SELECT code FROM (SELECT DISTINCT code FROM results) AS t LIMIT 2",
 		"SELECT _source, _period, COUNT(*) FROM results WHERE _source = 'A1' GROUP BY 1, 2 ORDER BY 2",
@@ -95,17 +101,23 @@ func questions() []string {
 		"SELECT COUNT(*) FROM results HAVING COUNT(*) > 1000000",
 		"SELECT COUNT(*), COUNT(flag), MIN(flag) FROM results WHERE flag <> 'N' OR flag IS NULL",
 		"SELECT flag, COUNT(*), COUNT(flag) FROM results GROUP BY flag ORDER BY 2 DESC, 1",
-		"SELECT COUNT(*), SUM(ratio), AVG(ratio), STDDEV(ratio), MIN(ratio), MAX(ratio), VAR_SAMP(ratio * 3) FROM results",
-		"SELECT SUM(age), AVG(age + 1), COUNT(DISTINCT age), SUM(DISTINCT age % 7), STDDEV_SAMP(age) FROM results WHERE age BETWEEN 20 AND 60",
+		"SELECT COUNT(*), SUM(ratio), AVG(ratio), STDDEV(ratio), MIN(ratio), MAX(ratio), VAR_SAMP(ratio * 3) " +
+			"FROM results",
+		"SELECT SUM(age), AVG(age + 1), COUNT(DISTINCT age), SUM(DISTINCT age % 7), STDDEV_SAMP(age) FROM results " +
+			"WHERE age BETWEEN 20 AND 60",
 		"SELECT UPPER(code) AS c, COUNT(*), MAX(LENGTH(code)) FROM results WHERE code LIKE 'C%' GROUP BY c ORDER BY 1",
-		"SELECT MIN(age), MAX(value), SUM(value), AVG(age), COUNT(flag), COUNT(*) FROM results WHERE taken < '2025-02-20'",
+		"SELECT MIN(age), MAX(value), SUM(value), AVG(age), COUNT(flag), COUNT(*) FROM results WHERE taken < " +
+			"'2025-02-20'",
 		"SELECT hospital, COUNT(*), SUM(age), MAX(ratio) FROM results GROUP BY hospital ORDER BY 1",
 		"SELECT _source, MIN(age), SUM(value) FROM results GROUP BY _source ORDER BY 1",
 		"SELECT COUNT(DISTINCT code), COUNT(DISTINCT UPPER(code)) FROM results",
 		"SELECT DISTINCT age FROM results ORDER BY age",
-		"WITH m AS (SELECT hospital, code, SUM(value) AS s, COUNT(*) AS n FROM results GROUP BY hospital, code) SELECT a.code, a.s, b.n FROM m a JOIN m b ON a.code = b.code AND a.hospital < b.hospital ORDER BY 1",
-		"WITH m AS (SELECT age, SUM(ratio) AS s FROM results GROUP BY age) SELECT age, s FROM m WHERE s = (SELECT MAX(s) FROM m) ORDER BY age",
-		"WITH j AS (SELECT a.age, b.code FROM results a JOIN results b ON a.age = b.age AND a.taken < b.taken) SELECT x.code, COUNT(*) FROM j x JOIN j y ON x.age = y.age + 1 GROUP BY x.code ORDER BY 1",
+		"WITH m AS (SELECT hospital, code, SUM(value) AS s, COUNT(*) AS n FROM results GROUP BY hospital, code) " +
+			"SELECT a.code, a.s, b.n FROM m a JOIN m b ON a.code = b.code AND a.hospital < b.hospital ORDER BY 1",
+		"WITH m AS (SELECT age, SUM(ratio) AS s FROM results GROUP BY age) SELECT age, s FROM m WHERE s = (SELECT " +
+			"MAX(s) FROM m) ORDER BY age",
+		"WITH j AS (SELECT a.age, b.code FROM results a JOIN results b ON a.age = b.age AND a.taken < b.taken) " +
+			"SELECT x.code, COUNT(*) FROM j x JOIN j y ON x.age = y.age + 1 GROUP BY x.code ORDER BY 1",
 	}
 }
 
@@ -122,12 +134,22 @@ func TestSameResults(t *testing.T) {
 			t.Errorf("%s: %v", sql, err)
 			continue
 		}
-		for _, d := range []planner.Debug{{}, {NoPrune: true}, {NoMetadata: true}, {NoPreAggregation: true}, {NoShare: true}, {LazySegments: 1}, {NoRules: true}} {
+
+		for _, d := range []planner.Debug{
+			{},
+			{NoPrune: true},
+			{NoMetadata: true},
+			{NoPreAggregation: true},
+			{NoShare: true},
+			{LazySegments: 1},
+			{NoRules: true},
+		} {
 			got, err := resultText(ctx, near, sql, d)
 			if err != nil || !slices.Equal(got, want) {
 				t.Errorf("%s with %+v: %v\n  got  %q\n  want %q", sql, d, err, got, want)
 			}
 		}
+
 		// Another node gives its segments other ids, so rows picked by position may differ in which, not in how many.
 		for _, exchange := range []int64{-1, 1} {
 			got, err := resultText(ctx, far, sql, planner.Debug{LazySegments: int64(len(sql) % 2), Exchange: exchange})
@@ -155,14 +177,18 @@ func resultText(ctx context.Context, n *node, sql string, d planner.Debug) ([]st
 func TestAnalyze(t *testing.T) {
 	n := newNode(t, true)
 	loadResults(t, n)
-	rows, _, err := texts(context.Background(), n.engine, &planner.Request{SQL: "EXPLAIN ANALYZE SELECT code, COUNT(*) FROM results WHERE taken >= '2025-02-10' GROUP BY code"})
+	rows, _, err := texts(context.Background(), n.engine, &planner.Request{
+		SQL: "EXPLAIN ANALYZE SELECT code, COUNT(*) FROM results WHERE taken >= '2025-02-10' GROUP BY code",
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var text strings.Builder
 	for _, r := range rows {
 		text.WriteString(r[0] + "\n")
 	}
+
 	for _, want := range []string{"segments=4/6", "run: rows=5", "rows scanned=160", "on far"} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("no %q in\n%s", want, text.String())
@@ -174,13 +200,18 @@ func TestAnalyze(t *testing.T) {
 func TestAlteredTable(t *testing.T) {
 	n := newNode(t, false)
 	loadResults(t, n)
-	for _, sql := range []string{"ALTER TABLE results ADD COLUMN extra INT", "ALTER TABLE results MODIFY COLUMN age BIGINT", "ALTER TABLE results RENAME COLUMN code TO kind"} {
+	for _, sql := range []string{
+		"ALTER TABLE results ADD COLUMN extra INT", "ALTER TABLE results MODIFY COLUMN age BIGINT",
+		"ALTER TABLE results RENAME COLUMN code TO kind",
+	} {
 		if _, _, err := texts(context.Background(), n.engine, &planner.Request{SQL: sql}); err != nil {
 			t.Fatalf("%s: %v", sql, err)
 		}
 	}
+
 	for _, d := range []planner.Debug{{}, {NoPrune: true, NoMetadata: true}} {
-		got, err := resultText(context.Background(), n, "SELECT COUNT(*), COUNT(extra), MIN(age), COUNT(DISTINCT kind) FROM results WHERE age >= 0", d)
+		got, err := resultText(context.Background(),
+			n, "SELECT COUNT(*), COUNT(extra), MIN(age), COUNT(DISTINCT kind) FROM results WHERE age >= 0", d)
 		if err != nil || !slices.Equal(got, []string{"240|0|0|5"}) {
 			t.Errorf("%+v: %q, %v", d, got, err)
 		}

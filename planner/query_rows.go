@@ -2,51 +2,14 @@ package planner
 
 import (
 	"context"
-	"strings"
 	"sync/atomic"
 
-	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 )
-
-func equalFold(a, b string) bool { return strings.EqualFold(a, b) }
-
-// constantRows yields at most one precomputed batch.
-type constantRows struct {
-	rows *batch.Batch
-	done Stats
-	end  func()
-}
-
-func (f *constantRows) next(context.Context) (*batch.Batch, error) {
-	b := f.rows
-	f.rows = nil
-	return b, nil
-}
-
-func (f *constantRows) stats() Stats { return f.done }
-
-func (f *constantRows) close() error {
-	f.end()
-	return nil
-}
-
-// rowsBatch converts constant rows to a batch.
-func rowsBatch(v *logical.Values) *batch.Batch {
-	out := &batch.Batch{Len: len(v.Rows)}
-	for i, f := range v.Columns {
-		b := batch.NewBuilder(f.Type, len(v.Rows))
-		for _, row := range v.Rows {
-			b.Value(row[i])
-		}
-		out.Cols = append(out.Cols, b.Finish())
-	}
-	return out
-}
 
 // queryRows streams a running plan, counts its rows and enforces max_rows.
 type queryRows struct {
@@ -66,6 +29,7 @@ func (r *queryRows) next(ctx context.Context) (*batch.Batch, error) {
 	if r.failed != nil || r.exhausted {
 		return nil, r.failed
 	}
+
 	// The stream runs under the query's own context; a caller that gives up on this call gives up on the query.
 	stop := context.AfterFunc(ctx, func() { r.Cancel(r.id) })
 	b, err := r.stream.Next(r.ctx)
@@ -79,8 +43,10 @@ func (r *queryRows) next(ctx context.Context) (*batch.Batch, error) {
 		r.freezeStats()
 		return nil, nil
 	}
+
 	if n := r.returned.Add(int64(b.Alive())); r.maxRows > 0 && n > r.maxRows {
-		r.failed = errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %s (max_rows)", plural.Count(r.maxRows, "row")).WithHint("add LIMIT, aggregate, or raise max_rows")
+		r.failed = errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %s (max_rows)",
+			plural.Count(r.maxRows, "row")).WithHint("add LIMIT, aggregate, or raise max_rows")
 		return nil, r.failed
 	}
 	return b, nil
@@ -135,7 +101,8 @@ func (r *queryRows) close() error {
 	err := r.stream.Close()
 	s := r.stats()
 	r.end()
-	r.log.Info("query ended", "query", r.id, "rows", s.RowsReturned, "rows_scanned", s.RowsScanned, "bytes_scanned", s.BytesScanned,
+	r.log.Info("query ended", "query", r.id, "rows", s.RowsReturned, "rows_scanned", s.RowsScanned,
+		"bytes_scanned", s.BytesScanned,
 		"elapsed", s.Elapsed, "complete", r.exhausted, "code", codeOf(r.failed))
 	return err
 }

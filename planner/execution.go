@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"time"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
@@ -31,7 +34,7 @@ type execution struct {
 
 	planOnly bool // EXPLAIN without ANALYZE: nothing may run
 
-	client         *sessions.State // the client's current session
+	session        *sessions.State // the client's current session
 	sessionChanged bool
 	missing        *bool // see bind.Binder.Missing
 	needs          sqlparse.Needs
@@ -55,16 +58,27 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		return nil, err
 	}
 	if req.Cache != "" && req.Cache != "use" && req.Cache != "bypass" {
-		return nil, errs.New(errs.Invalid, "bad-parameter", "cache=%q is not known", req.Cache).WithHint("use cache=use or cache=bypass")
+		return nil, errs.New(errs.Invalid, "bad-parameter", "cache=%q is not known", req.Cache).
+			WithHint("use cache=use or cache=bypass")
 	}
+
 	now := e.now()
-	s := &execution{Engine: e, req: req, id: schema.NewID(), started: now, env: &expr.Env{Zone: zone, Now: now.UnixMicro()}, client: cmp.Or(req.Session, &sessions.State{})}
+	s := &execution{
+		Engine:  e,
+		req:     req,
+		id:      schema.NewID(),
+		started: now,
+		env:     &expr.Env{Zone: zone, Now: now.UnixMicro()},
+		session: cmp.Or(req.Session, &sessions.State{}),
+	}
 	timeout := e.limits.Timeout
 	if req.Timeout > 0 {
 		timeout = min(timeout, req.Timeout)
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
-	ctx, stop := context.WithTimeoutCause(ctx, timeout, errs.New(errs.Timeout, "query-timeout", "the query ran longer than its timeout of %s", timeout))
+	ctx, stop := context.WithTimeoutCause(ctx, timeout,
+		errs.New(errs.Timeout, "query-timeout", "the query ran longer than its timeout of %s", timeout))
 	s.env.Warnings = &expr.Warnings{}
 	s.ctx = expr.WithWarnings(ctx, s.env.Warnings)
 	e.queries.add(Running{s.id, req.Principal.Name, req.SQL, now}, cancel)
@@ -82,14 +96,6 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		}
 	}
 	return s, nil
-}
-
-func parseZone(zone string) (*time.Location, error) {
-	loc, err := expr.Location(zone)
-	if err != nil {
-		return nil, errs.New(errs.Invalid, "bad-parameter", "tz=%q is not a time zone", zone).WithHint("use an IANA name such as Europe/Vienna, or an offset such as +01:00, with %%2B for + in a URL")
-	}
-	return loc, nil
 }
 
 // addTimeout cancels the statement with cause after limit.
@@ -113,6 +119,7 @@ func (s *execution) annotateError(err error) error {
 	if !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded) {
 		return err
 	}
+
 	cause := context.Cause(s.ctx)
 	switch {
 	case errs.As(cause) != nil:
@@ -147,97 +154,8 @@ func (s *execution) newBinder() *bind.Binder {
 		},
 		Text: s.req.SQL, Tables: s.snap, Policy: s.policy, Params: s.req.Params, Env: s.env, Past: s.tablesAsOf,
 		Principal: bind.Principal{Name: s.req.Principal.Name, Roles: s.req.Principal.Roles},
-		Settings:  s.effectiveSettings(), User: s.client.Variables, Missing: s.missing,
+		Settings:  s.effectiveSettings(), User: s.session.Variables, Missing: s.missing,
 	}
-}
-
-// parseAndRun runs the statement, retrying with --x as a comment if necessary.
-func (s *execution) parseAndRun() (*Result, error) {
-	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes}
-	res, err := s.runWith(options)
-	if s.executing == nil && s.needs.InDashComment(err) {
-		// SELECT a --note did not bind as a - -note. Nothing has run yet, so a retry is safe.
-		options.DashComments, s.warnings = true, nil
-		return s.runWith(options)
-	}
-	return res, err
-}
-
-func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
-	stmt, needs, err := sqlparse.ParseNeeds(s.req.SQL, options)
-	if err != nil {
-		return nil, err
-	}
-	s.needs = needs
-	s.warn(needs.Warnings)
-	if err := s.pinSnapshot(); err != nil {
-		return nil, err
-	}
-	res, err := s.dispatch(stmt)
-	if err != nil {
-		return nil, err
-	}
-	if res.CatalogIndex == 0 {
-		res.CatalogIndex = s.snap.Index()
-	}
-	if s.sessionChanged {
-		res.Session = s.client
-	}
-	return res, nil
-}
-
-func (s *execution) dispatch(stmt sqlparse.Statement) (*Result, error) {
-	switch n := stmt.(type) {
-	case sqlparse.Query:
-		s.applyMaxExecutionTime()
-		if q, ok := n.(*sqlparse.Select); ok && len(q.Into) > 0 {
-			return s.selectInto(q)
-		}
-		return s.runQuery(s.withSelectLimit(n))
-	case *sqlparse.Explain:
-		s.applyMaxExecutionTime()
-		return s.explain(n)
-	case *sqlparse.Show:
-		return s.tableFor(n)
-	case *sqlparse.Use:
-		return s.useDatabase(n)
-	case *sqlparse.Set:
-		return s.runSet(n)
-	case *sqlparse.Prepare:
-		return s.prepare(n)
-	case *sqlparse.Execute:
-		return s.executePrepared(n)
-	case *sqlparse.Deallocate:
-		return s.deallocate(n)
-	}
-	if s.req.ReadOnly {
-		return nil, readOnlyError()
-	}
-	switch n := stmt.(type) {
-	case *sqlparse.CreateTable:
-		return s.createTable(n)
-	case *sqlparse.AlterTable:
-		return s.alterTable(n)
-	case *sqlparse.DropTable:
-		return s.dropTable(n)
-	case *sqlparse.Insert:
-		return s.insert(n)
-	case *sqlparse.Delete:
-		return s.deleteRows(n)
-	case *sqlparse.Update:
-		return s.updateRows(n)
-	case *sqlparse.CreateView:
-		return s.createView(n)
-	case *sqlparse.DropView:
-		return s.dropView(n)
-	}
-	return nil, errs.New(errs.Internal, "bug", "BUG: no way to run %T", stmt)
-}
-
-func readOnlyError() error {
-	e := errs.New(errs.Invalid, "read-only", "this request may only read, and the statement changes something").WithHint("send it with POST")
-	e.MySQL = 1290
-	return e
 }
 
 func (s *execution) warn(list []bind.Warning) {
@@ -246,6 +164,106 @@ func (s *execution) warn(list []bind.Warning) {
 		if p := sqlparse.Locate(s.req.SQL, w.Pos); p != nil {
 			out.Line, out.Column = p.Line, p.Column
 		}
-		s.warnings = append(s.warnings, out)
+		s.addWarning(out)
 	}
+}
+
+func (s *execution) addWarning(w Warning) { s.warnings = append(s.warnings, w) }
+
+func (s *execution) errorf(
+	p sqlparse.Pos, kind errs.Kind, code string, errno int, format string, args ...any,
+) *errs.Error {
+	return sqlparse.Errorf(s.req.SQL, p, kind, code, errno, format, args...)
+}
+
+// withPosition adds a source position and a MySQL error number to an error that lacks them.
+func (s *execution) withPosition(err error, p sqlparse.Pos, errno int) error {
+	if e := errs.As(err); e != nil && e.SQL == nil {
+		e.SQL = sqlparse.Locate(s.req.SQL, p)
+		if e.Code == "duplicate-column" {
+			errno = 1060
+		}
+		if e.MySQL == 0 {
+			e.MySQL = errno
+		}
+	}
+	return err
+}
+
+// strictError is MySQL's strict mode: a lossy conversion fails a statement that changes rows.
+func (s *execution) strictError() error {
+	for _, w := range s.env.Warnings.Since(0) {
+		if w.MySQL != 0 {
+			err := errs.New(errs.Meaning, w.Code, "%s; nothing was changed", w.Message).WithHint("%s", w.Hint)
+			err.MySQL = w.MySQL
+			return err
+		}
+	}
+	return nil
+}
+
+// tablesAsOf resolves FOR VERSION AS OF and FOR TIMESTAMP AS OF.
+func (s *execution) tablesAsOf(at int64, byTime bool) (bind.Tables, uint64, error) {
+	index := uint64(at)
+	if byTime {
+		index = s.snap.IndexAt(at)
+	}
+	snap, err := s.snap.At(index)
+	return snap, index, err
+}
+
+// snapshotAt returns the snapshot for an AS OF scan. Binding has already validated the index.
+func (s *execution) snapshotAt(index uint64) physical.Snapshot {
+	snap, err := s.snap.At(index)
+	if err != nil {
+		return s.snap
+	}
+	return snap
+}
+
+// effectiveSettings are the session variables that differ from the server's, for this statement.
+func (s *execution) effectiveSettings() map[string]schema.Value {
+	out := maps.Clone(s.session.Settings)
+	if out == nil {
+		out = map[string]schema.Value{}
+	}
+	if s.req.Zone != "" && s.req.Zone != zoneName(out["time_zone"].S) {
+		out["time_zone"] = schema.TextValue(s.req.Zone)
+	}
+	return out
+}
+
+// planStats returns the statistics that are known from planning alone.
+func (s *execution) planStats(p *physical.Plan) Stats {
+	return Stats{
+		SegmentsTotal:  p.Total,
+		SegmentsPruned: p.Total - p.Segments,
+		Elapsed:        s.now().Sub(s.started),
+		Nodes:          1,
+		Cache:          s.cacheStatus(),
+	}
+}
+
+func (s *execution) cacheStatus() string {
+	if s.req.Cache == "bypass" {
+		return "bypass"
+	}
+	return "miss"
+}
+
+// constantResult returns a result with precomputed rows.
+func (s *execution) constantResult(v *logical.Values) *Result {
+	out := &constantRows{
+		end: s.end,
+		done: Stats{
+			RowsReturned: int64(len(v.Rows)),
+			Elapsed:      s.now().Sub(s.started),
+			Nodes:        1,
+			Cache:        s.cacheStatus(),
+		},
+	}
+	if len(v.Rows) > 0 {
+		out.rows = rowsBatch(v)
+	}
+	return &Result{Fields: v.Columns, source: out}
 }

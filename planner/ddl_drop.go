@@ -1,0 +1,59 @@
+package planner
+
+import (
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
+	if len(n.Tables) != 1 {
+		return nil, d.exec.errorf(n.Tables[1].Pos, errs.Meaning, "unsupported-syntax", 1235,
+			"not supported yet: dropping several tables at once").
+			WithHint("drop them one by one: each is a separate catalog change")
+	}
+
+	name := n.Tables[0]
+	t, _, err := d.exec.newBinder().Find(name.Name, name.Pos)
+	if v, ok := d.exec.newBinder().FindView(name.Name); ok {
+		return nil, d.exec.errorf(name.Pos, errs.Meaning, "view", 1051, "%q is a view, not a table", v.Name).
+			WithHint("use DROP VIEW")
+	}
+
+	switch {
+	case err != nil && n.IfExists && errs.Is(err, errs.NotFound):
+		d.exec.addWarning(Warning{Code: "unknown-table", Message: "there is no table " + name.Name})
+		return d.exec.constantResult(&logical.Values{}), nil
+	case err != nil:
+		errs.As(err).MySQL = 1051
+		return nil, err
+	}
+	res, err := d.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: d.exec.now().UnixMicro()})
+	return res, d.exec.withPosition(err, name.Pos, 1051)
+}
+
+func (d *ddlHandler) dropView(n *sqlparse.DropView) (*Result, error) {
+	if len(n.Views) != 1 {
+		return nil, d.exec.errorf(n.Views[1].Pos, errs.Meaning, "unsupported-syntax", 1235,
+			"not supported yet: dropping several views at once").
+			WithHint("drop them one by one: each is a separate catalog change")
+	}
+
+	name := n.Views[0]
+	v, ok := d.exec.newBinder().FindView(name.Name)
+	if ok {
+		res, err := d.propose(&catalog.DropTable{Name: v.Name, Expect: v.Version, At: d.exec.now().UnixMicro()})
+		return res, d.exec.withPosition(err, name.Pos, 1051)
+	}
+	if t, _, err := d.exec.newBinder().Find(name.Name, name.Pos); err == nil {
+		return nil, d.exec.errorf(name.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
+			WithHint("use DROP TABLE")
+	}
+
+	if n.IfExists {
+		d.exec.addWarning(Warning{Code: "unknown-table", Message: "there is no view " + name.Name})
+		return d.exec.constantResult(&logical.Values{}), nil
+	}
+	return nil, d.exec.errorf(name.Pos, errs.NotFound, "unknown-table", 1051, "there is no view %q", name.Name)
+}

@@ -1,0 +1,190 @@
+package planner
+
+import (
+	"context"
+	"strings"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Query accepts one statement. It returns once the columns are known: a failure before that is the returned error, one
+// after it comes from Next. The result must be closed. Cancelling ctx stops the query.
+func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
+	s, err := e.newExecution(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+
+	res, err := s.parseAndRun()
+	if err != nil {
+		err = s.annotateError(err)
+		s.end()
+		e.log.Info("query refused", "query", s.id, "kind", errs.KindOf(err), "code", codeOf(err))
+		return nil, err
+	}
+
+	res.QueryID = s.id
+	res.Warnings = append(res.Warnings, s.warnings...)
+	res.raised = s.env.Warnings
+	res.collectWarnings()
+	if res.source == nil {
+		res.source = &constantRows{end: s.end}
+	}
+	return res, nil
+}
+
+// parseAndRun runs the statement, retrying with --x as a comment if necessary.
+func (s *execution) parseAndRun() (*Result, error) {
+	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes}
+	res, err := s.runWith(options)
+	if s.executing == nil && s.needs.InDashComment(err) {
+		// SELECT a --note did not bind as a - -note. Nothing has run yet, so a retry is safe.
+		options.DashComments, s.warnings = true, nil
+		return s.runWith(options)
+	}
+	return res, err
+}
+
+func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
+	stmt, needs, err := sqlparse.ParseNeeds(s.req.SQL, options)
+	if err != nil {
+		return nil, err
+	}
+
+	s.needs = needs
+	s.warn(needs.Warnings)
+	if err := s.pinSnapshot(); err != nil {
+		return nil, err
+	}
+
+	res, err := s.dispatch(stmt)
+	if err != nil {
+		return nil, err
+	}
+	if res.CatalogIndex == 0 {
+		res.CatalogIndex = s.snap.Index()
+	}
+	if s.sessionChanged {
+		res.Session = s.session
+	}
+	return res, nil
+}
+
+func (s *execution) dispatch(stmt sqlparse.Statement) (*Result, error) {
+	switch n := stmt.(type) {
+	case sqlparse.Query:
+		s.applyMaxExecutionTime()
+		if q, ok := n.(*sqlparse.Select); ok && len(q.Into) > 0 {
+			return s.selectInto(q)
+		}
+		return s.runQuery(s.withSelectLimit(n))
+	case *sqlparse.Explain:
+		s.applyMaxExecutionTime()
+		return s.explain(n)
+	case *sqlparse.Show:
+		return s.runShow(n)
+	case *sqlparse.Use:
+		return s.useDatabase(n)
+	case *sqlparse.Set:
+		return s.runSet(n)
+	case *sqlparse.Prepare:
+		return s.prepare(n)
+	case *sqlparse.Execute:
+		return s.executePrepared(n)
+	case *sqlparse.Deallocate:
+		return s.deallocate(n)
+	}
+
+	if s.req.ReadOnly {
+		return nil, readOnlyError()
+	}
+
+	switch n := stmt.(type) {
+	case *sqlparse.CreateTable:
+		return newDDL(s).createTable(n)
+	case *sqlparse.AlterTable:
+		return newDDL(s).alterTable(n)
+	case *sqlparse.DropTable:
+		return newDDL(s).dropTable(n)
+	case *sqlparse.Insert:
+		return newDML(s).insert(n)
+	case *sqlparse.Delete:
+		return newDML(s).deleteRows(n)
+	case *sqlparse.Update:
+		return newDML(s).updateRows(n)
+	case *sqlparse.CreateView:
+		return newDDL(s).createView(n)
+	case *sqlparse.DropView:
+		return newDDL(s).dropView(n)
+	}
+	return nil, errs.New(errs.Internal, "bug", "BUG: no way to run %T", stmt)
+}
+
+// executePrepared replaces the current statement with a prepared one and runs it.
+func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
+	p, err := s.resolveExecute(n)
+	if err != nil {
+		return nil, err
+	}
+	if s.using, err = s.evalExprs("USING", n.Using); err != nil {
+		return nil, err
+	}
+
+	stmt, needs, err := parsePrepared(p)
+	if err != nil {
+		return nil, inPreparedStatement(err, n.Name.Name)
+	}
+
+	req := *s.req
+	if req.Params, err = s.executeParams(n, needs.Params); err != nil {
+		return nil, err
+	}
+
+	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
+	s.req, s.needs, s.executing = &req, needs, n
+	s.warn(needs.Warnings)
+	if n.Explain == nil {
+		return s.dispatch(stmt)
+	}
+
+	q, ok := stmt.(sqlparse.Query)
+	if !ok {
+		return nil, s.errorf(sqlparse.Pos{Length: 1}, errs.Meaning, "unsupported-syntax", 1235,
+			"only queries can be explained")
+	}
+
+	explain := *n.Explain
+	explain.Query = q
+	return s.explain(&explain)
+}
+
+func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
+	h := showHandler{
+		sql:       s.req.SQL,
+		principal: s.req.Principal.Name,
+		snap:      s.snap,
+		settings:  s.effectiveSettings(),
+		queries:   s.queries,
+		now:       s.now,
+		newBinder: s.newBinder,
+	}
+	v, err := h.tableFor(n)
+	if err != nil {
+		return nil, err
+	}
+	return s.constantResult(v), nil
+}
+
+func (s *execution) useDatabase(n *sqlparse.Use) (*Result, error) {
+	for _, d := range []string{"", system.Database, "information_schema"} {
+		if strings.EqualFold(n.Database, d) {
+			return s.constantResult(&logical.Values{}), nil
+		}
+	}
+	return nil, sqlparse.Errorf(s.req.SQL, n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q",
+		n.Database).
+		WithHint("the databases are %s and information_schema", system.Database)
+}

@@ -1,0 +1,146 @@
+package planner
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// dmlHandler runs INSERT, UPDATE and DELETE as queries whose rows go to a Writer.
+type dmlHandler struct {
+	exec   *execution
+	writer Writer // nil if this node does not accept writes
+}
+
+func newDML(s *execution) *dmlHandler { return &dmlHandler{exec: s, writer: s.writer} }
+
+// writableTable finds a table whose rows a statement may change.
+func (d *dmlHandler) writableTable(name string, p sqlparse.Pos) (*schema.Table, bind.Access, error) {
+	if v, ok := d.exec.newBinder().FindView(name); ok {
+		return nil, bind.Access{}, d.exec.errorf(p, errs.Meaning, "view", 1288,
+			"%q is a view and has no rows of its own", v.Name).WithHint("change the tables that its query reads")
+	}
+	if d.exec.newBinder().IsSystem(name) {
+		return nil, bind.Access{}, d.exec.errorf(p, errs.Meaning, "system-table", 1288,
+			"%q is a system table and cannot be changed", name)
+	}
+
+	t, access, err := d.exec.newBinder().Find(name, p)
+	if err != nil {
+		return nil, access, err
+	}
+	if access.ReadOnly {
+		return nil, access, d.exec.errorf(p, errs.Denied, "read-only-table", 1142,
+			"you may read table %q but not change it", t.Name)
+	}
+	if err := t.RefuseAttached("its rows cannot be changed here"); err != nil {
+		return nil, access, d.exec.withPosition(err, p, 1288)
+	}
+
+	if d.exec.req.At != 0 {
+		return nil, access, errs.New(errs.Invalid, "at-past", "at= shows the past, which cannot be changed").
+			WithHint("leave at= out")
+	}
+	if d.writer == nil {
+		return nil, access, noWriterError()
+	}
+	return t, access, nil
+}
+
+func (d *dmlHandler) statementInfo() Statement {
+	return Statement{Text: d.withValuesHash(d.exec.req.SQL), By: d.exec.req.Principal.Name, Key: d.exec.req.Key}
+}
+
+// withValuesHash prefixes text with a hash of the session values it uses. Reusing an idempotency key with other values
+// then counts as a different statement.
+func (d *dmlHandler) withValuesHash(text string) string {
+	var b []byte
+	for _, name := range d.exec.needs.Variables {
+		b = expr.AppendValue(b, d.exec.session.Variables[name])
+	}
+	for _, v := range d.exec.using {
+		b = expr.AppendValue(b, v)
+	}
+	if len(b) == 0 || d.exec.req.Key == "" {
+		return text
+	}
+	sum := sha256.Sum256(b)
+	return "/* values " + hex.EncodeToString(sum[:8]) + " */ " + text
+}
+
+// openRows starts the plan that feeds a write. A dry run returns a Result instead.
+func (d *dmlHandler) openRows(b *bind.Binder, tree logical.Node) (rowSource, *Result, error) {
+	if err := d.exec.strictError(); err != nil {
+		return nil, nil, err
+	}
+	if v, ok := tree.(*logical.Values); ok && v.Source == "" && v.Feed == nil {
+		d.exec.warn(b.Warnings)
+		if d.exec.req.DryRun {
+			return nil, d.exec.constantResult(&logical.Values{Columns: v.Columns}), nil
+		}
+		out := &constantRows{end: func() {}}
+		if len(v.Rows) > 0 {
+			out.rows = rowsBatch(v)
+		}
+		return out, nil, nil
+	}
+
+	d.exec.warn(b.Warnings)
+	plan, err := d.exec.planTree(b, tree)
+	if err != nil {
+		return nil, nil, err
+	}
+	if d.exec.req.DryRun {
+		return nil, &Result{
+			Fields:   plan.Fields,
+			Estimate: estimateOf(plan),
+			source:   &constantRows{end: d.exec.end, done: d.exec.planStats(plan)},
+		}, nil
+	}
+
+	if err := d.exec.checkBytes(plan); err != nil {
+		return nil, nil, err
+	}
+
+	r, err := d.exec.startPlan(plan)
+	if err != nil {
+		return nil, nil, err
+	}
+	r.maxRows = 0 // max_rows limits results, not writes
+	return &writeInput{r}, nil, nil
+}
+
+// writeInput is a query that feeds a write. Closing it does not end the statement.
+type writeInput struct{ *queryRows }
+
+func (p *writeInput) next(ctx context.Context) (*batch.Batch, error) {
+	b, err := p.queryRows.next(ctx)
+	if err == nil {
+		err = p.strictError()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b, nil
+}
+
+func (p *writeInput) close() error {
+	if p.closed {
+		return nil
+	}
+	p.closed = true
+	p.freezeStats()
+	return p.stream.Close()
+}
+
+func replayWarning() Warning {
+	return Warning{Code: "repeated", Message: "a statement with this key has already run; this is its result"}
+}

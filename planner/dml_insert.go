@@ -1,0 +1,78 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
+	t, _, err := d.writableTable(n.Table, n.Pos)
+	if err != nil {
+		return nil, err
+	}
+
+	info := d.statementInfo()
+	if done, err := d.writer.Repeated(d.exec.ctx, t.Name, &info); done != nil || err != nil {
+		return d.insertResult(done, true), err
+	}
+
+	b := d.exec.executingBinder()
+	tree, err := b.Insertion(n, t)
+	if err != nil {
+		d.exec.warn(b.Warnings)
+		return nil, err
+	}
+	return d.writeRows(b, tree, &Insertion{Table: t, Expect: t.Version, Statement: info}, n.Pos)
+}
+
+// writeRows runs a plan that produces a table's columns and inserts its rows.
+func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion, p sqlparse.Pos) (*Result, error) {
+	rows, res, err := d.openRows(b, tree)
+	if res != nil || err != nil {
+		return res, err
+	}
+	defer rows.close() //nolint:errcheck // already drained or failed
+
+	first, err := rows.next(d.exec.ctx)
+	if err != nil {
+		return nil, err
+	}
+	if first == nil && in.Expect != 0 && in.Key == "" {
+		return d.insertResult(&Written{Index: d.exec.snap.Index()}, false), nil
+	}
+
+	in.Rows = func(ctx context.Context) (b *batch.Batch, err error) {
+		if b, first = first, nil; b != nil {
+			return b, nil
+		}
+		return rows.next(ctx)
+	}
+	done, err := d.writer.Insert(d.exec.ctx, in)
+	if err != nil {
+		return nil, d.exec.withPosition(err, p, 0)
+	}
+	return d.insertResult(done, false), nil
+}
+
+// insertResult builds the result of an insert, or returns nil if w is nil.
+func (d *dmlHandler) insertResult(w *Written, replayed bool) *Result {
+	if w == nil {
+		return nil
+	}
+	if replayed {
+		d.exec.addWarning(replayWarning())
+	}
+
+	v := &logical.Values{
+		Columns: []batch.Field{{Name: "delivery_id", Type: schema.TypeVarchar}, {Name: "rows", Type: schema.TypeInt64}},
+		Rows:    [][]schema.Value{{idValue(w.ID), schema.IntValue(schema.TypeInt64, w.Rows)}},
+	}
+	res := d.exec.constantResult(v)
+	res.CatalogIndex, res.Changed = w.Index, !replayed && !w.ID.IsZero()
+	return res
+}

@@ -1,0 +1,327 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// DELETE and UPDATE run as queries on the statement's snapshot. The first counts the matching rows per delivery. Each
+// affected delivery is then rewritten from a second query. For UPDATE t SET x = 0 WHERE c, that is:
+//
+//	SELECT CASE WHEN c IS TRUE THEN 0 ELSE x END, ... FROM t WHERE <this delivery>
+
+// mutation is one DELETE or UPDATE in progress.
+type mutation struct {
+	exec *execution
+	dml  *dmlHandler
+
+	table *schema.Table
+	name  sqlparse.TableName
+	kind  string
+	where sqlparse.Expr
+	set   []sqlparse.Assignment
+}
+
+func (d *dmlHandler) deleteRows(n *sqlparse.Delete) (*Result, error) {
+	return d.mutate(&mutation{
+		exec:  d.exec,
+		dml:   d,
+		kind:  "delete",
+		where: n.Where,
+		name:  sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias},
+	})
+}
+
+func (d *dmlHandler) updateRows(n *sqlparse.Update) (*Result, error) {
+	return d.mutate(&mutation{
+		exec:  d.exec,
+		dml:   d,
+		kind:  "update",
+		where: n.Where,
+		set:   n.Set,
+		name:  sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias},
+	})
+}
+
+func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
+	t, access, err := d.writableTable(m.name.Name, m.name.Pos)
+	if err != nil {
+		return nil, err
+	}
+	if access.RowFilter != nil || len(access.Masks) > 0 {
+		return nil, d.exec.errorf(m.name.Pos, errs.Denied, "partly-visible", 1142,
+			"you see only a part of table %q: deliveries are rewritten whole, so you cannot change its rows", t.Name)
+	}
+
+	m.table = t
+	info := d.statementInfo()
+	if done, err := d.writer.Changed(&info); err != nil {
+		return nil, err
+	} else if done != nil {
+		return d.changeResult(done, true), nil
+	}
+	if err := m.checkAssignments(); err != nil {
+		return nil, err
+	}
+
+	found, res, err := m.findAffected()
+	if res != nil || err != nil {
+		return res, err
+	}
+	if len(found) == 0 {
+		return d.changeResult(&catalog.Change{Index: d.exec.snap.Index()}, false), nil
+	}
+
+	out := &Alteration{Table: t, Kind: m.kind, Statement: info}
+	for _, f := range found {
+		out.Rows += f.rows
+		part := AlteredPart{Delivery: f.id, Open: m.opener(f)}
+		if m.kind == "delete" {
+			part.Gone = f.rows
+		}
+		out.Parts = append(out.Parts, part)
+	}
+
+	done, err := d.writer.Change(d.exec.ctx, out)
+	if err != nil {
+		return nil, d.exec.withPosition(err, m.name.Pos, 0)
+	}
+	return d.changeResult(done, false), nil
+}
+
+// checkAssignments validates SET before any data is read, and warns about possible rounding.
+func (m *mutation) checkAssignments() error {
+	b := m.exec.executingBinder()
+	q := &sqlparse.Select{Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}}
+	var columns []*schema.Column
+	for i, set := range m.set {
+		at, err := b.TableColumn(m.table, set.Name)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(m.set[:i], func(o sqlparse.Assignment) bool {
+			return m.table.Column(o.Name.Name) == at
+		}) {
+			return m.exec.errorf(set.Pos, errs.Meaning, "duplicate-column", 1110, "column %q is set twice",
+				set.Name.Name)
+		}
+
+		if set.Value != nil {
+			columns = append(columns, &m.table.Columns[at])
+			q.Items = append(q.Items, sqlparse.SelectItem{Pos: set.Pos, Expr: set.Value})
+		}
+	}
+
+	if len(q.Items) == 0 {
+		return nil
+	}
+
+	tree, err := b.Bind(q)
+	if err == nil {
+		err = b.Assignable(tree.Fields(), columns, m.name.Pos)
+	}
+	if err == nil {
+		m.warnOfOldValues(b, tree, columns, q.Items)
+	}
+	m.exec.warn(b.Warnings)
+	return err
+}
+
+// warnOfOldValues warns if a value reads a column assigned earlier in SET. Like standard SQL we use the old value,
+// whereas MySQL uses the new one.
+func (m *mutation) warnOfOldValues(
+	b *bind.Binder, tree logical.Node, assigned []*schema.Column, values []sqlparse.SelectItem,
+) {
+	row, ok := tree.(*logical.Project)
+	if !ok {
+		return
+	}
+
+	for i, value := range row.Exprs {
+		for _, c := range expr.Columns(value) {
+			name := row.Input.Fields()[c].Name
+			if slices.ContainsFunc(assigned[:i], func(before *schema.Column) bool { return before.Name == name }) {
+				b.Warnings = append(b.Warnings, bind.Warning{
+					Code: "old-value", Pos: values[i].Pos,
+					Message: fmt.Sprintf("column %q is read as it was before this statement; MySQL would take the "+
+						"value just assigned to it", name),
+				})
+			}
+		}
+	}
+}
+
+// affectedDelivery is a delivery and its number of matching rows.
+type affectedDelivery struct {
+	id   schema.ID
+	rows int64
+}
+
+// findAffected counts the matching rows per delivery, in ID order. A dry run returns a Result instead.
+func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
+	delivery := m.columnRef(schema.VirtualDelivery)
+	q := &sqlparse.Select{
+		Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}, Where: m.where, GroupBy: []sqlparse.Expr{delivery},
+		Items: []sqlparse.SelectItem{
+			{Pos: m.name.Pos, Expr: delivery},
+			{Pos: m.name.Pos, Expr: &sqlparse.Call{Pos: m.name.Pos, Name: "count", Star: true}},
+		},
+	}
+	b := m.exec.executingBinder()
+	tree, err := b.Bind(q)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	rows, res, err := m.dml.openRows(b, tree)
+	if res != nil || err != nil {
+		return nil, res, err
+	}
+	defer rows.close() //nolint:errcheck // already drained or failed
+
+	var out []affectedDelivery
+	for {
+		g, err := rows.next(m.exec.ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		if g == nil {
+			slices.SortFunc(out, func(x, y affectedDelivery) int { return cmp.Compare(x.id.String(), y.id.String()) })
+			return out, nil, nil
+		}
+
+		g = g.Compact()
+		for i := range g.Len {
+			id, err := schema.ParseID(g.Cols[0].Value(i).S)
+			if err != nil {
+				return nil, nil, err
+			}
+			out = append(out, affectedDelivery{id, g.Cols[1].Value(i).I})
+		}
+
+		if len(out) > catalog.MaxForms {
+			return nil, nil, m.exec.errorf(m.name.Pos, errs.Limit, "too-many-deliveries", 0,
+				"the rows span more than %d deliveries, the limit for one statement", catalog.MaxForms).
+				WithHint("name a source or a range of periods in WHERE, and repeat for the rest")
+		}
+	}
+}
+
+func (m *mutation) columnRef(name string) *sqlparse.Column {
+	return &sqlparse.Column{Pos: m.name.Pos, Table: cmp.Or(m.name.Alias, m.name.Name), Name: name}
+}
+
+// opener returns the AlteredPart.Open function for a delivery.
+func (m *mutation) opener(target affectedDelivery) func(context.Context) (nextBatchFunc, func() error, error) {
+	return func(context.Context) (nextBatchFunc, func() error, error) {
+		if d, ok := m.exec.snap.Delivery(target.id); ok && m.kind == "delete" && d.Accepted == target.rows {
+			return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
+		}
+
+		b := m.exec.executingBinder()
+		tree, err := b.Bind(m.rewriteQuery(target.id))
+		if err == nil {
+			all := make([]int, len(m.table.Columns))
+			for i := range all {
+				all[i] = i
+			}
+			tree, err = b.Assigned(tree, m.table, all, m.name.Pos)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+
+		rows, _, err := m.dml.openRows(b, tree)
+		if err != nil {
+			return nil, nil, err
+		}
+		return rows.next, rows.close, nil
+	}
+}
+
+// rewriteQuery builds the query for a delivery's new rows.
+func (m *mutation) rewriteQuery(delivery schema.ID) *sqlparse.Select {
+	p := m.name.Pos
+	of := &sqlparse.Call{Pos: p, Name: "=", Operator: true, Args: []sqlparse.Expr{
+		m.columnRef(schema.VirtualDelivery),
+		&sqlparse.Literal{Pos: p, Kind: sqlparse.StringLiteral, Text: delivery.String()},
+	}}
+	q := &sqlparse.Select{Pos: p, From: []sqlparse.TableExpr{&m.name}, Where: of}
+	if m.kind == "delete" {
+		stays := &sqlparse.Not{Pos: p, Operand: m.matchExpr()}
+		q.Where = &sqlparse.Logic{Pos: p, Operands: []sqlparse.Expr{of, stays}}
+	}
+
+	for _, c := range m.table.Columns {
+		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.newValue(&c), Alias: c.Name})
+	}
+	return q
+}
+
+// matchExpr returns the WHERE condition with NULL mapped to false.
+func (m *mutation) matchExpr() sqlparse.Expr {
+	if m.where == nil {
+		return &sqlparse.Literal{Pos: m.name.Pos, Kind: sqlparse.TrueLiteral}
+	}
+	return &sqlparse.Call{Pos: m.name.Pos, Name: "is true", Operator: true, Args: []sqlparse.Expr{m.where}}
+}
+
+// newValue returns the expression for a column's new content. Only matching rows evaluate the assignment, so only they
+// can fail.
+func (m *mutation) newValue(c *schema.Column) sqlparse.Expr {
+	old := m.columnRef(c.Name)
+	i := slices.IndexFunc(m.set, func(s sqlparse.Assignment) bool {
+		return m.table.Column(s.Name.Name) == m.table.ColumnByID(c.ID)
+	})
+	if i < 0 {
+		return old
+	}
+
+	to := m.set[i].Value
+	if to == nil {
+		to = &sqlparse.Literal{Pos: m.set[i].Pos, Kind: sqlparse.NullLiteral}
+	}
+
+	to = &sqlparse.Cast{Pos: m.set[i].Pos, Operand: to, Type: c.Type.String()}
+	return &sqlparse.Case{
+		Pos:   m.set[i].Pos,
+		Whens: []sqlparse.Expr{m.matchExpr()},
+		Thens: []sqlparse.Expr{to},
+		Else:  old,
+	}
+}
+
+// changeResult builds the result of a DELETE or UPDATE.
+func (d *dmlHandler) changeResult(c *catalog.Change, replayed bool) *Result {
+	if replayed {
+		d.exec.addWarning(replayWarning())
+	}
+
+	id := idValue(c.ID)
+	v := &logical.Values{
+		Columns: []batch.Field{
+			{Name: "change_id", Type: schema.TypeVarchar},
+			{Name: "rows", Type: schema.TypeInt64},
+			{Name: "deliveries", Type: schema.TypeInt64},
+		},
+		Rows: [][]schema.Value{
+			{id, schema.IntValue(schema.TypeInt64, c.Rows), schema.IntValue(schema.TypeInt64, c.Deliveries)},
+		},
+	}
+	res := d.exec.constantResult(v)
+	res.CatalogIndex, res.Changed = c.Index, !replayed && !c.ID.IsZero()
+	return res
+}
+
+type nextBatchFunc = func(context.Context) (*batch.Batch, error)

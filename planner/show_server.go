@@ -1,0 +1,108 @@
+package planner
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// showHandler computes the results of SHOW and DESCRIBE.
+type showHandler struct {
+	sql       string // for error positions
+	principal string
+	snap      *catalog.Snapshot
+	settings  map[string]schema.Value // session overrides
+	queries   *registry
+	now       func() time.Time
+	newBinder func() *bind.Binder
+}
+
+// showFixed handles the SHOW statements that MySQL tools send when they connect.
+func (h *showHandler) showFixed(what string) *logical.Values {
+	none := func(names ...string) *logical.Values { return textTable(names) }
+	switch what {
+	case "charset":
+		return textTable([]string{
+			"Charset", "Description", "Default collation", "Maxlen",
+		}, []string{"utf8mb4", "UTF-8 Unicode", "utf8mb4_bin", "4"})
+	case "collation":
+		return textTable([]string{
+			"Collation", "Charset", "Id", "Default", "Compiled", "Sortlen", "Pad_attribute",
+		}, []string{"utf8mb4_bin", "utf8mb4", "46", "Yes", "Yes", "1", "NO PAD"})
+	case "engines":
+		return textTable([]string{
+			"Engine", "Support", "Comment", "Transactions", "XA", "Savepoints",
+		}, []string{"Assay", "DEFAULT", "Immutable segments of Parquet", "NO", "NO", "NO"})
+	case "privileges":
+		return textTable([]string{"Privilege", "Context", "Comment"}, []string{"Select", "Tables", "To read rows"},
+			[]string{"Insert", "Tables", "To add rows"}, []string{"Update", "Tables", "To change rows"},
+			[]string{"Delete", "Tables", "To delete rows"})
+	case "grants":
+		return textTable([]string{"Grants for " + h.principal}, []string{
+			"GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, ALTER, CREATE VIEW, SHOW VIEW ON *.* TO `" +
+				h.principal + "`",
+		})
+	case "processlist":
+		return h.showProcesses()
+	case "status":
+		return textTable([]string{"Variable_name", "Value"},
+			[]string{"Threads_running", strconv.Itoa(len(h.queries.list()))})
+	case "errors":
+		return none("Level", "Code", "Message")
+	case "plugins":
+		return none("Name", "Status", "Type", "Library", "License")
+	case "procedures":
+		return none("Db", "Name", "Type", "Definer", "Modified", "Created", "Security_type", "Comment")
+	case "triggers":
+		return none("Trigger", "Event", "Table", "Statement", "Timing", "Created")
+	case "events":
+		return none("Db", "Name", "Definer", "Time zone", "Type", "Status")
+	}
+	return none("Database", "Table", "In_use", "Name_locked") // open tables
+}
+
+// showProcesses lists the principal's own running statements on this node.
+func (h *showHandler) showProcesses() *logical.Values {
+	v := textTable([]string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info"})
+	for _, q := range h.queries.list() {
+		if q.Principal == h.principal {
+			seconds := strconv.Itoa(int(h.now().Sub(q.Started).Seconds()))
+			v.Rows = append(v.Rows, textTable(nil, []string{
+				q.ID.String(), q.Principal, "", system.Database, "Query", seconds, "executing", q.SQL,
+			}).Rows...)
+		}
+	}
+	return v
+}
+
+// showVariables lists the session's variables, or the server's own.
+func (h *showHandler) showVariables(global bool) *logical.Values {
+	v := textTable([]string{"Variable_name", "Value"})
+	vars := system.Variables()
+	if !global {
+		maps.Copy(vars, h.settings)
+	}
+	for _, name := range slices.Sorted(maps.Keys(vars)) {
+		v.Rows = append(v.Rows, []schema.Value{schema.TextValue(name), schema.TextValue(vars[name].String())})
+	}
+	return v
+}
+
+func showFunctions() *logical.Values {
+	v := textTable([]string{"Name", "Kind", "Signature", "Description", "Nulls", "Aliases"})
+	for _, f := range function.All() {
+		v.Rows = append(v.Rows, textTable(nil, []string{
+			f.Name, f.Kind, strings.Join(f.Signatures, "; "), f.Doc, f.Nulls, strings.Join(f.Aliases, ", "),
+		}).Rows...)
+	}
+	return v
+}

@@ -1,0 +1,163 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// systemTables produces the rows of the system tables for one statement.
+type systemTables struct {
+	snap      *catalog.Snapshot
+	env       *expr.Env
+	principal string
+	queries   *registry
+	rejects   Rejects // may be nil
+}
+
+// deliveryHead returns the leading columns that the deliveries and rejects tables share.
+func (s *systemTables) deliveryHead(t *schema.Table, d *catalog.Delivery) []schema.Value {
+	state := "live"
+	if !d.LiveAt(s.snap.Index()) {
+		state = "reverted"
+		if !d.Superseded.IsZero() {
+			state = "superseded"
+		}
+	}
+	return []schema.Value{
+		schema.TextValue(d.ID.String()), schema.TextValue(t.Name), schema.TextValue(d.Source),
+		schema.TextValue(d.Period), schema.TextValue(state),
+		schema.IntValue(schema.TypeTimestamp, d.LoadedAt),
+	}
+}
+
+func (s *systemTables) deliveryRows(tables []*schema.Table) (rows [][]schema.Value) {
+	for _, t := range tables {
+		for d := range s.snap.Deliveries(t.ID) {
+			rows = append(rows, append(s.deliveryHead(t, d), s.deliveryRest(d)...))
+		}
+	}
+	return rows
+}
+
+func (s *systemTables) deliveryRest(d *catalog.Delivery) []schema.Value {
+	mode := "replace"
+	if d.Append || !d.Named {
+		mode = "append"
+	}
+
+	out := []schema.Value{
+		schema.TextValue(mode), schema.TextValue(d.SHA256.String()), idValue(d.Amends), idValue(d.Superseded),
+		idValue(d.Changed),
+	}
+	amended, l := s.snap.Amended(d), d.Ledger
+	for _, n := range [...]int64{
+		d.BytesIn, d.RecordsIn, d.Accepted, d.Gone, d.Rejected, amended, d.Rejected - amended, d.Blank, d.Header,
+		l.Preamble, l.Trailer,
+		l.Text, l.Accepted, l.Rejected, l.Aside, int64(d.Segments), d.Bytes, int64(d.Added),
+	} {
+		out = append(out, schema.IntValue(schema.TypeInt64, n))
+	}
+
+	if d.Removed == 0 {
+		return append(out, schema.NullValue(schema.TypeInt64))
+	}
+	return append(out, schema.IntValue(schema.TypeInt64, int64(d.Removed)))
+}
+
+// changeRows lists the statements that changed rows. Their text may contain table data.
+func (s *systemTables) changeRows(tables []*schema.Table) (rows [][]schema.Value) {
+	for _, t := range tables {
+		for _, c := range s.snap.Changes(t.ID) {
+			state := "live"
+			if c.Reverted != 0 {
+				state = "reverted"
+			}
+			row := textValues(c.ID.String(), t.Name, c.Kind, state)
+			row = append(row, schema.IntValue(schema.TypeTimestamp, c.At), schema.TextValue(c.By),
+				schema.TextValue(c.Statement))
+			for _, n := range [...]int64{c.Rows, c.Deliveries, int64(c.Index)} {
+				row = append(row, intValue(n))
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// segmentFeed streams the live segments of tables, which may be too many to materialize, and returns their count.
+func (s *systemTables) segmentFeed(tables []*schema.Table) (schema.Feed, int64) {
+	total := int64(0)
+	for _, t := range tables {
+		total += s.snap.Totals(t.ID).Segments
+	}
+
+	return func(_ context.Context, yield func([]schema.Value) error) error {
+		for _, t := range tables {
+			for seg := range s.snap.Segments(t.ID) {
+				row := textValues(seg.ID.String(), t.Name, seg.Delivery.String(), t.PartitionPath(seg.Partition),
+					seg.SHA256.String())
+				if err := yield(
+					append(row, intValue(seg.Rows), intValue(seg.Bytes), intValue(int64(seg.Added)))); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}, total
+}
+
+func (s *systemTables) partitionRows(tables []*schema.Table) (rows [][]schema.Value) {
+	for _, t := range tables {
+		for p := range s.snap.Partitions(t.ID) {
+			k := p.Totals
+			rows = append(rows, append(textValues(t.Name, t.PartitionPath(p.Values)), intValue(k.Rows),
+				intValue(k.Bytes), intValue(k.Segments), intValue(k.Deliveries), intValue(int64(p.LastChanged))))
+		}
+	}
+	return rows
+}
+
+// runningRows lists only the principal's own statements, since SQL text may be confidential.
+func (s *systemTables) runningRows() (rows [][]schema.Value) {
+	for _, q := range s.queries.list() {
+		if q.Principal == s.principal {
+			rows = append(rows, append(textValues(q.ID.String(), q.Principal, q.SQL),
+				schema.IntValue(schema.TypeTimestamp, q.Started.UnixMicro())))
+		}
+	}
+	return rows
+}
+
+func (s *systemTables) nodeRows() (rows [][]schema.Value) {
+	for _, m := range s.snap.Members() {
+		state := m.State
+		if state == "" {
+			state = "active"
+		}
+		rows = append(rows, textValues(m.ID, m.Address, m.HTTP, m.Role, m.Zone, state))
+	}
+	return rows
+}
+
+// metricRows returns the engine and catalog subset of /metrics.
+func (s *systemTables) metricRows() (rows [][]schema.Value) {
+	c := s.snap.Counts()
+	for _, m := range []struct {
+		name  string
+		value int64
+	}{
+		{"assay_catalog_index", int64(s.snap.Index())},
+		{"assay_catalog_tables", int64(c.Tables)},
+		{"assay_catalog_deliveries", c.Live.Deliveries},
+		{"assay_catalog_segments", c.Live.Segments},
+		{"assay_catalog_rows", c.Live.Rows},
+		{"assay_catalog_bytes", c.Live.Bytes},
+		{"assay_queries_running", int64(len(s.queries.list()))},
+	} {
+		rows = append(rows, append(textValues(m.name), schema.FloatValue(float64(m.value))))
+	}
+	return rows
+}

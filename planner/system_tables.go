@@ -1,0 +1,110 @@
+package planner
+
+import (
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// populate fills in the system tables of an optimized plan. Doing it that late lets pushed-down predicates skip rejects
+// files.
+func (s *systemTables) populate(b *bind.Binder, n logical.Node) (logical.Node, error) {
+	var failed error
+	out := logical.Replace(n, func(n logical.Node) logical.Node {
+		v, ok := n.(*logical.Values)
+		if !ok || v.Source == "" || failed != nil {
+			return n
+		}
+		filled := *v
+		if failed = s.systemRows(b, &filled); failed != nil {
+			return n
+		}
+		filled.Source, filled.Hint = "", nil
+		return &filled
+	})
+	return out, failed
+}
+
+func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
+	if rows, ok := b.Information(v.Source); ok {
+		v.Rows = rows
+		return nil
+	}
+	if s.catalogRows(b, v) {
+		return nil
+	}
+
+	heads, err := s.rejectSources(b.Open(), v.Hint)
+	if err != nil || s.rejects == nil || len(heads) == 0 {
+		return err
+	}
+
+	v.Feed = rejectFeed(s.rejects, heads)
+	for _, r := range heads {
+		v.Fed += r.d.Rejected
+	}
+	return nil
+}
+
+// rejectSources lists the deliveries that have rejects and pass the delivery-level part of hint.
+func (s *systemTables) rejectSources(tables []*schema.Table, hint expr.Expr) ([]rejectSource, error) {
+	var all []rejectSource
+	for _, t := range tables {
+		for d := range s.snap.Deliveries(t.ID) {
+			if d.Rejected > 0 && !d.Purged {
+				all = append(all, rejectSource{d, s.deliveryHead(t, d)})
+			}
+		}
+	}
+
+	cond := deliveryPredicate(hint)
+	if cond == nil || len(all) == 0 {
+		return all, nil
+	}
+
+	p, err := expr.Compile(cond, s.env)
+	if err != nil {
+		return nil, err
+	}
+
+	heads := &logical.Values{Columns: system.Columns(system.Rejects)[:system.DeliveryColumns]}
+	for _, r := range all {
+		heads.Rows = append(heads.Rows, r.head)
+	}
+
+	keep, err := p.Filter(rowsBatch(heads))
+	if err != nil {
+		return all, nil //nolint:nilerr // the filter above reports the error
+	}
+
+	var left []rejectSource
+	for _, i := range keep {
+		left = append(left, all[i])
+	}
+	return left, nil
+}
+
+// catalogRows fills a system table that is backed by the catalog or the engine. It returns false for any other.
+func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
+	switch v.Source {
+	case system.Deliveries:
+		v.Rows = s.deliveryRows(b.Visible())
+	case system.Changes:
+		v.Rows = s.changeRows(b.Open())
+	case system.Segments:
+		v.Feed, v.Fed = s.segmentFeed(b.Open())
+	case system.Partitions:
+		v.Rows = s.partitionRows(b.Open())
+	case system.Queries:
+		v.Rows = s.runningRows()
+	case system.Nodes:
+		v.Rows = s.nodeRows()
+	case system.Metrics:
+		v.Rows = s.metricRows()
+	default:
+		return false
+	}
+	return true
+}

@@ -1,0 +1,205 @@
+package planner
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// variableSetter validates assignments to system variables.
+type variableSetter struct {
+	sql       string // for error positions
+	onWarning func(Warning)
+}
+
+// assign validates a system variable and stores it in next. Variables without effect are left unchanged.
+func (s *variableSetter) assign(next *sessions.State, x sqlparse.Setting, v schema.Value) error {
+	if x.Global {
+		return sqlparse.Errorf(s.sql, x.Pos, errs.Meaning, "global-variable", 1227,
+			"%s cannot be set globally: server settings are fixed at startup", x.Name).
+			WithHint("write SET SESSION %s = ... for your own statements", x.Name)
+	}
+
+	check := map[string]func(sqlparse.Setting, schema.Value) (schema.Value, error){
+		"time_zone":               s.timeZone,
+		"sql_mode":                s.sqlMode,
+		"max_execution_time":      s.nonNegativeInt,
+		"sql_select_limit":        s.nonNegativeInt,
+		"div_precision_increment": s.divisionDigits,
+	}[x.Name]
+	if check == nil {
+		return s.ignoredVariable(x, v)
+	}
+
+	delete(next.Settings, x.Name)
+	if x.Value == nil {
+		return nil
+	}
+
+	v, err := check(x, v)
+	if err == nil && v != system.Variables()[x.Name] {
+		next.Settings[x.Name] = v
+	}
+	return err
+}
+
+// wrongValue returns the error for an invalid value.
+func (s *variableSetter) wrongValue(x sqlparse.Setting, v schema.Value, want string) error {
+	return sqlparse.Errorf(s.sql, x.Value.Position(), errs.Meaning, "bad-variable", 1231, "%s cannot be %s", x.Name, v).
+		WithHint("%s", want)
+}
+
+func (s *variableSetter) timeZone(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+	if loc, err := expr.Location(zoneName(v.S)); err == nil && v.Type.IsText() && v.S != "" {
+		if c := v.S[0]; c == '+' || c == '-' {
+			v = schema.TextValue(loc.String())
+		}
+		return v, nil
+	}
+	e := s.wrongValue(x, v, "use an IANA name such as Europe/Vienna, an offset such as +01:00, or SYSTEM, which is UTC")
+	errs.As(e).MySQL = 1298
+	return v, e
+}
+
+// nonNegativeInt validates a count and converts it to the variable's type.
+func (s *variableSetter) nonNegativeInt(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+	if v.Null || !v.Type.IsInteger() || v.I < 0 && v.Type.Kind != schema.Uint64 {
+		return v, s.wrongValue(x, v, "use a non-negative integer, or DEFAULT")
+	}
+	return schema.IntValue(system.Variables()[x.Name].Type, v.I), nil
+}
+
+// divisionDigits checks div_precision_increment. MySQL clamps it to 0..30, with a warning.
+func (s *variableSetter) divisionDigits(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+	const limit = 30
+	if v.Null || !v.Type.IsInteger() {
+		err := s.wrongValue(x, v, "use a whole number from 0 to 30, or DEFAULT")
+		errs.As(err).MySQL = 1232
+		return v, err
+	}
+	out := schema.IntValue(schema.TypeInt64, int64(min(max(v.Wide().Float64(), 0), limit)))
+	if out.I != v.I {
+		message := x.Name + " goes from 0 to 30 and is now " + out.String()
+		s.onWarning(Warning{Code: "variable-clamped", Message: message, MySQL: 1292})
+	}
+	return out, nil
+}
+
+// sqlModes lists MySQL's modes in MySQL's order, except for modes whose semantics are not supported.
+func sqlModes() []string {
+	return []string{
+		"REAL_AS_FLOAT", "PIPES_AS_CONCAT", "ANSI_QUOTES", "IGNORE_SPACE", "ONLY_FULL_GROUP_BY", "NO_DIR_IN_CREATE",
+		"ANSI", "NO_AUTO_VALUE_ON_ZERO", "STRICT_TRANS_TABLES",
+		"STRICT_ALL_TABLES", "NO_ZERO_IN_DATE", "NO_ZERO_DATE", "ERROR_FOR_DIVISION_BY_ZERO", "TRADITIONAL",
+		"NO_AUTO_CREATE_USER", "NO_ENGINE_SUBSTITUTION", "PAD_CHAR_TO_FULL_LENGTH",
+	}
+}
+
+// sqlMode validates sql_mode. Only ANSI_QUOTES has an effect: || always concatenates, and strict mode is always on.
+func (s *variableSetter) sqlMode(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
+	combined := map[string][]string{
+		"ANSI": {"REAL_AS_FLOAT", "PIPES_AS_CONCAT", "ANSI_QUOTES", "IGNORE_SPACE", "ONLY_FULL_GROUP_BY"},
+		"TRADITIONAL": {
+			"STRICT_TRANS_TABLES", "STRICT_ALL_TABLES", "NO_ZERO_IN_DATE", "NO_ZERO_DATE", "ERROR_FOR_DIVISION_BY_ZERO",
+			"NO_ENGINE_SUBSTITUTION",
+		},
+	}
+	if !v.Type.IsText() || v.Null {
+		return v, s.wrongValue(x, v, "use a comma-separated list of modes")
+	}
+
+	on := map[string]bool{}
+	for mode := range strings.SplitSeq(strings.ToUpper(v.S), ",") {
+		switch mode = strings.TrimSpace(mode); {
+		case mode == "":
+			continue
+		case !slices.Contains(sqlModes(), mode):
+			return v, s.wrongMode(x, mode)
+		}
+		on[mode] = true
+		for _, part := range combined[mode] {
+			on[part] = true
+		}
+	}
+
+	if !on["ONLY_FULL_GROUP_BY"] || !on["STRICT_TRANS_TABLES"] && !on["STRICT_ALL_TABLES"] {
+		s.onWarning(Warning{
+			Code:    "always-strict",
+			Message: "ONLY_FULL_GROUP_BY and the strict modes always apply, regardless of sql_mode",
+		})
+	}
+	enabled := slices.DeleteFunc(sqlModes(), func(mode string) bool { return !on[mode] })
+	return schema.TextValue(strings.Join(enabled, ",")), nil
+}
+
+func (s *variableSetter) wrongMode(x sqlparse.Setting, mode string) error {
+	why := map[string]string{
+		"NO_BACKSLASH_ESCAPES":     "a backslash always escapes",
+		"NO_UNSIGNED_SUBTRACTION":  "write CAST(x AS SIGNED) where a difference may be negative",
+		"HIGH_NOT_PRECEDENCE":      "write (NOT a) BETWEEN b AND c",
+		"ALLOW_INVALID_DATES":      "invalid dates are not supported; store them as text",
+		"TIME_TRUNCATE_FRACTIONAL": "times keep microseconds",
+	}[mode]
+	v := schema.TextValue(mode)
+	if why != "" {
+		return s.wrongValue(x, v, why)
+	}
+	e := s.wrongValue(x, v, "the supported modes are "+strings.Join(sqlModes(), ", "))
+	return withSuggestions(e, mode, sqlModes())
+}
+
+// ignoredVariable accepts variables that clients set on connect but that have no effect.
+func (s *variableSetter) ignoredVariable(x sqlparse.Setting, v schema.Value) error {
+	known, ok := system.Variables()[x.Name]
+	text := v.String()
+	switch {
+	case x.Name == "autocommit" && x.Value != nil && text != "1" && !strings.EqualFold(text, "on") &&
+		!strings.EqualFold(text, "true"):
+		return sqlparse.Errorf(s.sql, x.Pos, errs.Meaning, "no-transactions", 1235, "autocommit cannot be %s", text).
+			WithHint("each statement is committed by itself; one that changed rows can be reverted")
+	case x.Name == "names" || x.Name == "charset" || x.Name == "autocommit" || x.Value == nil && ok ||
+		ok && known.String() == text:
+		return nil
+	case ok:
+		s.onWarning(Warning{Code: "variable-ignored", Message: x.Name + " keeps its value, " + known.String()})
+		return nil
+	case x.Value == nil && slices.Contains(noOpVariables(), x.Name):
+		return nil
+	case slices.Contains(noOpVariables(), x.Name):
+		s.onWarning(Warning{Code: "variable-ignored", Message: x.Name + " has no effect here"})
+		return nil
+	}
+
+	return sqlparse.Errorf(s.sql, x.Pos, errs.Meaning, "unknown-variable", 1193, "there is no system variable %q",
+		x.Name).
+		WithHint("user variables start with @").
+		Suggest(sqlparse.Nearest(x.Name, slices.Collect(maps.Keys(system.Variables())))...)
+}
+
+// noOpVariables lists MySQL session variables for features that do not exist here: its buffers, locks, keys and
+// protocol.
+func noOpVariables() []string {
+	return []string{
+		"auto_increment_increment", "auto_increment_offset", "big_tables", "bulk_insert_buffer_size",
+		"character_set_database", "character_set_filesystem", "collation_database",
+		"completion_type", "cte_max_recursion_depth", "default_storage_engine", "foreign_key_checks",
+		"information_schema_stats_expiry", "innodb_lock_wait_timeout", "innodb_strict_mode",
+		"join_buffer_size", "lc_messages", "lock_wait_timeout", "long_query_time", "low_priority_updates",
+		"max_heap_table_size", "max_join_size", "max_length_for_sort_data",
+		"max_seeks_for_key", "max_sort_length", "net_buffer_length", "net_read_timeout", "optimizer_prune_level",
+		"optimizer_search_depth", "optimizer_switch", "profiling", "query_cache_type",
+		"range_optimizer_max_mem_size", "read_buffer_size", "read_rnd_buffer_size", "resultset_metadata",
+		"session_track_gtids", "session_track_schema", "session_track_state_change",
+		"session_track_system_variables", "session_track_transaction_info", "sort_buffer_size", "sql_auto_is_null",
+		"sql_big_selects", "sql_buffer_result", "sql_log_bin", "sql_log_off", "sql_notes",
+		"sql_quote_show_create", "sql_safe_updates", "sql_warnings", "tmp_table_size", "transaction_read_only",
+		"tx_read_only", "unique_checks", "updatable_views_with_limit",
+	}
+}

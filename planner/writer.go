@@ -1,0 +1,61 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Writer stores the rows of DML statements as deliveries. Each call is atomic. It must be safe for concurrent use.
+type Writer interface {
+	// Repeated returns the outcome of an earlier insert with the same idempotency key, or nil.
+	Repeated(ctx context.Context, table string, s *Statement) (*Written, error)
+	// Insert commits rows as one delivery. If Expect is 0, it also creates the table.
+	Insert(ctx context.Context, in *Insertion) (*Written, error)
+	// Changed returns the earlier change with the same idempotency key, or nil.
+	Changed(s *Statement) (*catalog.Change, error)
+	// Change replaces deliveries with their rewritten content.
+	Change(ctx context.Context, a *Alteration) (*catalog.Change, error)
+}
+
+// Statement identifies the text and the author of a write.
+type Statement struct {
+	Text string
+	By   string
+	Key  string // idempotency key; may be empty
+}
+
+// Insertion is a stream of rows to add to a table.
+type Insertion struct {
+	Table  *schema.Table // the rows' schema, with IDs assigned
+	Expect uint32        // expected table version; 0 creates the table
+	Rows   func(context.Context) (*batch.Batch, error)
+	Statement
+}
+
+// Written is the outcome of an insert.
+type Written struct {
+	ID    schema.ID // of the delivery
+	Rows  int64
+	Index uint64 // catalog index at which the rows become visible
+}
+
+// Alteration describes a DELETE or UPDATE as a set of rewritten deliveries.
+type Alteration struct {
+	Table *schema.Table
+	Kind  string // "delete" or "update"
+	Rows  int64  // deleted or updated
+	Parts []AlteredPart
+	Statement
+}
+
+// AlteredPart is the new content of one delivery.
+type AlteredPart struct {
+	Delivery schema.ID
+	Gone     int64 // number of rows deleted
+
+	// Open streams the delivery's new rows, in any order, with the table's columns.
+	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
+}

@@ -110,7 +110,7 @@ func TestReplaceIsAtomicForReaders(t *testing.T) {
 		}
 	}
 	load(0)
-	const question = "SELECT COUNT(*) AS n, MIN(v) AS lo, MAX(v) AS hi, SUM(w) AS s FROM month"
+	const query = "SELECT COUNT(*) AS n, MIN(v) AS lo, MAX(v) AS hi, SUM(w) AS s FROM month"
 	whole := map[string]bool{}
 	for v := range rounds + 1 {
 		sum := 0
@@ -126,8 +126,8 @@ func TestReplaceIsAtomicForReaders(t *testing.T) {
 	for range readers {
 		wait.Go(func() {
 			for !stop.Load() {
-				if got := queryCSV(t, n.url, question); !whole[got] {
-					t.Errorf("an answer of no version: %q", got)
+				if got := queryCSV(t, n.url, query); !whole[got] {
+					t.Errorf("the result matches no version: %q", got)
 					stop.Store(true)
 				}
 				asked.Add(1)
@@ -150,7 +150,7 @@ func TestReplaceIsAtomicForReaders(t *testing.T) {
 		string(version(rounds+1))); status != 201 {
 		t.Fatalf("%d: %s", status, text)
 	}
-	if got := queryCSV(t, n.url, question); whole[got] {
-		t.Errorf("two versions at once give the answer of one: %q", got)
+	if got := queryCSV(t, n.url, query); whole[got] {
+		t.Errorf("two versions at once give the same result as one: %q", got)
 	}
 }

@@ -36,7 +36,7 @@ func query(t *testing.T, base, sql string) (int, string) {
 	return get(t, base+"/v1/sql?format=csv&q="+url.QueryEscape(sql))
 }
 
-func answers(t *testing.T, base, sql, want string) {
+func checkQuery(t *testing.T, base, sql, want string) {
 	t.Helper()
 	if status, got := query(t, base, sql); status != http.StatusOK || got != want {
 		t.Errorf("%s: status %d: %q, want %q", sql, status, got, want)
@@ -115,10 +115,11 @@ func TestAttach(t *testing.T) {
 
 	check := func(base string) {
 		t.Helper()
-		answers(t, base, "SELECT hospital, COUNT(*), SUM(amount), MAX(at) FROM visits GROUP BY hospital ORDER BY 1",
+		checkQuery(t, base, "SELECT hospital, COUNT(*), SUM(amount), MAX(at) FROM visits GROUP BY hospital ORDER BY 1",
 			"hospital,COUNT(*),SUM(amount),MAX(at)\nH1,2,1.25,2025-01-03T00:00:00Z\nH2,2,7.00,2025-02-01T00:00:00Z\n")
-		answers(t, base, "SELECT n, note FROM visits WHERE hospital = 'H2' AND note LIKE '%,%'", "n,note\n3,\"a,b\"\n")
-		answers(t, base, "SELECT MIN(at), COUNT(*), COUNT(note) FROM visits",
+		checkQuery(t, base, "SELECT n, note FROM visits WHERE hospital = 'H2' AND note LIKE '%,%'",
+			"n,note\n3,\"a,b\"\n")
+		checkQuery(t, base, "SELECT MIN(at), COUNT(*), COUNT(note) FROM visits",
 			"MIN(at),COUNT(*),COUNT(note)\n2025-01-02T03:04:05Z,4,3\n")
 	}
 	check(p.url)
@@ -149,7 +150,7 @@ func TestAttach(t *testing.T) {
 	}
 
 	if status, _ := query(t, p.url, "SELECT 1 FROM visits"); status != http.StatusNotFound {
-		t.Errorf("a dropped table answers with status %d", status)
+		t.Errorf("a dropped table returned status %d", status)
 	}
 }
 
@@ -159,7 +160,7 @@ func checkAttachRefusals(t *testing.T, base, dir string) {
 	status, text = attach(t, base, "src", "file://"+dir)
 	refuses(t, "attach to a loaded table", status, text, http.StatusConflict, "table-exists")
 	status, text = attach(t, base, "x", "file:///nowhere/at/all")
-	refuses(t, "no such folder", status, text, http.StatusNotFound, "no-files")
+	refuses(t, "no such directory", status, text, http.StatusNotFound, "no-files")
 	status, text = attach(t, base, "x", "http://example.com/a.parquet")
 	refuses(t, "another scheme", status, text, http.StatusBadRequest, "bad-location")
 	status, text = attach(t, base, "x", "file://"+filepath.Join(dir, "readme.txt"))
@@ -222,13 +223,13 @@ func checkAttachChanged(t *testing.T, base, dir string) {
 	status, text := query(t, base, "SELECT SUM(amount) FROM visits")
 	refuses(t, "a changed file", status, text, http.StatusConflict, "attached-file-changed",
 		"hospital=H2/part-0.parquet", "attach")
-	answers(t, base, "SELECT SUM(n) FROM visits WHERE hospital = 'H1'", "SUM(n)\n3\n") // its file is unchanged
+	checkQuery(t, base, "SELECT SUM(n) FROM visits WHERE hospital = 'H1'", "SUM(n)\n3\n") // its file is unchanged
 	if status, text := attach(t, base, "visits", "file://"+dir); status != http.StatusOK ||
 		strings.Contains(text, `"unchanged":true`) {
 		t.Errorf("attach again: status %d: %s", status, text)
 	}
 
-	answers(t, base, "SELECT SUM(amount) FROM visits", "SUM(amount)\n8.25\n")
+	checkQuery(t, base, "SELECT SUM(amount) FROM visits", "SUM(amount)\n8.25\n")
 	if err := os.Remove(name); err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +239,7 @@ func checkAttachChanged(t *testing.T, base, dir string) {
 	if status, text := attach(t, base, "visits", "file://"+dir); status != http.StatusOK {
 		t.Errorf("attach without it: status %d: %s", status, text)
 	}
-	answers(t, base, "SELECT SUM(amount), COUNT(*) FROM visits", "SUM(amount),COUNT(*)\n1.25,2\n")
+	checkQuery(t, base, "SELECT SUM(amount), COUNT(*) FROM visits", "SUM(amount),COUNT(*)\n1.25,2\n")
 }
 
 // Only locations under the attach roots are allowed, even through symbolic links.
@@ -275,7 +276,7 @@ func TestAttachRoots(t *testing.T) {
 		t.Errorf("inside: status %d: %s", status, text)
 	}
 
-	answers(t, p.url, "SELECT SUM(n) FROM x", "SUM(n)\n10\n")
+	checkQuery(t, p.url, "SELECT SUM(n) FROM x", "SUM(n)\n10\n")
 	none := serve(t, bin, filepath.Join(t.TempDir(), "none"), "--attach-root", "none")
 	status, text := attach(t, none.url, "x", "file://"+dir)
 	refuses(t, "none", status, text, http.StatusForbidden, "attach-not-allowed")
@@ -308,10 +309,10 @@ func TestAttachBucket(t *testing.T) {
 		if status, text := attach(t, p.url, table, location); status != http.StatusCreated {
 			t.Fatalf("%s: status %d: %s", location, status, text)
 		}
-		answers(t, p.url, "SELECT SUM(n) FROM "+table+" WHERE n > 2", "SUM(n)\n7\n")
+		checkQuery(t, p.url, "SELECT SUM(n) FROM "+table+" WHERE n > 2", "SUM(n)\n7\n")
 	}
 
-	answers(t, p.url, "SELECT hospital, SUM(amount) FROM t0 GROUP BY hospital ORDER BY 1",
+	checkQuery(t, p.url, "SELECT hospital, SUM(amount) FROM t0 GROUP BY hospital ORDER BY 1",
 		"hospital,SUM(amount)\nH1,1.25\nH2,7.00\n")
 	status, text := attach(t, p.url, "x", "s3://assay/other/")
 	refuses(t, "another prefix", status, text, http.StatusForbidden, "attach-not-allowed")
@@ -355,7 +356,7 @@ func TestAttachedIsVerifiedAndRestored(t *testing.T) {
 	}
 
 	p = serve(t, bin, back, "--mirror", "none")
-	answers(t, p.url, "SELECT COUNT(*), SUM(n) FROM visits WHERE hospital LIKE 'H%'", "COUNT(*),SUM(n)\n4,10\n")
+	checkQuery(t, p.url, "SELECT COUNT(*), SUM(n) FROM visits WHERE hospital LIKE 'H%'", "COUNT(*),SUM(n)\n4,10\n")
 	name := filepath.Join(dir, "hospital=H2", "part-0.parquet")
 	if err := os.Truncate(name, 100); err != nil {
 		t.Fatal(err)

@@ -30,15 +30,17 @@ func (bc backupCmd) listCommand() *cobra.Command {
 		Use:   "list",
 		Short: "List catalog backups, newest first",
 		Args:  cobra.NoArgs,
-		Long: `List catalog backups, newest first. They are stored in the mirror with the segments. Use 'assay
-restore' to restore one.`,
+		Long: `List catalog backups, newest first. They are stored in the mirror with the segments. Use
+'assay restore' to restore one.`,
 	}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = bc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := client.List[admin.Backup](ctx, c, "/v1/backups")
 		if err != nil {
 			return err
 		}
+
 		header := []string{"backup", "created", "catalog index", "size"}
 		return cli.PrintList(bc.term, format, all, header, func(b admin.Backup) []any {
 			return []any{b.Name, b.Made.Format(time.DateTime), b.CatalogIndex, bytesize.Format(b.Bytes)}
@@ -51,6 +53,7 @@ func (bc backupCmd) createCommand() *cobra.Command {
 	j := jobFlags{}
 	cmd := &cobra.Command{Use: "create", Short: "Back up the catalog now", Args: cobra.NoArgs}
 	j.add(cmd)
+
 	cmd.RunE = bc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		return startJob(ctx, bc.term, c, &j, "/v1/backups")
 	})

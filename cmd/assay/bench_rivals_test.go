@@ -16,7 +16,7 @@ import (
 )
 
 // bench runs assay bench in a child process and returns its standard output and error.
-func bench(t *testing.T, env []string, args ...string) (out, said string, err error) {
+func bench(t *testing.T, env []string, args ...string) (out, output string, err error) {
 	t.Helper()
 	bin := binary(t)
 	cmd := exec.CommandContext(t.Context(), bin,

@@ -51,6 +51,7 @@ gossip.key is one line of 32 random bytes in base64, identical on all nodes.`,
 	}
 	cmd.Flags().StringVar(&dir, "out", "", "directory for the authority and node certificates (required)")
 	cmd.MarkFlagRequired("out") //nolint:errcheck // the flag exists
+
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		nodes, err := certNodes(args)
 		if err != nil {
@@ -61,6 +62,7 @@ gossip.key is one line of 32 random bytes in base64, identical on all nodes.`,
 		if err != nil {
 			return err
 		}
+
 		if err := authority.Add(nodes); err != nil {
 			return err
 		}
@@ -110,11 +112,13 @@ func (cc certCmd) showCommand() *cobra.Command {
 authority or of one node.`,
 	}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		all, err := certs.Inspect(args[0])
 		if err != nil {
 			return err
 		}
+
 		header := []string{"name", "kind", "until", "state", "hosts", "what to do"}
 		return cli.PrintList(cc.term, format, all, header, func(s certs.Status) []any {
 			until := "-"

@@ -109,7 +109,7 @@ func clockFunction() (int64, error) {
 			}
 		}
 	}
-	return 0, errors.New("this process has no function of the kernel's that tells the time")
+	return 0, errors.New("clock_gettime not found in the vDSO")
 }
 
 // fakeClocks reports whether this platform supports per-server clocks.

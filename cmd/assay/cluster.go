@@ -48,6 +48,7 @@ is 8 on timeout.`,
 	}
 	cli.FormatFlag(cmd, &format)
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait up to this long for the cluster to become healthy")
+
 	cmd.RunE = cc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		v, err := waitHealthy(ctx, c, wait)
 		if v == nil {
@@ -121,15 +122,17 @@ func (cc clusterCmd) setCommand() *cobra.Command {
 		Use:   "set replicas=N",
 		Short: "Set the number of replicas per segment",
 		Args:  cobra.ExactArgs(1),
-		Long: `Set the number of replicas per segment. Replicas are added or removed in the background; 'assay
-cluster status' shows the progress.`,
+		Long: `Set the number of replicas per segment. Replicas are added or removed in the background;
+'assay cluster status' shows the progress.`,
 	}
+
 	cmd.RunE = cc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		name, text, _ := strings.Cut(args[0], "=")
 		n, err := strconv.Atoi(text)
 		if name != "replicas" || err != nil {
 			return cli.Usagef("%q is not replicas=N", args[0])
 		}
+
 		var v admin.Cluster
 		if err := c.Call(ctx, http.MethodPut, "/v1/cluster", api.ClusterSettings{Replicas: n}, &v); err != nil {
 			return err

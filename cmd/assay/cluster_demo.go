@@ -72,9 +72,11 @@ func (t *localCluster) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if err := t.ensureCertificates(ctx); err != nil {
 		return err
 	}
+
 	if err := t.startMirror(ctx, ports[0]); err != nil {
 		return err
 	}
@@ -83,6 +85,7 @@ func (t *localCluster) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if err := t.printWelcome(ctx, urls); err != nil {
 		return err
 	}
@@ -100,6 +103,7 @@ func (t *localCluster) ports() ([]string, error) {
 		}
 		return nil, cli.Usagef("%s contains a smaller cluster; choose another directory with --data", t.data)
 	}
+
 	if err := os.MkdirAll(t.data, 0o755); err != nil {
 		return nil, fmt.Errorf("create the cluster's directory: %w", err)
 	}
@@ -124,6 +128,7 @@ func (t *localCluster) ensureCertificates(ctx context.Context) error {
 	if _, err := os.Stat(filepath.Join(dir, nodeName(t.nodes-1), "node.crt")); err == nil {
 		return nil
 	}
+
 	args := []string{"cert", "new", "--out", dir}
 	for i := range t.nodes {
 		args = append(args, nodeName(i))
@@ -167,6 +172,7 @@ func (t *localCluster) startMirror(ctx context.Context, port string) error {
 		if err != nil {
 			return err
 		}
+
 		resp, err := http.DefaultClient.Do(req)
 		if err != nil {
 			return err
@@ -299,6 +305,7 @@ func (t *localCluster) printWelcome(ctx context.Context, urls []string) error {
 	if v == nil {
 		return err
 	}
+
 	if err := printCluster(t.term, "table", v); err != nil {
 		return err
 	}

@@ -38,8 +38,8 @@ func TestClusterMembers(t *testing.T) {
 	if n := f.node(query.id); n.Role != "query" || n.Voter {
 		t.Errorf("the node that only queries: %+v", n)
 	}
-	if answer, err := query.query(steadyQuery); err != nil || answer != c.steady {
-		t.Errorf("it answers %q, %v, right is %q", answer, err, c.steady)
+	if result, err := query.query(steadyQuery); err != nil || result != c.steady {
+		t.Errorf("it returned %q, %v, want %q", result, err, c.steady)
 	}
 
 	gone := f.members[1]

@@ -41,7 +41,7 @@ func TestClusterLostMajority(t *testing.T) {
 	f.mustFail(command, "has not run yet")
 	left.start() // still under-replicated, so not yet healthy
 	seen.check(t, left.url, true)
-	f.load(seen, left, "anew")
+	f.load(seen, left, "recovered")
 
 	if err := os.Rename(filepath.Join(f.members[1].data, "raft"), filepath.Join(f.dir, "old-catalog")); err != nil {
 		t.Fatal(err)

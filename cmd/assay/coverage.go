@@ -43,6 +43,7 @@ Marks: late, with_rejects, superseded, unexpected, held.`,
 	cmd.Flags().StringVar(filter["source"], "source", "", "filter by source")
 	cmd.Flags().StringVar(filter["period"], "period", "", "filter by period")
 	cmd.Flags().StringVar(filter["state"], "state", "", "filter by state or mark")
+
 	cmd.RunE = cc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		v := url.Values{}
 		for name, text := range filter {

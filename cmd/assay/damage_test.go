@@ -16,10 +16,10 @@ import (
 type damageFixture struct {
 	bin, data string
 	receipt   receipt // of the delivery with rejects
-	answers   []string
+	results   []string
 }
 
-var damagedQuestions = []string{
+var damageQueries = []string{
 	"SELECT COUNT(*), SUM(a), MIN(b), MAX(b) FROM t",
 	"SELECT _source, COUNT(*), BIT_XOR(CRC32(b)) FROM t GROUP BY _source ORDER BY 1", "SELECT * FROM u ORDER BY a",
 }
@@ -53,7 +53,7 @@ func newDamageFixture(t *testing.T) *damageFixture {
 	}
 
 	d.receipt = load("t", "H3", dirty.String()+"1,2,3,4\n")
-	d.answers = d.ask(t, p)
+	d.results = d.ask(t, p)
 	drained(t, p.url)
 	p.stop()
 	return d
@@ -61,7 +61,7 @@ func newDamageFixture(t *testing.T) *damageFixture {
 
 func (d *damageFixture) ask(t *testing.T, p *process) (out []string) {
 	t.Helper()
-	for _, q := range damagedQuestions {
+	for _, q := range damageQueries {
 		out = append(out, queryCSV(t, p.url, q))
 	}
 	return out
@@ -71,8 +71,8 @@ func (d *damageFixture) ask(t *testing.T, p *process) (out []string) {
 func (d *damageFixture) checkUnchanged(t *testing.T, p *process) {
 	t.Helper()
 	for i, got := range d.ask(t, p) {
-		if got != d.answers[i] {
-			t.Errorf("%s\ngave %q\nwant %q", damagedQuestions[i], got, d.answers[i])
+		if got != d.results[i] {
+			t.Errorf("%s\ngave %q\nwant %q", damageQueries[i], got, d.results[i])
 		}
 	}
 }
@@ -161,7 +161,7 @@ func TestDamagedCatalogIsRebuilt(t *testing.T) {
 			t.Fatalf("a load after a rebuild: %d: %s", status, text)
 		}
 
-		d.answers = d.ask(t, p)
+		d.results = d.ask(t, p)
 		drained(t, p.url)
 		p.stop()
 		if t.Failed() {
@@ -209,7 +209,7 @@ func TestDamagedCatalogWithoutACompleteMirror(t *testing.T) {
 	mentions(t, err.Error(), "raft.db")
 	_, command, ok := strings.Cut(err.Error(), "what the mirror has: ")
 	if !ok {
-		t.Fatalf("the error tells no command: %v", err)
+		t.Fatalf("the error suggests no command: %v", err)
 	}
 
 	command, _, _ = strings.Cut(command, "\n")
@@ -338,7 +338,7 @@ func TestDamageEverywhereIsReported(t *testing.T) {
 	if status == http.StatusOK || !strings.Contains(text, filepath.Base(segment)) {
 		t.Errorf("status %d: %s", status, text)
 	}
-	if got := queryCSV(t, p.url, damagedQuestions[2]); got != d.answers[2] {
+	if got := queryCSV(t, p.url, damageQueries[2]); got != d.results[2] {
 		t.Errorf("another table: %q", got)
 	}
 

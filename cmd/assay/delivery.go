@@ -38,11 +38,13 @@ func (dc deliveryCmd) listCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List deliveries, newest first", Args: cobra.NoArgs}
 	cli.FormatFlag(cmd, &format)
 	cmd.Flags().StringVarP(&table, "table", "t", "", "filter by table")
+
 	cmd.RunE = dc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := deliveriesOf(ctx, c, table)
 		if err != nil {
 			return err
 		}
+
 		header := []string{"delivery", "table", "source", "period", "state", "accepted", "rejected", "loaded"}
 		return cli.PrintList(dc.term, format, all, header, func(d api.Delivery) []any {
 			return []any{
@@ -99,6 +101,7 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 			if err := c.Call(ctx, http.MethodPost, deliveryPath(args[0])+"/revert", nil, &r); err != nil {
 				return err
 			}
+
 			back := "it had not replaced anything"
 			if r.Replaced != nil {
 				back = *r.Replaced + " is live again"
@@ -126,6 +129,7 @@ with 'assay load FILE --table T --amends ID'.`,
 	cmd.Flags().BoolVar(&resend, "resend", false, "print the original lines, for correcting and reloading")
 	cmd.Flags().StringVarP(&format, "output", "o", "csv", "csv or ndjson")
 	cmd.Flags().StringVarP(&file, "file", "f", "", "write to this file")
+
 	cmd.RunE = dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		if format != "csv" && format != "ndjson" {
 			return cli.Usagef("-o %s is not csv or ndjson", format)
@@ -169,6 +173,7 @@ func (dc deliveryCmd) decideCommand(verb, short, done string) *cobra.Command {
 		if err := c.Call(ctx, "POST", path, nil, &r); err != nil {
 			return err
 		}
+
 		_, err := fmt.Fprintf(dc.term.Out, "delivery %s of %s is %s\n", r.DeliveryID, r.Table, done)
 		return err
 	})

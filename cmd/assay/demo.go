@@ -93,9 +93,11 @@ func resetDemoDir(dir string) error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("read the demo directory: %w", err)
 	}
+
 	if _, err := os.Stat(filepath.Join(dir, demoMarker)); err != nil && len(entries) > 0 {
 		return cli.Usagef("%s is not empty and is not a demo directory; choose another with --data", dir)
 	}
+
 	if err := node.InUse(filepath.Join(dir, demoNode)); err != nil {
 		return fmt.Errorf("another demo is still running in %s; choose another directory with --data: %w", dir, err)
 	}
@@ -103,6 +105,7 @@ func resetDemoDir(dir string) error {
 	if err := os.RemoveAll(dir); err != nil {
 		return fmt.Errorf("empty the demo directory: %w", err)
 	}
+
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create the demo directory: %w", err)
 	}
@@ -133,9 +136,11 @@ func (dc demoCmd) tour(ctx context.Context, f *demoFlags, address string) error 
 	if err != nil {
 		return cli.Usage(err)
 	}
+
 	if err := set.WriteFiles(ctx, csv, 0, nil); err != nil {
 		return err
 	}
+
 	if err := dc.load(ctx, c, csv, set.Cells()); err != nil {
 		return err
 	}

@@ -58,6 +58,7 @@ Each check prints one line, with advice if it fails. The exit code is 1 if any c
 	cli.FormatFlag(cmd, &format)
 	cmd.Flags().StringVar(&data, "data", "", "data directory of a node on this machine")
 	cmd.Flags().StringVar(&file, "config", "", "configuration file of a node on this machine")
+
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		all := dc.runChecks(cmd.Context(), file, data)
 		header := []string{"check", "state", "what"}

@@ -93,6 +93,7 @@ func syncTime(dir string) (time.Duration, error) {
 		if _, err := f.Write(make([]byte, 4096)); err != nil {
 			return 0, fmt.Errorf("write to %s: %w", dir, err)
 		}
+
 		if err := f.Sync(); err != nil {
 			return 0, fmt.Errorf("fsync in %s: %w", dir, err)
 		}

@@ -215,7 +215,7 @@ func (f *fleet) checkConsistency(c *traffic) {
 	if wrong := c.violations(); wrong != "" {
 		f.fail("%s", wrong)
 	}
-	f.t.Logf("%d answers, %d operations acknowledged: nothing lost, nothing twice, no wrong answer",
+	f.t.Logf("%d queries, %d operations acknowledged: nothing lost, no duplicates, no wrong results",
 		c.answers, c.seen.acks)
 }
 

@@ -241,8 +241,8 @@ func (m *member) get(path string, into any) error {
 }
 
 // query runs SQL on one node.
-func (m *member) query(sql string) (answer string, err error) {
-	return answer, m.get("/v1/sql?format=csv&q="+url.QueryEscape(sql), &answer)
+func (m *member) query(sql string) (result string, err error) {
+	return result, m.get("/v1/sql?format=csv&q="+url.QueryEscape(sql), &result)
 }
 
 // missing returns the number of files not yet on their assigned nodes.

@@ -46,12 +46,12 @@ func newTraffic(f *fleet) *traffic {
 	}
 
 	f.healthy() // a lagging node would return a consistent but older result
-	answer, err := f.members[0].query(steadyQuery)
+	result, err := f.members[0].query(steadyQuery)
 	if err != nil {
-		f.fail("the first answer: %v", err)
+		f.fail("first query: %v", err)
 	}
 
-	c.steady = answer
+	c.steady = result
 	for i, work := range []func(*rand.Rand){c.replaces, c.appends, c.queryLoop, c.queryLoop} {
 		c.running.Go(func() { work(rand.New(rand.NewPCG(uint64(i), 7))) })
 	}
@@ -100,7 +100,7 @@ func (c *traffic) withFailover(what string, rng *rand.Rand, try func(context.Con
 			c.mu.Unlock()
 			return
 		case took > giveUpAfter:
-			c.complain("%s: no node has answered for %v", what, took)
+			c.complain("%s: no node has responded for %v", what, took)
 			return
 		}
 		time.Sleep(20 * time.Millisecond)
@@ -142,9 +142,9 @@ func (c *traffic) appends(rng *rand.Rand) {
 func (c *traffic) queryLoop(rng *rand.Rand) {
 	for !c.stopped() {
 		c.withFailover("queries", rng, func(_ context.Context, m *member) bool {
-			answer, err := m.query(steadyQuery)
-			if err == nil && answer != c.steady {
-				c.complain("node %s answers %q, right is %q", m.id, answer, c.steady)
+			result, err := m.query(steadyQuery)
+			if err == nil && result != c.steady {
+				c.complain("node %s returned %q, want %q", m.id, result, c.steady)
 			}
 			return err == nil
 		})

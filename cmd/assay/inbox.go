@@ -49,11 +49,13 @@ func (ic inboxCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List inboxes", Args: cobra.NoArgs}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = ic.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := client.List[listedInbox](ctx, c, "/v1/inboxes")
 		if err != nil {
 			return err
 		}
+
 		header := []string{"inbox", "table", "loaded", "retry", "dead", "node", "last scan", "location", "error"}
 		return cli.PrintList(ic.term, format, all, header, func(v listedInbox) []any {
 			return []any{
@@ -78,6 +80,7 @@ is loaded exactly once, into the slot that the pattern extracts from the key.`,
   assay inbox add cloud 's3://incoming/labs?region=eu-central-1' \
     --table labs --pattern '{source}/{period}.*' --every 1m`,
 	}
+
 	fl := cmd.Flags()
 	fl.StringVarP(&v.Table, "table", "t", "", "table to load into (required)")
 	fl.StringVar(&v.Pattern,
@@ -89,6 +92,7 @@ is loaded exactly once, into the slot that the pattern extracts from the key.`,
 		"load parameter as NAME=VALUE; names: "+strings.Join(ingest.RequestParameters(), " "))
 	cmd.MarkFlagRequired("table")   //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("pattern") //nolint:errcheck // the flag exists
+
 	cmd.RunE = ic.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		var err error
 		if v.Params, err = inboxParams(options); err != nil {
@@ -97,6 +101,7 @@ is loaded exactly once, into the slot that the pattern extracts from the key.`,
 		if v.Location, err = inboxLocation(args[1]); err != nil {
 			return err
 		}
+
 		if err := c.Call(ctx, http.MethodPut, inboxPath(args[0]), v.Spec, &v); err != nil {
 			return err
 		}
@@ -123,6 +128,7 @@ func inboxLocation(text string) (string, error) {
 	if strings.Contains(text, "://") {
 		return text, nil
 	}
+
 	path, err := filepath.Abs(text)
 	if err != nil {
 		return "", fmt.Errorf("resolve the directory path: %w", err)
@@ -154,6 +160,7 @@ func (ic inboxCmd) removeCommand() *cobra.Command {
 			if err := c.Call(ctx, http.MethodDelete, inboxPath(args[0]), nil, nil); err != nil {
 				return err
 			}
+
 			_, err := fmt.Fprintf(ic.term.Out, "inbox %s removed\n", args[0])
 			return err
 		}),
@@ -164,6 +171,7 @@ func (ic inboxCmd) objectsCommand(what, short string) *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: what + " NAME", Short: short, Args: cobra.ExactArgs(1)}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = ic.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		all, err := client.List[inbox.Object](ctx, c, inboxPath(args[0])+"/"+what)
 		if err != nil {
@@ -192,6 +200,7 @@ func (ic inboxCmd) retryCommand() *cobra.Command {
 	var key string
 	cmd := &cobra.Command{Use: "retry NAME", Short: "Retry objects that failed permanently", Args: cobra.ExactArgs(1)}
 	cmd.Flags().StringVar(&key, "key", "", "retry only this object")
+
 	cmd.RunE = ic.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		path := inboxPath(args[0]) + "/retry"
 		if key != "" {
@@ -201,6 +210,7 @@ func (ic inboxCmd) retryCommand() *cobra.Command {
 		if err := c.Call(ctx, http.MethodPost, path, nil, &n); err != nil {
 			return err
 		}
+
 		_, err := fmt.Fprintf(ic.term.Out, "%s will be retried\n", plural.Count(n.Retried, "object"))
 		return err
 	})

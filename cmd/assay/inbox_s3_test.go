@@ -137,13 +137,13 @@ func (b *incoming) inboxDiff(t *testing.T, p *process) string {
 
 // tableDiff describes how the table differs from the objects.
 func (b *incoming) tableDiff(t *testing.T, p *process, want map[string]int) string {
-	answer := strings.Split(strings.TrimSpace(queryCSV(t, p.url,
+	result := strings.Split(strings.TrimSpace(queryCSV(t, p.url,
 		"SELECT name, MIN(version) AS a, MAX(version) AS b, COUNT(*) AS n FROM labs GROUP BY name")), "\n")[1:]
-	if len(answer) != len(want) {
-		return fmt.Sprintf("%d objects are in the table, %d in the bucket", len(answer), len(want))
+	if len(result) != len(want) {
+		return fmt.Sprintf("%d objects are in the table, %d in the bucket", len(result), len(want))
 	}
 
-	for _, line := range answer {
+	for _, line := range result {
 		cells := strings.Split(strings.TrimSpace(line), ",")
 		newest := fmt.Sprint(want[cells[0]])
 		if trim := func(s string) string { return strings.TrimLeft(s, "0") }; trim(cells[1]) != newest ||

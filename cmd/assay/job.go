@@ -36,11 +36,13 @@ func (jc jobCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List jobs, newest first", Args: cobra.NoArgs}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = jc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := client.List[client.Job](ctx, c, "/v1/jobs")
 		if err != nil {
 			return err
 		}
+
 		header := []string{"job", "node", "kind", "state", "phase", "progress", "started", "about"}
 		return cli.PrintList(jc.term, format, all, header, func(j client.Job) []any {
 			return []any{
@@ -105,6 +107,7 @@ func (jc jobCmd) cancelCommand() *cobra.Command {
 			if err := c.Call(ctx, http.MethodDelete, client.JobPath(args[0]), nil, &j); err != nil {
 				return err
 			}
+
 			_, err := fmt.Fprintf(jc.term.Out, "job %s is %s\n", j.ID, j.State)
 			return err
 		}),

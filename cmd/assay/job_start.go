@@ -40,6 +40,7 @@ func runJob(
 		if f.format == "json" {
 			return nil, term.PrintJSON(j)
 		}
+
 		_, err := fmt.Fprintf(term.Out, "job %s started; follow it with: assay job watch %[1]s\n", j.ID)
 		return nil, err
 	}

@@ -54,6 +54,7 @@ first failure. --resume uploads in checksummed chunks and continues an interrupt
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return lc.run(cmd.Context(), f, args) },
 	}
+
 	fl := cmd.Flags()
 	fl.StringVarP(&f.table, "table", "t", "", "table to load into (required)")
 	fl.StringVar(&f.source, "source", "", "sender of the data, such as a hospital")

@@ -114,10 +114,12 @@ func (l *batchLoad) send(ctx context.Context, f fileLoad) (*client.Receipt, erro
 	if l.flags.resume {
 		return l.resume(ctx, f)
 	}
+
 	up, p, err := l.newUpload(f.name, f.values)
 	if err != nil {
 		return nil, err
 	}
+
 	r, err := l.client.Load(ctx, up)
 	p.End()
 	return r, err

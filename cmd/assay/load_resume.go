@@ -61,6 +61,7 @@ func fileFingerprint(name string, st os.FileInfo) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("resolve the file path: %w", err)
 	}
+
 	host, err := os.Hostname()
 	if err != nil {
 		host = ""

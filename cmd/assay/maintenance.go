@@ -42,11 +42,13 @@ func (mc maintenanceCmd) jobCommand(use, short, long string) *cobra.Command {
 	f := jobFlags{}
 	cmd := &cobra.Command{Use: use, Short: short, Long: long, Args: cobra.NoArgs}
 	f.add(cmd)
+
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		result, err := runJob(ctx, mc.term, c, &f, "/v1/"+use)
 		if err != nil || result == nil {
 			return err
 		}
+
 		var r verifySummary
 		if err := json.Unmarshal(result, &r); err != nil {
 			return fmt.Errorf("read the job's result: %w", err)

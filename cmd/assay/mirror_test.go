@@ -140,7 +140,7 @@ func askRival(t *testing.T, engine, setup, sql string) (rows [][]string) {
 
 	var loose [][]*string
 	if err := json.Unmarshal(out, &loose); err != nil {
-		t.Fatalf("%s answered %s: %v", engine, out, err)
+		t.Fatalf("%s returned %s: %v", engine, out, err)
 	}
 
 	for _, row := range loose {

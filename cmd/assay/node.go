@@ -38,6 +38,7 @@ func (nc nodeCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List the nodes of the cluster", Args: cobra.NoArgs}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := client.List[admin.Node](ctx, c, "/v1/nodes")
 		if err != nil {
@@ -114,13 +115,16 @@ remove it, or return it to service with --undo.`,
 	}
 	j.add(cmd)
 	cmd.Flags().BoolVar(&undo, "undo", false, "return the node to service")
+
 	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		if !undo {
 			return startJob(ctx, nc.term, c, &j, nodePath(args[0])+"/drain")
 		}
+
 		if err := c.Call(ctx, http.MethodDelete, nodePath(args[0])+"/drain", nil, nil); err != nil {
 			return err
 		}
+
 		_, err := fmt.Fprintf(nc.term.Out, "node %s is back in service\n", args[0])
 		return err
 	})
@@ -138,6 +142,7 @@ func (nc nodeCmd) decommissionCommand() *cobra.Command {
 	}
 	j.add(cmd)
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "show the plan without changing anything")
+
 	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		path := nodePath(args[0]) + "/decommission"
 		if !dry {
@@ -151,6 +156,7 @@ func (nc nodeCmd) decommissionCommand() *cobra.Command {
 		if j.format == "json" {
 			return nc.term.PrintJSON(v)
 		}
+
 		_, err := fmt.Fprintln(nc.term.Out, planText(&v))
 		return err
 	})
@@ -161,6 +167,7 @@ func planText(v *admin.Plan) string {
 	if !v.Possible {
 		return fmt.Sprintf("node %s cannot be removed now: %s", v.Node, v.Why)
 	}
+
 	text := fmt.Sprintf("node %s can be removed: %s (%s) would be copied to other nodes",
 		v.Node, plural.Count(v.Copies.Files, "file"), bytesize.Format(v.Copies.Bytes))
 	if !v.Fits {
@@ -182,6 +189,7 @@ func (nc nodeCmd) removeCommand() *cobra.Command {
 or if the node has the only replica of a file. With --force, a copy in the mirror is sufficient.`,
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "rely on the mirror for files that only this node has")
+
 	cmd.RunE = nc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		path := nodePath(args[0])
 		if force {
@@ -190,6 +198,7 @@ or if the node has the only replica of a file. With --force, a copy in the mirro
 		if err := c.Call(ctx, http.MethodDelete, path, nil, nil); err != nil {
 			return err
 		}
+
 		_, err := fmt.Fprintf(nc.term.Out, "node %s removed\n", args[0])
 		return err
 	})

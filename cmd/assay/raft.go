@@ -32,11 +32,13 @@ func (rc raftCmd) peersCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "peers", Short: "List nodes with their Raft log positions", Args: cobra.NoArgs}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = rc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		var v api.Page[admin.Peer]
 		if err := c.Call(ctx, http.MethodGet, "/v1/raft/peers", nil, &v); err != nil {
 			return err
 		}
+
 		header := []string{"node", "votes", "state", "last log", "committed", "applied", "address"}
 		return cli.PrintList(rc.term, format, v.Items, header, func(p admin.Peer) []any {
 			return []any{p.ID, p.Voter, strings.ToLower(p.State), p.LastLog, p.Committed, p.Applied, orDash(p.Address)}
@@ -59,6 +61,7 @@ func (rc raftCmd) transferCommand() *cobra.Command {
 			if err := c.Call(ctx, http.MethodPost, path, nil, &v); err != nil {
 				return err
 			}
+
 			_, err := fmt.Fprintf(rc.term.Out, "node %s is now the leader\n", v.Leader)
 			return err
 		}),

@@ -37,6 +37,7 @@ Never restart the lost nodes with their old catalog: they would continue as the 
 		},
 	}
 	cli.FormatFlag(cmd, &format)
+
 	fl := cmd.Flags()
 	fl.StringVar(&o.Data, "data", "", "data directory of the surviving node (required)")
 	fl.BoolVar(&o.Look, "dry-run", false, "show what would be kept and lost without changing anything")

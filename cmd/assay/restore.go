@@ -46,6 +46,7 @@ first, or both will write to the mirror.`,
 			})
 		},
 	}
+
 	fl := cmd.Flags()
 	fl.StringVar(&from,
 		"from", "", "mirror to restore from: file:///DIR or s3://BUCKET/PREFIX?endpoint=URL&region=R (required)")

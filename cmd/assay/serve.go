@@ -97,6 +97,7 @@ func runNode(
 	if err != nil {
 		return err
 	}
+
 	failed := make(chan error, 2)
 	go func() { failed <- srv.Serve(listener, tlsConfig) }()
 	if settings.Admin != "" {
@@ -104,6 +105,7 @@ func runNode(
 		if err != nil {
 			return errors.Join(fmt.Errorf("listen on the admin address: %w", err), srv.Shutdown(ctx))
 		}
+
 		adminCtx, stop := context.WithCancel(context.Background())
 		defer stop()
 		go func() { failed <- srv.ServeAdmin(adminCtx, admin) }()

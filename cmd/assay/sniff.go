@@ -44,6 +44,7 @@ file is the output of 'assay table show T -o json' or GET /v1/tables/T.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return sc.run(cmd.Context(), args[0], f) },
 	}
 	cli.FormatFlag(cmd, &f.format)
+
 	fl := cmd.Flags()
 	fl.StringArrayVar(&f.options, "set", nil, "override detection: "+strings.Join(ingest.DialectParameters(), "= ")+"=")
 	fl.StringVar(&f.against, "against", "", "JSON table definition to rehearse a load against")

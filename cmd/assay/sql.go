@@ -45,6 +45,7 @@ func (sc sqlCmd) command() *cobra.Command {
 			return sc.run(cmd.Context(), f)
 		},
 	}
+
 	fl := cmd.Flags()
 	fl.StringVarP(&f.command, "command", "c", "", "statements to run, separated by semicolons")
 	fl.StringVarP(&f.file, "file", "f", "", "file of statements to run, - for standard input")

@@ -106,6 +106,7 @@ func schemaNames(ctx context.Context, c *client.Client) (out []string) {
 	if err != nil {
 		return nil
 	}
+
 	for _, t := range tables {
 		out = append(out, t.Name)
 		for _, col := range t.Columns {
@@ -143,6 +144,7 @@ func completer(names []string) liner.Completer {
 		if word == "" {
 			return nil
 		}
+
 		for _, w := range append(names, keywords()...) {
 			if len(w) >= len(word) && strings.EqualFold(w[:len(word)], word) {
 				out = append(out, line[:at]+w)

@@ -40,6 +40,7 @@ func commentAt(s string, i int) bool {
 	if !dashes {
 		return rest[0] == '#' || strings.HasPrefix(rest, "/*")
 	}
+
 	line, _, _ := strings.Cut(rest, "\n")
 	before := strings.TrimRight(s[:i], " \t")
 	return !strings.Contains(line, ";") || isSpace(line[0]) || before == "" || strings.HasSuffix(before, "\n")

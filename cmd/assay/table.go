@@ -48,11 +48,13 @@ func (tc tableCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List tables", Args: cobra.NoArgs}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		tables, err := client.List[tableOutput](ctx, c, "/v1/tables")
 		if err != nil {
 			return err
 		}
+
 		header := []string{"table", "columns", "rows", "size", "segments", "deliveries"}
 		return cli.PrintList(tc.term, format, tables, header, func(t tableOutput) []any {
 			return []any{t.Name, len(t.Columns), t.Rows, bytesize.Format(t.Bytes), t.Segments, t.Deliveries}
@@ -65,6 +67,7 @@ func (tc tableCmd) showCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "show TABLE", Short: "Show a table's definition and size", Args: cobra.ExactArgs(1)}
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		var t tableOutput
 		if err := c.Call(ctx, http.MethodGet, tablePath(args[0]), nil, &t); err != nil {
@@ -101,6 +104,7 @@ func (tc tableCmd) createCommand() *cobra.Command {
     --sort hospital_id
   assay table create labs --file labs.json`,
 	}
+
 	fl := cmd.Flags()
 	fl.StringArrayVar(&columns, "column", nil, "NAME:TYPE, in order")
 	fl.StringArrayVar(&partition, "partition", nil, "partition column or transform, like 'month(collected_at)'")
@@ -108,11 +112,13 @@ func (tc tableCmd) createCommand() *cobra.Command {
 	fl.StringVar(&codec, "codec", "", "zstd, snappy, gzip, lz4 or none")
 	fl.StringVarP(&file, "file", "f", "", "JSON definition in the format of PUT /v1/tables/{t}")
 	cmd.MarkFlagsMutuallyExclusive("file", "column")
+
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		body, err := tableBody(columns, partition, sort, codec, file)
 		if err != nil {
 			return err
 		}
+
 		var t api.Table
 		if err := c.Call(ctx, http.MethodPut, tablePath(args[0]), body, &t); err != nil {
 			return err
@@ -167,6 +173,7 @@ func (tc tableCmd) dropCommand() *cobra.Command {
 			if err := c.Call(ctx, http.MethodDelete, tablePath(args[0]), nil, nil); err != nil {
 				return err
 			}
+
 			_, err := fmt.Fprintf(tc.term.Out, "table %s dropped\n", args[0])
 			return err
 		}),
@@ -184,6 +191,7 @@ mirror, without Assay.`,
 	}
 	cmd.Flags().StringVar(&engine, "for", "", "athena, trino, spark, duckdb or clickhouse (required)")
 	cmd.MarkFlagRequired("for") //nolint:errcheck // the flag exists
+
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		return c.Download(ctx, tablePath(args[0])+"/ddl?for="+url.QueryEscape(engine), tc.term.Out)
 	})

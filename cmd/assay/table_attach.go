@@ -33,6 +33,7 @@ The location must be readable by the server and allowed by its --attach-root.`,
 	}
 	cmd.Flags().StringArrayVar(&exclude, "exclude", nil, "column to exclude, such as a nested one (repeatable)")
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		location, err := locationURL(args[1])
 		if err != nil {
@@ -68,6 +69,7 @@ func locationURL(text string) (string, error) {
 	if strings.HasPrefix(text, "s3://") || strings.HasPrefix(text, "file://") {
 		return text, nil
 	}
+
 	full, err := filepath.Abs(text)
 	if err != nil {
 		return "", err

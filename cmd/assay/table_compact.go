@@ -28,6 +28,7 @@ Without --wait, print the job ID for use with 'assay job watch'.`,
 	}
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait for compaction to finish and print a summary")
 	cli.FormatFlag(cmd, &format)
+
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		var j client.Job
 		if err := c.Call(ctx, http.MethodPost, tablePath(args[0])+"/compact", nil, &j); err != nil {
@@ -37,6 +38,7 @@ Without --wait, print the job ID for use with 'assay job watch'.`,
 			if format == "json" {
 				return tc.term.PrintJSON(j)
 			}
+
 			_, err := fmt.Fprintf(tc.term.Out, "job %s started\n", j.ID)
 			return err
 		}
@@ -61,7 +63,13 @@ func (tc tableCmd) printCompacted(table, format string, result json.RawMessage) 
 	if format == "json" {
 		return tc.term.PrintJSON(d)
 	}
-	_, err := fmt.Fprintf(tc.term.Out, "table %s: %s -> %d, %s -> %s, %s rewritten in %.1f s\n",
+
+	if d.Jobs == 0 && d.SegmentsBefore == d.SegmentsAfter {
+		_, err := fmt.Fprintf(tc.term.Out, "table %s: %s unchanged\n", table, plural.Count(d.SegmentsAfter, "segment"))
+		return err
+	}
+
+	_, err := fmt.Fprintf(tc.term.Out, "table %s: %s compacted into %d (%s to %s), %s rewritten in %.1f s\n",
 		table, plural.Count(d.SegmentsBefore, "segment"), d.SegmentsAfter, bytesize.Format(d.BytesBefore),
 		bytesize.Format(d.BytesAfter), plural.Count(d.RowsRewritten, "row"), d.Seconds)
 	return err

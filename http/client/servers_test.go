@@ -57,7 +57,7 @@ func TestNextServer(t *testing.T) {
 		t.Errorf("POST that was cut: %q after %d attempts", got, posts.Load())
 	}
 	if _, err := call([]string{gone.URL, gone.URL}, http.MethodGet, nil); err == nil {
-		t.Error("no server answers, and no error")
+		t.Error("no error although all servers are down")
 	}
 	c, err := client.New(draining.URL+","+fine.URL, "")
 	if err != nil {

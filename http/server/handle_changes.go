@@ -45,6 +45,7 @@ func (h changeHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	all := snap.Changes(t.ID)
 	slices.Reverse(all)
 
@@ -57,6 +58,7 @@ func (h changeHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	snap := h.catalog.Snapshot()
 	c, ok := snap.Change(id)
 	if !ok {
@@ -70,9 +72,11 @@ func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if _, ok := h.catalog.Snapshot().Change(id); !ok {
 		return errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
 	}
+
 	c, err := h.loader.RevertChange(r.Context(), id)
 	if err != nil {
 		return err

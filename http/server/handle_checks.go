@@ -48,6 +48,7 @@ func (h checkHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	c, own, err := ingest.ChecksOf(snap, t.ID)
 	if err != nil {
 		return err
@@ -61,10 +62,12 @@ func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	c := ingest.DefaultChecks()
 	if err := readJSON(r, &c); err != nil {
 		return err
 	}
+
 	if err := c.Validate(); err != nil {
 		return err
 	}
@@ -83,6 +86,7 @@ func deleteDocument(cat Catalog, kind string) handlerFunc {
 		if err != nil {
 			return err
 		}
+
 		if err := tables.DeleteDocument(r.Context(), cat, kind, t.ID, ""); err != nil {
 			return err
 		}

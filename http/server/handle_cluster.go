@@ -51,6 +51,7 @@ func (h clusterHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(r, &want); err != nil {
 		return err
 	}
+
 	if err := h.cluster.SetReplicas(r.Context(), want.Replicas); err != nil {
 		return err
 	}

@@ -55,6 +55,7 @@ func (h coverageHandlers) getExpectations(w http.ResponseWriter, r *http.Request
 	if err != nil {
 		return err
 	}
+
 	e, err := expectationOf(snap, t)
 	if err != nil {
 		return err
@@ -70,10 +71,12 @@ func (h coverageHandlers) putExpectations(w http.ResponseWriter, r *http.Request
 	if err != nil {
 		return err
 	}
+
 	e := &coverage.Expectation{}
 	if err := readJSON(r, e); err != nil {
 		return err
 	}
+
 	if err := e.Check(); err != nil {
 		return err
 	}
@@ -96,6 +99,7 @@ func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	wanted := func(yield func(*coverage.Slot) bool) {
 		for slot := range slots {
 			selected := (state == "" || slot.Is(state)) && matches(source, slot.Source) && matches(period, slot.Period)

@@ -123,7 +123,7 @@ func TestHold(t *testing.T) {
 	}
 
 	if a := r.send(t, "POST", path+"/reject", ""); a.status != 409 || a.code() != "not-held" {
-		t.Errorf("reject what is in force: %d %s", a.status, a.body)
+		t.Errorf("reject a live delivery: %d %s", a.status, a.body)
 	}
 
 	h = r.put(t, slot+"2025-03", codes(90, "B"), http.StatusAccepted)

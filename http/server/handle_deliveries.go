@@ -61,6 +61,7 @@ func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	source, period, state := q.text("source"), q.text("period"), q.text("state")
 	wanted := func(yield func(api.Delivery) bool) {
 		for v := range allDeliveries(snap, t) {
@@ -127,6 +128,7 @@ func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	receipt, err := h.loader.Revert(r.Context(), id)
 	if err != nil {
 		return err
@@ -139,6 +141,7 @@ func (h deliveryHandlers) approve(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
+
 	receipt, err := h.loader.Approve(r.Context(), id, principalOf(r))
 	if err != nil {
 		return err
@@ -151,6 +154,7 @@ func (h deliveryHandlers) reject(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	receipt, err := h.loader.Reject(r.Context(), id, paramsOf(r).text("reason"), principalOf(r))
 	if err != nil {
 		return err

@@ -47,6 +47,7 @@ func (h healthHandlers) ready(w http.ResponseWriter, _ *http.Request) error {
 	if h.draining.Load() {
 		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
+
 	if err := h.node.Ready(); err != nil {
 		return errs.New(errs.Unavailable, "not-ready", "this node is not ready: %w", err)
 	}

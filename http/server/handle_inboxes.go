@@ -87,6 +87,7 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(r, &spec); err != nil {
 		return err
 	}
+
 	v, err := h.inboxes.Put(r.PathValue("name"), spec)
 	if err != nil {
 		return err

@@ -73,6 +73,7 @@ func (h jobHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	j, err := h.jobs.Get(id)
 	if err != nil {
 		return err

@@ -85,6 +85,7 @@ func (h loadHandlers) loadFile(
 	if err := applyPattern(q, name); err != nil {
 		return nil, err
 	}
+
 	req, err := ingest.ParseRequest(q.text)
 	if err != nil {
 		return nil, err

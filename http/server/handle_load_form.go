@@ -127,6 +127,7 @@ func (f *formFile) Read(p []byte) (int, error) {
 	if f.err != nil {
 		return 0, f.err
 	}
+
 	n, err := f.Part.Read(p)
 	switch {
 	case errors.Is(err, io.EOF):

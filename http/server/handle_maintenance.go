@@ -55,6 +55,7 @@ func (h maintenanceHandlers) listBackups(w http.ResponseWriter, r *http.Request)
 	if err != nil {
 		return err
 	}
+
 	numbered := func(yield func(keyedItem) bool) {
 		for _, v := range all {
 			if !yield(keyedItem{string(api.MustMarshal(v)), v}) {

@@ -51,6 +51,7 @@ func (h mappingHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	var views []mappingResponse
 	for _, d := range snap.Documents(ingest.MappingKind, t.ID) {
 		v, err := describeMapping(t.Name, d)
@@ -111,6 +112,7 @@ func (h mappingHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if err := tables.DeleteDocument(r.Context(), h.catalog, ingest.MappingKind, t.ID, sourceOf(r)); err != nil {
 		return err
 	}

@@ -87,6 +87,7 @@ func (h nodeHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil {
 		return q.err
 	}
+
 	if err := h.cluster.Remove(r.Context(), r.PathValue("id"), force); err != nil {
 		return err
 	}

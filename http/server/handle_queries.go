@@ -86,6 +86,7 @@ func (h queryHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	v, err := h.queries.Get(id, principalOf(r))
 	if err != nil {
 		return err
@@ -98,6 +99,7 @@ func (h queryHandlers) cancel(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if q := findRunning(h.engine, id); q != nil && q.Principal == principalOf(r) {
 		h.engine.Cancel(id)
 		return writeJSON(w, http.StatusOK, background.Status{
@@ -142,6 +144,7 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if err := v.CheckResult(); err != nil {
 		return err
 	}

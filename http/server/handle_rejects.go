@@ -69,6 +69,7 @@ func (h rejectHandlers) resend(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	in, err := h.loader.Resend(r.Context(), id)
 	if err != nil {
 		return err
@@ -84,6 +85,7 @@ func sendRejects(w http.ResponseWriter, r *http.Request, in io.ReadCloser, media
 	if err != nil {
 		return err
 	}
+
 	if _, err := io.Copy(body, in); err != nil {
 		return err
 	}

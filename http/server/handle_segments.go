@@ -39,6 +39,7 @@ func (h segmentHandlers) listPartitions(w http.ResponseWriter, r *http.Request) 
 	if err != nil {
 		return err
 	}
+
 	byPath := map[string]*api.Partition{}
 	for seg := range snap.Segments(t.ID) {
 		path := t.PartitionPath(seg.Partition)
@@ -64,6 +65,7 @@ func (h segmentHandlers) listSegments(w http.ResponseWriter, r *http.Request) er
 	if err != nil {
 		return err
 	}
+
 	show := func(seg *schema.Segment) any {
 		v := api.Segment{
 			ID:        seg.ID,

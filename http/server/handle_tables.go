@@ -141,6 +141,7 @@ func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 	if _, _, err := tableOf(h.catalog, r); err != nil {
 		return err
 	}
+
 	if err := tables.Drop(r.Context(), h.catalog, r.PathValue("t")); err != nil {
 		return err
 	}
@@ -186,6 +187,7 @@ func (h tableHandlers) compact(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if err := t.RefuseAttached("their segments are not merged"); err != nil {
 		return err
 	}
@@ -205,6 +207,7 @@ func (h tableHandlers) ddl(w http.ResponseWriter, r *http.Request) error {
 	if _, _, err := tableOf(h.catalog, r); err != nil {
 		return err
 	}
+
 	text, err := h.node.DDL(r.PathValue("t"), q.text("for"))
 	if err != nil {
 		return err

@@ -181,6 +181,7 @@ func (h uploadHandlers) patch(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if media := r.Header.Get("Content-Type"); media != api.TusChunkMedia {
 		return errs.New(errs.MediaType, "bad-content-type", "Content-Type %q is not supported here", media).
 			WithHint("send %s", api.TusChunkMedia)
@@ -234,6 +235,7 @@ func (h uploadHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if err := h.uploads.Remove(r.Context(), id); err != nil {
 		return err
 	}
@@ -335,6 +337,7 @@ func commitValues(r *http.Request) (map[string]string, error) {
 		if !slices.Contains(known, name) {
 			return nil, unknownParameter(name, known)
 		}
+
 		if _, twice := out[name]; twice {
 			return nil, repeatedParameter(name)
 		}

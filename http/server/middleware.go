@@ -28,10 +28,12 @@ func (s *Server) wrap(rt route) http.Handler {
 		if e, ok := w.(interface{ Unwrap() http.ResponseWriter }); ok {
 			w = e.Unwrap() // bypass echo's writer; requestState already counts bytes
 		}
+
 		control, start := http.NewResponseController(w), time.Now()
 		state := &requestState{ResponseWriter: w, control: control, idle: s.cfg.IdleWrite, http2: r.ProtoMajor >= 2}
 		r.Body = &idleTimeoutBody{ReadCloser: r.Body, control: control, idle: s.cfg.IdleRead, http2: state.http2}
 		r = withState(r, state)
+
 		err := s.dispatch(rt, state, r)
 		s.finish(rt, state, r, err, time.Since(start))
 		state.extendDeadline() // for the final flush by net/http

@@ -124,7 +124,7 @@ func TestJobThroughAnyNode(t *testing.T) {
 
 	if a := n[2].send(t, "GET", "/v1/jobs/01a20516-7796-720c-b38f-72fd1bcabb3f", "", name,
 		token); a.status != http.StatusNotFound || a.code() != "unknown-job" {
-		t.Errorf("nobody's job: %d %s", a.status, a.body)
+		t.Errorf("unknown job: %d %s", a.status, a.body)
 	}
 }
 
@@ -248,7 +248,7 @@ func TestUnreachableMember(t *testing.T) {
 	w.nodes["n3"].Close()
 	a := n[0].send(t, "GET", "/v1/jobs/01a20516-7796-720c-b38f-72fd1bcabb3f", "")
 	if a.status != http.StatusServiceUnavailable || a.code() != "node-unreachable" ||
-		!strings.Contains(a.body, "node n3 cannot") {
+		!strings.Contains(a.body, "node n3 did not respond") {
 		t.Errorf("a job: %d %s", a.status, a.body)
 	}
 	if a = n[0].send(t, "GET", "/v1/jobs", ""); a.status != http.StatusOK ||

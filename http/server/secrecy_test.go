@@ -59,7 +59,7 @@ func TestLogsHoldNoData(t *testing.T) {
 	for where, text := range map[string]string{"log": r.log.String(), "metrics": send("GET", "/metrics", "").body} {
 		for line := range strings.Lines(text) {
 			if strings.Contains(strings.ToLower(line), "mark") {
-				t.Errorf("the %s tells: %s", where, line)
+				t.Errorf("the %s leaks: %s", where, line)
 			}
 		}
 	}
@@ -76,12 +76,12 @@ func TestStoredResultsArePrivate(t *testing.T) {
 		t.Fatalf("%d %s", a.status, a.body)
 	}
 
-	folders, err := filepath.Glob(filepath.Join(r.dir, "*"))
-	if err != nil || len(folders) != 1 {
-		t.Fatalf("%v, %v", folders, err)
+	dirs, err := filepath.Glob(filepath.Join(r.dir, "*"))
+	if err != nil || len(dirs) != 1 {
+		t.Fatalf("%v, %v", dirs, err)
 	}
 
-	for _, name := range append(folders, r.dir) {
+	for _, name := range append(dirs, r.dir) {
 		if st, err := os.Stat(name); err != nil || st.Mode().Perm()&0o007 != 0 {
 			t.Errorf("%s: %v, %v", name, st.Mode(), err)
 		}

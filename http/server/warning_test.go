@@ -20,10 +20,10 @@ func TestWarningsReachEveryFormat(t *testing.T) {
 		} {
 			got := a.header.Values("Assay-Warning")
 			if len(got) != 1 || !strings.HasSuffix(got[0], "(MySQL 1292)") || strings.Contains(got[0], "hemolytic") {
-				t.Errorf("%s, answer %d: warnings %q", format, i, got)
+				t.Errorf("%s, response %d: warnings %q", format, i, got)
 			}
 			if format == "json" && !strings.Contains(a.body, `"mysql_errno":1292`) {
-				t.Errorf("answer %d: %s", i, a.body)
+				t.Errorf("response %d: %s", i, a.body)
 			}
 		}
 	}

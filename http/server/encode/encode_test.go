@@ -279,8 +279,8 @@ func TestTableOfLongCells(t *testing.T) {
 // Most batches are slices of longer vectors, whose string offsets do not start at zero.
 func TestArrowOfSlicedVector(t *testing.T) {
 	fields := []batch.Field{{Name: "s", Type: schema.TypeVarchar}}
-	piece := &batch.Vector{Type: schema.TypeVarchar, Len: 2, Off: []uint32{5, 8, 10}, Data: []byte("firstonetwrest")}
-	text := write(t, encode.Arrow, encode.Options{}, fields, &batch.Batch{Len: 2, Cols: []*batch.Vector{piece}})
+	sliced := &batch.Vector{Type: schema.TypeVarchar, Len: 2, Off: []uint32{5, 8, 10}, Data: []byte("firstonetwrest")}
+	text := write(t, encode.Arrow, encode.Options{}, fields, &batch.Batch{Len: 2, Cols: []*batch.Vector{sliced}})
 	rows, err := encode.ReadArrow(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)

@@ -27,6 +27,7 @@ the startup time and memory use of 'assay serve', and the planning time of state
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return bc.catalog(cmd.Context(), f) },
 	}
+
 	fl := cmd.Flags()
 	fl.IntVar(&f.cfg.Shape.Segments, "segments", 100_000, "live segments")
 	fl.IntVar(&f.cfg.Shape.PerDelivery, "per-delivery", 24, "segments per delivery")

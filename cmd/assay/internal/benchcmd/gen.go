@@ -37,6 +37,7 @@ nearly unique keys (DIR/samples.csv).`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return bc.gen(cmd.Context(), f) },
 	}
+
 	fl := cmd.Flags()
 	specFlags(fl, &f.spec, 24_000_000)
 	fl.StringVar(&f.kind, "table", "labs", "labs, events or samples")
@@ -70,8 +71,11 @@ func (bc benchCmd) gen(ctx context.Context, f *genFlags) error {
 	return nil
 }
 
+// generator writes the files of one data set to dir.
+type generator func(ctx context.Context, dir string, workers int, progress datagen.Progress) error
+
 // writer returns the generator for the selected table.
-func (f *genFlags) writer() (func(ctx context.Context, dir string, workers int, progress datagen.Progress) error, error) {
+func (f *genFlags) writer() (generator, error) {
 	switch f.kind {
 	case "labs":
 		set, err := datagen.New(f.spec)

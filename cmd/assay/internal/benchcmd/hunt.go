@@ -32,6 +32,7 @@ minimized and saved as a test case. DuckDB is installed from npm. No server is n
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return bc.hunt(cmd.Context(), f) },
 	}
+
 	fl := cmd.Flags()
 	fl.Uint64Var(&f.cfg.Seed, "seed", 1, "seed of the first table; incremented for each further table")
 	fl.Float64Var(&f.minutes, "minutes", 0, "stop starting tables after this many minutes (default 2 without --tables)")

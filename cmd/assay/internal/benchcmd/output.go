@@ -43,6 +43,7 @@ func writeFile(name string, write func(io.Writer) error) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return fmt.Errorf("create directory: %w", err)
 	}
+
 	f, err := os.Create(name)
 	if err != nil {
 		return fmt.Errorf("create file: %w", err)
@@ -68,6 +69,7 @@ func checkPage(name string) error {
 	if name == "" {
 		return nil
 	}
+
 	if _, err := os.ReadFile(name); err != nil {
 		return cli.Usagef("--page must be an existing file with section markers: %w", err)
 	}

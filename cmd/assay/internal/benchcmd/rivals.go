@@ -53,6 +53,7 @@ and ratios are capped at 10 in means.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return bc.rivals(cmd.Context(), f) },
 	}
+
 	fl := cmd.Flags()
 	fl.StringSliceVar(&f.tracks, "track", []string{"same", "own"},
 		"tracks to run: "+strings.Join(contest.Tracks(), " ")+", or all")
@@ -83,6 +84,7 @@ func (bc benchCmd) rivals(ctx context.Context, f *rivalFlags) error {
 	if err := cli.CheckFormat(f.output); err != nil {
 		return err
 	}
+
 	if err := checkPage(f.page); err != nil {
 		return err
 	}
@@ -136,6 +138,7 @@ func (bc benchCmd) runTracks(ctx context.Context, f *rivalFlags) error {
 		if err != nil {
 			return fmt.Errorf("track %s: %w", track, err)
 		}
+
 		if err := bc.writeTrack(f, r); err != nil {
 			return err
 		}
@@ -177,6 +180,7 @@ func (bc benchCmd) writeTrackFiles(f *rivalFlags, r *report.Result) error {
 		f.cfg.Say("no plot: nothing was compared")
 		return nil
 	}
+
 	if err := writeFile(plot, r.Plot); err != nil {
 		return err
 	}

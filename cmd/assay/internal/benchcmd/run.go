@@ -50,6 +50,7 @@ To compare with other engines on one machine, use 'assay bench rivals'.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return bc.run(cmd.Context(), f) },
 	}
+
 	fl := cmd.Flags()
 	fl.StringVar(&f.mix, "mix", "dashboard", strings.Join(drive.Mixes(), ", ")+", or a file of statements")
 	fl.StringSliceVar(&f.queries, "questions", nil, "run only these queries from the mix")
@@ -87,6 +88,7 @@ func (bc benchCmd) run(ctx context.Context, f *runFlags) error {
 	if err != nil {
 		return err
 	}
+
 	if err := c.Describe(ctx, r); err != nil {
 		f.cfg.Say("%v; the node count is omitted from the result", err)
 	}

@@ -72,6 +72,7 @@ func (bc benchCmd) scale(ctx context.Context, f *scaleFlags) error {
 	if err := cli.CheckFormat(f.output); err != nil {
 		return err
 	}
+
 	if err := checkPage(f.page); err != nil {
 		return err
 	}

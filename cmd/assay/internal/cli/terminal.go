@@ -26,6 +26,7 @@ func IsTerminal(stream any) bool {
 	if !ok {
 		return false
 	}
+
 	st, err := f.Stat()
 	return err == nil && st.Mode()&os.ModeCharDevice != 0 && f.Name() != os.DevNull
 }

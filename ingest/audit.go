@@ -7,12 +7,12 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Audit holds a delivery's books in the catalog against its files: the rows that its segments had when they were sealed, the receipt,
-// and as many rejected records as were counted.
+// Audit checks a delivery's counts in the catalog against its receipt, its sealed segments and its rejects file.
 func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
 	if d.Purged {
 		return nil
 	}
+
 	unbalanced := func(format string, args ...any) error {
 		return errs.New(errs.Corrupt, "ledger", "delivery "+d.ID.String()+": "+format, args...)
 	}
@@ -20,13 +20,20 @@ func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
 	if err != nil {
 		return err
 	}
-	if d.RecordsIn != d.Accepted+d.Gone+d.Rejected || r.Deleted != d.Gone || r.RecordsIn != d.RecordsIn || r.Accepted != d.Accepted || r.Rejected != d.Rejected || r.SHA256 != d.SHA256 {
-		return unbalanced("%d records in, %d accepted and %d rejected; its receipt says %d, %d and %d", d.RecordsIn, d.Accepted, d.Rejected, r.RecordsIn, r.Accepted, r.Rejected)
+
+	balanced := d.RecordsIn == d.Accepted+d.Gone+d.Rejected
+	sameInput := r.RecordsIn == d.RecordsIn && r.SHA256 == d.SHA256
+	sameOutcome := r.Accepted == d.Accepted && r.Rejected == d.Rejected && r.Deleted == d.Gone
+	if !balanced || !sameInput || !sameOutcome {
+		return unbalanced("%d records in, %d accepted and %d rejected; its receipt says %d, %d and %d",
+			d.RecordsIn, d.Accepted, d.Rejected, r.RecordsIn, r.Accepted, r.Rejected)
 	}
+
 	rows := int64(0)
 	for i := range r.Segments {
 		rows += r.Segments[i].Rows
 	}
+
 	if rows != d.Accepted {
 		return unbalanced("%d rows were sealed and %d accepted", rows, d.Accepted)
 	}
@@ -37,18 +44,13 @@ func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
 }
 
 func (l *Loader) auditRejects(ctx context.Context, d *catalog.Delivery, unbalanced func(string, ...any) error) error {
-	kept := int64(0)
-	err := l.EachReject(ctx, d, func(struct {
-		Line, ByteOffset    int64
-		Column, Reason, Raw string
-		RawBytes            int64
-	},
-	) error {
-		kept++
+	stored := int64(0)
+	err := l.EachReject(ctx, d, func(RejectRecord) error {
+		stored++
 		return nil
 	})
-	if err == nil && kept != d.Rejected {
-		err = unbalanced("%d records were rejected and %d are kept", d.Rejected, kept)
+	if err == nil && stored != d.Rejected {
+		err = unbalanced("%d records were rejected and %d are stored", d.Rejected, stored)
 	}
 	return err
 }

@@ -14,10 +14,12 @@ func TestAudit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d, _ := r.log.Snapshot().Delivery(rec.DeliveryID)
 	if err := r.loader.Audit(context.Background(), d); err != nil {
 		t.Fatal(err)
 	}
+
 	for what, change := range map[string]func(accepted, rejected, in *int64){
 		"a row more":    func(a, _, in *int64) { *a, *in = *a+1, *in+1 },
 		"a reject less": func(_, r, in *int64) { *r, *in = *r-1, *in-1 },

@@ -6,6 +6,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
@@ -14,7 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Alteration is a statement that deletes or updates rows of some deliveries.
+// Alteration is a statement that deletes or updates rows.
 type Alteration struct {
 	Table *schema.Table
 	Kind  string // "delete" or "update"
@@ -23,16 +25,16 @@ type Alteration struct {
 	Statement
 }
 
-// AlteredPart is what a statement makes of one delivery.
+// AlteredPart is a statement's effect on one delivery.
 type AlteredPart struct {
 	Delivery schema.ID
-	Gone     int64 // rows that it loses
+	Gone     int64 // rows deleted
 
-	// Open gives the rows that it has afterwards, in any order and with the table's columns.
+	// Open returns the delivery's rows after the statement, in any order, with the table's columns.
 	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
 }
 
-// ReceiptChange is a statement that changed rows of a delivery since it was loaded.
+// ReceiptChange records a statement that changed a delivery's rows after the load.
 type ReceiptChange struct {
 	ID   schema.ID `json:"id"`
 	Kind string    `json:"kind"`
@@ -41,7 +43,7 @@ type ReceiptChange struct {
 	*StatementNote
 }
 
-// changeID is what a change is known by: the same for the same key.
+// changeID derives the change's ID from the idempotency key, if there is one.
 func (s *Statement) changeID() schema.ID {
 	if s.Key == "" {
 		return schema.NewID()
@@ -50,25 +52,30 @@ func (s *Statement) changeID() schema.ID {
 	return schema.ID(sum[:len(schema.ID{})])
 }
 
-// Changed returns the change that a statement with this key made before.
+// Changed returns the change made by an earlier statement with the same key, or nil.
 func (l *Loader) Changed(s *Statement) (*catalog.Change, error) {
 	if s.Key == "" {
 		return nil, nil
 	}
+
 	c, ok := l.cfg.Catalog.Snapshot().Change(s.changeID())
 	switch {
 	case !ok:
 		return nil, nil
-	case c.Statement != cutText(s.Text, catalog.MaxStatementBytes):
-		return nil, errs.New(errs.Meaning, "idempotency-key-reused", "the key was used for another statement, which made change %s", c.ID).WithHint("use a new key for each statement")
+	case c.Statement != truncate(s.Text, catalog.MaxStatementBytes):
+		return nil, errs.New(errs.Meaning, "idempotency-key-reused",
+			"the key was used for another statement, which made change %s", c.ID).
+			WithHint("use a new key for each statement")
 	case c.Reverted != 0:
-		return nil, errs.New(errs.Conflict, "change-reverted", "the statement with this key was done as change %s and reverted since", c.ID).WithHint("use a new key to do it once more")
+		return nil, errs.New(errs.Conflict, "change-reverted",
+			"the statement with this key was done as change %s and reverted since", c.ID).
+			WithHint("use a new key to do it once more")
 	}
 	return &c, nil
 }
 
-// Change writes every delivery that a statement changes anew, without the rows that go or with others in place of those that are updated,
-// and puts all of them in force by one command. On any error nothing was changed, save for "outcome-unknown".
+// Change rewrites every delivery that a statement affects and commits them all with one command. On any error except
+// "outcome-unknown", nothing was changed.
 func (l *Loader) Change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
 	c, err := l.change(ctx, a)
 	return c, classify(ctx, err)
@@ -77,39 +84,48 @@ func (l *Loader) Change(ctx context.Context, a *Alteration) (*catalog.Change, er
 func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
 	started := time.Now()
 	cmd := &catalog.ChangeRows{Expect: a.Table.Version, Change: catalog.Change{
-		ID: a.changeID(), Table: a.Table.ID, Kind: a.Kind, Statement: cutText(a.Text, catalog.MaxStatementBytes), By: cutText(a.By, catalog.MaxReasonBytes), Rows: a.Rows,
+		ID:        a.changeID(),
+		Table:     a.Table.ID,
+		Kind:      a.Kind,
+		Statement: truncate(a.Text, catalog.MaxStatementBytes),
+		By:        truncate(a.By, catalog.MaxReasonBytes),
+		Rows:      a.Rows,
 	}}
 	for i := range a.Parts {
-		form, err := l.reform(ctx, a, &a.Parts[i], cmd.Change.ID)
+		form, err := l.rewriteDelivery(ctx, a, &a.Parts[i], cmd.Change.ID)
 		if err != nil {
-			return nil, fmt.Errorf("write delivery %s anew: %w", a.Parts[i].Delivery, err)
+			return nil, fmt.Errorf("rewrite delivery %s: %w", a.Parts[i].Delivery, err)
 		}
 		cmd.Forms = append(cmd.Forms, *form)
 	}
+
 	cmd.Change.At = time.Now().UnixMicro()
 	cmd.StartedAt = l.cfg.Catalog.Snapshot().Began(time.Now(), time.Since(started))
 	failpoint.Hit("change/proposing")
 	res, err := l.cfg.Catalog.Propose(ctx, cmd)
 	failpoint.Hit("change/proposed")
 	if err == nil {
-		l.cfg.Logger.Info("rows changed", "change", cmd.Change.ID, "kind", a.Kind, "table", a.Table.Name, "rows", a.Rows, "deliveries", len(a.Parts), "elapsed", time.Since(started).Round(time.Millisecond))
+		l.cfg.Logger.Info("rows changed", "change", cmd.Change.ID, "kind", a.Kind, "table", a.Table.Name,
+			"rows", a.Rows, "deliveries", len(a.Parts), "elapsed", time.Since(started).Round(time.Millisecond))
 		return res.Change, nil
 	}
-	if c, ok := l.changeThere(cmd.Change.ID, err); ok {
+
+	if c, ok := l.findChange(cmd.Change.ID, err); ok {
 		return c, nil
 	}
 	if e := errs.As(err); e != nil && e.Code == "outcome-unknown" {
-		return nil, errs.New(errs.Unavailable, e.Code, "it is not known whether change %s was made: %w", cmd.Change.ID, err).WithHint("look for it in assay.changes before you run the statement again")
+		return nil, errs.New(errs.Unavailable, e.Code, "it is not known whether change %s was made: %w",
+			cmd.Change.ID, err).WithHint("look for it in assay.changes before you run the statement again")
 	}
 	return nil, err
 }
 
-// changeThere looks for a change after a lost reply.
-func (l *Loader) changeThere(id schema.ID, err error) (*catalog.Change, bool) {
+// findChange looks for a change in the catalog after a lost response.
+func (l *Loader) findChange(id schema.ID, err error) (*catalog.Change, bool) {
 	if e := errs.As(err); e != nil && e.Kind != errs.Unavailable && e.Kind != errs.Timeout && e.Kind != errs.Canceled {
 		return nil, false
 	}
-	for until := time.Now().Add(readBackFor); ; time.Sleep(20 * time.Millisecond) {
+	for until := time.Now().Add(outcomeTimeout); ; time.Sleep(20 * time.Millisecond) {
 		if c, ok := l.cfg.Catalog.Snapshot().Change(id); ok {
 			return &c, true
 		}
@@ -119,40 +135,54 @@ func (l *Loader) changeThere(id schema.ID, err error) (*catalog.Change, bool) {
 	}
 }
 
-// reform writes one delivery as it is afterwards. Its books go on: what was rejected is kept beside the new form.
-func (l *Loader) reform(ctx context.Context, a *Alteration, p *AlteredPart, change schema.ID) (*catalog.Form, error) {
+// rewriteDelivery writes the new version of one delivery. Its counts and rejects carry over.
+func (l *Loader) rewriteDelivery(
+	ctx context.Context, a *Alteration, p *AlteredPart, change schema.ID,
+) (*catalog.Form, error) {
 	old, err := l.find(p.Delivery)
 	if err != nil {
 		return nil, err
 	}
+
 	was, err := l.readReceipt(ctx, old)
 	if err != nil {
 		return nil, err
 	}
+
 	ld, err := l.newStatement(a.Table.Name, old.Source, old.Period)
 	if err != nil {
 		return nil, err
 	}
+
 	rows, end, err := p.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer end() //nolint:errcheck // all rows have come by then, or there is an error already
-	w := newWriting(ld, nil, &target{table: a.Table, expect: a.Table.Version})
-	sealed, _, err := w.store(ctx, rows, func(r *Receipt, draft *storage.Draft) error {
-		r.follow(was, ReceiptChange{ID: change, Kind: a.Kind, At: r.LoadedAt, Gone: p.Gone, StatementNote: a.note()})
-		return l.keepRejects(ctx, old, draft)
+	defer end() //nolint:errcheck // by then all rows were read, or another error is returned
+
+	target := &infer.Target{Table: a.Table, Version: a.Table.Version}
+	sealed, _, err := ld.storeRows(ctx, target, rows, func(r *Receipt, draft *storage.Draft) error {
+		r.inherit(was, ReceiptChange{ID: change, Kind: a.Kind, At: r.LoadedAt, Gone: p.Gone, StatementNote: a.note()})
+		return l.copyRejects(ctx, old, draft)
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	var d catalog.Delivery
-	ld.complete(&d, w, sealed)
-	return &catalog.Form{Of: old.ID, ID: ld.id, Gone: p.Gone, ColumnBytes: d.ColumnBytes, Files: d.Files, Segments: sealed.Segments}, nil
+	describeFiles(&d, a.Table, sealed)
+	return &catalog.Form{
+		Of:          old.ID,
+		ID:          ld.id,
+		Gone:        p.Gone,
+		ColumnBytes: d.ColumnBytes,
+		Files:       d.Files,
+		Segments:    sealed.Segments,
+	}, nil
 }
 
-// follow makes a receipt that of a delivery whose rows were changed: what was sent stays as it was told.
-func (r *Receipt) follow(was *Receipt, c ReceiptChange) {
+// inherit turns r into the receipt of a rewritten delivery. The facts about the original upload are preserved.
+func (r *Receipt) inherit(was *Receipt, c ReceiptChange) {
 	now := *was
 	now.DeliveryID, now.Accepted, now.Segments = r.DeliveryID, r.Accepted, r.Segments
 	for i := range r.Columns {
@@ -162,29 +192,30 @@ func (r *Receipt) follow(was *Receipt, c ReceiptChange) {
 			}
 		}
 	}
+
 	now.Columns, now.Duplicate, now.Comparison = r.Columns, false, nil
 	now.Deleted += c.Gone
 	now.Changes = append(now.Changes[:len(now.Changes):len(now.Changes)], c)
 	*r = now
 }
 
-// keepRejects copies the rejected records beside a new form of their delivery.
-func (l *Loader) keepRejects(ctx context.Context, old *catalog.Delivery, draft *storage.Draft) error {
+// copyRejects copies a delivery's rejects file into the draft of its new version.
+func (l *Loader) copyRejects(ctx context.Context, old *catalog.Delivery, draft *storage.Draft) error {
 	if old.Rejected == 0 {
 		return nil
 	}
-	from, err := l.open(ctx, old, rejectsFile)
+	from, err := l.openSideFile(ctx, old, reject.FileName)
 	if err != nil {
 		return err
 	}
 	defer from.Close()
-	return draft.File(rejectsFile, func(out io.Writer) error {
+	return draft.File(reject.FileName, func(out io.Writer) error {
 		_, err := io.Copy(out, from)
 		return err
 	})
 }
 
-// RevertChange puts back every delivery as it was before a statement changed it.
+// RevertChange restores every delivery that a statement changed.
 func (l *Loader) RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error) {
 	res, err := l.cfg.Catalog.Propose(ctx, &catalog.RevertDelivery{Delivery: change, At: time.Now().UnixMicro()})
 	if err != nil {

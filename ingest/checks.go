@@ -7,24 +7,24 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// ChecksKind is the kind of the catalog's document that keeps a table's Checks.
+// ChecksKind is the kind of catalog document that stores a table's Checks.
 const ChecksKind = "checks"
 
-// Checks say how a delivery is compared with the one of its source's previous period, and what follows from a difference.
+// Checks configures the comparison of a delivery with its source's previous period.
 type Checks struct {
-	RowsChange  float64 `json:"rows_change"`  // share by which the number of rows may change, 0.5 for a half; 0: any
-	NullsChange float64 `json:"nulls_change"` // by how much the share of NULLs of a column may change, 0.2 for 20 in 100; 0: any
-	NewCodes    bool    `json:"new_codes"`    // values that a text column of at most 100 distinct ones did not have
-	Ranges      bool    `json:"ranges"`       // numbers beyond the earlier range by more than its width
-	OnBreach    string  `json:"on_breach"`    // "warn", or "hold": someone has to approve the delivery
+	RowsChange  float64 `json:"rows_change"`  // allowed relative change in row count; 0 disables
+	NullsChange float64 `json:"nulls_change"` // allowed change in a column's NULL fraction; 0 disables
+	NewCodes    bool    `json:"new_codes"`    // flag new values in text columns with up to 100 distinct ones
+	Ranges      bool    `json:"ranges"`       // flag numbers outside the old range by more than its width
+	OnBreach    string  `json:"on_breach"`    // "warn", or "hold" for approval
 }
 
-// DefaultChecks hold where a table has none of its own: they warn.
+// DefaultChecks returns the checks for tables that have none. They only warn.
 func DefaultChecks() Checks {
 	return Checks{RowsChange: 0.5, NullsChange: 0.2, NewCodes: true, Ranges: true, OnBreach: "warn"}
 }
 
-// Validate refuses what cannot be meant.
+// Validate rejects out-of-range settings.
 func (c *Checks) Validate() error {
 	switch {
 	case c.RowsChange < 0 || c.RowsChange > 1000 || c.RowsChange != c.RowsChange:
@@ -37,7 +37,7 @@ func (c *Checks) Validate() error {
 	return nil
 }
 
-// Body is the JSON that the catalog keeps.
+// Body returns the JSON stored in the catalog.
 func (c *Checks) Body() string {
 	text, err := json.Marshal(c)
 	if err != nil {
@@ -46,7 +46,7 @@ func (c *Checks) Body() string {
 	return string(text)
 }
 
-// ChecksOf returns the checks of a table; own tells that they are not the default ones.
+// ChecksOf returns a table's checks. own is false if they are the defaults.
 func ChecksOf(snap *catalog.Snapshot, table uint32) (c Checks, own bool, err error) {
 	c = DefaultChecks()
 	doc, ok := snap.Document(ChecksKind, table, "")

@@ -2,12 +2,11 @@ package ingest
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"io"
-	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -15,174 +14,133 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// receiptFile is the side file that keeps a delivery's receipt, but for what only the catalog knows.
-const receiptFile = "receipt.json"
-
-// commit seals the draft, copies it as the ack asks, and brings it into force by one command.
-func (w *writing) commit(ctx context.Context, draft *storage.Draft) (*Receipt, error) {
-	ld := w.ld
+// commit validates the conversion, seals and replicates the draft, and proposes it to the catalog.
+func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
+	ld := c.ld
+	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
+		return duplicate, err
+	}
 	failpoint.Hit("load/converted")
-	ld.report(PhaseSeal, w)
-	finished, err := draft.Finish(ctx)
+
+	c.reportPhase(PhaseSeal)
+	segments, err := c.totals.Verify(ctx, ld.id, c.draft)
 	if err != nil {
 		return nil, err
 	}
-	if err := w.compare(finished); err != nil {
-		return nil, err
-	}
 	failpoint.Hit("load/read-back")
-	receipt := w.receipt()
-	receipt.addSegments(finished.Segments, w.target.table)
-	w.profile.fill(receipt, w.target.table, finished.Segments)
-	hold := w.compareWithPrevious(ctx, receipt)
-	if err := w.sideFiles(draft, receipt); err != nil {
+
+	receipt := c.receipt()
+	receipt.addSegments(segments, c.target.Table)
+	hold := c.compareWithPrevious(ctx, receipt)
+	if c.rejects.Count > 0 {
+		if err := c.draft.File(reject.FileName, c.rejects.CopyTo); err != nil {
+			return nil, fmt.Errorf("store rejects: %w", err)
+		}
+	}
+	if err := c.draft.File(receiptFile, receipt.encode); err != nil {
 		return nil, err
 	}
 	failpoint.Hit("load/side-files")
-	sealed, err := draft.Seal(ctx)
+
+	sealed, err := c.draft.Seal(ctx)
 	if err != nil {
 		return nil, err
 	}
 	failpoint.Hit("load/sealed")
+
 	if ld.ack != AckLocal {
-		ld.report(PhaseMirror, w)
+		c.reportPhase(PhaseMirror)
 	}
-	if err := ld.copy(ctx, sealed); err != nil {
+	if err := ld.replicate(ctx, sealed); err != nil {
 		return nil, err
 	}
-	ld.report(PhaseCommit, w)
-	return ld.propose(ctx, w, sealed, receipt, hold)
+	c.reportPhase(PhaseCommit)
+	return ld.propose(ctx, c.target, sealed, receipt, hold)
 }
 
-func (ld *load) report(phase Phase, w *writing) {
-	if ld.req.Progress != nil {
-		ld.req.Progress(Progress{Phase: phase, Bytes: w.feed.tally.bytes, Rows: w.rows, Rejects: w.ledger.count})
-	}
-}
-
-func (w *writing) sideFiles(draft *storage.Draft, r *Receipt) error {
-	if w.ledger.count > 0 {
-		if err := draft.File(rejectsFile, w.ledger.copyTo); err != nil {
-			return fmt.Errorf("keep rejects: %w", err)
-		}
-	}
-	return draft.File(receiptFile, func(out io.Writer) error { return json.NewEncoder(out).Encode(r) })
-}
-
-// receipt says what is known before the commit.
-func (w *writing) receipt() *Receipt {
-	ld, t := w.ld, &w.feed.tally
-	r := &Receipt{
-		DeliveryID: ld.id, Table: w.target.table.Name, Source: ld.req.Source, Period: ld.req.Period, SHA256: ld.sha, BytesIn: ld.bytes,
-		RecordsIn: t.records, Accepted: w.rows, Rejected: w.ledger.count, Blank: t.blank, Header: t.header,
-		Columns: []ReceiptColumn{}, Segments: []ReceiptSegment{}, LoadedAt: time.Now().UTC().Truncate(time.Microsecond),
-		Preamble: w.txt.lines, Trailer: t.trailer, Ledger: w.books(), HeaderLine: w.txt.topLine, RejectLines: w.ledger.lines, Problems: w.ledger.kinds.list,
-		Aside: append(append([]AsideLine(nil), w.txt.preamble...), w.feed.aside...), Dialect: w.txt.dialect, FirstRejects: w.ledger.first, Warnings: append([]string{}, w.target.warnings...),
-	}
-	if !ld.req.Amends.IsZero() {
-		r.Amends = &ld.req.Amends
-	}
-	if n := t.trailer; n > 0 && ld.req.Options.Trailer == "" {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("the last %s set aside as a trailer; declare trailer=0 if that is wrong", recordsAre(n)))
-	}
-	if w.txt.emptyLinesAreNull() && len(w.nulls) > 0 && slices.Min(w.nulls) > 0 {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("the file has one column, so an empty line is a record: %d of %d NULL",
-			slices.Min(w.nulls), w.rows))
-	}
-	for i, c := range w.target.table.Columns {
-		r.Columns = append(r.Columns, ReceiptColumn{Name: c.Name, Type: c.Type, Nulls: w.nulls[i], Hash: w.hashes[i], Form: w.target.form(i)})
-	}
-	return r
-}
-
-// addSegments names the segments and notes what their bounds say of the columns.
-func (r *Receipt) addSegments(list []schema.Segment, t *schema.Table) {
-	for i := range list {
-		s := &list[i]
-		r.Segments = append(r.Segments, ReceiptSegment{ID: s.ID, Rows: s.Rows, Bytes: s.Bytes, SHA256: s.SHA256})
-		for j, c := range t.Columns {
-			if exact(c.Type) {
-				r.Columns[j].Whole = max(r.Columns[j].Whole, storedDigits(s, c))
-			}
-		}
-	}
-}
-
-// propose is the one command: it brings the delivery into force, or keeps it until someone decides when there is a reason to hold it. When its reply is lost, the catalog is looked at; nothing is deleted whatever comes back.
-func (ld *load) propose(ctx context.Context, w *writing, sealed *storage.Sealed, r *Receipt, hold string) (*Receipt, error) {
-	cmd := ld.command(w, r, sealed.Segments)
-	ld.complete(&cmd.Delivery, w, sealed)
+// propose commits the delivery, or holds it for approval if hold gives a reason. After a lost response it consults the
+// catalog. It never deletes files: repair removes orphans.
+func (ld *load) propose(
+	ctx context.Context, target *infer.Target, sealed *storage.Sealed, r *Receipt, hold string,
+) (*Receipt, error) {
+	cmd := ld.command(target, r, sealed.Segments)
+	describeFiles(&cmd.Delivery, target.Table, sealed)
 	if ld.req.Intent != nil {
 		if err := ld.req.Intent(ld.id); err != nil {
-			return nil, fmt.Errorf("note the intent to commit delivery %s: %w", ld.id, err)
+			return nil, fmt.Errorf("record the intent to commit delivery %s: %w", ld.id, err)
 		}
 	}
 	if hold != "" {
 		return ld.proposeHold(ctx, cmd, r, hold)
 	}
+
 	failpoint.Hit("load/proposing")
-	res, err := ld.dated(ctx, cmd)
+	res, err := ld.proposeCommit(ctx, cmd)
 	failpoint.Hit("load/proposed")
 	if err != nil {
-		if d, ok := ld.readBack(err); ok {
+		if d, ok := ld.findCommitted(err); ok {
 			res, err = catalog.Result{Delivery: d}, nil
 		}
 	}
+
 	switch {
 	case err != nil:
 		return nil, ld.explain(err)
 	case res.Same:
-		return ld.again(ctx, res.Delivery, r.Table)
+		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)
 	}
+
 	r.fromCatalog(res.Delivery)
-	if err := ld.committed(ctx, res.Delivery); err != nil {
+	if err := ld.awaitDurableCommit(ctx, res.Delivery); err != nil {
 		return nil, err
 	}
-	ld.report(PhaseDone, w)
-	ld.l.cfg.Logger.Info("delivery loaded", "delivery", ld.id, "table", r.Table, "rows", r.Accepted, "rejected", r.Rejected,
+
+	ld.progress.enter(PhaseDone)
+	ld.loader.cfg.Logger.Info("delivery loaded", "delivery", ld.id, "table", r.Table, "rows", r.Accepted,
+		"rejected", r.Rejected,
 		"bytes", r.BytesIn, "segments", len(r.Segments), "elapsed", time.Since(ld.started).Round(time.Millisecond))
 	return r, nil
 }
 
-// began is when this load began, by the catalog's clock.
-func (ld *load) began() int64 {
-	return ld.l.cfg.Catalog.Snapshot().Began(time.Now(), time.Since(ld.started))
+// startedAt returns the load's start time by the catalog's clock.
+func (ld *load) startedAt() int64 {
+	return ld.snapshot().Began(time.Now(), time.Since(ld.started))
 }
 
-// dated proposes a commit, and once more when it looked old only because a node whose clock is ahead has committed since it was made.
-func (ld *load) dated(ctx context.Context, cmd *catalog.CommitDelivery) (catalog.Result, error) {
-	res, err := ld.l.cfg.Catalog.Propose(ctx, cmd)
-	if e := errs.As(err); e != nil && e.Code == "stale-load" && ld.began() > cmd.StartedAt {
-		cmd.StartedAt = ld.began()
-		return ld.l.cfg.Catalog.Propose(ctx, cmd)
+// proposeCommit proposes a commit. It retries once if the load looked stale only because a node with a fast clock
+// committed in the meantime.
+func (ld *load) proposeCommit(ctx context.Context, cmd *catalog.CommitDelivery) (catalog.Result, error) {
+	res, err := ld.loader.cfg.Catalog.Propose(ctx, cmd)
+	if e := errs.As(err); e != nil && e.Code == "stale-load" && ld.startedAt() > cmd.StartedAt {
+		cmd.StartedAt = ld.startedAt()
+		return ld.loader.cfg.Catalog.Propose(ctx, cmd)
 	}
 	return res, err
 }
 
-// again answers for content that is in force already, with the durability now asked for.
-func (ld *load) again(ctx context.Context, d *catalog.Delivery, table string) (*Receipt, error) {
-	if err := ld.secured(ctx, d); err != nil {
-		return nil, err
-	}
-	return ld.l.first(ctx, d, table)
-}
-
-// delivery is what the catalog keeps of the load, but for what its files say.
-func (ld *load) delivery(w *writing, r *Receipt) catalog.Delivery {
+// delivery builds the catalog record, except for the details of its files.
+func (ld *load) delivery(target *infer.Target, r *Receipt) catalog.Delivery {
 	return catalog.Delivery{
-		ID: ld.id, Table: w.target.table.ID, Source: r.Source, Period: r.Period, Named: ld.req.named(), SHA256: r.SHA256, Options: ld.options,
-		Append: ld.req.Mode == ModeAppend || !ld.req.Amends.IsZero(), Amends: ld.req.Amends, BytesIn: r.BytesIn, RecordsIn: r.RecordsIn, Accepted: r.Accepted, Rejected: r.Rejected,
+		ID: ld.id, Table: target.Table.ID, Source: r.Source, Period: r.Period, Named: ld.req.named(), SHA256: r.SHA256,
+		Options: ld.options,
+		Append:  ld.req.Mode == ModeAppend || !ld.req.Amends.IsZero(), Amends: ld.req.Amends, BytesIn: r.BytesIn,
+		RecordsIn: r.RecordsIn, Accepted: r.Accepted, Rejected: r.Rejected,
 		Blank: r.Blank, Header: r.Header, LoadedAt: r.LoadedAt.UnixMicro(),
 		Ledger: catalog.Ledger{
-			Text: r.Ledger.Text, Accepted: r.Ledger.Accepted, Rejected: r.Ledger.Rejected, Aside: r.Ledger.Aside, Preamble: r.Preamble, Trailer: r.Trailer,
+			Text:     r.Ledger.Text,
+			Accepted: r.Ledger.Accepted,
+			Rejected: r.Ledger.Rejected,
+			Aside:    r.Ledger.Skipped,
+			Preamble: r.Preamble,
+			Trailer:  r.Trailer,
 		},
 	}
 }
 
-// complete adds what was sealed.
-func (ld *load) complete(d *catalog.Delivery, w *writing, sealed *storage.Sealed) {
+// describeFiles adds the sizes and checksums of the sealed files to a delivery.
+func describeFiles(d *catalog.Delivery, table *schema.Table, sealed *storage.Sealed) {
 	d.Segments, d.Rows, d.Bytes = int32(len(sealed.Segments)), sealed.Rows, sealed.Bytes
-	for _, c := range w.target.table.Columns {
+	for _, c := range table.Columns {
 		d.ColumnBytes = append(d.ColumnBytes, catalog.ColumnBytes{Column: c.ID, Bytes: sealed.ColumnBytes[c.ID]})
 	}
 	for _, f := range sealed.Files {
@@ -190,20 +148,22 @@ func (ld *load) complete(d *catalog.Delivery, w *writing, sealed *storage.Sealed
 	}
 }
 
-// readBackFor is how long a commit of unknown outcome is looked for.
-const readBackFor = 10 * time.Second
+// outcomeTimeout is how long to look for a commit whose outcome is unknown.
+const outcomeTimeout = 10 * time.Second
 
-// readBack looks for the delivery after a lost reply. The context may have ended already: that is no reason not to know.
-func (ld *load) readBack(err error) (*catalog.Delivery, bool) {
+// findCommitted looks for the delivery in the catalog after a lost response, even if the request was canceled.
+func (ld *load) findCommitted(err error) (*catalog.Delivery, bool) {
 	if e := errs.As(err); e != nil && e.Kind != errs.Unavailable && e.Kind != errs.Timeout && e.Kind != errs.Canceled {
 		return nil, false
 	}
-	wait := time.NewTimer(readBackFor)
+
+	wait := time.NewTimer(outcomeTimeout)
 	defer wait.Stop()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
+
 	for {
-		if d, err := ld.l.find(ld.id); err == nil {
+		if d, err := ld.loader.find(ld.id); err == nil {
 			return d, true
 		}
 		if e := errs.As(err); e == nil || e.Code != "outcome-unknown" {
@@ -217,23 +177,30 @@ func (ld *load) readBack(err error) (*catalog.Delivery, bool) {
 	}
 }
 
-// explain adds what the sender should do to a refusal by the catalog.
+// explain adds advice for the sender to an error from the catalog.
 func (ld *load) explain(err error) error {
 	e := errs.As(err)
 	switch {
 	case e == nil:
 		return fmt.Errorf("commit delivery %s: %w", ld.id, err)
 	case e.Code == "outcome-unknown":
-		return errs.New(errs.Unavailable, e.Code, "it is not known whether delivery %s was committed: %w", ld.id, err).WithHint("send the same bytes again: they are never loaded twice")
+		return errs.New(errs.Unavailable, e.Code, "it is not known whether delivery %s was committed: %w", ld.id, err).
+			WithHint("send the same bytes again: they are never loaded twice")
 	case e.Code == "table-changed" && e.Hint == "":
-		return errs.New(errs.Conflict, e.Code, "%w", err).WithHint("the table was altered during the load: send the file again")
+		return errs.New(errs.Conflict, e.Code, "%w", err).
+			WithHint("the table was altered during the load: send the file again")
 	}
 	return err
 }
 
-func recordsAre(n int64) string {
-	if n == 1 {
-		return "record was"
+// command builds the catalog command that commits the delivery.
+func (ld *load) command(target *infer.Target, r *Receipt, segments []schema.Segment) *catalog.CommitDelivery {
+	cmd := &catalog.CommitDelivery{
+		Delivery: ld.delivery(target, r), Segments: segments, Replace: ld.req.replaces(), Force: ld.req.Force,
+		Expect: target.Version, StartedAt: ld.startedAt(),
 	}
-	return fmt.Sprintf("%d records were", n)
+	if target.Changed {
+		cmd.Table = target.Table
+	}
+	return cmd
 }

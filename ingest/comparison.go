@@ -9,19 +9,20 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Comparison is a delivery beside the one of its source's previous period.
+// Comparison compares a delivery with its source's previous period.
 type Comparison struct {
-	Delivery    schema.ID    `json:"delivery_id"` // the earlier one
+	Delivery    schema.ID    `json:"delivery_id"` // the earlier delivery
 	Period      string       `json:"period"`
 	Rows        int64        `json:"rows"`
-	Differences []Difference `json:"differences"` // beyond what the table's checks allow
+	Differences []Difference `json:"differences"` // breaches of the table's checks
 }
 
-// Difference is one thing that changed more than it may.
+// Difference is one breach of a check.
 type Difference struct {
 	Check  string `json:"check"` // rows, nulls, codes, range
 	Column string `json:"column,omitempty"`
@@ -31,98 +32,111 @@ type Difference struct {
 }
 
 const (
-	lookBack       = 12 // periods that may be missing between a delivery and the one that it is compared with
+	maxPeriodsBack = 12 // how many periods to search for a previous delivery
 	maxDifferences = 100
-	maxNewCodes    = 5 // named in a difference
+	maxNewCodes    = 5 // codes listed per difference
 )
 
-// compareWithPrevious adds the comparison to a receipt, and says why the delivery is to be held: "" when it is not. Only a delivery
-// that stands for a whole period is compared. What fails here fails no load: it is a warning.
-func (w *writing) compareWithPrevious(ctx context.Context, r *Receipt) (hold string) {
-	ld := w.ld
+// compareWithPrevious adds the comparison to a receipt and returns the reason to hold the delivery, if any. Only
+// deliveries that replace a whole period are compared. A failure to compare is only a warning.
+func (c *conversion) compareWithPrevious(ctx context.Context, r *Receipt) (hold string) {
+	ld := c.ld
 	if !ld.req.replaces() || r.Period == "" || !ld.req.Amends.IsZero() {
 		return ""
 	}
-	snap := ld.l.cfg.Catalog.Snapshot()
-	prev := previousOf(snap, w.target.table.ID, r.Source, r.Period)
+
+	snap := ld.snapshot()
+	prev := previousOf(snap, c.target.Table.ID, r.Source, r.Period)
 	if prev == nil {
 		return ""
 	}
-	checks, _, err := ChecksOf(snap, w.target.table.ID)
+
+	checks, _, err := ChecksOf(snap, c.target.Table.ID)
 	var before *Receipt
 	if err == nil {
-		before, err = ld.l.readReceipt(ctx, prev)
+		before, err = ld.loader.readReceipt(ctx, prev)
 	}
 	if err != nil {
-		ld.l.cfg.Logger.Warn("a delivery could not be compared with the period before", "delivery", ld.id, "with", prev.ID, "error", err)
-		r.Warnings = append(r.Warnings, "the delivery was not compared with the period before, whose receipt could not be read")
+		ld.loader.cfg.Logger.Warn("cannot compare delivery with the previous period",
+			"delivery", ld.id, "with", prev.ID, "error", err)
+		r.Warnings = append(r.Warnings,
+			"the delivery was not compared with the previous period, whose receipt could not be read")
 		return ""
 	}
-	c := &comparing{checks: checks, before: before, now: r, codes: w.profile.codes}
-	r.Comparison = &Comparison{Delivery: prev.ID, Period: prev.Period, Rows: before.Accepted, Differences: c.all()}
+
+	differences := &comparer{checks: checks, before: before, now: r, codes: c.totals.Profile.Values()}
+	r.Comparison = &Comparison{
+		Delivery:    prev.ID,
+		Period:      prev.Period,
+		Rows:        before.Accepted,
+		Differences: differences.all(),
+	}
 	if len(r.Comparison.Differences) == 0 {
 		return ""
 	}
+
 	var reasons []string
 	for _, d := range r.Comparison.Differences {
 		text := fmt.Sprintf("%s (compared with period %s)", d.Text, prev.Period)
 		r.Warnings = append(r.Warnings, text)
 		reasons = append(reasons, d.Text)
 	}
+
 	if checks.OnBreach != "hold" {
 		return ""
 	}
-	return cutText(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
 }
 
-func cutText(s string, most int) string {
+func truncate(s string, most int) string {
 	if len(s) <= most {
 		return s
 	}
-	return string(wholeRunes([]byte(s[:most-3]))) + "..."
+	return string(source.TrimPartialRune([]byte(s[:most-3]))) + "..."
 }
 
-// previousOf finds the newest delivery in force of a source's period before.
+// previousOf finds the live delivery of the source's latest earlier period.
 func previousOf(snap *catalog.Snapshot, table uint32, source, period string) *catalog.Delivery {
 	p, ok := calendar.Parse(period)
 	if !ok {
 		return nil
 	}
-	for range lookBack {
+	for range maxPeriodsBack {
 		p = p.Add(-1)
 		if all := snap.Slot(table, source, p.String()); len(all) > 0 {
-			return all[0] // amendments and appended files stand behind it
+			return all[0] // amendments and appended files come after it
 		}
 	}
 	return nil
 }
 
-// comparing is one comparison on its way.
-type comparing struct {
+// comparer collects the differences between two receipts.
+type comparer struct {
 	checks      Checks
 	before, now *Receipt
-	codes       []map[string]bool
+	codes       [][]string
 	out         []Difference
 }
 
-func (c *comparing) add(d Difference) {
+func (c *comparer) add(d Difference) {
 	if len(c.out) < maxDifferences {
 		c.out = append(c.out, d)
 	}
 }
 
-func (c *comparing) all() []Difference {
+func (c *comparer) all() []Difference {
 	c.out = []Difference{}
 	c.rows()
 	earlier := map[string]*ReceiptColumn{}
 	for i := range c.before.Columns {
 		earlier[strings.ToLower(c.before.Columns[i].Name)] = &c.before.Columns[i]
 	}
+
 	for i := range c.now.Columns {
 		col := &c.now.Columns[i]
 		old := earlier[strings.ToLower(col.Name)]
 		if old == nil {
-			continue // a new column: the schema's rules speak of it
+			continue // new columns have their own warning
 		}
 		c.nulls(old, col)
 		c.newCodes(old, col, c.codes[i])
@@ -131,7 +145,7 @@ func (c *comparing) all() []Difference {
 	return c.out
 }
 
-func (c *comparing) rows() {
+func (c *comparer) rows() {
 	was, is := c.before.Accepted, c.now.Accepted
 	if c.checks.RowsChange == 0 || was == 0 {
 		return
@@ -144,7 +158,7 @@ func (c *comparing) rows() {
 	}
 }
 
-func (c *comparing) nulls(old, col *ReceiptColumn) {
+func (c *comparer) nulls(old, col *ReceiptColumn) {
 	if c.checks.NullsChange == 0 || c.before.Accepted == 0 || c.now.Accepted == 0 {
 		return
 	}
@@ -159,47 +173,55 @@ func (c *comparing) nulls(old, col *ReceiptColumn) {
 
 func percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 1, 64) + " %" }
 
-func (c *comparing) newCodes(old, col *ReceiptColumn, seen map[string]bool) {
+func (c *comparer) newCodes(old, col *ReceiptColumn, seen []string) {
 	if !c.checks.NewCodes || len(old.Codes) == 0 || seen == nil {
 		return
 	}
+
 	var fresh []string
-	for text := range seen {
-		if !old.Codes.has(text) {
+	for _, text := range seen {
+		if !old.Codes.Contains(text) {
 			fresh = append(fresh, text)
 		}
 	}
+
 	if len(fresh) == 0 {
 		return
 	}
+
 	slices.Sort(fresh)
 	named := make([]string, 0, maxNewCodes)
 	for _, f := range fresh[:min(len(fresh), maxNewCodes)] {
 		named = append(named, strconv.Quote(f))
 	}
+
 	text := strings.Join(named, ", ")
 	if more := len(fresh) - len(named); more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
+
 	c.add(Difference{
 		Check: "codes", Column: col.Name, Before: fmt.Sprintf("%d distinct", len(old.Codes)/8), Now: text,
 		Text: fmt.Sprintf("column %q has values that it did not have before: %s", col.Name, text),
 	})
 }
 
-func (c *comparing) ranges(old, col *ReceiptColumn) {
+func (c *comparer) ranges(old, col *ReceiptColumn) {
 	if !c.checks.Ranges || old.Min == "" || col.Min == "" {
 		return
 	}
+
 	lo, hi, ok := bounds(old)
 	from, to, fine := bounds(col)
 	width := hi - lo
 	if !ok || !fine || width <= 0 || from >= lo-width && to <= hi+width {
 		return
 	}
+
 	c.add(Difference{
 		Check: "range", Column: col.Name, Before: old.Min + " to " + old.Max, Now: col.Min + " to " + col.Max,
-		Text: fmt.Sprintf("column %q ranges from %s to %s, %s to %s before", col.Name, col.Min, col.Max, old.Min, old.Max),
+		Text: fmt.Sprintf("column %q ranges from %s to %s, %s to %s before",
+			col.Name, col.Min, col.Max, old.Min, old.Max),
 	})
 }
 

@@ -27,19 +27,27 @@ func TestRealFiles(t *testing.T) {
 		rows        int64
 	}{
 		{"nhanes_wide_metals.csv", "SEQN BIGINT, LBXBCD DECIMAL(18,1)", 0},
-		{"synthea_observations.csv", "DATE TIMESTAMP, PATIENT VARCHAR, ENCOUNTER VARCHAR, CATEGORY VARCHAR, CODE VARCHAR, DESCRIPTION VARCHAR, VALUE VARCHAR, UNITS VARCHAR, TYPE VARCHAR", 0},
+		{
+			"synthea_observations.csv", "DATE TIMESTAMP, PATIENT VARCHAR, ENCOUNTER VARCHAR, CATEGORY VARCHAR, CODE " +
+				"VARCHAR, DESCRIPTION VARCHAR, VALUE VARCHAR, UNITS VARCHAR, TYPE VARCHAR", 0,
+		},
 		{"omop_measurement.csv.gz", "measurement_id BIGINT", 0},
-		{"nhanes_lab_results_long.csv.gz", "cycle VARCHAR, source_file VARCHAR, seqn BIGINT, analyte VARCHAR", 4_625_732},
+		{
+			"nhanes_lab_results_long.csv.gz", "cycle VARCHAR, source_file VARCHAR, seqn BIGINT, analyte VARCHAR",
+			4_625_732,
+		},
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			if c.rows > 1e6 && testing.Short() {
 				t.Skip("long")
 			}
+
 			f, err := os.Open(filepath.Join(dir, c.file))
 			if err != nil {
 				t.Skip(err)
 			}
 			defer f.Close()
+
 			r := newRig(t, 0)
 			rec := r.mustLoad("t", "", func(q *ingest.Request) { q.Body = f })
 			if rec.RecordsIn != rec.Accepted || rec.Rejected != 0 || c.rows > 0 && rec.RecordsIn != c.rows {

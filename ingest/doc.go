@@ -1,10 +1,11 @@
-// Package ingest turns one upload into sealed segments, one catalog command and a Receipt.
+// Package ingest turns an upload into sealed segments, one catalog command and a Receipt.
 //
-// A Loader is the whole of it: Load reads a body (ingest/source: decompression, charset, digest), scans it (ingest/csvscan,
-// ingest/jsonscan or ingest/parquetscan), converts every cell (ingest/convert), sorts by partition and sort key in bounded memory, writes through a storage draft, and
-// commits. The promise is an equation: records in = accepted + rejected, and the hashes of what was stored equal the hashes of
-// what was converted, or nothing is committed.
+//	open (source) -> dialect -> types (infer) -> rows -> segments (sink) -> commit
 //
-// Goroutines: each Load runs one scanner, a few converters and one writer, and all of them have ended when Load returns. A
-// Loader may be used by any number of goroutines; callers limit how many loads run at once, since each may hold Config.MemoryBytes.
+// Each stage is a package; this one connects them and commits. Start with Loader, Request and Receipt, then read
+// load.go. A load guarantees that records in = accepted + rejected, and that the rows read back from disk hash to the
+// rows converted. Otherwise it commits nothing.
+//
+// A load runs a reader, a scanner and a few converters, all of which have stopped when Load returns. Callers must limit
+// concurrent loads, since each may use Config.MemoryBytes.
 package ingest

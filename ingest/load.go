@@ -3,14 +3,13 @@ package ingest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
-	"strconv"
 	"syscall"
 	"time"
 
-	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -18,143 +17,181 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Load reads one upload and brings it into force. A nil error means the receipt's promise holds; on any error nothing was
-// committed, save that errs.Unavailable with code "outcome-unknown" says it could not be found out.
+// state tells where a load's column types come from. It changes only along these arrows:
+//
+//	declared ---------------------------------> convert while receiving -> commit
+//	inferred -> speculative --(guess confirmed)--------------------------> commit
+//	    |            | (guess refuted)
+//	    +------> inferred --------------------> convert from the spool --> commit
+type state uint8
+
+const (
+	// declared: the table fixes the types. One pass, no spool.
+	declared state = iota
+	// inferred: the types depend on every cell. The body is spooled and examined, then converted.
+	inferred
+	// speculative: as inferred, but the first pass also converts, under the types of the file's head.
+	speculative
+)
+
+// load is one delivery in progress.
+type load struct {
+	loader  *Loader
+	req     *Request
+	id      schema.ID
+	started time.Time
+
+	state       state
+	speculation speculation // meaningful in the speculative state only
+
+	body    *source.Reader
+	spool   *os.File       // created by the first pass of an inferred load
+	input   dialect.Config // how to open the body
+	amended *Receipt       // of Request.Amends
+
+	// The content's identity; sha is known once the body has been read.
+	sha     schema.Digest
+	options schema.Digest
+
+	ack       Ack  // never AckDefault
+	clustered bool // other nodes store segments too
+	early     *earlyReplicas
+
+	progress progressReporter
+}
+
+// Load reads an upload and commits it. On any error except "outcome-unknown", nothing was committed.
 func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 	if err := req.validate(); err != nil {
 		return nil, err
 	}
-	ld := &load{l: l, req: req, id: schema.NewID(), started: time.Now(), options: req.Options.Digest()}
-	if err := ld.decideAck(); err != nil {
-		return nil, err
-	}
-	body, err := source.Open(req.Body, req.Encoding, l.cfg.Limits)
+	ld, err := l.newLoad(*req)
 	if err != nil {
 		return nil, err
 	}
-	defer body.Close()
-	ld.body = body
-	defer ld.close()
-	if ld.format, err = pickFormat(body, &req.Options); err != nil {
-		return nil, classify(ctx, err)
+	if ld.body, err = source.Open(req.Body, req.Encoding, l.cfg.Limits); err != nil {
+		return nil, err
 	}
+	defer ld.close()
+
 	r, err := ld.run(ctx)
 	return r, classify(ctx, err)
 }
 
-// classify gives a kind to what the operating system or the context said.
-func classify(ctx context.Context, err error) error {
-	switch {
-	case err == nil || errs.KindOf(err) != errs.Internal:
-		return err
-	case errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT):
-		return errs.New(errs.DiskFull, "disk-full", "no room is left for the upload: %w", err).WithHint("free space and send the file again")
-	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return errs.New(errs.Timeout, "timeout", "the upload took too long: %w", err)
-	case ctx.Err() != nil:
-		return errs.New(errs.Canceled, "canceled", "the upload was given up: %w", err)
-	}
-	return err
-}
-
-// load is one upload on its way.
-type load struct {
-	l       *Loader
-	req     *Request
-	id      schema.ID
-	started time.Time
-	options schema.Digest
-	body    *source.Reader
-	mapping *Mapping // of the source; nil for none
-	amended *Receipt // of the delivery that this one amends; nil for none
-	spool   *os.File
-	charset source.Charset // decided by the inspection, "" before
-	format  source.Format
-	keys    []string // of JSON Lines, by the inspection
-	shown   int64    // bytes at the last progress report
-	ack     Ack      // decided: never AckDefault
-	spread  bool     // other nodes hold segments too
-	sent    *sent    // of the draft
-
-	bytes int64 // decoded
-	sha   schema.Digest
+// newLoad takes the request by value, because the load fills in its defaults.
+func (l *Loader) newLoad(req Request) (*load, error) {
+	ld := &load{loader: l, req: &req, id: schema.NewID(), started: time.Now()}
+	ld.progress.callback = req.Progress
+	return ld, ld.decideAck()
 }
 
 func (ld *load) close() {
+	ld.discardSpeculation()
 	if ld.spool != nil {
 		ld.spool.Close()
 		os.Remove(ld.spool.Name())
 	}
+	ld.body.Close()
 }
 
-// run takes the way that fits the table. A declared table says what each cell must be, so its file is converted as it arrives. A
-// table that is new, or was itself inferred, can only be defined once the whole file is known: the body is spooled and looked at
-// in full first, and converted from the spool. So are JSON Lines, whose keys are known at the end alone, and Parquet, which is read from
-// its end.
+func (ld *load) snapshot() *catalog.Snapshot { return ld.loader.cfg.Catalog.Snapshot() }
+
 func (ld *load) run(ctx context.Context) (*Receipt, error) {
-	snap := ld.l.cfg.Catalog.Snapshot()
-	t, ok := snap.Table(ld.req.Table)
-	if ok {
-		if err := t.RefuseAttached("nothing can be loaded into it"); err != nil {
-			return nil, err
-		}
-	} else if err := schema.CheckReserved(ld.req.Table); err != nil {
+	var err error
+	if ld.input.Format, err = dialect.PickFormat(ld.body, &ld.req.Options.Options); err != nil {
 		return nil, err
 	}
-	if err := ld.prepare(ctx, snap, t); err != nil {
-		return nil, err
-	}
-	if ok && !evolves(t) && ld.format == source.CSV {
-		return ld.direct(ctx, t)
-	}
-	return ld.inspected(ctx)
-}
 
-// evolves reports whether a load has to know the whole file before it converts the first row: the table was inferred, or its policy
-// lets loads change it.
-func evolves(t *schema.Table) bool {
-	p := t.Evolve()
-	return t.Inferred || p.Columns == schema.ColumnsAdd || p.Widen == schema.WidenYes
-}
-
-// direct converts the body while it is received.
-func (ld *load) direct(ctx context.Context, t *schema.Table) (*Receipt, error) {
-	txt, err := ld.openText(newAhead(ctx, ld.body, nil), "", &ld.req.Options, t)
-	if err != nil {
-		return nil, err
-	}
-	defer txt.close()
-	target, err := mapDeclared(t, txt)
-	if err == nil {
-		err = target.likeAmended(ld.amended)
+	snap := ld.snapshot()
+	table, exists := snap.Table(ld.req.Table)
+	if exists {
+		err = table.RefuseAttached("nothing can be loaded into it")
+	} else {
+		err = schema.CheckReserved(ld.req.Table)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return ld.convert(ctx, txt, target)
+	if err := ld.applyDefaults(ctx, snap, table); err != nil {
+		return nil, err
+	}
+
+	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
+	if exists && !evolves(table) && ld.input.Format == source.CSV {
+		ld.state = declared
+		return ld.runDeclared(ctx, table)
+	}
+	ld.state = inferred
+	return ld.runInferred(ctx)
 }
 
-// inspected spools and inspects the body, then converts it from the spool, unless it was converted meanwhile on a forecast that held; again
-// when the table was altered meanwhile.
-func (ld *load) inspected(ctx context.Context) (*Receipt, error) {
-	seen, p, err := ld.inspect(ctx)
+// runDeclared converts the body while receiving it.
+func (ld *load) runDeclared(ctx context.Context, table *schema.Table) (*Receipt, error) {
+	file, err := dialect.Open(source.NewReadAhead(ctx, ld.body, io.Discard), ld.input)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { p.drop() }()
+	defer file.Close()
+
+	target, err := ld.declaredTarget(table, file)
+	if err != nil {
+		return nil, err
+	}
+	return ld.convert(ctx, file, target)
+}
+
+// runInferred examines the whole body, then commits it. It retries from the spool if the table changes meanwhile.
+func (ld *load) runInferred(ctx context.Context) (*Receipt, error) {
+	evidence, err := ld.inspect(ctx)
+	if err != nil {
+		return nil, err
+	}
 	failpoint.Hit("load/spooled")
+
 	for attempt := 1; ; attempt++ {
-		r, err := ld.attempt(ctx, seen, p)
-		if attempt == maxAttempts || !alteredMeanwhile(err) {
+		r, err := ld.attempt(ctx, evidence)
+		if attempt == maxAttempts || !tableChanged(err) {
 			return r, err
 		}
-		ld.l.cfg.Logger.Info("the table was altered during the load; converting again", "delivery", ld.id, "table", ld.req.Table)
-		p.drop()
-		p, ld.id = nil, schema.NewID() // the files of the failed attempt keep their name until repair removes them
+		ld.loader.cfg.Logger.Info("the table was altered during the load; converting again",
+			"delivery", ld.id, "table", ld.req.Table)
+		ld.discardSpeculation()
+		ld.id = schema.NewID() // the failed attempt's files keep the old ID until repair removes them
 	}
 }
 
-func alteredMeanwhile(err error) bool {
+// attempt derives the target from the evidence and the current table, and commits the file under it.
+func (ld *load) attempt(ctx context.Context, evidence *infer.Evidence) (*Receipt, error) {
+	snap := ld.snapshot()
+	table, exists := snap.Table(ld.req.Table)
+	if exists {
+		if r, err := ld.findDuplicate(ctx, snap, table); r != nil || err != nil {
+			return r, err
+		}
+	}
+
+	ld.input.Table = table
+	file, err := ld.openSpool(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+
+	target, err := ld.inferredTarget(ctx, snap, file, evidence)
+	if err != nil {
+		return nil, err
+	}
+	target.Warnings = append(target.Warnings, evidence.Warnings...)
+
+	if ld.state == speculative && ld.speculation.matches(file, target) {
+		return ld.speculation.commit(ctx, file, target)
+	}
+	ld.discardSpeculation()
+	return ld.convert(ctx, file, target)
+}
+
+// tableChanged reports whether a commit lost a race against a change to its table.
+func tableChanged(err error) bool {
 	e := errs.As(err)
 	if e == nil || e.Kind != errs.Conflict {
 		return false
@@ -162,118 +199,18 @@ func alteredMeanwhile(err error) bool {
 	return e.Code == "table-changed" || e.Code == "table-exists" || e.Code == "table-id-taken"
 }
 
-func (ld *load) attempt(ctx context.Context, seen *inspection, p *forecast) (*Receipt, error) {
-	snap := ld.l.cfg.Catalog.Snapshot()
-	table, exists := snap.Table(ld.req.Table)
-	if exists {
-		if r, err := ld.duplicate(ctx, snap, table); r != nil || err != nil {
-			return r, err
-		}
-	}
-	txt, err := ld.reopen(ctx, seen, table)
-	if err != nil {
-		return nil, err
-	}
-	defer txt.close()
-	target, err := ld.target(ctx, snap, txt, seen)
-	if err != nil {
-		return nil, err
-	}
-	target.warnings = append(target.warnings, seen.warnings...)
-	if p.held(txt, target) {
-		return p.commit(ctx, txt, target)
-	}
-	p.drop()
-	return ld.convert(ctx, txt, target)
-}
-
-// target defines the table that the file goes to, by what was seen of it.
-func (ld *load) target(ctx context.Context, snap *catalog.Snapshot, txt *text, seen *inspection) (t *target, err error) {
-	table, exists := snap.Table(ld.req.Table)
+// classify assigns a kind to errors from the operating system or the context.
+func classify(ctx context.Context, err error) error {
 	switch {
-	case !exists:
-		t, err = mapNew(snap, ld.req, txt, seen)
-	case evolves(table):
-		t, err = ld.mapEvolving(ctx, snap, table, txt, seen)
-	default:
-		t, err = mapDeclared(table, txt)
+	case err == nil || errs.KindOf(err) != errs.Internal:
+		return err
+	case errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT):
+		return errs.New(errs.DiskFull, "disk-full", "no space left for the upload: %w", err).
+			WithHint("free space and send the file again")
+	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return errs.New(errs.Timeout, "timeout", "the upload took too long: %w", err)
+	case ctx.Err() != nil:
+		return errs.New(errs.Canceled, "canceled", "the upload was canceled: %w", err)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return t, t.likeAmended(ld.amended)
-}
-
-// reopen opens the spool to be converted.
-func (ld *load) reopen(ctx context.Context, seen *inspection, table *schema.Table) (*text, error) {
-	if ld.format == source.Parquet {
-		return ld.openParquet(ctx)
-	}
-	if _, err := ld.spool.Seek(0, io.SeekStart); err != nil {
-		return nil, fmt.Errorf("read the upload again: %w", err)
-	}
-	opts := ld.req.Options
-	if ld.format == source.CSV {
-		opts.Header = "0" // what the inspection decided stands, whatever the table is now
-		if seen.txt.header {
-			opts.Header = "1"
-		}
-		opts.Skip = strconv.Itoa(seen.txt.dialect.Skip)
-	}
-	return ld.openText(newAhead(ctx, ld.spool, nil), ld.charset, &opts, table)
-}
-
-// target is where the rows go: the definition they are converted under and how the fields map to its columns.
-type target struct {
-	table    *schema.Table
-	expect   uint32 // version the catalog must still have; 0: the table must not exist
-	changed  bool   // the commit brings the definition
-	fields   []int
-	forms    []convert.Form // per column, as the inspection found; nil without one
-	warnings []string
-}
-
-func (t *target) form(column int) *ColumnForm {
-	if t.forms == nil {
-		return nil
-	}
-	return columnForm(t.forms[column])
-}
-
-func (t *target) plan(txt *text) (*convert.Plan, error) {
-	rules, err := txt.rules()
-	if err != nil {
-		return nil, err
-	}
-	p := &convert.Plan{Rules: rules, Fields: t.fields, Forms: t.forms, Width: txt.width}
-	for _, c := range t.table.Columns {
-		p.Types = append(p.Types, c.Type)
-	}
-	return p, nil
-}
-
-// duplicate returns the first receipt when the content is in force in its slot already, and the refusal when it was superseded.
-func (ld *load) duplicate(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) (*Receipt, error) {
-	d := catalog.Delivery{Table: t.ID, Source: ld.req.Source, Period: ld.req.Period, Named: ld.req.named(), SHA256: ld.sha, Options: ld.options}
-	res, err := snap.Rehearse(&catalog.CommitDelivery{Delivery: d, Force: ld.req.Force, Expect: t.Version, StartedAt: ld.began()})
-	if e := errs.As(err); e != nil && e.Code == "superseded" {
-		return nil, err
-	}
-	if err == nil && res.Same {
-		r, err := ld.again(ctx, res.Delivery, t.Name)
-		if r != nil {
-			r.Rehearsal = ld.req.Rehearse
-		}
-		return r, err
-	}
-	return nil, nil
-}
-
-// progress reports at most every few megabytes.
-func (ld *load) progress(p Progress) {
-	if ld.req.Progress == nil || p.Bytes < ld.shown+4<<20 && p.Bytes >= ld.shown && p.Bytes > 0 {
-		return
-	}
-	ld.shown = p.Bytes
-	ld.req.Progress(p)
+	return err
 }

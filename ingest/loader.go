@@ -9,13 +9,18 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/assaydb/assay/ingest/attach"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/distribute"
+	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Store is where deliveries are written: a *storage.Store.
+// Store stores deliveries; *storage.Store implements it.
 type Store interface {
 	Begin(ctx context.Context, id schema.ID, table *schema.Table, opts storage.DraftOptions) (*storage.Draft, error)
 	OpenFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) (io.ReadCloser, error)
@@ -24,77 +29,80 @@ type Store interface {
 	EnsureFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) error
 }
 
-// Catalog is read and changed by loads: a *consensus.Log.
+// Catalog is the replicated catalog; *consensus.Log implements it.
 type Catalog interface {
 	Snapshot() *catalog.Snapshot
 	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
 }
 
-// Mirror is the object store's side of an ack.
+// Mirror makes deliveries durable in the object store.
 type Mirror interface {
-	// Stage copies a sealed delivery's files; it returns once they are durable there.
+	// Stage returns once a sealed delivery's files are durable in the mirror.
 	Stage(ctx context.Context, sealed *storage.Sealed) error
-	// WaitIndex returns once the mirror holds the catalog up to an index.
+	// WaitIndex returns once the mirror has the catalog up to index.
 	WaitIndex(ctx context.Context, index uint64) error
 }
 
-// Config is what a Loader needs.
+// Config configures a Loader.
 type Config struct {
 	Store       Store
 	Catalog     Catalog
-	Files       Surveyor // finds files to attach; nil: none can be
-	Mirror      Mirror   // nil: there is none, and ack=mirror is refused
-	Copies      Copies   // nil: this node is alone
-	Helpers     Helpers  // nil: this node converts all uploads alone
-	ShareFrom   int64    // bytes of text from which on an upload is shared with them; 0 means DefaultShareFrom
-	RunBytes    int64    // of text that a helper makes segments of at a time; 0 means DefaultRunBytes
-	Ack         Ack      // of requests that name none; AckDefault: quorum where the catalog wants several copies and other nodes hold segments, else local
-	TempDir     string   // spools and sort runs; emptied of leftovers by New
-	MemoryBytes int64    // sort buffer of one load; 0 means DefaultMemoryBytes
+	Files       attach.Surveyor    // nil disables Attach
+	Mirror      Mirror             // nil disables ack=mirror
+	Copies      Copies             // nil on a single node
+	Helpers     distribute.Workers // nil disables distributed loads
+	ShareFrom   int64              // bytes converted locally before distributing; 0 selects the default
+	RunBytes    int64              // bytes per request to a worker; 0 selects the default
+	Ack         Ack                // for requests without one; AckDefault is quorum if replicated, else local
+	TempDir     string             // for spools and sort runs; New removes leftovers
+	MemoryBytes int64              // sort buffer of one load; 0 means DefaultMemoryBytes
 	Limits      source.Limits
-	Text        TextLimits
+	Text        dialect.Limits
 	Logger      *slog.Logger
 	Debug       Debug
 }
 
-// Debug switches optimisations off, so that tests can show that nothing depends on them. The zero value is everything on.
+// Debug disables optimizations, so that tests can show that results do not depend on them.
 type Debug struct {
-	PlainScan      bool // records are cut one by one on the scanner's careful path, without SIMD
-	NoDictionaries bool // no column is coded while it is converted
-	TwoPasses      bool // nothing is converted before all cells of an upload that must be looked at were
-	SerialSort     bool // runs are written and merged in the load's own goroutine
+	PlainScan      bool // scan without the SIMD fast path
+	NoDictionaries bool // convert without dictionary encoding
+	TwoPasses      bool // never load speculatively
+	SerialSort     bool // sort in the load's own goroutine
 }
 
 // Limits of a load.
 const (
 	// DefaultMemoryBytes is the sort buffer of one load.
 	DefaultMemoryBytes = 64 << 20
-	// MaxLoadPartitions is the most partitions one upload may touch.
-	MaxLoadPartitions = 10_000
-	// maxAttempts is how often a load is converted again because its table was altered meanwhile.
+	// maxAttempts bounds the conversions of a load whose table keeps changing.
 	maxAttempts = 4
 )
 
-// Loader loads uploads. It may be used by any number of goroutines.
-type Loader struct{ cfg Config }
+// Loader loads uploads into tables. It is safe for concurrent use.
+type Loader struct {
+	cfg    Config
+	worker *distribute.Worker
+}
 
-// New returns a Loader and clears what an earlier run left in TempDir.
+// New returns a Loader and removes the files that an earlier process left in TempDir.
 func New(cfg Config) (*Loader, error) {
 	if cfg.MemoryBytes <= 0 {
 		cfg.MemoryBytes = DefaultMemoryBytes
 	}
 	if cfg.ShareFrom <= 0 {
-		cfg.ShareFrom = DefaultShareFrom
+		cfg.ShareFrom = distribute.DefaultThreshold
 	}
 	if cfg.RunBytes <= 0 {
-		cfg.RunBytes = DefaultRunBytes
+		cfg.RunBytes = distribute.DefaultRunBytes
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+
 	if err := os.MkdirAll(cfg.TempDir, 0o700); err != nil {
-		return nil, fmt.Errorf("make the folder for uploads: %w", err)
+		return nil, fmt.Errorf("create temporary directory: %w", err)
 	}
+
 	for _, pattern := range []string{"sort-*.run", "spool-*", "rejects-*.zst", "share-*"} {
 		left, err := filepath.Glob(filepath.Join(cfg.TempDir, pattern))
 		if err != nil {
@@ -102,9 +110,33 @@ func New(cfg Config) (*Loader, error) {
 		}
 		for _, name := range left {
 			if err := os.Remove(name); err != nil {
-				return nil, fmt.Errorf("clear a leftover: %w", err)
+				return nil, fmt.Errorf("remove leftover file: %w", err)
 			}
 		}
 	}
-	return &Loader{cfg: cfg}, nil
+	worker := &distribute.Worker{Store: cfg.Store, Sort: cfg.sort(), Debug: cfg.Debug.rows()}
+	return &Loader{cfg: cfg, worker: worker}, nil
+}
+
+func (c *Config) sort() sink.Config {
+	return sink.Config{MemoryBytes: c.MemoryBytes, TempDir: c.TempDir, Serial: c.Debug.SerialSort}
+}
+
+func (d Debug) rows() rows.Debug {
+	return rows.Debug{PlainScan: d.PlainScan, NoDictionaries: d.NoDictionaries}
+}
+
+func (l *Loader) distribution() distribute.Config {
+	return distribute.Config{
+		Workers:   l.cfg.Helpers,
+		Local:     l.worker,
+		Threshold: l.cfg.ShareFrom,
+		RunBytes:  l.cfg.RunBytes,
+		Logger:    l.cfg.Logger,
+	}
+}
+
+// Help converts part of another node's upload. See distribute.Worker.Serve.
+func (l *Loader) Help(ctx context.Context, request io.ReadCloser, response io.Writer) error {
+	return classify(ctx, l.worker.Serve(ctx, request, response))
 }

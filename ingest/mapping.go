@@ -1,186 +1,173 @@
 package ingest
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// mapNew defines a table from the columns of a file.
-func mapNew(snap *catalog.Snapshot, req *Request, txt *text, seen *inspection) (*target, error) {
-	if seen.tally.records == 0 {
-		return nil, noRows(req.Table)
+// MappingKind is the kind of catalog document that stores a Mapping. The document is named after the source.
+const MappingKind = "mapping"
+
+// mappingVersion is the format version of a stored mapping.
+const mappingVersion = 1
+
+// Mapping holds one source's column names and default parse options for a table. The mapping of source "" applies to
+// sources without their own.
+type Mapping struct {
+	Columns map[string]*string `json:"columns,omitempty"` // file column to table column; null ignores it
+	Options map[string]string  `json:"options,omitempty"` // delimiter, encoding, date_format and so on
+}
+
+// storedMapping is the catalog's form of a Mapping.
+type storedMapping struct {
+	Version int `json:"version"`
+	Mapping
+}
+
+// mappingOptions are the parameters that a mapping may declare.
+func mappingOptions() []string {
+	return append(DialectParameters(), "on_bad_row", "max_rejects")
+}
+
+// ParseMapping parses and validates a mapping sent by a client.
+func ParseMapping(text []byte) (*Mapping, error) {
+	m := &Mapping{}
+	dec := json.NewDecoder(bytes.NewReader(text))
+	dec.DisallowUnknownFields()
+	if err := dec.Decode(m); err != nil {
+		return nil, errs.New(errs.Invalid, "bad-mapping", "the mapping cannot be read: %w", err).
+			WithHint(`send {"columns":{"name in the file":"name in the table","not ` +
+				`wanted":null},"options":{"delimiter":";"}}`)
 	}
-	def := &schema.Table{Name: req.Table, Codec: schema.CodecZstd, Inferred: true}
-	t := &target{changed: true, warnings: txt.warnings}
-	for i, name := range txt.names {
-		if txt.leavesOut(i) {
+	return m, m.validate()
+}
+
+func (m *Mapping) validate() error {
+	to := map[string]string{}
+	for _, from := range slices.Sorted(maps.Keys(m.Columns)) {
+		name := m.Columns[from]
+		if name == nil {
 			continue
 		}
-		typ := schema.TypeVarchar
-		if !req.Options.TextTypes {
-			typ = seen.typeOf(i)
+		if err := schema.ValidateName("column", *name); err != nil {
+			return err
 		}
-		def.Columns = append(def.Columns, schema.Column{Name: name, Type: typ})
-		t.take(i, seen)
+
+		low := strings.ToLower(*name)
+		if other, taken := to[low]; taken {
+			return errs.New(errs.Meaning, "bad-mapping", "the mapping makes both %q and %q the column %q",
+				other, from, *name)
+		}
+		to[low] = from
 	}
-	if len(def.Columns) == 0 {
-		return nil, errs.New(errs.Meaning, "no-columns", "the file has no columns, or the mapping leaves out every one of them")
+
+	for name := range m.Options {
+		if !slices.Contains(mappingOptions(), name) {
+			return errs.New(errs.Invalid, "bad-mapping", "a mapping cannot declare %q", name).
+				WithHint("it may declare %s", strings.Join(mappingOptions(), ", "))
+		}
 	}
-	var err error
-	t.table, err = snap.Define(def, 0)
-	return t, err
+	_, err := ParseOptions(func(name string) string { return m.Options[name] })
+	return err
 }
 
-// take maps a field to the next column.
-func (t *target) take(field int, seen *inspection) {
-	t.fields = append(t.fields, field)
-	t.forms = append(t.forms, seen.observed[field].Form)
-}
-
-// mapDeclared matches a file's columns to a table whose definition stands.
-func mapDeclared(table *schema.Table, txt *text) (*target, error) {
-	t := &target{table: table, expect: table.Version, warnings: txt.warnings}
-	extra, err := t.match(txt)
+// Encode returns the JSON stored in the catalog.
+func (m *Mapping) Encode() string {
+	text, err := json.Marshal(storedMapping{mappingVersion, *m})
 	if err != nil {
-		return nil, err
+		panic("BUG: ingest: a mapping does not marshal: " + err.Error())
 	}
-	return t, t.strangers(txt, extra)
+	return string(text)
 }
 
-// strangers deals with columns that the table does not have, where they are not added.
-func (t *target) strangers(txt *text, extra []int) error {
-	if len(extra) == 0 {
-		return nil
+// DecodeMapping is the inverse of Encode.
+func DecodeMapping(body string) (*Mapping, error) {
+	var s storedMapping
+	if err := json.Unmarshal([]byte(body), &s); err != nil || s.Version != mappingVersion {
+		return nil, errs.New(errs.Corrupt, "bad-mapping", "a stored mapping of version %d cannot be read: %v",
+			s.Version, err)
 	}
-	names := make([]string, len(extra))
-	for i, f := range extra {
-		names[i] = fmt.Sprintf("%q", txt.names[f])
-	}
-	list := strings.Join(names[:min(len(names), 20)], ", ")
-	if more := len(names) - 20; more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	if t.table.Evolve().Columns == schema.ColumnsIgnore {
-		t.warnings = append(t.warnings, fmt.Sprintf("columns that table %q does not have were left out, as its policy says: %s", t.table.Name, list))
-		return nil
-	}
-	return errs.New(errs.Meaning, "unknown-column", "the file has columns that table %q does not have: %s", t.table.Name, list).
-		WithHint("ALTER TABLE %s ADD COLUMN, leave them out of the file or by a mapping, or set the table's policy to columns=add or columns=ignore", t.table.Name)
+	return &s.Mapping, nil
 }
 
-// match fills in t.fields and returns the fields that no column takes.
-func (t *target) match(txt *text) (extra []int, err error) {
-	t.fields = make([]int, len(t.table.Columns))
-	for i := range t.fields {
-		t.fields[i] = -1
-	}
-	if !txt.named() {
-		if txt.width == len(t.table.Columns)+1 && txt.amends {
-			for i := range t.fields {
-				t.fields[i] = i + 1 // the first field is the error
-			}
-			return nil, nil
-		}
-		if txt.width != len(t.table.Columns) {
-			return nil, errs.New(errs.Meaning, "column-count", "the file has no header and %d columns, table %q has %d", txt.width, t.table.Name, len(t.table.Columns)).
-				WithHint("add a header line, or declare header=1 if the first line is one")
-		}
-		for i := range t.fields {
-			t.fields[i] = i
-		}
+// mappingFor returns the mapping that applies to a source, or nil.
+func mappingFor(snap *catalog.Snapshot, t *schema.Table, source string) (*Mapping, error) {
+	if t == nil {
 		return nil, nil
 	}
-	matched := 0
-	for f, name := range txt.names {
-		if txt.leavesOut(f) {
-			continue
-		}
-		i := t.table.Column(name)
-		if i < 0 {
-			extra = append(extra, f)
-			continue
-		}
-		t.fields[i] = f
-		matched++
+	d, ok := snap.Document(MappingKind, t.ID, source)
+	if !ok {
+		d, ok = snap.Document(MappingKind, t.ID, "")
 	}
-	if matched == 0 {
-		e := errs.New(errs.Meaning, "no-column", "not one column of the file is a column of table %q", t.table.Name)
-		if txt.dialect.Format != "" {
-			return nil, e.WithHint("give the columns the table's names, or name them in a mapping")
-		}
-		return nil, e.WithHint("name the columns in the first line, or declare header=0 if it has none")
+	if !ok {
+		return nil, nil
 	}
-	for i, f := range t.fields {
-		if f < 0 {
-			t.warnings = append(t.warnings, fmt.Sprintf("the file has no column %q: it is NULL in every row", t.table.Columns[i].Name))
-		}
-	}
-	return extra, nil
+	return DecodeMapping(d.Body)
 }
 
-// mapEvolving matches a file to a table that follows what is loaded into it, as far as its policy lets it: columns it does not have
-// are added, and types that are too narrow are widened where that is safe. What still does not fit is rejected row by row.
-func (ld *load) mapEvolving(ctx context.Context, snap *catalog.Snapshot, table *schema.Table, txt *text, seen *inspection) (*target, error) {
-	t := &target{table: table, expect: table.Version, warnings: txt.warnings}
-	extra, err := t.match(txt)
+// applyTo fills in the options that the upload leaves undeclared.
+func (m *Mapping) applyTo(o *Options) error {
+	more, err := ParseOptions(func(name string) string { return m.Options[name] })
 	if err != nil {
-		return nil, err
+		return fmt.Errorf("the mapping of the source: %w", err)
 	}
-	policy := table.Evolve()
-	def := *table
-	def.Columns = append([]schema.Column(nil), table.Columns...)
-	t.forms = t.matchForms(seen)
-	if policy.Widen == schema.WidenYes {
-		t.widen(&def, &widening{ctx: ctx, loader: ld.l, snap: snap, table: table}, seen)
-	}
-	if policy.Columns != schema.ColumnsAdd {
-		if err := t.strangers(txt, extra); err != nil {
-			return nil, err
+
+	o.fillFrom(&more)
+	if len(m.Columns) > 0 {
+		text, err := json.Marshal(m.Columns)
+		if err != nil {
+			return err
 		}
-		extra = nil
+		o.mapping = string(text)
 	}
-	for _, f := range extra {
-		t.warnings = append(t.warnings, fmt.Sprintf("column %q is new", txt.names[f]))
-		typ := seen.typeOf(f)
-		if ld.req.Options.TextTypes {
-			typ = schema.TypeVarchar
-		}
-		def.Columns = append(def.Columns, schema.Column{Name: txt.names[f], Type: typ})
-		t.take(f, seen)
-		t.changed = true
-	}
-	if t.changed {
-		t.table, err = snap.Define(&def, table.Version)
-	}
-	return t, err
+	return nil
 }
 
-// matchForms gives the columns that are there the forms of their fields.
-func (t *target) matchForms(seen *inspection) []convert.Form {
-	forms := make([]convert.Form, len(t.fields))
-	for i, f := range t.fields {
-		if f >= 0 {
-			forms[i] = seen.observed[f].Form
-		}
+// fillFrom copies the options that o leaves undeclared from defaults.
+func (o *Options) fillFrom(defaults *Options) {
+	o.FillFrom(&defaults.Options)
+	o.TextTypes = o.TextTypes || defaults.TextTypes
+	if o.BadRow == RejectRow {
+		o.BadRow = defaults.BadRow
 	}
-	return forms
+	if !o.MaxRejects.Set && !o.MaxRejects.Counted {
+		o.MaxRejects = defaults.MaxRejects
+	}
 }
 
-func (t *target) widen(def *schema.Table, w *widening, seen *inspection) {
-	for i, f := range t.fields {
-		if f < 0 {
-			continue
+// applyDefaults completes the request from the amended delivery and the source's mapping.
+func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) error {
+	req := ld.req
+	if !req.Amends.IsZero() {
+		if err := ld.inheritFromAmended(ctx, snap, t); err != nil {
+			return err
 		}
-		if typ := w.widen(i, &seen.observed[f]); typ != def.Columns[i].Type {
-			t.warnings = append(t.warnings, fmt.Sprintf("column %q was widened from %s to %s", def.Columns[i].Name, def.Columns[i].Type, typ))
-			def.Columns[i].Type = typ
-			t.changed = true
-		}
+		ld.input.Corrections = true
 	}
+
+	mapping, err := mappingFor(snap, t, req.Source)
+	if err != nil {
+		return err
+	}
+	if mapping != nil {
+		if err := mapping.applyTo(&req.Options); err != nil {
+			return err
+		}
+		ld.input.Rename = mapping.Columns
+	}
+
+	ld.options = req.Options.Digest()
+	ld.input.Options = req.Options.Options
+	ld.input.Limits = ld.loader.cfg.Text
+	ld.input.Table = t
+	return nil
 }

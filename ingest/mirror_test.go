@@ -31,17 +31,22 @@ func TestAckMirror(t *testing.T) {
 	r := newRig(t, 0)
 	m := &tape{err: errors.New("silence")}
 	var err error
-	if r.loader, err = ingest.New(ingest.Config{Store: r.store, Catalog: r.log, Mirror: m, TempDir: t.TempDir()}); err != nil {
+	if r.loader, err = ingest.New(ingest.Config{
+		Store: r.store, Catalog: r.log, Mirror: m, TempDir: t.TempDir(),
+	}); err != nil {
 		t.Fatal(err)
 	}
+
 	mirrored := func(q *ingest.Request) { q.Ack = ingest.AckMirror }
 	_, err = r.load("t", "a\n1\n", mirrored)
 	wantCode(t, err, errs.Unavailable, "mirror-late")
 	m.err = nil
 	again := r.mustLoad("t", "a\n1\n", mirrored)
-	if !again.Duplicate || len(m.staged) != 1 || len(m.waited) != 2 || m.waited[1] != again.CatalogIndex || m.staged[0].Rows != 1 {
+	if !again.Duplicate || len(m.staged) != 1 || len(m.waited) != 2 || m.waited[1] != again.CatalogIndex ||
+		m.staged[0].Rows != 1 {
 		t.Fatalf("%+v, staged %d, waited %v", again, len(m.staged), m.waited)
 	}
+
 	r.mustLoad("t", "a\n2\n")
 	if len(m.staged) != 1 {
 		t.Fatal("a local ack went to the object store")

@@ -8,36 +8,24 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Options overrides detection. Every zero value means "detect" or the default.
+// Options controls how a file is read. Zero values select detection or the default.
 type Options struct {
-	Format    string // csv, jsonl or parquet; "" is what the bytes show
-	Delimiter string // one byte: "," ";" "\t" "|"; also "tab"
-	Quote     string // one byte, or "none"
-	Escape    string // `""` (doubled quotes), `\`
-	Header    string // "1" or "0"
-	Null      []string
-	Charset   string // utf-8, utf-16, utf-16le, utf-16be, latin-1, windows-1252
+	dialect.Options
 
-	DateFormat      string // strftime-like: %d.%m.%Y
-	TimestampFormat string
-	Decimal         string // "." or ","; declared, it holds for every column
-	Thousands       string // "," "." "'" "_" "space" or "none"
-	Skip            string // lines before the header
-	Trailer         string // records behind the last one that counts
-	TextTypes       bool   // types=text: every column of a new table is text
-
+	TextTypes  bool // types=text: every new column is VARCHAR
 	BadRow     BadRow
 	MaxRejects MaxRejects
 
-	mapping string // the columns of the mapping template that was applied, as part of what the file means
+	mapping string // the applied column mapping, which is part of the content's identity
 }
 
-// MaxRejects bounds the rejected records of a load: Percent of the records in, or Count when Counted. The zero value is 1 %.
+// MaxRejects bounds the rejected records of a load: Percent of the records in, or Count when Counted. The zero value is
+// 1 %.
 type MaxRejects struct {
 	Percent float64
 	Count   int64
@@ -45,12 +33,13 @@ type MaxRejects struct {
 	Set     bool
 }
 
-// DefaultMaxRejectsPercent is the share of records that may be rejected when nothing else is said.
+// DefaultMaxRejectsPercent is the percentage of records that may be rejected by default.
 const DefaultMaxRejectsPercent = 1.0
 
 // ParseMaxRejects reads "0.1%" or "250".
 func ParseMaxRejects(s string) (MaxRejects, error) {
-	bad := errs.New(errs.Invalid, "bad-max-rejects", "max_rejects %q is neither a percentage nor a count", s).WithHint("write 0.1%% or 250")
+	bad := errs.New(errs.Invalid, "bad-max-rejects", "max_rejects %q is neither a percentage nor a count", s).
+		WithHint("write 0.1%% or 250")
 	if p, ok := strings.CutSuffix(strings.TrimSpace(s), "%"); ok {
 		v, err := strconv.ParseFloat(p, 64)
 		if err != nil || !(v >= 0 && v <= 100) {
@@ -58,6 +47,7 @@ func ParseMaxRejects(s string) (MaxRejects, error) {
 		}
 		return MaxRejects{Percent: v, Set: true}, nil
 	}
+
 	n, err := strconv.ParseInt(strings.TrimSpace(s), 10, 64)
 	if err != nil || n < 0 {
 		return MaxRejects{}, bad
@@ -65,7 +55,7 @@ func ParseMaxRejects(s string) (MaxRejects, error) {
 	return MaxRejects{Count: n, Counted: true, Set: true}, nil
 }
 
-// Exceeded reports whether rejected of records is past the limit.
+// Exceeded reports whether rejected out of records is over the limit.
 func (m MaxRejects) Exceeded(rejected, records int64) bool {
 	if m.Counted {
 		return rejected > m.Count
@@ -88,32 +78,26 @@ func (m MaxRejects) String() string {
 	return strconv.FormatFloat(m.percent(), 'g', -1, 64) + "%"
 }
 
-// ParseOptions reads the upload parameters of API.md. Parameters that concern the request and not the parsing are left alone;
-// get returns "" for a parameter that was not given.
+// ParseOptions parses the upload parameters that concern the file's content (see docs/loading.md). get returns "" for
+// an absent parameter.
 func ParseOptions(get func(name string) string) (Options, error) {
-	o := Options{
-		Format:    get("format"),
-		Delimiter: get("delimiter"), Quote: get("quote"), Escape: get("escape"), Header: get("header"),
-		Charset: get("encoding"), DateFormat: get("date_format"), TimestampFormat: get("timestamp_format"), Decimal: get("decimal"),
-		Thousands: get("thousands"), Skip: get("skip"), Trailer: get("trailer"),
-	}
-	if s := get("null"); s != "" {
-		o.Null = strings.Split(s, ",")
-	}
+	o := Options{Options: dialect.ParseOptions(get)}
 	switch s := get("types"); s {
 	case "", "auto":
 	case "text":
 		o.TextTypes = true
 	default:
-		return o, badOption("types", s, "auto or text")
+		return o, dialect.BadOption("types", s, "auto or text")
 	}
+
 	switch s := get("on_bad_row"); s {
 	case "", "reject_row":
 	case "reject_file":
 		o.BadRow = RejectFile
 	default:
-		return o, badOption("on_bad_row", s, "reject_row or reject_file")
+		return o, dialect.BadOption("on_bad_row", s, "reject_row or reject_file")
 	}
+
 	if s := get("max_rejects"); s != "" {
 		m, err := ParseMaxRejects(s)
 		if err != nil {
@@ -134,7 +118,7 @@ func ParseMode(s string) (Mode, error) {
 	case "append":
 		return ModeAppend, nil
 	}
-	return 0, badOption("mode", s, "replace or append")
+	return 0, dialect.BadOption("mode", s, "replace or append")
 }
 
 // ParseAck reads ack=local|quorum|mirror.
@@ -149,36 +133,23 @@ func ParseAck(s string) (Ack, error) {
 	case "mirror":
 		return AckMirror, nil
 	}
-	return 0, badOption("ack", s, "local, quorum or mirror")
+	return 0, dialect.BadOption("ack", s, "local, quorum or mirror")
 }
 
-func badOption(name, value, want string) error {
-	return errs.New(errs.Invalid, "bad-parameter", "%s=%q is not known", name, value).WithHint("use %s", want)
-}
-
-// Validate checks the options.
-func (o *Options) Validate() error {
-	if _, err := source.ParseFormat(o.Format); err != nil {
-		return err
-	}
-	_, err := o.dialect(Dialect{})
-	return err
-}
-
-// Digest identifies the parse options that change what a file means. Limits on rejects are left out: they decide whether a
-// file is loaded, not what is in it.
+// Digest identifies the options that affect a file's meaning. Reject limits are excluded: they decide whether a file is
+// loaded, not what it contains.
 func (o *Options) Digest() schema.Digest {
-	d, _ := o.dialect(Dialect{})
+	d, _ := o.Apply(dialect.Dialect{})
 	text, err := json.Marshal(struct {
 		Version int
-		Dialect Dialect
+		Dialect dialect.Dialect
 		Charset string
 		Text    bool
-		Decimal string `json:",omitempty"` // declared, though it is the default: no column may prove another
+		Decimal string `json:",omitempty"` // declaring the default stops columns from proving another
 		Skip    string `json:",omitempty"`
 		Trailer string `json:",omitempty"`
 		Mapping string `json:",omitempty"`
-		Format  string `json:",omitempty"` // where it is another than the bytes show
+		Format  string `json:",omitempty"` // only if it overrides detection
 	}{1, d, strings.ToLower(o.Charset), o.TextTypes, o.Decimal, o.Skip, o.Trailer, o.mapping, o.Format})
 	if err != nil {
 		panic("BUG: ingest: options do not marshal: " + err.Error())

@@ -5,23 +5,26 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// RequestParameters are the names that ParseRequest reads: the parameters of an upload, as API.md lists them.
+// RequestParameters lists the parameters that ParseRequest reads.
 func RequestParameters() []string {
 	return []string{
-		"source", "period", "mode", "force", "on_bad_row", "max_rejects", "format", "delimiter", "quote", "escape", "header", "null", "encoding",
-		"date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types", "ack", "rehearse", "amends", "filename",
+		"source", "period", "mode", "force", "on_bad_row", "max_rejects", "format", "delimiter", "quote", "escape",
+		"header", "null", "encoding",
+		"date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types", "ack", "rehearse",
+		"amends", "filename",
 	}
 }
 
-// DialectParameters are those of RequestParameters that say how a file is written.
+// DialectParameters lists the RequestParameters that describe how a file is written.
 func DialectParameters() []string {
 	return []string{
-		"format", "delimiter", "quote", "escape", "header", "null", "encoding", "date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types",
+		"format", "delimiter", "quote", "escape", "header", "null", "encoding", "date_format", "timestamp_format",
+		"decimal", "thousands", "skip", "trailer", "types",
 	}
 }
 
-// ParseRequest reads an upload's parameters, however it came in: as parameters of a URL, as fields of a form, from the record of an
-// upload or of an inbox. get returns "" for a parameter that was not given. Table, body and Content-Encoding are the caller's to add.
+// ParseRequest parses upload parameters from a URL, a form, a resumable upload or an inbox. get returns "" for an
+// absent parameter. The caller sets Table, Body and Encoding.
 func ParseRequest(get func(name string) string) (*Request, error) {
 	req := &Request{Source: get("source"), Period: get("period"), FileName: get("filename")}
 	var err error
@@ -36,6 +39,7 @@ func ParseRequest(get func(name string) string) (*Request, error) {
 			return nil, err
 		}
 	}
+
 	if req.Options, err = ParseOptions(get); err != nil {
 		return nil, err
 	}

@@ -15,9 +15,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/parquet-go/parquet-go"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // result is a row as some other program writes it.
@@ -35,7 +38,10 @@ type result struct {
 func results(n int) []result {
 	rows := make([]result, n)
 	for i := range rows {
-		rows[i] = result{ID: int64(i), Code: fmt.Sprintf("00%d", i%7), Value: int64(i) - 5, Day: int32(20_000 + i), At: time.Unix(int64(i), 1000).UTC(), Ok: i%2 == 0}
+		rows[i] = result{
+			ID: int64(i), Code: fmt.Sprintf("00%d", i%7), Value: int64(i) - 5, Day: int32(20_000 + i),
+			At: time.Unix(int64(i), 1000).UTC(), Ok: i%2 == 0,
+		}
 		if i%3 > 0 {
 			score := float64(i) / 3
 			text := strings.Repeat("é, \"x\"\n", i%3)
@@ -58,13 +64,15 @@ func parquetFile[T any](t testing.TB, rows []T, group int) string {
 			t.Fatal(err)
 		}
 	}
+
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
 }
 
-const resultTable = "id BIGINT, code VARCHAR, value DECIMAL(18,2), score DOUBLE, day DATE, at TIMESTAMP, ok BOOLEAN, comment VARCHAR"
+const resultTable = "id BIGINT, code VARCHAR, value DECIMAL(18,2), score DOUBLE, day DATE, at TIMESTAMP, ok BOOLEAN, " +
+	"comment VARCHAR"
 
 // TestParquet loads a file into a new table: its schema gives the types, and its values are there exactly.
 func TestParquet(t *testing.T) {
@@ -74,29 +82,36 @@ func TestParquet(t *testing.T) {
 	if got := r.table("t"); got != resultTable {
 		t.Fatalf("table %s", got)
 	}
+
 	l := rec.Ledger
-	if rec.RecordsIn != 20_000 || rec.Accepted != 20_000 || rec.BytesIn != int64(len(in)) || l.Text != rec.BytesIn || l.Text != l.Accepted+l.Aside || l.Accepted == 0 || rec.Dialect.Format != "parquet" {
+	if rec.RecordsIn != 20_000 || rec.Accepted != 20_000 || rec.BytesIn != int64(len(in)) || l.Text != rec.BytesIn ||
+		l.Text != l.Accepted+l.Skipped || l.Accepted == 0 || rec.Dialect.Format != "parquet" {
 		t.Fatalf("%+v", rec)
 	}
+
 	rows := r.rows("t")
 	for i, want := range results(20_000) {
 		score, comment := "NULL", "NULL"
 		if want.Score != nil {
 			score, comment = fmt.Sprint(*want.Score), *want.Comment
 		}
-		text := fmt.Sprintf("%d|%s|%s|%s|%s|%v|%s", want.ID, want.Code, cents(want.Value), score, time.Unix(int64(want.Day)*86400, 0).UTC().Format("2006-01-02"), want.Ok, comment)
+		text := fmt.Sprintf("%d|%s|%s|%s|%s|%v|%s", want.ID, want.Code, cents(want.Value), score,
+			time.Unix(int64(want.Day)*86400, 0).UTC().Format("2006-01-02"), want.Ok, comment)
 		got := append(append([]string{}, rows[i][:5]...), rows[i][6:]...)
 		if strings.Join(got, "|") != text {
 			t.Fatalf("row %d is %q, want %q", i, got, text)
 		}
 	}
+
 	var z bytes.Buffer
 	w := gzip.NewWriter(&z)
 	if _, err := io.WriteString(w, in); err != nil {
 		t.Fatal(err)
 	}
+
 	w.Close()
-	if again := r.mustLoad("t", z.String(), slot("s", "p"), opt(func(o *ingest.Options) { o.Format = "parquet" })); !again.Duplicate || again.DeliveryID != rec.DeliveryID {
+	if again := r.mustLoad("t", z.String(), slot("s", "p"),
+		opt(func(o *ingest.Options) { o.Format = "parquet" })); !again.Duplicate || again.DeliveryID != rec.DeliveryID {
 		t.Errorf("the same file compressed: %+v", again)
 	}
 }
@@ -109,7 +124,8 @@ func cents(v int64) string {
 	return fmt.Sprintf("%s%d.%02d", sign, v/100, v%100)
 }
 
-// TestParquetIntoATable rejects what a declared column cannot hold, with its row, row group and a line that can be sent back.
+// TestParquetIntoATable rejects what a declared column cannot hold, with its row, row group and a line that can be sent
+// back.
 func TestParquetIntoATable(t *testing.T) {
 	r := newRig(t, 0)
 	r.create("t", []string{"id SMALLINT", "code BIGINT", "comment VARCHAR"}, nil, nil)
@@ -118,24 +134,30 @@ func TestParquetIntoATable(t *testing.T) {
 		Code    string `parquet:"code"`
 		Comment string `parquet:"comment"`
 	}
-	in := parquetFile(t, []row{{1, "17", "a"}, {70_000, "18", "b"}, {3, "x\"y", "c"}, {4, "19", "\x00"}, {5, "20", ""}}, 2)
+	in := parquetFile(t, []row{
+		{1, "17", "a"}, {70_000, "18", "b"}, {3, "x\"y", "c"}, {4, "19", "\x00"}, {5, "20", ""},
+	}, 2)
 	rec := r.mustLoad("t", in, slot("s", "p"), lenient)
 	checkObjects(t, r, rec, "id SMALLINT, code BIGINT, comment VARCHAR", "1|17|a / 5|20|", "2 3 4")
-	for i, want := range []ingest.Reject{
+	for i, want := range []reject.Record{
 		{Line: 2, RowGroup: 1, Column: "id", Raw: `{"id":70000,"code":"18","comment":"b"}`},
 		{Line: 3, RowGroup: 2, Column: "code", Raw: `{"id":3,"code":"x\"y","comment":"c"}`},
 		{Line: 4, RowGroup: 2, Raw: `{"id":4,"code":"19","comment":"\u0000"}`},
 	} {
 		x := rec.FirstRejects[i]
-		if x.Line != want.Line || x.RowGroup != want.RowGroup || x.Column != want.Column || x.Raw != want.Raw || !bytes.Equal(x.RawBase64, want.RawBase64) || x.ByteOffset <= 0 || x.ByteOffset >= int64(len(in)) {
+		if x.Line != want.Line || x.RowGroup != want.RowGroup || x.Column != want.Column || x.Raw != want.Raw ||
+			!bytes.Equal(x.RawBase64, want.RawBase64) || x.ByteOffset <= 0 || x.ByteOffset >= int64(len(in)) {
 			t.Errorf("reject %d is %+v", i, x)
 		}
 	}
-	if l := rec.Ledger; l.Rejected <= 0 || l.Text != l.Accepted+l.Rejected+l.Aside || l.Text != int64(len(in)) {
+
+	if l := rec.Ledger; l.Rejected <= 0 || l.Text != l.Accepted+l.Rejected+l.Skipped || l.Text != int64(len(in)) {
 		t.Errorf("the ledger is %+v", l)
 	}
+
 	mended := `{"error":"-","id":7,"code":"18","comment":"b"}`
-	if fixed, err := r.load("t", mended, func(q *ingest.Request) { q.Amends = rec.DeliveryID }); err != nil || fixed.Accepted != 1 {
+	if fixed, err := r.load("t", mended, func(q *ingest.Request) { q.Amends = rec.DeliveryID }); err != nil ||
+		fixed.Accepted != 1 {
 		t.Errorf("a mended row: %+v, %v", fixed, err)
 	}
 }
@@ -160,7 +182,9 @@ func TestParquetRefusals(t *testing.T) {
 		"bent":         {in: whole[:200] + "\x00\xff\x00\xff\x00\xff" + whole[206:], code: "bad-parquet"},
 		"no rows":      {in: parquetFile(t, []result{}, 1), code: "no-rows"},
 		"declared CSV": {in: whole, code: "bad-format", change: opt(func(o *ingest.Options) { o.Format = "csv" })},
-		"is CSV":       {in: "a,b\n1,2\n", code: "bad-format", change: opt(func(o *ingest.Options) { o.Format = "parquet" })},
+		"is CSV": {
+			in: "a,b\n1,2\n", code: "bad-format", change: opt(func(o *ingest.Options) { o.Format = "parquet" }),
+		},
 	} {
 		r := newRig(t, 0)
 		changes := []func(*ingest.Request){lenient}
@@ -187,9 +211,12 @@ func TestParquetByMapping(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := newRig(t, 0)
 	st := &ingest.Standing{Table: *r.create("t", []string{"id BIGINT"}, nil, nil), Mapping: m}
-	rec, err := ingest.Against(context.Background(), st, &ingest.Request{Body: strings.NewReader(parquetFile(t, []row{{ID: 5}}, 1)), Source: "s"})
+	rec, err := ingest.Against(context.Background(), st, &ingest.Request{
+		Body: strings.NewReader(parquetFile(t, []row{{ID: 5}}, 1)), Source: "s",
+	})
 	if err != nil || rec.Accepted != 1 || rec.Columns[0].Name != "id" {
 		t.Fatalf("%+v, %v", rec, err)
 	}
@@ -200,18 +227,31 @@ func TestParquetDoubles(t *testing.T) {
 	type row struct {
 		V float64 `parquet:"v"`
 	}
-	rows := []row{{math.Inf(1)}, {math.Inf(-1)}, {math.NaN()}, {math.SmallestNonzeroFloat64}, {math.MaxFloat64}, {math.Copysign(0, -1)}, {0.1}, {1e21}, {1e-7}}
+	rows := []row{
+		{math.Inf(1)},
+		{math.Inf(-1)},
+		{math.NaN()},
+		{math.SmallestNonzeroFloat64},
+		{math.MaxFloat64},
+		{math.Copysign(0, -1)},
+		{0.1},
+		{1e21},
+		{1e-7},
+	}
 	rnd := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
 		rows = append(rows, row{math.Float64frombits(rnd.Uint64())})
 	}
+
 	r := newRig(t, 0)
 	rec := r.mustLoad("t", parquetFile(t, rows, 1000), slot("s", "p"))
 	if rec.Accepted != int64(len(rows)) {
 		t.Fatalf("%d of %d: %+v", rec.Accepted, len(rows), rec.FirstRejects)
 	}
+
 	for i, got := range r.rows("t") {
-		if want := fmt.Sprint(rows[i].V); got[0] != want && strings.TrimPrefix(want, "+") != got[0] && !sameDouble(got[0], rows[i].V) {
+		if want := fmt.Sprint(rows[i].V); got[0] != want && strings.TrimPrefix(want, "+") != got[0] &&
+			!sameDouble(got[0], rows[i].V) {
 			t.Fatalf("row %d is %s, want %v", i, got[0], rows[i].V)
 		}
 	}
@@ -220,10 +260,12 @@ func TestParquetDoubles(t *testing.T) {
 func sameDouble(text string, want float64) bool {
 	var got float64
 	_, err := fmt.Sscan(text, &got)
-	return err == nil && math.Float64bits(got) == math.Float64bits(want) || strings.EqualFold(text, "NaN") && math.IsNaN(want) || got == want
+	return err == nil && math.Float64bits(got) == math.Float64bits(want) ||
+		strings.EqualFold(text, "NaN") && math.IsNaN(want) || got == want
 }
 
-// TestParquetHalfCharacters: cells with half a character each are no text, though their bytes one behind the other would be.
+// TestParquetHalfCharacters: cells with half a character each are no text, though their bytes one behind the other
+// would be.
 func TestParquetHalfCharacters(t *testing.T) {
 	type row struct {
 		A string `parquet:"a"`
@@ -237,7 +279,8 @@ func TestParquetHalfCharacters(t *testing.T) {
 	}
 }
 
-// TestOwnSegmentsAsSources loads a segment of ours as somebody else's file: the column that every table has is left out.
+// TestOwnSegmentsAsSources loads a segment of ours as somebody else's file: the column that every table has is left
+// out.
 func TestOwnSegmentsAsSources(t *testing.T) {
 	r := newRig(t, 0)
 	r.mustLoad("t", "a,b\n1,x\n2,y\n")
@@ -251,10 +294,12 @@ func TestOwnSegmentsAsSources(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	in, err := os.ReadFile(own)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	rec := r.mustLoad("u", string(in))
 	if got := r.table("u"); got != "a BIGINT, b VARCHAR" || rec.Accepted != 2 {
 		t.Errorf("table %s, %+v", got, rec)
@@ -267,7 +312,9 @@ func TestSniffParquet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Dialect.Format != "parquet" || s.Records != 50 || len(s.Columns) != 8 || s.Columns[2].Type.String() != "DECIMAL(18,2)" || len(s.Sample) != ingest.SniffSampleRows || s.Sample[1][2] != "-0.04" {
+	if s.Dialect.Format != "parquet" || s.Records != 50 || len(s.Columns) != 8 ||
+		s.Columns[2].Type.String() != "DECIMAL(18,2)" || len(s.Sample) != dialect.SampleRows ||
+		s.Sample[1][2] != "-0.04" {
 		t.Errorf("%+v", s)
 	}
 }
@@ -278,6 +325,7 @@ func TestDamagedParquet(t *testing.T) {
 	if testing.Short() {
 		n = 150
 	}
+
 	rnd := rand.New(rand.NewPCG(7, 7))
 	whole := []byte(parquetFile(t, results(300), 100))
 	r := newRig(t, 0)
@@ -287,6 +335,7 @@ func TestDamagedParquet(t *testing.T) {
 		for range 1 + rnd.IntN(3) {
 			in[4+rnd.IntN(len(in)-4)] ^= 1 << rnd.IntN(8)
 		}
+
 		req := &ingest.Request{Body: bytes.NewReader(in)}
 		lenient(req)
 		rec, err := ingest.Against(context.Background(), st, req)
@@ -296,7 +345,8 @@ func TestDamagedParquet(t *testing.T) {
 			}
 			continue
 		}
-		if l := rec.Ledger; rec.RecordsIn != rec.Accepted+rec.Rejected || l.Text != int64(len(in)) || l.Text != l.Accepted+l.Rejected+l.Aside {
+		if l := rec.Ledger; rec.RecordsIn != rec.Accepted+rec.Rejected || l.Text != int64(len(in)) ||
+			l.Text != l.Accepted+l.Rejected+l.Skipped {
 			t.Fatalf("file %d: %+v", i, rec)
 		}
 	}

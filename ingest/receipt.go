@@ -1,20 +1,95 @@
 package ingest
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// fromCatalog fills in what the commit decided.
+// Receipt is the result of a load. docs/loading.md describes its fields.
+type Receipt struct {
+	DeliveryID   schema.ID             `json:"delivery_id"`
+	Table        string                `json:"table"`
+	Source       string                `json:"source"`
+	Period       string                `json:"period"`
+	SHA256       schema.Digest         `json:"sha256"` // of the decoded bytes
+	BytesIn      int64                 `json:"bytes_in"`
+	RecordsIn    int64                 `json:"records_in"`
+	Accepted     int64                 `json:"accepted"`
+	Rejected     int64                 `json:"rejected"`
+	Blank        int64                 `json:"blank"`
+	Header       int64                 `json:"header"`
+	Preamble     int64                 `json:"preamble"` // lines skipped before the header
+	Trailer      int64                 `json:"trailer"`  // records skipped after the data
+	Ledger       ByteLedger            `json:"ledger"`
+	Columns      []ReceiptColumn       `json:"columns"`
+	Segments     []ReceiptSegment      `json:"segments"`
+	Replaced     *schema.ID            `json:"replaced"`
+	Amends       *schema.ID            `json:"amends,omitempty"`
+	Amended      int64                 `json:"amended"` // rejects corrected by live deliveries
+	AmendedBy    []schema.ID           `json:"amended_by,omitempty"`
+	CatalogIndex uint64                `json:"catalog_index"`
+	Duplicate    bool                  `json:"duplicate"`
+	State        string                `json:"state,omitempty"`      // held or rejected; the rows are not live
+	HeldFor      string                `json:"held_for,omitempty"`   // why it is held, or was rejected
+	Comparison   *Comparison           `json:"comparison,omitempty"` // with the source's previous period
+	Rehearsal    bool                  `json:"rehearsal,omitempty"`
+	LoadedAt     time.Time             `json:"loaded_at"`
+	Dialect      dialect.Dialect       `json:"dialect"`
+	HeaderLine   string                `json:"header_line,omitempty"`   // verbatim
+	Aside        []dialect.SkippedLine `json:"aside,omitempty"`         // first lines of preamble and trailer
+	Problems     []reject.Problem      `json:"problems,omitempty"`      // rejects by column and reason
+	RejectLines  int64                 `json:"reject_lines,omitempty"`  // physical lines in the rejects
+	FirstRejects []reject.Record       `json:"first_rejects,omitempty"` // at most reject.MaxFirst
+	Statement    *StatementNote        `json:"statement,omitempty"`     // set if SQL produced the rows
+	Deleted      int64                 `json:"deleted,omitempty"`       // records_in = accepted + deleted + rejected
+	Changes      []ReceiptChange       `json:"changes,omitempty"`       // later statements, oldest first
+	Warnings     []string              `json:"warnings"`
+}
+
+// ByteLedger accounts for every byte of the UTF-8 text: Text = Accepted + Rejected + Skipped.
+type ByteLedger struct {
+	Text     int64 `json:"text_bytes"`
+	Accepted int64 `json:"accepted_bytes"`
+	Rejected int64 `json:"rejected_bytes"`
+	Skipped  int64 `json:"aside_bytes"` // byte order mark, preamble, header, blank lines, trailer
+}
+
+// ReceiptColumn describes a stored column. Hash covers the accepted rows.
+type ReceiptColumn struct {
+	Name  string            `json:"name"`
+	Type  schema.Type       `json:"type"`
+	Nulls int64             `json:"nulls"`
+	Hash  schema.ColumnHash `json:"hash"`
+	Whole int               `json:"whole_digits,omitempty"` // maximum integer digits; guides widening
+	Min   string            `json:"min,omitempty"`          // numeric columns only
+	Max   string            `json:"max,omitempty"`
+	Codes sink.CodeSet      `json:"codes,omitempty"`
+	Form  *infer.ColumnForm `json:"form,omitempty"` // number or date format proven by the cells
+}
+
+// ReceiptSegment identifies a written segment.
+type ReceiptSegment struct {
+	ID     schema.ID     `json:"id"`
+	Rows   int64         `json:"rows"`
+	Bytes  int64         `json:"bytes"`
+	SHA256 schema.Digest `json:"sha256"`
+}
+
+// receiptFile is the side file that stores a receipt, except for the fields that come from the catalog.
+const receiptFile = "receipt.json"
+
+// fromCatalog fills in the fields decided by the commit.
 func (r *Receipt) fromCatalog(d *catalog.Delivery) {
 	r.CatalogIndex = d.Added
 	r.Replaced = nil
@@ -24,82 +99,91 @@ func (r *Receipt) fromCatalog(d *catalog.Delivery) {
 	}
 }
 
-// first returns the receipt of a delivery that is in force already.
-func (l *Loader) first(ctx context.Context, d *catalog.Delivery, table string) (*Receipt, error) {
-	r, err := l.readReceipt(ctx, d)
-	if err != nil {
-		return nil, err
+// addSegments lists the segments and derives the range of each numeric column from their bounds.
+func (r *Receipt) addSegments(segments []schema.Segment, t *schema.Table) {
+	for i := range segments {
+		s := &segments[i]
+		r.Segments = append(r.Segments, ReceiptSegment{ID: s.ID, Rows: s.Rows, Bytes: s.Bytes, SHA256: s.SHA256})
 	}
-	r.Table, r.Duplicate = table, true
-	return r, nil
-}
-
-// readReceipt reads a delivery's receipt file and what the catalog adds.
-func (l *Loader) readReceipt(ctx context.Context, d *catalog.Delivery) (*Receipt, error) {
-	f, err := l.open(ctx, d, receiptFile)
-	if err != nil {
-		return nil, fmt.Errorf("read the receipt of delivery %s: %w", d.ID, err)
-	}
-	defer f.Close()
-	r := &Receipt{}
-	if err := json.NewDecoder(f).Decode(r); err != nil {
-		return nil, errs.New(errs.Corrupt, "bad-receipt", "the receipt of delivery %s cannot be read: %w", d.ID, err)
-	}
-	r.fromCatalog(d)
-	r.amendments(l.cfg.Catalog.Snapshot(), d)
-	return r, nil
-}
-
-// open opens a side file; NotFound when the delivery has none of that name.
-func (l *Loader) open(ctx context.Context, d *catalog.Delivery, name string) (io.ReadCloser, error) {
-	if d.Purged {
-		return nil, errs.New(errs.Gone, "purged", "delivery %s is past retention: its files are gone", d.ID)
-	}
-	for _, f := range d.Files {
-		if f.Name == name {
-			return l.cfg.Store.OpenFile(ctx, d.Table, d.ID, storage.FileRef{Name: f.Name, Bytes: f.Bytes, SHA256: f.SHA256})
+	for i, column := range t.Columns {
+		if column.Type.IsNumeric() {
+			r.Columns[i].setRange(segments, column)
 		}
 	}
-	return nil, errs.New(errs.NotFound, "no-file", "delivery %s has no file %s", d.ID, name)
 }
 
-func (l *Loader) find(delivery schema.ID) (*catalog.Delivery, error) {
-	d, _, err := l.known(delivery)
-	return d, err
+func (c *ReceiptColumn) setRange(segments []schema.Segment, column schema.Column) {
+	var lo, hi schema.Value
+	for i := range segments {
+		if infer.IsExact(column.Type) {
+			c.Whole = max(c.Whole, infer.StoredDigits(&segments[i], column))
+		}
+
+		b, ok := segments[i].Bound(column.ID)
+		if !ok || b.Min.Null || b.Max.Null {
+			continue
+		}
+		if c.Min == "" || b.Min.Compare(lo) < 0 {
+			lo, c.Min = b.Min, b.Min.String()
+		}
+		if c.Max == "" || b.Max.Compare(hi) > 0 {
+			hi, c.Max = b.Max, b.Max.String()
+		}
+	}
 }
 
-// Receipt returns the receipt of a delivery, as the catalog now has it.
-func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, error) {
-	d, h, err := l.known(delivery)
-	if err != nil {
-		return nil, err
+func (r *Receipt) encode(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
+
+// newReceipt describes the accepted rows, whether they came from a file or a statement.
+func (ld *load) newReceipt(target *infer.Target, totals *sink.Totals) *Receipt {
+	r := &Receipt{
+		DeliveryID: ld.id, Table: target.Table.Name, Source: ld.req.Source, Period: ld.req.Period, SHA256: ld.sha,
+		RecordsIn: totals.Rows, Accepted: totals.Rows, LoadedAt: time.Now().UTC().Truncate(time.Microsecond),
+		Segments: []ReceiptSegment{}, Warnings: append([]string{}, target.Warnings...),
 	}
-	r, err := l.readReceipt(ctx, d)
-	if h == nil || err != nil {
-		return r, err
+	codes := totals.Profile.CodeSets()
+	for i, c := range target.Table.Columns {
+		r.Columns = append(r.Columns, ReceiptColumn{
+			Name:  c.Name,
+			Type:  c.Type,
+			Nulls: totals.Nulls[i],
+			Hash:  totals.Hashes[i],
+			Codes: codes[i],
+			Form:  target.Form(i),
+		})
 	}
-	r.State, r.HeldFor = StateHeld, h.Reason
-	if h.Rejected {
-		r.State = StateRejected
-	}
-	return r, nil
+	return r
 }
 
-// Revert takes a delivery out of force and puts back the ones it replaced; the receipt is that of the delivery reverted.
-func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
-	if _, err := l.find(delivery); err != nil {
-		return nil, err
+// receipt describes a finished conversion, except for its segments.
+func (c *conversion) receipt() *Receipt {
+	req, counts := c.ld.req, &c.reader.Counts
+	r := c.ld.newReceipt(c.target, c.totals)
+	r.BytesIn, r.RecordsIn = c.ld.body.Bytes(), counts.Records
+	r.Ledger = c.byteLedger()
+
+	r.Dialect = c.file.Dialect
+	r.Blank = counts.Blank
+	r.Header, r.HeaderLine = counts.Header, c.file.HeaderLine
+	r.Preamble, r.Trailer = c.file.BaseLine, counts.Trailer
+	r.Aside = slices.Concat(c.file.Preamble, c.reader.Trailer)
+
+	r.Rejected, r.RejectLines = c.rejects.Count, c.rejects.Lines
+	r.Problems, r.FirstRejects = c.rejects.Kinds, c.rejects.First
+	if !req.Amends.IsZero() {
+		r.Amends = &req.Amends
 	}
-	failpoint.Hit("revert/proposing")
-	res, err := l.cfg.Catalog.Propose(ctx, &catalog.RevertDelivery{Delivery: delivery, At: time.Now().UnixMicro()})
-	if err != nil {
-		return nil, fmt.Errorf("revert delivery %s: %w", delivery, err)
+
+	if n := counts.Trailer; n > 0 && req.Options.Trailer == "" {
+		r.warn("the last %s set aside as a trailer; declare trailer=0 if that is wrong",
+			plural.Pick(n, "record was", fmt.Sprintf("%d records were", n)))
 	}
-	failpoint.Hit("revert/proposed")
-	r, err := l.readReceipt(ctx, res.Delivery)
-	if err != nil {
-		return nil, err
+	if nulls := slices.Min(c.totals.Nulls); nulls > 0 && c.file.EmptyLinesAreNull() {
+		r.warn("the file has one column, so an empty line is a record: %d of %d NULL", nulls, r.Accepted)
 	}
-	r.CatalogIndex = res.Index
-	return r, nil
+	return r
+}
+
+func (r *Receipt) warn(format string, args ...any) {
+	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
 }

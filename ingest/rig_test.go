@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/scan"
@@ -58,7 +59,9 @@ func newRig(t testing.TB, memory int64) *rig {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = r.store.Close(context.Background()) })
-	r.loader, err = ingest.New(ingest.Config{Store: r.store, Catalog: r.log, TempDir: filepath.Join(r.dir, "ingest"), MemoryBytes: memory})
+	r.loader, err = ingest.New(ingest.Config{
+		Store: r.store, Catalog: r.log, TempDir: filepath.Join(r.dir, "ingest"), MemoryBytes: memory,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,6 +104,7 @@ func (r *rig) create(name string, columns []string, partition, sort []string) *s
 		def.Columns = append(def.Columns, schema.Column{ID: def.NextColumn, Name: n, Type: parsed})
 		def.NextColumn++
 	}
+
 	for _, p := range partition {
 		tr, err := schema.ParseTransform(&def, p)
 		if err != nil {
@@ -108,9 +112,11 @@ func (r *rig) create(name string, columns []string, partition, sort []string) *s
 		}
 		def.PartitionBy = append(def.PartitionBy, tr)
 	}
+
 	for _, s := range sort {
 		def.SortBy = append(def.SortBy, def.Columns[def.Column(s)].ID)
 	}
+
 	res, err := r.log.Propose(context.Background(), &catalog.PutTable{Table: def, At: 1})
 	if err != nil {
 		r.t.Fatal(err)
@@ -139,12 +145,14 @@ func (r *rig) segment(table *schema.Table, s *schema.Segment) (out [][]string) {
 	for _, c := range table.Columns {
 		req.Columns = append(req.Columns, c.ID)
 	}
+
 	ctx := context.Background()
 	sc, err := r.store.Scan(ctx, req)
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	defer sc.Close()
+
 	for reader := sc.Reader(); ; {
 		b, err := reader.Next(ctx)
 		if err != nil {
@@ -153,6 +161,7 @@ func (r *rig) segment(table *schema.Table, s *schema.Segment) (out [][]string) {
 		if b == nil {
 			return out
 		}
+
 		b = b.Compact()
 		for i := range b.Len {
 			row := make([]string, len(table.Columns))
@@ -177,7 +186,7 @@ func (r *rig) table(name string) string {
 	return strings.Join(parts, ", ")
 }
 
-func (r *rig) rejects(d schema.ID, format ingest.RejectFormat) string {
+func (r *rig) rejects(d schema.ID, format reject.Format) string {
 	r.t.Helper()
 	f, err := r.loader.Rejects(context.Background(), d, format)
 	if err != nil {

@@ -14,18 +14,22 @@ func TestSniff(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Dialect.Delimiter != ";" || !*s.Dialect.Header || s.Records != 3 || s.Rejected != 1 || s.Blank != 1 || s.Bytes != int64(len(in)) {
+	if s.Dialect.Delimiter != ";" || !*s.Dialect.Header || s.Records != 3 || s.Rejected != 1 || s.Blank != 1 ||
+		s.Bytes != int64(len(in)) {
 		t.Fatalf("%+v", s)
 	}
-	if len(s.Columns) != 4 || s.Columns[0].Type.String() != "BIGINT" || s.Columns[3].Nulls != 1 || len(s.Sample) != 3 || s.Sample[0][3] != "a;b" {
+	if len(s.Columns) != 4 || s.Columns[0].Type.String() != "BIGINT" || s.Columns[3].Nulls != 1 || len(s.Sample) != 3 ||
+		s.Sample[0][3] != "a;b" {
 		t.Fatalf("columns %+v, sample %q", s.Columns, s.Sample)
 	}
+
 	all := strings.Join(s.Warnings, "\n")
 	for _, want := range []string{"date_format", "decimal=,"} {
 		if !strings.Contains(all, want) {
 			t.Errorf("warnings %q do not name %s", s.Warnings, want)
 		}
 	}
+
 	if len(s.Rejects) != 1 || s.Rejects[0].Line != 4 || s.Rejects[0].Raw != "3;x" {
 		t.Errorf("rejects %+v", s.Rejects)
 	}
@@ -39,14 +43,16 @@ func TestSniffRefusesWhatALoadRefuses(t *testing.T) {
 	}
 }
 
-// TestLateText: one word behind many numbers makes a column text, which is told. A column that is mixed from its beginning is text by nature.
+// TestLateText: one word behind many numbers makes a column text, which is told. A column that is mixed from its
+// beginning is text by nature.
 func TestLateText(t *testing.T) {
 	in := "value,code\n" + strings.Repeat("1.5,A1\n7,12\n", 200) + "pending,3\n"
 	s, err := ingest.Sniff(context.Background(), strings.NewReader(in), ingest.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := `column "value" is text because of line 402; up to there it holds numbers`; len(s.Warnings) != 1 || s.Warnings[0] != want {
+	if want := `column "value" is text because of line 402; up to there it holds numbers`; len(s.Warnings) != 1 ||
+		s.Warnings[0] != want {
 		t.Errorf("warnings %q, want %q", s.Warnings, want)
 	}
 }

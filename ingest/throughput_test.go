@@ -22,7 +22,11 @@ type labLines struct {
 }
 
 func newLabLines(n int64) *labLines {
-	return &labLines{left: n, r: rand.New(rand.NewPCG(1, 1)), buf: []byte("hospital_id,patient_id,test_code,test_name,specimen,collected_at,resulted_at,value,unit,ref_low,ref_high,abnormal_flag,age,sex,status,comment\n")}
+	return &labLines{
+		left: n, r: rand.New(rand.NewPCG(1, 1)),
+		buf: []byte(
+			"hospital_id,patient_id,test_code,test_name,specimen,collected_at,resulted_at,value,unit,ref_low,ref_high,abnormal_flag,age,sex,status,comment\n"),
+	}
 }
 
 func (l *labLines) Read(p []byte) (int, error) {
@@ -51,7 +55,8 @@ func (l *labLines) line() {
 	b = minute.AppendFormat(b, "2006-01-02T15:04:05Z,")
 	b = minute.Add(time.Duration(l.r.IntN(1440))*time.Minute).AppendFormat(b, "2006-01-02T15:04:05Z,")
 	b = strconv.AppendFloat(b, float64(l.r.IntN(20_000))/100, 'f', 2, 64)
-	b = fmt.Appendf(b, ",mmol/L,%d.5,%d.5,%s,%d,%s,final,", test%9, 10+test%9, flags[l.r.IntN(6)], l.r.IntN(90), "FM"[l.r.IntN(2):][:1])
+	b = fmt.Appendf(b, ",mmol/L,%d.5,%d.5,%s,%d,%s,final,", test%9, 10+test%9, flags[l.r.IntN(6)], l.r.IntN(90),
+		"FM"[l.r.IntN(2):][:1])
 	if l.r.IntN(50) == 0 {
 		b = append(b, `"haemolysed, ""repeat"""`...)
 	}
@@ -93,8 +98,8 @@ func benchBody(b *testing.B, size int64, data []byte) io.Reader {
 	return strings.NewReader(string(data))
 }
 
-// BenchmarkLoad loads ASSAY_BENCH_MB megabytes (64 when unset) of lab results, or the LabBench file ASSAY_BENCH_CSV: a new
-// table, a declared one, and one that is partitioned and sorted.
+// BenchmarkLoad loads ASSAY_BENCH_MB megabytes (64 when unset) of lab results, or the LabBench file ASSAY_BENCH_CSV: a
+// new table, a declared one, and one that is partitioned and sorted.
 func BenchmarkLoad(b *testing.B) {
 	size := int64(64 << 20)
 	if n, err := strconv.Atoi(os.Getenv("ASSAY_BENCH_MB")); err == nil {
@@ -103,9 +108,12 @@ func BenchmarkLoad(b *testing.B) {
 	if info, err := os.Stat(os.Getenv("ASSAY_BENCH_CSV")); err == nil {
 		size = info.Size()
 	}
+
 	columns := []string{
-		"hospital_id VARCHAR", "patient_id VARCHAR", "test_code VARCHAR", "test_name VARCHAR", "specimen VARCHAR", "collected_at TIMESTAMP", "resulted_at TIMESTAMP",
-		"value DECIMAL(12,3)", "unit VARCHAR", "ref_low DECIMAL(12,3)", "ref_high DECIMAL(12,3)", "abnormal_flag VARCHAR", "age INT", "sex VARCHAR", "status VARCHAR", "comment VARCHAR",
+		"hospital_id VARCHAR", "patient_id VARCHAR", "test_code VARCHAR", "test_name VARCHAR", "specimen VARCHAR",
+		"collected_at TIMESTAMP", "resulted_at TIMESTAMP",
+		"value DECIMAL(12,3)", "unit VARCHAR", "ref_low DECIMAL(12,3)", "ref_high DECIMAL(12,3)",
+		"abnormal_flag VARCHAR", "age INT", "sex VARCHAR", "status VARCHAR", "comment VARCHAR",
 	}
 	var data []byte
 	if os.Getenv("ASSAY_BENCH_CSV") == "" {
@@ -114,6 +122,7 @@ func BenchmarkLoad(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
+
 	for name, prepare := range map[string]func(*rig){
 		"inferred": func(*rig) {},
 		"declared": func(r *rig) { r.create("labs", columns, nil, nil) },
@@ -140,6 +149,7 @@ func BenchmarkLoad(b *testing.B) {
 					stored += s.Bytes
 				}
 			}
+
 			b.ReportMetric(cpu/float64(b.N), "cpu-s/op")
 			b.ReportMetric(float64(stored), "stored-B")
 			b.Logf("peak RSS %s", peakRSS())

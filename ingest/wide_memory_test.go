@@ -31,15 +31,18 @@ func (w *wideLines) Read(p []byte) (int, error) {
 		w.buf = append(w.buf, '\n')
 		w.row++
 	}
+
 	if len(w.buf) == 0 {
 		return 0, io.EOF
 	}
+
 	n := copy(p, w.buf)
 	w.buf = w.buf[:copy(w.buf, w.buf[n:])]
 	return n, nil
 }
 
-// livePeak runs f and returns the most memory that was in use meanwhile, collected as often as can be, beyond what was before.
+// livePeak runs f and returns the most memory that was in use meanwhile, collected as often as can be, beyond what was
+// before.
 func livePeak(f func()) (peak int64) {
 	runtime.GC()
 	var m runtime.MemStats
@@ -61,21 +64,25 @@ func livePeak(f func()) (peak int64) {
 			}
 		}
 	}()
+
 	f()
 	close(stop)
 	<-done
 	return peak
 }
 
-// widePeak bounds the memory in use during an upload of ten thousand columns; it grows neither with its rows nor with what is in its
-// cells. What was allocated while the collector ran counts as well, so the bound is half as much again as what is seen.
+// widePeak bounds the memory in use during an upload of ten thousand columns; it grows neither with its rows nor with
+// what is in its cells. What was allocated while the collector ran counts as well, so the bound is half as much again
+// as what is seen.
 const widePeak = 176 << 20
 
-// TestWideUploadsStayWithinMemory loads files of as many columns as there may be, with distinct numbers, with texts, and mostly empty.
+// TestWideUploadsStayWithinMemory loads files of as many columns as there may be, with distinct numbers, with texts,
+// and mostly empty.
 func TestWideUploadsStayWithinMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("what memory is in use says nothing under the race detector")
 	}
+
 	rows := 500
 	for name, cell := range map[string]func(i, j int) string{
 		"numbers": func(i, j int) string { return fmt.Sprint(i * (j + 1)) },
@@ -85,7 +92,9 @@ func TestWideUploadsStayWithinMemory(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t, 0)
 			peak := livePeak(func() {
-				r.mustLoad("wide", "", func(q *ingest.Request) { q.Body = &wideLines{columns: 10_000, rows: rows, cell: cell} })
+				r.mustLoad("wide", "", func(q *ingest.Request) {
+					q.Body = &wideLines{columns: 10_000, rows: rows, cell: cell}
+				})
 			})
 			t.Logf("%.1f MiB", float64(peak)/(1<<20))
 			if peak > widePeak {

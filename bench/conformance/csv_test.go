@@ -151,7 +151,8 @@ func (s *sheet) detectable() bool {
 }
 
 func (s *sheet) options() ingest.Options {
-	o := ingest.Options{TextTypes: true, Header: "0", BadRow: ingest.RejectFile}
+	o := ingest.Options{TextTypes: true, BadRow: ingest.RejectFile}
+	o.Header = "0"
 	if s.header {
 		o.Header = "1"
 	}

@@ -21,7 +21,7 @@ func (l slow) Load(context.Context, *ingest.Request) (*ingest.Receipt, error) {
 	<-l.goOn
 	return &ingest.Receipt{}, nil
 }
-func (slow) Settled(context.Context, []schema.ID) (*ingest.Receipt, error) { return nil, nil }
+func (slow) FindCommitted(context.Context, []schema.ID) (*ingest.Receipt, error) { return nil, nil }
 
 // TestPutWhileDeleted changes an inbox while its deletion waits for a load: it is there afterwards, for it came later.
 func TestPutWhileDeleted(t *testing.T) {

@@ -26,7 +26,7 @@ import (
 // Loader loads files: an *ingest.Loader.
 type Loader interface {
 	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
-	Settled(ctx context.Context, tried []schema.ID) (*ingest.Receipt, error)
+	FindCommitted(ctx context.Context, tried []schema.ID) (*ingest.Receipt, error)
 }
 
 // The states of an object.
@@ -284,7 +284,7 @@ func (w *Watch) try(ctx context.Context, o *Object) (receipt *ingest.Receipt, er
 			receipt, err = nil, errs.New(errs.Internal, "internal", "the load met a bug; the server's log has the place")
 		}
 	}()
-	if receipt, err := w.cfg.Loader.Settled(ctx, o.Tried); receipt != nil || err != nil {
+	if receipt, err := w.cfg.Loader.FindCommitted(ctx, o.Tried); receipt != nil || err != nil {
 		return receipt, err
 	}
 	body, err := w.store.Get(ctx, o.Key)

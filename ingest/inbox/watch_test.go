@@ -14,8 +14,8 @@ import (
 // buggy is a loader that some object is too much for.
 type buggy struct{}
 
-func (buggy) Load(context.Context, *ingest.Request) (*ingest.Receipt, error) { panic("a patient") }
-func (buggy) Settled(context.Context, []schema.ID) (*ingest.Receipt, error)  { return nil, nil }
+func (buggy) Load(context.Context, *ingest.Request) (*ingest.Receipt, error)      { panic("a patient") }
+func (buggy) FindCommitted(context.Context, []schema.ID) (*ingest.Receipt, error) { return nil, nil }
 
 // TestBugInALoad fails the object, which is tried again, and not the node.
 func TestBugInALoad(t *testing.T) {

@@ -182,7 +182,7 @@ func (s *Store) settled(ctx context.Context, u *upload) (*ingest.Receipt, error)
 	if u.Commit.spent() {
 		return s.cfg.Loader.Receipt(ctx, u.Commit.Delivery)
 	}
-	receipt, err := s.cfg.Loader.Settled(ctx, u.Commit.Tried)
+	receipt, err := s.cfg.Loader.FindCommitted(ctx, u.Commit.Tried)
 	if receipt == nil || err != nil {
 		return nil, err
 	}

@@ -25,7 +25,7 @@ import (
 type Loader interface {
 	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
 	Receipt(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
-	Settled(ctx context.Context, tried []schema.ID) (*ingest.Receipt, error)
+	FindCommitted(ctx context.Context, tried []schema.ID) (*ingest.Receipt, error)
 }
 
 // Config is what a Store needs. Zero limits mean the defaults.

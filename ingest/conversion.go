@@ -1,0 +1,206 @@
+package ingest
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/distribute"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/batch"
+)
+
+// conversion is one pass that converts a file to a target. It is set up by newConversion, beginDraft (except in a
+// rehearsal) and start.
+type conversion struct {
+	ld     *load
+	file   *dialect.File
+	target *infer.Target
+	config rows.Config
+
+	reader      *rows.Reader
+	observer    observer
+	distributor distribute.Distributor
+	draft       *storage.Draft
+
+	totals  *sink.Totals
+	rejects reject.Log
+}
+
+// observer follows a conversion, and stops it by returning an error.
+type observer interface {
+	// observeChunk is called before a chunk is counted.
+	observeChunk(context.Context, *rows.Chunk) error
+	// observeEnd is called at the end of the file, if the observer has seen all of it.
+	observeEnd(context.Context) error
+}
+
+// progressObserver observes a conversion whose types are final.
+type progressObserver struct{ c *conversion }
+
+func (o progressObserver) observeChunk(_ context.Context, chunk *rows.Chunk) error {
+	c := o.c
+	c.ld.progress.update(Progress{
+		Phase:   PhaseConvert,
+		Bytes:   c.reader.Counts.Bytes + c.reader.OffloadedBytes(),
+		Rows:    c.totals.Rows + int64(chunk.Result.Batch.Len),
+		Rejects: c.rejects.Count + int64(len(chunk.Result.Rejects)),
+	})
+	return nil
+}
+
+func (progressObserver) observeEnd(context.Context) error { return nil }
+
+// convert converts a file under its final target and commits it.
+func (ld *load) convert(ctx context.Context, file *dialect.File, target *infer.Target) (*Receipt, error) {
+	c, err := ld.newConversion(file, target)
+	if err != nil {
+		return nil, err
+	}
+	if ld.req.Rehearse {
+		return c.rehearse(ctx)
+	}
+
+	if err := c.beginDraft(ctx, ld.state); err != nil {
+		return nil, err
+	}
+	c.start(ctx, progressObserver{c})
+	defer c.close()
+	if err := c.write(ctx); err != nil {
+		return nil, err
+	}
+	return c.commit(ctx)
+}
+
+func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conversion, error) {
+	plan, err := target.Plan(file)
+	if err != nil {
+		return nil, err
+	}
+	return &conversion{
+		ld: ld, file: file, target: target,
+		config:      rows.Config{Plan: plan, Debug: ld.loader.cfg.Debug.rows()},
+		distributor: distribute.Local{},
+		totals:      sink.NewTotals(target.Table),
+		rejects:     reject.Log{Dir: ld.loader.cfg.TempDir},
+	}, nil
+}
+
+// beginDraft creates the draft and, if other nodes can contribute to it, their coordinator.
+func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
+	ld, cfg := c.ld, &c.ld.loader.cfg
+	opts := ld.draftOptions()
+	if s == speculative && !sink.Sorts(c.target.Table) {
+		opts.Settled = nil // do not replicate segments that a later cell may invalidate
+	}
+	if c.draft, err = cfg.Store.Begin(ctx, ld.id, c.target.Table, opts); err != nil || !c.distributable() {
+		return err
+	}
+
+	c.distributor, err = distribute.NewCoordinator(ctx, ld.loader.distribution(), distribute.Load{
+		Delivery: ld.id, Source: ld.req.Source, Period: ld.req.Period,
+		File: c.file, Target: c.target, Draft: c.draft, Spool: ld.spool, Speculative: s == speculative,
+	})
+	if err != nil {
+		c.draft.Abort()
+	}
+	return err
+}
+
+func (ld *load) draftOptions() storage.DraftOptions {
+	return storage.DraftOptions{Source: ld.req.Source, Period: ld.req.Period, Settled: ld.replicateEarly()}
+}
+
+func (c *conversion) distributable() bool {
+	return c.ld.loader.cfg.Helpers != nil && c.ld.clustered && distribute.Supports(c.file, c.target)
+}
+
+// start starts scanning and converting.
+func (c *conversion) start(ctx context.Context, o observer) {
+	c.observer = o
+	c.config.Offloader = c.distributor
+	c.reader = rows.Convert(ctx, c.file, c.config)
+}
+
+// abort discards all output unless it is sealed. The reader keeps scanning.
+func (c *conversion) abort() {
+	c.reader.StopConverting()
+	c.distributor.Cancel()
+	c.draft.Abort()
+	c.rejects.Close()
+}
+
+func (c *conversion) close() {
+	c.reader.Close()
+	c.abort()
+	c.distributor.Close()
+}
+
+// write fills the draft with all rows, whichever node converts them.
+func (c *conversion) write(ctx context.Context) error {
+	if err := sink.Write(ctx, c.ld.loader.cfg.sort(), c.draft, c.target.Table, c.nextBatch); err != nil {
+		return err
+	}
+	return c.distributor.Collect(ctx, c.totals, &c.rejects)
+}
+
+// nextBatch is the storage.Stream of the rows converted on this node.
+func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
+	for ctx.Err() == nil {
+		chunk, err := c.reader.Next()
+		if err != nil {
+			return nil, err
+		}
+		if chunk == nil {
+			return nil, c.endInput(ctx)
+		}
+
+		if err := c.observer.observeChunk(ctx, chunk); err != nil {
+			return nil, err
+		}
+		c.totals.AddConverted(chunk.Result)
+		if err := c.logRejects(chunk); err != nil {
+			return nil, err
+		}
+		if b := chunk.Batch(sink.Sorts(c.target.Table)); b.Len > 0 {
+			return b, nil
+		}
+	}
+	return nil, ctx.Err()
+}
+
+func (c *conversion) endInput(ctx context.Context) error {
+	if c.reader.OffloadedBytes() > 0 {
+		c.draft.Await() // must precede the end of any partition
+	} else if err := c.observer.observeEnd(ctx); err != nil {
+		return err
+	}
+	if sink.Sorts(c.target.Table) {
+		return c.checkRejects() // before paying for the sort
+	}
+	return nil
+}
+
+// logRejects stores a chunk's rejects. It stops at an absolute limit, except in a rehearsal, which lists them all.
+func (c *conversion) logRejects(chunk *rows.Chunk) error {
+	o := &c.ld.req.Options
+	failFast := !c.ld.req.Rehearse && (o.BadRow == RejectFile || o.MaxRejects.Counted)
+	for _, r := range chunk.Result.Rejects {
+		err := c.rejects.Add(reject.Describe(&chunk.Chunk, r, c.target.Table, c.file, reject.MaxRawBytes))
+		if err == nil && failFast {
+			err = c.checkRejects()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *conversion) reportPhase(phase Phase) {
+	c.ld.progress.current = Progress{Bytes: c.reader.Counts.Bytes, Rows: c.totals.Rows, Rejects: c.rejects.Count}
+	c.ld.progress.enter(phase)
+}

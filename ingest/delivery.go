@@ -1,0 +1,124 @@
+package ingest
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// duplicateReceipt returns the receipt of a live delivery, marked as a duplicate.
+func (l *Loader) duplicateReceipt(ctx context.Context, d *catalog.Delivery, table string) (*Receipt, error) {
+	r, err := l.readReceipt(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	r.Table, r.Duplicate = table, true
+	return r, nil
+}
+
+// readReceipt reads a delivery's receipt file and completes it from the catalog.
+func (l *Loader) readReceipt(ctx context.Context, d *catalog.Delivery) (*Receipt, error) {
+	f, err := l.openSideFile(ctx, d, receiptFile)
+	if err != nil {
+		return nil, fmt.Errorf("read the receipt of delivery %s: %w", d.ID, err)
+	}
+	defer f.Close()
+	r := &Receipt{}
+	if err := json.NewDecoder(f).Decode(r); err != nil {
+		return nil, errs.New(errs.Corrupt, "bad-receipt", "the receipt of delivery %s cannot be read: %w", d.ID, err)
+	}
+	r.fromCatalog(d)
+	r.addAmendments(l.cfg.Catalog.Snapshot(), d)
+	return r, nil
+}
+
+// openSideFile returns a NotFound error if the delivery has no such file.
+func (l *Loader) openSideFile(ctx context.Context, d *catalog.Delivery, name string) (io.ReadCloser, error) {
+	if d.Purged {
+		return nil, errs.New(errs.Gone, "purged", "delivery %s is past retention: its files are gone", d.ID)
+	}
+	for _, f := range d.Files {
+		if f.Name == name {
+			return l.cfg.Store.OpenFile(ctx, d.Table, d.ID,
+				storage.FileRef{Name: f.Name, Bytes: f.Bytes, SHA256: f.SHA256})
+		}
+	}
+	return nil, errs.New(errs.NotFound, "no-file", "delivery %s has no file %s", d.ID, name)
+}
+
+func (l *Loader) find(delivery schema.ID) (*catalog.Delivery, error) {
+	d, _, err := l.lookup(delivery)
+	return d, err
+}
+
+// Receipt returns the current receipt of a delivery.
+func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	d, h, err := l.lookup(delivery)
+	if err != nil {
+		return nil, err
+	}
+
+	r, err := l.readReceipt(ctx, d)
+	if h == nil || err != nil {
+		return r, err
+	}
+
+	r.State, r.HeldFor = StateHeld, h.Reason
+	if h.Rejected {
+		r.State = StateRejected
+	}
+	return r, nil
+}
+
+// Revert withdraws a delivery, restores the ones it replaced, and returns its receipt.
+func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	if _, err := l.find(delivery); err != nil {
+		return nil, err
+	}
+
+	failpoint.Hit("revert/proposing")
+	res, err := l.cfg.Catalog.Propose(ctx, &catalog.RevertDelivery{Delivery: delivery, At: time.Now().UnixMicro()})
+	if err != nil {
+		return nil, fmt.Errorf("revert delivery %s: %w", delivery, err)
+	}
+
+	failpoint.Hit("revert/proposed")
+	r, err := l.readReceipt(ctx, res.Delivery)
+	if err != nil {
+		return nil, err
+	}
+	r.CatalogIndex = res.Index
+	return r, nil
+}
+
+// FindCommitted returns the receipt of the first of the given deliveries (see Request.Intent) that was committed or is
+// held, or nil. The local catalog must be up to date, as it is after startup.
+func (l *Loader) FindCommitted(ctx context.Context, tried []schema.ID) (*Receipt, error) {
+	snap := l.cfg.Catalog.Snapshot()
+	for _, id := range tried {
+		if snap.Keeps(id) {
+			return l.Receipt(ctx, id)
+		}
+	}
+	return nil, nil
+}
+
+// lookup finds a delivery in any state. h is non-nil if it is held or was rejected.
+func (l *Loader) lookup(delivery schema.ID) (d *catalog.Delivery, h *catalog.Held, err error) {
+	snap := l.cfg.Catalog.Snapshot()
+	if d, ok := snap.Delivery(delivery); ok && !d.Compaction {
+		return d, nil, nil
+	}
+	if h, ok := snap.Held(delivery); ok {
+		return &h.Delivery, h, nil
+	}
+	return nil, nil, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", delivery)
+}

@@ -1,0 +1,47 @@
+package dialect
+
+import (
+	"strings"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+)
+
+// Dialect describes how a file encodes its table.
+type Dialect struct {
+	Format          string   `json:"format,omitempty"` // jsonl or parquet; empty for CSV
+	Charset         string   `json:"charset"`
+	Delimiter       string   `json:"delimiter"`
+	Quote           string   `json:"quote"` // empty: no quoting
+	Escape          string   `json:"escape"`
+	Header          *bool    `json:"header"` // nil: not decided yet
+	Null            []string `json:"null,omitempty"`
+	DateFormat      string   `json:"date_format,omitempty"`
+	TimestampFormat string   `json:"timestamp_format,omitempty"`
+	Decimal         string   `json:"decimal"`
+	Thousands       string   `json:"thousands,omitempty"` // digit group separator
+	LineEnd         string   `json:"line_end,omitempty"`  // lf, crlf, cr or mixed, judged by the head
+	Skip            int      `json:"skip,omitempty"`      // lines before the header
+	Trailer         *int     `json:"trailer,omitempty"`   // records after the data; nil if undeclared
+}
+
+// CSV returns the scanner settings of a complete dialect.
+func (d *Dialect) CSV() csvscan.Dialect {
+	s := csvscan.Dialect{Delimiter: d.Delimiter[0]}
+	if d.Quote != "" {
+		s.Quote, s.Escape = d.Quote[0], d.Escape[0]
+	}
+	return s
+}
+
+// QuoteField formats text as one field. In a dialect without quotes, delimiters become spaces.
+func (d *Dialect) QuoteField(text string) string {
+	text = strings.NewReplacer("\r", " ", "\n", " ").Replace(text)
+	if d.Quote == "" {
+		return strings.ReplaceAll(text, d.Delimiter, " ")
+	}
+	escape := d.Escape
+	if escape != d.Quote {
+		text = strings.ReplaceAll(text, escape, escape+escape)
+	}
+	return d.Quote + strings.ReplaceAll(text, d.Quote, escape+d.Quote) + d.Quote
+}

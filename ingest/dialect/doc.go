@@ -1,0 +1,6 @@
+// Package dialect finds the table within a file: its charset, delimiter, quoting, preamble, header and trailer.
+//
+// Open takes the sender's Options and returns a File, which holds the Dialect, the Evidence for each decision, the
+// field names and a Scanner for the records. CSV, JSON Lines and Parquet all produce the same chunks, so later stages
+// treat them alike. The package knows nothing about loads or the catalog, and starts no goroutines.
+package dialect

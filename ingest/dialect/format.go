@@ -1,0 +1,180 @@
+package dialect
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/jsonscan"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// PickFormat returns the declared format, or else the detected one. It clears a declaration that matches detection, so
+// that the same bytes have the same identity however they were sent.
+func PickFormat(body *source.Reader, opts *Options) (source.Format, error) {
+	declared, err := source.ParseFormat(opts.Format)
+	if err != nil {
+		return "", err
+	}
+
+	shown, err := body.Format()
+	if declared == "" {
+		return shown, err
+	}
+	if opts.Format = string(declared); shown == declared {
+		opts.Format = ""
+	}
+	if declared == source.CSV && shown == source.Parquet || declared == source.Parquet && shown != source.Parquet {
+		return "", errs.New(errs.MediaType, "bad-format",
+			"the upload is declared to be %s, but does not begin like that", declared).
+			WithHint("leave out format= and the Content-Type")
+	}
+	return declared, nil
+}
+
+// openJSON opens JSON Lines. keys come from an earlier pass and are nil on the first.
+func (f *File) openJSON(r io.Reader, charset source.Charset, opts *Options, table *schema.Table, keys []string) error {
+	f.Dialect.Format = string(source.JSONLines)
+	chars, begun, err := f.decode(r, charset, opts)
+	if err != nil {
+		return err
+	}
+	if err := f.applyCellOptions(begun, opts); err != nil {
+		return err
+	}
+
+	f.Dialect.Charset = string(chars.Charset)
+	f.explainFormat(opts, "the first line begins with an object")
+	f.explainCharset(chars, opts)
+	f.table = table
+	cfg := jsonscan.Config{LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Keys: keys, Nested: f.nesting}
+	if f.Dialect.Decimal != "" {
+		cfg.Point = f.Dialect.Decimal[0]
+	}
+
+	f.json = jsonscan.New(begun, cfg)
+	f.Scanner = f.json
+	if keys != nil {
+		f.NameKeys()
+	}
+	return nil
+}
+
+// applyCellOptions applies the options that concern cells and warns about CSV-only options.
+func (f *File) applyCellOptions(r *peeker, opts *Options) (err error) {
+	if len(r.head) == 0 {
+		return errs.New(errs.Invalid, "empty-file", "the file is empty")
+	}
+	if f.Dialect, err = opts.Apply(Dialect{Format: f.Dialect.Format, Decimal: "."}); err != nil {
+		return err
+	}
+
+	d := &f.Dialect
+	d.Delimiter, d.Quote, d.Escape, d.Header, d.Skip, d.Trailer = "", "", "", nil, 0, nil
+	f.DecimalDeclared = opts.Decimal != ""
+	f.warnIgnored(map[string]string{
+		"delimiter": opts.Delimiter,
+		"quote":     opts.Quote,
+		"escape":    opts.Escape,
+		"header":    opts.Header,
+		"skip":      opts.Skip,
+		"trailer":   opts.Trailer,
+	})
+	return nil
+}
+
+// warnIgnored warns about options that do not apply to the format.
+func (f *File) warnIgnored(declared map[string]string) {
+	var names []string
+	for name, v := range declared {
+		if v != "" {
+			names = append(names, name)
+		}
+	}
+	if len(names) > 0 {
+		slices.Sort(names)
+		f.Warnings = append(f.Warnings,
+			fmt.Sprintf("%s: passed over, since the file is %s", strings.Join(names, ", "), f.Dialect.Format))
+	}
+}
+
+func (f *File) explainFormat(opts *Options, why string) {
+	if opts.Format != "" {
+		why = "declared"
+	}
+	f.Evidence = append(f.Evidence, Evidence{
+		What:       "format",
+		Value:      f.Dialect.Format,
+		Confidence: certain,
+		Line:       1,
+		Why:        why,
+	})
+}
+
+// nesting decides how to treat objects and arrays under a key. A JSON column accepts them; they are skipped if the key
+// is ignored.
+func (f *File) nesting(key string) jsonscan.Nesting {
+	probe := &File{mapping: f.mapping}
+	name := probe.rename([]string{key})[0]
+	if probe.Ignores(0) {
+		return jsonscan.PassOver
+	}
+	if f.table == nil {
+		return jsonscan.Refuse
+	}
+
+	i := f.table.Column(cleanName(name))
+	switch {
+	case i >= 0 && f.table.Columns[i].Type.Kind == schema.JSON:
+		return jsonscan.AsJSON
+	case i < 0 &&
+		(f.table.Evolve().Columns == schema.ColumnsIgnore || f.Corrections && strings.EqualFold(name, ErrorColumn)):
+		return jsonscan.PassOver
+	}
+	return jsonscan.Refuse
+}
+
+// NameKeys derives Width and Names from the JSON keys seen so far.
+func (f *File) NameKeys() {
+	keys := f.json.Keys()
+	f.Width = len(keys)
+	if f.Corrections {
+		if i := slices.IndexFunc(keys, func(k string) bool { return strings.EqualFold(k, ErrorColumn) }); i >= 0 &&
+			(f.table == nil || f.table.Column(ErrorColumn) < 0) {
+			f.ignore(i, len(keys))
+		}
+	}
+	f.Names = f.uniqueNames(f.rename(keys))
+}
+
+// nameColumns takes the field names from the Parquet schema. Unreadable columns are an error unless the mapping ignores
+// them. Virtual columns, which mirrored files contain, are ignored.
+func (f *File) nameColumns() error {
+	for _, r := range f.Parquet.Refused() {
+		probe := &File{mapping: f.mapping}
+		if probe.rename([]string{r.Name}); !probe.Ignores(0) {
+			return errs.New(errs.Meaning, "unsupported-column", "column %q of the Parquet file cannot be loaded: %s",
+				r.Name, r.Why).
+				WithHint("write the file without it or with plain columns in its place, or leave it out by the " +
+					"source's mapping")
+		}
+		f.Warnings = append(f.Warnings, fmt.Sprintf("column %q was left out, as the mapping says", r.Name))
+	}
+
+	if f.Width > f.Limits.Columns {
+		return errs.New(errs.Limit, "too-many-columns", "the file has %d columns, at most %d are allowed (max-columns)",
+			f.Width, f.Limits.Columns)
+	}
+
+	names := make([]string, f.Width)
+	for i, c := range f.Parquet.Columns() {
+		if names[i] = c.Name; IsVirtual(c.Name) {
+			f.ignore(i, f.Width)
+		}
+	}
+	f.Names = f.uniqueNames(f.rename(names))
+	return nil
+}

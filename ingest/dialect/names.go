@@ -1,0 +1,132 @@
+package dialect
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// ErrorColumn names the column that precedes the sender's own columns in a download of rejected lines.
+const ErrorColumn = "error"
+
+// Named reports whether the fields have names, from a header, a mapping or the format.
+func (f *File) Named() bool { return f.HasHeader || f.mapped || f.Dialect.Format != "" }
+
+// rename applies the mapping to the field names.
+func (f *File) rename(names []string) []string {
+	if len(f.mapping) == 0 {
+		return names
+	}
+
+	byName := make(map[string]*string, len(f.mapping))
+	for from, to := range f.mapping {
+		byName[strings.ToLower(strings.TrimSpace(from))] = to
+	}
+
+	out := slices.Clone(names)
+	for i, name := range names {
+		if name == "" {
+			name = fmt.Sprintf("col_%d", i+1)
+		}
+		to, ok := byName[strings.ToLower(strings.TrimSpace(strings.TrimPrefix(name, "\ufeff")))]
+		switch {
+		case !ok:
+			continue
+		case to == nil:
+			f.ignore(i, len(names))
+		default:
+			out[i], f.mapped = *to, true
+		}
+	}
+	return out
+}
+
+func (f *File) ignore(i, width int) {
+	if f.ignored == nil {
+		f.ignored = make([]bool, width)
+	}
+	f.ignored[i] = true
+}
+
+// Ignores reports whether field i is left out of the load.
+func (f *File) Ignores(i int) bool { return f.ignored != nil && f.ignored[i] }
+
+// ignoreErrorColumn ignores a leading ErrorColumn, unless the table has a column of that name.
+func (f *File) ignoreErrorColumn(names []string, table *schema.Table) {
+	if f.Named() && len(names) > 1 && strings.EqualFold(strings.TrimSpace(names[0]), ErrorColumn) &&
+		(table == nil || table.Column(ErrorColumn) < 0) {
+		f.ignore(0, len(names))
+	}
+}
+
+// cleanName turns a header cell into a valid column name.
+func cleanName(s string) string {
+	s = strings.TrimSpace(strings.TrimPrefix(s, "\ufeff"))
+	s = strings.Map(func(r rune) rune {
+		if r < ' ' || r == 0x7f || r == utf8.RuneError || strings.ContainsRune("/\\`\"'", r) {
+			return '_'
+		}
+		return r
+	}, s)
+	for len(s) > schema.MaxNameBytes-8 { // leave space for a numeric suffix
+		_, n := utf8.DecodeLastRuneInString(s)
+		s = s[:len(s)-n]
+	}
+	return s
+}
+
+// maxRenameWarnings bounds the warnings about one header.
+const maxRenameWarnings = 100
+
+// uniqueNames names every field: col_3 for an empty cell, name_2 for a duplicate.
+func (f *File) uniqueNames(cells []string) []string {
+	taken := map[string]bool{}
+	for _, v := range schema.VirtualColumns() {
+		taken[v.Name] = true
+	}
+
+	for _, c := range cells {
+		taken["\x00"+strings.ToLower(cleanName(c))] = true // reserved, so that no generated name collides with it
+	}
+
+	out := make([]string, len(cells))
+	renamed := 0
+	next := map[string]int{} // next suffix per name; thousands of columns may share one
+	for i, cell := range cells {
+		name := cleanName(cell)
+		if name == "" || name == "." || name == ".." {
+			name = "col_" + strconv.Itoa(i+1)
+		}
+
+		base, low := name, strings.ToLower(name)
+		for n := max(2, next[low]); taken[strings.ToLower(name)] ||
+			name != base && taken["\x00"+strings.ToLower(name)]; n++ {
+			name = base + "_" + strconv.Itoa(n)
+			next[low] = n + 1
+		}
+
+		taken[strings.ToLower(name)] = true
+		out[i] = name
+		if (f.HasHeader || f.Dialect.Format != "") && name != strings.TrimSpace(cell) {
+			if renamed++; renamed <= maxRenameWarnings {
+				f.Warnings = append(f.Warnings, fmt.Sprintf("column %d is headed %q and was named %q", i+1, cell, name))
+			}
+		}
+	}
+
+	if renamed > maxRenameWarnings {
+		f.Warnings = append(f.Warnings, fmt.Sprintf("%d further columns were renamed", renamed-maxRenameWarnings))
+	}
+	return out
+}
+
+// IsVirtual reports whether every table has this column implicitly. Mirrored files contain _delivery.
+func IsVirtual(name string) bool {
+	return slices.ContainsFunc(schema.VirtualColumns(), func(v schema.Column) bool {
+		return strings.EqualFold(v.Name, name)
+	})
+}

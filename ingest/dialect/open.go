@@ -1,0 +1,86 @@
+package dialect
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/parquetscan"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Config is everything known about a file before it is opened.
+type Config struct {
+	Options     Options
+	Format      source.Format // see PickFormat
+	Limits      Limits
+	Table       *schema.Table      // the destination if it exists; helps to recognize the header
+	Rename      map[string]*string // field name to column name; nil ignores the field
+	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
+
+	Charset source.Charset // overrides detection
+	keys    []string       // JSON keys found by an earlier pass
+}
+
+// Pinned returns a Config that repeats the decisions of an earlier, complete pass, even if the table has changed.
+func (c Config) Pinned(earlier *File) Config {
+	c.Charset = source.Charset(earlier.Dialect.Charset)
+	switch c.Format {
+	case source.JSONLines:
+		c.keys = append([]string{}, earlier.json.Keys()...)
+	case source.CSV:
+		c.Options.Skip = strconv.Itoa(earlier.Dialect.Skip)
+		c.Options.Header = "0"
+		if earlier.HasHeader {
+			c.Options.Header = "1"
+		}
+	}
+	return c
+}
+
+// Open opens CSV or JSON Lines. It takes ownership of input, even on error.
+func Open(input *source.ReadAhead, cfg Config) (*File, error) {
+	f := &File{Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input}
+	f.charsetDeclared = cfg.Options.Charset != ""
+
+	var err error
+	if cfg.Format == source.JSONLines {
+		err = f.openJSON(input, cfg.Charset, &cfg.Options, cfg.Table, cfg.keys)
+	} else {
+		err = f.openCSV(input, cfg.Charset, &cfg.Options, cfg.Table)
+	}
+	if err != nil {
+		input.Close()
+		return nil, err
+	}
+	return f, nil
+}
+
+// OpenParquet opens a complete Parquet file. The caller remains responsible for closing spool.
+func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error) {
+	info, err := spool.Stat()
+	if err != nil {
+		return nil, fmt.Errorf("stat spool: %w", err)
+	}
+	p, err := parquetscan.Open(ctx, spool, info.Size())
+	if err != nil {
+		return nil, err
+	}
+
+	f := &File{
+		Dialect: Dialect{Format: string(source.Parquet), Charset: string(source.UTF8)},
+		Limits:  cfg.Limits.WithDefaults(), Parquet: p, Scanner: p, Width: len(p.Columns()), BaseOffset: p.Aside(),
+		mapping: cfg.Rename,
+	}
+	o := &cfg.Options
+	f.explainFormat(o, "the file begins with its mark")
+	f.warnIgnored(map[string]string{
+		"delimiter": o.Delimiter, "quote": o.Quote, "escape": o.Escape, "header": o.Header, "skip": o.Skip,
+		"trailer": o.Trailer, "null": strings.Join(o.Null, ","), "encoding": o.Charset, "date_format": o.DateFormat,
+		"timestamp_format": o.TimestampFormat, "decimal": o.Decimal, "thousands": o.Thousands,
+	})
+	return f, f.nameColumns()
+}

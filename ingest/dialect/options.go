@@ -1,0 +1,209 @@
+package dialect
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Options is the sender's declaration of how a file is written. A zero value means "detect".
+type Options struct {
+	Format    string // csv, jsonl or parquet
+	Delimiter string // one byte, or "tab"
+	Quote     string // one byte, or "none"
+	Escape    string // `""` (doubled quotes) or `\`
+	Header    string // "1" or "0"
+	Skip      string // lines before the header
+	Trailer   string // records after the data
+	Charset   string // see source.ParseCharset
+
+	Null            []string
+	DateFormat      string // such as %d.%m.%Y
+	TimestampFormat string
+	Decimal         string // "." or ","; applies to every column
+	Thousands       string // "," "." "'" "_" "space" or "none"
+}
+
+// ParseOptions collects the options from upload parameters, without validating them.
+func ParseOptions(get func(name string) string) Options {
+	var o Options
+	for name, field := range o.fields() {
+		*field = get(name)
+	}
+	if s := get("null"); s != "" {
+		o.Null = strings.Split(s, ",")
+	}
+	return o
+}
+
+// Apply returns d with the declared options overriding its values.
+func (o *Options) Apply(d Dialect) (Dialect, error) {
+	switch s := strings.ToLower(o.Delimiter); {
+	case s == "":
+	case s == "tab" || s == `\t`:
+		d.Delimiter = "\t"
+	case len(s) == 1 && s != "\n" && s != "\r" && s != `"` && s != "\x00" && s[0] < 0x80:
+		d.Delimiter = s
+	default:
+		return d, BadOption("delimiter", o.Delimiter, "one ASCII character such as , ; | or tab")
+	}
+
+	switch {
+	case o.Quote == "":
+	case strings.EqualFold(o.Quote, "none"):
+		d.Quote = ""
+	case len(o.Quote) == 1 && o.Quote != d.Delimiter && o.Quote[0] >= ' ' && o.Quote[0] < 0x7f:
+		d.Quote = o.Quote
+	default:
+		return d, BadOption("quote", o.Quote, `one ASCII character that is not the delimiter, or none`)
+	}
+
+	switch o.Escape {
+	case "":
+	case `""`, `"`, "double", d.Quote:
+		d.Escape = d.Quote
+	case `\`:
+		if d.Delimiter == `\` { // an escaped delimiter could open a quote in every line and close none
+			return d, BadOption("escape", o.Escape, "one that is not the delimiter")
+		}
+		d.Escape = `\`
+	default:
+		return d, BadOption("escape", o.Escape, `"" (doubled quotes) or \`)
+	}
+	return o.applyRest(d)
+}
+
+func (o *Options) applyRest(d Dialect) (Dialect, error) {
+	switch o.Header {
+	case "":
+	case "0", "false", "1", "true":
+		h := o.Header == "1" || o.Header == "true"
+		d.Header = &h
+	default:
+		return d, BadOption("header", o.Header, "1 or 0")
+	}
+
+	switch o.Decimal {
+	case "":
+	case ".", ",":
+		d.Decimal = o.Decimal
+	default:
+		return d, BadOption("decimal", o.Decimal, `. or ,`)
+	}
+
+	if err := o.applyThousands(&d); err != nil {
+		return d, err
+	}
+	if err := o.applySkip(&d); err != nil {
+		return d, err
+	}
+	if o.Null != nil {
+		d.Null = o.Null
+	}
+	if o.DateFormat != "" {
+		d.DateFormat = o.DateFormat
+	}
+
+	if o.TimestampFormat != "" {
+		d.TimestampFormat = o.TimestampFormat
+	}
+	return d, nil
+}
+
+func (o *Options) applyThousands(d *Dialect) error {
+	mark := o.Thousands
+	switch strings.ToLower(mark) {
+	case "":
+		return nil
+	case "space":
+		mark = " "
+	case "none":
+		d.Thousands = ""
+		return nil
+	}
+
+	if len(mark) != 1 || !strings.Contains(".,' _", mark) {
+		return BadOption("thousands", o.Thousands, `. , ' _ space or none`)
+	}
+
+	point := d.Decimal
+	if point == "" {
+		point = "."
+	}
+	if mark == point {
+		if o.Decimal != "" {
+			return BadOption("thousands", o.Thousands, "a mark that is not the decimal point")
+		}
+		d.Decimal = "." // thousands=. implies a decimal comma
+		if mark == "." {
+			d.Decimal = ","
+		}
+	}
+	d.Thousands = mark
+	return nil
+}
+
+// applySkip applies skip= and trailer=.
+func (o *Options) applySkip(d *Dialect) error {
+	if o.Skip != "" {
+		n, err := strconv.Atoi(o.Skip)
+		if err != nil || n < 0 || n > MaxPreamble {
+			return BadOption("skip", o.Skip, "a number of lines from 0 to "+strconv.Itoa(MaxPreamble))
+		}
+		d.Skip = n
+	}
+	if o.Trailer != "" {
+		n, err := strconv.Atoi(o.Trailer)
+		if err != nil || n < 0 || n > MaxTrailer {
+			return BadOption("trailer", o.Trailer, "a number of records from 0 to "+strconv.Itoa(MaxTrailer))
+		}
+		d.Trailer = &n
+	}
+	return nil
+}
+
+// BadOption returns the error for an invalid parameter value.
+func BadOption(name, value, want string) error {
+	return errs.New(errs.Invalid, "bad-parameter", "%s=%q is not known", name, value).WithHint("use %s", want)
+}
+
+// fields maps parameter names to the string options.
+func (o *Options) fields() map[string]*string {
+	return map[string]*string{
+		"format":           &o.Format,
+		"delimiter":        &o.Delimiter,
+		"quote":            &o.Quote,
+		"escape":           &o.Escape,
+		"header":           &o.Header,
+		"skip":             &o.Skip,
+		"trailer":          &o.Trailer,
+		"encoding":         &o.Charset,
+		"date_format":      &o.DateFormat,
+		"timestamp_format": &o.TimestampFormat,
+		"decimal":          &o.Decimal,
+		"thousands":        &o.Thousands,
+	}
+}
+
+// FillFrom copies the options that o leaves undeclared from defaults.
+func (o *Options) FillFrom(defaults *Options) {
+	from := defaults.fields()
+	for name, field := range o.fields() {
+		*field = cmp.Or(*field, *from[name])
+	}
+	if o.Null == nil {
+		o.Null = defaults.Null
+	}
+}
+
+// Validate checks the options.
+func (o *Options) Validate() error {
+	if _, err := source.ParseFormat(o.Format); err != nil {
+		return err
+	}
+	_, err := o.Apply(Dialect{})
+	return err
+}

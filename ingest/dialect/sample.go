@@ -1,0 +1,97 @@
+package dialect
+
+import (
+	"bufio"
+	"errors"
+	"io"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/jsonscan"
+	"github.com/assaydb/assay/ingest/source"
+)
+
+// SampleRows is the number of rows in a sample.
+const SampleRows = 10
+
+// Sampler is a reader that retains the beginning of its input.
+type Sampler struct {
+	r    io.Reader
+	head []byte
+	all  bool
+}
+
+const samplerBytes = 64 << 10
+
+func (s *Sampler) Read(p []byte) (int, error) {
+	n, err := s.r.Read(p)
+	if room := samplerBytes - len(s.head); room > 0 {
+		s.head = append(s.head, p[:min(n, room)]...)
+	}
+	s.all = errors.Is(err, io.EOF) && len(s.head) < samplerBytes
+	return n, err
+}
+
+func (s *Sampler) csvRows(t *File) [][]string {
+	out := [][]string{}
+	chars, err := source.NewText(headReader(s.head, s.all), source.Charset(t.Dialect.Charset))
+	if err != nil {
+		return out
+	}
+
+	var ch csvscan.Chunk
+	skip := t.HasHeader
+	text := bufio.NewReaderSize(chars, 4*samplerBytes)
+	head, _ := text.Peek(4 * samplerBytes)
+	_, n, ok := skipLines(head, int(t.BaseLine))
+	if _, err := text.Discard(n); err != nil || !ok {
+		return out
+	}
+
+	for sc := csvscan.New(text, t.csvDialect(), t.Limits.LineBytes); sc.Next(&ch) == nil; {
+		for i := range ch.Records {
+			if skip {
+				skip = false
+				continue
+			}
+			if ch.Records[i].Fault == csvscan.NoFault {
+				out = append(out, cells(&ch, &ch.Records[i], t.Dialect.CSV().Escape))
+			}
+			if len(out) == SampleRows {
+				return out
+			}
+		}
+	}
+	return out
+}
+
+// FirstRows returns up to SampleRows records from a scanner that produces no escapes.
+func FirstRows(s Scanner) [][]string {
+	out := [][]string{}
+	var ch csvscan.Chunk
+	for s.Next(&ch) == nil {
+		for i := range ch.Records {
+			if ch.Records[i].Fault == csvscan.NoFault {
+				out = append(out, cells(&ch, &ch.Records[i], 0))
+			}
+			if len(out) == SampleRows {
+				return out
+			}
+		}
+	}
+	return out
+}
+
+// NewSampler returns a Sampler that reads from r.
+func NewSampler(r io.Reader) *Sampler { return &Sampler{r: r} }
+
+// Rows returns the first rows of a CSV or JSON Lines file that was read through the sampler.
+func (s *Sampler) Rows(f *File) ([][]string, error) {
+	if !f.IsJSON() {
+		return s.csvRows(f), nil
+	}
+	chars, err := source.NewText(headReader(s.head, s.all), source.Charset(f.Dialect.Charset))
+	if err != nil {
+		return nil, err
+	}
+	return FirstRows(jsonscan.New(chars, jsonscan.Config{LineBytes: f.Limits.LineBytes, Keys: f.json.Keys()})), nil
+}

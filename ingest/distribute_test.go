@@ -1,0 +1,346 @@
+package ingest_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// crew is other nodes with stores of their own.
+type crew struct {
+	nodes   map[string]*rig
+	parts   atomic.Int64 // that came back whole
+	helping sync.WaitGroup
+	spoil   func(node string, answer io.ReadCloser) (io.ReadCloser, error)
+}
+
+func newCrew(t *testing.T, names ...string) *crew {
+	c := &crew{nodes: map[string]*rig{}}
+	for _, n := range names {
+		c.nodes[n] = newRig(t, 0)
+	}
+	return c
+}
+
+func (c *crew) Ready() (names []string) {
+	for n := range c.nodes {
+		names = append(names, n)
+	}
+	slices.Sort(names)
+	return names
+}
+
+func (c *crew) Help(ctx context.Context, node string, work io.ReadCloser) (io.ReadCloser, error) {
+	from, to := io.Pipe()
+	context.AfterFunc(ctx, func() { work.Close(); from.CloseWithError(ctx.Err()) })
+	c.helping.Go(func() {
+		err := c.nodes[node].loader.Help(ctx, work, to)
+		if err == nil {
+			c.parts.Add(1)
+		}
+		to.CloseWithError(err)
+	})
+	if c.spoil != nil {
+		return c.spoil(node, from)
+	}
+	return from, nil
+}
+
+// sharing makes a rig's loader give all it may to a crew.
+func (r *rig) sharing(c *crew, change ...func(*ingest.Config)) {
+	r.with(func(cfg *ingest.Config) {
+		cfg.Copies, cfg.Helpers, cfg.ShareFrom, cfg.RunBytes = newNeighbours(2, 2), c, 100_000, 400_000
+		for _, f := range change {
+			f(cfg)
+		}
+	})
+}
+
+var wardColumns = []string{"ward VARCHAR", "day DATE", "value BIGINT", "note VARCHAR"}
+
+// wards is a file with all that makes cuts hard: quoted line ends, rejects of every kind, blank lines, umlauts, broken
+// quotes.
+func wards(rows int, end string) string {
+	r := rand.New(rand.NewPCG(3, 5))
+	var b strings.Builder
+	b.WriteString("ward,day,value,note" + end)
+	for i := range rows {
+		note := fmt.Sprintf("note %d", r.IntN(5000))
+		switch r.IntN(200) {
+		case 0, 1, 2, 3, 4:
+			note = `"first` + end + end + `second, ""third"""`
+		case 5:
+			note = `"stray" quote`
+		case 6:
+			note = "one,more"
+		case 7:
+			note = "x" + end
+		case 8:
+			note = "\xff"
+		case 9:
+			note = "zwölf"
+		}
+
+		value := fmt.Sprint(r.IntN(1_000_000) - 500)
+		if r.IntN(100) == 0 {
+			value = "n/a " + value
+		}
+		fmt.Fprintf(&b, "W%d,2025-%02d-%02d,%s,%s%s", r.IntN(7), 1+i*12/rows, 1+r.IntN(28), value, note, end)
+	}
+	return b.String()
+}
+
+// telling is what a receipt says that does not depend on who did the work.
+func telling(r *ingest.Receipt) ingest.Receipt {
+	out := *r
+	out.DeliveryID, out.Segments, out.LoadedAt, out.CatalogIndex = schema.ID{}, nil, time.Time{}, 0
+	return out
+}
+
+func (r *rig) sorted(table string) (rows []string) {
+	for _, row := range r.rows(table) {
+		rows = append(rows, fmt.Sprintf("%q", row))
+	}
+	slices.Sort(rows)
+	return rows
+}
+
+// Equal holds a load that was shared against one that was not.
+func (r *rig) sameAs(alone *rig, table string, got, want *ingest.Receipt) {
+	r.t.Helper()
+	if a, b := telling(got), telling(want); !reflect.DeepEqual(a, b) {
+		r.t.Errorf("the receipts differ:\n%+v\n%+v", a, b)
+	}
+	if a, b := r.rejects(got.DeliveryID, reject.NDJSON), alone.rejects(want.DeliveryID, reject.NDJSON); a != b {
+		r.t.Errorf("the rejects differ: %d and %d bytes", len(a), len(b))
+	}
+	if a, b := r.sorted(table), alone.sorted(table); !slices.Equal(a, b) {
+		r.t.Errorf("the rows differ: %d and %d", len(a), len(b))
+	}
+}
+
+// leavesNothing looks for files that helpers should have deleted.
+func (c *crew) leavesNothing(t *testing.T) {
+	t.Helper()
+	for name, n := range c.nodes {
+		err := filepath.WalkDir(n.dir, func(path string, d os.DirEntry, err error) error {
+			if err == nil && !d.IsDir() && strings.HasSuffix(path, ".parquet") {
+				t.Errorf("node %s still has %s", name, path)
+			}
+			return err
+		})
+		if err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestASharedLoadIsTheSame(t *testing.T) {
+	rows := 60_000
+	if testing.Short() {
+		rows = 20_000
+	}
+
+	for _, c := range []struct {
+		name            string
+		partition, sort []string
+		end             string
+	}{
+		{name: "as it comes", end: "\n"},
+		{name: "CRLF, sorted", end: "\r\n", sort: []string{"ward", "value"}},
+		{name: "partitions", end: "\n", partition: []string{"ward", "month(day)"}, sort: []string{"value"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			alone, r, others := newRig(t, 0), newRig(t, 0), newCrew(t, "b", "c")
+			// some parts, though one node may get all
+			r.sharing(others, func(cfg *ingest.Config) { cfg.RunBytes = int64(5 * rows) })
+			text := wards(rows, c.end)
+			for _, one := range []*rig{alone, r} {
+				one.create("wards", wardColumns, c.partition, c.sort)
+			}
+
+			want := alone.mustLoad("wards", text, lenient)
+			var packed bytes.Buffer
+			z := gzip.NewWriter(&packed)
+			if _, err := io.WriteString(z, text); err != nil || z.Close() != nil {
+				t.Fatal(err)
+			}
+
+			got := r.mustLoad("wards", packed.String(), lenient)
+			r.sameAs(alone, "wards", got, want)
+			others.helping.Wait()
+			if others.parts.Load() < 2 {
+				t.Errorf("%d parts were converted elsewhere", others.parts.Load())
+			}
+
+			others.leavesNothing(t)
+			if again := r.mustLoad("wards", text, lenient); !again.Duplicate {
+				t.Errorf("the same file was loaded twice")
+			}
+		})
+	}
+}
+
+// TestTypesOfASharedLoad infers tables from files of which some is seen by other nodes only. The cells that decide
+// stand late.
+func TestTypesOfASharedLoad(t *testing.T) {
+	rows := 20_000
+	if testing.Short() {
+		rows = 6000
+	}
+
+	clean := strings.ReplaceAll(strings.ReplaceAll(wards(rows, "\n"), "n/a ", ""), "\xff", "")
+	at := strings.Index(clean[len(clean)*3/4:], "\nW") + len(clean)*3/4 + 1
+	late := func(line string) string { return clean[:at] + line + clean[at:] }
+	for name, text := range map[string]string{
+		"as forecast":  clean,
+		"decimals":     late("W1,2025-01-01,12.5,x\n"),
+		"text":         late("W1,2025-01-01,unknown,x\nW1,2025-01-01,other,x\n"),
+		"other dates":  late("W1,01.02.2025,7,x\n"),
+		"no date":      late("W1,,7,x\nW1,never,7,x\n"),
+		"Windows-1252": strings.ReplaceAll(late("W1,2025-01-01,1,Z\xfcrich\n"), "zwölf", "zw\xf6lf"),
+		"not quite":    late("W1,2025-01-01,1,Z\xfcrich\n"),
+		"a preamble":   "Report of all wards\n\n" + late("W1,2025-01-01,12.25,x\n"),
+	} {
+		for _, broken := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", broken ", broken), func(t *testing.T) {
+				alone, r, others := newRig(t, 0), newRig(t, 0), newCrew(t, "b", "c")
+				if broken {
+					others.spoil = func(_ string, a io.ReadCloser) (io.ReadCloser, error) {
+						return &cut{a, 5000, io.EOF}, nil
+					}
+				}
+				r.sharing(others)
+				r.sameAs(alone, "fresh", r.mustLoad("fresh", text, lenient), alone.mustLoad("fresh", text, lenient))
+				if more := late("W1,2025-01-01,0.125,x\n"); !broken {
+					r.sameAs(alone, "fresh", r.mustLoad("fresh", more, lenient, slot("s", "p")),
+						alone.mustLoad("fresh", more, lenient, slot("s", "p")))
+				}
+			})
+		}
+	}
+}
+
+// cut ends a reader early, with an error or as if that were all.
+type cut struct {
+	io.ReadCloser
+	left int
+	err  error
+}
+
+func (c *cut) Read(b []byte) (int, error) {
+	if c.left <= 0 {
+		return 0, c.err
+	}
+	n, err := c.ReadCloser.Read(b[:min(len(b), c.left)])
+	c.left -= n
+	return n, err
+}
+
+// flipped changes one byte.
+type flipped struct {
+	io.ReadCloser
+	at int
+}
+
+func (f *flipped) Read(b []byte) (int, error) {
+	n, err := f.ReadCloser.Read(b)
+	if f.at >= 0 && f.at < n {
+		b[f.at] ^= 0x10
+	}
+	f.at -= n
+	return n, err
+}
+
+func TestHelpersThatFail(t *testing.T) {
+	text := wards(15_000, "\n")
+	alone := newRig(t, 0)
+	alone.create("wards", wardColumns, nil, []string{"ward"})
+	want := alone.mustLoad("wards", text, lenient)
+	gone := errs.New(errs.Unavailable, "node-unreachable", "gone")
+	for name, spoil := range map[string]func(io.ReadCloser) (io.ReadCloser, error){
+		"refuse":                 func(a io.ReadCloser) (io.ReadCloser, error) { a.Close(); return nil, gone },
+		"say nothing":            func(a io.ReadCloser) (io.ReadCloser, error) { return &cut{a, 0, io.EOF}, nil },
+		"die in a segment":       func(a io.ReadCloser) (io.ReadCloser, error) { return &cut{a, 5000, gone}, nil },
+		"end too early":          func(a io.ReadCloser) (io.ReadCloser, error) { return &cut{a, 5000, io.EOF}, nil },
+		"give a damaged segment": func(a io.ReadCloser) (io.ReadCloser, error) { return &flipped{a, 5000}, nil },
+		"speak another version":  func(a io.ReadCloser) (io.ReadCloser, error) { return &flipped{a, 0}, nil },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, others := newRig(t, 0), newCrew(t, "b", "c")
+			others.spoil = func(node string, a io.ReadCloser) (io.ReadCloser, error) {
+				if node == "b" {
+					return spoil(a)
+				}
+				return a, nil
+			}
+			r.sharing(others)
+			r.create("wards", wardColumns, nil, []string{"ward"})
+			r.sameAs(alone, "wards", r.mustLoad("wards", text, lenient), want)
+		})
+	}
+}
+
+// TestASilentHelper has its share done by the node that took the upload.
+func TestASilentHelper(t *testing.T) {
+	text := wards(5_000, "\n")
+	synctest.Test(t, func(t *testing.T) {
+		r, others := newRig(t, 0), newCrew(t, "b")
+		others.spoil = func(_ string, a io.ReadCloser) (io.ReadCloser, error) { return a, nil }
+		r.sharing(others, func(c *ingest.Config) { c.Helpers = mute{others} })
+		r.create("wards", wardColumns, nil, nil)
+		if got := r.mustLoad("wards", text, lenient); got.RecordsIn != got.Accepted+got.Rejected ||
+			got.RecordsIn < 5000 {
+			t.Errorf("%+v", got)
+		}
+	})
+}
+
+type mute struct{ *crew }
+
+func (mute) Help(ctx context.Context, _ string, _ io.ReadCloser) (io.ReadCloser, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+// TestCancelWhileShared leaves nothing behind, here or there.
+func TestCancelWhileShared(t *testing.T) {
+	r, others := newRig(t, 0), newCrew(t, "b", "c")
+	r.sharing(others)
+	r.create("wards", wardColumns, nil, []string{"ward"})
+	ctx, cancel := context.WithCancel(t.Context())
+	text := wards(15_000, "\n")
+	body := io.MultiReader(strings.NewReader(text),
+		readerFunc(func([]byte) (int, error) { cancel(); return 0, ctx.Err() }))
+	if _, err := r.loader.Load(ctx, &ingest.Request{Table: "wards", Body: body}); !errs.Is(err, errs.Canceled) &&
+		!errors.Is(err, context.Canceled) {
+		t.Errorf("a load that was given up: %v", err)
+	}
+
+	if n := r.store.Drafts(); n != 0 {
+		t.Errorf("%d drafts are left", n)
+	}
+}
+
+type readerFunc func([]byte) (int, error)
+
+func (f readerFunc) Read(b []byte) (int, error) { return f(b) }

@@ -1,0 +1,122 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// adoptEquivalent looks for a delivery of the same bytes whose different options produced the same rows. The load
+// adopts its options digest, so the catalog sees a duplicate. Comparing outcomes covers every option that changes
+// nothing, including for deliveries already stored.
+func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot) error {
+	ld, table := c.ld, c.target.Table.ID
+	slot := catalog.Slot{Source: ld.req.Source, Period: ld.req.Period, Named: ld.req.named()}
+	all := snap.FindBytes(table, slot, ld.sha)
+	slices.SortStableFunc(all, func(a, b *catalog.Delivery) int { // live deliveries first
+		return cmp.Compare(min(a.Removed, 1), min(b.Removed, 1))
+	})
+
+	for _, d := range all {
+		if d.Options == ld.options {
+			return nil
+		}
+		if d.Purged {
+			continue
+		}
+
+		before, err := ld.loader.readReceipt(ctx, d)
+		if err != nil {
+			return err
+		}
+		if sameRows(before, c.receipt()) {
+			ld.options = d.Options
+			return nil
+		}
+		if d.Removed == 0 && !ld.req.replaces() {
+			c.target.Warnings = append(c.target.Warnings, fmt.Sprintf(
+				"delivery %s has the same bytes, read with other options; both count until one is reverted", d.ID))
+		}
+	}
+	return nil
+}
+
+// sameRows reports whether two readings of the same bytes gave the same rows.
+func sameRows(before, now *Receipt) bool {
+	if before.RecordsIn != now.RecordsIn || before.Rejected != now.Rejected {
+		return false
+	}
+	a, b := before.Dialect, now.Dialect
+	a.Trailer, b.Trailer = nil, nil // the number of records covers it
+	sameDialect := reflect.DeepEqual(a, b)
+
+	return !slices.ContainsFunc(now.Columns, func(c ReceiptColumn) bool {
+		i := slices.IndexFunc(before.Columns, func(o ReceiptColumn) bool { return o.Name == c.Name })
+		if i < 0 {
+			return c.Nulls != now.Accepted
+		}
+		old := before.Columns[i]
+		if old.Type != c.Type || len(before.Changes) > 0 { // widened or updated since, so the hashes differ anyway
+			return !sameDialect
+		}
+		// A hash ignores the order of rows, and exchanging day and month may only permute the dates.
+		return old.Hash != c.Hash || c.Type.IsTemporal() && conflict(timeFormats(a, old), timeFormats(b, c))
+	})
+}
+
+// timeFormats returns the formats of dates and timestamps that were proven or declared for a column.
+func timeFormats(d dialect.Dialect, c ReceiptColumn) [2]string {
+	form := cmp.Or(c.Form, &infer.ColumnForm{})
+	return [2]string{cmp.Or(form.DateFormat, d.DateFormat), cmp.Or(form.TimestampFormat, d.TimestampFormat)}
+}
+
+func conflict(a, b [2]string) bool {
+	differ := func(x, y string) bool { return x != "" && y != "" && x != y }
+	return differ(a[0], b[0]) || differ(a[1], b[1])
+}
+
+// findDuplicate returns the original receipt if the content is live in its slot, and an error if it was superseded.
+func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) (*Receipt, error) {
+	d := catalog.Delivery{
+		Table:   t.ID,
+		Source:  ld.req.Source,
+		Period:  ld.req.Period,
+		Named:   ld.req.named(),
+		SHA256:  ld.sha,
+		Options: ld.options,
+	}
+	res, err := snap.Rehearse(&catalog.CommitDelivery{
+		Delivery:  d,
+		Force:     ld.req.Force,
+		Expect:    t.Version,
+		StartedAt: ld.startedAt(),
+	})
+	if e := errs.As(err); e != nil && e.Code == "superseded" {
+		return nil, err
+	}
+
+	if err == nil && res.Same {
+		r, err := ld.confirmDuplicate(ctx, res.Delivery, t.Name)
+		if r != nil {
+			r.Rehearsal = ld.req.Rehearse
+		}
+		return r, err
+	}
+	return nil, nil
+}
+
+// confirmDuplicate returns the receipt of identical live content, once that is as durable as this request demands.
+func (ld *load) confirmDuplicate(ctx context.Context, d *catalog.Delivery, table string) (*Receipt, error) {
+	if err := ld.ensureDurable(ctx, d); err != nil {
+		return nil, err
+	}
+	return ld.loader.duplicateReceipt(ctx, d, table)
+}

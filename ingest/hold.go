@@ -1,0 +1,130 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// The states of a delivery that has never been live.
+const (
+	StateHeld     = "held"
+	StateRejected = "rejected"
+)
+
+// proposeHold stores the commit command in the catalog, to be applied on approval. Until then no index or total
+// includes the delivery, so no query can see it by mistake.
+func (ld *load) proposeHold(
+	ctx context.Context, cmd *catalog.CommitDelivery, r *Receipt, reason string,
+) (*Receipt, error) {
+	failpoint.Hit("hold/proposing")
+	res, err := ld.loader.cfg.Catalog.Propose(ctx, &catalog.HoldDelivery{
+		Commit: *cmd,
+		Reason: reason,
+		At:     r.LoadedAt.UnixMicro(),
+	})
+	failpoint.Hit("hold/proposed")
+	if err != nil {
+		if d, ok := ld.findCommitted(err); ok {
+			res, err = catalog.Result{Delivery: d, Held: true}, nil
+		}
+	}
+
+	switch {
+	case err != nil:
+		return nil, ld.explain(err)
+	case res.Same && res.Held:
+		first, err := ld.loader.Receipt(ctx, res.Delivery.ID)
+		if err == nil {
+			first.Duplicate = true
+		}
+		return first, err
+	case res.Same:
+		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)
+	}
+
+	r.State, r.HeldFor, r.CatalogIndex = StateHeld, reason, res.Index
+	ld.loader.cfg.Logger.Info("delivery held", "delivery", ld.id, "table", r.Table, "rows", r.Accepted,
+		"rejected", r.Rejected, "bytes", r.BytesIn)
+	return r, nil
+}
+
+// Approve verifies a held delivery's files and commits it.
+func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*Receipt, error) {
+	if h, ok := l.cfg.Catalog.Snapshot().Held(delivery); ok && !h.Rejected {
+		if err := l.verifyHeld(ctx, h); err != nil {
+			return nil, err
+		}
+	}
+	failpoint.Hit("approve/checked")
+	return l.decide(ctx, &catalog.DecideDelivery{Delivery: delivery, Approve: true, By: by, At: time.Now().UnixMicro()})
+}
+
+// verifyHeld checks a held delivery's files, which may be old and are not mirrored yet.
+func (l *Loader) verifyHeld(ctx context.Context, h *catalog.Held) (err error) {
+	fail := func(e error) {
+		if e != nil && err == nil {
+			err = errs.New(errs.Corrupt, "held-damaged", "the files of delivery %s are damaged: %w", h.Delivery.ID, e).
+				WithHint("reject it and load the file again")
+		}
+	}
+	for i := range h.Segments {
+		h.Segments[i].Table, h.Segments[i].Delivery = h.Delivery.Table, h.Delivery.ID
+	}
+
+	pointers := make([]*schema.Segment, len(h.Segments))
+	for i := range h.Segments {
+		pointers[i] = &h.Segments[i]
+	}
+
+	// Fetch segments that are damaged or stored only on other nodes.
+	check := func(seg *schema.Segment, e error) {
+		if e != nil {
+			e = l.cfg.Store.Ensure(ctx, seg)
+		}
+		fail(e)
+	}
+	if e := l.cfg.Store.Verify(ctx, slices.Values(pointers), check); e != nil {
+		return e
+	}
+
+	for _, f := range h.Delivery.Files {
+		fail(l.cfg.Store.EnsureFile(ctx, h.Delivery.Table, h.Delivery.ID, storage.FileRef(f)))
+	}
+	return err
+}
+
+// Reject discards a held delivery's rows. Its record and the reason are retained.
+func (l *Loader) Reject(ctx context.Context, delivery schema.ID, reason, by string) (*Receipt, error) {
+	return l.decide(ctx, &catalog.DecideDelivery{
+		Delivery: delivery,
+		Reason:   reason,
+		By:       by,
+		At:       time.Now().UnixMicro(),
+	})
+}
+
+func (l *Loader) decide(ctx context.Context, cmd *catalog.DecideDelivery) (*Receipt, error) {
+	failpoint.Hit("decide/proposing")
+	res, err := l.cfg.Catalog.Propose(ctx, cmd)
+	failpoint.Hit("decide/proposed")
+	if err != nil {
+		return nil, fmt.Errorf("decide on delivery %s: %w", cmd.Delivery, err)
+	}
+
+	r, err := l.Receipt(ctx, res.Delivery.ID)
+	if err != nil {
+		return nil, err
+	}
+	if r.CatalogIndex == 0 {
+		r.CatalogIndex = res.Index
+	}
+	return r, nil
+}

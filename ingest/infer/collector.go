@@ -1,0 +1,145 @@
+package infer
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/rows"
+)
+
+// Collector accumulates type evidence from chunks, which must arrive in file order.
+type Collector struct {
+	file      *dialect.File
+	rules     convert.Rules
+	inference *convert.Inference
+	watch     *convert.Watch
+	charset   dialect.CharsetEvidence
+	malformed reject.Summary
+}
+
+// NewCollector returns an empty Collector.
+func NewCollector(file *dialect.File) (*Collector, error) {
+	rules, err := file.Rules()
+	if err != nil {
+		return nil, err
+	}
+	return &Collector{file: file, rules: rules, inference: convert.NewInference(rules, file.Width)}, nil
+}
+
+// EnableMerge retains the cells needed to combine evidence across nodes. It must precede the first chunk.
+func (c *Collector) EnableMerge() { c.inference.Keep() }
+
+// StartWatch returns the watch under which chunks for ObserveConverted must be converted.
+func (c *Collector) StartWatch() *convert.Watch {
+	c.watch = convert.NewWatch(c.inference)
+	return c.watch
+}
+
+// ObserveConverted examines only the cells that the converter flagged, and reports whether the evidence changed.
+func (c *Collector) ObserveConverted(chunk *rows.Chunk) bool {
+	changed := c.watch.Observe(&chunk.Chunk, chunk.Result)
+	c.observeRecords(&chunk.Chunk, chunk.Result.Malformed())
+	return changed
+}
+
+// Drain examines every cell of the reader's remaining chunks, calling progress after each chunk.
+func (c *Collector) Drain(reader *rows.Reader, progress func()) error {
+	for {
+		chunk, err := reader.Next()
+		if chunk == nil {
+			return err
+		}
+		if c.file.IsJSON() {
+			c.inference.Grow(widthOf(&chunk.Chunk))
+		}
+		c.observeRecords(&chunk.Chunk, c.inference.Observe(&chunk.Chunk))
+		progress()
+	}
+}
+
+// widthOf returns the number of fields in a chunk's well-formed records.
+func widthOf(ch *csvscan.Chunk) int {
+	for i := range ch.Records {
+		if ch.Records[i].Fault == csvscan.NoFault {
+			return int(ch.Records[i].Fields)
+		}
+	}
+	return 0
+}
+
+func (c *Collector) observeRecords(ch *csvscan.Chunk, malformed []convert.Reject) {
+	c.charset.Observe(ch)
+	for _, r := range malformed {
+		if r.Reason == convert.InvalidUTF8 {
+			c.charset.InvalidUTF8++
+		}
+		record := reject.Describe(ch, r, nil, c.file, 256)
+		c.malformed.Count++
+		c.malformed.Add(&record)
+		if len(c.malformed.First) < reject.MaxFirst {
+			c.malformed.First = append(c.malformed.First, record)
+		}
+	}
+}
+
+// Malformed returns the number of malformed records so far.
+func (c *Collector) Malformed() int64 { return c.malformed.Count }
+
+// Partial returns the evidence for another node to merge. It requires EnableMerge.
+func (c *Collector) Partial() Partial {
+	return Partial{Cells: c.inference.Told(), InvalidUTF8: c.charset.InvalidUTF8}
+}
+
+// Interim returns the evidence so far, combined with that of other nodes. It has no warnings.
+func (c *Collector) Interim(counts rows.Counts, remote []Partial) *Evidence {
+	e := &Evidence{Columns: c.merged(remote).Columns(), Counts: counts, Charset: c.charset, file: c.file}
+	for _, p := range remote {
+		e.Charset.Merge(p.Charset)
+		e.Charset.InvalidUTF8 += p.InvalidUTF8
+	}
+	return e
+}
+
+func (c *Collector) merged(remote []Partial) *convert.Inference {
+	if len(remote) == 0 {
+		return c.inference
+	}
+
+	cells := slices.Clone(c.inference.Told())
+	for _, p := range remote {
+		for _, cell := range p.Cells {
+			cell.Line -= c.file.BaseLine
+			cells = append(cells, cell)
+		}
+	}
+
+	all := convert.NewInference(c.rules, c.file.Width)
+	all.Tell(cells)
+	return all
+}
+
+// Finish returns the complete evidence, once the reader has reached the end of the file.
+func (c *Collector) Finish(reader *rows.Reader, remote []Partial) *Evidence {
+	if c.file.IsJSON() {
+		c.file.NameKeys()
+		c.inference.Grow(c.file.Width) // some keys may occur only in malformed lines
+	}
+
+	e := c.Interim(reader.Counts, remote)
+	e.Trailer = reader.Trailer
+	e.Malformed = c.malformed
+	if c.file.Parquet != nil {
+		return e // the schema dictates the types, so there is nothing to warn about
+	}
+
+	for i := range e.Columns {
+		if o := &e.Columns[i]; o.Line > 0 {
+			o.Line += c.file.BaseLine
+		}
+	}
+	e.addWarnings()
+	return e
+}

@@ -1,0 +1,120 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"iter"
+	"os"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// TableState describes a remote table well enough to predict the outcome of a load.
+type Standing struct {
+	Table   schema.Table
+	Rows    int64    // live rows; if there are any, only exact widening is allowed
+	Mapping *Mapping // the source's mapping, or nil
+}
+
+// RehearseOffline rehearses a load without a server, by running the real code over an in-memory catalog. It cannot
+// detect duplicates, and assumes that stored numbers use all digits of their types.
+func Against(ctx context.Context, st *Standing, req *Request) (*Receipt, error) {
+	m := catalog.New()
+	cat := &memoryCatalog{m}
+	if err := cat.build(ctx, st, req.Source); err != nil {
+		return nil, err
+	}
+
+	dir, err := os.MkdirTemp("", "assay-rehearsal-")
+	if err != nil {
+		return nil, fmt.Errorf("make a folder for the rehearsal: %w", err)
+	}
+	defer os.RemoveAll(dir)
+
+	l, err := New(Config{Catalog: cat, Store: noStore{}, TempDir: dir})
+	if err != nil {
+		return nil, err
+	}
+
+	r := *req
+	r.Table, r.Rehearse, r.Ack = st.Table.Name, true, AckLocal
+	return l.Load(ctx, &r)
+}
+
+// memoryCatalog is a catalog without persistence.
+type memoryCatalog struct{ m *catalog.Machine }
+
+// Snapshot implements Catalog.
+func (c *memoryCatalog) Snapshot() *catalog.Snapshot { return c.m.Snapshot() }
+
+// Propose implements Catalog.
+func (c *memoryCatalog) Propose(_ context.Context, cmd catalog.Command) (catalog.Result, error) {
+	return c.m.Apply(catalog.Encode(cmd))
+}
+
+// build creates the table, its mapping and a placeholder delivery for its rows.
+func (c *memoryCatalog) build(ctx context.Context, st *Standing, source string) error {
+	res, err := c.Propose(ctx, &catalog.PutTable{Table: st.Table, At: 1})
+	if err != nil {
+		return err
+	}
+
+	t := res.Table
+	if st.Mapping != nil {
+		d := catalog.Document{Kind: MappingKind, Table: t.ID, Name: source, Body: st.Mapping.Encode()}
+		if _, err := c.Propose(ctx, &catalog.PutDocument{Document: d, At: 1}); err != nil {
+			return err
+		}
+	}
+	if st.Rows == 0 {
+		return nil
+	}
+
+	seg := schema.Segment{ID: schema.NewID(), Table: t.ID, Rows: st.Rows}
+	for _, p := range t.PartitionBy {
+		seg.Partition = append(seg.Partition, schema.NullValue(p.ResultType(t.Columns[t.ColumnByID(p.Column)].Type)))
+	}
+
+	now := time.Now().UnixMicro()
+	_, err = c.Propose(ctx, &catalog.CommitDelivery{
+		Delivery: catalog.Delivery{
+			ID:        schema.NewID(),
+			Table:     t.ID,
+			RecordsIn: st.Rows,
+			Accepted:  st.Rows,
+			LoadedAt:  now,
+		},
+		Segments: []schema.Segment{seg}, Expect: t.Version, StartedAt: now,
+	})
+	return err
+}
+
+// noStore is a Store without files. A rehearsal writes none.
+type noStore struct{}
+
+func (noStore) Begin(context.Context, schema.ID, *schema.Table, storage.DraftOptions) (*storage.Draft, error) {
+	return nil, noFile()
+}
+
+func (noStore) OpenFile(context.Context, uint32, schema.ID, storage.FileRef) (io.ReadCloser, error) {
+	return nil, noFile()
+}
+
+func (noStore) Verify(context.Context, iter.Seq[*schema.Segment], func(*schema.Segment, error)) error {
+	return noFile()
+}
+
+func (noStore) Ensure(context.Context, *schema.Segment) error { return noFile() }
+
+func (noStore) EnsureFile(context.Context, uint32, schema.ID, storage.FileRef) error {
+	return noFile()
+}
+
+func noFile() error {
+	return errs.New(errs.NotFound, "no-file", "a rehearsal without a server has no files")
+}

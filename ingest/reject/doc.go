@@ -1,0 +1,6 @@
+// Package reject stores the records that a load could not accept, and returns them to the sender.
+//
+// Describe turns a failed record into a Record. A Log appends Records to a temporary file and maintains their Summary,
+// so memory does not grow with the number of rejects. The file is stored with the delivery, and a Reader reads it back.
+// Nothing here is safe for concurrent use.
+package reject

@@ -1,0 +1,99 @@
+package reject
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/klauspost/compress/zstd"
+)
+
+// FileName is the side file that stores a delivery's rejects: a version line, then one JSON Record per line, compressed
+// with Zstandard.
+const (
+	FileName    = "rejects.ndjson.zst"
+	versionLine = `{"assay_rejects":1}`
+)
+
+// Log collects the rejects of a load in a temporary file, which the first Add creates.
+type Log struct {
+	Summary
+	Dir string // for the temporary file
+
+	file   *os.File
+	buf    *bufio.Writer
+	z      *zstd.Encoder
+	remote []*cursor // rejects files from other nodes
+}
+
+// Add appends a reject.
+func (l *Log) Add(r Record) error {
+	if l.file == nil {
+		if err := l.open(); err != nil {
+			return fmt.Errorf("store rejects: %w", err)
+		}
+	}
+
+	l.Count++
+	l.Bytes += r.span
+	l.Lines += max(1, r.lines)
+	l.Problems.Add(&r)
+	if len(l.First) < MaxFirst {
+		l.First = append(l.First, abbreviate(r))
+	}
+
+	if err := json.NewEncoder(l.z).Encode(r); err != nil {
+		return fmt.Errorf("store rejects: %w", err)
+	}
+	return nil
+}
+
+func (l *Log) open() (err error) {
+	if l.file, err = os.CreateTemp(l.Dir, "rejects-*.zst"); err != nil {
+		return err
+	}
+	l.buf = bufio.NewWriter(l.file)
+	l.z, err = newFileWriter(l.buf)
+	return err
+}
+
+// CopyTo finishes the log and writes the rejects file to w.
+func (l *Log) CopyTo(w io.Writer) error {
+	if len(l.remote) > 0 {
+		return l.mergeTo(w)
+	}
+	if err := l.z.Close(); err != nil {
+		return err
+	}
+	if err := l.buf.Flush(); err != nil {
+		return err
+	}
+	if _, err := l.file.Seek(0, io.SeekStart); err != nil {
+		return err
+	}
+	_, err := io.Copy(w, l.file)
+	return err
+}
+
+// Close removes the temporary file.
+func (l *Log) Close() {
+	if l.file != nil {
+		l.file.Close()
+		os.Remove(l.file.Name())
+		l.file = nil
+	}
+}
+
+// MaxFirst is the number of rejects quoted in a receipt or an error.
+const MaxFirst = 10
+
+// Summary holds the totals of a Log. It is sent between nodes.
+type Summary struct {
+	Count int64    `json:"count"`
+	Bytes int64    `json:"bytes"`
+	Lines int64    `json:"lines"` // exceeds Count if broken quotes joined lines
+	First []Record `json:"first,omitempty"`
+	Problems
+}

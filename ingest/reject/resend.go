@@ -1,0 +1,78 @@
+package reject
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/dialect"
+)
+
+// Resend writes the header and the rejected lines byte for byte in the sender's dialect, each with an error column.
+// That column comes first, where it can be read no matter what is wrong with the line. Rejects of JSON Lines and
+// Parquet are written as JSON objects.
+func (r *Reader) Resend(to io.Writer, d *dialect.Dialect, header string) error {
+	w := bufio.NewWriter(to)
+	end := cmp.Or(map[string]string{"crlf": "\r\n", "cr": "\r"}[d.LineEnd], "\n")
+	if header != "" {
+		fmt.Fprint(w, dialect.ErrorColumn, d.Delimiter, header, end)
+	}
+
+	err := r.Each(func(rec *Record) error {
+		line := cmp.Or(rec.Raw, string(rec.RawBase64))
+		if d.Format != "" {
+			line = rec.asObject(line)
+		} else {
+			line = d.QuoteField(rec.errorCell()) + d.Delimiter + line
+		}
+		_, err := fmt.Fprint(w, line, end)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return w.Flush()
+}
+
+// asObject inserts the error as the first member of a rejected JSON line. A line that is not an object is wrapped in
+// one as a string.
+func (r *Record) asObject(raw string) string {
+	text := strings.TrimSpace(raw)
+	if !strings.HasPrefix(text, "{") {
+		return `{` + jsonText(dialect.ErrorColumn) + `: ` + jsonText(r.errorCell()) + `, "line": ` + jsonText(raw) + `}`
+	}
+	rest := strings.TrimLeft(text[1:], " \t")
+	if !strings.HasPrefix(rest, "}") {
+		rest = ", " + rest
+	}
+	return `{` + jsonText(dialect.ErrorColumn) + `: ` + jsonText(r.errorCell()) + rest
+}
+
+func jsonText(s string) string {
+	var b strings.Builder
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(s); err != nil {
+		panic("BUG: ingest: a text does not marshal: " + err.Error())
+	}
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+// errorCell returns the explanation that the sender sees next to the line.
+func (r *Record) errorCell() string {
+	where := "line"
+	if r.RowGroup > 0 {
+		where = "row"
+	}
+	text := fmt.Sprintf("%s %d: %s", where, r.Line, r.Reason)
+	if r.Column != "" {
+		text = fmt.Sprintf("%s %d, column %s: %s", where, r.Line, r.Column, r.Reason)
+	}
+	if kept := int64(len(r.Raw) + len(r.RawBase64)); r.RawBytes > kept {
+		text += fmt.Sprintf("; only the first %d of its %d bytes were kept", kept, r.RawBytes)
+	}
+	return text
+}

@@ -1,0 +1,56 @@
+package rows
+
+import (
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/batch"
+)
+
+// Chunk is a run of consecutive data records.
+type Chunk struct {
+	csvscan.Chunk
+	Result *convert.Result // set if the Reader converts
+
+	skipped Counts        // header and trailer records removed from the chunk
+	ready   chan struct{} // closed once Result is set
+}
+
+// Span returns the length of the chunk's records in the text.
+func (c *Chunk) Span() (bytes int64) {
+	for i := range c.Records {
+		bytes += c.Records[i].Span
+	}
+	return bytes
+}
+
+// Batch returns the converted rows. Unless retain is set, their memory is reused after the next call to Reader.Next.
+func (c *Chunk) Batch(retain bool) *batch.Batch {
+	b := c.Result.Batch
+	if retain {
+		c.Result = nil
+	}
+	return b
+}
+
+// Counts accounts for the scanned text.
+type Counts struct {
+	Records, Blank, Header, Trailer int64
+
+	Bytes       int64 // all scanned bytes
+	RecordBytes int64 // bytes of the data records
+}
+
+func (n *Counts) addChunk(c *Chunk) {
+	span := c.Span()
+	n.add(Counts{Records: int64(len(c.Records)), Blank: c.Blank, Bytes: c.BlankBytes + span, RecordBytes: span})
+	n.add(c.skipped)
+}
+
+func (n *Counts) add(other Counts) {
+	n.Records += other.Records
+	n.Blank += other.Blank
+	n.Header += other.Header
+	n.Trailer += other.Trailer
+	n.Bytes += other.Bytes
+	n.RecordBytes += other.RecordBytes
+}

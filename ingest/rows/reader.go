@@ -1,0 +1,178 @@
+package rows
+
+import (
+	"context"
+	"io"
+	"runtime"
+	"sync"
+	"sync/atomic"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+const (
+	maxConverters      = 4
+	chunksPerConverter = 3
+
+	// WideColumns is the width above which per-column state dominates memory. Wider files are converted without
+	// dictionaries and with fewer chunks in flight.
+	WideColumns = 1024
+)
+
+// Offloader takes chunks to be converted elsewhere. The scanning goroutine calls it.
+type Offloader interface {
+	// Offload reports whether it took the chunk, which it must not retain.
+	Offload(*Chunk) bool
+	// EndInput signals that no more chunks will follow.
+	EndInput()
+}
+
+// NoOffload is the Offloader that takes nothing.
+type NoOffload struct{}
+
+// Offload implements Offloader.
+func (NoOffload) Offload(*Chunk) bool { return false }
+
+// EndInput implements Offloader.
+func (NoOffload) EndInput() {}
+
+// Debug disables optimizations in tests.
+type Debug struct{ PlainScan, NoDictionaries bool }
+
+// Config configures a converting Reader.
+type Config struct {
+	Plan      *convert.Plan
+	Watch     *convert.Watch // optional; flags cells that add type evidence
+	Offloader Offloader
+	Debug     Debug
+}
+
+// Reader returns the chunks of a file in order. Only one goroutine may call its methods.
+type Reader struct {
+	// Counts covers the chunks returned so far and, after the last one, the offloaded chunks too.
+	Counts Counts
+	// Trailer lists the trailer's lines, last first. It is valid once Next has reported the end.
+	Trailer []dialect.SkippedLine
+
+	file      *dialect.File
+	offloader Offloader
+	current   *Chunk
+
+	ordered chan *Chunk // to Next
+	work    chan *Chunk // to the converters
+	free    chan *Chunk
+	cancel  context.CancelFunc
+	group   sync.WaitGroup
+
+	converting     atomic.Bool
+	offloadedBytes atomic.Int64
+
+	// Owned by the scanning goroutine until ordered is closed.
+	err       error
+	offloaded Counts
+}
+
+// Scan starts a Reader that does not convert.
+func Scan(ctx context.Context, file *dialect.File) *Reader {
+	r := newReader(file, NoOffload{})
+	r.start(ctx)
+	return r
+}
+
+// Convert starts a Reader that converts every chunk.
+func Convert(ctx context.Context, file *dialect.File, cfg Config) *Reader {
+	if s, ok := file.Scanner.(interface{ Plain() }); ok && cfg.Debug.PlainScan {
+		s.Plain()
+	}
+
+	r := newReader(file, cfg.Offloader)
+	r.converting.Store(true)
+	dictionaries := convert.NewDictionaries(cfg.Plan, cfg.Debug.NoDictionaries || len(cfg.Plan.Types) > WideColumns)
+	for range converters() {
+		r.group.Go(func() { r.convert(convert.NewConverter(cfg.Plan, dictionaries, cfg.Watch)) })
+	}
+	r.start(ctx)
+	return r
+}
+
+func converters() int { return min(runtime.GOMAXPROCS(0), maxConverters) }
+
+func newReader(file *dialect.File, offloader Offloader) *Reader {
+	n := chunksPerConverter * converters()
+	if file.Width > WideColumns {
+		n = converters() + 1
+	}
+	r := &Reader{
+		file: file, offloader: offloader,
+		ordered: make(chan *Chunk, n), work: make(chan *Chunk, n), free: make(chan *Chunk, n),
+	}
+	for range n {
+		r.free <- &Chunk{}
+	}
+	return r
+}
+
+func (r *Reader) start(ctx context.Context) {
+	r.file.ReleaseHead()
+	ctx, r.cancel = context.WithCancel(ctx)
+	r.group.Go(func() { r.scan(ctx) })
+}
+
+func (r *Reader) convert(converter *convert.Converter) {
+	for c := range r.work {
+		if r.converting.Load() {
+			c.Result = converter.Convert(&c.Chunk, c.Result)
+		}
+		close(c.ready)
+	}
+}
+
+// Next returns the next chunk, which is valid until the following call. At the end it keeps returning nil.
+func (r *Reader) Next() (*Chunk, error) {
+	if r.current != nil {
+		r.release(r.current)
+	}
+	if r.current = <-r.ordered; r.current == nil {
+		return nil, r.finish()
+	}
+	<-r.current.ready
+	r.Counts.addChunk(r.current)
+	return r.current, nil
+}
+
+// finish checks that the counts cover every scanned byte.
+func (r *Reader) finish() error {
+	if r.err != io.EOF {
+		return r.err
+	}
+	r.Counts.add(r.offloaded)
+	r.offloaded = Counts{}
+	if scanned := r.file.Scanner.Offset(); r.Counts.Bytes != scanned {
+		return errs.New(errs.Internal, "not-conserved", "BUG: %d bytes were scanned, %d are accounted for",
+			scanned, r.Counts.Bytes)
+	}
+	return nil
+}
+
+func (r *Reader) release(c *Chunk) {
+	select {
+	case r.free <- c:
+	default: // an extra chunk from acquire
+	}
+}
+
+// StopConverting makes the Reader only scan from now on. The Result of later chunks is meaningless.
+func (r *Reader) StopConverting() { r.converting.Store(false) }
+
+// OffloadedBytes returns the length of the records offloaded so far.
+func (r *Reader) OffloadedBytes() int64 { return r.offloadedBytes.Load() }
+
+// Close stops the goroutines and waits for them.
+func (r *Reader) Close() {
+	r.cancel()
+	for range r.ordered {
+	}
+	r.group.Wait()
+}

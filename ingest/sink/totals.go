@@ -1,0 +1,88 @@
+package sink
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/extsort"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Totals summarizes the rows sent to a draft. Hashes are sums, so they do not depend on row order.
+type Totals struct {
+	Rows    int64
+	Hashes  []schema.ColumnHash // per column
+	Nulls   []int64             // per column
+	Profile *Profile
+
+	table *schema.Table
+}
+
+// NewTotals returns empty totals for a table.
+func NewTotals(t *schema.Table) *Totals {
+	n := len(t.Columns)
+	return &Totals{Hashes: make([]schema.ColumnHash, n), Nulls: make([]int64, n), Profile: newProfile(t), table: t}
+}
+
+// Add adds sums computed elsewhere. It does not update the Profile.
+func (t *Totals) Add(rows int64, hashes []schema.ColumnHash, nulls []int64) {
+	t.Rows += rows
+	for i := range hashes {
+		t.Hashes[i].Add(hashes[i])
+		t.Nulls[i] += nulls[i]
+	}
+}
+
+// AddConverted adds a converted chunk, which is already hashed.
+func (t *Totals) AddConverted(r *convert.Result) {
+	t.Add(int64(r.Batch.Len), r.Hashes, r.Nulls)
+	t.Profile.add(r.Batch)
+}
+
+// Track returns a stream that copies and adds the batches of a query, which reuses their memory.
+func (t *Totals) Track(next storage.Stream) storage.Stream {
+	var copier extsort.Copier
+	return func(ctx context.Context) (*batch.Batch, error) {
+		b, err := next(ctx)
+		for err == nil && b != nil && b.Alive() == 0 {
+			b, err = next(ctx)
+		}
+		if b == nil || err != nil {
+			return nil, err
+		}
+
+		b = copier.Batch(b)
+		t.Rows += int64(b.Len)
+		for i, column := range b.Cols {
+			hash, nulls := convert.Hash(column)
+			t.Hashes[i].Add(hash)
+			t.Nulls[i] += nulls
+		}
+		t.Profile.add(b)
+		return b, nil
+	}
+}
+
+// Verify finishes a draft and checks the rows read back from disk against the totals. It returns the segments.
+func (t *Totals) Verify(ctx context.Context, delivery schema.ID, draft *storage.Draft) ([]schema.Segment, error) {
+	stored, err := draft.Finish(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if stored.Rows != t.Rows {
+		return nil, errs.New(errs.Corrupt, "read-back", "delivery %s: wrote %s but read back %d",
+			delivery, plural.Count(t.Rows, "row"), stored.Rows)
+	}
+
+	for i, c := range t.table.Columns {
+		if stored.Hashes[i] != t.Hashes[i] || stored.Nulls[i] != t.Nulls[i] {
+			return nil, errs.New(errs.Corrupt, "read-back",
+				"delivery %s: column %q read back from disk differs from what was converted", delivery, c.Name)
+		}
+	}
+	return stored.Segments, nil
+}

@@ -1,0 +1,120 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"io"
+)
+
+// ReadAhead reads in its own goroutine, so that decompression, hashing and spooling overlap with the scan. Its queue is
+// bounded.
+type ReadAhead struct {
+	spool  io.Writer // receives every byte before the consumer does
+	full   chan aheadBlock
+	free   chan []byte
+	stop   context.CancelFunc
+	ended  chan struct{}
+	cur    []byte
+	buf    []byte
+	err    error
+	closed bool
+}
+
+type aheadBlock struct {
+	data []byte
+	err  error
+}
+
+const (
+	aheadBlocks     = 4
+	aheadBlockBytes = 256 << 10
+	aheadFirstBytes = 16 << 10 // size of the first block; many files fit in it
+)
+
+// NewReadAhead starts reading r, and copies all of it to spool. Pass io.Discard if no copy is needed.
+func NewReadAhead(ctx context.Context, r io.Reader, spool io.Writer) *ReadAhead {
+	ctx, stop := context.WithCancel(ctx)
+	a := &ReadAhead{
+		spool: spool,
+		full:  make(chan aheadBlock, aheadBlocks),
+		free:  make(chan []byte, aheadBlocks),
+		stop:  stop,
+		ended: make(chan struct{}),
+	}
+	for range aheadBlocks {
+		a.free <- nil
+	}
+	go a.run(ctx, r)
+	return a
+}
+
+func (a *ReadAhead) run(ctx context.Context, r io.Reader) {
+	defer close(a.ended)
+	defer close(a.full)
+	for size := aheadFirstBytes; ; size = aheadBlockBytes {
+		var buf []byte
+		select {
+		case <-ctx.Done():
+			a.full <- aheadBlock{err: context.Cause(ctx)} // cannot block: one buffer is not in the queue
+			return
+		case buf = <-a.free:
+		}
+
+		if len(buf) < size {
+			buf = make([]byte, size)
+		}
+
+		n, err := io.ReadFull(r, buf)
+		if err == io.ErrUnexpectedEOF { //nolint:errorlint // from ReadFull; a wrapped one means a truncated archive
+			err = io.EOF
+		}
+		if _, bad := a.spool.Write(buf[:n]); bad != nil {
+			n, err = 0, fmt.Errorf("spool the upload: %w", bad)
+		}
+
+		a.full <- aheadBlock{buf[:n], err}
+		if err != nil {
+			return
+		}
+	}
+}
+
+// Read implements io.Reader.
+func (a *ReadAhead) Read(p []byte) (int, error) {
+	for len(a.cur) == 0 {
+		if a.err != nil {
+			return 0, a.err
+		}
+		if a.buf != nil {
+			a.free <- a.buf[:cap(a.buf)]
+			a.buf = nil
+		}
+
+		b, ok := <-a.full
+		if !ok {
+			a.err = io.ErrClosedPipe
+			continue
+		}
+
+		a.cur, a.buf, a.err = b.data, b.data, b.err
+		if cap(b.data) == 0 {
+			a.buf = nil
+		}
+	}
+
+	n := copy(p, a.cur)
+	a.cur = a.cur[n:]
+	return n, nil
+}
+
+// Close stops the goroutine and waits for it.
+func (a *ReadAhead) Close() {
+	if a.closed {
+		return
+	}
+	a.closed = true
+	a.stop()
+	for range a.full {
+	}
+	<-a.ended
+}

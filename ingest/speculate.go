@@ -1,0 +1,155 @@
+package ingest
+
+import (
+	"context"
+	"errors"
+	"reflect"
+
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// speculation converts a file under the types that its head suggests, while the rest is still being examined.
+//
+// Suppose the first MiB of a 300 MB file suggests DECIMAL(18,1). If every later cell fits, the draft is exactly what a
+// second pass would write, and is committed. If 4.25 appears after 80 MB, the draft is discarded there, the other 220
+// MB are only examined, and the spool is converted as DECIMAL(18,2). Nothing is widened in place, so the stored bytes
+// do not depend on where that cell was.
+type speculation struct {
+	conversion  *conversion
+	collector   *infer.Collector
+	snap        *catalog.Snapshot
+	headRecords int64           // until these are examined, the evidence may be narrower than the guess
+	confirmed   *infer.Evidence // the latest evidence known to yield the same target
+}
+
+// errRefuted ends a speculative conversion.
+var errRefuted = errors.New("the file's types differ from those of its head")
+
+// maxSpeculativeColumns bounds the width, because every change in the evidence copies the state of all columns.
+const maxSpeculativeColumns = 256
+
+// startSpeculation tries to enter the speculative state. It ignores errors: the second pass reports real ones.
+func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collector *infer.Collector) bool {
+	firstCSVPass := ld.input.Format == source.CSV && ld.input.Charset == ""
+	if !firstCSVPass || ld.req.Rehearse || ld.loader.cfg.Debug.TwoPasses || file.Width > maxSpeculativeColumns {
+		return false
+	}
+	head, err := infer.Examine(ctx, file.Head())
+	if err != nil || head.Counts.Records == 0 {
+		return false
+	}
+	snap := ld.snapshot()
+	target, err := ld.inferredTarget(ctx, snap, file, head)
+	if err != nil {
+		return false
+	}
+	c, err := ld.newConversion(file, target)
+	if err != nil || c.beginDraft(ctx, speculative) != nil {
+		return false
+	}
+
+	c.config.Watch = collector.StartWatch()
+	if c.distributable() {
+		collector.EnableMerge()
+	}
+	ld.state = speculative
+	ld.speculation = speculation{
+		conversion:  c,
+		collector:   collector,
+		snap:        snap,
+		headRecords: head.Counts.Records,
+		confirmed:   head,
+	}
+	return true
+}
+
+// runSpeculation examines the file to its end. If the conversion stops for any reason, the load returns to the inferred
+// state and the examination continues.
+func (ld *load) runSpeculation(ctx context.Context) (*infer.Evidence, error) {
+	s, c := &ld.speculation, ld.speculation.conversion
+	c.start(ctx, s)
+	defer c.reader.Close()
+
+	if err := c.write(ctx); err != nil {
+		ld.loader.cfg.Logger.Debug("speculative conversion abandoned", "delivery", ld.id, "reason", err)
+		c.abort()
+		defer ld.discardSpeculation() // not earlier: the offloaded runs must still be examined
+		if err := s.collector.Drain(c.reader, func() { ld.reportInspection(c.reader, s.collector) }); err != nil {
+			return nil, err
+		}
+	}
+
+	remote, err := c.distributor.Evidence(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.collector.Finish(c.reader, remote), nil
+}
+
+// discardSpeculation leaves the speculative state and removes the draft, unless it is sealed.
+func (ld *load) discardSpeculation() {
+	if ld.state == speculative {
+		ld.speculation.conversion.close()
+		ld.speculation = speculation{}
+		ld.state = inferred
+	}
+}
+
+// observeChunk implements observer.
+func (s *speculation) observeChunk(ctx context.Context, chunk *rows.Chunk) error {
+	c := s.conversion
+	changed := s.collector.ObserveConverted(chunk)
+	c.ld.reportInspection(c.reader, s.collector)
+
+	remote := c.distributor.PollEvidence()
+	if len(remote) > 0 || changed && c.reader.Counts.Records >= s.headRecords {
+		return s.check(ctx, s.collector.Interim(c.reader.Counts, remote))
+	}
+	return nil
+}
+
+// observeEnd implements observer. It avoids sorting and writing rows that are already known to be useless.
+func (s *speculation) observeEnd(ctx context.Context) error {
+	evidence := s.collector.Interim(s.conversion.reader.Counts, nil)
+	if s.conversion.file.BetterCharset(evidence.Charset) != "" {
+		return errRefuted
+	}
+	return s.check(ctx, evidence)
+}
+
+// check returns errRefuted if the evidence yields a different target from the guessed one.
+func (s *speculation) check(ctx context.Context, evidence *infer.Evidence) error {
+	if evidence.SameTypes(s.confirmed) {
+		return nil
+	}
+	c := s.conversion
+	target, err := c.ld.inferredTarget(ctx, s.snap, c.file, evidence)
+	if err != nil || !target.Equal(c.target) {
+		return errRefuted
+	}
+	s.confirmed = evidence
+	return nil
+}
+
+// matches reports whether converting file to target would reproduce the draft. Correctness rests on this test alone;
+// check only fails early.
+func (s *speculation) matches(file *dialect.File, target *infer.Target) bool {
+	c := s.conversion
+	if !target.Equal(c.target) || !file.SameLayout(c.file) {
+		return false
+	}
+	plan, err := target.Plan(file)
+	return err == nil && reflect.DeepEqual(plan, c.config.Plan)
+}
+
+// commit commits the draft, with the warnings of the final file and target.
+func (s *speculation) commit(ctx context.Context, file *dialect.File, target *infer.Target) (*Receipt, error) {
+	c := s.conversion
+	c.file, c.target = file, target
+	c.reportPhase(PhaseConvert)
+	return c.commit(ctx)
+}

@@ -1,0 +1,94 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
+)
+
+// validate decides whether a finished conversion may be committed. It returns a receipt if the content is a duplicate.
+func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
+	if err := c.checkRejects(); err != nil {
+		return nil, err
+	}
+	if err := c.checkConservation(); err != nil {
+		return nil, err
+	}
+	c.ld.sha = c.ld.body.Digest()
+
+	snap := c.ld.snapshot()
+	table, ok := snap.TableByID(c.target.Table.ID)
+	if !ok {
+		return nil, nil
+	}
+	if err := c.adoptEquivalent(ctx, snap); err != nil {
+		return nil, err
+	}
+	if r, err := c.ld.findDuplicate(ctx, snap, table); r != nil || err != nil {
+		return r, err
+	}
+	return nil, c.checkAmended(snap)
+}
+
+// checkRejects enforces on_bad_row and max_rejects. A broken quote can join thousands of lines into one record; each
+// line counts, since each may be a row.
+func (c *conversion) checkRejects() error {
+	o, s, records := &c.ld.req.Options, &c.rejects.Summary, c.reader.Counts.Records
+	if s.Count > 0 && o.BadRow == RejectFile || o.MaxRejects.Exceeded(s.Lines, records+s.Lines-s.Count) {
+		return tooManyRejects(s, records, o)
+	}
+	return nil
+}
+
+func tooManyRejects(s *reject.Summary, records int64, o *Options) error {
+	rejected := fmt.Sprintf("%d of %s", s.Count, plural.Count(records, "record"))
+	if s.Lines > s.Count {
+		rejected += fmt.Sprintf(" (%d lines, joined by broken quotes)", s.Lines)
+	}
+	code := "too-many-rejects"
+	text := fmt.Sprintf("%s %s rejected, more than max_rejects=%s",
+		rejected, plural.Pick(s.Count, "was", "were"), o.MaxRejects)
+	if o.BadRow == RejectFile {
+		code, text = "bad-row", "a record was rejected and on_bad_row=reject_file"
+	}
+
+	text += "; nothing was loaded:"
+	for _, r := range s.First {
+		text += "\n  " + r.String()
+	}
+	if s.Count > int64(len(s.First)) {
+		text += "\nall of them, by what is wrong:" + s.String()
+	}
+	return errs.New(errs.Limit, code, "%s", text).
+		WithHint("fix the file, or raise max_rejects; rehearse=1 previews a load")
+}
+
+// checkConservation asserts that every record and every byte is accounted for.
+func (c *conversion) checkConservation() error {
+	bug := func(format string, args ...any) error {
+		return errs.New(errs.Internal, "not-conserved", "BUG: "+format, args...)
+	}
+	switch records, b := c.reader.Counts.Records, c.byteLedger(); {
+	case records != c.totals.Rows+c.rejects.Count:
+		return bug("%d records in, %d accepted and %d rejected", records, c.totals.Rows, c.rejects.Count)
+	case min(b.Accepted, b.Rejected, b.Skipped) < 0:
+		return bug("%d bytes in, %d accepted, %d rejected and %d skipped", b.Text, b.Accepted, b.Rejected, b.Skipped)
+	case c.file.Dialect.Charset == string(source.UTF8) && b.Text != c.ld.body.Bytes():
+		return bug("%d bytes were received and %d scanned", c.ld.body.Bytes(), b.Text)
+	}
+	return nil
+}
+
+func (c *conversion) byteLedger() ByteLedger {
+	text, records := c.file.BaseOffset+c.reader.Counts.Bytes, c.reader.Counts.RecordBytes
+	return ByteLedger{
+		Text:     text,
+		Accepted: records - c.rejects.Bytes,
+		Rejected: c.rejects.Bytes,
+		Skipped:  text - records,
+	}
+}

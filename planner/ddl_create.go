@@ -6,6 +6,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -56,11 +57,9 @@ func (d *ddlHandler) applyLayout(n *sqlparse.CreateTable, t *schema.Table) error
 	}
 
 	for _, p := range n.PartitionBy {
-		by, err := schema.ParseTransform(t, p.Name)
-		if err != nil {
+		if err := tables.AddPartitionKey(t, p.Name); err != nil {
 			return d.exec.withPosition(err, p.Pos, 1054)
 		}
-		t.PartitionBy = append(t.PartitionBy, by)
 	}
 
 	for _, c := range n.SortBy {
@@ -132,11 +131,11 @@ func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
 		return d.exec.constantResult(&logical.Values{}), nil
 	}
 
-	if err := schema.CheckReserved(n.Name); err != nil {
+	t, err := tables.New(n.Name)
+	if err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
 	}
 
-	t := schema.Table{Name: n.Name, Codec: schema.CodecZstd}
 	for _, c := range n.Columns {
 		typ, err := d.columnType(c)
 		if err != nil {

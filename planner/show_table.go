@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
@@ -20,7 +19,7 @@ func (h *showHandler) showTables(n *sqlparse.Show, information bool) *logical.Va
 		v.Columns = v.Columns[:1]
 	}
 	if information {
-		for _, name := range bind.InformationTables() {
+		for _, name := range system.InformationTables() {
 			v.Rows = append(v.Rows, textValues(strings.ToUpper(name), "SYSTEM VIEW")[:len(v.Columns)])
 		}
 		return v
@@ -65,7 +64,7 @@ func (h *showHandler) showTable(n *sqlparse.Show, information bool) (*logical.Va
 	return nil, errs.New(errs.Internal, "bug", "BUG: no SHOW of kind %d", n.Kind)
 }
 
-func showView(n *sqlparse.Show, v bind.Viewable) (*logical.Values, error) {
+func showView(n *sqlparse.Show, v system.View) (*logical.Values, error) {
 	switch n.Kind {
 	case sqlparse.ShowCreateTable, sqlparse.ShowCreateView:
 		return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},

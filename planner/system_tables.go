@@ -28,7 +28,7 @@ func (s *systemTables) populate(b *bind.Binder, n logical.Node) (logical.Node, e
 }
 
 func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
-	if rows, ok := b.Information(v.Source); ok {
+	if rows, ok := system.InformationRows(b, v.Source); ok {
 		v.Rows = rows
 		return nil
 	}

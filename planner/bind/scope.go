@@ -5,43 +5,57 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// scope is the columns that names can mean, in the order of the input's ordinals.
+// scope lists the columns that names can refer to, indexed by input ordinal.
 type scope struct{ cols []scopeColumn }
 
 type scopeColumn struct {
 	table, name string
 	typ         schema.Type
 	hidden      bool // not in SELECT *
-	qualified   bool // found only as TABLE.NAME: a join by USING gives one column for the two
-	order       int  // of the column in its table, for TABLE.*
+	qualified   bool // accessible only as TABLE.NAME, because USING merged it
+	order       int  // position in its table, for TABLE.*
 }
 
-func (s *scope) add(table, name string, t schema.Type, hidden bool) {
+// matchesQualifier reports whether the column is accessible under a table name, or unqualified if table is "".
+func (c scopeColumn) matchesQualifier(table string) bool {
+	if table == "" {
+		return !c.qualified
+	}
+	return strings.EqualFold(c.table, table)
+}
+
+func newScope(table string, fields []batch.Field) *scope {
+	s := &scope{}
+	for _, f := range fields {
+		s.addColumn(table, f.Name, f.Type, false)
+	}
+	return s
+}
+
+func (s *scope) addColumn(table, name string, t schema.Type, hidden bool) {
 	s.cols = append(s.cols, scopeColumn{table: table, name: name, typ: t, hidden: hidden, order: len(s.cols)})
 }
 
-// find returns the ordinals that a name can mean.
-func (s *scope) find(table, name string) []int {
+// lookup returns the ordinals of all columns that match a name.
+func (s *scope) lookup(table, name string) []int {
 	var out []int
 	for i, c := range s.cols {
-		if strings.EqualFold(c.name, name) && (table == "" && !c.qualified || table != "" && strings.EqualFold(c.table, table)) {
+		if strings.EqualFold(c.name, name) && c.matchesQualifier(table) {
 			out = append(out, i)
 		}
 	}
 	return out
 }
 
-// star returns the ordinals that * or TABLE.* stand for.
-func (s *scope) star(table string) []int {
+// expandStar returns the ordinals that * or TABLE.* expands to.
+func (s *scope) expandStar(table string) []int {
 	var out []int
 	for i, c := range s.cols {
-		if !c.hidden && (table == "" && !c.qualified || table != "" && strings.EqualFold(c.table, table)) {
+		if !c.hidden && c.matchesQualifier(table) {
 			out = append(out, i)
 		}
 	}
@@ -51,8 +65,8 @@ func (s *scope) star(table string) []int {
 	return out
 }
 
-// label is how EXPLAIN and errors name a column: with its table when there are several.
-func (s *scope) label(i int) string {
+// displayName names a column for EXPLAIN and errors, qualified if the scope has several tables.
+func (s *scope) displayName(i int) string {
 	c := s.cols[i]
 	if c.table != "" && slices.ContainsFunc(s.cols, func(o scopeColumn) bool { return o.table != c.table }) {
 		return c.table + "." + c.name
@@ -67,54 +81,4 @@ func (s *scope) hasTable(table string) bool {
 		}
 	}
 	return false
-}
-
-// column resolves a reference in a scope.
-func (b *Binder) column(s *scope, c *sqlparse.Column) (expr.Expr, error) {
-	found := s.find(c.Table, c.Name)
-	switch {
-	case len(found) == 1:
-		col := s.cols[found[0]]
-		e := &expr.Column{Index: found[0], Name: s.label(found[0]), Typ: col.typ}
-		b.places[e] = c.Pos
-		return e, nil
-	case len(found) > 1:
-		return nil, b.errorf(c.Pos, errs.Meaning, "ambiguous-column", 1052, "column %q is in more than one table", c.Name).
-			WithHint("write TABLE.%s", c.Name)
-	}
-	if e, err := b.outerColumn(c); e != nil || err != nil {
-		return e, err
-	}
-	return nil, b.unknownColumn(s, c)
-}
-
-func (b *Binder) unknownColumn(s *scope, c *sqlparse.Column) error {
-	var names, tables []string
-	for _, col := range s.cols {
-		if c.Table == "" || strings.EqualFold(col.table, c.Table) {
-			names = append(names, col.name)
-		}
-		if !slices.Contains(tables, col.table) {
-			tables = append(tables, col.table)
-		}
-	}
-	if c.Table != "" && !s.hasTable(c.Table) {
-		errno := 1054
-		if c.Name == "*" {
-			errno = 1051
-		}
-		return b.errorf(c.Pos, errs.Meaning, "unknown-table", errno, "table %q is not in FROM", c.Table).Suggest(sqlparse.Nearest(c.Table, tables)...)
-	}
-	e := b.errorf(c.Pos, errs.Meaning, "unknown-column", 1054, "there is no column %q", c.Name)
-	switch {
-	case strings.EqualFold(c.Name, "rownum"):
-		e.WithHint("write LIMIT n, or ROW_NUMBER() OVER (ORDER BY ...)")
-	case strings.EqualFold(c.Name, "all"):
-		e.WithHint("list the columns: ORDER BY 1 DESC, 2 DESC")
-	case c.Known() && c.Offset < len(b.Text) && b.Text[c.Offset] == '[':
-		e.WithHint("[...] is a name, as in SQL Server; for an array write JSON_ARRAY(a, b)")
-	case len(s.cols) == 0:
-		e.WithHint("the statement has no FROM; strings are written in single quotes")
-	}
-	return e.Suggest(sqlparse.Nearest(c.Name, names)...)
 }

@@ -4,150 +4,155 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind/diag"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A view is a query in FROM with a text of its own, so it is bound by a binder of its own: for the same principal, so that a view shows
-// nobody more than the tables below it do. Who may not see one of those does not see the view.
+// viewBinder expands views. A view is a derived table with its own SQL text, so it is bound as a separate statement. It
+// is bound for the same principal, and so never reveals more than its tables do.
+type viewBinder struct {
+	*statement
+	catalog    *catalog
+	bindNested func(*statement, *catalog, sqlparse.Query) (logical.Node, error) // binds with a fresh set of binders
+}
 
-// Limits of what one statement names.
+// Limits per statement.
 const (
-	maxViews  = 16  // within each other
-	maxTables = 512 // in all, each use of a view or a common table expression counted anew
+	maxViews  = 16  // nesting depth
+	maxTables = 512 // table references, counting each use of a view or CTE
 )
 
-// view binds the use of a view.
-func (b *Binder) view(v *schema.Table, t *sqlparse.TableName, alias string) (logical.Node, *scope, error) {
-	n, hidden, err := b.viewed(v, t.Pos)
-	if hidden {
-		return nil, nil, b.unknownTable(t.Name, t.Pos)
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	s := &scope{}
-	for i, f := range n.Fields() {
-		s.add(alias, v.Columns[i].Name, f.Type, false)
-	}
-	return n, s, nil
-}
-
-// viewed binds the query of a view. It is hidden when the principal may not see a table in it.
-func (b *Binder) viewed(v *schema.Table, p sqlparse.Pos) (n logical.Node, hidden bool, err error) {
+// expandView binds the query of a view. The view is hidden if the principal may not see one of its tables.
+func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node, hidden bool, err error) {
 	name := strings.ToLower(v.Name)
 	switch {
-	case slices.Contains(b.views, name):
-		return nil, false, b.errorf(p, errs.Meaning, "view-recursion", 1462, "view %q reads itself, by way of %s", v.Name, strings.Join(b.views, ", "))
-	case len(b.views) >= maxViews:
-		return nil, false, b.errorf(p, errs.TooLarge, "too-deep", 3064, "more than %d views lie within each other", maxViews)
+	case slices.Contains(b.viewStack, name):
+		return nil, false, b.report.Errorf(p, errs.Meaning, "view-recursion", 1462, "view %q reads itself through %s",
+			v.Name, strings.Join(b.viewStack, ", "))
+	case len(b.viewStack) >= maxViews:
+		return nil, false, b.report.Errorf(p, errs.TooLarge, "too-deep", 3064, "more than %d views are nested",
+			maxViews)
 	}
-	in := &Binder{
-		Text: v.View.Query, Tables: b.Tables, Policy: b.Policy, Principal: b.Principal, Env: b.Env, Sizes: b.Sizes, Run: b.Run, Settings: b.Settings,
-		depth: b.depth, parameters: b.parameters, named: b.named, version: b.version, Past: b.Past, views: append(b.views[:len(b.views):len(b.views)], name),
+
+	var warnings []sqlparse.Warning
+	nested := &statement{
+		report:    diag.NewReporter(v.View.Query, &warnings),
+		env:       b.env,
+		session:   session{principal: b.session.principal, settings: b.session.settings},
+		run:       b.run,
+		totals:    b.totals,
+		viewStack: append(slices.Clip(b.viewStack), name),
+		depth:     b.depth,
 	}
+	cat := *b.catalog
+	cat.denied = false
+
 	stmt, err := sqlparse.Parse(v.View.Query)
 	if q, ok := stmt.(sqlparse.Query); ok && err == nil {
-		n, err = in.bindUnrounded(q)
+		n, err = b.bindNested(nested, &cat, q)
 	}
 	if err == nil {
-		n, err = frozen(n, v)
+		n, err = originalColumns(n, v)
 	}
-	b.parameters = in.parameters
-	if in.denied {
-		b.denied = true
+
+	if cat.denied {
+		b.catalog.denied = true
 		return nil, true, nil
 	}
-	for _, w := range in.Warnings {
-		b.warnOnce(p, w.Code, "in view \""+v.Name+"\": "+w.Message)
+	for _, w := range warnings {
+		b.report.WarnOnce(p, w.Code, "in view \""+v.Name+"\": "+w.Message)
 	}
-	return n, false, b.inView(err, v, p)
+	return n, false, b.wrapViewError(err, v, p)
 }
 
-// inView gives an error in a view's query the view's name and the place where the statement names it: that is the text its reader has.
-func (b *Binder) inView(err error, v *schema.Table, p sqlparse.Pos) error {
+// wrapViewError adds the view's name to an error in its query and points it at the reference, which is the only text
+// the user has.
+func (b *viewBinder) wrapViewError(err error, v *schema.Table, p sqlparse.Pos) error {
 	e := errs.As(err)
 	if e == nil || e.Code == "view-recursion" && strings.HasPrefix(e.Detail, "view ") {
 		return err
 	}
 	out := *e
-	out.Detail, out.MySQL, out.SQL, out.Suggestions = "in view \""+v.Name+"\": "+e.Detail, 1356, sqlparse.Locate(b.Text, p), nil
+	out.Detail = "in view \"" + v.Name + "\": " + e.Detail
+	out.MySQL = 1356
+	out.SQL = sqlparse.Locate(b.report.SQL, p)
+	out.Suggestions = nil
 	return &out
 }
 
-// frozen gives the columns that the query had when the view was made, though * may stand for more by now.
-func frozen(n logical.Node, v *schema.Table) (logical.Node, error) {
+// originalColumns selects, by name, the columns that the view had when it was created, even if * now expands to more.
+func originalColumns(n logical.Node, v *schema.Table) (logical.Node, error) {
 	fields := n.Fields()
-	if slices.EqualFunc(fields, v.View.Names, func(f batch.Field, name string) bool { return strings.EqualFold(f.Name, name) }) {
+	if slices.EqualFunc(fields, v.View.Names, func(f batch.Field, name string) bool {
+		return strings.EqualFold(f.Name, name)
+	}) {
 		return n, nil
 	}
+
 	p := &logical.Project{Input: n, Names: v.View.Names}
 	for _, name := range v.View.Names {
 		called := func(f batch.Field) bool { return strings.EqualFold(f.Name, name) }
 		at := slices.IndexFunc(fields, called)
 		if at < 0 || slices.ContainsFunc(fields[at+1:], called) {
-			return nil, errs.New(errs.Meaning, "view-outdated", "its query does not give one column %q any more", name).
-				WithHint("see SHOW CREATE VIEW, and make it anew with CREATE OR REPLACE VIEW")
+			return nil,
+				errs.New(errs.Meaning, "view-outdated", "its query no longer returns exactly one column %q", name).
+					WithHint("see SHOW CREATE VIEW, and recreate it with CREATE OR REPLACE VIEW")
 		}
 		p.Exprs = append(p.Exprs, &expr.Column{Index: at, Name: name, Typ: fields[at].Type})
 	}
 	return p, nil
 }
 
-// countTable bounds the tables that a statement names, in its views too.
-func (b *Binder) countTable(p sqlparse.Pos) error {
-	if b.named == nil {
-		b.named = new(int)
-	}
-	if *b.named++; *b.named > maxTables {
-		return b.errorf(p, errs.TooLarge, "too-many-tables", 1116, "the statement reads more than %d tables, those of its views included", maxTables)
-	}
-	return nil
-}
-
-// Viewable is a view that the principal may see.
-type Viewable struct {
-	*schema.Table        // Columns are typed as they are now
-	Broken        string // why its query cannot be run any more; "" when it can
-}
-
-// Views lists the views that the principal may see, by name.
-func (b *Binder) Views() []Viewable {
-	var out []Viewable
-	for _, v := range b.Tables.Views() {
-		if x, ok := b.viewable(v); ok {
+// visibleViews lists the views that the principal may see, sorted by name.
+func (b *viewBinder) visibleViews() []system.View {
+	var out []system.View
+	for _, v := range b.catalog.snapshot.Views() {
+		if x, ok := b.describeView(v); ok {
 			out = append(out, x)
 		}
 	}
-	slices.SortFunc(out, func(x, y Viewable) int { return strings.Compare(x.Name, y.Name) })
+	slices.SortFunc(out, func(x, y system.View) int { return strings.Compare(x.Name, y.Name) })
 	return out
 }
 
-// FindView returns a view that the principal may see.
-func (b *Binder) FindView(name string) (Viewable, bool) {
-	v, ok := b.Tables.View(name)
+// findView returns a view that the principal may see.
+func (b *viewBinder) findView(name string) (system.View, bool) {
+	v, ok := b.catalog.snapshot.View(name)
 	if !ok {
-		return Viewable{}, false
+		return system.View{}, false
 	}
-	return b.viewable(v)
+	return b.describeView(v)
 }
 
-func (b *Binder) viewable(v *schema.Table) (Viewable, bool) {
-	alone := &Binder{Tables: b.Tables, Policy: b.Policy, Principal: b.Principal}
-	if b.Env != nil { // without its collector: a view that is only listed must not warn
-		alone.Env = &expr.Env{Zone: b.Env.Zone, Now: b.Env.Now}
+// describeView binds a view in isolation, to learn whether it is visible and valid and what its types are now.
+func (b *viewBinder) describeView(v *schema.Table) (system.View, bool) {
+	isolated := &viewBinder{
+		statement: &statement{
+			report:  diag.NewReporter("", new([]sqlparse.Warning)),
+			session: session{principal: b.session.principal},
+			totals:  &statementTotals{},
+		},
+		catalog:    &catalog{snapshot: b.catalog.snapshot, policy: b.catalog.policy, principal: b.catalog.principal},
+		bindNested: b.bindNested,
 	}
-	n, hidden, err := alone.viewed(v, sqlparse.Pos{})
+	if b.env != nil { // drop the warning collector: listing a view must not warn
+		isolated.env = &expr.Env{Zone: b.env.Zone, Now: b.env.Now}
+	}
+
+	n, hidden, err := isolated.expandView(v, sqlparse.Pos{})
 	if hidden {
-		return Viewable{}, false
+		return system.View{}, false
 	}
 	if err != nil {
-		return Viewable{v, err.Error()}, true
+		return system.View{Table: v, Broken: err.Error()}, true
 	}
+
 	now := *v
 	now.Columns = slices.Clone(v.Columns)
 	for i, f := range n.Fields() {
@@ -155,36 +160,5 @@ func (b *Binder) viewable(v *schema.Table) (Viewable, bool) {
 			now.Columns[i].Type = schema.TypeVarchar
 		}
 	}
-	return Viewable{&now, ""}, true
-}
-
-// Define returns the definition of a view of a query. Columns are the names given to its columns, nil to keep them.
-func (b *Binder) Define(n *sqlparse.CreateView) (*schema.Table, error) {
-	b.views = []string{strings.ToLower(n.Name)}
-	tree, err := b.Bind(n.Query)
-	if err != nil {
-		return nil, err
-	}
-	fields := tree.Fields()
-	if len(n.Columns) > 0 && len(n.Columns) != len(fields) {
-		return nil, b.errorf(n.Pos, errs.Meaning, "column-count", 1353, "view %q names %d columns and its query gives %d", n.Name, len(n.Columns), len(fields))
-	}
-	v := &schema.Table{Name: n.Name, Codec: schema.CodecNone, View: &schema.View{Query: n.Text}}
-	for i, f := range fields {
-		c := schema.Column{Name: f.Name, Type: f.Type}
-		if len(n.Columns) > 0 {
-			c.Name = n.Columns[i]
-		}
-		if v.Column(c.Name) >= 0 {
-			return nil, b.errorf(n.Pos, errs.Meaning, "duplicate-column", 1060, "view %q has two columns named %q", n.Name, c.Name).WithHint("name them apart: ... AS name")
-		}
-		if schema.ValidateName("column", c.Name) != nil {
-			return nil, b.errorf(n.Pos, errs.Meaning, "bad-name", 1166, "column %d of view %q, %s, needs a name", i+1, n.Name, f.Name).WithHint("write ... AS name")
-		}
-		if c.Type.Kind == schema.Null || c.Type.IsInterval() {
-			c.Type = schema.TypeVarchar
-		}
-		v.Columns, v.View.Names = append(v.Columns, c), append(v.View.Names, f.Name)
-	}
-	return v, nil
+	return system.View{Table: &now}, true
 }

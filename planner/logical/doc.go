@@ -1,6 +1,11 @@
-// Package logical turns a parsed query into a typed tree of relational operators (bind) and improves the tree (rules).
+// Package logical defines the logical plan, a typed tree of relational operators, and the rules that optimize it.
 //
-// Every table of a query is resolved in one place, for a Principal: its scan comes with the row filter as a barrier, the masks
-// and the limits that the policy gives. A tree knows nothing of segments, nodes or the wire; planner/physical does. The package
-// has no goroutines and no state; trees are immutable once a rule has returned them.
+// Start with Node in plan.go, then Rules in rule.go. Each rule has a rule_*.go file and golden plans in testdata;
+// rule_pushdown.go is a good first read.
+//
+// Expressions refer to input columns by ordinal. Names are only for display. Plans contain no subqueries, views or
+// variables, because planner/bind has resolved them, and nothing about segments, join order or the cluster, which
+// planner/physical adds.
+//
+// A finished node is immutable and may appear more than once in a plan. The package has no state or goroutines.
 package logical

@@ -8,17 +8,17 @@ import (
 	"github.com/assaydb/assay/storage/kernel/window"
 )
 
-// Format writes a tree as indented text, one operator a line.
+// Format renders a plan as indented text, one node per line, as in the golden files.
 func Format(n Node) string {
 	var b strings.Builder
-	format(&b, n, 0)
+	formatTree(&b, n, 0)
 	return b.String()
 }
 
-func format(b *strings.Builder, n Node, depth int) {
+func formatTree(b *strings.Builder, n Node, depth int) {
 	fmt.Fprintf(b, "%s%s\n", strings.Repeat("  ", depth), describe(n))
 	for _, in := range n.Inputs() {
-		format(b, in, depth+1)
+		formatTree(b, in, depth+1)
 	}
 }
 
@@ -29,7 +29,7 @@ func describe(n Node) string {
 	case *Filter:
 		return "Filter " + expr.Format(n.Cond)
 	case *Project:
-		return "Project " + FormatAll(n.Exprs)
+		return "Project " + FormatExprs(n.Exprs)
 	case *Aggregate:
 		var calls []string
 		for _, c := range n.Calls {
@@ -37,9 +37,9 @@ func describe(n Node) string {
 		}
 		sets := ""
 		for i, set := range n.Sets {
-			sets += map[bool]string{true: "sets ", false: ", "}[i == 0] + fmt.Sprint(set)
+			sets += listPrefix(i, "sets ") + fmt.Sprint(set)
 		}
-		return strings.TrimRight("Aggregate by ["+FormatAll(n.Keys)+"] "+sets+strings.Join(calls, ", "), " ")
+		return strings.TrimRight("Aggregate by ["+FormatExprs(n.Keys)+"] "+sets+strings.Join(calls, ", "), " ")
 	case *Sort:
 		return "Sort " + formatKeys(n) + formatLimit(n.Count, n.Offset)
 	case *Limit:
@@ -68,6 +68,7 @@ func describeScan(n *Scan) string {
 	for _, f := range n.Fields() {
 		cols = append(cols, f.Name)
 	}
+
 	s := "Scan " + n.Table.Name + " [" + strings.Join(cols, ", ") + "]"
 	if n.Version != 0 {
 		s += fmt.Sprintf(" as of %d", n.Version)
@@ -79,14 +80,6 @@ func describeScan(n *Scan) string {
 		s += " where " + expr.Format(n.Filter)
 	}
 	return s
-}
-
-func FormatAll(list []expr.Expr) string {
-	out := make([]string, len(list))
-	for i, e := range list {
-		out[i] = expr.Format(e)
-	}
-	return strings.Join(out, ", ")
 }
 
 func formatKeys(n *Sort) string {
@@ -117,17 +110,20 @@ func describeWindow(n *Window) string {
 	fields := n.Input.Fields()
 	s := "Window"
 	for i, c := range n.Partition {
-		s += map[bool]string{true: " by ", false: ", "}[i == 0] + fields[c].Name
+		s += listPrefix(i, " by ") + fields[c].Name
 	}
+
 	for i, k := range n.Order {
-		s += map[bool]string{true: " order ", false: ", "}[i == 0] + fields[k.Column].Name
+		s += listPrefix(i, " order ") + fields[k.Column].Name
 		if k.Desc {
 			s += " DESC"
 		}
 	}
+
 	for i, c := range n.Calls {
-		s += map[bool]string{true: " computing ", false: ", "}[i == 0] + c.Name
+		s += listPrefix(i, " computing ") + c.Name
 	}
+
 	if n.First.By != window.AllRows {
 		s += fmt.Sprintf(" first %d by %s", n.First.Rows, n.First.By)
 	}
@@ -135,9 +131,23 @@ func describeWindow(n *Window) string {
 }
 
 func describeJoin(n *Join) string {
-	s := [...]string{InnerJoin: "Join", LeftJoin: "Left join", SemiJoin: "Semi join", AntiJoin: "Anti join", NotInJoin: "Not in join"}[n.Kind]
+	s := [...]string{
+		InnerJoin: "Join",
+		LeftJoin:  "Left join",
+		SemiJoin:  "Semi join",
+		AntiJoin:  "Anti join",
+		NotInJoin: "Not in join",
+	}[n.Kind]
 	if n.On != nil {
 		s += " on " + expr.Format(n.On)
 	}
 	return s
+}
+
+// listPrefix returns the text that precedes element i of a list.
+func listPrefix(i int, heading string) string {
+	if i == 0 {
+		return heading
+	}
+	return ", "
 }

@@ -1,17 +1,14 @@
 package logical
 
 import (
-	"slices"
-
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/schema"
 )
 
-// JoinKind says which rows a join gives.
+// JoinKind determines which rows a join returns.
 type JoinKind uint8
 
-// The joins. RIGHT JOIN is bound as LEFT JOIN of the other order, FULL JOIN as a union.
+// Join kinds. RIGHT JOIN is bound as a LEFT JOIN with swapped inputs, and FULL JOIN as a union.
 const (
 	InnerJoin JoinKind = iota
 	LeftJoin
@@ -20,12 +17,14 @@ const (
 	NotInJoin
 )
 
-// Pairs reports whether the rows of the right side are part of the output.
+// Pairs reports whether the output includes the right input's columns.
 func (k JoinKind) Pairs() bool { return k == InnerJoin || k == LeftJoin }
 
-// Join pairs the rows of Left and Right for which On is true; nil pairs all. LeftJoin also gives the rows of Left without a
-// partner, beside NULLs. SemiJoin gives the rows of Left that have a partner, AntiJoin those that have none; NotInJoin those for which On,
-// one comparison of a value of each side, is false for all rows of Right.
+// Join matches the rows of Left and Right for which On is true. A nil On matches all pairs.
+//
+// LeftJoin also returns unmatched left rows, padded with NULLs. SemiJoin returns the left rows that have a match and
+// AntiJoin the rest. NotInJoin is the null-aware anti join: it returns a left row if On, which compares the two sides,
+// is false (not NULL) for every right row.
 type Join struct {
 	Kind        JoinKind
 	Left, Right Node
@@ -35,16 +34,16 @@ type Join struct {
 // Inputs returns left and right.
 func (n *Join) Inputs() []Node { return []Node{n.Left, n.Right} }
 
-// Fields returns the columns of the left, then, where the join gives pairs, of the right side.
+// Fields returns the left columns, followed by the right columns for inner and left joins.
 func (n *Join) Fields() []batch.Field {
 	if !n.Kind.Pairs() {
 		return n.Left.Fields()
 	}
-	return n.Both()
+	return n.InputFields()
 }
 
-// Both are the columns that On may read.
-func (n *Join) Both() []batch.Field {
+// InputFields returns the columns of both inputs, which On may read.
+func (n *Join) InputFields() []batch.Field {
 	return appendFields(appendFields(nil, n.Left), n.Right)
 }
 
@@ -56,7 +55,7 @@ func appendFields(out []batch.Field, n Node) []batch.Field {
 	return append(out, n.Fields()...)
 }
 
-// columnCount is len(n.Fields()) without making the list, which rules ask for at every join of a chain.
+// columnCount is len(n.Fields()) without the allocation. Rules call it at every join of a chain.
 func columnCount(n Node) int {
 	switch n := n.(type) {
 	case *Join:
@@ -74,12 +73,7 @@ func columnCount(n Node) int {
 	return len(n.Fields())
 }
 
-// Shift moves the columns of an expression by a distance.
-func Shift(e expr.Expr, by int) expr.Expr {
-	return expr.Remap(e, func(i int) int { return i + by })
-}
-
-// Side says which inputs an expression over a join reads: one, both, or none.
+// Side is a set of join inputs.
 type Side uint8
 
 // The inputs of a join.
@@ -88,7 +82,7 @@ const (
 	RightSide
 )
 
-// Sides returns the inputs that an expression reads when the left one has so many columns.
+// Sides returns the join inputs that e reads. left is the number of columns of the left input.
 func Sides(e expr.Expr, left int) Side {
 	var out Side
 	for _, c := range expr.Columns(e) {
@@ -101,7 +95,7 @@ func Sides(e expr.Expr, left int) Side {
 	return out
 }
 
-// Swapped is a condition over left and right columns as one over right and left.
+// Swapped rewrites a join condition for swapped inputs. left and right are the original inputs' column counts.
 func Swapped(on expr.Expr, left, right int) expr.Expr {
 	if on == nil {
 		return nil
@@ -112,108 +106,4 @@ func Swapped(on expr.Expr, left, right int) expr.Expr {
 		}
 		return i - left
 	})
-}
-
-// pushJoin gives the rows of a join for which cond is true, with everything that one side alone can decide moved into that side.
-func pushJoin(n *Join, cond expr.Expr, env *expr.Env) Node {
-	left := columnCount(n.Left)
-	kind := n.Kind
-	if kind == LeftJoin && cond != nil && slices.ContainsFunc(expr.Conjuncts(cond), func(c expr.Expr) bool { return refusesNulls(c, left, n, env) }) {
-		kind = InnerJoin
-	}
-	var toLeft, toRight, on, above []expr.Expr
-	inner := kind == InnerJoin || kind == SemiJoin
-	says := func(c expr.Expr, ofLeft, ofRight bool) {
-		if ofLeft {
-			toLeft = append(toLeft, implied(c, func(k int) bool { return k < left }))
-		}
-		if e := implied(c, func(k int) bool { return k >= left }); e != nil && ofRight {
-			toRight = append(toRight, Shift(e, -left))
-		}
-	}
-	if n.On != nil {
-		for _, c := range expr.Conjuncts(n.On) {
-			switch s := Sides(c, left); {
-			case s == RightSide && kind != NotInJoin:
-				toRight = append(toRight, Shift(c, -left))
-			case s != LeftSide|RightSide && (kind == InnerJoin || kind == SemiJoin):
-				toLeft = append(toLeft, c)
-			default:
-				on = append(on, c)
-				says(c, inner, kind != NotInJoin)
-			}
-		}
-	}
-	if cond != nil {
-		for _, c := range expr.Conjuncts(cond) {
-			switch s := Sides(c, left); {
-			case s&RightSide == 0:
-				toLeft = append(toLeft, c)
-			case kind != InnerJoin:
-				above = append(above, c)
-				says(c, true, false)
-			case s == RightSide:
-				toRight = append(toRight, Shift(c, -left))
-			default:
-				on = append(on, c)
-				says(c, true, true)
-			}
-		}
-	}
-	var out Node = &Join{kind, pushAll(n.Left, toLeft, env), pushAll(n.Right, toRight, env), And(on...)}
-	if len(above) > 0 {
-		out = &Filter{out, And(above...)}
-	}
-	return out
-}
-
-func pushAll(n Node, conds []expr.Expr, env *expr.Env) Node {
-	if cond := And(conds...); cond != nil {
-		return push(n, cond, env)
-	}
-	return n
-}
-
-// refusesNulls reports whether a condition is never true for a row whose right side is all NULL: a LEFT JOIN below it is then an
-// inner one.
-func refusesNulls(c expr.Expr, left int, n *Join, env *expr.Env) bool {
-	if Sides(c, left)&RightSide == 0 {
-		return false
-	}
-	fields := n.Both()
-	padded := expr.Rewrite(c, func(x expr.Expr) expr.Expr {
-		if col, ok := x.(*expr.Column); ok && col.Index >= left {
-			return &expr.Literal{Value: schema.NullValue(fields[col.Index].Type)}
-		}
-		return x
-	})
-	l, ok := expr.Fold(padded, env).(*expr.Literal)
-	return ok && (l.Value.Null || l.Value.I == 0)
-}
-
-// pruneJoin drops the columns that neither the output nor the condition reads.
-func pruneJoin(n *Join, w need) (Node, moved) {
-	left := columnCount(n.Left)
-	in := slices.Clone(w)
-	if !n.Kind.Pairs() {
-		in = append(in, make(need, columnCount(n.Right))...)
-	}
-	if n.On != nil {
-		in.add(n.On)
-	}
-	l, ml := prune(n.Left, in[:left:left])
-	r, mr := prune(n.Right, in[left:])
-	width := len(l.Fields())
-	m := slices.Clone(ml)
-	for _, k := range mr {
-		if k >= 0 {
-			k += width
-		}
-		m = append(m, k)
-	}
-	out := &Join{n.Kind, l, r, m.expr(n.On)}
-	if !n.Kind.Pairs() {
-		m = m[:left]
-	}
-	return out, m
 }

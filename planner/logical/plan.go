@@ -7,16 +7,18 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Node is a relational operator. Its output columns are ordinals; expressions refer to the inputs' columns by ordinal, those of
-// the second input following those of the first.
+// Node is a relational operator. Expressions refer to input columns by ordinal; the second input's columns follow the
+// first's.
 type Node interface {
 	Inputs() []Node
 	Fields() []batch.Field
 }
 
-// Scan reads a table. Columns are column ids, virtual ones and schema.RowPositionID too; its output are the first Output of
-// them. RowFilter is the policy's and is evaluated before Filter, so that no expression of the user sees a row it hides. Both
-// refer to Columns by ordinal.
+// Scan reads a table. Columns holds column IDs, which may include virtual columns and schema.RowPositionID. The first
+// Output of them are returned; the rest are read only for the filters, which refer to Columns by ordinal.
+//
+// RowFilter comes from the access policy. It is evaluated before Filter so that user expressions never see a hidden
+// row.
 type Scan struct {
 	Table     *schema.Table
 	Alias     string
@@ -24,9 +26,9 @@ type Scan struct {
 	Output    int
 	RowFilter expr.Expr
 	Filter    expr.Expr
-	MaxBytes  int64 // the policy's limit on the estimate, 0 for none
+	MaxBytes  int64 // the policy's limit on estimated bytes read; 0 for none
 
-	Version uint64 // the catalog index as of which it reads, 0 for that of the query
+	Version uint64 // catalog index for AS OF; 0 for the query's snapshot
 }
 
 // Filter keeps the rows for which Cond is true.
@@ -49,9 +51,11 @@ type Call struct {
 	Name string
 }
 
-// Aggregate groups its input by Keys. Its output is the keys, then the calls. Without keys it gives one row, also over no input.
-// With Sets it groups once for each set of keys, given by their places; the other keys are NULL, and a column between keys and calls says
-// by which set a row is grouped.
+// Aggregate groups its input by Keys and outputs the keys, then the calls. Without keys it returns exactly one row,
+// even for empty input.
+//
+// Sets lists grouping sets as indexes into Keys. The input is grouped once per set, with the other keys NULL, and a
+// column between the keys and the calls identifies the set.
 type Aggregate struct {
 	Input Node
 	Keys  []expr.Expr
@@ -60,11 +64,11 @@ type Aggregate struct {
 	Sets  [][]int
 }
 
-// SetColumn names the column that tells the grouping sets apart.
+// SetColumn is the name of the column that identifies the grouping set.
 const SetColumn = "grouping set"
 
-// First is the column of the first call.
-func (n *Aggregate) First() int {
+// FirstCallColumn returns the output ordinal of Calls[0].
+func (n *Aggregate) FirstCallColumn() int {
 	if n.Sets != nil {
 		return len(n.Keys) + 1
 	}
@@ -77,8 +81,8 @@ type SortKey struct {
 	Desc   bool
 }
 
-// Sort orders its input by all Keys; Count < 0 means all rows. With Ties above 0 the rows that are equal to the last one in so many
-// leading keys come, too, in any order among all that are given.
+// Sort orders its input by Keys and returns Count rows after Offset, or all if Count < 0. If Ties > 0, it also returns
+// the rows that equal the last one in the first Ties keys, and the output order is unspecified.
 type Sort struct {
 	Input         Node
 	Keys          []SortKey
@@ -86,28 +90,28 @@ type Sort struct {
 	Ties          int
 }
 
-// Limit passes Count rows after Offset, of an input in no particular order: which ones is decided by rule, never by chance.
+// Limit returns Count rows after Offset. The limit rule makes the choice of rows deterministic.
 type Limit struct {
 	Input         Node
 	Count, Offset int64
 }
 
-// Distinct drops repeated rows.
+// Distinct removes duplicate rows.
 type Distinct struct{ Input Node }
 
-// Values gives constant rows.
+// Values returns constant rows or the rows of a system table.
 type Values struct {
 	Columns []batch.Field
 	Rows    [][]schema.Value
 
-	// Source names a system table whose rows are put in once the plan is optimised; Hint are conditions above it that its reader may
-	// use to leave out rows, and need not.
+	// Source names a system table, whose rows are filled in after optimization. Hint is a predicate that is applied
+	// above this node; the producer may use it to skip rows.
 	Source string
 	Hint   expr.Expr
 
-	// Feed gives further rows behind Rows as they are asked for, Fed of them; nil for none.
+	// Feed, if not nil, streams more rows after Rows.
 	Feed schema.Feed
-	Fed  int64
+	Fed  int64 // number of rows in Feed
 }
 
 // Inputs returns nothing.
@@ -143,7 +147,7 @@ func (n *Scan) Fields() []batch.Field {
 	return out
 }
 
-// ColumnField names and types a column of a table by id, virtual ones too.
+// ColumnField returns the name and type of the stored or virtual column with the given ID.
 func ColumnField(t *schema.Table, id uint32) batch.Field {
 	if i := t.ColumnByID(id); i >= 0 {
 		return batch.Field{Name: t.Columns[i].Name, Type: t.Columns[i].Type}
@@ -168,7 +172,7 @@ func (n *Project) Fields() []batch.Field {
 	return out
 }
 
-// Fields returns the keys, the set where there are several, then the calls.
+// Fields returns the keys, the grouping set column if any, then the calls.
 func (n *Aggregate) Fields() []batch.Field {
 	var out []batch.Field
 	for i, k := range n.Keys {

@@ -9,9 +9,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestConditionsStaySmall filters 50 queries within each other, of which each reads a column of the next one twice: a condition that went down
-// through all of them would have 2^50 nodes.
-func TestConditionsStaySmall(t *testing.T) {
+// TestPushdownBoundsPredicateGrowth filters 50 nested projections that each read their input twice. Pushed through all
+// of them, the predicate would have 2^50 nodes.
+func TestPushdownBoundsPredicateGrowth(t *testing.T) {
 	x := &expr.Column{Name: "x", Typ: schema.TypeInt64}
 	call := func(name string, args ...expr.Expr) expr.Expr {
 		e, err := expr.NewCall(name, args...)
@@ -20,10 +20,14 @@ func TestConditionsStaySmall(t *testing.T) {
 		}
 		return e
 	}
-	var n logical.Node = &logical.Values{Columns: []batch.Field{{Name: "x", Type: schema.TypeInt64}}, Rows: [][]schema.Value{{schema.IntValue(schema.TypeInt64, 1)}}}
+	var n logical.Node = &logical.Values{
+		Columns: []batch.Field{{Name: "x", Type: schema.TypeInt64}},
+		Rows:    [][]schema.Value{{schema.IntValue(schema.TypeInt64, 1)}},
+	}
 	for range 50 {
 		n = &logical.Project{Input: n, Exprs: []expr.Expr{call("+", x, x)}, Names: []string{"x"}}
 	}
+
 	n = &logical.Filter{Input: n, Cond: call(">", x, &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 0)})}
 	filters := 0
 	for n = logical.Optimize(n, &expr.Env{}, logical.Rules()); len(n.Inputs()) > 0; n = n.Inputs()[0] {
@@ -34,6 +38,7 @@ func TestConditionsStaySmall(t *testing.T) {
 			}
 		}
 	}
+
 	if filters != 1 {
 		t.Errorf("%d filters, want 1", filters)
 	}

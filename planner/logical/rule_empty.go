@@ -5,25 +5,25 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ruleEmpty drops what cannot have rows, because a condition is false whatever the tables hold, and all that was only for it.
+// ruleEmpty replaces subplans that a constant false predicate makes empty with an empty Values.
 func ruleEmpty(n Node, _ *expr.Env) Node {
-	return bottomUp(n, func(n Node) Node {
+	return Replace(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Scan:
 			if isFalse(n.Filter) {
-				return nothing(n)
+				return emptyValues(n)
 			}
 		case *Filter:
 			if isFalse(n.Cond) || isEmpty(n.Input) {
-				return nothing(n)
+				return emptyValues(n)
 			}
 		case *Project, *Sort, *Limit, *Distinct, *Window:
 			if isEmpty(n.Inputs()[0]) {
-				return nothing(n)
+				return emptyValues(n)
 			}
 		case *Aggregate:
 			if isEmpty(n.Input) && len(n.Keys) > 0 {
-				return nothing(n)
+				return emptyValues(n)
 			}
 		case *Union:
 			return withoutEmpty(n)
@@ -44,7 +44,7 @@ func isEmpty(n Node) bool {
 	return ok && len(v.Rows) == 0 && v.Source == "" && v.Feed == nil
 }
 
-func nothing(n Node) Node { return &Values{Columns: n.Fields()} }
+func emptyValues(n Node) Node { return &Values{Columns: n.Fields()} }
 
 func withoutEmpty(n *Union) Node {
 	out := &Union{}
@@ -53,17 +53,20 @@ func withoutEmpty(n *Union) Node {
 			out.Branches = append(out.Branches, b)
 		}
 	}
+
 	switch len(out.Branches) {
 	case 0:
-		return nothing(n)
+		return emptyValues(n)
 	case len(n.Branches):
 		return n
 	}
+
 	// The first branch names the columns.
 	p := Identity(out.Branches[0])
 	for i, f := range n.Fields() {
 		p.Names[i] = f.Name
 	}
+
 	out.Branches[0] = p
 	if len(out.Branches) == 1 {
 		return p
@@ -75,13 +78,13 @@ func emptyJoin(n *Join) Node {
 	right := isEmpty(n.Right) || isFalse(n.On) && n.Kind != NotInJoin
 	switch {
 	case isEmpty(n.Left), right && (n.Kind == InnerJoin || n.Kind == SemiJoin):
-		return nothing(n)
+		return emptyValues(n)
 	case !right:
 		return n
 	case n.Kind == LeftJoin:
 		p := Identity(n.Left)
 		for _, f := range n.Right.Fields() {
-			p.Exprs, p.Names = append(p.Exprs, &expr.Literal{Value: schema.NullValue(f.Type)}), append(p.Names, f.Name)
+			p.AddColumn(&expr.Literal{Value: schema.NullValue(f.Type)}, f.Name)
 		}
 		return p
 	}

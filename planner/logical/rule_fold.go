@@ -1,10 +1,12 @@
 package logical
 
-import "github.com/assaydb/assay/storage/expr"
+import (
+	"github.com/assaydb/assay/storage/expr"
+)
 
-// ruleFold evaluates what has become constant, and drops filters that are always true.
+// ruleFold folds constants and drops filters that are always true.
 func ruleFold(n Node, env *expr.Env) Node {
-	return bottomUp(n, func(n Node) Node {
+	return Replace(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Filter:
 			cond := expr.Fold(n.Cond, env)

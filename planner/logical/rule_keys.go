@@ -5,16 +5,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ruleKeys takes grouping keys out that have one value in all rows, because the query says so (WHERE test_code = 'A'): keys are what
-// grouping costs. One key stays, since a grouping without keys has a row also over no input.
+// ruleKeys removes grouping keys that a predicate makes constant (WHERE test_code = 'A'), because the cost of grouping
+// depends on the keys. One key always stays: an Aggregate without keys returns a row even for empty input.
 func ruleKeys(n Node, env *expr.Env) Node {
 	changed := false
-	out := bottomUp(n, func(n Node) Node {
+	out := Replace(n, func(n Node) Node {
 		a, ok := n.(*Aggregate)
 		if !ok || len(a.Keys) < 2 || a.Sets != nil {
 			return n
 		}
-		p := withoutFixed(a)
+		p := dropConstantKeys(a)
 		if p == nil {
 			return n
 		}
@@ -22,13 +22,14 @@ func ruleKeys(n Node, env *expr.Env) Node {
 		return p
 	})
 	if changed {
-		return rulePushdown(out, env) // what stands above such a grouping now meets a projection first
+		return rulePushdown(out, env) // push filters through the new projections
 	}
 	return out
 }
 
-// withoutFixed groups by the keys that vary and puts the others back as constants; nil when none can go.
-func withoutFixed(a *Aggregate) Node {
+// dropConstantKeys groups by the varying keys and projects the others as constants. It returns nil if no key can be
+// removed.
+func dropConstantKeys(a *Aggregate) Node {
 	slim := &Aggregate{Input: a.Input, Calls: a.Calls}
 	p := Identity(a)
 	for i, k := range a.Keys {
@@ -37,11 +38,14 @@ func withoutFixed(a *Aggregate) Node {
 			p.Exprs[i] = l
 			continue
 		}
-		slim.Keys, slim.Names = append(slim.Keys, k), append(slim.Names, a.Names[i])
+		slim.Keys = append(slim.Keys, k)
+		slim.Names = append(slim.Names, a.Names[i])
 	}
+
 	if len(slim.Keys) == len(a.Keys) {
 		return nil
 	}
+
 	at := 0
 	for i, f := range a.Fields() {
 		if _, fixed := p.Exprs[i].(*expr.Literal); !fixed {
@@ -53,31 +57,31 @@ func withoutFixed(a *Aggregate) Node {
 	return p
 }
 
-// constantOf returns the only value that an expression over a node's rows can have.
+// constantOf returns the value of e if it is the same in all rows of n.
 func constantOf(e expr.Expr, n Node) (*expr.Literal, bool) {
 	switch e := e.(type) {
 	case *expr.Literal:
 		return e, true
 	case *expr.Column:
-		return fixed(n, e)
+		return constantColumn(n, e)
 	}
 	return nil, false
 }
 
-// fixed returns the only value that a column of a node can have.
-func fixed(n Node, c *expr.Column) (*expr.Literal, bool) {
+// constantColumn returns the value of c if it is the same in all rows of n.
+func constantColumn(n Node, c *expr.Column) (*expr.Literal, bool) {
 	switch n := n.(type) {
 	case *Scan:
-		return fixedBy(n.Filter, c)
+		return constantUnder(n.Filter, c)
 	case *Filter:
-		if l, ok := fixedBy(n.Cond, c); ok {
+		if l, ok := constantUnder(n.Cond, c); ok {
 			return l, true
 		}
-		return fixed(n.Input, c)
+		return constantColumn(n.Input, c)
 	case *Project:
 		return constantOf(n.Exprs[c.Index], n.Input)
 	case *Sort:
-		return fixed(n.Input, c)
+		return constantColumn(n.Input, c)
 	case *Aggregate:
 		if c.Index < len(n.Keys) && n.Sets == nil {
 			return constantOf(n.Keys[c.Index], n.Input)
@@ -85,20 +89,21 @@ func fixed(n Node, c *expr.Column) (*expr.Literal, bool) {
 	case *Join:
 		left := len(n.Left.Fields())
 		if n.Kind == InnerJoin && c.Index >= left {
-			return fixed(n.Right, &expr.Column{Index: c.Index - left, Typ: c.Typ})
+			return constantColumn(n.Right, &expr.Column{Index: c.Index - left, Typ: c.Typ})
 		}
 		if c.Index < left {
-			return fixed(n.Left, c)
+			return constantColumn(n.Left, c)
 		}
 	}
 	return nil, false
 }
 
-// fixedBy returns the only value of a column for which a condition can be true.
-func fixedBy(cond expr.Expr, c *expr.Column) (*expr.Literal, bool) {
+// constantUnder returns the only value of c that can satisfy cond, if there is one.
+func constantUnder(cond expr.Expr, c *expr.Column) (*expr.Literal, bool) {
 	if cond == nil {
 		return nil, false
 	}
+
 	for _, e := range expr.Conjuncts(cond) {
 		switch e := e.(type) {
 		case *expr.Call:
@@ -106,12 +111,13 @@ func fixedBy(cond expr.Expr, c *expr.Column) (*expr.Literal, bool) {
 				continue
 			}
 			for i, x := range e.Operands {
-				if l, ok := e.Operands[1-i].(*expr.Literal); ok && isColumn(x, c) && sameAsEqual(l.Value, c.Typ) {
+				if l, ok := e.Operands[1-i].(*expr.Literal); ok && refersTo(x, c) &&
+					equalImpliesIdentical(l.Value, c.Typ) {
 					return l, true
 				}
 			}
 		case *expr.In:
-			if isColumn(e.Operand, c) && !e.Negate && len(e.List) == 1 && sameAsEqual(e.List[0], c.Typ) {
+			if refersTo(e.Operand, c) && !e.Negate && len(e.List) == 1 && equalImpliesIdentical(e.List[0], c.Typ) {
 				return &expr.Literal{Value: e.List[0]}, true
 			}
 		}
@@ -119,14 +125,14 @@ func fixedBy(cond expr.Expr, c *expr.Column) (*expr.Literal, bool) {
 	return nil, false
 }
 
-func isColumn(e expr.Expr, c *expr.Column) bool {
+func refersTo(e expr.Expr, c *expr.Column) bool {
 	x, ok := e.(*expr.Column)
 	return ok && x.Index == c.Index
 }
 
-// sameAsEqual reports whether what equals a constant in a column of the type is the constant: a DOUBLE has two zeros, and JSON and other
-// types may be equal to something that is written otherwise.
-func sameAsEqual(v schema.Value, t schema.Type) bool {
+// equalImpliesIdentical reports whether a value of type t that equals v must be identical to v. DOUBLE has two zeros,
+// and equal JSON values or values of different types may print differently.
+func equalImpliesIdentical(v schema.Value, t schema.Type) bool {
 	if v.Null || v.Type != t {
 		return false
 	}

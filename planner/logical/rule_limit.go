@@ -5,21 +5,21 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ruleLimit gives every LIMIT without ORDER BY an order, so that it picks the same rows on every run, and moves it below the
-// projections: over a scan the order of (segment, row), over anything else that of all columns.
+// ruleLimit makes LIMIT without ORDER BY deterministic by turning it into a top-N below the projections. Scans are
+// ordered by (segment, row), anything else by all columns.
 func ruleLimit(n Node, _ *expr.Env) Node {
-	return bottomUp(n, func(n Node) Node {
+	return Replace(n, func(n Node) Node {
 		if l, ok := n.(*Limit); ok {
-			return limit(l.Input, l.Count, l.Offset)
+			return orderedLimit(l.Input, l.Count, l.Offset)
 		}
 		return n
 	})
 }
 
-func limit(n Node, count, offset int64) Node {
+func orderedLimit(n Node, count, offset int64) Node {
 	switch n := n.(type) {
 	case *Project:
-		return &Project{limit(n.Input, count, offset), n.Exprs, n.Names}
+		return &Project{orderedLimit(n.Input, count, offset), n.Exprs, n.Names}
 	case *Values:
 		return &Limit{n, count, offset}
 	case *Sort:
@@ -28,9 +28,11 @@ func limit(n Node, count, offset int64) Node {
 		}
 		return &Limit{n, count, offset}
 	}
+
 	if s, filters := scanUnder(n); s != nil {
 		return limitScan(s, filters, count, offset)
 	}
+
 	out := &Sort{Input: n, Count: count, Offset: offset}
 	for i := range n.Fields() {
 		out.Keys = append(out.Keys, SortKey{Column: i})
@@ -38,7 +40,7 @@ func limit(n Node, count, offset int64) Node {
 	return out
 }
 
-// scanUnder finds a scan below nothing but filters.
+// scanUnder returns the scan at the bottom of a chain of filters, or nil, and the filters' predicates.
 func scanUnder(n Node) (*Scan, []expr.Expr) {
 	var filters []expr.Expr
 	for {
@@ -54,7 +56,7 @@ func scanUnder(n Node) (*Scan, []expr.Expr) {
 	}
 }
 
-// limitScan sorts by the row's position, which is read for that alone and dropped after it.
+// limitScan adds the row position to a scan, sorts by it and drops it again.
 func limitScan(s *Scan, filters []expr.Expr, count, offset int64) Node {
 	pos := s.Output
 	in := &Scan{Table: s.Table, Alias: s.Alias, Output: pos + 1, MaxBytes: s.MaxBytes, Version: s.Version}
@@ -76,6 +78,7 @@ func limitScan(s *Scan, filters []expr.Expr, count, offset int64) Node {
 	for i := len(filters) - 1; i >= 0; i-- {
 		n = &Filter{n, filters[i]}
 	}
+
 	p := Identity(&Sort{Input: n, Keys: []SortKey{{Column: pos}}, Count: count, Offset: offset})
 	p.Exprs, p.Names = p.Exprs[:pos], p.Names[:pos]
 	return p

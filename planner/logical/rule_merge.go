@@ -1,10 +1,12 @@
 package logical
 
-import "github.com/assaydb/assay/storage/expr"
+import (
+	"github.com/assaydb/assay/storage/expr"
+)
 
-// ruleMerge joins neighbouring projections, drops those that change nothing, and lets an Aggregate read through a projection.
+// ruleMerge merges a projection into the Project or Aggregate above it.
 func ruleMerge(n Node, _ *expr.Env) Node {
-	return bottomUp(n, func(n Node) Node {
+	return Replace(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Project:
 			if in, ok := n.Input.(*Project); ok && cheapToRepeat(in, n.Exprs) {
@@ -13,7 +15,9 @@ func ruleMerge(n Node, _ *expr.Env) Node {
 			return n
 		case *Aggregate:
 			if in, ok := n.Input.(*Project); ok {
-				out := &Aggregate{in.Input, substituteAll(n.Keys, in.Exprs), n.Names, make([]Call, len(n.Calls)), n.Sets}
+				out := &Aggregate{
+					in.Input, substituteAll(n.Keys, in.Exprs), n.Names, make([]Call, len(n.Calls)), n.Sets,
+				}
 				for i, c := range n.Calls {
 					out.Calls[i] = Call{c.Spec, substituteAll(c.Args, in.Exprs), c.Name}
 				}

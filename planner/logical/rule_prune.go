@@ -4,78 +4,30 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/window"
 )
 
-// rulePrune drops the columns that nobody reads, down to the scans: a scan puts out what is read above it, and after those reads
-// what its filters need.
+// rulePrune drops unused columns, down to the scans.
 func rulePrune(n Node, _ *expr.Env) Node {
-	out, _ := prune(n, all(len(n.Fields())))
-	return narrowShared(out)
+	out, _ := prune(n, allColumns(len(n.Fields())))
+	return pruneShared(out)
 }
 
-// need marks the columns of a node's output that are read.
-type need []bool
-
-func all(n int) need {
-	out := make(need, n)
-	for i := range out {
-		out[i] = true
-	}
-	return out
-}
-
-func (w need) add(list ...expr.Expr) {
-	for _, e := range list {
-		for _, c := range expr.Columns(e) {
-			w[c] = true
-		}
-	}
-}
-
-// moved maps old ordinals to new ones, -1 for what is gone.
-type moved []int
-
-func keep(w need) moved {
-	out, n := make(moved, len(w)), 0
-	for i, k := range w {
-		out[i] = -1
-		if k {
-			out[i] = n
-			n++
-		}
-	}
-	return out
-}
-
-func (m moved) expr(e expr.Expr) expr.Expr {
-	if e == nil {
-		return nil
-	}
-	return expr.Remap(e, func(i int) int { return m[i] })
-}
-
-func (m moved) exprs(list []expr.Expr) []expr.Expr {
-	out := make([]expr.Expr, len(list))
-	for i, e := range list {
-		out[i] = m.expr(e)
-	}
-	return out
-}
-
-// prune returns a plan that gives at least the columns in w, and where each of them is now.
-func prune(n Node, w need) (Node, moved) {
+// prune returns a plan that outputs at least the used columns, and their new ordinals. Pruning (a, b, c) to a and c
+// yields the mapping [0, -1, 1].
+func prune(n Node, used columnSet) (Node, columnMap) {
 	switch n := n.(type) {
 	case *Scan:
-		return pruneScan(n, w)
+		return pruneScan(n, used)
 	case *Values:
-		return n, keep(all(len(w)))
+		return n, compactMap(allColumns(len(used)))
 	case *Filter:
-		in := slices.Clone(w)
-		in.add(n.Cond)
+		in := slices.Clone(used)
+		in.markUsed(n.Cond)
 		input, m := prune(n.Input, in)
-		return &Filter{input, m.expr(n.Cond)}, m
+		return &Filter{input, m.remapExpr(n.Cond)}, m
 	case *Sort:
-		in := slices.Clone(w)
+		in := slices.Clone(used)
 		for _, k := range n.Keys {
 			in[k.Column] = true
 		}
@@ -86,99 +38,221 @@ func prune(n Node, w need) (Node, moved) {
 		}
 		return out, m
 	case *Limit:
-		input, m := prune(n.Input, w)
+		input, m := prune(n.Input, used)
 		return &Limit{input, n.Count, n.Offset}, m
 	case *Project:
-		return pruneProject(n, w)
+		return pruneProject(n, used)
 	case *Aggregate:
-		return pruneAggregate(n, w)
+		return pruneAggregate(n, used)
 	case *Distinct:
-		input, m := prune(n.Input, all(len(w)))
+		input, m := prune(n.Input, allColumns(len(used)))
 		return &Distinct{input}, m
 	case *Join:
-		return pruneJoin(n, w)
+		return pruneJoin(n, used)
 	case *Union:
-		return pruneUnion(n, w)
+		return pruneUnion(n, used)
 	case *Window:
-		return pruneWindow(n, w)
+		return pruneWindow(n, used)
 	case *Shared:
-		return pruneProject(Identity(n), w)
+		return pruneProject(Identity(n), used)
 	}
-	return n, keep(all(len(w)))
+	return n, compactMap(allColumns(len(used)))
 }
 
-func pruneProject(n *Project, w need) (Node, moved) {
+func pruneProject(n *Project, used columnSet) (Node, columnMap) {
 	out := &Project{}
-	in := make(need, len(n.Input.Fields()))
-	for i, k := range w {
+	in := make(columnSet, len(n.Input.Fields()))
+	for i, k := range used {
 		if k {
-			in.add(n.Exprs[i])
-			out.Exprs, out.Names = append(out.Exprs, n.Exprs[i]), append(out.Names, n.Names[i])
+			in.markUsed(n.Exprs[i])
+			out.AddColumn(n.Exprs[i], n.Names[i])
 		}
 	}
-	if s, ok := n.Input.(*Shared); ok { // what the others take is not known yet
+
+	if s, ok := n.Input.(*Shared); ok { // the other readers' columns are not known yet
 		out.Input = &Shared{s.Input, s.Group, in}
-		return out, keep(w)
+		return out, compactMap(used)
 	}
+
 	input, m := prune(n.Input, in)
-	out.Input, out.Exprs = input, m.exprs(out.Exprs)
-	return out, keep(w)
+	out.Input, out.Exprs = input, m.remapExprs(out.Exprs)
+	return out, compactMap(used)
 }
 
-// pruneAggregate keeps every key, since keys make the groups, and drops aggregates that are not read.
-func pruneAggregate(n *Aggregate, w need) (Node, moved) {
-	w = slices.Clone(w)
-	for i := range n.First() {
-		w[i] = true
+// pruneAggregate drops unused calls. All keys stay, because they define the groups.
+func pruneAggregate(n *Aggregate, used columnSet) (Node, columnMap) {
+	used = slices.Clone(used)
+	for i := range n.FirstCallColumn() {
+		used[i] = true
 	}
-	in := make(need, len(n.Input.Fields()))
-	in.add(n.Keys...)
+
+	in := make(columnSet, len(n.Input.Fields()))
+	in.markUsed(n.Keys...)
 	var calls []Call
 	for i, c := range n.Calls {
-		if w[n.First()+i] {
-			in.add(c.Args...)
+		if used[n.FirstCallColumn()+i] {
+			in.markUsed(c.Args...)
 			calls = append(calls, c)
 		}
 	}
+
 	input, m := prune(n.Input, in)
 	for i, c := range calls {
-		calls[i] = Call{c.Spec, m.exprs(c.Args), c.Name}
+		calls[i] = Call{c.Spec, m.remapExprs(c.Args), c.Name}
 	}
-	return &Aggregate{input, m.exprs(n.Keys), n.Names, calls, n.Sets}, keep(w)
+	return &Aggregate{input, m.remapExprs(n.Keys), n.Names, calls, n.Sets}, compactMap(used)
 }
 
-func pruneScan(n *Scan, w need) (Node, moved) {
+// pruneScan lists the used columns first, as the output, followed by the columns that only its filters read.
+func pruneScan(n *Scan, used columnSet) (Node, columnMap) {
 	out := &Scan{Table: n.Table, Alias: n.Alias, MaxBytes: n.MaxBytes, Version: n.Version}
-	at := make(moved, len(n.Columns))
-	for i := range at {
-		at[i] = -1
+	mapping := make(columnMap, len(n.Columns))
+	for i := range mapping {
+		mapping[i] = -1
 	}
-	take := func(i int) {
-		if at[i] < 0 {
-			at[i] = len(out.Columns)
+
+	include := func(i int) {
+		if mapping[i] < 0 {
+			mapping[i] = len(out.Columns)
 			out.Columns = append(out.Columns, n.Columns[i])
 		}
 	}
-	for i, k := range w {
+	for i, k := range used {
 		if k {
-			take(i)
+			include(i)
 		}
 	}
+
 	out.Output = len(out.Columns)
 	for _, f := range []expr.Expr{n.RowFilter, n.Filter} {
 		if f != nil {
 			for _, c := range expr.Columns(f) {
-				take(c)
+				include(c)
 			}
 		}
 	}
-	out.RowFilter, out.Filter = at.expr(n.RowFilter), at.expr(n.Filter)
-	m := make(moved, len(w))
+
+	out.RowFilter, out.Filter = mapping.remapExpr(n.RowFilter), mapping.remapExpr(n.Filter)
+	m := make(columnMap, len(used))
 	for i := range m {
 		m[i] = -1
-		if w[i] {
-			m[i] = at[i]
+		if used[i] {
+			m[i] = mapping[i]
 		}
 	}
 	return out, m
 }
+
+// pruneJoin drops the columns that neither the output nor the condition reads.
+func pruneJoin(n *Join, used columnSet) (Node, columnMap) {
+	left := columnCount(n.Left)
+	in := slices.Clone(used)
+	if !n.Kind.Pairs() {
+		in = append(in, make(columnSet, columnCount(n.Right))...)
+	}
+	if n.On != nil {
+		in.markUsed(n.On)
+	}
+
+	l, ml := prune(n.Left, in[:left:left])
+	r, mr := prune(n.Right, in[left:])
+	width := len(l.Fields())
+	m := slices.Clone(ml)
+	for _, k := range mr {
+		if k >= 0 {
+			k += width
+		}
+		m = append(m, k)
+	}
+
+	out := &Join{n.Kind, l, r, m.remapExpr(n.On)}
+	if !n.Kind.Pairs() {
+		m = m[:left]
+	}
+	return out, m
+}
+
+// pruneUnion prunes every branch to exactly the used columns, so that the branches stay aligned.
+func pruneUnion(n *Union, used columnSet) (Node, columnMap) {
+	return n.mapBranches(func(b Node) Node {
+		in, m := prune(b, used)
+		all := Identity(in)
+		fields := b.Fields()
+		out := &Project{Input: in}
+		for i, k := range used {
+			if k {
+				out.AddColumn(all.Exprs[m[i]], fields[i].Name)
+			}
+		}
+		return out
+	}), compactMap(used)
+}
+
+// pruneWindow drops unused calls, and the node itself if it then neither computes nor filters anything.
+func pruneWindow(n *Window, used columnSet) (Node, columnMap) {
+	width := len(n.Input.Fields())
+	in := slices.Clone(used[:width:width])
+	out := &Window{First: n.First}
+	for i, c := range n.Calls {
+		if used[width+i] {
+			out.Calls = append(out.Calls, c)
+		}
+	}
+
+	ordered := n.First.By == window.FirstByNumber ||
+		slices.ContainsFunc(out.Calls, func(c WindowCall) bool { return c.Spec.Ordered() })
+	read := func(list []int) {
+		for _, c := range list {
+			in[c] = true
+		}
+	}
+	if len(out.Calls) > 0 || n.First.By != window.AllRows {
+		read(n.Partition)
+		for _, k := range n.Order {
+			in[k.Column] = true
+		}
+		if ordered {
+			read(n.Ties)
+		}
+		for _, c := range out.Calls {
+			read(c.Args)
+		}
+	}
+
+	input, m := prune(n.Input, in)
+	mapping := slices.Clone(m)
+	for i, next := 0, len(input.Fields()); i < len(n.Calls); i++ {
+		if !used[width+i] {
+			mapping = append(mapping, -1)
+			continue
+		}
+		mapping = append(mapping, next)
+		next++
+	}
+
+	if len(out.Calls) == 0 && n.First.By == window.AllRows {
+		return input, mapping
+	}
+
+	out.Input, out.Partition = input, m.remapOrdinals(n.Partition)
+	for _, k := range n.Order {
+		out.Order = append(out.Order, SortKey{m[k.Column], k.Desc})
+	}
+
+	if ordered {
+		out.Ties = m.remapOrdinals(n.Ties)
+		for _, c := range n.Others {
+			if in[c] {
+				out.Others = append(out.Others, m[c])
+			}
+		}
+	}
+
+	for i, c := range out.Calls {
+		out.Calls[i] = WindowCall{c.Spec, m.remapOrdinals(c.Args), c.Name}
+	}
+	return out, mapping
+}
+
+// Narrow drops unused columns. A common subplan keeps the columns that any of its readers uses.
+func Narrow(n Node) Node { return rulePrune(n, nil) }

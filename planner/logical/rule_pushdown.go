@@ -1,11 +1,14 @@
 package logical
 
-import "github.com/assaydb/assay/storage/expr"
+import (
+	"github.com/assaydb/assay/storage/expr"
+)
 
-// rulePushdown moves filters towards the scans: through projections by substitution, through grouping where they read keys
-// alone, through windows where they read partitions alone, through orders without a limit, into the side of a join that they read, into every branch of a union, into the scan itself behind its row filter.
+// rulePushdown moves predicates toward the scans: through projections by substitution, through aggregates and windows
+// if they read only grouping or partition keys, through sorts without a limit, into the join input they read, into
+// every branch of a union, and finally into Scan.Filter.
 func rulePushdown(n Node, env *expr.Env) Node {
-	return bottomUp(n, func(n Node) Node {
+	return Replace(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Filter:
 			return push(n.Input, n.Cond, env)
@@ -16,7 +19,7 @@ func rulePushdown(n Node, env *expr.Env) Node {
 	})
 }
 
-// push returns a plan that gives the rows of n for which cond is true.
+// push returns a plan for the rows of n that satisfy cond.
 func push(n Node, cond expr.Expr, env *expr.Env) Node {
 	switch n := n.(type) {
 	case *Scan:
@@ -49,16 +52,17 @@ func push(n Node, cond expr.Expr, env *expr.Env) Node {
 	return &Filter{n, cond}
 }
 
-// pushProject moves the conjuncts below the projection that stay small there.
+// pushProject moves conjuncts below the projection unless substitution makes them too large.
 func pushProject(n *Project, cond expr.Expr, env *expr.Env) Node {
 	var below, above []expr.Expr
 	for _, c := range expr.Conjuncts(cond) {
-		if s, ok := within(c, n.Exprs); ok {
+		if s, ok := substituteBounded(c, n.Exprs); ok {
 			below = append(below, s)
 		} else {
 			above = append(above, c)
 		}
 	}
+
 	var out Node = n
 	if len(below) > 0 {
 		out = &Project{push(n.Input, And(below...), env), n.Exprs, n.Names}
@@ -69,30 +73,32 @@ func pushProject(n *Project, cond expr.Expr, env *expr.Env) Node {
 	return out
 }
 
-// mostGrowth is by how many nodes a condition may grow with each projection on its way down.
-const mostGrowth = 1 << 10
+// maxGrowth is the number of nodes by which a predicate may grow in one substitution.
+const maxGrowth = 1 << 10
 
-// within is a condition below the node that computes its columns. It is false for one that would grow too much: where each of many queries
-// within each other reads a column of the next one twice, it would double with each.
-func within(c expr.Expr, exprs []expr.Expr) (expr.Expr, bool) {
-	s, most := substitute(c, exprs), expr.Size(c, expr.MaxNodes)+mostGrowth
-	return s, expr.Size(s, most) < most
+// substituteBounded substitutes exprs into c and reports whether the result is small enough. If each of many nested
+// queries reads a column of the next one twice, a predicate would otherwise double at every level.
+func substituteBounded(c expr.Expr, exprs []expr.Expr) (expr.Expr, bool) {
+	s := substitute(c, exprs)
+	limit := expr.Size(c, expr.MaxNodes) + maxGrowth
+	return s, expr.Size(s, limit) < limit
 }
 
-// pushAggregate moves the conjuncts that read only keys below the grouping. Without keys nothing may move: the one row is there
-// also over no input.
+// pushAggregate moves conjuncts that read only keys below the aggregate. Nothing moves if there are no keys, because
+// the single output row exists even for empty input.
 func pushAggregate(n *Aggregate, cond expr.Expr, env *expr.Env) Node {
 	var below, above []expr.Expr
 	for _, c := range expr.Conjuncts(cond) {
 		cols := expr.Columns(c)
 		if n.Sets == nil && len(n.Keys) > 0 && len(cols) > 0 && cols[len(cols)-1] < len(n.Keys) {
-			if s, ok := within(c, n.Keys); ok {
+			if s, ok := substituteBounded(c, n.Keys); ok {
 				below = append(below, s)
 				continue
 			}
 		}
 		above = append(above, c)
 	}
+
 	var out Node = n
 	if len(below) > 0 {
 		out = &Aggregate{push(n.Input, And(below...), env), n.Keys, n.Names, n.Calls, n.Sets}
@@ -101,4 +107,9 @@ func pushAggregate(n *Aggregate, cond expr.Expr, env *expr.Env) Node {
 		return &Filter{out, And(above...)}
 	}
 	return out
+}
+
+// pushUnion filters each branch separately.
+func pushUnion(n *Union, cond expr.Expr, env *expr.Env) Node {
+	return n.mapBranches(func(b Node) Node { return push(b, cond, env) })
 }

@@ -6,143 +6,154 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// ruleShare marks equal parts of the plan, like the two readings of a common table expression, so that they can be computed once. Parts that only
-// scan are left: to read them again takes no longer than to read rows that were kept.
+// ruleShare marks common subplans, such as two references to a CTE, so that they can be computed once. Subplans are
+// compared by structure, never by name. Plain scans are not shared: scanning again is as fast as reading buffered rows.
+//
+// In Join(Aggregate(Scan t), Aggregate(Scan t)) the scans get number 0, the aggregates 1 and the join 2. Class 1 would
+// run twice and is expensive, so both occurrences become Shared 1. Class 0 then runs only once.
 func ruleShare(n Node, _ *expr.Env) Node {
-	s := &sharing{alike: map[likeness][]int{}, of: map[Node]int{}}
-	root := s.number(n)
-	s.count(root)
-	if !slices.ContainsFunc(s.classes, func(c *class) bool { return c.shared }) {
+	s := &subplanIndex{byFingerprint: map[fingerprint][]int{}, classOf: map[Node]int{}}
+	root := s.classify(n)
+	s.chooseShared(root)
+	if !slices.ContainsFunc(s.classes, func(c *subplanClass) bool { return c.shared }) {
 		return n
 	}
-	return s.mark(n)
+	return s.insertMarkers(n)
 }
 
-// sharing numbers the parts of a plan so that equal ones have one number, and inputs smaller ones than what reads them.
-type sharing struct {
-	classes []*class
-	alike   map[likeness][]int // classes that may be equal
-	of      map[Node]int
+// subplanIndex numbers subplans so that equal ones have the same number and inputs have lower numbers than their
+// readers.
+type subplanIndex struct {
+	classes       []*subplanClass
+	byFingerprint map[fingerprint][]int // candidate classes
+	classOf       map[Node]int
 }
 
-// class is all parts that are equal to a node.
-type class struct {
-	node   Node
-	inputs []int
-	works  bool // it joins, groups, sorts or numbers rows
-	times  int  // how often it would be computed
-	order  bool // somebody above takes its rows in their order
-	shared bool
-	out    *Shared
+// subplanClass is a set of equal subplans.
+type subplanClass struct {
+	node         Node
+	inputs       []int
+	expensive    bool // contains a join, aggregate, sort or window
+	runs         int  // how often it would be computed
+	orderMatters bool // a reader depends on its row order
+	shared       bool
+	marker       *Shared
 }
 
-// likeness is what equal nodes have in common and few others.
-type likeness struct{ kind, size, first, second int }
+// fingerprint is a cheap hash key: equal nodes have equal fingerprints.
+type fingerprint struct{ kind, size, first, second int }
 
-func (s *sharing) number(n Node) int {
-	c := &class{node: n}
+func (s *subplanIndex) classify(n Node) int {
+	c := &subplanClass{node: n}
 	for _, in := range n.Inputs() {
-		k := s.number(in)
+		k := s.classify(in)
 		c.inputs = append(c.inputs, k)
-		c.works = c.works || s.classes[k].works
+		c.expensive = c.expensive || s.classes[k].expensive
 	}
-	like := likenessOf(n)
-	c.works = c.works || like.kind >= firstWork
+
+	key := fingerprintOf(n)
+	c.expensive = c.expensive || key.kind >= firstExpensiveKind
 	if len(c.inputs) > 0 {
-		like.first, like.second = c.inputs[0], c.inputs[len(c.inputs)-1]
+		key.first, key.second = c.inputs[0], c.inputs[len(c.inputs)-1]
 	}
-	for _, k := range s.alike[like] {
-		if o := s.classes[k]; slices.Equal(o.inputs, c.inputs) && sameStep(o.node, n) {
-			s.of[n] = k
+
+	for _, k := range s.byFingerprint[key] {
+		if o := s.classes[k]; slices.Equal(o.inputs, c.inputs) && sameOperator(o.node, n) {
+			s.classOf[n] = k
 			return k
 		}
 	}
+
 	k := len(s.classes)
-	s.classes, s.alike[like], s.of[n] = append(s.classes, c), append(s.alike[like], k), k
+	s.classes = append(s.classes, c)
+	s.byFingerprint[key] = append(s.byFingerprint[key], k)
+	s.classOf[n] = k
 	return k
 }
 
-// firstWork is the first kind of node that does more than pass rows on.
-const firstWork = 10
+// firstExpensiveKind is the lowest fingerprint kind that is worth sharing.
+const firstExpensiveKind = 10
 
-func likenessOf(n Node) likeness {
+func fingerprintOf(n Node) fingerprint {
 	switch n := n.(type) {
 	case *Scan:
-		return likeness{kind: 1, size: int(n.Table.ID)}
+		return fingerprint{kind: 1, size: int(n.Table.ID)}
 	case *Values:
-		return likeness{kind: 2, size: len(n.Rows)}
+		return fingerprint{kind: 2, size: len(n.Rows)}
 	case *Filter:
-		return likeness{kind: 3, size: len(expr.Conjuncts(n.Cond))}
+		return fingerprint{kind: 3, size: len(expr.Conjuncts(n.Cond))}
 	case *Project:
-		return likeness{kind: 4, size: len(n.Exprs)}
+		return fingerprint{kind: 4, size: len(n.Exprs)}
 	case *Limit:
-		return likeness{kind: 5}
+		return fingerprint{kind: 5}
 	case *Union:
-		return likeness{kind: 6, size: len(n.Branches)}
+		return fingerprint{kind: 6, size: len(n.Branches)}
 	case *Aggregate:
-		return likeness{kind: firstWork, size: len(n.Keys)<<16 + len(n.Calls)}
+		return fingerprint{kind: firstExpensiveKind, size: len(n.Keys)<<16 + len(n.Calls)}
 	case *Join:
-		return likeness{kind: firstWork + 1, size: int(n.Kind)}
+		return fingerprint{kind: firstExpensiveKind + 1, size: int(n.Kind)}
 	case *Sort:
-		return likeness{kind: firstWork + 2, size: len(n.Keys)}
+		return fingerprint{kind: firstExpensiveKind + 2, size: len(n.Keys)}
 	case *Window:
-		return likeness{kind: firstWork + 3, size: len(n.Calls)}
+		return fingerprint{kind: firstExpensiveKind + 3, size: len(n.Calls)}
 	}
-	return likeness{kind: firstWork + 4}
+	return fingerprint{kind: firstExpensiveKind + 4}
 }
 
-// count says from the top down how often each part would be computed, and marks those that are worth keeping where that is more than once.
-func (s *sharing) count(root int) {
-	s.classes[root].times, s.classes[root].order = 1, true
+// chooseShared counts, top-down, how often each class would run, and marks the expensive ones that would run more than
+// once.
+func (s *subplanIndex) chooseShared(root int) {
+	s.classes[root].runs, s.classes[root].orderMatters = 1, true
 	for i := root; i >= 0; i-- {
 		c := s.classes[i]
-		if c.times > 1 && c.works && !(c.order && s.ordered(i)) {
-			c.shared, c.times = true, 1
+		if c.runs > 1 && c.expensive && !(c.orderMatters && s.isOrdered(i)) {
+			c.shared, c.runs = true, 1
 		}
 		for _, in := range c.inputs {
-			s.classes[in].times += c.times
-			s.classes[in].order = s.classes[in].order || passesOrder(c)
+			s.classes[in].runs += c.runs
+			s.classes[in].orderMatters = s.classes[in].orderMatters || passesOrder(c)
 		}
 	}
 }
 
-// passesOrder reports whether the order of a part's input can be seen above it.
-func passesOrder(c *class) bool {
+// passesOrder reports whether the order of a node's input affects the result.
+func passesOrder(c *subplanClass) bool {
 	switch c.node.(type) {
 	case *Limit:
 		return true
 	case *Filter, *Project:
-		return c.order
+		return c.orderMatters
 	}
 	return false
 }
 
-// ordered reports whether a part gives its rows in an order that was asked for: rows that are kept have none.
-func (s *sharing) ordered(i int) bool {
+// isOrdered reports whether a class returns its rows in a defined order, which sharing would lose.
+func (s *subplanIndex) isOrdered(i int) bool {
 	c := s.classes[i]
 	switch c.node.(type) {
 	case *Sort, *Limit:
 		return true
 	case *Filter, *Project:
-		return s.ordered(c.inputs[0])
+		return s.isOrdered(c.inputs[0])
 	}
 	return false
 }
 
-func (s *sharing) mark(n Node) Node {
-	group := s.of[n]
+func (s *subplanIndex) insertMarkers(n Node) Node {
+	group := s.classOf[n]
 	c := s.classes[group]
 	if !c.shared {
-		return Rebuild(n, s.mark)
+		return MapInputs(n, s.insertMarkers)
 	}
-	if c.out == nil {
-		c.out = &Shared{Input: Rebuild(c.node, s.mark), Group: group}
+	if c.marker == nil {
+		c.marker = &Shared{Input: MapInputs(c.node, s.insertMarkers), Group: group}
 	}
-	return c.out
+	return c.marker
 }
 
-// sameStep reports whether two nodes do the same with equal inputs. Names do not matter: who reads the rows has names of his own.
-func sameStep(a, b Node) bool {
+// sameOperator reports whether two nodes compute the same rows from equal inputs. Column names are ignored: readers
+// have their own.
+func sameOperator(a, b Node) bool {
 	switch a := a.(type) {
 	case *Scan:
 		b, ok := b.(*Scan)
@@ -158,7 +169,8 @@ func sameStep(a, b Node) bool {
 		return ok && slices.EqualFunc(a.Exprs, b.Exprs, expr.Equal)
 	case *Aggregate:
 		b, ok := b.(*Aggregate)
-		return ok && slices.EqualFunc(a.Keys, b.Keys, expr.Equal) && slices.EqualFunc(a.Calls, b.Calls, SameCall) && sameSets(a.Sets, b.Sets)
+		return ok && slices.EqualFunc(a.Keys, b.Keys, expr.Equal) && slices.EqualFunc(a.Calls, b.Calls, EqualCalls) &&
+			sameSets(a.Sets, b.Sets)
 	case *Sort:
 		b, ok := b.(*Sort)
 		return ok && slices.Equal(a.Keys, b.Keys) && a.Count == b.Count && a.Offset == b.Offset && a.Ties == b.Ties
@@ -178,27 +190,33 @@ func sameStep(a, b Node) bool {
 	return false
 }
 
-// sameScan compares what is read and what a policy makes of it.
+// sameScan compares two scans, including their snapshots and policy restrictions.
 func sameScan(a, b *Scan) bool {
-	return a.Table.ID == b.Table.ID && a.Version == b.Version && slices.Equal(a.Columns, b.Columns) && a.Output == b.Output &&
+	return a.Table.ID == b.Table.ID && a.Version == b.Version && slices.Equal(a.Columns, b.Columns) &&
+		a.Output == b.Output &&
 		a.MaxBytes == b.MaxBytes && expr.Equal(a.RowFilter, b.RowFilter) && expr.Equal(a.Filter, b.Filter)
 }
 
-// fewRows is up to how many constant rows are compared.
-const fewRows = 1024
+// maxComparedRows is the size of the largest Values that is compared row by row.
+const maxComparedRows = 1024
 
 func sameValues(a, b *Values) bool {
-	if a == b { // as those of a recursive expression are, however many rows it has
+	if a == b { // references to a recursive CTE share one node, of any size
 		return true
 	}
-	if a.Source != b.Source || !expr.Equal(a.Hint, b.Hint) || a.Feed != nil || b.Feed != nil || len(a.Columns) != len(b.Columns) || len(a.Rows) > fewRows {
+	if a.Source != b.Source || !expr.Equal(a.Hint, b.Hint) || a.Feed != nil || b.Feed != nil {
 		return false
 	}
+	if len(a.Columns) != len(b.Columns) || len(a.Rows) > maxComparedRows {
+		return false
+	}
+
 	for i, c := range a.Columns {
 		if c.Type != b.Columns[i].Type {
 			return false
 		}
 	}
+
 	for i, row := range a.Rows {
 		if !slices.Equal(row, b.Rows[i]) {
 			return false
@@ -212,6 +230,17 @@ func sameSets(a, b [][]int) bool {
 }
 
 func sameWindow(a, b *Window) bool {
-	return slices.Equal(a.Partition, b.Partition) && slices.Equal(a.Order, b.Order) && slices.Equal(a.Ties, b.Ties) && slices.Equal(a.Others, b.Others) &&
-		a.First == b.First && slices.EqualFunc(a.Calls, b.Calls, SameWindowCall)
+	return slices.Equal(a.Partition, b.Partition) && slices.Equal(a.Order, b.Order) && slices.Equal(a.Ties, b.Ties) &&
+		slices.Equal(a.Others, b.Others) &&
+		a.First == b.First && slices.EqualFunc(a.Calls, b.Calls, EqualWindowCalls)
+}
+
+// Apart removes the Shared markers of the given groups, so that each reader computes the subplan itself.
+func Apart(n Node, groups []int) Node {
+	return Replace(n, func(n Node) Node {
+		if s, ok := n.(*Shared); ok && slices.Contains(groups, s.Group) {
+			return s.Input
+		}
+		return n
+	})
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// tables is a catalog of one table.
+// tables is an in-memory catalog without views.
 type tables []*schema.Table
 
 func (t tables) Tables() []*schema.Table { return t }
@@ -34,32 +34,42 @@ func (t tables) Table(name string) (*schema.Table, bool) {
 func people() tables {
 	return tables{
 		{ID: 1, Name: "people", Codec: schema.CodecZstd, Columns: []schema.Column{
-			{ID: 1, Name: "id", Type: schema.TypeInt64}, {ID: 2, Name: "name", Type: schema.TypeVarchar}, {ID: 3, Name: "age", Type: schema.TypeInt32}, {ID: 4, Name: "ward", Type: schema.TypeVarchar},
+			{ID: 1, Name: "id", Type: schema.TypeInt64},
+			{ID: 2, Name: "name", Type: schema.TypeVarchar},
+			{ID: 3, Name: "age", Type: schema.TypeInt32},
+			{ID: 4, Name: "ward", Type: schema.TypeVarchar},
 		}},
-		{ID: 2, Name: "secrets", Codec: schema.CodecZstd, Columns: []schema.Column{{ID: 1, Name: "id", Type: schema.TypeInt64}}},
+		{
+			ID: 2, Name: "secrets", Codec: schema.CodecZstd,
+			Columns: []schema.Column{{ID: 1, Name: "id", Type: schema.TypeInt64}},
+		},
 	}
 }
 
-// ward lets a nurse see her ward alone, names masked, and nothing of the table of secrets.
-type ward struct{}
+// wardPolicy restricts the nurse to ward W1, masks names and hides the table secrets.
+type wardPolicy struct{}
 
-func (ward) Access(p bind.Principal, t *schema.Table) (bind.Access, error) {
+func (wardPolicy) Access(p bind.Principal, t *schema.Table) (bind.Access, error) {
 	if p.Name != "nurse" {
 		return bind.Access{Visible: true}, nil
 	}
 	if t.Name == "secrets" {
 		return bind.Access{}, nil
 	}
-	own, err := expr.NewCall("=", &expr.Column{Index: 3, Name: "ward", Typ: schema.TypeVarchar}, &expr.Literal{Value: schema.TextValue("W1")})
+
+	own, err := expr.NewCall("=", &expr.Column{Index: 3, Name: "ward", Typ: schema.TypeVarchar},
+		&expr.Literal{Value: schema.TextValue("W1")})
 	if err != nil {
 		return bind.Access{}, err
 	}
-	hidden, err := expr.NewCall("left", &expr.Column{Index: 1, Name: "name", Typ: schema.TypeVarchar}, &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)})
+
+	hidden, err := expr.NewCall("left", &expr.Column{Index: 1, Name: "name", Typ: schema.TypeVarchar},
+		&expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)})
 	return bind.Access{Visible: true, RowFilter: own, Masks: map[uint32]expr.Expr{2: hidden}, MaxBytes: 1 << 20}, err
 }
 
-// TestRules runs the scripts in testdata. The command is "bind" for the bound tree, "all" for every rule, or one rule's name
-// after "distinct", which every tree needs. The argument as=nurse asks as the nurse.
+// TestRules checks the golden plans in testdata. The command is "bind" for no rules, "all" for every rule, or the name
+// of one rule. Arguments name more rules; the argument "nurse" runs the query as that principal.
 func TestRules(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -67,14 +77,17 @@ func TestRules(t *testing.T) {
 			if err != nil {
 				return err.Error() + "\n"
 			}
-			b := &bind.Binder{Text: d.Input, Tables: people(), Policy: ward{}, Env: &expr.Env{}}
+
+			b := &bind.Binder{Text: d.Input, Tables: people(), Policy: wardPolicy{}, Env: &expr.Env{}}
 			if d.HasArg("nurse") {
 				b.Principal.Name = "nurse"
 			}
+
 			n, err := b.Bind(stmt.(sqlparse.Query))
 			if err != nil {
 				return err.Error() + "\n"
 			}
+
 			var rules []logical.Rule
 			for _, r := range logical.Rules() {
 				if d.Cmd == "all" || d.Cmd == r.Name || d.HasArg(r.Name) {

@@ -1,0 +1,130 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/quotient"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Binder resolves one statement against one snapshot. It is not safe for concurrent use.
+type Binder struct {
+	Text      string // the statement's SQL, for error positions
+	Tables    Tables
+	Policy    Policy // nil allows everything
+	Principal Principal
+	Params    map[string]any
+	Settings  map[string]schema.Value // session variables that differ from system.Variables
+	User      map[string]schema.Value // user variables by lower-case name
+	Missing   *bool                   // non-nil for PREPARE: unbound values become NULL and set it
+	Use       string                  // database of unqualified names; "" for the default
+	Env       *expr.Env               // the query's time and zone, for constant folding
+	Past      Past                    // nil rejects AS OF
+	Run       Runner                  // nil binds recursive CTEs without running them
+
+	Sizes func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
+
+	Warnings []Warning // appended to by every call
+}
+
+// Warning flags SQL that is valid but probably not what the author meant.
+type Warning = sqlparse.Warning
+
+// Bind returns the plan of a query. Errors point into the text.
+func (b *Binder) Bind(q sqlparse.Query) (logical.Node, error) {
+	n, err := b.begin().bindUnrounded(q)
+	if err != nil {
+		return nil, err
+	}
+	return quotient.Lower(n), nil
+}
+
+// BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
+func (b *Binder) BindForVariables(q sqlparse.Query) (logical.Node, error) {
+	n, err := b.begin().bindUnrounded(q)
+	if err != nil {
+		return nil, err
+	}
+	p := logical.Identity(n)
+	if top, ok := n.(*logical.Project); ok {
+		p.Input, p.Exprs = top.Input, slices.Clone(top.Exprs)
+	}
+	for i, e := range p.Exprs {
+		p.Exprs[i] = quotient.WithGuardDigits(e)
+	}
+	return quotient.Lower(p), nil
+}
+
+// Keep removes from v the rows that do not satisfy the predicate, as in SHOW ... WHERE.
+func (b *Binder) Keep(v *logical.Values, where sqlparse.Expr) error {
+	st := b.begin()
+	s := newScope("", v.Columns)
+	cond, err := st.bindExpr(clause{name: "WHERE", scope: s}, where)
+	if err == nil {
+		cond, err = expr.Truth(cond)
+	}
+	if err != nil {
+		return st.report.Locate(err, where.Position())
+	}
+
+	p, err := expr.Compile(st.fold(cond), b.Env)
+	if err != nil {
+		return err
+	}
+
+	rows := &batch.Batch{Len: len(v.Rows)}
+	for i, f := range v.Columns {
+		column := batch.NewBuilder(f.Type, len(v.Rows))
+		for _, r := range v.Rows {
+			column.Value(r[i])
+		}
+		rows.Cols = append(rows.Cols, column.Finish())
+	}
+
+	matches, err := p.Filter(rows)
+	if err != nil {
+		return st.report.Locate(err, where.Position())
+	}
+
+	var filtered [][]schema.Value
+	for _, i := range matches {
+		filtered = append(filtered, v.Rows[i])
+	}
+	v.Rows = filtered
+	return nil
+}
+
+// begin returns fresh binding state for one call. enclosingViews names the view that is being defined, if any.
+func (b *Binder) begin(enclosingViews ...string) *queryBinder {
+	st := &statement{
+		report: b.reporter(),
+		env:    b.Env,
+		session: session{
+			principal: b.Principal,
+			database:  b.Use,
+			params:    b.Params,
+			settings:  b.Settings,
+			userVars:  b.User,
+			missing:   b.Missing,
+		},
+		run:       b.Run,
+		totals:    &statementTotals{},
+		viewStack: enclosingViews,
+	}
+	return newQueryBinder(st, b.newCatalog())
+}
+
+func (b *Binder) reporter() *diag.Reporter { return diag.NewReporter(b.Text, &b.Warnings) }
+
+func (b *Binder) newCatalog() *catalog {
+	cat := &catalog{snapshot: b.Tables, policy: b.Policy, principal: b.Principal, past: b.Past}
+	if cat.policy == nil {
+		cat.policy = AllowAll{}
+	}
+	return cat
+}

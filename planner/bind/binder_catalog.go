@@ -1,0 +1,72 @@
+package bind
+
+import (
+	"strings"
+
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Find returns a table and the principal's rights on it. A table that the principal may not see is reported as unknown.
+func (b *Binder) Find(name string, pos sqlparse.Pos) (*schema.Table, Access, error) {
+	return b.newTableBinder().findTable(name, pos)
+}
+
+// FindView returns a view if the principal may see all of its tables.
+func (b *Binder) FindView(name string) (system.View, bool) {
+	return b.newTableBinder().views.findView(name)
+}
+
+// Views lists the views that the principal may see, sorted by name.
+func (b *Binder) Views() []system.View { return b.newTableBinder().views.visibleViews() }
+
+// Visible lists the tables that the principal may see, sorted by name.
+func (b *Binder) Visible() []*schema.Table { return b.newCatalog().visibleTables() }
+
+// Open lists the tables that the principal sees without a row filter or masks. Only their rejects may be shown, because
+// a rejected record can contain anything.
+func (b *Binder) Open() []*schema.Table {
+	cat := b.newCatalog()
+	var out []*schema.Table
+	for _, t := range cat.visibleTables() {
+		if cat.isUnrestricted(t) {
+			out = append(out, t)
+		}
+	}
+	return out
+}
+
+// IsSystem reports whether a name refers to a system table.
+func (b *Binder) IsSystem(name string) bool { return b.newCatalog().isSystemTable(name) }
+
+// TableSize implements system.Catalog. It hides the size of a table with a row filter or masks.
+func (b *Binder) TableSize(t *schema.Table) (rows, bytes int64, ok bool) {
+	if b.Sizes == nil || !b.newCatalog().isUnrestricted(t) {
+		return 0, 0, false
+	}
+	rows, bytes = b.Sizes(t.ID)
+	return rows, bytes, true
+}
+
+// Describe returns the definition of a table that the principal may see. For a system table it has only the name and
+// columns.
+func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
+	if !strings.EqualFold(t.Database, system.InformationSchema) && !b.IsSystem(t.Name) {
+		table, _, err := b.Find(t.Name, t.Pos)
+		return table, err
+	}
+
+	n, _, err := b.newTableBinder().bindTableName(t)
+	if err != nil {
+		return nil, err
+	}
+
+	out := &schema.Table{Name: t.Name, Codec: schema.CodecZstd}
+	for _, f := range n.Fields() {
+		out.Columns = append(out.Columns, schema.Column{Name: f.Name, Type: f.Type})
+	}
+	return out, nil
+}
+
+func (b *Binder) newTableBinder() *tableBinder { return b.begin().from.tables }

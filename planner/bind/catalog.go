@@ -1,0 +1,86 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Tables is the part of a catalog snapshot that the binder reads.
+type Tables interface {
+	Table(name string) (*schema.Table, bool)
+	Tables() []*schema.Table
+	View(name string) (*schema.Table, bool)
+	Views() []*schema.Table
+}
+
+// Past returns an earlier snapshot and its catalog index. at is a catalog index or, if byTime is set, Unix
+// microseconds.
+type Past func(at int64, byTime bool) (Tables, uint64, error)
+
+// catalog applies the access policy to a snapshot on behalf of one principal.
+type catalog struct {
+	snapshot  Tables
+	policy    Policy
+	principal Principal
+	past      Past
+	version   uint64 // catalog index of snapshot under AS OF, otherwise 0
+	denied    bool   // a lookup found a table that the principal may not see
+}
+
+// visibleTables lists the tables that the principal may see, sorted by name.
+func (cat *catalog) visibleTables() []*schema.Table {
+	var out []*schema.Table
+	for _, t := range cat.snapshot.Tables() {
+		if a, err := cat.policy.Access(cat.principal, t); err == nil && a.Visible {
+			out = append(out, t)
+		}
+	}
+	slices.SortFunc(out, func(x, y *schema.Table) int { return strings.Compare(x.Name, y.Name) })
+	return out
+}
+
+// isSystemTable reports whether a name refers to a system table that no user table or view shadows.
+func (cat *catalog) isSystemTable(name string) bool {
+	_, table := cat.snapshot.Table(name)
+	_, view := cat.snapshot.View(name)
+	return !table && !view && system.Columns(name) != nil
+}
+
+// newScan builds a scan with the policy's row filter and projects the column masks over it. A predicate on a masked
+// column is therefore pushed down as a predicate on the mask.
+func (cat *catalog) newScan(t *schema.Table, a Access, alias string) (logical.Node, *scope, error) {
+	s := &logical.Scan{Table: t, Alias: alias, RowFilter: a.RowFilter, MaxBytes: a.MaxBytes, Version: cat.version}
+	sc := &scope{}
+	for _, c := range t.Columns {
+		sc.addColumn(alias, c.Name, c.Type, false)
+		s.Columns = append(s.Columns, c.ID)
+	}
+
+	for _, c := range schema.VirtualColumns() {
+		sc.addColumn(alias, c.Name, c.Type, true)
+		s.Columns = append(s.Columns, c.ID)
+	}
+
+	s.Output = len(s.Columns)
+	if len(a.Masks) == 0 {
+		return s, sc, nil
+	}
+
+	p := logical.Identity(s)
+	for i, id := range s.Columns {
+		if m, ok := a.Masks[id]; ok {
+			p.Exprs[i] = m
+			sc.cols[i].typ = m.Type()
+		}
+	}
+	return p, sc, nil
+}
+
+func (cat *catalog) isUnrestricted(t *schema.Table) bool {
+	a, err := cat.policy.Access(cat.principal, t)
+	return err == nil && a.RowFilter == nil && len(a.Masks) == 0
+}

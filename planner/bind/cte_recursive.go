@@ -1,0 +1,294 @@
+package bind
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/bind/quotient"
+	"github.com/assaydb/assay/planner/decorrelate"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Limits of a recursive common table expression.
+const (
+	MaxRecursion      = 10_000    // iterations
+	MaxRecursionBytes = 128 << 20 // memory for all rows
+)
+
+// errSelfReference signals that a branch references its own CTE, and so is a recursive term rather than an anchor.
+var errSelfReference = errors.New("the query references its own common table expression")
+
+// bindRecursive binds a reference to a CTE of WITH RECURSIVE. It returns nil if the CTE is not actually recursive.
+func (b *cteBinder) bindRecursive(c cteDefinition) (logical.Node, error) {
+	switch r := c.working; {
+	case r == nil:
+		return b.materialize(c)
+	case r.columns == nil:
+		return nil, errSelfReference
+	default:
+		return quotient.ConstantRows(r.columns, r.rows), nil
+	}
+}
+
+// materialize runs a recursive CTE, once per statement. It returns nil if the CTE does not reference itself.
+func (b *cteBinder) materialize(c cteDefinition) (logical.Node, error) {
+	if n := b.materialized[c.CTE]; n != nil || !referencesTable(reflect.ValueOf(c.Query), c.Name) {
+		return n, nil
+	}
+
+	r := &workingTable{}
+	visible := map[string]cteDefinition{}
+	maps.Copy(visible, c.visible)
+	visible[strings.ToLower(c.Name)] = cteDefinition{CTE: c.CTE, visible: c.visible, outer: c.outer, working: r}
+	b.visible = visible
+	op, ok := c.Query.(*sqlparse.SetOperation)
+	if !ok || op.Kind != sqlparse.Union {
+		_, err := b.bindQuery(c.Query)
+		if errors.Is(err, errSelfReference) {
+			return nil, b.badRecursion(c, "it must be a UNION of an anchor query and a recursive query")
+		}
+		return nil, nil
+	}
+
+	anchor, steps, err := b.splitTerms(op)
+	if err != nil || len(steps) == 0 {
+		return nil, err
+	}
+	if anchor == nil {
+		return nil, b.badRecursion(c, "its first query must not reference it")
+	}
+	if len(op.OrderBy) > 0 || op.Limit != nil {
+		return nil, b.badRecursion(c, "ORDER BY and LIMIT belong to the query that reads it")
+	}
+
+	n, err := b.iterate(c, r, op, anchor, steps)
+	if err == nil {
+		b.materialized[c.CTE] = n
+	}
+	return n, err
+}
+
+func (b *cteBinder) badRecursion(c cteDefinition, what string) error {
+	return b.report.Errorf(c.Pos, errs.Meaning, "bad-recursion", 3574, "the recursive expression %q cannot be run: %s",
+		c.Name, what).
+		WithHint("write WITH RECURSIVE %s AS (SELECT ... UNION ALL SELECT ... FROM %s WHERE ...) SELECT ...",
+			c.Name, c.Name)
+}
+
+// splitTerms splits a chain of UNIONs into the plan of the anchors and the unbound recursive terms.
+func (b *cteBinder) splitTerms(op *sqlparse.SetOperation) (logical.Node, []sqlparse.Query, error) {
+	var branches []sqlparse.Query
+	var list func(q sqlparse.Query)
+	list = func(q sqlparse.Query) {
+		if u, ok := q.(*sqlparse.SetOperation); ok && isPlainUnion(u) {
+			list(u.Left)
+			list(u.Right)
+			return
+		}
+		branches = append(branches, q)
+	}
+	list(op.Left)
+	list(op.Right)
+	var anchor logical.Node
+	var steps []sqlparse.Query
+	for _, q := range branches {
+		n, err := b.bindQuery(q)
+		switch {
+		case errors.Is(err, errSelfReference):
+			steps = append(steps, q)
+			continue
+		case err != nil:
+			return nil, nil, err
+		case anchor == nil:
+			anchor = n
+			continue
+		}
+
+		if anchor, err = planUnion(b.report, anchor, n, op.Pos); err != nil {
+			return nil, nil, err
+		}
+	}
+	return anchor, steps, nil
+}
+
+func isPlainUnion(u *sqlparse.SetOperation) bool {
+	return u.Kind == sqlparse.Union && len(u.With) == 0 && len(u.OrderBy) == 0 && u.Limit == nil
+}
+
+// iterate runs the anchor, then the recursive terms until they return no new rows. The anchor determines the types.
+func (b *cteBinder) iterate(
+	c cteDefinition, r *workingTable, op *sqlparse.SetOperation, anchor logical.Node, steps []sqlparse.Query,
+) (logical.Node, error) {
+	if decorrelate.IsCorrelated(anchor) {
+		return nil, b.badRecursion(c, "it references the outer query")
+	}
+	if op.Distinct && len(quotient.UnroundedColumns(anchor)) > 0 { // a converging series ends only if it is rounded
+		b.report.WarnOnce(op.Pos, "may-round", fmt.Sprintf("the quotients of %q keep only the digits that they show; "+
+			"with UNION ALL they stay exact", c.Name))
+		anchor = quotient.Lower(anchor)
+	}
+
+	r.columns = slices.Clone(anchor.Fields())
+	for i := range c.Columns {
+		if i < len(r.columns) {
+			r.columns[i].Name = c.Columns[i]
+		}
+	}
+
+	if b.run == nil {
+		_, err := b.bindIteration(c, r, steps, op)
+		return quotient.ConstantRows(r.columns, nil), err
+	}
+
+	all := &recursionResult{distinct: op.Distinct, seen: map[string]bool{}}
+	next, err := b.run(quotient.LowerToFractions(anchor))
+	for round := 0; err == nil; round++ {
+		if r.rows, err = all.addRows(next); err != nil || len(r.rows) == 0 {
+			break
+		}
+		if round >= MaxRecursion {
+			return nil, b.report.Errorf(c.Pos, errs.Limit, "recursion-limit-exceeded", 3636,
+				"the recursive expression %q still returns rows after %d iterations (max_recursion)",
+				c.Name, MaxRecursion).
+				WithHint("add a termination condition, or write UNION DISTINCT if the data has cycles")
+		}
+
+		var step logical.Node
+		if step, err = b.bindIteration(c, r, steps, op); err == nil && decorrelate.IsCorrelated(step) {
+			err = b.badRecursion(c, "it references the outer query")
+		}
+		if err == nil {
+			next, err = b.run(quotient.LowerToFractions(step))
+		}
+	}
+	return quotient.ConstantRows(r.columns, all.rows), b.report.Locate(err, c.Pos)
+}
+
+// referencesTable reports whether a syntax tree references the named table.
+func referencesTable(v reflect.Value, name string) bool {
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		if t, ok := v.Interface().(*sqlparse.TableName); ok && t != nil {
+			return t.Database == "" && strings.EqualFold(t.Name, name)
+		}
+		return !v.IsNil() && referencesTable(v.Elem(), name)
+	case reflect.Slice:
+		for i := range v.Len() {
+			if referencesTable(v.Index(i), name) {
+				return true
+			}
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if referencesTable(v.Field(i), name) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// bindIteration binds the recursive terms over the working table.
+func (b *cteBinder) bindIteration(
+	c cteDefinition, r *workingTable, steps []sqlparse.Query, op *sqlparse.SetOperation,
+) (logical.Node, error) {
+	all := &logical.Union{}
+	for _, q := range steps {
+		n, err := b.bindQuery(q)
+		if err != nil {
+			return nil, err
+		}
+
+		p := logical.Identity(n)
+		if len(p.Exprs) != len(r.columns) {
+			return nil, b.report.Errorf(op.Pos, errs.Meaning, "column-count", 1222,
+				"the queries of %q return different numbers of columns: %d and %d",
+				c.Name, len(r.columns), len(p.Exprs))
+		}
+
+		for i, f := range r.columns {
+			if losesDecimals(p.Exprs[i].Type(), f.Type) {
+				b.report.WarnOnce(op.Pos, "may-round",
+					fmt.Sprintf("column %q of %q is rounded to %s in every iteration, "+
+						"the type that the first query gives it; CAST it there to keep more digits", f.Name,
+						c.Name, f.Type))
+			}
+			if p.Exprs[i], err = expr.NewCast(p.Exprs[i], f.Type, false); err != nil {
+				return nil, b.report.Locate(fmt.Errorf("column %q of %q: %w", f.Name, c.Name, err), op.Pos)
+			}
+			p.Names[i] = f.Name
+		}
+		all.Branches = append(all.Branches, p)
+	}
+
+	if len(all.Branches) == 1 {
+		return all.Branches[0], nil
+	}
+	return all, nil
+}
+
+func losesDecimals(from, to schema.Type) bool {
+	return to.IsExact() && (from.Kind == schema.Double || !to.Unrounded && (from.Unrounded || from.Scale > to.Scale))
+}
+
+// recursionResult accumulates the rows of all iterations.
+type recursionResult struct {
+	rows     [][]schema.Value
+	distinct bool
+	seen     map[string]bool
+	bytes    int
+}
+
+// addRows records the rows of an iteration and returns the new ones.
+func (g *recursionResult) addRows(rows [][]schema.Value) ([][]schema.Value, error) {
+	var fresh [][]schema.Value
+	for _, row := range rows {
+		if g.distinct {
+			key := rowKey(row)
+			if g.seen[key] {
+				continue
+			}
+			g.seen[key] = true
+			g.bytes += len(key)
+		}
+
+		g.bytes += rowBytes(row)
+		if g.bytes > MaxRecursionBytes {
+			return nil, errs.New(errs.Limit, "recursion-limit-exceeded",
+				"the rows of a recursive expression take more than %d MiB", MaxRecursionBytes>>20).
+				WithHint("select fewer columns, or end it earlier")
+		}
+		fresh = append(fresh, row)
+	}
+	g.rows = append(g.rows, fresh...)
+	return fresh, nil
+}
+
+// valueBytes is the approximate size of a value, excluding its text.
+const valueBytes = 80
+
+func rowBytes(row []schema.Value) int {
+	n := 24
+	for _, v := range row {
+		n += valueBytes + len(v.S)
+	}
+	return n
+}
+
+// rowKey encodes a row for duplicate detection.
+func rowKey(row []schema.Value) string {
+	var b strings.Builder
+	for _, v := range row {
+		s := v.String()
+		fmt.Fprintf(&b, "%t%d:%s", v.Null, len(s), s)
+	}
+	return b.String()
+}

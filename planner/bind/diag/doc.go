@@ -1,0 +1,3 @@
+// Package diag reports the errors and warnings of binding, with their positions in the SQL text. Its only type,
+// Reporter, is not safe for concurrent use.
+package diag

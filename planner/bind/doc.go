@@ -1,0 +1,22 @@
+// Package bind turns a parsed statement into a logical plan. It resolves names, assigns types, applies the access
+// policy, and expresses all of SQL with the few operators of planner/logical.
+//
+// Binder is the entry point; Tables and Policy are its inputs. The work is divided among small binders, which
+// newQueryBinder connects:
+//
+//	queryBinder      query.go      SELECT, set operations, VALUES
+//	  cteBinder      cte*.go       WITH and WITH RECURSIVE
+//	  fromBinder     from*.go      joins, LATERAL, PIVOT
+//	    tableBinder  table*.go     table names, AS OF, TABLESAMPLE; the only path to a Scan
+//	    viewBinder   view.go       views
+//	  selectBinder   select*.go    the clauses after FROM; select.go lists the steps
+//	    overBinder   window*.go    OVER clauses and frames
+//	exprBinder       expr*.go      expressions, aggregates, window calls, subqueries
+//	  resolver       resolver*.go  column names, including correlated ones
+//
+// They share a statement and recurse through its bindExpr and bindQuery. placeholder.go explains how an expression
+// refers to values that are computed later. Scalar functions are bound by package function, subqueries become joins in
+// planner/decorrelate, and package quotient makes the final pass over the plan.
+//
+// The package starts no goroutines. It executes queries in one case only: recursive CTEs, through Binder.Run.
+package bind

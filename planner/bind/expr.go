@@ -1,0 +1,218 @@
+package bind
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+)
+
+// exprBinder binds expressions. It handles the simple forms and dispatches the rest.
+type exprBinder struct {
+	*statement
+	aggregates *aggregateBinder
+	windows    *windowBinder
+	subqueries *subqueryBinder
+	rows       *rowBinder
+}
+
+func newExprBinder(st *statement) *exprBinder {
+	aggregates := &aggregateBinder{statement: st}
+	subqueries := &subqueryBinder{st}
+	return &exprBinder{
+		statement:  st,
+		aggregates: aggregates,
+		windows:    &windowBinder{st, aggregates},
+		subqueries: subqueries,
+		rows:       &rowBinder{st, subqueries},
+	}
+}
+
+// bindLocated resolves the names, overloads and types of an expression. Errors without a position get the expression's.
+func (b *exprBinder) bindLocated(c clause, e sqlparse.Expr) (expr.Expr, error) {
+	out, err := b.dispatchExpr(c, e)
+	if err != nil {
+		return nil, b.report.Locate(err, e.Position())
+	}
+	return out, nil
+}
+
+func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) {
+	switch e := e.(type) {
+	case *sqlparse.Column:
+		return b.names.resolveName(c, e)
+	case *sqlparse.Literal:
+		if e.Kind == sqlparse.StringLiteral && e.Quoted {
+			b.names.warnQuotedName(c, e)
+		}
+		return literal.Bind(b.report, b.env, e)
+	case *sqlparse.Param:
+		v, err := b.session.paramValueOf(e)
+		return &expr.Literal{Value: v}, err
+	case *sqlparse.Variable:
+		return b.session.bindVariable(e)
+	case *sqlparse.Logic:
+		args, err := b.bindExprs(c, e.Operands)
+		if err != nil {
+			return nil, err
+		}
+		if e.Or {
+			return expr.NewLogic(expr.Or, args...)
+		}
+		return expr.NewLogic(expr.And, args...)
+	case *sqlparse.Not:
+		return b.bindNot(c, e)
+	case *sqlparse.Call:
+		return b.bindCall(c, e)
+	case *sqlparse.In:
+		return b.bindIn(c, e)
+	case *sqlparse.Case:
+		return b.bindCase(c, e)
+	case *sqlparse.Cast:
+		return b.bindCast(c, e)
+	case *sqlparse.Tuple:
+		return nil, b.report.Errorf(e.Pos, errs.Meaning, "bad-row", 1241,
+			"a row (a, b) is used where a single value is expected").
+			WithHint("rows can be compared: (a, b) = (c, d), (a, b) IN (...)")
+	case *sqlparse.Subquery:
+		return b.subqueries.bindScalar(c, e)
+	case *sqlparse.Quantified:
+		return b.subqueries.bindQuantified(c, e)
+	}
+	return nil, fmt.Errorf("BUG: no binding for %T", e)
+}
+
+func (b *exprBinder) bindNot(c clause, e *sqlparse.Not) (expr.Expr, error) {
+	// The function table has separate entries for the negated tests.
+	if call, ok := e.Operand.(*sqlparse.Call); ok && call.Operator && len(call.Args) == 1 {
+		switch call.Name {
+		case "is null", "is true", "is false":
+			args, err := b.bindExprs(c, call.Args)
+			if err != nil {
+				return nil, err
+			}
+			return expr.NewCall("is not "+call.Name[len("is "):], args...)
+		}
+	}
+
+	x, err := b.bindExpr(c, e.Operand)
+	if err != nil {
+		return nil, err
+	}
+	return expr.NewLogic(expr.Not, x)
+}
+
+func (b *exprBinder) bindIn(c clause, e *sqlparse.In) (expr.Expr, error) {
+	if e.Query != nil {
+		return b.subqueries.bindInQuery(c, e)
+	}
+	if isRow(e.Operand) || isRow(e.List...) {
+		return b.rows.bindInList(c, e)
+	}
+
+	x, err := b.bindExpr(c, e.Operand)
+	if err != nil {
+		return nil, err
+	}
+
+	list, err := b.bindExprs(c, e.List)
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range list {
+		list[i] = b.fold(list[i])
+	}
+	b.functions.CheckJSONComparison(e.Pos, "=", append([]expr.Expr{x}, list...))
+	return expr.NewIn(x, list, e.Negate)
+}
+
+func (b *exprBinder) bindCase(c clause, e *sqlparse.Case) (expr.Expr, error) {
+	whens, err := b.bindExprs(c, e.Whens)
+	if err != nil {
+		return nil, err
+	}
+
+	thens, err := b.bindExprs(c, e.Thens)
+	if err != nil {
+		return nil, err
+	}
+
+	var els expr.Expr
+	if e.Else != nil {
+		if els, err = b.bindExpr(c, e.Else); err != nil {
+			return nil, err
+		}
+	}
+	if e.Operand == nil {
+		return expr.NewCase(whens, thens, els)
+	}
+
+	x, err := b.bindExpr(c, e.Operand)
+	if err != nil {
+		return nil, err
+	}
+	return expr.NewSimpleCase(x, whens, thens, els)
+}
+
+// bindCall applies the syntactic rewrites to a call, then binds it according to its kind.
+func (b *exprBinder) bindCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
+	rewritten, err := b.functions.CheckModifiers(e)
+	if rewritten == nil && err == nil {
+		e = function.QuoteUnits(e)
+		rewritten, err = b.functions.ExpandAggregate(e)
+	}
+
+	switch {
+	case err != nil:
+		return nil, err
+	case rewritten != nil:
+		return b.bindExpr(c, rewritten)
+	case e.Over != nil:
+		return b.windows.bindWindowCall(c, e)
+	case !e.Operator:
+		return b.bindNamedCall(c, e)
+	case isRow(e.Args...) && e.Name != "||" && e.Name != "at time zone":
+		return b.rows.bindComparison(c, e)
+	}
+	return b.bindScalarCall(c, e)
+}
+
+// bindNamedCall binds name(args) without OVER.
+func (b *exprBinder) bindNamedCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
+	if def, ok := aggregate.Lookup(e.Name); ok {
+		return b.aggregates.bindAggregate(c, e, def)
+	}
+	if v, ok := b.session.evalFunction(e); ok {
+		return &expr.Literal{Value: v}, nil
+	}
+	if e.Name == "grouping" {
+		return b.aggregates.bindGrouping(c, e)
+	}
+	if reason := function.UnsupportedReason(e.Name); reason != "" {
+		return nil, b.report.Errorf(e.Pos, errs.Meaning, "unsupported-function", 1235, "not supported: the function %s",
+			strings.ToUpper(e.Name)).WithHint("%s", reason)
+	}
+	return b.bindScalarCall(c, e)
+}
+
+func (b *exprBinder) bindScalarCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
+	args, err := b.bindExprs(c, e.Args)
+	if err != nil {
+		return nil, err
+	}
+	return b.functions.BindCall(e, args)
+}
+
+func (b *exprBinder) bindCast(c clause, e *sqlparse.Cast) (expr.Expr, error) {
+	x, err := b.bindExpr(c, e.Operand)
+	if err != nil {
+		return nil, err
+	}
+	return b.functions.BindCast(x, e)
+}

@@ -1,0 +1,272 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/decorrelate"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// joinBinder binds join conditions and merges the scopes of the inputs.
+type joinBinder struct{ *statement }
+
+// joinInputs binds the condition of j and joins the two inputs.
+func (b *joinBinder) joinInputs(
+	j *sqlparse.Join, left logical.Node, ls *scope, right logical.Node, rs *scope,
+) (logical.Node, *scope, error) {
+	if err := b.checkUniqueTables(ls, rs, j.Right.Position()); err != nil {
+		return nil, nil, err
+	}
+
+	using := j.Using
+	if j.Natural {
+		using = naturalColumns(ls, rs)
+	}
+
+	both := &scope{cols: slices.Concat(ls.cols, rs.cols)}
+	subs := &decorrelate.Subqueries{}
+	on, pairs, err := b.joinCondition(j, ls, rs, both, using, subs)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	var n logical.Node
+	if on == nil || !decorrelate.HasSubquery(on) {
+		n = newJoin(j.Kind, left, right, on)
+	} else if n, err = b.decorrelator.PlanJoin(j, left, right, on, subs); err != nil {
+		return nil, nil, err
+	}
+	if len(pairs) == 0 {
+		return n, both, nil
+	}
+	n, both = mergeUsingColumns(n, both, pairs, j.Kind, len(ls.cols))
+	return n, both, nil
+}
+
+// crossJoin binds a comma in FROM.
+func (b *joinBinder) crossJoin(
+	left logical.Node, ls *scope, right logical.Node, rs *scope, p sqlparse.Pos,
+) (logical.Node, *scope, error) {
+	if err := b.checkUniqueTables(ls, rs, p); err != nil {
+		return nil, nil, err
+	}
+	return &logical.Join{Left: left, Right: right}, &scope{cols: slices.Concat(ls.cols, rs.cols)}, nil
+}
+
+// checkUniqueTables rejects two tables with the same name, whose columns would be ambiguous.
+func (b *joinBinder) checkUniqueTables(ls, rs *scope, p sqlparse.Pos) error {
+	for _, c := range rs.cols {
+		if c.table != "" && ls.hasTable(c.table) {
+			return b.report.Errorf(p, errs.Meaning, "not-unique-table", 1066, "%q is the name of two tables in FROM",
+				c.table).WithHint("give one of them another name: %s AS %s2", c.table, c.table)
+		}
+	}
+	return nil
+}
+
+// naturalColumns returns the column names that NATURAL JOIN compares.
+func naturalColumns(ls, rs *scope) []string {
+	var out []string
+	for _, i := range ls.expandStar("") {
+		name := ls.cols[i].name
+		if slices.ContainsFunc(rs.expandStar(""), func(k int) bool {
+			return strings.EqualFold(rs.cols[k].name, name)
+		}) {
+			out = append(out, name)
+		}
+	}
+	return out
+}
+
+// usingColumn holds the two ordinals of a USING column in the joined scope.
+type usingColumn struct{ left, right int }
+
+// joinCondition binds ON, or builds the equalities of USING.
+func (b *joinBinder) joinCondition(
+	j *sqlparse.Join, ls, rs, both *scope, using []string, subs *decorrelate.Subqueries,
+) (expr.Expr, []usingColumn, error) {
+	var conds []expr.Expr
+	var pairs []usingColumn
+	for _, name := range using {
+		l, err := b.names.resolveColumn(ls, &sqlparse.Column{Pos: j.Pos, Name: name})
+		if err != nil {
+			return nil, nil, err
+		}
+
+		r, err := b.names.resolveColumn(rs, &sqlparse.Column{Pos: j.Pos, Name: name})
+		if err != nil {
+			return nil, nil, err
+		}
+
+		p := usingColumn{l.(*expr.Column).Index, r.(*expr.Column).Index + len(ls.cols)}
+		same, err := expr.NewCall("=", l, logical.ShiftColumns(r, len(ls.cols)))
+		if err != nil {
+			return nil, nil, b.report.Locate(err, j.Pos)
+		}
+		conds = append(conds, same)
+		pairs = append(pairs, p)
+	}
+
+	if j.On != nil {
+		e, err := b.bindExpr(clause{name: "ON", scope: both, subs: subs}, j.On)
+		if err != nil {
+			return nil, nil, err
+		}
+		if e, err = expr.Truth(e); err != nil {
+			return nil, nil, b.report.Locate(err, j.On.Position())
+		}
+		conds = append(conds, b.fold(e))
+	}
+
+	if j.Kind != sqlparse.InnerJoin && len(conds) == 0 && !j.Natural {
+		return nil, nil, b.report.Errorf(j.Pos, errs.Invalid, "syntax-error", 1064, "an outer join needs ON or USING")
+	}
+	return logical.And(conds...), pairs, nil
+}
+
+// newJoin builds a join. RIGHT JOIN becomes a LEFT JOIN with swapped inputs, and a projection restores the column
+// order.
+func newJoin(kind sqlparse.JoinKind, left, right logical.Node, on expr.Expr) logical.Node {
+	switch kind {
+	case sqlparse.LeftJoin:
+		return &logical.Join{Kind: logical.LeftJoin, Left: left, Right: right, On: on}
+	case sqlparse.FullJoin:
+		return fullJoin(left, right, on)
+	case sqlparse.RightJoin:
+		l, r := len(left.Fields()), len(right.Fields())
+		p := logical.Identity(&logical.Join{
+			Kind:  logical.LeftJoin,
+			Left:  right,
+			Right: left,
+			On:    logical.Swapped(on, l, r),
+		})
+		p.Exprs = slices.Concat(p.Exprs[r:], p.Exprs[:r])
+		p.Names = slices.Concat(p.Names[r:], p.Names[:r])
+		return p
+	}
+	return &logical.Join{Kind: logical.InnerJoin, Left: left, Right: right, On: on}
+}
+
+// mergeUsingColumns puts one copy of each USING column first, as * shows them. The originals remain accessible as
+// TABLE.NAME. As in MySQL, they follow the column order of the first table (the right one for RIGHT JOIN), whose other
+// columns come next.
+func mergeUsingColumns(
+	n logical.Node, s *scope, pairs []usingColumn, kind sqlparse.JoinKind, leftWidth int,
+) (logical.Node, *scope) {
+	start := 0
+	order := func(a, b usingColumn) int { return a.left - b.left }
+	if kind == sqlparse.RightJoin {
+		start, order = leftWidth, func(a, b usingColumn) int { return a.right - b.right }
+	}
+	slices.SortFunc(pairs, order)
+
+	all := logical.Identity(n)
+	out := &logical.Project{Input: n}
+	cols := &scope{}
+	add := func(i int, c scopeColumn) {
+		out.AddColumn(all.Exprs[i], c.name)
+		cols.cols = append(cols.cols, c)
+	}
+	merged := map[int]bool{}
+	for _, p := range pairs {
+		merged[p.left], merged[p.right] = true, true
+		from := p.left
+		if kind == sqlparse.RightJoin {
+			from = p.right
+		}
+		c := s.cols[from]
+		c.table, c.qualified = "", false
+		add(from, c)
+		if kind == sqlparse.FullJoin {
+			out.Exprs[len(out.Exprs)-1], c.typ = coalesceSides(all.Exprs[p.left], all.Exprs[p.right])
+			cols.cols[len(cols.cols)-1].typ = c.typ
+		}
+	}
+	for k := range s.cols {
+		i := (start + k) % len(s.cols)
+		c := s.cols[i]
+		c.qualified = c.qualified || merged[i]
+		add(i, c)
+	}
+	return out, cols
+}
+
+// fullJoin plans FULL JOIN as a LEFT JOIN plus the unmatched right rows, padded with NULLs.
+func fullJoin(left, right logical.Node, on expr.Expr) logical.Node {
+	l := left.Fields()
+	r := right.Fields()
+	return &logical.Union{
+		Branches: []logical.Node{
+			&logical.Join{Kind: logical.LeftJoin, Left: left, Right: right, On: on},
+			logical.PrependNulls(l, &logical.Join{
+				Kind:  logical.AntiJoin,
+				Left:  right,
+				Right: left,
+				On:    logical.Swapped(on, len(l), len(r)),
+			}),
+		},
+	}
+}
+
+// coalesceSides returns the value of a USING column in a FULL JOIN, taken from whichever side is present.
+func coalesceSides(l, r expr.Expr) (expr.Expr, schema.Type) {
+	e, err := expr.NewCall("coalesce", l, r)
+	if err != nil {
+		return l, l.Type() // unreachable: the two were compared, so they have a common type
+	}
+	return e, e.Type()
+}
+
+// bindLateral joins a derived table that references the tables to its left.
+func (b *joinBinder) bindLateral(
+	left logical.Node, ls *scope, j *sqlparse.Join, d *sqlparse.DerivedTable,
+) (logical.Node, *scope, error) {
+	if j.Kind == sqlparse.RightJoin || j.Kind == sqlparse.FullJoin || j.Natural || len(j.Using) > 0 {
+		return nil, nil, b.report.Errorf(d.Pos, errs.Meaning, "unsupported-syntax", 1235,
+			"not supported: LATERAL with RIGHT, FULL or NATURAL JOIN or USING").
+			WithHint("write LEFT JOIN or JOIN, with ON")
+	}
+
+	var rs *scope
+	n, params, err := b.names.withOuter(clause{name: "LATERAL", scope: ls}, func() (logical.Node, error) {
+		n, s, err := b.bindDerived(d.Query, d.Alias, d.Columns, d.Pos)
+		rs = s
+		return n, err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := b.checkUniqueTables(ls, rs, d.Pos); err != nil {
+		return nil, nil, err
+	}
+
+	right, on, err := b.decorrelator.UnnestLateral(left, &decorrelate.Subquery{Plan: n, Params: params, Pos: d.Pos})
+	if err != nil {
+		return nil, nil, err
+	}
+
+	both := &scope{cols: append(ls.cols[:len(ls.cols):len(ls.cols)], rs.cols...)}
+	subs := &decorrelate.Subqueries{}
+	own, _, err := b.joinCondition(j, ls, rs, both, nil, subs)
+	if err != nil {
+		return nil, nil, err
+	}
+	if own != nil && decorrelate.HasSubquery(own) {
+		return nil, nil, b.report.Unsupported(j.On.Position(), "a subquery in ON of a LATERAL query")
+	}
+
+	kind := logical.InnerJoin
+	if j.Kind == sqlparse.LeftJoin {
+		kind = logical.LeftJoin
+	}
+
+	width := len(left.Fields()) + len(n.Fields())
+	out := logical.Identity(&logical.Join{Kind: kind, Left: left, Right: right, On: logical.And(append(on, own)...)})
+	out.Exprs, out.Names = out.Exprs[:width], out.Names[:width]
+	return out, both, nil
+}

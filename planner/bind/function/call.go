@@ -1,0 +1,127 @@
+package function
+
+import (
+	"errors"
+
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// BindCall binds a scalar function or an operator. args are the bound e.Args; the slice may be modified.
+func (b *Binder) BindCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error) {
+	if e.Operator {
+		switch e.Name {
+		case "||":
+			return b.bindConcat(e, args)
+		case "at time zone":
+			return b.bindAtTimeZone(e, args)
+		case "xor":
+			return exclusiveOr(args)
+		}
+	}
+
+	if e.Unit != "" {
+		args = withUnitArg(e, args)
+	}
+	out, err := b.numericCall(e, args)
+	if err != nil {
+		return nil, b.callError(e, err)
+	}
+	return out, nil
+}
+
+// numericCall binds a call and applies the numeric rules that depend on the statement.
+func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error) {
+	switch {
+	case e.Name == "least" || e.Name == "greatest":
+		b.checkLeastGreatest(e, args)
+	case e.Name == "^":
+		b.report.WarnOnce(e.Pos, "caret-is-xor",
+			"^ is the exclusive OR of bits, as in MySQL; write POWER(a, b) for a power")
+	case e.Name == "try" && len(args) == 1: // folding is bottom-up and would not see the TRY
+		args[0] = expr.Fold(args[0], b.env.InTry())
+	}
+
+	b.CheckJSONComparison(e.Pos, e.Name, args)
+	out, err := b.resolveCall(e, args)
+	if err != nil {
+		return nil, err
+	}
+	if e.Name == "try_strptime" { // NULL is intended, so it must not warn
+		return expr.NewCall("try", expr.Fold(out, b.env.InTry()))
+	}
+	return expr.KeepDigits(out, b.divIncrement), nil
+}
+
+// resolveCall picks the rewrite, macro or built-in for a call and checks its arguments for likely mistakes.
+func (b *Binder) resolveCall(e *sqlparse.Call, args []expr.Expr) (out expr.Expr, err error) {
+	if days := ageIdiom(e, args); days != nil {
+		b.report.Retract(e.Args[0].Position(), "date-arithmetic")
+		b.report.WarnOnce(e.Pos, "date-as-number",
+			"(date - date) / 10000 is taken as MySQL's idiom for years and computes with "+
+				"the digits YYYYMMDD; write TIMESTAMPDIFF(YEAR, a, b) for years, DATEDIFF(b, a) / 10000 for days")
+		if args[0], err = b.expandSQL("(x + 0) - (y + 0)", []string{"x", "y"}, days.Operands...); err != nil {
+			return nil, err
+		}
+	}
+
+	switch e.Name {
+	case "multiif":
+		out, err = multiIf(args)
+	case "convert", "try_convert":
+		out, err = b.bindConvert(e, args)
+	case "datepart", "datename":
+		out, err = b.bindDatePart(e, args)
+	default:
+		out, err = b.callByName(e.Name, args)
+	}
+
+	if err != nil {
+		return nil, err
+	}
+
+	b.checkDateNumbers(e, args, out)
+	b.checkTextPatterns(e, args)
+	return out, b.checkDateConstants(e, args)
+}
+
+// ageIdiom recognizes (date - date) / 10000, a MySQL idiom for age in years, and returns the subtraction.
+func ageIdiom(e *sqlparse.Call, args []expr.Expr) *expr.Call {
+	if e.Name != "/" && e.Name != "div" || len(args) != 2 {
+		return nil
+	}
+
+	written, _ := e.Args[0].(*sqlparse.Call)
+	days, _ := args[0].(*expr.Call)
+	by, _ := e.Args[1].(*sqlparse.Literal)
+	if written == nil || written.Name != "-" || days == nil || days.Name != "datediff" {
+		return nil
+	}
+	if by == nil || by.Text != "10000" {
+		return nil
+	}
+	return days
+}
+
+// callError suggests alternatives to an unknown function, or points the error at the offending argument.
+func (b *Binder) callError(e *sqlparse.Call, err error) error {
+	if k := errs.As(err); k != nil && k.Code == "unknown-function" {
+		if form := replacementHints[e.Name]; form != "" {
+			k.WithHint("%s", form)
+		} else {
+			near := sqlparse.Nearest(e.Name, functionNames())
+			k.Suggest(near[:min(1, len(near))]...)
+		}
+	}
+	if m, ok := errors.AsType[*expr.Misfit](err); ok {
+		at := m.At
+		if e.Unit != "" && e.Name != "date_add" && e.Name != "date_sub" {
+			at-- // the unit was prepended to the arguments
+		}
+		if at >= 0 && at < len(e.Args) {
+			return b.report.Locate(err, e.Args[at].Position())
+		}
+	}
+	return b.report.Locate(err, e.Pos)
+}

@@ -1,0 +1,147 @@
+package bind
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/planner/decorrelate"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// queryBinder binds whole queries: SELECT, set operations and VALUES.
+type queryBinder struct {
+	*statement
+	from   *fromBinder
+	ctes   *cteBinder
+	values valuesBinder
+}
+
+// newQueryBinder completes st and connects the binders that work on it.
+func newQueryBinder(st *statement, cat *catalog) *queryBinder {
+	st.session.report = st.report
+	st.session.inView = len(st.viewStack) > 0
+	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
+	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement())
+	st.decorrelator = decorrelate.New(st.report, st.env, &st.totals.params)
+
+	views := &viewBinder{statement: st, catalog: cat, bindNested: bindViewQuery}
+	tables := &tableBinder{statement: st, catalog: cat, views: views}
+	ctes := &cteBinder{statement: st, materialized: map[*sqlparse.CTE]logical.Node{}}
+	from := &fromBinder{statement: st, tables: tables, ctes: ctes, joins: joinBinder{st}, pivots: pivotBinder{st}}
+	b := &queryBinder{statement: st, from: from, ctes: ctes, values: valuesBinder{st}}
+
+	st.bindExpr = newExprBinder(st).bindLocated
+	st.bindQuery = b.bindBounded
+	return b
+}
+
+func bindViewQuery(st *statement, cat *catalog, q sqlparse.Query) (logical.Node, error) {
+	return newQueryBinder(st, cat).bindUnrounded(q)
+}
+
+// maxNodes limits the size of a plan. Decorrelation can copy the outer query at each level, so plans can grow
+// exponentially.
+const maxNodes = 20_000
+
+// bindUnrounded binds a top-level query. The caller must lower its quotients.
+func (b *queryBinder) bindUnrounded(q sqlparse.Query) (logical.Node, error) {
+	n, err := b.bindQuery(q)
+	if err != nil {
+		return nil, err
+	}
+	return b.intervalsAsText(n), nil
+}
+
+func (b *queryBinder) bindBounded(q sqlparse.Query) (logical.Node, error) {
+	n, err := b.dispatchQuery(q)
+	if err == nil && logical.ExceedsSize(n, maxNodes) {
+		return nil, b.report.Errorf(sqlparse.Pos{}, errs.TooLarge, "too-deep", 3064,
+			"the statement needs more than %d steps, counting each use of a subquery or common table expression",
+			maxNodes)
+	}
+	return n, err
+}
+
+func (b *queryBinder) dispatchQuery(q sqlparse.Query) (logical.Node, error) {
+	switch q := q.(type) {
+	case *sqlparse.Select:
+		return b.bindSelect(q)
+	case *sqlparse.SetOperation:
+		return b.bindSetOperation(q)
+	case *sqlparse.Rows:
+		return b.values.bindValues(q)
+	}
+	return nil, fmt.Errorf("BUG: no binding for %T", q)
+}
+
+func (b *queryBinder) bindSelect(q *sqlparse.Select) (logical.Node, error) {
+	if len(q.Into) > 0 {
+		return nil, b.report.Errorf(q.Into[0].Pos, errs.Meaning, "misplaced-into", 3954,
+			"INTO is only allowed in a top-level query")
+	}
+	restore := b.ctes.declareCTEs(q.With)
+	defer restore()
+	n, columns, err := b.from.bindFrom(q.From)
+	if err != nil {
+		return nil, err
+	}
+	return bindClauses(b.statement, q, n, columns)
+}
+
+// bindSetOperation binds UNION, INTERSECT and EXCEPT. The first query names the columns; types are unified like the
+// branches of a CASE.
+func (b *queryBinder) bindSetOperation(q *sqlparse.SetOperation) (logical.Node, error) {
+	restore := b.ctes.declareCTEs(q.With)
+	defer restore()
+	if b.depth++; b.depth > maxQueryDepth {
+		return nil, b.report.Errorf(q.Pos, errs.TooLarge, "too-deep", 3064,
+			"more than %d queries are combined by UNION or nested", maxQueryDepth)
+	}
+	defer func() { b.depth-- }()
+
+	left, err := b.bindQuery(q.Left)
+	if err != nil {
+		return nil, err
+	}
+
+	right, err := b.bindQuery(q.Right)
+	if err != nil {
+		return nil, err
+	}
+
+	n, err := planSetOperation(b.report, q, left, right)
+	if err != nil {
+		return nil, err
+	}
+	return orderAndLimit(b.statement, n, q.OrderBy, q.Limit, q.Pos)
+}
+
+// intervalsAsText casts interval result columns to text, because output formats, tables and sessions have no interval
+// type. Views preserve the type for the query that reads them.
+func (b *queryBinder) intervalsAsText(n logical.Node) logical.Node {
+	fields := n.Fields()
+	var p logical.Project
+	for i, f := range fields {
+		p.AddColumn(&expr.Column{Index: i, Name: f.Name, Typ: f.Type}, f.Name)
+	}
+
+	if len(b.viewStack) > 0 || !slices.ContainsFunc(logical.ExprTypes(p.Exprs), schema.Type.IsInterval) {
+		return n
+	}
+
+	for i, f := range fields {
+		if f.Type.IsInterval() {
+			p.Exprs[i] = &expr.Cast{Operand: p.Exprs[i], To: schema.TypeVarchar}
+			b.report.WarnOnce(sqlparse.Pos{}, "interval-as-text",
+				fmt.Sprintf("column %q is an interval, which MySQL does not "+
+					"have, and is given as text; EXTRACT(EPOCH FROM x) gives its seconds", f.Name))
+		}
+	}
+	p.Input = n
+	return &p
+}

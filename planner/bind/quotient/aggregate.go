@@ -1,0 +1,148 @@
+package quotient
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// lowerAggregate groups quotients by their fractions, since different ones may show the same digits.
+func lowerAggregate(n *logical.Aggregate, wanted []int) logical.Node {
+	d := newExprLowering(len(n.Input.Fields()), nil)
+	own := logical.ColumnRefs(n)
+	out := &logical.Aggregate{Keys: slices.Clone(n.Keys), Names: slices.Clone(n.Names), Sets: slices.Clone(n.Sets)}
+	outputs := make([]loweredColumn, len(n.Keys))
+	for i, key := range n.Keys {
+		out.Keys[i], outputs[i].shown = d.Value(key), d.Value(own[i])
+		if !slices.Contains(wanted, i) && expr.ShownIdentifies(key) {
+			continue
+		}
+
+		added := &expr.Column{Index: len(out.Keys), Name: exactName(n.Names[i]), Typ: schema.TypeBinary}
+		out.Keys = append(out.Keys, d.Fraction(key))
+		out.Names = append(out.Names, added.Name)
+		outputs[i].fraction = added
+		for k, set := range out.Sets {
+			if slices.Contains(set, i) {
+				out.Sets[k] = append(slices.Clone(set), added.Index)
+			}
+		}
+	}
+	if n.Sets != nil {
+		outputs = append(outputs, loweredColumn{
+			shown: logical.ShiftColumns(own[len(n.Keys)], len(out.Keys)-len(n.Keys)),
+		})
+	}
+
+	add := func(c logical.Call) expr.Expr {
+		k := slices.IndexFunc(out.Calls, func(o logical.Call) bool { return logical.EqualCalls(o, c) })
+		if k < 0 {
+			k = len(out.Calls)
+			out.Calls = append(out.Calls, c)
+		}
+		return &expr.Column{Index: callBase + k, Name: out.Calls[k].Name, Typ: c.Spec.Result}
+	}
+	for _, c := range n.Calls {
+		outputs = append(outputs, callLowering{d, c, add}.lowerCall(slices.Contains(wanted, len(outputs))))
+	}
+	out.Input = withFractions(n.Input, d.wanted)
+	return projectLowered(n, out, len(out.Calls), outputs, wanted)
+}
+
+// callLowering expresses one aggregate, with or without OVER, by aggregates of plain types.
+type callLowering struct {
+	*exprLowering
+	call logical.Call
+	add  func(logical.Call) expr.Expr // computes an aggregate and returns its column
+}
+
+const (
+	// summableScale is the largest scale whose SUM has 16 integer digits. Above it, AVG is already precise enough.
+	summableScale = decimal.MaxDigits - 16
+	// sampleDigits is the number of extra decimals for aggregates that store their input values.
+	sampleDigits = 10
+)
+
+func (l callLowering) lowerCall(fractionWanted bool) loweredColumn {
+	spec, args := l.call.Spec, l.call.Args
+	if !spec.Result.Unrounded {
+		return loweredColumn{shown: l.addOriginal(nil)}
+	}
+
+	arg, t := args[0], args[0].Type()
+	var exact expr.Expr
+	switch summed := spec.Name == "sum" || spec.Name == "avg"; {
+	case !t.Unrounded && !fractionWanted &&
+		ResolveShown(spec, logical.ExprTypes(args)).Result == expr.Shown(spec.Result):
+		return loweredColumn{shown: l.addOriginal(nil)}
+	case !t.Unrounded && t.Scale > summableScale:
+		exact = l.addOriginal(nil)
+	case !t.Unrounded:
+		exact = expr.DivideExactly(l.addAuxiliary("sum", l.Value(arg)), l.addAuxiliary("count", l.Value(arg)))
+	case summed && !spec.Distinct:
+		rounded, residue := expr.SplitFraction(l.Fraction(arg), t)
+		count := l.addAuxiliary("count", residue)
+		if exact = expr.SumOfFractions(l.addAuxiliary("sum", rounded), l.addAuxiliary("sum", residue),
+			count); spec.Name == "avg" {
+			exact = expr.DivideExactly(exact, count)
+		}
+	case summed || spec.Result != t: // DISTINCT, or an interpolated percentile
+		exact = l.addOriginal(l.castTo(arg, expr.Finer(t, min(int(t.Scale)+sampleDigits, summableScale-4))))
+	case !fractionWanted && spec.Name != "mode": // it picks one value by order, which commutes with rounding
+		return loweredColumn{shown: l.addOriginal(nil)}
+	default:
+		exact = l.addOriginal(l.Fraction(arg))
+	}
+	return loweredColumn{expr.RoundFraction(exact, spec.Result), l.Fraction(exact)}
+}
+
+// addOriginal adds the original aggregate. If first is not nil, it replaces the first argument.
+func (l callLowering) addOriginal(first expr.Expr) expr.Expr {
+	spec := l.call.Spec
+	args := slices.Clone(l.call.Args)
+	countsValues := spec.Name == "count" && spec.Distinct || spec.Name == "approx_count_distinct"
+	for i, a := range args {
+		ordersRows := i >= len(args)-len(spec.Order) || i == 1 && (spec.Name == "arg_min" || spec.Name == "arg_max")
+		switch {
+		case i == 0 && first != nil:
+			args[i] = first
+		case a.Type().Unrounded && ordersRows, countsValues && !expr.ShownIdentifies(a):
+			args[i] = l.Fraction(a)
+		case a.Type().Unrounded && spec.Result.Kind == schema.Double:
+			args[i] = l.castTo(a, schema.TypeDouble)
+		default:
+			args[i] = l.Value(a)
+		}
+	}
+
+	spec = ResolveShown(spec, logical.ExprTypes(args))
+	for i, a := range args {
+		if a.Type() != spec.Args[i] {
+			args[i] = l.castTo(a, spec.Args[i])
+		}
+	}
+	return l.add(logical.Call{Spec: spec, Args: args, Name: l.call.Name})
+}
+
+// addAuxiliary adds an auxiliary aggregate over the same rows.
+func (l callLowering) addAuxiliary(name string, args ...expr.Expr) expr.Expr {
+	spec := ResolveShown(aggregate.Spec{Name: name, Distinct: l.call.Spec.Distinct}, logical.ExprTypes(args))
+	return l.add(logical.Call{Spec: spec, Args: args, Name: logical.FormatCall(spec, args)})
+}
+
+// ResolveShown resolves an aggregate again for the displayed (rounded) forms of the given argument types.
+func ResolveShown(spec aggregate.Spec, args []schema.Type) aggregate.Spec {
+	shown := make([]schema.Type, len(args))
+	for i, t := range args {
+		shown[i] = expr.Shown(t)
+	}
+	out, err := aggregate.Resolve(spec.Name, shown, spec.Distinct, spec.Params, spec.Order)
+	if err != nil {
+		panic("BUG: lower an aggregate: " + err.Error())
+	}
+	return out
+}

@@ -1,0 +1,107 @@
+package bind
+
+import (
+	"strings"
+
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+func (s *selectBinder) bindSelectList() error {
+	s.subs.Aliases = s.lookupAlias
+	for _, it := range s.query.Items {
+		if it.Star {
+			if err := s.bindStar(it); err != nil {
+				return err
+			}
+			continue
+		}
+
+		c := clause{name: "SELECT", scope: s.scope, aggs: &s.aggs, windows: &s.windows, subs: &s.subs}
+		if s.query.Alone != "" {
+			c = clause{name: s.query.Alone, scope: s.scope, subs: &s.subs}
+		}
+
+		e, err := s.bindExpr(c, it.Expr)
+		if err != nil {
+			return s.hintAlias(err)
+		}
+		if it.Alias == "" && s.query.Alone == "" && looksLikeHeader(it.Text) {
+			s.names.warnQuotedConstant(s.scope, it.Expr)
+		}
+		s.items = append(s.items, selectItem{s.fold(e), itemName(it), it.Expr.Position()})
+	}
+	return nil
+}
+
+// itemName names a result column as MySQL does: by its alias, column name, string value or SQL text.
+func itemName(it sqlparse.SelectItem) string {
+	if it.Alias != "" {
+		return it.Alias
+	}
+
+	switch e := it.Expr.(type) {
+	case *sqlparse.Column:
+		return e.Name
+	case *sqlparse.Literal:
+		if e.Kind == sqlparse.StringLiteral {
+			return e.Text
+		}
+	}
+
+	if it.Text != "" {
+		return it.Text
+	}
+	return "?column?"
+}
+
+func (s *selectBinder) bindStar(it sqlparse.SelectItem) error {
+	if it.Table != "" && !s.scope.hasTable(it.Table) {
+		return s.names.unknownColumn(s.scope, &sqlparse.Column{Pos: it.Pos, Table: it.Table, Name: "*"})
+	}
+	if len(s.scope.cols) == 0 {
+		return s.report.Errorf(it.Pos, errs.Meaning, "no-tables", 1096, "SELECT * needs a FROM")
+	}
+
+	all := s.scope.expandStar(it.Table)
+	without, err := s.excludedColumns(it, all)
+	if err != nil {
+		return err
+	}
+
+	for _, i := range all {
+		if without[i] {
+			continue
+		}
+		c := s.scope.cols[i]
+		e := &expr.Column{Index: i, Name: c.name, Typ: c.typ}
+		s.names.positions[e] = it.Pos
+		s.items = append(s.items, selectItem{e, c.name, it.Pos})
+	}
+	return nil
+}
+
+// excludedColumns returns the ordinals that * EXCEPT excludes. Every name must match a column.
+func (s *selectBinder) excludedColumns(it sqlparse.SelectItem, all []int) (map[int]bool, error) {
+	out := map[int]bool{}
+	for _, name := range it.Except {
+		found := false
+		var names []string
+		for _, i := range all {
+			names = append(names, s.scope.cols[i].name)
+			if strings.EqualFold(s.scope.cols[i].name, name) {
+				out[i], found = true, true
+			}
+		}
+		if !found {
+			return nil, s.report.Errorf(it.Pos, errs.Meaning, "unknown-column", 1054, "* has no column %q to leave out",
+				name).Suggest(sqlparse.Nearest(name, names)...)
+		}
+	}
+
+	if len(all) > 0 && len(out) == len(all) {
+		return nil, s.report.Errorf(it.Pos, errs.Meaning, "no-columns", 1054, "* EXCEPT leaves no column")
+	}
+	return out, nil
+}

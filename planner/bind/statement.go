@@ -1,0 +1,77 @@
+package bind
+
+import (
+	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/planner/bind/quotient"
+	"github.com/assaydb/assay/planner/decorrelate"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Runner executes a plan during binding and returns its rows.
+type Runner func(logical.Node) ([][]schema.Value, error)
+
+// maxQueryDepth limits the nesting of derived tables, CTEs, subqueries and set operations.
+const maxQueryDepth = 50
+
+// statement is the context that all binders of one SQL text share. Each view has its own text, and so its own
+// statement.
+type statement struct {
+	report    *diag.Reporter
+	env       *expr.Env
+	session   session
+	run       Runner
+	totals    *statementTotals
+	viewStack []string // views being expanded, outermost first
+
+	depth         int // current query nesting
+	derivedTables int // bound so far
+
+	// The remaining fields are set by newQueryBinder.
+	names        *resolver
+	functions    *function.Binder
+	decorrelator *decorrelate.Decorrelator
+
+	// Expressions and queries nest. These two are how a specialized binder calls back into the dispatchers.
+	bindExpr  func(clause, sqlparse.Expr) (expr.Expr, error)
+	bindQuery func(sqlparse.Query) (logical.Node, error)
+}
+
+// statementTotals holds the counters that a statement shares with its views.
+type statementTotals struct {
+	tables int
+	params decorrelate.ParamIDs
+}
+
+func (st *statement) bindExprs(c clause, list []sqlparse.Expr) ([]expr.Expr, error) {
+	out := make([]expr.Expr, len(list))
+	for i, e := range list {
+		var err error
+		if out[i], err = st.bindExpr(c, e); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// fold evaluates constant subexpressions. One that fails is left in place, so it fails only if a row reaches it.
+func (st *statement) fold(e expr.Expr) expr.Expr { return expr.Fold(e, st.env) }
+
+// foldToLiteral is fold for contexts that require a literal. A quotient is rounded to MySQL's internal scale.
+func (st *statement) foldToLiteral(e expr.Expr) expr.Expr {
+	if e = st.fold(e); len(e.Args()) > 0 {
+		e = quotient.WithGuardDigits(e)
+	}
+	return st.fold(expr.Rounded(e))
+}
+
+// withConcreteType makes an untyped NULL a VARCHAR, which every output format supports.
+func withConcreteType(e expr.Expr) expr.Expr {
+	if e.Type().Kind == schema.Null {
+		return &expr.Literal{Value: schema.NullValue(schema.TypeVarchar)}
+	}
+	return e
+}

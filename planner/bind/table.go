@@ -1,0 +1,209 @@
+package bind
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// tableBinder resolves names of tables, views and system tables.
+type tableBinder struct {
+	*statement
+	catalog *catalog
+	views   *viewBinder
+}
+
+// bindTableName resolves a table name to a plan and its columns. Every Scan originates here, so the access policy
+// cannot be bypassed.
+func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope, error) {
+	if t.Sample != nil {
+		all := *t
+		all.Sample = nil
+		n, s, err := b.bindTableName(&all)
+		if err == nil {
+			n, err = b.applySample(n, t.Sample)
+		}
+		return n, s, err
+	}
+	if t.AsOf != nil {
+		return b.bindAsOf(t)
+	}
+
+	database := t.Database
+	if database == "" {
+		database = b.session.currentDatabase()
+	}
+
+	alias := cmp.Or(t.Alias, t.Name)
+	if err := b.countTable(t.Pos); err != nil {
+		return nil, nil, err
+	}
+	if strings.EqualFold(database, system.InformationSchema) {
+		return b.bindInformationTable(t, alias)
+	}
+	if !strings.EqualFold(database, system.Database) {
+		e := b.report.Errorf(t.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", database)
+		return nil, nil, e.WithHint("the databases are %s and %s", system.Database, system.InformationSchema)
+	}
+
+	if b.catalog.isSystemTable(t.Name) {
+		if b.catalog.version != 0 {
+			return nil, nil, b.report.Errorf(t.Pos, errs.Meaning, "unsupported-syntax", 1235,
+				"not supported: AS OF with the system table %q", t.Name)
+		}
+		return b.bindSystemTable(t, alias)
+	}
+	if v, ok := b.catalog.snapshot.View(t.Name); ok {
+		return b.bindView(v, t, alias)
+	}
+
+	table, access, err := b.findTable(t.Name, t.Pos)
+	if err != nil {
+		return nil, nil, err
+	}
+	return b.catalog.newScan(table, access, alias)
+}
+
+// findTable returns a table that the principal may see.
+func (b *tableBinder) findTable(name string, pos sqlparse.Pos) (*schema.Table, Access, error) {
+	if table, ok := b.catalog.snapshot.Table(name); ok {
+		access, err := b.catalog.policy.Access(b.catalog.principal, table)
+		if err != nil {
+			return nil, Access{}, err
+		}
+		if access.Visible {
+			return table, access, nil
+		}
+		b.catalog.denied = true
+	}
+	return nil, Access{}, b.unknownTable(name, pos)
+}
+
+func (b *tableBinder) unknownTable(name string, pos sqlparse.Pos) error {
+	e := b.report.Errorf(pos, errs.NotFound, "unknown-table", 1146, "there is no table %q", name)
+	if len(b.viewStack) > 0 {
+		return e // suggestions are of no use to the reader of a view
+	}
+	if at := strings.LastIndexByte(name, '.'); at > 0 && slices.Contains(b.visibleNames(), name[at+1:]) {
+		return e.WithHint("write `%s`: there are no projects or datasets", name[at+1:])
+	}
+	return e.Suggest(sqlparse.Nearest(name, b.visibleNames())...)
+}
+
+func (b *tableBinder) visibleNames() []string {
+	var out []string
+	for _, t := range b.catalog.visibleTables() {
+		out = append(out, t.Name)
+	}
+	for _, v := range b.views.visibleViews() {
+		out = append(out, v.Name)
+	}
+	return out
+}
+
+// countTable enforces maxTables.
+func (b *tableBinder) countTable(p sqlparse.Pos) error {
+	if b.totals.tables++; b.totals.tables > maxTables {
+		return b.report.Errorf(p, errs.TooLarge, "too-many-tables", 1116,
+			"the statement reads more than %d tables, including tables in views", maxTables)
+	}
+	return nil
+}
+
+// bindView binds a reference to a view.
+func (b *tableBinder) bindView(v *schema.Table, t *sqlparse.TableName, alias string) (logical.Node, *scope, error) {
+	n, hidden, err := b.views.expandView(v, t.Pos)
+	if hidden {
+		return nil, nil, b.unknownTable(t.Name, t.Pos)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	s := &scope{}
+	for i, f := range n.Fields() {
+		s.addColumn(alias, v.Columns[i].Name, f.Type, false)
+	}
+	return n, s, nil
+}
+
+// bindInformationTable binds a table of information_schema.
+func (b *tableBinder) bindInformationTable(t *sqlparse.TableName, alias string) (logical.Node, *scope, error) {
+	columns := system.InformationColumns(t.Name)
+	if columns == nil {
+		e := b.report.Errorf(t.Pos, errs.NotFound, "unknown-table", 1146, "there is no table %q in %s",
+			t.Name, system.InformationSchema)
+		return nil, nil, e.Suggest(sqlparse.Nearest(t.Name, system.InformationTables())...)
+	}
+	s := newScope(alias, columns)
+	return &logical.Values{Columns: columns, Source: system.InformationSchema + "." + strings.ToLower(t.Name)}, s, nil
+}
+
+// bindSystemTable binds a system table. Its rows are filled in after predicate pushdown.
+func (b *tableBinder) bindSystemTable(t *sqlparse.TableName, alias string) (logical.Node, *scope, error) {
+	v := &logical.Values{Columns: system.Columns(t.Name), Source: strings.ToLower(t.Name)}
+	s := newScope(alias, v.Columns)
+	return v, s, nil
+}
+
+// bindAsOf binds a table against an earlier snapshot.
+func (b *tableBinder) bindAsOf(t *sqlparse.TableName) (logical.Node, *scope, error) {
+	if b.catalog.past == nil || b.catalog.version != 0 {
+		return nil, nil, b.report.Errorf(t.AsOf.Pos, errs.Meaning, "unsupported-syntax", 1235,
+			"not supported: AS OF here")
+	}
+
+	at, err := b.evalAsOf(t.AsOf)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	tables, version, err := b.catalog.past(at, t.AsOf.Time)
+	if err != nil {
+		return nil, nil, b.report.Locate(err, t.AsOf.Pos)
+	}
+
+	now := b.catalog.snapshot
+	b.catalog.snapshot, b.catalog.version = tables, version
+	defer func() { b.catalog.snapshot, b.catalog.version = now, 0 }()
+
+	then := *t
+	then.AsOf = nil
+	n, s, err := b.bindTableName(&then)
+	if e := errs.As(err); e != nil && e.Code == "unknown-table" {
+		e.WithHint("the table did not exist at catalog index %d", version)
+	}
+	return n, s, err
+}
+
+// evalAsOf evaluates the operand of AS OF: a catalog index or Unix microseconds.
+func (b *tableBinder) evalAsOf(a *sqlparse.AsOf) (int64, error) {
+	e, err := b.bindExpr(clause{name: "AS OF", scope: &scope{}}, a.At)
+	if err != nil {
+		return 0, err
+	}
+
+	to := schema.TypeInt64
+	if a.Time {
+		to = schema.TypeTimestamp
+	}
+	if e, err = expr.NewCast(e, to, false); err != nil {
+		return 0, b.report.Locate(err, a.At.Position())
+	}
+
+	l, ok := b.fold(e).(*expr.Literal)
+	if !ok || l.Value.Null || !a.Time && l.Value.I < 1 {
+		what := "VERSION AS OF needs a catalog index, which starts at 1"
+		if a.Time {
+			what = "TIMESTAMP AS OF needs a time"
+		}
+		return 0, b.report.Errorf(a.At.Position(), errs.Meaning, "bad-as-of", 1210, "%s", what)
+	}
+	return l.Value.I, nil
+}

@@ -1,0 +1,78 @@
+package logical
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/window"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// pushWindow moves conjuncts that read only partition keys below the window, since they keep or drop whole partitions.
+// A bound on the row number stays above, but also lets the operator cut each partition short.
+func pushWindow(n *Window, cond expr.Expr, env *expr.Env) Node {
+	width := len(n.Input.Fields())
+	var below, above []expr.Expr
+	first := n.First
+	for _, c := range expr.Conjuncts(cond) {
+		cols := expr.Columns(c)
+		if len(cols) > 0 && !slices.ContainsFunc(cols, func(k int) bool { return !slices.Contains(n.Partition, k) }) {
+			below = append(below, c)
+			continue
+		}
+		above = append(above, c)
+		if f, ok := n.rankBound(c, width); ok &&
+			(first.By == window.AllRows || first.By == f.By && f.Rows < first.Rows) {
+			first = f
+		}
+	}
+
+	out := n.WithInput(n.Input)
+	out.First = first
+	if len(below) > 0 {
+		out.Input = push(n.Input, And(below...), env)
+	}
+	if len(above) > 0 {
+		return &Filter{out, And(above...)}
+	}
+	return out
+}
+
+// rankBound recognizes bounds such as ROW_NUMBER() <= 3, also on RANK and DENSE_RANK. Later rows can be dropped unless
+// a call of the node reads them. A cut by ROW_NUMBER may separate peers.
+func (n *Window) rankBound(c expr.Expr, width int) (window.First, bool) {
+	call, ok := c.(*expr.Call)
+	if !ok || len(call.Operands) != 2 {
+		return window.First{}, false
+	}
+
+	name := call.Name
+	x := call.Operands[0]
+	y := call.Operands[1]
+	if _, ok := x.(*expr.Literal); ok {
+		x, y = y, x
+		name = map[string]string{">": "<", ">=": "<=", "=": "="}[name]
+	}
+
+	col, isColumn := x.(*expr.Column)
+	l, isLiteral := y.(*expr.Literal)
+	if !isColumn || !isLiteral || col.Index < width || l.Value.Null || l.Value.Type.Kind != schema.Int64 {
+		return window.First{}, false
+	}
+
+	rows := l.Value.I
+	switch name {
+	case "=", "<=":
+	case "<":
+		rows--
+	default:
+		return window.First{}, false
+	}
+
+	f := window.First{By: window.FirstKindOf(n.Calls[col.Index-width].Spec.Name), Rows: max(rows, 0)}
+	reach := window.ReachesPeers
+	if f.By == window.FirstByNumber {
+		reach = window.ReachesRow
+	}
+	return f, f.By != window.AllRows && n.maxReach() <= reach
+}

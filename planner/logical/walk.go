@@ -1,0 +1,75 @@
+package logical
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// MapInputs returns a copy of n with f applied to each input. Leaves are returned unchanged.
+func MapInputs(n Node, f func(Node) Node) Node {
+	switch n := n.(type) {
+	case *Filter:
+		return &Filter{f(n.Input), n.Cond}
+	case *Project:
+		return &Project{f(n.Input), n.Exprs, n.Names}
+	case *Aggregate:
+		return &Aggregate{f(n.Input), n.Keys, n.Names, n.Calls, n.Sets}
+	case *Sort:
+		return &Sort{f(n.Input), n.Keys, n.Count, n.Offset, n.Ties}
+	case *Window:
+		return n.WithInput(f(n.Input))
+	case *Limit:
+		return &Limit{f(n.Input), n.Count, n.Offset}
+	case *Distinct:
+		return &Distinct{f(n.Input)}
+	case *Union:
+		return n.mapBranches(f)
+	case *Join:
+		return &Join{n.Kind, f(n.Left), f(n.Right), n.On}
+	case *Shared:
+		return &Shared{f(n.Input), n.Group, n.used}
+	}
+	return n
+}
+
+// Replace rewrites a plan by applying f to every node, inputs first.
+func Replace(n Node, f func(Node) Node) Node {
+	return f(MapInputs(n, func(in Node) Node { return Replace(in, f) }))
+}
+
+// Expressions returns the expressions that n evaluates over its inputs.
+func Expressions(n Node) []expr.Expr {
+	switch n := n.(type) {
+	case *Filter:
+		return []expr.Expr{n.Cond}
+	case *Project:
+		return n.Exprs
+	case *Join:
+		if n.On != nil {
+			return []expr.Expr{n.On}
+		}
+	case *Aggregate:
+		out := slices.Clone(n.Keys)
+		for _, c := range n.Calls {
+			out = append(out, c.Args...)
+		}
+		return out
+	}
+	return nil
+}
+
+// ExceedsSize reports whether a plan has more than limit nodes. It stops counting at the limit.
+func ExceedsSize(n Node, limit int) bool {
+	var visit func(n Node)
+	visit = func(n Node) {
+		if limit--; limit < 0 {
+			return
+		}
+		for _, in := range n.Inputs() {
+			visit(in)
+		}
+	}
+	visit(n)
+	return limit < 0
+}

@@ -88,8 +88,8 @@ func (op *compactOp) readInputs() error {
 		seen[k] = true
 		e, _ := op.state.entries.Get(k)
 		offset, present := op.state.groups.Get(groupKey{op.partitionNumber, k.seq})
-		if _, compacted := op.state.compacted.Get(groupKey{op.partitionNumber, k.seq}); !present || compacted ||
-			e.removed != 0 {
+		_, compacted := op.state.compacted.Get(groupKey{op.partitionNumber, k.seq})
+		if !present || compacted || e.removed != 0 {
 			return op.errStale(id)
 		}
 

@@ -98,6 +98,6 @@ func checkAttached(t *testing.T, snap *catalog.Snapshot, table uint32) {
 		}
 	}
 	if n != 1 {
-		t.Errorf("%d segments in force", n)
+		t.Errorf("%d live segments", n)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
 
 // samples holds one command of each kind, with every field set somewhere.
 func samples() map[string]catalog.Command {

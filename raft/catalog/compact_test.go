@@ -105,7 +105,7 @@ func TestReplaceWithinACompaction(t *testing.T) {
 	apply(t, m, apart)
 	wantLiveRows(t, m.Snapshot(), 10, 12, 21)
 	if _, segments := rowsOf(m.Snapshot()); len(segments) != 2 {
-		t.Errorf("a segment without a row in force is shown: %v", segments)
+		t.Errorf("a segment without a live row is shown: %v", segments)
 	}
 	apply(t, m, &catalog.RevertDelivery{Delivery: id(21), At: 9 * day})
 	wantLiveRows(t, m.Snapshot(), 10, 11, 12)

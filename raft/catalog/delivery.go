@@ -24,7 +24,7 @@ type Delivery struct {
 	Ledger      Ledger        // zero before format version 2
 	Amends      schema.ID     // the delivery whose rejects this one corrects, if any
 	Changed     schema.ID     // the change that produced this rewrite; zero for a load
-	Gone        int64         // rows deleted by statements: RecordsIn = Accepted + Gone + Rejected
+	Gone        int64         // rows deleted by statements: RecordsIn = Accepted + Deleted + Rejected
 	ColumnBytes []ColumnBytes // stored bytes per column, for estimates
 
 	Files    []File      // statistics, rejects, receipt
@@ -41,8 +41,8 @@ type Delivery struct {
 }
 
 // Ledger accounts for every byte of a delivery's text, measured after decoding to UTF-8: Text = Accepted + Rejected +
-// Aside. Line terminators count towards their record. Aside covers byte order marks, headers, blank lines, the preamble
-// and the trailer.
+// Skipped. Line terminators count towards their record. Skipped covers byte order marks, headers, blank lines, the
+// preamble and the trailer.
 type Ledger struct {
 	Text, Accepted, Rejected, Aside int64 // bytes
 	Preamble, Trailer               int64 // lines

@@ -86,6 +86,13 @@ func itemHasher[K, V any](kind frameKind, code itemCodec[K, V]) func(K, V) hash1
 	}
 }
 
+// hashPartition avoids itemHasher's allocations, because a commit rehashes every partition it touches.
+func hashPartition(k partitionKey, p partition) hash128 {
+	w := hashWriter(framePartitions)
+	wirePartitionItem(w, k, p)
+	return hashOf(w.Output())
+}
+
 func hashMember(_ stringKey, m Member) hash128 {
 	w := hashWriter(m.frame())
 	wireMemberItem(w, m.frame(), &m)

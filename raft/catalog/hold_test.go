@@ -60,7 +60,7 @@ func TestHeldIsNotVisible(t *testing.T) {
 		t.Errorf("held: %+v %v", h, ok)
 	}
 	if got := s.Totals(1).Rows; got != 10 {
-		t.Errorf("%d rows in force", got)
+		t.Errorf("%d live rows", got)
 	}
 
 	// The state survives a save and load.

@@ -22,7 +22,13 @@ func (a entryKey) Compare(b entryKey) int {
 
 type idKey schema.ID
 
-func (a idKey) Compare(b idKey) int { return bytes.Compare(a[:], b[:]) }
+// Compare orders IDs bytewise. Two word comparisons are faster than bytes.Compare.
+func (a idKey) Compare(b idKey) int {
+	if c := cmp.Compare(binary.BigEndian.Uint64(a[:8]), binary.BigEndian.Uint64(b[:8])); c != 0 {
+		return c
+	}
+	return cmp.Compare(binary.BigEndian.Uint64(a[8:]), binary.BigEndian.Uint64(b[8:]))
+}
 
 type digestKey schema.Digest
 

@@ -20,6 +20,8 @@ import (
 
 // entriesLoader collects the entries of a snapshot.
 type entriesLoader struct {
+	partitions map[partitionKey]uint32 // numbers; faster than the tree for a lookup per group
+
 	state    *state
 	entries  *btree.Builder[entryKey, entry]
 	inFlight []*entryFrame // being decoded, in file order
@@ -50,7 +52,14 @@ func (l *entriesLoader) acquireFrame() (*entryFrame, error) {
 		l.free = l.free[:n-1]
 		return f, nil
 	}
-	return &entryFrame{state: l.state}, nil
+
+	if l.partitions == nil {
+		l.partitions = make(map[partitionKey]uint32, l.state.partitions.Len())
+		for k, p := range l.state.partitions.All {
+			l.partitions[k] = p.number
+		}
+	}
+	return &entryFrame{state: l.state, partitions: l.partitions}, nil
 }
 
 func (l *entriesLoader) start(f *entryFrame) {
@@ -167,15 +176,16 @@ func (s *state) buildMergeIndex(merges []btree.Pair[idKey, entryKey]) {
 	btree.Fill(&s.merges, slices.Compact(keys))
 }
 
-// entryFrame is a frame of entries. Its decoder reads the state's tables, partitions and options, which do not change
+// entryFrame is a frame of entries. Its decoder reads the state's tables and options, which do not change
 // until all entry frames are collected.
 type entryFrame struct {
 	frame
-	state *state
-	head  [frameHeaderBytes]byte
-	body  []byte // payload and checksum; reused
-	done  chan struct{}
-	err   error
+	state      *state
+	partitions map[partitionKey]uint32
+	head       [frameHeaderBytes]byte
+	body       []byte // payload and checksum; reused
+	done       chan struct{}
+	err        error
 
 	entries []btree.Pair[entryKey, entry] // reused, like keys
 	keys    indexKeys
@@ -223,8 +233,8 @@ func (f *entryFrame) decodeEntry(r *wire.Codec) {
 		if d.Compaction {
 			f.indexMerged(r, k, group)
 		}
-		if p, ok := f.state.partitions.Get(partitionKey{k.table, group.Partition}); ok {
-			f.keys.groups = append(f.keys.groups, pairOf(groupKey{p.number, k.seq}, group.Offset))
+		if number, ok := f.partitions[partitionKey{k.table, group.Partition}]; ok {
+			f.keys.groups = append(f.keys.groups, pairOf(groupKey{number, k.seq}, group.Offset))
 		} else {
 			r.Failf("delivery %s refers to an unknown partition", d.ID)
 		}

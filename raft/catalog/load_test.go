@@ -76,7 +76,7 @@ func TestLoadRebuildsIndexes(t *testing.T) {
 		return n
 	}
 	if n := segments(a); n != segments(b) || int64(n) != a.Totals(1).Segments {
-		t.Fatalf("%d segments in force, %d in the loaded catalog, %d counted", n, segments(b), a.Totals(1).Segments)
+		t.Fatalf("%d live segments, %d in the loaded catalog, %d counted", n, segments(b), a.Totals(1).Segments)
 	}
 }
 

@@ -87,7 +87,7 @@ func TestSlotReplaceRevertHistory(t *testing.T) {
 
 	resend.Force = true
 	if res := apply(t, m, resend); !res.Same || res.Delivery.ID != id(10) {
-		t.Fatalf("content back in force is not a duplicate: %+v", res)
+		t.Fatalf("restored content is not a duplicate: %+v", res)
 	}
 	apply(t, m, again) // reverted content is new again
 	wantLive(t, m.Snapshot(), 31)

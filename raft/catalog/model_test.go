@@ -516,7 +516,7 @@ func deliveriesWithSegments(s *catalog.Snapshot) (ids []int) {
 	defer func() {
 		for id, n := range rows {
 			if d, ok := s.Delivery(id); !ok || d.Accepted != n {
-				panic(fmt.Sprintf("delivery %s: %d rows in force", id, n))
+				panic(fmt.Sprintf("delivery %s: %d live rows", id, n))
 			}
 		}
 	}()

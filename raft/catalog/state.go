@@ -56,7 +56,7 @@ func newState() *state {
 	s.options.digests.hash = itemHasher(frameOptions, wireOptionsItem)
 	s.members.hash = hashMember
 	s.entries.hash = hashEntry
-	s.partitions.hash = itemHasher(framePartitions, wirePartitionItem)
+	s.partitions.hash = hashPartition
 	s.purgeQueue.hash = itemHasher(framePurgeQueue, wirePurgeItem)
 	s.intervals.hash = itemHasher(frameIntervals, wireIntervalItem)
 	s.compacted.hash = itemHasher(frameCompacted, wireCompactedItem)

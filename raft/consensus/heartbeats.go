@@ -101,8 +101,9 @@ func (t *clusterTransport) awaitReachable(id raft.ServerID, term uint64, recover
 		case <-t.log.done:
 			return
 		case <-ticker.C:
-			if local := t.log.streams.raft.Load(); local == nil || local.State() != raft.Leader ||
-				local.CurrentTerm() != term || serverOf(local, string(id)) == nil {
+			local := t.log.streams.raft.Load()
+			leads := local != nil && local.State() == raft.Leader && local.CurrentTerm() == term
+			if !leads || serverOf(local, string(id)) == nil {
 				return
 			}
 		}

@@ -74,8 +74,8 @@ func (ms *membership) admit(ctx context.Context, own *clusterID, body []byte) ([
 // addServer adds a node to Raft's configuration. A node that returns blank has lost its votes and acknowledged entries,
 // so it is removed first.
 //
-// The configuration retains the address that a node first joined with, because mu it races with Raft's replication. The
-// current address is in the catalog.
+// The configuration retains the address that a node first joined with, because changing it races with Raft's
+// replication. The current address is in the catalog.
 func (ms *membership) addServer(ctx context.Context, j *joinRequest, server *raft.Server) error {
 	id, address := raft.ServerID(j.member.ID), raft.ServerAddress(j.member.Address)
 	if server != nil && j.blank && j.member.ID != ms.conf.NodeID {
@@ -216,16 +216,21 @@ func (ms *membership) serverStates(leaving string) []serverState {
 		id := string(server.ID)
 		m, member := view.Member(id)
 		self := id == ms.conf.NodeID
+		member = member || self
+		up := self || !ms.peers.isDown(id)
+
+		// A draining node remains eligible while the cluster needs its vote to tolerate a failure.
+		mayVote := m.Role != catalog.RoleQuery && (m.State == catalog.MemberActive || staying < 3)
 		servers = append(servers, serverState{
-			id: id, voter: server.Suffrage == raft.Voter, self: self, member: member || self,
-			// A draining node remains eligible while the cluster needs its vote to tolerate a failure.
-			eligible: (member || self) && m.Role != catalog.RoleQuery &&
-				(m.State == catalog.MemberActive || staying < 3) && id != leaving,
-			leaving: id == leaving || !member && !self,
-			up:      self || !ms.peers.isDown(id),
-			lost:    !self && ms.peers.downFor(id) > ms.conf.VoterTimeout,
-			ready: self ||
-				!ms.peers.isDown(id) && ms.peers.caughtUp(id, ms.raft.LastIndex(), 3*ms.conf.StateInterval),
+			id:       id,
+			voter:    server.Suffrage == raft.Voter,
+			self:     self,
+			member:   member,
+			eligible: member && mayVote && id != leaving,
+			leaving:  id == leaving || !member,
+			up:       up,
+			lost:     !self && ms.peers.downFor(id) > ms.conf.VoterTimeout,
+			ready:    self || up && ms.peers.caughtUp(id, ms.raft.LastIndex(), 3*ms.conf.StateInterval),
 		})
 	}
 	return servers

@@ -160,6 +160,24 @@ func (w *Codec) shortUvarint() (uint64, bool) {
 }
 
 func (w *Codec) longUvarint() uint64 {
+	// Up to nine bytes cannot overflow, and a non-zero last byte makes the encoding minimal.
+	var v uint64
+	rest := w.Rest()
+	for i, b := range rest[:min(len(rest), 9)] {
+		v |= uint64(b&0x7f) << (7 * i & 63)
+		if b < 0x80 {
+			if b == 0 {
+				break
+			}
+			w.off += i + 1
+			return v
+		}
+	}
+	return w.checkedUvarint()
+}
+
+// checkedUvarint handles ten-byte and malformed varints.
+func (w *Codec) checkedUvarint() uint64 {
 	rest := w.Rest()
 	v, n := binary.Uvarint(rest)
 	switch {

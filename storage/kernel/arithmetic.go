@@ -6,8 +6,8 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 )
 
-// Add writes a[i]+b[i] and reports whether any sum left 64 bits. The wrapped sums are written even so: the caller looks for
-// the row, since rows that are NULL or not alive may hold anything.
+// Add writes a[i]+b[i] and reports whether any sum overflowed. Wrapped sums are still written: the caller must find the
+// row, since NULL and unselected rows may hold any value.
 func Add(dst, a, b []int64) (overflow bool) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	var bad int64
@@ -20,7 +20,7 @@ func Add(dst, a, b []int64) (overflow bool) {
 	return bad < 0
 }
 
-// AddConst writes a[i]+c and reports whether any sum left 64 bits.
+// AddConst writes a[i]+c and reports whether any sum overflowed.
 func AddConst(dst, a []int64, c int64) (overflow bool) {
 	dst = dst[:len(a)]
 	var bad int64
@@ -32,7 +32,7 @@ func AddConst(dst, a []int64, c int64) (overflow bool) {
 	return bad < 0
 }
 
-// Sub writes a[i]-b[i] and reports whether any difference left 64 bits.
+// Sub writes a[i]-b[i] and reports whether any difference overflowed.
 func Sub(dst, a, b []int64) (overflow bool) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	var bad int64
@@ -45,7 +45,7 @@ func Sub(dst, a, b []int64) (overflow bool) {
 	return bad < 0
 }
 
-// RSubConst writes c-a[i] and reports whether any difference left 64 bits.
+// RSubConst writes c-a[i] and reports whether any difference overflowed.
 func RSubConst(dst, a []int64, c int64) (overflow bool) {
 	dst = dst[:len(a)]
 	var bad int64
@@ -57,7 +57,7 @@ func RSubConst(dst, a []int64, c int64) (overflow bool) {
 	return bad < 0
 }
 
-// Mul writes a[i]*b[i] and reports whether any product left 64 bits.
+// Mul writes a[i]*b[i] and reports whether any product overflowed.
 func Mul(dst, a, b []int64) (overflow bool) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	var bad int64
@@ -69,7 +69,7 @@ func Mul(dst, a, b []int64) (overflow bool) {
 	return bad != 0
 }
 
-// MulConst writes a[i]*c and reports whether any product left 64 bits.
+// MulConst writes a[i]*c and reports whether any product overflowed.
 func MulConst(dst, a []int64, c int64) (overflow bool) {
 	dst = dst[:len(a)]
 	var bad int64
@@ -115,7 +115,7 @@ func MulWide(dst []decimal.Int128, a, b []int64) {
 	}
 }
 
-// MulWideBy writes a[i]*b[i] and reports whether every a[i] fits 64 bits, so that no product is wrong.
+// MulWideBy writes a[i]*b[i]. The products are correct only if every a[i] fits in 64 bits, which it reports.
 func MulWideBy(dst, a []decimal.Int128, b []int64) (fits bool) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	var bad int64
@@ -149,6 +149,7 @@ func SumInt64(a []int64, rows []int32) decimal.Int128 {
 			add(x)
 		}
 	}
+
 	for _, r := range rows {
 		add(a[r])
 	}

@@ -76,6 +76,7 @@ func BenchmarkSelection(b *testing.B) {
 	for i, v := range small() {
 		codes[i], table[v], valid[i], other[i] = int32(v), byte(v&1), byte(min(v&7, 1)), 1
 	}
+
 	sel := make([]int32, 0, rows+1)
 	run(b, "code", 4, func() { sel = kernel.SelectCode(sel[:0], codes, table, nil, nil) })
 	run(b, "code with NULLs", 5, func() { sel = kernel.SelectCode(sel[:0], codes, table, valid, nil) })
@@ -95,12 +96,17 @@ func BenchmarkHash(b *testing.B) {
 	for i := range 1000 {
 		dict.Text(fmt.Sprintf("patient-%06d", i))
 	}
+
 	for i, v := range flat.I {
 		text.Text(fmt.Sprintf("patient-%06d", v))
 		codes[i] = int32(v)
 	}
+
 	texts := text.Finish()
-	coded := &batch.Vector{Type: schema.TypeVarchar, Enc: batch.Dict, Len: rows, Codes: codes, Dict: &batch.Dictionary{Values: dict.Finish()}}
+	coded := &batch.Vector{
+		Type: schema.TypeVarchar, Enc: batch.Dict, Len: rows, Codes: codes,
+		Dict: &batch.Dictionary{Values: dict.Finish()},
+	}
 	var h kernel.Hasher
 	dst, equal := make([]uint64, rows), make([]int64, rows)
 	run(b, "equal text", 14, func() { kernel.EqualText(equal, texts.Off, texts.Data, []byte("patient-000500"), false) })

@@ -1,7 +1,7 @@
 package kernel
 
-// Civil returns the proleptic Gregorian date of a day number since 1970-01-01 (Neri and Schneider 2023, "Euclidean affine
-// functions and their application to calendar algorithms"; valid for years -32,000 to 32,000).
+// Civil returns the proleptic Gregorian date of a day number since 1970-01-01 (Neri and Schneider 2023, "Euclidean
+// affine functions and their application to calendar algorithms"; valid for years -32,000 to 32,000).
 func Civil(days int64) (year, month, day int) {
 	const shift = 82
 	const k = 719468 + 146097*shift
@@ -25,17 +25,19 @@ func Civil(days int64) (year, month, day int) {
 	return int(int32(y-l)) + int(j), int(m - 12*j), int(d + 1)
 }
 
-// Days returns the day number since 1970-01-01 of a date of the proleptic Gregorian calendar. The day may lie outside the
-// month.
+// Days returns the day number since 1970-01-01 of a date of the proleptic Gregorian calendar. The day may be outside
+// the month.
 func Days(year, month, day int) int64 {
 	y := int64(year)
 	if month <= 2 {
 		y--
 	}
+
 	era := y
 	if y < 0 {
 		era = y - 399
 	}
+
 	era /= 400
 	yoe := y - era*400
 	m := int64(month)

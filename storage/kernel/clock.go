@@ -1,6 +1,6 @@
 package kernel
 
-// Microseconds in the units of a clock.
+// Time units in microseconds.
 const (
 	Second = 1_000_000
 	Minute = 60 * Second
@@ -8,8 +8,8 @@ const (
 	Day    = 24 * Hour
 )
 
-// Between writes the whole units between a and b, towards zero, negative when b is earlier. The common units have loops of
-// their own, whose divisions are multiplications.
+// Between writes (b[i]-a[i])/unit, truncated toward zero. Common units have their own loops, so that the compiler turns
+// the division into a multiplication.
 func Between(dst, a, b []int64, unit int64) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	switch unit {
@@ -40,8 +40,9 @@ func Between(dst, a, b []int64, unit int64) {
 	}
 }
 
-// DayCodes writes the code of each row's day: x is wall clocks in microseconds, or days when clock is false; table[k] is the code of
-// day from+k, negative while it is not known. What table does not know becomes -1; missing reports whether there is any.
+// DayCodes writes the dictionary code of each row's day. x holds wall-clock microseconds if clock is set, and day
+// numbers otherwise. table[k] is the code of day from+k, or negative if unassigned. Days without a code yield a
+// negative value, and missing reports whether there were any.
 func DayCodes(dst []int32, x []int64, from int64, clock bool, table []int32) (missing bool) {
 	dst = dst[:len(x)]
 	all, lo := int32(0), from
@@ -56,6 +57,7 @@ func DayCodes(dst []int32, x []int64, from int64, clock bool, table []int32) (mi
 		}
 		return all < 0
 	}
+
 	lo *= Day
 	for i, v := range x {
 		c := int32(-1)
@@ -68,14 +70,15 @@ func DayCodes(dst []int32, x []int64, from int64, clock bool, table []int32) (mi
 	return all < 0
 }
 
-// farDay is a multiple of a day before the year 1: added to a wall clock it leaves the time of day and no sign.
-const farDay = 740_000 * Day
+// dayBias is a whole number of days that reaches back before year 1. Adding it makes a timestamp nonnegative without
+// changing its time of day.
+const dayBias = 740_000 * Day
 
-// HourCodes writes the hour, 0 to 23, of each wall clock; what is none gets any of them.
+// HourCodes writes the hour, 0 to 23, of each wall-clock time. An invalid time yields an arbitrary hour.
 func HourCodes(dst []int32, x []int64) {
 	dst = dst[:len(x)]
 	for i, v := range x {
-		dst[i] = int32(uint32(uint64(v+farDay)/Hour) % 24)
+		dst[i] = int32(uint32(uint64(v+dayBias)/Hour) % 24)
 	}
 }
 
@@ -83,7 +86,7 @@ func HourCodes(dst []int32, x []int64) {
 func MinuteCodes(dst []int32, x []int64) {
 	dst = dst[:len(x)]
 	for i, v := range x {
-		dst[i] = int32(uint64(v+farDay) / Minute % 60)
+		dst[i] = int32(uint64(v+dayBias) / Minute % 60)
 	}
 }
 
@@ -91,6 +94,6 @@ func MinuteCodes(dst []int32, x []int64) {
 func SecondCodes(dst []int32, x []int64) {
 	dst = dst[:len(x)]
 	for i, v := range x {
-		dst[i] = int32(uint64(v+farDay) / Second % 60)
+		dst[i] = int32(uint64(v+dayBias) / Second % 60)
 	}
 }

@@ -11,31 +11,37 @@ import (
 
 // TestClocksAgreeWithTime compares the parts of wall clocks of the years 1 to 9999 with package time.
 func TestClocksAgreeWithTime(t *testing.T) {
-	first, last := time.Date(1, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro(), time.Date(9999, 12, 31, 23, 59, 59, 999_999_000, time.UTC).UnixMicro()
+	first, last := time.Date(1, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro(),
+		time.Date(9999, 12, 31, 23, 59, 59, 999_999_000, time.UTC).UnixMicro()
 	check(t, func(t *rapid.T, r *rand.Rand) {
 		x := []int64{first, last, 0, -1, 1, -kernel.Day, kernel.Day - 1}
 		for range 50 {
 			x = append(x, first+r.Int64N(last-first), r.Int64N(9000*kernel.Day)-4500*kernel.Day)
 		}
+
 		n := len(x)
 		first := kernel.Days(1, 1, 1)
-		table := make([]int32, 4000) // knows each day of some years about 1970, but every fifth
+		table := make([]int32, 4000) // covers some years around 1970, except every fifth day
 		for k := range table {
 			if table[k] = int32(k); k%5 == 0 {
 				table[k] = -1
 			}
 		}
+
 		from := int64(-2000)
-		days, ofDates, hours, minutes, seconds := make([]int32, n), make([]int32, n), make([]int32, n), make([]int32, n), make([]int32, n)
+		days, ofDates, hours, minutes, seconds := make([]int32, n), make([]int32, n), make([]int32, n),
+			make([]int32, n), make([]int32, n)
 		missing := kernel.DayCodes(days, x, from, true, table)
 		dates := make([]int64, n)
 		for i, us := range x {
 			at := time.UnixMicro(us).UTC()
 			dates[i] = kernel.Days(at.Year(), int(at.Month()), at.Day())
 		}
+
 		if kernel.DayCodes(ofDates, dates, from, false, table) != missing || !missing || dates[0] != first {
 			t.Fatal("the year 1 is not in the table")
 		}
+
 		kernel.HourCodes(hours, x)
 		kernel.MinuteCodes(minutes, x)
 		kernel.SecondCodes(seconds, x)

@@ -136,7 +136,8 @@ func CompareFloatConst(op Op, dst []int64, a []float64, c float64) {
 		}
 		return
 	}
-	// NaN is never equal to or below an ordinary number, which is what the processor says too.
+
+	// SQL and IEEE 754 agree here: NaN is never equal to or less than an ordinary number.
 	switch op {
 	case EQ:
 		for i, x := range a {

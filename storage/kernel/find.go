@@ -6,28 +6,30 @@ import (
 	"unsafe"
 )
 
-// Finder searches many texts that lie one after the other for one piece of text, as if they were a single one: a hit tells its row,
-// and rows without one are never looked at. It is immutable.
+// Finder searches a text column for a substring. It scans the column's data as one string and maps each hit to its row,
+// so it does no per-row work between hits. A Finder is immutable.
 type Finder struct {
-	piece []byte
-	at    int // of the byte that is looked for,
-	gap   int // and how far behind it the other one is
+	needle []byte
+	at     int // offset in needle of the first byte to scan for
+	gap    int // distance from there to the second
 }
 
-// NewFinder prepares the search for a piece, which is not empty. It looks for the two bytes that are likely to be rarest.
-func NewFinder(piece []byte) *Finder {
-	f := &Finder{piece: bytes.Clone(piece)}
-	i, j := 0, len(piece)-1
-	for k := range piece {
-		if common(piece[k]) < common(piece[i]) {
+// NewFinder prepares a search for a nonempty needle. It scans for the two bytes that are likely to be rarest.
+func NewFinder(needle []byte) *Finder {
+	f := &Finder{needle: bytes.Clone(needle)}
+	i, j := 0, len(needle)-1
+	for k := range needle {
+		if byteFrequency(needle[k]) < byteFrequency(needle[i]) {
 			i = k
 		}
 	}
+
 	if i == j {
 		j = 0
 	}
-	for k := range piece {
-		if k != i && common(piece[k]) < common(piece[j]) {
+
+	for k := range needle {
+		if k != i && byteFrequency(needle[k]) < byteFrequency(needle[j]) {
 			j = k
 		}
 	}
@@ -35,8 +37,8 @@ func NewFinder(piece []byte) *Finder {
 	return f
 }
 
-// common ranks bytes by how often they are met in codes, paths and names.
-func common(c byte) int {
+// byteFrequency ranks a byte by how often it occurs in codes, paths and names.
+func byteFrequency(c byte) int {
 	switch {
 	case bytes.IndexByte([]byte(" /-_.:,0123456789"), c) >= 0:
 		return 3
@@ -48,24 +50,27 @@ func common(c byte) int {
 	return 0
 }
 
-// Select appends those rows of a text column that contain the piece: row i is data[off[i]:off[i+1]].
+// Select appends the rows that contain the needle. Row i is data[off[i]:off[i+1]].
 func (f *Finder) Select(dst []int32, data []byte, off []uint32) []int32 {
 	if len(off) < 2 {
 		return dst
 	}
+
 	row, end := 0, int(off[len(off)-1])
 	for at := int(off[0]); ; {
 		hit := f.index(data[at:end])
 		if hit < 0 {
 			return dst
 		}
+
 		at += hit
 		row = rowAt(off, row, uint32(at))
 		next := int(off[row+1])
-		if at+len(f.piece) > next { // it reaches into the next row
+		if at+len(f.needle) > next { // the hit straddles two rows
 			at++
 			continue
 		}
+
 		dst = append(dst, int32(row))
 		if at = next; row+2 == len(off) {
 			return dst
@@ -73,7 +78,7 @@ func (f *Finder) Select(dst []int32, data []byte, off []uint32) []int32 {
 	}
 }
 
-// rowAt returns the row, from row on, that holds a place: by steps that double, then by halves.
+// rowAt returns the row that contains byte offset at, galloping forward from row.
 func rowAt(off []uint32, row int, at uint32) int {
 	step := 1
 	for row+step < len(off)-1 && off[row+step] <= at {
@@ -96,22 +101,25 @@ func (f *Finder) index(s []byte) int {
 		if blocks <= 0 {
 			break
 		}
-		n := findPairAVX2(unsafe.SliceData(s[at+f.at:]), blocks, f.gap, uint64(f.piece[f.at]), uint64(f.piece[f.at+f.gap]))
+
+		n := findPairAVX2(unsafe.SliceData(s[at+f.at:]), blocks, f.gap, uint64(f.needle[f.at]),
+			uint64(f.needle[f.at+f.gap]))
 		if at += n; n == 32*blocks {
 			break
 		}
-		if bytes.HasPrefix(s[at:], f.piece) {
+		if bytes.HasPrefix(s[at:], f.needle) {
 			return at
 		}
 		at++
 	}
-	if i := bytes.Index(s[at:], f.piece); i >= 0 {
+
+	if i := bytes.Index(s[at:], f.needle); i >= 0 {
 		return at + i
 	}
 	return -1
 }
 
-// SelectPrefix appends those rows of a text column that begin with a text.
+// SelectPrefix appends the rows of a text column that start with prefix.
 func SelectPrefix(dst []int32, data []byte, off []uint32, prefix []byte) []int32 {
 	var head [8]byte
 	n := uint32(copy(head[:], prefix))
@@ -119,6 +127,7 @@ func SelectPrefix(dst []int32, data []byte, off []uint32, prefix []byte) []int32
 	if n == 0 {
 		mask = 0
 	}
+
 	rows, begin := max(len(off)-1, 0), len(dst)
 	at := begin
 	dst = append(dst, make([]int32, rows)...)
@@ -131,14 +140,16 @@ func SelectPrefix(dst []int32, data []byte, off []uint32, prefix []byte) []int32
 		}
 		at += int(b2i((binary.LittleEndian.Uint64(data[lo:])^want)&mask == 0 && hi-lo >= n))
 	}
+
 	if len(prefix) <= 8 {
 		return dst[:at]
 	}
-	kept := dst[:begin]
+
+	matches := dst[:begin]
 	for _, i := range dst[begin:at] {
 		if bytes.HasPrefix(data[off[i]:off[i+1]], prefix) {
-			kept = append(kept, i)
+			matches = append(matches, i)
 		}
 	}
-	return kept
+	return matches
 }

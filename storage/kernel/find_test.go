@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestFinding compares with asking text by text, over texts of few letters that match often, also across two texts.
-func TestFinding(t *testing.T) {
+// TestFinder compares with a row-by-row search. A small alphabet causes many hits, some across rows.
+func TestFinder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
 		letters := rapid.SampledFrom([]string{"a", "ab", "ab/", "abcdefg/ 0"}).Draw(t, "letters")
@@ -38,6 +38,7 @@ func TestFinding(t *testing.T) {
 				before = append(before, i)
 			}
 		}
+
 		data = append(data, text(5)...)
 		if got := kernel.SelectPrefix(nil, data, off, piece); !slices.Equal(got, before) {
 			t.Fatalf("%q begins rows %v, not %v", piece, before, got)
@@ -55,9 +56,11 @@ func BenchmarkFinding(b *testing.B) {
 	var data []byte
 	off := []uint32{0}
 	for i := range 8192 {
-		data = fmt.Appendf(data, "/lab/%s/p%d", []string{"results", "orders", "trend", "report", "audit", "stock"}[i*7919%97%6], i)
+		data = fmt.Appendf(data, "/lab/%s/p%d",
+			[]string{"results", "orders", "trend", "report", "audit", "stock"}[i*7919%97%6], i)
 		off = append(off, uint32(len(data)))
 	}
+
 	dst := make([]int32, 0, 8192)
 	b.Run("contains", func(b *testing.B) {
 		f := kernel.NewFinder([]byte("/trend/"))

@@ -21,18 +21,14 @@ func HashUint64(x uint64) uint64 {
 	return (hi ^ lo) * nullHash
 }
 
-// HashBytes hashes one text.
-func HashBytes(s []byte) uint64 { return xxh3.Hash(s) }
-
 // Combine adds the hash of one more column to the hash of a row.
 func Combine(h, column uint64) uint64 {
 	hi, lo := bits.Mul64(h^mix1, column^mix2)
 	return hi ^ lo
 }
 
-// Hasher hashes rows over any number of columns. Equal rows hash alike whatever the encoding of their vectors, on every node
-// and in every process; it is no defence against chosen keys. It is for one goroutine: it keeps the hashes of the last
-// dictionaries it saw.
+// Hasher hashes rows of any number of columns. Equal rows have equal hashes in every encoding and on every node. The
+// hash does not resist adversarial keys. A Hasher caches recent dictionaries and is not safe for concurrent use.
 type Hasher struct {
 	dicts [8]dictHashes
 	next  int
@@ -44,16 +40,18 @@ type dictHashes struct {
 	hashes []uint64
 }
 
-// Hash writes the hash of each listed row (nil: all) of v to dst[row]; with combine it is mixed into what dst[row] holds.
+// Hash writes the hash of each listed row of v (nil means all) to dst[row], or mixes it in if combine is set.
 func (h *Hasher) Hash(dst []uint64, v *batch.Vector, rows []int32, combine bool) {
 	if cap(h.tmp) < v.Len {
 		h.tmp = make([]uint64, max(v.Len, batch.MaxRows))
 	}
+
 	out := dst
 	if combine {
 		out = h.tmp[:v.Len]
 	}
-	h.column(out, v, rows)
+
+	h.hashColumn(out, v, rows)
 	if !combine {
 		return
 	}
@@ -62,12 +60,13 @@ func (h *Hasher) Hash(dst []uint64, v *batch.Vector, rows []int32, combine bool)
 			dst[i] = Combine(dst[i], x)
 		}
 	}
+
 	for _, r := range rows {
 		dst[r] = Combine(dst[r], out[r])
 	}
 }
 
-func (h *Hasher) column(out []uint64, v *batch.Vector, rows []int32) {
+func (h *Hasher) hashColumn(out []uint64, v *batch.Vector, rows []int32) {
 	switch v.Enc {
 	case batch.Const:
 		x := uint64(nullHash)
@@ -77,10 +76,10 @@ func (h *Hasher) column(out []uint64, v *batch.Vector, rows []int32) {
 		fill(out, x, rows, v.Len)
 		return
 	case batch.Runs:
-		h.runs(out, v)
+		h.hashRuns(out, v)
 		return
 	case batch.Dict:
-		table := h.entries(v.Dict)
+		table := h.entryHashes(v.Dict)
 		if rows == nil {
 			for i, c := range v.Codes {
 				out[i] = table[c]
@@ -116,7 +115,7 @@ func hashNulls(out []uint64, valid []byte, rows []int32) {
 	}
 }
 
-func (h *Hasher) runs(out []uint64, v *batch.Vector) {
+func (h *Hasher) hashRuns(out []uint64, v *batch.Vector) {
 	lo := int32(0)
 	for k, hi := range v.Ends {
 		x := uint64(nullHash)
@@ -130,8 +129,8 @@ func (h *Hasher) runs(out []uint64, v *batch.Vector) {
 	}
 }
 
-// entries returns the hashes of a dictionary's values, computed once while it is among the last ones seen.
-func (h *Hasher) entries(d *batch.Dictionary) []uint64 {
+// entryHashes returns the hashes of a dictionary's values, from the cache if possible.
+func (h *Hasher) entryHashes(d *batch.Dictionary) []uint64 {
 	for i := range h.dicts {
 		if h.dicts[i].dict == d {
 			return h.dicts[i].hashes
@@ -167,12 +166,13 @@ func hashFlat(out []uint64, v *batch.Vector, rows []int32) {
 			out[i] = hashPayload(v, i)
 		}
 	}
+
 	for _, r := range rows {
 		out[r] = hashPayload(v, int(r))
 	}
 }
 
-// hashNumbered spells one text after the other: they hash as those that came so.
+// hashNumbered formats each identifier, so that it hashes like its text.
 func hashNumbered(out []uint64, v *batch.Vector, rows []int32) {
 	var buf [64]byte
 	if rows == nil {

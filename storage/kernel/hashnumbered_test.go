@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestNumberedHashesAsText: nodes cut rows by the hash of texts, whether these came as such or as numbers.
+// TestNumberedHashesAsText checks that a shuffle partitions identifiers alike in either encoding.
 func TestNumberedHashesAsText(t *testing.T) {
 	for _, width := range []int{1, 3, 7, 8, 9, 12} {
 		d := &batch.Digits{Prefix: "P", Width: width}
@@ -22,6 +22,7 @@ func TestNumberedHashesAsText(t *testing.T) {
 			numbers.N = append(numbers.N, n)
 			texts.Text(fmt.Sprintf("P%0*d", width, n))
 		}
+
 		numbers.Len = len(numbers.N)
 		flat := texts.Finish()
 		for _, rows := range [][]int32{nil, {6, 1, 4}} {

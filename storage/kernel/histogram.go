@@ -1,14 +1,14 @@
 package kernel
 
-// countLanes is into how many tables codes are counted in turn, while those fit the first-level cache: rows of one entry that follow
-// each other would else wait for one another's store.
+// countLanes is the number of histograms that are updated in rotation, provided they fit the L1 cache. With only one,
+// consecutive rows with the same code would stall on each other's stores.
 const (
 	countLanes      = 4
 	countLaneMaxLen = 1 << 10
 )
 
-// CountCodes counts codes, all below len(rows), those of rows whose valid byte is 0 left out. Small tables are counted in lanes, which
-// it makes when lanes is nil and returns; AddLanes adds them to rows at the end. Fewer than 2^32 codes may be counted into one table.
+// CountCodes adds the non-NULL codes to the histogram rows. A small histogram is counted in lanes, which are allocated
+// if nil and returned; call AddLanes at the end. The total count must stay below 2^32.
 func CountCodes(rows []uint32, codes []int32, valid []byte, lanes []uint32) []uint32 {
 	n := len(rows)
 	if n > countLaneMaxLen || n == 0 {
@@ -18,6 +18,7 @@ func CountCodes(rows []uint32, codes []int32, valid []byte, lanes []uint32) []ui
 	if lanes == nil {
 		lanes = make([]uint32, countLanes*n)
 	}
+
 	l0, l1, l2, l3 := lanes[:n], lanes[n:2*n], lanes[2*n:3*n], lanes[3*n:4*n]
 	i := 0
 	if valid == nil {
@@ -31,6 +32,7 @@ func CountCodes(rows []uint32, codes []int32, valid []byte, lanes []uint32) []ui
 		countCodes(rows, codes[i:], nil)
 		return lanes
 	}
+
 	valid = valid[:len(codes)]
 	for ; i+countLanes <= len(codes); i += countLanes {
 		c, v := codes[i:i+4:i+4], valid[i:i+4:i+4]
@@ -43,7 +45,7 @@ func CountCodes(rows []uint32, codes []int32, valid []byte, lanes []uint32) []ui
 	return lanes
 }
 
-// AddLanes adds what was counted in lanes to rows.
+// AddLanes adds the counts in lanes to rows.
 func AddLanes(rows, lanes []uint32) {
 	for i, n := range lanes {
 		rows[i%len(rows)] += n

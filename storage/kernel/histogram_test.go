@@ -19,6 +19,7 @@ func TestCountCodes(t *testing.T) {
 			if page%2 == 1 {
 				valid = make([]byte, len(codes))
 			}
+
 			for i := range codes {
 				codes[i] = int32(rng.IntN(1 + rng.IntN(n)))
 				if valid != nil {
@@ -30,6 +31,7 @@ func TestCountCodes(t *testing.T) {
 			}
 			lanes = kernel.CountCodes(got, codes, valid, lanes)
 		}
+
 		kernel.AddLanes(got, lanes)
 		if !slices.Equal(got, want) {
 			t.Errorf("%d entries: got %v\nwant %v", n, got, want)

@@ -11,9 +11,11 @@ func AppendJSONString[T string | []byte](dst []byte, s T) []byte {
 	for i := range len(s) {
 		plain = plain && s[i] >= ' ' && s[i] != '"' && s[i] != '\\' && s[i] < 0x7f
 	}
+
 	if plain {
 		return append(append(append(dst, '"'), s...), '"')
 	}
+
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)

@@ -77,15 +77,18 @@ func TestCompare(t *testing.T) {
 			kernel.Compare(op, vec, a, b)
 			var want []int32
 			for i := range a {
-				if (got[i] != 0) != op.Holds(cmp.Compare(a[i], c)) || (vec[i] != 0) != op.Holds(cmp.Compare(a[i], b[i])) {
+				if (got[i] != 0) != op.Holds(cmp.Compare(a[i], c)) ||
+					(vec[i] != 0) != op.Holds(cmp.Compare(a[i], b[i])) {
 					t.Fatalf("op %d row %d", op, i)
 				}
 			}
+
 			for _, i := range each(rows, n) {
 				if op.Holds(cmp.Compare(a[i], c)) {
 					want = append(want, i)
 				}
 			}
+
 			sel := kernel.SelectConst(op, nil, a, c, rows)
 			if !slices.Equal(sel, want) || !slices.Equal(kernel.SelectTrue(nil, got, rows), want) {
 				t.Fatalf("op %d: selection %v, want %v", op, sel, want)
@@ -126,6 +129,7 @@ func TestArithmetic(t *testing.T) {
 		for i := range right {
 			right[i] = c
 		}
+
 		dst, wide := make([]int64, n), make([]decimal.Int128, n)
 		verify := func(name string, x, y []int64, f func(z, x, y *big.Int) *big.Int, overflow bool) {
 			over := false
@@ -163,6 +167,7 @@ func TestArithmetic(t *testing.T) {
 		for _, i := range each(rows, n) {
 			sum.Add(sum, big.NewInt(a[i]))
 		}
+
 		if got := kernel.SumInt64(a, rows); got.Big().Cmp(sum) != 0 {
 			t.Fatalf("sum %s, want %s", got, sum)
 		}
@@ -177,6 +182,7 @@ func TestSelections(t *testing.T) {
 		for i := range valid {
 			valid[i], codes[i] = byte(r.IntN(2)), int32(r.IntN(3))
 		}
+
 		var ok, hit, both []int32
 		for _, i := range each(rows, n) {
 			if valid[i] == 1 {
@@ -189,20 +195,26 @@ func TestSelections(t *testing.T) {
 				}
 			}
 		}
-		if !slices.Equal(kernel.SelectValid(nil, valid, rows, n), ok) || !slices.Equal(kernel.SelectValid(nil, nil, rows, n), each(rows, n)) {
+
+		if !slices.Equal(kernel.SelectValid(nil, valid, rows, n), ok) ||
+			!slices.Equal(kernel.SelectValid(nil, nil, rows, n), each(rows, n)) {
 			t.Fatal("valid")
 		}
-		if !slices.Equal(kernel.SelectCode(nil, codes, table, nil, rows), hit) || !slices.Equal(kernel.SelectCode(nil, codes, table, valid, rows), both) {
+		if !slices.Equal(kernel.SelectCode(nil, codes, table, nil, rows), hit) ||
+			!slices.Equal(kernel.SelectCode(nil, codes, table, valid, rows), both) {
 			t.Fatal("code")
 		}
+
 		rest := kernel.Subtract(nil, rows, hit, n)
 		if !slices.Equal(kernel.Union(nil, rest, hit), each(rows, n)) {
 			t.Fatalf("%v and %v", rest, hit)
 		}
+
 		few := hit[:min(len(hit), 1)]
 		if most := kernel.Subtract(nil, rows, few, n); !slices.Equal(kernel.Union(nil, few, most), each(rows, n)) {
 			t.Fatalf("%v and %v", most, few)
 		}
+
 		far := shifted(hit, 1<<14)
 		if !slices.Equal(kernel.Union(nil, shifted(rest, 1<<14), far), shifted(each(rows, n), 1<<14)) ||
 			!slices.Equal(kernel.Subtract(nil, shifted(each(rows, n), 1<<14), far, 0), shifted(rest, 1<<14)) {
@@ -262,6 +274,7 @@ func TestSelectPairs(t *testing.T) {
 				b[i] = a[i]
 			}
 		}
+
 		for op := kernel.EQ; op <= kernel.GE; op++ {
 			var want, unsigned []int32
 			for i, row := range rows {
@@ -272,13 +285,16 @@ func TestSelectPairs(t *testing.T) {
 					unsigned = append(unsigned, row)
 				}
 			}
+
 			if got := kernel.SelectPairs(op, nil, a, b, rows); !slices.Equal(got, want) {
 				t.Fatalf("%d: %v, want %v", op, got, want)
 			}
+
 			x, y := make([]uint64, n), make([]uint64, n)
 			for i := range a {
 				x[i], y[i] = uint64(a[i]), uint64(b[i])
 			}
+
 			if got := kernel.SelectPairs(op, nil, x, y, rows); !slices.Equal(got, unsigned) {
 				t.Fatalf("unsigned %d: %v, want %v", op, got, unsigned)
 			}
@@ -291,7 +307,8 @@ func TestMergeValid(t *testing.T) {
 	if got := kernel.MergeValid(nil, a, b); !slices.Equal(got, []byte{1, 0, 0, 0}) {
 		t.Error(got)
 	}
-	if kernel.MergeValid(nil, nil, nil) != nil || !slices.Equal(kernel.MergeValid(nil, a, nil), a) || !slices.Equal(kernel.MergeValid(nil, nil, b), b) {
+	if kernel.MergeValid(nil, nil, nil) != nil || !slices.Equal(kernel.MergeValid(nil, a, nil), a) ||
+		!slices.Equal(kernel.MergeValid(nil, nil, b), b) {
 		t.Error("nil")
 	}
 	if kernel.AllValid(a) || !kernel.AllValid(nil) {
@@ -314,7 +331,8 @@ func TestCivil(t *testing.T) {
 	}
 }
 
-// TestHashIgnoresEncoding hashes the same rows flat, as a dictionary, as runs and, where they are one value, as a constant.
+// TestHashIgnoresEncoding hashes the same rows flat, as a dictionary, as runs and, where they are one value, as a
+// constant.
 func TestHashIgnoresEncoding(t *testing.T) {
 	check(t, func(t *rapid.T, r *rand.Rand) {
 		n := 1 + r.IntN(30)
@@ -328,13 +346,17 @@ func TestHashIgnoresEncoding(t *testing.T) {
 		for i := range codes {
 			codes[i], valid[i] = int32(r.IntN(2)), byte(min(r.IntN(4), 1))
 		}
-		v := &batch.Vector{Type: typ, Enc: batch.Dict, Len: n, Codes: codes, Valid: valid, Dict: &batch.Dictionary{Values: entries}}
+
+		v := &batch.Vector{
+			Type: typ, Enc: batch.Dict, Len: n, Codes: codes, Valid: valid, Dict: &batch.Dictionary{Values: entries},
+		}
 		flat := v.Flatten()
 		runs := *flat
 		runs.Enc, runs.Ends = batch.Runs, each(nil, n)
 		for i := range runs.Ends {
 			runs.Ends[i]++
 		}
+
 		var h kernel.Hasher
 		want, got := make([]uint64, n), make([]uint64, n)
 		h.Hash(want, flat, nil, false)
@@ -346,6 +368,7 @@ func TestHashIgnoresEncoding(t *testing.T) {
 				t.Fatalf("encoding %d: %v, want %v", x.Enc, got, want)
 			}
 		}
+
 		one := batch.NewConst(flat.Value(0), n)
 		h.Hash(got, one, nil, false)
 		h.Hash(got, one, nil, true)
@@ -353,7 +376,8 @@ func TestHashIgnoresEncoding(t *testing.T) {
 			t.Fatal("constant")
 		}
 	})
-	if kernel.FloatKey(math.Copysign(0, -1)) != kernel.FloatKey(0) || kernel.FloatKey(math.NaN()) != kernel.FloatKey(-math.NaN()) {
+	if kernel.FloatKey(math.Copysign(0, -1)) != kernel.FloatKey(0) ||
+		kernel.FloatKey(math.NaN()) != kernel.FloatKey(-math.NaN()) {
 		t.Error("equal doubles have different keys")
 	}
 }
@@ -365,7 +389,8 @@ func TestEqualText(t *testing.T) {
 		if kernel.EqualText(dst, off, data, []byte(s), false); !slices.Equal(dst, want) {
 			t.Errorf("%q: %v", s, dst)
 		}
-		if kernel.EqualText(dst, off, data, []byte(s), true); dst[0] == want[0] || dst[1] == want[1] || dst[2] == want[2] {
+		if kernel.EqualText(dst, off, data, []byte(s), true); dst[0] == want[0] || dst[1] == want[1] ||
+			dst[2] == want[2] {
 			t.Errorf("not %q: %v", s, dst)
 		}
 	}

@@ -7,19 +7,18 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// KeySet is a set of ClassInt64 payloads that tells which rows need no look at the table that the payloads come from. Values that
-// lie close together are held exactly, as a bit each; of others a row in a hundred or so passes that is not of the set. It is
-// immutable and safe to share.
+// KeySet is a runtime join filter over ClassInt64 values. A narrow range is stored exactly, as a bitmap. Other values
+// go into a blocked Bloom filter with about 1% false positives. A KeySet is immutable.
 type KeySet struct {
 	min, max int64
-	exact    []uint64 // a bit for each value from min on; nil: values are hashed
-	hashed   []uint64 // four bits of one word for each value
+	exact    []uint64 // one bit per value, starting at min; nil if bloom is used
+	bloom    []uint64 // each value sets four bits of one word
 }
 
-// bitsPerKey is up to how many bits a value of an exact set may take: more would leave the cache.
+// bitsPerKey bounds the size of the bitmap, so that it stays in cache.
 const bitsPerKey = 64
 
-// NewKeySet returns the set of some payloads. skip marks those that do not count, where it is not nil.
+// NewKeySet returns the set of the non-NULL values. A nil valid means that none is NULL.
 func NewKeySet(values []int64, valid []byte) *KeySet {
 	s := &KeySet{min: 1}
 	n := 0
@@ -33,14 +32,16 @@ func NewKeySet(values []int64, valid []byte) *KeySet {
 		s.min, s.max = min(s.min, x), max(s.max, x)
 		n++
 	}
+
 	if n == 0 {
 		return s
 	}
 	if span := uint64(s.max) - uint64(s.min); span < uint64(n)*bitsPerKey+1<<16 {
 		s.exact = make([]uint64, span/64+1)
 	} else {
-		s.hashed = make([]uint64, 1<<bits.Len(uint(n/4)))
+		s.bloom = make([]uint64, 1<<bits.Len(uint(n/4)))
 	}
+
 	for i, x := range values {
 		if valid != nil && valid[i] == 0 {
 			continue
@@ -50,20 +51,20 @@ func NewKeySet(values []int64, valid []byte) *KeySet {
 			s.exact[at/64] |= 1 << (at % 64)
 			continue
 		}
-		at, mask := s.place(x)
-		s.hashed[at] |= mask
+		at, mask := s.bloomBits(x)
+		s.bloom[at] |= mask
 	}
 	return s
 }
 
-// place is where a hashed value lies.
-func (s *KeySet) place(x int64) (at, mask uint64) {
+// bloomBits returns the word and the bits of x in the Bloom filter.
+func (s *KeySet) bloomBits(x int64) (at, mask uint64) {
 	h := HashUint64(uint64(x))
-	return h >> 32 & uint64(len(s.hashed)-1), 1<<(h&63) | 1<<(h>>6&63) | 1<<(h>>12&63) | 1<<(h>>18&63)
+	return h >> 32 & uint64(len(s.bloom)-1), 1<<(h&63) | 1<<(h>>6&63) | 1<<(h>>12&63) | 1<<(h>>18&63)
 }
 
 // Empty reports whether no value is in the set.
-func (s *KeySet) Empty() bool { return s.exact == nil && s.hashed == nil }
+func (s *KeySet) Empty() bool { return s.exact == nil && s.bloom == nil }
 
 // Has reports whether a value may be in the set.
 func (s *KeySet) Has(x int64) bool {
@@ -74,12 +75,12 @@ func (s *KeySet) Has(x int64) bool {
 		at := uint64(x) - uint64(s.min)
 		return s.exact[at/64]>>(at%64)&1 != 0
 	}
-	at, mask := s.place(x)
-	return s.hashed[at]&mask == mask
+	at, mask := s.bloomBits(x)
+	return s.bloom[at]&mask == mask
 }
 
-// farthest is how many words HasAny looks at before it says yes.
-const farthest = 1 << 12
+// maxScanWords is the longest part of the bitmap that HasAny scans. For wider ranges it returns true.
+const maxScanWords = 1 << 12
 
 // HasAny reports whether any value from lo to hi may be in the set.
 func (s *KeySet) HasAny(lo, hi int64) bool {
@@ -90,10 +91,12 @@ func (s *KeySet) HasAny(lo, hi int64) bool {
 	if s.exact == nil {
 		return true
 	}
+
 	from, to := uint64(lo)-uint64(s.min), uint64(hi)-uint64(s.min)
-	if to/64-from/64 > farthest {
+	if to/64-from/64 > maxScanWords {
 		return true
 	}
+
 	first, last := ^uint64(0)<<(from%64), ^uint64(0)>>(63-to%64)
 	if from/64 == to/64 {
 		return s.exact[from/64]&first&last != 0
@@ -101,6 +104,7 @@ func (s *KeySet) HasAny(lo, hi int64) bool {
 	if s.exact[from/64]&first != 0 || s.exact[to/64]&last != 0 {
 		return true
 	}
+
 	for _, w := range s.exact[from/64+1 : to/64] {
 		if w != 0 {
 			return true
@@ -109,11 +113,13 @@ func (s *KeySet) HasAny(lo, hi int64) bool {
 	return false
 }
 
-// Select appends to dst those of the rows (nil: all) of v whose value may be in the set. NULL is not. v is Flat, Const or Runs.
+// Select appends the listed rows (nil means all) whose value is not NULL and may be in the set. v is Flat, Const or
+// Runs.
 func (s *KeySet) Select(dst []int32, v *batch.Vector, rows []int32) []int32 {
 	if v.Enc != batch.Flat || v.Valid != nil || v.Type.Class() != schema.ClassInt64 {
-		return s.selectSlowly(dst, v, rows)
+		return s.selectGeneric(dst, v, rows)
 	}
+
 	values := v.I[:v.Len]
 	if rows == nil {
 		dst, out := grow(dst, len(values))
@@ -124,6 +130,7 @@ func (s *KeySet) Select(dst []int32, v *batch.Vector, rows []int32) []int32 {
 		}
 		return dst[:len(dst)+k]
 	}
+
 	dst, out := grow(dst, len(rows))
 	k := 0
 	for _, r := range rows {
@@ -145,11 +152,12 @@ func (s *KeySet) bit(x int64) int {
 	return 0
 }
 
-func (s *KeySet) selectSlowly(dst []int32, v *batch.Vector, rows []int32) []int32 {
+func (s *KeySet) selectGeneric(dst []int32, v *batch.Vector, rows []int32) []int32 {
 	n := v.Len
 	if rows != nil {
 		n = len(rows)
 	}
+
 	for i := range n {
 		r := i
 		if rows != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestKeySet holds sets of close and of far values against their definition: nothing of the set is ever missed.
+// TestKeySet checks that dense and sparse sets have no false negatives.
 func TestKeySet(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	draws := map[string]func() int64{
@@ -28,6 +28,7 @@ func TestKeySet(t *testing.T) {
 				valid[i], has[values[i]] = 1, true
 			}
 		}
+
 		set := kernel.NewKeySet(values, valid)
 		probe, rows := make([]int64, 4000), []int32{}
 		for i := range probe {
@@ -38,6 +39,7 @@ func TestKeySet(t *testing.T) {
 				rows = append(rows, int32(i))
 			}
 		}
+
 		v := &batch.Vector{Type: schema.TypeInt64, Len: len(probe), I: probe}
 		for _, of := range [][]int32{nil, rows} {
 			got, wrong := set.Select(nil, v, of), 0
@@ -51,10 +53,12 @@ func TestKeySet(t *testing.T) {
 					wrong++
 				}
 			}
+
 			if wrong > len(probe)/20 {
 				t.Errorf("%s: %d of %d rows pass wrongly", name, wrong, len(probe))
 			}
 		}
+
 		for range 2000 {
 			lo, hi := value(), value()
 			lies := false
@@ -66,7 +70,9 @@ func TestKeySet(t *testing.T) {
 			}
 		}
 	}
-	if none := kernel.NewKeySet([]int64{1, 2}, []byte{0, 0}); !none.Empty() || none.Has(1) || none.HasAny(math.MinInt64, math.MaxInt64) {
+
+	if none := kernel.NewKeySet([]int64{1, 2}, []byte{0, 0}); !none.Empty() || none.Has(1) ||
+		none.HasAny(math.MinInt64, math.MaxInt64) {
 		t.Error("a set of NULLs holds something")
 	}
 }
@@ -77,7 +83,14 @@ func TestKeySetSkipsRanges(t *testing.T) {
 	for _, c := range []struct {
 		lo, hi int64
 		want   bool
-	}{{11, 59_999, false}, {10, 10, true}, {0, 9, false}, {60_001, 70_000, false}, {59_999, 60_000, true}, {-5, 70_000, true}} {
+	}{
+		{11, 59_999, false},
+		{10, 10, true},
+		{0, 9, false},
+		{60_001, 70_000, false},
+		{59_999, 60_000, true},
+		{-5, 70_000, true},
+	} {
 		if got := set.HasAny(c.lo, c.hi); got != c.want {
 			t.Errorf("from %d to %d: %v", c.lo, c.hi, got)
 		}

@@ -2,7 +2,7 @@ package kernel
 
 import "github.com/assaydb/assay/storage/batch"
 
-// Recode writes what table has for each row's code, and returns where stretches of equal codes end, if v tells.
+// Recode writes table[code] for each row of v. It returns v's run boundaries, if it has any.
 func Recode(dst, table []int32, v *batch.Vector) []int32 {
 	ends := v.CodeRuns()
 	if ends == nil {
@@ -11,6 +11,7 @@ func Recode(dst, table []int32, v *batch.Vector) []int32 {
 		}
 		return nil
 	}
+
 	at := int32(0)
 	for _, end := range ends {
 		FillCodes(dst[at:end], table[v.Codes[at]])

@@ -14,15 +14,18 @@ func Subtract(dst, a, b []int32, n int) []int32 {
 	if n == len(b) {
 		return dst
 	}
+
 	dst, out := grow(dst, n)
-	if last(a, n) >= markedRows || 16*len(b) < n {
+	if lastRow(a, n) >= markedRows || 16*len(b) < n {
 		return dst[:len(dst)+subtractMerging(out, a, b, n)]
 	}
-	// Marks cost no guessing: merging waits for each row's outcome before it can look at the next.
+
+	// Marking is branch-free, whereas each step of a merge depends on the previous one.
 	var marks [markedRows]byte
 	for _, r := range b {
 		marks[r] = 1
 	}
+
 	k := 0
 	if a == nil {
 		for i, m := range marks[:n] {
@@ -31,6 +34,7 @@ func Subtract(dst, a, b []int32, n int) []int32 {
 		}
 		return dst[:len(dst)+k]
 	}
+
 	for _, r := range a {
 		out[k] = r
 		k += int(marks[r] ^ 1)
@@ -38,14 +42,14 @@ func Subtract(dst, a, b []int32, n int) []int32 {
 	return dst[:len(dst)+k]
 }
 
-func last(a []int32, n int) int {
+func lastRow(a []int32, n int) int {
 	if a == nil {
 		return n - 1
 	}
 	return int(a[len(a)-1])
 }
 
-// subtractMerging copies the stretches of a between the rows of b.
+// subtractMerging copies the runs of a between the rows of b.
 func subtractMerging(out, a, b []int32, n int) int {
 	k, i := 0, 0
 	for _, r := range b {
@@ -57,15 +61,18 @@ func subtractMerging(out, a, b []int32, n int) int {
 			i++
 			continue
 		}
+
 		for ; a[i] != r; i++ {
 			out[k] = a[i]
 			k++
 		}
 		i++
 	}
+
 	if a != nil {
 		return k + copy(out[k:], a[i:])
 	}
+
 	for ; i < n; i++ {
 		out[k] = int32(i)
 		k++
@@ -78,20 +85,24 @@ func Union(dst, a, b []int32) []int32 {
 	if len(a) == 0 || len(b) == 0 {
 		return append(append(dst, a...), b...)
 	}
+
 	dst, out := grow(dst, len(a)+len(b))
 	lo, hi := min(a[0], b[0]), max(a[len(a)-1], b[len(b)-1])
 	if hi >= markedRows || int(hi-lo) > 16*(len(a)+len(b)) || 16*min(len(a), len(b)) < max(len(a), len(b)) {
 		unionMerging(out, a, b)
 		return dst[:len(dst)+len(a)+len(b)]
 	}
+
 	var marks [markedRows]byte
 	for _, r := range a {
 		marks[r] = 1
 	}
+
 	for _, r := range b {
 		marks[r] = 1
 	}
-	out = out[:len(out)+1] // the loop writes before it knows
+
+	out = out[:len(out)+1] // the loop writes one slot ahead
 	k := 0
 	for i, m := range marks[lo : hi+1] {
 		out[k] = lo + int32(i)
@@ -114,7 +125,7 @@ func unionMerging(out, a, b []int32) {
 	copy(out[k:], b)
 }
 
-// FillCodes sets every element to c, doubling what is filled: a copy moves 32 bytes at a time.
+// FillCodes sets every element to c. It doubles the filled prefix, since copy moves 32 bytes at a time.
 func FillCodes(dst []int32, c int32) {
 	const start = 16
 	for i := range dst[:min(len(dst), start)] {
@@ -125,7 +136,7 @@ func FillCodes(dst []int32, c int32) {
 	}
 }
 
-// SelectCodeRuns is SelectCode of all rows where stretches of equal codes, none NULL, are known by their ends.
+// SelectCodeRuns is SelectCode for all rows of a column without NULLs, given the ends of its runs of equal codes.
 func SelectCodeRuns(dst, codes, ends []int32, table []byte) []int32 {
 	dst, out := grow(dst, len(codes))
 	k, at := 0, int32(0)

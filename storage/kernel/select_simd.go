@@ -5,19 +5,21 @@ import (
 	"unsafe"
 )
 
-// simdRows is the least number of rows for which the vector kernels are called.
+// simdRows is the minimum number of rows for the SIMD kernels.
 const simdRows = 32
 
-// selectBlocks selects among whole blocks of eight rows with vector instructions. It returns how many rows it wrote to out, which
-// has room for eight more, and how many rows it looked at: 0 where the processor cannot.
-func selectBlocks[T Integer](op Op, out []int32, a []T, c T) (written, looked int) {
+// selectBlocks applies SIMD to whole blocks of eight rows. out needs eight spare slots. It returns the number of rows
+// written and scanned, both 0 if SIMD does not apply.
+func selectBlocks[T Integer](op Op, out []int32, a []T, c T) (written, scanned int) {
 	if !haveSIMD || len(a) < simdRows {
 		return 0, 0
 	}
+
 	sign := int64(0)
-	if T(0)-1 > 0 { // unsigned numbers compare as signed ones once their top bit is turned
+	if T(0)-1 > 0 { // flipping the top bit makes unsigned values compare as signed
 		sign = -1 << 63
 	}
+
 	kind, flip := 0, uint64(0)
 	switch op {
 	case NE:
@@ -31,37 +33,42 @@ func selectBlocks[T Integer](op Op, out []int32, a []T, c T) (written, looked in
 	case GE:
 		kind, flip = 2, 255
 	}
+
 	blocks := len(a) / 8
-	n := selectInt64AVX2(unsafe.SliceData(out), (*int64)(unsafe.Pointer(unsafe.SliceData(a))), blocks, int64(c)^sign, sign, kind, flip, &lanes)
+	n := selectInt64AVX2(unsafe.SliceData(out), (*int64)(unsafe.Pointer(unsafe.SliceData(a))), blocks, int64(c)^sign,
+		sign, kind, flip, &lanes)
 	return n, 8 * blocks
 }
 
-// selectCodeBlocks does the same for dictionary codes. It serves tables whose ones lie together, as those of comparisons over
-// sorted entries do, and small ones.
-func selectCodeBlocks(out, codes []int32, table, valid []byte) (written, looked int) {
+// selectCodeBlocks is selectBlocks for dictionary codes. It handles small tables, and tables whose ones are contiguous,
+// as for a range predicate on a sorted dictionary.
+func selectCodeBlocks(out, codes []int32, table, valid []byte) (written, scanned int) {
 	if !haveSIMD || len(codes) < simdRows {
 		return 0, 0
 	}
+
 	blocks := len(codes) / 8
-	first, end := ones(table)
+	first, end := onesRange(table)
 	switch {
 	case first == len(table):
 		return 0, 8 * blocks
 	case end > first:
-		return selectRangeAVX2(unsafe.SliceData(out), unsafe.SliceData(codes), blocks, int32(first), uint32(end-first-1), unsafe.SliceData(valid), &lanes), 8 * blocks
+		return selectRangeAVX2(unsafe.SliceData(out), unsafe.SliceData(codes), blocks, int32(first),
+			uint32(end-first-1), unsafe.SliceData(valid), &lanes), 8 * blocks
 	case len(table) <= 256:
 		var bits [8]uint32
 		for k, b := range table {
 			bits[k>>5] |= uint32(b) << (k & 31)
 		}
-		return selectBitsAVX2(unsafe.SliceData(out), unsafe.SliceData(codes), blocks, &bits, unsafe.SliceData(valid), &lanes), 8 * blocks
+		return selectBitsAVX2(unsafe.SliceData(out), unsafe.SliceData(codes), blocks, &bits, unsafe.SliceData(valid),
+			&lanes), 8 * blocks
 	}
 	return 0, 0
 }
 
-// ones returns where the ones of a table begin and end; the end is 0 when they do not lie together, first is the length when
-// there are none.
-func ones(table []byte) (first, end int) {
+// onesRange returns the range of ones in table. end is 0 if they are not contiguous, and first is len(table) if there
+// are none.
+func onesRange(table []byte) (first, end int) {
 	first = bytes.IndexByte(table, 1)
 	if first < 0 {
 		return len(table), len(table)

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The vector kernels serve whole blocks of enough rows; these sizes leave nothing, something or all to the loops in Go.
+// These sizes leave none, some or all of the rows to the scalar loops after the SIMD blocks.
 var blockSizes = []int{0, 1, 7, 8, 31, 32, 33, 39, 40, 64, 100, 255, 256, 1000}
 
 func TestSelectConstAgreesWithComparing(t *testing.T) {
@@ -21,6 +21,7 @@ func TestSelectConstAgreesWithComparing(t *testing.T) {
 		for i, x := range a {
 			u[i] = uint64(x)
 		}
+
 		c := edges(r)
 		before := []int32{7, 9}
 		for _, op := range ops {
@@ -33,6 +34,7 @@ func TestSelectConstAgreesWithComparing(t *testing.T) {
 					wantU = append(wantU, int32(i))
 				}
 			}
+
 			if got := kernel.SelectConst(op, slices.Clone(before), a, c, nil); !slices.Equal(got, want) {
 				t.Fatalf("%v %d of %v: %v, not %v", op, c, a, got, want)
 			}
@@ -51,6 +53,7 @@ func TestSelectCodeAgreesWithTheTable(t *testing.T) {
 		for i := range codes {
 			codes[i], valid[i] = int32(r.IntN(len(table))), byte(r.IntN(2))
 		}
+
 		var hit, both []int32
 		for i, c := range codes {
 			if table[c] == 1 {
@@ -60,6 +63,7 @@ func TestSelectCodeAgreesWithTheTable(t *testing.T) {
 				}
 			}
 		}
+
 		if got := kernel.SelectCode(nil, codes, table, nil, nil); !slices.Equal(got, hit) {
 			t.Fatalf("codes %v by %v: %v, not %v", codes, table, got, hit)
 		}
@@ -88,13 +92,16 @@ func BenchmarkSelectCode(b *testing.B) {
 	for i := range codes {
 		codes[i], valid[i] = int32(r.IntN(200)), byte(r.IntN(2))
 	}
+
 	some, run200, many := make([]byte, 200), make([]byte, 200), make([]byte, 5000)
 	for k := range some {
 		some[k] = byte(r.IntN(2))
 	}
+
 	for k := range many {
 		many[k] = byte(r.IntN(2))
 	}
+
 	copy(run200[50:], slices.Repeat([]byte{1}, 100))
 	sel := make([]int32, 0, rows+8)
 	run(b, "200 entries", 4, func() { sel = kernel.SelectCode(sel[:0], codes, some, nil, nil) })

@@ -2,8 +2,9 @@ package kernel
 
 import "slices"
 
-// Selections are ascending row numbers. Every Select kernel appends the rows that pass to dst and returns it; rows nil means
-// rows 0 to n-1. The loops write first and advance by the outcome, so they do not depend on how well branches are guessed.
+// A selection is a list of ascending row numbers; nil means all rows. Every Select kernel appends the passing rows to
+// dst and returns it. The loops always write and then advance by the outcome, so their speed does not depend on
+// selectivity or branch prediction.
 
 // SelectTrue appends the rows where a[row] is not 0.
 func SelectTrue(dst []int32, a []int64, rows []int32) []int32 {
@@ -16,6 +17,7 @@ func SelectTrue(dst []int32, a []int64, rows []int32) []int32 {
 		}
 		return dst[:len(dst)+k]
 	}
+
 	dst, out := grow(dst, len(rows))
 	k := 0
 	for _, r := range rows {
@@ -25,7 +27,8 @@ func SelectTrue(dst []int32, a []int64, rows []int32) []int32 {
 	return dst[:len(dst)+k]
 }
 
-// SelectValid appends the rows that are not NULL; valid nil means all are valid. n is the number of rows when rows is nil.
+// SelectValid appends the rows that are not NULL; valid nil means all are valid. n is the number of rows when rows is
+// nil.
 func SelectValid(dst []int32, valid []byte, rows []int32, n int) []int32 {
 	if valid == nil {
 		if rows != nil {
@@ -37,6 +40,7 @@ func SelectValid(dst []int32, valid []byte, rows []int32, n int) []int32 {
 		}
 		return dst[:len(dst)+n]
 	}
+
 	if rows == nil {
 		dst, out := grow(dst, n)
 		k := 0
@@ -46,6 +50,7 @@ func SelectValid(dst []int32, valid []byte, rows []int32, n int) []int32 {
 		}
 		return dst[:len(dst)+k]
 	}
+
 	dst, out := grow(dst, len(rows))
 	k := 0
 	for _, r := range rows {
@@ -66,7 +71,7 @@ func SelectConst[T Integer](op Op, dst []int32, a []T, c T, rows []int32) []int3
 	return dst[:len(dst)+selectSome(op, out, a, c, rows)]
 }
 
-// selectAll looks at the rows from on, with k rows already in out.
+// selectAll tests a[from:], appends to out[:k] and returns the new length.
 func selectAll[T Integer](op Op, out []int32, k int, a []T, from int, c T) int {
 	a = a[from:]
 	switch op {
@@ -153,6 +158,7 @@ func SelectCode(dst []int32, codes []int32, table []byte, valid []byte, rows []i
 			}
 			return dst[:len(dst)+k]
 		}
+
 		valid = valid[from:]
 		for i, c := range codes[from:] {
 			out[k] = int32(from + i)
@@ -160,6 +166,7 @@ func SelectCode(dst []int32, codes []int32, table []byte, valid []byte, rows []i
 		}
 		return dst[:len(dst)+k]
 	}
+
 	dst, out := grow(dst, len(rows))
 	k := 0
 	if valid == nil {
@@ -169,6 +176,7 @@ func SelectCode(dst []int32, codes []int32, table []byte, valid []byte, rows []i
 		}
 		return dst[:len(dst)+k]
 	}
+
 	for _, r := range rows {
 		out[k] = r
 		k += int(table[codes[r]] & valid[r])
@@ -176,11 +184,12 @@ func SelectCode(dst []int32, codes []int32, table []byte, valid []byte, rows []i
 	return dst[:len(dst)+k]
 }
 
-// SelectPairs appends the rows[i] where a[i] op b[i]: the values are dense, the rows are where they came from.
+// SelectPairs appends rows[i] where a[i] op b[i]. The values are parallel to rows, not indexed by them.
 func SelectPairs[T Integer](op Op, dst []int32, a, b []T, rows []int32) []int32 {
 	if op == GT || op == GE {
 		op, a, b = op.Swap(), b, a
 	}
+
 	dst, out := grow(dst, len(rows))
 	a, b = a[:len(rows)], b[:len(rows)]
 	k := 0
@@ -209,8 +218,8 @@ func SelectPairs[T Integer](op Op, dst []int32, a, b []T, rows []int32) []int32 
 	return dst[:len(dst)+k]
 }
 
-// grow makes room for n more and returns dst and the room. Eight slots are spare: the loops write before they know.
-func grow(dst []int32, n int) (old, room []int32) {
+// grow returns dst and the n slots after it. It reserves eight more, because the loops write ahead.
+func grow(dst []int32, n int) (old, tail []int32) {
 	dst = slices.Grow(dst, n+8)
 	return dst, dst[len(dst) : len(dst)+n+8][:n]
 }

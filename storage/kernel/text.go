@@ -1,7 +1,7 @@
 package kernel
 
-// EqualText writes 1 to dst[i] where text i of a flat vector (data[off[i]:off[i+1]]) equals s, else 0; the other way round when
-// negate is set. Most texts of another length are told apart without a look at their bytes.
+// EqualText sets dst[i] to 1 if data[off[i]:off[i+1]] equals s and to 0 otherwise, or the reverse if negate is set.
+// Texts of a different length are rejected without reading their bytes.
 func EqualText(dst []int64, off []uint32, data, s []byte, negate bool) {
 	flip := b2i(negate)
 	for i := range dst {

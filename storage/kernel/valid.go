@@ -1,6 +1,6 @@
 package kernel
 
-// MergeValid writes to dst[i] whether both a[i] and b[i] are values. A nil slice means all are; both nil gives nil.
+// MergeValid writes the AND of two validity masks to dst and returns it. A nil mask means no NULLs.
 func MergeValid(dst, a, b []byte) []byte {
 	switch {
 	case a == nil && b == nil:
@@ -10,6 +10,7 @@ func MergeValid(dst, a, b []byte) []byte {
 	case b == nil:
 		return append(dst[:0], a...)
 	}
+
 	dst = append(dst[:0], a...)
 	b = b[:len(dst)]
 	for i := range dst {

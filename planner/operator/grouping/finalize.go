@@ -4,13 +4,13 @@ import (
 	"sync/atomic"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
 // hasParallelFinalize reports whether any state has deferred work that can run in parallel.
 func (t *aggTable) hasParallelFinalize() bool {
 	for _, st := range t.states {
-		if s, ok := st.(aggregate.Settler); ok && s.Pending() > 1 {
+		if s, ok := st.(accum.Finalizer); ok && s.PendingParts() > 1 {
 			return true
 		}
 	}
@@ -20,25 +20,25 @@ func (t *aggTable) hasParallelFinalize() bool {
 // finalize runs the states' deferred work in parallel.
 func (t *aggTable) finalize() error {
 	for _, st := range t.states {
-		s, ok := st.(aggregate.Settler)
-		if _, resultOnly := st.(aggregate.AnswerSettler); !ok || resultOnly && t.agg.node.Mode == fragment.Partial {
+		s, ok := st.(accum.Finalizer)
+		if _, resultOnly := st.(accum.ResultFinalizer); !ok || resultOnly && t.agg.node.Mode == fragment.Partial {
 			continue
 		}
 
-		parts, next := s.Pending(), atomic.Int64{}
+		parts, next := s.PendingParts(), atomic.Int64{}
 		err := t.agg.rt.Parallel(min(parts, t.agg.rt.Env.Parallelism), func(int) error {
 			for p := next.Add(1) - 1; p < int64(parts); p = next.Add(1) - 1 {
 				if err := t.agg.rt.Err(); err != nil {
 					return err
 				}
-				s.SettlePart(int(p))
+				s.FinalizePart(int(p))
 			}
 			return nil
 		})
 		if err != nil {
 			return err
 		}
-		s.SettleCounts()
+		s.EndFinalize()
 	}
 	return nil
 }

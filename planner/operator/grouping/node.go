@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -113,10 +114,10 @@ func (a *aggNode) checkWeights() error {
 // isFinal reports whether the input consists of partial states.
 func (a *aggNode) isFinal() bool { return a.node.Mode == fragment.Final }
 
-func (a *aggNode) newState(spec aggregate.Spec) (aggregate.State, error) {
+func (a *aggNode) newState(spec aggregate.Spec) (accum.State, error) {
 	st, err := aggregate.New(spec)
-	if x, ok := st.(aggregate.NumberTaker); ok && a.rt.Env.Debug.NoNumbers {
-		x.TakeNoNumbers()
+	if x, ok := st.(accum.Numberer); ok && a.rt.Env.Debug.NoNumbers {
+		x.DisableNumbering()
 	}
 	return st, err
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 )
 
@@ -277,7 +277,7 @@ func (l *rowLog) flushChunks(t *aggTable, chunks [][]uint64, texts *intern.Arena
 	b := scratch.unpacker.Unpack(l.layout, chunks, n, texts)
 	t.gids = gids
 	for i, st := range t.states {
-		if err := t.updateCall(i, st, b, aggregate.Rows{Len: n, Groups: gids}); err != nil {
+		if err := t.updateCall(i, st, b, accum.Rows{Len: n, Groups: gids}); err != nil {
 			return err
 		}
 	}

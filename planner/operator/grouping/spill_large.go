@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/spill"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -42,8 +43,8 @@ func (a *aggNode) finishLarge(partition *spill.File) (*aggTable, error) {
 	return t, err
 }
 
-func isDivisible(st aggregate.State) bool {
-	_, ok := st.(aggregate.Divisible)
+func isDivisible(st accum.State) bool {
+	_, ok := st.(accum.Divisible)
 	return ok
 }
 
@@ -70,10 +71,10 @@ func (t *aggTable) requireAll() error {
 // stateFile replaces a Divisible state of a table. Instead of merging partial states it writes them to a spill file, as
 // rows of group ID and state.
 type stateFile struct {
-	aggregate.State // stays empty
-	spec            aggregate.Spec
-	table           *aggTable
-	file            *spill.File
+	accum.State // stays empty
+	spec        aggregate.Spec
+	table       *aggTable
+	file        *spill.File
 }
 
 func (t *aggTable) newStateFile(spec aggregate.Spec) (f *stateFile, err error) {
@@ -86,7 +87,7 @@ func (t *aggTable) newStateFile(spec aggregate.Spec) (f *stateFile, err error) {
 	return f, err
 }
 
-func (f *stateFile) newState() (aggregate.State, error) {
+func (f *stateFile) newState() (accum.State, error) {
 	st, err := f.table.agg.newState(f.spec)
 	if err == nil {
 		st.Grow(f.table.numGroups())
@@ -95,7 +96,7 @@ func (f *stateFile) newState() (aggregate.State, error) {
 }
 
 // Merge writes partial states. Spilled frames have no selection.
-func (f *stateFile) Merge(r *aggregate.Rows, state []*batch.Vector) error {
+func (f *stateFile) Merge(r *accum.Rows, state []*batch.Vector) error {
 	groups, run := batch.NewBuilder(schema.TypeInt64, r.Len), 0
 	for k := range r.Len {
 		groups.Int64(int64(r.Group(k, &run)))
@@ -106,22 +107,22 @@ func (f *stateFile) Merge(r *aggregate.Rows, state []*batch.Vector) error {
 }
 
 // writePart writes part p of n of every group of a state.
-func (f *stateFile) writePart(st aggregate.State, p, n int) error {
+func (f *stateFile) writePart(st accum.State, p, n int) error {
 	groups, out := operator.AllRows(f.table.numGroups()), []*batch.Builder{batch.NewBuilder(schema.TypeBinary, 0)}
-	st.(aggregate.Divisible).AppendPart(out, groups, p, n)
-	return f.Merge(&aggregate.Rows{Len: len(groups), Groups: groups}, operator.FinishAll(out))
+	st.(accum.Divisible).AppendPart(out, groups, p, n)
+	return f.Merge(&accum.Rows{Len: len(groups), Groups: groups}, operator.FinishAll(out))
 }
 
 // read merges the file into a state and offers it to consume after each frame. If consume returns true, the next frame
 // starts a fresh state. read returns the last state.
-func (f *stateFile) read(consume func(aggregate.State) (bool, error)) (aggregate.State, error) {
+func (f *stateFile) read(consume func(accum.State) (bool, error)) (accum.State, error) {
 	st, err := f.newState()
 	if err != nil {
 		return nil, err
 	}
 
 	err = f.table.agg.eachFrame(f.file, func(b *batch.Batch) error {
-		rows := aggregate.Rows{Len: b.Len}
+		rows := accum.Rows{Len: b.Len}
 		for i := range b.Len {
 			rows.Groups = append(rows.Groups, int32(b.Cols[0].Int64(i)))
 		}
@@ -138,8 +139,8 @@ func (f *stateFile) read(consume func(aggregate.State) (bool, error)) (aggregate
 }
 
 // finish sets *result to a state that yields the results for the whole file.
-func (f *stateFile) finish(result *aggregate.State) (err error) {
-	if selector, ok := f.State.(aggregate.Selector); ok {
+func (f *stateFile) finish(result *accum.State) (err error) {
+	if selector, ok := f.State.(accum.Selector); ok {
 		waySpillSelection.Hit()
 		defer f.file.Discard()
 		*result, err = selector.Select(f.replay)
@@ -150,7 +151,7 @@ func (f *stateFile) finish(result *aggregate.State) (err error) {
 	}
 
 	groups, first := operator.AllRows(f.table.numGroups()), true
-	return f.collapse(0, 1, func(part aggregate.State) error {
+	return f.collapse(0, 1, func(part accum.State) error {
 		if first {
 			*result, first = part, false
 		} else if err := (*result).Absorb(part, groups, groups); err != nil {
@@ -160,8 +161,8 @@ func (f *stateFile) finish(result *aggregate.State) (err error) {
 	})
 }
 
-func (f *stateFile) replay(visit func(aggregate.State)) error {
-	_, err := f.read(func(st aggregate.State) (bool, error) {
+func (f *stateFile) replay(visit func(accum.State)) error {
+	_, err := f.read(func(st accum.State) (bool, error) {
 		visit(st)
 		return true, nil
 	})
@@ -169,7 +170,7 @@ func (f *stateFile) replay(visit func(aggregate.State)) error {
 }
 
 // finishDistinctPercentile removes the duplicates into another file and selects from that.
-func (f *stateFile) finishDistinctPercentile(result *aggregate.State) error {
+func (f *stateFile) finishDistinctPercentile(result *accum.State) error {
 	waySpillBoth.Hit()
 	plain := f.spec
 	plain.Distinct = false
@@ -178,7 +179,7 @@ func (f *stateFile) finishDistinctPercentile(result *aggregate.State) error {
 		return err
 	}
 
-	err = f.collapse(0, 1, func(part aggregate.State) (err error) {
+	err = f.collapse(0, 1, func(part accum.State) (err error) {
 		for p, n := 0, stateParts(part.Bytes()); p < n && err == nil; p++ {
 			err = values.writePart(part, p, n)
 		}
@@ -197,9 +198,9 @@ const (
 
 // collapse passes the sets in the file, which holds part p of n by value hash, to emit as collapsed states of disjoint
 // values. A part that does not fit in memory is divided further.
-func (f *stateFile) collapse(p, n int, emit func(aggregate.State) error) error {
+func (f *stateFile) collapse(p, n int, emit func(accum.State) error) error {
 	var parts []*stateFile
-	divide := func(st aggregate.State) error {
+	divide := func(st accum.State) error {
 		waySpillByValue.Hit()
 		for i := range valueFanout {
 			if i == len(parts) {
@@ -216,7 +217,7 @@ func (f *stateFile) collapse(p, n int, emit func(aggregate.State) error) error {
 		return nil
 	}
 
-	last, err := f.read(func(st aggregate.State) (bool, error) {
+	last, err := f.read(func(st accum.State) (bool, error) {
 		if f.table.mayLoad(st.Bytes()) || n >= maxValueParts {
 			return false, nil
 		}
@@ -226,7 +227,7 @@ func (f *stateFile) collapse(p, n int, emit func(aggregate.State) error) error {
 		return err
 	}
 	if parts == nil {
-		if last, err = last.(aggregate.Splitter).Collapse(); err != nil {
+		if last, err = last.(accum.Splitter).Collapse(); err != nil {
 			return err
 		}
 		return emit(last)

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/spill"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
 // spill moves the table into the aggregation's spill partitions and leaves it empty.
@@ -94,7 +95,7 @@ func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, erro
 			cols = append(cols, batch.NewBuilder(typ, len(groups)))
 		}
 
-		if sp, ok := st.(aggregate.Divisible); ok {
+		if sp, ok := st.(accum.Divisible); ok {
 			sp.AppendPart(cols, groups, p, n)
 		} else if p == 0 {
 			st.AppendState(cols, groups)

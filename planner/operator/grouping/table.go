@@ -6,6 +6,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/spill"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -15,7 +16,7 @@ type aggTable struct {
 	agg         *aggNode
 	keys        *groupkey.Table // nil without key columns
 	specs       []aggregate.Spec
-	states      []aggregate.State
+	states      []accum.State
 	layout      *groupkey.RowLayout // set if logged rows are flushed into this table
 	part        int                 // the partition of those rows
 	merge       bool                // input columns are states
@@ -28,7 +29,7 @@ type aggTable struct {
 	reserved       int64 // bytes reserved from the grant
 	logBytes       int64 // size of the owning sink's logs, which share the reservation
 	gids           []int32
-	runs           []aggregate.Run
+	runs           []accum.Run
 	keyRuns        groupkey.Runs
 	inRuns         bool // the last batch had runs of equal keys, which are cheaper to aggregate than to log
 	keyCols        []*batch.Vector
@@ -132,7 +133,7 @@ func (t *aggTable) tryFit() bool { return t.fits() || t.shrink() && t.fits() }
 // shrink compacts the states and reports whether any of them supports it.
 func (t *aggTable) shrink() (supported bool) {
 	for _, st := range t.states {
-		if s, ok := st.(aggregate.Shrinker); ok {
+		if s, ok := st.(accum.Shrinker); ok {
 			s.Shrink()
 			supported = true
 		}

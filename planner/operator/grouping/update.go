@@ -4,7 +4,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
 // loadKeys sets t.keyCols to the key columns of b, in encodings that the key table supports.
@@ -21,7 +21,7 @@ func (t *aggTable) loadKeys(b *batch.Batch) {
 }
 
 // assignGroups finds the group of every selected row.
-func (t *aggTable) assignGroups(b *batch.Batch, rows *aggregate.Rows) {
+func (t *aggTable) assignGroups(b *batch.Batch, rows *accum.Rows) {
 	t.gids = sizedGroups(t.gids, rows.Len)
 	t.keys.Intern(t.gids, t.keyCols, b)
 	t.detectRuns(rows)
@@ -41,7 +41,7 @@ const minGroupRun = 8
 const runSample = 64
 
 // detectRuns sets rows.Runs if the group IDs form long runs, and rows.Groups otherwise.
-func (t *aggTable) detectRuns(rows *aggregate.Rows) {
+func (t *aggTable) detectRuns(rows *accum.Rows) {
 	gids := t.gids
 	limit := len(gids) / minGroupRun
 	t.runs = t.runs[:0]
@@ -53,15 +53,15 @@ func (t *aggTable) detectRuns(rows *aggregate.Rows) {
 			rows.Groups = gids
 			return
 		}
-		t.runs = append(t.runs, aggregate.Run{End: int32(i), Group: gids[i-1]})
+		t.runs = append(t.runs, accum.Run{End: int32(i), Group: gids[i-1]})
 	}
-	rows.Runs = append(t.runs, aggregate.Run{End: int32(len(gids)), Group: gids[len(gids)-1]})
+	rows.Runs = append(t.runs, accum.Run{End: int32(len(gids)), Group: gids[len(gids)-1]})
 	t.runs = rows.Runs
 }
 
 // assignRuns looks up one group per run of equal keys. Sort key columns, and columns that depend on them, arrive in
 // runs. It returns false if some key column does not, or if the combined runs are too short.
-func (t *aggTable) assignRuns(b *batch.Batch, rows *aggregate.Rows) bool {
+func (t *aggTable) assignRuns(b *batch.Batch, rows *accum.Rows) bool {
 	for _, v := range t.keyCols {
 		if !groupkey.HasRuns(v) {
 			return false
@@ -77,7 +77,7 @@ func (t *aggTable) assignRuns(b *batch.Batch, rows *aggregate.Rows) bool {
 	t.keys.Intern(t.gids, t.keyCols, &batch.Batch{Len: b.Len, Sel: s.Heads})
 	t.runs = t.runs[:0]
 	for k, g := range t.gids {
-		t.runs = append(t.runs, aggregate.Run{End: s.Ends[k], Group: g})
+		t.runs = append(t.runs, accum.Run{End: s.Ends[k], Group: g})
 	}
 	rows.Runs = t.runs
 	return true
@@ -89,7 +89,7 @@ func (t *aggTable) updateDirect(b *batch.Batch) error {
 		return nil
 	}
 
-	rows := aggregate.Rows{Len: n, Sel: b.Sel}
+	rows := accum.Rows{Len: n, Sel: b.Sel}
 	if t.keys == nil {
 		if t.groups == 0 {
 			t.growTo(1)
@@ -116,7 +116,7 @@ func (t *aggTable) updateDirect(b *batch.Batch) error {
 	return nil
 }
 
-func (t *aggTable) updateCall(i int, st aggregate.State, b *batch.Batch, rows aggregate.Rows) error {
+func (t *aggTable) updateCall(i int, st accum.State, b *batch.Batch, rows accum.Rows) error {
 	in := t.inputs[i]
 	t.argCols = t.argCols[:0]
 	for _, c := range in.args {
@@ -133,7 +133,7 @@ func (t *aggTable) updateCall(i int, st aggregate.State, b *batch.Batch, rows ag
 		return st.Merge(&rows, t.argCols)
 	}
 	if w := t.weights(b); w != nil {
-		if st, ok := st.(aggregate.Weighted); ok {
+		if st, ok := st.(accum.Weighted); ok {
 			return st.UpdateWeighted(&rows, t.argCols, w)
 		}
 	}
@@ -154,7 +154,7 @@ func (t *aggTable) weights(b *batch.Batch) []int64 {
 }
 
 // applyFilter returns the rows for which the call's FILTER condition is true.
-func (t *aggTable) applyFilter(b *batch.Batch, all *aggregate.Rows, cond *batch.Vector) aggregate.Rows {
+func (t *aggTable) applyFilter(b *batch.Batch, all *accum.Rows, cond *batch.Vector) accum.Rows {
 	t.sel, t.selGroups = t.sel[:0], t.selGroups[:0]
 	run := 0
 	for k := range b.Alive() {
@@ -168,7 +168,7 @@ func (t *aggTable) applyFilter(b *batch.Batch, all *aggregate.Rows, cond *batch.
 		}
 	}
 
-	r := aggregate.Rows{Len: len(t.sel), Sel: t.sel}
+	r := accum.Rows{Len: len(t.sel), Sel: t.sel}
 	if t.keys != nil {
 		r.Groups = t.selGroups
 	}

@@ -53,6 +53,6 @@ func (w *rowKeys) appendText(i int, b []byte) {
 	at := len(w.rows)
 	w.appendNull(i)
 	if words := w.rows[at:]; intern.PutSpan(words, b) {
-		words[c.words-1] = intern.Logged(w.texts.Keep(b))
+		words[c.words-1] = intern.ExternalRef(w.texts.Add(b))
 	}
 }

@@ -286,7 +286,7 @@ func (p *RowPacker) StoreLongTexts(texts *intern.Arena, row []uint64, at int) (b
 		c := &p.layout.cols[i]
 		if last := &row[c.at+c.words-1]; (intern.Key{0, *last}).Long() {
 			text := v.Bytes(at)
-			*last = intern.Logged(texts.Keep(text))
+			*last = intern.ExternalRef(texts.Add(text))
 			bytes += int64(len(text))
 		}
 	}

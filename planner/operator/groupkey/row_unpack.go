@@ -100,7 +100,7 @@ func (s *RowLayout) unpackColumn(v *batch.Vector, i int, rows []uint64, texts *i
 			case k.Long():
 				v.Data = append(v.Data, intern.LongText(k[1], texts)...)
 			default:
-				v.Data = append(v.Data, k.Short(&buf)...)
+				v.Data = append(v.Data, k.InlineText(&buf)...)
 			}
 			v.Off = append(v.Off, uint32(len(v.Data)))
 		}

@@ -104,7 +104,7 @@ const keyedRowBytes = 36
 func (o rowOrder) key(b *batch.Batch, row int, scratch []byte) (key normalKey, _ []byte) {
 	scratch = scratch[:0]
 	for _, k := range o {
-		if scratch = sortkey.AppendMost(scratch, b.Cols[k.Column], row, k.Desc,
+		if scratch = sortkey.AppendTruncated(scratch, b.Cols[k.Column], row, k.Desc,
 			normalKeyBytes); len(scratch) >= normalKeyBytes {
 			break
 		}
@@ -122,7 +122,7 @@ func (o rowOrder) key(b *batch.Batch, row int, scratch []byte) (key normalKey, _
 func (o rowOrder) hashedKey(hash uint64, b *batch.Batch, row int, scratch []byte) (key normalKey, _ []byte) {
 	scratch = scratch[:0]
 	for _, k := range o {
-		if scratch = sortkey.AppendMost(scratch, b.Cols[k.Column], row, k.Desc,
+		if scratch = sortkey.AppendTruncated(scratch, b.Cols[k.Column], row, k.Desc,
 			normalKeyBytes-8); len(scratch) >= normalKeyBytes-8 {
 			break
 		}

@@ -7,17 +7,20 @@ import (
 	"strings"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
-	"pgregory.net/rapid"
 )
 
 // argumentTypes are the types every one-argument aggregate is tried over.
 var argumentTypes = []schema.Type{
-	schema.TypeInt64, schema.TypeInt32, schema.TypeUint64, schema.TypeBoolean, schema.DecimalType(12, 3), schema.DecimalType(18, 0),
+	schema.TypeInt64, schema.TypeInt32, schema.TypeUint64, schema.TypeBoolean, schema.DecimalType(12, 3),
+	schema.DecimalType(18, 0),
 	schema.DecimalType(30, 6), schema.TypeDouble, schema.TypeTimestamp, schema.TypeDate, schema.TypeVarchar,
 }
 
@@ -44,19 +47,28 @@ func cases() (out []aggregate.Spec) {
 			}
 		}
 	}
+
 	text := schema.TypeVarchar
 	for _, d := range aggregate.Functions() {
 		if d.MinArgs == 2 {
 			add(d.Name, []schema.Type{schema.TypeDouble, schema.TypeDouble}, false, nil, nil)
 		}
 	}
-	for _, pair := range [][]schema.Type{{text, schema.TypeInt64}, {schema.DecimalType(30, 6), text}, {schema.TypeUint64, schema.DecimalType(30, 6)}, {schema.TypeTimestamp, schema.TypeUint64}} {
+
+	for _, pair := range [][]schema.Type{
+		{text, schema.TypeInt64},
+		{schema.DecimalType(30, 6), text},
+		{schema.TypeUint64, schema.DecimalType(30, 6)},
+		{schema.TypeTimestamp, schema.TypeUint64},
+	} {
 		add("arg_min", pair, false, nil, nil)
 		add("arg_max", pair, false, nil, nil)
 	}
+
 	add("count", []schema.Type{text, schema.TypeInt64}, true, nil, nil)
 	add("count", []schema.Type{text, schema.TypeInt64}, false, nil, nil)
-	add("group_concat", []schema.Type{text, schema.TypeInt64}, false, []schema.Value{schema.TextValue("; ")}, []bool{true})
+	add("group_concat", []schema.Type{text, schema.TypeInt64}, false, []schema.Value{schema.TextValue("; ")},
+		[]bool{true})
 	add("group_concat", []schema.Type{text, schema.TypeDouble, text}, true, nil, []bool{false, true})
 	return out
 }
@@ -65,13 +77,21 @@ func drawValue(t *rapid.T, typ schema.Type) schema.Value {
 	if rapid.IntRange(0, 5).Draw(t, "null") == 0 {
 		return schema.NullValue(typ)
 	}
+
 	small := rapid.Bool().Draw(t, "small")
 	switch typ.Class() {
 	case schema.ClassBytes:
-		return schema.Value{Type: typ, S: rapid.SampledFrom([]string{"", "a", "b", "ab", "a\x00", "zz", "a much longer text than fits sixteen bytes", "ß"}).Draw(t, "s")}
+		return schema.Value{
+			Type: typ,
+			S: rapid.SampledFrom([]string{
+				"", "a", "b", "ab", "a\x00", "zz", "a much longer text than fits sixteen bytes", "ß",
+			}).Draw(t, "s"),
+		}
 	case schema.ClassFloat64:
 		if small {
-			return schema.FloatValue(rapid.SampledFrom([]float64{0, math.Copysign(0, -1), 1, -1, 0.1, 0.2, 0.3, 1e16, -1e16, 1e-300, 5e-324}).Draw(t, "f"))
+			return schema.FloatValue(rapid.SampledFrom([]float64{
+				0, math.Copysign(0, -1), 1, -1, 0.1, 0.2, 0.3, 1e16, -1e16, 1e-300, 5e-324,
+			}).Draw(t, "f"))
 		}
 		x := rapid.Float64Range(-1e100, 1e100).Draw(t, "f")
 		if math.Abs(x) < 1e-140 {
@@ -85,10 +105,12 @@ func drawValue(t *rapid.T, typ schema.Type) schema.Value {
 		}
 		return schema.Value{Type: typ, W: w}
 	}
+
 	if small {
 		x := rapid.Int64Range(0, 1).Draw(t, "i")
 		return schema.IntValue(typ, x)
 	}
+
 	switch typ.Kind {
 	case schema.Boolean:
 		return schema.IntValue(typ, 1)
@@ -106,6 +128,7 @@ func encode(typ schema.Type, vals []schema.Value, enc batch.Encoding) *batch.Vec
 	for _, v := range vals {
 		flat.Value(v)
 	}
+
 	v := flat.Finish()
 	switch enc {
 	case batch.Const:
@@ -129,10 +152,12 @@ func dictionary(typ schema.Type, vals []schema.Value, v *batch.Vector) *batch.Ve
 			out.Codes = append(out.Codes, 0)
 			continue
 		}
+
 		key := fmt.Sprintf("%#v", x)
 		if x.Type.Kind == schema.Double {
 			key = fmt.Sprint(math.Float64bits(x.F))
 		}
+
 		code, ok := codes[key]
 		if !ok {
 			code = int32(entries.Len())
@@ -141,13 +166,16 @@ func dictionary(typ schema.Type, vals []schema.Value, v *batch.Vector) *batch.Ve
 		}
 		out.Codes = append(out.Codes, code)
 	}
+
 	if entries.Len() == 0 {
 		return v
 	}
+
 	out.Dict = &batch.Dictionary{Values: entries.Finish()}
 	if len(vals)%2 == 0 {
 		ascending(out)
 	}
+
 	for i, code := range out.Codes {
 		if i > 0 && code != out.Codes[i-1] {
 			out.Ends = append(out.Ends, int32(i))
@@ -157,18 +185,22 @@ func dictionary(typ schema.Type, vals []schema.Value, v *batch.Vector) *batch.Ve
 	return out
 }
 
-// ascending sorts the entries of numbers and says so.
+// ascending sorts a numeric dictionary and marks it as sorted.
 func ascending(v *batch.Vector) {
 	class := v.Type.Class()
 	if class != schema.ClassInt64 && class != schema.ClassFloat64 {
 		return
 	}
+
 	order := all(v.Dict.Values.Len)
-	slices.SortFunc(order, func(a, b int32) int { return v.Dict.Values.Value(int(a)).Compare(v.Dict.Values.Value(int(b))) })
+	slices.SortFunc(order, func(a, b int32) int {
+		return v.Dict.Values.Value(int(a)).Compare(v.Dict.Values.Value(int(b)))
+	})
 	to := make([]int32, len(order))
 	for code, k := range order {
 		to[k] = int32(code)
 	}
+
 	for i, code := range v.Codes {
 		v.Codes[i] = to[code]
 	}
@@ -186,6 +218,7 @@ func runs(typ schema.Type, vals []schema.Value) *batch.Vector {
 		b.Value(x)
 		ends = append(ends, int32(i+1))
 	}
+
 	v := b.Finish()
 	v.Enc, v.Ends, v.Len = batch.Runs, ends, len(vals)
 	return v
@@ -211,6 +244,7 @@ func drawInput(t *rapid.T, s aggregate.Spec, groups int) (in input) {
 				row[k].F = 0 // as for squares
 			}
 		}
+
 		in.rows = append(in.rows, row)
 		in.groups = append(in.groups, int32(rapid.IntRange(0, groups-1).Draw(t, "group")))
 		in.alive = append(in.alive, rapid.IntRange(0, 4).Draw(t, "alive") > 0)
@@ -218,7 +252,7 @@ func drawInput(t *rapid.T, s aggregate.Spec, groups int) (in input) {
 	return in
 }
 
-func (in input) update(t *rapid.T, s aggregate.Spec, st aggregate.State, groups int) {
+func (in input) update(t *rapid.T, s aggregate.Spec, st accum.State, groups int) {
 	if r, cols := in.shape(t, s, groups); r.Len > 0 {
 		if err := st.Update(&r, cols); err != nil {
 			t.Fatal(err)
@@ -226,8 +260,8 @@ func (in input) update(t *rapid.T, s aggregate.Spec, st aggregate.State, groups 
 	}
 }
 
-// shape makes columns of the rows, in some encoding, and lists the living ones in some form; none when none lives.
-func (in input) shape(t *rapid.T, s aggregate.Spec, groups int) (aggregate.Rows, []*batch.Vector) {
+// shape encodes the rows as columns and draws a selection and a form of Rows.
+func (in input) shape(t *rapid.T, s aggregate.Spec, groups int) (accum.Rows, []*batch.Vector) {
 	enc := batch.Encoding(rapid.IntRange(0, 3).Draw(t, "encoding"))
 	cols := make([]*batch.Vector, len(s.Args))
 	for k, typ := range s.Args {
@@ -237,7 +271,8 @@ func (in input) shape(t *rapid.T, s aggregate.Spec, groups int) (aggregate.Rows,
 		}
 		cols[k] = encode(typ, vals, enc)
 	}
-	r := aggregate.Rows{}
+
+	r := accum.Rows{}
 	sel := slices.Contains(in.alive, false)
 	for i := range in.rows {
 		if !in.alive[i] {
@@ -249,9 +284,11 @@ func (in input) shape(t *rapid.T, s aggregate.Spec, groups int) (aggregate.Rows,
 			r.Sel = append(r.Sel, int32(i))
 		}
 	}
+
 	if sel && r.Sel == nil {
 		return r, nil
 	}
+
 	switch form := rapid.IntRange(0, 1).Draw(t, "form"); {
 	case groups == 1 && form == 1:
 		r.Groups = nil
@@ -261,7 +298,7 @@ func (in input) shape(t *rapid.T, s aggregate.Spec, groups int) (aggregate.Rows,
 				r.Runs[len(r.Runs)-1].End++
 				continue
 			}
-			r.Runs = append(r.Runs, aggregate.Run{End: int32(i + 1), Group: g})
+			r.Runs = append(r.Runs, accum.Run{End: int32(i + 1), Group: g})
 		}
 		r.Groups = nil
 	}
@@ -276,7 +313,7 @@ func all(n int) []int32 {
 	return out
 }
 
-func newState(t *rapid.T, s aggregate.Spec, groups int) aggregate.State {
+func newState(t *rapid.T, s aggregate.Spec, groups int) accum.State {
 	st, err := aggregate.New(s)
 	if err != nil {
 		t.Fatal(err)
@@ -286,29 +323,32 @@ func newState(t *rapid.T, s aggregate.Spec, groups int) aggregate.State {
 }
 
 // overWire carries every group through the state columns.
-func overWire(t *rapid.T, s aggregate.Spec, st aggregate.State, groups int) aggregate.State {
+func overWire(t *rapid.T, s aggregate.Spec, st accum.State, groups int) accum.State {
 	types, err := aggregate.StateTypes(s)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var bs []*batch.Builder
 	for _, typ := range types {
 		bs = append(bs, batch.NewBuilder(typ, groups))
 	}
+
 	st.AppendState(bs, all(groups))
 	var cols []*batch.Vector
 	for _, b := range bs {
 		cols = append(cols, b.Finish())
 	}
+
 	out := newState(t, s, groups)
-	if err := out.Merge(&aggregate.Rows{Len: groups, Groups: all(groups)}, cols); err != nil {
+	if err := out.Merge(&accum.Rows{Len: groups, Groups: all(groups)}, cols); err != nil {
 		t.Fatal(err)
 	}
 	return out
 }
 
-// TestAgainstTwin runs one table of cases through every aggregate, in every encoding, cut into pieces that are merged in process and
-// over the wire, and compares with the scalar twin.
+// TestAgainstTwin compares every aggregate with a scalar reference, in every encoding, with the rows split among states
+// that are merged in process and over the wire.
 func TestAgainstTwin(t *testing.T) {
 	for _, s := range cases() {
 		t.Run(fmt.Sprintf("%s distinct=%v %v", s.Name, s.Distinct, s.Args), func(t *testing.T) {
@@ -327,6 +367,7 @@ func TestAgainstTwin(t *testing.T) {
 							}
 						}
 					}
+
 					if rapid.Bool().Draw(t, "wire") {
 						part = overWire(t, s, part, groups)
 					}
@@ -340,7 +381,7 @@ func TestAgainstTwin(t *testing.T) {
 	}
 }
 
-func compare(t *rapid.T, s aggregate.Spec, st aggregate.State, byGroup [][][]schema.Value) {
+func compare(t *rapid.T, s aggregate.Spec, st accum.State, byGroup [][][]schema.Value) {
 	for g, rows := range byGroup {
 		want := twin(s, rows)
 		out := batch.NewBuilder(s.Result, 1)
@@ -351,6 +392,7 @@ func compare(t *rapid.T, s aggregate.Spec, st aggregate.State, byGroup [][][]sch
 			}
 			continue
 		}
+
 		got := out.Finish().Value(0)
 		if s.Name == "approx_count_distinct" {
 			if exact := len(distinctRows(withoutNulls(rows))); got.I > int64(exact)+1 || got.I < int64(exact)-4 {

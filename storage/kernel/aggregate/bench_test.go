@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -30,10 +31,11 @@ func benchColumn(typ schema.Type) *batch.Vector {
 	return b.Finish()
 }
 
-// BenchmarkUpdate folds one batch again and again, by every aggregate and type it is commonly asked for: into the groups of
-// scattered rows, and into runs of 64.
+// BenchmarkUpdate adds one batch repeatedly, for common aggregates and types, with scattered groups and with runs of
+// 64.
 func BenchmarkUpdate(b *testing.B) {
-	text, num, dec, wide, dbl := schema.TypeVarchar, schema.TypeInt64, schema.DecimalType(12, 3), schema.DecimalType(30, 3), schema.TypeDouble
+	text, num, dec, wide, dbl := schema.TypeVarchar, schema.TypeInt64, schema.DecimalType(12, 3),
+		schema.DecimalType(30, 3), schema.TypeDouble
 	for _, c := range []struct {
 		name     string
 		typ      schema.Type
@@ -74,13 +76,14 @@ func BenchmarkUpdate(b *testing.B) {
 			b.Fatal(err)
 		}
 		for _, shape := range []string{"scattered", "runs"} {
-			b.Run(fmt.Sprintf("%s distinct=%v/%s/%s", c.name, c.distinct, c.typ, shape), func(b *testing.B) { benchUpdate(b, spec, benchColumn(c.typ), shape) })
+			b.Run(fmt.Sprintf("%s distinct=%v/%s/%s", c.name, c.distinct, c.typ, shape),
+				func(b *testing.B) { benchUpdate(b, spec, benchColumn(c.typ), shape) })
 		}
 	}
 }
 
-// benchGroups is how many groups rows go to; benchBatches after how many batches a state is begun anew, as those that keep values
-// would else grow for ever.
+// benchGroups is the number of groups. A state is reset after benchBatches batches, since some would grow without
+// bound.
 const (
 	benchGroups  = 200
 	benchBatches = 64
@@ -88,20 +91,22 @@ const (
 
 func benchUpdate(b *testing.B, spec aggregate.Spec, v *batch.Vector, shape string) {
 	r := rand.New(rand.NewPCG(2, 1))
-	rows := aggregate.Rows{Len: v.Len}
+	rows := accum.Rows{Len: v.Len}
 	for i := range v.Len {
 		if shape == "scattered" {
 			rows.Groups = append(rows.Groups, int32(r.IntN(benchGroups)))
 		} else if i%64 == 63 {
-			rows.Runs = append(rows.Runs, aggregate.Run{End: int32(i + 1), Group: int32(r.IntN(benchGroups))})
+			rows.Runs = append(rows.Runs, accum.Run{End: int32(i + 1), Group: int32(r.IntN(benchGroups))})
 		}
 	}
+
 	args := make([]*batch.Vector, len(spec.Args))
 	for i := range args {
 		args[i] = v
 	}
+
 	b.SetBytes(v.MemBytes())
-	var st aggregate.State
+	var st accum.State
 	for i := 0; b.Loop(); i++ {
 		if i%benchBatches == 0 {
 			var err error

@@ -9,25 +9,27 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// MaxConcatBytes is the longest result of GROUP_CONCAT; past it the query fails, since MySQL's silent cut is a wrong answer.
+// MaxConcatBytes limits the result of GROUP_CONCAT. Exceeding it fails the query, since MySQL's silent truncation is a
+// wrong result.
 const MaxConcatBytes = 1 << 20
 
-// concat is GROUP_CONCAT. It keeps each row's sort key (comparable as bytes) and text; rows that tie, or all of them without ORDER
-// BY, are ordered by their text, so that the answer does not depend on the order of arrival.
+// concat implements GROUP_CONCAT. It stores each row's normalized sort key and text. Ties, or all rows without ORDER
+// BY, are ordered by text, so that the result does not depend on arrival order.
 type concat struct {
-	spec   Spec
-	values int
-	groups []concatGroup
-	held   int64
-	key    []byte
-	text   []byte
+	spec      Spec
+	values    int
+	groups    []concatGroup
+	heapBytes int64
+	key       []byte
+	text      []byte
 }
 
-// concatGroup is the texts of one group and how long they are together, with what is between them.
+// concatGroup holds the texts of one group and their total size, including separators.
 type concatGroup struct {
 	items []concatItem
 	size  int
@@ -35,19 +37,20 @@ type concatGroup struct {
 
 type concatItem struct{ key, text []byte }
 
-func newConcat(s Spec) (State, []schema.Type) {
+func newConcat(s Spec) (accum.State, []schema.Type) {
 	return &concat{spec: s, values: len(s.Args) - len(s.Order)}, []schema.Type{schema.TypeBinary}
 }
 
-func (c *concat) Grow(n int)   { c.groups = grow(c.groups, n) }
-func (c *concat) Bytes() int64 { return int64(32*cap(c.groups)) + c.held }
+func (c *concat) Grow(n int)   { c.groups = accum.Grow(c.groups, n) }
+func (c *concat) Bytes() int64 { return int64(32*cap(c.groups)) + c.heapBytes }
 
-func (c *concat) Update(r *Rows, args []*batch.Vector) error {
+func (c *concat) Update(r *accum.Rows, args []*batch.Vector) error {
 	var err error
-	r.each(nil, func(row int, g int32) {
+	r.Each(nil, func(row int, g int32) {
 		if err != nil {
 			return
 		}
+
 		c.key, c.text = c.key[:0], c.text[:0]
 		for _, v := range args[:c.values] {
 			if v.IsNull(row) {
@@ -55,6 +58,7 @@ func (c *concat) Update(r *Rows, args []*batch.Vector) error {
 			}
 			c.text = append(c.text, v.Bytes(row)...)
 		}
+
 		for i, v := range args[c.values:] {
 			c.key = sortkey.Append(c.key, v, row, c.spec.Order[i])
 		}
@@ -70,11 +74,11 @@ func (c *concat) push(g int32, key, text []byte) error {
 	group := &c.groups[g]
 	old := cap(group.items)
 	group.items = append(group.items, concatItem{key: b[:len(key):len(key)], text: b[len(key):]})
-	c.held += int64(len(b)) + int64(48*(cap(group.items)-old))
+	c.heapBytes += int64(len(b)) + int64(48*(cap(group.items)-old))
 	if group.size += len(text) + len(c.separator()); group.size <= 2*MaxConcatBytes {
 		return nil
 	}
-	return c.shorten(group)
+	return c.compact(group)
 }
 
 func (c *concat) separator() string { return c.spec.Params[len(c.spec.Params)-1].S }
@@ -88,22 +92,21 @@ func (c *concat) limit() (from, to int) {
 	return 0, math.MaxInt
 }
 
-// shorten drops the texts that come again, when a group has become so long that it takes memory for nothing. What stays must be short
-// enough.
-func (c *concat) shorten(group *concatGroup) error {
+// compact applies DISTINCT and LIMIT to an oversized group, and fails if it is still too long.
+func (c *concat) compact(group *concatGroup) error {
 	was, now := group.items, concatGroup{items: c.sorted(group)}
 	for _, it := range now.items {
 		now.size += len(it.text) + len(c.separator())
 	}
 	if now.size-len(c.separator()) > MaxConcatBytes {
-		return longConcat()
+		return concatTooLong()
 	}
-	c.held += weightOf(now.items) - weightOf(was)
+	c.heapBytes += itemBytes(now.items) - itemBytes(was)
 	*group = now
 	return nil
 }
 
-func weightOf(items []concatItem) int64 {
+func itemBytes(items []concatItem) int64 {
 	n := 48 * cap(items)
 	for _, it := range items {
 		n += len(it.key) + len(it.text)
@@ -111,7 +114,7 @@ func weightOf(items []concatItem) int64 {
 	return int64(n)
 }
 
-func longConcat() error {
+func concatTooLong() error {
 	return errs.New(errs.Limit, "result-too-long", "a GROUP_CONCAT is longer than %d bytes", MaxConcatBytes).
 		WithHint("group by more columns, or concatenate fewer rows")
 }
@@ -131,6 +134,7 @@ func (c *concat) sorted(group *concatGroup) []concatItem {
 		}
 		return items
 	}
+
 	seen := make(map[string]bool, len(items))
 	return slices.DeleteFunc(slices.Clone(items), func(i concatItem) bool {
 		if len(seen) >= end {
@@ -142,7 +146,7 @@ func (c *concat) sorted(group *concatGroup) []concatItem {
 	})
 }
 
-func (c *concat) Absorb(other State, from, to []int32) error {
+func (c *concat) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*concat)
 	for i, g := range from {
 		for _, it := range o.groups[g].items {
@@ -157,7 +161,7 @@ func (c *concat) Absorb(other State, from, to []int32) error {
 // AppendState writes version and, in order, each item's key and text with their lengths.
 func (c *concat) AppendState(out []*batch.Builder, groups []int32) {
 	for _, g := range groups {
-		buf := []byte{stateVersion}
+		buf := []byte{accum.StateVersion}
 		for _, it := range c.sorted(&c.groups[g]) {
 			buf = append(binary.AppendUvarint(buf, uint64(len(it.key))), it.key...)
 			buf = append(binary.AppendUvarint(buf, uint64(len(it.text))), it.text...)
@@ -166,22 +170,23 @@ func (c *concat) AppendState(out []*batch.Builder, groups []int32) {
 	}
 }
 
-func (c *concat) Merge(r *Rows, state []*batch.Vector) error {
+func (c *concat) Merge(r *accum.Rows, state []*batch.Vector) error {
 	var err error
-	r.each(state[0], func(row int, g int32) {
+	r.Each(state[0], func(row int, g int32) {
 		b := state[0].Bytes(row)
 		if err != nil {
 			return
 		}
-		if len(b) == 0 || b[0] != stateVersion {
-			err = badState("group_concat")
+		if len(b) == 0 || b[0] != accum.StateVersion {
+			err = accum.CorruptState("group_concat")
 			return
 		}
+
 		for b = b[1:]; len(b) > 0; {
-			key, rest, ok := textCodec{}.read(b)
-			text, rest2, ok2 := textCodec{}.read(rest)
+			key, rest, ok := accum.TextCodec{}.Decode(b)
+			text, rest2, ok2 := accum.TextCodec{}.Decode(rest)
 			if !ok || !ok2 {
-				err = badState("group_concat")
+				err = accum.CorruptState("group_concat")
 				return
 			}
 			if err = c.push(g, []byte(key), []byte(text)); err != nil {
@@ -203,13 +208,14 @@ func (c *concat) Result(out *batch.Builder, groups []int32) error {
 			out.Null()
 			continue
 		}
+
 		buf = buf[:0]
 		for i, it := range items[from:] {
 			if i > 0 {
 				buf = append(buf, sep...)
 			}
 			if buf = append(buf, it.text...); len(buf) > MaxConcatBytes {
-				return longConcat()
+				return concatTooLong()
 			}
 		}
 		out.Bytes(buf)

@@ -5,48 +5,51 @@ import (
 	"math/bits"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// count is COUNT(*) and COUNT(x, ...): rows in which no argument is NULL.
+// count implements COUNT(*) and COUNT(x, ...), which counts the rows without a NULL argument.
 type count struct {
 	n []int64
 }
 
-func newCount(Spec) (State, []schema.Type) { return &count{}, []schema.Type{schema.TypeInt64} }
+func newCount(Spec) (accum.State, []schema.Type) { return &count{}, []schema.Type{schema.TypeInt64} }
 
-func (c *count) Grow(n int)   { c.n = grow(c.n, n) }
+func (c *count) Grow(n int)   { c.n = accum.Grow(c.n, n) }
 func (c *count) Bytes() int64 { return int64(8 * cap(c.n)) }
 
-func (c *count) Update(r *Rows, args []*batch.Vector) error {
+func (c *count) Update(r *accum.Rows, args []*batch.Vector) error {
 	for _, v := range args {
 		if v.HasNulls() {
-			c.counting(r, args)
+			c.updateNullable(r, args)
 			return nil
 		}
 	}
+
 	if r.Groups != nil {
 		for _, g := range r.Groups[:r.Len] {
 			c.n[g]++
 		}
 		return nil
 	}
-	var one [1]Run
+
+	var one [1]accum.Run
 	from := int32(0)
-	for _, run := range r.runs(&one) {
+	for _, run := range r.AsRuns(&one) {
 		c.n[run.Group] += int64(run.End - from)
 		from = run.End
 	}
 	return nil
 }
 
-// counting adds the validity of each row, so that NULLs cost no branch.
-func (c *count) counting(r *Rows, args []*batch.Vector) {
+// updateNullable adds validity bytes where it can, so that NULLs cost no branch.
+func (c *count) updateNullable(r *accum.Rows, args []*batch.Vector) {
 	if len(args) == 1 && (args[0].Enc == batch.Flat || args[0].Enc == batch.Dict) {
-		c.validity(r, args[0].Valid)
+		c.addValidity(r, args[0].Valid)
 		return
 	}
-	r.each(nil, func(row int, g int32) {
+	r.Each(nil, func(row int, g int32) {
 		for _, v := range args {
 			if v.IsNull(row) {
 				return
@@ -56,32 +59,33 @@ func (c *count) counting(r *Rows, args []*batch.Vector) {
 	})
 }
 
-func (c *count) validity(r *Rows, valid []byte) {
+func (c *count) addValidity(r *accum.Rows, valid []byte) {
 	wayCountValidity.Hit()
 	if r.Groups != nil {
 		for k, g := range r.Groups[:r.Len] {
-			c.n[g] += int64(valid[r.row(k)])
+			c.n[g] += int64(valid[r.Row(k)])
 		}
 		return
 	}
-	var one [1]Run
+
+	var one [1]accum.Run
 	k := 0
-	for _, run := range r.runs(&one) {
+	for _, run := range r.AsRuns(&one) {
 		if r.Sel == nil {
-			c.n[run.Group] += ones(valid[k:run.End])
+			c.n[run.Group] += countValid(valid[k:run.End])
 			k = int(run.End)
 			continue
 		}
 		n := int64(0)
 		for ; k < int(run.End); k++ {
-			n += int64(valid[r.row(k)])
+			n += int64(valid[r.Row(k)])
 		}
 		c.n[run.Group] += n
 	}
 }
 
-// ones counts the values: eight bytes of 0 and 1 have as many bits.
-func ones(valid []byte) int64 {
+// countValid sums validity bytes, eight at a time.
+func countValid(valid []byte) int64 {
 	n := 0
 	for len(valid) >= 8 {
 		n += bits.OnesCount64(binary.LittleEndian.Uint64(valid))
@@ -93,12 +97,12 @@ func ones(valid []byte) int64 {
 	return int64(n)
 }
 
-func (c *count) Merge(r *Rows, state []*batch.Vector) error {
-	r.each(state[0], func(row int, g int32) { c.n[g] += state[0].Int64(row) })
+func (c *count) Merge(r *accum.Rows, state []*batch.Vector) error {
+	r.Each(state[0], func(row int, g int32) { c.n[g] += state[0].Int64(row) })
 	return nil
 }
 
-func (c *count) Absorb(other State, from, to []int32) error {
+func (c *count) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*count)
 	for i, g := range from {
 		c.n[to[i]] += o.n[g]

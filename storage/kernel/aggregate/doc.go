@@ -1,10 +1,11 @@
-// Package aggregate is the table of SQL aggregate functions and the vectorised states that compute them for many groups at once.
+// Package aggregate defines the SQL aggregate functions and implements most of their accumulators.
 //
-// Resolve turns a name and argument types into a Spec (coerced argument types, result type); New makes a State from it. A State
-// holds every group of one aggregate: Update folds rows, Absorb merges another state of the same process, AppendState and Merge
-// carry it over a wire or a disk, Result gives the answer. A State belongs to one goroutine at a time and starts none.
+// Resolve turns a name and argument types into a Spec, and New turns a Spec into an accum.State, which holds one
+// aggregate for many groups. table.go lists the functions. DISTINCT and the percentiles have their own packages,
+// distinct and quantile. Nothing here starts a goroutine.
 //
-// Every answer is independent of the order of the rows and of how they were spread over states: integers and decimals are summed
-// exactly in 128 bits and more, doubles in an exact superaccumulator that is rounded once (R. M. Neal, "Fast exact summation
-// using small and large superaccumulators", 2015), as are the products of pairs that CORR and the like need, and where SQL leaves a choice (ANY_VALUE) the smallest value is taken.
+// No result depends on the order of the rows or on how they were divided among states. Integers and decimals are summed
+// exactly in 128 bits or more. Doubles, and the products behind CORR and its relatives, are summed in a
+// superaccumulator and rounded once (R. M. Neal, "Fast exact summation using small and large superaccumulators", 2015).
+// Where SQL leaves a choice, as in ANY_VALUE, the smallest value wins.
 package aggregate

@@ -7,53 +7,58 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
 // intMoments are the moments of 64-bit integers: a 128-bit sum and a 192-bit sum of squares.
 type intMoments struct {
-	in           loader[int64]
+	in           accum.Loader[int64]
 	unsigned     bool
-	reach        reach
-	sum, squares words
+	bound        dictBound
+	sum, squares wideInts
 }
 
 func (m *intMoments) grow(n int)   { m.sum.grow(n); m.squares.grow(n) }
-func (m *intMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() + m.in.bytes() }
+func (m *intMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() + m.in.Bytes() }
 
-func (m *intMoments) update(r *Rows, v *batch.Vector, n []int64) {
-	if m.coded(r, v, n) {
+func (m *intMoments) update(r *accum.Rows, v *batch.Vector, n []int64) {
+	if m.updateEncoded(r, v, n) {
 		wayMomentCodes.Hit()
 		return
 	}
-	f := m.in.load(r, v)
-	if f.groups != nil {
-		m.scatter(f.vals, f.groups, n)
+
+	f := m.in.Load(r, v)
+	if f.Groups != nil {
+		m.scatter(f.Values, f.Groups, n)
 		return
 	}
+
 	from := int32(0)
-	for _, run := range f.runs {
-		if int(from) < len(f.vals) {
-			m.run(f.vals[from:run.End], run.Group)
+	for _, run := range f.Runs {
+		if int(from) < len(f.Values) {
+			m.addRun(f.Values[from:run.End], run.Group)
 			n[run.Group] += int64(run.End - from)
 		}
 		from = run.End
 	}
 }
 
-// coded adds runs of dictionary codes whose squares cannot leave 64 bits within the batch.
-func (m *intMoments) coded(r *Rows, v *batch.Vector, n []int64) bool {
+// updateEncoded is the fast path for group runs over a dictionary, if the batch's sum of squares fits 64 bits.
+func (m *intMoments) updateEncoded(r *accum.Rows, v *batch.Vector, n []int64) bool {
 	if r.Groups != nil || m.unsigned {
 		return false
 	}
-	codes, ok := m.in.codes(r, v)
+
+	codes, ok := m.in.Codes(r, v)
 	if !ok {
 		return false
 	}
-	if top := m.reach.of(v.Dict); top > math.MaxUint32/2 || !within(top*top, r.Len) {
+	if top := m.bound.maxMagnitude(v.Dict); top > math.MaxUint32/2 || !sumFits(top*top, r.Len) {
 		return false
 	}
+
 	from := int32(0)
-	for _, run := range r.runs(&m.in.one) {
+	for _, run := range m.in.RunsOf(r) {
 		sum, squares := sumSquares(v.Dict.Values.I, codes[from:run.End])
 		m.sum.addWords(run.Group, []uint64{uint64(sum), uint64(sum >> 63)})
 		m.squares.addWords(run.Group, []uint64{uint64(squares), 0, 0})
@@ -91,8 +96,8 @@ func addMoments(sum *[2]uint64, square *[3]uint64, x, sign uint64) {
 	square[2] += c
 }
 
-// run adds values of one group, in registers.
-func (m *intMoments) run(vals []int64, g int32) {
+// addRun adds values of one group, in registers.
+func (m *intMoments) addRun(vals []int64, g int32) {
 	signed := int64(-1)
 	if m.unsigned {
 		signed = 0
@@ -118,10 +123,10 @@ func (m *intMoments) encode(dst []byte, g int32) []byte {
 
 func (m *intMoments) decode(g int32, b []byte) error { return decodeBoth(&m.sum, &m.squares, g, b) }
 
-func decodeBoth(sum, squares *words, g int32, b []byte) error {
+func decodeBoth(sum, squares *wideInts, g int32, b []byte) error {
 	n := 2 + 8*sum.width
 	if len(b) < n {
-		return badState("variance")
+		return accum.CorruptState("variance")
 	}
 	if err := sum.decode(g, b[:n]); err != nil {
 		return err
@@ -129,24 +134,24 @@ func decodeBoth(sum, squares *words, g int32, b []byte) error {
 	return squares.decode(g, b[n:])
 }
 
-func (m *intMoments) big(g int32) (sum, squares *big.Int, odd bool) {
+func (m *intMoments) big(g int32) (sum, squares *big.Int, nonFinite bool) {
 	return m.sum.big(g), m.squares.big(g), false
 }
 
-// wideMoments are those of 128-bit integers: 192 and 320 bits.
+// wideMoments are the moments of 128-bit integers, in 192 and 320 bits.
 type wideMoments struct {
-	in           loader[decimal.Int128]
-	sum, squares words
+	in           accum.Loader[decimal.Int128]
+	sum, squares wideInts
 }
 
 func (m *wideMoments) grow(n int)   { m.sum.grow(n); m.squares.grow(n) }
-func (m *wideMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() + m.in.bytes()*2 }
+func (m *wideMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() + m.in.Bytes()*2 }
 
-func (m *wideMoments) update(r *Rows, v *batch.Vector, n []int64) {
-	f := m.in.load(r, v)
+func (m *wideMoments) update(r *accum.Rows, v *batch.Vector, n []int64) {
+	f := m.in.Load(r, v)
 	run := 0
-	rows := Rows{Len: len(f.vals), Groups: f.groups, Runs: f.runs}
-	for i, x := range f.vals {
+	rows := accum.Rows{Len: len(f.Values), Groups: f.Groups, Runs: f.Runs}
+	for i, x := range f.Values {
 		g := rows.Group(i, &run)
 		m.sum.add128(g, x)
 		m.squares.addSquare128(g, x)
@@ -166,32 +171,34 @@ func (m *wideMoments) encode(dst []byte, g int32) []byte {
 
 func (m *wideMoments) decode(g int32, b []byte) error { return decodeBoth(&m.sum, &m.squares, g, b) }
 
-func (m *wideMoments) big(g int32) (sum, squares *big.Int, odd bool) {
+func (m *wideMoments) big(g int32) (sum, squares *big.Int, nonFinite bool) {
 	return m.sum.big(g), m.squares.big(g), false
 }
 
-// floatMoments are those of doubles. A square is added as its rounded value and its rounding error (by fused multiply-add), which
-// together are exact unless they leave the range of doubles; squares below 2^-1022 lose the error, for every order alike.
+// floatMoments are the moments of doubles. A square is added as its rounded value plus its rounding error (from a fused
+// multiply-add), which is exact within the range of doubles. Squares below 2^-1022 lose the error, but do so in any row
+// order.
 type floatMoments struct {
-	in           loader[float64]
-	sum, squares exact
-	words        floatWords
+	in           accum.Loader[float64]
+	sum, squares exactSums
+	fixed        fixedPointSums
 }
 
 func (m *floatMoments) grow(n int)   { m.sum.grow(n); m.squares.grow(n) }
-func (m *floatMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() + m.in.bytes() }
+func (m *floatMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() + m.in.Bytes() }
 
-func (m *floatMoments) update(r *Rows, v *batch.Vector, n []int64) {
-	f := m.in.load(r, v)
-	if m.words.begin(f.vals, len(n)) {
-		m.words.fold(&m.sum, &m.squares, f, n)
+func (m *floatMoments) update(r *accum.Rows, v *batch.Vector, n []int64) {
+	f := m.in.Load(r, v)
+	if m.fixed.tryStart(f.Values, len(n)) {
+		m.fixed.accumulate(&m.sum, &m.squares, f, n)
 		return
 	}
-	m.sum.reserve(len(f.vals))
-	m.squares.reserve(2 * len(f.vals))
+
+	m.sum.reserve(len(f.Values))
+	m.squares.reserve(2 * len(f.Values))
 	run := 0
-	rows := Rows{Len: len(f.vals), Groups: f.groups, Runs: f.runs}
-	for i, x := range f.vals {
+	rows := accum.Rows{Len: len(f.Values), Groups: f.Groups, Runs: f.Runs}
+	for i, x := range f.Values {
 		g := rows.Group(i, &run)
 		m.sum.add(g, x)
 		square := x * x
@@ -222,7 +229,20 @@ func (m *floatMoments) decode(g int32, b []byte) error {
 }
 
 // big gives the sum in units of 2^-1074 and the squares in units of its square.
-func (m *floatMoments) big(g int32) (sum, squares *big.Int, odd bool) {
+func (m *floatMoments) big(g int32) (sum, squares *big.Int, nonFinite bool) {
 	squares = m.squares.big(g)
-	return m.sum.big(g), squares.Lsh(squares, 1074), m.sum.odd[g]|m.squares.odd[g] != 0
+	return m.sum.big(g), squares.Lsh(squares, 1074), m.sum.nonFinite[g]|m.squares.nonFinite[g] != 0
+}
+
+// moments are the exact sum and sum of squares per group.
+type moments interface {
+	grow(n int)
+	bytes() int64
+	// update adds rows, and their count to n.
+	update(r *accum.Rows, v *batch.Vector, n []int64)
+	absorb(g int32, other moments, og int32)
+	encode(dst []byte, g int32) []byte
+	decode(g int32, b []byte) error
+	// big returns both moments as unscaled integers, and whether a NaN or infinity was seen.
+	big(g int32) (sum, squares *big.Int, odd bool)
 }

@@ -5,27 +5,28 @@ import (
 	"math/big"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// products is the aggregates of pairs of numbers (CORR, COVAR, REGR) and of higher moments (SKEWNESS, KURTOSIS): the exact sums of
-// products of doubles, from which the answer is computed as a fraction of integers and rounded once. So neither the order of the rows
-// nor cancellation can touch it.
+// products implements the aggregates of pairs (CORR, COVAR, REGR) and the higher moments (SKEWNESS, KURTOSIS). It sums
+// products of doubles exactly, and computes the result as a fraction of integers that is rounded once. Neither row
+// order nor cancellation can affect it.
 type products struct {
 	spec  Spec
 	n     []int64
 	terms []term
-	sums  []exact // one a term
+	sums  []exactSums // one per term
 
-	xs, ys []float64 // the rows without NULL of a batch, and their groups
+	xs, ys []float64 // the non-NULL rows of the current batch
 	groups []int32
-	words  pairWords
+	fixed  fixedPointPairs
 }
 
-// productAdds is how many additions a row makes to one sum at most.
+// productAdds is the maximum number of additions to one sum per row.
 const productAdds = 6
 
-// term is what a sum is over: x to a power times y to a power.
+// term is a monomial to be summed, given by its powers of x and y.
 type term struct{ x, y int }
 
 // termsOf lists the sums that a function needs; the names of its arguments are y and x, as in SQL's REGR_SLOPE(y, x).
@@ -53,9 +54,9 @@ func termsOf(name string) []term {
 	return []term{{1, 0}, {0, 1}, {1, 1}, {2, 0}, {0, 2}} // corr, regr_r2
 }
 
-func newProducts(s Spec) (State, []schema.Type) {
+func newProducts(s Spec) (accum.State, []schema.Type) {
 	p := &products{spec: s, terms: termsOf(s.Name)}
-	p.sums = make([]exact, len(p.terms))
+	p.sums = make([]exactSums, len(p.terms))
 	types := []schema.Type{schema.TypeInt64}
 	for range p.terms {
 		types = append(types, schema.TypeBinary)
@@ -63,21 +64,8 @@ func newProducts(s Spec) (State, []schema.Type) {
 	return p, types
 }
 
-func resolveProducts(s Spec) (Spec, error) {
-	for i, t := range s.Args {
-		if _, err := numeric(s.Name, t); err != nil {
-			return s, err
-		}
-		s.Args[i] = schema.TypeDouble
-	}
-	if s.Result = schema.TypeDouble; s.Name == "regr_count" {
-		s.Result = schema.TypeInt64
-	}
-	return s, nil
-}
-
 func (p *products) Grow(n int) {
-	p.n = grow(p.n, n)
+	p.n = accum.Grow(p.n, n)
 	for i := range p.sums {
 		p.sums[i].grow(n)
 	}
@@ -91,43 +79,43 @@ func (p *products) Bytes() int64 {
 	return n
 }
 
-func (p *products) Update(r *Rows, args []*batch.Vector) error {
+func (p *products) Update(r *accum.Rows, args []*batch.Vector) error {
 	p.gather(r, args, nil)
-	if len(args) == 2 && p.words.begin(p.xs, p.ys, len(p.n)) {
-		p.foldWords()
+	if len(args) == 2 && p.fixed.tryStart(p.xs, p.ys, len(p.n)) {
+		p.addFixedPoint()
 		return nil
 	}
-	p.fold(productAdds, func(int) uint64 { return 1 })
+	p.addRows(productAdds, func(int) uint64 { return 1 })
 	return nil
 }
 
-// UpdateWeighted adds each row as often as its weight says.
-func (p *products) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+// UpdateWeighted implements accum.Weighted.
+func (p *products) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
 	wayWeightedProducts.Hit()
-	var kept []int64
-	p.gather(r, args, func(row int) { kept = append(kept, weights[row]) })
-	p.fold(productAdds*mostAdds, func(i int) uint64 { return uint64(kept[i]) })
+	var rowWeights []int64
+	p.gather(r, args, func(row int) { rowWeights = append(rowWeights, weights[row]) })
+	p.addRows(productAdds*maxWeightAdds, func(i int) uint64 { return uint64(rowWeights[i]) })
 	return nil
 }
 
 // gather makes the columns dense, without the rows that have a NULL.
-func (p *products) gather(r *Rows, args []*batch.Vector, kept func(row int)) {
+func (p *products) gather(r *accum.Rows, args []*batch.Vector, visit func(row int)) {
 	p.xs, p.ys, p.groups = p.xs[:0], p.ys[:0], p.groups[:0]
 	xs, ys := args[len(args)-1], args[0]
-	r.each(xs, func(row int, g int32) {
+	r.Each(xs, func(row int, g int32) {
 		if ys.IsNull(row) {
 			return
 		}
 		p.xs, p.ys, p.groups = append(p.xs, xs.Float64(row)), append(p.ys, ys.Float64(row)), append(p.groups, g)
-		if kept != nil {
-			kept(row)
+		if visit != nil {
+			visit(row)
 		}
 	})
 }
 
-func (p *products) fold(most int, weight func(i int) uint64) {
+func (p *products) addRows(addsPerRow int, weight func(i int) uint64) {
 	for i, t := range p.terms {
-		p.sums[i].reserve(most * len(p.xs))
+		p.sums[i].reserve(addsPerRow * len(p.xs))
 		for k, g := range p.groups {
 			t.add(&p.sums[i], g, p.xs[k], p.ys[k], weight(k))
 		}
@@ -137,34 +125,35 @@ func (p *products) fold(most int, weight func(i int) uint64) {
 	}
 }
 
-// foldWords adds the rows by group first, then the groups to the accumulators.
-func (p *products) foldWords() {
+// addFixedPoint sums the batch by group, and then adds each group to the superaccumulators.
+func (p *products) addFixedPoint() {
 	wayPairWords.Hit()
 	for k, g := range p.groups {
-		p.words.add(&p.words.records[g], p.xs[k], p.ys[k])
+		p.fixed.add(&p.fixed.records[g], p.xs[k], p.ys[k])
 	}
-	for g := range p.words.records {
-		r := &p.words.records[g]
+
+	for g := range p.fixed.records {
+		r := &p.fixed.records[g]
 		if r.n == 0 {
 			continue
 		}
 		p.n[g] += r.n
 		for i, t := range p.terms {
-			sum, bit := p.words.of(r, t)
+			sum, bit := p.fixed.termSum(r, t)
 			p.sums[i].addWords(int32(g), sum, bit)
 		}
 	}
 }
 
-// add adds the term of one row. Products are split into a double and its rounding error, which together are exact but for what lies
-// below the range of doubles.
-func (t term) add(e *exact, g int32, x, y float64, w uint64) {
+// add adds the term of one row. A product is split into a double and its rounding error, which is exact barring
+// underflow.
+func (t term) add(e *exactSums, g int32, x, y float64, w uint64) {
 	if t.x == 0 {
 		x = y
 	}
 	switch t.x + t.y {
 	case 1:
-		e.addTimes(g, x, w)
+		e.addWeighted(g, x, w)
 	case 2:
 		if t.x == 2 || t.y == 2 {
 			y = x
@@ -182,7 +171,7 @@ func (t term) add(e *exact, g int32, x, y float64, w uint64) {
 	}
 }
 
-// square is x*x as a double and what it lacks.
+// square returns x*x and its rounding error.
 func square(x float64) (s, rest float64) {
 	if s = x * x; !math.IsInf(s, 0) {
 		rest = math.FMA(x, x, -s)
@@ -190,15 +179,7 @@ func square(x float64) (s, rest float64) {
 	return s, rest
 }
 
-func (e *exact) addProduct(g int32, a, b float64, w uint64) {
-	p := a * b
-	e.addTimes(g, p, w)
-	if !math.IsInf(p, 0) {
-		e.addTimes(g, math.FMA(a, b, -p), w)
-	}
-}
-
-func (p *products) Absorb(other State, from, to []int32) error {
+func (p *products) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*products)
 	for i, g := range from {
 		for k := range p.sums {
@@ -220,9 +201,9 @@ func (p *products) AppendState(out []*batch.Builder, groups []int32) {
 	}
 }
 
-func (p *products) Merge(r *Rows, state []*batch.Vector) error {
+func (p *products) Merge(r *accum.Rows, state []*batch.Vector) error {
 	var err error
-	r.each(state[0], func(row int, g int32) {
+	r.Each(state[0], func(row int, g int32) {
 		p.n[g] += state[0].Int64(row)
 		for i := range p.sums {
 			if _, e := p.sums[i].decode(g, state[i+1].Bytes(row)); e != nil {
@@ -239,20 +220,22 @@ func (p *products) Result(out *batch.Builder, groups []int32) error {
 			out.Int64(p.n[g])
 			continue
 		}
-		odd := false
+
+		nonFinite := false
 		sums := make([]*big.Int, len(p.sums))
 		for i, t := range p.terms {
-			odd = odd || p.sums[i].odd[g] != 0
+			nonFinite = nonFinite || p.sums[i].nonFinite[g] != 0
 			sums[i] = p.sums[i].big(g)
 			sums[i].Lsh(sums[i], uint(1074*(t.x+t.y-1))) // in units of 2^-1074 to the power of the term
 		}
+
 		switch {
 		case p.n[g] <= 0:
 			out.Null()
-		case odd:
+		case nonFinite:
 			out.Float64(math.NaN())
 		default:
-			if v, ok := p.answer(p.n[g], sums); ok {
+			if v, ok := p.statistic(p.n[g], sums); ok {
 				out.Float64(v + 0) // no -0
 			} else {
 				out.Null()
@@ -262,9 +245,9 @@ func (p *products) Result(out *batch.Builder, groups []int32) error {
 	return nil
 }
 
-func (p *products) answer(n int64, sums []*big.Int) (float64, bool) {
+func (p *products) statistic(n int64, sums []*big.Int) (float64, bool) {
 	if p.spec.Name == "skewness" || p.spec.Name == "kurtosis" {
-		return shapeOf(n, sums)
+		return shapeStatistic(n, sums)
 	}
-	return pairsOf(p.spec.Name, n, sums)
+	return pairStatistic(p.spec.Name, n, sums)
 }

@@ -1,7 +1,10 @@
 package aggregate
 
 import (
+	"strings"
+
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -30,7 +33,8 @@ func resolveHistogram(s Spec) (Spec, error) {
 	return s, nil
 }
 
-// numeric gives the type in which a value takes part in arithmetic: text becomes DOUBLE as in MySQL, BOOLEAN an integer.
+// numeric gives the type in which a value takes part in arithmetic: text becomes DOUBLE as in MySQL, BOOLEAN an
+// integer.
 func numeric(name string, t schema.Type) (schema.Type, error) {
 	switch {
 	case t.IsNumeric():
@@ -40,7 +44,7 @@ func numeric(name string, t schema.Type) (schema.Type, error) {
 	case t.IsText():
 		return schema.TypeDouble, nil
 	}
-	return t, refuse(name, "takes numbers, not %s", t)
+	return t, badCall(name, "takes numbers, not %s", t)
 }
 
 func resolveSum(s Spec) (Spec, error) {
@@ -48,6 +52,7 @@ func resolveSum(s Spec) (Spec, error) {
 	if err != nil {
 		return s, err
 	}
+
 	s.Args[0] = t
 	switch {
 	case t.Kind == schema.Double:
@@ -60,8 +65,8 @@ func resolveSum(s Spec) (Spec, error) {
 	return s, nil
 }
 
-// digits is the most decimal digits of an exact type.
-func digits(t schema.Type) int {
+// maxDigits returns the precision of an exact type.
+func maxDigits(t schema.Type) int {
 	switch t.Kind {
 	case schema.Decimal:
 		return int(t.Precision)
@@ -82,7 +87,8 @@ func widened(t schema.Type) schema.Type {
 	if t.Kind == schema.Double || t.IsTemporal() {
 		return t
 	}
-	return schema.DecimalType(min(decimal.MaxDigits, digits(t)+avgDigits), min(decimal.MaxDigits, int(t.Scale)+avgDigits))
+	return schema.DecimalType(min(decimal.MaxDigits, maxDigits(t)+avgDigits),
+		min(decimal.MaxDigits, int(t.Scale)+avgDigits))
 }
 
 func resolveAvg(s Spec) (Spec, error) {
@@ -91,7 +97,7 @@ func resolveAvg(s Spec) (Spec, error) {
 	return s, err
 }
 
-func resolveSpread(s Spec) (Spec, error) {
+func resolveVariance(s Spec) (Spec, error) {
 	t, err := numeric(s.Name, s.Args[0])
 	s.Args[0], s.Result = t, schema.TypeDouble
 	return s, err
@@ -121,7 +127,7 @@ func resolveMedian(s Spec) (Spec, error) {
 // resolvePercentile checks the fraction: a constant from 0 to 1.
 func resolvePercentile(s Spec) (Spec, error) {
 	if _, _, ok := fraction(s.Params[0]); !ok {
-		return s, refuse(s.Name, "needs a constant fraction from 0 to 1, not %s", s.Params[0])
+		return s, badCall(s.Name, "needs a constant fraction from 0 to 1, not %s", s.Params[0])
 	}
 	s.Params = s.Params[:1]
 	if s.Name == "percentile_cont" {
@@ -131,7 +137,8 @@ func resolvePercentile(s Spec) (Spec, error) {
 	return s, nil
 }
 
-// fraction reads a constant from 0 to 1 as num/den. A DOUBLE is taken by its shortest decimal text, so that 0.9 means 9/10.
+// fraction reads a constant from 0 to 1 as num/den. A DOUBLE is taken by its shortest decimal text, so that 0.9 means
+// 9/10.
 func fraction(v schema.Value) (num, den decimal.Int128, ok bool) {
 	if v.Null || !v.Type.IsNumeric() {
 		return num, den, false
@@ -149,14 +156,39 @@ func resolveConcat(s Spec) (Spec, error) {
 	for i := range len(s.Args) - len(s.Order) {
 		s.Args[i] = schema.TypeVarchar
 	}
+
 	switch {
 	case len(s.Params) == 0:
 		s.Params = []schema.Value{schema.TextValue(",")}
 	case len(s.Params) == 3 && (s.Params[0].I < 0 || s.Params[1].I < 0 || s.Params[0].I+s.Params[1].I < 0):
-		return s, refuse(s.Name, "needs a LIMIT that is not negative")
+		return s, badCall(s.Name, "needs a LIMIT that is not negative")
 	case s.Params[len(s.Params)-1].Type.Kind != schema.Varchar || s.Params[len(s.Params)-1].Null:
-		return s, refuse(s.Name, "needs a text constant as its SEPARATOR")
+		return s, badCall(s.Name, "needs a text constant as its SEPARATOR")
 	}
 	s.Result = schema.TypeVarchar
 	return s, nil
+}
+
+func resolveArgMinMax(s Spec) (Spec, error) {
+	s.Result = s.Args[0]
+	return s, nil
+}
+
+func resolveProducts(s Spec) (Spec, error) {
+	for i, t := range s.Args {
+		if _, err := numeric(s.Name, t); err != nil {
+			return s, err
+		}
+		s.Args[i] = schema.TypeDouble
+	}
+	if s.Result = schema.TypeDouble; s.Name == "regr_count" {
+		s.Result = schema.TypeInt64
+	}
+	return s, nil
+}
+
+func badCall(name, format string, args ...any) error {
+	e := errs.New(errs.Meaning, "bad-aggregate", format, args...)
+	e.Detail = strings.ToUpper(name) + " " + e.Detail
+	return e
 }

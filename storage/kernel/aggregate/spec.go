@@ -2,7 +2,7 @@ package aggregate
 
 import "github.com/assaydb/assay/storage/schema"
 
-// Spec is one resolved aggregate: what fragments carry and what New builds states from.
+// Spec is one resolved aggregate call. Fragments carry it, and New builds states from it.
 type Spec struct {
 	Name     string        // lower case, as in the aggregate table: "count", "sum", "median", ...
 	Args     []schema.Type // argument types after coercion; empty for COUNT(*)

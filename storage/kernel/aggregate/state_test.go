@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -28,6 +29,7 @@ func sampleValue(typ schema.Type, i int) schema.Value {
 	if i == 3 {
 		return schema.NullValue(typ)
 	}
+
 	switch typ.Class() {
 	case schema.ClassBytes:
 		return schema.Value{Type: typ, S: []string{"", "b", "a text of more than sixteen bytes"}[i%3]}
@@ -36,6 +38,7 @@ func sampleValue(typ schema.Type, i int) schema.Value {
 	case schema.ClassInt128:
 		return schema.Value{Type: typ, W: decimal.FromInt64([]int64{7, -1, 123_456_789}[i%3])}
 	}
+
 	if typ.Kind == schema.Boolean {
 		return schema.IntValue(typ, int64(i%2))
 	}
@@ -50,6 +53,7 @@ func sampleState(t testing.TB, s aggregate.Spec) []*batch.Vector {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	st.Grow(2)
 	args := make([]*batch.Vector, len(s.Args))
 	for k, typ := range s.Args {
@@ -59,17 +63,21 @@ func sampleState(t testing.TB, s aggregate.Spec) []*batch.Vector {
 		}
 		args[k] = b.Finish()
 	}
-	if err := st.Update(&aggregate.Rows{Len: rows}, args); err != nil {
+
+	if err := st.Update(&accum.Rows{Len: rows}, args); err != nil {
 		t.Fatal(err)
 	}
+
 	types, err := aggregate.StateTypes(s)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out := make([]*batch.Builder, len(types))
 	for i, typ := range types {
 		out[i] = batch.NewBuilder(typ, 2)
 	}
+
 	st.AppendState(out, []int32{0, 1})
 	cols := make([]*batch.Vector, len(out))
 	for i, b := range out {
@@ -78,7 +86,7 @@ func sampleState(t testing.TB, s aggregate.Spec) []*batch.Vector {
 	return cols
 }
 
-// appendCells writes state columns down as bytes, one length and value a cell, so that they can be compared and bent.
+// appendCells serializes state columns as length-prefixed cells, for comparison and mutation.
 func appendCells(dst []byte, cols []*batch.Vector) []byte {
 	for _, v := range cols {
 		for i := range v.Len {
@@ -92,6 +100,7 @@ func appendCell(dst []byte, v schema.Value) []byte {
 	if v.Null {
 		return append(dst, 0)
 	}
+
 	var raw []byte
 	switch v.Type.Class() {
 	case schema.ClassBytes:
@@ -106,22 +115,26 @@ func appendCell(dst []byte, v schema.Value) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(raw))+1), raw...)
 }
 
-// takeCell reads a cell of any type from any bytes.
-func takeCell(typ schema.Type, b []byte) (schema.Value, []byte) {
+// decodeCell reads a cell of any type from arbitrary bytes.
+func decodeCell(typ schema.Type, b []byte) (schema.Value, []byte) {
 	n, k := binary.Uvarint(b)
 	if k <= 0 || n == 0 {
 		return schema.NullValue(typ), b[min(len(b), 1):]
 	}
+
 	b = b[k:]
 	raw := b[:min(n-1, uint64(len(b)))]
 	b = b[len(raw):]
 	if typ.Class() == schema.ClassBytes {
 		return schema.Value{Type: typ, S: string(raw)}, b
 	}
+
 	var w [16]byte
 	copy(w[:], raw)
 	hi, lo := binary.BigEndian.Uint64(w[:]), binary.BigEndian.Uint64(w[8:])
-	return schema.Value{Type: typ, I: int64(hi), F: math.Float64frombits(hi), W: decimal.Int128{Hi: int64(hi), Lo: lo}}, b
+	return schema.Value{
+		Type: typ, I: int64(hi), F: math.Float64frombits(hi), W: decimal.Int128{Hi: int64(hi), Lo: lo},
+	}, b
 }
 
 // TestStateGolden pins the partial states as they cross between nodes: a node of another release must read them.
@@ -130,6 +143,7 @@ func TestStateGolden(t *testing.T) {
 	for _, s := range cases() {
 		fmt.Fprintf(&b, "%s: %s\n", specName(s), hex.EncodeToString(appendCells(nil, sampleState(t, s))))
 	}
+
 	const path = "testdata/states.txt"
 	if *update {
 		if err := os.MkdirAll("testdata", 0o755); err != nil {
@@ -139,50 +153,59 @@ func TestStateGolden(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got, lines := strings.Split(b.String(), "\n"), strings.Split(string(want), "\n")
 	for i := range max(len(got), len(lines)) {
 		if i >= len(got) || i >= len(lines) || got[i] != lines[i] {
-			t.Fatalf("line %d of %s: the states that nodes exchange have changed. Nodes of the last release would misread them: raise the fragment's version, keep reading the old form, then run with -update.\n got %s\nwant %s",
+			t.Fatalf("line %d of %s: the states that nodes exchange have changed. Nodes of the last release would "+
+				"misread them: raise the fragment's version, keep reading the old form, then run with -update.\n got "+
+				"%s\nwant %s",
 				i+1, path, at(got, i), at(lines, i))
 		}
 	}
 }
 
-// TestOldStates reads the states of fragments of version 2, which are as good as today's.
+// TestOldStates checks that the states of version 2 fragments give the same results as current ones.
 func TestOldStates(t *testing.T) {
 	old, err := os.ReadFile("testdata/states-v2.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	states := map[string]string{}
 	for line := range strings.Lines(string(old)) {
 		name, text, _ := strings.Cut(line, ": ")
 		states[name] = strings.TrimSpace(text)
 	}
+
 	for _, s := range cases() {
 		text, ok := states[specName(s)]
 		if !ok {
-			continue // it came later
+			continue // added after version 2
 		}
+
 		rest, err := hex.DecodeString(text)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		now := sampleState(t, s)
 		cols := make([]*batch.Vector, len(now))
 		for k := range now {
 			col := batch.NewBuilder(now[k].Type, 2)
 			for range 2 {
 				var v schema.Value
-				v, rest = takeCell(now[k].Type, rest)
+				v, rest = decodeCell(now[k].Type, rest)
 				col.Value(v)
 			}
 			cols[k] = col.Finish()
 		}
+
 		if got, want := resultsOf(t, s, cols), resultsOf(t, s, now); got != want {
 			t.Errorf("%s: an old state gives %s, not %s", specName(s), got, want)
 		}
@@ -196,10 +219,12 @@ func resultsOf(t *testing.T, s aggregate.Spec, state []*batch.Vector) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	st.Grow(2)
-	if err := st.Merge(&aggregate.Rows{Len: 2, Groups: []int32{0, 1}}, state); err != nil {
+	if err := st.Merge(&accum.Rows{Len: 2, Groups: []int32{0, 1}}, state); err != nil {
 		t.Fatal(err)
 	}
+
 	out := batch.NewBuilder(s.Result, 2)
 	if err := st.Result(out, []int32{0, 1}); err != nil {
 		t.Fatal(err)
@@ -215,25 +240,28 @@ func at(lines []string, i int) string {
 	return "nothing"
 }
 
-// FuzzMerge folds states that another process made up: an error or a result, never a panic, and no memory beyond their size.
+// FuzzMerge merges arbitrary partial states. It expects an error or a result, no panic, and memory proportional to the
+// input.
 func FuzzMerge(f *testing.F) {
 	specs := cases()
 	for i, s := range specs {
 		f.Add(uint16(i), appendCells(nil, sampleState(f, s)))
 	}
+
 	f.Fuzz(func(t *testing.T, which uint16, b []byte) {
 		s := specs[int(which)%len(specs)]
 		types, err := aggregate.StateTypes(s)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		cols := make([]*batch.Vector, len(types))
 		rest := b
 		for i, typ := range types {
 			col := batch.NewBuilder(typ, 2)
 			for range 2 {
 				var v schema.Value
-				v, rest = takeCell(typ, rest)
+				v, rest = decodeCell(typ, rest)
 				col.Value(v)
 			}
 			cols[i] = col.Finish()
@@ -247,18 +275,21 @@ func mergeHostile(t *testing.T, s aggregate.Spec, cols []*batch.Vector, size int
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	st.Grow(2)
 	for _, groups := range [][]int32{{0, 1}, {1, 1}} {
-		if err := st.Merge(&aggregate.Rows{Len: 2, Groups: groups}, cols); err != nil {
+		if err := st.Merge(&accum.Rows{Len: 2, Groups: groups}, cols); err != nil {
 			if errs.KindOf(err) == errs.Internal {
 				t.Fatalf("%s: an error without a kind: %v", specName(s), err)
 			}
 			return
 		}
 	}
+
 	if st.Bytes() > int64(size)*64+1<<20 {
 		t.Fatalf("%s: %d bytes of state from %d bytes", specName(s), st.Bytes(), size)
 	}
+
 	_ = st.Result(batch.NewBuilder(s.Result, 2), []int32{0, 1})
 	types, _ := aggregate.StateTypes(s)
 	out := make([]*batch.Builder, len(types))

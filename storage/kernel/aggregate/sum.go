@@ -3,7 +3,7 @@ package aggregate
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
-	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -13,14 +13,14 @@ type sumCell struct {
 	n  int64
 }
 
-// intSum is SUM and AVG over 64-bit integers and decimals. The true sum is lo + hi*2^64: lo wraps as int64 and hi, allocated only
-// when a group first leaves 64 bits, counts the wraps.
+// intSum is SUM and AVG over 64-bit integers and decimals. The true sum is lo + hi*2^64: lo wraps as int64 and hi,
+// allocated only when a group first leaves 64 bits, counts the wraps.
 type intSum struct {
-	in       loader[int64]
+	in       accum.Loader[int64]
 	spec     Spec
 	unsigned bool
 	avg      bool
-	reach    reach
+	bound    dictBound
 	cells    []sumCell
 	hi       []int64
 }
@@ -30,31 +30,42 @@ func sumType(s Spec) schema.Type {
 	return schema.DecimalType(decimal.MaxDigits, int(s.Args[0].Scale))
 }
 
-func newSum(s Spec) (State, []schema.Type) { return newMean(s, false) }
-func newAvg(s Spec) (State, []schema.Type) { return newMean(s, true) }
+func newSum(s Spec) (accum.State, []schema.Type) { return newMean(s, false) }
+func newAvg(s Spec) (accum.State, []schema.Type) { return newMean(s, true) }
 
-func newMean(s Spec, avg bool) (State, []schema.Type) {
+func newMean(s Spec, avg bool) (accum.State, []schema.Type) {
 	switch s.Args[0].Class() {
 	case schema.ClassFloat64:
-		return &floatSum{in: loader[float64]{payload: floats}, avg: avg}, []schema.Type{schema.TypeBinary, schema.TypeInt64}
+		return &floatSum{in: accum.Loader[float64]{Payload: accum.Float64s}, avg: avg},
+			[]schema.Type{schema.TypeBinary, schema.TypeInt64}
 	case schema.ClassInt128:
-		return &wideSum{in: loader[decimal.Int128]{payload: wides}, spec: s, avg: avg, sum: words{width: 3}},
+		return &wideSum{
+				in:   accum.Loader[decimal.Int128]{Payload: accum.Int128s},
+				spec: s,
+				avg:  avg,
+				sum:  wideInts{width: 3},
+			},
 			[]schema.Type{schema.TypeBinary, schema.TypeInt64}
 	}
-	return &intSum{in: loader[int64]{payload: ints}, spec: s, avg: avg, unsigned: s.Args[0].Kind == schema.Uint64},
+	return &intSum{
+			in:       accum.Loader[int64]{Payload: accum.Int64s},
+			spec:     s,
+			avg:      avg,
+			unsigned: s.Args[0].Kind == schema.Uint64,
+		},
 		[]schema.Type{sumType(s), schema.TypeInt64}
 }
 
 func (s *intSum) Grow(n int) {
-	s.cells = grow(s.cells, n)
+	s.cells = accum.Grow(s.cells, n)
 	if s.hi != nil {
-		s.hi = grow(s.hi, n)
+		s.hi = accum.Grow(s.hi, n)
 	}
 }
 
-func (s *intSum) Bytes() int64 { return int64(16*cap(s.cells)+8*cap(s.hi)) + s.in.bytes() }
+func (s *intSum) Bytes() int64 { return int64(16*cap(s.cells)+8*cap(s.hi)) + s.in.Bytes() }
 
-// wrap records that adding v to group g left int64 in the direction dir.
+// wrap records that the sum of group g overflowed int64, dir times.
 func (s *intSum) wrap(g int32, dir int64) {
 	if s.hi == nil {
 		s.hi = make([]int64, len(s.cells), cap(s.cells))
@@ -63,23 +74,25 @@ func (s *intSum) wrap(g int32, dir int64) {
 	s.hi[g] += dir
 }
 
-func (s *intSum) Update(r *Rows, args []*batch.Vector) error {
-	if !s.unsigned && s.coded(r, args[0]) {
+func (s *intSum) Update(r *accum.Rows, args []*batch.Vector) error {
+	if !s.unsigned && s.updateEncoded(r, args[0]) {
 		return nil
 	}
-	f := s.in.load(r, args[0])
+
+	f := s.in.Load(r, args[0])
 	if s.unsigned {
 		s.addUnsigned(f)
 		return nil
 	}
-	if f.groups != nil {
-		s.scatter(f.vals, f.groups)
+	if f.Groups != nil {
+		s.scatter(f.Values, f.Groups)
 		return nil
 	}
+
 	from := int32(0)
-	for _, run := range f.runs {
-		if int(from) < len(f.vals) {
-			lo, hi := sumInts(f.vals[from:run.End])
+	for _, run := range f.Runs {
+		if int(from) < len(f.Values) {
+			lo, hi := sumInts(f.Values[from:run.End])
 			s.add(run.Group, lo, hi, int64(run.End-from))
 		}
 		from = run.End
@@ -87,26 +100,30 @@ func (s *intSum) Update(r *Rows, args []*batch.Vector) error {
 	return nil
 }
 
-// coded adds a constant or a column of dictionary codes, if nothing can leave 64 bits within the batch.
-func (s *intSum) coded(r *Rows, v *batch.Vector) bool {
+// updateEncoded is the fast path for a constant or a dictionary, if the batch's sum fits 64 bits.
+func (s *intSum) updateEncoded(r *accum.Rows, v *batch.Vector) bool {
 	if v.Enc == batch.Const && v.Valid == nil && r.Groups == nil {
-		return s.constant(r, v.I[0])
+		return s.addConstant(r, v.I[0])
 	}
-	codes, ok := s.in.codes(r, v)
-	if !ok || !within(s.reach.of(v.Dict), r.Len) {
+
+	codes, ok := s.in.Codes(r, v)
+	if !ok || !sumFits(s.bound.maxMagnitude(v.Dict), r.Len) {
 		return false
 	}
+
 	entries := v.Dict.Values.I
 	if r.Groups != nil {
 		s.scatterCodes(entries, codes, r.Groups)
 		return true
 	}
-	runs := r.runs(&s.in.one)
+
+	runs := s.in.RunsOf(r)
 	if ends := v.CodeRuns(); ends != nil && r.Sel == nil {
 		waySumCodeRuns.Hit()
-		pieces(runs, codes, ends, func(g, code int32, n int64) { s.addSmall(g, n*entries[code], n) })
+		eachCodeRun(runs, codes, ends, func(g, code int32, n int64) { s.addSmall(g, n*entries[code], n) })
 		return true
 	}
+
 	waySumGroupRuns.Hit()
 	from := int32(0)
 	for _, run := range runs {
@@ -116,14 +133,14 @@ func (s *intSum) coded(r *Rows, v *batch.Vector) bool {
 	return true
 }
 
-// constant adds one value for all folded rows.
-func (s *intSum) constant(r *Rows, x int64) bool {
-	if !within(magnitude(x), r.Len) {
+// addConstant adds x for every input row.
+func (s *intSum) addConstant(r *accum.Rows, x int64) bool {
+	if !sumFits(magnitude(x), r.Len) {
 		return false
 	}
 	waySumConstant.Hit()
 	from := int32(0)
-	for _, run := range r.runs(&s.in.one) {
+	for _, run := range s.in.RunsOf(r) {
 		n := int64(run.End - from)
 		s.addSmall(run.Group, n*x, n)
 		from = run.End
@@ -174,17 +191,17 @@ func (s *intSum) scatter(vals []int64, groups []int32) {
 	}
 }
 
-func (s *intSum) addUnsigned(f folded[int64]) {
+func (s *intSum) addUnsigned(f accum.Dense[int64]) {
 	waySumUnsigned.Hit()
 	run := 0
-	r := Rows{Len: len(f.vals), Groups: f.groups, Runs: f.runs}
-	for i, v := range f.vals {
+	r := accum.Rows{Len: len(f.Values), Groups: f.Groups, Runs: f.Runs}
+	for i, v := range f.Values {
 		s.add(r.Group(i, &run), uint64(v), 0, 1)
 	}
 }
 
-// sumInts returns the exact sum as a 128-bit pair. Low and high halves are summed apart, so that nothing can wrap within 2^31
-// values and the loop has no branch.
+// sumInts returns the exact sum as a 128-bit pair. Low and high halves are summed separately, so that nothing can wrap
+// within 2^31 values and the loop has no branch.
 func sumInts(vals []int64) (lo uint64, hi int64) {
 	var low uint64
 	var high int64
@@ -216,15 +233,15 @@ func (s *intSum) total(g int32) decimal.Int128 {
 	return t
 }
 
-func (s *intSum) Merge(r *Rows, state []*batch.Vector) error {
-	r.each(state[0], func(row int, g int32) {
+func (s *intSum) Merge(r *accum.Rows, state []*batch.Vector) error {
+	r.Each(state[0], func(row int, g int32) {
 		w := state[0].Int128(row)
 		s.add(g, w.Lo, w.Hi, state[1].Int64(row))
 	})
 	return nil
 }
 
-func (s *intSum) Absorb(other State, from, to []int32) error {
+func (s *intSum) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*intSum)
 	for i, g := range from {
 		t := o.total(g)
@@ -259,23 +276,8 @@ func exactMean(out *batch.Builder, s Spec, avg bool, sum decimal.Int128, fits bo
 		sum, fits = divide(sum, n, int(s.Result.Scale)-int(s.Args[0].Scale))
 	}
 	if !fits || !sum.Fits(int(s.Result.Precision)) {
-		return overflow(s)
+		return accum.Overflow(s.Name, s.Args[0], s.Result)
 	}
-	appendExact(out, s.Result, sum)
+	accum.AppendExact(out, s.Result, sum)
 	return nil
-}
-
-// appendExact appends a scaled integer that fits the type.
-func appendExact(out *batch.Builder, t schema.Type, x decimal.Int128) {
-	if t.Class() == schema.ClassInt128 {
-		out.Int128(x)
-		return
-	}
-	out.Int64(int64(x.Lo))
-}
-
-func overflow(s Spec) error {
-	e := errs.New(errs.Meaning, "out-of-range", "%s of %s does not fit %s", s.Name, s.Args[0], s.Result)
-	e.MySQL = 1690
-	return e.WithHint("cast the argument to DOUBLE if digits may be lost")
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -18,48 +19,210 @@ type Definition struct {
 	Distinct         bool   // DISTINCT is allowed
 	Doc              string
 	resolve          func(Spec) (Spec, error)
-	state            func(Spec) (State, []schema.Type)
+	state            func(Spec) (accum.State, []schema.Type)
 }
 
 // definitions returns the aggregate table, sorted by name.
 func definitions() []Definition {
 	return []Definition{
-		{Name: "any_value", Aliases: []string{"arbitrary"}, Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "some value of the group that is not NULL: always the smallest", resolve: resolveSame, state: newExtreme},
-		{Name: "approx_count_distinct", Aliases: []string{"approx_distinct", "ndv"}, Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "estimated number of distinct values (HyperLogLog, 4096 registers, about 1.6 % error)", resolve: resolveCount, state: newApprox},
-		{Name: "arg_max", Aliases: []string{"max_by", "argmax"}, Args: "x, y", MinArgs: 2, MaxArgs: 2, Doc: "value of x in the row with the largest y, the smallest x of several; rows with a NULL in either are left out", resolve: resolvePick, state: newPick},
-		{Name: "arg_min", Aliases: []string{"min_by", "argmin"}, Args: "x, y", MinArgs: 2, MaxArgs: 2, Doc: "value of x in the row with the smallest y, the smallest x of several; rows with a NULL in either are left out", resolve: resolvePick, state: newPick},
-		{Name: "avg", Aliases: []string{"mean"}, Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true, Doc: "mean; of integers and decimals a DECIMAL with four more digits", resolve: resolveAvg, state: newAvg},
-		{Name: "bit_and", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "bitwise AND of all values, all ones for none", resolve: resolveBits, state: newBits},
-		{Name: "bit_or", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "bitwise OR of all values, 0 for none", resolve: resolveBits, state: newBits},
-		{Name: "bit_xor", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "bitwise XOR of all values, 0 for none", resolve: resolveBits, state: newBits},
-		{Name: "corr", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "correlation of two numbers, from -1 to 1; NULL where one of them is constant", resolve: resolveProducts, state: newProducts},
-		{Name: "count", Args: "x", MinArgs: 0, MaxArgs: -1, Distinct: true, Doc: "number of rows, of values that are not NULL, or of distinct combinations without NULL", resolve: resolveCount, state: newCount},
-		{Name: "covar_pop", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "population covariance", resolve: resolveProducts, state: newProducts},
-		{Name: "covar_samp", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "sample covariance, NULL for fewer than two rows", resolve: resolveProducts, state: newProducts},
-		{Name: "group_concat", Aliases: []string{"string_agg", "listagg"}, Args: "x", MinArgs: 1, MaxArgs: -1, Distinct: true, Doc: "values joined by a separator; an error past 1 MiB, never a cut", resolve: resolveConcat, state: newConcat},
-		{Name: "histogram", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "how often each value comes, as a JSON object in the order of the values", resolve: resolveHistogram, state: newTally},
-		{Name: "kurtosis", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "excess kurtosis, estimated from a sample; NULL for fewer than four values", resolve: resolveProducts, state: newProducts},
-		{Name: "max", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true, Doc: "largest value", resolve: resolveSame, state: newExtreme},
-		{Name: "median", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true, Doc: "exact median, interpolated between the two middle values", resolve: resolveMedian, state: newQuantile},
-		{Name: "min", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true, Doc: "smallest value", resolve: resolveSame, state: newExtreme},
-		{Name: "mode", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "value that comes most often, the smallest of several", resolve: resolveSame, state: newTally},
-		{Name: "percentile_cont", Aliases: []string{"quantile_cont", "quantile", "percentile", "approx_quantile", "approx_percentile"}, Args: "x, fraction", MinArgs: 1, MaxArgs: 1, Params: 1, Distinct: true, Doc: "exact percentile, interpolated", resolve: resolvePercentile, state: newQuantile},
-		{Name: "percentile_disc", Aliases: []string{"quantile_disc"}, Args: "x, fraction", MinArgs: 1, MaxArgs: 1, Params: 1, Distinct: true, Doc: "exact percentile: the first value whose cumulative share reaches the fraction", resolve: resolvePercentile, state: newQuantile},
-		{Name: "regr_avgx", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "mean of x over the rows with both", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_avgy", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "mean of y over the rows with both", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_count", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "number of rows with both", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_intercept", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "where the line through the points (x, y) with the least squares meets x = 0", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_r2", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "share of the variance of y that the line explains", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_slope", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "slope of the line through the points (x, y) with the least squares", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_sxx", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "sum of the squared deviations of x", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_sxy", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "sum of the products of the deviations of x and y", resolve: resolveProducts, state: newProducts},
-		{Name: "regr_syy", Args: "y, x", MinArgs: 2, MaxArgs: 2, Doc: "sum of the squared deviations of y", resolve: resolveProducts, state: newProducts},
-		{Name: "skewness", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "skewness, estimated from a sample; NULL for fewer than three values", resolve: resolveProducts, state: newProducts},
-		{Name: "stddev_pop", Aliases: []string{"std", "stddev"}, Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "population standard deviation", resolve: resolveSpread, state: newSpread},
-		{Name: "stddev_samp", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "sample standard deviation, NULL for fewer than two values", resolve: resolveSpread, state: newSpread},
-		{Name: "sum", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true, Doc: "exact sum; overflow is an error", resolve: resolveSum, state: newSum},
-		{Name: "var_pop", Aliases: []string{"variance"}, Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "population variance", resolve: resolveSpread, state: newSpread},
-		{Name: "var_samp", Args: "x", MinArgs: 1, MaxArgs: 1, Doc: "sample variance, NULL for fewer than two values", resolve: resolveSpread, state: newSpread},
+		{
+			Name: "any_value", Aliases: []string{"arbitrary"},
+			Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveSame, state: newMinMax,
+			Doc: "some value of the group that is not NULL: always the smallest",
+		},
+		{
+			Name: "approx_count_distinct", Aliases: []string{"approx_distinct", "ndv"},
+			Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveCount, state: newHyperLogLog,
+			Doc: "estimated number of distinct values (HyperLogLog, 4096 registers, about 1.6 % error)",
+		},
+		{
+			Name: "arg_max", Aliases: []string{"max_by", "argmax"},
+			Args: "x, y", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveArgMinMax, state: newArgMinMax,
+			Doc: "value of x in the row with the largest y, the smallest x of several; rows with a NULL in either " +
+				"are left out",
+		},
+		{
+			Name: "arg_min", Aliases: []string{"min_by", "argmin"},
+			Args: "x, y", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveArgMinMax, state: newArgMinMax,
+			Doc: "value of x in the row with the smallest y, the smallest x of several; rows with a NULL in either " +
+				"are left out",
+		},
+		{
+			Name: "avg", Aliases: []string{"mean"},
+			Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true,
+			resolve: resolveAvg, state: newAvg,
+			Doc: "mean; of integers and decimals a DECIMAL with four more digits",
+		},
+		{
+			Name: "bit_and", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveBits, state: newBits,
+			Doc: "bitwise AND of all values, all ones for none",
+		},
+		{
+			Name: "bit_or", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveBits, state: newBits,
+			Doc: "bitwise OR of all values, 0 for none",
+		},
+		{
+			Name: "bit_xor", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveBits, state: newBits,
+			Doc: "bitwise XOR of all values, 0 for none",
+		},
+		{
+			Name: "corr", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "correlation of two numbers, from -1 to 1; NULL where one of them is constant",
+		},
+		{
+			Name: "count", Args: "x", MinArgs: 0, MaxArgs: -1, Distinct: true,
+			resolve: resolveCount, state: newCount,
+			Doc: "number of rows, of values that are not NULL, or of distinct combinations without NULL",
+		},
+		{
+			Name: "covar_pop", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "population covariance",
+		},
+		{
+			Name: "covar_samp", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "sample covariance, NULL for fewer than two rows",
+		},
+		{
+			Name: "group_concat", Aliases: []string{"string_agg", "listagg"},
+			Args: "x", MinArgs: 1, MaxArgs: -1, Distinct: true,
+			resolve: resolveConcat, state: newConcat,
+			Doc: "values joined by a separator; an error past 1 MiB, never a cut",
+		},
+		{
+			Name: "histogram", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveHistogram, state: newFrequencies,
+			Doc: "how often each value comes, as a JSON object in the order of the values",
+		},
+		{
+			Name: "kurtosis", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "excess kurtosis, estimated from a sample; NULL for fewer than four values",
+		},
+		{
+			Name: "max", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true,
+			resolve: resolveSame, state: newMinMax,
+			Doc: "largest value",
+		},
+		{
+			Name: "median", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true,
+			resolve: resolveMedian, state: newQuantile,
+			Doc: "exact median, interpolated between the two middle values",
+		},
+		{
+			Name: "min", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true,
+			resolve: resolveSame, state: newMinMax,
+			Doc: "smallest value",
+		},
+		{
+			Name: "mode", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveSame, state: newFrequencies,
+			Doc: "value that comes most often, the smallest of several",
+		},
+		{
+			Name:     "percentile_cont",
+			Aliases:  []string{"quantile_cont", "quantile", "percentile", "approx_quantile", "approx_percentile"},
+			Args:     "x, fraction",
+			MinArgs:  1,
+			MaxArgs:  1,
+			Params:   1,
+			Distinct: true,
+			resolve:  resolvePercentile,
+			state:    newQuantile,
+			Doc:      "exact percentile, interpolated",
+		},
+		{
+			Name: "percentile_disc", Aliases: []string{"quantile_disc"},
+			Args: "x, fraction", MinArgs: 1, MaxArgs: 1, Params: 1, Distinct: true,
+			resolve: resolvePercentile, state: newQuantile,
+			Doc: "exact percentile: the first value whose cumulative share reaches the fraction",
+		},
+		{
+			Name: "regr_avgx", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "mean of x over the rows with both",
+		},
+		{
+			Name: "regr_avgy", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "mean of y over the rows with both",
+		},
+		{
+			Name: "regr_count", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "number of rows with both",
+		},
+		{
+			Name: "regr_intercept", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "where the line through the points (x, y) with the least squares meets x = 0",
+		},
+		{
+			Name: "regr_r2", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "share of the variance of y that the line explains",
+		},
+		{
+			Name: "regr_slope", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "slope of the line through the points (x, y) with the least squares",
+		},
+		{
+			Name: "regr_sxx", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "sum of the squared deviations of x",
+		},
+		{
+			Name: "regr_sxy", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "sum of the products of the deviations of x and y",
+		},
+		{
+			Name: "regr_syy", Args: "y, x", MinArgs: 2, MaxArgs: 2,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "sum of the squared deviations of y",
+		},
+		{
+			Name: "skewness", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveProducts, state: newProducts,
+			Doc: "skewness, estimated from a sample; NULL for fewer than three values",
+		},
+		{
+			Name: "stddev_pop", Aliases: []string{"std", "stddev"},
+			Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveVariance, state: newVariance,
+			Doc: "population standard deviation",
+		},
+		{
+			Name: "stddev_samp", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveVariance, state: newVariance,
+			Doc: "sample standard deviation, NULL for fewer than two values",
+		},
+		{
+			Name: "sum", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true,
+			resolve: resolveSum, state: newSum,
+			Doc: "exact sum; overflow is an error",
+		},
+		{
+			Name: "var_pop", Aliases: []string{"variance"},
+			Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveVariance, state: newVariance,
+			Doc: "population variance",
+		},
+		{
+			Name: "var_samp", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveVariance, state: newVariance,
+			Doc: "sample variance, NULL for fewer than two values",
+		},
 	}
 }
 
@@ -77,33 +240,42 @@ func Lookup(name string) (Definition, bool) {
 	return Definition{}, false
 }
 
-// Resolve chooses the argument types that the caller must cast to and the result type. args are the types of the value arguments,
-// for GROUP_CONCAT followed by those of its sort keys; params are the constants (fraction or separator); order has one element per
-// sort key. MIN, MAX and ANY_VALUE drop DISTINCT, which cannot change them.
+// Resolve chooses the argument types that the caller must cast to and the result type. args are the types of the value
+// arguments, for GROUP_CONCAT followed by those of its sort keys; params are the constants (fraction or separator);
+// order has one element per sort key. MIN, MAX and ANY_VALUE drop DISTINCT, which cannot change them.
 func Resolve(name string, args []schema.Type, distinct bool, params []schema.Value, order []bool) (Spec, error) {
 	d, ok := Lookup(name)
 	if !ok {
 		return Spec{}, errs.New(errs.Meaning, "unknown-function", "there is no aggregate function %q", name)
 	}
+
 	values := len(args) - len(order)
 	if values < d.MinArgs || d.MaxArgs >= 0 && values > d.MaxArgs {
-		return Spec{}, refuse(d.Name, "takes %s, not %d", arity(d), values)
+		return Spec{}, badCall(d.Name, "takes %s, not %d", arity(d), values)
 	}
 	if distinct && (!d.Distinct || values == 0) {
-		return Spec{}, refuse(d.Name, "does not take DISTINCT here")
+		return Spec{}, badCall(d.Name, "does not take DISTINCT here")
 	}
 	if len(order) > 0 && d.Name != "group_concat" {
-		return Spec{}, refuse(d.Name, "does not take ORDER BY")
+		return Spec{}, badCall(d.Name, "does not take ORDER BY")
 	}
+
 	if len(params) < d.Params {
-		return Spec{}, refuse(d.Name, "needs a constant as its last argument")
+		return Spec{}, badCall(d.Name, "needs a constant as its last argument")
 	}
-	s := Spec{Name: d.Name, Args: slices.Clone(args), Distinct: distinct, Params: slices.Clone(params), Order: slices.Clone(order)}
+
+	s := Spec{
+		Name:     d.Name,
+		Args:     slices.Clone(args),
+		Distinct: distinct,
+		Params:   slices.Clone(params),
+		Order:    slices.Clone(order),
+	}
 	return d.resolve(s)
 }
 
 // New returns an empty state.
-func New(s Spec) (State, error) {
+func New(s Spec) (accum.State, error) {
 	st, _, err := build(s)
 	return st, err
 }
@@ -114,30 +286,26 @@ func StateTypes(s Spec) ([]schema.Type, error) {
 	return types, err
 }
 
-func build(s Spec) (State, []schema.Type, error) {
+func build(s Spec) (accum.State, []schema.Type, error) {
 	d, ok := Lookup(s.Name)
 	if !ok || d.Name != s.Name {
 		return nil, nil, errs.New(errs.Invalid, "unknown-function", "aggregate %q is unknown to this node", s.Name)
 	}
+
 	checked, err := Resolve(s.Name, s.Args, s.Distinct, s.Params, s.Order)
 	if err != nil {
 		return nil, nil, err
 	}
 	if checked.Result != s.Result {
-		return nil, nil, errs.New(errs.Invalid, "bad-aggregate", "aggregate %s: result type %s, expected %s", s.Name, s.Result, checked.Result)
+		return nil, nil, errs.New(errs.Invalid, "bad-aggregate", "aggregate %s: result type %s, expected %s",
+			s.Name, s.Result, checked.Result)
 	}
 	if s.Distinct && s.Name != "group_concat" {
-		st, types := newDistinct(s)
+		st, types := newDistinct(s, d.state)
 		return st, types, nil
 	}
 	st, types := d.state(s)
 	return st, types, nil
-}
-
-func refuse(name, format string, args ...any) error {
-	e := errs.New(errs.Meaning, "bad-aggregate", format, args...)
-	e.Detail = strings.ToUpper(name) + " " + e.Detail
-	return e
 }
 
 func arity(d Definition) string {
@@ -147,5 +315,5 @@ func arity(d Definition) string {
 	case d.MinArgs == 1 && d.MaxArgs == 1:
 		return "one argument"
 	}
-	return "another number of arguments"
+	return "a different number of arguments"
 }

@@ -8,15 +8,18 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestTooLongHoldsLittle feeds GROUP_CONCAT and HISTOGRAM with 200 MB of texts. What cannot become short enough fails while it is small;
-// texts that come again and again are kept few times.
-func TestTooLongHoldsLittle(t *testing.T) {
+// TestTooLongFailsEarly feeds 200 MB of text to GROUP_CONCAT and HISTOGRAM. An oversized result must fail while the
+// state is small, and repeated texts must not accumulate.
+func TestTooLongFailsEarly(t *testing.T) {
 	const rows, batches, most = 100, 200, 12 << 20
 	text := []schema.Type{schema.TypeVarchar}
-	concat := aggregate.Spec{Name: "group_concat", Args: text, Params: []schema.Value{schema.TextValue(",")}, Result: schema.TypeVarchar}
+	concat := aggregate.Spec{
+		Name: "group_concat", Args: text, Params: []schema.Value{schema.TextValue(",")}, Result: schema.TypeVarchar,
+	}
 	distinct := concat
 	distinct.Distinct = true
 	for _, c := range []struct {
@@ -28,11 +31,26 @@ func TestTooLongHoldsLittle(t *testing.T) {
 		{"all", concat, true, true},
 		{"distinct that differ", distinct, false, true},
 		{"distinct that repeat", distinct, true, false},
-		{"histogram of what differs", aggregate.Spec{Name: "histogram", Args: text, Result: schema.TypeJSON}, false, true},
-		{"histogram of what repeats", aggregate.Spec{Name: "histogram", Args: text, Result: schema.TypeJSON}, true, false},
+		{
+			"histogram of what differs",
+			aggregate.Spec{Name: "histogram", Args: text, Result: schema.TypeJSON},
+			false,
+			true,
+		},
+		{
+			"histogram of what repeats",
+			aggregate.Spec{Name: "histogram", Args: text, Result: schema.TypeJSON},
+			true,
+			false,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			st, err := fresh(t, c.spec, 1), error(nil)
+			st, err := aggregate.New(c.spec)
+			if err != nil {
+				t.Fatal(err)
+			}
+			st.Grow(1)
+
 			for n := 0; n < batches && err == nil; n++ {
 				b := batch.NewBuilder(schema.TypeVarchar, rows)
 				for i := range rows {
@@ -42,11 +60,12 @@ func TestTooLongHoldsLittle(t *testing.T) {
 					}
 					b.Text(fmt.Sprint(strings.Repeat("x", 10_000), value))
 				}
-				err = st.Update(&aggregate.Rows{Len: rows}, []*batch.Vector{b.Finish()})
+				err = st.Update(&accum.Rows{Len: rows}, []*batch.Vector{b.Finish()})
 				if st.Bytes() > most {
 					t.Fatalf("%d bytes after %d batches", st.Bytes(), n+1)
 				}
 			}
+
 			if err == nil {
 				err = st.Result(batch.NewBuilder(c.spec.Result, 1), []int32{0})
 			}

@@ -21,6 +21,7 @@ func twin(s aggregate.Spec, rows [][]schema.Value) string {
 	if s.Distinct && s.Name != "group_concat" {
 		rows = distinctRows(rows)
 	}
+
 	switch s.Name {
 	case "count":
 		return fmt.Sprint(len(rows))
@@ -29,6 +30,7 @@ func twin(s aggregate.Spec, rows [][]schema.Value) string {
 	case "bit_and", "bit_or", "bit_xor":
 		return bitTwin(s.Name, rows)
 	}
+
 	if s.Name == "regr_count" {
 		return fmt.Sprint(len(rows))
 	}
@@ -38,10 +40,12 @@ func twin(s aggregate.Spec, rows [][]schema.Value) string {
 	if len(s.Args) == 2 && s.Name != "group_concat" && !strings.HasPrefix(s.Name, "arg_") {
 		return pairTwin(s.Name, rows)
 	}
+
 	vals := make([]schema.Value, len(rows))
 	for i, r := range rows {
 		vals[i] = r[0]
 	}
+
 	slices.SortStableFunc(vals, schema.Value.Compare)
 	switch s.Name {
 	case "min", "any_value":
@@ -51,7 +55,7 @@ func twin(s aggregate.Spec, rows [][]schema.Value) string {
 	case "group_concat":
 		return concatTwin(s, rows)
 	case "mode", "histogram":
-		return tallyTwin(s, vals)
+		return frequencyTwin(s, vals)
 	case "arg_min", "arg_max":
 		return pickTwin(s, rows)
 	case "median":
@@ -91,6 +95,7 @@ func bitTwin(name string, rows [][]schema.Value) string {
 	if name == "bit_and" {
 		acc = math.MaxUint64
 	}
+
 	for _, r := range rows {
 		switch x := uint64(r[0].I); name {
 		case "bit_and":
@@ -137,6 +142,7 @@ func quantileTwin(s aggregate.Spec, vals []schema.Value, f *big.Rat) string {
 		}
 		return exact(s.Result, rat(lo))
 	}
+
 	hi := vals[k+1]
 	if s.Result.Kind == schema.Double {
 		t, _ := frac.Float64()
@@ -159,6 +165,7 @@ func momentTwin(s aggregate.Spec, vals []schema.Value) string {
 		sum.Add(sum, x)
 		squares.Add(squares, new(big.Rat).Mul(x, x))
 	}
+
 	n := big.NewRat(int64(len(vals)), 1)
 	switch s.Name {
 	case "skewness", "kurtosis":
@@ -176,6 +183,7 @@ func momentTwin(s aggregate.Spec, vals []schema.Value) string {
 		}
 		return exact(s.Result, sum.Quo(sum, n))
 	}
+
 	num := new(big.Rat).Sub(squares.Mul(squares, n), new(big.Rat).Mul(sum, sum))
 	den := new(big.Rat).Mul(n, n)
 	if strings.HasSuffix(s.Name, "samp") {
@@ -184,6 +192,7 @@ func momentTwin(s aggregate.Spec, vals []schema.Value) string {
 		}
 		den.Mul(n, big.NewRat(int64(len(vals)-1), 1))
 	}
+
 	f, _ := num.Quo(num, den).Float64()
 	if strings.HasPrefix(s.Name, "stddev") {
 		f = math.Sqrt(f)
@@ -220,8 +229,8 @@ func concatTwin(s aggregate.Spec, rows [][]schema.Value) string {
 	return strings.Join(out, s.Params[0].S)
 }
 
-// tallyTwin counts values that are sorted.
-func tallyTwin(s aggregate.Spec, vals []schema.Value) string {
+// frequencyTwin counts sorted values.
+func frequencyTwin(s aggregate.Spec, vals []schema.Value) string {
 	best, most, bars := "", 0, []string{}
 	for len(vals) > 0 {
 		n := 1
@@ -235,6 +244,7 @@ func tallyTwin(s aggregate.Spec, vals []schema.Value) string {
 		bars = append(bars, fmt.Sprintf("%s: %d", key, n))
 		vals = vals[n:]
 	}
+
 	if s.Name == "mode" {
 		return best
 	}
@@ -299,9 +309,11 @@ func pairTwin(name string, rows [][]schema.Value) string {
 		}
 		return double(xy.Quo(xy, n.Sub(n, big.NewRat(1, 1))))
 	}
+
 	if xx.Sign() == 0 || name == "corr" && yy.Sign() == 0 {
 		return "NULL"
 	}
+
 	switch slope := new(big.Rat).Quo(xy, xx); {
 	case name == "regr_slope":
 		return double(slope)
@@ -310,6 +322,7 @@ func pairTwin(name string, rows [][]schema.Value) string {
 	case yy.Sign() == 0:
 		return "1"
 	}
+
 	r2, _ := new(big.Rat).Quo(new(big.Rat).Mul(xy, xy), xx.Mul(xx, yy)).Float64()
 	if name == "corr" {
 		r2 = math.Copysign(math.Sqrt(r2), float64(xy.Sign()))
@@ -322,6 +335,7 @@ func shapeTwin(name string, vals []schema.Value, mean *big.Rat) string {
 	for k := range moment {
 		moment[k] = new(big.Rat)
 	}
+
 	for _, v := range vals {
 		d, p := new(big.Rat).Sub(rat(v), mean), big.NewRat(1, 1)
 		for k := range moment {
@@ -329,17 +343,21 @@ func shapeTwin(name string, vals []schema.Value, mean *big.Rat) string {
 			p = new(big.Rat).Mul(p, d)
 		}
 	}
+
 	n := float64(len(vals))
 	if n < 3 || n < 4 && name == "kurtosis" || moment[2].Sign() == 0 {
 		return "NULL"
 	}
+
 	count, m2 := moment[0], moment[2]
 	if name == "skewness" {
 		g := new(big.Rat).Mul(moment[3], moment[3])
 		g.Mul(g, count).Quo(g, new(big.Rat).Mul(m2, new(big.Rat).Mul(m2, m2)))
 		f, _ := g.Float64()
-		return normal(schema.FloatValue(math.Copysign(math.Sqrt(f), float64(moment[3].Sign())) * math.Sqrt(n*(n-1)) / (n - 2)))
+		return normal(
+			schema.FloatValue(math.Copysign(math.Sqrt(f), float64(moment[3].Sign())) * math.Sqrt(n*(n-1)) / (n - 2)))
 	}
+
 	g := new(big.Rat).Mul(moment[4], count)
 	f, _ := g.Quo(g, new(big.Rat).Mul(m2, m2)).Float64()
 	return normal(schema.FloatValue((n - 1) / ((n - 2) * (n - 3)) * ((n+1)*(f-3) + 6)))

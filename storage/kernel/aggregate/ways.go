@@ -2,51 +2,42 @@ package aggregate
 
 import "github.com/assaydb/assay/storage/ways"
 
-// The special ways of the kernels. Those of DISTINCT are declared beside its sets.
+// Coverage counters for the fast paths of this package; see package ways.
 var (
-	wayCountValidity   = ways.Taken("count: validity bytes")
-	waySumCodes        = ways.Taken("sum: codes of scattered groups")
-	waySumCodeRuns     = ways.Taken("sum: runs of one code")
-	waySumGroupRuns    = ways.Taken("sum: codes in runs of a group")
-	waySumConstant     = ways.Taken("sum: constant")
-	waySumCarry        = ways.EnteredLate("sum: carries beyond 64 bits")
-	waySumUnsigned     = ways.Taken("sum: unsigned")
-	waySumWide         = ways.Taken("sum: wide decimals")
-	wayFloatWords      = ways.Taken("sum: doubles as integers")
-	wayFloatWordsLeft  = ways.LeftEarly("sum: doubles as integers")
-	wayFloatSquares    = ways.Taken("variance: doubles as integers")
-	wayMomentCodes     = ways.Taken("variance: codes")
-	wayPairWords       = ways.Taken("covariance: doubles as integers")
+	wayCountValidity = ways.Taken("count: validity bytes")
+
+	waySumCodes       = ways.Taken("sum: codes of scattered groups")
+	waySumCodeRuns    = ways.Taken("sum: runs of one code")
+	waySumGroupRuns   = ways.Taken("sum: codes in runs of a group")
+	waySumConstant    = ways.Taken("sum: constant")
+	waySumCarry       = ways.EnteredLate("sum: carries beyond 64 bits")
+	waySumUnsigned    = ways.Taken("sum: unsigned")
+	waySumWide        = ways.Taken("sum: wide decimals")
+	wayFloatWords     = ways.Taken("sum: doubles as integers")
+	wayFloatWordsLeft = ways.LeftEarly("sum: doubles as integers")
+
+	wayFloatSquares = ways.Taken("variance: doubles as integers")
+	wayMomentCodes  = ways.Taken("variance: codes")
+
+	wayPairWords = ways.Taken("covariance: doubles as integers")
+
 	wayExtremeConstant = ways.Taken("min/max: constant")
 	wayExtremeCodes    = ways.Taken("min/max: codes of scattered groups")
 	wayExtremeSorted   = ways.Taken("min/max: sorted dictionary")
 	wayTextRanks       = ways.Taken("min/max: ranks of texts")
 	wayTextRanksLeft   = ways.LeftEarly("min/max: ranks of texts")
-	waySketchCodes     = ways.Taken("sketch: dictionary")
-	waySketchDense     = ways.EnteredLate("sketch: dense registers")
-	wayTallyCodes      = ways.Taken("mode: dictionary")
-	wayTallyMap        = ways.EnteredLate("mode: map")
+
+	waySketchCodes = ways.Taken("sketch: dictionary")
+	waySketchDense = ways.EnteredLate("sketch: dense registers")
+
+	wayModeCodes = ways.Taken("mode: dictionary")
+	wayModeMap   = ways.EnteredLate("mode: map")
 
 	wayWeightedCount    = ways.Taken("weighted rows: count")
 	wayWeightedSum      = ways.Taken("weighted rows: sum")
 	wayWeightedWide     = ways.Taken("weighted rows: sum of wide decimals")
 	wayWeightedFloats   = ways.Taken("weighted rows: sum of doubles")
-	wayWeightedSpread   = ways.Taken("weighted rows: variance")
+	wayWeightedVariance = ways.Taken("weighted rows: variance")
 	wayWeightedProducts = ways.Taken("weighted rows: covariance")
-	wayWeightedTally    = ways.Taken("weighted rows: mode")
-	wayWeightedQuantile = ways.Taken("weighted rows: percentile")
-
-	wayQuantileNarrow     = ways.Taken("percentile: 32-bit values")
-	wayQuantileNarrowLeft = ways.LeftEarly("percentile: 32-bit values")
-	wayQuantileNarrowLate = ways.EnteredLate("percentile: 32-bit values")
-	wayQuantileCodes      = ways.Taken("percentile: codes")
-	wayQuantileSorted     = ways.Taken("percentile: batch sorted by group")
-	wayQuantileScattered  = ways.Taken("percentile: scattered groups")
-	wayQuantileMixed      = ways.Merged("percentile: scattered groups", "runs")
-	wayQuantileLinked     = ways.Taken("percentile: log taken over")
-	wayQuantileCopied     = ways.Taken("percentile: groups copied")
-	wayCountedLate        = ways.EnteredLate("percentile: counted values")
-	wayCountedLeft        = ways.LeftEarly("percentile: counted values")
-	wayCountedMixed       = ways.Merged("percentile: counted values", "single values")
-	wayQuantileGeneric    = ways.Taken("percentile: texts and wide decimals")
+	wayWeightedMode     = ways.Taken("weighted rows: mode")
 )

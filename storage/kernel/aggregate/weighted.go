@@ -8,31 +8,26 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Weight says what an aggregate makes of rows that stand for several each.
+// Weight describes how an aggregate handles pre-aggregated rows, each of which stands for several.
 type Weight uint8
 
-// The three ways.
+// The values of Weight.
 const (
-	WeightRefused Weight = iota // every row must come by itself
-	WeightIgnored               // how often a value comes changes nothing: MIN, DISTINCT
-	WeightUsed                  // the state is Weighted
+	WeightRefused Weight = iota // it must see every row
+	WeightIgnored               // repetition does not matter, as for MIN or DISTINCT
+	WeightUsed                  // its state is an accum.Weighted
 )
 
-// Weighted is a State that folds rows that stand for several each. The answer is, to the bit, that of the rows one by one.
-type Weighted interface {
-	State
-	// UpdateWeighted is Update with weights, at least 1 each, by row of the argument columns.
-	UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error
-}
-
-// WeightOf tells it of an aggregate.
+// WeightOf returns how an aggregate handles pre-aggregated rows.
 func WeightOf(s Spec) Weight {
 	if s.Distinct && s.Name != "group_concat" {
 		return WeightIgnored
 	}
+
 	switch s.Name {
 	case "min", "max", "any_value", "bit_and", "bit_or", "approx_count_distinct", "arg_min", "arg_max":
 		return WeightIgnored
@@ -45,6 +40,7 @@ func WeightOf(s Spec) Weight {
 			return WeightUsed
 		}
 	}
+
 	if strings.HasPrefix(s.Name, "regr_") {
 		return WeightUsed
 	}
@@ -54,22 +50,23 @@ func WeightOf(s Spec) Weight {
 	return WeightRefused
 }
 
-// KeepsValues reports whether a state keeps every value.
+// IsPercentile reports whether s is MEDIAN or a percentile, whose state stores every value.
 func KeepsValues(s Spec) bool {
 	return s.Name == "median" || s.Name == "percentile_cont" || s.Name == "percentile_disc"
 }
 
-// UpdateWeighted counts the rows that each stands for.
-func (c *count) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+// UpdateWeighted implements accum.Weighted.
+func (c *count) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
 	wayWeightedCount.Hit()
 	run := 0
 	if r.Sel == nil && r.Runs == nil && !slices.ContainsFunc(args, (*batch.Vector).HasNulls) {
 		c.addWeights(r, weights[:r.Len])
 		return nil
 	}
+
 	for k := range r.Len {
-		row, w := r.row(k), int64(0)
-		if !anyNull(args, row) {
+		row, w := r.Row(k), int64(0)
+		if !accum.AnyNull(args, row) {
 			w = weights[row]
 		}
 		c.n[r.Group(k, &run)] += w
@@ -77,7 +74,7 @@ func (c *count) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) e
 	return nil
 }
 
-func (c *count) addWeights(r *Rows, weights []int64) {
+func (c *count) addWeights(r *accum.Rows, weights []int64) {
 	if r.Groups != nil {
 		for k, g := range r.Groups[:r.Len] {
 			c.n[g] += weights[k]
@@ -91,22 +88,13 @@ func (c *count) addWeights(r *Rows, weights []int64) {
 	c.n[0] += n
 }
 
-func anyNull(args []*batch.Vector, row int) bool {
-	for _, v := range args {
-		if v.IsNull(row) {
-			return true
-		}
-	}
-	return false
-}
-
 // UpdateWeighted adds each value times its weight.
-func (s *intSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+func (s *intSum) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
 	wayWeightedSum.Hit()
-	r.each(args[0], func(row int, g int32) {
+	r.Each(args[0], func(row int, g int32) {
 		x, w := args[0].Int64(row), weights[row]
 		p := decimal.MulInt64(x, w)
-		if s.unsigned && x < 0 { // MulInt64 took it for x - 2^64
+		if s.unsigned && x < 0 { // MulInt64 treated it as x - 2^64
 			p.Hi += w
 		}
 		s.add(g, p.Lo, p.Hi, w)
@@ -115,84 +103,65 @@ func (s *intSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) 
 }
 
 // UpdateWeighted adds each value times its weight.
-func (s *wideSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+func (s *wideSum) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
 	wayWeightedWide.Hit()
-	r.each(args[0], func(row int, g int32) {
-		sum := timesWide(args[0].Int128(row), uint64(weights[row]))
+	r.Each(args[0], func(row int, g int32) {
+		sum := mulWide(args[0].Int128(row), uint64(weights[row]))
 		s.sum.addWords(g, sum[:])
 		s.n[g] += weights[row]
 	})
 	return nil
 }
 
-// timesWide is v*w in 192 bits, two's complement.
-func timesWide(v decimal.Int128, w uint64) (out [3]uint64) {
+// mulWide returns v*w in 192-bit two's complement.
+func mulWide(v decimal.Int128, w uint64) (out [3]uint64) {
 	hi, lo := bits.Mul64(v.Lo, w)
 	top, mid := bits.Mul64(uint64(v.Hi), w)
 	out[0] = lo
 	var c uint64
 	out[1], c = bits.Add64(hi, mid, 0)
 	out[2] = top + c
-	if v.Hi < 0 { // the factor was taken for v + 2^128
+	if v.Hi < 0 { // the factor was treated as v + 2^128
 		out[2] -= w
 	}
 	return out
 }
 
-// UpdateWeighted adds each value as often as its weight says.
-func (s *floatSum) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
+// UpdateWeighted implements accum.Weighted.
+func (s *floatSum) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
 	wayWeightedFloats.Hit()
-	s.sum.reserve(mostAdds * r.Len)
-	r.each(args[0], func(row int, g int32) {
-		s.sum.addTimes(g, args[0].Float64(row), uint64(weights[row]))
+	s.sum.reserve(maxWeightAdds * r.Len)
+	r.Each(args[0], func(row int, g int32) {
+		s.sum.addWeighted(g, args[0].Float64(row), uint64(weights[row]))
 		s.n[g] += weights[row]
 	})
 	return nil
 }
 
-// mostAdds bounds the additions of one addTimes but for values at the very end of the range.
-const mostAdds = 64
-
-// addTimes adds x n times: for each bit of n once x shifted by it, which is exact.
-func (e *exact) addTimes(g int32, x float64, n uint64) {
-	for n != 0 {
-		k := bits.TrailingZeros64(n)
-		n &= n - 1
-		y := x * float64(uint64(1)<<k)
-		if !math.IsInf(y, 0) || math.IsInf(x, 0) {
-			e.add(g, y)
-			continue
-		}
-		for range 1 << k { // past the range of doubles, though not of their sum
-			e.reserve(1)
-			e.add(g, x)
-		}
-	}
-}
-
-// UpdateWeighted adds each value and its square as often as its weight says.
-func (s *spread) UpdateWeighted(r *Rows, args []*batch.Vector, weights []int64) error {
-	wayWeightedSpread.Hit()
+// UpdateWeighted implements accum.Weighted.
+func (s *variance) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
+	wayWeightedVariance.Hit()
 	v := args[0]
 	switch m := s.moments.(type) {
 	case *intMoments:
-		r.each(v, func(row int, g int32) { m.addTimes(g, v.Int64(row), uint64(weights[row])) })
+		r.Each(v, func(row int, g int32) { m.addWeighted(g, v.Int64(row), uint64(weights[row])) })
 	case *floatMoments:
-		m.sum.reserve(mostAdds * r.Len)
-		m.squares.reserve(2 * mostAdds * r.Len)
-		r.each(v, func(row int, g int32) { m.addTimes(g, v.Float64(row), uint64(weights[row])) })
+		m.sum.reserve(maxWeightAdds * r.Len)
+		m.squares.reserve(2 * maxWeightAdds * r.Len)
+		r.Each(v, func(row int, g int32) { m.addWeighted(g, v.Float64(row), uint64(weights[row])) })
 	default:
-		return badState("weighted variance")
+		return accum.CorruptState("weighted variance")
 	}
-	r.each(v, func(row int, g int32) { s.n[g] += weights[row] })
+	r.Each(v, func(row int, g int32) { s.n[g] += weights[row] })
 	return nil
 }
 
-func (m *intMoments) addTimes(g int32, x int64, n uint64) {
+func (m *intMoments) addWeighted(g int32, x int64, n uint64) {
 	sign := uint64(x >> 63)
 	if m.unsigned {
 		sign = 0
 	}
+
 	magnitude := (uint64(x) ^ sign) - sign
 	hi, lo := bits.Mul64(magnitude, n)
 	if sign != 0 {
@@ -200,14 +169,15 @@ func (m *intMoments) addTimes(g int32, x int64, n uint64) {
 		lo, b = bits.Sub64(0, lo, 0)
 		hi, _ = bits.Sub64(0, hi, b)
 	}
+
 	m.sum.addWords(g, []uint64{lo, hi})
 	hi, lo = bits.Mul64(magnitude, magnitude)
-	square := timesUnsigned(hi, lo, n)
+	square := mulUnsigned(hi, lo, n)
 	m.squares.addWords(g, square[:])
 }
 
-// timesUnsigned is (hi, lo) times n.
-func timesUnsigned(hi, lo, n uint64) (out [3]uint64) {
+// mulUnsigned returns (hi, lo) times n.
+func mulUnsigned(hi, lo, n uint64) (out [3]uint64) {
 	carry, low := bits.Mul64(lo, n)
 	top, mid := bits.Mul64(hi, n)
 	out[0] = low
@@ -217,11 +187,11 @@ func timesUnsigned(hi, lo, n uint64) (out [3]uint64) {
 	return out
 }
 
-func (m *floatMoments) addTimes(g int32, x float64, n uint64) {
-	m.sum.addTimes(g, x, n)
+func (m *floatMoments) addWeighted(g int32, x float64, n uint64) {
+	m.sum.addWeighted(g, x, n)
 	square := x * x
-	m.squares.addTimes(g, square, n)
+	m.squares.addWeighted(g, square, n)
 	if !math.IsInf(square, 0) {
-		m.squares.addTimes(g, math.FMA(x, x, -square), n)
+		m.squares.addWeighted(g, math.FMA(x, x, -square), n)
 	}
 }

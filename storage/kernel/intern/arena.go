@@ -2,24 +2,24 @@ package intern
 
 import "encoding/binary"
 
-// arenaChunk is the size of the pieces in which texts are kept; a longer one gets a piece of its own.
+// arenaChunk is the maximum chunk size. A longer text gets a chunk of its own.
 const arenaChunk = 1 << 18
 
-// Arena keeps texts one after the other. A reference says where a text lies: the piece in the upper half, the place in it in the
-// lower one. It is below 2^53 and means nothing outside the arena.
+// Arena stores length-prefixed texts in chunks. A reference holds the chunk index in its upper half and the offset in
+// its lower half. It is below 2^53 and only meaningful to its arena.
 type Arena struct {
-	chunks [][]byte
-	held   int64
+	chunks    [][]byte
+	allocated int64
 }
 
-// Keep copies a text and returns its reference.
-func (a *Arena) Keep(b []byte) uint64 {
+// Add copies a text and returns its reference.
+func (a *Arena) Add(b []byte) uint64 {
 	last := len(a.chunks) - 1
 	if last < 0 || cap(a.chunks[last])-len(a.chunks[last]) < len(b)+binary.MaxVarintLen32 {
-		size := min(arenaChunk, max(1024, int(a.held)))
+		size := min(arenaChunk, max(1024, int(a.allocated)))
 		a.chunks = append(a.chunks, make([]byte, 0, max(size, len(b)+binary.MaxVarintLen32)))
 		last++
-		a.held += int64(cap(a.chunks[last]))
+		a.allocated += int64(cap(a.chunks[last]))
 	}
 	at := len(a.chunks[last])
 	c := binary.AppendUvarint(a.chunks[last], uint64(len(b)))
@@ -37,15 +37,15 @@ func (a *Arena) Text(ref uint64) []byte {
 	return b[w : w+int(n) : w+int(n)]
 }
 
-// Reset forgets all texts and keeps the last piece for the next.
+// Reset discards all texts and retains the last chunk for reuse.
 func (a *Arena) Reset() {
 	if last := len(a.chunks) - 1; last >= 0 && cap(a.chunks[last]) <= arenaChunk {
 		a.chunks = append(a.chunks[:0], a.chunks[last][:0])
-		a.held = int64(cap(a.chunks[0]))
+		a.allocated = int64(cap(a.chunks[0]))
 		return
 	}
 	*a = Arena{}
 }
 
-// Bytes is the memory held.
-func (a *Arena) Bytes() int64 { return a.held + int64(24*cap(a.chunks)) }
+// Bytes returns the memory in use.
+func (a *Arena) Bytes() int64 { return a.allocated + int64(24*cap(a.chunks)) }

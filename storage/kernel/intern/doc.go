@@ -1,6 +1,6 @@
-// Package intern numbers distinct byte strings from 0, in the order of arrival: exactly, by a hash table whose entries hold
-// texts of up to 15 bytes in place, many looked up at once so that their cache misses overlap.
+// Package intern assigns IDs to distinct values, from 0 in order of first appearance.
 //
-// Table is for one goroutine and starts none. Grouping (planner/operator) and the aggregates of distinct values
-// (storage/kernel/aggregate) use it.
+// Table interns byte strings. Texts of up to 15 bytes are stored inline in a Key, longer ones in an Arena. Tuples
+// interns rows of several words. Both are open-addressing hash tables that look up a batch at a time, so that cache
+// misses overlap. Neither is safe for concurrent use.
 package intern

@@ -8,16 +8,16 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// Key is a text of up to MaxInline bytes, with its length plus one in the last byte; or, for a longer one, its hash, and
-// longMark with its place among the long texts.
+// Key is a text in 16 bytes. A text of up to MaxInline bytes is stored inline, with its length plus one in the last
+// byte: "HB" is {0x4248, 3<<56}. A longer text is {hash, longMark | arena reference}. The zero Key is NULL.
 type Key [2]uint64
 
-// MaxInline is the longest text that its key holds whole.
+// MaxInline is the length of the longest inline text.
 const MaxInline = 15
 
 const longMark = uint64(0xff) << 56
 
-// Long tells that the key does not hold the text itself.
+// Long reports whether the text is stored out of line.
 func (k Key) Long() bool { return k[1] >= longMark }
 
 // Pack returns the words of the Key of a text of up to MaxInline bytes. Unlike an array they stay in registers.
@@ -39,8 +39,7 @@ func Pack(b []byte) (head, tail uint64) {
 	return head, tail
 }
 
-// Hash is a function of the text alone: of the packed form (wyhash's multiply and fold) or, when it is long, its XXH3, that of a UUID
-// being made of its number.
+// Hash depends only on the text. It is wyhash's multiply-and-fold for an inline text or a UUID, and XXH3 otherwise.
 func (k Key) Hash() uint64 {
 	if k.Long() {
 		return k[0]
@@ -55,7 +54,7 @@ func HashPair(x, y uint64) uint64 {
 	return hi ^ lo
 }
 
-// KeyOf packs a text; two long ones with one hash have one key.
+// KeyOf returns the key of a text. Long texts with the same hash have the same key.
 func KeyOf(b []byte) Key {
 	if len(b) <= MaxInline {
 		head, tail := Pack(b)
@@ -72,10 +71,10 @@ func KeyOf(b []byte) Key {
 // UUIDKey is the key of a UUID's text.
 func UUIDKey(hi, lo uint64) Key { return Key{HashUUID(hi, lo), longMark} }
 
-// HashUUID is the hash of a UUID by its number.
+// HashUUID hashes a UUID given as two words.
 func HashUUID(hi, lo uint64) uint64 { return HashPair(hi, lo) }
 
-// KeysOf writes the keys of the listed rows of a flat text column to dst, of all rows when rows is nil; that of NULL is any.
+// KeysOf writes the keys of the listed rows (nil means all) of a flat text column to dst. NULL rows get arbitrary keys.
 func KeysOf(dst []Key, v *batch.Vector, rows []int32) {
 	data, off := v.Data, v.Off
 	for i := range dst {
@@ -83,8 +82,9 @@ func KeysOf(dst []Key, v *batch.Vector, rows []int32) {
 		if rows != nil {
 			row = int(rows[i])
 		}
+
 		lo, hi := off[row], off[row+1]
-		if n := hi - lo; n-8 <= MaxInline-8 { // the commonest lengths of codes and identifiers, without a call
+		if n := hi - lo; n-8 <= MaxInline-8 { // fast path for 8 to 15 bytes, the usual length of codes and identifiers
 			b := data[lo:hi]
 			tail := binary.LittleEndian.Uint64(b[n-8:]) >> (8 * (16 - n) & 63)
 			if n == 8 {
@@ -97,16 +97,23 @@ func KeysOf(dst []Key, v *batch.Vector, rows []int32) {
 	}
 }
 
-// Number is the key of a 64-bit number, that of its eight bytes.
+// Number returns the key of the eight bytes of x.
 func Number(x int64) Key { return Key{uint64(x), 9 << 56} }
 
-// HashNumber is the hash of that key.
+// HashNumber returns the hash of Number(x).
 func HashNumber(x uint64) uint64 { return HashPair(x, 9<<56) }
 
-// AppendText appends the text that a key holds whole.
+// AppendText appends the text of an inline key.
 func (k Key) AppendText(dst []byte) []byte {
 	var b [16]byte
 	binary.LittleEndian.PutUint64(b[:], k[0])
 	binary.LittleEndian.PutUint64(b[8:], k[1])
 	return append(dst, b[:k[1]>>56-1]...)
+}
+
+// InlineText returns the text of an inline key, using buf.
+func (k Key) InlineText(buf *[16]byte) []byte {
+	binary.LittleEndian.PutUint64(buf[:], k[0])
+	binary.LittleEndian.PutUint64(buf[8:], k[1])
+	return buf[:k[1]>>56-1]
 }

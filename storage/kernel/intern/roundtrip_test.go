@@ -22,7 +22,7 @@ func roundTrip(t *testing.T, text []byte) {
 	for words := 2; words <= intern.SpanWords; words++ {
 		span, row, arena := intern.Span{At: 1, Words: words}, make([]uint64, 1+words), &intern.Arena{}
 		if intern.PutSpan(row[1:], text) {
-			row[words] = intern.Logged(arena.Keep(text))
+			row[words] = intern.ExternalRef(arena.Add(text))
 		}
 		table := intern.NewTuples(len(row), 0, []intern.Span{span})
 		table.Intern([]uint32{0}, row, len(row), arena)

@@ -6,17 +6,18 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// Span is where a text lies among the words of a key. It is that of a Key of so many words: a text that leaves room for its length
-// plus one in the last byte lies there whole; of a longer one the first word has the XXH3 and the last one longMark and its place.
+// Span is the position of a text within a tuple. It generalizes Key to more words: a text that fits is stored inline,
+// with its length plus one in the last byte. For a longer one, the first word is the hash and the last is longMark with
+// an arena reference.
 type Span struct{ At, Words int }
 
-// A Span of UUIDSpan words holds a UUID by its number and uuidMark, and other texts as ever.
+// A Span of UUIDSpan words stores a UUID as two words and UUIDMark, and other texts as usual.
 const (
 	UUIDSpan = 3
 	UUIDMark = uint64(0xfe) << 56
 )
 
-// SpanWords is the most words of a Span, MaxSpan the longest text that fits them.
+// SpanWords is the maximum width of a Span, and MaxSpan the longest text that it stores inline.
 const (
 	SpanWords = 5
 	MaxSpan   = 8*SpanWords - 1
@@ -24,8 +25,8 @@ const (
 
 func (s Span) last() int { return s.At + s.Words - 1 }
 
-// PutSpan writes a text to the words of a Span, which are zero, and reports whether it is long, so that the last word is still to be
-// Logged.
+// PutSpan writes a text to the zeroed words of a Span. If it reports long, the caller must set the last word to an
+// ExternalRef.
 func PutSpan(words []uint64, b []byte) (long bool) {
 	last := len(words) - 1
 	if len(words) == UUIDSpan && len(b) == batch.UUIDLen {
@@ -45,10 +46,12 @@ func PutSpan(words []uint64, b []byte) (long bool) {
 		words[last] |= k[1] >> 56 << 56
 		return false
 	}
+
 	whole := len(b) / 8
 	for i := range whole {
 		words[i] = binary.LittleEndian.Uint64(b[8*i:])
 	}
+
 	if rest := uint(len(b) % 8); rest > 0 {
 		words[whole] = binary.LittleEndian.Uint64(b[len(b)-8:]) >> (64 - 8*rest)
 	}

@@ -7,30 +7,30 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// Table gives each distinct byte string a small number, in the order of arrival. Short ones lie in the table of keys itself:
-// codes and identifiers are short, and each look at memory elsewhere costs as much as all else together.
+// Table assigns consecutive IDs to byte strings. Short ones, such as codes and identifiers, are stored inline, because
+// one more cache miss would cost as much as the rest of the lookup. The zero Table is empty.
 type Table struct {
 	slots []uint64 // high 32 bits of the hash, then id+1; 0 when empty
 	keys  []Key
 	long  Arena
 
-	packed []Key // of the batch in hand
-	hashed []uint64
+	packed []Key // scratch for the current batch, as are the following
+	hashes []uint64
 	first  []uint64
 }
 
-// Len is how many texts there are: their numbers are 0 to Len-1.
+// Len returns the number of texts. Their IDs are 0 to Len-1.
 func (t *Table) Len() int { return len(t.keys) }
 
-// Hash returns the hash of a text by its number: a function of the text alone.
+// Hash returns the hash of the text with the given ID.
 func (t *Table) Hash(id uint32) uint64 { return t.keys[id].Hash() }
 
-// Bytes is the memory held.
+// Bytes returns the memory in use.
 func (t *Table) Bytes() int64 {
 	return int64(8*cap(t.slots)+16*cap(t.keys)+32*cap(t.packed)) + t.long.Bytes()
 }
 
-// Text returns the bytes of a number; they may lie in buf and are valid until it changes.
+// Text returns the text with the given ID. The result may point into buf.
 func (t *Table) Text(id uint32, buf *[16]byte) []byte {
 	k := t.keys[id]
 	if k.Long() {
@@ -41,17 +41,17 @@ func (t *Table) Text(id uint32, buf *[16]byte) []byte {
 	return buf[:k[1]>>56-1]
 }
 
-// Intern returns the number of b, and whether it is new.
+// Intern returns the ID of b, and whether it is new.
 func (t *Table) Intern(b []byte) (id uint32, fresh bool) {
 	t.reserve(1)
 	n := len(t.keys)
 	k := KeyOf(b)
-	id = t.find(k, k.Hash(), b)
+	id = t.findOrInsert(k, k.Hash(), b)
 	return id, len(t.keys) > n
 }
 
-// find is intern with room made; b is looked at only when it is long.
-func (t *Table) find(k Key, h uint64, b []byte) uint32 {
+// findOrInsert requires a prior reserve. It reads b only if k is long.
+func (t *Table) findOrInsert(k Key, h uint64, b []byte) uint32 {
 	mask := uint64(len(t.slots) - 1)
 	for i := h & mask; ; i = (i + 1) & mask {
 		s := t.slots[i]
@@ -74,9 +74,9 @@ func (t *Table) equal(id uint32, k Key, b []byte) bool {
 
 func (t *Table) insert(slot uint64, k Key, h uint64, b []byte) uint32 {
 	if k.Long() {
-		k[1] = longMark | t.long.Keep(b)
+		k[1] = longMark | t.long.Add(b)
 	}
-	t.keys = append(more(t.keys, 1), k)
+	t.keys = append(ensureCap(t.keys, 1), k)
 	t.slots[slot] = h>>32<<32 | uint64(len(t.keys))
 	return uint32(len(t.keys) - 1)
 }
@@ -88,12 +88,12 @@ func (t *Table) reserve(n int) {
 		want *= 2
 	}
 	if want != len(t.slots) {
-		t.place(want)
+		t.rehash(want)
 	}
 }
 
-// place makes a table of so many slots and puts every number into it.
-func (t *Table) place(slots int) {
+// rehash rebuilds the table with the given number of slots.
+func (t *Table) rehash(slots int) {
 	t.slots = make([]uint64, slots)
 	mask := uint64(slots - 1)
 	for id, k := range t.keys {
@@ -106,33 +106,32 @@ func (t *Table) place(slots int) {
 	}
 }
 
-// batch makes room for n texts to be looked up at once.
-func (t *Table) batch(n int) {
+// startBatch prepares a lookup of n texts.
+func (t *Table) startBatch(n int) {
 	t.reserve(n)
-	t.packed, t.hashed, t.first = room(t.packed, n), room(t.hashed, n), room(t.first, n)
+	t.packed, t.hashes, t.first = resize(t.packed, n), resize(t.hashes, n), resize(t.first, n)
 }
 
-// InternRows writes the numbers of the listed rows of a flat text column to ids, of all rows when rows is nil. NULL has a number of
-// its own, that of the zero Key. All slots are fetched before any is judged, so that the processor waits for many at once instead
-// of one after the other.
+// InternRows writes the IDs of the listed rows (nil means all) of a flat text column to ids. NULL is interned as the
+// zero Key. All slots are loaded before any is compared, so that the cache misses overlap.
 func (t *Table) InternRows(ids []uint32, v *batch.Vector, rows []int32) {
-	t.batch(len(ids))
+	t.startBatch(len(ids))
 	KeysOf(t.packed, v, rows)
-	t.nulls(v.Valid, rows)
-	t.fetch()
+	t.clearNulls(v.Valid, rows)
+	t.fetchSlots()
 	for i := range ids {
-		if t.seen(ids, i) {
+		if t.matchFirstSlot(ids, i) {
 			continue
 		}
 		row := i
 		if rows != nil {
 			row = int(rows[i])
 		}
-		ids[i] = t.find(t.packed[i], t.hashed[i], v.Data[v.Off[row]:v.Off[row+1]])
+		ids[i] = t.findOrInsert(t.packed[i], t.hashes[i], v.Data[v.Off[row]:v.Off[row+1]])
 	}
 }
 
-func (t *Table) nulls(valid []byte, rows []int32) {
+func (t *Table) clearNulls(valid []byte, rows []int32) {
 	if valid == nil {
 		return
 	}
@@ -147,88 +146,89 @@ func (t *Table) nulls(valid []byte, rows []int32) {
 	}
 }
 
-// Keys returns room for n keys that the caller fills, none of them long, and InternKeys then writes their numbers to ids.
+// Keys returns a buffer that the caller fills with n inline keys before calling InternKeys.
 func (t *Table) Keys(n int) []Key {
-	t.batch(n)
+	t.startBatch(n)
 	return t.packed
 }
 
-// InternKeys follows Keys.
+// InternKeys writes the IDs of the keys in the buffer from Keys to ids.
 func (t *Table) InternKeys(ids []uint32) {
-	t.fetch()
+	t.fetchSlots()
 	for i, k := range t.packed {
-		if !t.seen(ids, i) {
-			ids[i] = t.find(k, t.hashed[i], nil)
+		if !t.matchFirstSlot(ids, i) {
+			ids[i] = t.findOrInsert(k, t.hashes[i], nil)
 		}
 	}
 }
 
-// InternKey returns the number of one key that is not long.
+// InternKey returns the ID of an inline key.
 func (t *Table) InternKey(k Key) uint32 {
 	t.reserve(1)
-	return t.find(k, k.Hash(), nil)
+	return t.findOrInsert(k, k.Hash(), nil)
 }
 
-// Key returns the key of a number. A long one means nothing outside the table.
+// Key returns the key with the given ID. A long key is only meaningful to this table.
 func (t *Table) Key(id uint32) Key { return t.keys[id] }
 
-// Replace gives every key another one, none of them long and no two the same: what encodes them has changed.
+// Replace re-encodes every key, preserving IDs. The new keys must be inline and distinct.
 func (t *Table) Replace(next func(id uint32) Key) {
 	for id := range t.keys {
 		t.keys[id] = next(uint32(id))
 	}
-	t.place(len(t.slots))
+	t.rehash(len(t.slots))
 }
 
-// InternFrom writes the numbers here of some texts of another Table to ids.
-func (t *Table) InternFrom(ids []uint32, o *Table, theirs []uint32) {
-	t.batch(len(theirs))
-	for i, id := range theirs {
+// InternFrom interns the listed texts of o and writes their IDs in t to ids.
+func (t *Table) InternFrom(ids []uint32, o *Table, otherIDs []uint32) {
+	t.startBatch(len(otherIDs))
+	for i, id := range otherIDs {
 		t.packed[i] = o.keys[id]
 	}
-	t.fetch()
-	for i, id := range theirs {
-		if t.seen(ids, i) {
+
+	t.fetchSlots()
+	for i, id := range otherIDs {
+		if t.matchFirstSlot(ids, i) {
 			continue
 		}
 		var long []byte
 		if k := o.keys[id]; k.Long() {
 			long = o.long.Text(k[1] &^ longMark)
 		}
-		ids[i] = t.find(t.packed[i], t.hashed[i], long)
+		ids[i] = t.findOrInsert(t.packed[i], t.hashes[i], long)
 	}
 }
 
-func (t *Table) fetch() {
+func (t *Table) fetchSlots() {
 	mask := uint64(len(t.slots) - 1)
 	for i, k := range t.packed {
-		t.hashed[i] = k.Hash()
+		t.hashes[i] = k.Hash()
 	}
-	for i, h := range t.hashed {
+	for i, h := range t.hashes {
 		t.first[i] = t.slots[h&mask]
 	}
 }
 
-// seen answers from the first slot alone, for short texts.
-func (t *Table) seen(ids []uint32, i int) bool {
+// matchFirstSlot is the fast path for an inline key that is in its first slot.
+func (t *Table) matchFirstSlot(ids []uint32, i int) bool {
 	s := t.first[i]
-	if s == 0 || (s^t.hashed[i])>>32 != 0 || t.packed[i].Long() {
+	if s == 0 || (s^t.hashes[i])>>32 != 0 || t.packed[i].Long() {
 		return false
 	}
 	ids[i] = uint32(s) - 1
 	return t.keys[ids[i]] == t.packed[i]
 }
 
-func room[T any](s []T, n int) []T {
+func resize[T any](s []T, n int) []T {
 	if cap(s) < n {
 		return make([]T, n)
 	}
 	return s[:n]
 }
 
-// more makes room for n elements behind those of s, and for half as many as there are. append would add a quarter: what is copied
-// on the way, and is garbage then, comes to four times the end in place of two.
-func more[T any](s []T, n int) []T {
+// ensureCap reserves capacity for n more elements, growing by half. append grows by a quarter, which would leave
+// garbage of four times the final size rather than two.
+func ensureCap[T any](s []T, n int) []T {
 	if cap(s)-len(s) >= n {
 		return s
 	}

@@ -12,13 +12,15 @@ import (
 	"pgregory.net/rapid"
 )
 
-// drawTexts draws texts of every length around the limit of what a key holds, with many doubles; nil is NULL.
+// drawTexts draws texts of every length around MaxInline, with many duplicates. Nil is NULL.
 func drawTexts(t *rapid.T) [][]byte {
 	return rapid.SliceOfN(rapid.Custom(func(t *rapid.T) []byte {
 		if rapid.IntRange(0, 7).Draw(t, "null") == 0 {
 			return nil
 		}
-		b := bytes.Repeat([]byte{rapid.SampledFrom([]byte{0, 'a', 0xff}).Draw(t, "byte")}, rapid.IntRange(0, 20).Draw(t, "length"))
+		b := bytes.Repeat([]byte{
+			rapid.SampledFrom([]byte{0, 'a', 0xff}).Draw(t, "byte"),
+		}, rapid.IntRange(0, 20).Draw(t, "length"))
 		return append(b, fmt.Sprint(rapid.IntRange(0, 30).Draw(t, "n"))...)
 	}), 0, 200).Draw(t, "texts")
 }
@@ -35,8 +37,8 @@ func column(texts [][]byte) *batch.Vector {
 	return b.Finish()
 }
 
-// twin numbers texts with a map.
-func twin(known map[string]uint32, texts [][]byte) []uint32 {
+// reference assigns IDs with a map.
+func reference(known map[string]uint32, texts [][]byte) []uint32 {
 	out := make([]uint32, len(texts))
 	for i, x := range texts {
 		key := "=" + string(x)
@@ -51,8 +53,8 @@ func twin(known map[string]uint32, texts [][]byte) []uint32 {
 	return out
 }
 
-// TestTwin compares batches of rows and other tables with a map.
-func TestTwin(t *testing.T) {
+// TestAgainstMap interns batches of rows and the keys of other tables.
+func TestAgainstMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var table, second intern.Table
 		known := map[string]uint32{}
@@ -67,25 +69,29 @@ func TestTwin(t *testing.T) {
 						rows, alive = append(rows, int32(i)), append(alive, texts[i])
 					}
 				}
+
 				v := column(texts)
 				got := make([]uint32, len(rows))
 				table.InternRows(got, v, rows)
-				if want := twin(known, alive); !slices.Equal(got, want) {
+				if want := reference(known, alive); !slices.Equal(got, want) {
 					t.Fatalf("%q: numbers %v, want %v", alive, got, want)
 				}
 				continue
 			}
+
 			got := make([]uint32, len(texts))
 			table.InternRows(got, column(texts), nil)
-			if want := twin(known, texts); !slices.Equal(got, want) {
+			if want := reference(known, texts); !slices.Equal(got, want) {
 				t.Fatalf("%q: numbers %v, want %v", texts, got, want)
 			}
 		}
+
 		second.Intern([]byte("something else"))
 		all := make([]uint32, table.Len())
 		for i := range all {
 			all[i] = uint32(i)
 		}
+
 		to := make([]uint32, len(all))
 		second.InternFrom(to, &table, all)
 		var x, y [16]byte
@@ -93,7 +99,8 @@ func TestTwin(t *testing.T) {
 			if table.Key(all[i]) == (intern.Key{}) {
 				continue
 			}
-			if a, b := table.Text(all[i], &x), second.Text(id, &y); !bytes.Equal(a, b) || table.Hash(all[i]) != second.Hash(id) {
+			if a, b := table.Text(all[i], &x), second.Text(id, &y); !bytes.Equal(a, b) ||
+				table.Hash(all[i]) != second.Hash(id) {
 				t.Fatalf("%q became %q", a, b)
 			}
 		}
@@ -113,6 +120,7 @@ func BenchmarkRows(b *testing.B) {
 				}
 				columns = append(columns, v.Finish())
 			}
+
 			ids := make([]uint32, batch.MaxRows)
 			b.SetBytes(10 * batch.MaxRows)
 			for i := 0; b.Loop(); i++ {

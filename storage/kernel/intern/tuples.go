@@ -7,38 +7,40 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// longLogged marks a long text that lies outside the table, so that its words never equal those of one inside.
-const longLogged = 1 << 55
+// longExternal marks a reference to another arena, so that it never equals a reference to the table's own.
+const longExternal = 1 << 55
 
-// longRef is the reference in the second word of a long text.
-const longRef = longLogged - 1
+// longRef masks the arena reference in the last word of a long text.
+const longRef = longExternal - 1
 
-// Logged is the second word of a long text that lies in an Arena of its own, for Tuples.
-func Logged(ref uint64) uint64 { return longMark | longLogged | ref }
+// ExternalRef returns the last word of a long text that is stored in the caller's Arena, for Tuples.Intern.
+func ExternalRef(ref uint64) uint64 { return longMark | longExternal | ref }
 
-// LongText is the text of such a word.
+// LongText returns the text that an ExternalRef points to.
 func LongText(word uint64, a *Arena) []byte { return a.Text(word & longRef) }
 
-// Tuples gives each distinct key of several words a small number, in the order of arrival. The first word has a hash of the key in
-// its upper half and flags below; then come numbers of a word each and texts, each in the words of a Span. A slot is the number plus one and, above
-// it, those bits of the hash that did not choose the slot.
+// Tuples assigns consecutive IDs to keys of several words. The first word holds the key's hash in its upper half and
+// flags in its lower half. Numbers (one word) and texts (a Span) follow.
+//
+// A slot is 32 bits. With 1,024 slots, the low 10 bits hold the ID plus one, and the other 22 hold the hash bits that
+// did not select the slot.
 type Tuples struct {
-	width int
-	same  uint64 // bits of the first word that belong to the key
-	texts []int  // the last words of texts
-	plain []int  // words that decide by themselves
-	slots []uint32
-	keys  []uint64
-	n     int
-	long  Arena
-	first []uint32 // of the rows in hand
-	moved []uint64
+	width    int
+	headMask uint64 // bits of the first word that belong to the key
+	texts    []int  // the last words of texts
+	plain    []int  // words that can be compared directly
+	slots    []uint32
+	keys     []uint64
+	n        int
+	long     Arena
+	first    []uint32 // first slot of each row of the current batch
+	scratch  []uint64
 }
 
-// NewTuples makes a table of keys of so many words, with texts at the given ones. Only flags of the first word that flags names
+// NewTuples returns a table for keys of width words, with texts at the given spans. flags masks the flag bits that
 // belong to the key.
 func NewTuples(width int, flags uint32, texts []Span) *Tuples {
-	t := &Tuples{width: width, same: 0xffffffff<<32 | uint64(flags)}
+	t := &Tuples{width: width, headMask: 0xffffffff<<32 | uint64(flags)}
 	last := map[int]bool{}
 	for _, s := range texts {
 		t.texts = append(t.texts, s.last())
@@ -52,28 +54,28 @@ func NewTuples(width int, flags uint32, texts []Span) *Tuples {
 	return t
 }
 
-// Reset forgets all keys and keeps the memory.
+// Reset removes all keys but retains the memory.
 func (t *Tuples) Reset() {
 	t.n, t.keys = 0, t.keys[:0]
 	clear(t.slots)
 	t.long.Reset()
 }
 
-// Len is how many keys there are.
+// Len returns the number of keys.
 func (t *Tuples) Len() int { return t.n }
 
-// Bytes is the memory held.
+// Bytes returns the memory in use.
 func (t *Tuples) Bytes() int64 {
-	return int64(4*(cap(t.slots)+cap(t.first))+8*(cap(t.keys)+cap(t.moved))) + t.long.Bytes()
+	return int64(4*(cap(t.slots)+cap(t.first))+8*(cap(t.keys)+cap(t.scratch))) + t.long.Bytes()
 }
 
-// Hash returns the upper half of a key's hash, as upper half.
+// Hash returns a key's hash with the lower 32 bits cleared.
 func (t *Tuples) Hash(id uint32) uint64 { return t.keys[int(id)*t.width] >> 32 << 32 }
 
 // Word returns a word of a key.
 func (t *Tuples) Word(id uint32, word int) uint64 { return t.keys[int(id)*t.width+word] }
 
-// Text returns a text of a key; it may lie in buf and is valid until it changes.
+// Text returns one text of a key. The result may point into buf.
 func (t *Tuples) Text(id uint32, s Span, buf *[8 * SpanWords]byte) []byte {
 	words := t.keys[int(id)*t.width+s.At:][:s.Words]
 	last := words[s.Words-1]
@@ -89,22 +91,16 @@ func (t *Tuples) Text(id uint32, s Span, buf *[8 * SpanWords]byte) []byte {
 	return buf[:last>>56-1]
 }
 
-// Short returns the text that a key holds whole, in buf.
-func (k Key) Short(buf *[16]byte) []byte {
-	binary.LittleEndian.PutUint64(buf[:], k[0])
-	binary.LittleEndian.PutUint64(buf[8:], k[1])
-	return buf[:k[1]>>56-1]
-}
-
-// Intern writes the numbers of rows to ids. A row takes stride words and begins with its key; long texts are Logged in an arena.
-// All slots are fetched before any is judged.
+// Intern writes the IDs of rows to ids. Each row has stride words and starts with its key; long texts are ExternalRefs
+// into texts. All slots are loaded before any is compared.
 func (t *Tuples) Intern(ids []uint32, rows []uint64, stride int, texts *Arena) {
 	t.reserve(len(ids))
-	t.first = room(t.first, len(ids))
+	t.first = resize(t.first, len(ids))
 	mask := uint32(len(t.slots) - 1)
 	for i := range ids {
 		t.first[i] = t.slots[uint32(rows[i*stride]>>32)&mask]
 	}
+
 	for i := range ids {
 		row := rows[i*stride:][:t.width]
 		h, s := uint32(row[0]>>32), t.first[i]
@@ -132,22 +128,24 @@ func (t *Tuples) find(h uint32, row []uint64, texts *Arena) uint32 {
 
 func (t *Tuples) equal(id uint32, row []uint64, texts *Arena) bool {
 	k := t.keys[int(id)*t.width:][:len(row)]
-	d := (k[0] ^ row[0]) & t.same
+	d := (k[0] ^ row[0]) & t.headMask
 	for j := 1; j < len(row); j++ {
 		d |= k[j] ^ row[j]
 	}
 	return d == 0 || len(t.texts) > 0 && t.equalTexts(k, row, texts)
 }
 
-// equalTexts is for keys with long texts, whose last words differ.
+// equalTexts compares keys with long texts, whose references differ even if the texts are equal.
 func (t *Tuples) equalTexts(k, row []uint64, texts *Arena) bool {
-	d := (k[0] ^ row[0]) & t.same
+	d := (k[0] ^ row[0]) & t.headMask
 	for _, j := range t.plain {
 		d |= k[j] ^ row[j]
 	}
+
 	if d != 0 {
 		return false
 	}
+
 	for _, j := range t.texts {
 		x, y := k[j], row[j]
 		if x != y && (x < longMark || y < longMark || !bytes.Equal(t.long.Text(x&longRef), texts.Text(y&longRef))) {
@@ -159,42 +157,45 @@ func (t *Tuples) equalTexts(k, row []uint64, texts *Arena) bool {
 
 func (t *Tuples) insert(row []uint64, texts *Arena) uint32 {
 	at := len(t.keys)
-	t.keys = append(more(t.keys, len(row)), row...)
+	t.keys = append(ensureCap(t.keys, len(row)), row...)
 	k := t.keys[at:]
-	k[0] &= t.same
+	k[0] &= t.headMask
 	for _, j := range t.texts {
 		if k[j] >= longMark {
-			k[j] = longMark | t.long.Keep(texts.Text(k[j]&longRef))
+			k[j] = longMark | t.long.Add(texts.Text(k[j]&longRef))
 		}
 	}
 	t.n++
 	return uint32(t.n - 1)
 }
 
-// InternFrom writes the numbers here of some keys of another table of the same form to ids.
-func (t *Tuples) InternFrom(ids []uint32, o *Tuples, theirs []uint32) {
-	t.moved = t.moved[:0]
-	for _, id := range theirs {
-		at := len(t.moved)
-		t.moved = append(t.moved, o.keys[int(id)*o.width:][:o.width]...)
+// InternFrom interns the listed keys of o, which has the same layout, and writes their IDs in t to ids.
+func (t *Tuples) InternFrom(ids []uint32, o *Tuples, otherIDs []uint32) {
+	t.scratch = t.scratch[:0]
+	for _, id := range otherIDs {
+		at := len(t.scratch)
+		t.scratch = append(t.scratch, o.keys[int(id)*o.width:][:o.width]...)
 		for _, j := range t.texts {
-			if t.moved[at+j] >= longMark {
-				t.moved[at+j] |= longLogged
+			if t.scratch[at+j] >= longMark {
+				t.scratch[at+j] |= longExternal
 			}
 		}
 	}
-	t.Intern(ids, t.moved, t.width, &o.long)
+	t.Intern(ids, t.scratch, t.width, &o.long)
 }
 
-// reserve makes room for n more keys: slots are at most half full, so that a number plus one leaves the bits of the hash alone.
+// reserve prepares for n more keys. The table stays at most half full, so an ID plus one never reaches the hash bits of
+// its slot.
 func (t *Tuples) reserve(n int) {
 	want := max(64, len(t.slots))
 	for want < 2*(t.n+n) {
 		want *= 2
 	}
+
 	if want == len(t.slots) {
 		return
 	}
+
 	t.slots = make([]uint32, want)
 	mask := uint32(want - 1)
 	for id := range t.n {

@@ -28,10 +28,11 @@ func (x tuple) words(texts *intern.Arena, spans []intern.Span, hashBits int) []u
 		h ^= intern.KeyOf([]byte(s)).Hash() * 31
 		words := make([]uint64, spans[i].Words)
 		if intern.PutSpan(words, []byte(s)) {
-			words[len(words)-1] = intern.Logged(texts.Keep([]byte(s)))
+			words[len(words)-1] = intern.ExternalRef(texts.Add([]byte(s)))
 		}
 		row = append(row, words...)
 	}
+
 	row[0] = h >> (64 - hashBits) << 32 // few bits: many keys share them
 	if x.null {
 		row[0] |= 1
@@ -42,12 +43,14 @@ func (x tuple) words(texts *intern.Arena, spans []intern.Span, hashBits int) []u
 
 func drawTuple(t *rapid.T) tuple {
 	text := func(name string) string {
-		return string(bytes.Repeat([]byte{'x'}, rapid.SampledFrom([]int{0, 1, 7, 8, 14, 15, 16, 22, 23, 24, 31, 38, 39, 40, 200}).Draw(t, name))) + rapid.SampledFrom([]string{"", "a", "b"}).Draw(t, "end")
+		return string(bytes.Repeat([]byte{'x'},
+			rapid.SampledFrom([]int{0, 1, 7, 8, 14, 15, 16, 22, 23, 24, 31, 38, 39, 40, 200}).Draw(t, name))) +
+			rapid.SampledFrom([]string{"", "a", "b"}).Draw(t, "end")
 	}
 	return tuple{rapid.Uint64Range(0, 3).Draw(t, "n"), rapid.Bool().Draw(t, "null"), text("a"), text("b")}
 }
 
-// TestTuples compares with a map, and a second table that takes the keys over.
+// TestTuples compares with a map, and with a second table filled by InternFrom.
 func TestTuples(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		most := rapid.IntRange(2, intern.SpanWords)
@@ -62,6 +65,7 @@ func TestTuples(t *testing.T) {
 			for _, x := range tuples {
 				rows = append(rows, x.words(&texts, spans, hashBits)...)
 			}
+
 			ids := make([]uint32, len(tuples))
 			table.Intern(ids, rows, width+1, &texts)
 			for i, x := range tuples {
@@ -73,11 +77,13 @@ func TestTuples(t *testing.T) {
 				}
 			}
 		}
+
 		var all []uint32
 		for id := range table.Len() {
 			all = append(all, uint32(id))
 		}
-		for range 2 { // once they are new there, once not
+
+		for range 2 { // the keys are new only the first time
 			to := make([]uint32, len(all))
 			second.InternFrom(to, table, all)
 			for i, id := range to {
@@ -86,9 +92,11 @@ func TestTuples(t *testing.T) {
 				}
 			}
 		}
+
 		var x, y [8 * intern.SpanWords]byte
 		for key, id := range known {
-			if a, b := second.Text(id, spans[0], &x), second.Text(id, spans[1], &y); string(a) != key.a || string(b) != key.b || second.Word(id, 1) != key.n || second.Word(id, 0)&3 == 1 != key.null {
+			if a, b := second.Text(id, spans[0], &x), second.Text(id, spans[1], &y); string(a) != key.a ||
+				string(b) != key.b || second.Word(id, 1) != key.n || second.Word(id, 0)&3 == 1 != key.null {
 				t.Fatalf("%v is kept as %q %q", key, a, b)
 			}
 		}
@@ -110,6 +118,7 @@ func BenchmarkTuples(b *testing.B) {
 				x := tuple{n: uint64(i % 100), a: fmt.Sprintf(c.form, i)}
 				rows = append(rows, x.words(&texts, spans, 32)...)
 			}
+
 			table, ids := intern.NewTuples(width, 1, spans), make([]uint32, batch)
 			for i := 0; b.Loop(); i++ {
 				table.Intern(ids, rows[i%2*(width+1)*batch:], width+1, &texts)

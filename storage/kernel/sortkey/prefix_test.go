@@ -15,19 +15,30 @@ import (
 func drawValue(t *rapid.T, typ schema.Type) schema.Value {
 	switch typ.Class() {
 	case schema.ClassBytes:
-		return schema.TextValue(rapid.OneOf(rapid.SampledFrom([]string{"", "a", "a\x00", "abcdefgh", "abcdefghi", "\xff\xff\xff\xff\xff\xff\xff\xff\xff"}), rapid.String()).Draw(t, "text"))
+		return schema.TextValue(rapid.OneOf(rapid.SampledFrom([]string{
+			"", "a", "a\x00", "abcdefgh", "abcdefghi", "\xff\xff\xff\xff\xff\xff\xff\xff\xff",
+		}), rapid.String()).Draw(t, "text"))
 	case schema.ClassFloat64:
-		return schema.FloatValue(rapid.OneOf(rapid.Float64(), rapid.SampledFrom([]float64{0, math.Copysign(0, -1), math.NaN(), math.Inf(1), math.Inf(-1)})).Draw(t, "float"))
+		return schema.FloatValue(rapid.OneOf(rapid.Float64(), rapid.SampledFrom([]float64{
+			0, math.Copysign(0, -1), math.NaN(), math.Inf(1), math.Inf(-1),
+		})).Draw(t, "float"))
 	case schema.ClassInt128:
-		return schema.Value{Type: typ, W: decimal.Int128{Hi: rapid.Int64().Draw(t, "hi"), Lo: rapid.Uint64().Draw(t, "lo")}}
+		return schema.Value{
+			Type: typ, W: decimal.Int128{Hi: rapid.Int64().Draw(t, "hi"), Lo: rapid.Uint64().Draw(t, "lo")},
+		}
 	}
 	return schema.IntValue(typ, rapid.OneOf(rapid.Int64(), rapid.Int64Range(-2, 2)).Draw(t, "int"))
 }
 
-// TestPrefixesOrderAsValues draws columns of all forms: a smaller value never has a larger prefix, and the column's way of
-// computing prefixes agrees with the row's.
+// TestPrefixesOrderAsValues checks that a smaller value never has a larger prefix, and that Prefixes agrees with
+// Prefix.
 func TestPrefixesOrderAsValues(t *testing.T) {
-	types := []schema.Type{schema.TypeVarchar, schema.TypeInt64, {Kind: schema.Uint64}, schema.TypeDouble, schema.DecimalType(12, 3), schema.DecimalType(30, 2), schema.TypeTimestamp}
+	types := []schema.Type{
+		schema.TypeVarchar, schema.TypeInt64,
+		{Kind: schema.Uint64},
+		schema.TypeDouble, schema.DecimalType(12, 3),
+		schema.DecimalType(30, 2), schema.TypeTimestamp,
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		typ := rapid.SampledFrom(types).Draw(t, "type")
 		desc := rapid.Bool().Draw(t, "desc")
@@ -40,6 +51,7 @@ func TestPrefixesOrderAsValues(t *testing.T) {
 				b.Value(drawValue(t, typ))
 			}
 		}
+
 		v := b.Finish()
 		all := sortkey.Prefixes(nil, v, n, desc)
 		for i := range n {

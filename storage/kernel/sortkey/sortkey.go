@@ -1,7 +1,6 @@
-// Package sortkey turns values into byte strings that compare as the values do: NULL first, NaN last, -0 equal to 0, text by
-// bytes. A row's key is the concatenation of its columns' keys; no key is a prefix of another of the same types.
-//
-// It is used by sorting, merging and GROUP_CONCAT, holds no state and starts nothing.
+// Package sortkey builds normalized keys: byte strings that compare like the values they encode. NULL sorts first, NaN
+// last, -0 equals 0, and text compares bytewise. A row's key is the concatenation of its columns' keys; no key is a
+// prefix of another of the same types. All functions are stateless.
 package sortkey
 
 import (
@@ -14,14 +13,14 @@ import (
 
 // Append appends the key of one row of a column. desc inverts every byte.
 //
-// Form: 0 for NULL, else 1 and the payload: integers and doubles big-endian with the sign turned, text with each 0 written as
-// 0 255 and ended by 0 0.
+// Form: 0 for NULL, else 1 and the payload: integers and doubles big-endian with the sign bit flipped, text with each 0
+// written as 0 255 and ended by 0 0.
 func Append(dst []byte, v *batch.Vector, row int, desc bool) []byte {
 	from := len(dst)
 	if v.IsNull(row) {
 		dst = append(dst, 0)
 	} else {
-		dst = payload(append(dst, 1), v, row)
+		dst = appendPayload(append(dst, 1), v, row)
 	}
 	if desc {
 		for i := from; i < len(dst); i++ {
@@ -31,14 +30,14 @@ func Append(dst []byte, v *batch.Vector, row int, desc bool) []byte {
 	return dst
 }
 
-// AppendMost is Append for who looks only at the first most bytes of dst: longer texts are cut.
-func AppendMost(dst []byte, v *batch.Vector, row int, desc bool, most int) []byte {
+// AppendTruncated is Append for callers that use only the first limit bytes of dst. It truncates longer texts.
+func AppendTruncated(dst []byte, v *batch.Vector, row int, desc bool, limit int) []byte {
 	if v.Type.Class() != schema.ClassBytes || v.IsNull(row) {
 		return Append(dst, v, row, desc)
 	}
 	b := v.Bytes(row)
 	from := len(dst)
-	dst = appendText(append(dst, 1), b[:min(len(b), most)])
+	dst = appendText(append(dst, 1), b[:min(len(b), limit)])
 	if desc {
 		for i := from; i < len(dst); i++ {
 			dst[i] = ^dst[i]
@@ -47,7 +46,7 @@ func AppendMost(dst []byte, v *batch.Vector, row int, desc bool, most int) []byt
 	return dst
 }
 
-func payload(dst []byte, v *batch.Vector, row int) []byte {
+func appendPayload(dst []byte, v *batch.Vector, row int) []byte {
 	switch v.Type.Class() {
 	case schema.ClassBytes:
 		return appendText(dst, v.Bytes(row))
@@ -94,9 +93,8 @@ func Float64(f float64) uint64 {
 	return b | 1<<63
 }
 
-// Prefix maps one row of a column to an integer that orders rows as far as it goes: rows with a smaller prefix come first under
-// the column's order (desc turned), rows with equal prefixes may still differ. NULL has its place, and the first 63 bits of the
-// payload's key.
+// Prefix returns an abbreviated key: a not-NULL bit and the first 63 bits of the value's key, inverted if desc. A
+// smaller prefix sorts first; rows with equal prefixes may still differ.
 func Prefix(v *batch.Vector, row int, desc bool) uint64 {
 	p := uint64(0)
 	if !v.IsNull(row) {
@@ -109,11 +107,11 @@ func Prefix(v *batch.Vector, row int, desc bool) uint64 {
 	return p
 }
 
-// Prefixes appends the prefixes of payloads 0 to n-1 of a flat vector, whatever its validity says, and returns dst.
+// Prefixes appends the prefixes of the first n values of a flat vector, ignoring validity.
 func Prefixes(dst []uint64, v *batch.Vector, n int, desc bool) []uint64 {
-	turn := uint64(0)
+	invert := uint64(0)
 	if desc {
-		turn = ^uint64(0)
+		invert = ^uint64(0)
 	}
 	if v.Type.Class() == schema.ClassInt64 {
 		sign := uint64(1 << 63)
@@ -121,12 +119,13 @@ func Prefixes(dst []uint64, v *batch.Vector, n int, desc bool) []uint64 {
 			sign = 0
 		}
 		for _, x := range v.I[:n] {
-			dst = append(dst, ((uint64(x)^sign)>>1|1<<63)^turn)
+			dst = append(dst, ((uint64(x)^sign)>>1|1<<63)^invert)
 		}
 		return dst
 	}
+
 	for k := range n {
-		dst = append(dst, payloadPrefix(v, k)^turn)
+		dst = append(dst, payloadPrefix(v, k)^invert)
 	}
 	return dst
 }

@@ -22,11 +22,17 @@ func BenchmarkEval(b *testing.B) {
 		ints.I, floats.F = append(ints.I, r.Int64N(1000)), append(floats.F, r.NormFloat64())
 		part.I, key.I = append(part.I, int64(i/each)), append(key.I, int64(i%each))
 	}
+
 	block := window.NewBlock(n, []*batch.Vector{part}, []*batch.Vector{key})
 	rows := func(k int64) window.Frame {
-		return window.Frame{Unit: window.ByRows, Start: window.Bound{Kind: window.Preceding, Rows: k}, End: window.Bound{Kind: window.CurrentRow}}
+		return window.Frame{
+			Unit: window.ByRows, Start: window.Bound{Kind: window.Preceding, Rows: k},
+			End: window.Bound{Kind: window.CurrentRow},
+		}
 	}
-	others := window.Frame{Unit: window.ByRows, End: window.Bound{Kind: window.UnboundedFollowing}, Exclude: window.ExcludeCurrentRow}
+	others := window.Frame{
+		Unit: window.ByRows, End: window.Bound{Kind: window.UnboundedFollowing}, Exclude: window.ExcludeCurrentRow,
+	}
 	for _, c := range []struct {
 		name  string // with a + for DISTINCT
 		arg   *batch.Vector
@@ -59,14 +65,16 @@ func BenchmarkEval(b *testing.B) {
 				s.Aggregate, s.Result = &spec, spec.Result
 			}
 		}
-		b.Run(fmt.Sprintf("%s/%v/%d/%d", c.name, c.arg == floats, c.frame.Start.Rows, c.frame.Exclude), func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				if _, err := window.Eval(&s, args, block, noStop); err != nil {
-					b.Fatal(err)
+
+		b.Run(fmt.Sprintf("%s/%v/%d/%d", c.name, c.arg == floats, c.frame.Start.Rows, c.frame.Exclude),
+			func(b *testing.B) {
+				b.ReportAllocs()
+				for b.Loop() {
+					if _, err := window.Eval(&s, args, block, noStop); err != nil {
+						b.Fatal(err)
+					}
 				}
-			}
-			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/row")
-		})
+				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/row")
+			})
 	}
 }

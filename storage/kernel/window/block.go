@@ -8,26 +8,31 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Block is complete partitions of sorted rows. Rows whose ORDER BY is equal are peers.
+// Block describes whole partitions of sorted rows. Rows of a partition with equal ORDER BY values are peers. The rows
+// (a,1) (a,1) (a,2) (b,1) give Partitions = [3 4] and Peers = [2 3 4].
 type Block struct {
 	Len        int
-	Partitions []int32 // where each ends
-	Peers      []int32 // where each group of peers ends; every end of a partition is one
+	Partitions []int32 // end of each partition
+	Peers      []int32 // end of each peer group; includes all partition ends
 }
 
-// NewBlock finds the partitions and peers of n rows that are sorted by the partition's, then the order's columns, all flat.
+// NewBlock finds the boundaries in n rows that are sorted by the partition columns and then the order columns. All
+// vectors must be flat.
 func NewBlock(n int, partition, order []*batch.Vector) *Block {
 	b := &Block{Len: n}
 	if n == 0 {
 		return b
 	}
+
 	begins := make([]byte, n)
 	for _, v := range partition {
 		markChanges(begins, v, 2)
 	}
+
 	for _, v := range order {
 		markChanges(begins, v, 1)
 	}
+
 	for i := 1; i < n; i++ {
 		if begins[i] == 0 {
 			continue
@@ -59,8 +64,8 @@ func markChanges(dst []byte, v *batch.Vector, bit byte) {
 	}
 }
 
-// each calls f with the rows of every partition, until it fails.
-func (b *Block) each(f func(lo, hi int) error) error {
+// eachPartition calls f with the row range of each partition, stopping at the first error.
+func (b *Block) eachPartition(f func(lo, hi int) error) error {
 	lo := 0
 	for _, hi := range b.Partitions {
 		if err := f(lo, int(hi)); err != nil {
@@ -82,6 +87,7 @@ func compare(a *batch.Vector, i int, b *batch.Vector, j int) int {
 		}
 		return 1
 	}
+
 	switch a.Type.Class() {
 	case schema.ClassBytes:
 		return bytes.Compare(a.Bytes(i), b.Bytes(j))
@@ -90,6 +96,7 @@ func compare(a *batch.Vector, i int, b *batch.Vector, j int) int {
 	case schema.ClassFloat64:
 		return schema.CompareFloat(a.F[i], b.F[j])
 	}
+
 	if a.Type.Kind == schema.Uint64 {
 		return cmp.Compare(uint64(a.I[i]), uint64(b.I[j]))
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// distinct computes COUNT, SUM and AVG of the different values of one column. Spans only move on, so each row comes into one once and
-// leaves it once; how often each value is there at the time says which values count.
-func distinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.Vector, error) {
+// evalDistinct computes COUNT, SUM and AVG with DISTINCT. Spans only move forward, so each row enters and leaves a
+// multiset once per span.
+func evalDistinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.Vector, error) {
 	wayDistinct.Hit()
 	n := len(f[0].lo)
-	ids, values := numberValues(arg)
-	m := &members{arg: arg, ids: ids, times: make([]int32, values)}
+	ids, values := valueIDs(arg)
+	m := &multiset{arg: arg, ids: ids, counts: make([]int32, values)}
 	at := make([]struct{ lo, hi int32 }, len(f))
-	see := func(i int) {
+	slideTo := func(i int) {
 		for k, p := range f {
 			a := &at[k]
 			for ; a.hi < p.hi[i]; a.hi++ {
@@ -32,61 +32,62 @@ func distinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.V
 	if s.Name == "count" {
 		out := &batch.Vector{Type: s.Result, Len: n, I: make([]int64, n)}
 		for i := range out.I {
-			if i%totalRows == 0 {
+			if i%resultBatchRows == 0 {
 				if err := stop(); err != nil {
 					return nil, err
 				}
 			}
-			see(i)
-			out.I[i] = m.values
+			slideTo(i)
+			out.I[i] = m.distinct
 		}
 		return out, nil
 	}
+
 	plain := *s.Aggregate
 	plain.Distinct = false
-	return totals(plain, n, stop, func(lo int, sum []decimal.Int128, num []int64) {
+	return finishSums(plain, n, stop, func(lo int, sum []decimal.Int128, num []int64) {
 		for i := range sum {
-			see(lo + i)
-			sum[i], num[i] = m.sum, m.values
+			slideTo(lo + i)
+			sum[i], num[i] = m.sum, m.distinct
 		}
 	})
 }
 
-// members is the values that a row sees, and how often.
-type members struct {
-	arg    *batch.Vector
-	ids    []uint32
-	times  []int32 // by value
-	values int64   // different ones
-	sum    decimal.Int128
+// multiset counts the values in the current frame.
+type multiset struct {
+	arg      *batch.Vector
+	ids      []uint32
+	counts   []int32 // by value ID
+	distinct int64
+	sum      decimal.Int128
 }
 
-func (m *members) add(row int32) {
+func (m *multiset) add(row int32) {
 	if m.arg.IsNull(int(row)) {
 		return
 	}
-	if m.times[m.ids[row]]++; m.times[m.ids[row]] == 1 {
-		m.values++
+	if m.counts[m.ids[row]]++; m.counts[m.ids[row]] == 1 {
+		m.distinct++
 		if m.arg.I != nil {
-			m.sum, _ = m.sum.Add(exact(m.arg, int(row)))
+			m.sum, _ = m.sum.Add(int128At(m.arg, int(row)))
 		}
 	}
 }
 
-func (m *members) remove(row int32) {
+func (m *multiset) remove(row int32) {
 	if m.arg.IsNull(int(row)) {
 		return
 	}
-	if m.times[m.ids[row]]--; m.times[m.ids[row]] == 0 {
-		m.values--
+	if m.counts[m.ids[row]]--; m.counts[m.ids[row]] == 0 {
+		m.distinct--
 		if m.arg.I != nil {
-			m.sum, _ = m.sum.Sub(exact(m.arg, int(row)))
+			m.sum, _ = m.sum.Sub(int128At(m.arg, int(row)))
 		}
 	}
 }
 
-// numberValues gives equal values one number, and says how many numbers there are.
-func numberValues(v *batch.Vector) ([]uint32, int) {
+// valueIDs assigns equal IDs to equal values, and returns the number of IDs.
+func valueIDs(v *batch.Vector) ([]uint32, int) {
 	var t intern.Table
 	ids := make([]uint32, v.Len)
 	switch v.Type.Class() {
@@ -121,8 +122,8 @@ func numberValues(v *batch.Vector) ([]uint32, int) {
 func combinations(args []*batch.Vector) *batch.Vector {
 	all := args[0]
 	for _, next := range args[1:] {
-		left, _ := numberValues(all)
-		right, _ := numberValues(next)
+		left, _ := valueIDs(all)
+		right, _ := valueIDs(next)
 		pairs := batch.NewBuilder(schema.TypeInt64, all.Len)
 		for i := range left {
 			if all.IsNull(i) || next.IsNull(i) {

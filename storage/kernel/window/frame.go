@@ -6,11 +6,11 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// frames is the rows that each row of a Block sees: those of one span or, where some are excluded, of up to three, one behind the
-// other.
+// frames holds the frame of every row of a Block: one span or, with EXCLUDE, up to three in row order.
 type frames []span
 
-// span is rows from lo[i] to hi[i], exclusive, lo[i] <= hi[i], for each row i. Within a partition neither ever goes back.
+// span gives each row i the range [lo[i], hi[i]). Neither bound decreases within a partition. Over four rows, ROWS 1
+// PRECEDING has lo = [0 0 1 2] and hi = [1 2 3 4].
 type span struct{ lo, hi []int32 }
 
 func newSpan(n int) span { return span{make([]int32, n), make([]int32, n)} }
@@ -20,25 +20,28 @@ func newFrames(f Frame, values []*batch.Vector, b *Block) frames {
 	var start, end *batch.Vector
 	if f.Values() > 0 {
 		at := 1
-		if f.Start.distant() {
+		if f.Start.hasOffset() {
 			start, at = values[at], at+1
 		}
-		if f.End.distant() {
+		if f.End.hasOffset() {
 			end = values[at]
 		}
 	}
+
 	peer := 0
-	_ = b.each(func(lo, hi int) error {
+	_ = b.eachPartition(func(lo, hi int) error {
 		first := peer
 		for b.Peers[peer] < int32(hi) {
 			peer++
 		}
+
 		peer++
 		p := partition{lo, hi, b.Peers[first:peer]}
 		if f.Unit == ByRows {
 			p.byRows(out, f)
 			return nil
 		}
+
 		p.byPeers(out, f)
 		if start != nil {
 			p.byValue(out.lo, values[0], start, f.Down, false, f.Start.Kind)
@@ -51,15 +54,16 @@ func newFrames(f Frame, values []*batch.Vector, b *Block) frames {
 	for i, lo := range out.lo {
 		out.hi[i] = max(out.hi[i], lo)
 	}
+
 	if f.Exclude == ExcludeNone {
 		return frames{out}
 	}
-	return out.without(f.Exclude, b)
+	return out.exclude(f.Exclude, b)
 }
 
-// without leaves rows out: what is before them, the row itself where only its peers go, and what is behind them. A part that no row
-// has is not kept, so that frames which end or begin at their own row remain one span.
-func (s span) without(x Exclusion, b *Block) frames {
+// exclude splits s into the rows before the excluded ones, the current row (for EXCLUDE TIES) and the rows after. It
+// drops spans that are empty for every row, so a frame that starts or ends at the current row remains one span.
+func (s span) exclude(x Exclusion, b *Block) frames {
 	before, own, after := span{s.lo, make([]int32, b.Len)}, newSpan(b.Len), newSpan(b.Len)
 	from := int32(0)
 	for _, to := range b.Peers {
@@ -78,6 +82,7 @@ func (s span) without(x Exclusion, b *Block) frames {
 		}
 		from = to
 	}
+
 	out := slices.DeleteFunc(frames{before, own, after}, func(p span) bool { return slices.Equal(p.lo, p.hi) })
 	if len(out) == 0 {
 		return frames{before}
@@ -85,13 +90,14 @@ func (s span) without(x Exclusion, b *Block) frames {
 	return out
 }
 
-// nth is the row that is n behind the first one that row i sees, or from the end n before the last; -1 where there are fewer.
+// nth returns the n-th row, counting from 0, of the frame of row i, or -1 if the frame is too short.
 func (f frames) nth(i int, n int64, fromEnd bool) int32 {
 	for k := range f {
 		p := f[k]
 		if fromEnd {
 			p = f[len(f)-1-k]
 		}
+
 		lo, hi := p.lo[i], p.hi[i]
 		switch rows := int64(hi - lo); {
 		case n >= rows:
@@ -105,8 +111,8 @@ func (f frames) nth(i int, n int64, fromEnd bool) int32 {
 	return -1
 }
 
-// fresh reports whether row i sees other rows than the row before it, in a partition that begins at lo.
-func (f frames) fresh(i, lo int) bool {
+// changesAt reports whether row i has a different frame than its predecessor. The partition starts at lo.
+func (f frames) changesAt(i, lo int) bool {
 	if i == lo {
 		return true
 	}
@@ -118,7 +124,7 @@ func (f frames) fresh(i, lo int) bool {
 	return false
 }
 
-// partition is the rows of one partition and the ends of its groups of peers.
+// partition is a row range and the ends of its peer groups.
 type partition struct {
 	lo, hi int
 	peers  []int32
@@ -127,13 +133,13 @@ type partition struct {
 func (p partition) byRows(out span, f Frame) {
 	rows := p.hi - p.lo
 	for i := p.lo; i < p.hi; i++ {
-		out.lo[i] = int32(min(max(p.lo+f.Start.place(i-p.lo, rows), p.lo), p.hi))
-		out.hi[i] = int32(min(max(p.lo+f.End.place(i-p.lo, rows)+1, p.lo), p.hi))
+		out.lo[i] = int32(min(max(p.lo+f.Start.position(i-p.lo, rows), p.lo), p.hi))
+		out.hi[i] = int32(min(max(p.lo+f.End.position(i-p.lo, rows)+1, p.lo), p.hi))
 	}
 }
 
-// place is the row or group of n that the bound names for the i-th; it may lie before the first or behind the last.
-func (b Bound) place(i, n int) int {
+// position returns the row or peer group that b denotes for the i-th of n. It may be out of range.
+func (b Bound) position(i, n int) int {
 	switch b.Kind {
 	case UnboundedPreceding:
 		return 0
@@ -147,12 +153,12 @@ func (b Bound) place(i, n int) int {
 	return i
 }
 
-// byPeers sets the bounds that are not by value.
+// byPeers sets the bounds that count peer groups.
 func (p partition) byPeers(out span, f Frame) {
 	from := p.lo
 	for g, to := range p.peers {
-		lo, _ := p.group(f.Start.place(g, len(p.peers)))
-		_, hi := p.group(f.End.place(g, len(p.peers)))
+		lo, _ := p.peerGroup(f.Start.position(g, len(p.peers)))
+		_, hi := p.peerGroup(f.End.position(g, len(p.peers)))
 		for i := from; i < int(to); i++ {
 			out.lo[i], out.hi[i] = lo, hi
 		}
@@ -160,8 +166,8 @@ func (p partition) byPeers(out span, f Frame) {
 	}
 }
 
-// group is the rows of a group of peers; before the first and behind the last there are none.
-func (p partition) group(g int) (lo, hi int32) {
+// peerGroup returns the rows of group g, or an empty range if g is out of bounds.
+func (p partition) peerGroup(g int) (lo, hi int32) {
 	switch {
 	case g < 0:
 		return int32(p.lo), int32(p.lo)
@@ -173,18 +179,20 @@ func (p partition) group(g int) (lo, hi int32) {
 	return p.peers[g-1], p.peers[g]
 }
 
-// byValue sets one side of the frames to where a value stands among the keys: before the first key that is not before it, or with
-// after, behind the last key that is not after it. The frame of a NULL key is its peers. A bound that is NULL beside a key has left
-// its type's range: it stands before or after all keys.
+// byValue sets one side of RANGE frames with an offset: to the lower bound of each row's bound value among the keys, or
+// the upper bound if after is set. The frame of a NULL key is its peers. A NULL bound for a non-NULL key has overflowed
+// its type, and sorts before or after all keys.
 func (p partition) byValue(dst []int32, key, bound *batch.Vector, desc, after bool, kind BoundKind) {
 	lo, hi := p.lo, p.hi // of the keys that are not NULL
 	for lo < hi && key.IsNull(lo) {
 		lo++
 	}
+
 	for lo < hi && key.IsNull(hi-1) {
 		hi--
 	}
-	for i := p.lo; i < p.hi; i++ { // of NULLs
+
+	for i := p.lo; i < p.hi; i++ { // rows with a NULL key
 		switch {
 		case i >= lo && i < hi:
 		case after:
@@ -199,6 +207,7 @@ func (p partition) byValue(dst []int32, key, bound *batch.Vector, desc, after bo
 			}
 		}
 	}
+
 	at := lo
 	for i := lo; i < hi; i++ {
 		if bound.IsNull(i) {
@@ -208,6 +217,7 @@ func (p partition) byValue(dst []int32, key, bound *batch.Vector, desc, after bo
 			}
 			continue
 		}
+
 		for at < hi {
 			c := compare(key, at, bound, i)
 			if desc {

@@ -11,28 +11,28 @@ import (
 
 // Spec is one resolved window function.
 //
-// Its arguments are columns: what the function takes, and after that, where the frame has bounds by value, the value of the row
-// and then those of the bounds, all three of one type.
+// Its argument columns are the function's own and then, for a RANGE frame with offsets, the ORDER BY value and the
+// value of each such bound, all of one type.
 type Spec struct {
 	Name        string
-	Number      int64           // LAG, LEAD: rows; NTILE: buckets; NTH_VALUE: place in the frame
-	IgnoreNulls bool            // LAG, LEAD and the VALUE functions: only rows count whose value is not NULL
-	FromLast    bool            // NTH_VALUE: the place counts from the last row of the frame
+	Number      int64           // LAG, LEAD: offset; NTILE: buckets; NTH_VALUE: position
+	IgnoreNulls bool            // LAG, LEAD and the VALUE functions: skip NULL values
+	FromLast    bool            // NTH_VALUE: count from the end of the frame
 	Aggregate   *aggregate.Spec // not nil for an aggregate
 	Frame       Frame
 	Result      schema.Type
 }
 
-// Frame says which rows of its partition a row sees: from Start to End, both included, without those that Exclude leaves out. RANGE
-// and GROUPS count peers as one. The zero Frame is not one; DefaultFrame is what a window without a frame has.
+// Frame selects the rows that a function reads for each row: Start through End inclusive, minus Exclude. RANGE and
+// GROUPS treat peers as a unit. The zero Frame is invalid; see DefaultFrame.
 type Frame struct {
 	Unit       Unit
-	Down       bool // RANGE: values go down, so that what precedes is larger
+	Down       bool // RANGE: preceding rows have larger values
 	Start, End Bound
 	Exclude    Exclusion
 }
 
-// Unit is what the bounds of a frame count in, in their order on the wire: append only.
+// Unit is the unit of a frame's offsets. Its values are part of the wire format: append only.
 type Unit uint8
 
 // The units: values of the ORDER BY, rows, groups of peers.
@@ -42,10 +42,10 @@ const (
 	ByGroups
 )
 
-// Exclusion says which rows near its own a row does not see, in their order on the wire: append only.
+// Exclusion is a frame's EXCLUDE clause. Its values are part of the wire format: append only.
 type Exclusion uint8
 
-// What a frame leaves out: nothing, the row itself, it and its peers, its peers.
+// A frame excludes nothing, the current row, the row and its peers, or only its peers.
 const (
 	ExcludeNone Exclusion = iota
 	ExcludeCurrentRow
@@ -53,14 +53,13 @@ const (
 	ExcludeTies
 )
 
-// Bound is one end of a frame. By ROWS a distance is a number of rows, by GROUPS one of groups; by RANGE it is the value that an
-// argument column holds.
+// Bound is one end of a frame. Rows is the offset for ROWS and GROUPS; for RANGE an argument column holds the bound.
 type Bound struct {
 	Kind BoundKind
 	Rows int64
 }
 
-// BoundKind is one of the five, in their order on the wire: append only.
+// BoundKind is the kind of a frame bound. Its values are part of the wire format: append only.
 type BoundKind uint8
 
 // The bounds, from the first row to the last.
@@ -77,33 +76,33 @@ func DefaultFrame() Frame {
 	return Frame{Start: Bound{Kind: UnboundedPreceding}, End: Bound{Kind: CurrentRow}}
 }
 
-func (b Bound) distant() bool { return b.Kind == Preceding || b.Kind == Following }
+func (b Bound) hasOffset() bool { return b.Kind == Preceding || b.Kind == Following }
 
-// Values is how many argument columns the frame takes: for bounds by value.
+// Values returns the number of argument columns that the frame's RANGE offsets need.
 func (f Frame) Values() int {
-	if f.Unit != ByRange || !f.Start.distant() && !f.End.distant() {
+	if f.Unit != ByRange || !f.Start.hasOffset() && !f.End.hasOffset() {
 		return 0
 	}
 	n := 1
 	for _, b := range []Bound{f.Start, f.End} {
-		if b.distant() {
+		if b.hasOffset() {
 			n++
 		}
 	}
 	return n
 }
 
-// Reach is how far after its own row a function looks.
+// Reach is how far beyond the current row a function reads.
 type Reach uint8
 
-// The reaches.
+// The values of Reach, from nearest to farthest.
 const (
 	ReachesRow   Reach = iota // no row after its own
 	ReachesPeers              // no row after its peers
 	ReachesAll                // any row of its partition
 )
 
-// Reach returns how far the function looks.
+// Reach returns how far ahead the function reads.
 func (s *Spec) Reach() Reach {
 	switch s.Name {
 	case "row_number", "rank", "dense_rank", "lag":
@@ -111,16 +110,17 @@ func (s *Spec) Reach() Reach {
 	case "lead", "ntile", "percent_rank", "cume_dist":
 		return ReachesAll
 	}
+
 	switch end := s.Frame.End.Kind; {
 	case end > CurrentRow:
 		return ReachesAll
-	case s.Frame.Unit == ByRows: // of what it excludes, only rows up to this one were in it
+	case s.Frame.Unit == ByRows: // EXCLUDE cannot involve later rows either
 		return ReachesRow
 	}
 	return ReachesPeers
 }
 
-// Ordered reports whether the order of rows that are peers decides the answer.
+// Ordered reports whether the result depends on the order of peers.
 func (s *Spec) Ordered() bool {
 	switch s.Name {
 	case "rank", "dense_rank", "percent_rank", "cume_dist":
@@ -130,12 +130,14 @@ func (s *Spec) Ordered() bool {
 	return s.Aggregate == nil || s.Frame.Unit == ByRows && !whole
 }
 
-// Resolve returns the Spec of a window function that is no aggregate over a value of type t, and frame where it looks at one.
+// Resolve returns the Spec of a non-aggregate window function over a value of type t. Functions without a frame ignore
+// that argument.
 func Resolve(name string, t schema.Type, number int64, frame Frame) (Spec, error) {
 	d, ok := Lookup(name)
 	if !ok {
 		return Spec{}, errs.New(errs.Meaning, "unknown-function", "there is no window function %q", name)
 	}
+
 	s := Spec{Name: d.Name, Number: number, Result: t}
 	switch d.Name {
 	case "row_number", "rank", "dense_rank", "ntile":
@@ -143,6 +145,7 @@ func Resolve(name string, t schema.Type, number int64, frame Frame) (Spec, error
 	case "percent_rank", "cume_dist":
 		s.Result = schema.TypeDouble
 	}
+
 	if d.Framed {
 		s.Frame = frame
 	}
@@ -155,9 +158,11 @@ func (s *Spec) check() error {
 		e.MySQL = 1210
 		return e
 	}
+
 	d, known := Lookup(s.Name)
 	if s.IgnoreNulls && !d.Nulls || s.FromLast && s.Name != "nth_value" {
-		return errs.New(errs.Meaning, "bad-arguments", "%s has neither IGNORE NULLS nor FROM LAST", strings.ToUpper(s.Name))
+		return errs.New(errs.Meaning, "bad-arguments", "%s has neither IGNORE NULLS nor FROM LAST",
+			strings.ToUpper(s.Name))
 	}
 	if !known || d.Framed {
 		return s.Frame.Check()
@@ -165,7 +170,7 @@ func (s *Spec) check() error {
 	return nil
 }
 
-// Check refuses frames that cannot be: MySQL's errors 3584 to 3586.
+// Check rejects invalid frames with MySQL's errors 3584 to 3586.
 func (f Frame) Check() error {
 	fail := func(errno int, text string) error {
 		e := errs.New(errs.Meaning, "bad-frame", "%s", text)
@@ -185,50 +190,57 @@ func (f Frame) Check() error {
 	return nil
 }
 
-// Validate checks what came from another process against the types of the argument columns.
+// Validate checks a Spec from another node against the types of its argument columns.
 func (s *Spec) Validate(args []schema.Type) error {
 	bad := func(format string, a ...any) error { return errs.New(errs.Invalid, "bad-window", format, a...) }
-	if f := s.Frame; f.Start.Kind > UnboundedFollowing || f.End.Kind > UnboundedFollowing || f.Unit > ByGroups || f.Exclude > ExcludeTies {
+	if f := s.Frame; f.Start.Kind > UnboundedFollowing || f.End.Kind > UnboundedFollowing || f.Unit > ByGroups ||
+		f.Exclude > ExcludeTies {
 		return bad("the frame of %s is unknown", s.Name)
 	}
 	if err := s.check(); err != nil {
 		return err
 	}
-	var take int
+
+	var numArgs int
 	if s.Aggregate != nil {
 		if _, err := aggregate.StateTypes(*s.Aggregate); err != nil {
 			return err
 		}
 		if s.Name != s.Aggregate.Name || s.Result != s.Aggregate.Result {
-			return bad("%s is not its aggregate %s", s.Name, s.Aggregate.Name)
+			return bad("%s does not match its aggregate %s", s.Name, s.Aggregate.Name)
 		}
-		if take = len(s.Aggregate.Args); take > len(args) || !slices.Equal(args[:take], s.Aggregate.Args) {
-			return bad("%s takes other columns", s.Name)
+		if numArgs = len(s.Aggregate.Args); numArgs > len(args) || !slices.Equal(args[:numArgs], s.Aggregate.Args) {
+			return bad("%s has the wrong argument columns", s.Name)
 		}
 	} else {
 		d, ok := Lookup(s.Name)
 		if !ok || d.Name != s.Name {
 			return bad("the window function %q is unknown to this node", s.Name)
 		}
-		if take = d.Values; (s.Name == "lag" || s.Name == "lead") && len(args) == 2 {
-			take = 2
+		if numArgs = d.Values; (s.Name == "lag" || s.Name == "lead") && len(args) == 2 {
+			numArgs = 2
 		}
-		if want, err := Resolve(s.Name, s.Result, s.Number, s.Frame); err != nil || want.Result != s.Result || want.Frame != s.Frame {
-			return bad("%s gives another type", s.Name)
+
+		want, err := Resolve(s.Name, s.Result, s.Number, s.Frame)
+		if err != nil || want.Result != s.Result || want.Frame != s.Frame {
+			return bad("%s has the wrong result type or frame", s.Name)
 		}
-		for _, t := range args[:min(take, len(args))] {
+
+		for _, t := range args[:min(numArgs, len(args))] {
 			if t != s.Result {
 				return bad("%s of %s gives %s", s.Name, t, s.Result)
 			}
 		}
 	}
+
 	values := s.Frame.Values()
-	if len(args) != take+values {
-		return bad("%s takes %d columns, not %d", s.Name, take+values, len(args))
+	if len(args) != numArgs+values {
+		return bad("%s takes %d columns, not %d", s.Name, numArgs+values, len(args))
 	}
-	for _, t := range args[take:] {
-		if t != args[take] {
-			return bad("the values of a frame are of several types")
+
+	for _, t := range args[numArgs:] {
+		if t != args[numArgs] {
+			return bad("the bounds of a frame have different types")
 		}
 	}
 	return nil

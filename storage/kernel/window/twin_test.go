@@ -11,18 +11,23 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 var argTypes = []schema.Type{
-	schema.TypeInt64, {Kind: schema.Uint64}, schema.DecimalType(12, 3), schema.DecimalType(30, 2), schema.TypeDouble, schema.TypeVarchar, schema.TypeTimestamp,
+	schema.TypeInt64,
+	{Kind: schema.Uint64},
+	schema.DecimalType(12, 3), schema.DecimalType(30, 2), schema.TypeDouble,
+	schema.TypeVarchar, schema.TypeTimestamp,
 }
 
 func drawValue(r *rand.Rand, t schema.Type) schema.Value {
 	if r.IntN(7) == 0 {
 		return schema.NullValue(t)
 	}
+
 	small := r.Int64N(9) - 4
 	switch t.Class() {
 	case schema.ClassBytes:
@@ -32,6 +37,7 @@ func drawValue(r *rand.Rand, t schema.Type) schema.Value {
 	case schema.ClassInt128:
 		return schema.WideValue(t, decimal.FromInt64(small*1_000_000_007))
 	}
+
 	switch {
 	case t.Kind == schema.Uint64:
 		return schema.IntValue(t, []int64{0, 1, 7, -1}[r.IntN(4)])
@@ -78,6 +84,7 @@ func drawLayout(r *rand.Rand) *layout {
 		}
 		l.n += rows
 	}
+
 	l.partition, l.key = part.Finish(), key.Finish()
 	group := 0
 	for i := range l.n {
@@ -99,7 +106,7 @@ func drawFrame(r *rand.Rand, down bool) window.Frame {
 		for _, b := range []*window.Bound{&f.Start, &f.End} {
 			b.Kind, b.Rows = window.BoundKind(r.IntN(5)), int64(r.IntN([]int{3, 9, 300}[r.IntN(3)]))
 			if f.Unit == window.ByRange && r.IntN(20) == 0 {
-				b.Rows = -1 // stands for a bound that left its type
+				b.Rows = -1 // stands for a bound that overflowed its type
 			}
 		}
 		g := f
@@ -115,6 +122,7 @@ func (l *layout) values(f window.Frame) []*batch.Vector {
 	if f.Values() == 0 {
 		return nil
 	}
+
 	out := []*batch.Vector{l.key}
 	for _, b := range []window.Bound{f.Start, f.End} {
 		if b.Kind != window.Preceding && b.Kind != window.Following {
@@ -144,8 +152,8 @@ func (l *layout) distance(b window.Bound) int64 {
 	return d
 }
 
-// sees is the definition: whether row k is in the frame of row i.
-func (l *layout) sees(f window.Frame, i, k int) bool {
+// inFrame reports, by the definition, whether row k is in the frame of row i.
+func (l *layout) inFrame(f window.Frame, i, k int) bool {
 	if k < l.starts[i] || k >= l.ends[i] {
 		return false
 	}
@@ -175,6 +183,7 @@ func (l *layout) inside(f window.Frame, b window.Bound, i, k, sign int) bool {
 		}
 		return sign*(k-i) >= 0 || l.same(i, k)
 	}
+
 	if f.Unit != window.ByRange {
 		away, by := k-i, int(b.Rows)
 		if f.Unit == window.ByGroups {
@@ -185,6 +194,7 @@ func (l *layout) inside(f window.Frame, b window.Bound, i, k, sign int) bool {
 		}
 		return sign*(away-by) >= 0
 	}
+
 	if l.key.IsNull(i) {
 		return sign*(k-i) >= 0 || l.key.IsNull(k)
 	}
@@ -194,6 +204,7 @@ func (l *layout) inside(f window.Frame, b window.Bound, i, k, sign int) bool {
 	if b.Rows < 0 { // beyond all values
 		return (b.Kind == window.Preceding) == (sign == 1)
 	}
+
 	d := l.key.I[k] - (l.key.I[i] + l.distance(b))
 	if l.desc {
 		d = -d
@@ -207,14 +218,14 @@ func (l *layout) same(i, k int) bool {
 
 func (l *layout) frame(f window.Frame, i int) (rows []int32) {
 	for k := range l.n {
-		if l.sees(f, i, k) {
+		if l.inFrame(f, i, k) {
 			rows = append(rows, int32(k))
 		}
 	}
 	return rows
 }
 
-// naive computes one row's answer from its definition.
+// naive computes one row's result from the definition.
 func (l *layout) naive(s *window.Spec, args []*batch.Vector, i int) (string, error) {
 	n, first, rank, last := l.ends[i]-l.starts[i], l.starts[i], 1, 0
 	dense := 1
@@ -229,6 +240,7 @@ func (l *layout) naive(s *window.Spec, args []*batch.Vector, i int) (string, err
 			last = k - first + 1
 		}
 	}
+
 	pick := func(k int, other string) (string, error) {
 		if k < first || k >= l.ends[i] {
 			return other, nil
@@ -275,6 +287,7 @@ func (l *layout) naive(s *window.Spec, args []*batch.Vector, i int) (string, err
 		}
 		return pick(k, other)
 	}
+
 	rows := l.frame(s.Frame, i)
 	if s.IgnoreNulls {
 		rows = slices.DeleteFunc(rows, func(k int32) bool { return args[0].IsNull(int(k)) })
@@ -282,6 +295,7 @@ func (l *layout) naive(s *window.Spec, args []*batch.Vector, i int) (string, err
 	if s.FromLast {
 		slices.Reverse(rows)
 	}
+
 	switch {
 	case s.Aggregate != nil:
 		return direct(s, args, rows)
@@ -302,10 +316,12 @@ func direct(s *window.Spec, args []*batch.Vector, rows []int32) (string, error) 
 	if err != nil {
 		return "", err
 	}
+
 	st.Grow(1)
-	if err := st.Update(&aggregate.Rows{Len: len(rows), Sel: rows}, args[:len(s.Aggregate.Args)]); err != nil {
+	if err := st.Update(&accum.Rows{Len: len(rows), Sel: rows}, args[:len(s.Aggregate.Args)]); err != nil {
 		return "", err
 	}
+
 	b := batch.NewBuilder(s.Result, 1)
 	if err := st.Result(b, []int32{0}); err != nil {
 		return "", err
@@ -321,9 +337,11 @@ func (l *layout) check(t *testing.T, s *window.Spec, args []*batch.Vector) {
 	for _, a := range args {
 		types = append(types, a.Type)
 	}
+
 	if err := s.Validate(types); err != nil {
 		t.Fatalf("%+v of %v: %v", s, types, err)
 	}
+
 	got, err := window.Eval(s, args, l.block(), noStop)
 	failed := false
 	for i := range l.n {
@@ -333,9 +351,11 @@ func (l *layout) check(t *testing.T, s *window.Spec, args []*batch.Vector) {
 			break
 		}
 		if err == nil && got.Value(i).String() != want {
-			t.Fatalf("%s %+v, down %v, row %d of %d: %s, want %s (frame %v)", s.Name, s.Frame, l.desc, i, l.n, got.Value(i), want, l.frame(s.Frame, i))
+			t.Fatalf("%s %+v, down %v, row %d of %d: %s, want %s (frame %v)",
+				s.Name, s.Frame, l.desc, i, l.n, got.Value(i), want, l.frame(s.Frame, i))
 		}
 	}
+
 	if failed != (err != nil) {
 		t.Fatalf("%s %+v: error %v, the twin fails: %v", s.Name, s.Frame, err, failed)
 	}
@@ -348,7 +368,7 @@ func number(r *rand.Rand, d window.Definition) int64 {
 	return int64(1 + r.IntN(6))
 }
 
-// TestFunctionsAgainstTwin draws rows, frames and arguments for every function that is no aggregate.
+// TestFunctionsAgainstTwin draws rows, frames and arguments for every non-aggregate function.
 func TestFunctionsAgainstTwin(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 40 {
@@ -358,11 +378,13 @@ func TestFunctionsAgainstTwin(t *testing.T) {
 			if err != nil {
 				continue // a distance beyond the type is only for frames by value
 			}
+
 			s.IgnoreNulls, s.FromLast = d.Nulls && r.IntN(2) == 0, d.Name == "nth_value" && r.IntN(2) == 0
 			var args []*batch.Vector
 			for range d.Values {
 				args = append(args, column(r, typ, l.n))
 			}
+
 			if (d.Name == "lag" || d.Name == "lead") && r.IntN(2) == 0 {
 				args = append(args, column(r, typ, l.n))
 			}
@@ -381,10 +403,12 @@ func TestAggregatesAgainstTwin(t *testing.T) {
 				if d.Params > 0 {
 					params = []schema.Value{schema.FloatValue(0.3)}
 				}
+
 				spec, err := aggregate.Resolve(d.Name, []schema.Type{typ}, distinct, params, nil)
 				if err != nil || spec.Args[0] != typ {
 					continue
 				}
+
 				for range 6 {
 					l := drawLayout(r)
 					f := drawFrame(r, l.desc)
@@ -397,6 +421,7 @@ func TestAggregatesAgainstTwin(t *testing.T) {
 			}
 		}
 	}
+
 	star, err := aggregate.Resolve("count", nil, false, nil, nil)
 	if err != nil {
 		t.Fatal(err)

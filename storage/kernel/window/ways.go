@@ -2,7 +2,7 @@ package window
 
 import "github.com/assaydb/assay/storage/ways"
 
-// The ways of computing an aggregate over frames. Kinds of frames are counted for the first partition of a block only.
+// Coverage counters for the algorithms; see package ways. Frame shapes are counted for a block's first partition only.
 var (
 	wayExtreme   = ways.Taken("window function: sliding min/max")
 	wayCount     = ways.Taken("window function: prefix counts")

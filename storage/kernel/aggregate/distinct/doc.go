@@ -1,0 +1,11 @@
+// Package distinct implements exact DISTINCT aggregates, such as COUNT(DISTINCT patient).
+//
+// New returns a state with two sets per group. A numberSet holds the values that map to 32-bit numbers, in bitmaps
+// where they are dense. A hashSet holds all others. The mapping is guessed from the first value: after "P000012345",
+// "P000000007" is the number 7, while "unknown" goes to the hashSet. A bad guess costs time, never correctness.
+//
+// States with the same mapping merge by linking chunks and ORing bitmaps; other states merge value by value. The price
+// of per-group sets is at least one allocation per group, which shows when very many groups have a few texts each.
+//
+// The package starts no goroutines.
+package distinct

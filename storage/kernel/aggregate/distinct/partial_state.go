@@ -1,0 +1,209 @@
+package distinct
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"math/bits"
+	"slices"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+)
+
+// The partial state of a group is StateVersion, one of these kinds, and values in any order. Integers are
+// little-endian.
+const (
+	stateWords = 0 // each value is 8 bytes
+	stateTexts = 1 // each value is its length (uvarint) and its bytes
+	// stateNumbers has a numberSet before the other values:
+	//
+	//	length of the prefix (uvarint) | prefix | digits (u8, 0 for integers) | pages (u32) | numbers (u32)
+	//	each page: its index (u32) | 1,024 words
+	//	each number, without duplicates: u32
+	stateNumbers = 2
+)
+
+func (d *setState) valuesKind() byte {
+	if d.words {
+		return stateWords
+	}
+	return stateTexts
+}
+
+func (d *setState) AppendState(out []*batch.Builder, groups []int32) {
+	var buf []byte
+	for _, g := range groups {
+		n := d.compact(g)
+		if int(g) < len(d.numbers) {
+			buf = d.appendNumberSet(append(buf[:0], accum.StateVersion, stateNumbers), &d.numbers[g])
+		} else {
+			buf = append(buf[:0], accum.StateVersion, d.valuesKind())
+		}
+		buf = d.appendHashed(buf, g, n <= sortedValues)
+		out[0].Bytes(buf)
+	}
+}
+
+// sortedValues is the size up to which a set is written in order, so that its bytes do not depend on the container.
+const sortedValues = 4
+
+func (d *setState) appendHashed(buf []byte, g int32, sorted bool) []byte {
+	if !sorted {
+		d.eachHashed(g, 0, 1, &d.value, func(value []byte) { buf = d.appendValue(buf, value) })
+		return buf
+	}
+
+	values := make([][]byte, 0, sortedValues)
+	d.eachHashed(g, 0, 1, &d.value, func(value []byte) { values = append(values, bytes.Clone(value)) })
+	slices.SortFunc(values, func(a, b []byte) int {
+		if d.words {
+			return cmp.Compare(int64(binary.LittleEndian.Uint64(a)), int64(binary.LittleEndian.Uint64(b)))
+		}
+		return bytes.Compare(a, b)
+	})
+	for _, value := range values {
+		buf = d.appendValue(buf, value)
+	}
+	return buf
+}
+
+// AppendPart implements accum.Splitter.
+func (d *setState) AppendPart(out []*batch.Builder, groups []int32, p, n int) {
+	var buf []byte
+	for _, g := range groups {
+		d.compact(g)
+		buf = append(buf[:0], accum.StateVersion, d.valuesKind())
+		d.each(g, p, n, &d.value, func(value []byte) { buf = d.appendValue(buf, value) })
+		out[0].Bytes(buf)
+	}
+}
+
+func (d *setState) appendValue(buf, value []byte) []byte {
+	if !d.words {
+		buf = binary.AppendUvarint(buf, uint64(len(value)))
+	}
+	return append(buf, value...)
+}
+
+func (d *setState) appendNumberSet(buf []byte, s *numberSet) []byte {
+	le, form := binary.LittleEndian, d.numbering.form
+	buf = append(accum.TextCodec{}.Append(buf, form.Prefix), byte(form.Width))
+	pagesAt, pages := len(buf), uint32(0)
+	buf = le.AppendUint32(le.AppendUint32(buf, 0), uint32(s.sparse.compact(&d.numberSpace)))
+	for at, page := range s.pages {
+		if page != nil {
+			buf = append(le.AppendUint32(buf, uint32(at)), accum.AsBytes(page[:])...)
+			pages++
+		}
+	}
+
+	le.PutUint32(buf[pagesAt:], pages)
+	for numbers := range d.numberSpace.contents(s.sparse.buckets()) {
+		buf = append(buf, accum.AsBytes(numbers)...)
+	}
+	return buf
+}
+
+func (d *setState) Merge(r *accum.Rows, state []*batch.Vector) error {
+	ok := true
+	r.Each(state[0], func(row int, g int32) { ok = ok && d.mergeState(g, state[0].Bytes(row)) })
+	if !ok {
+		return accum.CorruptState("distinct values")
+	}
+	wayWireNumbers.HitIf(d.numbers != nil)
+	return nil
+}
+
+func (d *setState) mergeState(g int32, b []byte) (ok bool) {
+	if len(b) < 2 || b[0] != accum.StateVersion {
+		return false
+	}
+	kind, b := b[1], b[2:]
+	if kind == stateNumbers {
+		if b, ok = d.mergeNumberSet(g, b); !ok {
+			return false
+		}
+	} else if kind != d.valuesKind() {
+		return false
+	}
+
+	for len(b) > 0 {
+		size, head := uint64(8), 0
+		if !d.words {
+			if size, head = binary.Uvarint(b); head <= 0 {
+				return false
+			}
+		}
+		if b = b[head:]; size > uint64(len(b)) {
+			return false
+		}
+		d.add(g, b[:size])
+		b = b[size:]
+	}
+	return true
+}
+
+// mergeNumberSet adds what appendNumberSet wrote and returns the bytes after it.
+func (d *setState) mergeNumberSet(g int32, b []byte) (rest []byte, ok bool) {
+	prefix, b, ok := accum.TextCodec{}.Decode(b)
+	if !ok || len(b) < 9 || d.words != (b[0] == 0) {
+		return nil, false
+	}
+	sender := numbering{integers: d.words, form: batch.Digits{Prefix: prefix, Width: int(b[0])}}
+	pagesSize := (4 + pageBytes) * int(binary.LittleEndian.Uint32(b[1:]))
+	count := int(binary.LittleEndian.Uint32(b[5:]))
+	if b = b[9:]; pagesSize+4*count > len(b) {
+		return nil, false
+	}
+
+	pages, largest, ok := readPages(b[:pagesSize])
+	numbers := accum.Resize(d.in.narrow, count)
+	if count <= batch.MaxRows {
+		d.in.narrow = numbers
+	}
+	copy(accum.AsBytes(numbers), b[pagesSize:])
+	if count > 0 {
+		largest = max(largest, slices.Max(numbers))
+	}
+
+	switch {
+	case !ok || !d.words && !sender.form.Holds(largest):
+		return nil, false
+	case d.fixNumbering(sender):
+		d.numbersOf(g).absorbPages(&d.numberSpace, pages)
+		d.numbersOf(g).addDistinct(&d.numberSpace, numbers)
+	default:
+		wayWireOther.Hit()
+		add := func(x uint32) {
+			d.value = sender.appendValue(d.value[:0], x)
+			d.add(g, d.value)
+		}
+		eachBit(pages, add)
+		for _, x := range numbers {
+			add(x)
+		}
+	}
+	return b[pagesSize+4*count:], true
+}
+
+// readPages decodes pages in ascending order, and finds their largest number.
+func readPages(b []byte) (pages []*numberPage, largest uint32, ok bool) {
+	for ; len(b) > 0; b = b[4+pageBytes:] {
+		at := int(binary.LittleEndian.Uint32(b))
+		if at < len(pages) || at >= 1<<(32-pageBits) {
+			return nil, 0, false
+		}
+
+		pages = accum.Grow(pages, at+1)
+		pages[at] = new(numberPage)
+		copy(accum.AsBytes(pages[at][:]), b[4:])
+		for i, w := range slices.Backward(pages[at][:]) {
+			if w != 0 {
+				largest = uint32(at<<pageBits + 64*i + bits.Len64(w) - 1)
+				break
+			}
+		}
+	}
+	return pages, largest, true
+}

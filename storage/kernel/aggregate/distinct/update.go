@@ -1,0 +1,177 @@
+package distinct
+
+import (
+	"math"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// inputBuffers holds the scratch space for reading batches.
+type inputBuffers struct {
+	ints    accum.Loader[int64]
+	floats  accum.Loader[float64]
+	numbers accum.Loader[uint32]
+	narrow  []uint32
+	value   []byte
+	filter  codeFilter
+}
+
+func newInputBuffers() inputBuffers {
+	return inputBuffers{
+		ints:    accum.Loader[int64]{Payload: accum.Int64s},
+		floats:  accum.Loader[float64]{Payload: accum.Float64s},
+		numbers: accum.Loader[uint32]{Payload: func(v *batch.Vector) []uint32 { return v.N }},
+	}
+}
+
+func (in *inputBuffers) bytes() int64 {
+	return in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes() + int64(4*cap(in.narrow)) + in.filter.bytes()
+}
+
+func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {
+	v := args[0]
+	if len(args) == 1 && v.Enc == batch.Dict && d.groups*v.Dict.Values.Len <= filterPairs {
+		r = d.in.filter.unseen(r, v, d.groups)
+	} else if len(args) == 1 && v.Enc == batch.Const && r.Groups == nil && r.Runs == nil {
+		r = &accum.Rows{Len: min(r.Len, 1)}
+	}
+
+	switch class := v.Type.Class(); {
+	case r.Len == 0:
+	case len(args) > 1 || class == schema.ClassInt128:
+		d.addTuples(r, args)
+	case class == schema.ClassInt64:
+		d.addIntegers(d.in.ints.Load(r, v))
+	case class == schema.ClassFloat64:
+		d.in.floats.Load(r, v).Each(func(g int32, x float64) { d.addWord(g, uint64(kernel.FloatKey(x))) })
+	default:
+		d.addTexts(r, v)
+	}
+	return nil
+}
+
+func (d *setState) addIntegers(f accum.Dense[int64]) {
+	d.in.narrow = accum.Resize(d.in.narrow, len(f.Values))
+	narrow, union := d.in.narrow, uint64(0)
+	for i, x := range f.Values {
+		narrow[i] = uint32(x)
+		union |= uint64(x)
+	}
+
+	if d.numbering.integers && union <= math.MaxUint32 {
+		d.addNumbers(accum.Dense[uint32]{Values: narrow, Groups: f.Groups, Runs: f.Runs})
+		return
+	}
+
+	rows, run := accum.Rows{Groups: f.Groups, Runs: f.Runs}, 0
+	for i, x := range f.Values {
+		d.addWord(rows.Group(i, &run), uint64(x))
+	}
+}
+
+// addNumbers adds numbers of the state's numbering.
+func (d *setState) addNumbers(f accum.Dense[uint32]) {
+	d.numbers = accum.Grow(d.numbers, d.groups)
+	from := int32(0)
+	for _, run := range f.Runs {
+		d.numbers[run.Group].add(&d.numberSpace, f.Values[from:run.End])
+		from = run.End
+	}
+
+	if f.Groups == nil {
+		return
+	}
+
+	for i, x := range f.Values {
+		if s := &d.numbers[f.Groups[i]]; !s.tryAppend(x) && setBits(s.pages, f.Values[i:i+1]) == 0 {
+			s.add(&d.numberSpace, f.Values[i:i+1])
+		}
+	}
+}
+
+func (d *setState) addTexts(r *accum.Rows, v *batch.Vector) {
+	switch v.Enc {
+	case batch.Numbered:
+		if d.fixNumbering(numbering{form: *v.Digits}) {
+			wayNumberedInput.Hit()
+			d.addNumbers(d.in.numbers.Load(r, v))
+			return
+		}
+		wayOtherForm.Hit()
+		v = v.Flatten()
+	case batch.UUIDs:
+		if d.fixNumbering(numbering{}) || d.numbering.form.Len() != batch.UUIDLen { // no UUID has a number
+			wayUUIDInput.Hit()
+			r.Each(v, func(row int, g int32) {
+				addUUID(d.hashedOf(g), &d.hashSpace, uint64(v.W[row].Hi), v.W[row].Lo)
+			})
+			return
+		}
+		v = v.Flatten()
+	}
+
+	run := 0
+	for k := range r.Len {
+		g, row := r.Group(k, &run), r.Row(k)
+		switch {
+		case v.Valid != nil && v.IsNull(row):
+		case v.Enc == batch.Flat:
+			d.add(g, v.Data[v.Off[row]:v.Off[row+1]])
+		default:
+			d.add(g, v.Bytes(row))
+		}
+	}
+}
+
+func (d *setState) addTuples(r *accum.Rows, args []*batch.Vector) {
+	wayTupleInput.Hit()
+	r.Each(nil, func(row int, g int32) {
+		if accum.AnyNull(args, row) {
+			return
+		}
+		d.in.value = d.in.value[:0]
+		for _, v := range args {
+			d.in.value = accum.AppendValue(d.in.value, v, row)
+		}
+		d.add(g, d.in.value)
+	})
+}
+
+// codeFilter drops rows whose (group, dictionary code) pair it has already seen, before they reach the sets.
+type codeFilter struct {
+	dict *batch.Dictionary
+	seen []uint64 // bit group*entries + code
+	out  accum.Rows
+}
+
+// filterPairs bounds the bitmap, which is cleared for every dictionary, to 256 KiB.
+const filterPairs = 1 << 21
+
+func (f *codeFilter) bytes() int64 { return int64(8 * (cap(f.seen) + cap(f.out.Sel))) }
+
+func (f *codeFilter) unseen(r *accum.Rows, v *batch.Vector, groups int) *accum.Rows {
+	if f.dict != v.Dict {
+		wayCodeFilter.Hit()
+		clear(f.seen)
+		f.dict, f.seen = v.Dict, f.seen[:0]
+	}
+	entries := v.Dict.Values.Len
+	f.seen = accum.Grow(f.seen, groups*entries/64+1)
+
+	sel, groupOf, seen := accum.Resize(f.out.Sel, r.Len), accum.Resize(f.out.Groups, r.Len), f.seen
+	n, run := 0, 0
+	for k := range r.Len {
+		g, row := r.Group(k, &run), r.Row(k)
+		pair := uint(int(g)*entries + int(v.Codes[row]))
+		if seen[pair/64]>>(pair%64)&1 == 0 && (v.Valid == nil || v.Valid[row] != 0) {
+			seen[pair/64] |= 1 << (pair % 64)
+			sel[n], groupOf[n] = int32(row), g
+			n++
+		}
+	}
+	f.out = accum.Rows{Len: n, Sel: sel[:n], Groups: groupOf[:n]}
+	return &f.out
+}

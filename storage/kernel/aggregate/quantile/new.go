@@ -1,0 +1,43 @@
+package quantile
+
+import (
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Config describes one percentile.
+type Config struct {
+	Name        string // of the SQL function, for errors
+	Arg, Result schema.Type
+	Num, Den    decimal.Int128 // the fraction, from 0 to 1; Den is at most 10^18
+	Discrete    bool           // return an input value rather than interpolating
+}
+
+// New returns an empty state.
+func New(c Config) accum.State {
+	o := interpolator{
+		name:   c.Name,
+		arg:    c.Arg,
+		result: c.Result,
+		at:     position{num: c.Num, den: c.Den, discrete: c.Discrete},
+	}
+	switch c.Arg.Class() {
+	case schema.ClassInt128:
+		return &genericState[decimal.Int128]{
+			interpolator: o,
+			in:           accum.Loader[decimal.Int128]{Payload: accum.Int128s},
+			codec:        accum.Int128Codec{},
+		}
+	case schema.ClassFloat64:
+		return &numberState{interpolator: o, floats: &accum.Loader[float64]{Payload: accum.Float64s}}
+	case schema.ClassBytes:
+		return &genericState[string]{interpolator: o, in: accum.Loader[string]{}, codec: accum.TextCodec{}}
+	}
+
+	return &numberState{
+		interpolator: o,
+		in:           accum.Loader[int64]{Payload: accum.Int64s},
+		unsigned:     c.Arg.Kind == schema.Uint64,
+	}
+}

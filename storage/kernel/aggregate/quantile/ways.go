@@ -1,0 +1,22 @@
+package quantile
+
+import "github.com/assaydb/assay/storage/ways"
+
+// Coverage counters for the fast paths of this package; see package ways.
+var (
+	wayWeightedQuantile = ways.Taken("weighted rows: percentile")
+
+	wayQuantileNarrow     = ways.Taken("percentile: 32-bit values")
+	wayQuantileNarrowLeft = ways.LeftEarly("percentile: 32-bit values")
+	wayQuantileNarrowLate = ways.EnteredLate("percentile: 32-bit values")
+	wayQuantileCodes      = ways.Taken("percentile: codes")
+	wayQuantileSorted     = ways.Taken("percentile: batch sorted by group")
+	wayQuantileScattered  = ways.Taken("percentile: scattered groups")
+	wayQuantileMixed      = ways.Merged("percentile: scattered groups", "runs")
+	wayQuantileLinked     = ways.Taken("percentile: log taken over")
+	wayQuantileCopied     = ways.Taken("percentile: groups copied")
+	wayCountedLate        = ways.EnteredLate("percentile: counted values")
+	wayCountedLeft        = ways.LeftEarly("percentile: counted values")
+	wayCountedMixed       = ways.Merged("percentile: counted values", "single values")
+	wayQuantileGeneric    = ways.Taken("percentile: texts and wide decimals")
+)

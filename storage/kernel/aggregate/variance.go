@@ -1,0 +1,141 @@
+package aggregate
+
+import (
+	"math"
+	"math/big"
+	"strings"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// variance implements the STDDEV and VARIANCE functions from the count, the exact sum and the exact sum of squares.
+// Neither row order nor cancellation can affect the result.
+type variance struct {
+	spec    Spec
+	n       []int64
+	moments moments
+}
+
+func newVariance(s Spec) (accum.State, []schema.Type) {
+	st := &variance{spec: s}
+	switch s.Args[0].Class() {
+	case schema.ClassFloat64:
+		st.moments = &floatMoments{in: accum.Loader[float64]{Payload: accum.Float64s}}
+	case schema.ClassInt128:
+		st.moments = &wideMoments{
+			in:      accum.Loader[decimal.Int128]{Payload: accum.Int128s},
+			sum:     wideInts{width: 3},
+			squares: wideInts{width: 5},
+		}
+	default:
+		st.moments = &intMoments{
+			in:       accum.Loader[int64]{Payload: accum.Int64s},
+			unsigned: s.Args[0].Kind == schema.Uint64,
+			sum:      wideInts{width: 2},
+			squares:  wideInts{width: 3},
+		}
+	}
+	return st, []schema.Type{schema.TypeBinary, schema.TypeInt64}
+}
+
+func (s *variance) Grow(n int)   { s.n = accum.Grow(s.n, n); s.moments.grow(n) }
+func (s *variance) Bytes() int64 { return int64(8*cap(s.n)) + s.moments.bytes() }
+
+func (s *variance) Update(r *accum.Rows, args []*batch.Vector) error {
+	s.moments.update(r, args[0], s.n)
+	return nil
+}
+
+func (s *variance) Merge(r *accum.Rows, state []*batch.Vector) error {
+	var err error
+	r.Each(state[0], func(row int, g int32) {
+		if e := s.moments.decode(g, state[0].Bytes(row)); e != nil {
+			err = e
+		}
+		s.n[g] += state[1].Int64(row)
+	})
+	return err
+}
+
+func (s *variance) Absorb(other accum.State, from, to []int32) error {
+	o := other.(*variance)
+	for i, g := range from {
+		s.moments.absorb(to[i], o.moments, g)
+		s.n[to[i]] += o.n[g]
+	}
+	return nil
+}
+
+func (s *variance) AppendState(out []*batch.Builder, groups []int32) {
+	var buf []byte
+	for _, g := range groups {
+		buf = s.moments.encode(buf[:0], g)
+		out[0].Bytes(buf)
+		out[1].Int64(s.n[g])
+	}
+}
+
+func (s *variance) Result(out *batch.Builder, groups []int32) error {
+	sample := strings.HasSuffix(s.spec.Name, "_samp")
+	for _, g := range groups {
+		n := s.n[g]
+		if n == 0 || sample && n == 1 {
+			out.Null()
+			continue
+		}
+		out.Float64(s.value(g, n, sample))
+	}
+	return nil
+}
+
+// value is (n*squares - sum^2) / (n * (n or n-1)), computed exactly and rounded to a double once.
+func (s *variance) value(g int32, n int64, sample bool) float64 {
+	sum, squares, nonFinite := s.moments.big(g)
+	if nonFinite {
+		return math.NaN()
+	}
+
+	count := big.NewInt(n)
+	num := squares.Mul(squares, count)
+	num.Sub(num, sum.Mul(sum, sum))
+	if num.Sign() <= 0 {
+		return 0
+	}
+
+	den := new(big.Int).Mul(count, count)
+	if sample {
+		den.Mul(count, big.NewInt(n-1))
+	}
+
+	exp := 0
+	if s.spec.Args[0].Class() == schema.ClassFloat64 {
+		exp = -2 * 1074
+	} else {
+		unit := decimal.Pow10(int(s.spec.Args[0].Scale)).Big()
+		den.Mul(den, unit.Mul(unit, unit))
+	}
+
+	v := quotient(num, den, exp)
+	if strings.HasPrefix(s.spec.Name, "stddev") {
+		v = math.Sqrt(v)
+	}
+	return v
+}
+
+// quotient returns num/den*2^exp, rounded once; den is positive.
+func quotient(num, den *big.Int, exp int) float64 {
+	shift := max(0, 66+den.BitLen()-num.BitLen())
+	q, rest := new(big.Int).QuoRem(new(big.Int).Lsh(new(big.Int).Abs(num), uint(shift)), den, new(big.Int))
+	if rest.Sign() != 0 {
+		q.SetBit(q, 0, 1) // sticky bit, which breaks rounding ties
+	}
+	x := new(big.Float).SetInt(q)
+	f, _ := x.SetMantExp(x, exp-shift).Float64()
+	if num.Sign() < 0 {
+		return -f
+	}
+	return f
+}

@@ -1,0 +1,56 @@
+package window
+
+import "github.com/assaydb/assay/storage/batch"
+
+// evalMinMax computes MIN, MAX and ANY_VALUE (which is MIN) from the best row of each span.
+func evalMinMax(s *Spec, arg *batch.Vector, f frames, b *Block) *batch.Vector {
+	wayExtreme.Hit()
+	sign := 1
+	if s.Name == "max" {
+		sign = -1
+	}
+
+	from := bestRows(sign, arg, f[0], b)
+	for _, p := range f[1:] {
+		for i, k := range bestRows(sign, arg, p, b) {
+			if k >= 0 && (from[i] < 0 || sign*compare(arg, int(k), arg, int(from[i])) < 0) {
+				from[i] = k
+			}
+		}
+	}
+	return gatherOr(arg, from, nil)
+}
+
+// bestRows returns the row with the smallest (sign 1) or largest value in each span, or -1. Spans only move forward, so
+// a row followed by one at least as good can never win again. A monotonic queue holds the remaining rows, best first:
+// for MIN over 3 5 4 it holds 3 4.
+func bestRows(sign int, arg *batch.Vector, f span, b *Block) []int32 {
+	from := make([]int32, b.Len)
+	queue := make([]int32, 0, 64)
+	_ = b.eachPartition(func(lo, hi int) error {
+		queue = queue[:0]
+		head, seen := 0, lo
+		for i := lo; i < hi; i++ {
+			for end := int(f.hi[i]); seen < end; seen++ {
+				if arg.IsNull(seen) {
+					continue
+				}
+				for len(queue) > head && sign*compare(arg, int(queue[len(queue)-1]), arg, seen) >= 0 {
+					queue = queue[:len(queue)-1]
+				}
+				queue = append(queue, int32(seen))
+			}
+
+			for head < len(queue) && queue[head] < f.lo[i] {
+				head++
+			}
+
+			from[i] = -1
+			if head < len(queue) && queue[head] < f.hi[i] {
+				from[i] = queue[head]
+			}
+		}
+		return nil
+	})
+	return from
+}

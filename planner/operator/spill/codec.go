@@ -3,6 +3,7 @@ package spill
 import (
 	"encoding/binary"
 	"errors"
+	"io"
 	"math"
 	"slices"
 	"unsafe"
@@ -10,150 +11,123 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
-// appendBatch appends the selected rows of b, flattened: the row and column counts as uvarints, then for each column
-// three bytes of type, a has-validity byte, the validity and the payload. Payloads are in native byte order, since the
-// same process reads them back.
+// maxColumns allows for computed keys and partial states beside a table's columns.
+const maxColumns = 4 * schema.MaxColumns
+
+var errTextLengths = errors.New("invalid text lengths")
+
+// appendBatch appends the selected rows of b, flattened.
 func appendBatch(dst []byte, b *batch.Batch) []byte {
-	b = b.Compact()
-	dst = binary.AppendUvarint(dst, uint64(b.Len))
-	dst = binary.AppendUvarint(dst, uint64(len(b.Cols)))
-	for _, v := range b.Cols {
-		v = v.Flatten()
-		dst = append(dst, byte(v.Type.Kind), v.Type.Precision, v.Type.Scale, 0)
-		if v.Valid != nil {
-			dst[len(dst)-1] = 1
-			dst = append(dst, v.Valid[:b.Len]...)
+	w := wire.NewWriter(dst)
+	wireBatch(w, b.Compact())
+	return w.Output()
+}
+
+// decodeBatch returns a batch that shares no memory with src.
+func decodeBatch(src []byte) (*batch.Batch, error) {
+	b := &batch.Batch{}
+	w := wire.NewReader(src)
+	wireBatch(w, b)
+	return b, w.Err()
+}
+
+func wireBatch(w *wire.Codec, b *batch.Batch) {
+	wire.Bounded(w, &b.Len, math.MaxInt32)
+	for i, v := range wire.Slice(w, &b.Cols, 4, maxColumns) {
+		if w.Reading() {
+			v = &batch.Vector{Len: b.Len}
+			b.Cols[i] = v
+		} else {
+			v = v.Flatten()
 		}
-
-		switch v.Type.Class() {
-		case schema.ClassInt64:
-			dst = append(dst, asBytes(v.I[:b.Len])...)
-		case schema.ClassInt128:
-			dst = append(dst, asBytes(v.W[:b.Len])...)
-		case schema.ClassFloat64:
-			dst = append(dst, asBytes(v.F[:b.Len])...)
-		case schema.ClassBytes:
-			dst = appendTexts(dst, v, b.Len)
-		}
+		wireVector(w, v, b.Len)
 	}
-	return dst
 }
 
-func appendTexts(dst []byte, v *batch.Vector, n int) []byte {
-	if n == 0 {
-		return binary.AppendUvarint(dst, 0)
-	}
-	lo, hi := v.Off[0], v.Off[n]
-	dst = binary.AppendUvarint(dst, uint64(hi-lo))
-	for i := range n {
-		dst = binary.AppendUvarint(dst, uint64(v.Off[i+1]-v.Off[i]))
-	}
-	return append(dst, v.Data[lo:hi]...)
-}
+func wireVector(w *wire.Codec, v *batch.Vector, rows int) {
+	wire.Byte(w, &v.Type.Kind)
+	wire.Byte(w, &v.Type.Precision)
+	wire.Byte(w, &v.Type.Scale)
 
-func asBytes[T int64 | float64 | decimal.Int128](s []T) []byte {
-	if len(s) == 0 {
-		return nil
-	}
-	return unsafe.Slice((*byte)(unsafe.Pointer(&s[0])), len(s)*int(unsafe.Sizeof(s[0])))
-}
-
-var errShort = errors.New("truncated frame")
-
-// readValues copies n values from the front of b and returns the rest.
-func readValues[T int64 | float64 | decimal.Int128](b []byte, n int) ([]T, []byte, error) {
-	var zero T
-	size := int(unsafe.Sizeof(zero))
-	if n > len(b)/size {
-		return nil, nil, errShort
-	}
-	out := make([]T, n)
-	copy(asBytes(out), b)
-	return out, b[n*size:], nil
-}
-
-func decodeBatch(b []byte) (*batch.Batch, error) {
-	rows, b, err := uvarint(b)
-	if err != nil {
-		return nil, err
-	}
-
-	cols, b, err := uvarint(b)
-	if err != nil || cols > schema.MaxColumns*4 {
-		return nil, errShort
-	}
-
-	out := &batch.Batch{Len: rows}
-	for range cols {
-		var v *batch.Vector
-		if v, b, err = decodeVector(b, rows); err != nil {
-			return nil, err
-		}
-		out.Cols = append(out.Cols, v)
-	}
-	return out, nil
-}
-
-func uvarint(b []byte) (int, []byte, error) {
-	u, n := binary.Uvarint(b)
-	if n <= 0 || u > math.MaxInt32 {
-		return 0, nil, errShort
-	}
-	return int(u), b[n:], nil
-}
-
-func decodeVector(b []byte, rows int) (v *batch.Vector, rest []byte, err error) {
-	if len(b) < 4 {
-		return nil, nil, errShort
-	}
-
-	v = &batch.Vector{Type: schema.Type{Kind: schema.Kind(b[0]), Precision: b[1], Scale: b[2]}, Len: rows}
-	valid := b[3] != 0
-	b = b[4:]
-	if valid {
-		if len(b) < rows {
-			return nil, nil, errShort
-		}
-		v.Valid, b = slices.Clone(b[:rows]), b[rows:]
+	hasValidity := v.Valid != nil
+	w.Bool(&hasValidity)
+	if hasValidity {
+		wireValues(w, &v.Valid, rows)
 	}
 
 	switch v.Type.Class() {
 	case schema.ClassInt64:
-		v.I, b, err = readValues[int64](b, rows)
+		wireValues(w, &v.I, rows)
 	case schema.ClassInt128:
-		v.W, b, err = readValues[decimal.Int128](b, rows)
+		wireValues(w, &v.W, rows)
 	case schema.ClassFloat64:
-		v.F, b, err = readValues[float64](b, rows)
+		wireValues(w, &v.F, rows)
 	case schema.ClassBytes:
-		b, err = decodeTexts(v, b, rows)
+		if w.Reading() {
+			readTexts(w, v, rows)
+		} else {
+			writeTexts(w, v, rows)
+		}
 	}
-	return v, b, err
 }
 
-func decodeTexts(v *batch.Vector, b []byte, rows int) ([]byte, error) {
-	total, b, err := uvarint(b)
-	if err != nil || rows > len(b) {
-		return nil, errShort
+// wireValues codes n values in native byte order: the process that writes them also reads them.
+func wireValues[T byte | int64 | float64 | decimal.Int128](w *wire.Codec, values *[]T, n int) {
+	var zero T
+	size := n * int(unsafe.Sizeof(zero))
+	if w.Reading() {
+		if size > w.Remaining() {
+			w.Fail(io.ErrUnexpectedEOF)
+			return
+		}
+		*values = make([]T, n)
+	}
+	w.Raw(unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData((*values)[:n]))), size))
+}
+
+// writeTexts writes the total size and each length as uvarints, then the bytes. Like readTexts, it works on the buffer
+// directly to avoid a call per row.
+func writeTexts(w *wire.Codec, v *batch.Vector, rows int) {
+	var data []byte
+	if rows > 0 {
+		data = v.Data[v.Off[0]:v.Off[rows]]
+	}
+
+	buf := binary.AppendUvarint(w.Output(), uint64(len(data)))
+	for i := range rows {
+		buf = binary.AppendUvarint(buf, uint64(v.Off[i+1]-v.Off[i]))
+	}
+	*w = *wire.NewWriter(append(buf, data...))
+}
+
+func readTexts(w *wire.Codec, v *batch.Vector, rows int) {
+	var total int
+	wire.Bounded(w, &total, math.MaxInt32)
+	if rows > w.Remaining() {
+		w.Fail(io.ErrUnexpectedEOF)
+		return
 	}
 
 	v.Off = make([]uint32, rows+1)
-	at := 0
+	rest, end := w.Rest(), 0
 	for i := range rows {
-		var n int
-		if n, b, err = uvarint(b); err != nil {
-			return nil, err
+		length, n := binary.Uvarint(rest)
+		if n <= 0 || length > uint64(total-end) {
+			w.Fail(errTextLengths)
+			return
 		}
-		if at += n; at > total {
-			return nil, errShort
-		}
-		v.Off[i+1] = uint32(at)
+		rest = rest[n:]
+		end += int(length)
+		v.Off[i+1] = uint32(end)
+	}
+	if end != total {
+		w.Fail(errTextLengths)
+		return
 	}
 
-	if at != total || total > len(b) {
-		return nil, errShort
-	}
-	v.Data = slices.Clone(b[:total])
-	return b[total:], nil
+	w.Next(w.Remaining() - len(rest))
+	v.Data = slices.Clone(w.Next(total))
 }

@@ -3,7 +3,6 @@ package aggregate
 import (
 	"bytes"
 	"cmp"
-	"encoding/binary"
 	"math"
 	"slices"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 )
 
 // MaxConcatBytes limits the result of GROUP_CONCAT. Exceeding it fails the query, since MySQL's silent truncation is a
@@ -36,6 +36,11 @@ type concatGroup struct {
 }
 
 type concatItem struct{ key, text []byte }
+
+func (i *concatItem) wire(w *wire.Codec) {
+	w.Bytes(&i.key)
+	w.Bytes(&i.text)
+}
 
 func newConcat(s Spec) (accum.State, []schema.Type) {
 	return &concat{spec: s, values: len(s.Args) - len(s.Order)}, []schema.Type{schema.TypeBinary}
@@ -161,12 +166,11 @@ func (c *concat) Absorb(other accum.State, from, to []int32) error {
 // AppendState writes version and, in order, each item's key and text with their lengths.
 func (c *concat) AppendState(out []*batch.Builder, groups []int32) {
 	for _, g := range groups {
-		buf := []byte{accum.StateVersion}
+		w := wire.NewWriter([]byte{accum.StateVersion})
 		for _, it := range c.sorted(&c.groups[g]) {
-			buf = append(binary.AppendUvarint(buf, uint64(len(it.key))), it.key...)
-			buf = append(binary.AppendUvarint(buf, uint64(len(it.text))), it.text...)
+			it.wire(w)
 		}
-		out[0].Bytes(buf)
+		out[0].Bytes(w.Output())
 	}
 }
 
@@ -182,17 +186,17 @@ func (c *concat) Merge(r *accum.Rows, state []*batch.Vector) error {
 			return
 		}
 
-		for b = b[1:]; len(b) > 0; {
-			key, rest, ok := accum.TextCodec{}.Decode(b)
-			text, rest2, ok2 := accum.TextCodec{}.Decode(rest)
-			if !ok || !ok2 {
+		w := wire.NewReader(b[1:])
+		for w.Remaining() > 0 {
+			var it concatItem
+			it.wire(w)
+			if w.Err() != nil {
 				err = accum.CorruptState("group_concat")
 				return
 			}
-			if err = c.push(g, []byte(key), []byte(text)); err != nil {
+			if err = c.push(g, it.key, it.text); err != nil {
 				return
 			}
-			b = rest2
 		}
 	})
 	return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/wire"
 )
 
 // The partial state of a group is StateVersion, one of these kinds, and values in any order. Integers are
@@ -86,19 +87,40 @@ func (d *setState) appendValue(buf, value []byte) []byte {
 	return append(buf, value...)
 }
 
+// numberSetHeader precedes the pages and numbers of a stateNumbers state.
+type numberSetHeader struct {
+	prefix         string
+	digits         uint8
+	pages, numbers uint32
+}
+
+func (h *numberSetHeader) wire(w *wire.Codec) {
+	w.String(&h.prefix)
+	wire.Byte(w, &h.digits)
+	wire.Fixed32(w, &h.pages)
+	wire.Fixed32(w, &h.numbers)
+}
+
 func (d *setState) appendNumberSet(buf []byte, s *numberSet) []byte {
-	le, form := binary.LittleEndian, d.numbering.form
-	buf = append(accum.TextCodec{}.Append(buf, form.Prefix), byte(form.Width))
-	pagesAt, pages := len(buf), uint32(0)
-	buf = le.AppendUint32(le.AppendUint32(buf, 0), uint32(s.sparse.compact(&d.numberSpace)))
-	for at, page := range s.pages {
+	h := numberSetHeader{
+		prefix:  d.numbering.form.Prefix,
+		digits:  uint8(d.numbering.form.Width),
+		numbers: uint32(s.sparse.compact(&d.numberSpace)),
+	}
+	for _, page := range s.pages {
 		if page != nil {
-			buf = append(le.AppendUint32(buf, uint32(at)), accum.AsBytes(page[:])...)
-			pages++
+			h.pages++
 		}
 	}
+	w := wire.NewWriter(buf)
+	h.wire(w)
 
-	le.PutUint32(buf[pagesAt:], pages)
+	buf = w.Output()
+	for at, page := range s.pages {
+		if page != nil {
+			buf = append(binary.LittleEndian.AppendUint32(buf, uint32(at)), accum.AsBytes(page[:])...)
+		}
+	}
 	for numbers := range d.numberSpace.contents(s.sparse.buckets()) {
 		buf = append(buf, accum.AsBytes(numbers)...)
 	}
@@ -146,14 +168,16 @@ func (d *setState) mergeState(g int32, b []byte) (ok bool) {
 
 // mergeNumberSet adds what appendNumberSet wrote and returns the bytes after it.
 func (d *setState) mergeNumberSet(g int32, b []byte) (rest []byte, ok bool) {
-	prefix, b, ok := accum.TextCodec{}.Decode(b)
-	if !ok || len(b) < 9 || d.words != (b[0] == 0) {
+	var h numberSetHeader
+	w := wire.NewReader(b)
+	h.wire(w)
+	if w.Err() != nil || d.words != (h.digits == 0) {
 		return nil, false
 	}
-	sender := numbering{integers: d.words, form: batch.Digits{Prefix: prefix, Width: int(b[0])}}
-	pagesSize := (4 + pageBytes) * int(binary.LittleEndian.Uint32(b[1:]))
-	count := int(binary.LittleEndian.Uint32(b[5:]))
-	if b = b[9:]; pagesSize+4*count > len(b) {
+	sender := numbering{integers: d.words, form: batch.Digits{Prefix: h.prefix, Width: int(h.digits)}}
+	pagesSize := (4 + pageBytes) * int(h.pages)
+	count := int(h.numbers)
+	if b = w.Rest(); pagesSize+4*count > len(b) {
 		return nil, false
 	}
 

@@ -23,7 +23,7 @@ func TestFinder(t *testing.T) {
 			}
 			return b
 		}
-		most, piece := rapid.SampledFrom([]int{0, 3, 40, 300}).Draw(t, "longest"), text(12)
+		most, needle := rapid.SampledFrom([]int{0, 3, 40, 300}).Draw(t, "longest"), text(12)
 		data, off := text(5), []uint32{}
 		off = append(off, uint32(len(data)))
 		var inside, before []int32
@@ -31,23 +31,23 @@ func TestFinder(t *testing.T) {
 			s := text(most)
 			data = append(data, s...)
 			off = append(off, uint32(len(data)))
-			if bytes.Contains(s, piece) {
+			if bytes.Contains(s, needle) {
 				inside = append(inside, i)
 			}
-			if bytes.HasPrefix(s, piece) {
+			if bytes.HasPrefix(s, needle) {
 				before = append(before, i)
 			}
 		}
 
 		data = append(data, text(5)...)
-		if got := kernel.SelectPrefix(nil, data, off, piece); !slices.Equal(got, before) {
-			t.Fatalf("%q begins rows %v, not %v", piece, before, got)
+		if got := kernel.SelectPrefix(nil, data, off, needle); !slices.Equal(got, before) {
+			t.Fatalf("%q begins rows %v, not %v", needle, before, got)
 		}
-		if len(piece) == 0 {
+		if len(needle) == 0 {
 			return
 		}
-		if got := kernel.NewFinder(piece).Select(nil, data, off); !slices.Equal(got, inside) {
-			t.Fatalf("%q is in rows %v, not %v", piece, inside, got)
+		if got := kernel.NewFinder(needle).Select(nil, data, off); !slices.Equal(got, inside) {
+			t.Fatalf("%q is in rows %v, not %v", needle, inside, got)
 		}
 	})
 }

@@ -19,7 +19,10 @@ func CountCodes(rows []uint32, codes []int32, valid []byte, lanes []uint32) []ui
 		lanes = make([]uint32, countLanes*n)
 	}
 
-	l0, l1, l2, l3 := lanes[:n], lanes[n:2*n], lanes[2*n:3*n], lanes[3*n:4*n]
+	l0 := lanes[:n]
+	l1 := lanes[n : 2*n]
+	l2 := lanes[2*n : 3*n]
+	l3 := lanes[3*n : 4*n]
 	i := 0
 	if valid == nil {
 		for ; i+countLanes <= len(codes); i += countLanes {

@@ -61,12 +61,12 @@ func TestKeySet(t *testing.T) {
 
 		for range 2000 {
 			lo, hi := value(), value()
-			lies := false
+			present := false
 			for x := range has {
-				lies = lies || lo <= x && x <= hi
+				present = present || lo <= x && x <= hi
 			}
-			if lies && !set.HasAny(lo, hi) {
-				t.Fatalf("%s: something lies from %d to %d", name, lo, hi)
+			if present && !set.HasAny(lo, hi) {
+				t.Fatalf("%s: missed a value from %d to %d", name, lo, hi)
 			}
 		}
 	}

@@ -1,7 +1,7 @@
 #include "textflag.h"
 
-// Eight rows at a time: a comparison leaves one bit a row in AX, lanes gives the row numbers of the bits that are set, and as
-// many slots of dst are used. All eight are written, so dst needs room for eight more.
+// Eight rows at a time: a comparison leaves one bit per row in AX, lanes maps the set bits to row numbers, and dst
+// advances by their count. All eight slots are written, so dst needs eight spare ones.
 //
 // DI dst, SI values, CX blocks, R9 lanes, Y14 eight eights, Y15 the block's first row, eight times.
 #define BEGIN \

@@ -20,7 +20,7 @@ type denseLog struct {
 // addInRange logs the rows whose key is in the range. It returns the remaining rows, or nil.
 func (l *denseLog) addInRange(b *batch.Batch) (rest *batch.Batch, err error) {
 	wayIdentifierLog.HitIf(l.keyRange.HasIdentifiers())
-	wayNumberLog.Hit()
+	wayDenseLog.Hit()
 	v := b.Cols[l.tables.agg.node.Keys[0]]
 	if v.Valid == nil && b.Sel == nil {
 		if cap(l.offsets) < b.Len {
@@ -32,7 +32,9 @@ func (l *denseLog) addInRange(b *batch.Batch) (rest *batch.Batch, err error) {
 		}
 	}
 
-	l.offsets, l.inside, l.outside = l.offsets[:0], l.inside[:0], l.outside[:0]
+	l.offsets = l.offsets[:0]
+	l.inside = l.inside[:0]
+	l.outside = l.outside[:0]
 	for k := range b.Alive() {
 		row := operator.RowAt(b, k)
 		if offset, ok := l.keyRange.OffsetAt(v, row); ok {
@@ -49,7 +51,7 @@ func (l *denseLog) addInRange(b *batch.Batch) (rest *batch.Batch, err error) {
 	if len(l.outside) == 0 {
 		return nil, nil
 	}
-	wayNumberLogLeft.Hit()
+	wayDenseLogLeft.Hit()
 	wayIdentifierLogLeft.HitIf(l.keyRange.HasIdentifiers())
 	return &batch.Batch{Cols: b.Cols, Len: b.Len, Sel: l.outside}, nil
 }

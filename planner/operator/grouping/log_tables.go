@@ -62,7 +62,7 @@ func (s *logTables) spillPart(part *sharedPart, scratch *logScratch) error {
 		return nil
 	}
 	wayHashLogSpilled.HitIf(s.layout.Dense == nil)
-	wayNumberLogSpilled.HitIf(s.layout.Dense != nil)
+	wayDenseLogSpilled.HitIf(s.layout.Dense != nil)
 	part.table.frameBuf = &scratch.frame
 	return part.table.spill()
 }

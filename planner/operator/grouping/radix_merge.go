@@ -20,7 +20,7 @@ const manyGroups = 1 << 17
 // newRadixMerge partitions the workers' tables. Several goroutines will read each of them, so it also absorbs zero
 // groups from each, which makes the states complete any deferred work.
 func newRadixMerge(a *aggNode, sinks []*sink, logs *logTargets) (*radixMerge, error) {
-	wayNumberLogWithHash.HitIf(logs.dense != nil && logs.hashed != nil)
+	wayDenseLogWithHash.HitIf(logs.dense != nil && logs.hashed != nil)
 	r := &radixMerge{agg: a, sinks: sinks, logs: logs, bits: spill.FanoutBits}
 	idle, err := a.newTable()
 	if err != nil {

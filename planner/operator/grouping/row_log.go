@@ -110,7 +110,7 @@ func (l *rowLog) add(b *batch.Batch, offsets []uint32) error {
 	if wait, err := l.tryDefer(); wait || err != nil {
 		return err
 	}
-	wayLogFolded.Hit()
+	wayLogFlushed.Hit()
 	return l.flushAll()
 }
 

@@ -95,7 +95,7 @@ func (s *sink) startLog(b *batch.Batch) {
 		}
 	}
 	if s.shared.dense != nil && s.denseLog == nil {
-		wayNumberLogLate.Hit()
+		wayDenseLogLate.Hit()
 		s.denseLog = &denseLog{rowLog: newRowLog(s.shared.dense), keyRange: s.shared.dense.layout.Dense}
 		return
 	}

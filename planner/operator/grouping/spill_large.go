@@ -13,7 +13,7 @@ import (
 )
 
 // finishLarge computes a spilled partition of few groups whose states do not fit in memory. Small states are merged as
-// usual. Those that grow with the rows are diverted to a file each and finished one after another.
+// usual. States that grow with the rows are diverted to a file each and finished one after another.
 func (a *aggNode) finishLarge(partition *spill.File) (*aggTable, error) {
 	t, err := a.newStateTable()
 	if err != nil {

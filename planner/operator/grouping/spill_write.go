@@ -73,7 +73,7 @@ func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, erro
 		return t.columns(groups, true, nil)
 	}
 
-	wayAggSpillPieces.Hit()
+	wayAggSpillParts.Hit()
 	var out []*batch.Builder
 	for _, k := range t.agg.keyTypes {
 		out = append(out, batch.NewBuilder(k, len(groups)))

@@ -106,7 +106,9 @@ func (s *codeSpace) switchToInterned() {
 		return
 	}
 	wayRangeCodesLeft.HitIf(s.rangeSize > 0)
-	s.interned, s.switched, s.dict = true, true, nil
+	s.interned = true
+	s.switched = true
+	s.dict = nil
 }
 
 // recode applies the pending changes to a code from a packed key.

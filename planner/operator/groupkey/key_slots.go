@@ -81,7 +81,10 @@ func (s *keySlots) packVarying(b *batch.Batch) {
 // writePair sets w to the codes of two dictionary columns without NULLs.
 func writePair(w []uint32, a, b *varyingKey, sel []int32) {
 	wayKeyPair.Hit()
-	ta, tb, shiftA, shiftB := a.space.entryCodes, b.space.entryCodes, a.shift&31, b.shift&31
+	ta := a.space.entryCodes
+	tb := b.space.entryCodes
+	shiftA := a.shift & 31
+	shiftB := b.shift & 31
 	if sel == nil {
 		codesA, codesB := a.v.Codes[:len(w)], b.v.Codes[:len(w)]
 		for k := range w {

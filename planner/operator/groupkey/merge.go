@@ -6,7 +6,7 @@ import "github.com/assaydb/assay/storage/kernel/intern"
 func (t *Table) InternFrom(dst []int32, o *Table, groups []int32) {
 	switch {
 	case t.dense != nil:
-		wayNumberLogWithOne.Hit()
+		wayDenseLogWithOne.Hit()
 		t.dense.internFrom(dst, o, groups)
 	case t.rows != nil:
 		wayHashLogWithOne.HitIf(len(t.types) == 1)

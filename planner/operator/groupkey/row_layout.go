@@ -83,7 +83,11 @@ const spanDivisor = 8
 // TextWords returns the number of words that a key column should get in a RowLayout, judging by the flat vector v:
 // enough to store its texts inline, unless few would benefit.
 func TextWords(v *batch.Vector, b *batch.Batch) int {
-	n, fit, over, longest, uuids := b.Alive(), 0, 0, 0, 0
+	n := b.Alive()
+	fit := 0
+	over := 0
+	longest := 0
+	uuids := 0
 	for k := range n {
 		row := operator.RowAt(b, k)
 		if v.IsNull(row) {

@@ -225,7 +225,9 @@ func (p *RowPacker) dict(i int, dict *batch.Dictionary) *packedDict {
 		d.keys = make([]intern.Key, n)
 	}
 
-	d.source, d.keys, d.long = dict, d.keys[:n], false
+	d.source = dict
+	d.keys = d.keys[:n]
+	d.long = false
 	intern.KeysOf(d.keys, dict.Values, nil)
 	for _, k := range d.keys {
 		d.long = d.long || k.Long()
@@ -339,7 +341,9 @@ func (p *RowPacker) packSpans(i int, v *batch.Vector, b *batch.Batch) {
 // packUUIDs fills the planes of a key column in the batch.UUIDs encoding.
 func (p *RowPacker) packUUIDs(i int, v *batch.Vector, b *batch.Batch) {
 	at := p.layout.cols[i].at
-	hi, lo, mark := p.planes[at], p.planes[at+1], p.planes[at+2]
+	hi := p.planes[at]
+	lo := p.planes[at+1]
+	mark := p.planes[at+2]
 	for k := range p.keys {
 		w := v.W[operator.RowAt(b, k)]
 		hi[k], lo[k], mark[k] = uint64(w.Hi), w.Lo, intern.UUIDMark

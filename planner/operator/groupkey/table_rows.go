@@ -70,7 +70,9 @@ func (t *Table) FindDenseRange(v *batch.Vector, scanRows int64, debug operator.D
 		f.span, f.Bits = 1<<14, 6 // many small partitions
 	}
 
-	lo, hi, n := int64(math.MaxInt64), int64(math.MinInt64), 0
+	lo := int64(math.MaxInt64)
+	hi := int64(math.MinInt64)
+	n := 0
 	var buf [16]byte
 	for g := range t.ids.Len() {
 		k := t.ids.Key(uint32(g))

@@ -32,7 +32,7 @@ var (
 	wayHashLogWithOne    = ways.Merged("row log: by hash", "one column")
 	wayHashLogWithPacked = ways.Merged("row log: by hash", "packed")
 	wayHashLogWithBytes  = ways.Merged("row log: by hash", "byte strings")
-	wayNumberLogWithOne  = ways.Merged("row log: by number", "one column")
+	wayDenseLogWithOne   = ways.Merged("row log: by number", "one column")
 	wayUUIDKeys          = ways.Taken("row log: UUIDs as numbers")
 	wayInlineTexts       = ways.Taken("row log: texts inline")
 )

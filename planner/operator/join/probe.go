@@ -60,7 +60,10 @@ func (j *hashJoin) newProber() (*prober, error) {
 // startBatch looks up the matches of b.
 func (p *prober) startBatch(b *batch.Batch) error {
 	hadCodes := p.entries != nil
-	p.in, p.row, p.matchPos, p.entries = b, 0, 0, nil
+	p.in = b
+	p.row = 0
+	p.matchPos = 0
+	p.entries = nil
 	if err := p.keys.eval(b); err != nil {
 		return err
 	}
@@ -83,9 +86,13 @@ func (p *prober) startBatch(b *batch.Batch) error {
 func (p *prober) resize(rows int) {
 	if cap(p.group) < rows {
 		n := max(rows, batch.MaxRows)
-		p.group, p.matched, p.nullKey = make([]int32, n), make([]byte, n), make([]byte, n)
+		p.group = make([]int32, n)
+		p.matched = make([]byte, n)
+		p.nullKey = make([]byte, n)
 	}
-	p.group, p.matched, p.nullKey = p.group[:rows], p.matched[:rows], p.nullKey[:rows]
+	p.group = p.group[:rows]
+	p.matched = p.matched[:rows]
+	p.nullKey = p.nullKey[:rows]
 	clear(p.matched)
 }
 

@@ -46,7 +46,9 @@ func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
 
 // swappedPipe returns the workers of a join with swapped sides.
 func (j *hashJoin) swappedPipe() (*operator.Pipe, error) {
-	n, leftCols, rightCols := j.node, len(j.probe.Fields), len(j.build.Fields)
+	n := j.node
+	leftCols := len(j.probe.Fields)
+	rightCols := len(j.build.Fields)
 	reversed := &fragment.HashJoin{
 		Kind:      fragment.InnerJoin,
 		Probe:     n.Build,

@@ -53,7 +53,7 @@ func TestDeferredLogs(t *testing.T) {
 		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1, Debug: operator.Debug{NoRowLogs: true}}, plan)
 		sorted(want)
 		for name, env := range map[string]operator.Env{
-			"waiting": {Parallelism: 2}, "folding": {Parallelism: 2, Debug: operator.Debug{NoLogWaits: true}},
+			"deferred": {Parallelism: 2}, "flushing": {Parallelism: 2, Debug: operator.Debug{NoLogWaits: true}},
 			"spilling": {Parallelism: 2, Debug: operator.Debug{SpillAlways: true}},
 		} {
 			env.Storage, env.TempDir, env.Memory = m, t.TempDir(), operator.NewGrant(int64(320*rows))

@@ -153,7 +153,7 @@ func settings(dir string) map[string]operator.Env {
 		"serial":     {Parallelism: 1},
 		"two":        {Parallelism: 2},
 		"eight":      {Parallelism: 8},
-		"stretches":  {Parallelism: 2},
+		"keyRuns":    {Parallelism: 2},
 		"hashing":    {Parallelism: 2, Debug: operator.Debug{NoDirectGroups: true, NoTopN: true, NoPrefilter: true}},
 		"no codes":   {Parallelism: 2, Debug: operator.Debug{NoJoinCodes: true}},
 		"no common":  {Parallelism: 2, Debug: operator.Debug{NoCommon: true}},
@@ -195,7 +195,7 @@ func testRows(rows int) int {
 func TestSameResultEverywhere(t *testing.T) {
 	rows := testRows(5000)
 	base, other := newMemory(7, rows, 400, false), newMemory(7, rows, 217, true)
-	stretches := inRuns(7, rows, 700)
+	keyRuns := inRuns(7, rows, 700)
 	dir := t.TempDir()
 	for name, plan := range plans(t) {
 		t.Run(name, func(t *testing.T) {
@@ -207,8 +207,8 @@ func TestSameResultEverywhere(t *testing.T) {
 
 			for setting, env := range settings(dir) {
 				env.Storage = other
-				if setting == "stretches" {
-					env.Storage = stretches
+				if setting == "keyRuns" {
+					env.Storage = keyRuns
 				}
 
 				got, stats := run(t, env, plan)
@@ -404,7 +404,7 @@ func TestManyDistinctValues(t *testing.T) {
 	}
 }
 
-// TestRowLogs compares logging the rows of many groups with folding them at once, over keys and arguments of every kind
+// TestRowLogs compares logging the rows of many groups with direct aggregation, over keys and arguments of every kind
 // that is logged, with NULLs, NaN, skew and long texts, in memory and spilling.
 func TestRowLogs(t *testing.T) {
 	skipIfShort(t)

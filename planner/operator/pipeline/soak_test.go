@@ -108,8 +108,8 @@ func manyKeys(t testing.TB, c counted) map[string]fragment.Node {
 	}
 }
 
-func (c counted) want(question string) string {
-	if question == "count distinct" {
+func (c counted) want(query string) string {
+	if query == "count distinct" {
 		return fmt.Sprint(c.rows)
 	}
 	least := "0"
@@ -127,13 +127,13 @@ func askMany(t *testing.T, c counted, grant int64) {
 			dir, memory, begin := t.TempDir(), operator.NewGrant(grant), time.Now()
 			rows, stats := run(t, operator.Env{Storage: c, Parallelism: 2, TempDir: dir, Memory: memory}, plan)
 			if len(rows) != 1 || rows[0] != c.want(name) {
-				t.Errorf("answer %q, want %q", rows, c.want(name))
+				t.Errorf("result %q, want %q", rows, c.want(name))
 			}
 
 			spilled := spilledBytes(stats)
 			fits := name == "count distinct" && 12*c.rows < grant // a number takes one word
 			if spilled == 0 && !fits || memory.Peak() > grant || memory.Used() != 0 {
-				t.Errorf("%d bytes spilled, peak %d of a grant of %d, %d still held",
+				t.Errorf("%d bytes spilled, peak %d of a grant of %d, %d still reserved",
 					spilled, memory.Peak(), grant, memory.Used())
 			}
 			if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
@@ -220,7 +220,8 @@ func sortMany(t *testing.T, c counted, grant int64) {
 
 		spilled := spilledBytes(s.Stats())
 		if err := s.Close(); err != nil || next != c.rows || spilled == 0 || memory.Used() != 0 {
-			t.Errorf("%d rows of %d, %d bytes spilled, %d still held: %v", next, c.rows, spilled, memory.Used(), err)
+			t.Errorf("%d rows of %d, %d bytes spilled, %d still reserved: %v",
+				next, c.rows, spilled, memory.Used(), err)
 		}
 		t.Logf("%d rows: %.1f s, %d MiB spilled, peak grant %d MiB, peak RSS %d MiB",
 			c.rows, time.Since(begin).Seconds(), spilled>>20, memory.Peak()>>20, peakRSS()>>20)
@@ -241,7 +242,7 @@ func TestGrants(t *testing.T) {
 				Storage: c, Parallelism: 2, TempDir: t.TempDir(), Memory: operator.NewGrant(grant),
 			}, plan)
 			if len(rows) != 1 || rows[0] != c.want(name) {
-				t.Errorf("%s with %d bytes: answer %q, want %q", name, grant, rows, c.want(name))
+				t.Errorf("%s with %d bytes: result %q, want %q", name, grant, rows, c.want(name))
 			}
 		}
 	}

@@ -72,7 +72,7 @@ func TestNoOperatorStarves(t *testing.T) {
 				env.Memory.Force(alone.Peak() / 2) // like the buffered rows of a common subplan
 				defer env.Memory.Release(alone.Peak() / 2)
 				if got, _ := run(t, env, plan); !slices.Equal(sorted(got), sorted(want)) {
-					t.Errorf("beside kept rows: %s", firstDifference(got, want))
+					t.Errorf("beside buffered rows: %s", firstDifference(got, want))
 				}
 			})
 		}

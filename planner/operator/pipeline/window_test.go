@@ -287,7 +287,7 @@ func TestWindowMemory(t *testing.T) {
 	}
 
 	if spilledBytes(stats) == 0 || grant.Peak() > grant.Limit() || grant.Used() != 0 {
-		t.Errorf("%d bytes spilled, peak %d of %d, %d still held",
+		t.Errorf("%d bytes spilled, peak %d of %d, %d still reserved",
 			spilledBytes(stats), grant.Peak(), grant.Limit(), grant.Used())
 	}
 

@@ -66,7 +66,9 @@ func NewSort(r *operator.Runtime, n *fragment.Sort, in *operator.Pipe) (*operato
 		p.Workers[0] = &tiesOp{in: s, count: n.Limit, order: s.order[:n.Ties], stats: s.stats}
 	}
 	if n.Limit >= 0 && n.Offset+n.Limit <= maxTopN && !r.Env.Debug.NoTopN {
-		s.limit, s.ties, s.trim = n.Offset+n.Limit, n.Ties, s.trimToLimit
+		s.limit = n.Offset + n.Limit
+		s.ties = n.Ties
+		s.trim = s.trimToLimit
 		s.stats.Name = "TopN"
 		s.stats.Detail = fmt.Sprintf("%d", s.limit)
 	}

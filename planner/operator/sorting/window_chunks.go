@@ -30,7 +30,9 @@ func newWindowChunker(w *windowNode, in operator.Operator) *windowChunker {
 
 // startChunk starts a chunk with the rows of b from the given one onward.
 func (m *windowChunker) startChunk(b *batch.Batch, from int) {
-	m.cols, m.rows, m.splitAt = m.cols[:0], b.Len-from, windowChunkRows
+	m.cols = m.cols[:0]
+	m.rows = b.Len - from
+	m.splitAt = windowChunkRows
 	m.large = false
 	for i, f := range m.window.in.Fields {
 		c := batch.NewBuilder(f.Type, 0)

@@ -65,7 +65,9 @@ func concatVectors(t schema.Type, list []*batch.Vector) *batch.Vector {
 
 	nulls := slices.ContainsFunc(list, func(v *batch.Vector) bool { return v.Valid != nil })
 	for _, v := range list {
-		out.I, out.W, out.F = append(out.I, v.I...), append(out.W, v.W...), append(out.F, v.F...)
+		out.I = append(out.I, v.I...)
+		out.W = append(out.W, v.W...)
+		out.F = append(out.F, v.F...)
 		if t.Class() == schema.ClassBytes && v.Len > 0 {
 			base := uint32(len(out.Data)) - v.Off[0]
 			out.Data = append(out.Data, v.Data[v.Off[0]:v.Off[v.Len]]...)

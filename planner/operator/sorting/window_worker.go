@@ -84,7 +84,9 @@ func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
 
 // finish ends this worker. The last one frees the rows, since the operators above may need the memory.
 func (p *windowOp) finish() {
-	p.rows, p.out, p.done = nil, batch.Batch{}, true
+	p.rows = nil
+	p.out = batch.Batch{}
+	p.done = true
 	if w := p.node; w.ended.Add(1) == int64(len(w.in.Workers)) {
 		w.parts, w.chunks = nil, nil
 		w.rt.Release(w.stats, w.stats.Reserved.Load())

@@ -23,7 +23,9 @@ func newArgMinMax(s Spec) (accum.State, []schema.Type) {
 }
 
 func (p *argMinMax) Grow(n int) {
-	p.x, p.y, p.seen = accum.Grow(p.x, n), accum.Grow(p.y, n), accum.Grow(p.seen, n)
+	p.x = accum.Grow(p.x, n)
+	p.y = accum.Grow(p.y, n)
+	p.seen = accum.Grow(p.seen, n)
 }
 
 func (p *argMinMax) Bytes() int64 {

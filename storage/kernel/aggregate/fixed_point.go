@@ -32,7 +32,9 @@ func (w *fixedPointSums) tryStart(vals []float64, groups int) bool {
 		return false
 	}
 
-	lo, hi, tiny := uint64(math.MaxUint64), uint64(0), uint64(0)
+	lo := uint64(math.MaxUint64)
+	hi := uint64(0)
+	tiny := uint64(0)
 	for _, x := range vals {
 		b := math.Float64bits(x) << 1
 		e := b >> 53

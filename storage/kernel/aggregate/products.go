@@ -100,13 +100,17 @@ func (p *products) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights [
 
 // gather makes the columns dense, without the rows that have a NULL.
 func (p *products) gather(r *accum.Rows, args []*batch.Vector, visit func(row int)) {
-	p.xs, p.ys, p.groups = p.xs[:0], p.ys[:0], p.groups[:0]
+	p.xs = p.xs[:0]
+	p.ys = p.ys[:0]
+	p.groups = p.groups[:0]
 	xs, ys := args[len(args)-1], args[0]
 	r.Each(xs, func(row int, g int32) {
 		if ys.IsNull(row) {
 			return
 		}
-		p.xs, p.ys, p.groups = append(p.xs, xs.Float64(row)), append(p.ys, ys.Float64(row)), append(p.groups, g)
+		p.xs = append(p.xs, xs.Float64(row))
+		p.ys = append(p.ys, ys.Float64(row))
+		p.groups = append(p.groups, g)
 		if visit != nil {
 			visit(row)
 		}

@@ -18,7 +18,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-var update = flag.Bool("update", false, "write the golden states anew")
+var update = flag.Bool("update", false, "rewrite the golden states")
 
 func specName(s aggregate.Spec) string {
 	return fmt.Sprintf("%s distinct=%v %v", s.Name, s.Distinct, s.Args)

@@ -305,7 +305,7 @@ func (e *exactSums) big(g int32) *big.Int {
 // flagNegative is the sign bit in the encoded form.
 const flagNegative = 8
 
-// encode appends version, a byte of odd bits and sign, the index of the lowest digit kept, the number of digits, and
+// encode appends version, a byte of flags, the index of the lowest nonzero digit, the number of digits, and
 // the digits of the magnitude, 32 bits each, little-endian. Zero digits at either end are left out, so equal sums have
 // equal bytes.
 func (e *exactSums) encode(dst []byte, g int32) []byte {

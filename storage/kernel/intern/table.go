@@ -109,7 +109,9 @@ func (t *Table) rehash(slots int) {
 // startBatch prepares a lookup of n texts.
 func (t *Table) startBatch(n int) {
 	t.reserve(n)
-	t.packed, t.hashes, t.first = resize(t.packed, n), resize(t.hashes, n), resize(t.first, n)
+	t.packed = resize(t.packed, n)
+	t.hashes = resize(t.hashes, n)
+	t.first = resize(t.first, n)
 }
 
 // InternRows writes the IDs of the listed rows (nil means all) of a flat text column to ids. NULL is interned as the

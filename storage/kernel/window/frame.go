@@ -64,7 +64,9 @@ func newFrames(f Frame, values []*batch.Vector, b *Block) frames {
 // exclude splits s into the rows before the excluded ones, the current row (for EXCLUDE TIES) and the rows after. It
 // drops spans that are empty for every row, so a frame that starts or ends at the current row remains one span.
 func (s span) exclude(x Exclusion, b *Block) frames {
-	before, own, after := span{s.lo, make([]int32, b.Len)}, newSpan(b.Len), newSpan(b.Len)
+	before := span{s.lo, make([]int32, b.Len)}
+	own := newSpan(b.Len)
+	after := newSpan(b.Len)
 	from := int32(0)
 	for _, to := range b.Peers {
 		for i := from; i < to; i++ {

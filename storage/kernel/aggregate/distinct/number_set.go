@@ -40,7 +40,9 @@ func (s *numberSet) addDistinct(sp *setSpace[uint32], numbers []uint32) {
 		return
 	}
 	b.reserve(sp, len(numbers))
-	b.open, b.clean, b.count = append(b.open, numbers...), len(numbers), len(numbers)
+	b.open = append(b.open, numbers...)
+	b.clean = len(numbers)
+	b.count = len(numbers)
 }
 
 // tryAppend is the inlined fast path of add, for a set that is a single list with spare capacity.
@@ -82,7 +84,9 @@ func (s *numberSet) pageDenseRanges(sp *setSpace[uint32]) {
 	tmp := sp.format.borrow()
 	defer sp.format.pool.Put(tmp)
 
-	counts, total, created := tmp.slots[:0], 0, false
+	counts := tmp.slots[:0]
+	total := 0
+	created := false
 	for numbers := range sp.contents(s.sparse.buckets()) {
 		total += len(numbers)
 		for _, x := range numbers {

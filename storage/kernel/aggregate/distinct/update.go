@@ -161,7 +161,9 @@ func (f *codeFilter) unseen(r *accum.Rows, v *batch.Vector, groups int) *accum.R
 	entries := v.Dict.Values.Len
 	f.seen = accum.Grow(f.seen, groups*entries/64+1)
 
-	sel, groupOf, seen := accum.Resize(f.out.Sel, r.Len), accum.Resize(f.out.Groups, r.Len), f.seen
+	sel := accum.Resize(f.out.Sel, r.Len)
+	groupOf := accum.Resize(f.out.Groups, r.Len)
+	seen := f.seen
 	n, run := 0, 0
 	for k := range r.Len {
 		g, row := r.Group(k, &run), r.Row(k)

@@ -116,7 +116,9 @@ func (p *groupSorter) paysOff(rows, groups int) bool { return groups*8 <= rows }
 // sort returns the rows in the order of their groups, and the groups in runs.
 func (p *groupSorter) sort(groups []int32, n int) (order []int32, runs []accum.Run) {
 	wayQuantileSorted.Hit()
-	p.count, p.order, p.runs = accum.Resize(p.count, n), accum.Resize(p.order, len(groups)), p.runs[:0]
+	p.count = accum.Resize(p.count, n)
+	p.order = accum.Resize(p.order, len(groups))
+	p.runs = p.runs[:0]
 	clear(p.count)
 	for _, g := range groups {
 		p.count[g]++

@@ -268,7 +268,9 @@ func (q *genericState[T]) invalidate() {
 		return
 	}
 	vals, start := q.sorted, q.start
-	q.sorted, q.start, q.bounds = nil, nil, nil
+	q.sorted = nil
+	q.start = nil
+	q.bounds = nil
 	for g := range len(start) - 1 {
 		n := start[g+1] - start[g]
 		q.add(vals[start[g]:start[g+1]], nil, []accum.Run{{End: int32(n), Group: int32(g)}})

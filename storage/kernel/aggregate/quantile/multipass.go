@@ -91,7 +91,9 @@ func (s *rankSearch[T]) narrow(at position) {
 			s.below = &s.pivots[i/2]
 		}
 	}
-	s.pivots, s.rows, s.candidates = nil, nil, 0
+	s.pivots = nil
+	s.rows = nil
+	s.candidates = 0
 }
 
 // valueHolder is a percentile state with values of type T.

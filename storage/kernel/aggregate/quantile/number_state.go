@@ -318,12 +318,14 @@ func (q *numberState) add(vals []int64, groups []int32, runs []accum.Run) {
 		return
 	}
 	if groups != nil && q.sorter.paysOff(len(vals), q.groups) {
-		order, cut := q.sorter.sort(groups[:len(vals)], q.groups)
+		order, sortedRuns := q.sorter.sort(groups[:len(vals)], q.groups)
 		q.sorter.vals = accum.Resize(q.sorter.vals, len(vals))
 		for i, k := range order {
 			q.sorter.vals[i] = vals[k]
 		}
-		vals, groups, runs = q.sorter.vals, nil, cut
+		vals = q.sorter.vals
+		groups = nil
+		runs = sortedRuns
 	}
 
 	p := q.chunkFor(len(vals), fitsNarrow(vals), groups == nil)
@@ -356,11 +358,11 @@ func (q *numberState) addNarrow(text []byte, g int32) {
 func (q *numberState) addCodes(entries, codes, groups []int32, runs []accum.Run) {
 	wayQuantileCodes.Hit()
 	if groups != nil && q.sorter.paysOff(len(codes), q.groups) {
-		order, cut := q.sorter.sort(groups[:len(codes)], q.groups)
+		order, sortedRuns := q.sorter.sort(groups[:len(codes)], q.groups)
 		for i, k := range order {
 			order[i] = codes[k]
 		}
-		codes, groups, runs = order, nil, cut
+		codes, groups, runs = order, nil, sortedRuns
 	}
 
 	p := q.chunkFor(len(codes), true, groups == nil)

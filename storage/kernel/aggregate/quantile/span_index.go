@@ -123,7 +123,9 @@ func arrangeLog(log []numberChunk, groups int) []numberChunk {
 			continue
 		}
 		if n += len(p.groups); n > maxArrangedValues {
-			out, pending, n = append(out, arrangeChunks(pending, groups)), nil, len(p.groups)
+			out = append(out, arrangeChunks(pending, groups))
+			pending = nil
+			n = len(p.groups)
 		}
 		pending = append(pending, p)
 	}
@@ -138,7 +140,9 @@ func arrangeLog(log []numberChunk, groups int) []numberChunk {
 // arrangeChunks combines chunks into one that is ordered by group, with a counting sort.
 func arrangeChunks(log []numberChunk, groups int) numberChunk {
 	wayQuantileScattered.Hit()
-	next, narrow, n := make([]int32, groups), true, int32(0)
+	next := make([]int32, groups)
+	narrow := true
+	n := int32(0)
 	for i := range log {
 		narrow = narrow && log[i].narrow != nil
 		for _, g := range log[i].groups {

@@ -169,7 +169,7 @@ func (t *groupCounts) mergePending() {
 
 // selectAt is selectPair over the counted values together with uncounted, which it overwrites.
 func (t *groupCounts) selectAt(uncounted []int64, k int) (at, after int64) {
-	values, times := t.values, t.counts
+	values, counts := t.values, t.counts
 	above, known := int64(0), false // the smallest value above the remaining candidates
 	for len(uncounted)+len(values) > selectSmall {
 		lo, hi := combinedRange(uncounted, values)
@@ -179,24 +179,24 @@ func (t *groupCounts) selectAt(uncounted []int64, k int) (at, after int64) {
 
 		shift := uint(max(bits.Len64(uint64(hi)-uint64(lo))-11, 0))
 		bucketOf := func(x int64) uint64 { return (uint64(x) - uint64(lo)) >> shift }
-		var counts [1 << 11]int
+		var histogram [1 << 11]int
 		for _, x := range uncounted {
-			counts[bucketOf(x)&(1<<11-1)]++
+			histogram[bucketOf(x)&(1<<11-1)]++
 		}
 
 		for i, x := range values {
-			counts[bucketOf(x)&(1<<11-1)] += int(times[i])
+			histogram[bucketOf(x)&(1<<11-1)] += int(counts[i])
 		}
 
 		bucket := uint64(0)
-		for k >= counts[bucket] {
-			k -= counts[bucket]
+		for k >= histogram[bucket] {
+			k -= histogram[bucket]
 			bucket++
 		}
 
 		from := sort.Search(len(values), func(i int) bool { return bucketOf(values[i]) >= bucket })
 		to := sort.Search(len(values), func(i int) bool { return bucketOf(values[i]) > bucket })
-		if k+1 == counts[bucket] {
+		if k+1 == histogram[bucket] {
 			if to < len(values) {
 				above, known = values[to], true
 			}
@@ -204,12 +204,14 @@ func (t *groupCounts) selectAt(uncounted []int64, k int) (at, after int64) {
 				above, known = x, true
 			}
 		}
-		values, times, uncounted = values[from:to], times[from:to], filterBucket(uncounted, lo, shift, bucket)
+		values = values[from:to]
+		counts = counts[from:to]
+		uncounted = filterBucket(uncounted, lo, shift, bucket)
 	}
 
 	left := make([]valueCount, 0, len(uncounted)+len(values))
 	for i, x := range values {
-		left = append(left, valueCount{x, times[i]})
+		left = append(left, valueCount{x, counts[i]})
 	}
 
 	for _, x := range uncounted {
@@ -301,7 +303,9 @@ func (c *valueCounts) decode(g int32, b []byte) []byte {
 		if v <= 0 || count == 0 || count > maxCountedRows || rows+count > maxCountedRows {
 			return nil
 		}
-		before, rows, b = before+delta, rows+count, b[w+v:]
+		before = before + delta
+		rows = rows + count
+		b = b[w+v:]
 		values[i], times[i] = int64(before), int64(count)
 	}
 	c.addAll(g, values, times)

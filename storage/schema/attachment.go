@@ -30,5 +30,5 @@ func (t *Table) Describe() string {
 	if !t.IsAttached() {
 		return ""
 	}
-	return "attached in place: " + t.Attached.Format + " files of others at " + t.Attached.Location
+	return "attached in place: external " + t.Attached.Format + " files at " + t.Attached.Location
 }

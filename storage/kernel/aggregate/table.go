@@ -29,7 +29,7 @@ func definitions() []Definition {
 			Name: "any_value", Aliases: []string{"arbitrary"},
 			Args: "x", MinArgs: 1, MaxArgs: 1,
 			resolve: resolveSame, state: newMinMax,
-			Doc: "some value of the group that is not NULL: always the smallest",
+			Doc: "any non-NULL value of the group; always the smallest",
 		},
 		{
 			Name: "approx_count_distinct", Aliases: []string{"approx_distinct", "ndv"},
@@ -41,21 +41,19 @@ func definitions() []Definition {
 			Name: "arg_max", Aliases: []string{"max_by", "argmax"},
 			Args: "x, y", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveArgMinMax, state: newArgMinMax,
-			Doc: "value of x in the row with the largest y, the smallest x of several; rows with a NULL in either " +
-				"are left out",
+			Doc: "value of x in the row with the largest y (smallest x on ties); ignores rows where either is NULL",
 		},
 		{
 			Name: "arg_min", Aliases: []string{"min_by", "argmin"},
 			Args: "x, y", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveArgMinMax, state: newArgMinMax,
-			Doc: "value of x in the row with the smallest y, the smallest x of several; rows with a NULL in either " +
-				"are left out",
+			Doc: "value of x in the row with the smallest y (smallest x on ties); ignores rows where either is NULL",
 		},
 		{
 			Name: "avg", Aliases: []string{"mean"},
 			Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true,
 			resolve: resolveAvg, state: newAvg,
-			Doc: "mean; of integers and decimals a DECIMAL with four more digits",
+			Doc: "mean; for integers and decimals, a DECIMAL with four more fraction digits",
 		},
 		{
 			Name: "bit_and", Args: "x", MinArgs: 1, MaxArgs: 1,
@@ -96,12 +94,12 @@ func definitions() []Definition {
 			Name: "group_concat", Aliases: []string{"string_agg", "listagg"},
 			Args: "x", MinArgs: 1, MaxArgs: -1, Distinct: true,
 			resolve: resolveConcat, state: newConcat,
-			Doc: "values joined by a separator; an error past 1 MiB, never a cut",
+			Doc: "values joined by a separator; fails above 1 MiB rather than truncating",
 		},
 		{
 			Name: "histogram", Args: "x", MinArgs: 1, MaxArgs: 1,
 			resolve: resolveHistogram, state: newFrequencies,
-			Doc: "how often each value comes, as a JSON object in the order of the values",
+			Doc: "count of each value, as a JSON object ordered by value",
 		},
 		{
 			Name: "kurtosis", Args: "x", MinArgs: 1, MaxArgs: 1,
@@ -126,7 +124,7 @@ func definitions() []Definition {
 		{
 			Name: "mode", Args: "x", MinArgs: 1, MaxArgs: 1,
 			resolve: resolveSame, state: newFrequencies,
-			Doc: "value that comes most often, the smallest of several",
+			Doc: "most frequent value; the smallest on ties",
 		},
 		{
 			Name:     "percentile_cont",
@@ -144,37 +142,37 @@ func definitions() []Definition {
 			Name: "percentile_disc", Aliases: []string{"quantile_disc"},
 			Args: "x, fraction", MinArgs: 1, MaxArgs: 1, Params: 1, Distinct: true,
 			resolve: resolvePercentile, state: newQuantile,
-			Doc: "exact percentile: the first value whose cumulative share reaches the fraction",
+			Doc: "exact percentile: the first value whose cumulative distribution reaches the fraction",
 		},
 		{
 			Name: "regr_avgx", Args: "y, x", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveProducts, state: newProducts,
-			Doc: "mean of x over the rows with both",
+			Doc: "mean of x over the rows where neither is NULL",
 		},
 		{
 			Name: "regr_avgy", Args: "y, x", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveProducts, state: newProducts,
-			Doc: "mean of y over the rows with both",
+			Doc: "mean of y over the rows where neither is NULL",
 		},
 		{
 			Name: "regr_count", Args: "y, x", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveProducts, state: newProducts,
-			Doc: "number of rows with both",
+			Doc: "number of rows where neither is NULL",
 		},
 		{
 			Name: "regr_intercept", Args: "y, x", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveProducts, state: newProducts,
-			Doc: "where the line through the points (x, y) with the least squares meets x = 0",
+			Doc: "y-intercept of the least-squares line through the points (x, y)",
 		},
 		{
 			Name: "regr_r2", Args: "y, x", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveProducts, state: newProducts,
-			Doc: "share of the variance of y that the line explains",
+			Doc: "fraction of the variance of y that the least-squares line explains",
 		},
 		{
 			Name: "regr_slope", Args: "y, x", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveProducts, state: newProducts,
-			Doc: "slope of the line through the points (x, y) with the least squares",
+			Doc: "slope of the least-squares line through the points (x, y)",
 		},
 		{
 			Name: "regr_sxx", Args: "y, x", MinArgs: 2, MaxArgs: 2,

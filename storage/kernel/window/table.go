@@ -19,12 +19,12 @@ func Functions() []Definition {
 		{
 			Name:      "cume_dist",
 			Signature: "CUME_DIST() OVER w",
-			Doc:       "share of the partition's rows that are not after this one or its peers",
+			Doc:       "fraction of the partition's rows up to and including this row and its peers",
 		},
 		{
 			Name:      "dense_rank",
 			Signature: "DENSE_RANK() OVER w",
-			Doc:       "number of the row's group of peers in its partition, from 1",
+			Doc:       "rank of the row in its partition, from 1, without gaps after ties",
 		},
 		{
 			Name:      "first_value",
@@ -37,11 +37,10 @@ func Functions() []Definition {
 		{
 			Name:      "lag",
 			Signature: "LAG(x [, n [, default]]) [IGNORE NULLS] OVER w",
-			Doc: "x of the row n before this one, 1 when n is left out; the default, or NULL, where " +
-				"there is none",
-			Values: 1,
-			Number: true,
-			Nulls:  true,
+			Doc:       "x from n rows earlier (1 if omitted); the default, or NULL, if there is no such row",
+			Values:    1,
+			Number:    true,
+			Nulls:     true,
 		},
 		{
 			Name:      "last_value",
@@ -54,7 +53,7 @@ func Functions() []Definition {
 		{
 			Name:      "lead",
 			Signature: "LEAD(x [, n [, default]]) [IGNORE NULLS] OVER w",
-			Doc:       "x of the row n after this one, 1 when n is left out; the default, or NULL, where there is none",
+			Doc:       "x from n rows later (1 if omitted); the default, or NULL, if there is no such row",
 			Values:    1,
 			Number:    true,
 			Nulls:     true,
@@ -62,7 +61,7 @@ func Functions() []Definition {
 		{
 			Name:      "nth_value",
 			Signature: "NTH_VALUE(x, n) [FROM LAST] [IGNORE NULLS] OVER w",
-			Doc:       "x of the n-th row of the frame, with FROM LAST from its end; NULL where it has fewer",
+			Doc:       "x of the n-th row of the frame, from its end with FROM LAST; NULL if there is none",
 			Values:    1,
 			Number:    true,
 			Framed:    true,
@@ -71,7 +70,7 @@ func Functions() []Definition {
 		{
 			Name:      "ntile",
 			Signature: "NTILE(n) OVER w",
-			Doc:       "number from 1 to n of the row's bucket, the partition cut into n buckets as even as can be",
+			Doc:       "the row's bucket, 1 to n, when the partition is divided as evenly as possible",
 			Number:    true,
 		},
 		{
@@ -82,7 +81,7 @@ func Functions() []Definition {
 		{
 			Name:      "rank",
 			Signature: "RANK() OVER w",
-			Doc:       "one more than the partition's rows before this one and its peers",
+			Doc:       "rank of the row in its partition, from 1, with gaps after ties",
 		},
 		{Name: "row_number", Signature: "ROW_NUMBER() OVER w", Doc: "number of the row in its partition, from 1"},
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestAudit finds books that do not add up.
+// TestAudit detects counts that do not add up.
 func TestAudit(t *testing.T) {
 	r := newRig(t, 0)
 	rec, err := r.load("t", "a,b\n1,x\n2\n3,y\n", lenient)

@@ -8,7 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 )
 
-// dataDir is the folder of real lab files: ASSAY_DATA, or ../shared/data beside the repository.
+// dataDir returns the directory of real lab files: ASSAY_DATA, or ../shared/data next to the repository.
 func dataDir(t testing.TB) string {
 	dir := os.Getenv("ASSAY_DATA")
 	if dir == "" {

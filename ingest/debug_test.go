@@ -80,7 +80,7 @@ func TestDebugChangesNothing(t *testing.T) {
 	}
 }
 
-// pollute breaks some lines of a text, each in its own way.
+// pollute corrupts some lines of a text, each differently.
 func pollute(text string) string {
 	lines := strings.SplitAfter(text, "\n")
 	for i := 20; i < len(lines)-1; i += 97 {

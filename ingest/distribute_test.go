@@ -25,23 +25,23 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// crew is other nodes with stores of their own.
-type crew struct {
+// fakeWorkers simulates other nodes, each with its own store.
+type fakeWorkers struct {
 	nodes   map[string]*rig
-	parts   atomic.Int64 // that came back whole
+	parts   atomic.Int64 // complete responses
 	helping sync.WaitGroup
 	spoil   func(node string, answer io.ReadCloser) (io.ReadCloser, error)
 }
 
-func newCrew(t *testing.T, names ...string) *crew {
-	c := &crew{nodes: map[string]*rig{}}
+func newCrew(t *testing.T, names ...string) *fakeWorkers {
+	c := &fakeWorkers{nodes: map[string]*rig{}}
 	for _, n := range names {
 		c.nodes[n] = newRig(t, 0)
 	}
 	return c
 }
 
-func (c *crew) Ready() (names []string) {
+func (c *fakeWorkers) Ready() (names []string) {
 	for n := range c.nodes {
 		names = append(names, n)
 	}
@@ -49,11 +49,11 @@ func (c *crew) Ready() (names []string) {
 	return names
 }
 
-func (c *crew) Help(ctx context.Context, node string, work io.ReadCloser) (io.ReadCloser, error) {
+func (c *fakeWorkers) Convert(ctx context.Context, node string, work io.ReadCloser) (io.ReadCloser, error) {
 	from, to := io.Pipe()
 	context.AfterFunc(ctx, func() { work.Close(); from.CloseWithError(ctx.Err()) })
 	c.helping.Go(func() {
-		err := c.nodes[node].loader.Help(ctx, work, to)
+		err := c.nodes[node].loader.ConvertRun(ctx, work, to)
 		if err == nil {
 			c.parts.Add(1)
 		}
@@ -65,8 +65,8 @@ func (c *crew) Help(ctx context.Context, node string, work io.ReadCloser) (io.Re
 	return from, nil
 }
 
-// sharing makes a rig's loader give all it may to a crew.
-func (r *rig) sharing(c *crew, change ...func(*ingest.Config)) {
+// distributing makes a rig's loader offload as much as possible.
+func (r *rig) distributing(c *fakeWorkers, change ...func(*ingest.Config)) {
 	r.with(func(cfg *ingest.Config) {
 		cfg.Copies, cfg.Helpers, cfg.ShareFrom, cfg.RunBytes = newNeighbours(2, 2), c, 100_000, 400_000
 		for _, f := range change {
@@ -77,8 +77,8 @@ func (r *rig) sharing(c *crew, change ...func(*ingest.Config)) {
 
 var wardColumns = []string{"ward VARCHAR", "day DATE", "value BIGINT", "note VARCHAR"}
 
-// wards is a file with all that makes cuts hard: quoted line ends, rejects of every kind, blank lines, umlauts, broken
-// quotes.
+// wards returns a file that is hard to split: it has quoted line breaks, all kinds of rejects, blank lines, umlauts and
+// broken quotes.
 func wards(rows int, end string) string {
 	r := rand.New(rand.NewPCG(3, 5))
 	var b strings.Builder
@@ -109,8 +109,8 @@ func wards(rows int, end string) string {
 	return b.String()
 }
 
-// telling is what a receipt says that does not depend on who did the work.
-func telling(r *ingest.Receipt) ingest.Receipt {
+// The part of a receipt that must not depend on which node did the work.
+func outcomeOf(r *ingest.Receipt) ingest.Receipt {
 	out := *r
 	out.DeliveryID, out.Segments, out.LoadedAt, out.CatalogIndex = schema.ID{}, nil, time.Time{}, 0
 	return out
@@ -124,10 +124,10 @@ func (r *rig) sorted(table string) (rows []string) {
 	return rows
 }
 
-// Equal holds a load that was shared against one that was not.
+// Compares a distributed load with a local one.
 func (r *rig) sameAs(alone *rig, table string, got, want *ingest.Receipt) {
 	r.t.Helper()
-	if a, b := telling(got), telling(want); !reflect.DeepEqual(a, b) {
+	if a, b := outcomeOf(got), outcomeOf(want); !reflect.DeepEqual(a, b) {
 		r.t.Errorf("the receipts differ:\n%+v\n%+v", a, b)
 	}
 	if a, b := r.rejects(got.DeliveryID, reject.NDJSON), alone.rejects(want.DeliveryID, reject.NDJSON); a != b {
@@ -138,8 +138,8 @@ func (r *rig) sameAs(alone *rig, table string, got, want *ingest.Receipt) {
 	}
 }
 
-// leavesNothing looks for files that helpers should have deleted.
-func (c *crew) leavesNothing(t *testing.T) {
+// leavesNothing checks that the workers deleted their files.
+func (c *fakeWorkers) leavesNothing(t *testing.T) {
 	t.Helper()
 	for name, n := range c.nodes {
 		err := filepath.WalkDir(n.dir, func(path string, d os.DirEntry, err error) error {
@@ -154,7 +154,7 @@ func (c *crew) leavesNothing(t *testing.T) {
 	}
 }
 
-func TestASharedLoadIsTheSame(t *testing.T) {
+func TestDistributedLoadEqualsLocal(t *testing.T) {
 	rows := 60_000
 	if testing.Short() {
 		rows = 20_000
@@ -171,8 +171,8 @@ func TestASharedLoadIsTheSame(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			alone, r, others := newRig(t, 0), newRig(t, 0), newCrew(t, "b", "c")
-			// some parts, though one node may get all
-			r.sharing(others, func(cfg *ingest.Config) { cfg.RunBytes = int64(5 * rows) })
+			// several runs, though one node may get them all
+			r.distributing(others, func(cfg *ingest.Config) { cfg.RunBytes = int64(5 * rows) })
 			text := wards(rows, c.end)
 			for _, one := range []*rig{alone, r} {
 				one.create("wards", wardColumns, c.partition, c.sort)
@@ -200,9 +200,8 @@ func TestASharedLoadIsTheSame(t *testing.T) {
 	}
 }
 
-// TestTypesOfASharedLoad infers tables from files of which some is seen by other nodes only. The cells that decide
-// stand late.
-func TestTypesOfASharedLoad(t *testing.T) {
+// The cells that decide the types come late, so only workers see them.
+func TestTypesOfDistributedLoad(t *testing.T) {
 	rows := 20_000
 	if testing.Short() {
 		rows = 6000
@@ -229,7 +228,7 @@ func TestTypesOfASharedLoad(t *testing.T) {
 						return &cut{a, 5000, io.EOF}, nil
 					}
 				}
-				r.sharing(others)
+				r.distributing(others)
 				r.sameAs(alone, "fresh", r.mustLoad("fresh", text, lenient), alone.mustLoad("fresh", text, lenient))
 				if more := late("W1,2025-01-01,0.125,x\n"); !broken {
 					r.sameAs(alone, "fresh", r.mustLoad("fresh", more, lenient, slot("s", "p")),
@@ -240,7 +239,7 @@ func TestTypesOfASharedLoad(t *testing.T) {
 	}
 }
 
-// cut ends a reader early, with an error or as if that were all.
+// cut truncates a reader, with an error or a clean EOF.
 type cut struct {
 	io.ReadCloser
 	left int
@@ -271,7 +270,7 @@ func (f *flipped) Read(b []byte) (int, error) {
 	return n, err
 }
 
-func TestHelpersThatFail(t *testing.T) {
+func TestFailingWorkers(t *testing.T) {
 	text := wards(15_000, "\n")
 	alone := newRig(t, 0)
 	alone.create("wards", wardColumns, nil, []string{"ward"})
@@ -293,20 +292,20 @@ func TestHelpersThatFail(t *testing.T) {
 				}
 				return a, nil
 			}
-			r.sharing(others)
+			r.distributing(others)
 			r.create("wards", wardColumns, nil, []string{"ward"})
 			r.sameAs(alone, "wards", r.mustLoad("wards", text, lenient), want)
 		})
 	}
 }
 
-// TestASilentHelper has its share done by the node that took the upload.
-func TestASilentHelper(t *testing.T) {
+// The run of a worker without heartbeats is converted locally.
+func TestSilentWorker(t *testing.T) {
 	text := wards(5_000, "\n")
 	synctest.Test(t, func(t *testing.T) {
 		r, others := newRig(t, 0), newCrew(t, "b")
 		others.spoil = func(_ string, a io.ReadCloser) (io.ReadCloser, error) { return a, nil }
-		r.sharing(others, func(c *ingest.Config) { c.Helpers = mute{others} })
+		r.distributing(others, func(c *ingest.Config) { c.Helpers = mute{others} })
 		r.create("wards", wardColumns, nil, nil)
 		if got := r.mustLoad("wards", text, lenient); got.RecordsIn != got.Accepted+got.Rejected ||
 			got.RecordsIn < 5000 {
@@ -315,17 +314,17 @@ func TestASilentHelper(t *testing.T) {
 	})
 }
 
-type mute struct{ *crew }
+type mute struct{ *fakeWorkers }
 
-func (mute) Help(ctx context.Context, _ string, _ io.ReadCloser) (io.ReadCloser, error) {
+func (mute) Convert(ctx context.Context, _ string, _ io.ReadCloser) (io.ReadCloser, error) {
 	<-ctx.Done()
 	return nil, ctx.Err()
 }
 
-// TestCancelWhileShared leaves nothing behind, here or there.
-func TestCancelWhileShared(t *testing.T) {
+// Cancellation leaves no files on any node.
+func TestCancelWhileDistributed(t *testing.T) {
 	r, others := newRig(t, 0), newCrew(t, "b", "c")
-	r.sharing(others)
+	r.distributing(others)
 	r.create("wards", wardColumns, nil, []string{"ward"})
 	ctx, cancel := context.WithCancel(t.Context())
 	text := wards(15_000, "\n")

@@ -9,10 +9,10 @@ import (
 	"github.com/assaydb/assay/ingest"
 )
 
-// TestReceiptGolden reads a receipt file with every field and writes it back. Receipts are answered for as long as
-// their delivery is in force, so a field may be added and none may be renamed or change its form.
+// TestReceiptGolden round-trips a receipt file with every field. Receipts are served for as long as their delivery is
+// live, so fields may be added but never renamed or changed.
 func TestReceiptGolden(t *testing.T) {
-	old, err := os.ReadFile("testdata/receipt-v1.json") // of before preambles, ledgers and amendments
+	old, err := os.ReadFile("testdata/receipt-v1.json") // predates preambles, ledgers and amendments
 	if err != nil {
 		t.Fatal(err)
 	}

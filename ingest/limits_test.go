@@ -14,9 +14,9 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestLimitsAreToldByName breaks each limit of a load: the reject or the error names the limit, its value and how to
+// TestErrorsNameTheLimit breaks each limit of a load: the reject or the error names the limit, its value and how to
 // raise it.
-func TestLimitsAreToldByName(t *testing.T) {
+func TestErrorsNameTheLimit(t *testing.T) {
 	r := newRig(t, 0)
 	var err error
 	r.loader, err = ingest.New(ingest.Config{
@@ -48,7 +48,7 @@ func TestLimitsAreToldByName(t *testing.T) {
 	_, err = r.load("wide", "a,b,c,d,e\n1,2,3,4,5\n")
 	told(t, err, "too-many-columns", "at most 4 are allowed (max-columns)", "--max-columns")
 	if testing.Short() {
-		return // what follows sends 180 MB
+		return // the rest of the test sends 180 MB
 	}
 
 	_, err = r.load("big",

@@ -167,7 +167,7 @@ func TestRejects(t *testing.T) {
 	}
 }
 
-// TestFirstRejectsStay has so much follow a rejected record that the memory in which it was read is used for others.
+// A quoted reject survives the reuse of its chunk's memory.
 func TestFirstRejectsStay(t *testing.T) {
 	r := newRig(t, 0)
 	r.create("labs", []string{"id BIGINT", "note VARCHAR"}, nil, nil)
@@ -334,8 +334,7 @@ func TestRefusedRequests(t *testing.T) {
 	}
 }
 
-// TestLinesBehindABrokenQuoteCount: a quote that is closed a thousand lines on makes one record of them, but the limit
-// on rejects counts lines, each of which may be a row of the sender's.
+// A quote that closes a thousand lines later makes one record, but the reject limit counts every line.
 func TestLinesBehindABrokenQuoteCount(t *testing.T) {
 	r := newRig(t, 0)
 	file := "a,b\n" + strings.Repeat("1,x\n", 9000) + "2,\"y\n" + strings.Repeat("3,z\n", 999) + "4,\"w\n"

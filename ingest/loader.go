@@ -136,7 +136,7 @@ func (l *Loader) distribution() distribute.Config {
 	}
 }
 
-// Help converts part of another node's upload. See distribute.Worker.Serve.
-func (l *Loader) Help(ctx context.Context, request io.ReadCloser, response io.Writer) error {
+// ConvertRun converts part of another node's upload. See distribute.Worker.Serve.
+func (l *Loader) ConvertRun(ctx context.Context, request io.ReadCloser, response io.Writer) error {
 	return classify(ctx, l.worker.Serve(ctx, request, response))
 }

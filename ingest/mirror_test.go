@@ -10,26 +10,26 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// tape is a mirror that notes what it was asked, and fails when told to.
-type tape struct {
+// fakeMirror records its calls and fails on demand.
+type fakeMirror struct {
 	staged []*storage.Sealed
 	waited []uint64
 	err    error
 }
 
-func (t *tape) Stage(_ context.Context, s *storage.Sealed) error {
+func (t *fakeMirror) Stage(_ context.Context, s *storage.Sealed) error {
 	t.staged = append(t.staged, s)
 	return nil
 }
 
-func (t *tape) WaitIndex(_ context.Context, index uint64) error {
+func (t *fakeMirror) WaitIndex(_ context.Context, index uint64) error {
 	t.waited = append(t.waited, index)
 	return t.err
 }
 
 func TestAckMirror(t *testing.T) {
 	r := newRig(t, 0)
-	m := &tape{err: errors.New("silence")}
+	m := &fakeMirror{err: errors.New("silence")}
 	var err error
 	if r.loader, err = ingest.New(ingest.Config{
 		Store: r.store, Catalog: r.log, Mirror: m, TempDir: t.TempDir(),

@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// objects are files of JSON Lines, and what a load into a new table makes of each; see dirty.
+// objects lists JSON Lines files and the expected result of loading each into a new table.
 var objects = []struct {
 	name, in    string
 	table, rows string
@@ -229,7 +229,7 @@ func TestObjectsEvolve(t *testing.T) {
 		t.Errorf("sent again with its format declared: %+v", again)
 	}
 
-	r.mustLoad("t", "a,b\n3,z\n", slot("s", "3")) // CSV beside it
+	r.mustLoad("t", "a,b\n3,z\n", slot("s", "3")) // CSV into the same table
 	if n := len(r.rows("t")); n != 4 {
 		t.Errorf("%d rows", n)
 	}
@@ -268,7 +268,6 @@ func TestObjectsComeBack(t *testing.T) {
 	}
 }
 
-// TestSniffObjects looks at JSON Lines without a server.
 func TestSniffObjects(t *testing.T) {
 	s, err := ingest.Sniff(context.Background(), strings.NewReader(`{"a":1,"b":"x"}`+"\n"+`{"a":2.5}`+"\n"+`{"a":`),
 		ingest.Options{})

@@ -51,7 +51,7 @@ func results(n int) []result {
 	return rows
 }
 
-// parquetFile writes rows, so many to a row group.
+// parquetFile writes rows in row groups of the given size.
 func parquetFile[T any](t testing.TB, rows []T, group int) string {
 	t.Helper()
 	var out bytes.Buffer
@@ -74,7 +74,7 @@ func parquetFile[T any](t testing.TB, rows []T, group int) string {
 const resultTable = "id BIGINT, code VARCHAR, value DECIMAL(18,2), score DOUBLE, day DATE, at TIMESTAMP, ok BOOLEAN, " +
 	"comment VARCHAR"
 
-// TestParquet loads a file into a new table: its schema gives the types, and its values are there exactly.
+// A new table takes its types from the Parquet schema and stores the values exactly.
 func TestParquet(t *testing.T) {
 	r := newRig(t, 0)
 	in := parquetFile(t, results(20_000), 7000)
@@ -162,7 +162,7 @@ func TestParquetIntoATable(t *testing.T) {
 	}
 }
 
-// TestParquetRefusals names what cannot be loaded.
+// Refusals name their cause.
 func TestParquetRefusals(t *testing.T) {
 	type nested struct {
 		ID   int64   `parquet:"id"`
@@ -222,7 +222,7 @@ func TestParquetByMapping(t *testing.T) {
 	}
 }
 
-// TestParquetDoubles brings every DOUBLE through its text.
+// Every DOUBLE survives the round trip through text.
 func TestParquetDoubles(t *testing.T) {
 	type row struct {
 		V float64 `parquet:"v"`
@@ -264,8 +264,7 @@ func sameDouble(text string, want float64) bool {
 		strings.EqualFold(text, "NaN") && math.IsNaN(want) || got == want
 }
 
-// TestParquetHalfCharacters: cells with half a character each are no text, though their bytes one behind the other
-// would be.
+// Cells holding half a character each are invalid, even if their concatenation is valid UTF-8.
 func TestParquetHalfCharacters(t *testing.T) {
 	type row struct {
 		A string `parquet:"a"`
@@ -279,8 +278,7 @@ func TestParquetHalfCharacters(t *testing.T) {
 	}
 }
 
-// TestOwnSegmentsAsSources loads a segment of ours as somebody else's file: the column that every table has is left
-// out.
+// Loading one of our own segments ignores its virtual column.
 func TestOwnSegmentsAsSources(t *testing.T) {
 	r := newRig(t, 0)
 	r.mustLoad("t", "a,b\n1,x\n2,y\n")
@@ -306,7 +304,6 @@ func TestOwnSegmentsAsSources(t *testing.T) {
 	}
 }
 
-// TestSniffParquet looks at a file without a server.
 func TestSniffParquet(t *testing.T) {
 	s, err := ingest.Sniff(context.Background(), strings.NewReader(parquetFile(t, results(50), 50)), ingest.Options{})
 	if err != nil {
@@ -319,7 +316,7 @@ func TestSniffParquet(t *testing.T) {
 	}
 }
 
-// TestDamagedParquet bends files at random: they load in balance, or are refused; nothing else.
+// A randomly corrupted file is either refused or loaded with balanced counts.
 func TestDamagedParquet(t *testing.T) {
 	n := 1500
 	if testing.Short() {

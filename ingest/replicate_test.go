@@ -15,7 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// neighbours are other nodes that note what they were given.
+// neighbours simulates other nodes and records what they receive.
 type neighbours struct {
 	others, wanted int
 	mu             sync.Mutex
@@ -63,8 +63,7 @@ func (r *rig) with(change func(*ingest.Config)) {
 	}
 }
 
-// TestEveryFileIsOnTwoNodesBeforeTheCommit looks at the moment of the commit, for a declared table, a new one, and one
-// whose rows pass through unsorted.
+// Checks the moment of the commit for a declared, a new and an unsorted table.
 func TestEveryFileIsOnTwoNodesBeforeTheCommit(t *testing.T) {
 	r := newRig(t, 0)
 	n := newNeighbours(2, 2)
@@ -126,7 +125,7 @@ func TestAcks(t *testing.T) {
 		"mirror":                         {others: 2, wanted: 2, ack: ingest.AckMirror, mirror: true, mirrored: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, n, m := newRig(t, 0), newNeighbours(c.others, c.wanted), &tape{}
+			r, n, m := newRig(t, 0), newNeighbours(c.others, c.wanted), &fakeMirror{}
 			n.err = c.err
 			r.with(func(cfg *ingest.Config) {
 				if cfg.Copies = n; c.mirror {

@@ -22,7 +22,7 @@ type log struct {
 	mu     sync.Mutex
 	m      *catalog.Machine
 	before func(catalog.Command) // called before a command is applied, outside the lock
-	after  func() error          // replaces the reply when it gives an error
+	after  func() error          // an error from it replaces the response
 }
 
 func (l *log) Snapshot() *catalog.Snapshot { return l.m.Snapshot() }
@@ -42,7 +42,7 @@ func (l *log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, e
 	return res, err
 }
 
-// rig is a loader over a real store in a temporary folder.
+// rig is a loader over a real store in a temporary directory.
 type rig struct {
 	t      testing.TB
 	dir    string

@@ -14,7 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 )
 
-// labLines gives n bytes or a little more of lab results as CSV, without holding them.
+// labLines streams at least n bytes of lab results as CSV.
 type labLines struct {
 	left int64
 	r    *rand.Rand
@@ -73,7 +73,7 @@ func peakRSS() string {
 	return "unknown"
 }
 
-// cpuSeconds is the processor time of this process so far: on a machine that others use it says more than the wall.
+// cpuSeconds returns the process's CPU time, which is steadier than wall time on a shared machine.
 func cpuSeconds() float64 {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 )
 
-// wideLines gives a header of many columns and rows of them, without holding them.
+// wideLines streams a header and rows with many columns.
 type wideLines struct {
 	columns, rows, row int
 	cell               func(row, column int) string
@@ -41,8 +41,7 @@ func (w *wideLines) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// livePeak runs f and returns the most memory that was in use meanwhile, collected as often as can be, beyond what was
-// before.
+// livePeak returns the peak growth of the live heap while f runs, collecting as often as possible.
 func livePeak(f func()) (peak int64) {
 	runtime.GC()
 	var m runtime.MemStats
@@ -71,13 +70,11 @@ func livePeak(f func()) (peak int64) {
 	return peak
 }
 
-// widePeak bounds the memory in use during an upload of ten thousand columns; it grows neither with its rows nor with
-// what is in its cells. What was allocated while the collector ran counts as well, so the bound is half as much again
-// as what is seen.
+// widePeak bounds the memory of an upload with ten thousand columns, whatever its rows. It has a 50% margin for
+// allocations made during a collection.
 const widePeak = 176 << 20
 
-// TestWideUploadsStayWithinMemory loads files of as many columns as there may be, with distinct numbers, with texts,
-// and mostly empty.
+// Loads maximally wide files of distinct numbers, of texts and of mostly empty cells.
 func TestWideUploadsStayWithinMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("what memory is in use says nothing under the race detector")

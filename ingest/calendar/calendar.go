@@ -1,6 +1,6 @@
-// Package calendar reads the names of periods that deliveries cover: years, quarters, months, weeks (ISO 8601) and days.
+// Package calendar parses the periods that deliveries cover: years, quarters, months, ISO 8601 weeks and days.
 //
-// A Period is a value; its text is always the one of its own form: 2025, 2025-Q1, 2025-01, 2025-W05, 2025-01-31.
+// A Period has many spellings, but one canonical name: 2025, 2025-Q1, 2025-01, 2025-W05 or 2025-01-31.
 package calendar
 
 import (
@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Unit is how long a period is.
+// Unit is the length of a period.
 type Unit string
 
 // The units.
@@ -42,6 +42,7 @@ func Parse(text string) (Period, bool) {
 		}
 		return p, p.String() == text // 2025-Q7 would be another quarter's
 	}
+
 	for _, f := range []struct {
 		unit   Unit
 		layout string
@@ -53,14 +54,14 @@ func Parse(text string) (Period, bool) {
 	return Period{}, false
 }
 
-// weekStart is the Monday of an ISO week: the first week is the one with January the 4th.
+// weekStart returns the Monday of an ISO week. Week 1 contains January 4.
 func weekStart(year, week int) time.Time {
 	fourth := time.Date(year, time.January, 4, 0, 0, 0, 0, time.UTC)
 	monday := fourth.AddDate(0, 0, -(int(fourth.Weekday())+6)%7)
 	return monday.AddDate(0, 0, 7*(week-1))
 }
 
-// String returns the period's name.
+// String returns the canonical name.
 func (p Period) String() string {
 	switch p.unit {
 	case Year:
@@ -76,16 +77,16 @@ func (p Period) String() string {
 	return p.first.Format(time.DateOnly)
 }
 
-// Unit returns how long the period is.
+// Unit returns the period's length.
 func (p Period) Unit() Unit { return p.unit }
 
-// First returns its first day, and End the first one behind it.
+// First returns the period's first day.
 func (p Period) First() time.Time { return p.first }
 
-// End returns the first day behind the period.
+// End returns the first day after the period.
 func (p Period) End() time.Time { return p.Add(1).first }
 
-// Add returns the period n later, or earlier.
+// Add returns the period n units later. n may be negative.
 func (p Period) Add(n int) Period {
 	switch p.unit {
 	case Year:
@@ -100,7 +101,7 @@ func (p Period) Add(n int) Period {
 	return Period{p.unit, p.first.AddDate(0, 0, n)}
 }
 
-// Containing returns the period of a unit that a time lies in.
+// Containing returns the period of the given unit that contains a time.
 func Containing(at time.Time, unit Unit) Period {
 	y, m, d := at.UTC().Date()
 	day := time.Date(y, m, d, 0, 0, 0, 0, time.UTC)

@@ -17,14 +17,18 @@ func TestPeriods(t *testing.T) {
 		{"2020-W53", "2020-W52", "2021-W01", "2021-01-04"},
 	} {
 		p, ok := calendar.Parse(c.text)
-		if !ok || p.String() != c.text || p.Add(-1).String() != c.before || p.Add(1).String() != c.next || p.End().Format(time.DateOnly) != c.end {
+		if !ok || p.String() != c.text || p.Add(-1).String() != c.before || p.Add(1).String() != c.next ||
+			p.End().Format(time.DateOnly) != c.end {
 			t.Errorf("%s: %v %s, %s before, %s next, ends %s", c.text, ok, p, p.Add(-1), p.Add(1), p.End())
 		}
 		if in := calendar.Containing(p.End().Add(-time.Second), p.Unit()); in != p {
 			t.Errorf("the last second of %s lies in %s", p, in)
 		}
 	}
-	for _, text := range []string{"", "jan", "2025-13", "2025-1", "2025-Q5", "2025-Q0", "2025-W54", "2021-W53", "2025-02-30", "2025-01 ", "2025-Q1x"} {
+	for _, text := range []string{
+		"", "jan", "2025-13", "2025-1", "2025-Q5", "2025-Q0", "2025-W54", "2021-W53", "2025-02-30",
+		"2025-01 ", "2025-Q1x",
+	} {
 		if p, ok := calendar.Parse(text); ok {
 			t.Errorf("%q is read as %s", text, p)
 		}

@@ -1,5 +1,5 @@
-// Package coverage says which deliveries are expected and which are there.
+// Package coverage compares the deliveries that a table expects with the ones it has.
 //
-// An Expectation belongs to a table and is kept in the catalog as a document: who delivers, which periods, and by when. Report compares
-// it with the deliveries of a snapshot, slot by slot. Everything is a function of its arguments; no goroutines.
+// An Expectation, stored as a catalog document, lists sources, periods and a deadline. Report checks it against a
+// snapshot, slot by slot. All functions are pure.
 package coverage

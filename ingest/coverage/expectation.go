@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Kind is the kind of the catalog's document that keeps an Expectation.
+// Kind is the kind of catalog document that stores an Expectation.
 const Kind = "expectations"
 
 // Limits of an Expectation.
@@ -19,21 +19,21 @@ const (
 	MaxDueDay  = 3660
 )
 
-// Expectation says what a table should get.
+// Expectation describes the deliveries that a table should receive.
 type Expectation struct {
 	Sources []string `json:"sources"`
 	Periods Periods  `json:"periods"`
-	// DueDay counts the days after a period's end: 10 for the tenth day of the next month. A delivery that comes later is late.
+	// DueDay is the deadline in days after a period's end: 10 means the tenth of the next month.
 	DueDay int `json:"due_day"`
 }
 
-// Periods is a run of periods. Without To it goes on to the newest period that has ended.
+// Periods is a range of periods. Without To it extends to the latest complete period.
 type Periods struct {
 	From string `json:"from"`
 	To   string `json:"to,omitempty"`
 }
 
-// Parse reads an Expectation as JSON, strictly read before, and checks it.
+// Parse decodes and validates a stored Expectation.
 func Parse(body string) (*Expectation, error) {
 	e := &Expectation{}
 	if err := json.Unmarshal([]byte(body), e); err != nil {
@@ -42,7 +42,7 @@ func Parse(body string) (*Expectation, error) {
 	return e, e.Check()
 }
 
-// Body is the JSON that Parse reads.
+// Body is the inverse of Parse.
 func (e *Expectation) Body() string {
 	text, err := json.Marshal(e)
 	if err != nil {
@@ -51,42 +51,47 @@ func (e *Expectation) Body() string {
 	return string(text)
 }
 
-// Check brings the sources into order and refuses what cannot be meant.
+// Check sorts the sources and validates the expectation.
 func (e *Expectation) Check() error {
 	bad := func(format string, args ...any) error {
 		return errs.New(errs.Meaning, "bad-expectations", format, args...)
 	}
 	if len(e.Sources) == 0 || len(e.Sources) > MaxSources {
-		return bad("%d sources are expected, 1 to %d can be", len(e.Sources), MaxSources)
+		return bad("the number of sources is %d; it must be 1 to %d", len(e.Sources), MaxSources)
 	}
+
 	slices.Sort(e.Sources)
 	for i, s := range e.Sources {
 		if s == "" || len(s) > 256 {
 			return bad("a source has %d bytes, 1 to 256 are allowed", len(s))
 		}
 		if i > 0 && s == e.Sources[i-1] {
-			return bad("source %q is there twice", s)
+			return bad("source %q is listed twice", s)
 		}
 	}
+
 	if e.DueDay < 1 || e.DueDay > MaxDueDay {
 		return bad("due_day=%d is not 1 to %d: it counts the days after a period's end", e.DueDay, MaxDueDay)
 	}
+
 	from, ok := calendar.Parse(e.Periods.From)
 	if !ok {
-		return bad("periods.from=%q is no period; write it like 2025, 2025-Q1, 2025-01, 2025-W05 or 2025-01-31", e.Periods.From)
+		return bad("periods.from=%q is not a period; write it like 2025, 2025-Q1, 2025-01, 2025-W05 or 2025-01-31",
+			e.Periods.From)
 	}
 	if e.Periods.To == "" {
 		return nil
 	}
+
 	to, ok := calendar.Parse(e.Periods.To)
 	if !ok || to.Unit() != from.Unit() || to.First().Before(from.First()) {
-		return bad("periods.to=%q is no %s from %s on", e.Periods.To, from.Unit(), from)
+		return bad("periods.to=%q is not a %s at or after %s", e.Periods.To, from.Unit(), from)
 	}
 	_, err := e.periods(to.End())
 	return err
 }
 
-// periods lists the periods that are expected by a time: those that have ended, or all of them where there is a last one.
+// periods lists the expected periods: the whole range if it is bounded, otherwise the periods complete by now.
 func (e *Expectation) periods(now time.Time) ([]calendar.Period, error) {
 	p, _ := calendar.Parse(e.Periods.From)
 	last, bounded := calendar.Parse(e.Periods.To)
@@ -96,12 +101,13 @@ func (e *Expectation) periods(now time.Time) ([]calendar.Period, error) {
 			return out, nil
 		}
 		if (len(out)+1)*len(e.Sources) > MaxSlots {
-			return nil, errs.New(errs.Limit, "too-many-slots", "%d sources from %s on are more than %d slots", len(e.Sources), e.Periods.From, MaxSlots).
-				WithHint("begin later, or say which period is the last")
+			return nil, errs.New(errs.Limit, "too-many-slots", "%d sources from %s on are more than %d slots",
+				len(e.Sources), e.Periods.From, MaxSlots).
+				WithHint("start later, or set periods.to")
 		}
 		out = append(out, p)
 	}
 }
 
-// due is the moment from which on a period's delivery is late.
+// due returns a period's deadline.
 func (e *Expectation) due(p calendar.Period) time.Time { return p.End().AddDate(0, 0, e.DueDay) }

@@ -13,22 +13,22 @@ import (
 
 // The states of a slot.
 const (
-	Expected = "expected" // not there, not due yet
-	Missing  = "missing"  // not there and overdue
-	Waiting  = "held"     // a delivery waits for approval, none is in force
+	Expected = "expected" // absent, but not yet due
+	Missing  = "missing"  // absent and overdue
+	Waiting  = "held"     // no live delivery, but one awaits approval
 	Loaded   = "loaded"
 )
 
-// The marks of a slot that is loaded.
+// The marks of a loaded slot.
 const (
-	Late       = "late"         // its first delivery came after it was due
-	Rejects    = "with_rejects" // records of what is in force were rejected and not amended
+	Late       = "late"         // the first delivery missed the deadline
+	Rejects    = "with_rejects" // live deliveries have uncorrected rejects
 	Superseded = "superseded"   // an earlier delivery was replaced
-	Unexpected = "unexpected"   // no expectation names it
-	Held       = "held"         // a further delivery waits for approval
+	Unexpected = "unexpected"   // not covered by the expectation
+	Held       = "held"         // another delivery awaits approval
 )
 
-// Slot is how a source's period stands.
+// Slot is the status of one source and period.
 type Slot struct {
 	Table      string      `json:"table"`
 	Source     string      `json:"source"`
@@ -36,9 +36,9 @@ type Slot struct {
 	State      string      `json:"state"`
 	Marks      []string    `json:"marks"`
 	Due        *time.Time  `json:"due_at,omitempty"`
-	Loaded     *time.Time  `json:"loaded_at,omitempty"` // when its first delivery came
+	Loaded     *time.Time  `json:"loaded_at,omitempty"` // time of the first delivery
 	Rows       int64       `json:"rows"`
-	Rejected   int64       `json:"rejected"` // of what is in force, less what amendments brought
+	Rejected   int64       `json:"rejected"` // uncorrected rejects of live deliveries
 	Deliveries []schema.ID `json:"deliveries"`
 	Superseded int         `json:"superseded"` // deliveries that were replaced
 }
@@ -46,18 +46,18 @@ type Slot struct {
 // Key orders slots: by period, then source.
 func (s *Slot) Key() string { return s.Period + "\x00" + s.Source }
 
-// Is reports whether a state or a mark is the slot's.
+// Is reports whether the slot has the given state or mark.
 func (s *Slot) Is(state string) bool { return s.State == state || slices.Contains(s.Marks, state) }
 
-// States lists what Is knows.
+// States lists all states and marks.
 func States() []string {
 	return []string{Expected, Missing, Waiting, Loaded, Late, Rejects, Superseded, Unexpected}
 }
 
 type slotName struct{ source, period string }
 
-// found is what a snapshot has of a slot.
-type found struct {
+// slotTotals sums up a slot's deliveries.
+type slotTotals struct {
 	live       []schema.ID
 	rows       int64
 	rejected   int64
@@ -66,7 +66,7 @@ type found struct {
 	held       bool
 }
 
-// Report returns every slot that is expected of a table or has a delivery, in order. A table without expectations gives the latter.
+// Report returns, in order, every slot of a table that is expected or has a delivery. e may be nil.
 func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Time) (iter.Seq[*Slot], error) {
 	var periods []calendar.Period
 	if e != nil {
@@ -75,7 +75,8 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 			return nil, err
 		}
 	}
-	have := gather(snap, t.ID)
+
+	have := totalsBySlot(snap, t.ID)
 	due := map[string]time.Time{}
 	names := make([]slotName, 0, len(have))
 	for _, p := range periods {
@@ -84,16 +85,19 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 			names = append(names, slotName{source, p.String()})
 		}
 	}
+
 	expected := len(names)
 	for name := range have {
 		if _, ok := due[name.period]; !ok || !contains(e.Sources, name.source) {
 			names = append(names, name)
 		}
 	}
-	early := map[slotName]bool{} // not among the periods that have ended, and yet no surprise
+
+	early := map[slotName]bool{} // slots with deliveries but no deadline yet
 	for _, n := range names[expected:] {
 		early[n] = true
 	}
+
 	slices.SortFunc(names, func(a, b slotName) int {
 		if c := strings.Compare(a.period, b.period); c != 0 {
 			return c
@@ -103,12 +107,12 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 	return func(yield func(*Slot) bool) {
 		for _, n := range names {
 			s := have[n].slot(t.Name, n)
-			if early[n] && !e.foresees(n) {
+			if early[n] && !e.willExpect(n) {
 				s.Marks = append(s.Marks, Unexpected)
 			}
 			if at, ok := due[n.period]; ok && !early[n] {
 				s.Due = &at
-				s.judge(now)
+				s.applyDeadline(now)
 			}
 			if !yield(s) {
 				return
@@ -122,23 +126,24 @@ func contains(sorted []string, s string) bool {
 	return ok
 }
 
-// foresees reports whether a slot is one of those to come.
-func (e *Expectation) foresees(n slotName) bool {
+// willExpect reports whether a slot will be expected in the future.
+func (e *Expectation) willExpect(n slotName) bool {
 	if e == nil {
-		return true // nothing is known of what should come
+		return true // without an expectation, nothing is unexpected
 	}
 	from, _ := calendar.Parse(e.Periods.From)
 	p, ok := calendar.Parse(n.period)
-	return ok && e.Periods.To == "" && p.Unit() == from.Unit() && !p.First().Before(from.First()) && contains(e.Sources, n.source)
+	return ok && e.Periods.To == "" && p.Unit() == from.Unit() && !p.First().Before(from.First()) &&
+		contains(e.Sources, n.source)
 }
 
-// gather looks at every delivery of a table once.
-func gather(snap *catalog.Snapshot, table uint32) map[slotName]*found {
-	have := map[slotName]*found{}
-	at := func(d *catalog.Delivery) *found {
+// totalsBySlot makes one pass over a table's deliveries.
+func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals {
+	have := map[slotName]*slotTotals{}
+	at := func(d *catalog.Delivery) *slotTotals {
 		n := slotName{d.Source, d.Period}
 		if have[n] == nil {
-			have[n] = &found{}
+			have[n] = &slotTotals{}
 		}
 		return have[n]
 	}
@@ -146,19 +151,22 @@ func gather(snap *catalog.Snapshot, table uint32) map[slotName]*found {
 		if !d.Named {
 			continue
 		}
+
 		f := at(d)
 		if f.first == 0 || d.LoadedAt < f.first {
 			f.first = d.LoadedAt
 		}
+
 		switch {
 		case d.Removed == 0:
 			f.live = append(f.live, d.ID)
 			f.rows += d.Accepted
 			f.rejected += d.Rejected - snap.Amended(d)
-		case !d.Superseded.IsZero() && !changed(snap, d):
+		case !d.Superseded.IsZero() && !rewritten(snap, d):
 			f.superseded++
 		}
 	}
+
 	for _, h := range snap.HeldOf(table) {
 		if h.Delivery.Named && !h.Rejected {
 			at(&h.Delivery).held = true
@@ -167,17 +175,25 @@ func gather(snap *catalog.Snapshot, table uint32) map[slotName]*found {
 	return have
 }
 
-// changed reports whether a statement that changed rows put another form in a delivery's place, and no file.
-func changed(snap *catalog.Snapshot, d *catalog.Delivery) bool {
+// rewritten reports whether a delivery was superseded by a statement rather than by a file.
+func rewritten(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 	next, ok := snap.Delivery(d.Superseded)
 	return ok && !next.Changed.IsZero() && len(next.Replaced) == 1 && next.Replaced[0] == d.ID
 }
 
-func (f *found) slot(table string, n slotName) *Slot {
-	s := &Slot{Table: table, Source: n.source, Period: n.period, State: Expected, Marks: []string{}, Deliveries: []schema.ID{}}
+func (f *slotTotals) slot(table string, n slotName) *Slot {
+	s := &Slot{
+		Table:      table,
+		Source:     n.source,
+		Period:     n.period,
+		State:      Expected,
+		Marks:      []string{},
+		Deliveries: []schema.ID{},
+	}
 	if f == nil {
 		return s
 	}
+
 	s.Rows, s.Rejected, s.Superseded = f.rows, f.rejected, f.superseded
 	s.Deliveries = append(s.Deliveries, f.live...)
 	switch {
@@ -191,6 +207,7 @@ func (f *found) slot(table string, n slotName) *Slot {
 	case f.held:
 		s.State = Waiting
 	}
+
 	if f.rejected > 0 {
 		s.Marks = append(s.Marks, Rejects)
 	}
@@ -200,8 +217,8 @@ func (f *found) slot(table string, n slotName) *Slot {
 	return s
 }
 
-// judge compares with what was due.
-func (s *Slot) judge(now time.Time) {
+// applyDeadline marks the slot as late or missing.
+func (s *Slot) applyDeadline(now time.Time) {
 	switch {
 	case s.Loaded != nil && s.Loaded.After(*s.Due):
 		s.Marks = append(s.Marks, Late)

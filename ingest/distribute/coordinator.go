@@ -17,9 +17,9 @@ import (
 type Workers interface {
 	// Ready lists the nodes that can accept work.
 	Ready() []string
-	// Help streams a request to a node's Worker and returns the response, which starts before the request ends.
+	// Convert streams a request to a node's Worker and returns the response, which starts before the request ends.
 	// Canceling ctx aborts both.
-	Help(ctx context.Context, node string, work io.ReadCloser) (io.ReadCloser, error)
+	Convert(ctx context.Context, node string, work io.ReadCloser) (io.ReadCloser, error)
 }
 
 // Limits on distribution.

@@ -115,7 +115,7 @@ func (c *Coordinator) runRemotely(r *run) (*result, error) {
 	defer watchdog.Stop()
 	defer func() { _ = r.reader.Close() }() // never fails
 
-	body, err := c.cfg.Workers.Help(ctx, r.node, r.reader)
+	body, err := c.cfg.Workers.Convert(ctx, r.node, r.reader)
 	if err != nil {
 		return nil, causeOf(ctx, err)
 	}

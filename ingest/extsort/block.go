@@ -10,10 +10,11 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A block is the row count, then per column one byte that says whether validity follows, the validity, and the payload: codes and
-// numbers narrowed (narrow.go), doubles and wide numbers as 8 and 16 bytes, text as end offsets and bytes. Everything is little-endian.
+// A block is a row count followed, per column, by a flag byte, the validity bytes if flagged, and the payload. Codes
+// and integers are narrowed (narrow.go), doubles take 8 bytes, wide decimals 16, and text is end offsets plus bytes.
+// Everything is little-endian.
 
-// appendBlock also returns how many of the bytes are text.
+// appendBlock encodes rows [lo, hi). It also returns the number of text bytes.
 func appendBlock(dst []byte, b *batch.Batch, lo, hi int) (out []byte, texts int) {
 	le := binary.LittleEndian
 	dst = le.AppendUint32(dst, uint32(hi-lo))
@@ -47,7 +48,7 @@ func appendBlock(dst []byte, b *batch.Batch, lo, hi int) (out []byte, texts int)
 	return dst, texts
 }
 
-// readBlock is the inverse, for bytes whose checksum was right. The vectors hold nothing of src.
+// readBlock decodes a block whose checksum has been verified. The vectors do not alias src.
 func readBlock(src []byte, types []schema.Type, dicts []*batch.Dictionary) (cols []*batch.Vector, rows int) {
 	rows = int(binary.LittleEndian.Uint32(src))
 	src = src[4:]
@@ -93,10 +94,12 @@ func readPayload(src []byte, v *batch.Vector) []byte {
 		}
 		return src[16*n:]
 	}
+
 	v.Off = make([]uint32, n+1)
 	for i := range n {
 		v.Off[i+1] = le.Uint32(src[4*i:])
 	}
+
 	src = src[4*n:]
 	v.Data = append([]byte(nil), src[:v.Off[n]]...)
 	return src[v.Off[n]:]

@@ -5,14 +5,14 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Copier copies scanned batches, which are the scan's until its next step, into memory of their own. Text stays coded where that is
-// smaller, with the entries that the batch uses.
+// Copier copies batches whose memory a scan will reuse. Dictionary-encoded text stays encoded, with only the entries in
+// use.
 type Copier struct {
 	rows  []int32
-	codes []int32 // code of the scan to code of the copy plus one
+	codes []int32 // source code to copied code plus one
 }
 
-// Batch copies the living rows. Runs and constants become flat, as sorting wants them.
+// Batch copies the selected rows, flattening runs and constants as the sort requires.
 func (c *Copier) Batch(b *batch.Batch) *batch.Batch {
 	rows := b.Sel
 	if rows == nil {
@@ -22,11 +22,12 @@ func (c *Copier) Batch(b *batch.Batch) *batch.Batch {
 		}
 		rows = c.rows
 	}
+
 	out := &batch.Batch{Len: len(rows), Cols: make([]*batch.Vector, len(b.Cols))}
 	for i, v := range b.Cols {
 		switch {
 		case v.Type.Class() == schema.ClassBytes && v.Enc == batch.Const && !v.IsNull(0):
-			out.Cols[i] = oneWord(v, len(rows))
+			out.Cols[i] = constantAsDictionary(v, len(rows))
 			continue
 		case v.Type.Class() == schema.ClassBytes && v.Enc == batch.Dict:
 			out.Cols[i] = c.coded(v, rows)
@@ -39,23 +40,31 @@ func (c *Copier) Batch(b *batch.Batch) *batch.Batch {
 	return out
 }
 
-// oneWord is a constant text as codes of a dictionary, which sorting unites with those of other batches.
-func oneWord(v *batch.Vector, rows int) *batch.Vector {
+// constantAsDictionary encodes constant text with a one-entry dictionary, which the sort can merge with others.
+func constantAsDictionary(v *batch.Vector, rows int) *batch.Vector {
 	word := batch.NewBuilder(v.Type, 1)
 	word.Bytes(v.Bytes(0))
-	return &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: rows, Codes: make([]int32, rows), Dict: &batch.Dictionary{Values: word.Finish()}}
+	return &batch.Vector{
+		Type:  v.Type,
+		Enc:   batch.Dict,
+		Len:   rows,
+		Codes: make([]int32, rows),
+		Dict:  &batch.Dictionary{Values: word.Finish()},
+	}
 }
 
 func (c *Copier) coded(v *batch.Vector, rows []int32) *batch.Vector {
 	if n := v.Dict.Values.Len; cap(c.codes) < n {
 		c.codes = make([]int32, n)
 	}
+
 	c.codes = c.codes[:v.Dict.Values.Len]
 	clear(c.codes)
 	out := &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: len(rows), Codes: make([]int32, len(rows))}
 	if v.Valid != nil {
 		out.Valid = make([]byte, len(rows))
 	}
+
 	words := batch.NewBuilder(v.Type, 0)
 	for i, r := range rows {
 		if v.Valid != nil {
@@ -70,6 +79,7 @@ func (c *Copier) coded(v *batch.Vector, rows []int32) *batch.Vector {
 		}
 		out.Codes[i] = c.codes[code] - 1
 	}
+
 	if words.Len() == 0 {
 		words.Text("")
 	}

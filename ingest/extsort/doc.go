@@ -1,9 +1,9 @@
-// Package extsort sorts batches by some of their columns in bounded memory, stably: rows with equal keys keep their order.
+// Package extsort is a stable external sort for batches.
 //
-// A Sorter keeps batches until they fill half of its memory, then orders them by radix passes over normalised keys and writes them
-// as a run: a file of narrowed, checksummed blocks of columns. Sort merges the runs and the rows still in memory. Dictionary-coded
-// columns stay coded: codes of one family mean the same in all runs, other dictionaries are united, and keys are the ranks of entries.
+// A Sorter buffers batches up to half its memory, radix-sorts them on normalized keys and spills them as a run of
+// checksummed column blocks. Sort returns an Iterator that merges the runs with the rows still in memory.
+// Dictionary-encoded columns stay encoded and are compared by the rank of their entries.
 //
-// Goroutines: one run at a time is sorted and written beside the caller, and merged batches are made ahead of it; Close ends both
-// and removes the files. Config.Serial does without. A Sorter and its Iterator belong to one goroutine.
+// One goroutine spills while the caller keeps adding, and one merges ahead of the Iterator, unless Config.Serial is
+// set. Close stops both and removes the files. Neither type is safe for concurrent use.
 package extsort

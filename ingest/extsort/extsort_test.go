@@ -15,25 +15,33 @@ import (
 	"pgregory.net/rapid"
 )
 
-var types = []schema.Type{schema.TypeInt64, schema.TypeVarchar, schema.TypeDouble, schema.DecimalType(30, 2), schema.TypeUint64, schema.TypeVarchar, schema.TypeInt64}
+var types = []schema.Type{
+	schema.TypeInt64, schema.TypeVarchar, schema.TypeDouble, schema.DecimalType(30, 2), schema.TypeUint64,
+	schema.TypeVarchar, schema.TypeInt64,
+}
 
 func drawValue(t *rapid.T, j int) schema.Value {
 	typ := types[j]
 	if rapid.IntRange(0, 5).Draw(t, "null") == 0 {
 		return schema.NullValue(typ)
 	}
+
 	switch typ.Class() {
 	case schema.ClassInt128:
-		return schema.WideValue(typ, decimal.Int128{Hi: rapid.Int64Range(-2, 2).Draw(t, "hi"), Lo: rapid.Uint64().Draw(t, "lo")})
+		return schema.WideValue(typ, decimal.Int128{
+			Hi: rapid.Int64Range(-2, 2).Draw(t, "hi"), Lo: rapid.Uint64().Draw(t, "lo"),
+		})
 	case schema.ClassFloat64:
-		return schema.FloatValue(rapid.SampledFrom([]float64{0, math.Copysign(0, -1), 1.5, -1.5, math.NaN(), math.Inf(1), math.Inf(-1)}).Draw(t, "f"))
+		return schema.FloatValue(rapid.SampledFrom([]float64{
+			0, math.Copysign(0, -1), 1.5, -1.5, math.NaN(), math.Inf(1), math.Inf(-1),
+		}).Draw(t, "f"))
 	case schema.ClassBytes:
 		return schema.Value{Type: typ, S: rapid.SampledFrom([]string{"", "a", "b", "ab", "\xff", "zz"}).Draw(t, "s")}
 	}
 	return schema.IntValue(typ, rapid.SampledFrom([]int64{0, 1, -1, math.MinInt64, math.MaxInt64, 7}).Draw(t, "i"))
 }
 
-// coded turns a flat text vector into codes.
+// coded dictionary-encodes a flat text vector.
 func coded(v *batch.Vector) *batch.Vector {
 	out := &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Valid: v.Valid, Codes: make([]int32, v.Len)}
 	b := batch.NewBuilder(v.Type, 0)
@@ -50,7 +58,7 @@ func coded(v *batch.Vector) *batch.Vector {
 	return out
 }
 
-// growing codes the vectors of one column by dictionaries of one family.
+// growing encodes a column's vectors with dictionaries of one family.
 type growing struct {
 	family *batch.Family
 	seen   map[string]int32
@@ -61,6 +69,7 @@ func (g *growing) coded(v *batch.Vector) *batch.Vector {
 	if g.family == nil {
 		g.family, g.seen = batch.NewFamily(), map[string]int32{}
 	}
+
 	out := &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Valid: v.Valid, Codes: make([]int32, v.Len)}
 	for i := range v.Len {
 		x := v.Value(i)
@@ -74,9 +83,11 @@ func (g *growing) coded(v *batch.Vector) *batch.Vector {
 		}
 		out.Codes[i] = code
 	}
+
 	if len(g.values) == 0 {
 		return v
 	}
+
 	b := batch.NewBuilder(v.Type, len(g.values))
 	for _, x := range g.values {
 		b.Value(x)
@@ -88,12 +99,15 @@ func (g *growing) coded(v *batch.Vector) *batch.Vector {
 func TestAgainstStableSort(t *testing.T) {
 	dir := t.TempDir()
 	rapid.Check(t, func(t *rapid.T) {
-		cfg := extsort.Config{Types: types, Dir: dir, MemoryBytes: rapid.SampledFrom([]int64{1, 2000, 1 << 30}).Draw(t, "memory")}
+		cfg := extsort.Config{
+			Types: types, Dir: dir, MemoryBytes: rapid.SampledFrom([]int64{1, 2000, 1 << 30}).Draw(t, "memory"),
+		}
 		cfg.Serial = rapid.Bool().Draw(t, "serial")
 		families := make([]growing, len(types))
 		cfg.Keys = rapid.SliceOfNDistinct(rapid.IntRange(0, 5), 1, 4, rapid.ID).Draw(t, "keys")
 		s := extsort.New(cfg)
 		defer s.Close()
+
 		var want [][]schema.Value
 		for range rapid.IntRange(0, 8).Draw(t, "batches") {
 			n := rapid.IntRange(1, 12).Draw(t, "rows")
@@ -109,19 +123,23 @@ func TestAgainstStableSort(t *testing.T) {
 					bld.Value(v)
 					rows[i] = append(rows[i], v)
 				}
+
 				vec := bld.Finish()
 				if typ.Kind == schema.Varchar && rapid.Bool().Draw(t, "coded") {
 					vec = coded(vec)
-				} else if typ.Class() != schema.ClassFloat64 && typ.Class() != schema.ClassInt128 && rapid.IntRange(0, 9).Draw(t, "family") > j {
+				} else if typ.Class() != schema.ClassFloat64 && typ.Class() != schema.ClassInt128 &&
+					rapid.IntRange(0, 9).Draw(t, "family") > j {
 					vec = families[j].coded(vec)
 				}
 				b.Cols = append(b.Cols, vec)
 			}
+
 			want = append(want, rows...)
 			if err := s.Add(b); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		slices.SortStableFunc(want, func(a, b []schema.Value) int {
 			for _, k := range cfg.Keys {
 				if c := a[k].Compare(b[k]); c != 0 {
@@ -134,6 +152,7 @@ func TestAgainstStableSort(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		i := 0
 		for {
 			b, err := it.Next(context.Background())
@@ -143,6 +162,7 @@ func TestAgainstStableSort(t *testing.T) {
 			if b == nil {
 				break
 			}
+
 			for r := range b.Len {
 				for j := range types {
 					if got := b.Cols[j].Value(r); fmt.Sprint(got) != fmt.Sprint(want[i][j]) {
@@ -152,6 +172,7 @@ func TestAgainstStableSort(t *testing.T) {
 				i++
 			}
 		}
+
 		if i != len(want) {
 			t.Fatalf("%d rows, want %d", i, len(want))
 		}
@@ -165,7 +186,10 @@ func BenchmarkSort(b *testing.B) {
 	for _, memory := range []int64{1 << 40, 4 << 20} {
 		b.Run(fmt.Sprint(memory), func(b *testing.B) {
 			for b.Loop() {
-				s := extsort.New(extsort.Config{Types: []schema.Type{schema.TypeInt64, schema.TypeInt64}, Keys: []int{0}, MemoryBytes: memory, Dir: b.TempDir()})
+				s := extsort.New(extsort.Config{
+					Types: []schema.Type{schema.TypeInt64, schema.TypeInt64}, Keys: []int{0}, MemoryBytes: memory,
+					Dir: b.TempDir(),
+				})
 				x := uint64(1)
 				for range 64 {
 					k := &batch.Vector{Type: schema.TypeInt64, Len: 8192, I: make([]int64, 8192)}
@@ -177,10 +201,12 @@ func BenchmarkSort(b *testing.B) {
 						b.Fatal(err)
 					}
 				}
+
 				it, err := s.Sort()
 				if err != nil {
 					b.Fatal(err)
 				}
+
 				for {
 					if r, err := it.Next(context.Background()); err != nil || r == nil {
 						break
@@ -193,31 +219,39 @@ func BenchmarkSort(b *testing.B) {
 	}
 }
 
-// TestManyRows merges runs of many blocks, whose rows come in short and in long stretches from one run after the other.
+// TestManyRows merges multi-block runs that interleave finely and coarsely.
 func TestManyRows(t *testing.T) {
 	const rows = 100_000
 	for _, spread := range []int64{1, 50, rows} {
 		s := extsort.New(extsort.Config{
-			Types: []schema.Type{schema.TypeInt64, schema.TypeVarchar, schema.TypeInt64, schema.TypeTimestamp}, Keys: []int{0}, MemoryBytes: 3 << 20, Dir: t.TempDir(),
+			Types: []schema.Type{schema.TypeInt64, schema.TypeVarchar, schema.TypeInt64, schema.TypeTimestamp},
+			Keys:  []int{0}, MemoryBytes: 3 << 20, Dir: t.TempDir(),
 		})
 		for from := 0; from < rows; from += 5000 {
-			k, txt, n := batch.NewBuilder(schema.TypeInt64, 5000), batch.NewBuilder(schema.TypeVarchar, 5000), batch.NewBuilder(schema.TypeInt64, 5000)
+			k, txt, n := batch.NewBuilder(schema.TypeInt64, 5000), batch.NewBuilder(schema.TypeVarchar, 5000),
+				batch.NewBuilder(schema.TypeInt64, 5000)
 			at := batch.NewBuilder(schema.TypeTimestamp, 5000)
 			for i := from; i < from+5000; i++ {
-				key := int64(i)*7919%rows/spread*spread + int64(i/30_000) // each run has its own keys, or shares them with the others
+				// each run has its own keys, or shares them with the others
+				key := int64(i)*7919%rows/spread*spread + int64(i/30_000)
 				k.Int64(key)
 				txt.Text(fmt.Sprintf("%0*d", 1+i%25, key))
 				n.Int64(int64(i))
 				at.Int64(timeOf(int64(i)))
 			}
-			if err := s.Add(&batch.Batch{Len: 5000, Cols: []*batch.Vector{k.Finish(), txt.Finish(), n.Finish(), at.Finish()}}); err != nil {
+
+			if err := s.Add(&batch.Batch{
+				Len: 5000, Cols: []*batch.Vector{k.Finish(), txt.Finish(), n.Finish(), at.Finish()},
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		it, err := s.Sort()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		seen, key, last := 0, int64(-1), int64(-1)
 		for b, err := it.Next(context.Background()); b != nil || err != nil; b, err = it.Next(context.Background()) {
 			if err != nil {
@@ -237,6 +271,7 @@ func TestManyRows(t *testing.T) {
 				key, last, seen = k, n, seen+1
 			}
 		}
+
 		if seen != rows {
 			t.Fatalf("%d rows, want %d", seen, rows)
 		}

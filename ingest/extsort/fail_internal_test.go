@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestRunThatCannotBeWritten takes the file away from under a run: the error is told, and whoever asks for it is not raced by the writer.
+// A spill error reaches the caller without racing with the writer.
 func TestRunThatCannotBeWritten(t *testing.T) {
 	for range 50 {
 		s := New(Config{Types: []schema.Type{schema.TypeInt64}, Keys: []int{0}, MemoryBytes: 1 << 30, Dir: t.TempDir()})
@@ -15,12 +15,14 @@ func TestRunThatCannotBeWritten(t *testing.T) {
 		for i := range 100_000 {
 			b.Int64(int64(i * 7919 % 100_003 << 20))
 		}
+
 		if err := s.Add(&batch.Batch{Len: 100_000, Cols: []*batch.Vector{b.Finish()}}); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.spill(); err != nil {
 			t.Fatal(err)
 		}
+
 		s.runs[0].file.Close()
 		if err := s.wait(); err == nil {
 			t.Fatal("a run was written to a closed file")

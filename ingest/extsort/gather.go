@@ -6,22 +6,22 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// picks is the rows of a merged batch, by the parts that they come from.
-type picks struct {
-	list []pick
+// selection lists the source rows of a merged batch.
+type selection struct {
+	list []rowRange
 	rows int
 }
 
-// pick is rows from to to (exclusive) of a part.
-type pick struct{ part, from, to int32 }
+// rowRange is rows [from, to) of a part.
+type rowRange struct{ part, from, to int32 }
 
-func (p *picks) add(part, from, to int) {
+func (p *selection) add(part, from, to int) {
 	p.rows += to - from
-	p.list = append(p.list, pick{int32(part), int32(from), int32(to)})
+	p.list = append(p.list, rowRange{int32(part), int32(from), int32(to)})
 }
 
-// gather copies rows out of parts that are all flat, or all coded by dict.
-func (p *picks) gather(t schema.Type, dict *batch.Dictionary, parts []*batch.Vector) *batch.Vector {
+// gather copies the rows from parts that are all flat, or all encoded with dict.
+func (p *selection) gather(t schema.Type, dict *batch.Dictionary, parts []*batch.Vector) *batch.Vector {
 	out := &batch.Vector{Type: t, Len: p.rows, Valid: p.valid(parts)}
 	switch {
 	case dict != nil:
@@ -39,15 +39,16 @@ func (p *picks) gather(t schema.Type, dict *batch.Dictionary, parts []*batch.Vec
 	return out
 }
 
-// collect copies the payloads of one kind.
-func collect[T any](p *picks, parts []*batch.Vector, of func(*batch.Vector) []T) []T {
+// collect gathers fixed-width values.
+func collect[T any](p *selection, parts []*batch.Vector, of func(*batch.Vector) []T) []T {
 	from := make([][]T, len(parts))
 	for i, v := range parts {
 		from[i] = of(v)
 	}
+
 	out := make([]T, 0, p.rows)
 	for _, x := range p.list {
-		if x.to == x.from+1 { // the usual one where runs are in no order
+		if x.to == x.from+1 { // the common case for unordered input
 			out = append(out, from[x.part][x.from])
 		} else {
 			out = append(out, from[x.part][x.from:x.to]...)
@@ -56,14 +57,16 @@ func collect[T any](p *picks, parts []*batch.Vector, of func(*batch.Vector) []T)
 	return out
 }
 
-func (p *picks) valid(parts []*batch.Vector) []byte {
+func (p *selection) valid(parts []*batch.Vector) []byte {
 	nulls := false
 	for _, v := range parts {
 		nulls = nulls || v.Valid != nil
 	}
+
 	if !nulls {
 		return nil
 	}
+
 	out, all := make([]byte, 0, p.rows), byte(1)
 	for _, x := range p.list {
 		v := parts[x.part].Valid
@@ -75,13 +78,14 @@ func (p *picks) valid(parts []*batch.Vector) []byte {
 			out, all = append(out, ok), all&ok
 		}
 	}
+
 	if all == 1 {
 		return nil
 	}
 	return out
 }
 
-func (p *picks) texts(out *batch.Vector, parts []*batch.Vector) {
+func (p *selection) texts(out *batch.Vector, parts []*batch.Vector) {
 	out.Off = make([]uint32, 1, p.rows+1)
 	total := uint32(0)
 	for _, x := range p.list {
@@ -92,6 +96,7 @@ func (p *picks) texts(out *batch.Vector, parts []*batch.Vector) {
 		}
 		total += off[x.to] - off[x.from]
 	}
+
 	out.Data = make([]byte, total+textSlack)
 	at := 0
 	for _, x := range p.list {

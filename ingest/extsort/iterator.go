@@ -6,45 +6,45 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// Iterator gives the sorted rows. They are merged ahead of the caller, a few batches at most.
+// Iterator returns the sorted rows, merging a few batches ahead of the caller.
 type Iterator struct {
-	src    rows
-	ahead  chan step // nil: merged when asked for
-	stop   chan struct{}
-	closed bool
-	ended  bool
+	src      sortedRows
+	prefetch chan prefetched // nil if Config.Serial
+	stop     chan struct{}
+	closed   bool
+	ended    bool
 }
 
-// step is a batch or how the rows ended.
-type step struct {
+// prefetched is a batch, an error or the end.
+type prefetched struct {
 	batch *batch.Batch
 	err   error
 }
 
-// Batches that are merged ahead take an eighth of the sort's memory, so that the merge goes on while a row group is encoded; but at least
-// two are, and at most sixteen.
+// Prefetched batches may use an eighth of the sort's memory, within these bounds, so that merging continues while a row
+// group is encoded.
 const (
-	minAhead = 2
-	maxAhead = 16
-	cellCost = 8 // bytes of a cell, about
+	minPrefetch = 2
+	maxPrefetch = 16
+	cellCost    = 8 // approximate bytes per cell
 )
 
-func newIterator(src rows, cfg *Config) *Iterator {
+func newIterator(src sortedRows, cfg *Config) *Iterator {
 	it := &Iterator{src: src}
 	if !cfg.Serial {
 		fit := cfg.MemoryBytes / 8 / int64(batch.MaxRows*cellCost*len(cfg.Types))
-		it.ahead, it.stop = make(chan step, min(max(fit, minAhead), maxAhead)), make(chan struct{})
+		it.prefetch, it.stop = make(chan prefetched, min(max(fit, minPrefetch), maxPrefetch)), make(chan struct{})
 		go it.run()
 	}
 	return it
 }
 
 func (i *Iterator) run() {
-	defer close(i.ahead)
+	defer close(i.prefetch)
 	for {
 		b, err := i.src.next()
 		select {
-		case i.ahead <- step{b, err}:
+		case i.prefetch <- prefetched{b, err}:
 		case <-i.stop:
 			return
 		}
@@ -61,21 +61,21 @@ func (i *Iterator) Next(ctx context.Context) (*batch.Batch, error) {
 		return nil, ctx.Err()
 	case i.ended:
 		return nil, nil
-	case i.ahead == nil:
+	case i.prefetch == nil:
 		return i.src.next()
 	}
-	s := <-i.ahead
+	s := <-i.prefetch
 	i.ended = s.batch == nil && s.err == nil
 	return s.batch, s.err
 }
 
 // close ends the merging.
 func (i *Iterator) close() {
-	if i.ahead == nil || i.closed {
+	if i.prefetch == nil || i.closed {
 		return
 	}
 	i.closed = true
 	close(i.stop)
-	for range i.ahead { // until run has ended
+	for range i.prefetch { // until run has ended
 	}
 }

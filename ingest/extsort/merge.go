@@ -9,40 +9,40 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// merge gives the rows of several runs in order. Ties go to the earlier run, which holds the earlier rows.
+// merge is a k-way merge of runs. Ties go to the earlier run, which keeps the sort stable.
 type merge struct {
-	cfg   Config
-	dicts []*batch.Dictionary // united
-	ranks [][]uint64          // per key column, of the united dictionary's entries
-	heads []*head
-	heap  []*head
+	cfg     Config
+	dicts   []*batch.Dictionary // merged, per column
+	ranks   [][]uint64          // per key column: rank of each dictionary entry
+	cursors []*cursor
+	heap    []*cursor
 
-	left   *batch.Batch // being packed
-	ends   []uint32     // of its texts
-	packed int          // rows of it that are
+	pending *batch.Batch // being split into blocks
+	ends    []uint32     // textEnds of pending
+	packed  int          // rows of pending already written
 }
 
-// head is the block of a run that is being merged.
-type head struct {
+// cursor is a position in one run's current block.
+type cursor struct {
 	order int
-	src   blocks
+	src   blockSource
 	dicts []*batch.Dictionary
-	maps  [][]int32 // per column, codes to united codes; nil where they are the same
+	maps  [][]int32 // per column: translation to merged codes, if needed
 	cols  []*batch.Vector
-	keys  [][]uint64 // per key column; nil where values are compared as they are
-	ends  []uint32   // of the texts of all columns, added up; nil without any
+	keys  [][]uint64 // per key column: normalized keys, or nil to compare values
+	ends  []uint32   // textEnds of cols
 	rows  int
 	row   int
-	part  int // its number among the blocks of the batch being made
+	part  int // index among the blocks of the current output batch
 }
 
-// blocks are sorted rows, some at a time; no rows are the end.
-type blocks interface {
+// blockSource yields sorted blocks. An empty block marks the end.
+type blockSource interface {
 	block() (cols []*batch.Vector, rows int, err error)
 }
 
-// newMerge merges runs, and behind them the rows in memory, when there are any.
-func newMerge(cfg Config, runs []*run, last *ordered) (*merge, error) {
+// newMerge merges the runs and then last, which may be nil.
+func newMerge(cfg Config, runs []*run, last *memoryRun) (*merge, error) {
 	m := &merge{cfg: cfg, dicts: make([]*batch.Dictionary, len(cfg.Types)), ranks: make([][]uint64, len(cfg.Keys))}
 	for _, r := range runs {
 		src, err := r.open(cfg.Types)
@@ -51,18 +51,22 @@ func newMerge(cfg Config, runs []*run, last *ordered) (*merge, error) {
 		}
 		m.add(src, r.dicts)
 	}
+
 	if last != nil {
 		m.add(last, last.dictionaries())
 	}
+
 	for j, t := range cfg.Types {
-		m.uniteColumn(j, t)
+		m.mergeColumnDictionaries(j, t)
 	}
+
 	for k, j := range cfg.Keys {
 		if m.dicts[j] != nil {
 			m.ranks[k] = ranks(m.dicts[j])
 		}
 	}
-	for _, h := range m.heads {
+
+	for _, h := range m.cursors {
 		if err := m.load(h); err != nil {
 			return nil, err
 		}
@@ -73,21 +77,27 @@ func newMerge(cfg Config, runs []*run, last *ordered) (*merge, error) {
 	return m, nil
 }
 
-func (m *merge) add(src blocks, dicts []*batch.Dictionary) {
-	m.heads = append(m.heads, &head{order: len(m.heads), src: src, dicts: dicts, maps: make([][]int32, len(m.cfg.Types))})
+func (m *merge) add(src blockSource, dicts []*batch.Dictionary) {
+	m.cursors = append(m.cursors, &cursor{
+		order: len(m.cursors),
+		src:   src,
+		dicts: dicts,
+		maps:  make([][]int32, len(m.cfg.Types)),
+	})
 }
 
-// uniteColumn keeps a column coded when it is coded in every run.
-func (m *merge) uniteColumn(j int, t schema.Type) {
-	dicts := make([]*batch.Dictionary, len(m.heads))
-	for i, h := range m.heads {
+// mergeColumnDictionaries keeps a column encoded if it is encoded in every run.
+func (m *merge) mergeColumnDictionaries(j int, t schema.Type) {
+	dicts := make([]*batch.Dictionary, len(m.cursors))
+	for i, h := range m.cursors {
 		if dicts[i] = h.dicts[j]; dicts[i] == nil {
 			return
 		}
 	}
-	united, maps := merged(t, dicts)
+
+	united, maps := mergeDictionaries(t, dicts)
 	m.dicts[j] = united
-	for i, h := range m.heads {
+	for i, h := range m.cursors {
 		if maps != nil {
 			h.maps[j] = maps[i]
 		}
@@ -95,11 +105,12 @@ func (m *merge) uniteColumn(j int, t schema.Type) {
 }
 
 // load reads a run's next block; rows is 0 at its end.
-func (m *merge) load(h *head) error {
+func (m *merge) load(h *cursor) error {
 	cols, rows, err := h.src.block()
 	if err != nil {
 		return err
 	}
+
 	h.cols, h.rows, h.row, h.part = cols, rows, 0, -1
 	for j, v := range cols {
 		switch {
@@ -109,15 +120,17 @@ func (m *merge) load(h *head) error {
 			cols[j] = recode(v, m.dicts[j], h.maps[j])
 		}
 	}
+
 	h.ends = textEnds(cols)
 	h.keys = make([][]uint64, len(m.cfg.Keys))
 	for k, j := range m.cfg.Keys {
 		if rows == 0 {
 			break
 		}
-		if v := cols[j]; v.Enc == batch.Dict || v.Type.Class() == schema.ClassInt64 || v.Type.Class() == schema.ClassFloat64 {
+		if v := cols[j]; v.Enc == batch.Dict || v.Type.Class() == schema.ClassInt64 ||
+			v.Type.Class() == schema.ClassFloat64 {
 			h.keys[k] = make([]uint64, rows)
-			wordKeys(h.keys[k], v, m.ranks[k])
+			normalizeKeys(h.keys[k], v, m.ranks[k])
 		}
 	}
 	return nil
@@ -125,14 +138,21 @@ func (m *merge) load(h *head) error {
 
 // recode translates a vector's codes.
 func recode(v *batch.Vector, d *batch.Dictionary, to []int32) *batch.Vector {
-	out := &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Valid: v.Valid, Dict: d, Codes: make([]int32, v.Len)}
+	out := &batch.Vector{
+		Type:  v.Type,
+		Enc:   batch.Dict,
+		Len:   v.Len,
+		Valid: v.Valid,
+		Dict:  d,
+		Codes: make([]int32, v.Len),
+	}
 	for i, code := range v.Codes {
 		out.Codes[i] = to[code]
 	}
 	return out
 }
 
-func (m *merge) less(a, b *head) bool {
+func (m *merge) less(a, b *cursor) bool {
 	for k, j := range m.cfg.Keys {
 		if c := m.compare(a, b, k, j); c != 0 {
 			return c < 0
@@ -141,7 +161,7 @@ func (m *merge) less(a, b *head) bool {
 	return a.order < b.order
 }
 
-func (m *merge) compare(a, b *head, k, j int) int {
+func (m *merge) compare(a, b *cursor, k, j int) int {
 	x, y := a.cols[j], b.cols[j]
 	if x.Valid != nil || y.Valid != nil {
 		xn, yn := x.Valid != nil && x.Valid[a.row] == 0, y.Valid != nil && y.Valid[b.row] == 0
@@ -154,6 +174,7 @@ func (m *merge) compare(a, b *head, k, j int) int {
 			return 1
 		}
 	}
+
 	switch {
 	case a.keys[k] != nil:
 		return cmp.Compare(a.keys[k][a.row], b.keys[k][b.row])
@@ -163,7 +184,7 @@ func (m *merge) compare(a, b *head, k, j int) int {
 	return bytes.Compare(x.Data[x.Off[a.row]:x.Off[a.row+1]], y.Data[y.Off[b.row]:y.Off[b.row+1]])
 }
 
-func (m *merge) push(h *head) {
+func (m *merge) push(h *cursor) {
 	m.heap = append(m.heap, h)
 	for i := len(m.heap) - 1; i > 0; {
 		up := (i - 1) / 2
@@ -175,8 +196,8 @@ func (m *merge) push(h *head) {
 	}
 }
 
-// fix restores the heap after its first head has moved on.
-func (m *merge) fix() {
+// siftDown restores the heap after its top cursor has advanced.
+func (m *merge) siftDown() {
 	for i := 0; ; {
 		least := i
 		for _, c := range [2]int{2*i + 1, 2*i + 2} {
@@ -196,31 +217,34 @@ func (m *merge) dictionaries() []*batch.Dictionary { return m.dicts }
 
 // pack appends the next rows as a block.
 func (m *merge) pack(dst []byte) (out []byte, rows, texts int, err error) {
-	if m.left == nil {
-		if m.left, err = m.next(); m.left == nil || err != nil {
+	if m.pending == nil {
+		if m.pending, err = m.next(); m.pending == nil || err != nil {
 			return dst, 0, 0, err
 		}
-		m.ends = textEnds(m.left.Cols)
+		m.ends = textEnds(m.pending.Cols)
 	}
-	b, from := m.left, m.packed
+
+	b, from := m.pending, m.packed
 	m.packed = min(from+rowsOfBlock(cellCost*len(b.Cols)), b.Len)
 	for m.packed > from+1 && textBytes(m.ends, from, m.packed) > blockBytes {
 		m.packed = from + (m.packed-from)/2
 	}
+
 	dst, texts = appendBlock(dst, b, from, m.packed)
 	rows = m.packed - from
 	if m.packed == b.Len {
-		m.left, m.packed = nil, 0
+		m.pending, m.packed = nil, 0
 	}
 	return dst, rows, texts, nil
 }
 
 func (m *merge) next() (*batch.Batch, error) {
-	var found picks
+	var found selection
 	var parts [][]*batch.Vector
-	for _, h := range m.heads {
+	for _, h := range m.cursors {
 		h.part = -1
 	}
+
 	most, bytes := rowsOfBatch(len(m.cfg.Types)), 0
 	for len(m.heap) > 0 && found.rows < most && bytes < batchBytes {
 		h := m.heap[0]
@@ -228,6 +252,7 @@ func (m *merge) next() (*batch.Batch, error) {
 			h.part = len(parts)
 			parts = append(parts, h.cols)
 		}
+
 		from := h.row
 		m.advance(h, most-found.rows)
 		found.add(h.part, from, h.row)
@@ -241,11 +266,13 @@ func (m *merge) next() (*batch.Batch, error) {
 				m.heap[0], m.heap = m.heap[last], m.heap[:last]
 			}
 		}
-		m.fix()
+		m.siftDown()
 	}
+
 	if found.rows == 0 {
 		return nil, nil
 	}
+
 	out := &batch.Batch{Len: found.rows, Cols: make([]*batch.Vector, len(m.cfg.Types))}
 	column := make([]*batch.Vector, len(parts))
 	for j, t := range m.cfg.Types {
@@ -257,23 +284,25 @@ func (m *merge) next() (*batch.Batch, error) {
 	return out, nil
 }
 
-// advance moves the first head behind the rows that come before those of any other, n at most. Runs are parts of a file, which often is in
-// some order already, so stretches are looked for in steps that double.
-func (m *merge) advance(h *head, n int) {
+// advance moves the top cursor past up to n rows that precede all other cursors. Files are often partly sorted, so it
+// uses galloping search.
+func (m *merge) advance(h *cursor, n int) {
 	from, end := h.row, min(h.rows, h.row+n)
 	if len(m.heap) == 1 {
 		h.row = end
 		return
 	}
+
 	next := m.heap[1]
 	if len(m.heap) > 2 && m.less(m.heap[2], next) {
 		next = m.heap[2]
 	}
-	first := func(row int) bool { // whether it comes before next
+
+	first := func(row int) bool { // whether the row precedes next
 		h.row = row
 		return m.less(h, next)
 	}
-	known, step := from, 1 // the first row does
+	known, step := from, 1 // the first row is known to
 	for known+step < end && first(known+step) {
 		known, step = known+step, 2*step
 	}

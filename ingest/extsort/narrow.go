@@ -5,10 +5,11 @@ import (
 	"slices"
 )
 
-// Narrowed whole numbers are the least of them, the bytes that each takes (0, 1, 2, 4 or 8), what distances are counted in (1, or a
-// million where all are whole seconds in microseconds), and each one's distance from the least.
+// Integers are narrowed by frame-of-reference encoding: the minimum (8 bytes), the width of a delta (0, 1, 2, 4 or 8),
+// a flag for deltas in millions (timestamps in whole seconds), then the deltas. 1000, 1003, 1200 become minimum 1000,
+// width 1 and the bytes 0, 3, 200.
 
-// narrowHead is the bytes before the distances; a second is the larger of the two units.
+// narrowHead is the size of the header; second is the unit of flagged deltas.
 const (
 	narrowHead = 10
 	second     = 1_000_000
@@ -22,6 +23,7 @@ func appendNarrow[T int32 | int64](dst []byte, xs []T) []byte {
 		}
 		lo, hi = min(lo, int64(x)), max(hi, int64(x))
 	}
+
 	le, span := binary.LittleEndian, uint64(hi)-uint64(lo)
 	if span >= 1<<32 && span/second < 1<<32 && inSeconds(xs, lo) {
 		dst = append(le.AppendUint64(slices.Grow(dst, narrowHead+4*len(xs)), uint64(lo)), 4, 1)
@@ -30,6 +32,7 @@ func appendNarrow[T int32 | int64](dst []byte, xs []T) []byte {
 		}
 		return dst
 	}
+
 	width := narrowWidth(span)
 	dst = append(le.AppendUint64(slices.Grow(dst, narrowHead+int(width)*len(xs)), uint64(lo)), width, 0)
 	switch width {
@@ -53,7 +56,7 @@ func appendNarrow[T int32 | int64](dst []byte, xs []T) []byte {
 	return dst
 }
 
-// inSeconds reports whether all distances from lo are whole seconds.
+// inSeconds reports whether all deltas from lo are whole seconds.
 func inSeconds[T int32 | int64](xs []T, lo int64) bool {
 	for _, x := range xs {
 		if uint64(int64(x)-lo)%second != 0 {
@@ -77,7 +80,7 @@ func narrowWidth(span uint64) byte {
 	return 8
 }
 
-// readNarrow is the inverse; it returns what follows.
+// readNarrow decodes into xs and returns the rest of src.
 func readNarrow[T int32 | int64](src []byte, xs []T) []byte {
 	le := binary.LittleEndian
 	lo, width, seconds := int64(le.Uint64(src)), int(src[8]), src[9] == 1

@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// radix orders a permutation by one key after the other, the least significant first: each pass is stable.
+// radix is an LSD radix sort of a permutation. Keys are applied least significant first.
 type radix struct {
 	perm, spare []uint32
 	count       [1 << digitBits]uint32
@@ -20,8 +20,8 @@ type radix struct {
 
 const digitBits = 11
 
-// by sorts by an unsigned key per row.
-func (r *radix) by(key []uint64) {
+// sortBy stably sorts by one unsigned key per row.
+func (r *radix) sortBy(key []uint64) {
 	if len(key) == 0 {
 		return
 	}
@@ -37,11 +37,13 @@ func (r *radix) pass(key []uint64, lo uint64, shift uint) {
 	for _, k := range key {
 		r.count[(k-lo)>>shift&mask]++
 	}
+
 	sum := uint32(0)
 	for i, n := range r.count {
 		r.count[i] = sum
 		sum += n
 	}
+
 	for _, p := range r.perm {
 		d := (key[p] - lo) >> shift & mask
 		r.spare[r.count[d]] = p
@@ -50,12 +52,12 @@ func (r *radix) pass(key []uint64, lo uint64, shift uint) {
 	r.perm, r.spare = r.spare, r.perm
 }
 
-// column applies a column as a key: its values, then NULLs to the front.
-func (r *radix) column(v *batch.Vector) {
+// sortByColumn stably sorts by a column, NULLs first.
+func (r *radix) sortByColumn(v *batch.Vector) {
 	key := make([]uint64, v.Len)
 	switch {
 	case v.Enc == batch.Dict:
-		wordKeys(key, v, ranks(v.Dict))
+		normalizeKeys(key, v, ranks(v.Dict))
 	case v.Type.Class() == schema.ClassBytes:
 		textRanks(key, v)
 	case v.Type.Class() == schema.ClassInt128:
@@ -63,26 +65,26 @@ func (r *radix) column(v *batch.Vector) {
 			key[i] = w.Lo
 		}
 		clearNulls(key, v)
-		r.by(key)
+		r.sortBy(key)
 		for i, w := range v.W {
 			key[i] = uint64(w.Hi) ^ 1<<63
 		}
 		clearNulls(key, v)
 	default:
-		wordKeys(key, v, nil)
+		normalizeKeys(key, v, nil)
 	}
-	r.by(key)
+
+	r.sortBy(key)
 	if v.Valid != nil {
 		for i, ok := range v.Valid {
 			key[i] = uint64(ok)
 		}
-		r.by(key)
+		r.sortBy(key)
 	}
 }
 
-// wordKeys fills in keys that order like the values of a vector whose keys fit in 64 bits; NULLs get 0. rank is of the entries of
-// its dictionary.
-func wordKeys(key []uint64, v *batch.Vector, rank []uint64) {
+// normalizeKeys computes order-preserving 64-bit keys; NULLs get 0. rank is used for dictionary vectors.
+func normalizeKeys(key []uint64, v *batch.Vector, rank []uint64) {
 	switch {
 	case v.Enc == batch.Dict:
 		for i, code := range v.Codes {
@@ -127,7 +129,7 @@ func floatKey(f float64) uint64 {
 	return b | 1<<63
 }
 
-// textRanks numbers flat text in its order. The first bytes decide nearly always, and are compared as one number.
+// textRanks ranks flat text. The first eight bytes, compared as one integer, nearly always decide.
 func textRanks(key []uint64, v *batch.Vector) {
 	type cell struct {
 		head uint64
@@ -137,9 +139,10 @@ func textRanks(key []uint64, v *batch.Vector) {
 	cells := make([]cell, 0, len(key))
 	for i := range v.Len {
 		if v.Valid == nil || v.Valid[i] != 0 {
-			cells = append(cells, cell{textHead(text(uint32(i))), uint32(i)})
+			cells = append(cells, cell{textPrefix(text(uint32(i))), uint32(i)})
 		}
 	}
+
 	slices.SortFunc(cells, func(a, b cell) int {
 		if a.head != b.head {
 			return cmp.Compare(a.head, b.head)
@@ -155,8 +158,8 @@ func textRanks(key []uint64, v *batch.Vector) {
 	}
 }
 
-// textHead is the first eight bytes as a number that orders like them.
-func textHead(b []byte) uint64 {
+// textPrefix returns the first eight bytes as an order-preserving integer.
+func textPrefix(b []byte) uint64 {
 	if len(b) >= 8 {
 		return binary.BigEndian.Uint64(b)
 	}

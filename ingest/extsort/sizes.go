@@ -7,26 +7,26 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A merge has a block of every run in memory and some batches ahead. Rows may be long, of reports or of thousands of columns: then fewer
-// make a block or a batch, so that memory does not grow with the number of runs times their size.
+// A merge keeps one block per run and a few batches in memory. Both are bounded in bytes as well as rows, because rows
+// may hold long reports or thousands of columns.
 const (
-	blockBytes = 512 << 10 // of a block, but for a row that is longer
-	batchBytes = 4 << 20   // of the texts of a merged batch, and at most a block more
-	wideBytes  = 32 << 20  // of the cells of a merged batch
-	fewRows    = 64        // make a block of however many columns: each has a vector of its own
+	blockBytes = 512 << 10 // unless a single row is longer
+	batchBytes = 4 << 20   // text in a merged batch; may be exceeded by one block
+	wideBytes  = 32 << 20  // cells in a merged batch
+	minRows    = 64        // amortizes the per-column vector overhead
 )
 
-// rowsOfBlock is how many rows make a block, their texts aside.
+// rowsOfBlock returns the rows per block, ignoring text.
 func rowsOfBlock(rowBytes int) int {
-	return min(blockRows, max(fewRows, blockBytes/max(1, rowBytes)))
+	return min(blockRows, max(minRows, blockBytes/max(1, rowBytes)))
 }
 
-// rowsOfBatch is how many rows make a merged batch of so many columns, their texts aside.
+// rowsOfBatch returns the rows per merged batch, ignoring text.
 func rowsOfBatch(columns int) int {
-	return min(batch.MaxRows, max(fewRows, wideBytes/(cellCost*max(1, columns))))
+	return min(batch.MaxRows, max(minRows, wideBytes/(cellCost*max(1, columns))))
 }
 
-// textEnds tells where the texts of rows end, those of all columns added up; nil when no column has texts that are not coded.
+// textEnds returns the cumulative text size per row, summed over all flat text columns, or nil if there are none.
 func textEnds(cols []*batch.Vector) (ends []uint32) {
 	own := false
 	for _, v := range cols {

@@ -8,13 +8,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Config says what to sort by and with how much memory.
+// Config configures a Sorter.
 type Config struct {
 	Types       []schema.Type // of the batches' columns
 	Keys        []int         // columns, most significant first
-	MemoryBytes int64         // of buffered batches; a run is written when they pass it
+	MemoryBytes int64         // budget for buffered batches
 	Dir         string        // for runs
-	Serial      bool          // everything in the caller's goroutine, for comparing the two
+	Serial      bool          // start no goroutines; for tests
 }
 
 // Limits.
@@ -22,18 +22,18 @@ const (
 	blockRows = 4096
 	// MaxRuns bounds the files merged at once: each holds one block in memory.
 	MaxRuns = 256
-	// maxDictionary bounds a merged dictionary; a column beyond it is written flat.
+	// maxDictionary bounds a merged dictionary. Larger columns are flattened.
 	maxDictionary = 1 << 16
 )
 
-// Sorter collects batches. Add takes them over: they must not be used afterwards.
+// Sorter collects batches and sorts them.
 type Sorter struct {
 	cfg     Config
 	buffer  []*batch.Batch
 	memory  int64
-	counted map[any]int64 // bytes of dictionaries in memory that are counted, by family or dictionary
+	counted map[any]int64 // dictionary bytes already counted, by family or dictionary
 	runs    []*run
-	writing chan error // of the run being written beside, nil when there is none
+	writing chan error // result of the spill in progress, if any
 	it      *Iterator
 }
 
@@ -42,16 +42,16 @@ func New(cfg Config) *Sorter {
 	return &Sorter{cfg: cfg, counted: map[any]int64{}}
 }
 
-// Add takes a batch, all of whose rows are alive. Half of the memory is for what is collected, half for what is being sorted and
-// written beside.
+// Add takes ownership of a batch, which must have no selection. Half the memory buffers new batches while the other
+// half is spilled.
 func (s *Sorter) Add(b *batch.Batch) error {
 	if b.Len == 0 {
 		return nil
 	}
 	s.buffer = append(s.buffer, b)
-	s.memory += b.MemBytes() + 16*int64(b.Len) // and what sorting a row takes
+	s.memory += b.MemBytes() + 16*int64(b.Len) // plus the sort's scratch space
 	for _, c := range b.Cols {
-		s.count(c)
+		s.countDictionary(c)
 	}
 	if s.memory < s.cfg.MemoryBytes/2 {
 		return nil
@@ -59,8 +59,8 @@ func (s *Sorter) Add(b *batch.Batch) error {
 	return s.spill()
 }
 
-// count adds what a column's dictionary takes; one of a family shares its memory with those before.
-func (s *Sorter) count(c *batch.Vector) {
+// countDictionary accounts for a column's dictionary. Dictionaries of one family share memory.
+func (s *Sorter) countDictionary(c *batch.Vector) {
 	if c.Enc != batch.Dict {
 		return
 	}
@@ -75,15 +75,7 @@ func (s *Sorter) count(c *batch.Vector) {
 	}
 }
 
-// Spilled returns the bytes written to files so far.
-func (s *Sorter) Spilled() (n int64) {
-	for _, r := range s.runs {
-		n += r.bytes
-	}
-	return n
-}
-
-// spill sorts the buffer and writes it as a run, beside whatever comes next.
+// spill sorts and writes the buffer in the background.
 func (s *Sorter) spill() error {
 	if err := s.wait(); err != nil {
 		return err
@@ -93,17 +85,19 @@ func (s *Sorter) spill() error {
 			return err
 		}
 	}
+
 	f, err := os.CreateTemp(s.cfg.Dir, "sort-*.run")
 	if err != nil {
-		return fmt.Errorf("make a sort run: %w", err)
+		return fmt.Errorf("create sort run: %w", err)
 	}
+
 	r, buffer := &run{file: f}, s.buffer
 	s.runs = append(s.runs, r)
-	s.forget()
-	done := make(chan error, 1) // wait forgets s.writing as soon as it has the error
+	s.resetBuffer()
+	done := make(chan error, 1) // a local, because wait clears s.writing
 	s.writing = done
 	write := func() {
-		if err := r.write(newOrdered(s.cfg, buffer)); err != nil {
+		if err := r.write(newMemoryRun(s.cfg, buffer)); err != nil {
 			done <- fmt.Errorf("write sort run %s: %w", f.Name(), err)
 		}
 		close(done)
@@ -130,13 +124,15 @@ func (s *Sorter) wait() error {
 func (s *Sorter) collapse() error {
 	f, err := os.CreateTemp(s.cfg.Dir, "sort-*.run")
 	if err != nil {
-		return fmt.Errorf("make a sort run: %w", err)
+		return fmt.Errorf("create sort run: %w", err)
 	}
+
 	united := &run{file: f}
 	m, err := newMerge(s.cfg, s.runs, nil)
 	if err == nil {
 		err = united.write(m)
 	}
+
 	for _, r := range s.runs {
 		r.remove()
 	}
@@ -144,29 +140,30 @@ func (s *Sorter) collapse() error {
 	return err
 }
 
-func (s *Sorter) forget() {
+func (s *Sorter) resetBuffer() {
 	s.buffer, s.memory = nil, 0
 	clear(s.counted)
 }
 
-// rows gives batches in order until nil, and the dictionaries that they share (nil for a column that is not coded).
-type rows interface {
+// sortedRows yields sorted batches until nil. All of them use the same dictionaries (nil for flat columns).
+type sortedRows interface {
 	next() (*batch.Batch, error)
-	pack(dst []byte) (out []byte, rows, texts int, err error) // the next ones as a block (block.go); no rows are the end
+	pack(dst []byte) (out []byte, rows, texts int, err error) // appends the next block; 0 rows at the end
 	dictionaries() []*batch.Dictionary
 }
 
-// Sort ends the adding. The iterator is valid until the Sorter is closed.
+// Sort ends the input. The iterator is valid until the Sorter is closed.
 func (s *Sorter) Sort() (*Iterator, error) {
-	var last *ordered
+	var last *memoryRun
 	if len(s.buffer) > 0 || len(s.runs) == 0 {
-		last = newOrdered(s.cfg, s.buffer) // beside the run that may be being written
-		s.forget()
+		last = newMemoryRun(s.cfg, s.buffer) // overlaps with the last spill
+		s.resetBuffer()
 	}
 	if err := s.wait(); err != nil {
 		return nil, err
 	}
-	var src rows = last
+
+	var src sortedRows = last
 	if len(s.runs) > 0 {
 		m, err := newMerge(s.cfg, s.runs, last)
 		if err != nil {
@@ -180,11 +177,11 @@ func (s *Sorter) Sort() (*Iterator, error) {
 
 // Close removes the runs.
 func (s *Sorter) Close() {
-	s.wait() //nolint:errcheck // nobody wants what is being dropped
+	s.wait() //nolint:errcheck // the run is being discarded
 	if s.it != nil {
 		s.it.close()
 	}
-	s.forget()
+	s.resetBuffer()
 	for _, r := range s.runs {
 		r.remove()
 	}

@@ -1,11 +1,11 @@
-// Package inbox watches folders and prefixes of object stores, and loads each new or changed object once.
+// Package inbox polls directories and object store prefixes, and loads each new or changed object exactly once.
 //
-// A Watch looks at one location. What it knows of an object is a durable record of its own: the version (size, time of change, ETag where
-// there is one), how
-// often it was tried, the deliveries that were about to be committed, and the one that was. So a crash at any step neither loses an object
-// nor loads one twice. An object that is still being written is left alone until two looks, some time apart, find the same version; one
-// that changes while it is read fails its load before anything is committed. What fails is tried again, ever more slowly, and at last
-// stands on a list of dead ones until someone asks for another try.
+// Inboxes manages a node's inboxes, each of which is a Watch on one location. Every object has a durable record: its
+// version (size, modification time, ETag), its attempts, and the deliveries proposed for it. After a crash those are
+// looked up in the catalog first, so no object is lost or loaded twice.
 //
-// Goroutines: none of its own; Scan belongs to one goroutine at a time, everything else may be called from any.
+// A file may be visible while it is still being written, so it is loaded only once it has been unchanged for a while,
+// and is checked again at its last byte. Failures are retried with exponential backoff, then marked dead until revived.
+//
+// Each inbox has one goroutine. Scan must not be called concurrently; everything else may be.
 package inbox

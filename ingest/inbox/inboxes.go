@@ -29,27 +29,27 @@ const (
 	specVersion = 1
 )
 
-// Inboxes are the inboxes of one node: each is a folder of its own with its spec and the records of its objects. One goroutine runs
-// per inbox, from Open or Put until Delete or Close.
+// Inboxes manages the inboxes of one node. Each has a directory for its spec and object records, and a polling
+// goroutine.
 type Inboxes struct {
 	cfg  Settings
 	mu   sync.Mutex
-	all  map[string]*running
+	all  map[string]*poller
 	ctx  context.Context
 	stop context.CancelFunc
 }
 
-// Settings are what all inboxes of a node share.
+// Settings apply to all inboxes of a node.
 type Settings struct {
 	Dir    string
-	Roots  []string // folders below which file locations may lie
+	Roots  []string // directories that file locations must be under
 	Loader Loader
 	Slots  chan struct{}
 	Logger *slog.Logger
 }
 
-// running is one inbox. watch is nil while its location cannot be opened.
-type running struct {
+// poller runs one inbox. watch is nil while its location cannot be opened.
+type poller struct {
 	spec  Spec
 	stop  context.CancelFunc
 	ended chan struct{}
@@ -60,36 +60,40 @@ type running struct {
 	failed error
 }
 
-// View is an inbox as it stands.
+// View is a snapshot of an inbox.
 type View struct {
 	Name string `json:"name"`
 	Spec
 	LastScan *time.Time `json:"last_scan,omitempty"`
-	Error    string     `json:"error,omitempty"` // of the last look
+	Error    string     `json:"error,omitempty"` // of the last scan
 	Loaded   int        `json:"loaded"`
 	Retry    int        `json:"retry"`
 	Dead     int        `json:"dead"`
 }
 
-// OpenInboxes starts every inbox that is kept.
+// OpenInboxes starts all stored inboxes.
 func OpenInboxes(cfg Settings) (*Inboxes, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	b := &Inboxes{cfg: cfg, all: map[string]*running{}}
+
+	b := &Inboxes{cfg: cfg, all: map[string]*poller{}}
 	b.ctx, b.stop = context.WithCancel(context.Background())
 	if err := durable.MakeFolder(cfg.Dir); err != nil {
 		return nil, err
 	}
+
 	entries, err := os.ReadDir(cfg.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("list the inboxes: %w", err)
 	}
+
 	for _, e := range entries {
 		_, body, err := durable.Read(filepath.Join(cfg.Dir, e.Name(), specFile), specKind)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // deleted, or never made whole
+			continue // deleted, or never fully created
 		}
+
 		var spec Spec
 		if err == nil {
 			err = json.Unmarshal(body, &spec)
@@ -105,24 +109,28 @@ func OpenInboxes(cfg Settings) (*Inboxes, error) {
 
 var nameRule = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$`)
 
-// Put makes an inbox, or changes it: what was loaded from the same location stays known.
+// Put creates or updates an inbox. Its object records are retained.
 func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 	if !nameRule.MatchString(name) {
-		return View{}, errs.New(errs.Invalid, "bad-inbox-name", "%q is no name of an inbox", name).WithHint("use up to 64 letters, digits, - and _")
+		return View{}, errs.New(errs.Invalid, "bad-inbox-name", "%q is not a valid inbox name", name).
+			WithHint("use up to 64 letters, digits, - and _")
 	}
-	if _, err := spec.Check(b.cfg.Roots); err != nil {
+	if _, err := spec.parse(b.cfg.Roots); err != nil {
 		return View{}, err
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	old := b.all[name]
 	if old == nil && len(b.all) >= MaxInboxes {
 		return View{}, errs.New(errs.Limit, "too-many-inboxes", "there are %d inboxes, which is the limit", len(b.all))
 	}
+
 	body, err := json.Marshal(spec)
 	if err != nil {
 		return View{}, fmt.Errorf("record the inbox: %w", err)
 	}
+
 	dir := filepath.Join(b.cfg.Dir, name)
 	if err := durable.MakeFolder(dir); err != nil {
 		return View{}, err
@@ -130,6 +138,7 @@ func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 	if err := durable.Write(filepath.Join(dir, specFile), specKind, specVersion, append(body, '\n')); err != nil {
 		return View{}, err
 	}
+
 	failpoint.Hit("inbox/spec-kept")
 	if old != nil {
 		old.end()
@@ -137,36 +146,41 @@ func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 	return b.start(name, spec).view(name), nil
 }
 
-// start begins to watch; the caller holds mu, or is alone.
-func (b *Inboxes) start(name string, spec Spec) *running {
-	r := &running{spec: spec, ended: make(chan struct{})}
+// start starts polling. The caller must hold mu or have exclusive access.
+func (b *Inboxes) start(name string, spec Spec) *poller {
+	r := &poller{spec: spec, ended: make(chan struct{})}
 	var ctx context.Context
 	ctx, r.stop = context.WithCancel(b.ctx)
 	b.all[name] = r
 	go func() {
 		defer close(r.ended)
 		r.run(ctx, Config{
-			Dir: filepath.Join(b.cfg.Dir, name, "objects"), Spec: spec, Roots: b.cfg.Roots, Loader: b.cfg.Loader, Slots: b.cfg.Slots,
+			Dir:    filepath.Join(b.cfg.Dir, name, "objects"),
+			Spec:   spec,
+			Roots:  b.cfg.Roots,
+			Loader: b.cfg.Loader,
+			Slots:  b.cfg.Slots,
 			Logger: b.cfg.Logger.With("inbox", name),
 		})
 	}()
 	return r
 }
 
-func (r *running) end() {
+func (r *poller) end() {
 	r.stop()
 	<-r.ended
 }
 
-func (r *running) run(ctx context.Context, cfg Config) {
+func (r *poller) run(ctx context.Context, cfg Config) {
 	for {
-		every, err := r.once(ctx, cfg)
+		every, err := r.scanOnce(ctx, cfg)
 		if ctx.Err() != nil {
 			return
 		}
 		if err != nil {
-			cfg.Logger.Warn("a look at an inbox failed and will be tried again", "error", err)
+			cfg.Logger.Warn("inbox scan failed; will retry", "error", err)
 		}
+
 		r.mu.Lock()
 		r.last, r.failed = time.Now().UTC(), err
 		r.mu.Unlock()
@@ -178,7 +192,7 @@ func (r *running) run(ctx context.Context, cfg Config) {
 	}
 }
 
-func (r *running) once(ctx context.Context, cfg Config) (every time.Duration, err error) {
+func (r *poller) scanOnce(ctx context.Context, cfg Config) (every time.Duration, err error) {
 	r.mu.Lock()
 	w := r.watch
 	r.mu.Unlock()
@@ -193,7 +207,7 @@ func (r *running) once(ctx context.Context, cfg Config) (every time.Duration, er
 	return w.Every(), w.Scan(ctx)
 }
 
-func (r *running) view(name string) View {
+func (r *poller) view(name string) View {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	v := View{Name: name, Spec: r.spec}
@@ -202,28 +216,30 @@ func (r *running) view(name string) View {
 		v.LastScan = &last
 	}
 	if r.failed != nil {
-		v.Error = "the location could not be looked at; the server's log has the reason"
+		v.Error = "the location could not be scanned; see the server log"
 		if e := errs.As(r.failed); e != nil {
 			v.Error = e.Error()
 		}
 	}
+
 	if r.watch != nil {
-		v.Loaded, v.Retry, v.Dead = len(r.watch.Objects(Loaded)), len(r.watch.Objects(Retry)), len(r.watch.Objects(Dead))
+		v.Loaded, v.Retry, v.Dead = len(r.watch.Objects(Loaded)), len(r.watch.Objects(Retry)),
+			len(r.watch.Objects(Dead))
 	}
 	return v
 }
 
-func (b *Inboxes) find(name string) (*running, error) {
+func (b *Inboxes) find(name string) (*poller, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	r, ok := b.all[name]
 	if !ok {
-		return nil, unknown(name)
+		return nil, errUnknownInbox(name)
 	}
 	return r, nil
 }
 
-func unknown(name string) error {
+func errUnknownInbox(name string) error {
 	return errs.New(errs.NotFound, "unknown-inbox", "there is no inbox %q", name)
 }
 
@@ -247,17 +263,18 @@ func (b *Inboxes) List() []View {
 	return out
 }
 
-// Delete ends an inbox and forgets what it has seen; what it loaded stays.
+// Delete removes an inbox and its records. Loaded data is unaffected.
 func (b *Inboxes) Delete(name string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	r, ok := b.all[name]
 	if !ok {
-		return unknown(name)
+		return errUnknownInbox(name)
 	}
-	r.end() // under mu: a Put in between would begin a watch that nothing ends
+
+	r.end() // under mu, or a concurrent Put would leak a poller
 	dir := filepath.Join(b.cfg.Dir, name)
-	// The spec goes first: without it the rest is a leftover that no start watches.
+	// Remove the spec first: without it, the rest is ignored at startup.
 	if err := os.Remove(filepath.Join(dir, specFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("delete the inbox: %w", err)
 	}
@@ -268,7 +285,7 @@ func (b *Inboxes) Delete(name string) error {
 	return nil
 }
 
-// Objects lists what an inbox knows; state "" means all.
+// Objects lists an inbox's objects in a state, or all if state is empty.
 func (b *Inboxes) Objects(name, state string) ([]Object, error) {
 	w, err := b.watch(name)
 	if err != nil || w == nil {
@@ -287,7 +304,7 @@ func (b *Inboxes) watch(name string) (*Watch, error) {
 	return r.watch, nil
 }
 
-// Revive has dead objects of an inbox tried again.
+// Revive schedules an inbox's dead objects for another attempt.
 func (b *Inboxes) Revive(name, key string) (int, error) {
 	w, err := b.watch(name)
 	if err != nil || w == nil {

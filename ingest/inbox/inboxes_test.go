@@ -13,7 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// slow is a loader that tells of a load and goes on when it may.
+// slow is a loader that signals each load and blocks until released.
 type slow struct{ begun, goOn chan struct{} }
 
 func (l slow) Load(context.Context, *ingest.Request) (*ingest.Receipt, error) {
@@ -23,35 +23,43 @@ func (l slow) Load(context.Context, *ingest.Request) (*ingest.Receipt, error) {
 }
 func (slow) FindCommitted(context.Context, []schema.ID) (*ingest.Receipt, error) { return nil, nil }
 
-// TestPutWhileDeleted changes an inbox while its deletion waits for a load: it is there afterwards, for it came later.
+// A Put that arrives while Delete waits for a load takes effect afterwards.
 func TestPutWhileDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, "H1.csv"), []byte("a\n1\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		l := slow{make(chan struct{}), make(chan struct{})}
-		all, err := inbox.OpenInboxes(inbox.Settings{Dir: t.TempDir(), Roots: []string{dir}, Loader: l, Slots: make(chan struct{}, 1)})
+		all, err := inbox.OpenInboxes(inbox.Settings{
+			Dir: t.TempDir(), Roots: []string{dir}, Loader: l, Slots: make(chan struct{}, 1),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer all.Close()
+
 		spec := inbox.Spec{Location: "file://" + dir, Pattern: "{source}.csv", Table: "t", Every: "1s", Settle: "0s"}
 		if _, err := all.Put("lab", spec); err != nil {
 			t.Fatal(err)
 		}
+
 		<-l.begun
 		deleted, put := make(chan error, 1), make(chan error, 1)
 		go func() { deleted <- all.Delete("lab") }()
+
 		synctest.Wait() // for the load
 		spec.Pattern = "{source}.txt"
 		go func() {
 			_, err := all.Put("lab", spec)
 			put <- err
 		}()
-		for range 1000 { // a Put that does not wait for the deletion is under way now
+
+		for range 1000 { // give Put time to overtake Delete, if it could
 			runtime.Gosched()
 		}
+
 		close(l.goOn)
 		if err := <-deleted; err != nil {
 			t.Error(err)

@@ -23,7 +23,7 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// Loader loads files: an *ingest.Loader.
+// Loader loads files; *ingest.Loader implements it.
 type Loader interface {
 	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
 	FindCommitted(ctx context.Context, tried []schema.ID) (*ingest.Receipt, error)
@@ -31,12 +31,12 @@ type Loader interface {
 
 // The states of an object.
 const (
-	Retry  = "retry"  // to be tried, again or for the first time since a crash
-	Loaded = "loaded" // in force, or held for approval
-	Dead   = "dead"   // given up until someone asks
+	Retry  = "retry"  // waiting for an attempt
+	Loaded = "loaded" // committed, or held for approval
+	Dead   = "dead"   // abandoned until revived
 )
 
-// Object is what is known of an object's newest version.
+// Object is the record of an object's latest version.
 type Object struct {
 	Key      string      `json:"key"`
 	Bytes    int64       `json:"bytes"`
@@ -51,12 +51,12 @@ type Object struct {
 	Delivery schema.ID   `json:"delivery_id"`
 }
 
-func (o *Object) is(i object.Info) bool {
+func (o *Object) matches(i object.Info) bool {
 	return sameVersion(object.Info{Bytes: o.Bytes, Modified: o.Modified, ETag: o.ETag}, i)
 }
 
-// sameVersion compares two sights of a key. S3 tells changes to the second, so two versions of one size may differ by their ETags alone;
-// a sight without one (a folder's, or a record of before) says nothing by that.
+// sameVersion compares two observations of a key. S3 times have one-second resolution, so versions may differ only in
+// their ETags. A missing ETag, as for files and old records, matches any.
 func sameVersion(a, b object.Info) bool {
 	return a.Bytes == b.Bytes && a.Modified.Equal(b.Modified) && (a.ETag == b.ETag || a.ETag == "" || b.ETag == "")
 }
@@ -65,38 +65,38 @@ const (
 	recordKind    = "inbox-object"
 	recordVersion = 1
 	recordSuffix  = ".object"
-	firstPause    = 10 * time.Second
-	longestPause  = time.Hour
+	minBackoff    = 10 * time.Second
+	maxBackoff    = time.Hour
 )
 
-// Config is what a Watch needs.
+// Config configures a Watch.
 type Config struct {
-	Dir    string // for the records of this inbox alone
+	Dir    string // for this inbox's records
 	Spec   Spec
 	Roots  []string
 	Loader Loader
-	Slots  chan struct{} // bounds the loads that run at once, with others who share it
+	Slots  chan struct{} // node-wide semaphore for concurrent loads
 	Logger *slog.Logger
-	Now    func() time.Time // nil: the clock
+	Now    func() time.Time // defaults to time.Now
 }
 
 // Watch is one inbox.
 type Watch struct {
 	cfg   Config
-	spec  *checked
+	spec  *parsedSpec
 	store object.Store
 
 	mu      sync.Mutex
 	objects map[string]*Object
-	seen    map[string]sight // versions that have still to settle
+	seen    map[string]observation // versions not yet stable
 }
 
-type sight struct {
+type observation struct {
 	info  object.Info
 	since time.Time
 }
 
-// Open reads what is known of an inbox.
+// Open opens an inbox's location and loads its records.
 func Open(ctx context.Context, cfg Config) (*Watch, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -104,37 +104,42 @@ func Open(ctx context.Context, cfg Config) (*Watch, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	spec, err := cfg.Spec.Check(cfg.Roots)
+
+	spec, err := cfg.Spec.parse(cfg.Roots)
 	if err != nil {
 		return nil, err
 	}
+
 	store, err := object.Open(ctx, cfg.Spec.Location)
 	if err != nil {
 		return nil, fmt.Errorf("open the inbox's location: %w", err)
 	}
-	w := &Watch{cfg: cfg, spec: spec, store: store, objects: map[string]*Object{}, seen: map[string]sight{}}
-	return w, w.read()
+	w := &Watch{cfg: cfg, spec: spec, store: store, objects: map[string]*Object{}, seen: map[string]observation{}}
+	return w, w.loadRecords()
 }
 
-func (w *Watch) read() error {
+func (w *Watch) loadRecords() error {
 	if err := durable.MakeFolder(w.cfg.Dir); err != nil {
 		return err
 	}
+
 	names, err := durable.Names(w.cfg.Dir, recordSuffix)
 	if err != nil {
 		return err
 	}
+
 	for _, name := range names {
 		version, body, err := durable.Read(filepath.Join(w.cfg.Dir, name+recordSuffix), recordKind)
 		o := &Object{}
 		if err == nil && version != recordVersion {
-			err = errs.New(errs.Corrupt, "inbox-version", "the record has version %d, this release reads %d", version, recordVersion)
+			err = errs.New(errs.Corrupt, "inbox-version", "the record has version %d, this release reads %d",
+				version, recordVersion)
 		}
 		if err == nil {
 			err = json.Unmarshal(body, o)
 		}
 		if err != nil {
-			// The object is loaded once more; the catalog recognises content that it has.
+			// The object will be loaded again, and the catalog will recognize the duplicate.
 			w.cfg.Logger.Warn("a record of an inbox cannot be read", "record", name, "error", err)
 			continue
 		}
@@ -143,31 +148,34 @@ func (w *Watch) read() error {
 	return nil
 }
 
-func (w *Watch) keep(o Object) error {
+func (w *Watch) saveRecord(o Object) error {
 	body, err := json.Marshal(o)
 	if err != nil {
 		return fmt.Errorf("record an object: %w", err)
 	}
+
 	sum := xxh3.HashString128(o.Key)
 	name := fmt.Sprintf("%016x%016x%s", sum.Hi, sum.Lo, recordSuffix)
 	if err := durable.Write(filepath.Join(w.cfg.Dir, name), recordKind, recordVersion, append(body, '\n')); err != nil {
 		return err
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.objects[o.Key] = &o
 	return nil
 }
 
-// Every is the time between two looks.
+// Every returns the scan interval.
 func (w *Watch) Every() time.Duration { return w.spec.every }
 
-// Scan looks once at the location and loads what is new, has changed or is to be tried again.
+// Scan lists the location once and loads the objects that are new, changed or due for a retry.
 func (w *Watch) Scan(ctx context.Context) error {
 	found, err := w.list(ctx)
 	if err != nil {
 		return err
 	}
+
 	failpoint.Hit("inbox/listed")
 	for _, info := range found {
 		if err := ctx.Err(); err != nil {
@@ -182,7 +190,7 @@ func (w *Watch) Scan(ctx context.Context) error {
 	return nil
 }
 
-// list returns the objects that match, and forgets sights of those that are gone.
+// list returns the matching objects and drops observations of vanished ones.
 func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 	var found []object.Info
 	err := object.Each(ctx, w.store, "", func(i object.Info) error {
@@ -190,7 +198,8 @@ func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 			return nil
 		}
 		if len(found) == MaxObjects {
-			return errs.New(errs.Limit, "too-many-objects", "the inbox shows more than %d objects", MaxObjects).WithHint("move what is loaded elsewhere")
+			return errs.New(errs.Limit, "too-many-objects", "the inbox shows more than %d objects", MaxObjects).
+				WithHint("move loaded objects elsewhere")
 		}
 		found = append(found, i)
 		return nil
@@ -198,27 +207,29 @@ func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the inbox: %w", err)
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	here := make(map[string]bool, len(found))
 	for _, i := range found {
 		here[i.Key] = true
 	}
-	maps.DeleteFunc(w.seen, func(key string, _ sight) bool { return !here[key] })
+	maps.DeleteFunc(w.seen, func(key string, _ observation) bool { return !here[key] })
 	return found, nil
 }
 
-// due decides whether an object is to be loaded now.
+// due reports whether an object should be loaded now.
 func (w *Watch) due(i object.Info) (Object, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := w.cfg.Now()
-	if o := w.objects[i.Key]; o != nil && o.is(i) {
+	if o := w.objects[i.Key]; o != nil && o.matches(i) {
 		return *o, o.State == Retry && !now.Before(o.Next)
 	}
+
 	s, ok := w.seen[i.Key]
 	if !ok || !sameVersion(s.info, i) {
-		s = sight{i, now}
+		s = observation{i, now}
 		w.seen[i.Key] = s
 	}
 	if w.spec.settle > 0 && (now.Sub(s.since) < w.spec.settle || now.Sub(i.Modified) < w.spec.settle) {
@@ -227,7 +238,7 @@ func (w *Watch) due(i object.Info) (Object, bool) {
 	return Object{Key: i.Key, Bytes: i.Bytes, Modified: i.Modified, ETag: i.ETag, State: Retry}, true
 }
 
-// load tries one version of an object. An error is one of this node, not of the object.
+// load attempts one version of an object and records the outcome. It returns only errors of the node itself.
 func (w *Watch) load(ctx context.Context, o Object) error {
 	select {
 	case w.cfg.Slots <- struct{}{}:
@@ -235,31 +246,34 @@ func (w *Watch) load(ctx context.Context, o Object) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	failpoint.Hit("inbox/due")
 	o.Tries++
-	receipt, err := w.try(ctx, &o)
+	receipt, err := w.attempt(ctx, &o)
 	if ctx.Err() != nil && err != nil {
-		return ctx.Err() // it is tried again after the start, and this time did not count
+		return ctx.Err() // shutting down: the attempt does not count
 	}
 	if err == nil {
 		o.State, o.Delivery, o.Error, o.Code = Loaded, receipt.DeliveryID, "", ""
 		failpoint.Hit("inbox/loaded")
-		err := w.keep(o)
+		err := w.saveRecord(o)
 		failpoint.Hit("inbox/recorded")
 		return err
 	}
+
 	o.fail(err, w.cfg.Now())
-	w.cfg.Logger.Warn("an object of an inbox was not loaded", "code", o.Code, "tries", o.Tries, "state", o.State)
-	return w.keep(o)
+	w.cfg.Logger.Warn("cannot load inbox object", "code", o.Code, "tries", o.Tries, "state", o.State)
+	return w.saveRecord(o)
 }
 
-// fail notes an error. What another try cannot mend is dead at once.
+// fail records an error. A permanent error marks the object dead immediately.
 func (o *Object) fail(err error, now time.Time) {
-	o.Error, o.Code = "an internal error happened; the server's log has it", "internal"
+	o.Error, o.Code = "internal error; see the server log", "internal"
 	if e := errs.As(err); e != nil {
 		o.Error, o.Code = e.Error(), e.Code
 	}
-	pause := min(firstPause<<min(o.Tries-1, 10), longestPause)
+
+	pause := min(minBackoff<<min(o.Tries-1, 10), maxBackoff)
 	o.Next = now.Add(pause)
 	switch errs.KindOf(err) {
 	case errs.Invalid, errs.Meaning, errs.TooLarge, errs.MediaType, errs.Limit, errs.Denied, errs.Gone:
@@ -269,6 +283,7 @@ func (o *Object) fail(err error, now time.Time) {
 			o.State = Dead
 		}
 	}
+
 	if o.Tries >= MaxTries {
 		o.State = Dead
 	}
@@ -276,26 +291,31 @@ func (o *Object) fail(err error, now time.Time) {
 
 const codeChanged = "object-changed"
 
-// try loads an object. A panic fails the object alone: nothing else is there to catch it, and the object would end the node at every start.
-func (w *Watch) try(ctx context.Context, o *Object) (receipt *ingest.Receipt, err error) {
+// attempt loads an object. It recovers from panics, or one object could crash the node at every start.
+func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt, err error) {
 	defer func() {
-		if p := recover(); p != nil { // its value may hold data
-			w.cfg.Logger.Error("panic while an object of an inbox was loaded", "type", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
-			receipt, err = nil, errs.New(errs.Internal, "internal", "the load met a bug; the server's log has the place")
+		if p := recover(); p != nil { // not logged: the value may contain data
+			w.cfg.Logger.Error("panic while loading inbox object",
+				"type", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
+			receipt, err = nil, errs.New(errs.Internal, "internal", "the load hit a bug; see the server log")
 		}
 	}()
+
 	if receipt, err := w.cfg.Loader.FindCommitted(ctx, o.Tried); receipt != nil || err != nil {
 		return receipt, err
 	}
+
 	body, err := w.store.Get(ctx, o.Key)
 	if err != nil {
 		return nil, err
 	}
 	defer body.Close()
+
 	req, err := ingest.ParseRequest(func(name string) string { return w.spec.Params[name] })
 	if err != nil {
 		return nil, err
 	}
+
 	slot, _ := w.spec.pattern.Match(o.Key)
 	req.Table, req.FileName = w.spec.Table, filepath.Base(o.Key)
 	if slot.Source != "" {
@@ -304,43 +324,43 @@ func (w *Watch) try(ctx context.Context, o *Object) (receipt *ingest.Receipt, er
 	if slot.Period != "" {
 		req.Period = slot.Period
 	}
-	req.Body = &unchanged{r: body, still: func() error { return w.still(ctx, o) }}
+
+	req.Body = &verifyingReader{r: body, verify: func() error { return w.checkUnchanged(ctx, o) }}
 	req.Intent = func(delivery schema.ID) error {
 		o.Tried = append(o.Tried, delivery)
-		err := w.keep(*o)
+		err := w.saveRecord(*o)
 		failpoint.Hit("inbox/intent-noted")
 		return err
 	}
 	return w.cfg.Loader.Load(ctx, req)
 }
 
-// still refuses an object that is another than was listed.
-func (w *Watch) still(ctx context.Context, o *Object) error {
+// checkUnchanged fails if the object differs from the listed version.
+func (w *Watch) checkUnchanged(ctx context.Context, o *Object) error {
 	now, err := w.store.Head(ctx, o.Key)
 	if err != nil {
 		return err
 	}
-	if !o.is(now) {
+	if !o.matches(now) {
 		return errs.New(errs.Conflict, codeChanged, "the object changed while it was read")
 	}
 	return nil
 }
 
-// unchanged gives an object's bytes, and its end only when the object is still the same.
-type unchanged struct {
-	r     io.Reader
-	still func() error
-	err   error
+// verifyingReader returns io.EOF only if the object is still unchanged.
+type verifyingReader struct {
+	r      io.Reader
+	verify func() error
+	err    error
 }
 
-// Read gives the object's bytes.
-func (u *unchanged) Read(p []byte) (int, error) {
+func (u *verifyingReader) Read(p []byte) (int, error) {
 	if u.err != nil {
 		return 0, u.err
 	}
 	n, err := u.r.Read(p)
 	if errors.Is(err, io.EOF) {
-		if changed := u.still(); changed != nil {
+		if changed := u.verify(); changed != nil {
 			err = changed
 		}
 	}
@@ -348,7 +368,7 @@ func (u *unchanged) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Objects lists what is known, by key; state "" means all.
+// Objects lists the objects in a state, or all if state is empty, ordered by key.
 func (w *Watch) Objects(state string) []Object {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -361,18 +381,20 @@ func (w *Watch) Objects(state string) []Object {
 	return out
 }
 
-// Revive has dead objects tried again with the next look: the one of a key, or all for "". It returns how many.
+// Revive schedules the dead object with the given key, or all if key is empty, for the next scan. It returns their
+// number.
 func (w *Watch) Revive(key string) (n int, err error) {
 	for _, o := range w.Objects(Dead) {
 		if key != "" && o.Key != key {
 			continue
 		}
 		o.State, o.Tries, o.Next = Retry, 0, w.cfg.Now()
-		if err := w.keep(o); err != nil {
+		if err := w.saveRecord(o); err != nil {
 			return n, err
 		}
 		n++
 	}
+
 	if key != "" && n == 0 {
 		return 0, errs.New(errs.NotFound, "not-dead", "no object %q is dead", key)
 	}

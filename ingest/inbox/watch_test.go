@@ -11,18 +11,20 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// buggy is a loader that some object is too much for.
+// buggy is a loader that panics.
 type buggy struct{}
 
-func (buggy) Load(context.Context, *ingest.Request) (*ingest.Receipt, error)      { panic("a patient") }
+func (buggy) Load(context.Context, *ingest.Request) (*ingest.Receipt, error) { panic("a patient") }
+
 func (buggy) FindCommitted(context.Context, []schema.ID) (*ingest.Receipt, error) { return nil, nil }
 
-// TestBugInALoad fails the object, which is tried again, and not the node.
+// A panic fails the object, which is retried, and not the node.
 func TestBugInALoad(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "H1.csv"), []byte("a\n1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	w, err := inbox.Open(t.Context(), inbox.Config{
 		Dir: t.TempDir(), Roots: []string{dir}, Loader: buggy{}, Slots: make(chan struct{}, 1),
 		Spec: inbox.Spec{Location: "file://" + dir, Pattern: "{source}.csv", Table: "t", Settle: "0s"},
@@ -30,11 +32,13 @@ func TestBugInALoad(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for range 2 { // it is seen first, then loaded
 		if err := w.Scan(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if all := w.Objects(""); len(all) != 1 || all[0].State != inbox.Retry || all[0].Code != "internal" {
 		t.Errorf("%+v", all)
 	}

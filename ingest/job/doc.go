@@ -1,10 +1,10 @@
-// Package job keeps the books of work that outlives a request: loads of finished uploads, files taken from inboxes, verification,
-// repair, compaction.
+// Package job tracks work that outlives a request, such as loads of resumable uploads, verification and compaction.
 //
-// A Book starts jobs, says how far they are, cancels them, and remembers how they ended, also through a restart: every job is a
-// record file from its beginning. Work that was cut by a crash is resumed by its owner (Left, Resume), or ends as FAILED with the
-// reason. What a job changes must be durable by itself and safe to begin again: the record of its end is written after it.
+// A Registry starts and cancels jobs and reports their progress. Each job has a record file, so its state survives a
+// restart. An interrupted job is resumed by its owner or marked as failed. Work must be durable and idempotent, because
+// its outcome is recorded only afterwards. Records are local files rather than catalog entries: they belong to one
+// node, and no query needs them.
 //
-// Goroutines: one per running job; all have ended when Close returns. A Book, its Reporters and its Watchers may be used from any
-// goroutine, a Watcher from one at a time.
+// Each running job has a goroutine, which Close waits for. Registry and Reporter are safe for concurrent use; Watcher
+// is not.
 package job

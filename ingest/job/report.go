@@ -1,25 +1,25 @@
 package job
 
 import (
-	"context"
 	"slices"
 	"time"
 )
 
-// tellEvery is how often progress within a phase wakes watchers.
-const tellEvery = 100 * time.Millisecond
+// publishInterval throttles progress events within a phase.
+const publishInterval = 100 * time.Millisecond
 
-// Reporter tells a Book how far a job is. Its methods do not block on watchers.
+// Reporter reports a job's progress. It never blocks on watchers.
 type Reporter struct {
-	book *Book
-	e    *entry
+	registry *Book
+	e        *entry
 }
 
-// Report sets the progress. A new phase is an event that watchers never miss; within a phase they see the newest state.
+// Report sets the progress. Watchers see every new phase, but only the latest state within a phase.
 func (r *Reporter) Report(p Progress) {
-	b, e := r.book, r.e
-	b.mu.Lock()
-	defer b.mu.Unlock()
+	reg, e := r.registry, r.e
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+
 	phase := p.Phase != e.Phase
 	e.Progress = p
 	e.Event++
@@ -27,13 +27,10 @@ func (r *Reporter) Report(p Progress) {
 		e.Phases = append(slices.Clip(e.Phases), PhaseStart{p, now()})
 		e.history = append(e.history, e.Job)
 	}
-	if phase || time.Since(e.told) > tellEvery {
-		b.publish(e)
+	if phase || time.Since(e.published) > publishInterval {
+		reg.publish(e)
 	}
 }
 
-// Count sets done and total, for work that counts things.
+// Count reports progress as a number of items.
 func (r *Reporter) Count(done, total int64) { r.Report(Progress{Done: done, Total: total}) }
-
-// ByRequest reports whether ctx, a job's, ended since someone canceled the job, and not since the node stops.
-func ByRequest(ctx context.Context) bool { return context.Cause(ctx) == errCanceled } //nolint:errorlint // the very value

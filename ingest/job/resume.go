@@ -7,12 +7,12 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Left returns the jobs of a kind that ran when the process ended, oldest first.
-func (b *Book) Left(kind string) []Job {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+// Interrupted returns the jobs of a kind that were running when the process ended, oldest first.
+func (reg *Book) Interrupted(kind string) []Job {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
 	var out []Job
-	for _, e := range b.left {
+	for _, e := range reg.interrupted {
 		if e.Kind == kind {
 			out = append(out, e.Job)
 		}
@@ -21,37 +21,40 @@ func (b *Book) Left(kind string) []Job {
 	return out
 }
 
-// Resume begins a job that was left once more. One that was to be canceled is given a context that has ended: its work has still to
-// say whether it had succeeded already.
-func (b *Book) Resume(id schema.ID, do Work) (Job, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	e, ok := b.left[id]
+// Resume restarts an interrupted job. If cancellation was requested, the work gets a canceled context, so that it can
+// still report an earlier success.
+func (reg *Book) Resume(id schema.ID, do Work) (Job, error) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	e, ok := reg.interrupted[id]
 	if !ok {
-		return Job{}, errs.New(errs.NotFound, "unknown-job", "no job %s was left to resume", id)
+		return Job{}, errs.New(errs.NotFound, "unknown-job", "there is no interrupted job %s", id)
 	}
-	delete(b.left, id)
+	delete(reg.interrupted, id)
 	e.resumable = true
 	e.Phases, e.Progress = nil, Progress{}
-	return b.begin(e, do)
+	return reg.launch(e, do)
 }
 
-// EndLeft ends the jobs that nobody resumed, and says why. It is called once, after every owner has looked.
-func (b *Book) EndLeft() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for id, e := range b.left {
-		delete(b.left, id)
+// FailInterrupted fails the jobs that were not resumed. Call it once, after all owners have resumed theirs.
+func (reg *Book) EndLeft() {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	for id, e := range reg.interrupted {
+		delete(reg.interrupted, id)
 		end := e.Job
 		at := now()
 		end.Ended, end.State = &at, Failed
-		if e.CancelWish {
+		if e.CancelRequested {
 			end.State = Canceled
 		}
+
 		end.Failure = &Failure{
-			Kind: errs.Unavailable, Code: "job-interrupted", Detail: "the node ended while the job ran; what it had done by then is kept",
-			Hint: "start it again",
+			Kind:   errs.Unavailable,
+			Code:   "job-interrupted",
+			Detail: "the node stopped while the job was running; completed work is retained",
+			Hint:   "start it again",
 		}
-		b.finish(e, end, nil)
+		reg.finish(e, end, nil)
 	}
 }

@@ -8,38 +8,38 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Watcher gives the events of one job. Close it.
+// Watcher iterates over the events of one job. It must be closed.
 type Watcher struct {
-	book  *Book
-	id    schema.ID
-	after uint64
+	registry *Book
+	id       schema.ID
+	after    uint64
 }
 
-// Watch follows a job from behind an event's number, 0 for its beginning. Events within a phase are only the newest one: who is slow
-// misses numbers, never a phase or the end.
-func (b *Book) Watch(id schema.ID, after uint64) (*Watcher, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if _, ok := b.jobs[id]; !ok {
+// Watch follows a job after the given event, or from the start if that is 0. A slow watcher may miss progress updates,
+// but never a phase or the outcome.
+func (reg *Book) Watch(id schema.ID, after uint64) (*Watcher, error) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	if _, ok := reg.jobs[id]; !ok {
 		return nil, errs.New(errs.NotFound, "unknown-job", "there is no job %s", id)
 	}
-	if b.watching >= MaxWatchers {
-		return nil, errs.New(errs.Busy, "too-many-watchers", "%d watch jobs already, which is the limit", b.watching)
+	if reg.watching >= MaxWatchers {
+		return nil, errs.New(errs.Busy, "too-many-watchers", "too many job watchers: the limit is %d", reg.watching)
 	}
-	b.watching++
-	return &Watcher{b, id, after}, nil
+	reg.watching++
+	return &Watcher{reg, id, after}, nil
 }
 
-// Next returns the job at its next event; io.EOF after the last one, or when the job is forgotten.
+// Next waits for the next event. It returns io.EOF after the last one, or if the job was dropped from history.
 func (w *Watcher) Next(ctx context.Context) (Job, error) {
 	for {
-		j, changed, err := w.step()
+		j, changed, err := w.poll()
 		if err != nil || changed == nil {
 			return j, err
 		}
 		select {
 		case <-changed:
-		case <-w.book.ctx.Done():
+		case <-w.registry.ctx.Done():
 			return Job{}, errs.New(errs.Unavailable, "draining", "this node is shutting down")
 		case <-ctx.Done():
 			return Job{}, ctx.Err()
@@ -47,21 +47,24 @@ func (w *Watcher) Next(ctx context.Context) (Job, error) {
 	}
 }
 
-// step returns an event, or the channel to wait on.
-func (w *Watcher) step() (Job, <-chan struct{}, error) {
-	b := w.book
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	e, ok := b.jobs[w.id]
+// poll returns an event, or a channel to wait on.
+func (w *Watcher) poll() (Job, <-chan struct{}, error) {
+	reg := w.registry
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+
+	e, ok := reg.jobs[w.id]
 	if !ok {
 		return Job{}, nil, io.EOF
 	}
+
 	for _, old := range e.history {
 		if old.Event > w.after {
 			w.after = old.Event
 			return old, nil, nil
 		}
 	}
+
 	if e.Event > w.after {
 		w.after = e.Event
 		return e.Job, nil, nil
@@ -72,9 +75,9 @@ func (w *Watcher) step() (Job, <-chan struct{}, error) {
 	return Job{}, e.changed, nil
 }
 
-// Close ends the watching.
+// Close releases the watcher.
 func (w *Watcher) Close() {
-	w.book.mu.Lock()
-	defer w.book.mu.Unlock()
-	w.book.watching--
+	w.registry.mu.Lock()
+	defer w.registry.mu.Unlock()
+	w.registry.watching--
 }

@@ -7,20 +7,20 @@ import (
 	"github.com/assaydb/assay/ingest/csvscan"
 )
 
-// Classes of what is wrong with a line.
+// Fault classes.
 const (
-	classForm   = "the line is not one JSON object"
-	classTwice  = "a key stands twice in the line"
-	classNested = "the value is an object or a list, which only a JSON column takes"
-	classNUL    = "the text holds a NUL byte"
-	classHalf   = "the text holds half of a surrogate pair, which is no character"
+	classSyntax    = "the line is not one JSON object"
+	classDuplicate = "a key occurs twice in the line"
+	classNested    = "the value is an object or a list, which only a JSON column takes"
+	classNUL       = "the text holds a NUL byte"
+	classSurrogate = "the text holds half of a surrogate pair, which is not a character"
 )
 
 // maxDepth bounds nesting within a value.
 const maxDepth = 512
 
-// line reads one object. Strings with escapes are written out behind the line, in the chunk's data.
-type line struct {
+// lineParser parses one object. Unescaped strings are appended to the chunk's data, after the line.
+type lineParser struct {
 	s      *Scanner
 	c      *csvscan.Chunk
 	start  int
@@ -36,16 +36,16 @@ type value struct {
 	field csvscan.Field
 }
 
-func (l *line) reset(s *Scanner, c *csvscan.Chunk, start, end int) {
+func (l *lineParser) reset(s *Scanner, c *csvscan.Chunk, start, end int) {
 	l.s, l.c, l.start, l.at, l.end, l.values = s, c, start, start, end, l.values[:0]
 }
 
-// bad is a line that is no JSON from where the reading stands.
-func (l *line) bad(what string) (csvscan.Told, bool) {
-	return told("", classForm, "the line is not one JSON object: %s at its byte %d", what, l.at-l.start+1), false
+// syntaxError reports malformed JSON at the current position.
+func (l *lineParser) syntaxError(what string) (csvscan.Told, bool) {
+	return newFault("", classSyntax, "the line is not one JSON object: %s at byte %d", what, l.at-l.start+1), false
 }
 
-func (l *line) space() {
+func (l *lineParser) skipSpace() {
 	for l.at < l.end {
 		switch l.c.Data[l.at] {
 		case ' ', '\t', '\r', '\n':
@@ -56,89 +56,97 @@ func (l *line) space() {
 	}
 }
 
-// next returns the next byte that is no space, 0 at the end.
-func (l *line) next() byte {
-	if l.space(); l.at < l.end {
+// peek skips whitespace and returns the next byte, or 0 at the end.
+func (l *lineParser) peek() byte {
+	if l.skipSpace(); l.at < l.end {
 		return l.c.Data[l.at]
 	}
 	return 0
 }
 
-// object reads the whole line. What is wrong with its form counts before what is wrong with its values, wherever that stands.
-func (l *line) object() (first csvscan.Told, ok bool) {
+// object parses the whole line. A syntax error takes precedence over an earlier unacceptable value.
+func (l *lineParser) object() (first csvscan.Told, ok bool) {
 	ok = true
-	note := func(t csvscan.Told) {
+	report := func(t csvscan.Told) {
 		if ok {
 			first, ok = t, false
 		}
 	}
-	if l.next() != '{' {
-		return l.bad("no { is")
+	if l.peek() != '{' {
+		return l.syntaxError("expected {")
 	}
+
 	l.at++
-	for l.next() != '}' || len(l.values) > 0 {
+	for l.peek() != '}' || len(l.values) > 0 {
 		place, t, good := l.name()
 		if !good {
 			return t, false
 		}
+
 		k := &l.s.keys[place]
 		if k.row == l.s.row {
-			note(told(k.name, classTwice, "the key %q stands twice in the line", short(k.name)))
+			report(newFault(k.name, classDuplicate, "the key %q occurs twice in the line", abbreviate(k.name)))
 		}
+
 		k.row = l.s.row
 		f, t, good := l.value(k)
 		if !good {
 			return t, false
 		}
 		if t.Class != "" {
-			note(t)
+			report(t)
 		}
+
 		l.values = append(l.values, value{place, f})
-		if c := l.next(); c == '}' {
+		if c := l.peek(); c == '}' {
 			break
 		} else if c != ',' {
-			return l.bad("neither , nor } is")
+			return l.syntaxError("expected , or }")
 		}
 		l.at++
 	}
+
 	l.at++
-	if l.next() != 0 || l.at < l.end {
-		return l.bad("something behind the object is")
+	if l.peek() != 0 || l.at < l.end {
+		return l.syntaxError("unexpected data after the object")
 	}
 	return first, ok
 }
 
 // name reads a key and its colon.
-func (l *line) name() (place int, t csvscan.Told, ok bool) {
-	if l.next() != '"' {
-		t, ok = l.bad("no key in quotes is")
+func (l *lineParser) name() (place int, t csvscan.Told, ok bool) {
+	if l.peek() != '"' {
+		t, ok = l.syntaxError("expected a quoted key")
 		return 0, t, ok
 	}
-	from, to, escaped, ok := l.text()
+
+	from, to, escaped, ok := l.skipString()
 	if !ok {
-		t, ok = l.bad("text that is not closed or has a wrong escape is")
+		t, ok = l.syntaxError("unterminated string or invalid escape")
 		return 0, t, ok
 	}
+
 	name := l.c.Data[from:to]
 	if escaped {
 		l.key, _ = unescape(l.key[:0], name)
 		name = l.key
 	}
-	if l.next() != ':' {
-		t, ok = l.bad("no : behind a key is")
+	if l.peek() != ':' {
+		t, ok = l.syntaxError("expected : after the key")
 		return 0, t, ok
 	}
 	l.at++
-	return l.s.place(name), t, true
+	return l.s.keyIndex(name), t, true
 }
 
-// value reads what stands under a key. ok is false when it is no JSON; a told class says that it cannot be taken.
-func (l *line) value(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
-	c := l.next()
+// value parses a member's value. ok is false on a syntax error; otherwise a non-empty t.Class marks an unacceptable
+// value.
+func (l *lineParser) value(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
+	c := l.peek()
 	from := l.at
 	if k.nesting != Refuse {
 		if !l.skip(0) {
-			t, ok = l.bad("a value that is no JSON is")
+			t, ok = l.syntaxError("invalid value")
 			return f, t, ok
 		}
 		if k.nesting == AsJSON && c != 'n' {
@@ -146,6 +154,7 @@ func (l *line) value(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
 		}
 		return f, t, true
 	}
+
 	switch c {
 	case '"':
 		return l.textValue(k)
@@ -154,10 +163,11 @@ func (l *line) value(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
 		if c == '[' {
 			what = "a list"
 		}
-		t = told(k.name, classNested, "the value is %s, which only a JSON column takes", what)
+		t = newFault(k.name, classNested, "the value is %s, which only a JSON column takes", what)
 	}
+
 	if !l.skip(0) {
-		t, ok = l.bad("a value that is no JSON is")
+		t, ok = l.syntaxError("invalid value")
 		return f, t, ok
 	}
 	if c == 'n' || t.Class != "" {
@@ -169,8 +179,8 @@ func (l *line) value(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
 	return l.number(from), t, true
 }
 
-// number gives a number's text, exactly, with the decimal point that cells are read with.
-func (l *line) number(from int) csvscan.Field {
+// number returns a number's exact text, with the configured decimal separator.
+func (l *lineParser) number(from int) csvscan.Field {
 	text := l.c.Data[from:l.at]
 	if p := l.s.cfg.Point; p != 0 && p != '.' {
 		for i, c := range text {
@@ -185,10 +195,10 @@ func (l *line) number(from int) csvscan.Field {
 	return csvscan.NewField(from, l.at, false)
 }
 
-func (l *line) textValue(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
-	from, to, escaped, ok := l.text()
+func (l *lineParser) textValue(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
+	from, to, escaped, ok := l.skipString()
 	if !ok {
-		t, ok = l.bad("text that is not closed or has a wrong escape is")
+		t, ok = l.syntaxError("unterminated string or invalid escape")
 		return f, t, ok
 	}
 	if escaped {
@@ -196,15 +206,15 @@ func (l *line) textValue(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
 		var class string
 		l.c.Data, class = unescape(l.c.Data, l.c.Data[from:to])
 		if class != "" {
-			t = told(k.name, class, "%s", class)
+			t = newFault(k.name, class, "%s", class)
 		}
 		from, to = at, len(l.c.Data)
 	}
 	return csvscan.NewField(from, to, from == to), t, true
 }
 
-// text passes over a string and returns where its characters stand.
-func (l *line) text() (from, to int, escaped, ok bool) {
+// skipString skips a string and returns the range of its content.
+func (l *lineParser) skipString() (from, to int, escaped, ok bool) {
 	l.at++
 	from = l.at
 	for ; l.at < l.end; l.at++ {
@@ -224,8 +234,8 @@ func (l *line) text() (from, to int, escaped, ok bool) {
 	return 0, 0, false, false
 }
 
-// escape checks the escape whose letter l.at stands at, and stays on its last byte.
-func (l *line) escape() bool {
+// escape validates the escape whose letter is at l.at, and stops on its last byte.
+func (l *lineParser) escape() bool {
 	switch l.c.Data[l.at] {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
 		return true
@@ -254,13 +264,14 @@ func hex(c byte) (rune, bool) {
 	return 0, false
 }
 
-// unescape appends the characters of a string that text has passed over. class says what is no character that a cell can hold.
+// unescape decodes a string validated by skipString. class is set if it contains a character that no cell can hold.
 func unescape(dst, src []byte) (out []byte, class string) {
 	for i := 0; i < len(src); i++ {
 		if src[i] != '\\' {
 			dst = append(dst, src[i])
 			continue
 		}
+
 		i++
 		switch c := src[i]; c {
 		case 'b':
@@ -274,15 +285,15 @@ func unescape(dst, src []byte) (out []byte, class string) {
 		case 't':
 			dst = append(dst, '\t')
 		case 'u':
-			r := unit(src[i+1:])
+			r := codeUnit(src[i+1:])
 			i += 4
 			if utf16.IsSurrogate(r) {
 				low := rune(-1)
 				if i+6 < len(src) && src[i+1] == '\\' && src[i+2] == 'u' {
-					low = unit(src[i+3:])
+					low = codeUnit(src[i+3:])
 				}
 				if r = utf16.DecodeRune(r, low); r == utf8.RuneError {
-					class = classHalf
+					class = classSurrogate
 				} else {
 					i += 6
 				}
@@ -298,8 +309,8 @@ func unescape(dst, src []byte) (out []byte, class string) {
 	return dst, class
 }
 
-// unit reads four digits that escape has checked.
-func unit(b []byte) (r rune) {
+// codeUnit decodes four validated hex digits.
+func codeUnit(b []byte) (r rune) {
 	for _, c := range b[:4] {
 		d, _ := hex(c)
 		r = r<<4 | d
@@ -307,14 +318,15 @@ func unit(b []byte) (r rune) {
 	return r
 }
 
-// skip passes over a value of any kind and tells whether it is JSON.
-func (l *line) skip(depth int) bool {
+// skip skips any value and reports whether it is valid JSON.
+func (l *lineParser) skip(depth int) bool {
 	if depth > maxDepth {
 		return false
 	}
-	switch c := l.next(); {
+
+	switch c := l.peek(); {
 	case c == '"':
-		_, _, _, ok := l.text()
+		_, _, _, ok := l.skipString()
 		return ok
 	case c == '{' || c == '[':
 		return l.skipNested(c, depth)
@@ -330,11 +342,11 @@ func (l *line) skip(depth int) bool {
 	return false
 }
 
-func (l *line) skipNested(open byte, depth int) bool {
+func (l *lineParser) skipNested(open byte, depth int) bool {
 	shut := open + 2 // ] and } in ASCII
 	l.at++
 	for first := true; ; first = false {
-		c := l.next()
+		c := l.peek()
 		if c == shut && first {
 			break
 		}
@@ -342,15 +354,16 @@ func (l *line) skipNested(open byte, depth int) bool {
 			if c != '"' {
 				return false
 			}
-			if _, _, _, ok := l.text(); !ok || l.next() != ':' {
+			if _, _, _, ok := l.skipString(); !ok || l.peek() != ':' {
 				return false
 			}
 			l.at++
 		}
+
 		if !l.skip(depth + 1) {
 			return false
 		}
-		if c = l.next(); c == shut {
+		if c = l.peek(); c == shut {
 			break
 		} else if c != ',' {
 			return false
@@ -361,7 +374,7 @@ func (l *line) skipNested(open byte, depth int) bool {
 	return true
 }
 
-func (l *line) word(w string) bool {
+func (l *lineParser) word(w string) bool {
 	if l.at+len(w) > l.end || string(l.c.Data[l.at:l.at+len(w)]) != w {
 		return false
 	}
@@ -369,11 +382,12 @@ func (l *line) word(w string) bool {
 	return true
 }
 
-// skipNumber passes over -?(0|[1-9][0-9]*)(.[0-9]+)?([eE][+-]?[0-9]+)?
-func (l *line) skipNumber() bool {
+// skipNumber skips -?(0|[1-9][0-9]*)(.[0-9]+)?([eE][+-]?[0-9]+)?
+func (l *lineParser) skipNumber() bool {
 	if l.c.Data[l.at] == '-' {
 		l.at++
 	}
+
 	zero := l.at < l.end && l.c.Data[l.at] == '0'
 	if n := l.digits(); n == 0 || zero && n > 1 {
 		return false
@@ -392,7 +406,7 @@ func (l *line) skipNumber() bool {
 	return true
 }
 
-func (l *line) digits() (n int) {
+func (l *lineParser) digits() (n int) {
 	for l.at < l.end && l.c.Data[l.at]-'0' <= 9 {
 		l.at++
 		n++

@@ -11,68 +11,68 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Config says how lines are read.
+// Config configures a Scanner.
 type Config struct {
 	LineBytes int      // longest line; 0 for csvscan.DefaultRecordLimit
-	MaxKeys   int      // most keys of a file
-	Keys      []string // that are known already, in their order
-	Point     byte     // decimal point that cells are read with; numbers are given with it. 0 is '.'
+	MaxKeys   int      // maximum distinct keys
+	Keys      []string // keys known in advance, in order
+	Point     byte     // decimal separator to write numbers with; 0 means '.'
 
-	// Nested says what becomes of an object or a list under a key. Nil refuses all.
+	// Nested decides how to treat objects and arrays under a key. Nil refuses them all.
 	Nested func(key string) Nesting
 }
 
-// Nesting is what becomes of values under a key.
+// Nesting is the treatment of nested values.
 type Nesting uint8
 
-// What becomes of values.
+// The treatments of nested values.
 const (
-	Refuse   Nesting = iota // objects and lists are a fault
-	PassOver                // nobody takes the key: its values are not looked at, but for their form
-	AsJSON                  // each value is taken as it is written
+	Refuse   Nesting = iota // objects and arrays are a fault
+	PassOver                // the key is unused; only its syntax is checked
+	AsJSON                  // every value is passed on verbatim
 )
 
-// maxFields bounds the fields of a chunk, which has one for every key in every line; maxKeyBytes what a fault quotes of a key.
+// maxFields bounds a chunk, which has a field for every key in every line. maxKeyBytes bounds a key quoted in a fault.
 const (
 	maxFields   = 128 << 10
 	maxKeyBytes = 128
 )
 
-// Scanner reads lines. Make one with New.
+// Scanner reads JSON Lines.
 type Scanner struct {
 	cfg   Config
 	lines *csvscan.Scanner
 	in    csvscan.Chunk // of lines
-	at    int           // the next of its records
-	err   error         // what lines said last
-	done  int64         // offset behind the last record given out
+	at    int           // next record of in
+	err   error         // sticky error from lines
+	done  int64         // offset after the last record returned
 
-	keys    []key
-	places  map[string]int // by the key as it stands, and by its folded form
-	row     int            // stamp of the line under way
-	parsing line
+	keys   []key
+	index  map[string]int // by literal and by folded key
+	row    int            // serial number of the current line
+	parser lineParser
 }
 
 // key is one key of the file.
 type key struct {
 	name    string
 	nesting Nesting
-	row     int // the last line in which it stood
+	row     int // the last line that had it
 }
 
 // New returns a Scanner over UTF-8 text.
 func New(r io.Reader, cfg Config) *Scanner {
-	s := &Scanner{cfg: cfg, lines: csvscan.New(r, csvscan.Dialect{}, cfg.LineBytes), places: map[string]int{}}
+	s := &Scanner{cfg: cfg, lines: csvscan.New(r, csvscan.Dialect{}, cfg.LineBytes), index: map[string]int{}}
 	for _, k := range cfg.Keys {
 		s.add(k)
 	}
 	return s
 }
 
-// Plain makes the scanner cut lines on the careful path.
+// Plain disables the fast path for splitting lines.
 func (s *Scanner) Plain() { s.lines.Plain() }
 
-// Keys lists the keys met so far, as they stood first.
+// Keys lists the keys seen so far, in their first spelling.
 func (s *Scanner) Keys() []string {
 	out := make([]string, len(s.keys))
 	for i, k := range s.keys {
@@ -81,7 +81,7 @@ func (s *Scanner) Keys() []string {
 	return out
 }
 
-// Nested sets what becomes of values, for keys met and to come. Not while Next runs.
+// Nested replaces Config.Nested, for known keys too.
 func (s *Scanner) Nested(of func(key string) Nesting) {
 	s.cfg.Nested = of
 	for i := range s.keys {
@@ -96,11 +96,11 @@ func (s *Scanner) nesting(name string) Nesting {
 	return s.cfg.Nested(name)
 }
 
-// Offset is the offset in the text behind the last record returned.
+// Offset returns the offset after the last record returned.
 func (s *Scanner) Offset() int64 { return s.done }
 
-// Next fills c with the next records, all of as many fields: the keys known at the last of them. It returns io.EOF, and an empty
-// chunk, at the end for ever.
+// Next fills c with records of equal width: one field per known key. At the end it keeps returning io.EOF and an empty
+// chunk.
 func (s *Scanner) Next(c *csvscan.Chunk) error {
 	c.Data, c.Fields, c.Records = c.Data[:0], c.Fields[:0], c.Records[:0]
 	c.Blank, c.BlankBytes, c.High, c.NUL = 0, 0, false, false
@@ -116,15 +116,15 @@ func (s *Scanner) Next(c *csvscan.Chunk) error {
 				return s.err
 			}
 		}
-		if err := s.take(c); err != nil {
+		if err := s.fill(c); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// take moves lines into c: as many as there is room for, or up to the first that brings a new key.
-func (s *Scanner) take(c *csvscan.Chunk) error {
+// fill moves lines into c until it is full or a line introduces a new key.
+func (s *Scanner) fill(c *csvscan.Chunk) error {
 	c.Blank, c.BlankBytes = s.in.Blank, s.in.BlankBytes
 	s.done += s.in.BlankBytes
 	s.in.Blank, s.in.BlankBytes = 0, 0
@@ -137,15 +137,18 @@ func (s *Scanner) take(c *csvscan.Chunk) error {
 			s.done += rec.Span
 			continue
 		}
+
 		data, fields := len(c.Data), len(c.Fields)
 		s.record(c, &rec)
 		if s.cfg.MaxKeys > 0 && len(s.keys) > s.cfg.MaxKeys {
-			return errs.New(errs.Limit, "too-many-columns", "line %d brings key number %d, at most %d are allowed (max-columns)", rec.Line, len(s.keys), s.cfg.MaxKeys)
+			return errs.New(errs.Limit, "too-many-columns",
+				"line %d introduces key number %d, at most %d are allowed (max-columns)",
+				rec.Line, len(s.keys), s.cfg.MaxKeys)
 		}
 		if len(s.keys) > known && len(c.Records) > 0 {
 			c.Data, c.Fields = c.Data[:data], c.Fields[:fields]
 			delete(c.Told, int32(len(c.Records)))
-			return nil // it comes first in the next chunk, whose records have its keys too
+			return nil // the line starts the next, wider chunk
 		}
 		c.Records = append(c.Records, rec)
 		s.done += rec.Span
@@ -162,7 +165,7 @@ func blank(b []byte) bool {
 	return true
 }
 
-// record reads one line into the end of the chunk.
+// record parses one line and appends its fields to the chunk.
 func (s *Scanner) record(c *csvscan.Chunk, rec *csvscan.Record) {
 	raw := s.in.Raw(rec)
 	rec.Start = uint32(len(c.Data))
@@ -172,72 +175,73 @@ func (s *Scanner) record(c *csvscan.Chunk, rec *csvscan.Record) {
 	if rec.Fault != csvscan.NoFault {
 		return
 	}
+
 	s.row++
 	known := len(s.keys)
-	s.parsing.reset(s, c, int(rec.Start), int(rec.End))
-	if told, ok := s.parsing.object(); !ok {
-		if told.Class == classForm {
-			s.forget(known) // a line that is no JSON names no columns
+	s.parser.reset(s, c, int(rec.Start), int(rec.End))
+	if fault, ok := s.parser.object(); !ok {
+		if fault.Class == classSyntax {
+			s.truncateKeys(known) // a malformed line defines no columns
 		}
 		if c.Told == nil {
 			c.Told = map[int32]csvscan.Told{}
 		}
-		c.Told[int32(len(c.Records))] = told
+		c.Told[int32(len(c.Records))] = fault
 		rec.Fault = csvscan.FaultTold
 		return
 	}
+
 	first := len(c.Fields)
 	c.Fields = slices.Grow(c.Fields, len(s.keys))[:first+len(s.keys)]
 	row := c.Fields[first:]
 	clear(row)
-	for _, v := range s.parsing.values {
+	for _, v := range s.parser.values {
 		row[v.key] = v.field
 	}
 	rec.Fields = uint32(len(row))
 }
 
-// place returns the place of a key, which is new if need be.
-func (s *Scanner) place(name []byte) int {
-	if i, ok := s.places[string(name)]; ok {
+// keyIndex returns a key's index, adding the key if it is new.
+func (s *Scanner) keyIndex(name []byte) int {
+	if i, ok := s.index[string(name)]; ok {
 		return i
 	}
 	text := string(name)
-	if i, ok := s.places[fold(text)]; ok {
-		if len(s.places) < 4*max(len(s.keys), 1000) {
-			s.places[text] = i
+	if i, ok := s.index[fold(text)]; ok {
+		if len(s.index) < 4*max(len(s.keys), 1000) {
+			s.index[text] = i
 		}
 		return i
 	}
 	return s.add(text)
 }
 
-// fold makes one of the names that are the same column.
+// fold maps all spellings of a column name to one string.
 func fold(name string) string { return "\x00" + strings.ToLower(strings.TrimSpace(name)) }
 
 func (s *Scanner) add(name string) int {
 	i := len(s.keys)
 	s.keys = append(s.keys, key{name: name, nesting: s.nesting(name)})
-	s.places[name], s.places[fold(name)] = i, i
+	s.index[name], s.index[fold(name)] = i, i
 	return i
 }
 
-// forget drops the keys from n on.
-func (s *Scanner) forget(n int) {
+// truncateKeys keeps only the first n keys.
+func (s *Scanner) truncateKeys(n int) {
 	if len(s.keys) == n {
 		return
 	}
 	s.keys = s.keys[:n]
-	maps.DeleteFunc(s.places, func(_ string, i int) bool { return i >= n })
+	maps.DeleteFunc(s.index, func(_ string, i int) bool { return i >= n })
 }
 
-// short quotes a key.
-func short(name string) string {
+func abbreviate(name string) string {
 	if len(name) > maxKeyBytes {
 		name = strings.ToValidUTF8(name[:maxKeyBytes], "") + "..."
 	}
 	return name
 }
 
-func told(column, class, format string, args ...any) csvscan.Told {
-	return csvscan.Told{Column: short(column), Class: class, Reason: fmt.Sprintf(format, args...)}
+func newFault(column, class, format string, args ...any) csvscan.Told {
+	return csvscan.Told{Column: abbreviate(column), Class: class, Reason: fmt.Sprintf(format, args...)}
 }

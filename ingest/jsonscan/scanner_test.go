@@ -14,7 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// scan gives every record as "line: cells" with the cells by |, ~ for none, or "line! reason".
+// scan renders each record as "line: a|b|~" (~ is NULL) or "line! reason".
 func scan(t testing.TB, s *jsonscan.Scanner) (out []string, err error) {
 	t.Helper()
 	var c csvscan.Chunk
@@ -23,6 +23,7 @@ func scan(t testing.TB, s *jsonscan.Scanner) (out []string, err error) {
 		if err = s.Next(&c); err != nil {
 			break
 		}
+
 		bytes += c.BlankBytes
 		for i := range c.Records {
 			rec := &c.Records[i]
@@ -45,6 +46,7 @@ func scan(t testing.TB, s *jsonscan.Scanner) (out []string, err error) {
 			out = append(out, text)
 		}
 	}
+
 	if errors.Is(err, io.EOF) {
 		err = nil
 		if bytes != s.Offset() {
@@ -60,29 +62,70 @@ func TestLines(t *testing.T) {
 		cfg  jsonscan.Config
 		want string
 	}{
-		"plain":           {`{"a":1,"b":"x"}` + "\n" + `{"b":"y","a":2}`, jsonscan.Config{}, "1: |1 |x\n2: |2 |y"},
-		"missing, null":   {"{\"a\":1,\"b\":2}\n{\"a\":null}\n{}", jsonscan.Config{}, "1: |1 |2\n2: |~ |~\n3: |~ |~"},
-		"a new key":       {"{\"a\":1}\n{\"a\":2}\n{\"b\":3}\n{\"a\":4}", jsonscan.Config{}, "1: |1\n2: |2\n3: |~ |3\n4: |4 |~"},
-		"blank lines":     {"\n  \n{\"a\":1}\r\n\t\n", jsonscan.Config{}, "3: |1"},
-		"numbers":         {`{"a":-0,"b":1.50,"c":1E+05,"d":123456789012345678901234567890.123}`, jsonscan.Config{}, "1: |-0 |1.50 |1E+05 |123456789012345678901234567890.123"},
-		"decimal comma":   {`{"a":1.5,"b":"1.5"}`, jsonscan.Config{Point: ','}, "1: |1,5 |1.5"},
-		"words":           {`{"a":true,"b":false}`, jsonscan.Config{}, "1: |true |false"},
-		"escapes":         {`{"a":"\"\\\/\b\f\n\r\t\u00e9\ud83d\ude00"}`, jsonscan.Config{}, "1: |\"\\/\b\f\n\r\té😀"},
-		"empty text":      {`{"a":"","b":null}`, jsonscan.Config{}, "1: | |~"},
-		"escaped key":     {`{"\u0061":1}` + "\n" + `{"a":2}`, jsonscan.Config{}, "1: |1\n2: |2"},
-		"case of keys":    {`{"ID":1}` + "\n" + `{"id":2}` + "\n" + `{"Id":3,"iD":4}`, jsonscan.Config{}, "1: |1\n2: |2\n3! ID: the key \"ID\" stands twice in the line"},
-		"twice":           {`{"a":1,"a":1}`, jsonscan.Config{}, `1! a: the key "a" stands twice in the line`},
-		"nested":          {`{"a":{"x":[1,{}]}}` + "\n" + `{"a":[]}`, jsonscan.Config{}, "1! a: the value is an object, which only a JSON column takes\n2! a: the value is a list, which only a JSON column takes"},
-		"as JSON":         {`{"a": {"x": [1]} ,"b":1}` + "\n" + `{"a":"t"}` + "\n" + `{"a":null}`, jsonscan.Config{Nested: only("a", jsonscan.AsJSON)}, "1: |{\"x\": [1]} |1\n2: |\"t\" |~\n3: |~ |~"},
-		"passed over":     {`{"a":{"x":1},"b":1}`, jsonscan.Config{Nested: only("a", jsonscan.PassOver)}, "1: |~ |1"},
-		"half a pair":     {`{"a":"\ud83d"}`, jsonscan.Config{}, "1! a: the text holds half of a surrogate pair, which is no character"},
-		"a NUL":           {`{"a":"x\u0000"}`, jsonscan.Config{}, "1! a: the text holds a NUL byte"},
-		"no object":       {"[1]\n1\n{\"a\":1", jsonscan.Config{}, "1! : the line is not one JSON object: no { is at its byte 1\n2! : the line is not one JSON object: no { is at its byte 1\n3! : the line is not one JSON object: neither , nor } is at its byte 7"},
-		"two objects":     {`{"a":1}{"a":2}`, jsonscan.Config{}, "1! : the line is not one JSON object: something behind the object is at its byte 8"},
-		"no JSON no keys": {`{"zzz":1,}` + "\n" + `{"a":2}`, jsonscan.Config{}, "1! : the line is not one JSON object: no key in quotes is at its byte 10\n2: |2"},
-		"leading zero":    {`{"a":01}`, jsonscan.Config{}, "1! : the line is not one JSON object: a value that is no JSON is at its byte 8"},
-		"known keys":      {`{"b":1}`, jsonscan.Config{Keys: []string{"a", "b"}}, "1: |~ |1"},
-		"a long line":     {`{"a":"` + strings.Repeat("x", 100) + `"}` + "\n" + `{"a":1}`, jsonscan.Config{LineBytes: 50}, "1! the line is longer than the record limit\n2: |1"},
+		"plain":         {`{"a":1,"b":"x"}` + "\n" + `{"b":"y","a":2}`, jsonscan.Config{}, "1: |1 |x\n2: |2 |y"},
+		"missing, null": {"{\"a\":1,\"b\":2}\n{\"a\":null}\n{}", jsonscan.Config{}, "1: |1 |2\n2: |~ |~\n3: |~ |~"},
+		"a new key": {
+			"{\"a\":1}\n{\"a\":2}\n{\"b\":3}\n{\"a\":4}", jsonscan.Config{}, "1: |1\n2: |2\n3: |~ |3\n4: |4 |~",
+		},
+		"blank lines": {"\n  \n{\"a\":1}\r\n\t\n", jsonscan.Config{}, "3: |1"},
+		"numbers": {
+			`{"a":-0,"b":1.50,"c":1E+05,"d":123456789012345678901234567890.123}`,
+			jsonscan.Config{},
+			"1: |-0 |1.50 |1E+05 |123456789012345678901234567890.123",
+		},
+		"decimal comma": {`{"a":1.5,"b":"1.5"}`, jsonscan.Config{Point: ','}, "1: |1,5 |1.5"},
+		"words":         {`{"a":true,"b":false}`, jsonscan.Config{}, "1: |true |false"},
+		"escapes":       {`{"a":"\"\\\/\b\f\n\r\t\u00e9\ud83d\ude00"}`, jsonscan.Config{}, "1: |\"\\/\b\f\n\r\té😀"},
+		"empty text":    {`{"a":"","b":null}`, jsonscan.Config{}, "1: | |~"},
+		"escaped key":   {`{"\u0061":1}` + "\n" + `{"a":2}`, jsonscan.Config{}, "1: |1\n2: |2"},
+		"case of keys": {
+			`{"ID":1}` + "\n" + `{"id":2}` + "\n" + `{"Id":3,"iD":4}`,
+			jsonscan.Config{},
+			"1: |1\n2: |2\n3! ID: the key \"ID\" occurs twice in the line",
+		},
+		"twice": {`{"a":1,"a":1}`, jsonscan.Config{}, `1! a: the key "a" occurs twice in the line`},
+		"nested": {
+			`{"a":{"x":[1,{}]}}` + "\n" + `{"a":[]}`,
+			jsonscan.Config{},
+			"1! a: the value is an object, which only a JSON column takes\n2! a: the value is a list, which only a " +
+				"JSON column takes",
+		},
+		"as JSON": {
+			`{"a": {"x": [1]} ,"b":1}` + "\n" + `{"a":"t"}` + "\n" + `{"a":null}`,
+			jsonscan.Config{Nested: only("a", jsonscan.AsJSON)},
+			"1: |{\"x\": [1]} |1\n2: |\"t\" |~\n3: |~ |~",
+		},
+		"passed over": {`{"a":{"x":1},"b":1}`, jsonscan.Config{Nested: only("a", jsonscan.PassOver)}, "1: |~ |1"},
+		"half a pair": {
+			`{"a":"\ud83d"}`,
+			jsonscan.Config{},
+			"1! a: the text holds half of a surrogate pair, which is not a character",
+		},
+		"a NUL": {`{"a":"x\u0000"}`, jsonscan.Config{}, "1! a: the text holds a NUL byte"},
+		"no object": {
+			"[1]\n1\n{\"a\":1", jsonscan.Config{}, "1! : the line is not one JSON object: no { is at byte 1\n2! : " +
+				"the line is not one JSON object: no { is at byte 1\n3! : the line is not one JSON object: neither , " +
+				"nor } is at byte 7",
+		},
+		"two objects": {
+			`{"a":1}{"a":2}`,
+			jsonscan.Config{},
+			"1! : the line is not one JSON object: unexpected data after the object at byte 8",
+		},
+		"no JSON no keys": {
+			`{"zzz":1,}` + "\n" + `{"a":2}`,
+			jsonscan.Config{},
+			"1! : the line is not one JSON object: expected a quoted key at byte 10\n2: |2",
+		},
+		"leading zero": {
+			`{"a":01}`, jsonscan.Config{}, "1! : the line is not one JSON object: invalid value at byte 8",
+		},
+		"known keys": {`{"b":1}`, jsonscan.Config{Keys: []string{"a", "b"}}, "1: |~ |1"},
+		"a long line": {
+			`{"a":"` + strings.Repeat("x", 100) + `"}` + "\n" + `{"a":1}`,
+			jsonscan.Config{LineBytes: 50},
+			"1! the line is longer than the record limit\n2: |1",
+		},
 	} {
 		got, err := scan(t, jsonscan.New(strings.NewReader(c.in), c.cfg))
 		if text := strings.Join(got, "\n"); err != nil || text != c.want {
@@ -104,12 +147,13 @@ func only(name string, n jsonscan.Nesting) func(string) jsonscan.Nesting {
 	}
 }
 
-// TestManyKeys bounds keys and what a chunk holds when each line has a key of its own.
+// Keys and chunk sizes stay bounded when every line has a new key.
 func TestManyKeys(t *testing.T) {
 	var in strings.Builder
 	for i := range 3000 {
 		fmt.Fprintf(&in, "{\"k%d\":%d}\n", i, i)
 	}
+
 	s := jsonscan.New(strings.NewReader(in.String()), jsonscan.Config{MaxKeys: 3000})
 	var c csvscan.Chunk
 	lines := 0
@@ -119,18 +163,23 @@ func TestManyKeys(t *testing.T) {
 			t.Fatalf("a chunk of %d fields", len(c.Fields))
 		}
 	}
+
 	if lines != 3000 || len(s.Keys()) != 3000 {
 		t.Fatalf("%d lines, %d keys", lines, len(s.Keys()))
 	}
+
 	_, err := scan(t, jsonscan.New(strings.NewReader(in.String()), jsonscan.Config{MaxKeys: 99}))
 	if e := errs.As(err); e == nil || e.Code != "too-many-columns" {
 		t.Fatal(err)
 	}
 }
 
-// FuzzLine holds the scanner against encoding/json: the same lines are objects, and the cells are their values.
+// FuzzLine compares the scanner with encoding/json.
 func FuzzLine(f *testing.F) {
-	for _, s := range []string{`{"a":1}`, `{"a":"\ud800\u00e9","b":[{}]}`, `{"":1e5,"x":null}`, `{"a":1,"a":2}`, `{`, "{}\n{}", `{"a":{"b":{"c":[]}}}`} {
+	for _, s := range []string{
+		`{"a":1}`, `{"a":"\ud800\u00e9","b":[{}]}`, `{"":1e5,"x":null}`, `{"a":1,"a":2}`, `{`, "{}\n{}",
+		`{"a":{"b":{"c":[]}}}`,
+	} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, in string) {
@@ -144,6 +193,7 @@ func FuzzLine(f *testing.F) {
 				check(t, s, &c, i)
 			}
 		}
+
 		if bytes != int64(len(in)) {
 			t.Fatalf("%d bytes are accounted for, of %d", bytes, len(in))
 		}
@@ -155,13 +205,17 @@ func check(t *testing.T, s *jsonscan.Scanner, c *csvscan.Chunk, i int) {
 	raw := c.Raw(rec)
 	var want map[string]json.RawMessage
 	err := json.Unmarshal(raw, &want)
-	isForm := rec.Fault == csvscan.FaultTold && strings.HasPrefix(c.Told[int32(i)].Reason, "the line is not one JSON object")
-	if (err != nil || want == nil) != isForm && rec.Fault != csvscan.FaultTooLong && strings.Count(string(raw), "[")+strings.Count(string(raw), "{") < 500 {
+	isForm := rec.Fault == csvscan.FaultTold &&
+		strings.HasPrefix(c.Told[int32(i)].Reason, "the line is not one JSON object")
+	if (err != nil || want == nil) != isForm && rec.Fault != csvscan.FaultTooLong &&
+		strings.Count(string(raw), "[")+strings.Count(string(raw), "{") < 500 {
 		t.Fatalf("%q: encoding/json says %v, the scanner %v", raw, err, c.Told[int32(i)])
 	}
+
 	if rec.Fault != csvscan.NoFault {
 		return
 	}
+
 	keys := s.Keys()
 	for j, f := range c.Row(rec) {
 		v, ok := want[keys[j]]

@@ -1,7 +1,7 @@
-// Package naming reads a delivery's slot out of the name of its file, by a pattern such as {source}/{period}.csv*.
+// Package naming extracts a delivery's slot from its file name, using a pattern such as {source}/{period}.csv*.
 //
-// In a pattern, {source} and {period} stand for one or more characters other than a slash and may each be there once; * stands for any
-// number of such characters, ? for one, and everything else for itself. A Pattern does not change and may be used from any goroutine.
+// {source} and {period} may each occur once and match one or more characters other than a slash. * matches any number
+// of such characters and ? matches one. Everything else is literal. A Pattern is immutable.
 package naming
 
 import (
@@ -22,10 +22,10 @@ type Pattern struct {
 	fields  map[string]bool
 }
 
-// Slot is what a name says. A part that the pattern does not have is empty.
+// Slot is the result of a match. Fields that the pattern lacks are empty.
 type Slot struct{ Source, Period string }
 
-// Parse reads a pattern.
+// Parse compiles a pattern.
 func Parse(text string) (*Pattern, error) {
 	bad := func(why string, args ...any) error {
 		return errs.New(errs.Invalid, "bad-pattern", "pattern %q "+why, append([]any{text}, args...)...).
@@ -34,6 +34,7 @@ func Parse(text string) (*Pattern, error) {
 	if text == "" || len(text) > MaxPatternBytes {
 		return nil, bad("has %d bytes, 1 to %d are allowed", len(text), MaxPatternBytes)
 	}
+
 	p := &Pattern{text: text, slashes: strings.Count(text, "/"), fields: map[string]bool{}}
 	var expr strings.Builder
 	expr.WriteString(`^(?s:`)
@@ -62,6 +63,7 @@ func Parse(text string) (*Pattern, error) {
 			rest = rest[n:]
 		}
 	}
+
 	match, err := regexp.Compile(expr.String() + `)$`)
 	if err != nil {
 		return nil, bad("cannot be read: %w", err)
@@ -76,12 +78,13 @@ func (p *Pattern) String() string { return p.text }
 // Named reports whether the pattern names slots.
 func (p *Pattern) Named() bool { return len(p.fields) > 0 }
 
-// Match reads a name.
+// Match matches a whole name.
 func (p *Pattern) Match(name string) (Slot, bool) {
 	m := p.match.FindStringSubmatch(name)
 	if m == nil {
 		return Slot{}, false
 	}
+
 	var s Slot
 	for i, field := range p.match.SubexpNames() {
 		switch field {
@@ -94,7 +97,7 @@ func (p *Pattern) Match(name string) (Slot, bool) {
 	return s, true
 }
 
-// MatchEnd reads the last components of a path, as many as the pattern has.
+// MatchEnd matches as many trailing components of a path as the pattern has.
 func (p *Pattern) MatchEnd(path string) (Slot, bool) {
 	parts := strings.Split(path, "/")
 	return p.Match(strings.Join(parts[max(0, len(parts)-p.slashes-1):], "/"))

@@ -33,6 +33,7 @@ func TestMatch(t *testing.T) {
 			t.Errorf("%s on %q: %+v %v", c.pattern, c.name, s, ok)
 		}
 	}
+
 	p, err := naming.Parse("{source}/{period}.csv")
 	if err != nil {
 		t.Fatal(err)

@@ -10,8 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Raw writes a record as one line of JSON, in which it can be corrected and sent back. Text that is no UTF-8 stays as it is, which makes
-// the whole no UTF-8 and is to be seen as that.
+// Raw renders a record as a JSON line that can be corrected and sent back. Invalid UTF-8 is preserved.
 func (s *Scanner) Raw(c *csvscan.Chunk, rec *csvscan.Record) []byte {
 	out := []byte{'{'}
 	for k, f := range c.Row(rec) {
@@ -37,13 +36,13 @@ func (s *Scanner) appendValue(out, cell []byte, some bool, t schema.Type) []byte
 		return append(out, cell...)
 	case t.Class() == schema.ClassBytes || t.Kind == schema.Date || t.Kind == schema.Timestamp:
 		return appendJSON(out, cell)
-	case t.Kind == schema.Double && (string(cell) == "NaN" || cell[len(cell)-1] == 'f'): // infinities as well are no JSON number
+	case t.Kind == schema.Double && (string(cell) == "NaN" || cell[len(cell)-1] == 'f'): // JSON has no NaN or infinity
 		return appendJSON(out, cell)
 	}
 	return append(out, cell...)
 }
 
-// appendJSON writes a string. Bytes that are no UTF-8 are kept.
+// appendJSON appends a JSON string, preserving invalid UTF-8.
 func appendJSON(out, text []byte) []byte {
 	out = append(out, '"')
 	for len(text) > 0 {
@@ -53,6 +52,7 @@ func appendJSON(out, text []byte) []byte {
 			out, text = append(out, text[:n]...), text[n:]
 			continue
 		}
+
 		switch {
 		case c == '"' || c == '\\':
 			out = append(out, '\\', c)

@@ -16,24 +16,24 @@ import (
 )
 
 const (
-	// SyncEvery is how many bytes may arrive before they are synced and count: what a crash in the middle of a long append costs.
+	// SyncEvery is the number of bytes between syncs, and so the most that a crash during an append loses.
 	SyncEvery      = 16 << 20
 	bufferBytes    = 256 << 10
-	lockPatience   = 10 * time.Second
+	lockTimeout    = 10 * time.Second
 	interruptEvery = 50 * time.Millisecond
 )
 
-// Piece is what is appended.
+// Chunk is the data of one append.
 type Piece struct {
-	Offset    int64 // where the client thinks that it goes on
+	Offset    int64 // the offset that the client assumes
 	Body      io.Reader
-	Length    int64     // of Body; -1 when it is not known
-	Sum       hash.Hash // nil: no checksum. With one, the piece counts whole or not at all
-	Want      []byte    // the checksum
-	Interrupt func()    // makes Body fail soon; called from another goroutine when a newer piece comes
+	Length    int64     // of Body; -1 if unknown
+	Sum       hash.Hash // optional; makes the append all or nothing
+	Want      []byte    // the expected checksum
+	Interrupt func()    // makes Body fail; called concurrently when a newer append arrives
 }
 
-// lock takes the right to change an upload; a piece that is on its way is interrupted.
+// lock acquires an upload's write lock, interrupting any append in progress.
 func (s *Store) lock(ctx context.Context, id schema.ID, interrupt func()) (*upload, error) {
 	s.mu.Lock()
 	u, err := s.find(id)
@@ -41,34 +41,36 @@ func (s *Store) lock(ctx context.Context, id schema.ID, interrupt func()) (*uplo
 	if err != nil {
 		return nil, err
 	}
-	if err := s.wait(ctx, u); err != nil {
+	if err := s.acquire(ctx, u); err != nil {
 		return nil, err
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if u.gone {
+	if u.removed {
 		<-u.busy
-		return nil, errs.New(errs.NotFound, "unknown-upload", "there is no upload %s (any more)", id)
+		return nil, errs.New(errs.NotFound, "unknown-upload", "upload %s no longer exists", id)
 	}
 	u.interrupt = interrupt
 	return u, nil
 }
 
-func (s *Store) wait(ctx context.Context, u *upload) error {
-	patience, again := time.NewTimer(lockPatience), time.NewTicker(interruptEvery)
-	defer patience.Stop()
-	defer again.Stop()
+func (s *Store) acquire(ctx context.Context, u *upload) error {
+	timeout, retry := time.NewTimer(lockTimeout), time.NewTicker(interruptEvery)
+	defer timeout.Stop()
+	defer retry.Stop()
+
 	for {
 		s.mu.Lock()
 		if u.interrupt != nil {
-			u.interrupt() // more than once: an interrupt that comes between two reads has no effect
+			u.interrupt() // repeated, because an interrupt between two reads has no effect
 		}
 		s.mu.Unlock()
 		select {
 		case u.busy <- struct{}{}:
 			return nil
-		case <-again.C:
-		case <-patience.C:
+		case <-retry.C:
+		case <-timeout.C:
 			return errs.New(errs.Busy, "upload-locked", "upload %s is being written to by another request", u.ID)
 		case <-ctx.Done():
 			return errs.New(errs.Canceled, "canceled", "the request ended while it waited: %w", ctx.Err())
@@ -83,15 +85,15 @@ func (s *Store) unlock(u *upload) {
 	<-u.busy
 }
 
-// Append adds a piece. The offset of the upload that it returns, also beside an error, is on disk. Without a checksum, what arrived
-// before a connection broke off is kept.
+// Append appends a chunk. The returned offset is durable, even with an error. Without a checksum, the bytes received
+// before a disconnect are retained.
 func (s *Store) Append(ctx context.Context, id schema.ID, p Piece) (Upload, error) {
 	u, err := s.lock(ctx, id, p.Interrupt)
 	if err != nil {
 		return Upload{}, err
 	}
 	defer s.unlock(u)
-	if err := u.takes(&p); err != nil {
+	if err := u.checkAppend(&p); err != nil {
 		return s.viewOf(u), err
 	}
 	err = u.receive(&p)
@@ -104,66 +106,72 @@ func (s *Store) viewOf(u *upload) Upload {
 	return u.view()
 }
 
-func (u *upload) takes(p *Piece) error {
+func (u *upload) checkAppend(p *Piece) error {
 	switch {
 	case u.store.commitOf(u) != nil:
 		return errs.New(errs.Conflict, "upload-committed", "upload %s is committed: nothing can be added", u.ID)
 	case p.Offset != u.offset:
-		return errs.New(errs.Conflict, "offset-mismatch", "the upload is at byte %d, the request goes on at %d", u.offset, p.Offset).
-			WithHint("ask for the offset (HEAD) and go on from there")
+		return errs.New(errs.Conflict, "offset-mismatch", "the upload is at byte %d, but the request starts at %d",
+			u.offset, p.Offset).
+			WithHint("get the offset with HEAD and resume from there")
 	case p.Length > u.Length-u.offset:
-		return errs.New(errs.TooLarge, "upload-overrun", "the request brings %d bytes, the upload announced %d more", p.Length, u.Length-u.offset)
+		return errs.New(errs.TooLarge, "upload-overrun", "the request contains %d bytes, the upload announced %d more",
+			p.Length, u.Length-u.offset)
 	}
 	return nil
 }
 
-// receive writes a piece behind the offset.
+// receive writes a chunk at the current offset.
 func (u *upload) receive(p *Piece) (err error) {
 	f, err := os.OpenFile(u.store.path(u.ID, dataSuffix), os.O_WRONLY, 0)
 	if err != nil {
 		return diskError("write the upload", err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
+
 	at, buf := u.offset, make([]byte, bufferBytes)
-	var cut error
-	for cut == nil {
+	var readErr error
+	for readErr == nil {
 		var n int
-		n, cut = readFull(p.Body, buf[:min(bufferBytes, u.Length-at+1)])
+		n, readErr = readFull(p.Body, buf[:min(bufferBytes, u.Length-at+1)])
 		if int64(n) > u.Length-at {
-			cut = errs.New(errs.TooLarge, "upload-overrun", "the request brings more than the %d bytes that the upload announced", u.Length)
+			readErr = errs.New(errs.TooLarge, "upload-overrun",
+				"the request contains more than the %d bytes that the upload announced", u.Length)
 			n = int(u.Length - at)
 		}
 		if _, err := f.WriteAt(buf[:n], at); err != nil {
 			return diskError("write the upload", err)
 		}
+
 		failpoint.Hit("upload/bytes-written")
 		at += int64(n)
 		if p.Sum != nil {
 			p.Sum.Write(buf[:n])
 		} else if at-u.offset >= SyncEvery {
-			if err := u.settle(f, at); err != nil {
+			if err := u.syncTo(f, at); err != nil {
 				return err
 			}
 		}
 	}
-	if errors.Is(cut, io.EOF) {
-		cut = nil
+
+	if errors.Is(readErr, io.EOF) {
+		readErr = nil
 	}
 	if p.Sum != nil {
-		if cut != nil {
-			return cut // half a piece cannot be checked
+		if readErr != nil {
+			return readErr // a partial chunk cannot be verified
 		}
 		if string(p.Sum.Sum(nil)) != string(p.Want) {
 			return ErrChecksum
 		}
 	}
-	return errors.Join(u.settle(f, at), cut)
+	return errors.Join(u.syncTo(f, at), readErr)
 }
 
-// ErrChecksum says that a piece arrived damaged. None of it counts.
-var ErrChecksum = errors.New("the bytes do not match the checksum that came with them: nothing of the request was kept")
+// ErrChecksum reports a corrupted chunk, which is discarded entirely.
+var ErrChecksum = errors.New("checksum mismatch: the request's data was discarded")
 
-// readFull fills buf as far as the reader goes.
+// readFull is io.ReadFull without the translation of io.EOF.
 func readFull(r io.Reader, buf []byte) (n int, err error) {
 	for n < len(buf) && err == nil {
 		var m int
@@ -173,18 +181,20 @@ func readFull(r io.Reader, buf []byte) (n int, err error) {
 	return n, err
 }
 
-// settle makes everything before at count.
-func (u *upload) settle(f *os.File, at int64) error {
+// syncTo makes the bytes before at durable and advances the offset.
+func (u *upload) syncTo(f *os.File, at int64) error {
 	if at == u.offset {
 		return nil
 	}
 	if err := f.Sync(); err != nil {
 		return diskError("sync the upload", err)
 	}
+
 	failpoint.Hit("upload/bytes-synced")
-	if err := u.note(at); err != nil {
+	if err := u.writeOffset(at); err != nil {
 		return diskError("sync the upload", err)
 	}
+
 	u.store.mu.Lock()
 	defer u.store.mu.Unlock()
 	u.offset, u.touched = at, time.Now()
@@ -194,7 +204,8 @@ func (u *upload) settle(f *os.File, at int64) error {
 
 func diskError(doing string, err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
-		return errs.New(errs.DiskFull, "disk-full", "no room is left to %s: %w", doing, err).WithHint("free space and go on with the upload")
+		return errs.New(errs.DiskFull, "disk-full", "no space left to %s: %w", doing, err).
+			WithHint("free space and resume the upload")
 	}
 	return fmt.Errorf("%s: %w", doing, err)
 }

@@ -17,10 +17,12 @@ func ParseMetadata(text string) (map[string]string, error) {
 		if pair == "" {
 			continue
 		}
+
 		key, encoded, _ := strings.Cut(pair, " ")
 		value, err := base64.StdEncoding.DecodeString(strings.TrimSpace(encoded))
 		if err != nil {
-			return nil, errs.New(errs.Invalid, "bad-metadata", "the value of %q in Upload-Metadata is no Base64", key)
+			return nil, errs.New(errs.Invalid, "bad-metadata", "the value of %q in Upload-Metadata is not valid Base64",
+				key)
 		}
 		if _, twice := out[key]; twice {
 			return nil, errs.New(errs.Invalid, "bad-metadata", "Upload-Metadata has %q twice", key)
@@ -30,7 +32,7 @@ func ParseMetadata(text string) (map[string]string, error) {
 	return out, nil
 }
 
-// hints are the file's name without its folders and the client's fingerprint of it. The name is never used as a path.
+// hints returns the file's base name and the client's fingerprint. The name is never used as a path.
 func (u *upload) hints() (filename, fingerprint string) {
 	m, err := ParseMetadata(u.Metadata)
 	if err != nil {

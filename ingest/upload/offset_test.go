@@ -5,10 +5,11 @@ import (
 	"testing"
 )
 
-// TestOffsetFormat holds the offset file to its bytes: a change needs a new version.
+// TestOffsetFormat pins the offset file. Any change needs a new version.
 func TestOffsetFormat(t *testing.T) {
 	raw := appendSlot(appendSlot(nil, 0, 0x10000), 1, 0x20000)
-	const golden = "01000000000000000000010000000000aeb4613f36733264" + "01000000000000000000020000000000b7af16e22ad501db"
+	const golden = "01000000000000000000010000000000aeb4613f36733264" +
+		"01000000000000000000020000000000b7af16e22ad501db"
 	if got := hex.EncodeToString(raw); got != golden {
 		t.Errorf("the slots are %s, want %s", got, golden)
 	}
@@ -17,7 +18,7 @@ func TestOffsetFormat(t *testing.T) {
 	}
 }
 
-// TestOffsetDamage turns every bit and cuts at every byte: what is read is an offset that was written, or nothing.
+// After any bit flip or truncation, the file yields an offset that was written, or an error.
 func TestOffsetDamage(t *testing.T) {
 	raw := appendSlot(appendSlot(nil, 0, 7), 1, 9)
 	for n := range len(raw) * 8 {
@@ -27,6 +28,7 @@ func TestOffsetDamage(t *testing.T) {
 			t.Errorf("with bit %d turned the offset is %d", n, at)
 		}
 	}
+
 	for n := range raw {
 		if at, _, err := readOffset(raw[:n]); err == nil && at != 7 {
 			t.Errorf("cut to %d bytes the offset is %d", n, at)

@@ -10,10 +10,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// PreviewBytes is how much of an upload must be there before Preview shows it, and how much it looks at, decoded.
+// PreviewBytes is how much of an upload Preview requires, and how many decoded bytes it examines.
 const PreviewBytes = 1 << 20
 
-// Preview says what the beginning of an upload looks like as a table.
+// Preview shows the beginning of an upload as a table.
 func (s *Store) Preview(ctx context.Context, id schema.ID, opts ingest.Options) (*ingest.Sniffed, error) {
 	s.mu.Lock()
 	u, err := s.find(id)
@@ -21,14 +21,18 @@ func (s *Store) Preview(ctx context.Context, id schema.ID, opts ingest.Options) 
 		s.mu.Unlock()
 		return nil, err
 	}
-	offset, length, spent := u.offset, u.Length, u.Commit.spent()
+
+	offset, length, spent := u.offset, u.Length, u.Commit.loaded()
 	s.mu.Unlock()
 	if spent {
-		return nil, errs.New(errs.Gone, "upload-loaded", "upload %s is loaded and its bytes are gone", id).WithHint("query the table")
+		return nil, errs.New(errs.Gone, "upload-loaded", "upload %s is loaded and its bytes are gone", id).
+			WithHint("query the table")
 	}
 	if offset < min(PreviewBytes, length) {
-		return nil, errs.New(errs.Conflict, "preview-too-early", "a preview needs the first %d bytes, %d are there", min(PreviewBytes, length), offset)
+		return nil, errs.New(errs.Conflict, "preview-too-early",
+			"a preview needs the first %d bytes; the upload has %d", min(PreviewBytes, length), offset)
 	}
+
 	f, err := os.Open(s.path(id, dataSuffix))
 	if err != nil {
 		return nil, diskError("read the upload", err)
@@ -37,13 +41,13 @@ func (s *Store) Preview(ctx context.Context, id schema.ID, opts ingest.Options) 
 	return ingest.Preview(ctx, io.LimitReader(f, offset), offset == length, PreviewBytes, opts)
 }
 
-// whole reads a file of a known length and makes sure that it is as long.
-type whole struct {
+// exactReader reads a known number of bytes and fails if there are fewer.
+type exactReader struct {
 	r    io.Reader
 	left int64
 }
 
-func (w *whole) Read(p []byte) (int, error) {
+func (w *exactReader) Read(p []byte) (int, error) {
 	if w.left == 0 {
 		return 0, io.EOF
 	}

@@ -10,7 +10,7 @@ import (
 
 const sweepEvery = time.Minute
 
-// Remove gives an upload up and frees its bytes. One whose load is under way is refused: cancel the job first.
+// Remove deletes an upload, unless it is being loaded.
 func (s *Store) Remove(ctx context.Context, id schema.ID) error {
 	u, err := s.lock(ctx, id, nil)
 	if err != nil {
@@ -18,12 +18,13 @@ func (s *Store) Remove(ctx context.Context, id schema.ID) error {
 	}
 	defer s.unlock(u)
 	if s.loading(u) {
-		return errs.New(errs.Conflict, "upload-loading", "upload %s is being loaded by job %s", id, s.commitOf(u).Job).WithHint("cancel the job first")
+		return errs.New(errs.Conflict, "upload-loading", "upload %s is being loaded by job %s", id, s.commitOf(u).Job).
+			WithHint("cancel the job first")
 	}
 	return s.drop(u)
 }
 
-// loading reports whether a job that has not ended works on the upload.
+// loading reports whether the upload's job is running.
 func (s *Store) loading(u *upload) bool {
 	c := s.commitOf(u)
 	if c == nil {
@@ -39,12 +40,12 @@ func (s *Store) drop(u *upload) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	u.gone = true
-	delete(s.all, u.ID)
+	u.removed = true
+	delete(s.uploads, u.ID)
 	return nil
 }
 
-// Run removes what has expired until ctx ends.
+// Run removes expired uploads until ctx is canceled.
 func (s *Store) Run(ctx context.Context) {
 	tick := time.NewTicker(sweepEvery)
 	defer tick.Stop()
@@ -58,11 +59,11 @@ func (s *Store) Run(ctx context.Context) {
 	}
 }
 
-// Sweep removes what has expired by a time.
+// Sweep removes the uploads that have expired by now.
 func (s *Store) Sweep(now time.Time) {
 	s.mu.Lock()
 	var old []*upload
-	for _, u := range s.all {
+	for _, u := range s.uploads {
 		if now.After(u.expires()) {
 			old = append(old, u)
 		}
@@ -70,12 +71,13 @@ func (s *Store) Sweep(now time.Time) {
 	s.mu.Unlock()
 	for _, u := range old {
 		select {
-		case u.busy <- struct{}{}: // one that is written to has not expired
+		case u.busy <- struct{}{}: // skip uploads being written; they have not expired
 		default:
 			continue
 		}
+
 		s.mu.Lock()
-		expired := !u.gone && now.After(u.expires())
+		expired := !u.removed && now.After(u.expires())
 		s.mu.Unlock()
 		if expired && !s.loading(u) {
 			if err := s.drop(u); err != nil {

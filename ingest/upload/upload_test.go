@@ -27,6 +27,7 @@ func open(t *testing.T, dir string, change ...func(*upload.Config)) *upload.Stor
 	for _, f := range change {
 		f(&cfg)
 	}
+
 	s, err := upload.Open(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +46,7 @@ func code(err error) string {
 	return ""
 }
 
-// TestOffsetsSurvive: what was acknowledged is there after a start, and what was not does not count.
+// Exactly the acknowledged bytes survive a restart.
 func TestOffsetsSurvive(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
@@ -56,17 +57,22 @@ func TestOffsetsSurvive(t *testing.T) {
 	if u, err = s.Append(t.Context(), u.ID, piece(0, "0123456789")); err != nil || u.Offset != 10 {
 		t.Fatalf("%+v %v", u, err)
 	}
-	cut := upload.Piece{Offset: 10, Length: -1, Body: io.MultiReader(strings.NewReader("abc"), iotest.ErrReader(errors.New("gone")))}
-	if u, err = s.Append(t.Context(), u.ID, cut); err == nil || u.Offset != 13 {
+
+	readErr := upload.Piece{
+		Offset: 10, Length: -1, Body: io.MultiReader(strings.NewReader("abc"), iotest.ErrReader(errors.New("gone"))),
+	}
+	if u, err = s.Append(t.Context(), u.ID, readErr); err == nil || u.Offset != 13 {
 		t.Errorf("a piece that breaks off: %+v %v", u, err)
 	}
+
 	sum := sha256.Sum256([]byte("right"))
 	wrong := piece(13, "wrong")
 	wrong.Sum, wrong.Want = sha256.New(), sum[:]
 	if u, err = s.Append(t.Context(), u.ID, wrong); !errors.Is(err, upload.ErrChecksum) || u.Offset != 13 {
 		t.Errorf("a damaged piece: %+v %v", u, err)
 	}
-	// A crash between the bytes and the note of them leaves bytes that nobody was told of.
+
+	// A crash before the offset is written leaves unacknowledged bytes.
 	f, err := os.OpenFile(filepath.Join(dir, u.ID.String()+".data"), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -74,6 +80,7 @@ func TestOffsetsSurvive(t *testing.T) {
 	if _, err := f.WriteString("never acknowledged"); err != nil {
 		t.Fatal(err)
 	}
+
 	f.Close()
 	s = open(t, dir)
 	if u, err = s.Get(u.ID); err != nil || u.Offset != 13 {
@@ -82,20 +89,25 @@ func TestOffsetsSurvive(t *testing.T) {
 	if u, err = s.Append(t.Context(), u.ID, piece(13, strings.Repeat("z", 87))); err != nil || !u.Complete {
 		t.Fatalf("the rest: %+v %v", u, err)
 	}
+
 	raw, err := os.ReadFile(filepath.Join(dir, u.ID.String()+".data"))
 	if err != nil || string(raw[:100]) != "0123456789abc"+strings.Repeat("z", 87) {
 		t.Errorf("the bytes: %q %v", raw, err)
 	}
 }
 
-// TestLeftovers: files without a record are of an upload that never was.
+// Files without a record are removed.
 func TestLeftovers(t *testing.T) {
 	dir := t.TempDir()
-	for _, name := range []string{"01a20516-7796-720c-b38f-72fd1bcabb3f.data", "01a20516-7796-720c-b38f-72fd1bcabb3f.offset", "01a20516-7796-720c-b38f-72fd1bcabb3f.upload.tmp"} {
+	for _, name := range []string{
+		"01a20516-7796-720c-b38f-72fd1bcabb3f.data", "01a20516-7796-720c-b38f-72fd1bcabb3f.offset",
+		"01a20516-7796-720c-b38f-72fd1bcabb3f.upload.tmp",
+	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("x"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	s := open(t, dir)
 	if left, _ := os.ReadDir(dir); len(left) != 0 || len(s.List()) != 0 {
 		t.Errorf("left: %v", left)
@@ -130,10 +142,12 @@ func TestExpiry(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s.Sweep(time.Now().Add(50 * time.Minute))
 	if _, err := s.Get(u.ID); err != nil {
 		t.Fatal(err)
 	}
+
 	s.Sweep(time.Now().Add(2 * time.Hour))
 	if _, err := s.Append(t.Context(), u.ID, piece(0, "x")); code(err) != "unknown-upload" {
 		t.Errorf("append to what has expired: %v", err)

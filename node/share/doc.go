@@ -1,3 +1,4 @@
-// Package share carries the work of large uploads between nodes: a node that takes one has others convert some of it (ingest.Helpers). What goes over the
-// wire is ingest's own; this package is the call, POST /share on the peer port, whose answer begins while the work is still sent.
+// Package share is the transport for distributed loads: POST /share on the peer port, a full-duplex call whose response
+// starts while the request is still being sent. Client calls it and Server serves it. The payload is defined by
+// ingest/distribute.
 package share

@@ -12,35 +12,35 @@ import (
 
 const path = "/share"
 
-// DefaultAtOnce is how many runs of others a node converts at once.
-const DefaultAtOnce = 4
+// DefaultConcurrency is the number of runs that a node converts for others at once.
+const DefaultConcurrency = 4
 
-// Caller sends requests to the peer ports of members; *peer.Network is one. Any answer but a 2xx is returned as the error that the other
-// side had; cancelling ctx cuts the connection.
+// Caller sends requests to peers; *peer.Network implements it. A non-2xx response is returned as the peer's error.
+// Canceling ctx closes the connection.
 type Caller interface {
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// Client asks other nodes for help. It implements ingest.Helpers.
+// Client implements distribute.Workers.
 type Client struct {
 	self  string
 	to    Caller
 	nodes func() []string
 }
 
-// NewClient returns the Client of a node. nodes lists those that hold segments and seem alive, self perhaps among them.
+// NewClient returns a node's Client. nodes lists the live members that store segments, and may include self.
 func NewClient(self string, to Caller, nodes func() []string) *Client {
 	return &Client{self, to, nodes}
 }
 
-// Ready lists the nodes that could help now.
+// Ready lists the nodes that can accept work.
 func (c *Client) Ready() []string {
 	return slices.DeleteFunc(slices.Clone(c.nodes()), func(id string) bool { return id == c.self })
 }
 
-// Help has a node do some work, and returns its answer, which ends with io.EOF only when all went well.
-func (c *Client) Help(ctx context.Context, node string, work io.ReadCloser) (io.ReadCloser, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, path, work)
+// Convert sends a run to a node. The response ends with io.EOF only on success.
+func (c *Client) Convert(ctx context.Context, node string, request io.ReadCloser) (io.ReadCloser, error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, path, request)
 	if err != nil {
 		return nil, err
 	}
@@ -51,57 +51,59 @@ func (c *Client) Help(ctx context.Context, node string, work io.ReadCloser) (io.
 	return resp.Body, nil
 }
 
-// Loader does the work: an *ingest.Loader.
+// Loader converts runs; *ingest.Loader implements it.
 type Loader interface {
-	Help(ctx context.Context, work io.ReadCloser, to io.Writer) error
+	ConvertRun(ctx context.Context, work io.ReadCloser, to io.Writer) error
 }
 
-// Server does other nodes' work.
+// Server converts runs for other nodes.
 type Server struct {
-	loader Loader
-	places chan struct{}
+	loader    Loader
+	semaphore chan struct{}
 }
 
-// NewServer returns a Server that converts so many runs at once, 0 for DefaultAtOnce; further ones are refused, since whoever has the upload can do them too.
-func NewServer(l Loader, atOnce int) *Server {
-	if atOnce <= 0 {
-		atOnce = DefaultAtOnce
+// NewServer returns a Server with the given concurrency, or DefaultConcurrency for 0. Excess runs are refused rather
+// than queued, since the sender can convert them itself.
+func NewServer(l Loader, concurrency int) *Server {
+	if concurrency <= 0 {
+		concurrency = DefaultConcurrency
 	}
-	return &Server{l, make(chan struct{}, atOnce)}
+	return &Server{l, make(chan struct{}, concurrency)}
 }
 
-// Register puts the handler on the peer port.
+// Register adds the handler to the peer port.
 func (s *Server) Register(handle func(pattern string, h func(w http.ResponseWriter, r *http.Request) error)) {
 	handle("POST "+path, s.serve)
 }
 
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) error {
 	select {
-	case s.places <- struct{}{}:
-		defer func() { <-s.places }()
+	case s.semaphore <- struct{}{}:
+		defer func() { <-s.semaphore }()
 	default:
-		return errs.New(errs.Busy, "too-much-help", "this node converts %d shares of other nodes' uploads already", cap(s.places))
+		return errs.New(errs.Busy, "too-much-help", "this node is at its limit of concurrent runs for other nodes (%d)",
+			cap(s.semaphore))
 	}
 	control := http.NewResponseController(w)
-	return s.loader.Help(r.Context(), work{r.Body, control}, &prompt{w, control})
+	return s.loader.ConvertRun(r.Context(), requestBody{r.Body, control}, &flushWriter{w, control})
 }
 
-// work is the request's body. It can be closed while it is read.
-type work struct {
+// requestBody can be closed during a read.
+type requestBody struct {
 	io.Reader
 	control *http.ResponseController
 }
 
-// Close ends a read under way, and with it the connection's use.
-func (b work) Close() error { return b.control.SetReadDeadline(time.Unix(1, 0)) }
+// Close interrupts a blocked read, which makes the connection unusable.
+func (b requestBody) Close() error { return b.control.SetReadDeadline(time.Unix(1, 0)) }
 
-// prompt sends at once what is written.
-type prompt struct {
+// flushWriter flushes after every write.
+type flushWriter struct {
 	w       io.Writer
 	control *http.ResponseController
 }
 
-func (p *prompt) Write(b []byte) (int, error) {
+func (p *flushWriter) Write(b []byte) (int, error) {
 	n, err := p.w.Write(b)
 	if err == nil {
 		err = p.control.Flush()

@@ -30,7 +30,7 @@ func (i instant) Propose(_ context.Context, c catalog.Command) (catalog.Result, 
 	return i.Apply(catalog.Encode(c))
 }
 
-// alone has nobody to copy to, but others that hold segments.
+// alone reports other members but replicates nothing.
 type alone struct{}
 
 func (alone) Others() (int, int)                                      { return 2, 1 }
@@ -47,15 +47,15 @@ type node struct {
 	refuses atomic.Bool
 }
 
-// Help counts what went well. A node that refuses has read something of the work by then, and the other side goes on sending.
-func (n *node) Help(ctx context.Context, work io.ReadCloser, to io.Writer) error {
+// ConvertRun counts successes. A refusal comes after part of the request was read, while the sender is still writing.
+func (n *node) ConvertRun(ctx context.Context, request io.ReadCloser, to io.Writer) error {
 	if n.refuses.Load() {
-		if _, err := io.CopyN(io.Discard, work, 1000); err != nil {
+		if _, err := io.CopyN(io.Discard, request, 1000); err != nil {
 			return err
 		}
 		return errs.New(errs.DiskFull, "disk-full", "no room is left")
 	}
-	err := n.loader.Help(ctx, work, to)
+	err := n.loader.ConvertRun(ctx, request, to)
 	if err == nil {
 		n.helped.Add(1)
 	}
@@ -71,14 +71,19 @@ func open(t *testing.T, ids ...string) map[string]*node {
 		if n.store, err = storage.Open(storage.Config{Dir: t.TempDir()}); err != nil {
 			t.Fatal(err)
 		}
+
 		n.loader, err = ingest.New(ingest.Config{
-			Store: n.store, Catalog: n.log, Copies: alone{}, TempDir: t.TempDir(), ShareFrom: 100_000, RunBytes: 1 << 20,
-			Helpers: share.NewClient(id, n.network, func() []string { return ids }),
+			Store: n.store, Catalog: n.log, Copies: alone{}, TempDir: t.TempDir(), ShareFrom: 100_000,
+			RunBytes: 1 << 20,
+			Helpers:  share.NewClient(id, n.network, func() []string { return ids }),
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		share.NewServer(n, 0).Register(func(pattern string, h func(http.ResponseWriter, *http.Request) error) { n.network.Handle(pattern, h) })
+
+		share.NewServer(n, 0).Register(func(pattern string, h func(http.ResponseWriter, *http.Request) error) {
+			n.network.Handle(pattern, h)
+		})
 		n.network.Ready()
 		t.Cleanup(func() {
 			if err := n.store.Close(context.Background()); err != nil {
@@ -90,13 +95,19 @@ func open(t *testing.T, ids ...string) map[string]*node {
 	return nodes
 }
 
-// load makes a table of a file and returns what the receipt tells of its columns.
+// load creates a table from a file and returns the receipt's columns.
 func (n *node) load(t *testing.T, l *ingest.Loader, table, text string) []ingest.ReceiptColumn {
 	t.Helper()
-	def := schema.Table{Name: table, Codec: schema.CodecZstd, NextColumn: 3, Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeInt64}, {ID: 2, Name: "b", Type: schema.TypeVarchar}}}
+	def := schema.Table{
+		Name: table, Codec: schema.CodecZstd, NextColumn: 3,
+		Columns: []schema.Column{
+			{ID: 1, Name: "a", Type: schema.TypeInt64}, {ID: 2, Name: "b", Type: schema.TypeVarchar},
+		},
+	}
 	if _, err := n.log.Propose(t.Context(), &catalog.PutTable{Table: def, At: 1}); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := l.Load(t.Context(), &ingest.Request{Table: table, Body: strings.NewReader(text)})
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +115,7 @@ func (n *node) load(t *testing.T, l *ingest.Loader, table, text string) []ingest
 	return r.Columns
 }
 
-// TestOverThePort shares uploads over real connections, then also with a node that refuses while it is sent more.
+// TestOverThePort distributes uploads over real connections, including to a node that refuses mid-request.
 func TestOverThePort(t *testing.T) {
 	nodes := open(t, "n1", "n2", "n3")
 	var b strings.Builder
@@ -112,11 +123,13 @@ func TestOverThePort(t *testing.T) {
 	for i := range 300_000 {
 		fmt.Fprintf(&b, "%d,text of row %d\n", i%1000, i)
 	}
+
 	n := nodes["n1"]
 	single, err := ingest.New(ingest.Config{Store: n.store, Catalog: n.log, TempDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := n.load(t, single, "single", b.String())
 	for _, refuses := range []bool{false, true} {
 		before := nodes["n3"].helped.Load()

@@ -7,10 +7,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// join makes one vector of several parts: codes where all have dictionaries that can be one, else flat. Rows that are gathered in
-// another order are then found by one index, not by part and row.
-func join(t schema.Type, parts []*batch.Vector) *batch.Vector {
-	dict, maps := oneDictionary(t, parts)
+// concat concatenates vectors, so that a row is addressed by a single index. The result is dictionary-encoded if the
+// parts' dictionaries can be merged.
+func concat(t schema.Type, parts []*batch.Vector) *batch.Vector {
+	dict, maps := commonDictionary(t, parts)
 	rows, nulls := 0, false
 	for i, v := range parts {
 		if dict == nil {
@@ -18,14 +18,16 @@ func join(t schema.Type, parts []*batch.Vector) *batch.Vector {
 		}
 		rows, nulls = rows+v.Len, nulls || v.Valid != nil
 	}
+
 	out := &batch.Vector{Type: t, Len: rows, Dict: dict}
 	if nulls {
-		out.Valid = joinValid(parts, rows)
+		out.Valid = concatValid(parts, rows)
 	}
 	if dict == nil {
-		joinFlat(out, parts)
+		concatFlat(out, parts)
 		return out
 	}
+
 	out.Enc, out.Codes = batch.Dict, make([]int32, 0, rows)
 	for i, v := range parts {
 		out.Codes = appendCodes(out.Codes, v, maps, i)
@@ -33,7 +35,7 @@ func join(t schema.Type, parts []*batch.Vector) *batch.Vector {
 	return out
 }
 
-// appendCodes appends a part's codes, translated where maps say so; an all-NULL constant has code 0.
+// appendCodes appends a part's codes, translated if maps is set. An all-NULL constant gets code 0.
 func appendCodes(dst []int32, v *batch.Vector, maps [][]int32, part int) []int32 {
 	if v.Enc != batch.Dict {
 		return append(dst, make([]int32, v.Len)...)
@@ -47,7 +49,7 @@ func appendCodes(dst []int32, v *batch.Vector, maps [][]int32, part int) []int32
 	return dst
 }
 
-func joinValid(parts []*batch.Vector, rows int) []byte {
+func concatValid(parts []*batch.Vector, rows int) []byte {
 	valid := make([]byte, 0, rows)
 	for _, v := range parts {
 		switch {
@@ -64,18 +66,20 @@ func joinValid(parts []*batch.Vector, rows int) []byte {
 	return valid
 }
 
-// joinFlat appends the payloads of flat parts.
-func joinFlat(out *batch.Vector, parts []*batch.Vector) {
+// concatFlat appends the payloads of flat parts.
+func concatFlat(out *batch.Vector, parts []*batch.Vector) {
 	size := 0
 	for _, v := range parts {
 		size += len(v.Data)
 	}
+
 	switch out.Type.Class() {
 	case schema.ClassInt64:
 		out.I = slices.Grow(out.I, out.Len)
 	case schema.ClassBytes:
 		out.Off, out.Data = append(make([]uint32, 0, out.Len+1), 0), make([]byte, 0, size)
 	}
+
 	for _, v := range parts {
 		out.I, out.W, out.F = append(out.I, v.I...), append(out.W, v.W...), append(out.F, v.F...)
 		if out.Off == nil {
@@ -89,9 +93,9 @@ func joinFlat(out *batch.Vector, parts []*batch.Vector) {
 	}
 }
 
-// oneDictionary returns the dictionary that all parts can be coded by, and how each part's codes translate to it; maps is nil when
-// they need not. It gives nil when some part is flat or there would be too many entries.
-func oneDictionary(t schema.Type, parts []*batch.Vector) (*batch.Dictionary, [][]int32) {
+// commonDictionary returns a dictionary for all parts and, if needed, their code translations. It returns nil if a part
+// is flat or there are too many entries.
+func commonDictionary(t schema.Type, parts []*batch.Vector) (*batch.Dictionary, [][]int32) {
 	dicts := make([]*batch.Dictionary, len(parts))
 	for i, v := range parts {
 		switch {
@@ -101,18 +105,18 @@ func oneDictionary(t schema.Type, parts []*batch.Vector) (*batch.Dictionary, [][
 			return nil, nil
 		}
 	}
-	return merged(t, dicts)
+	return mergeDictionaries(t, dicts)
 }
 
-// merged returns one dictionary for several, nil entries aside.
-func merged(t schema.Type, dicts []*batch.Dictionary) (*batch.Dictionary, [][]int32) {
+// mergeDictionaries returns one dictionary that covers all non-nil dicts.
+func mergeDictionaries(t schema.Type, dicts []*batch.Dictionary) (*batch.Dictionary, [][]int32) {
 	if d := longest(dicts); d != nil {
 		return d, nil
 	}
-	return unite(t, dicts)
+	return unionDictionaries(t, dicts)
 }
 
-// longest returns the dictionary that extends all others; nil when they are not of one family, or there is none.
+// longest returns the dictionary that extends all others, or nil if there is none.
 func longest(dicts []*batch.Dictionary) (most *batch.Dictionary) {
 	for _, d := range dicts {
 		switch {

@@ -144,7 +144,9 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 	}
 
 	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
-	s.req, s.needs, s.executing = &req, needs, n
+	s.req = &req
+	s.needs = needs
+	s.executing = n
 	s.warn(needs.Warnings)
 	if n.Explain == nil {
 		return s.dispatch(stmt)

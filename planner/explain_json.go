@@ -27,7 +27,8 @@ func planJSON(lines []string) string {
 		n.Operator, n.Detail, _ = strings.Cut(text, " ")
 		parent := open[len(open)-1]
 		parent.Inputs = append(parent.Inputs, n)
-		open, depths = append(open, n), append(depths, depth)
+		open = append(open, n)
+		depths = append(depths, depth)
 	}
 
 	out, err := json.MarshalIndent(struct {

@@ -78,7 +78,9 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 
 	missing := false
 	probe := *s
-	probe.req, probe.missing, probe.warnings = &req, &missing, nil
+	probe.req = &req
+	probe.missing = &missing
+	probe.warnings = nil
 	switch n := stmt.(type) {
 	case sqlparse.Query:
 		if q, ok := n.(*sqlparse.Select); ok && len(q.Into) > 0 {

@@ -24,7 +24,8 @@ type AggregateCall struct {
 }
 
 // Aggregate groups by the input columns Keys. Its output is the keys, then per call its result (Complete, Final) or its
-// state columns (Partial). Final's input is the output of Partial. Without keys it gives one row, also over no input.
+// state columns (Partial). Final's input is the output of Partial. Without keys it returns one row, even for empty
+// input.
 type Aggregate struct {
 	Input Node
 	Keys  []int

@@ -61,6 +61,7 @@ func (a *argumentList) ordinal(e expr.Expr, name string) int {
 	if _, ok := e.(*expr.Column); !ok {
 		a.allColumns = false
 	}
-	a.exprs, a.names = append(a.exprs, e), append(a.names, name)
+	a.exprs = append(a.exprs, e)
+	a.names = append(a.names, name)
 	return len(a.exprs) - 1
 }

@@ -75,7 +75,9 @@ func partitionBound(t *schema.Table, p schema.Transform, seg *schema.Segment, v 
 	typ := t.Columns[t.ColumnByID(p.Column)].Type
 	out := schema.Bound{Column: p.Column, Min: v, Max: v}
 	if v.Null {
-		out.Min, out.Max, out.Nulls = schema.NullValue(typ), schema.NullValue(typ), seg.Rows
+		out.Min = schema.NullValue(typ)
+		out.Max = schema.NullValue(typ)
+		out.Nulls = seg.Rows
 		return out, p.Kind != schema.Bucket
 	}
 

@@ -20,7 +20,8 @@ func (b *builder) planNode(n logical.Node) (subplan, error) {
 			return b.planJoins(n)
 		}
 		p, err := b.planNode(n.Input)
-		p.node, p.rows = &fragment.Filter{Input: p.node, Cond: n.Cond}, guessFiltered(p.rows, n.Cond)
+		p.node = &fragment.Filter{Input: p.node, Cond: n.Cond}
+		p.rows = guessFiltered(p.rows, n.Cond)
 		return p, err
 	case *logical.Project:
 		return b.planProject(n)

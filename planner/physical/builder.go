@@ -78,7 +78,8 @@ func (b *builder) asSubplanRead(n fragment.Node) *fragment.Receive {
 func valuesNode(n *logical.Values) *fragment.Values {
 	v := &fragment.Values{Rows: n.Rows, Feed: n.Feed}
 	for _, f := range n.Columns {
-		v.Names, v.Types = append(v.Names, f.Name), append(v.Types, f.Type)
+		v.Names = append(v.Names, f.Name)
+		v.Types = append(v.Types, f.Type)
 	}
 	return v
 }

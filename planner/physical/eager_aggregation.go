@@ -336,7 +336,9 @@ func (c *sideKeys) rejoin(g *eagerRewrite, n *fragment.HashJoin, e *preAggregate
 	out := *n
 	at := joinRemapper{sideKeys: c, keys: e.keys}
 	if c.side == logical.LeftSide {
-		out.Probe, out.ProbeKeys, at.shift = e.node, c.joinKeys(e), len(e.node.Fields())-c.width
+		out.Probe = e.node
+		out.ProbeKeys = c.joinKeys(e)
+		at.shift = len(e.node.Fields()) - c.width
 		out.ProbeRows = scaleRows(n.ProbeRows, e.reduction)
 	} else {
 		out.Build, out.BuildKeys = e.node, c.joinKeys(e)

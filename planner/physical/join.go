@@ -91,11 +91,13 @@ func splitJoinKeys(on expr.Expr, width int) (probe, build []expr.Expr, rest expr
 	var residual []expr.Expr
 	for _, c := range expr.Conjuncts(on) {
 		if p, b, ok := nullSafeKeys(c, width); ok {
-			probe, build = append(probe, p...), append(build, b...)
+			probe = append(probe, p...)
+			build = append(build, b...)
 			continue
 		}
 		if p, b, ok := equiKey(c, width); ok {
-			probe, build = append(probe, p), append(build, b)
+			probe = append(probe, p)
+			build = append(build, b)
 			continue
 		}
 		residual = append(residual, c)
@@ -146,7 +148,8 @@ func nullSafeKeys(c expr.Expr, width int) (probe, build []expr.Expr, ok bool) {
 		if err != nil || known.Type() != e.Type() {
 			return nil, nil, false
 		}
-		probe, build = append(probe, known), append(build, missing)
+		probe = append(probe, known)
+		build = append(build, missing)
 	}
 	return []expr.Expr{probe[0], build[0]}, []expr.Expr{probe[1], build[1]}, true
 }

@@ -10,7 +10,8 @@ import (
 
 // estimateRelation refines a relation's row count with statistics, where there are any.
 func (g *joinGraph) estimateRelation(r *relation) {
-	r.rows, r.baseRows = math.Max(float64(r.input.rows), 1), math.Max(float64(r.input.rows), 1)
+	r.rows = math.Max(float64(r.input.rows), 1)
+	r.baseRows = math.Max(float64(r.input.rows), 1)
 	fraction := 1.0
 	for n := r.input.node; ; {
 		switch x := n.(type) {

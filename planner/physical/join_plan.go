@@ -34,7 +34,8 @@ func (b *builder) planJoins(n logical.Node) (subplan, error) {
 		e := all.remap(out[i])
 		c, ok := e.(*expr.Column)
 		same = same && ok && c.Index == i
-		p.Exprs, p.Names = append(p.Exprs, e), append(p.Names, f.Name)
+		p.Exprs = append(p.Exprs, e)
+		p.Names = append(p.Names, f.Name)
 	}
 
 	if !same {
@@ -81,7 +82,8 @@ func (g *joinGraph) applyPredicates(j *joinedPlan, wanted func(predicate) bool) 
 		return false
 	})
 	if cond := logical.And(list...); cond != nil {
-		j.node, j.subplan.rows = &fragment.Filter{Input: j.node, Cond: cond}, guessFiltered(j.subplan.rows, cond)
+		j.node = &fragment.Filter{Input: j.node, Cond: cond}
+		j.subplan.rows = guessFiltered(j.subplan.rows, cond)
 	}
 }
 

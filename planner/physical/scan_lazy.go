@@ -79,7 +79,8 @@ func (b *builder) prunePartitions(n *logical.Scan) (found []candidate, summaries
 				s.allMatch = true
 			}
 		}
-		found, summaries = append(found, s), append(summaries, x)
+		found = append(found, s)
+		summaries = append(summaries, x)
 	}
 	return found, summaries
 }

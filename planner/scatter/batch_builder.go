@@ -51,7 +51,9 @@ func (p *batchBuilder) finishBatch() *batch.Batch {
 func addRows(to, v *batch.Vector, rows []int32) {
 	switch {
 	case to.Len == 0:
-		to.Type, to.Enc, to.Digits = v.Type, v.Enc, v.Digits
+		to.Type = v.Type
+		to.Enc = v.Enc
+		to.Digits = v.Digits
 	case to.Enc == batch.Numbered && (v.Enc != batch.Numbered || *v.Digits != *to.Digits):
 		*to = *to.Flatten()
 	}

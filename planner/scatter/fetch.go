@@ -57,7 +57,9 @@ func (s *fetchStream) Next(ctx context.Context) (*batch.Batch, error) {
 			return b, err
 		}
 
-		s.from, s.delivered, s.retries = s.from[1:], 0, 0
+		s.from = s.from[1:]
+		s.delivered = 0
+		s.retries = 0
 		if f, ok := s.current.(ChainedStream); ok && f.Follow() {
 			continue
 		}

@@ -87,7 +87,8 @@ func (t loopbackTransport) Run(ctx context.Context, f *fragment.Fragment) (opera
 	}
 
 	w := &loopbackStream{from: s, fields: s.Fields()}
-	w.out, w.in = batch.NewFrameWriter(&w.buf, w.fields), batch.NewFrameReader(&w.buf, w.fields)
+	w.out = batch.NewFrameWriter(&w.buf, w.fields)
+	w.in = batch.NewFrameReader(&w.buf, w.fields)
 	return w, nil
 }
 

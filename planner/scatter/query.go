@@ -163,7 +163,9 @@ func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.Kept {
 	out := make([]fragment.Kept, 0, len(ex.outputs))
 	for i := range ex.outputs {
 		at := ex.outputs[(i+first*len(ex.outputs)/ex.partitions)%len(ex.outputs)].ref
-		at.Stage, at.First, at.End = stage, first, end
+		at.Stage = stage
+		at.First = first
+		at.End = end
 		out = append(out, at)
 	}
 	return out

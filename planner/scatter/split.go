@@ -102,19 +102,24 @@ type taskBuilder struct {
 // addSegment adds a segment with only the bounds that the scan can use, which keeps the fragment small.
 func (s *taskBuilder) addSegment(scan *fragment.Scan, seg *schema.Segment, ordinal int32) {
 	slim := *seg
-	slim.Bounds, slim.Added, slim.Removed = nil, 0, 0
+	slim.Bounds = nil
+	slim.Added = 0
+	slim.Removed = 0
 	for _, c := range scan.Columns {
 		if b, ok := seg.Bound(c); ok {
 			slim.Bounds = append(slim.Bounds, b)
 		}
 	}
-	s.segments, s.ordinals = append(s.segments, slim), append(s.ordinals, ordinal)
+	s.segments = append(s.segments, slim)
+	s.ordinals = append(s.ordinals, ordinal)
 	s.rows += seg.Rows
 }
 
 func (s *taskBuilder) buildTask(q *queryRun, f *fragment.Fragment, scan *fragment.Scan, node int) *task {
 	c := *scan
-	c.Source, c.Segments, c.Ordinal = nil, s.segments, s.ordinals
+	c.Source = nil
+	c.Segments = s.segments
+	c.Ordinal = s.ordinals
 	return &task{
 		root:     withLeaf(f.Root, &c),
 		node:     node,

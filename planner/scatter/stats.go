@@ -31,9 +31,12 @@ func (t *stageStats) add(s *operator.Stats) {
 // sumStats adds two trees of the same fragment. Extra inputs of b are appended.
 func sumStats(a, b *operator.Stats) *operator.Stats {
 	out := *a
-	out.Rows, out.Batches, out.Elapsed = a.Rows+b.Rows, a.Batches+b.Batches, a.Elapsed+b.Elapsed
+	out.Rows = a.Rows + b.Rows
+	out.Batches = a.Batches + b.Batches
+	out.Elapsed = a.Elapsed + b.Elapsed
 	out.PeakBytes = max(a.PeakBytes, b.PeakBytes)
-	out.SpilledBytes, out.SpilledFiles = a.SpilledBytes+b.SpilledBytes, a.SpilledFiles+b.SpilledFiles
+	out.SpilledBytes = a.SpilledBytes + b.SpilledBytes
+	out.SpilledFiles = a.SpilledFiles + b.SpilledFiles
 	out.Inputs = nil
 	for i, in := range a.Inputs {
 		if i < len(b.Inputs) {

@@ -141,7 +141,9 @@ func (c *exprConverter) literal(n *vt.Literal) Expr {
 	case vt.HexNum:
 		l.Kind, l.Text = HexNumberLiteral, n.Val[2:]
 	case vt.BitNum:
-		l.Kind, l.Text, key = BitLiteral, strings.TrimPrefix(n.Val, "0b"), "'"+strings.TrimPrefix(n.Val, "0b")
+		l.Kind = BitLiteral
+		l.Text = strings.TrimPrefix(n.Val, "0b")
+		key = "'" + strings.TrimPrefix(n.Val, "0b")
 	case vt.DateVal:
 		l.Kind, key = DateLiteral, "'"+n.Val
 	case vt.TimeVal:

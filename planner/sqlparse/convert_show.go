@@ -47,7 +47,9 @@ func (c *statementConverter) show(n *vt.Show) Statement {
 		if !ok {
 			break
 		}
-		out.Kind, out.Full, out.Table = kind, s.Full, s.Tbl.Name.String()
+		out.Kind = kind
+		out.Full = s.Full
+		out.Table = s.Tbl.Name.String()
 		out.Global = s.Command == vt.VariableGlobal
 		out.Database = cmp.Or(s.DbName.String(), s.Tbl.Qualifier.String())
 		if name := cmp.Or(out.Table, out.Database); name != "" {

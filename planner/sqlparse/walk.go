@@ -18,7 +18,9 @@ func Rewrite(e Expr, f func(Expr) Expr) Expr {
 		return nil
 	case *Call:
 		out := *x
-		out.Args, out.Filter, out.OrderBy = all(x.Args), Rewrite(x.Filter, f), slices.Clone(x.OrderBy)
+		out.Args = all(x.Args)
+		out.Filter = Rewrite(x.Filter, f)
+		out.OrderBy = slices.Clone(x.OrderBy)
 		for i, o := range out.OrderBy {
 			out.OrderBy[i].Expr = Rewrite(o.Expr, f)
 		}

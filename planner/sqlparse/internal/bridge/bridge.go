@@ -123,7 +123,10 @@ func (r *rewriter) openParen(i int) error {
 	if sc.expectsTable {
 		sc.factor = i
 		next.derived = sc.clause == "FROM" && r.in.enclosesQuery(i)
-		next.clause, next.expectsTable, sc.expectsTable, sc.table = "FROM", !next.derived, false, -1
+		next.clause = "FROM"
+		next.expectsTable = !next.derived
+		sc.expectsTable = false
+		sc.table = -1
 	}
 	r.cur.push(next)
 	return nil

@@ -22,7 +22,10 @@ func (r *rewriter) beginQuery(i int, w string) error {
 		sc.body = i
 	}
 
-	sc.clause, sc.expectsTable, sc.hasWindow, sc.joins = w, false, false, nil
+	sc.clause = w
+	sc.expectsTable = false
+	sc.hasWindow = false
+	sc.joins = nil
 	if w == "SELECT" {
 		return r.rewriteSelectPrefix(i)
 	}
@@ -169,6 +172,9 @@ func (r *rewriter) rewriteQualify(i int) bool {
 	}
 
 	r.out.replace(i, text)
-	sc.clause, sc.hasWindow, sc.compared, sc.pipe = "QUALIFY", true, false, -1
+	sc.clause = "QUALIFY"
+	sc.hasWindow = true
+	sc.compared = false
+	sc.pipe = -1
 	return true
 }

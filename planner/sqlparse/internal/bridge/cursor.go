@@ -95,8 +95,15 @@ func (c *cursor) endTerm(i int) {
 	if sc.inAsOf && sc.afterOperand {
 		c.endAsOf(i)
 	}
-	sc.inConcat, sc.inComparison, sc.afterOperand, sc.needsUnit = false, false, false, false
-	sc.term, sc.operand, sc.nameEnd, sc.call = -1, -1, -1, -1
+
+	sc.inConcat = false
+	sc.inComparison = false
+	sc.afterOperand = false
+	sc.needsUnit = false
+	sc.term = -1
+	sc.operand = -1
+	sc.nameEnd = -1
+	sc.call = -1
 }
 
 // endAsOf closes an AS OF clause before token i.

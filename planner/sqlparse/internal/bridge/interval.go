@@ -46,7 +46,9 @@ func (r *exprRewriter) visitUnit(i int, w string) bool {
 	}
 
 	sc := r.cur.top()
-	sc.needsUnit, sc.nameEnd, sc.operand = false, -1, sc.intervalAt
+	sc.needsUnit = false
+	sc.nameEnd = -1
+	sc.operand = sc.intervalAt
 	if both := name + "_" + r.in.wordAt(i+2); r.in.wordAt(i+1) == "TO" && isCompound(both) {
 		name, last = both, i+2
 		r.out.drop(i+1, last)

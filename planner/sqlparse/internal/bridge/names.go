@@ -66,7 +66,9 @@ func (r *rewriter) visitRelation(i, last int) error {
 	parts, limit := (last-i)/2+1, 3
 	if sc.expectsTable {
 		sc.expectsTable, limit = false, 2
-		sc.table, sc.tableEnd, sc.factor = i, last, i
+		sc.table = i
+		sc.tableEnd = last
+		sc.factor = i
 		if sc.clause == "FROM" && r.cur.namesColumns(last+1) {
 			r.out.insertBefore(i, "(SELECT * FROM")
 			r.out.insertAfter(last, ")")

@@ -32,6 +32,8 @@ func (r *rewriter) visitSetOperation(i int, w string) {
 		r.out.insertAfter(last, "SELECT * FROM (")
 		sc.closers = append(sc.closers, ") AS `"+name+"`")
 	}
-	sc.clause, sc.body, sc.expectsTable = "", last+1, false
+	sc.clause = ""
+	sc.body = last + 1
+	sc.expectsTable = false
 	r.cur.next = last + 1
 }

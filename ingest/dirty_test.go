@@ -111,7 +111,7 @@ var dirty = []struct {
 	{name: "leading zeros", in: "a\n007\n12\n", table: "a VARCHAR", rows: "007 / 12"},
 	{
 		name: "type widens late", in: "a,b\n" + strings.Repeat("1,1\n", 9000) + "x,2.5\n",
-		table: "a VARCHAR, b DECIMAL(18,1)",
+		table: "a BIGINT, b DECIMAL(18,1), a__text VARCHAR",
 	},
 	{name: "width changes late", in: "a\n" + strings.Repeat("1\n", 9000) + "1,2\n", table: "a BIGINT", bad: "9002"},
 	{
@@ -126,7 +126,7 @@ var dirty = []struct {
 		name: "null words declared", in: "a,b\nNA,\"NA\"\n1,NA\n", table: "a BIGINT, b VARCHAR",
 		rows: "NULL|NA / 1|NULL", change: opt(func(o *ingest.Options) { o.Null = []string{"NA"} }),
 	},
-	{name: "null words not declared", in: "a,b\nNULL,1\n1,2\n", table: "a VARCHAR, b BIGINT", rows: "NULL|1 / 1|2"},
+	{name: "null words not declared", in: "a,b\nNULL,1\n1,2\n", table: "a BIGINT, b BIGINT", rows: "NULL|1 / 1|2"},
 	{name: "an empty column", in: "a,b\n1,\n2,\n", table: "a BIGINT, b VARCHAR", rows: "1|NULL / 2|NULL"},
 	{name: "booleans", in: "a,b\ntrue,1\nFALSE,0\n", table: "a BOOLEAN, b BIGINT", rows: "true|1 / false|0"},
 	{name: "ambiguous dates", in: "a,b\n01/02/2025,1\n", table: "a VARCHAR, b BIGINT", rows: "01/02/2025|1"},
@@ -242,8 +242,8 @@ var dirty = []struct {
 	},
 	{name: "10,000 columns of one name", in: strings.Repeat("a,", 9_999) + "a\n" + strings.Repeat("x,", 9_999) + "x\n"},
 	{
-		name: "whole numbers that DOUBLE would round", in: "a,b\n9007199254740993,9007199254740992\n1e5,1e5\n",
-		table: "a VARCHAR, b DOUBLE", rows: "9007199254740993|9007199254740992 / 1e5|100000",
+		name: "whole numbers that DOUBLE would round", in: "a,b\n9007199254740993,9007199254740992\n1e+5,1e+5\n",
+		table: "a VARCHAR, b DOUBLE", rows: "9007199254740993|9007199254740992 / 1e+5|100000",
 	},
 	{
 		name: "more digits than DECIMAL has", in: "a,b\n123456789012345678901234567890.1,1.5\n" +

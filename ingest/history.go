@@ -1,7 +1,9 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
+	"strings"
 	"sync"
 
 	"github.com/assaydb/assay/ingest/infer"
@@ -16,22 +18,26 @@ const maxReceipts = 10_000
 type history struct {
 	snap   *catalog.Snapshot
 	table  *schema.Table
+	empty  bool
+	priors map[string]infer.Prior
 	digits func() (map[string]int, bool) // memoized Loader.wholeDigits
 }
 
-func (l *Loader) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
-	digits := sync.OnceValues(func() (map[string]int, bool) { return l.wholeDigits(ctx, snap, table) })
-	return &history{snap: snap, table: table, digits: digits}
-}
-
-func (h *history) Empty() bool {
-	for d := range h.snap.Deliveries(h.table.ID) {
+func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
+	h := &history{snap: snap, table: table, empty: true, priors: priorsOf(ld.previousReceipt(ctx, snap, table))}
+	h.digits = sync.OnceValues(func() (map[string]int, bool) { return ld.loader.wholeDigits(ctx, snap, table) })
+	for d := range snap.Deliveries(table.ID) {
 		if d.Rows > 0 && !d.Purged {
-			return false
+			h.empty = false
+			break
 		}
 	}
-	return true
+	return h
 }
+
+func (h *history) Empty() bool { return h.empty }
+
+func (h *history) Priors() map[string]infer.Prior { return h.priors }
 
 func (h *history) WholeDigits(column int) int {
 	c := h.table.Columns[column]
@@ -57,4 +63,54 @@ func (l *Loader) wholeDigits(ctx context.Context, snap *catalog.Snapshot, table 
 		}
 	}
 	return digits, true
+}
+
+// previousReceipt returns the receipt whose forms decide the ambiguous columns of this load, or nil: that of the
+// amended delivery, or else the source's latest. Loads without a source may come from anyone and inherit nothing.
+func (ld *load) previousReceipt(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *Receipt {
+	if ld.amended != nil || ld.req.Source == "" {
+		return ld.amended
+	}
+
+	searched := 0
+	for d := range snap.Deliveries(table.ID) {
+		if searched++; searched > maxReceipts {
+			break
+		}
+		if d.Source != ld.req.Source || d.Removed != 0 || d.Rows == 0 || !d.Amends.IsZero() {
+			continue
+		}
+
+		r, err := ld.loader.readReceipt(ctx, d)
+		if err != nil { // ambiguous columns are then reported as in a first delivery
+			ld.loader.cfg.Logger.Warn("cannot read the source's previous receipt", "delivery", d.ID, "error", err)
+			return nil
+		}
+		if r.Statement == nil {
+			return r
+		}
+	}
+	return nil
+}
+
+// priorsOf returns the forms that a delivery proved or declared, by column name.
+func priorsOf(r *Receipt) map[string]infer.Prior {
+	if r == nil {
+		return nil
+	}
+
+	priors := map[string]infer.Prior{}
+	for _, c := range r.Columns {
+		described := *cmp.Or(c.Form, &infer.ColumnForm{})
+		if c.Type.IsNumeric() && r.Dialect.Decimal == "," {
+			described.Decimal = ","
+		}
+		if c.Type.IsTemporal() && described.DateFormat+described.TimestampFormat == "" {
+			described.DateFormat, described.TimestampFormat = r.Dialect.DateFormat, r.Dialect.TimestampFormat
+		}
+		if form, err := described.Parse(); err == nil {
+			priors[c.Name] = infer.Prior{Form: form, Signed: strings.HasPrefix(c.Min, "-")}
+		}
+	}
+	return priors
 }

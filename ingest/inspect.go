@@ -16,8 +16,8 @@ import (
 
 // inspect is the first pass of an inferred load: it spools the body and examines every cell. Afterwards ld.input is
 // pinned to the dialect that it found.
-func (ld *load) inspect(ctx context.Context) (*infer.Evidence, error) {
-	file, err := ld.openBody(ctx)
+func (ld *load) inspect(ctx context.Context, body io.Reader) (*infer.Evidence, error) {
+	file, err := ld.openBody(ctx, body)
 	if err != nil {
 		return nil, err
 	}
@@ -43,17 +43,20 @@ func (ld *load) inspect(ctx context.Context) (*infer.Evidence, error) {
 
 	evidence.Warnings = append(evidence.Warnings, file.CharsetWarnings()...)
 	ld.input = ld.input.Pinned(file)
+	if file.IsJSON() && file.Dialect.DateFormats != "" {
+		return ld.reexamine(ctx, evidence)
+	}
 	return evidence, nil
 }
 
 // openBody opens the body so that reading it fills the spool.
-func (ld *load) openBody(ctx context.Context) (_ *dialect.File, err error) {
+func (ld *load) openBody(ctx context.Context, r io.Reader) (_ *dialect.File, err error) {
 	if ld.spool, err = os.CreateTemp(ld.loader.cfg.TempDir, "spool-*"); err != nil {
 		return nil, fmt.Errorf("create spool: %w", err)
 	}
 	failpoint.Hit("load/spool-made")
 
-	body := source.NewReadAhead(ctx, ld.body, ld.spool)
+	body := source.NewReadAhead(ctx, r, ld.spool)
 	if ld.input.Format != source.Parquet {
 		return dialect.Open(body, ld.input)
 	}

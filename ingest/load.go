@@ -20,6 +20,7 @@ import (
 // state tells where a load's column types come from. It changes only along these arrows:
 //
 //	declared ---------------------------------> convert while receiving -> commit
+//	    | (the head does not prove the default number and date forms)
 //	inferred -> speculative --(guess confirmed)--------------------------> commit
 //	    |            | (guess refuted)
 //	    +------> inferred --------------------> convert from the spool --> commit
@@ -48,6 +49,7 @@ type load struct {
 	spool   *os.File       // created by the first pass of an inferred load
 	input   dialect.Config // how to open the body
 	amended *Receipt       // of Request.Amends
+	history *history       // of the table, cached per snapshot
 
 	// The content's identity; sha is known once the body has been read.
 	sha     schema.Digest
@@ -119,30 +121,37 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
 	if exists && !evolves(table) && ld.input.Format == source.CSV {
 		ld.state = declared
-		return ld.runDeclared(ctx, table)
+		return ld.runDeclared(ctx, snap)
 	}
 	ld.state = inferred
-	return ld.runInferred(ctx)
+	return ld.runInferred(ctx, ld.body)
 }
 
 // runDeclared converts the body while receiving it.
-func (ld *load) runDeclared(ctx context.Context, table *schema.Table) (*Receipt, error) {
-	file, err := dialect.Open(source.NewReadAhead(ctx, ld.body, io.Discard), ld.input)
+func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Receipt, error) {
+	body := source.NewRewinder(ld.body)
+	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard), ld.input)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
 
-	target, err := ld.declaredTarget(table, file)
+	target, err := ld.headTarget(ctx, snap, file)
 	if err != nil {
 		return nil, err
 	}
+	if !target.Streamable {
+		file.Close()
+		ld.state = inferred
+		return ld.runInferred(ctx, body.Rewind())
+	}
+	body.Release()
 	return ld.convert(ctx, file, target)
 }
 
 // runInferred examines the whole body, then commits it. It retries from the spool if the table changes meanwhile.
-func (ld *load) runInferred(ctx context.Context) (*Receipt, error) {
-	evidence, err := ld.inspect(ctx)
+func (ld *load) runInferred(ctx context.Context, body io.Reader) (*Receipt, error) {
+	evidence, err := ld.inspect(ctx, body)
 	if err != nil {
 		return nil, err
 	}

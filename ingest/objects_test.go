@@ -39,7 +39,10 @@ var objects = []struct {
 	},
 	{name: "exponents", in: `{"a":1e3}` + "\n" + `{"a":2.5E-1}`, table: "a DOUBLE", rows: "1000 / 0.25"},
 	{name: "numbers beside text", in: `{"a":1.50}` + "\n" + `{"a":"x"}`, table: "a VARCHAR", rows: "1.50 / x"},
-	{name: "a surprise at the end", in: strings.Repeat(`{"a":1}`+"\n", 3000) + `{"a":"x"}`, table: "a VARCHAR"},
+	{
+		name: "a surprise at the end", in: strings.Repeat(`{"a":1}`+"\n", 3000) + `{"a":"x"}`,
+		table: "a BIGINT, a__text VARCHAR",
+	},
 	{name: "text that is a number", in: `{"a":"12","b":"007"}`, table: "a BIGINT, b VARCHAR", rows: "12|007"},
 	{
 		name: "dates and times", in: `{"d":"2025-01-31","t":"2025-01-31T10:20:30Z"}`, table: "d DATE, t TIMESTAMP",

@@ -11,7 +11,7 @@ func RequestParameters() []string {
 		"source", "period", "mode", "force", "on_bad_row", "max_rejects", "format", "delimiter", "quote", "escape",
 		"header", "null", "encoding",
 		"date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types", "ack", "rehearse",
-		"amends", "filename",
+		"amends", "filename", "date_formats", "tz", "quoted_null",
 	}
 }
 
@@ -19,7 +19,7 @@ func RequestParameters() []string {
 func DialectParameters() []string {
 	return []string{
 		"format", "delimiter", "quote", "escape", "header", "null", "encoding", "date_format", "timestamp_format",
-		"decimal", "thousands", "skip", "trailer", "types",
+		"decimal", "thousands", "skip", "trailer", "types", "date_formats", "tz", "quoted_null",
 	}
 }
 

@@ -76,6 +76,8 @@ type ReceiptColumn struct {
 	Max   string            `json:"max,omitempty"`
 	Codes sink.CodeSet      `json:"codes,omitempty"`
 	Form  *infer.ColumnForm `json:"form,omitempty"` // number or date format proven by the cells
+
+	Evidence []dialect.Evidence `json:"evidence,omitempty"` // the reasons for Type and Form
 }
 
 // ReceiptSegment identifies a written segment.
@@ -144,12 +146,13 @@ func (ld *load) newReceipt(target *infer.Target, totals *sink.Totals) *Receipt {
 	codes := totals.Profile.CodeSets()
 	for i, c := range target.Table.Columns {
 		r.Columns = append(r.Columns, ReceiptColumn{
-			Name:  c.Name,
-			Type:  c.Type,
-			Nulls: totals.Nulls[i],
-			Hash:  totals.Hashes[i],
-			Codes: codes[i],
-			Form:  target.Form(i),
+			Name:     c.Name,
+			Type:     c.Type,
+			Nulls:    totals.Nulls[i],
+			Hash:     totals.Hashes[i],
+			Codes:    codes[i],
+			Form:     target.Form(i),
+			Evidence: target.Evidence(i),
 		})
 	}
 	return r

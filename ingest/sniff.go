@@ -147,14 +147,17 @@ func sniffFile(ctx context.Context, file *dialect.File) (*Sniffed, error) {
 		})
 	}
 
-	for i, o := range e.Columns {
+	for i, o := range e.Columns() {
+		evidence, warnings := infer.Explain(file.Names[i], &o)
+		s.Evidence = append(s.Evidence, evidence...)
+		s.Warnings = append(s.Warnings, warnings...)
 		s.Columns = append(s.Columns, SniffColumn{
 			Name:    file.Names[i],
-			Type:    e.TypeOf(i),
+			Type:    o.Type,
 			Nulls:   o.Nulls,
 			Line:    o.Line,
 			Example: o.Cell,
-			Form:    infer.FormText(o.Form),
+			Form:    o.Form.String(),
 		})
 	}
 	return s, nil

@@ -2,6 +2,7 @@ package ingest_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -43,16 +44,19 @@ func TestSniffRefusesWhatALoadRefuses(t *testing.T) {
 	}
 }
 
-// TestLateText: one word behind many numbers makes a column text, which is told. A column that is mixed from its
-// beginning is text by nature.
-func TestLateText(t *testing.T) {
+func TestSniffExplainsTypes(t *testing.T) {
 	in := "value,code\n" + strings.Repeat("1.5,A1\n7,12\n", 200) + "pending,3\n"
 	s, err := ingest.Sniff(context.Background(), strings.NewReader(in), ingest.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := `column "value" is text because of line 402; up to there it holds numbers`; len(s.Warnings) != 1 ||
-		s.Warnings[0] != want {
-		t.Errorf("warnings %q, want %q", s.Warnings, want)
+
+	for _, want := range []string{
+		`1 × "pending"; first in line 402`, `"code" is text because line 2`,
+		"decimal=., which its cells prove (line 2)",
+	} {
+		if !strings.Contains(fmt.Sprint(s.Evidence), want) {
+			t.Errorf("evidence %v lacks %q", s.Evidence, want)
+		}
 	}
 }

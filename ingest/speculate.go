@@ -22,8 +22,7 @@ type speculation struct {
 	conversion  *conversion
 	collector   *infer.Collector
 	snap        *catalog.Snapshot
-	headRecords int64           // until these are examined, the evidence may be narrower than the guess
-	confirmed   *infer.Evidence // the latest evidence known to yield the same target
+	headRecords int64 // until these are examined, the evidence may be narrower than the guess
 }
 
 // errRefuted ends a speculative conversion.
@@ -53,16 +52,12 @@ func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collec
 	}
 
 	c.config.Watch = collector.StartWatch()
-	if c.distributable() {
-		collector.EnableMerge()
-	}
 	ld.state = speculative
 	ld.speculation = speculation{
 		conversion:  c,
 		collector:   collector,
 		snap:        snap,
 		headRecords: head.Counts.Records,
-		confirmed:   head,
 	}
 	return true
 }
@@ -123,15 +118,11 @@ func (s *speculation) observeEnd(ctx context.Context) error {
 
 // check returns errRefuted if the evidence yields a different target from the guessed one.
 func (s *speculation) check(ctx context.Context, evidence *infer.Evidence) error {
-	if evidence.SameTypes(s.confirmed) {
-		return nil
-	}
 	c := s.conversion
 	target, err := c.ld.inferredTarget(ctx, s.snap, c.file, evidence)
 	if err != nil || !target.Equal(c.target) {
 		return errRefuted
 	}
-	s.confirmed = evidence
 	return nil
 }
 

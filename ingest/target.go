@@ -3,7 +3,6 @@ package ingest
 import (
 	"context"
 
-	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/catalog"
@@ -16,50 +15,40 @@ func evolves(t *schema.Table) bool {
 	return t.Inferred || p.Columns == schema.ColumnsAdd || p.Widen == schema.WidenYes
 }
 
-// declaredTarget maps a file to a table that cannot change.
-func (ld *load) declaredTarget(table *schema.Table, file *dialect.File) (*infer.Target, error) {
-	t, err := infer.Declared(table, file)
+// headTarget derives a target from the head of a file.
+func (ld *load) headTarget(ctx context.Context, snap *catalog.Snapshot, file *dialect.File) (*infer.Target, error) {
+	head, err := infer.Examine(ctx, file.Head())
 	if err != nil {
 		return nil, err
 	}
-	return t, ld.inheritForms(t)
+	return ld.inferredTarget(ctx, snap, file, head)
 }
 
 // inferredTarget creates or evolves the table definition according to the evidence.
 func (ld *load) inferredTarget(
 	ctx context.Context, snap *catalog.Snapshot, file *dialect.File, evidence *infer.Evidence,
-) (t *infer.Target, err error) {
+) (*infer.Target, error) {
 	textTypes := ld.req.Options.TextTypes
-	switch table, exists := snap.Table(ld.req.Table); {
-	case !exists:
-		t, err = infer.NewTable(snap, ld.req.Table, file, evidence, textTypes)
-	case evolves(table):
-		t, err = infer.Evolve(snap, table, ld.loader.newHistory(ctx, snap, table), file, evidence, textTypes)
-	default:
-		t, err = infer.Declared(table, file)
+	table, exists := snap.Table(ld.req.Table)
+	if !exists {
+		return infer.NewTable(snap, ld.req.Table, file, evidence, textTypes)
 	}
+	if ld.history == nil || ld.history.snap != snap {
+		ld.history = ld.newHistory(ctx, snap, table)
+	}
+	return infer.Evolve(snap, table, ld.history, file, evidence, textTypes)
+}
 
+// reexamine repeats the examination of JSON Lines, whose keys were unknown to date_formats= the first time.
+func (ld *load) reexamine(ctx context.Context, first *infer.Evidence) (*infer.Evidence, error) {
+	file, err := ld.openSpool(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return t, ld.inheritForms(t)
-}
-
-// inheritForms reads corrections in the forms of the amended delivery, since a few lines rarely prove a form.
-func (ld *load) inheritForms(t *infer.Target) (err error) {
-	if ld.req.Amends.IsZero() {
-		return nil
+	defer file.Close()
+	evidence, err := infer.Examine(ctx, file)
+	if err == nil {
+		evidence.Warnings = first.Warnings
 	}
-	if t.Forms == nil {
-		t.Forms = make([]convert.Form, len(t.Table.Columns))
-	}
-
-	for _, c := range ld.amended.Columns {
-		if i := t.Table.Column(c.Name); i >= 0 && c.Form != nil {
-			if t.Forms[i], err = c.Form.Parse(); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return evidence, err
 }

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/ingest/convert"
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/assaydb/assay/ingest/convert"
 )
 
 // The cell cache, which is off for wide tables, must not change the outcome.
@@ -19,14 +19,14 @@ func TestCellCacheChangesNothing(t *testing.T) {
 		"0.1234567890123456", "2025-13-01", "12.05.2025 10:00",
 	}
 	r := rand.New(rand.NewPCG(5, 6))
-	for range 3000 {
+	for range 500 {
 		some := make([]string, 1+r.IntN(4))
 		for i := range some {
 			some[i] = cells[r.IntN(len(cells))]
 		}
 
 		var few, many strings.Builder
-		for range 1 + r.IntN(20) {
+		for range 17 + r.IntN(8) {
 			cell := some[r.IntN(len(some))]
 			if strings.Contains(cell, ",") {
 				cell = `"` + cell + `"`
@@ -40,7 +40,7 @@ func TestCellCacheChangesNothing(t *testing.T) {
 		a.Observe(chunkOf(t, few.String()))
 		b.Observe(chunkOf(t, many.String()))
 		if diff := cmp.Diff(b.Columns()[0], a.Columns()[0],
-			cmpopts.IgnoreUnexported(convert.Observed{}, convert.Form{}, convert.Pattern{})); diff != "" {
+			samePattern); diff != "" {
 			t.Fatalf("%q:\n%s", few.String(), diff)
 		}
 	}

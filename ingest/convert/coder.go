@@ -211,25 +211,24 @@ func (c *Converter) codeOf(data []byte, f csvscan.Field, j int) (int32, Reason) 
 // cacheMiss converts a new cell and caches its code in the empty slot s.
 func (c *Converter) cacheMiss(j int, s *slot, cell []byte, f csvscan.Field, key slot) (int32, Reason) {
 	k := &c.coders[j]
-	code, why := c.encodeCell(k, cell, f)
-	if c.watch != nil && code != nullCode {
-		c.hear(j, trim(cell), why)
-	}
+	code, why := c.encodeCell(j, cell, f)
+
 	if why == OK && code != noCode {
 		k.remember(s, cell, key.head, key.tail, key.size, code)
 	}
 	return code, why
 }
 
-func (c *Converter) encodeCell(k *coder, cell []byte, f csvscan.Field) (int32, Reason) {
-	switch {
-	case !f.Quoted() && len(c.plan.Rules.Null) > 0 && c.plan.Rules.isNull(cell):
-		return nullCode, OK
-	case f.Escaped() && k.dict.typ.Class() == schema.ClassBytes:
-		c.buf = csvscan.Unescape(c.buf[:0], cell, c.plan.Rules.Escape)
-		cell = c.buf
+func (c *Converter) encodeCell(j int, cell []byte, f csvscan.Field) (int32, Reason) {
+	r := &c.readers[j]
+	null := r.rules.isNull(cell)
+	if r.typ.Class() == schema.ClassBytes {
+		cell, null = r.text(cell, f)
 	}
-	return k.code(cell)
+	if null {
+		return nullCode, OK
+	}
+	return c.coders[j].code(cell)
 }
 
 // finish gives a coded vector its dictionary.
@@ -242,33 +241,37 @@ func (k *coder) finish(v *batch.Vector, values int) *batch.Vector {
 
 // newCode returns the function that converts a new cell of column j to a code.
 func (c *Converter) newCode(j int) func(cell []byte) (int32, Reason) {
-	t, d, rules := c.plan.Types[j], c.coders[j].dict, c.plan.rules(j)
-	switch t.Class() {
+	r, d := &c.readers[j], c.coders[j].dict
+	switch r.typ.Class() {
 	case schema.ClassBytes:
 		return func(cell []byte) (int32, Reason) {
-			if t.Kind == schema.JSON && !json.Valid(cell) {
+			if r.typ.Kind == schema.JSON && !json.Valid(cell) {
 				return 0, NotJSON
 			}
 			return d.text(cell), OK
 		}
 	case schema.ClassFloat64:
-		point := rules.point()
-		parse := grouped(c, &rules, t, func(b []byte) (float64, Reason) { return ParseDouble(b, point) })
-		return codeOf(parse, func(x float64) int32 { return d.word(canonicalBits(x)) })
+		return codeOf(r, r.doubleParser(), func(x float64) int32 { return d.word(canonicalBits(x)) })
 	}
-	return codeOf(grouped(c, &rules, t, parser64(&rules, t)), func(x int64) int32 { return d.word(uint64(x)) })
+	return codeOf(r, r.int64Parser(), func(x int64) int32 { return d.word(uint64(x)) })
 }
 
-func codeOf[T any](parse func([]byte) (T, Reason), code func(T) int32) func([]byte) (int32, Reason) {
+func codeOf[T any](r *cellReader, parse func([]byte) (T, Reason), code func(T) int32) func([]byte) (int32, Reason) {
 	return func(cell []byte) (int32, Reason) {
-		if cell[0] <= ' ' || cell[len(cell)-1] <= ' ' {
-			cell = trim(cell)
-		}
 		x, why := parse(cell)
-		if why != OK {
-			return 0, refine(why, cell)
+		if why == OK {
+			r.watch(cell)
+		} else {
+			x, why = retry(r, cell, parse, why)
 		}
-		return code(x), OK
+
+		switch why {
+		case OK:
+			return code(x), OK
+		case storeNull:
+			return nullCode, OK
+		}
+		return 0, why
 	}
 }
 

@@ -12,23 +12,21 @@ import (
 
 // Converter turns chunks into batches according to a Plan. It is not safe for concurrent use.
 type Converter struct {
-	plan   *Plan
-	coders []coder // per column
-	check  checker
-	why    []Reason      // per row, of the leftmost bad cell
-	where  []int32       // its column
-	buf    []byte        // an unescaped cell
-	counts []uint32      // of codes
-	summed []bool        // per column
-	old    *batch.Vector // the current column in a recycled result, or nil
+	plan    *Plan
+	coders  []coder      // per column
+	readers []cellReader // per column
+	check   checker
+	why     []Reason      // per row, of the leftmost bad cell
+	where   []int32       // its column
+	buf     []byte        // an unescaped cell
+	counts  []uint32      // of codes
+	summed  []bool        // per column
+	old     *batch.Vector // the current column in a recycled result, or nil
 
 	groups          []*columnGroup
 	chunks, backoff int // chunks since the last search for column groups, and the backoff
 
-	watch *Watch      // nil unless the load is speculative
-	heard *[]Observed // what it had published when ears was made
-	ears  []ear       // per column
-	news  []bool      // per field of the chunk
+	watch *Watch // nil unless the load is speculative
 }
 
 // Result is one chunk converted: the rows that fit, and the records that do not.
@@ -39,8 +37,8 @@ type Result struct {
 	Hashes  []schema.ColumnHash // per column, of the batch
 	Nulls   []int64
 
-	raw  []*batch.Vector // the columns before rows were dropped
-	news []bool          // per field: a Watch may learn from its cells; nil without one
+	raw        []*batch.Vector // the columns before rows were dropped
+	plainCells []int64         // per field: cells that matched the Watch summary, or -1 if some did not
 }
 
 // Reject is a record that was not converted. Column is -1 if the whole record is malformed.
@@ -57,8 +55,15 @@ func NewConverter(p *Plan, shared *Dictionaries, watch *Watch) *Converter {
 	if shared == nil {
 		shared = NewDictionaries(p, false)
 	}
-	c := &Converter{plan: p, coders: make([]coder, len(p.Types)), watch: watch}
+
+	c := &Converter{
+		plan:    p,
+		coders:  make([]coder, len(p.Types)),
+		readers: make([]cellReader, len(p.Types)),
+		watch:   watch,
+	}
 	for j := range c.coders {
+		c.readers[j] = newCellReader(p, j)
 		c.coders[j].dict = &shared.columns[j]
 		c.coders[j].code = c.newCode(j)
 	}
@@ -72,7 +77,9 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 		old = r
 	}
 
-	c.listen(r, old)
+	if c.watch != nil {
+		c.beginWatch()
+	}
 	rows := c.check.rows(ch, c.plan.Width, &c.plan.Rules, &r.Rejects)
 	n := len(rows)
 	c.why = append(c.why[:0], make([]Reason, n)...)
@@ -89,12 +96,20 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 		b.Cols[j] = r.raw[j]
 	}
 
+	for _, k := range c.plan.Companions {
+		c.old = old.raw[k.Column]
+		r.raw[k.Column] = c.companion(ch, rows, k, r.raw[k.Base])
+		b.Cols[k.Column] = r.raw[k.Column]
+	}
 	if bad {
 		b = c.drop(b, rows, r)
 	}
 
 	r.Batch = b
 	c.hashColumns(r, bad)
+	if c.watch != nil {
+		c.endWatch(r, bad)
+	}
 	c.regroup(ch, b)
 	return r
 }
@@ -227,68 +242,48 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	}
 
 	v := &batch.Vector{Type: t, Len: len(rows)}
-	rules := c.plan.rules(j)
-	point := rules.point()
+	r := &c.readers[j]
 	switch t.Class() {
 	case schema.ClassInt64:
 		v.I = reuse(c, len(rows), func(o *batch.Vector) []int64 { return o.I })
-		if t.Kind == schema.Timestamp && rules.DateFormat == nil && rules.TimestampFormat == nil {
+		if r.isPlainTimestamp() {
 			return v, c.stamps(ch, rows, j, v)
 		}
-		return v, fill(c, ch, rows, 0, len(rows), j, v, v.I, grouped(c, &rules, t, parser64(&rules, t)))
+		return v, fill(c, ch, rows, 0, j, v, v.I, r.int64Parser())
 	case schema.ClassInt128:
 		v.W = make([]decimal.Int128, len(rows))
-		p, s := int(t.Precision), int(t.Scale)
-		return v, fill(c, ch, rows, 0, len(rows), j, v, v.W,
-			grouped(c, &rules, t, func(b []byte) (decimal.Int128, Reason) { return ParseDecimal128(b, point, p, s) }))
+		return v, fill(c, ch, rows, 0, j, v, v.W, r.int128Parser())
 	}
-
 	v.F = reuse(c, len(rows), func(o *batch.Vector) []float64 { return o.F })
-	return v, fill(c, ch, rows, 0, len(rows), j, v, v.F,
-		grouped(c, &rules, t, func(b []byte) (float64, Reason) { return ParseDouble(b, point) }))
+	return v, fill(c, ch, rows, 0, j, v, v.F, r.doubleParser())
 }
 
-// grouped puts the removal of thousands marks before a parser, where the rules have any and the type is a number.
-func grouped[T any](c *Converter, r *Rules, t schema.Type, parse func([]byte) (T, Reason)) func([]byte) (T, Reason) {
-	if r.Thousands == 0 || t.Kind == schema.Boolean || t.Kind == schema.Date || t.Kind == schema.Timestamp {
-		return parse
-	}
-	point, mark := r.point(), r.Thousands
-	return func(b []byte) (T, Reason) {
-		plain := ungroup(c.buf, b, point, mark)
-		if len(plain) != len(b) {
-			c.buf = plain
-		}
-		return parse(plain)
-	}
-}
-
-// fill parses the cells of rows lo to hi (exclusive) of a column that is not text.
+// fill parses the cells of rows[from:] of a non-text column into out, the payload of v.
 func fill[T any](
-	c *Converter, ch *csvscan.Chunk, rows []rowRef, lo, hi, j int, v *batch.Vector, out []T,
+	c *Converter, ch *csvscan.Chunk, rows []rowRef, from, j int, v *batch.Vector, out []T,
 	parse func([]byte) (T, Reason),
-) bool {
-	field, words, bad := uint32(c.plan.Fields[j]), len(c.plan.Rules.Null) > 0, false
-	for i := lo; i < hi; i++ {
-		f := ch.Fields[rows[i].first+field]
-		cell := ch.Bytes(f)
-		if len(cell) == 0 || words && !f.Quoted() && c.plan.Rules.isNull(cell) {
+) (bad bool) {
+	r, field, hasNullWords := &c.readers[j], uint32(c.plan.Fields[j]), len(c.plan.Rules.Null) > 0
+	for i := from; i < len(rows); i++ {
+		cell := ch.Bytes(ch.Fields[rows[i].first+field])
+		if len(cell) == 0 || hasNullWords && r.rules.isNull(cell) {
 			c.setNull(v, i)
 			continue
 		}
-		if cell[0] <= ' ' || cell[len(cell)-1] <= ' ' {
-			cell = trim(cell)
-		}
 
-		x, why := parse(cell)
-		if c.watch != nil {
-			c.hear(j, cell, why)
+		var why Reason
+		if out[i], why = parse(cell); why == OK {
+			r.watch(cell)
+			continue
 		}
-		if why != OK {
-			c.fault(i, j, refine(why, cell))
+		switch out[i], why = retry(r, cell, parse, why); why {
+		case OK:
+		case storeNull:
+			c.setNull(v, i)
+		default:
+			c.fault(i, j, why)
 			bad = true
 		}
-		out[i] = x
 	}
 	return bad
 }
@@ -318,79 +313,4 @@ func reuse[T any](c *Converter, n int, of func(*batch.Vector) []T) []T {
 		}
 	}
 	return make([]T, n)
-}
-
-// parser64 returns the parser of a ClassInt64 type.
-func parser64(rules *Rules, t schema.Type) func([]byte) (int64, Reason) {
-	switch t.Kind {
-	case schema.Boolean:
-		return ParseBool
-	case schema.Decimal:
-		point, p, s := rules.point(), int(t.Precision), int(t.Scale)
-		return func(b []byte) (int64, Reason) { return ParseDecimal64(b, point, p, s) }
-	case schema.Date:
-		if rules.DateFormat != nil {
-			return rules.DateFormat.ParseDate
-		}
-		return ParseDate
-	case schema.Timestamp:
-		return timestamps(rules)
-	case schema.Int64:
-		return ParseInt64
-	case schema.Uint64:
-		return func(b []byte) (int64, Reason) { u, why := ParseUint64(b); return int64(u), why }
-	}
-
-	lo, hi := intRange(t.Kind)
-	return func(b []byte) (int64, Reason) {
-		v, why := ParseInt64(b)
-		if why == OK && (v < lo || v > hi) {
-			why = IntegerRange
-		}
-		return v, why
-	}
-}
-
-// timestamps reads times by the declared pattern, and dates as midnight by theirs, or ISO where nothing is declared.
-func timestamps(rules *Rules) func([]byte) (int64, Reason) {
-	date, stamp := rules.DateFormat, rules.TimestampFormat
-	switch {
-	case stamp == nil && date == nil:
-		return new(stampReader).parse
-	case stamp == nil:
-		return func(b []byte) (int64, Reason) {
-			if v, why := date.ParseTimestamp(b); why == OK {
-				return v, OK
-			}
-			return ParseTimestamp(b)
-		}
-	case date == nil:
-		return stamp.ParseTimestamp
-	}
-
-	return func(b []byte) (int64, Reason) {
-		v, why := stamp.ParseTimestamp(b)
-		if why == NotTimestamp {
-			return date.ParseTimestamp(b)
-		}
-		return v, why
-	}
-}
-
-func intRange(k schema.Kind) (lo, hi int64) {
-	switch k {
-	case schema.Int8:
-		return -1 << 7, 1<<7 - 1
-	case schema.Int16:
-		return -1 << 15, 1<<15 - 1
-	case schema.Int32:
-		return -1 << 31, 1<<31 - 1
-	case schema.Uint8:
-		return 0, 1<<8 - 1
-	case schema.Uint16:
-		return 0, 1<<16 - 1
-	case schema.Uint32:
-		return 0, 1<<32 - 1
-	}
-	panic("BUG: convert: no range for integer kind")
 }

@@ -1,13 +1,12 @@
-// Package convert turns the cells of scanned records into typed columns, strictly: what a column's type cannot hold
-// exactly is a reject with a reason, never rounded, cut or guessed. It also finds the types a file needs, from every
-// cell of it.
+// Package convert infers column types and turns scanned cells into typed vectors. A value is stored exactly or not at
+// all: nothing is rounded or truncated.
 //
-// A Converter makes one Result of one csvscan.Chunk, column by column, without an allocation per cell. It belongs to
-// one goroutine; several may share a Plan and, for one load, its Dictionaries: columns of few values become codes while
-// they are parsed, numbers and times as well as text. An Inference looks at cells alone and is merged in no order that
-// matters.
+//	cell -> class (classify.go) -> Evidence (evidence.go) -> Decision (decide*.go) -> Plan -> vector (converter.go)
 //
-// The rules: an empty unquoted cell is NULL, and so is one of the declared NULL words when it stands unquoted. A quoted
-// empty cell is the empty string in a text column and NULL in any other. Spaces and tabs around a number, date or
-// boolean are passed over; text keeps every byte.
+// An [Inference] counts the classes of cells per field. [Inference.Decide] weighs the counts of all fields together and
+// explains each result with a [Note]. Counts add up, so parts of a file can be examined on different nodes, and a
+// [Watch] lets a speculative load skip chunks that hold nothing new.
+//
+// A [Converter] converts one csvscan.Chunk at a time, by column and without allocating per cell. It belongs to one
+// goroutine; the converters of a load share a [Plan] and [Dictionaries]. The package starts no goroutines.
 package convert

@@ -7,32 +7,37 @@ type Hint uint8
 
 // The hints.
 const (
-	NoHint       Hint = iota
-	LooksDate         // 01/02/2025: day or month first?
-	LooksComma        // 1,5
-	LooksMark         // >100, <0.5
-	LooksSpelled      // NULL, NA, N/A
-	LooksNoDay        // 2025-02-30, 24:00, year 0
-	LooksFine         // nanoseconds
-	LooksGrouped      // 1,234.5
-	LooksUnit         // 5 %, $5
-	LooksEither       // 1,234: a decimal comma or a thousands mark
-	LooksMixed        // 1,5 and 1.5, or 13/01/2025 and 2025-01-13
+	NoHint         Hint = iota
+	LooksDate           // 01/02/2025: day or month first?
+	LooksComma          // 1,5
+	LooksMark           // >100, <0.5
+	LooksSpelled        // NULL, NA, N/A
+	LooksNoDay          // 2025-02-30, 24:00, year 0
+	LooksFine           // nanoseconds
+	LooksGrouped        // 1,234.5
+	LooksUnit           // 5 %, $5
+	LooksEither         // 1,234: a decimal comma or a thousands mark
+	LooksMixed          // 1,5 and 1.5, or 13/01/2025 and 01/13/2025
+	LooksShortYear      // 01/02/25
+	LooksZoned          // 2025-01-02 03:04 CET
 )
 
 var hintText = [...]string{
 	NoHint: "",
-	LooksDate: "looks like dates, but which part is the day cannot be told: declare date_format, for example " +
+	LooksDate: "looks like dates, but the order of day and month is ambiguous: declare date_format, for example " +
 		"%d/%m/%Y or %m/%d/%Y",
 	LooksComma:   "looks like numbers with a decimal comma: declare decimal=,",
 	LooksMark:    "holds numbers with a comparison sign",
-	LooksNoDay:   "holds dates or times, and one that does not exist or lies outside the years 1 to 9999",
+	LooksNoDay:   "holds dates or times, and one that does not exist or is outside the years 1 to 9999",
 	LooksFine:    "holds times, and one finer than microseconds, which is what TIMESTAMP keeps",
-	LooksGrouped: "looks like numbers with thousands marks: declare thousands= to have them taken off",
-	LooksUnit:    "holds numbers with a unit or a currency sign, which is not taken off",
-	LooksEither: "looks like numbers, but whether the comma is the decimal point or a thousands mark cannot be " +
-		"told: declare decimal=, or thousands=,",
-	LooksMixed:   "looks like numbers or dates written in more than one way, which are not united",
+	LooksGrouped: "looks like numbers with thousands marks: declare thousands= to remove them",
+	LooksUnit:    "holds numbers with a unit or a currency sign, which is not removed",
+	LooksEither: "looks like numbers, but the comma may be the decimal point or a thousands mark: declare decimal=, " +
+		"or thousands=,",
+	LooksMixed: "looks like numbers or dates written in more than one way",
+	LooksShortYear: "looks like dates with two-digit years, whose order and century are unknown: declare date_format " +
+		"with %y, for example %d/%m/%y",
+	LooksZoned:   "looks like times with a zone or suffix that is not understood: declare timestamp_format and tz",
 	LooksSpelled: "holds a word that often stands for NULL: declare null= if it does",
 }
 
@@ -54,6 +59,10 @@ func hintOf(b []byte) Hint {
 			return LooksNoDay
 		case TooFine:
 			return LooksFine
+		case NotTimestamp:
+			if _, why := parseISO(b[:min(len(b), 16)]); why == OK {
+				return LooksZoned
+			}
 		}
 	}
 	return hintOfShape(b)
@@ -75,6 +84,9 @@ func hintOfShape(b []byte) Hint {
 
 	switch s := string(shape[:n]); s {
 	case "9/9/9", "9.9.9", "9-9-9", "9/9/9 9:9", "9/9/9 9:9:9", "9.9.9 9:9", "9.9.9 9:9:9", "9-9-9 9:9", "9-9-9 9:9:9":
+		if !hasYear(b) {
+			return LooksShortYear
+		}
 		return LooksDate
 	case "9,9", "-9,9":
 		return LooksComma

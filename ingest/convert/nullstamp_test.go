@@ -17,8 +17,8 @@ func TestTimeThatMeansNull(t *testing.T) {
 	for _, flat := range []bool{false, true} {
 		r := convert.NewConverter(p, convert.NewDictionaries(p, flat), nil).Convert(ch, nil)
 		v := r.Batch.Cols[1]
-		if v.IsNull(0) || !v.IsNull(1) || v.IsNull(2) || r.Nulls[1] != 1 {
-			t.Errorf("flat %v: %v, %v, %v, %d NULLs; the second alone is one",
+		if v.IsNull(0) || !v.IsNull(1) || !v.IsNull(2) || r.Nulls[1] != 2 {
+			t.Errorf("flat %v: %v, %v, %v, %d NULLs; want the last two",
 				flat, v.Value(0), v.Value(1), v.Value(2), r.Nulls[1])
 		}
 	}

@@ -1,27 +1,39 @@
 package convert
 
 import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"time"
+	"unicode"
+
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
-// Rules is how cells are to be read, beyond their types.
+// Rules are the options that apply to every cell of a file.
 type Rules struct {
-	Null            []string // unquoted words that mean NULL
-	DateFormat      *Pattern // nil: ISO
-	TimestampFormat *Pattern // nil: ISO
-	Point           byte     // decimal point; 0 means '.', and that columns may prove another
-	Thousands       byte     // between groups of three digits; 0 for none
-	Escape          byte     // of quoted fields
-	MaxCell         int      // longest field in bytes; 0: as long as its record
-	Ends            bool     // records end with a delimiter: one empty field behind the last is none
+	Null            []string // words that mean NULL
+	QuotedNull      bool     // they do so in text columns even if quoted
+	QuotedEmptyNull bool     // "" is NULL in text columns too
+
+	DateFormat      *timefmt.Pattern // nil: ISO, or inferred
+	TimestampFormat *timefmt.Pattern
+	FieldFormats    map[int]*timefmt.Pattern // by field; overrides both
+	Zone            *time.Location           // of times without an offset; nil is UTC
+
+	Point       byte // declared decimal separator; 0: inferred
+	Thousands   byte // declared thousands separator; 0: inferred
+	NoThousands bool // do not infer one
+	Typed       bool // unquoted cells are numbers by the format's syntax, as in JSON
+	CommaLocale bool // the delimiter is common where the comma is the decimal separator
+
+	Escape  byte // within quoted fields
+	MaxCell int  // in bytes; 0: unlimited
+	Ends    bool // records end with a delimiter, so one extra empty field is ignored
 }
 
-func (r Rules) point() byte {
-	if r.Point == 0 {
-		return '.'
-	}
-	return r.Point
-}
+func (r *Rules) point() byte { return cmp.Or(r.Point, '.') }
 
 func (r *Rules) isNull(cell []byte) bool {
 	for _, w := range r.Null {
@@ -32,42 +44,83 @@ func (r *Rules) isNull(cell []byte) bool {
 	return false
 }
 
-// Plan says which field becomes which column.
+// formats returns the patterns declared for a field.
+func (r *Rules) formats(field int) (date, stamp *timefmt.Pattern) {
+	switch p := r.FieldFormats[field]; {
+	case p == nil:
+		return r.DateFormat, r.TimestampFormat
+	case p.HasTime():
+		return nil, p
+	default:
+		return p, nil
+	}
+}
+
+// Form is how one column is read. The zero value means that the file's Rules suffice.
+type Form struct {
+	Point     byte // decimal separator
+	Thousands byte
+	Date      *timefmt.Pattern // in a TIMESTAMP column, a time of day may follow
+	Stamp     *timefmt.Pattern
+
+	RejectCodes bool // 01067 and +49 are not numbers
+	NullWords   bool // NA, NULL and \N mean NULL
+	Unwrap      bool // ="00123" and '00123 mean 00123
+	Comparator  bool // <0.5 is stored as 0.5, with the sign in a companion column
+	KeepText    bool // other non-values are stored as NULL, with the text in a companion column
+}
+
+// IsZero reports whether the file's rules suffice.
+func (f Form) IsZero() bool { return f == Form{} }
+
+// Plan maps the fields of a file to the columns of a table.
 type Plan struct {
-	Rules  Rules
-	Types  []schema.Type // of the columns
-	Fields []int         // per column, the field it comes from; -1: every row is NULL
-	Forms  []Form        // per column; nil: the rules hold for all
-	Width  int           // fields of a record
+	Rules      Rules
+	Types      []schema.Type // per column
+	Fields     []int         // per column, its field; -1 if it has none
+	Forms      []Form        // per column, or nil
+	Companions []Companion   // required by Form.Comparator and Form.KeepText
+	Width      int           // fields per record
 }
 
-// rules returns those of one column.
-func (p *Plan) rules(column int) Rules {
-	r := p.Rules
-	if p.Forms == nil || p.Forms[column].IsZero() {
-		return r
+// form returns a column's form, completed from the rules.
+func (p *Plan) form(column int) (f Form) {
+	if p.Forms != nil {
+		f = p.Forms[column]
 	}
-
-	f := p.Forms[column]
-	if f.Point != 0 {
-		r.Point, r.Thousands = f.Point, f.Thousands
+	if f.Point == 0 {
+		f.Point, f.Thousands = p.Rules.point(), p.Rules.Thousands
 	}
-	if f.Date != nil {
-		r.DateFormat = f.Date
-	}
-	if f.Stamp != nil {
-		r.TimestampFormat = f.Stamp
-	}
-	return r
+	date, stamp := p.Rules.formats(p.Fields[column])
+	f.Date, f.Stamp = cmp.Or(f.Date, date), cmp.Or(f.Stamp, stamp)
+	return f
 }
 
-// trim passes over spaces and tabs on both sides.
+// trim removes surrounding white space, including no-break and zero-width spaces.
 func trim(b []byte) []byte {
-	for len(b) > 0 && (b[0] == ' ' || b[0] == '\t') {
-		b = b[1:]
+	if len(b) == 0 || int8(b[0]) > ' ' && int8(b[len(b)-1]) > ' ' {
+		return b
 	}
-	for len(b) > 0 && (b[len(b)-1] == ' ' || b[len(b)-1] == '\t') {
-		b = b[:len(b)-1]
+	return bytes.TrimFunc(b, isBlank)
+}
+
+func isBlank(r rune) bool {
+	return r == ' ' || unicode.IsSpace(r) || r >= '\u200b' && r <= '\u200f' || r == '\u2060' || r == '\ufeff'
+}
+
+// String returns the load options equivalent to the form's notation, or "".
+func (f Form) String() string {
+	switch {
+	case f.Date != nil:
+		return "date_format=" + f.Date.String()
+	case f.Stamp != nil:
+		return "timestamp_format=" + f.Stamp.String()
+	case f.Thousands == ' ':
+		return fmt.Sprintf("decimal=%c and thousands=space", f.Point)
+	case f.Thousands != 0:
+		return fmt.Sprintf("decimal=%c and thousands=%c", f.Point, f.Thousands)
+	case f.Point != 0:
+		return fmt.Sprintf("decimal=%c", f.Point)
 	}
-	return b
+	return ""
 }

@@ -31,6 +31,13 @@ const (
 	DateUnclear
 	NotNullWord
 	CellTooLong
+	IsCode
+	Truncated
+	HasTime
+	SkippedTime
+	ShortYear
+
+	storeNull // not an error: the cell is NULL
 )
 
 var reasonText = [...]string{
@@ -47,19 +54,26 @@ var reasonText = [...]string{
 	NoSuchDate:   "names a day or time that does not exist",
 	NotTimestamp: "is not a time written YYYY-MM-DD HH:MM:SS",
 	TooFine:      "is finer than microseconds",
-	YearRange:    "lies outside the years 1 to 9999",
+	YearRange:    "is outside the years 1 to 9999",
 	NotJSON:      "is not JSON",
 	FieldsFew:    "the record has fewer fields than the header",
 	FieldsMany:   "the record has more fields than the header",
-	InvalidUTF8:  "the record holds bytes that are no characters in the file's encoding",
+	InvalidUTF8:  "the record holds bytes that are not valid in the file's encoding",
 	HoldsNUL:     "the record holds a NUL byte",
-	HasUnit:      "carries a unit or a currency sign, which is not taken off: the number alone must stand in the cell",
-	HasMark:      "carries a comparison sign, which a number cannot hold",
-	HasGroups:    "is a number with thousands marks: declare thousands= to have them taken off",
-	HasComma:     "is a number with a comma: declare decimal=, if it is the decimal point, or thousands=,",
-	DateUnclear:  "is a date in a form that was not declared: declare date_format, for example %d/%m/%Y or %m/%d/%Y",
-	CellTooLong:  "the record holds a field that is longer than the limit",
-	NotNullWord:  "is a word that often stands for NULL: declare null= if it does",
+	HasUnit:      "carries a unit or a currency sign: the cell must hold only the number",
+	HasMark: "carries a comparison sign, which a number cannot hold: add a VARCHAR column named like this one " +
+		"plus __comparator to keep it",
+	HasGroups:   "is a number with thousands marks: declare thousands= to remove them",
+	HasComma:    "is a number with a comma: declare decimal=, if it is the decimal point, or thousands=,",
+	DateUnclear: "is a date in a form that was not declared: declare date_format, for example %d/%m/%Y or %m/%d/%Y",
+	CellTooLong: "the record holds a field that is longer than the limit",
+	IsCode:      "is a code: a number would lose its leading zero or plus sign; change the column's type to VARCHAR",
+	Truncated: "looks like an identifier that a spreadsheet cut to a few digits and an exponent; export the " +
+		"column again as text",
+	HasTime:     "is not a date: it has a time of day",
+	SkippedTime: "names a time that the zone given by tz= skips when its clocks change",
+	ShortYear:   "is a date with a two-digit year: declare date_format with %y, for example %d/%m/%y",
+	NotNullWord: "is a word that often stands for NULL: declare null= if it does",
 }
 
 // String returns a phrase that follows "the cell", or a full sentence for a malformed record.
@@ -73,6 +87,9 @@ func refine(why Reason, cell []byte) Reason {
 		return why
 	}
 
+	if len(unwrap(cell)) < len(cell) {
+		return ofNumber(why, IsCode)
+	}
 	switch hintOf(cell) {
 	case LooksSpelled:
 		return NotNullWord
@@ -84,6 +101,10 @@ func refine(why Reason, cell []byte) Reason {
 		return ofNumber(why, HasGroups)
 	case LooksComma:
 		return ofNumber(why, HasComma)
+	case LooksShortYear:
+		if why == NotDate || why == NotTimestamp {
+			return ShortYear
+		}
 	case LooksDate:
 		if why == NotDate || why == NotTimestamp {
 			return DateUnclear

@@ -75,20 +75,21 @@ func (d *stampDay) set(b *[stampBytes]byte, month uint64, day uint16) bool {
 // stamps is fill specialized for ISO timestamps in UTC.
 func (c *Converter) stamps(ch *csvscan.Chunk, rows []rowRef, j int, v *batch.Vector) (bad bool) {
 	r, data, fields, field := new(stampReader), ch.Data, ch.Fields, uint32(c.plan.Fields[j])
-	known := c.watch == nil || c.news[field] || c.ears[j].by == knowsAny ||
-		c.ears[j].by == knowsTimes && c.ears[j].of.Timestamps
+	// A sentinel such as 1900-01-01 00:00:00 may be declared as NULL.
+	fast := !slices.ContainsFunc(c.plan.Rules.Null, func(w string) bool { return len(w) == stampBytes })
+	if s := c.readers[j].summary; s != nil && !s.present.has(traitTime) {
+		fast = false // the Watch must see the first time of day
+	}
 
-	// 1900-01-01 00:00:00 may stand for NULL
-	known = known && !slices.ContainsFunc(c.plan.Rules.Null, func(w string) bool { return len(w) == stampBytes })
 	for i := range rows {
 		f := fields[rows[i].first+field]
-		if known && int(f.End()-f.Start) == stampBytes {
+		if fast && int(f.End()-f.Start) == stampBytes {
 			if x, ok := r.parseFast((*[stampBytes]byte)(data[f.Start:])); ok {
 				v.I[i] = x
 				continue
 			}
 		}
-		bad = fill(c, ch, rows, i, i+1, j, v, v.I, r.parse) || bad
+		bad = fill(c, ch, rows[:i+1], i, j, v, v.I, r.parse) || bad
 	}
 	return bad
 }

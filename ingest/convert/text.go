@@ -10,21 +10,24 @@ import (
 // textColumn converts a VARCHAR or JSON column that is not coded.
 func (c *Converter) textColumn(ch *csvscan.Chunk, rows []rowRef, j int, isJSON bool) (*batch.Vector, bool) {
 	bad := isJSON && c.checkJSON(ch, rows, j)
-	if c.watch != nil && c.news != nil && (c.ears == nil || c.ears[j].by != knowsAny) {
-		c.news[c.plan.Fields[j]] = true
-	}
 	return c.flat(ch, rows, j), bad
 }
 
-// cell returns a text cell, unescaped, and whether it is NULL.
-func (c *Converter) cell(ch *csvscan.Chunk, f csvscan.Field) (b []byte, null bool) {
-	b = ch.Bytes(f)
-	if !f.Quoted() {
-		return b, len(b) == 0 || len(c.plan.Rules.Null) > 0 && c.plan.Rules.isNull(b)
+// text returns the value of a text cell, valid until the next call.
+func (r *cellReader) text(b []byte, f csvscan.Field) (_ []byte, null bool) {
+	if len(b) == 0 {
+		return b, !f.Quoted() || r.rules.QuotedEmptyNull
+	}
+	if r.rules.isNull(b) && (!f.Quoted() || r.rules.QuotedNull) {
+		return b, true
 	}
 	if f.Escaped() {
-		c.buf = csvscan.Unescape(c.buf[:0], b, c.plan.Rules.Escape)
-		b = c.buf
+		r.buf = csvscan.Unescape(r.buf[:0], b, r.rules.Escape)
+		b = r.buf
+	}
+
+	if r.form.Unwrap {
+		b = unwrap(b)
 	}
 	return b, false
 }
@@ -43,8 +46,10 @@ func (c *Converter) flat(ch *csvscan.Chunk, rows []rowRef, j int) *batch.Vector 
 		Data: reuse(c, total, func(o *batch.Vector) []byte { return o.Data })[:0],
 	}
 	v.Off[0] = 0
+	r := &c.readers[j]
 	for i := range rows {
-		b, null := c.cell(ch, ch.Fields[rows[i].first+field])
+		f := ch.Fields[rows[i].first+field]
+		b, null := r.text(ch.Bytes(f), f)
 		if null {
 			c.setNull(v, i)
 		} else {
@@ -56,8 +61,10 @@ func (c *Converter) flat(ch *csvscan.Chunk, rows []rowRef, j int) *batch.Vector 
 }
 
 func (c *Converter) checkJSON(ch *csvscan.Chunk, rows []rowRef, j int) (bad bool) {
+	r := &c.readers[j]
 	for i := range rows {
-		b, null := c.cell(ch, ch.Fields[rows[i].first+uint32(c.plan.Fields[j])])
+		f := ch.Fields[rows[i].first+uint32(c.plan.Fields[j])]
+		b, null := r.text(ch.Bytes(f), f)
 		if !null && !json.Valid(b) {
 			c.fault(i, j, NotJSON)
 			bad = true

@@ -1,197 +1,200 @@
 package convert
 
 import (
+	"bytes"
+	"slices"
 	"sync/atomic"
 
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Watch lets converters spare an Inference the cells that tell it nothing. What is known of a column only ever widens,
-// so a cell that an earlier state knew all about tells a later one nothing either: converters compare cells with the
-// state published last, while they parse them, and name the fields of a chunk in which any cell may say more. Those
-// alone are looked at, in file order, as without a Watch. Values and Nulls then count only what was looked at.
+// Watch infers types during a speculative load without a second pass over most cells.
+//
+// It publishes a summary of each field, such as "numbers with up to 3 digits before the point and 2 after". Converters
+// compare cells with the summary as they parse them. If 12.5 and 7 are all a chunk holds, only their count is added to
+// the evidence; 1234.5 or "pending" causes the field to be rescanned. Summaries only widen, so a stale one is safe.
 type Watch struct {
-	n       *Inference
-	known   atomic.Pointer[[]Observed]
-	current []Observed // what the last publication was made of
+	inference *Inference
+	published atomic.Pointer[[]summary]
+	current   []summary
 }
 
-// NewWatch begins with everything being news.
-func NewWatch(n *Inference) *Watch { return &Watch{n: n} }
+// summary describes the cells that cannot change a field's evidence other than by their count.
+type summary struct {
+	present      classSet
+	whole, scale int
+	text         bool
 
-// Observe looks at the fields of a converted chunk that have news, and publishes what is known now. It reports whether
-// that has changed. Chunks come in file order, from one goroutine.
+	// plain is classNumber, classISODate or classBoolean if the field holds only that class in its usual notation, and
+	// otherwise classWord.
+	plain             class
+	point             byte
+	proven, ambiguous bool // point occurs as in 1.5, and as in 1.234
+}
+
+// NewWatch returns a watch that feeds an inference.
+func NewWatch(n *Inference) *Watch {
+	return &Watch{inference: n, current: make([]summary, len(n.evidence))}
+}
+
+// Observe adds the evidence of a converted chunk and reports whether a new kind of cell appeared. Chunks must come in
+// file order, from one goroutine.
 func (w *Watch) Observe(ch *csvscan.Chunk, r *Result) (changed bool) {
+	n := w.inference
 	var rows []rowRef
-	for j, news := range r.news {
-		if !news {
+	for field := range n.evidence {
+		e, s := &n.evidence[field], &w.current[field]
+		if e.Text {
 			continue
 		}
+		// A converter reports a cached cell only once, so a field that is no longer plain is always rescanned.
+		if count := r.plainCells[field]; count == 0 && s.present == 0 || count >= 0 && s.plain != classWord {
+			e.Classes[s.plain].Count += count
+			continue
+		}
+
 		if rows == nil {
-			var malformed []Reject // the converter's rejects have them
-			rows = w.n.check.rows(ch, w.n.width, &w.n.rules, &malformed)
+			var malformed []Reject // already in r
+			rows = n.check.rows(ch, len(n.evidence), &n.rules, &malformed)
 		}
-		w.n.observe(ch, rows, j)
-		changed = changed || w.current == nil || !w.n.cols[j].knowsAll(&w.current[j])
+		n.observe(ch, rows, field)
+		next := summarize(e, &n.rules, field)
+		changed = changed || next != *s
+		*s = next
 	}
 
-	if !changed {
-		return false
+	if changed {
+		snapshot := slices.Clone(w.current)
+		w.published.Store(&snapshot)
 	}
-
-	known := append([]Observed(nil), w.n.cols...)
-	w.current = known
-	w.known.Store(&known)
-	return true
+	return changed
 }
 
-// knowsAll compares what can change a type, a form or what is told of them.
-func (o *Observed) knowsAll(old *Observed) bool {
-	a, b := *o, *old
-	a.Values, a.Nulls, b.Values, b.Nulls = min(a.Values, 1), 0, min(b.Values, 1), 0
-	return a == b
+func summarize(e *Evidence, rules *Rules, field int) summary {
+	s := summary{
+		present: e.present(),
+		whole:   e.Whole,
+		scale:   e.Scale[0],
+		text:    e.Text,
+		plain:   classWord,
+		point:   rules.point(),
+	}
+	proven, ambiguous := traitPoint, traitPointOrGroup
+	if s.point == ',' {
+		proven, ambiguous = traitComma, traitCommaOrGroup
+		s.scale = e.Scale[1]
+	}
+	s.proven, s.ambiguous = e.has(proven), e.has(ambiguous)
+
+	const magnitude = 1<<traitInteger | 1<<traitNegative | 1<<traitBeyondInt64 | 1<<traitBeyondDouble
+	switch date, stamp := rules.formats(field); {
+	case date != nil || stamp != nil: // a pattern may match plain digits
+	case s.present&^(magnitude|1<<proven|1<<ambiguous) == 1<<classNumber:
+		s.plain = classNumber
+	case s.present&^(1<<traitTime) == 1<<classISODate:
+		s.plain = classISODate
+	case s.present == 1<<classBoolean:
+		s.plain = classBoolean
+	}
+	return s
 }
 
-// knowledge is how a cell is held against what is known of its column.
-type knowledge uint8
-
-const (
-	knowsLittle  knowledge = iota // every chunk is to be looked at
-	knowsNothing                  // any value is news
-	knowsAny                      // no value is
-	knowsNumbers
-	knowsTimes // of cells that the column's type took
-	knowsWords
-)
-
-// ear is what a converter hears of one column.
-type ear struct {
-	of *Observed
-	by knowledge
-}
-
-// listen readies the converter for a chunk: what is known may have grown since the last one.
-func (c *Converter) listen(r *Result, old *Result) {
-	if c.watch == nil {
-		return
-	}
-
-	r.news = old.news
-	if len(r.news) != c.plan.Width {
-		r.news = make([]bool, c.plan.Width)
-	}
-
-	for j := range r.news {
-		r.news[j] = true
-	}
-
-	c.news = r.news
-	known := c.watch.known.Load()
-	if known == nil {
-		return
-	}
-	if known != c.heard {
-		c.heard = known
-		c.learn(*known)
-	}
-
-	for j := range c.ears {
-		if f := c.plan.Fields[j]; f >= 0 {
-			c.news[f] = c.ears[j].by == knowsLittle
-		}
-	}
-}
-
-// learn says of every column how its cells are held against what is known.
-func (c *Converter) learn(known []Observed) {
-	if c.ears == nil {
-		c.ears = make([]ear, len(c.plan.Types))
-	}
-	for j, f := range c.plan.Fields {
-		if f >= 0 {
-			c.ears[j] = ear{&known[f], c.knowledge(&known[f], j)}
-		}
-	}
-}
-
-func (c *Converter) knowledge(o *Observed, j int) knowledge {
-	r, t := &c.plan.Rules, c.plan.Types[j]
-	formed := c.plan.Forms != nil && !c.plan.Forms[j].IsZero()
-	switch {
-	case o.Texts:
-		return knowsAny
-	case o.Values == 0:
-		return knowsNothing
-	case r.Thousands != 0 || r.DateFormat != nil || r.TimestampFormat != nil || formed || o.numbers.seen ||
-		o.dates.seen || o.Doubles:
-		return knowsLittle
-	case (o.Dates || o.Timestamps) && (t.Kind == schema.Date || t.Kind == schema.Timestamp):
-		return knowsTimes
-	case o.Bools:
-		return knowsWords
-	case o.Ints || o.Decimals:
-		return knowsNumbers
-	}
-	return knowsLittle
-}
-
-// hear holds a cell of a column, without the spaces around it, against what is known. why is what its conversion gave.
-func (c *Converter) hear(j int, cell []byte, why Reason) {
-	field := c.plan.Fields[j]
-	if !c.news[field] && !c.ears[j].knows(cell, why, c.plan.Rules.point()) {
-		c.news[field] = true
-	}
-}
-
-func (e *ear) knows(cell []byte, why Reason, point byte) bool {
-	switch e.by {
-	case knowsAny:
-		return true
-	case knowsTimes:
-		return why == OK &&
-			(len(cell) == len("2006-01-02") && e.of.Dates || len(cell) > len("2006-01-02") && e.of.Timestamps)
-	case knowsNumbers:
-		return e.of.knowsNumber(cell, point)
-	case knowsWords:
+// covers reports whether a successfully parsed cell matches the summary.
+func (s *summary) covers(cell []byte) bool {
+	switch s.plain {
+	case classNumber:
+		return s.coversNumber(cell)
+	case classISODate:
+		return len(cell) == dateBytes || s.present.has(traitTime)
+	case classBoolean:
 		return isBoolWord(cell)
 	}
 	return false
 }
 
-// knowsNumber reports whether numeric would find nothing in a cell that is not known.
-func (o *Observed) knowsNumber(cell []byte, point byte) bool {
-	b := cell
-	if len(b) > 0 && b[0] == '-' {
+func (s *summary) coversNumber(b []byte) bool {
+	if len(b) > 0 && b[0] == '-' && s.present.has(traitNegative) {
 		b = b[1:]
 	}
-
 	whole := 0
 	for whole < len(b) && b[whole]-'0' <= 9 {
 		whole++
 	}
-
-	if whole == 0 || whole > exactDigits || whole > 1 && b[0] == '0' || whole > o.Whole && b[0] != '0' {
+	if whole == 0 || whole > exactDigits {
+		return false
+	}
+	zero := b[0] == '0'
+	if zero && whole > 1 || !zero && whole > s.whole {
 		return false
 	}
 	if whole == len(b) {
-		return o.Ints
+		return s.present.has(traitInteger)
 	}
 
-	scale := len(b) - whole - 1
-	if b[whole] != point || scale > o.Scale {
-		return false
-	}
-
-	for _, d := range b[whole+1:] {
+	fraction := b[whole+1:]
+	for _, d := range fraction {
 		if d-'0' > 9 {
 			return false
 		}
 	}
-	return o.Decimals
+	switch {
+	case b[whole] != s.point || len(fraction) == 0:
+		return false
+	case len(fraction) == 3 && whole <= 3 && !zero:
+		return s.ambiguous
+	}
+	return s.proven && len(fraction) <= s.scale
 }
 
-// Malformed returns the rejects that no type could help: what Inference.Observe gives.
+// beginWatch gives each column the latest summary of its field, if the column's parser can vouch for such cells.
+func (c *Converter) beginWatch() {
+	published := c.watch.published.Load()
+	for j, field := range c.plan.Fields {
+		r := &c.readers[j]
+		r.summary = nil
+		if published == nil || field < 0 {
+			continue
+		}
+
+		s, t := &(*published)[field], c.plan.Types[j]
+		switch {
+		case s.present == 0,
+			s.plain == classNumber && t.IsNumeric(),
+			s.plain == classISODate && t.IsTemporal() && !r.dates.hasPatterns(),
+			s.plain == classBoolean && t.Kind == schema.Boolean:
+			r.summary = s
+		}
+	}
+}
+
+// endWatch counts the cells of the fields that stayed within their summaries.
+func (c *Converter) endWatch(r *Result, dropped bool) {
+	r.plainCells = slices.Repeat([]int64{-1}, c.plan.Width)
+	for j, v := range r.raw {
+		s := c.readers[j].summary
+		if s == nil {
+			continue
+		}
+		nulls := r.Nulls[j]
+		if dropped {
+			nulls = countNulls(v)
+		}
+		if count := int64(v.Len) - nulls; count == 0 || s.present != 0 {
+			r.plainCells[c.plan.Fields[j]] = count
+		}
+	}
+}
+
+func countNulls(v *batch.Vector) int64 {
+	if v.Enc == batch.Const { // only NULL is ever constant
+		return int64(v.Len)
+	}
+	return int64(bytes.Count(v.Valid, []byte{0}))
+}
+
+// Malformed returns the rejects that do not depend on types, as Inference.Observe does.
 func (r *Result) Malformed() (out []Reject) {
 	for _, x := range r.Rejects {
 		if x.Column < 0 {

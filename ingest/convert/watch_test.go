@@ -16,7 +16,8 @@ import (
 // A Watch must reach the same decisions as a full scan, whatever types the converters use and although they run ahead.
 func TestWatchMatchesFullScan(t *testing.T) {
 	cells := []string{
-		"1", "-2", "0", "-0", "007", "1.5", "0.25", "12.3456", ".5", "5.", "+5", "1e5", "NaN", "true", "2025-01-02",
+		"1", "-2", "0", "-0", "007", "1.5", "0.25", "12.3456", ".5", "5.", "+5", "<0.5", "pending", "1.234", "1e5",
+		"NaN", "true", "2025-01-02",
 		"2025-01-02 03:04:05", "2025-01-02T03:04Z", "13/01/2025", "01/02/2025",
 		"", `""`, "x", " 7 ", " ", "12345678901234567890", "1234567890123456", "NULL", `"NULL"`, `"1,5"`, `"1.234,5"`,
 		"9223372036854775808", "2025-13-01", `"a ""b"""`, "2025-02-30 10:00:00",
@@ -26,7 +27,7 @@ func TestWatchMatchesFullScan(t *testing.T) {
 		schema.TypeDate, schema.TypeTimestamp, schema.TypeBoolean,
 	}
 	r := rand.New(rand.NewPCG(9, 10))
-	for n := range 1500 {
+	for n := range 5000 {
 		rules := convert.Rules{Null: []string{"NULL"}, Escape: []byte{'"', '\\'}[n%2]}
 		p := &convert.Plan{Rules: rules, Width: 3, Fields: []int{2, 0, -1}}
 		for range p.Fields {
@@ -35,7 +36,7 @@ func TestWatchMatchesFullScan(t *testing.T) {
 
 		kind := [][]string{
 			cells,
-			{"1", "-2", "0", "12.3456", "0.25", "", "12345"},
+			{"1", "-2", "0", "12.3456", "0.25", "", "12345", "1.234", " 7"},
 			{"2025-01-02", "2025-01-02 03:04:05", ""},
 			{"true", "false"},
 		}[r.IntN(4)]
@@ -74,16 +75,9 @@ func TestWatchMatchesFullScan(t *testing.T) {
 		}
 
 		watch.Observe(chunks[len(chunks)-1], results[len(chunks)-1])
-		ignore := cmpopts.IgnoreFields(convert.Observed{}, "Values", "Nulls")
-		if diff := cmp.Diff(all.Columns(), watched.Columns(), ignore,
-			cmpopts.IgnoreUnexported(convert.Observed{}, convert.Form{}, convert.Pattern{})); diff != "" {
+		ignore := cmpopts.IgnoreFields(convert.Decision{}, "Nulls")
+		if diff := cmp.Diff(all.Columns(), watched.Columns(), ignore, samePattern); diff != "" {
 			t.Fatalf("%v of %q:\n%s", p.Types, some, diff)
-		}
-
-		for i, o := range all.Columns() {
-			if w := watched.Columns()[i]; (o.Values == 0) != (w.Values == 0) || o.Type() != w.Type() {
-				t.Fatalf("%v of %q: %+v, want %+v", p.Types, some, w, o)
-			}
 		}
 	}
 }

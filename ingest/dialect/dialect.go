@@ -17,6 +17,10 @@ type Dialect struct {
 	Null            []string `json:"null,omitempty"`
 	DateFormat      string   `json:"date_format,omitempty"`
 	TimestampFormat string   `json:"timestamp_format,omitempty"`
+	DateFormats     string   `json:"date_formats,omitempty"`
+	TimeZone        string   `json:"tz,omitempty"`
+	QuotedNull      string   `json:"quoted_null,omitempty"`
+	NoThousands     bool     `json:"no_thousands,omitempty"`
 	Decimal         string   `json:"decimal"`
 	Thousands       string   `json:"thousands,omitempty"` // digit group separator
 	LineEnd         string   `json:"line_end,omitempty"`  // lf, crlf, cr or mixed, judged by the head

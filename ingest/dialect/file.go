@@ -165,7 +165,7 @@ func (f *File) EmptyLinesAreNull() bool {
 // Rules returns the file-wide rules for converting cells.
 func (f *File) Rules() (convert.Rules, error) {
 	d := &f.Dialect
-	r := convert.Rules{MaxCell: f.Limits.CellBytes}
+	r := convert.Rules{MaxCell: f.Limits.CellBytes, Typed: d.Format != ""}
 	if f.Parquet != nil {
 		return r, nil // Parquet values are rendered in canonical form
 	}
@@ -181,15 +181,7 @@ func (f *File) Rules() (convert.Rules, error) {
 		r.Point, r.Thousands = d.Decimal[0], d.Thousands[0]
 	}
 
-	var err error
-	if d.DateFormat != "" {
-		if r.DateFormat, err = convert.ParsePattern(d.DateFormat); err != nil {
-			return r, err
-		}
-	}
-	if d.TimestampFormat != "" {
-		r.TimestampFormat, err = convert.ParsePattern(d.TimestampFormat)
-	}
+	err := f.addCellRules(&r)
 	return r, err
 }
 

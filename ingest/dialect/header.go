@@ -146,10 +146,10 @@ func looksLikeData(ch *csvscan.Chunk, rules convert.Rules) bool {
 		if r.Values == 0 && len(ch.Records) > 1 || f.Values == 0 {
 			continue
 		}
-		if len(ch.Records) > 1 && r.Type() == schema.TypeVarchar {
+		if len(ch.Records) > 1 && r.Type == schema.TypeVarchar {
 			continue
 		}
-		if f.Type() == schema.TypeVarchar {
+		if f.Type == schema.TypeVarchar {
 			if len(ch.Records) > 1 && !ambiguous(f.Hint) {
 				return false
 			}
@@ -162,10 +162,10 @@ func looksLikeData(ch *csvscan.Chunk, rules convert.Rules) bool {
 
 // ambiguous reports whether a hint describes a date or number with two possible readings.
 func ambiguous(h convert.Hint) bool {
-	return h == convert.LooksDate || h == convert.LooksEither || h == convert.LooksGrouped
+	return h == convert.LooksDate || h == convert.LooksEither || h == convert.LooksGrouped || h == convert.LooksMark
 }
 
-func inferOver(ch *csvscan.Chunk, rules convert.Rules, width, lo, hi int) []convert.Observed {
+func inferOver(ch *csvscan.Chunk, rules convert.Rules, width, lo, hi int) []convert.Decision {
 	inf := convert.NewInference(rules, width)
 	part := *ch
 	part.Records = ch.Records[lo:hi]

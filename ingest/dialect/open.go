@@ -56,6 +56,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 		input.Close()
 		return nil, err
 	}
+	f.detectCellOptions(&cfg.Options, cfg.Table)
 	return f, nil
 }
 
@@ -81,6 +82,7 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 		"delimiter": o.Delimiter, "quote": o.Quote, "escape": o.Escape, "header": o.Header, "skip": o.Skip,
 		"trailer": o.Trailer, "null": strings.Join(o.Null, ","), "encoding": o.Charset, "date_format": o.DateFormat,
 		"timestamp_format": o.TimestampFormat, "decimal": o.Decimal, "thousands": o.Thousands,
+		"date_formats": o.DateFormats, "tz": o.TimeZone, "quoted_null": o.QuotedNull,
 	})
 	return f, f.nameColumns()
 }

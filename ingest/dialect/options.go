@@ -23,6 +23,9 @@ type Options struct {
 	Null            []string
 	DateFormat      string // such as %d.%m.%Y
 	TimestampFormat string
+	DateFormats     string // per column: born:%d/%m/%y|taken:%m/%d/%Y
+	TimeZone        string // of times without an offset
+	QuotedNull      string // none, words or all
 	Decimal         string // "." or ","; applies to every column
 	Thousands       string // "," "." "'" "_" "space" or "none"
 }
@@ -98,6 +101,9 @@ func (o *Options) applyRest(d Dialect) (Dialect, error) {
 		return d, err
 	}
 	if err := o.applySkip(&d); err != nil {
+		return d, err
+	}
+	if err := o.applyCellOptions(&d); err != nil {
 		return d, err
 	}
 	if o.Null != nil {
@@ -185,6 +191,9 @@ func (o *Options) fields() map[string]*string {
 		"timestamp_format": &o.TimestampFormat,
 		"decimal":          &o.Decimal,
 		"thousands":        &o.Thousands,
+		"date_formats":     &o.DateFormats,
+		"tz":               &o.TimeZone,
+		"quoted_null":      &o.QuotedNull,
 	}
 }
 

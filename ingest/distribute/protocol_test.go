@@ -24,6 +24,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
@@ -49,7 +50,7 @@ func golden(t *testing.T, name string, got []byte) {
 
 // sampleRequest returns a spec that sets every field, followed by two spans.
 func sampleRequest(t testing.TB) []byte {
-	pattern, err := convert.ParsePattern("%d.%m.%Y")
+	pattern, err := timefmt.Compile("%d.%m.%Y")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +87,7 @@ func sampleRequest(t testing.TB) []byte {
 
 func TestRequestFormat(t *testing.T) {
 	raw := sampleRequest(t)
-	golden(t, "share-work-v1.hex", raw)
+	golden(t, "share-work-v2.hex", raw)
 	in := bufio.NewReader(bytes.NewReader(raw))
 	o, err := readSpec(in)
 	if err != nil {
@@ -137,7 +138,7 @@ func sampleResult() *result {
 				Stats:     []byte{1, 2},
 			},
 		},
-		Evidence: infer.Partial{Cells: []convert.Told{{Field: 1, Line: 9, Cell: []byte("x")}}, InvalidUTF8: 1},
+		Evidence: infer.Partial{Fields: []convert.Evidence{{Whole: 3}, {Text: true}}, InvalidUTF8: 1},
 	}
 }
 
@@ -155,7 +156,7 @@ func TestResponseFormat(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	golden(t, "share-answer-v1.hex", b.Bytes())
+	golden(t, "share-answer-v2.hex", b.Bytes())
 	text := b.Bytes()[len("\x01a\x00s\x13")+19+1:]
 	body, err := readSized(bufio.NewReader(bytes.NewReader(text)), maxResultBytes)
 	if err != nil {
@@ -249,5 +250,17 @@ func TestNothingFollowsTheResult(t *testing.T) {
 	whole := sent.Len()
 	if err := a.section(sectionHeartbeat, 0, nil, nil); err == nil || sent.Len() != whole {
 		t.Errorf("%d bytes follow the part: %v", sent.Len()-whole, err)
+	}
+}
+
+// Version 1 read cells by other rules, so its nodes must not share a load with ours.
+func TestVersion1IsRefused(t *testing.T) {
+	text, err := os.ReadFile("testdata/share-work-v1.hex")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = readSpec(bufio.NewReader(hex.NewDecoder(bytes.NewReader(text))))
+	if e := errs.As(err); e == nil || e.Code != "other-version" {
+		t.Errorf("got %v, want other-version", err)
 	}
 }

@@ -18,7 +18,9 @@ import (
 // A request is a version byte, a length-prefixed JSON spec, and spans. A span is its length, the offset and line of its
 // first byte, and whole records. A zero length ends the request. All numbers are uvarints.
 const (
-	protocolVersion = 1
+	// protocolVersion also covers the rules for reading cells. Nodes with different versions refuse each other, and the
+	// coordinator converts the spans itself.
+	protocolVersion = 2
 	endOfSpans      = 0
 
 	maxSpecBytes = 64 << 20 // enough for the widest table
@@ -34,6 +36,7 @@ type spec struct {
 	Fields   []int               `json:"fields"`
 	Forms    []*infer.ColumnForm `json:"forms,omitempty"`
 	Width    int                 `json:"width"`
+	Names    []string            `json:"names,omitempty"` // of the fields
 	Dialect  dialect.Dialect     `json:"dialect"`
 	Point    bool                `json:"point,omitempty"` // the decimal point is declared
 	Ends     bool                `json:"ends,omitempty"`  // records end with a delimiter
@@ -50,6 +53,7 @@ func encodeSpec(load *Load) ([]byte, error) {
 		Table:    t.Table,
 		Fields:   t.Fields,
 		Width:    file.Width,
+		Names:    file.Names,
 		Dialect:  file.Dialect,
 		Point:    file.DecimalDeclared,
 		Ends:     file.TrailingDelimiter,
@@ -150,6 +154,7 @@ func (s *spec) open(in *bufio.Reader) (*dialect.File, *infer.Target, error) {
 	file := &dialect.File{
 		Dialect:           s.Dialect,
 		Width:             s.Width,
+		Names:             s.Names,
 		DecimalDeclared:   s.Point,
 		TrailingDelimiter: s.Ends,
 		Limits:            s.Limits,

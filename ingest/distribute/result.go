@@ -71,9 +71,10 @@ func decodeResult(b []byte, width int) (*result, error) {
 		return nil, errs.New(errs.Corrupt, "bad-part", "malformed conversion result: %w", err)
 	}
 
-	for _, t := range res.Evidence.Cells {
-		if t.Field < 0 || t.Field >= width {
-			return nil, errs.New(errs.Corrupt, "bad-part", "the result refers to field %d of %d", t.Field, width)
+	for field := range res.Evidence.Fields {
+		if field >= width || !res.Evidence.Fields[field].Valid() {
+			return nil, errs.New(errs.Corrupt, "bad-part", "the result has malformed evidence for field %d of %d",
+				field, width)
 		}
 	}
 

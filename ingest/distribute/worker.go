@@ -107,7 +107,6 @@ func readTask(request io.Reader) (*task, error) {
 	if t.collector, err = infer.NewCollector(file); err != nil {
 		return nil, err
 	}
-	t.collector.EnableMerge()
 	return t, nil
 }
 

@@ -1,8 +1,6 @@
 package infer
 
 import (
-	"slices"
-
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/dialect"
@@ -28,9 +26,6 @@ func NewCollector(file *dialect.File) (*Collector, error) {
 	}
 	return &Collector{file: file, rules: rules, inference: convert.NewInference(rules, file.Width)}, nil
 }
-
-// EnableMerge retains the cells needed to combine evidence across nodes. It must precede the first chunk.
-func (c *Collector) EnableMerge() { c.inference.Keep() }
 
 // StartWatch returns the watch under which chunks for ObserveConverted must be converted.
 func (c *Collector) StartWatch() *convert.Watch {
@@ -88,14 +83,14 @@ func (c *Collector) observeRecords(ch *csvscan.Chunk, malformed []convert.Reject
 // Malformed returns the number of malformed records so far.
 func (c *Collector) Malformed() int64 { return c.malformed.Count }
 
-// Partial returns the evidence for another node to merge. It requires EnableMerge.
+// Partial returns the evidence for another node to merge.
 func (c *Collector) Partial() Partial {
-	return Partial{Cells: c.inference.Told(), InvalidUTF8: c.charset.InvalidUTF8}
+	return Partial{Fields: c.inference.Evidence(), InvalidUTF8: c.charset.InvalidUTF8}
 }
 
-// Interim returns the evidence so far, combined with that of other nodes. It has no warnings.
+// Interim returns the evidence so far, combined with that of other nodes. It is valid until the next chunk.
 func (c *Collector) Interim(counts rows.Counts, remote []Partial) *Evidence {
-	e := &Evidence{Columns: c.merged(remote).Columns(), Counts: counts, Charset: c.charset, file: c.file}
+	e := &Evidence{inference: c.merged(remote), Counts: counts, Charset: c.charset, file: c.file}
 	for _, p := range remote {
 		e.Charset.Merge(p.Charset)
 		e.Charset.InvalidUTF8 += p.InvalidUTF8
@@ -108,16 +103,11 @@ func (c *Collector) merged(remote []Partial) *convert.Inference {
 		return c.inference
 	}
 
-	cells := slices.Clone(c.inference.Told())
-	for _, p := range remote {
-		for _, cell := range p.Cells {
-			cell.Line -= c.file.BaseLine
-			cells = append(cells, cell)
-		}
-	}
-
 	all := convert.NewInference(c.rules, c.file.Width)
-	all.Tell(cells)
+	all.Merge(c.inference.Evidence(), 0)
+	for _, p := range remote {
+		all.Merge(p.Fields, c.file.BaseLine)
+	}
 	return all
 }
 
@@ -131,15 +121,5 @@ func (c *Collector) Finish(reader *rows.Reader, remote []Partial) *Evidence {
 	e := c.Interim(reader.Counts, remote)
 	e.Trailer = reader.Trailer
 	e.Malformed = c.malformed
-	if c.file.Parquet != nil {
-		return e // the schema dictates the types, so there is nothing to warn about
-	}
-
-	for i := range e.Columns {
-		if o := &e.Columns[i]; o.Line > 0 {
-			o.Line += c.file.BaseLine
-		}
-	}
-	e.addWarnings()
 	return e
 }

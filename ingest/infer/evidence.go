@@ -3,7 +3,6 @@ package infer
 import (
 	"context"
 	"errors"
-	"reflect"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
@@ -14,40 +13,46 @@ import (
 
 // Evidence is the outcome of examining a file's cells.
 type Evidence struct {
-	Columns   []convert.Observed // per field
 	Counts    rows.Counts
 	Trailer   []dialect.SkippedLine
 	Charset   dialect.CharsetEvidence
 	Malformed reject.Summary // records that are rejected under any types
 	Warnings  []string
 
-	file *dialect.File
+	file      *dialect.File
+	inference *convert.Inference
+	headOnly  bool // the file continues beyond the examined cells
 }
 
-// TypeOf returns the type of a new column for a field: the format's own type if it has one, else the inferred type.
-func (e *Evidence) TypeOf(field int) schema.Type {
-	if e.file.Parquet != nil {
-		return e.file.Parquet.Columns()[field].Type
+// Columns decides each field as a column of a new table.
+func (e *Evidence) Columns() []convert.Decision {
+	decisions := e.inference.Decide(e.targets(schema.Type{}), e.file.BaseLine)
+	for field := range decisions {
+		e.applySchema(field, &decisions[field])
 	}
-	return e.Columns[field].Type()
+	return decisions
 }
 
-// SameTypes reports whether both suggest the same types and forms.
-func (e *Evidence) SameTypes(other *Evidence) bool {
-	for i := range e.Columns {
-		a, b := &e.Columns[i], &other.Columns[i]
-		if a.Type() != b.Type() || !reflect.DeepEqual(a.Form, b.Form) {
-			return false
-		}
+func (e *Evidence) targets(t schema.Type) []convert.Target {
+	targets := make([]convert.Target, len(e.file.Names))
+	for field, name := range e.file.Names {
+		targets[field] = convert.Target{Name: name, Type: t}
 	}
-	return true
+	return targets
 }
 
-// Partial is the evidence from part of a file, as sent between nodes. It lists only the cells that widened a type.
-// Replaying the cells of all parts in file order gives the same types as examining the whole file.
+// applySchema overrides the decision for a new column if the file's format has types of its own.
+func (e *Evidence) applySchema(field int, d *convert.Decision) {
+	if p := e.file.Parquet; p != nil {
+		d.Type, d.Form, d.Notes = p.Columns()[field].Type, convert.Form{}, nil
+	}
+}
+
+// Partial is the evidence from part of a file, as sent between nodes. Merging all parts gives the same types as
+// examining the whole file.
 type Partial struct {
-	Cells       []convert.Told `json:"told,omitempty"`
-	InvalidUTF8 int64          `json:"bad_text,omitempty"` // records
+	Fields      []convert.Evidence `json:"fields,omitempty"`
+	InvalidUTF8 int64              `json:"bad_text,omitempty"` // records
 
 	Charset dialect.CharsetEvidence `json:"-"` // gathered by the node that scans
 }
@@ -63,7 +68,9 @@ func Examine(ctx context.Context, file *dialect.File) (*Evidence, error) {
 
 	switch err := c.Drain(reader, func() {}); {
 	case errors.Is(err, dialect.ErrEndOfHead):
-		return c.Interim(reader.Counts, nil), nil
+		e := c.Interim(reader.Counts, nil)
+		e.headOnly = true
+		return e, nil
 	case err != nil:
 		return nil, err
 	}

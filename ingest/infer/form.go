@@ -1,9 +1,8 @@
 package infer
 
 import (
-	"fmt"
-
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // ColumnForm describes how a column was read, in the syntax of the upload parameters.
@@ -12,6 +11,13 @@ type ColumnForm struct {
 	Thousands       string `json:"thousands,omitempty"`
 	DateFormat      string `json:"date_format,omitempty"`
 	TimestampFormat string `json:"timestamp_format,omitempty"`
+
+	// See convert.Form.
+	RejectCodes bool `json:"reject_codes,omitempty"`
+	NullWords   bool `json:"null_words,omitempty"`
+	Unwrap      bool `json:"unwrap,omitempty"`
+	Comparator  bool `json:"comparator,omitempty"`
+	KeepText    bool `json:"keep_text,omitempty"`
 }
 
 // DescribeForm converts a form to its JSON representation. It returns nil if the file-wide rules applied.
@@ -20,7 +26,13 @@ func DescribeForm(f convert.Form) *ColumnForm {
 		return nil
 	}
 
-	out := &ColumnForm{}
+	out := &ColumnForm{
+		RejectCodes: f.RejectCodes,
+		NullWords:   f.NullWords,
+		Unwrap:      f.Unwrap,
+		Comparator:  f.Comparator,
+		KeepText:    f.KeepText,
+	}
 	if f.Point != 0 {
 		out.Decimal = string(rune(f.Point))
 	}
@@ -42,6 +54,13 @@ func (c *ColumnForm) Parse() (f convert.Form, err error) {
 	if c == nil {
 		return f, nil
 	}
+	f = convert.Form{
+		RejectCodes: c.RejectCodes,
+		NullWords:   c.NullWords,
+		Unwrap:      c.Unwrap,
+		Comparator:  c.Comparator,
+		KeepText:    c.KeepText,
+	}
 	if c.Decimal != "" {
 		f.Point = c.Decimal[0]
 	}
@@ -49,28 +68,13 @@ func (c *ColumnForm) Parse() (f convert.Form, err error) {
 		f.Thousands = c.Thousands[0]
 	}
 	if c.DateFormat != "" {
-		if f.Date, err = convert.ParsePattern(c.DateFormat); err != nil {
+		if f.Date, err = timefmt.Compile(c.DateFormat); err != nil {
 			return f, err
 		}
 	}
 
 	if c.TimestampFormat != "" {
-		f.Stamp, err = convert.ParsePattern(c.TimestampFormat)
+		f.Stamp, err = timefmt.Compile(c.TimestampFormat)
 	}
 	return f, err
-}
-
-// FormText renders a form as upload parameters.
-func FormText(f convert.Form) string {
-	switch {
-	case f.Date != nil:
-		return "date_format=" + f.Date.String()
-	case f.Stamp != nil:
-		return "timestamp_format=" + f.Stamp.String()
-	case f.Thousands != 0:
-		return fmt.Sprintf("decimal=%c and thousands=%c", f.Point, f.Thousands)
-	case f.Point != 0:
-		return fmt.Sprintf("decimal=%c", f.Point)
-	}
-	return ""
 }

@@ -20,6 +20,18 @@ type Target struct {
 	Fields   []int          // per column: its field, or -1
 	Forms    []convert.Form // per column; nil if no evidence was collected
 	Warnings []string
+	// Streamable is false if the target rests on the head of a file whose other cells may prove different forms.
+	Streamable bool
+
+	evidence [][]dialect.Evidence // per column, except new companions
+}
+
+// Evidence explains the type and form of a column.
+func (t *Target) Evidence(column int) []dialect.Evidence {
+	if column >= len(t.evidence) {
+		return nil
+	}
+	return t.evidence[column]
 }
 
 // Form describes how a column is read, or returns nil if the file-wide rules apply.
@@ -36,9 +48,17 @@ func (t *Target) Plan(file *dialect.File) (*convert.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	p := &convert.Plan{Rules: rules, Fields: t.Fields, Forms: t.Forms, Width: file.Width}
 	for _, c := range t.Table.Columns {
 		p.Types = append(p.Types, c.Type)
+	}
+
+	p.Companions = companions(t.Table, t.Forms)
+	for _, k := range p.Companions {
+		if k.Column < 0 || p.Types[k.Column] != schema.TypeVarchar || p.Fields[k.Base] < 0 {
+			return nil, fmt.Errorf("column %q cannot fill its %s column", t.Table.Columns[k.Base].Name, k.Role)
+		}
 	}
 	return p, nil
 }
@@ -46,18 +66,8 @@ func (t *Target) Plan(file *dialect.File) (*convert.Plan, error) {
 // Equal reports whether both targets convert and store rows identically.
 func (t *Target) Equal(other *Target) bool {
 	a, b := *t, *other
-	a.Warnings, b.Warnings = nil, nil
+	a.Warnings, a.evidence, a.Streamable = b.Warnings, b.evidence, b.Streamable
 	return reflect.DeepEqual(a, b)
-}
-
-// Declared matches a file's columns to a table without changing the table.
-func Declared(table *schema.Table, file *dialect.File) (*Target, error) {
-	t := &Target{Table: table, Version: table.Version, Warnings: file.Warnings}
-	extra, err := t.match(file)
-	if err != nil {
-		return nil, err
-	}
-	return t, t.handleUnknown(file, extra)
 }
 
 // NewTable defines a table from a file's fields. With textTypes, every column is VARCHAR.
@@ -69,17 +79,11 @@ func NewTable(
 	}
 
 	def := &schema.Table{Name: table, Codec: schema.CodecZstd, Inferred: true}
-	t := &Target{Changed: true, Warnings: file.Warnings}
+	t := &Target{Changed: true, Warnings: slices.Clone(file.Warnings)}
 	for i, name := range file.Names {
-		if file.Ignores(i) {
-			continue
+		if !file.Ignores(i) {
+			t.addColumn(def, name, i)
 		}
-		typ := schema.TypeVarchar
-		if !textTypes {
-			typ = evidence.TypeOf(i)
-		}
-		def.Columns = append(def.Columns, schema.Column{Name: name, Type: typ})
-		t.appendField(i, evidence)
 	}
 
 	if len(def.Columns) == 0 {
@@ -87,8 +91,11 @@ func NewTable(
 			"the file has no columns, or the mapping leaves out every one of them")
 	}
 
-	var err error
-	t.Table, err = snap.Define(def, 0)
+	y := typing{def: def, evidence: evidence, textTypes: textTypes}
+	err := y.apply(t)
+	if err == nil {
+		t.Table, err = snap.Define(def, 0)
+	}
 	return t, err
 }
 
@@ -98,43 +105,28 @@ func errNoRows(table string) error {
 		WithHint("create the table first, or send a file with records")
 }
 
-// appendField maps a field to the next column.
-func (t *Target) appendField(field int, evidence *Evidence) {
+// addColumn appends a column, which is VARCHAR until its type is decided.
+func (t *Target) addColumn(def *schema.Table, name string, field int) {
+	def.Columns = append(def.Columns, schema.Column{Name: name, Type: schema.TypeVarchar})
 	t.Fields = append(t.Fields, field)
-	t.Forms = append(t.Forms, evidence.Columns[field].Form)
+	t.Changed = true
 }
 
-// matchForms returns the form of each existing column's field.
-func (t *Target) matchForms(evidence *Evidence) []convert.Form {
-	forms := make([]convert.Form, len(t.Fields))
-	for i, f := range t.Fields {
-		if f >= 0 {
-			forms[i] = evidence.Columns[f].Form
-		}
-	}
-	return forms
-}
-
-// Evolve matches a file to a table that loads may change. As far as the table's policy allows, it adds columns and
+// Evolve matches a file to an existing table. As far as the table's policy allows, it adds columns and
 // widens types. Cells that still do not fit are rejected.
 func Evolve(
 	snap *catalog.Snapshot, table *schema.Table, history History, file *dialect.File, evidence *Evidence,
 	textTypes bool,
 ) (*Target, error) {
-	t := &Target{Table: table, Version: table.Version, Warnings: file.Warnings}
-	extra, err := t.match(file)
+	t := &Target{Table: table, Version: table.Version, Warnings: slices.Clone(file.Warnings)}
+	extra, err := t.matchWithoutCompanions(file)
 	if err != nil {
 		return nil, err
 	}
-	t.Forms = t.matchForms(evidence)
 
 	def := *table
 	def.Columns = slices.Clone(table.Columns)
-	policy := table.Evolve()
-	if policy.Widen == schema.WidenYes {
-		t.widen(&def, history, evidence)
-	}
-	if policy.Columns != schema.ColumnsAdd {
+	if table.Evolve().Columns != schema.ColumnsAdd {
 		if err := t.handleUnknown(file, extra); err != nil {
 			return nil, err
 		}
@@ -142,14 +134,13 @@ func Evolve(
 	}
 
 	for _, field := range extra {
-		column := schema.Column{Name: file.Names[field], Type: evidence.TypeOf(field)}
-		if textTypes {
-			column.Type = schema.TypeVarchar
-		}
-		def.Columns = append(def.Columns, column)
-		t.appendField(field, evidence)
-		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q is new", column.Name))
-		t.Changed = true
+		t.addColumn(&def, file.Names[field], field)
+		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q is new", file.Names[field]))
+	}
+
+	y := typing{def: &def, existing: len(table.Columns), history: history, evidence: evidence, textTypes: textTypes}
+	if err := y.apply(t); err != nil {
+		return nil, err
 	}
 	if t.Changed {
 		t.Table, err = snap.Define(&def, table.Version)

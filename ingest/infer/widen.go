@@ -2,61 +2,59 @@ package infer
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// History describes the values of a table that are live or that a revert could restore.
-type History interface {
-	// Empty reports whether nothing constrains the table's types yet.
-	Empty() bool
-	// WholeDigits returns the maximum number of integer digits in a numeric column. It may be expensive.
-	WholeDigits(column int) int
-}
+// widen widens an existing column that is too narrow for the file, if the table's policy allows it.
+func (y *typing) widen(t *Target, i int, d *convert.Decision) {
+	column := &y.def.Columns[i]
+	if d.Values == 0 || !y.widenable(*column) {
+		return
+	}
 
-// widen widens the columns of def that are too narrow for the file.
-func (t *Target) widen(def *schema.Table, history History, evidence *Evidence) {
-	for i, field := range t.Fields {
-		column := &def.Columns[i]
-		partitions := func(p schema.Transform) bool { return p.Column == column.ID }
-		if field < 0 || slices.ContainsFunc(def.PartitionBy, partitions) {
-			continue
-		}
-		if typ := widenedType(column.Type, &evidence.Columns[field], history, i); typ != column.Type {
-			t.Warnings = append(t.Warnings,
-				fmt.Sprintf("column %q was widened from %s to %s", column.Name, column.Type, typ))
-			column.Type = typ
-			t.Changed = true
-		}
+	typ := d.Type
+	if !y.retypable(*column) {
+		typ = widenedType(column.Type, d, func() int {
+			if !y.def.Inferred && column.Type.Kind == schema.Decimal {
+				return TypeDigits(column.Type) // a declared range never shrinks
+			}
+			return y.history.WholeDigits(i)
+		})
+	}
+	if typ != column.Type {
+		t.Warnings = append(t.Warnings,
+			fmt.Sprintf("column %q was widened from %s to %s", column.Name, column.Type, typ))
+		column.Type = typ
+		t.Changed = true
 	}
 }
 
 // widenedType returns a type for both the stored and the observed values, or old if there is none. Casting a stored
 // value must give exactly what a load under the new type would have given. That excludes DOUBLE, which loses digits,
 // and text: a cell written 1.5 could come back as 1.50.
-func widenedType(old schema.Type, o *convert.Observed, history History, column int) schema.Type {
-	seen := o.Type()
+func widenedType(old schema.Type, o *convert.Decision, storedDigits func() int) schema.Type {
+	seen := o.Type
 	switch {
-	case o.Values == 0 || seen == old || old.Kind == schema.Varchar:
+	case seen == old:
 		return old
-	case history.Empty(), old.Kind == schema.Date && seen.Kind == schema.Timestamp:
+	case old.Kind == schema.Date && seen.Kind == schema.Timestamp:
 		return seen
 	case !IsExact(old) || !IsExact(seen):
 		return old
 	case old.Kind == schema.Decimal && seen.Scale <= old.Scale && o.Whole <= TypeDigits(old):
 		return old // the file fits, so the history need not be read
 	}
-	return commonType(old, seen, history.WholeDigits(column), o)
+	return commonType(old, seen, storedDigits(), o)
 }
 
 // IsExact reports whether t is BIGINT or DECIMAL.
 func IsExact(t schema.Type) bool { return t.Kind == schema.Int64 || t.Kind == schema.Decimal }
 
 // commonType returns a type that holds both old and seen. whole is the number of integer digits of the stored values.
-func commonType(old, seen schema.Type, whole int, o *convert.Observed) schema.Type {
+func commonType(old, seen schema.Type, whole int, o *convert.Decision) schema.Type {
 	if old.Kind == schema.Int64 && seen.Kind == schema.Int64 {
 		return old
 	}

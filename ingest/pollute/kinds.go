@@ -2,6 +2,7 @@ package pollute
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -255,10 +256,10 @@ func valueKinds() []kind {
 		{name: "beyond 64 bits", apply: add("big", "DECIMAL(38,0)", func(i int) (string, string) { return same(fmt.Sprintf("92233720368547758%02d", i+8)) })},
 		{name: "many digits", apply: add("fine", "DECIMAL(38,20)", func(i int) (string, string) { return same(fmt.Sprintf("%d.%020d", i+1, i*99991+7)) })},
 		{name: "ambiguous dates", apply: add("seen", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("%02d/%02d/2025", i%12+1, (i+5)%12+1)) })},
-		{name: "ambiguous commas", apply: add("amount", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("%d,%03d", i+1, i*17%1000)) })},
+		{name: "ambiguous commas", apply: addAmbiguousCommas},
 		{name: "surprise at the end", apply: add("late", "VARCHAR", func(i int) (string, string) {
 			if i == rowsPerFile-1 {
-				return same("n/a")
+				return same("039")
 			}
 			return same(fmt.Sprint(i))
 		})},
@@ -269,4 +270,15 @@ func valueKinds() []kind {
 		{name: "words for booleans", apply: add("sure", "VARCHAR", func(i int) (string, string) { return same([]string{"yes", "no"}[i%2]) })},
 		{name: "codes with zeros", apply: add("icd", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("%03d.%d", i%40, i%10)) })},
 	}
+}
+
+// addAmbiguousCommas adds cells such as 2,017, which follow the decimal separator of the value column.
+func addAmbiguousCommas(f *file) {
+	typ, want := "BIGINT", "%d%03d"
+	if slices.ContainsFunc(f.cols[3].cells, func(c cell) bool { return strings.LastIndex(c.text, ",") > strings.LastIndex(c.text, ".") }) {
+		typ, want = "DECIMAL(18,3)", "%d.%03d"
+	}
+	f.cols = extra(f.cols, "amount", typ, func(i int) (string, string) {
+		return fmt.Sprintf("%d,%03d", i+1, i*17%1000), fmt.Sprintf(want, i+1, i*17%1000)
+	})
 }

@@ -16,7 +16,7 @@ const (
 	// ExtendedMode is MySQLMode plus ExtraSpecs. A missing month or day defaults to 1.
 	ExtendedMode
 	// StrictMode is for loads, where a guess would be stored. It accepts ExtraSpecs, requires every literal and every
-	// digit of the year, and drops no fraction digits other than zeros.
+	// digit of the year, and drops no fraction digits other than zeros. Its %b also accepts full month names.
 	StrictMode
 )
 
@@ -33,10 +33,10 @@ const (
 // Parse reads all of text using a format. It checks each field's range; call Valid on the result to check the date as a
 // whole.
 func Parse(text []byte, format string, mode Mode) (Clock, Status) {
-	d := dateReader{mode: mode, weekday: -1}
-	d.s = unsafe.String(unsafe.SliceData(text), len(text)) // not retained
+	var d dateReader
+	d.init(text, mode)
 	switch {
-	case !d.read(format):
+	case !d.read(format) || !d.done():
 		return Clock{}, Mismatch
 	case d.outOfRange || !d.resolve():
 		return Clock{}, OutOfRange
@@ -58,6 +58,12 @@ type dateReader struct {
 	yearDay, week, weekYear int
 	weekday                 int   // 0 is Sunday, -1 is absent
 	weekMode                int64 // as in MySQL's WEEK
+}
+
+func (d *dateReader) init(text []byte, mode Mode) {
+	d.s = unsafe.String(unsafe.SliceData(text), len(text)) // does not outlive the call that parses it
+	d.mode = mode
+	d.weekday = -1
 }
 
 func (d *dateReader) read(format string) bool {
@@ -89,7 +95,14 @@ func (d *dateReader) read(format string) bool {
 	if lenient {
 		d.skipSpaces()
 	}
-	return d.done()
+	return true
+}
+
+// skipFold skips an optional word, ignoring case.
+func (p *parser) skipFold(word string) {
+	if rest := p.s[p.i:]; len(rest) >= len(word) && strings.EqualFold(rest[:len(word)], word) {
+		p.i += len(word)
+	}
 }
 
 func (p *parser) skipSpaces() {
@@ -141,6 +154,9 @@ func (d *dateReader) rareSpec(spec byte) bool {
 	switch spec {
 	case 'M', 'b':
 		d.c.Month = d.name(monthNames[:], spec == 'b') + 1
+		if spec == 'b' && d.mode == StrictMode && d.c.Month > 0 {
+			d.skipFold(monthNames[d.c.Month-1][3:])
+		}
 		return d.c.Month > 0
 	case 'W', 'a':
 		d.weekday = d.name(dayNames[:], spec == 'a')

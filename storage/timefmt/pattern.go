@@ -66,11 +66,27 @@ func (p *Pattern) String() string { return p.text }
 // HasTime reports whether the pattern includes a time of day.
 func (p *Pattern) HasTime() bool { return HasTime(p.format) }
 
-// Parse reads text in StrictMode. A date that does not exist is OutOfRange.
+// Format returns the pattern in MySQL's specifiers.
+func (p *Pattern) Format() string { return p.format }
+
+// Parse reads all of text in StrictMode. A date that does not exist is OutOfRange.
 func (p *Pattern) Parse(text []byte) (Clock, Status) {
-	c, status := Parse(text, p.format, StrictMode)
-	if status == OK && !c.Valid() {
-		status = OutOfRange
+	c, rest, status := p.ParsePrefix(text)
+	if len(rest) > 0 {
+		status = Mismatch
 	}
 	return c, status
+}
+
+// ParsePrefix is like Parse but returns any text that follows the match.
+func (p *Pattern) ParsePrefix(text []byte) (c Clock, rest []byte, status Status) {
+	var d dateReader
+	d.init(text, StrictMode)
+	switch {
+	case !d.read(p.format):
+		status = Mismatch
+	case d.outOfRange || !d.resolve() || !d.c.Valid():
+		status = OutOfRange
+	}
+	return d.c, text[d.i:], status
 }

@@ -3,6 +3,8 @@ package timefmt
 import (
 	"math/rand/v2"
 	"testing"
+
+	"github.com/assaydb/assay/storage/schema"
 )
 
 func TestModesAgree(t *testing.T) {
@@ -44,6 +46,45 @@ func TestPatternDialects(t *testing.T) {
 		}
 		if got, status := p.Parse([]byte(text)); status != OK || got != want {
 			t.Errorf("%q as %q: %v, status %d", text, pattern, got, status)
+		}
+	}
+}
+
+func TestPatterns(t *testing.T) {
+	for _, c := range []struct{ pattern, in, want string }{
+		{"%d/%m/%Y", "01/02/2025", "2025-02-01T00:00:00Z"},
+		{"%m/%d/%Y", "01/02/2025", "2025-01-02T00:00:00Z"},
+		{"DD.MM.YYYY", "3.2.2025", "2025-02-03T00:00:00Z"},
+		{"DD.MM.YYYY HH:mm:ss", "03.02.2025 04:05:06", "2025-02-03T04:05:06Z"},
+		{"%d-%b-%y", "03-Feb-25", "2025-02-03T00:00:00Z"},
+		{"%d-%b-%y", "03-feb-70", "1970-02-03T00:00:00Z"},
+		{"%Y%m%d", "20250203", "2025-02-03T00:00:00Z"},
+		{"%m/%d/%Y %h:%i %p", "2/3/2025 12:05 AM", "2025-02-03T00:05:00Z"},
+		{"%Y-%m-%d %T.%f", "2025-02-03 04:05:06.5", "2025-02-03T04:05:06.5Z"},
+		{"%Y-%m-%dT%T%z", "2025-02-03T04:05:06+01:00", "2025-02-03T03:05:06Z"},
+		{"%d/%m/%Y", "30/02/2025", ""},
+		{"%d/%m/%Y", "2025-02-03", ""},
+		{"%d/%m/%Y", "1/2/2025x", ""},
+		{"%d/%m/%Y", "1/2/25", ""},
+	} {
+		p, err := Compile(c.pattern)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		clock, why := p.Parse([]byte(c.in))
+		v := clock.Wall() - clock.Offset
+		got := ""
+		if why == OK {
+			got = string(schema.AppendTimestamp(nil, v))
+		}
+		if got != c.want {
+			t.Errorf("%q by %q: %q (%v), want %q", c.in, c.pattern, got, why, c.want)
+		}
+	}
+	for _, bad := range []string{"", "%", "%Q", "%d/%m", "YYYY"} {
+		if _, err := Compile(bad); err == nil {
+			t.Errorf("pattern %q is accepted", bad)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package convert
 const (
 	microsPerSecond = 1_000_000
 	secondsPerDay   = 86_400
+	dateBytes       = len("2006-01-02")
 )
 
 // civilDays returns the days from 1970-01-01 to a date of the proleptic Gregorian calendar (H. Hinnant,
@@ -62,39 +63,40 @@ func isoDate(b []byte) (int64, Reason) {
 	return civilDays(y, m, d), OK
 }
 
-// ParseTimestamp reads YYYY-MM-DD, or YYYY-MM-DD{T or space}HH:MM[:SS[.fraction]][Z or ±HH[:]MM], as microseconds since
-// 1970-01-01 UTC. Without an offset the time is taken as UTC.
+// ParseTimestamp parses YYYY-MM-DD[{T or space}HH:MM[:SS[.fraction]][zone]] as microseconds since 1970 UTC. A time
+// without a zone is UTC.
 func ParseTimestamp(b []byte) (int64, Reason) {
-	if len(b) < 10 {
-		return 0, NotTimestamp
+	m, why := parseISO(b)
+	if why != OK {
+		return 0, why
 	}
+	return inYears(m.wall - m.offset)
+}
 
+func parseISO(b []byte) (m moment, why Reason) {
+	if len(b) < dateBytes {
+		return m, NotTimestamp
+	}
 	days, why := isoDate(b)
+	m.wall = days * secondsPerDay * microsPerSecond
+	switch {
+	case why == NotDate:
+		return m, NotTimestamp
+	case why != OK || len(b) == dateBytes:
+		return m, why
+	case b[dateBytes] != ' ' && b[dateBytes]|0x20 != 't':
+		return m, NotTimestamp
+	}
+
+	b = b[dateBytes+1:]
+	micros, n, why := isoTime(b)
 	if why != OK {
-		if why == NotDate {
-			why = NotTimestamp
-		}
-		return 0, why
+		return m, why
 	}
-
-	micros := days * secondsPerDay * microsPerSecond
-	if len(b) == 10 {
-		return micros, OK
-	}
-	if b[10] != 'T' && b[10] != ' ' && b[10] != 't' {
-		return 0, NotTimestamp
-	}
-
-	t, n, why := isoTime(b[11:])
-	if why != OK {
-		return 0, why
-	}
-
-	offset, ok := zone(b[11+n:])
-	if !ok {
-		return 0, NotTimestamp
-	}
-	return inYears(micros + t - offset)
+	m.wall += micros
+	m.hasTime = true
+	why = m.setZone(b[n:])
+	return m, why
 }
 
 // The first and last microsecond of the years 1 to 9999: an offset can carry a time out of them.
@@ -156,43 +158,4 @@ func fraction(b []byte) (micros int64, n int, why Reason) {
 		return 0, 0, NotTimestamp
 	}
 	return micros, n, OK
-}
-
-// zone reads nothing, Z, ±HH, ±HHMM or ±HH:MM and returns microseconds east of UTC. One space before it is allowed.
-func zone(b []byte) (int64, bool) {
-	if len(b) > 1 && b[0] == ' ' {
-		b = b[1:]
-	}
-	if len(b) == 0 || len(b) == 1 && b[0]|0x20 == 'z' {
-		return 0, true
-	}
-	if b[0] != '+' && b[0] != '-' || len(b) < 3 {
-		return 0, false
-	}
-
-	h, m, rest := twoDigits(b[1:]), 0, b[3:]
-	if len(rest) > 0 && rest[0] == ':' {
-		rest = rest[1:]
-		if len(rest) != 2 {
-			return 0, false
-		}
-	}
-
-	switch len(rest) {
-	case 0:
-	case 2:
-		m = twoDigits(rest)
-	default:
-		return 0, false
-	}
-
-	if h > 18 || m > 59 {
-		return 0, false
-	}
-
-	east := int64(h*3600+m*60) * microsPerSecond
-	if b[0] == '-' {
-		east = -east
-	}
-	return east, true
 }

@@ -1,0 +1,160 @@
+package convert
+
+import (
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
+)
+
+// cellReader holds the state for parsing one column. The parsers accept only the plain notation, and retry handles
+// everything else, so unusual cells do not slow down usual ones.
+type cellReader struct {
+	typ   schema.Type
+	form  Form
+	rules *Rules
+	dates dateParser
+	buf   []byte
+
+	// summary is set while all cells of the current chunk match it; see Watch.
+	summary *summary
+}
+
+func newCellReader(p *Plan, column int) cellReader {
+	r := cellReader{typ: p.Types[column], form: p.form(column), rules: &p.Rules}
+	r.dates = dateParser{date: r.form.Date, stamp: r.form.Stamp}
+	if p.Rules.Zone != nil && r.typ.Kind == schema.Timestamp {
+		r.dates.zone = timefmt.NewZone(p.Rules.Zone)
+	}
+	return r
+}
+
+// watch compares a successfully parsed cell with the summary.
+func (r *cellReader) watch(cell []byte) {
+	if r.summary != nil && !r.summary.covers(cell) {
+		r.summary = nil
+	}
+}
+
+// retry reads a cell that parse did not accept as it is. The reason is storeNull if the cell is NULL.
+func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), why Reason) (x T, _ Reason) {
+	if trimmed := trim(cell); len(trimmed) < len(cell) {
+		if cell = trimmed; len(cell) == 0 || r.rules.isNull(cell) {
+			return x, storeNull
+		}
+		if x, why = parse(cell); why == OK {
+			r.watch(cell)
+			return x, OK
+		}
+	}
+	r.summary = nil
+
+	var n numeral
+	comparator, digits := cutComparator(cell)
+	if r.typ.IsNumeric() && n.scan(digits) && n.fits(r.form.Point, r.form.Thousands) {
+		switch {
+		case r.form.RejectCodes && r.isCode(&n):
+			return x, IsCode
+		case n.looksTruncated() && r.typ.Kind != schema.Double:
+			return x, Truncated
+		case comparator == "" || r.form.Comparator:
+			r.buf = n.appendPlain(r.buf[:0], r.form.Point)
+			if x, why = parse(r.buf); why == OK || n.storable() {
+				return x, why
+			}
+		case !r.form.KeepText:
+			return x, HasMark
+		}
+	}
+
+	validDate := why == HasTime || why == SkippedTime
+	if r.form.KeepText && !validDate || r.form.NullWords && isNullWord(cell) {
+		return x, storeNull
+	}
+	return x, refine(why, cell)
+}
+
+func (r *cellReader) isCode(n *numeral) bool {
+	return n.zeroPadded() || n.plus && n.isInteger() && r.typ.IsInteger()
+}
+
+// guardCodes makes a number parser leave 01067 and +49 to retry, if the column rejects codes.
+func guardCodes[T any](r *cellReader, parse func([]byte) (T, Reason)) func([]byte) (T, Reason) {
+	if !r.form.RejectCodes {
+		return parse
+	}
+	return func(cell []byte) (x T, _ Reason) {
+		var n numeral
+		if n.scan(cell) && r.isCode(&n) {
+			return x, IsCode
+		}
+		return parse(cell)
+	}
+}
+
+func (r *cellReader) isPlainTimestamp() bool {
+	return r.typ.Kind == schema.Timestamp && r.dates == dateParser{}
+}
+
+func (r *cellReader) doubleParser() func([]byte) (float64, Reason) {
+	point := r.form.Point
+	return guardCodes(r, func(b []byte) (float64, Reason) { return ParseDouble(b, point) })
+}
+
+func (r *cellReader) int128Parser() func([]byte) (decimal.Int128, Reason) {
+	point, precision, scale := r.form.Point, int(r.typ.Precision), int(r.typ.Scale)
+	return guardCodes(r, func(b []byte) (decimal.Int128, Reason) { return ParseDecimal128(b, point, precision, scale) })
+}
+
+func (r *cellReader) int64Parser() func([]byte) (int64, Reason) {
+	switch r.typ.Kind {
+	case schema.Boolean:
+		return ParseBool
+	case schema.Date:
+		return r.dates.days
+	case schema.Timestamp:
+		if r.isPlainTimestamp() {
+			return new(stampReader).parse
+		}
+		return r.dates.micros
+	case schema.Decimal:
+		point, precision, scale := r.form.Point, int(r.typ.Precision), int(r.typ.Scale)
+		return guardCodes(r, func(b []byte) (int64, Reason) { return ParseDecimal64(b, point, precision, scale) })
+	}
+	return guardCodes(r, integerParser(r.typ.Kind))
+}
+
+func integerParser(kind schema.Kind) func([]byte) (int64, Reason) {
+	switch kind {
+	case schema.Int64:
+		return ParseInt64
+	case schema.Uint64:
+		return func(b []byte) (int64, Reason) { u, why := ParseUint64(b); return int64(u), why }
+	}
+
+	lo, hi := intRange(kind)
+	return func(b []byte) (int64, Reason) {
+		v, why := ParseInt64(b)
+		if why == OK && (v < lo || v > hi) {
+			why = IntegerRange
+		}
+		return v, why
+	}
+}
+
+func intRange(k schema.Kind) (lo, hi int64) {
+	switch k {
+	case schema.Int8:
+		return -1 << 7, 1<<7 - 1
+	case schema.Int16:
+		return -1 << 15, 1<<15 - 1
+	case schema.Int32:
+		return -1 << 31, 1<<31 - 1
+	case schema.Uint8:
+		return 0, 1<<8 - 1
+	case schema.Uint16:
+		return 0, 1<<16 - 1
+	case schema.Uint32:
+		return 0, 1<<32 - 1
+	}
+	panic("BUG: convert: no range for integer kind")
+}

@@ -1,0 +1,61 @@
+package convert
+
+import (
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Role is the purpose of a companion column, and the suffix of its name. The double underscore avoids names such as
+// result_text, which exports use themselves.
+type Role string
+
+// The roles.
+const (
+	ComparatorRole Role = "__comparator"
+	TextRole       Role = "__text"
+)
+
+// Companion is a VARCHAR column that holds what the type of its base column cannot:
+//
+//	cell      crp    crp__comparator   crp__text
+//	4.2       4.2    NULL              NULL
+//	≤0.5      0.5    <=                NULL
+//	pending   NULL   NULL              pending
+type Companion struct {
+	Column, Base int
+	Role         Role
+}
+
+// companion builds a companion column from its converted base column.
+func (c *Converter) companion(ch *csvscan.Chunk, rows []rowRef, k Companion, base *batch.Vector) *batch.Vector {
+	v := &batch.Vector{Type: schema.TypeVarchar, Enc: batch.Flat, Len: len(rows)}
+	v.Off = reuse(c, len(rows)+1, func(o *batch.Vector) []uint32 { return o.Off })
+	v.Valid = reuse(c, len(rows), func(o *batch.Vector) []byte { return o.Valid })
+	v.Off[0] = 0
+
+	field, isText := uint32(c.plan.Fields[k.Base]), k.Role == TextRole
+	for i, row := range rows {
+		switch f, null := ch.Fields[row.first+field], base.IsNull(i); {
+		case isText && null:
+			v.Data = c.readers[k.Base].appendOddText(v.Data, ch.Bytes(f), f.Escaped())
+		case !isText && !null:
+			comparator, _ := cutComparator(trim(ch.Bytes(f)))
+			v.Data = append(v.Data, comparator...)
+		}
+		v.Off[i+1] = uint32(len(v.Data))
+		v.Valid[i] = byte(min(v.Off[i+1]-v.Off[i], 1))
+	}
+	return v
+}
+
+// appendOddText appends a cell that was stored as NULL, unless it means NULL.
+func (r *cellReader) appendOddText(dst, cell []byte, escaped bool) []byte {
+	switch word := trim(cell); {
+	case len(word) == 0, r.rules.isNull(word), r.rules.isNull(cell), r.form.NullWords && isNullWord(word):
+		return dst
+	case escaped:
+		return csvscan.Unescape(dst, cell, r.rules.Escape)
+	}
+	return append(dst, cell...)
+}

@@ -1,0 +1,120 @@
+package convert
+
+import (
+	"strings"
+
+	"github.com/assaydb/assay/storage/timefmt"
+)
+
+// dateOrder is the order of a numeric day and month.
+type dateOrder uint8
+
+const (
+	eitherOrder dateOrder = iota
+	dayFirst
+	monthFirst
+	orderCount
+)
+
+// dateLayout holds the patterns of one way to write dates, by order. An unambiguous layout has only eitherOrder.
+type dateLayout [orderCount]*timefmt.Pattern
+
+// dateLayouts lists the layouts that can be inferred. Years have four digits: with two, neither the year's position nor
+// the century is known. The order is part of the protocol of distributed loads.
+var dateLayouts = [...]dateLayout{
+	dottedLayout: twoWay("."), twoWay("/"), twoWay("-"), twoWay(". "),
+	oneWay("%Y/%m/%d"), oneWay("%Y.%m.%d"), oneWay("%Y-%m-%d"),
+	oneWay("%d-%b-%Y"), oneWay("%d %b %Y"), oneWay("%d/%b/%Y"), oneWay("%d.%b.%Y"), oneWay("%d%b%Y"),
+	oneWay("%b %d, %Y"), oneWay("%b %d %Y"),
+}
+
+const (
+	dottedLayout = 0
+	dateReadings = len(dateLayouts) * int(orderCount)
+)
+
+func oneWay(format string) dateLayout { return dateLayout{eitherOrder: mustCompile(format)} }
+
+func twoWay(separator string) dateLayout {
+	return dateLayout{
+		dayFirst:   mustCompile("%d" + separator + "%m" + separator + "%Y"),
+		monthFirst: mustCompile("%m" + separator + "%d" + separator + "%Y"),
+	}
+}
+
+func mustCompile(format string) *timefmt.Pattern {
+	p, err := timefmt.Compile(format)
+	if err != nil {
+		panic("BUG: convert: " + err.Error())
+	}
+	return p
+}
+
+// dateReading is a layout together with the order that a cell proves.
+type dateReading uint8
+
+func readingOf(layout int, order dateOrder) dateReading {
+	return dateReading(layout*int(orderCount) + int(order))
+}
+
+// orderOf returns the order of a pattern that starts with a numeric day and month.
+func orderOf(p *timefmt.Pattern) dateOrder {
+	if p == nil || !timefmt.HasSpec(p.Format(), "mc") {
+		return eitherOrder
+	}
+	switch format := p.Format(); {
+	case strings.HasPrefix(format, "%d"), strings.HasPrefix(format, "%e"):
+		return dayFirst
+	case strings.HasPrefix(format, "%m"), strings.HasPrefix(format, "%c"):
+		return monthFirst
+	}
+	return eitherOrder
+}
+
+// localDate finds the layout of a cell, starting with the previous cell's. At most one layout matches.
+func (k *classifier) localDate(cell []byte) (cellInfo, bool) {
+	if len(cell) < 8 || len(cell) > 48 || !hasYear(cell) {
+		return cellInfo{}, false
+	}
+
+	for i := range dateLayouts {
+		layout := (k.layout + i) % len(dateLayouts)
+		for order, p := range &dateLayouts[layout] {
+			if p == nil {
+				continue
+			}
+			m, why := parseDateAndTime(p, cell)
+			if why == NoSuchDate {
+				continue
+			}
+			if why != OK {
+				break
+			}
+
+			k.layout = layout
+			info := dateInfo(classLocalDate, m.hasTime)
+			info.date = readingOf(layout, eitherOrder)
+			if m.day > 12 {
+				info.date = readingOf(layout, dateOrder(order))
+			}
+			return info, true
+		}
+	}
+	return cellInfo{}, false
+}
+
+// hasYear reports whether a cell has a run of exactly four digits.
+func hasYear(cell []byte) bool {
+	run := 0
+	for _, c := range cell {
+		switch {
+		case c-'0' <= 9:
+			run++
+		case run == 4:
+			return true
+		default:
+			run = 0
+		}
+	}
+	return run == 4
+}

@@ -1,0 +1,311 @@
+package convert
+
+import (
+	"cmp"
+
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// notation interprets the traits of numerals under one decimal separator.
+type notation struct {
+	point, group                   byte
+	scaleIndex                     int
+	fraction, ambiguousFraction    class
+	groups, ambiguousGroup         class
+	foreignFraction, foreignGroups class
+}
+
+func notationOf(point byte) notation {
+	if point == ',' {
+		return notation{
+			point: ',', group: '.', scaleIndex: 1,
+			fraction: traitComma, ambiguousFraction: traitCommaOrGroup,
+			groups: traitPointGroups, ambiguousGroup: traitPointOrGroup,
+			foreignFraction: traitPoint, foreignGroups: traitCommaGroupsOnly,
+		}
+	}
+	return notation{
+		point: '.', group: ',',
+		fraction: traitPoint, ambiguousFraction: traitPointOrGroup,
+		groups: traitCommaGroups, ambiguousGroup: traitCommaOrGroup,
+		foreignFraction: traitComma, foreignGroups: traitPointGroupsOnly,
+	}
+}
+
+// provenPoint returns the decimal separator that a field's cells prove, or 0. If both occur, the comma needs a clear
+// majority of all numbers; the points cannot be counted (see Evidence).
+func (e *Evidence) provenPoint() (point byte, line int64) {
+	commas := e.count(traitComma) + e.count(traitCommaOrGroup)
+	switch {
+	case e.has(traitComma) && (!e.has(traitPoint) || commas*5 >= e.count(classNumber)*4):
+		return ',', e.Classes[traitComma].Line
+	case e.has(traitPoint):
+		return '.', e.Classes[traitPoint].Line
+	case e.onlyGroups(), e.has(traitPointGroups) == e.has(traitCommaGroups):
+		return 0, 0
+	case e.has(traitPointGroups):
+		return ',', e.Classes[traitPointGroups].Line
+	}
+	return '.', e.Classes[traitCommaGroups].Line
+}
+
+// onlyGroups reports whether all numbers look like 732 829 320, which may be an identifier.
+func (e *Evidence) onlyGroups() bool {
+	grouped := e.sum(traitPointGroups, traitCommaGroups, traitSpaceGroups, traitApostropheGroups)
+	return grouped.Count > 0 && !e.has(traitInteger) && !e.hasFractions()
+}
+
+func (e *Evidence) hasFractions() bool {
+	return e.sum(traitPoint, traitComma, traitPointOrGroup, traitCommaOrGroup, traitExponent).Count > 0
+}
+
+// hasIdentifiers reports whether cells such as V58.6 are too frequent to be typing errors.
+func (e *Evidence) hasIdentifiers() bool {
+	n := e.count(classIdentifier)
+	return n*100 > e.count(classNumber) && (n > 1 || e.count(classNumber) < 10)
+}
+
+func (d *decider) decideNumbers() {
+	e := &d.e
+	if d.isNew() && d.looksLikeCodes() {
+		return
+	}
+	point := d.choosePoint()
+	if point.value == 0 {
+		d.unreadable(LooksEither, e.Classes[traitCommaOrGroup].Line)
+		d.handleCodes()
+		return
+	}
+
+	n := notationOf(point.value)
+	odd := d.oddNumbers(n)
+	if !d.staysTyped(odd) || !d.chooseNumberType(n) {
+		return
+	}
+	d.setSeparators(n, point)
+	d.handleCodes()
+	d.keepComparators()
+	d.keepOddCells(odd)
+
+	if minus := e.Classes[traitUnusualMinus]; minus.Count > 0 {
+		d.warn("cells", "negative", minus.Line,
+			"has %s with a trailing or typographic minus sign (first in line %d), read as negative",
+			plural.Count(minus.Count, "number"), minus.Line)
+	}
+	d.warnTruncated()
+}
+
+func (d *decider) oddNumbers(n notation) oddCells {
+	e := &d.e
+	foreign := e.sum(n.foreignFraction, n.foreignGroups)
+	if d.target.Type.IsExact() {
+		foreign.add(e.Classes[traitNonFinite])
+	}
+	if d.target.Comparator == Unavailable {
+		foreign.add(e.Classes[traitCensored])
+	}
+	odd := oddCells{e.except(classNumber, classCode, classNullWord), e.count(classNumber) - foreign.Count, "number"}
+	odd.add(foreign)
+	return odd
+}
+
+// codes returns the cells that would lose a leading zero or plus sign as numbers. A plus is only a sign if the column
+// also has negative or fractional values.
+func (d *decider) codes() Occurrence {
+	e, t := &d.e, d.target
+	codes := e.sum(classCode, traitZeroPadded)
+	signed := e.has(traitNegative) || e.hasFractions() || t.Signed
+	if !signed && (d.isNew() || t.Type.IsInteger()) {
+		codes.add(e.Classes[traitPlusInteger])
+	}
+	return codes
+}
+
+// minUncensored is the number of exact values that make a column numeric even if most results are beyond a limit. With
+// fewer, cells such as <18 and >65 are probably categories.
+const minUncensored = 5
+
+// looksLikeCodes reports whether a new column is text although its cells parse as numbers, and records why.
+func (d *decider) looksLikeCodes() bool {
+	e := &d.e
+	numbers, censored := e.count(classNumber), e.Classes[traitCensored]
+	text := func(o Occurrence, what string) {
+		// Warn only if the column could be mistaken for a numeric one.
+		note := Note{What: "type", Value: "VARCHAR", Line: o.Line, Warn: numbers*4 > d.out.Values}
+		d.note(note, "is text because line %d holds %s", o.Line, what)
+	}
+
+	switch codes, exact := d.codes(), numbers-censored.Count; {
+	case codes.Count > 0:
+		text(codes, "a code: its leading zero or plus sign would be lost in a number")
+	case e.has(traitBareExponent) && !e.hasFractions():
+		text(e.Classes[traitBareExponent], "digits around an E, more likely a code than a power of ten")
+	case e.hasIdentifiers():
+		text(e.Classes[classIdentifier], "a code that mixes digits with other characters")
+	case e.has(traitTruncated) && e.Whole >= 10:
+		text(e.Classes[traitTruncated], "an exponent among long identifiers")
+		d.warnTruncated()
+	case exact <= censored.Count && exact < minUncensored:
+		d.unreadable(LooksMark, censored.Line)
+	case e.onlyGroups() && !d.groupsAreThousands():
+		d.unreadable(LooksGrouped, e.Classes[classNumber].Line)
+	default:
+		return false
+	}
+	return true
+}
+
+// groupsAreThousands reports whether an option or the rest of the file explains the groups in 1.234.567.
+func (d *decider) groupsAreThousands() bool {
+	point := cmp.Or(d.rules.Point, d.file.point.resolve(0, false).value)
+	return d.rules.Thousands != 0 || point != 0 && d.e.has(notationOf(point).groups)
+}
+
+func (d *decider) warnTruncated() {
+	if cut := d.e.Classes[traitTruncated]; cut.Count > 0 {
+		d.warn("cells", "truncated", cut.Line, "has %s like 1.23457E+15 (first in line %d): if these are "+
+			"identifiers, a spreadsheet has cut off digits; export the column again as text",
+			plural.Count(cut.Count, "value"), cut.Line)
+	}
+}
+
+func (d *decider) choosePoint() choice[byte] {
+	e := &d.e
+	if d.rules.Point != 0 {
+		return choice[byte]{value: d.rules.Point, why: "which follows from the declared separator"}
+	}
+	if point, line := e.provenPoint(); point != 0 {
+		return provenBy(point, line)
+	}
+	if e.has(traitPointGroups) && e.onlyGroups() {
+		return provenBy[byte](',', e.Classes[traitPointGroups].Line)
+	}
+
+	if c := d.file.point.resolve(d.target.Prior.Point, d.file.priorPoint.split); c.value != 0 {
+		return c
+	}
+	if e.has(traitCommaOrGroup) {
+		return choice[byte]{}
+	}
+	return choice[byte]{value: '.', assumed: true}
+}
+
+// setSeparators records the separators in the form if they differ from the file's rules.
+func (d *decider) setSeparators(n notation, point choice[byte]) {
+	e, form := &d.e, &d.out.Form
+	var grouped Occurrence
+	switch {
+	case d.rules.Thousands != 0:
+		return
+	case e.has(n.groups) || e.has(n.ambiguousGroup):
+		form.Thousands, grouped = n.group, e.sum(n.groups, n.ambiguousGroup)
+	case e.has(traitSpaceGroups):
+		form.Thousands, grouped = ' ', e.Classes[traitSpaceGroups]
+	case e.has(traitApostropheGroups):
+		form.Thousands, grouped = '\'', e.Classes[traitApostropheGroups]
+	}
+
+	note := Note{What: "decimal", Value: string(n.point), Line: point.line, Assumed: point.assumed}
+	switch {
+	case form.Thousands != 0:
+		form.Point = n.point
+		note.Warn, note.Line = true, cmp.Or(point.line, grouped.Line)
+		d.note(note, "was read with %s, %s", form, cmp.Or(point.why, provenBy(n.point, grouped.Line).why))
+	case d.rules.Point != 0:
+	case !e.hasFractions():
+		if n.point == d.target.Prior.Point {
+			form.Point = n.point // for the next delivery
+		}
+	case n.point == ',':
+		form.Point, note.Warn = ',', true
+		d.note(note, "was read with %s, %s", form, point.why)
+	case point.why != "":
+		if d.file.point.split || d.file.priorPoint.split {
+			form.Point = '.' // so that the next delivery does not follow the other columns
+		}
+		d.note(note, "was read with decimal=., %s", point.why)
+	case e.has(traitPointOrGroup):
+		note.Line = e.Classes[traitPointOrGroup].Line
+		note.Warn = d.rules.CommaLocale || d.file.point.split || e.has(traitInteger) || d.target.Type.IsInteger()
+		d.note(note, "is ambiguous: the point (line %d) was read as the decimal separator, but may separate "+
+			"thousands; declare decimal=. or thousands=.", note.Line)
+	}
+}
+
+// chooseNumberType picks the narrowest numeric type. It returns false if a new column must be text.
+func (d *decider) chooseNumberType(n notation) bool {
+	e := &d.e
+	whole, scale := e.Whole, e.Scale[n.scaleIndex]
+	if e.has(n.ambiguousGroup) {
+		whole = max(whole, 6)
+	}
+	if e.has(n.ambiguousFraction) {
+		scale = max(scale, 3)
+	}
+	d.out.Whole = whole
+
+	fractions, inexact := e.sum(n.fraction, n.ambiguousFraction),
+		e.sum(traitExponent, traitBareExponent, traitNonFinite)
+	tooLong := whole+scale > decimal.MaxDigits
+	switch double := d.isNew() && (inexact.Count > 0 || tooLong); {
+	case double && e.has(traitBeyondDouble):
+		line := e.Classes[traitBeyondDouble].Line
+		d.warn("type", "VARCHAR", line, "is text because DOUBLE would round its whole numbers (line %d)", line)
+		return false
+	case double && e.has(traitNonFinite):
+		d.out.Type = schema.TypeDouble
+		d.warn("type", "DOUBLE", e.Classes[traitNonFinite].Line, "is DOUBLE because it holds NaN or infinity")
+	case double && inexact.Count > 0:
+		d.setType(schema.TypeDouble, inexact.Line, "numbers with an exponent")
+	case double:
+		d.out.Type = schema.TypeDouble
+		d.warn("type", "DOUBLE", fractions.Line,
+			"is DOUBLE because its numbers need more than 38 digits: they are rounded to about 16")
+	case fractions.Count > 0 && (scale > 0 || d.isNew()):
+		d.setType(DecimalFor(whole, scale), fractions.Line, "numbers with up to "+plural.Count(scale, "decimal place"))
+	case e.has(traitBeyondInt64):
+		d.setType(schema.DecimalType(decimal.MaxDigits, 0), e.Classes[traitBeyondInt64].Line, "integers beyond 64 bits")
+	default:
+		d.setType(schema.TypeInt64, e.Classes[classNumber].Line, "integers")
+	}
+	return true
+}
+
+// handleCodes deals with 01067 in a numeric column. An inferred type was probably wrong, so the cell is rejected. A
+// declared type is trusted.
+func (d *decider) handleCodes() {
+	codes := d.codes()
+	d.out.Form.RejectCodes = !d.target.Declared && (codes.Count > 0 || d.e.Text)
+	switch {
+	case codes.Count == 0:
+	case d.target.Declared:
+		d.warn("cells", "codes", codes.Line, "is declared %s, so leading zeros and plus signs are dropped (first in "+
+			"line %d); codes need a VARCHAR column", d.target.Type, codes.Line)
+	default:
+		d.warn("cells", "codes", codes.Line, "was numeric so far, but now holds codes with a leading zero or plus "+
+			"sign (first in line %d), which were rejected; change its type to VARCHAR", codes.Line)
+	}
+}
+
+func (d *decider) keepComparators() {
+	censored, t := d.e.Classes[traitCensored], d.target
+	d.out.Form.Comparator = t.Comparator == Present || t.Comparator == Addable && censored.Count > 0
+	if d.out.Form.Comparator && censored.Count > 0 {
+		d.warn("cells", "comparator", censored.Line, "has %s with a comparison sign such as < or > (first in line "+
+			"%d): the limit is stored as the value, and the sign in column %q",
+			plural.Count(censored.Count, "number"), censored.Line, t.Name+string(ComparatorRole))
+	}
+}
+
+// DecimalFor returns a DECIMAL with the given digits before and after the point, or DOUBLE if none is wide enough.
+func DecimalFor(whole, scale int) schema.Type {
+	switch {
+	case whole+scale <= schema.MaxInt64Digits:
+		return schema.DecimalType(schema.MaxInt64Digits, scale)
+	case whole+scale <= decimal.MaxDigits:
+		return schema.DecimalType(decimal.MaxDigits, scale)
+	}
+	return schema.TypeDouble
+}

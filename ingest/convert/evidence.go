@@ -1,0 +1,174 @@
+package convert
+
+import "slices"
+
+// class is a kind of cell. The numbers are part of the protocol of distributed loads.
+type class uint8
+
+// Every non-NULL cell has exactly one of the classes before firstTrait.
+const (
+	classNumber class = iota
+	classISODate
+	classDeclaredDate // matches a declared pattern
+	classLocalDate    // matches one of dateLayouts
+	classBoolean
+	classCode       // 01067
+	classWrapped    // ="00123"
+	classNullWord   // NA
+	classMissing    // #N/A, pending
+	classIdentifier // A123
+	classWord       // anything else
+
+	traitInteger          // 12
+	traitPoint            // 1.5, 1,234.5
+	traitComma            // 1,5, 1.234,5
+	traitPointOrGroup     // 1.234
+	traitCommaOrGroup     // 1,234
+	traitPointGroups      // 1.234.567, 1.234,5
+	traitCommaGroups      // 1,234,567, 1,234.5
+	traitPointGroupsOnly  // 1.234.567
+	traitCommaGroupsOnly  // 1,234,567
+	traitSpaceGroups      // 1 234
+	traitApostropheGroups // 1'234
+	traitExponent         // 1.5e3, 1e-3
+	traitBareExponent     // 482e3
+	traitTruncated        // 2.40117E+15
+	traitNonFinite        // NaN
+	traitNegative
+	traitUnusualMinus // 2.5-
+	traitPlusInteger  // +49
+	traitZeroPadded   // 01.50
+	traitCensored     // <0.5
+	traitBeyondInt64
+	traitBeyondDouble  // DOUBLE would round its integer part
+	traitTime          // a date with a time of day
+	traitContradiction // impossible under the declared pattern, valid under another
+	classCount
+
+	firstTrait = traitInteger
+)
+
+// Occurrence counts cells of one kind and locates the first.
+type Occurrence struct {
+	Count int64 `json:"n,omitempty"`
+	Line  int64 `json:"line,omitempty"`
+}
+
+func (o *Occurrence) add(other Occurrence) {
+	if other.Count > 0 && (o.Count == 0 || other.Line < o.Line) {
+		o.Line = other.Line
+	}
+	o.Count += other.Count
+}
+
+// Evidence summarizes the cells of one field. The counts of classes are exact. Under a Watch, the traits of plain
+// numbers and ISO dates are undercounted, so decisions may depend only on their presence.
+type Evidence struct {
+	Classes [classCount]Occurrence `json:"classes"`
+	Dates   []Occurrence           `json:"dates,omitempty"`   // by dateReading; nil if there are none
+	Markers []int64                `json:"markers,omitempty"` // by index in markers; nil if there are none
+	Whole   int                    `json:"whole,omitempty"`   // most digits before the decimal separator
+	Scale   [2]int                 `json:"scale"`             // most digits after an unambiguous point, and comma
+	Hint    Hint                   `json:"hint,omitempty"`    // of the first classWord cell
+	// Text is set once the field is certainly text. Its further cells are not examined.
+	Text bool `json:"text,omitempty"`
+
+	nulls       int64
+	example     string // the latest cell that widened the evidence
+	exampleLine int64
+}
+
+// A field is text if it starts with leadingWords words within headLines lines, or has maxWords words in total. This
+// keeps inference cheap on text columns, and neither rule depends on how a distributed load splits the file.
+const (
+	leadingWords = 1000
+	headLines    = 10_000
+	maxWords     = 100_000
+)
+
+func (e *Evidence) has(c class) bool { return e.Classes[c].Count > 0 }
+
+func (e *Evidence) count(c class) int64 { return e.Classes[c].Count }
+
+func (e *Evidence) sum(classes ...class) (o Occurrence) {
+	for _, c := range classes {
+		o.add(e.Classes[c])
+	}
+	return o
+}
+
+// except sums all non-NULL cells outside the given classes.
+func (e *Evidence) except(classes ...class) (o Occurrence) {
+	for c := range firstTrait {
+		if !slices.Contains(classes, c) {
+			o.add(e.Classes[c])
+		}
+	}
+	return o
+}
+
+func (e *Evidence) words() int64 {
+	return e.count(classWord) + e.count(classIdentifier) + e.count(classCode) + e.count(classWrapped)
+}
+
+func (e *Evidence) dates() Occurrence { return e.sum(classISODate, classDeclaredDate, classLocalDate) }
+
+// present returns the set of classes and traits that occur.
+func (e *Evidence) present() (set classSet) {
+	for c := range classCount {
+		set.addIf(c, e.has(c))
+	}
+	return set
+}
+
+// Valid reports whether evidence received from another node is safe to merge.
+func (e *Evidence) Valid() bool {
+	datesOK := len(e.Dates) == dateReadings || e.Dates == nil && !e.has(classLocalDate)
+	return datesOK && len(e.Markers) <= len(markers) && int(e.Hint) < len(hintText)
+}
+
+// merge adds the evidence of another part of the file, whose line numbers are lineOffset too high.
+func (e *Evidence) merge(other *Evidence, lineOffset int64) {
+	shifted := func(o Occurrence) Occurrence { return Occurrence{o.Count, o.Line - lineOffset} }
+	for c, o := range other.Classes {
+		e.Classes[c].add(shifted(o))
+	}
+	if other.has(classWord) && e.Classes[classWord].Line == shifted(other.Classes[classWord]).Line {
+		e.Hint = other.Hint
+	}
+	for i, o := range other.Dates {
+		e.addDate(dateReading(i), shifted(o))
+	}
+	for i, n := range other.Markers {
+		e.addMarker(i, n)
+	}
+
+	e.Whole = max(e.Whole, other.Whole)
+	e.Scale = [2]int{max(e.Scale[0], other.Scale[0]), max(e.Scale[1], other.Scale[1])}
+	e.Text = e.Text || other.Text || e.words() >= maxWords
+	e.nulls += other.nulls
+}
+
+func (e *Evidence) addDate(r dateReading, o Occurrence) {
+	if e.Dates == nil {
+		e.Dates = make([]Occurrence, dateReadings)
+	}
+	e.Dates[r].add(o)
+}
+
+func (e *Evidence) addMarker(i int, n int64) {
+	if e.Markers == nil {
+		e.Markers = make([]int64, len(markers))
+	}
+	e.Markers[i] += n
+}
+
+type classSet uint64
+
+func (s classSet) has(c class) bool { return s&(1<<c) != 0 }
+
+func (s *classSet) addIf(c class, condition bool) {
+	if condition {
+		*s |= 1 << c
+	}
+}

@@ -1,0 +1,188 @@
+package dialect
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
+)
+
+// The values of quoted_null, which says which quoted cells of text columns are NULL.
+const (
+	quotedNullNone  = "none"
+	quotedNullWords = "words" // the words of null=
+	quotedNullAll   = "all"   // those and ""
+)
+
+// applyCellOptions applies tz=, date_formats= and quoted_null=.
+func (o *Options) applyCellOptions(d *Dialect) error {
+	if _, err := expr.Location(o.TimeZone); err != nil {
+		return BadOption("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
+	}
+	if !slices.Contains([]string{"", quotedNullNone, quotedNullWords, quotedNullAll}, o.QuotedNull) {
+		return BadOption("quoted_null", o.QuotedNull, "none, words or all")
+	}
+	d.TimeZone = cmp.Or(o.TimeZone, d.TimeZone)
+	d.DateFormats = cmp.Or(o.DateFormats, d.DateFormats)
+	d.QuotedNull = cmp.Or(o.QuotedNull, d.QuotedNull)
+	_, err := parseDateFormats(o.DateFormats)
+	return err
+}
+
+type columnFormat struct {
+	column  string
+	pattern *timefmt.Pattern
+}
+
+// parseDateFormats parses a list such as born:%d/%m/%y|taken:%m/%d/%Y %H:%i.
+func parseDateFormats(list string) (formats []columnFormat, err error) {
+	if list == "" {
+		return nil, nil
+	}
+
+	for item := range strings.SplitSeq(list, "|") {
+		column, text, ok := strings.Cut(item, ":")
+		if !ok {
+			return nil, BadOption("date_formats", list, "column:pattern, several separated by |")
+		}
+		pattern, err := timefmt.Compile(text)
+		if err != nil {
+			return nil, err
+		}
+		formats = append(formats, columnFormat{strings.TrimSpace(column), pattern})
+	}
+	return formats, nil
+}
+
+// FieldFormats resolves date_formats= against the fields named so far. If it names an unknown column, the other formats
+// are returned along with the error.
+func (f *File) FieldFormats() (map[int]*timefmt.Pattern, error) {
+	formats, err := parseDateFormats(f.Dialect.DateFormats)
+	if formats == nil {
+		return nil, err
+	}
+
+	byField := map[int]*timefmt.Pattern{}
+	for _, format := range formats {
+		field := slices.IndexFunc(f.Names, func(name string) bool { return strings.EqualFold(name, format.column) })
+		if field < 0 {
+			err = errs.New(errs.Meaning, "unknown-column", "date_formats names column %q, which the file does not have",
+				format.column).
+				WithHint("use the names of the header, or col_1, col_2 and so on without one")
+			continue
+		}
+		byField[field] = format.pattern
+	}
+	return byField, err
+}
+
+// addCellRules completes the rules with the options for dates, separators and NULL.
+func (f *File) addCellRules(r *convert.Rules) (err error) {
+	d := &f.Dialect
+	r.NoThousands = d.NoThousands
+	r.CommaLocale = d.Delimiter != ","
+	r.QuotedEmptyNull = d.QuotedNull == quotedNullAll
+	r.QuotedNull = r.QuotedEmptyNull || d.QuotedNull == quotedNullWords
+	r.FieldFormats, _ = f.FieldFormats() // checked once all fields are named
+
+	if d.TimeZone != "" {
+		if r.Zone, err = expr.Location(d.TimeZone); err != nil {
+			return err
+		}
+	}
+	if d.DateFormat != "" {
+		if r.DateFormat, err = timefmt.Compile(d.DateFormat); err != nil {
+			return err
+		}
+	}
+	if d.TimestampFormat != "" {
+		r.TimestampFormat, err = timefmt.Compile(d.TimestampFormat)
+	}
+	return err
+}
+
+// detectCellOptions completes the dialect of an opened file.
+func (f *File) detectCellOptions(o *Options, table *schema.Table) {
+	// Not in Apply, whose result must keep the digests of stored deliveries.
+	f.Dialect.NoThousands = strings.EqualFold(o.Thousands, "none")
+	if f.Dialect.Format == "" && f.Dialect.Quote != "" && o.QuotedNull == "" {
+		isTyped := func(c schema.Column) bool { return !c.Type.IsText() }
+		f.detectQuotedNull(table == nil || table.Inferred || slices.ContainsFunc(table.Columns, isTyped))
+	}
+}
+
+// detectQuotedNull decides from the first records whether quotes distinguish text from NULL. R writes NA for NULL and
+// "NA" for sodium, but a program that quotes every cell can only write "NA".
+func (f *File) detectQuotedNull(mayHaveNumbers bool) {
+	const sampleBytes = 64 << 10
+	d, sample := &f.Dialect, f.head[:min(len(f.head), sampleBytes)]
+	if !bytes.Contains(sample, []byte(d.Quote)) {
+		return
+	}
+
+	q := quoting{null: d.Null}
+	var ch csvscan.Chunk
+	scanner := csvscan.New(headReader(sample, f.whole && len(sample) == len(f.head)), f.csvDialect(),
+		f.Limits.LineBytes)
+	for skip := f.HasHeader; scanner.Next(&ch) == nil; {
+		for i := range ch.Records {
+			if rec := &ch.Records[i]; !skip && rec.Fault == csvscan.NoFault && int(rec.Fields) == f.Width {
+				q.observe(&ch, rec)
+			}
+			skip = false
+		}
+	}
+
+	allQuoted := !q.bareValue && !q.bareWord && !q.bareEmpty
+	var why string
+	switch line := q.quotedWord + f.BaseLine; {
+	case allQuoted && mayHaveNumbers && q.quotedNumber > 0:
+		d.QuotedNull, why = quotedNullAll, "every cell is quoted, even numbers"
+	case d.Null != nil && !q.bareWord && !q.bareValue:
+		d.QuotedNull, why = quotedNullWords, "every value is quoted"
+	case q.quotedWord > 0 && !q.bareWord:
+		f.Warnings = append(f.Warnings, fmt.Sprintf(
+			"line %d has a NULL word in quotes: in text columns it stays text unless quoted_null=words is given", line))
+	}
+	if why != "" {
+		f.Evidence = append(f.Evidence, Evidence{
+			What:       "quoted_null",
+			Value:      d.QuotedNull,
+			Confidence: 0.9,
+			Line:       f.BaseLine + cmp.Or(q.quotedNumber, q.quotedWord),
+			Why:        why,
+		})
+	}
+}
+
+// quoting records which kinds of cells a file writes with and without quotes.
+type quoting struct {
+	null                           []string
+	bareEmpty, bareWord, bareValue bool
+	quotedWord, quotedNumber       int64 // first lines
+}
+
+func (q *quoting) observe(ch *csvscan.Chunk, rec *csvscan.Record) {
+	for _, field := range ch.Row(rec) {
+		cell := ch.Bytes(field)
+		switch isWord := slices.Contains(q.null, string(cell)); {
+		case len(cell) == 0:
+			q.bareEmpty = q.bareEmpty || !field.Quoted()
+		case !field.Quoted():
+			q.bareWord = q.bareWord || isWord
+			q.bareValue = q.bareValue || !isWord
+		case isWord:
+			q.quotedWord = cmp.Or(q.quotedWord, rec.Line)
+		case q.quotedNumber == 0 && len(bytes.Trim(cell, "0123456789.,-")) == 0 && cell[len(cell)-1] >= '0':
+			q.quotedNumber = rec.Line
+		}
+	}
+}

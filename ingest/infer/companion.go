@@ -1,0 +1,97 @@
+package infer
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Companion columns (see convert.Companion) are recognized by name and type alone. The catalog needs no new field, and
+// a declared table opts in by declaring one.
+
+// isCompanion reports whether a column has the name and type of another column's companion.
+func isCompanion(table *schema.Table, c schema.Column) bool {
+	for _, role := range []convert.Role{convert.ComparatorRole, convert.TextRole} {
+		if base, ok := strings.CutSuffix(c.Name, string(role)); ok && c.Type == schema.TypeVarchar {
+			return table.Column(base) >= 0
+		}
+	}
+	return false
+}
+
+func hasField(file *dialect.File, name string) bool {
+	return slices.ContainsFunc(file.Names, func(field string) bool { return strings.EqualFold(field, name) })
+}
+
+// matchWithoutCompanions is match for a table whose companions the file need not supply.
+func (t *Target) matchWithoutCompanions(file *dialect.File) (extra []int, err error) {
+	table, visible := t.Table, *t.Table
+	visible.Columns = slices.DeleteFunc(slices.Clone(table.Columns), func(c schema.Column) bool {
+		return isCompanion(table, c) && !hasField(file, c.Name)
+	})
+	suppliesAll := !file.Named() && !file.Corrections && file.Width == len(table.Columns)
+	if len(visible.Columns) == len(table.Columns) || suppliesAll {
+		return t.match(file)
+	}
+
+	t.Table = &visible
+	extra, err = t.match(file)
+	fields := slices.Repeat([]int{-1}, len(table.Columns))
+	for i, field := range t.Fields {
+		fields[table.ColumnByID(visible.Columns[i].ID)] = field
+	}
+	t.Table, t.Fields = table, fields
+	return extra, err
+}
+
+// availability returns a function that tells whether the load can fill a companion column.
+func (t *Target) availability(def *schema.Table) func(base string, role convert.Role) convert.Availability {
+	existing := map[string]int{}
+	for i, c := range def.Columns {
+		if strings.Contains(c.Name, "__") {
+			existing[strings.ToLower(c.Name)] = i
+		}
+	}
+	canAdd := def.Evolve().Columns == schema.ColumnsAdd && 3*len(def.Columns) <= schema.MaxColumns
+
+	return func(base string, role convert.Role) convert.Availability {
+		name := base + string(role)
+		switch i, exists := existing[strings.ToLower(name)]; {
+		case exists && t.Fields[i] < 0 && def.Columns[i].Type == schema.TypeVarchar:
+			return convert.Present
+		case !exists && canAdd && len(name) <= schema.MaxNameBytes:
+			return convert.Addable
+		}
+		return convert.Unavailable
+	}
+}
+
+// addCompanions appends the companions that the forms need and the table lacks.
+func (t *Target) addCompanions(def *schema.Table) {
+	for _, k := range companions(def, t.Forms) {
+		if k.Column < 0 {
+			t.addColumn(def, def.Columns[k.Base].Name+string(k.Role), -1)
+			t.Forms = append(t.Forms, convert.Form{})
+		}
+	}
+}
+
+// companions lists the companions that the forms need. Column is -1 for one that the table lacks.
+func companions(table *schema.Table, forms []convert.Form) (list []convert.Companion) {
+	add := func(base int, role convert.Role) {
+		column := table.Column(table.Columns[base].Name + string(role))
+		list = append(list, convert.Companion{Column: column, Base: base, Role: role})
+	}
+	for i, form := range forms {
+		if form.Comparator {
+			add(i, convert.ComparatorRole)
+		}
+		if form.KeepText {
+			add(i, convert.TextRole)
+		}
+	}
+	return list
+}

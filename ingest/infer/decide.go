@@ -1,0 +1,126 @@
+package infer
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Prior is what a source's previous delivery showed about a column.
+type Prior struct {
+	Form   convert.Form
+	Signed bool // it had negative values
+}
+
+// History describes the values of a table that are live or that a revert could restore.
+type History interface {
+	// Empty reports whether the table has no such values.
+	Empty() bool
+	// WholeDigits returns the maximum number of integer digits in a numeric column. It may be expensive.
+	WholeDigits(column int) int
+	// Priors returns what the source's previous delivery showed, by column name.
+	Priors() map[string]Prior
+}
+
+// typing assigns types and forms to the columns of a definition whose fields are matched.
+type typing struct {
+	def       *schema.Table
+	existing  int     // the columns from here on are new
+	history   History // nil for a new table
+	evidence  *Evidence
+	textTypes bool
+}
+
+// targets describes the destination of each field.
+func (y *typing) targets(t *Target) []convert.Target {
+	targets := y.evidence.targets(schema.TypeVarchar) // ignored fields get no notes, but still vote
+	availability := t.availability(y.def)
+	var priors map[string]Prior
+	if y.history != nil {
+		priors = y.history.Priors()
+	}
+
+	for i, field := range t.Fields {
+		if field < 0 {
+			continue
+		}
+		c := y.def.Columns[i]
+		targets[field] = convert.Target{
+			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed,
+			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
+		}
+		if i < y.existing && !y.retypable(c) {
+			targets[field].Type, targets[field].Declared = c.Type, !y.def.Inferred
+		}
+	}
+	return targets
+}
+
+func (y *typing) widenable(c schema.Column) bool {
+	partitions := slices.ContainsFunc(y.def.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID })
+	return y.def.Evolve().Widen == schema.WidenYes && c.Type != schema.TypeVarchar && !partitions
+}
+
+// retypable reports whether a column's type was inferred from rows that no longer exist.
+func (y *typing) retypable(c schema.Column) bool {
+	return y.def.Inferred && y.widenable(c) && y.history.Empty()
+}
+
+func (y *typing) apply(t *Target) error {
+	file := y.evidence.file
+	if _, err := file.FieldFormats(); err != nil && !file.Corrections {
+		return err
+	}
+
+	targets := y.targets(t)
+	decisions := y.evidence.inference.Decide(targets, file.BaseLine)
+	t.Streamable = !y.evidence.headOnly || y.evidence.inference.ProvesDefaults(targets, decisions)
+	t.Forms = make([]convert.Form, len(t.Fields))
+	t.evidence = make([][]dialect.Evidence, len(t.Fields))
+
+	for i, field := range t.Fields {
+		column := &y.def.Columns[i]
+		if field < 0 || y.textTypes && column.Type == schema.TypeVarchar {
+			continue
+		}
+		d := &decisions[field]
+		if i >= y.existing {
+			y.evidence.applySchema(field, d)
+			column.Type = d.Type
+		} else {
+			y.widen(t, i, d)
+		}
+
+		var warnings []string
+		t.Forms[i] = d.Form
+		t.evidence[i], warnings = Explain(column.Name, d)
+		t.Warnings = append(t.Warnings, warnings...)
+	}
+	t.addCompanions(y.def)
+	return nil
+}
+
+// Explain renders the notes of a decision as evidence, and the important ones as warnings too.
+func Explain(column string, d *convert.Decision) (evidence []dialect.Evidence, warnings []string) {
+	for _, n := range d.Notes {
+		e := dialect.Evidence{
+			What:       n.What,
+			Value:      n.Value,
+			Confidence: 1,
+			Line:       n.Line,
+			Why:        fmt.Sprintf("column %q %s", column, n.Why),
+		}
+		if n.Assumed {
+			e.Confidence = 0.8
+		}
+
+		evidence = append(evidence, e)
+		if n.Warn {
+			warnings = append(warnings, e.Why)
+		}
+	}
+	return evidence, warnings
+}

@@ -1,0 +1,148 @@
+package ingest_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/ingest"
+)
+
+// typeParameters applies upload parameters written as a=1&b=2, without URL escapes.
+func typeParameters(t *testing.T, query string) func(*ingest.Request) {
+	values := map[string]string{"max_rejects": "100%"}
+	for pair := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		values[name] = value
+	}
+	options, err := ingest.ParseOptions(func(name string) string { return values[name] })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return func(q *ingest.Request) { q.Options = options }
+}
+
+// Each case loads its files as consecutive months of one source.
+var typeCases = []struct {
+	name, declared, parameters string
+	files                      []string
+	row                        string // that the table must have in the end
+	says                       string // in the last receipt
+	rejected                   int64
+}{
+	{
+		name: "the previous month decides", files: []string{
+			"d;v\n17/01/2025;4,5\n", "d;v\n;7\n", "d;v\n03/02/2025;4,125\n",
+		}, row: "2025-02-03|4.125", says: "previous delivery",
+	},
+	{
+		name: "the source changes its export", files: []string{
+			"a;b\n17/01/2025;18/01/2025\n", "a;b\n02/17/2025;02/03/2025\n",
+		}, row: "2025-02-17|2025-02-03", says: `column "a" proves`,
+	},
+	{
+		name: "an abandoned comma is forgotten", files: []string{"k;v\na;4,5\n", "k;v\nb;4.5\n", "k;v\nc;4.125\n"},
+		row: "c|4.125",
+	},
+	{name: "the source mixes conventions", files: []string{"a;b\n1.5;2,5\n", "a;b\n1.025;3,5\n"}, row: "1.025|3.5"},
+	{
+		name: "limits appear later", files: []string{"k,v\na,4\n", "k,v\nb,<0.5\nc,pending\nd,1\n"},
+		row: "b|0.5|<|NULL", says: `1 × "pending"`,
+	},
+	{
+		name: "companions without a header", parameters: "header=0", files: []string{"a,4\nb,5\nc,>9\n", "d,≤2\n"},
+		row: "d|2|<=",
+	},
+	{
+		name: "an export with its companions", files: []string{"k,v\na,4\nb,5\nc,>9\n", "k,v,v__comparator\nd,2,<\n"},
+		row: "d|2|<",
+	},
+	{
+		name: "codes appear later", files: []string{"k,zip\na,80331\n", "k,zip\nb,04109\nc,+43\nd,0\n"}, row: "d|0",
+		says: "leading zero", rejected: 2,
+	},
+	{name: "a plus in a signed column", files: []string{"k,be\na,-3\n", "k,be\nb,+2\n"}, row: "b|2"},
+	{
+		name: "truncated identifiers", files: []string{"k,id\na,310422000017\n", "k,id\nb,3.10422E+11\nc,5\n"},
+		row: "c|5", says: "spreadsheet", rejected: 1,
+	},
+	{
+		name: "declared table", declared: "d DATE, v DECIMAL(9,2), n BIGINT",
+		files: []string{"d;v;n\n17.01.2025;4,5;1.234\n"}, row: "2025-01-17|4.50|1234", says: "(line 2)",
+	},
+	{
+		name: "declared table, proof beyond the head", declared: "k VARCHAR, v DECIMAL(9,3)",
+		files: []string{"k;v\n" + strings.Repeat(longKey+";1.250\n", 12_000) + "z;4,5\n"}, row: longKey + "|1250.000",
+		says: "line 12002",
+	},
+	{
+		name: "declared table without a companion", declared: "k VARCHAR, v DOUBLE",
+		files: []string{"k,v\na,<1\nb,2\n"}, row: "b|2", says: "__comparator", rejected: 1,
+	},
+	{
+		name: "declared companion", declared: "v DOUBLE, v__comparator VARCHAR, k VARCHAR",
+		files: []string{"k,v\na,<1\n"}, row: "1|<|a",
+	},
+	{
+		name: "time zone", parameters: "tz=Europe/Vienna",
+		files: []string{"a,b\n2025-07-01 00:30:00,2025-07-01 00:30:00Z\n2025-03-30 02:30:00,\n"},
+		row:   "2025-06-30T22:30:00Z|2025-07-01T00:30:00Z", says: "skips", rejected: 1,
+	},
+	{
+		name: "formats per column", parameters: "date_formats=a:%d/%m/%y|b:%m/%d/%Y %H:%i",
+		files: []string{"a,b,c\n01/02/99,01/02/2025 10:30,2025-01-05\n"},
+		row:   "1999-02-01|2025-01-02T10:30:00Z|2025-01-05", says: "two-digit",
+	},
+	{
+		name: "formats per key", parameters: "date_formats=a:%Y%m%d",
+		files: []string{`{"a":"20250102","b":1.234,"c":"4,5","d":1e3}`}, row: "2025-01-02|1.234|4.5|1000",
+	},
+	{
+		name: "month names", parameters: "date_format=%d %M %Y", files: []string{"k,d\na,3 March 2025\n"},
+		row: "a|2025-03-03",
+	},
+	{
+		name: "everything quoted", parameters: "null=NA",
+		files: []string{`"a","b","c"` + "\n" + `"1","x","y"` + "\n" + `"NA","NA",""`}, row: "NULL|NULL|NULL",
+	},
+	{name: "sodium in quotes", parameters: "null=NA", files: []string{"test,v\n\"NA\",140\n\"K\",NA\n"}, row: "NA|140"},
+	{name: "spreadsheet marks", files: []string{"id,n\n=\"00123\",1\n"}, row: "00123|1", says: "spreadsheet marks"},
+	{name: "text keeps the marks", parameters: "types=text", files: []string{"id,n\n'007,1\n"}, row: "'007|1"},
+}
+
+var longKey = strings.Repeat("k", 100)
+
+func TestTypesAndConventions(t *testing.T) {
+	for _, c := range typeCases {
+		t.Run(c.name, func(t *testing.T) {
+			r := newRig(t, 0)
+			if c.declared != "" {
+				r.create("t", strings.Split(c.declared, ", "), nil, nil)
+			}
+
+			var receipt *ingest.Receipt
+			for i, file := range c.files {
+				receipt = r.mustLoad("t", file, typeParameters(t, c.parameters),
+					slot("H1", fmt.Sprintf("2025-%02d", i+1)))
+			}
+
+			rows := r.rows("t")
+			if !slices.ContainsFunc(rows, func(row []string) bool { return strings.Join(row, "|") == c.row }) {
+				t.Errorf("rows %q lack %s", rows[:min(len(rows), 5)], c.row)
+			}
+			if said := fmt.Sprint(receipt.Warnings, receipt.Problems); receipt.Rejected != c.rejected ||
+				!strings.Contains(said, c.says) {
+				t.Errorf("%d rejected, and the receipt says %s", receipt.Rejected, said)
+			}
+		})
+	}
+}
+
+func TestOtherSourcesProveNothing(t *testing.T) {
+	r := newRig(t, 0)
+	r.mustLoad("t", "k,d\na,17/01/2025\n", slot("H1", "2025-01"))
+	if receipt := r.mustLoad("t", "k,d\nb,03/02/2025\nc,\n", slot("H2", "2025-02"), lenient); receipt.Rejected != 1 {
+		t.Errorf("an ambiguous date was read by another source's convention: %q", receipt.Warnings)
+	}
+}

@@ -132,12 +132,12 @@ func (a *aggregation) combine() error {
 	groups, bytes := 0, int64(0)
 	for _, s := range a.sinks {
 		groups += s.table.numGroups()
-		bytes += s.table.bytes()
+		bytes += s.table.memBytes()
 	}
 
 	for _, s := range []*logTables{a.logs.hashed, a.logs.dense} {
 		if s != nil {
-			bytes += s.bytes()
+			bytes += s.memBytes()
 		}
 	}
 
@@ -163,10 +163,10 @@ func (a *aggregation) finalizesInParallel(groups int) bool {
 
 func (a *aggregation) spillAll() error {
 	for _, s := range a.sinks {
-		if err := s.spill(); err != nil {
+		if err := s.flushAndSpill(); err != nil {
 			return err
 		}
-		s.log, s.denseLog = nil, nil
+		s.log, s.dense = nil, nil
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// denseLog is a rowLog for keys in a groupkey.DenseRange. The key's offset replaces the hash, and the key takes no
+// dense is a rowLog for keys in a groupkey.DenseRange. The key's offset replaces the hash, and the key takes no
 // other space. All keys in the range, from all workers, end up in its tables and no other keys do, so its groups are
 // disjoint from the hashed ones.
 type denseLog struct {
@@ -56,6 +56,6 @@ func (l *denseLog) addInRange(b *batch.Batch) (rest *batch.Batch, err error) {
 	return &batch.Batch{Cols: b.Cols, Len: b.Len, Sel: l.outside}, nil
 }
 
-func (l *denseLog) bytes() int64 {
-	return l.rowLog.bytes() + int64(4*(cap(l.offsets)+cap(l.inside)+cap(l.outside)))
+func (l *denseLog) memBytes() int64 {
+	return l.rowLog.memBytes() + int64(4*(cap(l.offsets)+cap(l.inside)+cap(l.outside)))
 }

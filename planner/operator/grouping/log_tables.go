@@ -45,8 +45,8 @@ func (s *logTables) newTable(p int) (*aggTable, error) {
 	return t, t.reset()
 }
 
-// spill spills the tables of all partitions.
-func (s *logTables) spill(scratch *logScratch) error {
+// spillTables spills the tables of all partitions.
+func (s *logTables) spillTables(scratch *logScratch) error {
 	for p := range s.parts {
 		if err := s.spillPart(&s.parts[p], scratch); err != nil {
 			return err
@@ -64,14 +64,14 @@ func (s *logTables) spillPart(part *sharedPart, scratch *logScratch) error {
 	wayHashLogSpilled.HitIf(s.layout.Dense == nil)
 	wayDenseLogSpilled.HitIf(s.layout.Dense != nil)
 	part.table.frameBuf = &scratch.frame
-	return part.table.spill()
+	return part.table.spillGroups()
 }
 
-func (s *logTables) bytes() int64 {
+func (s *logTables) memBytes() int64 {
 	n := int64(0)
 	for p := range s.parts {
 		if t := s.parts[p].table; t != nil {
-			n += t.bytes()
+			n += t.memBytes()
 		}
 	}
 	return n
@@ -97,6 +97,6 @@ type logScratch struct {
 	unpacker groupkey.RowUnpacker
 }
 
-func (h *logScratch) bytes() int64 {
+func (h *logScratch) memBytes() int64 {
 	return int64(4*cap(h.gids)) + h.frame.Bytes() + h.unpacker.Bytes()
 }

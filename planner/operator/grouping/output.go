@@ -19,7 +19,7 @@ type groupOutput struct {
 	spare    groupkey.Spare // the previous partition's key storage, for reuse
 }
 
-func (o *groupOutput) start(a *aggNode, t *aggTable) (err error) {
+func (o *groupOutput) startTable(a *aggNode, t *aggTable) (err error) {
 	o.table, o.pos = t, 0
 	o.selected, o.all, err = o.pruner.prune(a, t)
 	return err
@@ -58,7 +58,7 @@ func (o *groupOutput) nextGroups(limit int) []int32 {
 	return o.ids
 }
 
-func (o *groupOutput) next(a *aggNode) (*batch.Batch, error) {
+func (o *groupOutput) nextBatch(a *aggNode) (*batch.Batch, error) {
 	if o.table == nil {
 		return nil, nil
 	}
@@ -68,7 +68,7 @@ func (o *groupOutput) next(a *aggNode) (*batch.Batch, error) {
 		return nil, nil
 	}
 
-	cols, err := o.table.columns(ids, a.node.Mode == fragment.Partial, a.demand)
+	cols, err := o.table.outputColumns(ids, a.node.Mode == fragment.Partial, a.demand)
 	if err != nil {
 		return nil, err
 	}

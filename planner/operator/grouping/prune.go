@@ -82,7 +82,7 @@ func (p *groupPruner) evaluate(a *aggNode, t *aggTable, at, n int) error {
 	}
 
 	if l.top != nil {
-		p.rank(l.top, p.cols[l.top.column], sel, len(p.ids)-begin)
+		p.rankGroups(l.top, p.cols[l.top.column], sel, len(p.ids)-begin)
 	}
 	return nil
 }
@@ -130,8 +130,8 @@ func cannotFail(name string, args []schema.Type) bool {
 	return false
 }
 
-// rank records the ranks of the selected groups and raises the shared bound.
-func (p *groupPruner) rank(top *topGroups, v *batch.Vector, sel []int32, n int) {
+// rankGroups records the ranks of the selected groups and raises the shared bound.
+func (p *groupPruner) rankGroups(top *topGroups, v *batch.Vector, sel []int32, n int) {
 	bound := top.bound.Load()
 	for k := range n {
 		row := k

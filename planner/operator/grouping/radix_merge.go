@@ -56,7 +56,7 @@ func newRadixMerge(a *aggNode, sinks []*sink, logs *logTargets) (*radixMerge, er
 	return r, nil
 }
 
-func (r *radixMerge) count() int { return 1<<r.bits + r.denseParts }
+func (r *radixMerge) numPartitions() int { return 1<<r.bits + r.denseParts }
 
 // mergePartition returns the table of partition p, or nil if it is known to be empty.
 func (r *radixMerge) mergePartition(p int, output *groupOutput) (*aggTable, error) {

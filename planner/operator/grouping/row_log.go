@@ -151,8 +151,8 @@ func (l *rowLog) flushAll() error {
 	return nil
 }
 
-func (l *rowLog) bytes() int64 {
-	n := l.packer.Bytes() + l.scratch.bytes() + 8*l.capWords
+func (l *rowLog) memBytes() int64 {
+	n := l.packer.Bytes() + l.scratch.memBytes() + 8*l.capWords
 	for p := range l.parts {
 		n += l.parts[p].texts.Bytes()
 	}
@@ -204,7 +204,7 @@ func (l *rowLog) flush(p int) error {
 	if err != nil || fits {
 		return err
 	}
-	return l.tables.spill(&l.scratch)
+	return l.tables.spillTables(&l.scratch)
 }
 
 func (l *rowLog) flushShared(p int) (fits bool, err error) {
@@ -230,7 +230,7 @@ func (l *rowLog) flushShared(p int) (fits bool, err error) {
 
 	l.newGroups += part.table.numGroups() - known
 	l.recycle(chunks)
-	return part.table.fits(), nil
+	return part.table.tryReserve(), nil
 }
 
 // flushInto aggregates the rows of partition p into t and removes them from the log. Different partitions may be

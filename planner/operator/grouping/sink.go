@@ -10,10 +10,10 @@ import (
 // sink receives the rows of one input worker. It aggregates them directly into its table until there are many groups,
 // and logs them from then on.
 type sink struct {
-	table    *aggTable
-	shared   *logTargets
-	log      *rowLog   // set once there are many groups
-	denseLog *denseLog // set once there are many groups with dense numeric keys
+	table  *aggTable
+	shared *logTargets
+	log    *rowLog   // set once there are many groups
+	dense  *denseLog // set once there are many groups with dense numeric keys
 }
 
 // logTargets holds the tables that the logs of all sinks flush into. Each is created by the first sink that needs it.
@@ -29,10 +29,10 @@ func (s *sink) consume(b *batch.Batch) error {
 
 	t := s.table
 	weighted := t.weights(b) != nil // pre-aggregated rows are never logged
-	wayLogWithWeights.HitIf(weighted && (s.log != nil || s.denseLog != nil))
-	if s.denseLog != nil && !weighted {
+	wayLogWithWeights.HitIf(weighted && (s.log != nil || s.dense != nil))
+	if s.dense != nil && !weighted {
 		var err error
-		if b, err = s.denseLog.addInRange(b); b == nil || err != nil {
+		if b, err = s.dense.addInRange(b); b == nil || err != nil {
 			return err
 		}
 	}
@@ -57,8 +57,8 @@ func (s *sink) rowLogs() (out []*rowLog) {
 	if s.log != nil {
 		out = append(out, s.log)
 	}
-	if s.denseLog != nil {
-		out = append(out, s.denseLog.rowLog)
+	if s.dense != nil {
+		out = append(out, s.dense.rowLog)
 	}
 	return out
 }
@@ -75,11 +75,11 @@ func (s *sink) logFor(tables *logTables) *rowLog {
 
 // reserveOrSpill grows the reservation to the table's size, and spills if that fails or force is set.
 func (s *sink) reserveOrSpill(force bool) error {
-	empty := s.table.groups == 0 && s.log == nil && s.denseLog == nil
+	empty := s.table.groups == 0 && s.log == nil && s.dense == nil
 	if !force && s.table.tryFit() || empty {
 		return nil
 	}
-	return s.spill()
+	return s.flushAndSpill()
 }
 
 // startLog switches the sink to logging rows, by dense offset if possible and otherwise by hash. The first worker to
@@ -94,9 +94,9 @@ func (s *sink) startLog(b *batch.Batch) {
 			s.shared.dense = a.newLogTables(f, nil, 0)
 		}
 	}
-	if s.shared.dense != nil && s.denseLog == nil {
+	if s.shared.dense != nil && s.dense == nil {
 		wayDenseLogLate.Hit()
-		s.denseLog = &denseLog{rowLog: newRowLog(s.shared.dense), keyRange: s.shared.dense.layout.Dense}
+		s.dense = &denseLog{rowLog: newRowLog(s.shared.dense), keyRange: s.shared.dense.layout.Dense}
 		return
 	}
 
@@ -114,24 +114,24 @@ func (s *sink) startLog(b *batch.Batch) {
 func (s *sink) updateLogBytes() {
 	s.table.logBytes = 0
 	if s.log != nil {
-		s.table.logBytes += s.log.bytes()
+		s.table.logBytes += s.log.memBytes()
 	}
-	if s.denseLog != nil {
-		s.table.logBytes += s.denseLog.bytes()
+	if s.dense != nil {
+		s.table.logBytes += s.dense.memBytes()
 	}
 }
 
-// spill flushes the logs, and spills both the shared tables and the sink's own.
-func (s *sink) spill() error {
+// flushAndSpill flushes the logs, and spills both the shared tables and the sink's own.
+func (s *sink) flushAndSpill() error {
 	for _, l := range s.rowLogs() {
 		wayAggSpillLogs.Hit()
 		if err := l.flushAll(); err != nil {
 			return err
 		}
-		if err := l.tables.spill(&l.scratch); err != nil {
+		if err := l.tables.spillTables(&l.scratch); err != nil {
 			return err
 		}
 	}
 	s.updateLogBytes()
-	return s.table.spill()
+	return s.table.spillGroups()
 }

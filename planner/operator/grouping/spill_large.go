@@ -50,7 +50,7 @@ func isDivisible(st accum.State) bool {
 
 // requireAll reserves the table's memory. On failure the error names the largest aggregate.
 func (t *aggTable) requireAll() error {
-	need, run := t.bytes(), t.agg.rt
+	need, run := t.memBytes(), t.agg.rt
 	if t.mayLoad(need) {
 		return nil
 	}
@@ -79,7 +79,7 @@ type stateFile struct {
 
 func (t *aggTable) newStateFile(spec aggregate.Spec) (f *stateFile, err error) {
 	f = &stateFile{spec: spec, table: t}
-	if f.State, err = f.newState(); err != nil {
+	if f.State, err = f.emptyState(); err != nil {
 		return nil, err
 	}
 	t.agg.stats.SpilledFiles.Add(1)
@@ -87,7 +87,7 @@ func (t *aggTable) newStateFile(spec aggregate.Spec) (f *stateFile, err error) {
 	return f, err
 }
 
-func (f *stateFile) newState() (accum.State, error) {
+func (f *stateFile) emptyState() (accum.State, error) {
 	st, err := f.table.agg.newState(f.spec)
 	if err == nil {
 		st.Grow(f.table.numGroups())
@@ -113,10 +113,10 @@ func (f *stateFile) writePart(st accum.State, p, n int) error {
 	return f.Merge(&accum.Rows{Len: len(groups), Groups: groups}, operator.FinishAll(out))
 }
 
-// read merges the file into a state and offers it to consume after each frame. If consume returns true, the next frame
-// starts a fresh state. read returns the last state.
-func (f *stateFile) read(consume func(accum.State) (bool, error)) (accum.State, error) {
-	st, err := f.newState()
+// mergeFrames merges the file into a state and offers it to consume after each frame. If consume returns true, the next
+// frame starts a fresh state. read returns the last state.
+func (f *stateFile) mergeFrames(consume func(accum.State) (bool, error)) (accum.State, error) {
+	st, err := f.emptyState()
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +131,7 @@ func (f *stateFile) read(consume func(accum.State) (bool, error)) (accum.State, 
 		}
 		used, err := consume(st)
 		if used && err == nil {
-			st, err = f.newState()
+			st, err = f.emptyState()
 		}
 		return err
 	})
@@ -162,7 +162,7 @@ func (f *stateFile) finish(result *accum.State) (err error) {
 }
 
 func (f *stateFile) replay(visit func(accum.State)) error {
-	_, err := f.read(func(st accum.State) (bool, error) {
+	_, err := f.mergeFrames(func(st accum.State) (bool, error) {
 		visit(st)
 		return true, nil
 	})
@@ -217,7 +217,7 @@ func (f *stateFile) collapse(p, n int, emit func(accum.State) error) error {
 		return nil
 	}
 
-	last, err := f.read(func(st accum.State) (bool, error) {
+	last, err := f.mergeFrames(func(st accum.State) (bool, error) {
 		if f.table.mayLoad(st.Bytes()) || n >= maxValueParts {
 			return false, nil
 		}

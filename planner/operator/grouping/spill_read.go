@@ -88,13 +88,13 @@ func (c *spillCursor) loadTable() (*aggTable, error) {
 		t.release()
 		return a.finishLarge(file)
 	}
-	deeper, err := l.divide(t)
+	deeper, err := l.repartition(t)
 	c.nested = append(c.nested, deeper)
 	return t, err
 }
 
-// divide moves a full table and the rest of the partition into a nested spill.
-func (l *partitionLoad) divide(t *aggTable) (*aggSpill, error) {
+// repartition moves a full table and the rest of the partition into a nested spill.
+func (l *partitionLoad) repartition(t *aggTable) (*aggSpill, error) {
 	deeper, err := newAggSpill(t.agg.rt.Spill, t.agg.stats, l.from.level+1)
 	for err == nil && t.numGroups() > 0 {
 		if err = t.spillTo(deeper); err == nil {
@@ -106,7 +106,7 @@ func (l *partitionLoad) divide(t *aggTable) (*aggSpill, error) {
 
 // fill merges frames into a table until they end or the table is full.
 func (l *partitionLoad) fill(t *aggTable) (full bool, err error) {
-	for t.numGroups() == 0 || t.mayLoad(t.bytes()) || t.shrink() && t.mayLoad(t.bytes()) {
+	for t.numGroups() == 0 || t.mayLoad(t.memBytes()) || t.shrink() && t.mayLoad(t.memBytes()) {
 		if err := t.agg.rt.Err(); err != nil {
 			return false, err
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
-// spill moves the table into the aggregation's spill partitions and leaves it empty.
-func (t *aggTable) spill() error {
+// spillGroups moves the table into the aggregation's spill partitions and leaves it empty.
+func (t *aggTable) spillGroups() error {
 	s, err := t.agg.rootSpill()
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func (t *aggTable) spillTo(s *aggSpill) error {
 func stateParts(bytes int64) int { return min(1<<bits.Len64(uint64(bytes/(2*frameBytes))), 32) }
 
 func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
-	parts := stateParts(t.bytes() / int64(t.groups))
+	parts := stateParts(t.memBytes() / int64(t.groups))
 	for chunk := range slices.Chunk(groups, t.groupsPerBatch(len(groups), batch.MaxRows)) {
 		for part := range parts {
 			if err := t.agg.rt.Err(); err != nil {
@@ -70,7 +70,7 @@ func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
 // stateColumns returns the keys and part p of n of the states. An indivisible state goes entirely into part 0.
 func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, error) {
 	if n == 1 {
-		return t.columns(groups, true, nil)
+		return t.outputColumns(groups, true, nil)
 	}
 
 	wayAggSpillParts.Hit()

@@ -114,7 +114,7 @@ func (t *aggTable) absorb(o *aggTable, from []int32) error {
 	return nil
 }
 
-func (t *aggTable) bytes() int64 {
+func (t *aggTable) memBytes() int64 {
 	n := int64(0)
 	if t.keys != nil {
 		n = t.keys.Bytes()
@@ -127,8 +127,8 @@ func (t *aggTable) bytes() int64 {
 	return n + t.logBytes
 }
 
-// tryFit is fits, after shrinking the states if necessary.
-func (t *aggTable) tryFit() bool { return t.fits() || t.shrink() && t.fits() }
+// tryFit is tryReserve, after shrinking the states if necessary.
+func (t *aggTable) tryFit() bool { return t.tryReserve() || t.shrink() && t.tryReserve() }
 
 // shrink compacts the states and reports whether any of them supports it.
 func (t *aggTable) shrink() (supported bool) {
@@ -141,10 +141,10 @@ func (t *aggTable) shrink() (supported bool) {
 	return supported
 }
 
-// fits tries to grow the reservation to the table's size. A small ungrouped aggregate always fits: it must not fail
-// because the operators below it have exhausted the grant.
-func (t *aggTable) fits() bool {
-	want := (t.bytes() + operator.ReserveStep - 1) / operator.ReserveStep * operator.ReserveStep
+// tryReserve tries to grow the reservation to the table's size. A small ungrouped aggregate always fits: it must not
+// fail because the operators below it have exhausted the grant.
+func (t *aggTable) tryReserve() bool {
+	want := (t.memBytes() + operator.ReserveStep - 1) / operator.ReserveStep * operator.ReserveStep
 	if t.keys == nil && want <= operator.ReserveStep {
 		return true
 	}
@@ -165,9 +165,9 @@ func (t *aggTable) release() {
 	t.reserved = 0
 }
 
-// columns returns the keys of the listed groups and their results, or their states if partial is set. If no key is
-// used, all keys are NULL.
-func (t *aggTable) columns(groups []int32, partial bool, demand *Demand) ([]*batch.Vector, error) {
+// outputColumns returns the keys of the listed groups and their results, or their states if partial is set. If no key
+// is used, all keys are NULL.
+func (t *aggTable) outputColumns(groups []int32, partial bool, demand *Demand) ([]*batch.Vector, error) {
 	var out []*batch.Builder
 	var numbered *batch.Vector
 	if partial && t.keys != nil {
@@ -226,7 +226,7 @@ const frameBytes = 4 << 20
 
 // groupsPerBatch returns how many of n groups go into one batch: fewer than limit if their states are large.
 func (t *aggTable) groupsPerBatch(n, limit int) int {
-	groupBytes := t.bytes()/int64(max(t.groups, 1)) + 1
+	groupBytes := t.memBytes()/int64(max(t.groups, 1)) + 1
 	return max(1, min(n, limit, int(frameBytes/groupBytes)))
 }
 

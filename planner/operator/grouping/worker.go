@@ -52,7 +52,7 @@ func (p *aggregateOp) Next(ctx context.Context) (*batch.Batch, error) {
 		}
 
 		begin := time.Now()
-		b, err := p.out.next(a)
+		b, err := p.out.nextBatch(a)
 		if b != nil || err != nil {
 			a.stats.Nanos.Add(int64(time.Since(begin)))
 			if b != nil {
@@ -80,21 +80,21 @@ func (p *aggregateOp) advance(ctx context.Context) (bool, error) {
 		if t == nil || err != nil {
 			return false, err
 		}
-		return true, p.out.start(s.agg, t)
+		return true, p.out.startTable(s.agg, t)
 	case s.radix != nil:
 		part := int(s.nextPart.Add(1)) - 1
-		if part >= s.radix.count() {
+		if part >= s.radix.numPartitions() {
 			return false, nil
 		}
 		t, err := s.radix.mergePartition(part, &p.out)
 		if t == nil || err != nil {
 			return err == nil, err
 		}
-		return true, p.out.start(s.agg, t)
+		return true, p.out.startTable(s.agg, t)
 	}
 
 	if s.nextPart.Add(1) > 1 {
 		return false, nil
 	}
-	return true, p.out.start(s.agg, s.merged)
+	return true, p.out.startTable(s.agg, s.merged)
 }

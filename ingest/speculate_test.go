@@ -19,24 +19,24 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// surprises counts the loads whose forecast did not hold.
-type surprises struct {
+// refutations counts the speculative loads that were abandoned.
+type refutations struct {
 	slog.Handler
 	n int
 }
 
-func (s *surprises) Enabled(context.Context, slog.Level) bool { return true }
+func (s *refutations) Enabled(context.Context, slog.Level) bool { return true }
 
-func (s *surprises) Handle(_ context.Context, r slog.Record) error {
+func (s *refutations) Handle(_ context.Context, r slog.Record) error {
 	if strings.Contains(r.Message, "is converted after it was looked at") {
 		s.n++
 	}
 	return nil
 }
 
-func twoWays(t *testing.T) (one, two *rig, s *surprises) {
+func twoWays(t *testing.T) (one, two *rig, s *refutations) {
 	t.Helper()
-	s = &surprises{Handler: slog.DiscardHandler}
+	s = &refutations{Handler: slog.DiscardHandler}
 	one, two = newRig(t, 1<<20), newRig(t, 1<<20)
 	for r, debug := range map[*rig]ingest.Debug{one: {}, two: {TwoPasses: true}} {
 		var err error
@@ -51,7 +51,7 @@ func twoWays(t *testing.T) (one, two *rig, s *surprises) {
 	return one, two, s
 }
 
-// outcome is everything that a load says and leaves behind, but for ids, times and what follows from them.
+// outcome renders the receipt and rows of a load, without IDs and times.
 func outcome(r *rig, table string, rec *ingest.Receipt, err error) string {
 	if err != nil {
 		return "error: " + strings.ReplaceAll(err.Error(), r.dir, "")
@@ -75,7 +75,7 @@ func outcome(r *rig, table string, rec *ingest.Receipt, err error) string {
 	return r.table(table) + "\n" + string(b) + "\n" + fmt.Sprint(d.ColumnBytes) + "\n" + rejects
 }
 
-// same loads a text into a table in both ways and compares.
+// same loads a file with and without speculation and compares the outcomes.
 func same(t *testing.T, one, two *rig, table, text string, change ...func(*ingest.Request)) {
 	t.Helper()
 	a, aErr := one.load(table, text, change...)
@@ -88,8 +88,8 @@ func same(t *testing.T, one, two *rig, table, text string, change ...func(*inges
 	}
 }
 
-// TestForecastChangesNothing loads the polluted corpus with a conversion beside the look at its cells and without.
-func TestForecastChangesNothing(t *testing.T) {
+// The polluted corpus must load identically with and without speculation.
+func TestSpeculationChangesNothing(t *testing.T) {
 	one, two, s := twoWays(t)
 	for i, c := range dirt.Corpus() {
 		if i%[]int{2, 7}[b2i(testing.Short())] != 0 || c.Declared != "" {
@@ -97,10 +97,10 @@ func TestForecastChangesNothing(t *testing.T) {
 		}
 		same(t, one, two, fmt.Sprintf("t%d", i), string(c.Data), caseOptions(&c))
 	}
-	t.Logf("%d surprises", s.n)
+	t.Logf("%d refutations", s.n)
 }
 
-// cellKinds are what cells of a column may look like; a column begins as one or two and may go on as others.
+// cellKinds generate the kinds of cells between which a column can drift.
 var cellKinds = []func(r *rand.Rand) string{
 	func(*rand.Rand) string { return "" },
 	func(r *rand.Rand) string { return fmt.Sprint(r.IntN(100)) },
@@ -130,7 +130,7 @@ var cellKinds = []func(r *rand.Rand) string{
 	func(*rand.Rand) string { return "-0" },
 }
 
-// driftingText has columns whose cells change their looks at some row, or never; now and then a record is broken.
+// driftingText returns a file whose columns may change kind at some row, with occasional malformed records.
 func driftingText(r *rand.Rand, rows int) string {
 	width := 1 + r.IntN(6)
 	type column struct {
@@ -171,9 +171,8 @@ func driftingText(r *rand.Rand, rows int) string {
 	return b.String()
 }
 
-// TestForecastOfDriftingFiles does it with files that go on otherwise than they begin, within their heads and long
-// after, into new tables and into those that earlier files made, sorted or not.
-func TestForecastOfDriftingFiles(t *testing.T) {
+// Types may drift within the head or long after it, in new and existing tables, sorted or not.
+func TestSpeculationOfDriftingFiles(t *testing.T) {
 	n, long := 30, 60_000
 	if testing.Short() {
 		n, long = 3, 40_000
@@ -200,12 +199,12 @@ func TestForecastOfDriftingFiles(t *testing.T) {
 	}
 
 	if s.n < n/10 {
-		t.Errorf("%d surprises in %d loads: the files drift too little", s.n, 3*n)
+		t.Errorf("%d refutations in %d loads: the files drift too little", s.n, 3*n)
 	}
 	if s.n > 2*n {
-		t.Errorf("%d surprises in %d loads: hardly a forecast holds", s.n, 3*n)
+		t.Errorf("%d refutations in %d loads: hardly a forecast holds", s.n, 3*n)
 	}
-	t.Logf("%d surprises", s.n)
+	t.Logf("%d refutations", s.n)
 }
 
 func b2i(b bool) int {

@@ -2,6 +2,7 @@ package ingest_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -144,5 +145,31 @@ func TestOtherSourcesProveNothing(t *testing.T) {
 	r.mustLoad("t", "k,d\na,17/01/2025\n", slot("H1", "2025-01"))
 	if receipt := r.mustLoad("t", "k,d\nb,03/02/2025\nc,\n", slot("H2", "2025-02"), lenient); receipt.Rejected != 1 {
 		t.Errorf("an ambiguous date was read by another source's convention: %q", receipt.Warnings)
+	}
+}
+
+func TestDistributedOddCellsAndConventions(t *testing.T) {
+	r := rand.New(rand.NewPCG(7, 1))
+	var b strings.Builder
+	b.WriteString("taken;born;crp;count\n")
+	for i := range 12_000 {
+		crp, day := fmt.Sprintf("%d,%d", r.IntN(90), r.IntN(10)), 1+r.IntN(12)
+		if r.IntN(20) == 0 {
+			crp = []string{"<0,5", "pending", "clotted", "NA"}[r.IntN(4)]
+		}
+		if i == 11_000 {
+			day = 25
+		}
+		fmt.Fprintf(&b, "%02d/03/2025 10:%02d;%d0304;%s;%d.%03d\n", day, i%60, 1930+i%70, crp, 1+i%9, i%1000)
+	}
+
+	options := typeParameters(t, "tz=Europe/Vienna&date_formats=born:%Y%m%d")
+	alone, cluster := newRig(t, 0), newRig(t, 0)
+	cluster.distributing(newCrew(t, "b", "c"))
+	cluster.sameAs(alone, "t", cluster.mustLoad("t", b.String(), options), alone.mustLoad("t", b.String(), options))
+	const want = "taken TIMESTAMP, born DATE, crp DECIMAL(18,1), count BIGINT, crp__comparator VARCHAR, " +
+		"crp__text VARCHAR"
+	if got := cluster.table("t"); got != want {
+		t.Errorf("table %s", got)
 	}
 }

@@ -110,6 +110,9 @@ func (r *cellReader) int64Parser() func([]byte) (int64, Reason) {
 	case schema.Boolean:
 		return ParseBool
 	case schema.Date:
+		if !r.dates.hasPatterns() {
+			return r.dates.isoDays
+		}
 		return r.dates.days
 	case schema.Timestamp:
 		if r.isPlainTimestamp() {

@@ -5,12 +5,13 @@ import (
 	"slices"
 )
 
-// cellInfo is the classification of one cell. It depends only on the cell and the Rules.
+// cellInfo is the classification of one cell. It depends only on the cell and the Rules. Four fields are the most that
+// the compiler keeps in registers.
 type cellInfo struct {
-	classes      classSet // empty for a blank cell
-	whole, scale uint8
-	marker       uint8 // 1 + index in markers, or 0
-	date         dateReading
+	classes classSet // empty for a blank cell
+	digits  struct{ whole, scale uint8 }
+	marker  uint8 // 1 + index in markers, or 0
+	date    dateReading
 }
 
 // markers are the words that commonly replace a result. Receipts quote only these, never a file's own text, which may
@@ -56,6 +57,7 @@ type classifier struct {
 	rules    *Rules
 	declared dateParser
 	layout   int // index of the date layout that matched last
+	sawDate  bool
 }
 
 func (k *classifier) classify(cell []byte, quoted bool) cellInfo {
@@ -66,6 +68,12 @@ func (k *classifier) classify(cell []byte, quoted bool) cellInfo {
 	info, ok := k.knownDate(cell)
 	if ok {
 		return info
+	}
+	if k.sawDate { // no cell is both a date and a number, so try the likelier one first
+		if date, ok := dateIn(k.layout, cell); ok {
+			date.classes |= info.classes
+			return date
+		}
 	}
 	if number, ok := k.number(cell, k.rules.Typed && !quoted); ok {
 		return number
@@ -81,7 +89,8 @@ func (k *classifier) classify(cell []byte, quoted bool) cellInfo {
 // date in another layout.
 func (k *classifier) knownDate(cell []byte) (info cellInfo, ok bool) {
 	if k.declared.hasPatterns() {
-		switch m, why := k.declared.byPattern(cell); why {
+		var m moment
+		switch k.declared.byPattern(cell, &m) {
 		case OK:
 			return dateInfo(classDeclaredDate, m.hasTime), true
 		case NoSuchDate:
@@ -137,10 +146,10 @@ func (k *classifier) number(cell []byte, typed bool) (cellInfo, bool) {
 	}
 	info := cellInfo{classes: set}
 	if n.mantissa[0] != '0' || n.whole > 1 {
-		info.whole = uint8(min(n.whole, 255))
+		info.digits.whole = uint8(min(n.whole, 255))
 	}
 	if !n.ambiguous {
-		info.scale = uint8(min(n.scale, 255))
+		info.digits.scale = uint8(min(n.scale, 255))
 	}
 	return info, true
 }

@@ -71,34 +71,32 @@ func orderOf(p *timefmt.Pattern) dateOrder {
 	return eitherOrder
 }
 
-// localDate finds the layout of a cell, starting with the previous cell's. At most one layout matches.
+// localDate finds the layout of a cell. At most one matches.
 func (k *classifier) localDate(cell []byte) (cellInfo, bool) {
-	if len(cell) < 8 || len(cell) > 48 || !hasYear(cell) {
+	if len(cell) < 8 || !hasYear(cell) {
 		return cellInfo{}, false
 	}
-
-	for i := range dateLayouts {
-		layout := (k.layout + i) % len(dateLayouts)
-		for order, p := range &dateLayouts[layout] {
-			if p == nil {
-				continue
-			}
-			m, why := parseDateAndTime(p, cell)
-			if why == NoSuchDate {
-				continue
-			}
-			if why != OK {
-				break
-			}
-
-			k.layout = layout
-			info := dateInfo(classLocalDate, m.hasTime)
-			info.date = readingOf(layout, eitherOrder)
-			if m.day > 12 {
-				info.date = readingOf(layout, dateOrder(order))
-			}
+	for layout := range dateLayouts {
+		if info, ok := dateIn(layout, cell); ok {
+			k.layout, k.sawDate = layout, true
 			return info, true
 		}
+	}
+	return cellInfo{}, false
+}
+
+func dateIn(layout int, cell []byte) (cellInfo, bool) {
+	var m moment
+	for order, p := range &dateLayouts[layout] {
+		if p == nil || m.parseLocal(p, cell) != OK {
+			continue
+		}
+		info := dateInfo(classLocalDate, m.hasTime)
+		info.date = readingOf(layout, eitherOrder)
+		if m.day > 12 {
+			info.date = readingOf(layout, dateOrder(order))
+		}
+		return info, true
 	}
 	return cellInfo{}, false
 }

@@ -1,10 +1,6 @@
 package convert
 
-import (
-	"bytes"
-
-	"github.com/assaydb/assay/storage/timefmt"
-)
+import "github.com/assaydb/assay/storage/timefmt"
 
 // moment is a parsed date with an optional time of day and UTC offset.
 type moment struct {
@@ -21,28 +17,32 @@ type dateParser struct {
 
 func (p *dateParser) hasPatterns() bool { return p.date != nil || p.stamp != nil }
 
-func (p *dateParser) byPattern(cell []byte) (moment, Reason) {
+func (p *dateParser) byPattern(cell []byte, m *moment) Reason {
 	if p.stamp != nil {
-		if c, status := p.stamp.Parse(cell); status != timefmt.Mismatch {
-			return moment{wall: c.Wall(), offset: c.Offset, hasTime: true, hasOffset: c.HasOffset}, reasonOf(status)
+		var c timefmt.Clock
+		if rest, status := p.stamp.ParsePrefix(cell, &c); status != timefmt.Mismatch && len(rest) == 0 {
+			m.setClock(&c)
+			m.hasTime = true
+			return reasonOf(status)
 		}
 	}
 	if p.date != nil {
-		return parseDateAndTime(p.date, cell)
+		return m.parseLocal(p.date, cell)
 	}
-	return moment{}, NotTimestamp
+	return NotTimestamp
 }
 
-func (p *dateParser) parse(cell []byte) (moment, Reason) {
-	if m, why := p.byPattern(cell); why != NotTimestamp {
-		return m, why
+func (p *dateParser) parse(cell []byte, m *moment) Reason {
+	if why := p.byPattern(cell, m); why != NotTimestamp {
+		return why
 	}
-	return parseISO(cell)
+	return m.parseISO(cell)
 }
 
 // days reads a DATE. A time of day must be midnight.
 func (p *dateParser) days(cell []byte) (int64, Reason) {
-	switch m, why := p.parse(cell); {
+	var m moment
+	switch why := p.parse(cell, &m); {
 	case why == NotTimestamp:
 		return 0, NotDate
 	case why == OK && (m.wall%timefmt.MicrosPerDay != 0 || m.offset != 0):
@@ -52,10 +52,18 @@ func (p *dateParser) days(cell []byte) (int64, Reason) {
 	}
 }
 
+// isoDays is the fast path of days for a column without patterns.
+func (p *dateParser) isoDays(cell []byte) (int64, Reason) {
+	if len(cell) == dateBytes {
+		return isoDate(cell)
+	}
+	return p.days(cell)
+}
+
 // micros reads a TIMESTAMP. In an hour that the zone repeats, it picks the first occurrence.
 func (p *dateParser) micros(cell []byte) (int64, Reason) {
-	m, why := p.parse(cell)
-	if why != OK {
+	var m moment
+	if why := p.parse(cell, &m); why != OK {
 		return 0, why
 	}
 	if m.hasOffset || p.zone == nil {
@@ -72,39 +80,48 @@ func reasonOf(status timefmt.Status) Reason {
 	return [...]Reason{timefmt.OK: OK, timefmt.Mismatch: NotTimestamp, timefmt.OutOfRange: NoSuchDate}[status]
 }
 
-// parseDateAndTime reads a date by a pattern, followed by an optional time of day. The time needs no pattern because it
-// is unambiguous, and exports often omit zero seconds or midnight.
-func parseDateAndTime(p *timefmt.Pattern, cell []byte) (moment, Reason) {
-	c, rest, status := p.ParsePrefix(cell)
+func (m *moment) setClock(c *timefmt.Clock) {
+	timeOfDay := c.TimeOfDay()
+	m.wall = civilDays(c.Year, c.Month, c.Day)*timefmt.MicrosPerDay + timeOfDay
+	m.offset, m.hasOffset = c.Offset, c.HasOffset
+	m.day = uint8(c.Day)
+	m.hasTime = timeOfDay != 0
+}
+
+// parseLocal reads a date by a pattern, followed by an optional time of day. The time needs no pattern because it is
+// unambiguous, and exports often omit zero seconds or midnight.
+func (m *moment) parseLocal(p *timefmt.Pattern, cell []byte) Reason {
+	var c timefmt.Clock
+	rest, status := p.ParsePrefix(cell, &c)
 	if status == timefmt.Mismatch {
-		return moment{}, NotTimestamp
+		return NotTimestamp
 	}
 
-	m := moment{
-		wall:      c.Wall(),
-		offset:    c.Offset,
-		day:       uint8(c.Day),
-		hasTime:   c.TimeOfDay() != 0,
-		hasOffset: c.HasOffset,
-	}
+	m.setClock(&c)
 	if len(rest) > 0 {
 		if m.hasTime {
-			return m, NotTimestamp
+			return NotTimestamp
 		}
 		if why := m.addTime(rest); why != OK {
-			return m, why
+			return why
 		}
 	}
-	return m, reasonOf(status)
+	return reasonOf(status)
 }
 
 // addTime reads a separator and h:m[:s[.f]][ AM][zone].
 func (m *moment) addTime(b []byte) Reason {
-	if bytes.IndexByte([]byte(" T,:"), b[0]) < 0 {
+	if c := b[0]; c != ' ' && c != 'T' && c != ',' && c != ':' {
 		return NotTimestamp
 	}
 	for b = b[1:]; len(b) > 0 && b[0] == ' '; {
 		b = b[1:]
+	}
+
+	m.hasTime = true
+	if micros, n, why := isoTime(b); why == OK && n == len(b) {
+		m.wall += micros
+		return OK
 	}
 
 	hms, fields, b := cutClock(b)
@@ -133,7 +150,6 @@ func (m *moment) addTime(b []byte) Reason {
 		return NoSuchDate
 	}
 	m.wall += (hms[0]*3600 + hms[1]*60 + hms[2]) * microsPerSecond
-	m.hasTime = true
 	return m.setZone(b)
 }
 

@@ -180,7 +180,12 @@ func (d *decider) plainText() {
 // unreadable leaves a new column text. In an existing column, the cells become rejects.
 func (d *decider) unreadable(hint Hint, line int64) {
 	d.out.Hint = hint
-	if d.isNew() {
+	switch declared := cmp.Or(d.rules.formats(d.field)); {
+	case !d.isNew():
+	case declared != nil && (hint == LooksDate || hint == LooksShortYear):
+		d.warn("type", "VARCHAR", line, "(text, from line %d) does not match the declared %s and %s; date_formats= "+
+			"sets a format per column", line, declared, hint)
+	default:
 		d.warn("type", "VARCHAR", line, "(text, from line %d) %s", line, hint)
 	}
 }

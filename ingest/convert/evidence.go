@@ -61,7 +61,7 @@ func (o *Occurrence) add(other Occurrence) {
 	o.Count += other.Count
 }
 
-// Evidence summarizes the cells of one field. The counts of classes are exact. Under a Watch, the traits of plain
+// Evidence summarizes the cells of one field. The counts of classes are exact. The traits of plain
 // numbers and ISO dates are undercounted, so decisions may depend only on their presence.
 type Evidence struct {
 	Classes [classCount]Occurrence `json:"classes"`

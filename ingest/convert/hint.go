@@ -60,7 +60,7 @@ func hintOf(b []byte) Hint {
 		case TooFine:
 			return LooksFine
 		case NotTimestamp:
-			if _, why := parseISO(b[:min(len(b), 16)]); why == OK {
+			if _, why := ParseTimestamp(b[:min(len(b), 16)]); why == OK {
 				return LooksZoned
 			}
 		}

@@ -74,12 +74,17 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 		n.caches[field] = make([]cachedCell, cacheSize(len(n.evidence)))
 	}
 
+	usual := summarize(e, &n.rules, field)
+	skipUsual := e.has(classNumber) && !e.has(traitComma) && !k.declared.hasPatterns()
 	for _, row := range rows {
 		f := ch.Fields[row.first+uint32(field)]
 		switch cell := ch.Bytes(f); {
 		case len(cell) == 0 || n.rules.isNull(cell):
 			e.nulls++
-		case !e.Text:
+		case e.Text:
+		case skipUsual && usual.coversNumber(cell):
+			e.Classes[classNumber].Count++
+		default:
 			e.add(n.lookup(&k, n.caches[field], ch.Data, f), cell, ch.Records[row.record].Line)
 		}
 	}
@@ -103,7 +108,8 @@ func (n *Inference) lookup(k *classifier, cache []cachedCell, data []byte, f csv
 	}
 	c := &cache[mixKey(head, tail, size)&uint64(len(cache)-1)]
 	if c.head != head || c.tail != tail || c.size != size {
-		*c = cachedCell{head, tail, size, k.classify(cell, f.Quoted())}
+		c.head, c.tail, c.size = head, tail, size
+		c.info = k.classify(cell, f.Quoted())
 	}
 	return c.info
 }
@@ -119,9 +125,9 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 
 	switch set := info.classes; {
 	case set.has(classNumber):
-		e.Whole = max(e.Whole, int(info.whole))
-		if scale := &e.Scale[set>>traitComma&1]; int(info.scale) > *scale {
-			*scale = int(info.scale)
+		e.Whole = max(e.Whole, int(info.digits.whole))
+		if scale := &e.Scale[set>>traitComma&1]; int(info.digits.scale) > *scale {
+			*scale = int(info.digits.scale)
 			e.setExample(cell, line)
 		}
 	case set.has(classLocalDate):

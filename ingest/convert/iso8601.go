@@ -66,37 +66,36 @@ func isoDate(b []byte) (int64, Reason) {
 // ParseTimestamp parses YYYY-MM-DD[{T or space}HH:MM[:SS[.fraction]][zone]] as microseconds since 1970 UTC. A time
 // without a zone is UTC.
 func ParseTimestamp(b []byte) (int64, Reason) {
-	m, why := parseISO(b)
-	if why != OK {
+	var m moment
+	if why := m.parseISO(b); why != OK {
 		return 0, why
 	}
 	return inYears(m.wall - m.offset)
 }
 
-func parseISO(b []byte) (m moment, why Reason) {
+func (m *moment) parseISO(b []byte) Reason {
 	if len(b) < dateBytes {
-		return m, NotTimestamp
+		return NotTimestamp
 	}
 	days, why := isoDate(b)
-	m.wall = days * secondsPerDay * microsPerSecond
+	*m = moment{wall: days * secondsPerDay * microsPerSecond}
 	switch {
 	case why == NotDate:
-		return m, NotTimestamp
+		return NotTimestamp
 	case why != OK || len(b) == dateBytes:
-		return m, why
+		return why
 	case b[dateBytes] != ' ' && b[dateBytes]|0x20 != 't':
-		return m, NotTimestamp
+		return NotTimestamp
 	}
 
 	b = b[dateBytes+1:]
 	micros, n, why := isoTime(b)
 	if why != OK {
-		return m, why
+		return why
 	}
 	m.wall += micros
 	m.hasTime = true
-	why = m.setZone(b[n:])
-	return m, why
+	return m.setZone(b[n:])
 }
 
 // The first and last microsecond of the years 1 to 9999: an offset can carry a time out of them.

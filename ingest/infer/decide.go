@@ -3,6 +3,7 @@ package infer
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
@@ -117,10 +118,11 @@ func Explain(column string, d *convert.Decision) (evidence []dialect.Evidence, w
 			e.Confidence = 0.8
 		}
 
-		evidence = append(evidence, e)
 		if n.Warn {
 			warnings = append(warnings, e.Why)
 		}
+		e.Why = strings.TrimSuffix(e.Why, fmt.Sprintf(" (line %d)", n.Line)) // Evidence has a field for it
+		evidence = append(evidence, e)
 	}
 	return evidence, warnings
 }

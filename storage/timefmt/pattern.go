@@ -10,6 +10,7 @@ import (
 type Pattern struct {
 	text   string // as the user wrote it
 	format string
+	fixed  *fixedLayout // or nil
 }
 
 // spelledFields translates the notation of data dictionaries, as in DD.MM.YYYY HH:mm:ss. Other letters are literals.
@@ -27,11 +28,11 @@ func Compile(text string) (*Pattern, error) {
 
 	problem := formatProblem(format)
 	if problem == "" {
-		return &Pattern{text, format}, nil
+		return &Pattern{text, format, newFixedLayout(format)}, nil
 	}
 	for _, d := range dialects {
 		if format, err := d.Translate(text); err == nil && formatProblem(format) == "" {
-			return &Pattern{text, format}, nil
+			return &Pattern{text, format, newFixedLayout(format)}, nil
 		}
 	}
 	return nil, errs.New(errs.Invalid, "bad-pattern", "date or time pattern %q %s", text, problem).
@@ -70,16 +71,24 @@ func (p *Pattern) HasTime() bool { return HasTime(p.format) }
 func (p *Pattern) Format() string { return p.format }
 
 // Parse reads all of text in StrictMode. A date that does not exist is OutOfRange.
-func (p *Pattern) Parse(text []byte) (Clock, Status) {
-	c, rest, status := p.ParsePrefix(text)
+func (p *Pattern) Parse(text []byte) (c Clock, _ Status) {
+	rest, status := p.ParsePrefix(text, &c)
 	if len(rest) > 0 {
 		status = Mismatch
 	}
 	return c, status
 }
 
-// ParsePrefix is like Parse but returns any text that follows the match.
-func (p *Pattern) ParsePrefix(text []byte) (c Clock, rest []byte, status Status) {
+// ParsePrefix is like Parse but returns any text that follows the match. It fills c, which must be zero, in place
+// because loads call it for every cell.
+func (p *Pattern) ParsePrefix(text []byte, c *Clock) (rest []byte, status Status) {
+	if p.fixed != nil && p.fixed.read(text, c) {
+		if !c.Valid() {
+			status = OutOfRange
+		}
+		return text[p.fixed.size:], status
+	}
+
 	var d dateReader
 	d.init(text, StrictMode)
 	switch {
@@ -88,5 +97,6 @@ func (p *Pattern) ParsePrefix(text []byte) (c Clock, rest []byte, status Status)
 	case d.outOfRange || !d.resolve() || !d.c.Valid():
 		status = OutOfRange
 	}
-	return d.c, text[d.i:], status
+	*c = d.c
+	return text[d.i:], status
 }

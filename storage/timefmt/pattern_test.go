@@ -88,3 +88,18 @@ func TestPatterns(t *testing.T) {
 		}
 	}
 }
+
+func TestFixedLayoutMatchesReader(t *testing.T) {
+	r := rand.New(rand.NewPCG(5, 6))
+	for _, format := range []string{"%d.%m.%Y", "%m/%d/%Y %T", "%Y%m%d%H%i"} {
+		fast, slow := Pattern{format: format, fixed: newFixedLayout(format)}, Pattern{format: format}
+		for range 5000 {
+			text := AppendFormat(nil, format, r.Int64N(4e15), false)
+			text[r.IntN(len(text))] = "0139/.: x"[r.IntN(9)]
+			got, status := fast.Parse(text)
+			if want, wantStatus := slow.Parse(text); status != wantStatus || status == OK && got != want {
+				t.Fatalf("%q as %q: %v (%d), want %v (%d)", text, format, got, status, want, wantStatus)
+			}
+		}
+	}
+}

@@ -37,7 +37,7 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 		if err != nil {
 			return err
 		}
-		if sameRows(before, c.receipt()) {
+		if sameRows(before, c.receipt()) || c.restatesLayout(d, before) {
 			ld.options = d.Options
 			return nil
 		}
@@ -119,4 +119,16 @@ func (ld *load) confirmDuplicate(ctx context.Context, d *catalog.Delivery, table
 		return nil, err
 	}
 	return ld.loader.duplicateReceipt(ctx, d, table)
+}
+
+// restatesLayout reports whether the load differs from a delivery of the same bytes only by declaring the layout that
+// was detected then. The rows can still differ, because they also depend on the release and on the source's history.
+func (c *conversion) restatesLayout(d *catalog.Delivery, before *Receipt) bool {
+	o := c.ld.req.Options
+	for _, option := range []*string{&o.Header, &o.Delimiter, &o.Quote, &o.Escape, &o.Charset, &o.Skip} {
+		*option = ""
+	}
+	now := c.file.Dialect
+	now.QuotedNull = before.Dialect.QuotedNull // if declared, it is part of the digest
+	return o.Digest() == d.Options && reflect.DeepEqual(now, before.Dialect)
 }

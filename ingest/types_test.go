@@ -173,3 +173,26 @@ func TestDistributedOddCellsAndConventions(t *testing.T) {
 		t.Errorf("table %s", got)
 	}
 }
+
+func TestResendIsDuplicateAlthoughHistoryChanged(t *testing.T) {
+	const file = "k;v\na;1.250\n"
+	r := newRig(t, 0)
+	r.mustLoad("t", file, slot("H1", "2025-01"))
+	r.mustLoad("t", "k;v\nb;4,5\n", slot("H1", "2025-02"))
+	for _, parameters := range []string{"", "header=true&delimiter=;"} {
+		if !r.mustLoad("t", file, typeParameters(t, parameters), slot("H1", "2025-01")).Duplicate {
+			t.Errorf("not a duplicate with %q", parameters)
+		}
+	}
+}
+
+func TestFirstFileDoesNotNarrowDeclaredTypes(t *testing.T) {
+	const columns = "v DECIMAL(12,3), at TIMESTAMP, x DOUBLE"
+	r := newRig(t, 0)
+	r.create("t", strings.Split(columns, ", "), nil, nil)
+	r.policy("t", "refuse", "yes")
+	r.mustLoad("t", "v,at,x\n1.25,2025-01-02,3\n")
+	if got := r.table("t"); got != columns {
+		t.Errorf("table %s", got)
+	}
+}

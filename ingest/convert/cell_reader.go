@@ -74,7 +74,7 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 }
 
 func (r *cellReader) isCode(n *numeral) bool {
-	return n.zeroPadded() || n.plus && n.isInteger() && r.typ.IsInteger()
+	return n.zeroPadded() || n.plus && n.isInteger() && holdsIntegers(r.typ)
 }
 
 // guardCodes makes a number parser leave 01067 and +49 to retry, if the column rejects codes.
@@ -161,3 +161,5 @@ func intRange(k schema.Kind) (lo, hi int64) {
 	}
 	panic("BUG: convert: no range for integer kind")
 }
+
+func holdsIntegers(t schema.Type) bool { return t.IsExact() && t.Scale == 0 }

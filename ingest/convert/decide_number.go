@@ -89,6 +89,10 @@ func (d *decider) decideNumbers() {
 	d.keepComparators()
 	d.keepOddCells(odd)
 
+	if bare := e.Classes[traitBareExponent]; bare.Count > 0 && !d.target.Declared && !d.target.Type.IsExact() {
+		d.warn("cells", "exponent", bare.Line, "has %s like 8E1 (first in line %d), read with a power of ten; if "+
+			"these are codes, the column must be VARCHAR", plural.Count(bare.Count, "cell"), bare.Line)
+	}
 	if minus := e.Classes[traitUnusualMinus]; minus.Count > 0 {
 		d.warn("cells", "negative", minus.Line,
 			"has %s with a trailing or typographic minus sign (first in line %d), read as negative",
@@ -117,7 +121,7 @@ func (d *decider) codes() Occurrence {
 	e, t := &d.e, d.target
 	codes := e.sum(classCode, traitZeroPadded)
 	signed := e.has(traitNegative) || e.hasFractions() || t.Signed
-	if !signed && (d.isNew() || t.Type.IsInteger()) {
+	if !signed && (d.isNew() || holdsIntegers(t.Type)) {
 		codes.add(e.Classes[traitPlusInteger])
 	}
 	return codes

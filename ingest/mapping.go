@@ -167,6 +167,7 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 
 	ld.options = req.Options.Digest()
 	ld.input.Options = req.Options.Options
+	ld.input.Verbatim = req.Options.TextTypes
 	ld.input.Limits = ld.loader.cfg.Text
 	ld.input.Table = t
 	return nil

@@ -64,7 +64,7 @@ func Sniff(ctx context.Context, r io.Reader, opts Options) (*Sniffed, error) {
 	if format == source.Parquet {
 		sniff = sniffParquet
 	}
-	s, err := sniff(ctx, body, dialect.Config{Options: opts.Options, Format: format})
+	s, err := sniff(ctx, body, dialect.Config{Options: opts.Options, Format: format, Verbatim: opts.TextTypes})
 	if err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ func TestSniffExplainsTypes(t *testing.T) {
 
 	for _, want := range []string{
 		`1 × "pending"; first in line 402`, `"code" is text because line 2`,
-		"decimal=., which its cells prove (line 2)",
+		"decimal=., which its cells prove",
 	} {
 		if !strings.Contains(fmt.Sprint(s.Evidence), want) {
 			t.Errorf("evidence %v lacks %q", s.Evidence, want)

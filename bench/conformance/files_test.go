@@ -136,12 +136,24 @@ func duckTable(t *testing.T, a *conformance.Assay, table, glob string) string {
 	if !ok {
 		t.Fatalf("no table %s", table)
 	}
-	columns := make([]string, len(tab.Columns))
-	for i, c := range tab.Columns {
-		columns[i] = fmt.Sprintf("'%s': '%s'", c.Name, c.Type)
+
+	var columns, selected []string
+	for _, c := range tab.Columns {
+		if base, ok := strings.CutSuffix(c.Name, "__text"); ok { // a companion column, which the file lacks
+			selected = append(selected,
+				fmt.Sprintf("IF(TRY_CAST(f.%q AS DOUBLE) IS NULL, f.%[1]q, NULL) AS %q", base, c.Name))
+			continue
+		}
+		typ := c.Type.String()
+		selected = append(selected, fmt.Sprintf("TRY_CAST(f.%q AS %s) AS %[1]q", c.Name, typ))
+		if tab.Column(c.Name+"__text") >= 0 {
+			typ = "VARCHAR"
+		}
+		columns = append(columns, fmt.Sprintf("'%s': '%s'", c.Name, typ))
 	}
-	return fmt.Sprintf("CREATE TABLE %s AS SELECT * FROM read_csv('%s', header=true, delim=',', quote='\"', escape='\"', allow_quoted_nulls=false, parallel=false, columns={%s})",
-		table, glob, strings.Join(columns, ", "))
+	return fmt.Sprintf(`CREATE TABLE %s AS SELECT %s FROM read_csv('%s', header=true, delim=',', quote='"', `+
+		`escape='"', allow_quoted_nulls=false, parallel=false, columns={%s}) f`,
+		table, strings.Join(selected, ", "), glob, strings.Join(columns, ", "))
 }
 
 // compare puts questions to both engines and holds their answers against each other.

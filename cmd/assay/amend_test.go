@@ -50,8 +50,8 @@ func TestRejectsComeBackCorrected(t *testing.T) {
 	got := queryCSV(t, n.url,
 		"SELECT line, column_name, reason, raw FROM assay.rejects WHERE delivery_id = '"+r.DeliveryID+"' ORDER BY line")
 	want := "line,column_name,reason,raw\n" +
-		"3,value,\"the cell carries a unit or a currency sign, which is not taken off: the number alone must stand " +
-		"in the cell (DECIMAL(9,2))\",\"2;2,5 mg;b\"\n" +
+		"3,value,\"the cell carries a unit or a currency sign: the cell must hold only " +
+		"the number (DECIMAL(9,2))\",\"2;2,5 mg;b\"\n" +
 		"4,id,the cell is not a whole number (BIGINT),\"x;3,5;c\"\n"
 	if got != want {
 		t.Errorf("%s\nwant\n%s", got, want)

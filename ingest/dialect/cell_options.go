@@ -110,12 +110,15 @@ func (f *File) addCellRules(r *convert.Rules) (err error) {
 }
 
 // detectCellOptions completes the dialect of an opened file.
-func (f *File) detectCellOptions(o *Options, table *schema.Table) {
+func (f *File) detectCellOptions(cfg *Config) {
+	o, table := &cfg.Options, cfg.Table
+
 	// Not in Apply, whose result must keep the digests of stored deliveries.
 	f.Dialect.NoThousands = strings.EqualFold(o.Thousands, "none")
 	if f.Dialect.Format == "" && f.Dialect.Quote != "" && o.QuotedNull == "" {
 		isTyped := func(c schema.Column) bool { return !c.Type.IsText() }
-		f.detectQuotedNull(table == nil || table.Inferred || slices.ContainsFunc(table.Columns, isTyped))
+		typed := table == nil || table.Inferred || slices.ContainsFunc(table.Columns, isTyped)
+		f.detectQuotedNull(typed && !cfg.Verbatim)
 	}
 }
 

@@ -19,6 +19,7 @@ type Config struct {
 	Limits      Limits
 	Table       *schema.Table      // the destination if it exists; helps to recognize the header
 	Rename      map[string]*string // field name to column name; nil ignores the field
+	Verbatim    bool               // types=text: a quoted cell is NULL only if an option says so
 	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
 
 	Charset source.Charset // overrides detection
@@ -56,7 +57,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 		input.Close()
 		return nil, err
 	}
-	f.detectCellOptions(&cfg.Options, cfg.Table)
+	f.detectCellOptions(&cfg)
 	return f, nil
 }
 

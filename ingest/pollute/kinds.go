@@ -255,7 +255,7 @@ func valueKinds() []kind {
 		{name: "not a number", apply: add("ratio", "DOUBLE", func(i int) (string, string) { return same([]string{"1.5", "NaN", "2.25"}[i%3]) })},
 		{name: "beyond 64 bits", apply: add("big", "DECIMAL(38,0)", func(i int) (string, string) { return same(fmt.Sprintf("92233720368547758%02d", i+8)) })},
 		{name: "many digits", apply: add("fine", "DECIMAL(38,20)", func(i int) (string, string) { return same(fmt.Sprintf("%d.%020d", i+1, i*99991+7)) })},
-		{name: "ambiguous dates", apply: add("seen", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("%02d/%02d/2025", i%12+1, (i+5)%12+1)) })},
+		{name: "ambiguous dates", apply: addAmbiguousDates},
 		{name: "ambiguous commas", apply: addAmbiguousCommas},
 		{name: "surprise at the end", apply: add("late", "VARCHAR", func(i int) (string, string) {
 			if i == rowsPerFile-1 {
@@ -280,5 +280,16 @@ func addAmbiguousCommas(f *file) {
 	}
 	f.cols = extra(f.cols, "amount", typ, func(i int) (string, string) {
 		return fmt.Sprintf("%d,%03d", i+1, i*17%1000), fmt.Sprintf(want, i+1, i*17%1000)
+	})
+}
+
+// addAmbiguousDates adds cells such as 01/06/2025, which are text unless the day column proves that the day is first.
+func addAmbiguousDates(f *file) {
+	typ, want := "VARCHAR", "%02d/%02d/2025"
+	if strings.Contains(f.cols[4].cells[0].text, ".") && f.options["date_format"] == "" {
+		typ, want = "DATE", "2025-%02[2]d-%02[1]d"
+	}
+	f.cols = extra(f.cols, "seen", typ, func(i int) (string, string) {
+		return fmt.Sprintf("%02d/%02d/2025", i%12+1, (i+5)%12+1), fmt.Sprintf(want, i%12+1, (i+5)%12+1)
 	})
 }

@@ -21,7 +21,7 @@ type Caller interface {
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// Client implements distribute.Workers.
+// Client implements distribute.Workers and ingest.Cluster.
 type Client struct {
 	self  string
 	to    Caller
@@ -74,6 +74,7 @@ func NewServer(l Loader, concurrency int) *Server {
 // Register adds the handler to the peer port.
 func (s *Server) Register(handle func(pattern string, h func(w http.ResponseWriter, r *http.Request) error)) {
 	handle("POST "+path, s.serve)
+	handle("GET "+versionPath, serveVersion)
 }
 
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) error {

@@ -44,7 +44,7 @@ func (s *state) planRevert(d *Delivery) (restored []entryKey, err error) {
 			errs.New(errs.Conflict, "amended", "delivery %s is amended by %s, which is still live", d.ID, by[0].ID).
 				WithHint("revert the amendment first, or load a corrected file into the slot")
 	}
-	return s.predecessors(d)
+	return s.predecessors(s.beforeRetypes(d))
 }
 
 // predecessors returns the deliveries that d replaced. It fails if one is purged or its content is live again.
@@ -56,6 +56,8 @@ func (s *state) predecessors(d *Delivery) (restored []entryKey, err error) {
 			return nil, errs.New(errs.Gone, "history-expired",
 				"delivery %s replaced %s, which is past retention and cannot be restored", d.ID, id).
 				WithHint("load the file again with force=1")
+		case e.removed != 0 && s.retypedSince(k.table, e.removed):
+			return nil, errRetyped()
 		case e.removed == 0 || s.contentIsLive(k.table, old, d.ID):
 			return nil, errs.New(errs.Conflict, "already-in-force",
 				"delivery %s replaced %s, whose content is live again", d.ID, id)

@@ -44,7 +44,7 @@ type Form struct {
 type Change struct {
 	ID         schema.ID
 	Table      uint32
-	Kind       string // "delete" or "update"
+	Kind       string // "delete", "update" or RetypeKind
 	Statement  string // at most MaxStatementBytes
 	By         string
 	At         int64 // proposer's clock, Unix microseconds
@@ -68,6 +68,7 @@ type changeOp struct {
 	state     *state
 	cmd       *ChangeRows
 	def       *schema.Table
+	retype    bool // cmd is part of a RetypeColumn
 	originals []entryKey
 	rewrites  []Delivery
 }
@@ -103,7 +104,10 @@ func (op *changeOp) check() error {
 	}
 
 	known := c.Kind == "delete" || c.Kind == "update"
-	incomplete := c.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Forms) == 0
+	if op.retype {
+		known = c.Kind == RetypeKind
+	}
+	incomplete := c.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Forms) == 0 && !op.retype
 	tooLarge := len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes || len(op.cmd.Forms) > MaxForms
 	if !known || incomplete || tooLarge || c.Rows < 0 {
 		return errs.New(errs.Invalid, "bad-change", "a change needs a kind, an ID, a start time, a statement of at "+
@@ -204,6 +208,10 @@ func (s *state) rewritesOf(change schema.ID) (rewrites []entryKey) {
 // revertChange restores every delivery that a statement rewrote. It fails if any rewrite has since been replaced or
 // changed again.
 func (s *state) revertChange(c Change, now int64) (Result, error) {
+	if s.retypedSince(c.Table, c.Index) {
+		return Result{}, errRetyped()
+	}
+
 	rewrites := s.rewritesOf(c.ID)
 	restored := make([][]entryKey, len(rewrites))
 	for i, k := range rewrites {

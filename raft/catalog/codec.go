@@ -23,7 +23,11 @@ import (
 //	4: held deliveries
 //	5: member details, the replication factor, the catalog's identity
 //	6: views, DELETE and UPDATE
-const commandVersion = 6
+//	7: changing a column's type
+const commandVersion = 7
+
+// CommandVersion returns the latest command version that this release can apply.
+func CommandVersion() int { return commandVersion }
 
 // checksumBytes is the length of the XXH3-64 at the end of a command.
 const checksumBytes = 8
@@ -63,6 +67,8 @@ func versionOf(c Command) byte {
 		return 5
 	case *ChangeRows:
 		return 6
+	case *RetypeColumn:
+		return RetypeVersion
 	}
 	return 1 + boolByte(needsV2)
 }

@@ -35,6 +35,7 @@ const (
 	kindSetReplicas
 	kindSetIdentity
 	kindChangeRows
+	kindRetypeColumn
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -168,6 +169,8 @@ func newCommand(k commandKind) Command {
 		return new(SetIdentity)
 	case kindChangeRows:
 		return new(ChangeRows)
+	case kindRetypeColumn:
+		return new(RetypeColumn)
 	}
 	return nil
 }

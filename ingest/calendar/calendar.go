@@ -26,34 +26,6 @@ type Period struct {
 	first time.Time
 }
 
-// Parse reads a period's name. What is none of the forms is no error of the sender's: slots may be named in any way.
-func Parse(text string) (Period, bool) {
-	var y, n int
-	for _, f := range []struct {
-		unit   Unit
-		format string
-	}{{Quarter, "%4d-Q%1d"}, {Week, "%4d-W%2d"}} {
-		if _, err := fmt.Sscanf(text, f.format, &y, &n); err != nil || n < 1 {
-			continue
-		}
-		p := Period{f.unit, time.Date(y, time.Month(3*n-2), 1, 0, 0, 0, 0, time.UTC)}
-		if f.unit == Week {
-			p.first = weekStart(y, n)
-		}
-		return p, p.String() == text // 2025-Q7 would be another quarter's
-	}
-
-	for _, f := range []struct {
-		unit   Unit
-		layout string
-	}{{Day, time.DateOnly}, {Month, "2006-01"}, {Year, "2006"}} {
-		if at, err := time.Parse(f.layout, text); err == nil {
-			return Period{f.unit, at}, true
-		}
-	}
-	return Period{}, false
-}
-
 // weekStart returns the Monday of an ISO week. Week 1 contains January 4.
 func weekStart(year, week int) time.Time {
 	fourth := time.Date(year, time.January, 4, 0, 0, 0, 0, time.UTC)

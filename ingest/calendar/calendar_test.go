@@ -1,6 +1,7 @@
 package calendar_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -26,8 +27,9 @@ func TestPeriods(t *testing.T) {
 		}
 	}
 	for _, text := range []string{
-		"", "jan", "2025-13", "2025-1", "2025-Q5", "2025-Q0", "2025-W54", "2021-W53", "2025-02-30",
-		"2025-01 ", "2025-Q1x",
+		"", "jan", "2025-13", "Jan 25", "01/02/2025", "100001", "jui 2025", "2025-01-b", "2025-Q5", "2025-Q0",
+		"2025-W54", "2021-W53", "2025-02-30",
+		"2024/25", "2025-Q1x",
 	} {
 		if p, ok := calendar.Parse(text); ok {
 			t.Errorf("%q is read as %s", text, p)
@@ -38,8 +40,23 @@ func TestPeriods(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add("2025-W01")
 	f.Fuzz(func(t *testing.T, text string) {
-		if p, ok := calendar.Parse(text); ok && (p.String() != text || p.Add(1).Add(-1) != p) {
+		if p, ok := calendar.Parse(text); ok && (!calendar.Same(p.String(), text) || p.Add(1).Add(-1) != p) {
 			t.Errorf("%q is %s", text, p)
 		}
 	})
+}
+
+func TestSpellings(t *testing.T) {
+	for want, spellings := range map[string]string{
+		"2024-03":    "202403|2024_3|03/2024|3.2024|032024|2024M03|Mar2024|MÄRZ 2024|marzo de 2024|2024-Mar|2024年3月",
+		"2024-Q3":    "2024q3|Q3/2024|3. Quartal 2024",
+		"2024-W07":   "2024W7|KW 7 2024",
+		"2024-03-15": "20240315|15.3.2024|03/15/2024|15 Mar 2024|March 15, 2024",
+	} {
+		for text := range strings.SplitSeq(spellings, "|") {
+			if got := calendar.Canonical(text); got != want {
+				t.Errorf("%q is %s, want %s", text, got, want)
+			}
+		}
+	}
 }

@@ -140,8 +140,12 @@ func (e *Expectation) willExpect(n slotName) bool {
 // totalsBySlot makes one pass over a table's deliveries.
 func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals {
 	have := map[slotName]*slotTotals{}
+	canonical := map[string]string{} // earlier releases stored periods as they were spelled
 	at := func(d *catalog.Delivery) *slotTotals {
-		n := slotName{d.Source, d.Period}
+		if _, ok := canonical[d.Period]; !ok {
+			canonical[d.Period] = calendar.Canonical(d.Period)
+		}
+		n := slotName{d.Source, canonical[d.Period]}
 		if have[n] == nil {
 			have[n] = &slotTotals{}
 		}

@@ -104,8 +104,9 @@ func TestLines(t *testing.T) {
 		"a NUL": {`{"a":"x\u0000"}`, jsonscan.Config{}, "1! a: the text holds a NUL byte"},
 		"no object": {
 			"[1]\n1\n{\"a\":1", jsonscan.Config{}, "1! : the line is not one JSON object: expected { at byte 1\n2! : " +
-				"the line is not one JSON object: expected { at byte 1\n3! : the line is not one JSON object: neither , " +
-				"nor } is at byte 7",
+				"the line is not one JSON object: expected { at byte 1\n3! : the line is not one JSON object: " +
+				"expected , " +
+				"or } at byte 7",
 		},
 		"two objects": {
 			`{"a":1}{"a":2}`,

@@ -7,7 +7,9 @@ package naming
 import (
 	"regexp"
 	"strings"
+	"unicode"
 
+	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -20,6 +22,8 @@ type Pattern struct {
 	match   *regexp.Regexp
 	slashes int
 	fields  map[string]bool
+
+	before, after *regexp.Regexp // the parts around {period}, if there is one
 }
 
 // Slot is the result of a match. Fields that the pattern lacks are empty.
@@ -69,6 +73,9 @@ func Parse(text string) (*Pattern, error) {
 		return nil, bad("cannot be read: %w", err)
 	}
 	p.match = match
+	if before, after, ok := strings.Cut(expr.String(), `(?P<period>[^/]+)`); ok {
+		p.before, p.after = regexp.MustCompile(before+`)$`), regexp.MustCompile(`^(?s:`+after+`)$`)
+	}
 	return p, nil
 }
 
@@ -78,21 +85,25 @@ func (p *Pattern) String() string { return p.text }
 // Named reports whether the pattern names slots.
 func (p *Pattern) Named() bool { return len(p.fields) > 0 }
 
-// Match matches a whole name.
+// Match matches a whole name. If the name can be split in several ways, it prefers one that yields a calendar period:
+// {source}_{period} reads H1_2025_01 as H1 and 2025_01, not as H1_2025 and 01.
 func (p *Pattern) Match(name string) (Slot, bool) {
-	m := p.match.FindStringSubmatch(name)
-	if m == nil {
-		return Slot{}, false
+	var s Slot
+	if !s.capture(p.match, name) {
+		return s, false
+	}
+	if p.before == nil {
+		return s, true
 	}
 
-	var s Slot
-	for i, field := range p.match.SubexpNames() {
-		switch field {
-		case "source":
-			s.Source = m[i]
-		case "period":
-			s.Period = m[i]
-		}
+	greedy, valid := calendar.Parse(s.Period)
+	if valid && greedy.Unit() != calendar.Year {
+		return s, true
+	}
+	better, ok := p.splitAtPeriod(name)
+	// In WARD_01_2025, the 01 may well belong to the source. Only a word such as Jan overrides a valid year.
+	if ok && (!valid || strings.ContainsFunc(better.Period, unicode.IsLetter)) {
+		return better, true
 	}
 	return s, true
 }
@@ -101,4 +112,40 @@ func (p *Pattern) Match(name string) (Slot, bool) {
 func (p *Pattern) MatchEnd(path string) (Slot, bool) {
 	parts := strings.Split(path, "/")
 	return p.Match(strings.Join(parts[max(0, len(parts)-p.slashes-1):], "/"))
+}
+
+// splitAtPeriod returns the match with the longest calendar period.
+func (p *Pattern) splitAtPeriod(name string) (best Slot, ok bool) {
+	const maxPeriodBytes = 24
+	for start := range name {
+		var s Slot
+		if !s.capture(p.before, name[:start]) {
+			continue
+		}
+
+		for end := min(len(name), start+maxPeriodBytes); end > start+len(best.Period); end-- {
+			s.Period = name[start:end]
+			if strings.Contains(s.Period, "/") || !s.capture(p.after, name[end:]) {
+				continue
+			}
+			if _, valid := calendar.Parse(s.Period); valid {
+				best, ok = s, true
+			}
+		}
+	}
+	return best, ok
+}
+
+// capture matches text and stores the named groups.
+func (s *Slot) capture(re *regexp.Regexp, text string) bool {
+	groups := re.FindStringSubmatch(text)
+	for i, group := range groups {
+		switch re.SubexpNames()[i] {
+		case "source":
+			s.Source = group
+		case "period":
+			s.Period = group
+		}
+	}
+	return groups != nil
 }

@@ -64,3 +64,22 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestPeriodContainsSeparator(t *testing.T) {
+	for _, c := range []struct{ pattern, name, source, period string }{
+		{"{source}_{period}.csv", "St_Anna_2024_11.csv", "St_Anna", "2024_11"},
+		{"{source}-{period}.csv", "lab-2-2024-11-30.csv", "lab-2", "2024-11-30"},
+		{"{source}_{period}.csv", "A_Nov_2024.csv", "A", "Nov_2024"},
+		{"{source}_{period}.csv", "ward_03_2024.csv", "ward_03", "2024"},
+		{"{source}_{period}.csv", "a_b_final.csv", "a_b", "final"},
+		{"{period}_{source}.csv", "2024_11_St_Anna.csv", "St_Anna", "2024_11"},
+	} {
+		p, err := naming.Parse(c.pattern)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := p.Match(c.name); got != (naming.Slot{Source: c.source, Period: c.period}) {
+			t.Errorf("%s: got %+v", c.name, got)
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package slots
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Index remembers the non-canonical period names in each table. The zero value is ready to use. It reads each delivery
+// only once, which works because the catalog never drops a delivery's record while its table exists.
+type Index struct {
+	mu     sync.Mutex
+	tables map[uint32]*tableIndex
+}
+
+type tableIndex struct {
+	newest    schema.ID           // the last delivery read
+	version   uint64              // catalog index at that time
+	spellings map[string][]string // by canonical name
+}
+
+// Resolve returns the slot to load a period into: the one with the latest live data under any spelling, or else the
+// canonical one. stale lists further slots with live data, in which the period is already doubled.
+func (x *Index) Resolve(
+	snap *catalog.Snapshot, table uint32, source, period string,
+) (slot catalog.Slot, stale []catalog.Slot) {
+	p, ok := calendar.Parse(period)
+	if !ok {
+		return named(source, period), nil
+	}
+
+	candidates := append(missplit(source, period), named(source, p.String()))
+	for _, spelling := range x.spellings(snap, table, p.String()) {
+		candidates = append(candidates, named(source, spelling))
+	}
+
+	var live []*catalog.Delivery
+	for _, c := range candidates {
+		for _, d := range slices.Backward(snap.Slot(table, c.Source, c.Period)) {
+			if d.RecordsIn > 0 {
+				live = append(live, d)
+				break
+			}
+		}
+	}
+	if len(live) == 0 {
+		return heldSlot(snap, table, named(source, p.String())), nil
+	}
+
+	slices.SortStableFunc(live, func(a, b *catalog.Delivery) int { return cmp.Compare(b.LoadedAt, a.LoadedAt) })
+	for _, d := range live[1:] {
+		stale = append(stale, d.Slot())
+	}
+	return live[0].Slot(), stale
+}
+
+func named(source, period string) catalog.Slot {
+	return catalog.Slot{Source: source, Period: period, Named: true}
+}
+
+// heldSlot prefers the spelling of a held delivery, whose approval would otherwise double the period.
+func heldSlot(snap *catalog.Snapshot, table uint32, slot catalog.Slot) catalog.Slot {
+	for _, h := range snap.HeldOf(table) {
+		if d := &h.Delivery; !h.Rejected && d.Source == slot.Source && calendar.Same(d.Period, slot.Period) {
+			return d.Slot()
+		}
+	}
+	return slot
+}
+
+// missplit returns the slots that earlier releases derived from a file name whose period contains the pattern's
+// separator: H1_2025_01.csv became source H1_2025 and period 01.
+func missplit(source, period string) (list []catalog.Slot) {
+	for _, separator := range []string{"_", "-", ".", " "} {
+		for _, text := range []string{period, strings.ReplaceAll(calendar.Canonical(period), "-", separator)} {
+			i := strings.LastIndex(text, separator)
+			if i < 0 {
+				continue
+			}
+			slot := named(source+separator+text[:i], text[i+1:])
+			_, yearly := calendar.Parse(slot.Period)
+			genuine := yearly && !strings.ContainsFunc(text, unicode.IsLetter) // WARD_01 and 2025
+			if !genuine && !slices.Contains(list, slot) {
+				list = append(list, slot)
+			}
+		}
+	}
+	return list
+}
+
+func (x *Index) spellings(snap *catalog.Snapshot, table uint32, canonical string) []string {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	t := x.tables[table]
+	if t == nil {
+		if x.tables == nil || len(x.tables) >= maxTables {
+			x.tables = map[uint32]*tableIndex{}
+		}
+		t = &tableIndex{spellings: map[string][]string{}}
+		x.tables[table] = t
+	}
+	if snap.Index() > t.version {
+		t.update(snap, table)
+	}
+	return t.spellings[canonical]
+}
+
+// maxTables bounds an Index, which does not learn of dropped tables. It starts over when full.
+const maxTables = 10_000
+
+func (t *tableIndex) update(snap *catalog.Snapshot, table uint32) {
+	known, seen := t.newest, map[string]bool{}
+	for d := range snap.Deliveries(table) { // newest first
+		if d.ID == known {
+			break
+		}
+		if t.newest == known {
+			t.newest = d.ID
+		}
+		if seen[d.Period] {
+			continue
+		}
+
+		seen[d.Period] = true
+		if name := calendar.Canonical(d.Period); name != d.Period && !slices.Contains(t.spellings[name], d.Period) {
+			t.spellings[name] = append(t.spellings[name], strings.Clone(d.Period))
+		}
+	}
+	t.version = snap.Index()
+}

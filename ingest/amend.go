@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 
+	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -17,7 +18,7 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 		return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to amend",
 			r.Amends, r.Table)
 	}
-	if r.Source == "" && r.Period == "" {
+	if !r.named() || r.Source == d.Source && calendar.Same(r.Period, d.Period) {
 		r.Source, r.Period = d.Source, d.Period
 	}
 	if d.Rejected == 0 {
@@ -26,6 +27,11 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 
 	var err error
 	if ld.amended, err = ld.loader.readReceipt(ctx, d); err != nil {
+		return err
+	}
+
+	inherited := Mapping{Options: ld.amended.Mapping}
+	if err := inherited.applyTo(&r.Options); err != nil {
 		return err
 	}
 
@@ -96,7 +102,7 @@ func (c *conversion) checkAmended(snap *catalog.Snapshot) error {
 	if in := c.reader.Counts.Records; in > open {
 		return errs.New(errs.Meaning, "amends-too-many", "the file holds %d records, but of the %d that delivery %s "+
 			"rejected only %d lines are left to be corrected", in, a.Rejected, a.DeliveryID, max(0, open)).
-			WithHint("send the corrected lines alone; what is new goes into the slot as a delivery of its own")
+			WithHint("send only the corrected lines; load new records with mode=append")
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
@@ -92,21 +93,27 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 		Rows:      a.Rows,
 	}}
 	for i := range a.Parts {
-		form, err := l.rewriteDelivery(ctx, a, &a.Parts[i], cmd.Change.ID)
+		form, err := l.rewritePart(ctx, a, &a.Parts[i], cmd.Change.ID)
 		if err != nil {
 			return nil, fmt.Errorf("rewrite delivery %s: %w", a.Parts[i].Delivery, err)
 		}
 		cmd.Forms = append(cmd.Forms, *form)
 	}
 
-	cmd.Change.At = time.Now().UnixMicro()
-	cmd.StartedAt = l.cfg.Catalog.Snapshot().Began(time.Now(), time.Since(started))
+	return l.proposeChange(ctx, cmd, cmd, a.Table.Name, started)
+}
+
+// proposeChange timestamps cmd and proposes whole, which is or contains it.
+func (l *Loader) proposeChange(
+	ctx context.Context, whole catalog.Command, cmd *catalog.ChangeRows, table string, started time.Time,
+) (*catalog.Change, error) {
+	l.timestamp(cmd, started)
 	failpoint.Hit("change/proposing")
-	res, err := l.cfg.Catalog.Propose(ctx, cmd)
+	res, err := l.cfg.Catalog.Propose(ctx, whole)
 	failpoint.Hit("change/proposed")
 	if err == nil {
-		l.cfg.Logger.Info("rows changed", "change", cmd.Change.ID, "kind", a.Kind, "table", a.Table.Name,
-			"rows", a.Rows, "deliveries", len(a.Parts), "elapsed", time.Since(started).Round(time.Millisecond))
+		l.cfg.Logger.Info("rows changed", "change", cmd.Change.ID, "kind", cmd.Change.Kind, "table", table, "rows",
+			cmd.Change.Rows, "deliveries", len(cmd.Forms), "elapsed", time.Since(started).Round(time.Millisecond))
 		return res.Change, nil
 	}
 
@@ -118,6 +125,11 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 			cmd.Change.ID, err).WithHint("look for it in assay.changes before you run the statement again")
 	}
 	return nil, err
+}
+
+func (l *Loader) timestamp(cmd *catalog.ChangeRows, started time.Time) {
+	cmd.Change.At = time.Now().UnixMicro()
+	cmd.StartedAt = l.cfg.Catalog.Snapshot().Began(time.Now(), time.Since(started))
 }
 
 // findChange looks for a change in the catalog after a lost response.
@@ -135,46 +147,62 @@ func (l *Loader) findChange(id schema.ID, err error) (*catalog.Change, bool) {
 	}
 }
 
-// rewriteDelivery writes the new version of one delivery. Its counts and rejects carry over.
-func (l *Loader) rewriteDelivery(
+func (l *Loader) rewritePart(
 	ctx context.Context, a *Alteration, p *AlteredPart, change schema.ID,
 ) (*catalog.Form, error) {
-	old, err := l.find(p.Delivery)
-	if err != nil {
-		return nil, err
-	}
-
-	was, err := l.readReceipt(ctx, old)
-	if err != nil {
-		return nil, err
-	}
-
-	ld, err := l.newStatement(a.Table.Name, old.Source, old.Period)
-	if err != nil {
-		return nil, err
-	}
-
 	rows, end, err := p.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer end() //nolint:errcheck // by then all rows were read, or another error is returned
 
-	target := &infer.Target{Table: a.Table, Version: a.Table.Version}
-	sealed, _, err := ld.storeRows(ctx, target, rows, func(r *Receipt, draft *storage.Draft) error {
-		r.inherit(was, ReceiptChange{ID: change, Kind: a.Kind, At: r.LoadedAt, Gone: p.Gone, StatementNote: a.note()})
-		return l.copyRejects(ctx, old, draft)
-	})
+	note := ReceiptChange{ID: change, Kind: a.Kind, Gone: p.Gone, StatementNote: a.note()}
+	return l.rewriteDelivery(ctx, a.Table, rewrite{delivery: p.Delivery, change: note}, rows)
+}
+
+// rewrite describes the new version of a delivery.
+type rewrite struct {
+	delivery schema.ID
+	change   ReceiptChange
+	forms    map[string]convert.Form // of the columns that were read again
+}
+
+// rewriteDelivery writes the new version of one delivery. Its counts and rejects carry over.
+func (l *Loader) rewriteDelivery(
+	ctx context.Context, table *schema.Table, rw rewrite, rows storage.Stream,
+) (*catalog.Form, error) {
+	old, err := l.find(rw.delivery)
+	if err != nil {
+		return nil, err
+	}
+	original, err := l.readReceipt(ctx, old)
+	if err != nil {
+		return nil, err
+	}
+	ld, err := l.newStatement(table.Name, old.Source, old.Period)
+	if err != nil {
+		return nil, err
+	}
+
+	sealed, _, err := ld.storeRows(ctx, &infer.Target{Table: table}, rows,
+		func(r *Receipt, draft *storage.Draft) error {
+			rw.change.At = r.LoadedAt
+			r.inherit(original, rw.change)
+			for name, form := range rw.forms {
+				r.Columns[table.Column(name)].Form = infer.DescribeForm(form)
+			}
+			return l.copyRejects(ctx, old, draft)
+		})
 	if err != nil {
 		return nil, err
 	}
 
 	var d catalog.Delivery
-	describeFiles(&d, a.Table, sealed)
+	describeFiles(&d, table, sealed)
 	return &catalog.Form{
 		Of:          old.ID,
 		ID:          ld.id,
-		Gone:        p.Gone,
+		Gone:        rw.change.Gone,
 		ColumnBytes: d.ColumnBytes,
 		Files:       d.Files,
 		Segments:    sealed.Segments,

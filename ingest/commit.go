@@ -17,6 +17,12 @@ import (
 // commit validates the conversion, seals and replicates the draft, and proposes it to the catalog.
 func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 	ld := c.ld
+	release, err := ld.loader.commits.Acquire(ctx, ld.req.Table, ld.body.Digest())
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
 		return duplicate, err
 	}

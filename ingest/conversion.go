@@ -3,12 +3,14 @@ package ingest
 import (
 	"context"
 
+	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/distribute"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -26,8 +28,14 @@ type conversion struct {
 	distributor distribute.Distributor
 	draft       *storage.Draft
 
-	totals  *sink.Totals
-	rejects reject.Log
+	constants constants
+	totals    *sink.Totals
+	dates     *slots.DateCheck
+	complete  bool // the whole file was read
+
+	rejects   reject.Log
+	diagnosis *advise.Diagnosis
+	diagnosed int64 // rejects that the diagnosis covers
 }
 
 // observer follows a conversion, and stops it by returning an error.
@@ -80,11 +88,20 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	if err != nil {
 		return nil, err
 	}
+
+	constants, err := ld.constants(target)
+	if err != nil {
+		return nil, err
+	}
+
 	return &conversion{
 		ld: ld, file: file, target: target,
 		config:      rows.Config{Plan: plan, Debug: ld.loader.cfg.Debug.rows()},
 		distributor: distribute.Local{},
 		totals:      sink.NewTotals(target.Table),
+		constants:   constants,
+		dates:       slots.NewDateCheck(ld.req.Period, target.Table, target.Fields),
+		diagnosis:   advise.NewDiagnosis(file, target.Table, plan),
 		rejects:     reject.Log{Dir: ld.loader.cfg.TempDir},
 	}, nil
 }
@@ -115,7 +132,8 @@ func (ld *load) draftOptions() storage.DraftOptions {
 }
 
 func (c *conversion) distributable() bool {
-	return c.ld.loader.cfg.Helpers != nil && c.ld.clustered && distribute.Supports(c.file, c.target)
+	hasWorkers := c.ld.loader.cfg.Helpers != nil && c.ld.clustered
+	return hasWorkers && len(c.constants) == 0 && distribute.Supports(c.file, c.target)
 }
 
 // start starts scanning and converting.
@@ -144,6 +162,7 @@ func (c *conversion) write(ctx context.Context) error {
 	if err := sink.Write(ctx, c.ld.loader.cfg.sort(), c.draft, c.target.Table, c.nextBatch); err != nil {
 		return err
 	}
+	c.complete = true
 	return c.distributor.Collect(ctx, c.totals, &c.rejects)
 }
 
@@ -161,7 +180,9 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		if err := c.observer.observeChunk(ctx, chunk); err != nil {
 			return nil, err
 		}
+		c.constants.fill(chunk.Result)
 		c.totals.AddConverted(chunk.Result)
+		c.dates.Observe(chunk.Result.Batch)
 		if err := c.logRejects(chunk); err != nil {
 			return nil, err
 		}
@@ -175,10 +196,14 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 func (c *conversion) endInput(ctx context.Context) error {
 	if c.reader.OffloadedBytes() > 0 {
 		c.draft.Await() // must precede the end of any partition
-	} else if err := c.observer.observeEnd(ctx); err != nil {
+		return nil
+	}
+
+	c.complete = true
+	if err := c.observer.observeEnd(ctx); err != nil {
 		return err
 	}
-	if sink.Sorts(c.target.Table) {
+	if sink.Sorts(c.target.Table) && !c.ld.req.Rehearse {
 		return c.checkRejects() // before paying for the sort
 	}
 	return nil
@@ -186,16 +211,18 @@ func (c *conversion) endInput(ctx context.Context) error {
 
 // logRejects stores a chunk's rejects. It stops at an absolute limit, except in a rehearsal, which lists them all.
 func (c *conversion) logRejects(chunk *rows.Chunk) error {
-	o := &c.ld.req.Options
-	failFast := !c.ld.req.Rehearse && (o.BadRow == RejectFile || o.MaxRejects.Counted)
+	c.diagnose(chunk)
 	for _, r := range chunk.Result.Rejects {
-		err := c.rejects.Add(reject.Describe(&chunk.Chunk, r, c.target.Table, c.file, reject.MaxRawBytes))
-		if err == nil && failFast {
-			err = c.checkRejects()
-		}
-		if err != nil {
+		if err := c.rejects.Add(
+			reject.Describe(&chunk.Chunk, r, c.target.Table, c.file, reject.MaxRawBytes)); err != nil {
 			return err
 		}
+	}
+
+	req := c.ld.req
+	absolute := req.Options.BadRow == RejectFile || req.Options.MaxRejects.Counted
+	if absolute && !req.Rehearse && c.reader.Counts.Bytes > failFastBytes {
+		return c.checkRejects()
 	}
 	return nil
 }
@@ -204,3 +231,6 @@ func (c *conversion) reportPhase(phase Phase) {
 	c.ld.progress.current = Progress{Bytes: c.reader.Counts.Bytes, Rows: c.totals.Rows, Rejects: c.rejects.Count}
 	c.ld.progress.enter(phase)
 }
+
+// failFastBytes is how much of a doomed file is read anyway, so that the refusal of a small one is complete.
+const failFastBytes = 1 << 20

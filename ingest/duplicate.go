@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"reflect"
 	"slices"
@@ -19,8 +20,7 @@ import (
 // nothing, including for deliveries already stored.
 func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot) error {
 	ld, table := c.ld, c.target.Table.ID
-	slot := catalog.Slot{Source: ld.req.Source, Period: ld.req.Period, Named: ld.req.named()}
-	all := snap.FindBytes(table, slot, ld.sha)
+	all := snap.FindBytes(table, ld.req.slot(), ld.sha)
 	slices.SortStableFunc(all, func(a, b *catalog.Delivery) int { // live deliveries first
 		return cmp.Compare(min(a.Removed, 1), min(b.Removed, 1))
 	})
@@ -103,6 +103,10 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 		return nil, err
 	}
 
+	if err == nil && res.Same && ld.rereads(snap, res.Delivery) {
+		ld.options = sha256.Sum256(slices.Concat(ld.options[:], res.Delivery.ID[:]))
+		return nil, nil
+	}
 	if err == nil && res.Same {
 		r, err := ld.confirmDuplicate(ctx, res.Delivery, t.Name)
 		if r != nil {
@@ -131,4 +135,20 @@ func (c *conversion) restatesLayout(d *catalog.Delivery, before *Receipt) bool {
 	now := c.file.Dialect
 	now.QuotedNull = before.Dialect.QuotedNull // if declared, it is part of the digest
 	return o.Digest() == d.Options && reflect.DeepEqual(now, before.Dialect)
+}
+
+// rereads reports whether force=1 reloads the live delivery d from its original file. That restores the spellings that
+// a retype could not. It is ruled out by any DELETE or UPDATE, which it would undo.
+func (ld *load) rereads(snap *catalog.Snapshot, d *catalog.Delivery) bool {
+	if !ld.req.Force || !ld.req.replaces() || d.Changed.IsZero() {
+		return false
+	}
+	for _, d := range snap.Slot(d.Table, d.Source, d.Period) {
+		for ok := true; ok && !d.Changed.IsZero(); d, ok = snap.Delivery(d.Replaced[0]) {
+			if change, _ := snap.Change(d.Changed); change.Kind != catalog.RetypeKind {
+				return false
+			}
+		}
+	}
+	return true
 }

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -49,6 +50,9 @@ type load struct {
 	spool   *os.File       // created by the first pass of an inferred load
 	input   dialect.Config // how to open the body
 	amended *Receipt       // of Request.Amends
+	tableID uint32         // reserved for a new table
+	notes   []string       // warnings about the request itself
+	stale   []catalog.Slot // other spellings of the slot that have live data
 	history *history       // of the table, cached per snapshot
 
 	// The content's identity; sha is known once the body has been read.
@@ -77,6 +81,9 @@ func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 	defer ld.close()
 
 	r, err := ld.run(ctx)
+	if err == nil {
+		ld.reconcileSlots(ctx, r)
+	}
 	return r, classify(ctx, err)
 }
 
@@ -94,6 +101,7 @@ func (ld *load) close() {
 		os.Remove(ld.spool.Name())
 	}
 	ld.body.Close()
+	ld.loader.tableIDs.release(ld.tableID)
 }
 
 func (ld *load) snapshot() *catalog.Snapshot { return ld.loader.cfg.Catalog.Snapshot() }
@@ -138,7 +146,7 @@ func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Recei
 
 	target, err := ld.headTarget(ctx, snap, file)
 	if err != nil {
-		return nil, err
+		return nil, ld.explainMismatch(ctx, file, err)
 	}
 	if !target.Streamable {
 		file.Close()
@@ -179,7 +187,7 @@ func (ld *load) attempt(ctx context.Context, evidence *infer.Evidence) (*Receipt
 		}
 	}
 
-	ld.input.Table = table
+	ld.input.Table = cmp.Or(table, ld.input.Table)
 	file, err := ld.openSpool(ctx)
 	if err != nil {
 		return nil, err
@@ -188,7 +196,7 @@ func (ld *load) attempt(ctx context.Context, evidence *infer.Evidence) (*Receipt
 
 	target, err := ld.inferredTarget(ctx, snap, file, evidence)
 	if err != nil {
-		return nil, err
+		return nil, ld.explainMismatch(ctx, file, err)
 	}
 	target.Warnings = append(target.Warnings, evidence.Warnings...)
 

@@ -12,8 +12,10 @@ import (
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/distribute"
+	"github.com/assaydb/assay/ingest/retype"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
@@ -22,6 +24,7 @@ import (
 
 // Store stores deliveries; *storage.Store implements it.
 type Store interface {
+	retype.Scanner
 	Begin(ctx context.Context, id schema.ID, table *schema.Table, opts storage.DraftOptions) (*storage.Draft, error)
 	OpenFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) (io.ReadCloser, error)
 	Verify(ctx context.Context, segments iter.Seq[*schema.Segment], found func(*schema.Segment, error)) error
@@ -43,6 +46,13 @@ type Mirror interface {
 	WaitIndex(ctx context.Context, index uint64) error
 }
 
+// Cluster identifies this node and its peers; *share.Client implements it.
+type Cluster interface {
+	Self() string
+	// CommandVersion returns the latest catalog command version that a member can apply.
+	CommandVersion(ctx context.Context, node string) (int, error)
+}
+
 // Config configures a Loader.
 type Config struct {
 	Store       Store
@@ -50,6 +60,7 @@ type Config struct {
 	Files       attach.Surveyor    // nil disables Attach
 	Mirror      Mirror             // nil disables ack=mirror
 	Copies      Copies             // nil on a single node
+	Cluster     Cluster            // nil on a single node
 	Helpers     distribute.Workers // nil disables distributed loads
 	ShareFrom   int64              // bytes converted locally before distributing; 0 selects the default
 	RunBytes    int64              // bytes per request to a worker; 0 selects the default
@@ -80,8 +91,11 @@ const (
 
 // Loader loads uploads into tables. It is safe for concurrent use.
 type Loader struct {
-	cfg    Config
-	worker *distribute.Worker
+	cfg      Config
+	worker   *distribute.Worker
+	tableIDs tableIDs
+	periods  slots.Index
+	commits  slots.Locks
 }
 
 // New returns a Loader and removes the files that an earlier process left in TempDir.

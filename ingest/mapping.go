@@ -2,10 +2,10 @@ package ingest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -23,8 +23,8 @@ const mappingVersion = 1
 // Mapping holds one source's column names and default parse options for a table. The mapping of source "" applies to
 // sources without their own.
 type Mapping struct {
-	Columns map[string]*string `json:"columns,omitempty"` // file column to table column; null ignores it
-	Options map[string]string  `json:"options,omitempty"` // delimiter, encoding, date_format and so on
+	Columns ColumnMap         `json:"columns,omitempty"` // file column to table column; null ignores it
+	Options map[string]string `json:"options,omitempty"` // delimiter, encoding, date_format and so on
 }
 
 // storedMapping is the catalog's form of a Mapping.
@@ -35,7 +35,7 @@ type storedMapping struct {
 
 // mappingOptions are the parameters that a mapping may declare.
 func mappingOptions() []string {
-	return append(DialectParameters(), "on_bad_row", "max_rejects")
+	return append(DialectParameters(), "on_bad_row", "max_rejects", "source_column", "period_column")
 }
 
 // ParseMapping parses and validates a mapping sent by a client.
@@ -52,22 +52,8 @@ func ParseMapping(text []byte) (*Mapping, error) {
 }
 
 func (m *Mapping) validate() error {
-	to := map[string]string{}
-	for _, from := range slices.Sorted(maps.Keys(m.Columns)) {
-		name := m.Columns[from]
-		if name == nil {
-			continue
-		}
-		if err := schema.ValidateName("column", *name); err != nil {
-			return err
-		}
-
-		low := strings.ToLower(*name)
-		if other, taken := to[low]; taken {
-			return errs.New(errs.Meaning, "bad-mapping", "the mapping makes both %q and %q the column %q",
-				other, from, *name)
-		}
-		to[low] = from
+	if err := m.Columns.validate(); err != nil {
+		return err
 	}
 
 	for name := range m.Options {
@@ -122,19 +108,15 @@ func (m *Mapping) applyTo(o *Options) error {
 	}
 
 	o.fillFrom(&more)
-	if len(m.Columns) > 0 {
-		text, err := json.Marshal(m.Columns)
-		if err != nil {
-			return err
-		}
-		o.mapping = string(text)
-	}
 	return nil
 }
 
 // fillFrom copies the options that o leaves undeclared from defaults.
 func (o *Options) fillFrom(defaults *Options) {
 	o.FillFrom(&defaults.Options)
+	o.Columns = o.Columns.over(defaults.Columns)
+	o.SourceColumn = cmp.Or(o.SourceColumn, defaults.SourceColumn)
+	o.PeriodColumn = cmp.Or(o.PeriodColumn, defaults.PeriodColumn)
 	o.TextTypes = o.TextTypes || defaults.TextTypes
 	if o.BadRow == RejectRow {
 		o.BadRow = defaults.BadRow
@@ -165,10 +147,15 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 		ld.input.Rename = mapping.Columns
 	}
 
+	if columns := req.Options.Columns.over(ld.input.Rename); len(columns) > 0 {
+		ld.input.Rename, req.Options.mapping = columns, columns.json()
+	}
+	ld.resolveSlot(snap, t)
+
 	ld.options = req.Options.Digest()
 	ld.input.Options = req.Options.Options
 	ld.input.Verbatim = req.Options.TextTypes
 	ld.input.Limits = ld.loader.cfg.Text
 	ld.input.Table = t
-	return nil
+	return ld.applyTemplate(snap, t)
 }

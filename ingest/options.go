@@ -21,11 +21,15 @@ type Options struct {
 	BadRow     BadRow
 	MaxRejects MaxRejects
 
+	Columns      ColumnMap // overrides the source's mapping
+	SourceColumn string    // a column to fill with Request.Source
+	PeriodColumn string    // a column to fill with Request.Period
+
 	mapping string // the applied column mapping, which is part of the content's identity
 }
 
-// MaxRejects bounds the rejected records of a load: Percent of the records in, or Count when Counted. The zero value is
-// 1 %.
+// MaxRejects limits a load's rejects to Percent of its records, or to Count if Counted. The zero value is 1%, with an
+// allowance for small files.
 type MaxRejects struct {
 	Percent float64
 	Count   int64
@@ -60,6 +64,20 @@ func (m MaxRejects) Exceeded(rejected, records int64) bool {
 	if m.Counted {
 		return rejected > m.Count
 	}
+	return m.overPercent(rejected, records) && !m.tolerates(rejected, records)
+}
+
+// smallFileRejects is the default allowance of files too small for the percentage to allow as many.
+const smallFileRejects = 3
+
+// tolerates reports whether only the small-file allowance admits the rejects. A file that loses more than a third of
+// its records was probably misread, and gets none.
+func (m MaxRejects) tolerates(rejected, records int64) bool {
+	few := rejected <= smallFileRejects && 3*rejected <= records
+	return m == MaxRejects{} && few && m.overPercent(rejected, records)
+}
+
+func (m MaxRejects) overPercent(rejected, records int64) bool {
 	return float64(rejected) > m.percent()/100*float64(records)
 }
 
@@ -81,7 +99,16 @@ func (m MaxRejects) String() string {
 // ParseOptions parses the upload parameters that concern the file's content (see docs/loading.md). get returns "" for
 // an absent parameter.
 func ParseOptions(get func(name string) string) (Options, error) {
-	o := Options{Options: dialect.ParseOptions(get)}
+	o := Options{
+		Options:      dialect.ParseOptions(get),
+		SourceColumn: get("source_column"),
+		PeriodColumn: get("period_column"),
+	}
+	var err error
+	if o.Columns, err = parseColumnMap(get("columns")); err != nil {
+		return o, err
+	}
+
 	switch s := get("types"); s {
 	case "", "auto":
 	case "text":
@@ -150,7 +177,12 @@ func (o *Options) Digest() schema.Digest {
 		Trailer string `json:",omitempty"`
 		Mapping string `json:",omitempty"`
 		Format  string `json:",omitempty"` // only if it overrides detection
-	}{1, d, strings.ToLower(o.Charset), o.TextTypes, o.Decimal, o.Skip, o.Trailer, o.mapping, o.Format})
+		Source  string `json:",omitempty"`
+		Period  string `json:",omitempty"`
+	}{
+		1, d, strings.ToLower(o.Charset), o.TextTypes, o.Decimal, o.Skip, o.Trailer, o.mapping, o.Format,
+		o.SourceColumn, o.PeriodColumn,
+	})
 	if err != nil {
 		panic("BUG: ingest: options do not marshal: " + err.Error())
 	}

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -12,6 +13,7 @@ func RequestParameters() []string {
 		"header", "null", "encoding",
 		"date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types", "ack", "rehearse",
 		"amends", "filename", "date_formats", "tz", "quoted_null",
+		"template", "columns", "source_column", "period_column",
 	}
 }
 
@@ -26,7 +28,14 @@ func DialectParameters() []string {
 // ParseRequest parses upload parameters from a URL, a form, a resumable upload or an inbox. get returns "" for an
 // absent parameter. The caller sets Table, Body and Encoding.
 func ParseRequest(get func(name string) string) (*Request, error) {
-	req := &Request{Source: get("source"), Period: get("period"), FileName: get("filename")}
+	req := &Request{Source: get("source"), Period: get("period"), FileName: get("filename"), Template: get("template")}
+	req.params = map[string]string{}
+	for _, name := range RequestParameters() {
+		if value := get(name); value != "" {
+			req.params[name] = value
+		}
+	}
+
 	var err error
 	if req.Force, err = parseFlag("force", get("force")); err != nil {
 		return nil, err
@@ -58,4 +67,23 @@ func parseFlag(name, value string) (bool, error) {
 		return true, nil
 	}
 	return false, errs.New(errs.Invalid, "bad-parameter", "%s=%q is not 1 or 0", name, value)
+}
+
+// ParseRetypeRequest parses the parameters of a retype. The caller sets Table and By.
+func ParseRetypeRequest(get func(name string) string) (req *RetypeRequest, err error) {
+	req = &RetypeRequest{Column: get("column"), Options: dialect.ParseOptions(get)}
+	if req.Column == "" || get("type") == "" {
+		return nil, errs.New(errs.Invalid, "bad-parameter", "column and type are required")
+	}
+	if req.Type, err = schema.ParseType(get("type")); err != nil {
+		return nil, err
+	}
+	if req.Force, err = parseFlag("force", get("force")); err != nil {
+		return nil, err
+	}
+
+	if req.Rehearse, err = parseFlag("rehearse", get("rehearse")); err != nil {
+		return nil, err
+	}
+	return req, req.Options.Validate()
 }

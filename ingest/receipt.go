@@ -54,6 +54,8 @@ type Receipt struct {
 	Statement    *StatementNote        `json:"statement,omitempty"`     // set if SQL produced the rows
 	Deleted      int64                 `json:"deleted,omitempty"`       // records_in = accepted + deleted + rejected
 	Changes      []ReceiptChange       `json:"changes,omitempty"`       // later statements, oldest first
+	Mapping      map[string]string     `json:"mapping,omitempty"`       // columns=, source_column= and period_column=
+	Fixed        []string              `json:"fixed,omitempty"`         // what a table's first load decided
 	Warnings     []string              `json:"warnings"`
 }
 
@@ -177,14 +179,33 @@ func (c *conversion) receipt() *Receipt {
 		r.Amends = &req.Amends
 	}
 
-	if n := counts.Trailer; n > 0 && req.Options.Trailer == "" {
+	r.Mapping = req.Options.columnParams()
+	if c.target.Version == 0 {
+		r.Fixed = fixedChoices(c.target.Table, c.totals)
+	}
+	c.addWarnings(r)
+	return r
+}
+
+func (c *conversion) addWarnings(r *Receipt) {
+	req := c.ld.req
+	r.Warnings = append(r.Warnings, c.ld.notes...)
+	if warning := c.dates.Warning(); warning != "" && c.reader.OffloadedBytes() == 0 {
+		r.Warnings = append(r.Warnings, warning)
+	}
+	if req.Options.MaxRejects.tolerates(r.RejectLines, r.RecordsIn) {
+		r.warn("%d of %d records %s rejected and not loaded: more than 1%%, but a small file may have up to %d "+
+			"rejects by default; correct them with amends=, or set max_rejects=0 to refuse such files", r.Rejected,
+			r.RecordsIn, plural.Pick(r.Rejected, "was", "were"), smallFileRejects)
+	}
+
+	if n := r.Trailer; n > 0 && req.Options.Trailer == "" {
 		r.warn("the last %s set aside as a trailer; declare trailer=0 if that is wrong",
 			plural.Pick(n, "record was", fmt.Sprintf("%d records were", n)))
 	}
 	if nulls := slices.Min(c.totals.Nulls); nulls > 0 && c.file.EmptyLinesAreNull() {
 		r.warn("the file has one column, so an empty line is a record: %d of %d NULL", nulls, r.Accepted)
 	}
-	return r
 }
 
 func (r *Receipt) warn(format string, args ...any) {

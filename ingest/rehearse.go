@@ -4,26 +4,16 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // rehearse does everything but write. It converts every record, so that all problems are reported, and tries the commit
 // on a catalog snapshot.
 func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
-	c.start(ctx, progressObserver{c})
-	defer c.reader.Close()
-	defer c.rejects.Close()
-
 	partitions := sink.NewPartitionCounter(c.target.Table)
-	for {
-		b, err := c.nextBatch(ctx)
-		if err != nil {
-			return nil, err
-		}
-		if b == nil {
-			break
-		}
-		partitions.Add(b)
+	if err := c.dryRun(ctx, partitions.Add); err != nil {
+		return nil, err
 	}
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
 		return duplicate, err
@@ -57,4 +47,18 @@ func (c *conversion) rehearseCommit(r *Receipt) error {
 		r.Replaced = &res.Delivery.Replaced[n-1]
 	}
 	return nil
+}
+
+// dryRun converts the whole file without a draft.
+func (c *conversion) dryRun(ctx context.Context, consume func(*batch.Batch)) error {
+	c.start(ctx, progressObserver{c})
+	defer c.reader.Close()
+	defer c.rejects.Close()
+	for {
+		b, err := c.nextBatch(ctx)
+		if b == nil {
+			return err
+		}
+		consume(b)
+	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -32,7 +33,7 @@ func Against(ctx context.Context, st *Standing, req *Request) (*Receipt, error) 
 
 	dir, err := os.MkdirTemp("", "assay-rehearsal-")
 	if err != nil {
-		return nil, fmt.Errorf("make a folder for the rehearsal: %w", err)
+		return nil, fmt.Errorf("create temporary directory: %w", err)
 	}
 	defer os.RemoveAll(dir)
 
@@ -114,6 +115,8 @@ func (noStore) Ensure(context.Context, *schema.Segment) error { return noFile() 
 func (noStore) EnsureFile(context.Context, uint32, schema.ID, storage.FileRef) error {
 	return noFile()
 }
+
+func (noStore) Scan(context.Context, *scan.Request) (scan.Scan, error) { return nil, noFile() }
 
 func noFile() error {
 	return errs.New(errs.NotFound, "no-file", "a rehearsal without a server has no files")

@@ -20,13 +20,7 @@ func (l *Loader) Rejects(ctx context.Context, delivery schema.ID, format reject.
 
 // Resend returns a delivery's rejected lines in the sender's dialect, to be corrected and loaded with Request.Amends.
 func (l *Loader) Resend(ctx context.Context, delivery schema.ID) (io.ReadCloser, error) {
-	receipt, err := l.Receipt(ctx, delivery)
-	if err != nil {
-		return nil, err
-	}
-	return l.streamRejects(ctx, delivery, func(r *reject.Reader, w io.Writer) error {
-		return r.Resend(w, &receipt.Dialect, receipt.HeaderLine)
-	})
+	return l.resend(ctx, delivery, func(*reject.Record) bool { return true })
 }
 
 // EachReject calls fn for every rejected record of a delivery, in file order. Invalid UTF-8 is passed as Base64.
@@ -84,4 +78,16 @@ func (l *Loader) openRejects(ctx context.Context, d *catalog.Delivery) (*reject.
 		return nil, err
 	}
 	return reject.NewReader(f)
+}
+
+func (l *Loader) resend(
+	ctx context.Context, delivery schema.ID, include func(*reject.Record) bool,
+) (io.ReadCloser, error) {
+	receipt, err := l.Receipt(ctx, delivery)
+	if err != nil {
+		return nil, err
+	}
+	return l.streamRejects(ctx, delivery, func(r *reject.Reader, w io.Writer) error {
+		return r.Resend(w, &receipt.Dialect, receipt.HeaderLine, include)
+	})
 }

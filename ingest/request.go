@@ -48,6 +48,7 @@ type Request struct {
 	FileName string // optional; used in messages
 
 	Options  Options
+	Template string // defines the table if it is new: a list of columns, or another table's name
 	Mode     Mode
 	Force    bool      // load even if the same content was superseded
 	Amends   schema.ID // the delivery whose rejects this upload corrects, if any
@@ -59,6 +60,8 @@ type Request struct {
 	Intent func(delivery schema.ID) error
 
 	Progress func(Progress) // optional; called periodically, never concurrently; must not block
+
+	params map[string]string // as given to ParseRequest; repeated in proposed commands
 }
 
 // Progress reports how far a load has advanced.

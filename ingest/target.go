@@ -27,16 +27,27 @@ func (ld *load) headTarget(ctx context.Context, snap *catalog.Snapshot, file *di
 // inferredTarget creates or evolves the table definition according to the evidence.
 func (ld *load) inferredTarget(
 	ctx context.Context, snap *catalog.Snapshot, file *dialect.File, evidence *infer.Evidence,
-) (*infer.Target, error) {
-	textTypes := ld.req.Options.TextTypes
-	table, exists := snap.Table(ld.req.Table)
-	if !exists {
-		return infer.NewTable(snap, ld.req.Table, file, evidence, textTypes)
+) (t *infer.Target, err error) {
+	file.Supplied = []string{ld.req.Options.SourceColumn, ld.req.Options.PeriodColumn}
+	switch table, exists := snap.Table(ld.req.Table); {
+	case exists:
+		t, err = ld.matchTable(ctx, snap, table, file, evidence)
+	case ld.req.Template != "":
+		t, err = ld.templateTarget(ctx, snap, file, evidence)
+	default:
+		t, err = infer.NewTable(snap, ld.req.Table, file, evidence, ld.req.Options.TextTypes)
 	}
-	if ld.history == nil || ld.history.snap != snap {
-		ld.history = ld.newHistory(ctx, snap, table)
+	if err != nil {
+		return nil, err
 	}
-	return infer.Evolve(snap, table, ld.history, file, evidence, textTypes)
+
+	if err := ld.addSlotColumns(snap, t); err != nil {
+		return nil, err
+	}
+	if t.Version == 0 {
+		t.Table.ID = ld.newTableID(snap)
+	}
+	return t, nil
 }
 
 // reexamine repeats the examination of JSON Lines, whose keys were unknown to date_formats= the first time.
@@ -51,4 +62,13 @@ func (ld *load) reexamine(ctx context.Context, first *infer.Evidence) (*infer.Ev
 		evidence.Warnings = first.Warnings
 	}
 	return evidence, err
+}
+
+func (ld *load) evolve(
+	ctx context.Context, snap *catalog.Snapshot, table *schema.Table, file *dialect.File, evidence *infer.Evidence,
+) (*infer.Target, error) {
+	if ld.history == nil || ld.history.snap != snap {
+		ld.history = ld.newHistory(ctx, snap, table)
+	}
+	return infer.Evolve(snap, table, ld.history, file, evidence, ld.req.Options.TextTypes)
 }

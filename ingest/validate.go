@@ -2,12 +2,9 @@ package ingest
 
 import (
 	"context"
-	"fmt"
 
-	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/plural"
 )
 
 // validate decides whether a finished conversion may be committed. It returns a receipt if the content is a duplicate.
@@ -19,6 +16,9 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 		return nil, err
 	}
 	c.ld.sha = c.ld.body.Digest()
+	if c.target.Version == 0 {
+		return nil, nil // a new table; if another load created it meanwhile, the commit fails and is retried
+	}
 
 	snap := c.ld.snapshot()
 	table, ok := snap.TableByID(c.target.Table.ID)
@@ -31,6 +31,9 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 	if r, err := c.ld.findDuplicate(ctx, snap, table); r != nil || err != nil {
 		return r, err
 	}
+	if err := c.checkSlot(snap); err != nil {
+		return nil, err
+	}
 	return nil, c.checkAmended(snap)
 }
 
@@ -39,32 +42,9 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 func (c *conversion) checkRejects() error {
 	o, s, records := &c.ld.req.Options, &c.rejects.Summary, c.reader.Counts.Records
 	if s.Count > 0 && o.BadRow == RejectFile || o.MaxRejects.Exceeded(s.Lines, records+s.Lines-s.Count) {
-		return tooManyRejects(s, records, o)
+		return c.tooManyRejects()
 	}
 	return nil
-}
-
-func tooManyRejects(s *reject.Summary, records int64, o *Options) error {
-	rejected := fmt.Sprintf("%d of %s", s.Count, plural.Count(records, "record"))
-	if s.Lines > s.Count {
-		rejected += fmt.Sprintf(" (%d lines, joined by broken quotes)", s.Lines)
-	}
-	code := "too-many-rejects"
-	text := fmt.Sprintf("%s %s rejected, more than max_rejects=%s",
-		rejected, plural.Pick(s.Count, "was", "were"), o.MaxRejects)
-	if o.BadRow == RejectFile {
-		code, text = "bad-row", "a record was rejected and on_bad_row=reject_file"
-	}
-
-	text += "; nothing was loaded:"
-	for _, r := range s.First {
-		text += "\n  " + r.String()
-	}
-	if s.Count > int64(len(s.First)) {
-		text += "\nall of them, by what is wrong:" + s.String()
-	}
-	return errs.New(errs.Limit, code, "%s", text).
-		WithHint("fix the file, or raise max_rejects; rehearse=1 previews a load")
 }
 
 // checkConservation asserts that every record and every byte is accounted for.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/source"
@@ -79,7 +80,10 @@ type Node struct {
 // Open starts a node. On an error nothing is left running.
 func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*Node, error) {
 	n := &Node{settings: settings, log: log, stop: func() {}}
-	for _, step := range []func(context.Context) error{n.openFolder, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openCopies, n.startMirror, n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor} {
+	for _, step := range []func(context.Context) error{
+		n.openFolder, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openCopies, n.startMirror,
+		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor,
+	} {
 		if err := step(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())
 		}
@@ -96,10 +100,12 @@ func (n *Node) openFolder(context.Context) error {
 	if err := os.MkdirAll(n.settings.Data, 0o755); err != nil {
 		return fmt.Errorf("create the data folder: %w", err)
 	}
+
 	lock, err := lockFolder(n.path(lockFile))
 	if err != nil {
 		return err
 	}
+
 	n.lock = lock
 	// Nothing in the spill folder outlives its query.
 	if err := os.RemoveAll(n.path(spillDir)); err != nil {
@@ -113,11 +119,17 @@ func (n *Node) openFolder(context.Context) error {
 }
 
 func (n *Node) openStore(context.Context) (err error) {
-	n.store, err = storage.Open(storage.Config{Dir: n.settings.Data, Logger: n.log.With("part", "store"), Hot: n.hotMemory(), Attach: n.attachPolicy()})
+	n.store, err = storage.Open(storage.Config{
+		Dir:    n.settings.Data,
+		Logger: n.log.With("part", "store"),
+		Hot:    n.hotMemory(),
+		Attach: n.attachPolicy(),
+	})
 	return err
 }
 
-// hotMemory is the share of memory for decoded pages: beside the half that queries are granted it leaves room for loads.
+// hotMemory is the share of memory for decoded pages: beside the half that queries are granted it leaves room for
+// loads.
 func (n *Node) hotMemory() int64 { return n.memory() / 5 }
 
 func (n *Node) openCatalog(ctx context.Context) error {
@@ -133,10 +145,12 @@ func (n *Node) openCatalog(ctx context.Context) error {
 			return n.patiently(ctx, "the catalog", n.catalogReady)
 		}
 	}
+
 	err := n.catalogReady(ctx)
 	if err != nil && n.peers != nil && errs.Is(err, errs.Unavailable) {
 		// Most of the others may be down still. What is here can be read, and the rest comes with them.
-		n.log.Warn("the catalog is not up to date yet", "error", err, "do", "start the other nodes; if most of them are lost for good, see assay raft recover --help")
+		n.log.Warn("the catalog is not up to date yet", "error", err,
+			"do", "start the other nodes; if most of them are lost for good, see assay raft recover --help")
 		return nil
 	}
 	return err
@@ -152,11 +166,12 @@ func (n *Node) catalogReady(ctx context.Context) error {
 	return n.setForAll(ctx)
 }
 
-// setForAll gives the catalog the settings that hold for the whole cluster. In one of several nodes only what someone set counts, and the last who
-// does wins.
+// setForAll gives the catalog the settings that hold for the whole cluster. In one of several nodes only what someone
+// set counts, and the last who does wins.
 func (n *Node) setForAll(ctx context.Context) error {
 	now := n.catalog.Snapshot()
-	if want := n.settings.RetainHistory.Microseconds(); now.Retention() != want && (n.peers == nil || n.settings.Given("retain-history")) {
+	if want := n.settings.RetainHistory.Microseconds(); now.Retention() != want &&
+		(n.peers == nil || n.settings.Given("retain-history")) {
 		if _, err := n.catalog.Propose(ctx, &catalog.SetRetention{Micros: want}); err != nil {
 			return fmt.Errorf("set the retention of history: %w", err)
 		}
@@ -170,22 +185,36 @@ func (n *Node) setForAll(ctx context.Context) error {
 }
 
 func (n *Node) openJobs(context.Context) (err error) {
-	n.jobs, err = job.Open(job.Config{Dir: n.path(jobDir), MaxRunning: n.settings.MaxJobs, Logger: n.log.With("part", "jobs")})
+	n.jobs, err = job.Open(job.Config{
+		Dir:        n.path(jobDir),
+		MaxRunning: n.settings.MaxJobs,
+		Logger:     n.log.With("part", "jobs"),
+	})
 	return err
 }
 
 func (n *Node) openLoader(context.Context) (err error) {
 	cfg := ingest.Config{
-		Store: n.store, Files: n.store, Catalog: n.catalog, TempDir: n.path(ingestDir), Logger: n.log.With("part", "ingest"),
-		Limits: source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
-		Text:   ingest.TextLimits{LineBytes: int(min(n.settings.MaxLine, ingest.MaxLineBytes)), CellBytes: int(min(n.settings.MaxCell, ingest.MaxLineBytes)), Columns: n.settings.MaxColumns},
+		Store:   n.store,
+		Files:   n.store,
+		Catalog: n.catalog,
+		TempDir: n.path(ingestDir),
+		Logger:  n.log.With("part", "ingest"),
+		Limits:  source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
+		Text: dialect.Limits{
+			LineBytes: int(min(n.settings.MaxLine, dialect.MaxLineBytes)),
+			CellBytes: int(min(n.settings.MaxCell, dialect.MaxLineBytes)),
+			Columns:   n.settings.MaxColumns,
+		},
 	}
 	if n.mirror != nil {
 		cfg.Mirror = n.mirror
 	}
+
 	if n.copies != nil {
 		cfg.Copies = n.copies
 	}
+
 	n.shareUploads(&cfg)
 	if n.loader, err = ingest.New(cfg); err != nil {
 		return err
@@ -198,8 +227,15 @@ func (n *Node) openLoader(context.Context) (err error) {
 func (n *Node) openUploads(context.Context) (err error) {
 	n.slots = make(chan struct{}, n.settings.MaxLoadJobs)
 	n.uploads, err = upload.Open(upload.Config{
-		Dir: n.path(uploadDir), Loader: n.loader, Jobs: n.jobs, Slots: n.slots, Logger: n.log.With("part", "uploads"),
-		MaxBytes: n.settings.MaxUpload, MaxOpen: n.settings.MaxOpenUploads, Space: n.settings.UploadSpace, Expiry: n.settings.UploadExpiry,
+		Dir:      n.path(uploadDir),
+		Loader:   n.loader,
+		Jobs:     n.jobs,
+		Slots:    n.slots,
+		Logger:   n.log.With("part", "uploads"),
+		MaxBytes: n.settings.MaxUpload,
+		MaxOpen:  n.settings.MaxOpenUploads,
+		Space:    n.settings.UploadSpace,
+		Expiry:   n.settings.UploadExpiry,
 	})
 	if err != nil {
 		return err
@@ -209,7 +245,11 @@ func (n *Node) openUploads(context.Context) (err error) {
 
 func (n *Node) openInboxes(context.Context) (err error) {
 	n.inboxes, err = inbox.OpenInboxes(inbox.Settings{
-		Dir: n.path(inboxDir), Roots: n.settings.InboxRoots, Loader: n.loader, Slots: n.slots, Logger: n.log.With("part", "inboxes"),
+		Dir:    n.path(inboxDir),
+		Roots:  n.settings.InboxRoots,
+		Loader: n.loader,
+		Slots:  n.slots,
+		Logger: n.log.With("part", "inboxes"),
 	})
 	return err
 }
@@ -219,15 +259,24 @@ func (n *Node) openEngine(context.Context) error {
 	if threads == 0 {
 		threads = runtime.GOMAXPROCS(0)
 	}
+
 	log := n.log.With("part", "engine")
 	n.grant = operator.NewGrant(n.memory() / 2)
 	env := operator.Env{
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
 	}
 	n.engine = planner.New(planner.Config{
-		Catalog: n.catalog, Statistics: n.store, Rejects: n.loader, Writer: n.Writer(), Scatter: n.newScatter(env), Logger: log,
+		Catalog:    n.catalog,
+		Statistics: n.store,
+		Rejects:    n.loader,
+		Writer:     n.Writer(),
+		Scatter:    n.newScatter(env),
+		Logger:     log,
 		Limits: planner.Limits{
-			Timeout: n.settings.QueryTimeout, MaxBytes: n.settings.MaxBytes, MaxConcurrent: n.settings.MaxQueries, MemoryBytes: n.queryMemory(),
+			Timeout:       n.settings.QueryTimeout,
+			MaxBytes:      n.settings.MaxBytes,
+			MaxConcurrent: n.settings.MaxQueries,
+			MemoryBytes:   n.queryMemory(),
 		},
 	})
 	return nil
@@ -243,7 +292,8 @@ func memoryOf(s *config.Settings) int64 {
 	return machineMemory() / 2
 }
 
-// collectorLimit leaves room for what the collector does not count: the binary's own pages, and free memory that the system takes back late.
+// collectorLimit leaves room for what the collector does not count: the binary's own pages, and free memory that the
+// system takes back late.
 func collectorLimit(memory int64) int64 { return memory - min(memory/16, 64<<20) }
 
 func (n *Node) queryMemory() int64 {
@@ -270,9 +320,11 @@ func (n *Node) Close() error {
 			all = append(all, n.noteComplete())
 		}
 	}
+
 	if n.catalog != nil {
 		all = append(all, n.catalog.Close())
 	}
+
 	all = append(all, n.peers.close())
 	if n.store != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)

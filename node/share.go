@@ -8,7 +8,8 @@ import (
 // shareUploads lets other nodes convert some of this one's large uploads.
 func (n *Node) shareUploads(cfg *ingest.Config) {
 	if n.peers != nil {
-		cfg.Helpers = share.NewClient(n.peers.self, n.peers.port, n.peers.holding)
+		client := share.NewClient(n.peers.self, n.peers.port, n.peers.holding)
+		cfg.Helpers, cfg.Cluster = client, client
 	}
 }
 

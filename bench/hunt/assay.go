@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/planner"
@@ -50,7 +51,7 @@ func (a *assay) run(ctx context.Context, sql string) error {
 // load stores a table as its layout says.
 func (a *assay) load(ctx context.Context, t *Table, parquetDir string) error {
 	if t.Layout.Parquet != "" {
-		req := &ingest.AttachRequest{Table: t.Name, Location: "file://" + parquetDir + "/", Format: "parquet"}
+		req := &attach.Request{Table: t.Name, Location: "file://" + parquetDir + "/", Format: "parquet"}
 		_, err := a.node.Loader().Attach(ctx, req)
 		return err
 	}
@@ -109,7 +110,12 @@ func (a *assay) widen(ctx context.Context, t *Table) error {
 }
 
 func (a *assay) deliver(ctx context.Context, t *Table, slot int, rows []string) error {
-	req := &ingest.Request{Table: t.Name, Source: fmt.Sprint("H", slot), Period: "all", Body: strings.NewReader(t.csv(rows))}
+	req := &ingest.Request{
+		Table:  t.Name,
+		Source: fmt.Sprint("H", slot),
+		Period: "all",
+		Body:   strings.NewReader(t.csv(rows)),
+	}
 	receipt, err := a.node.Loader().Load(ctx, req)
 	if err == nil && receipt.Accepted != int64(len(rows)) {
 		err = fmt.Errorf("%d of %d rows accepted: %+v", receipt.Accepted, len(rows), receipt.FirstRejects)
@@ -145,6 +151,7 @@ func (a *assay) engine(v Variant, s switches) *planner.Engine {
 		cluster := scatter.NewLoopback(env, place, names...)
 		nodes.Local, nodes.Cluster = cluster.Local(), cluster
 	}
+
 	return planner.New(planner.Config{
 		Catalog: a.node.Catalog(), Statistics: a.node.Store(), Scatter: scatter.New(nodes),
 		Limits: planner.Limits{MemoryBytes: cmp.Or(v.MemoryBytes, plenty/2)},
@@ -168,6 +175,7 @@ func (a *assay) ask(ctx context.Context, q query, v Variant) (*answer, error) {
 		if b == nil {
 			return &answer{fields: res.Fields, rows: normalise(lines(string(out)), res.Fields, q.ordered())}, nil
 		}
+
 		b = b.Compact()
 		for row := range b.Len {
 			for _, c := range b.Cols {

@@ -26,6 +26,9 @@ type loadFlags struct {
 	table, source, period string
 	mode, ack, onBadRow   string
 	maxRejects, types     string
+	template, columns     string
+	sourceColumn          string
+	periodColumn          string
 	rejects, output       string
 	options               []string
 	amends                string
@@ -63,10 +66,14 @@ first failure. --resume uploads in checksummed chunks and continues an interrupt
 	fl.StringVar(&f.ack, "ack", "", "durability required before the receipt: local, quorum or mirror")
 	fl.StringVar(&f.onBadRow, "on-bad-row", "", "reject_row or reject_file")
 	fl.StringVar(&f.maxRejects, "max-rejects",
-		"", "maximum rejected rows, as a percentage or count: 0.1%, 250 (default 1%)")
+		"", "maximum rejected rows, as a percentage or count: 0.1%, 250 (default 1%, or 3 in a small file)")
 	fl.StringVar(&f.types, "types", "", "auto, or text to keep every column of a new table as text")
+	fl.StringVar(&f.template, "template", "", "define a new table by NAME:TYPE,... or like another table")
+	fl.StringVar(&f.columns, "columns", "", "map headers to columns, such as 'PatNr:patient_id|Unwanted:'")
+	fl.StringVar(&f.sourceColumn, "source-column", "", "column to fill with the source")
+	fl.StringVar(&f.periodColumn, "period-column", "", "column to fill with the period")
 	fl.StringArrayVar(&f.options, "set", nil, "override detection: "+strings.Join(ingest.DialectParameters(), "= ")+"=")
-	fl.BoolVar(&f.force, "force", false, "make a superseded delivery live again")
+	fl.BoolVar(&f.force, "force", false, "load content that was superseded or is live in another period")
 	fl.StringVar(&f.amends, "amends", "", "ID of the delivery whose rejected lines this file corrects")
 	fl.BoolVar(&f.rehearse, "rehearse", false, "validate the load without committing it")
 	fl.BoolVar(&f.resume, "resume", false, "upload in chunks and continue an interrupted attempt")
@@ -83,14 +90,18 @@ first failure. --resume uploads in checksummed chunks and continues an interrupt
 func (f *loadFlags) values() (url.Values, error) {
 	v := url.Values{}
 	for name, text := range map[string]string{
-		"source":      f.source,
-		"period":      f.period,
-		"mode":        f.mode,
-		"ack":         f.ack,
-		"on_bad_row":  f.onBadRow,
-		"max_rejects": f.maxRejects,
-		"types":       f.types,
-		"amends":      f.amends,
+		"source":        f.source,
+		"period":        f.period,
+		"mode":          f.mode,
+		"ack":           f.ack,
+		"on_bad_row":    f.onBadRow,
+		"max_rejects":   f.maxRejects,
+		"types":         f.types,
+		"amends":        f.amends,
+		"template":      f.template,
+		"columns":       f.columns,
+		"source_column": f.sourceColumn,
+		"period_column": f.periodColumn,
 	} {
 		if text != "" {
 			v.Set(name, text)

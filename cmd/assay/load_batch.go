@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -158,7 +159,7 @@ func (l *batchLoad) newUpload(name string, values url.Values) (client.Upload, *c
 }
 
 func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
-	for _, w := range r.Warnings {
+	for _, w := range slices.Concat(r.Warnings, r.Fixed) {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, w)
 	}
 

@@ -9,11 +9,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/storage/plural"
-	"github.com/spf13/cobra"
 )
 
 // sniffCmd implements "assay sniff".
@@ -148,7 +151,7 @@ func (sc sniffCmd) rehearse(ctx context.Context, name string, f *sniffFlags, opt
 }
 
 // printProblems lists rejects grouped by cause.
-func (sc sniffCmd) printProblems(problems []ingest.Problem) error {
+func (sc sniffCmd) printProblems(problems []reject.Problem) error {
 	for _, p := range problems {
 		where := "records"
 		if p.Column != "" {
@@ -209,7 +212,7 @@ func (sc sniffCmd) printSniffed(format string, s *ingest.Sniffed) error {
 }
 
 // dialectText describes a dialect in terms of the load parameters.
-func dialectText(d *ingest.Dialect) string {
+func dialectText(d *dialect.Dialect) string {
 	parts := []string{
 		"encoding " + d.Charset, fmt.Sprintf("delimiter %q", d.Delimiter), "no quotes", "no header line",
 		"decimal " + d.Decimal,

@@ -31,6 +31,7 @@ func (tc tableCmd) command() *cobra.Command {
 		tc.dropCommand(),
 		tc.attachCommand(),
 		tc.compactCommand(),
+		tc.retypeCommand(),
 		tc.ddlCommand(),
 	)
 }

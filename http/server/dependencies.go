@@ -9,8 +9,10 @@ import (
 
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/catalog"
@@ -33,11 +35,13 @@ type Loader interface {
 	Approve(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
 	Receipt(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
-	Rejects(ctx context.Context, delivery schema.ID, format ingest.RejectFormat) (io.ReadCloser, error)
+	Rejects(ctx context.Context, delivery schema.ID, format reject.Format) (io.ReadCloser, error)
 	// Resend returns a delivery's rejected lines verbatim, prefixed with an error column.
 	Resend(ctx context.Context, delivery schema.ID) (io.ReadCloser, error)
+	// Retype changes the type of a column.
+	Retype(ctx context.Context, req *ingest.RetypeRequest) (*ingest.Retyped, error)
 	// Attach creates a table from external Parquet files without copying them.
-	Attach(ctx context.Context, req *ingest.AttachRequest) (*ingest.Attached, error)
+	Attach(ctx context.Context, req *attach.Request) (*attach.Result, error)
 }
 
 // Catalog provides snapshots and accepts commands. Handlers write to it only through raft/tables.

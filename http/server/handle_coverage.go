@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
@@ -90,7 +91,7 @@ func (h coverageHandlers) putExpectations(w http.ResponseWriter, r *http.Request
 
 func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
-	state, source, period := q.text("state"), q.text("source"), q.text("period")
+	state, source, period := q.text("state"), q.text("source"), calendar.Canonical(q.text("period"))
 	if state != "" && !slices.Contains(coverage.States(), state) {
 		return errs.New(errs.Invalid, "bad-parameter", "state=%q is not supported", state).
 			WithHint("use one of %s", strings.Join(coverage.States(), ", "))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -65,7 +66,8 @@ func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	source, period, state := q.text("source"), q.text("period"), q.text("state")
 	wanted := func(yield func(api.Delivery) bool) {
 		for v := range allDeliveries(snap, t) {
-			selected := matches(source, v.Source) && matches(period, v.Period) && matches(state, v.State)
+			selected := matches(source, v.Source) && matches(state, v.State) &&
+				(period == "" || calendar.Same(period, v.Period))
 			if selected && !yield(v) {
 				return
 			}

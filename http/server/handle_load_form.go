@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -211,7 +212,7 @@ func (h loadHandlers) loadPart(
 	}
 
 	q.values.Del("pattern")
-	slot := fmt.Sprintf("%q %q", q.text("source"), q.text("period"))
+	slot := fmt.Sprintf("%q %q", q.text("source"), calendar.Canonical(q.text("period")))
 	replaces := q.text("mode") != "append" && q.text("amends") == "" && slot != `"" ""`
 	if other, taken := slots[slot]; taken && replaces {
 		return nil, errs.New(errs.Invalid, "same-slot", "%s and %s cannot replace one another in the slot %s",

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/reject"
 )
 
 // rejectHandlers serves the rejected records of deliveries.
@@ -49,11 +49,11 @@ func (h rejectHandlers) rejects(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	format, media := ingest.RejectsNDJSON, "application/x-ndjson"
+	format, media := reject.NDJSON, "application/x-ndjson"
 	csv := strings.HasSuffix(r.URL.Path, ".csv") ||
 		!strings.HasSuffix(r.URL.Path, ".ndjson") && strings.Contains(r.Header.Get("Accept"), "text/csv")
 	if csv {
-		format, media = ingest.RejectsCSV, "text/csv; charset=utf-8; header=present"
+		format, media = reject.CSV, "text/csv; charset=utf-8; header=present"
 	}
 
 	in, err := h.loader.Rejects(r.Context(), id, format)

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
@@ -160,7 +160,7 @@ func (h tableHandlers) attach(w http.ResponseWriter, r *http.Request) error {
 			WithHint(`send {"location":"file:///DIR/","format":"parquet"} or an s3://BUCKET/PREFIX/`)
 	}
 
-	out, err := h.loader.Attach(r.Context(), &ingest.AttachRequest{
+	out, err := h.loader.Attach(r.Context(), &attach.Request{
 		Table:    r.PathValue("t"),
 		Location: body.Location,
 		Format:   body.Format,

@@ -17,6 +17,7 @@ func (s *Server) routes() []route {
 		sqlHandlers{engine: d.Engine, metrics: s.metrics}.routes(),
 		queryHandlers{engine: d.Engine, queries: s.queries, lister: lister}.routes(),
 		tableHandlers{catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs}.routes(),
+		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),
 		segmentHandlers{catalog: d.Catalog}.routes(),
 		loadHandlers{loader: d.Loader, loads: s.loads, maxUpload: s.cfg.MaxUpload, metrics: s.metrics}.routes(),
 		uploadHandlers{uploads: d.Uploads, lister: lister, log: s.log}.routes(),

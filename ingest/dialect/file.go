@@ -36,6 +36,7 @@ type File struct {
 
 	Names      []string // unique field names
 	Width      int      // fields per record
+	Supplied   []string // columns that the load fills with constants, so the file need not have them
 	HasHeader  bool     // the scanner's first record is the header
 	HeaderLine string   // verbatim
 	Preamble   []SkippedLine

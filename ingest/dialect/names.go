@@ -24,7 +24,7 @@ func (f *File) rename(names []string) []string {
 
 	byName := make(map[string]*string, len(f.mapping))
 	for from, to := range f.mapping {
-		byName[strings.ToLower(strings.TrimSpace(from))] = to
+		byName[strings.ToLower(cleanName(from))] = to
 	}
 
 	out := slices.Clone(names)
@@ -32,7 +32,7 @@ func (f *File) rename(names []string) []string {
 		if name == "" {
 			name = fmt.Sprintf("col_%d", i+1)
 		}
-		to, ok := byName[strings.ToLower(strings.TrimSpace(strings.TrimPrefix(name, "\ufeff")))]
+		to, ok := byName[strings.ToLower(cleanName(name))]
 		switch {
 		case !ok:
 			continue

@@ -30,7 +30,7 @@ func hasField(file *dialect.File, name string) bool {
 func (t *Target) matchWithoutCompanions(file *dialect.File) (extra []int, err error) {
 	table, visible := t.Table, *t.Table
 	visible.Columns = slices.DeleteFunc(slices.Clone(table.Columns), func(c schema.Column) bool {
-		return isCompanion(table, c) && !hasField(file, c.Name)
+		return isOptional(table, c, file) && !hasField(file, c.Name)
 	})
 	suppliesAll := !file.Named() && !file.Corrections && file.Width == len(table.Columns)
 	if len(visible.Columns) == len(table.Columns) || suppliesAll {

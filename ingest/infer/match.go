@@ -1,11 +1,14 @@
 package infer
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -24,8 +27,8 @@ func (t *Target) match(file *dialect.File) (extra []int, err error) {
 			return nil, nil
 		}
 		if file.Width != len(t.Table.Columns) {
-			return nil, errs.New(errs.Meaning, "column-count", "the file has no header and %d columns, table %q has %d",
-				file.Width, t.Table.Name, len(t.Table.Columns)).
+			return nil, errs.New(errs.Meaning, "column-count", "the file has no header and %s, table %q has %d",
+				plural.Count(file.Width, "column"), t.Table.Name, len(t.Table.Columns)).
 				WithHint("add a header line, or declare header=1 if the first line is one")
 		}
 
@@ -50,7 +53,7 @@ func (t *Target) match(file *dialect.File) (extra []int, err error) {
 	}
 
 	if matched == 0 {
-		e := errs.New(errs.Meaning, "no-column", "not one column of the file is a column of table %q", t.Table.Name)
+		e := errs.New(errs.Meaning, "no-column", "the file's column names differ from those of table %q", t.Table.Name)
 		if file.Dialect.Format != "" {
 			return nil, e.WithHint("give the columns the table's names, or name them in a mapping")
 		}
@@ -91,4 +94,58 @@ func (t *Target) handleUnknown(file *dialect.File, extra []int) error {
 		t.Table.Name, list).
 		WithHint("ALTER TABLE %s ADD COLUMN, leave them out of the file or by a mapping, or set the table's policy "+
 			"to columns=add or columns=ignore", t.Table.Name)
+}
+
+// isOptional reports whether the load fills a column that the file lacks.
+func isOptional(table *schema.Table, c schema.Column, file *dialect.File) bool {
+	return isCompanion(table, c) ||
+		slices.ContainsFunc(file.Supplied, func(name string) bool { return strings.EqualFold(name, c.Name) })
+}
+
+// Unmatched returns the fields that have no column of their name, and the columns that nothing fills.
+func Unmatched(table *schema.Table, file *dialect.File) (fields, columns []int) {
+	if !file.Named() {
+		return nil, nil
+	}
+
+	unfilled := make(map[string]bool, len(table.Columns))
+	for _, c := range table.Columns {
+		unfilled[strings.ToLower(c.Name)] = true
+	}
+
+	for field, name := range file.Names {
+		switch name = strings.ToLower(name); {
+		case file.Ignores(field):
+		case unfilled[name]:
+			delete(unfilled, name)
+		default:
+			fields = append(fields, field)
+		}
+	}
+
+	for i, c := range table.Columns {
+		if unfilled[strings.ToLower(c.Name)] && !isOptional(table, c, file) {
+			columns = append(columns, i)
+		}
+	}
+	return fields, columns
+}
+
+// OrderByFile sorts the columns of a new table by their fields. Columns without one come last.
+func (t *Target) OrderByFile() {
+	order := make([]int, len(t.Fields))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(uint(t.Fields[a]), uint(t.Fields[b])) })
+
+	old, def := *t, *t.Table
+	def.Columns = nil
+	t.Table, t.Fields, t.Forms, t.evidence = &def, nil, nil, nil
+	for _, i := range order {
+		def.Columns = append(def.Columns, old.Table.Columns[i])
+		t.Fields = append(t.Fields, old.Fields[i])
+		t.Forms = append(t.Forms, old.Forms[i])
+		t.evidence = append(t.evidence, old.Evidence(i))
+	}
 }

@@ -14,7 +14,7 @@ import (
 // Resend writes the header and the rejected lines byte for byte in the sender's dialect, each with an error column.
 // That column comes first, where it can be read no matter what is wrong with the line. Rejects of JSON Lines and
 // Parquet are written as JSON objects.
-func (r *Reader) Resend(to io.Writer, d *dialect.Dialect, header string) error {
+func (r *Reader) Resend(to io.Writer, d *dialect.Dialect, header string, include func(*Record) bool) error {
 	w := bufio.NewWriter(to)
 	end := cmp.Or(map[string]string{"crlf": "\r\n", "cr": "\r"}[d.LineEnd], "\n")
 	if header != "" {
@@ -22,6 +22,9 @@ func (r *Reader) Resend(to io.Writer, d *dialect.Dialect, header string) error {
 	}
 
 	err := r.Each(func(rec *Record) error {
+		if !include(rec) {
+			return nil
+		}
 		line := cmp.Or(rec.Raw, string(rec.RawBase64))
 		if d.Format != "" {
 			line = rec.asObject(line)

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/storage/plural"
+)
+
+func (tc tableCmd) retypeCommand() *cobra.Command {
+	var options []string
+	var force, rehearse bool
+	var format string
+	cmd := &cobra.Command{
+		Use:   "retype TABLE COLUMN TYPE",
+		Short: "Change a column's type by reading its stored cells and rejects again",
+		Args:  cobra.ExactArgs(3),
+		Long: `Rewrite the table with another type for one column, and load the rejects that now fit. The change is
+atomic, and deleted or updated rows stay that way. Comparison signs and cells that are not values move
+to companion columns; nothing is rounded.
+
+Deliveries that were replaced before the change can no longer be restored by a revert.`,
+		Example: `  assay table retype labs result 'DECIMAL(12,3)' --rehearse
+  assay table retype labs taken DATE --set date_format=%d/%m/%Y`,
+	}
+	fl := cmd.Flags()
+	fl.StringArrayVar(&options, "set", nil,
+		"notation of the cells: decimal= thousands= date_format= timestamp_format= tz= null=")
+	fl.BoolVar(&force, "force", false, "drop leading zeros, and proceed even if most cells do not fit")
+	fl.BoolVar(&rehearse, "rehearse", false, "count the cells without changing anything")
+	cli.FormatFlag(cmd, &format)
+
+	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
+		query, err := (&loadFlags{options: options, force: force, rehearse: rehearse}).values()
+		if err != nil {
+			return err
+		}
+		query.Set("column", args[1])
+		query.Set("type", args[2])
+
+		var r ingest.Retyped
+		if err := c.Call(ctx, http.MethodPost, tablePath(args[0])+"/retype?"+query.Encode(), nil, &r); err != nil {
+			return err
+		}
+		if format == "json" {
+			return tc.term.PrintJSON(r)
+		}
+		_, err = fmt.Fprintln(tc.term.Out,
+			strings.Join(append([]string{retypeSummary(&r)}, r.Warnings...), "\nwarning: "))
+		return err
+	})
+	return cmd
+}
+
+func retypeSummary(r *ingest.Retyped) string {
+	counts := plural.Count(r.Values, "value") + " in " + plural.Count(r.Deliveries, "delivery")
+	switch {
+	case r.Unchanged:
+		return fmt.Sprintf("column %s is already %s", r.Column, r.To)
+	case r.Rehearsal:
+		return fmt.Sprintf("column %s would change from %s to %s: %s", r.Column, r.From, r.To, counts)
+	}
+	return fmt.Sprintf("column %s changed from %s to %s: %s, %s recovered",
+		r.Column, r.From, r.To, counts, plural.Count(r.Recovered, "reject"))
+}

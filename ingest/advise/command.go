@@ -1,0 +1,45 @@
+package advise
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Command returns the command line that loads a file with the given upload parameters.
+func Command(file, table string, params map[string]string) string {
+	words := []string{"assay load", shellQuote(cmp.Or(file, "FILE")), "--table", shellQuote(table)}
+	for _, name := range slices.Sorted(maps.Keys(params)) {
+		switch value := params[name]; name {
+		case "filename", "rehearse":
+		case "source", "period":
+			words = append(words, "--"+name, shellQuote(value))
+		default:
+			words = append(words, "--set", shellQuote(name+"="+value))
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// Query returns the same parameters as a URL query.
+func Query(params map[string]string) string {
+	query := url.Values{}
+	for name, value := range params {
+		if name != "filename" && name != "rehearse" {
+			query.Set(name, value)
+		}
+	}
+	return query.Encode()
+}
+
+var shellSafe = regexp.MustCompile(`^[\w.,:=/%+-]+$`)
+
+func shellQuote(s string) string {
+	if shellSafe.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

@@ -1,0 +1,210 @@
+package advise
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
+)
+
+// Diagnosis examines rejected records one column at a time.
+type Diagnosis struct {
+	// Problems counts bad cells by column and reason, and malformed records by reason.
+	Problems reject.Problems
+
+	file     *dialect.File
+	table    *schema.Table
+	plan     *convert.Plan
+	columns  map[int]*columnState // the columns with bad cells
+	examined int64                // well-formed rejected records
+}
+
+// columnState counts a column's bad cells, and how many of them each remedy would leave.
+type columnState struct {
+	bad       int64
+	nullWords map[string]int64
+	notations []notation
+}
+
+// notation is a candidate declaration for a column.
+type notation struct {
+	option, value string
+	form          convert.Form
+	fixed         int64 // bad cells that it reads, minus good cells that it does not
+}
+
+// MaxColumns is the widest table worth diagnosing: the cost grows with the square of the width.
+const MaxColumns = 256
+
+// NewDiagnosis returns an empty diagnosis of a conversion.
+func NewDiagnosis(file *dialect.File, table *schema.Table, plan *convert.Plan) *Diagnosis {
+	return &Diagnosis{file: file, table: table, plan: plan, columns: map[int]*columnState{}}
+}
+
+// Examine adds the rejects of a chunk.
+func (d *Diagnosis) Examine(ch *csvscan.Chunk, rejects []convert.Reject) {
+	rejected := *ch
+	rejected.Records = nil
+	for _, r := range rejects {
+		if r.Column < 0 || len(d.plan.Types) > MaxColumns {
+			d.count(ch, r)
+		} else {
+			rejected.Records = append(rejected.Records, ch.Records[r.Record])
+		}
+	}
+	if len(rejected.Records) == 0 {
+		return
+	}
+
+	d.examined += int64(len(rejected.Records))
+	for column, field := range d.plan.Fields {
+		if field >= 0 && d.plan.Types[column] != schema.TypeVarchar {
+			d.examineColumn(&rejected, column)
+		}
+	}
+}
+
+func (d *Diagnosis) count(ch *csvscan.Chunk, r convert.Reject) {
+	record := reject.Describe(ch, r, d.table, d.file, 0)
+	d.Problems.Add(&record)
+}
+
+func (d *Diagnosis) examineColumn(ch *csvscan.Chunk, column int) {
+	form := d.plan.Forms[column]
+	bad := d.badCells(ch, column, form)
+	if len(bad) == 0 {
+		return
+	}
+	state := d.columns[column]
+	if state == nil {
+		state = &columnState{nullWords: map[string]int64{}, notations: notationsFor(d.table.Columns[column], form)}
+		d.columns[column] = state
+	}
+
+	state.bad += int64(len(bad))
+	for _, r := range bad {
+		r.Column = int32(column)
+		d.count(ch, r)
+		cell := bytes.TrimSpace(ch.Bytes(ch.Row(&ch.Records[r.Record])[d.plan.Fields[column]]))
+		if placeholder.Match(cell) {
+			state.nullWords[string(cell)]++
+		}
+	}
+
+	for i := range state.notations {
+		n := &state.notations[i]
+		n.fixed += int64(len(bad) - len(d.badCells(ch, column, n.form)))
+	}
+	state.notations = slices.DeleteFunc(state.notations, func(n notation) bool { return n.fixed <= 0 })
+}
+
+// badCells converts one column on its own.
+func (d *Diagnosis) badCells(ch *csvscan.Chunk, column int, form convert.Form) []convert.Reject {
+	plan := *d.plan
+	plan.Types, plan.Fields = plan.Types[column:column+1], plan.Fields[column:column+1]
+	plan.Forms, plan.Companions = []convert.Form{form}, nil
+	return convert.NewConverter(&plan, convert.NewDictionaries(&plan, true), nil).Convert(ch, nil).Rejects
+}
+
+// placeholder matches the words that may be proposed for null=. The list is closed because errors are logged, and must
+// not quote patient data.
+var placeholder = regexp.MustCompile(
+	`(?i)^(#?n[./]?[ad]\.?|k\.? ?a\.?|null|nil|none|nan|missing|unknown|\\N|[-?.*]{1,3})$`)
+
+// notationsFor lists the declarations worth trying, likeliest first.
+func notationsFor(column schema.Column, base convert.Form) (list []notation) {
+	if column.Type.IsNumeric() {
+		comma, grouped := base, base
+		comma.Point, comma.Thousands = ',', 0
+		grouped.Point, grouped.Thousands = '.', ','
+		return []notation{
+			{option: "decimal", value: ",", form: comma}, {option: "thousands", value: ",", form: grouped},
+		}
+	}
+	if !column.Type.IsTemporal() || strings.ContainsAny(column.Name, ":|") {
+		return nil
+	}
+
+	for _, text := range []string{
+		"%d/%m/%Y", "%m/%d/%Y", "%d.%m.%Y", "%d-%m-%Y", "%m-%d-%Y", "%Y%m%d",
+		"%d/%m/%y", "%m/%d/%y", "%d.%m.%y", "%d-%m-%y", "%d-%b-%y",
+	} {
+		if pattern, err := timefmt.Compile(text); err == nil {
+			base.Date, base.Stamp = pattern, nil
+			list = append(list, notation{option: "date_formats", value: column.Name + ":" + text, form: base})
+		}
+	}
+	return list
+}
+
+// Remedy is a set of options that reads rejected cells.
+type Remedy struct {
+	Options   map[string]string
+	Recovered int64    // a lower bound on the records that are no longer rejected
+	Caveats   []string // choices that the file does not prove
+}
+
+// Remedy chooses the options for a file with the given number of records.
+func (d *Diagnosis) Remedy(records int64) Remedy {
+	r := Remedy{Options: map[string]string{}, Recovered: d.examined}
+	null := slices.Clone(d.file.Dialect.Null)
+	for _, column := range slices.Sorted(maps.Keys(d.columns)) {
+		state := d.columns[column]
+		r.Recovered -= state.bad
+		if d.file.Parquet != nil {
+			continue // no option applies to its values
+		}
+
+		for _, word := range slices.Sorted(maps.Keys(state.nullWords)) {
+			if !slices.Contains(null, word) {
+				null = append(null, word)
+			}
+			r.Options["null"] = strings.Join(null, ",")
+			r.Recovered += state.nullWords[word]
+		}
+		d.addNotation(&r, state, records)
+	}
+
+	if words, ok := r.Options["null"]; ok {
+		r.Caveats = append(r.Caveats, fmt.Sprintf("null=%s applies to text columns too", words))
+	}
+	r.Recovered = max(0, r.Recovered)
+	return r
+}
+
+// addNotation declares the notation that reads most of a column's bad cells. It requires most records to be affected,
+// since a declaration would break the cells written differently.
+func (d *Diagnosis) addNotation(r *Remedy, state *columnState, records int64) {
+	if len(state.notations) == 0 {
+		return
+	}
+	best := slices.MaxFunc(state.notations, func(a, b notation) int { return cmp.Compare(a.fixed, b.fixed) })
+	contradicts := best.option == "decimal" && r.Options["thousands"] != "" ||
+		best.option == "thousands" && r.Options["decimal"] != ""
+	if 2*best.fixed <= records || contradicts {
+		return
+	}
+
+	for _, n := range state.notations {
+		if n != best && n.fixed == best.fixed {
+			r.Caveats = append(r.Caveats,
+				fmt.Sprintf("%s=%s is a guess: %s=%s fits too", best.option, best.value, n.option, n.value))
+		}
+	}
+	if others := cmp.Or(r.Options[best.option], d.file.Dialect.DateFormats); best.option == "date_formats" &&
+		others != "" {
+		best.value = others + "|" + best.value
+	}
+	r.Options[best.option] = best.value
+	r.Recovered += best.fixed
+}

@@ -1,0 +1,107 @@
+package ingest
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// ColumnMap maps a file's column names to a table's. A nil value leaves the column out.
+type ColumnMap map[string]*string
+
+// parseColumnMap parses columns=, which is a list such as PatNr:patient_id|Notiz: or a JSON object.
+func parseColumnMap(text string) (ColumnMap, error) {
+	if text == "" {
+		return nil, nil
+	}
+	bad := dialect.BadOption("columns", text, "FILE_NAME:TABLE_NAME pairs separated by |, or a JSON object")
+	m := ColumnMap{}
+	if text[0] == '{' {
+		if json.Unmarshal([]byte(text), &m) != nil {
+			return nil, bad
+		}
+		return m, m.validate()
+	}
+
+	for pair := range strings.SplitSeq(text, "|") {
+		from, to, ok := strings.Cut(pair, ":")
+		if !ok {
+			return nil, bad
+		}
+		m[from] = nil
+		if to = strings.TrimSpace(to); to != "" {
+			m[from] = &to
+		}
+	}
+	return m, m.validate()
+}
+
+// String is the inverse of parseColumnMap.
+func (m ColumnMap) String() string {
+	var pairs []string
+	for _, from := range slices.Sorted(maps.Keys(m)) {
+		to := *cmp.Or(m[from], new(string))
+		if strings.ContainsAny(from+to, ":|{") {
+			return m.json()
+		}
+		pairs = append(pairs, from+":"+to)
+	}
+	return strings.Join(pairs, "|")
+}
+
+func (m ColumnMap) json() string {
+	text, err := json.Marshal(m)
+	if err != nil {
+		panic("BUG: ingest: a column map does not marshal: " + err.Error())
+	}
+	return string(text)
+}
+
+func (m ColumnMap) validate() error {
+	sources := map[string]string{}
+	for _, from := range slices.Sorted(maps.Keys(m)) {
+		to := m[from]
+		if to == nil {
+			continue
+		}
+		if err := schema.ValidateName("column", *to); err != nil {
+			return err
+		}
+		if other, taken := sources[strings.ToLower(*to)]; taken {
+			return errs.New(errs.Meaning, "bad-mapping", "the mapping maps both %q and %q to column %q",
+				other, from, *to)
+		}
+		sources[strings.ToLower(*to)] = from
+	}
+	return nil
+}
+
+// over returns a copy of m, plus the defaults for names that m does not mention.
+func (m ColumnMap) over(defaults ColumnMap) ColumnMap {
+	merged := ColumnMap{}
+	maps.Copy(merged, defaults)
+	for from, to := range m {
+		maps.DeleteFunc(merged, func(other string, _ *string) bool { return strings.EqualFold(from, other) })
+		merged[from] = to
+	}
+	return merged
+}
+
+// columnParams returns the parameters that assign columns, or nil. Corrections inherit them through the receipt.
+func (o *Options) columnParams() map[string]string {
+	params := map[string]string{
+		"columns":       o.Columns.String(),
+		"source_column": o.SourceColumn,
+		"period_column": o.PeriodColumn,
+	}
+	if maps.DeleteFunc(params, func(_, value string) bool { return value == "" }); len(params) == 0 {
+		return nil
+	}
+	return params
+}

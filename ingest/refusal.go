@@ -1,0 +1,210 @@
+package ingest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/assaydb/assay/ingest/advise"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// headerMismatch is the error of a file whose column names the table refuses, with a proposal to fix it.
+type headerMismatch struct {
+	cause   *errs.Error
+	matches []advise.Match
+	columns ColumnMap     // the request's own, plus the proposal
+	ignored []string      // fields for which there is no column
+	target  *infer.Target // under the proposal
+}
+
+func (m *headerMismatch) Error() string { return m.cause.Error() }
+func (m *headerMismatch) Unwrap() error { return m.cause }
+
+// matchTable matches a file to a table by column name. If some names differ, it proposes a mapping: in a warning if the
+// table accepts the file anyway, and otherwise in a *headerMismatch.
+func (ld *load) matchTable(
+	ctx context.Context, snap *catalog.Snapshot, table *schema.Table, file *dialect.File, evidence *infer.Evidence,
+) (*infer.Target, error) {
+	t, err := ld.evolve(ctx, snap, table, file, evidence)
+	cause := errs.As(err)
+	refused := cause != nil && (cause.Code == "no-column" || cause.Code == "unknown-column")
+	fields, columns := infer.Unmatched(table, file)
+	if len(fields) == 0 || !refused && (err != nil || len(columns) == 0) {
+		return t, err
+	}
+
+	m := &headerMismatch{cause: cause, columns: ld.req.Options.Columns.over(nil)}
+	m.matches = proposeMapping(table, file, evidence, refused)
+	renamed := *file
+	renamed.Names = slices.Clone(file.Names)
+	for _, match := range m.matches {
+		m.columns[match.Field.Name] = &match.Column.Name
+		renamed.Names[match.Field.Position] = match.Column.Name
+	}
+	if !refused {
+		if len(m.matches) > 0 {
+			t.Warnings = append(t.Warnings, fmt.Sprintf("some headers look like other names for existing columns; if "+
+				"they are, replace this delivery using the mapping columns=%s", m.columns))
+		}
+		return t, nil
+	}
+
+	lenient := *table
+	if table.Evolve().Columns != schema.ColumnsAdd {
+		lenient.Policy.Columns = schema.ColumnsIgnore
+		fields, _ = infer.Unmatched(table, &renamed)
+		for _, field := range fields {
+			m.columns[file.Names[field]] = nil
+			m.ignored = append(m.ignored, file.Names[field])
+		}
+	}
+	if m.target, err = ld.evolve(ctx, snap, &lenient, &renamed, evidence); err != nil {
+		return nil, cause
+	}
+	return nil, m
+}
+
+func proposeMapping(table *schema.Table, file *dialect.File, evidence *infer.Evidence, guess bool) []advise.Match {
+	types := slices.Repeat([]schema.Type{schema.TypeVarchar}, file.Width)
+	if own, err := infer.NewTable(catalog.New().Snapshot(), table.Name, file, evidence, false); err == nil {
+		for i, field := range own.Fields {
+			if field >= 0 {
+				types[field] = own.Table.Columns[i].Type
+			}
+		}
+	}
+
+	var from, to []advise.Column
+	fields, columns := infer.Unmatched(table, file)
+	for _, i := range fields {
+		from = append(from, advise.Column{Name: file.Names[i], Type: types[i], Position: i})
+	}
+	for _, i := range columns {
+		to = append(to, advise.Column{Name: table.Columns[i].Name, Type: table.Columns[i].Type, Position: i})
+	}
+	return advise.ProposeMapping(from, to, guess)
+}
+
+// describe lists the proposal, one field per line.
+func (m *headerMismatch) describe() string {
+	text := m.cause.Detail + "; nothing was loaded\nproposed mapping:"
+	for _, match := range m.matches {
+		text += fmt.Sprintf("\n  %q -> %q", match.Field.Name, match.Column.Name)
+		if !match.ByName {
+			text += " (a guess from type and position: check it)"
+		}
+	}
+	for _, name := range m.ignored {
+		text += fmt.Sprintf("\n  %q is left out (ALTER TABLE ADD COLUMN would keep it)", name)
+	}
+	return text
+}
+
+// explainMismatch completes a *headerMismatch by reading the file under the proposed mapping, so that the sender learns
+// of all problems at once. It returns other errors unchanged.
+func (ld *load) explainMismatch(ctx context.Context, file *dialect.File, err error) error {
+	var m *headerMismatch
+	if !errors.As(err, &m) {
+		return err
+	}
+	ld.req.Rehearse = true
+	c, err := ld.newConversion(file, m.target)
+	if err != nil {
+		return err
+	}
+	if err := c.dryRun(ctx, func(*batch.Batch) {}); err != nil {
+		return err
+	}
+
+	text := m.describe()
+	if c.rejects.Count > 0 {
+		text += fmt.Sprintf("\nwith that mapping, %s would be rejected:%s",
+			plural.Count(c.rejects.Count, "record"), &c.diagnosis.Problems)
+	}
+	return c.withCommand(errs.New(m.cause.Kind, m.cause.Code, "%s", text),
+		map[string]string{"columns": m.columns.String()})
+}
+
+// alwaysDiagnosed is the number of rejects that are diagnosed even while the load is within its limit.
+const alwaysDiagnosed = 200
+
+// diagnose examines a chunk's rejects, unless there are many and the load is on course to succeed.
+func (c *conversion) diagnose(chunk *rows.Chunk) {
+	rejects := chunk.Result.Rejects
+	total := c.rejects.Count + int64(len(rejects))
+	if c.rejects.Count < alwaysDiagnosed || c.ld.req.Options.MaxRejects.Exceeded(total, c.reader.Counts.Records) {
+		c.diagnosis.Examine(&chunk.Chunk, rejects)
+		c.diagnosed += int64(len(rejects))
+	}
+}
+
+// tooManyRejects returns the refusal of a load that is over its limit.
+func (c *conversion) tooManyRejects() error {
+	o, s := &c.ld.req.Options, &c.rejects.Summary
+	rejected := fmt.Sprintf("%d of %s", s.Count, plural.Count(c.reader.Counts.Records, "record"))
+	if s.Lines > s.Count {
+		rejected += fmt.Sprintf(" (%d lines, joined by broken quotes)", s.Lines)
+	}
+	code := "too-many-rejects"
+	text := fmt.Sprintf("%s %s rejected, more than max_rejects=%s",
+		rejected, plural.Pick(s.Count, "was", "were"), o.MaxRejects)
+	if o.BadRow == RejectFile {
+		code, text = "bad-row", "a record was rejected and on_bad_row=reject_file"
+	}
+
+	text += "; nothing was loaded:"
+	for _, r := range s.First {
+		text += "\n  " + r.String()
+	}
+	if c.diagnosed < s.Count {
+		text += "\nall records, by their first problem:" + s.String()
+		text += fmt.Sprintf("\nall problems in %d of them:%s", c.diagnosed, &c.diagnosis.Problems)
+	} else {
+		text += "\nall problems, by column:" + c.diagnosis.Problems.String()
+	}
+	return c.withCommand(errs.New(errs.Limit, code, "%s", text), nil)
+}
+
+// withCommand adds the command that would load the file to an error, for both curl and the command line.
+func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
+	req, records := c.ld.req, c.reader.Counts.Records
+	if !c.complete {
+		return e.WithHint(
+			"the load stopped at the limit; rehearse=1 reads the whole file and proposes a command that loads it")
+	}
+
+	remedy := c.diagnosis.Remedy(records)
+	remaining := c.rejects.Lines - remedy.Recovered
+	if remaining > 0 && c.rejects.Count-remedy.Recovered == records && fixes == nil {
+		return e.WithHint("no option is known to make these records fit: fix the file, or change a wrong type with: "+
+			"assay table retype %s COLUMN TYPE", req.Table)
+	}
+
+	params := map[string]string{}
+	for _, more := range []map[string]string{req.params, fixes, remedy.Options} {
+		maps.Copy(params, more)
+	}
+	if remaining > 0 && (req.Options.BadRow == RejectFile || req.Options.MaxRejects.Exceeded(remaining, records)) {
+		delete(params, "on_bad_row")
+		params["max_rejects"] = strconv.FormatInt(remaining, 10)
+		remedy.Caveats = append(remedy.Caveats,
+			fmt.Sprintf("up to %s will be stored as rejected, to be corrected with amends=",
+				plural.Count(remaining, "line")))
+	}
+	e.Detail += "\nproposed URL parameters: " + advise.Query(params)
+	for _, caveat := range remedy.Caveats {
+		e.Detail += "\nnote: " + caveat
+	}
+	return e.WithHint("this command loads the file: %s", advise.Command(req.FileName, req.Table, params))
+}

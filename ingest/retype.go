@@ -1,0 +1,279 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/retype"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// RetypeRequest asks to change the type of a column.
+type RetypeRequest struct {
+	Table, Column string
+	Type          schema.Type
+	Options       dialect.Options // the notation of the cells, where they do not prove it
+	Force         bool            // drop leading zeros, and proceed even if most cells do not fit
+	Rehearse      bool            // only count
+	By            string
+}
+
+// Retyped is the result of Retype.
+type Retyped struct {
+	Change     schema.ID   `json:"change_id,omitzero"`
+	Table      string      `json:"table"`
+	Column     string      `json:"column"`
+	From       schema.Type `json:"from"`
+	To         schema.Type `json:"to"`
+	Deliveries int         `json:"deliveries"`
+	Rows       int64       `json:"rows"`
+	retype.Counts
+	Recovered int64    `json:"recovered_rejects"`
+	Exact     bool     `json:"exact"` // the values equal those that a load under the new type would have stored
+	Unchanged bool     `json:"unchanged,omitempty"`
+	Rehearsal bool     `json:"rehearsal,omitempty"`
+	Warnings  []string `json:"warnings"`
+}
+
+func (r *Retyped) warn(format string, args ...any) {
+	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
+}
+
+// Retype rewrites all live deliveries of a table with a column of another type, and loads the rejects that now fit. It
+// starts from the stored rows, so earlier DELETEs and UPDATEs stand. One command commits everything: on any error
+// except "outcome-unknown", and after a crash, nothing was changed.
+func (l *Loader) Retype(ctx context.Context, req *RetypeRequest) (*Retyped, error) {
+	for attempt := 1; ; attempt++ {
+		op := retyping{loader: l, req: req, snap: l.cfg.Catalog.Snapshot(), started: time.Now()}
+		err := op.run(ctx)
+		if err == nil {
+			return &op.result, nil
+		}
+		e := errs.As(err)
+		if raced := tableChanged(err) || e != nil && e.Code == "rows-changed"; !raced || attempt == maxAttempts {
+			return nil, classify(ctx, err)
+		}
+	}
+}
+
+// retyping is one attempt of Retype.
+type retyping struct {
+	loader  *Loader
+	req     *RetypeRequest
+	snap    *catalog.Snapshot
+	started time.Time
+
+	table   *schema.Table
+	plan    *retype.Plan
+	parts   []rewrite          // the live deliveries, oldest first
+	rejects map[schema.ID]bool // the deliveries with rejects caused by the column
+	result  Retyped
+}
+
+func (op *retyping) run(ctx context.Context) error {
+	if err := op.prepare(); err != nil || op.result.Unchanged {
+		return err
+	}
+	if err := op.loader.requireVersion(ctx, catalog.RetypeVersion); err != nil {
+		return err
+	}
+	if err := op.examine(ctx); err != nil {
+		return err
+	}
+	if err := op.assess(); err != nil || op.req.Rehearse {
+		return err
+	}
+
+	cmd, err := op.rewrite(ctx)
+	if err != nil {
+		return err
+	}
+	if err := op.recoverRejects(ctx, cmd); err != nil {
+		return err
+	}
+	if err := op.loader.requireVersion(ctx, catalog.RetypeVersion); err != nil { // a member may have joined
+		return err
+	}
+	op.result.Change = cmd.Rows.Change.ID
+	_, err = op.loader.proposeChange(ctx, cmd, &cmd.Rows, op.table.Name, op.started)
+	return err
+}
+
+// requireVersion checks that every member can apply commands of a version. One that cannot would diverge.
+func (l *Loader) requireVersion(ctx context.Context, version int) error {
+	if l.cfg.Cluster == nil {
+		return nil
+	}
+
+	for _, m := range l.cfg.Catalog.Snapshot().Members() {
+		if m.ID == l.cfg.Cluster.Self() {
+			continue
+		}
+		if v, err := l.cfg.Cluster.CommandVersion(ctx, m.ID); err != nil || v < version {
+			return errs.New(errs.Conflict, "upgrade-incomplete", "node %s is unreachable or runs an older release",
+				m.ID).
+				WithHint("start or upgrade every node, then try again")
+		}
+	}
+	return nil
+}
+
+func (op *retyping) prepare() (err error) {
+	req := op.req
+	table, ok := op.snap.Table(req.Table)
+	if !ok {
+		return errs.New(errs.NotFound, "unknown-table", "there is no table %q", req.Table)
+	}
+	if err := table.RefuseAttached("its types cannot be changed here"); err != nil {
+		return err
+	}
+	i := table.Column(req.Column)
+	if i < 0 {
+		return errs.New(errs.NotFound, "unknown-column", "table %q has no column %q", table.Name, req.Column)
+	}
+	totals := op.snap.Totals(table.ID)
+	if totals.Deliveries > catalog.MaxForms {
+		return errs.New(errs.Limit, "too-many-deliveries",
+			"table %q has %d deliveries; at most %d can be rewritten at once",
+			table.Name, totals.Deliveries, catalog.MaxForms)
+	}
+
+	c := table.Columns[i]
+	op.table = table
+	op.result = Retyped{
+		Table: table.Name, Column: c.Name, From: c.Type, To: req.Type, Rows: totals.Rows, Exact: true,
+		Rehearsal: req.Rehearse, Warnings: []string{},
+		// With a notation, the same type is worth a pass: it may read cells that were kept as text.
+		Unchanged: c.Type == req.Type && reflect.ValueOf(req.Options).IsZero(),
+	}
+	if op.plan, err = retype.NewPlan(op.loader.cfg.Store, op.snap, table, i, req.Type); err == nil {
+		op.plan.AllowCodes = req.Force
+	}
+	return err
+}
+
+// examine tries the conversion of every live delivery before anything is written.
+func (op *retyping) examine(ctx context.Context) error {
+	op.rejects = map[schema.ID]bool{}
+	for d := range op.snap.Deliveries(op.table.ID) {
+		if d.Removed != 0 {
+			continue
+		}
+		receipt, err := op.loader.readReceipt(ctx, d)
+		if err != nil {
+			return err
+		}
+		rules, err := op.rules(receipt)
+		if err != nil {
+			return err
+		}
+		form, warnings, err := op.plan.Examine(ctx, d.ID, rules, notationOf(receipt, op.req.Type))
+		if err != nil {
+			return err
+		}
+
+		op.result.Warnings = append(op.result.Warnings, warnings...)
+		op.parts = append(op.parts, rewrite{delivery: d.ID, forms: map[string]convert.Form{op.result.Column: form}})
+		op.rejects[d.ID] = slices.ContainsFunc(receipt.Problems,
+			func(p reject.Problem) bool { return p.Column == op.result.Column })
+	}
+	slices.Reverse(op.parts)
+	return nil
+}
+
+// rules returns the request's notation, with the time zone under which the delivery was loaded.
+func (op *retyping) rules(r *Receipt) (convert.Rules, error) {
+	d, err := op.req.Options.Apply(dialect.Dialect{
+		Delimiter: cmp.Or(r.Dialect.Delimiter, ","),
+		Decimal:   ".",
+		TimeZone:  r.Dialect.TimeZone,
+	})
+	if err != nil {
+		return convert.Rules{}, err
+	}
+	file := dialect.File{Dialect: d, DecimalDeclared: op.req.Options.Decimal != ""}
+	return file.Rules()
+}
+
+// notationOf returns the notation that a delivery proved or declared for other columns of the same kind as typ.
+func notationOf(r *Receipt, typ schema.Type) convert.Form {
+	priors := priorsOf(r)
+	for _, c := range r.Columns {
+		f := priors[c.Name].Form
+		if typ.IsNumeric() && f.Point != 0 || typ.IsTemporal() && cmp.Or(f.Date, f.Stamp) != nil {
+			return f
+		}
+	}
+	return convert.Form{}
+}
+
+// assess reports what the new type cannot hold and what the old one has lost.
+func (op *retyping) assess() error {
+	r := &op.result
+	r.Counts, r.Deliveries = op.plan.Counts, len(op.parts)
+	if r.Texts > r.Values && !op.req.Force {
+		return errs.New(errs.Meaning, "retype-mismatch",
+			"only %d of %s in column %q can be read as %s; nothing was changed",
+			r.Values, plural.Count(r.Values+r.Texts, "cell"), r.Column, r.To).
+			WithHint("declare date_format=, decimal= or null=; force=1 keeps the other cells in a companion column")
+	}
+	if r.Texts > 0 {
+		r.warn("%s could not be read as %s: now NULL, with the original text in column %q",
+			plural.Count(r.Texts, "cell"), r.To, r.Column+string(convert.TextRole))
+	}
+	if r.Comparators > 0 {
+		r.warn("%s had a comparison sign, which is now in column %q",
+			plural.Count(r.Comparators, "value"), r.Column+string(convert.ComparatorRole))
+	}
+
+	lostSpelling := !r.From.IsText() && r.To.IsText()
+	lostDigits := r.From.Kind == schema.Double && r.To != r.From
+	if r.Values > 0 && (lostSpelling || lostDigits) {
+		r.Exact = false
+		r.warn("the original spelling cannot be recovered exactly from %s (leading or trailing zeros, exponents, "+
+			"separators, NULL words), so the stored values were used; to restore it, send the original files again "+
+			"with force=1, or revert them first if they have no source or period", r.From)
+	}
+	return nil
+}
+
+// rewrite writes, seals and replicates the new version of every delivery.
+func (op *retyping) rewrite(ctx context.Context) (*catalog.RetypeColumn, error) {
+	def, err := op.snap.Define(op.plan.Table(), op.table.Version)
+	if err != nil {
+		return nil, err
+	}
+	r := &op.result
+	a := &Alteration{Table: def, Kind: catalog.RetypeKind, Statement: Statement{
+		Text: fmt.Sprintf("retype column %q from %s to %s", r.Column, r.From, r.To),
+		By:   truncate(op.req.By, catalog.MaxReasonBytes),
+	}}
+	change := catalog.Change{ID: schema.NewID(), Table: def.ID, Kind: a.Kind, Statement: a.Text, By: a.By, Rows: r.Rows}
+	cmd := &catalog.RetypeColumn{Table: *def, Rows: catalog.ChangeRows{Change: change, Expect: op.table.Version}}
+
+	for _, part := range op.parts {
+		err := op.plan.Rewrite(ctx, part.delivery, func(rows storage.Stream) error {
+			part.change = ReceiptChange{ID: change.ID, Kind: a.Kind, StatementNote: a.note()}
+			rewrite, err := op.loader.rewriteDelivery(ctx, def, part, rows)
+			if err == nil {
+				cmd.Rows.Forms = append(cmd.Rows.Forms, *rewrite)
+			}
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("rewrite delivery %s: %w", part.delivery, err)
+		}
+	}
+	return cmd, nil
+}

@@ -1,0 +1,14 @@
+// Package retype converts the stored values of a column to another type.
+//
+// Uploaded files are not retained, but their cells can be rebuilt: a text column holds them verbatim, and a typed
+// column holds the value, with any comparison sign or odd text in its companion columns. The rebuilt cells pass through
+// the same inference and conversion as those of a load.
+//
+//	crp VARCHAR       crp DECIMAL   crp__comparator   crp__text
+//	4,2          ->   4.2           NULL              NULL
+//	<0,5              0.5           <                 NULL
+//	pending           NULL          NULL              pending
+//
+// A Plan first examines every delivery, then defines the new table, then rewrites each delivery's rows. It is not safe
+// for concurrent use. Package ingest stores and commits the result.
+package retype

@@ -1,0 +1,163 @@
+package retype
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Scanner reads segments; *storage.Store implements it.
+type Scanner interface {
+	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
+}
+
+// segmentsByDelivery groups a table's live segments. A compacted segment is listed under each of its deliveries.
+func segmentsByDelivery(snap *catalog.Snapshot, table uint32) map[schema.ID][]schema.Segment {
+	byDelivery := map[schema.ID][]schema.Segment{}
+	for s := range snap.Segments(table) {
+		for _, part := range s.Parts {
+			if part.Live {
+				byDelivery[part.Delivery] = append(byDelivery[part.Delivery], *s)
+			}
+		}
+	}
+	return byDelivery
+}
+
+// read passes some columns of one delivery's rows to consume.
+func (p *Plan) read(ctx context.Context, delivery schema.ID, columns []int, consume func(storage.Stream) error) error {
+	req := &scan.Request{Table: p.old, Output: len(columns)}
+	for _, i := range columns {
+		req.Columns = append(req.Columns, p.old.Columns[i].ID)
+	}
+	for _, s := range p.segments[delivery] {
+		s.Parts = slices.Clone(s.Parts)
+		for i := range s.Parts {
+			s.Parts[i].Live = s.Parts[i].Delivery == delivery
+		}
+		req.Segments = append(req.Segments, s)
+	}
+
+	running, err := p.store.Scan(ctx, req)
+	if err != nil {
+		return err
+	}
+	reader := running.Reader()
+	err = consume(func(ctx context.Context) (*batch.Batch, error) {
+		b, err := reader.Next(ctx)
+		if b == nil || err != nil {
+			return nil, err
+		}
+		return b.Compact(), nil
+	})
+	return cmp.Or(err, running.Close())
+}
+
+// eachChunk calls fn with the rebuilt cells of one delivery.
+func (p *Plan) eachChunk(ctx context.Context, delivery schema.ID, fn func(*csvscan.Chunk) error) error {
+	columns := slices.DeleteFunc([]int{p.column, p.comparator, p.text}, func(i int) bool { return i < 0 })
+	return p.read(ctx, delivery, columns, func(next storage.Stream) error {
+		vectors := make([]*batch.Vector, len(p.old.Columns))
+		for first := int64(1); ; {
+			b, err := next(ctx)
+			if b == nil {
+				return err
+			}
+			for k, i := range columns {
+				vectors[i] = b.Cols[k]
+			}
+			if err := fn(p.cells(vectors, first)); err != nil {
+				return err
+			}
+			first += int64(b.Len)
+		}
+	})
+}
+
+// cells rebuilds a batch's cells as one-field records, numbered from first. The chunk is valid until the next call.
+func (p *Plan) cells(vectors []*batch.Vector, first int64) *csvscan.Chunk {
+	ch, values := &p.chunk, vectors[p.column]
+	*ch = csvscan.Chunk{Data: ch.Data[:0], Fields: ch.Fields[:0], Records: ch.Records[:0], High: true}
+	appendCompanion := func(column, row int) {
+		if column >= 0 && !vectors[column].IsNull(row) {
+			ch.Data = append(ch.Data, vectors[column].Bytes(row)...)
+		}
+	}
+
+	for row := range values.Len {
+		start := len(ch.Data)
+		if values.IsNull(row) {
+			appendCompanion(p.text, row)
+		} else {
+			appendCompanion(p.comparator, row)
+			ch.Data = p.appendValue(ch.Data, values.Value(row))
+		}
+
+		end := len(ch.Data)
+		emptyString := start == end && !values.IsNull(row)
+		ch.Fields = append(ch.Fields, csvscan.NewField(start, end, emptyString))
+		ch.Records = append(ch.Records, csvscan.Record{
+			Line:   first + int64(row),
+			Start:  uint32(start),
+			End:    uint32(end),
+			First:  uint32(row),
+			Fields: 1,
+		})
+	}
+	return ch
+}
+
+// appendValue formats a value without the padding that would keep it out of a narrower type.
+func (p *Plan) appendValue(dst []byte, v schema.Value) []byte {
+	dst = v.AppendText(dst)
+	switch {
+	case v.Type.Kind == schema.Decimal && v.Type.Scale > 0 && p.to.IsNumeric():
+		return bytes.TrimSuffix(bytes.TrimRight(dst, "0"), []byte("."))
+	case v.Type.Kind == schema.Timestamp && p.to.Kind == schema.Date:
+		return bytes.TrimSuffix(dst, []byte(" 00:00:00"))
+	}
+	return dst
+}
+
+// Rewrite passes an examined delivery's rows to write, with the columns of Table.
+func (p *Plan) Rewrite(ctx context.Context, delivery schema.ID, write func(storage.Stream) error) error {
+	all := make([]int, len(p.old.Columns))
+	for i := range all {
+		all[i] = i
+	}
+	def, converter := p.Table(), convert.NewConverter(p.plans[delivery], nil, nil)
+	outputs := p.outputNames()
+
+	return p.read(ctx, delivery, all, func(next storage.Stream) error {
+		return write(func(ctx context.Context) (*batch.Batch, error) {
+			b, err := next(ctx)
+			if b == nil {
+				return nil, err
+			}
+			converted := converter.Convert(p.cells(b.Cols, 1), nil).Batch
+			if converted.Len != b.Len {
+				return nil, fmt.Errorf("BUG: delivery %s converts differently than when it was examined", delivery)
+			}
+
+			out := &batch.Batch{Len: b.Len}
+			for _, c := range def.Columns {
+				if i := p.old.ColumnByID(c.ID); i >= 0 {
+					out.Cols = append(out.Cols, b.Cols[i])
+				} else {
+					out.Cols = append(out.Cols, converted.Cols[slices.Index(outputs, c.Name)])
+				}
+			}
+			return out, nil
+		})
+	})
+}

@@ -1,0 +1,121 @@
+package ingest
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// recoverRejects adds to cmd an amendment for each delivery whose rejects the new type may accept. The amendments are
+// ordinary loads, run against a preview of the catalog that collects their commits.
+func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColumn) error {
+	op.loader.timestamp(&cmd.Rows, op.started)
+	frozen := *cmd // the loads must not change the table further
+	frozen.Table.Policy = schema.Policy{Columns: schema.ColumnsRefuse, Widen: schema.WidenNo}
+	if cmd.Table.Evolve().Columns == schema.ColumnsIgnore {
+		frozen.Table.Policy.Columns = schema.ColumnsIgnore
+	}
+	preview, err := op.snap.After(&frozen)
+	if err != nil {
+		return err
+	}
+
+	staged := &stagingCatalog{snap: preview}
+	loader := &Loader{cfg: op.loader.cfg, worker: op.loader.worker}
+	loader.cfg.Catalog, loader.cfg.Logger = staged, slog.New(slog.DiscardHandler)
+	if loader.cfg.Mirror != nil {
+		loader.cfg.Mirror = stagingMirror{loader.cfg.Mirror}
+	}
+
+	for _, rewrite := range cmd.Rows.Forms {
+		if !op.rejects[rewrite.Of] || !op.mayRecover(rewrite) {
+			continue
+		}
+		switch err := loader.reloadRejects(ctx, op.table.Name, rewrite.ID); {
+		case errs.Is(err, errs.Meaning): // such as a column that was renamed since
+			op.result.warn("the rejects of delivery %s were not recovered: %v", rewrite.ID, err)
+		case err != nil:
+			return err
+		}
+	}
+
+	for _, commit := range staged.commits {
+		d := &commit.Delivery
+		if d.Rejected > 0 {
+			op.result.warn("%s of delivery %s still %s not fit",
+				plural.Count(d.Rejected, "reject"), d.Amends, plural.Pick(d.Rejected, "does", "do"))
+		}
+		if d.Accepted > 0 {
+			cmd.Amendments = append(cmd.Amendments, commit)
+			op.result.Recovered += d.Accepted
+		}
+	}
+	return nil
+}
+
+// mayRecover reports whether loading a delivery's rejects is safe, and warns if they need a person's attention.
+func (op *retyping) mayRecover(rewrite catalog.Form) bool {
+	d, _ := op.snap.Delivery(rewrite.Of)
+
+	editedSince := func(c catalog.Change) bool {
+		return c.Kind != catalog.RetypeKind && c.Reverted == 0 && (c.Index >= d.Added || c.At >= d.LoadedAt)
+	}
+
+	var reason string
+	switch amended := op.snap.Amended(d); {
+	case amended == d.Rejected:
+		return false
+	case amended > 0:
+		reason = "some were already corrected, and would be doubled"
+	case slices.ContainsFunc(op.snap.Changes(d.Table), editedSince):
+		reason = "a later DELETE or UPDATE might have applied to them"
+	default:
+		return true
+	}
+	op.result.warn("the rejects of delivery %s were not recovered, because %s; review them and load them with amends=",
+		rewrite.ID, reason)
+	return false
+}
+
+// reloadRejects loads the records that a delivery rejected for a cell. Malformed ones fit no type.
+func (l *Loader) reloadRejects(ctx context.Context, table string, delivery schema.ID) error {
+	body, err := l.resend(ctx, delivery, func(r *reject.Record) bool { return r.Column != "" && r.RawBytes == 0 })
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+
+	req := &Request{Table: table, Body: body, Amends: delivery, Force: true}
+	req.Options.Charset = string(source.UTF8)
+	req.Options.MaxRejects = MaxRejects{Percent: 100, Set: true}
+	_, err = l.Load(ctx, req)
+	return err
+}
+
+// stagingCatalog validates and collects commits without applying them.
+type stagingCatalog struct {
+	snap    *catalog.Snapshot
+	commits []catalog.CommitDelivery
+}
+
+func (c *stagingCatalog) Snapshot() *catalog.Snapshot { return c.snap }
+
+func (c *stagingCatalog) Propose(_ context.Context, cmd catalog.Command) (catalog.Result, error) {
+	res, err := c.snap.Rehearse(cmd)
+	if commit, ok := cmd.(*catalog.CommitDelivery); ok && err == nil && !res.Same {
+		c.commits = append(c.commits, *commit)
+	}
+	return res, err
+}
+
+// stagingMirror stages files, but does not wait for commits that were only collected.
+type stagingMirror struct{ Mirror }
+
+func (stagingMirror) WaitIndex(context.Context, uint64) error { return nil }

@@ -1,0 +1,108 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func (r *Request) slot() catalog.Slot {
+	return catalog.Slot{Source: r.Source, Period: r.Period, Named: r.named()}
+}
+
+// resolveSlot replaces the request's period with the name under which it is, or will be, stored.
+func (ld *load) resolveSlot(snap *catalog.Snapshot, table *schema.Table) {
+	req := ld.req
+	_, calendrical := calendar.Parse(req.Period)
+	switch {
+	case !req.Amends.IsZero(): // the amended delivery decides
+	case !calendrical && calendar.Resembles(req.Period):
+		ld.notes = append(ld.notes, fmt.Sprintf("period %q is not an unambiguous calendar period, so only the same "+
+			"spelling replaces this delivery; write it like 2025-01", req.Period))
+	case calendrical && table == nil:
+		req.Period = calendar.Canonical(req.Period)
+	case calendrical:
+		var slot catalog.Slot
+		slot, ld.stale = ld.loader.periods.Resolve(snap, table.ID, req.Source, req.Period)
+		req.Source, req.Period = slot.Source, slot.Period
+	}
+}
+
+// checkSlot refuses, or warns about, a load that would count rows twice.
+func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
+	req, table := c.ld.req, c.target.Table
+	if !req.Amends.IsZero() {
+		return nil
+	}
+	warning, err := slots.CheckContent(snap, table.ID, req.slot(), c.ld.sha, req.Force)
+	if warning != "" {
+		c.target.Warnings = append(c.target.Warnings, warning)
+	}
+	if req.named() || req.Mode == ModeAppend || snap.Totals(table.ID).Rows == 0 {
+		return err
+	}
+
+	c.target.Warnings = append(c.target.Warnings,
+		fmt.Sprintf("no source and period were given, so this file was added to the table's %s and replaces nothing; "+
+			"if it corrects an earlier file, revert that delivery and use source= and period= from now on "+
+			"(mode=append silences this warning)", plural.Count(snap.Totals(table.ID).Rows, "row")))
+	return err
+}
+
+// reconcileSlots handles what one command cannot, after a successful load. The load stands whatever happens here, so
+// the outcome is reported as warnings.
+func (ld *load) reconcileSlots(ctx context.Context, r *Receipt) {
+	snap := ld.snapshot()
+	table, ok := snap.Table(r.Table)
+	if !ok || r.Rehearsal || !ld.req.Amends.IsZero() {
+		return
+	}
+
+	if ld.clustered && !r.Duplicate { // another node may have committed the same bytes since checkSlot
+		warning, _ := slots.CheckContent(snap, table.ID, ld.req.slot(), ld.sha, true)
+		if warning != "" && !slices.Contains(r.Warnings, warning) {
+			r.Warnings = append(r.Warnings, warning)
+		}
+	}
+
+	for _, slot := range ld.stale {
+		prefix := fmt.Sprintf("the same period was also loaded as source %q, period %q", slot.Source, slot.Period)
+		if !ld.req.replaces() || r.State != "" {
+			r.warn("%s; both count until a load replaces the period", prefix)
+		} else if id, err := ld.emptySlot(ctx, table, slot); err != nil {
+			r.warn("%s, and could not be replaced (%v); send the file again", prefix, err)
+		} else {
+			r.warn("%s; the empty delivery %s replaced those rows", prefix, id)
+		}
+	}
+}
+
+// emptySlot replaces a slot's deliveries with one that has no rows. A revert would restore their predecessors instead.
+func (ld *load) emptySlot(ctx context.Context, table *schema.Table, slot catalog.Slot) (schema.ID, error) {
+	empty, err := ld.loader.newLoad(Request{Table: table.Name, Source: slot.Source, Period: slot.Period, Ack: ld.ack})
+	if err != nil {
+		return schema.ID{}, err
+	}
+	statement := Statement{Text: "replaced by period " + ld.req.Period}
+	empty.sha, empty.options = statement.identity(empty.id), statementOptions()
+
+	target := &infer.Target{Table: table, Version: table.Version}
+	noRows := func(context.Context) (*batch.Batch, error) { return nil, nil }
+	sealed, r, err := empty.storeRows(ctx, target, noRows, func(r *Receipt, _ *storage.Draft) error {
+		r.Statement = statement.note()
+		return nil
+	})
+	if err == nil {
+		_, err = empty.propose(ctx, target, sealed, r, "")
+	}
+	return empty.id, err
+}

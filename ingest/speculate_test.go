@@ -28,7 +28,7 @@ type refutations struct {
 func (s *refutations) Enabled(context.Context, slog.Level) bool { return true }
 
 func (s *refutations) Handle(_ context.Context, r slog.Record) error {
-	if strings.Contains(r.Message, "is converted after it was looked at") {
+	if strings.Contains(r.Message, "speculative conversion abandoned") {
 		s.n++
 	}
 	return nil

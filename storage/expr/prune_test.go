@@ -179,7 +179,7 @@ func TestPruneByCalendar(t *testing.T) {
 		"minus some hours": {
 			must(t, "<", must(t, "date_sub", c, num(5), str("hour")), str("2025-03-28")), expr.None,
 		},
-		"what cannot be told": {must(t, "=", call1("day", c), num(3)), expr.Some},
+		"not monotone": {must(t, "=", call1("day", c), num(3)), expr.Some},
 	} {
 		if got := expr.Prune(expr.Fold(x.e, &expr.Env{}), april, 100); got != x.want {
 			t.Errorf("%s: %s is %s, want %s", name, expr.Format(x.e), got, x.want)

@@ -150,7 +150,7 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	if columns := req.Options.Columns.over(ld.input.Rename); len(columns) > 0 {
 		ld.input.Rename, req.Options.mapping = columns, columns.json()
 	}
-	ld.resolveSlot(snap, t)
+	ld.resolveSlot(ctx, snap, t)
 
 	ld.options = req.Options.Digest()
 	ld.input.Options = req.Options.Options

@@ -202,9 +202,10 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 			fmt.Sprintf("up to %s will be stored as rejected, to be corrected with amends=",
 				plural.Count(remaining, "line")))
 	}
-	e.Detail += "\nproposed URL parameters: " + advise.Query(params)
+
 	for _, caveat := range remedy.Caveats {
 		e.Detail += "\nnote: " + caveat
 	}
+	e.Detail += "\nproposed URL parameters: " + advise.Query(params) + "\n"
 	return e.WithHint("this command loads the file: %s", advise.Command(req.FileName, req.Table, params))
 }

@@ -1,9 +1,11 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/infer"
@@ -20,7 +22,7 @@ func (r *Request) slot() catalog.Slot {
 }
 
 // resolveSlot replaces the request's period with the name under which it is, or will be, stored.
-func (ld *load) resolveSlot(snap *catalog.Snapshot, table *schema.Table) {
+func (ld *load) resolveSlot(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) {
 	req := ld.req
 	_, calendrical := calendar.Parse(req.Period)
 	switch {
@@ -28,13 +30,29 @@ func (ld *load) resolveSlot(snap *catalog.Snapshot, table *schema.Table) {
 	case !calendrical && calendar.Resembles(req.Period):
 		ld.notes = append(ld.notes, fmt.Sprintf("period %q is not an unambiguous calendar period, so only the same "+
 			"spelling replaces this delivery; write it like 2025-01", req.Period))
-	case calendrical && table == nil:
-		req.Period = calendar.Canonical(req.Period)
 	case calendrical:
-		var slot catalog.Slot
-		slot, ld.stale = ld.loader.periods.Resolve(snap, table.ID, req.Source, req.Period)
+		id := cmp.Or(table, &schema.Table{}).ID
+		slot, stale := ld.loader.periods.Resolve(snap, id, req.Source, req.Period)
+		respelled := slot != req.slot() && len(snap.Slot(id, slot.Source, slot.Period)) == 0
+		if respelled && ld.loader.hasOlderMember(ctx) {
+			return // it would store the sender's next correction as spelled, in a second slot
+		}
 		req.Source, req.Period = slot.Source, slot.Period
+		ld.stale = stale
 	}
+}
+
+// hasOlderMember reports whether a reachable member predates canonical periods, which came with RetypeVersion.
+func (l *Loader) hasOlderMember(ctx context.Context) bool {
+	return l.cfg.Cluster != nil && slices.ContainsFunc(l.cfg.Catalog.Snapshot().Members(), func(m catalog.Member) bool {
+		if m.ID == l.cfg.Cluster.Self() {
+			return false
+		}
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		version, err := l.cfg.Cluster.CommandVersion(ctx, m.ID)
+		return err == nil && version < catalog.RetypeVersion
+	})
 }
 
 // checkSlot refuses, or warns about, a load that would count rows twice.

@@ -133,7 +133,7 @@ func TestUpload(t *testing.T) {
 
 func TestUploadCommitAgain(t *testing.T) {
 	r := start(t, setup{})
-	csv := "n\n1\n2\nx,y\n"
+	csv := "n\n1\n2\nx,y\nx,y,z\n"
 	path := r.begin(t, len(csv), "a.csv")
 	if a := r.patch(t, path, 0, csv); a.status != 204 {
 		t.Fatal(a.body)

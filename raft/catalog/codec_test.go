@@ -87,6 +87,7 @@ func samples() map[string]catalog.Command {
 			Table: view("sick", "SELECT COUNT(*) FROM labs WHERE value > 9"), Expect: 3, At: 7 * day,
 		},
 		"change-rows":        changing(3, 70, 40, 4),
+		"retype-column":      retyping(3, 70, 40),
 		"put-table-v2":       putPolicy(),
 		"commit-delivery-v2": amending(1, 50, 40),
 	}

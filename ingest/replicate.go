@@ -124,7 +124,7 @@ func (ld *load) awaitDurableCommit(ctx context.Context, d *catalog.Delivery) err
 	}
 	if err := ld.loader.cfg.Mirror.WaitIndex(ctx, d.Added); err != nil {
 		return errs.New(errs.Unavailable, "mirror-late",
-			"delivery %s is in force on this node, but the object store has not confirmed it: %w", d.ID, err).
+			"delivery %s is live on this node, but the object store has not confirmed it: %w", d.ID, err).
 			WithHint("send the same bytes again to wait for it")
 	}
 	return nil
@@ -147,7 +147,7 @@ func (ld *load) ensureDurable(ctx context.Context, d *catalog.Delivery) error {
 
 	if err := ld.loader.cfg.Copies.Secure(ctx, files); err != nil {
 		return errs.New(errs.Unavailable, "copies-late",
-			"delivery %s is in force, but not all of it is on a second node yet: %w", d.ID, err).
+			"delivery %s is live, but not all of it is on a second node yet: %w", d.ID, err).
 			WithHint("send the same bytes again to wait for it")
 	}
 	return nil

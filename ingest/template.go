@@ -126,7 +126,7 @@ func fixedChoices(t *schema.Table, totals *sink.Totals) []string {
 	}
 
 	fixed := []string{
-		fmt.Sprintf("this load created table %q; its column types are now fixed for all sources: %s",
+		fmt.Sprintf("this load creates table %q; its column types are now fixed for all sources: %s",
 			t.Name, abridge(types)),
 		fmt.Sprintf("later files can at most widen a type; to change one, run: assay table retype %s COLUMN TYPE",
 			t.Name),

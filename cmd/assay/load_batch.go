@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -159,13 +158,17 @@ func (l *batchLoad) newUpload(name string, values url.Values) (client.Upload, *c
 }
 
 func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
-	for _, w := range slices.Concat(r.Warnings, r.Fixed) {
+	for _, w := range r.Warnings {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, w)
 	}
 
 	if l.flags.output == "json" {
 		_, err := l.term.Out.Write(r.Raw)
 		return err
+	}
+
+	for _, choice := range r.Fixed {
+		fmt.Fprintf(l.term.Err, "%s: %s\n", name, choice)
 	}
 
 	what := "loaded"

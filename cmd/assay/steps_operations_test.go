@@ -90,6 +90,12 @@ func operations() []stepwise {
 			rows: lines(200, fewRows) + lines(300, manyRows), states: "2025-01 live, 2025-01 superseded, 2025-02 live",
 		},
 		{
+			name: "retype", steps: []string{"statement/sealed", "change/"}, prepare: prepareChange, act: retypes,
+			hits:   map[string]int{"statement/sealed": 2},
+			rows:   lines(100, manyRows) + lines(200, fewRows),
+			states: "2025-01 live, 2025-01 superseded, 2025-02 live, 2025-02 superseded",
+		},
+		{
 			name: "inbox", steps: []string{"inbox/"}, prepare: fillInbox(many), act: watches, rows: many,
 			states: "2025-01 live",
 		},
@@ -308,4 +314,25 @@ func (s *subject) prepared(t *testing.T, act func(context.Context, *subject) (st
 		t.Fatal("prepare: ", s.refused)
 	}
 	return id
+}
+
+// retypes narrows column n. Repeating it after a commit changes nothing.
+func retypes(ctx context.Context, s *subject) (string, bool) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.base+"/v1/tables/labs/retype?column=n&type=SMALLINT",
+		nil)
+	if err != nil {
+		s.refused = err.Error()
+		return "", false
+	}
+
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return "", false
+	}
+	defer resp.Body.Close()
+
+	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusServiceUnavailable {
+		s.refused = "retype: " + resp.Status
+	}
+	return "", resp.StatusCode == http.StatusOK
 }

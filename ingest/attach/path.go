@@ -22,7 +22,7 @@ func (a *attachment) pathColumns(own []schema.Column) (columns []schema.Column, 
 			continue
 		}
 		if slices.ContainsFunc(columns, has) {
-			return nil, errs.New(errs.Meaning, "duplicate-column", "file %s lies in two folders %s=",
+			return nil, errs.New(errs.Meaning, "duplicate-column", "file %s is under two directories %s=",
 				a.files[0].Location, v.Key)
 		}
 		a.keys = append(a.keys, v.Key)
@@ -31,9 +31,9 @@ func (a *attachment) pathColumns(own []schema.Column) (columns []schema.Column, 
 
 	if len(columns) > schema.MaxPartitions {
 		return nil, errs.New(errs.Limit, "too-many-partitions",
-			"the folders of %s give %d columns (%s): at most %d can be taken",
+			"the directories of %s give %d columns (%s): at most %d are allowed",
 			a.req.Location, len(columns), strings.Join(a.keys, ", "), schema.MaxPartitions).
-			WithHint("name in exclude the keys that are not needed, or attach a folder further down")
+			WithHint("exclude unneeded keys, or attach a subdirectory")
 	}
 
 	for i := range columns {
@@ -51,9 +51,10 @@ func (a *attachment) pathType(key int) (schema.Type, error) {
 	for i := range a.files {
 		v, ok := a.pathValue(&a.files[i], key)
 		if !ok {
-			return schema.Type{}, errs.New(errs.Meaning, "schema-mismatch", "file %s lies in no folder %s=, others do",
-				a.files[i].Location, a.keys[key]).
-				WithHint("all files must lie under the same keys; or name the key in exclude")
+			return schema.Type{},
+				errs.New(errs.Meaning, "schema-mismatch", "file %s has no directory %s=, unlike others",
+					a.files[i].Location, a.keys[key]).
+					WithHint("all files must be under the same keys; or name the key in exclude")
 		}
 		if v.Null {
 			continue
@@ -65,7 +66,7 @@ func (a *attachment) pathType(key int) (schema.Type, error) {
 			return !ok
 		})
 		if len(candidates) == 0 {
-			return schema.Type{}, fmt.Errorf("BUG: no type for the folder %s=%s", v.Key, v.Value)
+			return schema.Type{}, fmt.Errorf("BUG: no type for directory %s=%s", v.Key, v.Value)
 		}
 	}
 
@@ -102,7 +103,7 @@ func (a *attachment) partition(f *storage.SurveyedFile, def *schema.Table) (valu
 		t := def.Columns[def.ColumnByID(p.Column)].Type
 		v, ok := a.pathValue(f, i)
 		if !ok {
-			return nil, fmt.Errorf("BUG: file %s lies in no folder of key %d", f.Location, i)
+			return nil, fmt.Errorf("BUG: file %s has no directory for key %d", f.Location, i)
 		}
 		if v.Null {
 			values = append(values, schema.NullValue(t))

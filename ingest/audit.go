@@ -21,9 +21,9 @@ func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
 		return err
 	}
 
-	balanced := d.RecordsIn == d.Accepted+d.Gone+d.Rejected
+	balanced := d.RecordsIn == d.Accepted+d.Deleted+d.Rejected
 	sameInput := r.RecordsIn == d.RecordsIn && r.SHA256 == d.SHA256
-	sameOutcome := r.Accepted == d.Accepted && r.Rejected == d.Rejected && r.Deleted == d.Gone
+	sameOutcome := r.Accepted == d.Accepted && r.Rejected == d.Rejected && r.Deleted == d.Deleted
 	if !balanced || !sameInput || !sameOutcome {
 		return unbalanced("%d records in, %d accepted and %d rejected; its receipt says %d, %d and %d",
 			d.RecordsIn, d.Accepted, d.Rejected, r.RecordsIn, r.Accepted, r.Rejected)

@@ -97,7 +97,7 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 		if err != nil {
 			return nil, fmt.Errorf("rewrite delivery %s: %w", a.Parts[i].Delivery, err)
 		}
-		cmd.Forms = append(cmd.Forms, *form)
+		cmd.Rewrites = append(cmd.Rewrites, *form)
 	}
 
 	return l.proposeChange(ctx, cmd, cmd, a.Table.Name, started)
@@ -113,7 +113,7 @@ func (l *Loader) proposeChange(
 	failpoint.Hit("change/proposed")
 	if err == nil {
 		l.cfg.Logger.Info("rows changed", "change", cmd.Change.ID, "kind", cmd.Change.Kind, "table", table, "rows",
-			cmd.Change.Rows, "deliveries", len(cmd.Forms), "elapsed", time.Since(started).Round(time.Millisecond))
+			cmd.Change.Rows, "deliveries", len(cmd.Rewrites), "elapsed", time.Since(started).Round(time.Millisecond))
 		return res.Change, nil
 	}
 
@@ -129,7 +129,7 @@ func (l *Loader) proposeChange(
 
 func (l *Loader) timestamp(cmd *catalog.ChangeRows, started time.Time) {
 	cmd.Change.At = time.Now().UnixMicro()
-	cmd.StartedAt = l.cfg.Catalog.Snapshot().Began(time.Now(), time.Since(started))
+	cmd.StartedAt = l.cfg.Catalog.Snapshot().StartTime(time.Now(), time.Since(started))
 }
 
 // findChange looks for a change in the catalog after a lost response.
@@ -149,7 +149,7 @@ func (l *Loader) findChange(id schema.ID, err error) (*catalog.Change, bool) {
 
 func (l *Loader) rewritePart(
 	ctx context.Context, a *Alteration, p *AlteredPart, change schema.ID,
-) (*catalog.Form, error) {
+) (*catalog.Rewrite, error) {
 	rows, end, err := p.Open(ctx)
 	if err != nil {
 		return nil, err
@@ -170,7 +170,7 @@ type rewrite struct {
 // rewriteDelivery writes the new version of one delivery. Its counts and rejects carry over.
 func (l *Loader) rewriteDelivery(
 	ctx context.Context, table *schema.Table, rw rewrite, rows storage.Stream,
-) (*catalog.Form, error) {
+) (*catalog.Rewrite, error) {
 	old, err := l.find(rw.delivery)
 	if err != nil {
 		return nil, err
@@ -199,10 +199,10 @@ func (l *Loader) rewriteDelivery(
 
 	var d catalog.Delivery
 	describeFiles(&d, table, sealed)
-	return &catalog.Form{
-		Of:          old.ID,
+	return &catalog.Rewrite{
+		Original:    old.ID,
 		ID:          ld.id,
-		Gone:        rw.change.Gone,
+		Deleted:     rw.change.Gone,
 		ColumnBytes: d.ColumnBytes,
 		Files:       d.Files,
 		Segments:    sealed.Segments,

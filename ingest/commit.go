@@ -92,7 +92,7 @@ func (ld *load) propose(
 	switch {
 	case err != nil:
 		return nil, ld.explain(err)
-	case res.Same:
+	case res.Duplicate:
 		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)
 	}
 
@@ -110,7 +110,7 @@ func (ld *load) propose(
 
 // startedAt returns the load's start time by the catalog's clock.
 func (ld *load) startedAt() int64 {
-	return ld.snapshot().Began(time.Now(), time.Since(ld.started))
+	return ld.snapshot().StartTime(time.Now(), time.Since(ld.started))
 }
 
 // proposeCommit proposes a commit. It retries once if the load looked stale only because a node with a fast clock
@@ -136,7 +136,7 @@ func (ld *load) delivery(target *infer.Target, r *Receipt) catalog.Delivery {
 			Text:     r.Ledger.Text,
 			Accepted: r.Ledger.Accepted,
 			Rejected: r.Ledger.Rejected,
-			Aside:    r.Ledger.Skipped,
+			Skipped:  r.Ledger.Skipped,
 			Preamble: r.Preamble,
 			Trailer:  r.Trailer,
 		},

@@ -111,7 +111,7 @@ func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 	ld, cfg := c.ld, &c.ld.loader.cfg
 	opts := ld.draftOptions()
 	if s == speculative && !sink.Sorts(c.target.Table) {
-		opts.Settled = nil // do not replicate segments that a later cell may invalidate
+		opts.OnDurable = nil // do not replicate segments that a later cell may invalidate
 	}
 	if c.draft, err = cfg.Store.Begin(ctx, ld.id, c.target.Table, opts); err != nil || !c.distributable() {
 		return err
@@ -128,11 +128,11 @@ func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 }
 
 func (ld *load) draftOptions() storage.DraftOptions {
-	return storage.DraftOptions{Source: ld.req.Source, Period: ld.req.Period, Settled: ld.replicateEarly()}
+	return storage.DraftOptions{Source: ld.req.Source, Period: ld.req.Period, OnDurable: ld.replicateEarly()}
 }
 
 func (c *conversion) distributable() bool {
-	hasWorkers := c.ld.loader.cfg.Helpers != nil && c.ld.clustered
+	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered
 	return hasWorkers && len(c.constants) == 0 && distribute.Supports(c.file, c.target)
 }
 
@@ -195,7 +195,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 
 func (c *conversion) endInput(ctx context.Context) error {
 	if c.reader.OffloadedBytes() > 0 {
-		c.draft.Await() // must precede the end of any partition
+		c.draft.ExpectRemote() // must precede the end of any partition
 		return nil
 	}
 

@@ -104,7 +104,7 @@ func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 func (l *Loader) FindCommitted(ctx context.Context, tried []schema.ID) (*Receipt, error) {
 	snap := l.cfg.Catalog.Snapshot()
 	for _, id := range tried {
-		if snap.Keeps(id) {
+		if snap.References(id) {
 			return l.Receipt(ctx, id)
 		}
 	}

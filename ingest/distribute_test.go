@@ -68,7 +68,7 @@ func (c *fakeWorkers) Convert(ctx context.Context, node string, work io.ReadClos
 // distributing makes a rig's loader offload as much as possible.
 func (r *rig) distributing(c *fakeWorkers, change ...func(*ingest.Config)) {
 	r.with(func(cfg *ingest.Config) {
-		cfg.Copies, cfg.Helpers, cfg.ShareFrom, cfg.RunBytes = newNeighbours(2, 2), c, 100_000, 400_000
+		cfg.Copies, cfg.Workers, cfg.DistributeFrom, cfg.RunBytes = newNeighbours(2, 2), c, 100_000, 400_000
 		for _, f := range change {
 			f(cfg)
 		}
@@ -305,7 +305,7 @@ func TestSilentWorker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, others := newRig(t, 0), newCrew(t, "b")
 		others.spoil = func(_ string, a io.ReadCloser) (io.ReadCloser, error) { return a, nil }
-		r.distributing(others, func(c *ingest.Config) { c.Helpers = mute{others} })
+		r.distributing(others, func(c *ingest.Config) { c.Workers = mute{others} })
 		r.create("wards", wardColumns, nil, nil)
 		if got := r.mustLoad("wards", text, lenient); got.RecordsIn != got.Accepted+got.Rejected ||
 			got.RecordsIn < 5000 {

@@ -93,7 +93,7 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 		SHA256:  ld.sha,
 		Options: ld.options,
 	}
-	res, err := snap.Rehearse(&catalog.CommitDelivery{
+	res, err := snap.DryRun(&catalog.CommitDelivery{
 		Delivery:  d,
 		Force:     ld.req.Force,
 		Expect:    t.Version,
@@ -103,11 +103,11 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 		return nil, err
 	}
 
-	if err == nil && res.Same && ld.rereads(snap, res.Delivery) {
+	if err == nil && res.Duplicate && ld.rereads(snap, res.Delivery) {
 		ld.options = sha256.Sum256(slices.Concat(ld.options[:], res.Delivery.ID[:]))
 		return nil, nil
 	}
-	if err == nil && res.Same {
+	if err == nil && res.Duplicate {
 		r, err := ld.confirmDuplicate(ctx, res.Delivery, t.Name)
 		if r != nil {
 			r.Rehearsal = ld.req.Rehearse

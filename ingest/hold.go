@@ -40,13 +40,13 @@ func (ld *load) proposeHold(
 	switch {
 	case err != nil:
 		return nil, ld.explain(err)
-	case res.Same && res.Held:
+	case res.Duplicate && res.Held:
 		first, err := ld.loader.Receipt(ctx, res.Delivery.ID)
 		if err == nil {
 			first.Duplicate = true
 		}
 		return first, err
-	case res.Same:
+	case res.Duplicate:
 		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)
 	}
 

@@ -115,7 +115,7 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	snap := ld.snapshot()
 	table, exists := snap.Table(ld.req.Table)
 	if exists {
-		err = table.RefuseAttached("nothing can be loaded into it")
+		err = table.CheckNotAttached("nothing can be loaded into it")
 	} else {
 		err = schema.CheckReserved(ld.req.Table)
 	}

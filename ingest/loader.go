@@ -55,22 +55,22 @@ type Cluster interface {
 
 // Config configures a Loader.
 type Config struct {
-	Store       Store
-	Catalog     Catalog
-	Files       attach.Surveyor    // nil disables Attach
-	Mirror      Mirror             // nil disables ack=mirror
-	Copies      Copies             // nil on a single node
-	Cluster     Cluster            // nil on a single node
-	Helpers     distribute.Workers // nil disables distributed loads
-	ShareFrom   int64              // bytes converted locally before distributing; 0 selects the default
-	RunBytes    int64              // bytes per request to a worker; 0 selects the default
-	Ack         Ack                // for requests without one; AckDefault is quorum if replicated, else local
-	TempDir     string             // for spools and sort runs; New removes leftovers
-	MemoryBytes int64              // sort buffer of one load; 0 means DefaultMemoryBytes
-	Limits      source.Limits
-	Text        dialect.Limits
-	Logger      *slog.Logger
-	Debug       Debug
+	Store          Store
+	Catalog        Catalog
+	Files          attach.Surveyor    // nil disables Attach
+	Mirror         Mirror             // nil disables ack=mirror
+	Copies         Copies             // nil on a single node
+	Cluster        Cluster            // nil on a single node
+	Workers        distribute.Workers // nil disables distributed loads
+	DistributeFrom int64              // bytes converted locally before distributing; 0 selects the default
+	RunBytes       int64              // bytes per request to a worker; 0 selects the default
+	Ack            Ack                // for requests without one; AckDefault is quorum if replicated, else local
+	TempDir        string             // for spools and sort runs; New removes leftovers
+	MemoryBytes    int64              // sort buffer of one load; 0 means DefaultMemoryBytes
+	Limits         source.Limits
+	Text           dialect.Limits
+	Logger         *slog.Logger
+	Debug          Debug
 }
 
 // Debug disables optimizations, so that tests can show that results do not depend on them.
@@ -103,8 +103,8 @@ func New(cfg Config) (*Loader, error) {
 	if cfg.MemoryBytes <= 0 {
 		cfg.MemoryBytes = DefaultMemoryBytes
 	}
-	if cfg.ShareFrom <= 0 {
-		cfg.ShareFrom = distribute.DefaultThreshold
+	if cfg.DistributeFrom <= 0 {
+		cfg.DistributeFrom = distribute.DefaultThreshold
 	}
 	if cfg.RunBytes <= 0 {
 		cfg.RunBytes = distribute.DefaultRunBytes
@@ -142,9 +142,9 @@ func (d Debug) rows() rows.Debug {
 
 func (l *Loader) distribution() distribute.Config {
 	return distribute.Config{
-		Workers:   l.cfg.Helpers,
+		Workers:   l.cfg.Workers,
 		Local:     l.worker,
-		Threshold: l.cfg.ShareFrom,
+		Threshold: l.cfg.DistributeFrom,
 		RunBytes:  l.cfg.RunBytes,
 		Logger:    l.cfg.Logger,
 	}

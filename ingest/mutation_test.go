@@ -89,7 +89,7 @@ func (m *mutations) one(t *testing.T, i int) {
 		data = bytes.Repeat(data, largeBytes/len(data)+1)
 	}
 
-	st := &ingest.Standing{Rows: 1, Table: schema.Table{
+	st := &ingest.TableState{Rows: 1, Table: schema.Table{
 		Name: "t", Codec: schema.CodecZstd, Inferred: true,
 		Columns: []schema.Column{
 			{Name: "id", Type: schema.TypeInt64},
@@ -99,7 +99,7 @@ func (m *mutations) one(t *testing.T, i int) {
 	}}
 	req := &ingest.Request{Body: bytes.NewReader(data)}
 	caseOptions(c)(req)
-	rec, err := ingest.Against(context.Background(), st, req)
+	rec, err := ingest.RehearseOffline(context.Background(), st, req)
 	if err != nil {
 		m.refused.Add(1)
 		if e := errs.As(err); e == nil || e.Kind == errs.Internal {

@@ -166,7 +166,7 @@ func checkObjects(t *testing.T, r *rig, rec *ingest.Receipt, table, rows, bad st
 // sameAgainst rehearses the load into the table that it made: the same rows are accepted and rejected.
 func sameAgainst(t *testing.T, in string, rec *ingest.Receipt, changes []func(*ingest.Request)) {
 	t.Helper()
-	st := &ingest.Standing{Table: schema.Table{Name: "t", Inferred: true, Codec: schema.CodecZstd}}
+	st := &ingest.TableState{Table: schema.Table{Name: "t", Inferred: true, Codec: schema.CodecZstd}}
 	for _, c := range rec.Columns {
 		st.Table.Columns = append(st.Table.Columns, schema.Column{Name: c.Name, Type: c.Type})
 	}
@@ -176,7 +176,7 @@ func sameAgainst(t *testing.T, in string, rec *ingest.Receipt, changes []func(*i
 		f(req)
 	}
 
-	again, err := ingest.Against(context.Background(), st, req)
+	again, err := ingest.RehearseOffline(context.Background(), st, req)
 	if err != nil || again.Accepted != rec.Accepted || again.Rejected != rec.Rejected {
 		t.Errorf("a rehearsal gives %+v, %v", again, err)
 	}

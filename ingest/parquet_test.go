@@ -213,8 +213,8 @@ func TestParquetByMapping(t *testing.T) {
 	}
 
 	r := newRig(t, 0)
-	st := &ingest.Standing{Table: *r.create("t", []string{"id BIGINT"}, nil, nil), Mapping: m}
-	rec, err := ingest.Against(context.Background(), st, &ingest.Request{
+	st := &ingest.TableState{Table: *r.create("t", []string{"id BIGINT"}, nil, nil), Mapping: m}
+	rec, err := ingest.RehearseOffline(context.Background(), st, &ingest.Request{
 		Body: strings.NewReader(parquetFile(t, []row{{ID: 5}}, 1)), Source: "s",
 	})
 	if err != nil || rec.Accepted != 1 || rec.Columns[0].Name != "id" {
@@ -326,7 +326,7 @@ func TestDamagedParquet(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(7, 7))
 	whole := []byte(parquetFile(t, results(300), 100))
 	r := newRig(t, 0)
-	st := &ingest.Standing{Table: *r.create("t", strings.Split(resultTable, ", "), nil, nil)}
+	st := &ingest.TableState{Table: *r.create("t", strings.Split(resultTable, ", "), nil, nil)}
 	for i := range n {
 		in := bytes.Clone(whole)
 		for range 1 + rnd.IntN(3) {
@@ -335,7 +335,7 @@ func TestDamagedParquet(t *testing.T) {
 
 		req := &ingest.Request{Body: bytes.NewReader(in)}
 		lenient(req)
-		rec, err := ingest.Against(context.Background(), st, req)
+		rec, err := ingest.RehearseOffline(context.Background(), st, req)
 		if err != nil {
 			if e := errs.As(err); e == nil || e.Kind == errs.Internal {
 				t.Fatalf("file %d: %v", i, err)

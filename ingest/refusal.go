@@ -61,7 +61,7 @@ func (ld *load) matchTable(
 	}
 
 	lenient := *table
-	if table.Evolve().Columns != schema.ColumnsAdd {
+	if table.EffectivePolicy().Columns != schema.ColumnsAdd {
 		lenient.Policy.Columns = schema.ColumnsIgnore
 		fields, _ = infer.Unmatched(table, &renamed)
 		for _, field := range fields {

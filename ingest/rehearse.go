@@ -39,7 +39,7 @@ func (c *conversion) rehearseCommit(r *Receipt) error {
 	}
 
 	cmd := c.ld.command(c.target, r, []schema.Segment{one})
-	res, err := c.ld.snapshot().Rehearse(cmd)
+	res, err := c.ld.snapshot().DryRun(cmd)
 	if err != nil {
 		return c.ld.explain(err)
 	}

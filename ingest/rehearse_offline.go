@@ -16,7 +16,7 @@ import (
 )
 
 // TableState describes a remote table well enough to predict the outcome of a load.
-type Standing struct {
+type TableState struct {
 	Table   schema.Table
 	Rows    int64    // live rows; if there are any, only exact widening is allowed
 	Mapping *Mapping // the source's mapping, or nil
@@ -24,7 +24,7 @@ type Standing struct {
 
 // RehearseOffline rehearses a load without a server, by running the real code over an in-memory catalog. It cannot
 // detect duplicates, and assumes that stored numbers use all digits of their types.
-func Against(ctx context.Context, st *Standing, req *Request) (*Receipt, error) {
+func RehearseOffline(ctx context.Context, st *TableState, req *Request) (*Receipt, error) {
 	m := catalog.New()
 	cat := &memoryCatalog{m}
 	if err := cat.build(ctx, st, req.Source); err != nil {
@@ -59,7 +59,7 @@ func (c *memoryCatalog) Propose(_ context.Context, cmd catalog.Command) (catalog
 }
 
 // build creates the table, its mapping and a placeholder delivery for its rows.
-func (c *memoryCatalog) build(ctx context.Context, st *Standing, source string) error {
+func (c *memoryCatalog) build(ctx context.Context, st *TableState, source string) error {
 	res, err := c.Propose(ctx, &catalog.PutTable{Table: st.Table, At: 1})
 	if err != nil {
 		return err

@@ -19,11 +19,11 @@ type Copies interface {
 	// Others returns the number of other members that store segments, and the configured replica count.
 	Others() (others, wanted int)
 	// Send returns once a file is durable on another node, preferably one chosen by the placement rule.
-	Send(ctx context.Context, c storage.CopyOf, body io.ReaderAt) error
+	Send(ctx context.Context, c storage.Replica, body io.ReaderAt) error
 	// Stage sends all files of a sealed delivery.
 	Stage(ctx context.Context, sealed *storage.Sealed) error
 	// Secure returns once already committed files are on two nodes.
-	Secure(ctx context.Context, files []storage.CopyOf) error
+	Secure(ctx context.Context, files []storage.Replica) error
 }
 
 // decideAck resolves the load's ack level and checks that it can be met.
@@ -57,14 +57,14 @@ type earlyReplicas struct {
 
 // replicateEarly returns a callback that replicates segments as they are finished, or nil if none is needed. A failure
 // does not end the load: missing segments are sent again after sealing.
-func (ld *load) replicateEarly() func(context.Context, storage.CopyOf, *storage.RawFile) error {
+func (ld *load) replicateEarly() func(context.Context, storage.Replica, *storage.RawFile) error {
 	s := &earlyReplicas{segments: map[schema.ID]bool{}}
 	ld.early = s
 	if ld.ack != AckQuorum || !ld.clustered {
 		return nil
 	}
 
-	return func(ctx context.Context, c storage.CopyOf, body *storage.RawFile) error {
+	return func(ctx context.Context, c storage.Replica, body *storage.RawFile) error {
 		s.mu.Lock()
 		skip := s.failed
 		s.mu.Unlock()
@@ -136,13 +136,13 @@ func (ld *load) ensureDurable(ctx context.Context, d *catalog.Delivery) error {
 		return ld.awaitDurableCommit(ctx, d)
 	}
 
-	var files []storage.CopyOf
+	var files []storage.Replica
 	for seg := range ld.snapshot().SegmentsOf(d.ID) {
-		files = append(files, storage.SegmentCopy(seg))
+		files = append(files, storage.SegmentReplica(seg))
 	}
 
 	for _, f := range d.Files {
-		files = append(files, storage.FileCopy(d.Table, d.ID, storage.FileRef(f)))
+		files = append(files, storage.FileReplica(d.Table, d.ID, storage.FileRef(f)))
 	}
 
 	if err := ld.loader.cfg.Copies.Secure(ctx, files); err != nil {

@@ -30,7 +30,7 @@ func newNeighbours(others, wanted int) *neighbours {
 
 func (n *neighbours) Others() (others, wanted int) { return n.others, n.wanted }
 
-func (n *neighbours) Send(_ context.Context, c storage.CopyOf, body io.ReaderAt) error {
+func (n *neighbours) Send(_ context.Context, c storage.Replica, body io.ReaderAt) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	raw, err := io.ReadAll(io.NewSectionReader(body, 0, c.Bytes+1))
@@ -42,13 +42,13 @@ func (n *neighbours) Send(_ context.Context, c storage.CopyOf, body io.ReaderAt)
 }
 
 func (n *neighbours) Stage(_ context.Context, sealed *storage.Sealed) error {
-	for c := range sealed.Copies() {
+	for c := range sealed.Replicas() {
 		n.staged[c.Key()]++
 	}
 	return n.err
 }
 
-func (n *neighbours) Secure(_ context.Context, files []storage.CopyOf) error {
+func (n *neighbours) Secure(_ context.Context, files []storage.Replica) error {
 	n.secured += len(files)
 	return n.err
 }
@@ -84,7 +84,7 @@ func TestEveryFileIsOnTwoNodesBeforeTheCommit(t *testing.T) {
 		}
 
 		for _, f := range commit.Delivery.Files {
-			c := storage.FileCopy(0, commit.Delivery.ID, storage.FileRef(f))
+			c := storage.FileReplica(0, commit.Delivery.ID, storage.FileRef(f))
 			if n.staged[c.Key()] != 1 {
 				t.Errorf("%s was sent %d times", f.Name, n.staged[c.Key()])
 			}

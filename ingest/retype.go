@@ -135,7 +135,7 @@ func (op *retyping) prepare() (err error) {
 	if !ok {
 		return errs.New(errs.NotFound, "unknown-table", "there is no table %q", req.Table)
 	}
-	if err := table.RefuseAttached("its types cannot be changed here"); err != nil {
+	if err := table.CheckNotAttached("its types cannot be changed here"); err != nil {
 		return err
 	}
 	i := table.Column(req.Column)
@@ -143,10 +143,10 @@ func (op *retyping) prepare() (err error) {
 		return errs.New(errs.NotFound, "unknown-column", "table %q has no column %q", table.Name, req.Column)
 	}
 	totals := op.snap.Totals(table.ID)
-	if totals.Deliveries > catalog.MaxForms {
+	if totals.Deliveries > catalog.MaxRewrites {
 		return errs.New(errs.Limit, "too-many-deliveries",
 			"table %q has %d deliveries; at most %d can be rewritten at once",
-			table.Name, totals.Deliveries, catalog.MaxForms)
+			table.Name, totals.Deliveries, catalog.MaxRewrites)
 	}
 
 	c := table.Columns[i]
@@ -267,7 +267,7 @@ func (op *retyping) rewrite(ctx context.Context) (*catalog.RetypeColumn, error) 
 			part.change = ReceiptChange{ID: change.ID, Kind: a.Kind, StatementNote: a.note()}
 			rewrite, err := op.loader.rewriteDelivery(ctx, def, part, rows)
 			if err == nil {
-				cmd.Rows.Forms = append(cmd.Rows.Forms, *rewrite)
+				cmd.Rows.Rewrites = append(cmd.Rows.Rewrites, *rewrite)
 			}
 			return err
 		})

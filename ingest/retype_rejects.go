@@ -19,7 +19,7 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 	op.loader.timestamp(&cmd.Rows, op.started)
 	frozen := *cmd // the loads must not change the table further
 	frozen.Table.Policy = schema.Policy{Columns: schema.ColumnsRefuse, Widen: schema.WidenNo}
-	if cmd.Table.Evolve().Columns == schema.ColumnsIgnore {
+	if cmd.Table.EffectivePolicy().Columns == schema.ColumnsIgnore {
 		frozen.Table.Policy.Columns = schema.ColumnsIgnore
 	}
 	preview, err := op.snap.After(&frozen)
@@ -34,8 +34,8 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 		loader.cfg.Mirror = stagingMirror{loader.cfg.Mirror}
 	}
 
-	for _, rewrite := range cmd.Rows.Forms {
-		if !op.rejects[rewrite.Of] || !op.mayRecover(rewrite) {
+	for _, rewrite := range cmd.Rows.Rewrites {
+		if !op.rejects[rewrite.Original] || !op.mayRecover(rewrite) {
 			continue
 		}
 		switch err := loader.reloadRejects(ctx, op.table.Name, rewrite.ID); {
@@ -61,8 +61,8 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 }
 
 // mayRecover reports whether loading a delivery's rejects is safe, and warns if they need a person's attention.
-func (op *retyping) mayRecover(rewrite catalog.Form) bool {
-	d, _ := op.snap.Delivery(rewrite.Of)
+func (op *retyping) mayRecover(rewrite catalog.Rewrite) bool {
+	d, _ := op.snap.Delivery(rewrite.Original)
 
 	editedSince := func(c catalog.Change) bool {
 		return c.Kind != catalog.RetypeKind && c.Reverted == 0 && (c.Index >= d.Added || c.At >= d.LoadedAt)
@@ -108,8 +108,8 @@ type stagingCatalog struct {
 func (c *stagingCatalog) Snapshot() *catalog.Snapshot { return c.snap }
 
 func (c *stagingCatalog) Propose(_ context.Context, cmd catalog.Command) (catalog.Result, error) {
-	res, err := c.snap.Rehearse(cmd)
-	if commit, ok := cmd.(*catalog.CommitDelivery); ok && err == nil && !res.Same {
+	res, err := c.snap.DryRun(cmd)
+	if commit, ok := cmd.(*catalog.CommitDelivery); ok && err == nil && !res.Duplicate {
 		c.commits = append(c.commits, *commit)
 	}
 	return res, err

@@ -37,7 +37,7 @@ func (ld *load) addSlotColumns(snap *catalog.Snapshot, t *infer.Target) (err err
 		case c.value == "":
 			return errs.New(errs.Invalid, "no-slot", "%s_column= needs a value to fill in", c.option).
 				WithHint("add %s=", c.option)
-		case i < 0 && t.Table.Evolve().Columns != schema.ColumnsAdd:
+		case i < 0 && t.Table.EffectivePolicy().Columns != schema.ColumnsAdd:
 			return errs.New(errs.Meaning, "unknown-column", "%s_column=: table %q has no column %q",
 				c.option, t.Table.Name, c.name).
 				WithHint("add it with ALTER TABLE")

@@ -11,7 +11,7 @@ import (
 
 // evolves reports whether loads may change the table, and therefore need evidence from the whole file.
 func evolves(t *schema.Table) bool {
-	p := t.Evolve()
+	p := t.EffectivePolicy()
 	return t.Inferred || p.Columns == schema.ColumnsAdd || p.Widen == schema.WidenYes
 }
 

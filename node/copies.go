@@ -41,4 +41,4 @@ func (n *Node) freeBytes() int64 {
 	return -1
 }
 
-var _ storage.Several = (*repair.Repair)(nil)
+var _ storage.MultiFetcher = (*repair.Repair)(nil)

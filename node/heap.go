@@ -54,7 +54,7 @@ const (
 func (n *Node) newHeap() *heap {
 	use := func() heapUse {
 		u := readHeap()
-		u.pages = uint64(n.store.HotBytes())
+		u.pages = uint64(n.store.PageCacheBytes())
 		return u
 	}
 	h := &heap{limit: n.memory(), use: use, free: debug.FreeOSMemory, busy: func() bool { return len(n.engine.Running()) > 0 || n.store.Drafts() > 0 }}

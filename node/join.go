@@ -41,7 +41,7 @@ func httpURL(listen, peerAddress string, secure bool) string {
 // joinOthers makes this node a member. A new one waits until some member has taken it in: without that it knows nothing. One that was a member
 // before goes on at once, and tells in the background where it is now.
 func (n *Node) joinOthers(ctx context.Context) error {
-	if !n.peers.anew && (len(n.settings.Join) == 0 || n.catalog.Belongs()) {
+	if !n.peers.anew && (len(n.settings.Join) == 0 || n.catalog.HasJoined()) {
 		return nil // keepMember tells where it is
 	}
 	n.peers.anew = true

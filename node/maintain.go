@@ -105,7 +105,7 @@ func (c *verifying) files(ctx context.Context, d *catalog.Delivery) {
 	sound := true
 	for _, f := range d.Files {
 		ref := storage.FileRef(f)
-		if at := storage.FileCopy(d.Table, d.ID, ref); c.n.copies != nil && !c.n.inventory.Has(at.Key()) {
+		if at := storage.FileReplica(d.Table, d.ID, ref); c.n.copies != nil && !c.n.inventory.Has(at.Key()) {
 			sound = false // on other nodes alone
 			c.done++
 			continue

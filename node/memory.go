@@ -39,7 +39,7 @@ func (n *Node) Memory(what string) float64 {
 	case "granted":
 		return float64(n.grant.Used())
 	case "hot":
-		return float64(n.store.HotBytes())
+		return float64(n.store.PageCacheBytes())
 	case "limit":
 		return float64(n.memory())
 	}

@@ -83,7 +83,7 @@ func (n *Node) backupConfig(objects object.Store) backup.Config {
 func (n *Node) mirrorCluster() *mirror.Cluster {
 	p := n.peers
 	return &mirror.Cluster{
-		Self: p.self, Lead: n.catalog.Lead, Confirm: n.catalog.StillLeads, Barrier: n.catalog.Barrier, Peers: p.port,
+		Self: p.self, Lead: n.catalog.LeaderTerm, Confirm: n.catalog.VerifyLeader, Barrier: n.catalog.Barrier, Peers: p.port,
 		Leader:  func() string { id, _ := n.catalog.Leader(); return id },
 		Members: func() []string { return append(p.live(), p.self) },
 		Holders: func(id schema.ID) []string { return n.copies.Holders(id) },
@@ -132,7 +132,7 @@ func (n *Node) watchComplete(ctx context.Context) {
 
 func (n *Node) noteComplete() error {
 	return n.complete.update(func() (uint64, bool) {
-		index, settled := n.catalog.Settled()
+		index, settled := n.catalog.FullyApplied()
 		st := n.mirror.Status()
 		return index, settled && st.Index >= index && len(st.Damaged) == 0
 	})

@@ -61,7 +61,7 @@ type Node struct {
 	loader   *ingest.Loader
 	grant    *operator.Grant // what all queries share
 	engine   *planner.Engine
-	jobs     *job.Book
+	jobs     *job.Registry
 	uploads  *upload.Store
 	inboxes  *inbox.Inboxes
 	slots    chan struct{} // bounds the loads of jobs and inboxes
@@ -88,7 +88,7 @@ func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*No
 			return nil, errors.Join(err, n.Close())
 		}
 	}
-	n.jobs.EndLeft() // what nobody has resumed by now
+	n.jobs.FailInterrupted() // what nobody has resumed by now
 	n.startUpkeep()
 	return n, nil
 }
@@ -120,10 +120,10 @@ func (n *Node) openFolder(context.Context) error {
 
 func (n *Node) openStore(context.Context) (err error) {
 	n.store, err = storage.Open(storage.Config{
-		Dir:    n.settings.Data,
-		Logger: n.log.With("part", "store"),
-		Hot:    n.hotMemory(),
-		Attach: n.attachPolicy(),
+		Dir:            n.settings.Data,
+		Logger:         n.log.With("part", "store"),
+		PageCacheBytes: n.hotMemory(),
+		Attach:         n.attachPolicy(),
 	})
 	return err
 }
@@ -344,7 +344,7 @@ func (n *Node) Engine() *planner.Engine { return n.engine }
 func (n *Node) Loader() *ingest.Loader { return n.loader }
 
 // Jobs is the book of this node's jobs.
-func (n *Node) Jobs() *job.Book { return n.jobs }
+func (n *Node) Jobs() *job.Registry { return n.jobs }
 
 // Inboxes are the folders and prefixes that this node watches.
 func (n *Node) Inboxes() *inbox.Inboxes { return n.inboxes }

@@ -108,13 +108,13 @@ func (p *peers) view() *catalog.Snapshot {
 // known reports whether a node is a member. Whoever has a catalog without members is about to join: its leader must reach it.
 func (p *peers) known(node string) bool {
 	c := p.catalog.Load()
-	return c == nil || len(c.Snapshot().Members()) == 0 || c.Known(node)
+	return c == nil || len(c.Snapshot().Members()) == 0 || c.IsMember(node)
 }
 
 // has reports whether the catalog has a node. Without a catalog it has none.
 func (p *peers) has(node string) bool {
 	c := p.catalog.Load()
-	return c != nil && c.Known(node)
+	return c != nil && c.IsMember(node)
 }
 
 // others are the other members by the catalog.

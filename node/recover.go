@@ -57,10 +57,10 @@ func Recover(ctx context.Context, o RecoverOptions) (*Recovered, error) {
 	}
 	defer lock.Close()
 	dir := filepath.Join(o.Data, raftDir)
-	if done, err := consensus.Finish(dir); done || err != nil {
+	if done, err := consensus.FinishSupersede(dir); done || err != nil {
 		return &Recovered{Resumed: true}, err
 	}
-	still, err := consensus.Read(dir, o.Logger)
+	still, err := consensus.ReadOffline(dir, o.Logger)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 func (n *Node) shareUploads(cfg *ingest.Config) {
 	if n.peers != nil {
 		client := share.NewClient(n.peers.self, n.peers.port, n.peers.holding)
-		cfg.Helpers, cfg.Cluster = client, client
+		cfg.Workers, cfg.Cluster = client, client
 	}
 }
 

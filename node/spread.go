@@ -22,7 +22,7 @@ func (n *Node) newScatter(env operator.Env) *scatter.Scatter {
 	client := remote.NewClient(n.peers.port)
 	local := scatter.NewLocal(n.peers.self, env, client)
 	remote.NewServer(remote.ServerConfig{Local: local, From: peer.From, Logger: log}).Register(n.peers.port.Handle)
-	return scatter.New(scatter.Config{Local: local, Logger: log, Bring: func(s []schema.Segment) { n.copies.Bring(s) }, Cluster: &remote.Members{
+	return scatter.New(scatter.Config{Local: local, Logger: log, Prefetch: func(s []schema.Segment) { n.copies.Bring(s) }, Cluster: &remote.Members{
 		Local: local, Client: client, Live: n.peers.live, At: func(nodes []string) remote.Holders { return n.copies.View(nodes) },
 	}})
 }

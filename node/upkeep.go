@@ -28,6 +28,6 @@ func (n *Node) startUpkeep() {
 }
 
 func (n *Node) openUpkeep(context.Context) error {
-	n.upkeep = upkeep.New(upkeep.Config{Catalog: n.catalog, Files: n.store, Leads: n.catalog.IsLeader, Passed: n.catalog.Passed, Logger: n.log.With("part", "upkeep")})
+	n.upkeep = upkeep.New(upkeep.Config{Catalog: n.catalog, Files: n.store, Leads: n.catalog.IsLeader, Passed: n.catalog.SafeNow, Logger: n.log.With("part", "upkeep")})
 	return nil
 }

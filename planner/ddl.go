@@ -25,7 +25,7 @@ func newDDL(s *execution) *ddlHandler {
 func (d *ddlHandler) propose(c catalog.Command) (*Result, error) {
 	res := d.exec.constantResult(&logical.Values{})
 	if d.exec.req.DryRun {
-		_, err := d.exec.snap.Rehearse(c)
+		_, err := d.exec.snap.DryRun(c)
 		return res, err
 	}
 	out, err := d.catalog.Propose(d.exec.ctx, c)

@@ -10,7 +10,7 @@ import (
 )
 
 func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
-	old, _, err := d.exec.newBinder().Find(n.Name, n.Pos)
+	old, _, err := d.exec.newBinder().FindTable(n.Name, n.Pos)
 	if err != nil {
 		return nil, err
 	}

@@ -40,7 +40,7 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table) (*Resul
 
 	// A concurrent CREATE TABLE would claim the next ID and waste the rows written under it.
 	def.ID += 1 + rand.Uint32N(1<<12)
-	if tree, err = b.Assigned(tree, def, columns, n.Pos); err != nil {
+	if tree, err = b.ProjectOntoTable(tree, def, columns, n.Pos); err != nil {
 		return nil, err
 	}
 	return d.dml.writeRows(b, tree, &Insertion{Table: def, Statement: d.dml.statementInfo()}, n.Pos)
@@ -105,7 +105,7 @@ func (d *ddlHandler) replayCreate(n *sqlparse.CreateTable, t *schema.Table) (*Re
 	if n.Query == nil || d.dml.writer == nil || d.exec.req.Key == "" {
 		return nil, nil
 	}
-	if _, _, err := d.exec.newBinder().Find(t.Name, n.Pos); err != nil {
+	if _, _, err := d.exec.newBinder().FindTable(t.Name, n.Pos); err != nil {
 		return nil, nil //nolint:nilerr // not visible to this principal; the caller reports that it exists
 	}
 	info := d.dml.statementInfo()

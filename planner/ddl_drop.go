@@ -15,7 +15,7 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 	}
 
 	name := n.Tables[0]
-	t, _, err := d.exec.newBinder().Find(name.Name, name.Pos)
+	t, _, err := d.exec.newBinder().FindTable(name.Name, name.Pos)
 	if v, ok := d.exec.newBinder().FindView(name.Name); ok {
 		return nil, d.exec.errorf(name.Pos, errs.Meaning, "view", 1051, "%q is a view, not a table", v.Name).
 			WithHint("use DROP VIEW")
@@ -46,7 +46,7 @@ func (d *ddlHandler) dropView(n *sqlparse.DropView) (*Result, error) {
 		res, err := d.propose(&catalog.DropTable{Name: v.Name, Expect: v.Version, At: d.exec.now().UnixMicro()})
 		return res, d.exec.withPosition(err, name.Pos, 1051)
 	}
-	if t, _, err := d.exec.newBinder().Find(name.Name, name.Pos); err == nil {
+	if t, _, err := d.exec.newBinder().FindTable(name.Name, name.Pos); err == nil {
 		return nil, d.exec.errorf(name.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
 			WithHint("use DROP TABLE")
 	}

@@ -34,7 +34,7 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 
 	b := d.exec.newBinder()
 	b.Params = nil // a view outlives the request and its parameters
-	v, err := b.Define(n)
+	v, err := b.DefineView(n)
 	d.exec.warn(b.Warnings)
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ func (d *dmlHandler) writableTable(name string, p sqlparse.Pos) (*schema.Table, 
 			"%q is a system table and cannot be changed", name)
 	}
 
-	t, access, err := d.exec.newBinder().Find(name, p)
+	t, access, err := d.exec.newBinder().FindTable(name, p)
 	if err != nil {
 		return nil, access, err
 	}
@@ -41,7 +41,7 @@ func (d *dmlHandler) writableTable(name string, p sqlparse.Pos) (*schema.Table, 
 		return nil, access, d.exec.errorf(p, errs.Denied, "read-only-table", 1142,
 			"you may read table %q but not change it", t.Name)
 	}
-	if err := t.RefuseAttached("its rows cannot be changed here"); err != nil {
+	if err := t.CheckNotAttached("its rows cannot be changed here"); err != nil {
 		return nil, access, d.exec.withPosition(err, p, 1288)
 	}
 

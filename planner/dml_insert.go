@@ -22,7 +22,7 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 	}
 
 	b := d.exec.executingBinder()
-	tree, err := b.Insertion(n, t)
+	tree, err := b.BindInsert(n, t)
 	if err != nil {
 		d.exec.warn(b.Warnings)
 		return nil, err

@@ -129,7 +129,7 @@ func (m *mutation) checkAssignments() error {
 
 	tree, err := b.Bind(q)
 	if err == nil {
-		err = b.Assignable(tree.Fields(), columns, m.name.Pos)
+		err = b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 	}
 	if err == nil {
 		m.warnOfOldValues(b, tree, columns, q.Items)
@@ -210,9 +210,9 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 			out = append(out, affectedDelivery{id, g.Cols[1].Value(i).I})
 		}
 
-		if len(out) > catalog.MaxForms {
+		if len(out) > catalog.MaxRewrites {
 			return nil, nil, m.exec.errorf(m.name.Pos, errs.Limit, "too-many-deliveries", 0,
-				"the rows span more than %d deliveries, the limit for one statement", catalog.MaxForms).
+				"the rows span more than %d deliveries, the limit for one statement", catalog.MaxRewrites).
 				WithHint("name a source or a range of periods in WHERE, and repeat for the rest")
 		}
 	}
@@ -236,7 +236,7 @@ func (m *mutation) opener(target affectedDelivery) func(context.Context) (nextBa
 			for i := range all {
 				all[i] = i
 			}
-			tree, err = b.Assigned(tree, m.table, all, m.name.Pos)
+			tree, err = b.ProjectOntoTable(tree, m.table, all, m.name.Pos)
 		}
 		if err != nil {
 			return nil, nil, err

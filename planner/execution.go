@@ -152,9 +152,9 @@ func (s *execution) newBinder() *bind.Binder {
 			k := s.snap.Totals(table)
 			return k.Rows, k.Bytes
 		},
-		Text: s.req.SQL, Tables: s.snap, Policy: s.policy, Params: s.req.Params, Env: s.env, Past: s.tablesAsOf,
+		Text: s.req.SQL, Tables: s.snap, Policy: s.policy, Params: s.req.Params, Env: s.env, SnapshotAt: s.tablesAsOf,
 		Principal: bind.Principal{Name: s.req.Principal.Name, Roles: s.req.Principal.Roles},
-		Settings:  s.effectiveSettings(), User: s.session.Variables, Missing: s.missing,
+		Settings:  s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 	}
 }
 

@@ -62,7 +62,7 @@ func (s *execution) analyze(plan *physical.Plan) ([]string, error) {
 		if b == nil {
 			break
 		}
-		r.returned.Add(int64(b.Alive()))
+		r.returned.Add(int64(b.NumSelected()))
 	}
 
 	st, tree := r.liveStats(), r.stream.Stats()

@@ -32,7 +32,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		return r.Name == "prune" || r.Name == "share" && s.req.Debug.NoShare
 	})
 	if s.req.Debug.NoRules {
-		rules = logical.Required()
+		rules = logical.RequiredRules()
 	}
 
 	tree = logical.Optimize(tree, s.env, rules)
@@ -79,11 +79,11 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 // buildPhysical plans tree, inlining common subplans and replanning until all that remain are worthwhile.
 func (s *execution) buildPhysical(tree logical.Node, opts physical.Options) (*physical.Plan, error) {
 	for {
-		plan, err := physical.Build(logical.Narrow(tree), s.snap, opts)
+		plan, err := physical.Build(logical.PruneColumns(tree), s.snap, opts)
 		if err != nil || len(plan.Inline) == 0 {
 			return plan, err
 		}
-		tree = logical.Apart(tree, plan.Inline)
+		tree = logical.Unshare(tree, plan.Inline)
 	}
 }
 

@@ -44,7 +44,7 @@ func (r *queryRows) next(ctx context.Context) (*batch.Batch, error) {
 		return nil, nil
 	}
 
-	if n := r.returned.Add(int64(b.Alive())); r.maxRows > 0 && n > r.maxRows {
+	if n := r.returned.Add(int64(b.NumSelected())); r.maxRows > 0 && n > r.maxRows {
 		r.failed = errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %s (max_rows)",
 			plural.Count(r.maxRows, "row")).WithHint("add LIMIT, aggregate, or raise max_rows")
 		return nil, r.failed

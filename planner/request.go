@@ -26,8 +26,8 @@ type Request struct {
 	ReadOnly bool   // refuse statements that change anything
 	// AnsiQuotes makes "x" a name, as in standard SQL. Otherwise the session's sql_mode decides, and the default is a
 	// string.
-	AnsiQuotes bool
-	OwnQuotes  bool // AnsiQuotes overrides the session even if false
+	AnsiQuotes     bool
+	ExplicitQuotes bool // AnsiQuotes overrides the session even if false
 	// Session is the client's state, or nil. Zone, Timeout and AnsiQuotes override its variables.
 	Session *sessions.State
 	// Detached means that no client will receive an updated session, so statements that change it are refused.
@@ -97,7 +97,7 @@ func withSessionDefaults(req *Request) *Request {
 	if out.Zone == "" {
 		out.Zone = zoneName(req.Session.Settings["time_zone"].S)
 	}
-	if !out.OwnQuotes && !out.AnsiQuotes {
+	if !out.ExplicitQuotes && !out.AnsiQuotes {
 		out.AnsiQuotes = slices.Contains(strings.Split(req.Session.Settings["sql_mode"].S, ","), "ANSI_QUOTES")
 	}
 	return &out

@@ -77,7 +77,7 @@ func (s *execution) evalExprs(clause string, list []sqlparse.Expr) ([]schema.Val
 	if len(list) == 0 {
 		return nil, nil
 	}
-	q := &sqlparse.Select{Pos: list[0].Position(), Alone: clause}
+	q := &sqlparse.Select{Pos: list[0].Position(), ValuesClause: clause}
 	for _, e := range list {
 		q.Items = append(q.Items, sqlparse.SelectItem{Pos: e.Position(), Expr: e, Text: "value"})
 	}

@@ -50,7 +50,7 @@ func (h *showHandler) tableFor(n *sqlparse.Show) (*logical.Values, error) {
 		}
 	}
 	if n.Where != nil {
-		if err := h.newBinder().Keep(v, n.Where); err != nil {
+		if err := h.newBinder().FilterRows(v, n.Where); err != nil {
 			return nil, err
 		}
 	}

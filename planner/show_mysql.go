@@ -51,7 +51,7 @@ func (h *showHandler) showStatus(information bool) *logical.Values {
 	}
 
 	none, never := schema.NullValue(integer), schema.NullValue(timestamp)
-	for _, t := range h.newBinder().Visible() {
+	for _, t := range h.newBinder().VisibleTables() {
 		k := h.snap.Totals(t.ID)
 		v.Rows = append(v.Rows, append(textValues(t.Name, "Assay"), intValue(10), schema.TextValue("Compressed"),
 			intValue(k.Rows), intValue(k.Bytes/max(k.Rows, 1)), intValue(k.Bytes), intValue(0), intValue(0),

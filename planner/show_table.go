@@ -25,7 +25,7 @@ func (h *showHandler) showTables(n *sqlparse.Show, information bool) *logical.Va
 		return v
 	}
 
-	for _, t := range h.newBinder().Visible() {
+	for _, t := range h.newBinder().VisibleTables() {
 		row := []schema.Value{schema.TextValue(t.Name), schema.TextValue("BASE TABLE")}
 		v.Rows = append(v.Rows, row[:len(v.Columns)])
 	}

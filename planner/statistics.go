@@ -110,7 +110,7 @@ func (c *statsCache) sampleColumn(
 	var sketch segment.Sketch
 	var out physical.ColumnStats
 	seen, read := int64(0), 0
-	for seg := range snap.SegmentsWhere(t.ID, func(*catalog.Coarse) bool { return true }) {
+	for seg := range snap.SegmentsWhere(t.ID, func(*catalog.GroupStats) bool { return true }) {
 		if read++; read > maxSampledSegments {
 			break
 		}

@@ -54,9 +54,9 @@ func (s *systemTables) deliveryRest(d *catalog.Delivery) []schema.Value {
 	}
 	amended, l := s.snap.Amended(d), d.Ledger
 	for _, n := range [...]int64{
-		d.BytesIn, d.RecordsIn, d.Accepted, d.Gone, d.Rejected, amended, d.Rejected - amended, d.Blank, d.Header,
+		d.BytesIn, d.RecordsIn, d.Accepted, d.Deleted, d.Rejected, amended, d.Rejected - amended, d.Blank, d.Header,
 		l.Preamble, l.Trailer,
-		l.Text, l.Accepted, l.Rejected, l.Aside, int64(d.Segments), d.Bytes, int64(d.Added),
+		l.Text, l.Accepted, l.Rejected, l.Skipped, int64(d.Segments), d.Bytes, int64(d.Added),
 	} {
 		out = append(out, schema.IntValue(schema.TypeInt64, n))
 	}

@@ -12,7 +12,7 @@ import (
 // files.
 func (s *systemTables) populate(b *bind.Binder, n logical.Node) (logical.Node, error) {
 	var failed error
-	out := logical.Replace(n, func(n logical.Node) logical.Node {
+	out := logical.BottomUp(n, func(n logical.Node) logical.Node {
 		v, ok := n.(*logical.Values)
 		if !ok || v.Source == "" || failed != nil {
 			return n
@@ -36,14 +36,14 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 		return nil
 	}
 
-	heads, err := s.rejectSources(b.Open(), v.Hint)
+	heads, err := s.rejectSources(b.UnrestrictedTables(), v.Hint)
 	if err != nil || s.rejects == nil || len(heads) == 0 {
 		return err
 	}
 
 	v.Feed = rejectFeed(s.rejects, heads)
 	for _, r := range heads {
-		v.Fed += r.d.Rejected
+		v.FeedRows += r.d.Rejected
 	}
 	return nil
 }
@@ -90,13 +90,13 @@ func (s *systemTables) rejectSources(tables []*schema.Table, hint expr.Expr) ([]
 func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
 	switch v.Source {
 	case system.Deliveries:
-		v.Rows = s.deliveryRows(b.Visible())
+		v.Rows = s.deliveryRows(b.VisibleTables())
 	case system.Changes:
-		v.Rows = s.changeRows(b.Open())
+		v.Rows = s.changeRows(b.UnrestrictedTables())
 	case system.Segments:
-		v.Feed, v.Fed = s.segmentFeed(b.Open())
+		v.Feed, v.FeedRows = s.segmentFeed(b.UnrestrictedTables())
 	case system.Partitions:
-		v.Rows = s.partitionRows(b.Open())
+		v.Rows = s.partitionRows(b.UnrestrictedTables())
 	case system.Queries:
 		v.Rows = s.runningRows()
 	case system.Nodes:

@@ -16,13 +16,13 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// SurveyedFile describes an external Parquet file, with everything needed to attach it to a table.
-type SurveyedFile struct {
+// DiscoveredFile describes an external Parquet file, with everything needed to attach it to a table.
+type DiscoveredFile struct {
 	Location    string
 	Bytes, Rows int64
 	Footer      schema.Digest
 	Columns     []schema.Column // without ids
-	Refused     []segment.Refused
+	Unsupported []segment.UnsupportedColumn
 	ColumnBytes []int64
 	Bounds      []schema.Bound // for columns with usable statistics; Bound.Column is the ordinal
 	Path        []PathValue    // key=value directories below the location
@@ -40,10 +40,10 @@ const MaxAttachedFiles = 100_000
 // footerReaders is the number of footers read concurrently. The work is I/O-bound.
 const footerReaders = 16
 
-// Survey lists the Parquet files at a location in name order and reads their footers. A directory is searched
+// Discover lists the Parquet files at a location in name order and reads their footers. A directory is searched
 // recursively. As in other engines, the search skips files without the .parquet extension and names that start with a
 // dot or an underscore.
-func (s *Store) Survey(ctx context.Context, location string) ([]SurveyedFile, error) {
+func (s *Store) Discover(ctx context.Context, location string) ([]DiscoveredFile, error) {
 	u, err := parseLocation(location)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (s *Store) Survey(ctx context.Context, location string) ([]SurveyedFile, er
 	return files, g.Wait()
 }
 
-func (r *attachResolver) readFooter(ctx context.Context, f *SurveyedFile) error {
+func (r *attachResolver) readFooter(ctx context.Context, f *DiscoveredFile) error {
 	seg := &schema.Segment{Location: f.Location}
 	p, err := r.resolve(ctx, f.Location)
 	if err != nil {
@@ -95,7 +95,7 @@ func (r *attachResolver) readFooter(ctx context.Context, f *SurveyedFile) error 
 	}
 
 	f.Bytes, f.Rows, f.Footer = now.bytes, file.Rows(), file.FooterDigest()
-	f.Columns, f.Refused, f.ColumnBytes = file.Columns(), file.Refused(), file.ColumnBytes()
+	f.Columns, f.Unsupported, f.ColumnBytes = file.Columns(), file.UnsupportedColumns(), file.ColumnBytes()
 	for k := range f.Columns {
 		if b, ok := file.Bound(k); ok {
 			f.Bounds = append(f.Bounds, b)
@@ -128,8 +128,8 @@ func errTooManyFiles(u *url.URL) error {
 }
 
 // listLocal lists a local file or directory.
-func (r *attachResolver) listLocal(ctx context.Context, u *url.URL) (files []SurveyedFile, err error) {
-	name, err := object.FolderPath(u)
+func (r *attachResolver) listLocal(ctx context.Context, u *url.URL) (files []DiscoveredFile, err error) {
+	name, err := object.LocalPath(u)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +142,7 @@ func (r *attachResolver) listLocal(ctx context.Context, u *url.URL) (files []Sur
 		return nil, listError(name, err)
 	}
 	if !info.IsDir() {
-		return []SurveyedFile{{Location: fileURL(name)}}, nil
+		return []DiscoveredFile{{Location: fileURL(name)}}, nil
 	}
 
 	err = filepath.WalkDir(name, func(full string, e fs.DirEntry, err error) error {
@@ -158,7 +158,7 @@ func (r *attachResolver) listLocal(ctx context.Context, u *url.URL) (files []Sur
 			return err
 		}
 		if files = append(files,
-			SurveyedFile{Location: fileURL(full), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
+			DiscoveredFile{Location: fileURL(full), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
 			return errTooManyFiles(u)
 		}
 		return nil
@@ -186,7 +186,7 @@ func fileURL(name string) string {
 }
 
 // listBucket lists a single object, or all objects under a prefix.
-func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []SurveyedFile, err error) {
+func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []DiscoveredFile, err error) {
 	store, key, err := r.bucket(ctx, u)
 	if err != nil {
 		return nil, err
@@ -200,7 +200,7 @@ func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []Su
 	if key != "" && !strings.HasSuffix(key, "/") {
 		_, err := store.Head(ctx, key)
 		if err == nil {
-			return []SurveyedFile{{Location: at(key)}}, nil
+			return []DiscoveredFile{{Location: at(key)}}, nil
 		}
 		if !errs.Is(err, errs.NotFound) {
 			return nil, err
@@ -214,7 +214,7 @@ func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []Su
 			return nil
 		}
 		if files = append(files,
-			SurveyedFile{Location: at(i.Key), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
+			DiscoveredFile{Location: at(i.Key), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {
 			return errTooManyFiles(u)
 		}
 		return nil

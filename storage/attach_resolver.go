@@ -72,7 +72,7 @@ func (r *attachResolver) resolve(ctx context.Context, location string) (external
 		return nil, err
 	}
 	if u.Scheme == "file" {
-		name, err := object.FolderPath(u)
+		name, err := object.LocalPath(u)
 		if err != nil {
 			return nil, err
 		}

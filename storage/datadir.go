@@ -121,7 +121,7 @@ func (d *dataDir) unlockFile(name string, done chan struct{}) {
 }
 
 // replicaPath returns the file's local path. It validates the name, which may come from another node.
-func (d *dataDir) replicaPath(c *CopyOf) (string, error) {
+func (d *dataDir) replicaPath(c *Replica) (string, error) {
 	if c.Segment.IsZero() {
 		if err := checkFileName(c.File); err != nil {
 			return "", err

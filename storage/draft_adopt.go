@@ -41,12 +41,12 @@ func (d *Draft) delivery() schema.ID {
 	return d.id
 }
 
-// Await prepares the draft for Adopt. A partition has a single statistics file, so the statistics of the draft's own
+// ExpectRemote prepares the draft for Adopt. A partition has a single statistics file, so the statistics of the draft's own
 // segments are then buffered until Finish.
-func (d *Draft) Await() { d.expectsRemote = true }
+func (d *Draft) ExpectRemote() { d.expectsRemote = true }
 
-// Arrived is a segment from another node that is durable in the draft's directory but not yet adopted.
-type Arrived struct {
+// ReceivedSegment is a segment from another node that is durable in the draft's directory but not yet adopted.
+type ReceivedSegment struct {
 	id     schema.ID
 	name   string
 	bytes  int64
@@ -55,8 +55,8 @@ type Arrived struct {
 
 // Receive stores a segment written by another node. It may run concurrently with any method except Seal and Abort. The
 // result must be passed to Adopt or Discard.
-func (d *Draft) Receive(ctx context.Context, id schema.ID, bytes int64, from io.Reader) (*Arrived, error) {
-	a := &Arrived{id: id, name: filepath.Join(d.dir, SegmentFile(id)), bytes: bytes}
+func (d *Draft) Receive(ctx context.Context, id schema.ID, bytes int64, from io.Reader) (*ReceivedSegment, error) {
+	a := &ReceivedSegment{id: id, name: filepath.Join(d.dir, SegmentFile(id)), bytes: bytes}
 	out, err := d.store.dir.create(a.name)
 	if err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (d *Draft) Receive(ctx context.Context, id schema.ID, bytes int64, from io.
 }
 
 // Discard deletes received segments that will not be adopted.
-func (d *Draft) Discard(files ...*Arrived) (err error) {
+func (d *Draft) Discard(files ...*ReceivedSegment) (err error) {
 	for _, a := range files {
 		err = errors.Join(err, diskError("remove", a.name, d.store.fs.RemoveAll(a.name)))
 	}
@@ -82,7 +82,7 @@ func (d *Draft) Discard(files ...*Arrived) (err error) {
 
 // Adopt adds received segments to the draft, after its last Write. If files does not match written exactly, it fails
 // and leaves the draft unchanged.
-func (d *Draft) Adopt(written []Written, files []*Arrived) error {
+func (d *Draft) Adopt(written []Written, files []*ReceivedSegment) error {
 	if err := d.checkState(drafting); err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (d *Draft) Adopt(written []Written, files []*Arrived) error {
 		return errs.New(errs.Internal, "bad-part", "BUG: delivery %s does not expect remote segments", d.id)
 	}
 
-	left := map[schema.ID]*Arrived{}
+	left := map[schema.ID]*ReceivedSegment{}
 	for _, a := range files {
 		left[a.id] = a
 	}
@@ -116,7 +116,7 @@ func (d *Draft) Adopt(written []Written, files []*Arrived) error {
 }
 
 // matchReceived checks received files against their statistics and removes them from left.
-func (d *Draft) matchReceived(w *Written, left map[schema.ID]*Arrived) (segments []*draftSegment, err error) {
+func (d *Draft) matchReceived(w *Written, left map[schema.ID]*ReceivedSegment) (segments []*draftSegment, err error) {
 	stats, err := segment.DecodeStats(w.Stats)
 	if err != nil {
 		return nil, err

@@ -106,7 +106,7 @@ func (d *Draft) publish() error {
 	failpoint.Hit("draft/moved")
 	d.state = sealed // from here on nothing is deleted: a failure below leaves the outcome unknown
 	d.result.Files = d.files
-	for c := range d.result.Copies() {
+	for c := range d.result.Replicas() {
 		s.inventory.add(c.Key())
 	}
 

@@ -76,7 +76,7 @@ func (s *draftSegment) syncAndVerify(ctx context.Context) error {
 // notifyDurable offers the segment for replication.
 func (s *draftSegment) notifyDurable(ctx context.Context) error {
 	d := s.draft
-	if d.opts.Settled == nil {
+	if d.opts.OnDurable == nil {
 		return nil
 	}
 
@@ -86,7 +86,7 @@ func (s *draftSegment) notifyDurable(ctx context.Context) error {
 	}
 	defer body.Close()
 
-	return d.opts.Settled(ctx, CopyOf{
+	return d.opts.OnDurable(ctx, Replica{
 		Table:    d.table.ID,
 		Delivery: d.id,
 		Segment:  s.id,

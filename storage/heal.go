@@ -14,18 +14,18 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Several is a Fetcher with multiple sources, which are tried in turn until one returns the expected bytes. Each
+// MultiFetcher is a Fetcher with multiple sources, which are tried in turn until one returns the expected bytes. Each
 // attempt fetches the whole file, so corruption can be attributed to one source.
-type Several interface {
+type MultiFetcher interface {
 	Fetcher
-	Sources(c CopyOf) iter.Seq[Fetcher]
-	// Refused is called when a source returns the wrong bytes.
-	Refused(ctx context.Context, from Fetcher, c CopyOf)
+	Sources(c Replica) iter.Seq[Fetcher]
+	// ReportCorrupt is called when a source returns the wrong bytes.
+	ReportCorrupt(ctx context.Context, from Fetcher, c Replica)
 }
 
 // replacement is a file to be fetched in place of a missing or damaged one.
 type replacement struct {
-	CopyOf
+	Replica
 	name     string // final path
 	fetch    func(context.Context, Fetcher, io.Writer) error
 	cause    error
@@ -41,16 +41,16 @@ func (d *dataDir) verifyReplacement(r *replacement, name string) error {
 
 func (s *Store) healSegment(ctx context.Context, seg *schema.Segment, cause error) error {
 	return s.heal(ctx, replacement{
-		CopyOf: SegmentCopy(seg), name: s.SegmentPath(seg), cause: cause,
+		Replica: SegmentReplica(seg), name: s.SegmentPath(seg), cause: cause,
 		fetch: func(ctx context.Context, f Fetcher, w io.Writer) error { return f.Fetch(ctx, seg, w) },
 	})
 }
 
 func (s *Store) healFile(ctx context.Context, table uint32, delivery schema.ID, ref FileRef, cause error) error {
 	return s.heal(ctx, replacement{
-		CopyOf: FileCopy(table, delivery, ref),
-		name:   filepath.Join(s.dir.deliveryDir(table, delivery), ref.Name),
-		cause:  cause,
+		Replica: FileReplica(table, delivery, ref),
+		name:    filepath.Join(s.dir.deliveryDir(table, delivery), ref.Name),
+		cause:   cause,
 		fetch: func(ctx context.Context, f Fetcher, w io.Writer) error {
 			return f.FetchFile(ctx, table, delivery, ref.Name, w)
 		},
@@ -89,14 +89,14 @@ func (s *Store) heal(ctx context.Context, r replacement) error {
 	if err := s.replace(tmp, r.name); err != nil {
 		return err
 	}
-	s.inventory.recordHealed(r.CopyOf)
+	s.inventory.recordHealed(r.Replica)
 	return nil
 }
 
 // logHealing logs a warning, except for a missing file in a cluster, where a node is not expected to have every file.
 func (s *Store) logHealing(from Fetcher, r *replacement) {
 	level := slog.LevelWarn
-	if _, ok := from.(Several); ok && errors.Is(r.cause, fs.ErrNotExist) {
+	if _, ok := from.(MultiFetcher); ok && errors.Is(r.cause, fs.ErrNotExist) {
 		level = slog.LevelDebug
 	}
 	s.log.Log(context.Background(), level, "fetching a missing or damaged file from another copy",
@@ -105,19 +105,19 @@ func (s *Store) logHealing(from Fetcher, r *replacement) {
 
 // fetchAny fetches the file to tmp from the first source that has an intact copy.
 func (d *dataDir) fetchAny(ctx context.Context, fetcher Fetcher, tmp string, r *replacement) error {
-	multi, ok := fetcher.(Several)
+	multi, ok := fetcher.(MultiFetcher)
 	if !ok {
 		return d.fetchTo(ctx, fetcher, tmp, r)
 	}
 
 	failed := errs.New(errs.NotFound, "nowhere", "no node and no mirror has it")
-	for from := range multi.Sources(r.CopyOf) {
+	for from := range multi.Sources(r.Replica) {
 		err := d.fetchTo(ctx, from, tmp, r)
 		if err == nil || ctx.Err() != nil || errs.Is(err, errs.DiskFull) {
 			return err
 		}
 		if errs.Is(err, errs.Corrupt) {
-			multi.Refused(ctx, from, r.CopyOf)
+			multi.ReportCorrupt(ctx, from, r.Replica)
 		}
 		if !errs.Is(err, errs.NotFound) {
 			failed = errs.New(errs.KindOf(err), "no-source", "%w", err)

@@ -18,7 +18,7 @@ type Inventory struct {
 	lastUsed     map[schema.ID]uint32 // file key -> last arrival or open, in seconds after since; nil while disabled
 	since        time.Time
 	changed      map[schema.ID]bool // added (true) or removed during a walk; overrides its listing; nil between walks
-	healedFiles  []CopyOf           // healed files not yet collected
+	healedFiles  []Replica          // healed files not yet collected
 	healedSignal chan struct{}
 
 	walkMu sync.Mutex // one walk at a time
@@ -35,11 +35,11 @@ func (s *Store) Inventory() (*Inventory, error) {
 	if known {
 		return &s.inventory, nil
 	}
-	return &s.inventory, s.TakeStock()
+	return &s.inventory, s.RefreshInventory()
 }
 
-// TakeStock walks the data directory and corrects the inventory, in case files were deleted externally.
-func (s *Store) TakeStock() error {
+// RefreshInventory walks the data directory and corrects the inventory, in case files were deleted externally.
+func (s *Store) RefreshInventory() error {
 	v := &s.inventory
 	v.walkMu.Lock()
 	defer v.walkMu.Unlock()
@@ -112,15 +112,15 @@ func (inv *Inventory) Len() int {
 	return len(inv.lastUsed)
 }
 
-// Used returns the time since a file arrived or was last opened. An untouched file counts as older than the inventory.
-func (inv *Inventory) Used(key schema.ID) time.Duration {
+// IdleTime returns the time since a file arrived or was last opened. An untouched file counts as older than the inventory.
+func (inv *Inventory) IdleTime(key schema.ID) time.Duration {
 	inv.mu.RLock()
 	defer inv.mu.RUnlock()
 	return time.Duration(inv.now()-inv.lastUsed[key]) * time.Second
 }
 
-// Came returns the files healed since the last call, and a channel that signals new ones.
-func (inv *Inventory) Came() ([]CopyOf, <-chan struct{}) {
+// DrainHealed returns the files healed since the last call, and a channel that signals new ones.
+func (inv *Inventory) DrainHealed() ([]Replica, <-chan struct{}) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
 	out := inv.healedFiles
@@ -139,7 +139,7 @@ func (inv *Inventory) add(key schema.ID) {
 	}
 }
 
-func (inv *Inventory) recordHealed(c CopyOf) {
+func (inv *Inventory) recordHealed(c Replica) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
 	if inv.lastUsed == nil || len(inv.healedFiles) == maxHealed {

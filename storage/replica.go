@@ -14,9 +14,9 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// CopyOf identifies a segment or side file together with its expected size and digest, so that the receiver of a
+// Replica identifies a segment or side file together with its expected size and digest, so that the receiver of a
 // replica can verify it.
-type CopyOf struct {
+type Replica struct {
 	Table    uint32
 	Delivery schema.ID
 	Segment  schema.ID // zero for a side file, which File names
@@ -25,26 +25,26 @@ type CopyOf struct {
 	SHA256   schema.Digest
 }
 
-// SegmentCopy describes a segment's file.
-func SegmentCopy(seg *schema.Segment) CopyOf {
-	return CopyOf{Table: seg.Table, Delivery: seg.Delivery, Segment: seg.ID, Bytes: seg.Bytes, SHA256: seg.SHA256}
+// SegmentReplica describes a segment's file.
+func SegmentReplica(seg *schema.Segment) Replica {
+	return Replica{Table: seg.Table, Delivery: seg.Delivery, Segment: seg.ID, Bytes: seg.Bytes, SHA256: seg.SHA256}
 }
 
-// FileCopy describes a side file.
-func FileCopy(table uint32, delivery schema.ID, f FileRef) CopyOf {
-	return CopyOf{Table: table, Delivery: delivery, File: f.Name, Bytes: f.Bytes, SHA256: f.SHA256}
+// FileReplica describes a side file.
+func FileReplica(table uint32, delivery schema.ID, f FileRef) Replica {
+	return Replica{Table: table, Delivery: delivery, File: f.Name, Bytes: f.Bytes, SHA256: f.SHA256}
 }
 
-// Copies yields all files of a sealed delivery.
-func (s *Sealed) Copies() iter.Seq[CopyOf] {
-	return func(yield func(CopyOf) bool) {
+// Replicas yields all files of a sealed delivery.
+func (s *Sealed) Replicas() iter.Seq[Replica] {
+	return func(yield func(Replica) bool) {
 		for i := range s.Segments {
-			if !yield(SegmentCopy(&s.Segments[i])) {
+			if !yield(SegmentReplica(&s.Segments[i])) {
 				return
 			}
 		}
 		for _, f := range s.Files {
-			if !yield(FileCopy(s.Table, s.Delivery, f)) {
+			if !yield(FileReplica(s.Table, s.Delivery, f)) {
 				return
 			}
 		}
@@ -52,7 +52,7 @@ func (s *Sealed) Copies() iter.Seq[CopyOf] {
 }
 
 // Name returns the file's name within its delivery's directory.
-func (c *CopyOf) Name() string {
+func (c *Replica) Name() string {
 	if c.Segment.IsZero() {
 		return c.File
 	}
@@ -61,7 +61,7 @@ func (c *CopyOf) Name() string {
 
 // Key identifies the file in inventories: the segment ID, or a hash of delivery and name. Nodes exchange keys, so the
 // definition must not change.
-func (c *CopyOf) Key() schema.ID {
+func (c *Replica) Key() schema.ID {
 	if !c.Segment.IsZero() {
 		return c.Segment
 	}
@@ -72,8 +72,8 @@ func fileKey(delivery schema.ID, name string) schema.ID {
 	return xxh3.Hash128(append(delivery[:], name...)).Bytes()
 }
 
-// Place returns the input of the placement rule: the segment ID or, so that side files stay together, the delivery ID.
-func (c *CopyOf) Place() schema.ID {
+// PlacementKey returns the input of the placement rule: the segment ID or, so that side files stay together, the delivery ID.
+func (c *Replica) PlacementKey() schema.ID {
 	if !c.Segment.IsZero() {
 		return c.Segment
 	}
@@ -81,15 +81,15 @@ func (c *CopyOf) Place() schema.ID {
 }
 
 // String names the file in messages.
-func (c *CopyOf) String() string {
+func (c *Replica) String() string {
 	if !c.Segment.IsZero() {
 		return "segment " + c.Segment.String()
 	}
 	return fmt.Sprintf("file %s of delivery %s", c.File, c.Delivery)
 }
 
-// OpenCopy opens a local file without verifying it. It returns errs.NotFound if this node does not have it.
-func (s *Store) OpenCopy(c CopyOf) (*RawFile, error) {
+// OpenReplica opens a local file without verifying it. It returns errs.NotFound if this node does not have it.
+func (s *Store) OpenReplica(c Replica) (*RawFile, error) {
 	name, err := s.dir.replicaPath(&c)
 	if err != nil {
 		return nil, err
@@ -101,8 +101,8 @@ func (s *Store) OpenCopy(c CopyOf) (*RawFile, error) {
 	return f, err
 }
 
-// HasCopy reports whether the file exists on disk with the expected size.
-func (s *Store) HasCopy(c CopyOf) bool {
+// HasReplica reports whether the file exists on disk with the expected size.
+func (s *Store) HasReplica(c Replica) bool {
 	name, err := s.dir.replicaPath(&c)
 	if err != nil {
 		return false
@@ -113,7 +113,7 @@ func (s *Store) HasCopy(c CopyOf) bool {
 
 // Receive verifies the size and SHA-256 of an incoming file and installs it durably. If an intact file already exists,
 // from is not read; a corrupt one is quarantined. Concurrent attempts to receive or heal the same file are serialized.
-func (s *Store) Receive(ctx context.Context, c CopyOf, from io.Reader) error {
+func (s *Store) Receive(ctx context.Context, c Replica, from io.Reader) error {
 	name, err := s.dir.replicaPath(&c)
 	if err != nil {
 		return err
@@ -151,7 +151,7 @@ func (s *Store) Receive(ctx context.Context, c CopyOf, from io.Reader) error {
 	return nil
 }
 
-func (d *dataDir) receiveTo(ctx context.Context, tmp string, c *CopyOf, from io.Reader) error {
+func (d *dataDir) receiveTo(ctx context.Context, tmp string, c *Replica, from io.Reader) error {
 	if err := d.fs.RemoveAll(tmp); err != nil {
 		return diskError("remove", tmp, err)
 	}
@@ -175,8 +175,8 @@ func (d *dataDir) receiveTo(ctx context.Context, tmp string, c *CopyOf, from io.
 	return checkDigest("the received file", out.n, c.Bytes, out.digest(), c.SHA256)
 }
 
-// DropCopy deletes a surplus replica. Scans that have it open are unaffected.
-func (s *Store) DropCopy(ctx context.Context, c CopyOf) error {
+// DropReplica deletes a surplus replica. Scans that have it open are unaffected.
+func (s *Store) DropReplica(ctx context.Context, c Replica) error {
 	name, err := s.dir.replicaPath(&c)
 	if err != nil {
 		return err

@@ -22,8 +22,8 @@ import (
 // copyAll copies a delivery from one store to another.
 func copyAll(t *testing.T, from, to *storage.Store, got *storage.Sealed) {
 	t.Helper()
-	for c := range got.Copies() {
-		f, err := from.OpenCopy(c)
+	for c := range got.Replicas() {
+		f, err := from.OpenReplica(c)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -49,8 +49,8 @@ func TestReceivedDeliveryIsReadLikeAnyOther(t *testing.T) {
 	copyAll(t, a, b, got)
 	copyAll(t, a, b, got) // redundant but harmless
 	verifyAll(t, b, got, "after copying")
-	for c := range got.Copies() {
-		if !b.HasCopy(c) || !inventory(t, b).Has(c.Key()) {
+	for c := range got.Replicas() {
+		if !b.HasReplica(c) || !inventory(t, b).Has(c.Key()) {
 			t.Fatalf("%s is not here", &c)
 		}
 	}
@@ -63,7 +63,7 @@ func TestReceivedDeliveryIsReadLikeAnyOther(t *testing.T) {
 func TestReceiveRefusesOtherBytes(t *testing.T) {
 	a, b := open(t, storage.Config{}), open(t, storage.Config{})
 	got := seal(t, a, 100)
-	c := storage.SegmentCopy(&got.Segments[0])
+	c := storage.SegmentReplica(&got.Segments[0])
 	good := read(t, a.SegmentPath(&got.Segments[0]))
 	bad := bytes.Clone(good)
 	bad[len(bad)/2] ^= 1
@@ -75,7 +75,7 @@ func TestReceiveRefusesOtherBytes(t *testing.T) {
 		}
 	}
 
-	if b.HasCopy(c) || inventory(t, b).Has(c.Key()) {
+	if b.HasReplica(c) || inventory(t, b).Has(c.Key()) {
 		t.Fatal("a refused file is here")
 	}
 	if left, _ := os.ReadDir(filepath.Join(filepath.Dir(b.SegmentPath(&got.Segments[0])), "../../../tmp")); len(
@@ -109,8 +109,8 @@ func TestReceiversOfOneFileWaitForOneAnother(t *testing.T) {
 	var work sync.WaitGroup
 	for range 8 {
 		work.Go(func() {
-			for c := range got.Copies() {
-				f, err := a.OpenCopy(c)
+			for c := range got.Replicas() {
+				f, err := a.OpenReplica(c)
 				if err == nil {
 					err = b.Receive(t.Context(), c, f)
 					f.Close()
@@ -134,8 +134,8 @@ func TestDroppedCopyStaysReadableWhileOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for c := range got.Copies() {
-		if err := s.DropCopy(t.Context(), c); err != nil {
+	for c := range got.Replicas() {
+		if err := s.DropReplica(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -148,7 +148,7 @@ func TestDroppedCopyStaysReadableWhileOpen(t *testing.T) {
 	if found, err := s.HasDelivery(got.Table, got.Delivery); found || err != nil {
 		t.Fatalf("the empty folder is still there: %v", err)
 	}
-	if _, err := s.OpenCopy(storage.SegmentCopy(seg)); !errs.Is(err, errs.NotFound) {
+	if _, err := s.OpenReplica(storage.SegmentReplica(seg)); !errs.Is(err, errs.NotFound) {
 		t.Fatalf("a dropped file: %v", err)
 	}
 }
@@ -158,20 +158,20 @@ func TestDroppedCopyStaysReadableWhileOpen(t *testing.T) {
 func TestPowerCutWhileReceiving(t *testing.T) {
 	from := open(t, storage.Config{Dir: "/data", FS: storagetest.NewDisk("/data")})
 	got := seal(t, from, 40)
-	c, second := storage.SegmentCopy(&got.Segments[0]), storage.SegmentCopy(&got.Segments[1])
+	c, second := storage.SegmentReplica(&got.Segments[0]), storage.SegmentReplica(&got.Segments[1])
 	for n := 1; ; n++ {
 		disk := storagetest.NewDisk("/data")
 		s := open(t, storage.Config{Dir: "/data", FS: disk})
 		disk.FailAt(n, storagetest.ErrPower, true)
-		receive := func(c storage.CopyOf) error {
-			f, err := from.OpenCopy(c)
+		receive := func(c storage.Replica) error {
+			f, err := from.OpenReplica(c)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer f.Close()
 			return s.Receive(t.Context(), c, f)
 		}
-		err := errors.Join(receive(second), s.DropCopy(t.Context(), second), receive(c))
+		err := errors.Join(receive(second), s.DropReplica(t.Context(), second), receive(c))
 		calls := disk.Calls()
 		for seed := range uint64(4) {
 			after := open(t, storage.Config{Dir: "/data", FS: disk.PowerCut(seed)})
@@ -202,7 +202,7 @@ func TestInventoryTracksChanges(t *testing.T) {
 	v := inventory(t, s)
 	has := func(when string, got *storage.Sealed, want bool) {
 		t.Helper()
-		for c := range got.Copies() {
+		for c := range got.Replicas() {
 			if v.Has(c.Key()) != want {
 				t.Fatalf("%s: %s here: %v", when, &c, !want)
 			}
@@ -216,7 +216,7 @@ func TestInventoryTracksChanges(t *testing.T) {
 	}
 
 	has("removed", old, false)
-	if n := len(slices.Collect(fresh.Copies())); v.Len() != n {
+	if n := len(slices.Collect(fresh.Replicas())); v.Len() != n {
 		t.Fatalf("%d files, want %d", v.Len(), n)
 	}
 	if err := os.RemoveAll(filepath.Join(dir, "segments")); err != nil {
@@ -227,7 +227,7 @@ func TestInventoryTracksChanges(t *testing.T) {
 	}
 
 	has("deleted by someone else", fresh, true)
-	if err := s.TakeStock(); err != nil {
+	if err := s.RefreshInventory(); err != nil {
 		t.Fatal(err)
 	}
 
@@ -243,9 +243,9 @@ type multiFetcher struct {
 	refused int
 }
 
-func (l *multiFetcher) Refused(context.Context, storage.Fetcher, storage.CopyOf) { l.refused++ }
+func (l *multiFetcher) ReportCorrupt(context.Context, storage.Fetcher, storage.Replica) { l.refused++ }
 
-func (l *multiFetcher) Sources(storage.CopyOf) iter.Seq[storage.Fetcher] {
+func (l *multiFetcher) Sources(storage.Replica) iter.Seq[storage.Fetcher] {
 	bad := &memoryFetcher{segments: map[schema.ID][]byte{}}
 	for id, b := range l.segments {
 		bad.segments[id] = bytes.ToUpper(b)
@@ -259,13 +259,13 @@ func TestHealAsksTheNextSource(t *testing.T) {
 	l := &multiFetcher{memoryFetcher: *newMemoryFetcher(t, s, got)}
 	s.SetFetcher(l)
 	v := inventory(t, s)
-	c := storage.SegmentCopy(&got.Segments[0])
-	if err := s.DropCopy(t.Context(), c); err != nil {
+	c := storage.SegmentReplica(&got.Segments[0])
+	if err := s.DropReplica(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
 
 	verifyAll(t, s, got, "from the third source")
-	if came, _ := v.Came(); len(came) != 1 || came[0] != c || l.refused != 1 {
+	if came, _ := v.DrainHealed(); len(came) != 1 || came[0] != c || l.refused != 1 {
 		t.Fatalf("came: %v, refused: %d", came, l.refused)
 	}
 }
@@ -274,7 +274,7 @@ func TestDurableSegmentsAreReported(t *testing.T) {
 	s, other := open(t, storage.Config{RollRows: 100}), open(t, storage.Config{})
 	id := schema.NewID()
 	d, err := s.Begin(t.Context(), id, storagetest.Table(),
-		storage.DraftOptions{Settled: func(ctx context.Context, c storage.CopyOf, body *storage.RawFile) error {
+		storage.DraftOptions{OnDurable: func(ctx context.Context, c storage.Replica, body *storage.RawFile) error {
 			return other.Receive(ctx, c, io.NewSectionReader(body, 0, body.Size()))
 		}})
 	if err != nil {

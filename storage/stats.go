@@ -106,7 +106,7 @@ func (d *dataDir) readStats(name string) (*segment.StatsFile, error) {
 // healStats fetches a statistics file. Its SHA-256 is not available here, so it is verified by its embedded checksum.
 func (s *Store) healStats(ctx context.Context, seg *schema.Segment, name string, cause error) error {
 	return s.heal(ctx, replacement{
-		CopyOf: CopyOf{Table: seg.Table, Delivery: seg.Delivery, File: filepath.Base(name)}, name: name, cause: cause,
+		Replica: Replica{Table: seg.Table, Delivery: seg.Delivery, File: filepath.Base(name)}, name: name, cause: cause,
 		fetch: func(ctx context.Context, f Fetcher, w io.Writer) error {
 			return f.FetchFile(ctx, seg.Table, seg.Delivery, filepath.Base(name), w)
 		},

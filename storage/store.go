@@ -41,7 +41,7 @@ type Config struct {
 
 	MaxOpen         int          // open segment files above which idle ones are closed
 	IndexCacheBytes int64        // size of the index cache in bytes
-	Hot             int64        // size of the page cache in bytes; negative disables it
+	PageCacheBytes  int64        // size of the page cache in bytes; negative disables it
 	Scan            scan.Options // for tests only
 }
 
@@ -84,7 +84,7 @@ func Open(cfg Config) (*Store, error) {
 		attached: &attachResolver{policy: cfg.Attach, buckets: map[object.S3Config]object.Store{}},
 		files:    newFileCache(cfg.MaxOpen),
 		indexes:  segment.NewIndexCache(cfg.IndexCacheBytes),
-		pages:    segment.NewPageCache(cfg.Hot),
+		pages:    segment.NewPageCache(cfg.PageCacheBytes),
 		fetcher:  cfg.Fetcher,
 		drafts:   map[schema.ID]bool{},
 	}
@@ -105,8 +105,8 @@ func (c Config) withDefaults() Config {
 	c.RollRows = positiveOr(c.RollRows, DefaultRollRows)
 	c.RollBytes = positiveOr(c.RollBytes, DefaultRollBytes)
 	c.IndexCacheBytes = positiveOr(c.IndexCacheBytes, DefaultIndexCacheBytes)
-	if c.Hot == 0 {
-		c.Hot = DefaultPageCacheBytes
+	if c.PageCacheBytes == 0 {
+		c.PageCacheBytes = DefaultPageCacheBytes
 	}
 	c.MaxOpen = int(positiveOr(int64(c.MaxOpen), DefaultMaxOpen))
 	return c
@@ -141,8 +141,8 @@ func (s *Store) SegmentPath(seg *schema.Segment) string {
 	return filepath.Join(s.dir.deliveryDir(seg.Table, seg.Delivery), SegmentFile(seg.ID))
 }
 
-// HotBytes returns the current size of the page cache.
-func (s *Store) HotBytes() int64 { return s.pages.Bytes() }
+// PageCacheBytes returns the current size of the page cache.
+func (s *Store) PageCacheBytes() int64 { return s.pages.Bytes() }
 
 // invalidate evicts a changed or deleted segment from all caches. Open handles stay valid.
 func (s *Store) invalidate(id schema.ID) {

@@ -42,10 +42,10 @@ func TestFunctionPage(t *testing.T) {
 			continue
 		}
 		got := exampleAnswer(t, a, f)
-		if got != f.Answer && !*fill {
-			t.Errorf("%s gives %s, the table says %s", f.Example, got, f.Answer)
+		if got != f.Result && !*fill {
+			t.Errorf("%s gives %s, the table says %s", f.Example, got, f.Result)
 		}
-		functions[i].Answer = got
+		functions[i].Result = got
 		fmt.Fprintf(&lines, "%s: %s => %s\n", f.Name, f.Example, got)
 	}
 	page := functionPage(functions)
@@ -112,7 +112,7 @@ The examples of aggregates and window functions are over these rows, a window fu
 			row("function", "what it gives", "example", "answer")
 			row("---", "---", "---", "---")
 		}
-		row(code(f.Signatures...)+otherNames(f), f.Doc, code(f.Example), code(f.Answer))
+		row(code(f.Signatures...)+otherNames(f), f.Doc, code(f.Example), code(f.Result))
 	}
 	return b.String()
 }

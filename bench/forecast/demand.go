@@ -38,7 +38,7 @@ func (s *staging) fetch(r *race, a *attempt, n *host) []demand {
 		if a.node == r.share.Node {
 			return nil
 		}
-		lacks = 1 - s.real.Held(r.share, a.node)
+		lacks = 1 - s.real.Locality(r.share, a.node)
 	} else if s.cond.Again {
 		files, _ := s.remembered()
 		lacks = 1 - files
@@ -100,12 +100,12 @@ func (s *staging) receive(r *race, n *host) ([]demand, rowsLeft) {
 // requests is how many one receiver makes for the rows of all pieces: small ones came together where the query is from, of the others a node gives so many at
 // a time.
 func (l *rowsLeft) requests(nodes int) float64 {
-	if l.rows <= float64(l.pieces)*scatter.FewRows {
+	if l.rows <= float64(l.pieces)*scatter.MaxInlineRows {
 		return 1
 	}
-	each := math.Ceil(float64(l.pieces) / float64(nodes) / scatter.FetchedAtOnce)
+	each := math.Ceil(float64(l.pieces) / float64(nodes) / scatter.MaxBuffersPerFetch)
 	return min(float64(l.pieces), each*float64(nodes))
 }
 
 // keeps reports whether the stage's rows stay where they were made.
-func (s *staging) keeps() bool { return s.over.Kept(s.k) }
+func (s *staging) keeps() bool { return s.over.Buffered(s.k) }

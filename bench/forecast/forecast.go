@@ -362,7 +362,7 @@ const openedBytes = 200 << 10
 
 // begin makes a query of a plan.
 func (c *cluster) begin(ctx context.Context, clock *clock, nodes []*host, over *scatter.Scatter, plan *fragment.Plan, est planner.Estimate, cond Conditions, name string, t *tally, number int) (*query, error) {
-	reh, err := over.Rehearse(plan)
+	reh, err := over.Simulate(plan)
 	if err != nil {
 		return nil, err
 	}

@@ -188,7 +188,7 @@ func drain(ctx context.Context, over *scatter.Scatter, plan *fragment.Plan) (row
 		if b == nil || err != nil {
 			return rows, errors.Join(err, s.Close())
 		}
-		rows += int64(b.Alive())
+		rows += int64(b.NumSelected())
 	}
 }
 

@@ -16,7 +16,7 @@ type query struct {
 	cond    Conditions
 	service Service
 	plan    *fragment.Plan
-	over    *scatter.Rehearsal
+	over    *scatter.Simulation
 	main    int     // stage that scans the large table
 	read    float64 // bytes that the scan reads of a row
 	part    float64 // of the table's rows are in segments that are read
@@ -48,7 +48,7 @@ func (q *query) run(done func()) {
 		begin += q.service.SegmentMS * float64(max(len(scan.Segments)-q.service.Segments, 0)) / 1000
 	}
 	q.nodes[0].cpu.add(begin, 1, func() {
-		if q.over.Near(q.cond.Again) {
+		if q.over.RunsLocally(q.cond.Again) {
 			q.here(done)
 			return
 		}
@@ -88,18 +88,18 @@ func (q *query) stage(k int, then func(rowsLeft)) {
 		if _, ok := q.kept[in]; !ok {
 			q.stage(in, func(left rowsLeft) {
 				q.kept[in] = left
-				q.over.Keep(in, int64(left.rows), int64(left.bytes))
+				q.over.RecordOutput(in, int64(left.rows), int64(left.bytes))
 				q.stage(k, then)
 			})
 			return
 		}
 	}
-	if !q.over.Spread(k) {
+	if !q.over.Distributed(k) {
 		q.finish(k, then)
 		return
 	}
-	s := &staging{query: q, k: k, real: q.over.Stage(k), then: then, turns: make([]int, len(q.nodes)), waiting: make([][]*scatter.Share, len(q.nodes))}
-	s.perNode, s.all = q.over.AtOnce()
+	s := &staging{query: q, k: k, real: q.over.Stage(k), then: then, turns: make([]int, len(q.nodes)), waiting: make([][]*scatter.SimulatedTask, len(q.nodes))}
+	s.perNode, s.all = q.over.Concurrency()
 	s.begin()
 }
 

@@ -57,7 +57,7 @@ func openRig(ctx context.Context, dir string, threads int, spec datagen.Spec) (r
 		return nil, err
 	}
 	if err = r.load(ctx, spec); err == nil {
-		r.cold, err = storage.Open(storage.Config{Dir: dir, Hot: -1})
+		r.cold, err = storage.Open(storage.Config{Dir: dir, PageCacheBytes: -1})
 	}
 	if err != nil {
 		return nil, errors.Join(err, r.close(ctx))
@@ -139,8 +139,8 @@ func (r *replay) Fields() []batch.Field  { return r.fields }
 func (r *replay) Stats() *operator.Stats { return nil }
 func (r *replay) Close() error           { return nil }
 
-// Lasting says that the rows stay as they are.
-func (r *replay) Lasting() bool { return true }
+// Stable says that the rows stay as they are.
+func (r *replay) Stable() bool { return true }
 
 func (r *replay) Next(context.Context) (*batch.Batch, error) {
 	if r.at == len(r.batches) {
@@ -170,7 +170,7 @@ func stage(ctx context.Context, env operator.Env, plan *fragment.Plan, k int, fr
 			out.read = scanned(s.Stats())
 			return out, errors.Join(err, s.Close())
 		}
-		b = operator.Held(s, b)
+		b = operator.Retain(s, b)
 		out.batches, out.rows = append(out.batches, b), out.rows+int64(b.Len)
 	}
 }

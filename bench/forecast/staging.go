@@ -13,24 +13,24 @@ import (
 type staging struct {
 	*query
 	k            int
-	real         *scatter.Staging
+	real         *scatter.SimulatedStage
 	then         func(rowsLeft)
 	perNode, all int
 
-	next    func() (*scatter.Share, bool)
+	next    func() (*scatter.SimulatedTask, bool)
 	stop    func()
 	dealt   float64 // when the coordinator is free to deal the next
 	ended   bool
 	under   int // way: dealt and not done
 	turns   []int
-	waiting [][]*scatter.Share
+	waiting [][]*scatter.SimulatedTask
 	running []*race // in the order of their beginning
 	left    rowsLeft
 }
 
 // race is a share that one node works on, or several.
 type race struct {
-	share    *scatter.Share
+	share    *scatter.SimulatedTask
 	node     int // whose turn it takes
 	begun    float64
 	attempts []*attempt
@@ -47,7 +47,7 @@ type attempt struct {
 }
 
 func (s *staging) begin() {
-	s.next, s.stop = iter.Pull(s.real.Shares(s.ctx))
+	s.next, s.stop = iter.Pull(s.real.Tasks(s.ctx))
 	s.dealt = s.clock.now
 	s.glance()
 	s.pump()
@@ -77,7 +77,7 @@ func (s *staging) pump() {
 }
 
 // queue waits for the node's turn.
-func (s *staging) queue(x *scatter.Share) {
+func (s *staging) queue(x *scatter.SimulatedTask) {
 	if s.turns[x.Node] == s.perNode {
 		s.waiting[x.Node] = append(s.waiting[x.Node], x)
 		return
@@ -93,12 +93,12 @@ func (s *staging) glance() {
 	if s.cond.NoHedge {
 		return
 	}
-	s.clock.after(s.over.Glance().Seconds(), func() {
+	s.clock.after(s.over.CheckInterval().Seconds(), func() {
 		for _, r := range slices.Clone(s.running) {
 			if r.over || len(r.attempts) == 0 {
 				continue
 			}
-			if n := s.real.Late(r.share, seconds(s.clock.now-r.begun), len(r.attempts)); n >= 0 {
+			if n := s.real.HedgeTarget(r.share, seconds(s.clock.now-r.begun), len(r.attempts)); n >= 0 {
 				s.tally.hedged++
 				s.try(r, n)
 			}

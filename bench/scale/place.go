@@ -135,17 +135,17 @@ func (s *Survey) route(ctx context.Context, m *catalog.Machine, r *repair.Repair
 
 // deal gives all segments of a plan's scan to nodes.
 func deal(ctx context.Context, over *scatter.Scatter, plan *fragment.Plan, nodes int) (x Routed, err error) {
-	reh, err := over.Rehearse(plan)
+	reh, err := over.Simulate(plan)
 	if err != nil {
 		return x, err
 	}
 	bytes := make([]int64, nodes)
 	w := start()
 	for k := range plan.Stages {
-		if !reh.Spread(k) || len(reh.Reads(k)) > 0 {
+		if !reh.Distributed(k) || len(reh.Reads(k)) > 0 {
 			continue
 		}
-		for share := range reh.Stage(k).Shares(ctx) {
+		for share := range reh.Stage(k).Tasks(ctx) {
 			if x.Shares++; x.Shares == 1 {
 				x.First = w.read()
 			}

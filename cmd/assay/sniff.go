@@ -117,7 +117,7 @@ func (sc sniffCmd) rehearse(ctx context.Context, name string, f *sniffFlags, opt
 		return fmt.Errorf("read the table: %w", err)
 	}
 
-	st := &ingest.Standing{}
+	st := &ingest.TableState{}
 	t, rows, err := server.ParseTable(text)
 	if err != nil {
 		return cli.Usagef("%s: %w", f.against, err)
@@ -133,7 +133,7 @@ func (sc sniffCmd) rehearse(ctx context.Context, name string, f *sniffFlags, opt
 		}
 	}
 
-	r, err := ingest.Against(ctx, st, &ingest.Request{Source: f.source, Body: in, Options: opts})
+	r, err := ingest.RehearseOffline(ctx, st, &ingest.Request{Source: f.source, Body: in, Options: opts})
 	if err != nil {
 		return fmt.Errorf("%s: a load into %s would be refused: %w", name, t.Name, err)
 	}

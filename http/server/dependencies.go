@@ -125,7 +125,7 @@ type Jobs interface {
 type Uploads interface {
 	Limit() int64
 	Create(length int64, metadata string) (upload.Upload, error)
-	Append(ctx context.Context, id schema.ID, p upload.Piece) (upload.Upload, error)
+	Append(ctx context.Context, id schema.ID, p upload.Chunk) (upload.Upload, error)
 	Get(id schema.ID) (upload.Upload, error)
 	List() []upload.Upload
 	Remove(ctx context.Context, id schema.ID) error

@@ -175,7 +175,7 @@ func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery)
 		v.Amends = &d.Amends
 	}
 
-	v.Deleted = d.Gone
+	v.Deleted = d.Deleted
 	if !d.Changed.IsZero() {
 		v.Change = &d.Changed
 	}

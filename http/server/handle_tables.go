@@ -188,7 +188,7 @@ func (h tableHandlers) compact(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if err := t.RefuseAttached("their segments are not merged"); err != nil {
+	if err := t.CheckNotAttached("their segments are not merged"); err != nil {
 		return err
 	}
 
@@ -220,7 +220,7 @@ func (h tableHandlers) ddl(w http.ResponseWriter, r *http.Request) error {
 func describeTable(snap *catalog.Snapshot, t *schema.Table) api.Table {
 	v := api.Table{ID: t.ID, Version: t.Version, Inferred: t.Inferred}
 	v.Name, v.Codec = t.Name, t.Codec
-	policy := t.Evolve()
+	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
 	if t.IsAttached() {
 		v.Attached = &t.Attached

@@ -214,7 +214,7 @@ func (h uploadHandlers) appendChunk(
 	}
 
 	body := &interruptibleBody{Reader: r.Body, control: http.NewResponseController(w), header: w.Header()}
-	p := upload.Piece{Offset: offset, Body: body, Length: r.ContentLength, Interrupt: body.interrupt}
+	p := upload.Chunk{Offset: offset, Body: body, Length: r.ContentLength, Interrupt: body.interrupt}
 	var err error
 	if p.Sum, p.Want, err = parseChecksum(r.Header.Get("Upload-Checksum")); err != nil {
 		return upload.Upload{}, err

@@ -24,21 +24,21 @@ func sqlParams() []string {
 // parseStatement reads the SQL, its parameters and its limits from a request.
 func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 	req := &planner.Request{
-		Params:     map[string]any{},
-		DryRun:     q.flag("dry_run"),
-		Timeout:    q.duration("timeout"),
-		MaxBytes:   q.bytes("max_bytes"),
-		MaxRows:    q.count("max_rows", 0, math.MaxInt64),
-		At:         uint64(q.count("at", 0, math.MaxInt64)),
-		MinIndex:   uint64(q.count("min_index", 0, math.MaxInt64)),
-		Zone:       q.text("tz"),
-		Cache:      q.text("cache"),
-		AnsiQuotes: q.flag("ansi_quotes"),
-		OwnQuotes:  q.values.Has("ansi_quotes"),
-		ReadOnly:   r.Method != http.MethodPost,
-		Principal:  planner.Principal{Name: principalOf(r)},
-		Key:        r.Header.Get("Idempotency-Key"),
-		Session:    stateOf(r).session,
+		Params:         map[string]any{},
+		DryRun:         q.flag("dry_run"),
+		Timeout:        q.duration("timeout"),
+		MaxBytes:       q.bytes("max_bytes"),
+		MaxRows:        q.count("max_rows", 0, math.MaxInt64),
+		At:             uint64(q.count("at", 0, math.MaxInt64)),
+		MinIndex:       uint64(q.count("min_index", 0, math.MaxInt64)),
+		Zone:           q.text("tz"),
+		Cache:          q.text("cache"),
+		AnsiQuotes:     q.flag("ansi_quotes"),
+		ExplicitQuotes: q.values.Has("ansi_quotes"),
+		ReadOnly:       r.Method != http.MethodPost,
+		Principal:      planner.Principal{Name: principalOf(r)},
+		Key:            r.Header.Get("Idempotency-Key"),
+		Session:        stateOf(r).session,
 	}
 	if req.At == 0 && q.values.Has("at") {
 		q.fail("at", q.text("at"), "a catalog index (1 or greater)")

@@ -37,7 +37,7 @@ type Result struct {
 
 // Surveyor reads the metadata of external files; *storage.Store implements it.
 type Surveyor interface {
-	Survey(ctx context.Context, location string) ([]storage.SurveyedFile, error)
+	Discover(ctx context.Context, location string) ([]storage.DiscoveredFile, error)
 }
 
 // Catalog is the replicated catalog; *consensus.Log implements it.
@@ -58,7 +58,7 @@ func Attach(ctx context.Context, cat Catalog, surveyor Surveyor, req *Request) (
 	}
 
 	started := time.Now()
-	files, err := surveyor.Survey(ctx, req.Location)
+	files, err := surveyor.Discover(ctx, req.Location)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func Attach(ctx context.Context, cat Catalog, surveyor Surveyor, req *Request) (
 type attachment struct {
 	catalog Catalog
 	req     *Request
-	files   []storage.SurveyedFile
+	files   []storage.DiscoveredFile
 	started time.Time
 	keys    []string // Hive-style directory keys that become columns
 	out     Result
@@ -106,7 +106,7 @@ func (a *attachment) run(ctx context.Context) (*Result, error) {
 		return nil, fmt.Errorf("attach %s: %w", a.req.Location, err)
 	}
 
-	a.out.Table, a.out.CatalogIndex, a.out.Created, a.out.Unchanged = def, res.Index, !exists, res.Same
+	a.out.Table, a.out.CatalogIndex, a.out.Created, a.out.Unchanged = def, res.Index, !exists, res.Duplicate
 	if res.Table != nil {
 		a.out.Table = res.Table
 	}
@@ -191,11 +191,11 @@ func (a *attachment) excluded(name string) bool {
 }
 
 // columnsOf lists the columns of one file that are not excluded.
-func (a *attachment) columnsOf(f *storage.SurveyedFile) (own []schema.Column, err error) {
-	for _, r := range f.Refused {
+func (a *attachment) columnsOf(f *storage.DiscoveredFile) (own []schema.Column, err error) {
+	for _, r := range f.Unsupported {
 		if !a.excluded(r.Name) {
 			return nil, errs.New(errs.Meaning, "unsupported-column", "file %s: column %q cannot be attached: %s",
-				f.Location, r.Name, r.Why).
+				f.Location, r.Name, r.Reason).
 				WithHint("leave it out by naming it in exclude")
 		}
 	}
@@ -215,7 +215,7 @@ func (a *attachment) columnsOf(f *storage.SurveyedFile) (own []schema.Column, er
 }
 
 // sameColumns compares a file with the first one.
-func (a *attachment) sameColumns(want, own []schema.Column, f *storage.SurveyedFile) error {
+func (a *attachment) sameColumns(want, own []schema.Column, f *storage.DiscoveredFile) error {
 	differ := func(format string, args ...any) error {
 		return errs.New(errs.Meaning, "schema-mismatch", "file %s is unlike %s: %s",
 			f.Location, a.files[0].Location, fmt.Sprintf(format, args...)).
@@ -250,7 +250,7 @@ func (a *attachment) command(def *schema.Table) (*catalog.CommitDelivery, error)
 	cmd := &catalog.CommitDelivery{
 		Replace:   true,
 		Force:     true,
-		StartedAt: a.catalog.Snapshot().Began(time.Now(), time.Since(a.started)),
+		StartedAt: a.catalog.Snapshot().StartTime(time.Now(), time.Since(a.started)),
 		Table:     def,
 	}
 	bytes := map[uint32]int64{}

@@ -76,7 +76,7 @@ func (a *attachment) pathType(key int) (schema.Type, error) {
 	return candidates[0], nil
 }
 
-func (a *attachment) pathValue(f *storage.SurveyedFile, key int) (storage.PathValue, bool) {
+func (a *attachment) pathValue(f *storage.DiscoveredFile, key int) (storage.PathValue, bool) {
 	i := slices.IndexFunc(f.Path, func(v storage.PathValue) bool { return strings.EqualFold(v.Key, a.keys[key]) })
 	if i < 0 {
 		return storage.PathValue{}, false
@@ -98,7 +98,7 @@ func parsePath(text string, t schema.Type) (schema.Value, bool) {
 }
 
 // partition returns a file's partition values.
-func (a *attachment) partition(f *storage.SurveyedFile, def *schema.Table) (values []schema.Value, err error) {
+func (a *attachment) partition(f *storage.DiscoveredFile, def *schema.Table) (values []schema.Value, err error) {
 	for i, p := range def.PartitionBy {
 		t := def.Columns[def.ColumnByID(p.Column)].Type
 		v, ok := a.pathValue(f, i)

@@ -120,7 +120,7 @@ func (f *File) nesting(key string) jsonscan.Nesting {
 	probe := &File{mapping: f.mapping}
 	name := probe.rename([]string{key})[0]
 	if probe.Ignores(0) {
-		return jsonscan.PassOver
+		return jsonscan.Ignore
 	}
 	if f.table == nil {
 		return jsonscan.Refuse
@@ -131,8 +131,8 @@ func (f *File) nesting(key string) jsonscan.Nesting {
 	case i >= 0 && f.table.Columns[i].Type.Kind == schema.JSON:
 		return jsonscan.AsJSON
 	case i < 0 &&
-		(f.table.Evolve().Columns == schema.ColumnsIgnore || f.Corrections && strings.EqualFold(name, ErrorColumn)):
-		return jsonscan.PassOver
+		(f.table.EffectivePolicy().Columns == schema.ColumnsIgnore || f.Corrections && strings.EqualFold(name, ErrorColumn)):
+		return jsonscan.Ignore
 	}
 	return jsonscan.Refuse
 }
@@ -157,7 +157,7 @@ func (f *File) nameColumns() error {
 		probe := &File{mapping: f.mapping}
 		if probe.rename([]string{r.Name}); !probe.Ignores(0) {
 			return errs.New(errs.Meaning, "unsupported-column", "column %q of the Parquet file cannot be loaded: %s",
-				r.Name, r.Why).
+				r.Name, r.Reason).
 				WithHint("write the file without it or with plain columns in its place, or leave it out by the " +
 					"source's mapping")
 		}

@@ -74,7 +74,7 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 
 	f := &File{
 		Dialect: Dialect{Format: string(source.Parquet), Charset: string(source.UTF8)},
-		Limits:  cfg.Limits.WithDefaults(), Parquet: p, Scanner: p, Width: len(p.Columns()), BaseOffset: p.Aside(),
+		Limits:  cfg.Limits.WithDefaults(), Parquet: p, Scanner: p, Width: len(p.Columns()), BaseOffset: p.Overhead(),
 		mapping: cfg.Rename,
 	}
 	o := &cfg.Options

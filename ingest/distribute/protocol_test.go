@@ -223,7 +223,7 @@ func FuzzResponse(f *testing.F) {
 		}
 		defer d.Abort()
 
-		d.Await()
+		d.ExpectRemote()
 		s := &Coordinator{
 			load: Load{Draft: d, File: &dialect.File{Width: 2}},
 			cfg:  Config{Local: &Worker{Sort: sink.Config{TempDir: dir}}},

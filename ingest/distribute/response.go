@@ -65,7 +65,7 @@ func (rw *responseWriter) section(kind byte, size int64, head []byte, body io.Re
 }
 
 // segment sends a segment that has been synced and read back.
-func (rw *responseWriter) segment(_ context.Context, c storage.CopyOf, body *storage.RawFile) error {
+func (rw *responseWriter) segment(_ context.Context, c storage.Replica, body *storage.RawFile) error {
 	return rw.section(sectionSegment, c.Bytes+int64(len(c.Segment)), c.Segment[:], body)
 }
 

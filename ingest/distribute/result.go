@@ -26,9 +26,9 @@ type result struct {
 	Evidence infer.Partial       `json:"heard,omitzero"`
 
 	written []storage.Written
-	files   []*storage.Arrived
+	files   []*storage.ReceivedSegment
 	rejects *os.File // nil if nothing was rejected
-	discard func(...*storage.Arrived) error
+	discard func(...*storage.ReceivedSegment) error
 }
 
 // wireSegment is the JSON form of storage.Written.

@@ -56,7 +56,7 @@ func (w *Worker) Serve(ctx context.Context, request io.ReadCloser, response io.W
 // write streams the task's segments, then its rejects and result.
 func (w *Worker) write(ctx context.Context, t *task, out *responseWriter) error {
 	s := t.spec
-	opts := storage.DraftOptions{Source: s.Source, Period: s.Period, For: s.Delivery, Settled: out.segment}
+	opts := storage.DraftOptions{Source: s.Source, Period: s.Period, For: s.Delivery, OnDurable: out.segment}
 	draft, err := w.Store.Begin(ctx, schema.NewID(), s.Table, opts)
 	if err != nil {
 		return err

@@ -79,7 +79,7 @@ func OpenInboxes(cfg Settings) (*Inboxes, error) {
 
 	b := &Inboxes{cfg: cfg, all: map[string]*poller{}}
 	b.ctx, b.stop = context.WithCancel(context.Background())
-	if err := durable.MakeFolder(cfg.Dir); err != nil {
+	if err := durable.MkdirAll(cfg.Dir); err != nil {
 		return nil, err
 	}
 
@@ -132,7 +132,7 @@ func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 	}
 
 	dir := filepath.Join(b.cfg.Dir, name)
-	if err := durable.MakeFolder(dir); err != nil {
+	if err := durable.MkdirAll(dir); err != nil {
 		return View{}, err
 	}
 	if err := durable.Write(filepath.Join(dir, specFile), specKind, specVersion, append(body, '\n')); err != nil {
@@ -278,7 +278,7 @@ func (b *Inboxes) Delete(name string) error {
 	if err := os.Remove(filepath.Join(dir, specFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("delete the inbox: %w", err)
 	}
-	if err := errors.Join(durable.SyncFolder(dir), os.RemoveAll(dir)); err != nil {
+	if err := errors.Join(durable.SyncDir(dir), os.RemoveAll(dir)); err != nil {
 		return fmt.Errorf("delete the inbox: %w", err)
 	}
 	delete(b.all, name)

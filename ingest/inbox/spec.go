@@ -94,7 +94,7 @@ func parseDuration(name, text string, least time.Duration, into *time.Duration) 
 
 // checkUnderRoot requires a directory to be under a root after resolving symbolic links.
 func checkUnderRoot(u *url.URL, roots []string) error {
-	dir, err := object.FolderPath(u)
+	dir, err := object.LocalPath(u)
 	if err != nil {
 		return err
 	}

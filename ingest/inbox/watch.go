@@ -119,7 +119,7 @@ func Open(ctx context.Context, cfg Config) (*Watch, error) {
 }
 
 func (w *Watch) loadRecords() error {
-	if err := durable.MakeFolder(w.cfg.Dir); err != nil {
+	if err := durable.MkdirAll(w.cfg.Dir); err != nil {
 		return err
 	}
 

@@ -55,7 +55,7 @@ func (t *Target) availability(def *schema.Table) func(base string, role convert.
 			existing[strings.ToLower(c.Name)] = i
 		}
 	}
-	canAdd := def.Evolve().Columns == schema.ColumnsAdd && 3*len(def.Columns) <= schema.MaxColumns
+	canAdd := def.EffectivePolicy().Columns == schema.ColumnsAdd && 3*len(def.Columns) <= schema.MaxColumns
 
 	return func(base string, role convert.Role) convert.Availability {
 		name := base + string(role)

@@ -62,7 +62,7 @@ func (y *typing) targets(t *Target) []convert.Target {
 
 func (y *typing) widenable(c schema.Column) bool {
 	partitions := slices.ContainsFunc(y.def.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID })
-	return y.def.Evolve().Widen == schema.WidenYes && c.Type != schema.TypeVarchar && !partitions
+	return y.def.EffectivePolicy().Widen == schema.WidenYes && c.Type != schema.TypeVarchar && !partitions
 }
 
 // retypable reports whether a column's type was inferred from rows that no longer exist.

@@ -84,7 +84,7 @@ func (t *Target) handleUnknown(file *dialect.File, extra []int) error {
 	if more := len(names) - 20; more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}
-	if t.Table.Evolve().Columns == schema.ColumnsIgnore {
+	if t.Table.EffectivePolicy().Columns == schema.ColumnsIgnore {
 		t.Warnings = append(t.Warnings, fmt.Sprintf(
 			"columns that table %q does not have were left out, as its policy says: %s", t.Table.Name, list))
 		return nil

@@ -126,7 +126,7 @@ func Evolve(
 
 	def := *table
 	def.Columns = slices.Clone(table.Columns)
-	if table.Evolve().Columns != schema.ColumnsAdd {
+	if table.EffectivePolicy().Columns != schema.ColumnsAdd {
 		if err := t.handleUnknown(file, extra); err != nil {
 			return nil, err
 		}

@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-func open(t *testing.T, dir string, change ...func(*job.Config)) *job.Book {
+func open(t *testing.T, dir string, change ...func(*job.Config)) *job.Registry {
 	t.Helper()
 	cfg := job.Config{Dir: dir}
 	for _, f := range change {
@@ -31,7 +31,7 @@ func open(t *testing.T, dir string, change ...func(*job.Config)) *job.Book {
 }
 
 // last follows a job to its end.
-func last(t *testing.T, reg *job.Book, id schema.ID) job.Job {
+func last(t *testing.T, reg *job.Registry, id schema.ID) job.Job {
 	t.Helper()
 	w, err := reg.Watch(id, 0)
 	if err != nil {
@@ -97,7 +97,7 @@ func TestOutcomes(t *testing.T) {
 		}
 		check(last(t, reg, j.ID))
 		again := open(t, dir)
-		again.EndLeft()
+		again.FailInterrupted()
 		stored, err := again.Get(j.ID)
 		if err != nil {
 			t.Fatal(err)
@@ -168,7 +168,7 @@ func TestCrash(t *testing.T) {
 		}
 	}
 
-	reg.EndLeft()
+	reg.FailInterrupted()
 	for id, want := range map[schema.ID]job.State{
 		stored.ID: job.Succeeded, unwanted.ID: job.Canceled, lost.ID: job.Failed,
 	} {

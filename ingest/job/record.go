@@ -20,9 +20,9 @@ const (
 	recordSuffix  = ".job"
 )
 
-func (reg *Book) path(id string) string { return filepath.Join(reg.cfg.Dir, id+recordSuffix) }
+func (reg *Registry) path(id string) string { return filepath.Join(reg.cfg.Dir, id+recordSuffix) }
 
-func (reg *Book) writeRecord(j *Job) error {
+func (reg *Registry) writeRecord(j *Job) error {
 	body, err := json.Marshal(j)
 	if err != nil {
 		return fmt.Errorf("record job %s: %w", j.ID, err)
@@ -30,9 +30,9 @@ func (reg *Book) writeRecord(j *Job) error {
 	return durable.Write(reg.path(j.ID.String()), recordKind, recordVersion, append(body, '\n'))
 }
 
-func (reg *Book) remove(id schema.ID) error { return os.Remove(reg.path(id.String())) }
+func (reg *Registry) remove(id schema.ID) error { return os.Remove(reg.path(id.String())) }
 
-func (reg *Book) readRecord(name string) (j Job, err error) {
+func (reg *Registry) readRecord(name string) (j Job, err error) {
 	version, body, err := durable.Read(reg.path(name), recordKind)
 	if err != nil {
 		return j, err
@@ -52,8 +52,8 @@ func (reg *Book) readRecord(name string) (j Job, err error) {
 }
 
 // loadRecords quarantines damaged records, since history must not prevent a node from starting.
-func (reg *Book) loadRecords() error {
-	if err := durable.MakeFolder(reg.cfg.Dir); err != nil {
+func (reg *Registry) loadRecords() error {
+	if err := durable.MkdirAll(reg.cfg.Dir); err != nil {
 		return err
 	}
 

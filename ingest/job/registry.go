@@ -47,7 +47,7 @@ type Spec struct {
 }
 
 // Registry tracks the jobs of one node.
-type Book struct {
+type Registry struct {
 	cfg         Config
 	mu          sync.Mutex
 	jobs        map[schema.ID]*entry
@@ -72,7 +72,7 @@ type entry struct {
 var errCanceled = errors.New("the job was canceled")
 
 // Open loads the job records. Interrupted jobs wait for Resume or FailInterrupted.
-func Open(cfg Config) (*Book, error) {
+func Open(cfg Config) (*Registry, error) {
 	if cfg.MaxRunning <= 0 {
 		cfg.MaxRunning = DefaultMaxRunning
 	}
@@ -82,13 +82,13 @@ func Open(cfg Config) (*Book, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	reg := &Book{cfg: cfg, jobs: map[schema.ID]*entry{}, interrupted: map[schema.ID]*entry{}}
+	reg := &Registry{cfg: cfg, jobs: map[schema.ID]*entry{}, interrupted: map[schema.ID]*entry{}}
 	reg.ctx, reg.stop = context.WithCancel(context.Background())
 	return reg, reg.loadRecords()
 }
 
 // Start starts a job and returns it once its record is durable.
-func (reg *Book) Start(spec Spec, do Work) (Job, error) {
+func (reg *Registry) Start(spec Spec, do Work) (Job, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	if old, known := reg.jobs[spec.ID]; known {
@@ -110,7 +110,7 @@ func (reg *Book) Start(spec Spec, do Work) (Job, error) {
 
 func now() time.Time { return time.Now().UTC().Truncate(time.Microsecond) }
 
-func (reg *Book) admit(spec Spec) error {
+func (reg *Registry) admit(spec Spec) error {
 	if reg.ctx.Err() != nil {
 		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
@@ -134,7 +134,7 @@ func (reg *Book) admit(spec Spec) error {
 }
 
 // launch records a job and starts its goroutine.
-func (reg *Book) launch(e *entry, do Work) (Job, error) {
+func (reg *Registry) launch(e *entry, do Work) (Job, error) {
 	e.Runs++
 	e.Event = uint64(e.Runs) << 32
 	if err := reg.writeRecord(&e.Job); err != nil {
@@ -153,7 +153,7 @@ func (reg *Book) launch(e *entry, do Work) (Job, error) {
 	return e.Job, nil
 }
 
-func (reg *Book) run(ctx context.Context, e *entry, do Work) {
+func (reg *Registry) run(ctx context.Context, e *entry, do Work) {
 	result, err := reg.runGuarded(ctx, e, do)
 	failpoint.Hit("job/worked")
 	e.cancel(nil)
@@ -181,7 +181,7 @@ func (reg *Book) run(ctx context.Context, e *entry, do Work) {
 
 // runGuarded turns a panic into a job failure. Otherwise the job would crash the node, and again on every resume. The
 // panic value may contain data, so only the stack is logged.
-func (reg *Book) runGuarded(ctx context.Context, e *entry, do Work) (result any, err error) {
+func (reg *Registry) runGuarded(ctx context.Context, e *entry, do Work) (result any, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			reg.cfg.Logger.Error("panic in a job", "kind", e.Kind, "job", e.ID.String(), "type", fmt.Sprintf("%T", p),
@@ -193,7 +193,7 @@ func (reg *Book) runGuarded(ctx context.Context, e *entry, do Work) (result any,
 }
 
 // finish makes a job's outcome durable, then visible.
-func (reg *Book) finish(e *entry, end Job, result any) {
+func (reg *Registry) finish(e *entry, end Job, result any) {
 	end.Event++
 	end.Result = marshalResult(result)
 	if err := reg.writeRecord(&end); err != nil {
@@ -209,14 +209,14 @@ func (reg *Book) finish(e *entry, end Job, result any) {
 }
 
 // publish wakes the watchers.
-func (reg *Book) publish(e *entry) {
+func (reg *Registry) publish(e *entry) {
 	close(e.changed)
 	e.changed = make(chan struct{})
 	e.published = time.Now()
 }
 
 // trimHistory drops the oldest finished jobs of a kind beyond MaxHistory.
-func (reg *Book) trimHistory(kind string) {
+func (reg *Registry) trimHistory(kind string) {
 	var ended []*entry
 	for _, e := range reg.jobs {
 		if e.Kind == kind && e.State.Ended() {
@@ -238,7 +238,7 @@ func (reg *Book) trimHistory(kind string) {
 }
 
 // Get returns a job with its result.
-func (reg *Book) Get(id schema.ID) (Job, error) {
+func (reg *Registry) Get(id schema.ID) (Job, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	e, ok := reg.jobs[id]
@@ -260,7 +260,7 @@ func (reg *Book) Get(id schema.ID) (Job, error) {
 }
 
 // List returns the jobs, newest first, without their results.
-func (reg *Book) List() []Job {
+func (reg *Registry) List() []Job {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	out := make([]Job, 0, len(reg.jobs))
@@ -272,7 +272,7 @@ func (reg *Book) List() []Job {
 }
 
 // Cancel durably requests cancellation. A finished job is returned unchanged.
-func (reg *Book) Cancel(id schema.ID) (Job, error) {
+func (reg *Registry) Cancel(id schema.ID) (Job, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	e, ok := reg.jobs[id]
@@ -298,7 +298,7 @@ func (reg *Book) Cancel(id schema.ID) (Job, error) {
 }
 
 // Close stops the running jobs and waits for them. Resumable jobs continue after the next Open.
-func (reg *Book) Close() error {
+func (reg *Registry) Close() error {
 	reg.mu.Lock()
 	reg.stop()
 	reg.mu.Unlock()

@@ -10,7 +10,7 @@ const publishInterval = 100 * time.Millisecond
 
 // Reporter reports a job's progress. It never blocks on watchers.
 type Reporter struct {
-	registry *Book
+	registry *Registry
 	e        *entry
 }
 

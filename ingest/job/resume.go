@@ -8,7 +8,7 @@ import (
 )
 
 // Interrupted returns the jobs of a kind that were running when the process ended, oldest first.
-func (reg *Book) Interrupted(kind string) []Job {
+func (reg *Registry) Interrupted(kind string) []Job {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	var out []Job
@@ -23,7 +23,7 @@ func (reg *Book) Interrupted(kind string) []Job {
 
 // Resume restarts an interrupted job. If cancellation was requested, the work gets a canceled context, so that it can
 // still report an earlier success.
-func (reg *Book) Resume(id schema.ID, do Work) (Job, error) {
+func (reg *Registry) Resume(id schema.ID, do Work) (Job, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	e, ok := reg.interrupted[id]
@@ -37,7 +37,7 @@ func (reg *Book) Resume(id schema.ID, do Work) (Job, error) {
 }
 
 // FailInterrupted fails the jobs that were not resumed. Call it once, after all owners have resumed theirs.
-func (reg *Book) EndLeft() {
+func (reg *Registry) FailInterrupted() {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	for id, e := range reg.interrupted {

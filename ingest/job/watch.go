@@ -10,14 +10,14 @@ import (
 
 // Watcher iterates over the events of one job. It must be closed.
 type Watcher struct {
-	registry *Book
+	registry *Registry
 	id       schema.ID
 	after    uint64
 }
 
 // Watch follows a job after the given event, or from the start if that is 0. A slow watcher may miss progress updates,
 // but never a phase or the outcome.
-func (reg *Book) Watch(id schema.ID, after uint64) (*Watcher, error) {
+func (reg *Registry) Watch(id schema.ID, after uint64) (*Watcher, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	if _, ok := reg.jobs[id]; !ok {

@@ -27,9 +27,9 @@ type Nesting uint8
 
 // The treatments of nested values.
 const (
-	Refuse   Nesting = iota // objects and arrays are a fault
-	PassOver                // the key is unused; only its syntax is checked
-	AsJSON                  // every value is passed on verbatim
+	Refuse Nesting = iota // objects and arrays are a fault
+	Ignore                // the key is unused; only its syntax is checked
+	AsJSON                // every value is passed on verbatim
 )
 
 // maxFields bounds a chunk, which has a field for every key in every line. maxKeyBytes bounds a key quoted in a fault.

@@ -95,7 +95,7 @@ func TestLines(t *testing.T) {
 			jsonscan.Config{Nested: only("a", jsonscan.AsJSON)},
 			"1: |{\"x\": [1]} |1\n2: |\"t\" |~\n3: |~ |~",
 		},
-		"passed over": {`{"a":{"x":1},"b":1}`, jsonscan.Config{Nested: only("a", jsonscan.PassOver)}, "1: |~ |1"},
+		"passed over": {`{"a":{"x":1},"b":1}`, jsonscan.Config{Nested: only("a", jsonscan.Ignore)}, "1: |~ |1"},
 		"half a pair": {
 			`{"a":"\ud83d"}`,
 			jsonscan.Config{},

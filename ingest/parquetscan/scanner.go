@@ -56,7 +56,7 @@ func Open(ctx context.Context, r io.ReaderAt, size int64) (*Scanner, error) {
 		vectors: make([]*batch.Vector, len(columns)),
 		group:   -1,
 	}
-	s.f = f.InPagesOf(min(csvscan.MaxRecords, maxFields/max(1, len(columns))))
+	s.f = f.WithPageRows(min(csvscan.MaxRecords, maxFields/max(1, len(columns))))
 	for i := range s.readers {
 		s.readers[i].FlatCodes = true // do not trust statistics
 	}
@@ -85,7 +85,7 @@ func damaged(err error) error {
 func (s *Scanner) extent(group int) (start, bytes int64) {
 	start = math.MaxInt64
 	for i := range s.columns {
-		at, n := s.f.ChunkPlace(group, i)
+		at, n := s.f.ChunkRange(group, i)
 		start, bytes = min(start, at), bytes+n
 	}
 	return start, bytes
@@ -95,10 +95,10 @@ func (s *Scanner) extent(group int) (start, bytes int64) {
 func (s *Scanner) Columns() []schema.Column { return s.columns }
 
 // Refused lists the columns that cannot be read, and why.
-func (s *Scanner) Refused() []segment.Refused { return s.f.Refused() }
+func (s *Scanner) Refused() []segment.UnsupportedColumn { return s.f.UnsupportedColumns() }
 
 // Overhead returns the bytes that belong to no row: magic, footer, indexes, filters and unread columns.
-func (s *Scanner) Aside() int64 { return s.size - s.all }
+func (s *Scanner) Overhead() int64 { return s.size - s.all }
 
 // Rows returns the footer's row count.
 func (s *Scanner) Rows() int64 { return s.f.Rows() }
@@ -211,7 +211,7 @@ func (s *Scanner) load() error {
 			return damaged(err)
 		}
 		s.vectors[k] = v
-		if memory += r.HeldBytes(); memory > MaxPageMemory {
+		if memory += r.RetainedBytes(); memory > MaxPageMemory {
 			return errs.New(errs.Limit, "parquet-memory",
 				"the pages of row group %d take more than %d bytes unpacked (max-parquet-memory)",
 				s.group+1, MaxPageMemory).

@@ -48,7 +48,7 @@ func (t *Totals) Track(next storage.Stream) storage.Stream {
 	var copier extsort.Copier
 	return func(ctx context.Context) (*batch.Batch, error) {
 		b, err := next(ctx)
-		for err == nil && b != nil && b.Alive() == 0 {
+		for err == nil && b != nil && b.NumSelected() == 0 {
 			b, err = next(ctx)
 		}
 		if b == nil || err != nil {

@@ -24,7 +24,7 @@ const (
 )
 
 // Chunk is the data of one append.
-type Piece struct {
+type Chunk struct {
 	Offset    int64 // the offset that the client assumes
 	Body      io.Reader
 	Length    int64     // of Body; -1 if unknown
@@ -87,7 +87,7 @@ func (s *Store) unlock(u *upload) {
 
 // Append appends a chunk. The returned offset is durable, even with an error. Without a checksum, the bytes received
 // before a disconnect are retained.
-func (s *Store) Append(ctx context.Context, id schema.ID, p Piece) (Upload, error) {
+func (s *Store) Append(ctx context.Context, id schema.ID, p Chunk) (Upload, error) {
 	u, err := s.lock(ctx, id, p.Interrupt)
 	if err != nil {
 		return Upload{}, err
@@ -106,7 +106,7 @@ func (s *Store) viewOf(u *upload) Upload {
 	return u.view()
 }
 
-func (u *upload) checkAppend(p *Piece) error {
+func (u *upload) checkAppend(p *Chunk) error {
 	switch {
 	case u.store.commitOf(u) != nil:
 		return errs.New(errs.Conflict, "upload-committed", "upload %s is committed: nothing can be added", u.ID)
@@ -122,7 +122,7 @@ func (u *upload) checkAppend(p *Piece) error {
 }
 
 // receive writes a chunk at the current offset.
-func (u *upload) receive(p *Piece) (err error) {
+func (u *upload) receive(p *Chunk) (err error) {
 	f, err := os.OpenFile(u.store.path(u.ID, dataSuffix), os.O_WRONLY, 0)
 	if err != nil {
 		return diskError("write the upload", err)

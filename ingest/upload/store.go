@@ -32,7 +32,7 @@ type Loader interface {
 type Config struct {
 	Dir      string
 	Loader   Loader
-	Jobs     *job.Book
+	Jobs     *job.Registry
 	Slots    chan struct{} // node-wide semaphore for concurrent loads
 	MaxBytes int64         // of one upload
 	MaxOpen  int           // uploads that are not committed yet
@@ -127,7 +127,7 @@ func (s *Store) path(id schema.ID, suffix string) string {
 }
 
 func (s *Store) loadRecords() error {
-	if err := durable.MakeFolder(s.cfg.Dir); err != nil {
+	if err := durable.MkdirAll(s.cfg.Dir); err != nil {
 		return err
 	}
 
@@ -342,5 +342,5 @@ func (u *upload) removeFiles() error {
 			all = append(all, err)
 		}
 	}
-	return errors.Join(append(all, durable.SyncFolder(u.store.cfg.Dir))...)
+	return errors.Join(append(all, durable.SyncDir(u.store.cfg.Dir))...)
 }

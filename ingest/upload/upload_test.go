@@ -35,8 +35,8 @@ func open(t *testing.T, dir string, change ...func(*upload.Config)) *upload.Stor
 	return s
 }
 
-func piece(at int64, text string) upload.Piece {
-	return upload.Piece{Offset: at, Body: strings.NewReader(text), Length: int64(len(text))}
+func piece(at int64, text string) upload.Chunk {
+	return upload.Chunk{Offset: at, Body: strings.NewReader(text), Length: int64(len(text))}
 }
 
 func code(err error) string {
@@ -58,7 +58,7 @@ func TestOffsetsSurvive(t *testing.T) {
 		t.Fatalf("%+v %v", u, err)
 	}
 
-	readErr := upload.Piece{
+	readErr := upload.Chunk{
 		Offset: 10, Length: -1, Body: io.MultiReader(strings.NewReader("abc"), iotest.ErrReader(errors.New("gone"))),
 	}
 	if u, err = s.Append(t.Context(), u.ID, readErr); err == nil || u.Offset != 13 {

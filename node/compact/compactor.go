@@ -180,7 +180,7 @@ type round struct {
 func (r *round) table(ctx context.Context, table uint32) error {
 	var work [][]schema.Value
 	snap := r.cfg.Catalog.Snapshot()
-	for partition, shares := range snap.Shares(table, r.after) {
+	for partition, shares := range snap.SegmentGroups(table, r.after) {
 		if chosen := r.cfg.Policy.Choose(shares, !r.background); len(chosen) > 0 && r.mine(snap, table, partition, chosen) {
 			work = append(work, partition)
 		}
@@ -246,7 +246,7 @@ func (r *round) job(ctx context.Context, table uint32, partition []schema.Value)
 	if !ok {
 		return false, nil
 	}
-	chosen := r.cfg.Policy.Choose(snap.SharesOf(table, partition), !r.background)
+	chosen := r.cfg.Policy.Choose(snap.SegmentGroupsOf(table, partition), !r.background)
 	if len(chosen) == 0 || !r.mine(snap, table, partition, chosen) {
 		return false, nil
 	}
@@ -272,7 +272,7 @@ func (r *round) run(ctx context.Context, snap *catalog.Snapshot, w *rewrite) err
 		return err
 	}
 	cmd.At = time.Now().UnixMicro()
-	cmd.StartedAt = r.cfg.Catalog.Snapshot().Began(time.Now(), time.Since(began))
+	cmd.StartedAt = r.cfg.Catalog.Snapshot().StartTime(time.Now(), time.Since(began))
 	if _, err := r.cfg.Catalog.Propose(ctx, cmd); err != nil {
 		if definite(err) { // else it may be in force: only an upkeep that has read the catalog back may delete it
 			err = errors.Join(err, r.cfg.Store.RemoveDelivery(w.table.ID, cmd.ID))

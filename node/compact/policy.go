@@ -43,12 +43,12 @@ func (p Policy) withDefaults() Policy {
 // Choose returns the shares of one partition to rewrite next, oldest first, none when it is well as it is. First come those that must
 // be: with rows in force and rows not in one segment, or with rows past retention. Otherwise small shares are merged: with all
 // whatever their sizes, else those of the lowest tier that has enough of them.
-func (p Policy) Choose(shares []catalog.Share, all bool) []catalog.Share {
+func (p Policy) Choose(shares []catalog.SegmentGroup, all bool) []catalog.SegmentGroup {
 	p = p.withDefaults()
-	var due, small []catalog.Share
+	var due, small []catalog.SegmentGroup
 	for _, s := range shares {
 		switch {
-		case s.Stale > 0 || s.Forgotten:
+		case s.Stale > 0 || s.HasPurged:
 			due = append(due, s)
 		case p.small(s):
 			small = append(small, s)
@@ -67,14 +67,14 @@ func (p Policy) Choose(shares []catalog.Share, all bool) []catalog.Share {
 }
 
 // small reports whether a share's segments are so small that they are worth merging with others.
-func (p Policy) small(s catalog.Share) bool {
+func (p Policy) small(s catalog.SegmentGroup) bool {
 	n := int64(s.Live.Segments)
 	return n > 0 && s.Live.Bytes < n*p.TargetBytes/2 && s.Live.Rows < n*p.TargetRows/2
 }
 
 // tier returns the shares of the lowest tier that has as many as are merged at once, with those below it.
-func (p Policy) tier(small []catalog.Share) []catalog.Share {
-	tierOf := func(s catalog.Share) int {
+func (p Policy) tier(small []catalog.SegmentGroup) []catalog.SegmentGroup {
+	tierOf := func(s catalog.SegmentGroup) int {
 		return bits.Len64(uint64(s.Live.Bytes/tierBytes)) / bits.Len(uint(p.FanIn-1))
 	}
 	counts := map[int]int{}
@@ -86,14 +86,14 @@ func (p Policy) tier(small []catalog.Share) []catalog.Share {
 	have := 0
 	for t := 0; t <= highest; t++ {
 		if have += counts[t]; have >= p.FanIn {
-			return slices.DeleteFunc(slices.Clone(small), func(s catalog.Share) bool { return tierOf(s) > t })
+			return slices.DeleteFunc(slices.Clone(small), func(s catalog.SegmentGroup) bool { return tierOf(s) > t })
 		}
 	}
 	return nil
 }
 
 // limit bounds one job by its inputs and by what it writes.
-func (p Policy) limit(list []catalog.Share) []catalog.Share {
+func (p Policy) limit(list []catalog.SegmentGroup) []catalog.SegmentGroup {
 	bytes, rows := int64(0), int64(0)
 	for i, s := range list {
 		if i == p.MaxInputs || i > 0 && (bytes >= p.TargetBytes || rows >= p.TargetRows) {
@@ -105,7 +105,7 @@ func (p Policy) limit(list []catalog.Share) []catalog.Share {
 }
 
 // improves reports whether merging leaves fewer segments than there are.
-func (p Policy) improves(list []catalog.Share) bool {
+func (p Policy) improves(list []catalog.SegmentGroup) bool {
 	segments, rows, bytes := 0, int64(0), int64(0)
 	for _, s := range list {
 		segments, rows, bytes = segments+s.Live.Segments, rows+s.Live.Rows, bytes+s.Live.Bytes

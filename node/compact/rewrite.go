@@ -32,7 +32,7 @@ type rewrite struct {
 }
 
 // newRewrite finds the segments of the shares as they are in a view.
-func newRewrite(c *Compactor, snap *catalog.Snapshot, t *schema.Table, partition []schema.Value, shares []catalog.Share) *rewrite {
+func newRewrite(c *Compactor, snap *catalog.Snapshot, t *schema.Table, partition []schema.Value, shares []catalog.SegmentGroup) *rewrite {
 	n := len(t.Columns)
 	w := &rewrite{c: c, table: t, partition: partition, hashes: make([]schema.ColumnHash, n), nulls: make([]int64, n)}
 	key := schema.PartitionKey(partition)
@@ -59,7 +59,7 @@ func (w *rewrite) write(ctx context.Context, snap *catalog.Snapshot, draft *stor
 	for _, id := range w.asleep(snap) {
 		streams = append(streams, w.stream(func(p schema.Part) bool { return p.Delivery == id }))
 	}
-	return draft.WriteApart(ctx, w.partition, streams)
+	return draft.WriteStreams(ctx, w.partition, streams)
 }
 
 // asleep lists the deliveries that are out of force but not past retention.

@@ -20,7 +20,7 @@ type Turns struct {
 }
 
 // owner returns the node that merges some shares of a partition; "" when nobody lives.
-func (t *Turns) owner(snap *catalog.Snapshot, table uint32, partition []schema.Value, shares []catalog.Share) string {
+func (t *Turns) owner(snap *catalog.Snapshot, table uint32, partition []schema.Value, shares []catalog.SegmentGroup) string {
 	live := t.Live()
 	held, total := map[string]int64{}, int64(0)
 	key := schema.PartitionKey(partition)
@@ -55,7 +55,7 @@ func first(nodes []string, table uint32, partition string) (best string) {
 }
 
 // mine reports whether this node is the one to merge. What a person asks for is done where it was asked.
-func (r *round) mine(snap *catalog.Snapshot, table uint32, partition []schema.Value, shares []catalog.Share) bool {
+func (r *round) mine(snap *catalog.Snapshot, table uint32, partition []schema.Value, shares []catalog.SegmentGroup) bool {
 	t := r.cfg.Turns
 	return t == nil || !r.background || t.owner(snap, table, partition, shares) == t.Self
 }

@@ -144,7 +144,7 @@ func same(s string) string { return s }
 
 func TestRivalsReadTheFolder(t *testing.T) {
 	dir := t.TempDir()
-	s, err := object.OpenFolder(dir)
+	s, err := object.OpenLocal(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

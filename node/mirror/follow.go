@@ -91,8 +91,8 @@ func (m *Mirror) mark(command []byte) {
 	case *catalog.RevertDelivery:
 		m.dirty[c.Delivery] = true
 	case *catalog.ChangeRows:
-		for i := range c.Forms {
-			m.dirty[c.Forms[i].ID] = true
+		for i := range c.Rewrites {
+			m.dirty[c.Rewrites[i].ID] = true
 		}
 	case *catalog.Compact:
 		m.dirty[c.ID] = true

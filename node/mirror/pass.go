@@ -156,7 +156,7 @@ func appendNeighbours(view *catalog.Snapshot, out []*catalog.Delivery, seen map[
 			seen[id] = true
 			out = append(out, n)
 		}
-		for _, h := range view.Holders(id) {
+		for _, h := range view.CompactionsOf(id) {
 			if !seen[h.ID] {
 				seen[h.ID] = true
 				out = append(out, h)

@@ -73,7 +73,7 @@ func (t transport) Run(ctx context.Context, f *fragment.Fragment) (operator.Stre
 }
 
 // Fetch reads rows that a member keeps: the answer goes on to those of the other shares, unless the member is older than that.
-func (c *Client) Fetch(ctx context.Context, from []fragment.Kept, fields []batch.Field) (operator.Stream, error) {
+func (c *Client) Fetch(ctx context.Context, from []fragment.BufferRef, fields []batch.Field) (operator.Stream, error) {
 	k := &from[0]
 	s := &stream{node: k.Node, fields: fields, plain: true, silence: c.silence, follow: len(from) - 1}
 	path := fmt.Appendf(nil, "/kept/%s?first=%d&end=%d", k.ID, k.First, k.End)
@@ -140,8 +140,8 @@ func (s *stream) Next(ctx context.Context) (*batch.Batch, error) {
 	return b, nil
 }
 
-// Follow is part of scatter.Following. An answer that ends before the next share is one that broke off.
-func (s *stream) Follow() bool {
+// NextBuffer is part of scatter.Following. An answer that ends before the next share is one that broke off.
+func (s *stream) NextBuffer() bool {
 	if !s.over || s.follow == 0 {
 		return false
 	}
@@ -149,8 +149,8 @@ func (s *stream) Follow() bool {
 	return true
 }
 
-// Lasting is part of operator.Lasting.
-func (s *stream) Lasting() bool { return true }
+// Stable is part of operator.Lasting.
+func (s *stream) Stable() bool { return true }
 
 // section reads on to the next rows or to the end.
 func (s *stream) section(quiet *time.Timer) (*batch.Batch, error) {
@@ -199,8 +199,8 @@ func (s *stream) lost(err error) error {
 	return errs.New(errs.Unavailable, "node-unreachable", "the connection to node %s broke: %w", s.node, err)
 }
 
-// Left says what the node keeps.
-func (s *stream) Left() scatter.Left { return s.end.Left }
+// Buffered says what the node keeps.
+func (s *stream) Buffered() scatter.BufferSize { return s.end.Left }
 
 // Stats is what the node said at the end.
 func (s *stream) Stats() *operator.Stats { return s.end.Stats }

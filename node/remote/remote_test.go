@@ -138,7 +138,7 @@ func cluster(t testing.TB) *remotetest.Cluster {
 // TestFaults breaks, delays and stops answers at many places: the rows are the same, or the error names a node.
 func TestFaults(t *testing.T) {
 	c := cluster(t)
-	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0), Patience: 60 * time.Millisecond})
+	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0), HedgeDelay: 60 * time.Millisecond})
 	alone := scatter.New(scatter.Config{Local: scatter.NewLocal("alone", operator.Env{Storage: numbers{}}, nil)})
 	places := []int64{0, 700, 50_000, 300_000}
 	if testing.Short() {
@@ -274,7 +274,7 @@ func passOn(t testing.TB, segments int) (rows int, bytes, held int64) {
 		if b == nil {
 			return rows, bytes, memory.Peak()
 		}
-		rows, bytes = rows+b.Alive(), bytes+b.MemBytes()
+		rows, bytes = rows+b.NumSelected(), bytes+b.MemBytes()
 	}
 }
 
@@ -282,7 +282,7 @@ func passOn(t testing.TB, segments int) (rows int, bytes, held int64) {
 func TestCancel(t *testing.T) {
 	c := cluster(t)
 	c.Inject(func(string, string) *remotetest.Fault { return &remotetest.Fault{Hang: true} })
-	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0), Patience: time.Hour})
+	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0), HedgeDelay: time.Hour})
 	for name, p := range plans(t) {
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(50*time.Millisecond, cancel)

@@ -124,8 +124,8 @@ func (s *Server) run(w http.ResponseWriter, r *http.Request) error {
 			return s.ended(ctx, out.fail(err))
 		case b == nil:
 			end := done{Stats: rows.Stats()}
-			if k, ok := rows.(scatter.Keeping); ok {
-				end.Left = k.Left()
+			if k, ok := rows.(scatter.BufferedStream); ok {
+				end.Left = k.Buffered()
 			}
 			if err := out.end(end); err != nil || end.Left.Rows == 0 {
 				return s.ended(ctx, err)
@@ -172,7 +172,7 @@ func (s *Server) kept(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	k := fragment.Kept{ID: id}
+	k := fragment.BufferRef{ID: id}
 	var bad [2]error
 	k.First, bad[0] = strconv.Atoi(r.FormValue("first"))
 	k.End, bad[1] = strconv.Atoi(r.FormValue("end"))

@@ -35,8 +35,8 @@ const maxSection = 16 << 20
 
 // done is what a node says of a fragment that is complete.
 type done struct {
-	Stats *operator.Stats `json:"stats,omitempty"`
-	Left  scatter.Left    `json:"left"`
+	Stats *operator.Stats    `json:"stats,omitempty"`
+	Left  scatter.BufferSize `json:"left"`
 }
 
 // failure is an error on its way: its kind, code and text, and the rows that were lost, if that is it.

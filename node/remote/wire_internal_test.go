@@ -33,7 +33,9 @@ func sample(t testing.TB) (whole, failed []byte) {
 	col.Null()
 	rows := &batch.Batch{Len: 2, Cols: []*batch.Vector{col.Finish()}}
 	for i, end := range []func(*answer) error{
-		func(a *answer) error { return a.end(done{Stats: stats(), Left: scatter.Left{Rows: 5, Bytes: 99}}) },
+		func(a *answer) error {
+			return a.end(done{Stats: stats(), Left: scatter.BufferSize{Rows: 5, Bytes: 99}})
+		},
 		func(a *answer) error { return a.fail(lost()) },
 	} {
 		w := httptest.NewRecorder()
@@ -85,8 +87,8 @@ func TestGolden(t *testing.T) {
 	if b, err := s.Next(t.Context()); err != nil || b.Len != 2 || b.Cols[0].Int64(0) != 7 || !b.Cols[0].IsNull(1) {
 		t.Fatalf("%+v, %v", b, err)
 	}
-	if b, err := s.Next(t.Context()); err != nil || b != nil || s.Left().Rows != 5 || !reflect.DeepEqual(s.Stats(), stats()) {
-		t.Fatalf("%+v, %v, %+v, %+v", b, err, s.Left(), s.Stats())
+	if b, err := s.Next(t.Context()); err != nil || b != nil || s.Buffered().Rows != 5 || !reflect.DeepEqual(s.Stats(), stats()) {
+		t.Fatalf("%+v, %v, %+v, %+v", b, err, s.Buffered(), s.Stats())
 	}
 	f := reader(failed[1:])
 	defer f.cancel(nil)

@@ -19,7 +19,7 @@ const (
 
 // entry is a file that is not settled.
 type entry struct {
-	storage.CopyOf
+	storage.Replica
 	state state
 	round uint64 // of the comparison that saw it last
 	busy  bool   // being fetched
@@ -80,7 +80,7 @@ func (b *book) end(whole bool, mark, index uint64) {
 	if whole {
 		for key, e := range b.entries {
 			if e.round != b.round {
-				b.set(key, &e.CopyOf, settled)
+				b.set(key, &e.Replica, settled)
 			}
 		}
 	}
@@ -88,8 +88,8 @@ func (b *book) end(whole bool, mark, index uint64) {
 }
 
 // look finds out how a file that the catalog wants stands, and notes it.
-func (b *book) look(c *storage.CopyOf) {
-	place, key := c.Place(), c.Key()
+func (b *book) look(c *storage.Replica) {
+	place, key := c.PlacementKey(), c.Key()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	should := b.place.Holds(b.node, place)
@@ -104,7 +104,7 @@ func (b *book) look(c *storage.CopyOf) {
 }
 
 // lookAgain is look for a file that may not be wanted: only one that was noted is looked at.
-func (b *book) lookAgain(c *storage.CopyOf) {
+func (b *book) lookAgain(c *storage.Replica) {
 	b.mu.Lock()
 	_, noted := b.entries[c.Key()]
 	b.mu.Unlock()
@@ -114,20 +114,20 @@ func (b *book) lookAgain(c *storage.CopyOf) {
 }
 
 // forget settles a file that nobody wants any more.
-func (b *book) forget(c *storage.CopyOf) {
+func (b *book) forget(c *storage.Replica) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.set(c.Key(), c, settled)
 }
 
 // set changes a file's state. mu is held.
-func (b *book) set(key schema.ID, c *storage.CopyOf, s state) {
+func (b *book) set(key schema.ID, c *storage.Replica, s state) {
 	e := b.entries[key]
 	if e == nil {
 		if s == settled {
 			return
 		}
-		e = &entry{CopyOf: *c}
+		e = &entry{Replica: *c}
 		b.entries[key] = e
 	}
 	e.round = b.round
@@ -151,7 +151,7 @@ func (b *book) set(key schema.ID, c *storage.CopyOf, s state) {
 }
 
 // next takes a file that is to be fetched; when there is none, more is closed once there may be.
-func (b *book) next() (c storage.CopyOf, ok bool, more <-chan struct{}) {
+func (b *book) next() (c storage.Replica, ok bool, more <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for len(b.ready) > 0 {
@@ -161,14 +161,14 @@ func (b *book) next() (c storage.CopyOf, ok bool, more <-chan struct{}) {
 		b.ready = b.ready[:last]
 		if e := b.entries[key]; e != nil && e.state == lacking && !e.busy {
 			e.busy = true
-			return e.CopyOf, true, nil
+			return e.Replica, true, nil
 		}
 	}
 	return c, false, b.more.wait()
 }
 
 // fetched notes how fetching a file ended.
-func (b *book) fetched(c *storage.CopyOf, err error) {
+func (b *book) fetched(c *storage.Replica, err error) {
 	key := c.Key()
 	b.mu.Lock()
 	if e := b.entries[key]; e != nil {
@@ -198,15 +198,15 @@ func (b *book) retry() bool {
 
 // keeps reports whether a file is here to stay: another node may drop its own then. So it must be meant to be here by the rule that
 // this node follows now; DESIGN.md says why that is enough.
-func (b *book) keeps(c *storage.CopyOf) bool {
-	place, key := c.Place(), c.Key()
+func (b *book) keeps(c *storage.Replica) bool {
+	place, key := c.PlacementKey(), c.Key()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.place.Holds(b.node, place) && b.inventory.Has(key) && !b.dropping[key]
 }
 
 // spare lists the files that belong elsewhere if they have more than some bytes, with the number of the rule that says so.
-func (b *book) spare(over int64) (files []storage.CopyOf, number uint64, more <-chan struct{}) {
+func (b *book) spare(over int64) (files []storage.Replica, number uint64, more <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.totals[extra].bytes <= over {
@@ -216,20 +216,20 @@ func (b *book) spare(over int64) (files []storage.CopyOf, number uint64, more <-
 		switch {
 		case e.state != extra:
 		case b.inventory.Has(key):
-			files = append(files, e.CopyOf)
+			files = append(files, e.Replica)
 		default:
-			b.set(key, &e.CopyOf, settled) // upkeep deleted it: it is past retention
+			b.set(key, &e.Replica, settled) // upkeep deleted it: it is past retention
 		}
 	}
 	return files, b.number, b.more.wait()
 }
 
 // drop begins to drop a file, unless the rule has changed since others were asked.
-func (b *book) drop(c *storage.CopyOf, number uint64) bool {
+func (b *book) drop(c *storage.Replica, number uint64) bool {
 	key := c.Key()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.number != number || b.place.Holds(b.node, c.Place()) {
+	if b.number != number || b.place.Holds(b.node, c.PlacementKey()) {
 		return false
 	}
 	b.dropping[key] = true
@@ -237,7 +237,7 @@ func (b *book) drop(c *storage.CopyOf, number uint64) bool {
 }
 
 // dropped ends it.
-func (b *book) dropped(c *storage.CopyOf) {
+func (b *book) dropped(c *storage.Replica) {
 	b.mu.Lock()
 	delete(b.dropping, c.Key())
 	b.mu.Unlock()

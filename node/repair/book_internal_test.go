@@ -23,7 +23,7 @@ func TestNoDropAfterTheRuleChanged(t *testing.T) {
 	}
 	with := rule{Rule: placement.New([]catalog.Member{{ID: "n1"}}, 1), mark: 1}
 	without := rule{Rule: placement.New([]catalog.Member{{ID: "n2"}}, 1), mark: 2}
-	c := &storage.CopyOf{Segment: schema.NewID()}
+	c := &storage.Replica{Segment: schema.NewID()}
 	b := newBook("n1", inventory)
 	b.rule(without, 1)
 	_, asked, _ := b.spare(-1)

@@ -17,7 +17,7 @@ const downloadTries = 3
 
 // download writes a file of another node to w, going on where a cut connection left off. It stays with one node: bytes of two would leave nobody
 // to blame when the whole does not match.
-func (s source) download(ctx context.Context, c *storage.CopyOf, w io.Writer) error {
+func (s source) download(ctx context.Context, c *storage.Replica, w io.Writer) error {
 	d := &download{source: s, c: c, size: -1}
 	for tries := 0; ; {
 		before := d.at
@@ -45,7 +45,7 @@ func orShort(err error) error {
 // download is one on its way.
 type download struct {
 	source
-	c        *storage.CopyOf
+	c        *storage.Replica
 	at, size int64 // size is -1 until the first answer
 }
 

@@ -78,14 +78,14 @@ func (r *Repair) remaining(ctx context.Context, index uint64) (*Remaining, error
 	return m, nil
 }
 
-func (m *Remaining) add(c *storage.CopyOf) {
+func (m *Remaining) add(c *storage.Replica) {
 	m.Files++
 	m.Bytes += c.Bytes
 }
 
 // enough reports whether all members that should hold a file have it, by what they told.
-func (r *Repair) enough(place *rules, c *storage.CopyOf) bool {
-	key, id := c.Key(), c.Place()
+func (r *Repair) enough(place *rules, c *storage.Replica) bool {
+	key, id := c.Key(), c.PlacementKey()
 	holders := place.now().Holders(id, nil)
 	for _, node := range holders {
 		if !r.others.has(place, node, key, id) {

@@ -38,7 +38,7 @@ func (r *Repair) fetchAlways(ctx context.Context) {
 }
 
 // fetch brings one file here, from the first place that has a sound one.
-func (r *Repair) fetch(ctx context.Context, c *storage.CopyOf) error {
+func (r *Repair) fetch(ctx context.Context, c *storage.Replica) error {
 	if c.Bytes >= largeFile {
 		select {
 		case r.large <- struct{}{}:
@@ -59,7 +59,7 @@ func (r *Repair) fetch(ctx context.Context, c *storage.CopyOf) error {
 			return got
 		}
 		if errs.Is(got, errs.Corrupt) {
-			r.Refused(ctx, s, *c)
+			r.ReportCorrupt(ctx, s, *c)
 		}
 		if !errs.Is(got, errs.NotFound) {
 			err = got
@@ -69,7 +69,7 @@ func (r *Repair) fetch(ctx context.Context, c *storage.CopyOf) error {
 }
 
 // receive lets one source write to the store.
-func (r *Repair) receive(ctx context.Context, s source, c *storage.CopyOf) error {
+func (r *Repair) receive(ctx context.Context, s source, c *storage.Replica) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	body, to := io.Pipe()
@@ -91,7 +91,7 @@ func (r *Repair) receive(ctx context.Context, s source, c *storage.CopyOf) error
 // errEnough stops a source whose bytes nobody wants any more.
 var errEnough = errors.New("no more is wanted")
 
-func (r *Repair) send(ctx context.Context, s source, c *storage.CopyOf, w io.Writer) error {
+func (r *Repair) send(ctx context.Context, s source, c *storage.Replica, w io.Writer) error {
 	if !c.Segment.IsZero() {
 		return s.Fetch(ctx, r.segment(c), w)
 	}
@@ -99,7 +99,7 @@ func (r *Repair) send(ctx context.Context, s source, c *storage.CopyOf, w io.Wri
 }
 
 // segment finds the catalog's entry: the object store keeps segments by partition.
-func (r *Repair) segment(c *storage.CopyOf) *schema.Segment {
+func (r *Repair) segment(c *storage.Replica) *schema.Segment {
 	for seg := range r.cfg.Catalog.Snapshot().SegmentsOf(c.Delivery) {
 		if seg.ID == c.Segment {
 			return seg
@@ -158,8 +158,8 @@ func (r *Repair) again() {
 	r.book.retry()
 }
 
-// Refused implements storage.Several: a node that gave wrong bytes is told, so that it looks at its copy and heals it.
-func (r *Repair) Refused(ctx context.Context, from storage.Fetcher, c storage.CopyOf) {
+// ReportCorrupt implements storage.Several: a node that gave wrong bytes is told, so that it looks at its copy and heals it.
+func (r *Repair) ReportCorrupt(ctx context.Context, from storage.Fetcher, c storage.Replica) {
 	s, ok := from.(source)
 	r.moved.refused.Add(1)
 	r.log.Warn("a copy was refused: its bytes are not the right ones", "file", c.String(), "from", s.String())
@@ -201,7 +201,7 @@ func (r *Repair) examine(ctx context.Context) {
 	}
 }
 
-func (r *Repair) ensure(ctx context.Context, c *storage.CopyOf) error {
+func (r *Repair) ensure(ctx context.Context, c *storage.Replica) error {
 	view := r.cfg.Catalog.Snapshot()
 	if !c.Segment.IsZero() {
 		for seg := range view.SegmentsOf(c.Delivery) {

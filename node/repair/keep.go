@@ -32,14 +32,14 @@ func (r *Repair) serveKeep(w http.ResponseWriter, q *http.Request) error {
 	}
 	answer := make([]bool, len(asked))
 	for i, a := range asked {
-		c := storage.CopyOf{Table: a.Table, Delivery: a.Delivery, Segment: a.Segment, File: a.File, Bytes: a.Bytes}
-		answer[i] = r.book.keeps(&c) && r.cfg.Store.HasCopy(c)
+		c := storage.Replica{Table: a.Table, Delivery: a.Delivery, Segment: a.Segment, File: a.File, Bytes: a.Bytes}
+		answer[i] = r.book.keeps(&c) && r.cfg.Store.HasReplica(c)
 	}
 	return writeJSON(w, answer)
 }
 
 // keptBy asks a node which of some files it has to stay. Nothing is assumed of one that does not answer.
-func (r *Repair) keptBy(ctx context.Context, node string, files []storage.CopyOf) ([]bool, error) {
+func (r *Repair) keptBy(ctx context.Context, node string, files []storage.Replica) ([]bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, callPatience)
 	defer cancel()
 	asked := make([]question, len(files))
@@ -61,12 +61,12 @@ func (r *Repair) keptBy(ctx context.Context, node string, files []storage.CopyOf
 }
 
 // keptElsewhere counts, for each file, the other nodes that have it to stay.
-func (r *Repair) keptElsewhere(ctx context.Context, place rule, files []storage.CopyOf) ([]int, error) {
+func (r *Repair) keptElsewhere(ctx context.Context, place rule, files []storage.Replica) ([]int, error) {
 	count := make([]int, len(files))
 	ask := map[string][]int{} // by node: places in files
 	var holders []string
 	for i := range files {
-		holders = place.Holders(files[i].Place(), holders[:0])
+		holders = place.Holders(files[i].PlacementKey(), holders[:0])
 		for _, node := range holders {
 			if node != r.cfg.Node {
 				ask[node] = append(ask[node], i)
@@ -78,7 +78,7 @@ func (r *Repair) keptElsewhere(ctx context.Context, place rule, files []storage.
 		for len(places) > 0 {
 			some := places[:min(len(places), keepMost)]
 			places = places[len(some):]
-			batch := make([]storage.CopyOf, len(some))
+			batch := make([]storage.Replica, len(some))
 			for k, i := range some {
 				batch[k] = files[i]
 			}

@@ -46,7 +46,7 @@ func (f *file) segment() *schema.Segment {
 // lacksOne finds a segment that a node does not hold.
 func (w *world) lacksOne(n *node) *file {
 	for i := range w.files {
-		if f := &w.files[i]; !f.Segment.IsZero() && !n.store.HasCopy(f.CopyOf) {
+		if f := &w.files[i]; !f.Segment.IsZero() && !n.store.HasReplica(f.Replica) {
 			return f
 		}
 	}
@@ -81,13 +81,13 @@ func TestDamagedCopyIsRefusedAndMended(t *testing.T) {
 		f := w.lacksOne(reader)
 		var bad *node
 		for _, n := range w.nodes {
-			if n.store.HasCopy(f.CopyOf) {
+			if n.store.HasReplica(f.Replica) {
 				bad = n
 			}
 		}
 		w.damage(bad, f)
 		damaged := func() bool {
-			body, err := bad.store.OpenCopy(f.CopyOf)
+			body, err := bad.store.OpenReplica(f.Replica)
 			if err != nil {
 				return true // being replaced
 			}
@@ -99,7 +99,7 @@ func TestDamagedCopyIsRefusedAndMended(t *testing.T) {
 			if err := reader.store.Ensure(t.Context(), f.segment()); err != nil {
 				t.Fatal(err)
 			}
-			if err := reader.store.DropCopy(t.Context(), f.CopyOf); err != nil {
+			if err := reader.store.DropReplica(t.Context(), f.Replica); err != nil {
 				t.Fatal(err)
 			}
 			if time.Sleep(time.Second); tries == 100 {
@@ -167,11 +167,11 @@ func TestCacheKeepsWhatWasUsedLast(t *testing.T) {
 		time.Sleep(5 * time.Minute)
 		var kept int64
 		for i, f := range read {
-			has := q.store.HasCopy(f.CopyOf)
+			has := q.store.HasReplica(f.Replica)
 			if has {
 				kept += f.Bytes
 			}
-			if i > 0 && q.store.HasCopy(read[i-1].CopyOf) && !has {
+			if i > 0 && q.store.HasReplica(read[i-1].Replica) && !has {
 				t.Errorf("file %d went before file %d, which was used earlier", i, i-1)
 			}
 		}
@@ -179,8 +179,8 @@ func TestCacheKeepsWhatWasUsedLast(t *testing.T) {
 			t.Errorf("%d bytes are kept of 8000", kept)
 		}
 		for _, f := range w.files {
-			if n := w.copies(&f.CopyOf); n < 2 {
-				t.Errorf("%s is on %d nodes", &f.CopyOf, n)
+			if n := w.copies(&f.Replica); n < 2 {
+				t.Errorf("%s is on %d nodes", &f.Replica, n)
 			}
 		}
 	})
@@ -209,8 +209,8 @@ func TestDrainEndsWhenAllHasMoved(t *testing.T) {
 		leaving.halt(false)
 		w.do(func() { leaving.gone = true })
 		for _, f := range w.files {
-			if n := w.copies(&f.CopyOf); n < 2 {
-				t.Fatalf("%s is on %d nodes after the drain", &f.CopyOf, n)
+			if n := w.copies(&f.Replica); n < 2 {
+				t.Fatalf("%s is on %d nodes after the drain", &f.Replica, n)
 			}
 		}
 		w.apply(&catalog.RemoveMember{ID: "n3"})
@@ -294,7 +294,7 @@ func TestView(t *testing.T) {
 				}
 				at := view.Holders(f.segment(), nil)
 				for k, id := range nodes {
-					if slices.Contains(at, k) == w.nodes[id].store.HasCopy(f.CopyOf) {
+					if slices.Contains(at, k) == w.nodes[id].store.HasReplica(f.Replica) {
 						right++
 					} else {
 						wrong++
@@ -315,9 +315,9 @@ func TestSecure(t *testing.T) {
 		if err := w.load(n, 4, false); err != nil {
 			t.Fatal(err)
 		}
-		var files []storage.CopyOf
+		var files []storage.Replica
 		for _, f := range w.files {
-			files = append(files, f.CopyOf)
+			files = append(files, f.Replica)
 		}
 		if err := n.repair.Secure(context.Background(), files); err != nil {
 			t.Fatal(err)

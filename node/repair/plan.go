@@ -52,11 +52,11 @@ func (r *Repair) Plan(node string) *Plan {
 		}
 		for seg := range view.SegmentsOf(d.ID) {
 			if seg.Location == "" {
-				p.file(storage.SegmentCopy(seg), d.Added)
+				p.file(storage.SegmentReplica(seg), d.Added)
 			}
 		}
 		for _, f := range d.Files {
-			p.file(storage.FileCopy(d.Table, d.ID, storage.FileRef(f)), d.Added)
+			p.file(storage.FileReplica(d.Table, d.ID, storage.FileRef(f)), d.Added)
 		}
 	}
 	p.targets()
@@ -75,8 +75,8 @@ type planning struct {
 }
 
 // file counts what one file means.
-func (p *planning) file(c storage.CopyOf, added uint64) {
-	key, place := c.Key(), c.Place()
+func (p *planning) file(c storage.Replica, added uint64) {
+	key, place := c.Key(), c.PlacementKey()
 	p.holders = p.after.Holders(place, p.holders[:0])
 	for _, node := range p.holders {
 		if p.atHand(node, key, place) {

@@ -140,7 +140,7 @@ func TestOverThePort(t *testing.T) {
 	for place := placement.New(log.Snapshot().Members(), 2); !place.Holds("n1", seg.ID); {
 		seg.ID = schema.NewID() // so that one node is left that has to fetch it
 	}
-	c := storage.SegmentCopy(&seg)
+	c := storage.SegmentReplica(&seg)
 	if err := nodes["n1"].store.Receive(t.Context(), c, bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
 	}
@@ -161,7 +161,7 @@ func TestOverThePort(t *testing.T) {
 	if err := nodes["n1"].repair.Send(t.Context(), c, bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
 	}
-	if !nodes["n2"].store.HasCopy(c) && !nodes["n3"].store.HasCopy(c) {
+	if !nodes["n2"].store.HasReplica(c) && !nodes["n3"].store.HasReplica(c) {
 		t.Fatal("it was sent and is nowhere")
 	}
 	if _, err := log.Apply(catalog.Encode(&catalog.CommitDelivery{Delivery: d, Segments: []schema.Segment{seg}, Expect: 1, StartedAt: now})); err != nil {
@@ -171,7 +171,7 @@ func TestOverThePort(t *testing.T) {
 		t.Fatal(err)
 	}
 	wait("three copies", func() bool {
-		return nodes["n1"].store.HasCopy(c) && nodes["n2"].store.HasCopy(c) && nodes["n3"].store.HasCopy(c)
+		return nodes["n1"].store.HasReplica(c) && nodes["n2"].store.HasReplica(c) && nodes["n3"].store.HasReplica(c)
 	})
 	if cuts.Load() == 0 {
 		t.Error("no download was cut")
@@ -201,7 +201,7 @@ func TestLoadOnOneNodeReadOnAnother(t *testing.T) {
 	for seg := range log.Snapshot().SegmentsOf(r.DeliveryID) {
 		on := 0
 		for _, n := range nodes {
-			if n.store.HasCopy(storage.SegmentCopy(seg)) {
+			if n.store.HasReplica(storage.SegmentReplica(seg)) {
 				on++
 			}
 		}

@@ -82,11 +82,11 @@ type Repair struct {
 	rules   atomic.Pointer[rules]
 	moved   counters
 	trouble trouble
-	doubted chan storage.CopyOf // that others refused
-	poke    chan struct{}       // compare now
-	joined  chan struct{}       // the members changed
-	turn    sync.Mutex          // of comparing
-	survey  survey              // under turn
+	doubted chan storage.Replica // that others refused
+	poke    chan struct{}        // compare now
+	joined  chan struct{}        // the members changed
+	turn    sync.Mutex           // of comparing
+	survey  survey               // under turn
 	hanging hanging
 	large   chan struct{} // holds one for each large file that is being fetched
 
@@ -128,7 +128,7 @@ func New(cfg Config) (*Repair, error) {
 	}
 	r := &Repair{
 		cfg: cfg, log: cfg.Logger, limit: rate.NewLimiter(rate.Inf, limitBurst), poke: make(chan struct{}, 1), joined: make(chan struct{}, 1),
-		doubted: make(chan storage.CopyOf, 64), large: make(chan struct{}, cfg.Parallel), bringing: bringing{asked: map[schema.ID]bool{}, queue: make(chan schema.Segment, mostBringing)},
+		doubted: make(chan storage.Replica, 64), large: make(chan struct{}, cfg.Parallel), bringing: bringing{asked: map[schema.ID]bool{}, queue: make(chan schema.Segment, mostBringing)},
 	}
 	if cfg.Bandwidth > 0 {
 		r.limit.SetLimit(rate.Limit(cfg.Bandwidth))
@@ -184,6 +184,6 @@ func pause(ctx context.Context, d time.Duration) {
 
 func (r *Repair) alive(node string) bool { return node == r.cfg.Node || r.cfg.Gossip.Alive(node) }
 
-func errNowhere(c *storage.CopyOf) error {
+func errNowhere(c *storage.Replica) error {
 	return errs.New(errs.NotFound, "nowhere", "%s is on no node that answers, and not in the object store", c)
 }

@@ -17,7 +17,7 @@ func (w *world) place() [][]string {
 	rule := placement.New(view.Members(), view.Replicas())
 	var all [][]string
 	for _, f := range w.files {
-		all = append(all, rule.Holders(f.Place(), nil))
+		all = append(all, rule.Holders(f.PlacementKey(), nil))
 	}
 	return all
 }
@@ -149,7 +149,7 @@ func (w *world) event(i int) {
 		whole = whole && (m.gone || m.stop != nil)
 	}
 	for j := range w.files {
-		whole = whole && w.copies(&w.files[j].CopyOf) >= 2
+		whole = whole && w.copies(&w.files[j].Replica) >= 2
 	}
 	switch kind := w.random(10); {
 	case n.stop == nil:

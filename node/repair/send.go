@@ -30,7 +30,7 @@ func (r *Repair) Others() (others, wanted int) {
 
 // Send puts a file that is durable here on another node too, before the catalog names it: on all members that should hold it, if they
 // answer, else on any other, so that two nodes have it when Send returns nil. It fails with Unavailable when no other node takes it.
-func (r *Repair) Send(ctx context.Context, c storage.CopyOf, body io.ReaderAt) error {
+func (r *Repair) Send(ctx context.Context, c storage.Replica, body io.ReaderAt) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	holders, spares := r.takers(&c)
@@ -46,9 +46,9 @@ func (r *Repair) Send(ctx context.Context, c storage.CopyOf, body io.ReaderAt) e
 
 // takers lists the other members to send a file to: the living ones that should hold it, then the rest in the order in which they are
 // asked when those do not take it.
-func (r *Repair) takers(c *storage.CopyOf) (holders, spares []string) {
+func (r *Repair) takers(c *storage.Replica) (holders, spares []string) {
 	now := r.rules.Load().now()
-	for _, id := range now.Holders(c.Place(), nil) {
+	for _, id := range now.Holders(c.PlacementKey(), nil) {
 		if id != r.cfg.Node && r.takes(id) {
 			holders = append(holders, id)
 		}
@@ -66,7 +66,7 @@ func (r *Repair) takers(c *storage.CopyOf) (holders, spares []string) {
 // sending is one file on its way to other nodes.
 type sending struct {
 	repair  *Repair
-	c       *storage.CopyOf
+	c       *storage.Replica
 	body    io.ReaderAt
 	spares  []string
 	active  map[string]bool // nodes that have not answered; whether others were asked in their place

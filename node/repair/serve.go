@@ -52,12 +52,12 @@ func (r *Repair) call(ctx context.Context, node, method, url string, body io.Rea
 }
 
 // fileURL is where a file is found below a path.
-func fileURL(path string, c *storage.CopyOf) string {
+func fileURL(path string, c *storage.Replica) string {
 	return fmt.Sprintf("%s%d/%s/%s", path, c.Table, c.Delivery, url.PathEscape(c.Name()))
 }
 
 // fileOf reads which file a request is about.
-func fileOf(r *http.Request) (c storage.CopyOf, err error) {
+func fileOf(r *http.Request) (c storage.Replica, err error) {
 	table, err := strconv.ParseUint(r.PathValue("table"), 10, 32)
 	if err != nil {
 		return c, errs.New(errs.Invalid, "bad-path", "%q is no table id", r.PathValue("table"))
@@ -80,7 +80,7 @@ func (r *Repair) serveFile(w http.ResponseWriter, q *http.Request) error {
 	if err != nil {
 		return err
 	}
-	f, err := r.cfg.Store.OpenCopy(c)
+	f, err := r.cfg.Store.OpenReplica(c)
 	if err != nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func (r *Repair) receiveFile(w http.ResponseWriter, q *http.Request) error {
 	return nil
 }
 
-func receiveURL(c *storage.CopyOf) string {
+func receiveURL(c *storage.Replica) string {
 	return fmt.Sprintf("%s?bytes=%d&sha256=%s", fileURL(copyPath, c), c.Bytes, c.SHA256)
 }
 

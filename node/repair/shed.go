@@ -44,7 +44,7 @@ func (r *Repair) shed(ctx context.Context) (more <-chan struct{}, err error) {
 	if place.number != number {
 		return more, nil // the rule is changing
 	}
-	files = slices.DeleteFunc(files, func(c storage.CopyOf) bool { return !r.arrived(place, &c) })
+	files = slices.DeleteFunc(files, func(c storage.Replica) bool { return !r.arrived(place, &c) })
 	for len(files) > 0 && ctx.Err() == nil {
 		some := files[:min(len(files), keepMost)]
 		files = files[len(some):]
@@ -64,7 +64,7 @@ func (r *Repair) shed(ctx context.Context) (more <-chan struct{}, err error) {
 }
 
 // surplus is what the cache has no room for, the longest unused first.
-func (r *Repair) surplus(files []storage.CopyOf) []storage.CopyOf {
+func (r *Repair) surplus(files []storage.Replica) []storage.Replica {
 	over := -max(r.cfg.Cache, 0)
 	for i := range files {
 		over += files[i].Bytes
@@ -73,12 +73,12 @@ func (r *Repair) surplus(files []storage.CopyOf) []storage.CopyOf {
 		return nil
 	}
 	type aged struct {
-		storage.CopyOf
+		storage.Replica
 		idle time.Duration
 	}
 	var old []aged
 	for _, c := range files {
-		if idle := r.book.inventory.Used(c.Key()); idle > hotFor {
+		if idle := r.book.inventory.IdleTime(c.Key()); idle > hotFor {
 			old = append(old, aged{c, idle})
 		}
 	}
@@ -88,15 +88,15 @@ func (r *Repair) surplus(files []storage.CopyOf) []storage.CopyOf {
 		if over <= 0 && r.cfg.Cache >= 0 {
 			break
 		}
-		out = append(out, c.CopyOf)
+		out = append(out, c.Replica)
 		over -= c.Bytes
 	}
 	return out
 }
 
 // arrived reports whether, by what they told, enough others may have a file: it saves needless questions.
-func (r *Repair) arrived(place *rules, c *storage.CopyOf) bool {
-	key, id, n := c.Key(), c.Place(), 0
+func (r *Repair) arrived(place *rules, c *storage.Replica) bool {
+	key, id, n := c.Key(), c.PlacementKey(), 0
 	var buf [16]string
 	for _, node := range place.now().Holders(id, buf[:0]) {
 		if r.others.has(place, node, key, id) {
@@ -107,12 +107,12 @@ func (r *Repair) arrived(place *rules, c *storage.CopyOf) bool {
 }
 
 // drop deletes a file that enough others keep.
-func (r *Repair) drop(ctx context.Context, c *storage.CopyOf, number uint64) error {
+func (r *Repair) drop(ctx context.Context, c *storage.Replica, number uint64) error {
 	if !r.book.drop(c, number) {
 		return nil
 	}
 	defer r.book.dropped(c)
-	if err := r.cfg.Store.DropCopy(ctx, *c); err != nil {
+	if err := r.cfg.Store.DropReplica(ctx, *c); err != nil {
 		return err
 	}
 	r.moved.dropped.Add(1)

@@ -18,15 +18,15 @@ type source struct {
 }
 
 var (
-	_ storage.Several = (*Repair)(nil)
-	_ storage.Fetcher = source{}
+	_ storage.MultiFetcher = (*Repair)(nil)
+	_ storage.Fetcher      = source{}
 )
 
 // places lists where to look for a file: the living members that should have it, those that have it though it belongs elsewhere, the
 // object store; and when all that was in vain, every other member, since what is known of them may be wrong.
-func (r *Repair) places(c *storage.CopyOf) iter.Seq[source] {
+func (r *Repair) places(c *storage.Replica) iter.Seq[source] {
 	return func(yield func(source) bool) {
-		rules, key, place := r.rules.Load(), c.Key(), c.Place()
+		rules, key, place := r.rules.Load(), c.Key(), c.PlacementKey()
 		var likely, rest []string
 		for _, m := range rules.members {
 			switch {
@@ -63,7 +63,7 @@ func order(b bool) int {
 }
 
 // Sources implements storage.Several: the store asks each in turn until one gives the right bytes.
-func (r *Repair) Sources(c storage.CopyOf) iter.Seq[storage.Fetcher] {
+func (r *Repair) Sources(c storage.Replica) iter.Seq[storage.Fetcher] {
 	return func(yield func(storage.Fetcher) bool) {
 		for s := range r.places(&c) {
 			if !yield(s) {
@@ -75,17 +75,17 @@ func (r *Repair) Sources(c storage.CopyOf) iter.Seq[storage.Fetcher] {
 
 // Fetch implements storage.Fetcher, from the first place that gives anything.
 func (r *Repair) Fetch(ctx context.Context, seg *schema.Segment, w io.Writer) error {
-	c := storage.SegmentCopy(seg)
+	c := storage.SegmentReplica(seg)
 	return r.fetchFrom(&c, w, func(s source, w io.Writer) error { return s.Fetch(ctx, seg, w) })
 }
 
 // FetchFile implements storage.Fetcher.
 func (r *Repair) FetchFile(ctx context.Context, table uint32, delivery schema.ID, name string, w io.Writer) error {
-	c := storage.CopyOf{Table: table, Delivery: delivery, File: name}
+	c := storage.Replica{Table: table, Delivery: delivery, File: name}
 	return r.fetchFrom(&c, w, func(s source, w io.Writer) error { return s.FetchFile(ctx, table, delivery, name, w) })
 }
 
-func (r *Repair) fetchFrom(c *storage.CopyOf, w io.Writer, fetch func(source, io.Writer) error) error {
+func (r *Repair) fetchFrom(c *storage.Replica, w io.Writer, fetch func(source, io.Writer) error) error {
 	err := errNowhere(c)
 	for s := range r.places(c) {
 		out := &counter{w: w}
@@ -113,7 +113,7 @@ func (s source) Fetch(ctx context.Context, seg *schema.Segment, w io.Writer) err
 	if s.node == "" {
 		return s.repair.cfg.Mirror.Fetch(ctx, seg, w)
 	}
-	c := storage.SegmentCopy(seg)
+	c := storage.SegmentReplica(seg)
 	return s.download(ctx, &c, w)
 }
 
@@ -122,7 +122,7 @@ func (s source) FetchFile(ctx context.Context, table uint32, delivery schema.ID,
 	if s.node == "" {
 		return s.repair.cfg.Mirror.FetchFile(ctx, table, delivery, name, w)
 	}
-	return s.download(ctx, &storage.CopyOf{Table: table, Delivery: delivery, File: name}, w)
+	return s.download(ctx, &storage.Replica{Table: table, Delivery: delivery, File: name}, w)
 }
 
 // String names the place in messages.

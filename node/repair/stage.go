@@ -18,10 +18,10 @@ func (r *Repair) Stage(ctx context.Context, sealed *storage.Sealed) error {
 	if others, _ := r.Others(); others == 0 {
 		return nil
 	}
-	return r.sendAll(ctx, sealed.Copies())
+	return r.sendAll(ctx, sealed.Replicas())
 }
 
-func (r *Repair) sendAll(ctx context.Context, files iter.Seq[storage.CopyOf]) error {
+func (r *Repair) sendAll(ctx context.Context, files iter.Seq[storage.Replica]) error {
 	work, ctx := errgroup.WithContext(ctx)
 	work.SetLimit(stageParallel)
 	for c := range files {
@@ -29,7 +29,7 @@ func (r *Repair) sendAll(ctx context.Context, files iter.Seq[storage.CopyOf]) er
 			break
 		}
 		work.Go(func() error {
-			body, err := r.cfg.Store.OpenCopy(c)
+			body, err := r.cfg.Store.OpenReplica(c)
 			if err != nil {
 				return err
 			}
@@ -42,13 +42,13 @@ func (r *Repair) sendAll(ctx context.Context, files iter.Seq[storage.CopyOf]) er
 
 // Secure returns once files that the catalog names already are on two nodes: it asks those that should have them, and sends what this node has and
 // they lack.
-func (r *Repair) Secure(ctx context.Context, files []storage.CopyOf) error {
+func (r *Repair) Secure(ctx context.Context, files []storage.Replica) error {
 	place := r.rules.Load().now()
-	var missing []storage.CopyOf
+	var missing []storage.Replica
 	for some := range slices.Chunk(files, keepMost) {
 		kept, err := r.keptElsewhere(ctx, place, some)
 		for i, n := range kept {
-			here := r.cfg.Store.HasCopy(some[i])
+			here := r.cfg.Store.HasReplica(some[i])
 			switch {
 			case n >= 2 || n == 1 && here:
 			case here:

@@ -20,7 +20,7 @@ type survey struct {
 func (r *Repair) compareAlways(ctx context.Context) {
 	tick := time.NewTicker(wholeEvery)
 	defer tick.Stop()
-	inventory, news := r.book.inventory.Came()
+	inventory, news := r.book.inventory.DrainHealed()
 	for ctx.Err() == nil {
 		for i := range inventory {
 			r.book.look(&inventory[i]) // a reader fetched it, so the catalog wants it
@@ -33,13 +33,13 @@ func (r *Repair) compareAlways(ctx context.Context) {
 			r.again() // who has come may have what could not be fetched
 			pause(ctx, hearGather)
 		case <-tick.C:
-			if err := r.cfg.Store.TakeStock(); err != nil {
+			if err := r.cfg.Store.RefreshInventory(); err != nil {
 				r.log.Warn("the segment folders could not be listed", "error", err)
 			}
 			r.compareWhole()
 		case <-ctx.Done():
 		}
-		inventory, _ = r.book.inventory.Came()
+		inventory, _ = r.book.inventory.DrainHealed()
 	}
 }
 
@@ -111,7 +111,7 @@ func (r *Repair) lookAt(view *catalog.Snapshot, d *catalog.Delivery) {
 	}
 	for seg := range view.SegmentsOf(d.ID) {
 		if seg.Location == "" {
-			c := storage.SegmentCopy(seg)
+			c := storage.SegmentReplica(seg)
 			r.book.look(&c)
 		}
 	}
@@ -120,18 +120,18 @@ func (r *Repair) lookAt(view *catalog.Snapshot, d *catalog.Delivery) {
 
 func (r *Repair) lookAtFiles(d *catalog.Delivery, segments []schema.Segment) {
 	for i := range segments {
-		c := storage.SegmentCopy(&segments[i])
+		c := storage.SegmentReplica(&segments[i])
 		c.Table, c.Delivery = d.Table, d.ID
 		r.book.look(&c)
 	}
 	for _, f := range d.Files {
-		c := storage.FileCopy(d.Table, d.ID, storage.FileRef(f))
+		c := storage.FileReplica(d.Table, d.ID, storage.FileRef(f))
 		r.book.look(&c)
 	}
 }
 
 // wanted reports whether the catalog still wants a file.
-func wanted(view *catalog.Snapshot, c *storage.CopyOf) bool {
+func wanted(view *catalog.Snapshot, c *storage.Replica) bool {
 	d, ok := view.Delivery(c.Delivery)
 	if !ok {
 		h, held := view.Held(c.Delivery)

@@ -55,7 +55,7 @@ func TestReportFormat(t *testing.T) {
 
 // TestQuestionFormat also holds the key of a side file, which nodes tell each other.
 func TestQuestionFormat(t *testing.T) {
-	c := storage.CopyOf{Delivery: schema.ID{9}, File: "receipt.json"}
+	c := storage.Replica{Delivery: schema.ID{9}, File: "receipt.json"}
 	key := c.Key()
 	golden(t, "key.hex", key[:])
 	text, err := json.Marshal([]question{{Table: 7, Delivery: schema.ID{9}, Segment: schema.ID{8}, Bytes: 5}, {Table: 7, Delivery: schema.ID{9}, File: "receipt.json", Bytes: 6}})
@@ -95,8 +95,8 @@ func TestNews(t *testing.T) {
 		}
 		return r.whole
 	}
-	file := func(i int) *storage.CopyOf {
-		return &storage.CopyOf{Segment: schema.ID{byte(i), byte(i >> 8), 1}, Bytes: 1}
+	file := func(i int) *storage.Replica {
+		return &storage.Replica{Segment: schema.ID{byte(i), byte(i >> 8), 1}, Bytes: 1}
 	}
 	hear(often)
 	for i := range 3 * keptChanges {

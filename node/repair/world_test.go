@@ -45,7 +45,7 @@ type world struct {
 }
 
 type file struct {
-	storage.CopyOf
+	storage.Replica
 	body []byte
 }
 
@@ -369,19 +369,19 @@ func (d disk) Remove(name string) error {
 	return err
 }
 
-func (w *world) fileAt(path string) (storage.CopyOf, bool) {
+func (w *world) fileAt(path string) (storage.Replica, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range w.files {
 		if f.Name() == filepath.Base(path) && f.Delivery.String() == filepath.Base(filepath.Dir(path)) {
-			return f.CopyOf, true
+			return f.Replica, true
 		}
 	}
-	return storage.CopyOf{}, false
+	return storage.Replica{}, false
 }
 
 // copies counts the members' disks that have a file, with those that were wiped only just: nobody could know.
-func (w *world) copies(c *storage.CopyOf) (n int) {
+func (w *world) copies(c *storage.Replica) (n int) {
 	path := fmt.Sprintf("/data/segments/%d/%s/%s", c.Table, c.Delivery, c.Name())
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -416,15 +416,15 @@ func (w *world) load(at *node, segments int, send bool) error {
 	fresh = append(fresh, side)
 	c.Delivery.Files = []catalog.File{{Name: side.File, Bytes: side.Bytes, SHA256: side.SHA256}}
 	for _, f := range fresh {
-		if err := at.store.Receive(context.Background(), f.CopyOf, bytes.NewReader(f.body)); err != nil {
+		if err := at.store.Receive(context.Background(), f.Replica, bytes.NewReader(f.body)); err != nil {
 			return err
 		}
 		if send {
-			if err := at.repair.Send(context.Background(), f.CopyOf, bytes.NewReader(f.body)); err != nil {
+			if err := at.repair.Send(context.Background(), f.Replica, bytes.NewReader(f.body)); err != nil {
 				return err
 			}
-			if n := w.copies(&f.CopyOf); n < 2 {
-				w.t.Errorf("%s was sent and is on %d nodes", &f.CopyOf, n)
+			if n := w.copies(&f.Replica); n < 2 {
+				w.t.Errorf("%s was sent and is on %d nodes", &f.Replica, n)
 			}
 		}
 	}
@@ -440,7 +440,7 @@ func (w *world) file(delivery schema.ID) file {
 	for i := range body {
 		body[i] = byte(w.random(256))
 	}
-	return file{storage.CopyOf{Table: w.table.ID, Delivery: delivery, Bytes: int64(len(body)), SHA256: sha256.Sum256(body)}, body}
+	return file{storage.Replica{Table: w.table.ID, Delivery: delivery, Bytes: int64(len(body)), SHA256: sha256.Sum256(body)}, body}
 }
 
 // settled says what is not where it belongs; nil when all is.
@@ -452,8 +452,8 @@ func (w *world) settled() error {
 			if n.gone || n.stop == nil {
 				continue
 			}
-			if should, has := rule.Holds(id, f.Place()), n.store.HasCopy(f.CopyOf); should != has {
-				return fmt.Errorf("%s on %s: %v, should be %v", &f.CopyOf, id, has, should)
+			if should, has := rule.Holds(id, f.PlacementKey()), n.store.HasReplica(f.Replica); should != has {
+				return fmt.Errorf("%s on %s: %v, should be %v", &f.Replica, id, has, should)
 			}
 		}
 	}
@@ -480,15 +480,15 @@ func (w *world) settle() {
 	}
 	for _, f := range w.files {
 		for id, n := range w.nodes {
-			if n.gone || n.stop == nil || !n.store.HasCopy(f.CopyOf) {
+			if n.gone || n.stop == nil || !n.store.HasReplica(f.Replica) {
 				continue
 			}
-			body, err := n.store.OpenCopy(f.CopyOf)
+			body, err := n.store.OpenReplica(f.Replica)
 			if err != nil {
 				w.t.Fatal(err)
 			}
 			if raw, err := io.ReadAll(body); err != nil || !bytes.Equal(raw, f.body) {
-				w.t.Fatalf("%s on %s has other bytes, %v", &f.CopyOf, id, err)
+				w.t.Fatalf("%s on %s has other bytes, %v", &f.Replica, id, err)
 			}
 			body.Close()
 		}

@@ -33,10 +33,10 @@ func (i instant) Propose(_ context.Context, c catalog.Command) (catalog.Result, 
 // alone reports other members but replicates nothing.
 type alone struct{}
 
-func (alone) Others() (int, int)                                      { return 2, 1 }
-func (alone) Send(context.Context, storage.CopyOf, io.ReaderAt) error { return nil }
-func (alone) Stage(context.Context, *storage.Sealed) error            { return nil }
-func (alone) Secure(context.Context, []storage.CopyOf) error          { return nil }
+func (alone) Others() (int, int)                                       { return 2, 1 }
+func (alone) Send(context.Context, storage.Replica, io.ReaderAt) error { return nil }
+func (alone) Stage(context.Context, *storage.Sealed) error             { return nil }
+func (alone) Secure(context.Context, []storage.Replica) error          { return nil }
 
 type node struct {
 	network *peer.Network
@@ -73,9 +73,9 @@ func open(t *testing.T, ids ...string) map[string]*node {
 		}
 
 		n.loader, err = ingest.New(ingest.Config{
-			Store: n.store, Catalog: n.log, Copies: alone{}, TempDir: t.TempDir(), ShareFrom: 100_000,
+			Store: n.store, Catalog: n.log, Copies: alone{}, TempDir: t.TempDir(), DistributeFrom: 100_000,
 			RunBytes: 1 << 20,
-			Helpers:  share.NewClient(id, n.network, func() []string { return ids }),
+			Workers:  share.NewClient(id, n.network, func() []string { return ids }),
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -43,7 +43,7 @@ func (u *Upkeep) follow(ctx context.Context) {
 // purged deletes what a purge has forgotten. The view before may be older than the command's: only what the catalog really does without
 // goes, and what is left out the next walk finds.
 func (u *Upkeep) purged(before *catalog.Snapshot, c *catalog.PurgeExpired) {
-	res, err := before.Rehearse(c)
+	res, err := before.DryRun(c)
 	now := u.cfg.Catalog.Snapshot()
 	for _, p := range res.Purged {
 		if err == nil && forgotten(now, p) {
@@ -84,7 +84,7 @@ func wanted(now *catalog.Snapshot, id schema.ID) bool {
 	if d, ok := now.Delivery(id); ok {
 		return !d.Purged
 	}
-	return now.Keeps(id)
+	return now.References(id)
 }
 
 func segmentsOf(now *catalog.Snapshot, delivery schema.ID) map[schema.ID]bool {

@@ -14,18 +14,18 @@ import (
 
 // Binder resolves one statement against one snapshot. It is not safe for concurrent use.
 type Binder struct {
-	Text      string // the statement's SQL, for error positions
-	Tables    Tables
-	Policy    Policy // nil allows everything
-	Principal Principal
-	Params    map[string]any
-	Settings  map[string]schema.Value // session variables that differ from system.Variables
-	User      map[string]schema.Value // user variables by lower-case name
-	Missing   *bool                   // non-nil for PREPARE: unbound values become NULL and set it
-	Use       string                  // database of unqualified names; "" for the default
-	Env       *expr.Env               // the query's time and zone, for constant folding
-	Past      Past                    // nil rejects AS OF
-	Run       Runner                  // nil binds recursive CTEs without running them
+	Text          string // the statement's SQL, for error positions
+	Tables        Tables
+	Policy        Policy // nil allows everything
+	Principal     Principal
+	Params        map[string]any
+	Settings      map[string]schema.Value // session variables that differ from system.Variables
+	UserVariables map[string]schema.Value // user variables by lower-case name
+	Missing       *bool                   // non-nil for PREPARE: unbound values become NULL and set it
+	Use           string                  // database of unqualified names; "" for the default
+	Env           *expr.Env               // the query's time and zone, for constant folding
+	SnapshotAt    Past                    // nil rejects AS OF
+	Run           Runner                  // nil binds recursive CTEs without running them
 
 	Sizes func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
 
@@ -60,13 +60,13 @@ func (b *Binder) BindForVariables(q sqlparse.Query) (logical.Node, error) {
 	return quotient.Lower(p), nil
 }
 
-// Keep removes from v the rows that do not satisfy the predicate, as in SHOW ... WHERE.
-func (b *Binder) Keep(v *logical.Values, where sqlparse.Expr) error {
+// FilterRows removes from v the rows that do not satisfy the predicate, as in SHOW ... WHERE.
+func (b *Binder) FilterRows(v *logical.Values, where sqlparse.Expr) error {
 	st := b.begin()
 	s := newScope("", v.Columns)
 	cond, err := st.bindExpr(clause{name: "WHERE", scope: s}, where)
 	if err == nil {
-		cond, err = expr.Truth(cond)
+		cond, err = expr.ToPredicate(cond)
 	}
 	if err != nil {
 		return st.report.Locate(err, where.Position())
@@ -109,7 +109,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 			database:  b.Use,
 			params:    b.Params,
 			settings:  b.Settings,
-			userVars:  b.User,
+			userVars:  b.UserVariables,
 			missing:   b.Missing,
 		},
 		run:       b.Run,
@@ -122,7 +122,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 func (b *Binder) reporter() *diag.Reporter { return diag.NewReporter(b.Text, &b.Warnings) }
 
 func (b *Binder) newCatalog() *catalog {
-	cat := &catalog{snapshot: b.Tables, policy: b.Policy, principal: b.Principal, past: b.Past}
+	cat := &catalog{snapshot: b.Tables, policy: b.Policy, principal: b.Principal, past: b.SnapshotAt}
 	if cat.policy == nil {
 		cat.policy = AllowAll{}
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Find returns a table and the principal's rights on it. A table that the principal may not see is reported as unknown.
-func (b *Binder) Find(name string, pos sqlparse.Pos) (*schema.Table, Access, error) {
+// FindTable returns a table and the principal's rights on it. A table that the principal may not see is reported as unknown.
+func (b *Binder) FindTable(name string, pos sqlparse.Pos) (*schema.Table, Access, error) {
 	return b.newTableBinder().findTable(name, pos)
 }
 
@@ -21,12 +21,12 @@ func (b *Binder) FindView(name string) (system.View, bool) {
 // Views lists the views that the principal may see, sorted by name.
 func (b *Binder) Views() []system.View { return b.newTableBinder().views.visibleViews() }
 
-// Visible lists the tables that the principal may see, sorted by name.
-func (b *Binder) Visible() []*schema.Table { return b.newCatalog().visibleTables() }
+// VisibleTables lists the tables that the principal may see, sorted by name.
+func (b *Binder) VisibleTables() []*schema.Table { return b.newCatalog().visibleTables() }
 
-// Open lists the tables that the principal sees without a row filter or masks. Only their rejects may be shown, because
+// UnrestrictedTables lists the tables that the principal sees without a row filter or masks. Only their rejects may be shown, because
 // a rejected record can contain anything.
-func (b *Binder) Open() []*schema.Table {
+func (b *Binder) UnrestrictedTables() []*schema.Table {
 	cat := b.newCatalog()
 	var out []*schema.Table
 	for _, t := range cat.visibleTables() {
@@ -53,7 +53,7 @@ func (b *Binder) TableSize(t *schema.Table) (rows, bytes int64, ok bool) {
 // columns.
 func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
 	if !strings.EqualFold(t.Database, system.InformationSchema) && !b.IsSystem(t.Name) {
-		table, _, err := b.Find(t.Name, t.Pos)
+		table, _, err := b.FindTable(t.Name, t.Pos)
 		return table, err
 	}
 

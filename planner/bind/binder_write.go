@@ -13,8 +13,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Insertion plans the rows of an INSERT in the table's layout: every column, in table order, with the column's type.
-func (b *Binder) Insertion(n *sqlparse.Insert, t *schema.Table) (logical.Node, error) {
+// BindInsert plans the rows of an INSERT in the table's layout: every column, in table order, with the column's type.
+func (b *Binder) BindInsert(n *sqlparse.Insert, t *schema.Table) (logical.Node, error) {
 	columns, err := b.insertColumns(n, t)
 	if err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func (b *Binder) Insertion(n *sqlparse.Insert, t *schema.Table) (logical.Node, e
 			"the query returns %s but the insert into table %q expects %d",
 			plural.Count(got, "column"), t.Name, len(columns))
 	}
-	return b.Assigned(rows, t, columns, n.Pos)
+	return b.ProjectOntoTable(rows, t, columns, n.Pos)
 }
 
 // insertColumns maps each column of the INSERT to its ordinal in the table.
@@ -74,8 +74,8 @@ func (b *Binder) TableColumn(t *schema.Table, c sqlparse.Name) (int, error) {
 		t.Name, c.Name).Suggest(sqlparse.Nearest(c.Name, names)...)
 }
 
-// Assignable fails if a value cannot be converted to its column's type, and warns if it may be rounded.
-func (b *Binder) Assignable(values []batch.Field, columns []*schema.Column, p sqlparse.Pos) error {
+// CheckAssignable fails if a value cannot be converted to its column's type, and warns if it may be rounded.
+func (b *Binder) CheckAssignable(values []batch.Field, columns []*schema.Column, p sqlparse.Pos) error {
 	a := b.newAssigner()
 	for i, f := range values {
 		if _, err := a.castToColumn(&expr.Column{Index: i, Name: f.Name, Typ: f.Type}, columns[i], p); err != nil {
@@ -85,8 +85,8 @@ func (b *Binder) Assignable(values []batch.Field, columns []*schema.Column, p sq
 	return nil
 }
 
-// Assigned converts rows to the table's layout. Column i of rows becomes table column columns[i]; the rest are NULL.
-func (b *Binder) Assigned(rows logical.Node, t *schema.Table, columns []int, p sqlparse.Pos) (logical.Node, error) {
+// ProjectOntoTable converts rows to the table's layout. Column i of rows becomes table column columns[i]; the rest are NULL.
+func (b *Binder) ProjectOntoTable(rows logical.Node, t *schema.Table, columns []int, p sqlparse.Pos) (logical.Node, error) {
 	out := &logical.Project{Input: rows}
 	for _, c := range t.Columns {
 		out.Exprs = append(out.Exprs, &expr.Literal{Value: schema.NullValue(c.Type)})
@@ -104,8 +104,8 @@ func (b *Binder) Assigned(rows logical.Node, t *schema.Table, columns []int, p s
 	return quotient.Lower(out), nil
 }
 
-// Define binds the query of CREATE VIEW and returns the view's catalog definition.
-func (b *Binder) Define(n *sqlparse.CreateView) (*schema.Table, error) {
+// DefineView binds the query of CREATE VIEW and returns the view's catalog definition.
+func (b *Binder) DefineView(n *sqlparse.CreateView) (*schema.Table, error) {
 	tree, err := b.begin(strings.ToLower(n.Name)).bindUnrounded(n.Query)
 	if err != nil {
 		return nil, err

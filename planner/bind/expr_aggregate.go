@@ -174,7 +174,7 @@ func (b *aggregateBinder) applyFilterClause(c clause, call *sqlparse.Call, value
 	if err != nil {
 		return nil, err
 	}
-	if cond, err = expr.Truth(cond); err != nil {
+	if cond, err = expr.ToPredicate(cond); err != nil {
 		return nil, b.report.Locate(err, call.Filter.Position())
 	}
 	if len(values) == 0 { // COUNT(*)

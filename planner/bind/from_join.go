@@ -117,7 +117,7 @@ func (b *joinBinder) joinCondition(
 		if err != nil {
 			return nil, nil, err
 		}
-		if e, err = expr.Truth(e); err != nil {
+		if e, err = expr.ToPredicate(e); err != nil {
 			return nil, nil, b.report.Locate(err, j.On.Position())
 		}
 		conds = append(conds, b.fold(e))
@@ -143,7 +143,7 @@ func newJoin(kind sqlparse.JoinKind, left, right logical.Node, on expr.Expr) log
 			Kind:  logical.LeftJoin,
 			Left:  right,
 			Right: left,
-			On:    logical.Swapped(on, l, r),
+			On:    logical.SwapSides(on, l, r),
 		})
 		p.Exprs = slices.Concat(p.Exprs[r:], p.Exprs[:r])
 		p.Names = slices.Concat(p.Names[r:], p.Names[:r])
@@ -207,7 +207,7 @@ func fullJoin(left, right logical.Node, on expr.Expr) logical.Node {
 				Kind:  logical.AntiJoin,
 				Left:  right,
 				Right: left,
-				On:    logical.Swapped(on, len(l), len(r)),
+				On:    logical.SwapSides(on, len(l), len(r)),
 			}),
 		},
 	}

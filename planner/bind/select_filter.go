@@ -63,7 +63,7 @@ func (s *selectBinder) bindQualify() error {
 		return err
 	}
 
-	if e, err = expr.Truth(e); err != nil {
+	if e, err = expr.ToPredicate(e); err != nil {
 		return s.report.Locate(err, s.query.Qualify.Position())
 	}
 	if len(s.windows.calls) == 0 {
@@ -84,7 +84,7 @@ func (s *selectBinder) planQualify() error {
 
 // addFilter adds a predicate on top of the plan, decorrelating its subqueries.
 func (s *selectBinder) addFilter(cond expr.Expr, p sqlparse.Pos) error {
-	cond, err := expr.Truth(cond)
+	cond, err := expr.ToPredicate(cond)
 	if err != nil {
 		return s.report.Locate(err, p)
 	}

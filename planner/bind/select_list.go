@@ -19,15 +19,15 @@ func (s *selectBinder) bindSelectList() error {
 		}
 
 		c := clause{name: "SELECT", scope: s.scope, aggs: &s.aggs, windows: &s.windows, subs: &s.subs}
-		if s.query.Alone != "" {
-			c = clause{name: s.query.Alone, scope: s.scope, subs: &s.subs}
+		if s.query.ValuesClause != "" {
+			c = clause{name: s.query.ValuesClause, scope: s.scope, subs: &s.subs}
 		}
 
 		e, err := s.bindExpr(c, it.Expr)
 		if err != nil {
 			return s.hintAlias(err)
 		}
-		if it.Alias == "" && s.query.Alone == "" && looksLikeHeader(it.Text) {
+		if it.Alias == "" && s.query.ValuesClause == "" && looksLikeHeader(it.Text) {
 			s.names.warnQuotedConstant(s.scope, it.Expr)
 		}
 		s.items = append(s.items, selectItem{s.fold(e), itemName(it), it.Expr.Position()})

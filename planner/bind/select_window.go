@@ -170,7 +170,7 @@ func (l *windowLayout) stackWindow(calls []*windowCall, i int) {
 			if c < len(l.project.Exprs) {
 				n.Ties = append(n.Ties, c)
 			} else {
-				n.Others = append(n.Others, c)
+				n.ResultTies = append(n.ResultTies, c)
 			}
 		}
 	}

@@ -156,7 +156,7 @@ func (b *viewBinder) describeView(v *schema.Table) (system.View, bool) {
 	now := *v
 	now.Columns = slices.Clone(v.Columns)
 	for i, f := range n.Fields() {
-		if now.Columns[i].Type = expr.Shown(f.Type); f.Type.IsInterval() {
+		if now.Columns[i].Type = expr.DisplayType(f.Type); f.Type.IsInterval() {
 			now.Columns[i].Type = schema.TypeVarchar
 		}
 	}

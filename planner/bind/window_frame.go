@@ -40,7 +40,7 @@ func (b *frameBinder) resolveFrame(w *boundWindow) (window.Frame, []expr.Expr, e
 
 	f := window.Frame{Unit: window.Unit(w.frame.Unit), Exclude: window.Exclusion(w.frame.Exclude)}
 	key, single := w.rangeKey()
-	f.Down = f.Unit == window.ByRange && single && key.desc
+	f.Descending = f.Unit == window.ByRange && single && key.desc
 	var err error
 	for _, bound := range []struct {
 		from *sqlparse.FrameBound

@@ -284,7 +284,7 @@ func (u *unnester) unnestOneSidedJoin(kind logical.JoinKind, l, r *unnested, on 
 	}
 
 	out.node = &logical.Join{Kind: kind, Left: l.node, Right: r.node, On: logical.And(append(on, also...)...)}
-	if !kind.Pairs() {
+	if !kind.OutputsRight() {
 		return out, nil
 	}
 	return out.withOutput(append(logical.Ordinals(0, l.width), logical.Ordinals(width, r.width)...)), nil

@@ -73,7 +73,7 @@ func (c *codec) wireFragment(f *Fragment) {
 	c.wireNode(&f.Root)
 }
 
-func (c *codec) wireBufferRef(ref *Kept) {
+func (c *codec) wireBufferRef(ref *BufferRef) {
 	wire.Bounded(c.w, &ref.Stage, maxStages)
 	c.w.String(&ref.Node)
 	c.w.Raw(ref.ID[:])

@@ -177,7 +177,7 @@ func (c *codec) wireWindowSpec(s *window.Spec, extended bool) {
 		lastUnit = window.ByGroups
 	}
 	wire.Enum(c.w, &s.Frame.Unit, lastUnit, "frame unit")
-	c.w.Bool(&s.Frame.Down)
+	c.w.Bool(&s.Frame.Descending)
 	for _, b := range []*window.Bound{&s.Frame.Start, &s.Frame.End} {
 		wire.Enum(c.w, &b.Kind, window.UnboundedFollowing, "frame bound")
 		wire.Varint(c.w, &b.Rows)

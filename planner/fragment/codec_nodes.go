@@ -144,7 +144,7 @@ func (c *codec) wireAggregate(n *Aggregate) {
 		c.wireOrdinals(&call.Args)
 		c.wireOrdinal(&call.Filter)
 		c.w.String(&call.Name)
-		if !c.w.Reading() && aggregate.KeepsValues(call.Spec) {
+		if !c.w.Reading() && aggregate.IsPercentile(call.Spec) {
 			c.version = max(c.version, 4)
 		}
 	}

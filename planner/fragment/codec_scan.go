@@ -32,7 +32,7 @@ func (c *codec) wireScan(n *Scan) {
 		return
 	}
 
-	pre := &n.StandIns
+	pre := &n.PreAggregation
 	c.w.Bool(&pre.ByValue)
 	c.w.Bool(&pre.Uncounted)
 	for i := range wire.Slice(c.w, &pre.Totals, 1, maxColumns) {

@@ -136,7 +136,7 @@ func weighted(t testing.TB) *fragment.Plan {
 	}
 	input := &fragment.Scan{
 		Table: table, Columns: []uint32{1, schema.RowWeightID}, Output: 2,
-		StandIns: scan.PreAggregation{
+		PreAggregation: scan.PreAggregation{
 			ByValue: true, Uncounted: true, Totals: []scan.Need{scan.NeedSum | scan.NeedCount, 0},
 		},
 	}
@@ -164,7 +164,7 @@ func windows(t testing.TB) *fragment.Plan {
 		End: window.Bound{Kind: window.Following, Rows: 1},
 	}
 	values := window.Frame{
-		Down: true, Start: window.Bound{Kind: window.UnboundedPreceding}, End: window.Bound{Kind: window.Preceding},
+		Descending: true, Start: window.Bound{Kind: window.UnboundedPreceding}, End: window.Bound{Kind: window.Preceding},
 	}
 	top := &fragment.Sort{Input: in, Keys: []fragment.SortKey{{Column: 1}, {Column: 0, Desc: true}}, Limit: 5, Ties: 1}
 	part := &fragment.Window{
@@ -212,7 +212,7 @@ func sets(t testing.TB) *fragment.Plan {
 // buffered is a plan with what version 3 added.
 func buffered(t testing.TB) *fragment.Plan {
 	p := joins(t)
-	p.Stages[0].Buffers = []fragment.Kept{
+	p.Stages[0].Buffers = []fragment.BufferRef{
 		{Stage: 1, Node: "n2", ID: schema.ID{8}, First: 3, End: 64}, {Stage: 1, Node: "n1", ID: schema.ID{9}, End: 1},
 	}
 	p.Stages[1].Output = fragment.Distribution{Kind: fragment.Hash, Keys: []int{0}, ID: schema.ID{8}, Parts: 64}

@@ -18,7 +18,7 @@ type Fragment struct {
 	MemoryLimit  int64  // bytes granted on this node before it must spill
 	Root         Node
 	Output       Distribution
-	Buffers      []Kept // the exchange buffers it reads
+	Buffers      []BufferRef // the exchange buffers it reads
 }
 
 // Distribution says where a fragment's rows go.
@@ -33,7 +33,7 @@ type Distribution struct {
 }
 
 // BufferRef refers to a range of partitions in an exchange buffer on some node.
-type Kept struct {
+type BufferRef struct {
 	Stage      int
 	Node       string
 	ID         schema.ID

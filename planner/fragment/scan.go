@@ -12,14 +12,14 @@ import (
 // Scan reads segments of one table. Filter refers to Columns by ordinal and may refer to columns that are read for it
 // alone: only the first Output columns are passed on.
 type Scan struct {
-	Table    *schema.Table
-	Columns  []uint32 // column ids, virtual ones too
-	Output   int
-	Filter   expr.Expr // BOOLEAN or nil
-	Segments []schema.Segment
-	Ordinal  []int32 // per segment: its ordinal among all segments of the query, for RowPositionID
-	Source   Source  // lazy alternative to Segments; expanded when encoded
-	StandIns scan.PreAggregation
+	Table          *schema.Table
+	Columns        []uint32 // column ids, virtual ones too
+	Output         int
+	Filter         expr.Expr // BOOLEAN or nil
+	Segments       []schema.Segment
+	Ordinal        []int32 // per segment: its ordinal among all segments of the query, for RowPositionID
+	Source         Source  // lazy alternative to Segments; expanded when encoded
+	PreAggregation scan.PreAggregation
 
 	// Bytes is the estimated compressed size to read, or 0 if unknown. It is used for scheduling and is not encoded.
 	Bytes int64

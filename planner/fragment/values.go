@@ -27,10 +27,10 @@ func (n *Values) drainFeed() ([][]schema.Value, error) {
 		for _, v := range row {
 			bytes += len(v.S) + 16
 		}
-		if len(rows) == MaxFed || bytes > MaxFeedBytes {
+		if len(rows) == MaxFeedRows || bytes > MaxFeedBytes {
 			return errs.New(errs.Limit, "too-many-rows-sent",
 				"the statement would send more than %d rows or %d bytes of a system table to another node",
-				MaxFed, MaxFeedBytes).
+				MaxFeedRows, MaxFeedBytes).
 				WithHint("name a delivery: WHERE delivery_id = '...', or a table, source or period")
 		}
 		rows = append(rows, row)
@@ -56,6 +56,6 @@ func (n *Values) Fields() []batch.Field {
 
 // Limits on the rows of a Feed that can be sent to another node.
 const (
-	MaxFed       = 1_000_000
+	MaxFeedRows  = 1_000_000
 	MaxFeedBytes = 256 << 20
 )

@@ -17,8 +17,8 @@ const (
 	NotInJoin
 )
 
-// Pairs reports whether the output includes the right input's columns.
-func (k JoinKind) Pairs() bool { return k == InnerJoin || k == LeftJoin }
+// OutputsRight reports whether the output includes the right input's columns.
+func (k JoinKind) OutputsRight() bool { return k == InnerJoin || k == LeftJoin }
 
 // Join matches the rows of Left and Right for which On is true. A nil On matches all pairs.
 //
@@ -36,7 +36,7 @@ func (n *Join) Inputs() []Node { return []Node{n.Left, n.Right} }
 
 // Fields returns the left columns, followed by the right columns for inner and left joins.
 func (n *Join) Fields() []batch.Field {
-	if !n.Kind.Pairs() {
+	if !n.Kind.OutputsRight() {
 		return n.Left.Fields()
 	}
 	return n.InputFields()
@@ -49,7 +49,7 @@ func (n *Join) InputFields() []batch.Field {
 
 // appendFields copies each column of a chain of joins once, not once per join.
 func appendFields(out []batch.Field, n Node) []batch.Field {
-	if j, ok := n.(*Join); ok && j.Kind.Pairs() {
+	if j, ok := n.(*Join); ok && j.Kind.OutputsRight() {
 		return appendFields(appendFields(out, j.Left), j.Right)
 	}
 	return append(out, n.Fields()...)
@@ -59,7 +59,7 @@ func appendFields(out []batch.Field, n Node) []batch.Field {
 func columnCount(n Node) int {
 	switch n := n.(type) {
 	case *Join:
-		if !n.Kind.Pairs() {
+		if !n.Kind.OutputsRight() {
 			return columnCount(n.Left)
 		}
 		return columnCount(n.Left) + columnCount(n.Right)
@@ -95,8 +95,8 @@ func Sides(e expr.Expr, left int) Side {
 	return out
 }
 
-// Swapped rewrites a join condition for swapped inputs. left and right are the original inputs' column counts.
-func Swapped(on expr.Expr, left, right int) expr.Expr {
+// SwapSides rewrites a join condition for swapped inputs. left and right are the original inputs' column counts.
+func SwapSides(on expr.Expr, left, right int) expr.Expr {
 	if on == nil {
 		return nil
 	}

@@ -110,8 +110,8 @@ type Values struct {
 	Hint   expr.Expr
 
 	// Feed, if not nil, streams more rows after Rows.
-	Feed schema.Feed
-	Fed  int64 // number of rows in Feed
+	Feed     schema.Feed
+	FeedRows int64 // number of rows in Feed
 }
 
 // Inputs returns nothing.

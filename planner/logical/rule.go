@@ -10,9 +10,9 @@ type Rule struct {
 	Apply func(Node, *expr.Env) Node
 }
 
-// Required returns the rules that cannot be disabled: execution supports neither Distinct nor an unordered Limit over
+// RequiredRules returns the rules that cannot be disabled: execution supports neither Distinct nor an unordered Limit over
 // distributed input.
-func Required() []Rule {
+func RequiredRules() []Rule {
 	return []Rule{{"distinct", ruleDistinct}, {"limit", ruleLimit}}
 }
 

@@ -6,7 +6,7 @@ import (
 
 // ruleDistinct turns DISTINCT into grouping by every column.
 func ruleDistinct(n Node, _ *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		d, ok := n.(*Distinct)
 		if !ok {
 			return n

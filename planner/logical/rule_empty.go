@@ -7,7 +7,7 @@ import (
 
 // ruleEmpty replaces subplans that a constant false predicate makes empty with an empty Values.
 func ruleEmpty(n Node, _ *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Scan:
 			if isFalse(n.Filter) {

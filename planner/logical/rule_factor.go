@@ -10,7 +10,7 @@ import (
 //
 //	a = b AND x OR a = b AND y  =>  a = b AND (x OR y)
 func ruleFactor(n Node, _ *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Filter:
 			return &Filter{n.Input, factorConjuncts(n.Cond)}

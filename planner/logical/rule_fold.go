@@ -6,7 +6,7 @@ import (
 
 // ruleFold folds constants and drops filters that are always true.
 func ruleFold(n Node, env *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Filter:
 			cond := expr.Fold(n.Cond, env)

@@ -9,7 +9,7 @@ import (
 // depends on the keys. One key always stays: an Aggregate without keys returns a row even for empty input.
 func ruleKeys(n Node, env *expr.Env) Node {
 	changed := false
-	out := Replace(n, func(n Node) Node {
+	out := BottomUp(n, func(n Node) Node {
 		a, ok := n.(*Aggregate)
 		if !ok || len(a.Keys) < 2 || a.Sets != nil {
 			return n

@@ -8,7 +8,7 @@ import (
 // ruleLimit makes LIMIT without ORDER BY deterministic by turning it into a top-N below the projections. Scans are
 // ordered by (segment, row), anything else by all columns.
 func ruleLimit(n Node, _ *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		if l, ok := n.(*Limit); ok {
 			return orderedLimit(l.Input, l.Count, l.Offset)
 		}

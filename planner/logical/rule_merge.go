@@ -6,7 +6,7 @@ import (
 
 // ruleMerge merges a projection into the Project or Aggregate above it.
 func ruleMerge(n Node, _ *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Project:
 			if in, ok := n.Input.(*Project); ok && cheapToRepeat(in, n.Exprs) {

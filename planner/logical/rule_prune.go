@@ -147,7 +147,7 @@ func pruneScan(n *Scan, used columnSet) (Node, columnMap) {
 func pruneJoin(n *Join, used columnSet) (Node, columnMap) {
 	left := columnCount(n.Left)
 	in := slices.Clone(used)
-	if !n.Kind.Pairs() {
+	if !n.Kind.OutputsRight() {
 		in = append(in, make(columnSet, columnCount(n.Right))...)
 	}
 	if n.On != nil {
@@ -166,7 +166,7 @@ func pruneJoin(n *Join, used columnSet) (Node, columnMap) {
 	}
 
 	out := &Join{n.Kind, l, r, m.remapExpr(n.On)}
-	if !n.Kind.Pairs() {
+	if !n.Kind.OutputsRight() {
 		m = m[:left]
 	}
 	return out, m
@@ -241,9 +241,9 @@ func pruneWindow(n *Window, used columnSet) (Node, columnMap) {
 
 	if ordered {
 		out.Ties = m.remapOrdinals(n.Ties)
-		for _, c := range n.Others {
+		for _, c := range n.ResultTies {
 			if in[c] {
-				out.Others = append(out.Others, m[c])
+				out.ResultTies = append(out.ResultTies, m[c])
 			}
 		}
 	}
@@ -254,5 +254,5 @@ func pruneWindow(n *Window, used columnSet) (Node, columnMap) {
 	return out, mapping
 }
 
-// Narrow drops unused columns. A common subplan keeps the columns that any of its readers uses.
-func Narrow(n Node) Node { return rulePrune(n, nil) }
+// PruneColumns drops unused columns. A common subplan keeps the columns that any of its readers uses.
+func PruneColumns(n Node) Node { return rulePrune(n, nil) }

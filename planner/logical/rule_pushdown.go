@@ -8,7 +8,7 @@ import (
 // if they read only grouping or partition keys, through sorts without a limit, into the join input they read, into
 // every branch of a union, and finally into Scan.Filter.
 func rulePushdown(n Node, env *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Filter:
 			return push(n.Input, n.Cond, env)

@@ -231,13 +231,13 @@ func sameSets(a, b [][]int) bool {
 
 func sameWindow(a, b *Window) bool {
 	return slices.Equal(a.Partition, b.Partition) && slices.Equal(a.Order, b.Order) && slices.Equal(a.Ties, b.Ties) &&
-		slices.Equal(a.Others, b.Others) &&
+		slices.Equal(a.ResultTies, b.ResultTies) &&
 		a.First == b.First && slices.EqualFunc(a.Calls, b.Calls, EqualWindowCalls)
 }
 
-// Apart removes the Shared markers of the given groups, so that each reader computes the subplan itself.
-func Apart(n Node, groups []int) Node {
-	return Replace(n, func(n Node) Node {
+// Unshare removes the Shared markers of the given groups, so that each reader computes the subplan itself.
+func Unshare(n Node, groups []int) Node {
+	return BottomUp(n, func(n Node) Node {
 		if s, ok := n.(*Shared); ok && slices.Contains(groups, s.Group) {
 			return s.Input
 		}

@@ -8,7 +8,7 @@ import (
 // segments before the join. It runs twice to get through a chain of joins.
 func ruleTransitive(n Node, env *expr.Env) Node {
 	for range 2 {
-		n = Replace(n, func(n Node) Node {
+		n = BottomUp(n, func(n Node) Node {
 			if j, ok := n.(*Join); ok && j.On != nil && j.Kind != NotInJoin {
 				return propagateAcrossJoin(j, env)
 			}
@@ -57,7 +57,7 @@ func transferPredicates(from Node, a *expr.Column, to Node, b *expr.Column, env 
 			}
 			return x
 		})
-		if expr.Certain(c) && !ContainsExpr(have, c) {
+		if expr.Infallible(c) && !ContainsExpr(have, c) {
 			fresh = append(fresh, c)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // the first N rows matter. If they continue with the window's order and no call reads past a row's peers, only the
 // first N rows and their peers matter.
 func ruleTopWindow(n Node, _ *expr.Env) Node {
-	return Replace(n, func(n Node) Node {
+	return BottomUp(n, func(n Node) Node {
 		s, ok := n.(*Sort)
 		if !ok || s.Count < 0 {
 			return n

@@ -33,9 +33,9 @@ func MapInputs(n Node, f func(Node) Node) Node {
 	return n
 }
 
-// Replace rewrites a plan by applying f to every node, inputs first.
-func Replace(n Node, f func(Node) Node) Node {
-	return f(MapInputs(n, func(in Node) Node { return Replace(in, f) }))
+// BottomUp rewrites a plan by applying f to every node, inputs first.
+func BottomUp(n Node, f func(Node) Node) Node {
+	return f(MapInputs(n, func(in Node) Node { return BottomUp(in, f) }))
 }
 
 // Expressions returns the expressions that n evaluates over its inputs.

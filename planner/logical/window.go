@@ -13,13 +13,13 @@ import (
 // that the SELECT had below its windows, and is fixed at binding. The results of lower windows come next, but only if
 // they are used, so pruning an unused call never changes the result. First drops the tail of each partition.
 type Window struct {
-	Input     Node
-	Partition []int // input ordinals, like all columns below
-	Order     []SortKey
-	Ties      []int
-	Others    []int
-	Calls     []WindowCall
-	First     window.First
+	Input      Node
+	Partition  []int // input ordinals, like all columns below
+	Order      []SortKey
+	Ties       []int
+	ResultTies []int
+	Calls      []WindowCall
+	First      window.First
 }
 
 // WindowCall is one window function over columns of the input.
@@ -48,8 +48,8 @@ func (n *Window) WithInput(in Node) *Window {
 	return &out
 }
 
-// Sorted returns the order in which rows are processed: partition keys, sort keys, then tie-breakers.
-func (n *Window) Sorted() []SortKey {
+// SortKeys returns the order in which rows are processed: partition keys, sort keys, then tie-breakers.
+func (n *Window) SortKeys() []SortKey {
 	var out []SortKey
 	used := map[int]bool{}
 	add := func(k SortKey) {
@@ -66,7 +66,7 @@ func (n *Window) Sorted() []SortKey {
 		add(k)
 	}
 
-	for _, c := range slices.Concat(n.Ties, n.Others) {
+	for _, c := range slices.Concat(n.Ties, n.ResultTies) {
 		add(SortKey{Column: c})
 	}
 	return out

@@ -44,7 +44,7 @@ func (l *limitOp) Next(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 
-		n := int64(b.Alive())
+		n := int64(b.NumSelected())
 		if l.offset >= n {
 			l.offset -= n
 			continue

@@ -30,7 +30,7 @@ func NewStream(r *Runtime, n fragment.Node, root *Pipe) Stream {
 func (s *fragmentStream) Fields() []batch.Field { return s.fields }
 
 // Stable implements StableStream.
-func (s *fragmentStream) Lasting() bool { return s.stable }
+func (s *fragmentStream) Stable() bool { return s.stable }
 
 // Next returns the next batch.
 func (s *fragmentStream) Next(ctx context.Context) (b *batch.Batch, err error) {

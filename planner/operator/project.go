@@ -58,7 +58,7 @@ func (r *Runtime) extractCommon(list []expr.Expr, columns int) (common, rest []e
 		}
 	}
 
-	if common, rest = expr.Common(folded, columns); len(common) == 0 {
+	if common, rest = expr.ExtractCommon(folded, columns); len(common) == 0 {
 		return nil, list
 	}
 	wayCommon.Hit()
@@ -101,7 +101,7 @@ func (p *projectOp) Next(ctx context.Context) (*batch.Batch, error) {
 		last := len(p.pending) - 1
 		b := p.pending[last]
 		cols, err := p.eval(&b)
-		if expr.TooMuch(err) && b.Alive() > 1 {
+		if expr.IsBatchTooLarge(err) && b.NumSelected() > 1 {
 			p.halve(b)
 			continue
 		}

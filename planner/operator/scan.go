@@ -27,18 +27,18 @@ type ScanHints struct {
 // NewScan opens a storage scan whose workers share its row groups.
 func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 	req := &scan.Request{
-		Table:    n.Table,
-		Columns:  n.Columns,
-		Output:   n.Output,
-		Filter:   n.Filter,
-		Segments: n.Segments,
-		Ordinal:  n.Ordinal,
-		Zone:     r.ExprEnv.Zone.String(),
-		Top:      hints.Top,
-		Numbered: hints.Numbered,
-		StandIns: n.StandIns,
-		Keys:     hints.Keys,
-		Warnings: r.ExprEnv.Warnings,
+		Table:          n.Table,
+		Columns:        n.Columns,
+		Output:         n.Output,
+		Filter:         n.Filter,
+		Segments:       n.Segments,
+		Ordinal:        n.Ordinal,
+		Zone:           r.ExprEnv.Zone.String(),
+		Top:            hints.Top,
+		Numbered:       hints.Numbered,
+		PreAggregation: n.PreAggregation,
+		Keys:           hints.Keys,
+		Warnings:       r.ExprEnv.Warnings,
 	}
 	if n.Source != nil {
 		req.Source, req.SourceCount = n.Source.All(), n.Source.Count()
@@ -83,7 +83,7 @@ func (s *scanOp) Next(ctx context.Context) (*batch.Batch, error) {
 		if b == nil || err != nil {
 			return nil, err
 		}
-		if b.Alive() == 0 {
+		if b.NumSelected() == 0 {
 			continue
 		}
 		s.out = batch.Batch{Cols: b.Cols[:s.output], Len: b.Len, Sel: b.Sel}

@@ -88,7 +88,7 @@ func (s *Stats) Total() scan.Stats {
 
 // CountOutput records an output batch.
 func (c *Counters) CountOutput(b *batch.Batch) {
-	c.rows.Add(int64(b.Alive()))
+	c.rows.Add(int64(b.NumSelected()))
 	c.batches.Add(1)
 }
 

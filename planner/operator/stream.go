@@ -33,22 +33,22 @@ type Merger interface {
 type Stopper interface{ Stop() }
 
 // StableStream is a Stream that can promise not to reuse the vectors of its batches, which spares consumers a copy.
-type Lasting interface {
+type StableStream interface {
 	Stream
-	Lasting() bool
+	Stable() bool
 }
 
 // Retain returns a version of b, a batch from s, that stays valid after the next call to s.Next.
-func Held(s Stream, b *batch.Batch) *batch.Batch {
-	if l, ok := s.(Lasting); ok && l.Lasting() {
+func Retain(s Stream, b *batch.Batch) *batch.Batch {
+	if l, ok := s.(StableStream); ok && l.Stable() {
 		b = b.Compact()
 		return &batch.Batch{Cols: b.Cols, Len: b.Len}
 	}
-	return Own(b)
+	return CloneBatch(b)
 }
 
 // CloneBatch returns a copy of b that shares only dictionaries with it.
-func Own(b *batch.Batch) *batch.Batch {
+func CloneBatch(b *batch.Batch) *batch.Batch {
 	if b.Sel != nil {
 		return b.Compact()
 	}

@@ -14,7 +14,7 @@ func (b *builder) planNode(n logical.Node) (subplan, error) {
 	case *logical.Scan:
 		return b.planScan(n, -1), nil
 	case *logical.Values:
-		return subplan{node: valuesNode(n), rows: int64(len(n.Rows)) + n.Fed}, nil
+		return subplan{node: valuesNode(n), rows: int64(len(n.Rows)) + n.FeedRows}, nil
 	case *logical.Filter:
 		if isJoinTree(n) {
 			return b.planJoins(n)

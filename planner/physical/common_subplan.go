@@ -110,7 +110,7 @@ func (b *builder) recordKeyFilter(n fragment.Node, column int, keys float64) {
 func (b *builder) keyFilterReachesScan(n fragment.Node, column int) bool {
 	switch x := n.(type) {
 	case *fragment.Scan:
-		return x.Columns[column] < schema.VirtualSourceID && !x.StandIns.ByValue && x.StandIns.Totals == nil
+		return x.Columns[column] < schema.VirtualSourceID && !x.PreAggregation.ByValue && x.PreAggregation.Totals == nil
 	case *fragment.Filter:
 		return b.keyFilterReachesScan(x.Input, column)
 	case *fragment.Project:

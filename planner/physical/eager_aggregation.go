@@ -60,7 +60,7 @@ func (b *builder) eagerAggregate(agg *fragment.Aggregate) *fragment.Project {
 		if c.Spec.Name == "histogram" { // an oversized histogram fails, even if the join would drop its group
 			return nil
 		}
-		if aggregate.KeepsValues(c.Spec) { // the state is no smaller than the rows
+		if aggregate.IsPercentile(c.Spec) { // the state is no smaller than the rows
 			return nil
 		}
 		for _, a := range c.Args {
@@ -131,7 +131,7 @@ func (c *sideKeys) has(column int) bool { return column >= c.from && column < c.
 // side.
 func (c *sideKeys) add(e expr.Expr) {
 	columns := expr.Columns(e)
-	if len(columns) > 0 && !slices.ContainsFunc(columns, func(k int) bool { return !c.has(k) }) && expr.Certain(e) {
+	if len(columns) > 0 && !slices.ContainsFunc(columns, func(k int) bool { return !c.has(k) }) && expr.Infallible(e) {
 		c.index(expr.Remap(e, func(k int) int { return k - c.from }))
 		return
 	}
@@ -171,7 +171,7 @@ func (g *eagerRewrite) belowJoin(n *fragment.HashJoin, keys, args []expr.Expr) *
 	}
 
 	if sides == logical.LeftSide|logical.RightSide ||
-		slices.ContainsFunc(args, func(a expr.Expr) bool { return !expr.Certain(a) }) {
+		slices.ContainsFunc(args, func(a expr.Expr) bool { return !expr.Infallible(a) }) {
 		return nil
 	}
 

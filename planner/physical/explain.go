@@ -127,10 +127,10 @@ func (p *Plan) describeScan(n *fragment.Scan) string {
 	cost := p.scans[n]
 	s := fmt.Sprintf("Scan %s [%s] segments=%d/%d bytes<=%d", n.Table.Name, strings.Join(cols, ", "), cost.segments,
 		cost.total, cost.bytes)
-	if n.StandIns.Totals != nil {
+	if n.PreAggregation.Totals != nil {
 		s += " by totals"
 	}
-	if n.StandIns.ByValue {
+	if n.PreAggregation.ByValue {
 		s += " by value"
 	}
 	if n.Filter != nil {

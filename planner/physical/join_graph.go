@@ -114,7 +114,7 @@ func (g *joinGraph) addJoin(n *logical.Join) []expr.Expr {
 		r.on = substituteColumns([]expr.Expr{n.On}, both)[0]
 		r.needs = g.relationsOf(r.on).without(singleton(len(g.relations) - 1))
 	}
-	if n.Kind.Pairs() {
+	if n.Kind.OutputsRight() {
 		return both
 	}
 	return left

@@ -123,7 +123,7 @@ func (g *joinGraph) buildTree(o *joinTree) (*joinedPlan, error) {
 	} else {
 		out.subplan = g.b.hashJoin(joinKind(kind), probe.subplan, build.subplan, on, width)
 	}
-	if !kind.Pairs() {
+	if !kind.OutputsRight() {
 		out.columns = probe.columns
 	}
 

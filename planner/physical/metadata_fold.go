@@ -85,7 +85,7 @@ func (f *metadataFolder) evalFilter(seg *schema.Segment) expr.Verdict {
 }
 
 // needsUnpacking folds a packed group of segments if it can, and otherwise reports whether they must be decoded.
-func (f *metadataFolder) needsUnpacking(c *catalog.Coarse) bool {
+func (f *metadataFolder) needsUnpacking(c *catalog.GroupStats) bool {
 	if f.failed {
 		return false
 	}

@@ -22,10 +22,10 @@ type segments struct {
 
 func (s segments) Index() uint64 { return 1 }
 
-func (s segments) SegmentsWhere(_ uint32, keep func(*catalog.Coarse) bool) iter.Seq[*schema.Segment] {
+func (s segments) SegmentsWhere(_ uint32, keep func(*catalog.GroupStats) bool) iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
 		for _, seg := range s.list {
-			if keep(&catalog.Coarse{Partition: seg.Partition}) && !yield(seg) {
+			if keep(&catalog.GroupStats{Partition: seg.Partition}) && !yield(seg) {
 				return
 			}
 		}

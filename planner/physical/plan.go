@@ -13,7 +13,7 @@ import (
 type Snapshot interface {
 	Index() uint64
 	// SegmentsWhere yields the live segments, skipping the groups that keep rejects.
-	SegmentsWhere(table uint32, keep func(*catalog.Coarse) bool) iter.Seq[*schema.Segment]
+	SegmentsWhere(table uint32, keep func(*catalog.GroupStats) bool) iter.Seq[*schema.Segment]
 	// Summaries yields one summary per partition, skipping partitions whose leading values keep rejects.
 	Summaries(table uint32, keep func(first []schema.Value) bool) iter.Seq[*catalog.Summary]
 	Totals(table uint32) catalog.Totals

@@ -47,7 +47,7 @@ func (b *builder) allowPreAggregation(agg *fragment.Aggregate) {
 			s.Totals = append(s.Totals, 0)
 		}
 	}
-	leaf.StandIns = s
+	leaf.PreAggregation = s
 }
 
 // byValue reports whether the scan's output is likely to vary in only one stored column. Filter-only columns do not

@@ -81,8 +81,8 @@ func (b *builder) mayMatch(n *logical.Scan, cond expr.Expr, seg *schema.Segment)
 }
 
 // coarseFilter prunes packed groups of segments before they are decoded.
-func (b *builder) coarseFilter(n *logical.Scan, cond expr.Expr) func(*catalog.Coarse) bool {
-	return func(c *catalog.Coarse) bool {
+func (b *builder) coarseFilter(n *logical.Scan, cond expr.Expr) func(*catalog.GroupStats) bool {
+	return func(c *catalog.GroupStats) bool {
 		return b.mayMatch(n, cond, &schema.Segment{Partition: c.Partition, Bounds: c.Bounds, Rows: max(c.Rows, 1)})
 	}
 }

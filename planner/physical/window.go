@@ -19,7 +19,7 @@ func (b *builder) planWindow(n *logical.Window) (subplan, error) {
 	w := &fragment.Window{
 		Input:     p.node,
 		Partition: n.Partition,
-		Order:     sortKeys(n.Sorted()[len(n.Partition):]),
+		Order:     sortKeys(n.SortKeys()[len(n.Partition):]),
 		Peers:     len(n.Order),
 		First:     n.First,
 	}

@@ -80,8 +80,8 @@ func (s *bufferStream) Stats() *operator.Stats { return nil }
 
 func (s *bufferStream) Close() error { return nil }
 
-// Lasting implements operator.Lasting.
-func (s *bufferStream) Lasting() bool { return true }
+// Stable implements operator.Lasting.
+func (s *bufferStream) Stable() bool { return true }
 
 func (s *bufferStream) Next(context.Context) (*batch.Batch, error) {
 	b, frame, err := s.from.advance()

@@ -28,7 +28,7 @@ func (o *bufferRegistry) unregister(id schema.ID) {
 	delete(o.byID, id)
 }
 
-func (o *bufferRegistry) newCursor(k *fragment.Kept) (*bufferCursor, error) {
+func (o *bufferRegistry) newCursor(k *fragment.BufferRef) (*bufferCursor, error) {
 	o.mu.Lock()
 	out := o.byID[k.ID]
 	o.mu.Unlock()
@@ -43,7 +43,7 @@ func (o *bufferRegistry) newCursor(k *fragment.Kept) (*bufferCursor, error) {
 	return &bufferCursor{buf: out, partition: k.First, first: k.First, end: k.End}, nil
 }
 
-func (o *bufferRegistry) openStream(k *fragment.Kept, fields []batch.Field) (operator.Stream, error) {
+func (o *bufferRegistry) openStream(k *fragment.BufferRef, fields []batch.Field) (operator.Stream, error) {
 	r, err := o.newCursor(k)
 	if err != nil {
 		return nil, err

@@ -36,23 +36,23 @@ type Transport interface {
 // BufferedStream is the stream of a fragment whose output may stay in an exchange buffer on its node. A small output is
 // streamed as usual. A large one yields no batches; the stream then reports the size of the buffer, which lives until
 // Close.
-type Keeping interface {
+type BufferedStream interface {
 	operator.Stream
-	Left() Left
+	Buffered() BufferSize
 }
 
 // BufferSize is the size of an exchange buffer.
-type Left struct{ Rows, Bytes int64 }
+type BufferSize struct{ Rows, Bytes int64 }
 
 // Peers reads exchange buffers on other nodes.
 type Peers interface {
 	// Fetch reads from[0]. The other entries are on the same node, and a ChainedStream may continue with them.
-	Fetch(ctx context.Context, from []fragment.Kept, fields []batch.Field) (operator.Stream, error)
+	Fetch(ctx context.Context, from []fragment.BufferRef, fields []batch.Field) (operator.Stream, error)
 }
 
 // ChainedStream reads several exchange buffers from one response.
 type ChainedStream interface {
 	operator.Stream
 	// NextBuffer advances to the next buffer. It returns false if that needs a new request.
-	Follow() bool
+	NextBuffer() bool
 }

@@ -30,8 +30,8 @@ func (q *queryRun) newSubplanStream(stage int) *subplanStream {
 // Fields returns the stage's columns.
 func (s *subplanStream) Fields() []batch.Field { return s.exchange.f.Root.Fields() }
 
-// Lasting implements operator.Lasting: buffers are immutable.
-func (s *subplanStream) Lasting() bool { return true }
+// Stable implements operator.Lasting: buffers are immutable.
+func (s *subplanStream) Stable() bool { return true }
 
 // Next computes the subplan if necessary and then reads its buffers in sequence.
 func (s *subplanStream) Next(ctx context.Context) (*batch.Batch, error) {
@@ -79,7 +79,7 @@ func (s *subplanStream) openNext(ctx context.Context) (more bool, err error) {
 	}
 }
 
-func (s *subplanStream) fetch(ctx context.Context, at fragment.Kept) (err error) {
+func (s *subplanStream) fetch(ctx context.Context, at fragment.BufferRef) (err error) {
 	local := s.q.local
 	if at.Node == local.node {
 		s.current, err = local.buffers.openStream(&at, s.Fields())

@@ -150,13 +150,13 @@ func (ex *exchangeStage) drain(ctx context.Context, s operator.Stream, node stri
 		if b == nil {
 			break
 		}
-		small = append(small, operator.Held(s, b))
+		small = append(small, operator.Retain(s, b))
 	}
 
-	if buffered, ok := s.(Keeping); ok && buffered.Left().Rows > 0 {
+	if buffered, ok := s.(BufferedStream); ok && buffered.Buffered().Rows > 0 {
 		return &taskOutput{
-			ref:    fragment.Kept{Stage: ex.f.Stage, Node: node, ID: id},
-			size:   buffered.Left(),
+			ref:    fragment.BufferRef{Stage: ex.f.Stage, Node: node, ID: id},
+			size:   buffered.Buffered(),
 			stream: s,
 		}, nil
 	}
@@ -167,9 +167,9 @@ func (ex *exchangeStage) drain(ctx context.Context, s operator.Stream, node stri
 // bufferLocally stores rows in an exchange buffer on this node.
 func (ex *exchangeStage) bufferLocally(ctx context.Context, rows []*batch.Batch) (*taskOutput, error) {
 	out := ex.q.local.newBuffer(ex.f.Root.Fields(), fragment.Distribution{Keys: ex.f.Output.Keys, Parts: ex.partitions})
-	s := &taskOutput{ref: fragment.Kept{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()}, buffer: out}
+	s := &taskOutput{ref: fragment.BufferRef{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()}, buffer: out}
 	for _, b := range rows {
-		s.size.Rows, s.size.Bytes = s.size.Rows+int64(b.Alive()), s.size.Bytes+b.MemBytes()
+		s.size.Rows, s.size.Bytes = s.size.Rows+int64(b.NumSelected()), s.size.Bytes+b.MemBytes()
 	}
 	if err := out.fill(ctx, &sliceStream{rows, out.fields}); err != nil {
 		return nil, errors.Join(err, out.release())
@@ -293,9 +293,9 @@ func (ex *exchangeStage) materializeLocally(ctx context.Context) error {
 
 	ex.run.stats.add(s.Stats())
 	output := &taskOutput{
-		ref:    fragment.Kept{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()},
+		ref:    fragment.BufferRef{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()},
 		buffer: out,
-		size:   Left{Rows: out.rows, Bytes: out.reserved},
+		size:   BufferSize{Rows: out.rows, Bytes: out.reserved},
 	}
 	ex.q.local.buffers.register(output.ref.ID, out)
 	ex.addOutput(output)

@@ -13,7 +13,7 @@ import (
 
 const (
 	// MaxInlineRows is the largest task output that is sent to the coordinator instead of being buffered.
-	FewRows = batch.MaxRows
+	MaxInlineRows = batch.MaxRows
 	// frameRows is the target number of rows per frame.
 	frameRows = batch.MaxRows / 2
 	// holdbackBytes bounds a query's memory for the rows of incomplete tasks. The excess spills.
@@ -60,9 +60,9 @@ func (buf *exchangeBuffer) fill(ctx context.Context, in operator.Stream) error {
 			break
 		}
 
-		buf.rows += int64(b.Alive())
+		buf.rows += int64(b.NumSelected())
 		if w == nil {
-			if own := operator.Held(in, b); buf.tryRetain(own) {
+			if own := operator.Retain(in, b); buf.tryRetain(own) {
 				buf.batches = append(buf.batches, own)
 				continue
 			}
@@ -94,7 +94,7 @@ func (buf *exchangeBuffer) fill(ctx context.Context, in operator.Stream) error {
 // tryRetain reports whether b can be stored without encoding, and reserves memory for it if required.
 func (buf *exchangeBuffer) tryRetain(b *batch.Batch) bool {
 	if !buf.transient {
-		return buf.rows <= FewRows
+		return buf.rows <= MaxInlineRows
 	}
 	n := b.MemBytes()
 	if !buf.grant.Reserve(n) {
@@ -121,12 +121,12 @@ func (buf *exchangeBuffer) newWriter() *shuffleWriter {
 		pending:     make([]batchBuilder, buf.partitions),
 		partitioner: partitioner{keys: buf.keys, partitions: buf.partitions},
 	}
-	l.frames = batch.NewFrameWriter(l, buf.fields).Give()
+	l.frames = batch.NewFrameWriter(l, buf.fields).WithoutBufferReuse()
 	return l
 }
 
 func (w *shuffleWriter) writeBatch(b *batch.Batch) error {
-	if w.buf.partitions == 1 && (b.Alive() >= frameRows/2 || len(b.Cols) == 0) {
+	if w.buf.partitions == 1 && (b.NumSelected() >= frameRows/2 || len(b.Cols) == 0) {
 		return w.frames.Write(b)
 	}
 

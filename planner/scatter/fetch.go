@@ -16,7 +16,7 @@ type fetchStream struct {
 	buffers *bufferRegistry
 	peers   Peers
 
-	from      []fragment.Kept
+	from      []fragment.BufferRef
 	fields    []batch.Field
 	current   operator.Stream
 	delivered int // batches returned from the current buffer
@@ -28,14 +28,14 @@ type fetchStream struct {
 const maxFetchAttempts = 4
 
 // MaxBuffersPerFetch is the maximum number of buffers in one request.
-const FetchedAtOnce = 64
+const MaxBuffersPerFetch = 64
 
 func (s *fetchStream) Fields() []batch.Field { return s.fields }
 
 func (s *fetchStream) Stats() *operator.Stats { return nil }
 
-// Lasting implements operator.Lasting: buffers are immutable and frames own their memory.
-func (s *fetchStream) Lasting() bool { return true }
+// Stable implements operator.Lasting: buffers are immutable and frames own their memory.
+func (s *fetchStream) Stable() bool { return true }
 
 func (s *fetchStream) Next(ctx context.Context) (*batch.Batch, error) {
 	for len(s.from) > 0 {
@@ -60,7 +60,7 @@ func (s *fetchStream) Next(ctx context.Context) (*batch.Batch, error) {
 		s.from = s.from[1:]
 		s.delivered = 0
 		s.retries = 0
-		if f, ok := s.current.(ChainedStream); ok && f.Follow() {
+		if f, ok := s.current.(ChainedStream); ok && f.NextBuffer() {
 			continue
 		}
 		if err := s.Close(); err != nil {
@@ -71,15 +71,15 @@ func (s *fetchStream) Next(ctx context.Context) (*batch.Batch, error) {
 }
 
 // nextRequest returns the leading buffers that one request can fetch.
-func (s *fetchStream) nextRequest() []fragment.Kept {
+func (s *fetchStream) nextRequest() []fragment.BufferRef {
 	first := &s.from[0]
-	n := slices.IndexFunc(s.from, func(k fragment.Kept) bool {
+	n := slices.IndexFunc(s.from, func(k fragment.BufferRef) bool {
 		return k.Node != first.Node || k.First != first.First || k.End != first.End
 	})
 	if n < 0 {
 		n = len(s.from)
 	}
-	return s.from[:min(n, FetchedAtOnce)]
+	return s.from[:min(n, MaxBuffersPerFetch)]
 }
 
 func (s *fetchStream) readCurrent(ctx context.Context) (b *batch.Batch, err error) {

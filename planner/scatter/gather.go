@@ -83,8 +83,8 @@ func (g *gatherStream) forwardTask(ctx context.Context, t *task, release func())
 // Fields returns the stage's columns.
 func (g *gatherStream) Fields() []batch.Field { return g.f.Root.Fields() }
 
-// Lasting implements operator.Lasting.
-func (g *gatherStream) Lasting() bool { return true }
+// Stable implements operator.Lasting.
+func (g *gatherStream) Stable() bool { return true }
 
 // Next returns a batch from any completed task.
 func (g *gatherStream) Next(ctx context.Context) (*batch.Batch, error) {

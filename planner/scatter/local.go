@@ -71,7 +71,7 @@ func (l *Local) runWithInputs(
 }
 
 // Send writes part of an exchange buffer as frames, followed by the end marker.
-func (l *Local) Send(ctx context.Context, k *fragment.Kept, to io.Writer) error {
+func (l *Local) Send(ctx context.Context, k *fragment.BufferRef, to io.Writer) error {
 	r, err := l.buffers.newCursor(k)
 	if err != nil {
 		return err
@@ -123,14 +123,14 @@ func (k *bufferingStream) Next(ctx context.Context) (*batch.Batch, error) {
 	return k.out.batches[k.delivered-1], nil
 }
 
-// Lasting implements operator.Lasting.
-func (k *bufferingStream) Lasting() bool { return true }
+// Stable implements operator.Lasting.
+func (k *bufferingStream) Stable() bool { return true }
 
-func (k *bufferingStream) Left() Left {
+func (k *bufferingStream) Buffered() BufferSize {
 	if k.out == nil || k.out.frames == nil {
-		return Left{}
+		return BufferSize{}
 	}
-	return Left{Rows: k.out.rows, Bytes: k.out.bytes}
+	return BufferSize{Rows: k.out.rows, Bytes: k.out.bytes}
 }
 
 func (k *bufferingStream) Close() error {
@@ -156,6 +156,6 @@ func (l *Local) newBuffer(fields []batch.Field, to fragment.Distribution) *excha
 	}
 }
 
-func (l *Local) newFetchStream(fields []batch.Field, from ...fragment.Kept) *fetchStream {
+func (l *Local) newFetchStream(fields []batch.Field, from ...fragment.BufferRef) *fetchStream {
 	return &fetchStream{node: l.node, buffers: &l.buffers, peers: l.peers, fields: fields, from: from}
 }

@@ -51,7 +51,7 @@ func (c *Loopback) Holders(seg *schema.Segment, to []int) []int {
 }
 
 // Fetch implements Peers.
-func (c *Loopback) Fetch(ctx context.Context, from []fragment.Kept, fields []batch.Field) (operator.Stream, error) {
+func (c *Loopback) Fetch(ctx context.Context, from []fragment.BufferRef, fields []batch.Field) (operator.Stream, error) {
 	k := &from[0]
 	for _, n := range c.nodes {
 		if n.node == k.Node {
@@ -116,14 +116,14 @@ func (w *loopbackStream) Next(ctx context.Context) (*batch.Batch, error) {
 	return w.in.Next()
 }
 
-// Lasting implements operator.Lasting.
-func (w *loopbackStream) Lasting() bool { return true }
+// Stable implements operator.Lasting.
+func (w *loopbackStream) Stable() bool { return true }
 
-func (w *loopbackStream) Left() Left {
-	if k, ok := w.from.(Keeping); ok {
-		return k.Left()
+func (w *loopbackStream) Buffered() BufferSize {
+	if k, ok := w.from.(BufferedStream); ok {
+		return k.Buffered()
 	}
-	return Left{}
+	return BufferSize{}
 }
 
 func (w *loopbackStream) Close() error {

@@ -131,7 +131,7 @@ func (p *mergeInput) resume(ctx context.Context, node Transport, t *task, delive
 		if b == nil {
 			return &peekedStream{s, nil}, nil
 		}
-		if n := int64(b.Alive()); n <= delivered {
+		if n := int64(b.NumSelected()); n <= delivered {
 			delivered -= n
 			continue
 		}
@@ -159,7 +159,7 @@ func skipRows(b *batch.Batch, rows int) *batch.Batch {
 func (p *mergeInput) forward(h *peekedStream, delivered *int64) (retry bool, err error) {
 	defer func() { _ = h.Close() }()
 	for b := h.b; b != nil; {
-		owned, rows := operator.Own(b), int64(b.Alive())
+		owned, rows := operator.CloneBatch(b), int64(b.NumSelected())
 		ahead := rows < batch.MaxRows
 		if ahead {
 			b, err = p.readBatch(h)

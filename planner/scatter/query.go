@@ -142,8 +142,8 @@ type taskOutput struct {
 	recomputeMu sync.Mutex // serializes recomputation
 
 	task   *task
-	ref    fragment.Kept
-	size   Left
+	ref    fragment.BufferRef
+	size   BufferSize
 	stream operator.Stream // keeps a remote buffer alive; nil for a local one
 	cancel context.CancelFunc
 	buffer *exchangeBuffer
@@ -157,10 +157,10 @@ func (ex *exchangeStage) addOutput(s *taskOutput) {
 
 // bufferRefs returns references to partitions [first, end) of every buffer. The list is rotated so that different
 // receivers start on different nodes.
-func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.Kept {
+func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.BufferRef {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
-	out := make([]fragment.Kept, 0, len(ex.outputs))
+	out := make([]fragment.BufferRef, 0, len(ex.outputs))
 	for i := range ex.outputs {
 		at := ex.outputs[(i+first*len(ex.outputs)/ex.partitions)%len(ex.outputs)].ref
 		at.Stage = stage
@@ -172,11 +172,11 @@ func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.Kept {
 }
 
 // bufferAt returns the current location of output i, or false past the end.
-func (ex *exchangeStage) bufferAt(i int) (fragment.Kept, bool) {
+func (ex *exchangeStage) bufferAt(i int) (fragment.BufferRef, bool) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	if i >= len(ex.outputs) {
-		return fragment.Kept{}, false
+		return fragment.BufferRef{}, false
 	}
 	at := ex.outputs[i].ref
 	at.First, at.End = 0, ex.partitions

@@ -41,10 +41,10 @@ type localResult struct {
 	closed bool
 }
 
-// Lasting implements operator.Lasting.
-func (n *localResult) Lasting() bool {
-	l, ok := n.Stream.(operator.Lasting)
-	return ok && l.Lasting()
+// Stable implements operator.Lasting.
+func (n *localResult) Stable() bool {
+	l, ok := n.Stream.(operator.StableStream)
+	return ok && l.Stable()
 }
 
 func (n *localResult) Close() error {

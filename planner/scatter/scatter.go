@@ -28,11 +28,11 @@ type Config struct {
 	Cluster Cluster // runs the other stages; nil means that Local does
 	// HedgeDelay is how long a small task may run before it is hedged, while there are no samples to compare it with.
 	// The default is 2 s.
-	Patience time.Duration
+	HedgeDelay time.Duration
 	// Prefetch receives the segments that this node lacks to run a small query locally. It must not block and may be
 	// nil.
-	Bring  func([]schema.Segment)
-	Logger *slog.Logger // nil discards
+	Prefetch func([]schema.Segment)
+	Logger   *slog.Logger // nil discards
 }
 
 // New returns a Scatter.
@@ -40,11 +40,11 @@ func New(c Config) *Scatter {
 	if c.Cluster == nil {
 		c.Cluster = singleNode{c.Local}
 	}
-	if c.Patience <= 0 {
-		c.Patience = 2 * time.Second
+	if c.HedgeDelay <= 0 {
+		c.HedgeDelay = 2 * time.Second
 	}
-	if c.Bring == nil {
-		c.Bring = func([]schema.Segment) {}
+	if c.Prefetch == nil {
+		c.Prefetch = func([]schema.Segment) {}
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -54,8 +54,8 @@ func New(c Config) *Scatter {
 		local:      c.Local,
 		cluster:    c.Cluster,
 		log:        c.Logger,
-		hedgeDelay: c.Patience,
-		prefetch:   c.Bring,
+		hedgeDelay: c.HedgeDelay,
+		prefetch:   c.Prefetch,
 		assigned:   map[string]int64{},
 	}
 }

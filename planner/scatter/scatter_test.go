@@ -286,7 +286,7 @@ func TestSmallQueriesRunLocally(t *testing.T) {
 	}
 	var wanted []schema.Segment
 	s := scatter.New(scatter.Config{
-		Local: m.Local(), Cluster: m, Bring: func(missing []schema.Segment) { wanted = append(wanted, missing...) },
+		Local: m.Local(), Cluster: m, Prefetch: func(missing []schema.Segment) { wanted = append(wanted, missing...) },
 	})
 	want, _ := rows(t, s, src.plans(t)["keys"])
 	if m.asked.Load() == 0 || len(wanted) != len(src.segments)-1 {
@@ -336,12 +336,12 @@ func TestShuffleTasksGrow(t *testing.T) {
 				Output: fragment.Distribution{Kind: to},
 			},
 		}}
-		r, err := over.Rehearse(plan)
+		r, err := over.Simulate(plan)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		for x := range r.Stage(1).Shares(t.Context()) {
+		for x := range r.Stage(1).Tasks(t.Context()) {
 			shares, segments = shares+1, segments+x.Segments
 		}
 		return shares, segments
@@ -368,11 +368,11 @@ func TestOnlyExpensiveQueriesAreDistributed(t *testing.T) {
 	plan := *src.plans(t)["keys"]
 	near := func() bool {
 		t.Helper()
-		r, err := s.Rehearse(&plan)
+		r, err := s.Simulate(&plan)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return r.Near(false)
+		return r.RunsLocally(false)
 	}
 	for _, c := range []struct {
 		work  time.Duration
@@ -397,11 +397,11 @@ func TestOnlyExpensiveQueriesAreDistributed(t *testing.T) {
 	}
 
 	delete(m.here, src.segments[0].ID)
-	r, err := s.Rehearse(&plan)
+	r, err := s.Simulate(&plan)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Near(false) || !r.Near(true) {
+	if r.RunsLocally(false) || !r.RunsLocally(true) {
 		t.Error("a query runs here alone once what was away has been brought, and not before")
 	}
 }

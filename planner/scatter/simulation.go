@@ -11,19 +11,19 @@ import (
 
 // Simulation makes the same scheduling, retry and hedging decisions as Run without executing anything. The caller owns
 // the clock and supplies durations. It is not safe for concurrent use.
-type Rehearsal struct{ q *queryRun }
+type Simulation struct{ q *queryRun }
 
 // Simulate starts a simulation on the current view of the cluster.
-func (s *Scatter) Rehearse(p *fragment.Plan) (*Rehearsal, error) {
+func (s *Scatter) Simulate(p *fragment.Plan) (*Simulation, error) {
 	if err := checkPlan(p); err != nil {
 		return nil, err
 	}
-	return &Rehearsal{s.newQuery(p)}, nil
+	return &Simulation{s.newQuery(p)}, nil
 }
 
 // RunsLocally reports whether Run would execute the whole plan on this node. For a repeated query, missing segments
 // count as prefetched.
-func (r *Rehearsal) Near(repeated bool) bool {
+func (r *Simulation) RunsLocally(repeated bool) bool {
 	if r.q.local.env.Debug.NoFusion || len(r.q.nodes) == 0 {
 		return false
 	}
@@ -35,7 +35,7 @@ func (r *Rehearsal) Near(repeated bool) bool {
 }
 
 // Reads lists the stages whose rows a stage reads.
-func (r *Rehearsal) Reads(stage int) []int {
+func (r *Simulation) Reads(stage int) []int {
 	var out []int
 	for _, in := range receives(r.q.plan.Stages[stage].Root, nil) {
 		if k := r.q.plan.Origin(in.Stage); !slices.Contains(out, k) {
@@ -46,17 +46,17 @@ func (r *Rehearsal) Reads(stage int) []int {
 }
 
 // Distributed reports whether a stage runs on many nodes.
-func (r *Rehearsal) Spread(stage int) bool {
+func (r *Simulation) Distributed(stage int) bool {
 	return r.q.plan.Origin(stage) == stage && r.q.isDistributed(&r.q.plan.Stages[stage])
 }
 
 // Buffered reports whether a stage's output stays in exchange buffers.
-func (r *Rehearsal) Kept(stage int) bool {
+func (r *Simulation) Buffered(stage int) bool {
 	if r.q.plan.SharedNumber(stage) > 0 {
 		return true
 	}
 	for k := range r.q.plan.Stages {
-		if r.Spread(k) && slices.Contains(r.Reads(k), stage) {
+		if r.Distributed(k) && slices.Contains(r.Reads(k), stage) {
 			return true
 		}
 	}
@@ -64,26 +64,26 @@ func (r *Rehearsal) Kept(stage int) bool {
 }
 
 // RecordOutput records the size of a stage's buffered output.
-func (r *Rehearsal) Keep(stage int, rows, bytes int64) {
-	r.q.exchangeFor(stage).addOutput(&taskOutput{size: Left{Rows: rows, Bytes: bytes}})
+func (r *Simulation) RecordOutput(stage int, rows, bytes int64) {
+	r.q.exchangeFor(stage).addOutput(&taskOutput{size: BufferSize{Rows: rows, Bytes: bytes}})
 }
 
 // Stage starts scheduling a distributed stage.
-func (r *Rehearsal) Stage(stage int) *Staging {
-	return &Staging{r.q.newStageRun(&r.q.plan.Stages[stage])}
+func (r *Simulation) Stage(stage int) *SimulatedStage {
+	return &SimulatedStage{r.q.newStageRun(&r.q.plan.Stages[stage])}
 }
 
 // Concurrency returns a stage's task limits, per node and in total.
-func (r *Rehearsal) AtOnce() (node, all int) { return tasksPerNode, r.q.maxTasksInFlight() }
+func (r *Simulation) Concurrency() (node, all int) { return tasksPerNode, r.q.maxTasksInFlight() }
 
 // CheckInterval returns how often to check a running task for hedging.
-func (r *Rehearsal) Glance() time.Duration { return r.q.stragglerCheckInterval() }
+func (r *Simulation) CheckInterval() time.Duration { return r.q.stragglerCheckInterval() }
 
 // SimulatedStage schedules one stage.
-type Staging struct{ run *stageRun }
+type SimulatedStage struct{ run *stageRun }
 
 // SimulatedTask is one node's part of a stage.
-type Share struct {
+type SimulatedTask struct {
 	Node     int // the node to try first
 	Segments int
 	Rows     int64 // in the segments
@@ -92,10 +92,10 @@ type Share struct {
 }
 
 // Tasks splits the stage into tasks.
-func (s *Staging) Shares(ctx context.Context) iter.Seq[*Share] {
-	return func(yield func(*Share) bool) {
+func (s *SimulatedStage) Tasks(ctx context.Context) iter.Seq[*SimulatedTask] {
+	return func(yield func(*SimulatedTask) bool) {
 		for t := range s.run.q.splitStage(ctx, s.run.f, false) {
-			x := &Share{Node: t.node, Segments: len(t.segments), Bytes: t.bytes, task: t}
+			x := &SimulatedTask{Node: t.node, Segments: len(t.segments), Bytes: t.bytes, task: t}
 			for i := range t.segments {
 				x.Rows += t.segments[i].Rows
 			}
@@ -107,30 +107,32 @@ func (s *Staging) Shares(ctx context.Context) iter.Seq[*Share] {
 }
 
 // Begin records that a node has started a task.
-func (s *Staging) Begin(x *Share, node int) {
+func (s *SimulatedStage) Begin(x *SimulatedTask, node int) {
 	x.task.tried[node] = true
 	s.run.q.addLoad(s.run.q.nodes[node].Node(), x.Bytes)
 }
 
 // End records that a node has stopped working on a task.
-func (s *Staging) End(x *Share, node int) { s.run.q.addLoad(s.run.q.nodes[node].Node(), -x.Bytes) }
+func (s *SimulatedStage) End(x *SimulatedTask, node int) {
+	s.run.q.addLoad(s.run.q.nodes[node].Node(), -x.Bytes)
+}
 
 // Done records a task's duration since its first attempt, for straggler detection.
-func (s *Staging) Done(x *Share, took time.Duration) {
+func (s *SimulatedStage) Done(x *SimulatedTask, took time.Duration) {
 	s.run.latency.observe(x.Bytes, took)
 	s.run.q.sched.release(x.task.node, x.Bytes)
 }
 
 // HedgeTarget returns the node for a hedged request, or -1.
-func (s *Staging) Late(x *Share, since time.Duration, running int) int {
+func (s *SimulatedStage) HedgeTarget(x *SimulatedTask, since time.Duration, running int) int {
 	return s.run.hedgeTarget(x.task, since, running)
 }
 
 // Next returns the node on which to retry a task, or -1 if all have been tried.
-func (s *Staging) Next(x *Share) int { return s.run.q.nextNode(x.task) }
+func (s *SimulatedStage) Next(x *SimulatedTask) int { return s.run.q.nextNode(x.task) }
 
 // Locality estimates the fraction of a task's segments that a node stores.
-func (s *Staging) Held(x *Share, node int) float64 {
+func (s *SimulatedStage) Locality(x *SimulatedTask, node int) float64 {
 	some := x.task.segments[:min(len(x.task.segments), 16)]
 	if len(some) == 0 {
 		return 1

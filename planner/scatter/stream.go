@@ -46,8 +46,8 @@ func (a *sliceStream) Stats() *operator.Stats { return nil }
 
 func (a *sliceStream) Close() error { return nil }
 
-// Lasting implements operator.Lasting.
-func (a *sliceStream) Lasting() bool { return true }
+// Stable implements operator.Lasting.
+func (a *sliceStream) Stable() bool { return true }
 
 func (a *sliceStream) Next(context.Context) (*batch.Batch, error) {
 	if len(a.rows) == 0 {
@@ -64,10 +64,10 @@ type labeledStream struct {
 	node string
 }
 
-// Lasting implements operator.Lasting.
-func (n *labeledStream) Lasting() bool {
-	l, ok := n.Stream.(operator.Lasting)
-	return ok && l.Lasting()
+// Stable implements operator.Lasting.
+func (n *labeledStream) Stable() bool {
+	l, ok := n.Stream.(operator.StableStream)
+	return ok && l.Stable()
 }
 
 func (n *labeledStream) Stats() *operator.Stats {

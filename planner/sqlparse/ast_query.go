@@ -20,7 +20,7 @@ type Select struct {
 	LimitBy  *LimitBy    // applies before Limit
 	Into     []*Variable // user variables that receive the columns of the single result row
 	// if set, the items are standalone values of the clause so named, and aggregates are not allowed
-	Alone string
+	ValuesClause string
 }
 
 // SetKind is a set operation.

@@ -9,7 +9,7 @@ import (
 
 // Catalog is the part of the catalog that one principal may see.
 type Catalog interface {
-	Visible() []*schema.Table
+	VisibleTables() []*schema.Table
 	Views() []View
 	// TableSize returns false if the size is unknown or would reveal hidden data.
 	TableSize(t *schema.Table) (rows, bytes int64, ok bool)
@@ -41,7 +41,7 @@ func schemataRows(Catalog) (rows [][]schema.Value) {
 }
 
 func tableRows(cat Catalog) (rows [][]schema.Value) {
-	for _, t := range cat.Visible() {
+	for _, t := range cat.VisibleTables() {
 		row := textRow("def", Database, t.Name, "BASE TABLE", "Assay", PartitionText(t), SortText(t), string(t.Codec),
 			t.Describe(), "utf8mb4_bin", "")
 		count, bytes := schema.NullValue(schema.TypeInt64), schema.NullValue(schema.TypeInt64)
@@ -72,7 +72,7 @@ func viewRows(cat Catalog) (rows [][]schema.Value) {
 }
 
 func columnRows(cat Catalog) (rows [][]schema.Value) {
-	for _, t := range cat.Visible() {
+	for _, t := range cat.VisibleTables() {
 		for i, c := range t.Columns {
 			rows = append(rows, columnRow(t, c, int64(i+1), ""))
 		}

@@ -11,7 +11,7 @@ func TestAmendments(t *testing.T) {
 	m := withTable(t)
 	first := commit(1, 10, "H1", "2025-01", day)
 	first.Delivery.RecordsIn, first.Delivery.Rejected = 25, 15
-	first.Delivery.Ledger = catalog.Ledger{Text: 100, Accepted: 80, Rejected: 15, Aside: 5}
+	first.Delivery.Ledger = catalog.Ledger{Text: 100, Accepted: 80, Rejected: 15, Skipped: 5}
 	apply(t, m, first)
 
 	refused := func(why string, c *catalog.CommitDelivery) {

@@ -19,7 +19,7 @@ func (c *CommitDelivery) apply(s *state) (Result, error) {
 	d := c.Delivery
 	if exists {
 		d.Table = current.ID
-		if res, err := s.checkDuplicate(&d, c.Force); err != nil || res.Same {
+		if res, err := s.checkDuplicate(&d, c.Force); err != nil || res.Duplicate {
 			res.Table = current
 			return res, err
 		}
@@ -86,7 +86,7 @@ func (s *state) checkDuplicate(d *Delivery, force bool) (Result, error) {
 		return Result{}, nil
 	}
 	if old.Removed == 0 {
-		return Result{Delivery: old, Same: true}, nil
+		return Result{Delivery: old, Duplicate: true}, nil
 	}
 	if force || old.Superseded.IsZero() {
 		return Result{}, nil
@@ -156,11 +156,11 @@ func checkLedger(d *Delivery) error {
 			"delivery %s: records do not add up: %d in, %d accepted and %d rejected",
 			d.ID, d.RecordsIn, d.Accepted, d.Rejected)
 	}
-	if l.Text != l.Accepted+l.Rejected+l.Aside ||
-		min(l.Text, l.Accepted, l.Rejected, l.Aside, l.Preamble, l.Trailer) < 0 {
+	if l.Text != l.Accepted+l.Rejected+l.Skipped ||
+		min(l.Text, l.Accepted, l.Rejected, l.Skipped, l.Preamble, l.Trailer) < 0 {
 		return errs.New(errs.Invalid, "bytes-not-conserved",
 			"delivery %s: bytes do not add up: %d in, %d accepted, %d rejected and %d skipped",
-			d.ID, l.Text, l.Accepted, l.Rejected, l.Aside)
+			d.ID, l.Text, l.Accepted, l.Rejected, l.Skipped)
 	}
 	return nil
 }

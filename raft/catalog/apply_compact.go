@@ -43,7 +43,7 @@ func (op *compactOp) check() error {
 	}
 
 	op.def = t.def
-	if err := op.def.RefuseAttached("they are not compacted"); err != nil {
+	if err := op.def.CheckNotAttached("they are not compacted"); err != nil {
 		return err
 	}
 	if op.cmd.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Inputs) == 0 || len(op.cmd.Inputs) > maxCompactInputs {

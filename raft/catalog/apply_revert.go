@@ -15,7 +15,7 @@ func (c *RevertDelivery) apply(s *state) (Result, error) {
 		return Result{}, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", c.Delivery)
 	}
 	if t, ok := s.tables.byID(k.table, s.index); ok {
-		if err := t.def.RefuseAttached("its list of files cannot be reverted"); err != nil {
+		if err := t.def.CheckNotAttached("its list of files cannot be reverted"); err != nil {
 			return Result{}, err
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 func (c *PutTable) apply(s *state) (Result, error) {
 	if old, ok := s.tables.byName(c.Table.Name, s.index); ok {
-		if err := old.def.RefuseAttached("its definition follows from them and cannot be changed"); err != nil {
+		if err := old.def.CheckNotAttached("its definition follows from them and cannot be changed"); err != nil {
 			return Result{}, err
 		}
 	}

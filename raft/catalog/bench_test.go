@@ -162,7 +162,7 @@ func BenchmarkPlan(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			n := 0
-			for range s.SegmentsWhere(1, func(c *catalog.Coarse) bool {
+			for range s.SegmentsWhere(1, func(c *catalog.GroupStats) bool {
 				return c.Partition[0].S == "H0042" && (len(c.Partition) == 1 || c.Partition[1].I == 661)
 			}) {
 				n++

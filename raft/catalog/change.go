@@ -27,14 +27,14 @@ type ChangeRows struct {
 	Change    Change
 	Expect    uint32
 	StartedAt int64 // Unix microseconds
-	Forms     []Form
+	Rewrites  []Rewrite
 }
 
 // Rewrite is the new version of a delivery after a change.
-type Form struct {
-	Of          schema.ID // the original delivery
+type Rewrite struct {
+	Original    schema.ID // the original delivery
 	ID          schema.ID // also the name of its directory
-	Gone        int64     // rows deleted
+	Deleted     int64     // rows deleted
 	ColumnBytes []ColumnBytes
 	Files       []File
 	Segments    []schema.Segment
@@ -57,7 +57,7 @@ type Change struct {
 // Limits of a change.
 const (
 	// MaxRewrites is the number of deliveries that one statement may change.
-	MaxForms          = 10_000
+	MaxRewrites       = 10_000
 	MaxStatementBytes = 4 << 10
 	changeKind        = "change"
 	changeVersion     = 1
@@ -79,8 +79,8 @@ func (c *ChangeRows) apply(s *state) (Result, error) {
 		return Result{}, err
 	}
 	seen := map[schema.ID]bool{c.Change.ID: true}
-	for i := range c.Forms {
-		if err := op.addRewrite(&c.Forms[i], seen); err != nil {
+	for i := range c.Rewrites {
+		if err := op.addRewrite(&c.Rewrites[i], seen); err != nil {
 			return Result{}, err
 		}
 	}
@@ -96,7 +96,7 @@ func (op *changeOp) check() error {
 	}
 
 	op.def = t.def
-	if err := op.def.RefuseAttached("its rows cannot be changed here"); err != nil {
+	if err := op.def.CheckNotAttached("its rows cannot be changed here"); err != nil {
 		return err
 	}
 	if op.def.Version != op.cmd.Expect {
@@ -107,12 +107,12 @@ func (op *changeOp) check() error {
 	if op.retype {
 		known = c.Kind == RetypeKind
 	}
-	incomplete := c.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Forms) == 0 && !op.retype
-	tooLarge := len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes || len(op.cmd.Forms) > MaxForms
+	incomplete := c.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Rewrites) == 0 && !op.retype
+	tooLarge := len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes || len(op.cmd.Rewrites) > MaxRewrites
 	if !known || incomplete || tooLarge || c.Rows < 0 {
 		return errs.New(errs.Invalid, "bad-change", "a change needs a kind, an ID, a start time, a statement of at "+
 			"most %d bytes and 1 to %d deliveries; it has %d",
-			MaxStatementBytes, MaxForms, len(op.cmd.Forms))
+			MaxStatementBytes, MaxRewrites, len(op.cmd.Rewrites))
 	}
 	if _, taken := op.state.findChange(c.ID); taken || op.state.isDelivery(c.ID) {
 		return errs.New(errs.Conflict, "change-exists", "change or delivery %s already exists", c.ID)
@@ -127,32 +127,32 @@ func (op *changeOp) check() error {
 }
 
 // addRewrite validates a rewrite against its original and fills in the inherited fields.
-func (op *changeOp) addRewrite(f *Form, seen map[schema.ID]bool) error {
-	k, e, old, ok := op.state.find(f.Of)
-	if !ok || k.table != op.cmd.Change.Table || e.compaction || e.removed != 0 || seen[f.Of] {
+func (op *changeOp) addRewrite(f *Rewrite, seen map[schema.ID]bool) error {
+	k, e, old, ok := op.state.find(f.Original)
+	if !ok || k.table != op.cmd.Change.Table || e.compaction || e.removed != 0 || seen[f.Original] {
 		return errs.New(errs.Conflict, "rows-changed", "delivery %s, which the statement changes, is no longer live",
-			f.Of).
+			f.Original).
 			WithHint("run the statement again")
 	}
 	if f.ID.IsZero() || op.state.isDelivery(f.ID) || seen[f.ID] {
 		return errs.New(errs.Conflict, "delivery-exists", "delivery %s already exists", f.ID)
 	}
 
-	seen[f.Of], seen[f.ID] = true, true
+	seen[f.Original], seen[f.ID] = true, true
 	rows, err := checkSegments(f.ID, f.Segments, op.def)
 	if err != nil {
 		return err
 	}
-	if f.Gone < 0 || rows != old.Accepted-f.Gone {
+	if f.Deleted < 0 || rows != old.Accepted-f.Deleted {
 		return errs.New(errs.Invalid, "rows-not-conserved",
 			"delivery %s had %s with %d to delete, but its rewrite %s has %d",
-			f.Of, plural.Count(old.Accepted, "row"), f.Gone, f.ID, rows)
+			f.Original, plural.Count(old.Accepted, "row"), f.Deleted, f.ID, rows)
 	}
 
 	d := *old
 	d.ID, d.Table, d.Changed = f.ID, k.table, op.cmd.Change.ID
-	d.Accepted, d.Gone = rows, old.Gone+f.Gone
-	d.ColumnBytes, d.Files, d.Replaced = f.ColumnBytes, f.Files, []schema.ID{f.Of}
+	d.Accepted, d.Deleted = rows, old.Deleted+f.Deleted
+	d.ColumnBytes, d.Files, d.Replaced = f.ColumnBytes, f.Files, []schema.ID{f.Original}
 	op.originals, op.rewrites = append(op.originals, k), append(op.rewrites, d)
 	return nil
 }
@@ -163,7 +163,7 @@ func (op *changeOp) commit() Result {
 	for i := range op.rewrites {
 		e, old := op.state.mustGet(op.originals[i])
 		op.state.retire(op.originals[i], e, old, op.state.nextSeq, at)
-		op.state.addDelivery(&op.rewrites[i], op.cmd.Forms[i].Segments, op.def)
+		op.state.addDelivery(&op.rewrites[i], op.cmd.Rewrites[i].Segments, op.def)
 	}
 	change := op.cmd.Change
 	change.At, change.Index, change.Deliveries, change.Reverted = at, op.state.index, int64(len(op.rewrites)), 0

@@ -33,21 +33,21 @@ func TestChangedRows(t *testing.T) {
 	}
 
 	d, _ := m.Snapshot().Delivery(id(71))
-	if d.Accepted != 6 || d.Gone != 4 || d.RecordsIn != 12 || d.Rejected != 2 || d.Changed != id(70) ||
+	if d.Accepted != 6 || d.Deleted != 4 || d.RecordsIn != 12 || d.Rejected != 2 || d.Changed != id(70) ||
 		d.Source != "H1" || d.SHA256 != digest(10) {
 		t.Fatalf("%+v", d)
 	}
 	if now, before := rowsAt(t, m, 0), rowsAt(t, m, 1); now != 16 || before != 20 {
 		t.Fatalf("%d rows now, %d before", now, before)
 	}
-	if res := apply(t, m, commit(1, 12, "H1", "2025-01", 9*day)); res.Same { // different content
+	if res := apply(t, m, commit(1, 12, "H1", "2025-01", 9*day)); res.Duplicate { // different content
 		t.Fatal("another file is taken for the changed one")
 	}
 
 	apply(t, m, &catalog.RevertDelivery{Delivery: id(12), At: 9 * day})
 	again := commit(1, 13, "H1", "2025-01", 9*day)
 	again.Delivery.SHA256 = digest(10)
-	if res := apply(t, m, again); !res.Same || res.Delivery.ID != id(71) {
+	if res := apply(t, m, again); !res.Duplicate || res.Delivery.ID != id(71) {
 		t.Fatalf("the file sent again brings deleted rows back: %+v", res.Delivery)
 	}
 
@@ -74,10 +74,10 @@ func TestRefusedChanges(t *testing.T) {
 		"table-changed": changing(1, 70, 11, 4), "delivery-exists": changing(1, 70, 11, 4),
 		"stale-load": changing(1, 70, 11, 4),
 	}
-	bad["rows-not-conserved"].Forms[0].Gone = 3
-	bad["bad-change"].Forms = nil
+	bad["rows-not-conserved"].Rewrites[0].Deleted = 3
+	bad["bad-change"].Rewrites = nil
 	bad["table-changed"].Expect = 2
-	bad["delivery-exists"].Forms[0].ID = id(10)
+	bad["delivery-exists"].Rewrites[0].ID = id(10)
 	bad["stale-load"].StartedAt = 7 * day
 	before := m.Snapshot().StateHash()
 	for code, c := range bad {
@@ -113,7 +113,7 @@ func TestChangesInSnapshots(t *testing.T) {
 	if err := other.Load(bytes.NewReader(b)); err != nil {
 		t.Fatal(err)
 	}
-	if all := other.Snapshot().ChangedBy(id(70)); len(all) != 1 || all[0].Gone != 4 ||
+	if all := other.Snapshot().ChangedBy(id(70)); len(all) != 1 || all[0].Deleted != 4 ||
 		other.Snapshot().StateHash() != m.Snapshot().StateHash() {
 		t.Fatalf("%+v", all)
 	}

@@ -112,7 +112,7 @@ func amending(table uint32, n, amends int) *catalog.CommitDelivery {
 	c.Replace, c.Delivery.Append, c.Delivery.Amends = false, true, id(amends)
 	c.Delivery.RecordsIn, c.Delivery.Rejected, c.Delivery.Header = 11, 1, 1
 	c.Delivery.Ledger = catalog.Ledger{
-		Text: 1<<20 + 3, Accepted: 1 << 20, Rejected: 1, Aside: 2, Preamble: 2, Trailer: 1,
+		Text: 1<<20 + 3, Accepted: 1 << 20, Rejected: 1, Skipped: 2, Preamble: 2, Trailer: 1,
 	}
 	return c
 }

@@ -177,14 +177,14 @@ func newCommand(k commandKind) Command {
 
 // Result is the outcome of a command.
 type Result struct {
-	Index    uint64        // catalog index after the command; unchanged by a refusal or a no-op
-	Table    *schema.Table // PutTable, CommitDelivery, Compact
-	Delivery *Delivery     // CommitDelivery, RevertDelivery, Compact: its new state; for a duplicate, the live one
-	Same     bool          // CommitDelivery: the content was already live, nothing changed
-	Held     bool          // HoldDelivery, DecideDelivery: the delivery awaits approval or was rejected
-	Purged   []Purged      // PurgeExpired
-	More     bool          // PurgeExpired: the limit was reached; propose it again
-	Change   *Change       // ChangeRows, and RevertDelivery of a change
+	Index     uint64        // catalog index after the command; unchanged by a refusal or a no-op
+	Table     *schema.Table // PutTable, CommitDelivery, Compact
+	Delivery  *Delivery     // CommitDelivery, RevertDelivery, Compact: its new state; for a duplicate, the live one
+	Duplicate bool          // CommitDelivery: the content was already live, nothing changed
+	Held      bool          // HoldDelivery, DecideDelivery: the delivery awaits approval or was rejected
+	Purged    []Purged      // PurgeExpired
+	More      bool          // PurgeExpired: the limit was reached; propose it again
+	Change    *Change       // ChangeRows, and RevertDelivery of a change
 }
 
 // Purged names the files of a delivery or compaction that may now be deleted.

@@ -24,7 +24,7 @@ type Delivery struct {
 	Ledger      Ledger        // zero before format version 2
 	Amends      schema.ID     // the delivery whose rejects this one corrects, if any
 	Changed     schema.ID     // the change that produced this rewrite; zero for a load
-	Gone        int64         // rows deleted by statements: RecordsIn = Accepted + Deleted + Rejected
+	Deleted     int64         // rows deleted by statements: RecordsIn = Accepted + Deleted + Rejected
 	ColumnBytes []ColumnBytes // stored bytes per column, for estimates
 
 	Files    []File      // statistics, rejects, receipt
@@ -44,8 +44,8 @@ type Delivery struct {
 // Skipped. Line terminators count towards their record. Skipped covers byte order marks, headers, blank lines, the
 // preamble and the trailer.
 type Ledger struct {
-	Text, Accepted, Rejected, Aside int64 // bytes
-	Preamble, Trailer               int64 // lines
+	Text, Accepted, Rejected, Skipped int64 // bytes
+	Preamble, Trailer                 int64 // lines
 }
 
 // IsZero reports whether the ledger is empty.

@@ -56,14 +56,14 @@ func changing(table uint32, n, of int, gone int64) *catalog.ChangeRows {
 			At: 9 * day, Rows: gone,
 		}, Expect: 1, StartedAt: 9 * day,
 	}
-	f := catalog.Form{
-		Of: id(of), ID: id(n + 1), Gone: gone, ColumnBytes: []catalog.ColumnBytes{{Column: 1, Bytes: 7}},
+	f := catalog.Rewrite{
+		Original: id(of), ID: id(n + 1), Deleted: gone, ColumnBytes: []catalog.ColumnBytes{{Column: 1, Bytes: 7}},
 		Files: []catalog.File{{Name: "receipt.json", Bytes: 812, SHA256: digest(n)}},
 	}
 	if gone < 10 {
 		f.Segments = []schema.Segment{segment(&catalog.Delivery{ID: f.ID, Table: table}, n+2, "HH1", 660, 10-gone)}
 	}
-	c.Forms = []catalog.Form{f}
+	c.Rewrites = []catalog.Rewrite{f}
 	return c
 }
 

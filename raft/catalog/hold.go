@@ -121,7 +121,7 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 	}
 
 	d.Table = current.ID
-	if res, err := s.checkDuplicate(&d, c.Commit.Force); err != nil || res.Same {
+	if res, err := s.checkDuplicate(&d, c.Commit.Force); err != nil || res.Duplicate {
 		res.Table = current
 		return res, err
 	}
@@ -144,7 +144,7 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 			continue
 		}
 		if o := &h.Delivery; o.Slot() == d.Slot() && o.SHA256 == d.SHA256 && o.Options == d.Options {
-			return Result{Delivery: o, Table: current, Same: true, Held: true}, nil
+			return Result{Delivery: o, Table: current, Duplicate: true, Held: true}, nil
 		}
 		waiting++
 	}
@@ -202,7 +202,7 @@ func (c *DecideDelivery) apply(s *state) (Result, error) {
 		if _, _, d, known := s.find(c.Delivery); known {
 			if c.Approve && d.Removed == 0 {
 				d, _ = s.head().Delivery(c.Delivery)
-				return Result{Delivery: d, Same: true}, nil // already approved
+				return Result{Delivery: d, Duplicate: true}, nil // already approved
 			}
 			return Result{}, errs.New(errs.Conflict, "not-held", "delivery %s is not awaiting approval", c.Delivery)
 		}
@@ -214,7 +214,7 @@ func (c *DecideDelivery) apply(s *state) (Result, error) {
 			return Result{}, errs.New(errs.Conflict, "already-rejected", "delivery %s was rejected: %s",
 				c.Delivery, h.Reason).WithHint("load the file again")
 		}
-		return Result{Delivery: &h.Delivery, Same: true, Held: true}, nil
+		return Result{Delivery: &h.Delivery, Duplicate: true, Held: true}, nil
 	}
 	if !c.Approve {
 		s.documents.rejectHeld(h, c.Reason, c.By, s.advance(c.At))
@@ -241,7 +241,7 @@ func (s *state) approve(h *Held) (Result, error) {
 	if err != nil {
 		return res, err
 	}
-	if res.Same {
+	if res.Duplicate {
 		s.advance(0) // the content went live through another commit
 	}
 	s.documents.bodies.Delete(heldDocumentKey(h.table.ID, h.id()))
@@ -271,7 +271,7 @@ func (s *Snapshot) Held(id schema.ID) (*Held, bool) { return s.state.findHeld(id
 func (s *Snapshot) HeldOf(table uint32) []*Held { return s.state.documents.heldOf(table) }
 
 // References reports whether a delivery is in the catalog or awaits approval, so that its files are not orphans.
-func (s *Snapshot) Keeps(id schema.ID) bool {
+func (s *Snapshot) References(id schema.ID) bool {
 	if _, ok := s.Delivery(id); ok {
 		return true
 	}

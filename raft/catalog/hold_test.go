@@ -17,7 +17,7 @@ func held(t *testing.T) *catalog.Machine {
 	res := apply(t, m, &catalog.HoldDelivery{
 		Commit: *commit(1, 20, "H1", "2025-01", 3*day), Reason: "rows", At: 3 * day,
 	})
-	if !res.Held || res.Same || res.Delivery.ID != id(20) {
+	if !res.Held || res.Duplicate || res.Delivery.ID != id(20) {
 		t.Fatalf("hold: %+v", res)
 	}
 	return m
@@ -55,8 +55,8 @@ func TestHeldIsNotVisible(t *testing.T) {
 		}
 	}
 
-	if h, ok := s.Held(id(20)); !ok || h.Rejected || h.Reason != "rows" || len(h.Segments) != 1 || !s.Keeps(id(20)) ||
-		s.Keeps(id(21)) {
+	if h, ok := s.Held(id(20)); !ok || h.Rejected || h.Reason != "rows" || len(h.Segments) != 1 || !s.References(id(20)) ||
+		s.References(id(21)) {
 		t.Errorf("held: %+v %v", h, ok)
 	}
 	if got := s.Totals(1).Rows; got != 10 {
@@ -82,7 +82,7 @@ func TestHeldIsNotVisible(t *testing.T) {
 func TestApprove(t *testing.T) {
 	m := held(t)
 	same := commit(1, 20, "H1", "2025-01", 3*day)
-	if res := apply(t, m, &catalog.HoldDelivery{Commit: *same, At: 4 * day}); !res.Same || !res.Held ||
+	if res := apply(t, m, &catalog.HoldDelivery{Commit: *same, At: 4 * day}); !res.Duplicate || !res.Held ||
 		res.Delivery.ID != id(20) {
 		t.Errorf("the same content again: %+v", res)
 	}
@@ -101,7 +101,7 @@ func TestApprove(t *testing.T) {
 	if _, ok := s.Held(id(20)); ok {
 		t.Error("it is held still")
 	}
-	if res := apply(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 6 * day}); !res.Same {
+	if res := apply(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 6 * day}); !res.Duplicate {
 		t.Errorf("approved twice: %+v", res)
 	}
 
@@ -118,11 +118,11 @@ func TestRejectHeld(t *testing.T) {
 	apply(t, m, &catalog.DecideDelivery{Delivery: id(20), Reason: "wrong month", By: "bob", At: 4 * day})
 	s := m.Snapshot()
 	if h, ok := s.Held(id(20)); !ok || !h.Rejected || h.Reason != "wrong month" || h.By != "bob" ||
-		len(h.Segments) != 0 || s.Keeps(id(20)) {
+		len(h.Segments) != 0 || s.References(id(20)) {
 		t.Errorf("rejected: %+v", h)
 	}
 	refuseWhole(t, m, &catalog.DecideDelivery{Delivery: id(20), Approve: true, At: 5 * day}, "already-rejected")
-	if res := apply(t, m, &catalog.DecideDelivery{Delivery: id(20), At: 5 * day}); !res.Same {
+	if res := apply(t, m, &catalog.DecideDelivery{Delivery: id(20), At: 5 * day}); !res.Duplicate {
 		t.Errorf("rejected twice: %+v", res)
 	}
 	apply(t, m, commit(1, 21, "H1", "2025-01", 5*day)) // the same file may be re-sent

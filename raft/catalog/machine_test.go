@@ -71,7 +71,7 @@ func TestSlotReplaceRevertHistory(t *testing.T) {
 	refuse(t, m, resend, errs.Conflict, "superseded")
 	again := commit(1, 31, "H1", "2025-01", 2*day)
 	again.Delivery.SHA256 = digest(20)
-	if res := apply(t, m, again); !res.Same || res.Delivery.ID != id(20) || res.Index != b.Index {
+	if res := apply(t, m, again); !res.Duplicate || res.Delivery.ID != id(20) || res.Index != b.Index {
 		t.Fatalf("a duplicate gave %+v", res)
 	}
 
@@ -86,7 +86,7 @@ func TestSlotReplaceRevertHistory(t *testing.T) {
 	}
 
 	resend.Force = true
-	if res := apply(t, m, resend); !res.Same || res.Delivery.ID != id(10) {
+	if res := apply(t, m, resend); !res.Duplicate || res.Delivery.ID != id(10) {
 		t.Fatalf("restored content is not a duplicate: %+v", res)
 	}
 	apply(t, m, again) // reverted content is new again
@@ -104,7 +104,7 @@ func TestAppendAndAnonymousSlots(t *testing.T) {
 	wantLive(t, m.Snapshot(), 10, 11, 12, 13)
 	twin := commit(1, 14, "", "", day)
 	twin.Delivery.SHA256 = digest(12)
-	if res := apply(t, m, twin); !res.Same || res.Delivery.ID != id(12) {
+	if res := apply(t, m, twin); !res.Duplicate || res.Delivery.ID != id(12) {
 		t.Fatalf("an anonymous duplicate gave %+v", res)
 	}
 
@@ -218,7 +218,7 @@ func TestLoadMakesAndWidensItsTable(t *testing.T) {
 	if res.Index != 1 || res.Table.ID != made.ID || res.Table.Version != 1 {
 		t.Fatalf("the load gave %+v", res)
 	}
-	if res := apply(t, m, c); !res.Same {
+	if res := apply(t, m, c); !res.Duplicate {
 		t.Fatal("the same load again is not a duplicate")
 	}
 
@@ -276,7 +276,7 @@ func TestSegmentsWherePrunes(t *testing.T) {
 	}
 
 	asked, got := 0, 0
-	for seg := range m.Snapshot().SegmentsWhere(1, func(c *catalog.Coarse) bool {
+	for seg := range m.Snapshot().SegmentsWhere(1, func(c *catalog.GroupStats) bool {
 		asked++
 		return c.Partition[0].S == "H7" && (len(c.Partition) == 1 || c.Partition[1].I == 3) &&
 			(c.Segments == 0 || len(c.Bounds) == 2)

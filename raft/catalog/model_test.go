@@ -363,14 +363,14 @@ func (r *run) Change(t *rapid.T) {
 
 		form := &modelDelivery{n: n + len(rewrites) + 1, rows: rapid.Int64Range(0, d.rows).Draw(t, "rows")}
 		rewrites[of] = form
-		f := catalog.Form{Of: id(of), ID: id(form.n), Gone: d.rows - form.rows}
+		f := catalog.Rewrite{Original: id(of), ID: id(form.n), Deleted: d.rows - form.rows}
 		if form.rows > 0 {
 			f.Segments = []schema.Segment{
 				segment(&catalog.Delivery{ID: f.ID, Table: table}, 1000*form.n,
 					"H", rapid.Int64Range(0, 1).Draw(t, "month"), form.rows),
 			}
 		}
-		c.Forms = append(c.Forms, f)
+		c.Rewrites = append(c.Rewrites, f)
 	}
 	r.do(c, r.model.change(n, rewrites, r.clock))
 }
@@ -446,7 +446,7 @@ func (r *run) Compact(t *rapid.T) {
 	seen := map[schema.ID]bool{}
 	rows := map[schema.ID]int64{}
 	snap := r.m.Snapshot()
-	for seg := range snap.SegmentsWhere(table, func(*catalog.Coarse) bool { return true }) {
+	for seg := range snap.SegmentsWhere(table, func(*catalog.GroupStats) bool { return true }) {
 		if seg.Partition[1].I != month {
 			continue
 		}

@@ -54,8 +54,8 @@ func (c *RetypeColumn) apply(s *state) (Result, error) {
 
 	op.def = def
 	seen := map[schema.ID]bool{c.Rows.Change.ID: true}
-	for i := range c.Rows.Forms {
-		if err := op.addRewrite(&c.Rows.Forms[i], seen); err != nil {
+	for i := range c.Rows.Rewrites {
+		if err := op.addRewrite(&c.Rows.Rewrites[i], seen); err != nil {
 			return Result{}, err
 		}
 	}
@@ -77,7 +77,7 @@ func (c *RetypeColumn) apply(s *state) (Result, error) {
 
 // checkComplete ensures that no rows of the old type remain live or can become so.
 func (c *RetypeColumn) checkComplete(s *state, def *schema.Table) error {
-	if def.ID != c.Rows.Change.Table || s.head().Totals(def.ID).Deliveries != int64(len(c.Rows.Forms)) {
+	if def.ID != c.Rows.Change.Table || s.head().Totals(def.ID).Deliveries != int64(len(c.Rows.Rewrites)) {
 		return errs.New(errs.Conflict, "rows-changed",
 			"the deliveries of table %q changed while it was being rewritten", def.Name).
 			WithHint("pause its loads and try again")

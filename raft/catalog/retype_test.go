@@ -20,7 +20,7 @@ func TestRetypeColumnIsAtomic(t *testing.T) {
 	before := m.Snapshot().StateHash()
 
 	for name, spoil := range map[string]func(*catalog.RetypeColumn){
-		"a delivery without a rewrite": func(c *catalog.RetypeColumn) { c.Rows.Forms, c.Amendments = nil, nil },
+		"a delivery without a rewrite": func(c *catalog.RetypeColumn) { c.Rows.Rewrites, c.Amendments = nil, nil },
 		"an amendment of the original": func(c *catalog.RetypeColumn) { c.Amendments[0].Delivery.Amends = id(10) },
 		"an unbalanced amendment":      func(c *catalog.RetypeColumn) { c.Amendments[0].Delivery.Accepted++ },
 		"another table version":        func(c *catalog.RetypeColumn) { c.Rows.Expect++ },

@@ -88,7 +88,7 @@ func TestSnapshotVersion2(t *testing.T) {
 	}
 
 	apply(t, m, amending(1, 60, 11))
-	if got := m.Snapshot().Amendments(id(11)); len(got) != 1 || got[0].Ledger.Aside != 2 {
+	if got := m.Snapshot().Amendments(id(11)); len(got) != 1 || got[0].Ledger.Skipped != 2 {
 		t.Fatalf("%+v", got)
 	}
 }

@@ -8,12 +8,12 @@ import (
 )
 
 // SegmentGroup is the segments of one delivery or compaction in one partition. It is the unit of input to Compact.
-type Share struct {
+type SegmentGroup struct {
 	Entry      schema.ID
 	Compaction bool
 	Live, Dead GroupSize // segments with and without live rows
 	Stale      int       // segments with both live and retired rows
-	Forgotten  bool      // some rows belong to purged deliveries and can be dropped
+	HasPurged  bool      // some rows belong to purged deliveries and can be dropped
 }
 
 // GroupSize sums a set of segments.
@@ -30,8 +30,8 @@ func (z *GroupSize) add(seg *schema.Segment) {
 
 // SegmentGroups lists the groups, oldest first, of each partition that changed after the given index. Only mixed groups
 // are unpacked.
-func (s *Snapshot) Shares(table uint32, after uint64) iter.Seq2[[]schema.Value, []Share] {
-	return func(yield func([]schema.Value, []Share) bool) {
+func (s *Snapshot) SegmentGroups(table uint32, after uint64) iter.Seq2[[]schema.Value, []SegmentGroup] {
+	return func(yield func([]schema.Value, []SegmentGroup) bool) {
 		if _, ok := s.TableByID(table); !ok {
 			return
 		}
@@ -49,7 +49,7 @@ func (s *Snapshot) Shares(table uint32, after uint64) iter.Seq2[[]schema.Value, 
 }
 
 // SegmentGroupsOf lists the groups of one partition, oldest first.
-func (s *Snapshot) SharesOf(table uint32, partition []schema.Value) []Share {
+func (s *Snapshot) SegmentGroupsOf(table uint32, partition []schema.Value) []SegmentGroup {
 	p, ok := s.state.partitions.Get(partitionKey{table, packed.PartitionKey(partition)})
 	if _, exists := s.TableByID(table); !ok || !exists {
 		return nil
@@ -57,7 +57,7 @@ func (s *Snapshot) SharesOf(table uint32, partition []schema.Value) []Share {
 	return s.groupsIn(table, p.number)
 }
 
-func (s *Snapshot) groupsIn(table, number uint32) (list []Share) {
+func (s *Snapshot) groupsIn(table, number uint32) (list []SegmentGroup) {
 	s.state.groups.Ascend(groupKey{partition: number}, func(g groupKey, offset uint32) bool {
 		if g.partition != number {
 			return false
@@ -73,8 +73,8 @@ func (s *Snapshot) groupsIn(table, number uint32) (list []Share) {
 	return list
 }
 
-func (s *Snapshot) describeGroup(e *entry, offset uint32) Share {
-	out := Share{Entry: ownerOf(e.blob).Delivery, Compaction: e.compaction}
+func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
+	out := SegmentGroup{Entry: ownerOf(e.blob).Delivery, Compaction: e.compaction}
 	group := groupAt(e.blob, offset)
 	if !group.Mixed {
 		out.Live = GroupSize{group.Segments, group.Rows, group.Bytes}
@@ -86,7 +86,7 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) Share {
 		live := 0
 		for _, p := range seg.Parts {
 			live += int(boolByte(p.Live))
-			out.Forgotten = out.Forgotten || !p.Live && s.isPurged(p.Delivery)
+			out.HasPurged = out.HasPurged || !p.Live && s.isPurged(p.Delivery)
 		}
 
 		switch {

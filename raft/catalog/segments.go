@@ -9,7 +9,7 @@ import (
 )
 
 // GroupStats describes a partition or a group without unpacking its segments. It is valid only during the callback.
-type Coarse struct {
+type GroupStats struct {
 	Partition  []schema.Value
 	Deliveries int // live deliveries with rows in these segments; exact only within Partitions
 	Segments   int // 0 for a whole partition
@@ -23,7 +23,7 @@ type Coarse struct {
 
 // Segments returns a table's live segments by partition and age. Segments of one group alias the same Partition slice.
 func (s *Snapshot) Segments(table uint32) iter.Seq[*schema.Segment] {
-	return s.SegmentsWhere(table, func(*Coarse) bool { return true })
+	return s.SegmentsWhere(table, func(*GroupStats) bool { return true })
 }
 
 // SegmentsWhere is Segments with pruning. It calls filter at three levels and descends only where it returns true. For
@@ -34,7 +34,7 @@ func (s *Snapshot) Segments(table uint32) iter.Seq[*schema.Segment] {
 //	Partition ["H1", 2025-01], Segments 3: one group, with its rows, bytes and bounds
 //
 // Only the accepted groups are unpacked.
-func (s *Snapshot) SegmentsWhere(table uint32, filter func(*Coarse) bool) iter.Seq[*schema.Segment] {
+func (s *Snapshot) SegmentsWhere(table uint32, filter func(*GroupStats) bool) iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
 		w := segmentWalk{view: s.resolver(), filter: filter, yield: yield}
 		if _, ok := s.TableByID(table); ok {
@@ -47,7 +47,7 @@ func (s *Snapshot) SegmentsWhere(table uint32, filter func(*Coarse) bool) iter.S
 type segmentWalk struct {
 	view   resolver
 	exact  bool // count only live rows and deliveries
-	filter func(*Coarse) bool
+	filter func(*GroupStats) bool
 	yield  func(*schema.Segment) bool
 	first  []schema.Value // reused
 	values []schema.Value // reused
@@ -85,7 +85,7 @@ func (w *segmentWalk) filterPrefix(key string) (prefix string, wanted bool) {
 		return key, true
 	}
 	w.first = append(w.first[:0], first)
-	return prefix, w.filter(&Coarse{Partition: w.first})
+	return prefix, w.filter(&GroupStats{Partition: w.first})
 }
 
 // prefixSuccessor returns the smallest string greater than every string with the prefix, or false if there is none.
@@ -102,7 +102,7 @@ func prefixSuccessor(prefix string) (string, bool) {
 
 func (w *segmentWalk) visitPartition(k partitionKey, p partition) (more bool) {
 	w.values = packed.PartitionValues(k.values, w.values[:0])
-	if !w.filter(&Coarse{Partition: w.values}) {
+	if !w.filter(&GroupStats{Partition: w.values}) {
 		return true
 	}
 
@@ -131,7 +131,7 @@ func (w *segmentWalk) visitGroup(number uint32, k entryKey, offset uint32) bool 
 	_, err := group.Decode(e.blob, offset)
 	must(err)
 
-	c := Coarse{
+	c := GroupStats{
 		Partition:  w.values,
 		Deliveries: 1,
 		Segments:   group.Segments,
@@ -162,7 +162,7 @@ func anyLive(parts []schema.Part) bool {
 }
 
 // countLive recounts a mixed group, leaving out retired deliveries.
-func (w *segmentWalk) countLive(c *Coarse, group *packed.Group) {
+func (w *segmentWalk) countLive(c *GroupStats, group *packed.Group) {
 	live := map[schema.ID]bool{}
 	c.Rows = 0
 	eachSegment(group, func(seg *schema.Segment) {
@@ -187,7 +187,7 @@ func (s *Snapshot) SegmentsOf(delivery schema.ID) iter.Seq[*schema.Segment] {
 }
 
 // CompactionsOf returns the live compactions that contain rows of a delivery.
-func (s *Snapshot) Holders(delivery schema.ID) (all []*Delivery) {
+func (s *Snapshot) CompactionsOf(delivery schema.ID) (all []*Delivery) {
 	k, ok := s.state.ids.Get(idKey(delivery))
 	if !ok {
 		return nil
@@ -228,7 +228,7 @@ func (s *Snapshot) Partitions(table uint32) iter.Seq[Partition] {
 
 		var at *Partition
 		w := segmentWalk{view: s.resolver(), exact: true}
-		w.filter = func(c *Coarse) bool {
+		w.filter = func(c *GroupStats) bool {
 			if c.Segments > 0 {
 				at.Totals.Deliveries += int64(c.Deliveries)
 				at.Totals.Segments += int64(c.Segments)

@@ -49,7 +49,7 @@ func (s *Snapshot) At(index uint64) (*Snapshot, error) {
 }
 
 // DryRun returns the result that a command would have, without applying it.
-func (s *Snapshot) Rehearse(c Command) (Result, error) { return s.state.fork().apply(c) }
+func (s *Snapshot) DryRun(c Command) (Result, error) { return s.state.fork().apply(c) }
 
 // Define assigns the table ID, version and column IDs as PutTable would. A load that creates or widens its table
 // converts rows with this definition and passes it in CommitDelivery.Table.

@@ -21,6 +21,6 @@ func (s *Snapshot) IndexAt(micros int64) uint64 {
 
 // StartTime returns the StartedAt value, in Unix microseconds, for an operation of the given age. It is relative to the
 // catalog's clock: otherwise one commit from a node that runs days ahead would make all other loads look stale.
-func (s *Snapshot) Began(now time.Time, age time.Duration) int64 {
+func (s *Snapshot) StartTime(now time.Time, age time.Duration) int64 {
 	return max(now.UnixMicro(), s.state.lastCommit) - age.Microseconds()
 }

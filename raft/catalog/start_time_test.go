@@ -13,8 +13,8 @@ func TestClockAhead(t *testing.T) {
 	apply(t, m, commit(1, 10, "H1", "2025-01", 9*day))
 	now := time.UnixMicro(0)
 	c := commit(1, 11, "H2", "2025-01", now.UnixMicro())
-	c.StartedAt = m.Snapshot().Began(now, 25*time.Hour)
+	c.StartedAt = m.Snapshot().StartTime(now, 25*time.Hour)
 	refuse(t, m, c, errs.Conflict, "stale-load")
-	c.StartedAt = m.Snapshot().Began(now, time.Minute)
+	c.StartedAt = m.Snapshot().StartTime(now, time.Minute)
 	apply(t, m, c)
 }

@@ -63,7 +63,7 @@ func (s *Snapshot) Summaries(table uint32, filter func(first []schema.Value) boo
 			return
 		}
 		sums := summarizer{snapshot: s, records: map[schema.ID]*Delivery{}}
-		w := segmentWalk{view: s.resolver(), filter: func(c *Coarse) bool { return filter(c.Partition) }}
+		w := segmentWalk{view: s.resolver(), filter: func(c *GroupStats) bool { return filter(c.Partition) }}
 		w.eachPartition(table, func(k partitionKey, p partition) bool {
 			sum := sums.summary(k, p)
 			return sum.Segments == 0 || yield(sum)
@@ -101,7 +101,7 @@ func (s *summarizer) summary(k partitionKey, p partition) *Summary {
 func (s *summarizer) compute(k partitionKey, p partition) *Summary {
 	sum := &Summary{Partition: packed.PartitionValues(k.values, nil)}
 	part := segmentWalk{view: s.snapshot.resolver()}
-	part.filter = func(c *Coarse) bool {
+	part.filter = func(c *GroupStats) bool {
 		if c.Segments == 0 || c.Mixed {
 			return true
 		}
@@ -117,7 +117,7 @@ func (s *summarizer) compute(k partitionKey, p partition) *Summary {
 }
 
 // addGroup adds a fully live group as if it were one segment.
-func (s *summarizer) addGroup(sum *Summary, c *Coarse) {
+func (s *summarizer) addGroup(sum *Summary, c *GroupStats) {
 	_, d := s.snapshot.state.mustGet(c.entry)
 	s.memoize(d)
 	part := schema.Part{Delivery: d.ID, Rows: c.Rows, Live: true}

@@ -99,11 +99,11 @@ func (c *ChangeRows) wire(w *wire.Codec) {
 	wire.Varint(w, &c.StartedAt)
 
 	const minRewriteBytes = 16 + 16 + 5
-	for i := range wire.Slice(w, &c.Forms, minRewriteBytes, wire.NoLimit) {
-		r := &c.Forms[i]
-		w.Raw(r.Of[:])
+	for i := range wire.Slice(w, &c.Rewrites, minRewriteBytes, wire.NoLimit) {
+		r := &c.Rewrites[i]
+		w.Raw(r.Original[:])
 		w.Raw(r.ID[:])
-		wire.Varint(w, &r.Gone)
+		wire.Varint(w, &r.Deleted)
 		wireColumnsAndFiles(w, &r.ColumnBytes, &r.Files)
 		w.Count(0, 1, 0) // a list of replaced deliveries that must be empty
 		packed.WireSegments(w, &r.Segments, c.Change.Table, r.ID)

@@ -63,7 +63,7 @@ func (d *Delivery) wireExtension(w *wire.Codec) {
 	}
 	if changed {
 		wireNonZeroID(w, &d.Changed, "change")
-		wire.Varint(w, &d.Gone)
+		wire.Varint(w, &d.Deleted)
 	}
 	if !d.hasExtension() {
 		w.Failf("empty delivery extension")
@@ -73,17 +73,17 @@ func (d *Delivery) wireExtension(w *wire.Codec) {
 // wire stores the two large counts as differences that are normally zero.
 func (l *Ledger) wire(w *wire.Codec, bytesIn int64) {
 	growth := l.Text - bytesIn
-	unaccounted := l.Text - l.Accepted - l.Rejected - l.Aside
+	unaccounted := l.Text - l.Accepted - l.Rejected - l.Skipped
 	wire.Varint(w, &growth)
 	wire.Varint(w, &unaccounted)
 	wire.Varint(w, &l.Rejected)
-	wire.Varint(w, &l.Aside)
+	wire.Varint(w, &l.Skipped)
 	wire.Varint(w, &l.Preamble)
 	wire.Varint(w, &l.Trailer)
 
 	if w.Reading() {
 		l.Text = bytesIn + growth
-		l.Accepted = l.Text - unaccounted - l.Rejected - l.Aside
+		l.Accepted = l.Text - unaccounted - l.Rejected - l.Skipped
 	}
 	if l.IsZero() {
 		w.Failf("empty ledger")

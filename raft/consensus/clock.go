@@ -12,7 +12,7 @@ const clockMaxAge = 5
 
 // SafeNow returns the earlier of the local time and the cluster's median time. Expiry must use it, so that one clock
 // jumping ahead cannot delete history.
-func (l *Log) Passed() time.Time {
+func (l *Log) SafeNow() time.Time {
 	now := time.Now()
 	if median := l.monitor.medianClock(); !median.IsZero() && median.Before(now) {
 		return median

@@ -121,7 +121,7 @@ func (s *hookedStore) commandBefore(index uint64) uint64 {
 
 // FullyApplied returns the local catalog index and whether it includes every command whose write has started. A command
 // counts as started before Config.BeforeCommand runs.
-func (l *Log) Settled() (index uint64, settled bool) {
+func (l *Log) FullyApplied() (index uint64, settled bool) {
 	started := l.lastStarted.Load()
 	applied, _, _ := l.fsm.progress()
 	return l.Snapshot().Index(), applied >= started

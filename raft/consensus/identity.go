@@ -95,7 +95,7 @@ func (l *Log) adoptCluster(id *clusterID) error {
 }
 
 // HasJoined reports whether this node belongs to a cluster and has part of its log.
-func (l *Log) Belongs() bool {
+func (l *Log) HasJoined() bool {
 	id, err := l.identity.cluster()
 	return err == nil && id != nil && !l.isBlank()
 }

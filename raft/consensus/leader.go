@@ -28,7 +28,7 @@ func (l *Log) Leader() (id, address string) {
 func (l *Log) IsLeader() bool { return l.raft.State() == raft.Leader }
 
 // LeaderTerm returns the current term and whether this node believes that it is that term's leader.
-func (l *Log) Lead() (term uint64, leads bool) {
+func (l *Log) LeaderTerm() (term uint64, leads bool) {
 	term = l.raft.CurrentTerm()
 	return term, l.IsLeader() && l.raft.CurrentTerm() == term
 }
@@ -101,7 +101,7 @@ func (l *Log) callLeader(ctx context.Context, kind string, body []byte) (respons
 
 // VerifyLeader returns nil if a quorum acknowledged this node as leader no earlier than one heartbeat before the call.
 // Unlike Barrier, it writes no entry and guarantees nothing about the applied state.
-func (l *Log) StillLeads(ctx context.Context) error {
+func (l *Log) VerifyLeader(ctx context.Context) error {
 	if l.closed.Load() {
 		return errClosing()
 	}

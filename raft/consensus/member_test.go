@@ -144,7 +144,7 @@ func TestAllNodesMove(t *testing.T) {
 		for _, id := range all {
 			addresses[id] = w.open(id)
 			for _, other := range all {
-				if !w.log(id).Known(other) {
+				if !w.log(id).IsMember(other) {
 					t.Errorf("%s has forgotten %s", id, other)
 				}
 			}
@@ -328,7 +328,7 @@ func TestInstalledSnapshot(t *testing.T) {
 		if damaged, err := os.ReadDir(filepath.Join(w.dir, away, "damaged")); err != nil || len(damaged) != 1 {
 			t.Errorf("the damaged snapshot was not set aside: %v, %v", damaged, err)
 		}
-		if _, settled := w.log(away).Settled(); !settled {
+		if _, settled := w.log(away).FullyApplied(); !settled {
 			t.Error("the node claims to wait for commands")
 		}
 

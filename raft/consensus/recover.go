@@ -22,7 +22,7 @@ type OfflineCatalog struct {
 
 // ReadOffline loads a stopped node's newest snapshot and replays its whole log. That includes entries not known to be
 // committed, because some of them may have been acknowledged to clients.
-func Read(dir string, log *slog.Logger) (*OfflineCatalog, error) {
+func ReadOffline(dir string, log *slog.Logger) (*OfflineCatalog, error) {
 	if _, err := os.Stat(logPath(dir)); errors.Is(err, os.ErrNotExist) {
 		if hasSeed(dir) {
 			return nil, errs.New(errs.Conflict, "not-begun",
@@ -54,12 +54,12 @@ func Supersede(dir, old string, m *catalog.Machine) error {
 	if err := os.Rename(dir, old); err != nil {
 		return fmt.Errorf("move the old catalog: %w", err)
 	}
-	_, err := Finish(dir)
+	_, err := FinishSupersede(dir)
 	return err
 }
 
 // FinishSupersede completes an interrupted Supersede and reports whether there was one.
-func Finish(dir string) (bool, error) {
+func FinishSupersede(dir string) (bool, error) {
 	if _, err := os.Stat(dir); err == nil || !hasSeed(nextDir(dir)) {
 		return false, nil
 	}

@@ -29,7 +29,7 @@ func TestRecoverFromLostQuorum(t *testing.T) {
 		}
 
 		dir := filepath.Join(w.dir, "n2")
-		still, err := consensus.Read(dir, slog.New(slog.DiscardHandler))
+		still, err := consensus.ReadOffline(dir, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -42,13 +42,13 @@ func TestRecoverFromLostQuorum(t *testing.T) {
 		if err := consensus.Supersede(dir, old, still.Machine); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := consensus.Read(dir, slog.New(slog.DiscardHandler)); !errs.Is(err, errs.Conflict) {
+		if _, err := consensus.ReadOffline(dir, slog.New(slog.DiscardHandler)); !errs.Is(err, errs.Conflict) {
 			t.Errorf("before the first start: %v", err)
 		}
 		if err := os.Rename(dir, dir+".next"); err != nil { // simulate the interruption
 			t.Fatal(err)
 		}
-		if done, err := consensus.Finish(dir); !done || err != nil {
+		if done, err := consensus.FinishSupersede(dir); !done || err != nil {
 			t.Errorf("finish what was interrupted: %v, %v", done, err)
 		}
 
@@ -68,7 +68,7 @@ func TestRecoverFromLostQuorum(t *testing.T) {
 			w.start(fmt.Sprintf("n%d", i))
 		}
 		w.agree()
-		if _, err := consensus.Read(old, slog.New(slog.DiscardHandler)); err != nil {
+		if _, err := consensus.ReadOffline(old, slog.New(slog.DiscardHandler)); err != nil {
 			t.Errorf("the old catalog is kept: %v", err)
 		}
 	})

@@ -88,7 +88,7 @@ func (l *Log) StateHash() (index, epoch uint64, hash catalog.StateHash) {
 
 // IsMember reports whether a node is in the catalog or in Raft's configuration. After a restart the catalog may lack
 // members that are needed to elect a leader.
-func (l *Log) Known(node string) bool {
+func (l *Log) IsMember(node string) bool {
 	_, member := l.Snapshot().Member(node)
 	return member || serverOf(l.raft, node) != nil
 }

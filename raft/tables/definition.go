@@ -96,7 +96,7 @@ func (d *Definition) applyPolicy(t *schema.Table) error {
 	}
 
 	// A client that sends the effective policy back must not turn defaults into explicit settings.
-	if policy != t.Evolve() {
+	if policy != t.EffectivePolicy() {
 		t.Policy = policy
 	}
 	return nil

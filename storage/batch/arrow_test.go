@@ -97,8 +97,8 @@ func drawBatch(t *rapid.T) (*batch.Batch, []batch.Field, [][]schema.Value) {
 
 // sameRows compares the selected rows of b with the decoded ones.
 func sameRows(t *rapid.T, got, b *batch.Batch, fields []batch.Field, want [][]schema.Value) {
-	if got.Len != b.Alive() {
-		t.Fatalf("%d rows, want %d", got.Len, b.Alive())
+	if got.Len != b.NumSelected() {
+		t.Fatalf("%d rows, want %d", got.Len, b.NumSelected())
 	}
 	for c := range fields {
 		for k := range got.Len {

@@ -9,8 +9,8 @@ type Batch struct {
 	Sel  []int32
 }
 
-// Alive returns the number of selected rows.
-func (b *Batch) Alive() int {
+// NumSelected returns the number of selected rows.
+func (b *Batch) NumSelected() int {
 	if b.Sel != nil {
 		return len(b.Sel)
 	}

@@ -5,20 +5,20 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Pieces concatenates rows of one column from many batches, copying each row at most twice. It preserves dictionary
-// encoding where it can. Create one with NewPieces.
-type Pieces struct {
+// Collector concatenates rows of one column from many batches, copying each row at most twice. It preserves dictionary
+// encoding where it can. Create one with NewCollector.
+type Collector struct {
 	typ     schema.Type
 	vectors []*Vector
 	rows    int
 	bytes   int64
 }
 
-// NewPieces returns a collector for columns of a type.
-func NewPieces(t schema.Type) *Pieces { return &Pieces{typ: t} }
+// NewCollector returns a collector for columns of a type.
+func NewCollector(t schema.Type) *Collector { return &Collector{typ: t} }
 
 // Add copies the listed rows of a vector, all when rows is nil.
-func (p *Pieces) Add(v *Vector, rows []int32) {
+func (p *Collector) Add(v *Vector, rows []int32) {
 	if v = v.cloneRows(rows); v.Len > 0 {
 		p.vectors = append(p.vectors, v)
 		p.rows += v.Len
@@ -26,16 +26,16 @@ func (p *Pieces) Add(v *Vector, rows []int32) {
 	}
 }
 
-// Take appends the rows of o and leaves o empty.
-func (p *Pieces) Take(o *Pieces) {
+// MoveFrom appends the rows of o and leaves o empty.
+func (p *Collector) MoveFrom(o *Collector) {
 	p.vectors = append(p.vectors, o.vectors...)
 	p.rows += o.rows
 	p.bytes += o.bytes
-	*o = Pieces{typ: o.typ}
+	*o = Collector{typ: o.typ}
 }
 
 // MemBytes counts the bytes held so far.
-func (p *Pieces) MemBytes() int64 { return p.bytes }
+func (p *Collector) MemBytes() int64 { return p.bytes }
 
 // cloneRows returns a deep copy of the listed rows, or of all if rows is nil. A dictionary stays shared.
 func (v *Vector) cloneRows(rows []int32) *Vector {
@@ -60,9 +60,9 @@ func (v *Vector) cloneRows(rows []int32) *Vector {
 
 // Finish returns all rows as one vector and empties p. The vector is Const if all inputs are constant NULL, Dict if
 // they have few dictionary entries in total, and Flat otherwise.
-func (p *Pieces) Finish() *Vector {
+func (p *Collector) Finish() *Vector {
 	list, rows := p.vectors, p.rows
-	*p = Pieces{typ: p.typ}
+	*p = Collector{typ: p.typ}
 	if allNull(list) {
 		return NewConst(schema.NullValue(p.typ), rows)
 	}
@@ -73,9 +73,9 @@ func (p *Pieces) Finish() *Vector {
 }
 
 // FinishFlat is like Finish but always returns a flat vector.
-func (p *Pieces) FinishFlat() *Vector {
+func (p *Collector) FinishFlat() *Vector {
 	list, rows := p.vectors, p.rows
-	*p = Pieces{typ: p.typ}
+	*p = Collector{typ: p.typ}
 	return concatFlat(p.typ, list, rows)
 }
 

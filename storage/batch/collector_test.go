@@ -17,7 +17,7 @@ func TestCollector(t *testing.T) {
 		shapes := [][]batch.Encoding{
 			{batch.Flat}, {batch.Dict}, {batch.Const}, {batch.Flat, batch.Dict, batch.Const},
 		}[round/4%4]
-		a, b := batch.NewPieces(typ), batch.NewPieces(typ)
+		a, b := batch.NewCollector(typ), batch.NewCollector(typ)
 		var want, later []schema.Value
 		shared := dictionaryOf(rng, typ)
 		for range rng.IntN(6) {
@@ -49,7 +49,7 @@ func TestCollector(t *testing.T) {
 			}
 		}
 
-		a.Take(b)
+		a.MoveFrom(b)
 		want = append(want, later...)
 		var got *batch.Vector
 		if round%3 == 0 {

@@ -38,7 +38,7 @@ func Write(path, kind string, version int, body []byte) error {
 	}
 
 	failpoint.Hit("record/renamed")
-	err = SyncFolder(filepath.Dir(path))
+	err = SyncDir(filepath.Dir(path))
 	failpoint.Hit("record/durable")
 	return err
 }
@@ -101,8 +101,8 @@ func Names(dir, suffix string) ([]string, error) {
 	return out, nil
 }
 
-// SyncFolder makes the entries of a directory durable.
-func SyncFolder(path string) error {
+// SyncDir makes the entries of a directory durable.
+func SyncDir(path string) error {
 	d, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("sync directory: %w", err)
@@ -113,10 +113,10 @@ func SyncFolder(path string) error {
 	return nil
 }
 
-// MakeFolder creates a directory and any missing ancestors, and syncs its parent.
-func MakeFolder(path string) error {
+// MkdirAll creates a directory and any missing ancestors, and syncs its parent.
+func MkdirAll(path string) error {
 	if err := os.MkdirAll(path, 0o750); err != nil {
 		return fmt.Errorf("create directory: %w", err)
 	}
-	return SyncFolder(filepath.Dir(path))
+	return SyncDir(filepath.Dir(path))
 }

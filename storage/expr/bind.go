@@ -49,7 +49,7 @@ func coerceLetter(e Expr, letter byte) (Expr, error) {
 	case 'M':
 		return toTime(e)
 	case 'b':
-		return Truth(e)
+		return ToPredicate(e)
 	}
 	return e, nil
 }
@@ -149,8 +149,8 @@ func noConversion(e Expr, to schema.Type) error {
 	return err
 }
 
-// Truth converts an expression to a predicate. Nonzero numbers are true; text counts as its leading number.
-func Truth(e Expr) (Expr, error) {
+// ToPredicate converts an expression to a predicate. Nonzero numbers are true; text counts as its leading number.
+func ToPredicate(e Expr) (Expr, error) {
 	t := e.Type()
 	switch {
 	case t.Kind == schema.Boolean:
@@ -162,7 +162,7 @@ func Truth(e Expr) (Expr, error) {
 		if err != nil {
 			return nil, err
 		}
-		return Truth(d)
+		return ToPredicate(d)
 	case t.IsTemporal() || t.Kind == schema.Binary:
 		return nil, noConversion(e, schema.TypeBoolean)
 	}
@@ -178,7 +178,7 @@ func NewLogic(op LogicOp, args ...Expr) (Expr, error) {
 
 	var out []Expr
 	for _, a := range args {
-		t, err := Truth(a)
+		t, err := ToPredicate(a)
 		if err != nil {
 			return nil, err
 		}
@@ -203,7 +203,7 @@ func NewCase(whens, thens []Expr, els Expr) (Expr, error) {
 
 	c := &Case{Whens: make([]Expr, len(whens))}
 	for i, w := range whens {
-		t, err := Truth(w)
+		t, err := ToPredicate(w)
 		if err != nil {
 			return nil, err
 		}

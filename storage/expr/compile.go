@@ -25,8 +25,8 @@ type Env struct {
 	// Stop, if set, is polled every few rows by row functions; its error aborts the evaluation. Otherwise one batch of
 	// expensive text functions could delay cancellation.
 	Stop func() error
-	// Whole raises the text limit of a batch to 1 GiB, for callers that cannot retry with fewer rows.
-	Whole bool
+	// LargeBatches raises the text limit of a batch to 1 GiB, for callers that cannot retry with fewer rows.
+	LargeBatches bool
 	// Warnings receives the warnings of the rows that are evaluated; nil discards them.
 	Warnings *Warnings
 
@@ -82,7 +82,7 @@ func (p *Program) Type() schema.Type { return p.typ }
 // Eval evaluates the selected rows of b. The result has the batch's length and is undefined in other rows. It is valid
 // until the next use of p and may alias b.
 func (p *Program) Eval(b *batch.Batch) (*batch.Vector, error) {
-	if b.Alive() == 0 {
+	if b.NumSelected() == 0 {
 		return batch.NewConst(schema.NullValue(p.typ), b.Len), nil
 	}
 
@@ -101,7 +101,7 @@ func (p *Program) Eval(b *batch.Batch) (*batch.Vector, error) {
 // Filter returns the selected rows of b that satisfy the predicate p, in ascending order. The slice is valid until the
 // next use of p.
 func (p *Program) Filter(b *batch.Batch) ([]int32, error) {
-	if b.Alive() == 0 {
+	if b.NumSelected() == 0 {
 		return p.sel[:0], nil
 	}
 	sel, err := p.filterRows(b, b.Sel, p.sel[:0])
@@ -118,7 +118,7 @@ func (p *Program) Filter(b *batch.Batch) ([]int32, error) {
 // filterRows appends the listed rows that pass, bisecting when their text exceeds the batch limit.
 func (p *Program) filterRows(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 	out, err := filterNode(p.root, b, rows, dst)
-	if !TooMuch(err) || b.Len == 1 || len(rows) == 1 {
+	if !IsBatchTooLarge(err) || b.Len == 1 || len(rows) == 1 {
 		return out, err
 	}
 	rows = kernel.SelectValid(nil, nil, rows, b.Len)

@@ -29,26 +29,26 @@ const (
 	mysqlWrongValueForType = 1411
 )
 
-// Misfit is the cause of a NewCall error that is due to one argument. At is the argument's zero-based position.
-type Misfit struct {
+// ArgumentError is the cause of a NewCall error that is due to one argument. At is the argument's zero-based position.
+type ArgumentError struct {
 	At     int
 	given  Expr
 	wanted string
 }
 
-func (*Misfit) Error() string { return "" } // the wrapping error has the message
+func (*ArgumentError) Error() string { return "" } // the wrapping error has the message
 
 // typeMismatch reports an operand of the wrong type.
 func typeMismatch(e Expr, wanted string) error {
 	err := errs.New(errs.Meaning, "type-mismatch", "%s is %s, and %s is needed",
 		abbreviate(Format(e)), e.Type(), wanted)
-	err.Cause = &Misfit{At: -1, given: e, wanted: wanted}
+	err.Cause = &ArgumentError{At: -1, given: e, wanted: wanted}
 	return err
 }
 
 // withArgumentPosition rewrites a bind error to name the offending argument by its position in the user's call.
 func withArgumentPosition(name string, f *function, args []Expr, err error) error {
-	m, ok := errors.AsType[*Misfit](err)
+	m, ok := errors.AsType[*ArgumentError](err)
 	e := errs.As(err)
 	if !ok || e == nil || !unicode.IsLetter(rune(f.Name[0])) {
 		return err
@@ -114,8 +114,8 @@ func batchTooLarge(e Expr, limit int) error {
 	return err
 }
 
-// TooMuch reports whether Eval may succeed when retried with fewer rows.
-func TooMuch(err error) bool { return errors.Is(err, errBatchTooLarge) }
+// IsBatchTooLarge reports whether Eval may succeed when retried with fewer rows.
+func IsBatchTooLarge(err error) bool { return errors.Is(err, errBatchTooLarge) }
 
 // inExpr adds the expression to an error from a row function.
 func inExpr(err error, e Expr) error {

@@ -65,7 +65,7 @@ func validFractionCall(c *Call) bool {
 
 // RoundFraction rounds a fraction half away from zero to an exact type.
 func RoundFraction(f Expr, t schema.Type) Expr {
-	return fractionCall("round", Shown(t), f, intConst(int64(t.Scale)))
+	return fractionCall("round", DisplayType(t), f, intConst(int64(t.Scale)))
 }
 
 // DivideExactly is the fraction a / b of fractions or exact numbers; NULL when b is 0.

@@ -9,9 +9,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// KeepDigits adjusts the type of a call that NewCall has just bound. A DECIMAL division becomes Unrounded and shows
+// AdjustQuotientScale adjusts the type of a call that NewCall has just bound. A DECIMAL division becomes Unrounded and shows
 // increment more digits than its dividend; ROUND and TRUNCATE of an Unrounded number get the digits they ask for.
-func KeepDigits(e Expr, increment int) Expr {
+func AdjustQuotientScale(e Expr, increment int) Expr {
 	c, ok := e.(*Call)
 	if !ok || c.Typ.Kind != schema.Decimal {
 		return e
@@ -30,7 +30,7 @@ func KeepDigits(e Expr, increment int) Expr {
 	case "round", "truncate":
 		t := c.Operands[0].Type()
 		if wanted, ok := isLiteral(Fold(c.Operands[1], nil)); ok && t.Unrounded && wanted.I > int64(t.Scale) {
-			out.Typ = Finer(t, int(min(wanted.I, maxScale)))
+			out.Typ = WidenScale(t, int(min(wanted.I, maxScale)))
 		}
 	default:
 		return e
@@ -46,30 +46,30 @@ func QuotientType(before, after int) schema.Type {
 	return t
 }
 
-// Finer returns a DECIMAL for a quotient of type t with up to scale digits after the point. It gives up digits before
+// WidenScale returns a DECIMAL for a quotient of type t with up to scale digits after the point. It gives up digits before
 // the point only beyond the 20 of the largest integer.
-func Finer(t schema.Type, scale int) schema.Type {
+func WidenScale(t schema.Type, scale int) schema.Type {
 	before := integerDigits(t) + 1
 	scale = max(min(scale, decimal.MaxDigits-min(before, 20)), int(t.Scale))
 	return schema.DecimalType(min(before+scale, decimal.MaxDigits), scale)
 }
 
-// Shown is the type in which values of t are shown and stored.
-func Shown(t schema.Type) schema.Type {
+// DisplayType is the type in which values of t are shown and stored.
+func DisplayType(t schema.Type) schema.Type {
 	t.Unrounded = false
 	return t
 }
 
 // Rounded rounds e to its displayed scale.
-func Rounded(e Expr) Expr { return cast(e, Shown(e.Type())) }
+func Rounded(e Expr) Expr { return cast(e, DisplayType(e.Type())) }
 
 func unrounded(e Expr) bool { return e.Type().Unrounded }
 
 // HasQuotient reports whether any part of e is Unrounded.
 func HasQuotient(e Expr) bool { return unrounded(e) || slices.ContainsFunc(e.Args(), HasQuotient) }
 
-// ShownIdentifies reports whether different values of e always show different digits, as those of n / 60 do.
-func ShownIdentifies(e Expr) bool {
+// DisplayIsInjective reports whether different values of e always show different digits, as those of n / 60 do.
+func DisplayIsInjective(e Expr) bool {
 	c, ok := e.(*Call)
 	if !ok || !unrounded(e) || c.Name != "/" || unrounded(c.Operands[0]) {
 		return !unrounded(e)
@@ -103,7 +103,7 @@ type Lowering struct {
 
 // Value returns the displayed value of e: its exact value, rounded once.
 func (l Lowering) Value(e Expr) Expr {
-	t := Shown(e.Type())
+	t := DisplayType(e.Type())
 	switch x := e.(type) {
 	case *Column:
 		return &Column{Index: x.Index, Name: x.Name, Typ: t}
@@ -188,7 +188,7 @@ func (l Lowering) call(c *Call, t schema.Type) Expr {
 		return &Call{Name: c.Name, Operands: mapped(c.Operands, l.Fraction), Typ: t}
 	}
 
-	operands, finest := mapped(c.Operands, l.Value), Finer(c.Operands[0].Type(), schema.MaxInt64Digits)
+	operands, finest := mapped(c.Operands, l.Value), WidenScale(c.Operands[0].Type(), schema.MaxInt64Digits)
 	switch c.Name { // these take a DECIMAL of any scale and round it themselves
 	case "format":
 		wanted := []Expr{cast(operands[1], schema.TypeInt64), intConst(0)}

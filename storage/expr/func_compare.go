@@ -163,7 +163,7 @@ func isTest(name, doc string, aliases ...string) *function {
 		bind: func(f *function, args []Expr) (Expr, error) {
 			e := args[0]
 			if f.Name != "is null" && f.Name != "is not null" {
-				t, err := Truth(e)
+				t, err := ToPredicate(e)
 				if err != nil {
 					return nil, err
 				}

@@ -12,9 +12,9 @@ var infallibleFunctions = map[string]bool{
 	"coalesce": true,
 }
 
-// Certain reports whether e is known not to fail (by overflow, for example) for any row. Every plan must evaluate a
+// Infallible reports whether e is known not to fail (by overflow, for example) for any row. Every plan must evaluate a
 // fallible expression on the same rows. Unknown functions count as fallible.
-func Certain(e Expr) bool {
+func Infallible(e Expr) bool {
 	switch x := e.(type) {
 	case nil:
 		return true
@@ -34,7 +34,7 @@ func Certain(e Expr) bool {
 	}
 
 	for _, a := range e.Args() {
-		if !Certain(a) {
+		if !Infallible(a) {
 			return false
 		}
 	}

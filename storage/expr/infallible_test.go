@@ -38,7 +38,7 @@ func TestCertain(t *testing.T) {
 		{&expr.Cast{Operand: money, To: schema.DecimalType(15, 7)}, false},
 		{&expr.Cast{Operand: whole, To: schema.TypeInt32}, false},
 	} {
-		if got := expr.Certain(c.e); got != c.want {
+		if got := expr.Infallible(c.e); got != c.want {
 			t.Errorf("%s (%s): %v", expr.Format(c.e), c.e.Type(), got)
 		}
 	}

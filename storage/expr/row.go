@@ -40,7 +40,7 @@ type cell struct {
 
 // batchTextLimit returns the limit on the text bytes of one batch.
 func batchTextLimit(env *Env) int {
-	if env.Whole {
+	if env.LargeBatches {
 		return maxWholeBytes
 	}
 	return maxVectorBytes

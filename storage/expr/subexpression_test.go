@@ -62,7 +62,7 @@ func TestCommonChangesNothing(t *testing.T) {
 	for range 10_000 {
 		list := g.repeated()
 		in, _ := randomBatch(r)
-		once, rest := expr.Common(list, len(in.Cols))
+		once, rest := expr.ExtractCommon(list, len(in.Cols))
 		if len(once) == 0 {
 			continue
 		}
@@ -85,7 +85,7 @@ func TestCommonChangesNothing(t *testing.T) {
 			continue
 		}
 
-		for i := range in.Alive() {
+		for i := range in.NumSelected() {
 			if in.Sel != nil {
 				i = int(in.Sel[i])
 			}
@@ -129,7 +129,7 @@ func TestCommon(t *testing.T) {
 		{[]expr.Expr{branch, must(t, "coalesce", c, product)}, 0}, // only some rows compute it, and it may be refused
 		{[]expr.Expr{branch, product}, 1},
 	} {
-		if once, _ := expr.Common(x.list, 3); len(once) != x.want {
+		if once, _ := expr.ExtractCommon(x.list, 3); len(once) != x.want {
 			t.Errorf("%s: %s are computed once, want %d", formats(x.list), formats(once), x.want)
 		}
 	}

@@ -17,7 +17,7 @@ func TestOnlySelectedRowsWarn(t *testing.T) {
 		Type: schema.TypeVarchar, Enc: batch.Dict, Len: 4, Codes: []int32{0, 1, 0, 0},
 		Dict: &batch.Dictionary{Values: values.Finish()},
 	}
-	e, err := expr.Truth(&expr.Column{Name: "result", Typ: schema.TypeVarchar})
+	e, err := expr.ToPredicate(&expr.Column{Name: "result", Typ: schema.TypeVarchar})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,8 +26,8 @@ var _ Store = (*Local)(nil)
 
 const tempDir = ".tmp"
 
-// OpenFolder opens a store in dir, creating the directory if necessary.
-func OpenFolder(dir string) (*Local, error) {
+// OpenLocal opens a store in dir, creating the directory if necessary.
+func OpenLocal(dir string) (*Local, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ func TestOnlyFilesAreObjects(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	f, err := object.OpenFolder(dir)
+	f, err := object.OpenLocal(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

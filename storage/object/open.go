@@ -24,11 +24,11 @@ func Open(ctx context.Context, location string) (Store, error) {
 
 	switch u.Scheme {
 	case "file":
-		dir, err := FolderPath(u)
+		dir, err := LocalPath(u)
 		if err != nil {
 			return nil, err
 		}
-		return OpenFolder(dir)
+		return OpenLocal(dir)
 	case "s3":
 		c, err := ParseS3(u)
 		if err != nil {
@@ -47,8 +47,8 @@ func badURL(location, why string) error {
 		WithHint("write file:///DIR or s3://BUCKET/PREFIX?endpoint=http://HOST:PORT&region=REGION")
 }
 
-// FolderPath returns the local path of a file URL.
-func FolderPath(u *url.URL) (string, error) {
+// LocalPath returns the local path of a file URL.
+func LocalPath(u *url.URL) (string, error) {
 	if u.Host != "" && u.Host != "localhost" || !strings.HasPrefix(u.Path, "/") || u.RawQuery != "" || u.User != nil {
 		return "", badURL(u.String(), "must have an absolute path and nothing else")
 	}

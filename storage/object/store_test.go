@@ -22,7 +22,7 @@ func TestMemory(t *testing.T) {
 
 func TestFolder(t *testing.T) {
 	objecttest.Conform(t, func(t *testing.T) object.Store {
-		s, err := object.OpenFolder(t.TempDir())
+		s, err := object.OpenLocal(t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -104,7 +104,7 @@ func TestS3Truncated(t *testing.T) {
 
 func TestFolderLeavesNothingOutside(t *testing.T) {
 	root := t.TempDir()
-	s, err := object.OpenFolder(filepath.Join(root, "in"))
+	s, err := object.OpenLocal(filepath.Join(root, "in"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -215,6 +215,6 @@ func drainQuietly(r scan.Reader) (rows int, err error) {
 		if x == nil || err != nil {
 			return rows, err
 		}
-		rows += x.Alive()
+		rows += x.NumSelected()
 	}
 }

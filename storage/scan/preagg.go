@@ -53,7 +53,7 @@ type preAggPlan struct {
 }
 
 func planPreAggregation(s *tableScan) (preAggPlan, error) {
-	p, want := preAggPlan{weight: -1, value: -1}, &s.req.StandIns
+	p, want := preAggPlan{weight: -1, value: -1}, &s.req.PreAggregation
 	stored, columns := -1, 0
 	for k, c := range s.columns {
 		if c.id == schema.RowWeightID {
@@ -85,7 +85,7 @@ func planPreAggregation(s *tableScan) (preAggPlan, error) {
 		if one {
 			p.value = stored
 		}
-		p.infallible = s.req.Filter == nil || expr.Certain(s.req.Filter)
+		p.infallible = s.req.Filter == nil || expr.Infallible(s.req.Filter)
 	}
 	p.totals = want.Totals
 	return p, nil

@@ -223,7 +223,7 @@ func TestByValue(t *testing.T) {
 		for _, opt := range preAggOptions {
 			rows, weights := w.weighted(t, &scan.Request{
 				Columns: []uint32{schema.RowWeightID, id}, Output: 2, Filter: moved(1),
-				StandIns: scan.PreAggregation{ByValue: true},
+				PreAggregation: scan.PreAggregation{ByValue: true},
 			}, opt)
 			got := map[string]int64{}
 			for i, r := range rows {
@@ -236,7 +236,7 @@ func TestByValue(t *testing.T) {
 
 			rows, weights = w.weighted(t, &scan.Request{
 				Columns: []uint32{schema.RowWeightID, id}, Output: 1, Filter: moved(1),
-				StandIns: scan.PreAggregation{ByValue: true},
+				PreAggregation: scan.PreAggregation{ByValue: true},
 			}, opt)
 			if total := sumOf(weights); len(weights) != len(rows) || total != sumOfMap(want) {
 				t.Fatalf("%+v: %d rows, want %d", opt, total, sumOfMap(want))
@@ -244,7 +244,7 @@ func TestByValue(t *testing.T) {
 
 			rows, _ = w.weighted(t, &scan.Request{
 				Columns: []uint32{id}, Output: 1, Filter: moved(0),
-				StandIns: scan.PreAggregation{ByValue: true, Uncounted: true},
+				PreAggregation: scan.PreAggregation{ByValue: true, Uncounted: true},
 			}, opt)
 			for _, r := range rows {
 				if want[r[0].String()] == 0 {
@@ -269,7 +269,7 @@ func TestByValueWithConstantColumns(t *testing.T) {
 	fewer := 0
 	rapid.Check(t, func(t *rapid.T) {
 		w := skewedFixture(t)
-		req := &scan.Request{StandIns: scan.PreAggregation{ByValue: true}}
+		req := &scan.Request{PreAggregation: scan.PreAggregation{ByValue: true}}
 		of := rapid.SliceOfNDistinct(rapid.IntRange(0, 10), 1, 3, rapid.ID).Draw(t, "of")
 		for _, k := range of {
 			req.Columns = append(req.Columns, scanColumns[k])
@@ -339,7 +339,7 @@ func TestTotals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := skewedFixture(t)
 		req := &scan.Request{
-			Columns: []uint32{schema.RowWeightID}, StandIns: scan.PreAggregation{Totals: []scan.Need{0}},
+			Columns: []uint32{schema.RowWeightID}, PreAggregation: scan.PreAggregation{Totals: []scan.Need{0}},
 		}
 		var of []int
 		for range rapid.IntRange(0, 3).Draw(t, "columns") {
@@ -353,7 +353,7 @@ func TestTotals(t *testing.T) {
 			if rapid.IntRange(0, 3).Draw(t, "value") == 0 {
 				need |= scan.NeedValue
 			}
-			req.StandIns.Totals = append(req.StandIns.Totals, need)
+			req.PreAggregation.Totals = append(req.PreAggregation.Totals, need)
 		}
 
 		req.Output = len(req.Columns)
@@ -372,7 +372,7 @@ func TestTotals(t *testing.T) {
 				t.Fatalf("%+v: %d rows, want %d", opt, sumOf(weights), len(passing))
 			}
 			for i, k := range of {
-				need := req.StandIns.Totals[1+i]
+				need := req.PreAggregation.Totals[1+i]
 				got := summary(need, len(rows), func(r int) (schema.Value, int64) { return rows[r][i], weights[r] })
 				want := summary(need, len(passing), func(r int) (schema.Value, int64) { return passing[r][k], 1 })
 				if got != want {

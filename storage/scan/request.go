@@ -19,13 +19,13 @@ type Request struct {
 	Segments []schema.Segment
 	Ordinal  []int32 // high bits of RowPositionID for each segment; nil counts from 0
 	// Source yields up to SourceCount more segments, lazily, after those in Segments.
-	Source      iter.Seq[*schema.Segment]
-	SourceCount int64
-	Zone        string         // time zone for expressions in Filter
-	Top         *TopN          // optional
-	Numbered    []int          // ordinals of text columns that may be returned as batch.Numbered
-	StandIns    PreAggregation // which pre-aggregated rows the consumer accepts
-	Keys        []*KeyFilter   // pushed down by joins; incompatible with pre-aggregation
+	Source         iter.Seq[*schema.Segment]
+	SourceCount    int64
+	Zone           string         // time zone for expressions in Filter
+	Top            *TopN          // optional
+	Numbered       []int          // ordinals of text columns that may be returned as batch.Numbered
+	PreAggregation PreAggregation // which pre-aggregated rows the consumer accepts
+	Keys           []*KeyFilter   // pushed down by joins; incompatible with pre-aggregation
 
 	Warnings *expr.Warnings // collects warnings raised by Filter; nil discards them
 }

@@ -67,7 +67,7 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 		}
 		s.zone = zone
 	}
-	if len(req.Keys) > 0 && (req.StandIns.ByValue || len(req.StandIns.Totals) > 0) {
+	if len(req.Keys) > 0 && (req.PreAggregation.ByValue || len(req.PreAggregation.Totals) > 0) {
 		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: pre-aggregated rows cannot be joined",
 			req.Table.Name)
 	}

@@ -336,8 +336,8 @@ func drain(r scan.Reader) (out []string, err error) {
 		if b == nil || err != nil {
 			return out, err
 		}
-		if b.Alive() == 0 || b.Len > batch.MaxRows {
-			return nil, fmt.Errorf("a batch of %d rows, %d alive", b.Len, b.Alive())
+		if b.NumSelected() == 0 || b.Len > batch.MaxRows {
+			return nil, fmt.Errorf("a batch of %d rows, %d alive", b.Len, b.NumSelected())
 		}
 		out = append(out, texts(b)...)
 	}

@@ -15,8 +15,8 @@ const FormatParquet = "parquet"
 // IsAttached reports whether the table consists of external files.
 func (t *Table) IsAttached() bool { return t.Attached != Attachment{} }
 
-// RefuseAttached returns the error for an attempt to modify an attached table, or nil if t is not attached.
-func (t *Table) RefuseAttached(what string) error {
+// CheckNotAttached returns the error for an attempt to modify an attached table, or nil if t is not attached.
+func (t *Table) CheckNotAttached(what string) error {
 	if !t.IsAttached() {
 		return nil
 	}

@@ -58,8 +58,8 @@ func ParsePolicy(columns, widen string) (p Policy, err error) {
 		WithHint("use yes or no")
 }
 
-// Evolve returns the table's policy with the defaults resolved.
-func (t *Table) Evolve() Policy {
+// EffectivePolicy returns the table's policy with the defaults resolved.
+func (t *Table) EffectivePolicy() Policy {
 	p := t.Policy
 	if p.Columns == ColumnsDefault {
 		p.Columns = ColumnsRefuse

@@ -16,12 +16,12 @@ import (
 // foreignFile holds the metadata that only foreign files have.
 type foreignFile struct {
 	footer      schema.Digest
-	unsupported []Refused
+	unsupported []UnsupportedColumn
 	sizes       []int64 // stored bytes per column
 }
 
-// Refused is a column that cannot be read, and why.
-type Refused struct{ Name, Why string }
+// UnsupportedColumn is a column that cannot be read, and why.
+type UnsupportedColumn struct{ Name, Reason string }
 
 // OpenForeign opens a Parquet file written by another program. Its columns have no IDs until Bind. There are no
 // reliable checksums, so every count and offset is validated before use; inconsistencies are errs.Corrupt.
@@ -118,7 +118,7 @@ func (f *File) buildIndex(meta *parquetmeta.Footer, end int64) error {
 	}
 
 	leaves, total, err := foreign.Columns(meta, func(name, reason string) {
-		f.foreign.unsupported = append(f.foreign.unsupported, Refused{name, reason})
+		f.foreign.unsupported = append(f.foreign.unsupported, UnsupportedColumn{name, reason})
 	})
 	if err != nil {
 		return err
@@ -179,8 +179,8 @@ func pageRowsFor(rowBytes int64) int {
 // FooterDigest returns the SHA-256 of a foreign file's footer, which is used to detect changes.
 func (f *File) FooterDigest() schema.Digest { return f.foreign.footer }
 
-// Refused lists the columns of a foreign file that cannot be read.
-func (f *File) Refused() []Refused { return f.foreign.unsupported }
+// UnsupportedColumns lists the columns of a foreign file that cannot be read.
+func (f *File) UnsupportedColumns() []UnsupportedColumn { return f.foreign.unsupported }
 
 // ColumnBytes returns the stored bytes of each column of a foreign file.
 func (f *File) ColumnBytes() []int64 { return f.foreign.sizes }
@@ -228,16 +228,16 @@ func (f *File) Bind(t *schema.Table, seg *schema.Segment) (*File, error) {
 	}, nil
 }
 
-// InPagesOf returns an uncached view of a foreign file with at most the given rows per page, to limit memory use.
-func (f *File) InPagesOf(rows int) *File {
+// WithPageRows returns an uncached view of a foreign file with at most the given rows per page, to limit memory use.
+func (f *File) WithPageRows(rows int) *File {
 	g, x := *f, *f.index
 	x.pageRows = max(1, min(rows, x.pageRows))
 	g.index, g.pageCache = &x, nil
 	return &g
 }
 
-// ChunkPlace returns the file range of a column chunk.
-func (f *File) ChunkPlace(group, column int) (offset, bytes int64) {
+// ChunkRange returns the file range of a column chunk.
+func (f *File) ChunkRange(group, column int) (offset, bytes int64) {
 	c := f.index.groups[group].chunks[column]
 	return c.Offset, c.Bytes
 }

@@ -315,8 +315,8 @@ func TestForeignColumnsThatCannotBeRead(t *testing.T) {
 	}
 
 	why := map[string]string{}
-	for _, r := range f.Refused() {
-		why[r.Name] = r.Why
+	for _, r := range f.UnsupportedColumns() {
+		why[r.Name] = r.Reason
 	}
 
 	for name, part := range map[string]string{

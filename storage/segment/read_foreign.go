@@ -42,8 +42,8 @@ func (s foreignSource) ShareDictionary(d *batch.Dictionary) (*batch.Dictionary, 
 	return s.r.cached.storeDictionary(d)
 }
 
-// HeldBytes returns the memory that the reader of a foreign chunk retains between pages.
-func (r *ChunkReader) HeldBytes() int64 {
+// RetainedBytes returns the memory that the reader of a foreign chunk retains between pages.
+func (r *ChunkReader) RetainedBytes() int64 {
 	if r.foreign == nil {
 		return 0
 	}

@@ -59,7 +59,7 @@ func write(t testing.TB, f encode.Format, opts encode.Options, fields []batch.Fi
 
 	rows := int64(0)
 	for _, b := range batches {
-		rows += int64(b.Alive())
+		rows += int64(b.NumSelected())
 		if err := w.Batch(b); err != nil {
 			t.Fatal(err)
 		}

@@ -21,7 +21,7 @@ func CopyRows(
 
 	rows := int64(0)
 	for b != nil {
-		rows += int64(b.Alive())
+		rows += int64(b.NumSelected())
 		if err := enc.Batch(b); err != nil {
 			return rows, err
 		}

@@ -51,7 +51,7 @@ func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, err
 	if e.Name == "try_strptime" { // NULL is intended, so it must not warn
 		return expr.NewCall("try", expr.Fold(out, b.env.InTry()))
 	}
-	return expr.KeepDigits(out, b.divIncrement), nil
+	return expr.AdjustQuotientScale(out, b.divIncrement), nil
 }
 
 // resolveCall picks the rewrite, macro or built-in for a call and checks its arguments for likely mistakes.
@@ -114,7 +114,7 @@ func (b *Binder) callError(e *sqlparse.Call, err error) error {
 			k.Suggest(near[:min(1, len(near))]...)
 		}
 	}
-	if m, ok := errors.AsType[*expr.Misfit](err); ok {
+	if m, ok := errors.AsType[*expr.ArgumentError](err); ok {
 		at := m.At
 		if e.Unit != "" && e.Name != "date_add" && e.Name != "date_sub" {
 			at-- // the unit was prepended to the arguments

@@ -58,7 +58,7 @@ func (b *Binder) bindAtTimeZone(e *sqlparse.Call, args []expr.Expr) (expr.Expr, 
 func exclusiveOr(args []expr.Expr) (expr.Expr, error) {
 	for i := range args {
 		var err error
-		if args[i], err = expr.Truth(args[i]); err != nil {
+		if args[i], err = expr.ToPredicate(args[i]); err != nil {
 			return nil, err
 		}
 	}

@@ -20,7 +20,7 @@ type Info struct {
 	Nulls      string // how it treats NULL
 	Doc        string // a sentence
 	Example    string // SQL; aggregates and window functions use the sample table of docs/functions.md
-	Answer     string
+	Result     string
 }
 
 // exampleTexts has a line "NAME: SQL => result" for every function.
@@ -77,7 +77,7 @@ func All() []Info {
 	texts := examples()
 	for i := range out {
 		out[i].Name = strings.ToUpper(out[i].Name)
-		out[i].Example, out[i].Answer = texts[out[i].Name][0], texts[out[i].Name][1]
+		out[i].Example, out[i].Result = texts[out[i].Name][0], texts[out[i].Name][1]
 		out[i].Aliases = slices.Concat(out[i].Aliases, supersets[out[i].Name])
 		for k, a := range out[i].Aliases {
 			out[i].Aliases[k] = strings.ToUpper(a)

@@ -18,7 +18,7 @@ func lowerAggregate(n *logical.Aggregate, wanted []int) logical.Node {
 	outputs := make([]loweredColumn, len(n.Keys))
 	for i, key := range n.Keys {
 		out.Keys[i], outputs[i].shown = d.Value(key), d.Value(own[i])
-		if !slices.Contains(wanted, i) && expr.ShownIdentifies(key) {
+		if !slices.Contains(wanted, i) && expr.DisplayIsInjective(key) {
 			continue
 		}
 
@@ -77,7 +77,7 @@ func (l callLowering) lowerCall(fractionWanted bool) loweredColumn {
 	var exact expr.Expr
 	switch summed := spec.Name == "sum" || spec.Name == "avg"; {
 	case !t.Unrounded && !fractionWanted &&
-		ResolveShown(spec, logical.ExprTypes(args)).Result == expr.Shown(spec.Result):
+		ResolveShown(spec, logical.ExprTypes(args)).Result == expr.DisplayType(spec.Result):
 		return loweredColumn{shown: l.addOriginal(nil)}
 	case !t.Unrounded && t.Scale > summableScale:
 		exact = l.addOriginal(nil)
@@ -91,7 +91,7 @@ func (l callLowering) lowerCall(fractionWanted bool) loweredColumn {
 			exact = expr.DivideExactly(exact, count)
 		}
 	case summed || spec.Result != t: // DISTINCT, or an interpolated percentile
-		exact = l.addOriginal(l.castTo(arg, expr.Finer(t, min(int(t.Scale)+sampleDigits, summableScale-4))))
+		exact = l.addOriginal(l.castTo(arg, expr.WidenScale(t, min(int(t.Scale)+sampleDigits, summableScale-4))))
 	case !fractionWanted && spec.Name != "mode": // it picks one value by order, which commutes with rounding
 		return loweredColumn{shown: l.addOriginal(nil)}
 	default:
@@ -110,7 +110,7 @@ func (l callLowering) addOriginal(first expr.Expr) expr.Expr {
 		switch {
 		case i == 0 && first != nil:
 			args[i] = first
-		case a.Type().Unrounded && ordersRows, countsValues && !expr.ShownIdentifies(a):
+		case a.Type().Unrounded && ordersRows, countsValues && !expr.DisplayIsInjective(a):
 			args[i] = l.Fraction(a)
 		case a.Type().Unrounded && spec.Result.Kind == schema.Double:
 			args[i] = l.castTo(a, schema.TypeDouble)
@@ -138,7 +138,7 @@ func (l callLowering) addAuxiliary(name string, args ...expr.Expr) expr.Expr {
 func ResolveShown(spec aggregate.Spec, args []schema.Type) aggregate.Spec {
 	shown := make([]schema.Type, len(args))
 	for i, t := range args {
-		shown[i] = expr.Shown(t)
+		shown[i] = expr.DisplayType(t)
 	}
 	out, err := aggregate.Resolve(spec.Name, shown, spec.Distinct, spec.Params, spec.Order)
 	if err != nil {

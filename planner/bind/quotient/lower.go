@@ -154,7 +154,7 @@ func lowerJoin(n *logical.Join, wanted []int) logical.Node {
 // unchanged.
 func WithGuardDigits(e expr.Expr) expr.Expr {
 	if t := e.Type(); t.Unrounded {
-		return &expr.Cast{Operand: e, To: expr.Finer(t, (int(t.Scale)+8)/9*9)}
+		return &expr.Cast{Operand: e, To: expr.WidenScale(t, (int(t.Scale)+8)/9*9)}
 	}
 	return e
 }

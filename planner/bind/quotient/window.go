@@ -46,7 +46,7 @@ func lowerWindow(n *logical.Window, wanted []int) logical.Node {
 		outputs = append(outputs, w.lowerWindowCall(c, slices.Contains(wanted, len(outputs))))
 	}
 	if slices.ContainsFunc(n.Calls, func(c logical.WindowCall) bool { return c.Spec.Ordered() }) {
-		w.out.Others = slices.Concat(n.Others, logical.Ordinals(w.width, len(w.below.Exprs)-w.width))
+		w.out.ResultTies = slices.Concat(n.ResultTies, logical.Ordinals(w.width, len(w.below.Exprs)-w.width))
 	}
 	for _, key := range n.Order {
 		w.out.Order = append(w.out.Order, key)
@@ -105,7 +105,7 @@ func (w *windowLowering) lowerWindowCall(c logical.WindowCall, fractionWanted bo
 		}.lowerCall(fractionWanted)
 	}
 
-	c.Spec.Result = expr.Shown(c.Spec.Result)
+	c.Spec.Result = expr.DisplayType(c.Spec.Result)
 	out := loweredColumn{shown: w.addCall(c, nil)}
 	if fractionWanted {
 		if c.Spec.Name != "lag" && c.Spec.Name != "lead" { // only these have a default value, and no frame

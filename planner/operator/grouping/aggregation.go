@@ -101,7 +101,7 @@ func (a *aggregation) drain(ctx context.Context, i, maxRows int) error {
 		}
 
 		begin := time.Now()
-		if rows += b.Alive(); maxRows < math.MaxInt {
+		if rows += b.NumSelected(); maxRows < math.MaxInt {
 			a.serialRows = rows
 		}
 		if err := s.consume(b); err != nil {

@@ -35,7 +35,7 @@ func (l *denseLog) addInRange(b *batch.Batch) (rest *batch.Batch, err error) {
 	l.offsets = l.offsets[:0]
 	l.inside = l.inside[:0]
 	l.outside = l.outside[:0]
-	for k := range b.Alive() {
+	for k := range b.NumSelected() {
 		row := operator.RowAt(b, k)
 		if offset, ok := l.keyRange.OffsetAt(v, row); ok {
 			l.offsets, l.inside = append(l.offsets, offset), append(l.inside, int32(row))

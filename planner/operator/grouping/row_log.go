@@ -80,7 +80,7 @@ func newRowLog(tables *logTables) *rowLog {
 
 // add logs the selected rows of b. For a dense layout, offsets holds the offsets of their keys.
 func (l *rowLog) add(b *batch.Batch, offsets []uint32) error {
-	n := b.Alive()
+	n := b.NumSelected()
 	l.packer.Pack(b, n, offsets)
 	planes, long := l.packer.Planes()
 	width := l.layout.Width

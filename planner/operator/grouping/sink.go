@@ -45,7 +45,7 @@ func (s *sink) consume(b *batch.Batch) error {
 		return err
 	}
 
-	t.directRows += b.Alive()
+	t.directRows += b.NumSelected()
 	if !t.shouldLog(b) || !t.canLog() {
 		return nil
 	}

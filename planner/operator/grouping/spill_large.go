@@ -146,7 +146,7 @@ func (f *stateFile) finish(result *accum.State) (err error) {
 		*result, err = selector.Select(f.replay)
 		return err
 	}
-	if aggregate.KeepsValues(f.spec) {
+	if aggregate.IsPercentile(f.spec) {
 		return f.finishDistinctPercentile(result)
 	}
 

@@ -84,7 +84,7 @@ func (t *aggTable) assignRuns(b *batch.Batch, rows *accum.Rows) bool {
 }
 
 func (t *aggTable) updateDirect(b *batch.Batch) error {
-	n := b.Alive()
+	n := b.NumSelected()
 	if n == 0 {
 		return nil
 	}
@@ -157,7 +157,7 @@ func (t *aggTable) weights(b *batch.Batch) []int64 {
 func (t *aggTable) applyFilter(b *batch.Batch, all *accum.Rows, cond *batch.Vector) accum.Rows {
 	t.sel, t.selGroups = t.sel[:0], t.selGroups[:0]
 	run := 0
-	for k := range b.Alive() {
+	for k := range b.NumSelected() {
 		row := operator.RowAt(b, k)
 		if cond.IsNull(row) || cond.Int64(row) == 0 {
 			continue

@@ -138,7 +138,7 @@ func valueRange(v *batch.Vector, b *batch.Batch) (lo, hi int64) {
 	}
 
 	lo, hi = 1, 0
-	for k := range b.Alive() {
+	for k := range b.NumSelected() {
 		row := operator.RowAt(b, k)
 		if v.Valid != nil && v.Valid[row] == 0 {
 			continue

@@ -83,7 +83,7 @@ const spanDivisor = 8
 // TextWords returns the number of words that a key column should get in a RowLayout, judging by the flat vector v:
 // enough to store its texts inline, unless few would benefit.
 func TextWords(v *batch.Vector, b *batch.Batch) int {
-	n := b.Alive()
+	n := b.NumSelected()
 	fit := 0
 	over := 0
 	longest := 0

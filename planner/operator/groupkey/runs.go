@@ -27,7 +27,7 @@ func (s *Runs) Split(b *batch.Batch, cols []*batch.Vector, mean int) bool {
 
 	s.scratch = [2][]int32{ends, other}
 	s.Heads, s.Ends = s.Heads[:0], s.Ends[:0]
-	if len(ends)*mean > b.Alive() {
+	if len(ends)*mean > b.NumSelected() {
 		return false
 	}
 

@@ -17,7 +17,7 @@ type collector struct {
 	join       *hashJoin
 	keys       keyEvaluator
 	stored     []bool // columns that are keys or are used
-	cols       []*batch.Pieces
+	cols       []*batch.Collector
 	rows       int
 	hadNullKey bool
 	reserved   int64
@@ -73,7 +73,7 @@ func (b *collector) reset() {
 	types, _ := b.join.layout()
 	b.rows, b.cols = 0, b.cols[:0]
 	for _, t := range types {
-		b.cols = append(b.cols, batch.NewPieces(t))
+		b.cols = append(b.cols, batch.NewCollector(t))
 	}
 }
 
@@ -113,7 +113,7 @@ func (b *collector) add(in *batch.Batch) error {
 		n = len(rows)
 	}
 
-	b.hadNullKey = b.hadNullKey || n < in.Alive()
+	b.hadNullKey = b.hadNullKey || n < in.NumSelected()
 	for i, c := range in.Cols {
 		if !b.stored[i] {
 			c = batch.NewConst(schema.NullValue(c.Type), in.Len)
@@ -221,7 +221,7 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 	for i := range cols {
 		all := parts[0].cols[i]
 		for _, p := range parts[1:] {
-			all.Take(p.cols[i])
+			all.MoveFrom(p.cols[i])
 		}
 		if isKey[i] { // keys are read in place
 			cols[i] = all.FinishFlat()
@@ -320,7 +320,7 @@ func (b *collector) reload(in *spill.Reader) error {
 			b.cols[i].Add(c, next.Sel)
 		}
 
-		b.rows += next.Alive()
+		b.rows += next.NumSelected()
 		if err := b.reserveOrSpill(); err != nil {
 			return err
 		}

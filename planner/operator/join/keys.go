@@ -18,7 +18,7 @@ type keyEvaluator struct {
 
 func newKeyEvaluator(r *operator.Runtime, list []expr.Expr, columns int) (keyEvaluator, error) {
 	env := r.ExprEnv
-	env.Whole = true
+	env.LargeBatches = true
 	p, err := operator.CompileProjections(list, columns, &env)
 	return keyEvaluator{exprs: p, vecs: make([]*batch.Vector, len(p))}, err
 }

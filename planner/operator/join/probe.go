@@ -211,7 +211,7 @@ func (p *prober) gatherColumn(i int, c *batch.Vector, rows []int32) *batch.Vecto
 func (p *prober) collectPairs() {
 	p.probeRows, p.buildRows = p.probeRows[:0], p.buildRows[:0]
 	limit := p.join.rt.Env.Debug.BatchRows
-	for ; p.row < p.in.Alive(); p.row++ {
+	for ; p.row < p.in.NumSelected(); p.row++ {
 		r := p.selectedRow(p.row)
 		g := p.group[r]
 		if g < 0 {
@@ -244,7 +244,7 @@ func (p *prober) finishBatch() *batch.Batch {
 	kind := p.join.node.Kind
 	direct := p.oneToOne()
 	p.rows = p.rows[:0]
-	for i := range p.in.Alive() {
+	for i := range p.in.NumSelected() {
 		r := p.selectedRow(i)
 		if p.emitsRow(kind, r, direct) {
 			p.rows = append(p.rows, r)

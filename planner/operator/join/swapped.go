@@ -194,7 +194,7 @@ func (p *prober) markGroups(b *batch.Batch, groups []byte) error {
 	}
 	p.resize(b.Len)
 	p.lookup(b)
-	for i := range b.Alive() {
+	for i := range b.NumSelected() {
 		if g := p.group[p.selectedRow(i)]; g >= 0 {
 			groups[g] = 1
 		}

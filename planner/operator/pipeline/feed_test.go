@@ -48,7 +48,7 @@ func TestFeed(t *testing.T) {
 			if err != nil || b == nil {
 				return rows, largest, err
 			}
-			rows, largest = rows+b.Alive(), max(largest, b.Len)
+			rows, largest = rows+b.NumSelected(), max(largest, b.Len)
 		}
 	}
 	given := 0
@@ -92,7 +92,7 @@ func TestFeedOnTheWire(t *testing.T) {
 	}
 
 	for _, feed := range []schema.Feed{
-		numbersFeed(fragment.MaxFed+1, 0, &given, nil), numbersFeed(300, 1<<20, &given, nil),
+		numbersFeed(fragment.MaxFeedRows+1, 0, &given, nil), numbersFeed(300, 1<<20, &given, nil),
 	} {
 		if _, err := fragment.Append(nil, &fragment.Fragment{Root: fedValues(feed)}); errs.As(err) == nil ||
 			errs.As(err).Code != "too-many-rows-sent" {

@@ -41,19 +41,19 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID {
 			return
 		}
-		if !expr.Certain(x.Filter) || x.StandIns.ByValue || x.StandIns.Totals != nil {
+		if !expr.Infallible(x.Filter) || x.PreAggregation.ByValue || x.PreAggregation.Totals != nil {
 			return
 		}
 		k := &scan.KeyFilter{Column: column}
 		p.keyFilters[x] = append(p.keyFilters[x], k)
 		f.Scans = append(f.Scans, k)
 	case *fragment.Filter:
-		if expr.Certain(narrowSumTypes(x.Input, x.Cond)) {
+		if expr.Infallible(narrowSumTypes(x.Input, x.Cond)) {
 			p.pushKeyFilter(x.Input, column, f)
 		}
 	case *fragment.Project:
 		for _, e := range x.Exprs {
-			if !expr.Certain(narrowSumTypes(x.Input, e)) {
+			if !expr.Infallible(narrowSumTypes(x.Input, e)) {
 				return
 			}
 		}
@@ -72,7 +72,7 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 // pushThroughJoin follows a column into both sides of a join where they are equal in every output row. An outer join
 // pads a dropped build row with NULL, which matches nothing above either.
 func (p *pushdown) pushThroughJoin(x *fragment.HashJoin, column int, f *join.KeyFilter) {
-	if !expr.Certain(x.Cond) {
+	if !expr.Infallible(x.Cond) {
 		return
 	}
 

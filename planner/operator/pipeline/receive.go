@@ -75,5 +75,5 @@ func (s *sharedReceiveOp) Next(ctx context.Context) (*batch.Batch, error) {
 	if b == nil || err != nil {
 		return nil, err
 	}
-	return operator.Held(s.in.in, b), nil
+	return operator.Retain(s.in.in, b), nil
 }

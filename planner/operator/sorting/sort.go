@@ -168,7 +168,7 @@ func (t *sorter) add(b *batch.Batch) error {
 		return nil
 	}
 
-	n := b.Alive()
+	n := b.NumSelected()
 	if sel != nil {
 		n = len(sel)
 	}
@@ -197,7 +197,7 @@ func (t *sorter) candidates(b *batch.Batch) []int32 {
 	wayTopThreshold.Hit()
 	t.sel = t.sel[:0]
 	limit := t.op.order.prefix(t.bound, 0)
-	for k := range b.Alive() {
+	for k := range b.NumSelected() {
 		row := operator.RowAt(b, k)
 		switch p := t.op.order.prefix(b, row); {
 		case p > limit:

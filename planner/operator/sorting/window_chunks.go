@@ -58,7 +58,7 @@ func (m *windowChunker) Next(ctx context.Context) (*batch.Batch, error) {
 			c.Append(b.Cols[i], b.Sel)
 		}
 
-		m.rows += b.Alive()
+		m.rows += b.NumSelected()
 		if m.tryReserve() && m.rows < m.splitAt {
 			continue
 		}

@@ -44,14 +44,14 @@ func WeightOf(s Spec) Weight {
 	if strings.HasPrefix(s.Name, "regr_") {
 		return WeightUsed
 	}
-	if KeepsValues(s) && (s.Args[0].Class() == schema.ClassInt64 || s.Args[0].Class() == schema.ClassFloat64) {
+	if IsPercentile(s) && (s.Args[0].Class() == schema.ClassInt64 || s.Args[0].Class() == schema.ClassFloat64) {
 		return WeightUsed
 	}
 	return WeightRefused
 }
 
 // IsPercentile reports whether s is MEDIAN or a percentile, whose state stores every value.
-func KeepsValues(s Spec) bool {
+func IsPercentile(s Spec) bool {
 	return s.Name == "median" || s.Name == "percentile_cont" || s.Name == "percentile_disc"
 }
 

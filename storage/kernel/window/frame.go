@@ -44,10 +44,10 @@ func newFrames(f Frame, values []*batch.Vector, b *Block) frames {
 
 		p.byPeers(out, f)
 		if start != nil {
-			p.byValue(out.lo, values[0], start, f.Down, false, f.Start.Kind)
+			p.byValue(out.lo, values[0], start, f.Descending, false, f.Start.Kind)
 		}
 		if end != nil {
-			p.byValue(out.hi, values[0], end, f.Down, true, f.End.Kind)
+			p.byValue(out.hi, values[0], end, f.Descending, true, f.End.Kind)
 		}
 		return nil
 	})

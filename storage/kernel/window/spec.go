@@ -27,7 +27,7 @@ type Spec struct {
 // GROUPS treat peers as a unit. The zero Frame is invalid; see DefaultFrame.
 type Frame struct {
 	Unit       Unit
-	Down       bool // RANGE: preceding rows have larger values
+	Descending bool // RANGE: preceding rows have larger values
 	Start, End Bound
 	Exclude    Exclusion
 }

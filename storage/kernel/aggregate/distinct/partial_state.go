@@ -192,7 +192,7 @@ func (d *setState) mergeNumberSet(g int32, b []byte) (rest []byte, ok bool) {
 	}
 
 	switch {
-	case !ok || !d.words && !sender.form.Holds(largest):
+	case !ok || !d.words && !sender.form.CanFormat(largest):
 		return nil, false
 	case d.fixNumbering(sender):
 		d.numbersOf(g).absorbPages(&d.numberSpace, pages)

@@ -72,8 +72,11 @@ func TestSameSeedSameForecast(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if page, err = read.Page(page); err != nil || !strings.Contains(string(page), "| Q24 |") || !strings.Contains(shown.String(), "Q24") {
+	if page, err = read.Page(page); err != nil || !strings.Contains(string(page), "0.5 TB on 10 nodes") || !strings.Contains(shown.String(), "Q24") {
 		t.Errorf("the page: %v", err)
+	}
+	if _, err := read.Page([]byte("# Title\n")); err == nil {
+		t.Error("a page without sections was accepted")
 	}
 	for name, chart := range read.Plots() {
 		if chart.Empty() {

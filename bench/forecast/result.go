@@ -1,7 +1,9 @@
 package forecast
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -65,11 +67,20 @@ func (r *Result) Table(w io.Writer) error {
 
 // Page returns a page with the tables in place of what stood between "<!-- scale: NAME -->" and "<!-- end: NAME -->".
 func (r *Result) Page(page []byte) ([]byte, error) {
+	found := false
 	for _, s := range r.sections() {
+		if !bytes.Contains(page, []byte("<!-- scale: "+s.name+" -->")) {
+			continue
+		}
+		found = true
+
 		var err error
 		if page, err = report.Replace(page, "scale", s.name, s.markdown()); err != nil {
 			return nil, err
 		}
+	}
+	if !found {
+		return nil, errors.New("the page has no <!-- scale: NAME --> section")
 	}
 	return page, nil
 }

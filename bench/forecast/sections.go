@@ -14,7 +14,7 @@ func (r *Result) about() section {
 	m := r.Measurement.Machine
 	return section{name: "about", rows: [][]string{
 		{"what", "where and when"},
-		{"asked for", fmt.Sprintf("%g TB on %d nodes, seed %d", r.Survey.Estate.TB, r.Survey.Estate.Nodes, r.Survey.Estate.Seed)},
+		{"scenario", fmt.Sprintf("%g TB on %d nodes, seed %d", r.Survey.Estate.TB, r.Survey.Estate.Nodes, r.Survey.Estate.Seed)},
 		{"run", fmt.Sprintf("%s, %.0f s, revision %.14s", r.Started.Format("2006-01-02"), r.Seconds, r.Revision)},
 		{"machine", fmt.Sprintf("%s, %d cores, %s; load average %.1f before and %.1f after", r.Machine.CPU, r.Machine.Cores, bytesize.Format(r.Machine.MemoryBytes), r.Machine.LoadBefore, r.Machine.LoadAfter)},
 		{"service times", fmt.Sprintf("%s, load average %.1f before and %.1f after", r.Measurement.Taken.Format("2006-01-02"), m.LoadBefore, m.LoadAfter)},
@@ -25,26 +25,26 @@ func (r *Result) catalogSection() section {
 	s := r.Survey
 	month, full := s.Planned(scale.OneMonth), s.Planned(scale.FullScan)
 	rows := [][]string{
-		{"figure", "asked", "here"},
+		{"figure", "target", "measured"},
 		{"segments, deliveries", "2 million", fmt.Sprintf("%d, %d", s.Segments, s.Deliveries)},
-		{"memory of the catalog; with the summaries that planning keeps", "1 GiB", bytesize.Format(s.HeapBytes) + "; " + bytesize.Format(s.PlannedBytes)},
-		{"this process at most, while it made, saved, loaded and used it", "2 GiB", bytesize.Format(s.ResidentBytes)},
+		{"catalog memory; with planner summaries", "1 GiB", bytesize.Format(s.HeapBytes) + "; " + bytesize.Format(s.PlannedBytes)},
+		{"peak resident memory", "2 GiB", bytesize.Format(s.ResidentBytes)},
 		{"plan for one hospital's month", "20 ms", both(month.Cost)},
-		{"plan for a scan of everything", "2 s", both(full.Cost)},
+		{"plan for a full scan", "2 s", both(full.Cost)},
 		{"the first such plan after a start", "2 s", both(s.First)},
 		{"all commands applied", "-", both(s.Apply)},
 		{"snapshot of " + bytesize.Format(s.SnapshotBytes) + ": saved; loaded", "-", both(s.Save) + "; " + both(s.Load)},
 	}
 	for _, x := range s.Route {
 		rows = append(rows, []string{
-			fmt.Sprintf("%s: %d segments dealt to %d nodes, until the first share; until all", x.Name, x.Segments, x.Nodes), "-", both(x.First) + "; " + both(x.All),
+			fmt.Sprintf("%s: %d segments assigned to %d nodes, first task; all tasks", x.Name, x.Segments, x.Nodes), "-", both(x.First) + "; " + both(x.All),
 		})
 	}
 	if l := s.Loss; l != nil {
 		rows = append(rows, []string{fmt.Sprintf("plan for the loss of a node: %d copies of %s to %d nodes", l.Copies, bytesize.Format(l.Bytes), l.Targets), "-", both(l.Cost)})
 	}
 	slowest := slices.MaxFunc(s.Plans, func(a, b scale.Planned) int { return int(math.Copysign(1, a.Cost.CPUMS-b.Cost.CPUMS)) })
-	return section{name: "catalog", rows: rows, notes: []string{fmt.Sprintf("The slowest plan of all 24 questions of LabBench is that of %s: %s.", slowest.Name, both(slowest.Cost))}}
+	return section{name: "catalog", rows: rows, notes: []string{fmt.Sprintf("The slowest of the 24 LabBench queries to plan is %s: %s.", slowest.Name, both(slowest.Cost))}}
 }
 
 // both writes the time on the wall's clock and that of the processors.

@@ -20,7 +20,7 @@ VERSITYGW    := $(TOOLS)/versitygw
 BENCHSTAT    := $(TOOLS)/benchstat
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo cluster test unit race lint fuzz bench bench-go bench-compare hunt soak scale check rivals s3server fmt clean
+.PHONY: help build demo cluster test quick unit functions race lint fuzz bench bench-go bench-compare hunt soak scale check rivals s3server fmt clean
 
 help: ## print this list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -37,15 +37,18 @@ cluster: build s3server ## start three nodes and an S3 server on this machine, s
 
 test: rivals s3server unit ## every test that belongs in CI
 
+quick: ## the short tests of what differs from BASE (default HEAD), plus the layout and docs checks
+	GO="$(GO)" .ci/quick $(BASE)
+
 unit:
 	$(GO) vet ./...
 	ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -vet=off -timeout 20m ./...
 
 # Packages that share memory between goroutines. Left out are those whose own tests start none (the packages that use them do), and the
 # command, whose tests run it as processes of their own, which the detector does not see.
-RACEPKG = $$($(GO) list -f '{{$$p := .ImportPath}}{{range .Imports}}{{if or (eq . "sync") (eq . "sync/atomic") (eq . "golang.org/x/sync/errgroup")}}{{$$p}}{{"\n"}}{{end}}{{end}}' ./... | sort -u | grep -v -e /cmd/ -e /bench/datagen -e /bench/engine -e /kernel/aggregate -e /ingest/convert -e /storage/expr)
+RACEPKG = $$($(GO) list -f '{{$$p := .ImportPath}}{{range .Imports}}{{if or (eq . "sync") (eq . "sync/atomic") (eq . "golang.org/x/sync/errgroup")}}{{$$p}}{{"\n"}}{{end}}{{end}}' ./... | sort -u | grep -v -e /cmd/ -e /bench/datagen -e /bench/engine -e /kernel/aggregate -e /ingest/convert -e /storage/expr) ./planner/operator/pipeline
 
-race: ## the tests of what runs side by side, in their short form, under the race detector
+race: ## the short tests of concurrent packages under the race detector
 	$(GO) test -race -short -vet=off -timeout 20m $(RACEPKG)
 
 lint: $(GOFUMPT) $(GOLANGCI) ## gofumpt and golangci-lint, which runs staticcheck too
@@ -61,8 +64,8 @@ fuzz: ## run every fuzz target for FUZZTIME (30s) each
 	    echo "== $$t in $$(dirname $$f)"; $(GO) test -run '^$$' -fuzz "^$$t$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 50x ./$$(dirname $$f); \
 	  done; done
 
-bench: build rivals ## Assay beside DuckDB and ClickHouse, small (BENCHROWS, BENCHFLAGS); rewrites bench/README.md
-	bin/assay bench rivals --track all --rows $(BENCHROWS) --out bench/results --page bench/README.md $(BENCHFLAGS)
+bench: build rivals ## Assay beside DuckDB and ClickHouse, small (BENCHROWS, BENCHFLAGS); rewrites bench/results
+	bin/assay bench rivals --track all --rows $(BENCHROWS) --out bench/results $(BENCHFLAGS)
 
 scale: build ## what 500 TB on 100 nodes would take (SCALEFLAGS); rewrites bench/SCALE.md, some minutes
 	bin/assay bench scale --out bench/results/scale.json --page bench/SCALE.md $(SCALEFLAGS)
@@ -74,7 +77,7 @@ bench-compare: $(BENCHSTAT) ## Go benchmarks of BASE=rev and of here in turn, co
 	@test -n "$(BASE)" || { echo "say which revision: make bench-compare BASE=main~1 BENCHPKG=./storage/kernel/..."; exit 2; }
 	GO="$(GO)" BENCHSTAT=$(BENCHSTAT) BENCHTIME=$(BENCHTIME) BENCHCOUNT=$(BENCHCOUNT) BENCH='$(BENCH)' bench/compare.sh "$(BASE)" $(BENCHPKG)
 
-functions: ## write docs/functions.md anew from the table of functions and the answers to its examples
+functions: ## regenerate docs/functions.md
 	$(GO) test -count=1 -run TestFunctionPage ./bench/conformance -fill
 
 hunt: build rivals ## look for wrong answers beside DuckDB for 2 minutes (SEED, HUNTFLAGS); each one found becomes a test
@@ -86,7 +89,7 @@ soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts
 
 check: test lint race ## what CI runs
 
-rivals: ## DuckDB and ClickHouse from npm for the comparison tests (skipped with a word without npm)
+rivals: ## DuckDB and ClickHouse from npm for the comparison tests (skipped without npm)
 	@if command -v npm >/dev/null 2>&1 && [ -f bench/rival/package-lock.json ]; then $(MAKE) --no-print-directory $(RIVALS); \
 	else echo "npm is not here: tests that compare with DuckDB and ClickHouse will skip"; fi
 

@@ -15,8 +15,8 @@ import (
 type DraftOptions struct {
 	Source, Period string
 
-	// OnDurable, if set, is called for each segment once it is durable and verified, so that replication can overlap with
-	// writing. It may be called concurrently, and an error fails the draft. body is closed when it returns.
+	// OnDurable, if set, is called for each segment once it is durable and verified, so that replication can overlap
+	// with writing. It may be called concurrently, and an error fails the draft. body is closed when it returns.
 	OnDurable func(ctx context.Context, c Replica, body *RawFile) error
 
 	// For is set in a distributed load to the delivery whose draft will adopt these segments. Such a draft writes no
@@ -128,8 +128,8 @@ func (d *Draft) Write(
 // Stream returns the next batch, or nil at the end.
 type Stream = func(context.Context) (*batch.Batch, error)
 
-// WriteStreams is like Write, for rows of several deliveries. Each batch has an extra last column with the row's delivery
-// ID as text. Every stream starts a new segment.
+// WriteStreams is like Write, for rows of several deliveries. Each batch has an extra last column with the row's
+// delivery ID as text. Every stream starts a new segment.
 func (d *Draft) WriteStreams(ctx context.Context, partition []schema.Value, streams []Stream) error {
 	if err := d.checkState(drafting); err != nil {
 		return err

@@ -41,8 +41,8 @@ func (d *Draft) delivery() schema.ID {
 	return d.id
 }
 
-// ExpectRemote prepares the draft for Adopt. A partition has a single statistics file, so the statistics of the draft's own
-// segments are then buffered until Finish.
+// ExpectRemote prepares the draft for Adopt. A partition has a single statistics file, so the statistics of the draft's
+// own segments are then buffered until Finish.
 func (d *Draft) ExpectRemote() { d.expectsRemote = true }
 
 // ReceivedSegment is a segment from another node that is durable in the draft's directory but not yet adopted.

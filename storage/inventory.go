@@ -112,7 +112,8 @@ func (inv *Inventory) Len() int {
 	return len(inv.lastUsed)
 }
 
-// IdleTime returns the time since a file arrived or was last opened. An untouched file counts as older than the inventory.
+// IdleTime returns the time since a file arrived or was last opened. An untouched file counts as older than the
+// inventory.
 func (inv *Inventory) IdleTime(key schema.ID) time.Duration {
 	inv.mu.RLock()
 	defer inv.mu.RUnlock()

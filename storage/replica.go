@@ -72,7 +72,8 @@ func fileKey(delivery schema.ID, name string) schema.ID {
 	return xxh3.Hash128(append(delivery[:], name...)).Bytes()
 }
 
-// PlacementKey returns the input of the placement rule: the segment ID or, so that side files stay together, the delivery ID.
+// PlacementKey returns the input of the placement rule: the segment ID or, so that side files stay together, the
+// delivery ID.
 func (c *Replica) PlacementKey() schema.ID {
 	if !c.Segment.IsZero() {
 		return c.Segment

@@ -38,6 +38,7 @@ func normalise(rows []string, fields []batch.Field, ordered bool) []string {
 		}
 		out = append(append(out[:len(out)-1], row...), '\n') // cells too many must differ
 	}
+
 	rows = lines(string(out))
 	if !ordered {
 		slices.Sort(rows)
@@ -77,7 +78,8 @@ func firstDifference(got, want []string, equal func(got, want string) bool) stri
 	}
 	for i := range max(len(got), len(want)) {
 		if i >= len(got) || i >= len(want) || got[i] != want[i] && !equal(got[i], want[i]) {
-			return fmt.Sprintf("row %d of %d is %.300s, want %.300s of %d", i+1, len(got), at(got, i), at(want, i), len(want))
+			return fmt.Sprintf("row %d of %d is %.300s, want %.300s of %d",
+				i+1, len(got), at(got, i), at(want, i), len(want))
 		}
 	}
 	return ""

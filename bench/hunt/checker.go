@@ -40,10 +40,12 @@ func newChecker(ctx context.Context, modules, work string) (*checker, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	dir, err := os.MkdirTemp(work, "hunt-")
 	if err != nil {
 		return nil, err
 	}
+
 	duck, err := startDuckDB(ctx, modules, filepath.Join(dir, "duckdb"))
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
@@ -73,6 +75,7 @@ func (c *checker) load(ctx context.Context, tables []Table) (err error) {
 	if c.assay, err = startAssay(ctx, filepath.Join(c.dir, "assay")); err != nil {
 		return err
 	}
+
 	for _, t := range tables {
 		parquetDir := filepath.Join(c.dir, "parquet", t.Name)
 		if err := os.MkdirAll(parquetDir, 0o700); err != nil {

@@ -76,6 +76,7 @@ func decimalType(precision, scale int, narrow string) columnType {
 		for range min(precision, 18) {
 			limit *= 10
 		}
+
 		value := integers(r, 1-limit, limit-1)
 		tail := strings.Repeat("7", oneOf(r, 0, max(precision-18, 0)))
 		return func(n uint64) string {
@@ -140,7 +141,9 @@ func uuids(r random) domain {
 
 // phrases share prefixes and have lengths on both sides of those at which keys change their form.
 func phrases(r random) domain {
-	words := []string{"GLU", "glu", "", "HbA1c", "Müller", "血糖", "o'clock", `5" nail`, "a, b", "50%", "x_y", "GLU ", "<10"}
+	words := []string{
+		"GLU", "glu", "", "HbA1c", "Müller", "血糖", "o'clock", `5" nail`, "a, b", "50%", "x_y", "GLU ", "<10",
+	}
 	stem := strings.Repeat("serum level ", 8)[:oneOf(r, 0, 0, 0, 5, 11, 20, 33, 70)]
 	return func(n uint64) string {
 		s := stem + words[n%uint64(len(words))]

@@ -20,7 +20,9 @@ func total(sql string, t term) output {
 	if !t.exact() {
 		return approximate("%s", sql)
 	}
-	return output{term: term{sql: sql, kind: fixed, digits: max(t.digits+8, sumDigits), scale: t.scale, literal: t.literal}}
+	return output{
+		term: term{sql: sql, kind: fixed, digits: max(t.digits+8, sumDigits), scale: t.scale, literal: t.literal},
+	}
 }
 
 func (g *generator) count(format string, args ...any) output {
@@ -87,6 +89,7 @@ func (g *generator) rareAggregate(s scope) output {
 	case 7:
 		return approximate("%s(%s, %s)", oneOf(g.random, "REGR_AVGX", "REGR_SXX"), x.sql, y.sql)
 	}
+
 	v, w := g.value(s).sql, g.value(s).sql
 	return output{term{sql: oneOf(g.random, "APPROX_COUNT_DISTINCT("+v+")", "MODE("+v+")", "ARG_MAX("+v+", "+w+")",
 		"COVAR_POP("+x.sql+", "+y.sql+")")}, ownPrefix}
@@ -113,7 +116,9 @@ func (g *generator) window(s scope, unique string) output {
 	case 3:
 		return approximate("%s() OVER (%s)", oneOf(g.random, "PERCENT_RANK", "CUME_DIST"), peers)
 	case 4:
-		return output{term: g.value(s).wrap(oneOf(g.random, "LAG", "LEAD")+"(%s, %d) OVER (%s)", g.between(1, 3), order)}
+		return output{
+			term: g.value(s).wrap(oneOf(g.random, "LAG", "LEAD")+"(%s, %d) OVER (%s)", g.between(1, 3), order),
+		}
 	case 5:
 		name, nulls := oneOf(g.random, "FIRST_VALUE", "LAST_VALUE"), oneOf(g.random, "", " IGNORE NULLS")
 		return output{term: g.value(s).wrap(name+"(%s%s) OVER (%s)", nulls, frame)}

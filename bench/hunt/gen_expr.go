@@ -69,6 +69,7 @@ func (g *generator) sample(c *column, rows int) string {
 	if !valid {
 		value = c.domain(g.random)(g.Uint64N(100))
 	}
+
 	switch c.kind {
 	case text:
 		return quote(value)
@@ -157,7 +158,12 @@ func (g *generator) derive(s scope, t term) term {
 	case 2:
 		return t.wrap(oneOf(g.random, "LEAST", "GREATEST")+"(%s, %s)", other.sql)
 	case 3:
-		return term{sql: "(" + g.comparison(s, t) + ")", kind: boolean, few: true, literal: func() string { return "TRUE" }}
+		return term{
+			sql:     "(" + g.comparison(s, t) + ")",
+			kind:    boolean,
+			few:     true,
+			literal: func() string { return "TRUE" },
+		}
 	}
 	when := g.comparison(s, oneOf(g.random, s...))
 	return t.wrap("CASE WHEN %[2]s THEN %[1]s ELSE %[3]s END", when, oneOf(g.random, other.sql, t.literal(), "NULL"))
@@ -190,7 +196,11 @@ func (g *generator) arithmetic(s scope, t term) term {
 		t.digits++
 		return t.wrap(oneOf(g.random, "FLOOR(%s)", "CEIL(%s)"))
 	case n == 6:
-		return term{sql: "CAST(" + t.sql + " AS CHAR)", kind: text, literal: func() string { return quote(t.literal()) }}
+		return term{
+			sql:     "CAST(" + t.sql + " AS CHAR)",
+			kind:    text,
+			literal: func() string { return quote(t.literal()) },
+		}
 	}
 	return t.wrap(oneOf(g.random, "ABS(%s)", "(- %s)"))
 }
@@ -205,7 +215,8 @@ func (g *generator) textFunction(s scope, t term) term {
 	}
 	n := g.between(1, 9)
 	return applied(t, oneOf(g.random, "UPPER(%s)", "LOWER(%s)", "TRIM(%s)", "REPLACE(%s, '0', '')",
-		fmt.Sprintf("LEFT(%%s, %d)", n), fmt.Sprintf("RIGHT(%%s, %d)", n), fmt.Sprintf("SUBSTRING(%%s, 2, %d)", n)), text)
+		fmt.Sprintf("LEFT(%%s, %d)", n), fmt.Sprintf("RIGHT(%%s, %d)", n), fmt.Sprintf("SUBSTRING(%%s, 2, %d)", n)),
+		text)
 }
 
 func (g *generator) dateFunction(s scope, t term) term {
@@ -220,7 +231,8 @@ func (g *generator) dateFunction(s scope, t term) term {
 	case 3:
 		return applied(t, oneOf(g.random, "CAST(%s AS DATE)", "LAST_DAY(%s)"), date)
 	case 4:
-		return t.wrap("(%s %s INTERVAL %d %s)", oneOf(g.random, "+", "-"), g.between(1, 40), oneOf(g.random, "DAY", "MONTH"))
+		return t.wrap("(%s %s INTERVAL %d %s)",
+			oneOf(g.random, "+", "-"), g.between(1, 40), oneOf(g.random, "DAY", "MONTH"))
 	}
 	return applied(t, oneOf(g.random, "YEAR", "YEAR", "MONTH", "QUARTER", "DAY", "DAYOFYEAR", "HOUR")+"(%s)", integer)
 }
@@ -266,7 +278,8 @@ func (g *generator) comparison(s scope, t term) string {
 	case n == 4 && other.sql != t.sql:
 		return t.sql + oneOf(g.random, " = ", " < ", " >= ", " <> ", " IS DISTINCT FROM ") + other.sql
 	case n <= 6 && t.kind == text:
-		pattern := oneOf(g.random, "'%1%'", "'%0'", "'%a%1%'", "'_0%'", "'%ü%'", "CONCAT(LEFT("+t.literal()+", 5), '%')")
+		pattern := oneOf(g.random, "'%1%'", "'%0'", "'%a%1%'", "'_0%'", "'%ü%'",
+			"CONCAT(LEFT("+t.literal()+", 5), '%')")
 		return t.sql + " " + not + "LIKE " + pattern
 	case n == 5 && t.exact() && t.digits+t.scale <= 12: // between two values of the type
 		return fmt.Sprintf("%s %s %s + 0.0005", t.sql, oneOf(g.random, "<", ">=", "<>"), t.literal())

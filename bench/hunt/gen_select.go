@@ -58,6 +58,7 @@ func (g *generator) selectList(keys scope, outputs []output) selection {
 		outputs = slices.Insert(outputs, i, output{term: key})
 		q.large = q.large || !key.few
 	}
+
 	for i, o := range outputs {
 		g.names++
 		name := fmt.Sprint(o.prefix, "x", g.names)
@@ -69,6 +70,7 @@ func (g *generator) selectList(keys scope, outputs []output) selection {
 		default:
 			q.sql += optional(", " + item)
 		}
+
 		if o.sql = name; o.prefix == "" {
 			q.exact = append(q.exact, o.term)
 		}
@@ -110,7 +112,8 @@ func (g *generator) basic() selection {
 		x, number := oneOf(g.random, t...), g.find(t, term.summable, t[0])
 		outputs = append(outputs, oneOf(g.random,
 			g.count("COUNT(DISTINCT %s)", patient.sql), g.count("COUNT(DISTINCT %s)", x.sql),
-			g.count("COUNT(%s)", oneOf(g.random, "*", x.sql)), output{term: x.wrap(oneOf(g.random, "MIN(%s)", "MAX(%s)"))},
+			g.count("COUNT(%s)", oneOf(g.random, "*", x.sql)),
+			output{term: x.wrap(oneOf(g.random, "MIN(%s)", "MAX(%s)"))},
 			total("SUM("+number.sql+")", number), g.aggregate(scope{x}),
 			oneOf(g.random, approximate("AVG(%s)", number.sql), output{term: number.wrap("QUANTILE_DISC(%s, 0.5)")},
 				output{x.wrap("MODE(%s)"), ownPrefix})))
@@ -206,7 +209,8 @@ func (g *generator) setOperation() selection {
 
 	q := g.selectList(left, nil)
 	operator := oneOf(g.random, "UNION", "INTERSECT", "EXCEPT") + oneOf(g.random, "", "", " ALL")
-	q.sql = fmt.Sprintf("SELECT %s FROM t%s %s SELECT %s FROM t%s", q.sql, g.where(t), operator, right.list(), g.where(t))
+	q.sql = fmt.Sprintf("SELECT %s FROM t%s %s SELECT %s FROM t%s",
+		q.sql, g.where(t), operator, right.list(), g.where(t))
 	q.large = true
 	return q
 }

@@ -66,6 +66,7 @@ func TestCases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, f := range files {
 		t.Run(f.Name(), func(t *testing.T) {
 			k, err := readCase(filepath.Join("testdata", f.Name()))

@@ -63,6 +63,7 @@ func (r *Report) addQuery(variant Variant, v verdict) {
 	if v.excuse != "" {
 		r.Excuses[v.excuse]++
 	}
+
 	r.countIf(variant.Threads != defaultVariant().Threads, "variants with other threads")
 	r.countIf(variant.Nodes > 1, "variants on three nodes")
 	r.countIf(variant.MemoryBytes > 0, "variants with small memory")

@@ -29,6 +29,7 @@ func (c *checker) shrink(ctx context.Context, k Case, found verdict, limit time.
 			s.dropRows(ctx, i)
 		}
 	}
+
 	s.dropUnread(ctx)
 	s.best.SQL = query(s.best.SQL).sql()
 	return s.best
@@ -43,6 +44,7 @@ func (s *shrinker) try(ctx context.Context, change func(*Case)) bool {
 	if s.expired(ctx) {
 		return false
 	}
+
 	k := s.best
 	k.Tables, k.Variant.Debug = slices.Clone(k.Tables), maps.Clone(k.Variant.Debug)
 	change(&k)
@@ -50,6 +52,7 @@ func (s *shrinker) try(ctx context.Context, change func(*Case)) bool {
 	if err != nil || v.fault != s.fault {
 		return false
 	}
+
 	k.Difference = v.fault + ": " + v.detail
 	s.best = k
 	return true
@@ -108,6 +111,7 @@ func project(t Table, names string) Table {
 			out.Columns = append(out.Columns, c)
 		}
 	}
+
 	for _, rows := range t.Deliveries {
 		rows = slices.Clone(rows)
 		for i, row := range rows {
@@ -134,7 +138,9 @@ func (s *shrinker) dropRows(ctx context.Context, i int) {
 	rows := func() int { return s.best.Tables[i].rows() }
 	for size := rows() / 2; size > 0 && rows() <= mostRanges*size; size /= 2 {
 		for from := 0; from < rows() && size < rows(); {
-			if !s.try(ctx, func(k *Case) { k.Tables[i].Deliveries = without(k.Tables[i].Deliveries, from, from+size) }) {
+			if !s.try(ctx, func(k *Case) {
+				k.Tables[i].Deliveries = without(k.Tables[i].Deliveries, from, from+size)
+			}) {
 				from += size
 			}
 		}

@@ -131,7 +131,8 @@ func (f *File) nesting(key string) jsonscan.Nesting {
 	case i >= 0 && f.table.Columns[i].Type.Kind == schema.JSON:
 		return jsonscan.AsJSON
 	case i < 0 &&
-		(f.table.EffectivePolicy().Columns == schema.ColumnsIgnore || f.Corrections && strings.EqualFold(name, ErrorColumn)):
+		(f.table.EffectivePolicy().Columns == schema.ColumnsIgnore ||
+			f.Corrections && strings.EqualFold(name, ErrorColumn)):
 		return jsonscan.Ignore
 	}
 	return jsonscan.Refuse

@@ -8,7 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// FindTable returns a table and the principal's rights on it. A table that the principal may not see is reported as unknown.
+// FindTable returns a table and the principal's rights on it. A table that the principal may not see is reported as
+// unknown.
 func (b *Binder) FindTable(name string, pos sqlparse.Pos) (*schema.Table, Access, error) {
 	return b.newTableBinder().findTable(name, pos)
 }
@@ -24,8 +25,8 @@ func (b *Binder) Views() []system.View { return b.newTableBinder().views.visible
 // VisibleTables lists the tables that the principal may see, sorted by name.
 func (b *Binder) VisibleTables() []*schema.Table { return b.newCatalog().visibleTables() }
 
-// UnrestrictedTables lists the tables that the principal sees without a row filter or masks. Only their rejects may be shown, because
-// a rejected record can contain anything.
+// UnrestrictedTables lists the tables that the principal sees without a row filter or masks. Only their rejects may be
+// shown, because a rejected record can contain anything.
 func (b *Binder) UnrestrictedTables() []*schema.Table {
 	cat := b.newCatalog()
 	var out []*schema.Table

@@ -85,8 +85,11 @@ func (b *Binder) CheckAssignable(values []batch.Field, columns []*schema.Column,
 	return nil
 }
 
-// ProjectOntoTable converts rows to the table's layout. Column i of rows becomes table column columns[i]; the rest are NULL.
-func (b *Binder) ProjectOntoTable(rows logical.Node, t *schema.Table, columns []int, p sqlparse.Pos) (logical.Node, error) {
+// ProjectOntoTable converts rows to the table's layout. Column i of rows becomes table column columns[i]; the rest are
+// NULL.
+func (b *Binder) ProjectOntoTable(
+	rows logical.Node, t *schema.Table, columns []int, p sqlparse.Pos,
+) (logical.Node, error) {
 	out := &logical.Project{Input: rows}
 	for _, c := range t.Columns {
 		out.Exprs = append(out.Exprs, &expr.Literal{Value: schema.NullValue(c.Type)})

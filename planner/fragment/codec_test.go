@@ -164,7 +164,8 @@ func windows(t testing.TB) *fragment.Plan {
 		End: window.Bound{Kind: window.Following, Rows: 1},
 	}
 	values := window.Frame{
-		Descending: true, Start: window.Bound{Kind: window.UnboundedPreceding}, End: window.Bound{Kind: window.Preceding},
+		Descending: true, Start: window.Bound{Kind: window.UnboundedPreceding},
+		End: window.Bound{Kind: window.Preceding},
 	}
 	top := &fragment.Sort{Input: in, Keys: []fragment.SortKey{{Column: 1}, {Column: 0, Desc: true}}, Limit: 5, Ties: 1}
 	part := &fragment.Window{

@@ -10,8 +10,8 @@ type Rule struct {
 	Apply func(Node, *expr.Env) Node
 }
 
-// RequiredRules returns the rules that cannot be disabled: execution supports neither Distinct nor an unordered Limit over
-// distributed input.
+// RequiredRules returns the rules that cannot be disabled: execution supports neither Distinct nor an unordered Limit
+// over distributed input.
 func RequiredRules() []Rule {
 	return []Rule{{"distinct", ruleDistinct}, {"limit", ruleLimit}}
 }

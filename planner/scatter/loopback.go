@@ -51,7 +51,9 @@ func (c *Loopback) Holders(seg *schema.Segment, to []int) []int {
 }
 
 // Fetch implements Peers.
-func (c *Loopback) Fetch(ctx context.Context, from []fragment.BufferRef, fields []batch.Field) (operator.Stream, error) {
+func (c *Loopback) Fetch(
+	ctx context.Context, from []fragment.BufferRef, fields []batch.Field,
+) (operator.Stream, error) {
 	k := &from[0]
 	for _, n := range c.nodes {
 		if n.node == k.Node {

@@ -55,7 +55,8 @@ func TestHeldIsNotVisible(t *testing.T) {
 		}
 	}
 
-	if h, ok := s.Held(id(20)); !ok || h.Rejected || h.Reason != "rows" || len(h.Segments) != 1 || !s.References(id(20)) ||
+	if h, ok := s.Held(id(20)); !ok || h.Rejected || h.Reason != "rows" || len(h.Segments) != 1 ||
+		!s.References(id(20)) ||
 		s.References(id(21)) {
 		t.Errorf("held: %+v %v", h, ok)
 	}

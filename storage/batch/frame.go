@@ -49,7 +49,8 @@ func NewFrameWriter(w io.Writer, fields []Field) *FrameWriter {
 	return &FrameWriter{w: w, fields: fields}
 }
 
-// WithoutBufferReuse makes f allocate a new buffer for every frame, so that the underlying writer may retain it. It returns f.
+// WithoutBufferReuse makes f allocate a new buffer for every frame, so that the underlying writer may retain it. It
+// returns f.
 func (f *FrameWriter) WithoutBufferReuse() *FrameWriter {
 	f.noReuse = true
 	return f

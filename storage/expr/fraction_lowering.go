@@ -9,8 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// AdjustQuotientScale adjusts the type of a call that NewCall has just bound. A DECIMAL division becomes Unrounded and shows
-// increment more digits than its dividend; ROUND and TRUNCATE of an Unrounded number get the digits they ask for.
+// AdjustQuotientScale adjusts the type of a call that NewCall has just bound. A DECIMAL division becomes Unrounded and
+// shows increment more digits than its dividend; ROUND and TRUNCATE of an Unrounded number get the digits they ask for.
 func AdjustQuotientScale(e Expr, increment int) Expr {
 	c, ok := e.(*Call)
 	if !ok || c.Typ.Kind != schema.Decimal {
@@ -46,8 +46,8 @@ func QuotientType(before, after int) schema.Type {
 	return t
 }
 
-// WidenScale returns a DECIMAL for a quotient of type t with up to scale digits after the point. It gives up digits before
-// the point only beyond the 20 of the largest integer.
+// WidenScale returns a DECIMAL for a quotient of type t with up to scale digits after the point. It gives up digits
+// before the point only beyond the 20 of the largest integer.
 func WidenScale(t schema.Type, scale int) schema.Type {
 	before := integerDigits(t) + 1
 	scale = max(min(scale, decimal.MaxDigits-min(before, 20)), int(t.Scale))

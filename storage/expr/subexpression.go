@@ -5,8 +5,8 @@ import "slices"
 // maxSubexpressions bounds the quadratic search for duplicates.
 const maxSubexpressions = 200
 
-// ExtractCommon eliminates common subexpressions from a list. once holds the extracted subexpressions, if any. rest is the
-// list with column references in their place, numbered from columns. Fold the list first to remove dead branches.
+// ExtractCommon eliminates common subexpressions from a list. once holds the extracted subexpressions, if any. rest is
+// the list with column references in their place, numbered from columns. Fold the list first to remove dead branches.
 //
 // A subexpression is extracted only if some occurrence is evaluated for every row anyway, like the first condition of a
 // CASE but not its branches. Extraction therefore adds neither work nor errors.

@@ -102,13 +102,16 @@ func (l *layout) block() *window.Block {
 
 func drawFrame(r *rand.Rand, down bool) window.Frame {
 	for {
-		f := window.Frame{Unit: window.Unit(r.IntN(3)), Descending: down, Exclude: window.Exclusion(max(0, r.IntN(6)-2))}
+		f := window.Frame{
+			Unit: window.Unit(r.IntN(3)), Descending: down, Exclude: window.Exclusion(max(0, r.IntN(6)-2)),
+		}
 		for _, b := range []*window.Bound{&f.Start, &f.End} {
 			b.Kind, b.Rows = window.BoundKind(r.IntN(5)), int64(r.IntN([]int{3, 9, 300}[r.IntN(3)]))
 			if f.Unit == window.ByRange && r.IntN(20) == 0 {
 				b.Rows = -1 // stands for a bound that overflowed its type
 			}
 		}
+
 		g := f
 		g.Start.Rows, g.End.Rows = 0, 0
 		if g.Check() == nil && (f.Unit == window.ByRange || f.Check() == nil) {

@@ -1,0 +1,199 @@
+package main_test
+
+import (
+	"go/parser"
+	"go/token"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const module = "github.com/assaydb/assay"
+
+// floors orders the top-level folders: an import must go strictly down or stay within its folder.
+var floors = map[string]int{
+	"storage": 1, "raft": 2, "planner": 3, "ingest": 3, "node": 4, "http": 4, "bench": 5, "cmd": 6,
+}
+
+// innerFloors orders the packages inside each top-level directory, ground floor first. A package imports only from
+// lower floors. "." is the directory's own package.
+var innerFloors = map[string][]string{
+	"storage": {
+		"decimal errs failpoint plural segment/parquetmeta vfs ways wire",
+		"bytesize durable expr/jsondoc expr/like object schema",
+		"batch object/objecttest segment/compression",
+		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
+		"kernel/aggregate/accum segment/foreign timefmt",
+		"expr kernel/aggregate/distinct kernel/aggregate/quantile segment",
+		"kernel/aggregate scan",
+		". kernel/window",
+	},
+	"raft": {
+		"btree catalog/packed logstore",
+		"catalog",
+		"catalog/catalogtest consensus placement tables",
+	},
+	"planner": {
+		"admission fragment logical operator/spill sessions sqlparse/internal/lex",
+		"bind/quotient operator physical sqlparse/internal/bridge system",
+		"operator/groupkey operator/join operator/sorting sqlparse",
+		"bind/diag operator/grouping",
+		"bind/literal operator/pipeline",
+		"bind/function decorrelate scatter",
+		"bind",
+		".",
+	},
+	"ingest": {
+		"calendar csvscan extsort job pollute source",
+		"convert coverage jsonscan naming parquetscan slots",
+		"dialect retype sink",
+		"attach reject rows",
+		"advise infer",
+		"distribute",
+		".",
+		"inbox upload",
+	},
+	"node": {
+		"backup certs compact config mirror rejoin remote repair share upkeep",
+		"admin gossip peer remote/remotetest",
+		". peer/peertest",
+	},
+	"http": {
+		"api auth limit",
+		"client server/encode server/problem server/relay",
+		"server/background server/idempotency",
+		"server",
+	},
+	"bench": {
+		"datagen report rival workload",
+		"conformance drive engine hunt",
+		"contest scale",
+		"forecast",
+	},
+	"cmd": {
+		"assay/internal/cli",
+		"assay/internal/benchcmd",
+		"assay",
+	},
+}
+
+// owners lists who may import each heavy dependency, so that it can be replaced in one folder. Tests are not bound by
+// it.
+var owners = map[string][]string{
+	"github.com/labstack/echo":         {"http/server"},
+	"github.com/hashicorp/raft":        {"raft/consensus", "raft/logstore"},
+	"go.etcd.io/bbolt":                 {"raft/logstore"},
+	"github.com/hashicorp/memberlist":  {"node/gossip"},
+	"github.com/parquet-go/parquet-go": {"storage/segment"},
+	"vitess.io/vitess":                 {"planner/sqlparse"},
+	"github.com/aws/aws-sdk-go-v2":     {"storage/object"},
+	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "http/server"},
+	"github.com/spf13/cobra":           {"cmd/assay"},
+	"github.com/prometheus":            {"http/server", "node"},
+	"gonum.org/v1/plot":                {"bench/report"},
+	"github.com/HdrHistogram":          {"bench/drive"},
+	"simd/archsimd":                    {"storage/kernel"},
+}
+
+// source is one parsed Go file.
+type source struct {
+	path, dir, text string
+	test            bool
+	imports         []string
+}
+
+// sources parses the files itself: a test that ran the go command would be cached and miss a new violation.
+func sources(t *testing.T) []source {
+	t.Helper()
+	var out []source
+	for name, text := range repoFiles(t, ".go") {
+		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.ImportsOnly)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		s := source{path: name, dir: path.Dir(name), text: text, test: strings.HasSuffix(name, "_test.go")}
+		for _, im := range file.Imports {
+			s.imports = append(s.imports, strings.Trim(im.Path.Value, `"`))
+		}
+		out = append(out, s)
+	}
+	return out
+}
+
+// innerFloor returns a package's index in innerFloors, or -1.
+func innerFloor(dir string) int {
+	first, rest, _ := strings.Cut(dir, "/")
+	return slices.IndexFunc(innerFloors[first], func(floor string) bool {
+		return slices.Contains(strings.Fields(floor), path.Clean(rest))
+	})
+}
+
+func top(dir string) string { first, _, _ := strings.Cut(dir, "/"); return first }
+
+func TestLayoutImportFloors(t *testing.T) {
+	for _, s := range sources(t) {
+		for _, im := range s.imports {
+			dir, ok := strings.CutPrefix(im, module+"/")
+			if !ok || dir == s.dir {
+				continue
+			}
+
+			from, to := top(s.dir), top(dir)
+			if floors[to] == 0 {
+				t.Errorf("%s imports %s, which lies outside the fixed top level", s.path, dir)
+			}
+			if from != to && floors[from] <= floors[to] {
+				t.Errorf("%s imports %s: %s stands on floor %d, %s on %d; imports go strictly down",
+					s.path, dir, from, floors[from], to, floors[to])
+			}
+			if !s.test && from == to && (innerFloor(dir) < 0 || innerFloor(dir) >= innerFloor(s.dir)) {
+				t.Errorf("%s imports %s, which innerFloors does not list below it", s.path, dir)
+			}
+		}
+	}
+}
+
+func TestLayoutDependencyOwners(t *testing.T) {
+	for _, s := range sources(t) {
+		if s.test {
+			continue
+		}
+		for _, im := range s.imports {
+			for dep, allowed := range owners {
+				if im != dep && !strings.HasPrefix(im, dep+"/") {
+					continue
+				}
+				if !slices.ContainsFunc(allowed, func(dir string) bool {
+					return s.dir == dir || strings.HasPrefix(s.dir, dir+"/")
+				}) {
+					t.Errorf("%s imports %s, which belongs to %s alone", s.path, im, strings.Join(allowed, ", "))
+				}
+			}
+			if im == "C" {
+				t.Errorf("%s uses cgo, which the product does not", s.path)
+			}
+		}
+	}
+}
+
+// TestLayoutTopLevel keeps the fixed set of top-level entries.
+func TestLayoutTopLevel(t *testing.T) {
+	allowed := []string{
+		"cmd", "node", "raft", "planner", "storage", "ingest", "http", "bench", "go.mod", "go.sum",
+		"Makefile", "README.md",
+		"LICENSE", "doc.go", "deploy", "docs", "bin", "demo-data",
+	}
+	entries, err := os.ReadDir("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), ".") && !slices.Contains(allowed, e.Name()) {
+			t.Errorf("%s is not part of the top level", e.Name())
+		}
+	}
+}

@@ -1,5 +1,5 @@
-// Package rival runs the engines that Assay is compared with, DuckDB and ClickHouse, as npm publishes them: pinned in package.json,
-// installed by Find where they are missing, each in one process of its own that lives for a whole run.
+// Package rival runs DuckDB and ClickHouse for comparison with Assay. Both come from npm, pinned in package.json, and
+// Find installs them on demand. Each runs in its own process for the whole benchmark.
 //
-// A Worker serves one goroutine at a time; the only goroutine of the package waits for the end of the worker's process.
+// A Worker is not safe for concurrent use. Its only goroutine waits for the process to exit.
 package rival

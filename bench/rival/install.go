@@ -23,16 +23,16 @@ var script []byte
 // ErrNoNode says that the rivals cannot run here: Node.js or npm is missing.
 var ErrNoNode = errors.New("node and npm are not here: DuckDB and ClickHouse come from the npm registry")
 
-// modules are what node_modules must hold, by engine.
+// modules maps each engine to its npm package.
 var modules = map[string]string{"duckdb": "@duckdb/node-api", "clickhouse": "chdb"}
 
-// Locate returns the first folder in which both engines are installed in the pinned versions: the one that ASSAY_RIVALS names, the
-// given ones, one in the user's cache. Without Node.js there is none.
-func Locate(folders ...string) (string, bool) {
+// Locate returns the first directory with the pinned versions of both engines. It tries ASSAY_RIVALS, dirs and the
+// user's cache, and finds nothing without Node.js.
+func Locate(dirs ...string) (string, bool) {
 	if _, err := exec.LookPath("node"); err != nil {
 		return "", false
 	}
-	for _, dir := range append(append([]string{os.Getenv("ASSAY_RIVALS")}, folders...), cached()) {
+	for _, dir := range append(append([]string{os.Getenv("ASSAY_RIVALS")}, dirs...), cacheDir()) {
 		if dir == "" || !installed(dir) {
 			continue
 		}
@@ -43,8 +43,8 @@ func Locate(folders ...string) (string, bool) {
 	return "", false
 }
 
-// cached is where Find installs; empty where the user has no folder for such things.
-func cached() string {
+// cacheDir returns where Find installs, or "" if the user has no cache directory.
+func cacheDir() string {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return ""
@@ -52,24 +52,24 @@ func cached() string {
 	return filepath.Join(cache, "assay", "rivals")
 }
 
-// Find is Locate, and where nothing is installed npm installs into the user's cache, told by say. Without Node.js or npm it fails with
-// ErrNoNode.
-func Find(ctx context.Context, say func(string), folders ...string) (string, error) {
-	if dir, ok := Locate(folders...); ok {
+// Find is like Locate, but installs missing engines into the user's cache and reports that to notify. It returns
+// ErrNoNode without Node.js or npm.
+func Find(ctx context.Context, notify func(string), dirs ...string) (string, error) {
+	if dir, ok := Locate(dirs...); ok {
 		return dir, nil
 	}
 	if _, err := exec.LookPath("node"); err != nil {
 		return "", ErrNoNode
 	}
-	dir := cached()
+	dir := cacheDir()
 	if dir == "" {
 		return "", errors.New("there is no folder to install the rivals into: name one that has them in ASSAY_RIVALS")
 	}
-	say("installing DuckDB and ClickHouse from npm into " + dir + " (about 615 MB)")
+	notify("installing DuckDB and ClickHouse from npm into " + dir + " (about 615 MB)")
 	return dir, install(ctx, dir)
 }
 
-// installed reports whether a folder holds the pinned versions.
+// installed reports whether dir contains the pinned versions.
 func installed(dir string) bool {
 	var want struct{ Dependencies map[string]string }
 	if json.Unmarshal(manifest, &want) != nil {
@@ -93,12 +93,15 @@ func install(ctx context.Context, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create folder of the rivals: %w", err)
 	}
+
 	for name, text := range map[string][]byte{"package.json": manifest, "package-lock.json": lock} {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
 			return fmt.Errorf("write %s: %w", name, err)
 		}
 	}
-	// Not npm ci, which asks the lock file for the packages of all platforms: package.json pins exact versions, and they are checked below.
+
+	// npm ci would require the lock file to list the packages of all platforms. package.json pins exact versions, which
+	// are checked below.
 	cmd := exec.CommandContext(ctx, npm, "install", "--no-save", "--no-audit", "--no-fund", "--loglevel=error")
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {

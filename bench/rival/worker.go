@@ -17,7 +17,7 @@ import (
 // Spec says which engine to start.
 type Spec struct {
 	Engine  string // duckdb or clickhouse
-	Modules string // folder that Find returned
+	Modules string // directory returned by Find
 	Folder  string // where the engine keeps its data; created if it does not exist
 	Threads int
 }
@@ -33,7 +33,7 @@ type Worker struct {
 	ended  chan struct{}
 }
 
-// Refused is a statement that the engine answered with an error.
+// Refused is the error that an engine returned for a statement.
 type Refused struct {
 	Engine string
 	Detail string
@@ -41,13 +41,13 @@ type Refused struct {
 
 func (r *Refused) Error() string { return r.Engine + ": " + r.Detail }
 
-// Column is a result's column, with the type in the engine's own words.
+// Column is a result column, with the engine's own type name.
 type Column struct {
 	Name string `json:"name"`
 	Type string `json:"type"`
 }
 
-// Reply is what a worker answers; which fields are set depends on the request.
+// Reply is a worker's response. The request determines which fields are set.
 type Reply struct {
 	Columns []Column    `json:"columns"`
 	Rows    [][]*string `json:"rows"`
@@ -57,15 +57,17 @@ type Reply struct {
 	Error   string      `json:"error"`
 }
 
-// Start runs an engine on its folder. The context bounds the whole life of the process.
+// Start launches an engine. ctx bounds the lifetime of the process.
 func Start(ctx context.Context, s Spec) (*Worker, error) {
 	if err := os.MkdirAll(s.Folder, 0o755); err != nil {
 		return nil, fmt.Errorf("create folder of %s: %w", s.Engine, err)
 	}
+
 	worker := filepath.Join(s.Folder, "worker.mjs")
 	if err := os.WriteFile(worker, script, 0o644); err != nil {
 		return nil, fmt.Errorf("write worker of %s: %w", s.Engine, err)
 	}
+
 	w := &Worker{name: s.Engine, ended: make(chan struct{})}
 	w.cmd = exec.CommandContext(ctx, "node", worker, s.Engine, s.Modules, s.Folder, strconv.Itoa(s.Threads))
 	w.cmd.Stderr = &w.stderr
@@ -73,22 +75,26 @@ func Start(ctx context.Context, s Spec) (*Worker, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", s.Engine, err)
 	}
-	// A pipe of our own: StdoutPipe's would be closed by Wait while an answer may still be read.
+
+	// Avoid StdoutPipe: Wait would close it while a response may still be unread.
 	read, write, err := os.Pipe()
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", s.Engine, err)
 	}
+
 	w.in, w.pipe, w.out, w.cmd.Stdout = in, read, bufio.NewReaderSize(read, 1<<20), write
 	err = w.cmd.Start()
-	write.Close() // the process has its own: while this one is open, its end could not be seen
+	write.Close() // the child has a copy; ours would prevent EOF
 	if err != nil {
 		read.Close()
 		return nil, fmt.Errorf("start %s: %w", s.Engine, err)
 	}
+
 	go func() {
 		w.cmd.Wait()
 		close(w.ended)
 	}()
+
 	if _, err := w.Ask("version", ""); err != nil {
 		w.Kill()
 		return nil, err
@@ -96,22 +102,24 @@ func Start(ctx context.Context, s Spec) (*Worker, error) {
 	return w, nil
 }
 
-// PID is the process.
+// PID returns the process ID.
 func (w *Worker) PID() int { return w.cmd.Process.Pid }
 
-// Ask has the worker do one thing: run, rows, time, version or close.
+// Ask sends one command: run, rows, time, version or close.
 func (w *Worker) Ask(do, sql string) (*Reply, error) {
 	request, err := json.Marshal(map[string]string{"do": do, "sql": sql})
 	if err != nil {
 		return nil, err
 	}
 	if _, err := w.in.Write(append(request, '\n')); err != nil {
-		return nil, w.died(err)
+		return nil, w.exitError(err)
 	}
+
 	line, err := w.out.ReadBytes('\n')
 	if err != nil {
-		return nil, w.died(err)
+		return nil, w.exitError(err)
 	}
+
 	reply := &Reply{}
 	if err := json.Unmarshal(line, reply); err != nil {
 		return nil, fmt.Errorf("%s: %w: %.200s", w.name, err, line)
@@ -122,13 +130,13 @@ func (w *Worker) Ask(do, sql string) (*Reply, error) {
 	return reply, nil
 }
 
-// died tells how the process ended; only then may its standard error be read.
-func (w *Worker) died(err error) error {
+// exitError describes how the process exited. Its stderr is safe to read only after the exit.
+func (w *Worker) exitError(err error) error {
 	w.Kill()
 	return fmt.Errorf("%s ended: %w: %s", w.name, err, bytes.TrimSpace(w.stderr.Bytes()))
 }
 
-// Close has the engine write what it holds and waits for its end.
+// Close makes the engine flush its data and waits for it to exit.
 func (w *Worker) Close() error {
 	_, err := w.Ask("close", "")
 	if err == nil {
@@ -138,7 +146,7 @@ func (w *Worker) Close() error {
 	return err
 }
 
-// Kill ends the process at once; it may be called again.
+// Kill terminates the process immediately. It is idempotent.
 func (w *Worker) Kill() {
 	if err := w.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return

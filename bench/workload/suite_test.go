@@ -16,15 +16,21 @@ func TestTablesAreThoseOfTheData(t *testing.T) {
 	for _, c := range []struct {
 		suite  workload.Suite
 		header string
-	}{{workload.Labs(), datagen.Header}, {workload.Wide(), datagen.EventHeader}, {workload.Cardinality(), datagen.SampleHeader}} {
+	}{
+		{workload.Labs(), datagen.Header},
+		{workload.Wide(), datagen.EventHeader},
+		{workload.Cardinality(), datagen.SampleHeader},
+	} {
 		table := c.suite.Tables[0]
 		var names []string
 		for _, column := range table.Columns {
 			names = append(names, column.Name)
 		}
+
 		if got := strings.Join(names, ",") + "\n"; got != c.header {
 			t.Errorf("%s: columns\n%s, the data has\n%s", table.Name, got, c.header)
 		}
+
 		for _, key := range table.OrderBy {
 			if !strings.Contains(","+strings.Join(names, ",")+",", ","+key+",") {
 				t.Errorf("%s is ordered by %s, which it does not have", table.Name, key)
@@ -43,10 +49,12 @@ func TestRetailTablesAreThoseOfTheData(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		names, headers := set.Tables()
 		if len(names) != len(c.suite.Tables) {
 			t.Errorf("%d tables, the data has %d", len(c.suite.Tables), len(names))
 		}
+
 		for _, table := range c.suite.Tables {
 			var columns []string
 			for _, column := range table.Columns {
@@ -62,7 +70,9 @@ func TestRetailTablesAreThoseOfTheData(t *testing.T) {
 // TestSuitesAreWhole: every query has a name of its own and a text for every engine.
 func TestSuitesAreWhole(t *testing.T) {
 	seen := map[string]bool{}
-	for _, s := range []workload.Suite{workload.Labs(), workload.Wide(), workload.Cardinality(), workload.TPCH(1), workload.SSB()} {
+	for _, s := range []workload.Suite{
+		workload.Labs(), workload.Wide(), workload.Cardinality(), workload.TPCH(1), workload.SSB(),
+	} {
 		for _, q := range s.Queries {
 			if seen[q.Name] {
 				t.Errorf("%s appears twice", q.Name)
@@ -75,6 +85,7 @@ func TestSuitesAreWhole(t *testing.T) {
 			}
 		}
 	}
+
 	if len(seen) != 24+28+12+22+13 {
 		t.Errorf("%d queries", len(seen))
 	}
@@ -90,18 +101,22 @@ func TestWordingsHaveTheirQuery(t *testing.T) {
 	if err != nil || len(files) != 7 {
 		t.Fatalf("%d files of rivals' wordings, error %v", len(files), err)
 	}
+
 	for _, file := range files {
 		base, _, _ := strings.Cut(file, ".")
 		own, err := os.ReadFile(base + ".sql")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for line := range strings.Lines(string(text)) {
-			if name, ok := strings.CutPrefix(line, "-- "); ok && len(name) == 4 && !strings.Contains(string(own), line) {
+			if name, ok := strings.CutPrefix(line, "-- "); ok && len(name) == 4 &&
+				!strings.Contains(string(own), line) {
 				t.Errorf("%s: %s is not in %s.sql", file, strings.TrimSpace(name), base)
 			}
 		}
@@ -111,7 +126,8 @@ func TestWordingsHaveTheirQuery(t *testing.T) {
 func TestClickHouseColumns(t *testing.T) {
 	got := workload.Labs().Tables[0].ClickHouseColumns()
 	for _, want := range []string{
-		`"hospital_id" LowCardinality(String)`, `"patient_id" String`, `"collected_at" DateTime('UTC')`, `"value" Decimal(12,3)`,
+		`"hospital_id" LowCardinality(String)`, `"patient_id" String`, `"collected_at" DateTime('UTC')`,
+		`"value" Decimal(12,3)`,
 		`"abnormal_flag" LowCardinality(Nullable(String))`, `"comment" Nullable(String)`, `"age" Int32`,
 	} {
 		if !strings.Contains(got, want) {

@@ -8,25 +8,25 @@ import (
 // Column is a column of a benchmark's table.
 type Column struct {
 	Name     string
-	Type     string // as MySQL, and so Assay, calls it
+	Type     string // MySQL type name
 	Nullable bool
 	Few      bool // text with few distinct values: LowCardinality in ClickHouse
 }
 
-// Table is one table of a benchmark, as each engine is told of it.
+// Table is the engine-independent definition of a benchmark table.
 type Table struct {
 	Name    string
 	Columns []Column
 	OrderBy []string // sort key in Assay and ClickHouse; a DuckDB table has none
 }
 
-// DuckDBColumns lists the columns for CREATE TABLE there.
+// DuckDBColumns returns the column list for DuckDB's CREATE TABLE.
 func (t Table) DuckDBColumns() string {
 	return t.list(func(c Column) string { return c.Type })
 }
 
-// ClickHouseColumns lists the columns for CREATE TABLE there.
-func (t Table) ClickHouseColumns() string { return t.list(Column.clickHouse) }
+// ClickHouseColumns returns the column list for ClickHouse's CREATE TABLE.
+func (t Table) ClickHouseColumns() string { return t.list(Column.clickHouseType) }
 
 func (t Table) list(typ func(Column) string) string {
 	parts := make([]string, len(t.Columns))
@@ -36,16 +36,23 @@ func (t Table) list(typ func(Column) string) string {
 	return strings.Join(parts, ", ")
 }
 
-// clickHouse is the column's type there: times to the second, since the data has no finer ones.
-func (c Column) clickHouse() string {
+// clickHouseType returns the column's ClickHouse type. Times have second precision, like the data.
+func (c Column) clickHouseType() string {
 	plain := map[string]string{
-		"VARCHAR": "String", "TIMESTAMP": "DateTime('UTC')", "INTEGER": "Int32", "SMALLINT": "Int16", "BIGINT": "Int64", "DOUBLE": "Float64",
-		"DATE": "Date", "BOOLEAN": "Bool",
+		"VARCHAR":   "String",
+		"TIMESTAMP": "DateTime('UTC')",
+		"INTEGER":   "Int32",
+		"SMALLINT":  "Int16",
+		"BIGINT":    "Int64",
+		"DOUBLE":    "Float64",
+		"DATE":      "Date",
+		"BOOLEAN":   "Bool",
 	}
 	typ, ok := plain[c.Type]
 	if !ok {
 		typ = strings.Replace(c.Type, "DECIMAL", "Decimal", 1)
 	}
+
 	if c.Nullable {
 		typ = fmt.Sprintf("Nullable(%s)", typ)
 	}

@@ -1,5 +1,5 @@
-// Package workload holds what the engines are measured with: tables, and questions in MySQL's grammar as Assay takes them, with the
-// wording of the engines it is compared with where theirs differs.
+// Package workload defines the benchmark tables and queries. Queries use Assay's MySQL dialect, with variants for the
+// other engines where needed.
 package workload
 
 import (
@@ -23,11 +23,11 @@ const (
 	ClickHouse = "clickhouse"
 )
 
-// Query is one question of the benchmark.
+// Query is one benchmark query.
 type Query struct {
 	Name       string // Q01
 	SQL        string
-	DuckDB     string // its wording there; the same text where the meanings agree
+	DuckDB     string // DuckDB variant; the same SQL where the semantics agree
 	ClickHouse string
 }
 
@@ -63,7 +63,7 @@ func queries(own, duckdb, clickhouse string) []Query {
 	return out
 }
 
-// parse reads "-- Q01" lines (any letter and two digits), each followed by one statement of a line.
+// parse reads "-- Q01" labels (any letter and two digits), each followed by a one-line statement.
 func parse(text string) (byName map[string]string, names []string) {
 	byName = map[string]string{}
 	name := ""

@@ -4,18 +4,18 @@ package csvscan
 const (
 	// DefaultRecordLimit is the longest record, in bytes without its line end.
 	DefaultRecordLimit = 1 << 20
-	// MaxFields is the most fields kept of one record; further ones are counted only.
+	// MaxFields caps the fields stored per record. Further fields are only counted.
 	MaxFields = 10_001
-	// MaxRecords is the most records in one chunk.
+	// MaxRecords caps the records in a chunk.
 	MaxRecords = 8192
 
-	maxChunkBytes = 512 << 10
-	minChunkBytes = 64 << 10
-	maxFields     = 128 << 10 // of a chunk, about
+	maxChunkBytes  = 512 << 10
+	minChunkBytes  = 64 << 10
+	maxChunkFields = 128 << 10 // soft limit per chunk
 )
 
-// Field is one field of a record: Start and End are offsets into Chunk.Data, without the quotes. The two high bits of End are
-// flags.
+// Field is one field of a record: Start and End are offsets into Chunk.Data, without the quotes. The two high bits of
+// End are flags.
 type Field struct {
 	Start uint32
 	end   uint32
@@ -27,7 +27,8 @@ const (
 	endMask     = flagEscaped - 1
 )
 
-// NewField returns the field at data[start:end], for scanners of other formats. quoted tells an empty text from none at all.
+// NewField returns the field at data[start:end], for scanners of other formats. quoted distinguishes an empty string
+// from a missing value.
 func NewField(start, end int, quoted bool) Field {
 	f := Field{uint32(start), uint32(end)}
 	if quoted {
@@ -36,10 +37,10 @@ func NewField(start, end int, quoted bool) Field {
 	return f
 }
 
-// End is the offset behind the field's last byte.
+// End returns the offset just past the field's last byte.
 func (f Field) End() uint32 { return f.end & endMask }
 
-// Quoted reports whether the field stood in quotes.
+// Quoted reports whether the field was quoted.
 func (f Field) Quoted() bool { return f.end&flagQuoted != 0 }
 
 // Escaped reports whether the field holds escapes that Unescape must undo.
@@ -47,17 +48,17 @@ func (f Field) Escaped() bool { return f.end&flagEscaped != 0 }
 
 // Record is one record of a chunk.
 type Record struct {
-	Offset int64  // of its first byte in the input
+	Offset int64  // input offset of the first byte
 	Line   int64  // physical line of its first byte, from 1
-	Span   int64  // bytes of input it stands for, line end included
-	Start  uint32 // its bytes in Chunk.Data, without the line end
-	End    uint32 // for FaultTooLong, of the part that was kept
-	First  uint32 // its first field in Chunk.Fields
-	Fields uint32 // how many it has; at most MaxFields of them are kept
+	Span   int64  // input bytes consumed, including the line end
+	Start  uint32 // offset in Chunk.Data
+	End    uint32 // excludes the line end; truncated for FaultTooLong
+	First  uint32 // index of the first field in Chunk.Fields
+	Fields uint32 // field count; at most MaxFields are stored
 	Fault  Fault
 }
 
-// Fault says why a record could not be cut into fields. A record with a fault has no fields.
+// Fault is the reason a record could not be split into fields. A faulty record has no fields.
 type Fault uint8
 
 // The faults.
@@ -66,14 +67,14 @@ const (
 	FaultStrayQuote
 	FaultUnclosedQuote
 	FaultTooLong
-	FaultTold // found by the scanner of another format, which says in Chunk.Told what is wrong
+	FaultTold // reported by another format's scanner; see Chunk.FaultDetails
 )
 
-// Told says what is wrong with a record.
+// FaultDetail describes a FaultCustom.
 type Told struct {
-	Column string // as the file names it; empty when the record as a whole is at fault
+	Column string // name in the file; empty if the whole record is at fault
 	Reason string
-	Class  string // the reason without what differs from record to record, where that is not all of it
+	Class  string // Reason without its record-specific parts, if it has any
 }
 
 var faultText = [...]string{
@@ -84,33 +85,33 @@ var faultText = [...]string{
 	FaultTold:          "the record cannot be read",
 }
 
-// String says what is wrong, for the person who sent the file.
+// String returns a user-facing description.
 func (f Fault) String() string { return faultText[f] }
 
-// Chunk is some whole records. It is valid until it is handed to Next again.
+// Chunk is a sequence of complete records. It is valid until it is passed to Next again.
 type Chunk struct {
 	Data    []byte
 	Fields  []Field
 	Records []Record
 	Blank   int64 // blank lines
-	// BlankBytes is what the blank lines' line ends take.
+	// BlankBytes is the total size of the blank lines.
 	BlankBytes int64
 	// High and NUL say whether Data may hold bytes from 0x80, and zero bytes; without either it is plain ASCII.
 	High, NUL bool
-	// Adjoining says that a record's fields lie in Data as in the file, with their delimiters and quotes between them: equal bytes from
-	// the beginning of one field to the end of another were cut into equal fields.
+	// Contiguous means that Data holds each record verbatim, with its delimiters and quotes. Equal byte ranges that
+	// span several fields therefore contain equal fields.
 	Adjoining bool
-	// Told is about the records whose Fault is FaultTold, by their place in Records.
+	// FaultDetails describes each FaultCustom, keyed by index in Records.
 	Told map[int32]Told
 }
 
-// Bytes returns a field's bytes as they stand, escapes and all.
+// Bytes returns a field's bytes without unescaping them.
 func (c *Chunk) Bytes(f Field) []byte { return c.Data[f.Start:f.End()] }
 
 // Raw returns a record's own bytes without its line end.
 func (c *Chunk) Raw(r *Record) []byte { return c.Data[r.Start:r.End] }
 
-// Row returns the fields kept of a record.
+// Row returns the stored fields of a record.
 func (c *Chunk) Row(r *Record) []Field {
 	n := min(r.Fields, MaxFields)
 	return c.Fields[r.First : r.First+n : r.First+n]
@@ -122,7 +123,7 @@ func (c *Chunk) reset() {
 	c.High, c.NUL, c.Adjoining = true, true, true
 }
 
-// Unescape appends a quoted field's value to dst: quote doubled, or behind the escape byte.
+// Unescape appends a quoted field's value to dst, resolving doubled quotes or escape sequences.
 func Unescape(dst, field []byte, escape byte) []byte {
 	for i := 0; i < len(field); i++ {
 		if field[i] == escape && i+1 < len(field) {

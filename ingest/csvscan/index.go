@@ -5,18 +5,23 @@ import (
 	"math/bits"
 )
 
-// index marks the bytes that structure some data, a bit for each: in ends the delimiter, LF and CR, in quotes the quote. It is
-// made of all the data at once, 64 bytes at a time, before records are cut, and is all that cutting looks at between fields.
+// index holds two bitmaps with one bit per input byte: ends marks the separators (delimiter, LF, CR) and quotes marks
+// the quotes. It is built for a whole chunk, 64 bytes at a time, before scanning. Separators inside quotes are marked
+// too:
+//
+//	data    ab,"c,d",e
+//	ends    0010010010
+//	quotes  0001000100
 type index struct {
 	ends, quotes []uint64
-	scalar       bool // without SIMD, for comparing the two
+	scalar       bool // disables SIMD, for differential tests
 }
 
-// Content says what bytes are in some data.
-type content uint8
+// byteClasses records which special bytes occur in the data.
+type byteClasses uint8
 
 const (
-	hasHigh content = 1 << iota // bytes from 0x80
+	hasHigh byteClasses = 1 << iota // bytes from 0x80
 	hasNUL
 )
 
@@ -29,30 +34,31 @@ const (
 	gather = 0x0102040810204080
 )
 
-// build marks the data. Bits behind its end are clear.
-func (x *index) build(data []byte, delimiter, quote byte) content {
+// build indexes data. Bits past its end are zero.
+func (x *index) build(data []byte, delimiter, quote byte) byteClasses {
 	n := (len(data) + block - 1) / block
 	if cap(x.ends) < n {
 		x.ends, x.quotes = make([]uint64, n, n+n/8), make([]uint64, n, n+n/8)
 	}
+
 	x.ends, x.quotes = x.ends[:n], x.quotes[:n]
 	whole := len(data) / block
-	found := x.blocks(data[:whole*block], delimiter, quote, 0)
+	found := x.markBlocks(data[:whole*block], delimiter, quote, 0)
 	if rest := data[whole*block:]; len(rest) > 0 {
 		var last [block]byte
 		for i := range last {
 			last[i] = ' '
 		}
 		copy(last[:], rest)
-		found |= x.blocks(last[:], delimiter, quote, whole)
+		found |= x.markBlocks(last[:], delimiter, quote, whole)
 		x.ends[whole] &= 1<<len(rest) - 1
 		x.quotes[whole] &= 1<<len(rest) - 1
 	}
 	return found
 }
 
-// blocks marks whole blocks, from the given word on.
-func (x *index) blocks(data []byte, delimiter, quote byte, at int) content {
+// markBlocks indexes whole blocks, starting at bitmap word at.
+func (x *index) markBlocks(data []byte, delimiter, quote byte, at int) byteClasses {
 	n := len(data) / block
 	if n == 0 {
 		return 0
@@ -64,7 +70,7 @@ func (x *index) blocks(data []byte, delimiter, quote byte, at int) content {
 	return markSIMD(data, delimiter, quote, ends, quotes)
 }
 
-// count returns how many bytes may end a field: no more fields than these and one can come of the data.
+// count returns the number of separators. The data has at most count+1 fields.
 func (x *index) count() (n int) {
 	for _, w := range x.ends {
 		n += bits.OnesCount64(w)
@@ -72,13 +78,13 @@ func (x *index) count() (n int) {
 	return n
 }
 
-// end returns the position of the first end at or behind from, or size when there is none.
-func (x *index) end(from, size int) int { return first(x.ends, from, size) }
+// nextEnd returns the position of the first separator at or after from, or size if there is none.
+func (x *index) nextEnd(from, size int) int { return nextSetBit(x.ends, from, size) }
 
-// quote does the same for quotes.
-func (x *index) quote(from, size int) int { return first(x.quotes, from, size) }
+// nextQuote is like nextEnd for quotes.
+func (x *index) nextQuote(from, size int) int { return nextSetBit(x.quotes, from, size) }
 
-func first(words []uint64, from, size int) int {
+func nextSetBit(words []uint64, from, size int) int {
 	w := from / block
 	if w >= len(words) {
 		return size
@@ -93,8 +99,8 @@ func first(words []uint64, from, size int) int {
 	}
 }
 
-// markScalar is markSIMD in words of eight bytes, for processors without it.
-func markScalar(data []byte, delimiter, quote byte, ends, quotes []uint64) (found content) {
+// markScalar is the portable version of markSIMD. It processes eight bytes at a time.
+func markScalar(data []byte, delimiter, quote byte, ends, quotes []uint64) (found byteClasses) {
 	d, q := ones*uint64(delimiter), ones*uint64(quote)
 	high, zero := uint64(0), uint64(0)
 	for b := range ends {
@@ -110,6 +116,7 @@ func markScalar(data []byte, delimiter, quote byte, ends, quotes []uint64) (foun
 		}
 		ends[b], quotes[b] = e, k
 	}
+
 	if high&highs != 0 {
 		found |= hasHigh
 	}

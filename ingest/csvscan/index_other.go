@@ -4,7 +4,7 @@ package csvscan
 
 const haveSIMD = false
 
-// markSIMD is markScalar where there is nothing better.
+// markSIMD falls back to markScalar on this architecture.
 func markSIMD(data []byte, delimiter, quote byte, ends, quotes []uint64) content {
 	return markScalar(data, delimiter, quote, ends, quotes)
 }

@@ -2,52 +2,60 @@ package csvscan
 
 import "bytes"
 
-// record scans the record that begins at pos and returns the position behind it, or -1 when more input is needed or s.long says
-// that the line is too long.
-func (s *Scanner) record(c *Chunk, pos int) int {
+// scanRecord is the slow path. It scans the record at pos and returns the position after it, or -1 if more input is
+// needed or the line is too long (s.tooLong).
+func (s *Scanner) scanRecord(c *Chunk, pos int) int {
 	data := c.Data
 	first := len(c.Fields)
 	count, lines := 0, int64(1)
 	for start := pos; ; {
 		var stop int
-		if s.d.Quote != 0 && start < len(data) && data[start] == s.d.Quote {
-			f, behind, state := s.quoted(data, start)
+		if s.dialect.Quote != 0 && start < len(data) && data[start] == s.dialect.Quote {
+			f, after, state := s.scanQuoted(data, start)
 			switch state {
 			case quoteMore:
-				return s.unfinished(c, pos, first)
+				return s.incompleteRecord(c, pos, first)
 			case quoteUnclosed:
-				return s.firstLine(c, pos, first)
+				return s.rejectFirstLine(c, pos, first)
 			case quoteStray:
-				return s.strayQuote(c, pos, first, behind)
+				return s.rejectStrayQuote(c, pos, first, after)
 			}
 			lines += countLines(data[f.Start:f.End()])
 			c.Fields = append(c.Fields, f)
-			stop = behind
+			stop = after
 		} else {
-			stop = s.unquoted(data, start)
+			stop = s.unquotedEnd(data, start)
 			c.Fields = append(c.Fields, Field{uint32(start), uint32(stop)})
 		}
+
 		if count++; count > MaxFields {
 			c.Fields = c.Fields[:first+MaxFields]
 		}
-		if stop < len(data) && data[stop] == s.d.Delimiter {
+		if stop < len(data) && data[stop] == s.dialect.Delimiter {
 			start = stop + 1
 			continue
 		}
+
 		end, next, ok := lineEnd(data[:min(len(data), stop+2)], stop, s.final())
 		if !ok || (stop >= len(data) && !s.final()) {
-			return s.unfinished(c, pos, first)
+			return s.incompleteRecord(c, pos, first)
 		}
 		if end-pos > s.limit {
-			return s.firstLine(c, pos, first)
+			return s.rejectFirstLine(c, pos, first)
 		}
-		s.emit(c, Record{Start: uint32(pos), End: uint32(end), First: uint32(first), Fields: uint32(count)}, next, lines)
+
+		s.emit(c, Record{
+			Start:  uint32(pos),
+			End:    uint32(end),
+			First:  uint32(first),
+			Fields: uint32(count),
+		}, next, lines)
 		return next
 	}
 }
 
-// unquoted returns where the unquoted field that begins at start ends.
-func (s *Scanner) unquoted(data []byte, start int) int { return s.x.end(start, len(data)) }
+// unquotedEnd returns the end of the unquoted field at start.
+func (s *Scanner) unquotedEnd(data []byte, start int) int { return s.index.nextEnd(start, len(data)) }
 
 type quoteState uint8
 
@@ -58,43 +66,45 @@ const (
 	quoteStray
 )
 
-// quoted scans the quoted field that begins at start. behind is the position behind the closing quote.
-func (s *Scanner) quoted(data []byte, start int) (f Field, behind int, state quoteState) {
+// scanQuoted scans the quoted field at start. after is the position following the closing quote.
+func (s *Scanner) scanQuoted(data []byte, start int) (f Field, after int, state quoteState) {
 	from, escaped := start+1, uint32(0)
 	for {
-		i := s.closing(data, from)
+		i := s.nextQuoteOrEscape(data, from)
 		if i < 0 {
 			if s.final() {
 				return f, 0, quoteUnclosed
 			}
 			return f, 0, quoteMore
 		}
+
 		switch {
-		case data[i] != s.d.Quote: // an escape byte and what it escapes
+		case data[i] != s.dialect.Quote: // escape sequence
 			escaped, from = flagEscaped, i+2
 			continue
 		case i+1 >= len(data):
 			if !s.final() {
 				return f, 0, quoteMore
 			}
-		case data[i+1] == s.d.Quote && s.d.Escape == s.d.Quote:
+		case data[i+1] == s.dialect.Quote && s.dialect.Escape == s.dialect.Quote:
 			escaped, from = flagEscaped, i+2
 			continue
-		case data[i+1] != s.d.Delimiter && data[i+1] != '\n' && data[i+1] != '\r':
+		case data[i+1] != s.dialect.Delimiter && data[i+1] != '\n' && data[i+1] != '\r':
 			return f, i + 1, quoteStray
 		}
 		return Field{uint32(start + 1), uint32(i) | flagQuoted | escaped}, i + 1, quoteClosed
 	}
 }
 
-// closing finds the next quote, or the next escape byte when that is another one; -1 when there is none in the data.
-func (s *Scanner) closing(data []byte, from int) int {
+// nextQuoteOrEscape returns the position of the next quote or escape byte, or -1.
+func (s *Scanner) nextQuoteOrEscape(data []byte, from int) int {
 	if from >= len(data) {
 		return -1
 	}
-	i := s.x.quote(from, len(data))
-	if s.d.Escape != s.d.Quote {
-		if j := bytes.IndexByte(data[from:i], s.d.Escape); j >= 0 {
+
+	i := s.index.nextQuote(from, len(data))
+	if s.dialect.Escape != s.dialect.Quote {
+		if j := bytes.IndexByte(data[from:i], s.dialect.Escape); j >= 0 {
 			return from + j
 		}
 	}
@@ -104,35 +114,35 @@ func (s *Scanner) closing(data []byte, from int) int {
 	return i
 }
 
-// unfinished handles a record whose end is not in the data: more is needed unless it is past the limit already.
-func (s *Scanner) unfinished(c *Chunk, pos, first int) int {
+// incompleteRecord requests more input by returning -1, unless the record already exceeds the limit.
+func (s *Scanner) incompleteRecord(c *Chunk, pos, first int) int {
 	if len(c.Data)-pos > s.limit+1 {
-		return s.firstLine(c, pos, first)
+		return s.rejectFirstLine(c, pos, first)
 	}
 	c.Fields = c.Fields[:first]
 	return -1
 }
 
-// firstLine rejects the first line of the record at pos: a quote in it is not closed in time, or the line is too long.
-func (s *Scanner) firstLine(c *Chunk, pos, first int) int {
+// rejectFirstLine rejects the first line of the record at pos, for an unclosed quote or for its length.
+func (s *Scanner) rejectFirstLine(c *Chunk, pos, first int) int {
 	c.Fields = c.Fields[:first]
 	end, next, _ := lineEnd(c.Data, pos, s.final())
 	if end-pos > s.limit {
-		s.long = true
+		s.tooLong = true
 		return -1
 	}
 	s.emit(c, Record{Start: uint32(pos), End: uint32(end), First: uint32(first), Fault: FaultUnclosedQuote}, next, 1)
 	return next
 }
 
-// strayQuote rejects the record from pos to the end of the line on which the stray byte at stray stands.
-func (s *Scanner) strayQuote(c *Chunk, pos, first, stray int) int {
+// rejectStrayQuote rejects everything from pos to the end of the line containing stray.
+func (s *Scanner) rejectStrayQuote(c *Chunk, pos, first, stray int) int {
 	end, next, ok := lineEnd(c.Data, stray, s.final())
 	if !ok {
-		return s.unfinished(c, pos, first)
+		return s.incompleteRecord(c, pos, first)
 	}
 	if end-pos > s.limit {
-		return s.firstLine(c, pos, first)
+		return s.rejectFirstLine(c, pos, first)
 	}
 	c.Fields = c.Fields[:first]
 	lines := 1 + countLines(c.Data[pos:stray])
@@ -152,11 +162,11 @@ func (s *Scanner) emit(c *Chunk, r Record, next int, lines int64) {
 		c.Fields = c.Fields[:r.First]
 		return
 	}
-	s.keepEmpty = s.d.EmptyRecords
+	s.keepEmpty = s.dialect.EmptyRecords
 	c.Records = append(c.Records, r)
 }
 
-// Lines counts the physical lines of a record's own bytes.
+// Lines counts the physical lines in a raw record.
 func Lines(raw []byte) int64 { return 1 + countLines(raw) }
 
 // countLines counts the line ends in a span: LF, CRLF and lone CR.

@@ -23,7 +23,7 @@ type outcome struct {
 	blank, bytes int64
 }
 
-// scan reads everything and checks what must hold of every chunk.
+// scan reads all input and checks each chunk's invariants.
 func scan(t testing.TB, r io.Reader, d csvscan.Dialect, limit int) (out outcome, err error) {
 	return scanWith(t, csvscan.New(r, d, limit))
 }
@@ -37,9 +37,11 @@ func scanWith(t testing.TB, s *csvscan.Scanner) (out outcome, err error) {
 			}
 			break
 		}
-		if !c.High && bytes.ContainsFunc(c.Data, func(r rune) bool { return r >= 0x80 }) || !c.NUL && bytes.IndexByte(c.Data, 0) >= 0 {
+		if !c.High && bytes.ContainsFunc(c.Data, func(r rune) bool { return r >= 0x80 }) ||
+			!c.NUL && bytes.IndexByte(c.Data, 0) >= 0 {
 			t.Fatalf("%q is said to be plain", c.Data)
 		}
+
 		for i := range c.Records {
 			rec := &c.Records[i]
 			x := row{Offset: rec.Offset, Line: rec.Line, Span: rec.Span, Fault: rec.Fault}
@@ -55,6 +57,7 @@ func scanWith(t testing.TB, s *csvscan.Scanner) (out outcome, err error) {
 		out.blank += c.Blank
 		out.bytes += c.BlankBytes
 	}
+
 	if err == io.EOF {
 		err = nil
 	}
@@ -63,7 +66,7 @@ func scanWith(t testing.TB, s *csvscan.Scanner) (out outcome, err error) {
 
 func check(t testing.TB, in string, d csvscan.Dialect, limit int, wrap func(io.Reader) io.Reader) {
 	t.Helper()
-	tw := &twin{in: in, d: d, limit: limit}
+	tw := &referenceScan{in: in, d: d, limit: limit}
 	tw.run()
 	got, err := scan(t, wrap(strings.NewReader(in)), d, limit)
 	if err != nil {
@@ -72,17 +75,21 @@ func check(t testing.TB, in string, d csvscan.Dialect, limit int, wrap func(io.R
 	if !reflect.DeepEqual(tw.rows, got.rows) {
 		t.Fatalf("scan %q (limit %d): twin against scanner:\n%s", in, limit, cmp.Diff(tw.rows, got.rows))
 	}
+
 	careful, err := scanWith(t, csvscan.New(wrap(strings.NewReader(in)), d, limit).Plain())
-	if err != nil || !reflect.DeepEqual(careful.rows, got.rows) || careful.blank != got.blank || careful.bytes != got.bytes {
+	if err != nil || !reflect.DeepEqual(careful.rows, got.rows) || careful.blank != got.blank ||
+		careful.bytes != got.bytes {
 		t.Fatalf("scan %q (limit %d): fast against plain:\n%s", in, limit, cmp.Diff(careful.rows, got.rows))
 	}
 	if got.blank != tw.blank || got.bytes != tw.bytes {
 		t.Fatalf("scan %q: %d blank lines of %d bytes, want %d of %d", in, got.blank, got.bytes, tw.blank, tw.bytes)
 	}
+
 	sum := got.bytes
 	for _, r := range got.rows {
 		sum += r.Span
 	}
+
 	if sum != int64(len(in)) {
 		t.Fatalf("scan %q: spans sum to %d of %d bytes", in, sum, len(in))
 	}
@@ -130,6 +137,7 @@ func TestRules(t *testing.T) {
 			}
 			got = append(got, fmt.Sprintf("%d:%s", r.Line, text))
 		}
+
 		if g := strings.Join(got, " "); g != c.want {
 			t.Errorf("%s: %q, want %q", c.name, g, c.want)
 		}
@@ -188,9 +196,10 @@ func randomTable(r *rand.Rand) (string, [][]string) {
 			}
 		}
 		if cols == 1 && rows[i][0] == "" {
-			rows[i][0] = "x" // a blank line is no record
+			rows[i][0] = "x" // avoid a blank line
 		}
 	}
+
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
 	w.UseCRLF = r.IntN(2) == 0
@@ -208,6 +217,7 @@ func TestAgainstEncodingCSV(t *testing.T) {
 		if err != nil {
 			t.Fatalf("encoding/csv on its own output %q: %v", in, err)
 		}
+
 		s := csvscan.New(strings.NewReader(in), comma, 0)
 		var c csvscan.Chunk
 		var got [][]string
@@ -224,16 +234,18 @@ func TestAgainstEncodingCSV(t *testing.T) {
 				got = append(got, cells)
 			}
 		}
+
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("%q:\n%s", in, diff)
 		}
 	}
 }
 
-// TestBlockBoundaries moves every kind of structure over every offset of the blocks that are marked at once.
+// TestBlockBoundaries places each construct at every offset of an index block.
 func TestBlockBoundaries(t *testing.T) {
 	for _, piece := range []string{
-		"a,b\n", "a,b\r\n", "a\rb\n", "\"a,b\",c\n", "\"a\"\"b\",c\r\n", "\"a\nb\r\nc\",\"\"\n", "\"a\"x,b\nc\n", "\"open,b\nc\n", "\r\n\r\n", "é,\x00\n", "\"\"\"\",\"\"\"\"\n",
+		"a,b\n", "a,b\r\n", "a\rb\n", "\"a,b\",c\n", "\"a\"\"b\",c\r\n", "\"a\nb\r\nc\",\"\"\n", "\"a\"x,b\nc\n",
+		"\"open,b\nc\n", "\r\n\r\n", "é,\x00\n", "\"\"\"\",\"\"\"\"\n",
 	} {
 		for at := range 131 {
 			for _, quoted := range []bool{false, true} {
@@ -248,7 +260,7 @@ func TestBlockBoundaries(t *testing.T) {
 	}
 }
 
-// TestChunkBoundaries cuts a text at every size of chunk: records, quotes and line ends lie across the reads.
+// TestChunkBoundaries tries every chunk size, so that records, quotes and line ends straddle reads.
 func TestChunkBoundaries(t *testing.T) {
 	var b strings.Builder
 	for i := range 6000 {
@@ -265,6 +277,7 @@ func TestPolluted(t *testing.T) {
 	if testing.Short() {
 		n = 2_000
 	}
+
 	for range n {
 		in, _ := randomTable(r)
 		b := []byte(in)
@@ -282,13 +295,16 @@ func TestPolluted(t *testing.T) {
 }
 
 func FuzzScan(f *testing.F) {
-	for _, s := range []string{"a,b\n1,2\n", "\"a\"\"b\",\r\n", "a\r\rb", "\"", "\"a\"x\n\"b\nc\"\n", "a,\"b\nc,d\n", "\\\"\n"} {
+	for _, s := range []string{
+		"a,b\n1,2\n", "\"a\"\"b\",\r\n", "a\r\rb", "\"", "\"a\"x\n\"b\nc\"\n", "a,\"b\nc,d\n", "\\\"\n",
+	} {
 		f.Add(s, byte(','), byte('"'), byte(0), uint8(30), uint8(1))
 		f.Add(s, byte('\t'), byte('"'), byte('\\'), uint8(3), uint8(7))
 	}
 	f.Fuzz(func(t *testing.T, in string, delim, quote, escape byte, limit, step uint8) {
 		if delim == 0 || delim == quote || delim == escape || delim == '\n' || delim == '\r' ||
-			quote == '\n' || quote == '\r' || escape == '\n' || escape == '\r' || delim >= 0x80 || quote >= 0x80 || escape >= 0x80 || (quote == 0 && escape != 0) {
+			quote == '\n' || quote == '\r' || escape == '\n' || escape == '\r' || delim >= 0x80 || quote >= 0x80 ||
+			escape >= 0x80 || (quote == 0 && escape != 0) {
 			t.Skip()
 		}
 		d := csvscan.Dialect{Delimiter: delim, Quote: quote, Escape: escape}
@@ -306,7 +322,8 @@ type stepReader struct {
 func (s *stepReader) Read(p []byte) (int, error) { return s.r.Read(p[:min(len(p), s.n)]) }
 
 func BenchmarkScan(b *testing.B) {
-	lab := strings.Repeat("H0042,P000012345,2345-7,Glucose [Mass/volume] in Serum or Plasma,serum,2025-01-20T07:21:26Z,2025-01-20T09:11:02Z,5.31,mmol/L,3.9,5.6,,47,F,final,\n", 20_000)
+	lab := strings.Repeat("H0042,P000012345,2345-7,Glucose [Mass/volume] in Serum or "+
+		"Plasma,serum,2025-01-20T07:21:26Z,2025-01-20T09:11:02Z,5.31,mmol/L,3.9,5.6,,47,F,final,\n", 20_000)
 	short := strings.Repeat("01_02,L06_B,9966,LBXBCD,0.7\n", 80_000)
 	quoted := strings.Repeat("\"H0042\",\"P000012345\",\"a, b\",\"Glucose\",\"5.31\"\n", 60_000)
 	for _, c := range []struct{ name, in string }{{"lab", lab}, {"short", short}, {"quoted", quoted}} {

@@ -6,12 +6,12 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// magicBytes is how much of a body shows what it is.
+// magicBytes is the length of the prefix checked for magic numbers.
 const magicBytes = 16
 
-// foreign returns the formats that people send in place of one that can be loaded, by how their files begin. Each of these beginnings
-// holds bytes that no header of a CSV has.
-func foreign() []struct{ magic, what string } {
+// unsupportedFormats lists the magic numbers of formats commonly uploaded by mistake. None is a plausible start of a
+// CSV header.
+func unsupportedFormats() []struct{ magic, what string } {
 	return []struct{ magic, what string }{
 		{"PK\x03\x04", "a ZIP archive or an Excel workbook (.xlsx)"},
 		{"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "an Office file of the old kind (.xls, .doc)"},
@@ -28,11 +28,13 @@ func foreign() []struct{ magic, what string } {
 	}
 }
 
-// notText refuses a body that is clearly something else, by its name rather than by thousands of rejected lines.
-func notText(head []byte) error {
-	for _, f := range foreign() {
+// checkMagic returns an error that names a recognized unsupported format, which is more useful than thousands of
+// rejects.
+func checkMagic(head []byte) error {
+	for _, f := range unsupportedFormats() {
 		if bytes.HasPrefix(head, []byte(f.magic)) {
-			return errs.New(errs.MediaType, "not-csv", "the upload is %s, not CSV, JSON Lines or Parquet", f.what).WithHint("export the table as one of these, plain or compressed with gzip or zstd")
+			return errs.New(errs.MediaType, "not-csv", "the upload is %s, not CSV, JSON Lines or Parquet", f.what).
+				WithHint("export the table as one of these, plain or compressed with gzip or zstd")
 		}
 	}
 	return nil

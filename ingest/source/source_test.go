@@ -74,8 +74,8 @@ func TestDecode(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	text := []byte(strings.Repeat("a,b\n1,2\n", 1000))
 	z := zip(t, text)
-	bent := bytes.Clone(z)
-	bent[len(bent)-6] ^= 1 // the CRC
+	corrupt := bytes.Clone(z)
+	corrupt[len(corrupt)-6] ^= 1 // the CRC
 	for name, c := range map[string]struct {
 		body     []byte
 		encoding string
@@ -84,17 +84,20 @@ func TestRefusals(t *testing.T) {
 	}{
 		"truncated gzip": {z[:len(z)-12], "gzip", source.Limits{}, "truncated"},
 		"truncated zstd": {zstandard(t, text)[:20], "zstd", source.Limits{}, "truncated"},
-		"bent gzip":      {bent, "gzip", source.Limits{}, "damaged"},
+		"bent gzip":      {corrupt, "gzip", source.Limits{}, "damaged"},
 		"not gzip":       {text, "gzip", source.Limits{}, "bad-encoding"},
 		"unknown":        {text, "br", source.Limits{}, "bad-encoding"},
 		"too large":      {text, "", source.Limits{MaxBytes: 100}, "upload-too-large"},
-		"bomb":           {zip(t, make([]byte, source.RatioFree+10<<20)), "gzip", source.Limits{}, "decompression-ratio"},
+		"bomb": {
+			zip(t, make([]byte, source.RatioFree+10<<20)), "gzip", source.Limits{}, "decompression-ratio",
+		},
 	} {
 		_, _, err := read(c.body, c.encoding, c.limits)
 		if e := errs.As(err); e == nil || e.Code != c.code {
 			t.Errorf("%s: %v, want code %s", name, err, c.code)
 		}
 	}
+
 	broken := errors.New("connection reset")
 	r, err := source.Open(io.MultiReader(bytes.NewReader(z[:40]), iotest.ErrReader(broken)), "gzip", source.Limits{})
 	if err == nil {
@@ -149,7 +152,7 @@ func TestCharsets(t *testing.T) {
 		if got, _ := textOf(t, c.in, c.declared); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
-		// A reader may ask for less than a character takes.
+		// The caller's buffer may be smaller than a character.
 		txt, err := source.NewText(bytes.NewReader(c.in), c.declared)
 		if err != nil {
 			t.Fatal(err)
@@ -158,12 +161,14 @@ func TestCharsets(t *testing.T) {
 			t.Errorf("%s in single bytes: %q, %v; want %q", name, got, err, c.want)
 		}
 	}
+
 	for name, c := range map[string]struct {
 		in       []byte
 		declared source.Charset
 	}{
-		"lone surrogate": {[]byte{'a', 0, 0x00, 0xd8, 'b', 0}, source.UTF16LE}, "odd byte": {[]byte{'a', 0, 'b'}, source.UTF16LE},
-		"unassigned": {[]byte("a\x81b"), source.Windows1252},
+		"lone surrogate": {[]byte{'a', 0, 0x00, 0xd8, 'b', 0}, source.UTF16LE},
+		"odd byte":       {[]byte{'a', 0, 'b'}, source.UTF16LE},
+		"unassigned":     {[]byte("a\x81b"), source.Windows1252},
 	} {
 		if got, _ := textOf(t, c.in, c.declared); utf8.ValidString(got) {
 			t.Errorf("%s: %q came out valid", name, got)

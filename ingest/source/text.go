@@ -9,10 +9,10 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Charset is how bytes stand for characters.
+// Charset is a character encoding.
 type Charset string
 
-// The charsets.
+// Supported charsets.
 const (
 	UTF8        Charset = "utf-8"
 	UTF16LE     Charset = "utf-16le"
@@ -21,8 +21,8 @@ const (
 	Windows1252 Charset = "windows-1252"
 )
 
-// ParseCharset reads a declared charset. "" and "utf-16" stand for what the byte order mark says ("utf-16" without one is
-// little endian).
+// ParseCharset parses a declared charset. "" and "utf-16" defer to the byte order mark; without one, "utf-16" is little
+// endian.
 func ParseCharset(s string) (Charset, error) {
 	switch strings.ToLower(strings.TrimSpace(s)) {
 	case "":
@@ -38,11 +38,12 @@ func ParseCharset(s string) (Charset, error) {
 	case "windows-1252", "cp1252", "windows1252":
 		return Windows1252, nil
 	}
-	return "", errs.New(errs.Invalid, "bad-charset", "encoding %q is not known", s).WithHint("use utf-8, utf-16, utf-16le, utf-16be, latin-1 or windows-1252")
+	return "", errs.New(errs.Invalid, "bad-charset", "encoding %q is not known", s).
+		WithHint("use utf-8, utf-16, utf-16le, utf-16be, latin-1 or windows-1252")
 }
 
-// mark returns the charset and length of a byte order mark.
-func mark(head []byte) (Charset, int) {
+// detectBOM returns the charset and length of a byte order mark.
+func detectBOM(head []byte) (Charset, int) {
 	switch {
 	case bytes.HasPrefix(head, []byte{0xef, 0xbb, 0xbf}):
 		return UTF8, 3
@@ -54,29 +55,31 @@ func mark(head []byte) (Charset, int) {
 	return "", 0
 }
 
-// Text is a body as UTF-8.
+// Text transcodes a body to UTF-8.
 type Text struct {
 	Charset Charset
-	Marked  bool  // it began with a byte order mark
-	Skipped int64 // bytes of UTF-8 text before the first one that Read gives: the mark of a UTF-8 file
+	Marked  bool  // the body starts with a byte order mark
+	Skipped int64 // length of the UTF-8 byte order mark, which Read omits
 	r       io.Reader
 	src     []byte // read and not yet converted
 	eof     error
-	few     [utf8.UTFMax]byte
-	spare   []byte // of few, not yet given
+	runeBuf [utf8.UTFMax]byte
+	pending []byte // unread part of runeBuf
 	decode  func(dst, src []byte, final bool) (nd, ns int)
 }
 
-// NewText reads the byte order mark and returns the characters behind it. declared "" means the mark's charset, else UTF-8.
+// NewText consumes the byte order mark and returns the text after it. If declared is empty, the mark selects the
+// charset, with UTF-8 as the default.
 func NewText(r io.Reader, declared Charset) (*Text, error) {
 	head := make([]byte, 3)
 	n, err := io.ReadFull(r, head)
 	if err != nil && err != io.EOF && err != io.ErrUnexpectedEOF {
 		return nil, err
 	}
+
 	head = head[:n]
 	t := &Text{Charset: declared, r: r}
-	marked, length := mark(head)
+	marked, length := detectBOM(head)
 	if marked != "" && (declared == "" || declared == marked || isUTF16(declared) && isUTF16(marked)) {
 		t.Charset, t.Marked = marked, true
 		if marked == UTF8 {
@@ -84,6 +87,7 @@ func NewText(r io.Reader, declared Charset) (*Text, error) {
 		}
 		head = head[length:]
 	}
+
 	switch t.Charset {
 	case UTF16LE:
 		t.decode = utf16Decoder(0)
@@ -104,21 +108,22 @@ func NewText(r io.Reader, declared Charset) (*Text, error) {
 
 func isUTF16(c Charset) bool { return c == UTF16LE || c == UTF16BE }
 
-// Read gives UTF-8.
+// Read implements io.Reader.
 func (t *Text) Read(p []byte) (int, error) {
 	if t.decode == nil {
 		return t.r.Read(p)
 	}
-	if len(t.spare) == 0 && len(p) < utf8.UTFMax { // a character may not fit: it is handed out in parts
-		n, err := t.convert(t.few[:])
+	if len(t.pending) == 0 && len(p) < utf8.UTFMax { // p may be too small for a character
+		n, err := t.convert(t.runeBuf[:])
 		if err != nil {
 			return 0, err
 		}
-		t.spare = t.few[:n]
+		t.pending = t.runeBuf[:n]
 	}
-	if len(t.spare) > 0 {
-		n := copy(p, t.spare)
-		t.spare = t.spare[n:]
+
+	if len(t.pending) > 0 {
+		n := copy(p, t.pending)
+		t.pending = t.pending[n:]
 		return n, nil
 	}
 	return t.convert(p)
@@ -141,8 +146,8 @@ func (t *Text) convert(p []byte) (int, error) {
 	}
 }
 
-// utf16Decoder returns a decoder whose high byte stands at offset 1-big of each pair. A lone surrogate comes out as its three
-// bytes, and an odd last byte as 0xFF: neither is valid UTF-8.
+// utf16Decoder returns a decoder for big (1) or little (0) endian input. It emits a lone surrogate as three bytes and
+// an odd final byte as 0xFF; neither is valid UTF-8.
 func utf16Decoder(big int) func(dst, src []byte, final bool) (int, int) {
 	unit := func(b []byte) rune { return rune(b[1-big])<<8 | rune(b[big]) }
 	return func(dst, src []byte, final bool) (nd, ns int) {
@@ -158,9 +163,10 @@ func utf16Decoder(big int) func(dst, src []byte, final bool) (int, int) {
 					}
 				}
 			}
-			nd += putRune(dst[nd:], r)
+			nd += encodeRune(dst[nd:], r)
 			ns += size
 		}
+
 		if final && len(src)-ns == 1 && len(dst) > nd {
 			dst[nd] = 0xff
 			nd, ns = nd+1, ns+1
@@ -169,8 +175,8 @@ func utf16Decoder(big int) func(dst, src []byte, final bool) (int, int) {
 	}
 }
 
-// putRune encodes r, surrogates too (utf8.EncodeRune would replace those).
-func putRune(dst []byte, r rune) int {
+// encodeRune encodes r, surrogates too (utf8.EncodeRune would replace those).
+func encodeRune(dst []byte, r rune) int {
 	if r >= 0xd800 && r < 0xe000 {
 		dst[0], dst[1], dst[2] = 0xe0|byte(r>>12), 0x80|byte(r>>6)&0x3f, 0x80|byte(r)&0x3f
 		return 3
@@ -178,10 +184,11 @@ func putRune(dst []byte, r rune) int {
 	return utf8.EncodeRune(dst, r)
 }
 
-// windows1252 is what 0x80 to 0x9f stand for; 0 where nothing is assigned, which comes out as the bare byte: no valid UTF-8.
+// windows1252 maps 0x80 to 0x9f. Unassigned bytes are 0 here and pass through as invalid UTF-8.
 var windows1252 = [32]rune{
 	0x20ac, 0, 0x201a, 0x0192, 0x201e, 0x2026, 0x2020, 0x2021, 0x02c6, 0x2030, 0x0160, 0x2039, 0x0152, 0, 0x017d, 0,
-	0, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022, 0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153, 0, 0x017e, 0x0178,
+	0, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022, 0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153,
+	0, 0x017e, 0x0178,
 }
 
 func decodeBytes(dst, src []byte, table *[32]rune) (nd, ns int) {
@@ -204,14 +211,15 @@ func decodeBytes(dst, src []byte, table *[32]rune) (nd, ns int) {
 	return nd, ns
 }
 
-// LooksWindows1252 reports whether bytes that are not UTF-8 are clearly Windows-1252: none of their high bytes begin a valid UTF-8
-// character, every one is assigned there, and each that is a letter stands beside a letter.
+// LooksWindows1252 reports whether b is clearly Windows-1252: no high byte starts a valid UTF-8 sequence, all are
+// assigned, and each accented letter is next to another letter.
 func LooksWindows1252(b []byte) bool {
 	high := false
 	for i, c := range b {
 		if c < 0x80 {
 			continue
 		}
+
 		high = true
 		r, n := utf8.DecodeRune(b[i:])
 		switch {
@@ -219,15 +227,15 @@ func LooksWindows1252(b []byte) bool {
 			return false
 		case c < 0xa0 && windows1252[c-0x80] == 0:
 			return false
-		case c >= 0xc0 && c != 0xd7 && c != 0xf7 && !(i > 0 && letter(b[i-1])) && !(i+1 < len(b) && letter(b[i+1])):
+		case c >= 0xc0 && c != 0xd7 && c != 0xf7 && !(i > 0 && isLetter(b[i-1])) && !(i+1 < len(b) && isLetter(b[i+1])):
 			return false
 		}
 	}
 	return high
 }
 
-// LooksUTF16 returns the charset of text that has no byte order mark and is clearly UTF-16 of a Latin script: nearly every second
-// byte is zero, and no other.
+// LooksUTF16 detects Latin-script UTF-16 without a byte order mark: most high bytes are zero and no low byte is. It
+// returns "" otherwise.
 func LooksUTF16(b []byte) Charset {
 	b = b[:min(len(b), 4096)&^1]
 	var zeros [2]int
@@ -236,6 +244,7 @@ func LooksUTF16(b []byte) Charset {
 			zeros[i&1]++
 		}
 	}
+
 	pairs := len(b) / 2
 	switch {
 	case pairs >= 4 && zeros[0] == 0 && 4*zeros[1] > 3*pairs:
@@ -246,4 +255,4 @@ func LooksUTF16(b []byte) Charset {
 	return ""
 }
 
-func letter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= 0xc0 }
+func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= 0xc0 }

@@ -10,11 +10,11 @@ import (
 type row struct {
 	Offset, Line, Span int64
 	Fault              csvscan.Fault
-	Fields             []string // quoted ones behind a Q
+	Fields             []string // prefixed with Q if quoted
 }
 
-// twin is the scanner written down byte by byte, with the whole input at hand: slow, and plain enough to be believed.
-type twin struct {
+// referenceScan is a slow, simple scanner that works byte by byte on the whole input.
+type referenceScan struct {
 	in    string
 	d     csvscan.Dialect
 	limit int
@@ -23,10 +23,11 @@ type twin struct {
 	bytes int64 // of blank lines
 }
 
-func (t *twin) run() {
+func (t *referenceScan) run() {
 	if t.d.Escape == 0 {
 		t.d.Escape = t.d.Quote
 	}
+
 	line := int64(1)
 	for pos := 0; pos < len(t.in); {
 		fields, end, fault := t.record(pos)
@@ -43,6 +44,7 @@ func (t *twin) run() {
 				fault = csvscan.FaultTooLong
 			}
 		}
+
 		next := t.past(end)
 		if end == pos {
 			t.blank++
@@ -58,8 +60,9 @@ func (t *twin) run() {
 	}
 }
 
-// record returns the fields of the record at pos and where its content ends; for a stray quote, where the stray byte is.
-func (t *twin) record(pos int) (fields []string, end int, fault csvscan.Fault) {
+// record returns the fields of the record at pos and where its content ends; for a stray quote, where the stray byte
+// is.
+func (t *referenceScan) record(pos int) (fields []string, end int, fault csvscan.Fault) {
 	for {
 		if pos < len(t.in) && t.d.Quote != 0 && t.in[pos] == t.d.Quote {
 			i := pos + 1
@@ -74,12 +77,14 @@ func (t *twin) record(pos int) (fields []string, end int, fault csvscan.Fault) {
 				if t.in[i] != t.d.Quote {
 					continue
 				}
+
 				if t.d.Escape == t.d.Quote && i+1 < len(t.in) && t.in[i+1] == t.d.Quote {
 					i++
 					continue
 				}
 				break
 			}
+
 			fields = append(fields, "Q"+t.in[pos+1:i])
 			pos = i + 1
 			if pos < len(t.in) && !strings.ContainsRune(string(t.d.Delimiter)+"\r\n", rune(t.in[pos])) {
@@ -93,6 +98,7 @@ func (t *twin) record(pos int) (fields []string, end int, fault csvscan.Fault) {
 			fields = append(fields, t.in[pos:i])
 			pos = i
 		}
+
 		if pos < len(t.in) && t.in[pos] == t.d.Delimiter {
 			pos++
 			continue
@@ -101,14 +107,14 @@ func (t *twin) record(pos int) (fields []string, end int, fault csvscan.Fault) {
 	}
 }
 
-func (t *twin) lineEnd(from int) int {
+func (t *referenceScan) lineEnd(from int) int {
 	for from < len(t.in) && t.in[from] != '\n' && t.in[from] != '\r' {
 		from++
 	}
 	return from
 }
 
-func (t *twin) past(end int) int {
+func (t *referenceScan) past(end int) int {
 	if strings.HasPrefix(t.in[end:], "\r\n") {
 		return end + 2
 	}
@@ -116,7 +122,7 @@ func (t *twin) past(end int) int {
 }
 
 // lines counts the physical lines from pos to the record's end, its own line end included.
-func (t *twin) lines(pos, end int) int64 {
+func (t *referenceScan) lines(pos, end int) int64 {
 	s := strings.ReplaceAll(t.in[pos:end], "\r\n", "\n")
 	return 1 + int64(strings.Count(s, "\n")+strings.Count(s, "\r"))
 }

@@ -19,22 +19,22 @@ type Catalog interface {
 	Status() consensus.Status
 }
 
-// Voting changes who takes part in Raft, through any node.
+// Voting changes Raft membership and leadership from any node.
 type Voting interface {
-	// Voters are the ids of those whose majority decides.
+	// Voters returns the ids of the voting members.
 	Voters() []string
-	// Transfer has another node lead: the one named, or for "" whichever is ahead. It returns once that is so.
+	// Transfer moves leadership to the named node, or to the most up-to-date one if to is empty, and waits for it.
 	Transfer(ctx context.Context, to string) error
-	// Remove takes a node out of Raft; one that is not in it is fine.
+	// Remove removes a node from Raft. Removing a non-member is not an error.
 	Remove(ctx context.Context, node string) error
 }
 
-// Caller sends requests to the other nodes' ports for nodes. Answers of other statuses than 2xx are errors.
+// Caller sends requests to other nodes' peer ports. A status other than 2xx is an error.
 type Caller interface {
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// Copies keeps files on the nodes where they belong: *repair.Repair.
+// Copies reports on replica placement. *repair.Repair implements it.
 type Copies interface {
 	Status() repair.Status
 	Remaining(ctx context.Context, node string, index uint64) (*repair.Remaining, error)
@@ -43,18 +43,19 @@ type Copies interface {
 
 // Backups keeps copies of the catalog in the object store.
 type Backups interface {
-	// List returns them, newest first.
+	// List returns the backups, newest first.
 	List(ctx context.Context) ([]Backup, error)
 	Create(ctx context.Context) (Backup, error)
 }
 
-// Backup is one of them.
+// Backup describes one catalog backup.
 type Backup = backup.Backup
 
-// Work is something that every node does with its own files.
+// Work is a maintenance job that each node runs on its own files.
 type Work func(ctx context.Context, report func(done, total int64)) (any, error)
 
-// Config of an Admin. Node, Version, Catalog and Ready are required. A node that is alone leaves out Voting, Call and Copies.
+// Config configures an Admin. Node, Version, Catalog and Ready are required. A standalone node omits Voting, Call and
+// Copies.
 type Config struct {
 	Node    string
 	Version string
@@ -70,13 +71,13 @@ type Config struct {
 	Logger  *slog.Logger
 }
 
-// Admin is one node's view of all, and its hand on them.
+// Admin inspects and manages the cluster from one node.
 type Admin struct {
 	cfg     Config
 	started time.Time
 }
 
-// New returns an Admin. Its Handlers must be served on the port between nodes.
+// New returns an Admin. Its Handlers must be served on the peer port.
 func New(cfg Config) *Admin {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -84,7 +85,7 @@ func New(cfg Config) *Admin {
 	return &Admin{cfg: cfg, started: time.Now().UTC().Truncate(time.Second)}
 }
 
-// Handlers are what other nodes ask, by pattern.
+// Handlers returns the peer endpoints, keyed by route pattern.
 func (a *Admin) Handlers() map[string]func(w http.ResponseWriter, r *http.Request) error {
 	return map[string]func(w http.ResponseWriter, r *http.Request) error{
 		"GET " + reportPath:           a.serveReport,

@@ -34,7 +34,9 @@ func TestCluster(t *testing.T) {
 			t.Errorf("%+v", c)
 		}
 	}
-	if _, err := nodes[0].Node(t.Context(), "n9"); !errs.Is(err, errs.NotFound) || !strings.Contains(err.Error(), "n1, n2, n3") {
+
+	if _, err := nodes[0].Node(t.Context(), "n9"); !errs.Is(err, errs.NotFound) ||
+		!strings.Contains(err.Error(), "n1, n2, n3") {
 		t.Errorf("a node that is none: %v", err)
 	}
 	if v, err := nodes[0].Node(t.Context(), "n3"); err != nil || shown(t, v)["state"] != "unreachable" {
@@ -45,7 +47,8 @@ func TestCluster(t *testing.T) {
 func TestAloneIsHealthy(t *testing.T) {
 	w := &world{catalog: catalog.New(), leader: "n1"}
 	a := admin.New(admin.Config{Node: "n1", Catalog: w, Ready: func() error { return nil }})
-	if c := a.Cluster(t.Context()).(*admin.Cluster); c.Health != "healthy: one node, ready" || len(c.Members) != 1 || len(c.Problems) != 0 {
+	if c := a.Cluster(t.Context()).(*admin.Cluster); c.Health != "healthy: one node, ready" || len(c.Members) != 1 ||
+		len(c.Problems) != 0 {
 		t.Errorf("%+v", c)
 	}
 	if _, err := a.Transfer(t.Context(), ""); !errs.Is(err, errs.Conflict) {
@@ -66,9 +69,11 @@ func TestDrain(t *testing.T) {
 			t.Errorf("while it drains n2 is %q", m.State)
 		}
 	})
-	if err != nil || shown(t, out)["state"] != "drained" || !reflect.DeepEqual(seen, [][2]int64{{0, 3}, {2, 3}, {3, 3}}) {
+	if err != nil || shown(t, out)["state"] != "drained" ||
+		!reflect.DeepEqual(seen, [][2]int64{{0, 3}, {2, 3}, {3, 3}}) {
 		t.Errorf("%v, %v, progress %v", out, err, seen)
 	}
+
 	if err := nodes[1].Drainable("n1"); !errs.Is(err, errs.Conflict) {
 		t.Errorf("the last one to keep segments can go: %v", err)
 	}
@@ -103,11 +108,13 @@ func TestRemove(t *testing.T) {
 		force  bool
 		code   string // of the refusal; "" when the node goes
 	}{
-		"drained":              {node: "n3"},
-		"the leader":           {node: "n1"},
-		"has the last copy":    {node: "n3", plan: repair.Plan{Alone: some}, code: "last-copy"},
-		"the mirror has it":    {node: "n3", plan: repair.Plan{Alone: some}, force: true},
-		"nobody has it":        {node: "n3", plan: repair.Plan{Alone: some, Lost: some}, force: true, code: "last-copy"},
+		"drained":           {node: "n3"},
+		"the leader":        {node: "n1"},
+		"has the last copy": {node: "n3", plan: repair.Plan{Alone: some}, code: "last-copy"},
+		"the mirror has it": {node: "n3", plan: repair.Plan{Alone: some}, force: true},
+		"nobody has it": {
+			node: "n3", plan: repair.Plan{Alone: some, Lost: some}, force: true, code: "last-copy",
+		},
 		"another is down":      {node: "n3", silent: []string{"n2"}, force: true, code: "breaks-quorum"},
 		"the one that is down": {node: "n3", silent: []string{"n3"}},
 		"no member":            {node: "n7", code: "unknown-node"},
@@ -118,6 +125,7 @@ func TestRemove(t *testing.T) {
 			for _, id := range c.silent {
 				w.ports[id].Close()
 			}
+
 			err := nodes[0].Remove(t.Context(), c.node, c.force)
 			code := ""
 			if e := errs.As(err); e != nil {
@@ -126,6 +134,7 @@ func TestRemove(t *testing.T) {
 			if code != c.code || (err == nil) != (c.code == "") {
 				t.Fatalf("%v, want %q", err, c.code)
 			}
+
 			_, there := w.Snapshot().Member(c.node)
 			if gone := !there && len(w.Voters()) == 2; gone != (c.code == "") && c.node != "n7" {
 				t.Errorf("gone: %t", gone)
@@ -165,21 +174,24 @@ func TestEverywhere(t *testing.T) {
 			return found{10, []map[string]int{{"file": 1}}}, nil
 		}}
 	})
-	most := int64(0)
-	out, err := nodes[1].Everywhere(t.Context(), "verify", func(_, total int64) { most = max(most, total) })
+	peak := int64(0)
+	out, err := nodes[1].Everywhere(t.Context(), "verify", func(_, total int64) { peak = max(peak, total) })
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got := shown(t, out)
-	if got["files"] != 20.0 || len(got["damaged"].([]any)) != 2 || got["damaged"].([]any)[0].(map[string]any)["node"] != "n1" {
+	if got["files"] != 20.0 || len(got["damaged"].([]any)) != 2 ||
+		got["damaged"].([]any)[0].(map[string]any)["node"] != "n1" {
 		t.Errorf("%v", got)
 	}
 	if failed := got["failed"].([]any); len(failed) != 1 || failed[0].(map[string]any)["node"] != "n3" {
 		t.Errorf("failed: %v", failed)
 	}
-	if most < 20 {
-		t.Errorf("progress of %d in all", most)
+	if peak < 20 {
+		t.Errorf("progress of %d in all", peak)
 	}
+
 	if _, err := nodes[0].Everywhere(t.Context(), "dance", func(int64, int64) {}); !errs.Is(err, errs.NotFound) {
 		t.Errorf("unknown work: %v", err)
 	}
@@ -203,6 +215,7 @@ func TestReplicasAndLeader(t *testing.T) {
 	if got, err := nodes[2].Transfer(t.Context(), "n2"); err != nil || got != "n2" {
 		t.Errorf("leader %s, %v", got, err)
 	}
+
 	if _, err := nodes[2].Transfer(t.Context(), "n8"); !errs.Is(err, errs.NotFound) {
 		t.Errorf("to nobody: %v", err)
 	}
@@ -213,11 +226,15 @@ func TestAlone(t *testing.T) {
 	_, all := newWorld(t, 1, func(_ string, c *admin.Config) { c.Voting, c.Call, c.Copies = nil, nil, nil })
 	a := all[0]
 	_, planned := a.Plan(t.Context(), "n1")
-	for what, err := range map[string]error{"plan": planned, "drain": a.Drainable("n1"), "remove": a.Remove(t.Context(), "n1", true), "undrain": a.Undrain(t.Context(), "n1")} {
+	for what, err := range map[string]error{
+		"plan": planned, "drain": a.Drainable("n1"), "remove": a.Remove(t.Context(), "n1", true),
+		"undrain": a.Undrain(t.Context(), "n1"),
+	} {
 		if !errs.Is(err, errs.Conflict) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
+
 	if err := a.Drainable("n2"); !errs.Is(err, errs.NotFound) {
 		t.Errorf("another node: %v", err)
 	}

@@ -7,7 +7,8 @@ import (
 )
 
 func errNoBackups() error {
-	return errs.New(errs.Conflict, "no-backups", "this node keeps no backups of the catalog").WithHint("they are kept in the mirror: start it with --mirror")
+	return errs.New(errs.Conflict, "no-backups", "this node keeps no backups of the catalog").
+		WithHint("they are kept in the mirror: start it with --mirror")
 }
 
 // Backups lists the backups of the catalog, newest first.
@@ -23,7 +24,7 @@ func (a *Admin) Backups(ctx context.Context) ([]any, error) {
 	return out, err
 }
 
-// Backup makes one now.
+// Backup backs up the catalog now.
 func (a *Admin) Backup(ctx context.Context) (any, error) {
 	if a.cfg.Backups == nil {
 		return nil, errNoBackups()

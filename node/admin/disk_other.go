@@ -2,5 +2,5 @@
 
 package admin
 
-// DiskOf describes the file system of a folder; nil when it cannot be told.
+// DiskOf returns the usage of the file system that contains a directory, or nil if it is unknown.
 func DiskOf(string) *Disk { return nil }

@@ -4,11 +4,12 @@ package admin
 
 import "syscall"
 
-// DiskOf describes the file system of a folder; nil when it cannot be told.
+// DiskOf returns the usage of the file system that contains a directory, or nil if it is unknown.
 func DiskOf(dir string) *Disk {
 	var st syscall.Statfs_t
 	if syscall.Statfs(dir, &st) != nil {
 		return nil
 	}
-	return &Disk{Free: int64(st.Bavail) * int64(st.Bsize), Total: int64(st.Blocks) * int64(st.Bsize)} //nolint:unconvert // the types differ between systems
+	//nolint:unconvert // the types differ between systems
+	return &Disk{Free: int64(st.Bavail) * int64(st.Bsize), Total: int64(st.Blocks) * int64(st.Bsize)}
 }

@@ -1,9 +1,18 @@
-// Package admin lets every node tell how the whole cluster stands, and change who belongs to it.
+// Package admin reports cluster health and changes membership, from any node.
 //
-// An Admin is one node's. It answers for itself over the port between nodes (Handlers), asks all others the same, each within a time limit,
-// and makes one Cluster of the answers and the catalog: a node that does not answer is shown as such. From that follow the sentence on the
-// cluster's health and what to do (health.go), which is a pure function. Drain, Decommission, Remove and the others change the catalog
-// through any node.
+// Each node has one [Admin]. It serves the node's [Report] on the peer port and builds a [Cluster] from the catalog and
+// the reports of all members. It is safe for concurrent use, and no goroutine outlives a call.
 //
-// It runs no goroutines of its own beyond a call's, and is safe for any number of them.
+// # Health
+//
+// Status is collected on demand, with a timeout of 3 s per member, so it is never stale and any node can serve it. The
+// diagnosis (health.go) is a pure function. Each [Problem] comes with advice, and the worst one becomes the summary.
+// Conditions that resolve themselves (replicas in transit) or are informational (mixed versions during an upgrade) do
+// not make the cluster unhealthy; otherwise a rolling restart could not wait for health.
+//
+// # Removing a node
+//
+// A node is removed only if a majority of the remaining voters is reachable and other nodes have all its files. Force
+// relaxes the second check to accept a copy in the mirror. It never relaxes the first, because a cluster without a
+// quorum cannot commit the change that would repair it.
 package admin

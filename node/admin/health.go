@@ -14,44 +14,48 @@ import (
 // States of a Cluster, from good to bad.
 const (
 	healthy  = "healthy"
-	busy     = "busy"     // it mends or moves something by itself
-	degraded = "degraded" // it works, and someone should look
-	down     = "down"     // it cannot do all that it is for
+	busy     = "busy"     // repairing or moving data; no action needed
+	degraded = "degraded" // working, but needs attention
+	down     = "down"     // some operations are unavailable
 )
 
-// Problem is one thing that is not as it should be.
+// Problem is one finding of the health check.
 type Problem struct {
-	State string `json:"state"` // what it makes of the cluster; healthy is a note
+	State string `json:"state"` // severity; healthy means informational
 	Node  string `json:"node,omitempty"`
 	What  string `json:"what"`
 	Do    string `json:"do"`
 }
 
-// Limits past which something is worth a word.
+// Thresholds for reporting a problem.
 const (
-	farBehind   = 1000 // catalog changes
-	fullDisk    = 0.1  // of it left
-	badClock    = time.Second
-	oldCert     = 30 * 24 * time.Hour
-	staleMirror = 10_000 // commands behind
+	maxApplyLag     = 1000 // catalog changes
+	minFreeDisk     = 0.1  // fraction of capacity
+	maxClockSkew    = time.Second
+	minCertValidity = 30 * 24 * time.Hour
+	maxMirrorLag    = 10_000 // commands behind
 )
 
-// judge finds what is wrong and says the worst of it in one sentence.
-func (c *Cluster) judge() {
+// diagnose fills in Problems, worst first, and derives State and Health from them.
+func (c *Cluster) diagnose() {
 	c.Problems = []Problem{}
 	for i := range c.Members {
-		c.judgeNode(&c.Members[i])
+		c.checkNode(&c.Members[i])
 	}
-	c.judgeVoters()
-	c.judgeCopies()
-	c.judgeMirror()
-	c.judgeVersions()
+
+	c.checkVoters()
+	c.checkReplicas()
+	c.checkMirror()
+	c.checkVersions()
 	ranks := []string{down, degraded, busy, healthy}
-	slices.SortStableFunc(c.Problems, func(x, y Problem) int { return cmp.Compare(slices.Index(ranks, x.State), slices.Index(ranks, y.State)) })
-	c.State, c.Health = healthy, c.fine()
+	slices.SortStableFunc(c.Problems, func(x, y Problem) int {
+		return cmp.Compare(slices.Index(ranks, x.State), slices.Index(ranks, y.State))
+	})
+	c.State, c.Health = healthy, c.healthySummary()
 	if len(c.Problems) == 0 {
 		return
 	}
+
 	worst := c.Problems[0]
 	c.State, c.Health = worst.State, worst.What+": "+worst.Do
 	if worst.State == busy || worst.State == healthy {
@@ -66,16 +70,15 @@ func (c *Cluster) add(state, node, do, what string, args ...any) {
 	c.Problems = append(c.Problems, Problem{State: state, Node: node, What: fmt.Sprintf(what, args...), Do: do})
 }
 
-// fine is the sentence when nothing is wrong.
-func (c *Cluster) fine() string {
+func (c *Cluster) healthySummary() string {
 	if len(c.Members) == 1 {
 		return "healthy: one node, ready"
 	}
-	return fmt.Sprintf("healthy: %d nodes, led by %s, with %d copies of every segment", len(c.Members), c.Leader, min(c.Replicas, c.holders()))
+	return fmt.Sprintf("healthy: %d nodes, led by %s, with %d copies of every segment",
+		len(c.Members), c.Leader, min(c.Replicas, c.countStorageNodes()))
 }
 
-// holders counts the members that keep segments.
-func (c *Cluster) holders() (n int) {
+func (c *Cluster) countStorageNodes() (n int) {
 	for _, m := range c.Members {
 		if m.Role != catalog.RoleQuery && m.State != stateDraining && m.State != stateDrained {
 			n++
@@ -84,89 +87,110 @@ func (c *Cluster) holders() (n int) {
 	return n
 }
 
-func (c *Cluster) judgeVoters() {
-	voters, silent := 0, []string(nil)
+func (c *Cluster) checkVoters() {
+	voters, unreachable := 0, []string(nil)
 	for _, n := range c.Members {
 		if !n.Voter {
 			continue
 		}
 		if voters++; n.Report == nil {
-			silent = append(silent, n.ID)
+			unreachable = append(unreachable, n.ID)
 		}
 	}
+
 	switch need := voters/2 + 1; {
-	case voters-len(silent) < need:
-		c.add(down, "", "start "+strings.Join(silent, " or ")+"; until then queries go on, but nothing can be loaded or changed. If they are lost for good: assay raft recover",
-			"only %d of %d voting nodes answer and %d are needed", voters-len(silent), voters, need)
+	case voters-len(unreachable) < need:
+		c.add(down, "", "start "+strings.Join(unreachable, " or ")+"; until then queries go on, but nothing can be "+
+			"loaded or changed. If they are lost for good: assay raft recover",
+			"only %d of %d voting nodes answer and %d are needed", voters-len(unreachable), voters, need)
 	case c.Leader == "":
 		c.add(down, "", "wait some seconds; if it stays so, the nodes' logs say why", "the catalog has no leader")
-	case len(silent) > 0 && voters-len(silent) == need:
-		c.add(degraded, "", "start "+strings.Join(silent, " and ")+" soon", "if one more voting node fails, nothing can be loaded")
-	case !c.alone && voters < 3 && c.holders() > 2:
-		c.add(busy, "", "nothing to do: more nodes get one within seconds", "only %d of the nodes have a vote so far", voters)
+	case len(unreachable) > 0 && voters-len(unreachable) == need:
+		c.add(degraded, "", "start "+strings.Join(unreachable, " and ")+" soon",
+			"if one more voting node fails, nothing can be loaded")
+	case !c.standalone && voters < 3 && c.countStorageNodes() > 2:
+		c.add(busy, "", "nothing to do: more nodes get one within seconds", "only %d of the nodes have a vote so far",
+			voters)
 	case voters == 1 && len(c.Members) > 1:
-		c.add(healthy, "", "have three nodes that keep segments, and the loss of any one is borne", "only node %s has a vote, and nothing can be loaded while it is away", c.Leader)
+		c.add(healthy, "", "have three nodes that keep segments, and the loss of any one is borne",
+			"only node %s has a vote, and nothing can be loaded while it is away", c.Leader)
 	}
+
 	if len(c.Diverged) > 0 {
-		c.add(down, "", "stop that node at once, move its data folder away and start it again: it is filled anew", "the catalog of %s differs from the others'", strings.Join(c.Diverged, " and "))
+		c.add(down, "", "stop that node at once, move its data folder away and start it again: it is filled anew",
+			"the catalog of %s differs from the others'", strings.Join(c.Diverged, " and "))
 	}
 }
 
-func (c *Cluster) judgeCopies() {
-	if n := c.holders(); !c.alone && n < c.Replicas {
-		c.add(degraded, "", fmt.Sprintf("start another node, or be content with fewer: assay cluster set replicas=%d", max(n, 1)),
+func (c *Cluster) checkReplicas() {
+	if n := c.countStorageNodes(); !c.standalone && n < c.Replicas {
+		c.add(degraded,
+			"", fmt.Sprintf("start another node, or be content with fewer: assay cluster set replicas=%d", max(n, 1)),
 			"every segment should have %d copies, but only %d of the nodes keep segments", c.Replicas, n)
 	}
 	if c.Missing.Files > 0 {
-		c.add(busy, "", "nothing to do", "%d copies (%s) are on their way to where they belong", c.Missing.Files, bytesize.Format(c.Missing.Bytes))
+		c.add(busy, "", "nothing to do", "%d copies (%s) are on their way to where they belong",
+			c.Missing.Files, bytesize.Format(c.Missing.Bytes))
 	}
 }
 
-func (c *Cluster) judgeMirror() {
+func (c *Cluster) checkMirror() {
 	m := c.Mirror
 	switch {
 	case m == nil:
 	case len(m.Damaged) > 0:
-		c.add(degraded, "", "assay repair looks for sound copies; what it cannot bring back must be loaded again", "%d segments are damaged and missing in the mirror", len(m.Damaged))
+		c.add(degraded, "", "assay repair looks for sound copies; what it cannot bring back must be loaded again",
+			"%d segments are damaged and missing in the mirror", len(m.Damaged))
 	case m.Error != "":
-		c.add(degraded, "", "see that the object store answers and takes the node's credentials", "the mirror cannot be written (%s)", m.Error)
-	case m.Log > staleMirror:
+		c.add(degraded, "", "see that the object store answers and takes the node's credentials",
+			"the mirror cannot be written (%s)", m.Error)
+	case m.Log > maxMirrorLag:
 		c.add(busy, "", "nothing to do unless it grows", "the mirror is %d catalog changes behind", m.Log)
 	}
 }
 
-func (c *Cluster) judgeNode(n *Node) {
+func (c *Cluster) checkNode(n *Node) {
 	switch n.State {
 	case stateUnreachable:
-		c.add(degraded, n.ID, "start it again, or if it is gone for good: assay node remove "+n.ID, "node %s does not answer (%s)", n.ID, n.Problem)
+		c.add(degraded, n.ID, "start it again, or if it is gone for good: assay node remove "+n.ID,
+			"node %s does not answer (%s)", n.ID, n.Problem)
 	case stateNotReady:
 		c.add(degraded, n.ID, "its log says more", "node %s cannot serve (%s)", n.ID, n.Problem)
 	case stateDraining:
-		c.add(busy, n.ID, "follow it with assay job list, or call it off with assay node drain --undo "+n.ID, "node %s gives its segments away", n.ID)
+		c.add(busy, n.ID, "follow it with assay job list, or call it off with assay node drain --undo "+n.ID,
+			"node %s gives its segments away", n.ID)
 	case stateDrained:
-		c.add(healthy, n.ID, "take it out with assay node remove "+n.ID+", or put it to use again with assay node drain --undo "+n.ID, "node %s is drained", n.ID)
+		c.add(healthy, n.ID, "take it out with assay node remove "+n.ID+
+			", or put it to use again with assay node drain --undo "+n.ID, "node %s is drained", n.ID)
 	}
+
 	if n.Report == nil {
 		return
 	}
-	if n.Behind > farBehind {
-		c.add(busy, n.ID, "nothing to do unless it grows: then look at the node's disk and network", "node %s has %d catalog changes still to apply", n.ID, n.Behind)
+	if n.Behind > maxApplyLag {
+		c.add(busy, n.ID, "nothing to do unless it grows: then look at the node's disk and network",
+			"node %s has %d catalog changes still to apply", n.ID, n.Behind)
 	}
 	if n.Files.Error != "" {
-		c.add(degraded, n.ID, "it is tried again by itself; see what the error asks for", "node %s cannot get copies that belong to it (%s)", n.ID, n.Files.Error)
+		c.add(degraded, n.ID, "it is tried again by itself; see what the error asks for",
+			"node %s cannot get copies that belong to it (%s)", n.ID, n.Files.Error)
 	}
-	if d := n.Disk; d != nil && float64(d.Free) < fullDisk*float64(d.Total) {
-		c.add(degraded, n.ID, "make room, or start another node to share the segments with", "the disk of node %s has only %s left", n.ID, bytesize.Format(d.Free))
+
+	if d := n.Disk; d != nil && float64(d.Free) < minFreeDisk*float64(d.Total) {
+		c.add(degraded, n.ID, "make room, or start another node to share the segments with",
+			"the disk of node %s has only %s left", n.ID, bytesize.Format(d.Free))
 	}
-	if skew := time.Duration(n.Skew * float64(time.Second)); skew.Abs() > badClock {
-		c.add(degraded, n.ID, "have its clock set by the network (chrony, systemd-timesyncd)", "the clock of node %s is wrong by %s", n.ID, skew.Abs().Round(time.Second/10))
+	if skew := time.Duration(n.Skew * float64(time.Second)); skew.Abs() > maxClockSkew {
+		c.add(degraded, n.ID, "have its clock set by the network (chrony, systemd-timesyncd)",
+			"the clock of node %s is wrong by %s", n.ID, skew.Abs().Round(time.Second/10))
 	}
-	if u := n.Certificate; u != nil && u.Sub(n.Clock) < oldCert {
-		c.add(degraded, n.ID, "make a new one with assay cert renew and copy it there; the node takes it without a restart", "the certificate of node %s ends on %s", n.ID, u.Format(time.DateOnly))
+	if u := n.Certificate; u != nil && u.Sub(n.Clock) < minCertValidity {
+		c.add(degraded, n.ID, "make a new one with assay cert renew and copy it there; the node takes it without "+
+			"a restart", "the certificate of node %s ends on %s", n.ID, u.Format(time.DateOnly))
 	}
 }
 
-func (c *Cluster) judgeVersions() {
+func (c *Cluster) checkVersions() {
 	var all []string
 	for _, n := range c.Members {
 		if n.Report != nil && !slices.Contains(all, n.Version) {
@@ -175,6 +199,7 @@ func (c *Cluster) judgeVersions() {
 	}
 	if len(all) > 1 {
 		slices.Sort(all)
-		c.add(healthy, "", "restart the others with the new one when it suits", "the nodes run versions %s", strings.Join(all, " and "))
+		c.add(healthy, "", "restart the others with the new one when it suits", "the nodes run versions %s",
+			strings.Join(all, " and "))
 	}
 }

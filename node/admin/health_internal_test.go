@@ -19,30 +19,66 @@ func TestHealth(t *testing.T) {
 		state  string
 		want   string
 	}{
-		"fine":        {func(*Cluster) {}, healthy, "healthy: 3 nodes, led by n1, with 2 copies of every segment"},
-		"no majority": {func(c *Cluster) { lose(c, 1); lose(c, 2) }, down, "only 1 of 3 voting nodes answer and 2 are needed: start n2 or n3; until then queries go on"},
-		"no leader":   {func(c *Cluster) { c.Leader = "" }, down, "the catalog has no leader: wait"},
-		"one gone":    {func(c *Cluster) { lose(c, 2) }, degraded, "node n3 does not answer (no connection): start it again, or if it is gone for good: assay node remove n3 (and 1 more)"},
-		"copying":     {func(c *Cluster) { c.Missing = repair.Amount{Files: 12, Bytes: 3 << 30} }, busy, "healthy; 12 copies (3.0 GiB) are on their way to where they belong: nothing to do"},
-		"stuck":       {func(c *Cluster) { c.Members[1].Files.Error = "disk full" }, degraded, "node n2 cannot get copies that belong to it (disk full)"},
-		"few nodes":   {func(c *Cluster) { c.Replicas = 4 }, degraded, "assay cluster set replicas=3"},
-		"draining":    {func(c *Cluster) { c.Members[2].State = stateDraining }, busy, "node n3 gives its segments away"},
-		"drained":     {func(c *Cluster) { c.Members[2].State = stateDrained }, healthy, "assay node remove n3"},
-		"mirror":      {func(c *Cluster) { c.Mirror = &Mirror{Error: "no such bucket"} }, degraded, "the mirror cannot be written (no such bucket)"},
-		"damage":      {func(c *Cluster) { c.Mirror = &Mirror{Damaged: []string{"x"}} }, degraded, "1 segments are damaged"},
-		"lag":         {func(c *Cluster) { c.Members[1].Behind = 5000 }, busy, "node n2 has 5000 catalog changes still to apply"},
-		"disk":        {func(c *Cluster) { c.Members[0].Disk = &Disk{Free: 1 << 30, Total: 100 << 30} }, degraded, "the disk of node n1 has only 1.0 GiB left"},
-		"clock":       {func(c *Cluster) { c.Members[1].Skew = -90 }, degraded, "the clock of node n2 is wrong by 1m30s"},
-		"certificate": {func(c *Cluster) { c.Members[1].Certificate = new(now.AddDate(0, 0, 9)) }, degraded, "the certificate of node n2 ends on 2026-03-10"},
-		"new nodes":   {func(c *Cluster) { c.Members[1].Voter, c.Members[2].Voter = false, false }, busy, "only 1 of the nodes have a vote so far"},
-		"two nodes":   {func(c *Cluster) { c.Members = c.Members[:2]; c.Members[1].Voter = false }, healthy, "only node n1 has a vote, and nothing can be loaded while it is away"},
-		"diverged":    {func(c *Cluster) { c.Diverged = []string{"n2"} }, down, "the catalog of n2 differs"},
-		"versions":    {func(c *Cluster) { c.Members[2].Version = "v2" }, healthy, "the nodes run versions v1 and v2"},
+		"fine": {func(*Cluster) {}, healthy, "healthy: 3 nodes, led by n1, with 2 copies of every segment"},
+		"no majority": {
+			func(c *Cluster) { lose(c, 1); lose(c, 2) }, down,
+			"only 1 of 3 voting nodes answer and 2 are needed: start n2 or n3; until then queries go on",
+		},
+		"no leader": {func(c *Cluster) { c.Leader = "" }, down, "the catalog has no leader: wait"},
+		"one gone": {
+			func(c *Cluster) { lose(c, 2) }, degraded,
+			"node n3 does not answer (no connection): start it again, or if it is gone for good: assay node remove " +
+				"n3 (and 1 more)",
+		},
+		"copying": {
+			func(c *Cluster) { c.Missing = repair.Amount{Files: 12, Bytes: 3 << 30} }, busy,
+			"healthy; 12 copies (3.0 GiB) are on their way to where they belong: nothing to do",
+		},
+		"stuck": {
+			func(c *Cluster) { c.Members[1].Files.Error = "disk full" }, degraded,
+			"node n2 cannot get copies that belong to it (disk full)",
+		},
+		"few nodes": {func(c *Cluster) { c.Replicas = 4 }, degraded, "assay cluster set replicas=3"},
+		"draining": {
+			func(c *Cluster) { c.Members[2].State = stateDraining }, busy, "node n3 gives its segments away",
+		},
+		"drained": {func(c *Cluster) { c.Members[2].State = stateDrained }, healthy, "assay node remove n3"},
+		"mirror": {
+			func(c *Cluster) { c.Mirror = &Mirror{Error: "no such bucket"} }, degraded,
+			"the mirror cannot be written (no such bucket)",
+		},
+		"damage": {
+			func(c *Cluster) { c.Mirror = &Mirror{Damaged: []string{"x"}} }, degraded, "1 segments are damaged",
+		},
+		"lag": {
+			func(c *Cluster) { c.Members[1].Behind = 5000 }, busy, "node n2 has 5000 catalog changes still to apply",
+		},
+		"disk": {
+			func(c *Cluster) { c.Members[0].Disk = &Disk{Free: 1 << 30, Total: 100 << 30} }, degraded,
+			"the disk of node n1 has only 1.0 GiB left",
+		},
+		"clock": {
+			func(c *Cluster) { c.Members[1].Skew = -90 }, degraded, "the clock of node n2 is wrong by 1m30s",
+		},
+		"certificate": {
+			func(c *Cluster) { c.Members[1].Certificate = new(now.AddDate(0, 0, 9)) }, degraded,
+			"the certificate of node n2 ends on 2026-03-10",
+		},
+		"new nodes": {
+			func(c *Cluster) { c.Members[1].Voter, c.Members[2].Voter = false, false }, busy,
+			"only 1 of the nodes have a vote so far",
+		},
+		"two nodes": {
+			func(c *Cluster) { c.Members = c.Members[:2]; c.Members[1].Voter = false }, healthy,
+			"only node n1 has a vote, and nothing can be loaded while it is away",
+		},
+		"diverged": {func(c *Cluster) { c.Diverged = []string{"n2"} }, down, "the catalog of n2 differs"},
+		"versions": {func(c *Cluster) { c.Members[2].Version = "v2" }, healthy, "the nodes run versions v1 and v2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cl := &Cluster{Leader: "n1", Replicas: 2, Members: []Node{node("n1"), node("n2"), node("n3")}}
 			c.change(cl)
-			cl.judge()
+			cl.diagnose()
 			if cl.State != c.state || !strings.Contains(cl.Health, c.want) {
 				t.Errorf("%s: %q, want %s: %q", cl.State, cl.Health, c.state, c.want)
 			}

@@ -2,18 +2,19 @@ package admin
 
 import "time"
 
-// Lag counts what this node is behind with, for its metrics. What is not known is 0.
+// Lag returns the named lag metric of this node, or 0 if its value is unknown.
 func (a *Admin) Lag(what string) float64 {
 	r := a.Report()
 	m := r.Mirror
 	if m == nil {
 		m = &Mirror{}
 	}
+
 	switch what {
 	case "leader":
-		return truth(r.Leader == a.cfg.Node)
+		return boolGauge(r.Leader == a.cfg.Node)
 	case "leaderless":
-		return truth(r.Leader == "")
+		return boolGauge(r.Leader == "")
 	case "raft":
 		return float64(r.LastLog - min(r.LastLog, r.Applied))
 	case "copies":
@@ -37,7 +38,7 @@ func (a *Admin) Lag(what string) float64 {
 	panic("BUG: nothing lags that is called " + what)
 }
 
-func truth(is bool) float64 {
+func boolGauge(is bool) float64 {
 	if is {
 		return 1
 	}

@@ -12,22 +12,26 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Plan is what a decommission would mean: for the files, and for the majority.
+// Plan describes the effect of a decommission on replicas and quorum.
 type Plan struct {
 	repair.Plan
 	Possible bool     `json:"possible"`
-	Why      string   `json:"why,omitempty"` // it is not possible
+	Why      string   `json:"why,omitempty"` // set if Possible is false
 	Voters   []string `json:"voters_left"`
 }
 
-// Plan tells what a decommission would do. Nothing is done.
+// Plan is a dry run of Decommission.
 func (a *Admin) Plan(ctx context.Context, id string) (any, error) {
 	m, err := a.member(id)
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Plan: *a.cfg.Copies.Plan(id), Voters: slices.DeleteFunc(slices.Clone(a.voters()), func(v string) bool { return v == id })}
-	if err = a.majorityWithout(ctx, id); err == nil && m.Role != catalog.RoleQuery {
+
+	p := &Plan{
+		Plan:   *a.cfg.Copies.Plan(id),
+		Voters: slices.DeleteFunc(slices.Clone(a.voters()), func(v string) bool { return v == id }),
+	}
+	if err = a.checkQuorumWithout(ctx, id); err == nil && m.Role != catalog.RoleQuery {
 		err = a.Drainable(id)
 	}
 	if p.Possible = err == nil; err != nil {
@@ -38,76 +42,87 @@ func (a *Admin) Plan(ctx context.Context, id string) (any, error) {
 
 // Decommission drains a node and takes it out of the cluster.
 func (a *Admin) Decommission(ctx context.Context, id string, report func(done, total int64)) (any, error) {
-	if err := a.majorityWithout(ctx, id); err != nil {
+	if err := a.checkQuorumWithout(ctx, id); err != nil {
 		return nil, err
 	}
 	out, err := a.drain(ctx, id, report)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.expel(ctx, id); err != nil {
+	if err := a.removeMember(ctx, id); err != nil {
 		return nil, err
 	}
 	out.State = "removed"
 	return out, nil
 }
 
-// Remove takes a node out of the cluster at once. It is refused when the nodes that stay would have no majority, and when the node alone
-// has something; with force, that the mirror has it is enough.
+// Remove removes a node without draining it. It fails if that would break the quorum or if the node has the only
+// replica of a file. With force, a copy in the mirror is enough.
 func (a *Admin) Remove(ctx context.Context, id string, force bool) error {
 	m, err := a.member(id)
 	if err != nil {
 		return err
 	}
-	if err := a.majorityWithout(ctx, id); err != nil {
+	if err := a.checkQuorumWithout(ctx, id); err != nil {
 		return err
 	}
 	if m.Role != catalog.RoleQuery {
-		if err := a.expendable(id, force); err != nil {
+		if err := a.checkNoDataLoss(id, force); err != nil {
 			return err
 		}
 	}
-	return a.expel(ctx, id)
+	return a.removeMember(ctx, id)
 }
 
-func (a *Admin) expendable(id string, force bool) error {
+func (a *Admin) checkNoDataLoss(id string, force bool) error {
 	switch plan := a.cfg.Copies.Plan(id); {
 	case plan.Lost.Files > 0:
-		return errs.New(errs.Conflict, "last-copy", "node %s has the only copy of %d files, which the mirror lacks too (%s)", id, plan.Lost.Files, strings.Join(plan.Examples, ", ")).
+		return errs.New(errs.Conflict, "last-copy",
+			"node %s has the only copy of %d files, which the mirror lacks too (%s)",
+			id, plan.Lost.Files, strings.Join(plan.Examples, ", ")).
 			WithHint("move them first: assay node decommission %s", id)
 	case plan.Alone.Files > 0 && !force:
-		return errs.New(errs.Conflict, "last-copy", "no other node has %d of the files of node %s; the mirror does", plan.Alone.Files, id).
-			WithHint("move them first: assay node decommission %s; or let them come from the mirror: assay node remove --force %[1]s", id)
+		return errs.New(errs.Conflict, "last-copy", "no other node has %d of the files of node %s; the mirror does",
+			plan.Alone.Files, id).
+			WithHint("move them first: assay node decommission %s; or let them come from the mirror: assay node "+
+				"remove --force %[1]s", id)
 	}
 	return nil
 }
 
-// majorityWithout refuses a removal after which nothing could be decided any more.
-func (a *Admin) majorityWithout(ctx context.Context, id string) error {
+// checkQuorumWithout returns an error if removing the node would leave no reachable quorum.
+func (a *Admin) checkQuorumWithout(ctx context.Context, id string) error {
 	voters := a.voters()
 	if !slices.Contains(voters, id) {
 		return nil
 	}
+
 	left := slices.DeleteFunc(slices.Clone(voters), func(v string) bool { return v == id })
 	if len(left) == 0 {
-		return errs.New(errs.Conflict, "last-node", "node %s is the only one that votes: without it there is no cluster", id)
+		return errs.New(errs.Conflict, "last-node",
+			"node %s is the only one that votes: without it there is no cluster", id)
 	}
-	var silent []string
-	for node, got := range a.ask(ctx, left) {
+
+	var unreachable []string
+	for node, got := range a.fetchReports(ctx, left) {
 		if got.err != nil {
-			silent = append(silent, node)
+			unreachable = append(unreachable, node)
 		}
 	}
-	if need := len(left)/2 + 1; len(left)-len(silent) < need {
-		slices.Sort(silent)
-		return errs.New(errs.Conflict, "breaks-quorum", "without node %s only %d of %d voting nodes would answer, and %d are needed", id, len(left)-len(silent), len(left), need).
-			WithHint("start %s first, or remove what is gone for good before this one", strings.Join(silent, " and "))
+
+	if need := len(left)/2 + 1; len(left)-len(unreachable) < need {
+		slices.Sort(unreachable)
+		return errs.New(errs.Conflict, "breaks-quorum",
+			"without node %s only %d of %d voting nodes would answer, and %d are needed",
+			id, len(left)-len(unreachable), len(left), need).
+			WithHint("start %s first, or remove what is gone for good before this one",
+				strings.Join(unreachable, " and "))
 	}
 	return nil
 }
 
-// expel takes a node out of Raft, then out of the catalog: the other way round it could still vote while nobody knows it.
-func (a *Admin) expel(ctx context.Context, id string) error {
+// removeMember removes a node from Raft, then from the catalog. The reverse order could leave an unlisted voter.
+func (a *Admin) removeMember(ctx context.Context, id string) error {
 	if a.cfg.Catalog.Status().LeaderID == id {
 		if err := a.cfg.Voting.Transfer(ctx, ""); err != nil {
 			return fmt.Errorf("have another node lead in place of %s: %w", id, err)
@@ -128,19 +143,20 @@ func (a *Admin) SetReplicas(ctx context.Context, n int) error {
 	return err
 }
 
-// How long another leader may take to be known, and how often it is looked for.
+// Timeout and poll interval for a leadership transfer.
 const (
 	leaderWait = 15 * time.Second
 	leaderPoll = 20 * time.Millisecond
 )
 
-// Transfer has another node lead, the one named or the best, and returns who does.
+// Transfer moves leadership to the named node, or to the best candidate if to is empty, and returns the new leader.
 func (a *Admin) Transfer(ctx context.Context, to string) (string, error) {
 	if to != "" {
 		if _, err := a.member(to); err != nil {
 			return "", err
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
 	if len(a.voters()) < 2 {
@@ -149,13 +165,16 @@ func (a *Admin) Transfer(ctx context.Context, to string) (string, error) {
 	if err := a.cfg.Voting.Transfer(ctx, to); err != nil {
 		return "", err
 	}
+
 	for {
 		// The old leader steps down first, and this node may hear of the new one a moment later.
 		if id := a.cfg.Catalog.Status().LeaderID; id != "" && (to == "" || id == to) {
 			return id, nil
 		}
-		if err := pause(ctx, leaderPoll); err != nil {
-			return "", errs.New(errs.Unavailable, "no-leader", "the leadership was given up, and nobody is known to have it yet: %w", err).WithHint("see assay cluster status")
+		if err := sleep(ctx, leaderPoll); err != nil {
+			return "", errs.New(errs.Unavailable, "no-leader",
+				"the leadership was given up, and nobody is known to have it yet: %w", err).
+				WithHint("see assay cluster status")
 		}
 	}
 }

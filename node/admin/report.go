@@ -14,17 +14,17 @@ import (
 
 const (
 	reportPath   = "/admin/report"
-	reportFormat = 1 // grows when a field changes its meaning; new fields do not need it
+	reportFormat = 1 // bump when a field changes meaning, not when one is added
 )
 
-// Files is how the files of one node stand to where they belong.
+// Files compares a node's replicas with their assigned placement.
 type Files struct {
-	Missing repair.Amount `json:"missing"`         // belong here and are on their way
-	Extra   repair.Amount `json:"extra"`           // are here and belong elsewhere
-	Error   string        `json:"error,omitempty"` // why the missing ones do not come
+	Missing repair.Amount `json:"missing"`         // assigned here but not yet copied
+	Extra   repair.Amount `json:"extra"`           // stored here but assigned elsewhere
+	Error   string        `json:"error,omitempty"` // why copying fails
 }
 
-// Stock is what lies on a node's disk.
+// Stock counts the files stored on a node.
 type Stock struct {
 	Files int64 `json:"files"`
 	Bytes int64 `json:"bytes,omitempty"` // 0: not counted
@@ -36,7 +36,7 @@ type Disk struct {
 	Total int64 `json:"total"`
 }
 
-// Mirror is how far the object store's copy is behind.
+// Mirror describes the lag of the mirror.
 type Mirror struct {
 	Location string `json:"location"`
 	Index    uint64 `json:"catalog_index"`
@@ -45,17 +45,17 @@ type Mirror struct {
 	Log      int    `json:"commands_behind"`
 	Error    string `json:"error,omitempty"`
 
-	Damaged []string `json:"damaged_segments,omitempty"` // no sound copy is known
+	Damaged []string `json:"damaged_segments,omitempty"` // no intact replica is known
 }
 
-// Report is what a node says of itself.
+// Report is a node's own status.
 type Report struct {
 	Version      string     `json:"version"`
 	Started      time.Time  `json:"started_at"`
 	Clock        time.Time  `json:"clock"`
 	NotReady     string     `json:"not_ready,omitempty"` // why it cannot serve
 	Raft         string     `json:"raft"`                // Leader, Follower, Candidate, Shutdown
-	Leader       string     `json:"leader,omitempty"`    // as it believes
+	Leader       string     `json:"leader,omitempty"`    // as seen by this node
 	Term         uint64     `json:"term"`
 	LastLog      uint64     `json:"last_log"`
 	Committed    uint64     `json:"committed"`
@@ -70,7 +70,7 @@ type Report struct {
 	LastBackup   *time.Time `json:"last_backup_at,omitempty"`
 }
 
-// wireReport is a Report between nodes.
+// wireReport is the versioned wire format of a Report.
 type wireReport struct {
 	Format int `json:"format"`
 	Report
@@ -80,12 +80,22 @@ type wireReport struct {
 func (a *Admin) Report() *Report {
 	st := a.cfg.Catalog.Status()
 	r := &Report{
-		Version: a.cfg.Version, Started: a.started, Clock: time.Now().UTC(), Raft: st.State, Leader: st.LeaderID, Term: st.Term, LastLog: st.LastLog,
-		Committed: st.Committed, Applied: st.Applied, CatalogIndex: st.Index, Epoch: st.Epoch,
+		Version:      a.cfg.Version,
+		Started:      a.started,
+		Clock:        time.Now().UTC(),
+		Raft:         st.State,
+		Leader:       st.LeaderID,
+		Term:         st.Term,
+		LastLog:      st.LastLog,
+		Committed:    st.Committed,
+		Applied:      st.Applied,
+		CatalogIndex: st.Index,
+		Epoch:        st.Epoch,
 	}
 	if err := a.cfg.Ready(); err != nil {
 		r.NotReady = err.Error()
 	}
+
 	if a.cfg.Copies != nil {
 		st := a.cfg.Copies.Status()
 		r.Files = Files{Missing: st.Lacking, Extra: st.Extra, Error: st.LastError}
@@ -101,58 +111,67 @@ func (a *Admin) serveReport(w http.ResponseWriter, _ *http.Request) error {
 	return json.NewEncoder(w).Encode(wireReport{reportFormat, *a.Report()})
 }
 
-// answer is a node's report, or why there is none.
-type answer struct {
+// reportResult is the outcome of fetching one node's report.
+type reportResult struct {
 	report *Report
 	err    error
-	skew   time.Duration // of the node's clock, ahead of ours
+	skew   time.Duration // positive if the node's clock is ahead
 }
 
-// ask gets the reports of nodes, all at once.
-func (a *Admin) ask(ctx context.Context, nodes []string) map[string]answer {
-	out, mu, wait := map[string]answer{}, sync.Mutex{}, sync.WaitGroup{}
+// fetchReports fetches the nodes' reports concurrently.
+func (a *Admin) fetchReports(ctx context.Context, nodes []string) map[string]reportResult {
+	out, mu, wg := map[string]reportResult{}, sync.Mutex{}, sync.WaitGroup{}
 	for _, node := range nodes {
-		wait.Go(func() {
-			got := a.askOne(ctx, node)
+		wg.Go(func() {
+			got := a.fetchReport(ctx, node)
 			mu.Lock()
 			defer mu.Unlock()
 			out[node] = got
 		})
 	}
-	wait.Wait()
+	wg.Wait()
 	return out
 }
 
-func (a *Admin) askOne(ctx context.Context, node string) answer {
+func (a *Admin) fetchReport(ctx context.Context, node string) reportResult {
 	if node == a.cfg.Node {
-		return answer{report: a.Report()}
+		return reportResult{report: a.Report()}
 	}
 	if a.cfg.Call == nil {
-		return answer{err: errs.New(errs.Unavailable, "alone", "this node was started without certificates and reaches no other").WithHint("start it with --certs DIR")}
+		return reportResult{
+			err: errs.New(errs.Unavailable, "alone", "this node was started without certificates and reaches no other").
+				WithHint("start it with --certs DIR"),
+		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, a.Patience(node))
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, reportPath, nil)
 	if err != nil {
-		return answer{err: fmt.Errorf("make the request: %w", err)}
+		return reportResult{err: fmt.Errorf("make the request: %w", err)}
 	}
-	asked := time.Now()
+
+	sent := time.Now()
 	resp, err := a.cfg.Call.Call(ctx, node, r)
 	if err != nil {
-		return answer{err: err}
+		return reportResult{err: err}
 	}
 	defer resp.Body.Close()
+
 	var got wireReport
 	if err := json.NewDecoder(resp.Body).Decode(&got); err != nil {
-		return answer{err: errs.New(errs.Unavailable, "bad-answer", "read the report of node %s: %w", node, err)}
+		return reportResult{err: errs.New(errs.Unavailable, "bad-answer", "read the report of node %s: %w", node, err)}
 	}
 	if got.Format < reportFormat {
-		return answer{err: errs.New(errs.Unavailable, "bad-answer", "node %s reports in format %d, which is not known here", node, got.Format)}
+		return reportResult{
+			err: errs.New(errs.Unavailable, "bad-answer", "node %s reports in format %d, which is not known here",
+				node, got.Format),
+		}
 	}
-	return answer{report: &got.Report, skew: skewOf(got.Clock, asked, time.Now())}
+	return reportResult{report: &got.Report, skew: skewOf(got.Clock, sent, time.Now())}
 }
 
-// skewOf is how far a clock that was read between two moments is ahead of ours, at the least.
+// skewOf returns the smallest skew consistent with a remote clock having been read between from and to.
 func skewOf(clock, from, to time.Time) time.Duration {
 	switch {
 	case clock.Before(from):

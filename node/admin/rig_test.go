@@ -104,6 +104,7 @@ func (w *world) Call(ctx context.Context, node string, r *http.Request) (*http.R
 	if err != nil {
 		return nil, err
 	}
+
 	r = r.Clone(ctx)
 	r.URL.Scheme, r.URL.Host = u.Scheme, u.Host
 	resp, err := w.clients.Do(r)
@@ -127,10 +128,16 @@ func newWorld(t *testing.T, size int, change func(id string, c *admin.Config)) (
 	for i := range all {
 		id := "n" + strconv.Itoa(i+1)
 		w.voters = append(w.voters, id)
-		if _, err := w.Propose(t.Context(), &catalog.PutMember{Member: catalog.Member{ID: id, Address: id + ":7950", Role: catalog.RoleAll}}); err != nil {
+		if _, err := w.Propose(t.Context(), &catalog.PutMember{
+			Member: catalog.Member{ID: id, Address: id + ":7950", Role: catalog.RoleAll},
+		}); err != nil {
 			t.Fatal(err)
 		}
-		cfg := admin.Config{Node: id, Version: "v1", Catalog: w, Ready: func() error { return nil }, Voting: w, Call: w, Copies: copies{w}}
+
+		cfg := admin.Config{
+			Node: id, Version: "v1", Catalog: w, Ready: func() error { return nil }, Voting: w, Call: w,
+			Copies: copies{w},
+		}
 		if change != nil {
 			change(id, &cfg)
 		}
@@ -151,6 +158,7 @@ func serve(t *testing.T, a *admin.Admin) *httptest.Server {
 			}
 		})
 	}
+
 	port := httptest.NewServer(mux)
 	t.Cleanup(port.Close)
 	return port

@@ -22,34 +22,34 @@ import (
 // Catalog is the replicated catalog: *consensus.Log.
 type Catalog interface {
 	Snapshot() *catalog.Snapshot
-	// Barrier returns when all that was committed before is applied here.
+	// Barrier waits until all earlier commits are applied locally.
 	Barrier(ctx context.Context) error
 }
 
-// Config of Backups. Objects and Catalog are required.
+// Config configures Backups. Objects and Catalog are required.
 type Config struct {
 	Objects object.Store // the mirror's
 	Catalog Catalog
 	Logger  *slog.Logger
 
-	Leads func() bool   // this node makes those of the schedule; nil: it is alone
-	Every time.Duration // 0: only when asked for
-	Keep  int           // so many of the schedule stay, and as many that were asked for; 0: DefaultKeep
+	Leads func() bool   // whether this node runs the schedule; nil means always
+	Every time.Duration // 0 disables scheduled backups
+	Keep  int           // applies to scheduled and manual backups separately; 0 means DefaultKeep
 }
 
-// DefaultKeep is how many backups stay.
+// DefaultKeep is the default number of backups to retain.
 const DefaultKeep = 14
 
-// Backups are the copies of one catalog. It is safe for concurrent use.
+// Backups manages the backups of one catalog. It is safe for concurrent use.
 type Backups struct {
 	cfg   Config
 	log   *slog.Logger
 	mu    sync.Mutex
-	known map[string]*manifest // read before; they never change
-	last  time.Time            // of the newest, as far as is known
+	cache map[string]*manifest // manifests are immutable
+	last  time.Time            // creation time of the newest known backup
 }
 
-// New returns Backups that do nothing by themselves until Run.
+// New returns a Backups. Call Run to start the schedule.
 func New(c Config) *Backups {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -58,27 +58,35 @@ func New(c Config) *Backups {
 		c.Leads = func() bool { return true }
 	}
 	c.Keep = cmp.Or(c.Keep, DefaultKeep)
-	return &Backups{cfg: c, log: c.Logger, known: map[string]*manifest{}}
+	return &Backups{cfg: c, log: c.Logger, cache: map[string]*manifest{}}
 }
 
-// Create makes a backup of the catalog as of now and returns once it was read back.
+// Create backs up the current catalog and verifies the backup by reading it back.
 func (b *Backups) Create(ctx context.Context) (Backup, error) { return b.create(ctx, false) }
 
 func (b *Backups) create(ctx context.Context, scheduled bool) (Backup, error) {
 	if err := b.cfg.Catalog.Barrier(ctx); err != nil {
 		return Backup{}, fmt.Errorf("read the catalog back: %w", err)
 	}
+
 	snap, made := b.cfg.Catalog.Snapshot(), time.Now().UTC().Truncate(time.Second)
 	m := &manifest{Format: format, Backup: Backup{
-		Name: nameOf(made, snap.Index(), scheduled), Made: made, CatalogIndex: snap.Index(), Epoch: snap.Epoch(), Scheduled: scheduled,
+		Name:         nameOf(made, snap.Index(), scheduled),
+		Made:         made,
+		CatalogIndex: snap.Index(),
+		Epoch:        snap.Epoch(),
+		Scheduled:    scheduled,
 	}}
 	var err error
 	if m.Bytes, m.SHA256, err = b.upload(ctx, SnapshotKey(m.Name), snap.Save); err != nil {
 		return Backup{}, fmt.Errorf("back up the catalog: %w", err)
 	}
-	if _, m.NeededSum, err = b.upload(ctx, prefix+m.Name+neededFile, func(w io.Writer) error { return writeNeeded(w, snap) }); err != nil {
+
+	if _, m.NeededSum, err = b.upload(ctx, prefix+m.Name+neededFile,
+		func(w io.Writer) error { return writeNeeded(w, snap) }); err != nil {
 		return Backup{}, fmt.Errorf("back up the list of segments: %w", err)
 	}
+
 	m.Verified = time.Now().UTC().Truncate(time.Second)
 	text, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
@@ -87,26 +95,32 @@ func (b *Backups) create(ctx context.Context, scheduled bool) (Backup, error) {
 	if err := b.cfg.Objects.Put(ctx, prefix+m.Name+manifestFile, bytes.NewReader(text)); err != nil {
 		return Backup{}, fmt.Errorf("back up the catalog: %w", err)
 	}
-	b.remember(m)
+
+	b.cacheManifest(m)
 	b.log.Info("the catalog is backed up", "backup", m.Name, "index", m.CatalogIndex, "bytes", m.Bytes)
 	return m.Backup, nil
 }
 
 // upload writes an object from a stream and reads it back.
-func (b *Backups) upload(ctx context.Context, key string, write func(io.Writer) error) (n int64, sum schema.Digest, err error) {
+func (b *Backups) upload(
+	ctx context.Context, key string, write func(io.Writer) error,
+) (n int64, sum schema.Digest, err error) {
 	pr, pw := io.Pipe()
 	written := newDigest()
 	go func() { pw.CloseWithError(write(io.MultiWriter(pw, written))) }()
+
 	err = b.cfg.Objects.Upload(ctx, key, pr)
-	pr.CloseWithError(io.ErrClosedPipe) // ends write when the upload gave up
+	pr.CloseWithError(io.ErrClosedPipe) // unblocks write if the upload failed
 	if err != nil {
 		return 0, sum, err
 	}
+
 	r, err := b.cfg.Objects.Get(ctx, key)
 	if err != nil {
 		return 0, sum, fmt.Errorf("read it back: %w", err)
 	}
 	defer r.Close()
+
 	read := newDigest()
 	if _, err := io.Copy(read, r); err != nil {
 		return 0, sum, fmt.Errorf("read it back: %w", err)
@@ -117,16 +131,16 @@ func (b *Backups) upload(ctx context.Context, key string, write func(io.Writer) 
 	return written.n, written.sum(), nil
 }
 
-func (b *Backups) remember(m *manifest) {
+func (b *Backups) cacheManifest(m *manifest) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.known[m.Name] = m
+	b.cache[m.Name] = m
 	if m.Made.After(b.last) {
 		b.last = m.Made
 	}
 }
 
-// Newest is when the newest backup was made, as far as this node has heard; zero for none.
+// Newest returns the time of the newest backup known to this node, or zero if there is none.
 func (b *Backups) Newest() time.Time {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -143,11 +157,11 @@ func (b *Backups) List(ctx context.Context) ([]Backup, error) {
 	return out, err
 }
 
-// manifests reads what is there, newest first. One that cannot be read is passed by: others may be what is needed.
+// manifests returns all manifests, newest first. It skips corrupt ones so that the other backups stay usable.
 func (b *Backups) manifests(ctx context.Context) ([]*manifest, error) {
 	var names []string
 	err := object.Each(ctx, b.cfg.Objects, prefix, func(i object.Info) error {
-		if name, ok := nameIn(i.Key); ok {
+		if name, ok := nameFromKey(i.Key); ok {
 			names = append(names, name)
 		}
 		return nil
@@ -155,20 +169,22 @@ func (b *Backups) manifests(ctx context.Context) ([]*manifest, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the backups: %w", err)
 	}
+
 	var all []*manifest
 	for _, name := range slices.Backward(names) {
 		b.mu.Lock()
-		m := b.known[name]
+		m := b.cache[name]
 		b.mu.Unlock()
 		if m == nil {
-			if m, err = readManifest(ctx, b.cfg.Objects, name); errs.Is(err, errs.Corrupt) || errs.Is(err, errs.NotFound) {
+			if m, err = readManifest(ctx, b.cfg.Objects, name); errs.Is(err, errs.Corrupt) ||
+				errs.Is(err, errs.NotFound) {
 				b.log.Warn("a backup is passed by", "backup", name, "error", err)
 				continue
 			}
 			if err != nil {
 				return nil, err
 			}
-			b.remember(m)
+			b.cacheManifest(m)
 		}
 		all = append(all, m)
 	}
@@ -181,7 +197,7 @@ func readManifest(ctx context.Context, s object.Store, name string) (*manifest, 
 		return nil, fmt.Errorf("read backup %s: %w", name, err)
 	}
 	defer r.Close()
-	data, err := io.ReadAll(io.LimitReader(r, manifestBytes))
+	data, err := io.ReadAll(io.LimitReader(r, maxManifestBytes))
 	if err != nil {
 		return nil, fmt.Errorf("read backup %s: %w", name, err)
 	}
@@ -194,6 +210,7 @@ func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
 	if err != nil {
 		return Backup{}, err
 	}
+
 	var names []string
 	for _, b := range all {
 		if b.Name == name || name == "latest" {
@@ -201,6 +218,7 @@ func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
 		}
 		names = append(names, b.Name)
 	}
+
 	e := errs.New(errs.NotFound, "unknown-backup", "there is no backup %q in %s", name, s)
 	if len(names) == 0 {
 		return Backup{}, e.WithHint("there is none at all: restore without --backup to get the newest state")
@@ -208,29 +226,29 @@ func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
 	return Backup{}, e.WithHint("there are %s", names[:min(len(names), 10)]).Suggest(names...)
 }
 
-// Run makes a backup whenever the newest of the schedule is old enough, and removes those that are too many, until the context ends. Only the
-// node that leads does.
+// Run creates scheduled backups and prunes old ones while this node is the leader, until ctx is canceled.
 func (b *Backups) Run(ctx context.Context) {
 	if b.cfg.Every <= 0 {
 		return
 	}
-	look := time.NewTicker(min(b.cfg.Every, time.Minute))
-	defer look.Stop()
+
+	ticker := time.NewTicker(min(b.cfg.Every, time.Minute))
+	defer ticker.Stop()
 	for {
 		if b.cfg.Leads() {
-			if err := b.turn(ctx); err != nil && ctx.Err() == nil {
+			if err := b.runSchedule(ctx); err != nil && ctx.Err() == nil {
 				b.log.Warn("the backup will be tried again", "error", err)
 			}
 		}
 		select {
-		case <-look.C:
+		case <-ticker.C:
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-func (b *Backups) turn(ctx context.Context) error {
+func (b *Backups) runSchedule(ctx context.Context) error {
 	all, err := b.manifests(ctx)
 	if err != nil {
 		return err
@@ -244,7 +262,8 @@ func (b *Backups) turn(ctx context.Context) error {
 	return b.prune(ctx, all)
 }
 
-// prune removes what is more than Keep of each sort. The manifest goes first: half a backup is none.
+// prune retains the newest Keep backups of each kind. It deletes the manifest first so that a partly deleted backup is
+// never listed.
 func (b *Backups) prune(ctx context.Context, all []*manifest) error {
 	counts := map[bool]int{}
 	var failed error

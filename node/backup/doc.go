@@ -1,8 +1,13 @@
-// Package backup keeps named copies of the catalog in the object store, beside the mirror.
+// Package backup stores named copies of the catalog in the object store, next to the mirror.
 //
-// The mirror follows the catalog and can always bring back the newest state; a backup is for going back to an earlier one. Segments are not
-// copied: a backup names those that it needs, and the mirror spares them for as long as it exists.
+// The mirror restores the latest state; a backup restores an earlier one. Each backup contains the whole catalog and is
+// verified by reading it back. Segments are listed, not copied. The mirror consults these lists before deleting expired
+// files, so a backup can be restored for as long as it exists.
 //
-// Backups makes, lists and prunes them from any node. Run, one goroutine, does so on a schedule where the catalog's leader is. Find is what a
-// restore begins with.
+// Restoring from either source creates a new one-node cluster in a new epoch. The old members are dropped, or the node
+// would wait for them. Later commands in the mirror are moved aside, because the new cluster reuses their indexes. The
+// old cluster must no longer be running.
+//
+// [Backups] creates, lists and prunes backups from any node. [Backups.Run], one goroutine, does so on a schedule on the
+// leader. A restore starts with [Find].
 package backup

@@ -10,22 +10,22 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Below the mirror's prefix a backup is a folder:
+// A backup is three objects under the mirror's prefix:
 //
 //	backups/<name>/catalog.snap   the catalog as raft/catalog saves it
 //	backups/<name>/needed.ids     "ASBI", version byte 1, then 16 bytes for each segment and delivery whose files it needs
-//	backups/<name>/backup.json    what it is and the checksums of both; written last: without it there is no backup
+//	backups/<name>/backup.json    the manifest, with both checksums; written last, it commits the backup
 const (
-	prefix        = "backups/"
-	catalogFile   = "/catalog.snap"
-	neededFile    = "/needed.ids"
-	manifestFile  = "/backup.json"
-	neededHead    = "ASBI\x01"
-	manifestBytes = 64 << 10 // at most
-	format        = 1
+	prefix           = "backups/"
+	catalogFile      = "/catalog.snap"
+	neededFile       = "/needed.ids"
+	manifestFile     = "/backup.json"
+	neededMagic      = "ASBI\x01"
+	maxManifestBytes = 64 << 10 // at most
+	format           = 1
 )
 
-// SnapshotKey is where a backup's catalog lies in the object store.
+// SnapshotKey returns the object key of a backup's catalog snapshot.
 func SnapshotKey(name string) string { return prefix + name + catalogFile }
 
 // Backup is a copy of the catalog.
@@ -56,8 +56,8 @@ func nameOf(made time.Time, index uint64, scheduled bool) string {
 	return name
 }
 
-// nameIn reads the name out of a manifest's key.
-func nameIn(key string) (string, bool) {
+// nameFromKey reads the name out of a manifest's key.
+func nameFromKey(key string) (string, bool) {
 	name, ok := strings.CutSuffix(strings.TrimPrefix(key, prefix), manifestFile)
 	return name, ok && name != "" && !strings.Contains(name, "/")
 }

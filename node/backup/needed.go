@@ -17,12 +17,13 @@ import (
 // writeNeeded lists the segments and deliveries whose files a catalog needs: 32 MB for two million.
 func writeNeeded(w io.Writer, snap *catalog.Snapshot) error {
 	out := bufio.NewWriterSize(w, 1<<16)
-	_, err := out.WriteString(neededHead)
+	_, err := out.WriteString(neededMagic)
 	for s := range snap.AllSegments() {
 		if err == nil && s.Location == "" {
 			_, err = out.Write(s.ID[:])
 		}
 	}
+
 	for d := range snap.AllDeliveries() {
 		if err == nil && !d.Purged {
 			_, err = out.Write(d.ID[:])
@@ -31,37 +32,41 @@ func writeNeeded(w io.Writer, snap *catalog.Snapshot) error {
 	return errors.Join(err, out.Flush())
 }
 
-// Needed returns which of some segments and deliveries, which the catalog has forgotten, a backup needs. The mirror asks before it deletes
-// them.
+// Needed returns the subset of ids (purged segments and deliveries) that a backup still references. The mirror calls it
+// before deleting them.
 func (b *Backups) Needed(ctx context.Context, ids map[schema.ID]bool) (map[schema.ID]bool, error) {
 	needed := map[schema.ID]bool{}
 	if len(ids) == 0 {
 		return needed, nil
 	}
+
 	all, err := b.manifests(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, m := range all {
-		if err := b.find(ctx, m, ids, needed); err != nil {
+		if err := b.markNeeded(ctx, m, ids, needed); err != nil {
 			return nil, fmt.Errorf("read what backup %s needs: %w", m.Name, err)
 		}
 	}
 	return needed, nil
 }
 
-func (b *Backups) find(ctx context.Context, m *manifest, ids, needed map[schema.ID]bool) error {
+func (b *Backups) markNeeded(ctx context.Context, m *manifest, ids, needed map[schema.ID]bool) error {
 	body, err := b.cfg.Objects.Get(ctx, prefix+m.Name+neededFile)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
+
 	d := newDigest()
 	r := bufio.NewReaderSize(io.TeeReader(body, d), 1<<16)
-	head := make([]byte, len(neededHead))
-	if _, err := io.ReadFull(r, head); err != nil || string(head) != neededHead {
+	head := make([]byte, len(neededMagic))
+	if _, err := io.ReadFull(r, head); err != nil || string(head) != neededMagic {
 		return errs.New(errs.Corrupt, "bad-backup", "its list of segments is of another version, or damaged")
 	}
+
 	for {
 		var id schema.ID
 		_, err := io.ReadFull(r, id[:])
@@ -75,13 +80,14 @@ func (b *Backups) find(ctx context.Context, m *manifest, ids, needed map[schema.
 			needed[id] = true
 		}
 	}
+
 	if d.sum() != m.NeededSum {
 		return errs.New(errs.Corrupt, "bad-backup", "its list of segments does not match its checksum")
 	}
 	return nil
 }
 
-// digest is a SHA-256 that counts.
+// digest computes the SHA-256 and length of a stream.
 type digest struct {
 	hash.Hash
 	n int64

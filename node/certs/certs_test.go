@@ -56,6 +56,7 @@ func meet(t testing.TB, a, b *certs.Identity, want string) (client, server error
 	t.Helper()
 	near, far := net.Pipe()
 	defer near.Close()
+
 	result := make(chan error, 1)
 	go func() {
 		defer far.Close()
@@ -66,6 +67,7 @@ func meet(t testing.TB, a, b *certs.Identity, want string) (client, server error
 		}
 		result <- err
 	}()
+
 	c := tls.Client(near, a.Client(want))
 	_, client = io.ReadFull(c, make([]byte, 1))
 	near.Close()
@@ -75,19 +77,22 @@ func meet(t testing.TB, a, b *certs.Identity, want string) (client, server error
 func TestNodesMeet(t *testing.T) {
 	_, dir := authority(t, "n1", "n2")
 	_, other := authority(t, "n1")
-	n1, n2, stranger := open(t, filepath.Join(dir, "n1"), t.Output()), open(t, filepath.Join(dir, "n2"), t.Output()), open(t, filepath.Join(other, "n1"), t.Output())
+	n1, n2, stranger := open(t, filepath.Join(dir, "n1"), t.Output()), open(t, filepath.Join(dir, "n2"), t.Output()),
+		open(t, filepath.Join(other, "n1"), t.Output())
 	if n1.Node() != "n1" || time.Until(n1.Until()) < 364*24*time.Hour {
 		t.Errorf("the identity is of %s until %s", n1.Node(), n1.Until())
 	}
 	if c, s := meet(t, n1, n2, "n2"); c != nil || s != nil {
 		t.Errorf("n1 and n2: %v, %v", c, s)
 	}
+
 	if c, _ := meet(t, n1, n2, "n3"); errs.As(c) == nil || errs.As(c).Code != "wrong-node" {
 		t.Errorf("n1 looks for n3 and finds n2: %v", c)
 	}
 	if c, _ := meet(t, n1, stranger, ""); !errs.Is(c, errs.Unauthed) {
 		t.Errorf("n1 meets a server of another authority: %v", c)
 	}
+
 	// A client whose server is fooled, as one that checks nothing would be.
 	if c, s := meet(t, stranger, n2, ""); c == nil || s == nil {
 		t.Errorf("a client of another authority meets n2: %v, %v", c, s)
@@ -105,6 +110,7 @@ func TestReload(t *testing.T) {
 	for _, name := range []string{certs.CertFile, certs.KeyFile, certs.CAFile} {
 		keep[name], _ = os.ReadFile(filepath.Join(folder, name))
 	}
+
 	put := func(name string, text []byte) {
 		t.Helper()
 		if err := os.WriteFile(filepath.Join(folder, name), text, 0o600); err != nil {
@@ -123,7 +129,10 @@ func TestReload(t *testing.T) {
 		"cut":                        func() { put(certs.CertFile, keep[certs.CertFile][:200]) },
 		"empty authorities":          func() { put(certs.CAFile, nil) },
 		"gone":                       func() { os.Remove(filepath.Join(folder, certs.KeyFile)) },
-		"of another node":            func() { put(certs.KeyFile, of("n2", certs.KeyFile)); put(certs.CertFile, of("n2", certs.CertFile)) },
+		"of another node": func() {
+			put(certs.KeyFile, of("n2", certs.KeyFile))
+			put(certs.CertFile, of("n2", certs.CertFile))
+		},
 	} {
 		log.Reset()
 		spoil()
@@ -132,19 +141,23 @@ func TestReload(t *testing.T) {
 				t.Errorf("%s: the files are taken", name)
 			}
 		}
+
 		if n := strings.Count(log.String(), "are not taken"); n != 1 {
 			t.Errorf("%s: logged %d times, want once", name, n)
 		}
 		if c, s := meet(t, n1, n2, "n2"); c != nil || s != nil {
 			t.Errorf("%s: the old files are not in use any more: %v, %v", name, c, s)
 		}
+
 		for file, text := range keep {
 			put(file, text)
 		}
+
 		if err := n1.Reload(); err != nil {
 			t.Errorf("the good files again: %v", err)
 		}
 	}
+
 	if _, err := a.Renew("n1"); err != nil {
 		t.Fatal(err)
 	}
@@ -156,7 +169,8 @@ func TestReload(t *testing.T) {
 	}
 }
 
-// TestRotateAuthority takes every step on one node after the other: all of them must understand one another at any time.
+// TestRotateAuthority takes every step on one node after the other: all of them must understand one another at any
+// time.
 func TestRotateAuthority(t *testing.T) {
 	a, dir := authority(t, "n1", "n2")
 	live := t.TempDir()
@@ -173,6 +187,7 @@ func TestRotateAuthority(t *testing.T) {
 		if step, err := a.RotateAuthority(); err != nil || step != want {
 			t.Fatalf("step %d, %v; want %d", step, err, want)
 		}
+
 		for node, i := range map[string]*certs.Identity{"n1": n1, "n2": n2} {
 			os.RemoveAll(filepath.Join(live, node))
 			copyTo(node)
@@ -185,18 +200,22 @@ func TestRotateAuthority(t *testing.T) {
 				}
 			}
 		}
+
 		// Whoever opens the folder later goes on with the next step.
 		var err error
 		if a, err = certs.OpenAuthority(dir); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if now, _ := os.ReadFile(filepath.Join(dir, "n1", certs.CAFile)); bytes.Equal(now, old) || bytes.Count(now, []byte("BEGIN")) != 1 {
+
+	if now, _ := os.ReadFile(filepath.Join(dir, "n1", certs.CAFile)); bytes.Equal(now, old) ||
+		bytes.Count(now, []byte("BEGIN")) != 1 {
 		t.Error("the old authority is still trusted")
 	}
 }
 
-// TestForeignCertificates uses those of an authority with an intermediate one, which know the node by its common name alone.
+// TestForeignCertificates uses those of an authority with an intermediate one, which know the node by its common name
+// alone.
 func TestForeignCertificates(t *testing.T) {
 	key := func() *ecdsa.PrivateKey {
 		k, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -205,14 +224,19 @@ func TestForeignCertificates(t *testing.T) {
 		}
 		return k
 	}
-	issue := func(name string, ca bool, usage []x509.ExtKeyUsage, by *x509.Certificate, k, byKey *ecdsa.PrivateKey) *x509.Certificate {
+	issue := func(
+		name string, ca bool, usage []x509.ExtKeyUsage, by *x509.Certificate, k, byKey *ecdsa.PrivateKey,
+	) *x509.Certificate {
 		template := &x509.Certificate{
-			SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-			IsCA: ca, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature, ExtKeyUsage: usage,
+			SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name},
+			NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
+			IsCA: ca, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature,
+			ExtKeyUsage: usage,
 		}
 		if by == nil {
 			by = template
 		}
+
 		der, err := x509.CreateCertificate(rand.Reader, template, by, &k.PublicKey, byKey)
 		if err != nil {
 			t.Fatal(err)
@@ -224,7 +248,7 @@ func TestForeignCertificates(t *testing.T) {
 	rootKey, midKey := key(), key()
 	root := issue("root", true, nil, nil, rootKey, rootKey)
 	mid := issue("issuer", true, nil, root, midKey, rootKey)
-	folder := func(name string, usage []x509.ExtKeyUsage) string {
+	dir := func(name string, usage []x509.ExtKeyUsage) string {
 		dir, k := t.TempDir(), key()
 		der, _ := x509.MarshalPKCS8PrivateKey(k)
 		text := func(kind string, all ...[]byte) (out []byte) {
@@ -234,15 +258,19 @@ func TestForeignCertificates(t *testing.T) {
 			return out
 		}
 		os.WriteFile(filepath.Join(dir, certs.CAFile), text("CERTIFICATE", root.Raw), 0o600)
-		os.WriteFile(filepath.Join(dir, certs.CertFile), text("CERTIFICATE", issue(name, false, usage, mid, k, midKey).Raw, mid.Raw), 0o600)
+		os.WriteFile(filepath.Join(dir, certs.CertFile),
+			text("CERTIFICATE", issue(name, false, usage, mid, k, midKey).Raw, mid.Raw), 0o600)
 		os.WriteFile(filepath.Join(dir, certs.KeyFile), text("PRIVATE KEY", der), 0o600)
 		return dir
 	}
-	a, b := open(t, folder("n1", both), t.Output()), open(t, folder("n2", both), t.Output())
+	a, b := open(t, dir("n1", both), t.Output()), open(t, dir("n2", both), t.Output())
 	if c, s := meet(t, a, b, "n2"); c != nil || s != nil {
 		t.Errorf("%v, %v", c, s)
 	}
-	for name, dir := range map[string]string{"of a server alone": folder("n1", both[:1]), "without a node": folder("db server 1", both)} {
+
+	for name, dir := range map[string]string{
+		"of a server alone": dir("n1", both[:1]), "without a node": dir("db server 1", both),
+	} {
 		if i, err := certs.Open(dir, slog.New(slog.DiscardHandler)); err == nil {
 			i.Close()
 			t.Errorf("a certificate %s is taken", name)
@@ -265,6 +293,7 @@ func FuzzParseGossipKeys(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	f.Add(text)
 	f.Add([]byte("# nothing"))
 	f.Add(append(text, text...))

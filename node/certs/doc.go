@@ -1,19 +1,18 @@
-// Package certs holds what lets the nodes of a cluster know one another: certificates that carry a node's id, the authority they come
-// from, and the key of the gossip.
+// Package certs manages the credentials that nodes use to authenticate each other: node certificates, their certificate
+// authority and the gossip keys.
 //
-// An Authority is a folder that `assay cert` keeps on an operator's machine: ca/ with the authority's key, and one folder a node with
-// the four files that are copied to it:
+// An [Authority] is a directory that `assay cert` maintains on an operator's machine. It contains ca/, with the signing
+// key, and one directory per node with the four files to copy to that node:
 //
-//	ca.crt      authorities that this node trusts; several while they are rotated
-//	node.crt    the node's certificate, with the chain to the authority if there is one
+//	ca.crt      trusted authorities; more than one during a rotation
+//	node.crt    the node's certificate and any intermediates
 //	node.key    its private key
-//	gossip.key  keys of the gossip, one a line in base64; the first encrypts, all decrypt
+//	gossip.key  base64 gossip keys, one per line; the first encrypts, all decrypt
 //
-// An Identity is such a folder in use by a running node. It looks at the files every few seconds and takes new ones without a restart;
-// files that do not fit together are logged and the old ones stay in use. One goroutine does that until Close; all methods may be called
-// from any goroutine.
+// An [Identity] serves such a directory to a running node. One goroutine reloads the files every few seconds until
+// Close; invalid files are logged and the previous ones stay in use. It is safe for concurrent use.
 //
-// Certificates of another authority work as well. The node's id is the last part of the URI assay://node/ID among the alternative names
-// or, without such a URI, the common name. They must be fit for server and client use. Whoever holds a certificate that ca.crt
-// vouches for can ask to join, so ca.crt should name an authority that issues to this cluster alone.
+// Certificates from an external authority also work if they allow both server and client authentication. The node id
+// comes from the subject alternative name assay://node/ID or, failing that, the common name. Any certificate that
+// chains to ca.crt can request to join, so the authority should be dedicated to this cluster.
 package certs

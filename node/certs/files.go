@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/vfs"
 )
 
-// Names of the files in a node's folder, and of the folder of the authority beside them.
+// File names in the node and authority directories.
 const (
 	CAFile     = "ca.crt"
 	CertFile   = "node.crt"
@@ -20,22 +20,23 @@ const (
 
 	authorityDir = "ca"
 	authorityKey = "ca.key"
-	nextKey      = "next.key" // of the authority that follows, while authorities are rotated
+	nextKey      = "next.key" // the incoming authority's key during a rotation
 )
 
 const (
-	secret = 0o600
-	public = 0o644
+	secretMode = 0o600
+	publicMode = 0o644
 )
 
-// write puts a file in place durably and at once: whoever reads it sees the old or the new content.
-func write(name string, text []byte, mode os.FileMode) error {
+// writeAtomic replaces a file atomically and durably.
+func writeAtomic(name string, text []byte, mode os.FileMode) error {
 	dir := filepath.Dir(name)
 	f, err := os.CreateTemp(dir, ".new-*") // with mode 0600
 	if err != nil {
 		return err
 	}
 	defer os.Remove(f.Name())
+
 	_, err = f.Write(text)
 	if err == nil {
 		err = f.Chmod(mode)
@@ -46,6 +47,7 @@ func write(name string, text []byte, mode os.FileMode) error {
 	if cerr := f.Close(); err == nil {
 		err = cerr
 	}
+
 	if err != nil {
 		return err
 	}
@@ -71,7 +73,7 @@ func certPEM(all ...*x509.Certificate) []byte {
 	return text
 }
 
-// parseCerts reads every certificate of a PEM text; other blocks are passed over.
+// parseCerts parses all certificates in PEM text and skips other blocks.
 func parseCerts(name string, text []byte) ([]*x509.Certificate, error) {
 	var all []*x509.Certificate
 	for {
@@ -88,6 +90,7 @@ func parseCerts(name string, text []byte) ([]*x509.Certificate, error) {
 		}
 		all = append(all, c)
 	}
+
 	if len(all) == 0 {
 		return nil, errs.New(errs.Invalid, "bad-certificate", "%s holds no certificate in PEM", name)
 	}
@@ -107,14 +110,17 @@ func readKey(name string) (*ecdsa.PrivateKey, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	block, _ := pem.Decode(text)
 	if block == nil {
 		return nil, errs.New(errs.Invalid, "bad-key", "%s holds no key in PEM", name)
 	}
+
 	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
 		return nil, errs.New(errs.Invalid, "bad-key", "%s: %w", name, err)
 	}
+
 	ec, ok := key.(*ecdsa.PrivateKey)
 	if !ok {
 		return nil, errs.New(errs.Invalid, "bad-key", "%s holds a key of another kind than ECDSA", name)

@@ -15,18 +15,19 @@ import (
 
 const (
 	gossipKeyBytes = 32 // AES-256
-	gossipKeysMost = 8
+	maxGossipKeys  = 8
 )
 
 // gossipKey is one line of gossip.key.
 type gossipKey struct {
-	key  []byte
-	made time.Time // zero where the file does not say it
+	key     []byte
+	created time.Time // zero if not recorded
 }
 
-const madeMark = "made "
+const createdPrefix = "made "
 
-// ParseGossipKeys reads the text of a gossip.key: keys of 32 bytes in base64, one a line, the one that encrypts first. `#` begins a comment.
+// ParseGossipKeys parses a gossip.key file: one base64 key of 32 bytes per line, encryption key first. `#` starts a
+// comment.
 func ParseGossipKeys(text []byte) ([][]byte, error) {
 	lines, err := parseGossip(text)
 	if err != nil {
@@ -49,29 +50,33 @@ func parseGossip(text []byte) ([]gossipKey, error) {
 		if word == "" {
 			continue
 		}
+
 		key, err := base64.StdEncoding.Strict().DecodeString(word)
 		if err != nil || len(key) != gossipKeyBytes {
-			return nil, errs.New(errs.Invalid, "bad-gossip-key", "line %d is not a key of %d bytes in base64", number, gossipKeyBytes)
+			return nil, errs.New(errs.Invalid, "bad-gossip-key", "line %d is not a key of %d bytes in base64",
+				number, gossipKeyBytes)
 		}
 		if slices.ContainsFunc(all, func(k gossipKey) bool { return bytes.Equal(k.key, key) }) {
 			continue
 		}
-		all = append(all, gossipKey{key, madeAt(comment)})
+		all = append(all, gossipKey{key, parseCreated(comment)})
 	}
+
 	switch {
 	case len(all) == 0:
 		return nil, errs.New(errs.Invalid, "bad-gossip-key", "there is no key in it")
-	case len(all) > gossipKeysMost:
-		return nil, errs.New(errs.Invalid, "bad-gossip-key", "there are %d keys in it, more than %d", len(all), gossipKeysMost)
+	case len(all) > maxGossipKeys:
+		return nil, errs.New(errs.Invalid, "bad-gossip-key", "there are %d keys in it, more than %d",
+			len(all), maxGossipKeys)
 	}
 	return all, nil
 }
 
-func madeAt(comment string) time.Time {
-	text, _ := strings.CutPrefix(strings.TrimSpace(comment), madeMark)
+func parseCreated(comment string) time.Time {
+	text, _ := strings.CutPrefix(strings.TrimSpace(comment), createdPrefix)
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil {
-		return time.Time{} // a comment of someone's own
+		return time.Time{} // a hand-written comment
 	}
 	return at
 }
@@ -81,8 +86,8 @@ func formatGossip(all []gossipKey) []byte {
 	out.WriteString("# Keys of the gossip between nodes: the first encrypts, all decrypt.\n")
 	for _, k := range all {
 		out.WriteString(base64.StdEncoding.EncodeToString(k.key))
-		if !k.made.IsZero() {
-			fmt.Fprintf(&out, " # %s%s", madeMark, k.made.UTC().Format(time.RFC3339Nano))
+		if !k.created.IsZero() {
+			fmt.Fprintf(&out, " # %s%s", createdPrefix, k.created.UTC().Format(time.RFC3339Nano))
 		}
 		out.WriteByte('\n')
 	}

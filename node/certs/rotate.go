@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// Step is how far a rotation has come. Between two steps the files must have reached every node: then each of them understands all
-// others at any time, and nothing has to stop.
+// Step is a phase of a rotation. If the files reach every node between steps, all nodes accept each other throughout
+// and there is no downtime.
 type Step int
 
 // The steps, each the result of one call.
@@ -20,13 +20,13 @@ const (
 	Finished                   // the old one is gone
 )
 
-// RotateGossipKey takes the next step in replacing the key of the gossip, and writes it into the folder of every node.
+// RotateGossipKey advances the gossip key rotation by one step and updates every node's directory.
 func (a *Authority) RotateGossipKey() (Step, error) {
 	step, err := a.nextGossip()
 	if err != nil {
 		return 0, err
 	}
-	if err := a.everywhere(a.saveGossip); err != nil {
+	if err := a.saveAll(a.saveGossip); err != nil {
 		return 0, fmt.Errorf("rotate the key of the gossip: %w", err)
 	}
 	return step, nil
@@ -38,25 +38,29 @@ func (a *Authority) nextGossip() (Step, error) {
 		a.gossip = append(a.gossip, key)
 		return Introduced, err
 	}
+
 	newest := 0
 	for i, k := range a.gossip {
-		if !k.made.Before(a.gossip[newest].made) {
+		if !k.created.Before(a.gossip[newest].created) {
 			newest = i
 		}
 	}
+
 	if newest == 0 {
 		a.gossip = a.gossip[:1]
 		return Finished, nil
 	}
+
 	k := a.gossip[newest] // before Delete clears it
-	if k.made.IsZero() {
-		k.made = a.now() // the next step must find out which was new
+	if k.created.IsZero() {
+		k.created = a.now() // the next step must find out which was new
 	}
 	a.gossip = slices.Insert(slices.Delete(a.gossip, newest, newest+1), 0, k)
 	return Switched, nil
 }
 
-// RotateAuthority takes the next step in replacing the authority itself. Switching renews the certificates of all nodes.
+// RotateAuthority takes the next step in replacing the authority itself. Switching renews the certificates of all
+// nodes.
 func (a *Authority) RotateAuthority() (Step, error) {
 	step, err := a.nextAuthority()
 	if err != nil {
@@ -72,58 +76,62 @@ func (a *Authority) nextAuthority() (Step, error) {
 			return 0, err
 		}
 		a.bundle = append(a.bundle, cert)
-		return Introduced, errors.Join(a.saveKey(nextKey, key), a.everywhere(a.saveBundle))
+		return Introduced, errors.Join(a.saveKey(nextKey, key), a.saveAll(a.saveBundle))
 	}
+
 	err := os.Rename(a.path(authorityDir, nextKey), a.path(authorityDir, authorityKey))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
 	}
+
 	next, err := OpenAuthority(a.dir)
 	if err != nil {
 		return 0, err
 	}
+
 	next.now = a.now
 	*a = *next
-	// After a crash in the step before, some nodes may still have a certificate of the old authority.
-	behind, err := a.behind()
+	// A crash in the previous step can leave certificates signed by the old authority.
+	stale, err := a.staleNodes()
 	if err != nil {
 		return 0, err
 	}
-	if len(behind) > 0 {
-		_, err := a.Renew(behind...)
+	if len(stale) > 0 {
+		_, err := a.Renew(stale...)
 		return Switched, err
 	}
 	a.bundle = []*x509.Certificate{a.signer}
-	return Finished, a.everywhere(a.saveBundle)
+	return Finished, a.saveAll(a.saveBundle)
 }
 
-// behind lists the nodes whose certificate another authority than the present one has signed.
-func (a *Authority) behind() ([]string, error) {
+// staleNodes lists the nodes whose certificates were not signed by the current authority.
+func (a *Authority) staleNodes() ([]string, error) {
 	nodes, err := a.Nodes()
 	if err != nil {
 		return nil, err
 	}
-	var behind []string
+
+	var stale []string
 	for _, id := range nodes {
 		cert, err := readCerts(a.path(id, CertFile))
 		if err != nil {
 			return nil, err
 		}
 		if cert[0].CheckSignatureFrom(a.signer) != nil {
-			behind = append(behind, id)
+			stale = append(stale, id)
 		}
 	}
-	return behind, nil
+	return stale, nil
 }
 
-// everywhere writes a file into the folders of the nodes and, last, of the authority: what it says decides about the next step.
-func (a *Authority) everywhere(save func(folder string) error) error {
+// saveAll calls save for each node's directory. The authority's goes last, because it determines the next step.
+func (a *Authority) saveAll(save func(dir string) error) error {
 	nodes, err := a.Nodes()
 	if err != nil {
 		return err
 	}
-	for _, folder := range append(nodes, authorityDir) {
-		if err := save(folder); err != nil {
+	for _, dir := range append(nodes, authorityDir) {
+		if err := save(dir); err != nil {
 			return err
 		}
 	}

@@ -38,6 +38,7 @@ func TestAnswersDoNotChange(t *testing.T) {
 	if after := r.log.Snapshot().Totals(1); after.Rows != before.Rows || after.Deliveries != before.Deliveries {
 		t.Errorf("%+v became %+v", before, after)
 	}
+
 	r.same("now", r.answers(0), want)
 	r.same("at the index before", r.answers(index), want)
 	if !r.sorted() {
@@ -70,8 +71,11 @@ func TestReadersWhileMerging(t *testing.T) {
 			}
 		})
 	}
+
 	for _, inputs := range []int{2, 3, 4, 1000} { // several generations of merged segments
-		c := compact.New(compact.Config{Store: r.store, Catalog: r.log, TempDir: t.TempDir(), Policy: compact.Policy{MaxInputs: inputs}})
+		c := compact.New(compact.Config{
+			Store: r.store, Catalog: r.log, TempDir: t.TempDir(), Policy: compact.Policy{MaxInputs: inputs},
+		})
 		if _, err := c.Table(t.Context(), 1, nil); err != nil {
 			t.Error(err)
 		}
@@ -80,8 +84,8 @@ func TestReadersWhileMerging(t *testing.T) {
 	wait.Wait()
 }
 
-// TestReplaceAndRevertAfterMerging: deliveries inside a merged segment are replaced and put back like any other, also once what is out
-// of force has been parted from what is.
+// TestReplaceAndRevertAfterMerging: deliveries inside a merged segment are replaced and put back like any other, also
+// once what is out of force has been parted from what is.
 func TestReplaceAndRevertAfterMerging(t *testing.T) {
 	r := filled(t)
 	want := r.answers(0)
@@ -95,6 +99,7 @@ func TestReplaceAndRevertAfterMerging(t *testing.T) {
 			t.Errorf("segment %s still has rows that are not in force", seg.ID)
 		}
 	}
+
 	r.revert(second.DeliveryID.String())
 	r.same("put back", r.answers(0), want)
 	r.same("at the index of the replacement", r.answers(at), replaced)
@@ -102,7 +107,8 @@ func TestReplaceAndRevertAfterMerging(t *testing.T) {
 	r.same("put back and merged", r.answers(0), want)
 }
 
-// TestRetentionEnds: past retention the inputs' files go, and rows of replaced deliveries are left out of the next rewrite.
+// TestRetentionEnds: past retention the inputs' files go, and rows of replaced deliveries are left out of the next
+// rewrite.
 func TestRetentionEnds(t *testing.T) {
 	r := filled(t)
 	r.merge()
@@ -117,14 +123,16 @@ func TestRetentionEnds(t *testing.T) {
 		}
 		return n
 	}
-	held := rows()
+	localBytes := rows()
 	r.purge()
 	r.merge()
 	r.purge()
 	r.same("after retention", r.answers(0), want)
-	if got := rows(); got != r.log.Snapshot().Totals(1).Rows || got >= held {
-		t.Errorf("%d rows are kept, %d of them in force; there were %d", got, r.log.Snapshot().Totals(1).Rows, held)
+	if got := rows(); got != r.log.Snapshot().Totals(1).Rows || got >= localBytes {
+		t.Errorf("%d rows are kept, %d of them in force; there were %d",
+			got, r.log.Snapshot().Totals(1).Rows, localBytes)
 	}
+
 	left, err := r.store.Leftovers(func(id schema.ID) (map[schema.ID]bool, bool) {
 		known := map[schema.ID]bool{}
 		for seg := range r.log.Snapshot().SegmentsOf(id) {
@@ -141,10 +149,12 @@ func TestRetentionEnds(t *testing.T) {
 // purge ends the retention of everything, as a node's upkeep does.
 func (r *rig) purge() {
 	r.t.Helper()
-	res, err := r.log.Propose(context.Background(), &catalog.PurgeExpired{Now: time.Now().UnixMicro() + 8*24*3600*1_000_000})
+	res, err := r.log.Propose(context.Background(),
+		&catalog.PurgeExpired{Now: time.Now().UnixMicro() + 8*24*3600*1_000_000})
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	for _, p := range res.Purged {
 		if p.Segments != nil {
 			err = r.store.RemoveParts(p.Table, p.Delivery, p.Segments, p.Files)
@@ -157,8 +167,8 @@ func (r *rig) purge() {
 	}
 }
 
-// TestLateMergeIsDropped: when an input is replaced while its rows are being merged, the result is dropped, its files with it, and the
-// merge looks again.
+// TestLateMergeIsDropped: when an input is replaced while its rows are being merged, the result is dropped, its files
+// with it, and the merge looks again.
 func TestLateMergeIsDropped(t *testing.T) {
 	r := filled(t)
 	var once sync.Once
@@ -171,10 +181,15 @@ func TestLateMergeIsDropped(t *testing.T) {
 	if st := r.compact.Stats(); st.Refused != 1 {
 		t.Errorf("%+v", st)
 	}
-	orphans, err := r.store.Orphans(func(id schema.ID) bool { _, ok := r.log.Snapshot().Delivery(id); return ok }, time.Now().Add(time.Hour))
+
+	orphans, err := r.store.Orphans(func(id schema.ID) bool {
+		_, ok := r.log.Snapshot().Delivery(id)
+		return ok
+	}, time.Now().Add(time.Hour))
 	if err != nil || len(orphans) != 0 {
 		t.Errorf("the refused result is still there: %v, %v", orphans, err)
 	}
+
 	twin := filled(t)
 	twin.load("S", "p3", 77, 150)
 	a, _ := r.ask(questions()[1], 0)
@@ -198,8 +213,8 @@ func TestLostReply(t *testing.T) {
 	r.same("merged again", r.answers(0), want)
 }
 
-// TestPowerCutWhileMerging cuts the power before each call of the file system that a merge makes; the disk that comes back has old,
-// new or half of whatever was not synced. Answers never change, and a later merge ends the work.
+// TestPowerCutWhileMerging cuts the power before each call of the file system that a merge makes; the disk that comes
+// back has old, new or half of whatever was not synced. Answers never change, and a later merge ends the work.
 func TestPowerCutWhileMerging(t *testing.T) {
 	fresh := func() (*rig, *storagetest.Disk) {
 		disk := storagetest.NewDisk("/data")
@@ -219,6 +234,7 @@ func TestPowerCutWhileMerging(t *testing.T) {
 	if testing.Short() {
 		step = 7
 	}
+
 	for n := 1; n <= calls; n += step {
 		r, disk := fresh()
 		want := r.answers(0)
@@ -233,6 +249,7 @@ func TestPowerCutWhileMerging(t *testing.T) {
 		if r.segments() != 2 {
 			t.Errorf("%d segments after the cut before call %d", r.segments(), n)
 		}
+
 		r.close()
 		if t.Failed() {
 			break
@@ -241,15 +258,18 @@ func TestPowerCutWhileMerging(t *testing.T) {
 	t.Logf("%d calls", calls)
 }
 
-// TestFailingDiskWhileMerging: an error of the disk fails the merge, changes no answer, and leaves nothing behind once it has passed.
+// TestFailingDiskWhileMerging: an error of the disk fails the merge, changes no answer, and leaves nothing behind once
+// it has passed.
 func TestFailingDiskWhileMerging(t *testing.T) {
 	disk := storagetest.NewDisk("/data")
 	r := newRig(t, disk, "/data")
 	defer r.close()
+
 	r.create()
 	for i := range 4 {
 		r.load("S", fmt.Sprintf("p%d", i), i, 40)
 	}
+
 	want := r.answers(0)
 	for n := 1; n < 60; n += 3 {
 		disk.FailAt(n, errors.New("input/output error"), false)
@@ -272,9 +292,11 @@ func TestBackground(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go func() { defer close(ended); c.Run(ctx, func() bool { return true }) }()
+
 	for c.Stats().Jobs < 2 {
 		time.Sleep(time.Millisecond)
 	}
+
 	stop()
 	<-ended
 	r.same("in the background", r.answers(0), want)

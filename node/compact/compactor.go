@@ -23,43 +23,42 @@ type Catalog interface {
 	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
 }
 
-// Stager copies what was sealed elsewhere, so that the catalog never names what only this node's disk has: a mirror to the object store, a
-// repair to other nodes.
+// Stager copies sealed files to the mirror or to peers, so the catalog never references a file on only one disk.
 type Stager interface {
 	Stage(ctx context.Context, sealed *storage.Sealed) error
 }
 
-// Config of a Compactor. Store, Catalog and TempDir are required.
+// Config configures a Compactor. Store, Catalog and TempDir are required.
 type Config struct {
 	Store   *storage.Store
 	Catalog Catalog
-	Mirror  Stager // nil: there is none
-	Copies  Stager // nil: this node is alone
-	Turns   *Turns // nil: this node is alone, and compacts everything
+	Mirror  Stager // optional
+	Copies  Stager // nil on a standalone node
+	Turns   *Turns // nil means this node compacts every partition
 	TempDir string // for sorting
 	Logger  *slog.Logger
 
 	Policy      Policy
-	MemoryBytes int64                 // of sorting; 0 for 128 MiB
-	Every       time.Duration         // how often Run looks; 0 for a minute
-	Busy        func(drafts int) bool // others want the machine, beside these drafts of our own: work in the background waits
+	MemoryBytes int64                 // sort memory; default 128 MiB
+	Every       time.Duration         // interval between passes; default one minute
+	Busy        func(drafts int) bool // reports foreground work, not counting our own drafts
 }
 
 // Defaults and limits.
 const (
 	DefaultMemoryBytes = 128 << 20
 	DefaultEvery       = time.Minute
-	wholeEvery         = time.Hour             // Run looks at everything, not only at what changed: retention ends without a change
-	busyPause          = 20 * time.Millisecond // per batch, while others want the machine
-	busyLook           = time.Second           // before a job begins
-	maxRefusals        = 3                     // in a row, before a partition is left for the next pass
+	fullPassInterval   = time.Hour             // retention expires without any catalog change
+	busyPause          = 20 * time.Millisecond // per batch, while the node is busy
+	idlePoll           = time.Second           // before a job begins
+	maxConflicts       = 3                     // in a row, before deferring a partition to the next pass
 )
 
 // Compactor merges small segments. It is safe for concurrent use.
 type Compactor struct {
 	cfg    Config
 	log    *slog.Logger
-	turn   sync.Mutex // one job at a time
+	jobMu  sync.Mutex // one job at a time
 	counts counts
 }
 
@@ -91,30 +90,39 @@ func New(c Config) *Compactor {
 func (c *Compactor) Stats() Stats {
 	n := &c.counts
 	return Stats{
-		Jobs: n.jobs.Load(), Refused: n.refused.Load(), Failed: n.failed.Load(), SegmentsIn: n.segmentsIn.Load(), SegmentsOut: n.segmentsOut.Load(),
-		BytesIn: n.bytesIn.Load(), BytesOut: n.bytesOut.Load(), Rows: n.rows.Load(), Busy: time.Duration(n.nanos.Load()),
+		Jobs:        n.jobs.Load(),
+		Refused:     n.refused.Load(),
+		Failed:      n.failed.Load(),
+		SegmentsIn:  n.segmentsIn.Load(),
+		SegmentsOut: n.segmentsOut.Load(),
+		BytesIn:     n.bytesIn.Load(),
+		BytesOut:    n.bytesOut.Load(),
+		Rows:        n.rows.Load(),
+		Busy:        time.Duration(n.nanos.Load()),
 	}
 }
 
-// Run compacts what changes until the context ends. may says whether this node is the one to do it now.
-func (c *Compactor) Run(ctx context.Context, may func() bool) {
+// Run compacts changed partitions until ctx is canceled. It skips a pass if enabled returns false.
+func (c *Compactor) Run(ctx context.Context, enabled func() bool) {
 	tick := time.NewTicker(c.cfg.Every)
 	defer tick.Stop()
-	seen, whole, living := uint64(0), time.Now(), ""
+	seen, lastFullPass, living := uint64(0), time.Now(), ""
 	for {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
 			return
 		}
-		if now := c.living(); now != living || time.Since(whole) > wholeEvery {
-			seen, whole, living = 0, time.Now(), now
+
+		if now := c.liveSetKey(); now != living || time.Since(lastFullPass) > fullPassInterval {
+			seen, lastFullPass, living = 0, time.Now(), now
 		}
+
 		index := c.cfg.Catalog.Snapshot().Index()
-		if !may() || index == seen {
+		if !enabled() || index == seen {
 			continue
 		}
-		if err := c.everyTable(ctx, seen); err != nil {
+		if err := c.compactChanged(ctx, seen); err != nil {
 			if ctx.Err() == nil {
 				c.log.Warn("compaction will be tried again", "error", err)
 			}
@@ -124,22 +132,22 @@ func (c *Compactor) Run(ctx context.Context, may func() bool) {
 	}
 }
 
-// everyTable compacts what changed after an index, as background work.
-func (c *Compactor) everyTable(ctx context.Context, after uint64) error {
+// compactChanged runs a background pass over the partitions that changed after a catalog index.
+func (c *Compactor) compactChanged(ctx context.Context, after uint64) error {
 	var all error
 	for _, t := range c.cfg.Catalog.Snapshot().Tables() {
 		if t.IsAttached() {
 			continue
 		}
-		r := &round{Compactor: c, after: after, background: true}
-		if err := r.table(ctx, t.ID); err != nil {
+		r := &pass{Compactor: c, after: after, background: true}
+		if err := r.compactTable(ctx, t.ID); err != nil {
 			all = errors.Join(all, fmt.Errorf("table %q: %w", t.Name, err))
 		}
 	}
 	return all
 }
 
-// Done is what compacting a table came to.
+// Done summarizes the compaction of a table.
 type Done struct {
 	Jobs           int           `json:"jobs"`
 	SegmentsBefore int64         `json:"segments_before"`
@@ -151,12 +159,11 @@ type Done struct {
 	Seconds        float64       `json:"elapsed_seconds"`
 }
 
-// Table merges all small segments of a table now, whatever their sizes, and returns when none is left to merge. report is told how
-// many partitions are done and how many there are.
+// Table merges all small segments of a table now, ignoring tiers. It reports progress in partitions.
 func (c *Compactor) Table(ctx context.Context, table uint32, report func(done, total int64)) (*Done, error) {
 	began, before := time.Now(), c.cfg.Catalog.Snapshot().Totals(table)
-	r := &round{Compactor: c, report: report}
-	err := r.table(ctx, table)
+	r := &pass{Compactor: c, report: report}
+	err := r.compactTable(ctx, table)
 	after := c.cfg.Catalog.Snapshot().Totals(table)
 	d := &Done{
 		Jobs: r.jobs, RowsRewritten: r.rows, SegmentsBefore: before.Segments, SegmentsAfter: after.Segments,
@@ -166,8 +173,8 @@ func (c *Compactor) Table(ctx context.Context, table uint32, report func(done, t
 	return d, err
 }
 
-// round is one look at a table.
-type round struct {
+// pass is one compaction pass over a table.
+type pass struct {
 	*Compactor
 	after      uint64
 	background bool
@@ -176,18 +183,20 @@ type round struct {
 	rows       int64
 }
 
-// table compacts partition by partition. One that fails does not keep the others from it.
-func (r *round) table(ctx context.Context, table uint32) error {
+// compactTable compacts each partition in turn and continues past failures.
+func (r *pass) compactTable(ctx context.Context, table uint32) error {
 	var work [][]schema.Value
 	snap := r.cfg.Catalog.Snapshot()
-	for partition, shares := range snap.SegmentGroups(table, r.after) {
-		if chosen := r.cfg.Policy.Choose(shares, !r.background); len(chosen) > 0 && r.mine(snap, table, partition, chosen) {
+	for partition, groups := range snap.SegmentGroups(table, r.after) {
+		if chosen := r.cfg.Policy.Choose(groups, !r.background); len(chosen) > 0 &&
+			r.owns(snap, table, partition, chosen) {
 			work = append(work, partition)
 		}
 	}
+
 	var all error
 	for i, partition := range work {
-		if err := r.partition(ctx, table, partition); err != nil {
+		if err := r.compactPartition(ctx, table, partition); err != nil {
 			all = errors.Join(all, err)
 		}
 		if ctx.Err() != nil {
@@ -200,15 +209,16 @@ func (r *round) table(ctx context.Context, table uint32) error {
 	return all
 }
 
-// partition runs jobs until nothing is left to do. A refused job was late: it looks again.
-func (r *round) partition(ctx context.Context, table uint32, partition []schema.Value) error {
+// compactPartition runs jobs until none is left. After a conflict it replans from a fresh snapshot.
+func (r *pass) compactPartition(ctx context.Context, table uint32, partition []schema.Value) error {
 	for refused := 0; ; {
-		if err := r.leave(ctx, 0, busyLook); err != nil {
+		if err := r.throttle(ctx, 0, idlePoll); err != nil {
 			return err
 		}
-		more, err := r.job(ctx, table, partition)
+
+		more, err := r.runNextJob(ctx, table, partition)
 		switch {
-		case errs.Is(err, errs.Conflict) && refused < maxRefusals:
+		case errs.Is(err, errs.Conflict) && refused < maxConflicts:
 			refused++
 			r.counts.refused.Add(1)
 		case err != nil:
@@ -222,82 +232,93 @@ func (r *round) partition(ctx context.Context, table uint32, partition []schema.
 	}
 }
 
-// leave waits while others want the machine: for good before a job, for a moment within one, since what it holds costs as well.
-func (r *round) leave(ctx context.Context, drafts int, pause time.Duration) error {
+// throttle yields to foreground work: indefinitely before a job, but only once per call during one, because a running
+// job holds resources.
+func (r *pass) throttle(ctx context.Context, drafts int, pause time.Duration) error {
 	for r.background && r.cfg.Busy(drafts) {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-time.After(pause):
 		}
-		if pause < busyLook {
+		if pause < idlePoll {
 			break
 		}
 	}
 	return ctx.Err()
 }
 
-// job does the next job of a partition and reports whether there was one.
-func (r *round) job(ctx context.Context, table uint32, partition []schema.Value) (bool, error) {
-	r.turn.Lock()
-	defer r.turn.Unlock()
+// runNextJob runs a partition's next job and reports whether there was one.
+func (r *pass) runNextJob(ctx context.Context, table uint32, partition []schema.Value) (bool, error) {
+	r.jobMu.Lock()
+	defer r.jobMu.Unlock()
 	snap := r.cfg.Catalog.Snapshot()
 	t, ok := snap.TableByID(table)
 	if !ok {
 		return false, nil
 	}
+
 	chosen := r.cfg.Policy.Choose(snap.SegmentGroupsOf(table, partition), !r.background)
-	if len(chosen) == 0 || !r.mine(snap, table, partition, chosen) {
+	if len(chosen) == 0 || !r.owns(snap, table, partition, chosen) {
 		return false, nil
 	}
+
 	w := newRewrite(r.Compactor, snap, t, partition, chosen)
-	if w.foreign() {
+	if w.hasExternalInput() {
 		return false, nil
 	}
-	w.pause = func(ctx context.Context) error { return r.leave(ctx, 1, busyPause) }
+
+	w.pause = func(ctx context.Context) error { return r.throttle(ctx, 1, busyPause) }
 	if err := r.run(ctx, snap, w); err != nil {
 		return false, fmt.Errorf("compact partition %q: %w", t.PartitionPath(partition), err)
 	}
+
 	r.jobs++
 	r.rows += w.rows
 	return true, nil
 }
 
 // run writes, checks, seals and commits.
-func (r *round) run(ctx context.Context, snap *catalog.Snapshot, w *rewrite) error {
+func (r *pass) run(ctx context.Context, snap *catalog.Snapshot, w *rewrite) error {
 	began := time.Now()
 	cmd := &catalog.Compact{ID: schema.NewID(), Table: w.table.ID, Partition: w.partition, Inputs: w.inputs}
 	sealed, err := r.seal(ctx, snap, w, cmd)
 	if err != nil {
 		return err
 	}
+
 	cmd.At = time.Now().UnixMicro()
 	cmd.StartedAt = r.cfg.Catalog.Snapshot().StartTime(time.Now(), time.Since(began))
 	if _, err := r.cfg.Catalog.Propose(ctx, cmd); err != nil {
-		if definite(err) { // else it may be in force: only an upkeep that has read the catalog back may delete it
+		if isRejection(err) { // otherwise it may have committed; upkeep decides after a barrier
 			err = errors.Join(err, r.cfg.Store.RemoveDelivery(w.table.ID, cmd.ID))
 		}
 		return err
 	}
-	r.account(w, sealed, time.Since(began))
+	r.recordStats(w, sealed, time.Since(began))
 	return nil
 }
 
-// definite reports whether the catalog has looked at the command and refused it.
-func definite(err error) bool {
+// isRejection reports whether the command definitely did not commit.
+func isRejection(err error) bool {
 	return errs.Is(err, errs.Conflict) || errs.Is(err, errs.Invalid) || errs.Is(err, errs.NotFound)
 }
 
-// seal makes the outputs durable, here and in the mirror, and completes the command. Nothing is written when no row is left.
-func (r *round) seal(ctx context.Context, snap *catalog.Snapshot, w *rewrite, cmd *catalog.Compact) (*storage.Sealed, error) {
+// seal makes the outputs durable, here and in the mirror, and completes the command. Nothing is written when no row is
+// left.
+func (r *pass) seal(
+	ctx context.Context, snap *catalog.Snapshot, w *rewrite, cmd *catalog.Compact,
+) (*storage.Sealed, error) {
 	draft, err := r.cfg.Store.Begin(ctx, cmd.ID, w.table, storage.DraftOptions{})
 	if err != nil {
 		return nil, err
 	}
 	defer draft.Abort() // does nothing once sealed
+
 	if err := w.write(ctx, snap, draft); err != nil {
 		return nil, err
 	}
+
 	sealed, err := draft.Finish(ctx)
 	if err != nil {
 		return nil, err
@@ -308,13 +329,16 @@ func (r *round) seal(ctx context.Context, snap *catalog.Snapshot, w *rewrite, cm
 	if sealed, err = draft.Seal(ctx); err != nil {
 		return nil, err
 	}
-	if err := r.copy(ctx, sealed); err != nil {
+
+	if err := r.replicate(ctx, sealed); err != nil {
 		return nil, errors.Join(err, r.cfg.Store.RemoveDelivery(w.table.ID, cmd.ID))
 	}
+
 	cmd.Segments = sealed.Segments
 	for _, f := range sealed.Files {
 		cmd.Files = append(cmd.Files, catalog.File(f))
 	}
+
 	for id, n := range sealed.ColumnBytes {
 		cmd.ColumnBytes = append(cmd.ColumnBytes, catalog.ColumnBytes{Column: id, Bytes: n})
 	}
@@ -322,9 +346,9 @@ func (r *round) seal(ctx context.Context, snap *catalog.Snapshot, w *rewrite, cm
 	return sealed, nil
 }
 
-// copy puts the outputs where their inputs were: the catalog must not come to name what one disk alone has. The object store is enough while
-// no second node takes them.
-func (r *round) copy(ctx context.Context, sealed *storage.Sealed) error {
+// replicate copies the outputs to peers and the mirror before the commit. If no peer accepts them, the mirror alone is
+// enough.
+func (r *pass) replicate(ctx context.Context, sealed *storage.Sealed) error {
 	if r.cfg.Copies != nil {
 		if err := r.cfg.Copies.Stage(ctx, sealed); err != nil && (r.cfg.Mirror == nil || ctx.Err() != nil) {
 			return err
@@ -336,15 +360,17 @@ func (r *round) copy(ctx context.Context, sealed *storage.Sealed) error {
 	return nil
 }
 
-func (r *round) account(w *rewrite, sealed *storage.Sealed, took time.Duration) {
+func (r *pass) recordStats(w *rewrite, sealed *storage.Sealed, took time.Duration) {
 	n := &r.counts
 	n.jobs.Add(1)
 	n.segmentsIn.Add(int64(len(w.segments)))
 	n.segmentsOut.Add(int64(len(sealed.Segments)))
-	n.bytesIn.Add(w.read)
+	n.bytesIn.Add(w.inputBytes)
 	n.bytesOut.Add(sealed.Bytes)
 	n.rows.Add(w.rows)
 	n.nanos.Add(int64(took))
-	r.log.Info("compacted", "table", w.table.Name, "partition", w.table.PartitionPath(w.partition), "segments_in", len(w.segments),
-		"segments_out", len(sealed.Segments), "rows", w.rows, "bytes_in", w.read, "bytes_out", sealed.Bytes, "elapsed", took)
+	r.log.Info("compacted", "table", w.table.Name, "partition", w.table.PartitionPath(w.partition),
+		"segments_in", len(w.segments),
+		"segments_out", len(sealed.Segments), "rows", w.rows, "bytes_in", w.inputBytes, "bytes_out", sealed.Bytes,
+		"elapsed", took)
 }

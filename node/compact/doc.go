@@ -1,14 +1,28 @@
-// Package compact merges small segments of a partition into larger ones, across deliveries, in the background or on demand.
+// Package compact merges the small segments of a partition across deliveries, in the background or on demand.
 //
-// A Compactor looks at what changed in the catalog, chooses shares (what one delivery or earlier compaction has in a partition), sorts
-// their rows anew by the table's sort key in bounded memory, and puts the result in their place by one compare-and-swap command. Rows
-// that are out of force but within retention go into segments of their own, so that a revert still finds them and a plain reader of the
-// mirror never counts them; rows of deliveries past retention are left out.
+// A [Compactor] uses a [Policy] to choose segment groups (the segments of one delivery or earlier compaction in a
+// partition), sorts their rows, and replaces them with one compare-and-swap command. Rows that are no longer live go
+// into separate segments until retention expires, so reverts still work and readers of the mirror's live/ never count
+// them. Expired rows are dropped.
 //
-// Nothing is changed in place: until the command is applied the result is an orphan like an unfinished load's, afterwards the inputs
-// stay until retention lets them go. Conservation is shown twice: the hashes of all columns of what was read equal those of what
-// is read back from disk, and the catalog counts every delivery's rows in and out.
+// Jobs use the external sorter instead of merging sorted runs. The sort key may have changed since the inputs were
+// written, and with one input open at a time, memory (compact-memory) does not depend on the fan-in.
 //
-// Run is one goroutine, started by node; Table may be called from any. One job runs at a time. In a cluster each partition has one owner at
-// a time (Turns); where two nodes do the same work, the command refuses whoever comes second.
+// # Scheduling
+//
+// Background compaction is tiered. By default tiers are a factor of four apart, a job needs four groups, and segments
+// above half of compact-target are left alone. A row is thus rewritten about once per tier, at most six or seven times
+// from 64 KiB to 128 MiB. A background job starts only when no query or load is running, and pauses 20 ms per batch
+// while one is. [Compactor.Table] ignores tiers and does not pause.
+//
+// [Compactor.Run] uses one goroutine, Table may be called from any, and one job runs at a time. In a cluster each node
+// computes a partition's owner locally (owner.go). There is no lock: if two nodes do the same work, the second
+// compare-and-swap fails.
+//
+// # Failures
+//
+// Nothing is modified in place. Until the commit the outputs are orphans, like those of an unfinished load. They are
+// deleted at once if the command is rejected, but not if the reply is lost. Replaced inputs remain until retention
+// expires. Two checks guard against data loss: the column hashes of the input must match the output as read back from
+// disk, and the catalog compares each delivery's row count before and after.
 package compact

@@ -7,12 +7,12 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 )
 
-// Policy says what is worth merging. Zero values mean the defaults.
+// Policy selects the segments to merge. Zero fields use the defaults.
 type Policy struct {
-	TargetBytes int64 // segments of half of it are left alone
-	TargetRows  int64 // so are segments of half as many rows
-	FanIn       int   // so many shares of about one size are merged at once in the background; a row is rewritten once a tier
-	MaxInputs   int   // of one job
+	TargetBytes int64 // segments of at least half this size are left alone
+	TargetRows  int64 // the same limit in rows
+	FanIn       int   // similar-sized groups needed for a background merge
+	MaxInputs   int   // groups per job
 }
 
 // Defaults of Policy.
@@ -40,25 +40,26 @@ func (p Policy) withDefaults() Policy {
 	return p
 }
 
-// Choose returns the shares of one partition to rewrite next, oldest first, none when it is well as it is. First come those that must
-// be: with rows in force and rows not in one segment, or with rows past retention. Otherwise small shares are merged: with all
-// whatever their sizes, else those of the lowest tier that has enough of them.
-func (p Policy) Choose(shares []catalog.SegmentGroup, all bool) []catalog.SegmentGroup {
+// Choose returns the groups of one partition to rewrite next, oldest first, if any. Groups that mix live and dead rows
+// in a segment or contain expired rows have priority. Otherwise it picks small groups: from every tier if all is set,
+// else up to the lowest tier that has enough.
+func (p Policy) Choose(groups []catalog.SegmentGroup, all bool) []catalog.SegmentGroup {
 	p = p.withDefaults()
 	var due, small []catalog.SegmentGroup
-	for _, s := range shares {
+	for _, s := range groups {
 		switch {
 		case s.Stale > 0 || s.HasPurged:
 			due = append(due, s)
-		case p.small(s):
+		case p.isSmall(s):
 			small = append(small, s)
 		}
 	}
+
 	if len(due) > 0 {
 		return p.limit(due)
 	}
 	if !all {
-		small = p.tier(small)
+		small = p.lowestTiers(small)
 	}
 	if small = p.limit(small); !p.improves(small) {
 		return nil
@@ -66,14 +67,14 @@ func (p Policy) Choose(shares []catalog.SegmentGroup, all bool) []catalog.Segmen
 	return small
 }
 
-// small reports whether a share's segments are so small that they are worth merging with others.
-func (p Policy) small(s catalog.SegmentGroup) bool {
+// isSmall reports whether a group's segments average less than half the target size.
+func (p Policy) isSmall(s catalog.SegmentGroup) bool {
 	n := int64(s.Live.Segments)
 	return n > 0 && s.Live.Bytes < n*p.TargetBytes/2 && s.Live.Rows < n*p.TargetRows/2
 }
 
-// tier returns the shares of the lowest tier that has as many as are merged at once, with those below it.
-func (p Policy) tier(small []catalog.SegmentGroup) []catalog.SegmentGroup {
+// lowestTiers returns the groups of the fewest bottom tiers that together contain FanIn groups.
+func (p Policy) lowestTiers(small []catalog.SegmentGroup) []catalog.SegmentGroup {
 	tierOf := func(s catalog.SegmentGroup) int {
 		return bits.Len64(uint64(s.Live.Bytes/tierBytes)) / bits.Len(uint(p.FanIn-1))
 	}
@@ -83,6 +84,7 @@ func (p Policy) tier(small []catalog.SegmentGroup) []catalog.SegmentGroup {
 		counts[tierOf(s)]++
 		highest = max(highest, tierOf(s))
 	}
+
 	have := 0
 	for t := 0; t <= highest; t++ {
 		if have += counts[t]; have >= p.FanIn {
@@ -92,7 +94,7 @@ func (p Policy) tier(small []catalog.SegmentGroup) []catalog.SegmentGroup {
 	return nil
 }
 
-// limit bounds one job by its inputs and by what it writes.
+// limit truncates list to one job's maximum input count and output size.
 func (p Policy) limit(list []catalog.SegmentGroup) []catalog.SegmentGroup {
 	bytes, rows := int64(0), int64(0)
 	for i, s := range list {
@@ -104,13 +106,13 @@ func (p Policy) limit(list []catalog.SegmentGroup) []catalog.SegmentGroup {
 	return list
 }
 
-// improves reports whether merging leaves fewer segments than there are.
+// improves reports whether merging would reduce the segment count.
 func (p Policy) improves(list []catalog.SegmentGroup) bool {
 	segments, rows, bytes := 0, int64(0), int64(0)
 	for _, s := range list {
 		segments, rows, bytes = segments+s.Live.Segments, rows+s.Live.Rows, bytes+s.Live.Bytes
 	}
-	return int64(segments) > max(ceil(rows, p.TargetRows), ceil(bytes, p.TargetBytes))
+	return int64(segments) > max(ceilDiv(rows, p.TargetRows), ceilDiv(bytes, p.TargetBytes))
 }
 
-func ceil(a, b int64) int64 { return (a + b - 1) / b }
+func ceilDiv(a, b int64) int64 { return (a + b - 1) / b }

@@ -15,55 +15,57 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// rewrite is one job: it reads the segments of some shares of a partition and writes their rows anew.
+// rewrite is one job: it copies the rows of some segment groups into new segments.
 type rewrite struct {
 	c         *Compactor
 	table     *schema.Table
 	partition []schema.Value
 	inputs    []schema.ID
 	segments  []schema.Segment
-	pause     func(context.Context) error // asked for leave before every batch
+	pause     func(context.Context) error // called before every batch
 
-	copier extsort.Copier
-	hashes []schema.ColumnHash // of what was read, per table column
-	nulls  []int64
-	rows   int64
-	read   int64 // bytes of the inputs
+	copier     extsort.Copier
+	hashes     []schema.ColumnHash // of the input, per table column
+	nulls      []int64
+	rows       int64
+	inputBytes int64 // bytes of the inputs
 }
 
-// newRewrite finds the segments of the shares as they are in a view.
-func newRewrite(c *Compactor, snap *catalog.Snapshot, t *schema.Table, partition []schema.Value, shares []catalog.SegmentGroup) *rewrite {
+// newRewrite resolves groups to their segments in snap.
+func newRewrite(
+	c *Compactor, snap *catalog.Snapshot, t *schema.Table, partition []schema.Value, groups []catalog.SegmentGroup,
+) *rewrite {
 	n := len(t.Columns)
 	w := &rewrite{c: c, table: t, partition: partition, hashes: make([]schema.ColumnHash, n), nulls: make([]int64, n)}
 	key := schema.PartitionKey(partition)
-	for _, s := range shares {
+	for _, s := range groups {
 		w.inputs = append(w.inputs, s.Entry)
 		for seg := range snap.SegmentsOf(s.Entry) {
 			if seg.Removed == 0 && schema.PartitionKey(seg.Partition) == key {
 				w.segments = append(w.segments, *seg)
-				w.read += seg.Bytes
+				w.inputBytes += seg.Bytes
 			}
 		}
 	}
 	return w
 }
 
-// foreign reports whether a segment lies outside the store: those are others' files.
-func (w *rewrite) foreign() bool {
+// hasExternalInput reports whether any input is outside the store and therefore not ours to replace.
+func (w *rewrite) hasExternalInput() bool {
 	return slices.ContainsFunc(w.segments, func(s schema.Segment) bool { return s.Location != "" })
 }
 
-// write fills the draft: the rows in force, sorted, then those of each delivery out of force that a revert may bring back.
+// write fills the draft with the sorted live rows, then with the rows of each delivery a revert could restore.
 func (w *rewrite) write(ctx context.Context, snap *catalog.Snapshot, draft *storage.Draft) error {
 	streams := []storage.Stream{w.stream(func(p schema.Part) bool { return p.Live })}
-	for _, id := range w.asleep(snap) {
+	for _, id := range w.restorableDeliveries(snap) {
 		streams = append(streams, w.stream(func(p schema.Part) bool { return p.Delivery == id }))
 	}
 	return draft.WriteStreams(ctx, w.partition, streams)
 }
 
-// asleep lists the deliveries that are out of force but not past retention.
-func (w *rewrite) asleep(snap *catalog.Snapshot) (ids []schema.ID) {
+// restorableDeliveries lists the deliveries that are no longer live but still within retention.
+func (w *rewrite) restorableDeliveries(snap *catalog.Snapshot) (ids []schema.ID) {
 	for _, seg := range w.segments {
 		for _, p := range seg.Parts {
 			if d, ok := snap.Delivery(p.Delivery); !p.Live && ok && !d.Purged && !slices.Contains(ids, p.Delivery) {
@@ -74,7 +76,7 @@ func (w *rewrite) asleep(snap *catalog.Snapshot) (ids []schema.ID) {
 	return ids
 }
 
-// stream gives the rows of the chosen parts by the table's sort key. Nothing is read before it is asked.
+// stream returns the rows of the wanted parts in sort key order. It opens its inputs lazily.
 func (w *rewrite) stream(want func(schema.Part) bool) storage.Stream {
 	var src source
 	return func(ctx context.Context) (*batch.Batch, error) {
@@ -92,7 +94,7 @@ func (w *rewrite) stream(want func(schema.Part) bool) storage.Stream {
 	}
 }
 
-// source gives batches until nil.
+// source yields batches, then nil.
 type source interface {
 	Next(ctx context.Context) (*batch.Batch, error)
 	Close()
@@ -100,19 +102,22 @@ type source interface {
 
 // open reads everything into a sorter, or, for a table without a sort key, one segment after another.
 func (w *rewrite) open(ctx context.Context, want func(schema.Part) bool) (source, error) {
-	in := &reading{w: w, want: want}
+	in := &segmentSource{w: w, want: want}
 	if len(w.table.SortBy) == 0 {
 		return in, nil
 	}
+
 	cfg := extsort.Config{MemoryBytes: w.c.cfg.MemoryBytes, Dir: w.c.cfg.TempDir}
 	for _, c := range w.table.Columns {
 		cfg.Types = append(cfg.Types, c.Type)
 	}
+
 	cfg.Types = append(cfg.Types, schema.TypeVarchar)
 	for _, id := range w.table.SortBy {
 		cfg.Keys = append(cfg.Keys, w.table.ColumnByID(id))
 	}
-	out := &sorting{sorter: extsort.New(cfg)}
+
+	out := &sortedSource{sorter: extsort.New(cfg)}
 	for {
 		b, err := in.Next(ctx)
 		if err == nil && b != nil {
@@ -131,16 +136,16 @@ func (w *rewrite) open(ctx context.Context, want func(schema.Part) bool) (source
 	}
 }
 
-// sorting is a sorter that has all its rows.
-type sorting struct {
+// sortedSource iterates over a filled sorter.
+type sortedSource struct {
 	*extsort.Iterator
 	sorter *extsort.Sorter
 }
 
-func (s *sorting) Close() { s.sorter.Close() }
+func (s *sortedSource) Close() { s.sorter.Close() }
 
-// reading reads the segments one after another through the query reader, and keeps the books of what it gave.
-type reading struct {
+// segmentSource scans the input segments in turn and checksums the rows it returns.
+type segmentSource struct {
 	w    *rewrite
 	want func(schema.Part) bool
 	at   int
@@ -149,31 +154,32 @@ type reading struct {
 }
 
 // Next implements source.
-func (r *reading) Next(ctx context.Context) (*batch.Batch, error) {
+func (r *segmentSource) Next(ctx context.Context) (*batch.Batch, error) {
 	for {
 		if r.scan == nil {
-			if more, err := r.begin(ctx); !more {
+			if more, err := r.openNext(ctx); !more {
 				return nil, err
 			}
 		}
 		if err := r.w.pause(ctx); err != nil {
 			return nil, err
 		}
+
 		b, err := r.rd.Next(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if b != nil {
 			own := r.w.copier.Batch(b)
-			r.w.note(own)
+			r.w.addChecksums(own)
 			return own, nil
 		}
 		r.Close()
 	}
 }
 
-// begin opens the next segment that has wanted rows.
-func (r *reading) begin(ctx context.Context) (more bool, err error) {
+// openNext opens the next segment that has wanted rows.
+func (r *segmentSource) openNext(ctx context.Context) (more bool, err error) {
 	for ; r.at < len(r.w.segments); r.at++ {
 		seg := r.w.segments[r.at]
 		seg.Parts = slices.Clone(seg.Parts)
@@ -182,14 +188,17 @@ func (r *reading) begin(ctx context.Context) (more bool, err error) {
 			seg.Parts[i].Live = r.want(seg.Parts[i])
 			some = some || seg.Parts[i].Live
 		}
+
 		if !some {
 			continue
 		}
+
 		r.at++
 		req := &scan.Request{Table: r.w.table, Segments: []schema.Segment{seg}}
 		for _, c := range r.w.table.Columns {
 			req.Columns = append(req.Columns, c.ID)
 		}
+
 		req.Columns = append(req.Columns, schema.VirtualDeliveryID)
 		req.Output = len(req.Columns)
 		if r.scan, err = r.w.c.cfg.Store.Scan(ctx, req); err != nil {
@@ -202,15 +211,15 @@ func (r *reading) begin(ctx context.Context) (more bool, err error) {
 }
 
 // Close implements source.
-func (r *reading) Close() {
+func (r *segmentSource) Close() {
 	if r.scan != nil {
 		_ = r.scan.Close() // releases files that were only read
 		r.scan, r.rd = nil, nil
 	}
 }
 
-// note adds a batch to the sums that the result must have.
-func (w *rewrite) note(b *batch.Batch) {
+// addChecksums adds a batch to the totals that the output must match.
+func (w *rewrite) addChecksums(b *batch.Batch) {
 	for i := range w.hashes {
 		sum, nulls := convert.Hash(b.Cols[i])
 		w.hashes[i].Add(sum)
@@ -226,7 +235,8 @@ func (w *rewrite) check(s *storage.Sealed) error {
 	}
 	for i, c := range w.table.Columns {
 		if s.Hashes[i] != w.hashes[i] || s.Nulls[i] != w.nulls[i] {
-			return errs.New(errs.Corrupt, "not-conserved", "compaction of table %q: column %q does not read back as it was read", w.table.Name, c.Name)
+			return errs.New(errs.Corrupt, "not-conserved",
+				"compaction of table %q: column %q does not read back as it was read", w.table.Name, c.Name)
 		}
 	}
 	return nil

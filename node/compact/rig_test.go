@@ -79,13 +79,25 @@ func (r *rig) open(fs vfs.FS) {
 	if r.store, err = storage.Open(storage.Config{Dir: r.dir, FS: fs, RollRows: 5000}); err != nil {
 		r.t.Fatal(err)
 	}
+
 	temp := r.t.TempDir()
-	if r.loader, err = ingest.New(ingest.Config{Store: r.store, Catalog: r.log, TempDir: filepath.Join(temp, "ingest")}); err != nil {
+	if r.loader, err = ingest.New(ingest.Config{
+		Store: r.store, Catalog: r.log, TempDir: filepath.Join(temp, "ingest"),
+	}); err != nil {
 		r.t.Fatal(err)
 	}
-	env := operator.Env{Storage: r.store, Memory: operator.NewGrant(256 << 20), TempDir: temp, Parallelism: 2, Logger: slog.New(slog.DiscardHandler)}
-	r.engine = planner.New(planner.Config{Catalog: r.log, Statistics: r.store, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil)})})
-	r.compact = compact.New(compact.Config{Store: r.store, Catalog: r.log, TempDir: temp, MemoryBytes: 1 << 20, Policy: compact.Policy{TargetRows: 5000}})
+
+	env := operator.Env{
+		Storage: r.store, Memory: operator.NewGrant(256 << 20), TempDir: temp, Parallelism: 2,
+		Logger: slog.New(slog.DiscardHandler),
+	}
+	r.engine = planner.New(planner.Config{
+		Catalog: r.log, Statistics: r.store,
+		Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil)}),
+	})
+	r.compact = compact.New(compact.Config{
+		Store: r.store, Catalog: r.log, TempDir: temp, MemoryBytes: 1 << 20, Policy: compact.Policy{TargetRows: 5000},
+	})
 }
 
 func (r *rig) close() { _ = r.store.Close(context.Background()) }
@@ -126,7 +138,9 @@ func lines(seed, rows int) string {
 
 func (r *rig) load(source, period string, seed, rows int) *ingest.Receipt {
 	r.t.Helper()
-	rec, err := r.loader.Load(context.Background(), &ingest.Request{Table: "labs", Source: source, Period: period, Body: strings.NewReader(lines(seed, rows))})
+	rec, err := r.loader.Load(context.Background(), &ingest.Request{
+		Table: "labs", Source: source, Period: period, Body: strings.NewReader(lines(seed, rows)),
+	})
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -147,11 +161,15 @@ func (r *rig) merge() *compact.Done {
 func questions() []string {
 	return []string{
 		"SELECT COUNT(*), COUNT(value), SUM(value), MIN(at), MAX(at), COUNT(DISTINCT code), MEDIAN(value) FROM labs",
-		"SELECT hospital, code, COUNT(*), SUM(value), MIN(value), MAX(at) FROM labs GROUP BY hospital, code ORDER BY hospital, code",
-		"SELECT _source, _period, _delivery, COUNT(*), SUM(value) FROM labs GROUP BY _source, _period, _delivery ORDER BY 1, 2, 3",
-		"SELECT hospital, code, at, value, _period FROM labs WHERE hospital = 'H1' AND code = 'GLU' ORDER BY at, value, _period",
+		"SELECT hospital, code, COUNT(*), SUM(value), MIN(value), MAX(at) FROM labs GROUP BY hospital, code ORDER BY " +
+			"hospital, code",
+		"SELECT _source, _period, _delivery, COUNT(*), SUM(value) FROM labs GROUP BY _source, _period, _delivery " +
+			"ORDER BY 1, 2, 3",
+		"SELECT hospital, code, at, value, _period FROM labs WHERE hospital = 'H1' AND code = 'GLU' ORDER BY at, " +
+			"value, _period",
 		"SELECT COUNT(*), MAX(value) FROM labs WHERE _period = 'p1' OR code >= 'h'",
-		"SELECT code, at, value FROM labs WHERE at >= '2025-03-01' AND at < '2025-04-01' AND value IS NOT NULL ORDER BY value DESC, at, code LIMIT 40",
+		"SELECT code, at, value FROM labs WHERE at >= '2025-03-01' AND at < '2025-04-01' AND value IS NOT NULL ORDER " +
+			"BY value DESC, at, code LIMIT 40",
 	}
 }
 
@@ -173,6 +191,7 @@ func (r *rig) ask(sql string, at uint64) (string, error) {
 		return "", err
 	}
 	defer res.Close()
+
 	var b strings.Builder
 	for {
 		got, err := res.Next(context.Background())
@@ -182,6 +201,7 @@ func (r *rig) ask(sql string, at uint64) (string, error) {
 		if err != nil {
 			return "", err
 		}
+
 		got = got.Compact()
 		for i := range got.Len {
 			for _, c := range got.Cols {
@@ -230,10 +250,13 @@ func (r *rig) revert(id string) {
 func (r *rig) sorted() bool {
 	ok := true
 	for seg := range r.log.Snapshot().Segments(1) {
-		sc, err := r.store.Scan(context.Background(), &scan.Request{Table: r.table(), Columns: []uint32{2, 3}, Output: 2, Segments: []schema.Segment{*seg}})
+		sc, err := r.store.Scan(context.Background(), &scan.Request{
+			Table: r.table(), Columns: []uint32{2, 3}, Output: 2, Segments: []schema.Segment{*seg},
+		})
 		if err != nil {
 			r.t.Fatal(err)
 		}
+
 		var keys []string
 		rd := sc.Reader()
 		for {

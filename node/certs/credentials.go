@@ -13,31 +13,32 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// folder is the content of a node's folder at one moment.
-type folder struct {
+// credentials is a parsed snapshot of a node's certificate directory.
+type credentials struct {
 	digest [sha256.Size]byte
 	pair   tls.Certificate
 	roots  *x509.CertPool
 	node   string
 }
 
-// read returns the three files that make up an identity and a digest of them.
-func read(dir string) (files [3][]byte, digest [sha256.Size]byte, err error) {
+// readIdentityFiles returns the three files that make up an identity and a digest of them.
+func readIdentityFiles(dir string) (files [3][]byte, digest [sha256.Size]byte, err error) {
 	for i, name := range []string{CAFile, CertFile, KeyFile} {
 		if files[i], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
-			return files, digest, errs.New(errs.Invalid, "no-certificate", "read the certificates of this node: %w", err).
-				WithHint("assay cert new makes %s, %s, %s and %s", CAFile, CertFile, KeyFile, GossipFile)
+			return files, digest,
+				errs.New(errs.Invalid, "no-certificate", "read the certificates of this node: %w", err).
+					WithHint("assay cert new makes %s, %s, %s and %s", CAFile, CertFile, KeyFile, GossipFile)
 		}
 	}
 	return files, sha256.Sum256(bytes.Join(files[:], []byte{0})), nil
 }
 
-func readFolder(dir string) (*folder, error) {
-	files, digest, err := read(dir)
+func loadCredentials(dir string) (*credentials, error) {
+	files, digest, err := readIdentityFiles(dir)
 	if err != nil {
 		return nil, err
 	}
-	f, err := parseFolder(files)
+	f, err := parseCredentials(files)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
@@ -45,15 +46,17 @@ func readFolder(dir string) (*folder, error) {
 	return f, nil
 }
 
-func parseFolder(files [3][]byte) (*folder, error) {
+func parseCredentials(files [3][]byte) (*credentials, error) {
 	trusted, err := parseCerts(CAFile, files[0])
 	if err != nil {
 		return nil, err
 	}
-	f := &folder{roots: x509.NewCertPool()}
+
+	f := &credentials{roots: x509.NewCertPool()}
 	for _, c := range trusted {
 		f.roots.AddCert(c)
 	}
+
 	if f.pair, err = tls.X509KeyPair(files[1], files[2]); err != nil {
 		return nil, errs.New(errs.Invalid, "bad-certificate", "%s and %s: %w", CertFile, KeyFile, err)
 	}
@@ -68,18 +71,23 @@ func parseFolder(files [3][]byte) (*folder, error) {
 	return f, nil
 }
 
-// vouch reports whether a trusted authority stands behind a chain of certificates, for one end of a connection.
-func (f *folder) vouch(chain []*x509.Certificate, usage x509.ExtKeyUsage, now time.Time) error {
-	between := x509.NewCertPool()
+// verifyChain checks that chain leads to a trusted root and allows usage.
+func (f *credentials) verifyChain(chain []*x509.Certificate, usage x509.ExtKeyUsage, now time.Time) error {
+	intermediates := x509.NewCertPool()
 	for _, c := range chain[1:] {
-		between.AddCert(c)
+		intermediates.AddCert(c)
 	}
-	_, err := chain[0].Verify(x509.VerifyOptions{Roots: f.roots, Intermediates: between, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage}})
+	_, err := chain[0].Verify(x509.VerifyOptions{
+		Roots:         f.roots,
+		Intermediates: intermediates,
+		CurrentTime:   now,
+		KeyUsages:     []x509.ExtKeyUsage{usage},
+	})
 	return err
 }
 
-// fit reports whether other nodes that trust the same authorities take this certificate, at both ends of a connection.
-func (f *folder) fit(now time.Time) error {
+// validate checks that peers with the same roots would accept this certificate as both client and server.
+func (f *credentials) validate(now time.Time) error {
 	chain := []*x509.Certificate{f.pair.Leaf}
 	for _, der := range f.pair.Certificate[1:] {
 		c, err := x509.ParseCertificate(der)
@@ -88,8 +96,9 @@ func (f *folder) fit(now time.Time) error {
 		}
 		chain = append(chain, c)
 	}
+
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
-		if err := f.vouch(chain, usage, now); err != nil {
+		if err := f.verifyChain(chain, usage, now); err != nil {
 			return fmt.Errorf("no other node would take it: %w", err)
 		}
 	}

@@ -26,6 +26,7 @@ func TestRivals(t *testing.T) {
 			}
 		})
 	}
+
 	both.Wait()
 	r.same("after two rivals", r.answers(0), want)
 	if r.segments() != 2 {
@@ -45,26 +46,33 @@ func TestTurns(t *testing.T) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()
+
 	for _, id := range nodes {
-		c := compact.New(compact.Config{Store: r.store, Catalog: r.log, TempDir: t.TempDir(), Every: time.Millisecond, Turns: &compact.Turns{
-			Self: id, Live: func() []string { mu.Lock(); defer mu.Unlock(); return slices.Clone(live) },
-			Holders: func(schema.ID) []string { return []string{"a", "b"} },
-		}})
+		c := compact.New(compact.Config{
+			Store: r.store, Catalog: r.log, TempDir: t.TempDir(), Every: time.Millisecond, Turns: &compact.Turns{
+				Self: id, Live: func() []string { mu.Lock(); defer mu.Unlock(); return slices.Clone(live) },
+				Holders: func(schema.ID) []string { return []string{"a", "b"} },
+			},
+		})
 		all = append(all, c)
 		running.Go(func() { c.Run(ctx, func() bool { return true }) })
 	}
+
 	for jobs(all[0])+jobs(all[1]) < 2 {
 		time.Sleep(time.Millisecond)
 	}
+
 	if jobs(all[2]) != 0 || all[0].Stats().Refused+all[1].Stats().Refused != 0 {
 		t.Errorf("%+v, %+v, and %+v, which holds nothing", all[0].Stats(), all[1].Stats(), all[2].Stats())
 	}
+
 	mu.Lock()
 	live = []string{"c"} // whoever is left takes over, also what did not change since
 	mu.Unlock()
 	for i := range 9 {
 		r.load("S", fmt.Sprintf("q%d", i), 20+i, 100)
 	}
+
 	for jobs(all[2]) < 2 {
 		time.Sleep(time.Millisecond)
 	}

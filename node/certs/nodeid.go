@@ -8,22 +8,24 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// idMost is the longest node id in bytes: it must fit into a file's name and a common name.
-const idMost = 63
+// maxIDBytes keeps a node id short enough for a file name and a common name.
+const maxIDBytes = 63
 
-// CheckID refuses what cannot be the id of a node: it consists of letters, digits, dots, dashes and underscores and begins with a letter or digit.
+// CheckID validates a node id: letters, digits, dots, dashes and underscores, starting with a letter or digit.
 func CheckID(id string) error {
 	bad := strings.IndexFunc(id, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' || r == '_')
+		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' ||
+			r == '-' || r == '_')
 	})
-	if id == "" || len(id) > idMost || bad >= 0 || strings.ContainsRune("._-", rune(id[0])) {
+	if id == "" || len(id) > maxIDBytes || bad >= 0 || strings.ContainsRune("._-", rune(id[0])) {
 		return errs.New(errs.Invalid, "bad-node-id", "%q cannot be the id of a node", id).
-			WithHint("take up to %d letters, digits, dots, dashes and underscores, beginning with a letter or digit", idMost)
+			WithHint("take up to %d letters, digits, dots, dashes and underscores, beginning with a letter or digit",
+				maxIDBytes)
 	}
 	return nil
 }
 
-// nodeURI is the alternative name that says whose certificate it is.
+// nodeURI returns the subject alternative name that identifies a node.
 func nodeURI(id string) *url.URL { return &url.URL{Scheme: "assay", Host: "node", Path: "/" + id} }
 
 // NodeOf returns the id of the node that a certificate names: in its URI assay://node/ID, else in its common name.
@@ -41,6 +43,7 @@ func NodeOf(c *x509.Certificate) (string, error) {
 		}
 		id, found = strings.TrimPrefix(u.Path, "/"), true
 	}
+
 	if !found {
 		id = c.Subject.CommonName
 	}

@@ -17,83 +17,88 @@ import (
 )
 
 const (
-	workPath  = "/admin/upkeep/"
-	tellEvery = 250 * time.Millisecond
+	workPath         = "/admin/upkeep/"
+	progressInterval = 250 * time.Millisecond
 )
 
-// progress is a line of a node's answer to work: how far it is or, last, the result.
+// progress is one line of a maintenance response. The last line carries the result.
 type progress struct {
 	Done   int64           `json:"done"`
 	Total  int64           `json:"total"`
 	Result json.RawMessage `json:"result,omitempty"`
 }
 
-// serveWork does work with this node's files for another node. It ends when the caller goes.
+// serveWork runs a maintenance job for a peer. The job is canceled if the peer disconnects.
 func (a *Admin) serveWork(w http.ResponseWriter, r *http.Request) error {
 	do, ok := a.cfg.Work[r.PathValue("kind")]
 	if !ok {
-		return errs.New(errs.NotFound, "unknown-work", "node %s knows no %s", a.cfg.Node, r.PathValue("kind")).WithHint("it may run another version")
+		return errs.New(errs.NotFound, "unknown-work", "node %s knows no %s", a.cfg.Node, r.PathValue("kind")).
+			WithHint("it may run another version")
 	}
+
 	w.Header().Set("Content-Type", "application/x-ndjson")
-	out := &lines{to: json.NewEncoder(w), control: http.NewResponseController(w)}
+	out := &progressWriter{enc: json.NewEncoder(w), control: http.NewResponseController(w)}
 	result, err := do(r.Context(), out.report)
 	if err != nil {
 		return err
 	}
+
 	raw, err := json.Marshal(result)
 	if err != nil {
 		return fmt.Errorf("encode the result: %w", err)
 	}
-	return out.tell(progress{Result: raw})
+	return out.write(progress{Result: raw})
 }
 
-// lines sends progress, not too often.
-type lines struct {
+// progressWriter streams rate-limited progress lines.
+type progressWriter struct {
 	mu      sync.Mutex
-	to      *json.Encoder
+	enc     *json.Encoder
 	control *http.ResponseController
 	last    time.Time
 }
 
-func (l *lines) report(done, total int64) {
+func (l *progressWriter) report(done, total int64) {
 	l.mu.Lock()
-	late := time.Since(l.last) > tellEvery
+	late := time.Since(l.last) > progressInterval
 	l.mu.Unlock()
 	if late {
-		l.tell(progress{Done: done, Total: total}) //nolint:errcheck // the caller has gone, and the context tells
+		l.write(progress{Done: done, Total: total}) //nolint:errcheck // a disconnect cancels the context
 	}
 }
 
-func (l *lines) tell(p progress) error {
+func (l *progressWriter) write(p progress) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.last = time.Now()
-	if err := l.to.Encode(p); err != nil {
+	if err := l.enc.Encode(p); err != nil {
 		return err
 	}
 	return l.control.Flush()
 }
 
-// Everywhere has every node do work with its own files, and adds up what they found. Nodes that failed are named in the result's
-// "failed"; when all did, that is the error.
+// Everywhere runs a maintenance job on every node and merges the results. Failed nodes are listed under "failed"; if
+// all fail, it returns the first error.
 func (a *Admin) Everywhere(ctx context.Context, kind string, report func(done, total int64)) (any, error) {
-	nodes := a.nodes()
-	sum, results, errors := &tally{report: report, parts: map[string][2]int64{}}, make([]json.RawMessage, len(nodes)), make([]error, len(nodes))
-	var wait sync.WaitGroup
+	nodes := a.memberIDs()
+	sum, results, errors := &progressSum{report: report, parts: map[string][2]int64{}},
+		make([]json.RawMessage, len(nodes)), make([]error, len(nodes))
+	var wg sync.WaitGroup
 	for i, node := range nodes {
-		wait.Go(func() {
-			results[i], errors[i] = a.workAt(ctx, node, kind, func(done, total int64) { sum.part(node, done, total) })
+		wg.Go(func() {
+			results[i], errors[i] = a.runOn(ctx, node, kind, func(done, total int64) { sum.update(node, done, total) })
 		})
 	}
-	wait.Wait()
+
+	wg.Wait()
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return together(nodes, results, errors)
+	return mergeResults(nodes, results, errors)
 }
 
-// nodes are the ids of all members, this one at least.
-func (a *Admin) nodes() []string {
+// memberIDs returns the sorted ids of all members, always including this node.
+func (a *Admin) memberIDs() []string {
 	ids := []string{a.cfg.Node}
 	for _, m := range a.cfg.Catalog.Snapshot().Members() {
 		if m.ID != a.cfg.Node {
@@ -104,14 +109,14 @@ func (a *Admin) nodes() []string {
 	return ids
 }
 
-// tally adds up the progress of several nodes.
-type tally struct {
+// progressSum adds up the progress of several nodes.
+type progressSum struct {
 	mu     sync.Mutex
 	parts  map[string][2]int64
 	report func(done, total int64)
 }
 
-func (t *tally) part(node string, done, total int64) {
+func (t *progressSum) update(node string, done, total int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.parts[node] = [2]int64{done, total}
@@ -122,7 +127,7 @@ func (t *tally) part(node string, done, total int64) {
 	t.report(done, total)
 }
 
-func (a *Admin) workAt(ctx context.Context, node, kind string, report func(done, total int64)) (json.RawMessage, error) {
+func (a *Admin) runOn(ctx context.Context, node, kind string, report func(done, total int64)) (json.RawMessage, error) {
 	if node == a.cfg.Node {
 		do, ok := a.cfg.Work[kind]
 		if !ok {
@@ -134,18 +139,22 @@ func (a *Admin) workAt(ctx context.Context, node, kind string, report func(done,
 		}
 		return json.Marshal(result)
 	}
+
 	if a.cfg.Call == nil {
-		return nil, a.askOne(ctx, node).err
+		return nil, a.fetchReport(ctx, node).err
 	}
+
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, workPath+kind, nil)
 	if err != nil {
 		return nil, fmt.Errorf("make the request: %w", err)
 	}
+
 	resp, err := a.cfg.Call.Call(ctx, node, r)
 	if err != nil {
 		return nil, err
 	}
 	defer resp.Body.Close()
+
 	for lines := json.NewDecoder(resp.Body); ; {
 		var p progress
 		if err := lines.Decode(&p); errors.Is(err, io.EOF) {
@@ -160,18 +169,19 @@ func (a *Admin) workAt(ctx context.Context, node, kind string, report func(done,
 	}
 }
 
-// failure is a node that did not do its part.
+// failure records a node's failed job.
 type failure struct {
 	Node    string `json:"node"`
 	Problem string `json:"problem"`
 }
 
-// together adds up the results of several nodes: numbers are summed and lists joined, each item with its node. So a result reads the same
-// whether one node or many found it. What each found stands in "nodes".
-func together(nodes []string, results []json.RawMessage, problems []error) (any, error) {
+// mergeResults sums numbers and concatenates lists, tagging each item with its node, so the result has the same shape
+// for one node or many. Per-node results are under "nodes".
+func mergeResults(nodes []string, results []json.RawMessage, problems []error) (any, error) {
 	if len(nodes) == 1 {
 		return results[0], problems[0]
 	}
+
 	sum, each, failed := map[string]any{}, map[string]json.RawMessage{}, []failure{}
 	for i, node := range nodes {
 		if problems[i] != nil {
@@ -184,9 +194,10 @@ func together(nodes []string, results []json.RawMessage, problems []error) (any,
 		}
 		each[node] = results[i]
 		for _, name := range slices.Sorted(maps.Keys(found)) {
-			sum[name] = plus(sum[name], found[name], node)
+			sum[name] = mergeValue(sum[name], found[name], node)
 		}
 	}
+
 	if len(failed) == len(nodes) {
 		return nil, problems[0]
 	}
@@ -194,7 +205,7 @@ func together(nodes []string, results []json.RawMessage, problems []error) (any,
 	return sum, nil
 }
 
-func plus(sum, v any, node string) any {
+func mergeValue(sum, v any, node string) any {
 	switch v := v.(type) {
 	case float64:
 		before, _ := sum.(float64)

@@ -1,19 +1,18 @@
-// Package gossip tells which nodes seem alive, and at which addresses. It is a hint: the catalog says who is a member, certificates say who
-// a node is, and nothing here decides about placement, leadership or an answer.
+// Package gossip tracks which nodes appear alive, and their addresses. This is only a hint: the catalog defines
+// membership, certificates define identity, and gossip never decides placement, leadership or a query result.
 //
-// A Gossip is hashicorp/memberlist with what it lacks for a cluster that has to come together again by itself:
+// Gossip wraps hashicorp/memberlist and adds two things:
 //
-//   - Messages are always encrypted with the keys of gossip.key (package certs). The file is read again every few seconds: its first key
-//     encrypts, all decrypt, so keys are rotated while everything runs.
-//   - memberlist forgets a node half a minute after it died, and after a longer cut both sides would stay apart for good. Here every
-//     node that was ever seen is remembered, also in a file, and tried again for as long as it is a member, beside the join list.
-//     Tries of a node that does not answer are at most fifteen seconds apart.
+//   - Key rotation. Messages are always encrypted with gossip.key (package certs), which is reloaded every few
+//     seconds. The first key encrypts and all keys decrypt, so rotation needs no restart.
+//   - Partition healing. memberlist forgets a dead node after 30 seconds, so a longer partition would be permanent.
+//     Gossip persists every node it has seen and retries seeds and missing members at least every 15 seconds.
 //
-// A process with a gossip key is trusted not to do harm: memberlist 0.6, the newest that builds beside this release of hashicorp/raft, does not
-// bound what such a process can make it unpack.
+// Any process with a gossip key is trusted: memberlist 0.6, the newest version compatible with our hashicorp/raft, does
+// not bound the size of a decompressed message.
 //
-// With the default pace a node that dies is noticed in five to seven seconds, a few more in a cluster of dozens; one that is only slow
-// has four of them to answer, also through others, and its own doubts about itself make it more patient with the rest.
+// By default a failure is detected in five to seven seconds, slightly more with dozens of nodes. A slow node has four
+// seconds to respond, directly or through others, and a node that suspects its own health extends its timeouts.
 //
-// One goroutine keeps the members together; memberlist has its own. All methods may be called from any goroutine.
+// One goroutine runs the rejoin loop, in addition to memberlist's own. Gossip is safe for concurrent use.
 package gossip

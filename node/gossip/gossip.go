@@ -12,14 +12,14 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// Gossip is this node's part in the talk about who is alive.
+// Gossip is this node's failure detector.
 type Gossip struct {
 	cfg     Config
 	log     *slog.Logger
-	lines   *quiet
+	logGate *gatedHandler
 	list    *memberlist.Memberlist
-	keys    *keys
-	seen    *seen
+	keys    *keyFile
+	roster  *roster
 	stop    context.CancelFunc
 	stopped chan struct{}
 
@@ -27,7 +27,7 @@ type Gossip struct {
 	meta []byte
 }
 
-// Open begins to talk. It does not wait until another node was found; Changed tells.
+// Open starts gossiping. It does not wait to discover other nodes; use Changed for that.
 func Open(cfg Config) (*Gossip, error) {
 	if cfg.Pace == 0 {
 		cfg.Pace = time.Second
@@ -35,49 +35,55 @@ func Open(cfg Config) (*Gossip, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	m, err := cfg.settings()
+
+	m, err := cfg.memberlistConfig()
 	if err != nil {
 		return nil, err
 	}
-	lines := newQuiet(cfg.Logger)
-	cfg.Logger = slog.New(lines)
-	g := &Gossip{cfg: cfg, log: cfg.Logger, lines: lines, stopped: make(chan struct{})}
+
+	logGate := newGatedHandler(cfg.Logger)
+	cfg.Logger = slog.New(logGate)
+	g := &Gossip{cfg: cfg, log: cfg.Logger, logGate: logGate, stopped: make(chan struct{})}
 	if g.meta, err = cfg.Meta.encode(); err != nil {
 		return nil, err
 	}
-	if g.keys, err = openKeys(cfg.Keys, cfg.Logger); err != nil {
+	if g.keys, err = openKeyFile(cfg.Keys, cfg.Logger); err != nil {
 		return nil, err
 	}
-	if g.seen, err = openSeen(&g.cfg); err != nil {
+	if g.roster, err = openRoster(&g.cfg); err != nil {
 		return nil, err
 	}
-	m.Keyring, m.Delegate, m.Events, m.Conflict, m.Logger = g.keys.ring, delegate{g}, g.seen, g.seen, log.New(&logWriter{log: cfg.Logger}, "", 0)
+
+	m.Keyring, m.Delegate, m.Events, m.Conflict, m.Logger = g.keys.ring, delegate{g}, g.roster, g.roster,
+		log.New(&logWriter{log: cfg.Logger}, "", 0)
 	if g.list, err = memberlist.Create(m); err != nil {
 		return nil, fmt.Errorf("listen for gossip on %s: %w", cfg.Bind, err)
 	}
+
 	ctx, stop := context.WithCancel(context.Background())
 	g.stop = stop
-	go g.keep(ctx)
+	go g.rejoinLoop(ctx)
 	return g, nil
 }
 
-// Address is where this node takes gossip, as others see it.
+// Address returns the advertised gossip address.
 func (g *Gossip) Address() string { return g.list.LocalNode().Address() }
 
 // Alive reports whether a node seems alive. This node always does.
 func (g *Gossip) Alive(node string) bool {
-	_, ok := g.seen.get(node)
+	_, ok := g.roster.get(node)
 	return ok
 }
 
-// Members are the nodes that seem alive, with this one, sorted by id.
-func (g *Gossip) Members() []Seen { return g.seen.members() }
+// Members returns the nodes that appear alive, including this one, sorted by ID.
+func (g *Gossip) Members() []Seen { return g.roster.members() }
 
-// Changed returns a channel that is closed when Members changes the next time. Take it before you look.
-func (g *Gossip) Changed() <-chan struct{} { return g.seen.next() }
+// Changed returns a channel that is closed at the next change to Members. Call it before Members to avoid missing a
+// change.
+func (g *Gossip) Changed() <-chan struct{} { return g.roster.nextChange() }
 
-// Tell replaces what this node tells about itself. It returns when the others begin to hear it.
-func (g *Gossip) Tell(m Meta) error {
+// SetMeta replaces this node's metadata and returns once the update has been broadcast.
+func (g *Gossip) SetMeta(m Meta) error {
 	text, err := m.encode()
 	if err != nil {
 		return err
@@ -91,7 +97,7 @@ func (g *Gossip) Tell(m Meta) error {
 	return nil
 }
 
-// Close tells the others that this node leaves, so that they need not find out, and stops.
+// Close announces this node's departure, so that peers need not detect it, and stops gossiping.
 func (g *Gossip) Close() error {
 	g.stop()
 	<-g.stopped
@@ -100,11 +106,11 @@ func (g *Gossip) Close() error {
 		g.log.Debug("the other nodes may not know that this one leaves", "error", err)
 	}
 	err = g.list.Shutdown()
-	g.lines.close()
-	return errors.Join(err, g.seen.save())
+	g.logGate.close()
+	return errors.Join(err, g.roster.save())
 }
 
-// delegate gives memberlist what this node tells about itself. There are no other messages.
+// delegate supplies this node's metadata to memberlist. There are no user messages.
 type delegate struct{ g *Gossip }
 
 func (d delegate) NodeMeta(int) []byte {

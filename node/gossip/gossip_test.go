@@ -51,12 +51,14 @@ func copyFile(t testing.TB, from, to string) {
 func start(t testing.TB, id, keys string, change ...func(*gossip.Config)) *gossip.Gossip {
 	t.Helper()
 	cfg := gossip.Config{
-		Node: id, Bind: "127.0.0.1:0", Keys: keys, Meta: gossip.Meta{Peer: "10.0.0.1:7950", Role: "all", Version: "1", Note: id + "'s"}, Pace: pace,
+		Node: id, Bind: "127.0.0.1:0", Keys: keys,
+		Meta: gossip.Meta{Peer: "10.0.0.1:7950", Role: "all", Version: "1", Note: id + "'s"}, Pace: pace,
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelInfo})),
 	}
 	for _, f := range change {
 		f(&cfg)
 	}
+
 	g, err := gossip.Open(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -104,30 +106,37 @@ func TestJoinAndLeave(t *testing.T) {
 	_, _, keys := keyFiles(t, "n1", "n2", "n3")
 	n1 := start(t, "n1", keys["n1"])
 	defer closing(t, n1)
+
 	list := filepath.Join(t.TempDir(), "members")
 	n2 := start(t, "n2", keys["n2"], join("@"+list)) // which comes later
 	if err := os.WriteFile(list, []byte("# our nodes\n"+n1.Address()+" # the first\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	until(t, n2, "n1 n2")
 	n3 := start(t, "n3", keys["n3"], join(n1.Address()))
 	defer closing(t, n3)
+
 	for _, g := range []*gossip.Gossip{n1, n2, n3} {
 		until(t, g, "n1 n2 n3")
 	}
+
 	i := slices.IndexFunc(n3.Members(), func(s gossip.Seen) bool { return s.ID == "n2" })
-	if got := n3.Members()[i]; got.Peer != "10.0.0.1:7950" || got.Role != "all" || got.Version != "1" || got.Note != "n2's" || got.Gossip != n2.Address() {
+	if got := n3.Members()[i]; got.Peer != "10.0.0.1:7950" || got.Role != "all" || got.Version != "1" ||
+		got.Note != "n2's" || got.Gossip != n2.Address() {
 		t.Errorf("n3 knows about n2: %+v", got)
 	}
-	if err := n2.Tell(gossip.Meta{Peer: "10.0.0.2:7950"}); err != nil {
+	if err := n2.SetMeta(gossip.Meta{Peer: "10.0.0.2:7950"}); err != nil {
 		t.Error(err)
 	}
+
 	for changed := n3.Changed(); n3.Members()[i].Peer != "10.0.0.2:7950"; changed = n3.Changed() {
 		select {
 		case <-changed:
 		case <-time.After(pace):
 		}
 	}
+
 	closing(t, n2)
 	until(t, n1, "n1 n3")
 	if n1.Alive("n2") || !n1.Alive("n3") || !n1.Alive("n1") {
@@ -135,12 +144,14 @@ func TestJoinAndLeave(t *testing.T) {
 	}
 }
 
-// TestCut separates two nodes by their keys for so long that memberlist forgets the other one, and lets them meet again.
+// TestCut separates two nodes by their keys for so long that memberlist forgets the other one, and lets them meet
+// again.
 func TestCut(t *testing.T) {
 	_, original, keys := keyFiles(t, "n1", "n2")
 	_, other, _ := keyFiles(t)
 	n1 := start(t, "n1", keys["n1"])
 	defer closing(t, n1)
+
 	n2 := start(t, "n2", keys["n2"], join(n1.Address()))
 	defer closing(t, n2)
 	until(t, n1, "n1 n2")
@@ -153,10 +164,12 @@ func TestCut(t *testing.T) {
 	until(t, n2, "n1 n2")
 }
 
-// TestRestart has a node find the others from what it remembers, without a join list; and not those that are members no more.
+// TestRestart has a node find the others from what it remembers, without a join list; and not those that are members no
+// more.
 func TestRestart(t *testing.T) {
 	_, _, keys := keyFiles(t, "n1", "n2")
-	n1 := start(t, "n1", keys["n1"], func(c *gossip.Config) { c.Member = func(string) bool { return false } }) // so that it does not look for n2
+	// so that it does not look for n2
+	n1 := start(t, "n1", keys["n1"], func(c *gossip.Config) { c.Member = func(string) bool { return false } })
 	defer closing(t, n1)
 	file := filepath.Join(t.TempDir(), "seen")
 	n2 := start(t, "n2", keys["n2"], join(n1.Address()), func(c *gossip.Config) { c.Remember = file })
@@ -176,6 +189,7 @@ func TestKeyRotation(t *testing.T) {
 	watched := func(c *gossip.Config) { c.Logger, c.Pace = slog.New(slog.NewTextHandler(log, nil)), 4*pace }
 	n1 := start(t, "n1", keys["n1"], watched)
 	defer closing(t, n1)
+
 	n2 := start(t, "n2", keys["n2"], join(n1.Address()), watched)
 	defer closing(t, n2)
 	until(t, n1, "n1 n2")
@@ -191,9 +205,11 @@ func TestKeyRotation(t *testing.T) {
 			log.wait(t, "took new keys", taken)
 		}
 	}
+
 	if log.count("node is gone") > 0 {
 		t.Errorf("a node lost sight of the other:\n%s", log)
 	}
+
 	// The new key alone is enough to meet.
 	n3 := start(t, "n3", original, join(n1.Address()))
 	defer closing(t, n3)
@@ -213,7 +229,8 @@ func TestKeyWithoutCertificate(t *testing.T) {
 	defer id.Close()
 	port, err := peer.Listen(peer.Config{
 		Listen: "127.0.0.1:0", Identity: id,
-		Known: func(string) bool { return true }, Address: func(string) (string, bool) { return "", false }, // as a node that is about to join
+		// as a node that is about to join
+		Known: func(string) bool { return true }, Address: func(string) (string, bool) { return "", false },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -9,15 +9,15 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// keys keeps memberlist's keyring equal to a file.
-type keys struct {
+// keyFile keeps memberlist's keyring in sync with a file.
+type keyFile struct {
 	file    string
 	log     *slog.Logger
 	ring    *memberlist.Keyring
-	refused string
+	lastErr string
 }
 
-func openKeys(file string, log *slog.Logger) (*keys, error) {
+func openKeyFile(file string, log *slog.Logger) (*keyFile, error) {
 	all, err := certs.ReadGossipKeys(file)
 	if err != nil {
 		return nil, err
@@ -26,21 +26,23 @@ func openKeys(file string, log *slog.Logger) (*keys, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &keys{file: file, log: log, ring: ring}, nil
+	return &keyFile{file: file, log: log, ring: ring}, nil
 }
 
-// reload takes the keys of the file. If it cannot be read, the old ones stay.
-func (k *keys) reload() {
+// reload installs the keys in the file, or keeps the old ones if it is unreadable.
+func (k *keyFile) reload() {
 	all, err := certs.ReadGossipKeys(k.file)
 	if err != nil {
-		if text := err.Error(); text != k.refused {
-			k.refused = text
+		if text := err.Error(); text != k.lastErr {
+			k.lastErr = text
 			k.log.Warn("new keys of the gossip are not taken, the old ones stay in use", "error", err)
 		}
 		return
 	}
-	k.refused = ""
-	if have := k.ring.GetKeys(); bytes.Equal(have[0], all[0]) && len(have) == len(all) && !slices.ContainsFunc(have, lackedBy(all)) {
+
+	k.lastErr = ""
+	if have := k.ring.GetKeys(); bytes.Equal(have[0], all[0]) && len(have) == len(all) &&
+		!slices.ContainsFunc(have, notIn(all)) {
 		return
 	}
 	if err := k.install(all); err != nil {
@@ -50,15 +52,16 @@ func (k *keys) reload() {
 	k.log.Info("took new keys of the gossip", "keys", len(all))
 }
 
-// install makes the keyring equal to the file. Removing a key in the middle would move the others in a slice that memberlist may be
-// reading, so those that go are brought to the end first.
-func (k *keys) install(all [][]byte) error {
+// install replaces the keyring's contents. Removing a key from the middle would shift a slice that memberlist may be
+// reading, so obsolete keys are moved to the end first.
+func (k *keyFile) install(all [][]byte) error {
 	for _, key := range all {
 		if err := k.ring.AddKey(key); err != nil {
 			return err
 		}
 	}
-	gone := slices.ContainsFunc(k.ring.GetKeys(), lackedBy(all))
+
+	gone := slices.ContainsFunc(k.ring.GetKeys(), notIn(all))
 	for i, key := range slices.Backward(all) {
 		if i > 0 && !gone {
 			continue
@@ -67,8 +70,9 @@ func (k *keys) install(all [][]byte) error {
 			return err
 		}
 	}
+
 	for _, key := range slices.Backward(k.ring.GetKeys()) {
-		if lackedBy(all)(key) {
+		if notIn(all)(key) {
 			if err := k.ring.RemoveKey(key); err != nil {
 				return err
 			}
@@ -77,7 +81,7 @@ func (k *keys) install(all [][]byte) error {
 	return nil
 }
 
-func lackedBy(all [][]byte) func(key []byte) bool {
+func notIn(all [][]byte) func(key []byte) bool {
 	return func(key []byte) bool {
 		return !slices.ContainsFunc(all, func(k []byte) bool { return bytes.Equal(k, key) })
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// logWriter passes memberlist's lines to slog. What it calls an error is mostly a packet of a stranger or a node that is gone, which this
-// package reports itself; so it is a warning, and only one in ten seconds: strangers must not fill the log.
+// logWriter forwards memberlist's log to slog. Its errors are mostly stray packets, or dead nodes that this package
+// reports itself, so they become warnings, rate-limited to keep outsiders from flooding the log.
 type logWriter struct {
 	log *slog.Logger
 
@@ -17,9 +17,9 @@ type logWriter struct {
 	last time.Time
 }
 
-const warnEvery = 10 * time.Second
+const warnInterval = 10 * time.Second
 
-// Write takes one line.
+// Write logs one line.
 func (w *logWriter) Write(b []byte) (int, error) {
 	line := strings.TrimSpace(string(b))
 	level := slog.LevelDebug
@@ -36,7 +36,7 @@ func (w *logWriter) Write(b []byte) (int, error) {
 func (w *logWriter) due() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if time.Since(w.last) < warnEvery {
+	if time.Since(w.last) < warnInterval {
 		return false
 	}
 	w.last = time.Now()

@@ -7,15 +7,15 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// metaFormat is the version of what nodes tell about themselves.
+// metaFormat is the version of Meta's encoding.
 const metaFormat = 1
 
-// Meta is what a node tells about itself: at most 512 bytes as JSON.
+// Meta is the metadata a node advertises. Its JSON must fit in 512 bytes.
 type Meta struct {
 	Peer    string `json:"peer"` // address of its peer port
 	Role    string `json:"role,omitempty"`
 	Version string `json:"version,omitempty"`
-	Note    string `json:"note,omitempty"` // free
+	Note    string `json:"note,omitempty"` // free-form
 }
 
 type wireMeta struct {
@@ -29,12 +29,13 @@ func (m Meta) encode() ([]byte, error) {
 		return nil, err
 	}
 	if len(text) > memberlist.MetaMaxSize {
-		return nil, errs.New(errs.TooLarge, "meta-too-large", "what this node tells about itself takes %d bytes, more than %d", len(text), memberlist.MetaMaxSize)
+		return nil, errs.New(errs.TooLarge, "meta-too-large",
+			"what this node tells about itself takes %d bytes, more than %d", len(text), memberlist.MetaMaxSize)
 	}
 	return text, nil
 }
 
-// decodeMeta is empty for what it cannot read, such as a later format.
+// decodeMeta returns the zero Meta for malformed input or an unknown format.
 func decodeMeta(text []byte) Meta {
 	var m wireMeta
 	if json.Unmarshal(text, &m) != nil || m.Format != metaFormat {

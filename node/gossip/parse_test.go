@@ -22,7 +22,8 @@ func TestMetaGolden(t *testing.T) {
 
 func TestSplitJoin(t *testing.T) {
 	for name, want := range map[string]string{
-		"n1": "n1 7946", "n1:1": "n1 1", "10.0.0.1": "10.0.0.1 7946", "::1": "::1 7946", "[::1]": "::1 7946", "[::1]:5": "::1 5",
+		"n1": "n1 7946", "n1:1": "n1 1", "10.0.0.1": "10.0.0.1 7946", "::1": "::1 7946", "[::1]": "::1 7946",
+		"[::1]:5": "::1 5",
 	} {
 		if host, port := splitJoin(name); host+" "+port != want {
 			t.Errorf("%s: %s %s, want %s", name, host, port, want)
@@ -37,7 +38,7 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte("a # b\n#\n\n[::1]"))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		decodeMeta(text)
-		for id, address := range parseRemembered(text) {
+		for id, address := range parseAddressFile(text) {
 			if id == "" || address == "" {
 				t.Errorf("%q at %q", id, address)
 			}

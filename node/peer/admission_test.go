@@ -31,9 +31,11 @@ func certificate(t testing.TB, dir, name string, until time.Time) *tls.Certifica
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(7), Subject: pkix.Name{CommonName: name}, NotBefore: until.Add(-48 * time.Hour), NotAfter: until,
+		SerialNumber: big.NewInt(7), Subject: pkix.Name{CommonName: name}, NotBefore: until.Add(-48 * time.Hour),
+		NotAfter:    until,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, pair.Leaf, &key.PublicKey, pair.PrivateKey)
@@ -43,18 +45,21 @@ func certificate(t testing.TB, dir, name string, until time.Time) *tls.Certifica
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-// speak connects without any check of its own, sends bytes and returns what comes back until the end. With end it says that no more will come.
+// speak connects without any check of its own, sends bytes and returns what comes back until the end. With end it says
+// that no more will come.
 func speak(t testing.TB, address string, cert *tls.Certificate, say string, end ...bool) (string, error) {
 	t.Helper()
 	c := &tls.Config{InsecureSkipVerify: true}
 	if cert != nil {
 		c.Certificates = []tls.Certificate{*cert}
 	}
+
 	conn, err := tls.Dial("tcp", address, c)
 	if err != nil {
 		return "", err
 	}
 	defer conn.Close()
+
 	conn.SetDeadline(time.Now().Add(time.Minute))
 	io.WriteString(conn, say)
 	if len(end) > 0 {
@@ -78,6 +83,7 @@ func TestStrangers(t *testing.T) {
 	if _, _, err := certs.NewAuthority(other); err != nil {
 		t.Fatal(err)
 	}
+
 	future := time.Now().Add(time.Hour)
 	for _, test := range []struct {
 		name string
@@ -98,6 +104,7 @@ func TestStrangers(t *testing.T) {
 			t.Errorf("%s: not refused by TLS: %q, %v", test.name, heard, err)
 		}
 	}
+
 	if plain, err := net.Dial("tcp", n.Addr().String()); err == nil {
 		io.WriteString(plain, openCall)
 		if heard, _ := io.ReadAll(plain); strings.Contains(string(heard), "HTTP") {
@@ -111,17 +118,21 @@ func TestStrangers(t *testing.T) {
 func TestExpiredServer(t *testing.T) {
 	c := newCluster(t)
 	a := c.node("n1")
-	l, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{*certificate(t, c.dir, "n2", time.Now().Add(-time.Minute))}})
+	l, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{
+		Certificates: []tls.Certificate{*certificate(t, c.dir, "n2", time.Now().Add(-time.Minute))},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
+
 	go func() {
 		if conn, err := l.Accept(); err == nil {
 			conn.(*tls.Conn).Handshake()
 			conn.Close()
 		}
 	}()
+
 	c.setAddress("n2", l.Addr().String())
 	if _, err := a.Call(t.Context(), "n2", get(t, "/x")); err == nil || !strings.Contains(err.Error(), "expired") {
 		t.Errorf("got %v", err)
@@ -148,13 +159,16 @@ func TestMembersOnly(t *testing.T) {
 	if err := ask("/open"); err != nil {
 		t.Errorf("open: %v", err)
 	}
+
 	if err := ask("/closed"); !errs.Is(err, errs.Denied) {
 		t.Errorf("closed: %v, want a refusal", err)
 	}
+
 	c.setMember("n1", true)
 	if err := ask("/closed"); err != nil {
 		t.Errorf("closed, as a member: %v", err)
 	}
+
 	c.setMember("n1", false)
 	if err := ask("/closed"); !errs.Is(err, errs.Denied) {
 		t.Errorf("a connection outlived the membership: %v", err)
@@ -191,7 +205,8 @@ func TestOldCatalog(t *testing.T) {
 	}
 }
 
-// TestEmptyCatalogVouchesForNobody: a member that is starting lets everyone reach it, and does not open the others to them.
+// TestEmptyCatalogVouchesForNobody: a member that is starting lets everyone reach it, and does not open the others to
+// them.
 func TestEmptyCatalogVouchesForNobody(t *testing.T) {
 	c := newCluster(t)
 	a := c.node("n1", func(cfg *peer.Config) { cfg.Members = func() []string { return []string{"n2"} } })
@@ -232,7 +247,8 @@ func TestRaftStreams(t *testing.T) {
 	// The address of a member must not lead to another one: its votes and acknowledgements would count twice.
 	c.setAddress("n3", b.Addr().String())
 	c.setAddress("n2", "127.0.0.1:1")
-	if _, err := a.Raft().Dial(t.Context(), b.Addr().String()); !errs.Is(err, errs.Unavailable) || errs.As(err).Code != "wrong-node" {
+	if _, err := a.Raft().Dial(t.Context(), b.Addr().String()); !errs.Is(err, errs.Unavailable) ||
+		errs.As(err).Code != "wrong-node" {
 		t.Errorf("another member answers at the address: %v", err)
 	}
 	b.Raft().Close()
@@ -256,7 +272,8 @@ func TestGarbage(t *testing.T) {
 	c.setMember("n9", true)
 	cert := certificate(t, c.dir, "n9", time.Now().Add(time.Hour))
 	for _, say := range []string{
-		"", "R", "RAF2", "RAF1", "\x00\x00\x00\x00", strings.Repeat("x", 1<<17), "GET / HTTP/1.1\r\nHost:", "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nzz",
+		"", "R", "RAF2", "RAF1", "\x00\x00\x00\x00", strings.Repeat("x", 1<<17), "GET / HTTP/1.1\r\nHost:",
+		"POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nzz",
 		"GET / HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("x", 1<<18), "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n",
 	} {
 		heard, _ := speak(t, n.Addr().String(), cert, say) // it must end
@@ -282,6 +299,7 @@ func TestTooManyConnections(t *testing.T) {
 		results <- err
 	}
 	go call()
+
 	go call()
 	<-begun
 	<-begun
@@ -289,6 +307,7 @@ func TestTooManyConnections(t *testing.T) {
 	if err := <-results; !errs.Is(err, errs.Busy) {
 		t.Errorf("the third connection: %v, want busy", err)
 	}
+
 	close(done)
 	for range 2 {
 		if err := <-results; err != nil {
@@ -300,10 +319,12 @@ func TestTooManyConnections(t *testing.T) {
 // TestRenewal renews certificates and replaces the authority while calls run. None may fail.
 func TestRenewal(t *testing.T) {
 	c := newCluster(t)
-	young := func(cfg *peer.Config) { cfg.Limits.Age = 20 * time.Millisecond } // so that certificates are shown again and again
+	// so that certificates are shown again and again
+	young := func(cfg *peer.Config) { cfg.Limits.Age = 20 * time.Millisecond }
 	if err := c.authority.Add([]certs.Node{{ID: "n1"}, {ID: "n2"}}); err != nil {
 		t.Fatal(err)
 	}
+
 	c.setMember("n1", true)
 	c.setMember("n2", true)
 	ids := map[string]*certs.Identity{}
@@ -327,7 +348,10 @@ func TestRenewal(t *testing.T) {
 					return
 				default:
 				}
-				r, _ := http.NewRequest(http.MethodPost, "/count", io.MultiReader(strings.NewReader("not to be sent twice"))) // without GetBody
+
+				// without GetBody
+				r, _ := http.NewRequest(http.MethodPost,
+					"/count", io.MultiReader(strings.NewReader("not to be sent twice")))
 				resp, err := a.Call(t.Context(), "n2", r)
 				if err == nil {
 					_, err = io.ReadAll(resp.Body)
@@ -340,6 +364,7 @@ func TestRenewal(t *testing.T) {
 			}
 		}()
 	}
+
 	steps := []func() error{
 		func() error { _, err := c.authority.Renew(); return err },
 		func() error { _, err := c.authority.RotateAuthority(); return err },
@@ -358,6 +383,7 @@ func TestRenewal(t *testing.T) {
 			eventually(t, "more calls", func() bool { return calls() > then+20 || len(failures) > 0 })
 		}
 	}
+
 	close(stop)
 	for range cap(failures) {
 		if err := <-failures; err != nil {
@@ -372,12 +398,18 @@ func FuzzWire(f *testing.F) {
 	n := c.node("n1", func(cfg *peer.Config) {
 		cfg.Limits.Handshake, cfg.Limits.Idle = 50*time.Millisecond, 50*time.Millisecond
 	})
-	n.HandleOpen("GET /open", func(w http.ResponseWriter, _ *http.Request) error { _, err := io.WriteString(w, "here"); return err })
+	n.HandleOpen("GET /open", func(w http.ResponseWriter, _ *http.Request) error {
+		_, err := io.WriteString(w, "here")
+		return err
+	})
 	c.setMember("n9", true)
 	cert := certificate(f, c.dir, "n9", time.Now().Add(time.Hour))
-	for _, seed := range []string{openCall, "RAF1", "RAF1" + openCall, "POST /open HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nab"} {
+	for _, seed := range []string{
+		openCall, "RAF1", "RAF1" + openCall, "POST /open HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nab",
+	} {
 		f.Add(seed)
 	}
+
 	f.Fuzz(func(t *testing.T, say string) {
 		speak(t, n.Addr().String(), cert, say, true)
 		eventually(t, "an answer of the port", func() bool {

@@ -11,7 +11,10 @@ import (
 func BenchmarkCall(b *testing.B) {
 	c := newCluster(b)
 	from, to := c.node("n1"), c.node("n2")
-	to.Handle("POST /small", func(w http.ResponseWriter, r *http.Request) error { _, err := io.Copy(w, r.Body); return err })
+	to.Handle("POST /small", func(w http.ResponseWriter, r *http.Request) error {
+		_, err := io.Copy(w, r.Body)
+		return err
+	})
 	for b.Loop() {
 		r, _ := http.NewRequest(http.MethodPost, "/small", strings.NewReader("a fragment"))
 		resp, err := from.Call(b.Context(), "n2", r)

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	connectPatience = 5 * time.Second
-	idleCalls       = 64               // connections to one node that are kept for the next calls
-	idleFor         = 90 * time.Second // shorter than Limits.Idle, so that this end closes them: a request never meets a closed one
-	bufferBytes     = 64 << 10         // also the longest outcome, which must fit
+	dialTimeout  = 5 * time.Second
+	maxIdleConns = 64               // per node
+	idleTimeout  = 90 * time.Second // below Limits.Idle, so the client closes first
+	bufferBytes  = 64 << 10         // must fit the longest outcome trailer
 )
 
 func (n *Network) newTransport(r *remote) *http.Transport {
@@ -30,13 +30,16 @@ func (n *Network) newTransport(r *remote) *http.Transport {
 			}
 			c, err := n.dial(ctx, r.node, address)
 			if err != nil {
-				return nil, err // not a nil *conn
+				return nil, err // avoid a typed nil
 			}
 			c.reset = true
 			return c, nil
 		},
-		MaxIdleConnsPerHost: idleCalls, IdleConnTimeout: min(idleFor, n.cfg.Limits.Idle/2), DisableCompression: true,
-		ReadBufferSize: bufferBytes, WriteBufferSize: bufferBytes,
+		MaxIdleConnsPerHost: maxIdleConns,
+		IdleConnTimeout:     min(idleTimeout, n.cfg.Limits.Idle/2),
+		DisableCompression:  true,
+		ReadBufferSize:      bufferBytes,
+		WriteBufferSize:     bufferBytes,
 	}
 }
 
@@ -47,23 +50,26 @@ func (n *Network) addressOf(node string) (string, bool) {
 	return n.cfg.Address(node)
 }
 
-// dial connects to the node want at an address, or to whichever node is there when want is empty.
+// dial connects to address and verifies that the peer is node want. An empty want accepts any node.
 func (n *Network) dial(ctx context.Context, want, address string) (*conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, connectPatience)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
-	d := net.Dialer{KeepAliveConfig: alive()}
+	d := net.Dialer{KeepAliveConfig: keepAlive()}
 	raw, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, errs.New(errs.Unavailable, "node-unreachable", "connect to node %s: %w", want, err)
 	}
+
 	t := tls.Client(raw, n.cfg.Identity.Client(want))
 	if err := t.HandshakeContext(ctx); err != nil {
 		raw.Close()
 		if errs.As(err) != nil {
 			return nil, errs.New(errs.Unavailable, "wrong-node", "connect to node %s at %s: %w", want, address, err)
 		}
-		return nil, errs.New(errs.Unavailable, "node-unreachable", "connect to node %s at %s: %w", want, address, explain(err))
+		return nil, errs.New(errs.Unavailable, "node-unreachable", "connect to node %s at %s: %w",
+			want, address, explainAlert(err))
 	}
+
 	node, err := certs.NodeOf(t.ConnectionState().PeerCertificates[0])
 	if err != nil {
 		raw.Close()
@@ -72,40 +78,42 @@ func (n *Network) dial(ctx context.Context, want, address string) (*conn, error)
 	return n.newConn(t, raw, n.remote(node)), nil
 }
 
-// Call sends r, whose URL has only a path and a query, to a node and returns its answer of status 2xx; any other is an error. The body
-// must be closed. Ending ctx, or closing the body before its end, cuts the connection, and with it ends the handler's context. The body of r
-// is closed then, perhaps while it is read.
+// Call sends r, whose URL has only a path and a query, to a node. Any status but 2xx is returned as an error. The
+// caller must close the response body. Canceling ctx or closing the body early aborts the connection, cancels the
+// handler's context and closes r.Body, possibly during a Read.
 func (n *Network) Call(ctx context.Context, node string, r *http.Request) (*http.Response, error) {
 	remote := n.remote(node)
 	remote.calls.Add(1)
-	within, done := context.WithCancel(ctx)
-	resp, err := remote.transport.RoundTrip(outgoing(within, r))
+	callCtx, cancel := context.WithCancel(ctx)
+	resp, err := remote.transport.RoundTrip(outgoing(callCtx, r))
 	if err != nil {
-		done()
+		cancel()
 		remote.errors.Add(1)
-		return nil, n.failure(ctx, node, err)
+		return nil, n.callError(ctx, node, err)
 	}
 	if resp.StatusCode/100 != 2 {
-		defer done()
+		defer cancel()
 		defer resp.Body.Close()
 		remote.errors.Add(1)
-		text, err := io.ReadAll(io.LimitReader(resp.Body, problemMost+1))
+		text, err := io.ReadAll(io.LimitReader(resp.Body, maxProblemBytes+1))
 		if err != nil {
-			return nil, n.failure(ctx, node, err)
+			return nil, n.callError(ctx, node, err)
 		}
 		return nil, decodeProblem(node, text)
 	}
-	resp.Body = &reply{ReadCloser: resp.Body, of: resp, done: done, explain: func(err error) error {
+
+	resp.Body = &responseBody{ReadCloser: resp.Body, resp: resp, cancel: cancel, wrapErr: func(err error) error {
 		remote.errors.Add(1)
 		if err == nil {
 			return decodeOutcome(node, resp.Trailer.Get(outcomeTrailer))
 		}
-		return n.failure(ctx, node, err)
+		return n.callError(ctx, node, err)
 	}}
 	return resp, nil
 }
 
-// outgoing is the request as Go's client takes it. That waits for a body that is being read, even when ctx has ended; so the end closes the body.
+// outgoing adapts r for http.Transport. The transport waits for a pending body read even after cancellation, so
+// cancellation also closes the body.
 func outgoing(ctx context.Context, r *http.Request) *http.Request {
 	r = r.WithContext(ctx)
 	r.URL = &url.URL{Scheme: "http", Host: "node", Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: r.URL.RawQuery}
@@ -119,8 +127,8 @@ func outgoing(ctx context.Context, r *http.Request) *http.Request {
 	return r
 }
 
-// failure says why there is no answer, or no more of it.
-func (n *Network) failure(ctx context.Context, node string, err error) error {
+// callError classifies the cause of a missing or truncated response.
+func (n *Network) callError(ctx context.Context, node string, err error) error {
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return errs.New(errs.Timeout, "timeout", "node %s did not answer in time: %w", node, ctx.Err())
@@ -129,49 +137,50 @@ func (n *Network) failure(ctx context.Context, node string, err error) error {
 	case errs.As(err) != nil:
 		return err
 	}
-	return errs.New(errs.Unavailable, "node-unreachable", "node %s broke off: %w", node, explain(err))
+	return errs.New(errs.Unavailable, "node-unreachable", "node %s broke off: %w", node, explainAlert(err))
 }
 
-// reply is the body of an answer. It ends with io.EOF only when the handler said that all went well.
-type reply struct {
+// responseBody returns io.EOF only if the remote handler succeeded.
+type responseBody struct {
 	io.ReadCloser
-	of      *http.Response
-	done    context.CancelFunc
-	explain func(error) error
-	end     error
+	resp    *http.Response
+	cancel  context.CancelFunc
+	wrapErr func(error) error
+	err     error
 }
 
-// Read reads the body.
-func (b *reply) Read(p []byte) (int, error) {
-	if b.end != nil {
-		return 0, b.end
+// Read implements io.Reader.
+func (b *responseBody) Read(p []byte) (int, error) {
+	if b.err != nil {
+		return 0, b.err
 	}
 	n, err := b.ReadCloser.Read(p)
 	if err != nil {
-		b.end = b.judge(err)
-		err = b.end
+		b.err = b.finalError(err)
+		err = b.err
 	}
 	return n, err
 }
 
-func (b *reply) judge(err error) error {
+func (b *responseBody) finalError(err error) error {
 	if err != io.EOF {
-		return b.explain(err)
+		return b.wrapErr(err)
 	}
-	if b.of.ContentLength >= 0 || b.of.Request.Method == http.MethodHead {
+	if b.resp.ContentLength >= 0 || b.resp.Request.Method == http.MethodHead {
 		return io.EOF
 	}
-	switch b.of.Trailer.Get(outcomeTrailer) {
+
+	switch b.resp.Trailer.Get(outcomeTrailer) {
 	case outcomeOK:
 		return io.EOF
 	case "":
-		return b.explain(io.ErrUnexpectedEOF)
+		return b.wrapErr(io.ErrUnexpectedEOF)
 	}
-	return b.explain(nil)
+	return b.wrapErr(nil)
 }
 
 // Close ends the call.
-func (b *reply) Close() error {
-	defer b.done()
+func (b *responseBody) Close() error {
+	defer b.cancel()
 	return b.ReadCloser.Close()
 }

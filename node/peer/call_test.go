@@ -36,6 +36,7 @@ func TestCall(t *testing.T) {
 			t.Fatalf("call %d: %q, %v", i, got, err)
 		}
 	}
+
 	stats := b.Stats()["n1"]
 	if stats.Served != 3 || stats.Failed != 0 || stats.Open != 1 || stats.Received == 0 || stats.Sent == 0 {
 		t.Errorf("the called node counts %+v; want 3 calls over one connection", stats)
@@ -48,7 +49,8 @@ func TestCall(t *testing.T) {
 // TestErrorsTravel sends errors before the first byte, behind it, and behind a told length.
 func TestErrorsTravel(t *testing.T) {
 	whole := &errs.Error{
-		Kind: errs.Limit, Code: "scan-limit-exceeded", Detail: "the scan reads 5 GB\r\nand more, Größe", Hint: "raise max_bytes", SQL: &errs.SQLPos{Line: 1, Column: 2, Offset: 1, Length: 3, Excerpt: "SEL"},
+		Kind: errs.Limit, Code: "scan-limit-exceeded", Detail: "the scan reads 5 GB\r\nand more, Größe",
+		Hint: "raise max_bytes", SQL: &errs.SQLPos{Line: 1, Column: 2, Offset: 1, Length: 3, Excerpt: "SEL"},
 		Suggestions: []string{"a", "b"}, MySQL: 1105, Estimate: &errs.Estimate{Bytes: 5, Segments: 1, SegmentsTotal: 2},
 	}
 	long := errs.New(errs.Invalid, "long", "%s", strings.Repeat("x", 1<<20)).Suggest(strings.Repeat("y", 1<<20))
@@ -59,9 +61,15 @@ func TestErrorsTravel(t *testing.T) {
 	}{
 		{"whole", whole, whole},
 		{"wrapped", fmt.Errorf("outside: %w", whole), whole},
-		{"without a code", errs.New(errs.Busy, "", "later"), &errs.Error{Kind: errs.Busy, Code: "busy", Detail: "later"}},
+		{
+			"without a code", errs.New(errs.Busy, "", "later"),
+			&errs.Error{Kind: errs.Busy, Code: "busy", Detail: "later"},
+		},
 		{"unclassified", errors.New("disk on fire"), nil},
-		{"canceled", fmt.Errorf("wait: %w", context.Canceled), &errs.Error{Kind: errs.Canceled, Code: "canceled", Detail: "wait: context canceled"}},
+		{
+			"canceled", fmt.Errorf("wait: %w", context.Canceled),
+			&errs.Error{Kind: errs.Canceled, Code: "canceled", Detail: "wait: context canceled"},
+		},
 		{"too long", long, &errs.Error{Kind: errs.Invalid, Code: "long", Detail: strings.Repeat("x", 4096) + "..."}},
 	}
 	c := newCluster(t)
@@ -102,6 +110,7 @@ func TestErrorsTravel(t *testing.T) {
 			check(t, err, test.want)
 		})
 	}
+
 	if s := a.Stats()["n2"]; s.Errors != int64(2*len(tests)) {
 		t.Errorf("%d errors counted, want %d", s.Errors, 2*len(tests))
 	}
@@ -140,6 +149,7 @@ func TestCutAnswers(t *testing.T) {
 			t.Errorf("%s: the answer ends cleanly", path)
 		}
 	}
+
 	if log := c.log(); !strings.Contains(log, "BUG: panic") || strings.Contains(log, "4711") {
 		t.Error("the panic is not in the log, or with its value")
 	}
@@ -150,12 +160,15 @@ func TestNobodyThere(t *testing.T) {
 	a := c.node("n1")
 	c.setAddress("n3", "127.0.0.1:1")
 	c.setAddress("n4", a.Addr().String())
-	for node, want := range map[string]string{"n2": "no address of node n2", "n3": "connect to node n3", "n4": "node n1 answers there, not node n4"} {
+	for node, want := range map[string]string{
+		"n2": "no address of node n2", "n3": "connect to node n3", "n4": "node n1 answers there, not node n4",
+	} {
 		_, err := a.Call(t.Context(), node, get(t, "/x"))
 		if !errs.Is(err, errs.Unavailable) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", node, err, want)
 		}
 	}
+
 	if _, err := a.Call(t.Context(), "n1", get(t, "/x")); !errs.Is(err, errs.NotFound) {
 		t.Errorf("a call of the node itself: %v, want that it knows no such call", err)
 	}
@@ -187,6 +200,7 @@ func TestFullDuplex(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
+
 	answers := bufio.NewReader(resp.Body)
 	for i := range 100 {
 		fmt.Fprintf(in, "line %d\n", i)
@@ -194,6 +208,7 @@ func TestFullDuplex(t *testing.T) {
 			t.Fatalf("%q, %v", got, err)
 		}
 	}
+
 	in.Close()
 	if rest, err := io.ReadAll(answers); err != nil || len(rest) > 0 {
 		t.Errorf("at the end: %q, %v", rest, err)
@@ -204,7 +219,9 @@ func TestFullDuplex(t *testing.T) {
 func TestRefusedWhileSending(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")
-	b.Handle("POST /refuse", func(http.ResponseWriter, *http.Request) error { return errs.New(errs.DiskFull, "disk-full", "no room") })
+	b.Handle("POST /refuse", func(http.ResponseWriter, *http.Request) error {
+		return errs.New(errs.DiskFull, "disk-full", "no room")
+	})
 	for range 20 {
 		r, _ := http.NewRequest(http.MethodPost, "/refuse", io.LimitReader(zeros{}, 64<<20))
 		if _, err := a.Call(t.Context(), "n2", r); !errs.Is(err, errs.DiskFull) {
@@ -213,7 +230,8 @@ func TestRefusedWhileSending(t *testing.T) {
 	}
 }
 
-// TestUnreadBodies has handlers that read a part of the body or nothing, as those do that decode one JSON value. The connection must serve the next calls.
+// TestUnreadBodies has handlers that read a part of the body or nothing, as those do that decode one JSON value. The
+// connection must serve the next calls.
 func TestUnreadBodies(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")
@@ -223,7 +241,9 @@ func TestUnreadBodies(t *testing.T) {
 	})
 	b.Handle("POST /none", func(http.ResponseWriter, *http.Request) error { return nil })
 	for i := range 200 {
-		r, _ := http.NewRequest(http.MethodPost, []string{"/some", "/none"}[i%2], io.MultiReader(strings.NewReader("{}"))) // of unknown length
+		// of unknown length
+		r, _ := http.NewRequest(http.MethodPost, []string{"/some", "/none"}[i%2],
+			io.MultiReader(strings.NewReader("{}")))
 		resp, err := a.Call(t.Context(), "n2", r)
 		if err != nil {
 			t.Fatalf("call %d: %v", i, err)
@@ -233,6 +253,7 @@ func TestUnreadBodies(t *testing.T) {
 		}
 		resp.Body.Close()
 	}
+
 	if strings.Contains(c.log(), "panic") {
 		t.Error("the server met a panic")
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestCancel ends calls in every state that a handler can be in: its context must end though it reads and writes nothing.
+// TestCancel ends calls in every state that a handler can be in: its context must end though it reads and writes
+// nothing.
 func TestCancel(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")
@@ -43,6 +44,7 @@ func TestCancel(t *testing.T) {
 			if test.body != nil {
 				body = test.body()
 			}
+
 			r, _ := http.NewRequest(http.MethodPost, test.path, body)
 			result := make(chan error, 1)
 			go func() {
@@ -53,6 +55,7 @@ func TestCancel(t *testing.T) {
 				}
 				result <- err
 			}()
+
 			<-begun
 			cancel()
 			<-ended
@@ -77,6 +80,7 @@ func TestCloseEarly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	io.CopyN(io.Discard, resp.Body, 1<<20)
 	resp.Body.Close()
 	if err := <-ended; err == nil {

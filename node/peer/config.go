@@ -8,40 +8,40 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Config is what a Network needs. Functions may be called from any goroutine, often, and must not block.
+// Config configures a Network. Its functions are called often and concurrently, and must not block.
 type Config struct {
-	Listen    string // HOST:PORT; port 0 takes a free one
-	Advertise string // address at which others reach this node; empty: the one it listens on
+	Listen    string // HOST:PORT; port 0 picks a free port
+	Advertise string // address that peers dial; defaults to the listen address
 	Identity  *certs.Identity
 	Logger    *slog.Logger
 
-	// Known reports whether a node is a member by this node's catalog. While that is empty, because the node is about to join, answer true:
-	// its future leader must be able to reach it.
+	// Known reports whether the local catalog lists a node. A joining node, whose catalog is empty, must return true so
+	// that its future leader can reach it.
 	Known func(node string) bool
-	// Has is what members are told who ask about a node: whether this node's catalog has it. While there is none it is false, for others would let in
-	// whoever this node does. nil: as Known.
+	// Has reports whether this node vouches for another. Unlike Known it must return false while the catalog is empty,
+	// or other members would admit every caller too. It defaults to Known.
 	Has func(node string) bool
-	// Members are the ids of the other members by this node's catalog. They are asked about nodes that it does not know; nil: none is.
+	// Members returns the IDs of the members to ask about unknown nodes. Nil disables vouching.
 	Members func() []string
-	// Address is the peer address of a node: by the catalog or, before it is a member, by what the gossip says.
+	// Address returns a node's peer address, from the catalog or, before it has joined, from gossip.
 	Address func(node string) (string, bool)
-	// At is the reverse: the node that should answer at an address. Where it says false, any member may.
+	// At returns the node expected at an address. If it returns false, any member is accepted.
 	At func(address string) (string, bool)
 
 	Limits Limits
 }
 
-// Limits bound what others can make this node hold. Zero means the default.
+// Limits bounds the resources that peers can consume. Zero selects the default, given in parentheses.
 type Limits struct {
-	Connections int           // of all nodes together (4096)
-	PerNode     int           // of one node (512); more are answered with "busy"
-	Handshakes  int           // connections whose other end is not known yet (1024); more wait in the kernel
-	Handshake   time.Duration // for TLS, and for the head of a request (10 s)
-	Idle        time.Duration // for a connection that carries nothing (3 min)
-	Age         time.Duration // after which a connection is replaced, so that both ends show newer certificates (1 h)
+	Connections int           // inbound, in total (4096)
+	PerNode     int           // inbound, per node (512); the excess gets a Busy error
+	Handshakes  int           // concurrent handshakes (1024); the excess waits in the listen backlog
+	Handshake   time.Duration // timeout for TLS and for a request header (10 s)
+	Idle        time.Duration // timeout for an idle connection (3 min)
+	Age         time.Duration // connection lifetime, so that renewed certificates take effect (1 h)
 }
 
-func (l *Limits) complete() {
+func (l *Limits) setDefaults() {
 	for _, n := range []struct {
 		at       *int
 		fallback int
@@ -73,6 +73,6 @@ func (c *Config) complete() error {
 	if c.At == nil {
 		c.At = func(string) (string, bool) { return "", false }
 	}
-	c.Limits.complete()
+	c.Limits.setDefaults()
 	return nil
 }

@@ -9,79 +9,79 @@ import (
 	"time"
 )
 
-// conn is a connection with a node that has shown its certificate.
+// conn is a connection to an authenticated node.
 type conn struct {
 	*tls.Conn
-	raw    net.Conn
-	node   string
-	made   time.Time
-	count  *counters
-	begun  []byte      // read already, to be read again
-	last   atomic.Bool // no further request is read: there is a rest of the one before
-	over   bool        // one more than the node may have: it is told so and closed
-	reset  bool        // Close drops what is not sent yet
-	forget func()
-	once   sync.Once
-	closed error
-	why    atomic.Pointer[error] // it was given up
+	raw        net.Conn
+	node       string
+	created    time.Time
+	count      *counters
+	peeked     []byte      // consumed by route, replayed by Read
+	readClosed atomic.Bool // an unread body remains, so no more requests are read
+	overLimit  bool        // exceeds Limits.PerNode: gets an error and is closed
+	reset      bool        // Close discards unsent data
+	onClose    func()
+	once       sync.Once
+	closeErr   error
+	abortErr   atomic.Pointer[error] // set by abort
 }
 
-// cut gives the connection up. Reads and writes say why.
-func (c *conn) cut(why error) {
-	c.why.CompareAndSwap(nil, &why)
+// abort closes the socket and makes reads and writes fail with cause.
+func (c *conn) abort(cause error) {
+	c.abortErr.CompareAndSwap(nil, &cause)
 	c.raw.Close()
 }
 
-func (c *conn) explain(err error) error {
-	if why := c.why.Load(); why != nil && err != nil {
-		return *why
+func (c *conn) wrapErr(err error) error {
+	if cause := c.abortErr.Load(); cause != nil && err != nil {
+		return *cause
 	}
 	return err
 }
 
-// Read reads and counts.
+// Read implements io.Reader and counts the bytes.
 func (c *conn) Read(b []byte) (int, error) {
-	if len(c.begun) > 0 {
-		n := copy(b, c.begun)
-		c.begun = c.begun[n:]
+	if len(c.peeked) > 0 {
+		n := copy(b, c.peeked)
+		c.peeked = c.peeked[n:]
 		return n, nil
 	}
-	if c.last.Load() {
+	if c.readClosed.Load() {
 		return 0, io.EOF
 	}
 	n, err := c.Conn.Read(b)
 	c.count.received.Add(int64(n))
-	return n, c.explain(err)
+	return n, c.wrapErr(err)
 }
 
-// Write writes and counts.
+// Write implements io.Writer and counts the bytes.
 func (c *conn) Write(b []byte) (int, error) {
 	n, err := c.Conn.Write(b)
 	c.count.sent.Add(int64(n))
-	return n, c.explain(err)
+	return n, c.wrapErr(err)
 }
 
-// Close ends the connection once, however often it is called.
+// Close closes the connection. It is idempotent.
 func (c *conn) Close() error {
 	c.once.Do(func() {
-		if c.last.Load() {
+		if c.readClosed.Load() {
 			c.linger()
 		}
 		if t, ok := c.raw.(*net.TCPConn); ok && c.reset {
-			// The other side must see the end at once, also behind a full window: it may be working for nobody.
-			t.SetLinger(0) //nolint:errcheck // then it sees it later
-			c.closed = c.raw.Close()
+			// Send RST: a FIN could queue behind a full window while the peer keeps working on an abandoned call.
+			t.SetLinger(0) //nolint:errcheck // only delays the close
+			c.closeErr = c.raw.Close()
 		} else {
-			c.closed = c.Conn.Close()
+			c.closeErr = c.Conn.Close()
 		}
-		c.forget()
+		c.onClose()
 	})
-	return c.closed
+	return c.closeErr
 }
 
-// linger lets the other side read the answer to its end: closing while it still sends would throw that away.
+// linger lets the peer finish reading the response, which closing while it is still sending would discard.
 func (c *conn) linger() {
 	if c.CloseWrite() == nil && c.raw.SetReadDeadline(time.Now().Add(time.Second)) == nil {
-		io.Copy(io.Discard, c.raw) //nolint:errcheck // it ends when the other side has closed, or is late
+		io.Copy(io.Discard, c.raw) //nolint:errcheck // ends on close or timeout
 	}
 }

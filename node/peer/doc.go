@@ -1,36 +1,35 @@
-// Package peer is the one port between nodes: mutual TLS 1.3, and on it Raft's streams and HTTP/1.1.
+// Package peer implements the port between nodes: Raft streams and HTTP/1.1, multiplexed over mutual TLS 1.3.
 //
-// A Network listens, and connects to the other nodes. Both ends show a certificate that names their node (package certs); a caller checks
-// that it reached the node it meant, and the called node checks that the caller is a member. The first four bytes of a connection tell what
-// it carries: `RAF1` begins a Raft stream, answered by the same four bytes once it is taken; anything else is HTTP.
+// A Network accepts and dials connections. Both ends present a certificate that names their node (package certs). The
+// caller verifies that it reached the intended node, and the callee that the caller is a member. The first four bytes
+// select the protocol: `RAF1` starts a Raft stream and is echoed on acceptance; anything else is HTTP.
 //
-// # Being called
+// # Serving
 //
-// A part of the node registers its handlers:
+// Each subsystem registers its handlers:
 //
-//	n.Handle("POST /fragments/run", func(w http.ResponseWriter, r *http.Request) error { ... })
+//	n.Handle("POST /fragments", func(w http.ResponseWriter, r *http.Request) error { ... })
 //
-// HandleOpen does it for what nodes may call that want to join. From(r) is the caller's node. A handler returns its error and writes none:
-// before the first byte of the answer it becomes a status and a body; after it, it travels behind the answer, and the caller's reads
-// of the body end with it in place of io.EOF. An error of package errs arrives with its kind, code, text, hint and the rest; any other as
-// one of kind Internal. A handler that sets Content-Length can fail only before the last of those bytes: then the connection is cut.
+// HandleOpen also admits nodes that have yet to join. From(r) identifies the caller. A handler returns its error
+// instead of writing it. Before the response has started, the error becomes a status and a body. Afterwards it is sent
+// in an HTTP trailer, and the caller's Read returns it instead of io.EOF. An errs.Error keeps its kind, code, text,
+// hint and other fields; any other error arrives as Internal. A handler that sets Content-Length can only fail before
+// its last byte, which aborts the connection.
 //
-// The request's body can be read while the answer is written. Back-pressure is TCP's: who does not read lets the other side wait in Write.
-// r.Context() ends within a fraction of a second when the caller cancels, dies or is cut off, also while the handler reads and writes
-// nothing. (Elsewhere than on Linux a caller that leaves before its whole body was read is noticed with the next read or write.)
+// Calls are full duplex, and TCP provides backpressure. r.Context() is canceled promptly when the caller cancels, dies
+// or is partitioned away, even if the handler does no I/O. (Except on Linux, a caller that disconnects before its whole
+// body was read is only detected by the next read or write.)
 //
 // # Calling
 //
-// Call sends a request to a node by its id and returns an answer of status 2xx or an error. The answer's body must be closed; it is complete
-// only when a read returned io.EOF. Connections are kept and used again. A call that fails because the node cannot be reached
-// has kind Unavailable; it is not known then whether the node acted on it. Nothing is sent twice, save GET requests and
-// what Go's client knows not to have arrived.
+// Call sends a request to a node and returns a 2xx response or an error. The body must be closed, and is complete only
+// once Read has returned io.EOF. Connections are pooled. An unreachable node yields an Unavailable error, and may or
+// may not have executed the request. Only GET requests and requests that net/http knows were not delivered are retried.
 //
-// # Who is let in
+// # Membership
 //
-// Config.Known answers from this node's catalog. A node that was away has an old one, in which newer members are missing, and would refuse
-// the leader that wants to bring it up to date; so the members it does know are asked about others.
+// Config.Known consults the local catalog. After downtime that catalog may lack newer members, so the node would reject
+// the very leader that is trying to update it. It therefore asks the members it knows to vouch for unknown callers.
 //
-// Each Network runs a goroutine that accepts, one that looks after lost connections, and one for each connection. All methods may be called
-// from any goroutine.
+// A Network runs an accept loop, a connection monitor and one goroutine per connection. It is safe for concurrent use.
 package peer

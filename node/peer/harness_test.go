@@ -111,16 +111,19 @@ func (c *cluster) node(id string, change ...func(*peer.Config)) *peer.Network {
 func (c *cluster) start(folder string, change ...func(*peer.Config)) *peer.Network {
 	c.t.Helper()
 	cfg := peer.Config{
-		Listen: "127.0.0.1:0", Identity: c.identity(folder), Logger: slog.New(slog.NewTextHandler(c, &slog.HandlerOptions{Level: slog.LevelDebug})),
-		Known: c.known, Address: c.address, At: c.at,
+		Listen: "127.0.0.1:0", Identity: c.identity(folder),
+		Logger: slog.New(slog.NewTextHandler(c, &slog.HandlerOptions{Level: slog.LevelDebug})),
+		Known:  c.known, Address: c.address, At: c.at,
 	}
 	for _, f := range change {
 		f(&cfg)
 	}
+
 	n, err := peer.Listen(cfg)
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	n.Ready()
 	c.setAddress(cfg.Identity.Node(), n.Addr().String())
 	c.t.Cleanup(func() {

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// problem is an error on its way between nodes, as JSON.
+// problem is the JSON encoding of an error sent between nodes.
 type problem struct {
 	Kind        string         `json:"kind"`
 	Code        string         `json:"code,omitempty"`
@@ -23,19 +23,19 @@ type problem struct {
 }
 
 const (
-	detailMost  = 4 << 10  // bytes of a text that travel
-	problemMost = 32 << 10 // bytes of a whole problem
+	maxDetailBytes  = 4 << 10 // for the detail and the hint, each
+	maxProblemBytes = 32 << 10
 )
 
-// word is how a kind is called on the wire, and its status.
-type word struct {
+// wireKind maps an error kind to its wire name and HTTP status.
+type wireKind struct {
 	kind   errs.Kind
 	name   string
 	status int
 }
 
-func words() []word {
-	return []word{
+func wireKinds() []wireKind {
+	return []wireKind{
 		{errs.Internal, "internal", http.StatusInternalServerError},
 		{errs.Invalid, "invalid", http.StatusBadRequest},
 		{errs.Meaning, "meaning", http.StatusUnprocessableEntity},
@@ -51,13 +51,13 @@ func words() []word {
 		{errs.Unavailable, "unavailable", http.StatusServiceUnavailable},
 		{errs.DiskFull, "disk-full", http.StatusInsufficientStorage},
 		{errs.Corrupt, "corrupt", http.StatusInternalServerError},
-		{errs.Canceled, "canceled", 499}, // nginx's number for a client that went away
+		{errs.Canceled, "canceled", 499}, // nginx's "client closed request"
 		{errs.Timeout, "timeout", http.StatusGatewayTimeout},
 	}
 }
 
-// describe makes a problem of an error, and its status.
-func describe(err error) (problem, int) {
+// newProblem converts err to a problem and an HTTP status.
+func newProblem(err error) (problem, int) {
 	e := errs.As(err)
 	switch {
 	case e != nil:
@@ -66,55 +66,76 @@ func describe(err error) (problem, int) {
 	case errors.Is(err, context.Canceled):
 		e = errs.New(errs.Canceled, "canceled", "%w", err)
 	default:
-		return problem{Kind: "internal", Detail: cut(err.Error())}, http.StatusInternalServerError
+		return problem{Kind: "internal", Detail: truncate(err.Error())}, http.StatusInternalServerError
 	}
+
 	plain := *e
 	plain.Hint = ""
-	p := problem{Code: e.Code, Detail: cut(plain.Error()), Hint: cut(e.Hint), SQL: e.SQL, Suggestions: e.Suggestions, MySQL: e.MySQL, Estimate: e.Estimate}
+	p := problem{
+		Code:        e.Code,
+		Detail:      truncate(plain.Error()),
+		Hint:        truncate(e.Hint),
+		SQL:         e.SQL,
+		Suggestions: e.Suggestions,
+		MySQL:       e.MySQL,
+		Estimate:    e.Estimate,
+	}
 	status := http.StatusInternalServerError
-	for _, w := range words() {
+	for _, w := range wireKinds() {
 		if w.kind == e.Kind {
 			p.Kind, status = w.name, w.status
 		}
 	}
+
 	if p.Code == "" {
-		p.Code = p.Kind // an error without any is one that nobody classified
+		p.Code = p.Kind // an empty code would mean unclassified
 	}
 	return p, status
 }
 
-func cut(text string) string {
-	if len(text) > detailMost {
-		return text[:detailMost] + "..."
+func truncate(text string) string {
+	if len(text) > maxDetailBytes {
+		return text[:maxDetailBytes] + "..."
 	}
 	return text
 }
 
-// encode is the problem as JSON, without what is dispensable if it were too long.
+// encode returns p as JSON, dropping optional fields if it is too long.
 func (p problem) encode() []byte {
 	text, err := json.Marshal(p)
-	if err != nil || len(text) > problemMost {
+	if err != nil || len(text) > maxProblemBytes {
 		p.SQL, p.Suggestions = nil, nil
-		text, _ = json.Marshal(p) // texts and numbers
+		text, _ = json.Marshal(p) // only strings and numbers remain
 	}
 	return text
 }
 
-// decodeProblem makes an error of what another node sent. One that nobody classified there is not classified here either, so that its text is not shown to users.
+// decodeProblem decodes another node's error. An unclassified error stays unclassified, so that its text is not shown
+// to users.
 func decodeProblem(node string, text []byte) error {
 	var p problem
 	if err := json.Unmarshal(text, &p); err != nil || p.Kind == "" {
 		return errs.New(errs.Unavailable, "bad-answer", "node %s answers with an error that cannot be read", node)
 	}
-	for _, w := range words() {
+
+	for _, w := range wireKinds() {
 		if w.name == p.Kind && p.Code != "" {
-			return &errs.Error{Kind: w.kind, Code: p.Code, Detail: p.Detail, Hint: p.Hint, SQL: p.SQL, Suggestions: p.Suggestions, MySQL: p.MySQL, Estimate: p.Estimate}
+			return &errs.Error{
+				Kind:        w.kind,
+				Code:        p.Code,
+				Detail:      p.Detail,
+				Hint:        p.Hint,
+				SQL:         p.SQL,
+				Suggestions: p.Suggestions,
+				MySQL:       p.MySQL,
+				Estimate:    p.Estimate,
+			}
 		}
 	}
 	return errors.New("node " + node + ": " + p.Detail)
 }
 
-// The outcome of an answer travels behind it: "ok", or a problem in base64, since a header takes no line ends.
+// The outcome trailer is "ok" or a problem, in base64 because a header cannot contain line breaks.
 const (
 	outcomeTrailer = "Assay-Outcome"
 	outcomeOK      = "ok"
@@ -125,7 +146,8 @@ func (p problem) outcome() string { return base64.StdEncoding.EncodeToString(p.e
 func decodeOutcome(node, text string) error {
 	raw, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
-		return errs.New(errs.Unavailable, "bad-answer", "node %s ended its answer with an outcome that cannot be read", node)
+		return errs.New(errs.Unavailable, "bad-answer", "node %s ended its answer with an outcome that cannot be read",
+			node)
 	}
 	return decodeProblem(node, raw)
 }

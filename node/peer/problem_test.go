@@ -12,14 +12,16 @@ import (
 // TestProblemGolden holds the form of errors between nodes of different versions.
 func TestProblemGolden(t *testing.T) {
 	e := &errs.Error{
-		Kind: errs.Meaning, Code: "unknown-column", Detail: "there is no column \"valeu\"", Hint: "look at the table", SQL: &errs.SQLPos{Line: 1, Column: 8, Offset: 7, Length: 5, Excerpt: "valeu"},
+		Kind: errs.Meaning, Code: "unknown-column", Detail: "there is no column \"valeu\"", Hint: "look at the table",
+		SQL:         &errs.SQLPos{Line: 1, Column: 8, Offset: 7, Length: 5, Excerpt: "valeu"},
 		Suggestions: []string{"value"}, MySQL: 1054, Estimate: &errs.Estimate{Bytes: 1, Segments: 2, SegmentsTotal: 3},
 	}
 	golden, err := os.ReadFile("testdata/problem.json")
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, status := describe(e)
+
+	p, status := newProblem(e)
 	if got := string(p.encode()) + "\n"; got != string(golden) || status != http.StatusUnprocessableEntity {
 		t.Errorf("status %d, problem\n%s\nwant\n%s", status, got, golden)
 	}
@@ -31,7 +33,7 @@ func TestProblemGolden(t *testing.T) {
 // TestKindsTravel fails when a kind is added that has no word here.
 func TestKindsTravel(t *testing.T) {
 	for kind := errs.Internal; kind <= errs.Timeout; kind++ {
-		p, status := describe(errs.New(kind, "code", "text"))
+		p, status := newProblem(errs.New(kind, "code", "text"))
 		if got := decodeProblem("n2", p.encode()); errs.As(got) == nil || errs.KindOf(got) != kind || status < 400 {
 			t.Errorf("kind %d: status %d, %v", kind, status, got)
 		}

@@ -11,23 +11,28 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// HandlerFunc answers calls of other nodes. The package's documentation says how errors travel.
+// HandlerFunc serves a call from another node. See the package documentation for error handling.
 type HandlerFunc = func(w http.ResponseWriter, r *http.Request) error
 
-const headMost = 64 << 10 // bytes of a request's head
+const maxHeaderBytes = 64 << 10
 
 type callerKey struct{}
 
 func (n *Network) newServer() *http.Server {
 	return &http.Server{
-		Handler: http.HandlerFunc(n.serve), ReadHeaderTimeout: n.cfg.Limits.Handshake, IdleTimeout: n.cfg.Limits.Idle, MaxHeaderBytes: headMost,
-		ErrorLog:    slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
-		BaseContext: func(net.Listener) context.Context { return n.closing },
-		ConnContext: func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, callerKey{}, c) },
+		Handler:           http.HandlerFunc(n.serve),
+		ReadHeaderTimeout: n.cfg.Limits.Handshake,
+		IdleTimeout:       n.cfg.Limits.Idle,
+		MaxHeaderBytes:    maxHeaderBytes,
+		ErrorLog:          slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
+		BaseContext:       func(net.Listener) context.Context { return n.closing },
+		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
+			return context.WithValue(ctx, callerKey{}, c)
+		},
 	}
 }
 
-// From returns the id of the node that sent a request, by its certificate. It is empty for requests that did not come through a Network.
+// From returns the node ID in the caller's certificate, or "" if r did not arrive through a Network.
 func From(r *http.Request) string {
 	if c, ok := r.Context().Value(callerKey{}).(*conn); ok {
 		return c.node
@@ -35,29 +40,30 @@ func From(r *http.Request) string {
 	return ""
 }
 
-// Handle registers what members may call. The pattern is one of http.ServeMux, such as "GET /segments/{id}".
+// Handle registers a members-only handler for an http.ServeMux pattern, such as "GET /segments/{id}".
 func (n *Network) Handle(pattern string, h HandlerFunc) {
 	n.HandleOpen(pattern, func(w http.ResponseWriter, r *http.Request) error {
-		if from := From(r); !n.known(r.Context(), from) {
-			return errs.New(errs.Denied, "not-a-member", "node %s is no member of the cluster, says node %s", from, n.cfg.Identity.Node()).WithHint("it has to join first, or was removed")
+		if from := From(r); !n.isMember(r.Context(), from) {
+			return errs.New(errs.Denied, "not-a-member", "node %s is no member of the cluster, says node %s",
+				from, n.cfg.Identity.Node()).WithHint("it has to join first, or was removed")
 		}
 		return h(w, r)
 	})
 }
 
-// HandleOpen registers what every node with a certificate may call, member or not.
+// HandleOpen registers a handler for any node with a valid certificate, member or not.
 func (n *Network) HandleOpen(pattern string, h HandlerFunc) {
-	n.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { w.(*attempt).err = h(w, r) })
+	n.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { w.(*invocation).err = h(w, r) })
 }
 
-// attempt is one run of a handler.
-type attempt struct {
-	answer
+// invocation carries a handler's error back through the ServeMux.
+type invocation struct {
+	responseWriter
 	err error
 }
 
 func (n *Network) serve(w http.ResponseWriter, r *http.Request) {
-	if !n.enter() {
+	if !n.trackHandler() {
 		panic(http.ErrAbortHandler)
 	}
 	defer n.running.Done()
@@ -65,34 +71,34 @@ func (n *Network) serve(w http.ResponseWriter, r *http.Request) {
 	if err := http.NewResponseController(w).EnableFullDuplex(); err != nil {
 		n.log.Error("BUG: a connection cannot be read and written at once", "error", err)
 	}
-	if c.over || time.Since(c.made) > n.cfg.Limits.Age {
+	if c.overLimit || time.Since(c.created) > n.cfg.Limits.Age {
 		w.Header().Set("Connection", "close")
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	defer n.lost.watch(c.raw, c.node, true, func(error) { cancel() })()
+	defer n.monitor.watch(c.raw, c.node, true, func(error) { cancel() })()
 
-	a := &attempt{answer: answer{ResponseWriter: w}}
+	a := &invocation{responseWriter: responseWriter{ResponseWriter: w}}
 	c.count.served.Add(1)
 	r = r.WithContext(ctx)
-	body := &incoming{ReadCloser: r.Body}
+	body := &requestBody{ReadCloser: r.Body}
 	if r.Body == http.NoBody {
-		body.ended.Store(true)
+		body.consumed.Store(true)
 	} else {
 		r.Body = body
 	}
-	n.run(a, r, c)
+	n.dispatch(a, r, c)
 	if a.err != nil {
 		c.count.failed.Add(1)
 	}
-	if !c.skip(body) && !a.begun {
+	if !c.drain(body) && !a.wroteHeader {
 		w.Header().Set("Connection", "close")
 	}
 	a.finish(a.err)
 }
 
-// enter counts a handler that Close waits for, unless it waits already.
-func (n *Network) enter() bool {
+// trackHandler registers a handler for Close to wait on. It returns false once Close has begun.
+func (n *Network) trackHandler() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.closing.Err() != nil {
@@ -102,26 +108,34 @@ func (n *Network) enter() bool {
 	return true
 }
 
-// run finds the handler. One that panics is a mistake of ours, which ends this call alone.
-func (n *Network) run(a *attempt, r *http.Request, c *conn) {
+// dispatch runs the handler for r. A panic fails only this call.
+func (n *Network) dispatch(a *invocation, r *http.Request, c *conn) {
 	defer func() {
-		if p := recover(); p != nil && p != http.ErrAbortHandler { //nolint:errorlint // a panic's value, not an error that was wrapped
-			n.log.Error("BUG: panic while answering another node", "path", r.URL.Path, "from", c.node, "stack", string(debug.Stack()))
-			a.err = errs.New(errs.Internal, "panic", "node %s met a mistake in its own program; its log has it", n.cfg.Identity.Node())
+		//nolint:errorlint // a panic's value, not an error that was wrapped
+		if p := recover(); p != nil && p != http.ErrAbortHandler {
+			n.log.Error("BUG: panic while answering another node",
+				"path", r.URL.Path, "from", c.node, "stack", string(debug.Stack()))
+			a.err = errs.New(errs.Internal, "panic", "node %s met a mistake in its own program; its log has it",
+				n.cfg.Identity.Node())
 		} else if p != nil {
 			panic(p)
 		}
 	}()
-	if c.over {
-		a.err = errs.New(errs.Busy, "too-many-connections", "node %s has %d connections open to node %s, which is the limit", c.node, n.cfg.Limits.PerNode, n.cfg.Identity.Node())
+
+	if c.overLimit {
+		a.err = errs.New(errs.Busy, "too-many-connections",
+			"node %s has %d connections open to node %s, which is the limit",
+			c.node, n.cfg.Limits.PerNode, n.cfg.Identity.Node())
 		return
 	}
 	if _, pattern := n.mux.Handler(r); pattern != "" {
 		n.mux.ServeHTTP(a, r)
 		return
 	}
+
 	if n.ready.Load() {
-		a.err = errs.New(errs.NotFound, "no-such-call", "node %s knows no %s %s", n.cfg.Identity.Node(), r.Method, r.URL.Path).WithHint("it may run another version")
+		a.err = errs.New(errs.NotFound, "no-such-call", "node %s knows no %s %s",
+			n.cfg.Identity.Node(), r.Method, r.URL.Path).WithHint("it may run another version")
 	} else {
 		a.err = errs.New(errs.Unavailable, "starting", "node %s is starting", n.cfg.Identity.Node())
 	}

@@ -5,31 +5,31 @@ import (
 	"sync/atomic"
 )
 
-// counters count since the start of this node.
+// counters is the atomic form of Counters.
 type counters struct {
 	calls, errors, served, failed, sent, received atomic.Int64
 	open                                          atomic.Int64
 }
 
-// Counters tell about the traffic with one node since this one started.
+// Counters describes the traffic with one peer since startup.
 type Counters struct {
-	Calls    int64 // made to it
-	Errors   int64 // of these, what ended with an error, also behind the first byte of the answer
-	Served   int64 // its calls to this node
-	Failed   int64 // of these, what ended with an error
-	Sent     int64 // bytes, without those of TLS
+	Calls    int64 // outgoing calls
+	Errors   int64 // outgoing calls that failed, even mid-response
+	Served   int64 // incoming calls
+	Failed   int64 // incoming calls that failed
+	Sent     int64 // bytes, excluding TLS overhead
 	Received int64
-	Open     int64 // connections it has open to this node now
+	Open     int64 // current inbound connections
 }
 
-// remote is what this node keeps about another one.
+// remote is the connection pool and counters of one peer.
 type remote struct {
 	node      string
 	transport *http.Transport
 	counters
 }
 
-// remote returns the entry of a node and makes it when it is new.
+// remote returns a node's entry, creating it if needed.
 func (n *Network) remote(node string) *remote {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -42,13 +42,16 @@ func (n *Network) remote(node string) *remote {
 	return r
 }
 
-// Stats returns the counters of every node there was traffic with, by its id.
+// Stats returns the counters of every peer seen so far, by node ID.
 func (n *Network) Stats() map[string]Counters {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	all := make(map[string]Counters, len(n.nodes))
 	for id, r := range n.nodes {
-		all[id] = Counters{r.calls.Load(), r.errors.Load(), r.served.Load(), r.failed.Load(), r.sent.Load(), r.received.Load(), r.open.Load()}
+		all[id] = Counters{
+			r.calls.Load(), r.errors.Load(), r.served.Load(), r.failed.Load(), r.sent.Load(), r.received.Load(),
+			r.open.Load(),
+		}
 	}
 	return all
 }

@@ -24,6 +24,7 @@ func TestShutdown(t *testing.T) {
 	}
 	first, stopped := make(chan error, 1), make(chan error, 1)
 	go func() { first <- call() }()
+
 	<-begun
 	go func() { stopped <- b.Shutdown(t.Context()) }()
 	eventually(t, "a call is refused", func() bool {
@@ -34,6 +35,7 @@ func TestShutdown(t *testing.T) {
 	if err := <-first; err != nil {
 		t.Errorf("the call that ran: %v", err)
 	}
+
 	if err := <-stopped; err != nil {
 		t.Error(err)
 	}
@@ -54,6 +56,7 @@ func TestCloseWaits(t *testing.T) {
 	})
 	result := make(chan error, 1)
 	go func() { _, err := a.Call(t.Context(), "n2", get(t, "/work")); result <- err }()
+
 	<-begun
 	if err := b.Close(); err != nil || inside.Load() {
 		t.Errorf("Close: %v; a handler still runs: %t", err, inside.Load())
@@ -71,6 +74,7 @@ func TestDrop(t *testing.T) {
 	b.Handle("GET /hang", func(http.ResponseWriter, *http.Request) error { begun <- struct{}{}; <-release; return nil })
 	result := make(chan error, 1)
 	go func() { _, err := a.Call(context.Background(), "n2", get(t, "/hang")); result <- err }()
+
 	<-begun
 	a.Drop("n3")
 	a.Drop("n2")

@@ -10,40 +10,44 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// preface begins a Raft stream and, sent back, says that it is taken. Its last byte is the version.
+// preface starts a Raft stream and is echoed to accept it. Its last byte is the version.
 const preface = "RAF1"
 
-// Streams is the network that Raft sees: Accept, Dial, Addr, and Close, which ends Raft's part alone.
+// Streams is Raft's stream layer. Closing it leaves the rest of the Network running.
 type Streams struct {
-	*queue
+	*chanListener
 	n *Network
 }
 
-// Dial opens a stream to the member at a peer address. It fails when another node than Config.At says answers there, or when that
-// node does not know this one.
+// Dial opens a stream to the member at address. It fails if the peer is not the node that Config.At expects, or does
+// not know this node.
 func (s *Streams) Dial(ctx context.Context, address string) (net.Conn, error) {
 	want, known := s.n.cfg.At(address)
 	c, err := s.n.dial(ctx, want, address)
 	if err != nil {
 		return nil, err
 	}
-	if !known && !s.n.known(ctx, c.node) {
+	if !known && !s.n.isMember(ctx, c.node) {
 		c.Close()
-		return nil, errs.New(errs.Unavailable, "wrong-node", "node %s answers at %s, and it is no member", c.node, address)
+		return nil, errs.New(errs.Unavailable, "wrong-node", "node %s answers at %s, and it is no member",
+			c.node, address)
 	}
-	if err := s.greet(ctx, c); err != nil {
+
+	if err := s.exchangePreface(ctx, c); err != nil {
 		c.Close()
-		return nil, errs.New(errs.Unavailable, "node-unreachable", "node %s at %s takes no Raft stream of node %s: %w", c.node, address, s.n.cfg.Identity.Node(), explain(err))
+		return nil, errs.New(errs.Unavailable, "node-unreachable", "node %s at %s takes no Raft stream of node %s: %w",
+			c.node, address, s.n.cfg.Identity.Node(), explainAlert(err))
 	}
 	return c, nil
 }
 
-func (s *Streams) greet(ctx context.Context, c *conn) error {
+func (s *Streams) exchangePreface(ctx context.Context, c *conn) error {
 	deadline := time.Now().Add(s.n.cfg.Limits.Handshake)
 	if d, ok := ctx.Deadline(); ok && d.Before(deadline) {
 		deadline = d
 	}
-	stop := context.AfterFunc(ctx, func() { c.SetDeadline(time.Unix(1, 0)) }) //nolint:errcheck // the connection is being given up
+
+	stop := context.AfterFunc(ctx, func() { c.SetDeadline(time.Unix(1, 0)) }) //nolint:errcheck // aborting anyway
 	defer stop()
 	if err := c.SetDeadline(deadline); err != nil {
 		return err
@@ -51,11 +55,12 @@ func (s *Streams) greet(ctx context.Context, c *conn) error {
 	if _, err := io.WriteString(c, preface); err != nil {
 		return err
 	}
-	var answer [len(preface)]byte
-	if _, err := io.ReadFull(c, answer[:]); err != nil {
+
+	var echo [len(preface)]byte
+	if _, err := io.ReadFull(c, echo[:]); err != nil {
 		return err
 	}
-	if string(answer[:]) != preface {
+	if string(echo[:]) != preface {
 		return errors.New("it speaks another version")
 	}
 	if !stop() {
@@ -64,24 +69,26 @@ func (s *Streams) greet(ctx context.Context, c *conn) error {
 	return c.SetDeadline(time.Time{})
 }
 
-// take answers the preface of another node's stream and hands the stream to Raft.
-func (s *Streams) take(c *conn) error {
+// admit echoes the preface of an inbound stream and passes the stream to Raft.
+func (s *Streams) admit(c *conn) error {
 	select {
 	case <-s.closed:
 		return errClosing
 	default:
 	}
-	if !s.n.known(s.n.closing, c.node) {
+
+	if !s.n.isMember(s.n.closing, c.node) {
 		return errors.New("it is no member")
 	}
-	c.SetWriteDeadline(time.Now().Add(s.n.cfg.Limits.Handshake)) //nolint:errcheck // the write would tell
+
+	c.SetWriteDeadline(time.Now().Add(s.n.cfg.Limits.Handshake)) //nolint:errcheck // the write fails too
 	if _, err := io.WriteString(c, preface); err != nil {
 		return err
 	}
 	if err := c.SetDeadline(time.Time{}); err != nil {
 		return err
 	}
-	if !s.put(c, s.n.cfg.Limits.Handshake) {
+	if !s.offer(c, s.n.cfg.Limits.Handshake) {
 		return errors.New("Raft is not running here")
 	}
 	return nil

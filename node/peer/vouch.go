@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	vouchPath     = "/peer/known"
-	vouchPatience = 3 * time.Second
-	vouchedFor    = time.Minute     // a node that was removed is refused at the latest after this
-	refusedFor    = 2 * time.Second // so that a stranger cannot keep the members busy with questions
+	vouchPath    = "/peer/known"
+	vouchTimeout = 3 * time.Second
+	memberTTL    = time.Minute     // bounds how long a removed node is still admitted
+	nonMemberTTL = 2 * time.Second // keeps a non-member from flooding members with lookups
 )
 
-// vouchers remembers what the members said about nodes that this node's catalog lacks.
-type vouchers struct {
-	mu  sync.Mutex
-	all map[string]verdict
+// vouchCache caches the members' verdicts on nodes missing from the local catalog.
+type vouchCache struct {
+	mu       sync.Mutex
+	verdicts map[string]verdict
 }
 
 type verdict struct {
@@ -28,42 +28,45 @@ type verdict struct {
 	until  time.Time
 }
 
-func (v *vouchers) get(node string) (member, found bool) {
+func (v *vouchCache) get(node string) (member, found bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	said := v.all[node]
-	return said.member, time.Now().Before(said.until)
+	cached := v.verdicts[node]
+	return cached.member, time.Now().Before(cached.until)
 }
 
-func (v *vouchers) put(node string, member bool) {
+func (v *vouchCache) put(node string, member bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.all == nil {
-		v.all = map[string]verdict{}
+	if v.verdicts == nil {
+		v.verdicts = map[string]verdict{}
 	}
-	for id, said := range v.all {
-		if time.Now().After(said.until) {
-			delete(v.all, id)
+
+	for id, cached := range v.verdicts {
+		if time.Now().After(cached.until) {
+			delete(v.verdicts, id)
 		}
 	}
-	keep := refusedFor
+
+	ttl := nonMemberTTL
 	if member {
-		keep = vouchedFor
+		ttl = memberTTL
 	}
-	v.all[node] = verdict{member, time.Now().Add(keep)}
+	v.verdicts[node] = verdict{member, time.Now().Add(ttl)}
 }
 
-// known reports whether a node is a member: by this node's catalog or, since that may be old, by that of another member.
-func (n *Network) known(ctx context.Context, node string) bool {
+// isMember checks the local catalog and then, since it may be stale, the catalogs of the other members.
+func (n *Network) isMember(ctx context.Context, node string) bool {
 	if n.cfg.Known(node) {
 		return true
 	}
 	if n.cfg.Members == nil {
 		return false
 	}
+
 	member, found := n.vouched.get(node)
 	if !found {
-		member = n.ask(ctx, node)
+		member = n.anyVouches(ctx, node)
 		if ctx.Err() == nil {
 			n.vouched.put(node, member)
 		}
@@ -71,9 +74,9 @@ func (n *Network) known(ctx context.Context, node string) bool {
 	return member
 }
 
-// ask asks all members at once and is content with the first that says yes.
-func (n *Network) ask(ctx context.Context, node string) bool {
-	ctx, cancel := context.WithTimeout(ctx, vouchPatience)
+// anyVouches asks all members in parallel and returns at the first confirmation.
+func (n *Network) anyVouches(ctx context.Context, node string) bool {
+	ctx, cancel := context.WithTimeout(ctx, vouchTimeout)
 	defer cancel()
 	members := n.cfg.Members()
 	answers := make(chan bool, len(members))
@@ -83,8 +86,9 @@ func (n *Network) ask(ctx context.Context, node string) bool {
 			continue
 		}
 		asked++
-		go func() { answers <- n.askOne(ctx, m, node) }()
+		go func() { answers <- n.vouches(ctx, m, node) }()
 	}
+
 	for range asked {
 		if <-answers {
 			return true
@@ -93,7 +97,7 @@ func (n *Network) ask(ctx context.Context, node string) bool {
 	return false
 }
 
-func (n *Network) askOne(ctx context.Context, member, node string) bool {
+func (n *Network) vouches(ctx context.Context, member, node string) bool {
 	r, err := http.NewRequest(http.MethodGet, vouchPath+"?node="+url.QueryEscape(node), nil)
 	if err != nil {
 		return false
@@ -106,8 +110,8 @@ func (n *Network) askOne(ctx context.Context, member, node string) bool {
 	return true
 }
 
-// vouch answers such a question from this node's own catalog alone, so that questions do not go in circles.
-func (n *Network) vouch(_ http.ResponseWriter, r *http.Request) error {
+// handleVouch consults only the local catalog, so that lookups cannot loop.
+func (n *Network) handleVouch(_ http.ResponseWriter, r *http.Request) error {
 	from, node := From(r), r.URL.Query().Get("node")
 	if !n.cfg.Known(from) {
 		return errs.New(errs.Denied, "not-a-member", "node %s is no member of the cluster", from)

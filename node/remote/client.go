@@ -18,29 +18,30 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// Caller sends requests to the peer ports of members; *peer.Network is one. Any answer but a 2xx is returned as the error that the other
-// side had; cancelling ctx cuts the connection.
+// Caller sends requests to members; *peer.Network implements it. A non-2xx response is returned as the remote error.
+// Canceling ctx aborts the connection.
 type Caller interface {
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// aliveEvery is how often a node that owes an answer gives a sign of life, silence how long it may give none.
+// A node sends heartbeats while it runs a fragment. The client gives up after defaultIdleTimeout of silence.
 const (
-	aliveEvery = time.Second
-	silence    = 6 * aliveEvery
+	heartbeatInterval  = time.Second
+	defaultIdleTimeout = 6 * heartbeatInterval
 )
 
-// Client asks other nodes. It is safe for concurrent use.
+// Client runs fragments and reads exchange buffers on other nodes. It is safe for concurrent use.
 type Client struct {
-	to      Caller
-	silence time.Duration
+	caller      Caller
+	idleTimeout time.Duration
 }
 
 // NewClient returns a Client.
-func NewClient(to Caller) *Client { return &Client{to: to, silence: silence} }
+func NewClient(to Caller) *Client { return &Client{caller: to, idleTimeout: defaultIdleTimeout} }
 
-// Impatient returns a Client that gives a silent node up after so long, for tests. It must be more than the second between signs of life.
-func (c *Client) Impatient(silence time.Duration) *Client { return &Client{c.to, silence} }
+// WithIdleTimeout returns a copy of c with another idle timeout, for tests. It must exceed the one-second heartbeat
+// interval.
+func (c *Client) WithIdleTimeout(timeout time.Duration) *Client { return &Client{c.caller, timeout} }
 
 // Node returns the transport to a member.
 func (c *Client) Node(id string) scatter.Transport { return transport{c, id} }
@@ -58,24 +59,27 @@ func (t transport) Run(ctx context.Context, f *fragment.Fragment) (operator.Stre
 	if err != nil {
 		return nil, err
 	}
-	s := &stream{node: t.node, fields: f.Root.Fields(), silence: t.client.silence}
+
+	s := &stream{node: t.node, fields: f.Root.Fields(), idleTimeout: t.client.idleTimeout}
 	if err := t.client.open(ctx, s, http.MethodPost, "/fragments?warnings", body); err != nil {
 		return nil, err
 	}
+
 	var version [1]byte
 	if _, err := io.ReadFull(s.in, version[:]); err != nil {
-		return nil, errors.Join(s.lost(err), s.Close())
+		return nil, errors.Join(s.classify(err), s.Close())
 	}
 	if version[0] != wireVersion {
-		return nil, errors.Join(errs.New(errs.Unavailable, "other-version", "node %s answers in version %d, this node reads %d", t.node, version[0], wireVersion), s.Close())
+		return nil, errors.Join(errs.New(errs.Unavailable, "other-version",
+			"node %s answers in version %d, this node reads %d", t.node, version[0], wireVersion), s.Close())
 	}
 	return s, nil
 }
 
-// Fetch reads rows that a member keeps: the answer goes on to those of the other shares, unless the member is older than that.
+// Fetch reads exchange buffers from one member, concatenated in one response. Older nodes send only the first.
 func (c *Client) Fetch(ctx context.Context, from []fragment.BufferRef, fields []batch.Field) (operator.Stream, error) {
 	k := &from[0]
-	s := &stream{node: k.Node, fields: fields, plain: true, silence: c.silence, follow: len(from) - 1}
+	s := &stream{node: k.Node, fields: fields, untagged: true, idleTimeout: c.idleTimeout, remaining: len(from) - 1}
 	path := fmt.Appendf(nil, "/kept/%s?first=%d&end=%d", k.ID, k.First, k.End)
 	for i := range from[1:] {
 		path = fmt.Appendf(path, "&then=%s", from[1+i].ID)
@@ -90,78 +94,83 @@ func (c *Client) open(ctx context.Context, s *stream, method, path string, body 
 		s.cancel(err)
 		return fmt.Errorf("ask node %s: %w", s.node, err)
 	}
-	res, err := c.to.Call(s.ctx, s.node, r) //nolint:bodyclose // the stream closes it
+
+	res, err := c.caller.Call(s.ctx, s.node, r) //nolint:bodyclose // the stream closes it
 	if err != nil {
-		err = s.lost(err)
+		err = s.classify(err)
 		s.cancel(err)
 		return err
 	}
+
 	s.body, s.in = res.Body, bufio.NewReaderSize(res.Body, 64<<10)
 	s.frames = batch.NewFrameReader(s.in, s.fields)
 	return nil
 }
 
-// stream is an answer as it comes in. It implements scatter.Keeping.
+// stream decodes a response. It implements scatter.BufferedStream.
 type stream struct {
-	node   string
-	fields []batch.Field
-	plain  bool // frames alone
-	follow int  // shares whose rows come behind these
+	node      string
+	fields    []batch.Field
+	untagged  bool // bare frames without section tags
+	remaining int  // buffers after the current one
 
-	silence time.Duration
+	idleTimeout time.Duration
 
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	body   io.ReadCloser
-	in     *bufio.Reader
-	frames *batch.FrameReader
-	over   bool
-	end    done
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	body    io.ReadCloser
+	in      *bufio.Reader
+	frames  *batch.FrameReader
+	eof     bool
+	summary summary
 }
 
 func (s *stream) Fields() []batch.Field { return s.fields }
 
 // Next returns the next batch; it owns its memory.
 func (s *stream) Next(ctx context.Context) (*batch.Batch, error) {
-	if s.over {
+	if s.eof {
 		return nil, nil
 	}
+
 	stop := context.AfterFunc(ctx, func() { s.cancel(context.Cause(ctx)) })
 	defer stop()
-	quiet := time.AfterFunc(s.silence, func() {
+	idle := time.AfterFunc(s.idleTimeout, func() {
 		s.cancel(errs.New(errs.Unavailable, "node-silent", "node %s says nothing any more", s.node))
 	})
-	defer quiet.Stop()
-	b, err := s.section(quiet)
+	defer idle.Stop()
+
+	b, err := s.readBatch(idle)
 	if err != nil {
-		return nil, s.lost(err)
+		return nil, s.classify(err)
 	}
-	s.over = b == nil
+	s.eof = b == nil
 	return b, nil
 }
 
-// NextBuffer is part of scatter.Following. An answer that ends before the next share is one that broke off.
+// NextBuffer advances to the next exchange buffer. A response that ends before that buffer counts as truncated.
 func (s *stream) NextBuffer() bool {
-	if !s.over || s.follow == 0 {
+	if !s.eof || s.remaining == 0 {
 		return false
 	}
-	s.over, s.follow, s.frames = false, s.follow-1, batch.NewFrameReader(s.in, s.fields)
+	s.eof, s.remaining, s.frames = false, s.remaining-1, batch.NewFrameReader(s.in, s.fields)
 	return true
 }
 
-// Stable is part of operator.Lasting.
+// Stable reports that batches remain valid after the next call to Next.
 func (s *stream) Stable() bool { return true }
 
-// section reads on to the next rows or to the end.
-func (s *stream) section(quiet *time.Timer) (*batch.Batch, error) {
-	for !s.plain {
+// readBatch consumes sections up to the next batch or the end of the response.
+func (s *stream) readBatch(idle *time.Timer) (*batch.Batch, error) {
+	for !s.untagged {
 		kind, err := s.in.ReadByte()
 		if err != nil {
 			return nil, noEOF(err)
 		}
-		quiet.Reset(s.silence)
+
+		idle.Reset(s.idleTimeout)
 		switch kind {
-		case sectionAlive:
+		case sectionHeartbeat:
 			continue
 		case sectionWarnings:
 			var list []expr.Warning
@@ -175,7 +184,7 @@ func (s *stream) section(quiet *time.Timer) (*batch.Batch, error) {
 		case sectionRows:
 			return s.frames.Next()
 		case sectionDone:
-			return nil, readSection(s.in, &s.end)
+			return nil, readSection(s.in, &s.summary)
 		case sectionFailed:
 			var f failure
 			if err := readSection(s.in, &f); err != nil {
@@ -188,8 +197,8 @@ func (s *stream) section(quiet *time.Timer) (*batch.Batch, error) {
 	return s.frames.Next()
 }
 
-// lost classifies what broke: a node that cannot be reached is no fault of the query.
-func (s *stream) lost(err error) error {
+// classify marks transport errors as Unavailable, so that they are not blamed on the query.
+func (s *stream) classify(err error) error {
 	if s.ctx.Err() != nil {
 		return context.Cause(s.ctx)
 	}
@@ -199,16 +208,16 @@ func (s *stream) lost(err error) error {
 	return errs.New(errs.Unavailable, "node-unreachable", "the connection to node %s broke: %w", s.node, err)
 }
 
-// Buffered says what the node keeps.
-func (s *stream) Buffered() scatter.BufferSize { return s.end.Left }
+// Buffered returns the size of the exchange buffer left on the node.
+func (s *stream) Buffered() scatter.BufferSize { return s.summary.Left }
 
-// Stats is what the node said at the end.
-func (s *stream) Stats() *operator.Stats { return s.end.Stats }
+// Stats returns the statistics from the final section.
+func (s *stream) Stats() *operator.Stats { return s.summary.Stats }
 
-// Close cuts the connection, unless the answer was read whole and the node keeps nothing for it.
+// Close aborts the connection, unless the response was fully read and pins no exchange buffer.
 func (s *stream) Close() error {
-	if s.over && s.end.Left.Rows == 0 && s.follow == 0 {
-		_, _ = io.Copy(io.Discard, s.in) // to its end, so that the connection can be used again
+	if s.eof && s.summary.Left.Rows == 0 && s.remaining == 0 {
+		_, _ = io.Copy(io.Discard, s.in) // drain, so that the connection can be reused
 	}
 	s.cancel(errs.New(errs.Canceled, "canceled", "the query was closed"))
 	if s.body != nil {

@@ -1,11 +1,11 @@
 // Package remote carries fragments and their rows between nodes, over the peer port.
 //
-// Client is the side that asks: Client.Node is a scatter.Transport to one member, and Client itself reads the rows that members keep
-// (scatter.Peers). Server is the side that runs fragments; Register puts its two handlers on the peer port:
+// Client.Node returns a scatter.Transport to one member, and Client itself reads remote exchange buffers
+// (scatter.Peers). Server runs fragments and registers two routes:
 //
-//	POST /fragments             body: a fragment (fragment.Append); answer: a stream, see wire.go
-//	GET  /kept/ID?first=&end=   answer: frames of storage/batch with their end
+//	POST /fragments             request: fragment.Append; response: sections, see wire.go
+//	GET  /kept/ID?first=&end=   response: storage/batch frames and an end marker
 //
-// Members makes of these, and of who is alive and has what, the cluster over which a Scatter spreads queries. The package starts no
-// goroutine that outlives a request.
+// Members combines the transports with liveness and segment locations into the cluster view that package scatter
+// schedules on. No goroutine outlives its request.
 package remote

@@ -7,28 +7,30 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Members is the cluster as a Scatter wants to see it. All fields are required; the functions must be safe for concurrent use.
+// Members presents the cluster to package scatter. All fields are required, and the functions must be safe for
+// concurrent use.
 type Members struct {
 	Local  *scatter.Local
 	Client *Client
 	// Live names the members that can run fragments now, in any order, with or without this node.
 	Live func() []string
-	// At tells which of some nodes, this one first, have segments at hand. It is asked once a query.
+	// At returns the segment locations on the given nodes, of which this node is the first. It is called once per
+	// query.
 	At func(nodes []string) Holders
 }
 
-// Holders knows where segments are at hand. It must be safe for concurrent use.
+// Holders locates segment replicas. It must be safe for concurrent use.
 type Holders interface {
-	// Holders appends the places of those nodes that have a segment, best first.
+	// Holders appends the indexes of the nodes that store seg, best first.
 	Holders(seg *schema.Segment, to []int) []int
 }
 
-// View fixes who is there for one query.
+// View captures the live nodes for one query.
 func (m *Members) View() scatter.View {
 	ids := slices.DeleteFunc(slices.Clone(m.Live()), func(id string) bool { return id == m.Local.Node() })
 	slices.Sort(ids)
 	ids = slices.Insert(ids, 0, m.Local.Node())
-	v := &view{at: m.At(ids), nodes: []scatter.Transport{m.Local}}
+	v := &view{holders: m.At(ids), nodes: []scatter.Transport{m.Local}}
 	for _, id := range ids[1:] {
 		v.nodes = append(v.nodes, m.Client.Node(id))
 	}
@@ -36,12 +38,12 @@ func (m *Members) View() scatter.View {
 }
 
 type view struct {
-	at    Holders
-	nodes []scatter.Transport
+	holders Holders
+	nodes   []scatter.Transport
 }
 
-// Nodes are those of the view, this one first.
+// Nodes returns the transports, the local one first.
 func (v *view) Nodes() []scatter.Transport { return v.nodes }
 
-// Holders are those of them that have a segment.
-func (v *view) Holders(seg *schema.Segment, to []int) []int { return v.at.Holders(seg, to) }
+// Holders appends the indexes of the nodes that store seg.
+func (v *view) Holders(seg *schema.Segment, to []int) []int { return v.holders.Holders(seg, to) }

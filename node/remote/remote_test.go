@@ -30,7 +30,11 @@ type numbers struct{}
 
 const segmentRows = 3000
 
-var table = &schema.Table{ID: 1, Name: "numbers", Columns: []schema.Column{{ID: 1, Name: "k", Type: schema.TypeInt64}, {ID: 2, Name: "t", Type: schema.TypeVarchar}}}
+var table = &schema.Table{
+	ID: 1, Name: "numbers", Columns: []schema.Column{
+		{ID: 1, Name: "k", Type: schema.TypeInt64}, {ID: 2, Name: "t", Type: schema.TypeVarchar},
+	},
+}
 
 type fakeScan struct {
 	segments []schema.Segment
@@ -66,16 +70,23 @@ func plans(t testing.TB) map[string]*fragment.Plan {
 	t.Helper()
 	scan := &fragment.Scan{Table: table, Columns: []uint32{1, 2}, Output: 2}
 	for i := range 12 {
-		scan.Segments = append(scan.Segments, schema.Segment{ID: schema.ID{byte(i)}, Table: 1, Rows: segmentRows, Bytes: 1 << 20})
+		scan.Segments = append(scan.Segments, schema.Segment{
+			ID: schema.ID{byte(i)}, Table: 1, Rows: segmentRows, Bytes: 1 << 20,
+		})
 	}
+
 	count, err := aggregate.Resolve("count", []schema.Type{schema.TypeVarchar}, false, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	calls := []fragment.AggregateCall{{Spec: count, Args: []int{1}, Filter: -1, Name: "n"}}
 	part := &fragment.Aggregate{Input: scan, Keys: []int{0}, Calls: calls, Mode: fragment.Partial}
 	final := func(stage int) *fragment.Aggregate {
-		return &fragment.Aggregate{Input: &fragment.Receive{Stage: stage, Output: part.Fields()}, Keys: []int{0}, Calls: calls, Mode: fragment.Final}
+		return &fragment.Aggregate{
+			Input: &fragment.Receive{Stage: stage, Output: part.Fields()}, Keys: []int{0}, Calls: calls,
+			Mode: fragment.Final,
+		}
 	}
 	order := []fragment.SortKey{{Column: 0, Desc: true}}
 	plan := func(root fragment.Node, leaves ...fragment.Fragment) *fragment.Plan {
@@ -91,17 +102,24 @@ func plans(t testing.TB) map[string]*fragment.Plan {
 		return &fragment.Receive{Stage: stage, Output: n.Fields(), Keys: keys}
 	}
 	sorted := &fragment.Sort{Input: final(1), Keys: order, Limit: -1}
+
 	// Two read what is made once: this node all rows, the nodes a share each.
 	many := fragment.Fragment{Root: scan, Output: hash}
-	shared := plan(&fragment.Union{Branches: []fragment.Node{receive(2, scan), receive(4, scan)}}, many, many, many, fragment.Fragment{Root: receive(3, scan)})
+	shared := plan(&fragment.Union{
+		Branches: []fragment.Node{receive(2, scan), receive(4, scan)},
+	}, many, many, many, fragment.Fragment{Root: receive(3, scan)})
 	shared.Shared = map[int]int{2: 1, 3: 1}
 	return map[string]*fragment.Plan{
-		"shared":          shared,
-		"rows":            plan(receive(1, scan), fragment.Fragment{Root: scan}),
-		"sorted":          plan(receive(1, scan, order...), fragment.Fragment{Root: &fragment.Sort{Input: scan, Keys: order, Limit: -1}}),
-		"groups":          plan(final(1), fragment.Fragment{Root: part}),
-		"exchange":        plan(receive(2, final(1)), fragment.Fragment{Root: part, Output: hash}, fragment.Fragment{Root: final(1)}),
-		"exchange sorted": plan(receive(2, sorted, order...), fragment.Fragment{Root: part, Output: hash}, fragment.Fragment{Root: sorted}),
+		"shared": shared,
+		"rows":   plan(receive(1, scan), fragment.Fragment{Root: scan}),
+		"sorted": plan(receive(1, scan, order...), fragment.Fragment{
+			Root: &fragment.Sort{Input: scan, Keys: order, Limit: -1},
+		}),
+		"groups": plan(final(1), fragment.Fragment{Root: part}),
+		"exchange": plan(receive(2, final(1)), fragment.Fragment{Root: part, Output: hash},
+			fragment.Fragment{Root: final(1)}),
+		"exchange sorted": plan(receive(2, sorted, order...), fragment.Fragment{Root: part, Output: hash},
+			fragment.Fragment{Root: sorted}),
 	}
 }
 
@@ -111,6 +129,7 @@ func run(ctx context.Context, s *scatter.Scatter, p *fragment.Plan) ([]string, e
 		return nil, err
 	}
 	defer st.Close()
+
 	var out []string
 	for {
 		b, err := st.Next(ctx)
@@ -127,7 +146,9 @@ func run(ctx context.Context, s *scatter.Scatter, p *fragment.Plan) ([]string, e
 func cluster(t testing.TB) *remotetest.Cluster {
 	t.Helper()
 	env := operator.Env{Storage: numbers{}, Parallelism: 2, Memory: operator.NewGrant(1 << 31), TempDir: t.TempDir()}
-	c, err := remotetest.New(env, func(s *schema.Segment) []int { return []int{int(s.ID[0]) % 3, int(s.ID[0]+1) % 3} }, "n1", "n2", "n3")
+	c, err := remotetest.New(env, func(s *schema.Segment) []int {
+		return []int{int(s.ID[0]) % 3, int(s.ID[0]+1) % 3}
+	}, "n1", "n2", "n3")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,16 +165,19 @@ func TestFaults(t *testing.T) {
 	if testing.Short() {
 		places = []int64{0, 50_000}
 	}
+
 	for name, p := range plans(t) {
 		t.Run(name, func(t *testing.T) {
 			want, err := run(t.Context(), alone, p)
 			if err != nil || len(want) < 10_000 {
 				t.Fatalf("%d rows, %v", len(want), err)
 			}
+
 			inOrder := strings.Contains(name, "sorted")
 			if !inOrder {
 				slices.Sort(want)
 			}
+
 			check := func(what string, fault func(node, path string) *remotetest.Fault) {
 				t.Helper()
 				c.Inject(fault)
@@ -180,6 +204,7 @@ func TestFaults(t *testing.T) {
 						return nil
 					})
 				}
+
 				first := true
 				check(fmt.Sprintf("the first fetch after %d bytes", after), func(_, path string) *remotetest.Fault {
 					if first && strings.HasPrefix(path, "/kept/") {
@@ -221,7 +246,8 @@ func (nowhere) Scan(context.Context, *scan.Request) (scan.Scan, error) {
 	return nil, errs.New(errs.Unavailable, "no-replica", "the segment is nowhere")
 }
 
-// TestCoordinatorMemory groups by a key that never repeats: the node that asked holds less than a third of what it passes on.
+// TestCoordinatorMemory groups by a key that never repeats: the node that asked holds less than a third of what it
+// passes on.
 func TestCoordinatorMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the race detector's own pace decides what is on its way at once")
@@ -244,14 +270,17 @@ func BenchmarkCoordinatorMemory(b *testing.B) {
 	}
 }
 
-// passOn has three nodes group rows that all have a key of their own, for a fourth. Held is what that one had in memory at most.
+// passOn has three nodes group rows that all have a key of their own, for a fourth. Held is what that one had in memory
+// at most.
 func passOn(t testing.TB, segments int) (rows int, bytes, held int64) {
 	t.Helper()
 	c := cluster(t)
 	memory := operator.NewGrant(1 << 28)
 	others := *c.Members(0)
 	others.Client = remote.NewClient(c) // no fault here: whoever is late is busy
-	asked := scatter.NewLocal("asked", operator.Env{Storage: nowhere{}, Parallelism: 2, Memory: memory, TempDir: t.TempDir()}, others.Client)
+	asked := scatter.NewLocal("asked", operator.Env{
+		Storage: nowhere{}, Parallelism: 2, Memory: memory, TempDir: t.TempDir(),
+	}, others.Client)
 	others.Local = asked
 	s := scatter.New(scatter.Config{Local: asked, Cluster: &others})
 	p := plans(t)["exchange"]
@@ -266,6 +295,7 @@ func passOn(t testing.TB, segments int) (rows int, bytes, held int64) {
 		t.Fatal(err)
 	}
 	defer st.Close()
+
 	for {
 		b, err := st.Next(t.Context())
 		if err != nil {
@@ -297,22 +327,28 @@ func TestCancel(t *testing.T) {
 func widen(scan *fragment.Scan, segments int) {
 	scan.Segments = nil
 	for i := range segments {
-		scan.Segments = append(scan.Segments, schema.Segment{ID: schema.ID{byte(i), byte(i >> 8)}, Table: 1, Rows: segmentRows, Bytes: 1 << 20})
+		scan.Segments = append(scan.Segments, schema.Segment{
+			ID: schema.ID{byte(i), byte(i >> 8)}, Table: 1, Rows: segmentRows, Bytes: 1 << 20,
+		})
 	}
 }
 
-// TestRequestsOfAnExchange: who finishes a part of an exchange asks each node once, however many shares lie there; few rows come together where they arrive.
+// TestRequestsOfAnExchange: who finishes a part of an exchange asks each node once, however many shares lie there; few
+// rows come together where they arrive.
 func TestRequestsOfAnExchange(t *testing.T) {
 	if testing.Short() {
 		t.Skip("12 million rows")
 	}
+
 	const segments = 4000
 	c := cluster(t)
 	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0)})
-	few, err := expr.NewCall("<", &expr.Column{Index: 0, Typ: schema.TypeInt64}, &expr.Literal{Value: schema.Value{Type: schema.TypeInt64, I: 100}})
+	few, err := expr.NewCall("<", &expr.Column{Index: 0, Typ: schema.TypeInt64},
+		&expr.Literal{Value: schema.Value{Type: schema.TypeInt64, I: 100}})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, q := range []struct {
 		cond         expr.Expr
 		groups, most int // of requests: 30 parts are finished, each from two other nodes, and a hundred groups here
@@ -324,6 +360,7 @@ func TestRequestsOfAnExchange(t *testing.T) {
 		if q.cond != nil {
 			part.Input = &fragment.Filter{Input: scan, Cond: q.cond}
 		}
+
 		var fetches atomic.Int64
 		c.Inject(func(_, path string) *remotetest.Fault {
 			if strings.HasPrefix(path, "/kept/") {
@@ -333,7 +370,8 @@ func TestRequestsOfAnExchange(t *testing.T) {
 		})
 		got, err := run(t.Context(), s, p)
 		if err != nil || len(got) != q.groups || fetches.Load() > int64(q.most) {
-			t.Errorf("%d groups of %d, with %d requests for kept rows, at most %d are needed; %v", len(got), q.groups, fetches.Load(), q.most, err)
+			t.Errorf("%d groups of %d, with %d requests for kept rows, at most %d are needed; %v",
+				len(got), q.groups, fetches.Load(), q.most, err)
 		}
 	}
 }
@@ -343,6 +381,7 @@ func TestOlderNode(t *testing.T) {
 	if testing.Short() {
 		t.Skip("9 million rows")
 	}
+
 	c := cluster(t)
 	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0)})
 	p := plans(t)["exchange"]
@@ -351,6 +390,7 @@ func TestOlderNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.Older(true)
 	got, err := run(t.Context(), s, p)
 	slices.Sort(got)

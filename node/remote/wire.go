@@ -14,32 +14,36 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// The answer to a fragment is the byte wireVersion and then sections, each a letter and what belongs to it: rows a frame of storage/batch,
-// done and failed a length (u32, little-endian) and so many bytes of JSON, alive nothing. Done or failed is the last section: an
-// answer that ends without was cut, and none of its rows may be counted.
+// The response to a fragment is the byte wireVersion followed by sections, each a tag and a payload:
+//
+//	R        a storage/batch frame
+//	D, F, W  a length (u32, little-endian) and that many bytes of JSON
+//	A        no payload
+//
+// The last section is D or F. A response without either is truncated, and its rows must be discarded.
 const (
 	wireVersion = 1
 
-	sectionRows   = 'R'
-	sectionDone   = 'D'
-	sectionFailed = 'F'
-	sectionAlive  = 'A' // so that silence means a broken connection
+	sectionRows      = 'R'
+	sectionDone      = 'D'
+	sectionFailed    = 'F'
+	sectionHeartbeat = 'A' // so that silence means a broken connection
 
-	// sectionWarnings is JSON like done. It precedes the rows that it concerns, since a reader may stop before the end.
-	// Older nodes do not know it, so it is only sent if the request has the parameter "warnings".
+	// sectionWarnings precedes the rows it concerns, since a reader may stop early. Older nodes do not support it, so
+	// it is only sent if the request has the "warnings" parameter.
 	sectionWarnings = 'W'
 )
 
 // maxSection bounds the JSON of a section.
 const maxSection = 16 << 20
 
-// done is what a node says of a fragment that is complete.
-type done struct {
+// summary is the payload of sectionDone.
+type summary struct {
 	Stats *operator.Stats    `json:"stats,omitempty"`
 	Left  scatter.BufferSize `json:"left"`
 }
 
-// failure is an error on its way: its kind, code and text, and the rows that were lost, if that is it.
+// failure is the payload of sectionFailed. Lost is set if the cause is a lost exchange buffer.
 type failure struct {
 	Kind   uint8      `json:"kind"`
 	Code   string     `json:"code,omitempty"`
@@ -53,7 +57,7 @@ func newFailure(err error) failure {
 	out := failure{Kind: uint8(errs.KindOf(err)), Detail: err.Error()}
 	if e := errs.As(err); e != nil {
 		out.Code, out.Hint, out.MySQL = e.Code, e.Hint, e.MySQL
-		if e.Hint != "" { // which the text ends with, and will again
+		if e.Hint != "" { // the receiver appends the hint again
 			out.Detail = strings.TrimSuffix(out.Detail, " ("+e.Hint+")")
 		}
 	}
@@ -80,16 +84,18 @@ func appendSection(dst []byte, kind byte, v any) ([]byte, error) {
 	return append(binary.LittleEndian.AppendUint32(append(dst, kind), uint32(len(text))), text...), nil
 }
 
-// readSection reads what follows the letter.
+// readSection reads the JSON payload after a tag.
 func readSection(r io.Reader, to any) error {
 	var size [4]byte
 	if _, err := io.ReadFull(r, size[:]); err != nil {
 		return noEOF(err)
 	}
+
 	n := int64(binary.LittleEndian.Uint32(size[:]))
 	if n > maxSection {
 		return errs.New(errs.Corrupt, "bad-answer", "a section of %d bytes is longer than %d", n, maxSection)
 	}
+
 	text, err := io.ReadAll(io.LimitReader(r, n))
 	if err != nil {
 		return err

@@ -32,15 +32,15 @@ func sample(t testing.TB) (whole, failed []byte) {
 	col.Int64(7)
 	col.Null()
 	rows := &batch.Batch{Len: 2, Cols: []*batch.Vector{col.Finish()}}
-	for i, end := range []func(*answer) error{
-		func(a *answer) error {
-			return a.end(done{Stats: stats(), Left: scatter.BufferSize{Rows: 5, Bytes: 99}})
+	for i, end := range []func(*sectionWriter) error{
+		func(a *sectionWriter) error {
+			return a.writeSummary(summary{Stats: stats(), Left: scatter.BufferSize{Rows: 5, Bytes: 99}})
 		},
-		func(a *answer) error { return a.fail(lost()) },
+		func(a *sectionWriter) error { return a.writeFailure(lost()) },
 	} {
 		w := httptest.NewRecorder()
-		a := newAnswer(w, fields)
-		if err := errors.Join(a.rows(rows), end(a)); err != nil {
+		a := newSectionWriter(w, fields)
+		if err := errors.Join(a.writeBatch(rows), end(a)); err != nil {
 			t.Fatal(err)
 		}
 		a.close()
@@ -58,11 +58,13 @@ func stats() *operator.Stats {
 }
 
 func lost() error {
-	return &scatter.LostError{Output: schema.ID{1}, Err: errs.New(errs.Unavailable, "rows-lost", "node n3 is gone").WithHint("wait")}
+	return &scatter.LostError{
+		Output: schema.ID{1}, Err: errs.New(errs.Unavailable, "rows-lost", "node n3 is gone").WithHint("wait"),
+	}
 }
 
 func reader(b []byte) *stream {
-	s := &stream{node: "n2", fields: fields, in: bufio.NewReader(bytes.NewReader(b)), silence: silence}
+	s := &stream{node: "n2", fields: fields, in: bufio.NewReader(bytes.NewReader(b)), idleTimeout: defaultIdleTimeout}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	s.frames = batch.NewFrameReader(s.in, fields)
 	return s
@@ -78,26 +80,32 @@ func TestGolden(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(path)
 	if err != nil || string(want) != got {
 		t.Fatalf("the answer of version 1 changed (%v):\n got %s\nwant %s", err, got, want)
 	}
+
 	s := reader(whole[1:])
 	defer s.cancel(nil)
 	if b, err := s.Next(t.Context()); err != nil || b.Len != 2 || b.Cols[0].Int64(0) != 7 || !b.Cols[0].IsNull(1) {
 		t.Fatalf("%+v, %v", b, err)
 	}
-	if b, err := s.Next(t.Context()); err != nil || b != nil || s.Buffered().Rows != 5 || !reflect.DeepEqual(s.Stats(), stats()) {
+	if b, err := s.Next(t.Context()); err != nil || b != nil || s.Buffered().Rows != 5 ||
+		!reflect.DeepEqual(s.Stats(), stats()) {
 		t.Fatalf("%+v, %v, %+v, %+v", b, err, s.Buffered(), s.Stats())
 	}
+
 	f := reader(failed[1:])
 	defer f.cancel(nil)
 	if _, err := f.Next(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err = f.Next(t.Context())
 	var gone *scatter.LostError
-	if e := errs.As(err); !errors.As(err, &gone) || gone.Output != (schema.ID{1}) || e.Kind != errs.Unavailable || e.Code != "rows-lost" || err.Error() != lost().Error() {
+	if e := errs.As(err); !errors.As(err, &gone) || gone.Output != (schema.ID{1}) || e.Kind != errs.Unavailable ||
+		e.Code != "rows-lost" || err.Error() != lost().Error() {
 		t.Fatalf("%+v", err)
 	}
 }
@@ -106,7 +114,8 @@ func TestGolden(t *testing.T) {
 func TestCut(t *testing.T) {
 	whole, _ := sample(t)
 	for n := 1; n < len(whole); n++ {
-		if _, err := drain(reader(whole[1:n])); errs.KindOf(err) != errs.Unavailable && errs.KindOf(err) != errs.Corrupt {
+		if _, err := drain(reader(whole[1:n])); errs.KindOf(err) != errs.Unavailable &&
+			errs.KindOf(err) != errs.Corrupt {
 			t.Fatalf("%d of %d bytes: %v", n, len(whole), err)
 		}
 	}

@@ -1,4 +1,4 @@
-// Package peertest connects nodes in one process by real peer ports, for tests of what talks over them.
+// Package peertest connects in-process nodes over real peer ports.
 package peertest
 
 import (
@@ -10,8 +10,8 @@ import (
 	"github.com/assaydb/assay/node/peer"
 )
 
-// Listen opens a port on the loopback for each node, with certificates of one authority, by which they know each other. The ports are closed
-// when the test ends, after everything that it cleans up later.
+// Listen opens a loopback port for each node, with certificates from one authority. The ports close at the end of the
+// test, after any cleanups registered later.
 func Listen(t testing.TB, ids ...string) map[string]*peer.Network {
 	t.Helper()
 	dir := t.TempDir()
@@ -19,12 +19,14 @@ func Listen(t testing.TB, ids ...string) map[string]*peer.Network {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var addresses sync.Map
 	networks := map[string]*peer.Network{}
 	for _, id := range ids {
 		if err := authority.Add([]certs.Node{{ID: id}}); err != nil {
 			t.Fatal(err)
 		}
+
 		identity, err := certs.Open(filepath.Join(dir, id), nil)
 		if err != nil {
 			t.Fatal(err)

@@ -1,5 +1,5 @@
-// Package remotetest is a cluster in one process for tests: every node has its handlers on a port of the loopback, every fragment and every
-// row between nodes crosses it, and the answers can be made to fail, to hang or to be late.
+// Package remotetest provides an in-process cluster. Fragments and rows cross real loopback connections, and responses
+// can be made to fail, hang or stall.
 package remotetest
 
 import (
@@ -21,15 +21,15 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Fault is what happens to one answer once so many bytes of it were read.
+// Fault disrupts one response after a given number of bytes.
 type Fault struct {
 	After int64
-	Late  time.Duration // it goes on after that
-	Hang  bool          // it stands still until the caller goes away
-	// Neither: the connection breaks.
+	Late  time.Duration // resume after this delay
+	Hang  bool          // block until the caller cancels
+	// If neither is set, the connection breaks.
 }
 
-// Cluster is the nodes. Its methods may be called from any goroutine, Inject only while no query runs.
+// Cluster is a set of nodes. It is safe for concurrent use, but Inject must not be called during a query.
 type Cluster struct {
 	members []*remote.Members
 	locals  []*scatter.Local
@@ -47,12 +47,14 @@ type Cluster struct {
 // New starts nodes that share env and its storage. Holders says which of them have a segment, by ordinal.
 func New(env operator.Env, holders func(*schema.Segment) []int, names ...string) (*Cluster, error) {
 	c := &Cluster{urls: map[string]string{}, client: http.Client{Transport: &http.Transport{}}}
-	client := remote.NewClient(c).Impatient(2 * time.Second)
+	client := remote.NewClient(c).WithIdleTimeout(2 * time.Second)
 	for _, name := range names {
 		local := scatter.NewLocal(name, env, client)
 		c.locals = append(c.locals, local)
-		c.members = append(c.members, &remote.Members{Local: local, Client: client, Live: func() []string { return names }, At: func(nodes []string) remote.Holders {
-			return having(func(s *schema.Segment, to []int) []int {
+		c.members = append(c.members, &remote.Members{Local: local, Client: client, Live: func() []string {
+			return names
+		}, At: func(nodes []string) remote.Holders {
+			return holdersFunc(func(s *schema.Segment, to []int) []int {
 				for _, i := range holders(s) {
 					to = append(to, slices.Index(nodes, names[i]))
 				}
@@ -66,15 +68,18 @@ func New(env operator.Env, holders func(*schema.Segment) []int, names ...string)
 	return c, nil
 }
 
-// having is remote.Holders as a function.
-type having func(s *schema.Segment, to []int) []int
+// holdersFunc adapts a function to remote.Holders.
+type holdersFunc func(s *schema.Segment, to []int) []int
 
-// Holders calls it.
-func (h having) Holders(s *schema.Segment, to []int) []int { return h(s, to) }
+// Holders implements remote.Holders.
+func (h holdersFunc) Holders(s *schema.Segment, to []int) []int { return h(s, to) }
 
 func (c *Cluster) serve(name string, local *scatter.Local) error {
 	mux := http.NewServeMux()
-	s := remote.NewServer(remote.ServerConfig{Local: local, From: func(r *http.Request) string { return r.Header.Get("From") }})
+	s := remote.NewServer(remote.ServerConfig{
+		Local: local,
+		From:  func(r *http.Request) string { return r.Header.Get("From") },
+	})
 	s.Register(func(pattern string, h func(http.ResponseWriter, *http.Request) error) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			if err := h(w, r); err != nil {
@@ -83,7 +88,7 @@ func (c *Cluster) serve(name string, local *scatter.Local) error {
 				if k := errs.As(err); k != nil {
 					e.Code = k.Code
 				}
-				_ = json.NewEncoder(w).Encode(e) // who went away reads nothing
+				_ = json.NewEncoder(w).Encode(e) // the caller may have disconnected
 			}
 		})
 	})
@@ -91,6 +96,7 @@ func (c *Cluster) serve(name string, local *scatter.Local) error {
 	if err != nil {
 		return err
 	}
+
 	server := &http.Server{Handler: mux}
 	c.servers, c.urls[name] = append(c.servers, server), "http://"+l.Addr().String()
 	c.serving.Add(1)
@@ -101,21 +107,21 @@ func (c *Cluster) serve(name string, local *scatter.Local) error {
 	return nil
 }
 
-// Local is the node with the ordinal, Members the cluster as it sees it.
+// Local returns node i, and Members its view of the cluster.
 func (c *Cluster) Local(i int) *scatter.Local    { return c.locals[i] }
 func (c *Cluster) Members(i int) *remote.Members { return c.members[i] }
 
-// Inject has f decide about the answer to each call; nil ends that.
+// Inject lets f choose a fault for each call. Nil disables injection.
 func (c *Cluster) Inject(f func(node, path string) *Fault) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.fault, c.calls = f, 0
 }
 
-// Older has nodes answer like those of the release before, which give the kept rows of one share at a time.
+// Older makes the nodes imitate the previous release, which sends one exchange buffer per request.
 func (c *Cluster) Older(yes bool) { c.older.Store(yes) }
 
-// Calls is how many there were since the last Inject.
+// Calls returns the number of calls since the last Inject.
 func (c *Cluster) Calls() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -136,10 +142,12 @@ func (c *Cluster) Call(ctx context.Context, node string, r *http.Request) (*http
 		ask.Del("then")
 		r.URL.RawQuery = ask.Encode()
 	}
+
 	full, err := http.NewRequestWithContext(ctx, r.Method, c.urls[node]+r.URL.RequestURI(), r.Body)
 	if err != nil {
 		return nil, err
 	}
+
 	full.Header.Set("From", "tester")
 	res, err := c.client.Do(full)
 	if err != nil {
@@ -153,6 +161,7 @@ func (c *Cluster) Call(ctx context.Context, node string, r *http.Request) (*http
 		}
 		return nil, e
 	}
+
 	if fault != nil {
 		res.Body = &faulty{ReadCloser: res.Body, ctx: ctx, fault: *fault}
 	}
@@ -171,6 +180,7 @@ func (f *faulty) Read(b []byte) (int, error) {
 		f.fault.After -= int64(n)
 		return n, err
 	}
+
 	switch {
 	case f.fault.Hang:
 		<-f.ctx.Done()

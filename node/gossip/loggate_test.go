@@ -8,7 +8,7 @@ import (
 
 func TestQuiet(t *testing.T) {
 	var text strings.Builder
-	q := newQuiet(slog.New(slog.NewTextHandler(&text, nil)))
+	q := newGatedHandler(slog.New(slog.NewTextHandler(&text, nil)))
 	log := slog.New(q)
 	named := log.With("node", "n1").WithGroup("g")
 	log.Info("one")

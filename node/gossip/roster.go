@@ -16,18 +16,19 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// rememberedMost bounds the file of remembered nodes.
-const rememberedMost = 10_000
+// maxKnownNodes bounds the entries read from the address file.
+const maxKnownNodes = 10_000
 
 // Seen is a node that seems alive.
 type Seen struct {
 	ID     string
-	Gossip string // address of its gossip
+	Gossip string // gossip address
 	Meta
 }
 
-// seen is what the gossip came to. memberlist calls the Notify methods with its own lock held, so they must not call it.
-type seen struct {
+// roster tracks live and previously seen nodes. memberlist calls the Notify methods with its lock held, so they must
+// not call back into it.
+type roster struct {
 	cfg *Config
 	log *slog.Logger
 
@@ -35,30 +36,38 @@ type seen struct {
 	alive   map[string]Seen
 	known   map[string]string // gossip addresses of all nodes ever seen, by id
 	changed chan struct{}
-	left    chan struct{} // has something when a node went
+	left    chan struct{} // signaled when a node leaves
 	saved   string
 
-	conflict time.Time // when one was logged
+	lastConflict time.Time // when an ID conflict was last logged
 }
 
-func openSeen(cfg *Config) (*seen, error) {
-	s := &seen{cfg: cfg, log: cfg.Logger, alive: map[string]Seen{}, known: map[string]string{}, changed: make(chan struct{}), left: make(chan struct{}, 1)}
+func openRoster(cfg *Config) (*roster, error) {
+	s := &roster{
+		cfg:     cfg,
+		log:     cfg.Logger,
+		alive:   map[string]Seen{},
+		known:   map[string]string{},
+		changed: make(chan struct{}),
+		left:    make(chan struct{}, 1),
+	}
 	if cfg.Remember == "" {
 		return s, nil
 	}
+
 	text, err := os.ReadFile(cfg.Remember)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the addresses of other nodes: %w", err)
 	}
-	s.known, s.saved = parseRemembered(text), string(text)
+	s.known, s.saved = parseAddressFile(text), string(text)
 	return s, nil
 }
 
-// parseRemembered reads lines of id and address. It is a hint: what cannot be read is passed over.
-func parseRemembered(text []byte) map[string]string {
+// parseAddressFile parses "ID ADDRESS" lines. The file is only a hint, so malformed lines are skipped.
+func parseAddressFile(text []byte) map[string]string {
 	known := map[string]string{}
 	for line := range bytes.Lines(text) {
-		if f := strings.Fields(string(line)); len(f) == 2 && len(known) < rememberedMost {
+		if f := strings.Fields(string(line)); len(f) == 2 && len(known) < maxKnownNodes {
 			known[f[0]] = f[1]
 		}
 	}
@@ -66,10 +75,11 @@ func parseRemembered(text []byte) map[string]string {
 }
 
 // save writes the remembered addresses if they changed.
-func (s *seen) save() error {
+func (s *roster) save() error {
 	if s.cfg.Remember == "" {
 		return nil
 	}
+
 	s.mu.Lock()
 	var out strings.Builder
 	for _, id := range slices.Sorted(maps.Keys(s.known)) {
@@ -77,12 +87,14 @@ func (s *seen) save() error {
 			fmt.Fprintln(&out, id, s.known[id])
 		}
 	}
+
 	text, same := out.String(), out.String() == s.saved
 	s.saved = text
 	s.mu.Unlock()
 	if same {
 		return nil
 	}
+
 	next := s.cfg.Remember + ".new"
 	if err := os.WriteFile(next, []byte(text), 0o640); err != nil {
 		return fmt.Errorf("remember the addresses of other nodes: %w", err)
@@ -90,27 +102,27 @@ func (s *seen) save() error {
 	return os.Rename(next, s.cfg.Remember) // without fsync: it is a hint
 }
 
-func (s *seen) get(node string) (Seen, bool) {
+func (s *roster) get(node string) (Seen, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n, ok := s.alive[node]
 	return n, ok
 }
 
-func (s *seen) members() []Seen {
+func (s *roster) members() []Seen {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.SortedFunc(maps.Values(s.alive), func(a, b Seen) int { return strings.Compare(a.ID, b.ID) })
 }
 
-func (s *seen) next() <-chan struct{} {
+func (s *roster) nextChange() <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.changed
 }
 
-// change runs f and wakes those who wait.
-func (s *seen) change(f func()) {
+// update runs f under the lock and wakes all waiters.
+func (s *roster) update(f func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f()
@@ -119,7 +131,7 @@ func (s *seen) change(f func()) {
 }
 
 // NotifyJoin implements memberlist.EventDelegate.
-func (s *seen) NotifyJoin(n *memberlist.Node) {
+func (s *roster) NotifyJoin(n *memberlist.Node) {
 	s.NotifyUpdate(n)
 	if n.Name != s.cfg.Node {
 		s.log.Info("node is there", "node", n.Name, "gossip", n.Address())
@@ -127,19 +139,19 @@ func (s *seen) NotifyJoin(n *memberlist.Node) {
 }
 
 // NotifyUpdate implements memberlist.EventDelegate.
-func (s *seen) NotifyUpdate(n *memberlist.Node) {
-	s.change(func() {
+func (s *roster) NotifyUpdate(n *memberlist.Node) {
+	s.update(func() {
 		s.alive[n.Name] = Seen{n.Name, n.Address(), decodeMeta(n.Meta)}
 		s.known[n.Name] = n.Address()
 	})
 }
 
 // NotifyLeave implements memberlist.EventDelegate.
-func (s *seen) NotifyLeave(n *memberlist.Node) {
+func (s *roster) NotifyLeave(n *memberlist.Node) {
 	if n.Name == s.cfg.Node {
 		return
 	}
-	s.change(func() { delete(s.alive, n.Name) })
+	s.update(func() { delete(s.alive, n.Name) })
 	s.log.Warn("node is gone: it was stopped, or does not answer", "node", n.Name, "gossip", n.Address())
 	select {
 	case s.left <- struct{}{}:
@@ -148,21 +160,22 @@ func (s *seen) NotifyLeave(n *memberlist.Node) {
 }
 
 // NotifyConflict implements memberlist.ConflictDelegate. It is called with every message of the other node.
-func (s *seen) NotifyConflict(existing, other *memberlist.Node) {
+func (s *roster) NotifyConflict(existing, other *memberlist.Node) {
 	s.mu.Lock()
-	again := time.Since(s.conflict) < time.Minute
-	if !again {
-		s.conflict = time.Now()
+	suppress := time.Since(s.lastConflict) < time.Minute
+	if !suppress {
+		s.lastConflict = time.Now()
 	}
 	s.mu.Unlock()
-	if again {
+	if suppress {
 		return
 	}
-	s.log.Error("two nodes have the same id: give one of them another with --node-id and a certificate of its own", "node", existing.Name, "at", existing.Address(), "and", other.Address())
+	s.log.Error("two nodes have the same id: give one of them another with --node-id and a certificate of its own",
+		"node", existing.Name, "at", existing.Address(), "and", other.Address())
 }
 
-// missing are the addresses of members that do not seem alive.
-func (s *seen) missing() []string {
+// missing returns the addresses of members that appear dead.
+func (s *roster) missing() []string {
 	s.mu.Lock()
 	known := maps.Clone(s.known)
 	for id := range s.alive {
@@ -178,8 +191,8 @@ func (s *seen) missing() []string {
 	return out
 }
 
-// at reports whether a node that seems alive has this address.
-func (s *seen) at(address string) bool {
+// aliveAt reports whether a live node has this address.
+func (s *roster) aliveAt(address string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, n := range s.alive {

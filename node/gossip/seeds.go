@@ -9,11 +9,11 @@ import (
 	"strings"
 )
 
-// addressesMost bounds a join list, which may come from a file or DNS that went wrong.
-const addressesMost = 1000
+// maxSeeds bounds the join list in case of a bad file or DNS response.
+const maxSeeds = 1000
 
-// joinList reads the files and looks up the names of the join list anew.
-func (g *Gossip) joinList(ctx context.Context) []string {
+// resolveSeeds expands Config.Join to addresses, without caching.
+func (g *Gossip) resolveSeeds(ctx context.Context) []string {
 	var out []string
 	for _, item := range g.cfg.Join {
 		names := []string{item}
@@ -29,22 +29,22 @@ func (g *Gossip) joinList(ctx context.Context) []string {
 			out = append(out, g.lookUp(ctx, name)...)
 		}
 	}
-	return out[:min(len(out), addressesMost)]
+	return out[:min(len(out), maxSeeds)]
 }
 
-// parseJoinFile reads one HOST[:PORT] a line; `#` begins a comment.
+// parseJoinFile parses one HOST[:PORT] per line; `#` starts a comment.
 func parseJoinFile(text []byte) []string {
 	var names []string
 	for line := range bytes.Lines(text) {
 		name, _, _ := strings.Cut(string(line), "#")
-		if name = strings.TrimSpace(name); name != "" && len(names) < addressesMost {
+		if name = strings.TrimSpace(name); name != "" && len(names) < maxSeeds {
 			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// splitJoin takes HOST[:PORT] apart. An IPv6 address without a port may stand without brackets.
+// splitJoin splits HOST[:PORT]. An IPv6 address without a port needs no brackets.
 func splitJoin(name string) (host, port string) {
 	host, port, err := net.SplitHostPort(name)
 	if err != nil {
@@ -58,6 +58,7 @@ func (g *Gossip) lookUp(ctx context.Context, name string) []string {
 	host, port := splitJoin(name)
 	ctx, cancel := context.WithTimeout(ctx, 5*g.cfg.Pace)
 	defer cancel()
+
 	found, err := net.DefaultResolver.LookupHost(ctx, host)
 	if err != nil {
 		if ctx.Err() == nil {
@@ -65,6 +66,7 @@ func (g *Gossip) lookUp(ctx context.Context, name string) []string {
 		}
 		return nil
 	}
+
 	for i := range found {
 		found[i] = net.JoinHostPort(found[i], port)
 	}

@@ -16,7 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// cable runs f in a network namespace of its own, reached by a cable at 198.18.77.2, and returns what pulls it out and puts it back.
+// cable runs f in a network namespace of its own, reached by a cable at 198.18.77.2, and returns what pulls it out and
+// puts it back.
 func cable(t *testing.T, f func()) (pull, plug func()) {
 	t.Helper()
 	if os.Getuid() != 0 || testing.Short() {
@@ -95,6 +96,7 @@ func TestCutOff(t *testing.T) {
 				}
 			}
 		}
+
 		begun <- how
 		<-r.Context().Done()
 		return r.Context().Err()
@@ -122,12 +124,16 @@ func TestCutOff(t *testing.T) {
 			results <- result{how, err, time.Since(cut)}
 		}()
 	}
+
 	for range bodies {
 		<-begun
 	}
-	for last := int64(-1); last != written.Load(); time.Sleep(500 * time.Millisecond) { // until nothing more fits between writer and reader
+
+	for last := int64(-1); last != written.Load(); time.Sleep(500 * time.Millisecond) {
+		// until nothing more fits between writer and reader
 		last = written.Load()
 	}
+
 	cut = time.Now()
 	pull()
 	close(pulled)
@@ -145,6 +151,7 @@ func TestCutOff(t *testing.T) {
 			t.Fatal("a minute after the cut some do not know of it")
 		}
 	}
+
 	plug()
 	b.Handle("GET /again", func(http.ResponseWriter, *http.Request) error { return nil })
 	eventually(t, "a call after the cut", func() bool {

@@ -1,0 +1,76 @@
+package gossip
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	joinConcurrency  = 8
+	maxJoinsPerRound = 64 // addresses, sampled at random
+	maxBackoff       = 10 // in probe intervals, before up to 50% jitter
+)
+
+// rejoinLoop reloads the keys and seeds, and retries missing nodes with exponential backoff.
+func (g *Gossip) rejoinLoop(ctx context.Context) {
+	defer close(g.stopped)
+	reached := map[string]bool{} // avoids retrying aliases, which respond but match no node's address
+	wait := time.Duration(0)
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-g.roster.left:
+			clear(reached)
+			wait = g.cfg.Pace
+			continue
+		case <-time.After(wait + time.Duration(rand.Int64N(int64(wait)/2+1))):
+		}
+
+		g.keys.reload()
+		if err := g.roster.save(); err != nil {
+			g.log.Warn("the addresses of other nodes are not kept for the next start", "error", err)
+		}
+
+		candidates := g.joinCandidates(ctx, reached)
+		if len(candidates) == 0 {
+			wait = 5 * g.cfg.Pace
+			continue
+		}
+		g.join(candidates, reached)
+		wait = min(max(2*wait, g.cfg.Pace), maxBackoff*g.cfg.Pace)
+	}
+}
+
+// joinCandidates returns the addresses of the seeds and missing members to try next.
+func (g *Gossip) joinCandidates(ctx context.Context, reached map[string]bool) []string {
+	all := append(g.resolveSeeds(ctx), g.roster.missing()...)
+	slices.Sort(all)
+	all = slices.DeleteFunc(slices.Compact(all), func(a string) bool { return reached[a] || g.roster.aliveAt(a) })
+	rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all[:min(len(all), maxJoinsPerRound)]
+}
+
+// join contacts addresses and records the successes in reached.
+func (g *Gossip) join(addresses []string, reached map[string]bool) {
+	var tries sync.WaitGroup
+	var mu sync.Mutex
+	slots := make(chan struct{}, joinConcurrency)
+	for _, a := range addresses {
+		slots <- struct{}{}
+		tries.Go(func() {
+			defer func() { <-slots }()
+			if _, err := g.list.Join([]string{a}); err != nil {
+				g.log.Debug("no gossip with a node", "address", a, "error", err)
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			reached[a] = true
+		})
+	}
+	tries.Wait()
+}

@@ -10,11 +10,11 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Config says what to run.
+// Config configures a run of one track.
 type Config struct {
 	Track   string
 	Rows    int64   // 0: the track's default
-	Scale   float64 // of tracks tpch and ssb, whose Rows follow from it; 0: 1, or what gives about Rows lines
+	Scale   float64 // tpch and ssb scale factor; 0: derived from Rows, or 1
 	Keys    int64   // distinct keys of track cardinality; 0: two thirds of the rows
 	Seed    uint64
 	Runs    int
@@ -22,48 +22,54 @@ type Config struct {
 	Queries []string // names; none means all
 	Engines []string // names; Assay needs Binary, the rivals Modules
 	Cold    bool
-	Split   bool // one CSV per hospital and month in place of one
+	Split   bool // one CSV per hospital and month instead of a single file
 
-	Work     string // scratch folder; data that lies there from a run with equal settings is used again
-	Binary   string // the assay command
-	Modules  string // folder of the rivals' node_modules; empty: they are not there
+	Work     string // scratch directory; data generated with the same settings is reused
+	Binary   string // path of the assay executable
+	Modules  string // directory of the rivals' node_modules; empty if not installed
 	NoRivals string // why Modules is empty
 	Flags    []string
 	Say      func(format string, args ...any) // progress
 }
 
-// Tracks are all of them, in the order in which they are run.
+// Tracks returns all track names in run order.
 func Tracks() []string { return []string{"same", "own", "wide", "cardinality", "tpch", "ssb", "load"} }
 
-// Engines are all of them, in the order in which they take turns.
+// Engines returns all engine names in run order.
 func Engines() []string { return []string{workload.Assay, workload.DuckDB, workload.ClickHouse} }
 
-// Check finds what cannot be meant.
+// Check validates the configuration.
 func (c *Config) Check() error {
 	if !slices.Contains(Tracks(), c.Track) {
-		return errs.New(errs.Invalid, "bad-track", "there is no track %q; tracks are %s", c.Track, strings.Join(Tracks(), ", "))
+		return errs.New(errs.Invalid, "bad-track", "there is no track %q; tracks are %s",
+			c.Track, strings.Join(Tracks(), ", "))
 	}
+
 	for _, e := range c.Engines {
 		if !slices.Contains(Engines(), e) {
-			return errs.New(errs.Invalid, "bad-engine", "there is no engine %q; engines are %s", e, strings.Join(Engines(), ", "))
+			return errs.New(errs.Invalid, "bad-engine", "there is no engine %q; engines are %s",
+				e, strings.Join(Engines(), ", "))
 		}
 	}
+
 	if c.Runs < 1 || c.Threads < 0 || c.Rows < 0 || c.Keys < 0 || !(c.Scale >= 0) {
-		return errs.New(errs.Invalid, "bad-number", "there is at least one run; threads, rows, scale and keys are not negative")
+		return errs.New(errs.Invalid, "bad-number",
+			"there is at least one run; threads, rows, scale and keys are not negative")
 	}
 	if c.Track == "load" {
 		return nil
 	}
-	_, err := c.chosen()
+	_, err := c.selectedQueries()
 	return err
 }
 
-// chosen are the track's queries, or those of them that are asked for.
-func (c *Config) chosen() ([]workload.Query, error) {
+// selectedQueries returns the queries named in c.Queries, or by default all of the track's.
+func (c *Config) selectedQueries() ([]workload.Query, error) {
 	all := c.suite().Queries
 	if len(c.Queries) == 0 {
 		return all, nil
 	}
+
 	var out []workload.Query
 	for _, name := range c.Queries {
 		i := slices.IndexFunc(all, func(q workload.Query) bool { return strings.EqualFold(q.Name, name) })
@@ -75,7 +81,7 @@ func (c *Config) chosen() ([]workload.Query, error) {
 	return out, nil
 }
 
-// suite is what the track asks about.
+// suite returns the track's tables and queries.
 func (c *Config) suite() workload.Suite {
 	switch c.Track {
 	case "wide":
@@ -90,7 +96,7 @@ func (c *Config) suite() workload.Suite {
 	return workload.Labs()
 }
 
-// scale is that of the tracks tpch and ssb, which have six million rows at 1.
+// scale returns the tpch and ssb scale factor. Scale 1 is six million rows.
 func (c *Config) scale() float64 {
 	switch {
 	case c.Scale > 0:
@@ -101,8 +107,7 @@ func (c *Config) scale() float64 {
 	return 1
 }
 
-// fillIn puts the track's own values in place of zeros.
-func (c *Config) fillIn() {
+func (c *Config) setDefaults() {
 	c.Scale = c.scale()
 	if c.Rows == 0 {
 		c.Rows = map[string]int64{"wide": 1_000_000, "cardinality": 15_000_000}[c.Track]
@@ -115,8 +120,8 @@ func (c *Config) fillIn() {
 	}
 }
 
-// field makes the engines that take part, and the reasons of those that cannot.
-func (c *Config) field() (engines []engine.Engine, missing map[string]string) {
+// newEngines returns the available engines, and the reason each of the rest is missing.
+func (c *Config) newEngines() (engines []engine.Engine, missing map[string]string) {
 	missing = map[string]string{}
 	for _, name := range c.Engines {
 		dir := fmt.Sprintf("%s/engines/%s", c.Work, name)

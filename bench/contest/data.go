@@ -9,13 +9,14 @@ import (
 	"github.com/assaydb/assay/bench/datagen"
 )
 
-// makeData makes the CSVs of the track where they do not lie yet, and returns the files of each table.
-func (r *race) makeData(ctx context.Context) (map[string][]string, error) {
+// generateData writes the track's CSVs unless they exist, and returns their paths by table.
+func (r *runner) generateData(ctx context.Context) (map[string][]string, error) {
 	dir, write, files, err := r.plan()
 	if err != nil {
 		return nil, err
 	}
-	// Files get their names when they are whole; this one says that all are there.
+
+	// Each file is renamed into place when complete. The marker shows that the whole set is.
 	done := filepath.Join(dir, "done")
 	if _, err := os.Stat(done); err != nil {
 		r.cfg.Say("making %d rows in %s", r.cfg.Rows, dir)
@@ -26,13 +27,14 @@ func (r *race) makeData(ctx context.Context) (map[string][]string, error) {
 			return nil, err
 		}
 	}
-	return files, r.weigh(files)
+	return files, r.recordCSVSize(files)
 }
 
-type writeFunc func(ctx context.Context, dir string, workers int, told datagen.Progress) error
+type writeFunc func(ctx context.Context, dir string, workers int, progress datagen.Progress) error
 
-// plan says where the CSVs of the track lie, in a folder named after what decides their bytes, and how they are made.
-func (r *race) plan() (dir string, write writeFunc, files map[string][]string, err error) {
+// plan returns the track's CSV paths and their generator. The directory name encodes every setting that affects the
+// contents.
+func (r *runner) plan() (dir string, write writeFunc, files map[string][]string, err error) {
 	c := r.cfg
 	switch c.Track {
 	case "wide":
@@ -57,12 +59,15 @@ func (r *race) plan() (dir string, write writeFunc, files map[string][]string, e
 	return r.planLabs()
 }
 
-func (r *race) planRetail(plan func(scale float64, seed uint64) (*datagen.Retail, error)) (dir string, write writeFunc, files map[string][]string, err error) {
+func (r *runner) planRetail(
+	plan func(scale float64, seed uint64) (*datagen.Retail, error),
+) (dir string, write writeFunc, files map[string][]string, err error) {
 	c := r.cfg
 	set, err := plan(c.Scale, c.Seed)
 	if err != nil {
 		return "", nil, nil, err
 	}
+
 	c.Rows = set.Lines()
 	r.result.Data.Rows, r.result.Data.Scale = c.Rows, c.Scale
 	dir = filepath.Join(c.Work, fmt.Sprintf("%s-%g-%d", c.Track, c.Scale, c.Seed))
@@ -73,30 +78,35 @@ func (r *race) planRetail(plan func(scale float64, seed uint64) (*datagen.Retail
 	return dir, set.WriteFiles, files, nil
 }
 
-func (r *race) planLabs() (dir string, write writeFunc, files map[string][]string, err error) {
+func (r *runner) planLabs() (dir string, write writeFunc, files map[string][]string, err error) {
 	c := r.cfg
 	set, err := datagen.New(datagen.Spec{Rows: c.Rows, Seed: c.Seed})
 	if err != nil {
 		return "", nil, nil, err
 	}
+
 	kind := "single"
 	if c.Split {
 		kind = "split"
 	}
+
 	dir = filepath.Join(c.Work, fmt.Sprintf("labs-%d-%d-%s", c.Rows, c.Seed, kind))
-	files = map[string][]string{"hospitals": {filepath.Join(dir, "hospitals.csv")}, "tests": {filepath.Join(dir, "tests.csv")}}
+	files = map[string][]string{
+		"hospitals": {filepath.Join(dir, "hospitals.csv")},
+		"tests":     {filepath.Join(dir, "tests.csv")},
+	}
 	if !c.Split {
 		files["labs"] = []string{filepath.Join(dir, "labs.csv")}
 		return dir, set.WriteSingleFile, files, nil
 	}
+
 	for _, cell := range set.Cells() {
 		files["labs"] = append(files["labs"], filepath.Join(dir, filepath.FromSlash(cell.Path())))
 	}
 	return dir, set.WriteFiles, files, nil
 }
 
-// weigh notes how large the CSVs are.
-func (r *race) weigh(files map[string][]string) error {
+func (r *runner) recordCSVSize(files map[string][]string) error {
 	d := &r.result.Data
 	d.Files, d.CSVBytes = 0, 0
 	for _, table := range files {

@@ -1,5 +1,7 @@
-// Package contest runs the benchmark: it makes the data, has the engines load or attach it, compares their answers value by value,
-// and only then measures them, in turn, so that whatever else the machine does meets all of them alike.
+// Package contest benchmarks Assay against its rivals. Run generates the data, loads or attaches it, checks that the
+// engines return the same results, and only then times them. Runs are interleaved so that background load affects all
+// engines equally.
 //
-// Everything runs on the caller's goroutine; the engines are processes (bench/engine). Files lie in the folder that Config names.
+// Everything runs on the caller's goroutine; the engines are child processes (bench/engine). Files are stored under
+// Config.Work.
 package contest

@@ -11,45 +11,53 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// manner is one way to load, with a name as queries have one.
-type manner struct {
+// loadCase is one case of the load track. It is named and reported like a query.
+type loadCase struct {
 	name, about string
-	how         engine.How
+	opts        engine.LoadOptions
 }
 
-// manners are the ways in which the load track loads.
-func manners() []manner {
-	return []manner{
-		{"L01", "declared types, rows in the order of the file", engine.How{}},
-		{"L02", "declared types, sorted by the table's key", engine.How{Sort: true}},
-		{"L03", "types found by the engine, rows in the order of the file", engine.How{Infer: true}},
+func loadCases() []loadCase {
+	return []loadCase{
+		{"L01", "declared types, rows in the order of the file", engine.LoadOptions{}},
+		{"L02", "declared types, sorted by the table's key", engine.LoadOptions{Sort: true}},
+		{"L03", "types found by the engine, rows in the order of the file", engine.LoadOptions{Infer: true}},
 	}
 }
 
-// loads is the track that measures how long a CSV takes until it is durable, verified and can be queried in Assay, against DuckDB's
-// COPY to Parquet (which is neither fsynced nor read back) and ClickHouse's INSERT.
-func (r *race) loads(ctx context.Context, files map[string][]string) error {
-	r.result.About = "One CSV: Assay until it is durable, verified and can be queried; DuckDB's COPY to Parquet with its defaults, not synced; ClickHouse's INSERT into a MergeTree."
+// runLoadTrack times how long Assay takes to make a CSV durable, verified and queryable, against DuckDB's COPY to
+// Parquet (neither fsynced nor read back) and ClickHouse's INSERT.
+func (r *runner) runLoadTrack(ctx context.Context, files map[string][]string) error {
+	r.result.About = "One CSV: Assay until it is durable, verified and can be queried; DuckDB's COPY to Parquet with " +
+		"its defaults, not synced; ClickHouse's INSERT into a MergeTree."
 	r.result.Cold = "not measured: the CSV is in the system's cache"
 	t := r.cfg.suite().Tables[0]
 	for _, e := range r.engines {
-		r.note(e).IdleBytes, _ = engine.Memory(e.PID())
+		r.engineReport(e).IdleBytes, _ = engine.Memory(e.PID())
 	}
-	for _, m := range manners() {
-		if len(r.cfg.Queries) > 0 && !contains(r.cfg.Queries, m.name) {
+
+	for _, m := range loadCases() {
+		if len(r.cfg.Queries) > 0 && !containsFold(r.cfg.Queries, m.name) {
 			continue
 		}
-		q := report.Query{Name: m.name, SQL: m.about, State: report.StateOK, Times: map[string]*report.Time{}, Rows: int(r.cfg.Rows)}
-		if err := r.loadInTurn(ctx, t, files[t.Name], m, &q); err != nil {
+
+		q := report.Query{
+			Name:  m.name,
+			SQL:   m.about,
+			State: report.StateOK,
+			Times: map[string]*report.Time{},
+			Rows:  int(r.cfg.Rows),
+		}
+		if err := r.measureLoad(ctx, t, files[t.Name], m, &q); err != nil {
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
 		r.result.Queries = append(r.result.Queries, q)
-		r.cfg.Say("%s", told(&q, r.engines))
+		r.cfg.Say("%s", progressLine(&q, r.engines))
 	}
 	return nil
 }
 
-func contains(names []string, name string) bool {
+func containsFold(names []string, name string) bool {
 	for _, n := range names {
 		if strings.EqualFold(n, name) {
 			return true
@@ -58,23 +66,25 @@ func contains(names []string, name string) bool {
 	return false
 }
 
-// loadInTurn loads once unmeasured and then in turn.
-func (r *race) loadInTurn(ctx context.Context, t workload.Table, files []string, m manner, q *report.Query) error {
+// measureLoad runs one warm-up round and then the timed rounds.
+func (r *runner) measureLoad(ctx context.Context, t workload.Table, files []string, m loadCase, q *report.Query) error {
 	for run := range r.cfg.Runs + 1 {
 		for _, e := range r.engines {
-			timing, peak, err := r.loadOnce(ctx, e, t, files, m.how)
+			timing, peak, err := r.loadOnce(ctx, e, t, files, m.opts)
 			if err != nil {
 				return fmt.Errorf("%s: %w", e.Name(), err)
 			}
 			if q.Times[e.Name()] == nil {
 				q.Times[e.Name()] = &report.Time{}
 			}
-			if n := r.note(e); peak > n.PeakBytes {
+			if n := r.engineReport(e); peak > n.PeakBytes {
 				n.PeakBytes = peak
 			}
+
 			if run == 0 {
 				continue
 			}
+
 			into := q.Times[e.Name()]
 			into.Add(timing.WallMS, timing.CPUMS, 0)
 			into.PeakBytes = max(into.PeakBytes, peak)
@@ -83,23 +93,30 @@ func (r *race) loadInTurn(ctx context.Context, t workload.Table, files []string,
 	return nil
 }
 
-// loadOnce loads, counts what came in, and takes it away again.
-func (r *race) loadOnce(ctx context.Context, e engine.Engine, t workload.Table, files []string, how engine.How) (engine.Timing, int64, error) {
+// loadOnce times a load, verifies the row count and drops the table. It also returns peak RSS.
+func (r *runner) loadOnce(
+	ctx context.Context, e engine.Engine, t workload.Table, files []string, opts engine.LoadOptions,
+) (engine.Timing, int64, error) {
 	engine.ResetPeak(e.PID())
 	cpu, start := engine.ProcessCPU(e.PID()), time.Now()
-	from, err := e.Convert(ctx, t, files, how)
+	from, err := e.Convert(ctx, t, files, opts)
 	wall, used := time.Since(start), engine.ProcessCPU(e.PID())-cpu
 	if err != nil {
 		return engine.Timing{}, 0, err
 	}
+
 	_, peak := engine.Memory(e.PID())
-	answer, err := e.Rows(ctx, "SELECT COUNT(*) FROM "+from)
+	result, err := e.Rows(ctx, "SELECT COUNT(*) FROM "+from)
 	if err != nil {
 		return engine.Timing{}, 0, err
 	}
-	if got := *answer.Rows[0][0]; got != fmt.Sprint(r.cfg.Rows) {
+	if got := *result.Rows[0][0]; got != fmt.Sprint(r.cfg.Rows) {
 		return engine.Timing{}, 0, fmt.Errorf("%s rows came in, not %d", got, r.cfg.Rows)
 	}
-	timing := engine.Timing{WallMS: float64(wall) / float64(time.Millisecond), CPUMS: float64(used) / float64(time.Millisecond)}
+
+	timing := engine.Timing{
+		WallMS: float64(wall) / float64(time.Millisecond),
+		CPUMS:  float64(used) / float64(time.Millisecond),
+	}
 	return timing, peak, e.Discard(ctx, t)
 }

@@ -11,21 +11,27 @@ import (
 	"github.com/assaydb/assay/bench/report"
 )
 
-// Machine describes where the run takes place, as far as the system tells.
+// Machine describes the host, as far as the OS reports it.
 func Machine() report.Machine {
-	m := report.Machine{CPU: field("/proc/cpuinfo", "model name"), Cores: runtime.NumCPU(), OS: runtime.GOOS + "/" + runtime.GOARCH, LoadBefore: loadAverage()}
+	m := report.Machine{
+		CPU:        procField("/proc/cpuinfo", "model name"),
+		Cores:      runtime.NumCPU(),
+		OS:         runtime.GOOS + "/" + runtime.GOARCH,
+		LoadBefore: loadAverage(),
+	}
 	if m.CPU == "" {
 		m.CPU = "unknown"
 	}
+
 	var kB int64
-	if _, err := fmt.Sscan(field("/proc/meminfo", "MemTotal"), &kB); err == nil {
+	if _, err := fmt.Sscan(procField("/proc/meminfo", "MemTotal"), &kB); err == nil {
 		m.MemoryBytes = kB << 10
 	}
 	return m
 }
 
-// field is the value of the first "key : value" line of a file; empty where there is none.
-func field(path, key string) string {
+// procField returns the value of the first "key : value" line in a file, or "".
+func procField(path, key string) string {
 	f, err := os.Open(path)
 	if err != nil {
 		return ""
@@ -54,6 +60,7 @@ func Revision(binary string) string {
 	if err != nil {
 		return "unknown"
 	}
+
 	rev, dirty := "unknown", ""
 	for _, s := range info.Settings {
 		switch s.Key {

@@ -13,7 +13,7 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// Run runs one track. The engines' folders are emptied first; they are left for a look afterwards.
+// Run runs one track. It clears the engines' directories first and leaves them for inspection afterwards.
 func Run(ctx context.Context, cfg Config) (result *report.Result, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
@@ -21,52 +21,61 @@ func Run(ctx context.Context, cfg Config) (result *report.Result, err error) {
 	if err := os.RemoveAll(filepath.Join(cfg.Work, "engines")); err != nil {
 		return nil, fmt.Errorf("empty the engines' folders: %w", err)
 	}
+
 	began := time.Now()
-	cfg.fillIn()
+	cfg.setDefaults()
 	result = &report.Result{
-		Format: report.Format, Track: cfg.Track, Started: began.UTC().Truncate(time.Second), Machine: Machine(), Revision: Revision(cfg.Binary),
-		Threads: cfg.Threads, Runs: cfg.Runs, Data: report.Data{Rows: cfg.Rows, Seed: cfg.Seed},
+		Format:   report.Format,
+		Track:    cfg.Track,
+		Started:  began.UTC().Truncate(time.Second),
+		Machine:  Machine(),
+		Revision: Revision(cfg.Binary),
+		Threads:  cfg.Threads,
+		Runs:     cfg.Runs,
+		Data:     report.Data{Rows: cfg.Rows, Seed: cfg.Seed},
 	}
 	if cfg.Track == "cardinality" {
 		result.Data.Keys = cfg.Keys
 	}
-	engines, missing := cfg.field()
+
+	engines, missing := cfg.newEngines()
 	for _, name := range cfg.Engines {
 		result.Engines = append(result.Engines, report.Engine{Name: name, Missing: missing[name]})
 	}
-	r := &race{cfg: &cfg, engines: engines, result: result}
+
+	r := &runner{cfg: &cfg, engines: engines, result: result}
 	defer func() { err = errors.Join(err, r.stop()) }()
 	if err := r.start(ctx); err != nil {
 		return nil, err
 	}
-	if err := r.track(ctx); err != nil {
+	if err := r.runTrack(ctx); err != nil {
 		return nil, err
 	}
-	result.Judge()
+
+	result.ComputeScore()
 	result.Seconds, result.Machine.LoadAfter = time.Since(began).Seconds(), loadAverage()
 	return result, nil
 }
 
-// start starts all engines.
-func (r *race) start(ctx context.Context) error {
+func (r *runner) start(ctx context.Context) error {
 	for i, e := range r.engines {
 		if err := e.Start(ctx); err != nil {
-			r.engines = r.engines[:i] // the others have nothing to stop
+			r.engines = r.engines[:i] // stop only the engines that started
 			return err
 		}
 		version, err := e.Version(ctx)
 		if err != nil {
 			return err
 		}
-		r.note(e).Version = version
+		r.engineReport(e).Version = version
 		if e.Name() == workload.Assay && r.result.Revision == "unknown" {
-			r.result.Revision, _, _ = strings.Cut(version, " ") // a build without version control: what make build has put in
+			r.result.Revision, _, _ = strings.Cut(version, " ") // no VCS stamp: use the version set by make build
 		}
 	}
 	return nil
 }
 
-func (r *race) stop() error {
+func (r *runner) stop() error {
 	var all error
 	for _, e := range r.engines {
 		if err := e.Stop(); err != nil {
@@ -76,17 +85,16 @@ func (r *race) stop() error {
 	return all
 }
 
-// track does what the track is about.
-func (r *race) track(ctx context.Context) error {
-	files, err := r.makeData(ctx)
+func (r *runner) runTrack(ctx context.Context) error {
+	files, err := r.generateData(ctx)
 	if err != nil {
 		return err
 	}
 	switch r.cfg.Track {
 	case "same":
-		return r.same(ctx, files)
+		return r.runSameFile(ctx, files)
 	case "load":
-		return r.loads(ctx, files)
+		return r.runLoadTrack(ctx, files)
 	}
-	return r.own(ctx, files)
+	return r.runOwnLayout(ctx, files)
 }

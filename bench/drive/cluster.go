@@ -13,11 +13,11 @@ import (
 	"github.com/assaydb/assay/http/client"
 )
 
-// Cluster is a running cluster, or one node, reached over HTTP. Requests go to its addresses in turn.
+// Cluster is an HTTP client that spreads requests round-robin over one or more nodes.
 type Cluster struct {
-	nodes []clusterNode
-	turn  atomic.Uint64
-	keep  bool // answers that the servers keep count, too
+	nodes    []clusterNode
+	turn     atomic.Uint64
+	useCache bool // allow cached results
 }
 
 type clusterNode struct {
@@ -25,10 +25,10 @@ type clusterNode struct {
 	client  *client.Client
 }
 
-// Dial returns the cluster at some addresses, with commas between them. Nothing is sent yet. With keep, answers that a server has kept
-// from the same question before are taken; else every question is worked out.
-func Dial(addresses, token string, keep bool) (*Cluster, error) {
-	c := &Cluster{keep: keep}
+// Dial returns a client for comma-separated addresses without connecting. Queries bypass the result cache unless
+// useCache is set.
+func Dial(addresses, token string, useCache bool) (*Cluster, error) {
+	c := &Cluster{useCache: useCache}
 	for a := range strings.SplitSeq(addresses, ",") {
 		one, err := client.New(strings.TrimSpace(a), token)
 		if err != nil {
@@ -46,14 +46,13 @@ func (c *Cluster) Close() {
 	}
 }
 
-// pick takes the next address.
-func (c *Cluster) pick() int { return int(c.turn.Add(1) % uint64(len(c.nodes))) }
+func (c *Cluster) nextNode() int { return int(c.turn.Add(1) % uint64(len(c.nodes))) }
 
-// Ask implements Asker.
-func (c *Cluster) Ask(ctx context.Context, q *Question, r Request) (Answer, error) {
-	a := Answer{Node: c.pick()}
+// Execute implements Executor.
+func (c *Cluster) Ask(ctx context.Context, q *Question, r Request) (Response, error) {
+	a := Response{Node: c.nextNode()}
 	st := client.Statement{SQL: q.SQL, Format: "json", Params: r.Params, Cache: "bypass"}
-	if c.keep {
+	if c.useCache {
 		st.Cache = "use"
 	}
 	s, err := c.nodes[a.Node].client.Run(ctx, st, io.Discard)
@@ -65,7 +64,7 @@ func (c *Cluster) Ask(ctx context.Context, q *Question, r Request) (Answer, erro
 	return a, nil
 }
 
-// Describe fills in what a result says of the cluster.
+// Describe adds the cluster's addresses, size and version to r.
 func (c *Cluster) Describe(ctx context.Context, r *Result) error {
 	for i, n := range c.nodes {
 		if i == len(r.Nodes) {
@@ -73,12 +72,14 @@ func (c *Cluster) Describe(ctx context.Context, r *Result) error {
 		}
 		r.Nodes[i].Address = n.address
 	}
+
 	members, err := client.List[struct {
 		Version string `json:"version"`
 	}](ctx, c.nodes[0].client, "/v1/nodes")
 	if err != nil {
 		return fmt.Errorf("list the nodes: %w", err)
 	}
+
 	r.Members = len(members)
 	for _, m := range members {
 		if m.Version != "" {
@@ -93,8 +94,7 @@ func (c *Cluster) call(ctx context.Context, method, path string, in, out any) er
 	return c.nodes[0].client.Call(ctx, method, path, in, out)
 }
 
-// missing reports whether the server does not know what was asked for.
-func missing(err error) bool {
+func isNotFound(err error) bool {
 	var p *client.Problem
 	return errors.As(err, &p) && p.Status == http.StatusNotFound
 }

@@ -13,45 +13,51 @@ import (
 	"github.com/assaydb/assay/bench/report"
 )
 
-// Comparison sets two runs side by side.
+// Comparison holds the differences between two runs.
 type Comparison struct {
 	Before, After string   `json:"-"`
-	Warnings      []string `json:"warnings,omitempty"` // why the runs are not alike
+	Warnings      []string `json:"warnings,omitempty"` // settings that differ between the runs
 	Changes       []Change `json:"changes"`
 }
 
-// Change is one question in both runs. Ratios are after over before: below 1 it became faster.
+// Change compares one query across two runs. Ratios are after divided by before.
 type Change struct {
-	Name          string  `json:"name"`
-	Before        Measure `json:"before"`
-	After         Measure `json:"after"`
-	P50           float64 `json:"p50_ratio"`
-	P99           float64 `json:"p99_ratio"`
-	Throughput    float64 `json:"throughput_ratio"`
-	Distinguished bool    `json:"distinguished"` // the medians differ by more than chance explains
+	Name        string  `json:"name"`
+	Before      Summary `json:"before"`
+	After       Summary `json:"after"`
+	P50         float64 `json:"p50_ratio"`
+	P99         float64 `json:"p99_ratio"`
+	Throughput  float64 `json:"throughput_ratio"`
+	Significant bool    `json:"distinguished"` // the medians differ significantly
 }
 
-// Compare sets the questions that both runs asked side by side, all together last.
+// Compare compares the queries common to both runs. The last Change is the total.
 func Compare(before, after *Result) (*Comparison, error) {
 	c := &Comparison{Before: before.heading(), After: after.heading()}
 	for what, differ := range map[string]bool{
-		"the loops differ": before.Loop != after.Loop, "the rates differ": before.Rate != after.Rate, "the numbers of clients differ": before.Clients != after.Clients,
-		"the mixes differ": before.Mix != after.Mix, "one run was cold": before.Cold != after.Cold,
-		"the numbers of nodes differ": before.Members != after.Members,
+		"the loops differ":              before.Loop != after.Loop,
+		"the rates differ":              before.Rate != after.Rate,
+		"the numbers of clients differ": before.Clients != after.Clients,
+		"the mixes differ":              before.Mix != after.Mix,
+		"one run was cold":              before.Cold != after.Cold,
+		"the numbers of nodes differ":   before.Members != after.Members,
 	} {
 		if differ {
 			c.Warnings = append(c.Warnings, what)
 		}
 	}
-	old := map[string]*Measure{}
+
+	old := map[string]*Summary{}
 	for i := range before.Questions {
 		old[before.Questions[i].Name] = &before.Questions[i]
 	}
+
 	for i := range after.Questions {
 		if b := old[after.Questions[i].Name]; b != nil {
 			c.Changes = append(c.Changes, change(b, &after.Questions[i]))
 		}
 	}
+
 	if len(c.Changes) == 0 {
 		return nil, errors.New("the two runs have no question in common")
 	}
@@ -59,7 +65,7 @@ func Compare(before, after *Result) (*Comparison, error) {
 	return c, nil
 }
 
-func change(before, after *Measure) Change {
+func change(before, after *Summary) Change {
 	c := Change{Name: after.Name, Before: *before, After: *after}
 	ratio := func(a, b float64) float64 {
 		if b == 0 {
@@ -69,18 +75,19 @@ func change(before, after *Measure) Change {
 	}
 	c.P50, c.P99 = ratio(after.Latency.P50, before.Latency.P50), ratio(after.Latency.P99, before.Latency.P99)
 	c.Throughput = ratio(after.PerSecond, before.PerSecond)
-	c.Distinguished = apart(before, after)
+	c.Significant = mediansDiffer(before, after)
 	return c
 }
 
-// apart compares the medians by the intervals in which they lie with 95 % confidence (binomial, without an assumption about the distribution).
-func apart(a, b *Measure) bool {
-	lowA, highA := a.medianWithin()
-	lowB, highB := b.medianWithin()
+// mediansDiffer reports whether the medians' 95% confidence intervals are disjoint. The intervals are binomial and
+// assume no particular distribution.
+func mediansDiffer(a, b *Summary) bool {
+	lowA, highA := a.medianInterval()
+	lowB, highB := b.medianInterval()
 	return highA < lowB || highB < lowA
 }
 
-func (m *Measure) medianWithin() (low, high float64) {
+func (m *Summary) medianInterval() (low, high float64) {
 	h, err := hdrhistogram.Decode([]byte(m.Histogram))
 	if err != nil || h.TotalCount() == 0 {
 		return 0, math.Inf(1)
@@ -92,7 +99,7 @@ func (m *Measure) medianWithin() (low, high float64) {
 // Write writes a comparison as JSON.
 func (c *Comparison) Write(w io.Writer) error { return report.WriteJSON(w, c) }
 
-// Table writes a comparison for people.
+// Table writes the comparison as human-readable text.
 func (c *Comparison) Table(w io.Writer) error {
 	fmt.Fprintf(w, "before: %s\nafter:  %s\n", c.Before, c.After)
 	for _, warning := range c.Warnings {
@@ -107,16 +114,22 @@ func (c *Comparison) Table(w io.Writer) error {
 }
 
 func (c *Comparison) grid() [][]string {
-	rows := [][]string{{"question", "p50 before", "after", "ratio", "p99 before", "after", "ratio", "a second before", "after", "ratio", "p50 differs"}}
+	rows := [][]string{
+		{
+			"question", "p50 before", "after", "ratio", "p99 before", "after", "ratio", "a second before", "after",
+			"ratio", "p50 differs",
+		},
+	}
 	for _, x := range c.Changes {
 		differs := "no"
-		if x.Distinguished {
+		if x.Significant {
 			differs = "yes"
 		}
 		b, a := x.Before, x.After
 		rows = append(rows, []string{
-			x.Name, number(b.Latency.P50), number(a.Latency.P50), number(x.P50), number(b.Latency.P99), number(a.Latency.P99), number(x.P99),
-			number(b.PerSecond), number(a.PerSecond), number(x.Throughput), differs,
+			x.Name, formatNumber(b.Latency.P50), formatNumber(a.Latency.P50), formatNumber(x.P50),
+			formatNumber(b.Latency.P99), formatNumber(a.Latency.P99), formatNumber(x.P99),
+			formatNumber(b.PerSecond), formatNumber(a.PerSecond), formatNumber(x.Throughput), differs,
 		})
 	}
 	return rows

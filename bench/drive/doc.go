@@ -1,9 +1,9 @@
-// Package drive loads a running cluster over HTTP and asks it questions as many users do, to measure what they wait for.
+// Package drive is an HTTP load generator for a running cluster.
 //
-// Run sends a Mix of questions in one of two ways. In an open loop requests are due at times that do not depend on the answers, and a
-// latency counts from the time at which the request was due: a server that stalls is charged for everyone who had to wait behind, which
-// is what "no coordinated omission" means. In a closed loop a fixed number of clients each ask again once they have their answer. Load
-// sends hospitals' monthly files side by side and checks each receipt against what was sent.
+// Run sends a Mix of queries. In an open loop, requests follow a schedule and latency counts from the scheduled time,
+// so a stall is charged to every request it delays (no coordinated omission). In a closed loop, each client sends its
+// next request when the previous one completes. Load uploads monthly hospital files concurrently and verifies each
+// receipt.
 //
-// Both start goroutines and wait for them. Everything else is data: results as JSON, HTML, text, and the comparison of two.
+// Both wait for their worker goroutines. A Result renders as JSON, HTML or text, and Compare compares two.
 package drive

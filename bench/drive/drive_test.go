@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// stalling answers at once, but for a time in which it answers nobody.
+// stalling responds immediately, except during one stall.
 type stalling struct {
 	begin       time.Time
 	from, until time.Duration
@@ -25,7 +25,7 @@ type stalling struct {
 	asked map[string]int
 }
 
-func (s *stalling) Ask(_ context.Context, q *drive.Question, r drive.Request) (drive.Answer, error) {
+func (s *stalling) Ask(_ context.Context, q *drive.Question, r drive.Request) (drive.Response, error) {
 	s.mu.Lock()
 	s.asked[r.Params["hospital"]+r.Params["month"]]++
 	s.mu.Unlock()
@@ -33,9 +33,9 @@ func (s *stalling) Ask(_ context.Context, q *drive.Question, r drive.Request) (d
 		time.Sleep(s.until - now)
 	}
 	if q.Name == "broken" {
-		return drive.Answer{}, errors.New("out of order")
+		return drive.Response{}, errors.New("out of order")
 	}
-	return drive.Answer{Rows: 1, BytesScanned: 10}, nil
+	return drive.Response{Rows: 1, BytesScanned: 10}, nil
 }
 
 func config(t *testing.T, mix string) drive.Config {
@@ -45,7 +45,8 @@ func config(t *testing.T, mix string) drive.Config {
 		t.Fatal(err)
 	}
 	return drive.Config{
-		Mix: m, Name: "test", Clients: 2, Duration: 10 * time.Second, Warmup: time.Second, Patience: time.Minute, Seed: 1, Hospitals: 20, Months: 12,
+		Mix: m, Name: "test", Clients: 2, Duration: 10 * time.Second, Warmup: time.Second, Patience: time.Minute,
+		Seed: 1, Hospitals: 20, Months: 12,
 		FirstMonth: time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC),
 	}
 }
@@ -65,7 +66,7 @@ func run(t *testing.T, cfg drive.Config) (r *drive.Result, s *stalling) {
 	return r, s
 }
 
-// TestStallCountsForAllWhoWaited: of ten seconds a server is silent for four, and everyone who was due in them waited, two seconds on average.
+// The server stalls for four of ten seconds. Requests scheduled during the stall wait two seconds on average.
 func TestStallCountsForAllWhoWaited(t *testing.T) {
 	cfg := config(t, one)
 	cfg.Rate = 100
@@ -79,12 +80,13 @@ func TestStallCountsForAllWhoWaited(t *testing.T) {
 	if s := r.Total.Service; s.P99 > 1 {
 		t.Errorf("from when they were sent %+v: only two requests met the stall", s)
 	}
+
 	if r.Loop != "open" || r.Timeline[3].SlowestMS < 2900 || r.Timeline[7].SlowestMS > 1 {
 		t.Errorf("loop %s, timeline %+v", r.Loop, r.Timeline)
 	}
 }
 
-// TestOverload: what is still owed when patience ends counts, with the time that it was owed.
+// Requests still pending after the grace period are counted, with the time they waited.
 func TestOverload(t *testing.T) {
 	cfg := config(t, one)
 	cfg.Rate, cfg.Patience, cfg.Clients = 100, time.Second, 1
@@ -101,12 +103,12 @@ func TestOverload(t *testing.T) {
 
 type slow time.Duration
 
-func (s slow) Ask(ctx context.Context, _ *drive.Question, _ drive.Request) (drive.Answer, error) {
+func (s slow) Ask(ctx context.Context, _ *drive.Question, _ drive.Request) (drive.Response, error) {
 	select {
 	case <-time.After(time.Duration(s)):
-		return drive.Answer{}, nil
+		return drive.Response{}, nil
 	case <-ctx.Done():
-		return drive.Answer{}, ctx.Err()
+		return drive.Response{}, ctx.Err()
 	}
 }
 
@@ -114,9 +116,9 @@ func TestColdAsksOnce(t *testing.T) {
 	cfg := config(t, one)
 	cfg.Rate, cfg.Cold = 20, true
 	r, s := run(t, cfg)
-	for place, n := range s.asked {
+	for cell, n := range s.asked {
 		if n > 1 {
-			t.Errorf("%s was asked about %d times", place, n)
+			t.Errorf("%s was asked about %d times", cell, n)
 		}
 	}
 	if len(s.asked) < 150 || !r.Cold {
@@ -133,17 +135,20 @@ func TestResult(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		c, err := drive.Compare(before, after)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if x := c.Changes[0]; x.Name != "one" || !x.Distinguished || x.P50 < 100 || len(c.Warnings) > 0 {
+		if x := c.Changes[0]; x.Name != "one" || !x.Significant || x.P50 < 100 || len(c.Warnings) > 0 {
 			t.Errorf("%+v", x)
 		}
+
 		same, err := drive.Compare(before, before)
-		if err != nil || same.Changes[0].Distinguished {
+		if err != nil || same.Changes[0].Significant {
 			t.Errorf("a run differs from itself: %v", err)
 		}
+
 		var page bytes.Buffer
 		if err := errors.Join(c.HTML(&page), c.Table(&page)); err != nil || strings.Count(page.String(), "<svg") != 1 {
 			t.Errorf("%v: %s", err, page.String())
@@ -152,15 +157,18 @@ func TestResult(t *testing.T) {
 	if n := before.Errors["out of order"]; n == 0 || n != before.Questions[1].Errors {
 		t.Errorf("errors %v", before.Errors)
 	}
+
 	var text, page bytes.Buffer
 	if err := before.Write(&text); err != nil {
 		t.Fatal(err)
 	}
+
 	again, err := drive.Read(&text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(again.HTML(&page), again.Table(&page)); err != nil || strings.Count(page.String(), "<svg") != 2 || !strings.Contains(page.String(), "out of order") {
+	if err := errors.Join(again.HTML(&page), again.Table(&page)); err != nil ||
+		strings.Count(page.String(), "<svg") != 2 || !strings.Contains(page.String(), "out of order") {
 		t.Errorf("%v: %s", err, page.String())
 	}
 }
@@ -176,10 +184,12 @@ func TestParseMix(t *testing.T) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}
+
 	m, err := drive.ParseMix("-- about all of it\n-- a 2.5\nSELECT 1\n  FROM t;\n\n-- b\nSELECT 2")
 	if err != nil || len(m) != 2 || m[0].SQL != "SELECT 1\nFROM t" || m[0].Weight != 2.5 || m[1].Weight != 1 {
 		t.Errorf("%+v, %v", m, err)
 	}
+
 	for _, name := range drive.Mixes() {
 		if m, ok := drive.BuiltIn(name); !ok || len(m) < 5 {
 			t.Errorf("%s: %+v", name, m)

@@ -14,32 +14,38 @@ import (
 //go:embed page.html
 var pageText string
 
-// page is what the HTML shows.
+// page is the input of the HTML template.
 type page struct {
 	Title     string
 	Lines     []string
 	Plots     []template.HTML
 	Grid      [][]string
-	Questions []Measure
+	Questions []Summary
 }
 
-// HTML writes a result as a page that needs nothing else: how rare each latency was, what happened when, and the table.
+// HTML writes a self-contained page with the latency distribution, the timeline and the table.
 func (r *Result) HTML(w io.Writer) error {
-	p := page{Title: r.heading(), Grid: r.grid(), Questions: r.Questions, Lines: append([]string{r.Started.Format(time.RFC1123) + ", version " + r.Version}, r.notes()...)}
-	rare := report.Chart{Title: "Latency by how rare it is", X: "one request in ...", Y: "ms", XLog: true, YLog: true}
-	for i := range r.Questions {
-		rare.Add(r.Questions[i].Name, r.Questions[i].curve())
+	p := page{
+		Title:     r.heading(),
+		Grid:      r.grid(),
+		Questions: r.Questions,
+		Lines:     append([]string{r.Started.Format(time.RFC1123) + ", version " + r.Version}, r.notes()...),
 	}
-	rare.Add("all", r.Total.curve())
-	when := report.Chart{Title: "Slowest request by the second in which it was due", X: "s", Y: "ms", YLog: true}
+	tail := report.Chart{Title: "Latency by how rare it is", X: "one request in ...", Y: "ms", XLog: true, YLog: true}
+	for i := range r.Questions {
+		tail.Add(r.Questions[i].Name, r.Questions[i].tailCurve())
+	}
+
+	tail.Add("all", r.Total.tailCurve())
+	timeline := report.Chart{Title: "Slowest request by the second in which it was due", X: "s", Y: "ms", YLog: true}
 	var slowest [][2]float64
 	for i, s := range r.Timeline {
 		if s.Due > 0 {
 			slowest = append(slowest, [2]float64{float64(i), s.SlowestMS})
 		}
 	}
-	when.Add("slowest", slowest)
-	return p.write(w, &rare, &when)
+	timeline.Add("slowest", slowest)
+	return p.write(w, &tail, &timeline)
 }
 
 // HTML writes a comparison as a page.
@@ -48,11 +54,18 @@ func (c *Comparison) HTML(w io.Writer) error {
 	for _, warning := range c.Warnings {
 		p.Lines = append(p.Lines, "Not alike: "+warning)
 	}
+
 	all := c.Changes[len(c.Changes)-1]
-	rare := report.Chart{Title: "Latency by how rare it is, all questions", X: "one request in ...", Y: "ms", XLog: true, YLog: true}
-	rare.Add("before", all.Before.curve())
-	rare.Add("after", all.After.curve())
-	return p.write(w, &rare)
+	tail := report.Chart{
+		Title: "Latency by how rare it is, all questions",
+		X:     "one request in ...",
+		Y:     "ms",
+		XLog:  true,
+		YLog:  true,
+	}
+	tail.Add("before", all.Before.tailCurve())
+	tail.Add("after", all.After.tailCurve())
+	return p.write(w, &tail)
 }
 
 func (p *page) write(w io.Writer, charts ...*report.Chart) error {
@@ -64,9 +77,10 @@ func (p *page) write(w io.Writer, charts ...*report.Chart) error {
 		if err := c.Write(&svg); err != nil {
 			return err
 		}
-		from := max(0, bytes.Index(svg.Bytes(), []byte("<svg"))) // without the prologue of a file of its own
+		from := max(0, bytes.Index(svg.Bytes(), []byte("<svg"))) // skip the XML prolog
 		p.Plots = append(p.Plots, template.HTML(svg.Bytes()[from:]))
 	}
+
 	t, err := template.New("page").Parse(pageText)
 	if err != nil {
 		return fmt.Errorf("read the page's template: %w", err)

@@ -22,16 +22,16 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// LoadConfig says what to load.
+// LoadConfig configures Load.
 type LoadConfig struct {
 	Spec     datagen.Spec
-	Parallel int    // files on their way at once
-	Ack      string // local, quorum or mirror; empty for the server's own
+	Parallel int    // concurrent uploads
+	Ack      string // local, quorum or mirror; empty for the server's default
 	Say      func(format string, args ...any)
-	Sent     func(bytes int64) // told of progress; nil: nobody listens
+	Sent     func(bytes int64) // progress callback; may be nil
 }
 
-// LoadResult is what loading took.
+// LoadResult holds the measurements of a Load.
 type LoadResult struct {
 	Format         int       `json:"format"`
 	Started        time.Time `json:"started"`
@@ -40,59 +40,77 @@ type LoadResult struct {
 	Parallel       int       `json:"parallel"`
 	Files          int       `json:"files"`
 	Rows           int64     `json:"rows"`
-	Bytes          int64     `json:"bytes"` // of CSV
+	Bytes          int64     `json:"bytes"` // CSV bytes
 	RowsPerSecond  float64   `json:"rows_per_second"`
 	BytesPerSecond float64   `json:"bytes_per_second"`
 	Receipt        Quantiles `json:"receipt_ms"` // from the first byte of a file to its receipt
-	Duplicates     int       `json:"duplicates"` // files that were there already: the others count in the rates alone
+	Duplicates     int       `json:"duplicates"` // files already loaded, which distort the rates
 }
 
-// Load makes LabBench's tables where they are not there, partitioned by hospital and month, and loads the data as hospitals send it:
-// a file for each month. Every receipt must tell the rows and the hash of what was sent, and all rows must be counted in the end.
+// Load creates any missing LabBench tables and uploads one file per hospital and month. It checks the row count and
+// hash in every receipt, and finally the table's row count.
 func Load(ctx context.Context, c *Cluster, cfg LoadConfig) (*LoadResult, error) {
 	set, err := datagen.New(cfg.Spec)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.makeTables(ctx); err != nil {
+	if err := c.createMissingTables(ctx); err != nil {
 		return nil, err
 	}
-	l := &loading{cluster: c, cfg: &cfg, tally: newTally(), out: &LoadResult{Format: Format, Started: time.Now().UTC().Truncate(time.Second), Data: cfg.Spec.String(), Parallel: cfg.Parallel}}
-	for table, write := range map[string]func(io.Writer) error{"hospitals": set.WriteHospitals, "tests": datagen.WriteTests} {
-		if err := l.dimension(ctx, table, write); err != nil {
+
+	l := &loader{
+		cluster: c,
+		cfg:     &cfg,
+		stats:   newStats(),
+		out: &LoadResult{
+			Format:   Format,
+			Started:  time.Now().UTC().Truncate(time.Second),
+			Data:     cfg.Spec.String(),
+			Parallel: cfg.Parallel,
+		},
+	}
+	for table, write := range map[string]func(io.Writer) error{
+		"hospitals": set.WriteHospitals,
+		"tests":     datagen.WriteTests,
+	} {
+		if err := l.loadDimension(ctx, table, write); err != nil {
 			return nil, err
 		}
 	}
+
 	began := time.Now()
 	g, loading := errgroup.WithContext(ctx)
 	g.SetLimit(max(cfg.Parallel, 1))
 	for _, cell := range set.Cells() {
-		g.Go(func() error { return l.cell(loading, set, cell) })
+		g.Go(func() error { return l.loadCell(loading, set, cell) })
 	}
+
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
 	l.out.Seconds = time.Since(began).Seconds()
-	return l.result(), l.count(ctx, set.Rows())
+	return l.result(), l.verifyRowCount(ctx, set.Rows())
 }
 
-// makeTables makes those that are not there yet; others stay as they are.
-func (c *Cluster) makeTables(ctx context.Context) error {
+func (c *Cluster) createMissingTables(ctx context.Context) error {
 	for _, t := range workload.Labs().Tables {
 		err := c.call(ctx, http.MethodGet, "/v1/tables/"+t.Name, nil, nil)
 		if err == nil {
 			continue
 		}
-		if !missing(err) {
+		if !isNotFound(err) {
 			return fmt.Errorf("look for table %s: %w", t.Name, err)
 		}
+
 		columns := make([]map[string]string, len(t.Columns))
 		for i, col := range t.Columns {
 			columns[i] = map[string]string{"name": col.Name, "type": col.Type}
 		}
+
 		body := map[string]any{"columns": columns, "sort_by": t.OrderBy}
 		if t.Name == "labs" {
-			body["partition_by"], body["sort_by"] = []string{"hospital_id", "month(collected_at)"}, []string{"test_code", "collected_at"}
+			body["partition_by"], body["sort_by"] = []string{"hospital_id", "month(collected_at)"},
+				[]string{"test_code", "collected_at"}
 		}
 		if err := c.call(ctx, http.MethodPut, "/v1/tables/"+t.Name, body, nil); err != nil {
 			return fmt.Errorf("make table %s: %w", t.Name, err)
@@ -101,17 +119,16 @@ func (c *Cluster) makeTables(ctx context.Context) error {
 	return nil
 }
 
-type loading struct {
+type loader struct {
 	cluster *Cluster
 	cfg     *LoadConfig
 
 	mu    sync.Mutex
-	tally *tally
+	stats *stats
 	out   *LoadResult
 }
 
-// dimension loads a small table.
-func (l *loading) dimension(ctx context.Context, table string, write func(io.Writer) error) error {
+func (l *loader) loadDimension(ctx context.Context, table string, write func(io.Writer) error) error {
 	var text bytes.Buffer
 	if err := write(&text); err != nil {
 		return err
@@ -124,24 +141,26 @@ func (l *loading) dimension(ctx context.Context, table string, write func(io.Wri
 	return err
 }
 
-// cell loads a hospital's file of a month. It is made while it is sent.
-func (l *loading) cell(ctx context.Context, set *datagen.Set, cell datagen.Cell) error {
+// loadCell streams one hospital's month while generating it.
+func (l *loader) loadCell(ctx context.Context, set *datagen.Set, cell datagen.Cell) error {
 	began, size := time.Now(), int64(0)
-	r, err := l.send(ctx, "labs", url.Values{"source": {cell.Hospital}, "period": {cell.Month}}, cell.Rows, func(w io.Writer) error {
-		size = 0
-		return set.WriteCell(ctx, w, cell, func(_, bytes int64) {
-			size += bytes
-			if l.cfg.Sent != nil {
-				l.cfg.Sent(bytes)
-			}
+	r, err := l.send(ctx, "labs", url.Values{"source": {cell.Hospital}, "period": {cell.Month}}, cell.Rows,
+		func(w io.Writer) error {
+			size = 0
+			return set.WriteCell(ctx, w, cell, func(_, bytes int64) {
+				size += bytes
+				if l.cfg.Sent != nil {
+					l.cfg.Sent(bytes)
+				}
+			})
 		})
-	})
 	if err != nil {
 		return err
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.tally.add(&sample{latency: time.Since(began)})
+	l.stats.add(&sample{latency: time.Since(began)})
 	l.out.Files++
 	l.out.Rows += cell.Rows
 	l.out.Bytes += size
@@ -151,15 +170,20 @@ func (l *loading) cell(ctx context.Context, set *datagen.Set, cell datagen.Cell)
 	return nil
 }
 
-// send loads a file that is written anew for each attempt, and checks its receipt.
-func (l *loading) send(ctx context.Context, table string, slot url.Values, rows int64, write func(io.Writer) error) (*client.Receipt, error) {
+// send uploads a file and checks its receipt. It calls write once per attempt.
+func (l *loader) send(
+	ctx context.Context, table string, slot url.Values, rows int64, write func(io.Writer) error,
+) (*client.Receipt, error) {
 	name := table + " " + slot.Get("source") + "/" + slot.Get("period")
 	if l.cfg.Ack != "" {
 		slot.Set("ack", l.cfg.Ack)
 	}
+
 	hash := sha256.New()
-	r, err := l.cluster.nodes[l.cluster.pick()].client.Load(ctx, client.Upload{
-		Table: table, Name: strings.ReplaceAll(slot.Get("source")+"-"+slot.Get("period"), "/", "-") + ".csv", Values: slot,
+	r, err := l.cluster.nodes[l.cluster.nextNode()].client.Load(ctx, client.Upload{
+		Table:  table,
+		Name:   strings.ReplaceAll(slot.Get("source")+"-"+slot.Get("period"), "/", "-") + ".csv",
+		Values: slot,
 		Open: func() (io.ReadCloser, error) {
 			hash = sha256.New()
 			in, out := io.Pipe()
@@ -182,34 +206,41 @@ func checkReceipt(name string, r *client.Receipt, rows int64, hash string) error
 	if err := json.Unmarshal(r.Raw, &more); err != nil {
 		return fmt.Errorf("load %s: read the receipt: %w", name, err)
 	}
+
 	switch {
 	case r.RecordsIn != rows || r.Accepted != rows || r.Rejected != 0:
-		return fmt.Errorf("load %s: %d rows were sent; the receipt says %d, of them %d accepted and %d rejected", name, rows, r.RecordsIn, r.Accepted, r.Rejected)
+		return fmt.Errorf("load %s: %d rows were sent; the receipt says %d, of them %d accepted and %d rejected",
+			name, rows, r.RecordsIn, r.Accepted, r.Rejected)
 	case more.SHA256 != hash:
 		return fmt.Errorf("load %s: the receipt has hash %s, sent was %s", name, more.SHA256, hash)
 	}
 	return nil
 }
 
-func (l *loading) result() *LoadResult {
+func (l *loader) result() *LoadResult {
 	r := l.out
 	r.RowsPerSecond, r.BytesPerSecond = float64(r.Rows)/r.Seconds, float64(r.Bytes)/r.Seconds
-	r.Receipt = quantiles(l.tally.latency)
+	r.Receipt = quantiles(l.stats.latency)
 	return r
 }
 
-// count asks for the rows of these hospitals' months: at least those that were loaded must be there.
-func (l *loading) count(ctx context.Context, rows int64) error {
+// verifyRowCount checks that the table has at least as many rows as were loaded.
+func (l *loader) verifyRowCount(ctx context.Context, rows int64) error {
 	var out bytes.Buffer
-	if _, err := l.cluster.nodes[0].client.Run(ctx, client.Statement{SQL: "SELECT COUNT(*) FROM labs", Format: "json", Cache: "bypass"}, &out); err != nil {
+	if _, err := l.cluster.nodes[0].client.Run(ctx, client.Statement{
+		SQL:    "SELECT COUNT(*) FROM labs",
+		Format: "json",
+		Cache:  "bypass",
+	}, &out); err != nil {
 		return fmt.Errorf("count what was loaded: %w", err)
 	}
-	var answer struct{ Rows [][]json.Number }
-	if err := json.Unmarshal(out.Bytes(), &answer); err != nil || len(answer.Rows) != 1 || len(answer.Rows[0]) != 1 {
+
+	var result struct{ Rows [][]json.Number }
+	if err := json.Unmarshal(out.Bytes(), &result); err != nil || len(result.Rows) != 1 || len(result.Rows[0]) != 1 {
 		return errors.Join(errors.New("count what was loaded: the answer is not one number"), err)
 	}
-	if n, err := answer.Rows[0][0].Int64(); err != nil || n < rows {
-		return fmt.Errorf("%d rows were loaded and acknowledged, but the table has %s", rows, answer.Rows[0][0])
+	if n, err := result.Rows[0][0].Int64(); err != nil || n < rows {
+		return fmt.Errorf("%d rows were loaded and acknowledged, but the table has %s", rows, result.Rows[0][0])
 	}
 	return nil
 }
@@ -221,11 +252,13 @@ func (r *LoadResult) Write(w io.Writer) error {
 	return e.Encode(r)
 }
 
-// Table writes a result for people.
+// Table writes the result as human-readable text.
 func (r *LoadResult) Table(w io.Writer) error {
-	_, err := fmt.Fprintf(w, "%d files, %d rows, %s in %.1f s, %d at once: %.0f rows and %s a second\nreceipts: median %s ms, 99 of 100 within %s ms, slowest %s ms; all agree with what was sent\n",
-		r.Files, r.Rows, bytesize.Format(r.Bytes), r.Seconds, r.Parallel, r.RowsPerSecond, bytesize.Format(int64(r.BytesPerSecond)),
-		number(r.Receipt.P50), number(r.Receipt.P99), number(r.Receipt.Max))
+	_, err := fmt.Fprintf(w, "%d files, %d rows, %s in %.1f s, %d at once: %.0f rows and %s a second\nreceipts: "+
+		"median %s ms, 99 of 100 within %s ms, slowest %s ms; all agree with what was sent\n",
+		r.Files, r.Rows, bytesize.Format(r.Bytes), r.Seconds, r.Parallel, r.RowsPerSecond,
+		bytesize.Format(int64(r.BytesPerSecond)),
+		formatNumber(r.Receipt.P50), formatNumber(r.Receipt.P99), formatNumber(r.Receipt.Max))
 	if err == nil && r.Duplicates > 0 {
 		_, err = fmt.Fprintf(w, "%d files were there already, so the rates are not those of loading\n", r.Duplicates)
 	}

@@ -16,22 +16,22 @@ import (
 //go:embed dashboard.sql
 var dashboard string
 
-// Question is one of a mix. Its text may use :hospital, and :month and :next for the first days of a month and of the next; each
-// request gets others.
+// Query is one entry of a Mix. Its SQL may use the parameters :hospital, :month and :next (the first days of a month
+// and of the following one), which are drawn for each request.
 type Question struct {
 	Name   string  `json:"name"`
 	Weight float64 `json:"weight"`
 	SQL    string  `json:"sql"`
 }
 
-// Mix is a set of questions that are asked in proportion to their weights.
+// Mix is a set of queries, sampled in proportion to their weights.
 type Mix []Question
 
-// Mixes names those that are built in.
+// Mixes returns the names of the built-in mixes.
 func Mixes() []string { return []string{"dashboard", "labbench"} }
 
-// BuiltIn returns a mix by name: dashboard is what users of a portal ask, one hospital's month above all; labbench are the 24 questions
-// of LabBench, equally often.
+// BuiltIn returns a mix by name. "dashboard" models portal users, who mostly query one hospital's month; "labbench" has
+// the 24 LabBench queries with equal weights.
 func BuiltIn(name string) (Mix, bool) {
 	switch name {
 	case "dashboard":
@@ -47,13 +47,13 @@ func BuiltIn(name string) (Mix, bool) {
 	return nil, false
 }
 
-// ParseMix reads questions: each begins with a line "-- NAME WEIGHT", where the weight may be left out for 1, and goes on to the next
-// such line. Other comments are passed over.
+// ParseMix parses queries that each start with a line "-- NAME [WEIGHT]". The default weight is 1. Other comments are
+// ignored.
 func ParseMix(text string) (Mix, error) {
 	var m Mix
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
-		if q, ok := heading(line); ok {
+		if q, ok := parseHeading(line); ok {
 			if slices.ContainsFunc(m, func(o Question) bool { return o.Name == q.Name }) {
 				return nil, errs.New(errs.Invalid, "bad-mix", "two questions are called %q", q.Name)
 			}
@@ -63,25 +63,28 @@ func ParseMix(text string) (Mix, error) {
 		if line == "" || strings.HasPrefix(line, "--") {
 			continue
 		}
+
 		if len(m) == 0 {
 			return nil, errs.New(errs.Invalid, "bad-mix", "the first question has no line \"-- NAME WEIGHT\" above it")
 		}
 		last := &m[len(m)-1]
 		last.SQL = strings.TrimSpace(last.SQL + "\n" + line)
 	}
+
 	for i := range m {
 		if m[i].SQL = strings.TrimRight(m[i].SQL, "; "); m[i].SQL == "" {
 			return nil, errs.New(errs.Invalid, "bad-mix", "question %q has no text", m[i].Name)
 		}
 	}
+
 	if len(m) == 0 {
 		return nil, errs.New(errs.Invalid, "bad-mix", "there is no question")
 	}
 	return m, nil
 }
 
-// heading reads "-- NAME" and "-- NAME WEIGHT".
-func heading(line string) (q Question, ok bool) {
+// parseHeading reads "-- NAME" and "-- NAME WEIGHT".
+func parseHeading(line string) (q Question, ok bool) {
 	rest, ok := strings.CutPrefix(line, "-- ")
 	words := strings.Fields(rest)
 	if !ok || len(words) == 0 || len(words) > 2 {
@@ -96,7 +99,7 @@ func heading(line string) (q Question, ok bool) {
 	return q, true
 }
 
-// Only keeps the named questions.
+// Only returns the named queries, or all of them if names is empty.
 func (m Mix) Only(names []string) (Mix, error) {
 	if len(names) == 0 {
 		return m, nil
@@ -112,41 +115,51 @@ func (m Mix) Only(names []string) (Mix, error) {
 	return out, nil
 }
 
-// drawer makes the requests of a run: the same for the same seed.
-type drawer struct {
+// sampler generates requests deterministically from a seed.
+type sampler struct {
 	mix       Mix
 	total     float64
 	rng       *rand.Rand
 	hospitals int
 	months    int
 	first     time.Time
-	fresh     []int // places that were not asked about yet, when none is to come twice; nil: any may
+	unvisited []int // cells that a cold run has not queried yet
 }
 
-func newDrawer(cfg *Config) *drawer {
-	d := &drawer{mix: cfg.Mix, rng: rand.New(rand.NewPCG(cfg.Seed, 0x7261666669)), hospitals: cfg.Hospitals, months: cfg.Months, first: cfg.FirstMonth}
+func newSampler(cfg *Config) *sampler {
+	d := &sampler{
+		mix:       cfg.Mix,
+		rng:       rand.New(rand.NewPCG(cfg.Seed, 0x7261666669)),
+		hospitals: cfg.Hospitals,
+		months:    cfg.Months,
+		first:     cfg.FirstMonth,
+	}
 	for _, q := range d.mix {
 		d.total += q.Weight
 	}
+
 	if cfg.Cold {
-		d.fresh = d.rng.Perm(d.hospitals * d.months)
+		d.unvisited = d.rng.Perm(d.hospitals * d.months)
 	}
 	return d
 }
 
-// request draws a question with its values.
-func (d *drawer) request() Request {
-	r := Request{Question: len(d.mix) - 1}
-	for at := d.rng.Float64() * d.total; r.Question > 0; r.Question-- {
-		if at -= d.mix[r.Question].Weight; at < 0 {
+// request draws a query and its parameters.
+func (d *sampler) request() Request {
+	r := Request{Query: len(d.mix) - 1}
+	for at := d.rng.Float64() * d.total; r.Query > 0; r.Query-- {
+		if at -= d.mix[r.Query].Weight; at < 0 {
 			break
 		}
 	}
-	place := d.place()
-	month := d.first.AddDate(0, place/d.hospitals, 0)
-	sql := d.mix[r.Question].SQL
+
+	cell := d.nextCell()
+	month := d.first.AddDate(0, cell/d.hospitals, 0)
+	sql := d.mix[r.Query].SQL
 	for name, value := range map[string]string{
-		"hospital": fmt.Sprintf("H%04d", place%d.hospitals), "month": month.Format(time.DateOnly), "next": month.AddDate(0, 1, 0).Format(time.DateOnly),
+		"hospital": fmt.Sprintf("H%04d", cell%d.hospitals),
+		"month":    month.Format(time.DateOnly),
+		"next":     month.AddDate(0, 1, 0).Format(time.DateOnly),
 	} {
 		if strings.Contains(sql, ":"+name) {
 			if r.Params == nil {
@@ -158,12 +171,12 @@ func (d *drawer) request() Request {
 	return r
 }
 
-// place is a hospital's month. Cold ones come once each, until all have been.
-func (d *drawer) place() int {
-	if len(d.fresh) == 0 {
+// nextCell draws a (hospital, month) pair. A cold run visits every pair before repeating one.
+func (d *sampler) nextCell() int {
+	if len(d.unvisited) == 0 {
 		return d.rng.IntN(d.hospitals * d.months)
 	}
-	at := d.fresh[0]
-	d.fresh = d.fresh[1:]
+	at := d.unvisited[0]
+	d.unvisited = d.unvisited[1:]
 	return at
 }

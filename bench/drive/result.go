@@ -9,47 +9,47 @@ import (
 	"github.com/assaydb/assay/bench/report"
 )
 
-// Format is the version of the JSON form.
+// Format is the version of the JSON schema.
 const Format = 1
 
 // Result is one run. Times are milliseconds.
 type Result struct {
 	Format    int              `json:"format"`
 	Started   time.Time        `json:"started"`
-	Seconds   float64          `json:"seconds"` // that were measured
+	Seconds   float64          `json:"seconds"` // excludes the warm-up
 	Version   string           `json:"version,omitempty"`
 	Mix       string           `json:"mix"`
-	Loop      string           `json:"loop"`           // open: requests were due by a schedule; closed: by the answers
-	Rate      float64          `json:"rate,omitempty"` // due a second
+	Loop      string           `json:"loop"`           // "open" or "closed"
+	Rate      float64          `json:"rate,omitempty"` // scheduled requests per second
 	Clients   int              `json:"clients"`
 	Cold      bool             `json:"cold"`
 	Hospitals int              `json:"hospitals"`
 	Months    int              `json:"months"`
 	Seed      uint64           `json:"seed"`
-	Total     Measure          `json:"total"`
-	Questions []Measure        `json:"questions"`
+	Total     Summary          `json:"total"`
+	Questions []Summary        `json:"questions"`
 	Nodes     []Node           `json:"nodes"`
-	Members   int              `json:"members"` // of the cluster; all of them read
+	Members   int              `json:"members"` // cluster size
 	Errors    map[string]int64 `json:"errors"`  // by code
 	Timeline  []Second         `json:"timeline"`
 }
 
-// Measure is what was measured of one question, or of all.
-type Measure struct {
+// Summary holds the statistics of one query or of a whole run.
+type Summary struct {
 	Name           string    `json:"name"`
 	SQL            string    `json:"sql,omitempty"`
 	Requests       int64     `json:"requests"`
 	Errors         int64     `json:"errors"`
 	PerSecond      float64   `json:"answers_per_second"`
-	Rows           int64     `json:"rows"` // of the results
+	Rows           int64     `json:"rows"` // rows returned
 	BytesScanned   int64     `json:"bytes_scanned"`
 	BytesPerSecond float64   `json:"bytes_per_second"`
-	Latency        Quantiles `json:"latency_ms"` // from when a request was due, errors too
-	Service        Quantiles `json:"service_ms"` // from when it was sent, answers only
-	Histogram      string    `json:"histogram"`  // of Latency in microseconds: HdrHistogram V2, compressed, base64
+	Latency        Quantiles `json:"latency_ms"` // since the scheduled time; includes errors
+	Service        Quantiles `json:"service_ms"` // since sending; successes only
+	Histogram      string    `json:"histogram"`  // latency in µs: HdrHistogram V2, compressed, base64
 }
 
-// Quantiles of a time in milliseconds.
+// Quantiles summarizes a latency distribution in milliseconds.
 type Quantiles struct {
 	P50  float64 `json:"p50"`
 	P90  float64 `json:"p90"`
@@ -59,13 +59,13 @@ type Quantiles struct {
 	Mean float64 `json:"mean"`
 }
 
-// Node is one address that was asked.
+// Node counts the successful responses from one address.
 type Node struct {
 	Address string `json:"address"`
 	Answers int64  `json:"answers"`
 }
 
-// Second is what was due in one second of the run.
+// Second summarizes the requests scheduled in one second of the run.
 type Second struct {
 	Due       int64   `json:"due"`
 	Errors    int64   `json:"errors"`
@@ -75,14 +75,15 @@ type Second struct {
 // Write writes a result as JSON.
 func (r *Result) Write(w io.Writer) error { return report.WriteJSON(w, r) }
 
-// Read reads what Write wrote.
+// Read decodes a JSON result and rejects other format versions.
 func Read(from io.Reader) (*Result, error) {
 	r := &Result{}
 	if err := json.NewDecoder(from).Decode(r); err != nil {
 		return nil, fmt.Errorf("read result: %w", err)
 	}
 	if r.Format != Format {
-		return nil, fmt.Errorf("read result: it has format %d, this is for format %d: run the benchmark again", r.Format, Format)
+		return nil, fmt.Errorf("read result: it has format %d, this is for format %d: run the benchmark again",
+			r.Format, Format)
 	}
 	return r, nil
 }

@@ -9,18 +9,18 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Config says what to ask, how often and for how long.
+// Config configures Run.
 type Config struct {
 	Mix      Mix
-	Name     string        // of the mix, for the report
-	Rate     float64       // requests a second that are due whatever the answers do; 0: a closed loop
-	Clients  int           // of a closed loop; of an open one the most requests on their way at once
-	Duration time.Duration // that is measured
-	Warmup   time.Duration // before that: asked the same way, not measured
-	Patience time.Duration // after the end, for answers that are owed; who has none by then counts as unanswered
+	Name     string        // name of the mix in the report
+	Rate     float64       // requests per second in an open loop; 0 selects a closed loop
+	Clients  int           // maximum requests in flight
+	Duration time.Duration // length of the measurement
+	Warmup   time.Duration // unmeasured load before it
+	Patience time.Duration // grace period after it; requests still pending then count as unanswered
 	Seed     uint64
 
-	// Cold has no hospital's month come twice while there are others, and no warm-up.
+	// Cold skips the warm-up and visits every (hospital, month) pair before repeating one.
 	Cold       bool
 	Hospitals  int
 	Months     int
@@ -29,142 +29,161 @@ type Config struct {
 	Say func(format string, args ...any)
 }
 
-// Check refuses what cannot be meant.
+// Check validates the configuration.
 func (c *Config) Check() error {
 	switch {
 	case len(c.Mix) == 0:
 		return errs.New(errs.Invalid, "bad-mix", "there is no question")
 	case c.Rate < 0 || c.Rate > 1e6:
-		return errs.New(errs.Invalid, "bad-rate", "%g requests a second: 0 (a closed loop) to 1000000 are possible", c.Rate)
+		return errs.New(errs.Invalid, "bad-rate", "%g requests a second: 0 (a closed loop) to 1000000 are possible",
+			c.Rate)
 	case c.Clients < 1 || c.Clients > 100_000:
 		return errs.New(errs.Invalid, "bad-clients", "%d clients: 1 to 100000 are possible", c.Clients)
 	case c.Duration <= 0 || c.Warmup < 0 || c.Patience < 0:
-		return errs.New(errs.Invalid, "bad-duration", "measured for %s after %s, answers awaited for %s: the first must be more than 0, the others not less", c.Duration, c.Warmup, c.Patience)
+		return errs.New(errs.Invalid, "bad-duration",
+			"measured for %s after %s, answers awaited for %s: the first must be more than 0, the others not less",
+			c.Duration, c.Warmup, c.Patience)
 	case c.Hospitals < 1 || c.Months < 1:
-		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: at least one is needed", c.Hospitals, c.Months)
+		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: at least one is needed",
+			c.Hospitals, c.Months)
 	}
 	return nil
 }
 
-// Request is one question with its values.
+// Request is a query with its parameters.
 type Request struct {
-	Question int // place in the mix
-	Params   map[string]string
+	Query  int // index into the mix
+	Params map[string]string
 }
 
-// Answer is what came of one.
-type Answer struct {
-	Node         int   // that was asked
-	Rows         int64 // of the result
+// Response is the outcome of a Request.
+type Response struct {
+	Node         int   // index of the node that served it
+	Rows         int64 // rows returned
 	BytesScanned int64
 }
 
-// Asker asks a cluster. It must be safe for concurrent use.
-type Asker interface {
-	// Ask returns once the whole answer is read.
-	Ask(ctx context.Context, q *Question, r Request) (Answer, error)
+// Executor runs queries. It must be safe for concurrent use.
+type Executor interface {
+	// Execute returns once the whole response has been read.
+	Ask(ctx context.Context, q *Question, r Request) (Response, error)
 }
 
-// Run asks for as long as the configuration says and waits for the last answers.
-func Run(ctx context.Context, cfg Config, to Asker) (*Result, error) {
+// Run generates load for the configured duration and waits for outstanding responses.
+func Run(ctx context.Context, cfg Config, executor Executor) (*Result, error) {
 	if cfg.Cold {
 		cfg.Warmup = 0
 	}
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}
-	r := &run{cfg: &cfg, to: to, begin: time.Now(), record: newRecord(&cfg), draw: newDrawer(&cfg)}
+
+	r := &driver{
+		cfg:      &cfg,
+		executor: executor,
+		begin:    time.Now(),
+		recorder: newRecorder(&cfg),
+		sampler:  newSampler(&cfg),
+	}
 	r.from = r.begin.Add(cfg.Warmup)
 	r.until = r.from.Add(cfg.Duration)
-	asking, cancel := context.WithDeadline(ctx, r.until.Add(cfg.Patience))
+	runCtx, cancel := context.WithDeadline(ctx, r.until.Add(cfg.Patience))
 	defer cancel()
+
 	if cfg.Rate > 0 {
-		r.open(asking)
+		r.openLoop(runCtx)
 	} else {
-		r.closed(asking)
+		r.closedLoop(runCtx)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return r.record.result(r.from, time.Now()), nil
+	return r.recorder.result(r.from, time.Now()), nil
 }
 
-type run struct {
+type driver struct {
 	cfg                *Config
-	to                 Asker
-	record             *record
+	executor           Executor
+	recorder           *recorder
 	begin, from, until time.Time
 
-	mu   sync.Mutex
-	draw *drawer
+	mu      sync.Mutex
+	sampler *sampler
 }
 
-func (r *run) next() Request {
+func (r *driver) next() Request {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.draw.request()
+	return r.sampler.request()
 }
 
-// due is a request with the time at which it should leave.
-type due struct {
+type scheduledRequest struct {
 	at time.Time
 	Request
 }
 
-// open has requests due at random times, on average as often as asked for. One that finds all clients busy waits, and its latency grows.
-func (r *run) open(ctx context.Context) {
-	queue := make(chan due, r.backlog())
+// openLoop schedules Poisson arrivals at the configured rate. Time spent waiting for a free client counts as latency.
+func (r *driver) openLoop(ctx context.Context) {
+	queue := make(chan scheduledRequest, r.backlog())
 	var work sync.WaitGroup
 	for range r.cfg.Clients {
 		work.Go(func() {
 			for d := range queue {
-				r.ask(ctx, d)
+				r.send(ctx, d)
 			}
 		})
 	}
+
 	gaps := rand.New(rand.NewPCG(r.cfg.Seed, 0x61727269))
 	for at := r.begin; at.Before(r.until); {
 		if !sleepUntil(ctx, at) {
 			break
 		}
-		queue <- due{at, r.next()} // the clients take everything, also after the end
+		queue <- scheduledRequest{at, r.next()} // clients drain the queue even after the deadline
 		at = at.Add(time.Duration(gaps.ExpFloat64() / r.cfg.Rate * float64(time.Second)))
 	}
 	close(queue)
 	work.Wait()
 }
 
-// backlog is room for all requests of the run, within reason: the schedule does not wait for the cluster.
-func (r *run) backlog() int {
+// backlog sizes the queue for the whole run, up to a cap, so that a slow cluster does not delay the schedule.
+func (r *driver) backlog() int {
 	all := r.cfg.Rate * (r.cfg.Warmup + r.cfg.Duration).Seconds()
 	return int(min(2*all+100, 1<<20))
 }
 
-// closed has each client ask again when it has its answer.
-func (r *run) closed(ctx context.Context) {
+// closedLoop has each client send requests back to back.
+func (r *driver) closedLoop(ctx context.Context) {
 	var work sync.WaitGroup
 	for range r.cfg.Clients {
 		work.Go(func() {
 			for ctx.Err() == nil && time.Now().Before(r.until) {
-				r.ask(ctx, due{time.Now(), r.next()})
+				r.send(ctx, scheduledRequest{time.Now(), r.next()})
 			}
 		})
 	}
 	work.Wait()
 }
 
-// ask sends a request, or notes that it never came to that: who is left out would be missing among the slow ones.
-func (r *run) ask(ctx context.Context, d due) {
+// send executes and records a request. One that expires unsent is recorded too; dropping it would hide tail latency.
+func (r *driver) send(ctx context.Context, d scheduledRequest) {
 	sent := time.Now()
-	a, err := Answer{}, context.Cause(ctx)
+	a, err := Response{}, context.Cause(ctx)
 	if err == nil {
-		a, err = r.to.Ask(ctx, &r.cfg.Mix[d.Question], d.Request)
+		a, err = r.executor.Ask(ctx, &r.cfg.Mix[d.Query], d.Request)
 	}
 	if d.at.Before(r.from) {
 		return
 	}
+
 	now := time.Now()
-	r.record.add(d.Question, sample{at: d.at.Sub(r.from), latency: now.Sub(d.at), service: now.Sub(sent), answer: a, err: err})
+	r.recorder.add(d.Query, sample{
+		at:       d.at.Sub(r.from),
+		latency:  now.Sub(d.at),
+		service:  now.Sub(sent),
+		response: a,
+		err:      err,
+	})
 }
 
 func sleepUntil(ctx context.Context, at time.Time) bool {

@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/bytesize"
 )
 
-// Table writes a result for people.
+// Table writes the result as human-readable text.
 func (r *Result) Table(w io.Writer) error {
 	fmt.Fprintf(w, "%s\n\n", r.heading())
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', tabwriter.AlignRight)
@@ -37,11 +37,17 @@ func (r *Result) heading() string {
 }
 
 func (r *Result) grid() [][]string {
-	rows := [][]string{{"question", "requests", "errors", "a second", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms", "scanned a second"}}
+	rows := [][]string{
+		{
+			"question", "requests", "errors", "a second", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms",
+			"scanned a second",
+		},
+	}
 	for _, m := range append(slices.Clone(r.Questions), r.Total) {
 		l := m.Latency
 		rows = append(rows, []string{
-			m.Name, fmt.Sprint(m.Requests), fmt.Sprint(m.Errors), number(m.PerSecond), number(l.P50), number(l.P90), number(l.P99), number(l.P999), number(l.Max),
+			m.Name, fmt.Sprint(m.Requests), fmt.Sprint(m.Errors), formatNumber(m.PerSecond), formatNumber(l.P50),
+			formatNumber(l.P90), formatNumber(l.P99), formatNumber(l.P999), formatNumber(l.Max),
 			bytesize.Format(int64(m.BytesPerSecond)),
 		})
 	}
@@ -50,19 +56,24 @@ func (r *Result) grid() [][]string {
 
 func (r *Result) notes() []string {
 	members := max(r.Members, 1)
-	notes := []string{fmt.Sprintf("each of %d nodes: %s answers and %s scanned a second", members, number(r.Total.PerSecond/float64(members)),
-		bytesize.Format(int64(r.Total.BytesPerSecond)/int64(members)))}
+	notes := []string{
+		fmt.Sprintf("each of %d nodes: %s answers and %s scanned a second",
+			members, formatNumber(r.Total.PerSecond/float64(members)),
+			bytesize.Format(int64(r.Total.BytesPerSecond)/int64(members))),
+	}
 	for _, code := range slices.Sorted(maps.Keys(r.Errors)) {
 		notes = append(notes, fmt.Sprintf("%d times: %s", r.Errors[code], code))
 	}
+
 	if r.Loop == "closed" {
-		notes = append(notes, "a closed loop asks less while the cluster is slow: use --rate to see what users would wait")
+		notes = append(notes,
+			"a closed loop asks less while the cluster is slow: use --rate to see what users would wait")
 	}
 	return notes
 }
 
-// number writes three significant digits.
-func number(v float64) string {
+// formatNumber prints about three significant digits.
+func formatNumber(v float64) string {
 	switch {
 	case v == 0:
 		return "0"

@@ -18,12 +18,12 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Assay is a server of its own process, asked over HTTP.
+// Assay runs a server as a child process and queries it over HTTP.
 type Assay struct {
-	Binary  string // the assay command
+	Binary  string // path of the assay executable
 	Dir     string
 	Threads int
-	Flags   []string // further flags of assay serve
+	Flags   []string // extra flags for assay serve
 
 	server *server
 	client *client.Client
@@ -32,16 +32,17 @@ type Assay struct {
 // Name is workload.Assay.
 func (a *Assay) Name() string { return workload.Assay }
 
-// Folder is the node's data folder.
-func (a *Assay) Folder() string { return a.Dir }
+// DataDir returns the node's data directory.
+func (a *Assay) DataDir() string { return a.Dir }
 
-// PID is the server's.
+// PID returns the server's process ID.
 func (a *Assay) PID() int { return a.server.cmd.Process.Pid }
 
-// Start runs assay serve on a free port of the loopback.
+// Start runs assay serve on a free loopback port.
 func (a *Assay) Start(ctx context.Context) error {
 	args := []string{
-		"serve", "--data", a.Dir, "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--mirror", "none",
+		"serve", "--data", a.Dir, "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--gossip", "127.0.0.1:0",
+		"--mirror", "none",
 		"--threads", fmt.Sprint(a.Threads), "--query-timeout", "1h", "--log-level", "warn",
 	}
 	var err error
@@ -52,24 +53,24 @@ func (a *Assay) Start(ctx context.Context) error {
 	return err
 }
 
-// Stop ends the server as an operator does.
+// Stop shuts the server down with SIGTERM.
 func (a *Assay) Stop() error {
 	a.client.Close()
 	return a.server.stop()
 }
 
-// Version asks the binary.
-func (a *Assay) Version(ctx context.Context) (string, error) { return versionOf(ctx, a.Binary) }
+// Version returns the version that the binary reports.
+func (a *Assay) Version(ctx context.Context) (string, error) { return binaryVersion(ctx, a.Binary) }
 
-// Load makes the table as declared, sorted, and sends the files.
+// Load creates a sorted table with the declared types and uploads the files.
 func (a *Assay) Load(ctx context.Context, t workload.Table, files []string) error {
-	return a.load(ctx, t, files, How{Sort: true})
+	return a.load(ctx, t, files, LoadOptions{Sort: true})
 }
 
-// Convert is Load as asked for. A table whose types are to be found comes into being with its first file.
-func (a *Assay) Convert(ctx context.Context, t workload.Table, files []string, how How) (string, error) {
+// Convert loads into a scratch table. With type inference, the first upload creates the table.
+func (a *Assay) Convert(ctx context.Context, t workload.Table, files []string, opts LoadOptions) (string, error) {
 	t.Name += "_converted"
-	return t.Name, a.load(ctx, t, files, how)
+	return t.Name, a.load(ctx, t, files, opts)
 }
 
 // Discard removes the table that Convert made.
@@ -77,10 +78,10 @@ func (a *Assay) Discard(ctx context.Context, t workload.Table) error {
 	return a.client.Call(ctx, http.MethodDelete, "/v1/tables/"+t.Name+"_converted", nil, nil)
 }
 
-// load sends as many files at once as there are threads.
-func (a *Assay) load(ctx context.Context, t workload.Table, files []string, how How) error {
-	if !how.Infer {
-		if err := a.create(ctx, t, how); err != nil {
+// load uploads up to a.Threads files concurrently.
+func (a *Assay) load(ctx context.Context, t workload.Table, files []string, opts LoadOptions) error {
+	if !opts.Infer {
+		if err := a.create(ctx, t, opts); err != nil {
 			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
 	}
@@ -92,7 +93,7 @@ func (a *Assay) load(ctx context.Context, t workload.Table, files []string, how 
 	return g.Wait()
 }
 
-func (a *Assay) create(ctx context.Context, t workload.Table, how How) error {
+func (a *Assay) create(ctx context.Context, t workload.Table, opts LoadOptions) error {
 	type column struct {
 		Name string `json:"name"`
 		Type string `json:"type"`
@@ -104,7 +105,8 @@ func (a *Assay) create(ctx context.Context, t workload.Table, how How) error {
 	for _, c := range t.Columns {
 		body.Columns = append(body.Columns, column{c.Name, c.Type})
 	}
-	if how.Sort {
+
+	if opts.Sort {
 		body.SortBy = t.OrderBy
 	}
 	return a.client.Call(ctx, http.MethodPut, "/v1/tables/"+t.Name, body, nil)
@@ -125,11 +127,11 @@ func (a *Assay) send(ctx context.Context, table, file string) error {
 	return nil
 }
 
-// Settle compacts the tables and waits for the end of it.
-func (a *Assay) Settle(ctx context.Context, tables []workload.Table) (string, error) {
+// Compact compacts the tables and waits for completion.
+func (a *Assay) Compact(ctx context.Context, tables []workload.Table) (string, error) {
 	for _, t := range tables {
-		err := a.job(ctx, "/v1/tables/"+t.Name+"/compact")
-		if notThere(err) {
+		err := a.runJob(ctx, "/v1/tables/"+t.Name+"/compact")
+		if isMissingRoute(err) {
 			return "this build of Assay has no compaction", nil
 		}
 		if err != nil {
@@ -139,14 +141,15 @@ func (a *Assay) Settle(ctx context.Context, tables []workload.Table) (string, er
 	return "compacted", nil
 }
 
-// notThere reports whether the server has no such path or method.
-func notThere(err error) bool {
+// isMissingRoute reports whether the server has no such path or method.
+func isMissingRoute(err error) bool {
 	var p *client.Problem
-	return errors.As(err, &p) && (p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed || p.Status == http.StatusNotImplemented)
+	return errors.As(err, &p) && (p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed ||
+		p.Status == http.StatusNotImplemented)
 }
 
-// job starts one and waits for its end.
-func (a *Assay) job(ctx context.Context, path string) error {
+// runJob starts a job and polls until it ends.
+func (a *Assay) runJob(ctx context.Context, path string) error {
 	var job struct {
 		ID    string          `json:"id"`
 		State string          `json:"state"`
@@ -155,6 +158,7 @@ func (a *Assay) job(ctx context.Context, path string) error {
 	if err := a.client.Call(ctx, http.MethodPost, path, struct{}{}, &job); err != nil {
 		return err
 	}
+
 	for job.State == "RUNNING" || job.State == "QUEUED" {
 		select {
 		case <-time.After(20 * time.Millisecond):
@@ -165,23 +169,24 @@ func (a *Assay) job(ctx context.Context, path string) error {
 			return err
 		}
 	}
+
 	if job.Error != nil {
 		return job.Error
 	}
 	return nil
 }
 
-// Attach registers Parquet files, which lie alone in their folder.
+// Attach registers the files' directory, which must contain nothing else.
 func (a *Assay) Attach(ctx context.Context, t workload.Table, files []string) error {
 	body := map[string]string{"location": "file://" + filepath.Dir(files[0]) + "/", "format": "parquet"}
 	err := a.client.Call(ctx, http.MethodPost, "/v1/tables/"+t.Name+"/attach", body, nil)
-	if notThere(err) {
+	if isMissingRoute(err) {
 		return fmt.Errorf("attach is %w in this build of Assay", ErrNotAvailable)
 	}
 	return err
 }
 
-// Bytes are those of the live segments.
+// Bytes returns the size of the live segments.
 func (a *Assay) Bytes(ctx context.Context, tables []workload.Table) (int64, error) {
 	total := int64(0)
 	for _, table := range tables {
@@ -195,11 +200,12 @@ func (a *Assay) Bytes(ctx context.Context, tables []workload.Table) (int64, erro
 }
 
 // Rows runs a statement and reads its JSON.
-func (a *Assay) Rows(ctx context.Context, sql string) (*Answer, error) {
+func (a *Assay) Rows(ctx context.Context, sql string) (*Result, error) {
 	out, err := a.run(ctx, sql)
 	if err != nil {
 		return nil, err
 	}
+
 	var result struct {
 		Columns []struct{ Name, Type string }
 		Rows    [][]any
@@ -209,14 +215,16 @@ func (a *Assay) Rows(ctx context.Context, sql string) (*Answer, error) {
 	if err := dec.Decode(&result); err != nil {
 		return nil, fmt.Errorf("read the answer: %w", err)
 	}
-	answer := &Answer{}
+
+	res := &Result{}
 	for _, c := range result.Columns {
-		answer.Columns = append(answer.Columns, Column{Name: c.Name, Inexact: c.Type == "DOUBLE"})
+		res.Columns = append(res.Columns, Column{Name: c.Name, Inexact: c.Type == "DOUBLE"})
 	}
+
 	for _, row := range result.Rows {
-		answer.Rows = append(answer.Rows, textRow(row))
+		res.Rows = append(res.Rows, textRow(row))
 	}
-	return answer, nil
+	return res, nil
 }
 
 func textRow(row []any) []*string {
@@ -230,15 +238,15 @@ func textRow(row []any) []*string {
 	return out
 }
 
-// run returns the JSON of a result. Kept results are not asked for.
+// run returns a query's result as JSON, bypassing the result cache.
 func (a *Assay) run(ctx context.Context, sql string) ([]byte, error) {
 	var out bytes.Buffer
 	_, err := a.client.Run(ctx, client.Statement{SQL: sql, Format: "json", Cache: "bypass"}, &out)
-	return out.Bytes(), refused(err)
+	return out.Bytes(), classifyHTTPError(err)
 }
 
-// refused tells a statement that is refused from a failure.
-func refused(err error) error {
+// classifyHTTPError converts a rejected statement to Unsupported and passes other errors through.
+func classifyHTTPError(err error) error {
 	var p *client.Problem
 	if errors.As(err, &p) && p.Status < http.StatusInternalServerError {
 		return &Unsupported{Reason: p.Error()}
@@ -246,7 +254,7 @@ func refused(err error) error {
 	return err
 }
 
-// Time runs a statement and reads its whole answer.
+// Time times a statement, including reading its whole result.
 func (a *Assay) Time(ctx context.Context, sql string) (Timing, error) {
 	cpu := ProcessCPU(a.PID())
 	start := time.Now()
@@ -255,6 +263,7 @@ func (a *Assay) Time(ctx context.Context, sql string) (Timing, error) {
 	if err != nil {
 		return Timing{}, err
 	}
+
 	used := ProcessCPU(a.PID()) - cpu
 	var tail struct {
 		Stats struct {
@@ -267,11 +276,11 @@ func (a *Assay) Time(ctx context.Context, sql string) (Timing, error) {
 	return Timing{WallMS: ms(wall), CPUMS: ms(used), ServerMS: tail.Stats.ElapsedMS}, nil
 }
 
-// Plan has a statement planned and not run.
+// Plan times a dry run of a statement.
 func (a *Assay) Plan(ctx context.Context, sql string) (Timing, error) {
 	cpu, start := ProcessCPU(a.PID()), time.Now()
 	_, err := a.client.Run(ctx, client.Statement{SQL: sql, Format: "json", DryRun: true, Cache: "bypass"}, io.Discard)
-	return Timing{WallMS: ms(time.Since(start)), CPUMS: ms(ProcessCPU(a.PID()) - cpu)}, refused(err)
+	return Timing{WallMS: ms(time.Since(start)), CPUMS: ms(ProcessCPU(a.PID()) - cpu)}, classifyHTTPError(err)
 }
 
 func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

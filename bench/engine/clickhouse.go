@@ -10,60 +10,67 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// ClickHouse is the engine in a worker, with MergeTree tables.
-type ClickHouse struct{ guest }
+// ClickHouse runs ClickHouse in a worker process, with MergeTree tables.
+type ClickHouse struct{ workerEngine }
 
 // NewClickHouse returns an engine that is not started.
-func NewClickHouse(modules, folder string, threads int) *ClickHouse {
-	return &ClickHouse{guest{spec: rival.Spec{Engine: workload.ClickHouse, Modules: modules, Folder: folder, Threads: threads}}}
+func NewClickHouse(modules, dir string, threads int) *ClickHouse {
+	return &ClickHouse{
+		workerEngine{spec: rival.Spec{Engine: workload.ClickHouse, Modules: modules, Folder: dir, Threads: threads}},
+	}
 }
 
 // Load fills a MergeTree in the table's order.
 func (c *ClickHouse) Load(_ context.Context, t workload.Table, files []string) error {
-	return c.load(t, files, How{Sort: true})
+	return c.load(t, files, LoadOptions{Sort: true})
 }
 
-// Convert is Load as asked for.
-func (c *ClickHouse) Convert(_ context.Context, t workload.Table, files []string, how How) (string, error) {
+// Convert loads into a scratch table.
+func (c *ClickHouse) Convert(_ context.Context, t workload.Table, files []string, opts LoadOptions) (string, error) {
 	t.Name += "_converted"
-	return t.Name, c.load(t, files, how)
+	return t.Name, c.load(t, files, opts)
 }
 
-// Discard removes the table that Convert made, and its files at once.
+// Discard drops the scratch table and deletes its files synchronously.
 func (c *ClickHouse) Discard(_ context.Context, t workload.Table) error {
 	return c.run("DROP TABLE " + t.Name + "_converted SYNC")
 }
 
-func (c *ClickHouse) load(t workload.Table, files []string, how How) error {
-	paths, err := absolute(files)
+func (c *ClickHouse) load(t workload.Table, files []string, opts LoadOptions) error {
+	paths, err := absPaths(files)
 	if err != nil {
 		return err
 	}
-	structure, columns := ", "+quoted(t.ClickHouseColumns()), "("+t.ClickHouseColumns()+")"
-	if how.Infer {
-		structure, columns = "", fmt.Sprintf("EMPTY AS SELECT * FROM file(%s, 'CSVWithNames')", quoted(paths[0]))
+
+	structure, columns := ", "+sqlString(t.ClickHouseColumns()), "("+t.ClickHouseColumns()+")"
+	if opts.Infer {
+		structure, columns = "", fmt.Sprintf("EMPTY AS SELECT * FROM file(%s, 'CSVWithNames')", sqlString(paths[0]))
 	}
+
 	order := "tuple()"
-	if how.Sort {
+	if opts.Sort {
 		order = "(" + strings.Join(t.OrderBy, ", ") + ")"
 	}
+
 	create := fmt.Sprintf("CREATE TABLE %s %s ENGINE = MergeTree ORDER BY %s", t.Name, columns, order)
-	if how.Infer {
+	if opts.Infer {
 		create = fmt.Sprintf("CREATE TABLE %s ENGINE = MergeTree ORDER BY %s %s", t.Name, order, columns)
 	}
 	if err := c.run(create); err != nil {
 		return err
 	}
+
 	for batch := range batches(paths) {
-		const insert = "INSERT INTO %s SELECT * FROM file(%s, 'CSVWithNames'%s) SETTINGS input_format_csv_empty_as_default = 1"
-		if err := c.run(fmt.Sprintf(insert, t.Name, quoted(batch), structure)); err != nil {
+		const insert = "INSERT INTO %s SELECT * FROM file(%s, 'CSVWithNames'%s) SETTINGS " +
+			"input_format_csv_empty_as_default = 1"
+		if err := c.run(fmt.Sprintf(insert, t.Name, sqlString(batch), structure)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// batches joins paths into patterns of alternatives, at most a hundred at a time: one INSERT of many files makes few parts.
+// batches joins up to 100 paths into each glob, because one INSERT of many files creates fewer parts.
 func batches(paths []string) func(func(string) bool) {
 	return func(yield func(string) bool) {
 		for len(paths) > 0 {
@@ -80,8 +87,8 @@ func batches(paths []string) func(func(string) bool) {
 	}
 }
 
-// Settle merges all parts, which a server does in the background.
-func (c *ClickHouse) Settle(_ context.Context, tables []workload.Table) (string, error) {
+// Compact merges all parts, which a server does in the background.
+func (c *ClickHouse) Compact(_ context.Context, tables []workload.Table) (string, error) {
 	for _, t := range tables {
 		if err := c.run("OPTIMIZE TABLE " + t.Name + " FINAL"); err != nil {
 			return "", err
@@ -90,9 +97,9 @@ func (c *ClickHouse) Settle(_ context.Context, tables []workload.Table) (string,
 	return "parts merged (OPTIMIZE FINAL)", nil
 }
 
-// Attach makes a table over Parquet files, with the types that they have.
+// Attach creates a view over Parquet files, using their types.
 func (c *ClickHouse) Attach(_ context.Context, t workload.Table, files []string) error {
-	paths, err := absolute(files)
+	paths, err := absPaths(files)
 	if err != nil {
 		return err
 	}
@@ -100,23 +107,24 @@ func (c *ClickHouse) Attach(_ context.Context, t workload.Table, files []string)
 	if len(paths) > 1 {
 		pattern = "{" + strings.Join(paths, ",") + "}"
 	}
-	return c.run(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM file(%s, 'Parquet')", t.Name, quoted(pattern)))
+	return c.run(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM file(%s, 'Parquet')", t.Name, sqlString(pattern)))
 }
 
-// Bytes are those of the active parts.
+// Bytes returns the size of the active parts.
 func (c *ClickHouse) Bytes(_ context.Context, tables []workload.Table) (int64, error) {
 	names := make([]string, len(tables))
 	for i, t := range tables {
-		names[i] = quoted(t.Name)
+		names[i] = sqlString(t.Name)
 	}
-	reply, err := c.worker.Ask("rows", "SELECT sum(bytes_on_disk) FROM system.parts WHERE active AND table IN ("+strings.Join(names, ", ")+")")
+	reply, err := c.worker.Ask("rows",
+		"SELECT sum(bytes_on_disk) FROM system.parts WHERE active AND table IN ("+strings.Join(names, ", ")+")")
 	if err != nil {
 		return 0, err
 	}
 	return strconv.ParseInt(*reply.Rows[0][0], 10, 64)
 }
 
-// Rows answers in full.
-func (c *ClickHouse) Rows(_ context.Context, sql string) (*Answer, error) {
+// Rows returns a query's full result.
+func (c *ClickHouse) Rows(_ context.Context, sql string) (*Result, error) {
 	return c.rows(sql, func(typ string) bool { return strings.Contains(typ, "Float") })
 }

@@ -1,6 +1,6 @@
-// Package engine puts Assay, DuckDB and ClickHouse behind one interface, so that a run treats them alike: each lives in a process of
-// its own on a folder of its own, loads the same CSVs, reads the same Parquet files and answers the same questions.
+// Package engine puts Assay, DuckDB and ClickHouse behind one interface, Engine. Each runs in its own process with its
+// own data directory.
 //
-// An Engine serves one goroutine. Assay is asked over HTTP, as users ask it, and timed here from the first byte sent to the last
-// byte read; the others are timed inside their process around the statement and the fetching of its result.
+// An Engine is not safe for concurrent use. Assay is timed over HTTP, from the first byte sent to the last byte read.
+// The rivals are timed in process, including fetching the result.
 package engine

@@ -11,17 +11,19 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// DuckDB is the engine in a worker, with a database file.
-type DuckDB struct{ guest }
+// DuckDB runs DuckDB in a worker process, with a database file.
+type DuckDB struct{ workerEngine }
 
 // NewDuckDB returns an engine that is not started.
-func NewDuckDB(modules, folder string, threads int) *DuckDB {
-	return &DuckDB{guest{spec: rival.Spec{Engine: workload.DuckDB, Modules: modules, Folder: folder, Threads: threads}}}
+func NewDuckDB(modules, dir string, threads int) *DuckDB {
+	return &DuckDB{
+		workerEngine{spec: rival.Spec{Engine: workload.DuckDB, Modules: modules, Folder: dir, Threads: threads}},
+	}
 }
 
 // Load fills a table; the files are read with the declared types.
 func (d *DuckDB) Load(_ context.Context, t workload.Table, files []string) error {
-	source, err := d.csv(t, files, How{})
+	source, err := d.csv(t, files, LoadOptions{})
 	if err != nil {
 		return err
 	}
@@ -32,9 +34,9 @@ func (d *DuckDB) Load(_ context.Context, t workload.Table, files []string) error
 }
 
 // Convert copies to a Parquet file.
-func (d *DuckDB) Convert(_ context.Context, t workload.Table, files []string, how How) (string, error) {
+func (d *DuckDB) Convert(_ context.Context, t workload.Table, files []string, opts LoadOptions) (string, error) {
 	path := d.converted(t)
-	return "read_parquet(" + quoted(path) + ")", d.WriteParquet(t, files, path, how, "")
+	return "read_parquet(" + sqlString(path) + ")", d.WriteParquet(t, files, path, opts, "")
 }
 
 // Discard removes the Parquet file.
@@ -45,57 +47,62 @@ func (d *DuckDB) converted(t workload.Table) string {
 }
 
 // csv is the table function that reads files as a table's columns.
-func (d *DuckDB) csv(t workload.Table, files []string, how How) (string, error) {
-	paths, err := absolute(files)
+func (d *DuckDB) csv(t workload.Table, files []string, opts LoadOptions) (string, error) {
+	paths, err := absPaths(files)
 	if err != nil {
 		return "", err
 	}
+
 	for i := range paths {
-		paths[i] = quoted(paths[i])
+		paths[i] = sqlString(paths[i])
 	}
-	if how.Infer {
+
+	if opts.Infer {
 		return fmt.Sprintf("read_csv([%s])", strings.Join(paths, ", ")), nil
 	}
+
 	types := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
-		types[i] = fmt.Sprintf("%s: %s", quoted(c.Name), quoted(c.Type))
+		types[i] = fmt.Sprintf("%s: %s", sqlString(c.Name), sqlString(c.Type))
 	}
-	return fmt.Sprintf("read_csv([%s], header = true, columns = {%s})", strings.Join(paths, ", "), strings.Join(types, ", ")), nil
+	return fmt.Sprintf("read_csv([%s], header = true, columns = {%s})",
+		strings.Join(paths, ", "), strings.Join(types, ", ")), nil
 }
 
-// WriteParquet has DuckDB copy CSV files to one Parquet file with its defaults and the given options, like ", COMPRESSION zstd".
-func (d *DuckDB) WriteParquet(t workload.Table, files []string, to string, how How, options string) error {
-	source, err := d.csv(t, files, how)
+// WriteParquet has DuckDB copy CSV files to one Parquet file with its defaults and the given options, like ",
+// COMPRESSION zstd".
+func (d *DuckDB) WriteParquet(t workload.Table, files []string, to string, opts LoadOptions, options string) error {
+	source, err := d.csv(t, files, opts)
 	if err != nil {
 		return err
 	}
-	if how.Sort {
+	if opts.Sort {
 		source += " ORDER BY " + strings.Join(t.OrderBy, ", ")
 	}
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
-	return d.run(fmt.Sprintf("COPY (SELECT * FROM %s) TO %s (FORMAT parquet%s)", source, quoted(to), options))
+	return d.run(fmt.Sprintf("COPY (SELECT * FROM %s) TO %s (FORMAT parquet%s)", source, sqlString(to), options))
 }
 
-// Settle writes the log into the database file.
-func (d *DuckDB) Settle(context.Context, []workload.Table) (string, error) {
+// Compact writes the log into the database file.
+func (d *DuckDB) Compact(context.Context, []workload.Table) (string, error) {
 	return "checkpoint", d.run("CHECKPOINT")
 }
 
 // Attach makes a view over Parquet files.
 func (d *DuckDB) Attach(_ context.Context, t workload.Table, files []string) error {
-	paths, err := absolute(files)
+	paths, err := absPaths(files)
 	if err != nil {
 		return err
 	}
 	for i := range paths {
-		paths[i] = quoted(paths[i])
+		paths[i] = sqlString(paths[i])
 	}
 	return d.run(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM read_parquet([%s])", t.Name, strings.Join(paths, ", ")))
 }
 
-// Bytes is the size of the database file, in which all tables lie.
+// Bytes returns the size of the database file, which holds all tables.
 func (d *DuckDB) Bytes(context.Context, []workload.Table) (int64, error) {
 	info, err := os.Stat(filepath.Join(d.spec.Folder, "bench.duckdb"))
 	if err != nil {
@@ -104,7 +111,7 @@ func (d *DuckDB) Bytes(context.Context, []workload.Table) (int64, error) {
 	return info.Size(), nil
 }
 
-// Rows answers in full.
-func (d *DuckDB) Rows(_ context.Context, sql string) (*Answer, error) {
+// Rows returns a query's full result.
+func (d *DuckDB) Rows(_ context.Context, sql string) (*Result, error) {
 	return d.rows(sql, func(typ string) bool { return typ == "DOUBLE" || typ == "FLOAT" })
 }

@@ -9,47 +9,46 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// Engine is one database on one folder.
+// Engine is a database under test.
 type Engine interface {
 	// Name is workload.Assay, DuckDB or ClickHouse.
 	Name() string
-	// Start runs the process; what was loaded before is there. The context bounds the life of the process.
+	// Start launches the process on any previously loaded data. Canceling ctx kills it.
 	Start(ctx context.Context) error
-	// Stop ends the process with everything on disk.
+	// Stop shuts the process down cleanly.
 	Stop() error
-	// PID is the running process.
+	// PID returns the ID of the running process.
 	PID() int
-	// Version is the engine's own word.
+	// Version returns the version that the engine reports.
 	Version(ctx context.Context) (string, error)
 	// Load puts CSV files into a new table of the engine's own format.
 	Load(ctx context.Context, t workload.Table, files []string) error
-	// Settle finishes what the engine would do in the background with loaded tables: compaction, merges, a checkpoint. The
-	// text says what was done.
-	Settle(ctx context.Context, tables []workload.Table) (string, error)
-	// Convert loads CSV files as the load track does, under another name, and returns what to select from.
-	Convert(ctx context.Context, t workload.Table, files []string, how How) (from string, err error)
-	// Discard takes away what Convert made.
+	// Compact finishes the background work that follows a load (compaction, merges or a checkpoint) and describes it.
+	Compact(ctx context.Context, tables []workload.Table) (string, error)
+	// Convert loads CSV files into a scratch table for the load track and returns a FROM expression for it.
+	Convert(ctx context.Context, t workload.Table, files []string, opts LoadOptions) (from string, err error)
+	// Discard removes the output of Convert.
 	Discard(ctx context.Context, t workload.Table) error
-	// Attach makes a table of Parquet files where they lie.
+	// Attach exposes Parquet files as a table without copying them.
 	Attach(ctx context.Context, t workload.Table, files []string) error
-	// Bytes is what the live data of tables takes on disk.
+	// Bytes returns the on-disk size of the tables' live data.
 	Bytes(ctx context.Context, tables []workload.Table) (int64, error)
-	// Rows answers a question in full.
-	Rows(ctx context.Context, sql string) (*Answer, error)
-	// Time answers a question, fetches the whole result and says how long it took.
+	// Rows returns a query's full result.
+	Rows(ctx context.Context, sql string) (*Result, error)
+	// Time times a query, including fetching its whole result.
 	Time(ctx context.Context, sql string) (Timing, error)
-	// Folder is where the engine keeps everything.
-	Folder() string
+	// DataDir returns the directory that holds the engine's files.
+	DataDir() string
 }
 
-// How says how CSV files are loaded.
-type How struct {
-	Infer bool // the engine finds the types
-	Sort  bool // rows lie in the order of the table's key
+// LoadOptions controls how CSV files are loaded.
+type LoadOptions struct {
+	Infer bool // let the engine infer the types
+	Sort  bool // sort rows by the table's key
 }
 
-// Answer is a result as text.
-type Answer struct {
+// Result is a query result with its values as text.
+type Result struct {
 	Columns []Column
 	Rows    [][]*string // nil is NULL
 }
@@ -60,22 +59,22 @@ type Column struct {
 	Inexact bool // a binary floating-point type: its last digits depend on the engine
 }
 
-// Timing is one run of a question.
+// Timing measures one run of a query.
 type Timing struct {
 	WallMS   float64
-	CPUMS    float64 // of the engine's process on all threads; 0 where the system does not tell
-	ServerMS float64 // what the server itself says, 0 for engines inside their process
+	CPUMS    float64 // summed over the engine's threads; 0 if unavailable
+	ServerMS float64 // as reported by the server; 0 for embedded engines
 }
 
-// ErrNotAvailable marks what an engine cannot do yet.
+// ErrNotAvailable reports that an engine lacks a feature.
 var ErrNotAvailable = errors.New("not available")
 
-// Unsupported is a question that the engine refuses, with its reason.
+// Unsupported is the error for a query that the engine rejects.
 type Unsupported struct{ Reason string }
 
 func (u *Unsupported) Error() string { return u.Reason }
 
-// FolderBytes is the size of all files below a folder.
+// DirSize returns the total size of the files under dir.
 func FolderBytes(dir string) (int64, error) {
 	total := int64(0)
 	err := filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
@@ -84,7 +83,7 @@ func FolderBytes(dir string) (int64, error) {
 		}
 		info, err := d.Info()
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // removed meanwhile
+			return nil // removed during the walk
 		}
 		if err == nil {
 			total += info.Size()

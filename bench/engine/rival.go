@@ -9,58 +9,58 @@ import (
 	"github.com/assaydb/assay/bench/rival"
 )
 
-// guest is what both rivals have in common: a worker that takes statements.
-type guest struct {
+// workerEngine implements the methods common to both rivals on top of a worker process.
+type workerEngine struct {
 	spec   rival.Spec
 	worker *rival.Worker
 }
 
-func (g *guest) Name() string   { return g.spec.Engine }
-func (g *guest) Folder() string { return g.spec.Folder }
-func (g *guest) PID() int       { return g.worker.PID() }
+func (e *workerEngine) Name() string    { return e.spec.Engine }
+func (e *workerEngine) DataDir() string { return e.spec.Folder }
+func (e *workerEngine) PID() int        { return e.worker.PID() }
 
-func (g *guest) Start(ctx context.Context) (err error) {
-	g.worker, err = rival.Start(ctx, g.spec)
+func (e *workerEngine) Start(ctx context.Context) (err error) {
+	e.worker, err = rival.Start(ctx, e.spec)
 	return err
 }
 
-func (g *guest) Stop() error { return g.worker.Close() }
+func (e *workerEngine) Stop() error { return e.worker.Close() }
 
-func (g *guest) Version(context.Context) (string, error) {
-	reply, err := g.worker.Ask("version", "")
+func (e *workerEngine) Version(context.Context) (string, error) {
+	reply, err := e.worker.Ask("version", "")
 	if err != nil {
 		return "", err
 	}
 	return strings.TrimPrefix(reply.Version, "v"), nil
 }
 
-func (g *guest) run(sql string) error {
-	_, err := g.worker.Ask("run", sql)
+func (e *workerEngine) run(sql string) error {
+	_, err := e.worker.Ask("run", sql)
 	return err
 }
 
-func (g *guest) rows(sql string, inexact func(typ string) bool) (*Answer, error) {
-	reply, err := g.worker.Ask("rows", sql)
+func (e *workerEngine) rows(sql string, inexact func(typ string) bool) (*Result, error) {
+	reply, err := e.worker.Ask("rows", sql)
 	if err != nil {
-		return nil, refusal(err)
+		return nil, classifyWorkerError(err)
 	}
-	answer := &Answer{Rows: reply.Rows}
+	res := &Result{Rows: reply.Rows}
 	for _, c := range reply.Columns {
-		answer.Columns = append(answer.Columns, Column{Name: c.Name, Inexact: inexact(c.Type)})
+		res.Columns = append(res.Columns, Column{Name: c.Name, Inexact: inexact(c.Type)})
 	}
-	return answer, nil
+	return res, nil
 }
 
-func (g *guest) Time(_ context.Context, sql string) (Timing, error) {
-	reply, err := g.worker.Ask("time", sql)
+func (e *workerEngine) Time(_ context.Context, sql string) (Timing, error) {
+	reply, err := e.worker.Ask("time", sql)
 	if err != nil {
-		return Timing{}, refusal(err)
+		return Timing{}, classifyWorkerError(err)
 	}
 	return Timing{WallMS: reply.WallMS, CPUMS: reply.CPUMS}, nil
 }
 
-// refusal tells a statement's error from the end of the engine.
-func refusal(err error) error {
+// classifyWorkerError converts a rejected statement to Unsupported and passes worker failures through.
+func classifyWorkerError(err error) error {
 	var r *rival.Refused
 	if errors.As(err, &r) {
 		return &Unsupported{Reason: r.Detail}
@@ -68,11 +68,9 @@ func refusal(err error) error {
 	return err
 }
 
-// quoted is an SQL string.
-func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+func sqlString(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-// absolute lists paths for an SQL text.
-func absolute(files []string) ([]string, error) {
+func absPaths(files []string) ([]string, error) {
 	out := make([]string, len(files))
 	for i, f := range files {
 		path, err := filepath.Abs(f)

@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-// server is assay serve in a process of its own.
+// server is an assay serve child process.
 type server struct {
-	cmd   *exec.Cmd
-	url   string
-	said  strings.Builder // standard error; to be read after ended
-	ended chan struct{}
+	cmd    *exec.Cmd
+	url    string
+	stderr strings.Builder // safe to read once exited is closed
+	exited chan struct{}
 }
 
-// startTimeout is how long a server may take until it answers.
+// startTimeout bounds the wait for a server to start listening.
 const startTimeout = 5 * time.Minute
 
 func startServer(ctx context.Context, binary string, args []string) (*server, error) {
-	s := &server{cmd: exec.CommandContext(ctx, binary, args...), ended: make(chan struct{})}
+	s := &server{cmd: exec.CommandContext(ctx, binary, args...), exited: make(chan struct{})}
 	pipe, err := s.cmd.StderrPipe()
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", binary, err)
@@ -31,39 +31,41 @@ func startServer(ctx context.Context, binary string, args []string) (*server, er
 	if err := s.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", binary, err)
 	}
+
 	ready := make(chan string, 1)
 	go func() {
-		defer close(s.ended)
+		defer close(s.exited)
 		for lines := bufio.NewScanner(pipe); lines.Scan(); {
 			if _, address, ok := strings.Cut(lines.Text(), "listening on "); ok {
 				ready <- address
 				continue
 			}
-			fmt.Fprintln(&s.said, lines.Text())
+			fmt.Fprintln(&s.stderr, lines.Text())
 		}
 		s.cmd.Wait()
 	}()
+
 	select {
 	case s.url = <-ready:
 		return s, nil
-	case <-s.ended:
-		return nil, fmt.Errorf("%s serve ended at once: %s", binary, s.said.String())
+	case <-s.exited:
+		return nil, fmt.Errorf("%s serve ended at once: %s", binary, s.stderr.String())
 	case <-time.After(startTimeout):
-		return nil, errors.Join(fmt.Errorf("%s serve did not answer within %s", binary, startTimeout), s.cmd.Process.Kill())
+		return nil, errors.Join(fmt.Errorf("%s serve did not answer within %s", binary, startTimeout),
+			s.cmd.Process.Kill())
 	}
 }
 
 func (s *server) stop() error {
 	if err := s.cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		<-s.ended
-		return fmt.Errorf("the server ended by itself: %w: %s", err, s.said.String())
+		<-s.exited
+		return fmt.Errorf("the server ended by itself: %w: %s", err, s.stderr.String())
 	}
-	<-s.ended
+	<-s.exited
 	return nil
 }
 
-// versionOf is what a binary says of itself.
-func versionOf(ctx context.Context, binary string) (string, error) {
+func binaryVersion(ctx context.Context, binary string) (string, error) {
 	out, err := exec.CommandContext(ctx, binary, "version").Output()
 	if err != nil {
 		return "", fmt.Errorf("%s version: %w", binary, err)

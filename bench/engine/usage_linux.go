@@ -10,22 +10,23 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ProcessCPU is the time that all threads of a process have run, in user and system mode, to the nanosecond; 0 if it is gone.
+// ProcessCPU returns a process's user and system time over all threads, or 0 if it has exited.
 func ProcessCPU(pid int) time.Duration {
 	var ts unix.Timespec
-	// clock_getcpuclockid(3): the clock of another process is its number, inverted, beside the kind of clock (2: run time).
+	// As in clock_getcpuclockid(3), the clock ID is the inverted PID followed by the clock type (2: run time).
 	if unix.ClockGettime(int32(^pid<<3|2), &ts) != nil {
 		return 0
 	}
 	return time.Duration(ts.Nano())
 }
 
-// Memory is what a process holds in memory now and what it held at most since ResetPeak, in bytes.
+// Memory returns a process's current RSS and its peak since ResetPeak, in bytes.
 func Memory(pid int) (now, peak int64) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, 0
 	}
+
 	for line := range bytes.Lines(text) {
 		if n, ok := kilobytes(line, "VmRSS:"); ok {
 			now = n
@@ -46,12 +47,13 @@ func kilobytes(line []byte, key string) (int64, bool) {
 	return n << 10, err == nil
 }
 
-// ResetPeak begins the peak of Memory anew; a system that forbids it keeps the old one.
+// ResetPeak resets a process's peak RSS, if the OS permits it.
 func ResetPeak(pid int) {
-	os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte("5"), 0) //nolint:errcheck // then the peak includes what was before
+	//nolint:errcheck // then the peak includes what was before
+	os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte("5"), 0)
 }
 
-// Evict drops a file's pages from the system's cache, which any user may do with his own files.
+// Evict drops a file from the page cache. It needs no privileges.
 func Evict(path string) error {
 	f, err := os.Open(path)
 	if err != nil {

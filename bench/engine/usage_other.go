@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// ProcessCPU is not known here.
+// ProcessCPU returns 0 on this platform.
 func ProcessCPU(int) time.Duration { return 0 }
 
-// Memory is not known here.
+// Memory returns zeros on this platform.
 func Memory(int) (now, peak int64) { return 0, 0 }
 
-// ResetPeak does nothing here.
+// ResetPeak does nothing on this platform.
 func ResetPeak(int) {}
 
-// Evict is not possible here.
+// Evict is not supported on this platform.
 func Evict(string) error { return errors.New("this system drops no file from its cache") }

@@ -26,7 +26,7 @@ type series struct {
 	points plotter.XYs
 }
 
-// Add adds a line through points. Without any, or with points that a logarithmic axis does not have, there is nothing to add.
+// Add adds a series. It skips infinite points, and non-positive ones on a logarithmic axis. An empty series is dropped.
 func (c *Chart) Add(name string, points [][2]float64) {
 	s := series{name: name}
 	for _, p := range points {
@@ -43,8 +43,8 @@ func (c *Chart) Add(name string, points [][2]float64) {
 // Empty reports whether there is nothing to draw.
 func (c *Chart) Empty() bool { return len(c.series) == 0 }
 
-// colors are told apart also by those who see red and green alike (after Okabe and Ito).
-func colors() []color.Color {
+// palette returns the colorblind-safe colors of Okabe and Ito.
+func palette() []color.Color {
 	return []color.Color{
 		color.RGBA{0x00, 0x72, 0xb2, 0xff},
 		color.RGBA{0xd5, 0x5e, 0x00, 0xff},
@@ -61,6 +61,7 @@ func (c *Chart) Write(w io.Writer) error {
 	if c.Empty() {
 		return errors.New("plot: there is nothing to draw")
 	}
+
 	p := plot.New()
 	p.Title.Text, p.X.Label.Text, p.Y.Label.Text = c.Title, c.X, c.Y
 	p.Legend.Top, p.Legend.Left, p.Legend.Padding = true, true, vg.Points(2)
@@ -70,12 +71,14 @@ func (c *Chart) Write(w io.Writer) error {
 			return fmt.Errorf("plot %s: %w", s.name, err)
 		}
 	}
+
 	if c.XLog {
-		logarithmic(&p.X)
+		setLogScale(&p.X)
 	}
 	if c.YLog {
-		logarithmic(&p.Y)
+		setLogScale(&p.Y)
 	}
+
 	canvas := vgsvg.New(8*vg.Inch, 4.2*vg.Inch)
 	p.Draw(draw.New(canvas))
 	if _, err := canvas.WriteTo(w); err != nil {
@@ -84,28 +87,31 @@ func (c *Chart) Write(w io.Writer) error {
 	return nil
 }
 
-// addLine draws a line with its points; from the eighth on lines are dashed.
+// addLine draws series i. Lines are dashed once the palette repeats.
 func addLine(p *plot.Plot, i int, s series) error {
 	line, points, err := plotter.NewLinePoints(s.points)
 	if err != nil {
 		return err
 	}
-	all := colors()
+
+	all := palette()
 	line.Color, line.Width = all[i%len(all)], vg.Points(1.5)
 	if i >= len(all) {
 		line.Dashes = []vg.Length{vg.Points(2 + float64(i/len(all))), vg.Points(2)}
 	}
+
 	points.Color, points.Shape, points.Radius = line.Color, draw.CircleGlyph{}, vg.Points(2)
 	if len(s.points) > 40 {
 		points.Radius = 0
 	}
+
 	p.Add(line, points)
 	p.Legend.Add(s.name, line)
 	return nil
 }
 
-// logarithmic makes an axis from one power of ten to another.
-func logarithmic(a *plot.Axis) {
+// setLogScale makes an axis logarithmic and widens it to whole powers of ten.
+func setLogScale(a *plot.Axis) {
 	a.Scale, a.Tick.Marker = plot.LogScale{}, plot.LogTicks{Prec: -1}
 	a.Min, a.Max = math.Pow(10, math.Floor(math.Log10(a.Min))), math.Pow(10, math.Ceil(math.Log10(a.Max*1.001)))
 }

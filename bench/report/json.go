@@ -5,7 +5,7 @@ import (
 	"io"
 )
 
-// WriteJSON writes any result the way people read it in a repository: indented, with <, > and & as they are.
+// WriteJSON writes result as indented JSON without HTML escaping.
 func WriteJSON(w io.Writer, result any) error {
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")

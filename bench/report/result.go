@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Format is the version of the JSON form.
+// Format is the version of the JSON schema.
 const Format = 1
 
 // Result is one run of one track.
@@ -18,7 +18,7 @@ type Result struct {
 	Started  time.Time `json:"started"`
 	Seconds  float64   `json:"seconds"` // how long the whole run took
 	Machine  Machine   `json:"machine"`
-	Revision string    `json:"revision"` // of Assay's source
+	Revision string    `json:"revision"` // Assay's commit
 	Data     Data      `json:"data"`
 	Threads  int       `json:"threads"`
 	Runs     int       `json:"runs"` // hot runs of each query and engine
@@ -29,46 +29,47 @@ type Result struct {
 	Notes    []string  `json:"notes,omitempty"`
 }
 
-// Machine is where it ran.
+// Machine describes the benchmark host.
 type Machine struct {
 	CPU         string  `json:"cpu"`
 	Cores       int     `json:"cores"`
 	MemoryBytes int64   `json:"memory_bytes"`
 	OS          string  `json:"os"`
-	LoadBefore  float64 `json:"load_before"` // the system's load average of one minute when the run began
+	LoadBefore  float64 `json:"load_before"` // one-minute load average
 	LoadAfter   float64 `json:"load_after"`
 }
 
-// Data is what was asked about.
+// Data describes the data set.
 type Data struct {
-	Rows     int64   `json:"rows"`            // of the large table
+	Rows     int64   `json:"rows"`            // rows in the fact table
 	Scale    float64 `json:"scale,omitempty"` // tracks tpch and ssb
 	Keys     int64   `json:"keys,omitempty"`  // distinct keys (track cardinality)
 	Seed     uint64  `json:"seed"`
 	Files    int     `json:"files"`
 	CSVBytes int64   `json:"csv_bytes"`
-	// ParquetBytes is the size of the files that all engines read (track same), ZstdParquetBytes that of DuckDB's zstd Parquet of the same rows.
+	// ParquetBytes is the size of the files that all engines read (track same), ZstdParquetBytes that of DuckDB's zstd
+	// Parquet of the same rows.
 	ParquetBytes     int64 `json:"parquet_bytes,omitempty"`
 	ZstdParquetBytes int64 `json:"zstd_parquet_bytes,omitempty"`
 }
 
-// Engine is what was measured of an engine beside the queries.
+// Engine holds an engine's measurements other than query times.
 type Engine struct {
-	Name        string  `json:"name"`
-	Version     string  `json:"version"`
-	Load        *Load   `json:"load,omitempty"`
-	Settled     string  `json:"settled,omitempty"` // what Load.SettleSeconds was spent on
-	Bytes       int64   `json:"bytes,omitempty"`   // live data on disk
-	FolderBytes int64   `json:"folder_bytes,omitempty"`
-	IdleBytes   int64   `json:"idle_bytes"`        // resident before the first query
-	PeakBytes   int64   `json:"peak_bytes"`        // resident at most while the queries ran
-	StartMS     float64 `json:"start_ms"`          // from the start of the process to its first answer
-	Missing     string  `json:"missing,omitempty"` // why the engine took no part
+	Name      string  `json:"name"`
+	Version   string  `json:"version"`
+	Load      *Load   `json:"load,omitempty"`
+	Settled   string  `json:"settled,omitempty"` // what Load.SettleSeconds was spent on
+	Bytes     int64   `json:"bytes,omitempty"`   // live data on disk
+	DirBytes  int64   `json:"folder_bytes,omitempty"`
+	IdleBytes int64   `json:"idle_bytes"`        // RSS before the first query
+	PeakBytes int64   `json:"peak_bytes"`        // peak RSS during the queries
+	StartMS   float64 `json:"start_ms"`          // from process start to first response
+	Missing   string  `json:"missing,omitempty"` // why the engine was skipped
 }
 
 // Load is one load into an engine's own format.
 type Load struct {
-	Seconds       float64 `json:"seconds"` // all of it
+	Seconds       float64 `json:"seconds"` // includes SettleSeconds
 	SettleSeconds float64 `json:"settle_seconds"`
 	CPUSeconds    float64 `json:"cpu_seconds"`
 	PeakBytes     int64   `json:"peak_bytes"`
@@ -78,24 +79,25 @@ type Load struct {
 const (
 	StateOK      = "ok"
 	StateNotYet  = "not yet" // Assay refuses it
-	StateDiffers = "differs" // the answers are not equal: no time counts
+	StateDiffers = "differs" // results differ, so the query is not timed
 )
 
-// Query is one question.
+// Query holds the measurements of one query on all engines.
 type Query struct {
 	Name   string           `json:"name"`
 	SQL    string           `json:"sql"`
 	State  string           `json:"state"`
 	Detail string           `json:"detail,omitempty"`
-	Rows   int              `json:"rows"` // of the answer
+	Rows   int              `json:"rows"` // rows returned
 	Times  map[string]*Time `json:"times"`
-	// Ratio is the fastest rival's best hot time over Assay's: above 1 Assay is faster. CPURatio the same of CPU time. 0 where not known.
+	// Ratio is the fastest rival's best hot time divided by Assay's, so above 1 Assay is faster. CPURatio is the same
+	// for CPU time. Both are 0 if unknown.
 	Ratio    float64 `json:"ratio,omitempty"`
 	CPURatio float64 `json:"cpu_ratio,omitempty"`
 	Fastest  string  `json:"fastest_rival,omitempty"`
 }
 
-// Time is what an engine took for one question.
+// Time holds one engine's timings for one query.
 type Time struct {
 	HotMS       []float64 `json:"hot_ms"` // in the order of the runs
 	CPUMS       []float64 `json:"cpu_ms"`
@@ -105,7 +107,7 @@ type Time struct {
 	CPUMedianMS float64   `json:"cpu_median_ms"`
 	ServerMinMS float64   `json:"server_min_ms,omitempty"` // by the server's own clock
 	ColdMS      float64   `json:"cold_ms,omitempty"`
-	PeakBytes   int64     `json:"peak_bytes,omitempty"` // resident at most during all runs of this query
+	PeakBytes   int64     `json:"peak_bytes,omitempty"` // peak RSS over all runs
 	Refused     string    `json:"refused,omitempty"`
 }
 
@@ -115,14 +117,15 @@ func (r *Result) Write(w io.Writer) error {
 	return WriteJSON(w, r)
 }
 
-// Read reads what Write wrote.
+// Read decodes a JSON result and rejects other format versions.
 func Read(from io.Reader) (*Result, error) {
 	r := &Result{}
 	if err := json.NewDecoder(from).Decode(r); err != nil {
 		return nil, fmt.Errorf("read result: %w", err)
 	}
 	if r.Format != Format {
-		return nil, fmt.Errorf("read result: it has format %d, this is for format %d: run the benchmark again", r.Format, Format)
+		return nil, fmt.Errorf("read result: it has format %d, this is for format %d: run the benchmark again",
+			r.Format, Format)
 	}
 	return r, nil
 }

@@ -6,42 +6,44 @@ import (
 )
 
 const (
-	// equalMS is the time below which all engines count as equally fast: there the wire and the clock are measured.
-	equalMS = 3
-	// ratioMax is the most that one query adds to a mean.
-	ratioMax = 10
+	// noiseFloorMS is the time below which engines tie, because transport and clock overhead dominate.
+	noiseFloorMS = 3
+	// maxRatio caps one query's contribution to the mean.
+	maxRatio = 10
 
 	assay = "assay"
 )
 
-// Score sums up the queries whose answers agree.
+// Score summarizes the queries on which the engines agree.
 type Score struct {
-	Queries int     `json:"queries"` // that count
-	Geomean float64 `json:"geomean"` // of the ratios, each at most ratioMax
+	Queries int     `json:"queries"` // queries scored
+	Geomean float64 `json:"geomean"` // ratios are capped at maxRatio
 	Worst   float64 `json:"worst"`   // the smallest ratio
 	WorstIn string  `json:"worst_query"`
-	// CPU is the geometric mean of the ratios of CPU time, which other work on the machine disturbs less.
+	// CPU is the geometric mean of the CPU time ratios, which are less sensitive to background load.
 	CPU      float64 `json:"cpu_geomean"`
 	CPUWorst float64 `json:"cpu_worst"`
 	CPUIn    string  `json:"cpu_worst_query"`
 }
 
-// Ratio is how many times as fast as a rival Assay is: both times are taken as at least 3 ms.
-func Ratio(rivalMS, assayMS float64) float64 { return max(rivalMS, equalMS) / max(assayMS, equalMS) }
+// Ratio returns Assay's speedup over a rival. Times below 3 ms count as 3 ms.
+func Ratio(rivalMS, assayMS float64) float64 {
+	return max(rivalMS, noiseFloorMS) / max(assayMS, noiseFloorMS)
+}
 
-// Geomean is the geometric mean of ratios, each cut at 10; 0 of none.
+// Geomean returns the geometric mean of ratios, each capped at 10, or 0 if there are none.
 func Geomean(ratios []float64) float64 {
 	if len(ratios) == 0 {
 		return 0
 	}
 	sum := 0.0
 	for _, r := range ratios {
-		sum += math.Log(min(r, ratioMax))
+		sum += math.Log(min(r, maxRatio))
 	}
 	return math.Exp(sum / float64(len(ratios)))
 }
 
-// Median of times; of an even number the mean of the middle two.
+// Median returns the median of times, or 0 if there are none.
 func Median(times []float64) float64 {
 	if len(times) == 0 {
 		return 0
@@ -51,13 +53,13 @@ func Median(times []float64) float64 {
 	return (s[(n-1)/2] + s[n/2]) / 2
 }
 
-// Judge fills in the ratios of all queries and the score. Without a rival, or without Assay, there is none.
-func (r *Result) Judge() {
+// ComputeScore sets each query's ratios and the overall score. Score is nil unless both Assay and a rival ran.
+func (r *Result) ComputeScore() {
 	var wall, cpu []float64
 	score := &Score{Worst: math.Inf(1), CPUWorst: math.Inf(1)}
 	for i := range r.Queries {
 		q := &r.Queries[i]
-		q.judge()
+		q.computeRatios()
 		if q.Ratio > 0 {
 			wall = append(wall, q.Ratio)
 			if q.Ratio < score.Worst {
@@ -71,6 +73,7 @@ func (r *Result) Judge() {
 			}
 		}
 	}
+
 	r.Score = nil
 	if len(wall) == 0 {
 		return
@@ -82,12 +85,13 @@ func (r *Result) Judge() {
 	r.Score = score
 }
 
-func (q *Query) judge() {
+func (q *Query) computeRatios() {
 	q.Ratio, q.CPURatio, q.Fastest = 0, 0, ""
 	own := q.Times[assay]
 	if q.State != StateOK || own == nil || len(own.HotMS) == 0 {
 		return
 	}
+
 	wall, cpu := math.Inf(1), math.Inf(1)
 	for name, t := range q.Times {
 		if name == assay || len(t.HotMS) == 0 {
@@ -100,6 +104,7 @@ func (q *Query) judge() {
 			cpu = min(cpu, t.CPUMinMS)
 		}
 	}
+
 	if !math.IsInf(wall, 1) {
 		q.Ratio = Ratio(wall, own.MinMS)
 	}
@@ -108,7 +113,7 @@ func (q *Query) judge() {
 	}
 }
 
-// Add notes one hot run.
+// Add records one hot run.
 func (t *Time) Add(wallMS, cpuMS, serverMS float64) {
 	t.HotMS, t.CPUMS = append(t.HotMS, wallMS), append(t.CPUMS, cpuMS)
 	t.MinMS, t.MedianMS = slices.Min(t.HotMS), Median(t.HotMS)

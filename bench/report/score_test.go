@@ -14,7 +14,12 @@ func TestGeomean(t *testing.T) {
 		ratios []float64
 		want   float64
 	}{
-		{nil, 0}, {[]float64{4}, 4}, {[]float64{1, 4}, 2}, {[]float64{0.5, 2}, 1}, {[]float64{1000, 0.1}, 1}, {[]float64{11, 12}, 10},
+		{nil, 0},
+		{[]float64{4}, 4},
+		{[]float64{1, 4}, 2},
+		{[]float64{0.5, 2}, 1},
+		{[]float64{1000, 0.1}, 1},
+		{[]float64{11, 12}, 10},
 	} {
 		if got := report.Geomean(c.ratios); !near(got, c.want) {
 			t.Errorf("geomean of %v is %v, want %v", c.ratios, got, c.want)
@@ -43,7 +48,7 @@ func TestMedian(t *testing.T) {
 	}
 }
 
-// times are runs of wall time, each with half of it in CPU time.
+// times builds runs whose CPU time is half their wall time.
 func times(wall ...float64) *report.Time {
 	t := &report.Time{}
 	for _, w := range wall {
@@ -52,29 +57,52 @@ func times(wall ...float64) *report.Time {
 	return t
 }
 
-func TestJudge(t *testing.T) {
+func TestComputeScore(t *testing.T) {
 	r := &report.Result{Queries: []report.Query{
-		{Name: "Q01", State: report.StateOK, Times: map[string]*report.Time{"assay": times(20, 10), "duckdb": times(40, 50), "clickhouse": times(90)}},
-		{Name: "Q02", State: report.StateOK, Times: map[string]*report.Time{"assay": times(40), "duckdb": times(90), "clickhouse": times(20)}},
-		{Name: "Q03", State: report.StateDiffers, Times: map[string]*report.Time{"assay": times(1), "duckdb": times(1000)}},
-		{Name: "Q04", State: report.StateNotYet, Times: map[string]*report.Time{"assay": {Refused: "no"}, "duckdb": times(1000)}},
-		{Name: "Q05", State: report.StateOK, Times: map[string]*report.Time{"assay": times(1), "duckdb": {Refused: "no"}}},
+		{
+			Name: "Q01", State: report.StateOK, Times: map[string]*report.Time{
+				"assay": times(20, 10), "duckdb": times(40, 50), "clickhouse": times(90),
+			},
+		},
+		{
+			Name: "Q02", State: report.StateOK,
+			Times: map[string]*report.Time{"assay": times(40), "duckdb": times(90), "clickhouse": times(20)},
+		},
+		{
+			Name: "Q03", State: report.StateDiffers,
+			Times: map[string]*report.Time{"assay": times(1), "duckdb": times(1000)},
+		},
+		{
+			Name: "Q04", State: report.StateNotYet,
+			Times: map[string]*report.Time{"assay": {Refused: "no"}, "duckdb": times(1000)},
+		},
+		{
+			Name: "Q05", State: report.StateOK,
+			Times: map[string]*report.Time{"assay": times(1), "duckdb": {Refused: "no"}},
+		},
 	}}
-	r.Judge()
+	r.ComputeScore()
 	s := r.Score
 	if s == nil || s.Queries != 2 || !near(s.Geomean, math.Sqrt(4*0.5)) || s.Worst != 0.5 || s.WorstIn != "Q02" {
 		t.Fatalf("score %+v", s)
 	}
+
 	if q := r.Queries[0]; q.Ratio != 4 || q.Fastest != "duckdb" || q.CPURatio != 4 {
 		t.Errorf("Q01: %+v", q)
 	}
+
 	for _, q := range r.Queries[2:] {
 		if q.Ratio != 0 || q.Fastest != "" {
 			t.Errorf("%s counts: %+v", q.Name, q)
 		}
 	}
-	alone := &report.Result{Queries: []report.Query{{Name: "Q01", State: report.StateOK, Times: map[string]*report.Time{"assay": times(20)}}}}
-	if alone.Judge(); alone.Score != nil {
+
+	alone := &report.Result{
+		Queries: []report.Query{
+			{Name: "Q01", State: report.StateOK, Times: map[string]*report.Time{"assay": times(20)}},
+		},
+	}
+	if alone.ComputeScore(); alone.Score != nil {
 		t.Errorf("without a rival there is a score: %+v", alone.Score)
 	}
 }

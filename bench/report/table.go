@@ -10,27 +10,28 @@ import (
 	"github.com/assaydb/assay/storage/bytesize"
 )
 
-// Table writes a result for people.
+// Table writes the result as human-readable text.
 func (r *Result) Table(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n%s\n\n", r.heading(), r.About)
 	t := tabwriter.NewWriter(&b, 0, 8, 2, ' ', tabwriter.AlignRight)
-	grid(t, r.engineRows())
+	writeRows(t, r.engineRows())
 	fmt.Fprintln(t)
 	if len(r.Queries) > 0 {
-		grid(t, r.queryRows())
+		writeRows(t, r.queryRows())
 	}
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	for _, n := range r.closing() {
+
+	for _, n := range r.summaryLines() {
 		fmt.Fprintln(&b, n)
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-// Grid writes rows with aligned columns for people; the first column is text.
+// Grid writes rows in left-aligned columns.
 func Grid(w io.Writer, rows [][]string) error {
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
 	for _, row := range rows {
@@ -39,32 +40,40 @@ func Grid(w io.Writer, rows [][]string) error {
 	return t.Flush()
 }
 
-// grid writes rows with aligned columns.
-func grid(t *tabwriter.Writer, rows [][]string) {
+func writeRows(t *tabwriter.Writer, rows [][]string) {
 	for _, row := range rows {
 		fmt.Fprintln(t, strings.Join(row, "\t")+"\t")
 	}
 }
 
 func (r *Result) heading() string {
-	return fmt.Sprintf("%s: %d rows, %d threads, %d hot runs of each engine in turn", r.Track, r.Data.Rows, r.Threads, r.Runs)
+	return fmt.Sprintf("%s: %d rows, %d threads, %d hot runs of each engine in turn",
+		r.Track, r.Data.Rows, r.Threads, r.Runs)
 }
 
-// engineRows is the table of what was measured beside the queries.
+// engineRows tabulates each engine's startup, load, disk and memory figures.
 func (r *Result) engineRows() [][]string {
-	rows := [][]string{{"engine", "version", "start ms", "load s", "of it settling", "load CPU s", "load peak", "on disk", "idle", "peak"}}
+	rows := [][]string{
+		{
+			"engine", "version", "start ms", "load s", "of it settling", "load CPU s", "load peak", "on disk",
+			"idle", "peak",
+		},
+	}
 	for _, e := range r.Engines {
 		if e.Missing != "" {
 			rows = append(rows, []string{e.Name, e.Missing, "", "", "", "", "", "", "", ""})
 			continue
 		}
+
 		load := Load{}
 		if e.Load != nil {
 			load = *e.Load
 		}
+
 		rows = append(rows, []string{
-			e.Name, e.Version, number(e.StartMS), number(load.Seconds), number(load.SettleSeconds), number(load.CPUSeconds), size(load.PeakBytes),
-			size(e.Bytes), size(e.IdleBytes), size(e.PeakBytes),
+			e.Name, e.Version, formatNumber(e.StartMS), formatNumber(load.Seconds), formatNumber(load.SettleSeconds),
+			formatNumber(load.CPUSeconds), formatSize(load.PeakBytes),
+			formatSize(e.Bytes), formatSize(e.IdleBytes), formatSize(e.PeakBytes),
 		})
 	}
 	return rows
@@ -73,20 +82,21 @@ func (r *Result) engineRows() [][]string {
 // queryRows is the table of the queries: best hot, CPU and cold times of each engine, and the ratios.
 func (r *Result) queryRows() [][]string {
 	head := []string{"query"}
-	for _, e := range r.present() {
+	for _, e := range r.activeEngines() {
 		head = append(head, e+" ms", "CPU ms", "cold ms")
 	}
+
 	rows := [][]string{append(head, "ratio", "CPU ratio")}
 	for _, q := range r.Queries {
 		row := []string{q.Name}
-		for _, e := range r.present() {
+		for _, e := range r.activeEngines() {
 			row = append(row, timeCells(q.Times[e])...)
 		}
 		if q.State != StateOK {
 			rows = append(rows, append(row, q.State, ""))
 			continue
 		}
-		rows = append(rows, append(row, number(q.Ratio), number(q.CPURatio)))
+		rows = append(rows, append(row, formatNumber(q.Ratio), formatNumber(q.CPURatio)))
 	}
 	return rows
 }
@@ -95,11 +105,10 @@ func timeCells(t *Time) []string {
 	if t == nil || len(t.HotMS) == 0 {
 		return []string{"-", "-", "-"}
 	}
-	return []string{number(t.MinMS), number(t.CPUMinMS), number(t.ColdMS)}
+	return []string{formatNumber(t.MinMS), formatNumber(t.CPUMinMS), formatNumber(t.ColdMS)}
 }
 
-// present are the engines that took part, in order.
-func (r *Result) present() []string {
+func (r *Result) activeEngines() []string {
 	var names []string
 	for _, e := range r.Engines {
 		if e.Missing == "" {
@@ -109,11 +118,12 @@ func (r *Result) present() []string {
 	return names
 }
 
-// closing are the lines below the tables.
-func (r *Result) closing() []string {
+// summaryLines returns the text printed below the tables.
+func (r *Result) summaryLines() []string {
 	var lines []string
 	if s := r.Score; s != nil {
-		lines = append(lines, fmt.Sprintf("%d queries: geometric mean %.2f times as fast as the fastest rival of each (CPU time %.2f); least %.2f in %s (CPU %.2f in %s)",
+		lines = append(lines, fmt.Sprintf("%d queries: geometric mean %.2f times as fast as the fastest rival of "+
+			"each (CPU time %.2f); least %.2f in %s (CPU %.2f in %s)",
 			s.Queries, s.Geomean, s.CPU, s.Worst, s.WorstIn, s.CPUWorst, s.CPUIn))
 	}
 	for _, q := range r.Queries {
@@ -121,13 +131,13 @@ func (r *Result) closing() []string {
 			lines = append(lines, fmt.Sprintf("%s %s: %s", q.Name, q.State, q.Detail))
 		}
 	}
-	return append(append(lines, r.space()...), append([]string{"cold: " + r.Cold}, r.Notes...)...)
+	return append(append(lines, r.footprintLines()...), append([]string{"cold: " + r.Cold}, r.Notes...)...)
 }
 
-// space compares what the engines take on disk and in memory.
-func (r *Result) space() []string {
+// footprintLines compares the engines' disk and memory use.
+func (r *Result) footprintLines() []string {
 	var lines []string
-	for _, of := range []struct {
+	for _, metric := range []struct {
 		what string
 		get  func(*Engine) int64
 		also int64
@@ -138,24 +148,26 @@ func (r *Result) space() []string {
 		own, least, name := int64(0), int64(math.MaxInt64), ""
 		for i := range r.Engines {
 			e := &r.Engines[i]
-			if n := of.get(e); e.Name == assay {
+			if n := metric.get(e); e.Name == assay {
 				own = n
 			} else if n > 0 && n < least {
 				least, name = n, e.Name
 			}
 		}
-		if of.also > 0 && of.also < least {
-			least, name = of.also, "DuckDB's zstd Parquet"
+
+		if metric.also > 0 && metric.also < least {
+			least, name = metric.also, "DuckDB's zstd Parquet"
 		}
 		if own > 0 && name != "" {
-			lines = append(lines, fmt.Sprintf("%s: assay %s, the least of the others %s (%s): %.2f of it", of.what, size(own), size(least), name, float64(own)/float64(least)))
+			lines = append(lines, fmt.Sprintf("%s: assay %s, the least of the others %s (%s): %.2f of it",
+				metric.what, formatSize(own), formatSize(least), name, float64(own)/float64(least)))
 		}
 	}
 	return lines
 }
 
-// number writes three significant digits, nothing for 0.
-func number(v float64) string {
+// formatNumber prints about three significant digits, or a dash for 0.
+func formatNumber(v float64) string {
 	switch {
 	case v == 0:
 		return "-"
@@ -167,7 +179,7 @@ func number(v float64) string {
 	return fmt.Sprintf("%.0f", v)
 }
 
-func size(bytes int64) string {
+func formatSize(bytes int64) string {
 	if bytes == 0 {
 		return "-"
 	}

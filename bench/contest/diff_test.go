@@ -8,12 +8,14 @@ import (
 	"github.com/assaydb/assay/bench/engine"
 )
 
-// answer reads a type line ("exact" or "float" per column) and rows; values are separated by spaces, NULL is NULL, _ an empty string.
-func answer(types string, rows ...string) *engine.Answer {
-	a := &engine.Answer{}
+// answer reads a type line ("exact" or "float" per column) and rows; values are separated by spaces, NULL is NULL, _ an
+// empty string.
+func answer(types string, rows ...string) *engine.Result {
+	a := &engine.Result{}
 	for _, t := range strings.Fields(types) {
 		a.Columns = append(a.Columns, engine.Column{Name: "c", Inexact: t == "float"})
 	}
+
 	for _, line := range rows {
 		var row []*string
 		for _, cell := range strings.Split(line, "|") {
@@ -71,7 +73,9 @@ func TestDifferenceOfShapes(t *testing.T) {
 	if d := contest.Difference(one, answer("exact float", "b|2.5", "a|1.5000000001")); d != "" {
 		t.Errorf("another order: %q", d)
 	}
-	if d := contest.Difference(one, answer("exact float", "b|1.5", "a|2.5")); !strings.Contains(d, `row 1, column c: "a" against "b"`) {
+
+	if d := contest.Difference(one, answer("exact float", "b|1.5", "a|2.5")); !strings.Contains(d,
+		`row 1, column c: "a" against "b"`) {
 		t.Errorf("values swapped: %q", d)
 	}
 	if d := contest.Difference(one, answer("exact float", "a|1.5", "a|1.5")); d == "" {

@@ -13,36 +13,37 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// race puts the questions to engines that hold the data.
-type race struct {
-	cfg     *Config
-	engines []engine.Engine
-	extra   []string // files outside the engines' folders that they read
-	result  *report.Result
+// runner holds the state of one track's run.
+type runner struct {
+	cfg       *Config
+	engines   []engine.Engine
+	inputDirs []string // inputs outside the engines' directories, also evicted for cold runs
+	result    *report.Result
 }
 
-// run compares and measures every query, then makes the cold runs.
-func (r *race) run(ctx context.Context) error {
-	questions, err := r.cfg.chosen()
+// runQueries verifies and times every query, hot and then cold.
+func (r *runner) runQueries(ctx context.Context) error {
+	queries, err := r.cfg.selectedQueries()
 	if err != nil {
 		return err
 	}
+
 	for _, e := range r.engines {
-		r.note(e).IdleBytes, _ = engine.Memory(e.PID())
+		r.engineReport(e).IdleBytes, _ = engine.Memory(e.PID())
 	}
-	for _, q := range questions {
+
+	for _, q := range queries {
 		out := report.Query{Name: q.Name, SQL: q.SQL, State: report.StateOK, Times: map[string]*report.Time{}}
-		if err := r.query(ctx, q, &out); err != nil {
+		if err := r.measureQuery(ctx, q, &out); err != nil {
 			return fmt.Errorf("%s: %w", q.Name, err)
 		}
 		r.result.Queries = append(r.result.Queries, out)
-		r.cfg.Say("%s", told(&out, r.engines))
+		r.cfg.Say("%s", progressLine(&out, r.engines))
 	}
-	return r.cold(ctx, questions)
+	return r.measureCold(ctx, queries)
 }
 
-// note is the engine's entry of the result.
-func (r *race) note(e engine.Engine) *report.Engine {
+func (r *runner) engineReport(e engine.Engine) *report.Engine {
 	for i := range r.result.Engines {
 		if r.result.Engines[i].Name == e.Name() {
 			return &r.result.Engines[i]
@@ -51,18 +52,20 @@ func (r *race) note(e engine.Engine) *report.Engine {
 	panic("BUG: engine " + e.Name() + " is not in the result")
 }
 
-// query compares the answers, which also warms every engine up, and measures those that gave one.
-func (r *race) query(ctx context.Context, q workload.Query, out *report.Query) error {
+// measureQuery compares the engines' results, which doubles as the warm-up, and then times the hot runs.
+func (r *runner) measureQuery(ctx context.Context, q workload.Query, out *report.Query) error {
 	for _, e := range r.engines {
 		engine.ResetPeak(e.PID())
 	}
-	able, err := r.compare(ctx, q, out)
+
+	supported, err := r.compare(ctx, q, out)
 	if err != nil || out.State != report.StateOK {
 		return err
 	}
-	defer r.notePeaks(out)
+	defer r.recordPeakMemory(out)
+
 	for range r.cfg.Runs {
-		for _, e := range able {
+		for _, e := range supported {
 			t, err := e.Time(ctx, q.For(e.Name()))
 			if err != nil {
 				return fmt.Errorf("%s: %w", e.Name(), err)
@@ -73,23 +76,22 @@ func (r *race) query(ctx context.Context, q workload.Query, out *report.Query) e
 	return nil
 }
 
-// notePeaks notes the memory that each engine held at most during a query.
-func (r *race) notePeaks(out *report.Query) {
+func (r *runner) recordPeakMemory(out *report.Query) {
 	for _, e := range r.engines {
 		_, peak := engine.Memory(e.PID())
 		out.Times[e.Name()].PeakBytes = peak
-		n := r.note(e)
+		n := r.engineReport(e)
 		n.PeakBytes = max(n.PeakBytes, peak)
 	}
 }
 
-// compare asks every engine once and returns those that answered. What Assay refuses is not measured; a rival's refusal only leaves
-// the rival out.
-func (r *race) compare(ctx context.Context, q workload.Query, out *report.Query) ([]engine.Engine, error) {
-	var able []engine.Engine
-	var first *engine.Answer
+// compare runs q once on every engine and returns the engines to time. If Assay rejects q or the results differ, there
+// are none. A rival that rejects q is skipped.
+func (r *runner) compare(ctx context.Context, q workload.Query, out *report.Query) ([]engine.Engine, error) {
+	var supported []engine.Engine
+	var first *engine.Result
 	for _, e := range r.engines {
-		answer, err := e.Rows(ctx, q.For(e.Name()))
+		result, err := e.Rows(ctx, q.For(e.Name()))
 		if u := (*engine.Unsupported)(nil); errors.As(err, &u) {
 			out.Times[e.Name()] = &report.Time{Refused: u.Reason}
 			if e.Name() == workload.Assay {
@@ -101,32 +103,36 @@ func (r *race) compare(ctx context.Context, q workload.Query, out *report.Query)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", e.Name(), err)
 		}
+
 		out.Times[e.Name()] = &report.Time{}
-		able = append(able, e)
+		supported = append(supported, e)
 		if first == nil {
-			first, out.Rows = answer, len(answer.Rows)
+			first, out.Rows = result, len(result.Rows)
 			continue
 		}
-		if d := Difference(first, answer); d != "" {
-			out.State, out.Detail = report.StateDiffers, fmt.Sprintf("%s against %s: %s", able[0].Name(), e.Name(), d)
+		if d := Difference(first, result); d != "" {
+			out.State, out.Detail = report.StateDiffers, fmt.Sprintf("%s against %s: %s",
+				supported[0].Name(), e.Name(), d)
 			return nil, nil
 		}
 	}
-	return able, nil
+	return supported, nil
 }
 
-// cold starts every engine anew before each query, with its files out of the system's cache, and measures the first answer.
-func (r *race) cold(ctx context.Context, questions []workload.Query) error {
+// measureCold times each query after restarting the engine and evicting its files from the page cache.
+func (r *runner) measureCold(ctx context.Context, queries []workload.Query) error {
 	if !r.cfg.Cold {
 		r.result.Cold = "not measured"
 		return nil
 	}
+
 	r.result.Cold = "engine started anew, all its files dropped from the system's cache with posix_fadvise"
-	for i, q := range questions {
+	for i, q := range queries {
 		out := &r.result.Queries[i]
 		if out.State != report.StateOK {
 			continue
 		}
+
 		for _, e := range r.engines {
 			t := out.Times[e.Name()]
 			if t == nil || t.Refused != "" {
@@ -143,20 +149,22 @@ func (r *race) cold(ctx context.Context, questions []workload.Query) error {
 	return nil
 }
 
-func (r *race) coldOnce(ctx context.Context, e engine.Engine, q workload.Query) (float64, error) {
+func (r *runner) coldOnce(ctx context.Context, e engine.Engine, q workload.Query) (float64, error) {
 	if err := e.Stop(); err != nil {
 		return 0, err
 	}
 	if err := r.evict(e); err != nil {
 		return 0, err
 	}
+
 	start := time.Now()
 	if err := e.Start(ctx); err != nil {
 		return 0, err
 	}
-	if n := r.note(e); n.StartMS == 0 {
+	if n := r.engineReport(e); n.StartMS == 0 {
 		n.StartMS = float64(time.Since(start)) / float64(time.Millisecond)
 	}
+
 	// Starting may have read the data.
 	if err := r.evict(e); err != nil {
 		return 0, err
@@ -165,8 +173,8 @@ func (r *race) coldOnce(ctx context.Context, e engine.Engine, q workload.Query) 
 	return t.WallMS, err
 }
 
-// evict drops all that an engine reads from the system's cache. Where the system cannot, the result says so.
-func (r *race) evict(e engine.Engine) error {
+// evict drops an engine's files from the page cache. If the OS cannot, the report says so.
+func (r *runner) evict(e engine.Engine) error {
 	drop := func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
@@ -176,7 +184,7 @@ func (r *race) evict(e engine.Engine) error {
 		}
 		return nil
 	}
-	for _, dir := range append([]string{e.Folder()}, r.extra...) {
+	for _, dir := range append([]string{e.DataDir()}, r.inputDirs...) {
 		if err := filepath.WalkDir(dir, drop); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -184,8 +192,7 @@ func (r *race) evict(e engine.Engine) error {
 	return nil
 }
 
-// told is a query's line of progress.
-func told(q *report.Query, engines []engine.Engine) string {
+func progressLine(q *report.Query, engines []engine.Engine) string {
 	if q.State != report.StateOK {
 		return fmt.Sprintf("%s %s: %.200s", q.Name, q.State, q.Detail)
 	}

@@ -13,52 +13,56 @@ import (
 	"github.com/assaydb/assay/bench/engine"
 )
 
-// tolerance is how far inexact numbers may lie apart, relative to the larger: they agree in six significant digits.
+// tolerance is the relative error allowed between floating-point values.
 const tolerance = 1e-6
 
-// Difference compares two answers value by value and tells the first difference, or "" when they are equal. Numbers of columns that
-// either engine computes in binary floating point agree to six significant digits, or to the last digit that the other engine's decimal
-// type keeps; all others agree exactly (2.50 equals 2.5), times whatever their form. Rows may stand in another order where the question leaves it open: rows that differ in place are compared
-// once more in sorted order.
-func Difference(a, b *engine.Answer) string {
+// Difference describes the first difference between two results, or returns "" if they are equal.
+//
+// A column that either engine computes in floating point must agree to six significant digits, or to the last digit of
+// the other engine's decimal type. Other numbers must be equal (2.50 equals 2.5), and timestamps are normalized. Row
+// order is ignored: on a mismatch, both sides are sorted and compared again.
+func Difference(a, b *engine.Result) string {
 	if len(a.Columns) != len(b.Columns) {
 		return fmt.Sprintf("%d columns against %d", len(a.Columns), len(b.Columns))
 	}
 	if len(a.Rows) != len(b.Rows) {
 		return fmt.Sprintf("%d rows against %d", len(a.Rows), len(b.Rows))
 	}
+
 	inexact := make([]bool, len(a.Columns))
 	for i := range inexact {
 		inexact[i] = a.Columns[i].Inexact || b.Columns[i].Inexact
 	}
-	left, right := readAll(a, inexact), readAll(b, inexact)
-	first := differ(left, right, a.Columns)
+
+	left, right := parseRows(a, inexact), parseRows(b, inexact)
+	first := firstMismatch(left, right, a.Columns)
 	if first == "" {
 		return ""
 	}
+
 	slices.SortFunc(left, compareRows)
 	slices.SortFunc(right, compareRows)
-	if differ(left, right, a.Columns) == "" {
+	if firstMismatch(left, right, a.Columns) == "" {
 		return ""
 	}
 	return first
 }
 
-// value is a cell in a form that can be compared.
+// value is a cell normalized for comparison.
 type value struct {
-	text    string   // what the engine wrote, timestamps in one form
-	number  *big.Rat // nil for what is no number
+	text    string   // the engine's output, with timestamps normalized
+	number  *big.Rat // nil if not numeric
 	null    bool
-	inexact bool    // to be compared as an inexact number
-	unit    float64 // of the last digit that a decimal type keeps; 0 for binary floating point
+	inexact bool    // compare with tolerance
+	unit    float64 // a decimal's unit in the last place; 0 for floating point
 }
 
-func readAll(a *engine.Answer, inexact []bool) [][]value {
+func parseRows(a *engine.Result, inexact []bool) [][]value {
 	out := make([][]value, len(a.Rows))
 	for i, row := range a.Rows {
 		out[i] = make([]value, len(row))
 		for j, cell := range row {
-			v := read(cell)
+			v := parseValue(cell)
 			v.inexact = inexact[j]
 			if _, fraction, ok := strings.Cut(v.text, "."); ok && !a.Columns[j].Inexact {
 				v.unit = math.Pow10(-len(fraction))
@@ -71,23 +75,27 @@ func readAll(a *engine.Answer, inexact []bool) [][]value {
 
 var timestamp = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?Z?$`)
 
-func read(cell *string) value {
+func parseValue(cell *string) value {
 	if cell == nil {
 		return value{null: true}
 	}
+
 	v := value{text: *cell}
 	if m := timestamp.FindStringSubmatch(v.text); m != nil {
 		v.text = m[1] + " " + m[2] + strings.TrimRight(strings.TrimRight(m[3], "0"), ".")
 		return v
 	}
+
 	switch v.text {
 	case "true":
 		v.text = "1"
 	case "false":
 		v.text = "0"
 	}
-	// Rat reads fractions and hexadecimals too, ParseFloat knows which text is a plain number.
-	if f, err := strconv.ParseFloat(v.text, 64); err == nil && !math.IsInf(f, 0) && !math.IsNaN(f) && !strings.ContainsAny(v.text, "_xXpP") {
+
+	// big.Rat also accepts fractions and hexadecimal, so check for a plain number first.
+	if f, err := strconv.ParseFloat(v.text, 64); err == nil && !math.IsInf(f, 0) && !math.IsNaN(f) &&
+		!strings.ContainsAny(v.text, "_xXpP") {
 		v.number, _ = new(big.Rat).SetString(v.text)
 	}
 	return v
@@ -103,9 +111,10 @@ func (v value) equal(w value) bool {
 	if !v.inexact {
 		return v.number.Cmp(w.number) == 0
 	}
+
 	a, _ := v.number.Float64()
 	b, _ := w.number.Float64()
-	// A decimal type rounds its last digit, or cuts what follows it.
+	// A decimal type may round or truncate its last digit.
 	return math.Abs(a-b) <= max(math.Abs(a), math.Abs(b))*tolerance+max(v.unit, w.unit)*1.000001
 }
 
@@ -118,11 +127,11 @@ func compareRows(a, b []value) int {
 	return 0
 }
 
-// compare orders exact values; inexact ones of two engines may not decide an order, since they differ in their last digits.
+// compare orders values. Inexact numbers are rounded first, so that noise in the last digits does not affect the order.
 func (v value) compare(w value) int {
 	switch {
 	case v.null || w.null:
-		return cmp.Compare(flag(!v.null), flag(!w.null))
+		return cmp.Compare(boolToInt(!v.null), boolToInt(!w.null))
 	case v.number != nil && w.number != nil && v.inexact:
 		a, _ := v.number.Float64()
 		b, _ := w.number.Float64()
@@ -133,14 +142,14 @@ func (v value) compare(w value) int {
 	return cmp.Compare(v.text, w.text)
 }
 
-func flag(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
 	return 0
 }
 
-func differ(a, b [][]value, columns []engine.Column) string {
+func firstMismatch(a, b [][]value, columns []engine.Column) string {
 	for i := range a {
 		for j := range a[i] {
 			if !a[i][j].equal(b[i][j]) {

@@ -24,10 +24,16 @@ func TestDecide(t *testing.T) {
 		{"alone, the mirror behind", rejoin.Facts{}, rejoin.Refuse, errs.Corrupt},
 		{"the others go on", rejoin.Facts{Others: others, Leader: "n2"}, rejoin.Join, 0},
 		{"the others go on, all mirrored", rejoin.Facts{Others: others, Leader: "n2", Complete: true}, rejoin.Join, 0},
-		{"the others are away, all mirrored", rejoin.Facts{Others: others, Complete: true}, rejoin.Refuse, errs.Unavailable},
+		{
+			"the others are away, all mirrored",
+			rejoin.Facts{Others: others, Complete: true},
+			rejoin.Refuse,
+			errs.Unavailable,
+		},
 	} {
 		step, err := rejoin.Decide(c.f, cause)
-		if step != c.want || (err == nil) != (c.want != rejoin.Refuse) || err != nil && (errs.KindOf(err) != c.kind || !errors.Is(err, cause)) {
+		if step != c.want || (err == nil) != (c.want != rejoin.Refuse) ||
+			err != nil && (errs.KindOf(err) != c.kind || !errors.Is(err, cause)) {
 			t.Errorf("%s: %v, %v", c.what, step, err)
 		}
 	}
@@ -38,6 +44,7 @@ func TestSetAside(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(folder, "snapshots"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	aside, err := rejoin.SetAside(folder, time.Now())
 	if err != nil {
 		t.Fatal(err)
@@ -48,6 +55,7 @@ func TestSetAside(t *testing.T) {
 	if _, err := os.Stat(folder); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the damaged folder is still there: %v", err)
 	}
+
 	if _, err := rejoin.SetAside(folder, time.Now()); err != nil {
 		t.Errorf("a second time: %v", err)
 	}

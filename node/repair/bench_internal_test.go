@@ -39,27 +39,37 @@ func crowd(b *testing.B) *Repair {
 		ids = append(ids, fmt.Sprintf("n%02d", i))
 		apply(&catalog.PutMember{Member: catalog.Member{ID: ids[i], Role: catalog.RoleAll}})
 	}
+
 	def := *storagetest.Table()
 	def.ID, def.Version, def.PartitionBy = 0, 0, nil
 	table := apply(&catalog.PutTable{Table: def, At: 1}).Table
 	for i := range 1000 {
-		c := &catalog.CommitDelivery{Expect: 1, StartedAt: 1, Delivery: catalog.Delivery{ID: schema.NewID(), Table: table.ID, Append: true, Accepted: 100, LoadedAt: 1}}
+		c := &catalog.CommitDelivery{
+			Expect: 1, StartedAt: 1, Delivery: catalog.Delivery{
+				ID: schema.NewID(), Table: table.ID, Append: true, Accepted: 100, LoadedAt: 1,
+			},
+		}
 		c.Delivery.SHA256[0], c.Delivery.SHA256[1] = byte(i), byte(i>>8)
 		for range 100 {
 			c.Segments = append(c.Segments, schema.Segment{ID: schema.NewID(), Rows: 1, Bytes: 1})
 		}
 		apply(c)
 	}
+
 	store, err := storage.Open(storage.Config{Dir: "/data", FS: storagetest.NewDisk("/data")})
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	r, err := New(Config{Node: "n00", Store: store, Catalog: still{log}, Call: still{log}, Gossip: still{log}})
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	for _, id := range ids[1:] {
-		r.others.take(id, &report{cursor: cursor{run: 1, mark: r.rules.Load().now().mark}, whole: true})
+		r.peers.apply(id, &report{
+			cursor: cursor{incarnation: 1, fingerprint: r.rules.Load().current().fingerprint}, full: true,
+		})
 	}
 	return r
 }
@@ -68,8 +78,8 @@ func crowd(b *testing.B) *Repair {
 func BenchmarkCompareAll(b *testing.B) {
 	r := crowd(b)
 	for b.Loop() {
-		r.compareWhole()
-		r.compare()
+		r.requestFullReconcile()
+		r.reconcile()
 	}
 	if n := r.Status().Lacking.Files; n < 3000 || n > 5000 {
 		b.Fatalf("%d files are lacking", n)
@@ -79,11 +89,12 @@ func BenchmarkCompareAll(b *testing.B) {
 // BenchmarkRoute asks a view for the holders of 100,000 segments.
 func BenchmarkRoute(b *testing.B) {
 	r := crowd(b)
-	ids := r.rules.Load().now().IDs()
+	ids := r.rules.Load().current().IDs()
 	var segments []schema.Segment
 	for range 100_000 {
 		segments = append(segments, schema.Segment{ID: schema.NewID()})
 	}
+
 	b.ReportAllocs()
 	for b.Loop() {
 		v := r.View(ids)

@@ -12,26 +12,26 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// downloadTries is how often a download that was cut goes on without having got any further.
+// downloadTries limits consecutive attempts that make no progress.
 const downloadTries = 3
 
-// download writes a file of another node to w, going on where a cut connection left off. It stays with one node: bytes of two would leave nobody
-// to blame when the whole does not match.
+// download copies a peer's file to w, resuming after broken connections. It never switches peers, so a checksum
+// mismatch identifies the bad replica.
 func (s source) download(ctx context.Context, c *storage.Replica, w io.Writer) error {
 	d := &download{source: s, c: c, size: -1}
 	for tries := 0; ; {
-		before := d.at
-		err := d.piece(ctx, w)
-		if err == nil && d.at == d.size {
+		before := d.offset
+		err := d.resume(ctx, w)
+		if err == nil && d.offset == d.size {
 			return nil
 		}
-		if d.at > before {
+		if d.offset > before {
 			tries = 0
 		}
 		if tries++; tries == downloadTries || ctx.Err() != nil || err != nil && !errs.Is(err, errs.Unavailable) {
-			return fmt.Errorf("fetch %s from %s, at byte %d: %w", c, s, d.at, orShort(err))
+			return fmt.Errorf("fetch %s from %s, at byte %d: %w", c, s, d.offset, orShort(err))
 		}
-		pause(ctx, hearGather)
+		sleep(ctx, debounceDelay)
 	}
 }
 
@@ -42,35 +42,38 @@ func orShort(err error) error {
 	return err
 }
 
-// download is one on its way.
+// download is a resumable transfer from one peer.
 type download struct {
 	source
-	c        *storage.Replica
-	at, size int64 // size is -1 until the first answer
+	c            *storage.Replica
+	offset, size int64 // size is -1 until the first response
 }
 
-// piece reads on from where the last one ended for as long as it goes.
-func (d *download) piece(ctx context.Context, w io.Writer) error {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, fileURL(copyPath, d.c), nil)
+// resume copies from the current offset until the response ends.
+func (d *download) resume(ctx context.Context, w io.Writer) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, fileURL(copyPath, d.c), nil)
 	if err != nil {
 		return err
 	}
-	if d.at > 0 {
-		q.Header.Set("Range", fmt.Sprintf("bytes=%d-", d.at))
+	if d.offset > 0 {
+		req.Header.Set("Range", fmt.Sprintf("bytes=%d-", d.offset))
 	}
-	resp, err := d.repair.cfg.Call.Call(ctx, d.node, q)
+
+	resp, err := d.repair.cfg.Call.Call(ctx, d.node, req)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
-	if err := d.sized(resp); err != nil {
+
+	if err := d.checkResponse(resp); err != nil {
 		return err
 	}
-	out := &sink{w: w}
+
+	out := &errorWriter{w: w}
 	n, err := io.Copy(out, resp.Body)
-	d.at += n
+	d.offset += n
 	if out.err != nil {
-		return out.err // our own disk's, which another try would meet again
+		return out.err // a local write error; retrying would not help
 	}
 	if err != nil && errs.As(err) == nil {
 		err = errs.New(errs.Unavailable, "cut-off", "the connection was cut: %w", err)
@@ -78,28 +81,28 @@ func (d *download) piece(ctx context.Context, w io.Writer) error {
 	return err
 }
 
-// sized takes the file's size from the answer, and holds the answer against what was asked.
-func (d *download) sized(resp *http.Response) error {
+// checkResponse records the file size and verifies that resp continues the same file.
+func (d *download) checkResponse(resp *http.Response) error {
 	size := resp.ContentLength
 	if resp.StatusCode == http.StatusPartialContent {
 		_, total, _ := strings.Cut(resp.Header.Get("Content-Range"), "/")
 		size, _ = strconv.ParseInt(total, 10, 64) // 0 is refused below
 	}
-	if size < 0 || d.size >= 0 && size != d.size || d.at > 0 && resp.StatusCode != http.StatusPartialContent {
+	if size < 0 || d.size >= 0 && size != d.size || d.offset > 0 && resp.StatusCode != http.StatusPartialContent {
 		return errs.New(errs.Corrupt, "bad-answer", "%s answers with another file than before", d.source)
 	}
 	d.size = size
 	return nil
 }
 
-// sink tells errors of writing from those of reading.
-type sink struct {
+// errorWriter records write errors, to distinguish them from read errors after io.Copy.
+type errorWriter struct {
 	w   io.Writer
 	err error
 }
 
-// Write passes bytes on.
-func (s *sink) Write(p []byte) (int, error) {
+// Write implements io.Writer.
+func (s *errorWriter) Write(p []byte) (int, error) {
 	n, err := s.w.Write(p)
 	if err != nil {
 		s.err = err

@@ -13,10 +13,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// fetchAlways fetches what is lacking, one file after the other.
-func (r *Repair) fetchAlways(ctx context.Context) {
+// fetchLoop fetches missing replicas one at a time.
+func (r *Repair) fetchLoop(ctx context.Context) {
 	for ctx.Err() == nil {
-		c, ok, more := r.book.next()
+		c, ok, more := r.replicas.beginFetch()
 		if !ok {
 			select {
 			case <-more:
@@ -24,35 +24,38 @@ func (r *Repair) fetchAlways(ctx context.Context) {
 			}
 			continue
 		}
+
 		err := r.fetch(ctx, &c)
 		if err != nil && ctx.Err() == nil {
-			if !wanted(r.cfg.Catalog.Snapshot(), &c) {
-				r.book.forget(&c)
+			if !isReferenced(r.cfg.Catalog.Snapshot(), &c) {
+				r.replicas.remove(&c)
 				continue
 			}
-			r.log.Debug("a file that belongs here could not be fetched and will be tried again", "file", c.String(), "error", err)
+			r.log.Debug("a file that belongs here could not be fetched and will be tried again",
+				"file", c.String(), "error", err)
 		}
-		r.book.fetched(&c, err)
-		r.note(err)
+		r.replicas.endFetch(&c, err)
+		r.recordFetch(err)
 	}
 }
 
-// fetch brings one file here, from the first place that has a sound one.
+// fetch copies a file from the first source that has an intact replica.
 func (r *Repair) fetch(ctx context.Context, c *storage.Replica) error {
 	if c.Bytes >= largeFile {
 		select {
-		case r.large <- struct{}{}:
-			defer func() { <-r.large }()
+		case r.largeFetches <- struct{}{}:
+			defer func() { <-r.largeFetches }()
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
+
 	err := errNowhere(c)
-	for s := range r.places(c) {
+	for s := range r.sources(c) {
 		got := r.receive(ctx, s, c)
 		if got == nil {
-			r.moved.fetched.Add(1)
-			r.moved.fetchedBytes.Add(c.Bytes)
+			r.stats.fetched.Add(1)
+			r.stats.fetchedBytes.Add(c.Bytes)
 			return nil
 		}
 		if ctx.Err() != nil || errs.Is(got, errs.DiskFull) {
@@ -61,6 +64,7 @@ func (r *Repair) fetch(ctx context.Context, c *storage.Replica) error {
 		if errs.Is(got, errs.Corrupt) {
 			r.ReportCorrupt(ctx, s, *c)
 		}
+
 		if !errs.Is(got, errs.NotFound) {
 			err = got
 		}
@@ -68,37 +72,38 @@ func (r *Repair) fetch(ctx context.Context, c *storage.Replica) error {
 	return err
 }
 
-// receive lets one source write to the store.
+// receive streams a file from s into the store.
 func (r *Repair) receive(ctx context.Context, s source, c *storage.Replica) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	body, to := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := r.send(ctx, s, c, &limited{ctx: ctx, repair: r, w: to})
+		err := r.copyFrom(ctx, s, c, &throttledWriter{ctx: ctx, repair: r, w: to})
 		to.CloseWithError(err) // always nil
 		sent <- err
 	}()
+
 	err := r.cfg.Store.Receive(ctx, *c, body)
-	body.CloseWithError(errEnough) // always nil
+	body.CloseWithError(errReceiverDone) // always nil
 	cancel()
-	if from := <-sent; err != nil && from != nil && !errors.Is(from, errEnough) {
+	if from := <-sent; err != nil && from != nil && !errors.Is(from, errReceiverDone) {
 		return from
 	}
 	return err
 }
 
-// errEnough stops a source whose bytes nobody wants any more.
-var errEnough = errors.New("no more is wanted")
+// errReceiverDone stops a source after the store has stopped reading.
+var errReceiverDone = errors.New("no more is wanted")
 
-func (r *Repair) send(ctx context.Context, s source, c *storage.Replica, w io.Writer) error {
+func (r *Repair) copyFrom(ctx context.Context, s source, c *storage.Replica, w io.Writer) error {
 	if !c.Segment.IsZero() {
 		return s.Fetch(ctx, r.segment(c), w)
 	}
 	return s.FetchFile(ctx, c.Table, c.Delivery, c.File, w)
 }
 
-// segment finds the catalog's entry: the object store keeps segments by partition.
+// segment looks up the catalog entry, because the mirror needs the partition to locate a segment.
 func (r *Repair) segment(c *storage.Replica) *schema.Segment {
 	for seg := range r.cfg.Catalog.Snapshot().SegmentsOf(c.Delivery) {
 		if seg.ID == c.Segment {
@@ -108,21 +113,21 @@ func (r *Repair) segment(c *storage.Replica) *schema.Segment {
 	return &schema.Segment{ID: c.Segment, Table: c.Table, Delivery: c.Delivery, Bytes: c.Bytes, SHA256: c.SHA256}
 }
 
-// limited writes no faster than repairs may fetch.
-type limited struct {
+// throttledWriter enforces Config.Bandwidth.
+type throttledWriter struct {
 	ctx    context.Context
 	repair *Repair
 	w      io.Writer
 }
 
-// Write waits for its turn.
-func (l *limited) Write(p []byte) (n int, err error) {
+// Write blocks until bandwidth is available.
+func (l *throttledWriter) Write(p []byte) (n int, err error) {
 	for len(p) > 0 {
-		some := p[:min(len(p), limitBurst)]
-		if err := l.repair.limit.WaitN(l.ctx, len(some)); err != nil {
+		chunk := p[:min(len(p), limitBurst)]
+		if err := l.repair.limit.WaitN(l.ctx, len(chunk)); err != nil {
 			return n, fmt.Errorf("wait for bandwidth: %w", err)
 		}
-		k, err := l.w.Write(some)
+		k, err := l.w.Write(chunk)
 		n += k
 		if err != nil {
 			return n, err
@@ -132,68 +137,69 @@ func (l *limited) Write(p []byte) (n int, err error) {
 	return n, nil
 }
 
-// note keeps the last error for the status, and has what failed tried again after a while.
-func (r *Repair) note(err error) {
-	r.trouble.Lock()
-	defer r.trouble.Unlock()
+// recordFetch resets the backoff on success. On failure it saves err for Status and schedules a retry.
+func (r *Repair) recordFetch(err error) {
+	r.retry.Lock()
+	defer r.retry.Unlock()
 	if err == nil {
-		r.trouble.wait = 0
+		r.retry.wait = 0
 		return
 	}
-	r.trouble.last, r.trouble.at = err, time.Now()
-	if r.trouble.timer == nil {
-		r.trouble.wait = min(max(2*r.trouble.wait, retryFirst), retryMost)
-		r.trouble.timer = time.AfterFunc(r.trouble.wait, r.again)
+	r.retry.last, r.retry.at = err, time.Now()
+	if r.retry.timer == nil {
+		r.retry.wait = min(max(2*r.retry.wait, minBackoff), maxBackoff)
+		r.retry.timer = time.AfterFunc(r.retry.wait, r.retryNow)
 	}
 }
 
-// again makes ready what failed.
-func (r *Repair) again() {
-	r.trouble.Lock()
-	if r.trouble.timer != nil {
-		r.trouble.timer.Stop()
-		r.trouble.timer = nil
+// retryNow cancels the backoff timer and requeues failed fetches.
+func (r *Repair) retryNow() {
+	r.retry.Lock()
+	if r.retry.timer != nil {
+		r.retry.timer.Stop()
+		r.retry.timer = nil
 	}
-	r.trouble.Unlock()
-	r.book.retry()
+	r.retry.Unlock()
+	r.replicas.retry()
 }
 
-// ReportCorrupt implements storage.Several: a node that gave wrong bytes is told, so that it looks at its copy and heals it.
+// ReportCorrupt implements storage.MultiFetcher. It asks the peer that sent corrupt bytes to verify its replica.
 func (r *Repair) ReportCorrupt(ctx context.Context, from storage.Fetcher, c storage.Replica) {
 	s, ok := from.(source)
-	r.moved.refused.Add(1)
+	r.stats.refused.Add(1)
 	r.log.Warn("a copy was refused: its bytes are not the right ones", "file", c.String(), "from", s.String())
 	if !ok || s.node == "" {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, callPatience)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if resp, err := r.call(ctx, s.node, http.MethodPost, fileURL(doubtPath, &c), nil); err == nil {
+	if resp, err := r.call(ctx, s.node, http.MethodPost, fileURL(suspectPath, &c), nil); err == nil {
 		resp.Body.Close()
 	}
 }
 
-// serveDoubt looks at a file that another node refused, and replaces it when it is damaged. Nobody waits for that.
-func (r *Repair) serveDoubt(w http.ResponseWriter, q *http.Request) error {
-	c, err := fileOf(q)
+// serveSuspect queues a replica that a peer found corrupt for background verification.
+func (r *Repair) serveSuspect(w http.ResponseWriter, req *http.Request) error {
+	c, err := replicaOf(req)
 	if err != nil {
 		return err
 	}
 	select {
-	case r.doubted <- c:
+	case r.suspects <- c:
 	default: // a scan or a verification will find it
 	}
 	w.WriteHeader(http.StatusAccepted)
 	return nil
 }
 
-// examine heals what others refused.
-func (r *Repair) examine(ctx context.Context) {
+// verifyLoop verifies suspect replicas and replaces the damaged ones.
+func (r *Repair) verifyLoop(ctx context.Context) {
 	for {
 		select {
-		case c := <-r.doubted:
+		case c := <-r.suspects:
 			if err := r.ensure(ctx, &c); err != nil && ctx.Err() == nil {
-				r.log.Warn("a file that another node found damaged could not be replaced", "file", c.String(), "error", err)
+				r.log.Warn("a file that another node found damaged could not be replaced",
+					"file", c.String(), "error", err)
 			}
 		case <-ctx.Done():
 			return
@@ -211,10 +217,12 @@ func (r *Repair) ensure(ctx context.Context, c *storage.Replica) error {
 		}
 		return nil
 	}
+
 	d, ok := view.Delivery(c.Delivery)
 	if !ok {
 		return nil
 	}
+
 	for _, f := range d.Files {
 		if f.Name == c.File {
 			return r.cfg.Store.EnsureFile(ctx, c.Table, c.Delivery, storage.FileRef(f))

@@ -28,6 +28,7 @@ func inWorld(t *testing.T, nodes, deliveries int, change func(*repair.Config), t
 		for i := range nodes {
 			w.join(fmt.Sprintf("n%d", i+1))
 		}
+
 		time.Sleep(time.Second)
 		for i := range deliveries {
 			if err := w.load(w.nodes[fmt.Sprintf("n%d", 1+i%nodes)], 3, true); err != nil {
@@ -62,6 +63,7 @@ func (w *world) damage(n *node, f *file) {
 	if err := n.disk.Remove(path); err != nil {
 		w.t.Fatal(err)
 	}
+
 	out, err := n.disk.Create(path)
 	if err == nil {
 		_, err = out.Write(bad)
@@ -85,6 +87,7 @@ func TestDamagedCopyIsRefusedAndMended(t *testing.T) {
 				bad = n
 			}
 		}
+
 		w.damage(bad, f)
 		damaged := func() bool {
 			body, err := bad.store.OpenReplica(f.Replica)
@@ -150,7 +153,7 @@ func TestCacheKeepsWhatWasUsedLast(t *testing.T) {
 			c.Cache = 8000
 		}
 	}, func(t *testing.T, w *world) {
-		q := w.join("q1")
+		req := w.join("q1")
 		time.Sleep(time.Second)
 		var read []*file
 		for i := range w.files {
@@ -159,25 +162,28 @@ func TestCacheKeepsWhatWasUsedLast(t *testing.T) {
 				continue
 			}
 			read = append(read, f)
-			if err := q.store.Ensure(t.Context(), f.segment()); err != nil {
+			if err := req.store.Ensure(t.Context(), f.segment()); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(10 * time.Second)
 		}
+
 		time.Sleep(5 * time.Minute)
-		var kept int64
+		var confirmed int64
 		for i, f := range read {
-			has := q.store.HasReplica(f.Replica)
+			has := req.store.HasReplica(f.Replica)
 			if has {
-				kept += f.Bytes
+				confirmed += f.Bytes
 			}
-			if i > 0 && q.store.HasReplica(read[i-1].Replica) && !has {
+			if i > 0 && req.store.HasReplica(read[i-1].Replica) && !has {
 				t.Errorf("file %d went before file %d, which was used earlier", i, i-1)
 			}
 		}
-		if kept == 0 || kept > 8000 {
-			t.Errorf("%d bytes are kept of 8000", kept)
+
+		if confirmed == 0 || confirmed > 8000 {
+			t.Errorf("%d bytes are kept of 8000", confirmed)
 		}
+
 		for _, f := range w.files {
 			if n := w.copies(&f.Replica); n < 2 {
 				t.Errorf("%s is on %d nodes", &f.Replica, n)
@@ -203,9 +209,12 @@ func TestDrainEndsWhenAllHasMoved(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
-		if seen[0] == 0 || seen[len(seen)-1] != 0 || !slices.IsSortedFunc(seen, func(a, b int64) int { return int(b - a) }) {
+
+		if seen[0] == 0 || seen[len(seen)-1] != 0 ||
+			!slices.IsSortedFunc(seen, func(a, b int64) int { return int(b - a) }) {
 			t.Fatalf("files left: %v", seen)
 		}
+
 		leaving.halt(false)
 		w.do(func() { leaving.gone = true })
 		for _, f := range w.files {
@@ -223,9 +232,11 @@ func TestPlanOfARemoval(t *testing.T) {
 	inWorld(t, 3, 8, func(c *repair.Config) { c.Free = func() int64 { return room } }, func(t *testing.T, w *world) {
 		time.Sleep(time.Minute)
 		p := w.nodes["n1"].repair.Plan("n2")
-		if want := int64(len(onNode(w.place(), "n2"))); p.Copies.Files != want || !p.Fits || p.Replicas != 2 || p.Alone.Files != 0 || len(p.Targets) != 2 {
+		if want := int64(len(onNode(w.place(), "n2"))); p.Copies.Files != want || !p.Fits || p.Replicas != 2 ||
+			p.Alone.Files != 0 || len(p.Targets) != 2 {
 			t.Errorf("%+v, want %d copies", p, want)
 		}
+
 		w.nodes["n3"].halt(false)
 		p = w.nodes["n1"].repair.Plan("n2")
 		if p.Alone.Files == 0 || p.Lost != p.Alone || len(p.Examples) == 0 {
@@ -237,11 +248,13 @@ func TestPlanOfARemoval(t *testing.T) {
 		if p = w.nodes["n1"].repair.Plan("n2"); p.Lost.Files == 0 {
 			t.Errorf("a file that was loaded only just is taken to be everywhere: %+v", p)
 		}
+
 		room = 10
 		w.nodes["n3"].start()
 		if err := w.load(w.nodes["n1"], 1, true); err != nil {
 			t.Fatal(err)
 		}
+
 		time.Sleep(time.Minute)
 		if p = w.nodes["n1"].repair.Plan("n2"); p.Fits {
 			t.Errorf("ten bytes are room enough: %+v", p)
@@ -249,24 +262,29 @@ func TestPlanOfARemoval(t *testing.T) {
 	})
 }
 
-// TestPurgedFilesAreNotHandedOver deletes a delivery's files everywhere while a drained node keeps them in its cache, as upkeep does after retention.
+// TestPurgedFilesAreNotHandedOver deletes a delivery's files everywhere while a drained node keeps them in its cache,
+// as upkeep does after retention.
 func TestPurgedFilesAreNotHandedOver(t *testing.T) {
 	inWorld(t, 3, 0, func(c *repair.Config) { c.Cache = 1 << 20 }, func(t *testing.T, w *world) {
 		n := w.nodes["n1"]
 		if err := w.load(n, 5, true); err != nil {
 			t.Fatal(err)
 		}
+
 		w.setState("n1", catalog.MemberDraining)
 		index := w.log.Snapshot().Index()
 		time.Sleep(time.Minute)
-		if left, err := n.repair.Remaining(t.Context(), "n1", index); err != nil || !left.None() || n.repair.Status().Extra.Files != 6 {
+		if left, err := n.repair.Remaining(t.Context(), "n1", index); err != nil || !left.None() ||
+			n.repair.Status().Extra.Files != 6 {
 			t.Fatalf("%+v, %v, %+v", left, err, n.repair.Status())
 		}
+
 		for _, m := range w.nodes {
 			if err := m.store.RemoveDelivery(w.table.ID, w.files[0].Delivery); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		if left, err := n.repair.Remaining(t.Context(), "n1", index); err != nil || !left.None() {
 			t.Errorf("%+v, %v", left, err)
 		}
@@ -282,6 +300,7 @@ func TestView(t *testing.T) {
 		if err := w.load(w.nodes["n4"], 5, false); err != nil {
 			t.Fatal(err)
 		}
+
 		right, wrong := 0, 0
 		nodes := []string{"n1", "n2", "n3", "n4"}
 		for range 60 {
@@ -302,6 +321,7 @@ func TestView(t *testing.T) {
 				}
 			}
 		}
+
 		if wrong*50 > right { // news travel for a moment
 			t.Errorf("%d times right and %d times wrong", right, wrong)
 		}
@@ -315,13 +335,16 @@ func TestSecure(t *testing.T) {
 		if err := w.load(n, 4, false); err != nil {
 			t.Fatal(err)
 		}
+
 		var files []storage.Replica
 		for _, f := range w.files {
 			files = append(files, f.Replica)
 		}
+
 		if err := n.repair.Secure(context.Background(), files); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, c := range files {
 			if w.copies(&c) < 2 {
 				t.Errorf("%s is on one node", &c)

@@ -53,18 +53,24 @@ func openPorts(t *testing.T, log instant, cuts *atomic.Int64, ids ...string) map
 	t.Helper()
 	networks, nodes := peertest.Listen(t, ids...), map[string]*port{}
 	for id, network := range networks {
-		if _, err := log.Apply(catalog.Encode(&catalog.PutMember{Member: catalog.Member{ID: id, Role: catalog.RoleAll}})); err != nil {
+		if _, err := log.Apply(
+			catalog.Encode(&catalog.PutMember{Member: catalog.Member{ID: id, Role: catalog.RoleAll}})); err != nil {
 			t.Fatal(err)
 		}
+
 		n := &port{store: newStore(t)}
 		var err error
-		if n.repair, err = repair.New(repair.Config{Node: id, Store: n.store, Catalog: log, Call: network, Gossip: log}); err != nil {
+		if n.repair, err = repair.New(repair.Config{
+			Node: id, Store: n.store, Catalog: log, Call: network, Gossip: log,
+		}); err != nil {
 			t.Fatal(err)
 		}
+
 		n.store.SetFetcher(n.repair)
 		for pattern, h := range n.repair.Handlers() {
 			network.Handle(pattern, cutOnce(h, cuts))
 		}
+
 		network.Ready()
 		ctx, stop := context.WithCancel(context.Background())
 		var work sync.WaitGroup
@@ -128,22 +134,30 @@ func TestOverThePort(t *testing.T) {
 	log := instant{catalog.New()}
 	var cuts atomic.Int64
 	nodes := openPorts(t, log, &cuts, "n1", "n2", "n3")
-	def := schema.Table{Name: "t", Codec: schema.CodecZstd, Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeVarchar}}, NextColumn: 2}
+	def := schema.Table{
+		Name: "t", Codec: schema.CodecZstd, Columns: []schema.Column{{ID: 1, Name: "a", Type: schema.TypeVarchar}},
+		NextColumn: 2,
+	}
 	res, err := log.Apply(catalog.Encode(&catalog.PutTable{Table: def, At: 1}))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	raw, sum := body(1_000_000)
 	now := time.Now().UnixMicro()
 	d := catalog.Delivery{ID: schema.NewID(), Table: res.Table.ID, Append: true, Accepted: 1, LoadedAt: now}
-	seg := schema.Segment{ID: schema.NewID(), Table: d.Table, Delivery: d.ID, Rows: 1, Bytes: int64(len(raw)), SHA256: sum}
+	seg := schema.Segment{
+		ID: schema.NewID(), Table: d.Table, Delivery: d.ID, Rows: 1, Bytes: int64(len(raw)), SHA256: sum,
+	}
 	for place := placement.New(log.Snapshot().Members(), 2); !place.Holds("n1", seg.ID); {
 		seg.ID = schema.NewID() // so that one node is left that has to fetch it
 	}
+
 	c := storage.SegmentReplica(&seg)
 	if err := nodes["n1"].store.Receive(t.Context(), c, bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
 	}
+
 	wait := func(what string, holds func() bool) {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); !holds(); time.Sleep(5 * time.Millisecond) {
@@ -155,21 +169,27 @@ func TestOverThePort(t *testing.T) {
 	wait("three members", func() bool { others, _ := nodes["n1"].repair.Others(); return others == 2 })
 	bad := bytes.Clone(raw)
 	bad[5] ^= 1
-	if err := nodes["n1"].repair.Send(t.Context(), c, bytes.NewReader(bad)); !errs.Is(err, errs.Unavailable) || !strings.Contains(err.Error(), "SHA-256") {
+	if err := nodes["n1"].repair.Send(t.Context(), c, bytes.NewReader(bad)); !errs.Is(err, errs.Unavailable) ||
+		!strings.Contains(err.Error(), "SHA-256") {
 		t.Fatalf("wrong bytes: %v", err)
 	}
+
 	if err := nodes["n1"].repair.Send(t.Context(), c, bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
 	}
 	if !nodes["n2"].store.HasReplica(c) && !nodes["n3"].store.HasReplica(c) {
 		t.Fatal("it was sent and is nowhere")
 	}
-	if _, err := log.Apply(catalog.Encode(&catalog.CommitDelivery{Delivery: d, Segments: []schema.Segment{seg}, Expect: 1, StartedAt: now})); err != nil {
+	if _, err := log.Apply(catalog.Encode(&catalog.CommitDelivery{
+		Delivery: d, Segments: []schema.Segment{seg}, Expect: 1, StartedAt: now,
+	})); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := log.Apply(catalog.Encode(&catalog.SetReplicas{N: 3})); err != nil {
 		t.Fatal(err)
 	}
+
 	wait("three copies", func() bool {
 		return nodes["n1"].store.HasReplica(c) && nodes["n2"].store.HasReplica(c) && nodes["n3"].store.HasReplica(c)
 	})
@@ -183,21 +203,29 @@ func (i instant) Propose(_ context.Context, c catalog.Command) (catalog.Result, 
 	return i.Apply(catalog.Encode(c))
 }
 
-// TestLoadOnOneNodeReadOnAnother loads with the real loader. At its commit every file is on two nodes, and a third reads what it does not have.
+// TestLoadOnOneNodeReadOnAnother loads with the real loader. At its commit every file is on two nodes, and a third
+// reads what it does not have.
 func TestLoadOnOneNodeReadOnAnother(t *testing.T) {
 	log := instant{catalog.New()}
 	nodes := openPorts(t, log, new(atomic.Int64), "n1", "n2", "n3")
-	loader, err := ingest.New(ingest.Config{Store: nodes["n1"].store, Catalog: log, Copies: nodes["n1"].repair, TempDir: t.TempDir()})
+	loader, err := ingest.New(ingest.Config{
+		Store: nodes["n1"].store, Catalog: log, Copies: nodes["n1"].repair, TempDir: t.TempDir(),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for others := 0; others < 2; others, _ = nodes["n1"].repair.Others() {
 		time.Sleep(time.Millisecond)
 	}
-	r, err := loader.Load(t.Context(), &ingest.Request{Table: "t", Source: "H1", Period: "2025-01", Body: strings.NewReader("a,b\n1,x\n2,y\n3,z\n")})
+
+	r, err := loader.Load(t.Context(), &ingest.Request{
+		Table: "t", Source: "H1", Period: "2025-01", Body: strings.NewReader("a,b\n1,x\n2,y\n3,z\n"),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for seg := range log.Snapshot().SegmentsOf(r.DeliveryID) {
 		on := 0
 		for _, n := range nodes {
@@ -205,9 +233,11 @@ func TestLoadOnOneNodeReadOnAnother(t *testing.T) {
 				on++
 			}
 		}
+
 		if on < 2 {
 			t.Errorf("segment %s is on %d nodes", seg.ID, on)
 		}
+
 		for id, n := range nodes {
 			f, release, err := n.store.OpenSegment(t.Context(), seg)
 			if err != nil {

@@ -9,13 +9,14 @@ import (
 	"github.com/assaydb/assay/storage/storagetest"
 )
 
-// TestPowerCutAtEveryStep cuts the power of a node before each call to its disk while it is filled and then gives everything away. Whatever it
-// finds when it comes back, the cluster ends up whole.
+// TestPowerCutAtEveryStep cuts the power of a node before each call to its disk while it is filled and then gives
+// everything away. Whatever it finds when it comes back, the cluster ends up whole.
 func TestPowerCutAtEveryStep(t *testing.T) {
 	step := 3
 	if testing.Short() {
 		step = 17
 	}
+
 	for at, more := 1, true; more; at += step {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, uint64(at), 3)
@@ -25,6 +26,7 @@ func TestPowerCutAtEveryStep(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			w.settle()
 			n := w.nodes["n3"]
 			n.halt(false)
@@ -38,6 +40,7 @@ func TestPowerCutAtEveryStep(t *testing.T) {
 			if !more {
 				t.Logf("%d calls", n.disk.Calls())
 			}
+
 			n.halt(true)
 			n.start()
 			w.settle()

@@ -22,13 +22,13 @@ type Catalog interface {
 	WaitIndex(ctx context.Context, index uint64) error
 }
 
-// Caller reaches the peer ports of other nodes: *peer.Network. Answers of a status other than 2xx are errors of the kind and code that
-// the other side gave them.
+// Caller sends requests to peer ports; *peer.Network implements it. A non-2xx response becomes an error with the peer's
+// kind and code.
 type Caller interface {
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// Gossip tells who seems alive. It is a hint: it decides who is asked first, never what is dropped.
+// Gossip reports which nodes appear alive. It only orders requests and never decides whether a file is dropped.
 type Gossip interface {
 	Alive(node string) bool
 	Changed() <-chan struct{}
@@ -41,15 +41,15 @@ type Config struct {
 	Catalog Catalog
 	Call    Caller
 	Gossip  Gossip
-	Mirror  storage.Fetcher // the object store; nil: there is none
+	Mirror  storage.Fetcher // optional
 	Logger  *slog.Logger
 
-	Bandwidth int64 // bytes a second that repairs fetch at most; 0: no limit
-	Parallel  int   // large files fetched at once; 0 is DefaultParallel. Of small ones it is more
-	Cache     int64 // bytes of files kept here though they belong elsewhere, the last used; 0 is DefaultCache, negative keeps none
+	Bandwidth int64 // fetch limit in bytes per second; 0 is unlimited
+	Parallel  int   // concurrent fetches of large files; 0 is DefaultParallel
+	Cache     int64 // bytes of surplus replicas to cache (LRU); 0 is DefaultCache, negative disables
 
-	Free     func() int64  // bytes free for segments; nil: not known
-	Mirrored func() uint64 // catalog index up to which the object store has everything; nil: none
+	Free     func() int64  // bytes free for segments; optional
+	Mirrored func() uint64 // catalog index up to which the mirror is complete; optional
 }
 
 // Defaults of Config.
@@ -58,51 +58,51 @@ const (
 	DefaultCache    = 4 << 30
 )
 
-// A small file waits for the disk to sync several times and moves next to nothing, so many are fetched side by side.
+// Fetching a small file is dominated by fsync latency, so small files get more concurrency.
 const (
-	largeFile    = 1 << 20
-	manyParallel = 8 // times Config.Parallel
+	largeFile       = 1 << 20
+	smallFileFactor = 8 // times Config.Parallel
 )
 
 const (
-	wholeEvery   = time.Hour        // everything is compared, not only what is new
-	retryFirst   = time.Second      // after a failure, doubled up to retryMost
-	retryMost    = 2 * time.Minute  //
-	limitBurst   = 1 << 20          // bytes that may come at once under Config.Bandwidth
-	callPatience = 10 * time.Second // for calls that carry little
+	fullReconcileInterval = time.Hour
+	minBackoff            = time.Second // doubles after each failure
+	maxBackoff            = 2 * time.Minute
+	limitBurst            = 1 << 20          // burst size for Config.Bandwidth, in bytes
+	callTimeout           = 10 * time.Second // for small requests
 )
 
-// Repair is one node's part in keeping files where they belong.
+// Repair keeps one node's replicas in line with the placement rule.
 type Repair struct {
-	cfg     Config
-	log     *slog.Logger
-	limit   *rate.Limiter
-	book    *book
-	others  *others
-	rules   atomic.Pointer[rules]
-	moved   counters
-	trouble trouble
-	doubted chan storage.Replica // that others refused
-	poke    chan struct{}        // compare now
-	joined  chan struct{}        // the members changed
-	turn    sync.Mutex           // of comparing
-	survey  survey               // under turn
-	hanging hanging
-	large   chan struct{} // holds one for each large file that is being fetched
+	cfg            Config
+	log            *slog.Logger
+	limit          *rate.Limiter
+	replicas       *replicaIndex
+	peers          *peerReports
+	rules          atomic.Pointer[ruleHistory]
+	stats          counters
+	retry          retryState
+	suspects       chan storage.Replica // replicas that peers found corrupt
+	catalogChanged chan struct{}
+	membersChanged chan struct{}
+	reconcileMu    sync.Mutex
+	reconciled     reconcileState // guarded by reconcileMu
+	stalled        stalledPeers
+	largeFetches   chan struct{} // semaphore
 
-	bringing bringing
+	prefetch prefetchQueue
 }
 
-// counters count what was done since the start.
+// counters are totals since startup.
 type counters struct{ fetched, fetchedBytes, dropped, droppedBytes, refused atomic.Int64 }
 
-// trouble is what went wrong last, and when what failed is tried again.
-type trouble struct {
+// retryState is the last fetch error and the backoff.
+type retryState struct {
 	sync.Mutex
 	last  error
 	at    time.Time
 	wait  time.Duration
-	timer *time.Timer // nil: nothing failed
+	timer *time.Timer // nil unless a retry is scheduled
 }
 
 // New returns a Repair that does nothing by itself until Run.
@@ -119,22 +119,35 @@ func New(cfg Config) (*Repair, error) {
 	if cfg.Free == nil {
 		cfg.Free = func() int64 { return -1 }
 	}
+
 	if cfg.Mirrored == nil {
 		cfg.Mirrored = func() uint64 { return 0 }
 	}
+
 	inventory, err := cfg.Store.Inventory()
 	if err != nil {
 		return nil, err
 	}
+
 	r := &Repair{
-		cfg: cfg, log: cfg.Logger, limit: rate.NewLimiter(rate.Inf, limitBurst), poke: make(chan struct{}, 1), joined: make(chan struct{}, 1),
-		doubted: make(chan storage.Replica, 64), large: make(chan struct{}, cfg.Parallel), bringing: bringing{asked: map[schema.ID]bool{}, queue: make(chan schema.Segment, mostBringing)},
+		cfg:            cfg,
+		log:            cfg.Logger,
+		limit:          rate.NewLimiter(rate.Inf, limitBurst),
+		catalogChanged: make(chan struct{}, 1),
+		membersChanged: make(chan struct{}, 1),
+		suspects:       make(chan storage.Replica, 64),
+		largeFetches:   make(chan struct{}, cfg.Parallel),
+		prefetch: prefetchQueue{
+			requested: map[schema.ID]bool{},
+			queue:     make(chan schema.Segment, maxPrefetchQueued),
+		},
 	}
 	if cfg.Bandwidth > 0 {
 		r.limit.SetLimit(rate.Limit(cfg.Bandwidth))
 	}
-	r.book, r.others = newBook(cfg.Node, inventory), newOthers(cfg.Node)
-	r.followMembers(cfg.Catalog.Snapshot())
+
+	r.replicas, r.peers = newReplicaIndex(cfg.Node, inventory), newPeerReports(cfg.Node)
+	r.updateMembers(cfg.Catalog.Snapshot())
 	return r, nil
 }
 
@@ -142,38 +155,38 @@ func New(cfg Config) (*Repair, error) {
 func (r *Repair) Run(ctx context.Context) {
 	var work sync.WaitGroup
 	work.Go(func() { r.watchCatalog(ctx) })
-	work.Go(func() { r.compareAlways(ctx) })
-	work.Go(func() { r.shedAlways(ctx) })
-	work.Go(func() { r.listenAlways(ctx) })
-	work.Go(func() { r.examine(ctx) })
-	work.Go(func() { r.bringAlways(ctx) })
-	for range manyParallel * r.cfg.Parallel {
-		work.Go(func() { r.fetchAlways(ctx) })
+	work.Go(func() { r.reconcileLoop(ctx) })
+	work.Go(func() { r.evictLoop(ctx) })
+	work.Go(func() { r.runPollers(ctx) })
+	work.Go(func() { r.verifyLoop(ctx) })
+	work.Go(func() { r.prefetchLoop(ctx) })
+	for range smallFileFactor * r.cfg.Parallel {
+		work.Go(func() { r.fetchLoop(ctx) })
 	}
 	work.Wait()
-	r.again() // no timer outlives Run
+	r.retryNow() // no timer outlives Run
 }
 
-// prod fills a channel of room for one, so that whoever listens looks once more.
-func prod(c chan struct{}) {
+// notify wakes the receiver of a channel of capacity one without blocking.
+func notify(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
 	}
 }
 
-// watchCatalog wakes the comparison with each change of the catalog.
+// watchCatalog triggers a reconciliation on every catalog change.
 func (r *Repair) watchCatalog(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := r.cfg.Catalog.WaitIndex(ctx, r.cfg.Catalog.Snapshot().Index()+1); err != nil {
-			pause(ctx, retryFirst) // it is closing, or ctx has ended
+			sleep(ctx, minBackoff) // it is closing, or ctx has ended
 			continue
 		}
-		prod(r.poke)
+		notify(r.catalogChanged)
 	}
 }
 
-func pause(ctx context.Context, d time.Duration) {
+func sleep(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

@@ -44,6 +44,7 @@ func TestMovesWhatItMust(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		w.settle()
 		step := func(name string, change func()) {
 			t.Helper()
@@ -64,7 +65,8 @@ func TestMovesWhatItMust(t *testing.T) {
 		w.nodes["n3"].wipe()
 		w.nodes["n3"].start()
 		w.settle()
-		if st := w.nodes["n3"].repair.Status(); st.Fetched.Files != int64(len(onNode(w.place(), "n3"))) || st.Lacking.Files != 0 {
+		if st := w.nodes["n3"].repair.Status(); st.Fetched.Files != int64(len(onNode(w.place(), "n3"))) ||
+			st.Lacking.Files != 0 {
 			t.Errorf("a wiped node: %+v", st)
 		}
 	})
@@ -79,13 +81,14 @@ func onNode(place [][]string, node string) (files []int) {
 	return files
 }
 
-// TestRandomLives lets members come, go, crash and lose their disks while the network fails now and then. Whatever happens, no copy is dropped that
-// is needed (see disk), and in the end everything is where it belongs.
+// TestRandomLives lets members come, go, crash and lose their disks while the network fails now and then. Whatever
+// happens, no copy is dropped that is needed (see disk), and in the end everything is where it belongs.
 func TestRandomLives(t *testing.T) {
 	seeds := 12
 	if testing.Short() {
 		seeds = 4
 	}
+
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -96,6 +99,7 @@ func TestRandomLives(t *testing.T) {
 					w.event(i)
 					time.Sleep(time.Duration(w.random(20_000)) * time.Millisecond)
 				}
+
 				w.do(func() { w.rough = false })
 				for _, n := range w.nodes {
 					if n.stop == nil && !n.gone {
@@ -108,13 +112,14 @@ func TestRandomLives(t *testing.T) {
 	}
 }
 
-// TestRulesThatChangeMeanwhile drains and takes back members while nodes are far apart in what they have applied: each may believe that the others
-// keep what it drops.
+// TestRulesThatChangeMeanwhile drains and takes back members while nodes are far apart in what they have applied: each
+// may believe that the others keep what it drops.
 func TestRulesThatChangeMeanwhile(t *testing.T) {
 	seeds := 6
 	if testing.Short() {
 		seeds = 2
 	}
+
 	for seed := range seeds {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, uint64(seed), 5)
@@ -124,12 +129,14 @@ func TestRulesThatChangeMeanwhile(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			w.settle()
 			w.do(func() { w.lag, w.trip = 60_000, 5000 })
 			for range 100 {
 				w.setState(fmt.Sprintf("n%d", 1+w.random(5)), []string{"", "", catalog.MemberDraining}[w.random(3)])
 				time.Sleep(time.Duration(w.random(90_000)) * time.Millisecond)
 			}
+
 			for i := range 5 {
 				w.setState(fmt.Sprintf("n%d", i+1), "")
 			}
@@ -144,13 +151,16 @@ func (w *world) event(i int) {
 	if n.gone {
 		return
 	}
-	whole := true // every node is up and nothing lacks a copy
+
+	full := true // every node is up and nothing lacks a copy
 	for _, m := range w.nodes {
-		whole = whole && (m.gone || m.stop != nil)
+		full = full && (m.gone || m.stop != nil)
 	}
+
 	for j := range w.files {
-		whole = whole && w.copies(&w.files[j].Replica) >= 2
+		full = full && w.copies(&w.files[j].Replica) >= 2
 	}
+
 	switch kind := w.random(10); {
 	case n.stop == nil:
 		n.start()
@@ -160,9 +170,9 @@ func (w *world) event(i int) {
 		w.join(fmt.Sprintf("n%d", len(w.nodes)+1))
 	case kind == 6:
 		w.setState(n.id, []string{"", catalog.MemberDraining}[i%2])
-	case kind == 7 && whole:
+	case kind == 7 && full:
 		n.halt(true)
-	case kind == 8 && whole && len(w.wiped) == 0:
+	case kind == 8 && full && len(w.wiped) == 0:
 		n.halt(false)
 		n.wipe()
 		n.start()

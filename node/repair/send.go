@@ -14,92 +14,102 @@ import (
 )
 
 const (
-	sendQuiet = 3 * time.Second        // without a byte taken or an answer, until another node is asked as well
-	sendGrace = 2 * time.Second        // for the other holders, once one has the file: what they lack they fetch
-	sendLook  = 250 * time.Millisecond // how often that is looked at
+	stallTimeout       = 3 * time.Second // time without progress before hedging to another node
+	sendGrace          = 2 * time.Second // extra time for other holders after the first success
+	stallCheckInterval = 250 * time.Millisecond
 )
 
-// Others is how many other members hold segments, and how many copies of each the catalog wants.
+// Others returns the number of peers that store segments and the configured replica count.
 func (r *Repair) Others() (others, wanted int) {
-	now := r.rules.Load().now()
+	now := r.rules.Load().current()
 	for _, id := range now.IDs() {
-		others += order(id != r.cfg.Node)
+		others += boolToInt(id != r.cfg.Node)
 	}
 	return others, now.Wanted()
 }
 
-// Send puts a file that is durable here on another node too, before the catalog names it: on all members that should hold it, if they
-// answer, else on any other, so that two nodes have it when Send returns nil. It fails with Unavailable when no other node takes it.
+// Send replicates a locally durable file before its commit. It uploads to all assigned holders and falls back to other
+// members. On success at least two nodes have the file; if no peer accepts it, Send fails with Unavailable.
 func (r *Repair) Send(ctx context.Context, c storage.Replica, body io.ReaderAt) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	holders, spares := r.takers(&c)
-	s := &sending{repair: r, c: &c, body: body, spares: spares, active: map[string]bool{}, results: make(chan pushed, len(holders)+len(spares))}
+	holders, fallbacks := r.uploadTargets(&c)
+	s := &upload{
+		repair:    r,
+		c:         &c,
+		body:      body,
+		fallbacks: fallbacks,
+		active:    map[string]bool{},
+		results:   make(chan pushResult, len(holders)+len(fallbacks)),
+	}
 	for _, node := range holders {
 		s.start(ctx, node)
 	}
-	if len(s.active) == 0 && !s.another(ctx) {
+
+	if len(s.active) == 0 && !s.startFallback(ctx) {
 		return errs.New(errs.Unavailable, "no-second-node", "%s cannot be put on a second node: there is none", &c)
 	}
 	return s.wait(ctx)
 }
 
-// takers lists the other members to send a file to: the living ones that should hold it, then the rest in the order in which they are
-// asked when those do not take it.
-func (r *Repair) takers(c *storage.Replica) (holders, spares []string) {
-	now := r.rules.Load().now()
+// uploadTargets returns a file's responsive holders, and the other peers in fallback order.
+func (r *Repair) uploadTargets(c *storage.Replica) (holders, fallbacks []string) {
+	now := r.rules.Load().current()
 	for _, id := range now.Holders(c.PlacementKey(), nil) {
-		if id != r.cfg.Node && r.takes(id) {
+		if id != r.cfg.Node && r.acceptsUploads(id) {
 			holders = append(holders, id)
 		}
 	}
+
 	for _, id := range now.IDs() {
 		if id != r.cfg.Node && !slices.Contains(holders, id) {
-			spares = append(spares, id)
+			fallbacks = append(fallbacks, id)
 		}
 	}
-	rand.Shuffle(len(spares), func(i, j int) { spares[i], spares[j] = spares[j], spares[i] })
-	slices.SortStableFunc(spares, func(a, b string) int { return order(r.takes(b)) - order(r.takes(a)) })
-	return holders, spares
+
+	rand.Shuffle(len(fallbacks), func(i, j int) { fallbacks[i], fallbacks[j] = fallbacks[j], fallbacks[i] })
+	slices.SortStableFunc(fallbacks, func(a, b string) int {
+		return boolToInt(r.acceptsUploads(b)) - boolToInt(r.acceptsUploads(a))
+	})
+	return holders, fallbacks
 }
 
-// sending is one file on its way to other nodes.
-type sending struct {
-	repair  *Repair
-	c       *storage.Replica
-	body    io.ReaderAt
-	spares  []string
-	active  map[string]bool // nodes that have not answered; whether others were asked in their place
-	results chan pushed
-	moved   atomic.Int64 // when a byte was taken last, in nanoseconds
+// upload is the state of one Send.
+type upload struct {
+	repair       *Repair
+	c            *storage.Replica
+	body         io.ReaderAt
+	fallbacks    []string
+	active       map[string]bool // nodes with a request in flight; true if stalled
+	results      chan pushResult
+	lastProgress atomic.Int64 // Unix nanoseconds
 }
 
-// pushed is what became of a file at one node.
-type pushed struct {
+type pushResult struct {
 	node string
 	err  error
 }
 
-func (s *sending) start(ctx context.Context, node string) {
+func (s *upload) start(ctx context.Context, node string) {
 	s.active[node] = false
-	s.moved.Store(time.Now().UnixNano())
-	go func() { s.results <- pushed{node, s.push(ctx, node)} }()
+	s.lastProgress.Store(time.Now().UnixNano())
+	go func() { s.results <- pushResult{node, s.push(ctx, node)} }()
 }
 
-// another asks one more node.
-func (s *sending) another(ctx context.Context) bool {
-	if len(s.spares) == 0 {
+// startFallback starts an upload to the next fallback node, if there is one.
+func (s *upload) startFallback(ctx context.Context) bool {
+	if len(s.fallbacks) == 0 {
 		return false
 	}
-	node := s.spares[0]
-	s.spares = s.spares[1:]
+	node := s.fallbacks[0]
+	s.fallbacks = s.fallbacks[1:]
 	s.start(ctx, node)
 	return true
 }
 
-// wait returns once another node has the file and the others had their time, or when nobody is left to ask.
-func (s *sending) wait(ctx context.Context) error {
-	tick := time.NewTicker(sendLook)
+// wait returns once one peer has the file and the rest have had their grace period, or all peers have failed.
+func (s *upload) wait(ctx context.Context) error {
+	tick := time.NewTicker(stallCheckInterval)
 	defer tick.Stop()
 	var arrived time.Time
 	var failed error
@@ -115,23 +125,24 @@ func (s *sending) wait(ctx context.Context) error {
 				s.repair.log.Warn("another node did not take a copy", "file", s.c.String(), "error", p.err)
 			}
 			if len(s.active) == 0 && arrived.IsZero() {
-				s.another(ctx)
+				s.startFallback(ctx)
 			}
-			if !arrived.IsZero() && s.allHang() {
+			if !arrived.IsZero() && s.allStalled() {
 				return nil
 			}
 		case <-tick.C:
 			if !arrived.IsZero() && time.Since(arrived) > sendGrace {
 				return nil
 			}
-			if arrived.IsZero() && time.Since(time.Unix(0, s.moved.Load())) > sendQuiet {
-				s.passOver()
-				s.another(ctx)
+			if arrived.IsZero() && time.Since(time.Unix(0, s.lastProgress.Load())) > stallTimeout {
+				s.markStalled()
+				s.startFallback(ctx)
 			}
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
+
 	if arrived.IsZero() {
 		return errs.New(errs.Unavailable, "no-second-node", "%s cannot be put on a second node: %w", s.c, failed).
 			WithHint("wait until another node is up, or load with ack=local and let repair copy it later")
@@ -139,16 +150,15 @@ func (s *sending) wait(ctx context.Context) error {
 	return nil
 }
 
-// passOver notes that the nodes asked so far hang: their disks, most of the time, for the rest of them answers.
-func (s *sending) passOver() {
+// markStalled marks every node with a request in flight as stalled. The usual cause is a hung disk.
+func (s *upload) markStalled() {
 	for node := range s.active {
 		s.active[node] = true
-		s.repair.hanging.note(node)
+		s.repair.stalled.add(node)
 	}
 }
 
-// allHang reports whether nobody is left who could answer soon.
-func (s *sending) allHang() bool {
+func (s *upload) allStalled() bool {
 	for _, hangs := range s.active {
 		if !hangs {
 			return false
@@ -157,31 +167,33 @@ func (s *sending) allHang() bool {
 	return true
 }
 
-func (s *sending) push(ctx context.Context, node string) error {
-	body := &taken{SectionReader: io.NewSectionReader(s.body, 0, s.c.Bytes), moved: &s.moved}
-	q, err := http.NewRequestWithContext(ctx, http.MethodPut, receiveURL(s.c), io.NopCloser(body))
+func (s *upload) push(ctx context.Context, node string) error {
+	body := &progressReader{SectionReader: io.NewSectionReader(s.body, 0, s.c.Bytes), lastRead: &s.lastProgress}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPut, receiveURL(s.c), io.NopCloser(body))
 	if err != nil {
 		return err
 	}
-	q.ContentLength = s.c.Bytes
+
+	req.ContentLength = s.c.Bytes
 	if s.c.Bytes == 0 {
-		q.Body = http.NoBody
+		req.Body = http.NoBody
 	}
-	resp, err := s.repair.cfg.Call.Call(ctx, node, q)
+
+	resp, err := s.repair.cfg.Call.Call(ctx, node, req)
 	if err != nil {
 		return err
 	}
 	return resp.Body.Close()
 }
 
-// taken notes when bytes are taken.
-type taken struct {
+// progressReader records the time of the last read.
+type progressReader struct {
 	*io.SectionReader
-	moved *atomic.Int64
+	lastRead *atomic.Int64
 }
 
-// Read reads on.
-func (t *taken) Read(p []byte) (int, error) {
-	t.moved.Store(time.Now().UnixNano())
+// Read implements io.Reader.
+func (t *progressReader) Read(p []byte) (int, error) {
+	t.lastRead.Store(time.Now().UnixNano())
 	return t.SectionReader.Read(p)
 }

@@ -19,53 +19,54 @@ import (
 // The calls between nodes. A file is at copyPath + TABLE/DELIVERY/NAME.
 const (
 	copyPath      = "/copies/file/"
-	doubtPath     = "/copies/doubt/"
-	keepPath      = "/copies/keep"
+	suspectPath   = "/copies/doubt/"
+	confirmPath   = "/copies/keep"
 	reportPath    = "/copies/report"
 	remainingPath = "/copies/remaining"
 )
 
 const filePattern = "{table}/{delivery}/{name}"
 
-// Handler answers a call of another node.
+// Handler serves a peer's request.
 type Handler = func(w http.ResponseWriter, r *http.Request) error
 
-// Handlers are what other nodes call, by pattern of http.ServeMux.
+// Handlers returns the peer routes, keyed by http.ServeMux pattern.
 func (r *Repair) Handlers() map[string]Handler {
 	return map[string]Handler{
-		"GET " + copyPath + filePattern:   r.serveFile,
-		"PUT " + copyPath + filePattern:   r.receiveFile,
-		"POST " + doubtPath + filePattern: r.serveDoubt,
-		"POST " + keepPath:                r.serveKeep,
-		"GET " + reportPath:               r.serveReport,
-		"GET " + remainingPath:            r.serveRemaining,
+		"GET " + copyPath + filePattern:     r.serveFile,
+		"PUT " + copyPath + filePattern:     r.receiveFile,
+		"POST " + suspectPath + filePattern: r.serveSuspect,
+		"POST " + confirmPath:               r.serveConfirm,
+		"GET " + reportPath:                 r.serveReport,
+		"GET " + remainingPath:              r.serveRemaining,
 	}
 }
 
 // call sends a request to a node.
 func (r *Repair) call(ctx context.Context, node, method, url string, body io.Reader) (*http.Response, error) {
-	q, err := http.NewRequestWithContext(ctx, method, url, body)
+	req, err := http.NewRequestWithContext(ctx, method, url, body)
 	if err != nil {
 		return nil, fmt.Errorf("ask node %s: %w", node, err)
 	}
-	return r.cfg.Call.Call(ctx, node, q)
+	return r.cfg.Call.Call(ctx, node, req)
 }
 
-// fileURL is where a file is found below a path.
 func fileURL(path string, c *storage.Replica) string {
 	return fmt.Sprintf("%s%d/%s/%s", path, c.Table, c.Delivery, url.PathEscape(c.Name()))
 }
 
-// fileOf reads which file a request is about.
-func fileOf(r *http.Request) (c storage.Replica, err error) {
+// replicaOf parses the file named in a request's path.
+func replicaOf(r *http.Request) (c storage.Replica, err error) {
 	table, err := strconv.ParseUint(r.PathValue("table"), 10, 32)
 	if err != nil {
 		return c, errs.New(errs.Invalid, "bad-path", "%q is no table id", r.PathValue("table"))
 	}
+
 	c.Table = uint32(table)
 	if c.Delivery, err = schema.ParseID(r.PathValue("delivery")); err != nil {
 		return c, err
 	}
+
 	c.File = r.PathValue("name")
 	if id, ok := strings.CutSuffix(c.File, ".parquet"); ok {
 		c.File = ""
@@ -74,9 +75,9 @@ func fileOf(r *http.Request) (c storage.Replica, err error) {
 	return c, err
 }
 
-// serveFile gives a file's bytes, or a range of them.
-func (r *Repair) serveFile(w http.ResponseWriter, q *http.Request) error {
-	c, err := fileOf(q)
+// serveFile serves a file or a byte range of it.
+func (r *Repair) serveFile(w http.ResponseWriter, req *http.Request) error {
+	c, err := replicaOf(req)
 	if err != nil {
 		return err
 	}
@@ -86,27 +87,29 @@ func (r *Repair) serveFile(w http.ResponseWriter, q *http.Request) error {
 	}
 	defer f.Close()
 	w.Header().Set("Content-Type", "application/octet-stream")
-	http.ServeContent(w, q, "", time.Time{}, f)
+	http.ServeContent(w, req, "", time.Time{}, f)
 	return nil
 }
 
-// receiveFile takes a file that another node sends. The answer comes once it is durable.
-func (r *Repair) receiveFile(w http.ResponseWriter, q *http.Request) error {
-	c, err := fileOf(q)
+// receiveFile stores an uploaded file and responds once it is durable.
+func (r *Repair) receiveFile(w http.ResponseWriter, req *http.Request) error {
+	c, err := replicaOf(req)
 	if err != nil {
 		return err
 	}
-	query := q.URL.Query()
+
+	query := req.URL.Query()
 	if c.Bytes, err = strconv.ParseInt(query.Get("bytes"), 10, 64); err != nil || c.Bytes < 0 {
 		return errs.New(errs.Invalid, "bad-size", "%q is no size of a file", query.Get("bytes"))
 	}
 	if err := c.SHA256.UnmarshalText([]byte(query.Get("sha256"))); err != nil {
 		return err
 	}
-	if err := r.cfg.Store.Receive(q.Context(), c, q.Body); err != nil {
+	if err := r.cfg.Store.Receive(req.Context(), c, req.Body); err != nil {
 		return err
 	}
-	r.book.lookAgain(&c)
+
+	r.replicas.updateIfTracked(&c)
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }
@@ -115,38 +118,46 @@ func receiveURL(c *storage.Replica) string {
 	return fmt.Sprintf("%s?bytes=%d&sha256=%s", fileURL(copyPath, c), c.Bytes, c.SHA256)
 }
 
-// serveReport tells the news, or waits for some.
-func (r *Repair) serveReport(w http.ResponseWriter, q *http.Request) error {
-	heard, err := cursorOf(q.URL.Query())
+// serveReport serves a long poll for changes to the replica index.
+func (r *Repair) serveReport(w http.ResponseWriter, req *http.Request) error {
+	since, err := cursorOf(req.URL.Query())
 	if err != nil {
 		return err
 	}
-	news, fresh := r.book.report(heard)
+
+	rep, fresh := r.replicas.report(since)
 	if fresh != nil {
-		wait := time.NewTimer(hearFor)
+		wait := time.NewTimer(pollTimeout)
 		defer wait.Stop()
 		select {
 		case <-fresh:
 		case <-wait.C:
 			w.WriteHeader(http.StatusNoContent)
 			return nil
-		case <-q.Context().Done():
-			return q.Context().Err()
+		case <-req.Context().Done():
+			return req.Context().Err()
 		}
-		pause(q.Context(), hearGather) // more may follow at once
-		if news, fresh = r.book.report(heard); fresh != nil {
+
+		sleep(req.Context(), debounceDelay) // batch a burst of changes
+		if rep, fresh = r.replicas.report(since); fresh != nil {
 			w.WriteHeader(http.StatusNoContent)
 			return nil
 		}
 	}
-	news.free = r.cfg.Free()
+
+	rep.free = r.cfg.Free()
 	w.Header().Set("Content-Type", "application/octet-stream")
-	_, err = w.Write(news.append(nil))
+	_, err = w.Write(rep.append(nil))
 	return err
 }
 
 func cursorOf(query url.Values) (c cursor, err error) {
-	for name, to := range map[string]*uint64{"run": &c.run, "version": &c.version, "mark": &c.mark, "index": &c.index} {
+	for name, to := range map[string]*uint64{
+		"run":     &c.incarnation,
+		"version": &c.version,
+		"mark":    &c.fingerprint,
+		"index":   &c.index,
+	} {
 		if *to, err = strconv.ParseUint(query.Get(name), 10, 64); err != nil {
 			return c, errs.New(errs.Invalid, "bad-cursor", "%s=%q is no number", name, query.Get(name))
 		}
@@ -159,8 +170,8 @@ func writeJSON(w http.ResponseWriter, v any) error {
 	return json.NewEncoder(w).Encode(v)
 }
 
-// askJSON calls a node and reads its answer.
-func (r *Repair) askJSON(ctx context.Context, node, method, url string, body io.Reader, into any) error {
+// callJSON sends a request and decodes the JSON response.
+func (r *Repair) callJSON(ctx context.Context, node, method, url string, body io.Reader, into any) error {
 	resp, err := r.call(ctx, node, method, url, body)
 	if err != nil {
 		return err

@@ -1,9 +1,9 @@
 package repair
 
-// signal tells any number of goroutines that something changed. Whatever lock guards the change guards the signal.
+// signal wakes any number of goroutines. It is guarded by the same lock as the state it announces.
 type signal struct{ c chan struct{} }
 
-// wait returns a channel that is closed with the next tell.
+// wait returns a channel that is closed by the next broadcast.
 func (s *signal) wait() <-chan struct{} {
 	if s.c == nil {
 		s.c = make(chan struct{})
@@ -11,7 +11,7 @@ func (s *signal) wait() <-chan struct{} {
 	return s.c
 }
 
-func (s *signal) tell() {
+func (s *signal) broadcast() {
 	if s.c != nil {
 		close(s.c)
 		s.c = nil

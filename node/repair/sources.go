@@ -11,10 +11,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// source is one place that a file can come from. It writes a whole file or fails.
+// source is a peer or the mirror. It writes a whole file or fails.
 type source struct {
 	repair *Repair
-	node   string // empty: the object store
+	node   string // empty for the mirror
 }
 
 var (
@@ -22,31 +22,34 @@ var (
 	_ storage.Fetcher      = source{}
 )
 
-// places lists where to look for a file: the living members that should have it, those that have it though it belongs elsewhere, the
-// object store; and when all that was in vain, every other member, since what is known of them may be wrong.
-func (r *Repair) places(c *storage.Replica) iter.Seq[source] {
+// sources yields the live peers that appear to have a file, then the mirror, then all other peers, since gossip and
+// reports may be stale.
+func (r *Repair) sources(c *storage.Replica) iter.Seq[source] {
 	return func(yield func(source) bool) {
 		rules, key, place := r.rules.Load(), c.Key(), c.PlacementKey()
 		var likely, rest []string
 		for _, m := range rules.members {
 			switch {
 			case m.ID == r.cfg.Node:
-			case r.alive(m.ID) && r.others.has(rules, m.ID, key, place):
+			case r.alive(m.ID) && r.peers.has(rules, m.ID, key, place):
 				likely = append(likely, m.ID)
 			default:
 				rest = append(rest, m.ID)
 			}
 		}
+
 		rand.Shuffle(len(likely), func(i, j int) { likely[i], likely[j] = likely[j], likely[i] })
-		slices.SortStableFunc(rest, func(a, b string) int { return order(r.alive(b)) - order(r.alive(a)) })
+		slices.SortStableFunc(rest, func(a, b string) int { return boolToInt(r.alive(b)) - boolToInt(r.alive(a)) })
 		for _, node := range likely {
 			if !yield(source{r, node}) {
 				return
 			}
 		}
+
 		if r.cfg.Mirror != nil && !yield(source{repair: r}) {
 			return
 		}
+
 		for _, node := range rest {
 			if !yield(source{r, node}) {
 				return
@@ -55,17 +58,17 @@ func (r *Repair) places(c *storage.Replica) iter.Seq[source] {
 	}
 }
 
-func order(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
 	return 0
 }
 
-// Sources implements storage.Several: the store asks each in turn until one gives the right bytes.
+// Sources implements storage.MultiFetcher. The store tries each source until one returns intact bytes.
 func (r *Repair) Sources(c storage.Replica) iter.Seq[storage.Fetcher] {
 	return func(yield func(storage.Fetcher) bool) {
-		for s := range r.places(&c) {
+		for s := range r.sources(&c) {
 			if !yield(s) {
 				return
 			}
@@ -73,7 +76,7 @@ func (r *Repair) Sources(c storage.Replica) iter.Seq[storage.Fetcher] {
 	}
 }
 
-// Fetch implements storage.Fetcher, from the first place that gives anything.
+// Fetch implements storage.Fetcher using the first source that returns any bytes.
 func (r *Repair) Fetch(ctx context.Context, seg *schema.Segment, w io.Writer) error {
 	c := storage.SegmentReplica(seg)
 	return r.fetchFrom(&c, w, func(s source, w io.Writer) error { return s.Fetch(ctx, seg, w) })
@@ -87,8 +90,8 @@ func (r *Repair) FetchFile(ctx context.Context, table uint32, delivery schema.ID
 
 func (r *Repair) fetchFrom(c *storage.Replica, w io.Writer, fetch func(source, io.Writer) error) error {
 	err := errNowhere(c)
-	for s := range r.places(c) {
-		out := &counter{w: w}
+	for s := range r.sources(c) {
+		out := &countingWriter{w: w}
 		if err = fetch(s, out); err == nil || out.n > 0 {
 			return err
 		}
@@ -96,13 +99,13 @@ func (r *Repair) fetchFrom(c *storage.Replica, w io.Writer, fetch func(source, i
 	return err
 }
 
-type counter struct {
+type countingWriter struct {
 	w io.Writer
 	n int64
 }
 
-// Write passes bytes on.
-func (c *counter) Write(p []byte) (int, error) {
+// Write implements io.Writer.
+func (c *countingWriter) Write(p []byte) (int, error) {
 	n, err := c.w.Write(p)
 	c.n += int64(n)
 	return n, err
@@ -125,7 +128,7 @@ func (s source) FetchFile(ctx context.Context, table uint32, delivery schema.ID,
 	return s.download(ctx, &storage.Replica{Table: table, Delivery: delivery, File: name}, w)
 }
 
-// String names the place in messages.
+// String names the source in messages.
 func (s source) String() string {
 	if s.node == "" {
 		return "the object store"

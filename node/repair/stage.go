@@ -10,10 +10,11 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// stageParallel is how many files of a delivery are sent at once: small ones wait for other nodes' disks most of the time.
+// stageParallel limits concurrent uploads per delivery. Small files mostly wait for the peer's disk.
 const stageParallel = 16
 
-// Stage sends all files of a sealed delivery before its commit (see Send). Without other members that hold segments it does nothing.
+// Stage sends all files of a sealed delivery before its commit (see Send). Without other members that hold segments it
+// does nothing.
 func (r *Repair) Stage(ctx context.Context, sealed *storage.Sealed) error {
 	if others, _ := r.Others(); others == 0 {
 		return nil
@@ -40,25 +41,26 @@ func (r *Repair) sendAll(ctx context.Context, files iter.Seq[storage.Replica]) e
 	return work.Wait()
 }
 
-// Secure returns once files that the catalog names already are on two nodes: it asks those that should have them, and sends what this node has and
-// they lack.
+// Secure ensures that committed files are on two nodes. It asks their holders and uploads the files that only this node
+// has.
 func (r *Repair) Secure(ctx context.Context, files []storage.Replica) error {
-	place := r.rules.Load().now()
-	var missing []storage.Replica
-	for some := range slices.Chunk(files, keepMost) {
-		kept, err := r.keptElsewhere(ctx, place, some)
-		for i, n := range kept {
-			here := r.cfg.Store.HasReplica(some[i])
+	place := r.rules.Load().current()
+	var localOnly []storage.Replica
+	for chunk := range slices.Chunk(files, confirmBatch) {
+		confirmed, err := r.countConfirmed(ctx, place, chunk)
+		for i, n := range confirmed {
+			here := r.cfg.Store.HasReplica(chunk[i])
 			switch {
 			case n >= 2 || n == 1 && here:
 			case here:
-				missing = append(missing, some[i])
+				localOnly = append(localOnly, chunk[i])
 			case err != nil:
 				return err
 			default:
-				return errs.New(errs.Unavailable, "copies-late", "%s is on %d of the nodes that should have it", &some[i], n)
+				return errs.New(errs.Unavailable, "copies-late", "%s is on %d of the nodes that should have it",
+					&chunk[i], n)
 			}
 		}
 	}
-	return r.sendAll(ctx, slices.Values(missing))
+	return r.sendAll(ctx, slices.Values(localOnly))
 }

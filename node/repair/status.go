@@ -12,55 +12,52 @@ type Amount struct {
 
 func (a amount) public() Amount { return Amount{a.files, a.bytes} }
 
-// Status is how far this node is.
+// Status is this node's repair progress.
 type Status struct {
-	Index     uint64    `json:"catalog_index"` // up to which everything was compared
-	Lacking   Amount    `json:"lacking"`       // belongs here and is on its way
-	Extra     Amount    `json:"extra"`         // is here and belongs elsewhere
-	ToDrop    int64     `json:"bytes_to_drop"` // of extra, what the cache has no room for
+	Index     uint64    `json:"catalog_index"` // reconciled up to this index
+	Lacking   Amount    `json:"lacking"`       // missing replicas
+	Extra     Amount    `json:"extra"`         // surplus replicas
+	ToDrop    int64     `json:"bytes_to_drop"` // surplus bytes beyond the cache size
 	Fetched   Amount    `json:"fetched"`       // since the start
 	Dropped   Amount    `json:"dropped"`
-	Refused   int64     `json:"refused"` // copies with the wrong bytes
+	Refused   int64     `json:"refused"` // corrupt replicas received
 	LastError string    `json:"last_error,omitempty"`
 	ErrorAt   time.Time `json:"last_error_at,omitzero"`
 }
 
-// Status tells what is left to do and what was done.
+// Status returns the pending and completed work.
 func (r *Repair) Status() Status {
-	m := &r.moved
+	m := &r.stats
 	st := Status{
-		Lacking: r.book.total(lacking).public(), Extra: r.book.total(extra).public(),
-		Fetched: Amount{m.fetched.Load(), m.fetchedBytes.Load()}, Dropped: Amount{m.dropped.Load(), m.droppedBytes.Load()}, Refused: m.refused.Load(),
+		Lacking: r.replicas.total(missing).public(),
+		Extra:   r.replicas.total(surplus).public(),
+		Fetched: Amount{m.fetched.Load(), m.fetchedBytes.Load()},
+		Dropped: Amount{m.dropped.Load(), m.droppedBytes.Load()},
+		Refused: m.refused.Load(),
 	}
-	st.Index = r.book.compared()
+	st.Index = r.replicas.reconciledIndex()
 	st.ToDrop = max(0, st.Extra.Bytes-max(r.cfg.Cache, 0))
-	r.trouble.Lock()
-	defer r.trouble.Unlock()
-	if r.trouble.last != nil && st.Lacking.Files > 0 {
-		st.LastError, st.ErrorAt = r.trouble.last.Error(), r.trouble.at
+	r.retry.Lock()
+	defer r.retry.Unlock()
+
+	if r.retry.last != nil && st.Lacking.Files > 0 {
+		st.LastError, st.ErrorAt = r.retry.last.Error(), r.retry.at
 	}
 	return st
 }
 
-// compared is the catalog index up to which everything was compared.
-func (b *book) compared() uint64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.news.index
-}
-
-// Member is what a member said last.
+// Member summarizes a member's last report.
 type Member struct {
 	Node    string `json:"node"`
 	Alive   bool   `json:"alive"`
-	Heard   bool   `json:"heard"`         // it told something since this node started
-	Index   uint64 `json:"catalog_index"` // up to which it compared
+	Heard   bool   `json:"heard"`         // it has reported since this node started
+	Index   uint64 `json:"catalog_index"` // reconciled up to this index
 	Lacking Amount `json:"lacking"`
 	Extra   Amount `json:"extra"`
-	Free    int64  `json:"bytes_free"` // -1: not known
+	Free    int64  `json:"bytes_free"` // -1 if unknown
 }
 
-// Members tells how all members stand, as far as this node has heard: files are where they belong when nothing is lacking anywhere.
+// Members returns the last known state of every member. Repair is complete when none has missing replicas.
 func (r *Repair) Members() []Member {
 	var out []Member
 	for _, m := range r.rules.Load().members {
@@ -69,13 +66,14 @@ func (r *Repair) Members() []Member {
 			out = append(out, Member{m.ID, true, true, st.Index, st.Lacking, st.Extra, r.cfg.Free()})
 			continue
 		}
+
 		line := Member{Node: m.ID, Alive: r.alive(m.ID), Free: -1}
-		r.others.mu.RLock()
-		if o := r.others.all[m.ID]; o != nil {
+		r.peers.mu.RLock()
+		if o := r.peers.byNode[m.ID]; o != nil {
 			line.Heard, line.Index, line.Free = true, o.index, o.free
-			line.Lacking, line.Extra = o.lacking.public(), o.extra.public()
+			line.Lacking, line.Extra = o.missing.public(), o.surplus.public()
 		}
-		r.others.mu.RUnlock()
+		r.peers.mu.RUnlock()
 		out = append(out, line)
 	}
 	return out

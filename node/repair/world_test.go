@@ -25,8 +25,8 @@ import (
 	"github.com/assaydb/assay/storage/storagetest"
 )
 
-// world is a cluster in one process, on disks in memory and a network that can fail. It is meant for a synctest bubble, where its time passes
-// at once.
+// world is a cluster in one process, on disks in memory and a network that can fail. It is meant for a synctest bubble,
+// where its time passes at once.
 type world struct {
 	t     *testing.T
 	mu    sync.Mutex
@@ -55,7 +55,10 @@ type wipe struct {
 }
 
 func newWorld(t *testing.T, seed uint64, nodes int) *world {
-	w := &world{t: t, rnd: rand.New(rand.NewPCG(seed, 1)), log: catalog.New(), nodes: map[string]*node{}, moved: make(chan struct{}), lag: 300, trip: 10}
+	w := &world{
+		t: t, rnd: rand.New(rand.NewPCG(seed, 1)), log: catalog.New(), nodes: map[string]*node{},
+		moved: make(chan struct{}), lag: 300, trip: 10,
+	}
 	def := *storagetest.Table()
 	def.ID, def.Version, def.PartitionBy = 0, 0, nil
 	w.table = w.apply(&catalog.PutTable{Table: def, At: time.Now().UnixMicro()}).Table
@@ -73,6 +76,7 @@ func (w *world) apply(c catalog.Command) catalog.Result {
 	if err != nil {
 		w.t.Fatalf("%T: %v", c, err)
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, n := range w.nodes {
@@ -98,10 +102,10 @@ func (w *world) chance(percent int) bool {
 }
 
 // delay is a random time of at most so many milliseconds.
-func (w *world) delay(most *int) time.Duration {
+func (w *world) delay(timeout *int) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return time.Duration(1+w.rnd.IntN(*most)) * time.Millisecond
+	return time.Duration(1+w.rnd.IntN(*timeout)) * time.Millisecond
 }
 
 func (w *world) random(n int) int {
@@ -130,7 +134,10 @@ type node struct {
 
 // join adds a member with an empty disk and starts it.
 func (w *world) join(id string) *node {
-	n := &node{world: w, id: id, disk: storagetest.NewDisk("/data"), late: make(chan struct{}, 1), applied: make(chan struct{}), view: w.log.Snapshot()}
+	n := &node{
+		world: w, id: id, disk: storagetest.NewDisk("/data"), late: make(chan struct{}, 1),
+		applied: make(chan struct{}), view: w.log.Snapshot(),
+	}
 	w.mu.Lock()
 	w.nodes[id] = n
 	w.mu.Unlock()
@@ -155,6 +162,7 @@ func (n *node) start() {
 	if n.store, err = storage.Open(storage.Config{Dir: "/data", FS: disk{n.disk, n}}); err != nil {
 		n.t.Fatal(err)
 	}
+
 	cfg := repair.Config{Node: n.id, Store: n.store, Catalog: n, Call: n, Gossip: n, Cache: -1}
 	if n.config != nil {
 		n.config(&cfg)
@@ -162,11 +170,13 @@ func (n *node) start() {
 	if n.repair, err = repair.New(cfg); err != nil {
 		n.t.Fatal(err)
 	}
+
 	n.store.SetFetcher(n.repair)
 	n.mux = http.NewServeMux()
 	for pattern, h := range n.repair.Handlers() {
 		n.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { w.(*answer).err = h(w, r) })
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var work sync.WaitGroup
 	work.Go(func() { n.repair.Run(ctx) })
@@ -284,8 +294,9 @@ type answer struct {
 
 var errLine = errs.New(errs.Unavailable, "node-unreachable", "the line is dead")
 
-// Call implements repair.Caller: as package peer does it, over a line that loses requests, replies and the ends of bodies, and turns bits.
-func (n *node) Call(ctx context.Context, to string, q *http.Request) (*http.Response, error) {
+// Call implements repair.Caller: as package peer does it, over a line that loses requests, replies and the ends of
+// bodies, and turns bits.
+func (n *node) Call(ctx context.Context, to string, req *http.Request) (*http.Response, error) {
 	n.mu.Lock()
 	other := n.nodes[to]
 	up := other != nil && other.stop != nil && n.stop != nil
@@ -295,37 +306,42 @@ func (n *node) Call(ctx context.Context, to string, q *http.Request) (*http.Resp
 		<-ctx.Done()
 		return nil, errs.New(errs.Canceled, "canceled", "%w", ctx.Err())
 	}
+
 	time.Sleep(n.delay(&n.trip))
 	if !up || n.chance(5) {
 		return nil, errLine
 	}
+
 	a := &answer{ResponseRecorder: httptest.NewRecorder()}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		r := q.Clone(ctx)
+		r := req.Clone(ctx)
 		if r.Body == nil {
 			r.Body = http.NoBody
 		}
 		other.mux.ServeHTTP(a, r)
 	}()
+
 	select {
 	case <-done:
 	case <-ctx.Done():
 		<-done // handlers end with their context
 		return nil, errs.New(errs.Canceled, "canceled", "%w", ctx.Err())
 	}
+
 	if n.chance(5) {
 		return nil, errLine
 	}
 	if a.err != nil {
 		return nil, a.err
 	}
+
 	resp := a.Result()
 	if resp.StatusCode/100 != 2 {
 		return nil, errs.New(errs.Internal, "status", "status %d", resp.StatusCode)
 	}
-	if strings.Contains(q.URL.Path, "/file/") && q.Method == http.MethodGet {
+	if strings.Contains(req.URL.Path, "/file/") && req.Method == http.MethodGet {
 		resp.Body = n.spoil(resp.Body)
 	}
 	return resp, nil
@@ -337,6 +353,7 @@ func (n *node) spoil(body io.ReadCloser) io.ReadCloser {
 	if err != nil || len(raw) == 0 {
 		return body
 	}
+
 	switch {
 	case n.chance(10):
 		return io.NopCloser(io.MultiReader(bytes.NewReader(raw[:len(raw)/2]), broken{}))
@@ -385,11 +402,13 @@ func (w *world) copies(c *storage.Replica) (n int) {
 	path := fmt.Sprintf("/data/segments/%d/%s/%s", c.Table, c.Delivery, c.Name())
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	for _, m := range w.nodes {
 		if _, err := m.disk.Stat(path); err == nil && !m.gone {
 			n++
 		}
 	}
+
 	for _, x := range w.wiped {
 		if _, err := x.disk.Stat(path); err == nil && time.Since(x.at) < time.Minute {
 			n++
@@ -401,16 +420,22 @@ func (w *world) copies(c *storage.Replica) (n int) {
 // load commits a delivery whose files are on one node, and on others if it sends them.
 func (w *world) load(at *node, segments int, send bool) error {
 	now := time.Now().UnixMicro()
-	c := &catalog.CommitDelivery{Expect: 1, StartedAt: now, Delivery: catalog.Delivery{ID: schema.NewID(), Table: w.table.ID, Append: true, LoadedAt: now}}
+	c := &catalog.CommitDelivery{
+		Expect: 1, StartedAt: now,
+		Delivery: catalog.Delivery{ID: schema.NewID(), Table: w.table.ID, Append: true, LoadedAt: now},
+	}
 	c.Delivery.SHA256[0], c.Delivery.SHA256[1] = byte(len(w.files)), byte(len(w.files)>>8)
 	var fresh []file
 	for i := range segments {
 		f := w.file(c.Delivery.ID)
 		f.Segment = schema.NewID()
 		fresh = append(fresh, f)
-		c.Segments = append(c.Segments, schema.Segment{ID: f.Segment, Table: w.table.ID, Delivery: c.Delivery.ID, Rows: 1, Bytes: f.Bytes, SHA256: f.SHA256})
+		c.Segments = append(c.Segments, schema.Segment{
+			ID: f.Segment, Table: w.table.ID, Delivery: c.Delivery.ID, Rows: 1, Bytes: f.Bytes, SHA256: f.SHA256,
+		})
 		c.Delivery.Accepted = int64(i + 1)
 	}
+
 	side := w.file(c.Delivery.ID)
 	side.File = "receipt.json"
 	fresh = append(fresh, side)
@@ -428,6 +453,7 @@ func (w *world) load(at *node, segments int, send bool) error {
 			}
 		}
 	}
+
 	w.mu.Lock()
 	w.files = append(w.files, fresh...)
 	w.mu.Unlock()
@@ -440,7 +466,10 @@ func (w *world) file(delivery schema.ID) file {
 	for i := range body {
 		body[i] = byte(w.random(256))
 	}
-	return file{storage.Replica{Table: w.table.ID, Delivery: delivery, Bytes: int64(len(body)), SHA256: sha256.Sum256(body)}, body}
+	return file{
+		storage.Replica{Table: w.table.ID, Delivery: delivery, Bytes: int64(len(body)), SHA256: sha256.Sum256(body)},
+		body,
+	}
 }
 
 // settled says what is not where it belongs; nil when all is.
@@ -472,12 +501,14 @@ func (w *world) settle() {
 		}
 		time.Sleep(2 * time.Second)
 	}
+
 	if err != nil {
 		for id, n := range w.nodes {
 			w.t.Logf("%s: %+v", id, n.repair.Status())
 		}
 		w.t.Fatalf("after an hour: %v", err)
 	}
+
 	for _, f := range w.files {
 		for id, n := range w.nodes {
 			if n.gone || n.stop == nil || !n.store.HasReplica(f.Replica) {

@@ -1,8 +1,7 @@
-// Package upkeep deletes what time leaves behind on a node: files of what the catalog has forgotten, and of loads that never committed.
+// Package upkeep deletes the files of expired deliveries and of loads that never committed.
 //
-// An Upkeep runs on every node. The one that leads the catalog proposes what is past retention; all of them follow the catalog's log and
-// delete their files as soon as a purge is applied. A walk over the folders finds what a node missed while it was down: once after the
-// start, then twice a day.
+// Every node runs an [Upkeep]. The leader proposes purges; all nodes follow the catalog log and delete their files as
+// each purge is applied. A directory walk, at startup and then twice a day, catches purges missed during downtime.
 //
-// Run is two goroutines and ends with its context; Tidy may be called from any goroutine meanwhile.
+// Run uses two goroutines. Tidy may be called concurrently with it.
 package upkeep

@@ -9,29 +9,31 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// follow deletes files as the catalog forgets them. The log says that something was purged, not what; that comes from the view before, in
-// which the same command is rehearsed.
+// follow deletes files as purges are applied. A purge command does not list its files, so they come from a dry run
+// against the preceding snapshot.
 func (u *Upkeep) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		before := u.cfg.Catalog.Snapshot()
 		err := u.cfg.Catalog.Applied(ctx, before.Index(), func(index uint64, command []byte) error {
 			if c, err := catalog.Decode(command); err == nil {
 				if p, ok := c.(*catalog.PurgeExpired); ok {
-					u.purged(before, p)
+					u.applyPurge(before, p)
 				}
 			}
 			if now := u.cfg.Catalog.Snapshot(); now.Index() == index {
-				before = now // what is newer may have purged already what the next command tells
+				before = now // a later snapshot might already include the next purge
 			}
 			return nil
 		})
 		if ctx.Err() != nil {
 			return
 		}
-		if errs.Is(err, errs.Gone) { // a snapshot took the place of many commands
-			u.walkSoon()
+
+		if errs.Is(err, errs.Gone) { // the log was compacted
+			u.requestWalk()
 			continue
 		}
+
 		u.log.Warn("upkeep cannot follow the catalog and will try again", "error", err)
 		select {
 		case <-time.After(retryAfter):
@@ -40,35 +42,36 @@ func (u *Upkeep) follow(ctx context.Context) {
 	}
 }
 
-// purged deletes what a purge has forgotten. The view before may be older than the command's: only what the catalog really does without
-// goes, and what is left out the next walk finds.
-func (u *Upkeep) purged(before *catalog.Snapshot, c *catalog.PurgeExpired) {
+// applyPurge deletes the files of a purge. Because before may be stale, each candidate is checked against the current
+// catalog; the next walk finds any that were missed.
+func (u *Upkeep) applyPurge(before *catalog.Snapshot, c *catalog.PurgeExpired) {
 	res, err := before.DryRun(c)
 	now := u.cfg.Catalog.Snapshot()
 	for _, p := range res.Purged {
-		if err == nil && forgotten(now, p) {
+		if err == nil && isPurged(now, p) {
 			err = u.remove(p)
 		}
 	}
+
 	if err != nil {
 		u.log.Warn("files past retention will be removed later", "error", err)
 	}
 	if err != nil || res.More || len(res.Purged) == 0 {
-		u.walkSoon()
+		u.requestWalk()
 	}
 }
 
-func (u *Upkeep) walkSoon() {
+func (u *Upkeep) requestWalk() {
 	select {
-	case u.missed <- struct{}{}:
+	case u.walkRequested <- struct{}{}:
 	default:
 	}
 }
 
-// forgotten reports whether the catalog does without what a purge named.
-func forgotten(now *catalog.Snapshot, p catalog.Purged) bool {
+// isPurged reports whether the catalog no longer references p.
+func isPurged(now *catalog.Snapshot, p catalog.Purged) bool {
 	if p.Segments == nil {
-		return !wanted(now, p.Delivery)
+		return !isReferenced(now, p.Delivery)
 	}
 	known := segmentsOf(now, p.Delivery)
 	for _, id := range p.Segments {
@@ -79,8 +82,8 @@ func forgotten(now *catalog.Snapshot, p catalog.Purged) bool {
 	return true
 }
 
-// wanted reports whether the catalog wants a delivery's folder: of one past retention it keeps the record alone.
-func wanted(now *catalog.Snapshot, id schema.ID) bool {
+// isReferenced reports whether a delivery's directory is still needed. A purged delivery keeps only its record.
+func isReferenced(now *catalog.Snapshot, id schema.ID) bool {
 	if d, ok := now.Delivery(id); ok {
 		return !d.Purged
 	}

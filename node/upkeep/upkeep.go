@@ -17,14 +17,14 @@ import (
 type Catalog interface {
 	Snapshot() *catalog.Snapshot
 	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
-	// Barrier returns when all that was committed before is applied here.
+	// Barrier waits until all earlier commits are applied locally.
 	Barrier(ctx context.Context) error
-	// Applied calls fn with every command that changed the catalog after an index, until ctx ends or fn fails; Gone when they are not
-	// in the log any more.
+	// Applied calls fn with every command that changed the catalog after an index, until ctx ends or fn fails; Gone
+	// when they are not in the log any more.
 	Applied(ctx context.Context, after uint64, fn func(index uint64, command []byte) error) error
 }
 
-// Files are this node's: *storage.Store.
+// Files is the local file store; *storage.Store implements it.
 type Files interface {
 	RemoveDelivery(table uint32, delivery schema.ID) error
 	RemoveParts(table uint32, delivery schema.ID, segments []schema.ID, files []string) error
@@ -39,14 +39,15 @@ type Config struct {
 	Files   Files
 	Leads   func() bool // this node leads the catalog
 	Logger  *slog.Logger
-	// Passed returns a time that has surely come: clocks may jump, and what looks old then is deleted. Default: time.Now.
+	// Passed returns a lower bound on the true time, so that a clock jump cannot expire files early. It defaults to
+	// time.Now.
 	Passed func() time.Time
 
-	PurgeEvery time.Duration // how often the leader looks for what is past retention
-	WalkEvery  time.Duration // how often the folders are walked
+	PurgeEvery time.Duration // how often the leader checks for expired data
+	WalkEvery  time.Duration // how often the directories are walked
 }
 
-// Defaults of Config, and what is fixed.
+// Config defaults and fixed intervals.
 const (
 	DefaultPurgeEvery = 10 * time.Minute
 	DefaultWalkEvery  = 12 * time.Hour
@@ -54,12 +55,12 @@ const (
 	retryAfter        = time.Minute
 )
 
-// Upkeep is one node's.
+// Upkeep garbage-collects one node's files.
 type Upkeep struct {
-	cfg    Config
-	log    *slog.Logger
-	turn   sync.Mutex // of walking and purging
-	missed chan struct{}
+	cfg           Config
+	log           *slog.Logger
+	mu            sync.Mutex // serializes walks and purges
+	walkRequested chan struct{}
 }
 
 // Tidied counts what was removed.
@@ -77,7 +78,7 @@ func New(c Config) *Upkeep {
 		c.Passed = time.Now
 	}
 	c.PurgeEvery, c.WalkEvery = cmp.Or(c.PurgeEvery, DefaultPurgeEvery), cmp.Or(c.WalkEvery, DefaultWalkEvery)
-	return &Upkeep{cfg: c, log: c.Logger, missed: make(chan struct{}, 1)}
+	return &Upkeep{cfg: c, log: c.Logger, walkRequested: make(chan struct{}, 1)}
 }
 
 // Run works until the context ends.
@@ -85,9 +86,11 @@ func (u *Upkeep) Run(ctx context.Context) {
 	var following sync.WaitGroup
 	following.Go(func() { u.follow(ctx) })
 	defer following.Wait()
+
 	purge, walk := time.NewTicker(u.cfg.PurgeEvery), time.NewTimer(0)
 	defer purge.Stop()
 	defer walk.Stop()
+
 	for {
 		var err error
 		select {
@@ -95,7 +98,7 @@ func (u *Upkeep) Run(ctx context.Context) {
 			return
 		case <-purge.C:
 			_, err = u.propose(ctx)
-		case <-u.missed:
+		case <-u.walkRequested:
 			walk.Reset(0)
 		case <-walk.C:
 			next := u.cfg.WalkEvery
@@ -104,32 +107,32 @@ func (u *Upkeep) Run(ctx context.Context) {
 			}
 			walk.Reset(next)
 		}
+
 		if err != nil && ctx.Err() == nil {
 			u.log.Warn("upkeep will be tried again", "error", err)
 		}
 	}
 }
 
-// Tidy has what is past retention forgotten if this node leads, and removes all files that the catalog does not want. It looks into every
-// folder.
+// Tidy purges expired data if this node is the leader, then walks every directory and removes unreferenced files.
 func (u *Upkeep) Tidy(ctx context.Context) (t Tidied, err error) {
 	if t.Purged, err = u.propose(ctx); err != nil {
 		return t, err
 	}
-	// An old view would take a fresh delivery for an orphan: wait until all that is committed is applied here.
+	// A stale snapshot would make a new delivery look like an orphan.
 	if err := u.cfg.Catalog.Barrier(ctx); err != nil {
 		return t, fmt.Errorf("read the catalog back: %w", err)
 	}
-	u.turn.Lock()
-	defer u.turn.Unlock()
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	t.Orphans, err = u.walk(u.cfg.Catalog.Snapshot())
 	return t, err
 }
 
-// propose has the catalog forget what is past retention, step by step. Only the leader does; files go when the command is applied.
+// propose purges expired data in batches and deletes its local files. It does nothing on a follower.
 func (u *Upkeep) propose(ctx context.Context) (purged int, err error) {
-	u.turn.Lock()
-	defer u.turn.Unlock()
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	for u.cfg.Leads() && expired(u.cfg.Catalog.Snapshot(), u.cfg.Passed()) {
 		res, err := u.cfg.Catalog.Propose(ctx, &catalog.PurgeExpired{Now: u.cfg.Passed().UnixMicro()})
 		if err != nil {

@@ -56,6 +56,7 @@ func newRig(t *testing.T) *rig {
 		}
 		r.asked[i] = &counting{Store: r.stores[i]}
 	}
+
 	def := storagetest.Table()
 	def.ID, def.Version, def.Codec = 0, 0, schema.CodecNone // a pool of decoders must not be shared between bubbles
 	r.table = r.propose(&catalog.PutTable{Table: *def}).Table
@@ -91,13 +92,16 @@ func (r *rig) seal(from int) *storage.Sealed {
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	sealed, err := d.Seal(ctx)
 	if err == nil {
 		err = os.CopyFS(r.folder(1, sealed.Delivery), os.DirFS(r.folder(0, sealed.Delivery)))
 	}
+
 	for i := range r.stores { // the disk's clock is not the test's
 		err = errors.Join(err, os.Chtimes(r.folder(i, sealed.Delivery), time.Now(), time.Now()))
 	}
+
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -141,6 +145,7 @@ func TestPurged(t *testing.T) {
 		r := newRig(t)
 		stop := r.run()
 		defer stop()
+
 		time.Sleep(time.Hour) // so that no walk is due when the retention ends
 		first, second := r.load(0), r.load(100)
 		time.Sleep(7*24*time.Hour - time.Minute)
@@ -156,8 +161,8 @@ func TestPurged(t *testing.T) {
 	})
 }
 
-// TestMissed: a node that was down when something was purged, or whose log was compacted, finds it when it comes back; so it does with
-// loads that never committed, which are left alone for a day.
+// TestMissed: a node that was down when something was purged, or whose log was compacted, finds it when it comes back;
+// so it does with loads that never committed, which are left alone for a day.
 func TestMissed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
@@ -170,6 +175,7 @@ func TestMissed(t *testing.T) {
 		r.expect("before the start", first, true)
 		stop := r.run()
 		defer stop()
+
 		synctest.Wait()
 		r.expect("after the start", first, false)
 		r.expect("after the start", orphan, true)

@@ -7,20 +7,23 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// walk compares the folders with the catalog and deletes deliveries whose commit never came, those past retention, and single segments past
-// retention of deliveries that live on.
+// walk deletes uncommitted deliveries, purged deliveries, and the purged segments of live deliveries.
 func (u *Upkeep) walk(now *catalog.Snapshot) (removed int, err error) {
-	orphans, err := u.cfg.Files.Orphans(func(id schema.ID) bool { return wanted(now, id) }, u.cfg.Passed().Add(-OrphanAge))
+	orphans, err := u.cfg.Files.Orphans(func(id schema.ID) bool { return isReferenced(now, id) },
+		u.cfg.Passed().Add(-OrphanAge))
 	if err != nil {
 		return 0, err
 	}
+
 	for _, o := range orphans {
 		if err := u.cfg.Files.RemoveDelivery(o.Table, o.Delivery); err != nil {
 			return removed, err
 		}
-		u.log.Info("removed a delivery that the catalog does not have", "delivery", o.Delivery.String(), "sealed", o.Sealed)
+		u.log.Info("removed a delivery that the catalog does not have",
+			"delivery", o.Delivery.String(), "sealed", o.Sealed)
 		removed++
 	}
+
 	left, err := u.cfg.Files.Leftovers(func(id schema.ID) (map[schema.ID]bool, bool) {
 		if d, ok := now.Delivery(id); !ok || d.Purged {
 			return nil, false
@@ -30,6 +33,7 @@ func (u *Upkeep) walk(now *catalog.Snapshot) (removed int, err error) {
 	for _, seg := range left {
 		err = errors.Join(err, u.cfg.Files.RemoveSegment(&seg))
 	}
+
 	if len(left) > 0 {
 		u.log.Info("removed segments past retention", "segments", len(left))
 	}

@@ -10,35 +10,38 @@ import (
 	"github.com/assaydb/assay/storage/storagetest"
 )
 
-// TestNoDropAfterTheRuleChanged holds the promise that DESIGN.md builds on: between the question to others and the drop, the rule of this
-// node must not have changed, not even there and back.
+// TestNoDropAfterTheRuleChanged holds the promise that DESIGN.md builds on: between the question to others and the
+// drop, the rule of this node must not have changed, not even there and back.
 func TestNoDropAfterTheRuleChanged(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: "/data", FS: storagetest.NewDisk("/data")})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	inventory, err := store.Inventory()
 	if err != nil {
 		t.Fatal(err)
 	}
-	with := rule{Rule: placement.New([]catalog.Member{{ID: "n1"}}, 1), mark: 1}
-	without := rule{Rule: placement.New([]catalog.Member{{ID: "n2"}}, 1), mark: 2}
+
+	with := rule{Rule: placement.New([]catalog.Member{{ID: "n1"}}, 1), fingerprint: 1}
+	without := rule{Rule: placement.New([]catalog.Member{{ID: "n2"}}, 1), fingerprint: 2}
 	c := &storage.Replica{Segment: schema.NewID()}
-	b := newBook("n1", inventory)
-	b.rule(without, 1)
-	_, asked, _ := b.spare(-1)
-	b.rule(with, 2)
-	if b.drop(c, asked) {
+	b := newReplicaIndex("n1", inventory)
+	b.setRule(without, 1)
+	_, items, _ := b.listSurplus(-1)
+	b.setRule(with, 2)
+	if b.beginDrop(c, items) {
 		t.Error("a file that belongs here by now was dropped")
 	}
-	b.rule(without, 3)
-	if b.drop(c, asked) {
+
+	b.setRule(without, 3)
+	if b.beginDrop(c, items) {
 		t.Error("others were asked under a rule that has gone and come back since")
 	}
-	if _, asked, _ = b.spare(-1); !b.drop(c, asked) {
+	if _, items, _ = b.listSurplus(-1); !b.beginDrop(c, items) {
 		t.Error("a file that belongs elsewhere stays")
 	}
-	if b.keeps(c) {
+	if b.retains(c) {
 		t.Error("a file that is being dropped is promised to others")
 	}
 }

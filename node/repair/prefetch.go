@@ -1,0 +1,70 @@
+package repair
+
+import (
+	"context"
+	"sync"
+
+	"github.com/assaydb/assay/storage/schema"
+)
+
+const (
+	maxPrefetchTracked = 1 << 16 // requested segments to remember
+	maxPrefetchQueued  = 1 << 12
+)
+
+// prefetchQueue tracks remote segments that queries would prefer to read locally.
+type prefetchQueue struct {
+	mu        sync.Mutex
+	requested map[schema.ID]bool // true if queued or being fetched
+	queue     chan schema.Segment
+}
+
+// Bring copies segments to this node in the background on their second request, so that repeated queries run locally.
+// Config.Cache bounds the space they use.
+func (r *Repair) Bring(segments []schema.Segment) {
+	b := &r.prefetch
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	for i := range segments {
+		id := segments[i].ID
+		queued, seen := b.requested[id]
+		switch {
+		case queued:
+			continue
+		case !seen:
+			if len(b.requested) >= maxPrefetchTracked {
+				clear(b.requested) // at worst a segment is queued twice
+			}
+			b.requested[id] = false
+			continue
+		}
+
+		select {
+		case b.queue <- segments[i]:
+			b.requested[id] = true
+		default:
+			return
+		}
+	}
+}
+
+// prefetchLoop fetches one segment at a time, since no query waits for it.
+func (r *Repair) prefetchLoop(ctx context.Context) {
+	for {
+		select {
+		case seg := <-r.prefetch.queue:
+			_, release, err := r.cfg.Store.OpenSegment(ctx, &seg)
+			if err == nil {
+				release()
+			} else if ctx.Err() == nil {
+				r.log.Debug("a segment that queries want here stays elsewhere", "segment", seg.ID, "error", err)
+			}
+			r.prefetch.mu.Lock()
+			delete(r.prefetch.requested, seg.ID)
+			r.prefetch.mu.Unlock()
+		case <-ctx.Done():
+			return
+		}
+	}
+}

@@ -1,0 +1,133 @@
+package repair
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// reconcileState records how much of the catalog has been reconciled.
+type reconcileState struct {
+	epoch    uint64
+	lastFull time.Time               // zero forces a full reconciliation
+	newest   map[uint32][2]schema.ID // by table: the newest delivery and the newest compaction
+}
+
+// reconcileLoop reconciles incrementally on each catalog change, and fully on rule changes and periodically.
+func (r *Repair) reconcileLoop(ctx context.Context) {
+	tick := time.NewTicker(fullReconcileInterval)
+	defer tick.Stop()
+	healed, onHealed := r.replicas.inventory.DrainHealed()
+	for ctx.Err() == nil {
+		for i := range healed {
+			r.replicas.update(&healed[i]) // a reader fetched it, so the catalog wants it
+		}
+
+		r.reconcile()
+		select {
+		case <-r.catalogChanged:
+		case <-onHealed:
+		case <-r.cfg.Gossip.Changed():
+			r.retryNow() // a returning peer may have the missing files
+			sleep(ctx, debounceDelay)
+		case <-tick.C:
+			if err := r.cfg.Store.RefreshInventory(); err != nil {
+				r.log.Warn("the segment folders could not be listed", "error", err)
+			}
+			r.requestFullReconcile()
+		case <-ctx.Done():
+		}
+		healed, _ = r.replicas.inventory.DrainHealed()
+	}
+}
+
+func (r *Repair) requestFullReconcile() {
+	r.reconcileMu.Lock()
+	defer r.reconcileMu.Unlock()
+	r.reconciled.lastFull = time.Time{}
+}
+
+// reconcile updates the replica index from the latest snapshot.
+func (r *Repair) reconcile() {
+	r.reconcileMu.Lock()
+	defer r.reconcileMu.Unlock()
+	view := r.cfg.Catalog.Snapshot()
+	s := &r.reconciled
+	if r.updateMembers(view) || s.epoch != view.Epoch() {
+		s.lastFull = time.Time{}
+	}
+
+	fingerprint, full := r.rules.Load().current().fingerprint, s.lastFull.IsZero()
+	r.replicas.begin(full)
+	if full {
+		began := time.Now()
+		s.newest, s.epoch = map[uint32][2]schema.ID{}, view.Epoch()
+		for d := range view.AllDeliveries() {
+			r.replicas.updateDelivery(view, d)
+		}
+		s.lastFull = began
+	}
+
+	for _, t := range view.Tables() {
+		if !t.IsAttached() {
+			s.scanTable(r.replicas, view, t.ID, full)
+		}
+	}
+	r.replicas.end(full, fingerprint, view.Index())
+}
+
+// scanTable updates replicas with a table's new deliveries and compactions, and with its held deliveries.
+func (s *reconcileState) scanTable(replicas *replicaIndex, view *catalog.Snapshot, table uint32, known bool) {
+	seen := s.newest[table]
+	newest := seen
+	for kind, list := range []iter.Seq[*catalog.Delivery]{view.Deliveries(table), view.Compactions(table)} {
+		first := true
+		for d := range list {
+			if first {
+				newest[kind], first = d.ID, false
+			}
+			if known || d.ID == seen[kind] {
+				break
+			}
+			replicas.updateDelivery(view, d)
+		}
+	}
+
+	s.newest[table] = newest
+	for _, h := range view.HeldOf(table) {
+		if !h.Rejected {
+			replicas.updateFiles(&h.Delivery, h.Segments)
+		}
+	}
+}
+
+// isReferenced reports whether the catalog still needs a file.
+func isReferenced(view *catalog.Snapshot, c *storage.Replica) bool {
+	d, ok := view.Delivery(c.Delivery)
+	if !ok {
+		h, held := view.Held(c.Delivery)
+		return held && !h.Rejected
+	}
+	if d.Purged {
+		return false
+	}
+	if c.Segment.IsZero() {
+		for _, f := range d.Files {
+			if f.Name == c.File {
+				return true
+			}
+		}
+		return false
+	}
+
+	for seg := range view.SegmentsOf(c.Delivery) {
+		if seg.ID == c.Segment {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,33 @@
+package repair
+
+import (
+	"sync"
+	"time"
+)
+
+// stallPenalty is how long a stalled peer is skipped, so that not every load waits for its disk.
+const stallPenalty = 30 * time.Second
+
+// stalledPeers tracks peers that appear alive but make no progress on uploads.
+type stalledPeers struct {
+	mu    sync.Mutex
+	until map[string]time.Time
+}
+
+func (h *stalledPeers) add(node string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.until == nil {
+		h.until = map[string]time.Time{}
+	}
+	h.until[node] = time.Now().Add(stallPenalty)
+}
+
+func (h *stalledPeers) contains(node string) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return time.Now().Before(h.until[node])
+}
+
+// acceptsUploads reports whether a node is alive and not stalled.
+func (r *Repair) acceptsUploads(node string) bool { return r.alive(node) && !r.stalled.contains(node) }

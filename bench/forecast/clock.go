@@ -2,7 +2,7 @@ package forecast
 
 import "container/heap"
 
-// clock runs what is due, in the order of time; of what is due at once, in the order in which it was asked for. Times are seconds.
+// clock runs events in time order, breaking ties by insertion order. Times are in seconds.
 type clock struct {
 	now   float64
 	queue events
@@ -31,13 +31,13 @@ func (e *events) Pop() any {
 	return last
 }
 
-// after has something done in some seconds.
+// after schedules do.
 func (c *clock) after(seconds float64, do func()) {
 	c.count++
 	heap.Push(&c.queue, event{c.now + max(seconds, 0), c.count, do})
 }
 
-// run goes on until nothing is due any more.
+// run processes events until none is left.
 func (c *clock) run() {
 	for len(c.queue) > 0 {
 		e := heap.Pop(&c.queue).(event)

@@ -16,7 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// cluster is nodes of some hardware over a catalog. It is for one goroutine.
+// cluster is a simulated cluster. It is not safe for concurrent use.
 type cluster struct {
 	estate   scale.Estate
 	hardware Hardware
@@ -24,32 +24,32 @@ type cluster struct {
 	measured *Measurement
 	catalog  *catalog.Machine
 	seed     uint64
-	all      listed // the segments of the large table
-	placed   places
+	all      segmentList // the segments of the large table
+	placed   placementCache
 }
 
-// places are the members that hold segments, as the rule says: it takes as long to ask for them as all the rest of dealing a segment out.
-type places map[schema.ID][placedAt]int16
+// placementCache remembers each segment's holders. Computing them is half the cost of assigning a segment.
+type placementCache map[schema.ID][maxCachedReplicas]int16
 
-// placedAt is of how many replicas places can tell.
-const placedAt = 3
+const maxCachedReplicas = 3
 
-// crew is the members as the scheduler sees them: the first is the coordinator.
-type crew struct {
-	rule  *placement.Rule
-	nodes []scatter.Transport
-	most  int // replicas that may be chosen among; 0: segments are nowhere at hand
+// clusterView is the scheduler's view of the members. The first is the coordinator.
+type clusterView struct {
+	rule    *placement.Rule
+	nodes   []scatter.Transport
+	choices int // replicas to choose from; 0 if diskless
 
-	placed places // nil: the rule is asked
+	placed placementCache // nil disables caching
 }
 
-func (c *crew) View() scatter.View         { return c }
-func (c *crew) Nodes() []scatter.Transport { return c.nodes }
+func (c *clusterView) View() scatter.View         { return c }
+func (c *clusterView) Nodes() []scatter.Transport { return c.nodes }
 
-func (c *crew) Holders(seg *schema.Segment, to []int) []int {
-	if c.most == 0 {
+func (c *clusterView) Holders(seg *schema.Segment, to []int) []int {
+	if c.choices == 0 {
 		return to
 	}
+
 	before := len(to)
 	if at, ok := c.placed[seg.ID]; ok {
 		for _, n := range at[:c.rule.Replicas()] {
@@ -64,73 +64,82 @@ func (c *crew) Holders(seg *schema.Segment, to []int) []int {
 			c.placed[seg.ID] = at
 		}
 	}
-	return to[:min(len(to), before+c.most)]
+	return to[:min(len(to), before+c.choices)]
 }
 
-// dummy is a node that exists in the simulation alone.
-type dummy string
+// stubTransport names a simulated node.
+type stubTransport string
 
-func (d dummy) Node() string { return string(d) }
+func (d stubTransport) Node() string { return string(d) }
 
-func (d dummy) Run(context.Context, *fragment.Fragment) (operator.Stream, error) {
+func (d stubTransport) Run(context.Context, *fragment.Fragment) (operator.Stream, error) {
 	return nil, errs.New(errs.Unavailable, "no-node", "node %s is simulated", string(d))
 }
 
-// scheduler returns the real one over the cluster's nodes.
+// scheduler returns the real scheduler over the simulated nodes.
 func (c *cluster) scheduler(cond Conditions) *scatter.Scatter {
 	members := c.estate.Members()
 	replicas := c.estate.Replicas
 	if cond.Replicas > 0 {
 		replicas = cond.Replicas
 	}
-	over := &crew{rule: placement.New(members, replicas), most: replicas}
-	if replicas == c.estate.Replicas && replicas <= placedAt {
+
+	over := &clusterView{rule: placement.New(members, replicas), choices: replicas}
+	if replicas == c.estate.Replicas && replicas <= maxCachedReplicas {
 		over.placed = c.placed
 	}
+
 	switch {
 	case cond.Diskless:
-		over.most = 0
+		over.choices = 0
 	case cond.OneChoice:
-		over.most = 1
+		over.choices = 1
 	}
+
 	local := scatter.NewLocal(members[0].ID, operator.Env{Parallelism: int(c.hardware.Cores)}, nil)
 	over.nodes = []scatter.Transport{local}
 	for _, m := range members[1:] {
-		over.nodes = append(over.nodes, dummy(m.ID))
+		over.nodes = append(over.nodes, stubTransport(m.ID))
 	}
 	return scatter.New(scatter.Config{Local: local, Cluster: over})
 }
 
-// host is the pools of one member.
+// host holds one node's resources.
 type host struct {
 	cpu, disk, in *pool
 	slow          float64
 	lost          bool
 }
 
-// machines makes the nodes' pools for one run.
-func (c *cluster) machines(clock *clock, cond Conditions) []*host {
+// newHosts creates the resources for one run.
+func (c *cluster) newHosts(clock *clock, cond Conditions) []*host {
 	h := c.hardware
 	one := &pool{clock: clock, capacity: h.Cores}
 	nodes := make([]*host, c.estate.Nodes)
 	for i := range nodes {
-		n := &host{cpu: &pool{clock: clock, capacity: h.Cores}, disk: &pool{clock: clock, capacity: h.Disk}, in: &pool{clock: clock, capacity: h.Net}, slow: 1}
+		n := &host{
+			cpu:  &pool{clock: clock, capacity: h.Cores},
+			disk: &pool{clock: clock, capacity: h.Disk},
+			in:   &pool{clock: clock, capacity: h.Net},
+			slow: 1,
+		}
 		if h.Shared {
 			n.cpu = one
 		}
-		if c.chance("slow", i) < cond.Slow && i > 0 {
+		if c.uniform("slow", i) < cond.Slow && i > 0 {
 			n.slow = max(cond.SlowBy, 1)
 		}
 		nodes[i] = n
 	}
+
 	for i := range min(cond.Lost, len(nodes)-1) {
 		nodes[len(nodes)-1-i].lost = true
 	}
 	return nodes
 }
 
-// chance is a number from 0 to 1 that follows from the seed and what it is for.
-func (c *cluster) chance(what ...any) float64 {
+// uniform returns a number in [0, 1) determined by the seed and the arguments.
+func (c *cluster) uniform(what ...any) float64 {
 	h := fnv.New64a()
 	fmt.Fprint(h, c.seed, what)
 	x := h.Sum64()
@@ -138,8 +147,8 @@ func (c *cluster) chance(what ...any) float64 {
 	return float64((x^x>>33)>>11) / (1 << 53)
 }
 
-// varied is a factor around 1 whose logarithm is normal.
-func (c *cluster) varied(deviation float64, what ...any) float64 {
-	p := min(max(c.chance(what...), 1e-9), 1-1e-9)
+// logNormal returns a deterministic log-normal factor with median 1.
+func (c *cluster) logNormal(deviation float64, what ...any) float64 {
+	p := min(max(c.uniform(what...), 1e-9), 1-1e-9)
 	return math.Exp(deviation * math.Sqrt2 * math.Erfinv(2*p-1))
 }

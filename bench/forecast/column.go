@@ -12,12 +12,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// copyOf makes a table of lab results in a codec, with one file in it.
-func (r *rig) copyOf(ctx context.Context, codec schema.Codec, write func(io.Writer) error) (*schema.Table, error) {
+// createTable creates a lab table with the given codec and loads one file.
+func (r *rig) createTable(ctx context.Context, codec schema.Codec, write func(io.Writer) error) (*schema.Table, error) {
 	tables, err := scale.Tables()
 	if err != nil {
 		return nil, err
 	}
+
 	t := tables[0]
 	t.Name, t.Codec, t.PartitionBy = "labs_"+string(codec), codec, nil
 	if _, err := r.node.Catalog().Propose(ctx, &catalog.PutTable{Table: t}); err != nil {
@@ -30,20 +31,22 @@ func (r *rig) copyOf(ctx context.Context, codec schema.Codec, write func(io.Writ
 	return made, nil
 }
 
-// column reads one column of a table, on one core, with nothing decoded before.
-func (r *rig) column(ctx context.Context, t *schema.Table, name string, runs int) (ColumnRate, error) {
+// measureColumn times a scan of one column on one core, without the page cache.
+func (r *rig) measureColumn(ctx context.Context, t *schema.Table, name string, runs int) (ColumnRate, error) {
 	i := slices.IndexFunc(t.Columns, func(c schema.Column) bool { return c.Name == name })
 	c := t.Columns[i]
 	var segments []schema.Segment
 	for seg := range r.node.Catalog().Snapshot().Segments(t.ID) {
 		segments = append(segments, *seg)
 	}
+
 	rows, bytes := int64(0), int64(0)
-	cost, err := alone(runs, func() error {
+	cost, err := measureOne(runs, func() error {
 		s, err := r.cold.Scan(ctx, &scan.Request{Table: t, Columns: []uint32{c.ID}, Output: 1, Segments: segments})
 		if err != nil {
 			return err
 		}
+
 		rows = 0
 		for in := s.Reader(); ; {
 			b, err := in.Next(ctx)
@@ -57,9 +60,14 @@ func (r *rig) column(ctx context.Context, t *schema.Table, name string, runs int
 	if err != nil {
 		return ColumnRate{}, err
 	}
+
 	seconds := cost.CPUMS / 1000
 	return ColumnRate{
-		Column: name, Type: c.Type.String(), Codec: string(t.Codec), RowsPerSecond: float64(rows) / seconds, BytesPerSecond: float64(bytes) / seconds,
-		RowBytes: float64(bytes) / float64(max(rows, 1)),
+		Column:         name,
+		Type:           c.Type.String(),
+		Codec:          string(t.Codec),
+		RowsPerSecond:  float64(rows) / seconds,
+		BytesPerSecond: float64(bytes) / seconds,
+		RowBytes:       float64(bytes) / float64(max(rows, 1)),
 	}, nil
 }

@@ -6,69 +6,75 @@ import (
 	"github.com/assaydb/assay/planner/scatter"
 )
 
-// workerRows is of how many rows one worker of a share takes care.
+// workerRows is the number of rows per worker of a task.
 const workerRows = 1 << 19
 
-// people is how many patients there are at most: groups of them do not grow with the rows beyond it.
-const people = 500e6
+// maxPatients caps the number of groups in per-patient aggregates.
+const maxPatients = 500e6
 
-// scan is what reading a share's segments wants.
-func (s *staging) scan(r *race, a *attempt, n *host) ([]demand, rowsLeft) {
-	rows := float64(r.share.Rows)
+// scan returns the demands and output of a scan task.
+func (s *stageRun) scan(r *taskRun, a *attempt, n *host) ([]demand, outputSize) {
+	rows := float64(r.task.Rows)
 	if s.k != s.main { // a small table
-		return []demand{{n.cpu, (s.measured.RequestMS + 0.1) / 1000, 1}}, rowsLeft{rows: rows, bytes: rows * 16}
+		return []demand{{n.cpu, (s.measured.RequestMS + 0.1) / 1000, 1}}, outputSize{rows: rows, bytes: rows * 16}
 	}
-	files, pages := s.remembered()
-	out := s.given(r, rows)
-	cost := pages*s.service.Warm.of(rows, out.rows) + (1-pages)*s.service.Cold.of(rows, out.rows) + s.measured.RequestMS/1000
+
+	files, pages := s.cacheHitRates()
+	out := s.scanOutput(r, rows)
+	cost := pages*s.service.Warm.seconds(rows, out.rows) + (1-pages)*s.service.Cold.seconds(rows, out.rows) +
+		s.measured.RequestMS/1000
 	cost += out.rows * s.service.SendNS / 1e9
-	cost *= n.slow * s.varied(s.measured.Scattering, "work", s.number, s.k, r.number, a.node)
+	cost *= n.slow * s.logNormal(s.measured.Jitter, "work", s.number, s.k, r.number, a.node)
 	workers := min(s.hardware.Cores, math.Ceil(rows/workerRows))
-	wants := []demand{{n.cpu, cost, workers}}
+	demands := []demand{{n.cpu, cost, workers}}
 	if read := rows * s.read * (1 - files); read > 0 && !s.cond.Diskless {
-		wants = append(wants, demand{n.disk, read * n.slow, s.hardware.Disk})
+		demands = append(demands, demand{n.disk, read * n.slow, s.hardware.Disk})
 	}
-	return append(wants, s.fetch(r, a, n)...), out
+	return append(demands, s.fetch(r, a, n)...), out
 }
 
-// fetch is what a node lacks of a share: whole files come from other nodes, or from the object store.
-func (s *staging) fetch(r *race, a *attempt, n *host) []demand {
-	lacks := 1.0
+// fetch returns the demand of downloading a task's missing segments, whole, from peers or the object store.
+func (s *stageRun) fetch(r *taskRun, a *attempt, n *host) []demand {
+	missing := 1.0
 	if !s.cond.Diskless {
-		if a.node == r.share.Node {
+		if a.node == r.task.Node {
 			return nil
 		}
-		lacks = 1 - s.real.Locality(r.share, a.node)
-	} else if s.cond.Again {
-		files, _ := s.remembered()
-		lacks = 1 - files
+		missing = 1 - s.sched.Locality(r.task, a.node)
+	} else if s.cond.Warm {
+		files, _ := s.cacheHitRates()
+		missing = 1 - files
 	}
-	bytes := lacks * float64(r.share.Bytes)
+
+	bytes := missing * float64(r.task.Bytes)
 	if bytes <= 0 {
 		return nil
 	}
-	s.tally.fetched += bytes
-	most := s.hardware.Net
+
+	s.counters.fetched += bytes
+	limit := s.hardware.Net
 	if s.cond.Diskless {
 		gets := math.Ceil(bytes / s.store.PartBytes)
-		s.tally.gets += gets
-		// Parts come side by side, 16 at once for each core; each waits for its first byte, and the prefixes bound all nodes together.
-		wait := s.store.FirstByteMS / 1000 * s.varied(s.store.Spread, "store", s.number, r.number, a.node)
-		most = min(most, 16*s.hardware.Cores*s.store.PartBytes/wait, s.store.PerPrefix*float64(max(s.store.Prefixes, 1))*s.store.PartBytes/float64(len(s.nodes)))
+		s.counters.gets += gets
+		// Each core fetches 16 parts at once, each paying first-byte latency. All nodes share the per-prefix rate
+		// limit.
+		wait := s.store.FirstByteMS / 1000 * s.logNormal(s.store.Spread, "store", s.number, r.number, a.node)
+		limit = min(limit, 16*s.hardware.Cores*s.store.PartBytes/wait,
+			s.store.PerPrefix*float64(max(s.store.Prefixes, 1))*s.store.PartBytes/float64(len(s.nodes)))
 	}
-	return []demand{{n.in, bytes, most}}
+	return []demand{{n.in, bytes, limit}}
 }
 
-// given is the rows that come of a share's. Groups of people are bounded by how many go to a hospital.
-func (s *staging) given(r *race, rows float64) rowsLeft {
-	hospitals := max(1, float64(r.share.Segments*s.estate.Nodes)/float64(s.estate.Months)/100)
-	n := s.service.Groups.of(rows, people/float64(s.estate.Hospitals)*hospitals)
-	return rowsLeft{rows: n, bytes: n * s.service.GroupLen}
+// scanOutput estimates a task's output. Patient groups are capped by the patients per hospital.
+func (s *stageRun) scanOutput(r *taskRun, rows float64) outputSize {
+	hospitals := max(1, float64(r.task.Segments*s.estate.Nodes)/float64(s.estate.Months)/100)
+	n := s.service.Groups.estimate(rows, maxPatients/float64(s.estate.Hospitals)*hospitals)
+	return outputSize{rows: n, bytes: n * s.service.GroupLen}
 }
 
-// remembered is which part of what a query reads is in the nodes' memory when it was asked before: of files, and of decoded pages.
-func (s *staging) remembered() (files, pages float64) {
-	if !s.cond.Again {
+// cacheHitRates returns the fractions of files and decoded pages that a repeated query finds in memory.
+func (s *stageRun) cacheHitRates() (files, pages float64) {
+	if !s.cond.Warm {
 		return 0, 0
 	}
 	_, scan := scanOf(s.plan)
@@ -78,34 +84,35 @@ func (s *staging) remembered() (files, pages float64) {
 	return files, pages
 }
 
-// receive is what finishing a part of an exchange wants: its rows come from all pieces in which they lie, one after the other.
-func (s *staging) receive(r *race, n *host) ([]demand, rowsLeft) {
-	from := s.kept[s.over.Reads(s.k)[0]]
+// receive returns the demands and output of a task that reads one shuffle partition from each buffer in turn.
+func (s *stageRun) receive(r *taskRun, n *host) ([]demand, outputSize) {
+	from := s.outputs[s.sim.Reads(s.k)[0]]
 	part := 1.0
 	if from.bytes > 0 {
-		part = float64(r.share.Bytes) / from.bytes
+		part = float64(r.task.Bytes) / from.bytes
 	}
+
 	rows, away, asked := from.rows*part, 1-1/float64(len(s.nodes)), from.requests(len(s.nodes))
 	cpu := rows*s.mergeNS()/1e9 + asked*s.measured.RequestMS/1000
-	wants := []demand{{n.cpu, cpu * n.slow, max(1, min(s.hardware.Cores, math.Ceil(rows/workerRows)))}}
+	demands := []demand{{n.cpu, cpu * n.slow, max(1, min(s.hardware.Cores, math.Ceil(rows/workerRows)))}}
 	if bytes := from.bytes * part * away; bytes > 0 {
 		// Each request costs a round trip before its bytes flow.
-		most := bytes / (asked*s.hardware.RoundTripMS/1000 + bytes/s.hardware.Net)
-		wants = append(wants, demand{n.in, bytes, most})
+		limit := bytes / (asked*s.hardware.RoundTripMS/1000 + bytes/s.hardware.Net)
+		demands = append(demands, demand{n.in, bytes, limit})
 	}
-	answer := min(rows, float64(s.service.Answer))
-	return wants, rowsLeft{rows: answer, bytes: answer * 32}
+	answer := min(rows, float64(s.service.ResultRows))
+	return demands, outputSize{rows: answer, bytes: answer * 32}
 }
 
-// requests is how many one receiver makes for the rows of all pieces: small ones came together where the query is from, of the others a node gives so many at
-// a time.
-func (l *rowsLeft) requests(nodes int) float64 {
-	if l.rows <= float64(l.pieces)*scatter.MaxInlineRows {
+// requests returns the number of fetches per receiver. Small outputs are merged on the coordinator; the rest are
+// fetched in batches per node.
+func (l *outputSize) requests(nodes int) float64 {
+	if l.rows <= float64(l.buffers)*scatter.MaxInlineRows {
 		return 1
 	}
-	each := math.Ceil(float64(l.pieces) / float64(nodes) / scatter.MaxBuffersPerFetch)
-	return min(float64(l.pieces), each*float64(nodes))
+	each := math.Ceil(float64(l.buffers) / float64(nodes) / scatter.MaxBuffersPerFetch)
+	return min(float64(l.buffers), each*float64(nodes))
 }
 
-// keeps reports whether the stage's rows stay where they were made.
-func (s *staging) keeps() bool { return s.over.Buffered(s.k) }
+// buffered reports whether the output stays on the nodes that produced it.
+func (s *stageRun) buffered() bool { return s.sim.Buffered(s.k) }

@@ -19,65 +19,80 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/golang/glog.(*fileSink).flushDaemon"))
 }
 
-// assumed is a measurement in which a million rows take 10 ms and a thousand of them give one.
+// assumed returns a measurement in which a million rows take 10 ms and yield a thousand groups.
 func assumed() *Measurement {
-	m := &Measurement{Format: Format, Rows: 1, AnswerMS: 1, RequestMS: 0.2, DealNS: 3000, PlanMS: 1, MergeNS: 100, Scattering: 0.05}
+	m := &Measurement{
+		Format: Format, Rows: 1, AnswerMS: 1, RequestMS: 0.2, AssignNS: 3000, PlanMS: 1, MergeNS: 100, Jitter: 0.05,
+	}
 	m.Machine.Cores = 2
 	for _, q := range workload.LabBench() {
-		line := Line{FixedMS: 0.1, PerMillionMS: 10}
-		m.Services = append(m.Services, Service{Query: q.Name, Rows: 1e6, Cold: line, Warm: line, Whole: line, Cores: 2, Part: 1, Groups: Groups{In: 1e6, Rows: 1000, Exponent: 0.5}, GroupLen: 20, Answer: 10})
+		line := CostCurve{FixedMS: 0.1, PerMillionMS: 10}
+		m.Services = append(m.Services, Service{
+			Query: q.Name, Rows: 1e6, Cold: line, Warm: line, Whole: line, Cores: 2, Part: 1,
+			Groups: Groups{In: 1e6, Rows: 1000, Exponent: 0.5}, GroupLen: 20, ResultRows: 10,
+		})
 	}
 	return m
 }
 
 func setup(t *testing.T) Config {
 	return Config{
-		Estate: scale.Estate{TB: 0.5, Nodes: 10, Hospitals: 20, Months: 26, Seed: 7}, Hardware: StorageNode(), Store: PublicStore(), Measurement: assumed(), Runs: 1, Threads: 2,
+		Estate: scale.Estate{TB: 0.5, Nodes: 10, Hospitals: 20, Months: 26, Seed: 7}, Hardware: StorageNode(),
+		Store: PublicStore(), Measurement: assumed(), Runs: 1, Threads: 2,
 		Work: t.TempDir(), Binary: os.Args[0], Say: t.Logf,
 	}
 }
 
-// TestSameSeedSameForecast also fills the page and looks at what must be so whatever the numbers are.
+// TestSameSeedSameForecast also renders the page and checks the model's invariants.
 func TestSameSeedSameForecast(t *testing.T) {
 	r, err := Run(t.Context(), setup(t))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	again, err := Run(t.Context(), setup(t))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a, errA := json.Marshal(r.Model)
 	b, errB := json.Marshal(again.Model)
 	if err := errors.Join(errA, errB); err != nil || !bytes.Equal(a, b) {
 		t.Fatalf("two forecasts differ (%v)", err)
 	}
+
 	for _, x := range append(r.Model.Times, r.Model.Effects...) {
 		if !x.TooSmall && !(x.Seconds > 0) {
 			t.Errorf("%s on %d nodes, %s: %v s", x.Query, x.Nodes, x.Conditions.Name, x.Seconds)
 		}
 	}
+
 	if few, many := r.Model.find("Q05", 0.5, 3).Seconds, r.Model.find("Q05", 0.5, 20).Seconds; few < 3*many {
 		t.Errorf("3 nodes take %v s, 20 take %v s", few, many)
 	}
+
 	var text, shown bytes.Buffer
 	if err := errors.Join(r.Write(&text), r.Table(&shown)); err != nil {
 		t.Fatal(err)
 	}
+
 	read, err := Read(&text)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	page, err := os.ReadFile(filepath.Join("..", "SCALE.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if page, err = read.Page(page); err != nil || !strings.Contains(string(page), "0.5 TB on 10 nodes") || !strings.Contains(shown.String(), "Q24") {
+	if page, err = read.Page(page); err != nil || !strings.Contains(string(page), "0.5 TB on 10 nodes") ||
+		!strings.Contains(shown.String(), "Q24") {
 		t.Errorf("the page: %v", err)
 	}
 	if _, err := read.Page([]byte("# Title\n")); err == nil {
 		t.Error("a page without sections was accepted")
 	}
+
 	for name, chart := range read.Plots() {
 		if chart.Empty() {
 			t.Errorf("%s has no line", name)
@@ -85,7 +100,7 @@ func TestSameSeedSameForecast(t *testing.T) {
 	}
 }
 
-// TestEffects: conditions change the time in the direction in which they must.
+// TestEffects checks that each condition moves the time in the right direction.
 func TestEffects(t *testing.T) {
 	cfg := setup(t)
 	e := scale.Estate{TB: 5, Nodes: 20, Hospitals: 50, Months: 26, Seed: 7}.WithDefaults()
@@ -93,10 +108,12 @@ func TestEffects(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	segments := listSegments(machine.Snapshot(), "labs")
 	ask := func(query int, cond Conditions) float64 {
 		t.Helper()
-		x, err := newCluster(e, &cfg, cfg.Measurement, machine, segments, cfg.Store).ask(t.Context(), workload.LabBench()[query], cond)
+		x, err := newCluster(e, &cfg, cfg.Measurement, machine, segments, cfg.Store).simulate(t.Context(),
+			workload.LabBench()[query], cond)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -106,13 +123,14 @@ func TestEffects(t *testing.T) {
 	if slow := ask(4, Conditions{Slow: 0.1, SlowBy: 10}); slow <= plain || slow > 4*plain {
 		t.Errorf("%v s; %v s with slow nodes: what follows goes to the other holders", plain, slow)
 	}
+
 	if lost := ask(4, Conditions{Lost: 1}); lost < lostAfter || lost > lostAfter+10*plain {
 		t.Errorf("%v s with a dead node", lost)
 	}
 	if pruned, all := ask(7, Conditions{}), ask(7, Conditions{NoPrune: true}); all < 3*pruned {
 		t.Errorf("%v s with pruning, %v s without", pruned, all)
 	}
-	if eight := ask(4, Conditions{Together: 8}); eight < 4*plain {
+	if eight := ask(4, Conditions{Concurrent: 8}); eight < 4*plain {
 		t.Errorf("%v s alone, %v s for eight at once", plain, eight)
 	}
 	if far := ask(4, Conditions{Diskless: true}); far < 2*plain {
@@ -120,7 +138,7 @@ func TestEffects(t *testing.T) {
 	}
 }
 
-// TestPoolShares: jobs share evenly, and what one cannot take the others get.
+// TestPoolShares checks max-min fairness.
 func TestPoolShares(t *testing.T) {
 	c := &clock{}
 	p := &pool{clock: c, capacity: 4}
@@ -130,32 +148,34 @@ func TestPoolShares(t *testing.T) {
 	p.add(6, 4, end("wide"))   // the other 3
 	c.after(1, func() { p.add(2, 4, end("late")) })
 	gone := p.add(100, 0.000001, nil)
-	c.after(0.5, func() { p.drop(gone) })
+	c.after(0.5, func() { p.cancel(gone) })
 	c.run()
 	for name, want := range map[string]float64{"narrow": 1, "late": 2, "wide": 2.25} {
 		if math.Abs(ends[name]-want) > 1e-3 {
 			t.Errorf("%s ends at %v, want %v", name, ends[name], want)
 		}
 	}
+
 	if math.Abs(p.busy-9) > 1e-3 {
 		t.Errorf("%v units were worked off", p.busy)
 	}
 }
 
-// TestAtOneSpeed: a machine whose speed changes from round to round, and pauses that hit one of the tasks, do not change what they cost beside each other.
-func TestAtOneSpeed(t *testing.T) {
+// TestNormalizedCosts checks that varying machine speed and isolated pauses do not change relative costs.
+func TestNormalizedCosts(t *testing.T) {
 	costs, speeds := []float64{1, 2, 5}, []float64{1, 1.8, 1, 1.1, 1.9, 1, 1.7, 1, 1}
-	tasks := []*task{{}, {}, {}}
+	benchmarks := []*benchmark{{}, {}, {}}
 	for r, speed := range speeds {
-		for i, k := range tasks {
+		for i, k := range benchmarks {
 			held := 1.0
 			if (r+i)%5 == 0 {
 				held = 1.5
 			}
-			k.turns = append(k.turns, scale.Cost{WallMS: costs[i] * speed * held})
+			k.samples = append(k.samples, scale.Cost{WallMS: costs[i] * speed * held})
 		}
 	}
-	for i, cost := range atOneSpeed(tasks, func(c scale.Cost) float64 { return c.WallMS }) {
+
+	for i, cost := range normalizedCosts(benchmarks, func(c scale.Cost) float64 { return c.WallMS }) {
 		if math.Abs(cost/costs[i]-1) > 0.01 {
 			t.Errorf("task %d: %v, want %v", i, cost, costs[i])
 		}
@@ -163,34 +183,49 @@ func TestAtOneSpeed(t *testing.T) {
 }
 
 func TestLines(t *testing.T) {
-	if l := through(1e6, 11, 4e6, 41); math.Abs(l.FixedMS-1) > 1e-9 || math.Abs(l.PerMillionMS-10) > 1e-9 {
+	if l := fitLinear(1e6, 11, 4e6, 41); math.Abs(l.FixedMS-1) > 1e-9 || math.Abs(l.PerMillionMS-10) > 1e-9 {
 		t.Errorf("%+v", l)
 	}
+
 	// Four times as many rows cost 2 more, eight times as many 3; with 10 for a million rows besides.
-	for _, l := range []Line{sparing([3]float64{1e6, 2e6, 4e6}, [3]float64{5, 6, 7}), sparing([3]float64{1e6, 2e6, 4e6}, [3]float64{15, 26, 47})} {
-		if more := l.of(8e6, 0) - l.of(4e6, 0); math.Abs(more-(1+4*l.PerMillionMS)/1000) > 1e-9 || math.Abs(l.PerDoublingMS-1) > 1e-9 {
+	for _, l := range []CostCurve{
+		fitTopN([3]float64{1e6, 2e6, 4e6}, [3]float64{5, 6, 7}),
+		fitTopN([3]float64{1e6, 2e6, 4e6}, [3]float64{15, 26, 47}),
+	} {
+		if more := l.seconds(8e6, 0) - l.seconds(4e6, 0); math.Abs(more-(1+4*l.PerMillionMS)/1000) > 1e-9 ||
+			math.Abs(l.PerDoublingMS-1) > 1e-9 {
 			t.Errorf("%+v", l)
 		}
 	}
-	if l := sparing([3]float64{1e6, 2e6, 4e6}, [3]float64{10, 20, 41}); l.PerDoublingMS < 0 || l.FixedMS < 0 || math.Abs(l.of(4e6, 0)-0.041) > 1e-3 {
+
+	if l := fitTopN([3]float64{1e6, 2e6, 4e6}, [3]float64{10, 20, 41}); l.PerDoublingMS < 0 || l.FixedMS < 0 ||
+		math.Abs(l.seconds(4e6, 0)-0.041) > 1e-3 {
 		t.Errorf("%+v", l)
 	}
-	// 10 for a million rows and 80 for a million groups. The worker finds three quarters of them in the first million rows; each of two finds half.
+
+	// 10 for a million rows and 80 for a million groups. The worker finds three quarters of them in the first million
+	// rows; each of two finds half.
 	for workers, first := range map[int]float64{1: 10 + 60, 2: 10 + 40} {
-		l := grouping([2]float64{1e6, 4e6}, [2]float64{7.5e5, 1e6}, [2]float64{first, 120}, workers)
-		if math.Abs(l.PerMillionMS-10) > 1e-9 || math.Abs(l.of(8e6, 1e6)-0.160) > 1e-9 {
+		l := fitGrouping([2]float64{1e6, 4e6}, [2]float64{7.5e5, 1e6}, [2]float64{first, 120}, workers)
+		if math.Abs(l.PerMillionMS-10) > 1e-9 || math.Abs(l.seconds(8e6, 1e6)-0.160) > 1e-9 {
 			t.Errorf("%d workers: %+v", workers, l)
 		}
 	}
-	if l := grouping([2]float64{1e6, 4e6}, [2]float64{5e5, 6e5}, [2]float64{50, 40}, 2); l.PerMillionMS < 0 || l.GivenMS < 0 {
+
+	if l := fitGrouping([2]float64{1e6, 4e6}, [2]float64{5e5, 6e5}, [2]float64{50, 40}, 2); l.PerMillionMS < 0 ||
+		l.OutputMS < 0 {
 		t.Errorf("%+v", l)
 	}
-	for _, noisy := range []Line{through(1e6, 11, 4e6, 10), through(1e6, 1, 4e6, 40), through(1e6, 5, 1e6, 5)} {
+
+	for _, noisy := range []CostCurve{
+		fitLinear(1e6, 11, 4e6, 10), fitLinear(1e6, 1, 4e6, 40), fitLinear(1e6, 5, 1e6, 5),
+	} {
 		if noisy.PerMillionMS <= 0 || noisy.FixedMS < 0 {
 			t.Errorf("%+v", noisy)
 		}
 	}
-	if g := groupsThrough(1e6, 1e5, 4e6, 4e5); g.of(8e6, 1e9) != 8e5 || g.of(8e9, 1e6) != 1e6 {
+
+	if g := fitGroups(1e6, 1e5, 4e6, 4e5); g.estimate(8e6, 1e9) != 8e5 || g.estimate(8e9, 1e6) != 1e6 {
 		t.Errorf("%+v", g)
 	}
 	if p := AthenaPrice(1); p != 0.00005 {
@@ -203,15 +238,21 @@ func TestMeasure(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs every query of LabBench several times")
 	}
-	m, err := Measure(t.Context(), MeasureConfig{Dir: t.TempDir(), Rows: 24_000, Runs: 1, Threads: 2, Seed: 1, Say: t.Logf})
+
+	m, err := Measure(t.Context(), MeasureConfig{
+		Dir: t.TempDir(), Rows: 24_000, Runs: 1, Threads: 2, Seed: 1, Say: t.Logf,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, s := range m.Services {
-		if s.Query != "Q01" && (s.Rows == 0 || s.Cold.of(1e6, 1) <= 0 || s.Whole.of(1e6, 1) <= 0 || s.Answer == 0 && s.Query != "Q12") {
+		if s.Query != "Q01" && (s.Rows == 0 || s.Cold.seconds(1e6, 1) <= 0 || s.Whole.seconds(1e6, 1) <= 0 ||
+			s.ResultRows == 0 && s.Query != "Q12") {
 			t.Errorf("%+v", s)
 		}
 	}
+
 	if len(m.Columns) != 24 || len(m.Services) != 24 {
 		t.Errorf("%d columns, %d services", len(m.Columns), len(m.Services))
 	}

@@ -6,20 +6,20 @@ import (
 	"github.com/assaydb/assay/bench/scale"
 )
 
-// Growth is how a cost grew from one survey to another, ten times larger in one respect. Exponent 1 is in proportion.
+// Growth compares a cost in two surveys that differ tenfold in one dimension. Exponent 1 is linear.
 type Growth struct {
 	With     string  `json:"with"` // segments or nodes
 	What     string  `json:"what"`
 	Unit     string  `json:"unit"`
-	From     float64 `json:"from"` // how many there were
+	From     float64 `json:"from"` // segment or node count
 	To       float64 `json:"to"`
 	Before   float64 `json:"before"` // the cost at From
 	After    float64 `json:"after"`
 	Exponent float64 `json:"exponent"`
 }
 
-// unclear is the CPU time in ms below which noise decides.
-const unclear = 2
+// noiseFloorMS is the CPU time below which noise dominates.
+const noiseFloorMS = 2
 
 func growth(with string, a, b *scale.Survey) []Growth {
 	from, to := float64(a.Segments), float64(b.Segments)
@@ -29,13 +29,14 @@ func growth(with string, a, b *scale.Survey) []Growth {
 	if to <= from {
 		return nil
 	}
+
 	var out []Growth
 	add := func(what, unit string, before, after float64) {
 		g := Growth{With: with, What: what, Unit: unit, From: from, To: to, Before: before, After: after}
 		if before > 0 && after > 0 {
 			g.Exponent = math.Log(after/before) / math.Log(to/from)
 		}
-		if unit != "ms" || after > unclear {
+		if unit != "ms" || after > noiseFloorMS {
 			out = append(out, g)
 		}
 	}
@@ -45,14 +46,17 @@ func growth(with string, a, b *scale.Survey) []Growth {
 		add("load of a snapshot", "ms", a.Load.CPUMS, b.Load.CPUMS)
 		add("first plan after a start", "ms", a.First.CPUMS, b.First.CPUMS)
 	}
+
 	for i := range min(len(a.Plans), 3) {
 		add("plan: "+a.Plans[i].Name, "ms", a.Plans[i].Cost.CPUMS, b.Plans[i].Cost.CPUMS)
 	}
+
 	for i := range min(len(a.Route), len(b.Route)) {
 		if a.Route[i].Name == b.Route[i].Name {
 			add("segments dealt: "+a.Route[i].Name, "ms", a.Route[i].All.CPUMS, b.Route[i].All.CPUMS)
 		}
 	}
+
 	if a.Loss != nil && b.Loss != nil {
 		add("plan for the loss of a node", "ms", a.Loss.Cost.CPUMS, b.Loss.Cost.CPUMS)
 	}

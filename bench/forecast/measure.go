@@ -24,17 +24,17 @@ import (
 
 // MeasureConfig says how to measure.
 type MeasureConfig struct {
-	Dir     string // scratch folder
+	Dir     string // scratch directory
 	Rows    int64  // of all segments together
-	Runs    int    // of each stage; the fastest counts
+	Runs    int    // rounds per stage
 	Threads int
 	Seed    uint64
 	Say     func(format string, args ...any)
 
-	Beside *bystanders // who are asked the same in turn; nil: nobody
+	Calibrator *calibrator // nil disables calibration
 }
 
-// The data that is measured on: a segment for each hospital and month, among them those that LabBench asks about by name.
+// The measured data has one segment per hospital and month, including those named in LabBench queries.
 const (
 	measuredHospitals = 4
 	measuredMonths    = 6
@@ -46,26 +46,35 @@ func measured(rows int64, seed uint64) datagen.Spec {
 
 // Measure takes the service times of this machine.
 func Measure(ctx context.Context, cfg MeasureConfig) (m *Measurement, err error) {
-	m = &Measurement{Format: Format, Taken: time.Now().UTC().Truncate(time.Second), Machine: contest.Machine(), Rows: cfg.Rows, Segments: measuredHospitals * measuredMonths}
+	m = &Measurement{
+		Format:   Format,
+		Taken:    time.Now().UTC().Truncate(time.Second),
+		Machine:  contest.Machine(),
+		Rows:     cfg.Rows,
+		Segments: measuredHospitals * measuredMonths,
+	}
 	r, err := openRig(ctx, filepath.Join(cfg.Dir, "measure"), cfg.Threads, measured(cfg.Rows, cfg.Seed))
 	if err != nil {
 		return nil, fmt.Errorf("start a node to measure: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.close(ctx)) }()
+
 	var merges []float64
 	if m.Services, err = r.services(ctx, cfg); err != nil {
 		return nil, err
 	}
+
 	for _, s := range m.Services {
 		if s.MergeNS > 0 {
 			merges = append(merges, s.MergeNS)
 		}
 	}
+
 	m.MergeNS = report.Median(merges)
-	if m.RequestMS, err = r.request(ctx, cfg); err != nil {
+	if m.RequestMS, err = r.measureRequest(ctx, cfg); err != nil {
 		return nil, fmt.Errorf("measure a request between nodes: %w", err)
 	}
-	if m.Scattering, err = r.scattering(ctx); err != nil {
+	if m.Jitter, err = r.measureJitter(ctx); err != nil {
 		return nil, fmt.Errorf("measure how equal work varies: %w", err)
 	}
 	if m.Columns, err = r.columns(ctx, cfg); err != nil {
@@ -75,19 +84,20 @@ func Measure(ctx context.Context, cfg MeasureConfig) (m *Measurement, err error)
 	return m, nil
 }
 
-// services measures all questions, and those beside.
+// services measures every query, interleaved with the calibration clusters.
 func (r *rig) services(ctx context.Context, cfg MeasureConfig) (out []Service, err error) {
-	var all []*question
+	var all []*queryProfile
 	for _, q := range workload.LabBench() {
-		one, err := r.question(ctx, q)
+		one, err := r.newProfile(ctx, q)
 		if err != nil {
 			return nil, fmt.Errorf("plan %s: %w", q.Name, err)
 		}
 		all = append(all, one)
 	}
-	err = cfg.Beside.passes(ctx, func(last bool) error {
+
+	err = cfg.Calibrator.passes(ctx, func(last bool) error {
 		for _, q := range all {
-			if err := q.turns(ctx, cfg.Runs, cfg.Beside); err != nil {
+			if err := q.measureWhole(ctx, cfg.Runs, cfg.Calibrator); err != nil {
 				return fmt.Errorf("measure %s: %w", q.Name, err)
 			}
 			if !last {
@@ -101,13 +111,13 @@ func (r *rig) services(ctx context.Context, cfg MeasureConfig) (out []Service, e
 		}
 		return nil
 	})
-	sameForAll(out)
+	smoothSegmentCost(out)
 	return out, err
 }
 
-// sameForAll gives all questions the median of what planning for one more segment costs: they hardly differ in that, and each by itself is a difference of
-// times a hundred times as long.
-func sameForAll(services []Service) {
+// smoothSegmentCost sets every SegmentMS to the median. The cost barely varies by query, and each sample is a noisy
+// difference of times a hundred times larger.
+func smoothSegmentCost(services []Service) {
 	var all []float64
 	for _, s := range services {
 		if s.Segments > 0 {
@@ -120,29 +130,32 @@ func sameForAll(services []Service) {
 }
 
 // inputs runs the stages that a stage reads: the small sides of joins.
-func (r *rig) inputs(ctx context.Context, plan *fragment.Plan, k int, from map[int]*held) (err error) {
+func (r *rig) inputs(ctx context.Context, plan *fragment.Plan, k int, from map[int]*materialized) (err error) {
 	for _, in := range receives(plan.Stages[k].Root) {
 		if err := r.inputs(ctx, plan, in, from); err != nil {
 			return err
 		}
-		if from[in], err = stage(ctx, r.warm, plan, in, from); err != nil {
+		if from[in], err = runStage(ctx, r.warm, plan, in, from); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// fewRows are too few to tell what one of them costs.
-const fewRows = 2000
+// minSampleRows is the fewest rows that give a usable per-row cost.
+const minSampleRows = 2000
 
-// passing measures what a row costs on its way and where it arrives.
-func (r *rig) passing(ctx context.Context, plan *fragment.Plan, k int, from map[int]*held, runs int, s *Service) error {
+// measureExchange measures the per-row cost of sending and merging.
+func (r *rig) measureExchange(
+	ctx context.Context, plan *fragment.Plan, k int, from map[int]*materialized, runs int, s *Service,
+) error {
 	rows := float64(from[k].rows)
 	if rows == 0 {
 		return nil
 	}
-	sent := &counting{}
-	cost, err := alone(runs, func() error {
+
+	sent := &countingWriter{}
+	cost, err := measureOne(runs, func() error {
 		sent.n = 0
 		w := batch.NewFrameWriter(sent, from[k].fields)
 		for _, b := range from[k].batches {
@@ -155,12 +168,16 @@ func (r *rig) passing(ctx context.Context, plan *fragment.Plan, k int, from map[
 	if err != nil {
 		return err
 	}
-	s.GroupLen, s.SendNS = float64(sent.n)/rows, cost.CPUMS*1e6/max(rows, fewRows)
+
+	s.GroupLen, s.SendNS = float64(sent.n)/rows, cost.CPUMS*1e6/max(rows, minSampleRows)
 	for j := range plan.Stages {
-		if in := receives(plan.Stages[j].Root); j == k || len(in) != 1 || in[0] != k || rows < fewRows {
+		if in := receives(plan.Stages[j].Root); j == k || len(in) != 1 || in[0] != k || rows < minSampleRows {
 			continue
 		}
-		if cost, err = alone(runs, func() error { _, err := stage(ctx, r.warm, plan, j, from); return err }); err != nil {
+		if cost, err = measureOne(runs, func() error {
+			_, err := runStage(ctx, r.warm, plan, j, from)
+			return err
+		}); err != nil {
 			return err
 		}
 		s.MergeNS = cost.CPUMS * 1e6 / rows
@@ -168,11 +185,10 @@ func (r *rig) passing(ctx context.Context, plan *fragment.Plan, k int, from map[
 	return nil
 }
 
-// counting is a writer that only counts.
-type counting struct{ n int64 }
+type countingWriter struct{ n int64 }
 
-// Write counts.
-func (c *counting) Write(p []byte) (int, error) {
+// Write counts and discards p.
+func (c *countingWriter) Write(p []byte) (int, error) {
 	c.n += int64(len(p))
 	return len(p), nil
 }
@@ -192,25 +208,27 @@ func drain(ctx context.Context, over *scatter.Scatter, plan *fragment.Plan) (row
 	}
 }
 
-// nothing is a question whose one segment is opened and in which no row group can match: what is left is the way there and back.
-const nothing = "SELECT COUNT(*) FROM labs WHERE hospital_id = 'H0001' AND collected_at < '2025-02-01' AND value < 0 AND age > 200"
+// emptyQuery opens one segment and prunes every row group, leaving only the request overhead.
+const emptyQuery = "SELECT COUNT(*) FROM labs WHERE hospital_id = 'H0001' AND collected_at < '2025-02-01' AND value " +
+	"< 0 AND age > 200"
 
-// request compares a query here with the same on another node, over a connection.
-func (r *rig) request(ctx context.Context, cfg MeasureConfig) (ms float64, err error) {
-	plan, err := r.plan.Plan(ctx, nothing)
+// measureRequest returns the extra CPU time of running a query on a remote node.
+func (r *rig) measureRequest(ctx context.Context, cfg MeasureConfig) (ms float64, err error) {
+	plan, err := r.plan.Plan(ctx, emptyQuery)
 	if err != nil || plan == nil {
 		return 0, err
 	}
+
 	var costs [2]scale.Cost
 	for at := range costs {
 		env := r.warm
-		env.Debug = operator.Debug{NoFusion: true} // or what is little would stay here
+		env.Debug = operator.Debug{NoFusion: true} // otherwise a small query runs locally
 		c, err := remotetest.New(env, func(*schema.Segment) []int { return []int{at} }, "n1", "n2")
 		if err != nil {
 			return 0, err
 		}
 		over := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0)})
-		costs[at], err = alone(max(cfg.Runs, 3), func() error { _, err := drain(ctx, over, plan); return err })
+		costs[at], err = measureOne(max(cfg.Runs, 3), func() error { _, err := drain(ctx, over, plan); return err })
 		if err = errors.Join(err, c.Close()); err != nil {
 			return 0, err
 		}
@@ -218,21 +236,23 @@ func (r *rig) request(ctx context.Context, cfg MeasureConfig) (ms float64, err e
 	return max(costs[1].CPUMS-costs[0].CPUMS, 0), nil
 }
 
-// scattering runs one stage again and again.
-func (r *rig) scattering(ctx context.Context) (float64, error) {
+// measureJitter repeats one stage and returns the standard deviation of its log CPU time.
+func (r *rig) measureJitter(ctx context.Context) (float64, error) {
 	plan, err := r.plan.Plan(ctx, workload.LabBench()[14].SQL)
 	if err != nil {
 		return 0, err
 	}
+
 	k, _ := scanOf(plan)
 	var logs []float64
 	for range 30 {
-		cost, err := scale.Timed(func() error { _, err := stage(ctx, r.warm, plan, k, nil); return err })
+		cost, err := scale.Timed(func() error { _, err := runStage(ctx, r.warm, plan, k, nil); return err })
 		if err != nil {
 			return 0, err
 		}
 		logs = append(logs, math.Log(max(cost.CPUMS, 0.01)))
 	}
+
 	middle, sum := report.Median(logs), 0.0
 	for _, l := range logs[3:] {
 		sum += (l - middle) * (l - middle)
@@ -246,14 +266,18 @@ func (r *rig) columns(ctx context.Context, cfg MeasureConfig) ([]ColumnRate, err
 	if err != nil {
 		return nil, err
 	}
+
 	var out []ColumnRate
 	for _, codec := range []schema.Codec{schema.CodecZstd, schema.CodecSnappy, schema.CodecLZ4, schema.CodecNone} {
-		table, err := r.copyOf(ctx, codec, func(w io.Writer) error { return set.WriteCell(ctx, w, set.Cells()[0], nil) })
+		table, err := r.createTable(ctx, codec, func(w io.Writer) error {
+			return set.WriteCell(ctx, w, set.Cells()[0], nil)
+		})
 		if err != nil {
 			return nil, err
 		}
+
 		for _, name := range []string{"patient_id", "test_name", "collected_at", "value", "age", "comment"} {
-			rate, err := r.column(ctx, table, name, cfg.Runs)
+			rate, err := r.measureColumn(ctx, table, name, cfg.Runs)
 			if err != nil {
 				return nil, err
 			}

@@ -8,24 +8,46 @@ import (
 	"github.com/assaydb/assay/bench/report"
 )
 
-// Plots are the charts of a result by the names of their files.
+// Plots returns the charts, keyed by file name.
 func (r *Result) Plots() map[string]*report.Chart {
 	e := r.Survey.Estate
-	bySize := &report.Chart{Title: fmt.Sprintf("Time by the size of the data, %d nodes", e.Nodes), X: "TB", Y: "s", XLog: true, YLog: true}
-	price := &report.Chart{Title: "Price of one question over everything (Q05)", X: "TB", Y: "$", XLog: true, YLog: true}
-	size := r.Model.Effects[0].TB
-	byNodes := &report.Chart{Title: fmt.Sprintf("Time by the number of nodes, %g TB", size), X: "nodes", Y: "s", XLog: true, YLog: true}
-	for _, q := range shownQueries() {
-		bySize.Add(q, r.Model.line(func(x *Outcome) bool { return x.Query == q && x.Nodes == e.Nodes }, func(x *Outcome) (float64, float64) { return x.TB, x.Seconds }))
-		byNodes.Add(q, r.Model.line(func(x *Outcome) bool { return x.Query == q && x.TB == size }, func(x *Outcome) (float64, float64) { return float64(x.Nodes), x.Seconds }))
+	bySize := &report.Chart{
+		Title: fmt.Sprintf("Time by the size of the data, %d nodes", e.Nodes),
+		X:     "TB",
+		Y:     "s",
+		XLog:  true,
+		YLog:  true,
 	}
+	price := &report.Chart{
+		Title: "Price of one question over everything (Q05)",
+		X:     "TB",
+		Y:     "$",
+		XLog:  true,
+		YLog:  true,
+	}
+	size := r.Model.Effects[0].TB
+	byNodes := &report.Chart{
+		Title: fmt.Sprintf("Time by the number of nodes, %g TB", size),
+		X:     "nodes",
+		Y:     "s",
+		XLog:  true,
+		YLog:  true,
+	}
+	for _, q := range shownQueries() {
+		bySize.Add(q, r.Model.line(func(x *Outcome) bool { return x.Query == q && x.Nodes == e.Nodes },
+			func(x *Outcome) (float64, float64) { return x.TB, x.Seconds }))
+		byNodes.Add(q, r.Model.line(func(x *Outcome) bool { return x.Query == q && x.TB == size },
+			func(x *Outcome) (float64, float64) { return float64(x.Nodes), x.Seconds }))
+	}
+
 	one := func(x *Outcome) bool { return x.Query == "Q05" && x.Nodes == e.Nodes }
-	price.Add("this cluster for that time", r.Model.line(one, func(x *Outcome) (float64, float64) { return x.TB, x.Price }))
+	price.Add("this cluster for that time",
+		r.Model.line(one, func(x *Outcome) (float64, float64) { return x.TB, x.Price }))
 	price.Add("Athena", r.Model.line(one, func(x *Outcome) (float64, float64) { return x.TB, x.Athena }))
 	return map[string]*report.Chart{"scale-size.svg": bySize, "scale-nodes.svg": byNodes, "scale-price.svg": price}
 }
 
-// line takes points out of the simulated times, in the order of x.
+// line returns the selected outcomes as points, sorted by x.
 func (m *Model) line(want func(*Outcome) bool, point func(*Outcome) (x, y float64)) (out [][2]float64) {
 	for i := range m.Times {
 		if x := &m.Times[i]; !x.TooSmall && want(x) {

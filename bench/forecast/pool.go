@@ -2,50 +2,50 @@ package forecast
 
 import "slices"
 
-// pool is something that jobs share evenly: cores, a disk, a link. Capacity is in units a second: of core seconds, or bytes.
+// pool is a resource (cores, a disk, a link) shared with max-min fairness. Capacity is in core seconds or bytes per
+// second. With capacity 4, jobs capped at 1 and 4 run at rates 1 and 3.
 type pool struct {
 	clock    *clock
 	capacity float64
 	jobs     []*job
-	at       float64 // when the jobs were brought up to date
-	version  int     // of the jobs: an end that was foreseen for another is void
-	busy     float64 // units that were worked off
+	at       float64 // time of the last advance
+	version  int     // invalidates stale completion events
+	busy     float64 // units completed
 }
 
-// job is work that a pool does for one who waits.
 type job struct {
-	left, most float64 // units, and how many a second it can take at most
-	rate       float64
-	done       func()
+	left, maxRate float64 // units; units per second
+	rate          float64
+	done          func()
 }
 
-// epsilon is what counts as nothing of a job: the rest of adding and taking away.
+// epsilon absorbs rounding errors in a job's remaining work.
 const epsilon = 1e-9
 
-// add begins a job. Work of nothing is done at once, but in turn.
-func (p *pool) add(work, most float64, done func()) *job {
+// add starts a job. An empty job completes immediately, through the event queue.
+func (p *pool) add(work, limit float64, done func()) *job {
 	if work <= 0 {
 		p.clock.after(0, done)
 		return nil
 	}
-	p.settle()
-	j := &job{left: work, most: most, done: done}
+	p.advance()
+	j := &job{left: work, maxRate: limit, done: done}
 	p.jobs = append(p.jobs, j)
-	p.plan()
+	p.reschedule()
 	return j
 }
 
-// drop ends a job that nobody waits for any more.
-func (p *pool) drop(j *job) {
+// cancel removes a job without calling its callback.
+func (p *pool) cancel(j *job) {
 	if i := slices.Index(p.jobs, j); i >= 0 {
-		p.settle()
+		p.advance()
 		p.jobs = slices.Delete(p.jobs, i, i+1)
-		p.plan()
+		p.reschedule()
 	}
 }
 
-// settle brings the jobs up to now.
-func (p *pool) settle() {
+// advance accounts for the work done up to now.
+func (p *pool) advance() {
 	passed := p.clock.now - p.at
 	p.at = p.clock.now
 	for _, j := range p.jobs {
@@ -55,27 +55,30 @@ func (p *pool) settle() {
 	}
 }
 
-// plan shares the capacity and foresees the next end. What one job cannot take the others get.
-func (p *pool) plan() {
+// reschedule divides the capacity among the jobs and schedules the next completion.
+func (p *pool) reschedule() {
 	p.version++
 	if len(p.jobs) == 0 {
 		return
 	}
+
 	rest, open := p.capacity, len(p.jobs)
 	for _, j := range p.jobs {
 		j.rate = -1
 	}
+
 	for again := true; again && open > 0; {
 		again = false
 		fair := rest / float64(open)
 		for _, j := range p.jobs {
-			if j.rate < 0 && j.most <= fair {
-				j.rate, again = j.most, true
-				rest -= j.most
+			if j.rate < 0 && j.maxRate <= fair {
+				j.rate, again = j.maxRate, true
+				rest -= j.maxRate
 				open--
 			}
 		}
 	}
+
 	next := -1.0
 	for _, j := range p.jobs {
 		if j.rate < 0 {
@@ -85,6 +88,7 @@ func (p *pool) plan() {
 			next = end
 		}
 	}
+
 	version := p.version
 	p.clock.after(next, func() {
 		if version == p.version {
@@ -95,7 +99,7 @@ func (p *pool) plan() {
 
 // finish ends the jobs that have nothing left.
 func (p *pool) finish() {
-	p.settle()
+	p.advance()
 	var ended []*job
 	p.jobs = slices.DeleteFunc(p.jobs, func(j *job) bool {
 		over := j.left <= epsilon*j.rate || j.left <= epsilon
@@ -104,7 +108,7 @@ func (p *pool) finish() {
 		}
 		return over
 	})
-	p.plan()
+	p.reschedule()
 	for _, j := range ended {
 		j.done()
 	}

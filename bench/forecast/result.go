@@ -40,6 +40,7 @@ func ReadMeasurement(from io.Reader) (*Measurement, error) {
 	if err := json.NewDecoder(from).Decode(&both); err != nil {
 		return nil, fmt.Errorf("read measurement: %w", err)
 	}
+
 	m := both.Within
 	if m == nil {
 		m = &both.Measurement
@@ -50,7 +51,7 @@ func ReadMeasurement(from io.Reader) (*Measurement, error) {
 	return m, nil
 }
 
-// Table writes a result for people: the same tables as on the page.
+// Table writes all tables as plain text.
 func (r *Result) Table(w io.Writer) error {
 	for _, s := range r.sections() {
 		fmt.Fprintf(w, "%s\n\n", strings.ToUpper(s.name))
@@ -65,7 +66,8 @@ func (r *Result) Table(w io.Writer) error {
 	return nil
 }
 
-// Page returns a page with the tables in place of what stood between "<!-- scale: NAME -->" and "<!-- end: NAME -->".
+// Page replaces the text between "<!-- scale: NAME -->" and "<!-- end: NAME -->" with the named table. The page may
+// omit sections, but needs at least one.
 func (r *Result) Page(page []byte) ([]byte, error) {
 	found := false
 	for _, s := range r.sections() {
@@ -79,13 +81,14 @@ func (r *Result) Page(page []byte) ([]byte, error) {
 			return nil, err
 		}
 	}
+
 	if !found {
 		return nil, errors.New("the page has no <!-- scale: NAME --> section")
 	}
 	return page, nil
 }
 
-// section is one table with what is to be said below.
+// section is a table with footnotes.
 type section struct {
 	name  string
 	rows  [][]string

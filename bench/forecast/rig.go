@@ -25,25 +25,25 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// rig is a node in this process with LabBench's data in it, whose stages are run one by one.
+// rig is an in-process node loaded with LabBench data, for running stages one at a time.
 type rig struct {
 	node *node.Node
-	cold *storage.Store // over the same files; keeps nothing decoded
+	cold *storage.Store // same files, no page cache
 	warm operator.Env
 	plan *scale.Planner
 
 	early *scale.Planner // knows the first half of the segments only
-	first int            // so many
+	first int            // segments known to early
 }
 
-// past is a catalog as it was.
-type past struct {
+// frozenCatalog is a catalog pinned to one snapshot.
+type frozenCatalog struct {
 	planner.Catalog
 	snap *catalog.Snapshot
 }
 
-// Snapshot returns it.
-func (p past) Snapshot() *catalog.Snapshot { return p.snap }
+// Snapshot returns the pinned snapshot.
+func (p frozenCatalog) Snapshot() *catalog.Snapshot { return p.snap }
 
 // openRig starts a node and loads the data as hospitals send it.
 func openRig(ctx context.Context, dir string, threads int, spec datagen.Spec) (r *rig, err error) {
@@ -52,6 +52,7 @@ func openRig(ctx context.Context, dir string, threads int, spec datagen.Spec) (r
 	if err != nil {
 		return nil, err
 	}
+
 	r = &rig{}
 	if r.node, err = node.Open(ctx, settings, slog.New(slog.DiscardHandler)); err != nil {
 		return nil, err
@@ -62,8 +63,13 @@ func openRig(ctx context.Context, dir string, threads int, spec datagen.Spec) (r
 	if err != nil {
 		return nil, errors.Join(err, r.close(ctx))
 	}
+
 	r.warm = operator.Env{
-		Storage: r.node.Store(), Memory: operator.NewGrant(1 << 30), TempDir: filepath.Join(dir, "measuring"), Parallelism: threads, Logger: slog.New(slog.DiscardHandler),
+		Storage:     r.node.Store(),
+		Memory:      operator.NewGrant(1 << 30),
+		TempDir:     filepath.Join(dir, "measuring"),
+		Parallelism: threads,
+		Logger:      slog.New(slog.DiscardHandler),
 	}
 	r.plan = scale.NewPlanner(r.node.Catalog(), 3)
 	return r, nil
@@ -84,23 +90,29 @@ func (r *rig) load(ctx context.Context, spec datagen.Spec) error {
 	if err != nil {
 		return err
 	}
+
 	tables, err := scale.Tables()
 	if err != nil {
 		return err
 	}
+
 	for _, t := range tables {
 		if _, err := r.node.Catalog().Propose(ctx, &catalog.PutTable{Table: t}); err != nil {
 			return fmt.Errorf("make table %s: %w", t.Name, err)
 		}
 	}
-	if err := errors.Join(r.send(ctx, "hospitals", "all", "all", set.WriteHospitals), r.send(ctx, "tests", "all", "all", datagen.WriteTests)); err != nil {
+
+	if err := errors.Join(r.send(ctx, "hospitals", "all", "all", set.WriteHospitals),
+		r.send(ctx, "tests", "all", "all", datagen.WriteTests)); err != nil {
 		return err
 	}
+
 	for i, c := range set.Cells() {
 		if i == len(set.Cells())/2 {
-			r.early, r.first = scale.NewPlanner(past{r.node.Catalog(), r.node.Catalog().Snapshot()}, 3), i
+			r.early, r.first = scale.NewPlanner(frozenCatalog{r.node.Catalog(), r.node.Catalog().Snapshot()}, 3), i
 		}
-		if err := r.send(ctx, "labs", c.Hospital, c.Month, func(w io.Writer) error { return set.WriteCell(ctx, w, c, nil) }); err != nil {
+		if err := r.send(ctx, "labs", c.Hospital, c.Month,
+			func(w io.Writer) error { return set.WriteCell(ctx, w, c, nil) }); err != nil {
 			return err
 		}
 	}
@@ -121,17 +133,17 @@ func (r *rig) send(ctx context.Context, table, source, period string, write func
 	return nil
 }
 
-// held are a stage's rows, to be read as often as one likes.
-type held struct {
+// materialized holds a stage's output for repeated reads.
+type materialized struct {
 	fields  []batch.Field
 	batches []*batch.Batch
 	rows    int64
-	read    int64 // stored bytes of columns, to make them
+	read    int64 // stored bytes scanned
 }
 
-// replay is one reading of them.
+// replay streams a materialized output.
 type replay struct {
-	*held
+	*materialized
 	at int
 }
 
@@ -139,7 +151,7 @@ func (r *replay) Fields() []batch.Field  { return r.fields }
 func (r *replay) Stats() *operator.Stats { return nil }
 func (r *replay) Close() error           { return nil }
 
-// Stable says that the rows stay as they are.
+// Stable reports that batches stay valid after Next.
 func (r *replay) Stable() bool { return true }
 
 func (r *replay) Next(context.Context) (*batch.Batch, error) {
@@ -150,24 +162,28 @@ func (r *replay) Next(context.Context) (*batch.Batch, error) {
 	return r.batches[r.at-1], nil
 }
 
-// stage runs a stage of a plan over the rows of those that it reads.
-func stage(ctx context.Context, env operator.Env, plan *fragment.Plan, k int, from map[int]*held) (*held, error) {
+// runStage runs stage k over materialized inputs.
+func runStage(
+	ctx context.Context, env operator.Env, plan *fragment.Plan, k int, from map[int]*materialized,
+) (*materialized, error) {
 	inputs := operator.Inputs{}
 	for _, in := range receives(plan.Stages[k].Root) {
 		if from[in] == nil {
 			return nil, fmt.Errorf("BUG: stage %d reads stage %d, which has not run", k, in)
 		}
-		inputs[in] = &replay{held: from[in]}
+		inputs[in] = &replay{materialized: from[in]}
 	}
+
 	s, err := pipeline.Run(ctx, env, &plan.Stages[k], inputs)
 	if err != nil {
 		return nil, err
 	}
-	out := &held{fields: s.Fields()}
+
+	out := &materialized{fields: s.Fields()}
 	for {
 		b, err := s.Next(ctx)
 		if b == nil || err != nil {
-			out.read = scanned(s.Stats())
+			out.read = bytesScanned(s.Stats())
 			return out, errors.Join(err, s.Close())
 		}
 		b = operator.Retain(s, b)
@@ -175,8 +191,8 @@ func stage(ctx context.Context, env operator.Env, plan *fragment.Plan, k int, fr
 	}
 }
 
-// scanned is how many stored bytes a stage and all below it have read.
-func scanned(s *operator.Stats) (bytes int64) {
+// bytesScanned sums the bytes read by an operator tree.
+func bytesScanned(s *operator.Stats) (bytes int64) {
 	if s == nil {
 		return 0
 	}
@@ -184,7 +200,7 @@ func scanned(s *operator.Stats) (bytes int64) {
 		bytes = s.Scan.BytesScanned
 	}
 	for _, in := range s.Inputs {
-		bytes += scanned(in)
+		bytes += bytesScanned(in)
 	}
 	return bytes
 }
@@ -201,8 +217,8 @@ func receives(n fragment.Node) []int {
 	return out
 }
 
-// firstOnly reports whether a tree asks for the first rows in some order, of rows as they were read.
-func firstOnly(n fragment.Node) bool {
+// isTopN reports whether a tree is a top-N directly over a scan.
+func isTopN(n fragment.Node) bool {
 	found := false
 	for {
 		switch is := n.(type) {

@@ -14,10 +14,19 @@ func (r *Result) about() section {
 	m := r.Measurement.Machine
 	return section{name: "about", rows: [][]string{
 		{"what", "where and when"},
-		{"scenario", fmt.Sprintf("%g TB on %d nodes, seed %d", r.Survey.Estate.TB, r.Survey.Estate.Nodes, r.Survey.Estate.Seed)},
+		{
+			"scenario", fmt.Sprintf("%g TB on %d nodes, seed %d",
+				r.Survey.Estate.TB, r.Survey.Estate.Nodes, r.Survey.Estate.Seed),
+		},
 		{"run", fmt.Sprintf("%s, %.0f s, revision %.14s", r.Started.Format("2006-01-02"), r.Seconds, r.Revision)},
-		{"machine", fmt.Sprintf("%s, %d cores, %s; load average %.1f before and %.1f after", r.Machine.CPU, r.Machine.Cores, bytesize.Format(r.Machine.MemoryBytes), r.Machine.LoadBefore, r.Machine.LoadAfter)},
-		{"service times", fmt.Sprintf("%s, load average %.1f before and %.1f after", r.Measurement.Taken.Format("2006-01-02"), m.LoadBefore, m.LoadAfter)},
+		{
+			"machine", fmt.Sprintf("%s, %d cores, %s; load average %.1f before and %.1f after", r.Machine.CPU,
+				r.Machine.Cores, bytesize.Format(r.Machine.MemoryBytes), r.Machine.LoadBefore, r.Machine.LoadAfter),
+		},
+		{
+			"service times", fmt.Sprintf("%s, load average %.1f before and %.1f after",
+				r.Measurement.Taken.Format("2006-01-02"), m.LoadBefore, m.LoadAfter),
+		},
 	}}
 }
 
@@ -27,32 +36,53 @@ func (r *Result) catalogSection() section {
 	rows := [][]string{
 		{"figure", "target", "measured"},
 		{"segments, deliveries", "2 million", fmt.Sprintf("%d, %d", s.Segments, s.Deliveries)},
-		{"catalog memory; with planner summaries", "1 GiB", bytesize.Format(s.HeapBytes) + "; " + bytesize.Format(s.PlannedBytes)},
+		{
+			"catalog memory; with planner summaries", "1 GiB",
+			bytesize.Format(s.HeapBytes) + "; " + bytesize.Format(s.PlannedBytes),
+		},
 		{"peak resident memory", "2 GiB", bytesize.Format(s.ResidentBytes)},
-		{"plan for one hospital's month", "20 ms", both(month.Cost)},
-		{"plan for a full scan", "2 s", both(full.Cost)},
-		{"the first such plan after a start", "2 s", both(s.First)},
-		{"all commands applied", "-", both(s.Apply)},
-		{"snapshot of " + bytesize.Format(s.SnapshotBytes) + ": saved; loaded", "-", both(s.Save) + "; " + both(s.Load)},
+		{"plan for one hospital's month", "20 ms", formatCost(month.Cost)},
+		{"plan for a full scan", "2 s", formatCost(full.Cost)},
+		{"the first such plan after a start", "2 s", formatCost(s.First)},
+		{"all commands applied", "-", formatCost(s.Apply)},
+		{
+			"snapshot of " + bytesize.Format(s.SnapshotBytes) + ": saved; loaded", "-",
+			formatCost(s.Save) + "; " + formatCost(s.Load),
+		},
 	}
 	for _, x := range s.Route {
 		rows = append(rows, []string{
-			fmt.Sprintf("%s: %d segments assigned to %d nodes, first task; all tasks", x.Name, x.Segments, x.Nodes), "-", both(x.First) + "; " + both(x.All),
+			fmt.Sprintf("%s: %d segments assigned to %d nodes, first task; all tasks", x.Name, x.Segments, x.Nodes),
+			"-", formatCost(x.First) + "; " + formatCost(x.All),
 		})
 	}
+
 	if l := s.Loss; l != nil {
-		rows = append(rows, []string{fmt.Sprintf("plan for the loss of a node: %d copies of %s to %d nodes", l.Copies, bytesize.Format(l.Bytes), l.Targets), "-", both(l.Cost)})
+		rows = append(rows, []string{
+			fmt.Sprintf("plan for the loss of a node: %d copies of %s to %d nodes",
+				l.Copies, bytesize.Format(l.Bytes), l.Targets), "-", formatCost(l.Cost),
+		})
 	}
-	slowest := slices.MaxFunc(s.Plans, func(a, b scale.Planned) int { return int(math.Copysign(1, a.Cost.CPUMS-b.Cost.CPUMS)) })
-	return section{name: "catalog", rows: rows, notes: []string{fmt.Sprintf("The slowest of the 24 LabBench queries to plan is %s: %s.", slowest.Name, both(slowest.Cost))}}
+
+	slowest := slices.MaxFunc(s.Plans, func(a, b scale.Planned) int {
+		return int(math.Copysign(1, a.Cost.CPUMS-b.Cost.CPUMS))
+	})
+	return section{
+		name: "catalog",
+		rows: rows,
+		notes: []string{
+			fmt.Sprintf("The slowest of the 24 LabBench queries to plan is %s: %s.",
+				slowest.Name, formatCost(slowest.Cost)),
+		},
+	}
 }
 
-// both writes the time on the wall's clock and that of the processors.
-func both(c scale.Cost) string {
+// formatCost formats wall and CPU time.
+func formatCost(c scale.Cost) string {
 	return duration(c.WallMS/1000) + " (CPU " + duration(c.CPUMS/1000) + ")"
 }
 
-// duration writes seconds in a unit that suits them.
+// duration formats seconds in a suitable unit.
 func duration(s float64) string {
 	switch {
 	case s < 0.001:
@@ -74,26 +104,38 @@ func (r *Result) growthSection() section {
 		if g.Unit == "bytes" {
 			show = func(v float64) string { return bytesize.Format(int64(v)) }
 		}
-		rows = append(rows, []string{fmt.Sprintf("%s, %.0f to %.0f", g.With, g.From, g.To), g.What, show(g.Before), show(g.After), fmt.Sprintf("%.2f", g.Exponent)})
+		rows = append(rows, []string{
+			fmt.Sprintf("%s, %.0f to %.0f", g.With, g.From, g.To), g.What, show(g.Before), show(g.After),
+			fmt.Sprintf("%.2f", g.Exponent),
+		})
 	}
-	return section{name: "growth", rows: rows, notes: []string{"CPU time; exponent 1 is growth in proportion."}}
+	return section{name: "growth", rows: rows, notes: []string{"CPU time; exponent 1 is linear growth."}}
 }
 
 func (r *Result) serviceSection() section {
-	rows := [][]string{{"query", "scan, nothing decoded", "scan, pages kept", "whole, one process", "fixed, µs", "part of the bytes read", "rows given of a million", "bytes each", "merge, ns each"}}
+	rows := [][]string{
+		{
+			"query", "scan, nothing decoded", "scan, pages cached", "whole, one process", "fixed, µs",
+			"part of the bytes read", "output rows per million", "bytes each", "merge, ns each",
+		},
+	}
 	for _, s := range r.Measurement.Services {
 		if s.Rows == 0 {
 			continue
 		}
 		rows = append(rows, []string{
-			s.Query, number(s.Cold.PerMillionMS), number(s.Warm.PerMillionMS), number(s.Whole.PerMillionMS), number(s.Warm.FixedMS * 1000), number(s.Part),
-			number(math.Round(s.Groups.of(1e6, people))), number(s.GroupLen), number(s.MergeNS),
+			s.Query, number(s.Cold.PerMillionMS), number(s.Warm.PerMillionMS), number(s.Whole.PerMillionMS),
+			number(s.Warm.FixedMS * 1000), number(s.Part),
+			number(math.Round(s.Groups.estimate(1e6, maxPatients))), number(s.GroupLen), number(s.MergeNS),
 		})
 	}
+
 	m := r.Measurement
 	return section{name: "service", rows: rows, notes: []string{fmt.Sprintf(
-		"CPU milliseconds of one core for a million rows, measured on %d rows in %d segments. Beside it: a request between nodes %s µs, a segment found and dealt %s ns, an answer without reading %s ms; equal work varies by %.0f %%.",
-		m.Rows, m.Segments, number(m.RequestMS*1000), number(m.DealNS), number(m.AnswerMS), 100*m.Scattering,
+		"CPU milliseconds of one core for a million rows, measured on %d rows in %d segments. Overheads: a request "+
+			"between nodes %s µs, a segment found and assigned %s ns, a query that reads nothing %s ms; equal work "+
+			"varies by %.0f %%.",
+		m.Rows, m.Segments, number(m.RequestMS*1000), number(m.AssignNS), number(m.AnswerMS), 100*m.Jitter,
 	)}}
 }
 
@@ -115,15 +157,24 @@ func (r *Result) columnSection() section {
 	return section{name: "columns", rows: rows}
 }
 
-// near is how far off a forecast may be.
-const near = 0.15
+// tolerance is the accepted relative error of a forecast.
+const tolerance = 0.15
 
 func (r *Result) calibrationSection() section {
-	s := section{name: "calibration", rows: [][]string{{"query", "one process: measured ms", "forecast", "off", "CPU off", "three: measured ms", "forecast", "off", "CPU off"}}}
+	s := section{
+		name: "calibration",
+		rows: [][]string{
+			{
+				"query", "one process: measured ms", "forecast", "off", "CPU off", "three: measured ms", "forecast",
+				"off", "CPU off",
+			},
+		},
+	}
 	if r.Calibration == nil {
 		s.notes = []string{"Not calibrated in this run."}
 		return s
 	}
+
 	at := map[string]int{}
 	for _, c := range r.Calibration.Checks {
 		i, ok := at[c.Query]
@@ -132,8 +183,10 @@ func (r *Result) calibrationSection() section {
 			at[c.Query] = i
 			s.rows = append(s.rows, []string{c.Query})
 		}
-		s.rows[i] = append(s.rows[i], number(c.MeasuredMS), number(c.ForecastMS), percent(c.ForecastMS, c.MeasuredMS), percent(c.ForecastCPU, c.MeasuredCPU))
+		s.rows[i] = append(s.rows[i], number(c.MeasuredMS), number(c.ForecastMS), percent(c.ForecastMS, c.MeasuredMS),
+			percent(c.ForecastCPU, c.MeasuredCPU))
 	}
+
 	for _, n := range []int{1, 3} {
 		var measured, expected, measuredCPU, expectedCPU float64
 		within, all := 0, 0
@@ -141,22 +194,29 @@ func (r *Result) calibrationSection() section {
 			if c.Processes != n {
 				continue
 			}
-			measured, expected, measuredCPU, expectedCPU = measured+c.MeasuredMS, expected+c.ForecastMS, measuredCPU+c.MeasuredCPU, expectedCPU+c.ForecastCPU
-			if all++; math.Abs(c.ForecastMS/c.MeasuredMS-1) <= near {
+			measured, expected, measuredCPU, expectedCPU = measured+c.MeasuredMS, expected+c.ForecastMS,
+				measuredCPU+c.MeasuredCPU, expectedCPU+c.ForecastCPU
+			if all++; math.Abs(c.ForecastMS/c.MeasuredMS-1) <= tolerance {
 				within++
 			}
 		}
-		s.notes = append(s.notes, fmt.Sprintf("- %d process(es), all 24 queries together: measured %s ms, forecast %s ms, off by %s (CPU time %s); %d of %d queries within 15 %%.",
-			n, number(measured), number(expected), percent(expected, measured), percent(expectedCPU, measuredCPU), within, all))
+
+		s.notes = append(s.notes, fmt.Sprintf("- %d process(es), all 24 queries together: measured %s ms, forecast "+
+			"%s ms, off by %s (CPU time %s); %d of %d queries within 15 %%.",
+			n, number(measured), number(expected), percent(expected, measured), percent(expectedCPU, measuredCPU),
+			within, all))
 	}
-	if middle, most := r.Calibration.unlike(); most > 0 {
-		s.notes = append(s.notes, fmt.Sprintf("- These questions run on one node of three, so both clusters do the same. Yet their times differ by %.0f %% at the median and by up to %.0f %%: that much is the machine's.", 100*middle, 100*most))
+
+	if middle, limit := r.Calibration.noise(); limit > 0 {
+		s.notes = append(s.notes, fmt.Sprintf("- Each query runs on one node, so both clusters do the same work. "+
+			"Their times differ by %.0f %% at the median and by up to %.0f %%, which is machine noise.",
+			100*middle, 100*limit))
 	}
 	return s
 }
 
-// unlike is by how much two clusters differ that do the same work: at the median of all questions, and at most.
-func (c *Calibration) unlike() (middle, most float64) {
+// noise returns the median and maximum relative difference between two clusters that do the same work.
+func (c *Calibration) noise() (middle, limit float64) {
 	var off []float64
 	for _, a := range c.Checks {
 		for _, b := range c.Checks {
@@ -178,7 +238,7 @@ func percent(is, should float64) string {
 	return fmt.Sprintf("%+.0f %%", 100*(is/should-1))
 }
 
-// columns are the sizes and numbers of nodes that were simulated, in their order.
+// clusters returns one outcome per simulated cluster, ordered by data size and node count.
 func (m *Model) clusters() []Outcome {
 	var out []Outcome
 	for _, x := range m.Times {
@@ -217,6 +277,7 @@ func (r *Result) timeSection() section {
 	for _, c := range all {
 		head = append(head, fmt.Sprintf("%g TB, %d nodes", c.TB, c.Nodes))
 	}
+
 	s := section{name: "times", rows: [][]string{append(head, "busiest, largest cluster")}}
 	for _, q := range r.Model.queries() {
 		row, limit := []string{q}, ""
@@ -231,7 +292,12 @@ func (r *Result) timeSection() section {
 
 func (r *Result) priceSection() section {
 	tb, nodes := r.Survey.Estate.TB, r.Survey.Estate.Nodes
-	s := section{name: "price", rows: [][]string{{"query", "segments read", "bytes read", fmt.Sprintf("%d nodes for that time", nodes), "Athena"}}}
+	s := section{
+		name: "price",
+		rows: [][]string{
+			{"query", "segments read", "bytes read", fmt.Sprintf("%d nodes for that time", nodes), "Athena"},
+		},
+	}
 	var own, theirs float64
 	for _, q := range r.Model.queries() {
 		x := r.Model.find(q, tb, nodes)
@@ -240,11 +306,15 @@ func (r *Result) priceSection() section {
 			return s
 		}
 		own, theirs = own+x.Price, theirs+x.Athena
-		s.rows = append(s.rows, []string{q, fmt.Sprint(x.Segments), bytesize.Format(int64(x.Bytes)), dollars(x.Price), dollars(x.Athena)})
+		s.rows = append(s.rows, []string{
+			q, fmt.Sprint(x.Segments), bytesize.Format(int64(x.Bytes)), dollars(x.Price), dollars(x.Athena),
+		})
 	}
+
 	hour := r.Model.Hardware.HourPrice * float64(nodes)
 	s.notes = []string{
-		fmt.Sprintf("All 24 once: %s here, %s there. The cluster costs %s an hour, busy or not: it is the cheaper one from %s TB scanned an hour on.", dollars(own), dollars(theirs), dollars(hour), number(hour/athenaPerTB)),
+		fmt.Sprintf("All 24 once: %s here, %s on Athena. The cluster costs %s an hour, busy or not: it is cheaper "+
+			"above %s TB scanned per hour.", dollars(own), dollars(theirs), dollars(hour), number(hour/athenaPerTB)),
 	}
 	return s
 }
@@ -266,10 +336,12 @@ func (r *Result) effectSection() section {
 			at[x.Conditions.Name] = i
 			s.rows = append(s.rows, []string{x.Conditions.Name})
 		}
+
 		cell := duration(x.Seconds)
 		if x.TooSmall {
 			cell = "does not fit"
 		}
+
 		s.rows[i] = append(s.rows[i], cell)
 		if s.notes == nil {
 			s.notes = []string{fmt.Sprintf("%g TB on %d nodes.", x.TB, x.Nodes)}

@@ -8,20 +8,20 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// listed is the segments of a table in the catalog's order, unpacked once for all queries that read everything: some 32 bytes each.
-type listed []struct {
+// segmentList holds a table's segments in catalog order, unpacked once for all full scans, at about 32 bytes each.
+type segmentList []struct {
 	id          schema.ID
 	rows, bytes int64
 }
 
-var _ fragment.Source = listed{}
+var _ fragment.Source = segmentList{}
 
-func listSegments(snap *catalog.Snapshot, table string) listed {
+func listSegments(snap *catalog.Snapshot, table string) segmentList {
 	t, ok := snap.Table(table)
 	if !ok {
 		return nil
 	}
-	out := make(listed, 0, snap.Totals(t.ID).Segments)
+	out := make(segmentList, 0, snap.Totals(t.ID).Segments)
 	for seg := range snap.Segments(t.ID) {
 		out = append(out, struct {
 			id          schema.ID
@@ -31,11 +31,11 @@ func listSegments(snap *catalog.Snapshot, table string) listed {
 	return out
 }
 
-// Count is how many there are.
-func (l listed) Count() int64 { return int64(len(l)) }
+// Count returns the number of segments.
+func (l segmentList) Count() int64 { return int64(len(l)) }
 
-// All gives them. A segment is valid until the next one: the scheduler copies what it takes.
-func (l listed) All() iter.Seq[*schema.Segment] {
+// All yields the segments. Each is valid only until the next; the scheduler copies them.
+func (l segmentList) All() iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
 		seg := &schema.Segment{Table: 1}
 		for i := range l {

@@ -11,8 +11,8 @@ import (
 // Catalog is the running catalog: *consensus.Log.
 type Catalog interface {
 	Snapshot() *catalog.Snapshot
-	// Applied calls fn, in the caller's goroutine, with every command that changed the catalog after an index, in order and
-	// without gaps, until ctx ends or fn fails. It fails with Gone when the commands are not in the log any more.
+	// Applied calls fn, in the caller's goroutine, with every command that changed the catalog after an index, in order
+	// and without gaps, until ctx ends or fn fails. It fails with Gone when the commands are not in the log any more.
 	Applied(ctx context.Context, after uint64, fn func(index uint64, command []byte) error) error
 }
 

@@ -3,185 +3,179 @@ package mirror
 import (
 	"context"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Cluster connects the mirrors of a cluster's nodes, each of which has one over the same object store. One of them keeps it: that of the
-// node which leads the catalog. All fields but Lease are required; the functions are called from several goroutines.
+// Cluster connects a Mirror to those of the other nodes. All share one object store, which only the catalog leader
+// reconciles. Every field except Lease is required, and the functions must be safe for concurrent use.
 type Cluster struct {
 	Self string // this node's id
-	// Lead tells whether this node believes that it leads the catalog, and in which term. It is asked often and must not wait.
+	// Lead reports whether this node believes it is the leader, and in which term. It must not block.
 	Lead func() (term uint64, leads bool)
-	// Confirm returns nil once a majority has confirmed that this node leads. It is asked about every second: heartbeats will do.
+	// Confirm returns nil once a quorum has confirmed this node as leader. It is called about once a second, so
+	// heartbeats are sufficient.
 	Confirm func(ctx context.Context) error
-	// Barrier returns once all that was committed before is applied here.
+	// Barrier waits until all previously committed commands are applied locally.
 	Barrier func(ctx context.Context) error
-	// Leader is the id of the node that leads, as far as is known here; "" for none.
+	// Leader returns the ID of the last known leader, or "".
 	Leader func() string
-	// Members lists the nodes to ask first for files, such as those that seem alive. Other members are asked after them.
+	// Members lists the nodes to ask first for files, such as those that seem alive. Other members are asked after
+	// them.
 	Members func() []string
-	// Holders lists the members that should hold a segment, best first; for side files it is asked with the delivery's id.
+	// Holders lists the members that should hold a segment, best first. For side files, id is the delivery ID.
 	Holders func(id schema.ID) []string
 	Peers   Caller
-	// Lease is for how long a confirmation lets this node change live/. A new leader waits twice as long before it begins.
+	// Lease is how long one confirmation allows this node to modify live/. A new leader waits twice as long before
+	// starting.
 	Lease time.Duration
 }
 
 // Caller sends requests to other nodes' peer ports.
 type Caller interface {
-	// Call sends r, whose URL has only path and query, and returns the 2xx response; any other status is an error of the kind and code
-	// that the other side gave it. The body must be closed.
+	// Call sends r, whose URL has only path and query, and returns the 2xx response; any other status is an error of
+	// the kind and code that the other side gave it. The body must be closed.
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
 // DefaultLease is short enough for an upload with ack=mirror to outlast a change of leaders.
 const DefaultLease = 3 * time.Second
 
-// lookEvery is how often a node that does not lead asks itself whether it does.
-const lookEvery = 2 * time.Second
+// leaderPollInterval is how often a follower checks whether it has become leader.
+const leaderPollInterval = 2 * time.Second
 
-// askEvery is how often whoever waits for the mirror asks again while nobody keeps it.
-const askEvery = 200 * time.Millisecond
+// waitRetryInterval is how often WaitIndex retries while no node is reconciling.
+const waitRetryInterval = 200 * time.Millisecond
 
-// hearEvery is how often such a node asks the one that keeps the mirror how far it is.
-const hearEvery = 5 * time.Second
+// statusPollInterval is how often a follower fetches the leader's status.
+const statusPollInterval = 5 * time.Second
 
-// silentMost is how long it may leave that unanswered before Status calls it an error.
-const silentMost = time.Minute
+// maxStatusAge is how long status polls may fail before Status reports an error.
+const maxStatusAge = time.Minute
 
-// runAsLeader keeps the mirror whenever this node leads.
-func (m *Mirror) runAsLeader(ctx context.Context) error {
-	var asked time.Time
-	heard := time.Now()
+// runClustered reconciles while this node is leader and polls the leader's status otherwise.
+func (m *Mirror) runClustered(ctx context.Context) error {
+	var lastPoll time.Time
+	lastSuccess := time.Now()
 	for {
 		if term, leads := m.cfg.Cluster.Lead(); leads {
-			if err := m.reign(ctx, term); isForeign(err) {
+			if err := m.runTerm(ctx, term); isForeign(err) {
 				return err
 			}
-		} else if time.Since(asked) > hearEvery {
-			heard = m.hear(ctx, heard)
-			asked = time.Now()
+		} else if time.Since(lastPoll) > statusPollInterval {
+			lastSuccess = m.pollLeaderStatus(ctx, lastSuccess)
+			lastPoll = time.Now()
 		}
-		if !pause(ctx, lookEvery) {
+		if !sleep(ctx, leaderPollInterval) {
 			return nil
 		}
 	}
 }
 
-// reign keeps the mirror for one term. Two leaders at once could put a delivery and its successor into live/ together, and no object store
-// lets a copy depend on who asks for it. So this is a lease: whoever leads changes the store only for a time after a majority has confirmed
-// it, and a new leader, which no majority confirmed before the old one's last time, waits until that has run out. Then it begins with a
-// fresh listing. Clocks need not agree, only run about equally fast.
-func (m *Mirror) reign(ctx context.Context, term uint64) error {
+// runTerm reconciles the mirror for one term, under a lease.
+//
+// Two concurrent leaders could put both a delivery and its successor in live/, and object stores cannot fence a copy. A
+// leader therefore writes only for one Lease after a quorum confirms it, and its successor waits for that lease to
+// expire before it lists the store. With the default lease, a leader last confirmed at t=0s stops at t=3s, and a
+// successor confirmed at t=1s starts at t=7s. Clocks need only run at about the same rate.
+func (m *Mirror) runTerm(ctx context.Context, term uint64) error {
 	c := m.cfg.Cluster
 	ctx, end := context.WithCancel(ctx)
 	defer end()
+
 	began := time.Now()
-	if !m.confirmed(ctx, term) {
+	if !c.confirmTerm(ctx, term) {
 		return nil
 	}
+
 	renewing := make(chan struct{})
-	go func() { defer close(renewing); defer end(); m.renew(ctx, end, term, began) }()
+	go func() { defer close(renewing); defer end(); c.renewLease(ctx, end, term, began) }()
 	defer func() { end(); <-renewing }()
-	if m.others() && !pause(ctx, 2*c.Lease) {
+
+	if m.peers.hasOtherMembers() && !sleep(ctx, 2*c.Lease) {
 		return nil
 	}
 	if err := c.Barrier(ctx); err != nil {
 		return err
 	}
+
 	m.log.Info("this node keeps the mirror", "mirror", m.cfg.Objects, "term", term)
-	m.begin()
-	m.setKeeping(true)
-	defer m.setKeeping(false)
-	return m.keep(ctx)
+	m.resetForTerm()
+	m.setActive(true)
+	defer m.setActive(false)
+	return m.reconcileLoop(ctx)
 }
 
-// confirmed asks a majority. A term that has ended since does not count, though this node may lead again: another may have between.
-func (m *Mirror) confirmed(ctx context.Context, term uint64) bool {
-	if err := m.cfg.Cluster.Confirm(ctx); err != nil {
+// confirmTerm reports whether a quorum confirms this node as leader in term. A later term does not count, because
+// another node may have led in between.
+func (c *Cluster) confirmTerm(ctx context.Context, term uint64) bool {
+	if err := c.Confirm(ctx); err != nil {
 		return false
 	}
-	now, leads := m.cfg.Cluster.Lead()
+	now, leads := c.Lead()
 	return leads && now == term
 }
 
-// renew has the lease confirmed anew well before it ends, and ends the reign when it does.
-func (m *Mirror) renew(ctx context.Context, end func(), term uint64, began time.Time) {
-	lease := m.cfg.Cluster.Lease
+// renewLease renews the lease until the term ends. It calls end if the lease expires.
+func (c *Cluster) renewLease(ctx context.Context, end func(), term uint64, began time.Time) {
+	lease := c.Lease
 	lapse := time.AfterFunc(time.Until(began.Add(lease)), end)
 	defer lapse.Stop()
-	for pause(ctx, lease/3) {
-		if now, leads := m.cfg.Cluster.Lead(); !leads || now != term {
+	for sleep(ctx, lease/3) {
+		if now, leads := c.Lead(); !leads || now != term {
 			return
 		}
 		began = time.Now()
-		if m.confirmed(ctx, term) && !lapse.Reset(time.Until(began.Add(lease))) {
-			return // too late
+		if c.confirmTerm(ctx, term) && !lapse.Reset(time.Until(began.Add(lease))) {
+			return // already expired
 		}
 	}
 }
 
-// hear keeps what Status tells on a node that does not keep the mirror, and returns when it last heard. That nobody answers counts once it lasts
-// longer than a change of leaders.
-func (m *Mirror) hear(ctx context.Context, before time.Time) time.Time {
-	ctx, cancel := context.WithTimeout(ctx, hearEvery)
+// pollLeaderStatus caches the leader's status and returns the time of the last successful poll. Failures are reported
+// only once they outlast a leader change.
+func (m *Mirror) pollLeaderStatus(ctx context.Context, before time.Time) time.Time {
+	ctx, cancel := context.WithTimeout(ctx, statusPollInterval)
 	defer cancel()
 	s, err := m.ClusterStatus(ctx)
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if err == nil {
-		m.told = s
+		m.leaderStatus = s
 		return time.Now()
 	}
-	if time.Since(before) > silentMost {
-		m.told.Error = err.Error()
+	if time.Since(before) > maxStatusAge {
+		m.leaderStatus.Error = err.Error()
 	}
 	return before
 }
 
-// members lists all nodes that may hold files, those to ask first in front.
-func (m *Mirror) members() []string {
-	ids := slices.Clone(m.cfg.Cluster.Members())
-	for _, member := range m.cfg.Catalog.Snapshot().Members() {
-		if !slices.Contains(ids, member.ID) {
-			ids = append(ids, member.ID)
-		}
-	}
-	return ids
-}
-
-// others reports whether anyone else could have kept the mirror before.
-func (m *Mirror) others() bool {
-	return slices.ContainsFunc(m.members(), func(id string) bool { return id != m.cfg.Cluster.Self })
-}
-
-// begin forgets what an earlier reign knew of the store: others may have changed it since.
-func (m *Mirror) begin() {
+// resetForTerm discards state from an earlier term, since other leaders may have changed the store.
+func (m *Mirror) resetForTerm() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.actual, m.opened, m.shipped, m.matched = nil, make(chan struct{}), shipped{}, false
-	m.dirty, m.full, m.away = map[schema.ID]bool{}, true, map[schema.ID]bool{}
-	m.pending, m.gap, m.heard = nil, false, 0
+	m.inventory, m.opened, m.shipped, m.historyChecked = nil, make(chan struct{}), shippedCatalog{}, false
+	m.dirty, m.full, m.unreachable = map[schema.ID]bool{}, true, map[schema.ID]bool{}
+	m.pending, m.needSnapshot, m.markedIndex = nil, false, 0
 }
 
-func (m *Mirror) setKeeping(yes bool) {
+func (m *Mirror) setActive(active bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.keeping = yes
+	m.active = active
 }
 
-// Keeping reports whether this node is the one that keeps the mirror now. One that is alone always does.
-func (m *Mirror) Keeping() bool {
+// IsActive reports whether this node is currently reconciling the mirror. It is always true on a standalone node.
+func (m *Mirror) IsActive() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.cfg.Cluster == nil || m.keeping
+	return m.cfg.Cluster == nil || m.active
 }
 
-// pause waits; false when the context has ended.
-func pause(ctx context.Context, d time.Duration) bool {
+// sleep waits for d and reports whether ctx is still active.
+func sleep(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {

@@ -46,7 +46,10 @@ type member struct {
 }
 
 func newFleet(t *testing.T, nodes int, s object.Store) *fleet {
-	f := &fleet{cluster: newClusterWith(t, schema.CodecNone) /* a pool of decoders must not be shared between bubbles */, term: 1, down: map[int]bool{}}
+	f := &fleet{
+		cluster: newClusterWith(t, schema.CodecNone), /* a pool of decoders must not be shared between bubbles */
+		term:    1, down: map[int]bool{},
+	}
 	ctx, stop := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	for i := range nodes {
@@ -56,13 +59,16 @@ func newFleet(t *testing.T, nodes int, s object.Store) *fleet {
 		}
 		f.nodes = append(f.nodes, &member{f: f, number: i, store: store})
 	}
+
 	f.nodes[0].believed = 1
 	for _, n := range f.nodes {
 		n.mirror = mirror.New(mirror.Config{
-			Objects: s, Catalog: n, Source: n.store, Owner: "us", SnapshotEvery: 5, MinBackoff: 10 * time.Millisecond, MaxBackoff: 2 * time.Second,
+			Objects: s, Catalog: n, Source: n.store, Owner: "us", SnapshotEvery: 5, MinBackoff: 10 * time.Millisecond,
+			MaxBackoff: 2 * time.Second,
 			Cluster: &mirror.Cluster{
-				Self: name(n.number), Lead: n.lead, Confirm: n.confirm, Barrier: n.confirm, Peers: n, Members: f.names, Holders: func(schema.ID) []string { return nil },
-				Leader: func() string { f.mu.Lock(); defer f.mu.Unlock(); return name(f.leader) },
+				Self: name(n.number), Lead: n.lead, Confirm: n.confirm, Barrier: n.confirm, Peers: n, Members: f.names,
+				Holders: func(schema.ID) []string { return nil },
+				Leader:  func() string { f.mu.Lock(); defer f.mu.Unlock(); return name(f.leader) },
 			},
 		})
 		running.Go(func() {
@@ -170,6 +176,7 @@ func (n *member) Call(ctx context.Context, node string, r *http.Request) (*http.
 	if away {
 		return nil, errs.New(errs.Unavailable, "no-answer", "node %s does not answer", node)
 	}
+
 	path, _, _ := strings.Cut(r.URL.Path, "?")
 	w := httptest.NewRecorder()
 	if err := n.f.nodes[to].mirror.Handlers()[r.Method+" "+path](w, r.WithContext(ctx)); err != nil {
@@ -196,8 +203,8 @@ func (f *fleet) load(node int, source string, from, rows int, ack bool) {
 	}
 }
 
-// witness is an object store far away: writes take a while and may take effect after their caller has given up. After each it looks whether
-// live/ holds two deliveries of one slot.
+// witness is an object store far away: writes take a while and may take effect after their caller has given up. After
+// each it looks whether live/ holds two deliveries of one slot.
 type witness struct {
 	object.Store
 	f     *fleet
@@ -218,6 +225,7 @@ func (w *witness) late(ctx context.Context, do func(context.Context) error) erro
 		}
 		time.Sleep(time.Second)
 	}
+
 	err := do(context.WithoutCancel(ctx))
 	w.look()
 	return errors.Join(err, ctx.Err())
@@ -242,6 +250,7 @@ func (w *witness) look() {
 	if err != nil {
 		return // a refusal on purpose
 	}
+
 	view := w.f.cluster.Snapshot()
 	slots := map[string]schema.ID{}
 	for _, i := range page.Items {
@@ -259,15 +268,18 @@ func (w *witness) look() {
 	}
 }
 
-// TestLeadersChange: whoever leads keeps the mirror, from files that only others have, while leaders that were cut off go on for as long as
-// they may, and the store loses replies and is slow. No row is ever twice in live/, and what was acknowledged comes back.
+// TestLeadersChange: whoever leads keeps the mirror, from files that only others have, while leaders that were cut off
+// go on for as long as they may, and the store loses replies and is slow. No row is ever twice in live/, and what was
+// acknowledged comes back.
 func TestLeadersChange(t *testing.T) {
 	for seed := range uint64(rounds(2, 60)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				inner := object.NewMemory()
 				faulty := objecttest.NewFaulty(inner, seed, objecttest.Faults{Refuse: 0.05, LoseReply: 0.1})
-				w := &witness{Store: faulty, slow: rand.New(rand.NewPCG(seed, 1)), owner: map[string]*catalog.Delivery{}}
+				w := &witness{
+					Store: faulty, slow: rand.New(rand.NewPCG(seed, 1)), owner: map[string]*catalog.Delivery{},
+				}
 				f := newFleet(t, 3, w)
 				w.f = f
 				rnd := rand.New(rand.NewPCG(seed, 2))
@@ -275,11 +287,13 @@ func TestLeadersChange(t *testing.T) {
 					next := rnd.IntN(3)
 					f.elect(next)
 					f.load(next, fmt.Sprintf("H%d", rnd.IntN(4)/3), i*100, 70, rnd.IntN(4) == 0)
-					time.Sleep(time.Duration(rnd.Int64N(int64([]time.Duration{time.Second, 3 * time.Second, 12 * time.Second}[rnd.IntN(3)]))))
+					time.Sleep(time.Duration(rnd.Int64N(
+						int64([]time.Duration{time.Second, 3 * time.Second, 12 * time.Second}[rnd.IntN(3)]))))
 					if rnd.IntN(2) == 0 {
 						f.heal()
 					}
 				}
+
 				f.heal()
 				faulty.Set(objecttest.Faults{})
 				f.elect((f.leader + 1) % 3) // a fresh listing clears what lost replies left
@@ -305,12 +319,14 @@ func TestFilesOfANodeThatIsAway(t *testing.T) {
 		if err != nil || st.Away == 0 || st.Index != f.Snapshot().Index() {
 			t.Fatalf("%+v, %v", st, err)
 		}
+
 		f.mu.Lock()
 		f.down[2] = false
 		f.mu.Unlock()
 		time.Sleep(time.Minute)
 		f.check(s)
-		if st, err = f.nodes[2].mirror.ClusterStatus(t.Context()); err != nil || st.Away != 0 || f.nodes[1].mirror.Status().Index != st.Index {
+		if st, err = f.nodes[2].mirror.ClusterStatus(t.Context()); err != nil || st.Away != 0 ||
+			f.nodes[1].mirror.Status().Index != st.Index {
 			t.Fatalf("%+v, %v; the second node heard %+v", st, err, f.nodes[1].mirror.Status())
 		}
 	})

@@ -14,17 +14,18 @@ import (
 // Engines lists the engines that DDL writes for.
 func Engines() []string { return []string{"athena", "trino", "spark", "duckdb", "clickhouse"} }
 
-// DDL returns the statements with which an engine reads a table's live prefix in the mirror at location (a file or s3 URL as
-// object.Open takes it).
+// DDL returns the statements with which an engine reads a table's live prefix in the mirror at location (a file or s3
+// URL as object.Open takes it).
 //
-// An identity partition's column is both in the files and in the path. Athena, Trino and Spark take it from the path, so it is
-// among the partition columns alone; DuckDB and ClickHouse read it from the files and are told to leave the path alone, since
-// a path knows no types.
+// An identity partition's column is both in the files and in the path. Athena, Trino and Spark take it from the path,
+// so it is among the partition columns alone; DuckDB and ClickHouse read it from the files and are told to leave the
+// path alone, since a path knows no types.
 func DDL(t *schema.Table, location, engine string) (string, error) {
 	u, err := url.Parse(location)
 	if err != nil || u.Scheme != "file" && u.Scheme != "s3" {
 		return "", errs.New(errs.Invalid, "bad-object-url", "mirror location %q is no file or s3 URL", location)
 	}
+
 	d := &ddl{table: t, url: u}
 	if u.Scheme == "file" {
 		d.base = strings.TrimSuffix(u.Path, "/") + "/" + LivePrefix(t.Name)
@@ -33,11 +34,13 @@ func DDL(t *schema.Table, location, engine string) (string, error) {
 	} else {
 		d.base = strings.TrimSuffix("s3://"+d.s3.Bucket+"/"+d.s3.Prefix, "/") + "/" + LivePrefix(t.Name)
 	}
+
 	write, ok := map[string]func() string{
 		"athena": d.athena, "trino": d.trino, "spark": d.spark, "duckdb": d.duckdb, "clickhouse": d.clickhouse,
 	}[engine]
 	if !ok {
-		return "", errs.New(errs.Invalid, "bad-engine", "no DDL for engine %q", engine).WithHint("use one of %s", strings.Join(Engines(), ", "))
+		return "", errs.New(errs.Invalid, "bad-engine", "no DDL for engine %q", engine).
+			WithHint("use one of %s", strings.Join(Engines(), ", "))
 	}
 	return write(), nil
 }
@@ -51,7 +54,11 @@ type ddl struct {
 
 // fileColumns are the columns as they stand in the files: the table's and _delivery.
 func (d *ddl) fileColumns() []schema.Column {
-	return append(slices.Clone(d.table.Columns), schema.Column{ID: schema.VirtualDeliveryID, Name: schema.VirtualDelivery, Type: schema.TypeVarchar})
+	return append(slices.Clone(d.table.Columns), schema.Column{
+		ID:   schema.VirtualDeliveryID,
+		Name: schema.VirtualDelivery,
+		Type: schema.TypeVarchar,
+	})
 }
 
 // pathless are the columns that the path does not give.
@@ -63,8 +70,8 @@ func (d *ddl) pathless() []schema.Column {
 	})
 }
 
-// pathColumns are the columns that the path gives. A path holds text: only what every engine reads back from it exactly keeps
-// its type, timestamps and the months and days of transforms stay text.
+// pathColumns are the columns that the path gives. A path holds text: only what every engine reads back from it exactly
+// keeps its type, timestamps and the months and days of transforms stay text.
 func (d *ddl) pathColumns() []schema.Column {
 	var out []schema.Column
 	for _, p := range d.table.PartitionBy {
@@ -82,7 +89,8 @@ func (d *ddl) pathColumns() []schema.Column {
 	return out
 }
 
-// hiveType names a type for Athena, Trino and Spark, which know no unsigned integers: each takes the next wider signed one.
+// hiveType names a type for Athena, Trino and Spark, which know no unsigned integers: each takes the next wider signed
+// one.
 func hiveType(t schema.Type, integer, text string) string {
 	switch t.Kind {
 	case schema.Boolean:
@@ -126,7 +134,8 @@ func hiveSQL(t schema.Type) string { return hiveType(t, "int", "string") }
 
 func (d *ddl) athena() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "CREATE EXTERNAL TABLE %s (\n%s\n)\n", backticks(d.table.Name), list(d.pathless(), backticks, hiveSQL))
+	fmt.Fprintf(&b, "CREATE EXTERNAL TABLE %s (\n%s\n)\n",
+		backticks(d.table.Name), list(d.pathless(), backticks, hiveSQL))
 	if p := d.pathColumns(); len(p) > 0 {
 		fmt.Fprintf(&b, "PARTITIONED BY (\n%s\n)\n", list(p, backticks, hiveSQL))
 	}
@@ -151,7 +160,8 @@ func (d *ddl) trino() string {
 		}
 		return hiveType(t, "integer", "varchar")
 	}
-	fmt.Fprintf(&b, "CREATE TABLE hive.default.%s (\n%s\n)\nWITH (\n  format = 'PARQUET',\n  external_location = %s", quotes(d.table.Name),
+	fmt.Fprintf(&b, "CREATE TABLE hive.default.%s (\n%s\n)\nWITH (\n  format = 'PARQUET',\n  external_location = %s",
+		quotes(d.table.Name),
 		list(append(d.pathless(), path...), quotes, sql), literal(d.base))
 	if len(path) > 0 {
 		names := make([]string, len(path))
@@ -160,6 +170,7 @@ func (d *ddl) trino() string {
 		}
 		fmt.Fprintf(&b, ",\n  partitioned_by = ARRAY[%s]", strings.Join(names, ", "))
 	}
+
 	b.WriteString("\n);\n")
 	d.repair(&b, "CALL hive.system.sync_partition_metadata('default', "+literal(d.table.Name)+", 'FULL');\n")
 	return b.String()
@@ -168,7 +179,8 @@ func (d *ddl) trino() string {
 func (d *ddl) spark() string {
 	var b strings.Builder
 	path := d.pathColumns()
-	fmt.Fprintf(&b, "CREATE TABLE %s (\n%s\n)\nUSING PARQUET\n", backticks(d.table.Name), list(append(d.pathless(), path...), backticks, hiveSQL))
+	fmt.Fprintf(&b, "CREATE TABLE %s (\n%s\n)\nUSING PARQUET\n",
+		backticks(d.table.Name), list(append(d.pathless(), path...), backticks, hiveSQL))
 	if len(path) > 0 {
 		names := make([]string, len(path))
 		for i, c := range path {
@@ -176,6 +188,7 @@ func (d *ddl) spark() string {
 		}
 		fmt.Fprintf(&b, "PARTITIONED BY (%s)\n", strings.Join(names, ", "))
 	}
+
 	fmt.Fprintf(&b, "LOCATION %s;\n", literal(d.base))
 	d.repair(&b, "MSCK REPAIR TABLE "+backticks(d.table.Name)+";\n")
 	return b.String()

@@ -46,7 +46,13 @@ func everyType() *schema.Table {
 	} {
 		t.Columns = append(t.Columns, schema.Column{ID: uint32(i + 1), Name: c.name, Type: c.t})
 	}
-	t.PartitionBy = []schema.Transform{{Kind: schema.Identity, Column: 1}, {Kind: schema.Month, Column: 15}, {Kind: schema.Year, Column: 14}, {Kind: schema.Bucket, Column: 6, Buckets: 8}}
+
+	t.PartitionBy = []schema.Transform{
+		{Kind: schema.Identity, Column: 1},
+		{Kind: schema.Month, Column: 15},
+		{Kind: schema.Year, Column: 14},
+		{Kind: schema.Bucket, Column: 6, Buckets: 8},
+	}
 	return t
 }
 
@@ -60,10 +66,12 @@ func TestDDLGolden(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			name := filepath.Join("testdata", "ddl_"+engine+"_"+place+".sql")
 			if *rewrite {
 				os.WriteFile(name, []byte(got), 0o644)
 			}
+
 			want, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
@@ -93,6 +101,7 @@ func rival(t *testing.T, engine string, setup []string, sql string) [][]string {
 	if _, err := os.Stat(filepath.Join(dir, "node_modules")); err != nil {
 		t.Skip("the rival engines are not installed: npm ci in bench/rival")
 	}
+
 	request, _ := json.Marshal(map[string]any{"setup": setup, "sql": sql})
 	cmd := exec.Command("node", "query.mjs", engine)
 	cmd.Dir, cmd.Stdin = dir, bytes.NewReader(request)
@@ -102,6 +111,7 @@ func rival(t *testing.T, engine string, setup []string, sql string) [][]string {
 	if err != nil {
 		t.Fatalf("%s: %v\n%s\n%s", engine, err, stderr.String(), setup)
 	}
+
 	var rows [][]string
 	if err := json.Unmarshal(out, &rows); err != nil {
 		t.Fatalf("%s answered %s: %v", engine, out, err)
@@ -109,7 +119,8 @@ func rival(t *testing.T, engine string, setup []string, sql string) [][]string {
 	return rows
 }
 
-const rivalQuery = `SELECT count(*), sum(n), sum(value), count(comment), min(hospital), max(hospital), sum(ratio) FROM labs`
+const rivalQuery = `SELECT count(*), sum(n), sum(value), count(comment), min(hospital), max(hospital), sum(ratio) ` +
+	`FROM labs`
 
 // checkRival reads the mirror through the printed statements: each live row once, with the right types.
 func checkRival(t *testing.T, c *cluster, engine, location string, change func(string) string) {
@@ -118,6 +129,7 @@ func checkRival(t *testing.T, c *cluster, engine, location string, change func(s
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got := rival(t, engine, []string{change(text)}, rivalQuery)
 	// Rows 500 to 599 of H1 and 0 to 49 of H2; value is n/8, ratio n/8, every tenth comment is NULL.
 	want := []string{"150", "56175", "7021.875", "135", "H1", "H2", "7021.875"}
@@ -158,7 +170,8 @@ func TestClickHouseReadsTheServer(t *testing.T) {
 	endpoint, bucket := objecttest.Server(t)
 	c := history(t, objecttest.ServerStore(t, endpoint, bucket, "m"))
 	withKeys := func(text string) string { // as the note in the text says
-		return strings.Replace(text, "*.parquet',", "*.parquet', '"+objecttest.AccessKey+"', '"+objecttest.SecretKey+"',", 1)
+		return strings.Replace(text,
+			"*.parquet',", "*.parquet', '"+objecttest.AccessKey+"', '"+objecttest.SecretKey+"',", 1)
 	}
 	checkRival(t, c, "clickhouse", "s3://"+bucket+"/m?endpoint="+endpoint, withKeys)
 }

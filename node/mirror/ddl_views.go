@@ -8,13 +8,15 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// duckdb writes a view; files lie in the order of nobody's choosing, so there is none. Timestamps are stored as UTC instants,
-// which DuckDB would show in the session's zone: the view turns them into plain timestamps in UTC, as Assay shows them.
+// duckdb writes a view; files lie in the order of nobody's choosing, so there is none. Timestamps are stored as UTC
+// instants, which DuckDB would show in the session's zone: the view turns them into plain timestamps in UTC, as Assay
+// shows them.
 func (d *ddl) duckdb() string {
 	var b strings.Builder
 	if d.url.Scheme == "s3" {
 		d.duckdbSecret(&b)
 	}
+
 	lines := make([]string, 0, len(d.table.Columns)+1)
 	for _, c := range d.fileColumns() {
 		name := quotes(c.Name)
@@ -24,7 +26,9 @@ func (d *ddl) duckdb() string {
 		}
 		lines = append(lines, fmt.Sprintf("  CAST(%s AS %s) AS %s", value, duckdbType(c.Type), name))
 	}
-	fmt.Fprintf(&b, "CREATE OR REPLACE VIEW %s AS\nSELECT\n%s\nFROM read_parquet(%s, hive_partitioning = false, union_by_name = true);\n",
+
+	fmt.Fprintf(&b, "CREATE OR REPLACE VIEW %s AS\nSELECT\n%s\nFROM read_parquet(%s, hive_partitioning = false, "+
+		"union_by_name = true);\n",
 		quotes(d.table.Name), strings.Join(lines, ",\n"), literal(d.base+d.glob()))
 	return b.String()
 }
@@ -37,10 +41,11 @@ func (d *ddl) glob() string {
 	return "**/*.parquet"
 }
 
-// duckdbSecret tells where the bucket is. The keys come from the environment or the usual files: they have no place in a text
-// that is printed.
+// duckdbSecret tells where the bucket is. The keys come from the environment or the usual files: they have no place in
+// a text that is printed.
 func (d *ddl) duckdbSecret(b *strings.Builder) {
-	b.WriteString("INSTALL httpfs;\nLOAD httpfs;\nCREATE OR REPLACE SECRET assay_mirror (\n  TYPE s3,\n  PROVIDER credential_chain")
+	b.WriteString("INSTALL httpfs;\nLOAD httpfs;\nCREATE OR REPLACE SECRET assay_mirror (\n  TYPE s3,\n  PROVIDER " +
+		"credential_chain")
 	if d.s3.Region != "" {
 		fmt.Fprintf(b, ",\n  REGION %s", literal(d.s3.Region))
 	}
@@ -56,7 +61,12 @@ func (d *ddl) duckdbSecret(b *strings.Builder) {
 func duckdbType(t schema.Type) string {
 	switch t.Kind {
 	case schema.Uint8, schema.Uint16, schema.Uint32, schema.Uint64:
-		return map[schema.Kind]string{schema.Uint8: "UTINYINT", schema.Uint16: "USMALLINT", schema.Uint32: "UINTEGER", schema.Uint64: "UBIGINT"}[t.Kind]
+		return map[schema.Kind]string{
+			schema.Uint8:  "UTINYINT",
+			schema.Uint16: "USMALLINT",
+			schema.Uint32: "UINTEGER",
+			schema.Uint64: "UBIGINT",
+		}[t.Kind]
 	case schema.JSON:
 		return "VARCHAR" // the JSON type is an extension's
 	}
@@ -71,13 +81,16 @@ func (d *ddl) clickhouse() string {
 		names[i] = "  " + backticks(c.Name)
 		shape[i] = backticks(c.Name) + " " + clickhouseType(c.Type)
 	}
+
 	from := "file(" + literal(d.base+d.glob())
 	note := "-- a server reads files below user_files_path only; clickhouse-local reads any\n"
 	if d.url.Scheme == "s3" {
 		from = "s3(" + literal(d.httpBase()+d.glob())
 		note = "-- keys come from the server's configuration; or add them as the second and third argument of s3()\n"
 	}
-	return fmt.Sprintf("%sCREATE OR REPLACE VIEW %s AS\nSELECT\n%s\nFROM %s, 'Parquet', %s)\nSETTINGS use_hive_partitioning = 0;\n",
+
+	return fmt.Sprintf(
+		"%sCREATE OR REPLACE VIEW %s AS\nSELECT\n%s\nFROM %s, 'Parquet', %s)\nSETTINGS use_hive_partitioning = 0;\n",
 		note, backticks(d.table.Name), strings.Join(names, ",\n"), from, literal(strings.Join(shape, ", ")))
 }
 
@@ -100,9 +113,19 @@ func clickhouseType(t schema.Type) string {
 	case schema.Boolean:
 		name = "Bool"
 	case schema.Int8, schema.Int16, schema.Int32, schema.Int64:
-		name = map[schema.Kind]string{schema.Int8: "Int8", schema.Int16: "Int16", schema.Int32: "Int32", schema.Int64: "Int64"}[t.Kind]
+		name = map[schema.Kind]string{
+			schema.Int8:  "Int8",
+			schema.Int16: "Int16",
+			schema.Int32: "Int32",
+			schema.Int64: "Int64",
+		}[t.Kind]
 	case schema.Uint8, schema.Uint16, schema.Uint32, schema.Uint64:
-		name = map[schema.Kind]string{schema.Uint8: "UInt8", schema.Uint16: "UInt16", schema.Uint32: "UInt32", schema.Uint64: "UInt64"}[t.Kind]
+		name = map[schema.Kind]string{
+			schema.Uint8:  "UInt8",
+			schema.Uint16: "UInt16",
+			schema.Uint32: "UInt32",
+			schema.Uint64: "UInt64",
+		}[t.Kind]
 	case schema.Decimal:
 		name = fmt.Sprintf("Decimal(%d, %d)", t.Precision, t.Scale)
 	case schema.Double:

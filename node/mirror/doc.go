@@ -1,13 +1,12 @@
-// Package mirror keeps an object store in step with the catalog: every segment and side file, the catalog's log and
-// snapshots, in a layout that other engines can read without Assay.
+// Package mirror copies segments, side files and the catalog's log and snapshots to an object store, in a layout that
+// other engines can read without Assay. [Restore] rebuilds a node from that copy.
 //
-// Mirror is reconciled, not queued: what should be there follows from the catalog, what is there from a listing at the start,
-// kept in memory afterwards. So the backlog survives restarts by construction, and a lost reply costs one more look.
+// A [Mirror] has no work queue. Each pass compares a catalog snapshot with an inventory of the store to produce a plan,
+// which an executor applies through an uploader. The backlog therefore survives restarts, and a lost response costs
+// only a retry.
 //
-// In a cluster every node has a Mirror over the same store. That of the catalog's leader keeps it; the others upload what it lacks, stage
-// their own loads, and read. Handlers are their answers on the peer port.
+// In a cluster every node has a Mirror over the same store, but only the catalog leader reconciles. The other nodes
+// stage their own loads, upload files at the leader's request and read.
 //
-// Run is the one goroutine that changes live/ and kept/; Stage, Fetch, WaitIndex and Status may be called from any goroutine.
-// Restore rebuilds a node from a mirror. cmd starts and stops it; ingest and storage see it through their own interfaces.
-// DESIGN.md tells the layout and why.
+// Only Run modifies live/ and kept/. Stage, Fetch, WaitIndex and Status are safe for concurrent use.
 package mirror

@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Reader gives segments and side files back from a mirror. It needs the catalog only to know where a segment lies.
+// Reader reads segments and side files from a mirror. It uses the catalog only to locate segments.
 type Reader struct {
 	Objects object.Store
 	View    func() *catalog.Snapshot
@@ -33,9 +33,9 @@ func (m *Mirror) FetchFile(ctx context.Context, table uint32, delivery schema.ID
 	return m.Reader().FetchFile(ctx, table, delivery, name, w)
 }
 
-// Fetch writes a segment's bytes to w, from wherever in the mirror it lies.
+// Fetch locates a segment in the mirror and writes its bytes to w.
 func (r *Reader) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) error {
-	for _, key := range r.places(s) {
+	for _, key := range r.candidateKeys(s) {
 		info, err := r.head(ctx, key)
 		if errs.Is(err, errs.NotFound) || err == nil && info.Bytes != s.Bytes {
 			continue
@@ -48,13 +48,13 @@ func (r *Reader) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) erro
 	return errs.New(errs.NotFound, "segment-not-mirrored", "segment %s is not in the mirror %s", s.ID, r.Objects)
 }
 
-// places lists where a segment may lie, the likeliest first.
-func (r *Reader) places(s *schema.Segment) []string {
+// candidateKeys lists the keys where s may be stored, most likely first.
+func (r *Reader) candidateKeys(s *schema.Segment) []string {
 	var keys []string
 	if t, ok := r.View().TableByID(s.Table); ok {
 		keys = append(keys, liveKey(t, s))
 	}
-	return append(keys, keptKey(s), stagingKey(s), strayKey(s.ID)) // a stray once, known again after a restore of an older catalog
+	return append(keys, keptKey(s), stagingKey(s), orphanKey(s.ID)) // restoring an older catalog can revive an orphan
 }
 
 // FetchFile writes a side file's bytes to w.
@@ -67,7 +67,7 @@ func (r *Reader) FetchFile(ctx context.Context, _ uint32, delivery schema.ID, na
 	return r.download(ctx, key, info.Bytes, w)
 }
 
-// Attempts of a download that makes no progress, and the longest wait between two.
+// Retry limits for downloads.
 const (
 	fetchAttempts   = 8
 	fetchMaxBackoff = 2 * time.Second
@@ -78,7 +78,7 @@ func (r *Reader) head(ctx context.Context, key string) (info object.Info, err er
 	return info, err
 }
 
-// retry repeats what failed for a reason that may pass.
+// retry calls fn, retrying transient failures with backoff.
 func retry(ctx context.Context, fn func() error) error {
 	backoff := 10 * time.Millisecond
 	for attempt := 1; ; attempt++ {
@@ -95,11 +95,11 @@ func retry(ctx context.Context, fn func() error) error {
 	}
 }
 
-// download writes an object of known size to w, going on where a cut connection left off.
+// download writes an object of known size to w, resuming after dropped connections.
 func (r *Reader) download(ctx context.Context, key string, bytes int64, w io.Writer) error {
 	for at := int64(0); at < bytes; {
 		before := at
-		if err := retry(ctx, func() error { return r.piece(ctx, key, &at, bytes, w) }); err != nil {
+		if err := retry(ctx, func() error { return r.copyRange(ctx, key, &at, bytes, w) }); err != nil {
 			return err
 		}
 		if at == before {
@@ -109,8 +109,8 @@ func (r *Reader) download(ctx context.Context, key string, bytes int64, w io.Wri
 	return nil
 }
 
-// piece reads on from *at for as long as it goes.
-func (r *Reader) piece(ctx context.Context, key string, at *int64, bytes int64, w io.Writer) error {
+// copyRange copies the object from offset *at to w and advances *at, even on error.
+func (r *Reader) copyRange(ctx context.Context, key string, at *int64, bytes int64, w io.Writer) error {
 	body, err := r.Objects.GetRange(ctx, key, *at, bytes-*at)
 	if err != nil {
 		return err

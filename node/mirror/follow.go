@@ -8,10 +8,10 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// maxPending is how many log entries may wait to be shipped in memory. The rest stay in the catalog's own log until there is room.
+// maxPending limits the unshipped log entries buffered in memory. The rest wait in the catalog's log.
 const maxPending = 1000
 
-// follow listens to the catalog from where the mirrored log ends.
+// follow tails the catalog log from the end of the mirrored log.
 func (m *Mirror) follow(ctx context.Context) {
 	select {
 	case <-m.listed():
@@ -20,7 +20,7 @@ func (m *Mirror) follow(ctx context.Context) {
 	}
 	for {
 		err := m.cfg.Catalog.Applied(ctx, m.followFrom(), func(index uint64, command []byte) error {
-			return m.applied(ctx, index, command)
+			return m.enqueue(ctx, index, command)
 		})
 		switch {
 		case ctx.Err() != nil:
@@ -29,6 +29,7 @@ func (m *Mirror) follow(ctx context.Context) {
 			m.skipLog()
 			continue
 		}
+
 		m.log.Warn("the mirror cannot follow the catalog and will try again", "error", err)
 		select {
 		case <-time.After(jitter(m.cfg.MaxBackoff)):
@@ -41,50 +42,53 @@ func (m *Mirror) follow(ctx context.Context) {
 func (m *Mirror) followFrom() uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return max(m.shipped.tail, m.heard)
+	return max(m.shipped.tail, m.markedIndex)
 }
 
-// skipLog gives up on entries that are compacted away: a snapshot takes their place, and since nobody heard what they moved,
-// everything is compared.
+// skipLog skips entries lost to log compaction. It schedules a snapshot to replace them and, since their effects are
+// unknown, a full pass.
 func (m *Mirror) skipLog() {
 	newest := m.cfg.Catalog.Snapshot().Index()
 	m.mu.Lock()
-	m.pending, m.gap, m.full, m.heard = nil, true, true, newest
+	m.pending, m.needSnapshot, m.full, m.markedIndex = nil, true, true, newest
 	m.mu.Unlock()
-	m.poke()
+	m.notify()
 }
 
-// applied takes note of a command, waiting for room when too many are not shipped yet.
-func (m *Mirror) applied(ctx context.Context, index uint64, command []byte) error {
+// enqueue queues a command for shipping. It blocks while the queue is full.
+func (m *Mirror) enqueue(ctx context.Context, index uint64, command []byte) error {
 	m.mu.Lock()
 	for len(m.pending) >= maxPending {
-		room := m.room
+		dequeued := m.dequeued
 		m.mu.Unlock()
 		select {
-		case <-room:
+		case <-dequeued:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 		m.mu.Lock()
 	}
-	m.pending = append(m.pending, entry{index, command})
-	m.heard = index
-	m.mark(command)
+
+	m.pending = append(m.pending, logEntry{index, command})
+	m.markedIndex = index
+	m.markDirtyLocked(command)
 	m.mu.Unlock()
-	m.poke()
+	m.notify()
 	return nil
 }
 
-// mark notes which deliveries a command may have moved. mu is held.
-func (m *Mirror) mark(command []byte) {
+// markDirtyLocked marks the deliveries that a command may affect.
+func (m *Mirror) markDirtyLocked(command []byte) {
 	if m.full {
 		return
 	}
+
 	c, err := catalog.Decode(command)
 	if err != nil {
 		m.full = true
 		return
 	}
+
 	switch c := c.(type) {
 	case *catalog.CommitDelivery:
 		m.dirty[c.Delivery.ID] = true

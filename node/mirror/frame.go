@@ -8,8 +8,9 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// A log entry in the store: "ASCL", version byte 1, uint64 catalog index, uint32 length, the command as raft/catalog encodes
-// it, the SHA-256 of everything before; integers little-endian. Snapshots are as raft/catalog writes them, checksums included.
+// A log entry in the store: "ASCL", version byte 1, uint64 catalog index, uint32 length, the command as raft/catalog
+// encodes it, the SHA-256 of everything before; integers little-endian. Snapshots are as raft/catalog writes them,
+// checksums included.
 const (
 	logMagic   = "ASCL"
 	logVersion = 1
@@ -38,6 +39,7 @@ func DecodeEntry(b []byte) (index uint64, command []byte, err error) {
 	if b[len(logMagic)] != logVersion {
 		return bad("unknown version")
 	}
+
 	body := b[:len(b)-sha256.Size]
 	if sum := sha256.Sum256(body); !bytes.Equal(sum[:], b[len(body):]) {
 		return bad("checksum mismatch")

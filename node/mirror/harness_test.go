@@ -68,6 +68,7 @@ func (c *cluster) command(ctx context.Context, i uint64) ([]byte, error) {
 			}
 			return c.log[i], nil
 		}
+
 		more := c.more
 		c.mu.Unlock()
 		select {
@@ -89,15 +90,18 @@ func (c *cluster) propose(cmd catalog.Command) catalog.Result {
 	c.t.Helper()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	data := catalog.Encode(cmd)
 	res, err := c.machine.Apply(data)
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	c.log = append(c.log, data)
 	if uint64(len(c.log)) != res.Index {
 		c.t.Fatalf("command %d led to index %d", len(c.log), res.Index)
 	}
+
 	close(c.more)
 	c.more = make(chan struct{})
 	return res
@@ -115,13 +119,16 @@ func (c *cluster) load(source, period string, from, n int, before ...func(*stora
 
 func (c *cluster) seal(source, period string, from, n int) *storage.Sealed {
 	c.t.Helper()
-	d, err := c.store.Begin(c.t.Context(), schema.NewID(), c.table, storage.DraftOptions{Source: source, Period: period})
+	d, err := c.store.Begin(c.t.Context(), schema.NewID(), c.table,
+		storage.DraftOptions{Source: source, Period: period})
 	if err == nil {
-		err = d.Write(c.t.Context(), []schema.Value{schema.TextValue(source)}, storagetest.Source(storagetest.Rows(source, from, n)))
+		err = d.Write(c.t.Context(), []schema.Value{schema.TextValue(source)},
+			storagetest.Source(storagetest.Rows(source, from, n)))
 	}
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	sealed, err := d.Seal(c.t.Context())
 	if err != nil {
 		c.t.Fatal(err)
@@ -133,13 +140,18 @@ func (c *cluster) commit(source, period string, sealed *storage.Sealed) *catalog
 	c.t.Helper()
 	c.clock += 1_000_000
 	d := catalog.Delivery{
-		ID: sealed.Delivery, Table: c.table.ID, Source: source, Period: period, Named: true, SHA256: schema.Digest(slices.Repeat(sealed.Delivery[:], 2)),
-		RecordsIn: sealed.Rows, Accepted: sealed.Rows, Rows: sealed.Rows, Bytes: sealed.Bytes, Segments: int32(len(sealed.Segments)), LoadedAt: c.clock,
+		ID: sealed.Delivery, Table: c.table.ID, Source: source, Period: period, Named: true,
+		SHA256:    schema.Digest(slices.Repeat(sealed.Delivery[:], 2)),
+		RecordsIn: sealed.Rows, Accepted: sealed.Rows, Rows: sealed.Rows, Bytes: sealed.Bytes,
+		Segments: int32(len(sealed.Segments)), LoadedAt: c.clock,
 	}
 	for _, f := range sealed.Files {
 		d.Files = append(d.Files, catalog.File(f))
 	}
-	return c.propose(&catalog.CommitDelivery{Delivery: d, Segments: sealed.Segments, Replace: true, Expect: c.table.Version, StartedAt: c.clock}).Delivery
+
+	return c.propose(&catalog.CommitDelivery{
+		Delivery: d, Segments: sealed.Segments, Replace: true, Expect: c.table.Version, StartedAt: c.clock,
+	}).Delivery
 }
 
 // quick makes tests wait little.
@@ -156,6 +168,7 @@ func (c *cluster) run(cfg mirror.Config) (m *mirror.Mirror, stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- m.Run(ctx) }()
+
 	stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-done; err != nil {
@@ -211,6 +224,7 @@ func (c *cluster) check(s object.Store) {
 	if !maps.Equal(got, want) {
 		c.t.Fatalf("the mirror holds\n%v\nwant\n%v", slices.Sorted(maps.Keys(got)), slices.Sorted(maps.Keys(want)))
 	}
+
 	files := listing(c.t, s, "deliveries/")
 	for d := range c.Snapshot().AllDeliveries() {
 		for _, f := range d.Files {

@@ -15,15 +15,15 @@ import (
 type Proposer interface {
 	Snapshot() *catalog.Snapshot
 	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
-	// Barrier returns once all that was committed before is applied here.
+	// Barrier waits until all previously committed commands are applied locally.
 	Barrier(ctx context.Context) error
 }
 
-// Identify returns the catalog's identity, which is Config.Owner on all its nodes. A catalog without one takes the one that its only node has
-// kept in a file so far, or a new one for "".
-func Identify(ctx context.Context, c Proposer, kept string) (string, error) {
+// Identify returns the catalog's identity, which all its nodes use as Config.Owner. A catalog without one adopts
+// legacyID, the identity that its only node stored in a file, or a new ID if that is empty.
+func Identify(ctx context.Context, c Proposer, legacyID string) (string, error) {
 	id, _ := c.Snapshot().Identity()
-	if id.IsZero() { // or this node has just joined, and its cluster's has not come yet
+	if id.IsZero() { // a node that just joined may not have received it yet
 		if err := c.Barrier(ctx); err != nil {
 			return "", fmt.Errorf("look for the catalog's identity: %w", err)
 		}
@@ -32,15 +32,17 @@ func Identify(ctx context.Context, c Proposer, kept string) (string, error) {
 	if !id.IsZero() {
 		return id.String(), nil
 	}
+
 	id = schema.NewID()
-	if kept != "" {
+	if legacyID != "" {
 		var err error
-		if id, err = schema.ParseID(kept); err != nil {
+		if id, err = schema.ParseID(legacyID); err != nil {
 			return "", fmt.Errorf("read the catalog's identity: %w", err)
 		}
 	}
+
 	_, err := c.Propose(ctx, &catalog.SetIdentity{Catalog: id})
-	if errs.Is(err, errs.Conflict) { // another node was faster
+	if errs.Is(err, errs.Conflict) { // another node won the race
 		if err = c.Barrier(ctx); err == nil {
 			id, _ = c.Snapshot().Identity()
 		}
@@ -51,61 +53,67 @@ func Identify(ctx context.Context, c Proposer, kept string) (string, error) {
 	return id.String(), nil
 }
 
-// Agree makes sure that a node of a cluster mirrors where the others do. It is to be called after Identify when a node has joined or started, before New.
-// objects and place are what its settings name, nil and "" for no mirror; place is for people. What counts is not how the place is
-// written but that the catalog's own mirror is found there: a folder of the same name on another machine is another.
+// Agree checks that this node uses the same mirror as the rest of its cluster. Call it after Identify and before New.
+// objects is the configured store and location its display name; they are nil and "" for no mirror. Stores are compared
+// by owner rather than by name, because one path can mean different directories on different machines.
 //
-// A joining node has no say. A member that starts again may bring a mirror to a cluster that has none, and name a moved one anew; the only
-// member may choose freely.
-func Agree(ctx context.Context, c Proposer, objects object.Store, place string, joining bool) error {
-	if joining { // what it has by now may be an early part of the catalog
+// A joining node must match the cluster. A restarting member may add a mirror to a cluster that has none, or record the
+// new location of a moved one. A sole member may choose freely.
+func Agree(ctx context.Context, c Proposer, objects object.Store, location string, joining bool) error {
+	if joining { // the local catalog may still be catching up
 		if err := c.Barrier(ctx); err != nil {
 			return fmt.Errorf("look where the cluster mirrors to: %w", err)
 		}
 	}
+
 	view := c.Snapshot()
 	id, known := view.Identity()
 	free := !joining && len(view.Members()) <= 1
 	if objects == nil {
 		if known != "" && !free {
-			return errDiffers("this node is set to do without a mirror, but its cluster has one: %s", known).WithHint("start it with --mirror '%s'", known)
+			return errDiffers("this node is set to do without a mirror, but its cluster has one: %s", known).
+				WithHint("start it with --mirror '%s'", known)
 		}
-		return record(ctx, c, id, "")
+		return recordLocation(ctx, c, id, "")
 	}
+
 	owner, err := Owner(ctx, objects)
 	if err != nil && !errs.Is(err, errs.NotFound) {
-		return fmt.Errorf("look whose mirror %s is: %w", place, err)
+		return fmt.Errorf("look whose mirror %s is: %w", location, err)
 	}
+
 	switch {
 	case known == "" && joining:
-		return errDiffers("this node is set to mirror to %s, but its cluster has no mirror", place).
+		return errDiffers("this node is set to mirror to %s, but its cluster has no mirror", location).
 			WithHint("start it with --mirror none; a cluster is given a mirror by starting its members again with one")
 	case owner == id.String() && joining:
 		return nil
 	case owner == id.String():
-		return record(ctx, c, id, place)
+		return recordLocation(ctx, c, id, location)
 	case known != "" && !free:
-		return errDiffers("%s is not the mirror of this cluster, which is %s", place, known).
-			WithHint("start this node with a --mirror that names the same place; a folder must be one that all nodes share")
+		return errDiffers("%s is not the mirror of this cluster, which is %s", location, known).
+			WithHint(
+				"start this node with a --mirror that names the same place; a folder must be one that all nodes share")
 	case owner != "":
 		return errForeign(objects, owner)
 	}
+
 	if err := objects.PutIfAbsent(ctx, ownerKey, strings.NewReader(id.String())); err != nil {
-		return fmt.Errorf("claim the mirror %s: %w", place, err)
+		return fmt.Errorf("claim the mirror %s: %w", location, err)
 	}
-	return record(ctx, c, id, place)
+	return recordLocation(ctx, c, id, location)
 }
 
 func errDiffers(format string, args ...any) *errs.Error {
 	return errs.New(errs.Conflict, "mirror-differs", format, args...)
 }
 
-// record notes in the catalog where the cluster mirrors to.
-func record(ctx context.Context, c Proposer, id schema.ID, place string) error {
-	if _, known := c.Snapshot().Identity(); known == place {
+// recordLocation stores the mirror's location in the catalog.
+func recordLocation(ctx context.Context, c Proposer, id schema.ID, location string) error {
+	if _, known := c.Snapshot().Identity(); known == location {
 		return nil
 	}
-	if _, err := c.Propose(ctx, &catalog.SetIdentity{Catalog: id, Mirror: place}); err != nil {
+	if _, err := c.Propose(ctx, &catalog.SetIdentity{Catalog: id, Mirror: location}); err != nil {
 		return fmt.Errorf("note where the cluster mirrors to: %w", err)
 	}
 	return nil

@@ -51,6 +51,7 @@ func TestJustJoined(t *testing.T) {
 	if id, err := mirror.Identify(t.Context(), &late{Log: log}, ""); err != nil || id != want {
 		t.Errorf("%s, %v, want %s", id, err, want)
 	}
+
 	if err := mirror.Agree(t.Context(), &late{Log: log}, shared, "s3://shared", true); err != nil {
 		t.Error(err)
 	}
@@ -62,10 +63,12 @@ func TestAgree(t *testing.T) {
 	if _, err := mirror.Identify(ctx, log, ""); err != nil {
 		t.Fatal(err)
 	}
+
 	shared, other, foreign := object.NewMemory(), object.NewMemory(), object.NewMemory()
 	if err := foreign.Put(ctx, "catalog/owner", strings.NewReader("0198c0de-0000-7000-8000-000000000009")); err != nil {
 		t.Fatal(err)
 	}
+
 	join := func(id string) {
 		log.Propose(ctx, &catalog.PutMember{Member: catalog.Member{ID: id, Address: "h:1", Role: "all"}})
 	}
@@ -83,7 +86,10 @@ func TestAgree(t *testing.T) {
 		{"the first node chooses again", shared, "s3://shared", false, "", "s3://shared"},
 		{"one joins with the same, written otherwise", shared, "s3://shared?region=x", true, "", "s3://shared"},
 		{"one joins without", nil, "", true, "mirror-differs", "s3://shared"},
-		{"one joins with a folder of its own", object.NewMemory(), "file:///data/mirror", true, "mirror-differs", "s3://shared"},
+		{
+			"one joins with a folder of its own", object.NewMemory(), "file:///data/mirror", true, "mirror-differs",
+			"s3://shared",
+		},
 		{"a member comes back with another's", foreign, "s3://foreign", false, "mirror-differs", "s3://shared"},
 		{"a member comes back with a moved mirror", other, "s3://moved", false, "", "s3://moved"},
 	} {
@@ -91,12 +97,13 @@ func TestAgree(t *testing.T) {
 		if step.objects != nil {
 			objects = step.objects
 		}
+
 		err := mirror.Agree(ctx, log, objects, step.place, step.joining)
 		if e := errs.As(err); (e == nil) != (step.code == "") || e != nil && e.Code != step.code {
 			t.Errorf("%s: %v, want %q", step.what, err, step.code)
 		}
-		if _, place := log.Snapshot().Identity(); place != step.after {
-			t.Errorf("%s: the cluster mirrors to %q, want %q", step.what, place, step.after)
+		if _, location := log.Snapshot().Identity(); location != step.after {
+			t.Errorf("%s: the cluster mirrors to %q, want %q", step.what, location, step.after)
 		}
 		if step.joining && err == nil {
 			join("n2")
@@ -110,17 +117,21 @@ func TestAgreeLater(t *testing.T) {
 	if _, err := mirror.Identify(ctx, log, ""); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, id := range []string{"n1", "n2"} {
 		log.Propose(ctx, &catalog.PutMember{Member: catalog.Member{ID: id, Address: "h:1", Role: "all"}})
 	}
+
 	if err := mirror.Agree(ctx, log, shared, "s3://shared", true); !errs.Is(err, errs.Conflict) {
 		t.Errorf("a joining node brought a mirror: %v", err)
 	}
+
 	for range 2 {
 		if err := mirror.Agree(ctx, log, shared, "s3://shared", false); err != nil {
 			t.Error(err)
 		}
 	}
+
 	if err := mirror.Agree(ctx, log, shared, "s3://shared", true); err != nil {
 		t.Error(err)
 	}

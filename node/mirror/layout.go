@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -22,7 +23,7 @@ const (
 	sumsFile         = "SHA256SUMS"
 )
 
-// LivePrefix is where a table's segments in force lie: plain Hive-style Parquet and nothing else.
+// LivePrefix returns the prefix of a table's live segments. It contains only Hive-style Parquet files.
 func LivePrefix(table string) string { return livePrefix + EscapeName(table) + "/" }
 
 // EscapeName writes a table's name as one path component, percent-escaping what paths and URLs would read differently.
@@ -59,7 +60,7 @@ func logKey(index uint64) string { return fmt.Sprintf("%s%020d.cmd", logPrefix, 
 
 func snapshotKey(index uint64) string { return fmt.Sprintf("%s%020d.snap", snapshotsPrefix, index) }
 
-// indexOf reads the catalog index out of a log or snapshot key.
+// indexOf parses the catalog index from a log or snapshot key.
 func indexOf(key string) (uint64, bool) {
 	name, ext, _ := strings.Cut(path.Base(key), ".")
 	if ext != "cmd" && ext != "snap" {
@@ -69,7 +70,7 @@ func indexOf(key string) (uint64, bool) {
 	return n, err == nil
 }
 
-// segmentOf reads the segment's id out of a key.
+// segmentOf parses the segment ID from a key.
 func segmentOf(key string) (schema.ID, bool) {
 	name, ok := strings.CutSuffix(path.Base(key), ".parquet")
 	if !ok {
@@ -78,3 +79,18 @@ func segmentOf(key string) (schema.ID, bool) {
 	id, err := schema.ParseID(name)
 	return id, err == nil
 }
+
+// sumsOf lists a delivery's segments as sha256sum does, so that anyone can check them without Assay.
+func sumsOf(view *catalog.Snapshot, d *catalog.Delivery) string {
+	var b strings.Builder
+	for s := range view.SegmentsOf(d.ID) {
+		if s.Location != "" {
+			continue
+		}
+		fmt.Fprintf(&b, "%s  %s.parquet\n", s.SHA256, s.ID)
+	}
+	return b.String()
+}
+
+// orphanKey returns the key for a segment whose table is unknown.
+func orphanKey(id schema.ID) string { return keptKey(&schema.Segment{ID: id}) }

@@ -22,55 +22,54 @@ const (
 	DefaultFullEvery     = time.Hour
 )
 
-// Config says what is mirrored where. Objects, Catalog and Source are required.
+// Config configures a Mirror. Objects, Catalog and Source are required.
 type Config struct {
 	Objects       object.Store
 	Catalog       Catalog
 	Source        Source
 	Logger        *slog.Logger
-	Owner         string        // this catalog's identity; a mirror of another owner is refused. Empty: not checked
-	Parallel      int           // transfers at once
+	Owner         string        // catalog identity; if set, a mirror with another owner is refused
+	Parallel      int           // concurrent transfers
 	SnapshotEvery int           // log entries after which a fresh catalog snapshot is written
-	MinBackoff    time.Duration // after a failed pass, doubling with jitter ...
-	MaxBackoff    time.Duration // ... up to this
-	Grace         time.Duration // how long what the catalog does not know is left alone
-	FullEvery     time.Duration // how often everything is compared again, not only what changed
-	Cluster       *Cluster      // nil for a node that is alone
-	// Needed returns which segments and deliveries that the catalog has forgotten someone may still want, such as a backup: their files
-	// stay. nil: none.
+	MinBackoff    time.Duration // initial delay after a failed pass; doubles, with jitter
+	MaxBackoff    time.Duration // upper limit of that delay
+	Grace         time.Duration // minimum age of an orphan before it is deleted
+	FullEvery     time.Duration // interval between full passes
+	Cluster       *Cluster      // nil on a standalone node
+	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
 }
 
-// Mirror keeps an object store in step with the catalog.
+// Mirror reconciles an object store with the catalog.
 type Mirror struct {
 	cfg  Config
 	log  *slog.Logger
 	wake chan struct{} // holds one token: something changed
 
-	mu      sync.Mutex
-	dirty   map[schema.ID]bool // deliveries to look at; meaningless while full
-	full    bool               // look at all of them
-	pending []entry            // log entries to ship
-	room    chan struct{}      // closed and renewed when pending shrinks
-	gap     bool               // pending does not continue what was shipped: write a snapshot
-	heard   uint64             // index of the newest command that was marked
-	done    uint64             // everything up to this index is mirrored
-	changed chan struct{}      // closed and renewed when done moves or a pass ends
-	status  Status
-	actual  *actual       // nil until the first listing
-	opened  chan struct{} // closed by it
-	shipped shipped
-	matched bool               // the mirrored log was found to be this catalog's; Run's alone
-	away    map[schema.ID]bool // deliveries of which files are with members out of reach
-	keeping bool               // in a cluster: this node keeps the mirror
-	told    Status             // in a cluster: as the node that keeps it told last
+	uploader *uploader
+	peers    *peerClient // nil on a standalone node
 
-	slots  chan struct{} // uploads for the mirror under way here, in a cluster
-	silent silences
+	mu             sync.Mutex
+	dirty          map[schema.ID]bool // deliveries to compare; ignored while full is set
+	full           bool               // compare all deliveries
+	pending        []logEntry         // log entries to ship
+	dequeued       chan struct{}      // closed and replaced when pending shrinks
+	needSnapshot   bool               // the shipped log cannot be continued
+	markedIndex    uint64             // newest command reflected in dirty
+	mirroredIndex  uint64             // everything up to this index is mirrored
+	changed        chan struct{}      // closed and replaced after each pass
+	status         Status
+	inventory      *inventory    // nil until the first listing
+	opened         chan struct{} // closed after the first listing
+	shipped        shippedCatalog
+	historyChecked bool               // checkHistory passed; accessed only by Run
+	unreachable    map[schema.ID]bool // deliveries with files on unreachable members
+	active         bool               // cluster only: this node is reconciling
+	leaderStatus   Status             // cluster only: last status polled from the leader
 }
 
-// entry is one command of the catalog's log.
-type entry struct {
+// logEntry is one command of the catalog's log.
+type logEntry struct {
 	index   uint64
 	command []byte
 }
@@ -78,17 +77,34 @@ type entry struct {
 // New returns a mirror that does nothing until Run.
 func New(cfg Config) *Mirror {
 	cfg = cfg.withDefaults()
-	return &Mirror{
-		cfg: cfg, log: cfg.Logger, wake: make(chan struct{}, 1), dirty: map[schema.ID]bool{}, full: true,
-		changed: make(chan struct{}), room: make(chan struct{}), opened: make(chan struct{}), away: map[schema.ID]bool{},
-		slots: make(chan struct{}, cfg.Parallel),
+	m := &Mirror{
+		cfg:         cfg,
+		log:         cfg.Logger,
+		wake:        make(chan struct{}, 1),
+		dirty:       map[schema.ID]bool{},
+		full:        true,
+		changed:     make(chan struct{}),
+		dequeued:    make(chan struct{}),
+		opened:      make(chan struct{}),
+		unreachable: map[schema.ID]bool{},
 	}
+	m.uploader = &uploader{
+		objects:   cfg.Objects,
+		source:    cfg.Source,
+		semaphore: make(chan struct{}, cfg.Parallel),
+		inventory: m.currentInventory,
+	}
+	if cfg.Cluster != nil {
+		m.peers = &peerClient{cluster: cfg.Cluster, catalog: cfg.Catalog}
+	}
+	return m
 }
 
 func (c Config) withDefaults() Config {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
+
 	c.Parallel = orDefault(c.Parallel, DefaultParallel)
 	c.SnapshotEvery = orDefault(c.SnapshotEvery, DefaultSnapshotEvery)
 	c.MinBackoff = orDefault(c.MinBackoff, DefaultMinBackoff)
@@ -110,25 +126,26 @@ func orDefault[T int | time.Duration](v, otherwise T) T {
 	return otherwise
 }
 
-// Run reconciles until the context ends; in a cluster, while this node leads. It returns early only when the mirror belongs to another
-// catalog.
+// Run reconciles until the context ends; in a cluster, while this node leads. It returns early only when the mirror
+// belongs to another catalog.
 func (m *Mirror) Run(ctx context.Context) error {
 	if m.cfg.Cluster != nil {
-		return m.runAsLeader(ctx)
+		return m.runClustered(ctx)
 	}
-	return m.keep(ctx)
+	return m.reconcileLoop(ctx)
 }
 
-func (m *Mirror) keep(ctx context.Context) error {
+func (m *Mirror) reconcileLoop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var follower sync.WaitGroup
 	follower.Go(func() { m.follow(ctx) })
 	defer follower.Wait()
 	defer cancel()
+
 	backoff := m.cfg.MinBackoff
 	for {
-		err := m.pass(ctx)
-		wait := m.rest()
+		err := m.runPass(ctx)
+		wait := m.idleInterval()
 		switch {
 		case ctx.Err() != nil:
 			return nil
@@ -137,11 +154,13 @@ func (m *Mirror) keep(ctx context.Context) error {
 		case err != nil:
 			wait = jitter(backoff)
 			backoff = min(2*backoff, m.cfg.MaxBackoff)
-			m.log.Warn("the mirror is behind and will try again", "mirror", m.cfg.Objects.String(), "wait", wait, "error", err)
+			m.log.Warn("the mirror is behind and will try again",
+				"mirror", m.cfg.Objects.String(), "wait", wait, "error", err)
 		default:
 			backoff = m.cfg.MinBackoff
 		}
-		if !m.sleep(ctx, wait, backoff != m.cfg.MinBackoff) {
+
+		if !m.waitForWork(ctx, wait, backoff != m.cfg.MinBackoff) {
 			return nil
 		}
 	}
@@ -150,12 +169,13 @@ func (m *Mirror) keep(ctx context.Context) error {
 // jitter spreads retries so that nodes that failed together do not return together.
 func jitter(d time.Duration) time.Duration { return d/2 + rand.N(d/2+1) }
 
-// sleep waits for work or for the time; after a failure only for the time, since news would not mend it.
-func (m *Mirror) sleep(ctx context.Context, d time.Duration, failed bool) bool {
+// waitForWork waits for a change or for d to elapse. After a failure it always waits out the backoff.
+func (m *Mirror) waitForWork(ctx context.Context, d time.Duration, failed bool) bool {
 	wake := m.wake
 	if failed {
 		wake = nil
 	}
+
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
@@ -163,8 +183,8 @@ func (m *Mirror) sleep(ctx context.Context, d time.Duration, failed bool) bool {
 		return false
 	case <-wake:
 	case <-timer.C:
-		if !failed && !m.retryAway() {
-			m.lookAgain()
+		if !failed && !m.requeueUnreachable() {
+			m.scheduleRescan()
 		}
 	}
 	return true
@@ -176,42 +196,57 @@ func (m *Mirror) markAll() {
 	m.full = true
 }
 
-// lookAgain has everything compared; in a cluster with a fresh listing, since others write to the store as well.
-func (m *Mirror) lookAgain() {
+// scheduleRescan schedules a full pass. In a cluster it also discards the inventory, since other nodes write to the
+// store too.
+func (m *Mirror) scheduleRescan() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.full = true
 	if m.cfg.Cluster != nil {
-		m.actual = nil
+		m.inventory = nil
 	}
 }
 
-// retryAway marks what was passed by because its members were out of reach, and reports whether there was any.
-func (m *Mirror) retryAway() bool {
+// requeueUnreachable marks deliveries skipped because of unreachable members as dirty, and reports whether there were
+// any.
+func (m *Mirror) requeueUnreachable() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if len(m.away) == 0 {
+	if len(m.unreachable) == 0 {
 		return false
 	}
-	maps.Copy(m.dirty, m.away)
-	clear(m.away)
+	maps.Copy(m.dirty, m.unreachable)
+	clear(m.unreachable)
 	return true
 }
 
-// rest is how long there is nothing to do unless something changes.
-func (m *Mirror) rest() time.Duration {
+// idleInterval returns the delay until the next pass if nothing changes.
+func (m *Mirror) idleInterval() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if len(m.away) > 0 {
+	if len(m.unreachable) > 0 {
 		return m.cfg.MaxBackoff
 	}
 	return m.cfg.FullEvery
 }
 
-// poke wakes Run.
-func (m *Mirror) poke() {
+// notify wakes Run.
+func (m *Mirror) notify() {
 	select {
 	case m.wake <- struct{}{}:
 	default:
 	}
+}
+
+// listed returns a channel that is closed after the first listing.
+func (m *Mirror) listed() <-chan struct{} {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.opened
+}
+
+func (m *Mirror) currentInventory() *inventory {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.inventory
 }

@@ -35,6 +35,7 @@ func TestFollowsTheCatalog(t *testing.T) {
 	if kept := listing(t, s, "kept/"); len(kept) != int(first.Segments) {
 		t.Fatalf("kept: %v", kept)
 	}
+
 	c.propose(&catalog.RevertDelivery{Delivery: second.ID, At: c.clock})
 	c.wait(m)
 	c.check(s)
@@ -45,28 +46,31 @@ func TestFollowsTheCatalog(t *testing.T) {
 	}
 }
 
-// TestMergedSegmentsInLive: what compaction merged lies in live/ in the inputs' place, leaves it while one of its deliveries is replaced,
-// and is kept for history.
+// TestMergedSegmentsInLive: what compaction merged lies in live/ in the inputs' place, leaves it while one of its
+// deliveries is replaced, and is kept for history.
 func TestMergedSegmentsInLive(t *testing.T) {
 	c, s := newCluster(t), object.NewMemory()
 	m, _ := c.run(mirror.Config{Objects: s, Owner: "me"})
-	a := c.load("H1", "2025-01", 0, 30)
+	inv := c.load("H1", "2025-01", 0, 30)
 	b := c.load("H1", "2025-02", 100, 20)
 	c.wait(m)
 	sealed := c.seal("H1", "", 0, 50)
 	merged := sealed.Segments[0]
-	merged.Parts = []schema.Part{{Delivery: a.ID, Rows: 30}, {Delivery: b.ID, Rows: 20}}
+	merged.Parts = []schema.Part{{Delivery: inv.ID, Rows: 30}, {Delivery: b.ID, Rows: 20}}
 	if err := m.Stage(t.Context(), sealed); err != nil {
 		t.Fatal(err)
 	}
+
 	c.propose(&catalog.Compact{
-		ID: sealed.Delivery, Table: c.table.ID, Partition: merged.Partition, Inputs: []schema.ID{a.ID, b.ID}, Segments: []schema.Segment{merged},
+		ID: sealed.Delivery, Table: c.table.ID, Partition: merged.Partition, Inputs: []schema.ID{inv.ID, b.ID},
+		Segments:  []schema.Segment{merged},
 		StartedAt: c.clock, At: c.clock,
 	})
 	c.wait(m)
 	wantLive := func(when string, id schema.ID) {
 		t.Helper()
-		if live := slices.Collect(maps.Keys(listing(t, s, "live/"))); len(live) != 1 || !strings.Contains(live[0], id.String()) {
+		if live := slices.Collect(maps.Keys(listing(t, s, "live/"))); len(live) != 1 ||
+			!strings.Contains(live[0], id.String()) {
 			t.Fatalf("live %s: %v, want %s", when, live, id)
 		}
 	}
@@ -74,11 +78,13 @@ func TestMergedSegmentsInLive(t *testing.T) {
 	if kept := listing(t, s, "kept/"); len(kept) != 2 {
 		t.Fatalf("kept: %v", kept)
 	}
+
 	third := c.load("H1", "2025-02", 500, 10)
 	c.wait(m)
 	for seg := range c.Snapshot().SegmentsOf(third.ID) {
 		wantLive("after a replacement", seg.ID)
 	}
+
 	c.propose(&catalog.RevertDelivery{Delivery: third.ID, At: c.clock})
 	c.wait(m)
 	wantLive("after the revert", merged.ID)
@@ -98,11 +104,13 @@ func TestDamagedSegmentIsPassedBy(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	m, _ := c.run(mirror.Config{Objects: s, Owner: "me"})
 	c.wait(m)
 	if st := m.Status(); len(st.Damaged) != 1 {
 		t.Fatalf("%+v", st)
 	}
+
 	good := c.load("H2", "2025-01", 0, 30)
 	c.wait(m)
 	if live := listing(t, s, "live/"); len(live) != int(good.Segments) {
@@ -110,8 +118,8 @@ func TestDamagedSegmentIsPassedBy(t *testing.T) {
 	}
 }
 
-// TestOldCopyOfTheFolderIsRefused: a node whose folder was put back to an old copy may not go on in the mirror, also once it has as many
-// commands of its own as the mirror.
+// TestOldCopyOfTheFolderIsRefused: a node whose folder was put back to an old copy may not go on in the mirror, also
+// once it has as many commands of its own as the mirror.
 func TestOldCopyOfTheFolderIsRefused(t *testing.T) {
 	old, s := newCluster(t), object.NewMemory()
 	m, stop := old.run(mirror.Config{Objects: s, Owner: "me"})
@@ -125,10 +133,12 @@ func TestOldCopyOfTheFolderIsRefused(t *testing.T) {
 	for _, period := range []string{"2025-01", "2025-02", "2025-03"} {
 		c.load("H1", period, 0, 30)
 	}
+
 	m, _ = c.run(mirror.Config{Objects: s, Owner: "me"})
 	for !strings.Contains(m.Status().Error, "older copy") {
 		time.Sleep(time.Millisecond)
 	}
+
 	if after := listing(t, s, ""); !maps.Equal(before, after) {
 		t.Fatalf("%v became %v", before, after)
 	}
@@ -143,6 +153,7 @@ func TestChecksumsAreListed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text := readAll(t, r)
 	for seg := range c.Snapshot().SegmentsOf(d.ID) {
 		if !strings.Contains(text, seg.SHA256.String()+"  "+seg.ID.String()+".parquet\n") {
@@ -188,7 +199,8 @@ func TestAnotherOwnerIsRefused(t *testing.T) {
 	c.wait(m)
 	stop()
 	other := newCluster(t)
-	err := mirror.New(quick(mirror.Config{Objects: s, Owner: "other", Catalog: other, Source: other.store})).Run(t.Context())
+	err := mirror.New(quick(mirror.Config{Objects: s, Owner: "other", Catalog: other, Source: other.store})).Run(
+		t.Context())
 	if !errs.Is(err, errs.Conflict) {
 		t.Fatalf("got %v, want Conflict", err)
 	}
@@ -204,6 +216,7 @@ func TestStraysLeaveLive(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	m, _ := c.run(mirror.Config{Objects: s})
 	c.wait(m)
 	if live := listing(t, s, "live/"); live[stray] != 0 || live["live/readme.txt"] != 1 {
@@ -211,8 +224,8 @@ func TestStraysLeaveLive(t *testing.T) {
 	}
 }
 
-// TestFaults runs a series of loads against stores that fail in every way, then lets them recover: nothing may be lost or there
-// twice, and a plain reader must never have seen a row twice on the way.
+// TestFaults runs a series of loads against stores that fail in every way, then lets them recover: nothing may be lost
+// or there twice, and a plain reader must never have seen a row twice on the way.
 func TestFaults(t *testing.T) {
 	for seed := range uint64(rounds(3, 100)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -237,6 +250,7 @@ func TestFaults(t *testing.T) {
 					c.propose(&catalog.RevertDelivery{Delivery: d.ID, At: c.clock})
 				}
 			}
+
 			c.wait(m)
 			watch()
 			s.Set(objecttest.Faults{})
@@ -272,11 +286,13 @@ func watchLive(t *testing.T, c *cluster, s object.Store) (stop func()) {
 				t.Error(err)
 				return
 			}
+
 			owner := map[string]*catalog.Delivery{}
 			for seg := range view.AllSegments() {
 				d, _ := view.Delivery(seg.Delivery)
 				owner[seg.ID.String()+".parquet"] = d
 			}
+
 			for _, i := range page.Items {
 				d := owner[i.Key[strings.LastIndexByte(i.Key, '/')+1:]]
 				if d == nil {
@@ -303,15 +319,18 @@ func TestStatusTellsTheBacklog(t *testing.T) {
 	c.load("H1", "2025-01", 0, 100)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
+
 	if err := m.WaitIndex(ctx, c.Snapshot().Index()); err == nil {
 		t.Fatal("a store that refuses everything was waited for successfully")
 	}
+
 	for st := m.Status(); ; st = m.Status() {
 		if st.Error != "" && st.Objects > 0 && st.Bytes > 0 && !st.Oldest.IsZero() {
 			break
 		}
 		time.Sleep(time.Millisecond)
 	}
+
 	s.Set(objecttest.Faults{})
 	c.wait(m)
 	if st := m.Status(); st.Objects != 0 || st.Error != "" || st.LogBehind != 0 {

@@ -9,8 +9,8 @@ import (
 	"github.com/assaydb/assay/storage/object"
 )
 
-// claim makes sure that the mirror is this catalog's. A fresh node pointed at an old mirror would otherwise conclude that
-// nothing in there belongs to it, and clear it.
+// claim takes or verifies ownership of the mirror. Without it, a fresh node pointed at an old mirror would delete every
+// object as an orphan.
 func (m *Mirror) claim(ctx context.Context) error {
 	if m.cfg.Owner == "" {
 		return nil

@@ -1,7 +1,6 @@
 package mirror
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,13 +16,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// The requests between the mirrors of a cluster:
+// Peer routes:
 //
-//	POST /mirror/stage        a file to upload, as JSON (wanted); 204 once it is in the object store and was read back
-//	GET  /mirror/status       Status of the mirror, of the node that keeps it
-//	GET  /mirror/wait?index=N 204 once the mirror holds the catalog up to an index, 202 when it does not yet after a few seconds
+//	POST /mirror/stage        takes a JSON stageRequest; 204 once the file is uploaded and verified
+//	GET  /mirror/status       returns the Status
+//	GET  /mirror/wait?index=N 204 once index N is mirrored, 202 after longPollTimeout
 //
-// Who does not keep the mirror answers the last two with 503, "not-mirroring".
+// A node that is not reconciling responds to the last two with 503 "not-mirroring".
 const (
 	stagePath  = "/mirror/stage"
 	statusPath = "/mirror/status"
@@ -31,20 +30,22 @@ const (
 )
 
 const (
-	wantedVersion  = 1
-	maxWantedBytes = 4 << 10
-	waitFor        = 5 * time.Second // one GET /mirror/wait
+	stageVersion         = 1
+	maxStageRequestBytes = 4 << 10
+	longPollTimeout      = 5 * time.Second // one GET /mirror/wait
 )
 
-// Handlers are this mirror's answers to other nodes, by pattern of http.ServeMux, for the peer port.
+// Handlers returns the handlers for the peer port, keyed by http.ServeMux pattern.
 func (m *Mirror) Handlers() map[string]func(http.ResponseWriter, *http.Request) error {
 	return map[string]func(http.ResponseWriter, *http.Request) error{
-		"POST " + stagePath: m.handleStage, "GET " + statusPath: m.handleStatus, "GET " + waitPath: m.handleWait,
+		"POST " + stagePath: m.uploader.handleStage,
+		"GET " + statusPath: m.handleStatus,
+		"GET " + waitPath:   m.handleWait,
 	}
 }
 
-// wanted names a file that the leader wants to have in the object store: a segment, to staging/, or a side file, to its place.
-type wanted struct {
+// stageRequest asks a member to upload a segment to staging/ or a side file to its final key.
+type stageRequest struct {
 	Version  int           `json:"v"`
 	Table    uint32        `json:"table"`
 	Delivery schema.ID     `json:"delivery"`
@@ -54,16 +55,30 @@ type wanted struct {
 	SHA256   schema.Digest `json:"sha256"`
 }
 
-func wantedSegment(s *schema.Segment) wanted {
-	return wanted{Version: wantedVersion, Table: s.Table, Delivery: s.Delivery, Segment: &s.ID, Bytes: s.Bytes, SHA256: s.SHA256}
+func segmentRequest(s *schema.Segment) stageRequest {
+	return stageRequest{
+		Version:  stageVersion,
+		Table:    s.Table,
+		Delivery: s.Delivery,
+		Segment:  &s.ID,
+		Bytes:    s.Bytes,
+		SHA256:   s.SHA256,
+	}
 }
 
-func wantedFile(d *catalog.Delivery, f catalog.File) wanted {
-	return wanted{Version: wantedVersion, Table: d.Table, Delivery: d.ID, File: f.Name, Bytes: f.Bytes, SHA256: f.SHA256}
+func fileRequest(d *catalog.Delivery, f catalog.File) stageRequest {
+	return stageRequest{
+		Version:  stageVersion,
+		Table:    d.Table,
+		Delivery: d.ID,
+		File:     f.Name,
+		Bytes:    f.Bytes,
+		SHA256:   f.SHA256,
+	}
 }
 
-// place is the id by which the rule of placement finds the file's holders.
-func (w *wanted) place() schema.ID {
+// placementID returns the ID that determines which members hold the file.
+func (w *stageRequest) placementID() schema.ID {
 	if w.Segment != nil {
 		return *w.Segment
 	}
@@ -71,41 +86,23 @@ func (w *wanted) place() schema.ID {
 }
 
 // String names the file.
-func (w wanted) String() string {
+func (w stageRequest) String() string {
 	if w.Segment != nil {
 		return "segment " + w.Segment.String()
 	}
 	return "file " + w.File + " of delivery " + w.Delivery.String()
 }
 
-func (m *Mirror) askToStage(ctx context.Context, node string, w wanted) error {
-	body, err := json.Marshal(w)
-	if err != nil {
-		return err
+// handleStage uploads a local file. On NotFound or Corrupt the leader tries another member.
+func (u *uploader) handleStage(rw http.ResponseWriter, r *http.Request) error {
+	var w stageRequest
+	if err := json.NewDecoder(io.LimitReader(r.Body, maxStageRequestBytes)).Decode(&w); err != nil ||
+		w.Version != stageVersion || (w.Segment == nil) == (w.File == "") {
+		return errs.New(errs.Invalid, "bad-stage-request",
+			"the request to stage a file cannot be read, or is of another version: %w", err)
 	}
-	return m.call(ctx, node, http.MethodPost, stagePath, body, func(*http.Response) error { return nil })
-}
 
-func (m *Mirror) call(ctx context.Context, node, method, path string, body []byte, read func(*http.Response) error) error {
-	r, err := http.NewRequestWithContext(ctx, method, path, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	res, err := m.cfg.Cluster.Peers.Call(ctx, node, r)
-	if err != nil {
-		return err
-	}
-	defer res.Body.Close()
-	return read(res)
-}
-
-// handleStage uploads a file that this node has. NotFound and Corrupt say that another member has to.
-func (m *Mirror) handleStage(rw http.ResponseWriter, r *http.Request) error {
-	var w wanted
-	if err := json.NewDecoder(io.LimitReader(r.Body, maxWantedBytes)).Decode(&w); err != nil || w.Version != wantedVersion || (w.Segment == nil) == (w.File == "") {
-		return errs.New(errs.Invalid, "bad-stage-request", "the request to stage a file cannot be read, or is of another version: %w", err)
-	}
-	err := m.stageWanted(r.Context(), w)
+	err := u.stage(r.Context(), w)
 	if errors.Is(err, fs.ErrNotExist) {
 		return errs.New(errs.NotFound, "not-here", "this node does not have %s", w)
 	}
@@ -115,33 +112,36 @@ func (m *Mirror) handleStage(rw http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-func (m *Mirror) stageWanted(ctx context.Context, w wanted) error {
-	done, err := m.turn(ctx)
+func (u *uploader) stage(ctx context.Context, w stageRequest) error {
+	done, err := u.acquire(ctx)
 	if err != nil {
 		return err
 	}
 	defer done()
+
 	if w.Segment == nil {
 		d := &catalog.Delivery{ID: w.Delivery, Table: w.Table}
-		return m.uploadFile(ctx, d, catalog.File{Name: w.File, Bytes: w.Bytes, SHA256: w.SHA256})
+		return u.uploadFile(ctx, d, catalog.File{Name: w.File, Bytes: w.Bytes, SHA256: w.SHA256})
 	}
+
 	s := schema.Segment{ID: *w.Segment, Table: w.Table, Delivery: w.Delivery, Bytes: w.Bytes, SHA256: w.SHA256}
-	if !m.here(&s) {
+	if !u.hasLocalReplica(&s) {
 		return fs.ErrNotExist
 	}
-	if sound, err := m.sound(ctx, stagingKey(&s), s.Bytes, s.SHA256); sound || err != nil {
+	if intact, err := u.isIntact(ctx, stagingKey(&s), s.Bytes, s.SHA256); intact || err != nil {
 		return err // staged before the commit
 	}
-	return m.upload(ctx, s, stagingKey(&s))
+	return u.upload(ctx, s, stagingKey(&s))
 }
 
-func errNotKeeping() error {
-	return errs.New(errs.Unavailable, "not-mirroring", "this node does not keep the mirror now").WithHint("the node that leads the catalog does, a few seconds after it was elected")
+func errNotMirroring() error {
+	return errs.New(errs.Unavailable, "not-mirroring", "this node does not keep the mirror now").
+		WithHint("the node that leads the catalog does, a few seconds after it was elected")
 }
 
 func (m *Mirror) handleStatus(rw http.ResponseWriter, _ *http.Request) error {
-	if !m.Keeping() {
-		return errNotKeeping()
+	if !m.IsActive() {
+		return errNotMirroring()
 	}
 	rw.Header().Set("Content-Type", "application/json")
 	return json.NewEncoder(rw).Encode(m.Status())
@@ -152,12 +152,13 @@ func (m *Mirror) handleWait(rw http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return errs.New(errs.Invalid, "bad-index", "the catalog index to wait for is no number")
 	}
-	if !m.Keeping() {
-		return errNotKeeping()
+	if !m.IsActive() {
+		return errNotMirroring()
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), waitFor)
+
+	ctx, cancel := context.WithTimeout(r.Context(), longPollTimeout)
 	defer cancel()
-	if m.waitHere(ctx, index) != nil {
+	if m.waitLocal(ctx, index) != nil {
 		rw.WriteHeader(http.StatusAccepted)
 		return nil
 	}
@@ -165,8 +166,8 @@ func (m *Mirror) handleWait(rw http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// waitThere waits for an index wherever the mirror is kept. Leaders may come and go meanwhile.
-func (m *Mirror) waitThere(ctx context.Context, index uint64) error {
+// waitClustered waits until the leader has mirrored index, retrying across leader changes.
+func (m *Mirror) waitClustered(ctx context.Context, index uint64) error {
 	for {
 		err := m.waitOnce(ctx, index)
 		if err == nil {
@@ -175,7 +176,7 @@ func (m *Mirror) waitThere(ctx context.Context, index uint64) error {
 		if !errs.Is(err, errs.Unavailable) && ctx.Err() == nil {
 			return err
 		}
-		if !pause(ctx, askEvery) {
+		if !sleep(ctx, waitRetryInterval) {
 			return errors.Join(context.Cause(ctx), err)
 		}
 	}
@@ -183,36 +184,41 @@ func (m *Mirror) waitThere(ctx context.Context, index uint64) error {
 
 func (m *Mirror) waitOnce(ctx context.Context, index uint64) error {
 	late := errs.New(errs.Unavailable, "mirror-late", "the mirror does not hold catalog index %d yet", index)
-	if m.Keeping() {
-		ctx, cancel := context.WithTimeout(ctx, waitFor)
+	if m.IsActive() {
+		ctx, cancel := context.WithTimeout(ctx, longPollTimeout)
 		defer cancel()
-		if m.waitHere(ctx, index) != nil {
+		if m.waitLocal(ctx, index) != nil {
 			return late
 		}
 		return nil
 	}
+
 	leader := m.cfg.Cluster.Leader()
 	if leader == "" || leader == m.cfg.Cluster.Self {
-		return errNotKeeping()
+		return errNotMirroring()
 	}
-	return m.call(ctx, leader, http.MethodGet, waitPath+"?index="+strconv.FormatUint(index, 10), nil, func(res *http.Response) error {
-		if res.StatusCode != http.StatusNoContent {
-			return late
-		}
-		return nil
-	})
+
+	return m.peers.call(ctx, leader, http.MethodGet, waitPath+"?index="+strconv.FormatUint(index, 10), nil,
+		func(res *http.Response) error {
+			if res.StatusCode != http.StatusNoContent {
+				return late
+			}
+			return nil
+		})
 }
 
-// ClusterStatus returns how far the mirror is behind, as the node that keeps it tells now.
+// ClusterStatus fetches the current status from the node that is reconciling.
 func (m *Mirror) ClusterStatus(ctx context.Context) (s Status, err error) {
-	if m.Keeping() {
+	if m.IsActive() {
 		return m.Status(), nil
 	}
+
 	leader := m.cfg.Cluster.Leader()
 	if leader == "" || leader == m.cfg.Cluster.Self {
-		return s, errNotKeeping()
+		return s, errNotMirroring()
 	}
-	err = m.call(ctx, leader, http.MethodGet, statusPath, nil, func(res *http.Response) error {
+
+	err = m.peers.call(ctx, leader, http.MethodGet, statusPath, nil, func(res *http.Response) error {
 		return json.NewDecoder(res.Body).Decode(&s)
 	})
 	if err != nil {

@@ -10,30 +10,30 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// plan is the difference between what should be and what is. Its steps run in this order: what must leave live/ leaves, then
-// the rest comes; so a plain reader may miss rows for a moment but never counts one twice.
+// plan is the difference between the catalog and the inventory. Evictions from live/ run first, so an external reader
+// may briefly miss rows but never counts one twice.
 type plan struct {
-	view    *catalog.Snapshot
-	leave   []step // out of live/, into kept/
-	enter   []step // into live/ or kept/, from another place in the store or from the local disk
-	files   []fileStep
-	drop    []string               // keys to delete
-	old     map[schema.ID][]string // keys to delete of what the catalog does not know, by segment or delivery
-	slots   map[slot]bool          // that could not be cleared
-	stuck   map[uint32]bool        // tables of which a merged segment could not leave
-	damaged []string               // segments of which no sound copy is known; under mu
-	away    []schema.ID            // deliveries of which files are with members out of reach; under mu
-	mu      sync.Mutex
-	oldest  int64 // load time of the oldest delivery with work, microseconds
-	bytes   int64
+	view          *catalog.Snapshot
+	evictions     []step // out of live/, into kept/
+	additions     []step // into live/ or kept/, from another key or from disk
+	files         []fileStep
+	deletes       []string               // keys to delete
+	expired       map[schema.ID][]string // orphan keys past the grace period, by segment or delivery
+	blockedSlots  map[slot]bool          // slots with a failed eviction
+	blockedTables map[uint32]bool        // tables where evicting a merged segment failed
+	damaged       []string               // files with no intact copy; guarded by mu
+	unreachable   []schema.ID            // deliveries with files on unreachable members; guarded by mu
+	mu            sync.Mutex
+	oldest        int64 // load time of the oldest delivery with work, microseconds
+	bytes         int64
 }
 
-// step brings one segment to one key.
+// step moves one segment to one key.
 type step struct {
 	segment schema.Segment
 	slot    slot
-	merged  bool   // a compaction's
-	key     string // where it should be
+	merged  bool   // written by compaction
+	key     string // destination
 	live    []string
 }
 
@@ -43,59 +43,67 @@ type fileStep struct {
 	file     catalog.File
 }
 
-// slot is what must not hold two deliveries in live/ at once.
+// slot identifies a table, source and period. At most one of its deliveries may be in live/.
 type slot struct {
 	table          uint32
 	source, period string
-	any            bool // of the whole table
+	any            bool // stands for any slot of the table
 }
 
 func slotOf(d *catalog.Delivery) slot {
 	return slot{table: d.Table, source: d.Source, period: d.Period}
 }
 
-// makePlan compares the given deliveries with what is there.
-func makePlan(view *catalog.Snapshot, a *actual, deliveries []*catalog.Delivery) *plan {
-	p := &plan{view: view, slots: map[slot]bool{}, stuck: map[uint32]bool{}, old: map[schema.ID][]string{}}
+// makePlan compares the given deliveries with the inventory.
+func makePlan(view *catalog.Snapshot, inv *inventory, deliveries []*catalog.Delivery) *plan {
+	p := &plan{
+		view:          view,
+		blockedSlots:  map[slot]bool{},
+		blockedTables: map[uint32]bool{},
+		expired:       map[schema.ID][]string{},
+	}
 	for _, d := range deliveries {
-		before := len(p.leave) + len(p.enter) + len(p.files)
-		p.addDelivery(a, d)
-		if len(p.leave)+len(p.enter)+len(p.files) > before && (p.oldest == 0 || d.LoadedAt < p.oldest) {
+		before := len(p.evictions) + len(p.additions) + len(p.files)
+		p.addDelivery(inv, d)
+		if len(p.evictions)+len(p.additions)+len(p.files) > before && (p.oldest == 0 || d.LoadedAt < p.oldest) {
 			p.oldest = d.LoadedAt
 		}
 	}
 	return p
 }
 
-func (p *plan) addDelivery(a *actual, d *catalog.Delivery) {
+func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 	if d.Purged {
-		return // what is left of it counts as stray
+		return // its remaining objects are orphans
 	}
+
 	table, exists := p.view.TableByID(d.Table)
 	for s := range p.view.SegmentsOf(d.ID) {
 		if s.Location != "" {
-			continue // attached: others keep it
+			continue // attached files are managed externally
 		}
 		want := keptKey(s)
-		if exists && s.Removed == 0 && d.Removed == 0 && wholly(s) {
+		if exists && s.Removed == 0 && d.Removed == 0 && allRowsLive(s) {
 			want = liveKey(table, s)
 		}
-		p.addSegment(a, step{segment: *s, slot: slotOf(d), key: want, merged: d.Compaction})
+		p.addSegment(inv, step{segment: *s, slot: slotOf(d), key: want, merged: d.Compaction})
 	}
+
 	for _, f := range d.Files {
-		if !a.hasFile(d.ID, f.Name, f.Bytes) {
+		if !inv.hasFile(d.ID, f.Name, f.Bytes) {
 			p.files = append(p.files, fileStep{d, f})
 			p.bytes += f.Bytes
 		}
 	}
-	if sums := sumsOf(p.view, d); len(sums) > 0 && !a.hasFile(d.ID, sumsFile, int64(len(sums))) {
+
+	if sums := sumsOf(p.view, d); len(sums) > 0 && !inv.hasFile(d.ID, sumsFile, int64(len(sums))) {
 		p.files = append(p.files, fileStep{d, catalog.File{Name: sumsFile}})
 	}
 }
 
-// wholly reports whether every row of a segment is in force. A plain reader would count the others, so a merged segment with some that
-// are not stays away until compaction has parted them.
-func wholly(s *schema.Segment) bool {
+// allRowsLive reports whether every row of s is live. External readers cannot filter superseded rows, so a partly
+// superseded merged segment stays out of live/ until compaction splits it.
+func allRowsLive(s *schema.Segment) bool {
 	for i := range s.Parts {
 		if !s.Parts[i].Live {
 			return false
@@ -104,86 +112,93 @@ func wholly(s *schema.Segment) bool {
 	return true
 }
 
-// addSegment plans the way of one segment to where it should be, and the removal of every other copy.
-func (p *plan) addSegment(a *actual, st step) {
+// addSegment plans moving a segment to its destination and deleting all other copies.
+func (p *plan) addSegment(inv *inventory, st step) {
 	s, want := &st.segment, st.key
 	there := false
-	for _, i := range a.all(s.ID) {
+	for _, i := range inv.allCopies(s.ID) {
 		switch {
 		case i.Key == want && i.Bytes == s.Bytes:
 			there = true
 		case strings.HasPrefix(i.Key, livePrefix):
 			st.live = append(st.live, i.Key)
 		case i.Key != want:
-			p.drop = append(p.drop, i.Key)
+			p.deletes = append(p.deletes, i.Key)
 		}
 	}
+
 	if len(st.live) > 0 {
 		leave := st
 		leave.key = keptKey(s)
-		p.leave = append(p.leave, leave)
+		p.evictions = append(p.evictions, leave)
 		if want == leave.key {
 			return
 		}
 		st.live = nil
 	}
 	if !there {
-		p.enter = append(p.enter, st)
+		p.additions = append(p.additions, st)
 		p.bytes += s.Bytes
 	}
 }
 
-// strays lists keys of segments and side files that the catalog does not know: leftovers of deliveries past retention, and of
-// loads that never committed. In live/ they would be counted by plain readers, so they leave at once, into kept/; elsewhere
-// they wait out the grace, since the catalog of a load in flight does not know it yet.
-func (p *plan) strays(a *actual, known map[schema.ID]bool, now time.Time, grace time.Duration) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for id, places := range a.segments {
+// addOrphans plans the removal of objects unknown to the catalog, left by expired deliveries or uncommitted loads.
+// Orphans in live/ are visible to external readers and move to kept/ immediately. The rest get a grace period, because
+// they may belong to a load in progress.
+func (p *plan) addOrphans(inv *inventory, known map[schema.ID]bool, now time.Time, grace time.Duration) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	for id, places := range inv.segments {
 		if known[id] {
 			continue
 		}
 		for key, i := range places {
 			if strings.HasPrefix(key, livePrefix) {
-				p.leave = append(p.leave, step{segment: schema.Segment{ID: id, Bytes: i.Bytes}, key: strayKey(id), live: []string{key}})
+				p.evictions = append(p.evictions, step{
+					segment: schema.Segment{ID: id, Bytes: i.Bytes},
+					key:     orphanKey(id),
+					live:    []string{key},
+				})
 			} else if now.Sub(i.Modified) > grace {
-				p.old[id] = append(p.old[id], key)
+				p.expired[id] = append(p.expired[id], key)
 			}
 		}
 	}
-	for id, files := range a.files {
-		if d, ok := p.view.Delivery(id); ok && !d.Purged || now.Sub(a.touched[id]) <= grace {
+
+	for id, files := range inv.files {
+		if d, ok := p.view.Delivery(id); ok && !d.Purged || now.Sub(inv.modified[id]) <= grace {
 			continue
 		}
 		for name := range files {
-			p.old[id] = append(p.old[id], fileKey(id, name))
+			p.expired[id] = append(p.expired[id], fileKey(id, name))
 		}
 	}
 }
 
-// spare has what nobody may want deleted. While that cannot be told nothing is.
-func (m *Mirror) spare(ctx context.Context, p *plan) {
-	if len(p.old) == 0 {
+// planOrphanDeletes schedules the deletion of expired orphans, except those retained by Config.Needed. If Needed fails,
+// all are retained.
+func (m *Mirror) planOrphanDeletes(ctx context.Context, p *plan) {
+	if len(p.expired) == 0 {
 		return
 	}
+
 	needed := map[schema.ID]bool{}
 	if m.cfg.Needed != nil {
-		ids := make(map[schema.ID]bool, len(p.old))
-		for id := range p.old {
+		ids := make(map[schema.ID]bool, len(p.expired))
+		for id := range p.expired {
 			ids[id] = true
 		}
 		var err error
 		if needed, err = m.cfg.Needed(ctx, ids); err != nil {
-			m.log.Warn("files past retention stay in the mirror, since it is not known whether a backup needs them", "error", err)
+			m.log.Warn("files past retention stay in the mirror, since it is not known whether a backup needs them",
+				"error", err)
 			return
 		}
 	}
-	for id, keys := range p.old {
+
+	for id, keys := range p.expired {
 		if !needed[id] {
-			p.drop = append(p.drop, keys...)
+			p.deletes = append(p.deletes, keys...)
 		}
 	}
 }
-
-// strayKey is where a segment goes whose table nobody knows.
-func strayKey(id schema.ID) string { return keptKey(&schema.Segment{ID: id}) }

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// restoreItem is one file to bring back.
+// restoreItem is a segment or side file to restore.
 type restoreItem struct {
 	segment  *schema.Segment
 	delivery *catalog.Delivery
@@ -24,7 +24,7 @@ func (i restoreItem) bytes() int64 {
 	return i.file.Bytes
 }
 
-// restoreItems walks the files that the catalog knows. They are not gathered: unpacked, two million would outweigh the catalog.
+// restoreItems iterates over the catalog's files. A slice of millions of them would be larger than the catalog itself.
 func restoreItems(view *catalog.Snapshot) iter.Seq[restoreItem] {
 	return func(yield func(restoreItem) bool) {
 		for s := range view.AllSegments() {
@@ -42,28 +42,30 @@ func restoreItems(view *catalog.Snapshot) iter.Seq[restoreItem] {
 	}
 }
 
-// data fetches every segment and side file that the catalog knows, those kept for history too.
-func (r *restorer) data(ctx context.Context) error {
+// restoreFiles fetches every segment and side file in the catalog, including superseded ones.
+func (r *restorer) restoreFiles(ctx context.Context) error {
 	view := r.machine.Snapshot()
 	r.cfg.Store.SetFetcher(&Reader{r.cfg.Objects, r.machine.Snapshot})
 	for i := range restoreItems(view) {
 		r.out.FilesTotal++
 		r.out.BytesTotal += i.bytes()
 	}
+
 	var mu sync.Mutex
-	return each(ctx, orDefault(r.cfg.Parallel, DefaultParallel), restoreItems(view), func(ctx context.Context, i restoreItem) error {
-		if err := r.fetch(ctx, i); err != nil {
-			return err
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		r.out.Files++
-		r.out.Bytes += i.bytes()
-		if r.cfg.Progress != nil {
-			r.cfg.Progress(r.out.Progress)
-		}
-		return nil
-	})
+	return forEachParallel(ctx, orDefault(r.cfg.Parallel, DefaultParallel), restoreItems(view),
+		func(ctx context.Context, i restoreItem) error {
+			if err := r.fetch(ctx, i); err != nil {
+				return err
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			r.out.Files++
+			r.out.Bytes += i.bytes()
+			if r.cfg.Progress != nil {
+				r.cfg.Progress(r.out.Progress)
+			}
+			return nil
+		})
 }
 
 func (r *restorer) fetch(ctx context.Context, i restoreItem) error {

@@ -25,12 +25,15 @@ func readAll(t *testing.T, r io.ReadCloser) string {
 }
 
 // restore rebuilds catalog and store from a mirror.
-func restore(t *testing.T, s object.Store, change func(*mirror.RestoreConfig)) (*mirror.Restored, *catalog.Machine, *storage.Store, error) {
+func restore(
+	t *testing.T, s object.Store, change func(*mirror.RestoreConfig),
+) (*mirror.Restored, *catalog.Machine, *storage.Store, error) {
 	t.Helper()
 	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	machine := catalog.New()
 	cfg := mirror.RestoreConfig{Objects: s, Store: store, Catalog: func(m *catalog.Machine) error {
 		machine = m
@@ -53,6 +56,7 @@ func restoreAndCompare(t *testing.T, c *cluster, s object.Store) {
 	if machine.Snapshot().StateHash() != c.Snapshot().StateHash() || got.Index != c.Snapshot().Index() {
 		t.Fatalf("the catalog came back at index %d, another state than at %d", got.Index, c.Snapshot().Index())
 	}
+
 	err = store.Verify(t.Context(), machine.Snapshot().AllSegments(), func(g *schema.Segment, err error) {
 		if err != nil {
 			t.Error(err)
@@ -84,6 +88,7 @@ func TestRestoreLazily(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	store.SetFetcher(&mirror.Reader{Objects: s, View: machine.Snapshot})
 	for g := range c.Snapshot().AllSegments() {
 		f, release, err := store.OpenSegment(t.Context(), g)
@@ -99,7 +104,10 @@ func TestRestoreLazily(t *testing.T) {
 
 func keysOf(t *testing.T, s object.Store, prefix string) []string {
 	var keys []string
-	if err := object.Each(t.Context(), s, prefix, func(i object.Info) error { keys = append(keys, i.Key); return nil }); err != nil {
+	if err := object.Each(t.Context(), s, prefix, func(i object.Info) error {
+		keys = append(keys, i.Key)
+		return nil
+	}); err != nil {
 		t.Fatal(err)
 	}
 	return keys
@@ -141,6 +149,7 @@ func TestRestoreTellsAHole(t *testing.T) {
 				c.load("H1", "2025-01", i*100, 30)
 				c.wait(m)
 			}
+
 			stop()
 			log := keysOf(t, s, "catalog/log/")
 			damage(t, s, log[len(log)-3])
@@ -148,9 +157,11 @@ func TestRestoreTellsAHole(t *testing.T) {
 			if !errs.Is(err, errs.Corrupt) {
 				t.Fatalf("got %v, want Corrupt", err)
 			}
-			if want := strings.TrimSuffix(log[len(log)-3][len("catalog/log/"):], ".cmd"); !strings.Contains(err.Error(), strings.TrimLeft(want, "0")) {
+			if want := strings.TrimSuffix(log[len(log)-3][len("catalog/log/"):], ".cmd"); !strings.Contains(err.Error(),
+				strings.TrimLeft(want, "0")) {
 				t.Fatalf("the error does not name entry %s: %v", want, err)
 			}
+
 			got, _, _, err := restore(t, s, func(r *mirror.RestoreConfig) { r.AllowGap = true })
 			if err != nil || got.Index != c.Snapshot().Index()-3 {
 				t.Fatalf("with a gap allowed: %+v, %v", got, err)

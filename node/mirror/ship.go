@@ -9,25 +9,23 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// keepSnapshots is how many catalog snapshots stay, each with the log that follows it: the older ones are for the day when the
-// newest cannot be read.
-const keepSnapshots = 3
+// retainedSnapshots is the number of catalog snapshots retained, each with its log. The older ones are fallbacks in
+// case the newest is unreadable.
+const retainedSnapshots = 3
 
-// shipped is what the store has of the catalog: snapshots and the log behind them.
-type shipped struct {
-	snapshots []uint64 // ascending
-	log       []uint64 // ascending
-	tail      uint64   // the catalog can be rebuilt up to this index; 0 for nothing
-	distrust  uint64   // up to here something is damaged: to go once a newer snapshot stands
+// shippedCatalog lists the catalog snapshots and log entries in the store.
+type shippedCatalog struct {
+	snapshots   []uint64 // ascending
+	log         []uint64 // ascending
+	tail        uint64   // highest restorable index, or 0
+	damagedUpTo uint64   // highest damaged index; pruned once a newer snapshot exists
 }
 
-// listShipped reads what is there.
-func listShipped(ctx context.Context, s object.Store) (sh shipped, err error) {
+func listShipped(ctx context.Context, s object.Store) (sh shippedCatalog, err error) {
 	if sh.snapshots, err = indexes(ctx, s, snapshotsPrefix); err != nil {
 		return sh, err
 	}
@@ -55,7 +53,7 @@ func indexes(ctx context.Context, s object.Store, prefix string) (list []uint64,
 	return list, err
 }
 
-// ship brings the mirrored catalog up to date: entry by entry where they follow on, else with a snapshot.
+// ship updates the mirrored catalog, with log entries while they are contiguous and otherwise with a snapshot.
 func (m *Mirror) ship(ctx context.Context) error {
 	for {
 		e, snapshot, done := m.nextEntry()
@@ -68,21 +66,23 @@ func (m *Mirror) ship(ctx context.Context) error {
 		default:
 			err = m.shipEntry(ctx, e)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
 }
 
-// nextEntry returns the entry that follows on, or tells that a snapshot is due.
-func (m *Mirror) nextEntry() (e entry, snapshot, done bool) {
+// nextEntry returns the next entry to ship, or reports that a snapshot is due or nothing is left.
+func (m *Mirror) nextEntry() (e logEntry, snapshot, done bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for len(m.pending) > 0 && m.pending[0].index <= m.shipped.tail {
-		m.forgetEntry()
+		m.dequeueLocked()
 	}
+
 	switch {
-	case len(m.shipped.snapshots) == 0, m.gap, len(m.pending) > 0 && m.pending[0].index != m.shipped.tail+1:
+	case len(m.shipped.snapshots) == 0, m.needSnapshot, len(m.pending) > 0 && m.pending[0].index != m.shipped.tail+1:
 		return e, true, false
 	case m.shipped.sinceSnapshot() >= m.cfg.SnapshotEvery:
 		return e, true, false
@@ -92,20 +92,20 @@ func (m *Mirror) nextEntry() (e entry, snapshot, done bool) {
 	return m.pending[0], false, false
 }
 
-func (m *Mirror) forgetEntry() {
+func (m *Mirror) dequeueLocked() {
 	m.pending = m.pending[1:]
-	close(m.room)
-	m.room = make(chan struct{})
+	close(m.dequeued)
+	m.dequeued = make(chan struct{})
 }
 
-func (s *shipped) sinceSnapshot() int {
+func (s *shippedCatalog) sinceSnapshot() int {
 	return int(s.tail - s.snapshots[len(s.snapshots)-1])
 }
 
-func (m *Mirror) shipEntry(ctx context.Context, e entry) error {
+func (m *Mirror) shipEntry(ctx context.Context, e logEntry) error {
 	data := AppendEntry(nil, e.index, e.command)
 	key := logKey(e.index)
-	if err := m.putRaw(ctx, key, bytes.NewReader(data), sha256.Sum256(data)); err != nil {
+	if err := m.uploader.putCatalogObject(ctx, key, bytes.NewReader(data), sha256.Sum256(data)); err != nil {
 		return fmt.Errorf("mirror catalog entry %d: %w", e.index, err)
 	}
 	m.mu.Lock()
@@ -120,51 +120,36 @@ func (m *Mirror) shipSnapshot(ctx context.Context, view *catalog.Snapshot) error
 	pr, pw := io.Pipe()
 	sum := sha256.New()
 	go func() { pw.CloseWithError(view.Save(io.MultiWriter(pw, sum))) }()
+
 	key := snapshotKey(view.Index())
 	err := m.cfg.Objects.Upload(ctx, key, pr)
-	pr.CloseWithError(io.ErrClosedPipe) // ends Save when the upload gave up
+	pr.CloseWithError(io.ErrClosedPipe) // unblocks Save if the upload failed
 	if err != nil {
 		return fmt.Errorf("mirror catalog snapshot %d: %w", view.Index(), err)
 	}
-	if err := m.verify(ctx, key, schema.Digest(sum.Sum(nil))); err != nil {
+	if err := m.uploader.verify(ctx, key, schema.Digest(sum.Sum(nil))); err != nil {
 		return err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.shipped.tail, m.gap = view.Index(), false
-	m.shipped.snapshots = append(slices.DeleteFunc(m.shipped.snapshots, func(i uint64) bool { return i == view.Index() }), view.Index())
-	return nil
-}
-
-// putRaw writes an object of the catalog and reads it back.
-func (m *Mirror) putRaw(ctx context.Context, key string, body io.ReadSeeker, sum schema.Digest) error {
-	if err := m.cfg.Objects.Put(ctx, key, body); err != nil {
-		return err
-	}
-	return m.verify(ctx, key, sum)
-}
-
-func (m *Mirror) verify(ctx context.Context, key string, sum schema.Digest) error {
-	got, _, err := digestOf(ctx, m.cfg.Objects, key)
-	if err != nil {
-		return err
-	}
-	if got != sum {
-		return errs.New(errs.Corrupt, "mirror-upload", "object %q does not read back as it was written", key)
-	}
+	m.shipped.tail, m.needSnapshot = view.Index(), false
+	m.shipped.snapshots = append(
+		slices.DeleteFunc(m.shipped.snapshots, func(i uint64) bool { return i == view.Index() }), view.Index())
 	return nil
 }
 
 // prune removes old snapshots and the log that only they need.
 func (m *Mirror) prune(ctx context.Context) error {
 	for {
-		key, ok := m.obsolete()
+		key, ok := m.nextObsolete()
 		if !ok {
 			return nil
 		}
 		if err := m.cfg.Objects.Delete(ctx, key); err != nil {
 			return err
 		}
+
 		m.mu.Lock()
 		gone := func(i uint64) bool { n, _ := indexOf(key); return i == n }
 		if key[:len(logPrefix)] == logPrefix {
@@ -176,12 +161,12 @@ func (m *Mirror) prune(ctx context.Context) error {
 	}
 }
 
-// obsolete names one object of the catalog that is no longer needed.
-func (m *Mirror) obsolete() (key string, ok bool) {
+// nextObsolete returns the key of a catalog object that is no longer needed.
+func (m *Mirror) nextObsolete() (key string, ok bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	sh := &m.shipped
-	if n := len(sh.snapshots); n > keepSnapshots || n > 1 && sh.snapshots[0] <= sh.distrust && !m.gap {
+	if n := len(sh.snapshots); n > retainedSnapshots || n > 1 && sh.snapshots[0] <= sh.damagedUpTo && !m.needSnapshot {
 		return snapshotKey(sh.snapshots[0]), true
 	}
 	if len(sh.log) > 0 && len(sh.snapshots) > 0 && sh.log[0] <= sh.snapshots[0] {

@@ -5,49 +5,49 @@ import (
 	"time"
 )
 
-// Status says how far the mirror is behind. Its JSON is what the nodes of a cluster tell each other.
+// Status describes the mirror's backlog. Its JSON form is part of the peer protocol.
 type Status struct {
 	Index     uint64    `json:"index"`             // everything up to this catalog index is mirrored
-	Objects   int       `json:"objects"`           // segments and side files still to be copied, moved or removed, as of the last pass
-	Bytes     int64     `json:"bytes"`             // of them
-	Oldest    time.Time `json:"oldest,omitzero"`   // load time of the oldest delivery that is not mirrored; zero when none waits
+	Objects   int       `json:"objects"`           // files left to copy, move or delete after the last pass
+	Bytes     int64     `json:"bytes"`             // bytes left to copy
+	Oldest    time.Time `json:"oldest,omitzero"`   // load time of the oldest unmirrored delivery, if any
 	LogBehind int       `json:"log_behind"`        // catalog commands not shipped
-	Damaged   []string  `json:"damaged,omitempty"` // segments that could not be mirrored, since the copy here is damaged or missing and there is no other
-	Away      int       `json:"away,omitempty"`    // files that only nodes out of reach have
-	Error     string    `json:"error,omitempty"`   // of the last pass; "" when it succeeded
+	Damaged   []string  `json:"damaged,omitempty"` // files not mirrored because no intact copy exists
+	Away      int       `json:"away,omitempty"`    // files stored only on unreachable nodes
+	Error     string    `json:"error,omitempty"`   // error of the last pass, if any
 	Passes    int64     `json:"passes"`
 }
 
-// Status returns how far the mirror is behind; on a node of a cluster that does not keep it, as that one told a few seconds ago.
+// Status returns the mirror's backlog. A follower returns the leader's status as of a few seconds ago.
 func (m *Mirror) Status() Status {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.cfg.Cluster != nil && !m.keeping {
-		return m.told
+	if m.cfg.Cluster != nil && !m.active {
+		return m.leaderStatus
 	}
 	s := m.status
-	s.Index, s.LogBehind = m.done, len(m.pending)
+	s.Index, s.LogBehind = m.mirroredIndex, len(m.pending)
 	return s
 }
 
-// WaitIndex waits until everything that the catalog holds at an index is in the mirror: its log up to there, and every
-// segment and side file of the deliveries in force.
+// WaitIndex waits until the mirror has the catalog log up to index, and every segment and side file of the live
+// deliveries.
 func (m *Mirror) WaitIndex(ctx context.Context, index uint64) error {
 	if m.cfg.Cluster != nil {
-		return m.waitThere(ctx, index)
+		return m.waitClustered(ctx, index)
 	}
-	return m.waitHere(ctx, index)
+	return m.waitLocal(ctx, index)
 }
 
-func (m *Mirror) waitHere(ctx context.Context, index uint64) error {
+func (m *Mirror) waitLocal(ctx context.Context, index uint64) error {
 	for {
 		m.mu.Lock()
-		done, changed := m.done, m.changed
+		done, changed := m.mirroredIndex, m.changed
 		m.mu.Unlock()
 		if done >= index {
 			return nil
 		}
-		m.poke()
+		m.notify()
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -56,13 +56,13 @@ func (m *Mirror) waitHere(ctx context.Context, index uint64) error {
 	}
 }
 
-// finishPass publishes what a pass achieved and lets waiters look again.
+// finishPass publishes the result of a pass and wakes waiters.
 func (m *Mirror) finishPass(s Status, done uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s.Passes = m.status.Passes + 1
 	m.status = s
-	m.done = max(m.done, done)
+	m.mirroredIndex = max(m.mirroredIndex, done)
 	close(m.changed)
 	m.changed = make(chan struct{})
 }

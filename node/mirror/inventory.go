@@ -1,0 +1,117 @@
+package mirror
+
+import (
+	"context"
+	"path"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/schema"
+	"golang.org/x/sync/errgroup"
+)
+
+// inventory tracks the contents of the object store: one listing plus the writes and deletes made since.
+type inventory struct {
+	mu       sync.Mutex
+	segments map[schema.ID]map[string]object.Info // by segment ID, then object key
+	files    map[schema.ID]map[string]int64       // by delivery: side files and their sizes
+	modified map[schema.ID]time.Time              // by delivery: newest side file
+}
+
+func newInventory() *inventory {
+	return &inventory{
+		segments: map[schema.ID]map[string]object.Info{},
+		files:    map[schema.ID]map[string]int64{},
+		modified: map[schema.ID]time.Time{},
+	}
+}
+
+// listInventory lists all prefixes concurrently. A list request returns only 1,000 objects, and loads with ack=mirror
+// wait for the listing after every leader change.
+func listInventory(ctx context.Context, s object.Store) (*inventory, error) {
+	inv := newInventory()
+	parts, ctx := errgroup.WithContext(ctx)
+	for _, prefix := range []string{livePrefix, keptPrefix, stagingPrefix, deliveriesPrefix} {
+		parts.Go(func() error {
+			return object.Each(ctx, s, prefix, func(i object.Info) error { inv.add(i); return nil })
+		})
+	}
+	return inv, parts.Wait()
+}
+
+// add records an object. Keys outside the mirror's layout are ignored.
+func (inv *inventory) add(i object.Info) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if strings.HasPrefix(i.Key, deliveriesPrefix) {
+		if id, err := schema.ParseID(path.Base(path.Dir(i.Key))); err == nil {
+			setNested(inv.files, id, path.Base(i.Key), i.Bytes)
+			if i.Modified.After(inv.modified[id]) {
+				inv.modified[id] = i.Modified
+			}
+		}
+		return
+	}
+
+	if id, ok := segmentOf(i.Key); ok {
+		setNested(inv.segments, id, i.Key, i)
+	}
+}
+
+func setNested[V any](m map[schema.ID]map[string]V, id schema.ID, key string, v V) {
+	if m[id] == nil {
+		m[id] = map[string]V{}
+	}
+	m[id][key] = v
+}
+
+func (inv *inventory) remove(key string) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if strings.HasPrefix(key, deliveriesPrefix) {
+		if id, err := schema.ParseID(path.Base(path.Dir(key))); err == nil {
+			if delete(inv.files[id], path.Base(key)); len(inv.files[id]) == 0 {
+				delete(inv.files, id)
+				delete(inv.modified, id)
+			}
+		}
+		return
+	}
+
+	if id, ok := segmentOf(key); ok {
+		if delete(inv.segments[id], key); len(inv.segments[id]) == 0 {
+			delete(inv.segments, id)
+		}
+	}
+}
+
+// completeCopies returns the keys of the copies of s that have the right size.
+func (inv *inventory) completeCopies(s *schema.Segment) (keys []string) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	for key, i := range inv.segments[s.ID] {
+		if i.Bytes == s.Bytes {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// allCopies returns every object of a segment, complete or not.
+func (inv *inventory) allCopies(id schema.ID) (items []object.Info) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	for _, i := range inv.segments[id] {
+		items = append(items, i)
+	}
+	return items
+}
+
+func (inv *inventory) hasFile(delivery schema.ID, name string, bytes int64) bool {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	n, ok := inv.files[delivery][name]
+	return ok && n == bytes
+}

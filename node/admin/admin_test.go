@@ -13,7 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestCluster: every node tells the same of all, and shows one that does not answer as such.
+// TestCluster: every node reports the same status and marks unreachable members.
 func TestCluster(t *testing.T) {
 	w, nodes := newWorld(t, 3, func(id string, c *admin.Config) {
 		if id == "n2" {
@@ -85,7 +85,7 @@ func TestDrain(t *testing.T) {
 	}
 }
 
-// TestUndrainEndsTheDrain: whoever waits for a drain learns that it was called off.
+// TestUndrainEndsTheDrain: a waiting Drain reports the cancellation.
 func TestUndrainEndsTheDrain(t *testing.T) {
 	w, nodes := newWorld(t, 2, nil)
 	w.left = []repair.Amount{{Files: 3}, {Files: 3}, {Files: 3}}

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // drainPoll is the minimum interval between checks of a drain. Slow checks lengthen the interval.
@@ -43,7 +44,7 @@ func (a *Admin) setState(ctx context.Context, id, state string) (uint64, error) 
 	m.State = state
 	res, err := a.cfg.Catalog.Propose(ctx, &catalog.PutMember{Member: m})
 	if err != nil {
-		return 0, fmt.Errorf("note that node %s is %s: %w", id, stateName(state), err)
+		return 0, fmt.Errorf("mark node %s as %s: %w", id, stateName(state), err)
 	}
 	return res.Index, nil
 }
@@ -104,7 +105,7 @@ func (a *Admin) drain(ctx context.Context, id string, report func(done, total in
 			return nil, err
 		}
 		if m, err := a.member(id); err != nil || m.State == catalog.MemberActive {
-			return nil, errs.New(errs.Canceled, "drain-undone", "the drain of node %s was called off", id)
+			return nil, errs.New(errs.Canceled, "drain-undone", "the drain of node %s was canceled", id)
 		}
 	}
 
@@ -123,8 +124,8 @@ func (a *Admin) remaining(ctx context.Context, id string, index uint64) (*repair
 	}
 	plan := a.cfg.Copies.Plan(id)
 	if plan.Lost.Files > 0 {
-		return nil, errs.New(errs.Unavailable, "last-copy", "node %s does not answer and alone has %d files: %w",
-			id, plan.Lost.Files, err).WithHint("start it again to have them moved")
+		return nil, errs.New(errs.Unavailable, "last-copy", "node %s does not answer and has the only copy of %s: %w",
+			id, plural.Count(plan.Lost.Files, "file"), err).WithHint("start it again to have them moved")
 	}
 	return &repair.Remaining{Amount: plan.Copies}, nil
 }

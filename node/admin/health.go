@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // States of a Cluster, from good to bad.
@@ -74,8 +75,8 @@ func (c *Cluster) healthySummary() string {
 	if len(c.Members) == 1 {
 		return "healthy: one node, ready"
 	}
-	return fmt.Sprintf("healthy: %d nodes, led by %s, with %d copies of every segment",
-		len(c.Members), c.Leader, min(c.Replicas, c.countStorageNodes()))
+	return fmt.Sprintf("healthy: %d nodes, led by %s, with %s of every segment",
+		len(c.Members), c.Leader, plural.Count(min(c.Replicas, c.countStorageNodes()), "copy"))
 }
 
 func (c *Cluster) countStorageNodes() (n int) {
@@ -104,20 +105,21 @@ func (c *Cluster) checkVoters() {
 			"loaded or changed. If they are lost for good: assay raft recover",
 			"only %d of %d voting nodes answer and %d are needed", voters-len(unreachable), voters, need)
 	case c.Leader == "":
-		c.add(down, "", "wait some seconds; if it stays so, the nodes' logs say why", "the catalog has no leader")
+		c.add(down, "", "wait a few seconds; if it persists, check the nodes' logs", "the catalog has no leader")
 	case len(unreachable) > 0 && voters-len(unreachable) == need:
 		c.add(degraded, "", "start "+strings.Join(unreachable, " and ")+" soon",
 			"if one more voting node fails, nothing can be loaded")
 	case !c.standalone && voters < 3 && c.countStorageNodes() > 2:
-		c.add(busy, "", "nothing to do: more nodes get one within seconds", "only %d of the nodes have a vote so far",
+		c.add(busy, "", "nothing to do: more nodes become voters within seconds",
+			"only %d of the nodes can vote so far",
 			voters)
 	case voters == 1 && len(c.Members) > 1:
-		c.add(healthy, "", "have three nodes that keep segments, and the loss of any one is borne",
+		c.add(healthy, "", "run three storage nodes to tolerate the loss of any one",
 			"only node %s has a vote, and nothing can be loaded while it is away", c.Leader)
 	}
 
 	if len(c.Diverged) > 0 {
-		c.add(down, "", "stop that node at once, move its data folder away and start it again: it is filled anew",
+		c.add(down, "", "stop that node at once, move its data directory aside and restart it to resynchronize",
 			"the catalog of %s differs from the others'", strings.Join(c.Diverged, " and "))
 	}
 }
@@ -125,12 +127,13 @@ func (c *Cluster) checkVoters() {
 func (c *Cluster) checkReplicas() {
 	if n := c.countStorageNodes(); !c.standalone && n < c.Replicas {
 		c.add(degraded,
-			"", fmt.Sprintf("start another node, or be content with fewer: assay cluster set replicas=%d", max(n, 1)),
-			"every segment should have %d copies, but only %d of the nodes keep segments", c.Replicas, n)
+			"", fmt.Sprintf("start another node, or lower the replica count: assay cluster set replicas=%d", max(n, 1)),
+			"every segment should have %s, but only %d of the nodes can store segments",
+			plural.Count(c.Replicas, "copy"), n)
 	}
 	if c.Missing.Files > 0 {
-		c.add(busy, "", "nothing to do", "%d copies (%s) are on their way to where they belong",
-			c.Missing.Files, bytesize.Format(c.Missing.Bytes))
+		c.add(busy, "", "nothing to do", "%s (%s) in transit",
+			plural.Count(c.Missing.Files, "copy"), bytesize.Format(c.Missing.Bytes))
 	}
 }
 
@@ -139,10 +142,11 @@ func (c *Cluster) checkMirror() {
 	switch {
 	case m == nil:
 	case len(m.Damaged) > 0:
-		c.add(degraded, "", "assay repair looks for sound copies; what it cannot bring back must be loaded again",
-			"%d segments are damaged and missing in the mirror", len(m.Damaged))
+		c.add(degraded, "", "assay repair looks for intact copies; anything it cannot recover must be loaded again",
+			"%s %s damaged and missing from the mirror",
+			plural.Count(len(m.Damaged), "segment"), plural.Pick(len(m.Damaged), "is", "are"))
 	case m.Error != "":
-		c.add(degraded, "", "see that the object store answers and takes the node's credentials",
+		c.add(degraded, "", "check that the object store is reachable and accepts the node's credentials",
 			"the mirror cannot be written (%s)", m.Error)
 	case m.Log > maxMirrorLag:
 		c.add(busy, "", "nothing to do unless it grows", "the mirror is %d catalog changes behind", m.Log)
@@ -155,13 +159,13 @@ func (c *Cluster) checkNode(n *Node) {
 		c.add(degraded, n.ID, "start it again, or if it is gone for good: assay node remove "+n.ID,
 			"node %s does not answer (%s)", n.ID, n.Problem)
 	case stateNotReady:
-		c.add(degraded, n.ID, "its log says more", "node %s cannot serve (%s)", n.ID, n.Problem)
+		c.add(degraded, n.ID, "check its log", "node %s cannot serve (%s)", n.ID, n.Problem)
 	case stateDraining:
-		c.add(busy, n.ID, "follow it with assay job list, or call it off with assay node drain --undo "+n.ID,
-			"node %s gives its segments away", n.ID)
+		c.add(busy, n.ID, "follow it with assay job list, or cancel it with assay node drain --undo "+n.ID,
+			"node %s is draining", n.ID)
 	case stateDrained:
 		c.add(healthy, n.ID, "take it out with assay node remove "+n.ID+
-			", or put it to use again with assay node drain --undo "+n.ID, "node %s is drained", n.ID)
+			", or return it to service with assay node drain --undo "+n.ID, "node %s is drained", n.ID)
 	}
 
 	if n.Report == nil {
@@ -172,7 +176,7 @@ func (c *Cluster) checkNode(n *Node) {
 			"node %s has %d catalog changes still to apply", n.ID, n.Behind)
 	}
 	if n.Files.Error != "" {
-		c.add(degraded, n.ID, "it is tried again by itself; see what the error asks for",
+		c.add(degraded, n.ID, "fix the cause; copying is retried automatically",
 			"node %s cannot get copies that belong to it (%s)", n.ID, n.Files.Error)
 	}
 
@@ -181,12 +185,12 @@ func (c *Cluster) checkNode(n *Node) {
 			"the disk of node %s has only %s left", n.ID, bytesize.Format(d.Free))
 	}
 	if skew := time.Duration(n.Skew * float64(time.Second)); skew.Abs() > maxClockSkew {
-		c.add(degraded, n.ID, "have its clock set by the network (chrony, systemd-timesyncd)",
+		c.add(degraded, n.ID, "synchronize its clock with NTP (chrony, systemd-timesyncd)",
 			"the clock of node %s is wrong by %s", n.ID, skew.Abs().Round(time.Second/10))
 	}
 	if u := n.Certificate; u != nil && u.Sub(n.Clock) < minCertValidity {
-		c.add(degraded, n.ID, "make a new one with assay cert renew and copy it there; the node takes it without "+
-			"a restart", "the certificate of node %s ends on %s", n.ID, u.Format(time.DateOnly))
+		c.add(degraded, n.ID, "make a new one with assay cert renew and copy it there; the node loads it without "+
+			"a restart", "the certificate of node %s expires on %s", n.ID, u.Format(time.DateOnly))
 	}
 }
 
@@ -199,7 +203,7 @@ func (c *Cluster) checkVersions() {
 	}
 	if len(all) > 1 {
 		slices.Sort(all)
-		c.add(healthy, "", "restart the others with the new one when it suits", "the nodes run versions %s",
+		c.add(healthy, "", "upgrade the older nodes when convenient", "the nodes run versions %s",
 			strings.Join(all, " and "))
 	}
 }

@@ -32,7 +32,7 @@ func TestHealth(t *testing.T) {
 		},
 		"copying": {
 			func(c *Cluster) { c.Missing = repair.Amount{Files: 12, Bytes: 3 << 30} }, busy,
-			"healthy; 12 copies (3.0 GiB) are on their way to where they belong: nothing to do",
+			"healthy; 12 copies (3.0 GiB) in transit: nothing to do",
 		},
 		"stuck": {
 			func(c *Cluster) { c.Members[1].Files.Error = "disk full" }, degraded,
@@ -40,7 +40,7 @@ func TestHealth(t *testing.T) {
 		},
 		"few nodes": {func(c *Cluster) { c.Replicas = 4 }, degraded, "assay cluster set replicas=3"},
 		"draining": {
-			func(c *Cluster) { c.Members[2].State = stateDraining }, busy, "node n3 gives its segments away",
+			func(c *Cluster) { c.Members[2].State = stateDraining }, busy, "node n3 is draining",
 		},
 		"drained": {func(c *Cluster) { c.Members[2].State = stateDrained }, healthy, "assay node remove n3"},
 		"mirror": {
@@ -48,7 +48,7 @@ func TestHealth(t *testing.T) {
 			"the mirror cannot be written (no such bucket)",
 		},
 		"damage": {
-			func(c *Cluster) { c.Mirror = &Mirror{Damaged: []string{"x"}} }, degraded, "1 segments are damaged",
+			func(c *Cluster) { c.Mirror = &Mirror{Damaged: []string{"x"}} }, degraded, "1 segment is damaged",
 		},
 		"lag": {
 			func(c *Cluster) { c.Members[1].Behind = 5000 }, busy, "node n2 has 5000 catalog changes still to apply",
@@ -62,11 +62,11 @@ func TestHealth(t *testing.T) {
 		},
 		"certificate": {
 			func(c *Cluster) { c.Members[1].Certificate = new(now.AddDate(0, 0, 9)) }, degraded,
-			"the certificate of node n2 ends on 2026-03-10",
+			"the certificate of node n2 expires on 2026-03-10",
 		},
 		"new nodes": {
 			func(c *Cluster) { c.Members[1].Voter, c.Members[2].Voter = false, false }, busy,
-			"only 1 of the nodes have a vote so far",
+			"only 1 of the nodes can vote so far",
 		},
 		"two nodes": {
 			func(c *Cluster) { c.Members = c.Members[:2]; c.Members[1].Voter = false }, healthy,

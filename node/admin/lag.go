@@ -35,7 +35,7 @@ func (a *Admin) Lag(what string) float64 {
 		}
 		return time.Since(*r.LastBackup).Seconds()
 	}
-	panic("BUG: nothing lags that is called " + what)
+	panic("BUG: unknown lag metric " + what)
 }
 
 func boolGauge(is bool) float64 {

@@ -32,7 +32,7 @@ type progress struct {
 func (a *Admin) serveWork(w http.ResponseWriter, r *http.Request) error {
 	do, ok := a.cfg.Work[r.PathValue("kind")]
 	if !ok {
-		return errs.New(errs.NotFound, "unknown-work", "node %s knows no %s", a.cfg.Node, r.PathValue("kind")).
+		return errs.New(errs.NotFound, "unknown-work", "node %s does not support %s", a.cfg.Node, r.PathValue("kind")).
 			WithHint("it may run another version")
 	}
 
@@ -131,7 +131,7 @@ func (a *Admin) runOn(ctx context.Context, node, kind string, report func(done, 
 	if node == a.cfg.Node {
 		do, ok := a.cfg.Work[kind]
 		if !ok {
-			return nil, errs.New(errs.NotFound, "unknown-work", "this node knows no %s", kind)
+			return nil, errs.New(errs.NotFound, "unknown-work", "this node does not support %s", kind)
 		}
 		result, err := do(ctx, report)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Plan describes the effect of a decommission on replicas and quorum.
@@ -78,8 +79,8 @@ func (a *Admin) checkNoDataLoss(id string, force bool) error {
 	switch plan := a.cfg.Copies.Plan(id); {
 	case plan.Lost.Files > 0:
 		return errs.New(errs.Conflict, "last-copy",
-			"node %s has the only copy of %d files, which the mirror lacks too (%s)",
-			id, plan.Lost.Files, strings.Join(plan.Examples, ", ")).
+			"node %s has the only copy of %s, which the mirror lacks too (%s)",
+			id, plural.Count(plan.Lost.Files, "file"), strings.Join(plan.Examples, ", ")).
 			WithHint("move them first: assay node decommission %s", id)
 	case plan.Alone.Files > 0 && !force:
 		return errs.New(errs.Conflict, "last-copy", "no other node has %d of the files of node %s; the mirror does",
@@ -125,14 +126,14 @@ func (a *Admin) checkQuorumWithout(ctx context.Context, id string) error {
 func (a *Admin) removeMember(ctx context.Context, id string) error {
 	if a.cfg.Catalog.Status().LeaderID == id {
 		if err := a.cfg.Voting.Transfer(ctx, ""); err != nil {
-			return fmt.Errorf("have another node lead in place of %s: %w", id, err)
+			return fmt.Errorf("transfer leadership from %s: %w", id, err)
 		}
 	}
 	if err := a.cfg.Voting.Remove(ctx, id); err != nil {
-		return fmt.Errorf("take node %s out of the vote: %w", id, err)
+		return fmt.Errorf("remove node %s from Raft: %w", id, err)
 	}
 	if _, err := a.cfg.Catalog.Propose(ctx, &catalog.RemoveMember{ID: id}); err != nil && !errs.Is(err, errs.NotFound) {
-		return fmt.Errorf("take node %s out of the catalog: %w", id, err)
+		return fmt.Errorf("remove node %s from the catalog: %w", id, err)
 	}
 	return nil
 }
@@ -173,7 +174,7 @@ func (a *Admin) Transfer(ctx context.Context, to string) (string, error) {
 		}
 		if err := sleep(ctx, leaderPoll); err != nil {
 			return "", errs.New(errs.Unavailable, "no-leader",
-				"the leadership was given up, and nobody is known to have it yet: %w", err).
+				"the leader stepped down and no successor is known yet: %w", err).
 				WithHint("see assay cluster status")
 		}
 	}

@@ -26,9 +26,9 @@ type world struct {
 	mu      sync.Mutex
 	catalog *catalog.Machine
 	leader  string
-	unsure  int // how often nobody knows yet who leads
+	unsure  int // number of polls that report no leader
 	voters  []string
-	left    []repair.Amount // what a drain finds, look by look
+	left    []repair.Amount // the result of each drain poll
 	plan    repair.Plan
 	ports   map[string]*httptest.Server
 	clients http.Client

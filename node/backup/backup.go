@@ -178,7 +178,7 @@ func (b *Backups) manifests(ctx context.Context) ([]*manifest, error) {
 		if m == nil {
 			if m, err = readManifest(ctx, b.cfg.Objects, name); errs.Is(err, errs.Corrupt) ||
 				errs.Is(err, errs.NotFound) {
-				b.log.Warn("a backup is passed by", "backup", name, "error", err)
+				b.log.Warn("skipping unreadable backup", "backup", name, "error", err)
 				continue
 			}
 			if err != nil {
@@ -237,7 +237,7 @@ func (b *Backups) Run(ctx context.Context) {
 	for {
 		if b.cfg.Leads() {
 			if err := b.runSchedule(ctx); err != nil && ctx.Err() == nil {
-				b.log.Warn("the backup will be tried again", "error", err)
+				b.log.Warn("backup failed; will retry", "error", err)
 			}
 		}
 		select {

@@ -76,9 +76,9 @@ func (n *node) load(from, rows int) *catalog.Delivery {
 	return out
 }
 
-// TestGoBack: a backup brings back what was in force then, also long after retention has let it go, and the members of
-// then are not those of the new cluster.
-func TestGoBack(t *testing.T) {
+// TestRestoreEarlierState: a backup restores the data that was live then, also long after retention has let it go, and
+// the members of then are not those of the new cluster.
+func TestRestoreEarlierState(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNode(t, backup.Config{})
 		m := mirror.New(mirror.Config{

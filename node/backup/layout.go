@@ -13,8 +13,8 @@ import (
 // A backup is three objects under the mirror's prefix:
 //
 //	backups/<name>/catalog.snap   the catalog as raft/catalog saves it
-//	backups/<name>/needed.ids     "ASBI", version byte 1, then 16 bytes for each segment and delivery whose files it needs
-//	backups/<name>/backup.json    the manifest, with both checksums; written last, it commits the backup
+//	backups/<name>/needed.ids     "ASBI", version byte 1, then the 16-byte id of each segment and delivery needed
+//	backups/<name>/backup.json    the manifest, with both checksums; written last as the commit point
 const (
 	prefix           = "backups/"
 	catalogFile      = "/catalog.snap"
@@ -69,7 +69,7 @@ func parseManifest(name string, data []byte) (*manifest, error) {
 		err = fmt.Errorf("format %d, name %q", m.Format, m.Name)
 	}
 	if err != nil {
-		return nil, errs.New(errs.Corrupt, "bad-backup", "the description of backup %s cannot be read: %w", name, err)
+		return nil, errs.New(errs.Corrupt, "bad-backup", "the manifest of backup %s cannot be read: %w", name, err)
 	}
 	return &m, nil
 }

@@ -143,7 +143,7 @@ func (a *Authority) Add(nodes []Node) error {
 		}
 		if n.ID == authorityDir {
 			return errs.New(errs.Invalid, "bad-node-id",
-				"a node cannot be called %q here: it is the name of the authority's folder", n.ID)
+				"a node cannot be called %q here: it is the name of the authority's directory", n.ID)
 		}
 		if slices.Contains(have, n.ID) {
 			return errs.New(errs.Conflict, "node-exists", "node %s has a certificate already, in %s",

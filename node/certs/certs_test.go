@@ -74,7 +74,7 @@ func meet(t testing.TB, a, b *certs.Identity, want string) (client, server error
 	return client, <-result
 }
 
-func TestNodesMeet(t *testing.T) {
+func TestHandshake(t *testing.T) {
 	_, dir := authority(t, "n1", "n2")
 	_, other := authority(t, "n1")
 	n1, n2, stranger := open(t, filepath.Join(dir, "n1"), t.Output()), open(t, filepath.Join(dir, "n2"), t.Output()),
@@ -142,7 +142,7 @@ func TestReload(t *testing.T) {
 			}
 		}
 
-		if n := strings.Count(log.String(), "are not taken"); n != 1 {
+		if n := strings.Count(log.String(), "were rejected"); n != 1 {
 			t.Errorf("%s: logged %d times, want once", name, n)
 		}
 		if c, s := meet(t, n1, n2, "n2"); c != nil || s != nil {
@@ -201,7 +201,7 @@ func TestRotateAuthority(t *testing.T) {
 			}
 		}
 
-		// Whoever opens the folder later goes on with the next step.
+		// A reopened authority continues with the next step.
 		var err error
 		if a, err = certs.OpenAuthority(dir); err != nil {
 			t.Fatal(err)

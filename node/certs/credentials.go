@@ -99,7 +99,7 @@ func (f *credentials) validate(now time.Time) error {
 
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		if err := f.verifyChain(chain, usage, now); err != nil {
-			return fmt.Errorf("no other node would take it: %w", err)
+			return fmt.Errorf("other nodes would reject it: %w", err)
 		}
 	}
 	return nil

@@ -123,7 +123,7 @@ func readKey(name string) (*ecdsa.PrivateKey, error) {
 
 	ec, ok := key.(*ecdsa.PrivateKey)
 	if !ok {
-		return nil, errs.New(errs.Invalid, "bad-key", "%s holds a key of another kind than ECDSA", name)
+		return nil, errs.New(errs.Invalid, "bad-key", "%s does not contain an ECDSA key", name)
 	}
 	return ec, nil
 }

@@ -104,7 +104,7 @@ func newGossipKey(now time.Time) (gossipKey, error) {
 func ReadGossipKeys(name string) ([][]byte, error) {
 	text, err := os.ReadFile(name)
 	if err != nil {
-		return nil, fmt.Errorf("read the key of the gossip: %w", err)
+		return nil, fmt.Errorf("read the gossip key: %w", err)
 	}
 	keys, err := ParseGossipKeys(text)
 	if err != nil {

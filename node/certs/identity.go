@@ -100,14 +100,14 @@ func (i *Identity) Reload() error {
 	if err != nil {
 		if text := err.Error(); text != i.lastError {
 			i.lastError = text
-			i.log.Warn("new certificates are not taken, the old ones stay in use", "dir", i.dir, "error", err)
+			i.log.Warn("new certificates were rejected, the old ones stay in use", "dir", i.dir, "error", err)
 		}
 		return err
 	}
 
 	i.lastError = ""
 	i.current.Store(f)
-	i.log.Info("took new certificates", "dir", i.dir, "until", f.pair.Leaf.NotAfter)
+	i.log.Info("reloaded certificates", "dir", i.dir, "until", f.pair.Leaf.NotAfter)
 	return nil
 }
 
@@ -131,14 +131,14 @@ func (i *Identity) warnIfExpiring(now time.Time) {
 		return
 	}
 	i.lastWarning = now
-	i.log.Warn("the certificate of this node ends soon: renew it with assay cert renew and copy it here",
+	i.log.Warn("the certificate of this node expires soon: renew it with assay cert renew and copy it here",
 		"dir", i.dir, "until", until)
 }
 
 func (i *Identity) warnIfKeyReadable() {
 	name := filepath.Join(i.dir, KeyFile)
 	if st, err := os.Stat(name); err == nil && st.Mode().Perm()&0o007 != 0 {
-		i.log.Warn("every user of this machine can read the node's private key: chmod o= takes the right away",
+		i.log.Warn("every user of this machine can read the node's private key: restrict it with chmod o=",
 			"file", name)
 	}
 }
@@ -175,7 +175,7 @@ func (i *Identity) Client(want string) *tls.Config {
 
 func (i *Identity) verifyPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage, want string) error {
 	if len(cs.PeerCertificates) == 0 {
-		return errs.New(errs.Unauthed, "no-certificate", "the other side shows no certificate")
+		return errs.New(errs.Unauthed, "no-certificate", "the peer presented no certificate")
 	}
 	if err := i.current.Load().verifyChain(cs.PeerCertificates, usage, time.Now()); err != nil {
 		return errs.New(errs.Unauthed, "bad-certificate", "the certificate of the other side (%s) is refused: %w",

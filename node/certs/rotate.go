@@ -27,7 +27,7 @@ func (a *Authority) RotateGossipKey() (Step, error) {
 		return 0, err
 	}
 	if err := a.saveAll(a.saveGossip); err != nil {
-		return 0, fmt.Errorf("rotate the key of the gossip: %w", err)
+		return 0, fmt.Errorf("rotate the gossip key: %w", err)
 	}
 	return step, nil
 }

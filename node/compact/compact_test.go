@@ -27,7 +27,7 @@ func filled(t *testing.T) *rig {
 	return r
 }
 
-func TestAnswersDoNotChange(t *testing.T) {
+func TestResultsDoNotChange(t *testing.T) {
 	r := filled(t)
 	want, index := r.answers(0), r.log.Snapshot().Index()
 	before := r.log.Snapshot().Totals(1)
@@ -63,9 +63,9 @@ func TestReadersWhileMerging(t *testing.T) {
 					return
 				default:
 				}
-				got, err := r.ask(questions()[k%len(want)], 0)
+				got, err := r.ask(queries()[k%len(want)], 0)
 				if err != nil || got != want[k%len(want)] {
-					t.Errorf("%s: %v\n got %.300s\nwant %.300s", questions()[k%len(want)], err, got, want[k%len(want)])
+					t.Errorf("%s: %v\n got %.300s\nwant %.300s", queries()[k%len(want)], err, got, want[k%len(want)])
 					return
 				}
 			}
@@ -85,7 +85,7 @@ func TestReadersWhileMerging(t *testing.T) {
 }
 
 // TestReplaceAndRevertAfterMerging: deliveries inside a merged segment are replaced and put back like any other, also
-// once what is out of force has been parted from what is.
+// once dead rows have been separated from live ones.
 func TestReplaceAndRevertAfterMerging(t *testing.T) {
 	r := filled(t)
 	want := r.answers(0)
@@ -192,14 +192,14 @@ func TestLateMergeIsDropped(t *testing.T) {
 
 	twin := filled(t)
 	twin.load("S", "p3", 77, 150)
-	a, _ := r.ask(questions()[1], 0)
-	b, _ := twin.ask(questions()[1], 0)
+	a, _ := r.ask(queries()[1], 0)
+	b, _ := twin.ask(queries()[1], 0)
 	if a != b {
 		t.Errorf("got %s\nwant %s", a, b)
 	}
 }
 
-// TestLostReply: the command was applied but the answer was lost. Nothing is deleted, and what is in force is right.
+// TestLostReply: the command was applied but the reply was lost. Nothing is deleted, and the live rows are correct.
 func TestLostReply(t *testing.T) {
 	r := filled(t)
 	want := r.answers(0)

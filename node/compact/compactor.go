@@ -124,7 +124,7 @@ func (c *Compactor) Run(ctx context.Context, enabled func() bool) {
 		}
 		if err := c.compactChanged(ctx, seen); err != nil {
 			if ctx.Err() == nil {
-				c.log.Warn("compaction will be tried again", "error", err)
+				c.log.Warn("compaction failed; will retry", "error", err)
 			}
 			continue
 		}

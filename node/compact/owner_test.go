@@ -12,8 +12,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestRivals: two nodes that merge the same partitions at once do each other and the answers no harm.
-func TestRivals(t *testing.T) {
+// TestConcurrentCompactors: two nodes that merge the same partitions at once do each other and the answers no harm.
+func TestConcurrentCompactors(t *testing.T) {
 	r := filled(t)
 	want := r.answers(0)
 	var both sync.WaitGroup
@@ -34,8 +34,8 @@ func TestRivals(t *testing.T) {
 	}
 }
 
-// TestTurns: in the background each partition is merged by one node, and by another when that is gone.
-func TestTurns(t *testing.T) {
+// TestOwnership: in the background each partition is merged by one node, and by another when that is gone.
+func TestOwnership(t *testing.T) {
 	r := filled(t)
 	nodes := []string{"a", "b", "c"}
 	var mu sync.Mutex
@@ -67,7 +67,7 @@ func TestTurns(t *testing.T) {
 	}
 
 	mu.Lock()
-	live = []string{"c"} // whoever is left takes over, also what did not change since
+	live = []string{"c"} // the survivor takes over, even unchanged partitions
 	mu.Unlock()
 	for i := range 9 {
 		r.load("S", fmt.Sprintf("q%d", i), 20+i, 100)

@@ -54,7 +54,7 @@ func (l *log) Propose(_ context.Context, c catalog.Command) (catalog.Result, err
 	return res, err
 }
 
-// rig is a node's parts over a real store in a temporary folder.
+// rig is a node's parts over a real store in a temporary directory.
 type rig struct {
 	t       testing.TB
 	dir     string
@@ -72,7 +72,7 @@ func newRig(t testing.TB, fs vfs.FS, dir string) *rig {
 	return r
 }
 
-// open opens the parts over the folder and the catalog as they are.
+// open opens the parts over the directory and the catalog as they are.
 func (r *rig) open(fs vfs.FS) {
 	r.t.Helper()
 	var err error
@@ -157,8 +157,8 @@ func (r *rig) merge() *compact.Done {
 	return d
 }
 
-// questions give the same bytes whatever segments the rows lie in.
-func questions() []string {
+// queries return the same bytes however the rows are split into segments.
+func queries() []string {
 	return []string{
 		"SELECT COUNT(*), COUNT(value), SUM(value), MIN(at), MAX(at), COUNT(DISTINCT code), MEDIAN(value) FROM labs",
 		"SELECT hospital, code, COUNT(*), SUM(value), MIN(value), MAX(at) FROM labs GROUP BY hospital, code ORDER BY " +
@@ -175,7 +175,7 @@ func questions() []string {
 
 func (r *rig) answers(at uint64) (all []string) {
 	r.t.Helper()
-	for _, q := range questions() {
+	for _, q := range queries() {
 		text, err := r.ask(q, at)
 		if err != nil {
 			r.t.Fatalf("%s: %v", q, err)
@@ -222,7 +222,7 @@ func (r *rig) same(what string, got, want []string) {
 	r.t.Helper()
 	for i := range want {
 		if got[i] != want[i] {
-			r.t.Errorf("%s: %s\n got %.600s\nwant %.600s", what, questions()[i], got[i], want[i])
+			r.t.Errorf("%s: %s\n got %.600s\nwant %.600s", what, queries()[i], got[i], want[i])
 		}
 	}
 }

@@ -111,7 +111,7 @@ func (r *runner) loadOnce(
 		return engine.Timing{}, 0, err
 	}
 	if got := *result.Rows[0][0]; got != fmt.Sprint(r.cfg.Rows) {
-		return engine.Timing{}, 0, fmt.Errorf("%s rows came in, not %d", got, r.cfg.Rows)
+		return engine.Timing{}, 0, fmt.Errorf("loaded %s rows, expected %d", got, r.cfg.Rows)
 	}
 
 	timing := engine.Timing{

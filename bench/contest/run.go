@@ -19,7 +19,7 @@ func Run(ctx context.Context, cfg Config) (result *report.Result, err error) {
 		return nil, err
 	}
 	if err := os.RemoveAll(filepath.Join(cfg.Work, "engines")); err != nil {
-		return nil, fmt.Errorf("empty the engines' folders: %w", err)
+		return nil, fmt.Errorf("clear the engines' directories: %w", err)
 	}
 
 	began := time.Now()

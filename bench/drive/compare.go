@@ -116,7 +116,7 @@ func (c *Comparison) Table(w io.Writer) error {
 func (c *Comparison) grid() [][]string {
 	rows := [][]string{
 		{
-			"question", "p50 before", "after", "ratio", "p99 before", "after", "ratio", "a second before", "after",
+			"query", "p50 before", "after", "ratio", "p99 before", "after", "ratio", "per second before", "after",
 			"ratio", "p50 differs",
 		},
 	}

@@ -1,4 +1,4 @@
--- What users of a portal ask: mostly about one hospital and one month.
+-- Typical portal queries, mostly for one hospital and one month.
 -- tests_of_month 45
 SELECT test_code, COUNT(*), AVG(value), MIN(value), MAX(value) FROM labs
 WHERE hospital_id = :hospital AND collected_at >= :month AND collected_at < :next GROUP BY test_code ORDER BY 2 DESC, 1 LIMIT 25;

@@ -175,10 +175,10 @@ func TestResult(t *testing.T) {
 
 func TestParseMix(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                   "no question",
+		"":                                   "no queries",
 		"SELECT 1":                           "no line",
 		"-- a 1\n-- b 1\nSELECT 1":           `"a" has no text`,
-		"-- a\nSELECT 1;\n-- a 2\nSELECT 2;": "two questions",
+		"-- a\nSELECT 1;\n-- a 2\nSELECT 2;": "two queries",
 	} {
 		if _, err := drive.ParseMix(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)

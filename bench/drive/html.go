@@ -31,7 +31,7 @@ func (r *Result) HTML(w io.Writer) error {
 		Questions: r.Questions,
 		Lines:     append([]string{r.Started.Format(time.RFC1123) + ", version " + r.Version}, r.notes()...),
 	}
-	tail := report.Chart{Title: "Latency by how rare it is", X: "one request in ...", Y: "ms", XLog: true, YLog: true}
+	tail := report.Chart{Title: "Tail latency", X: "one request in ...", Y: "ms", XLog: true, YLog: true}
 	for i := range r.Questions {
 		tail.Add(r.Questions[i].Name, r.Questions[i].tailCurve())
 	}
@@ -57,7 +57,7 @@ func (c *Comparison) HTML(w io.Writer) error {
 
 	all := c.Changes[len(c.Changes)-1]
 	tail := report.Chart{
-		Title: "Latency by how rare it is, all questions",
+		Title: "Tail latency, all queries",
 		X:     "one request in ...",
 		Y:     "ms",
 		XLog:  true,

@@ -113,7 +113,7 @@ func (c *Cluster) createMissingTables(ctx context.Context) error {
 				[]string{"test_code", "collected_at"}
 		}
 		if err := c.call(ctx, http.MethodPut, "/v1/tables/"+t.Name, body, nil); err != nil {
-			return fmt.Errorf("make table %s: %w", t.Name, err)
+			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
 	}
 	return nil
@@ -212,7 +212,7 @@ func checkReceipt(name string, r *client.Receipt, rows int64, hash string) error
 		return fmt.Errorf("load %s: %d rows were sent; the receipt says %d, of them %d accepted and %d rejected",
 			name, rows, r.RecordsIn, r.Accepted, r.Rejected)
 	case more.SHA256 != hash:
-		return fmt.Errorf("load %s: the receipt has hash %s, sent was %s", name, more.SHA256, hash)
+		return fmt.Errorf("load %s: the receipt has hash %s, expected %s", name, more.SHA256, hash)
 	}
 	return nil
 }
@@ -232,12 +232,12 @@ func (l *loader) verifyRowCount(ctx context.Context, rows int64) error {
 		Format: "json",
 		Cache:  "bypass",
 	}, &out); err != nil {
-		return fmt.Errorf("count what was loaded: %w", err)
+		return fmt.Errorf("count loaded rows: %w", err)
 	}
 
 	var result struct{ Rows [][]json.Number }
 	if err := json.Unmarshal(out.Bytes(), &result); err != nil || len(result.Rows) != 1 || len(result.Rows[0]) != 1 {
-		return errors.Join(errors.New("count what was loaded: the answer is not one number"), err)
+		return errors.Join(errors.New("count loaded rows: the result is not a single number"), err)
 	}
 	if n, err := result.Rows[0][0].Int64(); err != nil || n < rows {
 		return fmt.Errorf("%d rows were loaded and acknowledged, but the table has %s", rows, result.Rows[0][0])
@@ -254,7 +254,7 @@ func (r *LoadResult) Write(w io.Writer) error {
 
 // Table writes the result as human-readable text.
 func (r *LoadResult) Table(w io.Writer) error {
-	_, err := fmt.Fprintf(w, "%d files, %d rows, %s in %.1f s, %d at once: %.0f rows and %s a second\nreceipts: "+
+	_, err := fmt.Fprintf(w, "%d files, %d rows, %s in %.1f s, %d at once: %.0f rows and %s per second\nreceipts: "+
 		"median %s ms, 99 of 100 within %s ms, slowest %s ms; all agree with what was sent\n",
 		r.Files, r.Rows, bytesize.Format(r.Bytes), r.Seconds, r.Parallel, r.RowsPerSecond,
 		bytesize.Format(int64(r.BytesPerSecond)),

@@ -55,7 +55,7 @@ func ParseMix(text string) (Mix, error) {
 		line = strings.TrimSpace(line)
 		if q, ok := parseHeading(line); ok {
 			if slices.ContainsFunc(m, func(o Question) bool { return o.Name == q.Name }) {
-				return nil, errs.New(errs.Invalid, "bad-mix", "two questions are called %q", q.Name)
+				return nil, errs.New(errs.Invalid, "bad-mix", "two queries are called %q", q.Name)
 			}
 			m = append(m, q)
 			continue
@@ -65,7 +65,7 @@ func ParseMix(text string) (Mix, error) {
 		}
 
 		if len(m) == 0 {
-			return nil, errs.New(errs.Invalid, "bad-mix", "the first question has no line \"-- NAME WEIGHT\" above it")
+			return nil, errs.New(errs.Invalid, "bad-mix", "the first query has no line \"-- NAME WEIGHT\" above it")
 		}
 		last := &m[len(m)-1]
 		last.SQL = strings.TrimSpace(last.SQL + "\n" + line)
@@ -73,12 +73,12 @@ func ParseMix(text string) (Mix, error) {
 
 	for i := range m {
 		if m[i].SQL = strings.TrimRight(m[i].SQL, "; "); m[i].SQL == "" {
-			return nil, errs.New(errs.Invalid, "bad-mix", "question %q has no text", m[i].Name)
+			return nil, errs.New(errs.Invalid, "bad-mix", "query %q has no text", m[i].Name)
 		}
 	}
 
 	if len(m) == 0 {
-		return nil, errs.New(errs.Invalid, "bad-mix", "there is no question")
+		return nil, errs.New(errs.Invalid, "bad-mix", "the mix has no queries")
 	}
 	return m, nil
 }
@@ -108,7 +108,7 @@ func (m Mix) Only(names []string) (Mix, error) {
 	for _, n := range names {
 		i := slices.IndexFunc(m, func(q Question) bool { return strings.EqualFold(q.Name, n) })
 		if i < 0 {
-			return nil, errs.New(errs.Invalid, "no-question", "the mix has no question %q", n)
+			return nil, errs.New(errs.Invalid, "no-question", "the mix has no query %q", n)
 		}
 		out = append(out, m[i])
 	}

@@ -33,12 +33,12 @@ type Config struct {
 func (c *Config) Check() error {
 	switch {
 	case len(c.Mix) == 0:
-		return errs.New(errs.Invalid, "bad-mix", "there is no question")
+		return errs.New(errs.Invalid, "bad-mix", "the mix has no queries")
 	case c.Rate < 0 || c.Rate > 1e6:
-		return errs.New(errs.Invalid, "bad-rate", "%g requests a second: 0 (a closed loop) to 1000000 are possible",
+		return errs.New(errs.Invalid, "bad-rate", "%g requests per second: must be 0 (closed loop) to 1000000",
 			c.Rate)
 	case c.Clients < 1 || c.Clients > 100_000:
-		return errs.New(errs.Invalid, "bad-clients", "%d clients: 1 to 100000 are possible", c.Clients)
+		return errs.New(errs.Invalid, "bad-clients", "%d clients: must be 1 to 100000", c.Clients)
 	case c.Duration <= 0 || c.Warmup < 0 || c.Patience < 0:
 		return errs.New(errs.Invalid, "bad-duration",
 			"measured for %s after %s, answers awaited for %s: the first must be more than 0, the others not less",

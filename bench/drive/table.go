@@ -26,12 +26,12 @@ func (r *Result) Table(w io.Writer) error {
 }
 
 func (r *Result) heading() string {
-	how := fmt.Sprintf("%d clients, each asks again when it has its answer", r.Clients)
+	how := fmt.Sprintf("%d clients, closed loop", r.Clients)
 	if r.Loop == "open" {
-		how = fmt.Sprintf("%g requests due a second, whatever the answers do", r.Rate)
+		how = fmt.Sprintf("%g requests per second, open loop", r.Rate)
 	}
 	if r.Cold {
-		how += ", about places not asked about before"
+		how += ", cold"
 	}
 	return fmt.Sprintf("%s for %g s: %s", r.Mix, r.Seconds, how)
 }
@@ -39,8 +39,8 @@ func (r *Result) heading() string {
 func (r *Result) grid() [][]string {
 	rows := [][]string{
 		{
-			"question", "requests", "errors", "a second", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms",
-			"scanned a second",
+			"query", "requests", "errors", "per second", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms",
+			"scanned per second",
 		},
 	}
 	for _, m := range append(slices.Clone(r.Questions), r.Total) {
@@ -57,7 +57,7 @@ func (r *Result) grid() [][]string {
 func (r *Result) notes() []string {
 	members := max(r.Members, 1)
 	notes := []string{
-		fmt.Sprintf("each of %d nodes: %s answers and %s scanned a second",
+		fmt.Sprintf("each of %d nodes: %s responses and %s scanned per second",
 			members, formatNumber(r.Total.PerSecond/float64(members)),
 			bytesize.Format(int64(r.Total.BytesPerSecond)/int64(members))),
 	}
@@ -67,7 +67,7 @@ func (r *Result) notes() []string {
 
 	if r.Loop == "closed" {
 		notes = append(notes,
-			"a closed loop asks less while the cluster is slow: use --rate to see what users would wait")
+			"a closed loop backs off while the cluster is slow: use --rate to see how long users would wait")
 	}
 	return notes
 }

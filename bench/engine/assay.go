@@ -213,7 +213,7 @@ func (a *Assay) Rows(ctx context.Context, sql string) (*Result, error) {
 	dec := json.NewDecoder(bytes.NewReader(out))
 	dec.UseNumber()
 	if err := dec.Decode(&result); err != nil {
-		return nil, fmt.Errorf("read the answer: %w", err)
+		return nil, fmt.Errorf("decode the result: %w", err)
 	}
 
 	res := &Result{}
@@ -271,7 +271,7 @@ func (a *Assay) Time(ctx context.Context, sql string) (Timing, error) {
 		}
 	}
 	if err := json.Unmarshal(out, &tail); err != nil {
-		return Timing{}, fmt.Errorf("read the answer: %w", err)
+		return Timing{}, fmt.Errorf("decode the result: %w", err)
 	}
 	return Timing{WallMS: ms(wall), CPUMS: ms(used), ServerMS: tail.Stats.ElapsedMS}, nil
 }

@@ -49,7 +49,7 @@ func startServer(ctx context.Context, binary string, args []string) (*server, er
 	case s.url = <-ready:
 		return s, nil
 	case <-s.exited:
-		return nil, fmt.Errorf("%s serve ended at once: %s", binary, s.stderr.String())
+		return nil, fmt.Errorf("%s serve exited during startup: %s", binary, s.stderr.String())
 	case <-time.After(startTimeout):
 		return nil, errors.Join(fmt.Errorf("%s serve did not answer within %s", binary, startTimeout),
 			s.cmd.Process.Kill())
@@ -59,7 +59,7 @@ func startServer(ctx context.Context, binary string, args []string) (*server, er
 func (s *server) stop() error {
 	if err := s.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		<-s.exited
-		return fmt.Errorf("the server ended by itself: %w: %s", err, s.stderr.String())
+		return fmt.Errorf("the server exited unexpectedly: %w: %s", err, s.stderr.String())
 	}
 	<-s.exited
 	return nil

@@ -17,4 +17,4 @@ func Memory(int) (now, peak int64) { return 0, 0 }
 func ResetPeak(int) {}
 
 // Evict is not supported on this platform.
-func Evict(string) error { return errors.New("this system drops no file from its cache") }
+func Evict(string) error { return errors.New("page cache eviction is not supported on this platform") }

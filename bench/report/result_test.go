@@ -59,7 +59,7 @@ func sample() *report.Result {
 	return r
 }
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
 
 // golden compares with a file of testdata.
 func golden(t *testing.T, name string, got []byte) {

@@ -57,7 +57,7 @@ func (r *Repair) confirmWith(ctx context.Context, node string, files []storage.R
 		return nil, err
 	}
 	if len(retained) != len(files) {
-		return nil, errs.New(errs.Unavailable, "bad-answer", "node %s answers for %d of %d files",
+		return nil, errs.New(errs.Unavailable, "bad-answer", "node %s responded for %d of %d files",
 			node, len(retained), len(files))
 	}
 	return retained, nil

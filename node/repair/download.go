@@ -89,7 +89,7 @@ func (d *download) checkResponse(resp *http.Response) error {
 		size, _ = strconv.ParseInt(total, 10, 64) // 0 is refused below
 	}
 	if size < 0 || d.size >= 0 && size != d.size || d.offset > 0 && resp.StatusCode != http.StatusPartialContent {
-		return errs.New(errs.Corrupt, "bad-answer", "%s answers with another file than before", d.source)
+		return errs.New(errs.Corrupt, "bad-answer", "%s resumed with a different file", d.source)
 	}
 	d.size = size
 	return nil

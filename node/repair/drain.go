@@ -34,7 +34,7 @@ func (r *Repair) Remaining(ctx context.Context, node string, index uint64) (*Rem
 func (r *Repair) serveRemaining(w http.ResponseWriter, req *http.Request) error {
 	index, err := strconv.ParseUint(req.URL.Query().Get("index"), 10, 64)
 	if err != nil {
-		return errs.New(errs.Invalid, "bad-index", "%q is no catalog index", req.URL.Query().Get("index"))
+		return errs.New(errs.Invalid, "bad-index", "%q is not a catalog index", req.URL.Query().Get("index"))
 	}
 	m, err := r.remaining(req.Context(), index)
 	if err != nil {

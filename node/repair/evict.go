@@ -22,7 +22,7 @@ func (r *Repair) evictLoop(ctx context.Context) {
 		more, err := r.evict(ctx)
 		took := time.Since(began)
 		if err != nil && ctx.Err() == nil {
-			r.log.Debug("files that belong elsewhere stay for now", "error", err)
+			r.log.Debug("cannot evict surplus replicas yet", "error", err)
 		}
 
 		idle := time.NewTimer(idleEvictInterval)

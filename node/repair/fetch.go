@@ -94,7 +94,7 @@ func (r *Repair) receive(ctx context.Context, s source, c *storage.Replica) erro
 }
 
 // errReceiverDone stops a source after the store has stopped reading.
-var errReceiverDone = errors.New("no more is wanted")
+var errReceiverDone = errors.New("the receiver stopped reading")
 
 func (r *Repair) copyFrom(ctx context.Context, s source, c *storage.Replica, w io.Writer) error {
 	if !c.Segment.IsZero() {
@@ -167,7 +167,7 @@ func (r *Repair) retryNow() {
 func (r *Repair) ReportCorrupt(ctx context.Context, from storage.Fetcher, c storage.Replica) {
 	s, ok := from.(source)
 	r.stats.refused.Add(1)
-	r.log.Warn("a copy was refused: its bytes are not the right ones", "file", c.String(), "from", s.String())
+	r.log.Warn("a copy was refused: it is corrupt", "file", c.String(), "from", s.String())
 	if !ok || s.node == "" {
 		return
 	}

@@ -163,7 +163,7 @@ func (r *Repair) pollLoop(ctx context.Context, node string) {
 			wait = minBackoff
 			continue
 		}
-		r.log.Debug("another node does not tell what it holds", "node", node, "error", err)
+		r.log.Debug("cannot poll peer report", "node", node, "error", err)
 		r.sleepUntilGossip(ctx, wait)
 		wait = min(2*wait, maxPollBackoff)
 	}
@@ -206,7 +206,7 @@ func (r *Repair) poll(ctx context.Context, node string) error {
 
 	rep, err := readReport(resp.Body)
 	if err != nil {
-		return fmt.Errorf("hear what node %s holds: %w", node, err)
+		return fmt.Errorf("read the report of node %s: %w", node, err)
 	}
 	r.peers.apply(node, rep)
 	return nil

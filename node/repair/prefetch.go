@@ -58,7 +58,7 @@ func (r *Repair) prefetchLoop(ctx context.Context) {
 			if err == nil {
 				release()
 			} else if ctx.Err() == nil {
-				r.log.Debug("a segment that queries want here stays elsewhere", "segment", seg.ID, "error", err)
+				r.log.Debug("cannot prefetch segment", "segment", seg.ID, "error", err)
 			}
 			r.prefetch.mu.Lock()
 			delete(r.prefetch.requested, seg.ID)

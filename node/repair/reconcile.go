@@ -36,7 +36,7 @@ func (r *Repair) reconcileLoop(ctx context.Context) {
 			sleep(ctx, debounceDelay)
 		case <-tick.C:
 			if err := r.cfg.Store.RefreshInventory(); err != nil {
-				r.log.Warn("the segment folders could not be listed", "error", err)
+				r.log.Warn("the segment directories could not be listed", "error", err)
 			}
 			r.requestFullReconcile()
 		case <-ctx.Done():

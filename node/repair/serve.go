@@ -59,7 +59,7 @@ func fileURL(path string, c *storage.Replica) string {
 func replicaOf(r *http.Request) (c storage.Replica, err error) {
 	table, err := strconv.ParseUint(r.PathValue("table"), 10, 32)
 	if err != nil {
-		return c, errs.New(errs.Invalid, "bad-path", "%q is no table id", r.PathValue("table"))
+		return c, errs.New(errs.Invalid, "bad-path", "%q is not a table id", r.PathValue("table"))
 	}
 
 	c.Table = uint32(table)
@@ -100,7 +100,7 @@ func (r *Repair) receiveFile(w http.ResponseWriter, req *http.Request) error {
 
 	query := req.URL.Query()
 	if c.Bytes, err = strconv.ParseInt(query.Get("bytes"), 10, 64); err != nil || c.Bytes < 0 {
-		return errs.New(errs.Invalid, "bad-size", "%q is no size of a file", query.Get("bytes"))
+		return errs.New(errs.Invalid, "bad-size", "%q is not a file size", query.Get("bytes"))
 	}
 	if err := c.SHA256.UnmarshalText([]byte(query.Get("sha256"))); err != nil {
 		return err
@@ -159,7 +159,7 @@ func cursorOf(query url.Values) (c cursor, err error) {
 		"index":   &c.index,
 	} {
 		if *to, err = strconv.ParseUint(query.Get(name), 10, 64); err != nil {
-			return c, errs.New(errs.Invalid, "bad-cursor", "%s=%q is no number", name, query.Get(name))
+			return c, errs.New(errs.Invalid, "bad-cursor", "%s=%q is not a number", name, query.Get(name))
 		}
 	}
 	return c, nil
@@ -178,7 +178,7 @@ func (r *Repair) callJSON(ctx context.Context, node, method, url string, body io
 	}
 	defer resp.Body.Close()
 	if err := json.NewDecoder(resp.Body).Decode(into); err != nil {
-		return fmt.Errorf("read the answer of node %s: %w", node, err)
+		return fmt.Errorf("read the response of node %s: %w", node, err)
 	}
 	return nil
 }

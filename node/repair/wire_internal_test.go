@@ -24,9 +24,9 @@ func sample() *report {
 	}
 }
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+var rewrite = flag.Bool("rewrite", false, "regenerate the golden files")
 
-// golden holds bytes against those that earlier releases wrote.
+// golden compares bytes with those that earlier releases wrote.
 func golden(t *testing.T, name string, got []byte) []byte {
 	t.Helper()
 	path := filepath.Join("testdata", name)
@@ -56,7 +56,7 @@ func TestReportFormat(t *testing.T) {
 	}
 }
 
-// TestConfirmFormat also holds the key of a side file, which nodes tell each other.
+// TestConfirmFormat also pins a side file's key, which appears in reports.
 func TestConfirmFormat(t *testing.T) {
 	c := storage.Replica{Delivery: schema.ID{9}, File: "receipt.json"}
 	key := c.Key()
@@ -69,7 +69,8 @@ func TestConfirmFormat(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	const want = `[{"table":7,"delivery":"09000000-0000-0000-0000-000000000000","segment":"08000000-0000-0000-0000-000000000000","bytes":5},` +
+	const want = `[{"table":7,"delivery":"09000000-0000-0000-0000-000000000000",` +
+		`"segment":"08000000-0000-0000-0000-000000000000","bytes":5},` +
 		`{"table":7,"delivery":"09000000-0000-0000-0000-000000000000","file":"receipt.json","bytes":6}]`
 	if string(text) != want {
 		t.Errorf("%s", text)
@@ -112,13 +113,13 @@ func TestIncrementalReports(t *testing.T) {
 		b.set(c.Key(), c, s)
 		b.mu.Unlock()
 		if i%1000 == 0 && hear(often) {
-			t.Fatal("who hears often was told everything")
+			t.Fatal("a frequent poller got a full report")
 		}
 	}
 
 	hear(often)
 	if !hear(seldom) {
-		t.Fatal("who missed too much was told the last changes alone")
+		t.Fatal("a lagging poller got only a delta")
 	}
 	if x, y := often.byNode["n1"], seldom.byNode["n1"]; !reflect.DeepEqual(x.states, y.states) ||
 		len(x.states) != len(b.entries) || x.missing != b.totals[missing] {

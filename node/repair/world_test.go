@@ -102,10 +102,10 @@ func (w *world) chance(percent int) bool {
 }
 
 // delay is a random time of at most so many milliseconds.
-func (w *world) delay(timeout *int) time.Duration {
+func (w *world) delay(limit *int) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return time.Duration(1+w.rnd.IntN(*timeout)) * time.Millisecond
+	return time.Duration(1+w.rnd.IntN(*limit)) * time.Millisecond
 }
 
 func (w *world) random(n int) int {

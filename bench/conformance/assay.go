@@ -22,27 +22,29 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Assay is a whole node on a folder of its own, asked through its engine and loaded through its loader.
+// Assay is an in-process node with its own data directory.
 type Assay struct {
 	Node  *node.Node
-	Debug planner.Debug // switches of the planner, to show that answers do not depend on them
+	Debug planner.Debug // planner switches, which must not affect results
 
 	engine  *planner.Engine
-	session *sessions.State     // what the last statement that changed it made of it
+	session *sessions.State     // carried from statement to statement
 	cluster *remotetest.Cluster // nil until Spread
-	loads   int                 // over how many deliveries, and so segments, the rows of a table are spread
+	loads   int                 // deliveries, and hence segments, per table
 }
 
-// StartAssay opens a node whose data lies in dir. Flags are those of assay serve, without dashes.
+// StartAssay opens a node on dir. flags are assay serve flags without the dashes.
 func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assay, error) {
 	all := map[string]string{"data": dir, "mirror": "none", "http": "127.0.0.1:0"}
 	for k, v := range flags {
 		all[k] = v
 	}
+
 	settings, err := config.Load(config.Source{Flags: all, Lookup: func(string) (string, bool) { return "", false }})
 	if err != nil {
 		return nil, err
 	}
+
 	n, err := node.Open(ctx, settings, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return nil, err
@@ -50,9 +52,8 @@ func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assa
 	return &Assay{Node: n, engine: n.Engine(), loads: 1}, nil
 }
 
-// Spread has queries answered as a cluster of so many nodes would: every table's rows lie in that many segments, each segment
-// belongs to so many nodes, and all that goes between nodes does so through their handlers on ports of the loopback. With one copy nothing is
-// done in one place for being little.
+// Spread simulates a cluster over loopback HTTP. Each table gets one segment per node, each with the given number of
+// copies. With one copy, even small queries are distributed.
 func (a *Assay) Spread(nodes, copies int, spill string) error {
 	env := operator.Env{
 		Storage: a.Node.Store(), Memory: operator.NewGrant(1 << 30), TempDir: spill, Parallelism: 2,
@@ -62,6 +63,7 @@ func (a *Assay) Spread(nodes, copies int, spill string) error {
 	for i := range names {
 		names[i] = fmt.Sprintf("n%d", i+1)
 	}
+
 	var err error
 	a.cluster, err = remotetest.New(env, func(s *schema.Segment) (at []int) {
 		for i := range copies {
@@ -72,13 +74,14 @@ func (a *Assay) Spread(nodes, copies int, spill string) error {
 	if err != nil {
 		return err
 	}
+
 	over := scatter.New(scatter.Config{Local: a.cluster.Local(0), Cluster: a.cluster.Members(0), Logger: env.Logger})
 	a.engine = planner.New(planner.Config{Catalog: a.Node.Catalog(), Scatter: over, Writer: a.Node.Writer()})
 	a.loads = nodes + 1
 	return nil
 }
 
-// Cluster is what Spread made.
+// Cluster returns the cluster created by Spread.
 func (a *Assay) Cluster() *remotetest.Cluster { return a.cluster }
 
 // Close stops the node.
@@ -96,19 +99,29 @@ func (a *Assay) Create(ctx context.Context, t Table) error {
 		name, typ, _ := strings.Cut(c, " ")
 		columns[i] = "`" + name + "` " + typ
 	}
+
 	if _, err := a.Query(ctx, fmt.Sprintf("CREATE TABLE `%s` (%s)", t.Name, strings.Join(columns, ","))); err != nil {
 		return err
 	}
+
 	n := max(1, (len(t.Rows)+a.loads-1)/a.loads)
 	for rows := range slices.Chunk(t.Rows, n) {
 		part := Table{Name: t.Name, Columns: t.Columns, Rows: rows}
-		req := &ingest.Request{Table: t.Name, Source: t.Name, Period: "all", Mode: ingest.ModeAppend, Body: strings.NewReader(part.CSV())}
+		req := &ingest.Request{
+			Table:  t.Name,
+			Source: t.Name,
+			Period: "all",
+			Mode:   ingest.ModeAppend,
+			Body:   strings.NewReader(part.CSV()),
+		}
 		receipt, err := a.Node.Loader().Load(ctx, req)
 		if err != nil {
 			return err
 		}
+
 		if !receipt.Duplicate && (receipt.Rejected != 0 || receipt.Accepted != int64(len(rows))) {
-			return fmt.Errorf("table %s: %d of %d rows accepted: %+v", t.Name, receipt.Accepted, len(rows), receipt.FirstRejects)
+			return fmt.Errorf("table %s: %d of %d rows accepted: %+v",
+				t.Name, receipt.Accepted, len(rows), receipt.FirstRejects)
 		}
 	}
 	return nil
@@ -131,27 +144,30 @@ func (a *Assay) Query(ctx context.Context, sql string) ([][]*string, error) {
 	return rows, err
 }
 
-// Forget begins a new session.
-func (a *Assay) Forget() { a.session = nil }
+// ResetSession begins a new session.
+func (a *Assay) ResetSession() { a.session = nil }
 
-// Ask runs one request to its end and returns its rows and warnings.
+// Ask runs a request to completion and returns its rows and warnings.
 func (a *Assay) Ask(ctx context.Context, req *planner.Request) ([][]*string, []planner.Warning, error) {
 	if req.Session == nil {
 		req.Session = a.session
 	}
+
 	res, err := a.engine.Query(ctx, req)
 	if err != nil {
-		return nil, nil, refusal(err)
+		return nil, nil, asRefused(err)
 	}
 	defer res.Close()
+
 	if res.Session != nil {
 		a.session = res.Session
 	}
+
 	var rows [][]*string
 	for {
 		b, err := res.Next(ctx)
 		if err != nil {
-			return nil, nil, refusal(err)
+			return nil, nil, asRefused(err)
 		}
 		if b == nil {
 			return rows, res.Warnings, nil
@@ -174,15 +190,17 @@ func appendText(rows [][]*string, b *batch.Batch) [][]*string {
 	return rows
 }
 
-// refusal gives an error that the SQL layer numbered its number.
-func refusal(err error) error {
+// asRefused converts an error with a MySQL error number to a *Refused.
+func asRefused(err error) error {
 	var e *errs.Error
 	if !errors.As(err, &e) || e.MySQL == 0 {
 		return err
 	}
+
 	told := []string{"code " + e.Code}
 	if p := e.SQL; p != nil {
-		told = append(told, fmt.Sprintf("at line %d, column %d, offset %d, length %d: %s", p.Line, p.Column, p.Offset, p.Length, p.Excerpt))
+		told = append(told, fmt.Sprintf("at line %d, column %d, offset %d, length %d: %s",
+			p.Line, p.Column, p.Offset, p.Length, p.Excerpt))
 	}
 	if len(e.Suggestions) > 0 {
 		told = append(told, "suggests "+strings.Join(e.Suggestions, ", "))
@@ -190,5 +208,5 @@ func refusal(err error) error {
 	if e.Hint != "" {
 		told = append(told, "hint "+e.Hint)
 	}
-	return &Refused{Errno: e.MySQL, Detail: e.Error(), Told: append([]string{e.Detail}, told...)}
+	return &Refused{Errno: e.MySQL, Detail: e.Error(), Diagnostics: append([]string{e.Detail}, told...)}
 }

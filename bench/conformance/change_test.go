@@ -12,17 +12,19 @@ import (
 
 const stays = "id,ward\n1,A\n2,A\n3,B\nx\n"
 
-// TestWhatADeleteMeans follows a delivery with a rejected line through a DELETE, the same file once more, a look at the past, and back.
-func TestWhatADeleteMeans(t *testing.T) {
+// TestDeleteLifecycle follows a delivery with a reject through DELETE, re-upload, time travel and restore.
+func TestDeleteLifecycle(t *testing.T) {
 	a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
+
 	load := func() *ingest.Receipt {
 		t.Helper()
 		r, err := a.Node.Loader().Load(t.Context(), &ingest.Request{
-			Table: "stays", Source: "H1", Period: "2025-01", Body: strings.NewReader(stays), Options: ingest.Options{MaxRejects: ingest.MaxRejects{Count: 5, Counted: true, Set: true}},
+			Table: "stays", Source: "H1", Period: "2025-01", Body: strings.NewReader(stays),
+			Options: ingest.Options{MaxRejects: ingest.MaxRejects{Count: 5, Counted: true, Set: true}},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -41,13 +43,17 @@ func TestWhatADeleteMeans(t *testing.T) {
 	if _, err := a.Query(t.Context(), "DELETE FROM stays WHERE ward = 'A'"); err != nil {
 		t.Fatal(err)
 	}
+
 	if now, before := count(0), count(first.CatalogIndex); now != "1" || before != "3" {
 		t.Fatalf("%s rows now, %s before", now, before)
 	}
+
 	again := load()
-	if !again.Duplicate || again.Deleted != 2 || again.Accepted != 1 || again.Rejected != 1 || len(again.Changes) != 1 || count(0) != "1" {
+	if !again.Duplicate || again.Deleted != 2 || again.Accepted != 1 || again.Rejected != 1 ||
+		len(again.Changes) != 1 || count(0) != "1" {
 		t.Fatalf("the file sent again: %+v", again)
 	}
+
 	snap := a.Node.Catalog().Snapshot()
 	d, _ := snap.Delivery(again.DeliveryID)
 	if err := a.Node.Loader().Audit(t.Context(), d); err != nil {
@@ -61,13 +67,14 @@ func TestWhatADeleteMeans(t *testing.T) {
 	}
 }
 
-// TestAKeyMeansOneStatement: sent again it is not done again, and it names no other.
+// A retried statement is not executed twice, and its key cannot be reused for another.
 func TestAKeyMeansOneStatement(t *testing.T) {
 	a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
+
 	ask := func(key, sql string) (string, error) {
 		rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql, Key: key})
 		if len(rows) == 0 || rows[0][0] == nil {
@@ -87,24 +94,28 @@ func TestAKeyMeansOneStatement(t *testing.T) {
 			t.Fatalf("%s: %q %v, then %q %v", step.sql, first, err, again, err2)
 		}
 	}
+
 	if sum, err := ask("", "SELECT SUM(a) FROM t"); sum != "90" {
 		t.Fatalf("%s, %v", sum, err)
 	}
-	if _, err := ask("add", "INSERT INTO t VALUES (5)"); errs.As(err) == nil || errs.As(err).Code != "idempotency-key-reused" {
+	if _, err := ask("add", "INSERT INTO t VALUES (5)"); errs.As(err) == nil ||
+		errs.As(err).Code != "idempotency-key-reused" {
 		t.Fatal(err)
 	}
-	if _, err := ask("change", "UPDATE t SET a = 0"); errs.As(err) == nil || errs.As(err).Code != "idempotency-key-reused" {
+	if _, err := ask("change", "UPDATE t SET a = 0"); errs.As(err) == nil ||
+		errs.As(err).Code != "idempotency-key-reused" {
 		t.Fatal(err)
 	}
 }
 
-// TestAKeyMeansTheSameValues: the same words with other values of the session are another statement.
+// The same SQL with different session values counts as a different statement.
 func TestAKeyMeansTheSameValues(t *testing.T) {
 	a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
+
 	ask := func(key, sql string) (string, error) {
 		rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql, Key: key})
 		if len(rows) == 0 || rows[0][0] == nil {
@@ -112,11 +123,15 @@ func TestAKeyMeansTheSameValues(t *testing.T) {
 		}
 		return *rows[0][0], err
 	}
-	for _, sql := range []string{"CREATE TABLE t (a INT)", "SET @a = 1, @other = 1", "PREPARE put FROM INSERT INTO t VALUES (?), (@a)", "PREPARE cut FROM DELETE FROM t WHERE a = ?"} {
+	for _, sql := range []string{
+		"CREATE TABLE t (a INT)", "SET @a = 1, @other = 1", "PREPARE put FROM INSERT INTO t VALUES (?), (@a)",
+		"PREPARE cut FROM DELETE FROM t WHERE a = ?",
+	} {
 		if _, err := ask("", sql); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	first, err := ask("k", "EXECUTE put USING 5")
 	if _, err := ask("", "SET @other = 2"); err != nil {
 		t.Fatal(err)
@@ -124,6 +139,7 @@ func TestAKeyMeansTheSameValues(t *testing.T) {
 	if again, err2 := ask("k", "EXECUTE put USING 5"); err != nil || err2 != nil || first == "" || first != again {
 		t.Fatalf("%q %v, then %q %v", first, err, again, err2)
 	}
+
 	reused := func(key, sql string) {
 		t.Helper()
 		if _, err := ask(key, sql); errs.As(err) == nil || errs.As(err).Code != "idempotency-key-reused" {
@@ -134,10 +150,12 @@ func TestAKeyMeansTheSameValues(t *testing.T) {
 	if first, err := ask("d", "EXECUTE cut USING 5"); err != nil || first == "" {
 		t.Fatal(err)
 	}
+
 	reused("d", "EXECUTE cut USING 1")
 	if _, err := ask("", "SET @a = 2"); err != nil {
 		t.Fatal(err)
 	}
+
 	reused("k", "EXECUTE put USING 5")
 	if sum, err := ask("", "SELECT SUM(a) FROM t"); sum != "1" {
 		t.Fatalf("%s, %v", sum, err)

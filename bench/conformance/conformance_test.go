@@ -28,6 +28,7 @@ func scripts(t *testing.T) []*conformance.Script {
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
+
 	var out []*conformance.Script
 	for _, p := range paths {
 		s, err := conformance.ReadScript(p)
@@ -39,7 +40,7 @@ func scripts(t *testing.T) []*conformance.Script {
 	return out
 }
 
-// TestOracles puts every script to the engine that vouches for it, so that no expected answer is only our own opinion.
+// TestOracles verifies every script's expected results against its oracle.
 func TestOracles(t *testing.T) {
 	engines := map[string]conformance.Engine{}
 	if m, err := conformance.StartMariaDB(t.TempDir()); err == nil {
@@ -51,14 +52,16 @@ func TestOracles(t *testing.T) {
 	if d, err := conformance.StartDuckDB("../rival"); err == nil {
 		engines["duckdb"] = d
 	}
+
 	if len(engines) == 0 {
 		t.Skip("neither MariaDB nor DuckDB is installed: the scripts' answers are not compared with their oracles here")
 	}
+
 	for _, s := range scripts(t) {
 		t.Run(filepath.Base(s.Path), func(t *testing.T) {
 			for name, e := range engines {
 				if d, ok := e.(*conformance.DuckDB); ok {
-					askAhead(t, d, s)
+					prefetch(t, d, s)
 				}
 				runScript(t, s, e, name)
 			}
@@ -71,8 +74,8 @@ func TestOracles(t *testing.T) {
 	}
 }
 
-// askAhead has DuckDB answer a whole script in one process.
-func askAhead(t *testing.T, d *conformance.DuckDB, s *conformance.Script) {
+// prefetch runs a whole script in one DuckDB process.
+func prefetch(t *testing.T, d *conformance.DuckDB, s *conformance.Script) {
 	t.Helper()
 	var queries []string
 	for _, b := range s.Blocks {
@@ -85,18 +88,20 @@ func askAhead(t *testing.T, d *conformance.DuckDB, s *conformance.Script) {
 			queries = append(queries, b.For("duckdb"))
 		}
 	}
+
 	if len(queries) > 0 {
-		d.AskAhead(t.Context(), queries)
+		d.Prefetch(t.Context(), queries)
 	}
 }
 
-// runScript puts the blocks of a script to an engine: all of them under the name "assay", else those that the engine vouches for.
+// runScript runs all blocks on "assay". Other engines run only the blocks they are the oracle for.
 func runScript(t *testing.T, s *conformance.Script, e conformance.Engine, name string) {
 	t.Helper()
 	ctx := context.Background()
 	if a, ok := e.(*conformance.Assay); ok {
-		a.Forget()
+		a.ResetSession()
 	}
+
 	for _, b := range s.Blocks {
 		where := fmt.Sprintf("%s:%d", s.Path, b.Line)
 		if b.Kind == "table" {
@@ -109,7 +114,8 @@ func runScript(t *testing.T, s *conformance.Script, e conformance.Engine, name s
 		if b.SQL == "" || name != "assay" && (b.Oracle != name || b.Kind == "statement") {
 			continue
 		}
-		rows, err := ask(t, e, b, name, where)
+
+		rows, err := runBlock(t, e, b, name, where)
 		if b.Kind == "error" {
 			checkRefusal(t, where, name, b, err)
 			continue
@@ -121,30 +127,34 @@ func runScript(t *testing.T, s *conformance.Script, e conformance.Engine, name s
 		if b.Kind == "statement" {
 			continue
 		}
+
 		got := conformance.Render(rows, b.Sorted(), slices.Contains(b.Args, "approx"))
 		if !b.Filled && *fill && (name != "assay" || b.Oracle == "none") {
 			b.Fill(got)
 			continue
 		}
 		if !slices.Equal(got, b.Answer) {
-			t.Errorf("%s: %s\n%s\n  got:\n    %s\n  want:\n    %s", where, name, b.For(name), strings.Join(got, "\n    "), strings.Join(b.Answer, "\n    "))
+			t.Errorf("%s: %s\n%s\n  got:\n    %s\n  want:\n    %s",
+				where, name, b.For(name), strings.Join(got, "\n    "), strings.Join(b.Answer, "\n    "))
 		}
 	}
 }
 
-// ask puts a block to an engine; parameters, time zones and warnings are Assay's alone.
-func ask(t *testing.T, e conformance.Engine, b *conformance.Block, name, where string) ([][]*string, error) {
+// runBlock runs one block. Parameters, time zones and warnings apply only to Assay.
+func runBlock(t *testing.T, e conformance.Engine, b *conformance.Block, name, where string) ([][]*string, error) {
 	t.Helper()
 	a, ok := e.(*conformance.Assay)
 	if !ok {
 		return e.Query(t.Context(), b.For(name))
 	}
+
 	req := &planner.Request{SQL: b.SQL, Params: b.Params, Debug: a.Debug}
 	for _, arg := range b.Args {
 		if zone, ok := strings.CutPrefix(arg, "tz="); ok {
 			req.Zone = zone
 		}
 	}
+
 	rows, warnings, err := a.Ask(t.Context(), req)
 	if b.Kind == "statement" && err == nil {
 		var codes []string
@@ -169,15 +179,17 @@ func checkRefusal(t *testing.T, where, name string, b *conformance.Block, err er
 	if name != "assay" {
 		return
 	}
+
 	if !b.Filled && *fill {
-		b.Fill(refused.Told)
+		b.Fill(refused.Diagnostics)
 	}
-	if b.Filled && !slices.Equal(refused.Told, b.Answer) {
-		t.Errorf("%s:\n%s\n  got:\n    %s\n  want:\n    %s", where, b.SQL, strings.Join(refused.Told, "\n    "), strings.Join(b.Answer, "\n    "))
+	if b.Filled && !slices.Equal(refused.Diagnostics, b.Answer) {
+		t.Errorf("%s:\n%s\n  got:\n    %s\n  want:\n    %s", where, b.SQL, strings.Join(refused.Diagnostics, "\n    "),
+			strings.Join(b.Answer, "\n    "))
 	}
 }
 
-// spread makes three nodes of one and sets from how many groups on they are cut between them.
+// spread simulates three nodes and sets the group count at which aggregation shuffles.
 func spread(t *testing.T, a *conformance.Assay, exchange int64) {
 	t.Helper()
 	if err := a.Spread(3, 1, t.TempDir()); err != nil {
@@ -186,8 +198,7 @@ func spread(t *testing.T, a *conformance.Assay, exchange int64) {
 	a.Debug.Exchange = exchange
 }
 
-// TestAssay puts every script to a node: with the planner's optimisations on and off, and as a cluster of three would answer it, also one whose
-// connections break.
+// TestAssay runs every script with optimizations on and off, and on three nodes with and without connection failures.
 func TestAssay(t *testing.T) {
 	modes := map[string]func(*testing.T, *conformance.Assay){
 		"optimised": func(*testing.T, *conformance.Assay) {},
@@ -214,6 +225,7 @@ func TestAssay(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer a.Close()
+
 			set(t, a)
 			for _, s := range scripts(t) {
 				t.Run(filepath.Base(s.Path), func(t *testing.T) {
@@ -229,17 +241,22 @@ func TestAssay(t *testing.T) {
 	}
 }
 
-// TestSwitches joins in the order of the text, computes equal parts apart, and groups after all joins: the answers must not depend on the planner's choices.
+// TestSwitches checks that results do not depend on join reordering, common subplans or eager aggregation.
 func TestSwitches(t *testing.T) {
 	a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
-	for off, d := range map[string]planner.Debug{"order": {NoReorder: true}, "sharing": {NoShare: true}, "eager": {NoEager: true}} {
+
+	for off, d := range map[string]planner.Debug{
+		"order": {NoReorder: true}, "sharing": {NoShare: true}, "eager": {NoEager: true},
+	} {
 		a.Debug = d
 		for _, s := range scripts(t) {
-			if name := filepath.Base(s.Path); slices.Contains([]string{"join.slt", "subquery.slt", "outer.slt", "setops.slt", "shared.slt", "eager.slt"}, name) {
+			if name := filepath.Base(s.Path); slices.Contains([]string{
+				"join.slt", "subquery.slt", "outer.slt", "setops.slt", "shared.slt", "eager.slt",
+			}, name) {
 				t.Run(off+"/"+name, func(t *testing.T) { runScript(t, s, a, "assay") })
 			}
 		}

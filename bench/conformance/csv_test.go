@@ -19,8 +19,8 @@ import (
 	"github.com/assaydb/assay/ingest"
 )
 
-// sheet is one random table and the way it is written down.
-type sheet struct {
+// csvCase is a random table and its dialect.
+type csvCase struct {
 	seed            uint64
 	delimiter, end  string
 	charset         string // as declared; "utf-16le" and "utf-16be" carry a mark
@@ -36,11 +36,12 @@ type sheet struct {
 const alphabet = "abcxyzXYZ0123456789 .-_/%<>=+()"
 
 // draw makes the sheet of a seed. Its first column numbers the rows, so that they have an order.
-func draw(seed uint64) *sheet {
+func draw(seed uint64) *csvCase {
 	r := rand.New(rand.NewPCG(seed, 4))
 	one := func(of ...string) string { return of[r.IntN(len(of))] }
-	s := &sheet{
-		seed: seed, delimiter: one(",", ";", "\t", "|"), end: one("\n", "\n", "\r\n", "\r"), charset: one("", "", "", "utf-16le", "utf-16be", "latin-1"),
+	s := &csvCase{
+		seed: seed, delimiter: one(",", ";", "\t", "|"), end: one("\n", "\n", "\r\n", "\r"),
+		charset:  one("", "", "", "utf-16le", "utf-16be", "latin-1"),
 		declared: r.IntN(2) == 0, header: r.IntN(4) > 0, lastEnd: r.IntN(3) > 0,
 	}
 	s.mark = s.charset == "" && r.IntN(4) == 0
@@ -48,14 +49,17 @@ func draw(seed uint64) *sheet {
 	if s.charset != "latin-1" {
 		special = append(special, "€", "日本", "🧪", "\u00a0", "\u2028", "\ufeff")
 	}
+
 	width := []int{1, 2, 2, 3, 3, 5, 8, 40, 300, 2000}[r.IntN(10)]
 	rows := 1 + r.IntN(60)
 	if width > 100 {
 		rows = 1 + r.IntN(5)
 	}
+
 	for j := range width {
 		s.names = append(s.names, "c"+strconv.Itoa(j))
 	}
+
 	mode := r.IntN(3) // quotes nowhere, everywhere, mixed
 	for i := range rows {
 		row, quoted := make([]string, width), make([]bool, width)
@@ -67,6 +71,7 @@ func draw(seed uint64) *sheet {
 					cell += one(special...)
 				}
 			}
+
 			if r.IntN(3000) == 0 {
 				cell += strings.Repeat("huge ", 40_000)
 			}
@@ -82,11 +87,12 @@ func draw(seed uint64) *sheet {
 	return s
 }
 
-func (s *sheet) write() {
+func (s *csvCase) write() {
 	var b strings.Builder
 	if s.header {
 		b.WriteString(strings.Join(s.names, s.delimiter) + s.end)
 	}
+
 	for i, row := range s.rows {
 		for j, cell := range row {
 			if j > 0 {
@@ -105,7 +111,7 @@ func (s *sheet) write() {
 }
 
 // bytes is the file as it is sent.
-func (s *sheet) bytes() []byte {
+func (s *csvCase) bytes() []byte {
 	switch s.charset {
 	case "latin-1":
 		var out []byte
@@ -124,14 +130,16 @@ func (s *sheet) bytes() []byte {
 		}
 		return out
 	}
+
 	if s.mark {
 		return []byte("\ufeff" + s.text)
 	}
 	return []byte(s.text)
 }
 
-// want is the table that every reader must see. A cell that is empty and not quoted is NULL (nil) where a reader knows NULL.
-func (s *sheet) want(nulls bool) [][]*string {
+// want is the table that every reader must see. A cell that is empty and not quoted is NULL (nil) where a reader knows
+// NULL.
+func (s *csvCase) want(nulls bool) [][]*string {
 	out := make([][]*string, len(s.rows))
 	for i, row := range s.rows {
 		for j := range row {
@@ -145,12 +153,14 @@ func (s *sheet) want(nulls bool) [][]*string {
 	return out
 }
 
-// detectable reports whether the dialect can be told from the file: no cell holds another delimiter, and there are two columns.
-func (s *sheet) detectable() bool {
-	return len(s.names) > 1 && !strings.ContainsAny(strings.ReplaceAll(s.text, s.delimiter, ""), ",;\t|") && !strings.Contains(s.text, `\`)
+// detectable reports whether the dialect is unambiguous: there are at least two columns and no cell contains another
+// delimiter.
+func (s *csvCase) detectable() bool {
+	return len(s.names) > 1 && !strings.ContainsAny(strings.ReplaceAll(s.text, s.delimiter, ""), ",;\t|") &&
+		!strings.Contains(s.text, `\`)
 }
 
-func (s *sheet) options() ingest.Options {
+func (s *csvCase) options() ingest.Options {
 	o := ingest.Options{TextTypes: true, BadRow: ingest.RejectFile}
 	o.Header = "0"
 	if s.header {
@@ -179,15 +189,16 @@ func seeds(t *testing.T) uint64 {
 	return 150
 }
 
-// TestWellFormedCSV loads random well-formed files of every dialect and reads them back through SQL. What was written, what comes
-// back, and what Python's csv, encoding/csv and DuckDB read must be the same. ASSAY_CSV_SEEDS sets how many.
+// TestWellFormedCSV loads random well-formed files of every dialect and reads them back through SQL. What was written,
+// what comes back, and what Python's csv, encoding/csv and DuckDB read must be the same. ASSAY_CSV_SEEDS sets how many.
 func TestWellFormedCSV(t *testing.T) {
 	a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
-	var sheets []*sheet
+
+	var sheets []*csvCase
 	for seed := range seeds(t) {
 		s := draw(seed)
 		sheets = append(sheets, s)
@@ -196,16 +207,18 @@ func TestWellFormedCSV(t *testing.T) {
 			agree(t, s, "encoding/csv", withoutCR(s.want(false)), withoutCR(throughGo(t, s)))
 		}
 	}
+
 	dir := t.TempDir()
 	t.Run("python", func(t *testing.T) { throughPython(t, dir, sheets) })
 	t.Run("duckdb", func(t *testing.T) { throughDuckDB(t, dir, sheets) })
 }
 
-func agree(t *testing.T, s *sheet, reader string, want, got [][]*string) {
+func agree(t *testing.T, s *csvCase, reader string, want, got [][]*string) {
 	t.Helper()
 	if reflect.DeepEqual(want, got) {
 		return
 	}
+
 	what := fmt.Sprintf("%d rows, want %d", len(got), len(want))
 	for i := range min(len(want), len(got)) {
 		if !reflect.DeepEqual(want[i], got[i]) {
@@ -218,17 +231,22 @@ func agree(t *testing.T, s *sheet, reader string, want, got [][]*string) {
 	t.Errorf("seed %d, delimiter %q, line end %q, %s: %s reads %s", s.seed, s.delimiter, s.end, s.charset, reader, what)
 }
 
-func throughAssay(t *testing.T, a *conformance.Assay, s *sheet) [][]*string {
+func throughAssay(t *testing.T, a *conformance.Assay, s *csvCase) [][]*string {
 	t.Helper()
 	table := fmt.Sprintf("s%d", s.seed)
-	r, err := a.Node.Loader().Load(t.Context(), &ingest.Request{Table: table, Body: bytes.NewReader(s.bytes()), Options: s.options()})
+	r, err := a.Node.Loader().Load(t.Context(), &ingest.Request{
+		Table: table, Body: bytes.NewReader(s.bytes()), Options: s.options(),
+	})
 	if err != nil {
 		t.Errorf("seed %d: %v", s.seed, err)
 		return nil
 	}
-	if n := int64(len(s.rows)); r.RecordsIn != n || r.Accepted != n || r.Rejected != 0 || r.BytesIn != int64(len(s.bytes())) {
-		t.Errorf("seed %d: %d records in, %d accepted, %d rejected, %d bytes; want %d records and %d bytes", s.seed, r.RecordsIn, r.Accepted, r.Rejected, r.BytesIn, n, len(s.bytes()))
+	if n := int64(len(s.rows)); r.RecordsIn != n || r.Accepted != n || r.Rejected != 0 ||
+		r.BytesIn != int64(len(s.bytes())) {
+		t.Errorf("seed %d: %d records in, %d accepted, %d rejected, %d bytes; want %d records and %d bytes",
+			s.seed, r.RecordsIn, r.Accepted, r.Rejected, r.BytesIn, n, len(s.bytes()))
 	}
+
 	rows, err := a.Query(t.Context(), "SELECT * FROM "+table+" ORDER BY 1")
 	if err != nil {
 		t.Errorf("seed %d: %v", s.seed, err)
@@ -239,7 +257,7 @@ func throughAssay(t *testing.T, a *conformance.Assay, s *sheet) [][]*string {
 	return rows
 }
 
-func throughGo(t *testing.T, s *sheet) [][]*string {
+func throughGo(t *testing.T, s *csvCase) [][]*string {
 	t.Helper()
 	r := csv.NewReader(strings.NewReader(s.text))
 	r.Comma = rune(s.delimiter[0])
@@ -252,7 +270,7 @@ func throughGo(t *testing.T, s *sheet) [][]*string {
 }
 
 // body drops the header and makes cells of strings.
-func (s *sheet) body(rows [][]string) [][]*string {
+func (s *csvCase) body(rows [][]string) [][]*string {
 	if s.header {
 		rows = rows[1:]
 	}
@@ -284,29 +302,35 @@ for f in json.load(sys.stdin):
         print(json.dumps(list(csv.reader(h, delimiter=f["delimiter"], strict=True))))
 `
 
-func throughPython(t *testing.T, dir string, sheets []*sheet) {
+func throughPython(t *testing.T, dir string, sheets []*csvCase) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("python3 is not here")
 	}
+
 	var files []map[string]string
 	for _, s := range sheets {
 		path := filepath.Join(dir, fmt.Sprintf("%d.csv", s.seed))
 		if err := os.WriteFile(path, s.bytes(), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		encoding := map[string]string{"": "utf-8-sig", "latin-1": "latin-1", "utf-16le": "utf-16", "utf-16be": "utf-16"}[s.charset]
+		encoding := map[string]string{
+			"": "utf-8-sig", "latin-1": "latin-1", "utf-16le": "utf-16", "utf-16be": "utf-16",
+		}[s.charset]
 		files = append(files, map[string]string{"path": path, "delimiter": s.delimiter, "encoding": encoding})
 	}
+
 	in, err := json.Marshal(files)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.CommandContext(t.Context(), "python3", "-c", pythonReader)
 	cmd.Stdin = bytes.NewReader(in)
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dec := json.NewDecoder(bytes.NewReader(out))
 	for _, s := range sheets {
 		var rows [][]string
@@ -317,35 +341,44 @@ func throughPython(t *testing.T, dir string, sheets []*sheet) {
 	}
 }
 
-// throughDuckDB asks about the files it can read: UTF-8 with LF or CRLF, of more than one column, and no line ends or quotes
-// that its reader is known to lose (a CRLF file with a bare LF in a cell).
-func throughDuckDB(t *testing.T, dir string, sheets []*sheet) {
+// throughDuckDB asks about the files it can read: UTF-8 with LF or CRLF, of more than one column, and no line ends or
+// quotes that its reader is known to lose (a CRLF file with a bare LF in a cell).
+func throughDuckDB(t *testing.T, dir string, sheets []*csvCase) {
 	duck, err := conformance.StartDuckDB(rivals())
 	if err != nil {
 		t.Skip("DuckDB is not installed (make rivals)")
 	}
-	var asked []*sheet
+
+	var asked []*csvCase
 	var queries []string
 	for _, s := range sheets {
 		if s.charset != "" || s.mark || s.end == "\r" || len(s.names) < 2 {
 			continue
 		}
+
 		path := filepath.Join(dir, fmt.Sprintf("d%d.csv", s.seed))
 		if err := os.WriteFile(path, s.bytes(), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		columns := make([]string, len(s.names))
 		for i, n := range s.names {
 			columns[i] = "'" + n + "': 'VARCHAR'"
 		}
+
 		asked = append(asked, s)
-		queries = append(queries, fmt.Sprintf(`SELECT * FROM read_csv('%s', auto_detect=false, header=%v, delim='%s', quote='"', escape='"', new_line='%s', allow_quoted_nulls=false, parallel=false, columns={%s}) ORDER BY 1`,
-			path, s.header, s.delimiter, map[string]string{"\n": `\n`, "\r\n": `\r\n`}[s.end], strings.Join(columns, ",")))
+		queries = append(queries, fmt.Sprintf(`SELECT * FROM read_csv('%s', auto_detect=false, header=%v, `+
+			`delim='%s', quote='"', escape='"', new_line='%s', allow_quoted_nulls=false, parallel=false, `+
+			`columns={%s}) ORDER BY 1`,
+			path, s.header, s.delimiter, map[string]string{"\n": `\n`, "\r\n": `\r\n`}[s.end],
+			strings.Join(columns, ",")))
 	}
+
 	answers, err := duck.Ask(t.Context(), []string{}, queries)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i, s := range asked {
 		agree(t, s, "DuckDB", s.want(true), answers[i])
 	}

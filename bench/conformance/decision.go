@@ -7,10 +7,11 @@ import (
 	"time"
 )
 
-// dataset returns the tables of a decision support benchmark, small and always the same: "tpch" (TPC-H, revision 3) or "ssb" (Star Schema
-// Benchmark, O'Neil et al. 2009). The schemas are theirs; the values are drawn so that every query finds rows among a few thousand.
+// dataset returns the tables of a decision support benchmark, small and always the same: "tpch" (TPC-H, revision 3) or
+// "ssb" (Star Schema Benchmark, O'Neil et al. 2009). The schemas are theirs; the values are drawn so that every query
+// finds rows among a few thousand.
 func dataset(name string) ([]Table, error) {
-	d := draw{rand.New(rand.NewPCG(1992, 1998))}
+	d := sampler{rand.New(rand.NewPCG(1992, 1998))}
 	switch name {
 	case "tpch":
 		return d.tpch(), nil
@@ -20,13 +21,13 @@ func dataset(name string) ([]Table, error) {
 	return nil, fmt.Errorf("no dataset %q", name)
 }
 
-// draw makes values.
-type draw struct{ *rand.Rand }
+// sampler generates random values.
+type sampler struct{ *rand.Rand }
 
-func (d draw) of(list ...string) string { return list[d.IntN(len(list))] }
+func (d sampler) of(list ...string) string { return list[d.IntN(len(list))] }
 
 // between is a whole number from lo to hi.
-func (d draw) between(lo, hi int) int { return lo + d.IntN(hi-lo+1) }
+func (d sampler) between(lo, hi int) int { return lo + d.IntN(hi-lo+1) }
 
 func money(cents int) string {
 	sign := ""

@@ -30,11 +30,11 @@ func tpchTable(name string) Table {
 	return t
 }
 
-func (d draw) tpch() []Table {
+func (d sampler) tpch() []Table {
 	return append(append(d.places(), d.people()...), append(d.goods(), d.sales()...)...)
 }
 
-func (d draw) places() []Table {
+func (d sampler) places() []Table {
 	region, nation := tpchTable("region"), tpchTable("nation")
 	for i, n := range datagen.Regions {
 		region.add(i, n, d.words())
@@ -45,8 +45,8 @@ func (d draw) places() []Table {
 	return []Table{region, nation}
 }
 
-// nation favours those that queries name.
-func (d draw) nation() int {
+// nation favors the nations that the queries mention.
+func (d sampler) nation() int {
 	often := [...]int{2, 3, 6, 7, 8, 18, 20}
 	if d.IntN(4) > 0 {
 		return often[d.IntN(len(often))]
@@ -54,42 +54,48 @@ func (d draw) nation() int {
 	return d.IntN(len(datagen.Nations))
 }
 
-func (d draw) words() string {
+func (d sampler) words() string {
 	list := make([]string, d.between(2, 5))
 	for i := range list {
-		list[i] = d.of("carefully", "final", "special", "requests", "deposits", "sleep", "Customer", "Complaints", "ironic", "express")
+		list[i] = d.of("carefully", "final", "special", "requests", "deposits", "sleep", "Customer", "Complaints",
+			"ironic", "express")
 	}
 	return strings.Join(list, " ")
 }
 
-func (d draw) phone(nation int) string {
+func (d sampler) phone(nation int) string {
 	return fmt.Sprintf("%d-%03d-%03d-%04d", nation+10, d.IntN(1000), d.IntN(1000), d.IntN(10000))
 }
 
-func (d draw) people() []Table {
+func (d sampler) people() []Table {
 	supplier := tpchTable("supplier")
 	customer := tpchTable("customer")
 	for i := 1; i <= tpchSuppliers; i++ {
 		n := d.nation()
-		supplier.add(i, fmt.Sprintf("Supplier#%09d", i), d.words(), n, d.phone(n), money(d.between(-99999, 999999)), d.words())
+		supplier.add(i, fmt.Sprintf("Supplier#%09d", i), d.words(), n, d.phone(n), money(d.between(-99999, 999999)),
+			d.words())
 	}
+
 	for i := 1; i <= tpchCustomers; i++ {
 		n := d.nation()
 		segment := d.of("AUTOMOBILE", "BUILDING", "FURNITURE", "MACHINERY", "HOUSEHOLD")
-		customer.add(i, fmt.Sprintf("Customer#%09d", i), d.words(), n, d.phone(n), money(d.between(-99999, 999999)), segment, d.words())
+		customer.add(i, fmt.Sprintf("Customer#%09d", i), d.words(), n, d.phone(n), money(d.between(-99999, 999999)),
+			segment, d.words())
 	}
 	return []Table{supplier, customer}
 }
 
-func (d draw) goods() []Table {
+func (d sampler) goods() []Table {
 	part := tpchTable("part")
 	partsupp := tpchTable("partsupp")
 	for i := 1; i <= tpchParts; i++ {
 		brand := d.of("12", "23", "34", "45")
-		kind := d.of("ECONOMY", "PROMO", "MEDIUM", "SMALL") + " " + d.of("ANODIZED", "POLISHED") + " " + d.of("STEEL", "BRASS", "TIN")
+		kind := d.of("ECONOMY", "PROMO", "MEDIUM", "SMALL") + " " + d.of("ANODIZED", "POLISHED") + " " + d.of("STEEL",
+			"BRASS", "TIN")
 		size := []int{1, 3, 5, 9, 14, 15, 19, 23, 36, 45, 49}[d.IntN(11)]
 		box := d.of("SM", "MED", "LG") + " " + d.of("CASE", "BOX", "PACK", "PKG", "BAG")
-		part.add(i, d.of("forest", "green", "almond")+" "+d.of("green", "blush", "linen"), "Manufacturer#"+brand[:1], "Brand#"+brand, kind, size, box, money(90000+i*10), d.words())
+		part.add(i, d.of("forest", "green", "almond")+" "+d.of("green", "blush", "linen"), "Manufacturer#"+brand[:1],
+			"Brand#"+brand, kind, size, box, money(90000+i*10), d.words())
 		for k := range 4 {
 			partsupp.add(i, supplierOf(i, k), d.between(1, 200), money(d.between(100, 100000)), d.words())
 		}
@@ -100,7 +106,7 @@ func (d draw) goods() []Table {
 // supplierOf is the k-th of the four suppliers of a part.
 func supplierOf(part, k int) int { return (part+k*(tpchSuppliers/4+1))%tpchSuppliers + 1 }
 
-func (d draw) sales() []Table {
+func (d sampler) sales() []Table {
 	orders := tpchTable("orders")
 	lineitem := tpchTable("lineitem")
 	for o := 1; o <= tpchOrders; o++ {
@@ -118,18 +124,22 @@ func (d draw) sales() []Table {
 				open++
 			}
 		}
+
 		status := map[bool]string{true: "P", false: "F"}[open > 0]
 		if open == lines {
 			status = "O"
 		}
+
 		customer := d.between(1, tpchCustomers*2/3) // a third never orders
-		orders.add(o, customer, status, money(total), day(at), d.of("1-URGENT", "2-HIGH", "3-MEDIUM", "4-NOT SPECIFIED", "5-LOW"), fmt.Sprintf("Clerk#%03d", d.IntN(50)), 0, d.words())
+		orders.add(o, customer, status, money(total), day(at),
+			d.of("1-URGENT", "2-HIGH", "3-MEDIUM", "4-NOT SPECIFIED", "5-LOW"), fmt.Sprintf("Clerk#%03d", d.IntN(50)),
+			0, d.words())
 	}
 	return []Table{orders, lineitem}
 }
 
 // item adds a line of an order and reports whether it is open.
-func (d draw) item(to *Table, at time.Time, order, line, quantity, price int) bool {
+func (d sampler) item(to *Table, at time.Time, order, line, quantity, price int) bool {
 	shipped := at.AddDate(0, 0, d.between(1, 121))
 	committed, received := at.AddDate(0, 0, d.between(30, 90)), shipped.AddDate(0, 0, d.between(1, 30))
 	now := date(1995, 6, 17)
@@ -140,8 +150,11 @@ func (d draw) item(to *Table, at time.Time, order, line, quantity, price int) bo
 	if !shipped.After(now) {
 		status = "F"
 	}
+
 	part := d.between(1, tpchParts)
-	to.add(order, part, supplierOf(part, d.IntN(4)), line, quantity, money(price), money(d.IntN(11)), money(d.IntN(9)), flag, status, day(shipped), day(committed), day(received),
-		d.of("DELIVER IN PERSON", "DELIVER IN PERSON", "COLLECT COD", "NONE"), d.of("AIR", "AIR REG", "MAIL", "SHIP", "TRUCK"), d.words())
+	to.add(order, part, supplierOf(part, d.IntN(4)), line, quantity, money(price), money(d.IntN(11)), money(d.IntN(9)),
+		flag, status, day(shipped), day(committed), day(received),
+		d.of("DELIVER IN PERSON", "DELIVER IN PERSON", "COLLECT COD", "NONE"),
+		d.of("AIR", "AIR REG", "MAIL", "SHIP", "TRUCK"), d.words())
 	return status == "O"
 }

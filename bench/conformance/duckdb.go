@@ -12,14 +12,14 @@ import (
 	"strings"
 )
 
-// DuckDB asks the engine of bench/rival, one process a statement, with the fixtures made before it.
+// DuckDB runs each statement in a new process from bench/rival, recreating the fixtures first.
 type DuckDB struct {
-	rival    string // folder of query.mjs
-	fixtures map[string]string
-	ahead    map[string][][]*string // answers by statement, see AskAhead
+	rival      string // directory of query.mjs
+	fixtures   map[string]string
+	prefetched map[string][][]*string // results by statement; see Prefetch
 }
 
-// StartDuckDB returns an engine over the rivals installed in a folder, or an error that wraps exec.ErrNotFound.
+// StartDuckDB uses the DuckDB installed in the directory rival. If it is missing, the error wraps exec.ErrNotFound.
 func StartDuckDB(rival string) (*DuckDB, error) {
 	if _, err := exec.LookPath("node"); err != nil {
 		return nil, err
@@ -58,21 +58,21 @@ func (d *DuckDB) Drop(_ context.Context, name string) error {
 	return nil
 }
 
-// AskAhead asks many statements in one process, which makes the fixtures once, and keeps the answers for Query. When one of them is
-// refused it keeps none: Query will ask and tell which.
-func (d *DuckDB) AskAhead(ctx context.Context, queries []string) {
-	d.ahead = map[string][][]*string{}
+// Prefetch runs many queries in one process and caches the results for Query. If any fails, nothing is cached, so Query
+// reports which one.
+func (d *DuckDB) Prefetch(ctx context.Context, queries []string) {
+	d.prefetched = map[string][][]*string{}
 	answers, err := d.AskAll(ctx, queries)
 	for i := range answers {
 		if err == nil {
-			d.ahead[queries[i]] = answers[i]
+			d.prefetched[queries[i]] = answers[i]
 		}
 	}
 }
 
 // Query runs one statement in a fresh engine.
 func (d *DuckDB) Query(ctx context.Context, sql string) ([][]*string, error) {
-	if rows, ok := d.ahead[sql]; ok {
+	if rows, ok := d.prefetched[sql]; ok {
 		return rows, nil
 	}
 	answers, err := d.AskAll(ctx, []string{sql})
@@ -97,12 +97,14 @@ func (d *DuckDB) Ask(ctx context.Context, setup, queries []string) ([][][]*strin
 	if err != nil {
 		return nil, err
 	}
+
 	cmd := exec.CommandContext(ctx, "node", "query.mjs", "duckdb")
 	cmd.Dir, cmd.Stdin = d.rival, bytes.NewReader(body)
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("duckdb: %w: %s", err, stderrOf(err))
 	}
+
 	var answers [][][]*string
 	if err := json.Unmarshal(out, &answers); err != nil {
 		return nil, fmt.Errorf("duckdb: %w: %.200s", err, out)

@@ -16,6 +16,7 @@ func eager(t *testing.T) (*conformance.Assay, *conformance.Script) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a := node(t, t.TempDir(), "2")
 	for _, b := range s.Blocks {
 		if b.Kind != "table" {
@@ -28,7 +29,7 @@ func eager(t *testing.T) (*conformance.Assay, *conformance.Script) {
 	return a, s
 }
 
-// TestEagerPlans holds that many questions of eager.slt are planned with groups below their joins: else the script would show nothing.
+// TestEagerPlans checks that enough queries in eager.slt actually use eager aggregation.
 func TestEagerPlans(t *testing.T) {
 	a, s := eager(t)
 	defer a.Close()
@@ -44,24 +45,27 @@ func TestEagerPlans(t *testing.T) {
 		if b.Kind != "query" {
 			continue
 		}
-		with, without := conformance.Render(explain(b.SQL, planner.Debug{}), false, false), conformance.Render(explain(b.SQL, planner.Debug{NoEager: true}), false, false)
+		with, without := conformance.Render(explain(b.SQL, planner.Debug{}), false, false),
+			conformance.Render(explain(b.SQL, planner.Debug{NoEager: true}), false, false)
 		if !slices.Equal(with, without) {
 			early++
 		}
 	}
+
 	if early < 10 {
 		t.Errorf("%d questions are grouped below a join, at least 10 should be", early)
 	}
 }
 
-// TestLongHistogramOfNobody has texts that are too long for a HISTOGRAM where no ward joins them. They must not fail the question, however early
-// its rows are grouped.
-func TestLongHistogramOfNobody(t *testing.T) {
+// Strings too long for HISTOGRAM must not fail a query if the join drops their rows, even with eager aggregation.
+func TestLongHistogramOfUnmatchedRows(t *testing.T) {
 	a, _ := eager(t)
 	defer a.Close()
 	for _, sql := range []string{
-		`CREATE TABLE notes AS SELECT hospital, age, CONCAT(cost, REPEAT('x', CASE WHEN hospital = 'H3' AND age = 70 THEN 800000 ELSE 1 END)) AS note FROM visits`,
-		`SELECT w.ward, HISTOGRAM(n.note) FROM notes n JOIN wards w ON n.hospital = w.hospital AND w.least > n.age GROUP BY w.ward`,
+		`CREATE TABLE notes AS SELECT hospital, age, CONCAT(cost, REPEAT('x', CASE WHEN hospital = 'H3' AND age = 70 ` +
+			`THEN 800000 ELSE 1 END)) AS note FROM visits`,
+		`SELECT w.ward, HISTOGRAM(n.note) FROM notes n JOIN wards w ON n.hospital = w.hospital AND w.least > n.age ` +
+			`GROUP BY w.ward`,
 	} {
 		if _, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql}); err != nil {
 			t.Fatalf("%s: %v", sql, err)

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Engine is one database that scripts can be put to. It is used by one goroutine.
+// Engine is a database that scripts run against. It is not safe for concurrent use.
 type Engine interface {
 	// Create makes the fixture table with its rows.
 	Create(ctx context.Context, t Table) error
@@ -21,12 +21,12 @@ type Engine interface {
 
 // Refused is a statement's error with its MySQL error number.
 type Refused struct {
-	Errno  int
-	Detail string
-	Told   []string // what else Assay says: code, place, excerpt, suggestions and hint, one a line
+	Errno       int
+	Detail      string
+	Diagnostics []string // Assay only: code, position, excerpt, suggestions and hint, one per line
 }
 
-// Error returns the number and the engine's words.
+// Error returns the error number and message.
 func (r *Refused) Error() string { return fmt.Sprintf("ERROR %d: %s", r.Errno, r.Detail) }
 
 var (
@@ -34,9 +34,8 @@ var (
 	number    = regexp.MustCompile(`^-?\d+(\.\d+)?([eE][-+]?\d+)?$`)
 )
 
-// Render turns rows into the lines of a script, in a form in which equal answers of different engines are equal text:
-// timestamps as MySQL writes them, booleans as 1 and 0, numbers to 9 significant digits when approx is set (MariaDB prints deviations of decimals no
-// further).
+// Render formats rows as script lines, normalized across engines: MySQL-style timestamps, booleans as 1 and 0 and, if
+// approx is set, 9 significant digits (all that MariaDB prints for deviations of decimals).
 func Render(rows [][]*string, sorted, approx bool) []string {
 	lines := make([]string, len(rows))
 	for i, row := range rows {
@@ -63,6 +62,7 @@ func renderCell(c *string, approx bool) string {
 	case *c == "false":
 		return "0"
 	}
+
 	s := *c
 	if m := timestamp.FindStringSubmatch(s); m != nil {
 		frac := strings.TrimRight(m[3], "0")

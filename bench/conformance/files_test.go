@@ -16,7 +16,7 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// file is one public data set and questions about it; a question that the engines word differently has two texts.
+// file is a public data set and its queries, with two variants where the dialects differ.
 type file struct {
 	name, table string
 	rows        int64
@@ -27,7 +27,7 @@ type question struct{ assay, duckdb string }
 
 func same(sql string) question { return question{sql, sql} }
 
-// files are described in the README of the data folder.
+// files are described in the data directory's README.
 var files = []file{
 	{"nhanes_lab_results_long.csv.gz", "nhanes", 4_625_732, []question{
 		same("SELECT COUNT(*), COUNT(value), COUNT(DISTINCT analyte), COUNT(DISTINCT seqn) FROM nhanes"),
@@ -37,9 +37,11 @@ var files = []file{
 		same("SELECT seqn, COUNT(*) FROM nhanes GROUP BY seqn ORDER BY 2 DESC, 1 LIMIT 20"),
 		same("SELECT COUNT(*), SUM(CASE WHEN value > 100 THEN 1 ELSE 0 END) FROM nhanes WHERE analyte LIKE 'LBX%'"),
 		same("SELECT cycle, MEDIAN(value) FROM nhanes WHERE analyte = 'LBXBCD' GROUP BY cycle ORDER BY cycle"),
-		same("SELECT analyte, STDDEV_SAMP(value), VAR_POP(value) FROM nhanes WHERE analyte IN ('LBXBPB','LBXTHG','LBXBCD') GROUP BY analyte ORDER BY analyte"),
+		same("SELECT analyte, STDDEV_SAMP(value), VAR_POP(value) FROM nhanes WHERE analyte IN " +
+			"('LBXBPB','LBXTHG','LBXBCD') GROUP BY analyte ORDER BY analyte"),
 		same("SELECT * FROM nhanes WHERE seqn = 9966 ORDER BY analyte, value, source_file"),
-		same("SELECT seqn % 10 AS d, COUNT(*), MAX(value) FROM nhanes WHERE value BETWEEN 1 AND 2 GROUP BY seqn % 10 ORDER BY 1"),
+		same("SELECT seqn % 10 AS d, COUNT(*), MAX(value) FROM nhanes WHERE value BETWEEN 1 AND 2 GROUP BY seqn % 10 " +
+			"ORDER BY 1"),
 	}},
 	{"nhanes_wide_metals.csv", "metals", 9_929, []question{
 		same("SELECT COUNT(*), COUNT(LBXBCD), COUNT(LBXTHG), COUNT(LBXMMA) FROM metals"),
@@ -57,10 +59,14 @@ var files = []file{
 		same("SELECT COUNT(*), COUNT(ENCOUNTER), COUNT(DISTINCT PATIENT), COUNT(DISTINCT CODE) FROM observations"),
 		same("SELECT CATEGORY, COUNT(*) FROM observations GROUP BY CATEGORY ORDER BY 2 DESC, 1"),
 		same("SELECT TYPE, COUNT(*), COUNT(VALUE), COUNT(UNITS) FROM observations GROUP BY TYPE ORDER BY 1"),
-		same("SELECT CODE, DESCRIPTION, COUNT(*) FROM observations GROUP BY CODE, DESCRIPTION ORDER BY 3 DESC, 1, 2 LIMIT 15"),
+		same("SELECT CODE, DESCRIPTION, COUNT(*) FROM observations GROUP BY CODE, DESCRIPTION ORDER BY 3 DESC, 1, 2 " +
+			"LIMIT 15"),
 		same("SELECT MIN(DATE), MAX(DATE) FROM observations"),
 		same("SELECT YEAR(DATE), COUNT(*) FROM observations GROUP BY YEAR(DATE) ORDER BY 1"),
-		{"SELECT DATE_FORMAT(DATE, '%Y-%m') AS m, COUNT(*) FROM observations GROUP BY m ORDER BY m", "SELECT strftime(DATE, '%Y-%m') AS m, COUNT(*) FROM observations GROUP BY m ORDER BY m"},
+		{
+			"SELECT DATE_FORMAT(DATE, '%Y-%m') AS m, COUNT(*) FROM observations GROUP BY m ORDER BY m",
+			"SELECT strftime(DATE, '%Y-%m') AS m, COUNT(*) FROM observations GROUP BY m ORDER BY m",
+		},
 		same("SELECT COUNT(*) FROM observations WHERE DESCRIPTION LIKE '%Pain%' AND UNITS = '{score}'"),
 		same("SELECT * FROM observations WHERE CODE = '8302-2' ORDER BY DATE, PATIENT, VALUE LIMIT 20"),
 		same("SELECT PATIENT, COUNT(*) FROM observations GROUP BY PATIENT ORDER BY 2 DESC, 1"),
@@ -68,13 +74,15 @@ var files = []file{
 	{"omop_measurement.csv.gz", "measurement", 10_040, []question{
 		same("SELECT COUNT(*), COUNT(value_as_number), COUNT(range_low), COUNT(DISTINCT person_id) FROM measurement"),
 		same("SELECT SUM(value_as_number), MIN(value_as_number), MAX(value_as_number) FROM measurement"),
-		same("SELECT measurement_concept_id, COUNT(*), AVG(value_as_number) FROM measurement GROUP BY measurement_concept_id ORDER BY 2 DESC, 1 LIMIT 20"),
+		same("SELECT measurement_concept_id, COUNT(*), AVG(value_as_number) FROM measurement GROUP BY " +
+			"measurement_concept_id ORDER BY 2 DESC, 1 LIMIT 20"),
 		same("SELECT unit_source_value, COUNT(*) FROM measurement GROUP BY unit_source_value ORDER BY 2 DESC, 1"),
 		same("SELECT YEAR(measurement_date), COUNT(*) FROM measurement GROUP BY YEAR(measurement_date) ORDER BY 1"),
 		same("SELECT MIN(measurement_datetime), MAX(measurement_datetime), MIN(measurement_date) FROM measurement"),
 		same("SELECT person_id, COUNT(*) FROM measurement GROUP BY person_id ORDER BY 2 DESC, 1 LIMIT 10"),
 		same("SELECT * FROM measurement WHERE measurement_id <= 5 ORDER BY measurement_id"),
-		same("SELECT measurement_source_value, COUNT(DISTINCT value_source_value) FROM measurement GROUP BY measurement_source_value ORDER BY 2 DESC, 1 LIMIT 15"),
+		same("SELECT measurement_source_value, COUNT(DISTINCT value_source_value) FROM measurement GROUP BY " +
+			"measurement_source_value ORDER BY 2 DESC, 1 LIMIT 15"),
 		same("SELECT COUNT(*) FROM measurement WHERE value_as_number > 50 AND unit_source_value IN ('kg','cm','%')"),
 	}},
 }
@@ -86,8 +94,8 @@ func dataFolder() string {
 	return "../../../shared/data"
 }
 
-// TestRealFiles loads public laboratory files, checks that their rows are conserved, and compares answers with DuckDB value by
-// value. DuckDB reads the same text with the types that the load inferred.
+// TestRealFiles loads public laboratory files, checks that their rows are conserved, and compares answers with DuckDB
+// value by value. DuckDB reads the same text with the types that the load inferred.
 func TestRealFiles(t *testing.T) {
 	for _, f := range files {
 		t.Run(f.table, func(t *testing.T) {
@@ -98,6 +106,7 @@ func TestRealFiles(t *testing.T) {
 			if testing.Short() && f.rows > 1_000_000 {
 				t.Skip("short")
 			}
+
 			a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 			if err != nil {
 				t.Fatal(err)
@@ -116,15 +125,19 @@ func loadFile(t *testing.T, a *conformance.Assay, f file, path string) {
 		t.Fatal(err)
 	}
 	defer in.Close()
+
 	r, err := a.Load(t.Context(), f.table, in)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if r.RecordsIn != f.rows || r.Accepted != f.rows || r.Rejected != 0 {
-		t.Errorf("%s: %d records in, %d accepted, %d rejected; the file has %d rows: %+v", f.name, r.RecordsIn, r.Accepted, r.Rejected, f.rows, r.FirstRejects)
+		t.Errorf("%s: %d records in, %d accepted, %d rejected; the file has %d rows: %+v",
+			f.name, r.RecordsIn, r.Accepted, r.Rejected, f.rows, r.FirstRejects)
 	}
+
 	in.Seek(0, io.SeekStart)
-	if again, err := a.Load(t.Context(), f.table, in); err != nil || !again.Duplicate || again.DeliveryID != r.DeliveryID {
+	if again, err := a.Load(t.Context(), f.table, in); err != nil || !again.Duplicate ||
+		again.DeliveryID != r.DeliveryID {
 		t.Errorf("%s again: %+v, %v; want the first receipt", f.name, again, err)
 	}
 }
@@ -156,38 +169,45 @@ func duckTable(t *testing.T, a *conformance.Assay, table, glob string) string {
 		table, strings.Join(selected, ", "), glob, strings.Join(columns, ", "))
 }
 
-// compare puts questions to both engines and holds their answers against each other.
+// compare runs queries on both engines and compares the results.
 func compare(t *testing.T, a *conformance.Assay, questions []question, setup string) {
 	t.Helper()
 	duck, err := conformance.StartDuckDB(rivals())
 	if err != nil {
 		t.Skip("DuckDB is not installed (make rivals): answers are not compared here")
 	}
+
 	texts := make([]string, len(questions))
 	for i, q := range questions {
 		texts[i] = q.duckdb
 	}
-	theirs, err := duck.Ask(context.Background(), []string{"SET TimeZone='UTC'", "SET default_null_order='nulls_first_on_asc_last_on_desc'", setup}, texts)
+
+	theirs, err := duck.Ask(context.Background(), []string{
+		"SET TimeZone='UTC'", "SET default_null_order='nulls_first_on_asc_last_on_desc'", setup,
+	}, texts)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i, q := range questions {
 		ours, err := a.Query(t.Context(), q.assay)
 		if err != nil {
 			t.Errorf("%s\n  %v", q.assay, err)
 			continue
 		}
-		if d := difference(conformance.Render(ours, false, false), conformance.Render(theirs[i], false, false)); d != "" {
+		if d := difference(conformance.Render(ours, false, false),
+			conformance.Render(theirs[i], false, false)); d != "" {
 			t.Errorf("%s\n  %s", q.assay, d)
 		}
 	}
 }
 
-// difference names the first place where two answers are not the same values.
+// difference describes the first mismatch between two results.
 func difference(ours, theirs []string) string {
 	if len(ours) != len(theirs) {
 		return fmt.Sprintf("%d rows, DuckDB has %d", len(ours), len(theirs))
 	}
+
 	for i := range ours {
 		a, b := strings.Split(ours[i], "\t"), strings.Split(theirs[i], "\t")
 		if len(a) != len(b) {
@@ -202,8 +222,9 @@ func difference(ours, theirs []string) string {
 	return ""
 }
 
-// sameCell compares two values. A number that one engine computes as a decimal and the other as a double (means, deviations)
-// must agree to six significant digits; one that both write without more than three fraction digits, exactly.
+// sameCell compares two values. A number that one engine computes as a decimal and the other as a double (means,
+// deviations) must agree to six significant digits; one that both write without more than three fraction digits,
+// exactly.
 func sameCell(a, b string) bool {
 	if a == b {
 		return true
@@ -211,6 +232,7 @@ func sameCell(a, b string) bool {
 	if strings.TrimSuffix(a, " 00:00:00") == strings.TrimSuffix(b, " 00:00:00") {
 		return true
 	}
+
 	x, errX := strconv.ParseFloat(a, 64)
 	y, errY := strconv.ParseFloat(b, 64)
 	if errX != nil || errY != nil {
@@ -219,6 +241,7 @@ func sameCell(a, b string) bool {
 	if fraction(a) <= 3 && fraction(b) <= 3 {
 		return x == y
 	}
+
 	// An AVG of decimals is rounded to four more digits than its argument has.
 	if f := fraction(a); f >= 4 && math.Abs(x-y) <= 0.5000001*math.Pow10(-f) {
 		return true
@@ -263,16 +286,19 @@ func TestLabBench(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	path := filepath.Join(dir, "labs.csv")
 	if err := set.WriteSingleFile(t.Context(), dir, 2, func(int64, int64) {}); err != nil {
 		t.Fatal(err)
 	}
+
 	a, err := conformance.StartAssay(t.Context(), filepath.Join(dir, "node"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
+
 	loadFile(t, a, file{name: "labs.csv", table: "labs", rows: labRows(t)}, path)
 	var questions []question
 	for _, q := range workload.LabBench() {

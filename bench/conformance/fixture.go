@@ -5,11 +5,13 @@ import (
 	"strings"
 )
 
-// inserts writes one INSERT for the rows of a fixture. An empty unquoted cell is NULL and "" the empty string, as in a load.
+// inserts writes one INSERT for the rows of a fixture. An empty unquoted cell is NULL and "" the empty string, as in a
+// load.
 func inserts(t Table, quote func(string) string) (string, error) {
 	if len(t.Rows) == 0 {
 		return "", nil
 	}
+
 	rows := make([]string, len(t.Rows))
 	for i, line := range t.Rows {
 		cells, err := splitCSV(line)
@@ -19,6 +21,7 @@ func inserts(t Table, quote func(string) string) (string, error) {
 		if len(cells) != len(t.Columns) {
 			return "", fmt.Errorf("table %s, row %d: %d cells for %d columns", t.Name, i+1, len(cells), len(t.Columns))
 		}
+
 		for j, c := range cells {
 			if c == nil {
 				cells[j] = new(string)
@@ -28,6 +31,7 @@ func inserts(t Table, quote func(string) string) (string, error) {
 			s := quote(*c)
 			cells[j] = &s
 		}
+
 		texts := make([]string, len(cells))
 		for j := range cells {
 			texts[j] = *cells[j]
@@ -57,6 +61,7 @@ func splitCSV(line string) ([]*string, error) {
 				b.WriteByte('"')
 				rest = rest[1:]
 			}
+
 			s := b.String()
 			out = append(out, &s)
 			if rest == "" {
@@ -65,6 +70,7 @@ func splitCSV(line string) ([]*string, error) {
 			line = rest[1:]
 			continue
 		}
+
 		cell, rest, more := strings.Cut(line, ",")
 		if cell == "" {
 			out = append(out, nil)

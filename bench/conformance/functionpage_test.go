@@ -23,17 +23,19 @@ const (
 	examplesPath = "../../planner/bind/function/examples.txt"
 )
 
-// TestFunctionPage runs the example of every function and compares the reference page with the table of functions. With -fill it
-// writes both anew.
+// TestFunctionPage runs every function's example and checks the reference page against the function table. -fill
+// regenerates both.
 func TestFunctionPage(t *testing.T) {
 	a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
+
 	if err := a.Create(t.Context(), examples); err != nil {
 		t.Fatal(err)
 	}
+
 	functions := function.All()
 	var lines strings.Builder
 	for i, f := range functions {
@@ -48,6 +50,7 @@ func TestFunctionPage(t *testing.T) {
 		functions[i].Result = got
 		fmt.Fprintf(&lines, "%s: %s => %s\n", f.Name, f.Example, got)
 	}
+
 	page := functionPage(functions)
 	if *fill {
 		for path, text := range map[string]string{pagePath: page, examplesPath: lines.String()} {
@@ -69,12 +72,14 @@ func exampleAnswer(t *testing.T, e conformance.Engine, f function.Info) string {
 	if strings.HasPrefix(f.Example, "SELECT") {
 		sql = f.Example
 	}
+
 	switch f.Kind {
 	case "aggregate":
 		sql += " FROM results"
 	case "window":
 		sql += " FROM results ORDER BY id"
 	}
+
 	rows, err := e.Query(t.Context(), sql)
 	if err != nil {
 		return "error: " + err.Error()
@@ -87,7 +92,8 @@ func functionPage(functions []function.Info) string {
 	var b strings.Builder
 	b.WriteString(`# Functions and operators
 
-Made from the table that SHOW FUNCTION STATUS shows, by ` + "`make functions`" + `; a test runs every example. Names may be written in any case. The functions of a group are NULL when one of their
+Made from the table that SHOW FUNCTION STATUS shows, by ` + "`make functions`" +
+		`; a test runs every example. Names may be written in any case. The functions of a group are NULL when one of their
 arguments is, unless the description says otherwise; aggregates leave NULLs out. Where a meaning departs from MySQL 8, docs/mysql.md says so.
 
 The examples of aggregates and window functions are over these rows, a window function's answers in the order of the id:
@@ -98,12 +104,14 @@ The examples of aggregates and window functions are over these rows, a window fu
 		name, _, _ := strings.Cut(c, " ")
 		names, rule = append(names, name), append(rule, "---")
 	}
+
 	row := func(cells ...string) { fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | ")) }
 	row(names...)
 	row(rule...)
 	for _, r := range examples.Rows {
 		row(strings.Split(strings.ReplaceAll(r, ",,", ",NULL,"), ",")...)
 	}
+
 	kind := ""
 	for _, f := range functions {
 		if f.Kind != kind {

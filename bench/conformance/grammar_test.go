@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// grammar writes random statements over one table whose columns have the types of kinds. What both engines are known to answer
-// differently (docs/mysql.md) it does not write: text made of times, doubles or booleans, and text constants beside numbers.
+// grammar generates random statements over one table. It avoids the known differences in docs/mysql.md: converting
+// times, doubles or booleans to text, and mixing string constants with numbers.
 type grammar struct {
 	*rand.Rand
 	table   string
@@ -29,7 +29,8 @@ const (
 
 // columns of the tables, by kind.
 var columns = map[kind][]string{
-	integer: {"tiny", "i", "big", "ub"}, exact: {"d", "w"}, double: {"f"}, text: {"s", "z"}, date: {"dy"}, stamp: {"ts"}, truth: {"o"},
+	integer: {"tiny", "i", "big", "ub"}, exact: {"d", "w"}, double: {"f"}, text: {"s", "z"}, date: {"dy"},
+	stamp: {"ts"}, truth: {"o"},
 }
 
 func (g *grammar) pick(list ...string) string { return list[g.IntN(len(list))] }
@@ -47,6 +48,7 @@ func (g *grammar) expr(k kind, depth int) string {
 	if g.IntN(6) == 0 {
 		return g.control(k, depth-1)
 	}
+
 	switch k {
 	case integer:
 		return g.integer(depth - 1)
@@ -85,7 +87,8 @@ func (g *grammar) literal(k kind) string {
 	case date:
 		return g.pick("DATE '2024-02-29'", "DATE '2025-01-31'", "DATE '1999-12-31'", "DATE '2025-03-30'")
 	case stamp:
-		return g.pick("TIMESTAMP '2024-02-29 23:59:59'", "TIMESTAMP '2025-01-01 00:00:00'", "TIMESTAMP '1970-01-01 00:00:01.5'", "TIMESTAMP '2025-06-30 12:30:45.123456'")
+		return g.pick("TIMESTAMP '2024-02-29 23:59:59'", "TIMESTAMP '2025-01-01 00:00:00'",
+			"TIMESTAMP '1970-01-01 00:00:01.5'", "TIMESTAMP '2025-06-30 12:30:45.123456'")
 	}
 	return g.pick("TRUE", "FALSE")
 }
@@ -103,9 +106,11 @@ func (g *grammar) control(k kind, depth int) string {
 		return fmt.Sprintf("IFNULL(%s, %s)", a, b)
 	case 4:
 		o := g.kind()
-		return fmt.Sprintf("CASE %s WHEN %s THEN %s WHEN %s THEN %s END", g.expr(o, depth), g.expr(o, depth-1), a, g.expr(o, depth-1), b)
+		return fmt.Sprintf("CASE %s WHEN %s THEN %s WHEN %s THEN %s END",
+			g.expr(o, depth), g.expr(o, depth-1), a, g.expr(o, depth-1), b)
 	}
-	return fmt.Sprintf("CASE WHEN %s THEN %s WHEN %s THEN %s ELSE %s END", g.expr(truth, depth), a, g.expr(truth, depth), b, g.expr(k, depth-1))
+	return fmt.Sprintf("CASE WHEN %s THEN %s WHEN %s THEN %s ELSE %s END",
+		g.expr(truth, depth), a, g.expr(truth, depth), b, g.expr(k, depth-1))
 }
 
 func (g *grammar) integer(depth int) string {
@@ -122,7 +127,8 @@ func (g *grammar) integer(depth int) string {
 	case 5:
 		return fmt.Sprintf("%s(%s)", g.pick("LENGTH", "CHAR_LENGTH", "ASCII", "ORD", "BIT_LENGTH", "CRC32"), e(text))
 	case 6:
-		return fmt.Sprintf("%s(%s)", g.pick("YEAR", "MONTH", "DAY", "QUARTER", "DAYOFWEEK", "WEEKDAY", "DAYOFYEAR", "TO_DAYS", "WEEKOFYEAR"), e(g.when()))
+		return fmt.Sprintf("%s(%s)", g.pick("YEAR", "MONTH", "DAY", "QUARTER", "DAYOFWEEK", "WEEKDAY", "DAYOFYEAR",
+			"TO_DAYS", "WEEKOFYEAR"), e(g.when()))
 	case 7:
 		return fmt.Sprintf("%s(%s)", g.pick("HOUR", "MINUTE", "SECOND", "MICROSECOND"), e(stamp))
 	case 8:
@@ -132,11 +138,14 @@ func (g *grammar) integer(depth int) string {
 	case 10:
 		return fmt.Sprintf("DATEDIFF(%s, %s)", e(g.when()), e(g.when()))
 	case 11:
-		return fmt.Sprintf("TIMESTAMPDIFF(%s, %s, %s)", g.pick("SECOND", "MINUTE", "HOUR", "DAY", "WEEK", "MONTH", "QUARTER", "YEAR"), e(g.when()), e(g.when()))
+		return fmt.Sprintf("TIMESTAMPDIFF(%s, %s, %s)",
+			g.pick("SECOND", "MINUTE", "HOUR", "DAY", "WEEK", "MONTH", "QUARTER", "YEAR"), e(g.when()), e(g.when()))
 	case 12:
 		return fmt.Sprintf("%s(%s, %s)", g.pick("INSTR", "LOCATE", "FIND_IN_SET", "STRCMP", "FIELD"), e(text), e(text))
 	case 13:
-		return fmt.Sprintf("EXTRACT(%s FROM %s)", g.pick("YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND", "YEAR_MONTH", "DAY_HOUR", "HOUR_SECOND", "WEEK", "QUARTER"), e(stamp))
+		return fmt.Sprintf("EXTRACT(%s FROM %s)",
+			g.pick("YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND", "YEAR_MONTH", "DAY_HOUR", "HOUR_SECOND", "WEEK",
+				"QUARTER"), e(stamp))
 	}
 	return fmt.Sprintf("%s(%s, %d)", g.pick("WEEK", "YEARWEEK"), e(g.when()), g.IntN(8))
 }
@@ -153,7 +162,8 @@ func (g *grammar) exact(depth int) string {
 	case 3:
 		return fmt.Sprintf("(%s - %s)", b, a)
 	case 4:
-		return fmt.Sprintf("(0 + %s %% %s)", a, b) // MariaDB's remainder may be -0.000, which it takes for another value than 0.000
+		// MariaDB's remainder may be -0.000, which it takes for another value than 0.000
+		return fmt.Sprintf("(0 + %s %% %s)", a, b)
 	case 5:
 		return fmt.Sprintf("ROUND(%s, %d)", a, g.IntN(5)-1)
 	case 6:
@@ -166,7 +176,8 @@ func (g *grammar) double(depth int) string {
 	a, b := g.expr(double, depth), g.expr(g.number(), depth)
 	switch g.IntN(6) {
 	case 0, 1:
-		return fmt.Sprintf("(0e0 + (%s %s %s))", a, g.pick("+", "-", "*"), b) // no -0, which MariaDB groups and counts by itself
+		// no -0, which MariaDB groups and counts by itself
+		return fmt.Sprintf("(0e0 + (%s %s %s))", a, g.pick("+", "-", "*"), b)
 	case 2:
 		g.inexact = true // MariaDB shows the quotient of FLOOR(double) with four digits
 		return fmt.Sprintf("(0e0 + (%s / %s))", a, g.pick("2", "3", "-4", "0", "1.5", "tiny"))
@@ -191,19 +202,25 @@ func (g *grammar) text(depth int) string {
 	case 4:
 		return fmt.Sprintf("SUBSTRING(%s, %s, %s)", s, n, g.pick("0", "1", "2", "-1", "10"))
 	case 5:
-		return fmt.Sprintf("%s(%s)", g.pick("UPPER", "LOWER", "TRIM", "LTRIM", "RTRIM", "REVERSE", "HEX", "QUOTE", "MD5", "TO_BASE64"), s)
+		return fmt.Sprintf("%s(%s)",
+			g.pick("UPPER", "LOWER", "TRIM", "LTRIM", "RTRIM", "REVERSE", "HEX", "QUOTE", "MD5", "TO_BASE64"), s)
 	case 6:
 		return fmt.Sprintf("REPLACE(%s, %s, %s)", s, g.literal(text), g.literal(text))
 	case 7:
-		return fmt.Sprintf("%s(%s, %s, %s)", g.pick("LPAD", "RPAD"), s, g.pick("0", "1", "3", "6", "-1"), g.pick("'x'", "'ab'", "'é'")) // with '' MariaDB gives NULL, MySQL ''
+		// with '' MariaDB gives NULL, MySQL ''
+		return fmt.Sprintf("%s(%s, %s, %s)", g.pick("LPAD", "RPAD"), s, g.pick("0", "1", "3", "6", "-1"),
+			g.pick("'x'", "'ab'", "'é'"))
 	case 8:
 		return fmt.Sprintf("SUBSTRING_INDEX(%s, %s, %s)", s, g.pick("'a'", "','", "'b'", "''", "'bc'"), n)
 	case 9:
-		return fmt.Sprintf("DATE_FORMAT(%s, %s)", g.expr(g.when(), depth), g.pick("'%Y-%m'", "'%x-W%v'", "'%d.%m.%y %H:%i:%s'", "'%W %M %e %j'", "'%a %b %h %p %f'", "'%U %u %V %X %w'", "'%D %k %l %r %T %%'"))
+		return fmt.Sprintf("DATE_FORMAT(%s, %s)",
+			g.expr(g.when(), depth), g.pick("'%Y-%m'", "'%x-W%v'", "'%d.%m.%y %H:%i:%s'", "'%W %M %e %j'",
+				"'%a %b %h %p %f'", "'%U %u %V %X %w'", "'%D %k %l %r %T %%'"))
 	case 10:
 		return fmt.Sprintf("%s(%s, %s)", g.pick("REPEAT", "LEFT"), s, g.pick("0", "1", "2", "-1"))
 	case 11:
-		return fmt.Sprintf("TRIM(%s %s FROM %s)", g.pick("LEADING", "TRAILING", "BOTH"), g.pick("'a'", "'ab'", "' '"), s)
+		return fmt.Sprintf("TRIM(%s %s FROM %s)",
+			g.pick("LEADING", "TRAILING", "BOTH"), g.pick("'a'", "'ab'", "' '"), s)
 	}
 	return fmt.Sprintf("INSERT(%s, %s, %s, %s)", s, n, g.pick("0", "1", "2", "-1"), g.literal(text))
 }
@@ -217,9 +234,11 @@ func (g *grammar) time(k kind, depth int) string {
 	if k == stamp {
 		unit = g.pick("SECOND", "MINUTE", "HOUR", "DAY", "MONTH", "YEAR", "MICROSECOND")
 	}
+
 	switch g.IntN(6) {
 	case 0:
-		return fmt.Sprintf("%s(%s, INTERVAL %s %s)", g.pick("DATE_ADD", "DATE_SUB"), x, g.pick("1", "-1", "13", "0", "tiny"), unit)
+		return fmt.Sprintf("%s(%s, INTERVAL %s %s)",
+			g.pick("DATE_ADD", "DATE_SUB"), x, g.pick("1", "-1", "13", "0", "tiny"), unit)
 	case 1:
 		return fmt.Sprintf("(%s %s INTERVAL %s %s)", x, g.pick("+", "-"), g.pick("1", "2", "30"), unit)
 	case 2:
@@ -259,7 +278,9 @@ func (g *grammar) truth(depth int) string {
 		return g.quoted(depth)
 	case 15:
 		k := g.number()
-		return fmt.Sprintf("(%s %s %s)", g.expr(k, depth), g.comparison(), g.pick("1.000000", "-1.5000000", "0.00", "2.34500", "2.34501", "99.99499", "0.0000000000001", "1e0", "18446744073709551615", "-9223372036854775808", "12345678901234567890.5", "0x0A"))
+		return fmt.Sprintf("(%s %s %s)", g.expr(k, depth), g.comparison(),
+			g.pick("1.000000", "-1.5000000", "0.00", "2.34500", "2.34501", "99.99499", "0.0000000000001", "1e0",
+				"18446744073709551615", "-9223372036854775808", "12345678901234567890.5", "0x0A"))
 	case 16:
 		k := g.kind()
 		return fmt.Sprintf("(%s %s %s)", g.literal(k), g.comparison(), g.expr(k, depth))
@@ -277,12 +298,14 @@ func (g *grammar) truth(depth int) string {
 		return g.in(depth)
 	case 10:
 		k := g.kind()
-		return fmt.Sprintf("(%s %sBETWEEN %s AND %s)", g.expr(k, depth), g.pick("", "NOT "), g.expr(k, depth), g.expr(k, depth))
+		return fmt.Sprintf("(%s %sBETWEEN %s AND %s)", g.expr(k, depth), g.pick("", "NOT "), g.expr(k, depth),
+			g.expr(k, depth))
 	case 11:
 		pattern := g.pick("'%'", "'a%'", "'%b'", "'_'", "'%a%b%'", "'__%'", "''", "'ä_'", "'%\\\\%%'", "'日%'")
 		return fmt.Sprintf("(%s %sLIKE %s)", g.expr(text, depth), g.pick("", "NOT "), pattern)
 	case 12:
-		return fmt.Sprintf("(%s %sREGEXP %s)", g.expr(text, depth), g.pick("", "NOT "), g.pick("'a'", "'^a'", "'b$'", "'[0-9]+'", "'a|b'", "'^$'", "'^.{2}$'"))
+		return fmt.Sprintf("(%s %sREGEXP %s)", g.expr(text, depth), g.pick("", "NOT "),
+			g.pick("'a'", "'^a'", "'b$'", "'[0-9]+'", "'a|b'", "'^$'", "'^.{2}$'"))
 	}
 	return fmt.Sprintf("(%s)", g.expr(g.number(), depth)+g.pick(" > 0", " <> 1", " = 0"))
 }
@@ -294,7 +317,8 @@ func (g *grammar) quoted(depth int) string {
 	k := []kind{date, stamp, integer, exact, double}[g.IntN(5)]
 	lit := g.pick("'1'", "'-1.5'", "'0'", "'42'", "'1.50'")
 	if k == date || k == stamp {
-		lit = g.pick("'2025-01-31'", "'2024-02-29 23:59:59'", "'2025-01-01 00:00:00.5'", "'1970-01-01'", "'2025-06-30 12:30:45.123456'")
+		lit = g.pick("'2025-01-31'", "'2024-02-29 23:59:59'", "'2025-01-01 00:00:00.5'", "'1970-01-01'",
+			"'2025-06-30 12:30:45.123456'")
 	}
 	if g.IntN(4) == 0 {
 		return fmt.Sprintf("(%s IN (%s, NULL))", g.expr(k, depth), lit)
@@ -348,12 +372,14 @@ func (g *grammar) aggregate() string {
 		return fmt.Sprintf("%s(%s)", g.pick("MIN", "MAX"), x)
 	case 9:
 		g.inexact = true // MariaDB writes four digits more than the argument has
-		return fmt.Sprintf("%s(%s)", g.pick("STDDEV_POP", "STDDEV_SAMP", "VAR_POP", "VAR_SAMP", "STDDEV", "VARIANCE"), g.pick("tiny", "i", "d", "tiny * 2", "d + 1"))
+		return fmt.Sprintf("%s(%s)", g.pick("STDDEV_POP", "STDDEV_SAMP", "VAR_POP", "VAR_SAMP", "STDDEV", "VARIANCE"),
+			g.pick("tiny", "i", "d", "tiny * 2", "d + 1"))
 	case 10:
 		return fmt.Sprintf("%s(%s)", g.pick("BIT_AND", "BIT_OR", "BIT_XOR"), g.expr(integer, 1))
 	case 11:
 		s := g.expr(text, 1)
-		return fmt.Sprintf("GROUP_CONCAT(%s%s ORDER BY %s SEPARATOR '|')", g.pick("", "DISTINCT "), s, s+g.pick("", " DESC"))
+		return fmt.Sprintf("GROUP_CONCAT(%s%s ORDER BY %s SEPARATOR '|')",
+			g.pick("", "DISTINCT "), s, s+g.pick("", " DESC"))
 	}
 	return fmt.Sprintf("SUM(CASE WHEN %s THEN 1 ELSE 0 END)", g.expr(truth, 2))
 }
@@ -397,10 +423,12 @@ func (g *grammar) plainSelect() statement {
 			items[i] = fmt.Sprintf("%s / %s", g.expr(g.number(), 2), g.expr(kind(g.IntN(2)), 1))
 		}
 	}
+
 	distinct := g.pick("", "", "DISTINCT ")
 	if distinct == "" {
 		items = append([]string{"id"}, items...)
 	}
+
 	s := statement{sql: fmt.Sprintf("SELECT %s%s FROM %s%s", distinct, strings.Join(items, ", "), g.table, g.where())}
 	if g.IntN(2) == 0 {
 		order := make([]string, len(items)) // all columns, so that no tie is left
@@ -425,12 +453,18 @@ func (g *grammar) grouped() statement {
 	if strings.Contains(key, "(") {
 		by = g.pick("k, "+second, "1, 2", key+", "+second)
 	}
-	s := statement{sql: fmt.Sprintf("SELECT %s AS k, %s, %s, %s FROM %s%s GROUP BY %s", key, second, g.aggregate(), g.aggregate(), g.table, g.where(), by)}
+
+	s := statement{
+		sql: fmt.Sprintf("SELECT %s AS k, %s, %s, %s FROM %s%s GROUP BY %s",
+			key, second, g.aggregate(), g.aggregate(), g.table, g.where(), by),
+	}
 	if g.IntN(3) == 0 {
-		s.sql += " HAVING " + g.pick("COUNT(*) > 1", "k IS NOT NULL", "MAX(id) > 10", "COUNT(DISTINCT z) < 3", "SUM(tiny) > 0 OR k IS NULL")
+		s.sql += " HAVING " + g.pick("COUNT(*) > 1", "k IS NOT NULL", "MAX(id) > 10", "COUNT(DISTINCT z) < 3",
+			"SUM(tiny) > 0 OR k IS NULL")
 	}
 	if g.IntN(2) == 0 {
-		s.sql += " ORDER BY 1" + g.pick("", " DESC") + ", 2" + g.pick("", " DESC") + g.pick("", " LIMIT 4", " LIMIT 2 OFFSET 1")
+		s.sql += " ORDER BY 1" + g.pick("", " DESC") + ", 2" + g.pick("", " DESC") + g.pick("", " LIMIT 4",
+			" LIMIT 2 OFFSET 1")
 		s.ordered = true
 	}
 	return s

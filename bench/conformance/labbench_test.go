@@ -24,33 +24,41 @@ func labs(tb testing.TB, a *conformance.Assay, spec datagen.Spec) {
 		for _, c := range t.Columns {
 			columns = append(columns, c.Name+" "+c.Type)
 		}
+
 		if err := a.Create(tb.Context(), conformance.Table{Name: t.Name, Columns: columns}); err != nil {
 			tb.Fatal(err)
 		}
+
 		def, _ := a.Node.Catalog().Snapshot().Table(t.Name)
 		sorted := *def
 		for _, name := range t.OrderBy {
 			sorted.SortBy = append(sorted.SortBy, sorted.Columns[sorted.Column(name)].ID)
 		}
-		if _, err := a.Node.Catalog().Propose(tb.Context(), &catalog.PutTable{Table: sorted, Expect: def.Version}); err != nil {
+
+		if _, err := a.Node.Catalog().Propose(tb.Context(),
+			&catalog.PutTable{Table: sorted, Expect: def.Version}); err != nil {
 			tb.Fatal(err)
 		}
 	}
+
 	set, err := datagen.New(spec)
 	if err != nil {
 		tb.Fatal(err)
 	}
+
 	dir := tb.TempDir()
 	if err := set.WriteFiles(tb.Context(), dir, 2, nil); err != nil {
 		tb.Fatal(err)
 	}
+
 	load := func(table, source, period, path string) {
 		f, err := os.Open(path)
 		if err != nil {
 			tb.Fatal(err)
 		}
 		defer f.Close()
-		r, err := a.Node.Loader().Load(tb.Context(), &ingest.Request{Table: table, Source: source, Period: period, Body: f})
+		r, err := a.Node.Loader().Load(tb.Context(),
+			&ingest.Request{Table: table, Source: source, Period: period, Body: f})
 		if err != nil || r.Rejected > 0 {
 			tb.Fatalf("load %s: %+v, %v", path, r, err)
 		}
@@ -59,12 +67,14 @@ func labs(tb testing.TB, a *conformance.Assay, spec datagen.Spec) {
 	for _, c := range set.Cells() {
 		load("labs", c.Hospital, c.Month, filepath.Join(dir, c.Path()))
 	}
+
 	for _, table := range []string{"hospitals", "tests"} {
 		path := filepath.Join(dir, table+".csv")
 		f, err := os.Create(path)
 		if err != nil {
 			tb.Fatal(err)
 		}
+
 		write := datagen.WriteHospitals
 		if table == "tests" {
 			write = datagen.WriteTests
@@ -77,7 +87,7 @@ func labs(tb testing.TB, a *conformance.Assay, spec datagen.Spec) {
 	}
 }
 
-// TestLabBenchSpread holds that three nodes answer every question of LabBench as one does, in the same order.
+// TestLabBenchSpread checks that one and three nodes return the same rows, in the same order, for every query.
 func TestLabBenchSpread(t *testing.T) {
 	a := node(t, t.TempDir(), "2")
 	defer a.Close()
@@ -85,27 +95,29 @@ func TestLabBenchSpread(t *testing.T) {
 	if testing.Short() {
 		spec.Rows = 30_000
 	}
+
 	labs(t, a, spec)
 	want := map[string][]string{}
 	for _, q := range workload.LabBench() {
-		want[q.Name] = answer(t, a, q.SQL, true)
+		want[q.Name] = resultText(t, a, q.SQL, true)
 	}
+
 	for _, exchange := range []int64{-1, 1} {
 		if a.Cluster() == nil {
 			spread(t, a, exchange)
 		}
 		a.Debug.Exchange = exchange
 		for _, q := range workload.LabBench() {
-			if got := answer(t, a, q.SQL, true); !slices.Equal(got, want[q.Name]) {
-				t.Errorf("%s, exchange from %d groups on:\n  three nodes %.500q\n  one node    %.500q", q.Name, exchange, got, want[q.Name])
+			if got := resultText(t, a, q.SQL, true); !slices.Equal(got, want[q.Name]) {
+				t.Errorf("%s, exchange from %d groups on:\n  three nodes %.500q\n  one node    %.500q",
+					q.Name, exchange, got, want[q.Name])
 			}
 		}
 	}
 }
 
-// BenchmarkSpread compares the CPU time that three nodes need for LabBench in all with that of one, in turn and in one process. Each segment
-// lies on two of them, as it does unless a cluster is told otherwise.
-// ASSAY_BENCH_ROWS sets the rows.
+// BenchmarkSpread compares LabBench's total CPU time on three nodes and on one, alternating in one process. Segments
+// have the default two replicas. ASSAY_BENCH_ROWS sets the row count.
 func BenchmarkSpread(b *testing.B) {
 	rows := int64(1_000_000)
 	if s := os.Getenv("ASSAY_BENCH_ROWS"); s != "" {
@@ -114,6 +126,7 @@ func BenchmarkSpread(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
+
 	open := func() *conformance.Assay {
 		a, err := conformance.StartAssay(b.Context(), b.TempDir(), map[string]string{"threads": "2"})
 		if err != nil {
@@ -123,6 +136,7 @@ func BenchmarkSpread(b *testing.B) {
 	}
 	a := open()
 	defer a.Close()
+
 	labs(b, a, datagen.Spec{Rows: rows, Seed: 1, Hospitals: 20, Months: 12})
 	ask := func(a *conformance.Assay, sql string) time.Duration {
 		begin := engine.ProcessCPU(os.Getpid())
@@ -136,6 +150,7 @@ func BenchmarkSpread(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer three.Cluster().Close()
+
 	var sums [2]time.Duration
 	for _, q := range workload.LabBench() {
 		b.Run(q.Name, func(b *testing.B) {
@@ -144,12 +159,14 @@ func BenchmarkSpread(b *testing.B) {
 				took[0] = append(took[0], ask(a, q.SQL))
 				took[1] = append(took[1], ask(&three, q.SQL))
 			}
+
 			var median [2]time.Duration
 			for i := range took {
 				slices.Sort(took[i])
 				median[i] = took[i][len(took[i])/2]
 				sums[i] += median[i]
 			}
+
 			b.ReportMetric(float64(median[0])/1e6, "one-ms")
 			b.ReportMetric(float64(median[1])/1e6, "three-ms")
 			b.ReportMetric(float64(median[1])/float64(median[0]), "ratio")

@@ -42,6 +42,7 @@ func TestLongJoins(t *testing.T) {
 			equalities = append(equalities, fmt.Sprintf("t%d.b = t%d.a", i-1, i))
 			chain += " JOIN " + tables[i] + " ON " + equalities[i]
 		}
+
 		commas := shuffled(tables, ", ") + " WHERE " + shuffled(equalities, " AND ")
 		for name, from := range map[string]string{
 			"commas":      commas,
@@ -50,7 +51,8 @@ func TestLongJoins(t *testing.T) {
 			"left":        strings.ReplaceAll(chain, "JOIN", "LEFT JOIN") + " WHERE t0.a = 8",
 		} {
 			t.Run(fmt.Sprintf("%s/%d", name, n), func(t *testing.T) {
-				if got, want := ask(t, fmt.Sprintf("SELECT t%d.b FROM %s", n-1, from)), strconv.Itoa((8+n)%10); got != want {
+				if got, want := ask(t, fmt.Sprintf("SELECT t%d.b FROM %s", n-1, from)),
+					strconv.Itoa((8+n)%10); got != want {
 					t.Errorf("got %q, want %s", got, want)
 				}
 			})

@@ -10,42 +10,49 @@ import (
 	"time"
 )
 
-// MariaDB runs a private server on a socket in a temporary folder.
+// MariaDB runs a private server on a socket in a temporary directory.
 type MariaDB struct {
 	dir    string
 	server *exec.Cmd
-	wire   *wire
+	wire   *mysqlConn
 }
 
-// mysqlMode is Assay's meaning in MySQL's words: strict, whole GROUP BY, no padding.
-const mysqlMode = "SET NAMES utf8mb4 COLLATE utf8mb4_nopad_bin; SET time_zone='+00:00'; SET group_concat_max_len=1048576; " +
+// mysqlMode matches Assay's semantics: strict, full GROUP BY, no padding.
+const mysqlMode = "SET NAMES utf8mb4 COLLATE utf8mb4_nopad_bin; SET time_zone='+00:00'; SET " +
+	"group_concat_max_len=1048576; " +
 	"SET sql_mode='STRICT_ALL_TABLES,ONLY_FULL_GROUP_BY,NO_ENGINE_SUBSTITUTION,NO_ZERO_DATE,NO_ZERO_IN_DATE'"
 
-// StartMariaDB starts a server whose data lies below dir. It returns an error that wraps exec.ErrNotFound where the server is
-// not installed.
+// StartMariaDB starts a server under dir. If MariaDB is not installed, the error wraps exec.ErrNotFound.
 func StartMariaDB(dir string) (*MariaDB, error) {
 	for _, name := range []string{"mariadbd", "mariadb-install-db"} {
 		if _, err := exec.LookPath(name); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, exec.ErrNotFound)
 		}
 	}
+
 	data := filepath.Join(dir, "data")
 	user := "--user=" + currentUser()
-	if out, err := exec.Command("mariadb-install-db", "--no-defaults", user, "--datadir="+data, "--auth-root-authentication-method=normal", "--skip-test-db").CombinedOutput(); err != nil {
+	if out, err := exec.Command("mariadb-install-db", "--no-defaults", user, "--datadir="+data,
+		"--auth-root-authentication-method=normal", "--skip-test-db").CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("mariadb-install-db: %w: %s", err, out)
 	}
+
 	m := &MariaDB{dir: dir}
-	m.server = exec.Command("mariadbd", "--no-defaults", user, "--datadir="+data, "--socket="+m.socket(), "--skip-networking", "--innodb-flush-method=nosync",
-		"--character-set-server=utf8mb4", "--collation-server=utf8mb4_nopad_bin", "--default-time-zone=+00:00", "--log-error="+filepath.Join(dir, "log"))
+	m.server = exec.Command("mariadbd", "--no-defaults", user, "--datadir="+data, "--socket="+m.socket(),
+		"--skip-networking", "--innodb-flush-method=nosync",
+		"--character-set-server=utf8mb4", "--collation-server=utf8mb4_nopad_bin", "--default-time-zone=+00:00",
+		"--log-error="+filepath.Join(dir, "log"))
 	if err := m.server.Start(); err != nil {
 		return nil, err
 	}
+
 	for range 200 {
 		if m.open(context.Background()) == nil {
 			return m, nil
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
+
 	if err := m.Close(); err != nil {
 		return nil, err
 	}
@@ -74,7 +81,7 @@ func (m *MariaDB) Close() error {
 	return nil
 }
 
-// open connects and gives the session Assay's meaning.
+// open connects and configures the session to match Assay's semantics.
 func (m *MariaDB) open(ctx context.Context) error {
 	w, err := dial(ctx, m.socket())
 	if err != nil {
@@ -88,16 +95,17 @@ func (m *MariaDB) open(ctx context.Context) error {
 	return nil
 }
 
-// Create makes the table with a primary-key-free InnoDB table of the same columns.
+// Create loads the fixture into an InnoDB table without a primary key.
 func (m *MariaDB) Create(ctx context.Context, t Table) error {
 	columns := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
 		name, typ, _ := strings.Cut(c, " ")
 		columns[i] = "`" + name + "` " + mysqlType(typ)
 	}
+
 	sql := fmt.Sprintf("DROP TABLE IF EXISTS `%s`; CREATE TABLE `%s` (%s);", t.Name, t.Name, strings.Join(columns, ","))
 	rows, err := inserts(t, func(s string) string {
-		return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(plainZero(s)) + "'"
+		return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(normalizeZero(s)) + "'"
 	})
 	if err != nil {
 		return err
@@ -130,19 +138,20 @@ func (m *MariaDB) Query(ctx context.Context, sql string) ([][]*string, error) {
 			return nil, err
 		}
 	}
+
 	rows, err := m.wire.query(strings.TrimSuffix(strings.TrimSpace(sql), ";"))
 	for _, row := range rows {
 		for _, cell := range row {
 			if cell != nil {
-				*cell = plainZero(*cell)
+				*cell = normalizeZero(*cell)
 			}
 		}
 	}
 	return rows, err
 }
 
-// plainZero is the one zero that Assay stores and answers: whether MariaDB tells -0 from it depends on its build.
-func plainZero(cell string) string {
+// normalizeZero maps -0 to 0, as Assay does. Whether MariaDB distinguishes them depends on its build.
+func normalizeZero(cell string) string {
 	if cell == "-0" {
 		return "0"
 	}

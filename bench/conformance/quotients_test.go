@@ -63,6 +63,7 @@ func randomFormula(r *rand.Rand, leaves []formula, depth int) formula {
 	if r.IntN(2) == 0 {
 		a, b = b, a
 	}
+
 	ops := []struct {
 		format string
 		op     func(z, x, y *big.Rat) *big.Rat
@@ -124,7 +125,7 @@ func TestQuotientsAreRoundedOnce(t *testing.T) {
 	if err := a.Create(t.Context(), table); err != nil {
 		t.Fatal(err)
 	}
-	for i := range effort(t, 400) {
+	for i := range iterations(t, 400) {
 		a.Debug = planner.Debug{NoRules: i%2 == 0}
 		checkFormula(t, a, randomFormula(r, leaves, r.IntN(3)))
 	}
@@ -158,11 +159,13 @@ func checkFormula(t *testing.T, a *conformance.Assay, f formula) {
 			check(row, nil, nil, nil, nil, nil)
 			continue
 		}
+
 		check(row, x, x, x, new(big.Rat).SetInt(new(big.Int).Div(x.Num(), x.Denom())))
 		got, _ := strconv.ParseFloat(*row[4], 64)
 		if want, _ := x.Float64(); got != want {
 			t.Fatalf("%s as DOUBLE is %v, want %v", f.sql, got, want)
 		}
+
 		sum.Add(sum, x)
 		if count++; least == nil || x.Cmp(least) < 0 {
 			least = x
@@ -183,6 +186,7 @@ func TestEveryFunctionTakesQuotients(t *testing.T) {
 	if err := a.Create(t.Context(), table); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, f := range function.All() {
 		for _, shape := range []string{"(@)", "(@, @)", "(@, 1) * 3", "(DISTINCT @) * 3", "(@) OVER (ORDER BY @) * 3"} {
 			sql := "SELECT " + f.Name + shape + " FROM q ORDER BY 1"

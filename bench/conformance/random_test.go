@@ -20,8 +20,8 @@ import (
 	"github.com/assaydb/assay/bench/conformance"
 )
 
-// effort is how many statements a random test asks: its default, or ASSAY_RANDOM.
-func effort(t *testing.T, usual int) int {
+// iterations returns the number of random statements to run. ASSAY_RANDOM overrides the default.
+func iterations(t *testing.T, usual int) int {
 	t.Helper()
 	if testing.Short() {
 		usual /= 10
@@ -36,8 +36,8 @@ func effort(t *testing.T, usual int) int {
 	return usual
 }
 
-// seed is ASSAY_SEED, a number or the word random, else always the same: what CI runs must not depend on luck. It is logged, so
-// that a failure can be repeated.
+// seed is ASSAY_SEED, a number or the word random, else always the same: what CI runs must not depend on luck. It is
+// logged, so that a failure can be repeated.
 func seed(t *testing.T) uint64 {
 	t.Helper()
 	n := uint64(2)
@@ -73,7 +73,10 @@ var (
 		{"red", "green", "blue"},
 		{"0", "1"},
 		{"2024-02-29", "2025-01-31", "1999-12-31", "2025-03-30", "2000-01-01"},
-		{"2024-02-29 23:59:59", "2025-01-01 00:00:00", "1970-01-01 00:00:01.5", "2025-06-30 12:30:45.123456", "2025-03-30 02:30:00"},
+		{
+			"2024-02-29 23:59:59", "2025-01-01 00:00:00", "1970-01-01 00:00:01.5", "2025-06-30 12:30:45.123456",
+			"2025-03-30 02:30:00",
+		},
 	}
 	wild = [][]string{
 		{"127", "-128"},
@@ -94,7 +97,8 @@ var (
 // randomTable fills a table with cells of the lists, NULLs and repetitions.
 func randomTable(r *rand.Rand, name string, rows int, edges bool) conformance.Table {
 	t := conformance.Table{Name: name, Columns: []string{
-		"id INT", "tiny TINYINT", "i INT", "big BIGINT", "ub BIGINT UNSIGNED", "d DECIMAL(10,3)", "w DECIMAL(38,10)", "f DOUBLE", "s VARCHAR", "z VARCHAR",
+		"id INT", "tiny TINYINT", "i INT", "big BIGINT", "ub BIGINT UNSIGNED", "d DECIMAL(10,3)", "w DECIMAL(38,10)",
+		"f DOUBLE", "s VARCHAR", "z VARCHAR",
 		"o BOOLEAN", "dy DATE", "ts TIMESTAMP",
 	}}
 	for n := range rows {
@@ -115,7 +119,8 @@ func randomTable(r *rand.Rand, name string, rows int, edges bool) conformance.Ta
 	return t
 }
 
-// tables makes the same two random tables in every engine: "calm" of ordinary values, "wild" with the edges of the types.
+// tables makes the same two random tables in every engine: "calm" of ordinary values, "wild" with the edges of the
+// types.
 func tables(t *testing.T, r *rand.Rand, engines ...conformance.Engine) {
 	t.Helper()
 	for _, tab := range []conformance.Table{randomTable(r, "calm", 60, false), randomTable(r, "wild", 40, true)} {
@@ -151,13 +156,13 @@ func besideMariaDB(t *testing.T, r *rand.Rand) (*conformance.MariaDB, *conforman
 	return m, a
 }
 
-// TestRandomAgainstMariaDB puts random statements to a node and to MariaDB. Both answer alike or both refuse.
+// TestRandomAgainstMariaDB checks that random statements return the same result on both engines or fail on both.
 func TestRandomAgainstMariaDB(t *testing.T) {
 	r := newRand(t)
 	m, a := besideMariaDB(t, r)
 	g := &grammar{Rand: r}
 	tally := map[string]int{}
-	for range effort(t, 1500) {
+	for range iterations(t, 1500) {
 		s := g.next()
 		tally[compareStatement(t, m, a, s)]++
 		if tally["different"] >= 20 {
@@ -171,6 +176,7 @@ func compareStatement(t *testing.T, m, a conformance.Engine, s statement) string
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
+
 	want, wantErr := distinct(ctx, m, s.sql)
 	got, gotErr := a.Query(ctx, s.sql)
 	switch {
@@ -183,7 +189,8 @@ func compareStatement(t *testing.T, m, a conformance.Engine, s statement) string
 		t.Errorf("%s\n  MariaDB: %v\n  Assay: %v", s.sql, wantErr, gotErr)
 		return "different"
 	}
-	if diff := unlike(got, want, s); diff != "" {
+
+	if diff := firstMismatch(got, want, s); diff != "" {
 		t.Errorf("%s\n  %s", s.sql, diff)
 		return "different"
 	}
@@ -192,29 +199,31 @@ func compareStatement(t *testing.T, m, a conformance.Engine, s statement) string
 
 var limit = regexp.MustCompile(` LIMIT (\d+)(?: OFFSET (\d+))?$`)
 
-// distinct asks MariaDB for all rows of SELECT DISTINCT and finds the different ones itself: MariaDB keeps them as values of types that are
-// too narrow for what was computed, and takes a computed -0 for another value than 0.
+// distinct asks MariaDB for all rows of SELECT DISTINCT and finds the different ones itself: MariaDB keeps them as
+// values of types that are too narrow for what was computed, and takes a computed -0 for another value than 0.
 func distinct(ctx context.Context, m conformance.Engine, sql string) ([][]*string, error) {
 	all, is := strings.CutPrefix(sql, "SELECT DISTINCT ")
 	if !is {
 		return m.Query(ctx, sql)
 	}
+
 	most := limit.FindStringSubmatch(all)
 	rows, err := m.Query(ctx, "SELECT "+limit.ReplaceAllString(all, ""))
 	if err != nil { // maybe of a row beyond the LIMIT
 		return m.Query(ctx, sql)
 	}
-	if rows = once(rows); most == nil {
+	if rows = dedupe(rows); most == nil {
 		return rows, nil
 	}
+
 	n, _ := strconv.Atoi(most[1])
 	skip, _ := strconv.Atoi(most[2])
 	skip = min(skip, len(rows))
 	return rows[skip:min(skip+n, len(rows))], nil
 }
 
-// once leaves equal rows out but for the first. A computed -0 is 0.
-func once(rows [][]*string) (out [][]*string) {
+// dedupe keeps the first of each set of equal rows, treating -0 as 0.
+func dedupe(rows [][]*string) (out [][]*string) {
 	seen := map[string]bool{}
 	for _, row := range rows {
 		text := ""
@@ -228,6 +237,7 @@ func once(rows [][]*string) (out [][]*string) {
 			}
 			text += cell + "\t"
 		}
+
 		if !seen[text] {
 			out = append(out, row)
 		}
@@ -245,8 +255,10 @@ func explainedRefusal(s statement, mariadb, assay error) bool {
 	if assay == nil {
 		// MariaDB does not know every expression of GROUP BY again, and takes (NOT TRUE) for a column's name.
 		var refused *conformance.Refused
-		return errors.As(mariadb, &refused) && (refused.Errno == 1055 || refused.Errno == 1054 || refused.Errno == 1235) || strings.Contains(mariadb.Error(), "BIGINT UNSIGNED")
+		return errors.As(mariadb, &refused) && (refused.Errno == 1055 || refused.Errno == 1054 ||
+			refused.Errno == 1235) || strings.Contains(mariadb.Error(), "BIGINT UNSIGNED")
 	}
+
 	for _, said := range []string{
 		"DECIMAL(38,",     // MariaDB has 65 digits
 		"as bigint)",      // MariaDB takes the largest BIGINT for what does not fit one
@@ -259,11 +271,13 @@ func explainedRefusal(s statement, mariadb, assay error) bool {
 	return false
 }
 
-// unlike describes the first row of ours that is not theirs; where the order does not matter, any of theirs will do.
-func unlike(got, want [][]*string, s statement) string {
+// firstMismatch describes the first of our rows with no match in theirs, by position if order matters.
+func firstMismatch(got, want [][]*string, s statement) string {
 	if len(got) != len(want) {
-		return fmt.Sprintf("Assay has %d rows, MariaDB %d\n    %q\n    %q", len(got), len(want), lines(got), lines(want))
+		return fmt.Sprintf("Assay has %d rows, MariaDB %d\n    %q\n    %q",
+			len(got), len(want), lines(got), lines(want))
 	}
+
 	left := slices.Clone(want)
 	for i, row := range got {
 		candidates := left
@@ -285,8 +299,8 @@ func lines(rows [][]*string) []string { return conformance.Render(rows, false, f
 
 func shown(c *string) string { return lines([][]*string{{c}})[0] }
 
-// alikeCell compares numbers by value: exactly where both write them out, to nine digits where a power of ten or an inexact step
-// was needed.
+// alikeCell compares numbers by value: exactly where both write them out, to nine digits where a power of ten or an
+// inexact step was needed.
 func alikeCell(a, b *string, inexact bool) bool {
 	x, y := shown(a), shown(b)
 	if x == y {
@@ -295,14 +309,17 @@ func alikeCell(a, b *string, inexact bool) bool {
 	if a == nil || b == nil {
 		return false
 	}
+
 	p, okP := new(big.Rat).SetString(x)
 	q, okQ := new(big.Rat).SetString(y)
 	if !okP || !okQ {
 		return false
 	}
-	if p.Cmp(q) == 0 || y == "9223372036854775807" && p.Cmp(q) > 0 && p.IsInt() { // MariaDB shows so a BIGINT UNSIGNED that it grouped by
+	if p.Cmp(q) == 0 || y == "9223372036854775807" && p.Cmp(q) > 0 && p.IsInt() {
+		// MariaDB shows so a BIGINT UNSIGNED that it grouped by
 		return true
 	}
+
 	f, _ := p.Float64()
 	h, _ := q.Float64()
 	near := math.Abs(f-h) <= 1e-9*math.Max(math.Abs(f), math.Abs(h))

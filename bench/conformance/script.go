@@ -18,17 +18,17 @@ type Script struct {
 
 // Block is one paragraph of a script.
 type Block struct {
-	Kind    string // "table", "dataset", "query", "error", "statement", "oracle" or "" for comments
-	Line    int
-	Oracle  string // in force at this block
-	Args    []string
-	SQL     string
-	Wording map[string]string // engine -> its own SQL
-	Params  map[string]any    // values of :NAME
-	Table   Table
-	Answer  []string
-	Filled  bool // an answer stands in the file
-	text    []string
+	Kind     string // "table", "dataset", "query", "error", "statement", "oracle" or "" for comments
+	Line     int
+	Oracle   string // the oracle for this block
+	Args     []string
+	SQL      string
+	Variants map[string]string // engine -> its own SQL
+	Params   map[string]any    // values of :NAME
+	Table    Table
+	Answer   []string
+	Filled   bool // the file has an expected result
+	text     []string
 }
 
 // Table is the fixture of a table block.
@@ -47,6 +47,7 @@ func ReadScript(path string) (*Script, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Script{Path: path}
 	oracle := ""
 	lines := strings.Split(strings.TrimRight(string(raw), "\n"), "\n")
@@ -55,6 +56,7 @@ func ReadScript(path string) (*Script, error) {
 		for end < len(lines) && lines[end] != "" {
 			end++
 		}
+
 		if end > start {
 			b, err := parseBlock(lines[start:end], start+1)
 			if err != nil {
@@ -63,6 +65,7 @@ func ReadScript(path string) (*Script, error) {
 			if b.Kind == "oracle" {
 				oracle = b.Args[0]
 			}
+
 			b.Oracle = oracle
 			s.Blocks = append(s.Blocks, b)
 			if b.Kind == "dataset" {
@@ -76,7 +79,7 @@ func ReadScript(path string) (*Script, error) {
 	return s, nil
 }
 
-// dataset puts the tables behind the block that names them.
+// dataset appends the data set's tables after block b.
 func (s *Script) dataset(b *Block) error {
 	tables, err := dataset(strings.Join(b.Args, " "))
 	for _, t := range tables {
@@ -86,14 +89,16 @@ func (s *Script) dataset(b *Block) error {
 }
 
 func parseBlock(lines []string, at int) (*Block, error) {
-	b := &Block{Line: at, text: lines, Wording: map[string]string{}}
+	b := &Block{Line: at, text: lines, Variants: map[string]string{}}
 	body := lines
 	for len(body) > 0 && strings.HasPrefix(body[0], "#") {
 		body = body[1:]
 	}
+
 	if len(body) == 0 {
 		return b, nil
 	}
+
 	words := strings.Fields(body[0])
 	b.Kind, b.Args = words[0], words[1:]
 	head, tail, cut := split(body[1:])
@@ -131,7 +136,7 @@ func (b *Block) statement(lines []string) error {
 		}
 		engine, own, ok := strings.Cut(l, ": ")
 		if ok && (engine == "mariadb" || engine == "duckdb") {
-			b.Wording[engine] = own
+			b.Variants[engine] = own
 			continue
 		}
 		sql = append(sql, l)
@@ -165,6 +170,7 @@ func (b *Block) param(line string) error {
 	default:
 		err = fmt.Errorf("no parameter type %q", typ)
 	}
+
 	if b.Params == nil {
 		b.Params = map[string]any{}
 	}
@@ -172,9 +178,9 @@ func (b *Block) param(line string) error {
 	return err
 }
 
-// For returns the statement as an engine should be asked.
+// For returns the engine's variant of the statement.
 func (b *Block) For(engine string) string {
-	if own, ok := b.Wording[engine]; ok {
+	if own, ok := b.Variants[engine]; ok {
 		return own
 	}
 	return b.SQL
@@ -188,7 +194,7 @@ func split(lines []string) (head, tail []string, cut bool) {
 	return lines[:i], lines[i+1:], true
 }
 
-// Fill writes an answer into the block's text.
+// Fill sets the block's expected result.
 func (b *Block) Fill(rows []string) {
 	head := b.text
 	if i := slices.Index(head, "----"); i >= 0 {
@@ -198,7 +204,7 @@ func (b *Block) Fill(rows []string) {
 	b.Answer, b.Filled = rows, true
 }
 
-// Write stores the script with its filled answers.
+// Write saves the script, including filled-in results.
 func (s *Script) Write() error {
 	var paragraphs []string
 	for _, b := range s.Blocks {

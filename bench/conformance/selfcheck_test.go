@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/planner"
 )
 
-// node opens the node of a folder with a number of threads.
+// node opens a node on a directory with the given number of threads.
 func node(t *testing.T, dir, threads string) *conformance.Assay {
 	t.Helper()
 	a, err := conformance.StartAssay(t.Context(), dir, map[string]string{"threads": threads})
@@ -33,14 +33,15 @@ func deliveries(t *testing.T, a *conformance.Assay, tab conformance.Table, files
 			}
 			continue
 		}
-		if r, err := a.Load(t.Context(), part.Name, strings.NewReader(part.CSV())); err != nil || r.Accepted != int64(len(part.Rows)) {
+		if r, err := a.Load(t.Context(), part.Name, strings.NewReader(part.CSV())); err != nil ||
+			r.Accepted != int64(len(part.Rows)) {
 			t.Fatalf("%+v, %v", r, err)
 		}
 	}
 }
 
-// answer is a statement's rows as text, or that it was refused.
-func answer(t *testing.T, a *conformance.Assay, sql string, ordered bool) []string {
+// resultText returns a statement's rows as text, or refused.
+func resultText(t *testing.T, a *conformance.Assay, sql string, ordered bool) []string {
 	t.Helper()
 	rows, err := a.Query(t.Context(), sql)
 	if err != nil {
@@ -52,11 +53,12 @@ func answer(t *testing.T, a *conformance.Assay, sql string, ordered bool) []stri
 	return conformance.Render(rows, !ordered, false)
 }
 
-// refused stands for the answer of a statement that failed.
+// refused is the result of a failed statement.
 var refused = []string{"refused"}
 
-// TestRandomSelfChecks needs no oracle: the same statement gives the same rows with and without the planner's rewrites, with one
-// thread and with four, on one node and on three, before and after a restart; and a condition, its negation and its NULLs part a table's rows.
+// TestRandomSelfChecks needs no oracle: the same statement gives the same rows with and without the planner's rewrites,
+// with one thread and with four, on one node and on three, before and after a restart; and a condition, its negation
+// and its NULLs part a table's rows.
 func TestRandomSelfChecks(t *testing.T) {
 	dir := t.TempDir()
 	r := newRand(t)
@@ -66,32 +68,38 @@ func TestRandomSelfChecks(t *testing.T) {
 	g := &grammar{Rand: r}
 	asked := map[string][]string{}
 	statements := map[string]statement{}
-	for range effort(t, 1500) {
+	for range iterations(t, 1500) {
 		s := g.next()
 		if g.IntN(5) == 0 {
 			s = g.windowed(dialect{intervals: true})
 		}
-		got := answer(t, a, s.sql, s.ordered)
+
+		got := resultText(t, a, s.sql, s.ordered)
 		asked[s.sql], statements[s.sql] = got, s
 		a.Debug = planner.Debug{NoPrune: true, NoMetadata: true, NoRules: true}
-		plain := answer(t, a, s.sql, s.ordered)
+		plain := resultText(t, a, s.sql, s.ordered)
 		if (strings.Contains(s.sql, " HAVING ") || strings.Contains(s.sql, " LIMIT ")) && slices.Equal(plain, refused) {
-			// The one difference that docs/mysql.md allows: what is computed of groups that HAVING drops by their key, or beyond a LIMIT, can fail in the plain plan alone.
+			// The one difference that docs/mysql.md allows: what is computed of groups that HAVING drops by their key,
+			// or beyond a LIMIT, can fail in the plain plan alone.
 			a.Debug.NoRules = false
-			plain = answer(t, a, s.sql, s.ordered)
+			plain = resultText(t, a, s.sql, s.ordered)
 		}
+
 		a.Debug = planner.Debug{}
 		if !slices.Equal(got, plain) {
 			t.Errorf("%s\n  optimised %q\n  plain     %q", s.sql, got, plain)
 		}
+
 		partitions(t, a, g)
 		if t.Failed() && testing.Short() {
 			break
 		}
 	}
+
 	if err := a.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	a = node(t, dir, "4")
 	defer a.Close()
 	for _, nodes := range []int{1, 3} {
@@ -99,36 +107,40 @@ func TestRandomSelfChecks(t *testing.T) {
 			spread(t, a, 1)
 		}
 		for sql, want := range asked {
-			got := answer(t, a, sql, statements[sql].ordered)
+			got := resultText(t, a, sql, statements[sql].ordered)
 			if strings.Contains(sql, " LIMIT ") && (slices.Equal(got, refused) || slices.Equal(want, refused)) {
-				continue // which rows beyond a LIMIT are computed, and can fail, depends on who comes first
+				continue // scheduling decides which rows past a LIMIT are evaluated and can fail
 			}
 			if !slices.Equal(got, want) {
-				t.Errorf("%s\n  1 thread, 1 node                %q\n  4 threads, %d nodes, restarted  %q", sql, want, nodes, got)
+				t.Errorf("%s\n  1 thread, 1 node                %q\n  4 threads, %d nodes, restarted  %q",
+					sql, want, nodes, got)
 			}
 		}
 	}
 }
 
-// partitions checks that every row passes exactly one of p, NOT p and p IS NULL, and that a filter counts what a sum over all
-// rows counts.
+// partitions checks that every row passes exactly one of p, NOT p and p IS NULL, and that a filter counts what a sum
+// over all rows counts.
 func partitions(t *testing.T, a *conformance.Assay, g *grammar) {
 	t.Helper()
 	p := g.expr(truth, 4)
 	var parts []string
 	for _, cond := range []string{p, "NOT " + p, "(" + p + ") IS NULL"} {
-		rows := answer(t, a, fmt.Sprintf("SELECT id FROM %s WHERE %s", g.table, cond), false)
+		rows := resultText(t, a, fmt.Sprintf("SELECT id FROM %s WHERE %s", g.table, cond), false)
 		if len(rows) == 1 && rows[0] == "refused" {
 			return
 		}
 		parts = append(parts, rows...)
 	}
+
 	slices.Sort(parts)
-	if all := answer(t, a, "SELECT id FROM "+g.table, false); !slices.Equal(parts, all) {
+	if all := resultText(t, a, "SELECT id FROM "+g.table, false); !slices.Equal(parts, all) {
 		t.Errorf("%s: WHERE p, NOT p and p IS NULL give %d rows, the table has %d", p, len(parts), len(all))
 	}
-	count := answer(t, a, fmt.Sprintf("SELECT COUNT(*) FROM %s WHERE %s", g.table, p), false)
-	sum := answer(t, a, fmt.Sprintf("SELECT COALESCE(SUM(CASE WHEN %s THEN 1 ELSE 0 END), 0) FROM %s", p, g.table), false)
+
+	count := resultText(t, a, fmt.Sprintf("SELECT COUNT(*) FROM %s WHERE %s", g.table, p), false)
+	sum := resultText(t, a, fmt.Sprintf("SELECT COALESCE(SUM(CASE WHEN %s THEN 1 ELSE 0 END), 0) FROM %s", p, g.table),
+		false)
 	if !slices.Equal(count, sum) {
 		t.Errorf("%s: COUNT(*) WHERE p is %s, the sum of p is %s", p, count, sum)
 	}

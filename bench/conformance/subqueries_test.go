@@ -7,24 +7,25 @@ import (
 	"testing"
 )
 
-// nesting writes statements with subqueries in their conditions and values, which read whatever stands around them.
-type nesting struct {
+// subqueryGrammar generates statements with correlated subqueries in predicates and values.
+type subqueryGrammar struct {
 	*grammar
 	names int
 }
 
-// columnsOf are the columns of a kind that the random tables have: what is compared is of one kind, or a number with another.
+// columnsOf are the columns of a kind that the random tables have: what is compared is of one kind, or a number with
+// another.
 func columnsOf(kind string) []string {
 	return map[string][]string{"number": {"id", "tiny", "i", "big", "d"}, "text": {"s", "z"}, "day": {"dy"}}[kind]
 }
 
-func (g *nesting) kind() string { return g.pick("number", "number", "text", "day") }
+func (g *subqueryGrammar) kind() string { return g.pick("number", "number", "text", "day") }
 
-func (g *nesting) column(of []string, kind string) string {
+func (g *subqueryGrammar) column(of []string, kind string) string {
 	return g.pick(of...) + "." + g.pick(columnsOf(kind)...)
 }
 
-func (g *nesting) constant(kind string) string {
+func (g *subqueryGrammar) constant(kind string) string {
 	switch kind {
 	case "text":
 		return g.pick("'red'", "'ab'", "'zz'")
@@ -35,16 +36,17 @@ func (g *nesting) constant(kind string) string {
 }
 
 // from names a table, or two joined in one of some ways, and the names by which they are known.
-func (g *nesting) from(joins ...string) (string, []string) {
+func (g *subqueryGrammar) from(joins ...string) (string, []string) {
 	g.names++
 	a, b := fmt.Sprintf("a%d", g.names), fmt.Sprintf("b%d", g.names)
 	if g.IntN(5) > 0 {
 		return "calm " + a, []string{a}
 	}
-	return fmt.Sprintf("calm %s %s calm %s ON %s.i = %s.tiny AND %s.id < 20", a, g.pick(joins...), b, a, b, b), []string{a, b}
+	return fmt.Sprintf("calm %s %s calm %s ON %s.i = %s.tiny AND %s.id < 20",
+		a, g.pick(joins...), b, a, b, b), []string{a, b}
 }
 
-func (g *nesting) condition(own, all []string, depth int) string {
+func (g *subqueryGrammar) condition(own, all []string, depth int) string {
 	switch g.IntN(6) {
 	case 0:
 		return fmt.Sprintf("(%s OR %s)", g.test(own, all, depth), g.test(own, all, depth))
@@ -56,13 +58,14 @@ func (g *nesting) condition(own, all []string, depth int) string {
 	return g.test(own, all, depth)
 }
 
-func (g *nesting) test(own, all []string, depth int) string {
+func (g *subqueryGrammar) test(own, all []string, depth int) string {
 	kind := g.kind()
 	x := g.column(own, kind)
 	n := g.IntN(12)
 	if depth == 0 {
 		n %= 5
 	}
+
 	switch n {
 	case 0, 1, 2:
 		return fmt.Sprintf("%s %s %s", x, g.pick("=", "=", "=", "<", ">", "<>", "<=>"), g.column(all, kind))
@@ -75,12 +78,13 @@ func (g *nesting) test(own, all []string, depth int) string {
 	case 7, 8:
 		return fmt.Sprintf("%s (%s)", g.pick("EXISTS", "NOT EXISTS"), g.subquery(all, kind, depth-1))
 	case 9:
-		return fmt.Sprintf("%s %s %s (%s)", x, g.pick("<", ">=", "=", "<>"), g.pick("ANY", "ALL"), g.subquery(all, kind, depth-1))
+		return fmt.Sprintf("%s %s %s (%s)", x, g.pick("<", ">=", "=", "<>"), g.pick("ANY", "ALL"),
+			g.subquery(all, kind, depth-1))
 	}
 	return fmt.Sprintf("%s %s (%s)", x, g.pick("=", "<", ">"), g.value(all, kind, depth-1))
 }
 
-func (g *nesting) subquery(around []string, kind string, depth int) string {
+func (g *subqueryGrammar) subquery(around []string, kind string, depth int) string {
 	from, own := g.from("JOIN") // MariaDB loses NULLs of a LEFT JOIN below NOT IN and ALL
 	column := g.column(own, kind)
 	for strings.HasSuffix(column, ".tiny") { // MariaDB loses its NULLs for numbers beyond its type
@@ -94,26 +98,30 @@ func (g *nesting) subquery(around []string, kind string, depth int) string {
 }
 
 // value is a subquery that gives one row.
-func (g *nesting) value(around []string, kind string, depth int) string {
+func (g *subqueryGrammar) value(around []string, kind string, depth int) string {
 	from, own := g.from("JOIN", "LEFT JOIN")
 	x := fmt.Sprintf("%s(%s)", g.pick("MAX", "MIN"), g.column(own, kind))
 	if kind == "number" {
-		x = g.pick(x, "COUNT(*)", fmt.Sprintf("SUM(%s) + 1", g.column(own, kind)), fmt.Sprintf("COALESCE(MAX(%s), -1)", g.column(own, kind)))
+		x = g.pick(x, "COUNT(*)", fmt.Sprintf("SUM(%s) + 1", g.column(own, kind)),
+			fmt.Sprintf("COALESCE(MAX(%s), -1)", g.column(own, kind)))
 	}
-	return fmt.Sprintf("SELECT %s FROM %s WHERE %s", x, from, g.condition(own, slices.Concat(around, own), max(depth, 0)))
+	return fmt.Sprintf("SELECT %s FROM %s WHERE %s",
+		x, from, g.condition(own, slices.Concat(around, own), max(depth, 0)))
 }
 
 // outer is an outer join whose ON holds subqueries that read both sides.
-func (g *nesting) outer() statement {
-	return statement{sql: fmt.Sprintf("SELECT a.id, b.id FROM calm a %s JOIN %s ON %s", g.pick("LEFT", "RIGHT"), g.few(), g.on())}
+func (g *subqueryGrammar) outer() statement {
+	return statement{
+		sql: fmt.Sprintf("SELECT a.id, b.id FROM calm a %s JOIN %s ON %s", g.pick("LEFT", "RIGHT"), g.few(), g.on()),
+	}
 }
 
-func (g *nesting) few() string {
+func (g *subqueryGrammar) few() string {
 	return fmt.Sprintf("(SELECT * FROM calm WHERE id %s) b", g.pick("< 9", "> 48", "= 7"))
 }
 
 // on is a condition between a and b.
-func (g *nesting) on() string {
+func (g *subqueryGrammar) on() string {
 	own := []string{"a", "b"}
 	on := g.condition(own, own, 1)
 	if g.IntN(2) == 0 {
@@ -129,18 +137,20 @@ type both struct {
 }
 
 // full is a FULL JOIN and what it stands for, since MariaDB has none.
-func (g *nesting) full() both {
+func (g *subqueryGrammar) full() both {
 	few, on := g.few(), g.on()
 	return both{
 		statement{sql: fmt.Sprintf("SELECT a.id, b.id FROM calm a FULL JOIN %s ON %s", few, on)},
-		fmt.Sprintf("SELECT a.id, b.id FROM calm a LEFT JOIN %s ON %s UNION ALL SELECT NULL, b.id FROM %s WHERE NOT EXISTS (SELECT 1 FROM calm a WHERE %s)", few, on, few, on),
+		fmt.Sprintf("SELECT a.id, b.id FROM calm a LEFT JOIN %s ON %s UNION ALL SELECT NULL, b.id FROM %s WHERE NOT "+
+			"EXISTS (SELECT 1 FROM calm a WHERE %s)", few, on, few, on),
 	}
 }
 
-func (g *nesting) next() statement {
+func (g *subqueryGrammar) next() statement {
 	if g.IntN(5) == 0 {
 		return g.outer()
 	}
+
 	from, own := g.from("JOIN", "LEFT JOIN")
 	items := []string{own[0] + ".id"}
 	if g.IntN(3) == 0 {
@@ -149,16 +159,19 @@ func (g *nesting) next() statement {
 	if g.IntN(5) == 0 {
 		items = append(items, g.test(own, own, 1))
 	}
-	return statement{sql: fmt.Sprintf("SELECT %s FROM %s WHERE %s", strings.Join(items, ", "), from, g.condition(own, own, 2))}
+
+	return statement{
+		sql: fmt.Sprintf("SELECT %s FROM %s WHERE %s", strings.Join(items, ", "), from, g.condition(own, own, 2)),
+	}
 }
 
-// TestSubqueriesAgainstMariaDB puts random statements with nested subqueries to a node and to MariaDB.
+// TestSubqueriesAgainstMariaDB compares random nested subqueries with MariaDB.
 func TestSubqueriesAgainstMariaDB(t *testing.T) {
 	r := newRand(t)
 	m, a := besideMariaDB(t, r)
-	g := &nesting{grammar: &grammar{Rand: r}}
+	g := &subqueryGrammar{grammar: &grammar{Rand: r}}
 	tally := map[string]int{}
-	for range effort(t, 600) {
+	for range iterations(t, 600) {
 		tally[compareStatement(t, m, a, g.next())]++
 		if tally["different"] >= 10 {
 			break
@@ -171,8 +184,8 @@ func TestSubqueriesAgainstMariaDB(t *testing.T) {
 func TestFullJoinsAgainstMariaDB(t *testing.T) {
 	r := newRand(t)
 	m, a := besideMariaDB(t, r)
-	g := &nesting{grammar: &grammar{Rand: r}}
-	for range effort(t, 60) {
+	g := &subqueryGrammar{grammar: &grammar{Rand: r}}
+	for range iterations(t, 60) {
 		s := g.full()
 		want, err := m.Query(t.Context(), s.theirs)
 		if err != nil {
@@ -181,7 +194,7 @@ func TestFullJoinsAgainstMariaDB(t *testing.T) {
 		got, err := a.Query(t.Context(), s.sql)
 		if err != nil {
 			t.Errorf("%s\n  %v", s.sql, err)
-		} else if diff := unlike(got, want, s.statement); diff != "" {
+		} else if diff := firstMismatch(got, want, s.statement); diff != "" {
 			t.Errorf("%s\n  %s", s.sql, diff)
 		}
 	}

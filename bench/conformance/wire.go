@@ -9,8 +9,9 @@ import (
 	"net"
 )
 
-// wire is a connection to a MariaDB server in its text protocol: enough for an account without a password on a local socket.
-type wire struct {
+// mysqlConn is a connection to a MariaDB server in its text protocol: enough for an account without a password on a
+// local socket.
+type mysqlConn struct {
 	conn net.Conn
 	in   *bufio.Reader
 	seq  byte
@@ -27,13 +28,13 @@ const (
 )
 
 // dial connects as root.
-func dial(ctx context.Context, socket string) (*wire, error) {
+func dial(ctx context.Context, socket string) (*mysqlConn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "unix", socket)
 	if err != nil {
 		return nil, err
 	}
-	w := &wire{conn: conn, in: bufio.NewReader(conn)}
+	w := &mysqlConn{conn: conn, in: bufio.NewReader(conn)}
 	if err := w.greet(); err != nil {
 		conn.Close()
 		return nil, err
@@ -41,10 +42,11 @@ func dial(ctx context.Context, socket string) (*wire, error) {
 	return w, nil
 }
 
-func (w *wire) greet() error {
+func (w *mysqlConn) greet() error {
 	if _, err := w.packet(); err != nil {
 		return err
 	}
+
 	hello := binary.LittleEndian.AppendUint32(nil, 1|clientProtocol41|clientSecure|clientMulti)
 	hello = binary.LittleEndian.AppendUint32(hello, maxPacket)
 	hello = append(hello, charsetUTF8MB4)
@@ -53,8 +55,9 @@ func (w *wire) greet() error {
 	if err := w.send(hello); err != nil {
 		return err
 	}
+
 	p, err := w.packet()
-	if err == nil && len(p) > 0 && p[0] == 0xfe { // another way to prove the same empty password
+	if err == nil && len(p) > 0 && p[0] == 0xfe { // authentication switch request
 		if err = w.send(nil); err == nil {
 			_, err = w.packet()
 		}
@@ -62,7 +65,7 @@ func (w *wire) greet() error {
 	return err
 }
 
-func (w *wire) send(body []byte) error {
+func (w *mysqlConn) send(body []byte) error {
 	head := binary.LittleEndian.AppendUint32(nil, uint32(len(body)))
 	head[3] = w.seq
 	w.seq++
@@ -71,11 +74,12 @@ func (w *wire) send(body []byte) error {
 }
 
 // packet reads one packet; an error packet is a *Refused.
-func (w *wire) packet() ([]byte, error) {
+func (w *mysqlConn) packet() ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(w.in, head[:]); err != nil {
 		return nil, err
 	}
+
 	w.seq = head[3] + 1
 	body := make([]byte, int(head[0])|int(head[1])<<8|int(head[2])<<16)
 	if _, err := io.ReadFull(w.in, body); err != nil {
@@ -92,7 +96,7 @@ func (w *wire) packet() ([]byte, error) {
 }
 
 // query runs statements and returns the rows of the last one.
-func (w *wire) query(sql string) (rows [][]*string, err error) {
+func (w *mysqlConn) query(sql string) (rows [][]*string, err error) {
 	w.seq = 0
 	if err := w.send(append([]byte{3}, sql...)); err != nil {
 		return nil, err
@@ -105,22 +109,24 @@ func (w *wire) query(sql string) (rows [][]*string, err error) {
 	return rows, nil
 }
 
-func (w *wire) result() (rows [][]*string, more bool, err error) {
+func (w *mysqlConn) result() (rows [][]*string, more bool, err error) {
 	head, err := w.packet()
 	if err != nil {
 		return nil, false, err
 	}
 	if head[0] == 0 {
-		_, rest := lengthOf(head[1:])
-		_, rest = lengthOf(rest)
+		_, rest := readLengthEncoded(head[1:])
+		_, rest = readLengthEncoded(rest)
 		return nil, binary.LittleEndian.Uint16(rest)&moreResults != 0, nil
 	}
-	columns, _ := lengthOf(head)
-	for range columns + 1 { // the columns and their end
+
+	columns, _ := readLengthEncoded(head)
+	for range columns + 1 { // column definitions and the EOF packet
 		if _, err := w.packet(); err != nil {
 			return nil, false, err
 		}
 	}
+
 	for {
 		p, err := w.packet()
 		if err != nil {
@@ -147,15 +153,15 @@ func cells(p []byte, n int) ([]*string, error) {
 			p = p[1:]
 			continue
 		}
-		size, rest := lengthOf(p)
+		size, rest := readLengthEncoded(p)
 		s := string(rest[:size])
 		row[i], p = &s, rest[size:]
 	}
 	return row, nil
 }
 
-// lengthOf reads an integer of 1, 3, 4 or 9 bytes.
-func lengthOf(p []byte) (uint64, []byte) {
+// readLengthEncoded reads an integer of 1, 3, 4 or 9 bytes.
+func readLengthEncoded(p []byte) (uint64, []byte) {
 	switch p[0] {
 	case 0xfc:
 		return uint64(binary.LittleEndian.Uint16(p[1:])), p[3:]

@@ -62,10 +62,12 @@ func TestFilesHoldTheSameRowsAsOneFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	if err := s.WriteFiles(context.Background(), dir, 3, nil); err != nil {
 		t.Fatal(err)
 	}
+
 	var all bytes.Buffer
 	all.WriteString(datagen.Header)
 	for _, c := range s.Cells() {
@@ -79,12 +81,14 @@ func TestFilesHoldTheSameRowsAsOneFile(t *testing.T) {
 		}
 		all.Write(rows)
 	}
+
 	if len(s.Cells()) != 12 {
 		t.Errorf("%d files, want 12", len(s.Cells()))
 	}
 	if !bytes.Equal(all.Bytes(), single(t, spec, 2)) {
 		t.Error("the files together differ from the single file")
 	}
+
 	for _, name := range []string{"hospitals.csv", "tests.csv"} {
 		b, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
@@ -98,7 +102,13 @@ func TestFilesHoldTheSameRowsAsOneFile(t *testing.T) {
 }
 
 func TestSpecIsChecked(t *testing.T) {
-	for _, spec := range []datagen.Spec{{Rows: 0}, {Rows: 1, Hospitals: datagen.MaxHospitals + 1}, {Rows: 1, Months: datagen.MaxMonths + 1}, {Rows: 1, Months: -1}, {Rows: 9e9}} {
+	for _, spec := range []datagen.Spec{
+		{Rows: 0},
+		{Rows: 1, Hospitals: datagen.MaxHospitals + 1},
+		{Rows: 1, Months: datagen.MaxMonths + 1},
+		{Rows: 1, Months: -1},
+		{Rows: 9e9},
+	} {
 		if _, err := datagen.New(spec); err == nil {
 			t.Errorf("%v: no error", spec)
 		}
@@ -122,13 +132,16 @@ type census struct {
 func count(t *testing.T, text []byte) *census {
 	t.Helper()
 	c := &census{
-		codes: map[string]int{}, hospitals: map[string]int{}, flags: map[string]int{}, status: map[string]int{}, sex: map[string]int{},
-		names: map[string]int{}, home: map[string]map[string]int{}, born: map[string]string{}, sexOf: map[string]string{},
+		codes: map[string]int{}, hospitals: map[string]int{}, flags: map[string]int{}, status: map[string]int{},
+		sex:   map[string]int{},
+		names: map[string]int{}, home: map[string]map[string]int{}, born: map[string]string{},
+		sexOf: map[string]string{},
 	}
 	r := csv.NewReader(bytes.NewReader(text))
 	if header, err := r.Read(); err != nil || strings.Join(header, ",")+"\n" != datagen.Header {
 		t.Fatalf("header %q, error %v", header, err)
 	}
+
 	for {
 		row, err := r.Read()
 		if err == io.EOF {
@@ -149,6 +162,7 @@ func (c *census) add(t *testing.T, row []string) {
 	if s := strings.Join([]string{row[0], row[1], row[2], row[7]}, ","); !shape.MatchString(s) {
 		t.Fatalf("row %d: %s", c.rows, s)
 	}
+
 	c.hospitals[row[0]]++
 	c.codes[row[2]]++
 	c.names[row[3]]++
@@ -159,6 +173,7 @@ func (c *census) add(t *testing.T, row []string) {
 	if d := resulted.Sub(collected); d < 10*time.Minute || d > 25*time.Hour {
 		t.Fatalf("row %d: resulted %v after collected", c.rows, d)
 	}
+
 	c.person(t, row, collected)
 	if n := row[15]; n != "" {
 		c.comments++
@@ -177,6 +192,7 @@ func (c *census) times(t *testing.T, row []string) (collected, resulted time.Tim
 	if resulted, err = time.Parse(time.DateTime, row[6]); err != nil {
 		t.Fatal(err)
 	}
+
 	c.hours[collected.Hour()]++
 	if d := collected.Weekday(); d == time.Saturday || d == time.Sunday {
 		c.weekend++
@@ -190,10 +206,12 @@ func (c *census) person(t *testing.T, row []string, collected time.Time) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	born := strconv.Itoa(collected.Year() - age)
 	if old, ok := c.born[row[1]]; ok && (old != born || c.sexOf[row[1]] != row[13]) {
 		t.Fatalf("patient %s changed: born %s and %s, sex %s and %s", row[1], old, born, c.sexOf[row[1]], row[13])
 	}
+
 	c.born[row[1]], c.sexOf[row[1]] = born, row[13]
 	if c.home[row[1]] == nil {
 		c.home[row[1]] = map[string]int{}
@@ -212,25 +230,30 @@ func TestProperties(t *testing.T) {
 	if c.rows != 400_000 {
 		t.Errorf("%d rows", c.rows)
 	}
+
 	near("first code (cubic law)", c.codes["10000-0"], c.rows, 0.1357)
 	for code, n := range c.codes {
 		if n > c.codes["10000-0"] {
 			t.Errorf("code %s is used more than the first", code)
 		}
 	}
+
 	if len(c.codes) != 400 || len(c.names) != 400 || len(c.hospitals) != 200 {
 		t.Errorf("%d codes, %d names, %d hospitals", len(c.codes), len(c.names), len(c.hospitals))
 	}
+
 	for name := range c.names {
 		if len(name) < 20 || len(name) > 60 {
 			t.Errorf("test name %q has %d bytes", name, len(name))
 		}
 	}
+
 	near("first hospital (square law)", c.hospitals["H0000"], c.rows, 0.0707)
 	near("no flag", c.flags[""], c.rows, 0.5)
 	if len(c.flags) != 5 {
 		t.Errorf("flags %v", c.flags)
 	}
+
 	near("final", c.status["final"], c.rows, 4.0/6)
 	near("corrected", c.status["corrected"], c.rows, 1.0/6)
 	near("unknown sex", c.sex["U"], c.rows, 0.02)
@@ -238,6 +261,7 @@ func TestProperties(t *testing.T) {
 	if c.hemolyzed == 0 || c.quoted == 0 || c.broken == 0 {
 		t.Errorf("comments: %d hemolyzed, %d quotes, %d line ends", c.hemolyzed, c.quoted, c.broken)
 	}
+
 	near("patients per row", len(c.home), c.rows, 1.0/8)
 	if c.hours[8] < 5*c.hours[2] || c.weekend > c.rows/5 {
 		t.Errorf("no rhythm: %d at 8, %d at 2, %d at weekends", c.hours[8], c.hours[2], c.weekend)
@@ -262,6 +286,7 @@ func TestCancelLeavesNoFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	dir := t.TempDir()

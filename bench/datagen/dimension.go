@@ -7,8 +7,8 @@ import (
 	"strconv"
 )
 
-// test is one of the codes: everything that a row takes from its code.
-type test struct {
+// labTest holds the row attributes that a test code determines.
+type labTest struct {
 	code, name, specimen, unit, class, system string
 
 	decimals  int
@@ -21,14 +21,22 @@ type test struct {
 }
 
 var analytes = [...]string{
-	"Hemoglobin", "Glucose", "Sodium", "Potassium", "Creatinine", "Chloride", "Calcium", "Urea nitrogen", "Bilirubin.total", "Albumin",
-	"Protein", "Alanine aminotransferase", "Aspartate aminotransferase", "Alkaline phosphatase", "Cholesterol", "Triglyceride", "Leukocytes",
-	"Erythrocytes", "Platelets", "Hematocrit", "Neutrophils", "Lymphocytes", "Monocytes", "Eosinophils", "Basophils", "Magnesium", "Phosphate",
-	"Iron", "Ferritin", "Transferrin", "Thyrotropin", "Thyroxine.free", "Cortisol", "Insulin", "C reactive protein", "Procalcitonin", "Lactate",
-	"Lactate dehydrogenase", "Creatine kinase", "Troponin I.cardiac", "Natriuretic peptide.B", "Amylase", "Lipase", "Urate", "Bicarbonate",
-	"Osmolality", "Ammonia", "Fibrinogen", "D-dimer", "Prothrombin", "Cobalamin", "Folate", "Calcidiol", "Parathyrin.intact", "Testosterone",
-	"Estradiol", "Progesterone", "Prolactin", "Lutropin", "Follitropin", "Prostate specific Ag", "Carcinoembryonic Ag", "Cancer Ag 125",
-	"Alpha-1-Fetoprotein", "IgG", "IgA", "IgM", "IgE", "Complement C3", "Complement C4", "Haptoglobin", "Ceruloplasmin", "Copper", "Zinc",
+	"Hemoglobin", "Glucose", "Sodium", "Potassium", "Creatinine", "Chloride", "Calcium", "Urea nitrogen",
+	"Bilirubin.total", "Albumin",
+	"Protein", "Alanine aminotransferase", "Aspartate aminotransferase", "Alkaline phosphatase", "Cholesterol",
+	"Triglyceride", "Leukocytes",
+	"Erythrocytes", "Platelets", "Hematocrit", "Neutrophils", "Lymphocytes", "Monocytes", "Eosinophils", "Basophils",
+	"Magnesium", "Phosphate",
+	"Iron", "Ferritin", "Transferrin", "Thyrotropin", "Thyroxine.free", "Cortisol", "Insulin", "C reactive protein",
+	"Procalcitonin", "Lactate",
+	"Lactate dehydrogenase", "Creatine kinase", "Troponin I.cardiac", "Natriuretic peptide.B", "Amylase", "Lipase",
+	"Urate", "Bicarbonate",
+	"Osmolality", "Ammonia", "Fibrinogen", "D-dimer", "Prothrombin", "Cobalamin", "Folate", "Calcidiol",
+	"Parathyrin.intact", "Testosterone",
+	"Estradiol", "Progesterone", "Prolactin", "Lutropin", "Follitropin", "Prostate specific Ag", "Carcinoembryonic Ag",
+	"Cancer Ag 125",
+	"Alpha-1-Fetoprotein", "IgG", "IgA", "IgM", "IgE", "Complement C3", "Complement C4", "Haptoglobin", "Ceruloplasmin",
+	"Copper", "Zinc",
 	"Lead", "Vancomycin", "Digoxin", "Phenytoin", "Valproate", "Lithium",
 }
 
@@ -42,16 +50,21 @@ var (
 )
 
 // makeTests returns the codes, most used first. (analyte, specimen) is different for every code, hence so is the name.
-func makeTests() []test {
-	tests := make([]test, Codes)
+func makeTests() []labTest {
+	tests := make([]labTest, Codes)
 	for k := range tests {
 		s := (k/len(analytes) + k) % len(specimens)
 		h := mix(uint64(k) + 0x7e57)
-		t := test{
-			code: strconv.Itoa(10_000+13*k) + "-" + strconv.Itoa(7*k%10), specimen: specimens[s], system: systems[s],
-			unit: units[h%uint64(len(units))], class: classes[(h>>8)%uint64(len(classes))], decimals: int((h >> 16) % 4),
+		t := labTest{
+			code:     strconv.Itoa(10_000+13*k) + "-" + strconv.Itoa(7*k%10),
+			specimen: specimens[s],
+			system:   systems[s],
+			unit:     units[h%uint64(len(units))],
+			class:    classes[(h>>8)%uint64(len(classes))],
+			decimals: int((h >> 16) % 4),
 		}
-		t.name = fmt.Sprintf("%s [%s] in %s", analytes[k%len(analytes)], properties[(h>>24)%uint64(len(properties))], specimens[s])
+		t.name = fmt.Sprintf("%s [%s] in %s", analytes[k%len(analytes)], properties[(h>>24)%uint64(len(properties))],
+			specimens[s])
 		t.setRange(h >> 32)
 		t.fields = []byte(t.code + "," + t.name + "," + t.specimen + ",")
 		t.limits = append([]byte(t.unit), ',')
@@ -62,9 +75,9 @@ func makeTests() []test {
 	return tests
 }
 
-// setRange picks the code's midpoint and its reference range of +-24 % around it: with the spread of quantiles, about half of
-// all values lie inside.
-func (t *test) setRange(h uint64) {
+// setRange picks the code's midpoint and its reference range of +-24 % around it: with the spread of quantiles, about
+// half of all values lie inside.
+func (t *labTest) setRange(h uint64) {
 	least := [...]int64{40, 50, 100, 150}[t.decimals] // scaled: 40, 5.0, 1.00, 0.150
 	t.mid = least + int64(h%uint64(least*14))
 	t.low, t.high = t.mid*76/100, (t.mid*124+99)/100
@@ -74,7 +87,7 @@ func (t *test) setRange(h uint64) {
 // hospitalID is the name of the i-th hospital.
 func hospitalID(i int) string { return fmt.Sprintf("H%04d", i) }
 
-// WriteHospitals writes the dimension table hospitals: id, name, region, beds of LabBench's 200.
+// WriteHospitals writes the dimension table of LabBench's 200 hospitals: id, name, region, beds.
 func WriteHospitals(w io.Writer) error { return writeHospitals(w, LabHospitals) }
 
 // WriteHospitals writes the dimension table of the set's hospitals, and of LabBench's at least.

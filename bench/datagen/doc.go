@@ -1,9 +1,10 @@
-// Package datagen makes the LabBench data: synthetic lab results of hospitals by month, as CSV; LabBench has 200 of them over 24 months.
+// Package datagen generates benchmark data as CSV. The main data set is LabBench: synthetic lab results from 200
+// hospitals over 24 months.
 //
-// A Set is the plan of one data set: how many rows each hospital and month has, which patients belong where. Its rows are made
-// in pieces that depend on the seed and their own place alone, so the bytes are the same for any number of workers and any order
-// of making. All arithmetic behind a value is on integers, so they are the same on every machine too.
+// A Set plans the rows per hospital and month and assigns patients to hospitals. Rows are generated in chunks that
+// depend only on the seed and their position, so the output is independent of worker count and scheduling. Values use
+// integer arithmetic and are identical on every machine.
 //
-// WriteFiles and WriteSingle start workers and wait for them; everything else runs on the caller's goroutine. A Set is immutable
-// and safe to share.
+// WriteFiles and WriteSingle start workers and wait for them; everything else runs on the caller's goroutine. A Set is
+// immutable and safe to share.
 package datagen

@@ -19,13 +19,13 @@ const EventHeader = "event_id,event_time,event_date,received_at,hospital_id,depa
 	"queue_ms,db_ms,network_ms,bytes_in,bytes_out,status_code,error_code,is_mobile,is_bot,is_error," +
 	"retries,temperature,reagent_ml,cost,currency,quality,latitude,longitude,experiment,note\n"
 
-// Events is a wide set: what people and instruments of the laboratories did, one row an event, in the order of time over 24 months.
-// It is immutable and safe to share.
+// Events is a wide data set: 24 months of user and instrument activity, one row per event, in time order. It is
+// immutable and safe to share.
 type Events struct {
 	rows   int64
 	seed   uint64
 	agents []string
-	tests  []test
+	tests  []labTest
 }
 
 // NewEvents plans a set.
@@ -35,35 +35,36 @@ func NewEvents(rows int64, seed uint64) (*Events, error) {
 	}
 	e := &Events{rows: rows, seed: seed, tests: makeTests()}
 	for i := range 200 {
-		e.agents = append(e.agents, agent(uint64(i)))
+		e.agents = append(e.agents, userAgent(uint64(i)))
 	}
 	return e, nil
 }
 
 // WriteFile writes all rows to dir/events.csv.
-func (e *Events) WriteFile(ctx context.Context, dir string, workers int, told Progress) error {
-	return createWhole(filepath.Join(dir, "events.csv"), func(w io.Writer) error { return e.Write(ctx, w, workers, told) })
+func (e *Events) WriteFile(ctx context.Context, dir string, workers int, progress Progress) error {
+	return writeAtomically(filepath.Join(dir, "events.csv"),
+		func(w io.Writer) error { return e.Write(ctx, w, workers, progress) })
 }
 
 // Write writes all rows under the header.
-func (e *Events) Write(ctx context.Context, w io.Writer, workers int, told Progress) error {
-	return writePieces(ctx, w, EventHeader, evenPieces(e.rows, e.appendPiece), workers, told)
+func (e *Events) Write(ctx context.Context, w io.Writer, workers int, progress Progress) error {
+	return writeChunks(ctx, w, EventHeader, evenChunks(e.rows, e.appendChunk), workers, progress)
 }
 
-// evenPieces cuts rows numbered from 0 into pieces; do appends those from first to before last.
-func evenPieces(rows int64, do func(dst []byte, first, last int64) []byte) func(func(piece) bool) {
-	return func(yield func(piece) bool) {
-		for first := int64(0); first < rows; first += pieceRows {
-			last := min(first+pieceRows, rows)
-			if !yield(piece{rows: last - first, text: func(dst []byte) []byte { return do(dst, first, last) }}) {
+// evenChunks splits rows into chunks. do appends the rows in [first, last).
+func evenChunks(rows int64, do func(dst []byte, first, last int64) []byte) func(func(chunk) bool) {
+	return func(yield func(chunk) bool) {
+		for first := int64(0); first < rows; first += chunkRows {
+			last := min(first+chunkRows, rows)
+			if !yield(chunk{rows: last - first, text: func(dst []byte) []byte { return do(dst, first, last) }}) {
 				return
 			}
 		}
 	}
 }
 
-func (e *Events) appendPiece(dst []byte, first, last int64) []byte {
-	d := draw{rand.NewPCG(mix(e.seed^0xe7e47), mix(uint64(first)))}
+func (e *Events) appendChunk(dst []byte, first, last int64) []byte {
+	d := sampler{rand.NewPCG(mix(e.seed^0xe7e47), mix(uint64(first)))}
 	for i := first; i < last; i++ {
 		v := e.event(d, i)
 		dst = e.appendWhen(dst, d, v)
@@ -77,7 +78,7 @@ func (e *Events) appendPiece(dst []byte, first, last int64) []byte {
 	return dst
 }
 
-// event is what several columns of a row depend on.
+// event holds the values that several columns depend on.
 type event struct {
 	row, user, session, patient, hospital uint64
 	at                                    int64 // seconds
@@ -85,11 +86,17 @@ type event struct {
 	status                                string
 }
 
-// event spreads the rows over 24 months; a session is a user's in a window of time.
-func (e *Events) event(d draw, row int64) event {
+// event spreads the rows over 24 months. A session is one user's activity in a time window.
+func (e *Events) event(d sampler, row int64) event {
 	const months24 = 730 * 86_400
-	v := event{row: uint64(row), user: d.skewed(400_000), patient: d.skewed(2_000_000), mobile: d.percent(22), status: "200"}
-	v.at = time.Date(firstYear, 1, 1, 0, 0, 0, 0, time.UTC).Unix() + between(row, e.rows, months24)
+	v := event{
+		row:     uint64(row),
+		user:    d.skewed(400_000),
+		patient: d.skewed(2_000_000),
+		mobile:  d.percent(22),
+		status:  "200",
+	}
+	v.at = time.Date(firstYear, 1, 1, 0, 0, 0, 0, time.UTC).Unix() + mulDiv(row, e.rows, months24)
 	v.hospital = mix(v.user) % LabHospitals * (mix(v.user) >> 32 % LabHospitals) / LabHospitals
 	v.session = mix(v.user<<20 ^ uint64(v.at/1800))
 	if d.percent(6) {
@@ -98,14 +105,14 @@ func (e *Events) event(d draw, row int64) event {
 	return v
 }
 
-// between is the share part/of of whole, rounded down.
-func between(part, of, whole int64) int64 {
+// mulDiv returns whole*part/of, rounded down.
+func mulDiv(part, of, whole int64) int64 {
 	hi, lo := bits.Mul64(uint64(part), uint64(whole))
 	q, _ := bits.Div64(hi, lo, uint64(of))
 	return int64(q)
 }
 
-func (e *Events) appendWhen(dst []byte, d draw, v event) []byte {
+func (e *Events) appendWhen(dst []byte, d sampler, v event) []byte {
 	dst = number(dst, v.row*1_000_003+d.below(1000))
 	at := time.Unix(v.at, 0).UTC()
 	dst = append(at.AppendFormat(dst, time.DateTime), ',')
@@ -113,7 +120,7 @@ func (e *Events) appendWhen(dst []byte, d draw, v event) []byte {
 	return append(at.Add(time.Duration(d.skewed(600))*time.Second).AppendFormat(dst, time.DateTime), ',')
 }
 
-func (e *Events) appendWho(dst []byte, d draw, v event) []byte {
+func (e *Events) appendWho(dst []byte, d sampler, v event) []byte {
 	dst = word(dst, hospitalID(int(v.hospital)))
 	department := mix(v.user+1) % 40
 	dst = coded(dst, "Department ", department, 2)
@@ -136,7 +143,7 @@ func appendIP(dst []byte, h uint64) []byte {
 	return dst
 }
 
-func (e *Events) appendClient(dst []byte, d draw, v event) []byte {
+func (e *Events) appendClient(dst []byte, d sampler, v event) []byte {
 	k := mix(v.user+3) % 200
 	dst = word(dst, e.agents[k])
 	dst = coded(dst, "OS ", k%12, 0)
@@ -154,9 +161,11 @@ func (e *Events) appendClient(dst []byte, d draw, v event) []byte {
 	return coded(dst, "4.", k%50, 0)
 }
 
-var views = []string{"results", "orders", "worklist", "patient", "trend", "critical", "report", "calibration", "stock", "audit"}
+var views = []string{
+	"results", "orders", "worklist", "patient", "trend", "critical", "report", "calibration", "stock", "audit",
+}
 
-func (e *Events) appendPage(dst []byte, d draw, v event) []byte {
+func (e *Events) appendPage(dst []byte, d sampler, v event) []byte {
 	view := views[d.skewed(uint64(len(views)))]
 	dst = append(append(append(dst, "/lab/"...), view...), '/')
 	dst = coded(dst, "p", d.skewed(120_000), 0)
@@ -166,6 +175,7 @@ func (e *Events) appendPage(dst []byte, d draw, v event) []byte {
 		dst = append(append(append(dst, "https://portal"...), byte('a'+d.skewed(9))), ".example.org/"...)
 		dst = coded(dst, "", d.skewed(5_000), 0)
 	}
+
 	dst = append(append(dst, view...), " - "...)
 	dst = coded(dst, "screen ", d.skewed(2_000), 0)
 	if d.percent(85) {
@@ -176,11 +186,15 @@ func (e *Events) appendPage(dst []byte, d draw, v event) []byte {
 }
 
 var (
-	actions = []string{"view", "list", "search", "open", "print", "edit", "sign", "export", "delete", "login", "logout", "import"}
-	objects = []string{"result", "order", "specimen", "patient", "report", "instrument", "reagent", "user", "panel", "rule"}
+	actions = []string{
+		"view", "list", "search", "open", "print", "edit", "sign", "export", "delete", "login", "logout", "import",
+	}
+	objects = []string{
+		"result", "order", "specimen", "patient", "report", "instrument", "reagent", "user", "panel", "rule",
+	}
 )
 
-func (e *Events) appendObject(dst []byte, d draw, v event) []byte {
+func (e *Events) appendObject(dst []byte, d sampler, v event) []byte {
 	dst = coded(dst, "type-", d.skewed(40), 2)
 	dst = d.pick(dst, actions)
 	dst = d.pick(dst, objects)
@@ -191,6 +205,7 @@ func (e *Events) appendObject(dst []byte, d draw, v event) []byte {
 		dst = coded(dst, "P", v.patient, 9)
 		dst = number(dst, mix(v.patient)>>24)
 	}
+
 	t := &e.tests[d.skewed(Codes)]
 	dst = word(word(dst, t.specimen), t.code)
 	dst = coded(dst, "panel ", mix(uint64(len(t.code)))%7+d.skewed(53), 0)
@@ -200,7 +215,7 @@ func (e *Events) appendObject(dst []byte, d draw, v event) []byte {
 	return number(number(dst, instrument*1_000_000+uint64(v.at/3600)), d.below(96))
 }
 
-func (e *Events) appendCost(dst []byte, d draw, v event) []byte {
+func (e *Events) appendCost(dst []byte, d sampler, v event) []byte {
 	queue, db, network := d.skewed(400), d.skewed(3000), d.skewed(250)
 	dst = number(number(number(number(dst, queue+db+network), queue), db), network)
 	dst = number(number(dst, 200+d.skewed(8_000)), 500+d.skewed(900_000))
@@ -210,13 +225,14 @@ func (e *Events) appendCost(dst []byte, d draw, v event) []byte {
 	} else {
 		dst = coded(dst, "E", d.skewed(60), 3)
 	}
+
 	for _, yes := range []bool{v.mobile, mix(v.user+9)%50 == 0, v.status >= "500"} {
 		dst = word(dst, map[bool]string{true: "true", false: "false"}[yes])
 	}
 	return number(dst, d.skewed(5))
 }
 
-func (e *Events) appendMeasures(dst []byte, d draw, v event) []byte {
+func (e *Events) appendMeasures(dst []byte, d sampler, v event) []byte {
 	dst = scaled(dst, 180+d.below(80), 1) // degrees
 	dst = scaled(dst, 50+d.below(20_000), 3)
 	dst = scaled(dst, 100+d.skewed(250_000), 2)
@@ -227,6 +243,7 @@ func (e *Events) appendMeasures(dst []byte, d draw, v event) []byte {
 		dst = append(append(dst, "0."...), '0'+byte(d.below(10)))
 		dst = number(dst, 1+d.below(9_999))
 	}
+
 	dst = scaled(dst, 36_000+mix(v.hospital)%20_000, 3)
 	dst = scaled(dst, mix(v.hospital+1)%30_000, 3)
 	if d.percent(90) {
@@ -240,10 +257,11 @@ func (e *Events) appendMeasures(dst []byte, d draw, v event) []byte {
 	return dst
 }
 
-// agent is a browser's long name for itself.
-func agent(i uint64) string {
+// userAgent returns a browser's User-Agent string.
+func userAgent(i uint64) string {
 	h := mix(i + 0xa9e47)
 	major := string(number(nil, 90+h%40))
 	build := string(number(nil, h>>8%9000))
-	return "Mozilla/5.0 (LabStation " + major[:len(major)-1] + "; x86_64) Engine/537." + build[:len(build)-1] + " Client/4." + string(rune('0'+i%10))
+	return "Mozilla/5.0 (LabStation " + major[:len(major)-1] + "; x86_64) Engine/537." + build[:len(build)-1] +
+		" Client/4." + string(rune('0'+i%10))
 }

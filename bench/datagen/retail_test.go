@@ -22,6 +22,7 @@ func retail(t *testing.T, set *datagen.Retail, workers int) (tables map[string][
 	if err := set.WriteFiles(context.Background(), dir, workers, nil); err != nil {
 		t.Fatal(err)
 	}
+
 	tables = map[string][][]string{}
 	names, _ := set.Tables()
 	for _, name := range names {
@@ -67,12 +68,17 @@ func TestTPCHIsLifelike(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	tables, _ := retail(t, set, 0)
-	for name, rows := range map[string]int{"region": 5, "nation": 25, "supplier": 200, "customer": 3_000, "part": 4_000, "partsupp": 16_000, "orders": 30_000, "lineitem": int(set.Lines())} {
+	for name, rows := range map[string]int{
+		"region": 5, "nation": 25, "supplier": 200, "customer": 3_000, "part": 4_000, "partsupp": 16_000,
+		"orders": 30_000, "lineitem": int(set.Lines()),
+	} {
 		if len(tables[name]) != rows {
 			t.Errorf("%s has %d rows, not %d", name, len(tables[name]), rows)
 		}
 	}
+
 	near := func(what string, got, want float64) {
 		if math.Abs(got-want) > want*0.15 {
 			t.Errorf("%s: %.4f, about %.4f is lifelike", what, got, want)
@@ -96,9 +102,11 @@ func TestTPCHIsLifelike(t *testing.T) {
 	for _, r := range tables["partsupp"] {
 		offered[r[0]+" "+r[1]] = true
 	}
+
 	if len(offered) != 16_000 {
 		t.Errorf("%d pairs of part and supplier", len(offered))
 	}
+
 	totals := map[string]float64{}
 	for _, r := range tables["lineitem"] {
 		if !offered[r[1]+" "+r[2]] {
@@ -109,6 +117,7 @@ func TestTPCHIsLifelike(t *testing.T) {
 		tax, _ := strconv.ParseFloat(r[7], 64)
 		totals[r[0]] += price * (1 - discount) * (1 + tax)
 	}
+
 	for _, r := range tables["orders"] {
 		if total, _ := strconv.ParseFloat(r[3], 64); math.Abs(total-totals[r[0]]) > 0.05 {
 			t.Fatalf("order %s has the total %s, its lines %.2f", r[0], r[3], totals[r[0]])

@@ -18,7 +18,7 @@ func weigh(list string) weighted {
 	var out weighted
 	for _, group := range strings.Split(list, ";") {
 		words := strings.Split(group, ",")
-		for range len(words[0]) { // the first cell has one star for each time that the others come
+		for range len(words[0]) { // the number of stars in the first cell is the weight
 			out = append(out, words[1:]...)
 		}
 	}
@@ -26,22 +26,30 @@ func weigh(list string) weighted {
 }
 
 var (
-	nouns = weigh("****,packages,requests,accounts,deposits;**,foxes,ideas,theodolites,pinto beans,instructions;*,dependencies,excuses,platelets,asymptotes,courts," +
+	nouns = weigh("****,packages,requests,accounts,deposits;**,foxes,ideas,theodolites,pinto " +
+		"beans,instructions;*,dependencies,excuses,platelets,asymptotes,courts," +
 		"dolphins,multipliers,sauternes,warthogs,frets,dinos,attainments,somas,Tiresias',patterns,forges,braids,hockey players,frays,warhorses," +
 		"dugouts,notornis,epitaphs,pearls,tithes,waters,orbits,gifts,sheaves,depths,sentiments,decoys,realms,pains,grouches,escapades")
-	verbs = weigh("****,sleep,wake,are,cajole,haggle,nag,use,boost;**,affix,detect,integrate;*,maintain,nod,was,lose,sublate,solve,thrash," +
-		"promise,engage,hinder,print,x-ray,breach,eat,grow,impress,mold,poach,serve,run,dazzle,snooze,doze,unwind,kindle,play,hang,believe,doubt")
-	adjectives = weigh("****,special,pending,unusual,express;*****,final,regular,ironic;***,even,bold,silent;*,furious,sly,careful,blithe,quick,fluffy,slow," +
-		"quiet,ruthless,thin,close,dogged,daring,brave,stealthy,permanent,enticing,idle,busy")
-	adverbs = weigh("****,furiously,carefully,quickly,blithely,fluffily,slyly;*,sometimes,always,never,slowly,quietly,ruthlessly,thinly,closely,doggedly," +
-		"daringly,bravely,stealthily,permanently,enticingly,idly,busily,regularly,finally,ironically,evenly,boldly,silently")
-	prepositions = weigh("*****,about,above,according to,across,after,against,along,among,around,at;*,atop,before,behind,beneath,beside,besides,between," +
-		"beyond,by,despite,during,except,for,from,in place of,inside,instead of,into,near,of,on,outside,over,past,since,through,to,toward,under,until,upon,without,with,within")
-	auxiliaries = weigh("*,do,may,might,shall,will,would,can,could,should,ought to,must,will have to,shall have to,could have to,should have to,must have to,need to,try to")
+	verbs = weigh(
+		"****,sleep,wake,are,cajole,haggle,nag,use,boost;**,affix,detect,integrate;*,maintain,nod,was,lose,sublate,solve,thrash," +
+			"promise,engage,hinder,print,x-ray,breach,eat,grow,impress,mold,poach,serve,run,dazzle,snooze,doze,unwind,kindle,play,hang,believe,doubt")
+	adjectives = weigh(
+		"****,special,pending,unusual,express;*****,final,regular,ironic;***,even,bold,silent;*,furious,sly,careful,blithe,quick,fluffy,slow," +
+			"quiet,ruthless,thin,close,dogged,daring,brave,stealthy,permanent,enticing,idle,busy")
+	adverbs = weigh(
+		"****,furiously,carefully,quickly,blithely,fluffily,slyly;*,sometimes,always,never,slowly,quietly,ruthlessly,thinly,closely,doggedly," +
+			"daringly,bravely,stealthily,permanently,enticingly,idly,busily,regularly,finally,ironically,evenly,boldly,silently")
+	prepositions = weigh("*****,about,above,according " +
+		"to,across,after,against,along,among,around,at;*,atop,before,behind,beneath,beside,besides,between," +
+		"beyond,by,despite,during,except,for,from,in place of,inside,instead " +
+		"of,into,near,of,on,outside,over,past,since,through,to,toward,under,until,upon,without,with,within")
+	auxiliaries = weigh("*,do,may,might,shall,will,would,can,could,should,ought to,must,will have to,shall have " +
+		"to,could have to,should have to,must have to,need to,try to")
 	terminators = weigh("**********,.;*,;,:,?,!,--")
 )
 
-// The sentences and their phrases: N noun, V verb, J adjective, D adverb, X auxiliary, P preposition with a noun phrase, n and v whole phrases.
+// The sentences and their phrases: N noun, V verb, J adjective, D adverb, X auxiliary, P preposition with a noun
+// phrase, n and v whole phrases.
 var (
 	sentences   = []string{"nv", "nv", "nv", "nvP", "nvP", "nvP", "nvn", "nvn", "nvn", "nPvn", "nPvP"}
 	nounPhrases = []string{"N", "JN", "JN", "JJN", "DJN", "DJN", "DJN", "DJN", "DJN"}
@@ -51,35 +59,36 @@ var (
 func newProse() prose {
 	b := strings.Builder{}
 	b.Grow(proseBytes + 1024)
-	d := draw{rand.NewPCG(1, 2)}
+	d := sampler{rand.NewPCG(1, 2)}
 	for b.Len() < proseBytes {
-		d.phrase(&b, d.any(sentences))
-		text := d.any(terminators)
+		d.phrase(&b, d.oneOf(sentences))
+		text := d.oneOf(terminators)
 		b.WriteString(text + " ")
 	}
 	return prose(b.String())
 }
 
-func (d draw) phrase(b *strings.Builder, shape string) {
+func (d sampler) phrase(b *strings.Builder, shape string) {
 	for _, kind := range shape {
 		switch kind {
 		case 'n':
-			d.phrase(b, d.any(nounPhrases))
+			d.phrase(b, d.oneOf(nounPhrases))
 			continue
 		case 'v':
-			d.phrase(b, d.any(verbPhrases))
+			d.phrase(b, d.oneOf(verbPhrases))
 			continue
 		case 'P':
-			b.WriteString(d.any(prepositions) + " the ")
+			b.WriteString(d.oneOf(prepositions) + " the ")
 			d.phrase(b, "n")
 			continue
 		}
-		b.WriteString(d.any(map[rune]weighted{'N': nouns, 'V': verbs, 'J': adjectives, 'D': adverbs, 'X': auxiliaries}[kind]) + " ")
+		b.WriteString(d.oneOf(
+			map[rune]weighted{'N': nouns, 'V': verbs, 'J': adjectives, 'D': adverbs, 'X': auxiliaries}[kind]) + " ")
 	}
 }
 
-// cut is a stretch of the text, from lo to hi bytes long but for spaces at its ends, which some readers of CSV drop.
-func (p prose) cut(d draw, lo, hi int64) string {
+// excerpt returns lo to hi bytes of the text, trimmed because some CSV readers drop surrounding spaces.
+func (p prose) excerpt(d sampler, lo, hi int64) string {
 	n := d.between(lo, hi)
 	at := d.below(uint64(int64(len(p)) - n))
 	return strings.TrimSpace(string(p[at : int64(at)+n]))
@@ -88,7 +97,7 @@ func (p prose) cut(d draw, lo, hi int64) string {
 const addressLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ."
 
 // address appends 10 to 40 letters and digits, and a comma.
-func (d draw) address(dst []byte) []byte {
+func (d sampler) address(dst []byte) []byte {
 	for range d.between(10, 40) {
 		dst = append(dst, addressLetters[d.below(uint64(len(addressLetters)))])
 	}

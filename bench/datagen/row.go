@@ -24,11 +24,11 @@ var comments = [...]string{
 	"\"Previous result: 3,2\r\nchange > 50 %, checked\"",
 }
 
-// appendPiece appends the rows of piece number piece of a cell. It depends on nothing but the set's Spec and its arguments.
-func (s *Set) appendPiece(dst []byte, c *Cell, piece int64) []byte {
-	first := piece * pieceRows
-	last := min(first+pieceRows, c.Rows)
-	rng := rand.NewPCG(mix(s.spec.Seed), mix(uint64(c.hospital)<<48|uint64(c.month)<<40|uint64(piece)))
+// appendChunk appends one chunk of a cell's rows. It depends only on the Spec and its arguments.
+func (s *Set) appendChunk(dst []byte, c *Cell, chunkIndex int64) []byte {
+	first := chunkIndex * chunkRows
+	last := min(first+chunkRows, c.Rows)
+	rng := rand.NewPCG(mix(s.spec.Seed), mix(uint64(c.hospital)<<48|uint64(c.month)<<40|uint64(chunkIndex)))
 	clock := clock{cell: c}
 	for i := first; i < last; i++ {
 		dst = s.appendRow(dst, c, &clock, i, rng)
@@ -36,7 +36,7 @@ func (s *Set) appendPiece(dst []byte, c *Cell, piece int64) []byte {
 	return dst
 }
 
-// appendRow spends the bits of four random words: which they are for is said beside each use.
+// appendRow derives a row from the bits of four random words.
 func (s *Set) appendRow(dst []byte, c *Cell, clock *clock, i int64, rng *rand.PCG) []byte {
 	r0, r1, r2, r3 := rng.Uint64(), rng.Uint64(), rng.Uint64(), rng.Uint64()
 	t := &s.tests[s.codeAt[r0&0xffff]]
@@ -59,10 +59,10 @@ func (s *Set) appendRow(dst []byte, c *Cell, clock *clock, i int64, rng *rand.PC
 	return append(dst, '\n')
 }
 
-// statuses has six faces: final is four of them.
+// statuses is weighted: four of six are final.
 var statuses = [...]string{"final,", "final,", "final,", "final,", "corrected,", "preliminary,"}
 
-// patient picks who the row is about: in 95 of 100 rows someone whose home is this hospital.
+// patient picks the row's patient. In 95% of rows this is the patient's home hospital.
 func (s *Set) patient(c *Cell, choice, pick uint64) int64 {
 	lo, hi := s.homes[c.hospital], s.homes[c.hospital+1]
 	if choice&0xffff < 65536*5/100 || lo == hi {
@@ -91,7 +91,7 @@ func (s *Set) appendPerson(dst []byte, c *Cell, patient int64) []byte {
 }
 
 // flag compares a value with the code's ranges; inside them it is empty, which reads as NULL.
-func (t *test) flag(value int64) string {
+func (t *labTest) flag(value int64) string {
 	switch {
 	case value < t.llow:
 		return "LL"
@@ -115,7 +115,7 @@ type clock struct {
 	}
 }
 
-// at returns the second in which row i was collected: the i-th of n equal shares of the month's rhythm, at a random place in it.
+// at returns the collection time of row i: a random second in the i-th of n quantiles of the month's distribution.
 func (k *clock) at(i int64, r uint64) int64 {
 	c := k.cell
 	u := (float64(i) + float64(r>>11)/(1<<53)) / float64(c.Rows)

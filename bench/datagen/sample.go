@@ -15,8 +15,8 @@ import (
 // SampleHeader is the first line of the samples.
 const SampleHeader = "sample_id,barcode,order_uuid,patient_id,device,collected_at,amount,quantity\n"
 
-// Samples is a set whose keys are nearly all different: each of Keys sample ids, barcodes and order numbers appears once, and the
-// rows that are left over repeat some of them. It is immutable and safe to share.
+// Samples is a set whose keys are nearly all different: each of Keys sample ids, barcodes and order numbers appears
+// once, and the rows that are left over repeat some of them. It is immutable and safe to share.
 type Samples struct {
 	rows, keys int64
 	seed       uint64
@@ -26,7 +26,8 @@ type Samples struct {
 // NewSamples plans a set.
 func NewSamples(rows, keys int64, seed uint64) (*Samples, error) {
 	if keys < 1 || rows < keys || rows > 8e9 {
-		return nil, errs.New(errs.Invalid, "bad-keys", "%d keys in %d rows: there are from one to as many keys as rows", keys, rows)
+		return nil, errs.New(errs.Invalid, "bad-keys", "%d keys in %d rows: there are from one to as many keys as rows",
+			keys, rows)
 	}
 	s := &Samples{rows: rows, keys: keys, seed: seed, step: uint64(keys)/2 + 1}
 	for gcd(int64(s.step), keys) != 1 {
@@ -36,17 +37,18 @@ func NewSamples(rows, keys int64, seed uint64) (*Samples, error) {
 }
 
 // WriteFile writes all rows to dir/samples.csv.
-func (s *Samples) WriteFile(ctx context.Context, dir string, workers int, told Progress) error {
-	return createWhole(filepath.Join(dir, "samples.csv"), func(w io.Writer) error { return s.Write(ctx, w, workers, told) })
+func (s *Samples) WriteFile(ctx context.Context, dir string, workers int, progress Progress) error {
+	return writeAtomically(filepath.Join(dir, "samples.csv"),
+		func(w io.Writer) error { return s.Write(ctx, w, workers, progress) })
 }
 
 // Write writes all rows under the header.
-func (s *Samples) Write(ctx context.Context, w io.Writer, workers int, told Progress) error {
-	return writePieces(ctx, w, SampleHeader, evenPieces(s.rows, s.appendPiece), workers, told)
+func (s *Samples) Write(ctx context.Context, w io.Writer, workers int, progress Progress) error {
+	return writeChunks(ctx, w, SampleHeader, evenChunks(s.rows, s.appendChunk), workers, progress)
 }
 
-func (s *Samples) appendPiece(dst []byte, first, last int64) []byte {
-	d := draw{rand.NewPCG(mix(s.seed^0x5a4b1e), mix(uint64(first)))}
+func (s *Samples) appendChunk(dst []byte, first, last int64) []byte {
+	d := sampler{rand.NewPCG(mix(s.seed^0x5a4b1e), mix(uint64(first)))}
 	start := time.Date(firstYear, 1, 1, 0, 0, 0, 0, time.UTC)
 	for i := first; i < last; i++ {
 		key := d.skewed(uint64(s.keys))
@@ -54,6 +56,7 @@ func (s *Samples) appendPiece(dst []byte, first, last int64) []byte {
 			hi, lo := bits.Mul64(uint64(i), s.step)
 			key = bits.Rem64(hi, lo, uint64(s.keys))
 		}
+
 		h := mix(key ^ s.seed<<40)
 		dst = coded(dst, "S", key*7919%10_000_000_000, 10)
 		dst = number(dst, h>>1)

@@ -10,13 +10,13 @@ import (
 
 // The shape of the full set.
 const (
-	LabHospitals   = 200 // LabBench has so many
+	LabHospitals   = 200 // hospitals in LabBench
 	LabMonths      = 24
 	MaxHospitals   = 10_000
 	MaxMonths      = 240
 	Codes          = 400
 	rowsPerPatient = 8
-	pieceRows      = 16_384 // rows made by one worker at a time
+	chunkRows      = 16_384 // rows made by one worker at a time
 	firstYear      = 2025
 )
 
@@ -27,7 +27,8 @@ type Spec struct {
 	Hospitals int
 	Months    int
 	Patients  int64 // 0: one for eight rows
-	// Skew is how unequal the hospitals are: the first n of all have (n/all)^(1/Skew) of the rows. 1 makes them equal, 0 is LabBench's 2.
+	// Skew is how unequal the hospitals are: the first n of all have (n/all)^(1/Skew) of the rows. 1 makes them equal,
+	// 0 is LabBench's 2.
 	Skew float64
 }
 
@@ -35,7 +36,7 @@ type Spec struct {
 type Set struct {
 	spec     Spec
 	cells    []Cell
-	tests    []test
+	tests    []labTest
 	patients int64
 	homes    []int64 // first patient rank of each hospital, and the end
 	step     int64   // coprime to patients: rank*step mod patients is the number in the patient's id
@@ -54,7 +55,7 @@ type Cell struct {
 	start           int64     // seconds since 1970 of the month's first hour
 }
 
-// Path is the cell's file below the output folder.
+// Path returns the cell's file name relative to the output directory.
 func (c Cell) Path() string { return c.Hospital + "/" + c.Month + ".csv" }
 
 // New plans a set.
@@ -68,20 +69,25 @@ func New(spec Spec) (*Set, error) {
 	if spec.Skew == 0 {
 		spec.Skew = 2
 	}
+
 	switch {
 	case spec.Rows < 1:
 		return nil, errs.New(errs.Invalid, "bad-rows", "%d rows: at least one is needed", spec.Rows)
 	case spec.Rows > 8e9:
-		return nil, errs.New(errs.Invalid, "bad-rows", "%d rows: patient ids have nine digits, which is enough for 8000000000", spec.Rows)
+		return nil, errs.New(errs.Invalid, "bad-rows",
+			"%d rows: patient ids have nine digits, which is enough for 8000000000", spec.Rows)
 	case spec.Patients < 0 || spec.Patients > 1e9:
 		return nil, errs.New(errs.Invalid, "bad-patients", "%d patients: 1 to 1000000000 are possible", spec.Patients)
 	case spec.Hospitals < 1 || spec.Hospitals > MaxHospitals:
-		return nil, errs.New(errs.Invalid, "bad-hospitals", "%d hospitals: 1 to %d are possible", spec.Hospitals, MaxHospitals)
+		return nil, errs.New(errs.Invalid, "bad-hospitals", "%d hospitals: 1 to %d are possible",
+			spec.Hospitals, MaxHospitals)
 	case spec.Months < 1 || spec.Months > MaxMonths:
 		return nil, errs.New(errs.Invalid, "bad-months", "%d months: 1 to %d are possible", spec.Months, MaxMonths)
 	case !(spec.Skew >= 1 && spec.Skew <= 10):
-		return nil, errs.New(errs.Invalid, "bad-skew", "a skew of %g: 1 (all hospitals alike) to 10 are possible", spec.Skew)
+		return nil, errs.New(errs.Invalid, "bad-skew", "a skew of %g: 1 (all hospitals alike) to 10 are possible",
+			spec.Skew)
 	}
+
 	s := &Set{spec: spec, tests: makeTests(), codeAt: makeCodes(), factors: makeFactors()}
 	s.planPatients()
 	s.planCells()
@@ -91,17 +97,17 @@ func New(spec Spec) (*Set, error) {
 // Rows returns the total.
 func (s *Set) Rows() int64 { return s.spec.Rows }
 
-// Patients returns how many people the rows are about.
+// Patients returns the number of patients.
 func (s *Set) Patients() int64 { return s.patients }
 
 // Cells returns the files that have rows, by month, then hospital. The caller must not change them.
 func (s *Set) Cells() []Cell { return s.cells }
 
-// before is the share of rows of the first n hospitals of the set; LabBench has the square law, P(i < n) = sqrt(n/all).
-func (s *Set) before(n int) float64 {
+// hospitalCDF returns the fraction of rows in the first n hospitals. For LabBench that is sqrt(n/all).
+func (s *Set) hospitalCDF(n int) float64 {
 	part := float64(n) / float64(s.spec.Hospitals)
 	if s.spec.Skew == 2 {
-		return math.Sqrt(part) // to the last bit the same on every machine, which Pow is not
+		return math.Sqrt(part) // unlike Pow, bit-identical on every machine
 	}
 	return math.Pow(part, 1/s.spec.Skew)
 }
@@ -113,7 +119,7 @@ func (s *Set) planPatients() {
 		s.patients = max(1, s.spec.Rows/rowsPerPatient)
 	}
 	for n := range s.spec.Hospitals + 1 {
-		s.homes = append(s.homes, int64(math.Round(s.before(n)*float64(s.patients))))
+		s.homes = append(s.homes, int64(math.Round(s.hospitalCDF(n)*float64(s.patients))))
 	}
 	// The golden ratio spreads neighbours of one hospital far apart over the ids.
 	s.step = int64(float64(s.patients) * 0.6180339887498949)
@@ -125,23 +131,31 @@ func (s *Set) planPatients() {
 func (s *Set) planCells() {
 	for m := range s.spec.Months {
 		first := time.Date(firstYear, time.Month(1+m), 1, 0, 0, 0, 0, time.UTC)
-		hours := rhythm(first)
+		hours := hourlyCDF(first)
 		for h := range s.spec.Hospitals {
-			of := int64(math.Round(s.before(h+1)*float64(s.spec.Rows))) - int64(math.Round(s.before(h)*float64(s.spec.Rows)))
+			of := int64(math.Round(s.hospitalCDF(h+1)*float64(s.spec.Rows))) - int64(
+				math.Round(s.hospitalCDF(h)*float64(s.spec.Rows)))
 			months := int64(s.spec.Months)
 			rows := of*int64(m+1)/months - of*int64(m)/months
 			if rows == 0 {
 				continue
 			}
+
 			s.cells = append(s.cells, Cell{
-				Hospital: hospitalID(h), Month: first.Format("2006-01"), Rows: rows, hospital: h, month: m, hours: hours, start: first.Unix(),
+				Hospital: hospitalID(h),
+				Month:    first.Format("2006-01"),
+				Rows:     rows,
+				hospital: h,
+				month:    m,
+				hours:    hours,
+				start:    first.Unix(),
 			})
 		}
 	}
 }
 
-// rhythm returns the share of a month's rows before each of its hours: mornings are busy, nights and weekends quiet.
-func rhythm(first time.Time) []float64 {
+// hourlyCDF returns the fraction of a month's rows before each hour. Mornings are busy; nights and weekends are quiet.
+func hourlyCDF(first time.Time) []float64 {
 	daily := [24]float64{1, 1, 1, 1, 2, 4, 9, 14, 15, 13, 11, 9, 8, 8, 7, 6, 5, 4, 3, 3, 2, 2, 1, 1}
 	shares, total := []float64{0}, 0.0
 	for at := first; at.Month() == first.Month(); at = at.Add(time.Hour) {
@@ -152,6 +166,7 @@ func rhythm(first time.Time) []float64 {
 		total += weight
 		shares = append(shares, total)
 	}
+
 	for i := range shares {
 		shares[i] /= total
 	}
@@ -171,7 +186,8 @@ func makeCodes() []uint16 {
 // spread is the standard deviation of the logarithm of value over midpoint.
 const spread = 0.35
 
-// makeFactors returns 2^16 quantiles of the log-normal distribution as integers, so that a value needs no floating point.
+// makeFactors returns 2^16 quantiles of the log-normal distribution as integers, so that a value needs no floating
+// point.
 func makeFactors() []int64 {
 	f := make([]int64, 1<<16)
 	for i := range f {
@@ -196,7 +212,7 @@ func mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// String says what is made.
+// String describes the data set.
 func (s Spec) String() string {
 	return fmt.Sprintf("%d rows, seed %d, %d hospitals, %d months", s.Rows, s.Seed, s.Hospitals, s.Months)
 }

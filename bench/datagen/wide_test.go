@@ -71,20 +71,24 @@ func TestEventsHaveSixtyColumns(t *testing.T) {
 	if len(rows) != 10_001 || len(rows[0]) != 60 {
 		t.Fatalf("%d lines of %d columns", len(rows), len(rows[0]))
 	}
+
 	distinct := make([]map[string]bool, 60)
 	for i := range distinct {
 		distinct[i] = map[string]bool{}
 	}
+
 	for _, row := range rows[1:] {
 		for i, cell := range row {
 			distinct[i][cell] = true
 		}
 	}
+
 	for i, name := range rows[0] {
 		if len(distinct[i]) < 2 {
 			t.Errorf("column %s has one value", name)
 		}
 	}
+
 	if n := len(distinct[0]); n != 10_000 {
 		t.Errorf("%d event ids, each row has its own", n)
 	}
@@ -96,15 +100,18 @@ func TestSamplesHaveTheirKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, column := range []int{0, 1, 2} {
 		distinct := map[string]bool{}
 		for _, row := range rows[1:] {
 			distinct[row[column]] = true
 		}
 		if len(rows) != n+1 || len(distinct) != keys {
-			t.Errorf("%s: %d distinct values in %d rows, want %d in %d", rows[0][column], len(distinct), len(rows)-1, keys, n)
+			t.Errorf("%s: %d distinct values in %d rows, want %d in %d",
+				rows[0][column], len(distinct), len(rows)-1, keys, n)
 		}
 	}
+
 	if _, err := datagen.NewSamples(10, 11, 1); err == nil {
 		t.Error("more keys than rows are no error")
 	}

@@ -67,8 +67,8 @@ func TestWorkers(t *testing.T) {
 	}
 }
 
-// TestDeathIsTold: an engine that ends is an error with its last words, not a wait.
-func TestDeathIsTold(t *testing.T) {
+// An engine that exits must produce an error with its last output instead of a hang.
+func TestExitIsReported(t *testing.T) {
 	modules, ok := rival.Locate(".")
 	if !ok {
 		t.Skip("DuckDB and ClickHouse are not installed (make rivals)")

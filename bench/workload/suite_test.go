@@ -11,8 +11,8 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 )
 
-// TestTablesAreThoseOfTheData: a column more or less, or in another place, would be read as its neighbour.
-func TestTablesAreThoseOfTheData(t *testing.T) {
+// A missing, extra or misplaced column would be loaded as its neighbor.
+func TestTablesMatchData(t *testing.T) {
 	for _, c := range []struct {
 		suite  workload.Suite
 		header string
@@ -39,8 +39,8 @@ func TestTablesAreThoseOfTheData(t *testing.T) {
 	}
 }
 
-// TestRetailTablesAreThoseOfTheData does the same for the sets of several tables.
-func TestRetailTablesAreThoseOfTheData(t *testing.T) {
+// TestRetailTablesMatchData does the same for the sets of several tables.
+func TestRetailTablesMatchData(t *testing.T) {
 	for _, c := range []struct {
 		suite workload.Suite
 		plan  func(scale float64, seed uint64) (*datagen.Retail, error)
@@ -67,8 +67,8 @@ func TestRetailTablesAreThoseOfTheData(t *testing.T) {
 	}
 }
 
-// TestSuitesAreWhole: every query has a name of its own and a text for every engine.
-func TestSuitesAreWhole(t *testing.T) {
+// Every query needs a unique name and SQL for every engine.
+func TestSuitesAreComplete(t *testing.T) {
 	seen := map[string]bool{}
 	for _, s := range []workload.Suite{
 		workload.Labs(), workload.Wide(), workload.Cardinality(), workload.TPCH(1), workload.SSB(),
@@ -95,8 +95,8 @@ func asks(text string, of []workload.Table) bool {
 	return slices.ContainsFunc(of, func(t workload.Table) bool { return strings.Contains(text, " FROM "+t.Name) })
 }
 
-// TestWordingsHaveTheirQuery: a rival's text under a name that no query has would never be used.
-func TestWordingsHaveTheirQuery(t *testing.T) {
+// A variant whose name matches no query would never run.
+func TestNoOrphanVariants(t *testing.T) {
 	files, err := filepath.Glob("*.*.sql")
 	if err != nil || len(files) != 7 {
 		t.Fatalf("%d files of rivals' wordings, error %v", len(files), err)

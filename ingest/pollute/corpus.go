@@ -8,33 +8,34 @@ import (
 
 const rowsPerFile = 40
 
-// Cases is how many files Corpus has.
+// Cases is the number of files in Corpus.
 const Cases = 400
 
 // Corpus returns every case: a clean file, each kind alone, and combinations of two to five kinds.
 func Corpus() []Case {
 	all := kinds()
 	sort.Slice(all, func(i, j int) bool { return all[i].group+all[i].name < all[j].group+all[j].name })
-	out := []Case{write(nil, 0)}
+	out := []Case{buildCase(nil, 0)}
 	for i, k := range all {
-		out = append(out, write([]kind{k}, uint64(i)))
+		out = append(out, buildCase([]kind{k}, uint64(i)))
 	}
+
 	r := rand.New(rand.NewPCG(4, 2025))
 	seen := map[string]bool{}
 	for len(out) < Cases {
-		picked := pick(all, r, 2+r.IntN(4))
+		picked := pickKinds(all, r, 2+r.IntN(4))
 		name := nameOf(picked)
-		if !possible(picked) || seen[name] {
+		if !compatible(picked) || seen[name] {
 			continue
 		}
 		seen[name] = true
-		out = append(out, write(picked, uint64(len(out))))
+		out = append(out, buildCase(picked, uint64(len(out))))
 	}
 	return out
 }
 
-// pick takes kinds of different groups, in the order in which they apply.
-func pick(all []kind, r *rand.Rand, n int) []kind {
+// pickKinds takes kinds of different groups, in the order in which they apply.
+func pickKinds(all []kind, r *rand.Rand, n int) []kind {
 	var out []kind
 	taken := map[string]bool{}
 	for len(out) < n {
@@ -46,9 +47,11 @@ func pick(all []kind, r *rand.Rand, n int) []kind {
 	return out
 }
 
-// order is how groups build on one another: what a quote must hold depends on the delimiter, a title's padding on the columns.
-func order(group string) int {
-	for i, g := range []string{"charset", "delimiter", "line end", "number", "date", "value", "header", "quote", "row", "top", "bottom"} {
+// groupOrder ranks groups by dependency: quoting depends on the delimiter, and a title's padding on the columns.
+func groupOrder(group string) int {
+	for i, g := range []string{
+		"charset", "delimiter", "line end", "number", "date", "value", "header", "quote", "row", "top", "bottom",
+	} {
 		if g == group {
 			return i
 		}
@@ -68,13 +71,15 @@ func nameOf(list []kind) string {
 	return strings.Join(names, " + ")
 }
 
-// possible tells combinations of which nothing certain can be said, or that contradict themselves.
-func possible(list []kind) bool {
+// compatible reports whether a combination is consistent and has a well-defined outcome.
+func compatible(list []kind) bool {
 	has := map[string]bool{}
 	for _, k := range list {
 		has[k.name], has["any "+k.group] = true, true
 	}
-	quoted := has["any quote"] || has["ambiguous commas"] || has["any number"] && !has["spaces around numbers"] || has["1,234.50"]
+
+	quoted := has["any quote"] || has["ambiguous commas"] || has["any number"] && !has["spaces around numbers"] ||
+		has["1,234.50"]
 	switch {
 	case has["a quote never closed"] && (quoted || has["carets"] || has["any bottom"]): // the next quote would close it
 		return false
@@ -82,30 +87,42 @@ func possible(list []kind) bool {
 		return false
 	case has["no header"] && has["surprise at the end"]:
 		return false
-	case has["reordered"] && (has["any number"] || has["any date"] || has["any charset"] && !has["mark"] || has["any value"]): // nothing is proven for a declared table
+	case has["reordered"] &&
+		(has["any number"] || has["any date"] || has["any charset"] && !has["mark"] || has["any value"]):
+		// nothing is proven for a declared table
 		return false
-	case has["a delimiter at every end"] && (has["padded total"] || has["padded title"] || has["trailer declared"] || has["empty name"]):
+	case has["a delimiter at every end"] &&
+		(has["padded total"] || has["padded title"] || has["trailer declared"] || has["empty name"]):
 		return false
 	case has["apostrophes"] && (has["1'234.50"] || has["stray quotes"]):
 		return false
 	case (has["bytes of no charset"] || has["NUL bytes"]) && has["any charset"] && !has["mark"]:
 		return false
-	case has["lines in quotes"] && has["any line end"]: // a line end within quotes is data: the lines are counted otherwise
+	case has["lines in quotes"] && has["any line end"]: // a quoted line end is data, which changes the line numbers
 		return false
-	case has["decimal comma declared"] && has["not a number"]: // its points are no commas
+	case has["decimal comma declared"] && has["not a number"]: // it uses decimal points
 		return false
 	}
 	return true
 }
 
-func write(list []kind, seed uint64) Case {
+func buildCase(list []kind, seed uint64) Case {
 	r := rand.New(rand.NewPCG(seed, 77))
 	f := &file{
-		r: r, cols: base(r, rowsPerFile), delimiter: ",", quote: `"`, escape: `"`, lineEnd: func(int) string { return "\n" }, header: true, charset: "utf-8",
-		bad: map[int]func(string) string{}, blanks: map[int]int{}, options: map[string]string{},
+		r:         r,
+		cols:      baseColumns(r, rowsPerFile),
+		delimiter: ",",
+		quote:     `"`,
+		escape:    `"`,
+		lineEnd:   func(int) string { return "\n" },
+		header:    true,
+		charset:   "utf-8",
+		bad:       map[int]func(string) string{},
+		blanks:    map[int]int{},
+		options:   map[string]string{},
 	}
 	sorted := append([]kind(nil), list...)
-	sort.SliceStable(sorted, func(i, j int) bool { return order(sorted[i].group) < order(sorted[j].group) })
+	sort.SliceStable(sorted, func(i, j int) bool { return groupOrder(sorted[i].group) < groupOrder(sorted[j].group) })
 	for _, k := range sorted {
 		k.apply(f)
 	}

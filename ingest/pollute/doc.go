@@ -1,8 +1,8 @@
-// Package pollute writes CSV files as hospitals' systems write them, clean rows polluted in every way known, together with what a
-// load must make of each: columns, types, rows, rejected lines and counts. What is expected comes from the logical rows that the file
-// is written from and never from a scanner, so that the two can be held against each other.
+// Package pollute generates messy CSV and JSON Lines files for tests, together with the expected outcome of loading
+// each: columns, types, rows, rejects and counts. Expectations derive from the logical rows, never from a scanner, so
+// they are an independent oracle.
 //
-// Corpus is the list of all cases, the same in every run: each kind of pollution alone, and kinds combined by seed. Objects is the same
-// for JSON Lines. Mutate damages a
-// file further, when nothing can be expected but that the books balance. For tests; no goroutines.
+// Corpus returns the deterministic CSV cases: each kind of pollution alone, then seeded combinations. Objects does the
+// same for JSON Lines. Mutate corrupts a file at random, after which only the load's accounting can be checked. The
+// package starts no goroutines.
 package pollute

@@ -8,7 +8,7 @@ import (
 	"unicode/utf16"
 )
 
-// file is a file under way: what it holds and how it is written.
+// file holds the content and dialect of a CSV file being built.
 type file struct {
 	r    *rand.Rand
 	cols []column
@@ -22,18 +22,18 @@ type file struct {
 	charset                  string
 	mark                     bool
 	top, bottom              []string
-	bad                      map[int]func(text string) string // by row: makes its line one that must be rejected
+	bad                      map[int]func(text string) string // by row: corrupts the line so that it is rejected
 	blanks                   map[int]int                      // blank lines before a row
 	declared                 bool
 	options                  map[string]string
 }
 
-// Case is one file and what a load of it must give.
+// Case is a file and the expected outcome of loading it.
 type Case struct {
 	Name     string
 	Data     []byte
 	Options  map[string]string // parameters of the upload
-	Declared string            // the columns of a table that is there before, "" for none
+	Declared string            // columns of the existing table, if any
 	Table    string            // columns and types afterwards
 	Rows     []string          // cells joined by |, in order
 	Bad      []int64           // lines rejected
@@ -43,7 +43,7 @@ type Case struct {
 	Trailer  int64
 }
 
-// build writes the file and what is expected of it, side by side.
+// build generates the file and its expected outcome.
 func (f *file) build(name string) Case {
 	c := Case{Name: name, Options: f.options, Preamble: int64(len(f.top)), Trailer: int64(len(f.bottom))}
 	var b strings.Builder
@@ -57,17 +57,20 @@ func (f *file) build(name string) Case {
 		put(t)
 		b.WriteString(end())
 	}
+
 	if f.header {
 		c.Header = 1
 		put(f.record(f.headers()))
 		b.WriteString(end())
 	}
+
 	for i := range f.cols[0].cells {
 		for range f.blanks[i] {
 			c.Blank++
 			line++
 			b.WriteString(end())
 		}
+
 		fields, wants := f.row(i)
 		text := f.record(fields)
 		if f.ends {
@@ -79,15 +82,18 @@ func (f *file) build(name string) Case {
 		} else {
 			c.Rows = append(c.Rows, strings.Join(wants, "|"))
 		}
+
 		put(text)
 		if i < len(f.cols[0].cells)-1 || len(f.bottom) > 0 || !f.noFinalEnd {
 			b.WriteString(end())
 		}
 	}
+
 	for _, t := range f.bottom {
 		put(t)
 		b.WriteString(end())
 	}
+
 	c.Table = f.table()
 	if f.declared {
 		c.Declared = c.Table
@@ -130,7 +136,7 @@ func (f *file) table() string {
 	return strings.Join(out, ", ")
 }
 
-// reorder expects the declared table's columns in their own order: the file has them the other way round.
+// reorder puts the expected columns in declared order, the reverse of the file's.
 func (f *file) reorder(c *Case) {
 	flip := func(s, sep string) string {
 		parts := strings.Split(s, sep)
@@ -156,7 +162,8 @@ func (f *file) record(fields []field) string {
 }
 
 func (f *file) write(x field) string {
-	if x.bare || f.quote == "" || !f.quoteAll && !strings.ContainsAny(x.text, f.delimiter+"\r\n") && !strings.HasPrefix(x.text, f.quote) {
+	if x.bare || f.quote == "" || !f.quoteAll && !strings.ContainsAny(x.text, f.delimiter+"\r\n") &&
+		!strings.HasPrefix(x.text, f.quote) {
 		return x.text
 	}
 	text := x.text
@@ -166,7 +173,7 @@ func (f *file) write(x field) string {
 	return f.quote + strings.ReplaceAll(text, f.quote, f.escape+f.quote) + f.quote
 }
 
-// encode gives the text its bytes.
+// encode converts text to the file's charset.
 func (f *file) encode(text string) []byte {
 	switch f.charset {
 	case "utf-16le", "utf-16be":
@@ -185,24 +192,26 @@ func (f *file) encode(text string) []byte {
 	case "windows-1252":
 		var out []byte
 		for _, r := range text {
-			out = append(out, byte(r)) // letters of Latin-1 alone
+			out = append(out, byte(r)) // the text is Latin-1 only
 		}
 		return out
 	}
+
 	if f.mark {
 		text = "\ufeff" + text
 	}
 	return []byte(text)
 }
 
-// Mutate damages a file in one to four places: bytes flipped, cut, doubled, moved, and the bytes that structure it put where they do
-// not belong.
+// Mutate corrupts a file in one to four places by flipping, deleting, duplicating or moving bytes, or misplacing
+// structural characters.
 func Mutate(data []byte, r *rand.Rand) []byte {
 	out := bytes.Clone(data)
 	for range 1 + r.IntN(4) {
 		if len(out) == 0 {
 			return out
 		}
+
 		at := r.IntN(len(out))
 		n := min(len(out)-at, 1+r.IntN(64))
 		switch r.IntN(8) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// kind is one way in which files are polluted. Of each group a file has at most one.
+// kind is a type of pollution. A file has at most one kind from each group.
 type kind struct {
 	group, name string
 	apply       func(f *file)
@@ -15,8 +15,17 @@ type kind struct {
 func kinds() []kind {
 	var all []kind
 	for group, list := range map[string][]kind{
-		"delimiter": delimiterKinds(), "quote": quoteKinds(), "line end": endKinds(), "charset": charsetKinds(), "header": headerKinds(),
-		"top": topKinds(), "bottom": bottomKinds(), "number": numberKinds(), "date": dateKinds(), "row": rowKinds(), "value": valueKinds(),
+		"delimiter": delimiterKinds(),
+		"quote":     quoteKinds(),
+		"line end":  lineEndKinds(),
+		"charset":   charsetKinds(),
+		"header":    headerKinds(),
+		"top":       preambleKinds(),
+		"bottom":    trailerKinds(),
+		"number":    numberKinds(),
+		"date":      dateKinds(),
+		"row":       rowKinds(),
+		"value":     valueKinds(),
 	} {
 		for _, k := range list {
 			k.group = group
@@ -28,7 +37,13 @@ func kinds() []kind {
 
 func delimiterKinds() []kind {
 	var out []kind
-	for name, d := range map[string]string{"semicolons": ";", "tabs": "\t", "pipes": "|", "tildes": "~", "carets": "^"} {
+	for name, d := range map[string]string{
+		"semicolons": ";",
+		"tabs":       "\t",
+		"pipes":      "|",
+		"tildes":     "~",
+		"carets":     "^",
+	} {
 		out = append(out, kind{name: name, apply: func(f *file) { f.delimiter = d }})
 	}
 	return out
@@ -69,11 +84,14 @@ func quoteKinds() []kind {
 	}
 }
 
-func endKinds() []kind {
+func lineEndKinds() []kind {
 	return []kind{
 		{name: "crlf", apply: func(f *file) { f.lineEnd = func(int) string { return "\r\n" } }},
 		{name: "cr", apply: func(f *file) { f.lineEnd = func(int) string { return "\r" } }},
-		{name: "mixed ends", apply: func(f *file) { f.lineEnd = func(i int) string { return []string{"\r\n", "\n", "\r"}[i%3] } }},
+		{
+			name:  "mixed ends",
+			apply: func(f *file) { f.lineEnd = func(i int) string { return []string{"\r\n", "\n", "\r"}[i%3] } },
+		},
 		{name: "no last end", apply: func(f *file) { f.noFinalEnd = true }},
 	}
 }
@@ -87,7 +105,10 @@ func charsetKinds() []kind {
 		{name: "utf-16le unmarked", apply: set("utf-16le", false)},
 		{name: "utf-16be unmarked", apply: set("utf-16be", false)},
 		{name: "windows-1252", apply: set("windows-1252", false)},
-		{name: "latin-1 declared", apply: func(f *file) { f.charset, f.options["encoding"] = "windows-1252", "latin-1" }},
+		{
+			name:  "latin-1 declared",
+			apply: func(f *file) { f.charset, f.options["encoding"] = "windows-1252", "latin-1" },
+		},
 	}
 }
 
@@ -96,11 +117,11 @@ func headerKinds() []kind {
 	return []kind{
 		{name: "no header", apply: func(f *file) { f.header = false }},
 		{name: "duplicate names", apply: func(f *file) {
-			f.cols = extra(f.cols, "note_2", "BIGINT", constant)
+			f.cols = addColumn(f.cols, "note_2", "BIGINT", constant)
 			f.cols[len(f.cols)-1].header = "note"
 		}},
 		{name: "empty name", apply: func(f *file) {
-			f.cols = extra(f.cols, fmt.Sprintf("col_%d", len(f.cols)+1), "BIGINT", constant)
+			f.cols = addColumn(f.cols, fmt.Sprintf("col_%d", len(f.cols)+1), "BIGINT", constant)
 			f.cols[len(f.cols)-1].header = ""
 		}},
 		{name: "spaced names", apply: func(f *file) {
@@ -113,12 +134,15 @@ func headerKinds() []kind {
 	}
 }
 
-func topKinds() []kind {
+func preambleKinds() []kind {
 	return []kind{
 		{name: "preamble", apply: func(f *file) { f.top = []string{"Laboratory report", "Hospital H0042", ""} }},
 		{name: "one title", apply: func(f *file) { f.top = []string{"Export of 2025"} }},
 		{name: "padded title", apply: func(f *file) {
-			f.top = []string{"Laboratory report" + strings.Repeat(f.delimiter, len(f.cols)-1), strings.Repeat(f.delimiter, len(f.cols)-1)}
+			f.top = []string{
+				"Laboratory report" + strings.Repeat(f.delimiter, len(f.cols)-1),
+				strings.Repeat(f.delimiter, len(f.cols)-1),
+			}
 		}},
 		{name: "skip declared", apply: func(f *file) {
 			f.top = []string{f.record(f.headers()), "not the header yet"}
@@ -129,7 +153,7 @@ func topKinds() []kind {
 	}
 }
 
-func bottomKinds() []kind {
+func trailerKinds() []kind {
 	return []kind{
 		{name: "total", apply: func(f *file) { f.bottom = []string{"Total" + f.delimiter + "40"} }},
 		{name: "row count", apply: func(f *file) { f.bottom = []string{"(40 rows)"} }},
@@ -153,8 +177,8 @@ func (f *file) eachValue(write func(whole, fraction string) string) {
 	}
 }
 
-// thousandfold makes the values long enough for thousands marks.
-func (f *file) thousandfold() {
+// enlargeValues makes the values long enough for thousands separators.
+func (f *file) enlargeValues() {
 	for i := range f.cols[3].cells {
 		c := &f.cols[3].cells[i]
 		c.want = fmt.Sprintf("%d%03d", i+1, i*37%1000) + c.want[strings.IndexByte(c.want, '.'):]
@@ -171,7 +195,7 @@ func grouped(digits, mark string) string {
 func numberKinds() []kind {
 	marked := func(mark, point string) func(f *file) {
 		return func(f *file) {
-			f.thousandfold()
+			f.enlargeValues()
 			f.eachValue(func(w, x string) string { return grouped(w, mark) + point + x })
 		}
 	}
@@ -185,7 +209,10 @@ func numberKinds() []kind {
 		{name: "1,234.50", apply: marked(",", ".")},
 		{name: "1 234,50", apply: marked(" ", ",")},
 		{name: "1'234.50", apply: marked("'", ".")},
-		{name: "spaces around numbers", apply: func(f *file) { f.eachValue(func(w, x string) string { return "  " + w + "." + x + " " }) }},
+		{
+			name:  "spaces around numbers",
+			apply: func(f *file) { f.eachValue(func(w, x string) string { return "  " + w + "." + x + " " }) },
+		},
 	}
 }
 
@@ -226,8 +253,18 @@ func rowKinds() []kind {
 		{name: "stray quotes", apply: spoil([]int{6, 21}, func(f *file) func(string) string {
 			return func(s string) string { return f.quote + "a" + f.quote + "b" + f.delimiter + "c" }
 		})},
-		{name: "NUL bytes", apply: spoil([]int{9}, func(f *file) func(string) string { return func(s string) string { return s + "\x00" } })},
-		{name: "bytes of no charset", apply: spoil([]int{9, 10}, func(f *file) func(string) string { return func(s string) string { return s + "\xff" } })},
+		{
+			name: "NUL bytes",
+			apply: spoil([]int{9}, func(f *file) func(string) string {
+				return func(s string) string { return s + "\x00" }
+			}),
+		},
+		{
+			name: "bytes of no charset",
+			apply: spoil([]int{9, 10}, func(f *file) func(string) string {
+				return func(s string) string { return s + "\xff" }
+			}),
+		},
 		{name: "a quote never closed", apply: spoil([]int{12}, func(f *file) func(string) string {
 			return func(s string) string { return f.quote + "open" + f.delimiter + s }
 		})},
@@ -238,7 +275,7 @@ func rowKinds() []kind {
 
 func valueKinds() []kind {
 	add := func(name, typ string, write func(i int) (string, string)) func(f *file) {
-		return func(f *file) { f.cols = extra(f.cols, name, typ, write) }
+		return func(f *file) { f.cols = addColumn(f.cols, name, typ, write) }
 	}
 	same := func(s string) (string, string) { return s, s }
 	return []kind{
@@ -250,11 +287,32 @@ func valueKinds() []kind {
 				}
 			}
 		}},
-		{name: "units", apply: add("dose", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("%d mg", i+1)) })},
-		{name: "currency", apply: add("price", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("$%d.50", i+1)) })},
-		{name: "not a number", apply: add("ratio", "DOUBLE", func(i int) (string, string) { return same([]string{"1.5", "NaN", "2.25"}[i%3]) })},
-		{name: "beyond 64 bits", apply: add("big", "DECIMAL(38,0)", func(i int) (string, string) { return same(fmt.Sprintf("92233720368547758%02d", i+8)) })},
-		{name: "many digits", apply: add("fine", "DECIMAL(38,20)", func(i int) (string, string) { return same(fmt.Sprintf("%d.%020d", i+1, i*99991+7)) })},
+		{
+			name:  "units",
+			apply: add("dose", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("%d mg", i+1)) }),
+		},
+		{
+			name:  "currency",
+			apply: add("price", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("$%d.50", i+1)) }),
+		},
+		{
+			name: "not a number",
+			apply: add("ratio", "DOUBLE", func(i int) (string, string) {
+				return same([]string{"1.5", "NaN", "2.25"}[i%3])
+			}),
+		},
+		{
+			name: "beyond 64 bits",
+			apply: add("big", "DECIMAL(38,0)", func(i int) (string, string) {
+				return same(fmt.Sprintf("92233720368547758%02d", i+8))
+			}),
+		},
+		{
+			name: "many digits",
+			apply: add("fine", "DECIMAL(38,20)", func(i int) (string, string) {
+				return same(fmt.Sprintf("%d.%020d", i+1, i*99991+7))
+			}),
+		},
 		{name: "ambiguous dates", apply: addAmbiguousDates},
 		{name: "ambiguous commas", apply: addAmbiguousCommas},
 		{name: "surprise at the end", apply: add("late", "VARCHAR", func(i int) (string, string) {
@@ -267,18 +325,28 @@ func valueKinds() []kind {
 			return same([]string{"13/01/2025", "2025-01-13"}[i%2])
 		})},
 		{name: "empty column", apply: add("none", "VARCHAR", func(int) (string, string) { return "", "NULL" })},
-		{name: "words for booleans", apply: add("sure", "VARCHAR", func(i int) (string, string) { return same([]string{"yes", "no"}[i%2]) })},
-		{name: "codes with zeros", apply: add("icd", "VARCHAR", func(i int) (string, string) { return same(fmt.Sprintf("%03d.%d", i%40, i%10)) })},
+		{
+			name:  "words for booleans",
+			apply: add("sure", "VARCHAR", func(i int) (string, string) { return same([]string{"yes", "no"}[i%2]) }),
+		},
+		{
+			name: "codes with zeros",
+			apply: add("icd", "VARCHAR", func(i int) (string, string) {
+				return same(fmt.Sprintf("%03d.%d", i%40, i%10))
+			}),
+		},
 	}
 }
 
 // addAmbiguousCommas adds cells such as 2,017, which follow the decimal separator of the value column.
 func addAmbiguousCommas(f *file) {
 	typ, want := "BIGINT", "%d%03d"
-	if slices.ContainsFunc(f.cols[3].cells, func(c cell) bool { return strings.LastIndex(c.text, ",") > strings.LastIndex(c.text, ".") }) {
+	if slices.ContainsFunc(f.cols[3].cells, func(c cell) bool {
+		return strings.LastIndex(c.text, ",") > strings.LastIndex(c.text, ".")
+	}) {
 		typ, want = "DECIMAL(18,3)", "%d.%03d"
 	}
-	f.cols = extra(f.cols, "amount", typ, func(i int) (string, string) {
+	f.cols = addColumn(f.cols, "amount", typ, func(i int) (string, string) {
 		return fmt.Sprintf("%d,%03d", i+1, i*17%1000), fmt.Sprintf(want, i+1, i*17%1000)
 	})
 }
@@ -289,7 +357,7 @@ func addAmbiguousDates(f *file) {
 	if strings.Contains(f.cols[4].cells[0].text, ".") && f.options["date_format"] == "" {
 		typ, want = "DATE", "2025-%02[2]d-%02[1]d"
 	}
-	f.cols = extra(f.cols, "seen", typ, func(i int) (string, string) {
+	f.cols = addColumn(f.cols, "seen", typ, func(i int) (string, string) {
 		return fmt.Sprintf("%02d/%02d/2025", i%12+1, (i+5)%12+1), fmt.Sprintf(want, i%12+1, (i+5)%12+1)
 	})
 }

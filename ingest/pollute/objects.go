@@ -8,24 +8,27 @@ import (
 	"unicode/utf16"
 )
 
-// ObjectCases is how many files Objects has.
+// ObjectCases is the number of files in Objects.
 const ObjectCases = 100
 
-// objectKinds are the ways in which files of JSON Lines are polluted; a file has any number of them.
+// objectKinds lists the kinds of JSON Lines pollution. They combine freely.
 func objectKinds() []string {
 	return []string{
-		"keys in any order", "missing keys", "null in place of nothing", "numbers as text", "escapes", "spaces", "a late key", "case of keys",
-		"crlf", "no last end", "blank lines", "mark", "utf-16le", "broken lines", "duplicate keys", "nested values", "half surrogates",
+		"keys in any order", "missing keys", "null in place of nothing", "numbers as text", "escapes", "spaces",
+		"a late key", "case of keys",
+		"crlf", "no last end", "blank lines", "mark", "utf-16le", "broken lines", "duplicate keys", "nested values",
+		"half surrogates",
 	}
 }
 
-// Objects returns files of JSON Lines, as Corpus does of CSV: each kind of pollution alone, and kinds combined by seed.
+// Objects is the JSON Lines counterpart of Corpus.
 func Objects() []Case {
 	kinds := objectKinds()
 	out := []Case{objects(nil, 0)}
 	for i, k := range kinds {
 		out = append(out, objects([]string{k}, uint64(i)))
 	}
+
 	r := rand.New(rand.NewPCG(4, 2026))
 	for len(out) < ObjectCases {
 		var picked []string
@@ -39,7 +42,7 @@ func Objects() []Case {
 	return out
 }
 
-// objectFile is a file of objects under way.
+// objectFile is a JSON Lines file being built.
 type objectFile struct {
 	r    *rand.Rand
 	has  map[string]bool
@@ -51,10 +54,11 @@ type objectFile struct {
 
 func objects(kinds []string, seed uint64) Case {
 	r := rand.New(rand.NewPCG(seed, 78))
-	f := &objectFile{r: r, has: map[string]bool{}, cols: base(r, rowsPerFile), line: 1}
+	f := &objectFile{r: r, has: map[string]bool{}, cols: baseColumns(r, rowsPerFile), line: 1}
 	for _, k := range kinds {
 		f.has[k] = true
 	}
+
 	f.c.Name = "objects: " + strings.Join(kinds, " + ")
 	if len(kinds) == 0 {
 		f.c.Name = "objects"
@@ -62,15 +66,18 @@ func objects(kinds []string, seed uint64) Case {
 	if f.has["a late key"] {
 		f.cols = append(f.cols, column{name: "late", typ: "BIGINT"})
 	}
+
 	for i := range rowsPerFile {
 		f.row(i)
 	}
+
 	var table []string
 	for _, c := range f.cols {
 		table = append(table, c.name+" "+c.typ)
 	}
+
 	f.c.Table, f.c.Data = strings.Join(table, ", "), f.encode()
-	if f.has["utf-16le"] || f.has["blank lines"] { // the format may not be seen
+	if f.has["utf-16le"] || f.has["blank lines"] { // format detection may fail
 		f.c.Options = map[string]string{"format": "jsonl"}
 	}
 	return f.c
@@ -91,12 +98,13 @@ func (f *objectFile) encode() []byte {
 	return out
 }
 
-// row writes one line, which may be one that is rejected.
+// row writes one line, possibly a corrupt one.
 func (f *objectFile) row(i int) {
 	if f.has["blank lines"] && i%9 == 3 {
 		f.c.Blank++
 		f.end(false)
 	}
+
 	var members, wants []string
 	for k := range f.cols {
 		member, want := f.member(k, i)
@@ -105,15 +113,18 @@ func (f *objectFile) row(i int) {
 		}
 		wants = append(wants, want)
 	}
+
 	if f.has["keys in any order"] && i > 0 {
 		f.r.Shuffle(len(members), func(a, b int) { members[a], members[b] = members[b], members[a] })
 	}
+
 	sep := ","
 	if f.has["spaces"] {
 		sep = " ,\t"
 	}
+
 	text := "{" + strings.Join(members, sep) + "}"
-	if spoilt := f.spoil(i, text); spoilt != text {
+	if spoilt := f.maybeCorrupt(i, text); spoilt != text {
 		f.c.Bad = append(f.c.Bad, f.line)
 		text = spoilt
 	} else {
@@ -143,10 +154,12 @@ func (f *objectFile) member(k, i int) (text, want string) {
 		}
 		return fmt.Sprintf(`"late":%d`, i), fmt.Sprint(i)
 	}
+
 	x := c.cells[i]
 	if f.has["missing keys"] && k > 0 && i > 0 && f.r.IntN(6) == 0 {
 		return "", "NULL"
 	}
+
 	key := c.name
 	if f.has["case of keys"] && i > 0 && f.r.IntN(3) == 0 {
 		key = strings.ToUpper(key)
@@ -157,6 +170,7 @@ func (f *objectFile) member(k, i int) (text, want string) {
 		}
 		return "", "NULL"
 	}
+
 	bare := c.typ == "BIGINT" || strings.HasPrefix(c.typ, "DECIMAL") || c.typ == "BOOLEAN"
 	value := x.text
 	if !bare || f.has["numbers as text"] {
@@ -168,7 +182,7 @@ func (f *objectFile) member(k, i int) (text, want string) {
 	return f.quoted(key) + ":" + value, x.want
 }
 
-// quoted writes a text, with more escapes than it needs where the file has them.
+// quoted returns a JSON string, with redundant escapes if the file calls for them.
 func (f *objectFile) quoted(s string) string {
 	if f.has["escapes"] {
 		var b strings.Builder
@@ -184,12 +198,14 @@ func (f *objectFile) quoted(s string) string {
 	return string(text)
 }
 
-// spoil makes a line one that must be rejected, now and then.
-func (f *objectFile) spoil(i int, text string) string {
+// maybeCorrupt occasionally corrupts a line so that it is rejected.
+func (f *objectFile) maybeCorrupt(i int, text string) string {
 	switch {
 	case i == 0 || f.r.IntN(12) > 0:
 	case f.has["broken lines"]:
-		return []string{text[:len(text)-1], text + text, "nonsense", `["a"]`, text[1:], strings.Replace(text, ":", " ", 1)}[i%6]
+		return []string{
+			text[:len(text)-1], text + text, "nonsense", `["a"]`, text[1:], strings.Replace(text, ":", " ", 1),
+		}[i%6]
 	case f.has["duplicate keys"]:
 		return `{"id":1,` + text[1:]
 	case f.has["nested values"]:

@@ -5,11 +5,11 @@ import (
 	"math/rand/v2"
 )
 
-// cell is one logical value: how it is written, and what must be read.
+// cell pairs a value's text with its expected loaded form.
 type cell struct {
 	text string
 	want string // "NULL" for NULL
-	bare bool   // it must stand unquoted to mean what it does
+	bare bool   // quoting would change its meaning
 }
 
 // column is a logical column.
@@ -23,8 +23,8 @@ func names() []string {
 	return []string{"Ann Lee", "Zoé Martin", "Jörg Müller", "Nuño Díaz", "Bob Ray", "Søren Holm", "Ida Ek"}
 }
 
-// base is what every case begins with.
-func base(r *rand.Rand, rows int) []column {
+// baseColumns returns the clean columns that every case starts from.
+func baseColumns(r *rand.Rand, rows int) []column {
 	cols := []column{
 		{name: "id", typ: "BIGINT"},
 		{name: "code", typ: "VARCHAR"},
@@ -56,6 +56,7 @@ func base(r *rand.Rand, rows int) []column {
 			add(7, note, note)
 		}
 	}
+
 	setDates(cols, "%04[1]d-%02[2]d-%02[3]d", "%04[1]d-%02[2]d-%02[3]d %02[4]d:%02[5]d:%02[6]d")
 	for i := range cols {
 		cols[i].header = cols[i].name
@@ -63,17 +64,19 @@ func base(r *rand.Rand, rows int) []column {
 	return cols
 }
 
-// setDates writes the date and time columns; the days run through all of a month, so that their order shows.
+// setDates fills the date and time columns. Days span a whole month, so the day/month order can be inferred.
 func setDates(cols []column, date, stamp string) {
 	for i := range cols[4].cells {
 		y, m, d, h, mi, s := 2024+i%2, i%12+1, i%28+1, i%24, i*7%60, i*13%60
 		cols[4].cells[i] = cell{text: fmt.Sprintf(date, y, m, d), want: fmt.Sprintf("%04d-%02d-%02d", y, m, d)}
-		cols[5].cells[i] = cell{text: fmt.Sprintf(stamp, y, m, d, h, mi, s), want: fmt.Sprintf("%04d-%02d-%02dT%02d:%02d:%02dZ", y, m, d, h, mi, s)}
+		cols[5].cells[i] = cell{
+			text: fmt.Sprintf(stamp, y, m, d, h, mi, s),
+			want: fmt.Sprintf("%04d-%02d-%02dT%02d:%02d:%02dZ", y, m, d, h, mi, s),
+		}
 	}
 }
 
-// extra adds a column.
-func extra(cols []column, name, typ string, write func(i int) (text, want string)) []column {
+func addColumn(cols []column, name, typ string, write func(i int) (text, want string)) []column {
 	c := column{name: name, header: name, typ: typ}
 	for i := range cols[0].cells {
 		text, want := write(i)

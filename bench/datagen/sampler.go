@@ -6,17 +6,17 @@ import (
 	"strconv"
 )
 
-// draw makes choices from a stream of random words, all in whole numbers, so that they are the same on every machine.
-type draw struct{ rng *rand.PCG }
+// sampler draws random values using only integer arithmetic, so they are identical on every machine.
+type sampler struct{ rng *rand.PCG }
 
 // below is uniform over 0 to n-1.
-func (d draw) below(n uint64) uint64 {
+func (d sampler) below(n uint64) uint64 {
 	hi, _ := bits.Mul64(d.rng.Uint64(), n)
 	return hi
 }
 
 // skewed is 0 to n-1 with small numbers most often: P(< k) is the cube root of k/n.
-func (d draw) skewed(n uint64) uint64 {
+func (d sampler) skewed(n uint64) uint64 {
 	u := d.rng.Uint64()
 	square, _ := bits.Mul64(u, u)
 	cube, _ := bits.Mul64(square, u)
@@ -25,7 +25,7 @@ func (d draw) skewed(n uint64) uint64 {
 }
 
 // percent is true in p of 100 cases.
-func (d draw) percent(p uint64) bool { return d.below(100) < p }
+func (d sampler) percent(p uint64) bool { return d.below(100) < p }
 
 // number appends a whole number and a comma.
 func number(dst []byte, n uint64) []byte { return append(strconv.AppendUint(dst, n, 10), ',') }
@@ -49,4 +49,6 @@ func coded(dst []byte, prefix string, n uint64, width int) []byte {
 }
 
 // pick appends one of several words and a comma.
-func (d draw) pick(dst []byte, of []string) []byte { return word(dst, of[d.skewed(uint64(len(of)))]) }
+func (d sampler) pick(dst []byte, of []string) []byte {
+	return word(dst, of[d.skewed(uint64(len(of)))])
+}

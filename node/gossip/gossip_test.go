@@ -144,9 +144,9 @@ func TestJoinAndLeave(t *testing.T) {
 	}
 }
 
-// TestCut separates two nodes by their keys for so long that memberlist forgets the other one, and lets them meet
-// again.
-func TestCut(t *testing.T) {
+// TestPartitionHeals partitions two nodes with mismatched keys until memberlist forgets them, then checks that they
+// rejoin.
+func TestPartitionHeals(t *testing.T) {
 	_, original, keys := keyFiles(t, "n1", "n2")
 	_, other, _ := keyFiles(t)
 	n1 := start(t, "n1", keys["n1"])
@@ -164,8 +164,7 @@ func TestCut(t *testing.T) {
 	until(t, n2, "n1 n2")
 }
 
-// TestRestart has a node find the others from what it remembers, without a join list; and not those that are members no
-// more.
+// TestRestart checks that a node without seeds rejoins from its address file, skipping former members.
 func TestRestart(t *testing.T) {
 	_, _, keys := keyFiles(t, "n1", "n2")
 	// so that it does not look for n2
@@ -181,7 +180,7 @@ func TestRestart(t *testing.T) {
 	until(t, n2, "n1 n2")
 }
 
-// TestKeyRotation takes every step on one node after the other. Nobody may lose sight of the other.
+// TestKeyRotation rotates keys one node at a time. No node may appear dead meanwhile.
 func TestKeyRotation(t *testing.T) {
 	a, original, keys := keyFiles(t, "n1", "n2")
 	log := &lines{}
@@ -202,7 +201,7 @@ func TestKeyRotation(t *testing.T) {
 		for _, file := range keys {
 			copyFile(t, original, file)
 			taken++
-			log.wait(t, "took new keys", taken)
+			log.wait(t, "loaded new gossip keys", taken)
 		}
 	}
 
@@ -216,7 +215,7 @@ func TestKeyRotation(t *testing.T) {
 	until(t, n3, "n1 n2 n3")
 }
 
-// TestKeyWithoutCertificate has a thief with the key of the gossip: it learns addresses and comes no further.
+// TestKeyWithoutCertificate checks that a stolen gossip key reveals addresses but grants no other access.
 func TestKeyWithoutCertificate(t *testing.T) {
 	a, original, keys := keyFiles(t, "n1")
 	if err := a.Add([]certs.Node{{ID: "n1"}}); err != nil {
@@ -251,7 +250,7 @@ func TestKeyWithoutCertificate(t *testing.T) {
 		t.Errorf("without a certificate it hears %q, %v", heard, err)
 	}
 
-	// And who lacks the key does not even learn the addresses.
+	// Without the key, even the addresses stay hidden.
 	_, foreign, _ := keyFiles(t)
 	log := &lines{}
 	stranger := start(t, "stranger", foreign, join(n1.Address()), func(c *gossip.Config) {
@@ -264,7 +263,7 @@ func TestKeyWithoutCertificate(t *testing.T) {
 	}
 }
 
-func TestMistakes(t *testing.T) {
+func TestBadConfig(t *testing.T) {
 	_, _, keys := keyFiles(t, "n1")
 	for name, change := range map[string]func(*gossip.Config){
 		"bad address": func(c *gossip.Config) { c.Bind = "127.0.0.1:x" },

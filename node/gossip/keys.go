@@ -35,7 +35,7 @@ func (k *keyFile) reload() {
 	if err != nil {
 		if text := err.Error(); text != k.lastErr {
 			k.lastErr = text
-			k.log.Warn("new keys of the gossip are not taken, the old ones stay in use", "error", err)
+			k.log.Warn("cannot reload the gossip keys; keeping the old ones", "error", err)
 		}
 		return
 	}
@@ -46,10 +46,10 @@ func (k *keyFile) reload() {
 		return
 	}
 	if err := k.install(all); err != nil {
-		k.log.Error("the keys of the gossip could not be changed", "error", err)
+		k.log.Error("cannot install the gossip keys", "error", err)
 		return
 	}
-	k.log.Info("took new keys of the gossip", "keys", len(all))
+	k.log.Info("loaded new gossip keys", "keys", len(all))
 }
 
 // install replaces the keyring's contents. Removing a key from the middle would shift a slice that memberlist may be

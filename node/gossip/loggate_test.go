@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestQuiet(t *testing.T) {
+func TestGatedHandler(t *testing.T) {
 	var text strings.Builder
 	q := newGatedHandler(slog.New(slog.NewTextHandler(&text, nil)))
 	log := slog.New(q)

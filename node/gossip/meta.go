@@ -30,7 +30,7 @@ func (m Meta) encode() ([]byte, error) {
 	}
 	if len(text) > memberlist.MetaMaxSize {
 		return nil, errs.New(errs.TooLarge, "meta-too-large",
-			"what this node tells about itself takes %d bytes, more than %d", len(text), memberlist.MetaMaxSize)
+			"node metadata takes %d bytes, more than %d", len(text), memberlist.MetaMaxSize)
 	}
 	return text, nil
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestMetaGolden holds what nodes of different versions tell one another.
+// TestMetaGolden pins the metadata encoding for mixed-version clusters.
 func TestMetaGolden(t *testing.T) {
 	const golden = `{"f":1,"peer":"10.0.0.1:7950","role":"query","version":"0.9","note":"x"}`
 	m := Meta{"10.0.0.1:7950", "query", "0.9", "x"}

@@ -32,7 +32,7 @@ func (g *Gossip) rejoinLoop(ctx context.Context) {
 
 		g.keys.reload()
 		if err := g.roster.save(); err != nil {
-			g.log.Warn("the addresses of other nodes are not kept for the next start", "error", err)
+			g.log.Warn("cannot save the addresses of other nodes", "error", err)
 		}
 
 		candidates := g.joinCandidates(ctx, reached)

@@ -28,7 +28,7 @@ func (n *Network) acceptLoop() {
 			if n.closing.Err() != nil {
 				return
 			}
-			n.log.Warn("a connection of another node could not be taken", "error", err)
+			n.log.Warn("cannot accept a peer connection", "error", err)
 			pause(n.closing, 100*time.Millisecond) // usually out of file descriptors
 			continue
 		}

@@ -24,7 +24,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// certificate signs one with the authority of a folder.
+// certificate signs a certificate with the authority in a directory.
 func certificate(t testing.TB, dir, name string, until time.Time) *tls.Certificate {
 	t.Helper()
 	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "ca", "ca.crt"), filepath.Join(dir, "ca", "ca.key"))
@@ -45,8 +45,8 @@ func certificate(t testing.TB, dir, name string, until time.Time) *tls.Certifica
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-// speak connects without any check of its own, sends bytes and returns what comes back until the end. With end it says
-// that no more will come.
+// speak connects without verifying the server, sends raw bytes and returns the whole response. With end it half-closes
+// the connection after sending.
 func speak(t testing.TB, address string, cert *tls.Certificate, say string, end ...bool) (string, error) {
 	t.Helper()
 	c := &tls.Config{InsecureSkipVerify: true}
@@ -71,8 +71,8 @@ func speak(t testing.TB, address string, cert *tls.Certificate, say string, end 
 
 const openCall = "GET /open HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"
 
-// TestStrangers shows that nobody without a fresh certificate of the authority gets an answer, on open paths neither.
-func TestStrangers(t *testing.T) {
+// TestInvalidCertificates checks that even open routes require a valid certificate from the cluster's authority.
+func TestInvalidCertificates(t *testing.T) {
 	c := newCluster(t)
 	n := c.node("n1")
 	n.HandleOpen("GET /open", func(w http.ResponseWriter, _ *http.Request) error {
@@ -114,7 +114,7 @@ func TestStrangers(t *testing.T) {
 	}
 }
 
-// TestExpiredServer shows that a caller refuses one, too.
+// TestExpiredServer checks that a caller rejects an expired certificate too.
 func TestExpiredServer(t *testing.T) {
 	c := newCluster(t)
 	a := c.node("n1")
@@ -175,7 +175,7 @@ func TestMembersOnly(t *testing.T) {
 	}
 }
 
-// TestOldCatalog has a node that was away: it does not know the newest member, but one that does.
+// TestOldCatalog checks that a node with a stale catalog admits a new member that another vouches for.
 func TestOldCatalog(t *testing.T) {
 	c := newCluster(t)
 	old := c.node("n1", func(cfg *peer.Config) {
@@ -205,8 +205,7 @@ func TestOldCatalog(t *testing.T) {
 	}
 }
 
-// TestEmptyCatalogVouchesForNobody: a member that is starting lets everyone reach it, and does not open the others to
-// them.
+// TestEmptyCatalogVouchesForNobody checks that a joining node admits any caller but vouches for none.
 func TestEmptyCatalogVouchesForNobody(t *testing.T) {
 	c := newCluster(t)
 	a := c.node("n1", func(cfg *peer.Config) { cfg.Members = func() []string { return []string{"n2"} } })
@@ -392,7 +391,7 @@ func TestRenewal(t *testing.T) {
 	}
 }
 
-// FuzzWire gives the port whatever bytes a member could send: it must go on.
+// FuzzWire checks that the port survives arbitrary bytes from a member.
 func FuzzWire(f *testing.F) {
 	c := newCluster(f)
 	n := c.node("n1", func(cfg *peer.Config) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// BenchmarkCall is a small call and its answer.
+// BenchmarkCall measures a small round trip.
 func BenchmarkCall(b *testing.B) {
 	c := newCluster(b)
 	from, to := c.node("n1"), c.node("n2")

@@ -137,7 +137,7 @@ func (n *Network) callError(ctx context.Context, node string, err error) error {
 	case errs.As(err) != nil:
 		return err
 	}
-	return errs.New(errs.Unavailable, "node-unreachable", "node %s broke off: %w", node, explainAlert(err))
+	return errs.New(errs.Unavailable, "node-unreachable", "lost the connection to node %s: %w", node, explainAlert(err))
 }
 
 // responseBody returns io.EOF only if the remote handler succeeded.

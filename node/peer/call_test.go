@@ -46,8 +46,8 @@ func TestCall(t *testing.T) {
 	}
 }
 
-// TestErrorsTravel sends errors before the first byte, behind it, and behind a told length.
-func TestErrorsTravel(t *testing.T) {
+// TestErrorPropagation fails before the first byte, mid-response, and after Content-Length was sent.
+func TestErrorPropagation(t *testing.T) {
 	whole := &errs.Error{
 		Kind: errs.Limit, Code: "scan-limit-exceeded", Detail: "the scan reads 5 GB\r\nand more, Größe",
 		Hint: "raise max_bytes", SQL: &errs.SQLPos{Line: 1, Column: 2, Offset: 1, Length: 3, Excerpt: "SEL"},
@@ -57,7 +57,7 @@ func TestErrorsTravel(t *testing.T) {
 	tests := []struct {
 		name string
 		err  error
-		want *errs.Error // nil: an error of nobody's class with the text of err in it
+		want *errs.Error // nil: an unclassified error that contains err's text
 	}{
 		{"whole", whole, whole},
 		{"wrapped", fmt.Errorf("outside: %w", whole), whole},
@@ -116,8 +116,8 @@ func TestErrorsTravel(t *testing.T) {
 	}
 }
 
-// TestCutAnswers shows that an answer which is not whole is never one that ends cleanly.
-func TestCutAnswers(t *testing.T) {
+// TestTruncatedResponses checks that a truncated response never ends cleanly.
+func TestTruncatedResponses(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")
 	b.Handle("GET /length", func(w http.ResponseWriter, _ *http.Request) error {
@@ -155,7 +155,7 @@ func TestCutAnswers(t *testing.T) {
 	}
 }
 
-func TestNobodyThere(t *testing.T) {
+func TestUnreachableNode(t *testing.T) {
 	c := newCluster(t)
 	a := c.node("n1")
 	c.setAddress("n3", "127.0.0.1:1")
@@ -230,8 +230,8 @@ func TestRefusedWhileSending(t *testing.T) {
 	}
 }
 
-// TestUnreadBodies has handlers that read a part of the body or nothing, as those do that decode one JSON value. The
-// connection must serve the next calls.
+// TestUnreadBodies checks that a connection stays usable when a handler leaves part of the body unread, as a JSON
+// decoder does.
 func TestUnreadBodies(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")

@@ -9,8 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestCancel ends calls in every state that a handler can be in: its context must end though it reads and writes
-// nothing.
+// TestCancel checks that cancellation reaches a handler in every state, even if it does no I/O.
 func TestCancel(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")
@@ -66,7 +65,7 @@ func TestCancel(t *testing.T) {
 	}
 }
 
-// TestCloseEarly closes an answer's body before its end: the handler must stop.
+// TestCloseEarly checks that closing a response body early stops the handler.
 func TestCloseEarly(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")

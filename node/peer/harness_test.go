@@ -107,7 +107,7 @@ func (c *cluster) node(id string, change ...func(*peer.Config)) *peer.Network {
 	return c.start(filepath.Join(c.dir, id), change...)
 }
 
-// start runs a node on the certificates of a folder.
+// start runs a node with the certificates in a directory.
 func (c *cluster) start(folder string, change ...func(*peer.Config)) *peer.Network {
 	c.t.Helper()
 	cfg := peer.Config{

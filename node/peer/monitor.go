@@ -29,7 +29,7 @@ type watched struct {
 
 // Reasons for aborting a connection.
 var (
-	errDead       = errors.New("it acknowledges nothing any more")
+	errDead       = errors.New("the peer stopped acknowledging packets")
 	errPeerClosed = errors.New("it has closed the connection")
 	errDropped    = errors.New("it seems to be dead")
 	errClosing    = errors.New("this node is stopping")

@@ -16,8 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// cable runs f in a network namespace of its own, reached by a cable at 198.18.77.2, and returns what pulls it out and
-// puts it back.
+// cable runs f in its own network namespace at 198.18.77.2 and returns a way to take the link down and up.
 func cable(t *testing.T, f func()) (pull, plug func()) {
 	t.Helper()
 	if os.Getuid() != 0 || testing.Short() {
@@ -64,8 +63,8 @@ func cable(t *testing.T, f func()) (pull, plug func()) {
 	return func() { ip("-n assay-cut link set assay-b down") }, func() { ip("-n assay-cut link set assay-b up") }
 }
 
-// TestCutOff pulls the cable under calls in every state. Both ends must find out, long before TCP gives up by itself.
-func TestCutOff(t *testing.T) {
+// TestPartition takes the link down during calls in every state. Both ends must notice well before TCP times out.
+func TestPartition(t *testing.T) {
 	c := newCluster(t)
 	var b *peer.Network
 	pull, plug := cable(t, func() { b = c.node("n2", func(cfg *peer.Config) { cfg.Listen = "198.18.77.2:0" }) })

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestProblemGolden holds the form of errors between nodes of different versions.
+// TestProblemGolden pins the error encoding for mixed-version clusters.
 func TestProblemGolden(t *testing.T) {
 	e := &errs.Error{
 		Kind: errs.Meaning, Code: "unknown-column", Detail: "there is no column \"valeu\"", Hint: "look at the table",
@@ -30,8 +30,8 @@ func TestProblemGolden(t *testing.T) {
 	}
 }
 
-// TestKindsTravel fails when a kind is added that has no word here.
-func TestKindsTravel(t *testing.T) {
+// TestKindsRoundTrip fails if an error kind is missing from wireKinds.
+func TestKindsRoundTrip(t *testing.T) {
 	for kind := errs.Internal; kind <= errs.Timeout; kind++ {
 		p, status := newProblem(errs.New(kind, "code", "text"))
 		if got := decodeProblem("n2", p.encode()); errs.As(got) == nil || errs.KindOf(got) != kind || status < 400 {

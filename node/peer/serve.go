@@ -44,7 +44,7 @@ func From(r *http.Request) string {
 func (n *Network) Handle(pattern string, h HandlerFunc) {
 	n.HandleOpen(pattern, func(w http.ResponseWriter, r *http.Request) error {
 		if from := From(r); !n.isMember(r.Context(), from) {
-			return errs.New(errs.Denied, "not-a-member", "node %s is no member of the cluster, says node %s",
+			return errs.New(errs.Denied, "not-a-member", "node %s is not a member of the cluster, says node %s",
 				from, n.cfg.Identity.Node()).WithHint("it has to join first, or was removed")
 		}
 		return h(w, r)
@@ -115,7 +115,7 @@ func (n *Network) dispatch(a *invocation, r *http.Request, c *conn) {
 		if p := recover(); p != nil && p != http.ErrAbortHandler {
 			n.log.Error("BUG: panic while answering another node",
 				"path", r.URL.Path, "from", c.node, "stack", string(debug.Stack()))
-			a.err = errs.New(errs.Internal, "panic", "node %s met a mistake in its own program; its log has it",
+			a.err = errs.New(errs.Internal, "panic", "node %s hit an internal error; see its log",
 				n.cfg.Identity.Node())
 		} else if p != nil {
 			panic(p)
@@ -134,7 +134,7 @@ func (n *Network) dispatch(a *invocation, r *http.Request, c *conn) {
 	}
 
 	if n.ready.Load() {
-		a.err = errs.New(errs.NotFound, "no-such-call", "node %s knows no %s %s",
+		a.err = errs.New(errs.NotFound, "no-such-call", "node %s has no handler for %s %s",
 			n.cfg.Identity.Node(), r.Method, r.URL.Path).WithHint("it may run another version")
 	} else {
 		a.err = errs.New(errs.Unavailable, "starting", "node %s is starting", n.cfg.Identity.Node())

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// TestShutdown lets a call finish that runs, and takes no new one.
+// TestShutdown checks that running calls finish and new ones are refused.
 func TestShutdown(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")
@@ -41,7 +41,7 @@ func TestShutdown(t *testing.T) {
 	}
 }
 
-// TestCloseWaits shows that no handler runs any more when Close returns: what it works on may be closed next.
+// TestCloseWaits checks that no handler outlives Close, so its resources can be closed next.
 func TestCloseWaits(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")
@@ -66,7 +66,7 @@ func TestCloseWaits(t *testing.T) {
 	}
 }
 
-// TestDrop gives up a node that hangs.
+// TestDrop aborts the calls to a hung node.
 func TestDrop(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.node("n1"), c.node("n2")

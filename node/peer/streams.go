@@ -29,13 +29,14 @@ func (s *Streams) Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	if !known && !s.n.isMember(ctx, c.node) {
 		c.Close()
-		return nil, errs.New(errs.Unavailable, "wrong-node", "node %s answers at %s, and it is no member",
+		return nil, errs.New(errs.Unavailable, "wrong-node", "node %s answers at %s, and it is not a member",
 			c.node, address)
 	}
 
 	if err := s.exchangePreface(ctx, c); err != nil {
 		c.Close()
-		return nil, errs.New(errs.Unavailable, "node-unreachable", "node %s at %s takes no Raft stream of node %s: %w",
+		return nil, errs.New(errs.Unavailable, "node-unreachable",
+			"node %s at %s refused a Raft stream from node %s: %w",
 			c.node, address, s.n.cfg.Identity.Node(), explainAlert(err))
 	}
 	return c, nil
@@ -61,7 +62,7 @@ func (s *Streams) exchangePreface(ctx context.Context, c *conn) error {
 		return err
 	}
 	if string(echo[:]) != preface {
-		return errors.New("it speaks another version")
+		return errors.New("protocol version mismatch")
 	}
 	if !stop() {
 		return ctx.Err()
@@ -78,7 +79,7 @@ func (s *Streams) admit(c *conn) error {
 	}
 
 	if !s.n.isMember(s.n.closing, c.node) {
-		return errors.New("it is no member")
+		return errors.New("it is not a member")
 	}
 
 	c.SetWriteDeadline(time.Now().Add(s.n.cfg.Limits.Handshake)) //nolint:errcheck // the write fails too

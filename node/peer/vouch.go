@@ -114,10 +114,10 @@ func (n *Network) vouches(ctx context.Context, member, node string) bool {
 func (n *Network) handleVouch(_ http.ResponseWriter, r *http.Request) error {
 	from, node := From(r), r.URL.Query().Get("node")
 	if !n.cfg.Known(from) {
-		return errs.New(errs.Denied, "not-a-member", "node %s is no member of the cluster", from)
+		return errs.New(errs.Denied, "not-a-member", "node %s is not a member of the cluster", from)
 	}
 	if !n.cfg.Has(node) {
-		return errs.New(errs.NotFound, "not-a-member", "node %s is no member of the cluster", node)
+		return errs.New(errs.NotFound, "not-a-member", "node %s is not a member of the cluster", node)
 	}
 	return nil
 }

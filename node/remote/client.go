@@ -136,7 +136,7 @@ func (s *stream) Next(ctx context.Context) (*batch.Batch, error) {
 	stop := context.AfterFunc(ctx, func() { s.cancel(context.Cause(ctx)) })
 	defer stop()
 	idle := time.AfterFunc(s.idleTimeout, func() {
-		s.cancel(errs.New(errs.Unavailable, "node-silent", "node %s says nothing any more", s.node))
+		s.cancel(errs.New(errs.Unavailable, "node-silent", "node %s stopped responding", s.node))
 	})
 	defer idle.Stop()
 

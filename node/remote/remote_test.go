@@ -65,7 +65,7 @@ func (s *fakeScan) Next(ctx context.Context) (*batch.Batch, error) {
 	return &batch.Batch{Len: segmentRows, Cols: []*batch.Vector{k.Finish(), t.Finish()}}, ctx.Err()
 }
 
-// plans are one of each way in which rows come back.
+// plans returns one plan for each way of returning rows.
 func plans(t testing.TB) map[string]*fragment.Plan {
 	t.Helper()
 	scan := &fragment.Scan{Table: table, Columns: []uint32{1, 2}, Output: 2}
@@ -103,7 +103,7 @@ func plans(t testing.TB) map[string]*fragment.Plan {
 	}
 	sorted := &fragment.Sort{Input: final(1), Keys: order, Limit: -1}
 
-	// Two read what is made once: this node all rows, the nodes a share each.
+	// A common subplan with two readers: the coordinator reads all rows, each node its own part.
 	many := fragment.Fragment{Root: scan, Output: hash}
 	shared := plan(&fragment.Union{
 		Branches: []fragment.Node{receive(2, scan), receive(4, scan)},
@@ -156,7 +156,8 @@ func cluster(t testing.TB) *remotetest.Cluster {
 	return c
 }
 
-// TestFaults breaks, delays and stops answers at many places: the rows are the same, or the error names a node.
+// TestFaults breaks, delays and hangs responses at many offsets. Either the result is unchanged or the error names a
+// node.
 func TestFaults(t *testing.T) {
 	c := cluster(t)
 	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0), HedgeDelay: 60 * time.Millisecond})
@@ -218,8 +219,8 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// TestNobody fails by name when no node can do a share, and never gives a part of the answer as the whole.
-func TestNobody(t *testing.T) {
+// TestAllNodesFail expects a specific error, never a partial result, when no node can run a task.
+func TestAllNodesFail(t *testing.T) {
 	c := cluster(t)
 	c.Inject(func(string, string) *remotetest.Fault { return &remotetest.Fault{After: 10} })
 	far := *c.Members(0)
@@ -246,13 +247,12 @@ func (nowhere) Scan(context.Context, *scan.Request) (scan.Scan, error) {
 	return nil, errs.New(errs.Unavailable, "no-replica", "the segment is nowhere")
 }
 
-// TestCoordinatorMemory groups by a key that never repeats: the node that asked holds less than a third of what it
-// passes on.
+// TestCoordinatorMemory groups by a unique key. The coordinator must buffer less than a third of the result.
 func TestCoordinatorMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the race detector's own pace decides what is on its way at once")
 	}
-	const segments = 1200 // with fewer, what some requests hold at any size would be near a third
+	const segments = 1200 // with fewer, fixed per-request memory approaches a third
 	rows, bytes, held := passOn(t, segments)
 	t.Logf("%d rows, %d bytes, at most %d held", rows, bytes, held)
 	if rows != segments*segmentRows || held > bytes/3 {
@@ -270,14 +270,13 @@ func BenchmarkCoordinatorMemory(b *testing.B) {
 	}
 }
 
-// passOn has three nodes group rows that all have a key of their own, for a fourth. Held is what that one had in memory
-// at most.
+// passOn groups unique keys on three nodes and measures the peak memory of a fourth, the coordinator.
 func passOn(t testing.TB, segments int) (rows int, bytes, held int64) {
 	t.Helper()
 	c := cluster(t)
 	memory := operator.NewGrant(1 << 28)
 	others := *c.Members(0)
-	others.Client = remote.NewClient(c) // no fault here: whoever is late is busy
+	others.Client = remote.NewClient(c) // no faults are injected, so a slow node is only busy
 	asked := scatter.NewLocal("asked", operator.Env{
 		Storage: nowhere{}, Parallelism: 2, Memory: memory, TempDir: t.TempDir(),
 	}, others.Client)
@@ -333,8 +332,8 @@ func widen(scan *fragment.Scan, segments int) {
 	}
 }
 
-// TestRequestsOfAnExchange: who finishes a part of an exchange asks each node once, however many shares lie there; few
-// rows come together where they arrive.
+// TestRequestsOfAnExchange checks that the reader of a partition sends one request per node, however many buffers it
+// has, and that small results are merged on the coordinator.
 func TestRequestsOfAnExchange(t *testing.T) {
 	if testing.Short() {
 		t.Skip("12 million rows")
@@ -376,7 +375,7 @@ func TestRequestsOfAnExchange(t *testing.T) {
 	}
 }
 
-// TestOlderNode: a node that answers with one share at a time is asked for each.
+// TestOlderNode checks the fallback to one request per exchange buffer.
 func TestOlderNode(t *testing.T) {
 	if testing.Short() {
 		t.Skip("9 million rows")

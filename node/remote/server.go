@@ -158,7 +158,7 @@ func (s *Server) abortOnError(ctx context.Context, err error) error {
 		return nil
 	}
 	if ctx.Err() == nil {
-		s.log.Warn("an answer to another node was cut", "error", err)
+		s.log.Warn("aborted a response to another node", "error", err)
 	}
 	panic(http.ErrAbortHandler)
 }

@@ -25,7 +25,7 @@ var rewrite = flag.Bool("rewrite", false, "write the golden file anew")
 
 var fields = []batch.Field{{Name: "n", Type: schema.TypeInt64}}
 
-// sample is an answer with rows and its end, and the same one that fails.
+// sample builds a successful response and a failing one.
 func sample(t testing.TB) (whole, failed []byte) {
 	t.Helper()
 	col := batch.NewBuilder(schema.TypeInt64, 2)
@@ -70,7 +70,7 @@ func reader(b []byte) *stream {
 	return s
 }
 
-// TestGolden pins an answer as it crosses between nodes, and reads it back.
+// TestGolden pins the response encoding and decodes it.
 func TestGolden(t *testing.T) {
 	whole, failed := sample(t)
 	const path = "testdata/answer-v1.hex"
@@ -110,8 +110,8 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// TestCut holds that no part of an answer is taken for the whole.
-func TestCut(t *testing.T) {
+// TestTruncatedResponse checks that every truncation of a response is detected.
+func TestTruncatedResponse(t *testing.T) {
 	whole, _ := sample(t)
 	for n := 1; n < len(whole); n++ {
 		if _, err := drain(reader(whole[1:n])); errs.KindOf(err) != errs.Unavailable &&

@@ -5,11 +5,12 @@ import (
 	"github.com/assaydb/assay/storage"
 )
 
-// noAttach as the only root closes every place.
+// noAttach, given as the only root, disables attaching.
 const noAttach = "none"
 
-// attachPolicy says which files of others this node reads. Whoever can attach can read every Parquet file that the process can: on
-// loopback that is someone on this machine, who mostly can anyway; for callers from elsewhere the operator names the places.
+// attachPolicy returns the locations external files may be attached from. Attaching exposes any Parquet file the
+// process can read. A caller on loopback usually has that access already; for remote callers the operator must list the
+// roots.
 func (n *Node) attachPolicy() storage.AttachPolicy {
 	roots := n.settings.AttachRoot
 	switch {

@@ -8,29 +8,35 @@ import (
 
 func (n *Node) openCompactor(context.Context) error {
 	cfg := compact.Config{
-		Store: n.store, Catalog: n.catalog, TempDir: n.path(spillDir), Logger: n.log.With("part", "compact"),
-		Policy: compact.Policy{TargetBytes: n.settings.CompactTarget}, MemoryBytes: n.settings.CompactMemory, Every: n.settings.CompactEvery,
-		Busy: func(drafts int) bool { return len(n.engine.Running()) > 0 || n.store.Drafts() > drafts },
+		Store:       n.store,
+		Catalog:     n.catalog,
+		TempDir:     n.path(spillDir),
+		Logger:      n.log.With("part", "compact"),
+		Policy:      compact.Policy{TargetBytes: n.settings.CompactTarget},
+		MemoryBytes: n.settings.CompactMemory,
+		Every:       n.settings.CompactEvery,
+		Busy:        func(drafts int) bool { return len(n.engine.Running()) > 0 || n.store.Drafts() > drafts },
 	}
 	if n.mirror != nil {
 		cfg.Mirror = n.mirror
 	}
-	if n.copies != nil {
-		cfg.Copies = n.copies
-		cfg.Turns = &compact.Turns{Self: n.peers.self, Live: n.peers.holding, Holders: n.copies.Holders}
+
+	if n.replicas != nil {
+		cfg.Copies = n.replicas
+		cfg.Turns = &compact.Turns{Self: n.peers.self, Live: n.peers.storageMembers, Holders: n.replicas.Holders}
 	}
-	n.compact = compact.New(cfg)
+	n.compactor = compact.New(cfg)
 	return nil
 }
 
 // Compact merges a table's small segments and returns when none is left to merge.
 func (n *Node) Compact(ctx context.Context, table uint32, report func(done, total int64)) (any, error) {
-	return n.compact.Table(ctx, table, report)
+	return n.compactor.Table(ctx, table, report)
 }
 
-// Compacted counts what compaction has done since the start.
+// Compacted returns the named compaction counter, accumulated since startup.
 func (n *Node) Compacted(what string) float64 {
-	st := n.compact.Stats()
+	st := n.compactor.Stats()
 	switch what {
 	case "jobs":
 		return float64(st.Jobs)
@@ -51,5 +57,5 @@ func (n *Node) Compacted(what string) float64 {
 	case "seconds":
 		return st.Busy.Seconds()
 	}
-	panic("BUG: compaction counts no " + what)
+	panic("BUG: unknown compaction counter " + what)
 }

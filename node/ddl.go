@@ -5,10 +5,11 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// DDL is the statement that makes another engine read a table's mirror.
+// DDL returns the statement that lets another engine read a table from the mirror.
 func (n *Node) DDL(table, engine string) (string, error) {
 	if n.mirror == nil {
-		return "", errs.New(errs.NotFound, "no-mirror", "this node has no mirror that another engine could read").WithHint("start it with --mirror")
+		return "", errs.New(errs.NotFound, "no-mirror", "this node has no mirror that another engine could read").
+			WithHint("start it with --mirror")
 	}
 	t, ok := n.catalog.Snapshot().Table(table)
 	if !ok {

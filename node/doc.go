@@ -1,5 +1,7 @@
-// Package node owns the parts of one peer and their lives: the store, the catalog's log, the mirror, the loader and the engine.
+// Package node assembles one Assay node from its components: store, catalog log, mirror, loader and query engine.
 //
-// Open starts them in the order in which they need one another, Close ends them in reverse. One goroutine does the upkeep (orphan files,
-// retention), one runs the mirror. cmd opens a Node and introduces its parts to the servers; node knows no HTTP.
+// [Open] starts them in dependency order and [Node.Close] stops them in reverse. The caller connects them to the HTTP
+// API. [Restore] and [Recover] work offline, on the data directory of a stopped node.
+//
+// Background goroutines start in startBackground and startMirror. Close cancels them and waits for them.
 package node

@@ -11,39 +11,41 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hugePage is the size of one on the processors that this runs on.
-const hugePage = 2 << 20
+// hugePageBytes is the huge page size on the supported processors.
+const hugePageBytes = 2 << 20
 
-// mostHuge bounds the region: the runtime keeps a thousandth of its size for it, and takes 2 ms for a GB.
-const mostHuge = 8 << 30
+// maxHugeRegion caps the region, which costs the runtime 0.1% of its size in metadata and 2 ms per GB.
+const maxHugeRegion = 8 << 30
 
-// HugePages has the heap use huge pages, for a quarter of the memory that a node of these settings may take: decoded pages and what a
-// query holds. The system gives memory out when it is first touched, 4 KiB at a time, and each time costs an interrupt, in a virtual
-// machine some microseconds: a query that decoded 160 MB spent 0.25 of its 0.27 s there, and takes 0.08 s now. The runtime has no switch
-// for that. So the region that the heap will grow into is taken once, in one piece, marked and given back untouched. It is to be called
-// once, before the process allocates much.
+// HugePages backs the heap with huge pages, up to a quarter of the node's memory limit. Call it once, before the
+// process allocates much.
+//
+// Faulting memory in 4 KiB at a time dominates a cold query in a virtual machine: decoding 160 MB takes 0.27 s without
+// huge pages and 0.08 s with them. The runtime has no option for this, so HugePages allocates the region the heap will
+// grow into, marks it with madvise and frees it untouched.
 func HugePages(s *config.Settings) {
-	if s.HugePages != "on" || !onRequest() || !unlimited() {
+	if s.HugePages != "on" || !thpIsMadvise() || !canOvercommit() {
 		return
 	}
-	region := make([]byte, min(memoryOf(s)/4, mostHuge)) // nothing writes to it, so it takes no memory
-	skip := -uintptr(unsafe.Pointer(unsafe.SliceData(region))) % hugePage
-	if whole := (uintptr(len(region)) - skip) / hugePage * hugePage; skip+whole <= uintptr(len(region)) {
-		_ = unix.Madvise(region[skip:skip+whole], unix.MADV_HUGEPAGE) // it is advice
+	region := make([]byte, min(memoryLimitOf(s)/4, maxHugeRegion)) // never written, so never resident
+	skip := -uintptr(unsafe.Pointer(unsafe.SliceData(region))) % hugePageBytes
+	if whole := (uintptr(len(region)) - skip) / hugePageBytes * hugePageBytes; skip+whole <= uintptr(len(region)) {
+		_ = unix.Madvise(region[skip:skip+whole], unix.MADV_HUGEPAGE) // best effort
 	}
 	runtime.KeepAlive(region)
 	debug.FreeOSMemory()
 }
 
-// onRequest reports whether the system gives huge pages to those who ask, and to no others.
-func onRequest() bool {
+// thpIsMadvise reports whether transparent huge pages are in madvise mode.
+func thpIsMadvise() bool {
 	mode, err := os.ReadFile("/sys/kernel/mm/transparent_hugepage/enabled")
 	return err == nil && bytes.Contains(mode, []byte("[madvise]"))
 }
 
-// unlimited reports whether a process may take address space that it does not use.
-func unlimited() bool {
+// canOvercommit reports whether the process may reserve address space it does not use.
+func canOvercommit() bool {
 	var limit unix.Rlimit
 	strict, err := os.ReadFile("/proc/sys/vm/overcommit_memory")
-	return err == nil && strict[0] != '2' && unix.Getrlimit(unix.RLIMIT_AS, &limit) == nil && limit.Cur == unix.RLIM_INFINITY
+	return err == nil && strict[0] != '2' && unix.Getrlimit(unix.RLIMIT_AS, &limit) == nil &&
+		limit.Cur == unix.RLIM_INFINITY
 }

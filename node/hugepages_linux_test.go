@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/node/config"
 )
 
-// TestHugePages has a process of its own ask for them, and allocate.
+// TestHugePages requests huge pages and allocates in a child process.
 func TestHugePages(t *testing.T) {
 	if os.Getenv("ASSAY_TEST_HUGE") == "" {
 		mode, err := os.ReadFile("/sys/kernel/mm/transparent_hugepage/enabled")
@@ -25,6 +25,7 @@ func TestHugePages(t *testing.T) {
 		}
 		return
 	}
+
 	resident := func(what string) string {
 		all, err := os.ReadFile("/proc/self/smaps_rollup")
 		if err != nil {
@@ -36,10 +37,12 @@ func TestHugePages(t *testing.T) {
 	if kb := resident("Rss"); len(kb) > 5 {
 		t.Errorf("%s kB are resident before anything was allocated", kb)
 	}
+
 	held := make([]byte, 64<<20)
 	for i := 0; i < len(held); i += 4096 {
 		held[i] = 1
 	}
+
 	if kb := resident("AnonHugePages"); len(kb) < 5 {
 		t.Errorf("%s kB of 64 MB are huge pages", kb)
 	}

@@ -4,5 +4,5 @@ package node
 
 import "github.com/assaydb/assay/node/config"
 
-// HugePages does nothing where the system decides by itself.
+// HugePages is a no-op outside Linux.
 func HugePages(*config.Settings) {}

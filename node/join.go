@@ -9,20 +9,26 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// joinLogEvery is how often a node that waits to be taken in says so.
-const joinLogEvery = 15 * time.Second
+// retryLogInterval is how often a node logs that it is still waiting for the cluster.
+const retryLogInterval = 15 * time.Second
 
-// member is this node as the catalog should have it.
-func (n *Node) member() catalog.Member {
-	s := n.settings
-	m := catalog.Member{ID: n.peers.self, Address: n.peers.port.Addr().String(), Role: s.Role, Zone: s.Zone, HTTP: httpURL(s.HTTP, n.peers.port.Addr().String(), s.TLSCert != "")}
+// localMember returns the catalog entry this node should have.
+func (p *peers) localMember() catalog.Member {
+	s := p.settings
+	m := catalog.Member{
+		ID:      p.self,
+		Address: p.port.Addr().String(),
+		Role:    s.Role,
+		Zone:    s.Zone,
+		HTTP:    httpURL(s.HTTP, p.port.Addr().String(), s.TLSCert != ""),
+	}
 	if s.Weight > 1 {
 		m.Weight = uint32(s.Weight)
 	}
 	return m
 }
 
-// httpURL is where others find the API: on the host of the peer port when it listens on all.
+// httpURL returns the advertised URL of the API. A wildcard host is replaced by the host of the peer address.
 func httpURL(listen, peerAddress string, secure bool) string {
 	host, port, err := net.SplitHostPort(listen)
 	if err != nil {
@@ -38,22 +44,22 @@ func httpURL(listen, peerAddress string, secure bool) string {
 	return scheme + net.JoinHostPort(host, port)
 }
 
-// joinOthers makes this node a member. A new one waits until some member has taken it in: without that it knows nothing. One that was a member
-// before goes on at once, and tells in the background where it is now.
-func (n *Node) joinOthers(ctx context.Context) error {
-	if !n.peers.anew && (len(n.settings.Join) == 0 || n.catalog.HasJoined()) {
-		return nil // keepMember tells where it is
+// join blocks until the cluster admits a new node, which has no catalog until then. For an existing member it returns
+// immediately.
+func (p *peers) join(ctx context.Context) error {
+	if !p.newMember && (len(p.settings.Join) == 0 || p.catalog.Load().HasJoined()) {
+		return nil // announce publishes the address in the background
 	}
-	n.peers.anew = true
-	n.log.Info("waiting for the cluster to take this node in", "node", n.peers.self, "join", n.settings.Join)
-	err := n.patiently(ctx, "the cluster to take this node in", func(ctx context.Context) error { return n.catalog.Join(ctx, n.member(), n.askAny) })
-	n.peers.joined.Store(err == nil)
-	return err
+	p.newMember = true
+	p.log.Info("waiting for the cluster to admit this node", "node", p.self, "join", p.settings.Join)
+	return p.retry(ctx, "the cluster to admit this node", func(ctx context.Context) error {
+		return p.catalog.Load().Join(ctx, p.localMember(), p.forwardToAny)
+	})
 }
 
-// patiently does what needs the others until it is done, however long they are away. Only what a person must mend ends it with an error.
-func (n *Node) patiently(ctx context.Context, what string, do func(context.Context) error) error {
-	for told := time.Now(); ; wait(ctx, joinPause) {
+// retry calls do until it succeeds or ctx is canceled. Errors other than Unavailable and Timeout are final.
+func (p *peers) retry(ctx context.Context, what string, do func(context.Context) error) error {
+	for lastLogged := time.Now(); ; sleep(ctx, retryInterval) {
 		err := do(ctx)
 		switch {
 		case err == nil:
@@ -62,25 +68,26 @@ func (n *Node) patiently(ctx context.Context, what string, do func(context.Conte
 			return ctx.Err()
 		case !errs.Is(err, errs.Unavailable) && !errs.Is(err, errs.Timeout):
 			return err
-		case time.Since(told) > joinLogEvery:
-			n.log.Warn("still waiting for "+what, "error", err)
-			told = time.Now()
+		case time.Since(lastLogged) > retryLogInterval:
+			p.log.Warn("still waiting for "+what, "error", err)
+			lastLogged = time.Now()
 		}
 	}
 }
 
-// askAny asks one member after another.
-func (n *Node) askAny(ctx context.Context, kind string, body []byte) ([]byte, error) {
-	err := errs.New(errs.Unavailable, "nobody-there", "none of the nodes to join answers the gossip: %v", n.settings.Join).
-		WithHint("look whether they run, whether their gossip addresses are right, and whether gossip.key is the same")
+// forwardToAny tries a request on each live peer in turn.
+func (p *peers) forwardToAny(ctx context.Context, kind string, body []byte) ([]byte, error) {
+	err := errs.New(errs.Unavailable, "nobody-there", "none of the nodes to join responds to gossip: %v",
+		p.settings.Join).
+		WithHint("check that they are running, that their gossip addresses are correct and that gossip.key matches")
 	var last error = err
-	for _, seen := range n.peers.gossip.Members() {
-		if seen.ID == n.peers.self {
+	for _, seen := range p.gossip.Members() {
+		if seen.ID == p.self {
 			continue
 		}
-		answer, err := n.peers.forward(ctx, seen.ID, kind, body)
+		response, err := p.forward(ctx, seen.ID, kind, body)
 		if err == nil {
-			return answer, nil
+			return response, nil
 		}
 		last = err
 		if ctx.Err() != nil || !errs.Is(err, errs.Unavailable) && !errs.Is(err, errs.Timeout) {
@@ -90,20 +97,19 @@ func (n *Node) askAny(ctx context.Context, kind string, body []byte) ([]byte, er
 	return nil, last
 }
 
-// keepMember tells the others where this node is, until they have it.
-func (n *Node) keepMember(ctx context.Context) {
+// announce records this node's address in the catalog, retrying until it succeeds.
+func (p *peers) announce(ctx context.Context) {
 	for ctx.Err() == nil {
-		err := n.catalog.Join(ctx, n.member(), nil)
+		err := p.catalog.Load().Join(ctx, p.localMember(), nil)
 		if err == nil {
-			n.peers.joined.Store(true)
 			return
 		}
-		n.log.Debug("the cluster does not know yet where this node is", "error", err)
-		wait(ctx, joinPause)
+		p.log.Debug("could not announce this node's address", "error", err)
+		sleep(ctx, retryInterval)
 	}
 }
 
-func wait(ctx context.Context, d time.Duration) {
+func sleep(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -111,3 +117,6 @@ func wait(ctx context.Context, d time.Duration) {
 	case <-ctx.Done():
 	}
 }
+
+// retryInterval is the delay between attempts to reach the cluster.
+const retryInterval = time.Second

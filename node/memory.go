@@ -4,14 +4,16 @@ import (
 	"os"
 	"strconv"
 	"strings"
+
+	"github.com/assaydb/assay/node/config"
 )
 
-// leastMemory is assumed where the machine does not tell.
-const leastMemory = 2 << 30
+// fallbackMemory is assumed when the machine's memory cannot be determined.
+const fallbackMemory = 2 << 30
 
-// machineMemory is what this process may use at most: the machine's memory, or the control group's limit when that is less.
-func machineMemory() int64 {
-	total := int64(leastMemory)
+// MachineMemory returns the machine's memory in bytes, or the cgroup limit if that is lower.
+func MachineMemory() int64 {
+	total := int64(fallbackMemory)
 	if raw, err := os.ReadFile("/proc/meminfo"); err == nil {
 		for line := range strings.Lines(string(raw)) {
 			if words := strings.Fields(line); len(words) == 3 && words[0] == "MemTotal:" {
@@ -21,19 +23,22 @@ func machineMemory() int64 {
 			}
 		}
 	}
+
 	for _, name := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
 		raw, err := os.ReadFile(name)
 		if err != nil {
 			continue
 		}
-		if limit, err := strconv.ParseInt(strings.TrimSpace(string(raw)), 10, 64); err == nil && limit > 0 && limit < total {
+		if limit, err := strconv.ParseInt(strings.TrimSpace(string(raw)), 10, 64); err == nil && limit > 0 &&
+			limit < total {
 			total = limit
 		}
 	}
 	return total
 }
 
-// Memory counts bytes: "granted" to queries that run, "hot" pages and dictionaries kept between them, and the "limit" of all.
+// Memory returns the named gauge in bytes: "granted" (running queries), "hot" (cached pages and dictionaries) or
+// "limit".
 func (n *Node) Memory(what string) float64 {
 	switch what {
 	case "granted":
@@ -41,7 +46,31 @@ func (n *Node) Memory(what string) float64 {
 	case "hot":
 		return float64(n.store.PageCacheBytes())
 	case "limit":
-		return float64(n.memory())
+		return float64(n.memoryLimit())
 	}
-	panic("BUG: no memory is counted as " + what)
+	panic("BUG: unknown memory gauge " + what)
 }
+
+// memoryLimit returns the node's soft memory limit, by default half of the machine's memory.
+func (n *Node) memoryLimit() int64 { return memoryLimitOf(n.settings) }
+
+func memoryLimitOf(s *config.Settings) int64 {
+	if s.Memory > 0 {
+		return s.Memory
+	}
+	return MachineMemory() / 2
+}
+
+// collectorLimit leaves headroom for memory the collector does not count: the binary itself, and freed pages the OS has
+// yet to reclaim.
+func collectorLimit(memory int64) int64 { return memory - min(memory/16, 64<<20) }
+
+func (n *Node) queryMemory() int64 {
+	if n.settings.QueryMemory > 0 {
+		return n.settings.QueryMemory
+	}
+	return n.memoryLimit() / 4
+}
+
+// pageCacheBytes returns the page cache's budget. Queries get half of the memory; the remainder is for loads.
+func (n *Node) pageCacheBytes() int64 { return n.memoryLimit() / 5 }

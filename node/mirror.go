@@ -19,26 +19,28 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ownerFile holds the identity of this node's catalog: a mirror belongs to one.
-const ownerFile = "CATALOG-ID"
+// catalogIDFile stores the catalog's ID, which ties it to its mirror.
+const catalogIDFile = "CATALOG-ID"
 
-// noMirror is the setting that does without one.
+// noMirror is the setting that disables mirroring.
 const noMirror = "none"
 
-// mirroring is the mirror of a running node.
-type mirroring struct {
+// runningMirror is a mirror together with its goroutines.
+type runningMirror struct {
 	*mirror.Mirror
 	location string
 	stop     context.CancelFunc
-	wait     sync.WaitGroup
+	wg       sync.WaitGroup
 }
 
-// openMirror prepares mirroring to the object store that the settings name: by default a folder beside the data, which is none for several nodes.
+// openMirror opens the configured mirror without starting it. A standalone node defaults to a subdirectory of its data
+// directory; a cluster has no default.
 func (n *Node) openMirror(ctx context.Context) error {
-	owner, err := n.owner(ctx)
+	owner, err := n.catalogID(ctx)
 	if err != nil {
 		return err
 	}
+
 	var objects object.Store
 	location := ""
 	if n.settings.Mirror != noMirror && (n.settings.Mirror != "" || n.peers == nil) {
@@ -49,9 +51,10 @@ func (n *Node) openMirror(ctx context.Context) error {
 			return fmt.Errorf("open the mirror: %w", err)
 		}
 	}
+
 	if n.peers != nil {
-		err := n.patiently(ctx, "the cluster to say where it mirrors to", func(ctx context.Context) error {
-			return mirror.Agree(ctx, n.catalog, objects, config.MaskURL(location), n.peers.anew)
+		err := n.peers.retry(ctx, "the cluster's mirror location", func(ctx context.Context) error {
+			return mirror.Agree(ctx, n.catalog, objects, config.MaskURL(location), n.peers.newMember)
 		})
 		if err != nil {
 			return err
@@ -60,37 +63,56 @@ func (n *Node) openMirror(ctx context.Context) error {
 	if objects == nil {
 		return nil
 	}
+
 	n.backups = backup.New(n.backupConfig(objects))
-	cfg := mirror.Config{Objects: objects, Catalog: n.catalog, Source: n.store, Logger: n.log.With("part", "mirror"), Owner: owner, Needed: n.backups.Needed}
+	cfg := mirror.Config{
+		Objects: objects,
+		Catalog: n.catalog,
+		Source:  n.store,
+		Logger:  n.log.With("part", "mirror"),
+		Owner:   owner,
+		Needed:  n.backups.Needed,
+	}
 	if n.peers != nil {
 		cfg.Cluster = n.mirrorCluster()
 	}
-	n.mirror = &mirroring{location: location, Mirror: mirror.New(cfg), stop: func() {}}
+
+	n.mirror = &runningMirror{location: location, Mirror: mirror.New(cfg), stop: func() {}}
 	n.store.SetFetcher(n.mirror.Mirror)
 	return nil
 }
 
-// backupConfig keeps backups beside the mirror.
+// backupConfig configures backups, which share the mirror's object store.
 func (n *Node) backupConfig(objects object.Store) backup.Config {
-	c := backup.Config{Objects: objects, Catalog: n.catalog, Logger: n.log.With("part", "backup"), Leads: n.catalog.IsLeader, Keep: n.settings.BackupKeep}
+	c := backup.Config{
+		Objects: objects,
+		Catalog: n.catalog,
+		Logger:  n.log.With("part", "backup"),
+		Leads:   n.catalog.IsLeader,
+		Keep:    n.settings.BackupKeep,
+	}
 	if n.settings.BackupKeep > 0 {
 		c.Every = n.settings.BackupEvery
 	}
 	return c
 }
 
-// mirrorCluster is what the mirror needs to know where several nodes share it.
+// mirrorCluster returns the hooks that coordinate a mirror shared by several nodes.
 func (n *Node) mirrorCluster() *mirror.Cluster {
 	p := n.peers
 	return &mirror.Cluster{
-		Self: p.self, Lead: n.catalog.LeaderTerm, Confirm: n.catalog.VerifyLeader, Barrier: n.catalog.Barrier, Peers: p.port,
+		Self:    p.self,
+		Lead:    n.catalog.LeaderTerm,
+		Confirm: n.catalog.VerifyLeader,
+		Barrier: n.catalog.Barrier,
+		Peers:   p.port,
 		Leader:  func() string { id, _ := n.catalog.Leader(); return id },
 		Members: func() []string { return append(p.live(), p.self) },
-		Holders: func(id schema.ID) []string { return n.copies.Holders(id) },
+		Holders: func(id schema.ID) []string { return n.replicas.Holders(id) },
 	}
 }
 
-// startMirror begins to mirror, when all that it asks is there.
+// startMirror starts mirroring. It must follow openReplicas, because the mirror looks up replica holders.
 func (n *Node) startMirror(context.Context) error {
 	m := n.mirror
 	if m == nil {
@@ -101,22 +123,23 @@ func (n *Node) startMirror(context.Context) error {
 			n.peers.port.Handle(pattern, h)
 		}
 	}
+
 	var run context.Context
 	run, m.stop = context.WithCancel(context.Background())
-	m.wait.Go(func() {
+	m.wg.Go(func() {
 		if err := m.Run(run); err != nil {
 			n.log.Error("the mirror has stopped", "error", err)
 		}
 	})
-	if n.peers == nil { // in a cluster it is the others that a damaged catalog comes back from
-		m.wait.Go(func() { n.watchComplete(run) })
+	if n.peers == nil { // a cluster member recovers a damaged catalog from its peers
+		m.wg.Go(func() { n.runCompleteMarker(run) })
 	}
 	return nil
 }
 
-// watchComplete keeps the note on whether the mirror holds everything.
-func (n *Node) watchComplete(ctx context.Context) {
-	tick := time.NewTicker(completeEvery)
+// runCompleteMarker rewrites completeFile whenever the mirror has caught up.
+func (n *Node) runCompleteMarker(ctx context.Context) {
+	tick := time.NewTicker(completePollInterval)
 	defer tick.Stop()
 	for {
 		select {
@@ -124,68 +147,69 @@ func (n *Node) watchComplete(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if err := n.noteComplete(); err != nil {
-			n.log.Warn("a damaged catalog could not be rebuilt from the mirror by itself", "error", err)
+		if err := n.updateCompleteMarker(); err != nil {
+			n.log.Warn("could not write the mirror marker; automatic catalog rebuild is unavailable", "error", err)
 		}
 	}
 }
 
-func (n *Node) noteComplete() error {
+func (n *Node) updateCompleteMarker() error {
 	return n.complete.update(func() (uint64, bool) {
-		index, settled := n.catalog.FullyApplied()
+		index, applied := n.catalog.FullyApplied()
 		st := n.mirror.Status()
-		return index, settled && st.Index >= index && len(st.Damaged) == 0
+		return index, applied && st.Index >= index && len(st.Damaged) == 0
 	})
 }
 
-// MirrorURL is the mirror that a setting means.
+// MirrorURL resolves the mirror setting to a URL, applying the default if it is empty.
 func MirrorURL(setting, data string) (string, error) {
 	if setting != "" {
 		return setting, nil
 	}
 	dir, err := filepath.Abs(filepath.Join(data, mirrorDir))
 	if err != nil {
-		return "", fmt.Errorf("find the mirror's folder: %w", err)
+		return "", fmt.Errorf("find the mirror's directory: %w", err)
 	}
 	return (&url.URL{Scheme: "file", Path: filepath.ToSlash(dir)}).String(), nil
 }
 
-// owner is the catalog's identity. A copy lies in the data folder, for the day on which the catalog cannot be read.
-func (n *Node) owner(ctx context.Context) (string, error) {
-	raw, err := os.ReadFile(n.path(ownerFile))
+// catalogID returns the catalog's ID. It saves a copy in the data directory in case the catalog becomes unreadable.
+func (n *Node) catalogID(ctx context.Context) (string, error) {
+	raw, err := os.ReadFile(n.path(catalogIDFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("read the catalog's identity: %w", err)
 	}
-	kept := strings.TrimSpace(string(raw))
+
+	saved := strings.TrimSpace(string(raw))
 	var id string
-	identify := func(ctx context.Context) (err error) { id, err = mirror.Identify(ctx, n.catalog, kept); return err }
+	identify := func(ctx context.Context) (err error) { id, err = mirror.Identify(ctx, n.catalog, saved); return err }
 	if n.peers == nil {
 		err = identify(ctx)
 	} else {
-		err = n.patiently(ctx, "the catalog's name", identify)
+		err = n.peers.retry(ctx, "the catalog's ID", identify)
 	}
-	if err != nil || id == kept {
+	if err != nil || id == saved {
 		return id, err
 	}
-	return id, WriteOwner(n.settings.Data, id)
+	return id, writeCatalogID(n.settings.Data, id)
 }
 
-// WriteOwner gives a data folder the identity of a catalog: a restored node goes on under the one that it was restored from.
-func WriteOwner(data, id string) error {
-	if err := writeDurably(filepath.Join(data, ownerFile), id+"\n"); err != nil {
+// writeCatalogID saves a catalog's ID in a data directory. A restored node keeps the ID of its source.
+func writeCatalogID(data, id string) error {
+	if err := writeFileAtomic(filepath.Join(data, catalogIDFile), id+"\n"); err != nil {
 		return fmt.Errorf("write the catalog's identity: %w", err)
 	}
 	return nil
 }
 
-func (m *mirroring) close() error {
+func (m *runningMirror) close() error {
 	m.stop()
-	m.wait.Wait()
+	m.wg.Wait()
 	return nil
 }
 
-// mirrorView is the mirror in /v1/cluster.
-type mirrorView struct {
+// mirrorStatus describes the mirror in /v1/cluster.
+type mirrorStatus struct {
 	Location string `json:"location"`
 	Index    uint64 `json:"catalog_index"`
 	Objects  int    `json:"objects_behind"`
@@ -193,10 +217,10 @@ type mirrorView struct {
 	Log      int    `json:"commands_behind"`
 	Error    string `json:"error,omitempty"`
 
-	Damaged []string `json:"damaged_segments,omitempty"` // no sound copy is known
+	Damaged []string `json:"damaged_segments,omitempty"` // no intact replica is known
 }
 
-func (m *mirroring) view() mirrorView {
+func (m *runningMirror) view() mirrorStatus {
 	st := m.Status()
-	return mirrorView{config.MaskURL(m.location), st.Index, st.Objects, st.Bytes, st.LogBehind, st.Error, st.Damaged}
+	return mirrorStatus{config.MaskURL(m.location), st.Index, st.Objects, st.Bytes, st.LogBehind, st.Error, st.Damaged}
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
 	"sync"
 	"time"
 
@@ -22,6 +21,7 @@ import (
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/node/share"
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
@@ -31,7 +31,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// The folders below the data folder. The store's own are segments, tmp and quarantine.
+// Entries of the data directory. The store adds segments, tmp and quarantine.
 const (
 	raftDir   = "raft"
 	ingestDir = "ingest"
@@ -45,92 +45,67 @@ const (
 )
 
 const (
-	readyTimeout = 30 * time.Second // for the catalog to have a leader at the start
-	closeTimeout = 10 * time.Second // for scans that still run at the end
+	readyTimeout = 30 * time.Second // wait for a catalog leader at startup
+	closeTimeout = 10 * time.Second // wait for running scans at shutdown
 )
 
-// Node is one running peer.
+// Node is a running Assay node, either standalone or a cluster member.
 type Node struct {
-	settings *config.Settings
-	log      *slog.Logger
-	lock     *os.File
-	store    *storage.Store
-	catalog  *consensus.Log
-	complete *completeMark
-	mirror   *mirroring
-	loader   *ingest.Loader
-	grant    *operator.Grant // what all queries share
-	engine   *planner.Engine
-	jobs     *job.Registry
-	uploads  *upload.Store
-	inboxes  *inbox.Inboxes
-	slots    chan struct{} // bounds the loads of jobs and inboxes
-	compact  *compact.Compactor
-	upkeep   *upkeep.Upkeep
-	backups  *backup.Backups // nil: there is no mirror to keep them in
-	peers    *peers          // nil: the node is alone
-	copies   *repair.Repair  // likewise
+	settings  *config.Settings
+	log       *slog.Logger
+	lock      *os.File
+	store     *storage.Store
+	catalog   *consensus.Log
+	complete  *completeMarker
+	mirror    *runningMirror
+	loader    *ingest.Loader
+	grant     *operator.Grant // shared by all queries
+	engine    *planner.Engine
+	jobs      *job.Registry
+	uploads   *upload.Store
+	inboxes   *inbox.Inboxes
+	loadSem   chan struct{} // limits concurrent loads by jobs and inboxes
+	compactor *compact.Compactor
+	upkeep    *upkeep.Upkeep
+	backups   *backup.Backups // nil without a mirror
+	peers     *peers          // nil on a standalone node
+	replicas  *repair.Repair  // nil on a standalone node
 
-	inventory *storage.Inventory // with copies: the files that are here
+	inventory *storage.Inventory // local files; nil on a standalone node
 
 	stop context.CancelFunc
-	work sync.WaitGroup
+	wg   sync.WaitGroup
 }
 
 // Open starts a node. On an error nothing is left running.
 func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*Node, error) {
 	n := &Node{settings: settings, log: log, stop: func() {}}
 	for _, step := range []func(context.Context) error{
-		n.openFolder, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openCopies, n.startMirror,
+		n.openDataDir, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openReplicas,
+		n.startMirror,
 		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor,
 	} {
 		if err := step(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())
 		}
 	}
-	n.jobs.FailInterrupted() // what nobody has resumed by now
-	n.startUpkeep()
+
+	n.jobs.FailInterrupted() // any job not resumed above
+	n.startBackground()
 	return n, nil
 }
 
 func (n *Node) path(name string) string { return filepath.Join(n.settings.Data, name) }
 
-// openFolder makes the data folder and takes its lock: two processes on one folder would overwrite each other.
-func (n *Node) openFolder(context.Context) error {
-	if err := os.MkdirAll(n.settings.Data, 0o755); err != nil {
-		return fmt.Errorf("create the data folder: %w", err)
-	}
-
-	lock, err := lockFolder(n.path(lockFile))
-	if err != nil {
-		return err
-	}
-
-	n.lock = lock
-	// Nothing in the spill folder outlives its query.
-	if err := os.RemoveAll(n.path(spillDir)); err != nil {
-		return fmt.Errorf("clear the spill folder: %w", err)
-	}
-	if err := os.MkdirAll(n.path(spillDir), 0o700); err != nil {
-		return fmt.Errorf("create the spill folder: %w", err)
-	}
-	debug.SetMemoryLimit(collectorLimit(n.memory()))
-	return nil
-}
-
 func (n *Node) openStore(context.Context) (err error) {
 	n.store, err = storage.Open(storage.Config{
 		Dir:            n.settings.Data,
 		Logger:         n.log.With("part", "store"),
-		PageCacheBytes: n.hotMemory(),
+		PageCacheBytes: n.pageCacheBytes(),
 		Attach:         n.attachPolicy(),
 	})
 	return err
 }
-
-// hotMemory is the share of memory for decoded pages: beside the half that queries are granted it leaves room for
-// loads.
-func (n *Node) hotMemory() int64 { return n.memory() / 5 }
 
 func (n *Node) openCatalog(ctx context.Context) error {
 	if err := n.startCatalog(ctx); err != nil {
@@ -138,17 +113,17 @@ func (n *Node) openCatalog(ctx context.Context) error {
 	}
 	if n.peers != nil {
 		n.peers.catalog.Store(n.catalog)
-		if err := n.joinOthers(ctx); err != nil {
+		if err := n.peers.join(ctx); err != nil {
 			return err
 		}
-		if n.peers.anew { // it knows nothing before it has caught up
-			return n.patiently(ctx, "the catalog", n.catalogReady)
+		if n.peers.newMember { // its catalog is empty until it has caught up
+			return n.peers.retry(ctx, "the catalog", n.awaitCatalog)
 		}
 	}
 
-	err := n.catalogReady(ctx)
+	err := n.awaitCatalog(ctx)
 	if err != nil && n.peers != nil && errs.Is(err, errs.Unavailable) {
-		// Most of the others may be down still. What is here can be read, and the rest comes with them.
+		// A quorum may not be up yet. Local data can be read in the meantime.
 		n.log.Warn("the catalog is not up to date yet", "error", err,
 			"do", "start the other nodes; if most of them are lost for good, see assay raft recover --help")
 		return nil
@@ -156,29 +131,29 @@ func (n *Node) openCatalog(ctx context.Context) error {
 	return err
 }
 
-// catalogReady returns once the catalog is up to date and has this node's settings.
-func (n *Node) catalogReady(ctx context.Context) error {
+// awaitCatalog waits until the catalog is up to date, then applies this node's cluster-wide settings.
+func (n *Node) awaitCatalog(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	if err := n.catalog.Ready(ctx); err != nil {
 		return err
 	}
-	return n.setForAll(ctx)
+	return n.applyClusterSettings(ctx)
 }
 
-// setForAll gives the catalog the settings that hold for the whole cluster. In one of several nodes only what someone
-// set counts, and the last who does wins.
-func (n *Node) setForAll(ctx context.Context) error {
+// applyClusterSettings writes cluster-wide settings to the catalog. A cluster member proposes only values that were set
+// explicitly, and the last writer wins.
+func (n *Node) applyClusterSettings(ctx context.Context) error {
 	now := n.catalog.Snapshot()
 	if want := n.settings.RetainHistory.Microseconds(); now.Retention() != want &&
-		(n.peers == nil || n.settings.Given("retain-history")) {
+		(n.peers == nil || n.settings.IsSet("retain-history")) {
 		if _, err := n.catalog.Propose(ctx, &catalog.SetRetention{Micros: want}); err != nil {
 			return fmt.Errorf("set the retention of history: %w", err)
 		}
 	}
 	if want := n.settings.Replicas; want > 0 && now.Replicas() != want {
 		if _, err := n.catalog.Propose(ctx, &catalog.SetReplicas{N: want}); err != nil {
-			return fmt.Errorf("set how many copies of each segment there are: %w", err)
+			return fmt.Errorf("set the replica count: %w", err)
 		}
 	}
 	return nil
@@ -211,26 +186,31 @@ func (n *Node) openLoader(context.Context) (err error) {
 		cfg.Mirror = n.mirror
 	}
 
-	if n.copies != nil {
-		cfg.Copies = n.copies
+	if n.replicas != nil {
+		cfg.Copies = n.replicas
 	}
 
-	n.shareUploads(&cfg)
+	if n.peers != nil {
+		client := share.NewClient(n.peers.self, n.peers.port, n.peers.storageMembers)
+		cfg.Workers, cfg.Cluster = client, client
+	}
 	if n.loader, err = ingest.New(cfg); err != nil {
 		return err
 	}
-	n.helpOthers()
+	if n.peers != nil {
+		share.NewServer(n.loader, 0).Register(n.peers.port.Handle)
+	}
 	return nil
 }
 
-// openUploads goes on with the loads that a crash has cut: the catalog is ready by now.
+// openUploads opens the upload store and resumes loads interrupted by a crash. The catalog must be ready.
 func (n *Node) openUploads(context.Context) (err error) {
-	n.slots = make(chan struct{}, n.settings.MaxLoadJobs)
+	n.loadSem = make(chan struct{}, n.settings.MaxLoadJobs)
 	n.uploads, err = upload.Open(upload.Config{
 		Dir:      n.path(uploadDir),
 		Loader:   n.loader,
 		Jobs:     n.jobs,
-		Slots:    n.slots,
+		Slots:    n.loadSem,
 		Logger:   n.log.With("part", "uploads"),
 		MaxBytes: n.settings.MaxUpload,
 		MaxOpen:  n.settings.MaxOpenUploads,
@@ -248,7 +228,7 @@ func (n *Node) openInboxes(context.Context) (err error) {
 		Dir:    n.path(inboxDir),
 		Roots:  n.settings.InboxRoots,
 		Loader: n.loader,
-		Slots:  n.slots,
+		Slots:  n.loadSem,
 		Logger: n.log.With("part", "inboxes"),
 	})
 	return err
@@ -261,7 +241,7 @@ func (n *Node) openEngine(context.Context) error {
 	}
 
 	log := n.log.With("part", "engine")
-	n.grant = operator.NewGrant(n.memory() / 2)
+	n.grant = operator.NewGrant(n.memoryLimit() / 2)
 	env := operator.Env{
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
 	}
@@ -282,31 +262,10 @@ func (n *Node) openEngine(context.Context) error {
 	return nil
 }
 
-// memory is what the node aims to stay below: the setting, else half of what the machine has.
-func (n *Node) memory() int64 { return memoryOf(n.settings) }
-
-func memoryOf(s *config.Settings) int64 {
-	if s.Memory > 0 {
-		return s.Memory
-	}
-	return machineMemory() / 2
-}
-
-// collectorLimit leaves room for what the collector does not count: the binary's own pages, and free memory that the
-// system takes back late.
-func collectorLimit(memory int64) int64 { return memory - min(memory/16, 64<<20) }
-
-func (n *Node) queryMemory() int64 {
-	if n.settings.QueryMemory > 0 {
-		return n.settings.QueryMemory
-	}
-	return n.memory() / 4
-}
-
-// Close ends what Open started, in reverse. It waits for scans that still run, but not for ever.
+// Close stops the components in reverse order. It waits up to closeTimeout for running scans.
 func (n *Node) Close() error {
 	n.stop()
-	n.work.Wait()
+	n.wg.Wait()
 	var all []error
 	if n.inboxes != nil {
 		all = append(all, n.inboxes.Close())
@@ -317,7 +276,7 @@ func (n *Node) Close() error {
 	if n.mirror != nil {
 		all = append(all, n.mirror.close())
 		if n.peers == nil {
-			all = append(all, n.noteComplete())
+			all = append(all, n.updateCompleteMarker())
 		}
 	}
 
@@ -337,31 +296,31 @@ func (n *Node) Close() error {
 	return errors.Join(all...)
 }
 
-// Engine runs SQL on this node.
+// Engine returns the query engine.
 func (n *Node) Engine() *planner.Engine { return n.engine }
 
-// Loader loads uploads on this node.
+// Loader returns the delivery loader.
 func (n *Node) Loader() *ingest.Loader { return n.loader }
 
-// Jobs is the book of this node's jobs.
+// Jobs returns the job registry.
 func (n *Node) Jobs() *job.Registry { return n.jobs }
 
-// Inboxes are the folders and prefixes that this node watches.
+// Inboxes returns the watched directories and object store prefixes.
 func (n *Node) Inboxes() *inbox.Inboxes { return n.inboxes }
 
-// Uploads keeps files that arrive in pieces.
+// Uploads returns the store of resumable uploads.
 func (n *Node) Uploads() *upload.Store { return n.uploads }
 
-// Store holds this node's segments.
+// Store returns the local segment store.
 func (n *Node) Store() *storage.Store { return n.store }
 
-// Catalog is the replicated catalog as this node sees it.
+// Catalog returns this node's replica of the catalog.
 func (n *Node) Catalog() *consensus.Log { return n.catalog }
 
-// ResultDir is where results of background queries belong.
+// ResultDir returns the directory for results of background queries.
 func (n *Node) ResultDir() string { return n.path(resultDir) }
 
-// Ready says why the node cannot serve, nil when it can.
+// Ready returns an error if the node cannot serve requests.
 func (n *Node) Ready() error {
 	if id, _ := n.catalog.Leader(); id == "" {
 		return errs.New(errs.Unavailable, "no-leader", "the catalog has no leader")

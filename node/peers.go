@@ -5,10 +5,11 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/assaydb/assay/node/certs"
 	"github.com/assaydb/assay/node/config"
@@ -19,63 +20,74 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// gossipFile remembers where other nodes were seen, for the next start.
+// gossipFile persists the last known peer addresses across restarts.
 const gossipFile = "gossip-seen"
 
-// peers is what a node with certificates has more than one that is alone: a port for the others, and who they are.
+// peers connects a node to its cluster: it owns the peer port and gossip, joins the cluster and tracks its members.
 type peers struct {
-	self     string
-	identity *certs.Identity
-	port     *peer.Network
-	gossip   *gossip.Gossip
-	catalog  atomic.Pointer[consensus.Log] // nil until it is open: the port is there before
-	joined   atomic.Bool
-	anew     bool // this start began without a catalog; the goroutine's that opens the node
+	settings  *config.Settings
+	log       *slog.Logger
+	self      string
+	identity  *certs.Identity
+	port      *peer.Network
+	gossip    *gossip.Gossip
+	catalog   atomic.Pointer[consensus.Log] // nil at first: the port opens before the catalog
+	newMember bool                          // started without a catalog; used only by the goroutine running Open
 }
 
-// openPeers opens the port for other nodes and begins to look for them. Without certificates the node is alone.
+// openPeers opens the peer port and starts gossip. A node without certificates runs standalone.
 func (n *Node) openPeers(context.Context) (err error) {
 	if n.settings.Certs == "" {
 		return nil
 	}
-	p := &peers{}
+
+	p := &peers{settings: n.settings, log: n.log}
 	n.peers = p
 	if p.identity, err = certs.Open(n.settings.Certs, n.log.With("part", "certs")); err != nil {
 		return err
 	}
-	if err := n.settings.Certified(p.identity.Node()); err != nil {
+	if err := n.settings.SetNodeIDFromCert(p.identity.Node()); err != nil {
 		return err
 	}
+
 	p.self = p.identity.Node()
-	advertise, err := advertised(n.settings)
+	advertise, err := advertisedAddress(n.settings)
 	if err != nil {
 		return err
 	}
+
 	p.port, err = peer.Listen(peer.Config{
 		Listen: n.settings.Peer, Advertise: advertise, Identity: p.identity, Logger: n.log.With("part", "peer"),
-		Known: p.known, Has: p.has, Members: p.others, Address: p.address, At: p.at,
+		Known: p.accepts, Has: p.isMember, Members: p.otherMembers, Address: p.address, At: p.memberAt,
 	})
 	if err != nil {
 		return err
 	}
+
 	p.port.HandleOpen("POST "+raftPath+"join", p.serveJoin)
 	p.port.Handle("POST "+raftPath+"{kind}", p.serveRaft)
 	p.gossip, err = gossip.Open(gossip.Config{
-		Node: p.self, Bind: n.settings.Gossip, Advertise: n.settings.Advertise, Keys: p.identity.GossipKeys(), Join: n.settings.Join,
-		Meta:   gossip.Meta{Peer: p.port.Addr().String(), Role: n.settings.Role},
-		Member: p.known, Remember: n.path(gossipFile), Logger: n.log.With("part", "gossip"),
+		Node:      p.self,
+		Bind:      n.settings.Gossip,
+		Advertise: n.settings.Advertise,
+		Keys:      p.identity.GossipKeys(),
+		Join:      n.settings.Join,
+		Meta:      gossip.Meta{Peer: p.port.Addr().String(), Role: n.settings.Role},
+		Member:    p.accepts,
+		Remember:  n.path(gossipFile),
+		Logger:    n.log.With("part", "gossip"),
 	})
 	return err
 }
 
-// advertised is the address of the peer port for others: empty for the one it listens on.
-func advertised(s *config.Settings) (string, error) {
+// advertisedAddress returns the peer address to publish, or "" to use the listen address.
+func advertisedAddress(s *config.Settings) (string, error) {
 	if s.Advertise == "" {
 		return "", nil
 	}
 	_, port, err := net.SplitHostPort(s.Peer)
 	if err != nil || port == "0" {
-		return "", errs.New(errs.Invalid, "bad-setting", "advertise needs a port that others can be told: peer is %q", s.Peer)
+		return "", errs.New(errs.Invalid, "bad-setting", "advertise needs a fixed port: peer is %q", s.Peer)
 	}
 	return net.JoinHostPort(s.Advertise, port), nil
 }
@@ -84,6 +96,7 @@ func (p *peers) close() error {
 	if p == nil {
 		return nil
 	}
+
 	var err error
 	if p.gossip != nil {
 		err = p.gossip.Close()
@@ -97,29 +110,30 @@ func (p *peers) close() error {
 	return err
 }
 
-// view is the catalog as far as it is known here, nil before it is open.
-func (p *peers) view() *catalog.Snapshot {
+// snapshot returns the local catalog snapshot, or nil if the catalog is not open yet.
+func (p *peers) snapshot() *catalog.Snapshot {
 	if c := p.catalog.Load(); c != nil {
 		return c.Snapshot()
 	}
 	return nil
 }
 
-// known reports whether a node is a member. Whoever has a catalog without members is about to join: its leader must reach it.
-func (p *peers) known(node string) bool {
+// accepts reports whether to treat node as a member. A node that knows no members yet is about to join, so it accepts
+// any peer: the leader must be able to reach it.
+func (p *peers) accepts(node string) bool {
 	c := p.catalog.Load()
 	return c == nil || len(c.Snapshot().Members()) == 0 || c.IsMember(node)
 }
 
-// has reports whether the catalog has a node. Without a catalog it has none.
-func (p *peers) has(node string) bool {
+// isMember reports whether the catalog is open and lists node.
+func (p *peers) isMember(node string) bool {
 	c := p.catalog.Load()
 	return c != nil && c.IsMember(node)
 }
 
-// others are the other members by the catalog.
-func (p *peers) others() (ids []string) {
-	if v := p.view(); v != nil {
+// otherMembers returns the IDs of all members except this node.
+func (p *peers) otherMembers() (ids []string) {
+	if v := p.snapshot(); v != nil {
 		for _, m := range v.Members() {
 			if m.ID != p.self {
 				ids = append(ids, m.ID)
@@ -129,12 +143,12 @@ func (p *peers) others() (ids []string) {
 	return ids
 }
 
-// address is where a node takes calls: as the gossip saw it last, which is newer when it has moved, else by the catalog.
+// address returns a node's peer address. It prefers gossip, which learns of a move before the catalog does.
 func (p *peers) address(node string) (string, bool) {
-	if at := p.seen(node); at != "" {
+	if at := p.gossipAddress(node); at != "" {
 		return at, true
 	}
-	if v := p.view(); v != nil {
+	if v := p.snapshot(); v != nil {
 		if m, ok := v.Member(node); ok && m.Address != "" {
 			return m.Address, true
 		}
@@ -142,8 +156,8 @@ func (p *peers) address(node string) (string, bool) {
 	return "", false
 }
 
-// seen is the peer address that a living node tells of itself, empty for none.
-func (p *peers) seen(node string) string {
+// gossipAddress returns the peer address a live node advertises, or "".
+func (p *peers) gossipAddress(node string) string {
 	if p.gossip == nil {
 		return ""
 	}
@@ -155,9 +169,9 @@ func (p *peers) seen(node string) string {
 	return ""
 }
 
-// at is the member that the catalog has at an address.
-func (p *peers) at(address string) (string, bool) {
-	if v := p.view(); v != nil {
+// memberAt returns the member that the catalog lists at address.
+func (p *peers) memberAt(address string) (string, bool) {
+	if v := p.snapshot(); v != nil {
 		for _, m := range v.Members() {
 			if m.Address == address {
 				return m.ID, true
@@ -167,10 +181,11 @@ func (p *peers) at(address string) (string, bool) {
 	return "", false
 }
 
-// raftPath is where members ask what Raft's own streams do not carry; the last part is the kind of consensus.Log.Serve.
+// raftPath prefixes consensus requests sent outside Raft's own streams. The rest of the path is the kind passed to
+// consensus.Log.Serve.
 const raftPath = "/raft/"
 
-// forward carries what the consensus log asks of another node.
+// forward sends a consensus request to another node and returns its response.
 func (p *peers) forward(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, raftPath+kind, bytes.NewReader(body))
 	if err != nil {
@@ -181,20 +196,20 @@ func (p *peers) forward(ctx context.Context, node, kind string, body []byte) ([]
 		return nil, err
 	}
 	defer resp.Body.Close()
-	return io.ReadAll(io.LimitReader(resp.Body, maxRaftAnswer))
+	return io.ReadAll(io.LimitReader(resp.Body, maxRaftResponse))
 }
 
-// Bounds of what is asked and answered there.
+// Size limits for requests to raftPath and their responses.
 const (
-	maxRaftBody   = catalog.MaxCommandBytes + 1<<10
-	maxRaftAnswer = 4 << 20
+	maxRaftRequest  = catalog.MaxCommandBytes + 1<<10
+	maxRaftResponse = 4 << 20
 )
 
 func (p *peers) serveRaft(w http.ResponseWriter, r *http.Request) error {
 	return p.serve(w, r, r.PathValue("kind"), func([]byte) error { return nil })
 }
 
-// serveJoin takes in the node that asks, and no other.
+// serveJoin handles a join request. A node may only ask on its own behalf.
 func (p *peers) serveJoin(w http.ResponseWriter, r *http.Request) error {
 	return p.serve(w, r, "join", func(body []byte) error {
 		node, err := consensus.JoiningNode(body)
@@ -208,28 +223,29 @@ func (p *peers) serveJoin(w http.ResponseWriter, r *http.Request) error {
 func (p *peers) serve(w http.ResponseWriter, r *http.Request, kind string, check func([]byte) error) error {
 	c := p.catalog.Load()
 	if c == nil {
-		return errs.New(errs.Unavailable, "starting", "node %s is still starting", p.self).WithHint("try again in a few seconds")
+		return errs.New(errs.Unavailable, "starting", "node %s is still starting", p.self).
+			WithHint("try again in a few seconds")
 	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRaftBody))
+
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRaftRequest))
 	if err != nil {
-		return errs.New(errs.Invalid, "bad-request", "read what node %s asks: %w", peer.From(r), err)
+		return errs.New(errs.Invalid, "bad-request", "read the request from node %s: %w", peer.From(r), err)
 	}
 	if err := check(body); err != nil {
 		return err
 	}
-	answer, err := c.Serve(r.Context(), kind, body)
+
+	response, err := c.Serve(r.Context(), kind, body)
 	if err != nil {
 		return err
 	}
+
 	w.Header().Set("Content-Type", "application/octet-stream")
-	_, err = w.Write(answer)
+	_, err = w.Write(response)
 	return err
 }
 
-// joinPause is between two tries to join.
-const joinPause = time.Second
-
-// Serve puts a handler on the port for other nodes and says that all are there: it is the last. Nothing happens on a node that is alone.
+// Serve registers the final handler on the peer port and marks the port ready. It is a no-op on a standalone node.
 func (n *Node) Serve(pattern string, h func(w http.ResponseWriter, r *http.Request) error) {
 	if n.peers != nil {
 		n.peers.port.Handle(pattern, h)
@@ -237,5 +253,44 @@ func (n *Node) Serve(pattern string, h func(w http.ResponseWriter, r *http.Reque
 	}
 }
 
-// alive reports whether a node seems to run.
+// alive reports whether gossip considers node alive.
 func (p *peers) alive(node string) bool { return node == p.self || p.gossip.Alive(node) }
+
+// dropDeadPeers aborts calls to nodes that gossip declares dead. Calls to a hung process would otherwise block, because
+// its kernel keeps the connection alive.
+func (p *peers) dropDeadPeers(ctx context.Context) {
+	alive := map[string]bool{}
+	for ctx.Err() == nil {
+		changed, now := p.gossip.Changed(), map[string]bool{}
+		for _, s := range p.gossip.Members() {
+			now[s.ID] = true
+		}
+
+		for id := range alive {
+			if !now[id] {
+				p.port.Drop(id)
+			}
+		}
+
+		alive = now
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// live returns the other members that gossip considers alive.
+func (p *peers) live() []string {
+	return slices.DeleteFunc(p.otherMembers(), func(id string) bool { return !p.gossip.Alive(id) })
+}
+
+// storageMembers returns the live members, including this node, that store segments and are not draining.
+func (p *peers) storageMembers() (ids []string) {
+	for _, m := range p.snapshot().Members() {
+		if m.Role != catalog.RoleQuery && m.State == catalog.MemberActive && p.alive(m.ID) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}

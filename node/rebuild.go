@@ -15,26 +15,37 @@ import (
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// startCatalog opens the catalog. A damaged one is rebuilt from the mirror when that is known to hold everything; else the node
-// refuses to start and says what a person can do, for the mirror may lack what was promised last.
+// startCatalog opens the catalog. A damaged one is recovered from peers, or from the mirror if that is known to be
+// complete. Otherwise acknowledged commands could be lost, so startup fails with instructions for the operator.
 func (n *Node) startCatalog(ctx context.Context) error {
-	n.complete = openCompleteMark(n.path(completeFile))
-	conf := consensus.Config{Dir: n.path(raftDir), NodeID: n.settings.NodeID, Logger: n.log.With("part", "raft"), BeforeCommand: n.complete.clear}
-	if p := n.peers; p != nil {
-		conf.Network, conf.Forward, conf.Find, conf.Join = p.port.Raft(), p.forward, p.seen, len(n.settings.Join) > 0
+	n.complete = openCompleteMarker(n.path(completeFile))
+	conf := consensus.Config{
+		Dir:           n.path(raftDir),
+		NodeID:        n.settings.NodeID,
+		Logger:        n.log.With("part", "raft"),
+		BeforeCommand: n.complete.clear,
 	}
-	err := n.catalogLost()
+	if p := n.peers; p != nil {
+		conf.Network = p.port.Raft()
+		conf.Forward = p.forward
+		conf.Find = p.gossipAddress
+		conf.Join = len(n.settings.Join) > 0
+	}
+
+	err := n.checkCatalogPresent()
 	if err == nil {
 		if n.catalog, err = consensus.Open(conf); !errs.Is(err, errs.Corrupt) {
 			return err
 		}
 	}
+
 	n.log.Error("the catalog on this disk is damaged", "error", err)
 	if n.peers != nil {
-		if back := n.comeBack(ctx, conf, err); !errors.Is(back, errAlone) {
+		if back := n.rejoinCluster(ctx, conf, err); !errors.Is(back, errNoPeers) {
 			return back
 		}
 	}
@@ -45,73 +56,89 @@ func (n *Node) startCatalog(ctx context.Context) error {
 	return err
 }
 
-// catalogLost is an error when there is data but no catalog. A fresh catalog would take all of it for leftovers and remove it.
-func (n *Node) catalogLost() error {
+// checkCatalogPresent fails if there is data but no catalog. An empty catalog would treat all the data as orphans and
+// delete it.
+func (n *Node) checkCatalogPresent() error {
 	if consensus.Exists(n.path(raftDir)) {
 		return nil
 	}
-	_, err := os.Stat(n.path(ownerFile))
-	held, listErr := n.store.Orphans(func(schema.ID) bool { return false }, time.Now().AddDate(1, 0, 0))
+
+	_, err := os.Stat(n.path(catalogIDFile))
+	deliveries, listErr := n.store.Orphans(func(schema.ID) bool { return false }, time.Now().AddDate(1, 0, 0))
 	if listErr != nil {
 		return listErr
 	}
-	if err != nil && len(held) == 0 {
+	if err != nil && len(deliveries) == 0 {
 		return nil
 	}
-	return errs.New(errs.Corrupt, "catalog-missing", "%s holds data (%d deliveries) but no catalog in %s: it was lost, or a restore was interrupted",
-		n.settings.Data, len(held), n.path(raftDir))
+
+	return errs.New(errs.Corrupt, "catalog-missing",
+		"%s holds data (%s) but no catalog in %s: it was lost, or a restore was interrupted",
+		n.settings.Data, plural.Count(len(deliveries), "delivery"), n.path(raftDir))
 }
 
 func (n *Node) rebuildCatalog(ctx context.Context, cause error) error {
 	if n.settings.Mirror == noMirror || n.settings.Mirror == "" && n.peers != nil {
-		return errs.New(errs.Corrupt, "catalog-damaged", "the catalog is damaged and this node has no mirror: %w", cause).
-			WithHint("put the folder %s back from a backup", n.path(raftDir))
+		return errs.New(errs.Corrupt, "catalog-damaged", "the catalog is damaged and this node has no mirror: %w",
+			cause).
+			WithHint("restore the directory %s from a backup", n.path(raftDir))
 	}
+
 	location, err := MirrorURL(n.settings.Mirror, n.settings.Data)
 	if err != nil {
 		return err
 	}
+
 	index, known := n.complete.index()
 	if !known {
-		return n.askPerson(cause, location, "the mirror may lack what this node promised last")
+		return n.manualRestoreError(cause, location, "the mirror may lack this node's latest commits")
 	}
+
 	objects, err := object.Open(ctx, location)
 	if err != nil {
 		return fmt.Errorf("open the mirror: %w", err)
 	}
-	if err := n.ownMirror(ctx, objects); err != nil {
-		return n.askPerson(cause, location, err.Error())
+	if err := n.checkMirrorOwner(ctx, objects); err != nil {
+		return n.manualRestoreError(cause, location, err.Error())
 	}
+
 	var machine *catalog.Machine
 	out, err := mirror.Restore(ctx, mirror.RestoreConfig{
 		Objects: objects, Store: n.store, Lazy: true, Logger: n.log.With("part", "mirror"),
 		Catalog: func(m *catalog.Machine) error { machine = m; return nil },
 	})
 	if errs.Is(err, errs.Unavailable) {
-		return fmt.Errorf("the catalog is damaged (%v); rebuild it from the mirror: %w", cause, err) //nolint:errorlint // the outage decides what to do: wait
+		//nolint:errorlint // the outage decides what to do: wait
+		return fmt.Errorf("the catalog is damaged (%v); rebuild it from the mirror: %w", cause, err)
 	}
 	if err != nil {
-		return n.askPerson(cause, location, err.Error())
+		return n.manualRestoreError(cause, location, err.Error())
 	}
+
 	if out.Index < index {
-		return n.askPerson(cause, location, fmt.Sprintf("the mirror leads to catalog index %d, this node was at %d", out.Index, index))
+		return n.manualRestoreError(cause, location,
+			fmt.Sprintf("the mirror ends at catalog index %d, this node was at %d", out.Index, index))
 	}
 	if err := consensus.Rebuild(n.path(raftDir), machine); err != nil {
 		return err
 	}
-	n.log.Warn("the damaged catalog is set aside and rebuilt from the mirror", "mirror", config.MaskURL(location), "index", out.Index, "kept", n.path(raftDir)+"/damaged")
+
+	n.log.Warn("the damaged catalog is set aside and rebuilt from the mirror",
+		"mirror", config.MaskURL(location), "index", out.Index, "kept", n.path(raftDir)+"/damaged")
 	return nil
 }
 
-// ownMirror makes sure that the mirror is of this node's catalog.
-func (n *Node) ownMirror(ctx context.Context, objects object.Store) error {
-	own, err := os.ReadFile(n.path(ownerFile))
+// checkMirrorOwner checks that the mirror belongs to this node's catalog.
+func (n *Node) checkMirrorOwner(ctx context.Context, objects object.Store) error {
+	own, err := os.ReadFile(n.path(catalogIDFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return errs.New(errs.NotFound, "no-owner", "%s is missing, so it is not known whose mirror this is", n.path(ownerFile))
+		return errs.New(errs.NotFound, "no-owner", "%s is missing, so the mirror's owner cannot be verified",
+			n.path(catalogIDFile))
 	}
 	if err != nil {
 		return fmt.Errorf("read the catalog's identity: %w", err)
 	}
+
 	owner, err := mirror.Owner(ctx, objects)
 	if err != nil {
 		return err
@@ -122,13 +149,15 @@ func (n *Node) ownMirror(ctx context.Context, objects object.Store) error {
 	return nil
 }
 
-// askPerson is the refusal to start on a damaged catalog.
-func (n *Node) askPerson(cause error, location, why string) error {
+// manualRestoreError explains why the catalog was not rebuilt and how to restore it by hand.
+func (n *Node) manualRestoreError(cause error, location, why string) error {
 	raft := n.path(raftDir)
 	move := fmt.Sprintf("mv %s %s.damaged && ", raft, raft)
 	if !consensus.Exists(raft) {
 		move = ""
 	}
-	return errs.New(errs.Corrupt, "catalog-damaged", "the catalog is damaged and was not rebuilt, because %s: %w", why, cause).
-		WithHint("to go on with what the mirror has: %sassay restore --from '%s' --data %s", move, config.MaskURL(location), n.settings.Data)
+	return errs.New(errs.Corrupt, "catalog-damaged", "the catalog is damaged and was not rebuilt, because %s: %w",
+		why, cause).
+		WithHint("to continue from the mirror's state: %sassay restore --from '%s' --data %s",
+			move, config.MaskURL(location), n.settings.Data)
 }

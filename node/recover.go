@@ -19,62 +19,76 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/plural"
 )
 
-// RecoverOptions name a node that is left of a cluster whose majority is lost for good.
+// RecoverOptions configures the recovery of a surviving node after a permanent loss of quorum.
 type RecoverOptions struct {
 	Data   string
-	Mirror string // "" for the one that the catalog names, "none" to look at none
-	Look   bool   // say what would happen, and do nothing
-	GiveUp bool   // also what the mirror knows and this node does not
+	Mirror string // "" uses the catalog's mirror; "none" skips the check
+	Look   bool   // report the outcome without changing anything
+	GiveUp bool   // abandon changes that only the mirror has
 	Logger *slog.Logger
 }
 
-// Recovered says what a new cluster begins with, and what it lacks.
+// Recovered describes the recovered cluster's initial state and any missing data.
 type Recovered struct {
 	Node    string        `json:"node"`
 	Index   uint64        `json:"catalog_index"`
-	Newest  time.Time     `json:"newest_change"` // zero: not known any more
+	Newest  time.Time     `json:"newest_change"` // zero if unknown
 	Lost    []string      `json:"lost_nodes"`
 	Held    repair.Amount `json:"held"`
-	Missing repair.Amount `json:"missing"`              // segments in force that are not on this node's disk
+	Missing repair.Amount `json:"missing"`              // live segments not on this node's disk
 	Mirror  string        `json:"mirror,omitempty"`     // "" for none
-	Behind  uint64        `json:"behind_mirror"`        // catalog changes that only the mirror knows
-	Old     string        `json:"old_catalog"`          // the folder that has the old one, or would
-	Resumed bool          `json:"resumed,omitempty"`    // an earlier recovery was interrupted and is complete now
+	Behind  uint64        `json:"behind_mirror"`        // catalog changes that only the mirror has
+	Old     string        `json:"old_catalog"`          // directory the old catalog is moved to
+	Resumed bool          `json:"resumed,omitempty"`    // this run finished an interrupted recovery
 	Tables  []string      `json:"missing_in,omitempty"` // tables that lack segments
 }
 
-// Recover makes what a stopped node knows of the catalog the beginning of a new cluster, of which it is the only member. It refuses while another
-// member of the old one answers: that one may know more, and two clusters would go on from one catalog.
+// Recover turns a stopped node's catalog into a new single-member cluster. It fails while another old member is
+// reachable: that member may be further ahead, and the catalog would fork.
 func Recover(ctx context.Context, o RecoverOptions) (*Recovered, error) {
 	if _, err := os.Stat(o.Data); err != nil {
 		return nil, errs.New(errs.NotFound, "no-data-folder", "there is no data folder %s", o.Data)
 	}
-	lock, err := lockFolder(filepath.Join(o.Data, lockFile))
+
+	lock, err := lockDataDir(filepath.Join(o.Data, lockFile))
 	if err != nil {
 		return nil, err
 	}
 	defer lock.Close()
+
 	dir := filepath.Join(o.Data, raftDir)
 	if done, err := consensus.FinishSupersede(dir); done || err != nil {
 		return &Recovered{Resumed: true}, err
 	}
-	still, err := consensus.ReadOffline(dir, o.Logger)
+
+	offline, err := consensus.ReadOffline(dir, o.Logger)
 	if err != nil {
 		return nil, err
 	}
-	r := &recovery{RecoverOptions: o, machine: still.Machine, out: Recovered{Node: still.Node, Newest: still.Newest, Old: dir + ".lost-" + time.Now().UTC().Format("20060102T150405Z")}}
-	r.out.Index = still.Machine.Snapshot().Index()
-	for _, step := range []func(context.Context) error{r.others, r.segments, r.compareMirror} {
+
+	r := &recovery{
+		RecoverOptions: o,
+		machine:        offline.Machine,
+		out: Recovered{
+			Node:   offline.Node,
+			Newest: offline.Newest,
+			Old:    dir + ".lost-" + time.Now().UTC().Format("20060102T150405Z"),
+		},
+	}
+	r.out.Index = offline.Machine.Snapshot().Index()
+	for _, step := range []func(context.Context) error{r.checkPeersDown, r.countSegments, r.compareMirror} {
 		if err := step(ctx); err != nil {
 			return &r.out, err
 		}
 	}
+
 	if o.Look {
 		return &r.out, nil
 	}
-	return &r.out, r.begin(ctx, dir)
+	return &r.out, r.commit(ctx, dir)
 }
 
 // recovery is one run of Recover.
@@ -85,8 +99,8 @@ type recovery struct {
 	out     Recovered
 }
 
-// others makes sure that the other members are gone.
-func (r *recovery) others(ctx context.Context) error {
+// checkPeersDown fails unless all other members are unreachable.
+func (r *recovery) checkPeersDown(ctx context.Context) error {
 	var rest []catalog.Member
 	for _, m := range r.machine.Snapshot().Members() {
 		if m.ID != r.out.Node {
@@ -94,28 +108,37 @@ func (r *recovery) others(ctx context.Context) error {
 			r.out.Lost = append(r.out.Lost, m.ID)
 		}
 	}
+
 	if len(rest) == 0 {
-		return errs.New(errs.Conflict, "nothing-lost", "node %s is the only member of its cluster, so no majority can be lost", r.out.Node).WithHint("start it: assay serve --data %s", r.Data)
+		return errs.New(errs.Conflict, "nothing-lost",
+			"node %s is the only member of its cluster, so no majority can be lost", r.out.Node).
+			WithHint("start it: assay serve --data %s", r.Data)
 	}
-	up := answering(ctx, rest)
+
+	up := reachableMembers(ctx, rest)
 	if len(up) == 0 {
 		return nil
 	}
-	return errs.New(errs.Conflict, "others-answer", "other members of the cluster still answer: %s", strings.Join(up, ", ")).
-		WithHint("if enough of the others can be started, do that instead. If not, stop these, compare `assay raft recover --dry-run` on each, recover the one with the highest catalog index, and have the others join it")
+
+	return errs.New(errs.Conflict, "others-answer", "other members of the cluster still answer: %s",
+		strings.Join(up, ", ")).
+		WithHint("if enough of the others can be started, do that instead. If not, stop these, compare `assay raft " +
+			"recover --dry-run` on each, recover the one with the highest catalog index, and have the others join it")
 }
 
-// segments counts what is here of that which is in force.
-func (r *recovery) segments(ctx context.Context) (err error) {
+// countSegments counts the live segments present on and missing from this node.
+func (r *recovery) countSegments(ctx context.Context) (err error) {
 	store, err := storage.Open(storage.Config{Dir: r.Data, Logger: r.Logger})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, store.Close(ctx)) }()
+
 	inventory, err := store.Inventory()
 	if err != nil {
 		return err
 	}
+
 	view := r.machine.Snapshot()
 	for _, t := range view.Tables() {
 		before := r.out.Missing.Files
@@ -134,7 +157,7 @@ func (r *recovery) segments(ctx context.Context) (err error) {
 	return nil
 }
 
-// compareMirror looks whether the mirror knows more than this node: then a restore loses less.
+// compareMirror checks whether the mirror is ahead of this node, in which case a restore would lose less.
 func (r *recovery) compareMirror(ctx context.Context) (err error) {
 	_, known := r.machine.Snapshot().Identity()
 	location := r.Mirror
@@ -144,39 +167,47 @@ func (r *recovery) compareMirror(ctx context.Context) (err error) {
 	if location == "" || location == noMirror {
 		return nil
 	}
+
 	r.out.Mirror = config.MaskURL(location)
 	if strings.Contains(location, "***") {
-		return errs.New(errs.Invalid, "mirror-unknown", "the catalog names the mirror %s without its credentials, and the mirror may know more than this node", location).
-			WithHint("give its whole address with --mirror, or go on without looking: --mirror none")
+		return errs.New(errs.Invalid, "mirror-unknown",
+			"the catalog names the mirror %s without its credentials, and the mirror may be ahead of this node",
+			location).
+			WithHint("pass its full URL with --mirror, or skip the check: --mirror none")
 	}
 	if r.objects, err = object.Open(ctx, location); err == nil {
 		var newest uint64
 		newest, err = mirror.Newest(ctx, r.objects)
 		r.out.Behind = newest - min(newest, r.out.Index)
 	}
+
 	switch {
 	case err != nil:
-		return fmt.Errorf("look how much the mirror %s knows (--mirror none goes on without): %w", r.out.Mirror, err)
+		return fmt.Errorf("read the catalog index of the mirror %s (--mirror none skips this): %w", r.out.Mirror, err)
 	case r.out.Behind > 0 && !r.GiveUp && !r.Look:
-		return errs.New(errs.Conflict, "mirror-knows-more", "the mirror %s knows %d changes of the catalog that this node never got", r.out.Mirror, r.out.Behind).
-			WithHint("lose nothing of them with assay restore --from '%s' --data NEW-FOLDER; or go on without them: --give-up", r.out.Mirror)
+		return errs.New(errs.Conflict, "mirror-knows-more", "the mirror %s has %s that this node never received",
+			r.out.Mirror, plural.Count(int(r.out.Behind), "catalog change")).
+			WithHint("keep them with assay restore --from '%s' --data NEW-DIR; or abandon them: --give-up",
+				r.out.Mirror)
 	}
 	return nil
 }
 
-// begin writes the new catalog. It comes last, and a failure before leaves the old one.
-func (r *recovery) begin(ctx context.Context, dir string) error {
+// commit writes the new catalog. It runs last, so that an earlier failure leaves the old one intact.
+func (r *recovery) commit(ctx context.Context, dir string) error {
 	for _, m := range r.machine.Snapshot().Members() {
 		if _, err := r.machine.Apply(catalog.Encode(&catalog.RemoveMember{ID: m.ID})); err != nil {
 			return fmt.Errorf("forget the old cluster's member %s: %w", m.ID, err)
 		}
 	}
+
 	if r.objects != nil && r.out.Behind > 0 {
 		if err := mirror.GiveUp(ctx, r.objects, r.out.Index); err != nil {
-			return fmt.Errorf("set aside what the mirror knows and this node does not: %w", err)
+			return fmt.Errorf("set aside the mirror's newer changes: %w", err)
 		}
 	}
-	// Notes of the old cluster: where its nodes were, and that the mirror was complete.
+
+	// The peer addresses and the mirror marker describe the old cluster.
 	for _, name := range []string{gossipFile, completeFile} {
 		if err := os.Remove(filepath.Join(r.Data, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("forget the old cluster: %w", err)

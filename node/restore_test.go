@@ -17,7 +17,7 @@ import (
 	"github.com/assaydb/assay/storage/object"
 )
 
-// TestRestoreBackup goes back to a backup, goes on from there in the same mirror, and forward again to a later backup.
+// TestRestoreBackup restores a backup, keeps writing to the same mirror, then restores a later backup.
 func TestRestoreBackup(t *testing.T) {
 	place := "file://" + filepath.Join(t.TempDir(), "mirror")
 	objects, err := object.Open(t.Context(), place)
@@ -27,11 +27,13 @@ func TestRestoreBackup(t *testing.T) {
 	open := func(data string) *node.Node {
 		t.Helper()
 		settings, err := config.Load(config.Source{
-			Flags: map[string]string{"data": data, "mirror": place, "http": "127.0.0.1:0", "memory": "256MiB"}, Lookup: func(string) (string, bool) { return "", false },
+			Flags:  map[string]string{"data": data, "mirror": place, "http": "127.0.0.1:0", "memory": "256MiB"},
+			Lookup: func(string) (string, bool) { return "", false },
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		n, err := node.Open(t.Context(), settings, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
@@ -41,7 +43,9 @@ func TestRestoreBackup(t *testing.T) {
 	load := func(n *node.Node, value int) {
 		t.Helper()
 		body := fmt.Sprintf("a\n%d\n", value)
-		if _, err := n.Loader().Load(t.Context(), &ingest.Request{Table: "t", Source: "s", Period: "p", Body: strings.NewReader(body), Ack: ingest.AckMirror}); err != nil {
+		if _, err := n.Loader().Load(t.Context(), &ingest.Request{
+			Table: "t", Source: "s", Period: "p", Body: strings.NewReader(body), Ack: ingest.AckMirror,
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -62,7 +66,10 @@ func TestRestoreBackup(t *testing.T) {
 	back := func(name string) *node.Node {
 		t.Helper()
 		data := filepath.Join(t.TempDir(), "data")
-		o := node.RestoreOptions{From: place, Data: data, Backup: name, Logger: slog.New(slog.DiscardHandler), Progress: func(int64, int64) {}}
+		o := node.RestoreOptions{
+			From: place, Data: data, Backup: name, Logger: slog.New(slog.DiscardHandler),
+			Progress: func(int64, int64) {},
+		}
 		if _, err := node.Restore(context.Background(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +88,7 @@ func TestRestoreBackup(t *testing.T) {
 	if got := rows(t, n); got != "1" || n.Catalog().Snapshot().Epoch() <= epoch {
 		t.Errorf("the first backup holds %s, epoch %d after %d", got, n.Catalog().Snapshot().Epoch(), epoch)
 	}
-	load(n, 4) // the mirror takes what comes after it
+	load(n, 4) // the mirror accepts writes after a restore
 	end(n)
 	n = back("")
 	if got := rows(t, n); got != "4" {
@@ -103,6 +110,7 @@ func rows(t *testing.T, n *node.Node) string {
 		t.Fatal(err)
 	}
 	defer res.Close()
+
 	var all []string
 	for {
 		b, err := res.Next(t.Context())

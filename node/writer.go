@@ -8,10 +8,10 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 )
 
-// writer lets statements write through the loader, which keeps the same books of their rows as of an upload's.
+// writer routes SQL writes through the loader, so that their rows are accounted for like an upload's.
 type writer struct{ loader *ingest.Loader }
 
-// Writer is what the engine writes through.
+// Writer returns the engine's write path.
 func (n *Node) Writer() planner.Writer { return writer{n.loader} }
 
 func written(r *ingest.Receipt, err error) (*planner.Written, error) {
@@ -26,7 +26,12 @@ func (w writer) Repeated(ctx context.Context, table string, s *planner.Statement
 }
 
 func (w writer) Insert(ctx context.Context, in *planner.Insertion) (*planner.Written, error) {
-	return written(w.loader.Insert(ctx, &ingest.Insertion{Table: in.Table, Expect: in.Expect, Rows: in.Rows, Statement: ingest.Statement(in.Statement)}))
+	return written(w.loader.Insert(ctx, &ingest.Insertion{
+		Table:     in.Table,
+		Expect:    in.Expect,
+		Rows:      in.Rows,
+		Statement: ingest.Statement(in.Statement),
+	}))
 }
 
 func (w writer) Changed(s *planner.Statement) (*catalog.Change, error) {

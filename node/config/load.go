@@ -24,40 +24,42 @@ func Flags() []Flag {
 	return out
 }
 
-// Variable is the name of a setting's environment variable: ASSAY_NODE_ID for node-id.
+// Variable returns a setting's environment variable: ASSAY_NODE_ID for node-id.
 func Variable(name string) string {
 	return "ASSAY_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 }
 
-// Key is the name of a setting in the file: node_id for node-id.
+// Key returns a setting's TOML key: node_id for node-id.
 func Key(name string) string { return strings.ReplaceAll(name, "-", "_") }
 
-// Source is what Load reads. Flags holds the flags that were given; Lookup is os.LookupEnv outside tests.
+// Source is the input to Load. Flags holds only explicitly set flags; Lookup is os.LookupEnv outside tests.
 type Source struct {
 	File   string
 	Flags  map[string]string
 	Lookup func(string) (string, bool)
 }
 
-// Load merges defaults, file, environment and flags, and validates the whole.
+// Load merges defaults, file, environment and flags, and validates the result.
 func Load(src Source) (*Settings, error) {
 	s := &Settings{origins: map[string]string{}}
 	for _, f := range fields() {
-		if err := s.put(f, f.fallback, "default"); err != nil {
+		if err := s.apply(f, f.fallback, "default"); err != nil {
 			return nil, fmt.Errorf("BUG: default: %w", err)
 		}
 	}
+
 	if err := s.readFile(src.File); err != nil {
 		return nil, err
 	}
+
 	for _, f := range fields() {
 		if v, ok := src.Lookup(Variable(f.name)); ok {
-			if err := s.put(f, v, "environment "+Variable(f.name)); err != nil {
+			if err := s.apply(f, v, "environment "+Variable(f.name)); err != nil {
 				return nil, err
 			}
 		}
 		if v, ok := src.Flags[f.name]; ok {
-			if err := s.put(f, v, "flag --"+f.name); err != nil {
+			if err := s.apply(f, v, "flag --"+f.name); err != nil {
 				return nil, err
 			}
 		}
@@ -65,7 +67,7 @@ func Load(src Source) (*Settings, error) {
 	return s, s.Validate()
 }
 
-func (s *Settings) put(f field, value, origin string) error {
+func (s *Settings) apply(f field, value, origin string) error {
 	if err := f.set(s, value); err != nil {
 		return fmt.Errorf("%s: %w", origin, err)
 	}
@@ -73,15 +75,17 @@ func (s *Settings) put(f field, value, origin string) error {
 	return nil
 }
 
-// readFile takes a flat TOML file. An unknown key is an error: a misspelt limit must not be a missing one.
+// readFile applies a flat TOML file. Unknown keys are errors, so that a misspelled limit is not silently ignored.
 func (s *Settings) readFile(name string) error {
 	if name == "" {
 		return nil
 	}
+
 	raw, err := os.ReadFile(name)
 	if err != nil {
 		return errs.New(errs.Invalid, "bad-config", "read the settings: %w", err)
 	}
+
 	values := map[string]any{}
 	if _, err := toml.Decode(string(raw), &values); err != nil {
 		var at toml.ParseError
@@ -90,28 +94,32 @@ func (s *Settings) readFile(name string) error {
 		}
 		return errs.New(errs.Invalid, "bad-config", "%s: %w", name, err)
 	}
+
 	byKey := map[string]field{}
 	for _, f := range fields() {
 		byKey[Key(f.name)] = f
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		where := fmt.Sprintf("%s:%d", name, lineOf(string(raw), key))
 		f, ok := byKey[key]
 		if !ok {
-			return errs.New(errs.Invalid, "bad-config", "%s: unknown key %q", where, key).WithHint("the keys are %s", strings.Join(slices.Sorted(maps.Keys(byKey)), ", "))
+			return errs.New(errs.Invalid, "bad-config", "%s: unknown key %q", where, key).
+				WithHint("the keys are %s", strings.Join(slices.Sorted(maps.Keys(byKey)), ", "))
 		}
+
 		v, err := scalar(values[key])
 		if err != nil {
 			return errs.New(errs.Invalid, "bad-config", "%s: key %q: %w", where, key, err)
 		}
-		if err := s.put(f, v, where); err != nil {
+		if err := s.apply(f, v, where); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// lineOf finds the line that sets a key, or opens a table of that name; the decoder does not tell.
+// lineOf finds the line that sets key or opens a table of that name, which the decoder does not report.
 func lineOf(text, key string) int {
 	for i, line := range strings.Split(text, "\n") {
 		rest, ok := strings.CutPrefix(strings.TrimLeft(line, " \t[\"'"), key)
@@ -162,14 +170,16 @@ func (s *Settings) Items() []Item {
 	return out
 }
 
-// Given tells whether someone set a setting; false for its default.
-func (s *Settings) Given(name string) bool { return s.origins[name] != "default" }
+// IsSet reports whether a setting was given explicitly.
+func (s *Settings) IsSet(name string) bool { return s.origins[name] != "default" }
 
-// Certified takes the node's id from its certificate. Another id that was set is an error.
-func (s *Settings) Certified(id string) error {
-	if s.NodeID != id && s.Given("node-id") {
-		return errs.New(errs.Invalid, "wrong-node-id", "%s: node-id is %q, but the certificate in %s is that of node %q", s.origins["node-id"], s.NodeID, s.Certs, id).
-			WithHint("start each node with its own folder of certificates, or leave node-id out")
+// SetNodeIDFromCert adopts the certificate's node ID. It fails if a different ID was set explicitly.
+func (s *Settings) SetNodeIDFromCert(id string) error {
+	if s.NodeID != id && s.IsSet("node-id") {
+		return errs.New(errs.Invalid, "wrong-node-id",
+			"%s: node-id is %q, but the certificate in %s belongs to node %q",
+			s.origins["node-id"], s.NodeID, s.Certs, id).
+			WithHint("start each node with its own certificate directory, or leave node-id out")
 	}
 	s.NodeID, s.origins["node-id"] = id, "certificate in "+s.Certs
 	return nil

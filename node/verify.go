@@ -15,15 +15,15 @@ type damage struct {
 	Segment *schema.ID `json:"segment,omitempty"`
 	File    string     `json:"file,omitempty"`   // a side file, as delivery/name
 	Object  string     `json:"object,omitempty"` // a key in the mirror
-	Ledger  *schema.ID `json:"ledger,omitempty"` // a delivery whose books do not add up
+	Ledger  *schema.ID `json:"ledger,omitempty"` // a delivery whose row counts do not add up
 	Problem string     `json:"problem"`
 }
 
-// verified is what a verification found.
-type verified struct {
+// verifyResult is the outcome of Verify or Repair.
+type verifyResult struct {
 	Segments int64    `json:"segments"`
 	Files    int64    `json:"files"`
-	Ledgers  int64    `json:"ledgers"` // deliveries whose counts were held against receipt and rejects
+	Ledgers  int64    `json:"ledgers"` // deliveries audited against their receipt and rejects
 	Damaged  []damage `json:"damaged"` // the first maxDamaged
 	Repaired int64    `json:"repaired"`
 	upkeep.Tidied
@@ -31,13 +31,13 @@ type verified struct {
 
 const maxDamaged = 100
 
-// Verify reads every segment, side file and mirror object through its checksum and changes nothing here; what is damaged in the
-// mirror is written again.
+// Verify checks the checksums of every segment, side file and mirror object. It rewrites damaged mirror objects but
+// changes no local file.
 func (n *Node) Verify(ctx context.Context, report func(done, total int64)) (any, error) {
 	return n.verify(ctx, report, false)
 }
 
-// Repair verifies, brings damaged and missing files back from the mirror, and removes orphans and what is past retention.
+// Repair verifies, restores damaged and missing files from the mirror, and removes orphaned and expired files.
 func (n *Node) Repair(ctx context.Context, report func(done, total int64)) (any, error) {
 	v, err := n.verify(ctx, report, true)
 	if err != nil {
@@ -47,37 +47,41 @@ func (n *Node) Repair(ctx context.Context, report func(done, total int64)) (any,
 	return v, err
 }
 
-// verify looks at what is kept for history too: a revert may need it.
-func (n *Node) verify(ctx context.Context, report func(done, total int64), repair bool) (*verified, error) {
-	c := &verifying{n: n, out: &verified{Damaged: []damage{}}, repair: repair, report: report}
+// verify also covers superseded files, since a revert may need them.
+func (n *Node) verify(ctx context.Context, report func(done, total int64), repair bool) (*verifyResult, error) {
+	c := &verifier{n: n, out: &verifyResult{Damaged: []damage{}}, repair: repair, report: report}
 	snap := n.catalog.Snapshot()
-	segments := n.held(snap.AllSegments())
+	segments := n.localSegments(snap.AllSegments())
 	for range segments {
 		c.total++
 	}
+
 	for d := range snap.AllDeliveries() {
 		c.total += int64(len(d.Files))
 	}
+
 	err := n.store.Verify(ctx, segments, func(seg *schema.Segment, err error) {
 		c.out.Segments++
-		c.found(damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
+		c.recordResult(damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
 	})
 	for d := range snap.AllDeliveries() {
 		if err != nil {
 			return c.out, err
 		}
-		c.files(ctx, d)
+		c.verifyDelivery(ctx, d)
 		err = ctx.Err()
 	}
+
 	if err == nil && n.mirror != nil {
-		err = n.mirror.Verify(ctx, func(key string, err error) { c.note(damage{Object: key}, err) })
+		err = n.mirror.Verify(ctx, func(key string, err error) { c.recordDamage(damage{Object: key}, err) })
 	}
 	return c.out, err
 }
 
-// held leaves out the segments that are on other nodes alone. What should be here and is on its way is no damage either: node/repair sees to it.
-func (n *Node) held(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Segment] {
-	if n.copies == nil {
+// localSegments filters out segments stored only on other nodes. A replica that has yet to arrive is not damage;
+// node/repair handles it.
+func (n *Node) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Segment] {
+	if n.replicas == nil {
 		return all
 	}
 	return func(yield func(*schema.Segment) bool) {
@@ -89,54 +93,57 @@ func (n *Node) held(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Segment] {
 	}
 }
 
-// verifying is one verification on its way.
-type verifying struct {
+// verifier is the state of one verification.
+type verifier struct {
 	n           *Node
-	out         *verified
+	out         *verifyResult
 	repair      bool
 	done, total int64
 	report      func(done, total int64)
 }
 
-func (c *verifying) files(ctx context.Context, d *catalog.Delivery) {
+func (c *verifier) verifyDelivery(ctx context.Context, d *catalog.Delivery) {
 	if d.Purged {
 		return
 	}
-	sound := true
+
+	intact := true
 	for _, f := range d.Files {
 		ref := storage.FileRef(f)
-		if at := storage.FileReplica(d.Table, d.ID, ref); c.n.copies != nil && !c.n.inventory.Has(at.Key()) {
-			sound = false // on other nodes alone
+		if at := storage.FileReplica(d.Table, d.ID, ref); c.n.replicas != nil && !c.n.inventory.Has(at.Key()) {
+			intact = false // stored only on other nodes
 			c.done++
 			continue
 		}
 		c.out.Files++
 		err := c.n.store.VerifyFile(d.Table, d.ID, ref)
-		sound = sound && err == nil
-		c.found(damage{File: d.ID.String() + "/" + f.Name}, err, func() error { return c.n.store.EnsureFile(ctx, d.Table, d.ID, ref) })
+		intact = intact && err == nil
+		c.recordResult(damage{File: d.ID.String() + "/" + f.Name}, err,
+			func() error { return c.n.store.EnsureFile(ctx, d.Table, d.ID, ref) })
 	}
-	if sound && len(d.Files) > 0 && !d.Compaction { // else what is wrong is told already, or there was no upload to keep books of
+
+	if intact && len(d.Files) > 0 && !d.Compaction { // a compaction has no upload to audit
 		c.out.Ledgers++
 		if err := c.n.loader.Audit(ctx, d); err != nil {
-			c.note(damage{Ledger: &d.ID}, err)
+			c.recordDamage(damage{Ledger: &d.ID}, err)
 		}
 	}
 }
 
-// found takes the result of one file, and heals it if asked to.
-func (c *verifying) found(what damage, err error, heal func() error) {
+// recordResult records the outcome for one file and, in repair mode, heals it.
+func (c *verifier) recordResult(what damage, err error, heal func() error) {
 	c.done++
 	c.report(c.done, c.total)
 	if err == nil {
 		return
 	}
-	c.note(what, err)
+	c.recordDamage(what, err)
 	if c.repair && heal() == nil {
 		c.out.Repaired++
 	}
 }
 
-func (c *verifying) note(what damage, err error) {
+func (c *verifier) recordDamage(what damage, err error) {
 	what.Problem = err.Error()
 	if len(c.out.Damaged) < maxDamaged {
 		c.out.Damaged = append(c.out.Damaged, what)

@@ -12,20 +12,22 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 )
 
-// answerWait is how long a node may take to show who it is.
-const answerWait = 5 * time.Second
+// probeTimeout is how long a member has to present its certificate.
+const probeTimeout = 5 * time.Second
 
-// answering lists the members that are up at the catalog's addresses, without a certificate of one's own: a node shows its own first. One
-// that takes a connection and then says nothing counts: it hangs, and may come back.
-func answering(ctx context.Context, members []catalog.Member) (ids []string) {
-	ctx, cancel := context.WithTimeout(ctx, answerWait)
+// reachableMembers lists the members that are up at their catalog addresses. It needs no client certificate, because a
+// server presents its own first. A member that accepts the connection and stays silent counts as up: it is hung and may
+// come back.
+func reachableMembers(ctx context.Context, members []catalog.Member) (ids []string) {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	up := make([]bool, len(members))
-	var asked sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, m := range members {
-		asked.Go(func() { up[i] = isUp(ctx, m) })
+		wg.Go(func() { up[i] = probeMember(ctx, m) })
 	}
-	asked.Wait()
+
+	wg.Wait()
 	for i, m := range members {
 		if up[i] {
 			ids = append(ids, m.ID+" at "+m.Address)
@@ -34,16 +36,17 @@ func answering(ctx context.Context, members []catalog.Member) (ids []string) {
 	return ids
 }
 
-func isUp(ctx context.Context, m catalog.Member) bool {
+func probeMember(ctx context.Context, m catalog.Member) bool {
 	raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", m.Address)
 	if err != nil {
 		return false
 	}
 	defer raw.Close()
+
 	node := ""
 	t := tls.Client(raw, &tls.Config{
 		MinVersion:         tls.VersionTLS13,
-		InsecureSkipVerify: true, //nolint:gosec // nothing is sent, and whoever pretends to be a member only keeps a recovery from beginning
+		InsecureSkipVerify: true, //nolint:gosec // nothing is sent, and an impostor can only block a recovery
 		VerifyConnection: func(s tls.ConnectionState) (err error) {
 			node, err = certs.NodeOf(s.PeerCertificates[0])
 			return err

@@ -8,11 +8,12 @@ import (
 	"github.com/assaydb/assay/storage"
 )
 
-// openCopies keeps files on the nodes where they belong. What this node lacks it has from the others, then from the object store.
-func (n *Node) openCopies(context.Context) (err error) {
+// openReplicas sets up replica repair. Missing files are fetched from peers first, then from the mirror.
+func (n *Node) openReplicas(context.Context) (err error) {
 	if n.peers == nil {
 		return nil
 	}
+
 	cfg := repair.Config{
 		Node: n.peers.self, Store: n.store, Catalog: n.catalog, Call: n.peers.port, Gossip: n.peers.gossip,
 		Logger: n.log.With("part", "repair"), Bandwidth: n.settings.CopyRate, Free: n.freeBytes,
@@ -23,17 +24,19 @@ func (n *Node) openCopies(context.Context) (err error) {
 	if n.inventory, err = n.store.Inventory(); err != nil {
 		return err
 	}
-	if n.copies, err = repair.New(cfg); err != nil {
+
+	if n.replicas, err = repair.New(cfg); err != nil {
 		return err
 	}
-	n.store.SetFetcher(n.copies)
-	for pattern, h := range n.copies.Handlers() {
+
+	n.store.SetFetcher(n.replicas)
+	for pattern, h := range n.replicas.Handlers() {
 		n.peers.port.Handle(pattern, h)
 	}
 	return nil
 }
 
-// freeBytes is the room on the disk of the data, -1 where it cannot be told.
+// freeBytes returns the free space on the data disk, or -1 if it is unknown.
 func (n *Node) freeBytes() int64 {
 	if d := admin.DiskOf(n.settings.Data); d != nil {
 		return d.Free

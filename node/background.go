@@ -1,0 +1,40 @@
+package node
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/node/upkeep"
+)
+
+// startBackground starts the maintenance goroutines, which run until Close.
+func (n *Node) startBackground() {
+	ctx, stop := context.WithCancel(context.Background())
+	n.stop = stop
+	n.wg.Go(func() { n.uploads.Run(ctx) })
+	n.wg.Go(func() { n.newGCTuner().run(ctx) })
+	n.wg.Go(func() { n.upkeep.Run(ctx) })
+	if n.peers != nil {
+		n.wg.Go(func() { n.replicas.Run(ctx) })
+		n.wg.Go(func() { n.peers.announce(ctx) })
+		n.wg.Go(func() { n.peers.dropDeadPeers(ctx) })
+	}
+
+	if n.backups != nil {
+		n.wg.Go(func() { n.backups.Run(ctx) })
+	}
+	if n.settings.Compact == "on" {
+		// In a cluster every node compacts the partitions it owns.
+		n.wg.Go(func() { n.compactor.Run(ctx, func() bool { return n.peers != nil || n.catalog.IsLeader() }) })
+	}
+}
+
+func (n *Node) openUpkeep(context.Context) error {
+	n.upkeep = upkeep.New(upkeep.Config{
+		Catalog: n.catalog,
+		Files:   n.store,
+		Leads:   n.catalog.IsLeader,
+		Passed:  n.catalog.SafeNow,
+		Logger:  n.log.With("part", "upkeep"),
+	})
+	return nil
+}

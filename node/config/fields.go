@@ -1,0 +1,284 @@
+package config
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// field defines one setting: its flag name, default, parser and formatter.
+type field struct {
+	name     string
+	fallback string
+	usage    string
+	set      func(*Settings, string) error
+	get      func(*Settings) string
+	secret   bool
+}
+
+// fields lists every setting. Flags, environment variables, TOML keys and /v1/config are all derived from it.
+func fields() []field {
+	return []field{
+		text("data", "",
+			"data directory (required)",
+			func(s *Settings) *string { return &s.Data }),
+		text("node-id", "n1",
+			"permanent name of this node",
+			func(s *Settings) *string { return &s.NodeID }),
+		text("http", "127.0.0.1:8080",
+			"listen address of the HTTP API; port 0 picks a free port",
+			func(s *Settings) *string { return &s.HTTP }),
+		text("admin", "",
+			"loopback address for /debug/pprof and /metrics; empty: disabled",
+			func(s *Settings) *string { return &s.Admin }),
+		text("certs", "",
+			"directory with this node's certificate and keys, from assay cert new; empty: run standalone",
+			func(s *Settings) *string { return &s.Certs }),
+		text("peer", "127.0.0.1:7950",
+			"listen address for other nodes (mutual TLS); used only with --certs",
+			func(s *Settings) *string { return &s.Peer }),
+		text("gossip", "127.0.0.1:7946",
+			"listen address for node discovery (encrypted); used only with --certs",
+			func(s *Settings) *string { return &s.Gossip }),
+		text("advertise", "",
+			"host name or IP address other nodes use to reach this one; empty: the --peer host, or this machine's "+
+				"address if that is a wildcard",
+			func(s *Settings) *string { return &s.Advertise }),
+		list("join",
+			"gossip addresses of existing members, as HOST:PORT,... or @FILE with one per line; empty: a new data "+
+				"directory starts a one-node cluster",
+			func(s *Settings) *[]string { return &s.Join }),
+		withSecret(text("mirror", "",
+			"where segments are mirrored: file:///DIR or s3://BUCKET/PREFIX?endpoint=URL&region=R; empty: "+
+				"DATA/mirror; none: no mirror",
+			func(s *Settings) *string { return &s.Mirror })),
+		number("replicas", 0, 0, 9,
+			"replicas per segment, cluster-wide; 0: keep the cluster's value, initially 2",
+			func(s *Settings) *int { return &s.Replicas }),
+		text("zone", "",
+			"failure domain, such as a rack or site; replicas are spread across zones",
+			func(s *Settings) *string { return &s.Zone }),
+		number("weight", 1, 1, 1000,
+			"relative storage capacity; weight 2 gets twice as many segments as weight 1",
+			func(s *Settings) *int { return &s.Weight }),
+		size("copy-rate", "0", 64<<10,
+			"maximum bytes per second copied for repair and rebalancing; 0: no limit",
+			func(s *Settings) *int64 { return &s.CopyRate }),
+		number("threads", 0, 0, 4096,
+			"threads for queries; 0: one per CPU",
+			func(s *Settings) *int { return &s.Threads }),
+		size("memory", "0", 64<<20,
+			"soft memory limit, such as 4GiB; 0: half of the machine's memory",
+			func(s *Settings) *int64 { return &s.Memory }),
+		choice("role", "all", []string{"all", "query"},
+			"all: store segments and run queries; query: run queries with only a cache",
+			func(s *Settings) *string { return &s.Role }),
+		text("tls-cert", "",
+			"PEM certificate for the HTTP API",
+			func(s *Settings) *string { return &s.TLSCert }),
+		text("tls-key", "",
+			"PEM private key for --tls-cert",
+			func(s *Settings) *string { return &s.TLSKey }),
+		text("tls-ca", "",
+			"PEM CA bundle for verifying client certificates; empty: none are required",
+			func(s *Settings) *string { return &s.TLSCA }),
+		text("token-file", "",
+			"file of bearer tokens, one per line; every request must present one",
+			func(s *Settings) *string { return &s.TokenFile }),
+		duration("retain-history", "168h",
+			"how long superseded data can be queried and restored",
+			func(s *Settings) *time.Duration { return &s.RetainHistory }),
+		duration("query-timeout", "5m",
+			"time limit per query",
+			func(s *Settings) *time.Duration { return &s.QueryTimeout }),
+		size("query-memory", "0", 1<<20,
+			"memory a query may use before spilling to disk; 0: a quarter of --memory",
+			func(s *Settings) *int64 { return &s.QueryMemory }),
+		size("max-bytes", "0", 0,
+			"maximum estimated compressed bytes a query may read; 0: no limit",
+			func(s *Settings) *int64 { return &s.MaxBytes }),
+		number("max-queries", 16, 1, 4096,
+			"maximum concurrent queries; further queries wait, then get HTTP 429",
+			func(s *Settings) *int { return &s.MaxQueries }),
+		number("max-loads", 4, 1, 256,
+			"maximum concurrent loads; further uploads get HTTP 429",
+			func(s *Settings) *int { return &s.MaxLoads }),
+		size("max-upload", "1TiB", 1<<10,
+			"maximum size of an upload as sent",
+			func(s *Settings) *int64 { return &s.MaxUpload }),
+		size("max-decoded", "1TiB", 1<<10,
+			"maximum size of an upload after decompression",
+			func(s *Settings) *int64 { return &s.MaxDecoded }),
+		number("max-ratio", 200, 1, 1_000_000,
+			"maximum decompression ratio of an upload, enforced after the first 64 MiB",
+			func(s *Settings) *int { return &s.MaxRatio }),
+		size("max-line", "1MiB", 1<<10,
+			"maximum CSV record size, up to 64MiB; longer records are rejected; each load buffers several",
+			func(s *Settings) *int64 { return &s.MaxLine }),
+		size("max-cell", "1MiB", 1<<10,
+			"maximum CSV field size; records with longer fields are rejected",
+			func(s *Settings) *int64 { return &s.MaxCell }),
+		number("max-columns", 10_000, 1, 10_000,
+			"maximum number of columns in an uploaded file",
+			func(s *Settings) *int { return &s.MaxColumns }),
+		number("max-jobs", 256, 1, 10_000,
+			"maximum concurrent jobs; further requests get HTTP 429",
+			func(s *Settings) *int { return &s.MaxJobs }),
+		list("inbox-roots",
+			"comma-separated directories that inboxes may read under; empty: object stores only",
+			func(s *Settings) *[]string { return &s.InboxRoots }),
+		number("max-load-jobs", 2, 1, 256,
+			"maximum concurrent loads of resumable uploads and inbox files; further loads wait",
+			func(s *Settings) *int { return &s.MaxLoadJobs }),
+		number("max-open-uploads", 100, 1, 100_000,
+			"maximum uncommitted resumable uploads; further uploads get HTTP 429",
+			func(s *Settings) *int { return &s.MaxOpenUploads }),
+		size("upload-space", "1TiB", 1<<20,
+			"maximum total declared size of resumable uploads",
+			func(s *Settings) *int64 { return &s.UploadSpace }),
+		duration("upload-expiry", "24h",
+			"how long a resumable upload is kept after its last byte",
+			func(s *Settings) *time.Duration { return &s.UploadExpiry }),
+		list("attach-root",
+			"comma-separated directories and s3://BUCKET/PREFIX?endpoint=URL&region=R locations that Parquet files "+
+				"may be attached from; none: nowhere; empty: anywhere if the HTTP API is on loopback, "+
+				"otherwise nowhere",
+			func(s *Settings) *[]string { return &s.AttachRoot }),
+		choice("huge-pages", "on", []string{"on", "off"},
+			"on or off: request transparent huge pages for the heap",
+			func(s *Settings) *string { return &s.HugePages }),
+		choice("compact", "on", []string{"on", "off"},
+			"on: merge small segments in the background; off: only on request",
+			func(s *Settings) *string { return &s.Compact }),
+		duration("compact-every", "1m",
+			"interval between background compaction checks",
+			func(s *Settings) *time.Duration { return &s.CompactEvery }),
+		size("compact-target", "128MiB", 1<<10,
+			"target segment size; segments that reach half of it are no longer merged",
+			func(s *Settings) *int64 { return &s.CompactTarget }),
+		size("compact-memory", "128MiB", 1<<20,
+			"memory compaction may use for sorting before spilling to disk",
+			func(s *Settings) *int64 { return &s.CompactMemory }),
+		duration("backup-every", "24h",
+			"interval between catalog backups, which are stored with the mirror",
+			func(s *Settings) *time.Duration { return &s.BackupEvery }),
+		number("backup-keep", 14, 0, 10_000,
+			"number of scheduled backups to keep; 0: back up only on request",
+			func(s *Settings) *int { return &s.BackupKeep }),
+		duration("drain-timeout", "30s",
+			"how long shutdown waits for running work",
+			func(s *Settings) *time.Duration { return &s.DrainTimeout }),
+		choice("log-format", "text", []string{"text", "json"},
+			"format of the log on standard error: text or json",
+			func(s *Settings) *string { return &s.LogFormat }),
+		choice("log-level", "info", []string{"debug", "info", "warn", "error"},
+			"minimum log level: debug, info, warn or error",
+			func(s *Settings) *string { return &s.LogLevel }),
+	}
+}
+
+func text(name, fallback, usage string, at func(*Settings) *string) field {
+	return field{
+		name: name, fallback: fallback, usage: usage,
+		set: func(s *Settings, v string) error { *at(s) = v; return nil },
+		get: func(s *Settings) string { return *at(s) },
+	}
+}
+
+func withSecret(f field) field { f.secret = true; return f }
+
+func list(name, usage string, at func(*Settings) *[]string) field {
+	return field{
+		name: name, usage: usage,
+		set: func(s *Settings, v string) error {
+			*at(s) = strings.FieldsFunc(v, func(r rune) bool { return r == ',' || r == ' ' })
+			return nil
+		},
+		get: func(s *Settings) string { return strings.Join(*at(s), ",") },
+	}
+}
+
+func number(name string, fallback, minimum, maximum int, usage string, at func(*Settings) *int) field {
+	return field{
+		name: name, fallback: strconv.Itoa(fallback), usage: usage,
+		set: func(s *Settings, v string) error {
+			n, err := strconv.Atoi(strings.TrimSpace(v))
+			if err != nil || n < minimum || n > maximum {
+				return errs.New(errs.Invalid, "bad-setting", "%q is not a whole number from %d to %d",
+					v, minimum, maximum)
+			}
+			*at(s) = n
+			return nil
+		},
+		get: func(s *Settings) string { return strconv.Itoa(*at(s)) },
+	}
+}
+
+// size defines a byte size that is either 0 or at least minimum, which catches "--memory 4" typed for 4GiB.
+func size(name, fallback string, minimum int64, usage string, at func(*Settings) *int64) field {
+	return field{
+		name: name, fallback: fallback, usage: usage,
+		set: func(s *Settings, v string) error {
+			n, err := bytesize.Parse(v)
+			if err != nil {
+				return err
+			}
+			if n != 0 && n < minimum {
+				return errs.New(errs.Invalid, "bad-setting", "%q is %d bytes, below the minimum of %s",
+					v, n, bytesize.Format(minimum)).WithHint("give a unit, like 4GiB")
+			}
+			*at(s) = n
+			return nil
+		},
+		get: func(s *Settings) string { return strconv.FormatInt(*at(s), 10) },
+	}
+}
+
+func duration(name, fallback, usage string, at func(*Settings) *time.Duration) field {
+	return field{
+		name: name, fallback: fallback, usage: usage,
+		set: func(s *Settings, v string) error {
+			d, err := ParseDuration(v)
+			if err == nil {
+				*at(s) = d
+			}
+			return err
+		},
+		get: func(s *Settings) string { return at(s).String() },
+	}
+}
+
+// ParseDuration parses a positive duration in Go syntax or in whole days, such as 7d.
+func ParseDuration(v string) (time.Duration, error) {
+	text := strings.TrimSpace(v)
+	if days, ok := strings.CutSuffix(text, "d"); ok {
+		if n, err := strconv.Atoi(days); err == nil && n > 0 && n < 36_500 {
+			return time.Duration(n) * 24 * time.Hour, nil
+		}
+	}
+	d, err := time.ParseDuration(text)
+	if err != nil || d <= 0 {
+		return 0, errs.New(errs.Invalid, "bad-duration", "%q is not a duration", v).
+			WithHint("write it like 30s, 5m, 24h or 7d")
+	}
+	return d, nil
+}
+
+func choice(name, fallback string, options []string, usage string, at func(*Settings) *string) field {
+	return field{
+		name: name, fallback: fallback, usage: usage,
+		set: func(s *Settings, v string) error {
+			for _, o := range options {
+				if v == o {
+					*at(s) = v
+					return nil
+				}
+			}
+			return errs.New(errs.Invalid, "bad-setting", "%q is not one of %s", v, strings.Join(options, ", "))
+		},
+		get: func(s *Settings) string { return *at(s) },
+	}
+}

@@ -1,0 +1,32 @@
+package node
+
+import (
+	"github.com/assaydb/assay/node/peer"
+	"github.com/assaydb/assay/node/remote"
+	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/scatter"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// newScatter creates the scheduler that distributes queries over live members. A standalone node runs them locally.
+func (n *Node) newScatter(env operator.Env) *scatter.Scatter {
+	log := n.log.With("part", "scatter")
+	if n.peers == nil {
+		return scatter.New(scatter.Config{Local: scatter.NewLocal(n.settings.NodeID, env, nil), Logger: log})
+	}
+
+	client := remote.NewClient(n.peers.port)
+	local := scatter.NewLocal(n.peers.self, env, client)
+	remote.NewServer(remote.ServerConfig{Local: local, From: peer.From, Logger: log}).Register(n.peers.port.Handle)
+	return scatter.New(scatter.Config{Local: local, Logger: log, Prefetch: func(s []schema.Segment) {
+		n.replicas.Bring(s)
+	}, Cluster: &remote.Members{
+		Local:  local,
+		Client: client,
+		Live:   n.peers.live,
+		At:     func(nodes []string) remote.Holders { return n.replicas.View(nodes) },
+	}})
+}
+
+var _ remote.Holders = (*repair.View)(nil)

@@ -178,7 +178,7 @@ func (r *Result) coordinatorCosts() (dealNS, planMS float64) {
 // surveys measures the full catalog, which it returns, and two smaller ones for growth rates.
 func (r *Result) surveys(ctx context.Context, cfg *Config) (*catalog.Machine, error) {
 	e := cfg.Estate
-	less := e.Of(e.TB / 10)
+	less := e.ScaledTo(e.TB / 10)
 	fewer := less
 	fewer.Nodes = max(e.Nodes/10, 1)
 	take := func(e scale.Estate) (*scale.Survey, *catalog.Machine, error) {
@@ -188,7 +188,7 @@ func (r *Result) surveys(ctx context.Context, cfg *Config) (*catalog.Machine, er
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return nil, nil, fmt.Errorf("create directory: %w", err)
 		}
-		return scale.Take(ctx, e, dir, cfg.Runs)
+		return scale.RunSurvey(ctx, e, dir, cfg.Runs)
 	}
 	few, _, err := take(fewer)
 	if err != nil {

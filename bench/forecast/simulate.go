@@ -42,7 +42,7 @@ func simulate(ctx context.Context, cfg *Config, m *Measurement, whole *catalog.M
 	for _, tb := range sizes(cfg.Estate.TB) {
 		e, machine := cfg.Estate, whole
 		if tb != e.TB {
-			e = e.Of(tb)
+			e = e.ScaledTo(tb)
 			var err error
 			if machine, err = scale.Build(ctx, e); err != nil {
 				return nil, err

@@ -1,6 +1,6 @@
-// Package scale measures Assay on catalogs of far more segments than anyone has on one machine: it fills a node's catalog through the
-// commands that loads send, without the files, and has a server start and plan on it (Run), or plans, routes and repairs in this process on
-// that of a whole platform (Take). Reading is not measured here.
+// Package scale measures Assay on very large catalogs, built from real load commands but without segment files. Run
+// times a server's startup and planning. RunSurvey times planning, routing and repair planning in process. Scans are
+// not measured.
 //
-// Everything runs on the caller's goroutine but for the proposers of Fill, which it waits for.
+// Everything runs on the caller's goroutine, except for the proposers that Fill starts and waits for.
 package scale

@@ -12,13 +12,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Estate is the data of a platform as its catalog sees it: every hospital sends a file each month, the sizes follow LabBench's square law,
-// and each file becomes segments of about one size. Everything follows from the fields.
+// Estate deterministically describes a deployment and its data. Every hospital sends one file a month, sizes follow
+// LabBench's square law, and each file becomes segments of equal size.
 type Estate struct {
 	TB           float64 `json:"tb"` // 10^12 bytes, as stored, without replicas
 	Hospitals    int     `json:"hospitals"`
 	Months       int     `json:"months"`
-	SegmentBytes int64   `json:"segment_bytes"` // at most
+	SegmentBytes int64   `json:"segment_bytes"` // maximum
 	Nodes        int     `json:"nodes"`
 	Replicas     int     `json:"replicas"`
 	Seed         uint64  `json:"seed"`
@@ -27,7 +27,7 @@ type Estate struct {
 	Newest string `json:"newest,omitempty"` // the last month, like 2025-06; LabBench's 2026-12 when empty
 }
 
-// WithDefaults fills in what was left zero: hospitals come with the data, four for each TB, but never fewer than LabBench has.
+// WithDefaults fills in zero fields. There are four hospitals per TB, and at least LabBench's 200.
 func (e Estate) WithDefaults() Estate {
 	if e.Hospitals == 0 {
 		e.Hospitals = int(min(max(4*e.TB, 200), 10_000))
@@ -44,14 +44,14 @@ func (e Estate) WithDefaults() Estate {
 	return e
 }
 
-// Of returns the same platform when it had less data: fewer hospitals, but never fewer than LabBench has.
-func (e Estate) Of(tb float64) Estate {
+// ScaledTo returns a smaller estate with proportionally fewer hospitals, down to LabBench's 200.
+func (e Estate) ScaledTo(tb float64) Estate {
 	out := e
 	out.TB, out.Hospitals = tb, max(int(float64(e.Hospitals)*tb/e.TB), min(e.Hospitals, 200))
 	return out
 }
 
-// Check refuses what cannot be.
+// Check returns an error if a field is out of range.
 func (e Estate) Check() error {
 	switch {
 	case !(e.TB > 0 && e.TB <= 10_000):
@@ -59,22 +59,24 @@ func (e Estate) Check() error {
 	case e.Nodes < 1 || e.Nodes > 1000:
 		return errs.New(errs.Invalid, "bad-nodes", "%d nodes: 1 to 1000 are possible", e.Nodes)
 	case e.Hospitals < 1 || e.Hospitals > 10_000 || e.Months < 1 || e.Months > 240:
-		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: up to 10000 and 240 are possible", e.Hospitals, e.Months)
+		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: up to 10000 and 240 are possible",
+			e.Hospitals, e.Months)
 	case e.SegmentBytes < 1e6 || e.SegmentBytes > 100e9:
-		return errs.New(errs.Invalid, "bad-segments", "segments of %d bytes: a million to a hundred thousand million are possible", e.SegmentBytes)
+		return errs.New(errs.Invalid, "bad-segments",
+			"segments of %d bytes: a million to a hundred thousand million are possible", e.SegmentBytes)
 	case e.Replicas < 1 || e.Replicas > 16:
 		return errs.New(errs.Invalid, "bad-replicas", "%d replicas: 1 to 16 are possible", e.Replicas)
 	}
 	return nil
 }
 
-// columnMilliBytes is what a row takes of each column of labs in a partition of one hospital and month, in thousandths of a byte: measured
-// on 4 million rows of LabBench sorted by test and time.
+// columnMilliBytes returns the stored size per row of each column of labs, in thousandths of a byte. It was measured on
+// 4 million rows of one hospital and month, sorted by test and time.
 func columnMilliBytes() []int64 {
 	return []int64{5, 3801, 4, 6, 4, 4374, 4847, 1782, 4, 4, 4, 250, 879, 255, 258, 88}
 }
 
-// RowBytes is what a row takes in all.
+// RowBytes returns the stored size of a row.
 func RowBytes() float64 {
 	sum := int64(0)
 	for _, b := range columnMilliBytes() {
@@ -91,32 +93,37 @@ func (e Estate) newest() int {
 	return (2026-1970)*12 + 11
 }
 
-// Commands are those that made the catalog, in their order: tables, members, the dimension tables' rows, and a delivery for each hospital
+// Commands yields the commands that build the catalog: tables, members, dimension rows, then one delivery per hospital
 // and month.
 func (e Estate) Commands(yield func(catalog.Command) bool) {
 	list, err := Tables()
 	if err != nil {
-		panic("BUG: LabBench's tables have a type that is none: " + err.Error())
+		panic("BUG: LabBench's tables have an invalid type: " + err.Error())
 	}
+
 	for _, t := range list {
 		if !yield(&catalog.PutTable{Table: t}) {
 			return
 		}
 	}
+
 	for _, m := range e.Members() {
 		if !yield(&catalog.PutMember{Member: m}) {
 			return
 		}
 	}
+
 	if !yield(&catalog.SetReplicas{N: e.Replicas}) {
 		return
 	}
+
 	rng := rand.New(rand.NewPCG(e.Seed, 0x65737461))
 	for i, rows := range []int{e.Hospitals, 400} {
 		if !yield(e.dimension(rng, uint32(i+2), i, rows)) {
 			return
 		}
 	}
+
 	for month := range e.Months {
 		for hospital := range e.Hospitals {
 			if !yield(e.delivery(rng, hospital, month)) {
@@ -126,18 +133,25 @@ func (e Estate) Commands(yield func(catalog.Command) bool) {
 	}
 }
 
-// Members are the nodes n001 and on, in three zones.
+// Members returns nodes n001, n002, ..., spread over three zones.
 func (e Estate) Members() []catalog.Member {
 	out := make([]catalog.Member, e.Nodes)
 	for i := range out {
 		id := fmt.Sprintf("n%03d", i+1)
-		out[i] = catalog.Member{ID: id, Address: id + ".example.org:7950", HTTP: "https://" + id + ".example.org:8080", Role: catalog.RoleAll, Weight: 1, Zone: string(rune('a' + i%3))}
+		out[i] = catalog.Member{
+			ID:      id,
+			Address: id + ".example.org:7950",
+			HTTP:    "https://" + id + ".example.org:8080",
+			Role:    catalog.RoleAll,
+			Weight:  1,
+			Zone:    string(rune('a' + i%3)),
+		}
 	}
 	return out
 }
 
-// share is a hospital's part of all bytes.
-func (e Estate) share(hospital int) float64 {
+// weight returns a hospital's fraction of all bytes.
+func (e Estate) weight(hospital int) float64 {
 	n := float64(e.Hospitals)
 	if e.Even {
 		return 1 / n
@@ -145,9 +159,9 @@ func (e Estate) share(hospital int) float64 {
 	return math.Sqrt(float64(hospital+1)/n) - math.Sqrt(float64(hospital)/n)
 }
 
-// delivery is a hospital's file of a month.
+// delivery returns the commit of a hospital's monthly file.
 func (e Estate) delivery(rng *rand.Rand, hospital, month int) *catalog.CommitDelivery {
-	bytes := max(int64(e.TB*1e12*e.share(hospital)/float64(e.Months)), 10_000)
+	bytes := max(int64(e.TB*1e12*e.weight(hospital)/float64(e.Months)), 10_000)
 	n := (bytes + e.SegmentBytes - 1) / e.SegmentBytes
 	rows := max(int64(float64(bytes)/RowBytes()/float64(n)), 1)
 	number := e.newest() + 1 - e.Months + month
@@ -156,8 +170,10 @@ func (e Estate) delivery(rng *rand.Rand, hospital, month int) *catalog.CommitDel
 	end := begin.AddDate(0, 1, 0)
 	c := e.commit(rng, 1, end, name, begin.Format("2006-01"), n*rows)
 	for i, b := range columnMilliBytes() {
-		c.Delivery.ColumnBytes = append(c.Delivery.ColumnBytes, catalog.ColumnBytes{Column: uint32(i + 1), Bytes: n * rows * b / 1000})
+		c.Delivery.ColumnBytes = append(c.Delivery.ColumnBytes,
+			catalog.ColumnBytes{Column: uint32(i + 1), Bytes: n * rows * b / 1000})
 	}
+
 	for range n {
 		late := func(at time.Time, seconds int64) schema.Value {
 			return schema.IntValue(schema.TypeTimestamp, at.Unix()*1e6+rng.Int64N(seconds)*1e6)
@@ -171,7 +187,7 @@ func (e Estate) delivery(rng *rand.Rand, hospital, month int) *catalog.CommitDel
 				{Column: 7, Min: late(begin, 3600), Max: late(end, 25*3600), Exact: true},
 			},
 		}
-		fill(rng, seg.SHA256[:])
+		fillRandom(rng, seg.SHA256[:])
 		c.Segments = append(c.Segments, seg)
 	}
 	return c
@@ -181,36 +197,40 @@ func (e Estate) delivery(rng *rand.Rand, hospital, month int) *catalog.CommitDel
 func (e Estate) dimension(rng *rand.Rand, table uint32, place, rows int) *catalog.CommitDelivery {
 	at := time.Date(1970, time.Month(2+e.newest()-e.Months), 1, 0, 0, place, 0, time.UTC) // before the first month
 	c := e.commit(rng, table, at, "platform", "all", int64(rows))
-	c.Segments = []schema.Segment{{ID: randomID(rng, at), Table: table, Delivery: c.Delivery.ID, Rows: int64(rows), Bytes: int64(rows) * 12}}
-	fill(rng, c.Segments[0].SHA256[:])
+	c.Segments = []schema.Segment{
+		{ID: randomID(rng, at), Table: table, Delivery: c.Delivery.ID, Rows: int64(rows), Bytes: int64(rows) * 12},
+	}
+	fillRandom(rng, c.Segments[0].SHA256[:])
 	return c
 }
 
 // commit is a delivery's command without its segments.
-func (e Estate) commit(rng *rand.Rand, table uint32, at time.Time, source, period string, rows int64) *catalog.CommitDelivery {
+func (e Estate) commit(
+	rng *rand.Rand, table uint32, at time.Time, source, period string, rows int64,
+) *catalog.CommitDelivery {
 	d := catalog.Delivery{
 		ID: randomID(rng, at), Table: table, Source: source, Period: period, Named: true, LoadedAt: at.UnixMicro(),
 		BytesIn: rows * 137, RecordsIn: rows, Accepted: rows, Rows: rows,
 	}
-	fill(rng, d.SHA256[:])
+	fillRandom(rng, d.SHA256[:])
 	for _, name := range []string{"statistics", "receipt.json"} {
 		f := catalog.File{Name: name, Bytes: 1 << 16}
-		fill(rng, f.SHA256[:])
+		fillRandom(rng, f.SHA256[:])
 		d.Files = append(d.Files, f)
 	}
 	return &catalog.CommitDelivery{Delivery: d, Replace: true, Expect: 1, StartedAt: at.UnixMicro()}
 }
 
-// randomID is a UUID of version 7.
+// randomID returns a UUIDv7.
 func randomID(rng *rand.Rand, at time.Time) (id schema.ID) {
-	fill(rng, id[:])
+	fillRandom(rng, id[:])
 	binary.BigEndian.PutUint64(id[:], uint64(at.UnixMilli())<<16|0x7000|uint64(rng.Uint32()&0xfff))
 	id[8] = id[8]&0x3f | 0x80
 	return id
 }
 
-// fill makes random bytes; b has a multiple of eight.
-func fill(rng *rand.Rand, b []byte) {
+// fillRandom requires len(b) to be a multiple of eight.
+func fillRandom(rng *rand.Rand, b []byte) {
 	for ; len(b) >= 8; b = b[8:] {
 		binary.LittleEndian.PutUint64(b, rng.Uint64())
 	}

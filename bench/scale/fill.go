@@ -16,42 +16,48 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Shape says how many segments there are and how they came.
+// Shape gives the number of segments, in total and per delivery.
 type Shape struct {
 	Segments    int `json:"segments"`
 	PerDelivery int `json:"segments_per_delivery"`
 }
 
-// The spread of the segments: LabBench's hospitals and months.
+// Segments are spread over LabBench's hospitals and months.
 const (
 	hospitals  = 200
 	months     = 24
 	firstMonth = (2025 - 1970) * 12
-	proposers  = 64 // commands on their way at once: they share syncs
+	proposers  = 64 // concurrent proposals, which share fsyncs
 )
 
-// Fill makes a new node's catalog in its data folder: LabBench's table, partitioned by hospital and month, and the segments.
+// Fill creates a catalog with LabBench's tables and the given segments in a new node's data directory.
 func Fill(ctx context.Context, data string, s Shape) (err error) {
 	if s.Segments < 1 || s.PerDelivery < 1 {
-		return errs.New(errs.Invalid, "bad-shape", "%d segments, %d a delivery: at least one is needed", s.Segments, s.PerDelivery)
+		return errs.New(errs.Invalid, "bad-shape", "%d segments, %d a delivery: at least one is needed",
+			s.Segments, s.PerDelivery)
 	}
+
 	log, err := consensus.Open(consensus.Config{Dir: filepath.Join(data, "raft"), NodeID: "n1"})
 	if err != nil {
 		return fmt.Errorf("open the catalog: %w", err)
 	}
 	defer func() { err = errors.Join(err, log.Close()) }()
+
 	if err := log.Ready(ctx); err != nil {
 		return err
 	}
+
 	list, err := Tables()
 	if err != nil {
 		return err
 	}
+
 	for _, t := range list {
 		if _, err := log.Propose(ctx, &catalog.PutTable{Table: t}); err != nil {
 			return fmt.Errorf("make table %s: %w", t.Name, err)
 		}
 	}
+
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(proposers)
 	now := time.Now().UnixMicro()
@@ -65,7 +71,7 @@ func Fill(ctx context.Context, data string, s Shape) (err error) {
 	return g.Wait()
 }
 
-// Tables are LabBench's, as a node defines them: the first gets the segments, the others, that it is joined with, stay empty.
+// Tables returns LabBench's table definitions: labs first, then the dimension tables.
 func Tables() (list []schema.Table, err error) {
 	for _, w := range workload.Labs().Tables {
 		t := schema.Table{Name: w.Name, Codec: schema.CodecZstd}
@@ -78,12 +84,13 @@ func Tables() (list []schema.Table, err error) {
 		}
 		list = append(list, t)
 	}
+
 	list[0].PartitionBy = []schema.Transform{{Kind: schema.Identity, Column: 1}, {Kind: schema.Month, Column: 6}}
 	list[0].SortBy = []uint32{3, 6}
 	return list, nil
 }
 
-// commit is the command of a delivery of so many segments, numbered from first: a hospital's file over some months.
+// commit returns one hospital's delivery, with one segment per month, numbered from first.
 func commit(first, segments int, now int64) *catalog.CommitDelivery {
 	const rows, bytes = 1_000_000, 25 << 20
 	hospital := fmt.Sprintf("H%04d", first/months%hospitals)
@@ -95,6 +102,7 @@ func commit(first, segments int, now int64) *catalog.CommitDelivery {
 	for c := range uint32(16) {
 		d.ColumnBytes = append(d.ColumnBytes, catalog.ColumnBytes{Column: c + 1, Bytes: int64(segments) * bytes / 16})
 	}
+
 	c := &catalog.CommitDelivery{Delivery: d, Replace: true, Expect: 1, StartedAt: now}
 	for i := range segments {
 		c.Segments = append(c.Segments, segment(d.ID, hospital, first+i, rows, bytes))
@@ -120,7 +128,7 @@ func segment(delivery schema.ID, hospital string, n int, rows, bytes int64) sche
 	return seg
 }
 
-// id is a UUID of version 7 that is the same in every run.
+// id returns a deterministic UUIDv7.
 func id(kind byte, n int) schema.ID {
 	var v schema.ID
 	v[5], v[6], v[8] = kind, 0x70, 0x80

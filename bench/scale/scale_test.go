@@ -15,33 +15,39 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/golang/glog.(*fileSink).flushDaemon"))
 }
 
-// TestFill: what was filled is there when the catalog is opened again, whole deliveries and the rest.
+// TestFill checks that all deliveries, including a short last one, survive reopening.
 func TestFill(t *testing.T) {
 	dir := t.TempDir()
 	if err := scale.Fill(t.Context(), dir, scale.Shape{Segments: 130, PerDelivery: 24}); err != nil {
 		t.Fatal(err)
 	}
+
 	log, err := consensus.Open(consensus.Config{Dir: filepath.Join(dir, "raft"), NodeID: "n1"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer log.Close()
+
 	if err := log.Ready(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	snap := log.Snapshot()
 	table, ok := snap.Table("labs")
 	if !ok {
 		t.Fatal("there is no table labs")
 	}
+
 	n, months := 0, map[string]bool{}
 	for seg := range snap.Segments(table.ID) {
 		n++
 		months[table.PartitionPath(seg.Partition)] = true
 	}
+
 	if n != 130 || len(months) < 24 {
 		t.Errorf("%d segments in %d partitions", n, len(months))
 	}
+
 	for _, s := range []scale.Shape{{}, {Segments: 1}, {PerDelivery: 1}} {
 		if err := scale.Fill(t.Context(), t.TempDir(), s); err == nil {
 			t.Errorf("%+v is filled", s)
@@ -51,28 +57,31 @@ func TestFill(t *testing.T) {
 
 func TestTable(t *testing.T) {
 	r := &scale.Result{
-		Format: scale.Format, Shape: scale.Shape{Segments: 10, PerDelivery: 2}, StartMS: []float64{30, 10, 20}, StartCPU: []float64{9, 8, 7},
-		Plans: []scale.Plan{{SQL: "SELECT 1", WallMS: []float64{4, 2}, CPUMS: []float64{1, 1}}},
+		Format: scale.Format, Shape: scale.Shape{Segments: 10, PerDelivery: 2}, StartMS: []float64{30, 10, 20},
+		StartCPU: []float64{9, 8, 7},
+		Plans:    []scale.Plan{{SQL: "SELECT 1", WallMS: []float64{4, 2}, CPUMS: []float64{1, 1}}},
 	}
 	var b bytes.Buffer
 	if err := r.Table(&b); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{"10 segments, 2 a delivery", "ready 10 20 7", "SELECT 1 2.00 3.00 1.00"} {
 		if !strings.Contains(strings.Join(strings.Fields(b.String()), " "), want) {
 			t.Errorf("%q is not in\n%s", want, b.String())
 		}
 	}
+
 	b.Reset()
 	if err := r.Write(&b); err != nil || !strings.Contains(b.String(), `"format": 1`) {
 		t.Errorf("error %v in %s", err, b.String())
 	}
 }
 
-// TestSurvey: the counts of a catalog follow from its estate, and every segment finds a node.
+// TestSurvey checks that counts are deterministic and every segment is assigned.
 func TestSurvey(t *testing.T) {
 	e := scale.Estate{TB: 0.05, Nodes: 7, Hospitals: 30, Months: 26, Seed: 7}.WithDefaults()
-	s, m, err := scale.Take(t.Context(), e, t.TempDir(), 1)
+	s, m, err := scale.RunSurvey(t.Context(), e, t.TempDir(), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,21 +91,25 @@ func TestSurvey(t *testing.T) {
 	if p := s.Planned(scale.OneMonth); p.Segments != 0 { // there is no hospital H0042 among thirty
 		t.Errorf("%+v", p)
 	}
+
 	for _, r := range s.Route {
 		if want := s.Planned(r.Name).Segments; r.Segments != want || want > 0 && r.Nodes == 0 {
-			t.Errorf("%s: %d of %d segments were dealt to %d nodes", r.Name, r.Segments, want, r.Nodes)
+			t.Errorf("%s: %d of %d segments were assigned to %d nodes", r.Name, r.Segments, want, r.Nodes)
 		}
 	}
+
 	if l := s.Loss; l == nil || l.Alone != 0 || l.Targets != 6 || l.Copies < s.Segments/7 {
 		t.Errorf("loss of a node: %+v", l)
 	}
+
 	again, err := scale.Build(t.Context(), e)
 	if err != nil || again.StateHash() != m.StateHash() {
 		t.Errorf("the same estate gives another catalog (%v)", err)
 	}
+
 	for _, bad := range []scale.Estate{{}, {TB: 1}, {TB: 1, Nodes: 1}} {
 		if bad.Check() == nil {
-			t.Errorf("%+v is taken", bad)
+			t.Errorf("%+v was accepted", bad)
 		}
 	}
 }

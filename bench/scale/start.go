@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"text/tabwriter"
 	"time"
 
@@ -24,19 +25,19 @@ type Config struct {
 	Shape   Shape
 	Runs    int
 	Threads int
-	Work    string // scratch folder
+	Work    string // scratch directory
 	Binary  string // the assay command
 	Say     func(format string, args ...any)
 }
 
-// Result is what was measured. Times are milliseconds, in the order of the runs.
+// Result holds the measurements of Run, in milliseconds and in run order.
 type Result struct {
 	Format    int       `json:"format"`
 	Shape     Shape     `json:"shape"`
 	Version   string    `json:"version"`
 	DiskBytes int64     `json:"disk_bytes"`
-	StartMS   []float64 `json:"start_ms"`     // from the start of the process until it listens with the catalog in memory
-	StartCPU  []float64 `json:"start_cpu_ms"` // what it worked in that time
+	StartMS   []float64 `json:"start_ms"` // until the server listens with its catalog loaded
+	StartCPU  []float64 `json:"start_cpu_ms"`
 	IdleBytes int64     `json:"idle_bytes"`
 	Plans     []Plan    `json:"plans"`
 }
@@ -48,15 +49,17 @@ type Plan struct {
 	WallMS []float64 `json:"wall_ms"`
 	CPUMS  []float64 `json:"cpu_ms"`
 
-	Refused string `json:"refused,omitempty"` // why it is not planned
+	Refused string `json:"refused,omitempty"` // why planning was refused
 }
 
-// statements ask for everything, for a month of one hospital, for a month of all, and for what only bounds can prune; then come the
-// queries of LabBench.
+// statements returns scans with different degrees of pruning, followed by the LabBench queries.
 func statements() []Plan {
 	list := []Plan{
 		{SQL: "SELECT AVG(value) FROM labs"},
-		{SQL: "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},
+		{
+			SQL: "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND " +
+				"collected_at < '2025-04-01'",
+		},
 		{SQL: "SELECT AVG(value) FROM labs WHERE collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},
 		{SQL: "SELECT AVG(value) FROM labs WHERE test_code > '9'"},
 		{SQL: "SELECT COUNT(*) FROM labs"},
@@ -67,19 +70,21 @@ func statements() []Plan {
 	return list
 }
 
-// Run fills a catalog, starts a server on it several times, and has the last one plan.
+// Run fills a catalog, times several server starts, and times planning after the last.
 func Run(ctx context.Context, cfg Config) (*Result, error) {
 	dir := filepath.Join(cfg.Work, "scale")
 	if err := os.RemoveAll(dir); err != nil {
-		return nil, fmt.Errorf("empty the folder: %w", err)
+		return nil, fmt.Errorf("empty the directory: %w", err)
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, fmt.Errorf("create the folder: %w", err)
+		return nil, fmt.Errorf("create the directory: %w", err)
 	}
+
 	began := time.Now()
 	if err := Fill(ctx, dir, cfg.Shape); err != nil {
 		return nil, fmt.Errorf("fill the catalog: %w", err)
 	}
+
 	cfg.Say("catalog of %d segments made in %.1f s", cfg.Shape.Segments, time.Since(began).Seconds())
 	r := &Result{Format: Format, Shape: cfg.Shape}
 	a := &engine.Assay{Binary: cfg.Binary, Dir: dir, Threads: cfg.Threads}
@@ -88,7 +93,8 @@ func Run(ctx context.Context, cfg Config) (*Result, error) {
 		if err := a.Start(ctx); err != nil {
 			return nil, err
 		}
-		r.StartMS, r.StartCPU = append(r.StartMS, ms(time.Since(began))), append(r.StartCPU, ms(engine.ProcessCPU(a.PID())))
+		r.StartMS, r.StartCPU = append(r.StartMS, ms(time.Since(began))),
+			append(r.StartCPU, ms(engine.ProcessCPU(a.PID())))
 		if run == cfg.Runs-1 {
 			break
 		}
@@ -107,6 +113,7 @@ func (r *Result) plan(ctx context.Context, a *engine.Assay, runs int) (err error
 	if r.DiskBytes, err = engine.FolderBytes(a.Dir); err != nil {
 		return err
 	}
+
 	r.IdleBytes, _ = engine.Memory(a.PID())
 	for _, p := range statements() {
 		for range runs {
@@ -130,12 +137,14 @@ func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond)
 // Write writes the result as JSON.
 func (r *Result) Write(w io.Writer) error { return report.WriteJSON(w, r) }
 
-// Table writes the result for people: least and median of each measure.
+// Table writes the minimum and median of each measurement as plain text.
 func (r *Result) Table(w io.Writer) error {
-	fmt.Fprintf(w, "%d segments, %d a delivery: %s on disk, %s resident\n\n", r.Shape.Segments, r.Shape.PerDelivery, bytesize.Format(r.DiskBytes), bytesize.Format(r.IdleBytes))
+	fmt.Fprintf(w, "%d segments, %d a delivery: %s on disk, %s resident\n\n",
+		r.Shape.Segments, r.Shape.PerDelivery, bytesize.Format(r.DiskBytes), bytesize.Format(r.IdleBytes))
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "WHAT\tLEAST MS\tMEDIAN MS\tLEAST CPU MS")
-	fmt.Fprintf(t, "start until ready\t%.0f\t%.0f\t%.0f\n", least(r.StartMS), report.Median(r.StartMS), least(r.StartCPU))
+	fmt.Fprintf(t, "start until ready\t%.0f\t%.0f\t%.0f\n",
+		slices.Min(r.StartMS), report.Median(r.StartMS), slices.Min(r.StartCPU))
 	for _, p := range r.Plans {
 		what := p.SQL
 		if p.Name != "" {
@@ -145,15 +154,8 @@ func (r *Result) Table(w io.Writer) error {
 			fmt.Fprintf(t, "plan %s\tnot yet\n", what)
 			continue
 		}
-		fmt.Fprintf(t, "plan %s\t%.2f\t%.2f\t%.2f\n", what, least(p.WallMS), report.Median(p.WallMS), least(p.CPUMS))
+		fmt.Fprintf(t, "plan %s\t%.2f\t%.2f\t%.2f\n", what, slices.Min(p.WallMS), report.Median(p.WallMS),
+			slices.Min(p.CPUMS))
 	}
 	return t.Flush()
-}
-
-func least(times []float64) float64 {
-	low := times[0]
-	for _, t := range times[1:] {
-		low = min(low, t)
-	}
-	return low
 }

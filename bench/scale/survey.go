@@ -18,32 +18,31 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 )
 
-// Cost is what something took: the wall's clock and the process's CPU time.
+// Cost is elapsed wall time and process CPU time.
 type Cost struct {
 	WallMS float64 `json:"wall_ms"`
 	CPUMS  float64 `json:"cpu_ms"`
 }
 
-// watch measures costs from its start on.
-type watch struct {
+type stopwatch struct {
 	begin time.Time
 	cpu   time.Duration
 }
 
-func start() watch { return watch{time.Now(), engine.ProcessCPU(os.Getpid())} }
+func startStopwatch() stopwatch { return stopwatch{time.Now(), engine.ProcessCPU(os.Getpid())} }
 
-func (w watch) read() Cost {
+func (w stopwatch) elapsed() Cost {
 	return Cost{ms(time.Since(w.begin)), ms(engine.ProcessCPU(os.Getpid()) - w.cpu)}
 }
 
-// Timed runs something and says what it took.
+// Timed calls do and returns its cost.
 func Timed(do func() error) (Cost, error) {
-	w := start()
+	w := startStopwatch()
 	err := do()
-	return w.read(), err
+	return w.elapsed(), err
 }
 
-// Survey is what was measured of an estate's catalog. Counts follow from the estate; only costs and memory differ between runs.
+// Survey holds the measurements of an estate's catalog. Counts are deterministic; costs and memory vary.
 type Survey struct {
 	Estate     Estate `json:"estate"`
 	Segments   int64  `json:"segments"`
@@ -55,11 +54,11 @@ type Survey struct {
 	HeapBytes     int64 `json:"heap_bytes"`     // of the catalog after it was loaded
 	SnapshotBytes int64 `json:"snapshot_bytes"` // its file
 	Save          Cost  `json:"save"`
-	Load          Cost  `json:"load"` // as a node does at its start
+	Load          Cost  `json:"load"` // as at startup
 	PlannedBytes  int64 `json:"planned_heap_bytes"`
-	ResidentBytes int64 `json:"resident_bytes"` // of this process at most, while all of this was done
+	ResidentBytes int64 `json:"resident_bytes"` // process peak
 
-	First Cost      `json:"first_plan"` // of a full scan after a start: it makes the summaries of all partitions
+	First Cost      `json:"first_plan"` // first full scan, which builds all partition summaries
 	Plans []Planned `json:"plans"`
 	Route []Routed  `json:"routes"`
 	Loss  *Loss     `json:"loss,omitempty"`
@@ -69,23 +68,30 @@ type Survey struct {
 type Planned struct {
 	Name     string `json:"name"`
 	SQL      string `json:"sql"`
-	Cost     Cost   `json:"cost"` // the least of some
+	Cost     Cost   `json:"cost"` // best run
 	Segments int64  `json:"segments"`
-	Bytes    int64  `json:"bytes"` // at most, of the columns that are read
+	Bytes    int64  `json:"bytes"` // upper bound for the columns read
 	Refused  string `json:"refused,omitempty"`
 }
 
-// The statements by which planning is judged.
+// Names of the statements that have planning time targets.
 const (
 	OneMonth = "one hospital, one month"
 	FullScan = "everything"
 )
 
-// questions are those, one that bounds cannot help, and LabBench.
-func questions() []Planned {
+// surveyQueries returns three scans of increasing size, followed by the LabBench queries.
+func surveyQueries() []Planned {
 	list := []Planned{
-		{Name: OneMonth, SQL: "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},
-		{Name: "all hospitals, one month", SQL: "SELECT AVG(value) FROM labs WHERE collected_at >= '2025-03-01' AND collected_at < '2025-04-01'"},
+		{
+			Name: OneMonth,
+			SQL: "SELECT AVG(value) FROM labs WHERE hospital_id = 'H0042' AND collected_at >= '2025-03-01' AND " +
+				"collected_at < '2025-04-01'",
+		},
+		{
+			Name: "all hospitals, one month",
+			SQL:  "SELECT AVG(value) FROM labs WHERE collected_at >= '2025-03-01' AND collected_at < '2025-04-01'",
+		},
 		{Name: FullScan, SQL: "SELECT test_code, AVG(value) FROM labs GROUP BY test_code"},
 	}
 	for _, q := range workload.LabBench() {
@@ -97,7 +103,7 @@ func questions() []Planned {
 // Build makes the catalog in memory through the commands that loads send.
 func Build(ctx context.Context, e Estate) (*catalog.Machine, error) {
 	m := catalog.New()
-	const batch = 64 // as group commit gives them
+	const batch = 64 // like a group commit
 	var cmds [][]byte
 	var failed error
 	apply := func() {
@@ -111,6 +117,7 @@ func Build(ctx context.Context, e Estate) (*catalog.Machine, error) {
 			}
 		}
 	}
+
 	apply()
 	if err := errors.Join(failed, ctx.Err()); err != nil {
 		return nil, fmt.Errorf("make the catalog: %w", err)
@@ -118,11 +125,12 @@ func Build(ctx context.Context, e Estate) (*catalog.Machine, error) {
 	return m, nil
 }
 
-// Take makes an estate's catalog, has it saved and loaded as by a restart, and plans, routes and repairs on it. dir is a scratch folder.
-func Take(ctx context.Context, e Estate, dir string, runs int) (*Survey, *catalog.Machine, error) {
+// RunSurvey builds an estate's catalog, saves and reloads it, and times planning, routing and repair planning. dir is a
+// scratch directory.
+func RunSurvey(ctx context.Context, e Estate, dir string, runs int) (*Survey, *catalog.Machine, error) {
 	s := &Survey{Estate: e}
 	engine.ResetPeak(os.Getpid())
-	before := heap()
+	before := liveHeap()
 	var m *catalog.Machine
 	var err error
 	if s.Apply, err = Timed(func() error { m, err = Build(ctx, e); return err }); err != nil {
@@ -131,22 +139,24 @@ func Take(ctx context.Context, e Estate, dir string, runs int) (*Survey, *catalo
 	if m, err = s.restart(m, filepath.Join(dir, "catalog")); err != nil {
 		return nil, nil, err
 	}
-	s.HeapBytes = heap() - before
+
+	s.HeapBytes = liveHeap() - before
 	t := m.Snapshot().Counts().Live
 	s.Segments, s.Deliveries, s.Rows, s.Bytes = t.Segments, t.Deliveries, t.Rows, t.Bytes
 	if err := s.plan(ctx, m, runs); err != nil {
 		return nil, nil, err
 	}
-	s.PlannedBytes = heap() - before
-	if err := s.place(ctx, m, dir, runs); err != nil {
+
+	s.PlannedBytes = liveHeap() - before
+	if err := s.measurePlacement(ctx, m, dir, runs); err != nil {
 		return nil, nil, err
 	}
 	_, s.ResidentBytes = engine.Memory(os.Getpid())
 	return s, m, nil
 }
 
-// heap is what is in use after a collection.
-func heap() int64 {
+// liveHeap returns the bytes in use after garbage collection.
+func liveHeap() int64 {
 	runtime.GC()
 	runtime.GC()
 	var s runtime.MemStats
@@ -154,7 +164,7 @@ func heap() int64 {
 	return int64(s.HeapAlloc)
 }
 
-// restart saves the catalog to a file and loads it from there in place of the first.
+// restart saves the catalog to a file and returns a reloaded copy.
 func (s *Survey) restart(m *catalog.Machine, name string) (*catalog.Machine, error) {
 	f, err := os.Create(name)
 	if err != nil {
@@ -162,6 +172,7 @@ func (s *Survey) restart(m *catalog.Machine, name string) (*catalog.Machine, err
 	}
 	defer os.Remove(name)
 	defer f.Close()
+
 	if s.Save, err = Timed(func() error { return errors.Join(m.Save(f), f.Sync()) }); err != nil {
 		return nil, fmt.Errorf("save the catalog: %w", err)
 	}
@@ -171,16 +182,17 @@ func (s *Survey) restart(m *catalog.Machine, name string) (*catalog.Machine, err
 	if _, err := f.Seek(0, 0); err != nil {
 		return nil, err
 	}
+
 	hash := m.StateHash()
-	runtime.GC() // the first catalog goes before the second comes, as in a new process: nobody looks at it any more
-	again := catalog.New()
-	if s.Load, err = Timed(func() error { return again.Load(f) }); err != nil {
+	runtime.GC() // free the old catalog first, as a real restart would
+	loaded := catalog.New()
+	if s.Load, err = Timed(func() error { return loaded.Load(f) }); err != nil {
 		return nil, fmt.Errorf("load the catalog: %w", err)
 	}
-	if again.StateHash() != hash {
-		return nil, errors.New("the catalog that was loaded is not the one that was saved")
+	if loaded.StateHash() != hash {
+		return nil, errors.New("the loaded catalog differs from the saved one")
 	}
-	return again, nil
+	return loaded, nil
 }
 
 // Local is a catalog without a log, as planning sees it.
@@ -191,7 +203,7 @@ func (l Local) Propose(_ context.Context, c catalog.Command) (catalog.Result, er
 	return l.Apply(catalog.Encode(c))
 }
 
-// WaitIndex waits for an index, which comes with Propose alone.
+// WaitIndex returns at once if index is applied, and otherwise blocks until ctx ends.
 func (l Local) WaitIndex(ctx context.Context, index uint64) error {
 	if l.Snapshot().Index() >= index {
 		return nil
@@ -200,19 +212,19 @@ func (l Local) WaitIndex(ctx context.Context, index uint64) error {
 	return context.Cause(ctx)
 }
 
-// Capture is a planner.Scatter that takes plans instead of running them.
+// Capture is a planner.Scatter that records plans instead of running them.
 type Capture struct {
-	Over int // nodes that plans are made for
-	Plan *fragment.Plan
+	NodeCount int
+	Plan      *fragment.Plan
 }
 
-// Nodes is how many the plan is to be spread over.
-func (c *Capture) Nodes() int { return c.Over }
+// Nodes returns the number of nodes to plan for.
+func (c *Capture) Nodes() int { return c.NodeCount }
 
-// errCaptured ends a statement whose plan was taken.
-var errCaptured = errors.New("the plan was taken")
+// errCaptured aborts a statement once its plan is recorded.
+var errCaptured = errors.New("plan captured")
 
-// Run keeps the plan.
+// Run records the plan.
 func (c *Capture) Run(_ context.Context, p *fragment.Plan) (operator.Stream, error) {
 	c.Plan = p
 	return nil, errCaptured
@@ -222,34 +234,34 @@ func (c *Capture) Run(_ context.Context, p *fragment.Plan) (operator.Stream, err
 type Planner struct {
 	NoPrune bool // read every segment
 
-	engine *planner.Engine
-	taken  *Capture
+	engine  *planner.Engine
+	capture *Capture
 }
 
-// NewPlanner returns one for plans over so many nodes. It is for one goroutine.
+// NewPlanner returns a Planner for the given cluster size. It is not safe for concurrent use.
 func NewPlanner(from planner.Catalog, nodes int) *Planner {
-	c := &Capture{Over: nodes}
-	return &Planner{engine: planner.New(planner.Config{Catalog: from, Scatter: c}), taken: c}
+	c := &Capture{NodeCount: nodes}
+	return &Planner{engine: planner.New(planner.Config{Catalog: from, Scatter: c}), capture: c}
 }
 
 func (p *Planner) request(sql string, dry bool) *planner.Request {
 	return &planner.Request{SQL: sql, DryRun: dry, Debug: planner.Debug{NoPrune: p.NoPrune}}
 }
 
-// Plan returns the plan that would run; nil when the answer comes from the catalog alone.
+// Plan returns the plan that would run, or nil if the catalog alone gives the result.
 func (p *Planner) Plan(ctx context.Context, sql string) (*fragment.Plan, error) {
-	p.taken.Plan = nil
+	p.capture.Plan = nil
 	res, err := p.engine.Query(ctx, p.request(sql, false))
 	if err == nil {
 		return nil, res.Close()
 	}
-	if p.taken.Plan == nil {
+	if p.capture.Plan == nil {
 		return nil, err
 	}
-	return p.taken.Plan, nil
+	return p.capture.Plan, nil
 }
 
-// Estimate plans without running: what EXPLAIN and dry runs do.
+// Estimate plans without running, like EXPLAIN.
 func (p *Planner) Estimate(ctx context.Context, sql string) (planner.Estimate, error) {
 	res, err := p.engine.Query(ctx, p.request(sql, true))
 	if err != nil {
@@ -260,10 +272,11 @@ func (p *Planner) Estimate(ctx context.Context, sql string) (planner.Estimate, e
 
 func (s *Survey) plan(ctx context.Context, m *catalog.Machine, runs int) (err error) {
 	p := NewPlanner(Local{m}, s.Estate.Nodes)
-	list := questions()
+	list := surveyQueries()
 	if s.First, err = Timed(func() error { _, err := p.Estimate(ctx, list[2].SQL); return err }); err != nil {
 		return err
 	}
+
 	for _, q := range list {
 		for run := range max(runs, 1) {
 			var e planner.Estimate
@@ -281,7 +294,7 @@ func (s *Survey) plan(ctx context.Context, m *catalog.Machine, runs int) (err er
 	return nil
 }
 
-// Planned returns what planning a statement took.
+// Planned returns the planning measurement of the named statement.
 func (s *Survey) Planned(name string) Planned {
 	for _, p := range s.Plans {
 		if p.Name == name {

@@ -100,7 +100,7 @@ func (m *Mirror) runTerm(ctx context.Context, term uint64) error {
 		return err
 	}
 
-	m.log.Info("this node keeps the mirror", "mirror", m.cfg.Objects, "term", term)
+	m.log.Info("this node is now reconciling the mirror", "mirror", m.cfg.Objects, "term", term)
 	m.resetForTerm()
 	m.setActive(true)
 	defer m.setActive(false)

@@ -23,7 +23,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// fleet is several nodes with a store and a mirror each, one catalog and one object store. Time is the bubble's.
+// fleet simulates nodes that share a catalog and an object store, on synctest's clock.
 type fleet struct {
 	*cluster
 	mu     sync.Mutex
@@ -33,16 +33,16 @@ type fleet struct {
 	down   map[int]bool
 }
 
-// member is one node. While it is cut off it sees an old catalog and goes on believing what it believed.
+// member is one node. While partitioned, it has a stale view of the catalog and of who leads.
 type member struct {
 	f      *fleet
 	number int
 	store  *storage.Store
 	mirror *mirror.Mirror
 
-	cut      chan struct{} // closed when the cut ends; nil for none
+	cut      chan struct{} // closed when the partition heals; nil if connected
 	old      *catalog.Snapshot
-	believed uint64 // term it thinks that it leads, 0 for none
+	believed uint64 // term in which it believes it leads, or 0
 }
 
 func newFleet(t *testing.T, nodes int, s object.Store) *fleet {
@@ -90,7 +90,7 @@ func (f *fleet) names() (all []string) {
 	return all
 }
 
-// elect makes a node the leader. The one before is cut off and does not know.
+// elect makes a node leader and partitions the previous leader without notifying it.
 func (f *fleet) elect(n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -110,7 +110,7 @@ func (f *fleet) heal() {
 	}
 }
 
-// join ends a cut. mu is held.
+// join heals a partition. The caller holds mu.
 func (n *member) join() {
 	if n.cut != nil {
 		close(n.cut)
@@ -127,7 +127,7 @@ func (n *member) lead() (uint64, bool) {
 	return n.believed, n.believed != 0
 }
 
-// confirm asks a majority, which takes a moment before and after it has answered.
+// confirm simulates a quorum check with latency in both directions.
 func (n *member) confirm(context.Context) error {
 	time.Sleep(10 * time.Millisecond)
 	n.f.mu.Lock()
@@ -165,7 +165,7 @@ func (n *member) Applied(ctx context.Context, after uint64, fn func(uint64, []by
 	})
 }
 
-// Call answers as the peer port does.
+// Call simulates the peer port.
 func (n *member) Call(ctx context.Context, node string, r *http.Request) (*http.Response, error) {
 	time.Sleep(time.Millisecond)
 	var to int
@@ -203,8 +203,8 @@ func (f *fleet) load(node int, source string, from, rows int, ack bool) {
 	}
 }
 
-// witness is an object store far away: writes take a while and may take effect after their caller has given up. After
-// each it looks whether live/ holds two deliveries of one slot.
+// witness is a slow object store whose writes may apply after the caller gives up. After each write it checks that
+// live/ has at most one delivery per slot.
 type witness struct {
 	object.Store
 	f     *fleet
@@ -248,7 +248,7 @@ func (w *witness) look() {
 	defer w.mu.Unlock()
 	page, err := w.Store.List(context.Background(), "live/", "")
 	if err != nil {
-		return // a refusal on purpose
+		return // injected fault
 	}
 
 	view := w.f.cluster.Snapshot()
@@ -268,9 +268,8 @@ func (w *witness) look() {
 	}
 }
 
-// TestLeadersChange: whoever leads keeps the mirror, from files that only others have, while leaders that were cut off
-// go on for as long as they may, and the store loses replies and is slow. No row is ever twice in live/, and what was
-// acknowledged comes back.
+// TestLeadersChange combines deposed leaders that are still running, remote files and a slow store that loses
+// responses. No row may appear twice in live/, and every acknowledged load must be restorable.
 func TestLeadersChange(t *testing.T) {
 	for seed := range uint64(rounds(2, 60)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -296,7 +295,7 @@ func TestLeadersChange(t *testing.T) {
 
 				f.heal()
 				faulty.Set(objecttest.Faults{})
-				f.elect((f.leader + 1) % 3) // a fresh listing clears what lost replies left
+				f.elect((f.leader + 1) % 3) // a new listing finds writes whose response was lost
 				f.heal()
 				time.Sleep(10 * time.Second)
 				f.wait(f.nodes[f.leader].mirror)
@@ -307,8 +306,8 @@ func TestLeadersChange(t *testing.T) {
 	}
 }
 
-// TestFilesOfANodeThatIsAway: others do not wait for what only a dead node has; it follows when the node is back.
-func TestFilesOfANodeThatIsAway(t *testing.T) {
+// Files on a dead node do not block other loads, and are mirrored when it returns.
+func TestUnreachableNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := object.NewMemory()
 		f := newFleet(t, 3, s)

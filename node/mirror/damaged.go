@@ -20,7 +20,7 @@ func (e *executor) skipDamagedSegment(ctx context.Context, p *plan, s *schema.Se
 		!e.uploader.isLocalDamage(s, err) {
 		return err
 	}
-	e.log.Error("a segment has no sound copy and is not mirrored",
+	e.log.Error("a segment has no intact copy and is not mirrored",
 		"segment", s.ID.String(), "delivery", s.Delivery.String(), "error", err)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,7 +66,7 @@ func (e *executor) skipLostFile(ctx context.Context, p *plan, f fileStep, err er
 	if err = e.skipUnreachable(ctx, p, f.delivery.ID, err); ctx.Err() != nil || !hasCode(err, codeNoSource) {
 		return err
 	}
-	e.log.Error("a file has no sound copy and is not mirrored",
+	e.log.Error("a file has no intact copy and is not mirrored",
 		"delivery", f.delivery.ID.String(), "file", f.file.Name, "error", err)
 	p.mu.Lock()
 	defer p.mu.Unlock()

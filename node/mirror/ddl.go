@@ -14,16 +14,16 @@ import (
 // Engines lists the engines that DDL writes for.
 func Engines() []string { return []string{"athena", "trino", "spark", "duckdb", "clickhouse"} }
 
-// DDL returns the statements with which an engine reads a table's live prefix in the mirror at location (a file or s3
-// URL as object.Open takes it).
+// DDL returns the statements that let an engine read a table's live segments. location is the mirror's file or s3 URL,
+// as accepted by object.Open.
 //
-// An identity partition's column is both in the files and in the path. Athena, Trino and Spark take it from the path,
-// so it is among the partition columns alone; DuckDB and ClickHouse read it from the files and are told to leave the
-// path alone, since a path knows no types.
+// An identity partition column appears in both the files and the path. Athena, Trino and Spark read it from the path,
+// so it is declared only as a partition column. DuckDB and ClickHouse read it from the files, because paths are
+// untyped.
 func DDL(t *schema.Table, location, engine string) (string, error) {
 	u, err := url.Parse(location)
 	if err != nil || u.Scheme != "file" && u.Scheme != "s3" {
-		return "", errs.New(errs.Invalid, "bad-object-url", "mirror location %q is no file or s3 URL", location)
+		return "", errs.New(errs.Invalid, "bad-object-url", "mirror location %q is not a file or s3 URL", location)
 	}
 
 	d := &ddl{table: t, url: u}
@@ -52,7 +52,7 @@ type ddl struct {
 	base  string          // the live prefix, with a slash at the end
 }
 
-// fileColumns are the columns as they stand in the files: the table's and _delivery.
+// fileColumns returns the columns stored in the files: the table's columns and _delivery.
 func (d *ddl) fileColumns() []schema.Column {
 	return append(slices.Clone(d.table.Columns), schema.Column{
 		ID:   schema.VirtualDeliveryID,
@@ -61,8 +61,8 @@ func (d *ddl) fileColumns() []schema.Column {
 	})
 }
 
-// pathless are the columns that the path does not give.
-func (d *ddl) pathless() []schema.Column {
+// dataColumns returns the columns that are not encoded in the path.
+func (d *ddl) dataColumns() []schema.Column {
 	return slices.DeleteFunc(d.fileColumns(), func(c schema.Column) bool {
 		return slices.ContainsFunc(d.table.PartitionBy, func(p schema.Transform) bool {
 			return p.Kind == schema.Identity && p.Column == c.ID
@@ -70,8 +70,8 @@ func (d *ddl) pathless() []schema.Column {
 	})
 }
 
-// pathColumns are the columns that the path gives. A path holds text: only what every engine reads back from it exactly
-// keeps its type, timestamps and the months and days of transforms stay text.
+// pathColumns returns the partition columns. Timestamps, months and days are declared as text, because not every engine
+// parses them from a path exactly.
 func (d *ddl) pathColumns() []schema.Column {
 	var out []schema.Column
 	for _, p := range d.table.PartitionBy {
@@ -89,8 +89,8 @@ func (d *ddl) pathColumns() []schema.Column {
 	return out
 }
 
-// hiveType names a type for Athena, Trino and Spark, which know no unsigned integers: each takes the next wider signed
-// one.
+// hiveType names a type for Athena, Trino and Spark. They lack unsigned integers, so those map to the next wider signed
+// type.
 func hiveType(t schema.Type, integer, text string) string {
 	switch t.Kind {
 	case schema.Boolean:
@@ -117,8 +117,8 @@ func hiveType(t schema.Type, integer, text string) string {
 	return text
 }
 
-// list writes "name type" lines.
-func list(columns []schema.Column, quote func(string) string, typeName func(schema.Type) string) string {
+// columnList writes "name type" lines.
+func columnList(columns []schema.Column, quote func(string) string, typeName func(schema.Type) string) string {
 	lines := make([]string, len(columns))
 	for i, c := range columns {
 		lines[i] = "  " + quote(c.Name) + " " + typeName(c.Type)
@@ -126,25 +126,25 @@ func list(columns []schema.Column, quote func(string) string, typeName func(sche
 	return strings.Join(lines, ",\n")
 }
 
-func backticks(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
-func quotes(name string) string    { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
-func literal(s string) string      { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+func backticks(name string) string    { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+func doubleQuotes(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+func literal(s string) string         { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 func hiveSQL(t schema.Type) string { return hiveType(t, "int", "string") }
 
 func (d *ddl) athena() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "CREATE EXTERNAL TABLE %s (\n%s\n)\n",
-		backticks(d.table.Name), list(d.pathless(), backticks, hiveSQL))
+		backticks(d.table.Name), columnList(d.dataColumns(), backticks, hiveSQL))
 	if p := d.pathColumns(); len(p) > 0 {
-		fmt.Fprintf(&b, "PARTITIONED BY (\n%s\n)\n", list(p, backticks, hiveSQL))
+		fmt.Fprintf(&b, "PARTITIONED BY (\n%s\n)\n", columnList(p, backticks, hiveSQL))
 	}
 	fmt.Fprintf(&b, "STORED AS PARQUET\nLOCATION %s;\n", literal(d.base))
 	d.repair(&b, "MSCK REPAIR TABLE "+backticks(d.table.Name)+";\n")
 	return b.String()
 }
 
-// repair adds the statement that finds new partitions, to be repeated after loads that bring some.
+// repair appends the statement that discovers new partitions.
 func (d *ddl) repair(b *strings.Builder, statement string) {
 	if len(d.table.PartitionBy) > 0 {
 		b.WriteString("-- again whenever new partitions were loaded:\n" + statement)
@@ -161,8 +161,8 @@ func (d *ddl) trino() string {
 		return hiveType(t, "integer", "varchar")
 	}
 	fmt.Fprintf(&b, "CREATE TABLE hive.default.%s (\n%s\n)\nWITH (\n  format = 'PARQUET',\n  external_location = %s",
-		quotes(d.table.Name),
-		list(append(d.pathless(), path...), quotes, sql), literal(d.base))
+		doubleQuotes(d.table.Name),
+		columnList(append(d.dataColumns(), path...), doubleQuotes, sql), literal(d.base))
 	if len(path) > 0 {
 		names := make([]string, len(path))
 		for i, c := range path {
@@ -180,7 +180,7 @@ func (d *ddl) spark() string {
 	var b strings.Builder
 	path := d.pathColumns()
 	fmt.Fprintf(&b, "CREATE TABLE %s (\n%s\n)\nUSING PARQUET\n",
-		backticks(d.table.Name), list(append(d.pathless(), path...), backticks, hiveSQL))
+		backticks(d.table.Name), columnList(append(d.dataColumns(), path...), backticks, hiveSQL))
 	if len(path) > 0 {
 		names := make([]string, len(path))
 		for i, c := range path {

@@ -91,7 +91,7 @@ func TestDDLRefuses(t *testing.T) {
 	}
 }
 
-// rival answers a query on another engine, or skips.
+// rival runs a query on another engine, or skips the test.
 func rival(t *testing.T, engine string, setup []string, sql string) [][]string {
 	t.Helper()
 	dir, err := filepath.Abs("../../bench/rival")

@@ -8,9 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// duckdb writes a view; files lie in the order of nobody's choosing, so there is none. Timestamps are stored as UTC
-// instants, which DuckDB would show in the session's zone: the view turns them into plain timestamps in UTC, as Assay
-// shows them.
+// duckdb returns an unordered view over the files. DuckDB would display the stored UTC instants in the session's time
+// zone, so the view converts them to plain UTC timestamps to match Assay.
 func (d *ddl) duckdb() string {
 	var b strings.Builder
 	if d.url.Scheme == "s3" {
@@ -19,7 +18,7 @@ func (d *ddl) duckdb() string {
 
 	lines := make([]string, 0, len(d.table.Columns)+1)
 	for _, c := range d.fileColumns() {
-		name := quotes(c.Name)
+		name := doubleQuotes(c.Name)
 		value := name
 		if c.Type.Kind == schema.Timestamp {
 			value = "(" + name + " AT TIME ZONE 'UTC')"
@@ -29,11 +28,11 @@ func (d *ddl) duckdb() string {
 
 	fmt.Fprintf(&b, "CREATE OR REPLACE VIEW %s AS\nSELECT\n%s\nFROM read_parquet(%s, hive_partitioning = false, "+
 		"union_by_name = true);\n",
-		quotes(d.table.Name), strings.Join(lines, ",\n"), literal(d.base+d.glob()))
+		doubleQuotes(d.table.Name), strings.Join(lines, ",\n"), literal(d.base+d.glob()))
 	return b.String()
 }
 
-// glob matches the segments: at any depth below the prefix, right in it when the table has no partitions.
+// glob returns the pattern that matches the table's segments.
 func (d *ddl) glob() string {
 	if len(d.table.PartitionBy) == 0 {
 		return "*.parquet"
@@ -41,8 +40,7 @@ func (d *ddl) glob() string {
 	return "**/*.parquet"
 }
 
-// duckdbSecret tells where the bucket is. The keys come from the environment or the usual files: they have no place in
-// a text that is printed.
+// duckdbSecret writes the bucket's settings. It uses the credential chain so that keys are never printed.
 func (d *ddl) duckdbSecret(b *strings.Builder) {
 	b.WriteString("INSTALL httpfs;\nLOAD httpfs;\nCREATE OR REPLACE SECRET assay_mirror (\n  TYPE s3,\n  PROVIDER " +
 		"credential_chain")
@@ -68,7 +66,7 @@ func duckdbType(t schema.Type) string {
 			schema.Uint64: "UBIGINT",
 		}[t.Kind]
 	case schema.JSON:
-		return "VARCHAR" // the JSON type is an extension's
+		return "VARCHAR" // the JSON type needs an extension
 	}
 	return t.String()
 }

@@ -57,7 +57,7 @@ func (c *cluster) Applied(ctx context.Context, after uint64, fn func(uint64, []b
 	}
 }
 
-// command waits for number i of the log. compact makes the log forget.
+// command waits for log entry i.
 func (c *cluster) command(ctx context.Context, i uint64) ([]byte, error) {
 	for {
 		c.mu.Lock()
@@ -154,7 +154,7 @@ func (c *cluster) commit(source, period string, sealed *storage.Sealed) *catalog
 	}).Delivery
 }
 
-// quick makes tests wait little.
+// quick shortens delays for tests.
 func quick(c mirror.Config) mirror.Config {
 	c.MinBackoff, c.MaxBackoff = time.Millisecond, 20*time.Millisecond
 	return c

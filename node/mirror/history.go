@@ -32,9 +32,9 @@ func (m *Mirror) checkHistory(ctx context.Context) error {
 		return err
 	}
 	if !same {
-		return errs.New(errs.Conflict, "mirror-diverged", "the mirror's command %d is another than this node's: this "+
-			"data folder was put back to an older copy, and went on from there", index).
-			WithHint("run `assay restore` from the mirror into a new folder, or give this node a mirror of its own")
+		return errs.New(errs.Conflict, "mirror-diverged", "the mirror's command %d differs from this node's: this "+
+			"data directory was rolled back to an older copy and has diverged", index).
+			WithHint("run `assay restore` from the mirror into a new directory, or give this node a mirror of its own")
 	}
 	m.historyChecked = true
 	return nil

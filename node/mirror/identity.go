@@ -25,7 +25,7 @@ func Identify(ctx context.Context, c Proposer, legacyID string) (string, error) 
 	id, _ := c.Snapshot().Identity()
 	if id.IsZero() { // a node that just joined may not have received it yet
 		if err := c.Barrier(ctx); err != nil {
-			return "", fmt.Errorf("look for the catalog's identity: %w", err)
+			return "", fmt.Errorf("look up the catalog's identity: %w", err)
 		}
 		id, _ = c.Snapshot().Identity()
 	}
@@ -62,7 +62,7 @@ func Identify(ctx context.Context, c Proposer, legacyID string) (string, error) 
 func Agree(ctx context.Context, c Proposer, objects object.Store, location string, joining bool) error {
 	if joining { // the local catalog may still be catching up
 		if err := c.Barrier(ctx); err != nil {
-			return fmt.Errorf("look where the cluster mirrors to: %w", err)
+			return fmt.Errorf("look up the cluster's mirror: %w", err)
 		}
 	}
 
@@ -71,7 +71,7 @@ func Agree(ctx context.Context, c Proposer, objects object.Store, location strin
 	free := !joining && len(view.Members()) <= 1
 	if objects == nil {
 		if known != "" && !free {
-			return errDiffers("this node is set to do without a mirror, but its cluster has one: %s", known).
+			return errDiffers("this node is configured without a mirror, but its cluster has one: %s", known).
 				WithHint("start it with --mirror '%s'", known)
 		}
 		return recordLocation(ctx, c, id, "")
@@ -79,13 +79,13 @@ func Agree(ctx context.Context, c Proposer, objects object.Store, location strin
 
 	owner, err := Owner(ctx, objects)
 	if err != nil && !errs.Is(err, errs.NotFound) {
-		return fmt.Errorf("look whose mirror %s is: %w", location, err)
+		return fmt.Errorf("read the owner of mirror %s: %w", location, err)
 	}
 
 	switch {
 	case known == "" && joining:
 		return errDiffers("this node is set to mirror to %s, but its cluster has no mirror", location).
-			WithHint("start it with --mirror none; a cluster is given a mirror by starting its members again with one")
+			WithHint("start it with --mirror none; to add a mirror, restart the existing members with one")
 	case owner == id.String() && joining:
 		return nil
 	case owner == id.String():
@@ -93,7 +93,7 @@ func Agree(ctx context.Context, c Proposer, objects object.Store, location strin
 	case known != "" && !free:
 		return errDiffers("%s is not the mirror of this cluster, which is %s", location, known).
 			WithHint(
-				"start this node with a --mirror that names the same place; a folder must be one that all nodes share")
+				"start this node with a --mirror that names the same location; a directory must be shared by all nodes")
 	case owner != "":
 		return errForeign(objects, owner)
 	}
@@ -114,7 +114,7 @@ func recordLocation(ctx context.Context, c Proposer, id schema.ID, location stri
 		return nil
 	}
 	if _, err := c.Propose(ctx, &catalog.SetIdentity{Catalog: id, Mirror: location}); err != nil {
-		return fmt.Errorf("note where the cluster mirrors to: %w", err)
+		return fmt.Errorf("record the cluster's mirror: %w", err)
 	}
 	return nil
 }

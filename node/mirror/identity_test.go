@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/object"
 )
 
-// TestIdentity: a lone node's identity becomes its catalog's, and with it all its nodes'.
+// A standalone node's identity becomes the identity of its catalog.
 func TestIdentity(t *testing.T) {
 	log := catalogtest.New()
 	const kept = "0198c0de-0000-7000-8000-000000000001"
@@ -38,7 +38,7 @@ func (l *late) Snapshot() *catalog.Snapshot {
 	return l.Log.Snapshot()
 }
 
-// TestJustJoined: a node that joins takes the identity and the mirror of its cluster, however late it hears of them.
+// A joining node adopts the cluster's identity and mirror even if its catalog lags.
 func TestJustJoined(t *testing.T) {
 	log, shared := catalogtest.New(), object.NewMemory()
 	want, err := mirror.Identify(t.Context(), log, "")
@@ -57,7 +57,7 @@ func TestJustJoined(t *testing.T) {
 	}
 }
 
-// TestAgree walks through the life of a cluster whose nodes are told where to mirror.
+// TestAgree checks mirror settings as nodes start, join and restart.
 func TestAgree(t *testing.T) {
 	ctx, log := t.Context(), catalogtest.New()
 	if _, err := mirror.Identify(ctx, log, ""); err != nil {
@@ -111,7 +111,7 @@ func TestAgree(t *testing.T) {
 	}
 }
 
-// TestAgreeLater: a cluster without a mirror is given one by its members, not by those that join.
+// Only an existing member can add a mirror to a cluster.
 func TestAgreeLater(t *testing.T) {
 	ctx, log, shared := t.Context(), catalogtest.New(), object.NewMemory()
 	if _, err := mirror.Identify(ctx, log, ""); err != nil {

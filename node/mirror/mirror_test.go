@@ -46,8 +46,7 @@ func TestFollowsTheCatalog(t *testing.T) {
 	}
 }
 
-// TestMergedSegmentsInLive: what compaction merged lies in live/ in the inputs' place, leaves it while one of its
-// deliveries is replaced, and is kept for history.
+// A merged segment replaces its inputs in live/, and moves to kept/ when one of its deliveries is replaced.
 func TestMergedSegmentsInLive(t *testing.T) {
 	c, s := newCluster(t), object.NewMemory()
 	m, _ := c.run(mirror.Config{Objects: s, Owner: "me"})
@@ -90,8 +89,8 @@ func TestMergedSegmentsInLive(t *testing.T) {
 	wantLive("after the revert", merged.ID)
 }
 
-// TestDamagedSegmentIsPassedBy: a segment whose only copy is damaged is reported; everything else is mirrored.
-func TestDamagedSegmentIsPassedBy(t *testing.T) {
+// TestDamagedSegmentIsSkipped: a segment whose only copy is damaged is reported; everything else is mirrored.
+func TestDamagedSegmentIsSkipped(t *testing.T) {
 	c, s := newCluster(t), object.NewMemory()
 	bad := c.load("H1", "2025-01", 0, 30)
 	for seg := range c.Snapshot().SegmentsOf(bad.ID) {
@@ -118,9 +117,8 @@ func TestDamagedSegmentIsPassedBy(t *testing.T) {
 	}
 }
 
-// TestOldCopyOfTheFolderIsRefused: a node whose folder was put back to an old copy may not go on in the mirror, also
-// once it has as many commands of its own as the mirror.
-func TestOldCopyOfTheFolderIsRefused(t *testing.T) {
+// A rolled-back data directory is refused even after its log is as long as the mirror's.
+func TestRolledBackDirectoryIsRefused(t *testing.T) {
 	old, s := newCluster(t), object.NewMemory()
 	m, stop := old.run(mirror.Config{Objects: s, Owner: "me"})
 	old.wait(m) // the snapshot; what follows is in the log
@@ -168,9 +166,9 @@ func TestBacklogSurvivesRestart(t *testing.T) {
 	c.load("H1", "2025-01", 0, 100)
 	c.wait(m)
 	stop()
-	c.load("H1", "2025-01", 200, 100) // while nobody mirrors
+	c.load("H1", "2025-01", 200, 100) // while the mirror is stopped
 	c.load("H3", "2025-01", 0, 100)
-	c.compact() // the log forgot: a snapshot must take its place
+	c.compact() // forces a snapshot
 	m, _ = c.run(mirror.Config{Objects: s, Owner: "me"})
 	c.wait(m)
 	c.check(s)
@@ -207,7 +205,7 @@ func TestAnotherOwnerIsRefused(t *testing.T) {
 	c.check(s)
 }
 
-func TestStraysLeaveLive(t *testing.T) {
+func TestOrphansLeaveLive(t *testing.T) {
 	c, s := newCluster(t), object.NewMemory()
 	c.load("H1", "2025-01", 0, 100)
 	stray := "live/labs/hospital=H1/0198c0de-0000-7000-8000-000000000001.parquet"
@@ -224,8 +222,8 @@ func TestStraysLeaveLive(t *testing.T) {
 	}
 }
 
-// TestFaults runs a series of loads against stores that fail in every way, then lets them recover: nothing may be lost
-// or there twice, and a plain reader must never have seen a row twice on the way.
+// TestFaults loads against failing stores and then lets them recover. Nothing may be lost, and an external reader must
+// never see a row twice.
 func TestFaults(t *testing.T) {
 	for seed := range uint64(rounds(3, 100)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -243,7 +241,7 @@ func TestFaults(t *testing.T) {
 				}
 				d := c.load(fmt.Sprintf("H%d", i%3), "2025-01", i*100, 80, func(sealed *storage.Sealed) {
 					if i%4 == 0 {
-						m.Stage(t.Context(), sealed) // may fail: the client would be told
+						m.Stage(t.Context(), sealed) // may fail; the client would get an error
 					}
 				})
 				if i%5 == 4 {
@@ -254,7 +252,7 @@ func TestFaults(t *testing.T) {
 			c.wait(m)
 			watch()
 			s.Set(objecttest.Faults{})
-			m2, _ := c.run(mirror.Config{Objects: s, Owner: "me"}) // a fresh listing clears what lost replies left
+			m2, _ := c.run(mirror.Config{Objects: s, Owner: "me"}) // a new listing finds writes whose response was lost
 			c.wait(m2)
 			c.check(inner)
 			restoreAndCompare(t, c, inner)
@@ -272,7 +270,7 @@ func rounds(short, soak int) int {
 	return short
 }
 
-// watchLive looks at live/ all the time: two deliveries of one slot must never be there together.
+// watchLive continuously checks that live/ has at most one delivery per slot.
 func watchLive(t *testing.T, c *cluster, s object.Store) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -310,7 +308,7 @@ func watchLive(t *testing.T, c *cluster, s object.Store) (stop func()) {
 	return func() { cancel(); <-done }
 }
 
-func TestStatusTellsTheBacklog(t *testing.T) {
+func TestStatusReportsBacklog(t *testing.T) {
 	c := newCluster(t)
 	s := objecttest.NewFaulty(object.NewMemory(), 1, objecttest.Faults{})
 	m, _ := c.run(mirror.Config{Objects: s})

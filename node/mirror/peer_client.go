@@ -62,9 +62,9 @@ func (p *peerClient) requestUpload(ctx context.Context, w stageRequest) error {
 	}
 
 	if unreachable != nil {
-		return errs.New(errs.Unavailable, codeUnreachable, "no member within reach has %s: %w", w, unreachable)
+		return errs.New(errs.Unavailable, codeUnreachable, "no reachable member has %s: %w", w, unreachable)
 	}
-	return errs.New(errs.Corrupt, codeNoSource, "no member has a sound copy of %s", w)
+	return errs.New(errs.Corrupt, codeNoSource, "no member has an intact copy of %s", w)
 }
 
 func (p *peerClient) sendStageRequest(ctx context.Context, node string, w stageRequest) error {

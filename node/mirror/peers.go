@@ -135,8 +135,8 @@ func (u *uploader) stage(ctx context.Context, w stageRequest) error {
 }
 
 func errNotMirroring() error {
-	return errs.New(errs.Unavailable, "not-mirroring", "this node does not keep the mirror now").
-		WithHint("the node that leads the catalog does, a few seconds after it was elected")
+	return errs.New(errs.Unavailable, "not-mirroring", "this node is not reconciling the mirror").
+		WithHint("the catalog leader starts reconciling a few seconds after it is elected")
 }
 
 func (m *Mirror) handleStatus(rw http.ResponseWriter, _ *http.Request) error {
@@ -150,7 +150,7 @@ func (m *Mirror) handleStatus(rw http.ResponseWriter, _ *http.Request) error {
 func (m *Mirror) handleWait(rw http.ResponseWriter, r *http.Request) error {
 	index, err := strconv.ParseUint(r.URL.Query().Get("index"), 10, 64)
 	if err != nil {
-		return errs.New(errs.Invalid, "bad-index", "the catalog index to wait for is no number")
+		return errs.New(errs.Invalid, "bad-index", "the catalog index to wait for is not a number")
 	}
 	if !m.IsActive() {
 		return errNotMirroring()

@@ -89,7 +89,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (*Restored, error) {
 		}
 	}
 	if err := r.abandon(ctx); err != nil {
-		return nil, fmt.Errorf("set aside what lies behind the hole: %w", err)
+		return nil, fmt.Errorf("move abandoned catalog objects: %w", err)
 	}
 	return &r.out, nil
 }
@@ -127,7 +127,7 @@ func (r *restorer) restoreLatest(ctx context.Context) error {
 	}
 	if len(sh.snapshots) == 0 {
 		return errs.New(errs.NotFound, "no-backup", "there is no catalog snapshot in %s", r.cfg.Objects).
-			WithHint("check the bucket and the prefix: a mirror has a folder catalog/ at its top")
+			WithHint("check the bucket and the prefix: a mirror has catalog/ at its top level")
 	}
 
 	var failed error
@@ -242,7 +242,7 @@ func (r *restorer) replay(ctx context.Context, log []uint64) error {
 			for _, lost := range log[i:] {
 				r.abandoned = append(r.abandoned, logKey(lost))
 			}
-			r.cfg.Logger.Warn("the log has a hole; what lies behind it is given up",
+			r.cfg.Logger.Warn("the log has a gap; abandoning later entries",
 				"restored", at, "given_up", len(log)-i, "error", err)
 			return nil
 		}
@@ -258,7 +258,7 @@ func (r *restorer) replay(ctx context.Context, log []uint64) error {
 func (r *restorer) readCommand(ctx context.Context, want, index uint64) ([]byte, error) {
 	if index != want {
 		return nil, errs.New(errs.Corrupt, "log-gap", "the mirrored log has no entry %d, but %d", want, index).
-			WithHint("restore what comes before the hole with --allow-gap")
+			WithHint("restore the entries before the gap with --allow-gap")
 	}
 
 	data, err := r.readObject(ctx, logKey(index))

@@ -136,7 +136,7 @@ func TestRestoreFallsBackToAnOlderSnapshot(t *testing.T) {
 	restoreAndCompare(t, c, s)
 }
 
-func TestRestoreTellsAHole(t *testing.T) {
+func TestRestoreReportsGap(t *testing.T) {
 	for name, damage := range map[string]func(*testing.T, object.Store, string){
 		"missing": func(t *testing.T, s object.Store, key string) { s.Delete(t.Context(), key) },
 		"damaged": spoil,
@@ -180,7 +180,7 @@ func TestRestoreFromNothing(t *testing.T) {
 	}
 }
 
-func TestRestoreTellsADamagedSegment(t *testing.T) {
+func TestRestoreReportsDamagedSegment(t *testing.T) {
 	_, s := mirrored(t)
 	live := keysOf(t, s, "live/")
 	spoil(t, s, live[0])

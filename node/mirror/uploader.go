@@ -100,7 +100,7 @@ func (u *uploader) putVerified(
 	}
 	if n != bytes || got != sum {
 		err := errs.New(errs.Corrupt, "mirror-upload",
-			"object %q arrived with %d bytes and another SHA-256 than the catalog's (%d bytes)", key, n, bytes)
+			"object %q arrived with %d bytes and a SHA-256 that differs from the catalog's (%d bytes)", key, n, bytes)
 		return errors.Join(err, u.objects.Delete(ctx, key))
 	}
 	u.record(object.Info{Key: key, Bytes: bytes, Modified: time.Now()})

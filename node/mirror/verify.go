@@ -68,7 +68,7 @@ func (m *Mirror) awaitListing(ctx context.Context) (*inventory, error) {
 		return nil, ctx.Err()
 	case <-time.After(listWait):
 		return nil, errs.New(errs.Unavailable, "mirror-not-listed", "the mirror %s has not been read yet",
-			m.cfg.Objects).WithHint("try again once it answers")
+			m.cfg.Objects).WithHint("try again once it responds")
 	}
 }
 
@@ -133,7 +133,7 @@ func (v *verification) checkObject(ctx context.Context, key string, size int64, 
 		return nil
 	case err == nil:
 		err = errs.New(errs.Corrupt, "mirror-damaged",
-			"object %q has %d bytes (the catalog says %d) or another SHA-256 than the catalog's", key, n, size)
+			"object %q has %d bytes (the catalog says %d) or a SHA-256 that differs from the catalog's", key, n, size)
 		fallthrough
 	default:
 		v.inventory.add(object.Info{Key: key, Bytes: unknownSize})

@@ -12,6 +12,7 @@ BENCHTIME ?= 1s
 BENCHPKG  ?= ./...
 BENCHROWS ?= 1000000
 BENCHCOUNT ?= 8
+BENCHOUT  ?= .tools/bench
 BENCH     ?= .
 
 GOFUMPT      := $(TOOLS)/gofumpt-v0.12.0
@@ -64,8 +65,8 @@ fuzz: ## run every fuzz target for FUZZTIME (30s) each
 	    echo "== $$t in $$(dirname $$f)"; $(GO) test -run '^$$' -fuzz "^$$t$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 50x ./$$(dirname $$f); \
 	  done; done
 
-bench: build rivals ## Assay beside DuckDB and ClickHouse, small (BENCHROWS, BENCHFLAGS); rewrites bench/results
-	bin/assay bench rivals --track all --rows $(BENCHROWS) --out bench/results $(BENCHFLAGS)
+bench: build rivals ## Assay beside DuckDB and ClickHouse, small (BENCHROWS, BENCHFLAGS); results go to BENCHOUT
+	bin/assay bench rivals --track all --rows $(BENCHROWS) --out $(BENCHOUT) $(BENCHFLAGS)
 
 scale: build ## what 500 TB on 100 nodes would take (SCALEFLAGS); rewrites bench/SCALE.md, some minutes
 	bin/assay bench scale --out bench/results/scale.json --page bench/SCALE.md $(SCALEFLAGS)

@@ -60,9 +60,9 @@ func (n *Node) fillReport(r *admin.Report) {
 	r.Disk = admin.DiskOf(n.settings.Data)
 	if n.peers == nil {
 		live := n.catalog.Snapshot().Counts().Live
-		r.Held = &admin.Stock{Files: live.Segments, Bytes: live.Bytes} // a standalone node has every segment
+		r.Held = &admin.DiskUsage{Files: live.Segments, Bytes: live.Bytes} // a standalone node has every segment
 	} else {
-		r.Held = &admin.Stock{Files: int64(n.inventory.Len())}
+		r.Held = &admin.DiskUsage{Files: int64(n.inventory.Len())}
 		until := n.peers.identity.Until()
 		r.Certificate = &until
 	}

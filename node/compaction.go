@@ -23,7 +23,11 @@ func (n *Node) openCompactor(context.Context) error {
 
 	if n.replicas != nil {
 		cfg.Copies = n.replicas
-		cfg.Turns = &compact.Turns{Self: n.peers.self, Live: n.peers.storageMembers, Holders: n.replicas.Holders}
+		cfg.Ownership = &compact.Ownership{
+			Self:    n.peers.self,
+			Live:    n.peers.storageMembers,
+			Holders: n.replicas.Holders,
+		}
 	}
 	n.compactor = compact.New(cfg)
 	return nil

@@ -26,7 +26,7 @@ import (
 type RecoverOptions struct {
 	Data   string
 	Mirror string // "" uses the catalog's mirror; "none" skips the check
-	Look   bool   // report the outcome without changing anything
+	DryRun bool   // report the outcome without changing anything
 	GiveUp bool   // abandon changes that only the mirror has
 	Logger *slog.Logger
 }
@@ -85,7 +85,7 @@ func Recover(ctx context.Context, o RecoverOptions) (*Recovered, error) {
 		}
 	}
 
-	if o.Look {
+	if o.DryRun {
 		return &r.out, nil
 	}
 	return &r.out, r.commit(ctx, dir)
@@ -184,7 +184,7 @@ func (r *recovery) compareMirror(ctx context.Context) (err error) {
 	switch {
 	case err != nil:
 		return fmt.Errorf("read the catalog index of the mirror %s (--mirror none skips this): %w", r.out.Mirror, err)
-	case r.out.Behind > 0 && !r.GiveUp && !r.Look:
+	case r.out.Behind > 0 && !r.GiveUp && !r.DryRun:
 		return errs.New(errs.Conflict, "mirror-knows-more", "the mirror %s has %s that this node never received",
 			r.out.Mirror, plural.Count(int(r.out.Behind), "catalog change")).
 			WithHint("keep them with assay restore --from '%s' --data NEW-DIR; or abandon them: --give-up",
@@ -202,7 +202,7 @@ func (r *recovery) commit(ctx context.Context, dir string) error {
 	}
 
 	if r.objects != nil && r.out.Behind > 0 {
-		if err := mirror.GiveUp(ctx, r.objects, r.out.Index); err != nil {
+		if err := mirror.AbandonAfter(ctx, r.objects, r.out.Index); err != nil {
 			return fmt.Errorf("set aside the mirror's newer changes: %w", err)
 		}
 	}

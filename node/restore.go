@@ -58,15 +58,15 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 	defer func() { err = errors.Join(err, store.Close(ctx)) }()
 
 	out, err = mirror.Restore(ctx, mirror.RestoreConfig{
-		Objects:  objects,
-		Store:    store,
-		Snapshot: snapshot,
-		Anew:     true,
-		Lazy:     o.Lazy,
-		AllowGap: o.AllowGap,
-		Logger:   o.Logger,
-		Catalog:  func(m *catalog.Machine) error { return consensus.Seed(filepath.Join(o.Data, raftDir), m) },
-		Progress: func(p mirror.Progress) { o.Progress(p.Bytes, p.BytesTotal) },
+		Objects:    objects,
+		Store:      store,
+		Snapshot:   snapshot,
+		NewCluster: true,
+		Lazy:       o.Lazy,
+		AllowGap:   o.AllowGap,
+		Logger:     o.Logger,
+		Catalog:    func(m *catalog.Machine) error { return consensus.Seed(filepath.Join(o.Data, raftDir), m) },
+		Progress:   func(p mirror.Progress) { o.Progress(p.Bytes, p.BytesTotal) },
 	})
 	if err != nil {
 		return nil, err

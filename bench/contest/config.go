@@ -29,7 +29,7 @@ type Config struct {
 	Modules  string // directory of the rivals' node_modules; empty if not installed
 	NoRivals string // why Modules is empty
 	Flags    []string
-	Say      func(format string, args ...any) // progress
+	Logf     func(format string, args ...any) // progress
 }
 
 // Tracks returns all track names in run order.

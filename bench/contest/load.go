@@ -52,7 +52,7 @@ func (r *runner) runLoadTrack(ctx context.Context, files map[string][]string) er
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
 		r.result.Queries = append(r.result.Queries, q)
-		r.cfg.Say("%s", progressLine(&q, r.engines))
+		r.cfg.Logf("%s", progressLine(&q, r.engines))
 	}
 	return nil
 }

@@ -57,11 +57,11 @@ func (r *runner) load(ctx context.Context, e engine.Engine, tables []workload.Ta
 		return err
 	}
 
-	if entry.DirBytes, err = engine.FolderBytes(e.DataDir()); err != nil {
+	if entry.DirBytes, err = engine.DirSize(e.DataDir()); err != nil {
 		return err
 	}
 
-	r.cfg.Say("%s loaded in %.1f s, %s in %.1f s, CPU %.1f s, %d MB on disk",
+	r.cfg.Logf("%s loaded in %.1f s, %s in %.1f s, CPU %.1f s, %d MB on disk",
 		e.Name(), loaded.Seconds(), settled, l.SettleSeconds, l.CPUSeconds, entry.Bytes>>20)
 	return nil
 }

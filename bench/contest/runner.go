@@ -38,7 +38,7 @@ func (r *runner) runQueries(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", q.Name, err)
 		}
 		r.result.Queries = append(r.result.Queries, out)
-		r.cfg.Say("%s", progressLine(&out, r.engines))
+		r.cfg.Logf("%s", progressLine(&out, r.engines))
 	}
 	return r.measureCold(ctx, queries)
 }
@@ -144,7 +144,7 @@ func (r *runner) measureCold(ctx context.Context, queries []workload.Query) erro
 			}
 			t.ColdMS = took
 		}
-		r.cfg.Say("%s cold measured", q.Name)
+		r.cfg.Logf("%s cold measured", q.Name)
 	}
 	return nil
 }

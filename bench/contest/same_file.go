@@ -28,7 +28,7 @@ func (r *runner) runSameFile(ctx context.Context, files map[string][]string) err
 
 		if errors.Is(err, engine.ErrNotAvailable) {
 			r.engineReport(e).Missing = err.Error()
-			r.cfg.Say("%s: %v", e.Name(), err)
+			r.cfg.Logf("%s: %v", e.Name(), err)
 			if err := e.Stop(); err != nil {
 				return err
 			}
@@ -78,6 +78,6 @@ func (r *runner) writeParquet(ctx context.Context, files map[string][]string) (m
 		}
 		r.result.Data.ParquetBytes = info.Size()
 	}
-	r.cfg.Say("DuckDB wrote %d MB of Parquet", r.result.Data.ParquetBytes>>20)
+	r.cfg.Logf("DuckDB wrote %d MB of Parquet", r.result.Data.ParquetBytes>>20)
 	return out, d.Stop()
 }

@@ -49,7 +49,7 @@ func (c *Cluster) Close() {
 func (c *Cluster) nextNode() int { return int(c.turn.Add(1) % uint64(len(c.nodes))) }
 
 // Execute implements Executor.
-func (c *Cluster) Ask(ctx context.Context, q *Question, r Request) (Response, error) {
+func (c *Cluster) Execute(ctx context.Context, q *Query, r Request) (Response, error) {
 	a := Response{Node: c.nextNode()}
 	st := client.Statement{SQL: q.SQL, Format: "json", Params: r.Params, Cache: "bypass"}
 	if c.useCache {

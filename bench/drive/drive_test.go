@@ -25,7 +25,7 @@ type stalling struct {
 	asked map[string]int
 }
 
-func (s *stalling) Ask(_ context.Context, q *drive.Question, r drive.Request) (drive.Response, error) {
+func (s *stalling) Execute(_ context.Context, q *drive.Query, r drive.Request) (drive.Response, error) {
 	s.mu.Lock()
 	s.asked[r.Params["hospital"]+r.Params["month"]]++
 	s.mu.Unlock()
@@ -45,7 +45,7 @@ func config(t *testing.T, mix string) drive.Config {
 		t.Fatal(err)
 	}
 	return drive.Config{
-		Mix: m, Name: "test", Clients: 2, Duration: 10 * time.Second, Warmup: time.Second, Patience: time.Minute,
+		Mix: m, Name: "test", Clients: 2, Duration: 10 * time.Second, Warmup: time.Second, GracePeriod: time.Minute,
 		Seed: 1, Hospitals: 20, Months: 12,
 		FirstMonth: time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC),
 	}
@@ -89,7 +89,7 @@ func TestStallCountsForAllWhoWaited(t *testing.T) {
 // Requests still pending after the grace period are counted, with the time they waited.
 func TestOverload(t *testing.T) {
 	cfg := config(t, one)
-	cfg.Rate, cfg.Patience, cfg.Clients = 100, time.Second, 1
+	cfg.Rate, cfg.GracePeriod, cfg.Clients = 100, time.Second, 1
 	synctest.Test(t, func(t *testing.T) {
 		r, err := drive.Run(t.Context(), cfg, slow(100*time.Millisecond))
 		if err != nil {
@@ -103,7 +103,7 @@ func TestOverload(t *testing.T) {
 
 type slow time.Duration
 
-func (s slow) Ask(ctx context.Context, _ *drive.Question, _ drive.Request) (drive.Response, error) {
+func (s slow) Execute(ctx context.Context, _ *drive.Query, _ drive.Request) (drive.Response, error) {
 	select {
 	case <-time.After(time.Duration(s)):
 		return drive.Response{}, nil

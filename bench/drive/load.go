@@ -27,7 +27,7 @@ type LoadConfig struct {
 	Spec     datagen.Spec
 	Parallel int    // concurrent uploads
 	Ack      string // local, quorum or mirror; empty for the server's default
-	Say      func(format string, args ...any)
+	Logf     func(format string, args ...any)
 	Sent     func(bytes int64) // progress callback; may be nil
 }
 
@@ -190,7 +190,7 @@ func (l *loader) send(
 			go func(h io.Writer) { out.CloseWithError(write(io.MultiWriter(h, out))) }(hash)
 			return in, nil
 		},
-		Retrying: func(err error, wait time.Duration) { l.cfg.Say("%s: %v; trying again in %s", name, err, wait) },
+		Retrying: func(err error, wait time.Duration) { l.cfg.Logf("%s: %v; trying again in %s", name, err, wait) },
 	})
 	if err != nil {
 		return nil, fmt.Errorf("load %s: %w", name, err)

@@ -18,14 +18,14 @@ var dashboard string
 
 // Query is one entry of a Mix. Its SQL may use the parameters :hospital, :month and :next (the first days of a month
 // and of the following one), which are drawn for each request.
-type Question struct {
+type Query struct {
 	Name   string  `json:"name"`
 	Weight float64 `json:"weight"`
 	SQL    string  `json:"sql"`
 }
 
 // Mix is a set of queries, sampled in proportion to their weights.
-type Mix []Question
+type Mix []Query
 
 // Mixes returns the names of the built-in mixes.
 func Mixes() []string { return []string{"dashboard", "labbench"} }
@@ -40,7 +40,7 @@ func BuiltIn(name string) (Mix, bool) {
 	case "labbench":
 		var m Mix
 		for _, q := range workload.LabBench() {
-			m = append(m, Question{Name: q.Name, Weight: 1, SQL: q.SQL})
+			m = append(m, Query{Name: q.Name, Weight: 1, SQL: q.SQL})
 		}
 		return m, true
 	}
@@ -54,7 +54,7 @@ func ParseMix(text string) (Mix, error) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if q, ok := parseHeading(line); ok {
-			if slices.ContainsFunc(m, func(o Question) bool { return o.Name == q.Name }) {
+			if slices.ContainsFunc(m, func(o Query) bool { return o.Name == q.Name }) {
 				return nil, errs.New(errs.Invalid, "bad-mix", "two queries are called %q", q.Name)
 			}
 			m = append(m, q)
@@ -84,13 +84,13 @@ func ParseMix(text string) (Mix, error) {
 }
 
 // parseHeading reads "-- NAME" and "-- NAME WEIGHT".
-func parseHeading(line string) (q Question, ok bool) {
+func parseHeading(line string) (q Query, ok bool) {
 	rest, ok := strings.CutPrefix(line, "-- ")
 	words := strings.Fields(rest)
 	if !ok || len(words) == 0 || len(words) > 2 {
 		return q, false
 	}
-	q = Question{Name: words[0], Weight: 1}
+	q = Query{Name: words[0], Weight: 1}
 	if len(words) == 2 {
 		var err error
 		q.Weight, err = strconv.ParseFloat(words[1], 64)
@@ -106,7 +106,7 @@ func (m Mix) Only(names []string) (Mix, error) {
 	}
 	var out Mix
 	for _, n := range names {
-		i := slices.IndexFunc(m, func(q Question) bool { return strings.EqualFold(q.Name, n) })
+		i := slices.IndexFunc(m, func(q Query) bool { return strings.EqualFold(q.Name, n) })
 		if i < 0 {
 			return nil, errs.New(errs.Invalid, "no-question", "the mix has no query %q", n)
 		}

@@ -11,14 +11,14 @@ import (
 
 // Config configures Run.
 type Config struct {
-	Mix      Mix
-	Name     string        // name of the mix in the report
-	Rate     float64       // requests per second in an open loop; 0 selects a closed loop
-	Clients  int           // maximum requests in flight
-	Duration time.Duration // length of the measurement
-	Warmup   time.Duration // unmeasured load before it
-	Patience time.Duration // grace period after it; requests still pending then count as unanswered
-	Seed     uint64
+	Mix         Mix
+	Name        string        // name of the mix in the report
+	Rate        float64       // requests per second in an open loop; 0 selects a closed loop
+	Clients     int           // maximum requests in flight
+	Duration    time.Duration // length of the measurement
+	Warmup      time.Duration // unmeasured load before it
+	GracePeriod time.Duration // grace period after it; requests still pending then count as unanswered
+	Seed        uint64
 
 	// Cold skips the warm-up and visits every (hospital, month) pair before repeating one.
 	Cold       bool
@@ -26,7 +26,7 @@ type Config struct {
 	Months     int
 	FirstMonth time.Time
 
-	Say func(format string, args ...any)
+	Logf func(format string, args ...any)
 }
 
 // Check validates the configuration.
@@ -39,10 +39,10 @@ func (c *Config) Check() error {
 			c.Rate)
 	case c.Clients < 1 || c.Clients > 100_000:
 		return errs.New(errs.Invalid, "bad-clients", "%d clients: must be 1 to 100000", c.Clients)
-	case c.Duration <= 0 || c.Warmup < 0 || c.Patience < 0:
+	case c.Duration <= 0 || c.Warmup < 0 || c.GracePeriod < 0:
 		return errs.New(errs.Invalid, "bad-duration",
 			"measured for %s after %s, answers awaited for %s: the first must be more than 0, the others not less",
-			c.Duration, c.Warmup, c.Patience)
+			c.Duration, c.Warmup, c.GracePeriod)
 	case c.Hospitals < 1 || c.Months < 1:
 		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: at least one is needed",
 			c.Hospitals, c.Months)
@@ -66,7 +66,7 @@ type Response struct {
 // Executor runs queries. It must be safe for concurrent use.
 type Executor interface {
 	// Execute returns once the whole response has been read.
-	Ask(ctx context.Context, q *Question, r Request) (Response, error)
+	Execute(ctx context.Context, q *Query, r Request) (Response, error)
 }
 
 // Run generates load for the configured duration and waits for outstanding responses.
@@ -87,7 +87,7 @@ func Run(ctx context.Context, cfg Config, executor Executor) (*Result, error) {
 	}
 	r.from = r.begin.Add(cfg.Warmup)
 	r.until = r.from.Add(cfg.Duration)
-	runCtx, cancel := context.WithDeadline(ctx, r.until.Add(cfg.Patience))
+	runCtx, cancel := context.WithDeadline(ctx, r.until.Add(cfg.GracePeriod))
 	defer cancel()
 
 	if cfg.Rate > 0 {
@@ -170,7 +170,7 @@ func (r *driver) send(ctx context.Context, d scheduledRequest) {
 	sent := time.Now()
 	a, err := Response{}, context.Cause(ctx)
 	if err == nil {
-		a, err = r.executor.Ask(ctx, &r.cfg.Mix[d.Query], d.Request)
+		a, err = r.executor.Execute(ctx, &r.cfg.Mix[d.Query], d.Request)
 	}
 	if d.at.Before(r.from) {
 		return

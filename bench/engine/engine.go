@@ -75,7 +75,7 @@ type Unsupported struct{ Reason string }
 func (u *Unsupported) Error() string { return u.Reason }
 
 // DirSize returns the total size of the files under dir.
-func FolderBytes(dir string) (int64, error) {
+func DirSize(dir string) (int64, error) {
 	total := int64(0)
 	err := filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {

@@ -106,7 +106,7 @@ func (b *calibrator) start(
 	b.cfg.Say("starting %d processes with %d rows", processes, spec.Rows)
 	s = &liveCluster{processes: processes, spec: spec, dir: filepath.Join(b.cfg.Work, name)}
 	if err = s.open(ctx, b.cfg.Binary); err == nil {
-		_, err = drive.Load(ctx, s.client, drive.LoadConfig{Spec: spec, Parallel: 2, Say: b.cfg.Say})
+		_, err = drive.Load(ctx, s.client, drive.LoadConfig{Spec: spec, Parallel: 2, Logf: b.cfg.Say})
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%d processes: %w", processes, err), s.close())
@@ -148,7 +148,7 @@ func (s *liveCluster) benchmarkFor(ctx context.Context, q workload.Query) *bench
 	a := &queryBenchmark{
 		query: q.Name,
 		benchmark: benchmark{cpuTime: func() time.Duration { return s.cpu() }, do: func() error {
-			if _, err := s.client.Ask(ctx, &drive.Question{SQL: q.SQL}, drive.Request{}); err != nil {
+			if _, err := s.client.Execute(ctx, &drive.Query{SQL: q.SQL}, drive.Request{}); err != nil {
 				return fmt.Errorf("%s on %d processes: %w", q.Name, s.processes, err)
 			}
 			return nil
@@ -264,7 +264,7 @@ func (s *liveCluster) checks() (out []Check) {
 func fillForecasts(
 	ctx context.Context, cfg *Config, m *Measurement, spec datagen.Spec, processes int, checks []Check,
 ) error {
-	e := scale.Estate{
+	e := scale.Deployment{
 		TB:           float64(spec.Rows) * scale.RowBytes() / 1e12,
 		Nodes:        processes,
 		Replicas:     min(processes, 2),

@@ -18,7 +18,7 @@ import (
 
 // cluster is a simulated cluster. It is not safe for concurrent use.
 type cluster struct {
-	estate   scale.Estate
+	estate   scale.Deployment
 	hardware Hardware
 	store    ObjectStore
 	measured *Measurement

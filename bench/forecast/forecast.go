@@ -18,7 +18,7 @@ import (
 
 // Config says what to forecast.
 type Config struct {
-	Estate      scale.Estate
+	Estate      scale.Deployment
 	Hardware    Hardware
 	Store       ObjectStore
 	Measurement *Measurement // nil takes a new one
@@ -181,7 +181,7 @@ func (r *Result) surveys(ctx context.Context, cfg *Config) (*catalog.Machine, er
 	less := e.ScaledTo(e.TB / 10)
 	fewer := less
 	fewer.Nodes = max(e.Nodes/10, 1)
-	take := func(e scale.Estate) (*scale.Survey, *catalog.Machine, error) {
+	take := func(e scale.Deployment) (*scale.Survey, *catalog.Machine, error) {
 		cfg.Say("catalog of %g TB on %d nodes", e.TB, e.Nodes)
 		dir := filepath.Join(cfg.Work, "survey")
 		defer os.RemoveAll(dir)

@@ -37,7 +37,7 @@ func assumed() *Measurement {
 
 func setup(t *testing.T) Config {
 	return Config{
-		Estate: scale.Estate{TB: 0.5, Nodes: 10, Hospitals: 20, Months: 26, Seed: 7}, Hardware: StorageNode(),
+		Estate: scale.Deployment{TB: 0.5, Nodes: 10, Hospitals: 20, Months: 26, Seed: 7}, Hardware: StorageNode(),
 		Store: PublicStore(), Measurement: assumed(), Runs: 1, Threads: 2,
 		Work: t.TempDir(), Binary: os.Args[0], Say: t.Logf,
 	}
@@ -103,7 +103,7 @@ func TestSameSeedSameForecast(t *testing.T) {
 // TestEffects checks that each condition moves the time in the right direction.
 func TestEffects(t *testing.T) {
 	cfg := setup(t)
-	e := scale.Estate{TB: 5, Nodes: 20, Hospitals: 50, Months: 26, Seed: 7}.WithDefaults()
+	e := scale.Deployment{TB: 5, Nodes: 20, Hospitals: 50, Months: 26, Seed: 7}.WithDefaults()
 	machine, err := scale.Build(t.Context(), e)
 	if err != nil {
 		t.Fatal(err)

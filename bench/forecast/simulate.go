@@ -68,7 +68,7 @@ func simulate(ctx context.Context, cfg *Config, m *Measurement, whole *catalog.M
 
 // simulateSize simulates one data size on all node counts concurrently.
 func simulateSize(
-	ctx context.Context, cfg *Config, m *Measurement, e scale.Estate, machine *catalog.Machine, model *Model,
+	ctx context.Context, cfg *Config, m *Measurement, e scale.Deployment, machine *catalog.Machine, model *Model,
 ) ([]Outcome, error) {
 	all, segments := nodeCounts(cfg.Estate.Nodes), listSegments(machine.Snapshot(), "labs")
 	out := make([][]Outcome, len(all))
@@ -113,7 +113,7 @@ func scenarios() []Conditions {
 func shownQueries() []string { return []string{"Q05", "Q08", "Q10", "Q13", "Q20"} }
 
 func effects(
-	ctx context.Context, cfg *Config, m *Measurement, e scale.Estate, machine *catalog.Machine, model *Model,
+	ctx context.Context, cfg *Config, m *Measurement, e scale.Deployment, machine *catalog.Machine, model *Model,
 ) ([]Outcome, error) {
 	list, segments := scenarios(), listSegments(machine.Snapshot(), "labs")
 	out := make([][]Outcome, len(list))
@@ -140,7 +140,7 @@ func effects(
 }
 
 func newCluster(
-	e scale.Estate, cfg *Config, m *Measurement, machine *catalog.Machine, all segmentList, store ObjectStore,
+	e scale.Deployment, cfg *Config, m *Measurement, machine *catalog.Machine, all segmentList, store ObjectStore,
 ) *cluster {
 	return &cluster{
 		estate:   e,

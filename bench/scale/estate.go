@@ -12,9 +12,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Estate deterministically describes a deployment and its data. Every hospital sends one file a month, sizes follow
+// Deployment deterministically describes a deployment and its data. Every hospital sends one file a month, sizes follow
 // LabBench's square law, and each file becomes segments of equal size.
-type Estate struct {
+type Deployment struct {
 	TB           float64 `json:"tb"` // 10^12 bytes, as stored, without replicas
 	Hospitals    int     `json:"hospitals"`
 	Months       int     `json:"months"`
@@ -28,7 +28,7 @@ type Estate struct {
 }
 
 // WithDefaults fills in zero fields. There are four hospitals per TB, and at least LabBench's 200.
-func (e Estate) WithDefaults() Estate {
+func (e Deployment) WithDefaults() Deployment {
 	if e.Hospitals == 0 {
 		e.Hospitals = int(min(max(4*e.TB, 200), 10_000))
 	}
@@ -45,14 +45,14 @@ func (e Estate) WithDefaults() Estate {
 }
 
 // ScaledTo returns a smaller estate with proportionally fewer hospitals, down to LabBench's 200.
-func (e Estate) ScaledTo(tb float64) Estate {
+func (e Deployment) ScaledTo(tb float64) Deployment {
 	out := e
 	out.TB, out.Hospitals = tb, max(int(float64(e.Hospitals)*tb/e.TB), min(e.Hospitals, 200))
 	return out
 }
 
 // Check returns an error if a field is out of range.
-func (e Estate) Check() error {
+func (e Deployment) Check() error {
 	switch {
 	case !(e.TB > 0 && e.TB <= 10_000):
 		return errs.New(errs.Invalid, "bad-size", "%g TB: more than 0 and up to 10000 are possible", e.TB)
@@ -86,7 +86,7 @@ func RowBytes() float64 {
 }
 
 // newest is the last month, counted from 1970.
-func (e Estate) newest() int {
+func (e Deployment) newest() int {
 	if at, err := time.Parse("2006-01", e.Newest); err == nil {
 		return (at.Year()-1970)*12 + int(at.Month()) - 1
 	}
@@ -95,7 +95,7 @@ func (e Estate) newest() int {
 
 // Commands yields the commands that build the catalog: tables, members, dimension rows, then one delivery per hospital
 // and month.
-func (e Estate) Commands(yield func(catalog.Command) bool) {
+func (e Deployment) Commands(yield func(catalog.Command) bool) {
 	list, err := Tables()
 	if err != nil {
 		panic("BUG: LabBench's tables have an invalid type: " + err.Error())
@@ -134,7 +134,7 @@ func (e Estate) Commands(yield func(catalog.Command) bool) {
 }
 
 // Members returns nodes n001, n002, ..., spread over three zones.
-func (e Estate) Members() []catalog.Member {
+func (e Deployment) Members() []catalog.Member {
 	out := make([]catalog.Member, e.Nodes)
 	for i := range out {
 		id := fmt.Sprintf("n%03d", i+1)
@@ -151,7 +151,7 @@ func (e Estate) Members() []catalog.Member {
 }
 
 // weight returns a hospital's fraction of all bytes.
-func (e Estate) weight(hospital int) float64 {
+func (e Deployment) weight(hospital int) float64 {
 	n := float64(e.Hospitals)
 	if e.Even {
 		return 1 / n
@@ -160,7 +160,7 @@ func (e Estate) weight(hospital int) float64 {
 }
 
 // delivery returns the commit of a hospital's monthly file.
-func (e Estate) delivery(rng *rand.Rand, hospital, month int) *catalog.CommitDelivery {
+func (e Deployment) delivery(rng *rand.Rand, hospital, month int) *catalog.CommitDelivery {
 	bytes := max(int64(e.TB*1e12*e.weight(hospital)/float64(e.Months)), 10_000)
 	n := (bytes + e.SegmentBytes - 1) / e.SegmentBytes
 	rows := max(int64(float64(bytes)/RowBytes()/float64(n)), 1)
@@ -194,7 +194,7 @@ func (e Estate) delivery(rng *rand.Rand, hospital, month int) *catalog.CommitDel
 }
 
 // dimension is the one delivery of a small table.
-func (e Estate) dimension(rng *rand.Rand, table uint32, place, rows int) *catalog.CommitDelivery {
+func (e Deployment) dimension(rng *rand.Rand, table uint32, place, rows int) *catalog.CommitDelivery {
 	at := time.Date(1970, time.Month(2+e.newest()-e.Months), 1, 0, 0, place, 0, time.UTC) // before the first month
 	c := e.commit(rng, table, at, "platform", "all", int64(rows))
 	c.Segments = []schema.Segment{
@@ -205,7 +205,7 @@ func (e Estate) dimension(rng *rand.Rand, table uint32, place, rows int) *catalo
 }
 
 // commit is a delivery's command without its segments.
-func (e Estate) commit(
+func (e Deployment) commit(
 	rng *rand.Rand, table uint32, at time.Time, source, period string, rows int64,
 ) *catalog.CommitDelivery {
 	d := catalog.Delivery{

@@ -69,7 +69,7 @@ func (s *Survey) measurePlacement(ctx context.Context, m *catalog.Machine, dir s
 		return err
 	}
 
-	r.Suppose()
+	r.AssumePlacement()
 	if err := s.route(ctx, m, r, runs); err != nil {
 		return err
 	}

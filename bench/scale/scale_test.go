@@ -80,7 +80,7 @@ func TestTable(t *testing.T) {
 
 // TestSurvey checks that counts are deterministic and every segment is assigned.
 func TestSurvey(t *testing.T) {
-	e := scale.Estate{TB: 0.05, Nodes: 7, Hospitals: 30, Months: 26, Seed: 7}.WithDefaults()
+	e := scale.Deployment{TB: 0.05, Nodes: 7, Hospitals: 30, Months: 26, Seed: 7}.WithDefaults()
 	s, m, err := scale.RunSurvey(t.Context(), e, t.TempDir(), 1)
 	if err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestSurvey(t *testing.T) {
 		t.Errorf("the same estate gives another catalog (%v)", err)
 	}
 
-	for _, bad := range []scale.Estate{{}, {TB: 1}, {TB: 1, Nodes: 1}} {
+	for _, bad := range []scale.Deployment{{}, {TB: 1}, {TB: 1, Nodes: 1}} {
 		if bad.Check() == nil {
 			t.Errorf("%+v was accepted", bad)
 		}

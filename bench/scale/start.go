@@ -110,7 +110,7 @@ func (r *Result) plan(ctx context.Context, a *engine.Assay, runs int) (err error
 	if r.Version, err = a.Version(ctx); err != nil {
 		return err
 	}
-	if r.DiskBytes, err = engine.FolderBytes(a.Dir); err != nil {
+	if r.DiskBytes, err = engine.DirSize(a.Dir); err != nil {
 		return err
 	}
 

@@ -44,11 +44,11 @@ func Timed(do func() error) (Cost, error) {
 
 // Survey holds the measurements of an estate's catalog. Counts are deterministic; costs and memory vary.
 type Survey struct {
-	Estate     Estate `json:"estate"`
-	Segments   int64  `json:"segments"`
-	Deliveries int64  `json:"deliveries"`
-	Rows       int64  `json:"rows"`
-	Bytes      int64  `json:"bytes"`
+	Estate     Deployment `json:"estate"`
+	Segments   int64      `json:"segments"`
+	Deliveries int64      `json:"deliveries"`
+	Rows       int64      `json:"rows"`
+	Bytes      int64      `json:"bytes"`
 
 	Apply         Cost  `json:"apply"`          // all commands, in their wire form
 	HeapBytes     int64 `json:"heap_bytes"`     // of the catalog after it was loaded
@@ -101,7 +101,7 @@ func surveyQueries() []Planned {
 }
 
 // Build makes the catalog in memory through the commands that loads send.
-func Build(ctx context.Context, e Estate) (*catalog.Machine, error) {
+func Build(ctx context.Context, e Deployment) (*catalog.Machine, error) {
 	m := catalog.New()
 	const batch = 64 // like a group commit
 	var cmds [][]byte
@@ -127,7 +127,7 @@ func Build(ctx context.Context, e Estate) (*catalog.Machine, error) {
 
 // RunSurvey builds an estate's catalog, saves and reloads it, and times planning, routing and repair planning. dir is a
 // scratch directory.
-func RunSurvey(ctx context.Context, e Estate, dir string, runs int) (*Survey, *catalog.Machine, error) {
+func RunSurvey(ctx context.Context, e Deployment, dir string, runs int) (*Survey, *catalog.Machine, error) {
 	s := &Survey{Estate: e}
 	engine.ResetPeak(os.Getpid())
 	before := liveHeap()

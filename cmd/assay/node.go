@@ -71,7 +71,7 @@ func raftText(n *admin.Node) string {
 	return strings.ToLower(n.Raft)
 }
 
-func filesText(a *admin.Stock) string {
+func filesText(a *admin.DiskUsage) string {
 	switch {
 	case a == nil:
 		return "-"

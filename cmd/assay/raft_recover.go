@@ -40,7 +40,7 @@ Never restart the lost nodes with their old catalog: they would continue as the 
 
 	fl := cmd.Flags()
 	fl.StringVar(&o.Data, "data", "", "data directory of the surviving node (required)")
-	fl.BoolVar(&o.Look, "dry-run", false, "show what would be kept and lost without changing anything")
+	fl.BoolVar(&o.DryRun, "dry-run", false, "show what would be kept and lost without changing anything")
 	fl.StringVar(&o.Mirror, "mirror", "", "mirror to check for newer changes, or none (default the one in the catalog)")
 	fl.BoolVar(&o.GiveUp, "give-up", false, "continue even if the mirror has newer changes; they are archived there")
 	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists
@@ -63,7 +63,7 @@ func (rc raftCmd) runRecover(ctx context.Context, format string, o node.RecoverO
 	} else {
 		describeRecovery(&out, r)
 	}
-	if o.Look {
+	if o.DryRun {
 		out.WriteString("nothing was changed\n")
 	} else {
 		out.WriteString("\nStart this node as before, then add others with assay serve --join.\nNew nodes need an " +

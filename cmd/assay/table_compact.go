@@ -56,7 +56,7 @@ Without --wait, print the job ID for use with 'assay job watch'.`,
 }
 
 func (tc tableCmd) printCompacted(table, format string, result json.RawMessage) error {
-	var d compact.Done
+	var d compact.Result
 	if err := json.Unmarshal(result, &d); err != nil {
 		return fmt.Errorf("read the job's result: %w", err)
 	}

@@ -105,7 +105,7 @@ func (p *columnGroup) reset() {
 
 // regroup searches for column groups while there are none, with exponential backoff.
 func (c *Converter) regroup(ch *csvscan.Chunk, b *batch.Batch) {
-	if !ch.Adjoining || len(c.groups) > 0 || b.Len < minSampleRows {
+	if !ch.Contiguous || len(c.groups) > 0 || b.Len < minSampleRows {
 		return
 	}
 	if c.chunks++; c.chunks > c.backoff {
@@ -116,7 +116,7 @@ func (c *Converter) regroup(ch *csvscan.Chunk, b *batch.Batch) {
 
 // convertGroups converts the grouped columns. If one group stops paying off, all are dropped until the next search.
 func (c *Converter) convertGroups(ch *csvscan.Chunk, rows []rowRef, r, old *Result) (bad bool) {
-	if !ch.Adjoining {
+	if !ch.Contiguous {
 		return false
 	}
 

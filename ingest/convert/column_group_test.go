@@ -76,7 +76,7 @@ func TestColumnGroupsMatchSingleCells(t *testing.T) {
 
 			want := rowsOf(flat.Convert(chunkOf(t, text.String()), nil))
 			apart := chunkOf(t, text.String())
-			apart.Adjoining = false
+			apart.Contiguous = false
 			old = coded.Convert(chunkOf(t, text.String()), old)
 			for _, got := range []string{rowsOf(old), rowsOf(other.Convert(apart, nil))} {
 				if got != want {

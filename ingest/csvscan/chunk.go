@@ -67,11 +67,11 @@ const (
 	FaultStrayQuote
 	FaultUnclosedQuote
 	FaultTooLong
-	FaultTold // reported by another format's scanner; see Chunk.FaultDetails
+	FaultCustom // reported by another format's scanner; see Chunk.FaultDetails
 )
 
 // FaultDetail describes a FaultCustom.
-type Told struct {
+type FaultDetail struct {
 	Column string // name in the file; empty if the whole record is at fault
 	Reason string
 	Class  string // Reason without its record-specific parts, if it has any
@@ -82,7 +82,7 @@ var faultText = [...]string{
 	FaultStrayQuote:    "a closing quote is followed by something other than a delimiter or a line end",
 	FaultUnclosedQuote: "a quote is opened and not closed within the record limit",
 	FaultTooLong:       "the line is longer than the record limit",
-	FaultTold:          "the record cannot be read",
+	FaultCustom:        "the record cannot be read",
 }
 
 // String returns a user-facing description.
@@ -100,9 +100,9 @@ type Chunk struct {
 	High, NUL bool
 	// Contiguous means that Data holds each record verbatim, with its delimiters and quotes. Equal byte ranges that
 	// span several fields therefore contain equal fields.
-	Adjoining bool
+	Contiguous bool
 	// FaultDetails describes each FaultCustom, keyed by index in Records.
-	Told map[int32]Told
+	FaultDetails map[int32]FaultDetail
 }
 
 // Bytes returns a field's bytes without unescaping them.
@@ -120,7 +120,7 @@ func (c *Chunk) Row(r *Record) []Field {
 func (c *Chunk) reset() {
 	c.Fields, c.Records = c.Fields[:0], c.Records[:0]
 	c.Blank, c.BlankBytes = 0, 0
-	c.High, c.NUL, c.Adjoining = true, true, true
+	c.High, c.NUL, c.Contiguous = true, true, true
 }
 
 // Unescape appends a quoted field's value to dst, resolving doubled quotes or escape sequences.

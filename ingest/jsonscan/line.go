@@ -41,7 +41,7 @@ func (l *lineParser) reset(s *Scanner, c *csvscan.Chunk, start, end int) {
 }
 
 // syntaxError reports malformed JSON at the current position.
-func (l *lineParser) syntaxError(what string) (csvscan.Told, bool) {
+func (l *lineParser) syntaxError(what string) (csvscan.FaultDetail, bool) {
 	return newFault("", classSyntax, "the line is not one JSON object: %s at byte %d", what, l.at-l.start+1), false
 }
 
@@ -65,9 +65,9 @@ func (l *lineParser) peek() byte {
 }
 
 // object parses the whole line. A syntax error takes precedence over an earlier unacceptable value.
-func (l *lineParser) object() (first csvscan.Told, ok bool) {
+func (l *lineParser) object() (first csvscan.FaultDetail, ok bool) {
 	ok = true
-	report := func(t csvscan.Told) {
+	report := func(t csvscan.FaultDetail) {
 		if ok {
 			first, ok = t, false
 		}
@@ -114,7 +114,7 @@ func (l *lineParser) object() (first csvscan.Told, ok bool) {
 }
 
 // name reads a key and its colon.
-func (l *lineParser) name() (place int, t csvscan.Told, ok bool) {
+func (l *lineParser) name() (place int, t csvscan.FaultDetail, ok bool) {
 	if l.peek() != '"' {
 		t, ok = l.syntaxError("expected a quoted key")
 		return 0, t, ok
@@ -141,7 +141,7 @@ func (l *lineParser) name() (place int, t csvscan.Told, ok bool) {
 
 // value parses a member's value. ok is false on a syntax error; otherwise a non-empty t.Class marks an unacceptable
 // value.
-func (l *lineParser) value(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
+func (l *lineParser) value(k *key) (f csvscan.Field, t csvscan.FaultDetail, ok bool) {
 	c := l.peek()
 	from := l.at
 	if k.nesting != Refuse {
@@ -195,7 +195,7 @@ func (l *lineParser) number(from int) csvscan.Field {
 	return csvscan.NewField(from, l.at, false)
 }
 
-func (l *lineParser) textValue(k *key) (f csvscan.Field, t csvscan.Told, ok bool) {
+func (l *lineParser) textValue(k *key) (f csvscan.Field, t csvscan.FaultDetail, ok bool) {
 	from, to, escaped, ok := l.skipString()
 	if !ok {
 		t, ok = l.syntaxError("unterminated string or invalid escape")

@@ -104,7 +104,7 @@ func (s *Scanner) Offset() int64 { return s.done }
 func (s *Scanner) Next(c *csvscan.Chunk) error {
 	c.Data, c.Fields, c.Records = c.Data[:0], c.Fields[:0], c.Records[:0]
 	c.Blank, c.BlankBytes, c.High, c.NUL = 0, 0, false, false
-	clear(c.Told)
+	clear(c.FaultDetails)
 	for len(c.Records) == 0 && c.Blank == 0 {
 		if s.at == len(s.in.Records) && s.in.Blank == 0 {
 			if s.err != nil {
@@ -147,7 +147,7 @@ func (s *Scanner) fill(c *csvscan.Chunk) error {
 		}
 		if len(s.keys) > known && len(c.Records) > 0 {
 			c.Data, c.Fields = c.Data[:data], c.Fields[:fields]
-			delete(c.Told, int32(len(c.Records)))
+			delete(c.FaultDetails, int32(len(c.Records)))
 			return nil // the line starts the next, wider chunk
 		}
 		c.Records = append(c.Records, rec)
@@ -183,11 +183,11 @@ func (s *Scanner) record(c *csvscan.Chunk, rec *csvscan.Record) {
 		if fault.Class == classSyntax {
 			s.truncateKeys(known) // a malformed line defines no columns
 		}
-		if c.Told == nil {
-			c.Told = map[int32]csvscan.Told{}
+		if c.FaultDetails == nil {
+			c.FaultDetails = map[int32]csvscan.FaultDetail{}
 		}
-		c.Told[int32(len(c.Records))] = fault
-		rec.Fault = csvscan.FaultTold
+		c.FaultDetails[int32(len(c.Records))] = fault
+		rec.Fault = csvscan.FaultCustom
 		return
 	}
 
@@ -242,6 +242,6 @@ func abbreviate(name string) string {
 	return name
 }
 
-func newFault(column, class, format string, args ...any) csvscan.Told {
-	return csvscan.Told{Column: abbreviate(column), Class: class, Reason: fmt.Sprintf(format, args...)}
+func newFault(column, class, format string, args ...any) csvscan.FaultDetail {
+	return csvscan.FaultDetail{Column: abbreviate(column), Class: class, Reason: fmt.Sprintf(format, args...)}
 }

@@ -38,8 +38,9 @@ func scan(t testing.TB, s *jsonscan.Scanner) (out []string, err error) {
 					}
 					text += " |" + cell
 				}
-			case csvscan.FaultTold:
-				text = fmt.Sprintf("%d! %s: %s", rec.Line, c.Told[int32(i)].Column, c.Told[int32(i)].Reason)
+			case csvscan.FaultCustom:
+				text = fmt.Sprintf("%d! %s: %s",
+					rec.Line, c.FaultDetails[int32(i)].Column, c.FaultDetails[int32(i)].Reason)
 			default:
 				text = fmt.Sprintf("%d! %s", rec.Line, rec.Fault)
 			}
@@ -206,11 +207,11 @@ func check(t *testing.T, s *jsonscan.Scanner, c *csvscan.Chunk, i int) {
 	raw := c.Raw(rec)
 	var want map[string]json.RawMessage
 	err := json.Unmarshal(raw, &want)
-	isForm := rec.Fault == csvscan.FaultTold &&
-		strings.HasPrefix(c.Told[int32(i)].Reason, "the line is not one JSON object")
+	isForm := rec.Fault == csvscan.FaultCustom &&
+		strings.HasPrefix(c.FaultDetails[int32(i)].Reason, "the line is not one JSON object")
 	if (err != nil || want == nil) != isForm && rec.Fault != csvscan.FaultTooLong &&
 		strings.Count(string(raw), "[")+strings.Count(string(raw), "{") < 500 {
-		t.Fatalf("%q: encoding/json says %v, the scanner %v", raw, err, c.Told[int32(i)])
+		t.Fatalf("%q: encoding/json says %v, the scanner %v", raw, err, c.FaultDetails[int32(i)])
 	}
 
 	if rec.Fault != csvscan.NoFault {

@@ -51,8 +51,8 @@ func Describe(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *di
 			out.Reason = fmt.Sprintf("%s; the quote was opened %d lines before", out.Reason, out.lines-1)
 		}
 	}
-	if r.Fault == csvscan.FaultTold {
-		detail := ch.Told[r.Record]
+	if r.Fault == csvscan.FaultCustom {
+		detail := ch.FaultDetails[r.Record]
 		out.Column, out.Reason, out.class = detail.Column, detail.Reason, detail.Class
 	}
 

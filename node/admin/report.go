@@ -24,8 +24,8 @@ type Files struct {
 	Error   string        `json:"error,omitempty"` // why copying fails
 }
 
-// Stock counts the files stored on a node.
-type Stock struct {
+// DiskUsage counts the files stored on a node.
+type DiskUsage struct {
 	Files int64 `json:"files"`
 	Bytes int64 `json:"bytes,omitempty"` // 0: not counted
 }
@@ -62,7 +62,7 @@ type Report struct {
 	Applied      uint64     `json:"applied"`
 	CatalogIndex uint64     `json:"catalog_index"`
 	Epoch        uint64     `json:"epoch"`
-	Held         *Stock     `json:"held,omitempty"` // on its disk
+	Held         *DiskUsage `json:"held,omitempty"` // on its disk
 	Files        Files      `json:"copies"`
 	Disk         *Disk      `json:"disk,omitempty"`
 	Certificate  *time.Time `json:"certificate_until,omitempty"`

@@ -20,7 +20,7 @@ func TestReportFormat(t *testing.T) {
 	r := wireReport{reportFormat, Report{
 		Version: "v1.2.3", Started: at, Clock: at.Add(time.Hour), NotReady: "why", Raft: "Leader", Leader: "n1",
 		Term: 1, LastLog: 2, Committed: 3, Applied: 4,
-		CatalogIndex: 5, Epoch: 6, Held: &Stock{Files: 7, Bytes: 8},
+		CatalogIndex: 5, Epoch: 6, Held: &DiskUsage{Files: 7, Bytes: 8},
 		Files: Files{repair.Amount{Files: 9, Bytes: 10}, repair.Amount{Files: 11, Bytes: 12}, "full"},
 		Disk:  &Disk{13, 14}, Certificate: &at,
 		Mirror: &Mirror{"file:///m", 15, 16, 17, 18, "gone", []string{"s"}}, LastBackup: &at,

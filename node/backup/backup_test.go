@@ -115,7 +115,7 @@ func TestRestoreEarlierState(t *testing.T) {
 
 		var back *catalog.Snapshot
 		_, err = mirror.Restore(t.Context(), mirror.RestoreConfig{
-			Objects: n.objects, Store: store, Snapshot: backup.SnapshotKey(b.Name), Anew: true,
+			Objects: n.objects, Store: store, Snapshot: backup.SnapshotKey(b.Name), NewCluster: true,
 			Catalog: func(m *catalog.Machine) error { back = m.Snapshot(); return nil },
 		})
 		if err != nil {

@@ -30,13 +30,13 @@ type Stager interface {
 
 // Config configures a Compactor. Store, Catalog and TempDir are required.
 type Config struct {
-	Store   *storage.Store
-	Catalog Catalog
-	Mirror  Stager // optional
-	Copies  Stager // nil on a standalone node
-	Turns   *Turns // nil means this node compacts every partition
-	TempDir string // for sorting
-	Logger  *slog.Logger
+	Store     *storage.Store
+	Catalog   Catalog
+	Mirror    Stager     // optional
+	Copies    Stager     // nil on a standalone node
+	Ownership *Ownership // nil means this node compacts every partition
+	TempDir   string     // for sorting
+	Logger    *slog.Logger
 
 	Policy      Policy
 	MemoryBytes int64                 // sort memory; default 128 MiB
@@ -147,8 +147,8 @@ func (c *Compactor) compactChanged(ctx context.Context, after uint64) error {
 	return all
 }
 
-// Done summarizes the compaction of a table.
-type Done struct {
+// Result summarizes the compaction of a table.
+type Result struct {
 	Jobs           int           `json:"jobs"`
 	SegmentsBefore int64         `json:"segments_before"`
 	SegmentsAfter  int64         `json:"segments_after"`
@@ -160,12 +160,12 @@ type Done struct {
 }
 
 // Table merges all small segments of a table now, ignoring tiers. It reports progress in partitions.
-func (c *Compactor) Table(ctx context.Context, table uint32, report func(done, total int64)) (*Done, error) {
+func (c *Compactor) Table(ctx context.Context, table uint32, report func(done, total int64)) (*Result, error) {
 	began, before := time.Now(), c.cfg.Catalog.Snapshot().Totals(table)
 	r := &pass{Compactor: c, report: report}
 	err := r.compactTable(ctx, table)
 	after := c.cfg.Catalog.Snapshot().Totals(table)
-	d := &Done{
+	d := &Result{
 		Jobs: r.jobs, RowsRewritten: r.rows, SegmentsBefore: before.Segments, SegmentsAfter: after.Segments,
 		BytesBefore: before.Bytes, BytesAfter: after.Bytes, Elapsed: time.Since(began),
 	}

@@ -10,18 +10,18 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// Turns assigns each partition to one node for compaction. The candidates are the live nodes that should store at least
-// half of the input bytes, or all live nodes if none does; rendezvous hashing picks one. Nodes thus agree without
+// Ownership assigns each partition to one node for compaction. The candidates are the live nodes that should store at
+// least half of the input bytes, or all live nodes if none does; rendezvous hashing picks one. Nodes thus agree without
 // coordination, and the next candidate takes over from a failed or drained owner. A brief disagreement only wastes
 // work, since the catalog accepts just the first result.
-type Turns struct {
+type Ownership struct {
 	Self    string                           // this node's id
 	Live    func() []string                  // live, non-draining storage nodes; may include Self
 	Holders func(segment schema.ID) []string // where a segment should be
 }
 
 // owner returns the node that should merge groups, or "" if no node is live.
-func (t *Turns) owner(
+func (t *Ownership) owner(
 	snap *catalog.Snapshot, table uint32, partition []schema.Value, groups []catalog.SegmentGroup,
 ) string {
 	live := t.Live()
@@ -62,16 +62,16 @@ func rendezvous(nodes []string, table uint32, partition string) (best string) {
 func (r *pass) owns(
 	snap *catalog.Snapshot, table uint32, partition []schema.Value, groups []catalog.SegmentGroup,
 ) bool {
-	t := r.cfg.Turns
+	t := r.cfg.Ownership
 	return t == nil || !r.background || t.owner(snap, table, partition, groups) == t.Self
 }
 
 // liveSetKey identifies the set of live nodes. When it changes, even unchanged partitions may have a new owner.
 func (c *Compactor) liveSetKey() string {
-	if c.cfg.Turns == nil {
+	if c.cfg.Ownership == nil {
 		return ""
 	}
-	live := slices.Clone(c.cfg.Turns.Live())
+	live := slices.Clone(c.cfg.Ownership.Live())
 	slices.Sort(live)
 	return strings.Join(live, "\n")
 }

@@ -49,7 +49,8 @@ func TestOwnership(t *testing.T) {
 
 	for _, id := range nodes {
 		c := compact.New(compact.Config{
-			Store: r.store, Catalog: r.log, TempDir: t.TempDir(), Every: time.Millisecond, Turns: &compact.Turns{
+			Store: r.store, Catalog: r.log, TempDir: t.TempDir(), Every: time.Millisecond,
+			Ownership: &compact.Ownership{
 				Self: id, Live: func() []string { mu.Lock(); defer mu.Unlock(); return slices.Clone(live) },
 				Holders: func(schema.ID) []string { return []string{"a", "b"} },
 			},

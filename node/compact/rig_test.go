@@ -148,7 +148,7 @@ func (r *rig) load(source, period string, seed, rows int) *ingest.Receipt {
 }
 
 // merge compacts the table now.
-func (r *rig) merge() *compact.Done {
+func (r *rig) merge() *compact.Result {
 	r.t.Helper()
 	d, err := r.compact.Table(r.t.Context(), 1, nil)
 	if err != nil {

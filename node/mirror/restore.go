@@ -25,13 +25,13 @@ type RestoreConfig struct {
 	// Snapshot is the key of the catalog snapshot to restore, such as a backup's, or "" for the newest state. Later
 	// history is moved to catalog/abandoned/.
 	Snapshot string
-	// Anew starts a new cluster without the members of the old one.
-	Anew     bool
-	Lazy     bool // leave segments in the mirror; the store fetches each when it is first opened
-	AllowGap bool // stop at a gap in the log instead of failing
-	Parallel int
-	Logger   *slog.Logger
-	Progress func(Progress) // optional; calls are serialized
+	// NewCluster starts a new cluster without the members of the old one.
+	NewCluster bool
+	Lazy       bool // leave segments in the mirror; the store fetches each when it is first opened
+	AllowGap   bool // stop at a gap in the log instead of failing
+	Parallel   int
+	Logger     *slog.Logger
+	Progress   func(Progress) // optional; calls are serialized
 }
 
 // Progress counts what a restore has done.
@@ -77,7 +77,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (*Restored, error) {
 			return nil, fmt.Errorf("restore data from %s: %w", cfg.Objects, err)
 		}
 	}
-	if cfg.Anew {
+	if cfg.NewCluster {
 		if err := r.removeMembers(); err != nil {
 			return nil, err
 		}
@@ -332,8 +332,9 @@ func Newest(ctx context.Context, s object.Store) (uint64, error) {
 	return sh.tail, err
 }
 
-// GiveUp moves the log entries and snapshots after an index to catalog/abandoned/, so that their indexes can be reused.
-func GiveUp(ctx context.Context, s object.Store, after uint64) error {
+// AbandonAfter moves the log entries and snapshots after an index to catalog/abandoned/, so that their indexes can be
+// reused.
+func AbandonAfter(ctx context.Context, s object.Store, after uint64) error {
 	r := &restorer{cfg: RestoreConfig{Objects: s}}
 	if err := r.markAbandoned(ctx, after); err != nil {
 		return err

@@ -55,8 +55,8 @@ func (o *peerReports) apply(node string, r *report) {
 	o.updated.broadcast()
 }
 
-// Suppose records every peer as having exactly its assigned replicas, for planning without running peers.
-func (r *Repair) Suppose() {
+// AssumePlacement records every peer as having exactly its assigned replicas, for planning without running peers.
+func (r *Repair) AssumePlacement() {
 	rules, index := r.rules.Load(), r.cfg.Catalog.Snapshot().Index()
 	for _, m := range rules.members {
 		if m.ID != r.cfg.Node {

@@ -14,7 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// benchColumns are the kinds of columns of bench/README.md's table of costs.
+// benchColumns are typical kinds of columns.
 var benchColumns = []struct {
 	name string
 	typ  schema.Type

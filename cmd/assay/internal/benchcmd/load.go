@@ -53,7 +53,7 @@ func (bc benchCmd) load(ctx context.Context, cfg drive.LoadConfig, output, out s
 	defer c.Close()
 
 	p := bc.term.NewProgress("bench load", cfg.Spec.Rows*rowBytes)
-	cfg.Say, cfg.Sent = bc.logger("bench load"), p.Add
+	cfg.Logf, cfg.Sent = bc.logger("bench load"), p.Add
 	r, err := drive.Load(ctx, c, cfg)
 	p.End()
 	if err != nil {

@@ -92,7 +92,7 @@ func (bc benchCmd) rivals(ctx context.Context, f *rivalFlags) error {
 		return cli.Usagef("--page needs --out, because the page links to the plot")
 	}
 
-	cfg.Say = bc.logger("bench rivals")
+	cfg.Logf = bc.logger("bench rivals")
 	if slices.Contains(f.tracks, "all") {
 		f.tracks = contest.Tracks()
 	}
@@ -118,10 +118,10 @@ func (bc benchCmd) rivals(ctx context.Context, f *rivalFlags) error {
 
 // findRivals records where the other engines are installed, or why they are unavailable.
 func (bc benchCmd) findRivals(ctx context.Context, cfg *contest.Config) error {
-	dir, err := rival.Find(ctx, func(s string) { cfg.Say("%s", s) }, filepath.Join("bench", "rival"))
+	dir, err := rival.Find(ctx, func(s string) { cfg.Logf("%s", s) }, filepath.Join("bench", "rival"))
 	if errors.Is(err, rival.ErrNoNode) {
 		cfg.NoRivals = err.Error()
-		cfg.Say("%v: Assay runs alone", err)
+		cfg.Logf("%v: Assay runs alone", err)
 		return nil
 	}
 	cfg.Modules = dir
@@ -175,9 +175,9 @@ func (bc benchCmd) writeTrackFiles(f *rivalFlags, r *report.Result) error {
 		return err
 	}
 
-	f.cfg.Say("result written to %s", name)
+	f.cfg.Logf("result written to %s", name)
 	if r.Score == nil {
-		f.cfg.Say("no plot: nothing was compared")
+		f.cfg.Logf("no plot: nothing was compared")
 		return nil
 	}
 
@@ -202,6 +202,6 @@ func (bc benchCmd) writeTrackFiles(f *rivalFlags, r *report.Result) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.page, err)
 	}
-	f.cfg.Say("table and plot written to %s", f.page)
+	f.cfg.Logf("table and plot written to %s", f.page)
 	return os.WriteFile(f.page, page, 0o644)
 }

@@ -58,7 +58,7 @@ To compare with other engines on one machine, use 'assay bench rivals'.`,
 	fl.IntVar(&f.cfg.Clients, "clients", 0, "maximum concurrent requests (default 8, or 1000 with --rate)")
 	fl.DurationVar(&f.cfg.Duration, "duration", 30*time.Second, "how long to measure")
 	fl.DurationVar(&f.cfg.Warmup, "warmup", 5*time.Second, "how long to warm up before measuring")
-	fl.DurationVar(&f.cfg.Patience, "patience", 30*time.Second,
+	fl.DurationVar(&f.cfg.GracePeriod, "patience", 30*time.Second,
 		"grace period for outstanding requests before they count as errors")
 	fl.BoolVar(&f.cfg.Cold, "cold", false, "skip the warm-up and avoid repeating a hospital and month")
 	fl.BoolVar(&f.useCache, "keep", false, "allow cached results")
@@ -77,7 +77,7 @@ func (bc benchCmd) run(ctx context.Context, f *runFlags) error {
 		return cli.Usage(err)
 	}
 
-	f.cfg.Say = bc.logger("bench run")
+	f.cfg.Logf = bc.logger("bench run")
 	c, err := bc.dial(f.useCache)
 	if err != nil {
 		return err
@@ -90,7 +90,7 @@ func (bc benchCmd) run(ctx context.Context, f *runFlags) error {
 	}
 
 	if err := c.Describe(ctx, r); err != nil {
-		f.cfg.Say("%v; the node count is omitted from the result", err)
+		f.cfg.Logf("%v; the node count is omitted from the result", err)
 	}
 	if err := writeResult(bc.term.Out, f.output, f.out, f.html, r); err != nil {
 		return err

@@ -12,7 +12,8 @@ import (
 )
 
 // EventHeader is the first line of the events: 60 columns.
-const EventHeader = "event_id,event_time,event_date,received_at,hospital_id,department,ward,user_id,session_id,client_ip," +
+const EventHeader = "event_id,event_time,event_date,received_at,hospital_id,department,ward,user_id,session_id," +
+	"client_ip," +
 	"country,city,user_agent,os,os_version,browser,browser_version,device_model,screen_width,screen_height," +
 	"app_name,app_version,page,referrer,title,search_phrase,event_type,action,object_type,object_id," +
 	"patient_id,order_id,specimen,test_code,panel,instrument_id,instrument_model,run_id,position,duration_ms," +

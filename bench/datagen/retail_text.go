@@ -28,17 +28,24 @@ func weigh(list string) weighted {
 var (
 	nouns = weigh("****,packages,requests,accounts,deposits;**,foxes,ideas,theodolites,pinto " +
 		"beans,instructions;*,dependencies,excuses,platelets,asymptotes,courts," +
-		"dolphins,multipliers,sauternes,warthogs,frets,dinos,attainments,somas,Tiresias',patterns,forges,braids,hockey players,frays,warhorses," +
-		"dugouts,notornis,epitaphs,pearls,tithes,waters,orbits,gifts,sheaves,depths,sentiments,decoys,realms,pains,grouches,escapades")
+		"dolphins,multipliers,sauternes,warthogs,frets,dinos,attainments,somas,Tiresias',patterns,forges,braids," +
+		"hockey players,frays,warhorses," +
+		"dugouts,notornis,epitaphs,pearls,tithes,waters,orbits,gifts,sheaves,depths,sentiments,decoys,realms," +
+		"pains,grouches,escapades")
 	verbs = weigh(
-		"****,sleep,wake,are,cajole,haggle,nag,use,boost;**,affix,detect,integrate;*,maintain,nod,was,lose,sublate,solve,thrash," +
-			"promise,engage,hinder,print,x-ray,breach,eat,grow,impress,mold,poach,serve,run,dazzle,snooze,doze,unwind,kindle,play,hang,believe,doubt")
+		"****,sleep,wake,are,cajole,haggle,nag,use,boost;**,affix,detect,integrate;*,maintain,nod,was,lose," +
+			"sublate,solve,thrash," +
+			"promise,engage,hinder,print,x-ray,breach,eat,grow,impress,mold,poach,serve,run,dazzle,snooze,doze," +
+			"unwind,kindle,play,hang,believe,doubt")
 	adjectives = weigh(
-		"****,special,pending,unusual,express;*****,final,regular,ironic;***,even,bold,silent;*,furious,sly,careful,blithe,quick,fluffy,slow," +
+		"****,special,pending,unusual,express;*****,final,regular,ironic;***,even,bold,silent;*,furious,sly," +
+			"careful,blithe,quick,fluffy,slow," +
 			"quiet,ruthless,thin,close,dogged,daring,brave,stealthy,permanent,enticing,idle,busy")
 	adverbs = weigh(
-		"****,furiously,carefully,quickly,blithely,fluffily,slyly;*,sometimes,always,never,slowly,quietly,ruthlessly,thinly,closely,doggedly," +
-			"daringly,bravely,stealthily,permanently,enticingly,idly,busily,regularly,finally,ironically,evenly,boldly,silently")
+		"****,furiously,carefully,quickly,blithely,fluffily,slyly;*,sometimes,always,never,slowly,quietly," +
+			"ruthlessly,thinly,closely,doggedly," +
+			"daringly,bravely,stealthily,permanently,enticingly,idly,busily,regularly,finally,ironically,evenly," +
+			"boldly,silently")
 	prepositions = weigh("*****,about,above,according " +
 		"to,across,after,against,along,among,around,at;*,atop,before,behind,beneath,beside,besides,between," +
 		"beyond,by,despite,during,except,for,from,in place of,inside,instead " +

@@ -8,7 +8,8 @@ import (
 )
 
 // Header is the first line of every file.
-const Header = "hospital_id,patient_id,test_code,test_name,specimen,collected_at,resulted_at,value,unit,ref_low,ref_high,abnormal_flag,age,sex,status,comment\n"
+const Header = "hospital_id,patient_id,test_code,test_name,specimen,collected_at,resulted_at,value,unit,ref_low," +
+	"ref_high,abnormal_flag,age,sex,status,comment\n"
 
 // comments are free text as people write it: with quotes, commas and line ends.
 var comments = [...]string{

@@ -9,7 +9,8 @@ func (r *Retail) ssb() []tableSpec {
 	return []tableSpec{
 		{
 			"dates",
-			"d_datekey,d_date,d_dayofweek,d_month,d_year,d_yearmonthnum,d_yearmonth,d_daynuminweek,d_daynuminmonth,d_daynuminyear,d_monthnuminyear," +
+			"d_datekey,d_date,d_dayofweek,d_month,d_year,d_yearmonthnum,d_yearmonth,d_daynuminweek," +
+				"d_daynuminmonth,d_daynuminyear,d_monthnuminyear," +
 				"d_weeknuminyear,d_sellingseason,d_lastdayinweekfl,d_lastdayinmonthfl,d_holidayfl,d_weekdayfl\n", int64(
 				len(r.days)), r.calendar,
 		},
@@ -21,7 +22,8 @@ func (r *Retail) ssb() []tableSpec {
 		{"part", "p_partkey,p_name,p_mfgr,p_category,p_brand1,p_color,p_type,p_size,p_container\n", r.parts, r.product},
 		{
 			"lineorder",
-			"lo_orderkey,lo_linenumber,lo_custkey,lo_partkey,lo_suppkey,lo_orderdate,lo_orderpriority,lo_shippriority,lo_quantity,lo_extendedprice," +
+			"lo_orderkey,lo_linenumber,lo_custkey,lo_partkey,lo_suppkey,lo_orderdate,lo_orderpriority," +
+				"lo_shippriority,lo_quantity,lo_extendedprice," +
 				"lo_ordtotalprice,lo_discount,lo_revenue,lo_supplycost,lo_tax,lo_commitdate,lo_shipmode\n",
 			r.orders, r.lineorders,
 		},

@@ -53,10 +53,14 @@ var (
 		{"SM", "LG", "MED", "JUMBO", "WRAP"}, {"CASE", "BOX", "BAG", "JAR", "PKG", "PACK", "CAN", "DRUM"},
 	}
 	colours = strings.Fields(
-		`almond antique aquamarine azure beige bisque black blanched blue blush brown burlywood burnished chartreuse chiffon chocolate coral
-		cornflower cornsilk cream cyan dark deep dim dodger drab firebrick floral forest frosted gainsboro ghost goldenrod green grey honeydew hot indian ivory khaki lace
-		lavender lawn lemon light lime linen magenta maroon medium metallic midnight mint misty moccasin navajo navy olive orange orchid pale papaya peach peru pink plum
-		powder puff purple red rose rosy royal saddle salmon sandy seashell sienna sky slate smoke snow spring steel tan thistle tomato turquoise violet wheat white yellow`)
+		`almond antique aquamarine azure beige bisque black blanched blue blush brown burlywood burnished
+		chartreuse chiffon chocolate coral
+		cornflower cornsilk cream cyan dark deep dim dodger drab firebrick floral forest frosted gainsboro
+		ghost goldenrod green grey honeydew hot indian ivory khaki lace
+		lavender lawn lemon light lime linen magenta maroon medium metallic midnight mint misty moccasin navajo
+		navy olive orange orchid pale papaya peach peru pink plum
+		powder puff purple red rose rosy royal saddle salmon sandy seashell sienna sky slate smoke snow spring
+		steel tan thistle tomato turquoise violet wheat white yellow`)
 )
 
 func (r *Retail) tpch() []tableSpec {
@@ -75,11 +79,13 @@ func (r *Retail) tpch() []tableSpec {
 		{"partsupp", "ps_partkey,ps_suppkey,ps_availqty,ps_supplycost,ps_comment\n", 4 * r.parts, r.partsupp},
 		{
 			"orders",
-			"o_orderkey,o_custkey,o_orderstatus,o_totalprice,o_orderdate,o_orderpriority,o_clerk,o_shippriority,o_comment\n", r.orders, r.orderRow,
+			"o_orderkey,o_custkey,o_orderstatus,o_totalprice,o_orderdate,o_orderpriority,o_clerk,o_shippriority," +
+				"o_comment\n", r.orders, r.orderRow,
 		},
 		{
 			"lineitem",
-			"l_orderkey,l_partkey,l_suppkey,l_linenumber,l_quantity,l_extendedprice,l_discount,l_tax,l_returnflag,l_linestatus,l_shipdate,l_commitdate," +
+			"l_orderkey,l_partkey,l_suppkey,l_linenumber,l_quantity,l_extendedprice,l_discount,l_tax," +
+				"l_returnflag,l_linestatus,l_shipdate,l_commitdate," +
 				"l_receiptdate,l_shipinstruct,l_shipmode,l_comment\n", r.orders, r.lineRows,
 		},
 	}

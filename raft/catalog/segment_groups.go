@@ -66,14 +66,14 @@ func (s *Snapshot) groupsIn(table, number uint32) (list []SegmentGroup) {
 		e, _ := s.state.entries.Get(k)
 		if life, ok := s.resolver().interval(k, &e); ok && life.removed == 0 &&
 			!(e.hasCompacted && s.resolver().isCompacted(g)) {
-			list = append(list, s.describeGroup(&e, offset))
+			list = append(list, s.resolver().describeGroup(&e, offset))
 		}
 		return true
 	})
 	return list
 }
 
-func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
+func (r resolver) describeGroup(e *entry, offset uint32) SegmentGroup {
 	out := SegmentGroup{Entry: ownerOf(e.blob).Delivery, Compaction: e.compaction}
 	group := groupAt(e.blob, offset)
 	if !group.Mixed {
@@ -82,11 +82,11 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
 	}
 
 	eachSegment(&group, func(seg *schema.Segment) {
-		s.resolver().markLive(seg.Parts)
+		r.markLive(seg.Parts)
 		live := 0
 		for _, p := range seg.Parts {
 			live += int(boolByte(p.Live))
-			out.HasPurged = out.HasPurged || !p.Live && s.isPurged(p.Delivery)
+			out.HasPurged = out.HasPurged || !p.Live && r.state.isPurged(p.Delivery)
 		}
 
 		switch {
@@ -101,11 +101,11 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
 	return out
 }
 
-func (s *Snapshot) isPurged(id schema.ID) bool {
-	k, ok := s.state.ids.Get(idKey(id))
+func (s *state) isPurged(id schema.ID) bool {
+	k, ok := s.ids.Get(idKey(id))
 	if !ok {
 		return false
 	}
-	e, _ := s.state.entries.Get(k)
+	e, _ := s.entries.Get(k)
 	return e.purged
 }

@@ -207,7 +207,7 @@ func TestDamagedCatalogWithoutACompleteMirror(t *testing.T) {
 	}
 
 	mentions(t, err.Error(), "raft.db")
-	_, command, ok := strings.Cut(err.Error(), "what the mirror has: ")
+	_, command, ok := strings.Cut(err.Error(), "from the mirror's state: ")
 	if !ok {
 		t.Fatalf("the error suggests no command: %v", err)
 	}

@@ -143,7 +143,7 @@ var monthNames = [12]string{
 	"september septembre septiembre settembre setembro wrzesień",
 	"october oktober octobre octubre ottobre outubro październik",
 	"november novembre noviembre novembro",
-	"december dezember décembre decembre diciembre dicembre dezembro desember grudzień",
+	"december dezember décembre decembre diciembre dicembre dezembro desember grudzień", //nolint:misspell // French
 }
 
 // monthNumber returns the one month whose name starts with word, which needs at least three letters, or 0.

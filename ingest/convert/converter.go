@@ -18,7 +18,6 @@ type Converter struct {
 	check   checker
 	why     []Reason      // per row, of the leftmost bad cell
 	where   []int32       // its column
-	buf     []byte        // an unescaped cell
 	counts  []uint32      // of codes
 	summed  []bool        // per column
 	old     *batch.Vector // the current column in a recycled result, or nil

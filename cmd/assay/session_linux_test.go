@@ -33,6 +33,7 @@ func TestSessionOnEveryNode(t *testing.T) {
 	}
 	one, two := f.members[0], f.members[1]
 	ask(one, "CREATE TABLE visits (id INT, ward TEXT, at DATETIME)")
+	f.healthy() // a follower learns of the table a moment later
 	ask(one, "SET @ward = 'north', time_zone = 'Asia/Kolkata'")
 	ask(two, "SET @since = TIMESTAMP '2025-01-01 05:30:00'")
 	ask(two, "PREPARE admit FROM 'INSERT INTO visits VALUES (?, @ward, @since)'")

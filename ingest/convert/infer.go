@@ -149,7 +149,7 @@ func (e *Evidence) addFirst(c class, cell []byte, line int64) {
 	if c == classWord {
 		e.Hint = hintOf(trim(cell))
 	}
-	if c != traitNegative && c != traitInteger {
+	if c != traitNegative && c != traitInteger && (c != classNullWord || e.exampleLine == 0) {
 		e.setExample(cell, line)
 	}
 }

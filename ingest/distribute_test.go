@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -301,6 +302,13 @@ func TestFailingWorkers(t *testing.T) {
 
 // The run of a worker without heartbeats is converted locally.
 func TestSilentWorker(t *testing.T) {
+	// A pooled zstd encoder made in the bubble holds a channel that no later test may use. Two collections empty
+	// every sync.Pool.
+	t.Cleanup(func() {
+		runtime.GC()
+		runtime.GC()
+	})
+
 	text := wards(5_000, "\n")
 	synctest.Test(t, func(t *testing.T) {
 		r, others := newRig(t, 0), newCrew(t, "b")

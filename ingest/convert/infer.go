@@ -149,7 +149,15 @@ func (e *Evidence) addFirst(c class, cell []byte, line int64) {
 	if c == classWord {
 		e.Hint = hintOf(trim(cell))
 	}
-	if c != traitNegative && c != traitInteger && (c != classNullWord || e.exampleLine == 0) {
+
+	// Only the first text widens the type; another kind of text does not.
+	var texts int64
+	if c >= classNullWord && c <= classWord {
+		for _, seen := range e.Classes[classNullWord : classWord+1] {
+			texts += seen.Count
+		}
+	}
+	if c != traitNegative && c != traitInteger && texts <= 1 {
 		e.setExample(cell, line)
 	}
 }

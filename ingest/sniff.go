@@ -27,7 +27,7 @@ type Sniffed struct {
 	Header   int64                 `json:"header"`
 	Preamble int64                 `json:"preamble"`
 	Trailer  int64                 `json:"trailer"`
-	Evidence []dialect.Evidence    `json:"evidence"` // the reason for each decision
+	Evidence []dialect.Evidence    `json:"evidence"` // the reasons for Dialect
 	Aside    []dialect.SkippedLine `json:"aside,omitempty"`
 	Problems []reject.Problem      `json:"problems,omitempty"`
 	Rejects  []reject.Record       `json:"rejects,omitempty"` // at most reject.MaxFirst
@@ -43,6 +43,8 @@ type SniffColumn struct {
 	Line    int64       `json:"line,omitempty"`
 	Example string      `json:"example,omitempty"`
 	Form    string      `json:"form,omitempty"` // number or date format proven by the cells
+
+	Evidence []dialect.Evidence `json:"evidence,omitempty"` // the reasons for Type and Form
 }
 
 // Sniff reads all of r and reports how it would be loaded. It needs no server.
@@ -149,15 +151,15 @@ func sniffFile(ctx context.Context, file *dialect.File) (*Sniffed, error) {
 
 	for i, o := range e.Columns() {
 		evidence, warnings := infer.Explain(file.Names[i], &o)
-		s.Evidence = append(s.Evidence, evidence...)
 		s.Warnings = append(s.Warnings, warnings...)
 		s.Columns = append(s.Columns, SniffColumn{
-			Name:    file.Names[i],
-			Type:    o.Type,
-			Nulls:   o.Nulls,
-			Line:    o.Line,
-			Example: o.Cell,
-			Form:    o.Form.String(),
+			Name:     file.Names[i],
+			Type:     o.Type,
+			Nulls:    o.Nulls,
+			Line:     o.Line,
+			Example:  o.Cell,
+			Form:     o.Form.String(),
+			Evidence: evidence,
 		})
 	}
 	return s, nil

@@ -55,7 +55,7 @@ func TestSniffExplainsTypes(t *testing.T) {
 		`1 × "pending"; first in line 402`, `"code" is text because line 2`,
 		"decimal=., which its cells prove",
 	} {
-		if !strings.Contains(fmt.Sprint(s.Evidence), want) {
+		if !strings.Contains(fmt.Sprint(s.Evidence, s.Columns), want) {
 			t.Errorf("evidence %v lacks %q", s.Evidence, want)
 		}
 	}

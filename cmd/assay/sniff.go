@@ -176,7 +176,11 @@ func (sc sniffCmd) printSniffed(format string, s *ingest.Sniffed) error {
 	fmt.Fprintf(sc.term.Out, "%s, %d would be rejected; %s; %s\n", plural.Count(s.Records, "record"), s.Rejected,
 		plural.Count(s.Blank, "blank line"), plural.Count(s.Bytes, "byte"))
 	fmt.Fprintf(sc.term.Out, "%s\n", dialectText(&s.Dialect))
-	for _, e := range s.Evidence {
+	evidence := slices.Clone(s.Evidence)
+	for _, c := range s.Columns {
+		evidence = append(evidence, c.Evidence...)
+	}
+	for _, e := range evidence {
 		line := ""
 		if e.Line > 0 {
 			line = fmt.Sprintf(" (line %d)", e.Line)

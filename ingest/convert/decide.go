@@ -170,7 +170,8 @@ func (d *decider) plainText() {
 		d.unreadable(d.e.Hint, line)
 	case d.out.Values == 0:
 		d.setType(schema.TypeVarchar, 0, "no values")
-	case d.e.has(classNullWord) && !d.rules.Typed:
+	case d.e.has(classNullWord) && !d.rules.Typed && d.e.Classes[classNullWord].Line == d.e.except().Line:
+		// After other text it is probably a value: NA among test codes is sodium.
 		d.unreadable(LooksSpelled, d.e.Classes[classNullWord].Line)
 	default:
 		d.setType(schema.TypeVarchar, d.e.except().Line, "text")

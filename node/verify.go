@@ -10,8 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// damage names one file or object that does not match its checksum.
-type damage struct {
+// Damage names one file or object that does not match its checksum.
+type Damage struct {
 	Segment *schema.ID `json:"segment,omitempty"`
 	File    string     `json:"file,omitempty"`   // a side file, as delivery/name
 	Object  string     `json:"object,omitempty"` // a key in the mirror
@@ -19,12 +19,12 @@ type damage struct {
 	Problem string     `json:"problem"`
 }
 
-// verifyResult is the outcome of Verify or Repair.
-type verifyResult struct {
+// VerifyResult is the outcome of Verify or Repair.
+type VerifyResult struct {
 	Segments int64    `json:"segments"`
 	Files    int64    `json:"files"`
 	Ledgers  int64    `json:"ledgers"` // deliveries audited against their receipt and rejects
-	Damaged  []damage `json:"damaged"` // the first maxDamaged
+	Damaged  []Damage `json:"damaged"` // the first maxDamaged
 	Repaired int64    `json:"repaired"`
 	upkeep.Tidied
 }
@@ -48,8 +48,8 @@ func (n *Node) Repair(ctx context.Context, report func(done, total int64)) (any,
 }
 
 // verify also covers superseded files, since a revert may need them.
-func (n *Node) verify(ctx context.Context, report func(done, total int64), repair bool) (*verifyResult, error) {
-	c := &verifier{n: n, out: &verifyResult{Damaged: []damage{}}, repair: repair, report: report}
+func (n *Node) verify(ctx context.Context, report func(done, total int64), repair bool) (*VerifyResult, error) {
+	c := &verifier{n: n, out: &VerifyResult{Damaged: []Damage{}}, repair: repair, report: report}
 	snap := n.catalog.Snapshot()
 	segments := n.localSegments(snap.AllSegments())
 	for range segments {
@@ -62,7 +62,7 @@ func (n *Node) verify(ctx context.Context, report func(done, total int64), repai
 
 	err := n.store.Verify(ctx, segments, func(seg *schema.Segment, err error) {
 		c.out.Segments++
-		c.recordResult(damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
+		c.recordResult(Damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
 	})
 	for d := range snap.AllDeliveries() {
 		if err != nil {
@@ -73,7 +73,7 @@ func (n *Node) verify(ctx context.Context, report func(done, total int64), repai
 	}
 
 	if err == nil && n.mirror != nil {
-		err = n.mirror.Verify(ctx, func(key string, err error) { c.recordDamage(damage{Object: key}, err) })
+		err = n.mirror.Verify(ctx, func(key string, err error) { c.recordDamage(Damage{Object: key}, err) })
 	}
 	return c.out, err
 }
@@ -96,7 +96,7 @@ func (n *Node) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Seg
 // verifier is the state of one verification.
 type verifier struct {
 	n           *Node
-	out         *verifyResult
+	out         *VerifyResult
 	repair      bool
 	done, total int64
 	report      func(done, total int64)
@@ -118,20 +118,20 @@ func (c *verifier) verifyDelivery(ctx context.Context, d *catalog.Delivery) {
 		c.out.Files++
 		err := c.n.store.VerifyFile(d.Table, d.ID, ref)
 		intact = intact && err == nil
-		c.recordResult(damage{File: d.ID.String() + "/" + f.Name}, err,
+		c.recordResult(Damage{File: d.ID.String() + "/" + f.Name}, err,
 			func() error { return c.n.store.EnsureFile(ctx, d.Table, d.ID, ref) })
 	}
 
 	if intact && len(d.Files) > 0 && !d.Compaction { // a compaction has no upload to audit
 		c.out.Ledgers++
 		if err := c.n.loader.Audit(ctx, d); err != nil {
-			c.recordDamage(damage{Ledger: &d.ID}, err)
+			c.recordDamage(Damage{Ledger: &d.ID}, err)
 		}
 	}
 }
 
 // recordResult records the outcome for one file and, in repair mode, heals it.
-func (c *verifier) recordResult(what damage, err error, heal func() error) {
+func (c *verifier) recordResult(what Damage, err error, heal func() error) {
 	c.done++
 	c.report(c.done, c.total)
 	if err == nil {
@@ -143,7 +143,7 @@ func (c *verifier) recordResult(what damage, err error, heal func() error) {
 	}
 }
 
-func (c *verifier) recordDamage(what damage, err error) {
+func (c *verifier) recordDamage(what Damage, err error) {
 	what.Problem = err.Error()
 	if len(c.out.Damaged) < maxDamaged {
 		c.out.Damaged = append(c.out.Damaged, what)

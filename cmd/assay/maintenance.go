@@ -7,6 +7,8 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/node"
+	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
@@ -17,14 +19,10 @@ type maintenanceCmd struct {
 	remote *cli.Remote
 }
 
-// verifySummary is the part of a verify or repair result that determines the exit code.
+// verifySummary is the result of a verify or repair job, summed over all nodes.
 type verifySummary struct {
-	Damaged  []json.RawMessage `json:"damaged"`
-	Repaired int64             `json:"repaired"`
-	Failed   []struct {
-		Node    string `json:"node"`
-		Problem string `json:"problem"`
-	} `json:"failed"`
+	node.VerifyResult
+	Failed []admin.NodeFailure `json:"failed"`
 }
 
 // err reports unrepaired damage and nodes on which the job failed.

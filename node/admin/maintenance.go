@@ -169,8 +169,8 @@ func (a *Admin) runOn(ctx context.Context, node, kind string, report func(done, 
 	}
 }
 
-// failure records a node's failed job.
-type failure struct {
+// NodeFailure records a node's failed job.
+type NodeFailure struct {
 	Node    string `json:"node"`
 	Problem string `json:"problem"`
 }
@@ -182,10 +182,10 @@ func mergeResults(nodes []string, results []json.RawMessage, problems []error) (
 		return results[0], problems[0]
 	}
 
-	sum, each, failed := map[string]any{}, map[string]json.RawMessage{}, []failure{}
+	sum, each, failed := map[string]any{}, map[string]json.RawMessage{}, []NodeFailure{}
 	for i, node := range nodes {
 		if problems[i] != nil {
-			failed = append(failed, failure{node, problems[i].Error()})
+			failed = append(failed, NodeFailure{node, problems[i].Error()})
 			continue
 		}
 		var found map[string]any

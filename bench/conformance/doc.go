@@ -12,9 +12,9 @@
 //	----
 //	1,2.850
 //
-//	dataset tpch                           the tables of a decision support benchmark, tpch or ssb, a few thousand rows
+//	dataset tpch                           a few thousand rows of the tpch or ssb benchmark
 //
-//	query rowsort                          a statement and its rows, values separated by tabs; rowsort ignores their order
+//	query rowsort                          a statement and its tab-separated rows; rowsort ignores their order
 //	SELECT id, v FROM labs
 //	----
 //	1	2.850

@@ -5,9 +5,11 @@ import (
 	"go/token"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
 const module = "github.com/assaydb/assay"
@@ -194,6 +196,72 @@ func TestLayoutTopLevel(t *testing.T) {
 	for _, e := range entries {
 		if !strings.HasPrefix(e.Name(), ".") && !slices.Contains(allowed, e.Name()) {
 			t.Errorf("%s is not part of the top level", e.Name())
+		}
+	}
+}
+
+// Size limits for code other than tests.
+const (
+	maxMethods      = 60
+	maxPackageLines = 6300
+	maxColumns      = 120
+)
+
+func productSources(t *testing.T) []source {
+	t.Helper()
+	return slices.DeleteFunc(sources(t), func(s source) bool { return s.test })
+}
+
+func TestLayoutMethodsPerType(t *testing.T) {
+	method := regexp.MustCompile(`^func \((?:\w+ )?\*?(\w+)[^)]*\) (\w+)`)
+	methods := map[string][]string{}
+	for _, s := range productSources(t) {
+		for line := range strings.Lines(s.text) {
+			if m := method.FindStringSubmatch(line); m != nil {
+				typ := s.dir + "." + m[1]
+				methods[typ] = append(methods[typ], m[2])
+			}
+		}
+	}
+
+	for typ, names := range methods {
+		slices.Sort(names)
+		if n := len(slices.Compact(names)); n > maxMethods { // per-platform variants count once
+			t.Errorf("%s has %d methods, limit %d: move a concern to its own type", typ, n, maxMethods)
+		}
+	}
+}
+
+func TestLayoutPackageSize(t *testing.T) {
+	lines := map[string]int{}
+	for _, s := range productSources(t) {
+		lines[s.dir] += strings.Count(s.text, "\n")
+	}
+	delete(lines, "storage/expr") // the SQL functions share the evaluator's internals
+
+	for dir, n := range lines {
+		if n > maxPackageLines {
+			t.Errorf("%s has %d lines, limit %d: move a concern to its own package", dir, n, maxPackageLines)
+		}
+	}
+}
+
+// A line may be too wide only if it holds a string literal or URL that would not fit on a line of its own.
+func TestLayoutLineWidth(t *testing.T) {
+	unbreakable := regexp.MustCompile("`[^`]*`" + `|"(?:[^"\\]|\\.)*"|https?://\S+`)
+	width := func(s string) int { return utf8.RuneCountInString(s) + 3*strings.Count(s, "\t") }
+
+	for _, s := range productSources(t) {
+		for i, line := range strings.Split(s.text, "\n") {
+			if width(line) <= maxColumns {
+				continue
+			}
+
+			indent := width(line) - width(strings.TrimLeft(line, "\t"))
+			cannotFit := func(text string) bool { return indent+width("\t"+text+",") > maxColumns }
+			if !slices.ContainsFunc(unbreakable.FindAllString(line, -1), cannotFit) {
+				t.Errorf("%s:%d is %d columns wide, limit %d (a tab counts as 4)", s.path, i+1, width(line), maxColumns)
+			}
 		}
 	}
 }

@@ -35,11 +35,10 @@ func (s *hookedStore) StoreLogs(logs []*raft.Log) error {
 		}
 	}
 
-	anchored, err := s.withAnchor(logs)
-	if err != nil {
+	if err := s.anchorBefore(logs[0].Index); err != nil {
 		return err
 	}
-	if err := s.LogStore.StoreLogs(anchored); err != nil {
+	if err := s.LogStore.StoreLogs(logs); err != nil {
 		return err
 	}
 	if first := logs[0].Index; started.Load() >= first {
@@ -51,28 +50,20 @@ func (s *hookedStore) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// withAnchor prepends a no-op for the snapshot's last entry if the log does not reach it. Raft looks up an entry's
-// predecessor in the log and keeps rejecting the entry if there is none.
-func (s *hookedStore) withAnchor(logs []*raft.Log) ([]*raft.Log, error) {
+// anchorBefore makes the log start at the installed snapshot's last entry if next follows it and the log does not have
+// that entry. If the disk failed while Raft was truncating for the snapshot, the log would otherwise have a gap, or
+// keep a deposed leader's entries and later replicate them as committed.
+func (s *hookedStore) anchorBefore(next uint64) error {
 	h := s.log.snaps.installed.Load()
-	if h == nil || logs[0].Index != h.index+1 {
-		return logs, nil
+	if h == nil || next != h.index+1 {
+		return nil
 	}
 
-	newest, err := s.LastIndex()
-	if err != nil || newest >= h.index {
-		return logs, err
+	var last raft.Log
+	if s.GetLog(h.index, &last) == nil && last.Term == h.term {
+		return nil
 	}
-	if newest > 0 { // left over because the disk failed while Raft was truncating for the snapshot
-		oldest, err := s.FirstIndex()
-		if err != nil {
-			return nil, err
-		}
-		if err := s.LogStore.DeleteRange(oldest, newest); err != nil {
-			return nil, err
-		}
-	}
-	return append([]*raft.Log{{Index: h.index, Term: h.term, Type: raft.LogNoop}}, logs...), nil
+	return s.log.disk.Anchor(h.index, h.term)
 }
 
 // isCommand reports whether l carries a catalog command, unlike the entry that opens a term.

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"io"
-	"strconv"
 
 	"github.com/hashicorp/raft"
 )
@@ -39,11 +38,8 @@ func (t *clusterTransport) filterIncoming() {
 			if r, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok && t.ackStaleSnapshot(r, rpc) {
 				continue
 			}
-			if r, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && t.skipCompacted(r, rpc) {
-				continue
-			}
 			if r, ok := rpc.Command.(*raft.AppendEntriesRequest); ok {
-				t.fixPrevTerm(r)
+				skipApplied(r, t.log.appliedIndex())
 			}
 			select {
 			case t.incoming <- rpc:
@@ -72,6 +68,7 @@ func (t *clusterTransport) ackStaleSnapshot(r *raft.InstallSnapshotRequest, rpc 
 	}
 
 	_, err := io.Copy(io.Discard, rpc.Reader)
+	sleep(retryDelay, t.log.done) // Raft does not back off after a success, so a leader that repeats itself would spin
 	rpc.Respond(&raft.InstallSnapshotResponse{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 		Term:      term,
@@ -80,67 +77,18 @@ func (t *clusterTransport) ackStaleSnapshot(r *raft.InstallSnapshotRequest, rpc 
 	return true
 }
 
-// skipCompacted strips the entries that this node has applied and compacted away. Raft cannot match them and would ask
-// for older ones, get a snapshot, and loop. If no entries remain, it responds itself and returns true.
-func (t *clusterTransport) skipCompacted(r *raft.AppendEntriesRequest, rpc raft.RPC) bool {
-	local := t.log.streams.raft.Load()
-	if local == nil || r.Term < local.CurrentTerm() {
-		return false
-	}
-
-	oldest, err := t.oldestEntry()
-	if err != nil || r.PrevLogEntry >= oldest.index || oldest.index > local.AppliedIndex() {
-		return false
-	}
-
-	n := 0
-	for n < len(r.Entries) && r.Entries[n].Index <= oldest.index {
-		n++
-	}
-
-	if n < len(r.Entries) {
-		r.PrevLogEntry, r.PrevLogTerm, r.Entries = oldest.index, oldest.term, r.Entries[n:]
-		return false
-	}
-
-	rpc.Respond(&raft.AppendEntriesResponse{
-		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
-		Term:      local.CurrentTerm(),
-		LastLog:   local.LastIndex(),
-		Success:   true,
-	}, nil)
-	return true
-}
-
-// fixPrevTerm handles an installed snapshot that replaced an uncommitted last entry with the same index but another
-// term. Raft still caches the old term and would reject all further entries until restarted.
-func (t *clusterTransport) fixPrevTerm(r *raft.AppendEntriesRequest) {
-	local, last := t.log.streams.raft.Load(), t.log.snaps.installed.Load()
-	if local == nil || last == nil || r.PrevLogEntry != last.index || r.PrevLogTerm != last.term ||
-		local.LastIndex() != last.index {
+// skipApplied strips the entries that this node has applied and turns off Raft's check of their predecessor. Applied
+// entries are committed, so they match every later leader's log. Raft would look the predecessor up in the log, where a
+// snapshot may have removed or superseded it, reject the request, be sent an old snapshot, and loop.
+//
+// With entry 42 applied, a request for entries 40 to 45 after 39 becomes one for 43 to 45 after nothing.
+func skipApplied(r *raft.AppendEntriesRequest, applied uint64) {
+	// Raft commits up to the end of the local log, whose tail beyond this request may be a deposed leader's.
+	r.LeaderCommitIndex = min(r.LeaderCommitIndex, r.PrevLogEntry+uint64(len(r.Entries)))
+	if r.PrevLogEntry > applied {
 		return
 	}
-	stats := local.Stats() // covers the log only, whereas LastIndex includes the snapshot
-	term, err := strconv.ParseUint(stats["last_log_term"], 10, 64)
-	if err == nil && stats["last_log_index"] == strconv.FormatUint(last.index, 10) {
-		r.PrevLogTerm = term
-	}
-}
 
-// oldestEntry returns the first log entry or, if the log is empty, the last entry of the installed snapshot.
-func (t *clusterTransport) oldestEntry() (logPosition, error) {
-	first, err := t.log.disk.FirstIndex()
-	if err != nil {
-		return logPosition{}, err
-	}
-	if first == 0 {
-		if h := t.log.snaps.installed.Load(); h != nil {
-			return *h, nil
-		}
-		return logPosition{}, nil
-	}
-
-	var e raft.Log
-	err = t.log.disk.GetLog(first, &e)
-	return logPosition{first, e.Term}, err
+	r.Entries = r.Entries[min(applied-r.PrevLogEntry, uint64(len(r.Entries))):]
+	r.PrevLogEntry, r.PrevLogTerm = 0, 0
 }

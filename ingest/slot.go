@@ -65,6 +65,9 @@ func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
 	if warning != "" {
 		c.target.Warnings = append(c.target.Warnings, warning)
 	}
+	if overlap := slots.CheckOverlap(snap, table.ID, req.slot()); overlap != "" {
+		c.target.Warnings = append(c.target.Warnings, overlap)
+	}
 	if req.named() || req.Mode == ModeAppend || snap.Totals(table.ID).Rows == 0 {
 		return err
 	}

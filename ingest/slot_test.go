@@ -94,6 +94,20 @@ func TestSpellingsShareASlot(t *testing.T) {
 	}
 }
 
+func TestOverlappingPeriods(t *testing.T) {
+	r := newRig(t, 0)
+	for i, period := range []string{"2024-10-01", "2024-Q4", "2024", "2024-W44", "2024-11-01", "2024-Q3"} {
+		table := fmt.Sprint("t", i)
+		r.mustSend(table, "k,n\na,1\n", "source=A&period=2024-10")
+		warnings := r.mustSend(table, "k,n\nb,1\n", "source=A&period="+period).Warnings
+		if i < 4 {
+			wantMention(t, warnings, "overlaps this source's period 2024-10 ")
+		} else if len(warnings) > 0 {
+			t.Errorf("%s: %v", period, warnings)
+		}
+	}
+}
+
 func TestLegacySpellingsAreReplaced(t *testing.T) {
 	r := newRig(t, 0)
 	r.loadVerbatim("t", "k,n\na,1\n", "A", "202405")

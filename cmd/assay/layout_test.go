@@ -33,9 +33,9 @@ var innerFloors = map[string][]string{
 		". kernel/window",
 	},
 	"raft": {
-		"btree catalog/packed logstore",
+		"access/password btree catalog/packed logstore",
 		"catalog",
-		"catalog/catalogtest consensus placement tables",
+		"access catalog/catalogtest consensus placement tables",
 	},
 	"planner": {
 		"admission fragment logical operator/spill sessions sqlparse/internal/lex",

@@ -100,7 +100,7 @@ func (m *Mirror) markDirtyLocked(command []byte) {
 		}
 	case *catalog.Compact:
 		m.dirty[c.ID] = true
-	case *catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity:
+	case *catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity, *catalog.WriteRecords:
 	default:
 		m.full = true
 	}

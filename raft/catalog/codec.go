@@ -24,7 +24,8 @@ import (
 //	5: member details, the replication factor, the catalog's identity
 //	6: views, DELETE and UPDATE
 //	7: changing a column's type
-const commandVersion = 7
+//	8: cluster-wide records
+const commandVersion = 8
 
 // CommandVersion returns the latest command version that this release can apply.
 func CommandVersion() int { return commandVersion }
@@ -69,6 +70,8 @@ func versionOf(c Command) byte {
 		return 6
 	case *RetypeColumn:
 		return RetypeVersion
+	case *WriteRecords:
+		return RecordsVersion
 	}
 	return 1 + boolByte(needsV2)
 }

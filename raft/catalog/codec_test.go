@@ -90,6 +90,11 @@ func samples() map[string]catalog.Command {
 		"retype-column":      retyping(3, 70, 40),
 		"put-table-v2":       putPolicy(),
 		"commit-delivery-v2": amending(1, 50, 40),
+		"write-records": &catalog.WriteRecords{
+			Put:      []catalog.Record{{Kind: "token", Name: "a", Body: "1"}, {Kind: "token", Name: "b"}},
+			Expect:   []catalog.Record{{Kind: "token", Name: "a"}},
+			Versions: []catalog.KindVersion{{Kind: "access", Version: 7}},
+		},
 	}
 }
 

@@ -36,6 +36,7 @@ const (
 	kindSetIdentity
 	kindChangeRows
 	kindRetypeColumn
+	kindWriteRecords
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -171,6 +172,8 @@ func newCommand(k commandKind) Command {
 		return new(ChangeRows)
 	case kindRetypeColumn:
 		return new(RetypeColumn)
+	case kindWriteRecords:
+		return new(WriteRecords)
 	}
 	return nil
 }

@@ -1,0 +1,68 @@
+package access
+
+import "slices"
+
+// User is a person or a program. Users and roles share one case-insensitive namespace.
+type User struct {
+	ID           string              `json:"id"` // random and never reused
+	Name         string              `json:"name"`
+	PasswordHash string              `json:"password_hash,omitempty"`
+	External     string              `json:"external,omitempty"`    // identity at a provider; unique
+	Certificate  string              `json:"certificate,omitempty"` // common name of its client certificate; unique
+	Disabled     bool                `json:"disabled,omitempty"`
+	Attributes   map[string][]string `json:"attributes,omitempty"` // by lower-case name
+	Holdings
+}
+
+// Principal returns the user as a caller.
+func (u *User) Principal() Principal { return Principal{Name: u.Name, UserID: u.ID} }
+
+// Role is a named set of holdings.
+type Role struct {
+	Name    string `json:"name"`
+	Builtin bool   `json:"-"` // its grants and roles are fixed
+	Holdings
+}
+
+// Holdings are what a user or role was given directly.
+type Holdings struct {
+	Roles  []string `json:"roles,omitempty"`
+	Grants []Grant  `json:"grants,omitempty"`
+	Limits Limits   `json:"limits,omitzero"`
+}
+
+func (h Holdings) clone() Holdings {
+	h.Roles, h.Grants = slices.Clone(h.Roles), slices.Clone(h.Grants)
+	h.Limits.Networks = slices.Clone(h.Limits.Networks)
+	return h
+}
+
+// The built-in roles.
+const (
+	Hospital      = "hospital"
+	Analyst       = "analyst"
+	Steward       = "steward"
+	Operator      = "operator"
+	Auditor       = "auditor"
+	Administrator = "administrator"
+)
+
+// Public stands for every user in a row policy or mask.
+const Public = "public"
+
+func builtinGrants() map[string][]Grant {
+	everywhere := func(rights ...Right) (grants []Grant) {
+		for _, r := range rights {
+			grants = append(grants, Grant{Right: r})
+		}
+		return grants
+	}
+	return map[string][]Grant{
+		Hospital:      {{Right: Select, OwnSources: true}, {Right: Load, OwnSources: true}},
+		Analyst:       everywhere(Select),
+		Steward:       everywhere(TableRights()...),
+		Operator:      everywhere(Operate, Metrics),
+		Auditor:       everywhere(Audit),
+		Administrator: everywhere(AllRights()...),
+	}
+}

@@ -1,0 +1,87 @@
+package access
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// recordKind is the kind of the catalog records that hold the policy. Their bodies are JSON.
+const recordKind = "access"
+
+// collection is the decoded records whose names share a prefix, such as "user/". Keys are case-insensitive.
+type collection[T any] struct {
+	prefix string
+	items  map[string]item[T]
+	dirty  []string // keys that an Edit changed
+}
+
+type item[T any] struct {
+	value *T
+	body  string
+}
+
+// load decodes the records, reusing the values of an earlier version where they are unchanged.
+func (c *collection[T]) load(records catalog.Records, prefix string, earlier *collection[T]) error {
+	c.prefix, c.items = prefix, make(map[string]item[T], len(earlier.items))
+	for name, body := range records.Prefix(prefix) {
+		key := strings.TrimPrefix(name, prefix)
+		it := earlier.items[key]
+		if it.body != body {
+			it = item[T]{new(T), body}
+			if err := json.Unmarshal([]byte(body), it.value); err != nil {
+				return fmt.Errorf("decode record %q: %w", name, err)
+			}
+		}
+		c.items[key] = it
+	}
+	return nil
+}
+
+func (c *collection[T]) get(key string) (*T, bool) {
+	it, ok := c.items[fold(key)]
+	return it.value, ok
+}
+
+func (c *collection[T]) sorted() (all []*T) {
+	for _, key := range slices.Sorted(maps.Keys(c.items)) {
+		all = append(all, c.items[key].value)
+	}
+	return all
+}
+
+func (c *collection[T]) set(key string, value *T) {
+	c.touch(key)
+	c.items[fold(key)] = item[T]{value: value}
+}
+
+func (c *collection[T]) remove(key string) {
+	c.touch(key)
+	delete(c.items, fold(key))
+}
+
+// touch copies the map before the first change, because published policies share it.
+func (c *collection[T]) touch(key string) {
+	if len(c.dirty) == 0 {
+		c.items = maps.Clone(c.items)
+	}
+	c.dirty = append(c.dirty, fold(key))
+}
+
+// appendChanges adds the changed records to a command.
+func (c *collection[T]) appendChanges(cmd *catalog.WriteRecords) (err error) {
+	for _, key := range union(c.dirty) {
+		var body []byte
+		if it, ok := c.items[key]; ok {
+			if body, err = json.Marshal(it.value); err != nil {
+				return err
+			}
+		}
+		cmd.Put = append(cmd.Put, catalog.Record{Kind: recordKind, Name: c.prefix + key, Body: string(body)})
+	}
+	return nil
+}

@@ -1,0 +1,10 @@
+// Package access decides who may do what. Whatever is not granted is denied.
+//
+// A [Policy] is one immutable version of all users, roles, grants, row policies and masks. A [Principal] is an
+// authenticated caller, carried in a context. Together they give [Rights], which make every decision. The [Store] reads
+// the policy from the catalog's records and changes it through an [Edit]. The package starts no goroutines.
+//
+// Reusing a name never widens access. What allows is bound to an ID: a grant ends with its table or column, and a
+// credential with its user. What restricts is bound to the name as well: a row policy or mask also applies to a
+// recreated table, and denies access if it no longer fits.
+package access

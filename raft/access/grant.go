@@ -1,0 +1,134 @@
+package access
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Right is something that can be allowed. The values are stored.
+type Right string
+
+// Rights on tables.
+const (
+	Select  Right = "select"
+	Load    Right = "load" // deliver, replace and revert deliveries; INSERT
+	Update  Right = "update"
+	Delete  Right = "delete"
+	Approve Right = "approve" // decide on held deliveries
+	Manage  Right = "manage"  // create, alter and drop tables, views, mappings and checks
+)
+
+// Rights on the cluster.
+const (
+	Operate    Right = "operate"
+	Metrics    Right = "metrics"
+	Audit      Right = "audit"
+	Administer Right = "administer" // change the policy, and thereby obtain any other right
+)
+
+// TableRights lists the rights that can be granted on a table.
+func TableRights() []Right { return []Right{Select, Load, Update, Delete, Approve, Manage} }
+
+// AllRights lists every right.
+func AllRights() []Right { return append(TableRights(), Operate, Metrics, Audit, Administer) }
+
+// ParseRight returns the right with a case-insensitive name.
+func ParseRight(name string) (Right, error) {
+	if r := Right(fold(name)); slices.Contains(AllRights(), r) {
+		return r, nil
+	}
+	return "", errs.New(errs.Invalid, "unknown-right", "there is no right %q", name).
+		WithHint("the rights are %s", join(AllRights(), Right.keyword))
+}
+
+func (r Right) keyword() string { return strings.ToUpper(string(r)) }
+
+// Ref refers to a table or column. Name is its name when the reference was made.
+type Ref struct {
+	ID   uint32 `json:"id"`
+	Name string `json:"name"`
+}
+
+// SourceAttribute is the attribute that lists a user's own sources.
+const SourceAttribute = "source"
+
+// Grant allows one right. It may be limited to columns or to sources, but not to both.
+type Grant struct {
+	Right      Right    `json:"right"`
+	Table      Ref      `json:"table,omitzero"` // zero for all tables, and for a right on the cluster
+	Columns    []Ref    `json:"columns,omitempty"`
+	Sources    []string `json:"sources,omitempty"`
+	OwnSources bool     `json:"own_sources,omitempty"` // those in the user's SourceAttribute
+}
+
+func (g Grant) bySource() bool { return g.OwnSources || len(g.Sources) > 0 }
+
+// appliesTo reports whether the grant covers t, or all tables if t is nil.
+func (g Grant) appliesTo(t *schema.Table) bool {
+	return g.Table.ID == 0 || t != nil && g.Table.ID == t.ID
+}
+
+// Current returns the grant with the column names of t, its table. It reports false if all its columns were dropped.
+func (g Grant) Current(t *schema.Table) (Grant, bool) {
+	granted := g.Columns
+	g.Columns = nil
+	for _, ref := range granted {
+		if c, ok := findColumn(t, func(c schema.Column) bool { return c.ID == ref.ID }); ok {
+			g.Columns = append(g.Columns, Ref{c.ID, c.Name})
+		}
+	}
+	return g, len(granted) == 0 || len(g.Columns) > 0
+}
+
+// String returns the grant as it is written between GRANT and TO.
+func (g Grant) String() string {
+	s := g.Right.keyword()
+	if len(g.Columns) > 0 {
+		s += " (" + join(g.Columns, func(c Ref) string { return quoteName(c.Name) }) + ")"
+	}
+	if g.Table.ID == 0 {
+		s += " ON *.*"
+	} else {
+		s += " ON `assay`." + quoteName(g.Table.Name)
+	}
+
+	switch {
+	case g.OwnSources:
+		s += " FOR OWN SOURCE"
+	case len(g.Sources) > 0:
+		s += " FOR SOURCE " + join(g.Sources, quoteText)
+	}
+	return s
+}
+
+// quoteName needs no escaping, because names cannot contain quotes.
+func quoteName(name string) string { return "`" + name + "`" }
+
+func quoteText(s string) string {
+	return "'" + strings.ReplaceAll(strings.ReplaceAll(s, `\`, `\\`), "'", "''") + "'"
+}
+
+func join[T any](list []T, format func(T) string) string {
+	texts := make([]string, len(list))
+	for i, item := range list {
+		texts[i] = format(item)
+	}
+	return strings.Join(texts, ", ")
+}
+
+// findColumn searches the stored and the virtual columns.
+func findColumn(t *schema.Table, match func(schema.Column) bool) (schema.Column, bool) {
+	for _, columns := range [][]schema.Column{t.Columns, schema.VirtualColumns()} {
+		if i := slices.IndexFunc(columns, match); i >= 0 {
+			return columns[i], true
+		}
+	}
+	return schema.Column{}, false
+}
+
+func columnNamed(t *schema.Table, name string) (schema.Column, bool) {
+	return findColumn(t, func(c schema.Column) bool { return strings.EqualFold(c.Name, name) })
+}

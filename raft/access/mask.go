@@ -1,0 +1,176 @@
+package access
+
+import (
+	"crypto/rand"
+	"fmt"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Mask replaces the values of a column for its audience. The column's companions become NULL.
+type Mask struct {
+	Name   string `json:"name,omitempty"` // needed only to tell several masks on one column apart
+	Table  Ref    `json:"table"`
+	Column Ref    `json:"column"`
+	Masking
+	Audience
+}
+
+// Masking is how a value is replaced.
+type Masking struct {
+	Method MaskMethod `json:"method"`
+	Length int        `json:"length,omitempty"` // for MaskFirst
+}
+
+// MaskMethod is a kind of Masking. The values are stored.
+type MaskMethod string
+
+// The mask methods.
+const (
+	MaskHash  MaskMethod = "hash"  // a keyed hash, equal for equal values in all tables
+	MaskNull  MaskMethod = "null"  // NULL
+	MaskYear  MaskMethod = "year"  // January 1 of the value's year
+	MaskFirst MaskMethod = "first" // the first Length characters
+)
+
+// String returns the masking as it is written after USING.
+func (m Masking) String() string {
+	if m.Method == MaskFirst {
+		return fmt.Sprintf("FIRST(%d)", m.Length)
+	}
+	return strings.ToUpper(string(m.Method))
+}
+
+func (m Masking) fits(t schema.Type) bool {
+	switch m.Method {
+	case MaskYear:
+		return t.Kind == schema.Date || t.Kind == schema.Timestamp
+	case MaskFirst:
+		return m.Length > 0
+	}
+	return m.Method == MaskHash || m.Method == MaskNull
+}
+
+func (m *Mask) key() string { return m.Table.Name + "/" + m.Column.Name + "/" + m.Name }
+
+const maskSecret = "mask"
+
+// MaskKey returns the cluster's secret for MaskHash. Whoever learns it can test guesses against masked values.
+func (p *Policy) MaskKey() string {
+	if key, ok := p.secrets.get(maskSecret); ok {
+		return *key
+	}
+	return ""
+}
+
+// mainColumn returns "crp" for its companions crp__text and crp__comparator, and "" for other columns.
+func mainColumn(name string) string {
+	for _, suffix := range []string{"__text", "__comparator"} {
+		if main, ok := strings.CutSuffix(fold(name), suffix); ok {
+			return main
+		}
+	}
+	return ""
+}
+
+func (b *viewBuilder) applyMasks() error {
+	subject := false
+	for _, m := range b.policy.masksByTable[fold(b.table.Name)] {
+		if !b.isSubjectTo(m.Audience) {
+			continue
+		}
+		subject = true
+
+		column, ok := resolve(b.table, m.Table, m.Column)
+		if !ok {
+			return b.errOutdated("mask")
+		}
+		b.mask(column, m.Masking, m)
+		for _, c := range b.table.Columns {
+			if main := mainColumn(c.Name); main == fold(column.Name) || main == fold(m.Column.Name) {
+				b.mask(c, Masking{Method: MaskNull}, m)
+			}
+		}
+	}
+
+	// A column that is gone today cannot be given a mask, and may be an earlier form of a masked one.
+	if subject && b.today != b.table {
+		for _, c := range b.table.Columns {
+			if _, masked := b.view.Masks[c.ID]; !masked && (b.today == nil || b.today.ColumnByID(c.ID) < 0) {
+				b.hide(c.ID)
+			}
+		}
+	}
+	return nil
+}
+
+// mask adds a masking. Where two meet, the result reveals no more than either.
+func (b *viewBuilder) mask(c schema.Column, how Masking, rule *Mask) {
+	if b.view.Hidden[c.ID] {
+		return
+	}
+	if other, ok := b.view.Masks[c.ID]; !how.fits(c.Type) || ok && other.Method != how.Method {
+		how = Masking{Method: MaskNull}
+	} else if ok {
+		how.Length = min(how.Length, other.Length)
+	}
+
+	if b.view.Masks == nil {
+		b.view.Masks = map[uint32]Masking{}
+	}
+	b.view.Masks[c.ID] = how
+	if b.explain {
+		b.because("column "+c.Name, "masked: "+how.String(), "MASK ON %s (%s) TO %s",
+			rule.Table.Name, rule.Column.Name, rule.Audience)
+	}
+}
+
+// CreateMask adds a mask. Its table and column are given by name.
+func (e *Edit) CreateMask(m Mask) error {
+	t, err := e.table(m.Table.Name)
+	if err != nil {
+		return err
+	}
+	m.Table = Ref{t.ID, t.Name}
+	if m.Column, err = columnRef(t, m.Column.Name); err != nil {
+		return err
+	}
+	if m.Audience, err = e.audience(m.Audience); err != nil {
+		return err
+	}
+	if err := schema.ValidateName("mask", m.Name); err != nil && m.Name != "" {
+		return err
+	}
+
+	if c, _ := columnNamed(t, m.Column.Name); !m.fits(c.Type) {
+		return errs.New(errs.Meaning, "bad-mask", "%s cannot mask column %q of type %s", m.Masking, c.Name, c.Type).
+			WithHint("use HASH, NULL, FIRST(n) with n of at least 1, or YEAR for dates and timestamps")
+	}
+	if _, exists := e.policy.masks.get(m.key()); exists {
+		return errs.New(errs.Conflict, "mask-exists", "column %q of table %q already has a mask", m.Column.Name,
+			t.Name).WithHint("replace it, or give the new mask a name of its own")
+	}
+
+	if e.policy.MaskKey() == "" {
+		e.policy.secrets.set(maskSecret, new(rand.Text()))
+	}
+	e.policy.masks.set(m.key(), &m)
+	return nil
+}
+
+// DropMask removes a mask, even if its table no longer exists. name is empty for an unnamed mask.
+func (e *Edit) DropMask(name, table, column string) error {
+	if err := e.actor.Can(Administer); err != nil {
+		return err
+	}
+
+	m := Mask{Name: name, Table: Ref{Name: table}, Column: Ref{Name: column}}
+	if _, ok := e.policy.masks.get(m.key()); !ok {
+		return errs.New(errs.NotFound, "unknown-mask", "column %q of table %q has no such mask", column, table).
+			WithHint("see SHOW POLICIES")
+	}
+	e.policy.masks.remove(m.key())
+	return nil
+}

@@ -1,0 +1,161 @@
+package access
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Policy is one version of the access rules. Neither it nor anything that it returns may be modified.
+type Policy struct {
+	epoch, version uint64
+	damage         error // a record could not be decoded, so no user has any right
+
+	users       collection[User]
+	roles       collection[Role]
+	rowPolicies collection[RowPolicy]
+	masks       collection[Mask]
+	networks    collection[NetworkLimit]
+	secrets     collection[string]
+
+	// Indexes. An Edit does not maintain them.
+	usersByID       map[string]*User
+	policiesByTable map[string][]*RowPolicy
+	masksByTable    map[string][]*Mask
+	networkLimits   []NetworkLimit
+}
+
+func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
+	records := catalog.RecordsOf(snap, recordKind)
+	p := &Policy{epoch: snap.Epoch(), version: records.Version()}
+	err := errors.Join(
+		p.users.load(records, "user/", &earlier.users),
+		p.roles.load(records, "role/", &earlier.roles),
+		p.rowPolicies.load(records, "rows/", &earlier.rowPolicies),
+		p.masks.load(records, "mask/", &earlier.masks),
+		p.networks.load(records, "network/", &earlier.networks),
+		p.secrets.load(records, "secret/", &earlier.secrets),
+	)
+	if err != nil {
+		p.damage = errs.New(errs.Corrupt, "corrupt-policy", "the access policy cannot be read: %w", err)
+	}
+
+	for name, grants := range builtinGrants() {
+		role := &Role{Name: name, Builtin: true, Holdings: Holdings{Grants: grants}}
+		if stored, ok := p.roles.get(name); ok {
+			role.Limits = stored.Limits
+		}
+		p.roles.items[name] = item[Role]{value: role}
+	}
+	p.buildIndexes()
+	return p
+}
+
+func (p *Policy) buildIndexes() {
+	p.usersByID = make(map[string]*User, len(p.users.items))
+	for _, it := range p.users.items {
+		p.usersByID[it.value.ID] = it.value
+	}
+
+	p.policiesByTable, p.masksByTable = map[string][]*RowPolicy{}, map[string][]*Mask{}
+	for _, rp := range p.RowPolicies() {
+		p.policiesByTable[fold(rp.Table.Name)] = append(p.policiesByTable[fold(rp.Table.Name)], rp)
+	}
+	for _, m := range p.Masks() {
+		p.masksByTable[fold(m.Table.Name)] = append(p.masksByTable[fold(m.Table.Name)], m)
+	}
+	for _, n := range p.networks.sorted() {
+		p.networkLimits = append(p.networkLimits, *n)
+	}
+}
+
+// changes returns the command that stores an edited policy, unless another edit was stored first.
+func (p *Policy) changes() (*catalog.WriteRecords, error) {
+	cmd := &catalog.WriteRecords{Versions: []catalog.KindVersion{{Kind: recordKind, Version: p.version}}}
+	return cmd, errors.Join(
+		p.users.appendChanges(cmd), p.roles.appendChanges(cmd), p.rowPolicies.appendChanges(cmd),
+		p.masks.appendChanges(cmd), p.networks.appendChanges(cmd), p.secrets.appendChanges(cmd),
+	)
+}
+
+// Version returns the catalog index of the policy's last change, or 0.
+func (p *Policy) Version() uint64 { return p.version }
+
+// HasUsers reports whether callers must identify themselves.
+func (p *Policy) HasUsers() bool { return len(p.users.items) > 0 || p.damage != nil }
+
+// HasAdministrator reports whether an administrator can sign in with a password.
+func (p *Policy) HasAdministrator() bool {
+	for _, it := range p.users.items {
+		if u := it.value; !u.Disabled && u.PasswordHash != "" && p.inherits(u.Roles, Administrator) {
+			return true
+		}
+	}
+	return false
+}
+
+// User returns the user with a name.
+func (p *Policy) User(name string) (*User, bool) { return p.users.get(name) }
+
+// UserByID returns the user with an ID.
+func (p *Policy) UserByID(id string) (*User, bool) {
+	u, ok := p.usersByID[id]
+	return u, ok
+}
+
+// UserByExternal returns the user with an identity at a provider. It scans all users.
+func (p *Policy) UserByExternal(external string) (*User, bool) {
+	return p.userBy(func(u *User) string { return u.External }, external)
+}
+
+// UserByCertificate returns the user whose client certificate has a common name. It scans all users.
+func (p *Policy) UserByCertificate(name string) (*User, bool) {
+	return p.userBy(func(u *User) string { return u.Certificate }, name)
+}
+
+func (p *Policy) userBy(field func(*User) string, value string) (*User, bool) {
+	if value == "" {
+		return nil, false
+	}
+	for _, it := range p.users.items {
+		if field(it.value) == value {
+			return it.value, true
+		}
+	}
+	return nil, false
+}
+
+// Users lists the users by name.
+func (p *Policy) Users() []*User { return p.users.sorted() }
+
+// Role returns the role with a name.
+func (p *Policy) Role(name string) (*Role, bool) { return p.roles.get(name) }
+
+// Roles lists the roles by name, including the built-in ones.
+func (p *Policy) Roles() []*Role { return p.roles.sorted() }
+
+// RowPolicies lists the row policies by table and name.
+func (p *Policy) RowPolicies() []*RowPolicy { return p.rowPolicies.sorted() }
+
+// Masks lists the masks by table and column.
+func (p *Policy) Masks() []*Mask { return p.masks.sorted() }
+
+// NetworkLimits lists the networks that have limits.
+func (p *Policy) NetworkLimits() []NetworkLimit { return p.networkLimits }
+
+// expand appends the named roles and those they hold, each once. It skips unknown names.
+func (p *Policy) expand(roles []*Role, names []string) []*Role {
+	for _, name := range names {
+		if role, ok := p.Role(name); ok && !slices.Contains(roles, role) {
+			roles = p.expand(append(roles, role), role.Roles)
+		}
+	}
+	return roles
+}
+
+// inherits reports whether the named roles are or hold the given one.
+func (p *Policy) inherits(names []string, role string) bool {
+	return slices.ContainsFunc(p.expand(nil, names), func(r *Role) bool { return fold(r.Name) == fold(role) })
+}

@@ -1,0 +1,133 @@
+package access
+
+import (
+	"context"
+	"sync/atomic"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Catalog is the replicated catalog.
+type Catalog interface {
+	Snapshot() *catalog.Snapshot
+	Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error)
+	// Barrier waits until Snapshot reflects every command committed so far.
+	Barrier(ctx context.Context) error
+}
+
+// Cluster reports the latest catalog command version that each member can apply.
+type Cluster interface {
+	Self() string
+	CommandVersion(ctx context.Context, node string) (int, error)
+}
+
+// Cache decodes each version of a catalog's policy once. The zero value is ready for concurrent use.
+type Cache struct{ last atomic.Pointer[Policy] }
+
+// Policy returns the policy of a snapshot. A historical snapshot has the current policy.
+func (c *Cache) Policy(snap *catalog.Snapshot) *Policy {
+	p := c.last.Load()
+	if p == nil {
+		p = &Policy{}
+	}
+	if p.epoch != snap.Epoch() || p.version != catalog.RecordsOf(snap, recordKind).Version() {
+		p = loadPolicy(snap, p)
+		c.last.Store(p)
+	}
+	return p
+}
+
+// Store reads and changes the policy. It is safe for concurrent use, and several may share a catalog.
+type Store struct {
+	catalog Catalog
+	cluster Cluster
+	cache   Cache
+	editing chan struct{} // a mutex that spares local edits from conflicting with each other
+}
+
+// NewStore returns a store. cluster is nil for a node without peers.
+func NewStore(cat Catalog, cluster Cluster) *Store {
+	return &Store{catalog: cat, cluster: cluster, editing: make(chan struct{}, 1)}
+}
+
+// Policy returns the latest policy that this node has applied.
+func (s *Store) Policy() *Policy { return s.cache.Policy(s.catalog.Snapshot()) }
+
+// Rights returns the rights of the context's principal; see [PrincipalFrom].
+func (s *Store) Rights(ctx context.Context) *Rights {
+	p, _ := PrincipalFrom(ctx)
+	return s.Policy().For(p)
+}
+
+// Write stores records of any kind, without authorization. The cluster's first record needs every member to be
+// reachable and upgraded; later ones need only a quorum.
+func (s *Store) Write(ctx context.Context, cmd *catalog.WriteRecords) error {
+	if snap := s.catalog.Snapshot(); s.cluster != nil && !catalog.HasRecords(snap) {
+		for _, m := range snap.Members() {
+			if m.ID == s.cluster.Self() {
+				continue
+			}
+			if v, err := s.cluster.CommandVersion(ctx, m.ID); err != nil || v < catalog.RecordsVersion {
+				return errs.New(errs.Conflict, "upgrade-incomplete", "node %s is unreachable or runs an older release",
+					m.ID).WithHint("start or upgrade every node, then try again")
+			}
+		}
+	}
+
+	_, err := s.catalog.Propose(ctx, cmd)
+	return err
+}
+
+// maxAttempts bounds the retries of an edit that loses against edits on other nodes.
+const maxAttempts = 100
+
+// Update applies the changes that fn makes, atomically and on behalf of the context's principal. fn must return the
+// errors of the Edit. It runs again if the policy changes concurrently, so every check holds for the stored result.
+func (s *Store) Update(ctx context.Context, fn func(*Edit) error) (err error) {
+	select {
+	case s.editing <- struct{}{}:
+		defer func() { <-s.editing }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+
+	for range maxAttempts {
+		err = s.tryUpdate(ctx, fn)
+		if e := errs.As(err); e == nil || e.Code != "records-changed" {
+			break
+		}
+	}
+	return err
+}
+
+func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
+	if err := s.catalog.Barrier(ctx); err != nil {
+		return err
+	}
+
+	cmd, err := s.Rehearse(ctx, fn)
+	if err != nil || len(cmd.Put) == 0 {
+		return err
+	}
+	return s.Write(ctx, cmd)
+}
+
+// Rehearse makes the checks of Update and returns its command without proposing it.
+func (s *Store) Rehearse(ctx context.Context, fn func(*Edit) error) (*catalog.WriteRecords, error) {
+	snap := s.catalog.Snapshot()
+	before := s.cache.Policy(snap)
+	if before.damage != nil {
+		return nil, before.damage
+	}
+
+	principal, _ := PrincipalFrom(ctx)
+	e := &Edit{actor: before.For(principal), snap: snap, policy: *before}
+	if err := fn(e); err != nil {
+		return nil, err
+	}
+	if err := e.checkAdministrator(before); err != nil {
+		return nil, err
+	}
+	return e.policy.changes()
+}

@@ -190,7 +190,10 @@ func (c *conversion) receipt() *Receipt {
 func (c *conversion) addWarnings(r *Receipt) {
 	req := c.ld.req
 	r.Warnings = append(r.Warnings, c.ld.notes...)
-	if warning := c.dates.Warning(); warning != "" && c.reader.OffloadedBytes() == 0 {
+	if warning := c.dates.Warning(); warning != "" {
+		if c.reader.OffloadedBytes() > 0 {
+			warning += " (rows converted on other nodes were not checked)"
+		}
 		r.Warnings = append(r.Warnings, warning)
 	}
 	if req.Options.MaxRejects.tolerates(r.RejectLines, r.RecordsIn) {

@@ -18,10 +18,11 @@ BENCH     ?= .
 GOFUMPT      := $(TOOLS)/gofumpt-v0.12.0
 GOLANGCI     := $(TOOLS)/golangci-lint-v2.15.0
 VERSITYGW    := $(TOOLS)/versitygw
+GARAGE       := $(TOOLS)/garage
 BENCHSTAT    := $(TOOLS)/benchstat
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo cluster test quick unit functions race lint fuzz bench bench-go bench-compare hunt soak scale check rivals s3server fmt clean
+.PHONY: help build demo cluster test quick unit functions race lint fuzz bench bench-go bench-compare hunt soak scale check rivals s3server garage fmt clean
 
 help: ## print this list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -36,7 +37,7 @@ demo: build ## start a node, load sample data over HTTP, run queries, stay up un
 cluster: build s3server ## start three nodes and an S3 server on this machine, stay up until ^C; data in .cluster
 	@bin/assay cluster demo --data .cluster $$([ -x $(VERSITYGW) ] && echo --s3server $(VERSITYGW))
 
-test: rivals s3server unit ## every test that belongs in CI
+test: rivals s3server garage unit ## every test that belongs in CI
 
 quick: ## the short tests of what differs from BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
@@ -99,6 +100,15 @@ $(RIVALS): bench/rival/package-lock.json
 
 s3server: ## the S3 server that the object-store tests talk to
 	@[ -x $(VERSITYGW) ] || $(MAKE) --no-print-directory $(VERSITYGW) || echo "versitygw could not be built: tests against a real S3 server will skip"
+
+garage: ## a second S3 server for those tests, from conda-forge (skipped without micromamba)
+	@if [ -x $(GARAGE) ]; then :; \
+	elif ! command -v micromamba >/dev/null 2>&1; then echo "micromamba is not here: tests against Garage will skip"; \
+	else $(MAKE) --no-print-directory $(GARAGE) || echo "Garage could not be installed: tests against it will skip"; fi
+
+$(GARAGE):
+	micromamba create -q -y -p $(CURDIR)/.tools/garage --override-channels -c conda-forge garage=2.2.0
+	mkdir -p $(TOOLS) && ln -sf ../garage/bin/garage $@
 
 $(VERSITYGW):
 	GOBIN=$(TOOLS) GOFLAGS= $(GO) install github.com/versity/versitygw/cmd/versitygw@v1.8.0

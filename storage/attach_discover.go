@@ -2,6 +2,7 @@ package storage
 
 import (
 	"context"
+	"io"
 	"io/fs"
 	"net/url"
 	"os"
@@ -22,6 +23,7 @@ type DiscoveredFile struct {
 	Bytes, Rows int64
 	Footer      schema.Digest
 	Columns     []schema.Column // without ids
+	FieldIDs    []int32         // Parquet field ID of each column, or 0
 	Unsupported []segment.UnsupportedColumn
 	ColumnBytes []int64
 	Bounds      []schema.Bound // for columns with usable statistics; Bound.Column is the ordinal
@@ -42,8 +44,8 @@ const footerReaders = 16
 
 // Discover lists the Parquet files at a location in name order and reads their footers. A directory is searched
 // recursively. As in other engines, the search skips files without the .parquet extension and names that start with a
-// dot or an underscore.
-func (s *Store) Discover(ctx context.Context, location string) ([]DiscoveredFile, error) {
+// dot or an underscore. It calls check with the relative path of every file, skipped or not, and stops on an error.
+func (s *Store) Discover(ctx context.Context, location string, check func(string) error) ([]DiscoveredFile, error) {
 	u, err := parseLocation(location)
 	if err != nil {
 		return nil, err
@@ -54,7 +56,7 @@ func (s *Store) Discover(ctx context.Context, location string) ([]DiscoveredFile
 		list = s.attached.listBucket
 	}
 
-	files, err := list(ctx, u)
+	files, err := list(ctx, u, check)
 	if err != nil {
 		return nil, err
 	}
@@ -62,39 +64,29 @@ func (s *Store) Discover(ctx context.Context, location string) ([]DiscoveredFile
 		return nil, errs.New(errs.NotFound, "no-files", "there are no Parquet files at %s", u.Redacted()).
 			WithHint("in a directory, only files ending in .parquet are attached")
 	}
+	return files, s.ReadFooters(ctx, files)
+}
 
+// ReadFooters completes the descriptions of files, given their locations.
+func (s *Store) ReadFooters(ctx context.Context, files []DiscoveredFile) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(footerReaders)
 	for i := range files {
-		g.Go(func() error { return s.attached.readFooter(ctx, &files[i]) })
+		f := &files[i]
+		g.Go(func() error {
+			return s.ReadExternal(ctx, f.Location, func(r *io.SectionReader) error { return f.readFooter(ctx, r) })
+		})
 	}
-	return files, g.Wait()
+	return g.Wait()
 }
 
-func (r *attachResolver) readFooter(ctx context.Context, f *DiscoveredFile) error {
-	seg := &schema.Segment{Location: f.Location}
-	p, err := r.resolve(ctx, f.Location)
-	if err != nil {
-		return err
-	}
-
-	now, err := p.stat(ctx)
-	if err != nil {
-		return attachedFileError(err, seg)
-	}
-
-	h, err := p.open(ctx)
-	if err != nil {
-		return attachedFileError(err, seg)
-	}
-	defer h.Close()
-
-	file, err := segment.OpenForeign(ctx, h, now.bytes, f.Location)
+func (f *DiscoveredFile) readFooter(ctx context.Context, r *io.SectionReader) error {
+	file, err := segment.OpenForeign(ctx, r, r.Size(), f.Location)
 	if err != nil {
 		return asUserError(err)
 	}
 
-	f.Bytes, f.Rows, f.Footer = now.bytes, file.Rows(), file.FooterDigest()
+	f.Bytes, f.Rows, f.Footer, f.FieldIDs = r.Size(), file.Rows(), file.FooterDigest(), file.FieldIDs()
 	f.Columns, f.Unsupported, f.ColumnBytes = file.Columns(), file.UnsupportedColumns(), file.ColumnBytes()
 	for k := range f.Columns {
 		if b, ok := file.Bound(k); ok {
@@ -114,6 +106,9 @@ func asUserError(err error) error {
 
 func isDataFile(rel string) bool {
 	for _, part := range strings.Split(rel, "/") {
+		if part == "." || part == ".." {
+			continue // not hidden; reading the object reports its key
+		}
 		if strings.HasPrefix(part, ".") || strings.HasPrefix(part, "_") {
 			return false
 		}
@@ -128,7 +123,9 @@ func errTooManyFiles(u *url.URL) error {
 }
 
 // listLocal lists a local file or directory.
-func (r *attachResolver) listLocal(ctx context.Context, u *url.URL) (files []DiscoveredFile, err error) {
+func (r *attachResolver) listLocal(
+	ctx context.Context, u *url.URL, check func(string) error,
+) (files []DiscoveredFile, err error) {
 	name, err := object.LocalPath(u)
 	if err != nil {
 		return nil, err
@@ -154,7 +151,10 @@ func (r *attachResolver) listLocal(ctx context.Context, u *url.URL) (files []Dis
 		}
 
 		rel, err := filepath.Rel(name, full)
-		if rel = filepath.ToSlash(rel); err != nil || !isDataFile(rel) {
+		if rel = filepath.ToSlash(rel); err == nil {
+			err = check(rel)
+		}
+		if err != nil || !isDataFile(rel) {
 			return err
 		}
 		if files = append(files,
@@ -186,7 +186,9 @@ func fileURL(name string) string {
 }
 
 // listBucket lists a single object, or all objects under a prefix.
-func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []DiscoveredFile, err error) {
+func (r *attachResolver) listBucket(
+	ctx context.Context, u *url.URL, check func(string) error,
+) (files []DiscoveredFile, err error) {
 	store, key, err := r.bucket(ctx, u)
 	if err != nil {
 		return nil, err
@@ -210,8 +212,8 @@ func (r *attachResolver) listBucket(ctx context.Context, u *url.URL) (files []Di
 
 	err = object.Each(ctx, store, key, func(i object.Info) error {
 		rel := strings.TrimPrefix(i.Key, key)
-		if !isDataFile(rel) {
-			return nil
+		if err := check(rel); err != nil || !isDataFile(rel) {
+			return err
 		}
 		if files = append(files,
 			DiscoveredFile{Location: at(i.Key), Path: pathValues(rel)}); len(files) > MaxAttachedFiles {

@@ -21,7 +21,7 @@ type attachedHandle struct {
 // openAttached opens an attached file. Every call checks that the file is unchanged: by size and modification time and,
 // if those differ from the cached handle's, by its footer.
 func (s *Store) openAttached(ctx context.Context, seg *schema.Segment) (*segment.File, func(), error) {
-	p, err := s.attached.resolve(ctx, seg.Location)
+	p, err := s.attached.resolve(ctx, seg.URL())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -76,7 +76,7 @@ func (s *Store) loadAttached(p externalFile, seg *schema.Segment) (io.Closer, *s
 		return nil, nil, err
 	}
 
-	file, err := s.indexes.OpenForeign(ctx, h, now.bytes, seg.Location, seg.ID)
+	file, err := s.indexes.OpenForeign(ctx, h, now.bytes, seg.URL(), seg.ID)
 	if err == nil && (file.FooterDigest() != seg.SHA256 || file.Rows() != seg.Rows) {
 		err = errAttachedChanged(seg, "its footer is different")
 	}
@@ -89,7 +89,7 @@ func (s *Store) loadAttached(p externalFile, seg *schema.Segment) (io.Closer, *s
 
 func errAttachedChanged(seg *schema.Segment, why string) error {
 	return errs.New(errs.Conflict, "attached-file-changed",
-		"the attached file %s was changed since it was attached: %s", seg.Location, why).
+		"the attached file %s was changed since it was attached: %s", seg.URL(), why).
 		WithHint("attach the table's files again to pick up their current contents")
 }
 
@@ -98,17 +98,17 @@ func attachedFileError(err error, seg *schema.Segment) error {
 	switch {
 	case errors.Is(err, fs.ErrNotExist) || errs.Is(err, errs.NotFound):
 		return errs.New(errs.Conflict, "attached-file-missing", "the attached file %s no longer exists: %w",
-			seg.Location, err).
+			seg.URL(), err).
 			WithHint("restore it, or attach the table's files again without it")
 	case errors.Is(err, fs.ErrPermission):
 		return errs.New(errs.Unavailable, "attached-file-unreadable", "the attached file %s is not readable: %w",
-			seg.Location, err)
+			seg.URL(), err)
 	}
 
 	if errs.As(err) != nil {
 		return err
 	}
-	return fmt.Errorf("attached file %s: %w", seg.Location, err)
+	return fmt.Errorf("attached file %s: %w", seg.URL(), err)
 }
 
 // verifyAttached checks an attached file's size and footer against the catalog. Its pages may have no checksums.

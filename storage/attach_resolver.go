@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"net/url"
 	"os"
-	"path"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -171,16 +170,11 @@ func (l localFile) open(context.Context) (readerAtCloser, error) {
 // bucket opens the bucket of an s3 location and returns the key or prefix within it. Endpoint and region default to
 // those of the root that allows the location.
 func (r *attachResolver) bucket(ctx context.Context, u *url.URL) (object.Store, string, error) {
-	key := strings.TrimPrefix(u.Path, "/")
-	bare := *u
-	bare.Path = ""
-	conf, err := object.ParseS3(&bare)
+	conf, key, allowed, err := object.ResolveS3(u, r.policy.Roots)
 	if err != nil {
 		return nil, "", err
 	}
-
-	conf, ok := r.policy.allowsObject(conf, u, key)
-	if !ok {
+	if !allowed && !r.policy.Anywhere {
 		return nil, "", errAttachDenied(u.Redacted())
 	}
 
@@ -195,29 +189,6 @@ func (r *attachResolver) bucket(ctx context.Context, u *url.URL) (object.Store, 
 		r.buckets[conf] = b
 	}
 	return b, key, err
-}
-
-// allowsObject reports whether a key is allowed, and returns the bucket configuration of the matching root.
-func (p AttachPolicy) allowsObject(conf object.S3Config, u *url.URL, key string) (object.S3Config, bool) {
-	for _, root := range p.Roots {
-		r, err := url.Parse(root)
-		if err != nil || r.Scheme != "s3" || r.Host != conf.Bucket {
-			continue
-		}
-
-		prefix := strings.Trim(r.Path, "/")
-		clean := path.Clean("/"+key) == "/"+strings.TrimSuffix(key, "/")
-		inRoot := prefix == "" || key == prefix || strings.HasPrefix(key, prefix+"/")
-		if !clean || !inRoot {
-			continue
-		}
-
-		allowed, err := object.ParseS3(r)
-		if allowed.Prefix = ""; err == nil && (u.RawQuery == "" || allowed == conf) {
-			return allowed, true
-		}
-	}
-	return conf, p.Anywhere
 }
 
 type objectFile struct {

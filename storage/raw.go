@@ -22,7 +22,7 @@ func (r *RawFile) Close() error { return r.file.Close() }
 func (s *Store) OpenRaw(seg *schema.Segment) (*RawFile, error) {
 	if seg.Location != "" {
 		return nil, errs.New(errs.Invalid, "attached-file", "%s is attached: it is read in place and never copied",
-			seg.Location)
+			seg.URL())
 	}
 	return s.dir.openRaw(s.SegmentPath(seg))
 }

@@ -75,7 +75,7 @@ func (h segmentHandlers) listSegments(w http.ResponseWriter, r *http.Request) er
 			Bytes:     seg.Bytes,
 			SHA256:    seg.SHA256,
 			Added:     seg.Added,
-			Location:  seg.Location,
+			Location:  seg.URL(),
 		}
 		for _, p := range seg.Parts {
 			v.Parts = append(v.Parts, api.SegmentPart(p))

@@ -37,7 +37,7 @@ type Result struct {
 
 // Surveyor reads the metadata of external files; *storage.Store implements it.
 type Surveyor interface {
-	Discover(ctx context.Context, location string) ([]storage.DiscoveredFile, error)
+	Discover(ctx context.Context, location string, check func(string) error) ([]storage.DiscoveredFile, error)
 }
 
 // Catalog is the replicated catalog; *consensus.Log implements it.
@@ -58,7 +58,7 @@ func Attach(ctx context.Context, cat Catalog, surveyor Surveyor, req *Request) (
 	}
 
 	started := time.Now()
-	files, err := surveyor.Discover(ctx, req.Location)
+	files, err := surveyor.Discover(ctx, req.Location, func(string) error { return nil })
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,8 @@ type Store interface {
 	GetRange(ctx context.Context, key string, off, n int64) (io.ReadCloser, error)
 	// Head returns an object's metadata.
 	Head(ctx context.Context, key string) (Info, error)
-	// List returns the objects with the given key prefix in key order, starting after cursor, which may be empty.
+	// List returns the objects with the given key prefix in key order. cursor is empty, a key to start after, or
+	// the previous page's Next. Other programs may have written keys that fail CheckKey; those are listed too.
 	List(ctx context.Context, prefix, cursor string) (Page, error)
 	// Copy copies an object within the store, replacing the target.
 	Copy(ctx context.Context, from, to string) error
@@ -42,7 +43,8 @@ type Info struct {
 	ETag     string // empty if the store has no ETags
 }
 
-// Page is one page of a listing. Next is the cursor for the following page, or empty after the last.
+// Page is one page of a listing. Next is the cursor for the following page, or empty after the last. A page
+// may be empty without being the last.
 type Page struct {
 	Items []Info
 	Next  string

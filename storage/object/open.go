@@ -35,6 +35,9 @@ func Open(ctx context.Context, location string) (Store, error) {
 			return nil, err
 		}
 		return OpenS3(ctx, c)
+	case "gs", "gcs":
+		return nil, errs.New(errs.Invalid, "bad-object-url", "Google Cloud Storage needs an s3 URL").
+			WithHint("write s3://BUCKET/PREFIX?endpoint=https://storage.googleapis.com and use an HMAC key")
 	}
 	return nil, badURL(location, "has an unknown scheme")
 }
@@ -98,12 +101,12 @@ func (c *S3Config) set(u *url.URL, name, value string) error {
 		if value != "path" && value != "virtual" {
 			return badURL(u.String(), "has an addressing other than path or virtual")
 		}
-		c.VirtualHost = value == "virtual"
+		c.VirtualHost, c.PathStyle = value == "virtual", value == "path"
 	case "checksums":
 		if value != "supported" && value != "required" {
 			return badURL(u.String(), "has checksums other than supported or required")
 		}
-		c.ChecksumsRequired = value == "required"
+		c.ChecksumsRequired, c.ChecksumsSupported = value == "required", value == "supported"
 	default:
 		return badURL(u.String(), "has an unknown parameter "+name)
 	}

@@ -42,38 +42,46 @@ func (s *S3) key(ctx context.Context, key string) (*string, error) {
 	return aws.String(s.prefix + key), nil
 }
 
+// existingKey is key for objects that another program may have named, such as "a//b".
+func (s *S3) existingKey(ctx context.Context, key string) (*string, error) {
+	if strings.Trim(key, "/") == "" || hasDotComponent(key) {
+		return s.key(ctx, key)
+	}
+	return aws.String(s.prefix + key), ctx.Err()
+}
+
 // Put implements Store. Large bodies use multipart upload, so that only a failed part is retried.
 func (s *S3) Put(ctx context.Context, key string, body io.ReadSeeker) error {
-	size, err := body.Seek(0, io.SeekEnd)
-	if err == nil {
-		_, err = body.Seek(0, io.SeekStart)
-	}
+	size, err := sizeOf(body)
 	if err != nil {
 		return err
 	}
 	if size > multipartThreshold {
 		return s.Upload(ctx, key, body)
 	}
-	return s.put(ctx, key, body, size, nil)
+	return s.put(ctx, key, body, nil)
 }
 
-// PutIfAbsent implements Store: always one request, since some servers ignore the condition on multipart uploads.
-func (s *S3) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker) error {
+// sizeOf measures a body and rewinds it.
+func sizeOf(body io.ReadSeeker) (int64, error) {
 	size, err := body.Seek(0, io.SeekEnd)
-	if err == nil {
-		_, err = body.Seek(0, io.SeekStart)
-	}
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return s.put(ctx, key, body, size, aws.String("*"))
+	return size, rewind(body)
 }
 
-func (s *S3) put(ctx context.Context, key string, body io.ReadSeeker, size int64, ifNoneMatch *string) error {
+func (s *S3) put(ctx context.Context, key string, body io.ReadSeeker, ifNoneMatch *string) error {
 	k, err := s.key(ctx, key)
 	if err != nil {
 		return err
 	}
+
+	size, err := sizeOf(body)
+	if err != nil {
+		return err
+	}
+
 	_, err = s.client.PutObject(ctx, &s3.PutObjectInput{
 		Bucket: &s.bucket, Key: k, Body: body, ContentLength: &size, IfNoneMatch: ifNoneMatch,
 	})
@@ -122,7 +130,7 @@ func (s *S3) GetRange(ctx context.Context, key string, off, n int64) (io.ReadClo
 }
 
 func (s *S3) get(ctx context.Context, key string, span *string) (io.ReadCloser, error) {
-	k, err := s.key(ctx, key)
+	k, err := s.existingKey(ctx, key)
 	if err != nil {
 		return nil, err
 	}
@@ -135,49 +143,20 @@ func (s *S3) get(ctx context.Context, key string, span *string) (io.ReadCloser, 
 
 // Head implements Store.
 func (s *S3) Head(ctx context.Context, key string) (Info, error) {
-	k, err := s.key(ctx, key)
+	k, err := s.existingKey(ctx, key)
 	if err != nil {
 		return Info{}, err
 	}
 	out, err := s.client.HeadObject(ctx, &s3.HeadObjectInput{Bucket: &s.bucket, Key: k})
 	if err != nil {
-		return Info{}, s.wrapError("look up", key, err)
+		return Info{}, s.headError(ctx, key, err)
 	}
 	return Info{key, aws.ToInt64(out.ContentLength), aws.ToTime(out.LastModified), aws.ToString(out.ETag)}, nil
 }
 
-// List implements Store.
-func (s *S3) List(ctx context.Context, prefix, cursor string) (Page, error) {
-	in := &s3.ListObjectsV2Input{Bucket: &s.bucket, Prefix: aws.String(s.prefix + prefix), MaxKeys: aws.Int32(pageKeys)}
-	if cursor != "" {
-		in.StartAfter = aws.String(s.prefix + cursor)
-	}
-
-	out, err := s.client.ListObjectsV2(ctx, in)
-	if err != nil {
-		return Page{}, s.wrapError("list", prefix, err)
-	}
-
-	var page Page
-	for _, o := range out.Contents {
-		key := strings.TrimPrefix(aws.ToString(o.Key), s.prefix)
-		if CheckKey(key) == nil { // some tools leave "folder/" objects
-			page.Items = append(page.Items, Info{
-				key, aws.ToInt64(o.Size), aws.ToTime(o.LastModified), aws.ToString(o.ETag),
-			})
-		}
-		page.Next = key
-	}
-
-	if !aws.ToBool(out.IsTruncated) {
-		page.Next = ""
-	}
-	return page, nil
-}
-
 // Copy implements Store.
 func (s *S3) Copy(ctx context.Context, from, to string) error {
-	source, err := s.key(ctx, from)
+	source, err := s.existingKey(ctx, from)
 	if err != nil {
 		return err
 	}
@@ -193,7 +172,7 @@ func (s *S3) Copy(ctx context.Context, from, to string) error {
 
 // Delete implements Store.
 func (s *S3) Delete(ctx context.Context, key string) error {
-	k, err := s.key(ctx, key)
+	k, err := s.existingKey(ctx, key)
 	if err != nil {
 		return err
 	}

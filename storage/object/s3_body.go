@@ -2,9 +2,13 @@ package object
 
 import (
 	"io"
+	"maps"
+	"net/http"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
 // s3Body is an object being read. It classifies read errors as transient.
@@ -52,4 +56,24 @@ func (w *idleReader) Read(p []byte) (int, error) {
 func (w *idleReader) Close() error {
 	w.timer.Stop()
 	return w.r.Close()
+}
+
+// checksumFilter removes response checksums that do not cover the body, so that the SDK does not reject intact data.
+// Garage returns the checksum of a multipart object's checksums without the "-N" that marks it as such, and some
+// servers return a whole object's checksum with a range.
+type checksumFilter struct{ s3.HTTPClient }
+
+// Do implements s3.HTTPClient.
+func (c checksumFilter) Do(r *http.Request) (*http.Response, error) {
+	resp, err := c.HTTPClient.Do(r)
+	if err != nil || r.Method != http.MethodGet {
+		return resp, err
+	}
+
+	h := resp.Header
+	composite := strings.Contains(h.Get("ETag"), "-") && h.Get("X-Amz-Checksum-Type") != "FULL_OBJECT"
+	if composite || resp.StatusCode == http.StatusPartialContent {
+		maps.DeleteFunc(h, func(name string, _ []string) bool { return strings.HasPrefix(name, "X-Amz-Checksum-") })
+	}
+	return resp, nil
 }

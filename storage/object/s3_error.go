@@ -1,6 +1,7 @@
 package object
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -22,22 +23,75 @@ func (s *S3) wrapError(op, key string, err error) error {
 			return errNotFound(s, key)
 		}
 	case errs.Conflict:
-		return errExists(s, key)
+		if code != codeArchived {
+			return errExists(s, key)
+		}
 	}
-	return errs.New(kind, code, "%s object %q in %s: %w", op, key, s, err)
+	return errs.New(kind, code, "%s object %q in %s: %w", op, key, s, err).WithHint("%s", s3Hint(code, err))
 }
 
+const (
+	codeArchived = "object-archived"
+	codeRegion   = "object-region"
+)
+
+// headError classifies the failure of a HEAD request. Its response has no error code, so a GET has to distinguish an
+// expired token or a skewed clock from a permanent refusal.
+func (s *S3) headError(ctx context.Context, key string, err error) error {
+	if status := statusOf(err); status != 400 && status != 403 {
+		return s.wrapError("look up", key, err)
+	}
+
+	body, cause := s.get(ctx, key, nil)
+	if cause != nil {
+		return cause
+	}
+	body.Close()
+	return errs.New(errs.Unavailable, "object-store", "look up object %q in %s: %w", key, s, err)
+}
+
+func s3Hint(code string, err error) string {
+	var r *http.ResponseError
+	if code == codeRegion && errors.As(err, &r) {
+		region := cmp.Or(r.Response.Header.Get("X-Amz-Bucket-Region"), "REGION")
+		return "the bucket is in another region: put region=" + region + " in the URL, or set AWS_REGION"
+	}
+
+	switch s3Code(err) {
+	case "InvalidObjectState":
+		return "the object is archived: restore it, and exclude this prefix from lifecycle transitions"
+	case "RequestTimeTooSkewed":
+		return "synchronize this machine's clock"
+	case "ExpiredToken", "TokenRefreshRequired":
+		return "renew the credentials"
+	case "XAmzContentSHA256Mismatch", "MissingContentLength", "NotImplemented", "InvalidArgument":
+		return "if the server does not support checksums, put checksums=required in the URL"
+	}
+	return ""
+}
+
+// s3Kind goes by the error code first, because several transient errors have the status 400 or 403.
 func s3Kind(err error) (errs.Kind, string) {
 	switch s3Code(err) {
 	case "NoSuchKey", "NotFound", "NoSuchBucket":
 		return errs.NotFound, "object-not-found"
 	case "PreconditionFailed":
 		return errs.Conflict, "object-exists"
+	case "RequestTimeout", "RequestTimeTooSkewed", "RequestExpired", "ExpiredToken", "TokenRefreshRequired",
+		"IncompleteBody", "BadDigest", "OperationAborted", "NoSuchUpload", "SlowDown", "Throttling",
+		"ThrottlingException", "KMS.ThrottlingException":
+		return errs.Unavailable, "object-store"
+	case "InvalidObjectState":
+		return errs.Conflict, codeArchived
+	case "AuthorizationHeaderMalformed", "IllegalLocationConstraintException":
+		return errs.Invalid, codeRegion
 	case "AccessDenied", "InvalidAccessKeyId", "SignatureDoesNotMatch", "Forbidden":
 		return errs.Denied, "object-denied"
 	}
 
 	switch statusOf(err) {
+	case 301:
+		return errs.Invalid, codeRegion
 	case 404:
 		return errs.NotFound, "object-not-found"
 	case 412:

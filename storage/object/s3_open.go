@@ -19,14 +19,17 @@ import (
 )
 
 // S3Config locates a bucket. Only Bucket is required. Without AccessKey, credentials come from the SDK's default chain:
-// AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, shared files, web identity, instance role.
+// AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, shared files, web identity, instance role. Endpoint, region and
+// checksums likewise default to the SDK's environment variables and shared files.
 type S3Config struct {
 	Bucket, Prefix       string
-	Endpoint             string // http(s)://host[:port]; empty means AWS
-	Region               string // default us-east-1, which most other servers accept
-	VirtualHost          bool   // use virtual-hosted instead of path-style addressing with Endpoint
+	Endpoint             string // http(s)://host[:port]
+	Region               string // us-east-1 if the SDK finds none either
+	VirtualHost          bool   // use virtual-hosted instead of path-style addressing with an endpoint
+	PathStyle            bool   // use path-style addressing even on AWS
 	AccessKey, SecretKey string
 	ChecksumsRequired    bool // send checksums only where required, for older servers
+	ChecksumsSupported   bool // send checksums wherever possible
 	Attempts             int  // per request, with exponential backoff and jitter; default 8
 	MaxBackoff           time.Duration
 	IdleTimeout          time.Duration     // maximum wait for data from the server; default 30 s
@@ -50,7 +53,7 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 	transfer := transfermanager.New(client, func(o *transfermanager.Options) {
 		o.PartSizeBytes, o.MultipartUploadThreshold, o.Concurrency, o.FailTimeout = partBytes, partBytes,
 			2, c.IdleTimeout
-		o.RequestChecksumCalculation = c.checksums()
+		o.RequestChecksumCalculation = client.Options().RequestChecksumCalculation
 	})
 	return &S3{
 		client:   client,
@@ -62,9 +65,6 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 }
 
 func (c S3Config) withDefaults() S3Config {
-	if c.Region == "" {
-		c.Region = "us-east-1"
-	}
 	if c.Attempts == 0 {
 		c.Attempts = 8
 	}
@@ -95,6 +95,7 @@ func (c S3Config) options() []func(*config.LoadOptions) error {
 	opts := []func(*config.LoadOptions) error{
 		config.WithLogger(logging.Nop{}), // it would write to standard error
 		config.WithRegion(c.Region),
+		config.WithDefaultRegion("us-east-1"),
 		config.WithHTTPClient(newClient(c.IdleTimeout)),
 		config.WithRetryer(c.retryer),
 	}
@@ -112,27 +113,29 @@ func (c S3Config) retryer() aws.Retryer {
 		o.MaxAttempts = c.Attempts
 		o.MaxBackoff = c.MaxBackoff
 		o.RateLimiter = ratelimit.None
+		o.Retryables = append(o.Retryables, retry.RetryableErrorCode{Codes: map[string]struct{}{
+			"IncompleteBody": {}, "BadDigest": {}, "OperationAborted": {}, "ConditionalRequestConflict": {},
+		}})
 	})
 }
 
 func (c S3Config) apply(o *s3.Options) {
 	if c.Endpoint != "" {
 		o.BaseEndpoint = aws.String(c.Endpoint)
-		o.UsePathStyle = !c.VirtualHost
 	}
+	o.UsePathStyle = c.PathStyle || o.BaseEndpoint != nil && !c.VirtualHost
+	o.HTTPSignerV4 = portableSigner{o.HTTPSignerV4}
 	if c.Transport != nil {
 		o.HTTPClient = &http.Client{Transport: c.Transport}
 	}
-	o.RequestChecksumCalculation = c.checksums()
-	if c.ChecksumsRequired {
+	o.HTTPClient = checksumFilter{o.HTTPClient}
+
+	switch {
+	case c.ChecksumsSupported:
+		o.RequestChecksumCalculation = aws.RequestChecksumCalculationWhenSupported
+	case c.ChecksumsRequired || isGoogle(o.BaseEndpoint):
+		o.RequestChecksumCalculation = aws.RequestChecksumCalculationWhenRequired
 		o.ResponseChecksumValidation = aws.ResponseChecksumValidationWhenRequired
 	}
 	o.DisableLogOutputChecksumValidationSkipped = true
-}
-
-func (c S3Config) checksums() aws.RequestChecksumCalculation {
-	if c.ChecksumsRequired {
-		return aws.RequestChecksumCalculationWhenRequired
-	}
-	return aws.RequestChecksumCalculationWhenSupported
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"testing"
@@ -12,8 +11,6 @@ import (
 
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/object/objecttest"
-	"github.com/johannesboyne/gofakes3"
-	"github.com/johannesboyne/gofakes3/backend/s3mem"
 )
 
 func TestMemory(t *testing.T) {
@@ -31,13 +28,8 @@ func TestFolder(t *testing.T) {
 }
 
 func fake(t *testing.T, c object.S3Config) object.Store {
-	backend := s3mem.New()
-	if err := backend.CreateBucket("b"); err != nil {
-		t.Fatal(err)
-	}
-	server := httptest.NewServer(gofakes3.New(backend, gofakes3.WithLogger(gofakes3.DiscardLog())).Server())
-	t.Cleanup(server.Close)
-	c.Bucket, c.Prefix, c.Endpoint, c.AccessKey, c.SecretKey = "b", "pre/fix", server.URL, "k", "s"
+	c.Endpoint, c.Bucket = objecttest.Mock(t)
+	c.Prefix, c.AccessKey, c.SecretKey = "pre/fix", "k", "s"
 	s, err := object.OpenS3(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -45,17 +37,13 @@ func fake(t *testing.T, c object.S3Config) object.Store {
 	return s
 }
 
-func TestS3Fake(t *testing.T) {
-	// The fake sends the whole object's checksum with a range, which the client correctly rejects.
-	objecttest.Conform(t, func(t *testing.T) object.Store { return fake(t, object.S3Config{ChecksumsRequired: true}) })
-}
-
-func TestS3Server(t *testing.T) {
-	endpoint, bucket := objecttest.Server(t)
-	n := 0
-	objecttest.Conform(t, func(t *testing.T) object.Store {
-		n++
-		return objecttest.ServerStore(t, endpoint, bucket, fmt.Sprintf("run-%d", n))
+func TestS3Servers(t *testing.T) {
+	objecttest.EachServer(t, func(t *testing.T, endpoint, bucket string) {
+		n := 0
+		objecttest.Conform(t, func(t *testing.T) object.Store {
+			n++
+			return objecttest.ServerStore(t, endpoint, bucket, fmt.Sprintf("run-%d", n))
+		})
 	})
 }
 

@@ -1,6 +1,8 @@
 package schema
 
-import "github.com/assaydb/assay/storage/errs"
+import (
+	"github.com/assaydb/assay/storage/errs"
+)
 
 // Attachment locates the files of an attached table: external Parquet files that are read in place. It is zero for
 // ordinary tables.
@@ -9,7 +11,7 @@ type Attachment struct {
 	Format   string `json:"format"`
 }
 
-// FormatParquet is the one format that can be attached.
+// FormatParquet is the format of attached files that no table format, such as Delta Lake, manages.
 const FormatParquet = "parquet"
 
 // IsAttached reports whether the table consists of external files.

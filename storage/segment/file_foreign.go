@@ -18,10 +18,14 @@ type foreignFile struct {
 	footer      schema.Digest
 	unsupported []UnsupportedColumn
 	sizes       []int64 // stored bytes per column
+	fieldIDs    []int32
 }
 
 // UnsupportedColumn is a column that cannot be read, and why.
-type UnsupportedColumn struct{ Name, Reason string }
+type UnsupportedColumn struct {
+	Name, Reason string
+	FieldID      int32
+}
 
 // OpenForeign opens a Parquet file written by another program. Its columns have no IDs until Bind. There are no
 // reliable checksums, so every count and offset is validated before use; inconsistencies are errs.Corrupt.
@@ -117,8 +121,8 @@ func (f *File) buildIndex(meta *parquetmeta.Footer, end int64) error {
 		return fmt.Errorf("encrypted files are not supported")
 	}
 
-	leaves, total, err := foreign.Columns(meta, func(name, reason string) {
-		f.foreign.unsupported = append(f.foreign.unsupported, UnsupportedColumn{name, reason})
+	leaves, total, err := foreign.Columns(meta, func(e *parquetmeta.SchemaElement, reason string) {
+		f.foreign.unsupported = append(f.foreign.unsupported, UnsupportedColumn{e.Name, reason, e.FieldID})
 	})
 	if err != nil {
 		return err
@@ -127,6 +131,7 @@ func (f *File) buildIndex(meta *parquetmeta.Footer, end int64) error {
 	f.index = &index{}
 	for _, col := range leaves {
 		f.index.columns = append(f.index.columns, schema.Column{Name: col.Name, Type: col.Type})
+		f.foreign.fieldIDs = append(f.foreign.fieldIDs, col.FieldID)
 	}
 
 	f.foreign.sizes = make([]int64, len(leaves))
@@ -185,8 +190,11 @@ func (f *File) UnsupportedColumns() []UnsupportedColumn { return f.foreign.unsup
 // ColumnBytes returns the stored bytes of each column of a foreign file.
 func (f *File) ColumnBytes() []int64 { return f.foreign.sizes }
 
-// Bind returns a view of a foreign file whose columns have the IDs of the table columns with the same names. Partition
-// columns that the file lacks become constants, with the values that seg took from the file's path.
+// FieldIDs returns the Parquet field ID of each column of a foreign file, or 0 where there is none.
+func (f *File) FieldIDs() []int32 { return f.foreign.fieldIDs }
+
+// Bind returns a view of a foreign file whose columns have the IDs in seg's column map or, without one, of the table
+// columns with the same names. Partition columns that the file lacks become constants, with the values in seg.
 func (f *File) Bind(t *schema.Table, seg *schema.Segment) (*File, error) {
 	x := &index{
 		segment:  seg.ID,
@@ -197,9 +205,21 @@ func (f *File) Bind(t *schema.Table, seg *schema.Segment) (*File, error) {
 		pageRows: f.index.pageRows,
 		groups:   f.index.groups,
 	}
+
+	ids, mapped := seg.ColumnMap()
+	if mapped && len(ids) != len(f.index.columns) {
+		return nil, errs.New(errs.Conflict, "attached-file-changed", "file %s does not match its column map", f.name).
+			WithHint("attach the files again")
+	}
+
 	x.columns = make([]schema.Column, len(f.index.columns))
 	for k, c := range f.index.columns {
 		x.columns[k] = c
+		if mapped {
+			x.columns[k].ID = ids[k]
+			continue
+		}
+
 		i := t.Column(c.Name)
 		if i < 0 || x.columnByID(t.Columns[i].ID) >= 0 {
 			continue // not part of the table

@@ -191,6 +191,9 @@ func list(t *testing.T, s object.Store) {
 
 	for i, k := range want {
 		page, err := s.List(t.Context(), "", k)
+		for err == nil && len(page.Items) == 0 && page.Next != "" {
+			page, err = s.List(t.Context(), "", page.Next)
+		}
 		must(t, err)
 		if len(page.Items) != len(want)-i-1 {
 			t.Fatalf("after %q: %d objects, want %d", k, len(page.Items), len(want)-i-1)
@@ -201,7 +204,7 @@ func list(t *testing.T, s object.Store) {
 func pages(t *testing.T, s object.Store) {
 	const n = 1200
 	for i := range n {
-		put(t, s, fmt.Sprintf("p/%d/%04d", i%3, i), nil)
+		put(t, s, fmt.Sprintf("p/%d ä+/%04d", i%3, i), nil)
 	}
 	got := keys(t, s, "p/")
 	if len(got) != n || !slices.IsSorted(got) || len(slices.Compact(got)) != n {
@@ -242,6 +245,9 @@ func badKeys(t *testing.T, s object.Store) {
 		strings.Repeat("x", 901), strings.Repeat("y", 256),
 	} {
 		wantKind(t, s.Put(t.Context(), k, strings.NewReader("x")), errs.Invalid)
+	}
+
+	for _, k := range []string{"", "/", ".", "..", "../a", "a/../b", "a/./b", `..\a`} {
 		_, err := s.Get(t.Context(), k)
 		wantKind(t, err, errs.Invalid)
 		wantKind(t, s.Delete(t.Context(), k), errs.Invalid)

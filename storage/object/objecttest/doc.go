@@ -1,3 +1,3 @@
 // Package objecttest provides a conformance suite for object stores ([Conform]), fault injection ([Faulty],
-// [FaultyTransport]) and a real S3 server for tests ([Server]).
+// [FaultyTransport]) and S3 servers for tests ([Server], [Mock], [EachServer]).
 package objecttest

@@ -7,20 +7,21 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/assaydb/assay/storage/object"
 )
 
-// Credentials of the test server.
+// Credentials of the test servers, in the form that Garage requires.
 const (
-	AccessKey = "assay"
-	SecretKey = "assay-secret"
+	AccessKey = "GK000000000000000000000001"
+	SecretKey = "0101010101010101010101010101010101010101010101010101010101010101"
 )
 
 // Server starts the S3 server versitygw and returns its endpoint and a bucket. It skips the test if the program is
-// missing; install it with `make tools` or set ASSAY_VERSITYGW.
+// missing; install it with `make s3server` or set ASSAY_VERSITYGW.
 func Server(t *testing.T) (endpoint, bucket string) {
 	t.Helper()
 	g := NewGateway(t)
@@ -39,7 +40,7 @@ type Gateway struct {
 // NewGateway starts a Gateway, or skips the test like Server.
 func NewGateway(t *testing.T) *Gateway {
 	t.Helper()
-	g := &Gateway{program: findGateway(), Bucket: "assay"}
+	g := &Gateway{program: findProgram("versitygw"), Bucket: testBucket}
 	if g.program == "" {
 		t.Skip("no versitygw: go install github.com/versity/versitygw/cmd/versitygw@v1.8.0 into .tools/bin, or set " +
 			"ASSAY_VERSITYGW")
@@ -79,24 +80,25 @@ func ServerStore(t *testing.T, endpoint, bucket, prefix string) object.Store {
 	t.Helper()
 	s, err := object.OpenS3(t.Context(), object.S3Config{
 		Bucket: bucket, Prefix: prefix, Endpoint: endpoint, AccessKey: AccessKey, SecretKey: SecretKey,
+		Region: "us-east-1",
 	})
 	must(t, err)
 	return s
 }
 
-// findGateway looks for versitygw in ASSAY_VERSITYGW, in .tools/bin of each ancestor directory, and on the PATH.
-func findGateway() string {
-	if p := os.Getenv("ASSAY_VERSITYGW"); p != "" {
+// findProgram looks for a server in ASSAY_<NAME>, in .tools/bin of each ancestor directory, and on the PATH.
+func findProgram(name string) string {
+	if p := os.Getenv("ASSAY_" + strings.ToUpper(name)); p != "" {
 		return p
 	}
 	dir, _ := os.Getwd()
 	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		p := filepath.Join(dir, ".tools", "bin", "versitygw")
+		p := filepath.Join(dir, ".tools", "bin", name)
 		if _, err := os.Stat(p); err == nil {
 			return p
 		}
 	}
-	p, _ := exec.LookPath("versitygw")
+	p, _ := exec.LookPath(name)
 	return p
 }
 

@@ -29,6 +29,7 @@ const (
 // Column maps a Parquet column to an Assay type.
 type Column struct {
 	Name        string
+	FieldID     int32 // 0 if the writer assigned none
 	Ordinal     int   // position among a row group's chunks
 	physical    int32 // as stored
 	width       int   // bytes per stored value; 0 for byte arrays and booleans
@@ -51,6 +52,7 @@ const (
 func newColumn(e *parquetmeta.SchemaElement, chunk int) (*Column, error) {
 	col := &Column{
 		Name:     e.Name,
+		FieldID:  e.FieldID,
 		Ordinal:  chunk,
 		physical: e.Physical,
 		Optional: e.Repetition == parquetmeta.Optional,

@@ -9,7 +9,9 @@ import (
 
 // Columns returns the readable columns of a file and the total number of leaves in its schema. It calls reject for each
 // column that is nested, repeated or of an unsupported type.
-func Columns(meta *parquetmeta.Footer, reject func(name, reason string)) (leaves []*Column, total int, err error) {
+func Columns(
+	meta *parquetmeta.Footer, reject func(e *parquetmeta.SchemaElement, reason string),
+) (leaves []*Column, total int, err error) {
 	if len(meta.Schema) == 0 {
 		return nil, 0, fmt.Errorf("its footer has no schema")
 	}
@@ -28,7 +30,7 @@ func Columns(meta *parquetmeta.Footer, reject func(name, reason string)) (leaves
 
 		switch col, why := topLevelColumn(e, total); {
 		case why != "":
-			reject(e.Name, why)
+			reject(e, why)
 		default:
 			col.typeOrdered = total < len(meta.TypeOrdered) && meta.TypeOrdered[total]
 			leaves = append(leaves, col)

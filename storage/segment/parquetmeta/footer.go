@@ -1,6 +1,8 @@
 package parquetmeta
 
-import "fmt"
+import (
+	"fmt"
+)
 
 // Footer is a file's metadata.
 type Footer struct {
@@ -22,6 +24,7 @@ type SchemaElement struct {
 	Converted  int32 // -1: none
 	Scale      int32
 	Precision  int32
+	FieldID    int32 // 0: none
 	Logical    LogicalType
 }
 
@@ -129,6 +132,8 @@ func (r *thriftReader) schemaElement() SchemaElement {
 			e.Scale = r.int32(k)
 		case 8:
 			e.Precision = r.int32(k)
+		case 9:
+			e.FieldID = r.int32(k)
 		case 10:
 			r.structure(k, func(id int, k compactKind) bool { return r.logicalType(&e.Logical, id, k) })
 		default:

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/raft/catalog"
@@ -62,6 +63,9 @@ func (n *Node) verify(ctx context.Context, report func(done, total int64), repai
 
 	err := n.store.Verify(ctx, segments, func(seg *schema.Segment, err error) {
 		c.out.Segments++
+		if err != nil && !n.shouldStore(seg) {
+			err = nil // purged since the snapshot
+		}
 		c.recordResult(Damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
 	})
 	for d := range snap.AllDeliveries() {
@@ -93,6 +97,22 @@ func (n *Node) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Seg
 	}
 }
 
+// shouldStore reports whether the current catalog still has a segment.
+func (n *Node) shouldStore(seg *schema.Segment) bool {
+	for now := range n.catalog.Snapshot().SegmentsOf(seg.Delivery) {
+		if now.ID == seg.ID {
+			return true
+		}
+	}
+	return false
+}
+
+// shouldStoreFile is the counterpart of shouldStore for a side file.
+func (n *Node) shouldStoreFile(delivery schema.ID, f catalog.File) bool {
+	d, ok := n.catalog.Snapshot().Delivery(delivery)
+	return ok && !d.Purged && slices.Contains(d.Files, f)
+}
+
 // verifier is the state of one verification.
 type verifier struct {
 	n           *Node
@@ -118,13 +138,16 @@ func (c *verifier) verifyDelivery(ctx context.Context, d *catalog.Delivery) {
 		c.out.Files++
 		err := c.n.store.VerifyFile(d.Table, d.ID, ref)
 		intact = intact && err == nil
+		if err != nil && !c.n.shouldStoreFile(d.ID, f) {
+			err = nil
+		}
 		c.recordResult(Damage{File: d.ID.String() + "/" + f.Name}, err,
 			func() error { return c.n.store.EnsureFile(ctx, d.Table, d.ID, ref) })
 	}
 
 	if intact && len(d.Files) > 0 && !d.Compaction { // a compaction has no upload to audit
 		c.out.Ledgers++
-		if err := c.n.loader.Audit(ctx, d); err != nil {
+		if err := c.n.loader.Audit(ctx, d); err != nil && c.n.shouldStoreFile(d.ID, d.Files[0]) {
 			c.recordDamage(Damage{Ledger: &d.ID}, err)
 		}
 	}

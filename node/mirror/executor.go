@@ -194,6 +194,7 @@ func (e *executor) uploadFileFromReplica(ctx context.Context, d *catalog.Deliver
 }
 
 func (e *executor) deleteObject(ctx context.Context, key string) error {
+	e.inventory.invalidate(key) // the delete may succeed and its response be lost
 	if err := e.objects.Delete(ctx, key); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package mirror
 import (
 	"context"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -33,17 +34,23 @@ func (m *Mirror) FetchFile(ctx context.Context, table uint32, delivery schema.ID
 	return m.Reader().FetchFile(ctx, table, delivery, name, w)
 }
 
-// Fetch locates a segment in the mirror and writes its bytes to w.
+// fetchSearches is how often Fetch tries every key. A segment can move to a key that was just tried.
+const fetchSearches = 3
+
+// Fetch locates a segment in the mirror and writes its bytes to w. It follows a segment that moves meanwhile.
 func (r *Reader) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) error {
-	for _, key := range r.candidateKeys(s) {
+	var at int64
+	for _, key := range slices.Repeat(r.candidateKeys(s), fetchSearches) {
 		info, err := r.head(ctx, key)
-		if errs.Is(err, errs.NotFound) || err == nil && info.Bytes != s.Bytes {
+		if err == nil && info.Bytes != s.Bytes {
 			continue
 		}
-		if err != nil {
+		if err == nil {
+			err = r.downloadFrom(ctx, key, &at, s.Bytes, w)
+		}
+		if !errs.Is(err, errs.NotFound) {
 			return err
 		}
-		return r.download(ctx, key, s.Bytes, w)
 	}
 	return errs.New(errs.NotFound, "segment-not-mirrored", "segment %s is not in the mirror %s", s.ID, r.Objects)
 }
@@ -97,13 +104,17 @@ func retry(ctx context.Context, fn func() error) error {
 
 // download writes an object of known size to w, resuming after dropped connections.
 func (r *Reader) download(ctx context.Context, key string, bytes int64, w io.Writer) error {
-	for at := int64(0); at < bytes; {
-		before := at
-		if err := retry(ctx, func() error { return r.copyRange(ctx, key, &at, bytes, w) }); err != nil {
+	return r.downloadFrom(ctx, key, new(int64), bytes, w)
+}
+
+func (r *Reader) downloadFrom(ctx context.Context, key string, at *int64, bytes int64, w io.Writer) error {
+	for *at < bytes {
+		before := *at
+		if err := retry(ctx, func() error { return r.copyRange(ctx, key, at, bytes, w) }); err != nil {
 			return err
 		}
-		if at == before {
-			return errs.New(errs.Unavailable, "object-short", "object %q ends at %d of %d bytes", key, at, bytes)
+		if *at == before {
+			return errs.New(errs.Unavailable, "object-short", "object %q ends at %d of %d bytes", key, *at, bytes)
 		}
 	}
 	return nil

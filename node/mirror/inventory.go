@@ -18,6 +18,7 @@ type inventory struct {
 	segments map[schema.ID]map[string]object.Info // by segment ID, then object key
 	files    map[schema.ID]map[string]int64       // by delivery: side files and their sizes
 	modified map[schema.ID]time.Time              // by delivery: newest side file
+	watches  map[*watch]bool
 }
 
 func newInventory() *inventory {
@@ -25,6 +26,7 @@ func newInventory() *inventory {
 		segments: map[schema.ID]map[string]object.Info{},
 		files:    map[schema.ID]map[string]int64{},
 		modified: map[schema.ID]time.Time{},
+		watches:  map[*watch]bool{},
 	}
 }
 
@@ -45,6 +47,11 @@ func listInventory(ctx context.Context, s object.Store) (*inventory, error) {
 func (inv *inventory) add(i object.Info) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
+	inv.addLocked(i)
+}
+
+func (inv *inventory) addLocked(i object.Info) {
+	inv.touchLocked(i.Key)
 	if strings.HasPrefix(i.Key, deliveriesPrefix) {
 		if id, err := schema.ParseID(path.Base(path.Dir(i.Key))); err == nil {
 			setNested(inv.files, id, path.Base(i.Key), i.Bytes)
@@ -70,6 +77,7 @@ func setNested[V any](m map[schema.ID]map[string]V, id schema.ID, key string, v 
 func (inv *inventory) remove(key string) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
+	inv.touchLocked(key)
 	if strings.HasPrefix(key, deliveriesPrefix) {
 		if id, err := schema.ParseID(path.Base(path.Dir(key))); err == nil {
 			if delete(inv.files[id], path.Base(key)); len(inv.files[id]) == 0 {
@@ -114,4 +122,52 @@ func (inv *inventory) hasFile(delivery schema.ID, name string, bytes int64) bool
 	defer inv.mu.Unlock()
 	n, ok := inv.files[delivery][name]
 	return ok && n == bytes
+}
+
+// invalidate stops counting an object as a copy, but remembers that it may exist.
+func (inv *inventory) invalidate(key string) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	inv.invalidateLocked(key)
+}
+
+func (inv *inventory) invalidateLocked(key string) {
+	id, _ := segmentOf(key)
+	inv.addLocked(object.Info{Key: key, Bytes: unknownSize, Modified: inv.segments[id][key].Modified})
+}
+
+// watch detects writes and deletes of one key. Both are recorded in the inventory before they reach the store, so a
+// read during which the watch stayed untouched did not race with one.
+type watch struct {
+	key     string
+	touched bool
+}
+
+func (inv *inventory) watch(key string) (w *watch, stop func()) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	w = &watch{key: key}
+	inv.watches[w] = true
+	return w, func() {
+		inv.mu.Lock()
+		defer inv.mu.Unlock()
+		delete(inv.watches, w)
+	}
+}
+
+func (inv *inventory) touchLocked(key string) {
+	for w := range inv.watches {
+		w.touched = w.touched || w.key == key
+	}
+}
+
+// invalidateUntouched invalidates the watched key unless it was written or deleted, and reports whether it did.
+func (inv *inventory) invalidateUntouched(w *watch) bool {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if w.touched {
+		return false
+	}
+	inv.invalidateLocked(w.key)
+	return true
 }

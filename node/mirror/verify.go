@@ -8,7 +8,6 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -23,21 +22,15 @@ func (m *Mirror) Verify(ctx context.Context, found func(key string, err error)) 
 	v := &verification{m: m, inventory: inv, found: found}
 	view := m.cfg.Catalog.Snapshot()
 	for s := range view.AllSegments() {
-		for _, key := range inv.completeCopies(s) {
-			v.moved = func() bool { return v.hasMoved(ctx, s, key) }
-			if err := v.checkObject(ctx, key, s.Bytes, s.SHA256); err != nil {
-				return err
-			}
+		if err := v.checkSegment(ctx, s); err != nil {
+			return err
 		}
 	}
 
-	v.moved = nil
 	for d := range view.AllDeliveries() {
 		for _, f := range d.Files {
-			if !inv.hasFile(d.ID, f.Name, f.Bytes) {
-				continue
-			}
-			if err := v.checkObject(ctx, fileKey(d.ID, f.Name), f.Bytes, f.SHA256); err != nil {
+			expected := func() bool { return inv.hasFile(d.ID, f.Name, f.Bytes) }
+			if err := v.checkObject(ctx, fileKey(d.ID, f.Name), f.Bytes, f.SHA256, expected); err != nil {
 				return err
 			}
 		}
@@ -63,7 +56,10 @@ func (m *Mirror) awaitListing(ctx context.Context) (*inventory, error) {
 	}
 	select {
 	case <-m.listed():
-		return m.currentInventory(), nil
+		if inv := m.currentInventory(); inv != nil {
+			return inv, nil
+		}
+		return listInventory(ctx, m.cfg.Objects) // the periodic rescan discarded it
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	case <-time.After(listWait):
@@ -72,60 +68,53 @@ func (m *Mirror) awaitListing(ctx context.Context) (*inventory, error) {
 	}
 }
 
-// verification is one run of Verify.
+// verification is one run of Verify. Passes continue meanwhile, and the catalog cannot explain their moves because it
+// runs ahead of them: after a revert it places a segment in live/ that a pass is still evicting. An object therefore
+// counts as missing only if the inventory expected it for the whole duration of the read.
 type verification struct {
-	m          *Mirror
-	inventory  *inventory
-	found      func(key string, err error)
-	damaged    bool
-	moved      func() bool // reports whether the current segment has moved; nil for side files
-	relisted   *inventory  // a more recent listing
-	relistedAt time.Time
+	m         *Mirror
+	inventory *inventory
+	found     func(key string, err error)
+	damaged   bool
 }
 
-// relistAfter bounds how often a verification lists the mirror again.
-const relistAfter = time.Second
+// tracksPasses reports whether the inventory records every move. Otherwise it is merely an earlier listing.
+func (v *verification) tracksPasses() bool {
+	return v.m.IsActive() && v.m.currentInventory() == v.inventory
+}
 
-// hasMoved reports whether a missing segment exists under another key. Passes copy before they delete, but the
-// inventory misses moves made by another node or in a later term, so it may list the store again.
-func (v *verification) hasMoved(ctx context.Context, s *schema.Segment, before string) bool {
-	if strings.HasPrefix(before, livePrefix) && v.belongsInLive(s) {
-		return false
-	}
-
-	in := func(inv *inventory) bool {
-		return slices.ContainsFunc(inv.completeCopies(s), func(now string) bool { return now != before })
-	}
-	if in(v.inventory) {
-		return true
-	}
-	if v.relisted == nil || time.Since(v.relistedAt) > relistAfter {
-		inv, err := listInventory(ctx, v.m.cfg.Objects)
-		if err != nil {
-			return false
+// checkSegment verifies every copy of s, including those that appear because it moves.
+func (v *verification) checkSegment(ctx context.Context, s *schema.Segment) error {
+	checked := map[string]bool{}
+	for {
+		keys := slices.DeleteFunc(v.inventory.completeCopies(s), func(key string) bool { return checked[key] })
+		if len(keys) == 0 {
+			return nil
 		}
-		v.relisted, v.relistedAt = inv, time.Now()
-	}
-	return in(v.relisted)
-}
 
-// belongsInLive reports whether the current catalog places s in live/.
-func (v *verification) belongsInLive(s *schema.Segment) bool {
-	for now := range v.m.cfg.Catalog.Snapshot().SegmentsOf(s.Delivery) {
-		if now.ID == s.ID {
-			return now.Removed == 0 && allRowsLive(now)
+		checked[keys[0]] = true
+		expected := func() bool { return slices.Contains(v.inventory.completeCopies(s), keys[0]) }
+		if err := v.checkObject(ctx, keys[0], s.Bytes, s.SHA256, expected); err != nil {
+			return err
 		}
 	}
-	return false
 }
 
-// checkObject verifies an object's size and digest. It fails only if the store is unavailable.
-func (v *verification) checkObject(ctx context.Context, key string, size int64, sum schema.Digest) error {
+// checkObject verifies the size and digest of an object if it is expected. It fails only if the store is unavailable.
+func (v *verification) checkObject(
+	ctx context.Context, key string, size int64, sum schema.Digest, expected func() bool,
+) error {
+	w, stop := v.inventory.watch(key)
+	defer stop()
+	if !expected() {
+		return nil
+	}
+
 	got, n, err := digestOf(ctx, v.m.cfg.Objects, key)
 	switch {
 	case errs.Is(err, errs.NotFound):
-		if v.inventory.remove(key); v.moved != nil && v.moved() {
-			return nil // moved by a concurrent pass
+		if !v.tracksPasses() {
+			return nil
 		}
 	case err != nil && !errs.Is(err, errs.Corrupt):
 		return err
@@ -134,13 +123,12 @@ func (v *verification) checkObject(ctx context.Context, key string, size int64, 
 	case err == nil:
 		err = errs.New(errs.Corrupt, "mirror-damaged",
 			"object %q has %d bytes (the catalog says %d) or a SHA-256 that differs from the catalog's", key, n, size)
-		fallthrough
-	default:
-		v.inventory.add(object.Info{Key: key, Bytes: unknownSize})
 	}
 
-	v.damaged = true
-	v.found(key, err)
+	if v.inventory.invalidateUntouched(w) {
+		v.damaged = true
+		v.found(key, err)
+	}
 	return nil
 }
 
@@ -170,6 +158,9 @@ func (v *verification) checkCatalog(ctx context.Context) error {
 func (v *verification) reportCatalogError(key string, err error) error {
 	if err == nil || !errs.Is(err, errs.Corrupt) && !errs.Is(err, errs.NotFound) {
 		return err
+	}
+	if obsolete, _ := v.m.nextObsolete(); errs.Is(err, errs.NotFound) && (key == obsolete || !v.tracksPasses()) {
+		return nil // pruned by this node or by a later leader
 	}
 	if v.m.markCatalogDamaged(key) {
 		v.damaged = true

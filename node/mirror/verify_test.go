@@ -1,0 +1,139 @@
+package mirror_test
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/node/mirror"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/object"
+)
+
+// racingStore lets a test change the mirror just before and after one read.
+type racingStore struct{ object.Store }
+
+// race travels in the reader's context, so that the mirror's own reads do not trigger it.
+type race struct {
+	prefix        string
+	before, after func()
+	done          bool
+}
+
+func (r *race) in(ctx context.Context) context.Context {
+	return context.WithValue(ctx, racingStore{}, r)
+}
+
+func startRace(ctx context.Context, key string) (finish func()) {
+	r, _ := ctx.Value(racingStore{}).(*race)
+	if r == nil || r.done || !strings.HasPrefix(key, r.prefix) {
+		return func() {}
+	}
+	r.done = true
+	r.before()
+	return r.after
+}
+
+func (s racingStore) Get(ctx context.Context, key string) (io.ReadCloser, error) {
+	defer startRace(ctx, key)()
+	return s.Store.Get(ctx, key)
+}
+
+func (s racingStore) Head(ctx context.Context, key string) (object.Info, error) {
+	defer startRace(ctx, key)()
+	return s.Store.Head(ctx, key)
+}
+
+func damagedKeys(ctx context.Context, t *testing.T, m *mirror.Mirror) (keys []string) {
+	t.Helper()
+	if err := m.Verify(ctx, func(key string, _ error) { keys = append(keys, key) }); err != nil {
+		t.Fatal(err)
+	}
+	return keys
+}
+
+func TestReadersFollowMovingSegments(t *testing.T) {
+	c, s := newCluster(t), racingStore{object.NewMemory()}
+	m, _ := c.run(mirror.Config{Objects: s})
+	first := c.load("H1", "2025-01", 0, 10)
+	c.wait(m)
+
+	var second *catalog.Delivery
+	replace := func() { second = c.load("H1", "2025-01", 10, 10); c.wait(m) }
+	revert := func() { c.propose(&catalog.RevertDelivery{Delivery: second.ID, At: c.clock}); c.wait(m) }
+
+	r := &race{prefix: "live/", before: replace, after: revert}
+	if keys := damagedKeys(r.in(t.Context()), t, m); len(keys) > 0 || !r.done {
+		t.Errorf("damaged: %v; raced: %t", keys, r.done)
+	}
+
+	seg := slices.Collect(c.Snapshot().SegmentsOf(first.ID))[0]
+	for _, r := range []*race{
+		{prefix: "live/", before: replace, after: revert},    // absent from each key when it is tried
+		{prefix: "live/", before: func() {}, after: replace}, // found, but gone before the download
+	} {
+		var got bytes.Buffer
+		if err := m.Fetch(r.in(t.Context()), seg, &got); err != nil || int64(got.Len()) != seg.Bytes || !r.done {
+			t.Errorf("fetched %d of %d bytes: %v; raced: %t", got.Len(), seg.Bytes, err, r.done)
+		}
+	}
+	c.check(s)
+}
+
+// slowDeletes calls deleted between a delete and its response.
+type slowDeletes struct {
+	object.Store
+	deleted func(key string)
+}
+
+func (s slowDeletes) Delete(ctx context.Context, key string) error {
+	defer s.deleted(key)
+	return s.Store.Delete(ctx, key)
+}
+
+func TestVerifyDuringDeletes(t *testing.T) {
+	c := newCluster(t)
+	started, checked := make(chan struct{}), map[string]bool{}
+	var m *mirror.Mirror
+	s := slowDeletes{object.NewMemory(), func(key string) {
+		<-started
+		checked[key[:strings.IndexByte(key, '/')]] = true
+		err := m.Verify(t.Context(), func(_ string, err error) { t.Errorf("while deleting %s: %v", key, err) })
+		if err != nil {
+			t.Error(err)
+		}
+	}}
+	m, stop := c.run(mirror.Config{Objects: s, SnapshotEvery: 1, Parallel: 1})
+	close(started)
+	for i := range 12 {
+		c.load("H1", "2025-01", i, 10)
+		c.wait(m)
+	}
+
+	stop()
+	if !checked["live"] || !checked["catalog"] {
+		t.Errorf("deletes reached only %v", checked)
+	}
+}
+
+func TestVerifyReportsMissingSegment(t *testing.T) {
+	c, s := newCluster(t), object.NewMemory()
+	m, _ := c.run(mirror.Config{Objects: s})
+	c.load("H1", "2025-01", 0, 10)
+	c.wait(m)
+	for key := range c.want() {
+		s.Delete(t.Context(), key)
+		if got := damagedKeys(t.Context(), t, m); !slices.Equal(got, []string{key}) {
+			t.Fatalf("damaged: %v, want %s", got, key)
+		}
+	}
+
+	c.load("H2", "2025-01", 0, 10)
+	c.wait(m)
+	if got, want := listing(t, s, "live/"), c.want(); len(got) != len(want) {
+		t.Errorf("live/ has %v, want %v", got, want)
+	}
+}

@@ -24,7 +24,7 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"decimal errs failpoint plural segment/parquetmeta vfs ways wire",
-		"bytesize durable expr/jsondoc expr/like object schema",
+		"bytesize durable expr/jsondoc expr/like iceberg object schema",
 		"batch object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
 		"kernel/aggregate/accum segment/foreign timefmt",
@@ -92,6 +92,7 @@ var owners = map[string][]string{
 	"vitess.io/vitess":                 {"planner/sqlparse"},
 	"github.com/aws/aws-sdk-go-v2":     {"storage/object"},
 	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "http/server"},
+	"github.com/twmb/avro":             {"storage/iceberg"},
 	"github.com/spf13/cobra":           {"cmd/assay"},
 	"github.com/prometheus":            {"http/server", "node"},
 	"gonum.org/v1/plot":                {"bench/report"},

@@ -20,7 +20,7 @@ type Catalog interface {
 
 // Put creates the named table or extends its definition. It fails with a conflict if the table is changed concurrently.
 func Put(ctx context.Context, cat Catalog, name string, def *Definition) (created bool, err error) {
-	cmd := &catalog.PutTable{}
+	cmd := &catalog.PutTable{At: time.Now().UnixMicro()}
 	old, exists := cat.Snapshot().Table(name)
 	if exists {
 		cmd.Table, cmd.Expect = *old, old.Version
@@ -39,7 +39,7 @@ func Put(ctx context.Context, cat Catalog, name string, def *Definition) (create
 
 // Drop drops the named table, regardless of its version.
 func Drop(ctx context.Context, cat Catalog, name string) error {
-	_, err := cat.Propose(ctx, &catalog.DropTable{Name: name})
+	_, err := cat.Propose(ctx, &catalog.DropTable{Name: name, At: time.Now().UnixMicro()})
 	return err
 }
 

@@ -2,13 +2,13 @@ package extsort
 
 import (
 	"bufio"
-	"encoding/binary"
 	"io"
 	"os"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/wire"
 	"github.com/pierrec/lz4/v4"
 	"github.com/zeebo/xxh3"
 )
@@ -22,7 +22,18 @@ type run struct {
 	codec lz4.Compressor
 }
 
-const frameHead = 16
+const frameHeaderBytes = 16
+
+type frameHeader struct {
+	packed, raw uint32
+	checksum    uint64
+}
+
+func (h *frameHeader) wire(w *wire.Codec) {
+	wire.Fixed32(w, &h.packed)
+	wire.Fixed32(w, &h.raw)
+	wire.Fixed64(w, &h.checksum)
+}
 
 func (r *run) write(src sortedRows) error {
 	w := bufio.NewWriterSize(r.file, 256<<10)
@@ -59,11 +70,10 @@ func (r *run) writeFrame(w *bufio.Writer, raw, packed []byte, compress bool) ([]
 		}
 	}
 
-	var head [frameHead]byte
-	binary.LittleEndian.PutUint32(head[:], uint32(len(body)))
-	binary.LittleEndian.PutUint32(head[4:], uint32(len(raw)))
-	binary.LittleEndian.PutUint64(head[8:], xxh3.Hash(body))
-	if _, err := w.Write(head[:]); err != nil {
+	h := frameHeader{packed: uint32(len(body)), raw: uint32(len(raw)), checksum: xxh3.Hash(body)}
+	head := wire.NewWriter(make([]byte, 0, frameHeaderBytes))
+	h.wire(head)
+	if _, err := w.Write(head.Output()); err != nil {
 		return packed, err
 	}
 	_, err := w.Write(body)
@@ -93,19 +103,21 @@ func (r *run) open(types []schema.Type) (*runReader, error) {
 
 // block returns the next block, nil at the end.
 func (r *runReader) block() ([]*batch.Vector, int, error) {
-	var head [frameHead]byte
+	var head [frameHeaderBytes]byte
 	if _, err := io.ReadFull(r.r, head[:]); err == io.EOF {
 		return nil, 0, nil
 	} else if err != nil {
 		return nil, 0, r.corrupt(err)
 	}
 
-	packed, raw := int(binary.LittleEndian.Uint32(head[:])), int(binary.LittleEndian.Uint32(head[4:]))
+	var h frameHeader
+	h.wire(wire.NewReader(head[:])) // cannot fail: every field has a fixed size
+	packed, raw := int(h.packed), int(h.raw)
 	r.packed = resize(r.packed, packed)
 	if _, err := io.ReadFull(r.r, r.packed); err != nil {
 		return nil, 0, r.corrupt(err)
 	}
-	if xxh3.Hash(r.packed) != binary.LittleEndian.Uint64(head[8:]) {
+	if xxh3.Hash(r.packed) != h.checksum {
 		return nil, 0, r.corrupt(errs.New(errs.Corrupt, "checksum-mismatch", "a block does not match its checksum"))
 	}
 

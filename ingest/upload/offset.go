@@ -1,12 +1,12 @@
 package upload
 
 import (
-	"encoding/binary"
 	"fmt"
 	"io"
 	"os"
 
 	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/wire"
 	"github.com/zeebo/xxh3"
 )
 
@@ -18,10 +18,32 @@ const (
 	slotBytes     = 24
 )
 
+// offsetSlot is the content of one slot.
+type offsetSlot struct {
+	offset   int64
+	checksum uint64
+}
+
+func (s *offsetSlot) wire(w *wire.Codec) {
+	var padding [7]byte
+	w.Version(offsetVersion)
+	w.Raw(padding[:])
+	wire.Fixed64(w, &s.offset)
+	wire.Fixed64(w, &s.checksum)
+}
+
+func (s *offsetSlot) appendTo(b []byte) []byte {
+	w := wire.NewWriter(b)
+	s.wire(w)
+	return w.Output()
+}
+
+func slotChecksum(encoded []byte, slot uint64) uint64 { return xxh3.HashSeed(encoded[:16], slot) }
+
 func appendSlot(b []byte, slot uint64, offset int64) []byte {
-	b = append(b, offsetVersion, 0, 0, 0, 0, 0, 0, 0)
-	b = binary.LittleEndian.AppendUint64(b, uint64(offset))
-	return binary.LittleEndian.AppendUint64(b, xxh3.HashSeed(b[len(b)-16:], slot))
+	s := offsetSlot{offset: offset}
+	s.checksum = slotChecksum(s.appendTo(nil), slot)
+	return s.appendTo(b)
 }
 
 // readOffset returns the largest valid offset and the slot to write next.
@@ -31,12 +53,13 @@ func readOffset(raw []byte) (offset int64, next uint64, err error) {
 		if len(raw) < int(slot+1)*slotBytes {
 			break
 		}
+
+		var s offsetSlot
 		b := raw[slot*slotBytes : (slot+1)*slotBytes]
-		if b[0] != offsetVersion || binary.LittleEndian.Uint64(b[16:]) != xxh3.HashSeed(b[:16], slot) {
-			continue
-		}
-		if n := int64(binary.LittleEndian.Uint64(b[8:])); n > offset {
-			offset, next = n, 1-slot
+		w := wire.NewReader(b)
+		s.wire(w)
+		if w.End() == nil && s.checksum == slotChecksum(b, slot) && s.offset > offset {
+			offset, next = s.offset, 1-slot
 		}
 	}
 

@@ -30,11 +30,11 @@ func (n *Node) startBackground() {
 
 func (n *Node) openUpkeep(context.Context) error {
 	n.upkeep = upkeep.New(upkeep.Config{
-		Catalog: n.catalog,
-		Files:   n.store,
-		Leads:   n.catalog.IsLeader,
-		Passed:  n.catalog.SafeNow,
-		Logger:  n.log.With("part", "upkeep"),
+		Catalog:     n.catalog,
+		Files:       n.store,
+		IsLeader:    n.catalog.IsLeader,
+		EarliestNow: n.catalog.SafeNow,
+		Logger:      n.log.With("part", "upkeep"),
 	})
 	return nil
 }

@@ -15,7 +15,7 @@ func (n *Node) DDL(table, engine string) (string, error) {
 	if !ok {
 		return "", errs.New(errs.NotFound, "unknown-table", "there is no table %q", table)
 	}
-	if err := t.CheckNotAttached("the mirror does not hold them, other engines read them where they are"); err != nil {
+	if err := t.CheckNotAttached("they are not mirrored; other engines can read them in place"); err != nil {
 		return "", err
 	}
 	return mirror.DDL(t, n.mirror.location, engine)

@@ -85,11 +85,11 @@ func (n *Node) openMirror(ctx context.Context) error {
 // backupConfig configures backups, which share the mirror's object store.
 func (n *Node) backupConfig(objects object.Store) backup.Config {
 	c := backup.Config{
-		Objects: objects,
-		Catalog: n.catalog,
-		Logger:  n.log.With("part", "backup"),
-		Leads:   n.catalog.IsLeader,
-		Keep:    n.settings.BackupKeep,
+		Objects:  objects,
+		Catalog:  n.catalog,
+		Logger:   n.log.With("part", "backup"),
+		IsLeader: n.catalog.IsLeader,
+		Keep:     n.settings.BackupKeep,
 	}
 	if n.settings.BackupKeep > 0 {
 		c.Every = n.settings.BackupEvery

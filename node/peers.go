@@ -58,7 +58,8 @@ func (n *Node) openPeers(context.Context) (err error) {
 
 	p.port, err = peer.Listen(peer.Config{
 		Listen: n.settings.Peer, Advertise: advertise, Identity: p.identity, Logger: n.log.With("part", "peer"),
-		Known: p.accepts, Has: p.isMember, Members: p.otherMembers, Address: p.address, At: p.memberAt,
+		Known: p.accepts, Vouches: p.isMember,
+		Members: p.otherMembers, Address: p.address, NodeAt: p.memberAt,
 	})
 	if err != nil {
 		return err
@@ -67,15 +68,15 @@ func (n *Node) openPeers(context.Context) (err error) {
 	p.port.HandleOpen("POST "+raftPath+"join", p.serveJoin)
 	p.port.Handle("POST "+raftPath+"{kind}", p.serveRaft)
 	p.gossip, err = gossip.Open(gossip.Config{
-		Node:      p.self,
-		Bind:      n.settings.Gossip,
-		Advertise: n.settings.Advertise,
-		Keys:      p.identity.GossipKeys(),
-		Join:      n.settings.Join,
-		Meta:      gossip.Meta{Peer: p.port.Addr().String(), Role: n.settings.Role},
-		Member:    p.accepts,
-		Remember:  n.path(gossipFile),
-		Logger:    n.log.With("part", "gossip"),
+		Node:        p.self,
+		Bind:        n.settings.Gossip,
+		Advertise:   n.settings.Advertise,
+		Keys:        p.identity.GossipKeys(),
+		Join:        n.settings.Join,
+		Meta:        gossip.Meta{Peer: p.port.Addr().String(), Role: n.settings.Role},
+		Member:      p.accepts,
+		AddressFile: n.path(gossipFile),
+		Logger:      n.log.With("part", "gossip"),
 	})
 	return err
 }
@@ -214,7 +215,7 @@ func (p *peers) serveJoin(w http.ResponseWriter, r *http.Request) error {
 	return p.serve(w, r, "join", func(body []byte) error {
 		node, err := consensus.JoiningNode(body)
 		if err == nil && node != peer.From(r) {
-			err = errs.New(errs.Denied, "not-you", "node %q asks for node %q to join", peer.From(r), node)
+			err = errs.New(errs.Denied, "not-you", "node %q sent a join request for node %q", peer.From(r), node)
 		}
 		return err
 	})

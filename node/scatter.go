@@ -25,7 +25,7 @@ func (n *Node) newScatter(env operator.Env) *scatter.Scatter {
 		Local:  local,
 		Client: client,
 		Live:   n.peers.live,
-		At:     func(nodes []string) remote.Holders { return n.replicas.View(nodes) },
+		Locate: func(nodes []string) remote.Holders { return n.replicas.View(nodes) },
 	}})
 }
 

@@ -27,7 +27,7 @@ type VerifyResult struct {
 	Ledgers  int64    `json:"ledgers"` // deliveries audited against their receipt and rejects
 	Damaged  []Damage `json:"damaged"` // the first maxDamaged
 	Repaired int64    `json:"repaired"`
-	upkeep.Tidied
+	upkeep.SweepResult
 }
 
 const maxDamaged = 100
@@ -44,7 +44,7 @@ func (n *Node) Repair(ctx context.Context, report func(done, total int64)) (any,
 	if err != nil {
 		return v, err
 	}
-	v.Tidied, err = n.upkeep.Tidy(ctx)
+	v.SweepResult, err = n.upkeep.Sweep(ctx)
 	return v, err
 }
 

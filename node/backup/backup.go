@@ -32,9 +32,9 @@ type Config struct {
 	Catalog Catalog
 	Logger  *slog.Logger
 
-	Leads func() bool   // whether this node runs the schedule; nil means always
-	Every time.Duration // 0 disables scheduled backups
-	Keep  int           // applies to scheduled and manual backups separately; 0 means DefaultKeep
+	IsLeader func() bool   // whether this node runs the schedule; nil means always
+	Every    time.Duration // 0 disables scheduled backups
+	Keep     int           // applies to scheduled and manual backups separately; 0 means DefaultKeep
 }
 
 // DefaultKeep is the default number of backups to retain.
@@ -54,8 +54,8 @@ func New(c Config) *Backups {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.Leads == nil {
-		c.Leads = func() bool { return true }
+	if c.IsLeader == nil {
+		c.IsLeader = func() bool { return true }
 	}
 	c.Keep = cmp.Or(c.Keep, DefaultKeep)
 	return &Backups{cfg: c, log: c.Logger, cache: map[string]*manifest{}}
@@ -66,7 +66,7 @@ func (b *Backups) Create(ctx context.Context) (Backup, error) { return b.create(
 
 func (b *Backups) create(ctx context.Context, scheduled bool) (Backup, error) {
 	if err := b.cfg.Catalog.Barrier(ctx); err != nil {
-		return Backup{}, fmt.Errorf("read the catalog back: %w", err)
+		return Backup{}, fmt.Errorf("wait for the catalog to catch up: %w", err)
 	}
 
 	snap, made := b.cfg.Catalog.Snapshot(), time.Now().UTC().Truncate(time.Second)
@@ -221,9 +221,9 @@ func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
 
 	e := errs.New(errs.NotFound, "unknown-backup", "there is no backup %q in %s", name, s)
 	if len(names) == 0 {
-		return Backup{}, e.WithHint("there is none at all: restore without --backup to get the newest state")
+		return Backup{}, e.WithHint("no backups exist: restore without --backup to get the newest state")
 	}
-	return Backup{}, e.WithHint("there are %s", names[:min(len(names), 10)]).Suggest(names...)
+	return Backup{}, e.WithHint("available backups: %s", names[:min(len(names), 10)]).Suggest(names...)
 }
 
 // Run creates scheduled backups and prunes old ones while this node is the leader, until ctx is canceled.
@@ -235,7 +235,7 @@ func (b *Backups) Run(ctx context.Context) {
 	ticker := time.NewTicker(min(b.cfg.Every, time.Minute))
 	defer ticker.Stop()
 	for {
-		if b.cfg.Leads() {
+		if b.cfg.IsLeader() {
 			if err := b.runSchedule(ctx); err != nil && ctx.Err() == nil {
 				b.log.Warn("backup failed; will retry", "error", err)
 			}

@@ -143,7 +143,7 @@ func TestRestoreEarlierState(t *testing.T) {
 func TestSchedule(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var leads atomic.Bool
-		n := newNode(t, backup.Config{Every: 24 * time.Hour, Keep: 3, Leads: leads.Load})
+		n := newNode(t, backup.Config{Every: 24 * time.Hour, Keep: 3, IsLeader: leads.Load})
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() { defer close(ended); n.backups.Run(ctx) }()

@@ -47,7 +47,7 @@ func (b *Backups) Needed(ctx context.Context, ids map[schema.ID]bool) (map[schem
 
 	for _, m := range all {
 		if err := b.markNeeded(ctx, m, ids, needed); err != nil {
-			return nil, fmt.Errorf("read what backup %s needs: %w", m.Name, err)
+			return nil, fmt.Errorf("read the segment list of backup %s: %w", m.Name, err)
 		}
 	}
 	return needed, nil
@@ -64,7 +64,7 @@ func (b *Backups) markNeeded(ctx context.Context, m *manifest, ids, needed map[s
 	r := bufio.NewReaderSize(io.TeeReader(body, d), 1<<16)
 	head := make([]byte, len(neededMagic))
 	if _, err := io.ReadFull(r, head); err != nil || string(head) != neededMagic {
-		return errs.New(errs.Corrupt, "bad-backup", "its list of segments is of another version, or damaged")
+		return errs.New(errs.Corrupt, "bad-backup", "the list is damaged or has an unknown version")
 	}
 
 	for {
@@ -82,7 +82,7 @@ func (b *Backups) markNeeded(ctx context.Context, m *manifest, ids, needed map[s
 	}
 
 	if d.sum() != m.NeededSum {
-		return errs.New(errs.Corrupt, "bad-backup", "its list of segments does not match its checksum")
+		return errs.New(errs.Corrupt, "bad-backup", "the list does not match its checksum")
 	}
 	return nil
 }

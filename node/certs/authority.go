@@ -71,7 +71,7 @@ func NewAuthority(dir string) (a *Authority, made bool, err error) {
 	}
 	a = &Authority{dir: dir, now: time.Now}
 	if err := a.create(); err != nil {
-		return nil, false, fmt.Errorf("make an authority: %w", err)
+		return nil, false, fmt.Errorf("create an authority: %w", err)
 	}
 	return a, true, nil
 }
@@ -154,7 +154,7 @@ func (a *Authority) Add(nodes []Node) error {
 
 	for _, n := range nodes {
 		if err := a.issue(n); err != nil {
-			return fmt.Errorf("make the certificate of node %s: %w", n.ID, err)
+			return fmt.Errorf("issue the certificate of node %s: %w", n.ID, err)
 		}
 	}
 	return nil

@@ -180,7 +180,7 @@ func (i *Identity) verifyPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage, wa
 	if err := i.current.Load().verifyChain(cs.PeerCertificates, usage, time.Now()); err != nil {
 		return errs.New(errs.Unauthed, "bad-certificate", "the certificate of the other side (%s) is refused: %w",
 			cs.PeerCertificates[0].Subject.CommonName, err).
-			WithHint("the nodes of a cluster need certificates of one authority; assay cert show tells what is wrong " +
+			WithHint("all nodes need certificates from the same authority; assay cert show explains what is wrong " +
 				"with them")
 	}
 

@@ -19,7 +19,7 @@ func CheckID(id string) error {
 	})
 	if id == "" || len(id) > maxIDBytes || bad >= 0 || strings.ContainsRune("._-", rune(id[0])) {
 		return errs.New(errs.Invalid, "bad-node-id", "%q cannot be the id of a node", id).
-			WithHint("take up to %d letters, digits, dots, dashes and underscores, beginning with a letter or digit",
+			WithHint("use up to %d letters, digits, dots, dashes and underscores, beginning with a letter or digit",
 				maxIDBytes)
 	}
 	return nil

@@ -27,12 +27,12 @@ type Config struct {
 	// Member reports whether the catalog lists a node; other nodes are not retried. It must not block. If nil, all
 	// nodes are retried.
 	Member func(node string) bool
-	// Remember optionally names a file that persists known addresses across restarts.
-	Remember string
+	// AddressFile optionally names a file that persists known addresses across restarts.
+	AddressFile string
 
 	Logger *slog.Logger
-	// Pace is the probe interval, from which all other timings derive. The default is one second.
-	Pace time.Duration
+	// ProbeInterval is the probe interval, from which all other timings derive. The default is one second.
+	ProbeInterval time.Duration
 }
 
 // memberlistConfig returns settings tuned for nodes under query load.
@@ -50,9 +50,9 @@ func (c *Config) memberlistConfig() (*memberlist.Config, error) {
 		}
 	}
 
-	m.ProbeInterval, m.ProbeTimeout, m.GossipInterval = c.Pace, c.Pace/2, c.Pace
-	m.PushPullInterval, m.GossipToTheDeadTime, m.TCPTimeout = 15*c.Pace, 30*c.Pace, 5*c.Pace
-	m.DeadNodeReclaimTime = 3 * c.Pace // a node may come back with another address
+	m.ProbeInterval, m.ProbeTimeout, m.GossipInterval = c.ProbeInterval, c.ProbeInterval/2, c.ProbeInterval
+	m.PushPullInterval, m.GossipToTheDeadTime, m.TCPTimeout = 15*c.ProbeInterval, 30*c.ProbeInterval, 5*c.ProbeInterval
+	m.DeadNodeReclaimTime = 3 * c.ProbeInterval // a node may come back with another address
 	return m, nil
 }
 

@@ -29,8 +29,8 @@ type Gossip struct {
 
 // Open starts gossiping. It does not wait to discover other nodes; use Changed for that.
 func Open(cfg Config) (*Gossip, error) {
-	if cfg.Pace == 0 {
-		cfg.Pace = time.Second
+	if cfg.ProbeInterval == 0 {
+		cfg.ProbeInterval = time.Second
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -76,7 +76,7 @@ func (g *Gossip) Alive(node string) bool {
 }
 
 // Members returns the nodes that appear alive, including this one, sorted by ID.
-func (g *Gossip) Members() []Seen { return g.roster.members() }
+func (g *Gossip) Members() []Member { return g.roster.members() }
 
 // Changed returns a channel that is closed at the next change to Members. Call it before Members to avoid missing a
 // change.
@@ -91,8 +91,8 @@ func (g *Gossip) SetMeta(m Meta) error {
 	g.mu.Lock()
 	g.meta = text
 	g.mu.Unlock()
-	if err := g.list.UpdateNode(5 * g.cfg.Pace); err != nil {
-		return fmt.Errorf("tell the other nodes: %w", err)
+	if err := g.list.UpdateNode(5 * g.cfg.ProbeInterval); err != nil {
+		return fmt.Errorf("broadcast node metadata: %w", err)
 	}
 	return nil
 }
@@ -101,9 +101,9 @@ func (g *Gossip) SetMeta(m Meta) error {
 func (g *Gossip) Close() error {
 	g.stop()
 	<-g.stopped
-	err := g.list.Leave(2 * g.cfg.Pace)
+	err := g.list.Leave(2 * g.cfg.ProbeInterval)
 	if err != nil {
-		g.log.Debug("the other nodes may not know that this one leaves", "error", err)
+		g.log.Debug("could not announce this node's departure", "error", err)
 	}
 	err = g.list.Shutdown()
 	g.logGate.close()

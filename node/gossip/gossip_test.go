@@ -52,7 +52,7 @@ func start(t testing.TB, id, keys string, change ...func(*gossip.Config)) *gossi
 	t.Helper()
 	cfg := gossip.Config{
 		Node: id, Bind: "127.0.0.1:0", Keys: keys,
-		Meta: gossip.Meta{Peer: "10.0.0.1:7950", Role: "all", Version: "1", Note: id + "'s"}, Pace: pace,
+		Meta: gossip.Meta{Peer: "10.0.0.1:7950", Role: "all", Version: "1", Note: id + "'s"}, ProbeInterval: pace,
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelInfo})),
 	}
 	for _, f := range change {
@@ -121,7 +121,7 @@ func TestJoinAndLeave(t *testing.T) {
 		until(t, g, "n1 n2 n3")
 	}
 
-	i := slices.IndexFunc(n3.Members(), func(s gossip.Seen) bool { return s.ID == "n2" })
+	i := slices.IndexFunc(n3.Members(), func(s gossip.Member) bool { return s.ID == "n2" })
 	if got := n3.Members()[i]; got.Peer != "10.0.0.1:7950" || got.Role != "all" || got.Version != "1" ||
 		got.Note != "n2's" || got.Gossip != n2.Address() {
 		t.Errorf("n3 knows about n2: %+v", got)
@@ -171,11 +171,11 @@ func TestRestart(t *testing.T) {
 	n1 := start(t, "n1", keys["n1"], func(c *gossip.Config) { c.Member = func(string) bool { return false } })
 	defer closing(t, n1)
 	file := filepath.Join(t.TempDir(), "seen")
-	n2 := start(t, "n2", keys["n2"], join(n1.Address()), func(c *gossip.Config) { c.Remember = file })
+	n2 := start(t, "n2", keys["n2"], join(n1.Address()), func(c *gossip.Config) { c.AddressFile = file })
 	until(t, n2, "n1 n2")
 	closing(t, n2)
 	until(t, n1, "n1")
-	n2 = start(t, "n2", keys["n2"], func(c *gossip.Config) { c.Remember = file })
+	n2 = start(t, "n2", keys["n2"], func(c *gossip.Config) { c.AddressFile = file })
 	defer closing(t, n2)
 	until(t, n2, "n1 n2")
 }
@@ -185,7 +185,7 @@ func TestKeyRotation(t *testing.T) {
 	a, original, keys := keyFiles(t, "n1", "n2")
 	log := &lines{}
 	// Four times as patient as other tests: a busy machine alone must not make a node seem gone.
-	watched := func(c *gossip.Config) { c.Logger, c.Pace = slog.New(slog.NewTextHandler(log, nil)), 4*pace }
+	watched := func(c *gossip.Config) { c.Logger, c.ProbeInterval = slog.New(slog.NewTextHandler(log, nil)), 4*pace }
 	n1 := start(t, "n1", keys["n1"], watched)
 	defer closing(t, n1)
 
@@ -205,7 +205,7 @@ func TestKeyRotation(t *testing.T) {
 		}
 	}
 
-	if log.count("node is gone") > 0 {
+	if log.count("node is down") > 0 {
 		t.Errorf("a node lost sight of the other:\n%s", log)
 	}
 
@@ -257,7 +257,7 @@ func TestKeyWithoutCertificate(t *testing.T) {
 		c.Logger = slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	})
 	defer closing(t, stranger)
-	log.wait(t, "no gossip with a node", 2)
+	log.wait(t, "cannot reach a node by gossip", 2)
 	if n1.Alive("stranger") || stranger.Alive("n1") {
 		t.Error("nodes with different keys have met")
 	}

@@ -25,7 +25,7 @@ func (g *Gossip) rejoinLoop(ctx context.Context) {
 			return
 		case <-g.roster.left:
 			clear(reached)
-			wait = g.cfg.Pace
+			wait = g.cfg.ProbeInterval
 			continue
 		case <-time.After(wait + time.Duration(rand.Int64N(int64(wait)/2+1))):
 		}
@@ -37,11 +37,11 @@ func (g *Gossip) rejoinLoop(ctx context.Context) {
 
 		candidates := g.joinCandidates(ctx, reached)
 		if len(candidates) == 0 {
-			wait = 5 * g.cfg.Pace
+			wait = 5 * g.cfg.ProbeInterval
 			continue
 		}
 		g.join(candidates, reached)
-		wait = min(max(2*wait, g.cfg.Pace), maxBackoff*g.cfg.Pace)
+		wait = min(max(2*wait, g.cfg.ProbeInterval), maxBackoff*g.cfg.ProbeInterval)
 	}
 }
 
@@ -64,7 +64,7 @@ func (g *Gossip) join(addresses []string, reached map[string]bool) {
 		tries.Go(func() {
 			defer func() { <-slots }()
 			if _, err := g.list.Join([]string{a}); err != nil {
-				g.log.Debug("no gossip with a node", "address", a, "error", err)
+				g.log.Debug("cannot reach a node by gossip", "address", a, "error", err)
 				return
 			}
 			mu.Lock()

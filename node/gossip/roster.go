@@ -19,8 +19,8 @@ import (
 // maxKnownNodes bounds the entries read from the address file.
 const maxKnownNodes = 10_000
 
-// Seen is a node that seems alive.
-type Seen struct {
+// Member is a node that appears alive.
+type Member struct {
 	ID     string
 	Gossip string // gossip address
 	Meta
@@ -33,7 +33,7 @@ type roster struct {
 	log *slog.Logger
 
 	mu      sync.Mutex
-	alive   map[string]Seen
+	alive   map[string]Member
 	known   map[string]string // gossip addresses of all nodes ever seen, by id
 	changed chan struct{}
 	left    chan struct{} // signaled when a node leaves
@@ -46,16 +46,16 @@ func openRoster(cfg *Config) (*roster, error) {
 	s := &roster{
 		cfg:     cfg,
 		log:     cfg.Logger,
-		alive:   map[string]Seen{},
+		alive:   map[string]Member{},
 		known:   map[string]string{},
 		changed: make(chan struct{}),
 		left:    make(chan struct{}, 1),
 	}
-	if cfg.Remember == "" {
+	if cfg.AddressFile == "" {
 		return s, nil
 	}
 
-	text, err := os.ReadFile(cfg.Remember)
+	text, err := os.ReadFile(cfg.AddressFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the addresses of other nodes: %w", err)
 	}
@@ -76,7 +76,7 @@ func parseAddressFile(text []byte) map[string]string {
 
 // save writes the remembered addresses if they changed.
 func (s *roster) save() error {
-	if s.cfg.Remember == "" {
+	if s.cfg.AddressFile == "" {
 		return nil
 	}
 
@@ -95,24 +95,24 @@ func (s *roster) save() error {
 		return nil
 	}
 
-	next := s.cfg.Remember + ".new"
+	next := s.cfg.AddressFile + ".new"
 	if err := os.WriteFile(next, []byte(text), 0o640); err != nil {
-		return fmt.Errorf("remember the addresses of other nodes: %w", err)
+		return fmt.Errorf("save the addresses of other nodes: %w", err)
 	}
-	return os.Rename(next, s.cfg.Remember) // without fsync: it is a hint
+	return os.Rename(next, s.cfg.AddressFile) // without fsync: it is a hint
 }
 
-func (s *roster) get(node string) (Seen, bool) {
+func (s *roster) get(node string) (Member, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n, ok := s.alive[node]
 	return n, ok
 }
 
-func (s *roster) members() []Seen {
+func (s *roster) members() []Member {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.SortedFunc(maps.Values(s.alive), func(a, b Seen) int { return strings.Compare(a.ID, b.ID) })
+	return slices.SortedFunc(maps.Values(s.alive), func(a, b Member) int { return strings.Compare(a.ID, b.ID) })
 }
 
 func (s *roster) nextChange() <-chan struct{} {
@@ -134,14 +134,14 @@ func (s *roster) update(f func()) {
 func (s *roster) NotifyJoin(n *memberlist.Node) {
 	s.NotifyUpdate(n)
 	if n.Name != s.cfg.Node {
-		s.log.Info("node is there", "node", n.Name, "gossip", n.Address())
+		s.log.Info("node is up", "node", n.Name, "gossip", n.Address())
 	}
 }
 
 // NotifyUpdate implements memberlist.EventDelegate.
 func (s *roster) NotifyUpdate(n *memberlist.Node) {
 	s.update(func() {
-		s.alive[n.Name] = Seen{n.Name, n.Address(), decodeMeta(n.Meta)}
+		s.alive[n.Name] = Member{n.Name, n.Address(), decodeMeta(n.Meta)}
 		s.known[n.Name] = n.Address()
 	})
 }
@@ -152,7 +152,7 @@ func (s *roster) NotifyLeave(n *memberlist.Node) {
 		return
 	}
 	s.update(func() { delete(s.alive, n.Name) })
-	s.log.Warn("node is gone: it was stopped, or does not answer", "node", n.Name, "gossip", n.Address())
+	s.log.Warn("node is down: stopped or not responding", "node", n.Name, "gossip", n.Address())
 	select {
 	case s.left <- struct{}{}:
 	default:
@@ -170,7 +170,7 @@ func (s *roster) NotifyConflict(existing, other *memberlist.Node) {
 	if suppress {
 		return
 	}
-	s.log.Error("two nodes have the same id: give one of them another with --node-id and a certificate of its own",
+	s.log.Error("two nodes have the same id: give one a different --node-id and its own certificate",
 		"node", existing.Name, "at", existing.Address(), "and", other.Address())
 }
 

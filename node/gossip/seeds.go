@@ -20,7 +20,7 @@ func (g *Gossip) resolveSeeds(ctx context.Context) []string {
 		if file, ok := strings.CutPrefix(item, "@"); ok {
 			text, err := os.ReadFile(file)
 			if err != nil {
-				g.log.Warn("the list of nodes to join cannot be read", "error", err)
+				g.log.Warn("cannot read the list of nodes to join", "error", err)
 				continue
 			}
 			names = parseJoinFile(text)
@@ -56,13 +56,13 @@ func splitJoin(name string) (host, port string) {
 // lookUp returns all addresses of a name.
 func (g *Gossip) lookUp(ctx context.Context, name string) []string {
 	host, port := splitJoin(name)
-	ctx, cancel := context.WithTimeout(ctx, 5*g.cfg.Pace)
+	ctx, cancel := context.WithTimeout(ctx, 5*g.cfg.ProbeInterval)
 	defer cancel()
 
 	found, err := net.DefaultResolver.LookupHost(ctx, host)
 	if err != nil {
 		if ctx.Err() == nil {
-			g.log.Warn("a node to join cannot be found", "name", name, "error", err)
+			g.log.Warn("cannot resolve a join address", "name", name, "error", err)
 		}
 		return nil
 	}

@@ -151,7 +151,7 @@ func explainAlert(err error) error {
 	if errors.As(err, &op) && op.Op == "remote error" {
 		return errs.New(errs.Unauthed, "certificate-refused", "the other side refuses this node's certificate: %w",
 			err).
-			WithHint("its log says why; the nodes of a cluster need certificates of one authority")
+			WithHint("see its log; all nodes of a cluster need certificates from the same authority")
 	}
 	return err
 }

@@ -212,7 +212,7 @@ func TestEmptyCatalogVouchesForNobody(t *testing.T) {
 	a.Handle("GET /patients", func(http.ResponseWriter, *http.Request) error { return nil })
 	c.node("n2", func(cfg *peer.Config) {
 		cfg.Known = func(string) bool { return true }
-		cfg.Has = func(string) bool { return false }
+		cfg.Vouches = func(string) bool { return false }
 	})
 	removed := c.node("n3")
 	c.setMember("n3", false)

@@ -133,7 +133,7 @@ func (n *Network) callError(ctx context.Context, node string, err error) error {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return errs.New(errs.Timeout, "timeout", "node %s did not answer in time: %w", node, ctx.Err())
 	case ctx.Err() != nil:
-		return errs.New(errs.Canceled, "canceled", "the call of node %s was canceled: %w", node, ctx.Err())
+		return errs.New(errs.Canceled, "canceled", "the call to node %s was canceled: %w", node, ctx.Err())
 	case errs.As(err) != nil:
 		return err
 	}

@@ -18,15 +18,15 @@ type Config struct {
 	// Known reports whether the local catalog lists a node. A joining node, whose catalog is empty, must return true so
 	// that its future leader can reach it.
 	Known func(node string) bool
-	// Has reports whether this node vouches for another. Unlike Known it must return false while the catalog is empty,
-	// or other members would admit every caller too. It defaults to Known.
-	Has func(node string) bool
+	// Vouches reports whether this node vouches for another. Unlike Known it must return false while the catalog is
+	// empty, or other members would admit every caller too. It defaults to Known.
+	Vouches func(node string) bool
 	// Members returns the IDs of the members to ask about unknown nodes. Nil disables vouching.
 	Members func() []string
 	// Address returns a node's peer address, from the catalog or, before it has joined, from gossip.
 	Address func(node string) (string, bool)
-	// At returns the node expected at an address. If it returns false, any member is accepted.
-	At func(address string) (string, bool)
+	// NodeAt returns the node expected at an address. If it returns false, any member is accepted.
+	NodeAt func(address string) (string, bool)
 
 	Limits Limits
 }
@@ -67,11 +67,11 @@ func (c *Config) complete() error {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.Has == nil {
-		c.Has = c.Known
+	if c.Vouches == nil {
+		c.Vouches = c.Known
 	}
-	if c.At == nil {
-		c.At = func(string) (string, bool) { return "", false }
+	if c.NodeAt == nil {
+		c.NodeAt = func(string) (string, bool) { return "", false }
 	}
 	c.Limits.setDefaults()
 	return nil

@@ -113,7 +113,7 @@ func (c *cluster) start(folder string, change ...func(*peer.Config)) *peer.Netwo
 	cfg := peer.Config{
 		Listen: "127.0.0.1:0", Identity: c.identity(folder),
 		Logger: slog.New(slog.NewTextHandler(c, &slog.HandlerOptions{Level: slog.LevelDebug})),
-		Known:  c.known, Address: c.address, At: c.at,
+		Known:  c.known, Address: c.address, NodeAt: c.at,
 	}
 	for _, f := range change {
 		f(&cfg)

@@ -70,7 +70,7 @@ func Listen(cfg Config) (*Network, error) {
 		if l.Addr().(*net.TCPAddr).IP.IsUnspecified() {
 			l.Close()
 			return nil, errs.New(errs.Invalid, "no-address", "other nodes cannot reach this one at %s", l.Addr()).
-				WithHint("say which address to advertise to them")
+				WithHint("set the address to publish with --advertise")
 		}
 		n.advertise = address(l.Addr().String())
 	}
@@ -83,7 +83,7 @@ func Listen(cfg Config) (*Network, error) {
 	n.start(func() { n.monitor.run(n.closing) })
 	n.start(func() {
 		if err := n.server.Serve(n.httpConns); !errors.Is(err, http.ErrServerClosed) && n.closing.Err() == nil {
-			n.log.Error("the server for other nodes ended", "error", err)
+			n.log.Error("the peer server stopped", "error", err)
 		}
 	})
 	return n, nil

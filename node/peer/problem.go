@@ -115,7 +115,7 @@ func (p problem) encode() []byte {
 func decodeProblem(node string, text []byte) error {
 	var p problem
 	if err := json.Unmarshal(text, &p); err != nil || p.Kind == "" {
-		return errs.New(errs.Unavailable, "bad-answer", "node %s answers with an error that cannot be read", node)
+		return errs.New(errs.Unavailable, "bad-answer", "node %s sent a malformed error", node)
 	}
 
 	for _, w := range wireKinds() {
@@ -146,7 +146,7 @@ func (p problem) outcome() string { return base64.StdEncoding.EncodeToString(p.e
 func decodeOutcome(node, text string) error {
 	raw, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
-		return errs.New(errs.Unavailable, "bad-answer", "node %s ended its answer with an outcome that cannot be read",
+		return errs.New(errs.Unavailable, "bad-answer", "node %s ended its response with a malformed trailer",
 			node)
 	}
 	return decodeProblem(node, raw)

@@ -44,7 +44,7 @@ func From(r *http.Request) string {
 func (n *Network) Handle(pattern string, h HandlerFunc) {
 	n.HandleOpen(pattern, func(w http.ResponseWriter, r *http.Request) error {
 		if from := From(r); !n.isMember(r.Context(), from) {
-			return errs.New(errs.Denied, "not-a-member", "node %s is not a member of the cluster, says node %s",
+			return errs.New(errs.Denied, "not-a-member", "node %s is not a member of the cluster, according to node %s",
 				from, n.cfg.Identity.Node()).WithHint("it has to join first, or was removed")
 		}
 		return h(w, r)
@@ -69,7 +69,7 @@ func (n *Network) serve(w http.ResponseWriter, r *http.Request) {
 	defer n.running.Done()
 	c := r.Context().Value(callerKey{}).(*conn)
 	if err := http.NewResponseController(w).EnableFullDuplex(); err != nil {
-		n.log.Error("BUG: a connection cannot be read and written at once", "error", err)
+		n.log.Error("BUG: the connection does not support full duplex", "error", err)
 	}
 	if c.overLimit || time.Since(c.created) > n.cfg.Limits.Age {
 		w.Header().Set("Connection", "close")

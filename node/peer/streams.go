@@ -19,10 +19,10 @@ type Streams struct {
 	n *Network
 }
 
-// Dial opens a stream to the member at address. It fails if the peer is not the node that Config.At expects, or does
-// not know this node.
+// Dial opens a stream to the member at address. It fails if the peer is not the node that Config.NodeAt expects, or
+// does not know this node.
 func (s *Streams) Dial(ctx context.Context, address string) (net.Conn, error) {
-	want, known := s.n.cfg.At(address)
+	want, known := s.n.cfg.NodeAt(address)
 	c, err := s.n.dial(ctx, want, address)
 	if err != nil {
 		return nil, err

@@ -116,7 +116,7 @@ func (n *Network) handleVouch(_ http.ResponseWriter, r *http.Request) error {
 	if !n.cfg.Known(from) {
 		return errs.New(errs.Denied, "not-a-member", "node %s is not a member of the cluster", from)
 	}
-	if !n.cfg.Has(node) {
+	if !n.cfg.Vouches(node) {
 		return errs.New(errs.NotFound, "not-a-member", "node %s is not a member of the cluster", node)
 	}
 	return nil

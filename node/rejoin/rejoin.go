@@ -49,15 +49,15 @@ func Decide(f Facts, cause error) (Step, error) {
 		return Rebuild, nil
 	case len(f.Others) == 0:
 		return Refuse, errs.New(errs.Corrupt, "catalog-damaged",
-			"the catalog in %s is damaged, and the mirror may lack what this node promised last: %w", f.Folder, cause).
-			WithHint("put the folder back from a copy, or go on with what the mirror has: assay restore")
+			"the catalog in %s is damaged, and the mirror may lack this node's latest commits: %w", f.Folder, cause).
+			WithHint("restore the directory from a backup, or continue from the mirror's state: assay restore")
 	case f.Leader != "":
 		return Join, nil
 	}
 	return Refuse, errs.New(errs.Unavailable, "catalog-damaged",
-		"the catalog in %s is damaged, and the other nodes (%s) have no leader who could take this one in again: %w",
+		"the catalog in %s is damaged, and the other nodes (%s) have no leader to readmit this one: %w",
 		f.Folder, strings.Join(f.Others, ", "), cause).
-		WithHint("start the others, then this node; if they are lost for good, begin a new cluster from the mirror: " +
+		WithHint("start the others, then this node; if they are lost for good, start a new cluster from the mirror: " +
 			"assay restore")
 }
 

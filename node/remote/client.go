@@ -71,7 +71,7 @@ func (t transport) Run(ctx context.Context, f *fragment.Fragment) (operator.Stre
 	}
 	if version[0] != wireVersion {
 		return nil, errors.Join(errs.New(errs.Unavailable, "other-version",
-			"node %s answers in version %d, this node reads %d", t.node, version[0], wireVersion), s.Close())
+			"node %s uses protocol version %d, this node reads %d", t.node, version[0], wireVersion), s.Close())
 	}
 	return s, nil
 }

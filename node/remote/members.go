@@ -14,9 +14,9 @@ type Members struct {
 	Client *Client
 	// Live names the members that can run fragments now, in any order, with or without this node.
 	Live func() []string
-	// At returns the segment locations on the given nodes, of which this node is the first. It is called once per
+	// Locate returns the segment locations on the given nodes, of which this node is the first. It is called once per
 	// query.
-	At func(nodes []string) Holders
+	Locate func(nodes []string) Holders
 }
 
 // Holders locates segment replicas. It must be safe for concurrent use.
@@ -30,7 +30,7 @@ func (m *Members) View() scatter.View {
 	ids := slices.DeleteFunc(slices.Clone(m.Live()), func(id string) bool { return id == m.Local.Node() })
 	slices.Sort(ids)
 	ids = slices.Insert(ids, 0, m.Local.Node())
-	v := &view{holders: m.At(ids), nodes: []scatter.Transport{m.Local}}
+	v := &view{holders: m.Locate(ids), nodes: []scatter.Transport{m.Local}}
 	for _, id := range ids[1:] {
 		v.nodes = append(v.nodes, m.Client.Node(id))
 	}

@@ -68,7 +68,7 @@ func NewServer(c ServerConfig) *Server {
 		Running: l.MaxFragments, Waiting: l.MaxQueue, Wait: l.QueueWait,
 		Busy: func() error {
 			return admission.Refused("too-many-fragments",
-				"%d parts of other nodes' queries run already on node %s (max_fragments)",
+				"the limit of concurrent query fragments (%d) is reached on node %s (max_fragments)",
 				l.MaxFragments, c.Local.Node())
 		},
 	})}

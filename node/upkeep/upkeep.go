@@ -19,8 +19,8 @@ type Catalog interface {
 	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
 	// Barrier waits until all earlier commits are applied locally.
 	Barrier(ctx context.Context) error
-	// Applied calls fn with every command that changed the catalog after an index, until ctx ends or fn fails; Gone
-	// when they are not in the log any more.
+	// Applied calls fn with every command that changed the catalog after an index, until ctx ends or fn fails. It
+	// returns Gone if the log has been compacted past that index.
 	Applied(ctx context.Context, after uint64, fn func(index uint64, command []byte) error) error
 }
 
@@ -33,15 +33,15 @@ type Files interface {
 	Leftovers(known func(delivery schema.ID) (segments map[schema.ID]bool, ok bool)) ([]schema.Segment, error)
 }
 
-// Config of an Upkeep. Catalog, Files and Leads are required.
+// Config configures an Upkeep. Catalog, Files and IsLeader are required.
 type Config struct {
-	Catalog Catalog
-	Files   Files
-	Leads   func() bool // this node leads the catalog
-	Logger  *slog.Logger
-	// Passed returns a lower bound on the true time, so that a clock jump cannot expire files early. It defaults to
-	// time.Now.
-	Passed func() time.Time
+	Catalog  Catalog
+	Files    Files
+	IsLeader func() bool // reports whether this node is the leader
+	Logger   *slog.Logger
+	// EarliestNow returns a lower bound on the true time, so that a clock jump cannot expire files early. It defaults
+	// to time.Now.
+	EarliestNow func() time.Time
 
 	PurgeEvery time.Duration // how often the leader checks for expired data
 	WalkEvery  time.Duration // how often the directories are walked
@@ -63,19 +63,19 @@ type Upkeep struct {
 	walkRequested chan struct{}
 }
 
-// Tidied counts what was removed.
-type Tidied struct {
+// SweepResult counts what was removed.
+type SweepResult struct {
 	Purged  int `json:"deliveries_purged"`
 	Orphans int `json:"orphans_removed"`
 }
 
-// New returns an Upkeep that does nothing until Run or Tidy.
+// New returns an Upkeep that does nothing until Run or Sweep.
 func New(c Config) *Upkeep {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.Passed == nil {
-		c.Passed = time.Now
+	if c.EarliestNow == nil {
+		c.EarliestNow = time.Now
 	}
 	c.PurgeEvery, c.WalkEvery = cmp.Or(c.PurgeEvery, DefaultPurgeEvery), cmp.Or(c.WalkEvery, DefaultWalkEvery)
 	return &Upkeep{cfg: c, log: c.Logger, walkRequested: make(chan struct{}, 1)}
@@ -102,26 +102,26 @@ func (u *Upkeep) Run(ctx context.Context) {
 			walk.Reset(0)
 		case <-walk.C:
 			next := u.cfg.WalkEvery
-			if _, err = u.Tidy(ctx); err != nil {
+			if _, err = u.Sweep(ctx); err != nil {
 				next = retryAfter
 			}
 			walk.Reset(next)
 		}
 
 		if err != nil && ctx.Err() == nil {
-			u.log.Warn("upkeep will be tried again", "error", err)
+			u.log.Warn("upkeep failed; will retry", "error", err)
 		}
 	}
 }
 
-// Tidy purges expired data if this node is the leader, then walks every directory and removes unreferenced files.
-func (u *Upkeep) Tidy(ctx context.Context) (t Tidied, err error) {
+// Sweep purges expired data if this node is the leader, then walks every directory and removes unreferenced files.
+func (u *Upkeep) Sweep(ctx context.Context) (t SweepResult, err error) {
 	if t.Purged, err = u.propose(ctx); err != nil {
 		return t, err
 	}
 	// A stale snapshot would make a new delivery look like an orphan.
 	if err := u.cfg.Catalog.Barrier(ctx); err != nil {
-		return t, fmt.Errorf("read the catalog back: %w", err)
+		return t, fmt.Errorf("wait for the catalog to catch up: %w", err)
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -133,10 +133,10 @@ func (u *Upkeep) Tidy(ctx context.Context) (t Tidied, err error) {
 func (u *Upkeep) propose(ctx context.Context) (purged int, err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	for u.cfg.Leads() && expired(u.cfg.Catalog.Snapshot(), u.cfg.Passed()) {
-		res, err := u.cfg.Catalog.Propose(ctx, &catalog.PurgeExpired{Now: u.cfg.Passed().UnixMicro()})
+	for u.cfg.IsLeader() && expired(u.cfg.Catalog.Snapshot(), u.cfg.EarliestNow()) {
+		res, err := u.cfg.Catalog.Propose(ctx, &catalog.PurgeExpired{Now: u.cfg.EarliestNow().UnixMicro()})
 		if err != nil {
-			return purged, fmt.Errorf("purge what is past retention: %w", err)
+			return purged, fmt.Errorf("purge expired data: %w", err)
 		}
 		for _, p := range res.Purged {
 			if p.Segments == nil {

@@ -126,7 +126,7 @@ func (r *rig) run() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var all sync.WaitGroup
 	for i := range r.stores {
-		u := upkeep.New(upkeep.Config{Catalog: r.log, Files: r.asked[i], Leads: func() bool { return i == 0 }})
+		u := upkeep.New(upkeep.Config{Catalog: r.log, Files: r.asked[i], IsLeader: func() bool { return i == 0 }})
 		all.Go(func() { u.Run(ctx) })
 	}
 	return func() { cancel(); all.Wait() }

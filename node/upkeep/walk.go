@@ -10,7 +10,7 @@ import (
 // walk deletes uncommitted deliveries, purged deliveries, and the purged segments of live deliveries.
 func (u *Upkeep) walk(now *catalog.Snapshot) (removed int, err error) {
 	orphans, err := u.cfg.Files.Orphans(func(id schema.ID) bool { return isReferenced(now, id) },
-		u.cfg.Passed().Add(-OrphanAge))
+		u.cfg.EarliestNow().Add(-OrphanAge))
 	if err != nil {
 		return 0, err
 	}
@@ -19,7 +19,7 @@ func (u *Upkeep) walk(now *catalog.Snapshot) (removed int, err error) {
 		if err := u.cfg.Files.RemoveDelivery(o.Table, o.Delivery); err != nil {
 			return removed, err
 		}
-		u.log.Info("removed a delivery that the catalog does not have",
+		u.log.Info("removed an orphaned delivery",
 			"delivery", o.Delivery.String(), "sealed", o.Sealed)
 		removed++
 	}

@@ -53,7 +53,7 @@ func New(env operator.Env, holders func(*schema.Segment) []int, names ...string)
 		c.locals = append(c.locals, local)
 		c.members = append(c.members, &remote.Members{Local: local, Client: client, Live: func() []string {
 			return names
-		}, At: func(nodes []string) remote.Holders {
+		}, Locate: func(nodes []string) remote.Holders {
 			return holdersFunc(func(s *schema.Segment, to []int) []int {
 				for _, i := range holders(s) {
 					to = append(to, slices.Index(nodes, names[i]))

@@ -3,6 +3,8 @@ package conformance
 import (
 	"fmt"
 	"strings"
+
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // inserts writes one INSERT for the rows of a fixture. An empty unquoted cell is NULL and "" the empty string, as in a
@@ -19,7 +21,8 @@ func inserts(t Table, quote func(string) string) (string, error) {
 			return "", fmt.Errorf("table %s, row %d: %w", t.Name, i+1, err)
 		}
 		if len(cells) != len(t.Columns) {
-			return "", fmt.Errorf("table %s, row %d: %d cells for %d columns", t.Name, i+1, len(cells), len(t.Columns))
+			return "", fmt.Errorf("table %s, row %d: %s for %s", t.Name, i+1, plural.Count(len(cells), "cell"),
+				plural.Count(len(t.Columns), "column"))
 		}
 
 		for j, c := range cells {

@@ -131,7 +131,7 @@ func (m *MariaDB) Drop(ctx context.Context, name string) error {
 	return err
 }
 
-// Query runs one statement, or several of which the last one's rows count.
+// Query runs one or more statements and returns the rows of the last.
 func (m *MariaDB) Query(ctx context.Context, sql string) ([][]*string, error) {
 	if deadline, ok := ctx.Deadline(); ok {
 		if err := m.wire.conn.SetDeadline(deadline); err != nil {

@@ -124,7 +124,7 @@ func parseBlock(lines []string, at int) (*Block, error) {
 	return b, nil
 }
 
-// statement separates parameters and the engines' own wordings from the statement.
+// statement separates parameters and engine-specific variants from the statement.
 func (b *Block) statement(lines []string) error {
 	var sql []string
 	for _, l := range lines {

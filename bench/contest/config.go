@@ -54,7 +54,7 @@ func (c *Config) Check() error {
 
 	if c.Runs < 1 || c.Threads < 0 || c.Rows < 0 || c.Keys < 0 || !(c.Scale >= 0) {
 		return errs.New(errs.Invalid, "bad-number",
-			"there is at least one run; threads, rows, scale and keys are not negative")
+			"runs must be at least 1; threads, rows, scale and keys cannot be negative")
 	}
 	if c.Track == "load" {
 		return nil

@@ -19,7 +19,7 @@ func (r *runner) generateData(ctx context.Context) (map[string][]string, error) 
 	// Each file is renamed into place when complete. The marker shows that the whole set is.
 	done := filepath.Join(dir, "done")
 	if _, err := os.Stat(done); err != nil {
-		r.cfg.Logf("making %d rows in %s", r.cfg.Rows, dir)
+		r.cfg.Logf("generating %d rows in %s", r.cfg.Rows, dir)
 		if err := write(ctx, dir, 0, nil); err != nil {
 			return nil, err
 		}

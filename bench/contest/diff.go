@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/bench/engine"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // tolerance is the relative error allowed between floating-point values.
@@ -23,10 +24,10 @@ const tolerance = 1e-6
 // order is ignored: on a mismatch, both sides are sorted and compared again.
 func Difference(a, b *engine.Result) string {
 	if len(a.Columns) != len(b.Columns) {
-		return fmt.Sprintf("%d columns against %d", len(a.Columns), len(b.Columns))
+		return fmt.Sprintf("%s against %d", plural.Count(len(a.Columns), "column"), len(b.Columns))
 	}
 	if len(a.Rows) != len(b.Rows) {
-		return fmt.Sprintf("%d rows against %d", len(a.Rows), len(b.Rows))
+		return fmt.Sprintf("%s against %d", plural.Count(len(a.Rows), "row"), len(b.Rows))
 	}
 
 	inexact := make([]bool, len(a.Columns))

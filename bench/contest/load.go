@@ -19,9 +19,9 @@ type loadCase struct {
 
 func loadCases() []loadCase {
 	return []loadCase{
-		{"L01", "declared types, rows in the order of the file", engine.LoadOptions{}},
+		{"L01", "declared types, rows in file order", engine.LoadOptions{}},
 		{"L02", "declared types, sorted by the table's key", engine.LoadOptions{Sort: true}},
-		{"L03", "types found by the engine, rows in the order of the file", engine.LoadOptions{Infer: true}},
+		{"L03", "inferred types, rows in file order", engine.LoadOptions{Infer: true}},
 	}
 }
 
@@ -30,7 +30,7 @@ func loadCases() []loadCase {
 func (r *runner) runLoadTrack(ctx context.Context, files map[string][]string) error {
 	r.result.About = "One CSV: Assay until it is durable, verified and can be queried; DuckDB's COPY to Parquet with " +
 		"its defaults, not synced; ClickHouse's INSERT into a MergeTree."
-	r.result.Cold = "not measured: the CSV is in the system's cache"
+	r.result.Cold = "not measured: the CSV is in the page cache"
 	t := r.cfg.suite().Tables[0]
 	for _, e := range r.engines {
 		r.engineReport(e).IdleBytes, _ = engine.Memory(e.PID())

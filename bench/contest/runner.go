@@ -126,7 +126,7 @@ func (r *runner) measureCold(ctx context.Context, queries []workload.Query) erro
 		return nil
 	}
 
-	r.result.Cold = "engine restarted, all its files dropped from the system's cache with posix_fadvise"
+	r.result.Cold = "engine restarted, all its files evicted from the page cache with posix_fadvise"
 	for i, q := range queries {
 		out := &r.result.Queries[i]
 		if out.State != report.StateOK {
@@ -180,7 +180,7 @@ func (r *runner) evict(e engine.Engine) error {
 			return err
 		}
 		if err := engine.Evict(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			r.result.Cold = "engine restarted, files still in the system's cache: " + err.Error()
+			r.result.Cold = "engine restarted, files still in the page cache: " + err.Error()
 		}
 		return nil
 	}

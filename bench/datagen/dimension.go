@@ -90,7 +90,7 @@ func hospitalID(i int) string { return fmt.Sprintf("H%04d", i) }
 // WriteHospitals writes the dimension table of LabBench's 200 hospitals: id, name, region, beds.
 func WriteHospitals(w io.Writer) error { return writeHospitals(w, LabHospitals) }
 
-// WriteHospitals writes the dimension table of the set's hospitals, and of LabBench's at least.
+// WriteHospitals writes the dimension table of the set's hospitals, always including LabBench's.
 func (s *Set) WriteHospitals(w io.Writer) error {
 	return writeHospitals(w, max(s.spec.Hospitals, LabHospitals))
 }

@@ -32,7 +32,7 @@ type Events struct {
 // NewEvents plans a set.
 func NewEvents(rows int64, seed uint64) (*Events, error) {
 	if rows < 1 || rows > 8e9 {
-		return nil, errs.New(errs.Invalid, "bad-rows", "%d events: 1 to 8000000000 are possible", rows)
+		return nil, errs.New(errs.Invalid, "bad-rows", "%d events: must be 1 to 8000000000", rows)
 	}
 	e := &Events{rows: rows, seed: seed, tests: makeTests()}
 	for i := range 200 {

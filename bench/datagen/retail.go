@@ -33,7 +33,7 @@ type tableSpec struct {
 // RetailScaleMax bounds the data at 6 TB of text.
 const RetailScaleMax = 10_000
 
-// NewTPCH plans the eight tables of TPC-H; scale 1 has 6 million lines of orders.
+// NewTPCH plans the eight tables of TPC-H; scale 1 has 6 million line items.
 func NewTPCH(scale float64, seed uint64) (*Retail, error) {
 	r, err := newRetail(scale, seed)
 	if err != nil {
@@ -45,7 +45,7 @@ func NewTPCH(scale float64, seed uint64) (*Retail, error) {
 	return r, nil
 }
 
-// NewSSB plans the five tables of the Star Schema Benchmark; scale 1 has 6 million lines of orders.
+// NewSSB plans the five tables of the Star Schema Benchmark; scale 1 has 6 million line items.
 func NewSSB(scale float64, seed uint64) (*Retail, error) {
 	r, err := newRetail(scale, seed)
 	if err != nil {
@@ -61,7 +61,7 @@ func NewSSB(scale float64, seed uint64) (*Retail, error) {
 
 func newRetail(scale float64, seed uint64) (*Retail, error) {
 	if !(scale > 0 && scale <= RetailScaleMax) {
-		return nil, errs.New(errs.Invalid, "bad-scale", "a scale of %g: more than 0 and at most %d is possible",
+		return nil, errs.New(errs.Invalid, "bad-scale", "a scale of %g: must be above 0 and at most %d",
 			scale, RetailScaleMax)
 	}
 	r := &Retail{seed: seed, orders: scaledRows(scale, 1_500_000), clerks: scaledRows(scale, 1_000), text: newProse()}

@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// prose is text made of the words and by the grammar of TPC-H (4.2.2.14); comments are cut out of it.
+// prose is text generated from the TPC-H grammar (4.2.2.14). Comments are excerpts of it.
 type prose string
 
 // proseBytes is long enough that comments hardly repeat.
 const proseBytes = 8 << 20
 
-// weighted are words, each with how often it comes: "special 20, sly 1".
+// weighted is a list of words with their frequencies: "special 20, sly 1".
 type weighted []string
 
 func weigh(list string) weighted {

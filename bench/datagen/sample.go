@@ -26,7 +26,7 @@ type Samples struct {
 // NewSamples plans a set.
 func NewSamples(rows, keys int64, seed uint64) (*Samples, error) {
 	if keys < 1 || rows < keys || rows > 8e9 {
-		return nil, errs.New(errs.Invalid, "bad-keys", "%d keys in %d rows: there are from one to as many keys as rows",
+		return nil, errs.New(errs.Invalid, "bad-keys", "%d keys in %d rows: keys must be between 1 and the row count",
 			keys, rows)
 	}
 	s := &Samples{rows: rows, keys: keys, seed: seed, step: uint64(keys)/2 + 1}

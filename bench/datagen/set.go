@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // The shape of the full set.
@@ -77,14 +78,14 @@ func New(spec Spec) (*Set, error) {
 		return nil, errs.New(errs.Invalid, "bad-rows",
 			"%d rows: patient ids have nine digits, which is enough for 8000000000", spec.Rows)
 	case spec.Patients < 0 || spec.Patients > 1e9:
-		return nil, errs.New(errs.Invalid, "bad-patients", "%d patients: 1 to 1000000000 are possible", spec.Patients)
+		return nil, errs.New(errs.Invalid, "bad-patients", "%d patients: must be 1 to 1000000000", spec.Patients)
 	case spec.Hospitals < 1 || spec.Hospitals > MaxHospitals:
-		return nil, errs.New(errs.Invalid, "bad-hospitals", "%d hospitals: 1 to %d are possible",
+		return nil, errs.New(errs.Invalid, "bad-hospitals", "%d hospitals: must be 1 to %d",
 			spec.Hospitals, MaxHospitals)
 	case spec.Months < 1 || spec.Months > MaxMonths:
-		return nil, errs.New(errs.Invalid, "bad-months", "%d months: 1 to %d are possible", spec.Months, MaxMonths)
+		return nil, errs.New(errs.Invalid, "bad-months", "%d months: must be 1 to %d", spec.Months, MaxMonths)
 	case !(spec.Skew >= 1 && spec.Skew <= 10):
-		return nil, errs.New(errs.Invalid, "bad-skew", "a skew of %g: 1 (all hospitals alike) to 10 are possible",
+		return nil, errs.New(errs.Invalid, "bad-skew", "a skew of %g: must be 1 (uniform) to 10",
 			spec.Skew)
 	}
 
@@ -214,5 +215,6 @@ func mix(x uint64) uint64 {
 
 // String describes the data set.
 func (s Spec) String() string {
-	return fmt.Sprintf("%d rows, seed %d, %d hospitals, %d months", s.Rows, s.Seed, s.Hospitals, s.Months)
+	return fmt.Sprintf("%s, seed %d, %s, %s", plural.Count(s.Rows, "row"), s.Seed,
+		plural.Count(s.Hospitals, "hospital"), plural.Count(s.Months, "month"))
 }

@@ -100,7 +100,7 @@ func (s *Set) writeDimensions(dir string) error {
 // name.
 func writeAtomically(name string, write func(io.Writer) error) (err error) {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		return fmt.Errorf("create folder: %w", err)
+		return fmt.Errorf("create directory: %w", err)
 	}
 
 	f, err := os.Create(name + ".partial")

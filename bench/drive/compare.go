@@ -35,12 +35,12 @@ type Change struct {
 func Compare(before, after *Result) (*Comparison, error) {
 	c := &Comparison{Before: before.heading(), After: after.heading()}
 	for what, differ := range map[string]bool{
-		"the loops differ":              before.Loop != after.Loop,
-		"the rates differ":              before.Rate != after.Rate,
-		"the numbers of clients differ": before.Clients != after.Clients,
-		"the mixes differ":              before.Mix != after.Mix,
-		"one run was cold":              before.Cold != after.Cold,
-		"the numbers of nodes differ":   before.Members != after.Members,
+		"the loops differ":         before.Loop != after.Loop,
+		"the rates differ":         before.Rate != after.Rate,
+		"the client counts differ": before.Clients != after.Clients,
+		"the mixes differ":         before.Mix != after.Mix,
+		"one run was cold":         before.Cold != after.Cold,
+		"the node counts differ":   before.Members != after.Members,
 	} {
 		if differ {
 			c.Warnings = append(c.Warnings, what)
@@ -59,7 +59,7 @@ func Compare(before, after *Result) (*Comparison, error) {
 	}
 
 	if len(c.Changes) == 0 {
-		return nil, errors.New("the two runs have no question in common")
+		return nil, errors.New("the two runs have no query in common")
 	}
 	c.Changes = append(c.Changes, change(&before.Total, &after.Total))
 	return c, nil
@@ -103,7 +103,7 @@ func (c *Comparison) Write(w io.Writer) error { return report.WriteJSON(w, c) }
 func (c *Comparison) Table(w io.Writer) error {
 	fmt.Fprintf(w, "before: %s\nafter:  %s\n", c.Before, c.After)
 	for _, warning := range c.Warnings {
-		fmt.Fprintf(w, "not alike: %s\n", warning)
+		fmt.Fprintf(w, "settings differ: %s\n", warning)
 	}
 	fmt.Fprintln(w)
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', tabwriter.AlignRight)

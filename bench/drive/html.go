@@ -37,7 +37,7 @@ func (r *Result) HTML(w io.Writer) error {
 	}
 
 	tail.Add("all", r.Total.tailCurve())
-	timeline := report.Chart{Title: "Slowest request by the second in which it was due", X: "s", Y: "ms", YLog: true}
+	timeline := report.Chart{Title: "Slowest request by scheduled second", X: "s", Y: "ms", YLog: true}
 	var slowest [][2]float64
 	for i, s := range r.Timeline {
 		if s.Due > 0 {
@@ -52,7 +52,7 @@ func (r *Result) HTML(w io.Writer) error {
 func (c *Comparison) HTML(w io.Writer) error {
 	p := page{Title: "Two runs compared", Grid: c.grid(), Lines: []string{"Before: " + c.Before, "After: " + c.After}}
 	for _, warning := range c.Warnings {
-		p.Lines = append(p.Lines, "Not alike: "+warning)
+		p.Lines = append(p.Lines, "Settings differ: "+warning)
 	}
 
 	all := c.Changes[len(c.Changes)-1]

@@ -19,6 +19,7 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 	"golang.org/x/sync/errgroup"
 )
 
@@ -254,13 +255,14 @@ func (r *LoadResult) Write(w io.Writer) error {
 
 // Table writes the result as human-readable text.
 func (r *LoadResult) Table(w io.Writer) error {
-	_, err := fmt.Fprintf(w, "%d files, %d rows, %s in %.1f s, %d at once: %.0f rows and %s per second\nreceipts: "+
-		"median %s ms, 99 of 100 within %s ms, slowest %s ms; all agree with what was sent\n",
-		r.Files, r.Rows, bytesize.Format(r.Bytes), r.Seconds, r.Parallel, r.RowsPerSecond,
-		bytesize.Format(int64(r.BytesPerSecond)),
-		formatNumber(r.Receipt.P50), formatNumber(r.Receipt.P99), formatNumber(r.Receipt.Max))
+	_, err := fmt.Fprintf(w, "%s, %d rows, %s in %.1f s, %d at once: %.0f rows and %s per second\nreceipts: "+
+		"median %s ms, p99 %s ms, slowest %s ms; all agree with what was sent\n", plural.Count(r.Files, "file"),
+		r.Rows, bytesize.Format(r.Bytes), r.Seconds, r.Parallel, r.RowsPerSecond,
+		bytesize.Format(int64(r.BytesPerSecond)), formatNumber(r.Receipt.P50), formatNumber(r.Receipt.P99),
+		formatNumber(r.Receipt.Max))
 	if err == nil && r.Duplicates > 0 {
-		_, err = fmt.Fprintf(w, "%d files were there already, so the rates are not those of loading\n", r.Duplicates)
+		_, err = fmt.Fprintf(w, "%s had already been loaded, which distorts the rates\n",
+			plural.Count(r.Duplicates, "file"))
 	}
 	return err
 }

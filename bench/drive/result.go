@@ -82,7 +82,7 @@ func Read(from io.Reader) (*Result, error) {
 		return nil, fmt.Errorf("read result: %w", err)
 	}
 	if r.Format != Format {
-		return nil, fmt.Errorf("read result: it has format %d, this is for format %d: run the benchmark again",
+		return nil, fmt.Errorf("read result: it has format %d, expected %d: run the benchmark again",
 			r.Format, Format)
 	}
 	return r, nil

@@ -41,7 +41,7 @@ func (c *Config) Check() error {
 		return errs.New(errs.Invalid, "bad-clients", "%d clients: must be 1 to 100000", c.Clients)
 	case c.Duration <= 0 || c.Warmup < 0 || c.GracePeriod < 0:
 		return errs.New(errs.Invalid, "bad-duration",
-			"measured for %s after %s, answers awaited for %s: the first must be more than 0, the others not less",
+			"duration %s, warm-up %s, grace period %s: the duration must be positive and the others not negative",
 			c.Duration, c.Warmup, c.GracePeriod)
 	case c.Hospitals < 1 || c.Months < 1:
 		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: at least one is needed",

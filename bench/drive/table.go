@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Table writes the result as human-readable text.
@@ -26,7 +27,7 @@ func (r *Result) Table(w io.Writer) error {
 }
 
 func (r *Result) heading() string {
-	how := fmt.Sprintf("%d clients, closed loop", r.Clients)
+	how := fmt.Sprintf("%s, closed loop", plural.Count(r.Clients, "client"))
 	if r.Loop == "open" {
 		how = fmt.Sprintf("%g requests per second, open loop", r.Rate)
 	}
@@ -57,12 +58,12 @@ func (r *Result) grid() [][]string {
 func (r *Result) notes() []string {
 	members := max(r.Members, 1)
 	notes := []string{
-		fmt.Sprintf("each of %d nodes: %s responses and %s scanned per second",
+		fmt.Sprintf("per node (%d in total): %s responses and %s scanned per second",
 			members, formatNumber(r.Total.PerSecond/float64(members)),
 			bytesize.Format(int64(r.Total.BytesPerSecond)/int64(members))),
 	}
 	for _, code := range slices.Sorted(maps.Keys(r.Errors)) {
-		notes = append(notes, fmt.Sprintf("%d times: %s", r.Errors[code], code))
+		notes = append(notes, fmt.Sprintf("%s: %s", plural.Count(r.Errors[code], "time"), code))
 	}
 
 	if r.Loop == "closed" {

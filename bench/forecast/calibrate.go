@@ -19,6 +19,7 @@ import (
 	"github.com/assaydb/assay/bench/engine"
 	"github.com/assaydb/assay/bench/scale"
 	"github.com/assaydb/assay/bench/workload"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Calibration compares forecasts with real processes on this machine.
@@ -74,7 +75,7 @@ func startCalibrator(ctx context.Context, cfg *Config, rows int64) (b *calibrato
 		}
 	}()
 
-	spec := measured(rows, cfg.Estate.Seed)
+	spec := measured(rows, cfg.Deployment.Seed)
 	if b.baseline, err = b.start(ctx, "known", 1, spec); err != nil {
 		return nil, err
 	}
@@ -103,13 +104,13 @@ func startCalibrator(ctx context.Context, cfg *Config, rows int64) (b *calibrato
 func (b *calibrator) start(
 	ctx context.Context, name string, processes int, spec datagen.Spec,
 ) (s *liveCluster, err error) {
-	b.cfg.Say("starting %d processes with %d rows", processes, spec.Rows)
+	b.cfg.Say("starting %s with %d rows", plural.Count(processes, "process"), spec.Rows)
 	s = &liveCluster{processes: processes, spec: spec, dir: filepath.Join(b.cfg.Work, name)}
 	if err = s.open(ctx, b.cfg.Binary); err == nil {
 		_, err = drive.Load(ctx, s.client, drive.LoadConfig{Spec: spec, Parallel: 2, Logf: b.cfg.Say})
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("%d processes: %w", processes, err), s.close())
+		return nil, errors.Join(fmt.Errorf("%s: %w", plural.Count(processes, "process"), err), s.close())
 	}
 	return s, nil
 }
@@ -149,7 +150,7 @@ func (s *liveCluster) benchmarkFor(ctx context.Context, q workload.Query) *bench
 		query: q.Name,
 		benchmark: benchmark{cpuTime: func() time.Duration { return s.cpu() }, do: func() error {
 			if _, err := s.client.Execute(ctx, &drive.Query{SQL: q.SQL}, drive.Request{}); err != nil {
-				return fmt.Errorf("%s on %d processes: %w", q.Name, s.processes, err)
+				return fmt.Errorf("%s on %s: %w", q.Name, plural.Count(s.processes, "process"), err)
 			}
 			return nil
 		}},
@@ -212,7 +213,7 @@ func (b *calibrator) passes(ctx context.Context, measure func(last bool) error) 
 func (b *calibrator) restart(ctx context.Context) error {
 	for _, s := range b.clusters() {
 		if err := errors.Join(s.halt(), s.open(ctx, b.cfg.Binary)); err != nil {
-			return fmt.Errorf("restart %d processes: %w", s.processes, err)
+			return fmt.Errorf("restart %s: %w", plural.Count(s.processes, "process"), err)
 		}
 	}
 	for _, s := range b.clusters() {
@@ -271,7 +272,7 @@ func fillForecasts(
 		Hospitals:    spec.Hospitals,
 		Months:       spec.Months,
 		SegmentBytes: 1e9,
-		Seed:         cfg.Estate.Seed,
+		Seed:         cfg.Deployment.Seed,
 		Even:         true,
 		Newest:       "2025-12",
 	}

@@ -18,14 +18,14 @@ import (
 
 // cluster is a simulated cluster. It is not safe for concurrent use.
 type cluster struct {
-	estate   scale.Deployment
-	hardware Hardware
-	store    ObjectStore
-	measured *Measurement
-	catalog  *catalog.Machine
-	seed     uint64
-	all      segmentList // the segments of the large table
-	placed   placementCache
+	deployment scale.Deployment
+	hardware   Hardware
+	store      ObjectStore
+	measured   *Measurement
+	catalog    *catalog.Machine
+	seed       uint64
+	all        segmentList // the segments of the large table
+	placed     placementCache
 }
 
 // placementCache remembers each segment's holders. Computing them is half the cost of assigning a segment.
@@ -78,14 +78,14 @@ func (d stubTransport) Run(context.Context, *fragment.Fragment) (operator.Stream
 
 // scheduler returns the real scheduler over the simulated nodes.
 func (c *cluster) scheduler(cond Conditions) *scatter.Scatter {
-	members := c.estate.Members()
-	replicas := c.estate.Replicas
+	members := c.deployment.Members()
+	replicas := c.deployment.Replicas
 	if cond.Replicas > 0 {
 		replicas = cond.Replicas
 	}
 
 	over := &clusterView{rule: placement.New(members, replicas), choices: replicas}
-	if replicas == c.estate.Replicas && replicas <= maxCachedReplicas {
+	if replicas == c.deployment.Replicas && replicas <= maxCachedReplicas {
 		over.placed = c.placed
 	}
 
@@ -115,7 +115,7 @@ type host struct {
 func (c *cluster) newHosts(clock *clock, cond Conditions) []*host {
 	h := c.hardware
 	one := &pool{clock: clock, capacity: h.Cores}
-	nodes := make([]*host, c.estate.Nodes)
+	nodes := make([]*host, c.deployment.Nodes)
 	for i := range nodes {
 		n := &host{
 			cpu:  &pool{clock: clock, capacity: h.Cores},

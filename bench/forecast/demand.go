@@ -67,8 +67,8 @@ func (s *stageRun) fetch(r *taskRun, a *attempt, n *host) []demand {
 
 // scanOutput estimates a task's output. Patient groups are capped by the patients per hospital.
 func (s *stageRun) scanOutput(r *taskRun, rows float64) outputSize {
-	hospitals := max(1, float64(r.task.Segments*s.estate.Nodes)/float64(s.estate.Months)/100)
-	n := s.service.Groups.estimate(rows, maxPatients/float64(s.estate.Hospitals)*hospitals)
+	hospitals := max(1, float64(r.task.Segments*s.deployment.Nodes)/float64(s.deployment.Months)/100)
+	n := s.service.Groups.estimate(rows, maxPatients/float64(s.deployment.Hospitals)*hospitals)
 	return outputSize{rows: n, bytes: n * s.service.GroupLen}
 }
 

@@ -14,14 +14,15 @@ import (
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Config says what to forecast.
 type Config struct {
-	Estate      scale.Deployment
+	Deployment  scale.Deployment
 	Hardware    Hardware
 	Store       ObjectStore
-	Measurement *Measurement // nil takes a new one
+	Measurement *Measurement // nil measures again
 	Rows        int64        // to measure on
 	Runs        int
 	Threads     int
@@ -75,13 +76,13 @@ type Outcome struct {
 
 // Run measures service times, surveys the catalog, calibrates and simulates.
 func Run(ctx context.Context, cfg Config) (*Result, error) {
-	cfg.Estate = cfg.Estate.WithDefaults()
-	if err := cfg.Estate.Check(); err != nil {
+	cfg.Deployment = cfg.Deployment.WithDefaults()
+	if err := cfg.Deployment.Check(); err != nil {
 		return nil, err
 	}
 	if m := cfg.Measurement; m != nil && m.Format != Format {
 		return nil, errs.New(errs.Invalid, "old-measurement",
-			"the measurement has format %d, this is for format %d: take it again", m.Format, Format)
+			"the measurement has format %d, expected %d: measure again", m.Format, Format)
 	}
 
 	r := &Result{
@@ -140,7 +141,7 @@ func (r *Result) measure(ctx context.Context, cfg *Config) (calib *calibrator, e
 			Rows:       cfg.Rows,
 			Runs:       cfg.Runs,
 			Threads:    cfg.Threads,
-			Seed:       cfg.Estate.Seed,
+			Seed:       cfg.Deployment.Seed,
 			Say:        cfg.Say,
 			Calibrator: calib,
 		})
@@ -171,18 +172,18 @@ func (r *Result) coordinatorCosts() (dealNS, planMS float64) {
 			dealNS = x.All.CPUMS * 1e6 / float64(x.Segments)
 		}
 	}
-	e := r.Survey.Estate
+	e := r.Survey.Deployment
 	return dealNS, r.Survey.Planned(scale.FullScan).Cost.CPUMS * 1000 / float64(e.Hospitals*e.Months)
 }
 
 // surveys measures the full catalog, which it returns, and two smaller ones for growth rates.
 func (r *Result) surveys(ctx context.Context, cfg *Config) (*catalog.Machine, error) {
-	e := cfg.Estate
+	e := cfg.Deployment
 	less := e.ScaledTo(e.TB / 10)
 	fewer := less
 	fewer.Nodes = max(e.Nodes/10, 1)
 	take := func(e scale.Deployment) (*scale.Survey, *catalog.Machine, error) {
-		cfg.Say("catalog of %g TB on %d nodes", e.TB, e.Nodes)
+		cfg.Say("catalog of %g TB on %s", e.TB, plural.Count(e.Nodes, "node"))
 		dir := filepath.Join(cfg.Work, "survey")
 		defer os.RemoveAll(dir)
 		if err := os.MkdirAll(dir, 0o755); err != nil {

@@ -37,7 +37,7 @@ func assumed() *Measurement {
 
 func setup(t *testing.T) Config {
 	return Config{
-		Estate: scale.Deployment{TB: 0.5, Nodes: 10, Hospitals: 20, Months: 26, Seed: 7}, Hardware: StorageNode(),
+		Deployment: scale.Deployment{TB: 0.5, Nodes: 10, Hospitals: 20, Months: 26, Seed: 7}, Hardware: StorageNode(),
 		Store: PublicStore(), Measurement: assumed(), Runs: 1, Threads: 2,
 		Work: t.TempDir(), Binary: os.Args[0], Say: t.Logf,
 	}

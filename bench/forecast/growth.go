@@ -24,7 +24,7 @@ const noiseFloorMS = 2
 func growth(with string, a, b *scale.Survey) []Growth {
 	from, to := float64(a.Segments), float64(b.Segments)
 	if with == "nodes" {
-		from, to = float64(a.Estate.Nodes), float64(b.Estate.Nodes)
+		from, to = float64(a.Deployment.Nodes), float64(b.Deployment.Nodes)
 	}
 	if to <= from {
 		return nil
@@ -42,9 +42,9 @@ func growth(with string, a, b *scale.Survey) []Growth {
 	}
 	if with == "segments" {
 		add("commands applied", "ms", a.Apply.CPUMS, b.Apply.CPUMS)
-		add("memory of the catalog", "bytes", float64(a.HeapBytes), float64(b.HeapBytes))
-		add("load of a snapshot", "ms", a.Load.CPUMS, b.Load.CPUMS)
-		add("first plan after a start", "ms", a.First.CPUMS, b.First.CPUMS)
+		add("catalog memory", "bytes", float64(a.HeapBytes), float64(b.HeapBytes))
+		add("snapshot load", "ms", a.Load.CPUMS, b.Load.CPUMS)
+		add("first plan after startup", "ms", a.First.CPUMS, b.First.CPUMS)
 	}
 
 	for i := range min(len(a.Plans), 3) {
@@ -53,7 +53,7 @@ func growth(with string, a, b *scale.Survey) []Growth {
 
 	for i := range min(len(a.Route), len(b.Route)) {
 		if a.Route[i].Name == b.Route[i].Name {
-			add("segments dealt: "+a.Route[i].Name, "ms", a.Route[i].All.CPUMS, b.Route[i].All.CPUMS)
+			add("segments assigned: "+a.Route[i].Name, "ms", a.Route[i].All.CPUMS, b.Route[i].All.CPUMS)
 		}
 	}
 

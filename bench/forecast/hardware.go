@@ -2,28 +2,28 @@ package forecast
 
 // Hardware describes a node. Its tasks share the bandwidths.
 type Hardware struct {
-	Name        string  `json:"name"`
-	Cores       float64 `json:"cores"`
-	Disk        float64 `json:"disk_bytes_per_second"`
-	Net         float64 `json:"net_bytes_per_second"` // each way
-	RoundTripMS float64 `json:"round_trip_ms"`
-	Memory      int64   `json:"memory_bytes"`
-	Room        int64   `json:"disk_bytes"`
-	HourPrice   float64 `json:"hour_price"` // in dollars
-	Shared      bool    `json:"shared"`     // the nodes are processes of one machine with these cores
+	Name         string  `json:"name"`
+	Cores        float64 `json:"cores"`
+	Disk         float64 `json:"disk_bytes_per_second"`
+	Net          float64 `json:"net_bytes_per_second"` // each way
+	RoundTripMS  float64 `json:"round_trip_ms"`
+	Memory       int64   `json:"memory_bytes"`
+	DiskCapacity int64   `json:"disk_bytes"`
+	HourPrice    float64 `json:"hour_price"` // in dollars
+	Shared       bool    `json:"shared"`     // the nodes are processes of one machine with these cores
 }
 
 // StorageNode returns a typical storage-optimized server.
 func StorageNode() Hardware {
 	return Hardware{
-		Name:        "24 cores, 192 GiB, 15 TB NVMe, 25 Gbit/s",
-		Cores:       24,
-		Disk:        4e9,
-		Net:         25e9 / 8,
-		RoundTripMS: 0.2,
-		Memory:      192 << 30,
-		Room:        15e12,
-		HourPrice:   2.71,
+		Name:         "24 cores, 192 GiB, 15 TB NVMe, 25 Gbit/s",
+		Cores:        24,
+		Disk:         4e9,
+		Net:          25e9 / 8,
+		RoundTripMS:  0.2,
+		Memory:       192 << 30,
+		DiskCapacity: 15e12,
+		HourPrice:    2.71,
 	}
 }
 

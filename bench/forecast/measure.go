@@ -75,7 +75,7 @@ func Measure(ctx context.Context, cfg MeasureConfig) (m *Measurement, err error)
 		return nil, fmt.Errorf("measure a request between nodes: %w", err)
 	}
 	if m.Jitter, err = r.measureJitter(ctx); err != nil {
-		return nil, fmt.Errorf("measure how equal work varies: %w", err)
+		return nil, fmt.Errorf("measure jitter: %w", err)
 	}
 	if m.Columns, err = r.columns(ctx, cfg); err != nil {
 		return nil, fmt.Errorf("measure columns: %w", err)

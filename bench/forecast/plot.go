@@ -6,20 +6,21 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/bench/report"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Plots returns the charts, keyed by file name.
 func (r *Result) Plots() map[string]*report.Chart {
-	e := r.Survey.Estate
+	e := r.Survey.Deployment
 	bySize := &report.Chart{
-		Title: fmt.Sprintf("Time by the size of the data, %d nodes", e.Nodes),
+		Title: fmt.Sprintf("Query time by data size, %s", plural.Count(e.Nodes, "node")),
 		X:     "TB",
 		Y:     "s",
 		XLog:  true,
 		YLog:  true,
 	}
 	price := &report.Chart{
-		Title: "Price of one question over everything (Q05)",
+		Title: "Price of one full scan (Q05)",
 		X:     "TB",
 		Y:     "$",
 		XLog:  true,
@@ -27,7 +28,7 @@ func (r *Result) Plots() map[string]*report.Chart {
 	}
 	size := r.Model.Effects[0].TB
 	byNodes := &report.Chart{
-		Title: fmt.Sprintf("Time by the number of nodes, %g TB", size),
+		Title: fmt.Sprintf("Query time by node count, %g TB", size),
 		X:     "nodes",
 		Y:     "s",
 		XLog:  true,
@@ -41,7 +42,7 @@ func (r *Result) Plots() map[string]*report.Chart {
 	}
 
 	one := func(x *Outcome) bool { return x.Query == "Q05" && x.Nodes == e.Nodes }
-	price.Add("this cluster for that time",
+	price.Add("this cluster, pro rata",
 		r.Model.line(one, func(x *Outcome) (float64, float64) { return x.TB, x.Price }))
 	price.Add("Athena", r.Model.line(one, func(x *Outcome) (float64, float64) { return x.TB, x.Athena }))
 	return map[string]*report.Chart{"scale-size.svg": bySize, "scale-nodes.svg": byNodes, "scale-price.svg": price}

@@ -42,7 +42,7 @@ type counters struct {
 
 // run does the whole query, then calls done.
 func (q *query) run(done func()) {
-	more := max(q.estate.Hospitals*q.estate.Months-measuredHospitals*measuredMonths, 0)
+	more := max(q.deployment.Hospitals*q.deployment.Months-measuredHospitals*measuredMonths, 0)
 	begin := (q.measured.AnswerMS + q.service.OverheadMS + q.measured.PlanMS*float64(more)/1e3) / 1000
 	if _, scan := scanOf(q.plan); scan != nil && scan.Source == nil { // large scans have a Source instead of a list
 		begin += q.service.SegmentMS * float64(max(len(scan.Segments)-q.service.Segments, 0)) / 1000

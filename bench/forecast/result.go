@@ -26,7 +26,7 @@ func Read(from io.Reader) (*Result, error) {
 		return nil, fmt.Errorf("read result: %w", err)
 	}
 	if r.Format != Format || r.Survey == nil || r.Measurement == nil || r.Model == nil {
-		return nil, errs.New(errs.Invalid, "bad-result", "this is no result of assay bench scale of format %d", Format)
+		return nil, errs.New(errs.Invalid, "bad-result", "not a result of assay bench scale in format %d", Format)
 	}
 	return r, nil
 }
@@ -46,7 +46,7 @@ func ReadMeasurement(from io.Reader) (*Measurement, error) {
 		m = &both.Measurement
 	}
 	if m.Format != Format || len(m.Services) == 0 {
-		return nil, errs.New(errs.Invalid, "bad-measurement", "this is no measurement of format %d", Format)
+		return nil, errs.New(errs.Invalid, "bad-measurement", "not a measurement in format %d", Format)
 	}
 	return m, nil
 }

@@ -98,7 +98,7 @@ func (r *rig) load(ctx context.Context, spec datagen.Spec) error {
 
 	for _, t := range tables {
 		if _, err := r.node.Catalog().Propose(ctx, &catalog.PutTable{Table: t}); err != nil {
-			return fmt.Errorf("make table %s: %w", t.Name, err)
+			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
 	}
 

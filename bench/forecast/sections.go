@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/bench/report"
 	"github.com/assaydb/assay/bench/scale"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 func (r *Result) about() section {
@@ -15,13 +16,14 @@ func (r *Result) about() section {
 	return section{name: "about", rows: [][]string{
 		{"what", "where and when"},
 		{
-			"scenario", fmt.Sprintf("%g TB on %d nodes, seed %d",
-				r.Survey.Estate.TB, r.Survey.Estate.Nodes, r.Survey.Estate.Seed),
+			"scenario", fmt.Sprintf("%g TB on %s, seed %d", r.Survey.Deployment.TB,
+				plural.Count(r.Survey.Deployment.Nodes, "node"), r.Survey.Deployment.Seed),
 		},
 		{"run", fmt.Sprintf("%s, %.0f s, revision %.14s", r.Started.Format("2006-01-02"), r.Seconds, r.Revision)},
 		{
-			"machine", fmt.Sprintf("%s, %d cores, %s; load average %.1f before and %.1f after", r.Machine.CPU,
-				r.Machine.Cores, bytesize.Format(r.Machine.MemoryBytes), r.Machine.LoadBefore, r.Machine.LoadAfter),
+			"machine", fmt.Sprintf("%s, %s, %s; load average %.1f before and %.1f after", r.Machine.CPU,
+				plural.Count(r.Machine.Cores, "core"), bytesize.Format(r.Machine.MemoryBytes), r.Machine.LoadBefore,
+				r.Machine.LoadAfter),
 		},
 		{
 			"service times", fmt.Sprintf("%s, load average %.1f before and %.1f after",
@@ -52,15 +54,16 @@ func (r *Result) catalogSection() section {
 	}
 	for _, x := range s.Route {
 		rows = append(rows, []string{
-			fmt.Sprintf("%s: %d segments assigned to %d nodes, first task; all tasks", x.Name, x.Segments, x.Nodes),
+			fmt.Sprintf("%s: %s assigned to %s, first task; all tasks", x.Name, plural.Count(x.Segments, "segment"),
+				plural.Count(x.Nodes, "node")),
 			"-", formatCost(x.First) + "; " + formatCost(x.All),
 		})
 	}
 
 	if l := s.Loss; l != nil {
 		rows = append(rows, []string{
-			fmt.Sprintf("plan for the loss of a node: %d copies of %s to %d nodes",
-				l.Copies, bytesize.Format(l.Bytes), l.Targets), "-", formatCost(l.Cost),
+			fmt.Sprintf("plan for the loss of a node: %s of %s to %s", plural.Count(l.Copies, "copy"),
+				bytesize.Format(l.Bytes), plural.Count(l.Targets, "node")), "-", formatCost(l.Cost),
 		})
 	}
 
@@ -115,8 +118,8 @@ func (r *Result) growthSection() section {
 func (r *Result) serviceSection() section {
 	rows := [][]string{
 		{
-			"query", "scan, nothing decoded", "scan, pages cached", "whole, one process", "fixed, µs",
-			"part of the bytes read", "output rows per million", "bytes each", "merge, ns each",
+			"query", "scan, pages not cached", "scan, pages cached", "whole query, one process", "fixed, µs",
+			"fraction of bytes read", "output rows per million", "bytes each", "merge, ns each",
 		},
 	}
 	for _, s := range r.Measurement.Services {
@@ -144,7 +147,7 @@ func (r *Result) columnSection() section {
 	at := map[string]int{}
 	for _, c := range r.Measurement.Columns {
 		if !slices.Contains(rows[0], c.Codec+", million rows/s") {
-			rows[0] = append(rows[0], c.Codec+", million rows/s", "bytes a row")
+			rows[0] = append(rows[0], c.Codec+", million rows/s", "bytes per row")
 		}
 		i, ok := at[c.Column]
 		if !ok {
@@ -201,9 +204,9 @@ func (r *Result) calibrationSection() section {
 			}
 		}
 
-		s.notes = append(s.notes, fmt.Sprintf("- %d process(es), all 24 queries together: measured %s ms, forecast "+
-			"%s ms, off by %s (CPU time %s); %d of %d queries within 15 %%.",
-			n, number(measured), number(expected), percent(expected, measured), percent(expectedCPU, measuredCPU),
+		s.notes = append(s.notes, fmt.Sprintf("- %s, all 24 queries together: measured %s ms, forecast "+
+			"%s ms, off by %s (CPU time %s); %d of %d queries within 15 %%.", plural.Count(n, "process"),
+			number(measured), number(expected), percent(expected, measured), percent(expectedCPU, measuredCPU),
 			within, all))
 	}
 
@@ -275,10 +278,10 @@ func (r *Result) timeSection() section {
 	head := []string{"query"}
 	all := r.Model.clusters()
 	for _, c := range all {
-		head = append(head, fmt.Sprintf("%g TB, %d nodes", c.TB, c.Nodes))
+		head = append(head, fmt.Sprintf("%g TB, %s", c.TB, plural.Count(c.Nodes, "node")))
 	}
 
-	s := section{name: "times", rows: [][]string{append(head, "busiest, largest cluster")}}
+	s := section{name: "times", rows: [][]string{append(head, "bottleneck, largest cluster")}}
 	for _, q := range r.Model.queries() {
 		row, limit := []string{q}, ""
 		for _, c := range all {
@@ -291,18 +294,18 @@ func (r *Result) timeSection() section {
 }
 
 func (r *Result) priceSection() section {
-	tb, nodes := r.Survey.Estate.TB, r.Survey.Estate.Nodes
+	tb, nodes := r.Survey.Deployment.TB, r.Survey.Deployment.Nodes
 	s := section{
 		name: "price",
 		rows: [][]string{
-			{"query", "segments read", "bytes read", fmt.Sprintf("%d nodes for that time", nodes), "Athena"},
+			{"query", "segments read", "bytes read", plural.Count(nodes, "node") + ", pro rata", "Athena"},
 		},
 	}
 	var own, theirs float64
 	for _, q := range r.Model.queries() {
 		x := r.Model.find(q, tb, nodes)
 		if x.TooSmall {
-			s.notes = []string{"The data does not fit on the disks of so many nodes."}
+			s.notes = []string{"The data does not fit on this cluster's disks."}
 			return s
 		}
 		own, theirs = own+x.Price, theirs+x.Athena
@@ -344,7 +347,7 @@ func (r *Result) effectSection() section {
 
 		s.rows[i] = append(s.rows[i], cell)
 		if s.notes == nil {
-			s.notes = []string{fmt.Sprintf("%g TB on %d nodes.", x.TB, x.Nodes)}
+			s.notes = []string{fmt.Sprintf("%g TB on %s.", x.TB, plural.Count(x.Nodes, "node"))}
 		}
 	}
 	return s

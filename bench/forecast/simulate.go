@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // sizes returns the data sizes to simulate, largest first.
@@ -38,9 +39,9 @@ func simulate(ctx context.Context, cfg *Config, m *Measurement, whole *catalog.M
 	// at the default, millions of small events make GC a fifth of the time
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	model := &Model{Hardware: cfg.Hardware, Store: cfg.Store}
-	model.Store.Prefixes = cfg.Estate.Hospitals
-	for _, tb := range sizes(cfg.Estate.TB) {
-		e, machine := cfg.Estate, whole
+	model.Store.Prefixes = cfg.Deployment.Hospitals
+	for _, tb := range sizes(cfg.Deployment.TB) {
+		e, machine := cfg.Deployment, whole
 		if tb != e.TB {
 			e = e.ScaledTo(tb)
 			var err error
@@ -70,7 +71,7 @@ func simulate(ctx context.Context, cfg *Config, m *Measurement, whole *catalog.M
 func simulateSize(
 	ctx context.Context, cfg *Config, m *Measurement, e scale.Deployment, machine *catalog.Machine, model *Model,
 ) ([]Outcome, error) {
-	all, segments := nodeCounts(cfg.Estate.Nodes), listSegments(machine.Snapshot(), "labs")
+	all, segments := nodeCounts(cfg.Deployment.Nodes), listSegments(machine.Snapshot(), "labs")
 	out := make([][]Outcome, len(all))
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(max(min(cfg.Threads, runtime.GOMAXPROCS(0)), 1))
@@ -82,7 +83,7 @@ func simulateSize(
 			for _, q := range workload.LabBench() {
 				x, err := c.simulate(ctx, q, Conditions{})
 				if err != nil {
-					return fmt.Errorf("%s on %d nodes: %w", q.Name, n, err)
+					return fmt.Errorf("%s on %s: %w", q.Name, plural.Count(n, "node"), err)
 				}
 				out[i] = append(out[i], x)
 			}
@@ -95,17 +96,17 @@ func simulateSize(
 
 func scenarios() []Conditions {
 	return []Conditions{
-		{Name: "as it is"},
-		{Name: "asked again", Warm: true},
-		{Name: "three of 100 nodes four times as slow", Slow: 0.03, SlowBy: 4},
-		{Name: "the same without a second node for what is late", Slow: 0.03, SlowBy: 4, NoHedge: true},
-		{Name: "one node stops answering", Lost: 1},
+		{Name: "baseline"},
+		{Name: "warm caches", Warm: true},
+		{Name: "3 % of nodes four times slower", Slow: 0.03, SlowBy: 4},
+		{Name: "the same without hedged requests", Slow: 0.03, SlowBy: 4, NoHedge: true},
+		{Name: "one node stops responding", Lost: 1},
 		{Name: "always the first replica", OneChoice: true},
 		{Name: "three replicas", Replicas: 3},
 		{Name: "without pruning", NoPrune: true},
-		{Name: "eight at once", Concurrent: 8},
-		{Name: "no disks: all from the object store", Diskless: true},
-		{Name: "the same, asked again", Diskless: true, Warm: true},
+		{Name: "eight concurrent queries", Concurrent: 8},
+		{Name: "diskless: all from the object store", Diskless: true},
+		{Name: "diskless, warm caches", Diskless: true, Warm: true},
 	}
 }
 
@@ -143,31 +144,33 @@ func newCluster(
 	e scale.Deployment, cfg *Config, m *Measurement, machine *catalog.Machine, all segmentList, store ObjectStore,
 ) *cluster {
 	return &cluster{
-		estate:   e,
-		hardware: cfg.Hardware,
-		store:    store,
-		measured: m,
-		catalog:  machine,
-		seed:     e.Seed,
-		all:      all,
-		placed:   placementCache{},
+		deployment: e,
+		hardware:   cfg.Hardware,
+		store:      store,
+		measured:   m,
+		catalog:    machine,
+		seed:       e.Seed,
+		all:        all,
+		placed:     placementCache{},
 	}
 }
 
 // simulate runs one query under the given conditions.
 func (c *cluster) simulate(ctx context.Context, q workload.Query, cond Conditions) (x Outcome, err error) {
-	x = Outcome{Query: q.Name, TB: c.estate.TB, Nodes: c.estate.Nodes, Conditions: cond, Busy: map[string]float64{}}
-	replicas := c.estate.Replicas
+	x = Outcome{
+		Query: q.Name, TB: c.deployment.TB, Nodes: c.deployment.Nodes, Conditions: cond, Busy: map[string]float64{},
+	}
+	replicas := c.deployment.Replicas
 	if cond.Replicas > 0 {
 		replicas = cond.Replicas
 	}
-	if !cond.Diskless && c.hardware.Room > 0 &&
-		c.estate.TB*1e12*float64(replicas) > float64(c.hardware.Room)*float64(c.estate.Nodes) {
+	if !cond.Diskless && c.hardware.DiskCapacity > 0 &&
+		c.deployment.TB*1e12*float64(replicas) > float64(c.hardware.DiskCapacity)*float64(c.deployment.Nodes) {
 		x.TooSmall = true
 		return x, nil
 	}
 
-	p := scale.NewPlanner(scale.Local{Machine: c.catalog}, c.estate.Nodes)
+	p := scale.NewPlanner(scale.Local{Machine: c.catalog}, c.deployment.Nodes)
 	p.NoPrune = cond.NoPrune
 	est, err := p.Estimate(ctx, q.SQL)
 	if err != nil {

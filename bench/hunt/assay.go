@@ -21,7 +21,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// assay is a node in this process. Its catalog and segments are read by an engine made for each variant.
+// assay is an in-process node. Each variant gets its own engine over the node's catalog and segments.
 type assay struct {
 	node *node.Node
 	dir  string
@@ -48,7 +48,7 @@ func (a *assay) run(ctx context.Context, sql string) error {
 	return res.Close()
 }
 
-// load stores a table as its layout says.
+// load stores a table according to its layout.
 func (a *assay) load(ctx context.Context, t *Table, parquetDir string) error {
 	if t.Layout.Parquet != "" {
 		req := &attach.Request{Table: t.Name, Location: "file://" + parquetDir + "/", Format: "parquet"}
@@ -133,7 +133,7 @@ func (s scanner) Scan(_ context.Context, req *scan.Request) (scan.Scan, error) {
 	return scan.New(s.store, req, s.options)
 }
 
-// engine makes the engine of a variant. Between several nodes, fragments and rows travel in their wire form.
+// engine builds the engine for a variant. With several nodes, fragments and rows are serialized between them.
 func (a *assay) engine(v Variant, s switches) *planner.Engine {
 	const plenty = 8 << 30
 	env := operator.Env{
@@ -146,7 +146,7 @@ func (a *assay) engine(v Variant, s switches) *planner.Engine {
 		for i := range names {
 			names[i] = fmt.Sprint("n", i)
 		}
-		// Segment IDs are random, so placement goes by something that the seed decides.
+		// Segment IDs are random, so placement uses a value derived from the seed.
 		place := func(s *schema.Segment) int { return int(mix(uint64(s.Rows)) % uint64(v.Nodes)) }
 		cluster := scatter.NewLoopback(env, place, names...)
 		nodes.Local, nodes.Cluster = cluster.Local(), cluster
@@ -158,7 +158,7 @@ func (a *assay) engine(v Variant, s switches) *planner.Engine {
 	})
 }
 
-func (a *assay) ask(ctx context.Context, q query, v Variant) (*answer, error) {
+func (a *assay) execute(ctx context.Context, q query, v Variant) (*result, error) {
 	s := v.switches()
 	res, err := a.engine(v, s).Query(ctx, &planner.Request{SQL: q.sql(), Debug: s.Planner})
 	if err != nil {
@@ -173,7 +173,7 @@ func (a *assay) ask(ctx context.Context, q query, v Variant) (*answer, error) {
 			return nil, err
 		}
 		if b == nil {
-			return &answer{fields: res.Fields, rows: normalise(lines(string(out)), res.Fields, q.ordered())}, nil
+			return &result{fields: res.Fields, rows: normalize(lines(string(out)), res.Fields, q.ordered())}, nil
 		}
 
 		b = b.Compact()

@@ -20,7 +20,7 @@ type Case struct {
 	Tables     []Table `json:"tables"`
 }
 
-// attempts is how often a case is asked: what depends on the timing of threads does not show every time.
+// attempts is how many times a case is run, because a race does not show every time.
 const attempts = 4
 
 // replay loads the tables of a case and returns the first difference.

@@ -12,19 +12,19 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// checker holds the same tables in both engines. It is for one goroutine.
+// checker holds the same tables in both engines. It is not safe for concurrent use.
 type checker struct {
 	dir   string
 	duck  *duckDB
 	assay *assay // nil until the first load
 }
 
-// verdict is the outcome of one query. The zero value means that all answers agree.
+// verdict is the outcome of one query. The zero value means that all results agree.
 type verdict struct {
-	fault  string // the kind of difference; shrinking preserves it
-	detail string
-	excuse string // why a comparison was left out or repeated
-	empty  bool   // the answer has no rows
+	fault     string // the kind of difference; shrinking preserves it
+	detail    string
+	exemption string // why a comparison was skipped or retried
+	empty     bool   // the result has no rows
 }
 
 // The kinds of difference.
@@ -91,36 +91,36 @@ func (c *checker) load(ctx context.Context, tables []Table) (err error) {
 	return nil
 }
 
-// check asks DuckDB, Assay and a variant of Assay. An error means that the hunt cannot go on.
+// check runs q on DuckDB, on Assay and on a variant of Assay. An error aborts the hunt.
 func (c *checker) check(ctx context.Context, q query, v Variant) (out verdict, err error) {
-	want, err := c.duck.ask(q)
+	want, err := c.duck.execute(q)
 	if r, ok := errors.AsType[*rival.Refused](err); ok {
 		class, _, _ := strings.Cut(r.Detail, ":")
-		return verdict{excuse: "not compared, DuckDB refuses: " + class, detail: r.Detail}, nil
+		return verdict{exemption: "skipped, rejected by DuckDB: " + class, detail: r.Detail}, nil
 	}
 	if err != nil {
 		return out, err
 	}
 
-	got, err := c.assay.ask(ctx, q, defaultVariant())
+	got, err := c.assay.execute(ctx, q, defaultVariant())
 	if err != nil {
 		return verdict{fault: refused, detail: err.Error()}, ctx.Err()
 	}
 	compare := func(want []string) string {
-		return firstDifference(got.rows, normalise(want, got.fields, q.ordered()), got.agrees)
+		return firstDifference(got.rows, normalize(want, got.fields, q.ordered()), got.agrees)
 	}
 	if detail := compare(want); detail != "" {
-		if want, err = c.duck.askUnoptimised(q); err != nil || compare(want) != "" {
+		if want, err = c.duck.executeUnoptimized(q); err != nil || compare(want) != "" {
 			return verdict{fault: differs, detail: detail}, ctx.Err()
 		}
-		out.excuse, out.detail = "DuckDB agrees only without its optimiser", detail
+		out.exemption, out.detail = "DuckDB agrees only without its optimizer", detail
 	}
 	out.empty = len(got.rows) == 0
 
-	other, err := c.assay.ask(ctx, q, v)
-	if limit := statedLimit(err); limit != "" && v.MemoryBytes > 0 {
-		out.excuse, out.detail, v.MemoryBytes = "variant repeated with more memory: "+limit, err.Error(), 0
-		other, err = c.assay.ask(ctx, q, v)
+	other, err := c.assay.execute(ctx, q, v)
+	if limit := documentedLimit(err); limit != "" && v.MemoryBytes > 0 {
+		out.exemption, out.detail, v.MemoryBytes = "variant retried with more memory: "+limit, err.Error(), 0
+		other, err = c.assay.execute(ctx, q, v)
 	}
 	if err != nil {
 		return verdict{fault: variantRefused, detail: err.Error()}, ctx.Err()
@@ -131,8 +131,9 @@ func (c *checker) check(ctx context.Context, q query, v Variant) (out verdict, e
 	return out, nil
 }
 
-// statedLimit names what is documented not to spill and did not fit into memory, or returns "" for any other outcome.
-func statedLimit(err error) string {
+// documentedLimit names the operation that ran out of memory if it is documented not to spill, and otherwise returns
+// "".
+func documentedLimit(err error) string {
 	e := errs.As(err)
 	if e == nil || e.Code != "memory-limit-exceeded" {
 		return ""

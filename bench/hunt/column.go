@@ -13,8 +13,8 @@ type column struct {
 	cell     func(row int) (value string, valid bool)
 }
 
-// regime is the distribution of a range of rows. The engine chooses its ways by the rows that it has seen, so each
-// border between two regimes tests whether it can change its mind.
+// regime is the distribution of a range of rows. The engine picks fast paths from the rows seen so far, so each
+// boundary between regimes tests whether it can switch paths midway.
 type regime struct {
 	end         int
 	values      domain
@@ -22,7 +22,7 @@ type regime struct {
 	nullPercent uint64
 }
 
-// newColumn makes up to five regimes with between fewest and most distinct values each.
+// newColumn creates up to five regimes, each with a cardinality in [fewest, most].
 func newColumn(r random, name string, t columnType, rows, fewest, most int) *column {
 	ends := []int{rows}
 	for range oneOf(r, 0, 1, 1, 2, 4) {
@@ -38,7 +38,7 @@ func newColumn(r random, name string, t columnType, rows, fewest, most int) *col
 			end: end, values: t.domain(r), ordinal: ordinals(r, uint64(cardinality), rows),
 			nullPercent: oneOf[uint64](r, 0, 0, 0, 0, 0, 0, 0, 1, 1, 20, 90, 100),
 		}
-		if i > 0 && r.percent(50) { // values come back, or nothing could be counted twice
+		if i > 0 && r.percent(50) { // reuse values, to expose double counting
 			next.values = regimes[r.IntN(i)].values
 		}
 		regimes = append(regimes, next)

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Limits of a fact table: more than one batch, and little enough to be generated in memory.
+// Size limits of a fact table: more than one batch, but small enough to generate in memory.
 const MinRows, MaxRows = 10_000, 10_000_000
 
 // dataset is a fact table t and a dimension table d. Both have a unique id; d.k1 and d.k2 hold values of the keys.
@@ -23,8 +23,8 @@ type relation struct {
 	columns []*column
 }
 
-// factRows is the size of a seed's fact table. It goes by the seed's last digits, so that any 200 consecutive seeds
-// have the same mixture. Most tables are small, because a query over them is cheap.
+// factRows returns the size of a seed's fact table. It depends on the seed's last digits, so any 200 consecutive seeds
+// have the same mix of sizes. Most tables are small, because they are cheap to query.
 func factRows(r random, seed uint64) int {
 	switch {
 	case seed%200 == 0:
@@ -88,7 +88,7 @@ func (t *relation) add(r random, typ columnType, fewest, most int) {
 	t.columns = append(t.columns, newColumn(r, fmt.Sprint("c", len(t.columns)), typ, t.rows, fewest, most))
 }
 
-// table generates the rows and cuts them into deliveries.
+// table generates the rows and splits them into deliveries.
 func (t *relation) table(r random) Table {
 	out := Table{Name: t.name, Layout: t.layout(r)}
 	for _, c := range t.columns {

@@ -47,7 +47,7 @@ func integerType(sql, narrow string, digits int, lo, hi int64) columnType {
 func integers(r random, lo, hi int64) func(uint64) int64 {
 	base := oneOf(r, 0, 0, 1, 1, 1000, -50, 1<<16-9, 1<<31-500, 1<<32-3000, 9_434_760_001, lo, hi-20)
 	step := oneOf[uint64](r, 1, 1, 1, 1, 2, 7, 100, 65_537, 1<<32, r.Uint64()|1)
-	span := uint64(hi) - uint64(lo) + 1 // 0 is the whole of 64 bits
+	span := uint64(hi) - uint64(lo) + 1 // 0 means the full 64-bit range
 	return func(n uint64) int64 {
 		offset := uint64(base) - uint64(lo) + n*step
 		if span != 0 {
@@ -139,7 +139,7 @@ func uuids(r random) domain {
 	}
 }
 
-// phrases share prefixes and have lengths on both sides of those at which keys change their form.
+// phrases share prefixes, and their lengths straddle the thresholds at which the key encoding changes.
 func phrases(r random) domain {
 	words := []string{
 		"GLU", "glu", "", "HbA1c", "Müller", "血糖", "o'clock", `5" nail`, "a, b", "50%", "x_y", "GLU ", "<10",
@@ -154,7 +154,7 @@ func phrases(r random) domain {
 	}
 }
 
-// withTypos replaces one character in some values, so that they almost have the form of their neighbours.
+// withTypos replaces one character in some values, so that they almost match the column's pattern.
 func withTypos(r random, d domain) domain {
 	mark, every, tail := oneOf(r, []rune(" -/.:+,OAfg_")...), uint64(r.magnitude(3, 20_000)), oneOf(r, 3, 6, 99)
 	return func(n uint64) string {
@@ -186,7 +186,7 @@ func documents(random) domain {
 	return func(n uint64) string { return fmt.Sprintf(`{"n":%d,"v":"r%x"}`, n%7, n) }
 }
 
-// columnTypes lists every type that a column can have; the common ones stand twice.
+// columnTypes lists every column type. Common ones appear twice.
 func columnTypes() []columnType {
 	return []columnType{
 		integerType("TINYINT", "", 3, math.MinInt8, math.MaxInt8),

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/bench/rival"
 )
 
-// duckSetup gives functions the meaning that they have in MySQL, or that docs/mysql.md states.
+// duckSetup gives DuckDB's functions the semantics of MySQL, as amended by docs/mysql.md.
 const duckSetup = `
 ATTACH ':memory:' AS hunt; USE hunt;
 CREATE MACRO concat(a, b) AS a || b;
@@ -84,10 +84,10 @@ func (d *duckDB) load(t *Table, parquetDir string) error {
 	return nil
 }
 
-func (d *duckDB) ask(q query) ([]string, error) {
+func (d *duckDB) execute(q query) ([]string, error) {
 	const options = "FORMAT csv, HEADER false, DELIMITER '\t', QUOTE '', ESCAPE '', USE_TMP_FILE false"
 	sql := q.sql()
-	if strings.HasPrefix(sql, "(") { // DuckDB takes no second ORDER BY after parentheses
+	if strings.HasPrefix(sql, "(") { // DuckDB rejects a second ORDER BY after parentheses
 		sql = "FROM " + sql
 	}
 	if err := d.run("COPY (%s) TO %s (%s, NULLSTR %s)", sql, quote(d.file), options, quote(null)); err != nil {
@@ -97,12 +97,12 @@ func (d *duckDB) ask(q query) ([]string, error) {
 	return lines(string(rows)), err
 }
 
-// askUnoptimised is the second opinion: DuckDB's optimiser has faults, too.
-func (d *duckDB) askUnoptimised(q query) ([]string, error) {
+// executeUnoptimized gets a second opinion, because DuckDB's optimizer has bugs too.
+func (d *duckDB) executeUnoptimized(q query) ([]string, error) {
 	if err := d.run("PRAGMA disable_optimizer"); err != nil {
 		return nil, err
 	}
-	rows, err := d.ask(q)
+	rows, err := d.execute(q)
 	if err := d.run("PRAGMA enable_optimizer"); err != nil {
 		return nil, err
 	}

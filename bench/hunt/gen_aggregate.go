@@ -2,7 +2,7 @@ package hunt
 
 import "fmt"
 
-// output is a column of a select list. With a prefix it is no exact value, and nothing else may depend on it.
+// output is a column of a select list. A prefix marks it as inexact, in which case nothing may depend on it.
 type output struct {
 	term
 	prefix string
@@ -12,7 +12,7 @@ func approximate(format string, args ...any) output {
 	return output{term{sql: fmt.Sprintf(format, args...)}, approxPrefix}
 }
 
-// sumDigits is the least that a sum counts as, which keeps it out of arithmetic.
+// sumDigits is the minimum precision assumed for a sum, which excludes it from arithmetic.
 const sumDigits = 19
 
 // total is SUM over an argument of the type of t.
@@ -29,7 +29,7 @@ func (g *generator) count(format string, args ...any) output {
 	return output{term: g.whole(fmt.Sprintf(format, args...), 0, 4)}
 }
 
-// plainAggregate is one that also works with FILTER or OVER, which suffix holds.
+// plainAggregate returns an aggregate that accepts a FILTER or OVER clause, given as suffix.
 func (g *generator) plainAggregate(s scope, suffix string) output {
 	x := g.number(s, term.summable)
 	switch g.IntN(8) {
@@ -95,11 +95,11 @@ func (g *generator) rareAggregate(s scope) output {
 		"COVAR_POP("+x.sql+", "+y.sql+")")}, ownPrefix}
 }
 
-// window is a window function. The unique columns make the order total where the answer would depend on ties.
+// window returns a window function. The unique columns break ties where the result would depend on them.
 func (g *generator) window(s scope, unique string) output {
 	partition := ""
 	if g.percent(85) {
-		// The keys must differ: DuckDB 1.5 takes PARTITION BY a, a for another window's PARTITION BY a, b.
+		// The keys must differ: DuckDB 1.5 confuses PARTITION BY a, a with another window's PARTITION BY a, b.
 		partition = "PARTITION BY " + g.keys(s, oneOf(g.random, 1, 1, 2)).list()
 	}
 	peers := partition + " ORDER BY " + g.value(s).sql + g.direction()

@@ -12,7 +12,7 @@ type term struct {
 	kind          kind
 	digits, scale int
 	unsigned      bool
-	few           bool          // it has at most some hundred values
+	few           bool          // at most a few hundred distinct values
 	literal       func() string // a constant that is likely among its values
 }
 
@@ -24,7 +24,7 @@ func (t term) summable() bool { return t.kind <= double && t.digits+t.scale <= 2
 // small terms can be multiplied with each other within 18 digits.
 func (t term) small() bool { return t.kind <= double && t.digits <= 8 && t.digits+t.scale <= 9 }
 
-// signed is the term as an operand of arithmetic: a negative result of unsigned operands is an error in MySQL.
+// signed prepares the term for arithmetic: in MySQL, a negative result of unsigned operands is an error.
 func (t term) signed() string {
 	if t.unsigned {
 		return "CAST(" + t.sql + " AS BIGINT)"
@@ -32,13 +32,13 @@ func (t term) signed() string {
 	return t.sql
 }
 
-// wrap is the term within a format whose %s it fills; type and literals stay.
+// wrap substitutes the term for %s in a format, keeping its type and literals.
 func (t term) wrap(format string, more ...any) term {
 	t.sql = fmt.Sprintf(format, append([]any{t.sql}, more...)...)
 	return t
 }
 
-// scope is the columns that an expression may read.
+// scope lists the columns that an expression may read.
 type scope []term
 
 // generator writes random queries over a dataset.
@@ -88,7 +88,7 @@ func (g *generator) whole(sql string, lo, hi int) term {
 	return term{sql: sql, kind: integer, digits: 8, literal: func() string { return fmt.Sprint(g.between(lo, hi)) }}
 }
 
-// find picks a column that fits, or else returns the fallback.
+// find picks a matching column, or returns the fallback.
 func (g *generator) find(s scope, fits func(term) bool, fallback term) term {
 	found := slices.DeleteFunc(slices.Clone(s), func(t term) bool { return !fits(t) })
 	if len(found) == 0 {
@@ -107,7 +107,7 @@ func (g *generator) counterpart(s scope, t term) term {
 	}, t)
 }
 
-// like picks a column that can stand beside t in a CASE.
+// like picks a column that is compatible with t as a CASE branch.
 func (g *generator) like(s scope, t term) term {
 	return g.find(s, func(o term) bool {
 		if o.scale != t.scale && o.digits >= sumDigits {
@@ -117,7 +117,7 @@ func (g *generator) like(s scope, t term) term {
 	}, t)
 }
 
-// number is an expression that fits; in a scope without one it is a constant.
+// number returns a matching numeric expression, or a constant if the scope has none.
 func (g *generator) number(s scope, fits func(term) bool) term {
 	t := g.find(s, fits, g.whole("CAST(3 AS BIGINT)", 0, 5))
 	if derived := g.derive(s, t); g.percent(25) && fits(derived) {
@@ -237,7 +237,7 @@ func (g *generator) dateFunction(s scope, t term) term {
 	return applied(t, oneOf(g.random, "YEAR", "YEAR", "MONTH", "QUARTER", "DAY", "DAYOFYEAR", "HOUR")+"(%s)", integer)
 }
 
-// applied is a function of t alone. Its literals are the same function of t's literals, so comparisons find rows.
+// applied returns a unary function of t. It applies the function to t's literals too, so comparisons match rows.
 func applied(t term, format string, result kind) term {
 	return term{
 		sql: fmt.Sprintf(format, t.sql), kind: result, digits: 4, few: t.few,
@@ -268,7 +268,7 @@ func (g *generator) comparison(s scope, t term) string {
 		return t.sql + oneOf(g.random, " IS NULL", " IS NOT NULL", " IS NOT NULL")
 	case n == 1:
 		a, b := t.literal(), t.literal()
-		return fmt.Sprintf("%s %sBETWEEN %s AND %s", t.sql, not, min(a, b), max(a, b)) // mostly the right order
+		return fmt.Sprintf("%s %sBETWEEN %s AND %s", t.sql, not, min(a, b), max(a, b)) // usually in ascending order
 	case n <= 3:
 		list := t.literal()
 		for range g.magnitude(1, 12) {

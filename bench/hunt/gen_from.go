@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// source is what follows FROM, with its WHERE.
+// source is a FROM clause and its WHERE clause.
 type source struct {
 	sql    string
 	scope  scope
@@ -49,8 +49,8 @@ func (g *generator) where(s scope) string {
 	return optional(sql)
 }
 
-// keysMatch is the condition that joins t and d.
-func (g *generator) keysMatch(both scope) string {
+// joinCondition is the condition that joins t and d.
+func (g *generator) joinCondition(both scope) string {
 	sql := "d.k1 = t." + g.data.keys[0].name
 	if g.percent(25) {
 		sql += optional(" AND d.k2 " + oneOf(g.random, "=", "=", "<=", "<>") + " t." + g.data.keys[1].name)
@@ -65,13 +65,13 @@ func (g *generator) joinDimension(t scope) source {
 	d := g.scopeOf(&g.data.dimension, "d")
 	from := source{scope: slices.Concat(t, d), unique: scope{t[0], d[0]}}
 	from.sql = oneOf(g.random, "t JOIN d", "t JOIN d", "d JOIN t", "t LEFT JOIN d", "d LEFT JOIN t", "t RIGHT JOIN d",
-		"t FULL JOIN d") + " ON " + g.keysMatch(from.scope)
+		"t FULL JOIN d") + " ON " + g.joinCondition(from.scope)
 	switch g.IntN(5) {
 	case 0:
 		from.sql += optional(oneOf(g.random, " JOIN", " LEFT JOIN") + " d e ON e.id = " +
 			oneOf(g.random, "d.id + 1", "t.id % 50"))
 		from.scope = append(from.scope, g.scopeOf(&g.data.dimension, "e")...)
-	case 1: // few columns, so that aggregating below the join pays
+	case 1: // few columns, to trigger eager aggregation
 		from.scope = scope{oneOf(g.random, t...), oneOf(g.random, d...)}
 	}
 	return from
@@ -85,9 +85,9 @@ func (g *generator) subquery(t scope) string {
 	case 0:
 		return fmt.Sprintf("t.%s %sIN (SELECT d.k1 FROM d%s)", g.data.keys[0].name, not, g.where(d))
 	case 1:
-		return fmt.Sprintf("%sEXISTS (SELECT 1 FROM d WHERE %s)", not, g.keysMatch(d))
+		return fmt.Sprintf("%sEXISTS (SELECT 1 FROM d WHERE %s)", not, g.joinCondition(d))
 	case 2:
-		return fmt.Sprintf("(SELECT COUNT(*) FROM d WHERE %s) = %d", g.keysMatch(d), g.IntN(2))
+		return fmt.Sprintf("(SELECT COUNT(*) FROM d WHERE %s) = %d", g.joinCondition(d), g.IntN(2))
 	case 3:
 		return fmt.Sprintf("%s = (SELECT MAX(%s) FROM t u WHERE %s = %s)", t[i].sql, u[i].sql, u[key].sql, t[key].sql)
 	case 4: // few rows tested against many

@@ -9,8 +9,8 @@ import (
 // selection is a query without ORDER BY.
 type selection struct {
 	sql   string
-	exact scope // its exact columns, by their names
-	keys  int   // rows that are equal in so many of the first columns are equal in all
+	exact scope // its exact columns, by name
+	keys  int   // this many leading columns determine the whole row
 	large bool  // it may have about as many rows as the table
 }
 
@@ -32,7 +32,7 @@ func (g *generator) query() query {
 	case n < 98:
 		q = g.setOperation()
 	default:
-		q = g.readTwice()
+		q = g.selfJoinCTE()
 	}
 
 	if q.keys > 0 && g.percent(10) || q.large && g.percent(35) {
@@ -100,7 +100,7 @@ func (g *generator) keys(s scope, n int) (keys scope) {
 	return keys
 }
 
-// basic aggregates bare columns of the fact table. Analysts ask that most, and most special ways exist for it alone.
+// basic aggregates plain columns of the fact table. This is the most common query, and most fast paths target it.
 func (g *generator) basic() selection {
 	t := g.scopeOf(&g.data.fact, "t")
 	hospital, patient, other := t[1], t[2], oneOf(g.random, t[3:]...)
@@ -130,7 +130,7 @@ func (g *generator) basic() selection {
 	return q
 }
 
-// holistic asks for an aggregate whose state grows with the rows, mostly over few groups, which then outgrow memory.
+// holistic uses an aggregate whose state grows with its input, usually over a few groups that outgrow memory.
 func (g *generator) holistic() query {
 	t := g.scopeOf(&g.data.fact, "t")
 	many := g.find(t, func(x term) bool { return !x.few }, t[0])
@@ -160,7 +160,7 @@ func (g *generator) grouped(from source) selection {
 	switch h := g.plainAggregate(from.scope, ""); {
 	case len(keys) == 0:
 	case len(keys) <= 3 && !strings.ContainsAny(keys.list(), "(N") && g.percent(6):
-		// Over no rows MySQL has no grand total and DuckDB has one; the HAVING hides it.
+		// On empty input DuckDB returns a grand total and MySQL does not; HAVING hides it.
 		clauses = fmt.Sprintf(" GROUP BY %s(%s) HAVING COUNT(*) > 0", oneOf(g.random, "ROLLUP", "CUBE"), keys.list())
 		keys = append(keys, g.whole("GROUPING("+keys.list()+")", 0, 2))
 	case h.prefix == "" && g.percent(20):
@@ -172,7 +172,7 @@ func (g *generator) grouped(from source) selection {
 	return q
 }
 
-// rows selects expressions and so many window functions of each row.
+// rows selects per-row expressions and the given number of window functions.
 func (g *generator) rows(from source, windows int) selection {
 	outputs := []output{{term: g.value(from.scope)}}
 	for g.percent(40) {
@@ -215,8 +215,8 @@ func (g *generator) setOperation() selection {
 	return q
 }
 
-// readTwice joins a common table expression with itself.
-func (g *generator) readTwice() selection {
+// selfJoinCTE joins a common table expression with itself.
+func (g *generator) selfJoinCTE() selection {
 	from := g.source()
 	key, n := g.value(from.scope), g.whole("a.n", 1, 5)
 	with := fmt.Sprintf("WITH w AS (SELECT %s AS k, COUNT(*) AS n FROM %s GROUP BY 1) ", key.sql, from.sql)
@@ -229,7 +229,7 @@ func (g *generator) readTwice() selection {
 	return q
 }
 
-// above makes q a derived table.
+// above wraps q as a derived table.
 func (g *generator) above(q selection) selection {
 	if g.percent(15) {
 		q.sql += optional(g.orderBy(q) + g.limit())
@@ -241,7 +241,7 @@ func (g *generator) above(q selection) selection {
 	return g.grouped(from)
 }
 
-// orderBy ends with the keys, so that there is only one right order.
+// orderBy ends with the keys, so that the order is deterministic.
 func (g *generator) orderBy(q selection) string {
 	sql := " ORDER BY "
 	if rest := q.exact[q.keys:]; len(rest) > 0 && g.percent(70) {

@@ -14,18 +14,18 @@ import (
 
 // Config describes a hunt. It ends after Tables datasets or after Duration, whichever is set and comes first.
 type Config struct {
-	Seed     uint64 // of the first dataset; the others count on from it
+	Seed     uint64 // of the first dataset; incremented for each further one
 	Tables   int
 	Duration time.Duration
 	Rows     int // of each fact table; 0 lets the seed decide
-	Queries  int // per dataset; 0 asks fewer the larger it is
-	Jobs     int // datasets at once
+	Queries  int // per dataset; 0 runs fewer on larger ones
+	Jobs     int // concurrent datasets
 
-	Shrink  time.Duration // the most time spent on shrinking one difference
-	Out     string        // folder for the cases
+	Shrink  time.Duration // time limit for shrinking one difference
+	Out     string        // directory for the cases
 	Modules string        // where DuckDB is installed: see rival.Find
-	Work    string        // scratch folder; "" is the system's
-	Verbose bool          // also tell of each query with an excuse
+	Work    string        // scratch directory; "" for the system default
+	Verbose bool          // also log skipped and retried comparisons
 	Say     func(string)  // progress; called by one goroutine at a time
 }
 
@@ -38,7 +38,7 @@ type hunt struct {
 	report *Report
 }
 
-// Run hunts. Differences are in the report; an error means that the hunt could not go on, and the report is partial.
+// Run runs a hunt and reports the differences. An error means that it was aborted and the report is partial.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	h := &hunt{Config: cfg, began: time.Now(), report: newReport(cfg.Seed)}
 	jobs, ctx := errgroup.WithContext(ctx)
@@ -90,7 +90,7 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 	}
 	h.record(func(r *Report) { r.addTable(&tables[0]) })
 
-	off := optimisations()
+	off := optimizations()
 	first := r.IntN(len(off))
 	for i := range cmp.Or(h.Queries, min(max(2_000_000/rows, 30), 115)) {
 		name := fmt.Sprintf("seed-%d-query-%d", seed, i+1)
@@ -103,8 +103,8 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 			return fmt.Errorf("%s: %w", q.sql(), err)
 		}
 		h.record(func(r *Report) {
-			if r.addQuery(variant, v); h.Verbose && v.excuse != "" {
-				h.Say(fmt.Sprintf("%s: %s: %s\n  %s", name, v.excuse, v.detail, q.sql()))
+			if r.addQuery(variant, v); h.Verbose && v.exemption != "" {
+				h.Say(fmt.Sprintf("%s: %s: %s\n  %s", name, v.exemption, v.detail, q.sql()))
 			}
 		})
 		if v.fault == "" {

@@ -52,7 +52,7 @@ func TestHunt(t *testing.T) {
 	r := runHunt(t, cfg)
 
 	weak := r.Empty
-	for _, n := range r.Excuses {
+	for _, n := range r.Exemptions {
 		weak += n
 	}
 	if r.Queries != cfg.Tables*cfg.Queries || !testing.Short() && weak > r.Queries/4 {
@@ -73,7 +73,7 @@ func TestCases(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if v, err := c.replay(t.Context(), k); err != nil || v.fault != "" || v.excuse != "" {
+			if v, err := c.replay(t.Context(), k); err != nil || v.fault != "" || v.exemption != "" {
 				t.Errorf("%s\n%+v, %v", k.SQL, v, err)
 			}
 		})
@@ -118,7 +118,7 @@ func TestSeedDecidesEverything(t *testing.T) {
 		r := newRandom(seed)
 		g := &generator{random: r, data: newDataset(r, MinRows)}
 		out := []any{g.data.fact.table(r), g.data.dimension.table(r)}
-		for _, off := range optimisations() {
+		for _, off := range optimizations() {
 			out = append(out, g.query(), newVariant(r, off, MinRows))
 		}
 		return out
@@ -132,8 +132,8 @@ func TestVariantSetsSwitches(t *testing.T) {
 	var want switches
 	want.Planner.NoEager, want.Operator.KeyBits, want.Scan.NoRuns = true, 9, true
 	v := Variant{Debug: map[string]int64{"Planner.NoEager": 1, "Operator.KeyBits": 9, "Scan.NoRuns": 1}}
-	if got := v.switches(); got != want || !slices.Contains(optimisations(), "Scan.NoRuns") {
-		t.Errorf("got %+v of %v", got, optimisations())
+	if got := v.switches(); got != want || !slices.Contains(optimizations(), "Scan.NoRuns") {
+		t.Errorf("got %+v of %v", got, optimizations())
 	}
 }
 
@@ -159,8 +159,8 @@ func TestComparison(t *testing.T) {
 		{"x", schema.TypeTimestamp, "2025-01-02T03:04:05.6Z", "2025-01-02 03:04:05.6", true},
 		{"x", schema.TypeDate, "2025-01-02", "2025-01-02 00:00:01", false},
 	} {
-		a := &answer{fields: []batch.Field{{Name: c.column, Type: c.typ}}}
-		rows := func(s string) []string { return normalise(strings.Split(s, "|"), a.fields, false) }
+		a := &result{fields: []batch.Field{{Name: c.column, Type: c.typ}}}
+		rows := func(s string) []string { return normalize(strings.Split(s, "|"), a.fields, false) }
 		if d := firstDifference(rows(c.got), rows(c.want), a.agrees); (d == "") != c.agree {
 			t.Errorf("%+v: %s", c, d)
 		}

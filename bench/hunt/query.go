@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// query is SQL that means the same in Assay and, with the macros of duckdb.go, in DuckDB. It has exactly one right
-// answer, and still has when any of its optional parts is dropped.
+// query is SQL that means the same in Assay and, with the macros of duckdb.go, in DuckDB. Its result is deterministic,
+// even with any of its optional parts dropped.
 type query string
 
-// Marks around an optional part. Parts may nest.
+// Delimiters of an optional part. Parts may nest.
 const partBegin, partEnd = "\x02", "\x03"
 
-// The name of a result column says how it is compared with DuckDB. All others must be equal.
+// A result column's name selects how it is compared with DuckDB. The default is equality.
 const (
 	approxPrefix = "approx_" // DuckDB computes it in floating point
 	ownPrefix    = "own_"    // the engines may differ, as sketches do: compared between variants only
@@ -24,12 +24,13 @@ func (q query) sql() string {
 	return strings.ReplaceAll(strings.ReplaceAll(string(q), partBegin, ""), partEnd, "")
 }
 
-// ordered reports whether the outermost query has an ORDER BY. That names columns only, so no parenthesis follows.
+// ordered reports whether the outermost query has an ORDER BY. That clause lists only names, so no parenthesis follows
+// it.
 func (q query) ordered() bool {
 	return strings.LastIndex(string(q), "ORDER BY") > strings.LastIndex(string(q), ")")
 }
 
-// simpler returns the query once without each of its optional parts.
+// simpler returns one copy of the query per optional part, with that part removed.
 func (q query) simpler() (out []query) {
 	var open []int
 	for i := range len(q) {

@@ -22,7 +22,7 @@ func (r random) magnitude(lo, hi int) int {
 
 func oneOf[T any](r random, choices ...T) T { return choices[r.IntN(len(choices))] }
 
-// mix is the SplitMix64 finaliser. It makes a cell a pure function of its row number.
+// mix is the SplitMix64 finalizer. It makes a cell a pure function of its row number.
 func mix(x uint64) uint64 {
 	x += 0x9e3779b97f4a7c15
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9

@@ -11,21 +11,23 @@ import (
 	"github.com/assaydb/assay/storage/ways"
 )
 
-// Report is what a hunt did and found.
+// Report summarizes a hunt.
 type Report struct {
 	Seed            uint64
 	Tables, Queries int
 	Rows, MaxRows   int // of the fact tables
-	Empty           int // answers without rows, which prove little
+	Empty           int // empty results, which prove little
 	Elapsed         time.Duration
 	Differences     []string       // paths of the cases
-	Excuses         map[string]int // comparisons left out or repeated, by reason
+	Exemptions      map[string]int // comparisons skipped or retried, by reason
 	Conditions      map[string]int // tables by layout, queries by variant
 	hits            map[*ways.Counter]int64
 }
 
 func newReport(seed uint64) *Report {
-	r := &Report{Seed: seed, Excuses: map[string]int{}, Conditions: map[string]int{}, hits: map[*ways.Counter]int64{}}
+	r := &Report{
+		Seed: seed, Exemptions: map[string]int{}, Conditions: map[string]int{}, hits: map[*ways.Counter]int64{},
+	}
 	for _, c := range ways.All() {
 		r.hits[c] = -c.Hits()
 	}
@@ -60,19 +62,19 @@ func (r *Report) addQuery(variant Variant, v verdict) {
 	if v.empty {
 		r.Empty++
 	}
-	if v.excuse != "" {
-		r.Excuses[v.excuse]++
+	if v.exemption != "" {
+		r.Exemptions[v.exemption]++
 	}
 
-	r.countIf(variant.Threads != defaultVariant().Threads, "variants with other threads")
+	r.countIf(variant.Threads != defaultVariant().Threads, "variants with another thread count")
 	r.countIf(variant.Nodes > 1, "variants on three nodes")
-	r.countIf(variant.MemoryBytes > 0, "variants with small memory")
+	r.countIf(variant.MemoryBytes > 0, "variants with low memory")
 	for name := range variant.Debug {
 		r.Conditions["variants with "+name]++
 	}
 }
 
-// Unreached lists the events of ways that never happened.
+// Unreached lists the fast path events that never occurred.
 func (r *Report) Unreached() (out []string) {
 	for _, c := range ways.All() {
 		if r.hits[c] == 0 {
@@ -82,7 +84,7 @@ func (r *Report) Unreached() (out []string) {
 	return out
 }
 
-// String is the report for people; the summary comes last.
+// String formats the report as text, with the summary last.
 func (r *Report) String() string {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
@@ -95,7 +97,7 @@ func (r *Report) String() string {
 		fmt.Fprintf(w, "%s%s %d", lead, c.Event, r.hits[c])
 	}
 	fmt.Fprint(w, "\n\n")
-	for _, counts := range []map[string]int{r.Conditions, r.Excuses} {
+	for _, counts := range []map[string]int{r.Conditions, r.Exemptions} {
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
 			fmt.Fprintf(w, "%s\t%d\n", name, counts[name])
 		}
@@ -106,9 +108,9 @@ func (r *Report) String() string {
 		fmt.Fprintf(w, "not reached\t%s\n", event)
 	}
 	fmt.Fprintf(w, "seeds\t%d to %d\n", r.Seed, r.Seed+uint64(max(r.Tables, 1))-1)
-	fmt.Fprintf(w, "fact tables\t%d, with %d rows in all and %d at most\n", r.Tables, r.Rows, r.MaxRows)
-	fmt.Fprintf(w, "queries\t%d, %d with an empty answer\n", r.Queries, r.Empty)
-	fmt.Fprintf(w, "events of ways\t%d of %d reached\n", len(r.hits)-len(r.Unreached()), len(r.hits))
+	fmt.Fprintf(w, "fact tables\t%d, with %d rows in total and %d in the largest\n", r.Tables, r.Rows, r.MaxRows)
+	fmt.Fprintf(w, "queries\t%d, %d with an empty result\n", r.Queries, r.Empty)
+	fmt.Fprintf(w, "fast path events\t%d of %d reached\n", len(r.hits)-len(r.Unreached()), len(r.hits))
 	fmt.Fprintf(w, "time\t%s\ndifferences\t%d\n", r.Elapsed.Round(time.Second), len(r.Differences))
 	for _, path := range r.Differences {
 		fmt.Fprintf(w, "\t%s\n", path)

@@ -16,11 +16,12 @@ type shrinker struct {
 	deadline time.Time
 }
 
-// shrink simplifies query, variant, layout, columns and rows. A fault behind a threshold keeps the rows that reach it.
+// shrink simplifies the query, variant, layout, columns and rows. If a bug needs a threshold, enough rows remain to
+// reach it.
 func (c *checker) shrink(ctx context.Context, k Case, found verdict, limit time.Duration) Case {
 	k.Difference = found.fault + ": " + found.detail
 	s := &shrinker{checker: c, best: k, fault: found.fault, deadline: time.Now().Add(limit)}
-	for range 2 { // fewer rows need less of the query, and the other way round
+	for range 2 { // dropping rows may allow a simpler query, and vice versa
 		s.dropUnread(ctx)
 		s.simplifyQuery(ctx)
 		s.simplifyVariant(ctx)
@@ -59,7 +60,7 @@ func (s *shrinker) try(ctx context.Context, change func(*Case)) bool {
 }
 
 func (s *shrinker) simplifyQuery(ctx context.Context) {
-	// From the end: outer parts come after those within them, and clauses after the columns that they name.
+	// Go backwards: outer parts follow inner ones, and clauses follow the columns they reference.
 	for kept := 0; ; {
 		simpler := query(s.best.SQL).simpler()
 		if kept >= len(simpler) {
@@ -92,7 +93,7 @@ func (s *shrinker) simplifyLayout(ctx context.Context, i int) {
 	s.try(ctx, func(k *Case) { k.Tables[i].Deliveries = [][]string{slices.Concat(k.Tables[i].Deliveries...)} })
 }
 
-// dropUnread drops the tables and columns that nothing names. The id stays, so that no line is empty.
+// dropUnread drops unreferenced tables and columns. It keeps id, so that no line is empty.
 func (s *shrinker) dropUnread(ctx context.Context) {
 	s.try(ctx, func(k *Case) {
 		k.Tables = slices.DeleteFunc(k.Tables, func(t Table) bool { return !mentions(k.SQL, t.Name) })
@@ -102,7 +103,7 @@ func (s *shrinker) dropUnread(ctx context.Context) {
 	})
 }
 
-// project keeps the columns that a text names.
+// project keeps the columns mentioned in a text.
 func project(t Table, names string) Table {
 	out := Table{Name: t.Name, Layout: t.Layout}
 	keep := make([]bool, len(t.Columns))
@@ -147,7 +148,7 @@ func (s *shrinker) dropRows(ctx context.Context, i int) {
 	}
 }
 
-// without leaves out rows [from, to), counted over all deliveries.
+// without removes rows [from, to), numbered across all deliveries.
 func without(deliveries [][]string, from, to int) (out [][]string) {
 	for _, rows := range deliveries {
 		clamp := func(i int) int { return min(max(i, 0), len(rows)) }

@@ -2,12 +2,12 @@ package hunt
 
 import "strings"
 
-// Table is rows and how Assay stores them.
+// Table holds rows and their storage layout.
 type Table struct {
 	Name       string     `json:"name"`
 	Columns    []Column   `json:"columns"`
 	Layout     Layout     `json:"layout"`
-	Deliveries [][]string `json:"deliveries"` // CSV lines; NULL is an empty cell, texts are quoted
+	Deliveries [][]string `json:"deliveries"` // CSV lines; NULL is an empty cell, strings are quoted
 }
 
 // Column is a name and a type.
@@ -17,7 +17,7 @@ type Column struct {
 	Narrow string `json:"narrow,omitempty"` // its type until the first delivery is loaded
 }
 
-// Layout says how the deliveries become segments. No answer may depend on it.
+// Layout controls how deliveries become segments. It must not affect results.
 type Layout struct {
 	PartitionBy string `json:"partition_by,omitempty"`
 	OrderBy     string `json:"order_by,omitempty"`
@@ -35,7 +35,7 @@ func (t *Table) rows() (n int) {
 	return n
 }
 
-// list joins a text per column with commas.
+// list formats each column and joins the results with commas.
 func (t *Table) list(of func(Column) string) string {
 	parts := make([]string, len(t.Columns))
 	for i, c := range t.Columns {

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/scan"
 )
 
-// Variant is a configuration of the engine. No answer may depend on it.
+// Variant is a configuration of the engine. It must not affect results.
 type Variant struct {
 	Threads     int   `json:"threads"`
 	Nodes       int   `json:"nodes"`
@@ -18,7 +18,7 @@ type Variant struct {
 	Debug map[string]int64 `json:"debug,omitempty"`
 }
 
-// switches is everything that turns an optimisation off or moves its threshold.
+// switches holds every option that disables an optimization or moves its threshold.
 type switches struct {
 	Planner  planner.Debug
 	Operator operator.Debug
@@ -47,8 +47,8 @@ func (v Variant) switches() (s switches) {
 	return s
 }
 
-// optimisations names the switches that turn something off.
-func optimisations() (names []string) {
+// optimizations names the switches that turn something off.
+func optimizations() (names []string) {
 	for name := range new(switches).fields {
 		if strings.Contains(name, ".No") {
 			names = append(names, name)
@@ -59,8 +59,8 @@ func optimisations() (names []string) {
 
 func defaultVariant() Variant { return Variant{Threads: 2, Nodes: 1} }
 
-// newVariant turns one optimisation off and draws the rest. Lowered thresholds take small tables down the ways of
-// large ones.
+// newVariant disables one optimization and randomizes the other settings. Lowered thresholds send small tables down the
+// code paths of large ones.
 func newVariant(r random, off string, rows int) Variant {
 	v := Variant{Threads: oneOf(r, 1, 1, 2, 3, 4), Nodes: oneOf(r, 1, 1, 3), Debug: map[string]int64{off: 1}}
 	if r.percent(15) {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"strings"
+
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Into returns a copy of page with the result between the track's marker lines:
@@ -21,12 +23,12 @@ func Replace(page []byte, kind, name, text string) ([]byte, error) {
 	begin, end := "<!-- "+kind+": "+name+" -->\n", "<!-- end: "+name+" -->"
 	from := bytes.Index(page, []byte(begin))
 	if from < 0 {
-		return nil, fmt.Errorf("the page has no line %q to put the results behind", strings.TrimSpace(begin))
+		return nil, fmt.Errorf("the page has no line %q to insert the results after", strings.TrimSpace(begin))
 	}
 	from += len(begin)
 	length := bytes.Index(page[from:], []byte(end))
 	if length < 0 {
-		return nil, fmt.Errorf("the page has no line %q behind %q", end, strings.TrimSpace(begin))
+		return nil, fmt.Errorf("the page has no line %q after %q", end, strings.TrimSpace(begin))
 	}
 	out := append(bytes.Clone(page[:from]), "\n"+text+"\n"...)
 	return append(out, page[from+length:]...), nil
@@ -42,10 +44,10 @@ func Markdown(rows [][]string) string {
 func (r *Result) markdown(plot string) string {
 	var b strings.Builder
 	m := r.Machine
-	fmt.Fprintf(&b, "%s %d rows (%s of CSV), %d threads, %d hot runs of each engine in turn. %s, revision %s; %s, %d "+
-		"cores, %s of memory; load average %.1f before and %.1f after.\n\n",
-		r.About, r.Data.Rows, formatSize(r.Data.CSVBytes), r.Threads, r.Runs, r.Started.Format("2006-01-02"),
-		shortRevision(r.Revision), m.CPU, m.Cores, formatSize(m.MemoryBytes),
+	fmt.Fprintf(&b, "%s %d rows (%s of CSV), %s, %s of each engine in turn. %s, revision %s; %s, %d "+
+		"cores, %s of memory; load average %.1f before and %.1f after.\n\n", r.About, r.Data.Rows,
+		formatSize(r.Data.CSVBytes), plural.Count(r.Threads, "thread"), plural.Count(r.Runs, "hot run"),
+		r.Started.Format("2006-01-02"), shortRevision(r.Revision), m.CPU, m.Cores, formatSize(m.MemoryBytes),
 		m.LoadBefore, m.LoadAfter)
 	fmt.Fprintf(&b, "![best hot run of every query](%s)\n\n", plot)
 	writeMarkdownTable(&b, r.engineRows())

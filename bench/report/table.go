@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Table writes the result as human-readable text.
@@ -47,15 +48,15 @@ func writeRows(t *tabwriter.Writer, rows [][]string) {
 }
 
 func (r *Result) heading() string {
-	return fmt.Sprintf("%s: %d rows, %d threads, %d hot runs of each engine in turn",
-		r.Track, r.Data.Rows, r.Threads, r.Runs)
+	return fmt.Sprintf("%s: %d rows, %s, %s of each engine in turn", r.Track, r.Data.Rows,
+		plural.Count(r.Threads, "thread"), plural.Count(r.Runs, "hot run"))
 }
 
 // engineRows tabulates each engine's startup, load, disk and memory figures.
 func (r *Result) engineRows() [][]string {
 	rows := [][]string{
 		{
-			"engine", "version", "start ms", "load s", "of it settling", "load CPU s", "load peak", "on disk",
+			"engine", "version", "start ms", "load s", "of which compaction", "load CPU s", "load peak", "on disk",
 			"idle", "peak",
 		},
 	}
@@ -122,9 +123,9 @@ func (r *Result) activeEngines() []string {
 func (r *Result) summaryLines() []string {
 	var lines []string
 	if s := r.Score; s != nil {
-		lines = append(lines, fmt.Sprintf("%d queries: geometric mean %.2f times as fast as the fastest rival of "+
-			"each (CPU time %.2f); least %.2f in %s (CPU %.2f in %s)",
-			s.Queries, s.Geomean, s.CPU, s.Worst, s.WorstIn, s.CPUWorst, s.CPUIn))
+		lines = append(lines, fmt.Sprintf("%s: geometric mean %.2f times as fast as the fastest rival of "+
+			"each (CPU time %.2f); worst %.2f in %s (CPU %.2f in %s)", plural.Count(s.Queries, "query"), s.Geomean,
+			s.CPU, s.Worst, s.WorstIn, s.CPUWorst, s.CPUIn))
 	}
 	for _, q := range r.Queries {
 		if q.State != StateOK {
@@ -143,7 +144,7 @@ func (r *Result) footprintLines() []string {
 		also int64
 	}{
 		{"on disk", func(e *Engine) int64 { return e.Bytes }, r.Data.ZstdParquetBytes},
-		{"peak of memory", func(e *Engine) int64 { return e.PeakBytes }, 0},
+		{"peak memory", func(e *Engine) int64 { return e.PeakBytes }, 0},
 	} {
 		own, least, name := int64(0), int64(math.MaxInt64), ""
 		for i := range r.Engines {
@@ -159,7 +160,7 @@ func (r *Result) footprintLines() []string {
 			least, name = metric.also, "DuckDB's zstd Parquet"
 		}
 		if own > 0 && name != "" {
-			lines = append(lines, fmt.Sprintf("%s: assay %s, the least of the others %s (%s): %.2f of it",
+			lines = append(lines, fmt.Sprintf("%s: assay %s, best alternative %s (%s), ratio %.2f",
 				metric.what, formatSize(own), formatSize(least), name, float64(own)/float64(least)))
 		}
 	}

@@ -21,7 +21,7 @@ var lock []byte
 var script []byte
 
 // ErrNoNode says that the rivals cannot run here: Node.js or npm is missing.
-var ErrNoNode = errors.New("node and npm are not here: DuckDB and ClickHouse come from the npm registry")
+var ErrNoNode = errors.New("node and npm are not installed: DuckDB and ClickHouse come from the npm registry")
 
 // modules maps each engine to its npm package.
 var modules = map[string]string{"duckdb": "@duckdb/node-api", "clickhouse": "chdb"}
@@ -63,7 +63,7 @@ func Find(ctx context.Context, notify func(string), dirs ...string) (string, err
 	}
 	dir := cacheDir()
 	if dir == "" {
-		return "", errors.New("there is no folder to install the rivals into: name one that has them in ASSAY_RIVALS")
+		return "", errors.New("no cache directory to install the rivals into: set ASSAY_RIVALS to their location")
 	}
 	notify("installing DuckDB and ClickHouse from npm into " + dir + " (about 615 MB)")
 	return dir, install(ctx, dir)
@@ -91,7 +91,7 @@ func install(ctx context.Context, dir string) error {
 		return ErrNoNode
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("create folder of the rivals: %w", err)
+		return fmt.Errorf("create the rivals' directory: %w", err)
 	}
 
 	for name, text := range map[string][]byte{"package.json": manifest, "package-lock.json": lock} {
@@ -108,7 +108,7 @@ func install(ctx context.Context, dir string) error {
 		return fmt.Errorf("npm install in %s: %w: %s", dir, err, out)
 	}
 	if !installed(dir) {
-		return fmt.Errorf("npm install in %s left another version than package.json names", dir)
+		return fmt.Errorf("npm install in %s did not install the versions in package.json", dir)
 	}
 	return nil
 }

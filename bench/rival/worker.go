@@ -60,7 +60,7 @@ type Reply struct {
 // Start launches an engine. ctx bounds the lifetime of the process.
 func Start(ctx context.Context, s Spec) (*Worker, error) {
 	if err := os.MkdirAll(s.Folder, 0o755); err != nil {
-		return nil, fmt.Errorf("create folder of %s: %w", s.Engine, err)
+		return nil, fmt.Errorf("create directory for %s: %w", s.Engine, err)
 	}
 
 	worker := filepath.Join(s.Folder, "worker.mjs")

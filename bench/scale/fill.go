@@ -33,7 +33,7 @@ const (
 // Fill creates a catalog with LabBench's tables and the given segments in a new node's data directory.
 func Fill(ctx context.Context, data string, s Shape) (err error) {
 	if s.Segments < 1 || s.PerDelivery < 1 {
-		return errs.New(errs.Invalid, "bad-shape", "%d segments, %d a delivery: at least one is needed",
+		return errs.New(errs.Invalid, "bad-shape", "%d segments, %d per delivery: at least one is needed",
 			s.Segments, s.PerDelivery)
 	}
 
@@ -54,7 +54,7 @@ func Fill(ctx context.Context, data string, s Shape) (err error) {
 
 	for _, t := range list {
 		if _, err := log.Propose(ctx, &catalog.PutTable{Table: t}); err != nil {
-			return fmt.Errorf("make table %s: %w", t.Name, err)
+			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
 	}
 

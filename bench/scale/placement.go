@@ -47,7 +47,7 @@ type staticCluster struct{ Local }
 func (staticCluster) Alive(string) bool        { return true }
 func (staticCluster) Changed() <-chan struct{} { return nil }
 func (staticCluster) Call(context.Context, string, *http.Request) (*http.Response, error) {
-	return nil, errs.New(errs.Unavailable, "no-network", "there is no network here")
+	return nil, errs.New(errs.Unavailable, "no-network", "the simulated cluster has no network")
 }
 
 // measurePlacement times routing and repair planning on a node with a complete replica index.
@@ -73,7 +73,7 @@ func (s *Survey) measurePlacement(ctx context.Context, m *catalog.Machine, dir s
 	if err := s.route(ctx, m, r, runs); err != nil {
 		return err
 	}
-	if s.Estate.Nodes < 2 {
+	if s.Deployment.Nodes < 2 {
 		return nil
 	}
 
@@ -110,12 +110,12 @@ type stubTransport string
 func (a stubTransport) Node() string { return string(a) }
 
 func (a stubTransport) Run(context.Context, *fragment.Fragment) (operator.Stream, error) {
-	return nil, errs.New(errs.Unavailable, "no-node", "node %s is not there", string(a))
+	return nil, errs.New(errs.Unavailable, "no-node", "node %s is only simulated", string(a))
 }
 
 func (s *Survey) route(ctx context.Context, m *catalog.Machine, r *repair.Repair, runs int) error {
 	ids := []string{observer}
-	for _, n := range s.Estate.Members() {
+	for _, n := range s.Deployment.Members() {
 		ids = append(ids, n.ID)
 	}
 

@@ -66,7 +66,7 @@ func TestTable(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, want := range []string{"10 segments, 2 a delivery", "ready 10 20 7", "SELECT 1 2.00 3.00 1.00"} {
+	for _, want := range []string{"10 segments, 2 per delivery", "ready 10 20 7", "SELECT 1 2.00 3.00 1.00"} {
 		if !strings.Contains(strings.Join(strings.Fields(b.String()), " "), want) {
 			t.Errorf("%q is not in\n%s", want, b.String())
 		}
@@ -104,7 +104,7 @@ func TestSurvey(t *testing.T) {
 
 	again, err := scale.Build(t.Context(), e)
 	if err != nil || again.StateHash() != m.StateHash() {
-		t.Errorf("the same estate gives another catalog (%v)", err)
+		t.Errorf("the same deployment gives another catalog (%v)", err)
 	}
 
 	for _, bad := range []scale.Deployment{{}, {TB: 1}, {TB: 1, Nodes: 1}} {

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/bench/report"
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Format is the version of Result's JSON form.
@@ -85,7 +86,8 @@ func Run(ctx context.Context, cfg Config) (*Result, error) {
 		return nil, fmt.Errorf("fill the catalog: %w", err)
 	}
 
-	cfg.Say("catalog of %d segments made in %.1f s", cfg.Shape.Segments, time.Since(began).Seconds())
+	cfg.Say("catalog of %s built in %.1f s", plural.Count(cfg.Shape.Segments, "segment"),
+		time.Since(began).Seconds())
 	r := &Result{Format: Format, Shape: cfg.Shape}
 	a := &engine.Assay{Binary: cfg.Binary, Dir: dir, Threads: cfg.Threads}
 	for run := range cfg.Runs {
@@ -139,8 +141,8 @@ func (r *Result) Write(w io.Writer) error { return report.WriteJSON(w, r) }
 
 // Table writes the minimum and median of each measurement as plain text.
 func (r *Result) Table(w io.Writer) error {
-	fmt.Fprintf(w, "%d segments, %d a delivery: %s on disk, %s resident\n\n",
-		r.Shape.Segments, r.Shape.PerDelivery, bytesize.Format(r.DiskBytes), bytesize.Format(r.IdleBytes))
+	fmt.Fprintf(w, "%s, %d per delivery: %s on disk, %s resident\n\n", plural.Count(r.Shape.Segments, "segment"),
+		r.Shape.PerDelivery, bytesize.Format(r.DiskBytes), bytesize.Format(r.IdleBytes))
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "WHAT\tLEAST MS\tMEDIAN MS\tLEAST CPU MS")
 	fmt.Fprintf(t, "start until ready\t%.0f\t%.0f\t%.0f\n",

@@ -42,9 +42,9 @@ func Timed(do func() error) (Cost, error) {
 	return w.elapsed(), err
 }
 
-// Survey holds the measurements of an estate's catalog. Counts are deterministic; costs and memory vary.
+// Survey holds the measurements of a deployment's catalog. Counts are deterministic; costs and memory vary.
 type Survey struct {
-	Estate     Deployment `json:"estate"`
+	Deployment Deployment `json:"estate"`
 	Segments   int64      `json:"segments"`
 	Deliveries int64      `json:"deliveries"`
 	Rows       int64      `json:"rows"`
@@ -120,15 +120,15 @@ func Build(ctx context.Context, e Deployment) (*catalog.Machine, error) {
 
 	apply()
 	if err := errors.Join(failed, ctx.Err()); err != nil {
-		return nil, fmt.Errorf("make the catalog: %w", err)
+		return nil, fmt.Errorf("build the catalog: %w", err)
 	}
 	return m, nil
 }
 
-// RunSurvey builds an estate's catalog, saves and reloads it, and times planning, routing and repair planning. dir is a
-// scratch directory.
+// RunSurvey builds a deployment's catalog, saves and reloads it, and times planning, routing and repair planning. dir
+// is a scratch directory.
 func RunSurvey(ctx context.Context, e Deployment, dir string, runs int) (*Survey, *catalog.Machine, error) {
-	s := &Survey{Estate: e}
+	s := &Survey{Deployment: e}
 	engine.ResetPeak(os.Getpid())
 	before := liveHeap()
 	var m *catalog.Machine
@@ -271,7 +271,7 @@ func (p *Planner) Estimate(ctx context.Context, sql string) (planner.Estimate, e
 }
 
 func (s *Survey) plan(ctx context.Context, m *catalog.Machine, runs int) (err error) {
-	p := NewPlanner(Local{m}, s.Estate.Nodes)
+	p := NewPlanner(Local{m}, s.Deployment.Nodes)
 	list := surveyQueries()
 	if s.First, err = Timed(func() error { _, err := p.Estimate(ctx, list[2].SQL); return err }); err != nil {
 		return err

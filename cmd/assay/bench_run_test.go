@@ -31,7 +31,7 @@ func TestBenchAgainstServer(t *testing.T) {
 		t.Fatalf("%d: %s", code, out)
 	}
 
-	if out, code := assay(load...); code != 0 || !strings.Contains(out, "6 files were there already") {
+	if out, code := assay(load...); code != 0 || !strings.Contains(out, "6 files had already been loaded") {
 		t.Fatalf("%d: %s", code, out)
 	}
 
@@ -59,7 +59,7 @@ func TestBenchAgainstServer(t *testing.T) {
 		t.Fatalf("%d: %s", code, out)
 	}
 	if out, code := assay("compare", open, closed); code != exitError ||
-		!strings.Contains(out, "no question in common") {
+		!strings.Contains(out, "no query in common") {
 		t.Fatalf("%d: %s", code, out)
 	}
 

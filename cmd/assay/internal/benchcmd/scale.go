@@ -39,7 +39,7 @@ measure an existing cluster, use 'assay bench run'.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return bc.scale(cmd.Context(), f) },
 	}
-	fl, e, h := cmd.Flags(), &f.cfg.Estate, &f.cfg.Hardware
+	fl, e, h := cmd.Flags(), &f.cfg.Deployment, &f.cfg.Hardware
 	fl.Float64Var(&e.TB, "tb", 500, "stored data in TB (10^12 bytes), excluding replicas")
 	fl.IntVar(&e.Nodes, "nodes", 100, "number of nodes")
 	fl.Uint64Var(&e.Seed, "seed", 7, "random seed for the catalog and the simulation")
@@ -51,7 +51,7 @@ measure an existing cluster, use 'assay bench run'.`,
 	fl.Float64Var(&h.Disk, "disk-speed", h.Disk, "disk throughput per node, in bytes per second")
 	fl.Float64Var(&h.Net, "net-speed", h.Net, "network throughput per node and direction, in bytes per second")
 	fl.Int64Var(&h.Memory, "node-memory", h.Memory, "memory per node, in bytes")
-	fl.Int64Var(&h.Room, "disk-size", h.Room, "disk capacity per node, in bytes")
+	fl.Int64Var(&h.DiskCapacity, "disk-size", h.DiskCapacity, "disk capacity per node, in bytes")
 	fl.Float64Var(&h.HourPrice, "hour-price", h.HourPrice, "price per node-hour, in dollars")
 	fl.Int64Var(&f.cfg.Rows, "rows", 6_000_000, "rows used to measure service times")
 	fl.IntVar(&f.cfg.Runs, "runs", 3, "repetitions of each measurement")
@@ -96,8 +96,8 @@ func (bc benchCmd) scaleResult(ctx context.Context, f *scaleFlags) (*forecast.Re
 	}
 
 	cfg := &f.cfg
-	cfg.Estate.SegmentBytes, cfg.Calibrate = f.segmentMB*1e6, !f.skip
-	if err := cfg.Estate.WithDefaults().Check(); err != nil {
+	cfg.Deployment.SegmentBytes, cfg.Calibrate = f.segmentMB*1e6, !f.skip
+	if err := cfg.Deployment.WithDefaults().Check(); err != nil {
 		return nil, cli.Usage(err)
 	}
 	if cfg.Runs < 1 || cfg.Rows < 12_000 {

@@ -44,7 +44,7 @@ func (e Deployment) WithDefaults() Deployment {
 	return e
 }
 
-// ScaledTo returns a smaller estate with proportionally fewer hospitals, down to LabBench's 200.
+// ScaledTo returns a smaller deployment with proportionally fewer hospitals, down to LabBench's 200.
 func (e Deployment) ScaledTo(tb float64) Deployment {
 	out := e
 	out.TB, out.Hospitals = tb, max(int(float64(e.Hospitals)*tb/e.TB), min(e.Hospitals, 200))
@@ -55,17 +55,17 @@ func (e Deployment) ScaledTo(tb float64) Deployment {
 func (e Deployment) Check() error {
 	switch {
 	case !(e.TB > 0 && e.TB <= 10_000):
-		return errs.New(errs.Invalid, "bad-size", "%g TB: more than 0 and up to 10000 are possible", e.TB)
+		return errs.New(errs.Invalid, "bad-size", "%g TB: must be above 0 and at most 10000", e.TB)
 	case e.Nodes < 1 || e.Nodes > 1000:
-		return errs.New(errs.Invalid, "bad-nodes", "%d nodes: 1 to 1000 are possible", e.Nodes)
+		return errs.New(errs.Invalid, "bad-nodes", "%d nodes: must be 1 to 1000", e.Nodes)
 	case e.Hospitals < 1 || e.Hospitals > 10_000 || e.Months < 1 || e.Months > 240:
-		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: up to 10000 and 240 are possible",
+		return errs.New(errs.Invalid, "bad-data", "%d hospitals and %d months: the limits are 10000 and 240",
 			e.Hospitals, e.Months)
 	case e.SegmentBytes < 1e6 || e.SegmentBytes > 100e9:
 		return errs.New(errs.Invalid, "bad-segments",
-			"segments of %d bytes: a million to a hundred thousand million are possible", e.SegmentBytes)
+			"segments of %d bytes: must be 1 MB to 100 GB", e.SegmentBytes)
 	case e.Replicas < 1 || e.Replicas > 16:
-		return errs.New(errs.Invalid, "bad-replicas", "%d replicas: 1 to 16 are possible", e.Replicas)
+		return errs.New(errs.Invalid, "bad-replicas", "%d replicas: must be 1 to 16", e.Replicas)
 	}
 	return nil
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// null stands for NULL in a row of an answer. Generated values contain neither backslashes nor tabs.
+// null represents NULL in a result row. Generated values contain neither backslashes nor tabs.
 const null = `\N`
 
-// answer is Assay's result: a line per row, cells separated by tabs.
-type answer struct {
+// result is Assay's output: one line per row, with tab-separated cells.
+type result struct {
 	fields []batch.Field
 	rows   []string
 }
@@ -26,9 +26,9 @@ func lines(text string) []string {
 	return rows[:len(rows)-1]
 }
 
-// normalise rewrites the rows of either engine so that equal values are equal text, and sorts them unless their order
-// is part of the answer. The keys of a query are its first columns, so inexact columns never decide the order.
-func normalise(rows []string, fields []batch.Field, ordered bool) []string {
+// normalize rewrites either engine's rows so that equal values have equal text, and sorts them unless the query is
+// ordered. Keys come first in every query, so inexact columns never decide the order.
+func normalize(rows []string, fields []batch.Field, ordered bool) []string {
 	var out []byte
 	for _, row := range rows {
 		for _, f := range fields {
@@ -36,7 +36,7 @@ func normalise(rows []string, fields []batch.Field, ordered bool) []string {
 			cell, row, _ = strings.Cut(row, "\t")
 			out = append(appendNormal(out, cell, f.Type), '\t')
 		}
-		out = append(append(out[:len(out)-1], row...), '\n') // cells too many must differ
+		out = append(append(out[:len(out)-1], row...), '\n') // extra cells must cause a mismatch
 	}
 
 	rows = lines(string(out))
@@ -87,8 +87,8 @@ func firstDifference(got, want []string, equal func(got, want string) bool) stri
 
 func identical(got, want string) bool { return got == want }
 
-// agrees compares a row of the answer with DuckDB's.
-func (a *answer) agrees(gotRow, wantRow string) bool {
+// agrees compares one of Assay's rows with DuckDB's.
+func (a *result) agrees(gotRow, wantRow string) bool {
 	for _, f := range a.fields {
 		var got, want string
 		got, gotRow, _ = strings.Cut(gotRow, "\t")
@@ -105,7 +105,7 @@ func (a *answer) agrees(gotRow, wantRow string) bool {
 // Bounds of DuckDB's floating-point error. The absolute one covers cancellation among the generated values.
 const relativeError, absoluteError = 1e-9, 1e-6
 
-// near reports whether got can be want, rounded once to the scale of its type.
+// near reports whether got could be want rounded once to the scale of its type.
 func near(got, want string, t schema.Type) bool {
 	x, errX := strconv.ParseFloat(got, 64)
 	y, errY := strconv.ParseFloat(want, 64)

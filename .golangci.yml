@@ -1,7 +1,7 @@
 version: "2"
 run:
   timeout: 15m
-issues: # none is held back
+issues: # report all of them
   max-issues-per-linter: 0
   max-same-issues: 0
 linters:
@@ -34,7 +34,7 @@ linters:
         - fmt.Fprint
         - fmt.Fprintf
         - fmt.Fprintln
-        # They end reading or serving: whatever was written is closed and checked elsewhere.
+        # These close readers and servers. Writers are closed and checked explicitly.
         - (net.Listener).Close
         - (net.Conn).Close
         - (*net/http.Server).Close
@@ -44,7 +44,7 @@ linters:
         - (*github.com/assaydb/assay/planner.Result).Close
         - (*github.com/assaydb/assay/storage.RawFile).Close
         - (*github.com/assaydb/assay/storage/segment.File).Close
-        # They return the error that they add to.
+        # These return their receiver, for chaining.
         - (*github.com/assaydb/assay/storage/errs.Error).WithHint
         - (*github.com/assaydb/assay/storage/errs.Error).Suggest
     nolintlint:
@@ -56,7 +56,7 @@ linters:
     rules:
       - path: _test\.go|objecttest/|storagetest/
         linters: [errcheck, bodyclose]
-      # A reader ends with a bare io.EOF. One that is wrapped broke in the middle: errors.Is would take it for the end of the file.
+      # Only a bare io.EOF is a clean end. A wrapped one means truncation, which errors.Is would hide.
       - source: '[!=]= io\.EOF'
         linters: [errorlint]
 formatters:

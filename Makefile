@@ -1,4 +1,4 @@
-# Assay: two commands are enough, `make demo` and `make test`. Everything installs into this folder and the Go cache; no root.
+# Start with `make demo` or `make test`. Everything installs into this directory and the Go cache, without root.
 
 GO        ?= go
 VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
@@ -39,15 +39,15 @@ cluster: build s3server ## start three nodes and an S3 server on this machine, s
 
 test: rivals s3server garage unit ## every test that belongs in CI
 
-quick: ## the short tests of what differs from BASE (default HEAD), plus the layout and docs checks
+quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
 
 unit:
 	$(GO) vet ./...
 	ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -vet=off -timeout 20m ./...
 
-# Packages that share memory between goroutines. Left out are those whose own tests start none (the packages that use them do), and the
-# command, whose tests run it as processes of their own, which the detector does not see.
+# Packages that share memory between goroutines. This excludes packages whose tests start no goroutines, and
+# cmd/assay, whose tests run subprocesses that the race detector cannot see.
 RACEPKG = $$($(GO) list -f '{{$$p := .ImportPath}}{{range .Imports}}{{if or (eq . "sync") (eq . "sync/atomic") (eq . "golang.org/x/sync/errgroup")}}{{$$p}}{{"\n"}}{{end}}{{end}}' ./... | sort -u | grep -v -e /cmd/ -e /bench/datagen -e /bench/engine -e /kernel/aggregate -e /ingest/convert -e /storage/expr) ./planner/operator/pipeline
 
 race: ## the short tests of concurrent packages under the race detector
@@ -66,23 +66,23 @@ fuzz: ## run every fuzz target for FUZZTIME (30s) each
 	    echo "== $$t in $$(dirname $$f)"; $(GO) test -run '^$$' -fuzz "^$$t$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 50x ./$$(dirname $$f); \
 	  done; done
 
-bench: build rivals ## Assay beside DuckDB and ClickHouse, small (BENCHROWS, BENCHFLAGS); results go to BENCHOUT
+bench: build rivals ## a small benchmark against DuckDB and ClickHouse (BENCHROWS, BENCHFLAGS); results go to BENCHOUT
 	bin/assay bench rivals --track all --rows $(BENCHROWS) --out $(BENCHOUT) $(BENCHFLAGS)
 
-scale: build ## what 500 TB on 100 nodes would take (SCALEFLAGS); rewrites bench/SCALE.md, some minutes
+scale: build ## forecast 500 TB on 100 nodes (SCALEFLAGS); takes minutes and rewrites bench/SCALE.md
 	bin/assay bench scale --out bench/results/scale.json --page bench/SCALE.md $(SCALEFLAGS)
 
 bench-go: ## Go benchmarks of every kernel and path (BENCHTIME, BENCHPKG)
 	$(GO) test -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) $(BENCHPKG)
 
-bench-compare: $(BENCHSTAT) ## Go benchmarks of BASE=rev and of here in turn, compared with benchstat (BENCHPKG, BENCH, BENCHTIME, BENCHCOUNT)
-	@test -n "$(BASE)" || { echo "say which revision: make bench-compare BASE=main~1 BENCHPKG=./storage/kernel/..."; exit 2; }
+bench-compare: $(BENCHSTAT) ## compare Go benchmarks of BASE=rev and the working tree (BENCHPKG, BENCH, BENCHTIME, BENCHCOUNT)
+	@test -n "$(BASE)" || { echo "usage: make bench-compare BASE=main~1 BENCHPKG=./storage/kernel/..."; exit 2; }
 	GO="$(GO)" BENCHSTAT=$(BENCHSTAT) BENCHTIME=$(BENCHTIME) BENCHCOUNT=$(BENCHCOUNT) BENCH='$(BENCH)' bench/compare.sh "$(BASE)" $(BENCHPKG)
 
 functions: ## regenerate docs/functions.md
 	$(GO) test -count=1 -run TestFunctionPage ./bench/conformance -fill
 
-hunt: build rivals ## look for wrong answers beside DuckDB for 2 minutes (SEED, HUNTFLAGS); each one found becomes a test
+hunt: build rivals ## compare random queries with DuckDB for 2 minutes (SEED, HUNTFLAGS); each mismatch becomes a test
 	bin/assay bench hunt --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
 
 soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts need root), then a hunt of SOAKHUNT (120) minutes
@@ -122,5 +122,5 @@ $(GOFUMPT):
 $(GOLANGCI):
 	GOBIN=$(TOOLS) GOFLAGS= $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
 
-clean: ## remove what building and the demo left behind
+clean: ## remove build output and demo data
 	rm -rf bin demo-data .cluster .tools/base .tools/compare

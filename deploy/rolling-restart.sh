@@ -1,8 +1,7 @@
 #!/bin/sh
-# rolling-restart.sh HOST...: restart the nodes of a cluster one after another, each only once the cluster is healthy again.
-#
-# ASSAY_URL lists the nodes and ASSAY_TOKEN is their token, as for every client command. WAIT is how long a node may take (15m), RESTART what
-# is run on each host over ssh.
+# rolling-restart.sh HOST...: restart nodes one at a time, waiting for the cluster to be healthy in between.
+# Set ASSAY_URL and ASSAY_TOKEN as for any client command. WAIT is the timeout per node (15m). RESTART is the command
+# to run on each host over ssh.
 set -eu
 
 : "${ASSAY_URL:?set it to the addresses of the nodes, with commas between them}"

@@ -74,6 +74,7 @@ func runSession(t *testing.T, page string) {
 	examples := examplesOf(ports.Replace(page))
 
 	script := ports.Replace("export ASSAY_HTTP=127.0.0.1:8080 ASSAY_URL=http://127.0.0.1:8080\n") +
+		"export XDG_CONFIG_HOME=$PWD/.config\n" + // for assay login
 		"set -e -o pipefail\ntrap 'kill $(jobs -p); wait' EXIT\n"
 	for _, e := range examples {
 		script += e.command + "echo " + separator

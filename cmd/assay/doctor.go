@@ -135,7 +135,7 @@ func (dc doctorCmd) checkServer(ctx context.Context, c *client.Client, local boo
 		return []finding{skipped("server", "%s; start the node to run the remaining checks", err)}
 	case errors.As(err, &p) && (p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden):
 		return []finding{
-			failed("server", "set ASSAY_TOKEN to one of the tokens in the node's token file", "a token is required"),
+			failed("server", "run assay login, or set ASSAY_TOKEN to an operator's token", "a token is required"),
 		}
 	case err != nil:
 		return []finding{

@@ -63,9 +63,10 @@ var innerFloors = map[string][]string{
 		". peer/peertest",
 	},
 	"http": {
-		"api auth limit",
+		"api auth/sso limit",
+		"auth",
 		"client server/encode server/problem server/relay",
-		"server/background server/idempotency",
+		"server/accounts server/background server/idempotency",
 		"server",
 	},
 	"bench": {
@@ -76,7 +77,7 @@ var innerFloors = map[string][]string{
 	},
 	"cmd": {
 		"assay/internal/cli",
-		"assay/internal/benchcmd",
+		"assay/internal/accesscmd assay/internal/benchcmd",
 		"assay",
 	},
 }
@@ -93,6 +94,7 @@ var owners = map[string][]string{
 	"github.com/aws/aws-sdk-go-v2":     {"storage/object"},
 	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "http/server"},
 	"github.com/twmb/avro":             {"storage/iceberg"},
+	"github.com/coreos/go-oidc":        {"http/auth/sso"},
 	"github.com/spf13/cobra":           {"cmd/assay"},
 	"github.com/prometheus":            {"http/server", "node"},
 	"gonum.org/v1/plot":                {"bench/report"},

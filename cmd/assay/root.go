@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/assaydb/assay/cmd/assay/internal/accesscmd"
 	"github.com/assaydb/assay/cmd/assay/internal/benchcmd"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/spf13/cobra"
@@ -21,7 +22,8 @@ func rootCommand(term cli.Terminal) *cobra.Command {
 both the server (assay serve) and the client (assay load, assay sql, ...).
 
 Client commands connect to ASSAY_URL, which may list several nodes separated by commas, and
-authenticate with ASSAY_TOKEN.`,
+authenticate with ASSAY_TOKEN, the credentials saved by assay login, or the PEM files
+ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 
@@ -54,6 +56,7 @@ authenticate with ASSAY_TOKEN.`,
 		versionCommand(term),
 		benchcmd.New(term, remote, version),
 	)
+	root.AddCommand(accesscmd.Commands(term, remote)...)
 	return root
 }
 

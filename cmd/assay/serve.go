@@ -92,7 +92,14 @@ func runNode(
 	// Close the node last, once no request can reach it.
 	defer func() { err = errors.Join(err, n.Close()) }()
 
-	srv, err := newServer(n, settings, log)
+	identities, err := newAuth(n, settings, log)
+	if err != nil {
+		started()
+		return err
+	}
+	defer markUsers(identities)()
+
+	srv, err := newServer(n, identities, settings, log)
 	started()
 	if err != nil {
 		return err
@@ -115,6 +122,7 @@ func runNode(
 		scheme = "https://"
 	}
 	ready(scheme + listener.Addr().String())
+	printSetupLink(ctx, term, identities, settings, scheme)
 
 	select {
 	case err = <-failed:
@@ -138,7 +146,7 @@ func newLogger(term cli.Terminal, s *config.Settings) *slog.Logger {
 }
 
 // newServer connects the node's components to an HTTP server.
-func newServer(n *node.Node, s *config.Settings, log *slog.Logger) (*server.Server, error) {
+func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *slog.Logger) (*server.Server, error) {
 	admin := n.Admin(version)
 	deps := server.Dependencies{
 		Engine:  n.Engine(),
@@ -149,24 +157,23 @@ func newServer(n *node.Node, s *config.Settings, log *slog.Logger) (*server.Serv
 		Jobs:    n.Jobs(),
 		Uploads: n.Uploads(),
 		Inboxes: n.Inboxes(),
+		Auth:    identities,
 		Logger:  log.With("part", "http"),
 	}
 	if s.Certs != "" {
 		deps.Members = admin
 	}
 
-	if s.TokenFile != "" {
-		tokens, err := auth.ReadFile(s.TokenFile)
-		if err != nil {
-			return nil, err
-		}
-		deps.Tokens = tokens
+	var err error
+	if deps.OIDC, err = newOIDC(s); err != nil {
+		return nil, err
 	}
 
 	srv, err := server.New(server.Config{
 		Version:   version,
 		Node:      s.NodeID,
 		Dir:       n.ResultDir(),
+		PublicURL: publicURL(s),
 		Settings:  s.Items(),
 		MaxLoads:  s.MaxLoads,
 		MaxUpload: s.MaxUpload,

@@ -34,6 +34,9 @@ func httpsConfig(s *config.Settings, log *slog.Logger) (*tls.Config, error) {
 	}
 
 	c.ClientCAs, c.ClientAuth = x509.NewCertPool(), tls.RequireAndVerifyClientCert
+	if s.TLSClientAuth == "optional" {
+		c.ClientAuth = tls.VerifyClientCertIfGiven
+	}
 	if !c.ClientCAs.AppendCertsFromPEM(raw) {
 		return nil, fmt.Errorf("%s contains no PEM certificate", s.TLSCA)
 	}

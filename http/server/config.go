@@ -9,6 +9,7 @@ type Config struct {
 	Version         string
 	Node            string        // ID of this node, shown in cluster-wide lists
 	Dir             string        // directory for background query results; required
+	PublicURL       string        // base of the links given to browsers; default: from each request
 	Settings        any           // shown at /v1/config; must marshal to JSON and contain no secrets
 	MaxLoads        int           // concurrent loads; default 4
 	MaxUpload       int64         // bytes per upload, before decompression; default 1 TiB
@@ -23,12 +24,13 @@ type Config struct {
 
 // Fixed limits.
 const (
-	maxHeaderBytes   = 64 << 10
-	maxSQLBytes      = 256 << 10
-	maxJSONBytes     = 4 << 20
-	maxFieldBytes    = 64 << 10
-	idleTimeout      = 2 * time.Minute
-	loadQueueTimeout = 2 * time.Second
+	maxHeaderBytes    = 64 << 10
+	maxSQLBytes       = 256 << 10
+	maxJSONBytes      = 4 << 20
+	maxAnonymousBytes = 16 << 10
+	maxFieldBytes     = 64 << 10
+	idleTimeout       = 2 * time.Minute
+	loadQueueTimeout  = 2 * time.Second
 )
 
 func (c Config) withDefaults() Config {

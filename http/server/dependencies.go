@@ -5,8 +5,9 @@ import (
 	"io"
 	"iter"
 	"log/slog"
-	"net/http"
 
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/auth/sso"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/attach"
@@ -143,11 +144,6 @@ type Inboxes interface {
 	Revive(name, key string) (int, error)
 }
 
-// Authenticator returns the principal that sent a request.
-type Authenticator interface {
-	Identify(r *http.Request) (string, error)
-}
-
 // Dependencies are the components that a Server exposes over HTTP.
 type Dependencies struct {
 	Engine  Engine
@@ -159,6 +155,7 @@ type Dependencies struct {
 	Uploads Uploads
 	Inboxes Inboxes
 	Members relay.Members // nil on a standalone node
-	Tokens  Authenticator // nil disables authentication
+	Auth    *auth.Service
+	OIDC    *sso.Provider // nil without an identity provider
 	Logger  *slog.Logger
 }

@@ -39,5 +39,5 @@ func (h configHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if h.relay == nil {
 		return errs.New(errs.NotFound, "unknown-node", "unknown node %q: this node is not part of a cluster", node)
 	}
-	return h.relay.Forward(w, r, node, principalOf(r))
+	return h.relay.Forward(w, r, node)
 }

@@ -67,7 +67,7 @@ func (h queryHandlers) start(w http.ResponseWriter, r *http.Request) error {
 
 	// Writes must go through /v1/sql, where the caller waits for the outcome.
 	req.ReadOnly, req.Detached = true, true
-	v, err := h.queries.Submit(req)
+	v, err := h.queries.Submit(r.Context(), req)
 	if err != nil {
 		return err
 	}

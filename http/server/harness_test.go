@@ -18,6 +18,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/auth/sso"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest"
@@ -27,9 +29,9 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/errs"
 	"go.uber.org/goleak"
 )
 
@@ -53,7 +55,9 @@ type testServer struct {
 type setup struct {
 	cfg    server.Config
 	tls    *tls.Config
-	tokens server.Authenticator
+	tokens singleToken
+	auth   auth.Config
+	oidc   *sso.Provider
 	level  slog.Level
 	peers  relay.Members
 	admin  server.ClusterAdmin // default stubAdmin
@@ -110,7 +114,7 @@ func start(t *testing.T, with setup) *testServer {
 	t.Helper()
 	r := &testServer{log: &logBuffer{}, served: make(chan error, 1)}
 	parts := openParts(t, slog.New(slog.NewTextHandler(r.log, &slog.HandlerOptions{Level: with.level})))
-	parts.Tokens, parts.Members = with.tokens, with.peers
+	parts.Auth, parts.OIDC, parts.Members = openAuth(t, parts, with), with.oidc, with.peers
 	if with.admin != nil {
 		parts.Cluster = with.admin
 	}
@@ -294,12 +298,23 @@ func eventually(t *testing.T, what string, is func() bool) {
 	}
 }
 
-// singleToken accepts exactly one token.
+// singleToken is the only token in a token file, with the name "tester".
 type singleToken string
 
-func (f singleToken) Identify(r *http.Request) (string, error) {
-	if r.Header.Get("Authorization") != "Bearer "+string(f) {
-		return "", errs.New(errs.Unauthed, "bad-token", "the bearer token is not known here")
+func openAuth(t *testing.T, parts server.Dependencies, with setup) *auth.Service {
+	t.Helper()
+	cat, cfg := parts.Catalog.(*consensus.Log), with.auth
+	cfg.Catalog, cfg.Store, cfg.Node, cfg.Logger = cat, access.NewStore(cat, nil), with.cfg.Node, parts.Logger
+	if with.tokens != "" {
+		cfg.TokenFile = filepath.Join(t.TempDir(), "tokens")
+		if err := os.WriteFile(cfg.TokenFile, []byte("tester "+with.tokens), 0o600); err != nil {
+			t.Fatal(err)
+		}
 	}
-	return "tester", nil
+
+	service, err := auth.New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return service
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/storage/errs"
@@ -55,11 +56,12 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 	if err := s.authenticate(rt, state, r); err != nil {
 		return err
 	}
+	r = r.WithContext(auth.WithIdentity(r.Context(), state.identity))
 	if s.draining.Load() && !rt.public {
 		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
 
-	if state.params, err = parseParams(r, rt.params...); err != nil && !rt.public {
+	if state.params, err = parseParams(r, rt.params...); err != nil && !rt.public && !rt.anonymous {
 		return err
 	}
 	if rt.session {
@@ -70,26 +72,29 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 	if node, err := s.remoteOwner(rt, r); err != nil {
 		return err
 	} else if node != "" {
-		return s.relay.Forward(state, r, node, state.principal)
+		return s.relay.Forward(state, r, node)
 	}
 
-	if key := r.Header.Get("Idempotency-Key"); key != "" && rt.method == http.MethodPost {
+	if key := r.Header.Get("Idempotency-Key"); key != "" && rt.method == http.MethodPost && !rt.secret {
 		// The session is part of the scope because it can change the meaning of a statement.
-		scope := state.principal + "\x00" + r.URL.Path + "\x00" + state.sessionToken
+		scope := state.identity.CacheKey() + "\x00" + r.URL.Path + "\x00" + state.sessionToken
 		return s.replies.Do(state, r, scope, key, rt.handle)
 	}
 	return rt.handle(state, r)
 }
 
-// authenticate sets the principal. A forwarded request was already authenticated by the first node.
+// authenticate sets the identity. A forwarded request was already authenticated by the first node.
 func (s *Server) authenticate(rt route, state *requestState, r *http.Request) (err error) {
-	if state.principal, state.relayed = relay.Principal(r); state.relayed || rt.public {
+	if state.identity, state.relayed = relay.Identity(r); state.relayed || rt.public {
 		return nil
 	}
-	if s.deps.Tokens == nil {
-		return rejectCrossSite(r)
+	if rt.anonymous {
+		return s.deps.Auth.CheckSite(r)
 	}
-	state.principal, err = s.deps.Tokens.Identify(r)
+
+	if state.identity, err = s.deps.Auth.Identify(r); errs.Is(err, errs.Unauthed) {
+		auth.Challenge(state, r)
+	}
 	return err
 }
 
@@ -111,8 +116,11 @@ func (s *Server) finish(rt route, state *requestState, r *http.Request, err erro
 	if state.queryID != "" {
 		attrs = append(attrs, "query", state.queryID)
 	}
-	if state.principal != "" {
-		attrs = append(attrs, "who", state.principal)
+	if state.identity.Name != "" {
+		attrs = append(attrs, "who", state.identity.Name)
+	}
+	if r.Header.Get("X-Forwarded-For") != "" {
+		attrs = append(attrs, "client", s.deps.Auth.Origin(r).Address)
 	}
 
 	s.logAccess(rt, status, err, attrs)

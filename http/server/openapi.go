@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/auth"
 )
 
 // withOpenAPI adds a route for the OpenAPI document of the given routes, including the new one.
@@ -42,11 +43,15 @@ func openAPI(routes []route, version string) object {
 	return object{
 		"openapi":  "3.1.0",
 		"info":     object{"title": "Assay", "version": version, "summary": "Land CSVs, query them with SQL."},
-		"security": []object{{"bearer": []string{}}, {}},
+		"security": []object{{"bearer": []string{}}, {"basic": []string{}}, {"session": []string{}}, {}},
 		"paths":    paths,
 		"components": object{
-			"securitySchemes": object{"bearer": object{"type": "http", "scheme": "bearer"}},
-			"schemas":         object{"Problem": problemSchema()},
+			"securitySchemes": object{
+				"bearer":  object{"type": "http", "scheme": "bearer"},
+				"basic":   object{"type": "http", "scheme": "basic"},
+				"session": object{"type": "apiKey", "in": "cookie", "name": auth.SessionCookie},
+			},
+			"schemas": object{"Problem": problemSchema()},
 			"responses": object{"Problem": object{
 				"description": "problem details (RFC 9457)",
 				"content": object{
@@ -135,7 +140,7 @@ func describeOperation(rt route) object {
 		op["requestBody"] = object{"content": content}
 	}
 
-	if rt.public {
+	if rt.public || rt.anonymous {
 		op["security"] = []object{{}}
 	}
 	return op

@@ -90,7 +90,7 @@ func (l clusterLister) write(
 	var remote []relay.Item
 	var unreachable []string
 	if l.relay != nil && !stateOf(r).relayed {
-		remote, unreachable = l.relay.Gather(r, principalOf(r))
+		remote, unreachable = l.relay.Gather(r)
 		items = append(items, remote...)
 		slices.SortStableFunc(items, func(a, b relay.Item) int { return order(a.Key, b.Key) })
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -25,7 +26,7 @@ type requestState struct {
 	bytes        int64
 	params       *urlParams
 	queryID      string // for the access log
-	principal    string
+	identity     auth.Identity
 	relayed      bool   // another member authenticated and forwarded the request
 	sessionToken string // the encoded session, if any
 	session      *sessions.State
@@ -112,7 +113,7 @@ func stateOf(r *http.Request) *requestState {
 // principalOf returns the caller's name, which is empty if authentication is off.
 func principalOf(r *http.Request) string {
 	if state := stateOf(r); state != nil {
-		return state.principal
+		return state.identity.Name
 	}
 	return ""
 }

@@ -33,6 +33,7 @@ func (s *Server) routes() []route {
 		maintenanceHandlers{cluster: d.Cluster, jobs: d.Jobs}.routes(),
 		jobHandlers{jobs: d.Jobs, lister: lister, drained: s.drained}.routes(),
 		configHandlers{cluster: d.Cluster, cfg: s.cfg, relay: s.relay}.routes(),
+		accountHandlers{s}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, draining: &s.draining}.routes(),
 	)
 	return withOpenAPI(all, s.cfg.Version)
@@ -51,6 +52,8 @@ type route struct {
 	// Enforced by the middleware.
 	params    []string   // allowed URL parameters
 	public    bool       // needs no token, ignores unknown parameters and is served while draining
+	anonymous bool       // needs no credentials and ignores unknown parameters, but is otherwise ordinary
+	secret    bool       // carries credentials, so Idempotency-Key is ignored
 	session   bool       // reads the client's SQL session
 	nodeLocal relay.Kind // if set, the request is forwarded to the node that owns the resource
 

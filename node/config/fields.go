@@ -17,10 +17,14 @@ type field struct {
 	set      func(*Settings, string) error
 	get      func(*Settings) string
 	secret   bool
+
+	separator string // joins the items of a TOML list; default ","
 }
 
 // fields lists every setting. Flags, environment variables, TOML keys and /v1/config are all derived from it.
-func fields() []field {
+func fields() []field { return append(nodeFields(), signInFields()...) }
+
+func nodeFields() []field {
 	return []field{
 		text("data", "",
 			"data directory (required)",
@@ -86,7 +90,7 @@ func fields() []field {
 			"PEM CA bundle for verifying client certificates; empty: none are required",
 			func(s *Settings) *string { return &s.TLSCA }),
 		text("token-file", "",
-			"file of bearer tokens, one per line; every request must present one",
+			"file of bearer tokens with full rights, one per line; read again when it changes",
 			func(s *Settings) *string { return &s.TokenFile }),
 		duration("retain-history", "168h",
 			"how long superseded data can be queried and restored",

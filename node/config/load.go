@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -108,7 +109,7 @@ func (s *Settings) readFile(name string) error {
 				WithHint("the keys are %s", strings.Join(slices.Sorted(maps.Keys(byKey)), ", "))
 		}
 
-		v, err := scalar(values[key])
+		v, err := scalar(values[key], cmp.Or(f.separator, ","))
 		if err != nil {
 			return errs.New(errs.Invalid, "bad-config", "%s: key %q: %w", where, key, err)
 		}
@@ -130,7 +131,7 @@ func lineOf(text, key string) int {
 	return 1
 }
 
-func scalar(v any) (string, error) {
+func scalar(v any, separator string) (string, error) {
 	switch v := v.(type) {
 	case string:
 		return v, nil
@@ -145,7 +146,7 @@ func scalar(v any) (string, error) {
 			}
 			parts[i] = text
 		}
-		return strings.Join(parts, ","), nil
+		return strings.Join(parts, separator), nil
 	}
 	return "", errors.New("a string, a whole number or a list of strings is expected")
 }

@@ -26,6 +26,7 @@ type Settings struct {
 
 	TLSCert, TLSKey, TLSCA string
 	TokenFile              string
+	SignIn
 
 	RetainHistory time.Duration
 	QueryTimeout  time.Duration

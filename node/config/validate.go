@@ -25,6 +25,9 @@ func (s *Settings) Validate() error {
 	if err := s.checkTLS(); err != nil {
 		return err
 	}
+	if err := s.checkSignIn(); err != nil {
+		return err
+	}
 	if err := checkRoots(s.AttachRoot); err != nil {
 		return err
 	}
@@ -87,10 +90,10 @@ func (s *Settings) checkTLS() error {
 		return errs.New(errs.Invalid, "bad-setting",
 			"tls-ca asks clients for certificates, which needs tls-cert and tls-key")
 	}
-	if !Loopback(s.HTTP) && (s.TLSCert == "" || s.TokenFile == "") {
+	if !Loopback(s.HTTP) && (s.TLSCert == "" || !s.RequiresAuth()) {
 		return errs.New(errs.Invalid, "insecure-listener",
 			"refusing to listen on %s: an address beyond loopback needs TLS and authentication", s.HTTP).
-			WithHint("give --tls-cert, --tls-key and --token-file, or listen on 127.0.0.1")
+			WithHint("give --tls-cert, --tls-key and either --auth required or --token-file, or listen on 127.0.0.1")
 	}
 
 	if s.Admin != "" && !Loopback(s.Admin) {

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/planner"
@@ -126,7 +127,7 @@ func (r *Runner) restore() error {
 }
 
 // Submit queues a query.
-func (r *Runner) Submit(req *planner.Request) (Status, error) {
+func (r *Runner) Submit(ctx context.Context, req *planner.Request) (Status, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ctx.Err() != nil {
@@ -161,8 +162,8 @@ func (r *Runner) Submit(req *planner.Request) (Status, error) {
 	}
 
 	r.byID[q.ID] = q
-	var ctx context.Context
-	ctx, q.cancel = context.WithCancel(r.ctx)
+	// The query outlives the request, but acts for the same caller.
+	ctx, q.cancel = context.WithCancel(auth.WithIdentity(r.ctx, auth.IdentityFrom(ctx)))
 	r.wg.Go(func() { r.run(ctx, q, req) })
 	return q.Status, nil
 }

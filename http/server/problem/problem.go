@@ -129,7 +129,7 @@ func Write(w http.ResponseWriter, err error) int {
 	if retry := mappingOf(errs.KindOf(Classify(err))).retry; retry > 0 {
 		h.Set("Retry-After", strconv.Itoa(retry))
 	}
-	if p.Status == http.StatusUnauthorized {
+	if p.Status == http.StatusUnauthorized && h.Get("WWW-Authenticate") == "" {
 		h.Set("WWW-Authenticate", `Bearer realm="assay"`)
 	}
 

@@ -18,18 +18,18 @@ import (
 func hopHeaders() []string {
 	return []string{
 		"Connection", "Keep-Alive", "Proxy-Connection", "Te", "Trailer", "Transfer-Encoding", "Upgrade", "Expect",
-		"Authorization", "Cookie", statusHeader, principalHeader,
+		"Authorization", "Cookie", statusHeader, principalHeader, identityHeader,
 	}
 }
 
 // Forward proxies a request to a member, streaming both bodies.
-func (rl *Relay) Forward(w http.ResponseWriter, r *http.Request, node, principal string) error {
+func (rl *Relay) Forward(w http.ResponseWriter, r *http.Request, node string) error {
 	body := borrowBody(r, w)
 	defer body.reclaim()
 	ctx, stop := context.WithCancel(r.Context())
 	defer stop()
 
-	resp, err := rl.members.Call(ctx, node, relayRequest(r, body, principal))
+	resp, err := rl.members.Call(ctx, node, relayRequest(r, body))
 	if err != nil {
 		if r.Context().Err() != nil {
 			return r.Context().Err()
@@ -71,7 +71,7 @@ func (rl *Relay) Forward(w http.ResponseWriter, r *http.Request, node, principal
 	return nil
 }
 
-func relayRequest(r *http.Request, body *borrowedBody, principal string) *http.Request {
+func relayRequest(r *http.Request, body *borrowedBody) *http.Request {
 	out := r.Clone(r.Context())
 	raw := r.URL.RawPath
 	if raw != "" {
@@ -91,7 +91,7 @@ func relayRequest(r *http.Request, body *borrowedBody, principal string) *http.R
 	if out.Header.Get("Accept-Encoding") == "" {
 		out.Header.Set("Accept-Encoding", "identity") // stop the transport from negotiating gzip on its own
 	}
-	out.Header.Set(principalHeader, principal)
+	writeIdentity(out)
 	return out
 }
 

@@ -29,14 +29,14 @@ func (item Item) MarshalJSON() ([]byte, error) {
 
 // Gather sends a list request to every other member, with its filters but without pagination. It returns their items
 // and the nodes that did not respond.
-func (rl *Relay) Gather(r *http.Request, principal string) (items []Item, unreachable []string) {
+func (rl *Relay) Gather(r *http.Request) (items []Item, unreachable []string) {
 	params := r.URL.Query()
 	params.Set("limit", strconv.Itoa(api.MaxPageSize))
 	params.Del("cursor")
 	path := Pattern + r.URL.Path[1:] + "?" + params.Encode()
 
 	fetch := func(ctx context.Context, node string) ([]Item, error) {
-		return rl.fetchList(ctx, node, path, principal)
+		return rl.fetchList(ctx, node, path)
 	}
 	for node, reply := range fanOut(r.Context(), rl.members, fetch) {
 		if reply.err != nil {
@@ -50,9 +50,9 @@ func (rl *Relay) Gather(r *http.Request, principal string) (items []Item, unreac
 }
 
 // fetchList reads one member's list.
-func (rl *Relay) fetchList(ctx context.Context, node, path, principal string) ([]Item, error) {
+func (rl *Relay) fetchList(ctx context.Context, node, path string) ([]Item, error) {
 	var got api.Page[json.RawMessage]
-	if err := rl.getJSON(ctx, node, path, principal, &got); err != nil {
+	if err := rl.getJSON(ctx, node, path, &got); err != nil {
 		return nil, err
 	}
 

@@ -76,7 +76,7 @@ func nodeList(nodes []string) string {
 
 // probe asks one member whether it has a resource.
 func (rl *Relay) probe(ctx context.Context, node string, kind Kind, name string) (has bool, err error) {
-	err = rl.getJSON(ctx, node, hasPath+string(kind)+"/"+url.PathEscape(name), "", &has)
+	err = rl.getJSON(ctx, node, hasPath+string(kind)+"/"+url.PathEscape(name), &has)
 	return has, err
 }
 

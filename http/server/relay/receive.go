@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// principalKey is the context key for the principal of a forwarded request.
-type principalKey struct{}
-
 // ParseProbe reports whether r is another member asking if this node has a resource. The response is a JSON boolean.
 func ParseProbe(r *http.Request) (kind Kind, name string, ok bool) {
 	resource, ok := strings.CutPrefix(r.URL.Path, hasPath)
@@ -19,7 +16,7 @@ func ParseProbe(r *http.Request) (kind Kind, name string, ok bool) {
 
 // Receive restores the original path of a forwarded request and passes it to next.
 func Receive(w http.ResponseWriter, r *http.Request, next http.Handler) {
-	r = r.WithContext(context.WithValue(r.Context(), principalKey{}, r.Header.Get(principalHeader)))
+	r = r.WithContext(context.WithValue(r.Context(), identityKey{}, readIdentity(r.Header)))
 
 	u := *r.URL
 	u.Path = "/" + strings.TrimPrefix(u.Path, Pattern)
@@ -27,12 +24,6 @@ func Receive(w http.ResponseWriter, r *http.Request, next http.Handler) {
 	r.URL, r.RequestURI = &u, u.RequestURI()
 
 	next.ServeHTTP(&statusTunnel{ResponseWriter: w}, r)
-}
-
-// Principal reports whether r came through Receive and, if so, on whose behalf.
-func Principal(r *http.Request) (name string, forwarded bool) {
-	name, forwarded = r.Context().Value(principalKey{}).(string)
-	return name, forwarded
 }
 
 // statusTunnel always responds with 200 and puts the real status in a header.

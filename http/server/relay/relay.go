@@ -3,7 +3,7 @@
 // Suppose n1 receives GET /v1/jobs/42 for a job that runs on n3:
 //
 //	n1 -> n2, n3  GET /api/has/jobs/42  Owner: n3 returns true, which n1 caches
-//	n1 -> n3      GET /api/v1/jobs/42   Forward: carries the principal, never the token
+//	n1 -> n3      GET /api/v1/jobs/42   Forward: carries the identity, never the token
 //	n3            GET /v1/jobs/42       Receive: runs the ordinary handler
 //
 // A forwarded request is never forwarded again. Gather builds cluster-wide lists. Goroutines last no longer than the
@@ -26,9 +26,8 @@ import (
 const Pattern = "/api/"
 
 const (
-	hasPath         = Pattern + "has/"       // followed by KIND/NAME; responds with a JSON boolean
-	principalHeader = "Assay-Relayed-For"    // the principal, as authenticated by the first node
-	statusHeader    = "Assay-Relayed-Status" // the real status; the peer port treats non-2xx as an error
+	hasPath      = Pattern + "has/"       // followed by KIND/NAME; responds with a JSON boolean
+	statusHeader = "Assay-Relayed-Status" // the real status; the peer port treats non-2xx as an error
 )
 
 // Members reaches the other nodes over the peer port. It is safe for concurrent use.
@@ -93,14 +92,14 @@ func fanOut[T any](
 	}
 }
 
-// getJSON sends a GET to a member on behalf of a principal and decodes the response.
-func (rl *Relay) getJSON(ctx context.Context, node, path, principal string, out any) error {
+// getJSON sends a GET to a member on behalf of ctx's identity and decodes the response.
+func (rl *Relay) getJSON(ctx context.Context, node, path string, out any) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, path, nil)
 	if err != nil {
 		return fmt.Errorf("build request: %w", err)
 	}
 
-	r.Header.Set(principalHeader, principal)
+	writeIdentity(r)
 	resp, err := rl.members.Call(ctx, node, r)
 	if err != nil {
 		return err

@@ -3,6 +3,8 @@ package cli
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
+	"fmt"
 
 	"github.com/assaydb/assay/http/client"
 	"github.com/spf13/cobra"
@@ -17,11 +19,27 @@ type Remote struct {
 // Address returns the server's URL, or a comma-separated list of them.
 func (r *Remote) Address() string { return cmp.Or(r.URL, r.Env("ASSAY_URL"), "http://127.0.0.1:8080") }
 
-// Token returns the bearer token, if any.
-func (r *Remote) Token() string { return r.Env("ASSAY_TOKEN") }
+// Token returns the bearer token from the environment or from "assay login", if any.
+func (r *Remote) Token() string { return cmp.Or(r.Env("ASSAY_TOKEN"), r.SavedToken()) }
 
 // Client returns a new client for the server.
-func (r *Remote) Client() (*client.Client, error) { return client.New(r.Address(), r.Token()) }
+func (r *Remote) Client() (*client.Client, error) { return r.ClientWith(r.Token()) }
+
+// ClientWith is like Client with another token, which may be empty.
+func (r *Remote) ClientWith(token string) (*client.Client, error) {
+	c, err := client.New(r.Address(), token)
+	certFile := r.Env("ASSAY_CLIENT_CERT")
+	if err != nil || certFile == "" {
+		return c, err
+	}
+
+	pair, err := tls.LoadX509KeyPair(certFile, cmp.Or(r.Env("ASSAY_CLIENT_KEY"), certFile))
+	if err != nil {
+		return nil, fmt.Errorf("load ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY: %w", err)
+	}
+	c.SetTLSConfig(&tls.Config{Certificates: []tls.Certificate{pair}})
+	return c, nil
+}
 
 // Action is the body of a command that needs a server.
 type Action func(ctx context.Context, c *client.Client, args []string) error

@@ -1,4 +1,4 @@
-package server
+package auth
 
 import (
 	"net"
@@ -8,18 +8,17 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// rejectCrossSite guards against cross-site request forgery and DNS rebinding. A node without tokens trusts every
-// client on this machine, which would otherwise include any page open in a browser. With tokens the check is
-// unnecessary, because browsers never send one on their own.
-func rejectCrossSite(r *http.Request) error {
+// CheckSite guards against cross-site request forgery. Browsers attach cookies, Basic credentials and certificates on
+// their own, and an open node needs none at all. An open node is also guarded against DNS rebinding.
+func (s *Service) CheckSite(r *http.Request) error {
 	if err := http.NewCrossOriginProtection().Check(r); err != nil {
 		return errs.New(errs.Denied, "other-site", "cross-site requests are not allowed").
-			WithHint("use a non-browser client, or start the node with --token-file")
+			WithHint("use a non-browser client, or a bearer token on a node that has users or --token-file")
 	}
-	if r.TLS == nil && !isLocalName(r.Host) {
+	if r.TLS == nil && !isLocalName(r.Host) && s.IsOpen(r.Context()) {
 		return errs.New(errs.Denied, "other-site",
 			"host name %q is not accepted without token authentication, to prevent DNS rebinding", r.Host).
-			WithHint("connect or proxy to 127.0.0.1 or localhost, or start the node with --token-file")
+			WithHint("connect or proxy to 127.0.0.1 or localhost, or start the node with --auth required")
 	}
 	return nil
 }

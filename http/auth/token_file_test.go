@@ -6,18 +6,20 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/storage/errs"
 )
 
-func read(t *testing.T, text string) (*auth.Tokens, error) {
+func read(t *testing.T, text string) (*auth.Service, error) {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "tokens")
 	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return auth.ReadFile(name)
+	return auth.New(auth.Config{TokenFile: name})
 }
 
 func TestIdentify(t *testing.T) {
@@ -31,10 +33,10 @@ func TestIdentify(t *testing.T) {
 		"": "", "Bearer": "", "Bearer ": "", "Bearer aaaaaaaaaaaaaaaaaaa": "", "Basic aaaaaaaaaaaaaaaaaaaa": "",
 		"Bearer #": "",
 	} {
-		r := &http.Request{Header: http.Header{"Authorization": {header}}}
+		r := &http.Request{Method: "GET", Header: http.Header{"Authorization": {header}}}
 		got, err := tokens.Identify(r)
-		if got != want || (err == nil) != (want != "") {
-			t.Errorf("%q: %q, %v; want %q", header, got, err, want)
+		if got.Name != want || (err == nil) != (want != "") {
+			t.Errorf("%q: %q, %v; want %q", header, got.Name, err, want)
 		}
 		if err != nil && (!errs.Is(err, errs.Unauthed) || strings.Contains(err.Error(), "aaaa")) {
 			t.Errorf("%q: error %v", header, err)
@@ -54,7 +56,7 @@ func TestGeneratedNamesAreStable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return who
+		return who.Name
 	}
 	first := name(a+b+c, b)
 	if digest := name(c+b, b); digest != first {
@@ -66,6 +68,36 @@ func TestGeneratedNamesAreStable(t *testing.T) {
 	}
 }
 
+func TestTokenFileIsReadAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const a, b = "aaaaaaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbbbbbb"
+		name := filepath.Join(t.TempDir(), "tokens")
+		write := func(text string) {
+			must(t, os.WriteFile(name, []byte(text), 0o600))
+			time.Sleep(time.Second / 2)
+		}
+		write(a)
+		r := newRig(t, auth.Config{TokenFile: name})
+		session := r.session(r.verify(a, remote, ""), auth.Browser)
+		r.user("ada")
+		must(t, r.Store().Rights(r.as(r.verify(session, remote, ""))).Can("administer"))
+
+		write("\ufeff" + b + "\r\ntypo\r\n")
+		r.verify(b, remote, "")
+		r.verify(a, remote, "bad-token")
+		r.verify(session, remote, "bad-token")
+
+		write("")
+		r.verify(b, remote, "bad-token")
+		write(b)
+		r.verify(b, remote, "")
+
+		must(t, os.Remove(name))
+		time.Sleep(time.Second / 2)
+		r.verify(b, remote, "bad-token")
+	})
+}
+
 func TestBadFiles(t *testing.T) {
 	for _, text := range []string{"", "# nothing\n", "short\n", "a b cccccccccccccccccccc\n"} {
 		_, err := read(t, text)
@@ -73,7 +105,7 @@ func TestBadFiles(t *testing.T) {
 			t.Errorf("%q was taken", text)
 		}
 	}
-	if _, err := auth.ReadFile(filepath.Join(t.TempDir(), "absent")); err == nil {
+	if _, err := auth.New(auth.Config{TokenFile: filepath.Join(t.TempDir(), "absent")}); err == nil {
 		t.Error("an absent file was taken")
 	}
 }

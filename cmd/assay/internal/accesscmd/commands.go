@@ -1,0 +1,35 @@
+// Package accesscmd implements the commands for signing in and for managing users, tokens and sessions. Start with
+// Commands. Passwords and tokens are never taken from arguments, which other users of the machine can see.
+package accesscmd
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/spf13/cobra"
+)
+
+type commands struct {
+	term   cli.Terminal
+	remote *cli.Remote
+}
+
+// Commands returns the top-level commands.
+func Commands(term cli.Terminal, remote *cli.Remote) []*cobra.Command {
+	c := commands{term, remote}
+	return []*cobra.Command{
+		c.login(),
+		c.logout(),
+		c.whoami(),
+		cli.Group("user", "Add, list, change and remove users",
+			c.addUser(), c.listUsers(), c.setUser(), c.setPassword(), c.removeUser()),
+		cli.Group("token", "Create, list and revoke API tokens",
+			c.createToken(), c.listCredentials("token"), c.revokeCredential("token")),
+		cli.Group("session", "List and revoke sessions",
+			c.listCredentials("session"), c.revokeCredential("session")),
+	}
+}
+
+// cell formats a list for a table.
+func cell(items []string) string { return cmp.Or(strings.Join(items, ","), "-") }

@@ -1,0 +1,209 @@
+package accesscmd
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/spf13/cobra"
+)
+
+func userPath(name string) string { return "/v1/users/" + url.PathEscape(name) }
+
+// userFlags registers the flags that add and set share. The result returns the change that they ask for.
+func userFlags(cmd *cobra.Command) func() (api.UserChange, error) {
+	f := cmd.Flags()
+	roles := f.StringSlice("role", nil, "hospital, analyst, steward, operator, auditor, administrator or your own")
+	sources := f.StringArray("source", nil, "a source that a hospital delivers as; repeatable")
+	attributes := f.StringArray("attribute", nil, "NAME=VALUE for row policies; repeatable; NAME= removes it")
+	certificate := f.String("certificate", "", "common name of the user's client certificate")
+	disabled := f.Bool("disabled", false, "refuse all of the user's credentials; --disabled=false undoes it")
+	noPassword := f.Bool("no-password", false, "allow only tokens and certificates")
+
+	return func() (api.UserChange, error) {
+		change := api.UserChange{Attributes: map[string][]string{}}
+		if f.Changed("role") {
+			change.Roles = roles
+		}
+		if f.Changed("source") {
+			change.Attributes[access.SourceAttribute] = *sources
+		}
+		if f.Changed("certificate") {
+			change.Certificate = certificate
+		}
+		if f.Changed("disabled") {
+			change.Disabled = disabled
+		}
+		if *noPassword {
+			change.Password = new("")
+		}
+
+		for _, pair := range *attributes {
+			name, value, ok := strings.Cut(pair, "=")
+			if name = strings.ToLower(name); !ok || name == "" {
+				return change, cli.Usagef("--attribute %q is not NAME=VALUE", pair)
+			}
+			change.Attributes[name] = append(change.Attributes[name], value)
+		}
+		return change, nil
+	}
+}
+
+func (c commands) addUser() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "add NAME",
+		Short: "Create a user",
+		Args:  cobra.ExactArgs(1),
+		Long: `Create a user. The password is asked for, or read from standard input. On an open node the first
+user becomes the administrator, you are signed in as that user, and anonymous access ends.`,
+		Example: `  assay user add ada --role analyst
+  assay user add st-mary --role hospital --source H0042 --no-password`,
+	}
+	flags := userFlags(cmd)
+	link := cmd.Flags().String("setup-link", "", "the link that assay serve printed, if the node is not open")
+	for _, other := range []string{"role", "source", "attribute", "certificate", "disabled", "no-password"} {
+		cmd.MarkFlagsMutuallyExclusive("setup-link", other)
+	}
+
+	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) error {
+		change, err := flags()
+		if err != nil {
+			return err
+		}
+		if change.Password == nil {
+			password, err := c.secrets().newPassword(ctx)
+			if err != nil {
+				return err
+			}
+			change.Password = &password
+		}
+
+		if *link != "" {
+			return c.redeemSetupLink(ctx, server, *link, args[0], *change.Password)
+		}
+		return c.createUser(ctx, server, api.NewUser{Name: args[0], UserChange: change})
+	})
+	return cmd
+}
+
+func (c commands) createUser(ctx context.Context, server *client.Client, req api.NewUser) error {
+	var status api.AuthStatus
+	if err := server.Call(ctx, http.MethodGet, "/v1/auth", nil, &status); err != nil {
+		return err
+	}
+	if status.Open && req.Roles == nil {
+		req.Roles = &[]string{access.Administrator}
+	}
+
+	var user api.User
+	if err := server.Call(ctx, http.MethodPost, "/v1/users", req, &user); err != nil {
+		return err
+	}
+	fmt.Fprintf(c.term.Err, "created user %s (roles: %s)\n", user.Name, cell(user.Roles))
+
+	if status.Open {
+		return c.loginAs(ctx, server, req.Name, *req.Password)
+	}
+	return nil
+}
+
+func (c commands) redeemSetupLink(ctx context.Context, server *client.Client, link, name, password string) error {
+	_, fragment, _ := strings.Cut(link, "#")
+	values, _ := url.ParseQuery(fragment)
+	req := api.Setup{Code: values.Get("setup"), User: name, Password: password}
+	if err := server.Call(ctx, http.MethodPost, "/v1/auth/setup", req, nil); err != nil {
+		return err
+	}
+
+	fmt.Fprintf(c.term.Err, "created user %s (roles: %s)\n", name, access.Administrator)
+	return c.loginAs(ctx, server, name, password)
+}
+
+func (c commands) listUsers() *cobra.Command {
+	var format string
+	cmd := &cobra.Command{Use: "list", Short: "List users", Args: cobra.NoArgs}
+	cli.FormatFlag(cmd, &format)
+
+	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, _ []string) error {
+		users, err := client.List[api.User](ctx, server, "/v1/users")
+		if err != nil {
+			return err
+		}
+		return c.printUsers(format, users...)
+	})
+	return cmd
+}
+
+func (c commands) printUsers(format string, users ...api.User) error {
+	header := []string{"user", "roles", "sign-in", "attributes"}
+	return cli.PrintList(c.term, format, users, header, func(u api.User) []any {
+		var attributes []string
+		for _, name := range slices.Sorted(maps.Keys(u.Attributes)) {
+			attributes = append(attributes, name+"="+strings.Join(u.Attributes[name], "|"))
+		}
+		return []any{u.Name, cell(u.Roles), cell(signInMethods(u)), cell(attributes)}
+	})
+}
+
+func signInMethods(u api.User) (methods []string) {
+	if u.Disabled {
+		return []string{"disabled"}
+	}
+	if u.HasPassword {
+		methods = append(methods, "password")
+	}
+	if u.External != "" {
+		methods = append(methods, "oidc")
+	}
+	if u.Certificate != "" {
+		methods = append(methods, "certificate")
+	}
+	return methods
+}
+
+func (c commands) setUser() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "set NAME",
+		Short: "Replace a user's roles, attributes or certificate, or disable the user",
+		Args:  cobra.ExactArgs(1),
+	}
+	flags := userFlags(cmd)
+
+	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) error {
+		change, err := flags()
+		if err != nil {
+			return err
+		}
+
+		var user api.User
+		if err := server.Call(ctx, http.MethodPatch, userPath(args[0]), change, &user); err != nil {
+			return err
+		}
+		return c.printUsers("table", user)
+	})
+	return cmd
+}
+
+func (c commands) removeUser() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "remove NAME",
+		Short: "Remove a user with its grants, tokens and sessions",
+		Args:  cobra.ExactArgs(1),
+	}
+	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) error {
+		if err := server.Call(ctx, http.MethodDelete, userPath(args[0]), nil, nil); err != nil {
+			return err
+		}
+		fmt.Fprintf(c.term.Err, "removed user %s\n", args[0])
+		return nil
+	})
+	return cmd
+}

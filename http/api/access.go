@@ -1,0 +1,118 @@
+package api
+
+import "time"
+
+// Me describes the caller. Rights and Grants are narrowed by the scope of its token.
+type Me struct {
+	Name       string              `json:"name"`
+	Method     string              `json:"method"` // open, token-file, token, password, oidc or certificate
+	Session    string              `json:"session,omitempty"`
+	ExpiresAt  time.Time           `json:"expires_at,omitzero"`
+	Address    string              `json:"address"`
+	Roles      []string            `json:"roles"`  // including inherited ones
+	Rights     []string            `json:"rights"` // held on the cluster, or on at least one table or source
+	Grants     []Grant             `json:"grants"`
+	Attributes map[string][]string `json:"attributes,omitempty"`
+	Limits     Limits              `json:"limits"`
+}
+
+// User is a person or program with an account.
+type User struct {
+	Name        string              `json:"name"`
+	Roles       []string            `json:"roles"`
+	Attributes  map[string][]string `json:"attributes,omitempty"`
+	Disabled    bool                `json:"disabled"`
+	HasPassword bool                `json:"has_password"`
+	External    string              `json:"external,omitempty"`    // OIDC issuer and subject
+	Certificate string              `json:"certificate,omitempty"` // common name
+	Limits      Limits              `json:"limits"`
+}
+
+// NewUser creates a user.
+type NewUser struct {
+	Name string `json:"name"`
+	UserChange
+}
+
+// UserChange changes the fields that are present. An empty password, certificate or attribute is removed.
+type UserChange struct {
+	Password    *string             `json:"password,omitempty"`
+	Roles       *[]string           `json:"roles,omitempty"`
+	Attributes  map[string][]string `json:"attributes,omitempty"`
+	Disabled    *bool               `json:"disabled,omitempty"`
+	Certificate *string             `json:"certificate,omitempty"`
+}
+
+// NewRole creates a role.
+type NewRole struct {
+	Name  string   `json:"name"`
+	Roles []string `json:"roles"` // that it inherits from
+}
+
+// Role is a named set of grants.
+type Role struct {
+	NewRole
+	Builtin bool     `json:"builtin"`
+	Members []string `json:"members"`
+	Grants  []Grant  `json:"grants"`
+	Limits  Limits   `json:"limits"`
+}
+
+// Grant gives a user or role either another role or a right.
+type Grant struct {
+	Grantee    string   `json:"grantee,omitempty"`
+	Role       string   `json:"role,omitempty"`
+	Right      string   `json:"right,omitempty"`
+	Table      string   `json:"table,omitempty"` // "*" for all; absent for a right on the cluster
+	Columns    []string `json:"columns,omitempty"`
+	Sources    []string `json:"sources,omitempty"`
+	OwnSources bool     `json:"own_sources,omitempty"` // those in the user's attribute "source"
+}
+
+// Audience lists the users and roles to which a row policy or mask applies. The default is everybody.
+type Audience struct {
+	To     []string `json:"to"`
+	Except []string `json:"except,omitempty"`
+}
+
+// RowPolicy shows its audience the rows that pass all conditions.
+type RowPolicy struct {
+	Name       string         `json:"name"`
+	Table      string         `json:"table"`
+	Conditions []RowCondition `json:"conditions"`
+	Audience
+}
+
+// RowCondition compares a column with a list of values, or with an attribute of the user.
+type RowCondition struct {
+	Column    string   `json:"column"`
+	Not       bool     `json:"not,omitempty"`
+	Values    []string `json:"values,omitempty"`
+	Attribute string   `json:"attribute,omitempty"`
+}
+
+// Mask replaces the values of a column for its audience.
+type Mask struct {
+	Name   string `json:"name,omitempty"`
+	Table  string `json:"table"`
+	Column string `json:"column"`
+	Method string `json:"method"`           // hash, null, year or first
+	Length int    `json:"length,omitempty"` // for first
+	Audience
+}
+
+// Limits bound a caller's use of the cluster. Zero means no limit.
+type Limits struct {
+	RequestsPerSecond int64    `json:"requests_per_second,omitempty"`
+	ConcurrentQueries int64    `json:"concurrent_queries,omitempty"`
+	RowsPerHour       int64    `json:"rows_per_hour,omitempty"`
+	BytesPerHour      int64    `json:"bytes_per_hour,omitempty"`
+	Networks          []string `json:"networks,omitempty"` // allowed client addresses
+}
+
+// LimitRule assigns limits either to a user or role, or to a network.
+type LimitRule struct {
+	Grantee string `json:"grantee,omitempty"`
+	Network string `json:"network,omitempty"`
+	Limits  Limits `json:"limits"`
+}

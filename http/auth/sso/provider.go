@@ -1,0 +1,178 @@
+// Package sso signs people in through an OpenID Connect provider, using the authorization code flow with PKCE.
+//
+// Provider.Begin returns the address to send the browser to, and Provider.Finish turns the provider's response into a
+// Person. The browser carries the only state between the two, so they may run on different nodes. A Provider is safe
+// for concurrent use.
+package sso
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
+)
+
+const requestTimeout = 15 * time.Second
+
+// Config describes the provider and how its claims map to users.
+type Config struct {
+	Issuer       string
+	ClientID     string
+	ClientSecret string   // empty for a public client
+	Scopes       []string // in addition to openid, profile and email
+	NameClaim    string   // default: preferred_username, then email, then sub
+	GroupsClaim  string   // path of the claim that Roles refers to; default "groups"
+	Roles        []string // GROUP=ROLE, or $.PATH=VALUE=ROLE for any other claim
+	Attributes   []string // PATH=ATTRIBUTE
+}
+
+// Person is somebody whom the provider has authenticated.
+type Person struct {
+	Subject    string // issuer and subject; unlike the name, it never changes or passes to somebody else
+	Name       string
+	Roles      []string
+	Attributes map[string][]string // has every mapped attribute, empty if the claim is missing
+}
+
+// Provider is a client of one OpenID Connect provider.
+type Provider struct {
+	cfg        Config
+	mapping    mapping
+	client     *http.Client
+	discovered atomic.Pointer[oidc.Provider]
+}
+
+// New checks the configuration. It does not contact the provider, whose outage must not keep a node from starting.
+func New(cfg Config) (*Provider, error) {
+	m, err := parseMapping(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return &Provider{cfg: cfg, mapping: m, client: &http.Client{Timeout: requestTimeout}}, nil
+}
+
+// Begin returns the provider's sign-in address. The seed is a new secret that only this browser knows.
+func (p *Provider) Begin(ctx context.Context, callback, seed string) (string, error) {
+	provider, err := p.discover(ctx)
+	if err != nil {
+		return "", err
+	}
+	return p.oauth(provider, callback).AuthCodeURL(derive(seed, "state"),
+		oidc.Nonce(derive(seed, "nonce")), oauth2.S256ChallengeOption(derive(seed, "verifier"))), nil
+}
+
+// Finish verifies the parameters with which the provider sent the browser back.
+func (p *Provider) Finish(ctx context.Context, callback, seed string, response url.Values) (*Person, error) {
+	if seed == "" || response.Get("state") != derive(seed, "state") {
+		return nil, errRefused("this sign-in has expired or was started in another browser")
+	}
+	if code := response.Get("error"); code != "" {
+		return nil, errRefused("the identity provider refused the sign-in with %.60q", code)
+	}
+
+	provider, err := p.discover(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	ctx = oidc.ClientContext(ctx, p.client)
+	token, err := p.oauth(provider, callback).
+		Exchange(ctx, response.Get("code"), oauth2.VerifierOption(derive(seed, "verifier")))
+	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
+		// The rest of the response may quote the code or the client secret.
+		return nil, errRefused("the identity provider refused the authorization code with %.60q",
+			cmp.Or(refusal.ErrorCode, refusal.Response.Status))
+	} else if err != nil {
+		return nil, errUnreachable(err)
+	}
+
+	raw, _ := token.Extra("id_token").(string)
+	id, err := provider.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
+	if err != nil {
+		return nil, errRefused("the ID token is invalid: %w", err)
+	}
+	if id.Nonce != derive(seed, "nonce") || id.Subject == "" {
+		return nil, errRefused("the ID token does not belong to this sign-in")
+	}
+
+	all, err := p.readClaims(ctx, provider, id, token)
+	if err != nil {
+		return nil, err
+	}
+	return p.mapping.person(id.Issuer+" "+id.Subject, all)
+}
+
+// readClaims returns the claims of the ID token. Some providers leave names or groups to the UserInfo endpoint.
+func (p *Provider) readClaims(
+	ctx context.Context, provider *oidc.Provider, id *oidc.IDToken, token *oauth2.Token,
+) (claims, error) {
+	var signed claims
+	if err := id.Claims(&signed); err != nil {
+		return nil, errRefused("the ID token is invalid: %w", err)
+	}
+	if provider.UserInfoEndpoint() == "" || p.mapping.satisfiedBy(signed) {
+		return signed, nil
+	}
+
+	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(token))
+	if err != nil {
+		return nil, errUnreachable(errors.New("its UserInfo endpoint failed")) // err may quote the access token
+	}
+	all := map[string]json.RawMessage{}
+	if info.Subject != id.Subject || info.Claims(&all) != nil {
+		return nil, errRefused("the UserInfo response does not match the ID token")
+	}
+	maps.Copy(all, signed)
+	return all, nil
+}
+
+func (p *Provider) discover(ctx context.Context) (*oidc.Provider, error) {
+	if provider := p.discovered.Load(); provider != nil {
+		return provider, nil
+	}
+	provider, err := oidc.NewProvider(oidc.ClientContext(ctx, p.client), p.cfg.Issuer)
+	if err != nil {
+		return nil, errUnreachable(err)
+	}
+	p.discovered.Store(provider)
+	return provider, nil
+}
+
+func (p *Provider) oauth(provider *oidc.Provider, callback string) *oauth2.Config {
+	scopes := append([]string{oidc.ScopeOpenID, "profile", "email"}, p.cfg.Scopes...)
+	slices.Sort(scopes)
+	return &oauth2.Config{
+		ClientID:     p.cfg.ClientID,
+		ClientSecret: p.cfg.ClientSecret,
+		Endpoint:     provider.Endpoint(),
+		RedirectURL:  callback,
+		Scopes:       slices.Compact(scopes),
+	}
+}
+
+// derive returns an independent secret of 43 characters, the minimum for a PKCE verifier (RFC 7636, 4.1).
+func derive(seed, purpose string) string {
+	sum := sha256.Sum256([]byte(purpose + " " + seed))
+	return base64.RawURLEncoding.EncodeToString(sum[:])
+}
+
+func errRefused(format string, args ...any) error {
+	return errs.New(errs.Unauthed, "oidc-refused", format, args...).WithHint("start the sign-in again")
+}
+
+func errUnreachable(cause error) error {
+	return errs.New(errs.Unavailable, "oidc-unreachable", "the identity provider cannot be used: %.300v", cause).
+		WithHint("check oidc-issuer; users with a password can still sign in")
+}

@@ -1,0 +1,93 @@
+package accounts
+
+import (
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+const (
+	callbackPath = "/v1/auth/oidc/callback"
+	flowCookie   = "assay_oidc" // the seed of a sign-in in progress, and where to go afterwards
+	flowSeconds  = 15 * 60
+	maxNextBytes = 1024
+)
+
+func (h Handlers) oidcRoutes() []Route {
+	return []Route{
+		{
+			Method: "GET", Path: "/v1/auth/oidc/login", Page: h.redirectTo(h.beginOIDC),
+			ID: "beginOIDC", Summary: "Send the browser to the identity provider",
+			Callers: Anybody, Params: []string{"next"}, Status: http.StatusSeeOther,
+		},
+		{
+			Method: "GET", Path: callbackPath, Page: h.redirectTo(h.finishOIDC),
+			ID: "finishOIDC", Summary: "Start a session when the browser returns from the identity provider",
+			Callers: Anybody, Params: []string{"code", "state", "error"}, Status: http.StatusSeeOther,
+		},
+	}
+}
+
+// redirectTo sends the browser to the address that step returns, or shows its error on the sign-in page.
+func (h Handlers) redirectTo(
+	step func(http.ResponseWriter, *http.Request) (string, error),
+) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if h.OIDC == nil {
+			return errs.New(errs.NotFound, "no-oidc", "no identity provider is configured").
+				WithHint("see --oidc-issuer")
+		}
+
+		location, err := step(w, r)
+		if e := errs.As(err); e != nil {
+			return errors.Join(err, writeSignInPage(w, problem.From(err).Status, e.Error()))
+		} else if err != nil {
+			return err
+		}
+		w.Header().Set("Location", location)
+		w.WriteHeader(http.StatusSeeOther)
+		return nil
+	}
+}
+
+func (h Handlers) beginOIDC(w http.ResponseWriter, r *http.Request) (string, error) {
+	flow := url.Values{"seed": {rand.Text()}, "next": {localPath(r.URL.Query().Get("next"))}}
+	h.setCookie(w, r, flowCookie, flow.Encode(), flowSeconds)
+	return h.OIDC.Begin(r.Context(), h.baseURL(r)+callbackPath, flow.Get("seed"))
+}
+
+func (h Handlers) finishOIDC(w http.ResponseWriter, r *http.Request) (string, error) {
+	flow, _ := url.ParseQuery(h.takeCookie(w, r, flowCookie))
+	person, err := h.OIDC.Finish(r.Context(), h.baseURL(r)+callbackPath, flow.Get("seed"), r.URL.Query())
+	if err != nil {
+		return "", err
+	}
+
+	id, err := h.Auth.AdmitExternal(r.Context(), person, h.Auth.Origin(r))
+	if err != nil {
+		return "", err
+	}
+	_, secret, err := h.Auth.StartSession(r.Context(), id, auth.Browser)
+	if err != nil {
+		return "", err
+	}
+
+	h.Host.SignedIn(r, id)
+	h.setCookie(w, r, auth.SessionCookie, secret, 0)
+	return localPath(flow.Get("next")), nil
+}
+
+// localPath returns next if it stays on this site. Browsers take //host, /\host and /<tab>/host for other sites.
+func localPath(next string) string {
+	tricky := strings.ContainsFunc(next, func(r rune) bool { return r <= ' ' || r == '\\' })
+	if tricky || !strings.HasPrefix(next, "/") || strings.HasPrefix(next, "//") || len(next) > maxNextBytes {
+		return signInPath
+	}
+	return next
+}

@@ -1,0 +1,89 @@
+package server
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/accounts"
+	"github.com/assaydb/assay/raft/access"
+)
+
+// accountHandlers mounts the handlers of package accounts, and is their accounts.Host.
+type accountHandlers struct{ *Server }
+
+func (h accountHandlers) routes() (routes []route) {
+	handlers := accounts.Handlers{
+		Auth: h.deps.Auth, OIDC: h.deps.OIDC, Snapshot: h.deps.Catalog.Snapshot, PublicURL: h.cfg.PublicURL, Host: h,
+	}
+	for _, a := range handlers.Routes() {
+		rt := route{
+			method: a.Method, path: a.Path, params: a.Params,
+			id: a.ID, tag: "access", summary: a.Summary,
+			anonymous: a.Callers == accounts.Anybody, secret: a.Secret,
+			handle:    func(w http.ResponseWriter, r *http.Request) error { return h.serve(a, w, r) },
+			responses: []response{{a.Status, jsonMedia, http.StatusText(a.Status)}},
+		}
+		switch {
+		case a.List != nil:
+			rt.params = pageParams(a.Params...)
+		case a.Status >= http.StatusNoContent:
+			rt.responses[0].media = ""
+		case a.Page != nil:
+			rt.responses[0].media = "text/html"
+		}
+		if a.Body {
+			rt.accepts = []string{jsonMedia}
+		}
+		routes = append(routes, rt)
+	}
+	return routes
+}
+
+func (h accountHandlers) serve(a accounts.Route, w http.ResponseWriter, r *http.Request) error {
+	if a.Callers == accounts.Administrators {
+		if err := h.deps.Auth.Store().Rights(r.Context()).Can(access.Administer); err != nil {
+			return err
+		}
+	}
+
+	w.Header().Set("Cache-Control", "no-store")
+	switch {
+	case a.Page != nil:
+		return a.Page(w, r)
+	case a.List != nil:
+		return writePage(w, r, slices.Values(a.List(r)),
+			func(item accounts.Item) string { return item.Key }, func(item accounts.Item) any { return item.View })
+	}
+
+	body, err := a.Call(w, r)
+	switch forwarded := stateOf(r).status != 0; {
+	case err != nil || forwarded:
+		return err
+	case body == nil:
+		w.WriteHeader(a.Status)
+		return nil
+	}
+	return writeJSON(w, a.Status, body)
+}
+
+// ReadJSON accepts only small bodies from anonymous callers.
+func (accountHandlers) ReadJSON(r *http.Request, into any) error {
+	if stateOf(r).identity.Method != "" {
+		return readJSON(r, into)
+	}
+	body, err := readBody(r, maxAnonymousBytes)
+	if err != nil {
+		return err
+	}
+	return decodeJSON(body, into)
+}
+
+func (h accountHandlers) Forward(w http.ResponseWriter, r *http.Request, node string) (bool, error) {
+	if h.relay == nil || stateOf(r).relayed || !slices.Contains(h.deps.Members.Others(), node) {
+		return false, nil
+	}
+	return true, h.relay.Forward(w, r, node)
+}
+
+func (accountHandlers) SignedIn(r *http.Request, id auth.Identity) { stateOf(r).identity = id }

@@ -1,0 +1,14 @@
+package node
+
+import (
+	"github.com/assaydb/assay/node/share"
+	"github.com/assaydb/assay/raft/access"
+)
+
+// NewAccessStore returns a store for the cluster's users and their rights.
+func NewAccessStore(n *Node) *access.Store {
+	if n.peers == nil {
+		return access.NewStore(n.catalog, nil)
+	}
+	return access.NewStore(n.catalog, share.NewClient(n.peers.self, n.peers.port, n.peers.storageMembers))
+}

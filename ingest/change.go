@@ -175,7 +175,7 @@ func (l *Loader) rewriteDelivery(
 	if err != nil {
 		return nil, err
 	}
-	original, err := l.readReceipt(ctx, old)
+	original, err := l.receiptOrSummary(ctx, old)
 	if err != nil {
 		return nil, err
 	}
@@ -193,6 +193,9 @@ func (l *Loader) rewriteDelivery(
 			}
 			return l.copyRejects(ctx, old, draft)
 		})
+	if err == nil && rw.change.Kind == catalog.RetypeKind && l.cfg.Mirror != nil {
+		err = l.cfg.Mirror.Stage(ctx, sealed) // a restore could not undo a retype whose files it lacks
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -76,6 +76,9 @@ func (ld *load) propose(
 			return nil, fmt.Errorf("record the intent to commit delivery %s: %w", ld.id, err)
 		}
 	}
+	if ld.heals != nil {
+		return ld.proposeHealing(ctx, cmd, r)
+	}
 	if hold != "" {
 		return ld.proposeHold(ctx, cmd, r, hold)
 	}
@@ -83,7 +86,7 @@ func (ld *load) propose(
 	failpoint.Hit("load/proposing")
 	res, err := ld.proposeCommit(ctx, cmd)
 	failpoint.Hit("load/proposed")
-	if err != nil {
+	if err != nil && !isCutOff(ctx) {
 		if d, ok := ld.findCommitted(err); ok {
 			res, err = catalog.Result{Delivery: d}, nil
 		}
@@ -95,9 +98,13 @@ func (ld *load) propose(
 	case res.Duplicate:
 		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)
 	}
+	return ld.acknowledge(ctx, res.Delivery, r)
+}
 
-	r.fromCatalog(res.Delivery)
-	if err := ld.awaitDurableCommit(ctx, res.Delivery); err != nil {
+// acknowledge completes the receipt of a committed delivery once it meets the ack level.
+func (ld *load) acknowledge(ctx context.Context, d *catalog.Delivery, r *Receipt) (*Receipt, error) {
+	r.fromCatalog(d)
+	if err := ld.awaitDurableCommit(ctx, d); err != nil {
 		return nil, err
 	}
 

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
@@ -16,7 +15,7 @@ import (
 
 // duplicateReceipt returns the receipt of a live delivery, marked as a duplicate.
 func (l *Loader) duplicateReceipt(ctx context.Context, d *catalog.Delivery, table string) (*Receipt, error) {
-	r, err := l.readReceipt(ctx, d)
+	r, err := l.receiptOrSummary(ctx, d)
 	if err != nil {
 		return nil, err
 	}
@@ -80,20 +79,21 @@ func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, err
 
 // Revert withdraws a delivery, restores the ones it replaced, and returns its receipt.
 func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
-	if _, err := l.find(delivery); err != nil {
+	d, err := l.find(delivery)
+	if err != nil {
 		return nil, err
 	}
 
 	failpoint.Hit("revert/proposing")
-	res, err := l.cfg.Catalog.Propose(ctx, &catalog.RevertDelivery{Delivery: delivery, At: time.Now().UnixMicro()})
+	res, err := l.proposeRevert(ctx, d)
 	if err != nil {
 		return nil, fmt.Errorf("revert delivery %s: %w", delivery, err)
 	}
 
 	failpoint.Hit("revert/proposed")
 	r, err := l.readReceipt(ctx, res.Delivery)
-	if err != nil {
-		return nil, err
+	if err != nil { // the revert stands regardless
+		r = l.summary(res.Delivery)
 	}
 	r.CatalogIndex = res.Index
 	return r, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -34,10 +35,13 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 		}
 
 		before, err := ld.loader.readReceipt(ctx, d)
-		if err != nil {
+		same := d.Removed == 0 && d.RecordsIn == c.reader.Counts.Records // all there is to compare if it is lost
+		if err == nil {
+			same = sameRows(before, c.receipt()) || c.restatesLayout(d, before)
+		} else if !loss.Confirmed(err) {
 			return err
 		}
-		if sameRows(before, c.receipt()) || c.restatesLayout(d, before) {
+		if same {
 			ld.options = d.Options
 			return nil
 		}
@@ -103,8 +107,13 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 		return nil, err
 	}
 
+	ld.heals = nil
+	if err == nil && res.Duplicate && ld.loader.needsHealing(ctx, snap, res.Delivery) {
+		ld.heals = res.Delivery
+		return nil, nil
+	}
 	if err == nil && res.Duplicate && ld.rereads(snap, res.Delivery) {
-		ld.options = sha256.Sum256(slices.Concat(ld.options[:], res.Delivery.ID[:]))
+		ld.distinguishFrom(res.Delivery)
 		return nil, nil
 	}
 	if err == nil && res.Duplicate {
@@ -115,6 +124,11 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 		return r, err
 	}
 	return nil, nil
+}
+
+// distinguishFrom changes the load's identity, so that the catalog does not see a duplicate of d.
+func (ld *load) distinguishFrom(d *catalog.Delivery) {
+	ld.options = sha256.Sum256(slices.Concat(ld.options[:], d.ID[:]))
 }
 
 // confirmDuplicate returns the receipt of identical live content, once that is as durable as this request demands.

@@ -58,6 +58,7 @@ type load struct {
 	// The content's identity; sha is known once the body has been read.
 	sha     schema.Digest
 	options schema.Digest
+	heals   *catalog.Delivery // the live delivery of this content, if its files are lost
 
 	ack       Ack  // never AckDefault
 	clustered bool // other nodes store segments too
@@ -80,7 +81,7 @@ func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 	}
 	defer ld.close()
 
-	r, err := ld.run(ctx)
+	r, err := ld.runWithQuorum(ctx)
 	if err == nil {
 		ld.reconcileSlots(ctx, r)
 	}

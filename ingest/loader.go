@@ -28,6 +28,7 @@ type Store interface {
 	Begin(ctx context.Context, id schema.ID, table *schema.Table, opts storage.DraftOptions) (*storage.Draft, error)
 	OpenFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) (io.ReadCloser, error)
 	Verify(ctx context.Context, segments iter.Seq[*schema.Segment], found func(*schema.Segment, error)) error
+	HasReplica(c storage.Replica) bool
 	Ensure(ctx context.Context, seg *schema.Segment) error
 	EnsureFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) error
 }
@@ -71,6 +72,9 @@ type Config struct {
 	Text           dialect.Limits
 	Logger         *slog.Logger
 	Debug          Debug
+
+	Fetcher     storage.Fetcher             // finds files that are not on this node; optional
+	CheckQuorum func(context.Context) error // fails quickly if this node is cut off; nil on a single node
 }
 
 // Debug disables optimizations, so that tests can show that results do not depend on them.

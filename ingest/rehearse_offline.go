@@ -110,6 +110,8 @@ func (noStore) Verify(context.Context, iter.Seq[*schema.Segment], func(*schema.S
 	return noFile()
 }
 
+func (noStore) HasReplica(storage.Replica) bool { return false }
+
 func (noStore) Ensure(context.Context, *schema.Segment) error { return noFile() }
 
 func (noStore) EnsureFile(context.Context, uint32, schema.ID, storage.FileRef) error {

@@ -16,14 +16,14 @@ import (
 // Copies replicates a load's files before the catalog refers to them; *repair.Repair implements it. It must be safe for
 // concurrent use.
 type Copies interface {
-	// Others returns the number of other members that store segments, and the configured replica count.
-	Others() (others, wanted int)
+	// Replication returns the number of other members that store segments, and the configured replica count.
+	Replication() (peers, factor int)
 	// Send returns once a file is durable on another node, preferably one chosen by the placement rule.
 	Send(ctx context.Context, c storage.Replica, body io.ReaderAt) error
 	// Stage sends all files of a sealed delivery.
 	Stage(ctx context.Context, sealed *storage.Sealed) error
-	// Secure returns once already committed files are on two nodes.
-	Secure(ctx context.Context, files []storage.Replica) error
+	// EnsureReplicated returns once already committed files are on two nodes.
+	EnsureReplicated(ctx context.Context, files []storage.Replica) error
 }
 
 // decideAck resolves the load's ack level and checks that it can be met.
@@ -31,7 +31,7 @@ func (ld *load) decideAck() error {
 	cfg := &ld.loader.cfg
 	others, wanted := 0, 1
 	if cfg.Copies != nil {
-		others, wanted = cfg.Copies.Others()
+		others, wanted = cfg.Copies.Replication()
 	}
 
 	ld.ack, ld.clustered = cmp.Or(ld.req.Ack, cfg.Ack), others > 0
@@ -92,7 +92,7 @@ func (ld *load) replicate(ctx context.Context, sealed *storage.Sealed) error {
 		if ld.loader.cfg.Mirror == nil || ctx.Err() != nil {
 			return fmt.Errorf("copy delivery %s to a second node: %w", ld.id, err)
 		}
-		ld.loader.cfg.Logger.Warn("no second node takes a delivery; it goes to the object store",
+		ld.loader.cfg.Logger.Warn("cannot replicate a delivery to a peer; using the mirror",
 			"delivery", ld.id, "error", err)
 	}
 
@@ -138,14 +138,16 @@ func (ld *load) ensureDurable(ctx context.Context, d *catalog.Delivery) error {
 
 	var files []storage.Replica
 	for seg := range ld.snapshot().SegmentsOf(d.ID) {
-		files = append(files, storage.SegmentReplica(seg))
+		if seg.Removed == 0 { // compaction has replicated the rows of the others
+			files = append(files, storage.SegmentReplica(seg))
+		}
 	}
 
 	for _, f := range d.Files {
 		files = append(files, storage.FileReplica(d.Table, d.ID, storage.FileRef(f)))
 	}
 
-	if err := ld.loader.cfg.Copies.Secure(ctx, files); err != nil {
+	if err := ld.loader.cfg.Copies.EnsureReplicated(ctx, files); err != nil {
 		return errs.New(errs.Unavailable, "copies-late",
 			"delivery %s is live, but not all of it is on a second node yet: %w", d.ID, err).
 			WithHint("send the same bytes again to wait for it")

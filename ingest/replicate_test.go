@@ -28,7 +28,7 @@ func newNeighbours(others, wanted int) *neighbours {
 	return &neighbours{others: others, wanted: wanted, early: map[schema.ID]int{}, staged: map[schema.ID]int{}}
 }
 
-func (n *neighbours) Others() (others, wanted int) { return n.others, n.wanted }
+func (n *neighbours) Replication() (peers, factor int) { return n.others, n.wanted }
 
 func (n *neighbours) Send(_ context.Context, c storage.Replica, body io.ReaderAt) error {
 	n.mu.Lock()
@@ -48,7 +48,7 @@ func (n *neighbours) Stage(_ context.Context, sealed *storage.Sealed) error {
 	return n.err
 }
 
-func (n *neighbours) Secure(_ context.Context, files []storage.Replica) error {
+func (n *neighbours) EnsureReplicated(_ context.Context, files []storage.Replica) error {
 	n.secured += len(files)
 	return n.err
 }

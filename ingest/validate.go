@@ -31,6 +31,9 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 	if r, err := c.ld.findDuplicate(ctx, snap, table); r != nil || err != nil {
 		return r, err
 	}
+	if c.ld.heals != nil {
+		return nil, c.checkHealing(snap)
+	}
 	if err := c.checkSlot(snap); err != nil {
 		return nil, err
 	}

@@ -10,13 +10,13 @@ import (
 // Admin creates the cluster administration service. Call it once: it registers handlers on the peer port.
 func (n *Node) Admin(version string) *admin.Admin {
 	cfg := admin.Config{
-		Node:    n.settings.NodeID,
-		Version: version,
-		Catalog: n.catalog,
-		Ready:   n.Ready,
-		Facts:   n.fillReport,
-		Logger:  n.log.With("part", "admin"),
-		Work:    map[string]admin.Work{"verify": n.Verify, "repair": n.Repair},
+		Node:       n.settings.NodeID,
+		Version:    version,
+		Catalog:    n.catalog,
+		Ready:      n.Ready,
+		FillReport: n.fillReport,
+		Logger:     n.log.With("part", "admin"),
+		Work:       map[string]admin.Work{"verify": n.Verify, "repair": n.Repair},
 	}
 	if n.backups != nil {
 		cfg.Backups = n.backups
@@ -57,6 +57,7 @@ func (v raftMembership) Remove(ctx context.Context, node string) error {
 
 // fillReport adds this node's local state to r.
 func (n *Node) fillReport(r *admin.Report) {
+	r.Lost = n.losses.deliveries(n.catalog.Snapshot())
 	r.Disk = admin.DiskOf(n.settings.Data)
 	if n.peers == nil {
 		live := n.catalog.Snapshot().Counts().Live
@@ -73,7 +74,6 @@ func (n *Node) fillReport(r *admin.Report) {
 	}
 
 	if n.mirror != nil {
-		m := admin.Mirror(n.mirror.view())
-		r.Mirror = &m
+		r.Mirror = n.mirror.view()
 	}
 }

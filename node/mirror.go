@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/mirror"
@@ -208,19 +209,11 @@ func (m *runningMirror) close() error {
 	return nil
 }
 
-// mirrorStatus describes the mirror in /v1/cluster.
-type mirrorStatus struct {
-	Location string `json:"location"`
-	Index    uint64 `json:"catalog_index"`
-	Objects  int    `json:"objects_behind"`
-	Bytes    int64  `json:"bytes_behind"`
-	Log      int    `json:"commands_behind"`
-	Error    string `json:"error,omitempty"`
-
-	Damaged []string `json:"damaged_segments,omitempty"` // no intact replica is known
-}
-
-func (m *runningMirror) view() mirrorStatus {
+// view describes the mirror in /v1/cluster.
+func (m *runningMirror) view() *admin.Mirror {
 	st := m.Status()
-	return mirrorStatus{config.MaskURL(m.location), st.Index, st.Objects, st.Bytes, st.LogBehind, st.Error, st.Damaged}
+	return &admin.Mirror{
+		Location: config.MaskURL(m.location), Index: st.Index, Objects: st.Objects, Bytes: st.Bytes, Log: st.LogBehind,
+		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable,
+	}
 }

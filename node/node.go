@@ -72,6 +72,7 @@ type Node struct {
 	replicas  *repair.Repair  // nil on a standalone node
 
 	inventory *storage.Inventory // local files; nil on a standalone node
+	losses    *lossTracker
 
 	stop context.CancelFunc
 	wg   sync.WaitGroup
@@ -169,9 +170,11 @@ func (n *Node) openJobs(context.Context) (err error) {
 }
 
 func (n *Node) openLoader(context.Context) (err error) {
+	n.losses = newLossTracker(n)
 	cfg := ingest.Config{
 		Store:   n.store,
 		Files:   n.store,
+		Fetcher: n.losses.fetcher,
 		Catalog: n.catalog,
 		TempDir: n.path(ingestDir),
 		Logger:  n.log.With("part", "ingest"),
@@ -193,6 +196,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 	if n.peers != nil {
 		client := share.NewClient(n.peers.self, n.peers.port, n.peers.storageMembers)
 		cfg.Workers, cfg.Cluster = client, client
+		cfg.CheckQuorum = n.peers.checkQuorum
 	}
 	if n.loader, err = ingest.New(cfg); err != nil {
 		return err

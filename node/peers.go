@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/node/certs"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/gossip"
+	"github.com/assaydb/assay/node/liveness"
 	"github.com/assaydb/assay/node/peer"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
@@ -31,6 +32,7 @@ type peers struct {
 	identity  *certs.Identity
 	port      *peer.Network
 	gossip    *gossip.Gossip
+	liveness  *liveness.Detector
 	catalog   atomic.Pointer[consensus.Log] // nil at first: the port opens before the catalog
 	newMember bool                          // started without a catalog; used only by the goroutine running Open
 }
@@ -65,6 +67,8 @@ func (n *Node) openPeers(context.Context) (err error) {
 		return err
 	}
 
+	p.liveness = liveness.New(p.port)
+	p.port.HandleOpen(liveness.Route, liveness.ServePing)
 	p.port.HandleOpen("POST "+raftPath+"join", p.serveJoin)
 	p.port.Handle("POST "+raftPath+"{kind}", p.serveRaft)
 	p.gossip, err = gossip.Open(gossip.Config{

@@ -104,7 +104,7 @@ func (n *Node) rebuildCatalog(ctx context.Context, cause error) error {
 
 	var machine *catalog.Machine
 	out, err := mirror.Restore(ctx, mirror.RestoreConfig{
-		Objects: objects, Store: n.store, Lazy: true, Logger: n.log.With("part", "mirror"),
+		Objects: objects, Store: n.store, CatalogOnly: true, Logger: n.log.With("part", "mirror"),
 		Catalog: func(m *catalog.Machine) error { machine = m; return nil },
 	})
 	if errs.Is(err, errs.Unavailable) {

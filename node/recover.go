@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
@@ -44,6 +45,8 @@ type Recovered struct {
 	Old     string        `json:"old_catalog"`          // directory the old catalog is moved to
 	Resumed bool          `json:"resumed,omitempty"`    // this run finished an interrupted recovery
 	Tables  []string      `json:"missing_in,omitempty"` // tables that lack segments
+
+	Deliveries []loss.Delivery `json:"lost,omitempty"` // with files neither on this node nor in the mirror
 }
 
 // Recover turns a stopped node's catalog into a new single-member cluster. It fails while another old member is
@@ -79,7 +82,7 @@ func Recover(ctx context.Context, o RecoverOptions) (*Recovered, error) {
 		},
 	}
 	r.out.Index = offline.Machine.Snapshot().Index()
-	for _, step := range []func(context.Context) error{r.checkPeersDown, r.countSegments, r.compareMirror} {
+	for _, step := range []func(context.Context) error{r.checkPeersDown, r.compareMirror, r.countSegments} {
 		if err := step(ctx); err != nil {
 			return &r.out, err
 		}
@@ -154,6 +157,25 @@ func (r *recovery) countSegments(ctx context.Context) (err error) {
 			r.out.Tables = append(r.out.Tables, t.Name)
 		}
 	}
+	return r.listLost(ctx, inventory)
+}
+
+// listLost lists the deliveries with files that only the lost nodes had.
+func (r *recovery) listLost(ctx context.Context, local *storage.Inventory) (err error) {
+	mirrored := func(loss.File) bool { return false }
+	if r.objects != nil {
+		if mirrored, err = mirror.Contents(ctx, r.objects); err != nil {
+			return fmt.Errorf("list the mirror %s (--mirror none skips this): %w", r.out.Mirror, err)
+		}
+	}
+
+	var lost []storage.Replica
+	for f := range loss.Files(r.machine.Snapshot()) {
+		if !local.Has(f.Key()) && !mirrored(f) {
+			lost = append(lost, f.Replica)
+		}
+	}
+	r.out.Deliveries = loss.Describe(r.machine.Snapshot(), lost)
 	return nil
 }
 

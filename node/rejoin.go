@@ -17,8 +17,8 @@ import (
 // rejoinCluster recovers a member whose catalog is unreadable. The node moves the catalog aside and joins like a new
 // member, keeping its segments.
 func (n *Node) rejoinCluster(ctx context.Context, conf consensus.Config, cause error) error {
-	facts := rejoin.Facts{Node: n.peers.self, Folder: conf.Dir, Others: n.peers.everSeen()}
-	if len(facts.Others) > 0 {
+	facts := rejoin.Facts{Node: n.peers.self, Folder: conf.Dir, Peers: n.peers.everSeen()}
+	if len(facts.Peers) > 0 {
 		facts.Leader = n.peers.findLeader(ctx)
 	}
 
@@ -27,18 +27,18 @@ func (n *Node) rejoinCluster(ctx context.Context, conf consensus.Config, cause e
 	case rejoin.Rebuild:
 		return errNoPeers // never had peers: recover like a standalone node
 	case rejoin.Join:
-		aside, err := rejoin.SetAside(conf.Dir, time.Now())
+		moved, err := rejoin.Quarantine(conf.Dir, time.Now())
 		if err != nil {
 			return err
 		}
 		n.log.Warn("the damaged catalog is set aside, and this node rejoins the cluster",
-			"kept", aside, "leader", facts.Leader)
+			"kept", moved, "leader", facts.Leader)
 		conf.Join, n.peers.newMember = true, true
 		n.catalog, err = consensus.Open(conf)
 		return err
 	}
 
-	if len(facts.Others) == 0 {
+	if len(facts.Peers) == 0 {
 		return errNoPeers
 	}
 	return err

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/node/peer"
 	"github.com/assaydb/assay/node/remote"
 	"github.com/assaydb/assay/node/repair"
@@ -16,15 +18,15 @@ func (n *Node) newScatter(env operator.Env) *scatter.Scatter {
 		return scatter.New(scatter.Config{Local: scatter.NewLocal(n.settings.NodeID, env, nil), Logger: log})
 	}
 
-	client := remote.NewClient(n.peers.port)
+	client := remote.NewClient(n.peers.liveness)
 	local := scatter.NewLocal(n.peers.self, env, client)
 	remote.NewServer(remote.ServerConfig{Local: local, From: peer.From, Logger: log}).Register(n.peers.port.Handle)
 	return scatter.New(scatter.Config{Local: local, Logger: log, Prefetch: func(s []schema.Segment) {
-		n.replicas.Bring(s)
+		n.replicas.Prefetch(s)
 	}, Cluster: &remote.Members{
 		Local:  local,
 		Client: client,
-		Live:   n.peers.live,
+		Live:   func() []string { return slices.DeleteFunc(n.peers.live(), n.peers.liveness.Suspected) },
 		Locate: func(nodes []string) remote.Holders { return n.replicas.View(nodes) },
 	}})
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -27,7 +28,10 @@ type VerifyResult struct {
 	Ledgers  int64    `json:"ledgers"` // deliveries audited against their receipt and rejects
 	Damaged  []Damage `json:"damaged"` // the first maxDamaged
 	Repaired int64    `json:"repaired"`
+	Unlisted int64    `json:"unlisted,omitempty"` // damaged files beyond maxDamaged
 	upkeep.SweepResult
+
+	Lost []loss.Delivery `json:"lost,omitempty"` // deliveries to send again
 }
 
 const maxDamaged = 100
@@ -52,7 +56,8 @@ func (n *Node) Repair(ctx context.Context, report func(done, total int64)) (any,
 func (n *Node) verify(ctx context.Context, report func(done, total int64), repair bool) (*VerifyResult, error) {
 	c := &verifier{n: n, out: &VerifyResult{Damaged: []Damage{}}, repair: repair, report: report}
 	snap := n.catalog.Snapshot()
-	segments := n.localSegments(snap.AllSegments())
+	c.surveyLosses(ctx, snap)
+	segments := c.localSegments(snap.AllSegments())
 	for range segments {
 		c.total++
 	}
@@ -82,15 +87,39 @@ func (n *Node) verify(ctx context.Context, report func(done, total int64), repai
 	return c.out, err
 }
 
-// localSegments filters out segments stored only on other nodes. A replica that has yet to arrive is not damage;
-// node/repair handles it.
-func (n *Node) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Segment] {
-	if n.replicas == nil {
-		return all
+// surveyLosses lists the deliveries with lost files. Absent files that no query needs, such as those of deliveries that
+// were healed or withdrawn since, are not reported as damage: nothing could repair them.
+func (c *verifier) surveyLosses(ctx context.Context, snap *catalog.Snapshot) {
+	lost := c.n.losses.scan(ctx, snap)
+	c.out.Lost = loss.Describe(snap, lost)
+
+	needed := map[schema.ID]bool{}
+	for _, d := range c.out.Lost {
+		needed[d.ID] = true
+		for _, merged := range snap.CompactionsOf(d.ID) {
+			needed[merged.ID] = true
+		}
 	}
+
+	c.writtenOff = map[schema.ID]bool{}
+	for _, f := range lost {
+		c.writtenOff[f.Key()] = !needed[f.Delivery]
+	}
+}
+
+// expects reports whether a file should be on this node's disk. A replica that has yet to arrive is not damage;
+// node/repair handles it.
+func (c *verifier) expects(f storage.Replica) bool {
+	if c.n.replicas != nil {
+		return c.n.inventory.Has(f.Key())
+	}
+	return !c.writtenOff[f.Key()]
+}
+
+func (c *verifier) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
 		for seg := range all {
-			if (seg.Location != "" || n.inventory.Has(seg.ID)) && !yield(seg) {
+			if (seg.Location != "" || c.expects(storage.SegmentReplica(seg))) && !yield(seg) {
 				return
 			}
 		}
@@ -119,6 +148,7 @@ type verifier struct {
 	out         *VerifyResult
 	repair      bool
 	done, total int64
+	writtenOff  map[schema.ID]bool // keys of lost files that no query needs
 	report      func(done, total int64)
 }
 
@@ -130,8 +160,8 @@ func (c *verifier) verifyDelivery(ctx context.Context, d *catalog.Delivery) {
 	intact := true
 	for _, f := range d.Files {
 		ref := storage.FileRef(f)
-		if at := storage.FileReplica(d.Table, d.ID, ref); c.n.replicas != nil && !c.n.inventory.Has(at.Key()) {
-			intact = false // stored only on other nodes
+		if !c.expects(storage.FileReplica(d.Table, d.ID, ref)) {
+			intact = false
 			c.done++
 			continue
 		}
@@ -170,6 +200,8 @@ func (c *verifier) recordDamage(what Damage, err error) {
 	what.Problem = err.Error()
 	if len(c.out.Damaged) < maxDamaged {
 		c.out.Damaged = append(c.out.Damaged, what)
+	} else {
+		c.out.Unlisted++
 	}
 	c.n.log.Warn("damaged", "error", err)
 }

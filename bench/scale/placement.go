@@ -84,7 +84,7 @@ func (s *Survey) measurePlacement(ctx context.Context, m *catalog.Machine, dir s
 		Copies:  plan.Copies.Files,
 		Bytes:   plan.Copies.Bytes,
 		Targets: len(plan.Targets),
-		Alone:   plan.Alone.Files,
+		Alone:   plan.SoleCopies.Files,
 	}
 	for _, t := range plan.Targets {
 		s.Loss.Skew = max(s.Loss.Skew, float64(t.Bytes)*float64(len(plan.Targets))/float64(plan.Copies.Bytes))

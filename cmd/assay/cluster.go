@@ -97,7 +97,7 @@ func printCluster(term cli.Terminal, format string, v *admin.Cluster) error {
 	fmt.Fprintf(term.Out, "\n%s, %s, %s in %s; catalog index %d\n", plural.Count(v.Tables, "table"),
 		plural.Count(v.Rows, "row"), bytesize.Format(v.Bytes), plural.Count(v.Segments, "segment"), v.CatalogIndex)
 	if m := v.Mirror; m != nil {
-		fmt.Fprintf(term.Out, "mirror %s: %s\n", m.Location, mirrorText(m))
+		fmt.Fprintf(term.Out, "mirror %s: %s\n", m.Location, mirrorText(m, v.CatalogIndex))
 	}
 	if len(v.Problems) > 0 {
 		fmt.Fprintln(term.Out, "\nTo do:")
@@ -106,15 +106,23 @@ func printCluster(term cli.Terminal, format string, v *admin.Cluster) error {
 	for _, p := range v.Problems {
 		fmt.Fprintf(term.Out, "- %s: %s\n", p.What, p.Do)
 	}
+	printLost(term.Out, v.Lost)
 	return nil
 }
 
-func mirrorText(m *admin.Mirror) string {
-	if m.Objects == 0 && m.Log == 0 && m.Error == "" {
-		return "complete"
+func mirrorText(m *admin.Mirror, index uint64) string {
+	switch {
+	case m.Covers(index):
+		return fmt.Sprintf("complete up to catalog index %d", m.Index)
+	case m.Unreachable > 0:
+		return "waiting for unreachable nodes to upload " + plural.Count(m.Unreachable, "delivery")
+	case len(m.Damaged) > 0:
+		return "missing " + plural.Count(len(m.Damaged), "damaged segment")
+	case m.Objects > 0:
+		return fmt.Sprintf("behind, at catalog index %d of %d; %s (%s) to write", m.Index, index,
+			plural.Count(m.Objects, "object"), bytesize.Format(m.Bytes))
 	}
-	return fmt.Sprintf("%s and %s (%s) behind", plural.Count(m.Log, "command"), plural.Count(m.Objects, "object"),
-		bytesize.Format(m.Bytes))
+	return fmt.Sprintf("behind, at catalog index %d of %d", m.Index, index)
 }
 
 func (cc clusterCmd) setCommand() *cobra.Command {

@@ -167,7 +167,8 @@ func checkCluster(v *admin.Cluster) []finding {
 			"not configured, so losing a disk can lose data"))
 	}
 	if v.Mirror.Error == "" {
-		all = append(all, passed("mirror", "%s is reachable; %s", v.Mirror.Location, mirrorText(v.Mirror)))
+		all = append(all, passed("mirror", "%s is reachable; %s", v.Mirror.Location,
+			mirrorText(v.Mirror, v.CatalogIndex)))
 	}
 	return all
 }

@@ -317,7 +317,7 @@ func (f *fleet) fail(format string, args ...any) {
 
 		lines := slices.DeleteFunc(strings.Split(m.p.log(), "\n"), func(line string) bool { // skip routine lines
 			for _, often := range []string{
-				"msg=request", `msg="query ended"`, `msg="delivery loaded"`, `msg="another node did not take a copy"`,
+				"msg=request", `msg="query ended"`, `msg="delivery loaded"`,
 			} {
 				if strings.Contains(line, often) {
 					return true

@@ -35,7 +35,7 @@ var innerFloors = map[string][]string{
 	"raft": {
 		"access/password btree catalog/packed logstore",
 		"catalog",
-		"access catalog/catalogtest consensus placement tables",
+		"access catalog/catalogtest consensus loss placement tables",
 	},
 	"planner": {
 		"admission fragment logical operator/spill sessions sqlparse/internal/lex",
@@ -58,7 +58,7 @@ var innerFloors = map[string][]string{
 		"inbox upload",
 	},
 	"node": {
-		"backup certs compact config mirror rejoin remote repair share upkeep",
+		"backup certs compact config liveness mirror rejoin remote repair share upkeep",
 		"admin gossip peer remote/remotetest",
 		". peer/peertest",
 	},

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
@@ -27,8 +28,11 @@ type verifySummary struct {
 
 // err reports unrepaired damage and nodes on which the job failed.
 func (r *verifySummary) err() error {
-	if n := int64(len(r.Damaged)) - r.Repaired; n > 0 {
+	if n := int64(len(r.Damaged)) + r.Unlisted - r.Repaired; n > 0 {
 		return fmt.Errorf("found %s", plural.Count(n, "damaged file"))
+	}
+	if n := len(loss.Filter(r.Lost, loss.Unreadable)); n > 0 {
+		return fmt.Errorf("the rows of %s are lost", plural.Count(n, "delivery"))
 	}
 	if len(r.Failed) > 0 {
 		return fmt.Errorf("the job failed on node %s: %s", r.Failed[0].Node, r.Failed[0].Problem)
@@ -51,6 +55,7 @@ func (mc maintenanceCmd) jobCommand(use, short, long string) *cobra.Command {
 		if err := json.Unmarshal(result, &r); err != nil {
 			return fmt.Errorf("read the job's result: %w", err)
 		}
+		printLost(mc.term.Err, r.Lost)
 		return r.err()
 	})
 	return cmd
@@ -59,7 +64,8 @@ func (mc maintenanceCmd) jobCommand(use, short, long string) *cobra.Command {
 func (mc maintenanceCmd) verifyCommand() *cobra.Command {
 	return mc.jobCommand("verify", "Verify the checksums of all files on all nodes",
 		`Verify the checksums of all files on every node and in the mirror, and reconcile them with the
-delivery records. With --wait, the exit code is 1 if anything is damaged.`)
+delivery records. With --wait, the exit code is 1 if anything is damaged or rows are lost. Lost
+deliveries are listed by table, source and period; sending the same files again restores them.`)
 }
 
 func (mc maintenanceCmd) repairCommand() *cobra.Command {

@@ -135,7 +135,7 @@ func TestMirrorOnFlakyS3(t *testing.T) {
 	seen.check(t, serve(t, b.bin, back, "--mirror", "none").url, true)
 }
 
-// A restore from an incomplete mirror names the missing objects and leaves no startable directory.
+// A restore does without missing files. It names any other bad object, and then leaves no startable directory.
 func TestRestoreReportsMissingObjects(t *testing.T) {
 	b := newBucket(t)
 	b.fill(t)
@@ -165,14 +165,21 @@ func TestRestoreReportsMissingObjects(t *testing.T) {
 				back := filepath.Join(t.TempDir(), "back")
 				out, err := exec.Command(b.bin, "restore", "--from", b.url, "--data", back).CombinedOutput()
 				base, _, _ := strings.Cut(strings.TrimLeft(filepath.Base(name), "0"), ".")
-				if err == nil ||
+				tolerated := how == "missing" && (what == "segment" || what == "side file")
+				if tolerated {
+					if err != nil || what == "segment" && !strings.Contains(string(out), "- table flat") {
+						t.Errorf("missing %s: %v: %s", what, err, out)
+					}
+				} else if err == nil ||
 					base != "" && !strings.Contains(string(out), base) && !(how == "missing" && what == "snapshot") {
 					t.Errorf("%s %s: %v: %s does not name %q", how, what, err, out, base)
 				}
 				if p, err := launch(t, b.bin, back, "--mirror", "none"); err == nil && what != "snapshot" &&
 					what != "log entry" {
 					p.kill()
-					t.Errorf("%s %s: half a restore starts", how, what)
+					if !tolerated {
+						t.Errorf("%s %s: half a restore starts", how, what)
+					}
 				}
 
 				if err := os.WriteFile(name, whole, 0o600); err != nil {

@@ -98,4 +98,5 @@ func describeRecovery(w io.Writer, r *node.Recovered) {
 			from)
 	}
 	fmt.Fprintf(w, "old catalog: %s\n", r.Old)
+	printLost(w, r.Deliveries)
 }

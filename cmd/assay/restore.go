@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/node"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/bytesize"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
@@ -22,7 +23,7 @@ type restoreCmd struct {
 }
 
 func (rc restoreCmd) command() *cobra.Command {
-	var from, data, backup string
+	var from, data, backup, format string
 	var lazy, gap bool
 	cmd := &cobra.Command{
 		Use:   "restore --from URL --data DIR [--backup NAME]",
@@ -31,13 +32,16 @@ func (rc restoreCmd) command() *cobra.Command {
 		Long: `Rebuild a node's data directory from its mirror: first the catalog, then every segment, verified by
 SHA-256. An interrupted restore can be rerun and keeps the intact files.
 
+After a crash the mirror may lack the files of the last deliveries. They are withdrawn and listed by
+table, source and period, to be sent again. Loads acknowledged with ack=mirror are never among them.
+
 A node started on the directory forms a new cluster that others can join. Stop the old cluster
 first, or both will write to the mirror.`,
 		Example: `  assay restore --from file:///backup/assay --data ./new-data
   assay restore --from 's3://bucket/prefix?region=us-east-1' --data ./new-data
   assay restore --from file:///backup/assay --data ./new-data --backup latest`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return rc.run(cmd.Context(), node.RestoreOptions{
+			return rc.run(cmd.Context(), format, node.RestoreOptions{
 				From:     from,
 				Data:     data,
 				Backup:   backup,
@@ -46,6 +50,7 @@ first, or both will write to the mirror.`,
 			})
 		},
 	}
+	cli.FormatFlag(cmd, &format)
 
 	fl := cmd.Flags()
 	fl.StringVar(&from,
@@ -53,13 +58,13 @@ first, or both will write to the mirror.`,
 	fl.StringVar(&data, "data", "", "data directory to create (required)")
 	fl.StringVar(&backup, "backup", "", "catalog backup to restore, or latest (default: replay the whole log)")
 	fl.BoolVar(&lazy, "lazy", false, "leave segments in the mirror; each is fetched when a query first needs it")
-	fl.BoolVar(&gap, "allow-gap", false, "if the catalog log has a gap, restore up to it instead of failing")
+	fl.BoolVar(&gap, "allow-gap", false, "stop at a gap in the catalog log and skip damaged files, instead of failing")
 	cmd.MarkFlagRequired("from") //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists
 	return cmd
 }
 
-func (rc restoreCmd) run(ctx context.Context, o node.RestoreOptions) error {
+func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptions) error {
 	if err := checkNoCatalog(o.Data); err != nil {
 		return err
 	}
@@ -85,8 +90,18 @@ func (rc restoreCmd) run(ctx context.Context, o node.RestoreOptions) error {
 		return err
 	}
 
-	_, err = fmt.Fprintf(rc.term.Out, "restored catalog index %d and %s, %s, into %s\n",
+	if format == "json" {
+		return rc.term.PrintJSON(map[string]any{
+			"catalog_index": out.Index, "files": out.Files, "bytes": out.Bytes,
+			"lost": append([]loss.Delivery{}, out.Lost...),
+		})
+	}
+
+	fmt.Fprintf(rc.term.Out, "restored catalog index %d and %s, %s, into %s\n",
 		out.Index, plural.Count(out.Files, "file"), bytesize.Format(out.Bytes), o.Data)
+	printLost(rc.term.Out, out.Lost)
+	_, err = fmt.Fprintf(rc.term.Out, "\nAny load whose receipt has a catalog_index above %d must be sent again.\n",
+		out.Index)
 	return err
 }
 

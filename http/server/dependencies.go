@@ -104,8 +104,8 @@ type Membership interface {
 
 // Maintenance runs cluster-wide maintenance.
 type Maintenance interface {
-	// Everywhere runs "verify" or "repair" on every node and merges the results.
-	Everywhere(ctx context.Context, kind string, report func(done, total int64)) (any, error)
+	// RunOnAll runs "verify" or "repair" on every node and merges the results.
+	RunOnAll(ctx context.Context, kind string, report func(done, total int64)) (any, error)
 	// Rebalance returns once every segment is on its assigned nodes.
 	Rebalance(ctx context.Context, report func(done, total int64)) (any, error)
 	// Backups lists the catalog backups, newest first. Backup creates one.

@@ -80,7 +80,7 @@ func (accountHandlers) ReadJSON(r *http.Request, into any) error {
 }
 
 func (h accountHandlers) Forward(w http.ResponseWriter, r *http.Request, node string) (bool, error) {
-	if h.relay == nil || stateOf(r).relayed || !slices.Contains(h.deps.Members.Others(), node) {
+	if h.relay == nil || stateOf(r).relayed || !slices.Contains(h.deps.Members.PeerIDs(), node) {
 		return false, nil
 	}
 	return true, h.relay.Forward(w, r, node)

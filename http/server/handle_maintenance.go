@@ -84,11 +84,11 @@ func (h maintenanceHandlers) start(kind string, do jobFunc) handlerFunc {
 }
 
 func (h maintenanceHandlers) verify(ctx context.Context, report func(done, total int64)) (any, error) {
-	return h.cluster.Everywhere(ctx, "verify", report)
+	return h.cluster.RunOnAll(ctx, "verify", report)
 }
 
 func (h maintenanceHandlers) repair(ctx context.Context, report func(done, total int64)) (any, error) {
-	return h.cluster.Everywhere(ctx, "repair", report)
+	return h.cluster.RunOnAll(ctx, "repair", report)
 }
 
 func (h maintenanceHandlers) rebalance(ctx context.Context, report func(done, total int64)) (any, error) {

@@ -100,7 +100,7 @@ func (stubNode) DDL(string, string) (string, error) { return "SELECT 1", nil }
 // stubAdmin implements only a verify job that runs until it is canceled.
 type stubAdmin struct{ server.ClusterAdmin }
 
-func (stubAdmin) Everywhere(ctx context.Context, kind string, _ func(done, total int64)) (any, error) {
+func (stubAdmin) RunOnAll(ctx context.Context, kind string, _ func(done, total int64)) (any, error) {
 	if kind != "verify" {
 		return nil, errors.New("not in this test")
 	}

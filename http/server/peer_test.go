@@ -30,13 +30,13 @@ type endpoint struct {
 	self string
 }
 
-func (e endpoint) Others() []string {
+func (e endpoint) PeerIDs() []string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(e.nodes)), func(id string) bool { return id == e.self })
 }
 
-func (e endpoint) Patience(string) time.Duration { return 10 * time.Second }
+func (e endpoint) Timeout(string) time.Duration { return 10 * time.Second }
 
 func (e endpoint) Call(ctx context.Context, node string, r *http.Request) (*http.Response, error) {
 	e.mu.Lock()

@@ -57,18 +57,18 @@ type Work func(ctx context.Context, report func(done, total int64)) (any, error)
 // Config configures an Admin. Node, Version, Catalog and Ready are required. A standalone node omits Voting, Call and
 // Copies.
 type Config struct {
-	Node    string
-	Version string
-	Catalog Catalog
-	Ready   func() error // why this node cannot serve
-	Voting  Voting
-	Call    Caller
-	Alive   func(node string) bool // whether a node seems to run; nil: all do
-	Copies  Copies
-	Backups Backups         // nil: there are none
-	Work    map[string]Work // by kind: verify, repair
-	Facts   func(*Report)   // adds what only the node knows of itself: its disk, mirror and certificate
-	Logger  *slog.Logger
+	Node       string
+	Version    string
+	Catalog    Catalog
+	Ready      func() error // why this node cannot serve
+	Voting     Voting
+	Call       Caller
+	Alive      func(node string) bool // liveness by gossip; nil treats all nodes as alive
+	Copies     Copies
+	Backups    Backups         // nil without a mirror
+	Work       map[string]Work // by kind: verify, repair
+	FillReport func(*Report)   // adds local state: disk, mirror, certificate and lost files
+	Logger     *slog.Logger
 }
 
 // Admin inspects and manages the cluster from one node.

@@ -110,10 +110,10 @@ func TestRemove(t *testing.T) {
 	}{
 		"drained":           {node: "n3"},
 		"the leader":        {node: "n1"},
-		"has the last copy": {node: "n3", plan: repair.Plan{Alone: some}, code: "last-copy"},
-		"the mirror has it": {node: "n3", plan: repair.Plan{Alone: some}, force: true},
+		"has the last copy": {node: "n3", plan: repair.Plan{SoleCopies: some}, code: "last-copy"},
+		"the mirror has it": {node: "n3", plan: repair.Plan{SoleCopies: some}, force: true},
 		"nobody has it": {
-			node: "n3", plan: repair.Plan{Alone: some, Lost: some}, force: true, code: "last-copy",
+			node: "n3", plan: repair.Plan{SoleCopies: some, Lost: some}, force: true, code: "last-copy",
 		},
 		"another is down":      {node: "n3", silent: []string{"n2"}, force: true, code: "breaks-quorum"},
 		"the one that is down": {node: "n3", silent: []string{"n3"}},
@@ -175,7 +175,7 @@ func TestEverywhere(t *testing.T) {
 		}}
 	})
 	peak := int64(0)
-	out, err := nodes[1].Everywhere(t.Context(), "verify", func(_, total int64) { peak = max(peak, total) })
+	out, err := nodes[1].RunOnAll(t.Context(), "verify", func(_, total int64) { peak = max(peak, total) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,7 +192,7 @@ func TestEverywhere(t *testing.T) {
 		t.Errorf("progress of %d in all", peak)
 	}
 
-	if _, err := nodes[0].Everywhere(t.Context(), "dance", func(int64, int64) {}); !errs.Is(err, errs.NotFound) {
+	if _, err := nodes[0].RunOnAll(t.Context(), "dance", func(int64, int64) {}); !errs.Is(err, errs.NotFound) {
 		t.Errorf("unknown work: %v", err)
 	}
 }

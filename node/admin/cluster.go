@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -58,6 +59,8 @@ type Cluster struct {
 	Segments     int64         `json:"segments"`
 	Mirror       *Mirror       `json:"mirror,omitempty"`
 
+	Lost []loss.Delivery `json:"lost,omitempty"` // deliveries to send again
+
 	standalone bool // this node cannot have peers
 }
 
@@ -87,6 +90,7 @@ func (a *Admin) status(ctx context.Context) *Cluster {
 			continue
 		}
 		c.Missing = addAmounts(c.Missing, n.Files.Missing)
+		c.Lost, n.Lost = loss.Merge(c.Lost, n.Lost), nil
 		c.CatalogIndex = max(c.CatalogIndex, n.CatalogIndex)
 		if n.Mirror != nil && (c.Mirror == nil || n.ID == c.Leader) {
 			c.Mirror = n.Mirror // prefer the leader, which writes the mirror
@@ -96,6 +100,9 @@ func (a *Admin) status(ctx context.Context) *Cluster {
 	for i := range c.Members {
 		if n := &c.Members[i]; n.Report != nil {
 			n.Behind = c.CatalogIndex - n.CatalogIndex
+			if n.Mirror != nil {
+				n.Mirror.Complete = n.Mirror.Covers(c.CatalogIndex)
+			}
 		}
 	}
 	c.diagnose()

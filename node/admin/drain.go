@@ -25,7 +25,7 @@ type DrainResult struct {
 func (a *Admin) member(id string) (catalog.Member, error) {
 	if id == a.cfg.Node && a.cfg.Call == nil {
 		return catalog.Member{},
-			errs.New(errs.Conflict, "last-node", "node %s is alone: no other could take its segments or its place", id).
+			errs.New(errs.Conflict, "last-node", "node %s is the only member of its cluster", id).
 				WithHint("start it with certificates, and let another node join")
 	}
 	m, ok := a.cfg.Catalog.Snapshot().Member(id)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/bytesize"
 	"github.com/assaydb/assay/storage/plural"
 )
@@ -40,6 +41,7 @@ const (
 // diagnose fills in Problems, worst first, and derives State and Health from them.
 func (c *Cluster) diagnose() {
 	c.Problems = []Problem{}
+	c.checkLost()
 	for i := range c.Members {
 		c.checkNode(&c.Members[i])
 	}
@@ -115,7 +117,7 @@ func (c *Cluster) checkVoters() {
 			voters)
 	case voters == 1 && len(c.Members) > 1:
 		c.add(healthy, "", "run three storage nodes to tolerate the loss of any one",
-			"only node %s has a vote, and nothing can be loaded while it is away", c.Leader)
+			"only node %s has a vote, and nothing can be loaded while it is down", c.Leader)
 	}
 
 	if len(c.Diverged) > 0 {
@@ -134,6 +136,13 @@ func (c *Cluster) checkReplicas() {
 	if c.Missing.Files > 0 {
 		c.add(busy, "", "nothing to do", "%s (%s) in transit",
 			plural.Count(c.Missing.Files, "copy"), bytesize.Format(c.Missing.Bytes))
+	}
+}
+
+func (c *Cluster) checkLost() {
+	if lost := loss.Filter(c.Lost, loss.Unreadable); len(lost) > 0 {
+		c.add(degraded, "", "send the listed files again, or rejoin a node that has their segments",
+			"the rows of %s are lost, and queries that need them fail", plural.Count(len(lost), "delivery"))
 	}
 }
 
@@ -175,21 +184,22 @@ func (c *Cluster) checkNode(n *Node) {
 		c.add(busy, n.ID, "nothing to do unless it grows: then look at the node's disk and network",
 			"node %s has %d catalog changes still to apply", n.ID, n.Behind)
 	}
-	if n.Files.Error != "" {
-		c.add(degraded, n.ID, "fix the cause; copying is retried automatically",
-			"node %s cannot get copies that belong to it (%s)", n.ID, n.Files.Error)
-	}
 
 	if d := n.Disk; d != nil && float64(d.Free) < minFreeDisk*float64(d.Total) {
-		c.add(degraded, n.ID, "make room, or start another node to share the segments with",
+		c.add(degraded, n.ID, "free some space or add a node",
 			"the disk of node %s has only %s left", n.ID, bytesize.Format(d.Free))
 	}
+	if n.Files.Error != "" {
+		c.add(degraded, n.ID, "fix the cause; copying is retried automatically",
+			"node %s cannot fetch its replicas (%s)", n.ID, n.Files.Error)
+	}
+
 	if skew := time.Duration(n.Skew * float64(time.Second)); skew.Abs() > maxClockSkew {
 		c.add(degraded, n.ID, "synchronize its clock with NTP (chrony, systemd-timesyncd)",
 			"the clock of node %s is wrong by %s", n.ID, skew.Abs().Round(time.Second/10))
 	}
 	if u := n.Certificate; u != nil && u.Sub(n.Clock) < minCertValidity {
-		c.add(degraded, n.ID, "make a new one with assay cert renew and copy it there; the node loads it without "+
+		c.add(degraded, n.ID, "renew it with assay cert renew and copy it there; the node loads it without "+
 			"a restart", "the certificate of node %s expires on %s", n.ID, u.Format(time.DateOnly))
 	}
 }

@@ -36,7 +36,7 @@ func TestHealth(t *testing.T) {
 		},
 		"stuck": {
 			func(c *Cluster) { c.Members[1].Files.Error = "disk full" }, degraded,
-			"node n2 cannot get copies that belong to it (disk full)",
+			"node n2 cannot fetch its replicas (disk full)",
 		},
 		"few nodes": {func(c *Cluster) { c.Replicas = 4 }, degraded, "assay cluster set replicas=3"},
 		"draining": {
@@ -70,7 +70,7 @@ func TestHealth(t *testing.T) {
 		},
 		"two nodes": {
 			func(c *Cluster) { c.Members = c.Members[:2]; c.Members[1].Voter = false }, healthy,
-			"only node n1 has a vote, and nothing can be loaded while it is away",
+			"only node n1 has a vote, and nothing can be loaded while it is down",
 		},
 		"diverged": {func(c *Cluster) { c.Diverged = []string{"n2"} }, down, "the catalog of n2 differs"},
 		"versions": {func(c *Cluster) { c.Members[2].Version = "v2" }, healthy, "the nodes run versions v1 and v2"},
@@ -93,4 +93,17 @@ func TestHealth(t *testing.T) {
 
 func lose(c *Cluster, i int) {
 	c.Members[i].Report, c.Members[i].State, c.Members[i].Problem = nil, stateUnreachable, "no connection"
+}
+
+func TestMirrorIsNeverCompleteEarly(t *testing.T) {
+	if m := (Mirror{Index: 7}); !m.Covers(7) {
+		t.Errorf("%+v is incomplete", m)
+	}
+	for _, m := range []Mirror{
+		{Index: 6}, {Index: 7, Unreachable: 1}, {Index: 7, Damaged: []string{"x"}}, {Index: 7, Error: "e"},
+	} {
+		if m.Covers(7) {
+			t.Errorf("%+v is complete", m)
+		}
+	}
 }

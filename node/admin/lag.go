@@ -22,7 +22,7 @@ func (a *Admin) Lag(what string) float64 {
 	case "copies_bytes":
 		return float64(r.Files.Missing.Bytes)
 	case "extra_bytes":
-		return float64(r.Files.Extra.Bytes)
+		return float64(r.Files.Surplus.Bytes)
 	case "mirror_commands":
 		return float64(m.Log)
 	case "mirror_objects":

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -77,9 +78,9 @@ func (l *progressWriter) write(p progress) error {
 	return l.control.Flush()
 }
 
-// Everywhere runs a maintenance job on every node and merges the results. Failed nodes are listed under "failed"; if
+// RunOnAll runs a maintenance job on every node and merges the results. Failed nodes are listed under "failed"; if
 // all fail, it returns the first error.
-func (a *Admin) Everywhere(ctx context.Context, kind string, report func(done, total int64)) (any, error) {
+func (a *Admin) RunOnAll(ctx context.Context, kind string, report func(done, total int64)) (any, error) {
 	nodes := a.memberIDs()
 	sum, results, errors := &progressSum{report: report, parts: map[string][2]int64{}},
 		make([]json.RawMessage, len(nodes)), make([]error, len(nodes))
@@ -182,6 +183,7 @@ func mergeResults(nodes []string, results []json.RawMessage, problems []error) (
 		return results[0], problems[0]
 	}
 
+	var lost []loss.Delivery
 	sum, each, failed := map[string]any{}, map[string]json.RawMessage{}, []NodeFailure{}
 	for i, node := range nodes {
 		if problems[i] != nil {
@@ -189,10 +191,11 @@ func mergeResults(nodes []string, results []json.RawMessage, problems []error) (
 			continue
 		}
 		var found map[string]any
-		if err := json.Unmarshal(results[i], &found); err != nil {
+		var losses struct{ Lost []loss.Delivery }
+		if err := errors.Join(json.Unmarshal(results[i], &found), json.Unmarshal(results[i], &losses)); err != nil {
 			return nil, fmt.Errorf("read the result of node %s: %w", node, err)
 		}
-		each[node] = results[i]
+		each[node], lost = results[i], loss.Merge(lost, losses.Lost)
 		for _, name := range slices.Sorted(maps.Keys(found)) {
 			sum[name] = mergeValue(sum[name], found[name], node)
 		}
@@ -200,6 +203,9 @@ func mergeResults(nodes []string, results []json.RawMessage, problems []error) (
 
 	if len(failed) == len(nodes) {
 		return nil, problems[0]
+	}
+	if len(lost) > 0 {
+		sum["lost"] = lost // every holder of a file reports its loss
 	}
 	sum["nodes"], sum["failed"] = each, failed
 	return sum, nil

@@ -13,13 +13,13 @@ const (
 	suspectTimeout = 500 * time.Millisecond // gossip can be wrong, so a suspect node is still tried
 )
 
-// Others returns the ids of all members except this node.
-func (a *Admin) Others() []string {
+// PeerIDs returns the ids of all members except this node.
+func (a *Admin) PeerIDs() []string {
 	return slices.DeleteFunc(a.memberIDs(), func(id string) bool { return id == a.cfg.Node })
 }
 
-// Patience returns the timeout for a small request to a node.
-func (a *Admin) Patience(node string) time.Duration {
+// Timeout returns the timeout for a small request to a node.
+func (a *Admin) Timeout(node string) time.Duration {
 	if a.cfg.Alive == nil || a.cfg.Alive(node) {
 		return peerTimeout
 	}

@@ -26,7 +26,7 @@ func (a *Admin) Rebalance(ctx context.Context, report func(done, total int64)) (
 					n.ID, n.Problem).WithHint("start it again, or remove it")
 			case n.Files.Error != "":
 				return nil, errs.New(errs.Unavailable, "copies-stuck",
-					"node %s cannot get copies that belong to it: %s", n.ID, n.Files.Error)
+					"node %s cannot fetch its replicas: %s", n.ID, n.Files.Error)
 			}
 			left = addAmounts(left, n.Files.Missing)
 		}

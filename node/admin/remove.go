@@ -82,9 +82,9 @@ func (a *Admin) checkNoDataLoss(id string, force bool) error {
 			"node %s has the only copy of %s, which the mirror lacks too (%s)",
 			id, plural.Count(plan.Lost.Files, "file"), strings.Join(plan.Examples, ", ")).
 			WithHint("move them first: assay node decommission %s", id)
-	case plan.Alone.Files > 0 && !force:
+	case plan.SoleCopies.Files > 0 && !force:
 		return errs.New(errs.Conflict, "last-copy", "no other node has %d of the files of node %s; the mirror does",
-			plan.Alone.Files, id).
+			plan.SoleCopies.Files, id).
 			WithHint("move them first: assay node decommission %s; or let them come from the mirror: assay node "+
 				"remove --force %[1]s", id)
 	}
@@ -101,7 +101,7 @@ func (a *Admin) checkQuorumWithout(ctx context.Context, id string) error {
 	left := slices.DeleteFunc(slices.Clone(voters), func(v string) bool { return v == id })
 	if len(left) == 0 {
 		return errs.New(errs.Conflict, "last-node",
-			"node %s is the only one that votes: without it there is no cluster", id)
+			"node %s is the only voter and cannot be removed", id)
 	}
 
 	var unreachable []string
@@ -116,7 +116,7 @@ func (a *Admin) checkQuorumWithout(ctx context.Context, id string) error {
 		return errs.New(errs.Conflict, "breaks-quorum",
 			"without node %s only %d of %d voting nodes would answer, and %d are needed",
 			id, len(left)-len(unreachable), len(left), need).
-			WithHint("start %s first, or remove what is gone for good before this one",
+			WithHint("start %s first, or remove permanently lost nodes before this one",
 				strings.Join(unreachable, " and "))
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -20,7 +21,7 @@ const (
 // Files compares a node's replicas with their assigned placement.
 type Files struct {
 	Missing repair.Amount `json:"missing"`         // assigned here but not yet copied
-	Extra   repair.Amount `json:"extra"`           // stored here but assigned elsewhere
+	Surplus repair.Amount `json:"extra"`           // stored here but assigned elsewhere
 	Error   string        `json:"error,omitempty"` // why copying fails
 }
 
@@ -46,6 +47,15 @@ type Mirror struct {
 	Error    string `json:"error,omitempty"`
 
 	Damaged []string `json:"damaged_segments,omitempty"` // no intact replica is known
+
+	// Unreachable counts the deliveries whose files are only on nodes that do not respond.
+	Unreachable int  `json:"unreachable_deliveries,omitempty"`
+	Complete    bool `json:"complete,omitempty"` // see Covers
+}
+
+// Covers reports whether a restore would recover every row up to a catalog index.
+func (m *Mirror) Covers(index uint64) bool {
+	return m.Index >= index && m.Objects+m.Log+m.Unreachable+len(m.Damaged) == 0 && m.Error == ""
 }
 
 // Report is a node's own status.
@@ -68,6 +78,8 @@ type Report struct {
 	Certificate  *time.Time `json:"certificate_until,omitempty"`
 	Mirror       *Mirror    `json:"mirror,omitempty"`
 	LastBackup   *time.Time `json:"last_backup_at,omitempty"`
+
+	Lost []loss.Delivery `json:"lost,omitempty"` // with files that are assigned here but exist nowhere
 }
 
 // wireReport is the versioned wire format of a Report.
@@ -98,10 +110,10 @@ func (a *Admin) Report() *Report {
 
 	if a.cfg.Copies != nil {
 		st := a.cfg.Copies.Status()
-		r.Files = Files{Missing: st.Lacking, Extra: st.Extra, Error: st.LastError}
+		r.Files = Files{Missing: st.Missing, Surplus: st.Surplus, Error: st.LastError}
 	}
-	if a.cfg.Facts != nil {
-		a.cfg.Facts(r)
+	if a.cfg.FillReport != nil {
+		a.cfg.FillReport(r)
 	}
 	return r
 }
@@ -144,7 +156,7 @@ func (a *Admin) fetchReport(ctx context.Context, node string) reportResult {
 		}
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, a.Patience(node))
+	ctx, cancel := context.WithTimeout(ctx, a.Timeout(node))
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, reportPath, nil)
 	if err != nil {
@@ -164,7 +176,7 @@ func (a *Admin) fetchReport(ctx context.Context, node string) reportResult {
 	}
 	if got.Format < reportFormat {
 		return reportResult{
-			err: errs.New(errs.Unavailable, "bad-answer", "node %s reports in format %d, which is not known here",
+			err: errs.New(errs.Unavailable, "bad-answer", "node %s reports in format %d, which is unsupported",
 				node, got.Format),
 		}
 	}

@@ -23,7 +23,10 @@ func TestReportFormat(t *testing.T) {
 		CatalogIndex: 5, Epoch: 6, Held: &DiskUsage{Files: 7, Bytes: 8},
 		Files: Files{repair.Amount{Files: 9, Bytes: 10}, repair.Amount{Files: 11, Bytes: 12}, "full"},
 		Disk:  &Disk{13, 14}, Certificate: &at,
-		Mirror: &Mirror{"file:///m", 15, 16, 17, 18, "gone", []string{"s"}}, LastBackup: &at,
+		Mirror: &Mirror{
+			Location: "file:///m", Index: 15, Objects: 16, Bytes: 17, Log: 18, Error: "gone", Damaged: []string{"s"},
+		},
+		LastBackup: &at,
 	}}
 	raw, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {

@@ -315,7 +315,7 @@ func TestUnreachableNode(t *testing.T) {
 		f.load(2, "H1", 0, 70, false)
 		f.load(1, "H2", 0, 70, true)
 		st, err := f.nodes[1].mirror.ClusterStatus(t.Context())
-		if err != nil || st.Away == 0 || st.Index != f.Snapshot().Index() {
+		if err != nil || st.Unreachable == 0 || st.Index != f.Snapshot().Index() {
 			t.Fatalf("%+v, %v", st, err)
 		}
 
@@ -324,7 +324,7 @@ func TestUnreachableNode(t *testing.T) {
 		f.mu.Unlock()
 		time.Sleep(time.Minute)
 		f.check(s)
-		if st, err = f.nodes[2].mirror.ClusterStatus(t.Context()); err != nil || st.Away != 0 ||
+		if st, err = f.nodes[2].mirror.ClusterStatus(t.Context()); err != nil || st.Unreachable != 0 ||
 			f.nodes[1].mirror.Status().Index != st.Index {
 			t.Fatalf("%+v, %v; the second node heard %+v", st, err, f.nodes[1].mirror.Status())
 		}

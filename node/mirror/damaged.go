@@ -7,10 +7,18 @@ import (
 	"io"
 	"io/fs"
 	"slices"
+	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
+
+// damagedFile is a segment with live rows and no intact copy.
+type damagedFile struct {
+	delivery schema.ID
+	name     string
+}
 
 // skipDamagedSegment suppresses err if the local copy of s is damaged or missing and the mirror has none. Retrying
 // would not help, and other segments must proceed. The segment is logged, listed in Status and retried by every full
@@ -20,12 +28,16 @@ func (e *executor) skipDamagedSegment(ctx context.Context, p *plan, s *schema.Se
 		!e.uploader.isLocalDamage(s, err) {
 		return err
 	}
+	if s.Removed != 0 || !slices.ContainsFunc(s.Parts, func(p schema.Part) bool { return p.Live }) {
+		return nil // no query needs it, and no load could bring it back
+	}
+
 	e.log.Error("a segment has no intact copy and is not mirrored",
 		"segment", s.ID.String(), "delivery", s.Delivery.String(), "error", err)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if id := s.ID.String(); !slices.Contains(p.damaged, id) { // its eviction from live/ may already have failed
-		p.damaged = append(p.damaged, id)
+	if f := (damagedFile{s.Delivery, s.ID.String()}); !slices.Contains(p.damaged, f) { // its eviction may have failed
+		p.damaged = append(p.damaged, f)
 	}
 	return nil
 }
@@ -61,23 +73,48 @@ func (e *executor) skipUnreachable(ctx context.Context, p *plan, delivery schema
 	return nil
 }
 
-// skipLostFile is the counterpart of skipDamagedSegment for a side file that no member has.
+// skipLostFile suppresses err for a side file that no member has. A restore does without it.
 func (e *executor) skipLostFile(ctx context.Context, p *plan, f fileStep, err error) error {
-	if err = e.skipUnreachable(ctx, p, f.delivery.ID, err); ctx.Err() != nil || !hasCode(err, codeNoSource) {
+	if err = e.skipUnreachable(ctx, p, f.delivery.ID, err); err == nil || ctx.Err() != nil {
 		return err
 	}
-	e.log.Error("a file has no intact copy and is not mirrored",
-		"delivery", f.delivery.ID.String(), "file", f.file.Name, "error", err)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.damaged = append(p.damaged, f.delivery.ID.String()+"/"+f.file.Name)
+	if !hasCode(err, codeNoSource) && (e.peers != nil || !e.uploader.lacksFile(f)) {
+		return err
+	}
+
+	if f.delivery.Removed == 0 {
+		e.log.Warn("a side file has no intact copy and is not mirrored",
+			"delivery", f.delivery.ID.String(), "file", f.file.Name, "error", err)
+	}
 	return nil
 }
 
-func (m *Mirror) recordUnreachable(p *plan) {
+func (u *uploader) lacksFile(f fileStep) bool {
+	body, err := u.source.OpenRawFile(f.delivery.Table, f.delivery.ID, f.file.Name)
+	if err == nil {
+		body.Close()
+	}
+	return f.file.Name != sumsFile && errors.Is(err, fs.ErrNotExist)
+}
+
+// recordSkipped updates the lists of files that are not mirrored. They outlast passes that compare other deliveries.
+func (m *Mirror) recordSkipped(p *plan, compared []*catalog.Delivery, full bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if full {
+		m.damaged, compared = nil, nil
+		clear(m.unreachable)
+	}
+	for _, d := range compared {
+		m.damaged = slices.DeleteFunc(m.damaged, func(f damagedFile) bool { return f.delivery == d.ID })
+		delete(m.unreachable, d.ID)
+	}
+
+	m.damaged = append(m.damaged, p.damaged...)
 	for _, id := range p.unreachable {
 		m.unreachable[id] = true
+	}
+	if len(p.unreachable) > 0 && time.Now().After(m.retryUnreachable) {
+		m.retryUnreachable = time.Now().Add(m.cfg.MaxBackoff)
 	}
 }

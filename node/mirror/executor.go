@@ -46,6 +46,12 @@ func (m *Mirror) newExecutor() *executor {
 // execute applies the plan. A failed eviction blocks additions to its slot. Merged segments span many slots, so failing
 // to evict one blocks the whole table, and any failed eviction blocks the table's merged segments.
 func (e *executor) execute(ctx context.Context, p *plan) error {
+	// Side files go first, so that a restore finds the receipt of every delivery whose rows it finds.
+	fileErr := forEachParallel(ctx, e.concurrency(), slices.Values(p.files),
+		func(ctx context.Context, f fileStep) error {
+			return e.skipLostFile(ctx, p, f, e.putFile(ctx, p.view, f))
+		})
+
 	var mu sync.Mutex
 	evictErr := forEachParallel(ctx, e.concurrency(), slices.Values(p.evictions),
 		func(ctx context.Context, s step) error {
@@ -66,10 +72,6 @@ func (e *executor) execute(ctx context.Context, p *plan) error {
 				return fmt.Errorf("segment %s waits until its predecessor has left", s.segment.ID)
 			}
 			return e.skipDamagedSegment(ctx, p, &s.segment, e.add(ctx, s))
-		})
-	fileErr := forEachParallel(ctx, e.concurrency(), slices.Values(p.files),
-		func(ctx context.Context, f fileStep) error {
-			return e.skipLostFile(ctx, p, f, e.putFile(ctx, p.view, f))
 		})
 	if err := errors.Join(evictErr, addErr, fileErr); err != nil {
 		return err // delete only after every copy has succeeded

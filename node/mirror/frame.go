@@ -3,9 +3,9 @@ package mirror
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/binary"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/wire"
 )
 
 // A log entry in the store: "ASCL", version byte 1, uint64 catalog index, uint32 length, the command as raft/catalog
@@ -14,38 +14,46 @@ import (
 const (
 	logMagic   = "ASCL"
 	logVersion = 1
-	logHead    = len(logMagic) + 1 + 8 + 4
 )
+
+// wire writes or reads an entry without its checksum.
+func (e *logEntry) wire(w *wire.Codec) {
+	magic := []byte(logMagic)
+	if w.Raw(magic); string(magic) != logMagic {
+		w.Failf("not a log entry")
+	}
+	w.Version(logVersion)
+	wire.Fixed64(w, &e.index)
+
+	size := uint32(len(e.command))
+	wire.Fixed32(w, &size)
+	if w.Reading() {
+		e.command = w.Next(int(size))
+	} else {
+		w.Raw(e.command)
+	}
+}
 
 // AppendEntry appends the stored form of a log entry.
 func AppendEntry(dst []byte, index uint64, command []byte) []byte {
-	start := len(dst)
-	dst = append(append(dst, logMagic...), logVersion)
-	dst = binary.LittleEndian.AppendUint64(dst, index)
-	dst = binary.LittleEndian.AppendUint32(dst, uint32(len(command)))
-	dst = append(dst, command...)
-	sum := sha256.Sum256(dst[start:])
-	return append(dst, sum[:]...)
+	w := wire.NewWriter(dst)
+	(&logEntry{index, command}).wire(w)
+	sum := sha256.Sum256(w.Output()[len(dst):])
+	w.Raw(sum[:])
+	return w.Output()
 }
 
 // DecodeEntry reads what AppendEntry wrote. The command shares memory with b.
 func DecodeEntry(b []byte) (index uint64, command []byte, err error) {
-	bad := func(why string) (uint64, []byte, error) {
-		return 0, nil, errs.New(errs.Corrupt, "bad-log-entry", "mirrored log entry: %s", why)
-	}
-	if len(b) < logHead+sha256.Size || string(b[:len(logMagic)]) != logMagic {
-		return bad("not a log entry")
-	}
-	if b[len(logMagic)] != logVersion {
-		return bad("unknown version")
+	var e logEntry
+	w := wire.NewReader(b)
+	e.wire(w)
+	if sum := sha256.Sum256(b[:w.Offset()]); !bytes.Equal(sum[:], w.Next(len(sum))) {
+		w.Failf("checksum mismatch")
 	}
 
-	body := b[:len(b)-sha256.Size]
-	if sum := sha256.Sum256(body); !bytes.Equal(sum[:], b[len(body):]) {
-		return bad("checksum mismatch")
+	if err := w.End(); err != nil {
+		return 0, nil, errs.New(errs.Corrupt, "bad-log-entry", "mirrored log entry: %w", err)
 	}
-	if n := binary.LittleEndian.Uint32(body[logHead-4:]); uint64(n) != uint64(len(body)-logHead) {
-		return bad("wrong length")
-	}
-	return binary.LittleEndian.Uint64(body[len(logMagic)+1:]), body[logHead:], nil
+	return e.index, e.command, nil
 }

@@ -49,23 +49,25 @@ type Mirror struct {
 	uploader *uploader
 	peers    *peerClient // nil on a standalone node
 
-	mu             sync.Mutex
-	dirty          map[schema.ID]bool // deliveries to compare; ignored while full is set
-	full           bool               // compare all deliveries
-	pending        []logEntry         // log entries to ship
-	dequeued       chan struct{}      // closed and replaced when pending shrinks
-	needSnapshot   bool               // the shipped log cannot be continued
-	markedIndex    uint64             // newest command reflected in dirty
-	mirroredIndex  uint64             // everything up to this index is mirrored
-	changed        chan struct{}      // closed and replaced after each pass
-	status         Status
-	inventory      *inventory    // nil until the first listing
-	opened         chan struct{} // closed after the first listing
-	shipped        shippedCatalog
-	historyChecked bool               // checkHistory passed; accessed only by Run
-	unreachable    map[schema.ID]bool // deliveries with files on unreachable members
-	active         bool               // cluster only: this node is reconciling
-	leaderStatus   Status             // cluster only: last status polled from the leader
+	mu               sync.Mutex
+	dirty            map[schema.ID]bool // deliveries to compare; ignored while full is set
+	full             bool               // compare all deliveries
+	pending          []logEntry         // log entries to ship
+	dequeued         chan struct{}      // closed and replaced when pending shrinks
+	needSnapshot     bool               // the shipped log cannot be continued
+	markedIndex      uint64             // newest command reflected in dirty
+	mirroredIndex    uint64             // everything up to this index is mirrored
+	changed          chan struct{}      // closed and replaced after each pass
+	status           Status
+	inventory        *inventory    // nil until the first listing
+	opened           chan struct{} // closed after the first listing
+	shipped          shippedCatalog
+	historyChecked   bool               // checkHistory passed; accessed only by Run
+	unreachable      map[schema.ID]bool // deliveries with files on unreachable members
+	retryUnreachable time.Time          // when to compare those again, even if the mirror is never idle
+	damaged          []damagedFile      // skipped by this or an earlier pass
+	active           bool               // cluster only: this node is reconciling
+	leaderStatus     Status             // cluster only: last status polled from the leader
 }
 
 // logEntry is one command of the catalog's log.

@@ -37,18 +37,21 @@ func (m *Mirror) runPass(ctx context.Context) error {
 		return err
 	}
 
-	p := makePlan(view, m.inventory, deliveriesOf(view, work, full))
+	compared := deliveriesOf(view, work, full)
+	p := makePlan(view, m.inventory, compared)
 	if full {
 		p.addOrphans(m.inventory, knownSegments(view), time.Now(), m.cfg.Grace)
 		m.planOrphanDeletes(ctx, p)
 	}
 
+	stopShipping := m.shipConcurrently(ctx)
 	err := m.newExecutor().execute(ctx, p)
+	stopShipping()
 	if err != nil {
 		m.requeue(work, full)
 	}
 
-	m.recordUnreachable(p)
+	m.recordSkipped(p, compared, full)
 	logErr := m.ship(ctx)
 	if err = errors.Join(err, logErr); err != nil {
 		m.finishPass(p.status(err), 0)
@@ -126,6 +129,9 @@ func (m *Mirror) sameEpoch(ctx context.Context, sh shippedCatalog) (bool, error)
 func (m *Mirror) drainDirty() (work map[schema.ID]bool, full bool, marked uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if time.Now().After(m.retryUnreachable) {
+		maps.Copy(m.dirty, m.unreachable)
+	}
 	work, full = m.dirty, m.full
 	m.dirty, m.full = map[schema.ID]bool{}, false
 	return work, full, m.markedIndex
@@ -187,14 +193,11 @@ func knownSegments(view *catalog.Snapshot) map[schema.ID]bool {
 }
 
 func (p *plan) status(err error) Status {
-	s := Status{Damaged: p.damaged, Away: len(p.unreachable)}
 	if err == nil {
-		return s
+		return Status{}
 	}
 
-	s = Status{
-		Damaged: p.damaged,
-		Away:    len(p.unreachable),
+	s := Status{
 		Objects: len(p.evictions) + len(p.additions) + len(p.files) + len(p.deletes),
 		Bytes:   p.bytes,
 	}

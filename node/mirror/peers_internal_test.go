@@ -20,7 +20,7 @@ func TestWire(t *testing.T) {
 			&catalog.Delivery{ID: id, Table: 7}, catalog.File{Name: "rejects", Bytes: 9, SHA256: sum}),
 		`{"index":5,"objects":2,"bytes":3,"oldest":"2025-01-02T00:00:00Z","log_behind":1,"damaged":["x"],"away":4,"error":"e","passes":6}`: Status{
 			Index: 5, Objects: 2, Bytes: 3, Oldest: time.Date(2025, 1, 2, 0, 0, 0, 0, time.UTC), LogBehind: 1,
-			Damaged: []string{"x"}, Away: 4, Error: "e", Passes: 6,
+			Damaged: []string{"x"}, Unreachable: 4, Error: "e", Passes: 6,
 		},
 	} {
 		if got, err := json.Marshal(v); err != nil || string(got) != want {

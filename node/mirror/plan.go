@@ -21,7 +21,7 @@ type plan struct {
 	expired       map[schema.ID][]string // orphan keys past the grace period, by segment or delivery
 	blockedSlots  map[slot]bool          // slots with a failed eviction
 	blockedTables map[uint32]bool        // tables where evicting a merged segment failed
-	damaged       []string               // files with no intact copy; guarded by mu
+	damaged       []damagedFile          // files with no intact copy; guarded by mu
 	unreachable   []schema.ID            // deliveries with files on unreachable members; guarded by mu
 	mu            sync.Mutex
 	oldest        int64 // load time of the oldest delivery with work, microseconds

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
@@ -26,12 +27,13 @@ type RestoreConfig struct {
 	// history is moved to catalog/abandoned/.
 	Snapshot string
 	// NewCluster starts a new cluster without the members of the old one.
-	NewCluster bool
-	Lazy       bool // leave segments in the mirror; the store fetches each when it is first opened
-	AllowGap   bool // stop at a gap in the log instead of failing
-	Parallel   int
-	Logger     *slog.Logger
-	Progress   func(Progress) // optional; calls are serialized
+	NewCluster  bool
+	Lazy        bool // leave segments in the mirror; the store fetches each when it is first opened
+	AllowGap    bool // stop at a gap in the log and skip damaged files, instead of failing
+	CatalogOnly bool // neither fetch files nor withdraw the deliveries that lack them
+	Parallel    int
+	Logger      *slog.Logger
+	Progress    func(Progress) // optional; calls are serialized
 }
 
 // Progress counts what a restore has done.
@@ -47,11 +49,13 @@ type Restored struct {
 	Commands int    // log entries after it
 	Owner    string // the mirror's owner, which the restored node adopts
 	Progress
+
+	Lost []loss.Delivery // what must be sent again
 }
 
 // Restore rebuilds a node from a mirror. It loads the newest readable catalog snapshot, replays the log, and fetches
 // every segment and side file, verifying its SHA-256. It can be rerun after a failure and skips files that are already
-// intact.
+// intact. Deliveries whose rows never reached the mirror are withdrawn and listed.
 func Restore(ctx context.Context, cfg RestoreConfig) (*Restored, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -72,8 +76,8 @@ func Restore(ctx context.Context, cfg RestoreConfig) (*Restored, error) {
 	}
 
 	r.out.Owner = owner
-	if !cfg.Lazy {
-		if err := r.restoreFiles(ctx); err != nil {
+	if !cfg.CatalogOnly {
+		if err := r.restoreData(ctx); err != nil {
 			return nil, fmt.Errorf("restore data from %s: %w", cfg.Objects, err)
 		}
 	}
@@ -116,6 +120,8 @@ type restorer struct {
 	machine   *catalog.Machine
 	commands  int      // applied after the snapshot
 	abandoned []string // keys to move to abandonedPrefix
+	inventory *inventory
+	lost      []storage.Replica // files of the catalog that the mirror lacks
 	out       Restored
 }
 
@@ -185,7 +191,7 @@ func (r *restorer) markAbandoned(ctx context.Context, after uint64) error {
 func (r *restorer) removeMembers() error {
 	for _, m := range r.machine.Snapshot().Members() {
 		if _, err := r.machine.Apply(catalog.Encode(&catalog.RemoveMember{ID: m.ID})); err != nil {
-			return fmt.Errorf("forget the old cluster's member %s: %w", m.ID, err)
+			return fmt.Errorf("remove former member %s: %w", m.ID, err)
 		}
 	}
 	return nil

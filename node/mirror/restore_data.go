@@ -2,75 +2,129 @@ package mirror
 
 import (
 	"context"
-	"iter"
+	"fmt"
+	"io"
 	"sync"
+	"time"
 
-	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 )
 
-// restoreItem is a segment or side file to restore.
-type restoreItem struct {
-	segment  *schema.Segment
-	delivery *catalog.Delivery
-	file     catalog.File
-}
-
-func (i restoreItem) bytes() int64 {
-	if i.segment != nil {
-		return i.segment.Bytes
+// restoreData fetches the catalog's files, including superseded ones, and withdraws the deliveries whose rows never
+// reached the mirror.
+func (r *restorer) restoreData(ctx context.Context) (err error) {
+	if r.inventory, err = listInventory(ctx, r.cfg.Objects); err != nil {
+		return err
 	}
-	return i.file.Bytes
-}
 
-// restoreItems iterates over the catalog's files. A slice of millions of them would be larger than the catalog itself.
-func restoreItems(view *catalog.Snapshot) iter.Seq[restoreItem] {
-	return func(yield func(restoreItem) bool) {
-		for s := range view.AllSegments() {
-			if s.Location == "" && !yield(restoreItem{segment: s}) { // attached files stay where they are
-				return
-			}
-		}
-		for d := range view.AllDeliveries() {
-			for _, f := range d.Files {
-				if !d.Purged && !yield(restoreItem{delivery: d, file: f}) {
-					return
-				}
-			}
+	for f := range loss.Files(r.machine.Snapshot()) {
+		if !r.exists(f) {
+			r.lost = append(r.lost, f.Replica)
+		} else if !r.cfg.Lazy {
+			r.out.FilesTotal++
+			r.out.BytesTotal += f.Bytes
 		}
 	}
-}
-
-// restoreFiles fetches every segment and side file in the catalog, including superseded ones.
-func (r *restorer) restoreFiles(ctx context.Context) error {
-	view := r.machine.Snapshot()
-	r.cfg.Store.SetFetcher(&Reader{r.cfg.Objects, r.machine.Snapshot})
-	for i := range restoreItems(view) {
-		r.out.FilesTotal++
-		r.out.BytesTotal += i.bytes()
+	if !r.cfg.Lazy {
+		if err := r.fetchAll(ctx); err != nil {
+			return err
+		}
 	}
 
+	withdrawn := loss.Withdraw(r.machine, r.lost, time.Now())
+	held, err := loss.RejectHeld(r.machine, r.exists, time.Now())
+	r.out.Lost = loss.Merge(withdrawn, held)
+	return err
+}
+
+// exists reports whether the mirror or the data directory has a file, intact or not.
+func (r *restorer) exists(f loss.File) bool {
+	return len(r.inventory.keysOf(f)) > 0 || r.cfg.Store.HasReplica(f.Replica)
+}
+
+// keysOf returns the objects that contain a file. It uses the listing, because the catalog may be ahead of the moves
+// between live/ and kept/.
+func (inv *inventory) keysOf(f loss.File) []string {
+	switch {
+	case f.Entry != nil:
+		return inv.completeCopies(f.Entry)
+	case inv.hasFile(f.Delivery, f.File, f.Bytes):
+		return []string{fileKey(f.Delivery, f.File)}
+	}
+	return nil
+}
+
+func (r *restorer) fetchAll(ctx context.Context) error {
 	var mu sync.Mutex
-	return forEachParallel(ctx, orDefault(r.cfg.Parallel, DefaultParallel), restoreItems(view),
-		func(ctx context.Context, i restoreItem) error {
-			if err := r.fetch(ctx, i); err != nil {
-				return err
+	return forEachParallel(ctx, orDefault(r.cfg.Parallel, DefaultParallel), loss.Files(r.machine.Snapshot()),
+		func(ctx context.Context, f loss.File) error {
+			if !r.exists(f) {
+				return nil
 			}
+			err := r.fetch(ctx, f)
+
 			mu.Lock()
 			defer mu.Unlock()
-			r.out.Files++
-			r.out.Bytes += i.bytes()
-			if r.cfg.Progress != nil {
-				r.cfg.Progress(r.out.Progress)
-			}
-			return nil
+			return r.recordFetch(f, err)
 		})
 }
 
-func (r *restorer) fetch(ctx context.Context, i restoreItem) error {
-	if i.segment != nil {
-		return r.cfg.Store.Ensure(ctx, i.segment)
+// recordFetch counts a restored file. Unlike a missing file, a damaged one is no ordinary result of a crash and may
+// have an intact version elsewhere, so giving it up takes the operator's consent.
+func (r *restorer) recordFetch(f loss.File, err error) error {
+	switch {
+	case errs.Is(err, errs.Corrupt) && r.cfg.AllowGap:
+		r.lost = append(r.lost, f.Replica)
+		return nil
+	case errs.Is(err, errs.Corrupt):
+		return errs.New(errs.Corrupt, "segment-lost", "%s is damaged: %w", &f.Replica, err).
+			WithHint("replace the object with an intact copy, or restore everything else with --allow-gap")
+	case err != nil:
+		return err
 	}
-	return r.cfg.Store.EnsureFile(ctx, i.delivery.Table, i.delivery.ID, storage.FileRef(i.file))
+
+	r.out.Files++
+	r.out.Bytes += f.Bytes
+	if r.cfg.Progress != nil {
+		r.cfg.Progress(r.out.Progress)
+	}
+	return nil
+}
+
+// fetch installs a file from the first of its objects that is intact.
+func (r *restorer) fetch(ctx context.Context, f loss.File) (err error) {
+	for _, key := range r.inventory.keysOf(f) {
+		if err = r.receive(ctx, f.Replica, key); err == nil {
+			return nil
+		}
+	}
+	if errs.Is(err, errs.NotFound) && f.Entry != nil { // moved since the listing, by a cluster that still runs
+		r.cfg.Store.SetFetcher(&Reader{Objects: r.cfg.Objects, View: r.machine.Snapshot})
+		return r.cfg.Store.Ensure(ctx, f.Entry)
+	}
+	return err
+}
+
+func (r *restorer) receive(ctx context.Context, c storage.Replica, key string) error {
+	ctx, cancel := context.WithCancel(ctx)
+	body, w := io.Pipe()
+	var download sync.WaitGroup
+	download.Go(func() { w.CloseWithError((&Reader{Objects: r.cfg.Objects}).download(ctx, key, c.Bytes, w)) })
+	defer download.Wait()
+	defer body.Close()
+	defer cancel()
+
+	if err := r.cfg.Store.Receive(ctx, c, body); err != nil {
+		return fmt.Errorf("object %s: %w", key, err)
+	}
+	return nil
+}
+
+// Contents lists a mirror and returns a test for whether it has a file.
+func Contents(ctx context.Context, s object.Store) (has func(loss.File) bool, err error) {
+	inv, err := listInventory(ctx, s)
+	return func(f loss.File) bool { return len(inv.keysOf(f)) > 0 }, err
 }

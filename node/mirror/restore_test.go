@@ -191,4 +191,9 @@ func TestRestoreReportsDamagedSegment(t *testing.T) {
 	if machine.Snapshot().Index() != 0 {
 		t.Fatal("a restore that failed left a catalog behind")
 	}
+
+	got, _, _, err := restore(t, s, func(r *mirror.RestoreConfig) { r.AllowGap = true })
+	if err != nil || len(got.Lost) != 1 || got.Lost[0].Source != "H1" {
+		t.Fatalf("with damage allowed: %+v, %v", got, err)
+	}
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/object"
@@ -55,11 +57,11 @@ func indexes(ctx context.Context, s object.Store, prefix string) (list []uint64,
 
 // ship updates the mirrored catalog, with log entries while they are contiguous and otherwise with a snapshot.
 func (m *Mirror) ship(ctx context.Context) error {
-	for {
+	for target := m.cfg.Catalog.Snapshot().Index(); ; {
 		e, snapshot, done := m.nextEntry()
 		var err error
 		switch {
-		case done:
+		case done, e.index > target: // a steady stream of commands must not starve the uploads
 			return m.prune(ctx)
 		case snapshot:
 			err = m.shipSnapshot(ctx, m.cfg.Catalog.Snapshot())
@@ -71,6 +73,24 @@ func (m *Mirror) ship(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// shipInterval is how often new commands are shipped while a pass uploads files.
+const shipInterval = 50 * time.Millisecond
+
+// shipConcurrently ships the log until stop is called, so that a restore can name the deliveries whose files were still
+// in transit. It gives up on an error; the pass ships once more at its end and reports that outcome.
+func (m *Mirror) shipConcurrently(ctx context.Context) (stop func()) {
+	running, cancel := context.WithCancel(ctx)
+	var shipper sync.WaitGroup
+	shipper.Go(func() {
+		for m.ship(ctx) == nil {
+			if !sleep(running, shipInterval) {
+				return
+			}
+		}
+	})
+	return func() { cancel(); shipper.Wait() }
 }
 
 // nextEntry returns the next entry to ship, or reports that a snapshot is due or nothing is left.

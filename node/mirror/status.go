@@ -7,15 +7,15 @@ import (
 
 // Status describes the mirror's backlog. Its JSON form is part of the peer protocol.
 type Status struct {
-	Index     uint64    `json:"index"`             // everything up to this catalog index is mirrored
-	Objects   int       `json:"objects"`           // files left to copy, move or delete after the last pass
-	Bytes     int64     `json:"bytes"`             // bytes left to copy
-	Oldest    time.Time `json:"oldest,omitzero"`   // load time of the oldest unmirrored delivery, if any
-	LogBehind int       `json:"log_behind"`        // catalog commands not shipped
-	Damaged   []string  `json:"damaged,omitempty"` // files not mirrored because no intact copy exists
-	Away      int       `json:"away,omitempty"`    // files stored only on unreachable nodes
-	Error     string    `json:"error,omitempty"`   // error of the last pass, if any
-	Passes    int64     `json:"passes"`
+	Index       uint64    `json:"index"`             // mirrored up to here, except for Damaged and Unreachable
+	Objects     int       `json:"objects"`           // files left to copy, move or delete after the last pass
+	Bytes       int64     `json:"bytes"`             // bytes left to copy
+	Oldest      time.Time `json:"oldest,omitzero"`   // load time of the oldest unmirrored delivery, if any
+	LogBehind   int       `json:"log_behind"`        // catalog commands not shipped
+	Damaged     []string  `json:"damaged,omitempty"` // files not mirrored because no intact copy exists
+	Unreachable int       `json:"away,omitempty"`    // deliveries with files only on unreachable nodes
+	Error       string    `json:"error,omitempty"`   // error of the last pass, if any
+	Passes      int64     `json:"passes"`
 }
 
 // Status returns the mirror's backlog. A follower returns the leader's status as of a few seconds ago.
@@ -61,6 +61,10 @@ func (m *Mirror) finishPass(s Status, done uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s.Passes = m.status.Passes + 1
+	s.Unreachable = len(m.unreachable)
+	for _, f := range m.damaged {
+		s.Damaged = append(s.Damaged, f.name)
+	}
 	m.status = s
 	m.mirroredIndex = max(m.mirroredIndex, done)
 	close(m.changed)

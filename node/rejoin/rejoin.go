@@ -19,9 +19,9 @@ import (
 type Facts struct {
 	Node   string
 	Folder string // the catalog directory
-	// Others lists the peers known from gossip's saved list and from --join. It is empty if the node was always
+	// Peers lists the peers known from gossip's saved list and from --join. It is empty if the node was always
 	// standalone.
-	Others []string
+	Peers []string
 	// Leader is the leader according to a peer, or "" if none responds or they have no quorum.
 	Leader string
 	// Complete is set if this node's mirror is known to contain every acknowledged commit.
@@ -37,7 +37,7 @@ const (
 	Refuse Step = iota
 	// Rebuild the catalog from the mirror and continue standalone.
 	Rebuild
-	// Join the cluster without a catalog: call SetAside, open the log with Join set, and request admission. The node is
+	// Join the cluster without a catalog: call Quarantine, open the log with Join set, request admission. The node is
 	// first removed as a voter, because it has lost its voting record. It keeps its segments.
 	Join
 )
@@ -45,9 +45,9 @@ const (
 // Decide chooses the recovery for a damaged or missing catalog. It returns an error only with Refuse.
 func Decide(f Facts, cause error) (Step, error) {
 	switch {
-	case len(f.Others) == 0 && f.Complete:
+	case len(f.Peers) == 0 && f.Complete:
 		return Rebuild, nil
-	case len(f.Others) == 0:
+	case len(f.Peers) == 0:
 		return Refuse, errs.New(errs.Corrupt, "catalog-damaged",
 			"the catalog in %s is damaged, and the mirror may lack this node's latest commits: %w", f.Folder, cause).
 			WithHint("restore the directory from a backup, or continue from the mirror's state: assay restore")
@@ -56,24 +56,24 @@ func Decide(f Facts, cause error) (Step, error) {
 	}
 	return Refuse, errs.New(errs.Unavailable, "catalog-damaged",
 		"the catalog in %s is damaged, and the other nodes (%s) have no leader to readmit this one: %w",
-		f.Folder, strings.Join(f.Others, ", "), cause).
+		f.Folder, strings.Join(f.Peers, ", "), cause).
 		WithHint("start the others, then this node; if they are lost for good, start a new cluster from the mirror: " +
 			"assay restore")
 }
 
-// SetAside renames a damaged catalog directory and returns the new path. It may contain commands that no other node
+// Quarantine renames a damaged catalog directory and returns the new path. It may contain commands that no other node
 // has.
-func SetAside(folder string, now time.Time) (string, error) {
-	aside := folder + ".damaged-" + now.UTC().Format("20060102T150405Z")
-	if err := os.Rename(folder, aside); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return "", fmt.Errorf("set the damaged catalog aside: %w", err)
+func Quarantine(folder string, now time.Time) (string, error) {
+	moved := folder + ".damaged-" + now.UTC().Format("20060102T150405Z")
+	if err := os.Rename(folder, moved); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return "", fmt.Errorf("quarantine the damaged catalog: %w", err)
 	}
 	parent, err := os.Open(filepath.Dir(folder))
 	if err != nil {
-		return "", fmt.Errorf("set the damaged catalog aside: %w", err)
+		return "", fmt.Errorf("quarantine the damaged catalog: %w", err)
 	}
 	if err := errors.Join(parent.Sync(), parent.Close()); err != nil {
-		return "", fmt.Errorf("set the damaged catalog aside: %w", err)
+		return "", fmt.Errorf("quarantine the damaged catalog: %w", err)
 	}
-	return aside, nil
+	return moved, nil
 }

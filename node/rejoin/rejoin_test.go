@@ -22,11 +22,11 @@ func TestDecide(t *testing.T) {
 	}{
 		{"alone, all mirrored", rejoin.Facts{Complete: true}, rejoin.Rebuild, 0},
 		{"alone, the mirror behind", rejoin.Facts{}, rejoin.Refuse, errs.Corrupt},
-		{"the others go on", rejoin.Facts{Others: others, Leader: "n2"}, rejoin.Join, 0},
-		{"the others go on, all mirrored", rejoin.Facts{Others: others, Leader: "n2", Complete: true}, rejoin.Join, 0},
+		{"the others go on", rejoin.Facts{Peers: others, Leader: "n2"}, rejoin.Join, 0},
+		{"the others go on, all mirrored", rejoin.Facts{Peers: others, Leader: "n2", Complete: true}, rejoin.Join, 0},
 		{
 			"the others are away, all mirrored",
-			rejoin.Facts{Others: others, Complete: true},
+			rejoin.Facts{Peers: others, Complete: true},
 			rejoin.Refuse,
 			errs.Unavailable,
 		},
@@ -39,24 +39,24 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-func TestSetAside(t *testing.T) {
+func TestQuarantine(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "raft")
 	if err := os.MkdirAll(filepath.Join(folder, "snapshots"), 0o755); err != nil {
 		t.Fatal(err)
 	}
 
-	aside, err := rejoin.SetAside(folder, time.Now())
+	moved, err := rejoin.Quarantine(folder, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := os.Stat(filepath.Join(aside, "snapshots")); err != nil {
+	if _, err := os.Stat(filepath.Join(moved, "snapshots")); err != nil {
 		t.Error(err)
 	}
 	if _, err := os.Stat(folder); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the damaged folder is still there: %v", err)
 	}
 
-	if _, err := rejoin.SetAside(folder, time.Now()); err != nil {
+	if _, err := rejoin.Quarantine(folder, time.Now()); err != nil {
 		t.Errorf("a second time: %v", err)
 	}
 }

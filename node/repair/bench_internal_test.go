@@ -81,7 +81,7 @@ func BenchmarkCompareAll(b *testing.B) {
 		r.requestFullReconcile()
 		r.reconcile()
 	}
-	if n := r.Status().Lacking.Files; n < 3000 || n > 5000 {
+	if n := r.Status().Missing.Files; n < 3000 || n > 5000 {
 		b.Fatalf("%d files are lacking", n)
 	}
 }

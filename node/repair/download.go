@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync/atomic"
+	"time"
 
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -14,6 +16,10 @@ import (
 
 // downloadTries limits consecutive attempts that make no progress.
 const downloadTries = 3
+
+// failoverTimeout is how long a peer may be silent before the next source is tried. The kernel of a hung process still
+// accepts connections, so no error would arrive.
+const failoverTimeout = 500 * time.Millisecond
 
 // download copies a peer's file to w, resuming after broken connections. It never switches peers, so a checksum
 // mismatch identifies the bad replica.
@@ -23,19 +29,37 @@ func (s source) download(ctx context.Context, c *storage.Replica, w io.Writer) e
 		before := d.offset
 		err := d.resume(ctx, w)
 		if err == nil && d.offset == d.size {
+			s.repair.slowSources.remove(s.node)
 			return nil
 		}
 		if d.offset > before {
 			tries = 0
 		}
-		if tries++; tries == downloadTries || ctx.Err() != nil || err != nil && !errs.Is(err, errs.Unavailable) {
-			return fmt.Errorf("fetch %s from %s, at byte %d: %w", c, s, d.offset, orShort(err))
+
+		// With nothing to resume, the other sources come before a retry.
+		if errs.Is(err, errs.Unavailable) && s.deferred != nil && (d.silent.Load() || d.size < 0) {
+			return s.failOver(err)
+		}
+		hopeless := !s.repair.alive(s.node) || err != nil && !errs.Is(err, errs.Unavailable)
+		if tries++; tries == downloadTries || ctx.Err() != nil || hopeless {
+			return fmt.Errorf("fetch %s from %s, at byte %d: %w", c, s, d.offset, orTruncated(err))
 		}
 		sleep(ctx, debounceDelay)
 	}
 }
 
-func orShort(err error) error {
+// failOver defers a peer until the other sources have been tried. The result is NotFound only because its attempt as a
+// last resort will give the verdict.
+func (s source) failOver(cause error) error {
+	s.repair.slowSources.add(s.node)
+	if !s.repair.alive(s.node) {
+		return cause
+	}
+	*s.deferred = append(*s.deferred, s.node)
+	return errs.New(errs.NotFound, "deferred", "%s will be tried last: %w", s, cause)
+}
+
+func orTruncated(err error) error {
 	if err == nil {
 		return errs.New(errs.Unavailable, "cut-off", "the connection was cut")
 	}
@@ -46,11 +70,42 @@ func orShort(err error) error {
 type download struct {
 	source
 	c            *storage.Replica
-	offset, size int64 // size is -1 until the first response
+	offset, size int64       // size is -1 until the first response
+	silent       atomic.Bool // the peer exceeded failoverTimeout
 }
 
 // resume copies from the current offset until the response ends.
 func (d *download) resume(ctx context.Context, w io.Writer) error {
+	if d.deferred == nil && d.repair.alive(d.node) {
+		return d.request(ctx, w)
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	idle := time.AfterFunc(failoverTimeout, func() { d.silent.Store(true); cancel() })
+	defer idle.Stop()
+
+	err := d.request(ctx, idleWriter{w, idle})
+	if err != nil && d.silent.Load() {
+		return errs.New(errs.Unavailable, "node-silent", "%s stopped responding", d.source)
+	}
+	return err
+}
+
+// idleWriter restarts a timer after each write. Time spent writing is not the peer's fault.
+type idleWriter struct {
+	w    io.Writer
+	idle *time.Timer
+}
+
+// Write implements io.Writer.
+func (w idleWriter) Write(p []byte) (int, error) {
+	w.idle.Stop()
+	defer w.idle.Reset(failoverTimeout)
+	return w.w.Write(p)
+}
+
+func (d *download) request(ctx context.Context, w io.Writer) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, fileURL(copyPath, d.c), nil)
 	if err != nil {
 		return err

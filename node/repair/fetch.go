@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -31,7 +32,7 @@ func (r *Repair) fetchLoop(ctx context.Context) {
 				r.replicas.remove(&c)
 				continue
 			}
-			r.log.Debug("a file that belongs here could not be fetched and will be tried again",
+			r.log.Debug("cannot fetch a missing replica; will retry",
 				"file", c.String(), "error", err)
 		}
 		r.replicas.endFetch(&c, err)
@@ -50,7 +51,7 @@ func (r *Repair) fetch(ctx context.Context, c *storage.Replica) error {
 		}
 	}
 
-	err := errNowhere(c)
+	err := errNoReplica(c)
 	for s := range r.sources(c) {
 		got := r.receive(ctx, s, c)
 		if got == nil {
@@ -79,7 +80,7 @@ func (r *Repair) receive(ctx context.Context, s source, c *storage.Replica) erro
 	body, to := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := r.copyFrom(ctx, s, c, &throttledWriter{ctx: ctx, repair: r, w: to})
+		err := s.copyTo(ctx, c, &throttledWriter{ctx: ctx, repair: r, w: to})
 		to.CloseWithError(err) // always nil
 		sent <- err
 	}()
@@ -96,16 +97,16 @@ func (r *Repair) receive(ctx context.Context, s source, c *storage.Replica) erro
 // errReceiverDone stops a source after the store has stopped reading.
 var errReceiverDone = errors.New("the receiver stopped reading")
 
-func (r *Repair) copyFrom(ctx context.Context, s source, c *storage.Replica, w io.Writer) error {
+func (s source) copyTo(ctx context.Context, c *storage.Replica, w io.Writer) error {
 	if !c.Segment.IsZero() {
-		return s.Fetch(ctx, r.segment(c), w)
+		return s.Fetch(ctx, segmentOf(s.repair.cfg.Catalog.Snapshot(), c), w)
 	}
 	return s.FetchFile(ctx, c.Table, c.Delivery, c.File, w)
 }
 
-// segment looks up the catalog entry, because the mirror needs the partition to locate a segment.
-func (r *Repair) segment(c *storage.Replica) *schema.Segment {
-	for seg := range r.cfg.Catalog.Snapshot().SegmentsOf(c.Delivery) {
+// segmentOf looks up the catalog entry, because the mirror needs the partition to locate a segment.
+func segmentOf(view *catalog.Snapshot, c *storage.Replica) *schema.Segment {
+	for seg := range view.SegmentsOf(c.Delivery) {
 		if seg.ID == c.Segment {
 			return seg
 		}
@@ -145,7 +146,9 @@ func (r *Repair) recordFetch(err error) {
 		r.retry.wait = 0
 		return
 	}
-	r.retry.last, r.retry.at = err, time.Now()
+	if !errs.Is(err, errs.NotFound) { // see Lost
+		r.retry.last, r.retry.at = err, time.Now()
+	}
 	if r.retry.timer == nil {
 		r.retry.wait = min(max(2*r.retry.wait, minBackoff), maxBackoff)
 		r.retry.timer = time.AfterFunc(r.retry.wait, r.retryNow)
@@ -167,7 +170,7 @@ func (r *Repair) retryNow() {
 func (r *Repair) ReportCorrupt(ctx context.Context, from storage.Fetcher, c storage.Replica) {
 	s, ok := from.(source)
 	r.stats.refused.Add(1)
-	r.log.Warn("a copy was refused: it is corrupt", "file", c.String(), "from", s.String())
+	r.log.Warn("rejected a corrupt replica", "file", c.String(), "from", s.String())
 	if !ok || s.node == "" {
 		return
 	}
@@ -198,7 +201,7 @@ func (r *Repair) verifyLoop(ctx context.Context) {
 		select {
 		case c := <-r.suspects:
 			if err := r.ensure(ctx, &c); err != nil && ctx.Err() == nil {
-				r.log.Warn("a file that another node found damaged could not be replaced",
+				r.log.Warn("cannot replace a replica that a peer reported as corrupt",
 					"file", c.String(), "error", err)
 			}
 		case <-ctx.Done():

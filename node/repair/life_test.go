@@ -233,13 +233,13 @@ func TestPlanOfARemoval(t *testing.T) {
 		time.Sleep(time.Minute)
 		p := w.nodes["n1"].repair.Plan("n2")
 		if want := int64(len(onNode(w.place(), "n2"))); p.Copies.Files != want || !p.Fits || p.Replicas != 2 ||
-			p.Alone.Files != 0 || len(p.Targets) != 2 {
+			p.SoleCopies.Files != 0 || len(p.Targets) != 2 {
 			t.Errorf("%+v, want %d copies", p, want)
 		}
 
 		w.nodes["n3"].halt(false)
 		p = w.nodes["n1"].repair.Plan("n2")
-		if p.Alone.Files == 0 || p.Lost != p.Alone || len(p.Examples) == 0 {
+		if p.SoleCopies.Files == 0 || p.Lost != p.SoleCopies || len(p.Examples) == 0 {
 			t.Errorf("with n3 down: %+v", p)
 		}
 		if err := w.load(w.nodes["n2"], 1, false); err != nil {
@@ -275,7 +275,7 @@ func TestPurgedFilesAreNotHandedOver(t *testing.T) {
 		index := w.log.Snapshot().Index()
 		time.Sleep(time.Minute)
 		if left, err := n.repair.Remaining(t.Context(), "n1", index); err != nil || !left.None() ||
-			n.repair.Status().Extra.Files != 6 {
+			n.repair.Status().Surplus.Files != 6 {
 			t.Fatalf("%+v, %v, %+v", left, err, n.repair.Status())
 		}
 
@@ -329,7 +329,7 @@ func TestView(t *testing.T) {
 	})
 }
 
-func TestSecure(t *testing.T) {
+func TestEnsureReplicated(t *testing.T) {
 	inWorld(t, 3, 0, func(c *repair.Config) { c.Bandwidth = 1 }, func(t *testing.T, w *world) {
 		n := w.nodes["n1"]
 		if err := w.load(n, 4, false); err != nil {
@@ -341,7 +341,7 @@ func TestSecure(t *testing.T) {
 			files = append(files, f.Replica)
 		}
 
-		if err := n.repair.Secure(context.Background(), files); err != nil {
+		if err := n.repair.EnsureReplicated(context.Background(), files); err != nil {
 			t.Fatal(err)
 		}
 

@@ -123,23 +123,23 @@ func (o *peerReports) has(r *ruleHistory, node string, key, place schema.ID) boo
 func (r *Repair) runPollers(ctx context.Context) {
 	var work sync.WaitGroup
 	defer work.Wait()
-	listeners := map[string]context.CancelFunc{}
+	pollers := map[string]context.CancelFunc{}
 	for ctx.Err() == nil {
-		there := map[string]bool{}
+		members := map[string]bool{}
 		for _, m := range r.rules.Load().members {
-			there[m.ID] = true
-			if m.ID == r.cfg.Node || listeners[m.ID] != nil {
+			members[m.ID] = true
+			if m.ID == r.cfg.Node || pollers[m.ID] != nil {
 				continue
 			}
 			own, stop := context.WithCancel(ctx)
-			listeners[m.ID] = stop
+			pollers[m.ID] = stop
 			work.Go(func() { r.pollLoop(own, m.ID) })
 		}
 
-		for id, stop := range listeners {
-			if !there[id] {
+		for id, stop := range pollers {
+			if !members[id] {
 				stop()
-				delete(listeners, id)
+				delete(pollers, id)
 			}
 		}
 
@@ -149,7 +149,7 @@ func (r *Repair) runPollers(ctx context.Context) {
 		}
 	}
 
-	for _, stop := range listeners {
+	for _, stop := range pollers {
 		stop()
 	}
 }

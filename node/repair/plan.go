@@ -13,15 +13,15 @@ import (
 
 // Plan is a dry run of removing a member.
 type Plan struct {
-	Node     string   `json:"node"`
-	Copies   Amount   `json:"copies"`   // to be made on other nodes
-	Targets  []Target `json:"targets"`  // by id
-	Fits     bool     `json:"fits"`     // every target with known free space has enough
-	Replicas int      `json:"replicas"` // copies that the remaining members can hold
-	Wanted   int      `json:"wanted"`   // configured replica count
-	Alone    Amount   `json:"alone"`    // files on no other live node
-	Lost     Amount   `json:"lost"`     // the part of Alone that is not mirrored either
-	Examples []string `json:"examples,omitempty"`
+	Node       string   `json:"node"`
+	Copies     Amount   `json:"copies"`   // to be made on other nodes
+	Targets    []Target `json:"targets"`  // by id
+	Fits       bool     `json:"fits"`     // every target with known free space has enough
+	Replicas   int      `json:"replicas"` // copies that the remaining members can hold
+	Wanted     int      `json:"wanted"`   // configured replica count
+	SoleCopies Amount   `json:"alone"`    // files on no other live node
+	Lost       Amount   `json:"lost"`     // the part of SoleCopies that is not mirrored either
+	Examples   []string `json:"examples,omitempty"`
 }
 
 // Target is a member that would get copies.
@@ -82,6 +82,13 @@ type planBuilder struct {
 
 func (p *planBuilder) addFile(c storage.Replica, added uint64) {
 	key, place := c.Key(), c.PlacementKey()
+	placed := slices.ContainsFunc(p.rules.current().Holders(place, p.holders[:0]), func(node string) bool {
+		return p.hasReplica(node, key, place)
+	})
+	if !placed && p.hasReported(p.Node, added) && !p.hasReplica(p.Node, key, place) {
+		return // already lost, or in transit from a node that stays
+	}
+
 	p.holders = p.after.Holders(place, p.holders[:0])
 	for _, node := range p.holders {
 		if p.hasReplica(node, key, place) {
@@ -99,8 +106,8 @@ func (p *planBuilder) addFile(c storage.Replica, added uint64) {
 		return
 	}
 
-	p.Alone.Files++
-	p.Alone.Bytes += c.Bytes
+	p.SoleCopies.Files++
+	p.SoleCopies.Bytes += c.Bytes
 	if added > p.mirrored {
 		p.Lost.Files++
 		p.Lost.Bytes += c.Bytes

@@ -166,7 +166,7 @@ func TestOverThePort(t *testing.T) {
 			}
 		}
 	}
-	wait("three members", func() bool { others, _ := nodes["n1"].repair.Others(); return others == 2 })
+	wait("three members", func() bool { others, _ := nodes["n1"].repair.Replication(); return others == 2 })
 	bad := bytes.Clone(raw)
 	bad[5] ^= 1
 	if err := nodes["n1"].repair.Send(t.Context(), c, bytes.NewReader(bad)); !errs.Is(err, errs.Unavailable) ||
@@ -215,7 +215,7 @@ func TestLoadOnOneNodeReadOnAnother(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for others := 0; others < 2; others, _ = nodes["n1"].repair.Others() {
+	for others := 0; others < 2; others, _ = nodes["n1"].repair.Replication() {
 		time.Sleep(time.Millisecond)
 	}
 

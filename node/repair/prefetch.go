@@ -19,9 +19,9 @@ type prefetchQueue struct {
 	queue     chan schema.Segment
 }
 
-// Bring copies segments to this node in the background on their second request, so that repeated queries run locally.
-// Config.Cache bounds the space they use.
-func (r *Repair) Bring(segments []schema.Segment) {
+// Prefetch copies segments to this node in the background on their second request, so that repeated queries run
+// locally. Config.Cache bounds the space they use.
+func (r *Repair) Prefetch(segments []schema.Segment) {
 	b := &r.prefetch
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -87,8 +87,9 @@ type Repair struct {
 	membersChanged chan struct{}
 	reconcileMu    sync.Mutex
 	reconciled     reconcileState // guarded by reconcileMu
-	stalled        stalledPeers
-	largeFetches   chan struct{} // semaphore
+	stalled        stalledPeers   // on uploads
+	slowSources    stalledPeers   // on downloads
+	largeFetches   chan struct{}  // semaphore
 
 	prefetch prefetchQueue
 }
@@ -197,6 +198,6 @@ func sleep(ctx context.Context, d time.Duration) {
 
 func (r *Repair) alive(node string) bool { return node == r.cfg.Node || r.cfg.Gossip.Alive(node) }
 
-func errNowhere(c *storage.Replica) error {
-	return errs.New(errs.NotFound, "nowhere", "%s is on no node that answers, and not in the object store", c)
+func errNoReplica(c *storage.Replica) error {
+	return errs.New(errs.NotFound, "nowhere", "%s was not found on any node or in the mirror", c)
 }

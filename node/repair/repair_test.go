@@ -66,7 +66,7 @@ func TestMovesWhatItMust(t *testing.T) {
 		w.nodes["n3"].start()
 		w.settle()
 		if st := w.nodes["n3"].repair.Status(); st.Fetched.Files != int64(len(onNode(w.place(), "n3"))) ||
-			st.Lacking.Files != 0 {
+			st.Missing.Files != 0 {
 			t.Errorf("a wiped node: %+v", st)
 		}
 	})

@@ -1,11 +1,14 @@
 package repair
 
 import (
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"sync"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -35,9 +38,10 @@ type replicaIndex struct {
 	placement  rule
 	generation uint64 // see ruleHistory
 	entries    map[schema.ID]*entry
-	totals     [3]amount   // by state
-	ready      []schema.ID // fetch queue; may contain stale keys
-	failed     []schema.ID // awaiting retry
+	totals     [3]amount                     // by state
+	ready      []schema.ID                   // fetch queue; may contain stale keys
+	failed     []schema.ID                   // awaiting retry
+	lost       map[schema.ID]storage.Replica // missing replicas that every source denied having
 	dropping   map[schema.ID]bool
 	round      uint64
 	log        changeLog
@@ -57,6 +61,7 @@ func newReplicaIndex(node string, inventory *storage.Inventory) *replicaIndex {
 		node:      node,
 		inventory: inventory,
 		entries:   map[schema.ID]*entry{},
+		lost:      map[schema.ID]storage.Replica{},
 		dropping:  map[schema.ID]bool{},
 		log:       newChangeLog(),
 	}
@@ -97,11 +102,11 @@ func (b *replicaIndex) update(c *storage.Replica) {
 	place, key := c.PlacementKey(), c.Key()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	should := b.placement.Holds(b.node, place)
+	assigned := b.placement.Holds(b.node, place)
 	switch has := b.inventory.Has(key) && !b.dropping[key]; {
-	case should && !has:
+	case assigned && !has:
 		b.set(key, c, missing)
-	case has && !should:
+	case has && !assigned:
 		b.set(key, c, surplus)
 	default:
 		b.set(key, c, inSync)
@@ -111,9 +116,9 @@ func (b *replicaIndex) update(c *storage.Replica) {
 // updateIfTracked is update for a file that the catalog may not reference: it ignores files without an entry.
 func (b *replicaIndex) updateIfTracked(c *storage.Replica) {
 	b.mu.Lock()
-	_, noted := b.entries[c.Key()]
+	_, tracked := b.entries[c.Key()]
 	b.mu.Unlock()
-	if noted {
+	if tracked {
 		b.update(c)
 	}
 }
@@ -145,6 +150,7 @@ func (b *replicaIndex) set(key schema.ID, c *storage.Replica, s state) {
 	}
 
 	e.state = s
+	delete(b.lost, key)
 	b.log.add(key, s)
 	if s == inSync {
 		delete(b.entries, key)
@@ -183,6 +189,9 @@ func (b *replicaIndex) endFetch(c *storage.Replica, err error) {
 		e.busy = false
 		if err != nil && e.state == missing {
 			b.failed = append(b.failed, key)
+			if errs.Is(err, errs.NotFound) {
+				b.lost[key] = e.Replica
+			}
 		}
 	}
 	b.mu.Unlock()
@@ -257,6 +266,23 @@ func (b *replicaIndex) total(s state) amount {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.totals[s]
+}
+
+// fetchable counts the missing replicas that are not known to be lost.
+func (b *replicaIndex) fetchable() amount {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	total := b.totals[missing]
+	for _, c := range b.lost {
+		total.add(c.Bytes, -1)
+	}
+	return total
+}
+
+func (b *replicaIndex) listLost() []storage.Replica {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Collect(maps.Values(b.lost))
 }
 
 // reconciledIndex returns the catalog index of the last reconciliation.

@@ -19,13 +19,13 @@ const (
 	stallCheckInterval = 250 * time.Millisecond
 )
 
-// Others returns the number of peers that store segments and the configured replica count.
-func (r *Repair) Others() (others, wanted int) {
+// Replication returns the number of peers that store segments and the configured replica count.
+func (r *Repair) Replication() (peers, factor int) {
 	now := r.rules.Load().current()
 	for _, id := range now.IDs() {
-		others += boolToInt(id != r.cfg.Node)
+		peers += boolToInt(id != r.cfg.Node)
 	}
-	return others, now.Wanted()
+	return peers, now.Wanted()
 }
 
 // Send replicates a locally durable file before its commit. It uploads to all assigned holders and falls back to other
@@ -47,7 +47,7 @@ func (r *Repair) Send(ctx context.Context, c storage.Replica, body io.ReaderAt) 
 	}
 
 	if len(s.active) == 0 && !s.startFallback(ctx) {
-		return errs.New(errs.Unavailable, "no-second-node", "%s cannot be put on a second node: there is none", &c)
+		return errs.New(errs.Unavailable, "no-second-node", "%s cannot be replicated: there is no other node", &c)
 	}
 	return s.wait(ctx)
 }
@@ -122,7 +122,7 @@ func (s *upload) wait(ctx context.Context) error {
 			}
 			if p.err != nil {
 				failed = p.err
-				s.repair.log.Warn("another node did not take a copy", "file", s.c.String(), "error", p.err)
+				s.repair.log.Debug("cannot upload a replica", "file", s.c.String(), "error", p.err)
 			}
 			if len(s.active) == 0 && arrived.IsZero() {
 				s.startFallback(ctx)
@@ -132,6 +132,9 @@ func (s *upload) wait(ctx context.Context) error {
 			}
 		case <-tick.C:
 			if !arrived.IsZero() && time.Since(arrived) > sendGrace {
+				if time.Since(time.Unix(0, s.lastProgress.Load())) > sendGrace {
+					s.markStalled() // or every file of every load would wait for it
+				}
 				return nil
 			}
 			if arrived.IsZero() && time.Since(time.Unix(0, s.lastProgress.Load())) > stallTimeout {
@@ -144,8 +147,8 @@ func (s *upload) wait(ctx context.Context) error {
 	}
 
 	if arrived.IsZero() {
-		return errs.New(errs.Unavailable, "no-second-node", "%s cannot be put on a second node: %w", s.c, failed).
-			WithHint("wait until another node is up, or load with ack=local and let repair copy it later")
+		return errs.New(errs.Unavailable, "no-second-node", "%s cannot be replicated: %w", s.c, failed).
+			WithHint("see assay cluster status; while a quorum is up, ack=local loads without a second replica")
 	}
 	return nil
 }
@@ -159,8 +162,8 @@ func (s *upload) markStalled() {
 }
 
 func (s *upload) allStalled() bool {
-	for _, hangs := range s.active {
-		if !hangs {
+	for _, stalled := range s.active {
+		if !stalled {
 			return false
 		}
 	}

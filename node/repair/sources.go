@@ -8,13 +8,15 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // source is a peer or the mirror. It writes a whole file or fails.
 type source struct {
-	repair *Repair
-	node   string // empty for the mirror
+	repair   *Repair
+	node     string    // empty for the mirror
+	deferred *[]string // collects the peers to try again as a last resort; nil during that attempt
 }
 
 var (
@@ -22,36 +24,40 @@ var (
 	_ storage.Fetcher      = source{}
 )
 
-// sources yields the live peers that appear to have a file, then the mirror, then all other peers, since gossip and
-// reports may be stale.
+// sources yields the responsive peers that appear to have a file, then the mirror, then all other peers, since gossip
+// and reports may be stale. A peer that is silent for failoverTimeout is passed over. If no other source has the file
+// and gossip still considers that peer alive, it comes up again as a last resort.
 func (r *Repair) sources(c *storage.Replica) iter.Seq[source] {
 	return func(yield func(source) bool) {
 		rules, key, place := r.rules.Load(), c.Key(), c.PlacementKey()
-		var likely, rest []string
+		var likely, unlikely, slow, dead []string
 		for _, m := range rules.members {
 			switch {
 			case m.ID == r.cfg.Node:
-			case r.alive(m.ID) && r.peers.has(rules, m.ID, key, place):
+			case !r.alive(m.ID):
+				dead = append(dead, m.ID)
+			case r.slowSources.contains(m.ID):
+				slow = append(slow, m.ID)
+			case r.peers.has(rules, m.ID, key, place):
 				likely = append(likely, m.ID)
 			default:
-				rest = append(rest, m.ID)
+				unlikely = append(unlikely, m.ID)
 			}
 		}
 
 		rand.Shuffle(len(likely), func(i, j int) { likely[i], likely[j] = likely[j], likely[i] })
-		slices.SortStableFunc(rest, func(a, b string) int { return boolToInt(r.alive(b)) - boolToInt(r.alive(a)) })
-		for _, node := range likely {
-			if !yield(source{r, node}) {
+		if r.cfg.Mirror != nil {
+			likely = append(likely, "")
+		}
+		var deferred []string
+		for _, node := range slices.Concat(likely, unlikely, slow, dead) {
+			if !yield(source{r, node, &deferred}) {
 				return
 			}
 		}
 
-		if r.cfg.Mirror != nil && !yield(source{repair: r}) {
-			return
-		}
-
-		for _, node := range rest {
-			if !yield(source{r, node}) {
+		for _, node := range deferred {
+			if !yield(source{repair: r, node: node}) {
 				return
 			}
 		}
@@ -89,11 +95,15 @@ func (r *Repair) FetchFile(ctx context.Context, table uint32, delivery schema.ID
 }
 
 func (r *Repair) fetchFrom(c *storage.Replica, w io.Writer, fetch func(source, io.Writer) error) error {
-	err := errNowhere(c)
+	err := errNoReplica(c)
 	for s := range r.sources(c) {
 		out := &countingWriter{w: w}
-		if err = fetch(s, out); err == nil || out.n > 0 {
-			return err
+		got := fetch(s, out)
+		if got == nil || out.n > 0 {
+			return got
+		}
+		if !errs.Is(got, errs.NotFound) {
+			err = got
 		}
 	}
 	return err

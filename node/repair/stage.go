@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"golang.org/x/sync/errgroup"
@@ -16,7 +17,7 @@ const stageParallel = 16
 // Stage sends all files of a sealed delivery before its commit (see Send). Without other members that hold segments it
 // does nothing.
 func (r *Repair) Stage(ctx context.Context, sealed *storage.Sealed) error {
-	if others, _ := r.Others(); others == 0 {
+	if peers, _ := r.Replication(); peers == 0 {
 		return nil
 	}
 	return r.sendAll(ctx, sealed.Replicas())
@@ -41,26 +42,28 @@ func (r *Repair) sendAll(ctx context.Context, files iter.Seq[storage.Replica]) e
 	return work.Wait()
 }
 
-// Secure ensures that committed files are on two nodes. It asks their holders and uploads the files that only this node
-// has.
-func (r *Repair) Secure(ctx context.Context, files []storage.Replica) error {
+// EnsureReplicated returns once committed files are on two nodes. It uploads those that their holders do not confirm.
+func (r *Repair) EnsureReplicated(ctx context.Context, files []storage.Replica) error {
 	place := r.rules.Load().current()
-	var localOnly []storage.Replica
+	var unconfirmed []storage.Replica
 	for chunk := range slices.Chunk(files, confirmBatch) {
-		confirmed, err := r.countConfirmed(ctx, place, chunk)
+		asking, cancel := context.WithTimeout(ctx, 2*failoverTimeout)
+		confirmed, _ := r.countConfirmed(asking, place, chunk) // another node stands in for a silent holder
+		cancel()
+
 		for i, n := range confirmed {
-			here := r.cfg.Store.HasReplica(chunk[i])
-			switch {
-			case n >= 2 || n == 1 && here:
-			case here:
-				localOnly = append(localOnly, chunk[i])
-			case err != nil:
-				return err
-			default:
-				return errs.New(errs.Unavailable, "copies-late", "%s is on %d of the nodes that should have it",
-					&chunk[i], n)
+			c := &chunk[i]
+			if n < 2 && !r.cfg.Store.HasReplica(*c) {
+				if err := r.ensure(ctx, c); c.Segment.IsZero() && loss.Confirmed(err) {
+					continue // the rows are safe without it
+				} else if err != nil {
+					return errs.New(errs.Unavailable, "copies-late", "%s is under-replicated: %w", c, err)
+				}
+			}
+			if n == 0 {
+				unconfirmed = append(unconfirmed, *c)
 			}
 		}
 	}
-	return r.sendAll(ctx, slices.Values(localOnly))
+	return r.sendAll(ctx, slices.Values(unconfirmed))
 }

@@ -8,7 +8,7 @@ import (
 // stallPenalty is how long a stalled peer is skipped, so that not every load waits for its disk.
 const stallPenalty = 30 * time.Second
 
-// stalledPeers tracks peers that appear alive but make no progress on uploads.
+// stalledPeers tracks peers that appear alive but make no progress on transfers.
 type stalledPeers struct {
 	mu    sync.Mutex
 	until map[string]time.Time
@@ -21,6 +21,12 @@ func (h *stalledPeers) add(node string) {
 		h.until = map[string]time.Time{}
 	}
 	h.until[node] = time.Now().Add(stallPenalty)
+}
+
+func (h *stalledPeers) remove(node string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	delete(h.until, node)
 }
 
 func (h *stalledPeers) contains(node string) bool {

@@ -33,10 +33,10 @@ func (i instant) Propose(_ context.Context, c catalog.Command) (catalog.Result, 
 // alone reports other members but replicates nothing.
 type alone struct{}
 
-func (alone) Others() (int, int)                                       { return 2, 1 }
-func (alone) Send(context.Context, storage.Replica, io.ReaderAt) error { return nil }
-func (alone) Stage(context.Context, *storage.Sealed) error             { return nil }
-func (alone) Secure(context.Context, []storage.Replica) error          { return nil }
+func (alone) Replication() (int, int)                                   { return 2, 1 }
+func (alone) Send(context.Context, storage.Replica, io.ReaderAt) error  { return nil }
+func (alone) Stage(context.Context, *storage.Sealed) error              { return nil }
+func (alone) EnsureReplicated(context.Context, []storage.Replica) error { return nil }
 
 type node struct {
 	network *peer.Network

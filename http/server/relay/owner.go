@@ -39,7 +39,7 @@ func (kind Kind) NameIn(r *http.Request) string {
 // would make them start over.
 func (rl *Relay) Owner(ctx context.Context, kind Kind, name string) (string, error) {
 	key := string(kind) + "/" + name
-	if node := rl.owners.get(key); node != "" && slices.Contains(rl.members.Others(), node) {
+	if node := rl.owners.get(key); node != "" && slices.Contains(rl.members.PeerIDs(), node) {
 		return node, nil
 	}
 

@@ -32,10 +32,10 @@ const (
 
 // Members reaches the other nodes over the peer port. It is safe for concurrent use.
 type Members interface {
-	// Others returns the IDs of all members except this one.
-	Others() []string
-	// Patience returns the timeout for a small request to a member. It is shorter if the member appears to be down.
-	Patience(node string) time.Duration
+	// PeerIDs returns the IDs of all members except this one.
+	PeerIDs() []string
+	// Timeout returns the timeout for a small request to a member. It is shorter if the member appears to be down.
+	Timeout(node string) time.Duration
 	// Call sends r, whose URL has only a path and a query, to a member. Any status other than 2xx is an error.
 	// Canceling ctx closes the connection.
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
@@ -73,11 +73,11 @@ func fanOut[T any](
 			node string
 			memberReply[T]
 		}
-		nodes := members.Others()
+		nodes := members.PeerIDs()
 		results := make(chan nodeReply, len(nodes))
 		for _, node := range nodes {
 			wait.Go(func() {
-				ctx, cancel := context.WithTimeout(ctx, members.Patience(node))
+				ctx, cancel := context.WithTimeout(ctx, members.Timeout(node))
 				defer cancel()
 				got, err := call(ctx, node)
 				results <- nodeReply{node, memberReply[T]{got, err}}

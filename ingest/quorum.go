@@ -1,0 +1,56 @@
+package ingest
+
+import (
+	"context"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// A load is abandoned if the quorum disappears during its first quorumWatch, so that the sender can turn to another
+// node. An older load has too much work to lose, and waits for the partition to end.
+const (
+	quorumWatch    = 10 * time.Second
+	quorumInterval = time.Second
+)
+
+// runWithQuorum runs the load unless this node is cut off from the cluster.
+func (ld *load) runWithQuorum(ctx context.Context) (*Receipt, error) {
+	check := ld.loader.cfg.CheckQuorum
+	if check == nil || ld.req.Rehearse {
+		return ld.run(ctx)
+	}
+	if err := check(ctx); err != nil {
+		return nil, err
+	}
+
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		for range quorumWatch / quorumInterval {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(quorumInterval):
+			}
+			if err := check(ctx); err != nil {
+				cancel(err)
+			}
+		}
+	}()
+
+	r, err := ld.run(ctx)
+	if e := errs.As(err); err == nil || e != nil && (e.Code == "outcome-unknown" || e.Code == "mirror-late") {
+		return r, err
+	}
+	if isCutOff(ctx) {
+		err = context.Cause(ctx)
+	}
+	return r, err
+}
+
+// isCutOff reports whether runWithQuorum abandoned the load.
+func isCutOff(ctx context.Context) bool {
+	e := errs.As(context.Cause(ctx))
+	return e != nil && e.Code == "no-leader"
+}

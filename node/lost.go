@@ -1,0 +1,65 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+
+	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// lossTracker finds the files that are assigned to this node but exist neither here, on a peer nor in the mirror.
+type lossTracker struct {
+	self     string
+	store    *storage.Store
+	replicas *repair.Repair  // nil on a standalone node
+	fetcher  storage.Fetcher // the source of files that are not on this node; nil if there is none
+	scanned  atomic.Pointer[[]storage.Replica]
+}
+
+func newLossTracker(n *Node) *lossTracker {
+	t := &lossTracker{self: n.settings.NodeID, store: n.store, replicas: n.replicas}
+	if n.replicas != nil {
+		t.fetcher = n.replicas
+	} else if n.mirror != nil {
+		t.fetcher = n.mirror.Mirror
+	}
+	return t
+}
+
+// scan checks every file of a catalog and returns the lost ones.
+func (t *lossTracker) scan(ctx context.Context, view *catalog.Snapshot) (lost []storage.Replica) {
+	for f := range loss.Files(view) {
+		assigned := t.replicas == nil || slices.Contains(t.replicas.Holders(f.PlacementKey()), t.self)
+		if !assigned || t.store.HasReplica(f.Replica) {
+			continue
+		}
+		if t.fetcher != nil {
+			if err := loss.Probe(ctx, t.fetcher, f); err == nil {
+				continue
+			} else if !errs.Is(err, errs.NotFound) {
+				break // nothing can be declared lost while a source is unreachable
+			}
+		}
+		lost = append(lost, f.Replica)
+	}
+
+	t.scanned.Store(&lost)
+	return lost
+}
+
+// deliveries lists the deliveries known to have lost files. A cluster member learns of them as it repairs, and a
+// standalone node from its last scan.
+func (t *lossTracker) deliveries(view *catalog.Snapshot) []loss.Delivery {
+	var files []storage.Replica
+	if t.replicas != nil {
+		files = t.replicas.Lost()
+	} else if last := t.scanned.Load(); last != nil {
+		files = slices.DeleteFunc(slices.Clone(*last), t.store.HasReplica)
+	}
+	return loss.Describe(view, files)
+}

@@ -1,0 +1,38 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// checkQuorum fails, normally within a second, if this node is cut off from a majority of voters. An election among
+// voters that respond is worth waiting for, and is no error.
+func (p *peers) checkQuorum(ctx context.Context) error {
+	log := p.catalog.Load()
+	voters := raftMembership{log}.Voters()
+	need := len(voters)/2 + 1
+	if i := slices.Index(voters, p.self); i >= 0 {
+		voters, need = slices.Delete(voters, i, i+1), need-1
+	}
+
+	began := time.Now()
+	silent, ok := p.liveness.Reach(ctx, voters, need)
+	if ok || len(voters) == 0 {
+		return nil
+	}
+
+	// Raft has the last word. Pings can be slow on a busy node, and a follower needs to reach only the leader.
+	if st := log.Status(); st.LeaderID != "" && st.LastContact.After(began) {
+		return nil
+	}
+	if log.IsLeader() && log.VerifyLeader(ctx) == nil {
+		return nil
+	}
+	return errs.New(errs.Unavailable, "no-leader", "node %s cannot reach a quorum: no response from %s",
+		p.self, strings.Join(silent, ", ")).
+		WithHint("send the file to another node, or start the missing ones; it is never loaded twice")
+}

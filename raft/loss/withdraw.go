@@ -1,0 +1,109 @@
+package loss
+
+import (
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Withdraw reverts the live deliveries whose rows are lost, so that their tables can be queried, and returns what must
+// be sent again. The machine must not be replicated yet.
+//
+// Say a slot received A, B and C, each replacing the last, and only A's files survive. Reverting C restores B, and
+// reverting B restores A. Only C is listed, since it makes B obsolete.
+//
+// A delivery that the catalog refuses to revert, because of an intact amendment or an expired predecessor, stays
+// Unreadable. So does a replacement that intact deliveries were appended to: loading it anew would replace them.
+func Withdraw(m *catalog.Machine, lost []storage.Replica, now time.Time) []Delivery {
+	w := withdrawal{machine: m, now: now.UnixMicro(), obsolete: map[schema.ID]bool{}}
+	for {
+		before := m.Snapshot()
+		left := Describe(before, lost)
+		for _, d := range slices.Backward(Filter(left, Unreadable)) {
+			w.revert(d.ID)
+		}
+		if m.Snapshot().Index() == before.Index() {
+			return Merge(w.listed, left)
+		}
+	}
+}
+
+type withdrawal struct {
+	machine  *catalog.Machine
+	now      int64
+	obsolete map[schema.ID]bool // deliveries that a listed one had replaced
+	listed   []Delivery
+}
+
+// revert withdraws one delivery if possible. A statement is preferably undone as a whole, so that it can be rerun.
+func (w *withdrawal) revert(id schema.ID) {
+	view := w.machine.Snapshot()
+	d, _ := view.Delivery(id)
+	change, rewritten := view.Change(d.Changed)
+	switch {
+	case rewritten && change.Kind != catalog.RetypeKind && w.apply(change.ID):
+		for _, rewrite := range view.ChangedBy(change.ID) {
+			w.list(view, rewrite)
+		}
+	case !rewritten && len(d.Replaced) > 0 && hasSiblings(view, d): // only healing gives the right slot
+	case w.apply(id):
+		w.list(view, d)
+	}
+}
+
+func hasSiblings(view *catalog.Snapshot, d *catalog.Delivery) bool {
+	return d.Named && len(view.Slot(d.Table, d.Source, d.Period)) > 1
+}
+
+func (w *withdrawal) apply(id schema.ID) bool {
+	_, err := w.machine.Apply(catalog.Encode(&catalog.RevertDelivery{Delivery: id, At: w.now}))
+	return err == nil
+}
+
+func (w *withdrawal) list(view *catalog.Snapshot, d *catalog.Delivery) {
+	t, _ := view.TableByID(d.Table)
+	out := describe(t, d, Withdrawn)
+	out.Append = d.Append || hasSiblings(view, d)
+	if change, ok := view.Change(d.Changed); ok && change.Kind != catalog.RetypeKind {
+		out.State, out.Statement = Undone, change.Statement
+	}
+
+	for _, id := range d.Replaced {
+		w.obsolete[id] = w.obsolete[d.ID] || out.State == Withdrawn
+	}
+	if !w.obsolete[d.ID] && out.Statement != HealStatement {
+		w.listed = append(w.listed, out)
+	}
+}
+
+// RejectHeld rejects the deliveries awaiting approval that have a segment for which exists is false, and returns them.
+// The machine must not be replicated yet.
+func RejectHeld(m *catalog.Machine, exists func(File) bool, now time.Time) (all []Delivery, err error) {
+	view := m.Snapshot()
+	for _, t := range view.Tables() {
+		for _, h := range view.HeldOf(t.ID) {
+			missing := func(s schema.Segment) bool {
+				s.Table, s.Delivery = t.ID, h.Delivery.ID
+				return !exists(File{storage.SegmentReplica(&s), &s})
+			}
+			if h.Rejected || !slices.ContainsFunc(h.Segments, missing) {
+				continue
+			}
+
+			reject := &catalog.DecideDelivery{
+				Delivery: h.Delivery.ID, Reason: "its files were lost; send it again", By: "restore",
+				At: now.UnixMicro(),
+			}
+			if _, err := m.Apply(catalog.Encode(reject)); err != nil {
+				return nil, err
+			}
+			d := describe(t, &h.Delivery, Withdrawn)
+			d.Index = view.Index() // it was never committed, so it comes last
+			all = append(all, d)
+		}
+	}
+	return all, nil
+}

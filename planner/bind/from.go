@@ -82,6 +82,8 @@ func (b *fromBinder) bindTableExpr(t sqlparse.TableExpr) (logical.Node, *scope, 
 		return b.bindDerived(t.Query, t.Alias, t.Columns, t.Pos)
 	case *sqlparse.Join:
 		return b.bindJoin(t)
+	case *sqlparse.Summary:
+		return b.bindSummary(t)
 	case *sqlparse.Pivot:
 		return b.bindPivot(t)
 	}

@@ -56,6 +56,7 @@ func parseTokens(s *lex.Source) (Statement, error) {
 		return stmt, err
 	}
 
+	text, verb, isSummary := s.Text, s.Tokens[0].Pos(), s.IsSummarize()
 	keys, err := bridge.ToMySQL(s)
 	if err != nil {
 		return nil, err
@@ -69,5 +70,9 @@ func parseTokens(s *lex.Source) (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	return convertTree(s, tree, keys)
+	stmt, err := convertTree(s, tree, keys)
+	if err == nil && isSummary {
+		return summarize(text, verb, stmt)
+	}
+	return stmt, err
 }

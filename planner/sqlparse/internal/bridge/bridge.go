@@ -30,6 +30,7 @@ func ToMySQL(src *lex.Source) (TableKeys, error) {
 		return TableKeys{}, err
 	}
 
+	r.rewriteSummarize()
 	for r.cur.next < len(src.Tokens) {
 		r.cur.next++
 		if err := r.visitToken(r.cur.next - 1); err != nil {

@@ -108,6 +108,9 @@ func (s *Source) CheckVerb() error {
 		return s.unsupported(first, "TRUNCATE", "use DELETE FROM, which can be reverted, or DROP TABLE")
 	}
 
+	if s.IsSummarize() {
+		return nil
+	}
 	if hint := s.dialectHint(0); hint != "" {
 		return s.unsupported(first, "a statement that begins with "+strings.ToUpper(Truncate(s.Raw(first))), hint)
 	}
@@ -117,6 +120,9 @@ func (s *Source) CheckVerb() error {
 	return s.unsupported(first, strings.ToUpper(s.Raw(first)), "the supported statements are SELECT, INSERT, UPDATE, "+
 		"DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")
 }
+
+// IsSummarize reports whether the statement begins with SUMMARIZE.
+func (s *Source) IsSummarize() bool { return strings.EqualFold(s.RawAt(0), "summarize") }
 
 func (s *Source) unsupported(t Token, what, hint string) error {
 	return Errorf(s.Text, t.Pos(), errs.Meaning, "unsupported-statement", 1235, "not supported yet: %s", what).

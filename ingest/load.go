@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -46,7 +47,7 @@ type load struct {
 	state       state
 	speculation speculation // meaningful in the speculative state only
 
-	body    *source.Reader
+	body    *unpack.Body
 	spool   *os.File       // created by the first pass of an inferred load
 	input   dialect.Config // how to open the body
 	amended *Receipt       // of Request.Amends
@@ -76,8 +77,8 @@ func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	if ld.body, err = source.Open(req.Body, req.Encoding, l.cfg.Limits); err != nil {
-		return nil, err
+	if ld.body, err = ld.unpack(ctx); err != nil {
+		return nil, classify(ctx, err)
 	}
 	defer ld.close()
 
@@ -95,6 +96,23 @@ func (l *Loader) newLoad(req Request) (*load, error) {
 	return ld, ld.decideAck()
 }
 
+// unpack opens the upload. The source's mapping may name the member or sheet.
+func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
+	snap, opts := ld.snapshot(), ld.req.Options
+	table, _ := snap.Table(ld.req.Table)
+	mapping, err := mappingFor(snap, table, ld.req.Source)
+	if mapping != nil {
+		err = mapping.applyTo(&opts)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	cfg := opts.unpackConfig()
+	cfg.Encoding, cfg.Limits, cfg.TempDir = ld.req.Encoding, ld.loader.cfg.Limits, ld.loader.cfg.TempDir
+	return unpack.Open(ctx, ld.req.Body, cfg)
+}
+
 func (ld *load) close() {
 	ld.discardSpeculation()
 	if ld.spool != nil {
@@ -109,7 +127,7 @@ func (ld *load) snapshot() *catalog.Snapshot { return ld.loader.cfg.Catalog.Snap
 
 func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	var err error
-	if ld.input.Format, err = dialect.PickFormat(ld.body, &ld.req.Options.Options); err != nil {
+	if ld.input.Format, err = ld.body.PickFormat(&ld.req.Options.Options); err != nil {
 		return nil, err
 	}
 

@@ -115,6 +115,7 @@ func (m *Mapping) applyTo(o *Options) error {
 func (o *Options) fillFrom(defaults *Options) {
 	o.FillFrom(&defaults.Options)
 	o.Columns = o.Columns.over(defaults.Columns)
+	o.Member, o.Sheet = cmp.Or(o.Member, defaults.Member), cmp.Or(o.Sheet, defaults.Sheet)
 	o.SourceColumn = cmp.Or(o.SourceColumn, defaults.SourceColumn)
 	o.PeriodColumn = cmp.Or(o.PeriodColumn, defaults.PeriodColumn)
 	o.TextTypes = o.TextTypes || defaults.TextTypes

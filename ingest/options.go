@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -16,6 +17,9 @@ import (
 // Options controls how a file is read. Zero values select detection or the default.
 type Options struct {
 	dialect.Options
+
+	Member string // of a ZIP archive
+	Sheet  string // of a workbook
 
 	TextTypes  bool // types=text: every new column is VARCHAR
 	BadRow     BadRow
@@ -101,6 +105,8 @@ func (m MaxRejects) String() string {
 func ParseOptions(get func(name string) string) (Options, error) {
 	o := Options{
 		Options:      dialect.ParseOptions(get),
+		Member:       get("member"),
+		Sheet:        get("sheet"),
 		SourceColumn: get("source_column"),
 		PeriodColumn: get("period_column"),
 	}
@@ -133,6 +139,10 @@ func ParseOptions(get func(name string) string) (Options, error) {
 		o.MaxRejects = m
 	}
 	return o, o.Validate()
+}
+
+func (o *Options) unpackConfig() unpack.Config {
+	return unpack.Config{Member: o.Member, Sheet: o.Sheet, Options: o.Options}
 }
 
 // ParseMode reads mode=replace|append.

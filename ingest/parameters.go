@@ -13,7 +13,7 @@ func RequestParameters() []string {
 		"header", "null", "encoding",
 		"date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types", "ack", "rehearse",
 		"amends", "filename", "date_formats", "tz", "quoted_null",
-		"template", "columns", "source_column", "period_column",
+		"template", "columns", "source_column", "period_column", "sheet", "member",
 	}
 }
 
@@ -21,7 +21,7 @@ func RequestParameters() []string {
 func DialectParameters() []string {
 	return []string{
 		"format", "delimiter", "quote", "escape", "header", "null", "encoding", "date_format", "timestamp_format",
-		"decimal", "thousands", "skip", "trailer", "types", "date_formats", "tz", "quoted_null",
+		"decimal", "thousands", "skip", "trailer", "types", "sheet", "member", "date_formats", "tz", "quoted_null",
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // Preview is Sniff for a partial file. head is the data received so far, and whole is true if it is complete. Preview
-// examines the complete lines within the first limit decoded bytes. A Parquet file must be complete.
+// examines the complete lines within the first limit decoded bytes. Parquet and ZIP files must be complete.
 func Preview(ctx context.Context, head io.Reader, whole bool, limit int64, opts Options) (*Sniffed, error) {
 	body, err := source.Open(head, "", source.Limits{})
 	if err != nil {
@@ -18,10 +18,10 @@ func Preview(ctx context.Context, head io.Reader, whole bool, limit int64, opts 
 	}
 	defer body.Close()
 
-	if format, err := body.Format(); err == nil && format == source.Parquet {
+	if format, err := body.Format(); err == nil && format == source.Parquet || body.IsZip() {
 		if !whole {
 			return nil, errs.New(errs.Conflict, "preview-too-early",
-				"a Parquet file is read from its end: the preview needs all of it")
+				"Parquet, Excel and ZIP files are read from the end, so the preview needs the whole file")
 		}
 		return Sniff(ctx, body, opts)
 	}

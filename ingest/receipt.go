@@ -46,6 +46,8 @@ type Receipt struct {
 	Rehearsal    bool                  `json:"rehearsal,omitempty"`
 	LoadedAt     time.Time             `json:"loaded_at"`
 	Dialect      dialect.Dialect       `json:"dialect"`
+	Member       string                `json:"member,omitempty"`        // of a ZIP archive
+	Sheet        string                `json:"sheet,omitempty"`         // of a workbook
 	HeaderLine   string                `json:"header_line,omitempty"`   // verbatim
 	Aside        []dialect.SkippedLine `json:"aside,omitempty"`         // first lines of preamble and trailer
 	Problems     []reject.Problem      `json:"problems,omitempty"`      // rejects by column and reason
@@ -168,6 +170,7 @@ func (c *conversion) receipt() *Receipt {
 	r.Ledger = c.byteLedger()
 
 	r.Dialect = c.file.Dialect
+	r.Member, r.Sheet = c.ld.body.Member, c.ld.body.Sheet
 	r.Blank = counts.Blank
 	r.Header, r.HeaderLine = counts.Header, c.file.HeaderLine
 	r.Preamble, r.Trailer = c.file.BaseLine, counts.Trailer
@@ -189,6 +192,7 @@ func (c *conversion) receipt() *Receipt {
 
 func (c *conversion) addWarnings(r *Receipt) {
 	req := c.ld.req
+	r.Warnings = append(r.Warnings, c.ld.body.Warnings...)
 	r.Warnings = append(r.Warnings, c.ld.notes...)
 	if warning := c.dates.Warning(); warning != "" {
 		if c.reader.OffloadedBytes() > 0 {

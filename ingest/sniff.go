@@ -12,12 +12,15 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // Sniffed describes how a file would be loaded.
 type Sniffed struct {
 	Dialect  dialect.Dialect       `json:"dialect"`
+	Member   string                `json:"member,omitempty"` // of a ZIP archive
+	Sheet    string                `json:"sheet,omitempty"`  // of a workbook
 	Columns  []SniffColumn         `json:"columns"`
 	Records  int64                 `json:"records"`
 	Bytes    int64                 `json:"bytes"`
@@ -52,13 +55,13 @@ func Sniff(ctx context.Context, r io.Reader, opts Options) (*Sniffed, error) {
 	if err := opts.Validate(); err != nil {
 		return nil, err
 	}
-	body, err := source.Open(r, "", source.Limits{})
+	body, err := unpack.Open(ctx, r, opts.unpackConfig())
 	if err != nil {
 		return nil, err
 	}
 	defer body.Close()
 
-	format, err := dialect.PickFormat(body, &opts.Options)
+	format, err := body.PickFormat(&opts.Options)
 	if err != nil {
 		return nil, err
 	}
@@ -72,6 +75,7 @@ func Sniff(ctx context.Context, r io.Reader, opts Options) (*Sniffed, error) {
 	}
 
 	s.Bytes, s.SHA256 = body.Bytes(), body.Digest()
+	s.Member, s.Sheet, s.Warnings = body.Member, body.Sheet, append(s.Warnings, body.Warnings...)
 	if opts.TextTypes {
 		for i := range s.Columns {
 			s.Columns[i].Type = schema.TypeVarchar

@@ -48,10 +48,10 @@ var innerFloors = map[string][]string{
 		".",
 	},
 	"ingest": {
-		"calendar csvscan extsort job pollute source",
+		"calendar csvscan extsort job pollute source spreadsheet",
 		"convert coverage jsonscan naming parquetscan slots",
 		"dialect retype sink",
-		"attach reject rows",
+		"attach reject rows unpack",
 		"advise infer",
 		"distribute",
 		".",
@@ -64,9 +64,9 @@ var innerFloors = map[string][]string{
 	},
 	"http": {
 		"api auth/sso limit",
-		"auth",
+		"auth report",
 		"client server/encode server/problem server/relay",
-		"server/accounts server/background server/idempotency",
+		"server/accounts server/background server/download server/idempotency",
 		"server",
 	},
 	"bench": {

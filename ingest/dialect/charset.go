@@ -1,7 +1,9 @@
 package dialect
 
 import (
+	"bytes"
 	"io"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -51,11 +53,19 @@ func (f *File) pickCharset(head []byte, declared string) (source.Charset, error)
 		return c, nil
 	}
 
-	if !utf8.Valid(source.TrimPartialRune(head)) && source.LooksWindows1252(head) {
-		f.Warnings = append(f.Warnings, warnWindows1252)
-		return source.Windows1252, nil
+	if utf8.Valid(source.TrimPartialRune(head)) || bytes.HasPrefix(head, []byte("\ufeff")) {
+		return "", nil
 	}
-	return "", nil
+	if err := source.CheckCodePage(head); err != nil || !source.LooksWindows1252(head) {
+		return "", err
+	}
+
+	warning := warnWindows1252
+	if doubt := source.DescribeAmbiguity(head); doubt != "" {
+		warning += ": " + doubt
+	}
+	f.Warnings = append(f.Warnings, warning)
+	return source.Windows1252, nil
 }
 
 // explainCharset records why the charset was chosen.
@@ -113,6 +123,11 @@ func (f *File) CharsetWarnings() []string {
 	case f.guessedUTF16:
 		return []string{warnUTF16}
 	case !f.charsetDeclared && f.Dialect.Charset == string(source.Windows1252):
+		for _, warning := range f.Warnings {
+			if strings.HasPrefix(warning, warnWindows1252) {
+				return []string{warning}
+			}
+		}
 		return []string{warnWindows1252}
 	}
 	return nil

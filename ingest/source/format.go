@@ -16,6 +16,10 @@ const (
 	CSV       Format = "csv"
 	JSONLines Format = "jsonl"
 	Parquet   Format = "parquet"
+
+	// Containers, which package unpack resolves to one of the above.
+	XLSX Format = "xlsx"
+	Zip  Format = "zip"
 )
 
 // formatBytes is the length of the prefix used for format detection.
@@ -32,9 +36,13 @@ func ParseFormat(s string) (Format, error) {
 		return JSONLines, nil
 	case "parquet":
 		return Parquet, nil
+	case "xlsx":
+		return XLSX, nil
+	case "zip":
+		return Zip, nil
 	}
-	return "", errs.New(errs.Invalid, "bad-parameter", "format=%q is not known", s).
-		WithHint("use csv, jsonl or parquet, or leave it out")
+	return "", errs.New(errs.Invalid, "bad-parameter", "unknown format %q", s).
+		WithHint("use csv, jsonl, parquet, xlsx or zip, or omit it")
 }
 
 // FormatOfType returns the format that a Content-Type declares. CSV types are ignored, because clients send them
@@ -76,15 +84,14 @@ func detectFormat(head []byte) (Format, error) {
 	case head[0] == '{' && len(rest) > 0 && (rest[0] == '"' || rest[0] == '}'):
 		return JSONLines, nil
 	case head[0] == '{' && len(next) > 0 && len(next) < len(rest) && next[0] != '{':
-		return "", notJSONLinesError("an object over several lines")
+		return "", notJSONLinesError("a multi-line object")
 	case head[0] == '[' && len(next) > 0 && (next[0] == '{' || len(next) < len(rest) && next[0] == ' '):
-		return "", notJSONLinesError("a list")
+		return "", notJSONLinesError("an array")
 	}
 	return CSV, nil
 }
 
 func notJSONLinesError(what string) error {
-	return errs.New(errs.MediaType, "not-json-lines", "the upload is a JSON document, %s, not JSON Lines", what).
-		WithHint("write each record as one object on a line of its own, as jq -c '.[]' does; format=csv declares " +
-			"that it is CSV all the same")
+	return errs.New(errs.MediaType, "not-json-lines", "the upload is a JSON document (%s), not JSON Lines", what).
+		WithHint("write one object per line, as jq -c '.[]' does; if the file is CSV, set format=csv")
 }

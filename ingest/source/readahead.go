@@ -13,8 +13,8 @@ type ReadAhead struct {
 	full   chan aheadBlock
 	free   chan []byte
 	stop   context.CancelFunc
-	ended  chan struct{}
-	cur    []byte
+	done   chan struct{}
+	unread []byte
 	buf    []byte
 	err    error
 	closed bool
@@ -39,7 +39,7 @@ func NewReadAhead(ctx context.Context, r io.Reader, spool io.Writer) *ReadAhead 
 		full:  make(chan aheadBlock, aheadBlocks),
 		free:  make(chan []byte, aheadBlocks),
 		stop:  stop,
-		ended: make(chan struct{}),
+		done:  make(chan struct{}),
 	}
 	for range aheadBlocks {
 		a.free <- nil
@@ -49,7 +49,7 @@ func NewReadAhead(ctx context.Context, r io.Reader, spool io.Writer) *ReadAhead 
 }
 
 func (a *ReadAhead) run(ctx context.Context, r io.Reader) {
-	defer close(a.ended)
+	defer close(a.done)
 	defer close(a.full)
 	for size := aheadFirstBytes; ; size = aheadBlockBytes {
 		var buf []byte
@@ -68,8 +68,8 @@ func (a *ReadAhead) run(ctx context.Context, r io.Reader) {
 		if err == io.ErrUnexpectedEOF { //nolint:errorlint // from ReadFull; a wrapped one means a truncated archive
 			err = io.EOF
 		}
-		if _, bad := a.spool.Write(buf[:n]); bad != nil {
-			n, err = 0, fmt.Errorf("spool the upload: %w", bad)
+		if _, spoolErr := a.spool.Write(buf[:n]); spoolErr != nil {
+			n, err = 0, fmt.Errorf("spool the upload: %w", spoolErr)
 		}
 
 		a.full <- aheadBlock{buf[:n], err}
@@ -81,7 +81,7 @@ func (a *ReadAhead) run(ctx context.Context, r io.Reader) {
 
 // Read implements io.Reader.
 func (a *ReadAhead) Read(p []byte) (int, error) {
-	for len(a.cur) == 0 {
+	for len(a.unread) == 0 {
 		if a.err != nil {
 			return 0, a.err
 		}
@@ -96,14 +96,14 @@ func (a *ReadAhead) Read(p []byte) (int, error) {
 			continue
 		}
 
-		a.cur, a.buf, a.err = b.data, b.data, b.err
+		a.unread, a.buf, a.err = b.data, b.data, b.err
 		if cap(b.data) == 0 {
 			a.buf = nil
 		}
 	}
 
-	n := copy(p, a.cur)
-	a.cur = a.cur[n:]
+	n := copy(p, a.unread)
+	a.unread = a.unread[n:]
 	return n, nil
 }
 
@@ -116,5 +116,5 @@ func (a *ReadAhead) Close() {
 	a.stop()
 	for range a.full {
 	}
-	<-a.ended
+	<-a.done
 }

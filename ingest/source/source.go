@@ -40,7 +40,8 @@ type Reader struct {
 	limits   Limits
 	sum      hash.Hash
 	bytes    int64
-	layers   int
+	upload   *countingReader // the outermost body, to which MaxRatio refers
+	zip      bool
 	err      error
 }
 
@@ -54,11 +55,12 @@ func Open(body io.Reader, encoding string, limits Limits) (*Reader, error) {
 	}
 
 	s := &Reader{in: &countingReader{r: body}, limits: limits, sum: sha256.New()}
+	s.upload = s.in
 	declared := strings.ToLower(strings.TrimSpace(encoding))
 	switch declared {
 	case "", "identity", "gzip", "x-gzip", "zstd":
 	default:
-		return nil, errs.New(errs.MediaType, "bad-encoding", "Content-Encoding %q is not known", encoding).
+		return nil, errs.New(errs.MediaType, "bad-encoding", "unsupported Content-Encoding %q", encoding).
 			WithHint("send gzip, zstd or plain bytes")
 	}
 
@@ -67,6 +69,32 @@ func Open(body io.Reader, encoding string, limits Limits) (*Reader, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// IsZip reports whether the decoded bytes are a ZIP archive, which includes workbooks.
+func (s *Reader) IsZip() bool { return s.zip }
+
+// OpenNested decodes content that was extracted from s. Nesting does not multiply the limits.
+func (s *Reader) OpenNested(content io.Reader) (*Reader, error) {
+	inner, err := Open(content, "", s.limits)
+	if err == nil {
+		inner.upload = s.upload
+	}
+	return inner, err
+}
+
+// CheckSize returns an error if the bytes received so far may not expand to the given size.
+func (s *Reader) CheckSize(decoded int64) error {
+	switch {
+	case decoded > s.limits.MaxBytes:
+		return errs.New(errs.TooLarge, "upload-too-large", "the upload is larger than %d decoded bytes (max-decoded)",
+			s.limits.MaxBytes).WithHint("split the file, or raise the limit with --max-decoded")
+	case decoded > RatioFree && decoded/s.limits.MaxRatio > s.upload.n:
+		return errs.New(errs.TooLarge, "decompression-ratio",
+			"the upload grows more than %d-fold when decompressed (max-ratio)", s.limits.MaxRatio).
+			WithHint("send it uncompressed, or raise the limit with --max-ratio")
+	}
+	return nil
 }
 
 // stackDecoders adds a decoder for the declared encoding and for a compressed file inside it.
@@ -83,16 +111,16 @@ func (s *Reader) stackDecoders(declared string) error {
 		magic := detectCompression(head)
 		if declared != "" && declared != "identity" && magic != declared && len(head) > 0 {
 			return errs.New(errs.MediaType, "bad-encoding",
-				"the body does not begin like %s, which its Content-Encoding says it is", declared)
+				"the body is not %s, as its Content-Encoding declares", declared)
 		}
 
 		declared = ""
 		if magic == "" {
-			s.buffered = buffered
+			s.buffered, s.zip = buffered, isZip(head)
 			return checkMagic(head)
 		}
 		if layer == maxLayers {
-			return errs.New(errs.MediaType, "bad-encoding", "the upload is compressed more than %d times over",
+			return errs.New(errs.MediaType, "bad-encoding", "the upload has more than %d layers of compression",
 				maxLayers).WithHint("send gzip, zstd or plain bytes")
 		}
 		if err := s.pushDecoder(magic, buffered); err != nil {
@@ -112,7 +140,6 @@ func detectCompression(head []byte) string {
 }
 
 func (s *Reader) pushDecoder(encoding string, r io.Reader) error {
-	s.layers++
 	if encoding == "gzip" {
 		z, err := gzip.NewReader(r)
 		if err != nil {
@@ -151,15 +178,7 @@ func (s *Reader) Read(p []byte) (int, error) {
 	n, err := s.r.Read(p)
 	s.sum.Write(p[:n])
 	s.bytes += int64(n)
-	switch {
-	case s.bytes > s.limits.MaxBytes:
-		s.err = errs.New(errs.TooLarge, "upload-too-large", "the upload is larger than %d decoded bytes (max-decoded)",
-			s.limits.MaxBytes).WithHint("split the file; the node's setting --max-decoded raises the limit")
-	case s.layers > 0 && s.bytes > RatioFree && s.bytes/s.limits.MaxRatio > s.in.n:
-		s.err = errs.New(errs.TooLarge, "decompression-ratio",
-			"the upload grows more than %d-fold when decompressed (max-ratio)", s.limits.MaxRatio).
-			WithHint("send it plain or less compressed; the node's setting --max-ratio raises the limit")
-	case err != nil:
+	if s.err = s.CheckSize(s.bytes); s.err == nil && err != nil {
 		s.err = s.classifyError(err)
 	}
 
@@ -177,8 +196,8 @@ func (s *Reader) classifyError(err error) error {
 	case s.in.err != nil && s.in.err != io.EOF:
 		return fmt.Errorf("receive the upload: %w", s.in.err)
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return errs.New(errs.Invalid, "truncated", "the compressed upload ends in the middle, behind %d bytes", s.in.n).
-			WithHint("the file was cut: send it again")
+		return errs.New(errs.Invalid, "truncated", "the compressed upload is truncated after %d bytes", s.in.n).
+			WithHint("send the complete file")
 	case errors.Is(err, zstd.ErrWindowSizeExceeded) || errors.Is(err, zstd.ErrDecoderSizeExceeded):
 		return errs.New(errs.TooLarge, "zstd-window", "the zstd upload needs a window above %d bytes: %w",
 			maxWindow, err).WithHint("compress it with zstd -19 or less and without --long")

@@ -42,6 +42,12 @@ test: rivals s3server garage unit ## every test that belongs in CI
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
 
+.PHONY: clients
+clients: ## install polars, R, DuckDB and Node.js with micromamba, and run the snippets of docs/clients.md
+	[ -d .tools/clients ] || micromamba create -y -p $(CURDIR)/.tools/clients -c conda-forge \
+		python=3.12 polars r-base nodejs duckdb-cli
+	PATH="$(CURDIR)/.tools/clients/bin:$$PATH" $(GO) test -v -count=1 -run TestDocsClients ./cmd/assay
+
 unit:
 	$(GO) vet ./...
 	ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -vet=off -timeout 20m ./...

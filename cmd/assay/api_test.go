@@ -45,7 +45,7 @@ func TestAPI(t *testing.T) {
 		}
 	}
 
-	if _, text := get(t, n.url+"/v1/sql?format=csv&download=x&q=SELECT+b+FROM+t+WHERE+a=2"); text != "b\n\"'=y\"\n" {
+	if _, text := get(t, n.url+"/v1/sql?format=csv&download=x&q=SELECT+b+FROM+t+WHERE+a=2"); text != "\ufeffb\n\"'=y\"\n" {
 		t.Errorf("download: %q", text)
 	}
 }

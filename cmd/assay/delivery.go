@@ -77,11 +77,20 @@ func deliveriesOf(ctx context.Context, c *client.Client, table string) ([]api.De
 }
 
 func (dc deliveryCmd) showCommand() *cobra.Command {
-	return &cobra.Command{
+	var format string
+	cmd := &cobra.Command{
 		Use:   "show ID",
-		Short: "Show a delivery's receipt as JSON",
+		Short: "Show a delivery's receipt",
 		Args:  cobra.ExactArgs(1),
 		RunE: dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
+			switch format {
+			case "text", "table":
+				return c.Download(ctx, deliveryPath(args[0])+"?format=table", dc.term.Out)
+			case "json":
+			default:
+				return cli.Usagef("-o %s is not json or text", format)
+			}
+
 			var receipt map[string]any
 			if err := c.Call(ctx, http.MethodGet, deliveryPath(args[0]), nil, &receipt); err != nil {
 				return err
@@ -89,6 +98,8 @@ func (dc deliveryCmd) showCommand() *cobra.Command {
 			return dc.term.PrintJSON(receipt)
 		}),
 	}
+	cmd.Flags().StringVarP(&format, "output", "o", "json", "json or text")
+	return cmd
 }
 
 func (dc deliveryCmd) revertCommand() *cobra.Command {

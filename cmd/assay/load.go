@@ -27,6 +27,7 @@ type loadFlags struct {
 	mode, ack, onBadRow   string
 	maxRejects, types     string
 	template, columns     string
+	sheet, member         string
 	sourceColumn          string
 	periodColumn          string
 	rejects, output       string
@@ -42,7 +43,7 @@ func (lc loadCmd) command() *cobra.Command {
 	f := &loadFlags{}
 	cmd := &cobra.Command{
 		Use:   "load FILE... --table T",
-		Short: "Load CSV, JSON Lines or Parquet files (also .gz and .zst) into a table",
+		Short: "Load CSV, Excel, JSON Lines or Parquet files (also .gz, .zst and .zip) into a table",
 		Long: `Load files into a table, creating it from the first file if necessary. The format is detected unless
 you set it with --set format=. FILE may be a glob such as 'data/*.csv', or - for standard input.
 
@@ -68,6 +69,7 @@ first failure. --resume uploads in checksummed chunks and continues an interrupt
 	fl.StringVar(&f.maxRejects, "max-rejects",
 		"", "maximum rejected rows, as a percentage or count: 0.1%, 250 (default 1%, or 3 in a small file)")
 	fl.StringVar(&f.types, "types", "", "auto, or text to keep every column of a new table as text")
+	containerFlags(cmd, &f.sheet, &f.member)
 	fl.StringVar(&f.template, "template", "", "define a new table by NAME:TYPE,... or like another table")
 	fl.StringVar(&f.columns, "columns", "", "map headers to columns, such as 'PatNr:patient_id|Unwanted:'")
 	fl.StringVar(&f.sourceColumn, "source-column", "", "column to fill with the source")
@@ -81,9 +83,14 @@ first failure. --resume uploads in checksummed chunks and continues an interrupt
 		"pattern", "", "derive the slot from the end of each path, such as '{source}/{period}.csv*'")
 	fl.IntVar(&f.parallel, "parallel", 4, "number of files to send in parallel")
 	fl.StringVar(&f.rejects, "rejects", "", "write the rejected records to this file as CSV")
-	fl.StringVarP(&f.output, "output", "o", "table", "receipt format: table or json")
+	fl.StringVarP(&f.output, "output", "o", "table", "receipt format: table (a summary), text (in full) or json")
 	cmd.MarkFlagRequired("table") //nolint:errcheck // the flag exists
 	return cmd
+}
+
+func containerFlags(cmd *cobra.Command, sheet, member *string) {
+	cmd.Flags().StringVar(sheet, "sheet", "", "sheet of a workbook, by name or number (default the first with data)")
+	cmd.Flags().StringVar(member, "member", "", "file in a ZIP archive, by name or glob")
 }
 
 // values returns the URL parameters of the load.
@@ -98,6 +105,8 @@ func (f *loadFlags) values() (url.Values, error) {
 		"max_rejects":   f.maxRejects,
 		"types":         f.types,
 		"amends":        f.amends,
+		"sheet":         f.sheet,
+		"member":        f.member,
 		"template":      f.template,
 		"columns":       f.columns,
 		"source_column": f.sourceColumn,
@@ -126,8 +135,8 @@ func (f *loadFlags) values() (url.Values, error) {
 }
 
 func (lc loadCmd) run(ctx context.Context, f *loadFlags, args []string) error {
-	if err := cli.CheckFormat(f.output); err != nil {
-		return err
+	if f.output != "text" && cli.CheckFormat(f.output) != nil {
+		return cli.Usagef("-o %s is not text, table or json", f.output)
 	}
 
 	values, err := f.values()

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,8 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/http/report"
+	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -158,6 +161,15 @@ func (l *batchLoad) newUpload(name string, values url.Values) (client.Upload, *c
 }
 
 func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
+	var receipt ingest.Receipt
+	if err := json.Unmarshal(r.Raw, &receipt); err != nil {
+		return fmt.Errorf("decode the receipt: %w", err)
+	}
+	if l.flags.output == "text" {
+		_, err := fmt.Fprintf(l.term.Out, "%s: %s", name, report.Receipt(&receipt))
+		return err
+	}
+
 	for _, w := range r.Warnings {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, w)
 	}
@@ -171,22 +183,10 @@ func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, choice)
 	}
 
-	what := "loaded"
-	switch {
-	case r.Rehearsal && r.State == "held":
-		what = "would hold for approval"
-	case r.Rehearsal:
-		what = "would load"
-	case r.State == "held":
-		what = "held for approval:"
-	case r.Duplicate:
-		what = "already there:"
-	case r.Replaced != nil:
-		what = "replaced " + *r.Replaced + ":"
+	for _, problem := range report.Problems(receipt.Problems) {
+		fmt.Fprintf(l.term.Err, "%s: rejected: %s\n", name, problem)
 	}
-
-	_, err := fmt.Fprintf(l.term.Out, "%s: %s %s into %s, %d rejected, delivery %s\n",
-		name, what, plural.Count(r.Accepted, "row"), r.Table, r.Rejected, r.DeliveryID)
+	_, err := fmt.Fprintf(l.term.Out, "%s: %s\n", name, report.Summary(&receipt))
 	return err
 }
 

@@ -12,10 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/dialect"
-	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -27,6 +26,7 @@ type sniffCmd struct {
 type sniffFlags struct {
 	format, against, mapping, source string
 	onBadRow, maxRejects             string
+	sheet, member                    string
 	options                          []string
 }
 
@@ -47,6 +47,7 @@ file is the output of 'assay table show T -o json' or GET /v1/tables/T.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return sc.run(cmd.Context(), args[0], f) },
 	}
 	cli.FormatFlag(cmd, &f.format)
+	containerFlags(cmd, &f.sheet, &f.member)
 
 	fl := cmd.Flags()
 	fl.StringArrayVar(&f.options, "set", nil, "override detection: "+strings.Join(ingest.DialectParameters(), "= ")+"=")
@@ -60,7 +61,9 @@ file is the output of 'assay table show T -o json' or GET /v1/tables/T.`,
 }
 
 func (f *sniffFlags) parse() (ingest.Options, error) {
-	given := map[string]string{"on_bad_row": f.onBadRow, "max_rejects": f.maxRejects}
+	given := map[string]string{
+		"on_bad_row": f.onBadRow, "max_rejects": f.maxRejects, "sheet": f.sheet, "member": f.member,
+	}
 	for _, o := range f.options {
 		k, v, ok := strings.Cut(o, "=")
 		if !ok {
@@ -147,27 +150,8 @@ func (sc sniffCmd) rehearse(ctx context.Context, name string, f *sniffFlags, opt
 
 	fmt.Fprintf(sc.term.Out, "a load into %s would accept %d of %s and reject %d\n",
 		t.Name, r.Accepted, plural.Count(r.RecordsIn, "record"), r.Rejected)
-	return sc.printProblems(r.Problems)
-}
-
-// printProblems lists rejects grouped by cause.
-func (sc sniffCmd) printProblems(problems []reject.Problem) error {
-	for _, p := range problems {
-		where := "records"
-		if p.Column != "" {
-			where = fmt.Sprintf("column %q", p.Column)
-		}
-
-		more := ""
-		if p.Count > int64(len(p.Lines)) {
-			more = " ..."
-		}
-
-		lines := strings.Trim(strings.Join(strings.Fields(fmt.Sprint(p.Lines)), ", "), "[]")
-		if _, err := fmt.Fprintf(sc.term.Out, "  %s: %s: %d, in %s %s%s\n",
-			where, p.Reason, p.Count, plural.Pick(p.Count, "line", "lines"), lines, more); err != nil {
-			return err
-		}
+	for _, line := range report.Problems(r.Problems) {
+		fmt.Fprintln(sc.term.Out, " ", line)
 	}
 	return nil
 }
@@ -175,7 +159,7 @@ func (sc sniffCmd) printProblems(problems []reject.Problem) error {
 func (sc sniffCmd) printSniffed(format string, s *ingest.Sniffed) error {
 	fmt.Fprintf(sc.term.Out, "%s, %d would be rejected; %s; %s\n", plural.Count(s.Records, "record"), s.Rejected,
 		plural.Count(s.Blank, "blank line"), plural.Count(s.Bytes, "byte"))
-	fmt.Fprintf(sc.term.Out, "%s\n", dialectText(&s.Dialect))
+	fmt.Fprintf(sc.term.Out, "%s\n", report.Layout(&s.Dialect, s.Member, s.Sheet))
 	evidence := slices.Clone(s.Evidence)
 	for _, c := range s.Columns {
 		evidence = append(evidence, c.Evidence...)
@@ -213,42 +197,4 @@ func (sc sniffCmd) printSniffed(format string, s *ingest.Sniffed) error {
 		fmt.Fprintf(sc.term.Err, "rejected: line %d (byte %d): %s\n", r.Line, r.ByteOffset, r.Reason)
 	}
 	return nil
-}
-
-// dialectText describes a dialect in terms of the load parameters.
-func dialectText(d *dialect.Dialect) string {
-	parts := []string{
-		"encoding " + d.Charset, fmt.Sprintf("delimiter %q", d.Delimiter), "no quotes", "no header line",
-		"decimal " + d.Decimal,
-	}
-	if d.LineEnd != "" {
-		parts = append(parts, "line ends "+d.LineEnd)
-	}
-	if d.Thousands != "" {
-		parts = append(parts, fmt.Sprintf("thousands %q", d.Thousands))
-	}
-
-	if d.Skip > 0 {
-		parts = append(parts, fmt.Sprintf("%s before the header", plural.Count(d.Skip, "line")))
-	}
-	if d.Quote != "" {
-		parts[2] = "quote " + d.Quote
-		if d.Escape != d.Quote {
-			parts[2] += " escaped by " + d.Escape
-		}
-	}
-	if d.Header != nil && *d.Header {
-		parts[3] = "a header line"
-	}
-
-	if len(d.Null) > 0 {
-		parts = append(parts, fmt.Sprintf("NULL written %q", d.Null))
-	}
-	if d.DateFormat != "" {
-		parts = append(parts, "dates "+d.DateFormat)
-	}
-	if d.TimestampFormat != "" {
-		parts = append(parts, "timestamps "+d.TimestampFormat)
-	}
-	return strings.Join(parts, ", ")
 }

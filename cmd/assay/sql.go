@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/http/server/encode"
 	"github.com/spf13/cobra"
 )
 
@@ -27,21 +28,27 @@ type sqlFlags struct {
 	dryRun, ansiQuotes    bool
 	timeout               time.Duration
 	maxRows               int64
-	given                 bool // -c was given, possibly empty
+	given                 bool // command was given, possibly empty
 }
 
 func (sc sqlCmd) command() *cobra.Command {
 	f := &sqlFlags{}
 	cmd := &cobra.Command{
-		Use:   "sql",
+		Use:   "sql [STATEMENTS]",
 		Short: "Run SQL from the command line, a file or an interactive prompt",
 		Example: `  assay sql
-  assay sql -c 'SELECT COUNT(*) FROM labs'
+  assay sql 'SELECT COUNT(*) FROM labs'
   assay sql -f q.sql -o csv > out.csv
   assay sql -c 'SELECT * FROM labs WHERE hospital_id = :h' -p h=H0042`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
 			f.given = cmd.Flags().Changed("command")
+			if len(args) > 1 || len(args) == 1 && (f.given || f.file != "") {
+				return cli.Usagef("pass the SQL once: as one quoted argument, with -c or with -f")
+			}
+			if len(args) == 1 {
+				f.command, f.given = args[0], true
+			}
 			return sc.run(cmd.Context(), f)
 		},
 	}
@@ -49,7 +56,7 @@ func (sc sqlCmd) command() *cobra.Command {
 	fl := cmd.Flags()
 	fl.StringVarP(&f.command, "command", "c", "", "statements to run, separated by semicolons")
 	fl.StringVarP(&f.file, "file", "f", "", "file of statements to run, - for standard input")
-	fl.StringVarP(&f.output, "output", "o", "table", "table, csv, tsv, json, ndjson, arrow or parquet")
+	fl.StringVarP(&f.output, "output", "o", "table", "table, csv, tsv, json, ndjson, arrow, feather, parquet or xlsx")
 	fl.StringArrayVarP(&f.params, "param", "p", nil, "NAME=VALUE: value of :NAME in the statement")
 	fl.DurationVar(&f.timeout, "timeout", 0, "time limit per statement, such as 30s (default set by the server)")
 	fl.Int64Var(&f.maxRows, "max-rows", 0, "fail when a result has more rows than this")
@@ -60,8 +67,8 @@ func (sc sqlCmd) command() *cobra.Command {
 }
 
 func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
-	if !slices.Contains([]string{"table", "csv", "tsv", "json", "ndjson", "arrow", "parquet"}, f.output) {
-		return cli.Usagef("-o %s is not table, csv, tsv, json, ndjson, arrow or parquet", f.output)
+	if !slices.Contains(encode.Formats(), encode.Format(f.output)) {
+		return cli.Usagef("-o %s is not table, csv, tsv, json, ndjson, arrow, feather, parquet or xlsx", f.output)
 	}
 
 	params := map[string]string{}
@@ -98,6 +105,10 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 	statements := splitStatements(script)
 	if len(statements) == 0 {
 		return cli.Usagef("there is no statement to run")
+	}
+
+	if len(statements) > 1 && (f.output == "xlsx" || f.output == "feather") {
+		return cli.Usagef("-o %s holds one result, but there are %d statements", f.output, len(statements))
 	}
 
 	for _, text := range statements {

@@ -88,13 +88,18 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 		}
 		return nil, fmt.Errorf("the result was cut off and is incomplete: %w", err)
 	}
-	if !st.DryRun && resp.Trailer.Get(api.StatusTrailer) != "ok" {
+
+	totals := resp.Trailer
+	if resp.ContentLength >= 0 && resp.Header.Get(api.StatusTrailer) != "" { // a file has no trailers
+		totals = resp.Header
+	}
+	if !st.DryRun && totals.Get(api.StatusTrailer) != "ok" {
 		return nil, errors.New("the result was cut off and is incomplete: it has no closing status")
 	}
 
 	return &Summary{
-		QueryID: resp.Header.Get(api.QueryIDHeader), Rows: resp.Trailer.Get(api.RowsTrailer),
-		BytesScanned: resp.Trailer.Get(api.BytesScannedTrailer),
+		QueryID: resp.Header.Get(api.QueryIDHeader), Rows: totals.Get(api.RowsTrailer),
+		BytesScanned: totals.Get(api.BytesScannedTrailer),
 		Warnings:     slices.Concat(resp.Header.Values(api.WarningHeader), resp.Trailer.Values(api.WarningHeader)),
 		Session:      cmp.Or(resp.Header.Get(api.SessionHeader), st.Session),
 	}, nil

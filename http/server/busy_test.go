@@ -57,9 +57,14 @@ func TestBusyServer(t *testing.T) {
 			t.Fatalf("%v: %s", err, a.body)
 		}
 
-		time.AfterFunc(busyFor, func() { r.send(t, "DELETE", "/v1/jobs/"+job.ID, "") })
+		canceled := make(chan struct{})
+		time.AfterFunc(busyFor, func() {
+			defer close(canceled)
+			r.send(t, "DELETE", "/v1/jobs/"+job.ID, "")
+		})
 		if all := r.events(t, "/v1/jobs/"+job.ID+"/events", "", nil); len(all) == 0 || all[len(all)-1].name != "end" {
 			t.Errorf("events over HTTP/%d that were silent for a while: %+v", proto, all)
 		}
+		<-canceled // the stream can end before the response to DELETE arrives
 	}
 }

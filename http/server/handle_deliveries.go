@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
@@ -31,7 +32,9 @@ func (h deliveryHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/deliveries/{id}", handle: h.get,
 			id: "getDelivery", tag: "deliveries",
-			summary:   "Get the receipt and state of a delivery",
+			summary:   "Get the receipt and state of a delivery; format=table for text",
+			params:    []string{"format"},
+			readable:  true,
 			responses: okJSON("the receipt"),
 		},
 		{
@@ -113,6 +116,12 @@ func (h deliveryHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	d, ok := snap.Delivery(id)
+	if report.Wanted(r) {
+		if ok {
+			receipt.State = describeDelivery(receipt.Table, snap, d).State
+		}
+		return report.Write(w, http.StatusOK, report.Receipt(receipt))
+	}
 	if !ok {
 		return writeJSON(w, http.StatusOK, receipt) // held or rejected; the receipt has the state
 	}

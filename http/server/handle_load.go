@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/limit"
+	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 )
@@ -24,6 +26,7 @@ type loadHandlers struct {
 func (h loadHandlers) routes() []route {
 	formats := []string{
 		csvMedia, ndjsonMedia, "application/jsonl", "application/vnd.apache.parquet", "multipart/form-data",
+		spreadsheet.MediaType, "application/zip",
 	}
 	receipts := []response{
 		{201, jsonMedia, "the receipt"},
@@ -35,16 +38,18 @@ func (h loadHandlers) routes() []route {
 		{
 			method: "PUT", path: "/v1/tables/{t}/load", handle: h.load,
 			id: "putLoad", tag: "load",
-			summary:   "Load a CSV, JSON Lines or Parquet file, or the files of a form",
+			summary:   "Load a CSV, Excel, JSON Lines, Parquet or ZIP file, or the files of a form",
 			params:    loadParams(),
+			readable:  true,
 			accepts:   formats,
 			responses: receipts,
 		},
 		{
 			method: "POST", path: "/v1/tables/{t}/load", handle: h.load,
 			id: "postLoad", tag: "load",
-			summary:   "Load a CSV, JSON Lines or Parquet file, or the files of a form",
+			summary:   "Load a CSV, Excel, JSON Lines, Parquet or ZIP file, or the files of a form",
 			params:    loadParams(),
+			readable:  true,
 			accepts:   formats,
 			responses: receipts,
 		},
@@ -57,6 +62,9 @@ func loadParams() []string { return append(ingest.RequestParameters(), "pattern"
 // load loads the request body, or each file of a multipart form.
 func (h loadHandlers) load(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
+	if q.text("format") == "table" { // of the receipt, not of the file
+		q.values.Del("format")
+	}
 	release, err := h.loads.Acquire(r.Context())
 	if err != nil {
 		return err
@@ -74,7 +82,7 @@ func (h loadHandlers) load(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	failpoint.Hit("load/answering")
-	err = writeReceipt(w, receipt)
+	err = writeReceipt(w, r, receipt)
 	failpoint.Hit("load/answered")
 	return err
 }
@@ -139,10 +147,13 @@ func receiptStatus(receipt *ingest.Receipt) int {
 	return http.StatusCreated
 }
 
-func writeReceipt(w http.ResponseWriter, receipt *ingest.Receipt) error {
+func writeReceipt(w http.ResponseWriter, r *http.Request, receipt *ingest.Receipt) error {
 	status := receiptStatus(receipt)
 	if status != http.StatusOK {
 		w.Header().Set("Location", "/v1/deliveries/"+receipt.DeliveryID.String())
+	}
+	if report.Wanted(r) {
+		return report.Write(w, status, report.Receipt(receipt))
 	}
 	return writeJSON(w, status, receipt)
 }

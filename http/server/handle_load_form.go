@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/calendar"
@@ -171,7 +172,7 @@ func (h loadHandlers) loadForm(w http.ResponseWriter, r *http.Request, q *urlPar
 		case err != nil && form.files == 1 && (form.next == nil || form.err != nil):
 			return err
 		case err == nil && form.files == 1 && form.next == nil:
-			return writeReceipt(w, receipt)
+			return writeReceipt(w, r, receipt)
 		}
 
 		if err != nil && first == nil {
@@ -193,6 +194,9 @@ func (h loadHandlers) loadForm(w http.ResponseWriter, r *http.Request, q *urlPar
 	status := http.StatusOK
 	if out.Loaded > 0 {
 		status = http.StatusCreated
+	}
+	if report.Wanted(r) {
+		return report.Write(w, status, report.Form(&out))
 	}
 	return writeJSON(w, status, &out)
 }

@@ -5,7 +5,9 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/spreadsheet"
 )
 
 // rejectHandlers serves the rejected records of deliveries.
@@ -25,6 +27,7 @@ func (h rejectHandlers) routes() []route {
 			method: "GET", path: "/v1/deliveries/{id}/rejects.csv", handle: h.rejects,
 			id: "getRejectsCSV", tag: "deliveries",
 			summary:   "Get rejected records as CSV",
+			params:    []string{"download"},
 			responses: []response{{200, csvMedia, "the records"}},
 		},
 		{
@@ -37,6 +40,7 @@ func (h rejectHandlers) routes() []route {
 			method: "GET", path: "/v1/deliveries/{id}/resend.csv", handle: h.resend,
 			id: "getResend", tag: "deliveries",
 			summary:   "Get the original rejected lines with an error column, to correct and load with amends=",
+			params:    []string{"download"},
 			responses: []response{{200, csvMedia, "the lines"}},
 		},
 	}
@@ -60,7 +64,7 @@ func (h rejectHandlers) rejects(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return sendRejects(w, r, in, media)
+	return sendRejects(w, r, in, media, ",")
 }
 
 // resend sends the rejected lines verbatim, so that the sender can correct and reload them.
@@ -70,15 +74,19 @@ func (h rejectHandlers) resend(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	receipt, err := h.loader.Receipt(r.Context(), id)
+	if err != nil {
+		return err
+	}
 	in, err := h.loader.Resend(r.Context(), id)
 	if err != nil {
 		return err
 	}
 	w.Header().Set("Content-Disposition", `attachment; filename="rejects-`+id.String()+`.csv"`)
-	return sendRejects(w, r, in, "text/csv; charset=utf-8")
+	return sendRejects(w, r, in, "text/csv; charset=utf-8", receipt.Dialect.Delimiter)
 }
 
-func sendRejects(w http.ResponseWriter, r *http.Request, in io.ReadCloser, media string) error {
+func sendRejects(w http.ResponseWriter, r *http.Request, in io.ReadCloser, media, delimiter string) error {
 	defer in.Close()
 	w.Header().Set("Content-Type", media)
 	body, err := compressTo(w, acceptedEncoding(r.Header.Get("Accept-Encoding")))
@@ -86,7 +94,13 @@ func sendRejects(w http.ResponseWriter, r *http.Request, in io.ReadCloser, media
 		return err
 	}
 
-	if _, err := io.Copy(body, in); err != nil {
+	if name := paramsOf(r).text("download"); name != "" && delimiter != "" {
+		w.Header().Set("Content-Disposition", disposition(name, encode.CSV))
+		err = spreadsheet.DefuseCSV(body, in, delimiter)
+	} else {
+		_, err = io.Copy(body, in)
+	}
+	if err != nil {
 		return err
 	}
 	return body.Close()

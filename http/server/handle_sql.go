@@ -1,13 +1,17 @@
 package server
 
 import (
+	"fmt"
+	"io"
 	"net/http"
 	"strconv"
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -15,6 +19,8 @@ import (
 // sqlHandlers serves statements whose results stream to the client.
 type sqlHandlers struct {
 	engine  Engine
+	catalog Catalog
+	files   *download.Cache
 	metrics *metrics
 }
 
@@ -53,6 +59,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	index := h.catalog.Snapshot().Index() // with at=, the result's own index does not cover permissions
 	res, err := h.engine.Query(r.Context(), req)
 	if err != nil {
 		h.metrics.observeQuery(planner.Stats{}, err)
@@ -69,12 +76,22 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 	if req.DryRun {
 		return writeJSON(w, http.StatusOK, dryRun(res))
 	}
-	if r.Method == http.MethodHead {
-		w.Header().Set("Content-Type", format.ContentType())
-		return nil
+
+	name := q.text("download")
+	w.Header().Set("Content-Type", format.ContentType())
+	w.Header().Set("Cache-Control", "no-store")
+	if name != "" {
+		w.Header().Set("Content-Disposition", disposition(name, format))
 	}
 
-	err = streamResult(w, r, res, format, q.text("download"))
+	switch {
+	case format.ServedAsFile(r.Method):
+		err = h.serveFile(w, r, req, res, format, index)
+	case r.Method == http.MethodHead:
+		return nil
+	default:
+		err = streamResult(w, r, res, format, name != "")
+	}
 	h.metrics.observeQuery(res.Stats(), err)
 	return err
 }
@@ -101,19 +118,14 @@ func dryRun(res *planner.Result) any {
 
 // streamResult sends the rows. Nothing is written before the first batch is ready, so early failures get a proper
 // status. A later failure aborts the connection, because a truncated result must not look complete.
-func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f encode.Format, download string) error {
+func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f encode.Format, defuse bool) error {
 	first, err := res.Next(r.Context())
 	if err != nil {
 		return err
 	}
 
 	h := w.Header()
-	h.Set("Content-Type", f.ContentType())
 	h.Set("Trailer", "Assay-Rows, Assay-Bytes-Scanned, Assay-Status")
-	h.Set("Cache-Control", "no-store")
-	if download != "" {
-		h.Set("Content-Disposition", disposition(download, f))
-	}
 
 	encoding := ""
 	if f != encode.Parquet {
@@ -126,8 +138,7 @@ func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f
 	}
 
 	body := &warningWriter{flushCloser: compressed, header: h, res: res}
-	rows, err := encode.CopyRows(r.Context(), body, res, first, f, encode.Options{Defuse: download != ""},
-		flusher(w, body))
+	rows, err := encode.CopyRows(r.Context(), body, res, first, f, encode.Options{Defuse: defuse}, flusher(w, body))
 	if err == nil {
 		err = body.Close()
 	}
@@ -135,11 +146,37 @@ func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f
 		return err
 	}
 
-	stats := res.Stats()
-	h.Set(api.RowsTrailer, strconv.FormatInt(rows, 10))
-	h.Set(api.BytesScannedTrailer, strconv.FormatInt(stats.BytesScanned, 10))
-	h.Set(api.StatusTrailer, "ok")
+	setTotals(h, res, rows)
 	return nil
+}
+
+func setTotals(h http.Header, res *planner.Result, rows int64) {
+	h.Set(api.RowsTrailer, strconv.FormatInt(rows, 10))
+	h.Set(api.BytesScannedTrailer, strconv.FormatInt(res.Stats().BytesScanned, 10))
+	h.Set(api.StatusTrailer, "ok")
+}
+
+// serveFile sends a result with its length and ranges. The statement was planned, and thereby authorized, for this
+// request even if the file is reused.
+func (h sqlHandlers) serveFile(
+	w http.ResponseWriter, r *http.Request, req *planner.Request, res *planner.Result, f encode.Format, index uint64,
+) error {
+	principal, _ := access.PrincipalFrom(r.Context())
+	caller := fmt.Sprintf("%q %#v", principalOf(r), principal) // includes roles and the token's scope
+
+	return h.files.Serve(w, r, download.Result{
+		Key:     api.MustMarshal([]any{caller, req.SQL, req.Params, r.URL.RawQuery, stateOf(r).sessionToken, f}),
+		Version: max(index, res.CatalogIndex),
+		Fresh:   req.Cache == "bypass" || r.Method == http.MethodPost,
+		Release: func() { res.Close() },
+		Encode: func(file io.Writer) (http.Header, error) {
+			rows, err := encode.WriteAll(r.Context(), file, res, f)
+			late := http.Header{}
+			setTotals(late, res, rows)
+			setWarnings(late, res.Warnings)
+			return late, err
+		},
+	})
 }
 
 // flushEvery limits how long the rows of a slow query stay buffered.

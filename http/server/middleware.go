@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/storage/errs"
@@ -103,7 +104,7 @@ func (s *Server) authenticate(rt route, state *requestState, r *http.Request) (e
 func (s *Server) finish(rt route, state *requestState, r *http.Request, err error, elapsed time.Duration) {
 	status := state.status
 	if err != nil && status == 0 {
-		status = problem.Write(state, err)
+		status = problem.WriteAs(state, err, rt.readable && report.Wanted(r))
 	} else if status == 0 {
 		status = http.StatusOK
 	}

@@ -25,6 +25,10 @@ func formatOfMedia(name string) (encode.Format, bool) {
 		return encode.Arrow, true
 	case "application/vnd.apache.parquet", "application/x-parquet":
 		return encode.Parquet, true
+	case encode.Feather.ContentType():
+		return encode.Feather, true
+	case encode.XLSX.ContentType():
+		return encode.XLSX, true
 	case "text/plain":
 		return encode.Table, true
 	}
@@ -41,7 +45,7 @@ func negotiateFormat(r *http.Request, q *urlParams) (encode.Format, error) {
 			}
 		}
 		return "", errs.New(errs.Invalid, "bad-format", "format=%q is not supported", v).
-			WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
+			WithHint("use json, ndjson, csv, tsv, arrow, parquet, feather, xlsx or table")
 	}
 
 	best, bestQ := encode.JSON, 0.0

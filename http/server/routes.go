@@ -14,7 +14,7 @@ func (s *Server) routes() []route {
 	lister := clusterLister{node: s.cfg.Node, relay: s.relay}
 
 	all := slices.Concat(
-		sqlHandlers{engine: d.Engine, metrics: s.metrics}.routes(),
+		sqlHandlers{engine: d.Engine, catalog: d.Catalog, files: s.files, metrics: s.metrics}.routes(),
 		queryHandlers{engine: d.Engine, queries: s.queries, lister: lister}.routes(),
 		tableHandlers{catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs}.routes(),
 		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),
@@ -55,6 +55,7 @@ type route struct {
 	anonymous bool       // needs no credentials and ignores unknown parameters, but is otherwise ordinary
 	secret    bool       // carries credentials, so Idempotency-Key is ignored
 	session   bool       // reads the client's SQL session
+	readable  bool       // errors are plain text if the client asks for that
 	nodeLocal relay.Kind // if set, the request is forwarded to the node that owns the resource
 
 	// Used only in the OpenAPI document.

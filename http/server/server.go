@@ -10,11 +10,13 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
+	"path/filepath"
 	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/server/background"
+	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/idempotency"
 	"github.com/assaydb/assay/http/server/relay"
 )
@@ -28,6 +30,7 @@ type Server struct {
 	loads    *limit.Semaphore
 	replies  *idempotency.Cache
 	queries  *background.Runner
+	files    *download.Cache
 	relay    *relay.Relay // nil on a standalone node
 	http     *http.Server
 	draining atomic.Bool
@@ -53,6 +56,9 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 	}
 
 	var err error
+	if s.files, err = download.Open(filepath.Join(cfg.Dir, "downloads"), cfg.MaxResult); err != nil {
+		return nil, err
+	}
 	s.queries, err = background.Open(background.Config{
 		Dir:             cfg.Dir,
 		MaxRunning:      cfg.MaxBackground,
@@ -137,6 +143,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.Drain()
 	s.waitIdle(ctx)
 	s.queries.Close()
+	defer s.files.Close()
 	err := s.http.Shutdown(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
 		s.log.Warn("aborting requests that are still running")

@@ -23,12 +23,7 @@ func saveResult(ctx context.Context, name string, res *planner.Result, limit int
 	defer f.Close()
 
 	out := &limitedWriter{w: f, limit: limit}
-	first, err := res.Next(ctx)
-	if err != nil {
-		return 0, 0, err
-	}
-
-	rows, err = encode.CopyRows(ctx, out, res, first, encode.Arrow, encode.Options{}, func() error { return nil })
+	rows, err = encode.WriteAll(ctx, out, res, encode.Arrow)
 	if err != nil {
 		return rows, out.size, err
 	}

@@ -2,7 +2,9 @@ package encode
 
 import (
 	"context"
+	"errors"
 	"io"
+	"slices"
 
 	"github.com/apache/arrow/go/v17/arrow"
 	"github.com/apache/arrow/go/v17/arrow/ipc"
@@ -14,19 +16,57 @@ import (
 // typeKey is the field metadata key for the SQL type, which the Arrow type does not always determine (JSON, TIME).
 const typeKey = "assay.type"
 
-// arrowWriter writes an IPC stream. Buffers are uncompressed, which every reader supports.
+// arrowWriter writes an IPC stream or file. Buffers are uncompressed, which every reader supports.
 type arrowWriter struct {
-	w      *ipc.Writer
+	w interface {
+		Write(arrow.Record) error
+		Close() error
+	}
 	schema *arrow.Schema
 }
 
-func newArrow(w io.Writer, fields []batch.Field) *arrowWriter {
+func arrowSchema(fields []batch.Field) *arrow.Schema {
 	list := batch.ArrowSchema(fields).Fields()
 	for i, f := range fields {
 		list[i].Metadata = arrow.NewMetadata([]string{typeKey}, []string{f.Type.String()})
 	}
-	s := arrow.NewSchema(list, nil)
+	return arrow.NewSchema(list, nil)
+}
+
+func newArrow(w io.Writer, fields []batch.Field) *arrowWriter {
+	s := arrowSchema(fields)
 	return &arrowWriter{w: ipc.NewWriter(w, ipc.WithSchema(s)), schema: s}
+}
+
+// newFeather writes Feather V2, the IPC file format. Duplicate names are numbered, because data frames refuse them.
+func newFeather(w io.Writer, fields []batch.Field) (Writer, error) {
+	fields = slices.Clone(fields)
+	for i, name := range distinctNames(fields) {
+		fields[i].Name = name
+	}
+
+	s := arrowSchema(fields)
+	file, err := ipc.NewFileWriter(&offsetWriter{w: w}, ipc.WithSchema(s))
+	return &arrowWriter{w: file, schema: s}, err
+}
+
+// offsetWriter adapts a stream for ipc.FileWriter, which seeks only to learn its position.
+type offsetWriter struct {
+	w      io.Writer
+	offset int64
+}
+
+func (o *offsetWriter) Write(p []byte) (int, error) {
+	n, err := o.w.Write(p)
+	o.offset += int64(n)
+	return n, err
+}
+
+func (o *offsetWriter) Seek(offset int64, whence int) (int64, error) {
+	if offset != 0 || whence != io.SeekCurrent {
+		return 0, errors.ErrUnsupported
+	}
+	return o.offset, nil
 }
 
 func (a *arrowWriter) Batch(b *batch.Batch) error {

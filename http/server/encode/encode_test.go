@@ -101,7 +101,7 @@ func TestGolden(t *testing.T) {
 		{
 			encode.CSV,
 			encode.Options{Defuse: true},
-			"b,i,t,u,d,w,f,day,ts,tm,s,e\n" +
+			"\ufeffb,i,t,u,d,w,f,day,ts,tm,s,e\n" +
 				"true,1000000000000000,-7,18446744073709551615,2.850,1844674407370955.1616,-Inf,2025-01-20,2025-01-20T07:21:26.5Z,-25:00:00,\"'=a,\"\"b\"\"\nc\x01é\xff\",\"\"\n,,,,,,,,,,,\n",
 		},
 		{
@@ -128,10 +128,10 @@ func TestJSONParsesWithoutRows(t *testing.T) {
 func TestDefuseCoversEveryStart(t *testing.T) {
 	fields := []batch.Field{{Name: "=cmd", Type: schema.TypeVarchar}}
 	for _, start := range []string{"=", "+", "-", "@", "\t", "\r"} {
-		v := batch.NewConst(schema.TextValue(start+"1"), 1)
+		v := batch.NewConst(schema.TextValue(start+"A1"), 1)
 		out := write(t, encode.CSV, encode.Options{Defuse: true}, fields,
 			&batch.Batch{Len: 1, Cols: []*batch.Vector{v}})
-		rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
+		rows, err := csv.NewReader(strings.NewReader(strings.TrimPrefix(out, "\ufeff"))).ReadAll()
 		if err != nil || rows[0][0] != "'=cmd" || !strings.HasPrefix(rows[1][0], "'") {
 			t.Errorf("%q: %q, %v", start, rows, err)
 		}

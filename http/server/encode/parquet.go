@@ -23,7 +23,7 @@ func newParquet(w io.Writer, fields []batch.Field) *parquetWriter {
 		t.Columns = append(t.Columns, schema.Column{ID: uint32(i + 1), Name: names[i], Type: storable(f.Type)})
 	}
 	return &parquetWriter{
-		w:       segment.NewWriter(w, segment.Options{Table: t, ID: schema.NewID(), Bare: true}),
+		w:       segment.NewWriter(w, segment.Options{Table: t, Bare: true}),
 		columns: t.Columns,
 	}
 }

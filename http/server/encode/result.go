@@ -36,6 +36,15 @@ func CopyRows(
 	return rows, enc.Finish(footer)
 }
 
+// WriteAll encodes a whole result to a file and returns the row count.
+func WriteAll(ctx context.Context, w io.Writer, res *planner.Result, f Format) (int64, error) {
+	first, err := res.Next(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return CopyRows(ctx, w, res, first, f, Options{}, func() error { return nil })
+}
+
 // StatsOf converts query statistics to their JSON form.
 func StatsOf(st planner.Stats) api.Stats {
 	return api.Stats{

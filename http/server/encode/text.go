@@ -5,6 +5,7 @@ import (
 	"io"
 	"strconv"
 
+	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
@@ -17,7 +18,7 @@ type csvWriter struct {
 }
 
 func newCSV(w io.Writer, fields []batch.Field, opts Options) *csvWriter {
-	c := &csvWriter{sink: sink{w: w}, defuse: opts.Defuse}
+	c := &csvWriter{sink: newTextSink(w, opts), defuse: opts.Defuse}
 	for i, f := range fields {
 		if i > 0 {
 			c.buf = append(c.buf, ',')
@@ -48,15 +49,17 @@ func (c *csvWriter) Batch(b *batch.Batch) error {
 
 func (c *csvWriter) Finish(Footer) error { return c.flush() }
 
-// formulaStart reports whether a spreadsheet could run the cell as a formula.
-func formulaStart(s []byte) bool {
-	return len(s) > 0 && bytes.IndexByte([]byte("=+-@\t\r"), s[0]) >= 0
+func newTextSink(w io.Writer, opts Options) sink {
+	if opts.Defuse {
+		return sink{w: w, buf: []byte(spreadsheet.ByteOrderMark)}
+	}
+	return sink{w: w}
 }
 
 // appendQuoted appends text as a CSV cell. To prevent formula injection, defuse prefixes risky cells with an
 // apostrophe, which marks them as text in a spreadsheet. Numbers and times never need it.
 func appendQuoted(dst, s []byte, defuse bool) []byte {
-	risky := defuse && formulaStart(s)
+	risky := defuse && spreadsheet.IsFormula(s)
 	if len(s) > 0 && !risky && !bytes.ContainsAny(s, ",\"\r\n") {
 		return append(dst, s...)
 	}
@@ -105,7 +108,7 @@ type tsvWriter struct {
 }
 
 func newTSV(w io.Writer, fields []batch.Field, opts Options) *tsvWriter {
-	t := &tsvWriter{sink: sink{w: w}, defuse: opts.Defuse}
+	t := &tsvWriter{sink: newTextSink(w, opts), defuse: opts.Defuse}
 	for i, f := range fields {
 		if i > 0 {
 			t.buf = append(t.buf, '\t')
@@ -117,7 +120,7 @@ func newTSV(w io.Writer, fields []batch.Field, opts Options) *tsvWriter {
 }
 
 func (t *tsvWriter) text(s []byte) {
-	if t.defuse && formulaStart(s) {
+	if t.defuse && spreadsheet.IsFormula(s) {
 		t.buf = append(t.buf, '\'')
 	}
 	t.buf = appendBackslashed(t.buf, s)

@@ -2,7 +2,9 @@ package encode
 
 import (
 	"io"
+	"net/http"
 
+	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -18,11 +20,15 @@ const (
 	TSV     Format = "tsv"
 	Arrow   Format = "arrow"
 	Parquet Format = "parquet"
+	Feather Format = "feather"
+	XLSX    Format = "xlsx"
 	Table   Format = "table"
 )
 
 // Formats lists the supported formats.
-func Formats() []Format { return []Format{JSON, NDJSON, CSV, TSV, Arrow, Parquet, Table} }
+func Formats() []Format {
+	return []Format{JSON, NDJSON, CSV, TSV, Arrow, Parquet, Feather, XLSX, Table}
+}
 
 // ContentType is the media type that a format is sent as.
 func (f Format) ContentType() string {
@@ -39,8 +45,18 @@ func (f Format) ContentType() string {
 		return "application/vnd.apache.arrow.stream"
 	case Parquet:
 		return "application/vnd.apache.parquet"
+	case Feather:
+		return "application/vnd.apache.arrow.file"
+	case XLSX:
+		return spreadsheet.MediaType
 	}
 	return "text/plain; charset=utf-8"
+}
+
+// ServedAsFile reports whether a result is encoded completely before it is sent. Readers of a URL need ranges, and a
+// workbook can exceed Excel's limits at any row, which deserves a proper error.
+func (f Format) ServedAsFile(method string) bool {
+	return f == XLSX || method != http.MethodPost && (f == Parquet || f == Feather)
 }
 
 // Extension is the file name extension of a format, with its dot.
@@ -67,7 +83,7 @@ type Footer struct {
 
 // Options configures a Writer.
 type Options struct {
-	Defuse bool // CSV and TSV: escape cells that a spreadsheet would run as formulas
+	Defuse bool // CSV and TSV: add a byte order mark, and escape cells that a spreadsheet would run as formulas
 }
 
 // New returns a Writer that encodes to w in format f. The caller closes w.
@@ -85,11 +101,15 @@ func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, err
 		return newTable(w, fields), nil
 	case Arrow:
 		return newArrow(w, fields), nil
+	case Feather:
+		return newFeather(w, fields)
+	case XLSX:
+		return newXLSX(w, fields)
 	case Parquet:
 		return newParquet(w, fields), nil
 	}
 	return nil, errs.New(errs.Invalid, "bad-format", "there is no format %q", f).
-		WithHint("use json, ndjson, csv, tsv, arrow, parquet or table")
+		WithHint("use json, ndjson, csv, tsv, arrow, parquet, feather, xlsx or table")
 }
 
 // flushBytes is the buffer size at which text is written out.

@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -120,7 +121,10 @@ func From(err error) api.Problem {
 }
 
 // Write sends err as a problem response and returns its status.
-func Write(w http.ResponseWriter, err error) int {
+func Write(w http.ResponseWriter, err error) int { return WriteAs(w, err, false) }
+
+// WriteAs is Write with a choice of plain text.
+func WriteAs(w http.ResponseWriter, err error, text bool) int {
 	p := From(err)
 	h := w.Header()
 	h.Del("Content-Encoding")
@@ -133,6 +137,10 @@ func Write(w http.ResponseWriter, err error) int {
 		h.Set("WWW-Authenticate", `Bearer realm="assay"`)
 	}
 
+	if text {
+		report.Write(w, p.Status, report.Refusal(&p)) //nolint:errcheck // the client has disconnected
+		return p.Status
+	}
 	w.WriteHeader(p.Status)
 	body, _ := json.Marshal(p)
 	w.Write(append(body, '\n')) //nolint:errcheck // the client has disconnected

@@ -1,0 +1,40 @@
+//go:build unix
+
+package main_test
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// TestDocsClients runs each snippet of the clients page after the tutorial. A snippet's last word is its output.
+func TestDocsClients(t *testing.T) {
+	pages := docPages(t)
+	for _, client := range []struct{ language, probe, run string }{
+		{"python", "python3 -c 'import polars'", "python3 -"},
+		{"r", "Rscript --version", "Rscript -"},
+		{"sh", "duckdb -version", "sh -e"},
+		{"sql", "duckdb -c 'LOAD httpfs'", "duckdb -bail -csv -noheader"},
+		{"js", "node -e fetch", "node --no-warnings --input-type=module"},
+	} {
+		t.Run(client.language, func(t *testing.T) {
+			err := exec.Command("bash", "-c", "command -v curl && "+client.probe).Run()
+			if err != nil {
+				t.Skipf("%s: %v; see `make clients` and the page", client.probe, err)
+			}
+
+			snippets := codeBlocks(pages["docs/clients.md"], client.language)
+			if len(snippets) == 0 {
+				t.Fatal("the page has no snippet")
+			}
+			session := pages["docs/tutorial.md"]
+			for _, snippet := range snippets {
+				output := snippet[strings.LastIndex(snippet, " ")+1:]
+				hereDoc := "<<EOF\n" + strings.ReplaceAll(snippet, "$", `\$`) + "EOF\n"
+				session += "```console\n$ LC_ALL=C " + client.run + hereDoc + output + "```\n"
+			}
+			runSession(t, session)
+		})
+	}
+}

@@ -1,0 +1,3 @@
+// Package report renders receipts and refusals as text for people. The server and the command line share it. The
+// wording may change; programs read the JSON.
+package report

@@ -1,0 +1,143 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"unicode"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/storage/plural"
+)
+
+// Summary describes the outcome of a load in one line.
+func Summary(r *ingest.Receipt) string {
+	what := "loaded"
+	switch {
+	case r.Rehearsal && r.State == ingest.StateHeld:
+		what = "would hold for approval"
+	case r.State == ingest.StateHeld:
+		what = "held for approval:"
+	case !isCurrent(r):
+		what = r.State + ", not visible:"
+	case r.Duplicate:
+		what = "already there:"
+	case r.Rehearsal:
+		what = "would load"
+	case r.Replaced != nil:
+		what = fmt.Sprintf("replaced %s:", r.Replaced)
+	}
+	return fmt.Sprintf("%s %s into %s, %d rejected, delivery %s",
+		what, plural.Count(r.Accepted, "row"), r.Table, r.Rejected, r.DeliveryID)
+}
+
+func isCurrent(r *ingest.Receipt) bool { return r.State == "" || r.State == "live" }
+
+// Receipt describes what was understood, what was rejected and what to do.
+func Receipt(r *ingest.Receipt) string {
+	return Summary(r) + "\n" +
+		section("Understood", understood(r)) +
+		section("Columns", columns(r)) +
+		section("Fixed for later files", r.Fixed) +
+		section("Warnings", r.Warnings) +
+		section("Rejected", Problems(r.Problems)) +
+		section("First rejects", firstRejects(r)) +
+		section("What to do", nextSteps(r))
+}
+
+func section(title string, lines []string) string {
+	if len(lines) == 0 {
+		return ""
+	}
+
+	var out strings.Builder
+	out.WriteString("\n" + title + "\n")
+	for _, line := range lines {
+		out.WriteString("  " + strings.TrimRight(printable(line), " ") + "\n")
+	}
+	return out.String()
+}
+
+// printable keeps a file's text from controlling the terminal.
+func printable(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return unicode.ReplacementChar
+		}
+		return r
+	}, s)
+}
+
+func understood(r *ingest.Receipt) []string {
+	records := fmt.Sprintf("%s: %d accepted, %d rejected", plural.Count(r.RecordsIn, "record"), r.Accepted, r.Rejected)
+	if r.Deleted > 0 {
+		records += fmt.Sprintf(", %d deleted since", r.Deleted)
+	}
+
+	lines := []string{records}
+	if r.Source != "" || r.Period != "" {
+		lines = append(lines, fmt.Sprintf("source %s, period %s", cmp.Or(r.Source, "none"), cmp.Or(r.Period, "none")))
+	}
+	if r.Statement == nil {
+		lines = append(lines, Layout(&r.Dialect, r.Member, r.Sheet))
+	}
+	for _, skipped := range r.Aside {
+		if skipped.Text != "" {
+			lines = append(lines, fmt.Sprintf("skipped line %d: %.80q", skipped.Line, skipped.Text))
+		}
+	}
+	return lines
+}
+
+func columns(r *ingest.Receipt) []string {
+	var out strings.Builder
+	table := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
+	fmt.Fprint(table, "name\ttype\tnulls\trange")
+	for _, c := range r.Columns {
+		fmt.Fprintf(table, "\n%s\t%s\t%d\t", c.Name, c.Type, c.Nulls)
+		if c.Min != "" {
+			fmt.Fprintf(table, "%s to %s", c.Min, c.Max)
+		}
+	}
+	table.Flush() //nolint:errcheck // a strings.Builder does not fail
+	return strings.Split(out.String(), "\n")
+}
+
+// Problems lists rejects by column and cause, one cause per line.
+func Problems(problems []reject.Problem) []string {
+	return strings.Split((&reject.Problems{Kinds: problems}).String(), "\n  ")[1:]
+}
+
+func firstRejects(r *ingest.Receipt) (lines []string) {
+	const maxShown = 5
+	for _, rec := range r.FirstRejects[:min(len(r.FirstRejects), maxShown)] {
+		lines = append(lines, fmt.Sprintf("line %d: %.100q", rec.Line, cmp.Or(rec.Raw, string(rec.RawBase64))))
+	}
+	return lines
+}
+
+func nextSteps(r *ingest.Receipt) []string {
+	id := r.DeliveryID.String()
+	switch {
+	case r.Rehearsal:
+		return []string{"Nothing was stored. To load the file, send it again without rehearse."}
+	case r.State == ingest.StateHeld:
+		return []string{
+			"The rows are not visible yet: " + r.HeldFor,
+			"To accept them: assay delivery approve " + id,
+			"To discard them: assay delivery reject " + id,
+		}
+	case !isCurrent(r):
+		return nil
+	case r.Rejected > r.Amended:
+		return []string{
+			"Download the rejected lines from /v1/deliveries/" + id + "/resend.csv and correct them.",
+			"Load them into the same table with amends=" + id + " (--amends on the command line).",
+		}
+	case len(r.Warnings) > 0:
+		return []string{"Check the warnings. If the file was misread: assay delivery revert " + id}
+	}
+	return []string{"Nothing."}
+}

@@ -1,0 +1,12 @@
+// Package download serves query results as files with a length, an ETag and byte ranges. Start with [Cache.Serve].
+//
+// A Parquet reader asks for the length, then the footer, then some columns. All answers must come from the same bytes,
+// but a second run of the query may order its rows differently, so the file is kept for a few minutes:
+//
+//	HEAD                 run the query, keep the file
+//	GET bytes=9000-9999  same file
+//	                     (the catalog changes: a load, or a revoked permission)
+//	GET bytes=4-8999     run the query again; 206 if the bytes are the same, else 412
+//
+// A Cache is safe for concurrent use. Timers delete its idle files.
+package download

@@ -1,0 +1,58 @@
+package encode
+
+import (
+	"io"
+
+	"github.com/assaydb/assay/ingest/spreadsheet"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// xlsxWriter writes an Excel workbook with typed cells.
+type xlsxWriter struct{ w *spreadsheet.Writer }
+
+func newXLSX(w io.Writer, fields []batch.Field) (Writer, error) {
+	names := make([]string, len(fields))
+	for i, f := range fields {
+		names[i] = f.Name
+	}
+	sheet, err := spreadsheet.NewWriter(w, names)
+	return xlsxWriter{sheet}, err
+}
+
+func (x xlsxWriter) Batch(b *batch.Batch) error {
+	for row := range b.NumSelected() {
+		if b.Sel != nil {
+			row = int(b.Sel[row])
+		}
+		for _, v := range b.Cols {
+			x.cell(v, row)
+		}
+		if err := x.w.EndRow(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x xlsxWriter) cell(v *batch.Vector, row int) {
+	if v.IsNull(row) {
+		x.w.Null()
+		return
+	}
+
+	switch values, i := v.Index(row); {
+	case v.Type.Kind == schema.Boolean:
+		x.w.Bool(values.I[i] != 0)
+	case v.Type.Class() == schema.ClassFloat64:
+		x.w.Float(values.F[i])
+	case v.Type.IsNumeric():
+		x.w.Decimal(string(appendPlain(nil, v, row)))
+	case v.Type.Kind == schema.Date || v.Type.Kind == schema.Timestamp:
+		x.w.Time(string(appendPlain(nil, v, row)))
+	default:
+		x.w.Text(string(appendPlain(nil, v, row)))
+	}
+}
+
+func (x xlsxWriter) Finish(Footer) error { return x.w.Close() }

@@ -250,6 +250,7 @@ func (n *Node) openEngine(context.Context) error {
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
 	}
 	n.engine = planner.New(planner.Config{
+		Access:     NewAccessStore(n),
 		Catalog:    n.catalog,
 		Statistics: n.store,
 		Rejects:    n.loader,

@@ -14,6 +14,9 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := d.exec.guard.CanManage(old); err != nil {
+		return nil, d.exec.withPosition(err, n.Pos, 0)
+	}
 
 	t := *old
 	t.Columns = slices.Clone(old.Columns)
@@ -22,6 +25,10 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 			return nil, err
 		}
 	}
+	if err := d.exec.guard.Rights().Policy().CheckRedefinition(old, &t); err != nil {
+		return nil, d.exec.withPosition(err, n.Pos, 0)
+	}
+
 	res, err := d.propose(&catalog.PutTable{Table: t, Expect: old.Version, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, n.Pos, 0)
 }

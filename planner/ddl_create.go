@@ -114,6 +114,7 @@ func (d *ddlHandler) replayCreate(n *sqlparse.CreateTable, t *schema.Table) (*Re
 }
 
 func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
+	d.exec.footprint.addName(n.Name)
 	if v, ok := d.exec.snap.View(n.Name); ok {
 		return nil, d.exec.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q already exists as a view", v.Name)
 	}

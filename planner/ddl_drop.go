@@ -29,6 +29,10 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 		errs.As(err).MySQL = 1051
 		return nil, err
 	}
+	if err := d.exec.guard.CanManage(t); err != nil {
+		return nil, d.exec.withPosition(err, name.Pos, 0)
+	}
+
 	res, err := d.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, name.Pos, 1051)
 }
@@ -41,6 +45,7 @@ func (d *ddlHandler) dropView(n *sqlparse.DropView) (*Result, error) {
 	}
 
 	name := n.Views[0]
+	d.exec.footprint.addName(name.Name)
 	v, ok := d.exec.newBinder().FindView(name.Name)
 	if ok {
 		res, err := d.propose(&catalog.DropTable{Name: v.Name, Expect: v.Version, At: d.exec.now().UnixMicro()})

@@ -9,6 +9,7 @@ import (
 
 // createView creates or replaces a view.
 func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
+	d.exec.footprint.addName(n.Name)
 	if t, ok := d.exec.snap.Table(n.Name); ok {
 		return nil, d.exec.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q already exists as a table", t.Name)
 	}

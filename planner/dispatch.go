@@ -11,7 +11,8 @@ import (
 )
 
 // Query accepts one statement. It returns once the columns are known: a failure before that is the returned error, one
-// after it comes from Next. The result must be closed. Cancelling ctx stops the query.
+// after it comes from Next. The result must be closed. Cancelling ctx stops the query. The statement runs with the
+// rights of ctx's access.Principal.
 func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 	s, err := e.newExecution(ctx, req)
 	if err != nil {
@@ -20,10 +21,20 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 
 	res, err := s.parseAndRun()
 	if err != nil {
-		err = s.annotateError(err)
+		err = sqlparse.RedactError(s.annotateError(err), req.SQL)
+		if e := errs.As(err); s.secret && e != nil && e.SQL != nil {
+			e.SQL.Excerpt = ""
+		}
 		s.end()
 		e.log.Info("query refused", "query", s.id, "kind", errs.KindOf(err), "code", codeOf(err))
 		return nil, err
+	}
+
+	if s.footprint.restricted {
+		res.Withheld, res.Estimate = true, Estimate{}
+		if req.MaxBytes > 0 {
+			s.addWarning(maxBytesIgnored())
+		}
 	}
 
 	res.QueryID = s.id
@@ -73,7 +84,14 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 	return res, nil
 }
 
-func (s *execution) dispatch(stmt sqlparse.Statement) (*Result, error) {
+func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
+	if change, ok := stmt.(sqlparse.AccessChange); ok {
+		s.footprint.Subjects = change.Subjects()
+	}
+	if s.footprint.Kind, err = s.guard.Authorize(stmt); err != nil {
+		return nil, err
+	}
+
 	switch n := stmt.(type) {
 	case sqlparse.Query:
 		s.applyMaxExecutionTime()
@@ -86,6 +104,8 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (*Result, error) {
 		return s.explain(n)
 	case *sqlparse.Show:
 		return s.runShow(n)
+	case *sqlparse.ShowAccess:
+		return accessHandler{s}.show(n)
 	case *sqlparse.Use:
 		return s.useDatabase(n)
 	case *sqlparse.Set:
@@ -119,6 +139,10 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (*Result, error) {
 		return newDDL(s).createView(n)
 	case *sqlparse.DropView:
 		return newDDL(s).dropView(n)
+	case sqlparse.AccessChange:
+		return accessHandler{s}.change(n)
+	case *sqlparse.Kill:
+		return accessHandler{s}.kill(n)
 	}
 	return nil, errs.New(errs.Internal, "bug", "BUG: no way to run %T", stmt)
 }
@@ -128,6 +152,10 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 	p, err := s.resolveExecute(n)
 	if err != nil {
 		return nil, err
+	}
+	if sqlparse.Redact(p.Text) != p.Text {
+		s.secret = true
+		s.queries.setText(s.id, "EXECUTE "+n.Name.Name+" ...")
 	}
 	if s.using, err = s.evalExprs("USING", n.Using); err != nil {
 		return nil, err
@@ -166,10 +194,11 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
 	h := showHandler{
 		sql:       s.req.SQL,
-		principal: s.req.Principal.Name,
+		guard:     s.guard,
 		snap:      s.snap,
 		settings:  s.effectiveSettings(),
-		queries:   s.queries,
+		queries:   accessHandler{s}.visibleQueries,
+		registry:  s.queries,
 		now:       s.now,
 		newBinder: s.newBinder,
 	}

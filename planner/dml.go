@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -23,40 +24,39 @@ type dmlHandler struct {
 func newDML(s *execution) *dmlHandler { return &dmlHandler{exec: s, writer: s.writer} }
 
 // writableTable finds a table whose rows a statement may change.
-func (d *dmlHandler) writableTable(name string, p sqlparse.Pos) (*schema.Table, bind.Access, error) {
+func (d *dmlHandler) writableTable(right access.Right, name string, p sqlparse.Pos) (*schema.Table, error) {
 	if v, ok := d.exec.newBinder().FindView(name); ok {
-		return nil, bind.Access{}, d.exec.errorf(p, errs.Meaning, "view", 1288,
+		return nil, d.exec.errorf(p, errs.Meaning, "view", 1288,
 			"%q is a view and has no rows of its own", v.Name).WithHint("change the tables that its query reads")
 	}
 	if d.exec.newBinder().IsSystem(name) {
-		return nil, bind.Access{}, d.exec.errorf(p, errs.Meaning, "system-table", 1288,
+		return nil, d.exec.errorf(p, errs.Meaning, "system-table", 1288,
 			"%q is a system table and cannot be changed", name)
 	}
 
-	t, access, err := d.exec.newBinder().FindTable(name, p)
+	t, _, err := d.exec.newBinder().FindTable(name, p)
 	if err != nil {
-		return nil, access, err
+		return nil, err
 	}
-	if access.ReadOnly {
-		return nil, access, d.exec.errorf(p, errs.Denied, "read-only-table", 1142,
-			"you may read table %q but not change it", t.Name)
+	if err := d.exec.guard.CanChangeRows(right, t); err != nil {
+		return nil, d.exec.withPosition(err, p, 0)
 	}
 	if err := t.CheckNotAttached("its rows cannot be changed here"); err != nil {
-		return nil, access, d.exec.withPosition(err, p, 1288)
+		return nil, d.exec.withPosition(err, p, 1288)
 	}
 
 	if d.exec.req.At != 0 {
-		return nil, access, errs.New(errs.Invalid, "at-past", "at= shows the past, which cannot be changed").
+		return nil, errs.New(errs.Invalid, "at-past", "at= shows the past, which cannot be changed").
 			WithHint("leave at= out")
 	}
 	if d.writer == nil {
-		return nil, access, noWriterError()
+		return nil, noWriterError()
 	}
-	return t, access, nil
+	return t, nil
 }
 
 func (d *dmlHandler) statementInfo() Statement {
-	return Statement{Text: d.withValuesHash(d.exec.req.SQL), By: d.exec.req.Principal.Name, Key: d.exec.req.Key}
+	return Statement{Text: d.withValuesHash(d.exec.req.SQL), By: d.exec.principal.Name, Key: d.exec.req.Key}
 }
 
 // withValuesHash prefixes text with a hash of the session values it uses. Reusing an idempotency key with other values

@@ -6,12 +6,13 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
-	t, _, err := d.writableTable(n.Table, n.Pos)
+	t, err := d.writableTable(access.Load, n.Table, n.Pos)
 	if err != nil {
 		return nil, err
 	}
@@ -56,6 +57,7 @@ func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion,
 	if err != nil {
 		return nil, d.exec.withPosition(err, p, 0)
 	}
+	d.exec.footprint.deliveries = append(d.exec.footprint.deliveries, done.ID)
 	return d.insertResult(done, false), nil
 }
 

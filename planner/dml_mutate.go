@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -29,6 +30,7 @@ type mutation struct {
 	table *schema.Table
 	name  sqlparse.TableName
 	kind  string
+	right access.Right
 	where sqlparse.Expr
 	set   []sqlparse.Assignment
 }
@@ -38,6 +40,7 @@ func (d *dmlHandler) deleteRows(n *sqlparse.Delete) (*Result, error) {
 		exec:  d.exec,
 		dml:   d,
 		kind:  "delete",
+		right: access.Delete,
 		where: n.Where,
 		name:  sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias},
 	})
@@ -48,6 +51,7 @@ func (d *dmlHandler) updateRows(n *sqlparse.Update) (*Result, error) {
 		exec:  d.exec,
 		dml:   d,
 		kind:  "update",
+		right: access.Update,
 		where: n.Where,
 		set:   n.Set,
 		name:  sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias},
@@ -55,13 +59,9 @@ func (d *dmlHandler) updateRows(n *sqlparse.Update) (*Result, error) {
 }
 
 func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
-	t, access, err := d.writableTable(m.name.Name, m.name.Pos)
+	t, err := d.writableTable(m.right, m.name.Name, m.name.Pos)
 	if err != nil {
 		return nil, err
-	}
-	if access.RowFilter != nil || len(access.Masks) > 0 {
-		return nil, d.exec.errorf(m.name.Pos, errs.Denied, "partly-visible", 1142,
-			"you see only a part of table %q: deliveries are rewritten whole, so you cannot change its rows", t.Name)
 	}
 
 	m.table = t

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/admission"
-	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -32,7 +32,7 @@ type Scatter interface {
 type Config struct {
 	Catalog Catalog
 	Scatter Scatter
-	Policy  bind.Policy // nil allows everyone everything
+	Access  *access.Store // nil: statements cannot change the catalog's access policy, which still applies
 
 	Writer     Writer     // nil: statements cannot change rows
 	Rejects    Rejects    // source of assay.rejects; if nil, that table is empty
@@ -46,7 +46,8 @@ type Config struct {
 type Engine struct {
 	catalog    Catalog
 	scatter    Scatter
-	policy     bind.Policy
+	accounts   *access.Store
+	policies   access.Cache
 	limits     Limits
 	now        func() time.Time
 	log        *slog.Logger
@@ -65,13 +66,10 @@ func New(c Config) *Engine {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.Policy == nil {
-		c.Policy = bind.AllowAll{}
-	}
 
 	c.Limits = c.Limits.withDefaults()
 	return &Engine{
-		catalog: c.Catalog, scatter: c.Scatter, policy: c.Policy, limits: c.Limits, now: c.Now, log: c.Logger,
+		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
 		rejects: c.Rejects, writer: c.Writer,
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]int64{}},

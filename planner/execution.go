@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -32,6 +34,10 @@ type execution struct {
 	release  func() // releases the admission permit; nil before admission
 	plans    int    // number of plans built so far
 
+	principal access.Principal
+	guard     *guard.Resolver
+	footprint *Footprint
+
 	planOnly bool // EXPLAIN without ANALYZE: nothing may run
 
 	session        *sessions.State // the client's current session
@@ -40,6 +46,7 @@ type execution struct {
 	needs          sqlparse.Needs
 	executing      *sqlparse.Execute // the EXECUTE being run, if any
 	using          []schema.Value    // its values for ?
+	secret         bool              // they may be passwords
 }
 
 // planID returns an ID for the next plan. The first plan uses the statement's ID.
@@ -70,7 +77,11 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		started: now,
 		env:     &expr.Env{Zone: zone, Now: now.UnixMicro()},
 		session: cmp.Or(req.Session, &sessions.State{}),
+
+		principal: principalOf(ctx, req),
+		footprint: cmp.Or(req.Footprint, &Footprint{}),
 	}
+	*s.footprint = Footprint{}
 	timeout := e.limits.Timeout
 	if req.Timeout > 0 {
 		timeout = min(timeout, req.Timeout)
@@ -81,7 +92,10 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		errs.New(errs.Timeout, "query-timeout", "the query ran longer than its timeout of %s", timeout))
 	s.env.Warnings = &expr.Warnings{}
 	s.ctx = expr.WithWarnings(ctx, s.env.Warnings)
-	e.queries.add(Running{s.id, req.Principal.Name, req.SQL, now}, cancel)
+	e.queries.add(Running{
+		ID: s.id, Principal: s.principal.Name, Owner: s.principal.Owner(), SQL: sqlparse.Redact(req.SQL), Started: now,
+		scope: s.principal.Scope,
+	}, cancel)
 	ended := false
 	s.end = func() {
 		if ended {
@@ -96,6 +110,13 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		}
 	}
 	return s, nil
+}
+
+func principalOf(ctx context.Context, req *Request) access.Principal {
+	if p, ok := access.PrincipalFrom(ctx); ok {
+		return p
+	}
+	return access.Open(req.Principal.Name)
 }
 
 // addTimeout cancels the statement with cause after limit.
@@ -130,7 +151,7 @@ func (s *execution) annotateError(err error) error {
 	return errs.New(errs.Canceled, "query-canceled", "the caller went away")
 }
 
-// pinSnapshot selects the snapshot that the whole statement reads.
+// pinSnapshot selects the snapshot that the whole statement reads, and the rights with which it does.
 func (s *execution) pinSnapshot() error {
 	if s.req.MinIndex > 0 {
 		if err := s.catalog.WaitIndex(s.ctx, s.req.MinIndex); err != nil {
@@ -138,6 +159,8 @@ func (s *execution) pinSnapshot() error {
 		}
 	}
 	s.snap = s.catalog.Snapshot()
+	policy := s.policies.Policy(s.snap)
+	s.guard, s.footprint.PolicyVersion = guard.New(policy.For(s.principal), s.snap), policy.Version()
 	if s.req.At == 0 {
 		return nil
 	}
@@ -152,9 +175,9 @@ func (s *execution) newBinder() *bind.Binder {
 			k := s.snap.Totals(table)
 			return k.Rows, k.Bytes
 		},
-		Text: s.req.SQL, Tables: s.snap, Policy: s.policy, Params: s.req.Params, Env: s.env, SnapshotAt: s.tablesAsOf,
-		Principal: bind.Principal{Name: s.req.Principal.Name, Roles: s.req.Principal.Roles},
-		Settings:  s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
+		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env, SnapshotAt: s.tablesAsOf,
+		Principal: s.principal.Name, OnTable: s.footprint.addTable,
+		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 	}
 }
 

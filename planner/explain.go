@@ -21,6 +21,9 @@ func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
 	}
 
 	lines := plan.Explain()
+	if s.footprint.restricted {
+		lines = strings.Split(strings.TrimSpace(logical.Format(plan.Logical)), "\n")
+	}
 	if n.Analyze && !s.req.DryRun {
 		more, err := s.analyze(plan)
 		if err != nil {
@@ -66,6 +69,9 @@ func (s *execution) analyze(plan *physical.Plan) ([]string, error) {
 	}
 
 	st, tree := r.liveStats(), r.stream.Stats()
+	if s.footprint.restricted {
+		return []string{fmt.Sprintf("run: rows=%d, time=%s", st.RowsReturned, st.Elapsed)}, r.stream.Close()
+	}
 	out := []string{fmt.Sprintf("run: rows=%d, rows scanned=%d, bytes scanned=%d, row groups=%d/%d, nodes=%d, time=%s",
 		st.RowsReturned, st.RowsScanned, st.BytesScanned, st.RowGroupsTotal-st.RowGroupsPruned, st.RowGroupsTotal,
 		st.Nodes, st.Elapsed)}

@@ -22,6 +22,9 @@ func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.footprint.hidesRows {
+		tree = withFixedOrder(tree)
+	}
 	return s.planTree(b, tree)
 }
 
@@ -36,10 +39,16 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	}
 
 	tree = logical.Optimize(tree, s.env, rules)
+	if s.req.Footprint != nil {
+		s.footprint.snap, s.footprint.trees = s.snap, append(s.footprint.trees, tree)
+	}
+
 	tables := systemTables{
 		snap:      s.snap,
 		env:       s.env,
-		principal: s.req.Principal.Name,
+		guard:     s.guard,
+		footprint: s.footprint,
+		visible:   accessHandler{s}.visibleQueries,
 		queries:   s.queries,
 		rejects:   s.rejects,
 	}
@@ -78,10 +87,15 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 
 // buildPhysical plans tree, inlining common subplans and replanning until all that remain are worthwhile.
 func (s *execution) buildPhysical(tree logical.Node, opts physical.Options) (*physical.Plan, error) {
-	for {
-		plan, err := physical.Build(logical.PruneColumns(tree), s.snap, opts)
-		if err != nil || len(plan.Inline) == 0 {
-			return plan, err
+	first := logical.PruneColumns(tree)
+	for pruned := first; ; pruned = logical.PruneColumns(tree) {
+		plan, err := physical.Build(pruned, s.snap, opts)
+		if err != nil {
+			return nil, err
+		}
+		if len(plan.Inline) == 0 {
+			plan.Logical = first // what was inlined depends on the data
+			return plan, nil
 		}
 		tree = logical.Unshare(tree, plan.Inline)
 	}
@@ -89,7 +103,11 @@ func (s *execution) buildPhysical(tree logical.Node, opts physical.Options) (*ph
 
 // checkBytes enforces max_bytes on the estimate, before any data is read.
 func (s *execution) checkBytes(p *physical.Plan) error {
-	limit := stricterLimit(stricterLimit(s.limits.MaxBytes, s.req.MaxBytes), p.PolicyLimit())
+	if s.footprint.restricted {
+		return checkRestrictedBytes(p.Bytes, s.limits.MaxBytes)
+	}
+
+	limit := stricterLimit(s.limits.MaxBytes, s.req.MaxBytes)
 	if limit <= 0 || p.Bytes <= limit {
 		return nil
 	}
@@ -106,7 +124,7 @@ func (s *execution) admit(plan *physical.Plan) error {
 	if s.release != nil {
 		return nil
 	}
-	permit, err := s.queue.Acquire(s.ctx, s.req.Principal.Name, plan.Bytes <= shortQueryBytes)
+	permit, err := s.queue.Acquire(s.ctx, s.principal.Name, plan.Bytes <= shortQueryBytes)
 	if err == nil {
 		s.release = permit.Release
 	}

@@ -69,6 +69,10 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 	if err != nil {
 		return err
 	}
+	if sqlparse.HasPassword(stmt) {
+		return errs.New(errs.Meaning, "prepared-password", "a password cannot be kept in the session").
+			WithHint("write ? in its place")
+	}
 
 	req := *s.req
 	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
@@ -98,7 +102,7 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 		_, err = newDML(&probe).updateRows(n)
 	}
 	valueIndependent := []string{
-		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "read-only-table", "system-table",
+		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "access-denied", "system-table",
 	}
 	if e := errs.As(err); missing && e != nil && !slices.Contains(valueIndependent, e.Code) {
 		return nil // it may be valid with real values

@@ -7,16 +7,20 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Running describes a query in progress. Show its SQL only to its sender and to the node's operators.
+// Running describes a query in progress. Show its SQL only to its sender and to administrators.
 type Running struct {
 	ID        schema.ID
 	Principal string
-	SQL       string
+	Owner     string // see access.Principal.Owner
+	SQL       string // without passwords
 	Started   time.Time
+
+	scope access.Scope
 }
 
 // registry tracks the running queries.
@@ -36,6 +40,14 @@ func (r *registry) add(q Running, cancel context.CancelCauseFunc) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.queries[q.ID] = registeredQuery{q, cancel}
+}
+
+func (r *registry) setText(id schema.ID, sql string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	q := r.queries[id]
+	q.SQL = sql
+	r.queries[id] = q
 }
 
 func (r *registry) remove(id schema.ID) {

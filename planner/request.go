@@ -34,14 +34,12 @@ type Request struct {
 	Detached  bool
 	Key       string // optional idempotency key of a statement that changes rows
 	Principal Principal
+	Footprint *Footprint // if not nil, Query fills it in
 	Debug     Debug
 }
 
-// Principal is the caller's identity. The access policy is applied to every table on its behalf.
-type Principal struct {
-	Name  string
-	Roles []string
-}
+// Principal names a caller whose context has no access.Principal. It has rights only while there are no users.
+type Principal struct{ Name string }
 
 // Debug disables optimizations, so that tests can show that results do not depend on them.
 type Debug struct {

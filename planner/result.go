@@ -20,6 +20,7 @@ type Result struct {
 	Fields       []batch.Field
 	CatalogIndex uint64 // the snapshot the statement ran on, or the index after the change it made
 	Estimate     Estimate
+	Withheld     bool            // Estimate and the scan figures of Stats are zero: they would reveal hidden data
 	Warnings     []Warning       // grows with Next; complete once Next has returned the end
 	Changed      bool            // the statement changed the catalog
 	Session      *sessions.State // the updated session; nil if unchanged
@@ -63,7 +64,12 @@ func (r *Result) Next(ctx context.Context) (*batch.Batch, error) {
 }
 
 // Stats may be called at any time.
-func (r *Result) Stats() Stats { return r.source.stats() }
+func (r *Result) Stats() Stats {
+	if r.Withheld {
+		return r.source.stats().withheld()
+	}
+	return r.source.stats()
+}
 
 // Close stops the query if it still runs and frees what it holds. It may be called twice.
 func (r *Result) Close() error { return r.source.close() }

@@ -14,15 +14,12 @@ import (
 type conversation struct {
 	*testing.T
 	engine  *planner.Engine
-	who     string
 	session *sessions.State
 }
 
 func (c *conversation) ask(sql string) (string, error) {
 	c.Helper()
-	rows, res, err := texts(c.Context(), c.engine, &planner.Request{
-		SQL: sql, Session: c.session, Principal: planner.Principal{Name: c.who},
-	})
+	rows, res, err := texts(c.Context(), c.engine, &planner.Request{SQL: sql, Session: c.session})
 	if err == nil && res.Session != nil {
 		c.session = res.Session
 	}
@@ -36,23 +33,6 @@ func (c *conversation) must(sql string) string {
 		c.Fatalf("%s: %v", sql, err)
 	}
 	return out
-}
-
-// A session from another user grants no extra privileges.
-func TestPreparedByAnother(t *testing.T) {
-	e := planner.New(planner.Config{Catalog: labsCatalog(t), Scatter: &canned{nodes: 1}, Policy: onlyFor{}})
-	c := &conversation{T: t, engine: e, who: "owner"}
-	c.must("PREPARE all_labs FROM SELECT COUNT(*) FROM labs")
-	c.must("EXECUTE all_labs")
-	c.who = "guest"
-	_, err := c.ask("EXECUTE all_labs")
-	want(t, err, errs.NotFound, "unknown-table")
-	if !strings.Contains(err.Error(), `in the prepared statement "all_labs"`) ||
-		errs.As(err).SQL.Prepared != "all_labs" || errs.As(err).SQL.Offset != 21 {
-		t.Errorf("%v at %+v", err, errs.As(err).SQL)
-	}
-	_, err = c.ask("PREPARE mine FROM SELECT COUNT(*) FROM labs")
-	want(t, err, errs.NotFound, "unknown-table")
 }
 
 // TestReadOnlySession: a request that may only read keeps variables and statements, and runs none that writes.

@@ -53,11 +53,15 @@ func (h *showHandler) showStatus(information bool) *logical.Values {
 	none, never := schema.NullValue(integer), schema.NullValue(timestamp)
 	for _, t := range h.newBinder().VisibleTables() {
 		k := h.snap.Totals(t.ID)
+		total := intValue
+		if !h.guard.Access(t).Whole() {
+			total = func(int64) schema.Value { return none }
+		}
 		v.Rows = append(v.Rows, append(textValues(t.Name, "Assay"), intValue(10), schema.TextValue("Compressed"),
-			intValue(k.Rows), intValue(k.Bytes/max(k.Rows, 1)), intValue(k.Bytes), intValue(0), intValue(0),
+			total(k.Rows), total(k.Bytes/max(k.Rows, 1)), total(k.Bytes), intValue(0), intValue(0),
 			intValue(0), none,
 			never, never, never, schema.TextValue("utf8mb4_bin"), none, schema.TextValue(""),
-			schema.TextValue(t.Describe()), intValue(k.Segments), intValue(k.Deliveries)))
+			schema.TextValue(t.Describe()), total(k.Segments), total(k.Deliveries)))
 	}
 	return v
 }
@@ -69,12 +73,13 @@ func showIndexes() *logical.Values {
 }
 
 // showColumns lists the columns of SELECT *.
-func showColumns(t *schema.Table, full bool) *logical.Values {
+func (h *showHandler) showColumns(t *schema.Table, full bool) *logical.Values {
 	v := textTable(strings.Fields("Field Type Null Key Default Extra"))
 	if full {
 		v = textTable(strings.Fields("Field Type Collation Null Key Default Extra Privileges Comment"))
 	}
 
+	privileges := h.guard.ColumnPrivileges(t)
 	for _, c := range t.Columns {
 		key, collation := "", ""
 		if slices.Contains(t.SortBy, c.ID) {
@@ -90,7 +95,7 @@ func showColumns(t *schema.Table, full bool) *logical.Values {
 		row := textValues(c.Name, strings.ToLower(c.Type.String()), "YES", key, "", "")
 		row[4] = schema.NullValue(schema.TypeVarchar)
 		if full {
-			row = append(slices.Insert(row, 2, textOrNull(collation)), textValues("select,insert,update", "")...)
+			row = append(slices.Insert(row, 2, textOrNull(collation)), textValues(privileges, "")...)
 		}
 		v.Rows = append(v.Rows, row)
 	}

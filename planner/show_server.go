@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
@@ -18,10 +19,11 @@ import (
 // showHandler computes the results of SHOW and DESCRIBE.
 type showHandler struct {
 	sql       string // for error positions
-	principal string
+	guard     *guard.Resolver
 	snap      *catalog.Snapshot
 	settings  map[string]schema.Value // session overrides
-	queries   *registry
+	queries   func() []Running        // those that the principal may see
+	registry  *registry
 	now       func() time.Time
 	newBinder func() *bind.Binder
 }
@@ -46,16 +48,11 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 		return textTable([]string{"Privilege", "Context", "Comment"}, []string{"Select", "Tables", "To read rows"},
 			[]string{"Insert", "Tables", "To add rows"}, []string{"Update", "Tables", "To change rows"},
 			[]string{"Delete", "Tables", "To delete rows"})
-	case "grants":
-		return textTable([]string{"Grants for " + h.principal}, []string{
-			"GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, ALTER, CREATE VIEW, SHOW VIEW ON *.* TO `" +
-				h.principal + "`",
-		})
 	case "processlist":
 		return h.showProcesses()
 	case "status":
 		return textTable([]string{"Variable_name", "Value"},
-			[]string{"Threads_running", strconv.Itoa(len(h.queries.list()))})
+			[]string{"Threads_running", strconv.Itoa(len(h.registry.list()))})
 	case "errors":
 		return none("Level", "Code", "Message")
 	case "plugins":
@@ -70,16 +67,13 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 	return none("Database", "Table", "In_use", "Name_locked") // open tables
 }
 
-// showProcesses lists the principal's own running statements on this node.
+// showProcesses lists the running statements on this node.
 func (h *showHandler) showProcesses() *logical.Values {
 	v := textTable([]string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info"})
-	for _, q := range h.queries.list() {
-		if q.Principal == h.principal {
-			seconds := strconv.Itoa(int(h.now().Sub(q.Started).Seconds()))
-			v.Rows = append(v.Rows, textTable(nil, []string{
-				q.ID.String(), q.Principal, "", system.Database, "Query", seconds, "executing", q.SQL,
-			}).Rows...)
-		}
+	for _, q := range h.queries() {
+		seconds := strconv.Itoa(int(h.now().Sub(q.Started).Seconds()))
+		row := textValues(q.ID.String(), q.Principal, "", system.Database, "Query", seconds, "executing")
+		v.Rows = append(v.Rows, append(row, textOrNull(q.SQL)))
 	}
 	return v
 }

@@ -41,7 +41,7 @@ func (h *showHandler) showTables(n *sqlparse.Show, information bool) *logical.Va
 // showTable handles the forms of SHOW that describe one table or view.
 func (h *showHandler) showTable(n *sqlparse.Show, information bool) (*logical.Values, error) {
 	if v, ok := h.newBinder().FindView(n.Table); ok && !information {
-		return showView(n, v)
+		return h.showView(n, v)
 	}
 
 	t, err := h.newBinder().Describe(&sqlparse.TableName{Pos: n.Pos, Database: n.Database, Name: n.Table})
@@ -59,12 +59,12 @@ func (h *showHandler) showTable(n *sqlparse.Show, information bool) (*logical.Va
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil
 	case sqlparse.ShowColumns:
-		return showColumns(t, n.Full), nil
+		return h.showColumns(t, n.Full), nil
 	}
 	return nil, errs.New(errs.Internal, "bug", "BUG: no SHOW of kind %d", n.Kind)
 }
 
-func showView(n *sqlparse.Show, v system.View) (*logical.Values, error) {
+func (h *showHandler) showView(n *sqlparse.Show, v system.View) (*logical.Values, error) {
 	switch n.Kind {
 	case sqlparse.ShowCreateTable, sqlparse.ShowCreateView:
 		return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},
@@ -72,7 +72,7 @@ func showView(n *sqlparse.Show, v system.View) (*logical.Values, error) {
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil
 	}
-	return showColumns(v.Table, n.Full), nil
+	return h.showColumns(v.Table, n.Full), nil
 }
 
 // createText returns the CREATE TABLE statement for t. The codec and any attached location appear as comments.

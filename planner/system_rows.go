@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -12,7 +13,9 @@ import (
 type systemTables struct {
 	snap      *catalog.Snapshot
 	env       *expr.Env
-	principal string
+	guard     *guard.Resolver
+	footprint *Footprint
+	visible   func() []Running // the queries that the principal may see
 	queries   *registry
 	rejects   Rejects // may be nil
 }
@@ -35,8 +38,11 @@ func (s *systemTables) deliveryHead(t *schema.Table, d *catalog.Delivery) []sche
 
 func (s *systemTables) deliveryRows(tables []*schema.Table) (rows [][]schema.Value) {
 	for _, t := range tables {
+		sees := s.guard.DeliveryFilter(t)
 		for d := range s.snap.Deliveries(t.ID) {
-			rows = append(rows, append(s.deliveryHead(t, d), s.deliveryRest(d)...))
+			if sees(d.Source) {
+				rows = append(rows, append(s.deliveryHead(t, d), s.deliveryRest(d)...))
+			}
 		}
 	}
 	return rows
@@ -120,13 +126,10 @@ func (s *systemTables) partitionRows(tables []*schema.Table) (rows [][]schema.Va
 	return rows
 }
 
-// runningRows lists only the principal's own statements, since SQL text may be confidential.
 func (s *systemTables) runningRows() (rows [][]schema.Value) {
-	for _, q := range s.queries.list() {
-		if q.Principal == s.principal {
-			rows = append(rows, append(textValues(q.ID.String(), q.Principal, q.SQL),
-				schema.IntValue(schema.TypeTimestamp, q.Started.UnixMicro())))
-		}
+	for _, q := range s.visible() {
+		rows = append(rows, append(textValues(q.ID.String(), q.Principal), textOrNull(q.SQL),
+			schema.IntValue(schema.TypeTimestamp, q.Started.UnixMicro())))
 	}
 	return rows
 }

@@ -1,7 +1,9 @@
 package planner
 
 import (
+	"github.com/assaydb/assay/planner/accounts"
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/expr"
@@ -28,15 +30,20 @@ func (s *systemTables) populate(b *bind.Binder, n logical.Node) (logical.Node, e
 }
 
 func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
-	if rows, ok := system.InformationRows(b, v.Source); ok {
+	if rows, ok := system.InformationRows(informationCatalog{b, s.guard}, v.Source); ok {
 		v.Rows = rows
 		return nil
+	}
+
+	s.footprint.addName(system.Database + "." + v.Source)
+	if err := s.guard.CanReadSystem(v.Source); err != nil {
+		return err
 	}
 	if s.catalogRows(b, v) {
 		return nil
 	}
 
-	heads, err := s.rejectSources(b.UnrestrictedTables(), v.Hint)
+	heads, err := s.rejectSources(b.VisibleTables(), v.Hint)
 	if err != nil || s.rejects == nil || len(heads) == 0 {
 		return err
 	}
@@ -44,6 +51,7 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 	v.Feed = rejectFeed(s.rejects, heads)
 	for _, r := range heads {
 		v.FeedRows += r.d.Rejected
+		s.footprint.deliveries = append(s.footprint.deliveries, r.d.ID)
 	}
 	return nil
 }
@@ -52,8 +60,9 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 func (s *systemTables) rejectSources(tables []*schema.Table, hint expr.Expr) ([]rejectSource, error) {
 	var all []rejectSource
 	for _, t := range tables {
+		sees := s.guard.DeliveryFilter(t)
 		for d := range s.snap.Deliveries(t.ID) {
-			if d.Rejected > 0 && !d.Purged {
+			if d.Rejected > 0 && !d.Purged && sees(d.Source) {
 				all = append(all, rejectSource{d, s.deliveryHead(t, d)})
 			}
 		}
@@ -107,4 +116,14 @@ func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
 		return false
 	}
 	return true
+}
+
+// informationCatalog is the principal's view of the catalog, for information_schema.
+type informationCatalog struct {
+	*bind.Binder
+	*guard.Resolver
+}
+
+func (c informationCatalog) Privileges() []system.Privilege {
+	return accounts.Privileges(c.Rights(), c.VisibleTables())
 }

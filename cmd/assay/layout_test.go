@@ -45,6 +45,8 @@ var innerFloors = map[string][]string{
 		"bind/literal operator/pipeline",
 		"bind/function decorrelate scatter",
 		"bind",
+		"guard",
+		"accounts",
 		".",
 	},
 	"ingest": {
@@ -70,7 +72,7 @@ var innerFloors = map[string][]string{
 		"server",
 	},
 	"bench": {
-		"datagen report rival workload",
+		"datagen permissions report rival workload",
 		"conformance drive engine hunt",
 		"contest scale",
 		"forecast",

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/peterh/liner"
 )
 
@@ -51,7 +52,7 @@ func (sc sqlCmd) prompt(ctx context.Context, c *client.Client, st client.Stateme
 		case err != nil:
 			return fmt.Errorf("read the prompt: %w", err)
 		}
-		line.AppendHistory(strings.Join(strings.Fields(text), " "))
+		line.AppendHistory(strings.Join(strings.Fields(sqlparse.Redact(text)), " "))
 		sc.runInput(c, &st, text)
 	}
 }

@@ -17,7 +17,7 @@ type Binder struct {
 	Text          string // the statement's SQL, for error positions
 	Tables        Tables
 	Policy        Policy // nil allows everything
-	Principal     Principal
+	Principal     string // for CURRENT_USER()
 	Params        map[string]any
 	Settings      map[string]schema.Value // session variables that differ from system.Variables
 	UserVariables map[string]schema.Value // user variables by lower-case name
@@ -27,7 +27,8 @@ type Binder struct {
 	SnapshotAt    Past                    // nil rejects AS OF
 	Run           Runner                  // nil binds recursive CTEs without running them
 
-	Sizes func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
+	Sizes   func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
+	OnTable func(*schema.Table, Access)            // called for each table that the statement names; may be nil
 
 	Warnings []Warning // appended to by every call
 }
@@ -122,9 +123,9 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 func (b *Binder) reporter() *diag.Reporter { return diag.NewReporter(b.Text, &b.Warnings) }
 
 func (b *Binder) newCatalog() *catalog {
-	cat := &catalog{snapshot: b.Tables, policy: b.Policy, principal: b.Principal, past: b.SnapshotAt}
+	cat := &catalog{snapshot: b.Tables, policy: b.Policy, onTable: b.OnTable, past: b.SnapshotAt}
 	if cat.policy == nil {
-		cat.policy = AllowAll{}
+		cat.policy = allowAll{}
 	}
 	return cat
 }

@@ -22,16 +22,22 @@ func (b *Binder) FindView(name string) (system.View, bool) {
 // Views lists the views that the principal may see, sorted by name.
 func (b *Binder) Views() []system.View { return b.newTableBinder().views.visibleViews() }
 
-// VisibleTables lists the tables that the principal may see, sorted by name.
-func (b *Binder) VisibleTables() []*schema.Table { return b.newCatalog().visibleTables() }
+// VisibleTables lists the tables that the principal may see, sorted by name and as Describe shows them.
+func (b *Binder) VisibleTables() []*schema.Table {
+	cat := b.newCatalog()
+	tables := cat.visibleTables()
+	for i, t := range tables {
+		tables[i] = cat.policy.Access(t).describe(t)
+	}
+	return tables
+}
 
-// UnrestrictedTables lists the tables that the principal sees without a row filter or masks. Only their rejects may be
-// shown, because a rejected record can contain anything.
+// UnrestrictedTables lists the tables of which the principal may read every value.
 func (b *Binder) UnrestrictedTables() []*schema.Table {
 	cat := b.newCatalog()
 	var out []*schema.Table
 	for _, t := range cat.visibleTables() {
-		if cat.isUnrestricted(t) {
+		if cat.policy.Access(t).Whole() {
 			out = append(out, t)
 		}
 	}
@@ -41,9 +47,9 @@ func (b *Binder) UnrestrictedTables() []*schema.Table {
 // IsSystem reports whether a name refers to a system table.
 func (b *Binder) IsSystem(name string) bool { return b.newCatalog().isSystemTable(name) }
 
-// TableSize implements system.Catalog. It hides the size of a table with a row filter or masks.
+// TableSize implements system.Catalog. It hides the size of a table that is visible only in part.
 func (b *Binder) TableSize(t *schema.Table) (rows, bytes int64, ok bool) {
-	if b.Sizes == nil || !b.newCatalog().isUnrestricted(t) {
+	if b.Sizes == nil || !b.newCatalog().policy.Access(t).Whole() {
 		return 0, 0, false
 	}
 	rows, bytes = b.Sizes(t.ID)
@@ -54,8 +60,11 @@ func (b *Binder) TableSize(t *schema.Table) (rows, bytes int64, ok bool) {
 // columns.
 func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
 	if !strings.EqualFold(t.Database, system.InformationSchema) && !b.IsSystem(t.Name) {
-		table, _, err := b.FindTable(t.Name, t.Pos)
-		return table, err
+		table, access, err := b.FindTable(t.Name, t.Pos)
+		if err != nil {
+			return nil, err
+		}
+		return access.describe(table), nil
 	}
 
 	n, _, err := b.newTableBinder().bindTableName(t)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -23,19 +24,20 @@ type Past func(at int64, byTime bool) (Tables, uint64, error)
 
 // catalog applies the access policy to a snapshot on behalf of one principal.
 type catalog struct {
-	snapshot  Tables
-	policy    Policy
-	principal Principal
-	past      Past
-	version   uint64 // catalog index of snapshot under AS OF, otherwise 0
-	denied    bool   // a lookup found a table that the principal may not see
+	snapshot Tables
+	policy   Policy
+	onTable  func(*schema.Table, Access) // may be nil
+	past     Past
+	version  uint64 // catalog index of snapshot under AS OF, otherwise 0
+	denied   bool   // a lookup found a table that the principal may not see
+	narrowed bool   // a scan had hidden columns
 }
 
 // visibleTables lists the tables that the principal may see, sorted by name.
 func (cat *catalog) visibleTables() []*schema.Table {
 	var out []*schema.Table
 	for _, t := range cat.snapshot.Tables() {
-		if a, err := cat.policy.Access(cat.principal, t); err == nil && a.Visible {
+		if cat.policy.Access(t).Visible {
 			out = append(out, t)
 		}
 	}
@@ -51,9 +53,10 @@ func (cat *catalog) isSystemTable(name string) bool {
 }
 
 // newScan builds a scan with the policy's row filter and projects the column masks over it. A predicate on a masked
-// column is therefore pushed down as a predicate on the mask.
+// column is therefore pushed down as a predicate on the mask. Hidden columns become NULL but stay in scope, so that
+// their names are refused instead of resolving to a column of an outer query.
 func (cat *catalog) newScan(t *schema.Table, a Access, alias string) (logical.Node, *scope, error) {
-	s := &logical.Scan{Table: t, Alias: alias, RowFilter: a.RowFilter, MaxBytes: a.MaxBytes, Version: cat.version}
+	s := &logical.Scan{Table: t, Alias: alias, RowFilter: a.RowFilter, Version: cat.version}
 	sc := &scope{}
 	for _, c := range t.Columns {
 		sc.addColumn(alias, c.Name, c.Type, false)
@@ -66,21 +69,20 @@ func (cat *catalog) newScan(t *schema.Table, a Access, alias string) (logical.No
 	}
 
 	s.Output = len(s.Columns)
-	if len(a.Masks) == 0 {
+	if len(a.Masks)+len(a.Hidden) == 0 {
 		return s, sc, nil
 	}
 
 	p := logical.Identity(s)
 	for i, id := range s.Columns {
-		if m, ok := a.Masks[id]; ok {
+		if a.Hidden[id] {
+			p.Exprs[i], p.Names[i] = &expr.Literal{Value: schema.NullValue(sc.cols[i].typ)}, "NULL"
+			sc.cols[i].denied = true
+			cat.narrowed = cat.narrowed || !sc.cols[i].hidden
+		} else if m, ok := a.Masks[id]; ok {
 			p.Exprs[i] = m
 			sc.cols[i].typ = m.Type()
 		}
 	}
 	return p, sc, nil
-}
-
-func (cat *catalog) isUnrestricted(t *schema.Table) bool {
-	a, err := cat.policy.Access(cat.principal, t)
-	return err == nil && a.RowFilter == nil && len(a.Masks) == 0
 }

@@ -72,9 +72,9 @@ func (b *joinBinder) checkUniqueTables(ls, rs *scope, p sqlparse.Pos) error {
 // naturalColumns returns the column names that NATURAL JOIN compares.
 func naturalColumns(ls, rs *scope) []string {
 	var out []string
-	for _, i := range ls.expandStar("") {
+	for _, i := range ls.starColumns("") {
 		name := ls.cols[i].name
-		if slices.ContainsFunc(rs.expandStar(""), func(k int) bool {
+		if slices.ContainsFunc(rs.starColumns(""), func(k int) bool {
 			return strings.EqualFold(rs.cols[k].name, name)
 		}) {
 			out = append(out, name)
@@ -169,7 +169,11 @@ func mergeUsingColumns(
 	out := &logical.Project{Input: n}
 	cols := &scope{}
 	add := func(i int, c scopeColumn) {
-		out.AddColumn(all.Exprs[i], c.name)
+		name := c.name
+		if c.denied {
+			name = all.Names[i]
+		}
+		out.AddColumn(all.Exprs[i], name)
 		cols.cols = append(cols.cols, c)
 	}
 	merged := map[int]bool{}

@@ -1,32 +1,62 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Principal identifies the user who runs a statement.
-type Principal struct {
-	Name  string
-	Roles []string
-}
-
-// Access describes a principal's rights on one table. RowFilter and Masks refer to the table's columns by ordinal.
+// Access describes what the principal may read of one table. RowFilter and Masks refer to columns by ordinal, with the
+// virtual columns after the stored ones. They must not fail or warn for any row.
 type Access struct {
 	Visible   bool                 // false: the table does not exist for this principal
+	Refusal   error                // why a visible table cannot be read
 	RowFilter expr.Expr            // BOOLEAN, nil for all rows
+	Hidden    map[uint32]bool      // by column ID
 	Masks     map[uint32]expr.Expr // replacement values by column ID
-	MaxBytes  int64                // limit on a scan's estimated bytes; 0 for none
-	ReadOnly  bool                 // statements may not change its rows
+	Warning   string               // for every statement that reads the table
 }
 
-// Policy decides a principal's access to a table. It must be safe for concurrent use.
+// Whole reports whether every value of the table may be read.
+func (a Access) Whole() bool {
+	return a.Visible && a.Refusal == nil && a.RowFilter == nil && len(a.Hidden)+len(a.Masks) == 0
+}
+
+// describe returns a definition for display, with the columns and types that the principal's queries see.
+func (a Access) describe(t *schema.Table) *schema.Table {
+	if a.Whole() {
+		return t
+	}
+
+	out := *t
+	out.Columns, out.Attached = nil, schema.Attachment{}
+	for _, c := range t.Columns {
+		if mask, ok := a.Masks[c.ID]; ok {
+			c.Type = mask.Type()
+		}
+		if !a.Hidden[c.ID] {
+			out.Columns = append(out.Columns, c)
+		}
+	}
+
+	concealed := func(id uint32) bool { return a.Hidden[id] || a.Masks[id] != nil }
+	out.SortBy = slices.DeleteFunc(slices.Clone(t.SortBy), concealed)
+	out.PartitionBy = slices.DeleteFunc(slices.Clone(t.PartitionBy), func(p schema.Transform) bool {
+		return concealed(p.Column)
+	})
+	return &out
+}
+
+// Policy decides what one principal may read.
 type Policy interface {
-	Access(p Principal, t *schema.Table) (Access, error)
+	Access(t *schema.Table) Access
+	// ManagesViews reports whether the principal may see views that no longer bind, whose tables are thus unknown.
+	ManagesViews() bool
 }
 
-// AllowAll is the default Policy.
-type AllowAll struct{}
+// allowAll is the default Policy.
+type allowAll struct{}
 
-// Access allows everything.
-func (AllowAll) Access(Principal, *schema.Table) (Access, error) { return Access{Visible: true}, nil }
+func (allowAll) Access(*schema.Table) Access { return Access{Visible: true} }
+func (allowAll) ManagesViews() bool          { return true }

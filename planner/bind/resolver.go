@@ -58,6 +58,9 @@ func (r *resolver) resolveName(c clause, e *sqlparse.Column) (expr.Expr, error) 
 func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error) {
 	found := s.lookup(c.Table, c.Name)
 	switch {
+	case len(found) == 1 && s.cols[found[0]].denied:
+		return nil, r.report.Errorf(c.Pos, errs.Denied, "access-denied", 1143, "you lack the SELECT right on column %q",
+			c.Name).WithHint("SHOW GRANTS lists your rights; an administrator can grant more")
 	case len(found) == 1:
 		col := s.cols[found[0]]
 		e := &expr.Column{Index: found[0], Name: s.displayName(found[0]), Typ: col.typ}
@@ -130,7 +133,7 @@ func (r *resolver) correlate(e *outerQuery, v expr.Expr, name string) expr.Expr 
 func (r *resolver) unknownColumn(s *scope, c *sqlparse.Column) error {
 	var names, tables []string
 	for _, col := range s.cols {
-		if c.Table == "" || strings.EqualFold(col.table, c.Table) {
+		if !col.denied && (c.Table == "" || strings.EqualFold(col.table, c.Table)) {
 			names = append(names, col.name)
 		}
 		if !slices.Contains(tables, col.table) {

@@ -20,7 +20,7 @@ func (r *resolver) warnQuotedName(c clause, l *sqlparse.Literal) {
 
 		// A load replaces some punctuation of a header: "Glucose (mg/dL)" becomes `Glucose (mg_dL)`.
 		for _, col := range c.scope.cols {
-			if letters != "" && !col.hidden && alphanumeric(col.name) == letters {
+			if letters != "" && !col.hidden && !col.denied && alphanumeric(col.name) == letters {
 				r.report.Warn(l.Pos, "quoted-column", "%q is a string here; for the column write `%s`",
 					l.Text, col.name)
 				return

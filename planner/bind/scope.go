@@ -16,6 +16,7 @@ type scopeColumn struct {
 	table, name string
 	typ         schema.Type
 	hidden      bool // not in SELECT *
+	denied      bool // the principal may not read it
 	qualified   bool // accessible only as TABLE.NAME, because USING merged it
 	order       int  // position in its table, for TABLE.*
 }
@@ -53,6 +54,11 @@ func (s *scope) lookup(table, name string) []int {
 
 // expandStar returns the ordinals that * or TABLE.* expands to.
 func (s *scope) expandStar(table string) []int {
+	return slices.DeleteFunc(s.starColumns(table), func(i int) bool { return s.cols[i].denied })
+}
+
+// starColumns is expandStar including the columns that the principal may not read.
+func (s *scope) starColumns(table string) []int {
 	var out []int
 	for i, c := range s.cols {
 		if !c.hidden && c.matchesQualifier(table) {

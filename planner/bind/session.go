@@ -19,7 +19,7 @@ import (
 // the fields.
 type session struct {
 	report    *diag.Reporter
-	principal Principal
+	principal string
 	database  string
 	params    map[string]any
 	settings  map[string]schema.Value
@@ -81,7 +81,7 @@ func (s *session) evalFunction(e *sqlparse.Call) (schema.Value, bool) {
 	case "database", "schema":
 		return schema.TextValue(s.currentDatabase()), true
 	case "user", "current_user", "session_user", "system_user":
-		return schema.TextValue(s.principal.Name), true
+		return schema.TextValue(s.principal), true
 	case "connection_id":
 		return schema.IntValue(schema.TypeUint64, 0), true
 	}

@@ -68,15 +68,21 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 	if err != nil {
 		return nil, nil, err
 	}
+	if access.Refusal != nil {
+		return nil, nil, b.report.Locate(access.Refusal, t.Pos)
+	}
+	if access.Warning != "" {
+		b.report.WarnOnce(t.Pos, "no-row-policy", access.Warning)
+	}
 	return b.catalog.newScan(table, access, alias)
 }
 
 // findTable returns a table that the principal may see.
 func (b *tableBinder) findTable(name string, pos sqlparse.Pos) (*schema.Table, Access, error) {
 	if table, ok := b.catalog.snapshot.Table(name); ok {
-		access, err := b.catalog.policy.Access(b.catalog.principal, table)
-		if err != nil {
-			return nil, Access{}, err
+		access := b.catalog.policy.Access(table)
+		if b.catalog.onTable != nil {
+			b.catalog.onTable(table, access)
 		}
 		if access.Visible {
 			return table, access, nil

@@ -34,6 +34,11 @@ func (b *tableBinder) applySample(n logical.Node, sample *sqlparse.Sample) (logi
 		return nil, b.report.Errorf(sample.Pos, errs.Meaning, "unsupported-syntax", 1235,
 			"not supported: TABLESAMPLE on a view or system table")
 	}
+	if s.RowFilter != nil {
+		return nil, b.report.Errorf(sample.Pos, errs.Denied, "partly-visible", 1142,
+			"TABLESAMPLE picks rows by position, which would reveal the rows of %q that you may not see", s.Table.Name).
+			WithHint("sample by value, as in WHERE CRC32(id) %% 100 < 10")
+	}
 
 	percent, err := b.sampleArgument(sample.Percent)
 	if err != nil {

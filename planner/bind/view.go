@@ -51,17 +51,19 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 		depth:     b.depth,
 	}
 	cat := *b.catalog
-	cat.denied = false
+	cat.denied, cat.narrowed = false, false
 
 	stmt, err := sqlparse.Parse(v.View.Query)
 	if q, ok := stmt.(sqlparse.Query); ok && err == nil {
 		n, err = b.bindNested(nested, &cat, q)
 	}
 	if err == nil {
-		n, err = originalColumns(n, v)
+		if n, err = originalColumns(n, v); err != nil && cat.narrowed {
+			err = errs.New(errs.Denied, "access-denied", "you lack the SELECT right on some of its columns")
+		}
 	}
 
-	if cat.denied {
+	if cat.denied || errs.Is(err, errs.NotFound) && !cat.policy.ManagesViews() {
 		b.catalog.denied = true
 		return nil, true, nil
 	}
@@ -138,7 +140,7 @@ func (b *viewBinder) describeView(v *schema.Table) (system.View, bool) {
 			session: session{principal: b.session.principal},
 			totals:  &statementTotals{},
 		},
-		catalog:    &catalog{snapshot: b.catalog.snapshot, policy: b.catalog.policy, principal: b.catalog.principal},
+		catalog:    &catalog{snapshot: b.catalog.snapshot, policy: b.catalog.policy},
 		bindNested: b.bindNested,
 	}
 	if b.env != nil { // drop the warning collector: listing a view must not warn
@@ -146,7 +148,7 @@ func (b *viewBinder) describeView(v *schema.Table) (system.View, bool) {
 	}
 
 	n, hidden, err := isolated.expandView(v, sqlparse.Pos{})
-	if hidden {
+	if hidden || err != nil && !b.catalog.policy.ManagesViews() {
 		return system.View{}, false
 	}
 	if err != nil {

@@ -17,8 +17,7 @@ type Node interface {
 // Scan reads a table. Columns holds column IDs, which may include virtual columns and schema.RowPositionID. The first
 // Output of them are returned; the rest are read only for the filters, which refer to Columns by ordinal.
 //
-// RowFilter comes from the access policy. It is evaluated before Filter so that user expressions never see a hidden
-// row.
+// RowFilter comes from the access policy. With it, Filter has only leakproof predicates; see pushScan.
 type Scan struct {
 	Table     *schema.Table
 	Alias     string
@@ -26,7 +25,6 @@ type Scan struct {
 	Output    int
 	RowFilter expr.Expr
 	Filter    expr.Expr
-	MaxBytes  int64 // the policy's limit on estimated bytes read; 0 for none
 
 	Version uint64 // catalog index for AS OF; 0 for the query's snapshot
 }

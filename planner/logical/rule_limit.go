@@ -59,7 +59,7 @@ func scanUnder(n Node) (*Scan, []expr.Expr) {
 // limitScan adds the row position to a scan, sorts by it and drops it again.
 func limitScan(s *Scan, filters []expr.Expr, count, offset int64) Node {
 	pos := s.Output
-	in := &Scan{Table: s.Table, Alias: s.Alias, Output: pos + 1, MaxBytes: s.MaxBytes, Version: s.Version}
+	in := &Scan{Table: s.Table, Alias: s.Alias, Output: pos + 1, Version: s.Version}
 	in.Columns = append(append(in.Columns, s.Columns[:pos]...), schema.RowPositionID)
 	in.Columns = append(in.Columns, s.Columns[pos:]...)
 	shift := func(e expr.Expr) expr.Expr {

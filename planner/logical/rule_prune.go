@@ -105,7 +105,7 @@ func pruneAggregate(n *Aggregate, used columnSet) (Node, columnMap) {
 
 // pruneScan lists the used columns first, as the output, followed by the columns that only its filters read.
 func pruneScan(n *Scan, used columnSet) (Node, columnMap) {
-	out := &Scan{Table: n.Table, Alias: n.Alias, MaxBytes: n.MaxBytes, Version: n.Version}
+	out := &Scan{Table: n.Table, Alias: n.Alias, Version: n.Version}
 	mapping := make(columnMap, len(n.Columns))
 	for i := range mapping {
 		mapping[i] = -1

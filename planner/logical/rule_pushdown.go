@@ -1,6 +1,8 @@
 package logical
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/expr"
 )
 
@@ -23,9 +25,7 @@ func rulePushdown(n Node, env *expr.Env) Node {
 func push(n Node, cond expr.Expr, env *expr.Env) Node {
 	switch n := n.(type) {
 	case *Scan:
-		out := *n
-		out.Filter = And(n.Filter, cond)
-		return &out
+		return pushScan(n, cond, env)
 	case *Values:
 		if n.Source != "" {
 			out := *n
@@ -50,6 +50,39 @@ func push(n Node, cond expr.Expr, env *expr.Env) Node {
 		return pushWindow(n, cond, env)
 	}
 	return &Filter{n, cond}
+}
+
+// pushScan makes cond the scan's filter. A scan may test its predicates in any order, so a row filter is a security
+// barrier: a predicate that could fail or warn, and thereby reveal a hidden row, stays above it.
+func pushScan(n *Scan, cond expr.Expr, env *expr.Env) Node {
+	out := *n
+	if n.RowFilter == nil {
+		out.Filter = And(n.Filter, cond)
+		return &out
+	}
+
+	below, above := []expr.Expr{n.Filter}, []expr.Expr(nil)
+	for _, c := range expr.Conjuncts(expr.Fold(cond, env)) {
+		if expr.Infallible(c) && !hasVariablePattern(c) {
+			below = append(below, c)
+		} else {
+			above = append(above, c)
+		}
+	}
+	if out.Filter = And(below...); len(above) > 0 {
+		return &Filter{&out, And(above...)}
+	}
+	return &out
+}
+
+// hasVariablePattern reports whether e has a LIKE whose pattern or escape character is only checked row by row.
+func hasVariablePattern(e expr.Expr) bool {
+	if c, ok := e.(*expr.Call); ok && c.Name == "like" {
+		if _, constant := c.Operands[1].(*expr.Literal); !constant || len(c.Operands) > 2 {
+			return true
+		}
+	}
+	return slices.ContainsFunc(e.Args(), hasVariablePattern)
 }
 
 // pushProject moves conjuncts below the projection unless substitution makes them too large.

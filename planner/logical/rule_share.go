@@ -194,7 +194,7 @@ func sameOperator(a, b Node) bool {
 func sameScan(a, b *Scan) bool {
 	return a.Table.ID == b.Table.ID && a.Version == b.Version && slices.Equal(a.Columns, b.Columns) &&
 		a.Output == b.Output &&
-		a.MaxBytes == b.MaxBytes && expr.Equal(a.RowFilter, b.RowFilter) && expr.Equal(a.Filter, b.Filter)
+		expr.Equal(a.RowFilter, b.RowFilter) && expr.Equal(a.Filter, b.Filter)
 }
 
 // maxComparedRows is the size of the largest Values that is compared row by row.

@@ -49,23 +49,22 @@ func people() tables {
 // wardPolicy restricts the nurse to ward W1, masks names and hides the table secrets.
 type wardPolicy struct{}
 
-func (wardPolicy) Access(p bind.Principal, t *schema.Table) (bind.Access, error) {
-	if p.Name != "nurse" {
-		return bind.Access{Visible: true}, nil
-	}
+func (wardPolicy) ManagesViews() bool { return false }
+
+func (wardPolicy) Access(t *schema.Table) bind.Access {
 	if t.Name == "secrets" {
-		return bind.Access{}, nil
+		return bind.Access{}
 	}
 
 	own, err := expr.NewCall("=", &expr.Column{Index: 3, Name: "ward", Typ: schema.TypeVarchar},
 		&expr.Literal{Value: schema.TextValue("W1")})
 	if err != nil {
-		return bind.Access{}, err
+		return bind.Access{Visible: true, Refusal: err}
 	}
 
 	hidden, err := expr.NewCall("left", &expr.Column{Index: 1, Name: "name", Typ: schema.TypeVarchar},
 		&expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)})
-	return bind.Access{Visible: true, RowFilter: own, Masks: map[uint32]expr.Expr{2: hidden}, MaxBytes: 1 << 20}, err
+	return bind.Access{Visible: true, Refusal: err, RowFilter: own, Masks: map[uint32]expr.Expr{2: hidden}}
 }
 
 // TestRules checks the golden plans in testdata. The command is "bind" for no rules, "all" for every rule, or the name
@@ -78,9 +77,9 @@ func TestRules(t *testing.T) {
 				return err.Error() + "\n"
 			}
 
-			b := &bind.Binder{Text: d.Input, Tables: people(), Policy: wardPolicy{}, Env: &expr.Env{}}
+			b := &bind.Binder{Text: d.Input, Tables: people(), Env: &expr.Env{}}
 			if d.HasArg("nurse") {
-				b.Principal.Name = "nurse"
+				b.Policy = wardPolicy{}
 			}
 
 			n, err := b.Bind(stmt.(sqlparse.Query))

@@ -101,6 +101,7 @@ func Build(n logical.Node, snap Snapshot, opts Options) (*Plan, error) {
 		snap: snap,
 		opts: opts,
 		plan: &Plan{
+			Logical:     n,
 			scans:       map[*fragment.Scan]scanCost{},
 			joinRows:    map[fragment.Node]int64{},
 			rowFiltered: map[uint32]bool{},

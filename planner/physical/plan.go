@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -51,21 +52,18 @@ type Options struct {
 // Plan is a query ready to run.
 type Plan struct {
 	*fragment.Plan
-	Bytes           int64 // upper bound on the compressed bytes to read
-	Segments, Total int64 // segments to read, and all live segments of the tables
+	Logical         logical.Node // what it was built from
+	Bytes           int64        // upper bound on the compressed bytes to read
+	Segments, Total int64        // segments to read, and all live segments of the tables
 	scans           map[*fragment.Scan]scanCost
 	joinRows        map[fragment.Node]int64 // estimated output rows of each join
 	rowFiltered     map[uint32]bool         // tables with a policy row filter
 	work            time.Duration           // estimated CPU time
-	policyLimit     int64
 
 	// Inline lists the logical.Shared groups that are cheaper to recompute for each reader. The caller should inline
 	// them and plan again.
 	Inline []int
 }
-
-// PolicyLimit returns the strictest byte limit among the tables' policies, or 0 if there is none.
-func (p *Plan) PolicyLimit() int64 { return p.policyLimit }
 
 type scanCost struct{ bytes, segments, total int64 }
 

@@ -132,12 +132,22 @@ func allRowsPass(n *logical.Scan, cond expr.Expr, found []candidate) bool {
 	return true
 }
 
-// recordPolicy records a table's row filter and byte limit in the plan.
+// recordPolicy records a table's row filter in the plan.
 func (b *builder) recordPolicy(n *logical.Scan) {
 	if n.RowFilter != nil {
 		b.plan.rowFiltered[n.Table.ID] = true
 	}
-	if n.MaxBytes > 0 && (b.plan.policyLimit == 0 || n.MaxBytes < b.plan.policyLimit) {
-		b.plan.policyLimit = n.MaxBytes
+}
+
+// Deliveries yields the live deliveries in the segments that a scan may read, some more than once.
+func Deliveries(n *logical.Scan, snap Snapshot) iter.Seq[schema.ID] {
+	return func(yield func(schema.ID) bool) {
+		for s := range (&builder{snap: snap}).candidates(n) {
+			for _, p := range s.Parts {
+				if p.Live && !yield(p.Delivery) {
+					return
+				}
+			}
+		}
 	}
 }

@@ -106,7 +106,7 @@ func parseClientShow(s *lex.Source) Statement {
 		at++
 	}
 	switch what := strings.ToLower(s.RawAt(at)); what {
-	case "grants", "processlist", "events", "errors":
+	case "processlist", "events", "errors":
 		return &Show{Pos: s.Tokens[0].Pos(), Kind: ShowFixed, Topic: what}
 	}
 	return nil

@@ -62,7 +62,7 @@ func (c *statementConverter) convert(tree vt.Statement) Statement {
 	}
 
 	c.loc.unsupportedAt(c.loc.verbPos(), nodeName(tree), "the supported statements are SELECT, INSERT, UPDATE, "+
-		"DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")
+		"DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, GRANT, REVOKE, KILL, CREATE, ALTER and DROP")
 	return nil
 }
 

@@ -38,15 +38,19 @@ func ParseNeeds(text string, options Options) (Statement, Needs, error) {
 		return ParseNeeds(text, options)
 	}
 	needs.Warnings, needs.dashes = s.Warnings, s.Dashes
-	return stmt, needs, err
+	return stmt, needs, RedactError(err, text)
 }
 
 // parseTokens turns a scanned statement into a tree.
 func parseTokens(s *lex.Source) (Statement, error) {
-	for _, step := range []func() error{s.CheckNesting, s.CheckVerb} {
-		if err := step(); err != nil {
-			return nil, err
-		}
+	if err := s.CheckNesting(); err != nil {
+		return nil, err
+	}
+	if s.IsAccessStatement() {
+		return parseAccess(s)
+	}
+	if err := s.CheckVerb(); err != nil {
+		return nil, err
 	}
 	if stmt := parseClientShow(s); stmt != nil {
 		return stmt, nil

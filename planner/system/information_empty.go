@@ -5,7 +5,7 @@ import (
 )
 
 // emptyTables returns MySQL's columns for the tables that tools query but that are always empty here: there are no
-// keys, routines, triggers or grants.
+// keys, routines, triggers or grants on databases.
 func emptyTables() map[string][]string {
 	const constraint = "CONSTRAINT_CATALOG CONSTRAINT_SCHEMA CONSTRAINT_NAME "
 	const table = "TABLE_CATALOG TABLE_SCHEMA TABLE_NAME "
@@ -14,10 +14,7 @@ func emptyTables() map[string][]string {
 			"REFERENCED_TABLE_SCHEMA REFERENCED_TABLE_NAME REFERENCED_COLUMN_NAME",
 		"table_constraints": constraint + "TABLE_SCHEMA TABLE_NAME CONSTRAINT_TYPE ENFORCED",
 		"check_constraints": constraint + "CHECK_CLAUSE",
-		"table_privileges":  "GRANTEE " + table + "PRIVILEGE_TYPE IS_GRANTABLE",
-		"column_privileges": "GRANTEE " + table + "COLUMN_NAME PRIVILEGE_TYPE IS_GRANTABLE",
 		"schema_privileges": "GRANTEE TABLE_CATALOG TABLE_SCHEMA PRIVILEGE_TYPE IS_GRANTABLE",
-		"user_privileges":   "GRANTEE TABLE_CATALOG PRIVILEGE_TYPE IS_GRANTABLE",
 
 		"column_statistics": `SCHEMA_NAME TABLE_NAME COLUMN_NAME HISTOGRAM`,
 		"events": `EVENT_CATALOG EVENT_SCHEMA EVENT_NAME DEFINER TIME_ZONE EVENT_BODY EVENT_DEFINITION

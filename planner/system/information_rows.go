@@ -13,6 +13,10 @@ type Catalog interface {
 	Views() []View
 	// TableSize returns false if the size is unknown or would reveal hidden data.
 	TableSize(t *schema.Table) (rows, bytes int64, ok bool)
+	VirtualColumns(t *schema.Table) []schema.Column
+	// ColumnPrivileges returns a list such as "select,insert".
+	ColumnPrivileges(t *schema.Table) string
+	Privileges() []Privilege
 }
 
 // View is a view that the principal may see.
@@ -73,23 +77,24 @@ func viewRows(cat Catalog) (rows [][]schema.Value) {
 
 func columnRows(cat Catalog) (rows [][]schema.Value) {
 	for _, t := range cat.VisibleTables() {
+		privileges := cat.ColumnPrivileges(t)
 		for i, c := range t.Columns {
-			rows = append(rows, columnRow(t, c, int64(i+1), ""))
+			rows = append(rows, columnRow(t, c, int64(i+1), "", privileges))
 		}
-		for i, c := range schema.VirtualColumns() {
-			rows = append(rows, columnRow(t, c, int64(len(t.Columns)+i+1), "VIRTUAL"))
+		for i, c := range cat.VirtualColumns(t) {
+			rows = append(rows, columnRow(t, c, int64(len(t.Columns)+i+1), "VIRTUAL", privileges))
 		}
 	}
 
 	for _, t := range cat.Views() {
 		for i, c := range t.Columns {
-			rows = append(rows, columnRow(t.Table, c, int64(i+1), ""))
+			rows = append(rows, columnRow(t.Table, c, int64(i+1), "", cat.ColumnPrivileges(t.Table)))
 		}
 	}
 	return rows
 }
 
-func columnRow(t *schema.Table, c schema.Column, ordinal int64, extra string) []schema.Value {
+func columnRow(t *schema.Table, c schema.Column, ordinal int64, extra, privileges string) []schema.Value {
 	name, _, _ := strings.Cut(c.Type.String(), "(")
 	row := textRow("def", Database, t.Name, c.Name, "YES", strings.ToLower(strings.TrimSuffix(name, " UNSIGNED")),
 		strings.ToLower(c.Type.String()), extra)
@@ -115,7 +120,7 @@ func columnRow(t *schema.Table, c schema.Column, ordinal int64, extra string) []
 	row = append(row, schema.IntValue(schema.TypeInt64, ordinal), precision, scale, length, digits,
 		schema.NullValue(schema.TypeVarchar))
 	row = append(append(row, textRow("", "")...), charset, collation)
-	return append(row, schema.TextValue("select,insert,update"), schema.TextValue(""), length)
+	return append(row, schema.TextValue(privileges), schema.TextValue(""), length)
 }
 
 // PartitionText lists the partition transforms of a table.

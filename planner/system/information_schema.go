@@ -64,6 +64,9 @@ func informationTables() map[string]informationTable {
 				"DEFINER", "SECURITY_TYPE", "CHARACTER_SET_CLIENT", "COLLATION_CONNECTION"),
 			viewRows,
 		},
+		"user_privileges":   privilegeTable(),
+		"table_privileges":  privilegeTable("TABLE_SCHEMA", "TABLE_NAME"),
+		"column_privileges": privilegeTable("TABLE_SCHEMA", "TABLE_NAME", "COLUMN_NAME"),
 	}
 
 	for name, columns := range emptyTables() {

@@ -212,7 +212,11 @@ func (e *Edit) role(name string) (*Role, error) {
 	if role, ok := e.policy.Role(name); ok {
 		return role, nil
 	}
-	return nil, errs.New(errs.NotFound, "unknown-role", "there is no role %q", name).WithHint("see SHOW ROLES")
+	unknown := errs.New(errs.NotFound, "unknown-role", "there is no role %q", name).WithHint("see SHOW ROLES")
+	if right, err := ParseRight(name); err == nil {
+		unknown.WithHint("it is a right: write %s ON *.*", right.keyword())
+	}
+	return nil, unknown
 }
 
 func errUnknownGrantee(name string) error {

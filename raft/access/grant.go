@@ -94,14 +94,18 @@ func (g Grant) String() string {
 	} else {
 		s += " ON `assay`." + quoteName(g.Table.Name)
 	}
+	return s + g.SourceClause()
+}
 
+// SourceClause returns the grant's FOR SOURCE clause with a leading space, or "".
+func (g Grant) SourceClause() string {
 	switch {
 	case g.OwnSources:
-		s += " FOR OWN SOURCE"
+		return " FOR OWN SOURCE"
 	case len(g.Sources) > 0:
-		s += " FOR SOURCE " + join(g.Sources, quoteText)
+		return " FOR SOURCE " + join(g.Sources, quoteText)
 	}
-	return s
+	return ""
 }
 
 // quoteName needs no escaping, because names cannot contain quotes.

@@ -91,6 +91,8 @@ func (b *viewBuilder) applyMasks() error {
 		for _, c := range b.table.Columns {
 			if main := mainColumn(c.Name); main == fold(column.Name) || main == fold(m.Column.Name) {
 				b.mask(c, Masking{Method: MaskNull}, m)
+			} else if c.ID != column.ID && fold(c.Name) == fold(m.Column.Name) {
+				b.mask(c, m.Masking, m) // the owner of an attached table can move the name to another column
 			}
 		}
 	}

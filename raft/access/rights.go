@@ -213,9 +213,12 @@ func denied(format string, args ...any) *errs.Error {
 	return e
 }
 
+// Holds reports whether a right on a table is held for at least one source.
+func (r *Rights) Holds(right Right, t *schema.Table) bool { return r.held(right, t).isAny() }
+
 // SeesTable reports whether the principal has any right on a table. Otherwise the table must appear not to exist.
 func (r *Rights) SeesTable(t *schema.Table) bool {
-	return slices.ContainsFunc(TableRights(), func(right Right) bool { return r.held(right, t).isAny() })
+	return slices.ContainsFunc(TableRights(), func(right Right) bool { return r.Holds(right, t) })
 }
 
 // SeesDelivery reports whether the principal may see the deliveries of a source, with their receipts and rejects.
@@ -259,4 +262,30 @@ func (r *Rights) Grants(tables []*schema.Table) (all []Grant) {
 		}
 	}
 	return all
+}
+
+// GrantsOn lists the grants that give the principal a right on a table.
+func (r *Rights) GrantsOn(t *schema.Table) []HeldGrant {
+	return slices.DeleteFunc(slices.Clone(r.grants), func(g HeldGrant) bool {
+		return !slices.Contains(TableRights(), g.Right) || !g.appliesTo(t) || !r.Holds(g.Right, t)
+	})
+}
+
+// UnlimitedGrant finds a grant that gives a user or role a right for all columns and sources of a table, or of all
+// tables if t is nil.
+func (p *Policy) UnlimitedGrant(name string, right Right, t *schema.Table) (HeldGrant, bool) {
+	r := &Rights{policy: p}
+	if u, ok := p.User(name); ok {
+		r.addGrants(u.Name, u.Grants)
+		r.activate(u.Roles...)
+	} else {
+		r.activate(name)
+	}
+
+	for _, g := range r.grants {
+		if g.Right == right && g.appliesTo(t) && len(g.Columns) == 0 && !g.bySource() {
+			return g, true
+		}
+	}
+	return HeldGrant{}, false
 }

@@ -67,6 +67,9 @@ func formatList(b *strings.Builder, x *In) {
 }
 
 func formatCall(b *strings.Builder, x *Call) {
+	if x.Name == KeyedHash {
+		x = &Call{Name: "hash", Operands: x.Operands[:1]}
+	}
 	if op := fractionOp(x); len(op) == 1 { // the enclosing call already shows that it is exact
 		x = &Call{Name: op, Operands: x.Operands}
 	}

@@ -75,7 +75,7 @@ func buildRegistry() {
 		textSearchFunctions(),
 		textPartFunctions(), textSetFunctions(), patternFunctions(), timePartFunctions(), timeFunctions(),
 		timeTextFunctions(), timePatternFunctions(), hashFunctions(), jsonFunctions(),
-		subqueryFunctions(), intervalFunctions(),
+		subqueryFunctions(), intervalFunctions(), maskFunctions(),
 	}
 	registry.byName = map[string]*function{}
 	for _, family := range families {
@@ -111,7 +111,7 @@ func Functions() []Description {
 func internal(name string) bool {
 	switch name {
 	case "elapsed", "interval_add", "interval_part", "write date", "read date", "is time",
-		"as_double", "as_integer", "one row", "year_month":
+		"as_double", "as_integer", "one row", "year_month", KeyedHash, UTCYear, UTCText:
 		return true
 	}
 	return false

@@ -26,6 +26,8 @@ func (s *Source) scanForeign(at int) (Token, bool) {
 		return Token{'(', "", at, at + 1, at + 1}, true
 	case c == '}':
 		return Token{')', "", at, at + 1, at + 1}, true
+	case c == '@' && s.IsAccessStatement():
+		return Token{'@', "", at, at + 1, at + 1}, true
 	case c == '@':
 		return s.variableName(at)
 	case isNameByte(c) && (c < '0' || c > '9'):

@@ -118,7 +118,7 @@ func (s *Source) CheckVerb() error {
 		return s.SyntaxError(first)
 	}
 	return s.unsupported(first, strings.ToUpper(s.Raw(first)), "the supported statements are SELECT, INSERT, UPDATE, "+
-		"DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, and CREATE, ALTER and DROP of tables and views")
+		"DELETE, EXPLAIN, SHOW, DESCRIBE, USE, SET, PREPARE, EXECUTE, GRANT, REVOKE, KILL, CREATE, ALTER and DROP")
 }
 
 // IsSummarize reports whether the statement begins with SUMMARIZE.

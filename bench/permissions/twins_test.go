@@ -1,0 +1,145 @@
+package permissions_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/planner"
+)
+
+// openTwin returns a database in which ana and h1 see the same, however many hidden rows it has. Those share files with
+// the rows that ana sees, and hold values on which expressions fail or warn.
+func openTwin(t *testing.T, hidden int) *database {
+	db := open(t)
+	db.must("CREATE TABLE labs (id INT, site TEXT, code TEXT, n BIGINT, note TEXT, day TEXT) ORDER BY (id)",
+		"CREATE VIEW recent AS SELECT * FROM labs WHERE id > 1000",
+		"CREATE USER ana DEFAULT ROLE analyst", "CREATE USER h1 DEFAULT ROLE hospital ATTRIBUTE source = 'H1'",
+		"CREATE ROW POLICY north ON labs TO ana USING (site IN ('north', 'east'))")
+
+	r := rand.New(rand.NewPCG(1, uint64(hidden)))
+	csv := func(first, visible, hidden int) string {
+		var b strings.Builder
+		b.WriteString("id,site,code,n,note,day\n")
+		for i := range visible {
+			fmt.Fprintf(&b, "%d,north,c%d,%d,%d,2025-01-%02d\n", first+i*100, i*5%7, i%9, i%4, 1+i%28)
+		}
+		for range hidden {
+			fmt.Fprintf(&b, "%d,%s,c%d,%s,%s,%s\n", r.IntN(9000), pick(r, "south", ""), r.IntN(12),
+				pick(r, "9223372036854775807", "-9223372036854775807", "3", ""), pick(r, "(", "1x", "2", "{"),
+				pick(r, "never", "9999-12-31"))
+		}
+		return b.String()
+	}
+	db.load("labs", "H1", csv(1, 30, 0))
+	db.load("labs", "H2", csv(2, 60, hidden))
+	if hidden > 0 {
+		db.load("labs", "H3", csv(0, 0, hidden)+"rejected,south,c1,1,1,1\n")
+	}
+	return db
+}
+
+func pick(r *rand.Rand, choices ...string) string { return choices[r.IntN(len(choices))] }
+
+func randomPredicate(r *rand.Rand, depth int) string {
+	if depth > 0 && r.IntN(2) == 0 {
+		return "(" + randomPredicate(r, depth-1) + pick(r, " AND ", " OR ", " AND NOT ") + randomPredicate(r, depth-1) + ")"
+	}
+	return pick(r, "n + 5 > 7", "n * n < 30", "note > 1", "CAST(note AS SIGNED) = 2", "code REGEXP note",
+		"JSON_TYPE(note) = 'INTEGER'", "CAST(day AS DATE) > '2025-01-09'", "day + INTERVAL 1 YEAR > '2026-01-05'",
+		"YEAR(day) = 2025", "code LIKE note", "code = 'c11'", "code IN ('c1', 'c9')", "id > 7000", "id < 900",
+		"site IS NULL", "site = 'south'", "_source = 'H3'", "n = (SELECT MAX(n) FROM labs)", "COALESCE(n, 0) = 3")
+}
+
+func randomQuery(r *rand.Rand) string {
+	sql := pick(r,
+		"SELECT * FROM $T WHERE $P ORDER BY id",
+		"SELECT $E FROM $T WHERE $P LIMIT 3",
+		"SELECT $E FROM $T ORDER BY 1 DESC LIMIT 2",
+		"SELECT COUNT(*), MIN(id), MAX(id), SUM(n) FROM $T",
+		"SELECT COUNT(DISTINCT $E) FROM $T WHERE $P",
+		"SELECT $E, COUNT(*) FROM $T GROUP BY 1",
+		"SELECT code, MAX($E) FROM $T WHERE $P GROUP BY code",
+		"SELECT DISTINCT $E FROM $T WHERE $P",
+		"SELECT id, k FROM $T JOIN (SELECT DISTINCT n + 1 AS k FROM $T) b ON n * 2 = k WHERE $P",
+		"SELECT id FROM $T WHERE n NOT IN (SELECT n FROM $T WHERE $P)",
+		"SELECT id, RANK() OVER (PARTITION BY code ORDER BY $E) FROM $T WHERE $P",
+		"SELECT code FROM $T WHERE $P UNION SELECT note FROM $T",
+		"WITH c AS (SELECT code, COUNT(*) AS k FROM $T WHERE $P GROUP BY code) SELECT * FROM c a JOIN c b USING (k)",
+		"SELECT (SELECT id FROM $T WHERE $P)",
+		"SELECT n + 9223372036854775800, code + 1 FROM $T WHERE $P ORDER BY 1",
+	)
+	return pick(r, "", "", "", "", "EXPLAIN ", "EXPLAIN ANALYZE ") + os.Expand(sql, func(part string) string {
+		switch part {
+		case "T":
+			return pick(r, "labs", "labs", "recent")
+		case "E":
+			return pick(r, "code", "n", "n * 3", "note + 1", "DATE(day)", "UPPER(note)", "JSON_DEPTH(note)", "site")
+		}
+		return randomPredicate(r, 2)
+	})
+}
+
+var timings = regexp.MustCompile(`time=\S+`)
+
+// observe returns all that a caller learns from a request, except for times, its ID and the catalog index.
+func (db *database) observe(user string, req planner.Request) string {
+	text, res, err := db.query(db.as(user), &req)
+	if err != nil {
+		return describe(err)
+	}
+	stats := res.Stats()
+	stats.Elapsed = 0
+	return fmt.Sprint(res.Fields, timings.ReplaceAllString(text, ""), res.Estimate, stats)
+}
+
+func TestHiddenRowsChangeNothing(t *testing.T) { compareTwins(t, 400) }
+
+func TestSoakHiddenRows(t *testing.T) {
+	if os.Getenv("ASSAY_SOAK") == "" {
+		t.Skip("set ASSAY_SOAK")
+	}
+	compareTwins(t, 8000)
+}
+
+func compareTwins(t *testing.T, random int) {
+	statements := []string{
+		"SHOW TABLE STATUS", "SHOW CREATE TABLE labs", "SELECT * FROM information_schema.tables",
+		"SELECT * FROM segments", "SELECT * FROM partitions", "SELECT * FROM rejects", "SELECT * FROM metrics",
+		"SELECT source, accepted, stored_bytes FROM deliveries", "SELECT COUNT(DISTINCT _segment) FROM labs",
+		"SELECT id FROM labs TABLESAMPLE BERNOULLI (50)", "DELETE FROM labs WHERE site = 'south'",
+		"WITH RECURSIVE r (i) AS (SELECT MIN(id) FROM labs UNION SELECT 1 FROM r) SELECT * FROM r",
+	}
+	fixed := len(statements)
+	r := rand.New(rand.NewPCG(2, 1))
+	for range random {
+		statements = append(statements, randomQuery(r))
+	}
+
+	without, with := openTwin(t, 0), openTwin(t, 3000)
+	answered, revealing := 0, 0
+	for i, sql := range statements {
+		req := planner.Request{SQL: sql}
+		if i >= fixed {
+			req.DryRun, req.MaxBytes = r.IntN(10) == 0, int64(r.IntN(8)/7*2000)
+		}
+		for _, user := range []string{"ana", "h1"} {
+			a, b := without.observe(user, req), with.observe(user, req)
+			if a != b {
+				t.Fatalf("%s: %s\nwithout hidden rows: %s\nwith them: %s", user, sql, a, b)
+			}
+			if !strings.HasPrefix(a, "error") {
+				answered++
+			}
+		}
+		if i < 100 && without.observe("token", req) != with.observe("token", req) {
+			revealing++
+		}
+	}
+	if answered < len(statements)*3/2 || revealing < 80 {
+		t.Errorf("the statements are too weak: %d answers; %d of 100 tell the twins apart", answered, revealing)
+	}
+}

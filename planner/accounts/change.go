@@ -1,0 +1,194 @@
+package accounts
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/assaydb/assay/planner/guard"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Change is the context of one statement that changes the policy.
+type Change struct {
+	Rights   *access.Rights
+	Snapshot *catalog.Snapshot
+	Params   map[string]any
+
+	Warnings []sqlparse.Warning // of the last run of the edit
+}
+
+// step is a part of an edit. It may run more than once.
+type step = func(*access.Edit) error
+
+// Plan returns the edit that a statement asks for. Passwords are hashed here, so that a retry is cheap.
+func (c *Change) Plan(ctx context.Context, stmt sqlparse.AccessChange) (func(*access.Edit) error, error) {
+	steps, err := c.steps(ctx, stmt)
+	return func(e *access.Edit) error {
+		c.Warnings = nil
+		return sequence(steps...)(e)
+	}, err
+}
+
+func (c *Change) steps(ctx context.Context, stmt sqlparse.AccessChange) ([]step, error) {
+	switch n := stmt.(type) {
+	case *sqlparse.PutUser:
+		return c.putUsers(ctx, n)
+	case *sqlparse.SetPassword:
+		return c.setPassword(ctx, n)
+	case *sqlparse.PutRole:
+		return c.putRoles(n), nil
+	case *sqlparse.DropAccount:
+		return c.dropAccounts(n), nil
+	case *sqlparse.AlterNetwork:
+		return []step{func(e *access.Edit) error { return e.AlterNetworkLimits(n.Network, n.Limits.Apply) }}, nil
+	case *sqlparse.Grant:
+		return c.grant(n), nil
+	case *sqlparse.PutRule:
+		return c.putRule(n), c.checkValues(n.RowPolicy)
+	case *sqlparse.RefreshAccess:
+		return nil, nil
+	}
+	return nil, errs.New(errs.Internal, "bug", "BUG: no way to run %T", stmt)
+}
+
+func sequence(steps ...step) step {
+	return func(e *access.Edit) error {
+		for _, s := range steps {
+			if err := s(e); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+func (c *Change) warn(code, message string) {
+	c.Warnings = append(c.Warnings, sqlparse.Warning{Code: code, Message: message})
+}
+
+// tolerate implements IF [NOT] EXISTS: if lenient, errors with the given codes become warnings.
+func (c *Change) tolerate(lenient bool, s step, codes ...string) step {
+	return func(e *access.Edit) error {
+		err := s(e)
+		if refusal := errs.As(err); lenient && refusal != nil && slices.Contains(codes, refusal.Code) {
+			c.warn(refusal.Code, refusal.Detail)
+			return nil
+		}
+		return err
+	}
+}
+
+// ignore drops errors with the given codes.
+func ignore(s step, codes ...string) step { return new(Change).tolerate(true, s, codes...) }
+
+func (c *Change) putRoles(n *sqlparse.PutRole) (steps []step) {
+	for _, name := range n.Names {
+		put := func(e *access.Edit) error { return e.AlterLimits(name, n.Limits.Apply) }
+		if n.Create {
+			put = sequence(func(e *access.Edit) error { return e.CreateRole(name) }, put)
+		}
+		steps = append(steps, c.tolerate(n.Lenient, put, "role-exists", "unknown-grantee"))
+	}
+	return steps
+}
+
+func (c *Change) dropAccounts(n *sqlparse.DropAccount) (steps []step) {
+	drop := (*access.Edit).DropUser
+	if n.Role {
+		drop = (*access.Edit).DropRole
+	}
+	for _, name := range n.Names {
+		s := func(e *access.Edit) error { return drop(e, name) }
+		steps = append(steps, c.tolerate(n.Lenient, s, "unknown-user", "unknown-role"))
+	}
+	return steps
+}
+
+func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
+	changeRole, changePrivilege := (*access.Edit).GrantRole, (*access.Edit).Grant
+	if n.Revoke {
+		changeRole, changePrivilege = (*access.Edit).RevokeRole, (*access.Edit).Revoke
+	}
+	add := func(s step) {
+		if n.All {
+			s = ignore(s, "unknown-grant")
+		}
+		steps = append(steps, c.tolerate(n.Lenient, s, "unknown-grant"))
+	}
+
+	privileges := n.Privileges
+	if n.Revoke && n.All && len(privileges) > 0 && privileges[0].Table == "" {
+		privileges = append(slices.Clip(privileges), access.Privilege{Right: access.Operate},
+			access.Privilege{Right: access.Metrics}, access.Privilege{Right: access.Audit})
+	}
+	for _, name := range n.Grantees {
+		if n.All && len(privileges) == 0 {
+			add(func(e *access.Edit) error { return e.RevokeAll(name) })
+		}
+		for _, role := range n.Roles {
+			add(func(e *access.Edit) error { return changeRole(e, role, name) })
+		}
+		for _, p := range privileges {
+			add(func(e *access.Edit) error { return changePrivilege(e, p, name) })
+			if n.Revoke || len(p.Columns)+len(p.Sources) > 0 {
+				add(c.warnOfWiderGrant(p, name))
+			}
+		}
+	}
+	return steps
+}
+
+// warnOfWiderGrant tells an administrator who means to limit somebody that another grant still allows everything.
+func (c *Change) warnOfWiderGrant(p access.Privilege, name string) step {
+	return func(e *access.Edit) error {
+		t, _ := c.Snapshot.Table(p.Table)
+		if g, ok := e.Policy().UnlimitedGrant(name, p.Right, t); ok {
+			c.warn("wider-grant", fmt.Sprintf("%s still holds %s, granted to %s", name, g.Grant, g.Grantee))
+		}
+		return nil
+	}
+}
+
+func (c *Change) putRule(n *sqlparse.PutRule) []step {
+	p, m := n.RowPolicy, n.Mask
+	create := func(e *access.Edit) error { return e.CreateRowPolicy(*p) }
+	drop := func(e *access.Edit) error { return e.DropRowPolicy(p.Name, p.Table.Name) }
+	if m != nil {
+		create = func(e *access.Edit) error { return e.CreateMask(*m) }
+		drop = func(e *access.Edit) error { return e.DropMask(m.Name, m.Table.Name, m.Column.Name) }
+	}
+
+	switch {
+	case n.Create && n.Drop:
+		return []step{ignore(drop, "unknown-policy", "unknown-mask"), create}
+	case n.Create:
+		return []step{c.tolerate(n.Lenient, create, "policy-exists", "mask-exists")}
+	}
+	return []step{c.tolerate(n.Lenient, drop, "unknown-policy", "unknown-mask")}
+}
+
+// checkValues refuses values that could never match. The edit reports unknown tables and columns.
+func (c *Change) checkValues(p *access.RowPolicy) error {
+	if p == nil {
+		return nil
+	}
+
+	t, exists := c.Snapshot.Table(p.Table.Name)
+	for _, condition := range p.Conditions {
+		if !exists || t.Column(condition.Column.Name) < 0 {
+			continue
+		}
+		column := t.Columns[t.Column(condition.Column.Name)]
+		for _, text := range condition.Values {
+			if _, ok := guard.ParseValue(text, column.Type); !ok {
+				return errs.New(errs.Meaning, "bad-policy", "column %q is %s and cannot hold %q",
+					column.Name, column.Type, text)
+			}
+		}
+	}
+	return nil
+}

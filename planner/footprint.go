@@ -1,0 +1,72 @@
+package planner
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Footprint says what a statement touched, without any value or literal. It is complete when Query returns, even with
+// an error. It may name what the caller must not know of.
+type Footprint struct {
+	Kind          string   // "select", "create user" and so on; empty if the statement did not parse
+	PolicyVersion uint64   // under which it was decided
+	Tables        []string // that it named, directly or in views; system tables as assay.NAME
+	Subjects      []string // the users, roles and tables of a statement that changes access
+
+	restricted bool // it reads a table of which the principal sees only a part
+	hidesRows  bool
+	snap       *catalog.Snapshot
+	trees      []logical.Node
+	deliveries []schema.ID // those that no scan accounts for
+}
+
+func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
+	f.addName(t.Name)
+	f.restricted = f.restricted || a.Visible && a.Refusal == nil && !a.Whole()
+	f.hidesRows = f.hidesRows || a.RowFilter != nil
+}
+
+func (f *Footprint) addName(name string) {
+	if !slices.Contains(f.Tables, name) {
+		f.Tables = append(f.Tables, name)
+	}
+}
+
+// Deliveries lists the deliveries that the statement inserted, or whose rows or rejects it may have read, in ID order.
+// It stops at limit, because it walks the catalog, and then reports that there are more.
+func (f *Footprint) Deliveries(limit int) (ids []schema.ID, more bool) {
+	found := map[schema.ID]bool{}
+	add := func(id schema.ID) bool {
+		if more = more || !found[id] && len(found) >= limit; !more {
+			found[id] = true
+		}
+		return !more
+	}
+	for _, id := range f.deliveries {
+		add(id)
+	}
+	for _, tree := range f.trees {
+		f.walkDeliveries(tree, add)
+	}
+	return slices.SortedFunc(maps.Keys(found), func(a, b schema.ID) int { return bytes.Compare(a[:], b[:]) }), more
+}
+
+func (f *Footprint) walkDeliveries(n logical.Node, yield func(schema.ID) bool) {
+	for _, in := range n.Inputs() {
+		f.walkDeliveries(in, yield)
+	}
+	if scan, ok := n.(*logical.Scan); ok {
+		snap := f.snap
+		if past, err := snap.At(scan.Version); scan.Version != 0 && err == nil {
+			snap = past
+		}
+		physical.Deliveries(scan, snap)(yield)
+	}
+}

@@ -1,0 +1,155 @@
+package guard
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Resolver decides for one principal on one version of the catalog. It is not safe for concurrent use.
+type Resolver struct {
+	rights   *access.Rights
+	today    *catalog.Snapshot
+	resolved map[tableVersion]bind.Access
+}
+
+type tableVersion struct{ id, version uint32 }
+
+// New returns a Resolver. today is the latest snapshot, from which the rights were taken.
+func New(rights *access.Rights, today *catalog.Snapshot) *Resolver {
+	return &Resolver{rights: rights, today: today}
+}
+
+// Rights returns the principal's rights.
+func (r *Resolver) Rights() *access.Rights { return r.rights }
+
+// ManagesViews implements bind.Policy.
+func (r *Resolver) ManagesViews() bool { return r.rights.Can(access.Manage) == nil }
+
+// Access implements bind.Policy.
+func (r *Resolver) Access(t *schema.Table) bind.Access {
+	key := tableVersion{t.ID, t.Version}
+	a, ok := r.resolved[key]
+	if !ok {
+		if r.resolved == nil {
+			r.resolved = map[tableVersion]bind.Access{}
+		}
+		a = r.resolve(t)
+		r.resolved[key] = a
+	}
+	return a
+}
+
+func (r *Resolver) resolve(t *schema.Table) bind.Access {
+	// Grants and rules on a dropped table can no longer be changed, so its history is for those who manage all tables.
+	today, live := r.today.TableByID(t.ID)
+	if !r.rights.SeesTable(t) || !live && r.rights.Can(access.Manage) != nil {
+		return bind.Access{}
+	}
+
+	view := r.rights.TableAt(t, today)
+	if !view.Readable {
+		return r.unreadable(t, view.Refusal)
+	}
+
+	a := bind.Access{Visible: true, Hidden: view.Hidden}
+	var err error
+	if a.RowFilter, err = rowFilter(t, view); err != nil {
+		return r.unreadable(t, err)
+	}
+	if a.Masks, err = masks(t, view, r.rights.Policy()); err != nil {
+		return r.unreadable(t, err)
+	}
+	if view.Filtered && len(view.Rows) == 0 {
+		a.Warning = fmt.Sprintf("table %q appears empty, because none of its row policies applies to you", t.Name)
+	}
+	return a
+}
+
+// unreadable shows the columns of a table only to those who need them to load or manage it.
+func (r *Resolver) unreadable(t *schema.Table, why error) bind.Access {
+	a := bind.Access{Visible: true, Refusal: why}
+	if !r.rights.Holds(access.Load, t) && !r.rights.Holds(access.Manage, t) {
+		a.Hidden = map[uint32]bool{}
+		for _, c := range slices.Concat(t.Columns, schema.VirtualColumns()) {
+			a.Hidden[c.ID] = true
+		}
+	}
+	return a
+}
+
+// CanChangeRows checks Load, Update or Delete.
+func (r *Resolver) CanChangeRows(right access.Right, t *schema.Table) error {
+	if err := r.rights.CanOn(right, t); err != nil || right == access.Load {
+		return err
+	}
+
+	a := r.Access(t)
+	if a.Refusal == nil && !a.Whole() {
+		return errPartlyVisible(t, "deliveries are rewritten whole, so you cannot change its rows")
+	}
+	return a.Refusal
+}
+
+// CanManage checks ALTER and DROP. A reader of a part could otherwise rename a hidden column into view.
+func (r *Resolver) CanManage(t *schema.Table) error {
+	if err := r.rights.CanOn(access.Manage, t); err != nil {
+		return err
+	}
+
+	user := r.rights.Principal()
+	user.Scope = access.Scope{} // it may read with another credential
+	if view := r.rights.Policy().For(user).Table(t); view.Readable && !view.Whole() {
+		return errPartlyVisible(t, "you cannot alter or drop it")
+	}
+	return nil
+}
+
+func errPartlyVisible(t *schema.Table, consequence string) error {
+	e := errs.New(errs.Denied, "partly-visible", "you see only a part of table %q: %s", t.Name, consequence)
+	e.MySQL = 1142
+	return e
+}
+
+// DeliveryFilter returns a test for the sources whose deliveries and rejects the principal may see.
+func (r *Resolver) DeliveryFilter(t *schema.Table) func(source string) bool {
+	if today, ok := r.today.TableByID(t.ID); ok {
+		return r.rights.DeliveryFilter(today)
+	}
+	whole := r.Access(t).Whole()
+	return func(string) bool { return whole }
+}
+
+// SeesAllQueries reports whether the principal may list and cancel the queries of others, and whether with their text,
+// which can quote data. Without users all callers are equals, and each sees only its own.
+func (r *Resolver) SeesAllQueries() (list, text bool) {
+	list = r.rights.Policy().HasUsers() && r.rights.Can(access.Operate) == nil
+	return list, list && r.rights.Can(access.Administer) == nil
+}
+
+// VirtualColumns lists the virtual columns of a table that the principal may read.
+func (r *Resolver) VirtualColumns(t *schema.Table) []schema.Column {
+	hidden := r.Access(t).Hidden
+	return slices.DeleteFunc(schema.VirtualColumns(), func(c schema.Column) bool { return hidden[c.ID] })
+}
+
+// ColumnPrivileges returns what the principal may do with the visible columns of a table, in MySQL's words.
+func (r *Resolver) ColumnPrivileges(t *schema.Table) string {
+	var words []string
+	if t.IsView() || t.ID == 0 || r.Access(t).Refusal == nil {
+		words = append(words, "select")
+	}
+	if r.rights.CanOn(access.Load, t) == nil {
+		words = append(words, "insert")
+	}
+	if r.rights.Holds(access.Update, t) {
+		words = append(words, "update")
+	}
+	return strings.Join(words, ",")
+}

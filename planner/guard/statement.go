@@ -1,0 +1,90 @@
+package guard
+
+import (
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Authorize names the kind of a statement and checks the rights that do not depend on its tables. A kind that is not
+// listed here cannot run.
+func (r *Resolver) Authorize(stmt sqlparse.Statement) (kind string, err error) {
+	kind, needs := classify(stmt)
+	switch {
+	case kind == "":
+		return "", errs.New(errs.Internal, "bug", "BUG: no access rule for %T", stmt)
+	case !r.rights.Active():
+		e := errs.New(errs.Unauthed, "unauthenticated", "statements need an enabled user").WithHint("sign in again")
+		e.MySQL = 1045
+		return kind, e
+	}
+
+	for _, right := range needs {
+		if err := r.rights.Can(right); err != nil {
+			return kind, err
+		}
+	}
+	return kind, nil
+}
+
+func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
+	switch n := stmt.(type) {
+	// These see only what Access shows.
+	case sqlparse.Query:
+		return "select", nil
+	case *sqlparse.Explain:
+		return "explain", nil
+	case *sqlparse.Show:
+		return "show", nil
+	case *sqlparse.Use, *sqlparse.Set, *sqlparse.Prepare, *sqlparse.Execute, *sqlparse.Deallocate:
+		return "session", nil
+
+	// These are checked once their object is found, so that a hidden one appears not to exist.
+	case *sqlparse.Insert:
+		return "insert", nil
+	case *sqlparse.Update:
+		return "update", nil
+	case *sqlparse.Delete:
+		return "delete", nil
+	case *sqlparse.AlterTable:
+		return "alter table", nil
+	case *sqlparse.DropTable:
+		return "drop table", nil
+	case *sqlparse.Kill:
+		return "kill", nil
+
+	case *sqlparse.CreateTable:
+		if n.Query != nil {
+			needs = []access.Right{access.Load}
+		}
+		return "create table", append(needs, access.Manage)
+	case *sqlparse.CreateView:
+		return "create view", []access.Right{access.Manage}
+	case *sqlparse.DropView:
+		return "drop view", []access.Right{access.Manage}
+
+	// Everybody may use these on themselves; package accounts checks the rest.
+	case *sqlparse.ShowAccess:
+		return "show access", nil
+	case *sqlparse.SetPassword:
+		return n.Verb(), nil
+
+	case sqlparse.AccessChange:
+		return n.Verb(), []access.Right{access.Administer}
+	}
+	return "", nil
+}
+
+// CanReadSystem checks a system table. One that is not listed here is for administrators.
+func (r *Resolver) CanReadSystem(name string) error {
+	switch name {
+	case system.Deliveries, system.Rejects, system.Changes, system.Segments, system.Partitions, system.Queries:
+		return nil // their rows are filtered
+	case system.Nodes:
+		return r.rights.Can(access.Operate)
+	case system.Metrics:
+		return r.rights.Can(access.Metrics)
+	}
+	return r.rights.Can(access.Administer)
+}

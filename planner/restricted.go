@@ -1,0 +1,47 @@
+package planner
+
+import (
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// A statement is restricted if it reads a table of which the principal sees only a part. Its physical plan and all
+// figures about it depend on the hidden part: "1 of 12 segments" for WHERE patient = 'P7' says that P7 exists. So
+// estimates and statistics are withheld, and EXPLAIN shows the logical plan, which depends on no data.
+
+// withheld returns the statistics that do not depend on hidden data.
+func (s Stats) withheld() Stats {
+	return Stats{RowsReturned: s.RowsReturned, Elapsed: s.Elapsed, Cache: s.Cache}
+}
+
+// checkRestrictedBytes enforces only the node's limit. By varying its own, a caller could bisect the estimate.
+func checkRestrictedBytes(estimate, limit int64) error {
+	if limit <= 0 || estimate <= limit {
+		return nil
+	}
+	return errs.New(errs.Limit, "scan-limit-exceeded", "the query would read more than the allowed %d bytes", limit).
+		WithHint("filter on a partition or sort column, or name fewer columns")
+}
+
+func maxBytesIgnored() Warning {
+	return Warning{Code: "max-bytes-ignored", Message: "max_bytes has no effect on a table that you see only in part"}
+}
+
+// withFixedOrder sorts a result whose order would otherwise follow dictionaries and join order, which hidden rows
+// influence. Rows that come straight from a scan stay in storage order.
+func withFixedOrder(tree logical.Node) logical.Node {
+	for n := tree; ; n = n.Inputs()[0] {
+		switch n.(type) {
+		case *logical.Project, *logical.Filter:
+			continue
+		case *logical.Scan, *logical.Values, *logical.Sort, *logical.Limit:
+			return tree
+		}
+
+		sorted := &logical.Sort{Input: tree, Count: -1}
+		for i := range tree.Fields() {
+			sorted.Keys = append(sorted.Keys, logical.SortKey{Column: i})
+		}
+		return sorted
+	}
+}

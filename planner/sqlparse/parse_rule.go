@@ -1,0 +1,114 @@
+package sqlparse
+
+import "github.com/assaydb/assay/raft/access"
+
+// rowPolicy reads name ON table [FOR SELECT] [TO audience] USING conditions.
+func (p *accessParser) rowPolicy(n *PutRule) Statement {
+	rule := &access.RowPolicy{Name: p.name()}
+	p.expect("ON")
+	n.RowPolicy, rule.Table.Name = rule, p.table()
+	if n.Create {
+		p.accept("FOR SELECT")
+		rule.Audience = p.audienceAround(func() { rule.Conditions = p.conditions() })
+	}
+	return n
+}
+
+// mask reads [name] ON table (column) [TO audience] USING HASH | NULL | YEAR | FIRST(n).
+func (p *accessParser) mask(n *PutRule) Statement {
+	rule := &access.Mask{}
+	if !p.accept("ON") {
+		rule.Name = p.name()
+		p.expect("ON")
+	}
+
+	n.Mask, rule.Table.Name = rule, p.table()
+	p.expect("(")
+	rule.Column.Name = p.name()
+	p.expect(")")
+	if n.Create {
+		rule.Audience = p.audienceAround(func() { rule.Masking = p.masking() })
+	}
+	return n
+}
+
+// audienceAround reads USING and its body. TO may precede it, as in Postgres, or follow it, as in ClickHouse.
+func (p *accessParser) audienceAround(body func()) access.Audience {
+	a := p.audience()
+	p.expect("USING")
+	body()
+	if a.To == nil {
+		return p.audience()
+	}
+	return a
+}
+
+// audience reads [TO names | PUBLIC | ALL [EXCEPT names]].
+func (p *accessParser) audience() (a access.Audience) {
+	switch {
+	case p.accept("TO ALL"):
+		a.To = []string{access.Public}
+	case p.accept("TO"):
+		a.To = p.names()
+	default:
+		return a
+	}
+	if p.accept("EXCEPT") {
+		a.Except = p.names()
+	}
+	return a
+}
+
+func (p *accessParser) masking() access.Masking {
+	for _, method := range []access.MaskMethod{access.MaskHash, access.MaskNull, access.MaskYear} {
+		if p.accept(string(method)) {
+			return access.Masking{Method: method}
+		}
+	}
+	if !p.accept("FIRST (") {
+		p.fail("HASH, NULL, YEAR or FIRST(n)")
+	}
+	defer p.expect(")")
+	return access.Masking{Method: access.MaskFirst, Length: int(p.count())}
+}
+
+// conditions reads a conjunction. CheckNesting has bounded the depth of its parentheses.
+func (p *accessParser) conditions() (list []access.Condition) {
+	for more := true; more; more = p.accept("AND") {
+		if p.accept("(") {
+			list = append(list, p.conditions()...)
+			p.expect(")")
+		} else if !p.accept("TRUE", "1 = 1", "1") {
+			list = append(list, p.condition())
+		}
+	}
+	if p.accept("OR") {
+		p.reject("AND; for OR create a second policy, since policies add up")
+	}
+	return list
+}
+
+// condition reads column = | <> | IN | NOT IN values | USER_ATTRIBUTE('name') | CURRENT_USER().
+func (p *accessParser) condition() (c access.Condition) {
+	c.Column.Name = p.name()
+	if c.Not = p.accept("NOT IN", "<>", "!="); !c.Not && !p.accept("IN", "=") {
+		p.fail("=, <>, IN or NOT IN after a column")
+	}
+
+	isList := p.accept("(")
+	switch {
+	case p.accept("USER_ATTRIBUTE ("):
+		c.Attribute = p.name()
+		p.expect(")")
+	case p.accept("CURRENT_USER ( )", "CURRENT_USER"):
+		c.Attribute = access.NameAttribute
+	case isList:
+		c.Values = readList(p.wordReader, p.value)
+	default:
+		c.Values = []string{p.value()}
+	}
+	if isList {
+		p.expect(")")
+	}
+	return c
+}

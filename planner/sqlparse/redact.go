@@ -1,0 +1,75 @@
+package sqlparse
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Redaction works on the text, not on tokens: the statements that most need it are those that do not parse.
+var (
+	dataStatement = regexp.MustCompile(
+		`(?i)^[\s(]*(select|with|insert|update|delete|explain|show|(create|alter)\s+(table|view))\b`)
+	beforeSecret = regexp.MustCompile(`(?i)\b((create|alter)\s+user|identified|password|set\s+pass\w*)\b`)
+)
+
+// Redact cuts SQL text off where a password may follow. Text must pass through it before it is stored or shown.
+func Redact(text string) string {
+	if at := secretOffset(text); at >= 0 {
+		return text[:at] + " ..."
+	}
+	return text
+}
+
+// secretOffset returns the offset from which text may contain a password, or -1.
+func secretOffset(text string) int {
+	from := 0
+	if dataStatement.MatchString(text[:min(len(text), 64)]) {
+		if from = strings.IndexByte(text, ';'); from < 0 {
+			return -1
+		}
+	}
+	if match := beforeSecret.FindStringIndex(text[from:]); match != nil {
+		return from + match[1]
+	}
+	return -1
+}
+
+// RedactError removes from an error about text whatever may quote a password.
+func RedactError(err error, text string) error {
+	e := errs.As(err)
+	if e == nil || e.SQL == nil {
+		return err
+	}
+	at := secretOffset(text)
+	if at < 0 {
+		return err
+	}
+
+	out, pos := *e, *e.SQL
+	out.SQL, pos.Excerpt = &pos, ""
+	if pos.Offset+pos.Length > at {
+		pos.Length = 1
+		if e.Code == "syntax-error" && strings.Contains(e.Detail, `"`) {
+			out.Detail, out.Hint, out.Suggestions, out.Cause = "syntax error", "", nil, nil
+		}
+	}
+	return &out
+}
+
+// HasPassword reports whether a statement spells out a password.
+func HasPassword(stmt Statement) bool {
+	spelled := func(s *Secret) bool { return s != nil && s.Param == "" }
+	switch n := stmt.(type) {
+	case *SetPassword:
+		return spelled(n.Password) || spelled(n.Old)
+	case *PutUser:
+		for _, a := range n.Accounts {
+			if spelled(a.Password) {
+				return true
+			}
+		}
+	}
+	return false
+}

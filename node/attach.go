@@ -1,6 +1,9 @@
 package node
 
 import (
+	"slices"
+
+	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/storage"
 )
@@ -20,4 +23,19 @@ func (n *Node) attachPolicy() storage.AttachPolicy {
 		return storage.AttachPolicy{}
 	}
 	return storage.AttachPolicy{Roots: roots}
+}
+
+// inboxRoots returns the locations that inboxes may read. Without s3 roots of their own, they use those for attaching.
+func (n *Node) inboxRoots() []string {
+	roots := slices.Clone(n.settings.InboxRoots)
+	if slices.ContainsFunc(roots, inbox.IsBucketRoot) {
+		return roots
+	}
+
+	for _, root := range n.settings.AttachRoot {
+		if inbox.IsBucketRoot(root) {
+			roots = append(roots, root)
+		}
+	}
+	return roots
 }

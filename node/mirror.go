@@ -91,6 +91,7 @@ func (n *Node) backupConfig(objects object.Store) backup.Config {
 		Logger:   n.log.With("part", "backup"),
 		IsLeader: n.catalog.IsLeader,
 		Keep:     n.settings.BackupKeep,
+		Claim:    func(ctx context.Context) error { return n.mirror.Claim(ctx) },
 	}
 	if n.settings.BackupKeep > 0 {
 		c.Every = n.settings.BackupEvery
@@ -214,6 +215,6 @@ func (m *runningMirror) view() *admin.Mirror {
 	st := m.Status()
 	return &admin.Mirror{
 		Location: config.MaskURL(m.location), Index: st.Index, Objects: st.Objects, Bytes: st.Bytes, Log: st.LogBehind,
-		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable,
+		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable, Notes: st.Notes,
 	}
 }

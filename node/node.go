@@ -230,10 +230,12 @@ func (n *Node) openUploads(context.Context) (err error) {
 func (n *Node) openInboxes(context.Context) (err error) {
 	n.inboxes, err = inbox.OpenInboxes(inbox.Settings{
 		Dir:    n.path(inboxDir),
-		Roots:  n.settings.InboxRoots,
+		Roots:  n.inboxRoots(),
 		Loader: n.loader,
 		Slots:  n.loadSem,
 		Logger: n.log.With("part", "inboxes"),
+
+		RequireBucketRoot: !n.attachPolicy().Anywhere,
 	})
 	return err
 }

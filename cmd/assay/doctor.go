@@ -170,6 +170,9 @@ func checkCluster(v *admin.Cluster) []finding {
 		all = append(all, passed("mirror", "%s is reachable; %s", v.Mirror.Location,
 			mirrorText(v.Mirror, v.CatalogIndex)))
 	}
+	for _, note := range v.Mirror.Notes {
+		all = append(all, passed("mirror", "note: %s", note))
+	}
 	return all
 }
 

@@ -73,8 +73,8 @@ func (ic inboxCmd) addCommand() *cobra.Command {
 		Use:   "add NAME LOCATION --table T --pattern P",
 		Short: "Create or update an inbox",
 		Args:  cobra.ExactArgs(2),
-		Long: `Watch a directory (a path or file:///DIR, which the server must allow with --inbox-roots) or
-s3://BUCKET/PREFIX?endpoint=URL&region=R. Each new or changed object whose key matches the pattern
+		Long: `Watch a directory (a path or file:///DIR) or s3://BUCKET/PREFIX?endpoint=URL&region=R, which the
+server must allow with --inbox-roots. Each new or changed object whose key matches the pattern
 is loaded exactly once, into the slot that the pattern extracts from the key.`,
 		Example: `  assay inbox add h42 /srv/in/h42 --table labs --pattern '{source}/{period}.csv*'
   assay inbox add cloud 's3://incoming/labs?region=eu-central-1' \

@@ -51,7 +51,7 @@ var innerFloors = map[string][]string{
 	},
 	"ingest": {
 		"calendar csvscan extsort job pollute source spreadsheet",
-		"convert coverage jsonscan naming parquetscan slots",
+		"convert coverage jsonscan lake naming parquetscan slots",
 		"dialect retype sink",
 		"attach reject rows unpack",
 		"advise infer",
@@ -91,7 +91,7 @@ var owners = map[string][]string{
 	"github.com/hashicorp/raft":        {"raft/consensus", "raft/logstore"},
 	"go.etcd.io/bbolt":                 {"raft/logstore"},
 	"github.com/hashicorp/memberlist":  {"node/gossip"},
-	"github.com/parquet-go/parquet-go": {"storage/segment"},
+	"github.com/parquet-go/parquet-go": {"storage/segment", "ingest/lake"},
 	"vitess.io/vitess":                 {"planner/sqlparse"},
 	"github.com/aws/aws-sdk-go-v2":     {"storage/object"},
 	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "http/server"},

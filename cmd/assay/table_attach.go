@@ -27,6 +27,9 @@ func (tc tableCmd) attachCommand() *cobra.Command {
 s3://BUCKET/PREFIX/. The files are read in place and never modified. Their sizes and footer hashes
 are recorded; if a file changes, queries fail until you attach the table again.
 
+The directory of a Delta Lake or Iceberg table is attached at its newest snapshot; attach it again
+to see later changes. An Iceberg table can also be named by a *.metadata.json file.
+
 The location must be readable by the server and allowed by its --attach-root.`,
 		Example: `  assay table attach labs /data/exports/labs.parquet
   assay table attach visits s3://lake/visits/ --exclude payload`,

@@ -1,6 +1,7 @@
 package attach
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -9,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/lake"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -20,8 +21,12 @@ import (
 type Request struct {
 	Table    string
 	Location string   // file or s3 URL of a file or directory
-	Format   string   // parquet (the default)
+	Format   string   // delta or iceberg to insist on one; empty or parquet to detect it
 	Exclude  []string // columns to omit, such as unreadable ones
+}
+
+func (r *Request) excluded(name string) bool {
+	return slices.ContainsFunc(r.Exclude, func(x string) bool { return strings.EqualFold(x, name) })
 }
 
 // Result describes an attached table.
@@ -37,6 +42,8 @@ type Result struct {
 
 // Surveyor reads the metadata of external files; *storage.Store implements it.
 type Surveyor interface {
+	lake.Source
+	ReadFooters(ctx context.Context, files []storage.DiscoveredFile) error
 	Discover(ctx context.Context, location string, check func(string) error) ([]storage.DiscoveredFile, error)
 }
 
@@ -52,17 +59,20 @@ func Attach(ctx context.Context, cat Catalog, surveyor Surveyor, req *Request) (
 	if err := schema.ValidateName("table", req.Table); err != nil {
 		return nil, err
 	}
-	if req.Format != "" && !strings.EqualFold(req.Format, schema.FormatParquet) {
+
+	format := cmp.Or(strings.ToLower(req.Format), schema.FormatParquet)
+	if !slices.Contains([]string{schema.FormatParquet, lake.Delta, lake.Iceberg}, format) {
 		return nil, errs.New(errs.Invalid, "bad-format", "files of format %q cannot be attached", req.Format).
-			WithHint("only Parquet can be attached; load other formats instead")
+			WithHint("only Parquet, Delta Lake and Iceberg can be attached; export or load other formats instead")
 	}
 
-	started := time.Now()
-	files, err := surveyor.Discover(ctx, req.Location, func(string) error { return nil })
-	if err != nil {
+	a := attachment{catalog: cat, req: req, started: time.Now()}
+	if err := a.discover(ctx, surveyor); err != nil {
 		return nil, err
 	}
-	a := attachment{catalog: cat, req: req, files: files, started: started}
+	if format != schema.FormatParquet && format != a.format {
+		return nil, errs.New(errs.Meaning, "bad-format", "%s has the format %s, not %s", req.Location, a.format, format)
+	}
 	return a.run(ctx)
 }
 
@@ -70,10 +80,64 @@ func Attach(ctx context.Context, cat Catalog, surveyor Surveyor, req *Request) (
 type attachment struct {
 	catalog Catalog
 	req     *Request
+	format  string
+	layout  layout
 	files   []storage.DiscoveredFile
 	started time.Time
-	keys    []string // Hive-style directory keys that become columns
 	out     Result
+}
+
+// layout says how files form a table.
+type layout interface {
+	// tableColumns returns the columns in table order: those stored in files, then those with one value per file.
+	tableColumns() (stored, partitions []schema.Column, err error)
+	// bindFile relates the i-th file to the table.
+	bindFile(i int, f *storage.DiscoveredFile, def *schema.Table) (binding, error)
+}
+
+// binding relates one file to its table.
+type binding struct {
+	columns   []int // for each column of the file, its index in the table or -1
+	partition []schema.Value
+}
+
+// location returns the file's Segment.Location, with a column map unless matching by name gives the same result.
+func (b binding) location(f *storage.DiscoveredFile, def *schema.Table) string {
+	ids, byName := make([]uint32, len(f.Columns)), true
+	for k, j := range b.columns {
+		c := f.Columns[k]
+		byName = byName && j == def.Column(c.Name) && (j < 0 || def.Columns[j].Type == c.Type)
+		if j >= 0 {
+			ids[k] = def.Columns[j].ID
+		}
+	}
+
+	if byName {
+		return f.Location
+	}
+	return schema.MappedLocation(f.Location, ids)
+}
+
+// discover finds the format, the files and their layout.
+func (a *attachment) discover(ctx context.Context, surveyor Surveyor) error {
+	snapshot, err := lake.Read(ctx, surveyor, a.req.Location)
+	if err != nil {
+		return err
+	}
+	if snapshot == nil {
+		a.files, err = surveyor.Discover(ctx, a.req.Location, lake.CheckPath)
+		a.format, a.layout = schema.FormatParquet, &plainLayout{req: a.req, files: a.files}
+		return err
+	}
+
+	a.format = snapshot.Format
+	if a.layout, err = newLakeLayout(snapshot, a.req.excluded); err != nil {
+		return err
+	}
+	for _, f := range snapshot.Files {
+		a.files = append(a.files, storage.DiscoveredFile{Location: f.Location})
+	}
+	return surveyor.ReadFooters(ctx, a.files)
 }
 
 func (a *attachment) run(ctx context.Context) (*Result, error) {
@@ -124,18 +188,13 @@ func (a *attachment) define(snap *catalog.Snapshot, old *schema.Table, exists bo
 	t := &schema.Table{
 		Name:     a.req.Table,
 		Codec:    schema.CodecNone,
-		Attached: schema.Attachment{Location: a.req.Location, Format: schema.FormatParquet},
+		Attached: schema.Attachment{Location: a.req.Location, Format: a.format},
 	}
 	if exists {
 		t.NextColumn = old.NextColumn
 	}
 
-	columns, err := a.columns()
-	if err != nil {
-		return nil, err
-	}
-
-	pathColumns, err := a.pathColumns(columns)
+	columns, pathColumns, err := a.layout.tableColumns()
 	if err != nil {
 		return nil, err
 	}
@@ -165,85 +224,6 @@ func (a *attachment) define(snap *catalog.Snapshot, old *schema.Table, exists bo
 	return snap.Define(t, expect)
 }
 
-// columns returns the first file's columns, after checking that all files have the same ones.
-func (a *attachment) columns() ([]schema.Column, error) {
-	var columns []schema.Column
-	for i := range a.files {
-		own, err := a.columnsOf(&a.files[i])
-		if err != nil {
-			return nil, err
-		}
-		if i == 0 {
-			columns = own
-		} else if err := a.sameColumns(columns, own, &a.files[i]); err != nil {
-			return nil, err
-		}
-	}
-
-	if len(columns) == 0 {
-		return nil, errs.New(errs.Meaning, "no-columns", "%s has no columns left to attach", a.files[0].Location)
-	}
-	return columns, nil
-}
-
-func (a *attachment) excluded(name string) bool {
-	return slices.ContainsFunc(a.req.Exclude, func(x string) bool { return strings.EqualFold(x, name) })
-}
-
-// columnsOf lists the columns of one file that are not excluded.
-func (a *attachment) columnsOf(f *storage.DiscoveredFile) (own []schema.Column, err error) {
-	for _, r := range f.Unsupported {
-		if !a.excluded(r.Name) {
-			return nil, errs.New(errs.Meaning, "unsupported-column", "file %s: column %q cannot be attached: %s",
-				f.Location, r.Name, r.Reason).
-				WithHint("leave it out by naming it in exclude")
-		}
-	}
-
-	for _, c := range f.Columns {
-		if a.excluded(c.Name) || dialect.IsVirtual(c.Name) {
-			continue
-		}
-		if k := slices.IndexFunc(own, func(o schema.Column) bool { return strings.EqualFold(o.Name, c.Name) }); k >= 0 {
-			return nil, errs.New(errs.Meaning, "duplicate-column",
-				"file %s has the columns %q and %q, which differ only in case: names are case-insensitive here",
-				f.Location, own[k].Name, c.Name)
-		}
-		own = append(own, c)
-	}
-	return own, nil
-}
-
-// sameColumns compares a file with the first one.
-func (a *attachment) sameColumns(want, own []schema.Column, f *storage.DiscoveredFile) error {
-	differ := func(format string, args ...any) error {
-		return errs.New(errs.Meaning, "schema-mismatch", "file %s is unlike %s: %s",
-			f.Location, a.files[0].Location, fmt.Sprintf(format, args...)).
-			WithHint("all files of a table must have the same columns; attach the others as a table of their own, or " +
-				"exclude the column")
-	}
-	if slices.Equal(want, own) {
-		return nil
-	}
-
-	for _, c := range want {
-		i := slices.IndexFunc(own, func(o schema.Column) bool { return strings.EqualFold(o.Name, c.Name) })
-		if i < 0 {
-			return differ("it has no column %q", c.Name)
-		}
-		if own[i].Type != c.Type {
-			return differ("column %q is %s, not %s", c.Name, own[i].Type, c.Type)
-		}
-	}
-
-	for _, c := range own {
-		if !slices.ContainsFunc(want, func(w schema.Column) bool { return strings.EqualFold(w.Name, c.Name) }) {
-			return differ("it has a column %q more", c.Name)
-		}
-	}
-	return nil
-}
-
 // command builds the catalog command that attaches the files.
 func (a *attachment) command(def *schema.Table) (*catalog.CommitDelivery, error) {
 	d := catalog.Delivery{ID: schema.NewID(), Table: def.ID, Named: true, LoadedAt: time.Now().UnixMicro()}
@@ -257,7 +237,7 @@ func (a *attachment) command(def *schema.Table) (*catalog.CommitDelivery, error)
 	sum := sha256.New()
 	for i := range a.files {
 		f := &a.files[i]
-		values, err := a.partition(f, def)
+		bound, err := a.layout.bindFile(i, f, def)
 		if err != nil {
 			return nil, err
 		}
@@ -266,20 +246,20 @@ func (a *attachment) command(def *schema.Table) (*catalog.CommitDelivery, error)
 			ID:        schema.NewID(),
 			Table:     def.ID,
 			Delivery:  d.ID,
-			Partition: values,
+			Partition: bound.partition,
 			Rows:      f.Rows,
 			Bytes:     f.Bytes,
 			SHA256:    f.Footer,
-			Location:  f.Location,
+			Location:  bound.location(f, def),
 		}
-		for k, c := range f.Columns {
-			if j := def.Column(c.Name); j >= 0 {
+		for k, j := range bound.columns {
+			if j >= 0 {
 				bytes[def.Columns[j].ID] += f.ColumnBytes[k]
 			}
 		}
 
 		for _, b := range f.Bounds {
-			if j := def.Column(f.Columns[b.Column].Name); j >= 0 {
+			if j := bound.columns[b.Column]; j >= 0 && def.Columns[j].Type == f.Columns[b.Column].Type {
 				b.Column = def.Columns[j].ID
 				seg.Bounds = append(seg.Bounds, b)
 			}
@@ -287,7 +267,7 @@ func (a *attachment) command(def *schema.Table) (*catalog.CommitDelivery, error)
 
 		cmd.Segments = append(cmd.Segments, seg)
 		d.Accepted, d.BytesIn = d.Accepted+f.Rows, d.BytesIn+f.Bytes
-		sum.Write(binary.LittleEndian.AppendUint64(append([]byte(f.Location), 0), uint64(f.Bytes)))
+		sum.Write(binary.LittleEndian.AppendUint64(append([]byte(seg.Location), 0), uint64(f.Bytes)))
 		sum.Write(f.Footer[:])
 	}
 

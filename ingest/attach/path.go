@@ -14,30 +14,30 @@ import (
 
 // pathColumns turns Hive-style key=value directories into columns. A column stored in the files takes precedence. Every
 // file must be under the same keys.
-func (a *attachment) pathColumns(own []schema.Column) (columns []schema.Column, err error) {
-	a.keys = a.keys[:0]
-	for _, v := range a.files[0].Path {
+func (l *plainLayout) pathColumns(own []schema.Column) (columns []schema.Column, err error) {
+	l.keys = l.keys[:0]
+	for _, v := range l.files[0].Path {
 		has := func(c schema.Column) bool { return strings.EqualFold(c.Name, v.Key) }
-		if a.excluded(v.Key) || slices.ContainsFunc(own, has) {
+		if l.req.excluded(v.Key) || slices.ContainsFunc(own, has) {
 			continue
 		}
 		if slices.ContainsFunc(columns, has) {
 			return nil, errs.New(errs.Meaning, "duplicate-column", "file %s is under two directories %s=",
-				a.files[0].Location, v.Key)
+				l.files[0].Location, v.Key)
 		}
-		a.keys = append(a.keys, v.Key)
+		l.keys = append(l.keys, v.Key)
 		columns = append(columns, schema.Column{Name: v.Key})
 	}
 
 	if len(columns) > schema.MaxPartitions {
 		return nil, errs.New(errs.Limit, "too-many-partitions",
 			"the directories of %s give %d columns (%s): at most %d are allowed",
-			a.req.Location, len(columns), strings.Join(a.keys, ", "), schema.MaxPartitions).
+			l.req.Location, len(columns), strings.Join(l.keys, ", "), schema.MaxPartitions).
 			WithHint("exclude unneeded keys, or attach a subdirectory")
 	}
 
 	for i := range columns {
-		if columns[i].Type, err = a.pathType(i); err != nil {
+		if columns[i].Type, err = l.pathType(i); err != nil {
 			return nil, err
 		}
 	}
@@ -45,15 +45,15 @@ func (a *attachment) pathColumns(own []schema.Column) (columns []schema.Column, 
 }
 
 // pathType picks BIGINT, DATE or VARCHAR to fit every value of a key. As in loads, numbers with leading zeros are text.
-func (a *attachment) pathType(key int) (schema.Type, error) {
+func (l *plainLayout) pathType(key int) (schema.Type, error) {
 	candidates := []schema.Type{schema.TypeInt64, schema.TypeDate, schema.TypeVarchar}
 	some := false
-	for i := range a.files {
-		v, ok := a.pathValue(&a.files[i], key)
+	for i := range l.files {
+		v, ok := l.pathValue(&l.files[i], key)
 		if !ok {
 			return schema.Type{},
 				errs.New(errs.Meaning, "schema-mismatch", "file %s has no directory %s=, unlike others",
-					a.files[i].Location, a.keys[key]).
+					l.files[i].Location, l.keys[key]).
 					WithHint("all files must be under the same keys; or name the key in exclude")
 		}
 		if v.Null {
@@ -76,8 +76,8 @@ func (a *attachment) pathType(key int) (schema.Type, error) {
 	return candidates[0], nil
 }
 
-func (a *attachment) pathValue(f *storage.DiscoveredFile, key int) (storage.PathValue, bool) {
-	i := slices.IndexFunc(f.Path, func(v storage.PathValue) bool { return strings.EqualFold(v.Key, a.keys[key]) })
+func (l *plainLayout) pathValue(f *storage.DiscoveredFile, key int) (storage.PathValue, bool) {
+	i := slices.IndexFunc(f.Path, func(v storage.PathValue) bool { return strings.EqualFold(v.Key, l.keys[key]) })
 	if i < 0 {
 		return storage.PathValue{}, false
 	}
@@ -98,10 +98,10 @@ func parsePath(text string, t schema.Type) (schema.Value, bool) {
 }
 
 // partition returns a file's partition values.
-func (a *attachment) partition(f *storage.DiscoveredFile, def *schema.Table) (values []schema.Value, err error) {
+func (l *plainLayout) partition(f *storage.DiscoveredFile, def *schema.Table) (values []schema.Value, err error) {
 	for i, p := range def.PartitionBy {
 		t := def.Columns[def.ColumnByID(p.Column)].Type
-		v, ok := a.pathValue(f, i)
+		v, ok := l.pathValue(f, i)
 		if !ok {
 			return nil, fmt.Errorf("BUG: file %s has no directory for key %d", f.Location, i)
 		}

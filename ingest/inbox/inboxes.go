@@ -42,10 +42,13 @@ type Inboxes struct {
 // Settings apply to all inboxes of a node.
 type Settings struct {
 	Dir    string
-	Roots  []string // directories that file locations must be under
+	Roots  []string // directories and s3 prefixes that locations must be under
 	Loader Loader
 	Slots  chan struct{}
 	Logger *slog.Logger
+
+	// RequireBucketRoot refuses new s3 locations if Roots has no s3 prefix. Otherwise any is then allowed.
+	RequireBucketRoot bool
 }
 
 // poller runs one inbox. watch is nil while its location cannot be opened.
@@ -115,7 +118,7 @@ func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 		return View{}, errs.New(errs.Invalid, "bad-inbox-name", "%q is not a valid inbox name", name).
 			WithHint("use up to 64 letters, digits, - and _")
 	}
-	if _, err := spec.parse(b.cfg.Roots); err != nil {
+	if err := b.checkSpec(name, spec); err != nil {
 		return View{}, err
 	}
 
@@ -144,6 +147,21 @@ func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 		old.end()
 	}
 	return b.start(name, spec).view(name), nil
+}
+
+func (b *Inboxes) checkSpec(name string, spec Spec) error {
+	parsed, err := spec.parse(b.cfg.Roots)
+	if err != nil {
+		return err
+	}
+
+	if parsed.s3.Bucket != "" && b.cfg.RequireBucketRoot && !slices.ContainsFunc(b.cfg.Roots, IsBucketRoot) {
+		// An inbox that predates s3 roots keeps its location until the operator lists some.
+		if old, err := b.find(name); err != nil || old.spec.Location != spec.Location {
+			return errDenied(spec.Location)
+		}
+	}
+	return parsed.checkNotTable(b.ctx)
 }
 
 // start starts polling. The caller must hold mu or have exclusive access.

@@ -39,9 +39,11 @@ type parsedSpec struct {
 	Spec
 	pattern       *naming.Pattern
 	every, settle time.Duration
+	s3            object.S3Config // zero for a directory
+	dir           string          // absolute path in the bucket or file system
 }
 
-// parse validates the spec. A directory must be under one of roots.
+// parse validates the spec. See Settings for roots.
 func (s *Spec) parse(roots []string) (*parsedSpec, error) {
 	c := &parsedSpec{Spec: *s, every: DefaultEvery}
 	var err error
@@ -60,12 +62,13 @@ func (s *Spec) parse(roots []string) (*parsedSpec, error) {
 		return nil, errs.New(errs.Invalid, "bad-location", "location %q is not a URL", s.Location)
 	}
 
+	c.dir = u.Path
 	switch u.Scheme {
 	case "file":
 		c.settle = DefaultSettle
 		err = checkUnderRoot(u, roots)
 	case "s3":
-		_, err = object.ParseS3(u)
+		c.s3, err = resolveBucket(u, roots)
 	default:
 		err = errs.New(errs.Invalid, "bad-location", "location %q is neither file:///DIR nor s3://BUCKET/PREFIX",
 			s.Location)
@@ -110,6 +113,5 @@ func checkUnderRoot(u *url.URL, roots []string) error {
 			return nil
 		}
 	}
-	return errs.New(errs.Denied, "location-denied", "inboxes may not read %q", dir).
-		WithHint("the operator can allow directories with --inbox-roots")
+	return errDenied(dir)
 }

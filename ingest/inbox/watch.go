@@ -8,13 +8,16 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"path"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/lake"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -55,11 +58,17 @@ func (o *Object) matches(i object.Info) bool {
 	return sameVersion(object.Info{Bytes: o.Bytes, Modified: o.Modified, ETag: o.ETag}, i)
 }
 
-// sameVersion compares two observations of a key. S3 times have one-second resolution, so versions may differ only in
-// their ETags. A missing ETag, as for files and old records, matches any.
+// sameVersion compares two observations of a key. Files and old records have no ETag. Some S3 servers list times with
+// milliseconds, whereas HEAD has whole seconds, and not all of them quote the ETag in both.
 func sameVersion(a, b object.Info) bool {
-	return a.Bytes == b.Bytes && a.Modified.Equal(b.Modified) && (a.ETag == b.ETag || a.ETag == "" || b.ETag == "")
+	if a.ETag == "" && b.ETag == "" {
+		return a.Bytes == b.Bytes && a.Modified.Equal(b.Modified)
+	}
+	return a.Bytes == b.Bytes && a.Modified.Sub(b.Modified).Abs() < time.Second &&
+		(bareETag(a.ETag) == bareETag(b.ETag) || a.ETag == "" || b.ETag == "")
 }
+
+func bareETag(tag string) string { return strings.Trim(strings.TrimPrefix(tag, "W/"), `"`) }
 
 const (
 	recordKind    = "inbox-object"
@@ -82,9 +91,10 @@ type Config struct {
 
 // Watch is one inbox.
 type Watch struct {
-	cfg   Config
-	spec  *parsedSpec
-	store object.Store
+	cfg  Config
+	spec *parsedSpec
+	location
+	tables lake.Detector // of the current scan
 
 	mu      sync.Mutex
 	objects map[string]*Object
@@ -110,11 +120,11 @@ func Open(ctx context.Context, cfg Config) (*Watch, error) {
 		return nil, err
 	}
 
-	store, err := object.Open(ctx, cfg.Spec.Location)
+	at, err := spec.open(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("open the inbox's location: %w", err)
 	}
-	w := &Watch{cfg: cfg, spec: spec, store: store, objects: map[string]*Object{}, seen: map[string]observation{}}
+	w := &Watch{cfg: cfg, spec: spec, location: at, objects: map[string]*Object{}, seen: map[string]observation{}}
 	return w, w.loadRecords()
 }
 
@@ -176,6 +186,7 @@ func (w *Watch) Scan(ctx context.Context) error {
 		return err
 	}
 
+	w.tables = lake.Detector{Bucket: w.bucket}
 	failpoint.Hit("inbox/listed")
 	for _, info := range found {
 		if err := ctx.Err(); err != nil {
@@ -194,7 +205,7 @@ func (w *Watch) Scan(ctx context.Context) error {
 func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 	var found []object.Info
 	err := object.Each(ctx, w.store, "", func(i object.Info) error {
-		if _, ok := w.spec.pattern.Match(i.Key); !ok {
+		if _, ok := w.spec.pattern.Match(matchKey(i.Key)); !ok {
 			return nil
 		}
 		if len(found) == MaxObjects {
@@ -305,6 +316,10 @@ func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt
 		return receipt, err
 	}
 
+	if err := w.checkPlainFile(ctx, o.Key); err != nil {
+		return nil, err
+	}
+
 	body, err := w.store.Get(ctx, o.Key)
 	if err != nil {
 		return nil, err
@@ -316,8 +331,8 @@ func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt
 		return nil, err
 	}
 
-	slot, _ := w.spec.pattern.Match(o.Key)
-	req.Table, req.FileName = w.spec.Table, filepath.Base(o.Key)
+	slot, _ := w.spec.pattern.Match(matchKey(o.Key))
+	req.Table, req.FileName = w.spec.Table, path.Base(matchKey(o.Key))
 	if slot.Source != "" {
 		req.Source = slot.Source
 	}
@@ -340,6 +355,9 @@ func (w *Watch) checkUnchanged(ctx context.Context, o *Object) error {
 	now, err := w.store.Head(ctx, o.Key)
 	if err != nil {
 		return err
+	}
+	if now.ETag != "" && o.ETag != "" {
+		now.Modified = o.Modified // the ETag decides: a gateway may report other times in listings than for HEAD
 	}
 	if !o.matches(now) {
 		return errs.New(errs.Conflict, codeChanged, "the object changed while it was read")

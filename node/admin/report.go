@@ -51,6 +51,8 @@ type Mirror struct {
 	// Unreachable counts the deliveries whose files are only on nodes that do not respond.
 	Unreachable int  `json:"unreachable_deliveries,omitempty"`
 	Complete    bool `json:"complete,omitempty"` // see Covers
+
+	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
 }
 
 // Covers reports whether a restore would recover every row up to a catalog index.

@@ -35,6 +35,9 @@ type Config struct {
 	IsLeader func() bool   // whether this node runs the schedule; nil means always
 	Every    time.Duration // 0 disables scheduled backups
 	Keep     int           // applies to scheduled and manual backups separately; 0 means DefaultKeep
+
+	// Claim, if set, fails if Objects belongs to another catalog, whose backups must not be displaced.
+	Claim func(context.Context) error
 }
 
 // DefaultKeep is the default number of backups to retain.
@@ -57,6 +60,9 @@ func New(c Config) *Backups {
 	if c.IsLeader == nil {
 		c.IsLeader = func() bool { return true }
 	}
+	if c.Claim == nil {
+		c.Claim = func(context.Context) error { return nil }
+	}
 	c.Keep = cmp.Or(c.Keep, DefaultKeep)
 	return &Backups{cfg: c, log: c.Logger, cache: map[string]*manifest{}}
 }
@@ -65,6 +71,10 @@ func New(c Config) *Backups {
 func (b *Backups) Create(ctx context.Context) (Backup, error) { return b.create(ctx, false) }
 
 func (b *Backups) create(ctx context.Context, scheduled bool) (Backup, error) {
+	if err := b.cfg.Claim(ctx); err != nil {
+		return Backup{}, err
+	}
+
 	if err := b.cfg.Catalog.Barrier(ctx); err != nil {
 		return Backup{}, fmt.Errorf("wait for the catalog to catch up: %w", err)
 	}
@@ -249,6 +259,10 @@ func (b *Backups) Run(ctx context.Context) {
 }
 
 func (b *Backups) runSchedule(ctx context.Context) error {
+	if err := b.cfg.Claim(ctx); err != nil {
+		return err
+	}
+
 	all, err := b.manifests(ctx)
 	if err != nil {
 		return err

@@ -132,7 +132,8 @@ func nodeFields() []field {
 			"maximum concurrent jobs; further requests get HTTP 429",
 			func(s *Settings) *int { return &s.MaxJobs }),
 		list("inbox-roots",
-			"comma-separated directories that inboxes may read under; empty: object stores only",
+			"comma-separated directories and s3://BUCKET/PREFIX?endpoint=URL locations that inboxes may read; "+
+				"without an s3 location, buckets follow attach-root",
 			func(s *Settings) *[]string { return &s.InboxRoots }),
 		number("max-load-jobs", 2, 1, 256,
 			"maximum concurrent loads of resumable uploads and inbox files; further loads wait",

@@ -3,7 +3,6 @@ package mirror
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -98,7 +97,7 @@ func Agree(ctx context.Context, c Proposer, objects object.Store, location strin
 		return errForeign(objects, owner)
 	}
 
-	if err := objects.PutIfAbsent(ctx, ownerKey, strings.NewReader(id.String())); err != nil {
+	if err := claim(ctx, objects, id.String()); err != nil {
 		return fmt.Errorf("claim the mirror %s: %w", location, err)
 	}
 	return recordLocation(ctx, c, id, location)

@@ -42,6 +42,8 @@ type Config struct {
 
 // Mirror reconciles an object store with the catalog.
 type Mirror struct {
+	ownership ownership
+
 	cfg  Config
 	log  *slog.Logger
 	wake chan struct{} // holds one token: something changed

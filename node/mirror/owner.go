@@ -3,27 +3,110 @@ package mirror
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
+	"sync/atomic"
+	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 )
 
-// claim takes or verifies ownership of the mirror. Without it, a fresh node pointed at an old mirror would delete every
-// object as an orphan.
-func (m *Mirror) claim(ctx context.Context) error {
-	if m.cfg.Owner == "" {
+// ownerCheckInterval is how long a check of the owner is trusted. Checks repeat because a node of an earlier release
+// overwrites the owner on stores that ignore conditional writes.
+const ownerCheckInterval = 10 * time.Second
+
+// ownership is what a Mirror knows about its store.
+type ownership struct {
+	checked atomic.Pointer[time.Time]
+	notes   atomic.Pointer[[]string]
+}
+
+// Claim takes or verifies ownership of the store, and must precede writes to it. Without it, a fresh node pointed at an
+// old mirror would delete every object as an orphan.
+func (m *Mirror) Claim(ctx context.Context) error {
+	if last := m.ownership.checked.Load(); m.cfg.Owner == "" || last != nil && time.Since(*last) < ownerCheckInterval {
 		return nil
 	}
-	err := m.cfg.Objects.PutIfAbsent(ctx, ownerKey, strings.NewReader(m.cfg.Owner))
-	if err == nil || !errs.Is(err, errs.Conflict) {
+	if err := claim(ctx, m.cfg.Objects, m.cfg.Owner); err != nil {
 		return err
 	}
-	owner, err := Owner(ctx, m.cfg.Objects)
-	if err == nil && owner != m.cfg.Owner {
-		return errForeign(m.cfg.Objects, owner)
+
+	if bucket, ok := m.cfg.Objects.(*object.S3); ok && m.ownership.notes.CompareAndSwap(nil, new([]string)) {
+		notes := describeTraits(bucket.Traits(ctx, ownerKey, m.cfg.Owner))
+		m.ownership.notes.Store(&notes)
+		for _, note := range notes {
+			m.log.Warn(note, "mirror", bucket.String())
+		}
+	}
+
+	m.ownership.checked.Store(new(time.Now()))
+	return nil
+}
+
+func claim(ctx context.Context, s object.Store, id string) error {
+	_, err := s.Head(ctx, ownerKey) // without the retries of Owner, so that an outage is reported promptly
+	if errs.Is(err, errs.NotFound) {
+		if err := checkSnapshotOwner(ctx, s, id); err != nil {
+			return err
+		}
+		if err := s.PutIfAbsent(ctx, ownerKey, strings.NewReader(id)); err != nil && !errs.Is(err, errs.Conflict) {
+			return err
+		}
+	} else if err != nil {
+		return err
+	}
+
+	owner, err := Owner(ctx, s)
+	if err == nil && owner != id {
+		return errForeign(s, owner)
 	}
 	return err
+}
+
+// checkSnapshotOwner compares id with the identity in the newest readable snapshot. It protects a mirror whose owner
+// object was overwritten, or expired by a lifecycle rule.
+func checkSnapshotOwner(ctx context.Context, s object.Store, id string) error {
+	snapshots, err := indexes(ctx, s, snapshotsPrefix)
+	if err != nil {
+		return err
+	}
+
+	r := restorer{cfg: RestoreConfig{Objects: s}}
+	for _, index := range slices.Backward(snapshots) {
+		machine := catalog.New()
+		if err := r.loadSnapshot(ctx, machine, snapshotKey(index)); errs.Is(err, errs.Corrupt) {
+			continue
+		} else if err != nil {
+			return err
+		}
+
+		if owner, _ := machine.Snapshot().Identity(); !owner.IsZero() && owner.String() != id {
+			return errForeign(s, owner.String())
+		}
+		break
+	}
+	return nil
+}
+
+func describeTraits(t object.Traits) (notes []string) {
+	if t.Versioned {
+		notes = append(notes, "the bucket is versioned: deleted rows stay readable in it until a lifecycle rule "+
+			"(NoncurrentVersionExpiration) removes them")
+	}
+	if t.Unconditional {
+		notes = append(notes, "the store has no conditional writes: ownership is checked by listing and reading back")
+	}
+	return notes
+}
+
+// storeNotes returns what an operator should know about the store.
+func (o *ownership) storeNotes() []string {
+	if notes := o.notes.Load(); notes != nil {
+		return *notes
+	}
+	return nil
 }
 
 func errForeign(s object.Store, owner string) error {

@@ -70,12 +70,9 @@ func (m *Mirror) tail() uint64 {
 	return m.shipped.tail
 }
 
-// open checks the owner and lists the store, once.
+// open checks the owner and, the first time, lists the store.
 func (m *Mirror) open(ctx context.Context) error {
-	if m.inventory != nil {
-		return nil
-	}
-	if err := m.claim(ctx); err != nil {
+	if err := m.Claim(ctx); err != nil || m.inventory != nil {
 		return err
 	}
 
@@ -87,6 +84,12 @@ func (m *Mirror) open(ctx context.Context) error {
 	sh, err := listShipped(ctx, m.cfg.Objects)
 	if err != nil {
 		return fmt.Errorf("list the mirrored catalog: %w", err)
+	}
+
+	if len(sh.log) == 0 && m.cfg.Owner != "" { // checkHistory has no command to compare
+		if err := checkSnapshotOwner(ctx, m.cfg.Objects, m.cfg.Owner); err != nil {
+			return err
+		}
 	}
 
 	same, err := m.sameEpoch(ctx, sh)

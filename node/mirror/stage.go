@@ -14,6 +14,10 @@ import (
 // the loss of this node's disk. Run moves the segments from staging/ to live/ after the commit, or deletes them after
 // the grace period if it never happens.
 func (m *Mirror) Stage(ctx context.Context, sealed *storage.Sealed) error {
+	if err := m.Claim(ctx); err != nil {
+		return fmt.Errorf("stage delivery %s: %w", sealed.Delivery, err)
+	}
+
 	err := forEachParallel(ctx, m.cfg.Parallel, slices.Values(sealed.Segments),
 		func(ctx context.Context, s schema.Segment) error {
 			return m.uploader.upload(ctx, s, stagingKey(&s))

@@ -16,6 +16,8 @@ type Status struct {
 	Unreachable int       `json:"away,omitempty"`    // deliveries with files only on unreachable nodes
 	Error       string    `json:"error,omitempty"`   // error of the last pass, if any
 	Passes      int64     `json:"passes"`
+
+	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
 }
 
 // Status returns the mirror's backlog. A follower returns the leader's status as of a few seconds ago.
@@ -26,6 +28,7 @@ func (m *Mirror) Status() Status {
 		return m.leaderStatus
 	}
 	s := m.status
+	s.Notes = m.ownership.storeNotes()
 	s.Index, s.LogBehind = m.mirroredIndex, len(m.pending)
 	return s
 }

@@ -86,7 +86,8 @@ func checkMetrics(t *testing.T, base string) {
 		"assay_memory_hot_bytes",
 		"assay_memory_limit_bytes", "assay_mirror_behind_bytes", "assay_mirror_behind_commands",
 		"assay_mirror_behind_objects",
-		"assay_queries_running", "assay_queries_total", "assay_query_scanned_total", "assay_raft_behind_commands",
+		"assay_queries_running", "assay_queries_total", "assay_query_scanned_bytes_total",
+		"assay_query_scanned_rows_total", "assay_query_scanned_total", "assay_raft_behind_commands",
 		"assay_raft_leader",
 		"assay_raft_leaderless",
 	}

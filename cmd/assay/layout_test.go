@@ -67,7 +67,7 @@ var innerFloors = map[string][]string{
 	"http": {
 		"api auth/sso limit",
 		"auth report",
-		"client server/encode server/problem server/relay",
+		"client server/encode server/jsonschema server/problem server/relay",
 		"server/accounts server/background server/download server/idempotency",
 		"server",
 	},

@@ -24,18 +24,21 @@ func (h changeHandlers) routes() []route {
 			summary:   "List DELETE and UPDATE statements, newest first",
 			params:    pageParams(),
 			responses: okJSON("a page of changes"),
+			output:    api.Page[api.Change]{},
 		},
 		{
 			method: "GET", path: "/v1/changes/{id}", handle: h.get,
 			id: "getChange", tag: "deliveries",
 			summary:   "Get a change: author, time, row count and affected deliveries",
 			responses: okJSON("the change"),
+			output:    api.Change{},
 		},
 		{
 			method: "POST", path: "/v1/changes/{id}/revert", handle: h.revert,
 			id: "revertChange", tag: "deliveries",
 			summary:   "Undo a DELETE or UPDATE statement",
 			responses: okJSON("the change"),
+			output:    api.Change{},
 		},
 	}
 }

@@ -20,13 +20,16 @@ func (h checkHandlers) routes() []route {
 			id: "getChecks", tag: "slots",
 			summary:   "Get the checks that compare a delivery with the previous period",
 			responses: okJSON("the checks"),
+			output:    checksResponse{},
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}/checks", handle: h.put,
 			id: "putChecks", tag: "slots",
 			summary:   "Set the checks, and whether a failed check holds the delivery",
 			accepts:   []string{jsonMedia},
+			input:     ingest.Checks{},
 			responses: okJSON("the checks"),
+			output:    checksResponse{},
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}/checks", handle: deleteDocument(h.catalog, ingest.ChecksKind),

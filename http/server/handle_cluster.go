@@ -25,6 +25,7 @@ func (h clusterHandlers) routes() []route {
 			summary:   "Set the number of replicas per segment",
 			accepts:   []string{jsonMedia},
 			responses: okJSON("the cluster"),
+			input:     api.ClusterSettings{},
 		},
 		{
 			method: "GET", path: "/v1/raft/peers", handle: h.peers,
@@ -38,6 +39,7 @@ func (h clusterHandlers) routes() []route {
 			summary:   "Transfer leadership to the given node, or to any other voter",
 			params:    []string{"to"},
 			responses: okJSON("the new leader"),
+			output:    api.LeaderTransfer{},
 		},
 	}
 }

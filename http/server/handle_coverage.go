@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/raft/catalog"
@@ -27,6 +28,7 @@ func (h coverageHandlers) routes() []route {
 			id: "getExpectations", tag: "slots",
 			summary:   "Get the expected deliveries of a table",
 			responses: okJSON("the expectations"),
+			output:    coverage.Expectation{},
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}/expectations", handle: h.putExpectations,
@@ -34,6 +36,8 @@ func (h coverageHandlers) routes() []route {
 			summary:   "Set the expected deliveries of a table",
 			accepts:   []string{jsonMedia},
 			responses: okJSON("the expectations"),
+			output:    coverage.Expectation{},
+			input:     coverage.Expectation{},
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}/expectations", handle: deleteDocument(h.catalog, coverage.Kind),
@@ -47,6 +51,7 @@ func (h coverageHandlers) routes() []route {
 			summary:   "List slots with their state (expected, missing, held, loaded) and marks, such as late",
 			params:    pageParams("table", "source", "period", "state"),
 			responses: okJSON("a page of slots"),
+			output:    api.Page[object]{},
 		},
 	}
 }

@@ -28,6 +28,7 @@ func (h deliveryHandlers) routes() []route {
 			summary:   "List deliveries, newest first; filter by source and period for a slot's history",
 			params:    pageParams("source", "period", "state"),
 			responses: okJSON("a page of deliveries"),
+			output:    api.Page[api.Delivery]{},
 		},
 		{
 			method: "GET", path: "/v1/deliveries/{id}", handle: h.get,
@@ -36,18 +37,21 @@ func (h deliveryHandlers) routes() []route {
 			params:    []string{"format"},
 			readable:  true,
 			responses: okJSON("the receipt"),
+			output:    ingest.Receipt{},
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/revert", handle: h.revert,
 			id: "revertDelivery", tag: "deliveries",
 			summary:   "Revert a delivery and restore the one it replaced",
 			responses: okJSON("the receipt of the reverted delivery"),
+			output:    ingest.Receipt{},
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/approve", handle: h.approve,
 			id: "approveDelivery", tag: "slots",
 			summary:   "Approve a held delivery",
 			responses: okJSON("the receipt"),
+			output:    ingest.Receipt{},
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/reject", handle: h.reject,
@@ -55,6 +59,7 @@ func (h deliveryHandlers) routes() []route {
 			summary:   "Reject a held delivery",
 			params:    []string{"reason"},
 			responses: okJSON("the receipt"),
+			output:    ingest.Receipt{},
 		},
 	}
 }

@@ -24,12 +24,14 @@ func (h inboxHandlers) routes() []route {
 			summary:   "List inboxes",
 			params:    pageParams(),
 			responses: okJSON("a page of inboxes"),
+			output:    api.Page[inbox.View]{},
 		},
 		{
 			method: "GET", path: "/v1/inboxes/{name}", handle: h.get,
 			id: "getInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
 			summary:   "Get an inbox and its status",
 			responses: okJSON("the inbox"),
+			output:    inbox.View{},
 		},
 		{
 			method: "PUT", path: "/v1/inboxes/{name}", handle: h.put,
@@ -37,6 +39,8 @@ func (h inboxHandlers) routes() []route {
 			summary:   "Watch a directory or an object store prefix",
 			accepts:   []string{jsonMedia},
 			responses: okJSON("the inbox"),
+			output:    inbox.View{},
+			input:     inbox.Spec{},
 		},
 		{
 			method: "DELETE", path: "/v1/inboxes/{name}", handle: h.remove,
@@ -50,6 +54,7 @@ func (h inboxHandlers) routes() []route {
 			summary:   "List the objects of an inbox with their states",
 			params:    pageParams(),
 			responses: okJSON("a page of objects"),
+			output:    api.Page[inbox.Object]{},
 		},
 		{
 			method: "GET", path: "/v1/inboxes/{name}/dead", handle: h.objects(inbox.Dead),
@@ -57,6 +62,7 @@ func (h inboxHandlers) routes() []route {
 			summary:   "List objects that failed permanently",
 			params:    pageParams(),
 			responses: okJSON("a page of objects"),
+			output:    api.Page[inbox.Object]{},
 		},
 		{
 			method: "POST", path: "/v1/inboxes/{name}/retry", handle: h.retry,
@@ -64,6 +70,7 @@ func (h inboxHandlers) routes() []route {
 			summary:   "Retry all dead objects, or the one given by key",
 			params:    []string{"key"},
 			responses: okJSON("the number of objects requeued"),
+			output:    api.InboxRetry{},
 		},
 	}
 }

@@ -32,12 +32,14 @@ func (h jobHandlers) routes() []route {
 			summary:   "List jobs, newest first, without their results",
 			params:    pageParams("kind", "state"),
 			responses: okJSON("a page of jobs"),
+			output:    api.Page[jobResponse]{},
 		},
 		{
 			method: "GET", path: "/v1/jobs/{id}", handle: h.get,
 			id: "getJob", tag: "cluster", nodeLocal: relay.Jobs,
 			summary:   "Get the status and result of a job",
 			responses: okJSON("the job"),
+			output:    jobResponse{},
 		},
 		{
 			method: "DELETE", path: "/v1/jobs/{id}", handle: h.cancel,
@@ -47,12 +49,17 @@ func (h jobHandlers) routes() []route {
 				{202, jsonMedia, "the job, which is stopping"},
 				{200, jsonMedia, "the job, which has ended"},
 			},
+			output: jobResponse{},
 		},
 		{
 			method: "GET", path: "/v1/jobs/{id}/events", handle: h.events,
 			id: "watchJob", tag: "cluster", nodeLocal: relay.Jobs,
-			summary:   "Stream a job's events; resume with Last-Event-ID",
-			responses: []response{{200, eventMedia, "server-sent events: phase, progress, end"}},
+			summary: "Stream a job's events; resume with Last-Event-ID",
+			responses: []response{
+				{200, eventMedia, "server-sent events: phase, progress, end"},
+				{204, "", "no event can follow Last-Event-ID"},
+			},
+			headers: []string{"Last-Event-ID"},
 		},
 	}
 }
@@ -112,6 +119,12 @@ func (h jobHandlers) events(w http.ResponseWriter, r *http.Request) error {
 		if after, err = strconv.ParseUint(text, 10, 64); err != nil {
 			return errs.New(errs.Invalid, "bad-event-id", "Last-Event-ID %q was not issued by this server", text)
 		}
+	}
+
+	if j, err := h.jobs.Get(id); err == nil && j.State.Ended() && after > 0 && after >= j.Event {
+		w.Header().Set("Cache-Control", "no-store")
+		w.WriteHeader(http.StatusNoContent) // an EventSource reconnects after every 200
+		return nil
 	}
 
 	watch, err := h.jobs.Watch(id, after)

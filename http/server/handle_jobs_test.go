@@ -85,8 +85,8 @@ func TestJobs(t *testing.T) {
 	if n := len(rest); n == 0 || rest[n-1].name != "end" || !strings.Contains(rest[n-1].data, `"CANCELED"`) {
 		t.Fatalf("events behind %s: %+v", first[0].id, rest)
 	}
-	if again := r.events(t, path+"/events", rest[len(rest)-1].id, nil); len(again) != 0 {
-		t.Errorf("events behind the end: %+v", again)
+	if a := r.send(t, "GET", path+"/events", "", "Last-Event-ID", rest[len(rest)-1].id); a.status != 204 {
+		t.Errorf("events after the end: %d %s", a.status, a.body)
 	}
 	if a := r.send(t, "DELETE", path, ""); a.status != 200 {
 		t.Errorf("cancel what has ended: %d %s", a.status, a.body)

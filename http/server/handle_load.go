@@ -43,6 +43,7 @@ func (h loadHandlers) routes() []route {
 			readable:  true,
 			accepts:   formats,
 			responses: receipts,
+			output:    ingest.Receipt{},
 		},
 		{
 			method: "POST", path: "/v1/tables/{t}/load", handle: h.load,
@@ -52,6 +53,7 @@ func (h loadHandlers) routes() []route {
 			readable:  true,
 			accepts:   formats,
 			responses: receipts,
+			output:    ingest.Receipt{},
 		},
 	}
 }

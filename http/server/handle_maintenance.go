@@ -21,18 +21,21 @@ func (h maintenanceHandlers) routes() []route {
 			id: "startVerify", tag: "cluster",
 			summary:   "Verify the checksums of all files on all nodes",
 			responses: []response{{202, jsonMedia, "the job"}},
+			output:    jobResponse{},
 		},
 		{
 			method: "POST", path: "/v1/repair", handle: h.start("repair", h.repair),
 			id: "startRepair", tag: "cluster",
 			summary:   "Restore damaged or missing files and remove orphans on all nodes",
 			responses: []response{{202, jsonMedia, "the job"}},
+			output:    jobResponse{},
 		},
 		{
 			method: "POST", path: "/v1/rebalance", handle: h.start("rebalance", h.rebalance),
 			id: "startRebalance", tag: "cluster",
 			summary:   "Track the movement of segments to their assigned nodes",
 			responses: []response{{202, jsonMedia, "the job"}},
+			output:    jobResponse{},
 		},
 		{
 			method: "GET", path: "/v1/backups", handle: h.listBackups,
@@ -40,12 +43,14 @@ func (h maintenanceHandlers) routes() []route {
 			summary:   "List catalog backups, newest first",
 			params:    pageParams(),
 			responses: okJSON("a page of backups"),
+			output:    api.Page[object]{},
 		},
 		{
 			method: "POST", path: "/v1/backups", handle: h.start("backup", h.backup),
 			id: "createBackup", tag: "cluster",
 			summary:   "Back up the catalog",
 			responses: []response{{202, jsonMedia, "the job"}},
+			output:    jobResponse{},
 		},
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
@@ -23,19 +24,23 @@ func (h mappingHandlers) routes() []route {
 			summary:   "List source mappings",
 			params:    pageParams(),
 			responses: okJSON("a page of mappings"),
+			output:    api.Page[mappingResponse]{},
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}/mappings/{source}", handle: h.get,
 			id: "getMapping", tag: "load",
 			summary:   "Get a source's column mapping and load options",
 			responses: okJSON("the mapping"),
+			output:    mappingResponse{},
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}/mappings/{source}", handle: h.put,
 			id: "putMapping", tag: "load",
 			summary:   "Set a source's column mapping and load options",
 			accepts:   []string{jsonMedia},
+			input:     ingest.Mapping{},
 			responses: okJSON("the mapping"),
+			output:    mappingResponse{},
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}/mappings/{source}", handle: h.remove,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest/job"
 )
 
@@ -21,6 +22,7 @@ func (h nodeHandlers) routes() []route {
 			summary:   "List nodes with their status",
 			params:    pageParams(),
 			responses: okJSON("a page of nodes"),
+			output:    api.Page[object]{},
 		},
 		{
 			method: "GET", path: "/v1/nodes/{id}", handle: h.get,
@@ -40,6 +42,7 @@ func (h nodeHandlers) routes() []route {
 			id: "drainNode", tag: "cluster",
 			summary:   "Move a node's segments to other nodes",
 			responses: []response{{202, jsonMedia, "the job, with the number of files remaining"}},
+			output:    jobResponse{},
 		},
 		{
 			method: "DELETE", path: "/v1/nodes/{id}/drain", handle: h.undrain,

@@ -3,8 +3,10 @@ package server
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/background"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/planner"
@@ -25,9 +27,11 @@ func (h queryHandlers) routes() []route {
 			id: "startQuery", tag: "queries",
 			summary:   "Run a read-only statement in the background",
 			params:    sqlParams(),
-			accepts:   []string{sqlMedia},
+			accepts:   statementMedia(),
 			session:   true,
 			responses: []response{{202, jsonMedia, "the query"}},
+			output:    background.Status{},
+			input:     statementBody{},
 		},
 		{
 			method: "GET", path: "/v1/queries", handle: h.list,
@@ -35,25 +39,34 @@ func (h queryHandlers) routes() []route {
 			summary:   "List background queries",
 			params:    pageParams(),
 			responses: okJSON("a page of queries"),
+			output:    api.Page[background.Status]{},
 		},
 		{
 			method: "GET", path: "/v1/queries/{id}", handle: h.get,
 			id: "getQuery", tag: "queries", nodeLocal: relay.Queries,
 			summary:   "Get the status of a background query",
 			responses: okJSON("the query"),
+			output:    background.Status{},
 		},
 		{
 			method: "DELETE", path: "/v1/queries/{id}", handle: h.cancel,
 			id: "cancelQuery", tag: "queries", nodeLocal: relay.Queries,
 			summary:   "Cancel a background or /v1/sql query, or discard a stored result",
 			responses: okJSON("the query"),
+			output:    background.Status{},
 		},
 		{
 			method: "GET", path: "/v1/queries/{id}/results", handle: h.results,
 			id: "getResults", tag: "queries", nodeLocal: relay.Queries,
-			summary:   "Get the result of a background query; supports Range and If-None-Match",
-			params:    []string{"format", "download"},
-			responses: okJSON("the rows"),
+			summary: "Get the result of a background query; supports Range and If-None-Match",
+			params:  []string{"format", "download"},
+			responses: slices.Concat(inEveryFormat(200, "the rows"), inEveryFormat(206, "a range of bytes"), []response{
+				{206, "multipart/byteranges", "a range of bytes"},
+				{304, "", "the client's copy is current"},
+				{416, problemMedia, "the range is not within the result"},
+			}),
+			output:  resultBody{},
+			headers: []string{"Range", "If-Range", "If-None-Match"},
 		},
 	}
 }
@@ -158,11 +171,12 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 
 	header := w.Header()
 	header.Set("Content-Type", format.ContentType())
+	header.Set("Cache-Control", "private, no-cache")
+	header.Add("Vary", "Accept")
 	header.Set("ETag", fmt.Sprintf("%q", fmt.Sprintf("%s-%s-%t", v.ID, format, defuse)))
 	setWarnings(header, v.Warnings)
 	if defuse {
 		header.Set("Content-Disposition", disposition(q.text("download"), format))
 	}
-	http.ServeContent(w, r, "", v.Ended.Truncate(time.Second), f)
-	return nil
+	return serveContent(w, r, v.Ended.Truncate(time.Second), f)
 }

@@ -23,6 +23,7 @@ func (h retypeHandlers) routes() []route {
 			"force", "rehearse",
 		},
 		responses: okJSON("counts of the converted cells, and what could not be recovered"),
+		output:    ingest.Retyped{},
 	}}
 }
 

@@ -23,6 +23,7 @@ func (h segmentHandlers) routes() []route {
 			summary:   "List partitions",
 			params:    pageParams(),
 			responses: okJSON("a page of partitions"),
+			output:    api.Page[api.Partition]{},
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}/segments", handle: h.listSegments,
@@ -30,6 +31,7 @@ func (h segmentHandlers) routes() []route {
 			summary:   "List live segments",
 			params:    pageParams(),
 			responses: okJSON("a page of segments"),
+			output:    api.Page[api.Segment]{},
 		},
 	}
 }

@@ -32,18 +32,30 @@ func (h sqlHandlers) routes() []route {
 			summary:   "Run a read-only statement",
 			params:    sqlParams(),
 			session:   true,
-			responses: okJSON("the rows, in the requested format"),
+			responses: inEveryFormat(200, "the rows, in the requested format"),
+			output:    resultBody{},
 		},
 		{
 			method: "POST", path: "/v1/sql", handle: h.run,
 			id: "runSQL", tag: "sql",
 			summary:   "Run a statement",
 			params:    sqlParams(),
-			accepts:   []string{sqlMedia},
+			accepts:   statementMedia(),
 			session:   true,
-			responses: okJSON("the rows, in the requested format"),
+			responses: inEveryFormat(200, "the rows, in the requested format"),
+			output:    resultBody{},
+			input:     statementBody{},
 		},
 	}
+}
+
+// resultBody documents the JSON that package encode streams.
+type resultBody struct {
+	Columns  []batch.Field     `json:"columns"`
+	Rows     [][]any           `json:"rows"`
+	RowCount int64             `json:"row_count"`
+	Stats    api.Stats         `json:"stats"`
+	Warnings []planner.Warning `json:"warnings,omitempty"`
 }
 
 // run executes one statement and streams its result.

@@ -35,12 +35,14 @@ func (h tableHandlers) routes() []route {
 			summary:   "List tables",
 			params:    pageParams(),
 			responses: okJSON("a page of tables"),
+			output:    api.Page[api.Table]{},
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}", handle: h.get,
 			id: "getTable", tag: "tables",
 			summary:   "Get the definition and size of a table",
 			responses: okJSON("the table"),
+			output:    api.Table{},
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}", handle: h.put,
@@ -51,6 +53,8 @@ func (h tableHandlers) routes() []route {
 				{201, jsonMedia, "the new table"},
 				{200, jsonMedia, "the updated table"},
 			},
+			output: api.Table{},
+			input:  api.TableDefinition{},
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}", handle: h.drop,
@@ -67,12 +71,15 @@ func (h tableHandlers) routes() []route {
 				{201, jsonMedia, "the new table"},
 				{200, jsonMedia, "the refreshed table"},
 			},
+			output: api.AttachedTable{},
+			input:  api.AttachRequest{},
 		},
 		{
 			method: "POST", path: "/v1/tables/{t}/compact", handle: h.compact,
 			id: "compactTable", tag: "tables",
 			summary:   "Merge a table's small segments",
 			responses: []response{{202, jsonMedia, "the job"}},
+			output:    jobResponse{},
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}/ddl", handle: h.ddl,

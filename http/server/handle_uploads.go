@@ -39,6 +39,7 @@ func (h uploadHandlers) routes() []route {
 			summary:   "Create a resumable upload (tus 1.0), optionally with its first chunk",
 			accepts:   []string{api.TusChunkMedia},
 			responses: []response{{201, "", "created; see the Location header"}},
+			headers:   []string{"Upload-Length", "Upload-Metadata", "Upload-Checksum"},
 		},
 		{
 			method: "GET", path: "/v1/uploads", handle: h.list,
@@ -46,12 +47,14 @@ func (h uploadHandlers) routes() []route {
 			summary:   "List uploads, newest first",
 			params:    pageParams(),
 			responses: okJSON("a page of uploads"),
+			output:    api.Page[upload.Upload]{},
 		},
 		{
 			method: "GET", path: "/v1/uploads/{id}", handle: withTus(false, h.get),
 			id: "getUpload", tag: "uploads", nodeLocal: relay.Uploads,
 			summary:   "Get the progress of an upload; tus clients use HEAD",
 			responses: okJSON("the upload"),
+			output:    upload.Upload{},
 		},
 		{
 			method: "PATCH", path: "/v1/uploads/{id}", handle: withTus(true, h.patch),
@@ -59,6 +62,7 @@ func (h uploadHandlers) routes() []route {
 			summary:   "Append a chunk; data up to the returned offset is durable",
 			accepts:   []string{api.TusChunkMedia},
 			responses: []response{{204, "", "appended"}},
+			headers:   []string{"Upload-Offset", "Upload-Checksum"},
 		},
 		{
 			method: "DELETE", path: "/v1/uploads/{id}", handle: withTus(true, h.remove),
@@ -72,6 +76,7 @@ func (h uploadHandlers) routes() []route {
 			summary:   "Send PATCH, DELETE or HEAD through X-HTTP-Method-Override",
 			accepts:   []string{api.TusChunkMedia},
 			responses: []response{{204, "", "done"}},
+			headers:   []string{"X-HTTP-Method-Override", "Upload-Offset", "Upload-Checksum"},
 		},
 		{
 			method: "GET", path: "/v1/uploads/{id}/preview", handle: h.preview,
@@ -79,6 +84,7 @@ func (h uploadHandlers) routes() []route {
 			summary:   "Preview the first MiB: dialect, columns, types and sample rows",
 			params:    ingest.DialectParameters(),
 			responses: okJSON("the preview"),
+			output:    ingest.Sniffed{},
 		},
 		{
 			method: "POST", path: "/v1/uploads/{id}/commit", handle: h.commit,
@@ -86,6 +92,7 @@ func (h uploadHandlers) routes() []route {
 			summary:   "Start a job that loads a completed upload",
 			params:    commitParams(),
 			responses: []response{{202, jsonMedia, "the job; repeating the request returns the same job"}},
+			output:    jobResponse{},
 		},
 	}
 }

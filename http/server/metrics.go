@@ -24,6 +24,8 @@ type metrics struct {
 	bytesIn  prometheus.Counter
 	queries  *prometheus.CounterVec
 	scanned  *prometheus.CounterVec
+
+	scannedRows, scannedBytes prometheus.Counter
 }
 
 func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
@@ -42,9 +44,17 @@ func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
 			Help: "Decoded bytes of accepted uploads.",
 		}),
 		queries: counters("assay_queries_total", "Completed statements, by outcome.", "outcome"),
-		scanned: counters("assay_query_scanned_total", "Rows and compressed bytes read by queries.", "unit"),
+		scanned: counters("assay_query_scanned_total", "Deprecated: use the rows and bytes counters.", "unit"),
+
+		scannedRows: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "assay_query_scanned_rows_total", Help: "Rows read by queries.",
+		}),
+		scannedBytes: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "assay_query_scanned_bytes_total", Help: "Compressed bytes read by queries.",
+		}),
 	}
 	m.registry.MustRegister(m.requests, m.seconds, m.loads, m.rows, m.bytesIn, m.queries, m.scanned,
+		m.scannedRows, m.scannedBytes,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	m.registerNodeGauges(deps, loads)
 	m.registerLagGauges(deps.Cluster)
@@ -145,6 +155,8 @@ func (m *metrics) observeQuery(st planner.Stats, err error) {
 		outcome = p.Code
 	}
 	m.queries.WithLabelValues(outcome).Inc()
+	m.scannedRows.Add(float64(st.RowsScanned))
+	m.scannedBytes.Add(float64(st.BytesScanned))
 	m.scanned.WithLabelValues("rows").Add(float64(st.RowsScanned))
 	m.scanned.WithLabelValues("bytes").Add(float64(st.BytesScanned))
 }

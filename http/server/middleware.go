@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server/problem"
@@ -63,6 +64,9 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 	}
 
 	if state.params, err = parseParams(r, rt.params...); err != nil && !rt.public && !rt.anonymous {
+		if rt.speaksTus() {
+			state.Header().Set("Tus-Resumable", api.TusVersion)
+		}
 		return err
 	}
 	if rt.session {

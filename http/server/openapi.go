@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/jsonschema"
 )
 
 // withOpenAPI adds a route for the OpenAPI document of the given routes, including the new one.
@@ -30,6 +31,10 @@ func openAPI(routes []route, version string) object {
 		version = "unknown"
 	}
 
+	schemas := jsonschema.Components{}
+	failure := object{problemMedia: describeContent(problemMedia, nil, schemas)}
+	schemas["Problem"]["required"] = []string{"type", "title", "status", "detail", "code"}
+
 	paths := object{}
 	for _, rt := range routes {
 		item, _ := paths[rt.path].(object)
@@ -37,7 +42,7 @@ func openAPI(routes []route, version string) object {
 			item = object{}
 			paths[rt.path] = item
 		}
-		item[strings.ToLower(rt.method)] = describeOperation(rt)
+		item[strings.ToLower(rt.method)] = describeOperation(rt, schemas)
 	}
 
 	return object{
@@ -51,44 +56,34 @@ func openAPI(routes []route, version string) object {
 				"basic":   object{"type": "http", "scheme": "basic"},
 				"session": object{"type": "apiKey", "in": "cookie", "name": auth.SessionCookie},
 			},
-			"schemas": object{"Problem": problemSchema()},
+			"schemas": schemas,
 			"responses": object{"Problem": object{
 				"description": "problem details (RFC 9457)",
-				"content": object{
-					"application/problem+json": object{"schema": object{"$ref": "#/components/schemas/Problem"}},
-				},
+				"content":     failure,
 			}},
 		},
 	}
 }
 
-func problemSchema() object {
-	text, integer := object{"type": "string"}, object{"type": "integer"}
-	position := object{
-		"type": "object",
-		"properties": object{
-			"line":     integer,
-			"column":   integer,
-			"offset":   integer,
-			"length":   integer,
-			"excerpt":  text,
-			"prepared": text,
-		},
+// describeContent describes a body. value has the type of its JSON form, or is nil for an open-ended object.
+func describeContent(media string, value any, schemas jsonschema.Components) object {
+	switch {
+	case media == problemMedia:
+		value = api.Problem{}
+	case strings.HasPrefix(media, "text/") || media == sqlMedia:
+		value = ""
+	case media != jsonMedia:
+		return object{} // raw bytes
+	case value == nil:
+		value = object{}
 	}
-	return object{
-		"type": "object", "required": []string{"type", "title", "status", "detail", "code"},
-		"properties": object{
-			"type": text, "title": text, "status": integer, "detail": text, "code": text, "hint": text, "sql": position,
-			"suggestions": object{"type": "array", "items": text},
-			"mysql":       object{"type": "object", "properties": object{"errno": integer, "sqlstate": text}},
-		},
-	}
+	return object{"schema": schemas.Of(value)}
 }
 
 var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
 
-func describeOperation(rt route) object {
-	var params []object
+func describeOperation(rt route, schemas jsonschema.Components) object {
+	params := describeRequestHeaders(rt)
 	for _, m := range pathParameter.FindAllStringSubmatch(rt.path, -1) {
 		params = append(params, object{
 			"name":     m[1],
@@ -127,7 +122,7 @@ func describeOperation(rt route) object {
 		"operationId": rt.id,
 		"summary":     rt.summary,
 		"tags":        []string{rt.tag},
-		"responses":   describeResponses(rt),
+		"responses":   describeResponses(rt, schemas),
 	}
 	if len(params) > 0 {
 		op["parameters"] = params
@@ -135,7 +130,7 @@ func describeOperation(rt route) object {
 	if len(rt.accepts) > 0 {
 		content := object{}
 		for _, media := range rt.accepts {
-			content[media] = object{"schema": object{}}
+			content[media] = describeContent(media, rt.input, schemas)
 		}
 		op["requestBody"] = object{"content": content}
 	}
@@ -146,18 +141,26 @@ func describeOperation(rt route) object {
 	return op
 }
 
-func describeResponses(rt route) object {
+func describeResponses(rt route, schemas jsonschema.Components) object {
 	out := object{"default": object{"$ref": "#/components/responses/Problem"}}
 	for _, a := range rt.responses {
-		r := object{"description": a.description}
-		if a.media != "" {
-			r["content"] = object{a.media: object{"schema": object{}}}
+		content := object{}
+		for _, b := range rt.responses {
+			if b.status == a.status && b.media != "" {
+				content[b.media] = describeContent(b.media, rt.output, schemas)
+			}
 		}
-		if rt.session && a.status == http.StatusOK {
-			r["headers"] = object{api.SessionHeader: object{
-				"description": "the session, if changed; also set as the cookie " + sessionCookie,
-				"schema":      object{"type": "string"},
-			}}
+
+		if rt.readable {
+			content["text/plain"] = describeContent("text/plain", nil, schemas)
+		}
+
+		r := object{"description": a.description}
+		if len(content) > 0 {
+			r["content"] = content
+		}
+		if headers := describeResponseHeaders(rt, a.status); len(headers) > 0 {
+			r["headers"] = headers
 		}
 		out[strconv.Itoa(a.status)] = r
 	}

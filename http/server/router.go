@@ -79,7 +79,7 @@ func writeUnrouted(w http.ResponseWriter, r *http.Request, err error) {
 		w.WriteHeader(http.StatusMethodNotAllowed)
 		p := api.Problem{
 			Type:   "about:blank",
-			Title:  "Method not allowed",
+			Title:  http.StatusText(http.StatusMethodNotAllowed),
 			Status: http.StatusMethodNotAllowed,
 			Code:   "method-not-allowed",
 			Detail: method.Error(),

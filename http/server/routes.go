@@ -3,7 +3,9 @@ package server
 import (
 	"net/http"
 	"slices"
+	"strings"
 
+	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/relay"
 )
 
@@ -59,13 +61,15 @@ type route struct {
 	nodeLocal relay.Kind // if set, the request is forwarded to the node that owns the resource
 
 	// Used only in the OpenAPI document.
-	id, tag   string // operationId and group
-	summary   string
-	accepts   []string // media types of the request body
-	responses []response
+	id, tag       string // operationId and group
+	summary       string
+	accepts       []string // media types of the request body
+	responses     []response
+	headers       []string // request headers specific to the route
+	input, output any      // values with the types of the JSON request and response
 }
 
-// response documents a successful response.
+// response documents a response. Several may share a status, one for each media type.
 type response struct {
 	status      int
 	media       string
@@ -78,11 +82,21 @@ const (
 	ndjsonMedia  = "application/x-ndjson"
 	sqlMedia     = "application/sql"
 	eventMedia   = "text/event-stream"
+	problemMedia = "application/problem+json"
 	metricsMedia = "text/plain"
 )
 
 func okJSON(description string) []response {
 	return []response{{http.StatusOK, jsonMedia, description}}
+}
+
+// inEveryFormat documents a response that holds rows.
+func inEveryFormat(status int, description string) (all []response) {
+	for _, f := range encode.Formats() {
+		media, _, _ := strings.Cut(f.ContentType(), ";")
+		all = append(all, response{status, media, description})
+	}
+	return all
 }
 
 // pageParams returns the URL parameters of a paginated list with the given filters.

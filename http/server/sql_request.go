@@ -112,10 +112,7 @@ func readStatement(r *http.Request, req *planner.Request) error {
 }
 
 func readJSONStatement(text []byte, req *planner.Request) error {
-	var body struct {
-		SQL    string `json:"sql"`
-		Params any    `json:"params"` // an object for :name, or an array for ?
-	}
+	var body statementBody
 	if err := decodeJSON(text, &body); err != nil {
 		return err
 	}
@@ -170,4 +167,15 @@ func paramValue(name string, v any) (any, error) {
 	}
 	return nil, errs.New(errs.Invalid, "bad-parameter", "parameter %q must be a single value, not an array or object",
 		name)
+}
+
+// statementBody is the JSON form of a statement.
+type statementBody struct {
+	SQL    string `json:"sql"`
+	Params any    `json:"params"` // an object for :name, or an array for ?
+}
+
+// statementMedia lists the media types of a statement. `curl -d` labels plain SQL as a form.
+func statementMedia() []string {
+	return []string{sqlMedia, jsonMedia, "text/plain", "application/x-www-form-urlencoded"}
 }

@@ -25,6 +25,9 @@ const (
 	tusChecksums  = "sha1,sha256,sha512"
 )
 
+// speaksTus reports whether the route is part of the tus protocol.
+func (rt route) speaksTus() bool { return rt.path == "/v1/uploads" || rt.path == "/v1/uploads/{id}" }
+
 // withTus adds the tus response headers and checks the protocol version. Unless strict is set, the version may be
 // omitted, for clients that only read.
 func withTus(strict bool, handle handlerFunc) handlerFunc {

@@ -21,7 +21,6 @@ const StatusClientClosed = 499
 // httpMapping is the HTTP representation of an errs.Kind.
 type httpMapping struct {
 	status int
-	title  string
 	code   string // used if the error has no code
 	retry  int    // Retry-After in seconds; 0 omits the header
 }
@@ -29,39 +28,50 @@ type httpMapping struct {
 func mappingOf(kind errs.Kind) httpMapping {
 	switch kind {
 	case errs.Invalid:
-		return httpMapping{http.StatusBadRequest, "Bad request", "bad-request", 0}
+		return httpMapping{http.StatusBadRequest, "bad-request", 0}
 	case errs.Meaning:
-		return httpMapping{http.StatusUnprocessableEntity, "Unprocessable request", "unprocessable", 0}
+		return httpMapping{http.StatusUnprocessableEntity, "unprocessable", 0}
 	case errs.NotFound:
-		return httpMapping{http.StatusNotFound, "Not found", "not-found", 0}
+		return httpMapping{http.StatusNotFound, "not-found", 0}
 	case errs.Denied:
-		return httpMapping{http.StatusForbidden, "Not allowed", "denied", 0}
+		return httpMapping{http.StatusForbidden, "denied", 0}
 	case errs.Unauthed:
-		return httpMapping{http.StatusUnauthorized, "Not authenticated", "unauthenticated", 0}
+		return httpMapping{http.StatusUnauthorized, "unauthenticated", 0}
 	case errs.Conflict:
-		return httpMapping{http.StatusConflict, "Conflict", "conflict", 0}
+		return httpMapping{http.StatusConflict, "conflict", 0}
 	case errs.Gone:
-		return httpMapping{http.StatusGone, "Gone", "gone", 0}
+		return httpMapping{http.StatusGone, "gone", 0}
 	case errs.TooLarge:
-		return httpMapping{http.StatusRequestEntityTooLarge, "Too large", "too-large", 0}
+		return httpMapping{http.StatusRequestEntityTooLarge, "too-large", 0}
 	case errs.MediaType:
-		return httpMapping{http.StatusUnsupportedMediaType, "Unsupported media type", "unsupported-media-type", 0}
+		return httpMapping{http.StatusUnsupportedMediaType, "unsupported-media-type", 0}
 	case errs.Limit:
-		return httpMapping{http.StatusUnprocessableEntity, "Limit exceeded", "limit-exceeded", 0}
+		return httpMapping{http.StatusUnprocessableEntity, "limit-exceeded", 0}
 	case errs.Busy:
-		return httpMapping{http.StatusTooManyRequests, "Too many requests", "busy", 1}
+		return httpMapping{http.StatusTooManyRequests, "busy", 1}
 	case errs.Unavailable:
-		return httpMapping{http.StatusServiceUnavailable, "Unavailable", "unavailable", 2}
+		return httpMapping{http.StatusServiceUnavailable, "unavailable", 2}
 	case errs.DiskFull:
-		return httpMapping{http.StatusInsufficientStorage, "Disk full", "disk-full", 0}
+		return httpMapping{http.StatusInsufficientStorage, "disk-full", 0}
 	case errs.Canceled:
-		return httpMapping{StatusClientClosed, "Canceled", "canceled", 0}
+		return httpMapping{StatusClientClosed, "canceled", 0}
 	case errs.Timeout:
-		return httpMapping{http.StatusGatewayTimeout, "Timed out", "timeout", 0}
+		return httpMapping{http.StatusGatewayTimeout, "timeout", 0}
 	case errs.Corrupt:
-		return httpMapping{http.StatusInternalServerError, "Corrupt data", "corrupt", 0}
+		return httpMapping{http.StatusInternalServerError, "corrupt", 0}
 	}
-	return httpMapping{http.StatusInternalServerError, "Internal error", "internal", 0}
+	return httpMapping{http.StatusInternalServerError, "internal", 0}
+}
+
+// titleOf returns the status phrase, which RFC 9457 prescribes as the title of a problem of type about:blank.
+func titleOf(status int) string {
+	switch status {
+	case StatusClientClosed:
+		return "Client Closed Request"
+	case 460: // defined by tus
+		return "Checksum Mismatch"
+	}
+	return http.StatusText(status)
 }
 
 // Classify assigns a kind to the standard library errors that occur while serving a request.
@@ -88,7 +98,7 @@ func Classify(err error) error {
 func From(err error) api.Problem {
 	err = Classify(err)
 	m := mappingOf(errs.KindOf(err))
-	p := api.Problem{Type: "about:blank", Title: m.title, Status: m.status, Code: m.code}
+	p := api.Problem{Type: "about:blank", Title: titleOf(m.status), Status: m.status, Code: m.code}
 	e := errs.As(err)
 	if e == nil {
 		p.Detail = "internal error; see the server log for details"
@@ -112,7 +122,7 @@ func From(err error) api.Problem {
 			form.Result.Failed, len(form.Result.Files), p.Detail)
 	}
 	if status := PrescribedStatus(err); status != 0 {
-		p.Status = status
+		p.Status, p.Title = status, titleOf(status)
 	}
 	if e.SQL != nil || e.MySQL != 0 {
 		p.MySQL = mysqlOf(e)

@@ -1,0 +1,44 @@
+package server
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/assaydb/assay/http/api"
+)
+
+// describeRequestHeaders lists the optional headers that a route reads.
+func describeRequestHeaders(rt route) (params []object) {
+	names := slices.Clone(rt.headers)
+	if rt.method == http.MethodPost {
+		names = append(names, "Idempotency-Key")
+	}
+	if rt.speaksTus() {
+		names = append(names, "Tus-Resumable")
+	}
+
+	for _, name := range names {
+		params = append(params, object{"name": name, "in": "header", "schema": object{"type": "string"}})
+	}
+	return params
+}
+
+func describeResponseHeaders(rt route, status int) object {
+	var names []string
+	switch {
+	case rt.speaksTus() && rt.method == http.MethodOptions:
+		names = []string{"Tus-Resumable", "Tus-Version", "Tus-Extension", "Tus-Max-Size", "Tus-Checksum-Algorithm"}
+	case rt.speaksTus():
+		names = []string{"Tus-Resumable", "Location", "Upload-Offset", "Upload-Length", "Upload-Expires"}
+	case rt.session && status == http.StatusOK:
+		names = []string{api.SessionHeader, api.QueryIDHeader, api.CatalogIndexHeader, api.WarningHeader}
+	case slices.Contains(rt.headers, "Range"):
+		names = []string{"ETag", "Content-Range"}
+	}
+
+	headers := object{}
+	for _, name := range names {
+		headers[name] = object{"schema": object{"type": "string"}}
+	}
+	return headers
+}

@@ -1,0 +1,51 @@
+package server
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// serveContent is http.ServeContent, but returns its failures instead of sending them as plain text.
+func serveContent(w http.ResponseWriter, r *http.Request, modified time.Time, content io.ReadSeeker) error {
+	out := &failureTrap{ResponseWriter: w}
+	http.ServeContent(out, r, "", modified, content)
+
+	var err error
+	switch out.status {
+	case 0:
+		return nil
+	case http.StatusRequestedRangeNotSatisfiable:
+		err = errs.New(errs.Invalid, "bad-range", "the range %q is not within the result", r.Header.Get("Range"))
+	case http.StatusPreconditionFailed:
+		err = errs.New(errs.Conflict, "precondition-failed", "the result does not meet the request's precondition")
+	default:
+		return fmt.Errorf("serve the result: status %d", out.status)
+	}
+	return problem.StatusError{Status: out.status, Err: err}
+}
+
+// failureTrap discards an error response and records its status.
+type failureTrap struct {
+	http.ResponseWriter
+	status int
+}
+
+func (t *failureTrap) WriteHeader(status int) {
+	if status >= http.StatusBadRequest {
+		t.status = status
+		return
+	}
+	t.ResponseWriter.WriteHeader(status)
+}
+
+func (t *failureTrap) Write(p []byte) (int, error) {
+	if t.status != 0 {
+		return len(p), nil
+	}
+	return t.ResponseWriter.Write(p)
+}

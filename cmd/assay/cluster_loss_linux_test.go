@@ -144,7 +144,8 @@ func (d *disaster) send(client int, rng *rand.Rand, killed <-chan struct{}) bool
 func (d *disaster) restore(lazy bool) (base string) {
 	f, data := d.fleet, filepath.Join(d.fleet.dir, "restored")
 	out := f.run("restore", "--from", d.mirror, "--data", data, fmt.Sprint("--lazy=", lazy), "-o", "json")
-	if err := json.Unmarshal([]byte(out), &d.report); err != nil {
+	_, report, _ := strings.Cut(out, "{") // a slow restore also prints its progress
+	if err := json.NewDecoder(strings.NewReader("{" + report)).Decode(&d.report); err != nil {
 		d.t.Fatalf("%v: %s", err, out)
 	}
 	p, err := launchIn(d.t, f.env, f.bin, data, "--mirror", d.mirror)

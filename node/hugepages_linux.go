@@ -11,8 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hugePageBytes is the huge page size on the supported processors.
-const hugePageBytes = 2 << 20
+// hugeChunkBytes is the unit in which the region is allocated. The runtime clears a whole allocation if any of its
+// pages was used before, so allocating the region in one piece would sometimes touch gigabytes at startup.
+const hugeChunkBytes = 16 << 20
 
 // maxHugeRegion caps the region, which costs the runtime 0.1% of its size in metadata and 2 ms per GB.
 const maxHugeRegion = 8 << 30
@@ -27,10 +28,13 @@ func HugePages(s *config.Settings) {
 	if s.HugePages != "on" || !thpIsMadvise() || !canOvercommit() {
 		return
 	}
-	region := make([]byte, min(memoryLimitOf(s)/4, maxHugeRegion)) // never written, so never resident
-	skip := -uintptr(unsafe.Pointer(unsafe.SliceData(region))) % hugePageBytes
-	if whole := (uintptr(len(region)) - skip) / hugePageBytes * hugePageBytes; skip+whole <= uintptr(len(region)) {
-		_ = unix.Madvise(region[skip:skip+whole], unix.MADV_HUGEPAGE) // best effort
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // the growing region would trigger useless collections
+
+	region := make([][]byte, min(memoryLimitOf(s)/4, maxHugeRegion)/hugeChunkBytes)
+	for i := range region {
+		region[i] = make([]byte, hugeChunkBytes) // never written, so never resident
+		skip := -uintptr(unsafe.Pointer(unsafe.SliceData(region[i]))) % uintptr(os.Getpagesize())
+		_ = unix.Madvise(region[i][skip:], unix.MADV_HUGEPAGE) // best effort; the kernel merges adjacent ranges
 	}
 	runtime.KeepAlive(region)
 	debug.FreeOSMemory()

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -33,9 +34,18 @@ func TestHugePages(t *testing.T) {
 		}
 		return regexp.MustCompile(what + `: +(\d+) kB`).FindStringSubmatch(string(all))[1]
 	}
+	runtime.KeepAlive(make([]byte, 8<<20)) // leaves used pages where the region will begin
+	runtime.GC()
 	node.HugePages(&config.Settings{HugePages: "on", Memory: 4 << 30})
 	if kb := resident("Rss"); len(kb) > 5 {
 		t.Errorf("%s kB are resident before anything was allocated", kb)
+	}
+	status, err := os.ReadFile("/proc/self/status")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if kb := regexp.MustCompile(`VmHWM:\s+(\d+) kB`).FindSubmatch(status)[1]; len(kb) > 6 {
+		t.Errorf("the whole region was touched: %s kB were resident", kb)
 	}
 
 	held := make([]byte, 64<<20)

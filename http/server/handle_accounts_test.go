@@ -146,7 +146,7 @@ func TestPolicyAsJSON(t *testing.T) {
 		limit  = `{"grantee":"study","limits":{"rows_per_hour":5,"networks":["10.0.0.0/8"]}}`
 		subnet = `{"network":"192.0.2.0/24","limits":{"requests_per_second":3}}`
 	)
-	root.expect(`PUT /v1/tables/t {"columns":[{"name":"a","type":"VARCHAR"}]}`, 201, "")
+	root.expect(`PUT /v1/tables/t {"columns":[{"name":"a","type":"VARCHAR"},{"name":"n","type":"INT"}]}`, 201, "")
 	root.expect(`POST /v1/roles {"name":"study","roles":["auditor"]}`, 201, `"roles":["auditor"]`)
 	root.expect(`POST /v1/users {"name":"ada","attributes":{"site":["x"],"ward":["1"]}}`, 201, "")
 	root.expect(`PATCH /v1/users/ada {"attributes":{"SITE":[]}}`, 200, `"attributes":{"ward":["1"]}`)
@@ -166,6 +166,7 @@ func TestPolicyAsJSON(t *testing.T) {
 	root.expect(`POST /v1/grants {"grantee":"ada","right":"select"}`, 422, "bad-grant")
 	root.expect(`POST /v1/grants {"grantee":"ada","right":"select","table":"t","columns":[]}`, 422, "bad-grant")
 	root.expect(`POST /v1/grants {"grantee":"ada","role":"analyst","table":"t"}`, 422, "bad-grant")
+	root.expect(`POST /v1/policies {"name":"q","table":"t","conditions":[{"column":"n","values":["x"]}]}`, 422, "")
 	root.expect(`POST /v1/tokens {}`, 422, "no-user")
 	root.expect(`POST /v1/tokens {"user":"ada","scopes":["read"]}`, 400, "unknown-right")
 	root.expect(`POST /v1/tokens {"user":"ada","networks":["10.0.0.0/33"]}`, 400, "bad-network")

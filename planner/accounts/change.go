@@ -48,7 +48,7 @@ func (c *Change) steps(ctx context.Context, stmt sqlparse.AccessChange) ([]step,
 	case *sqlparse.Grant:
 		return c.grant(n), nil
 	case *sqlparse.PutRule:
-		return c.putRule(n), c.checkValues(n.RowPolicy)
+		return c.putRule(n), CheckValues(c.Snapshot, n.RowPolicy)
 	case *sqlparse.RefreshAccess:
 		return nil, nil
 	}
@@ -171,13 +171,13 @@ func (c *Change) putRule(n *sqlparse.PutRule) []step {
 	return []step{c.tolerate(n.Lenient, drop, "unknown-policy", "unknown-mask")}
 }
 
-// checkValues refuses values that could never match. The edit reports unknown tables and columns.
-func (c *Change) checkValues(p *access.RowPolicy) error {
+// CheckValues refuses values that could never match. The edit reports unknown tables and columns.
+func CheckValues(snap *catalog.Snapshot, p *access.RowPolicy) error {
 	if p == nil {
 		return nil
 	}
 
-	t, exists := c.Snapshot.Table(p.Table.Name)
+	t, exists := snap.Table(p.Table.Name)
 	for _, condition := range p.Conditions {
 		if !exists || t.Column(condition.Column.Name) < 0 {
 			continue

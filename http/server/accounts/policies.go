@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	statements "github.com/assaydb/assay/planner/accounts"
 	"github.com/assaydb/assay/raft/access"
 )
 
@@ -68,6 +69,9 @@ func (h Handlers) createRowPolicy(_ http.ResponseWriter, r *http.Request) (any, 
 	for _, c := range req.Conditions {
 		p.Conditions = append(p.Conditions,
 			access.Condition{Column: access.Ref{Name: c.Column}, Not: c.Not, Values: c.Values, Attribute: c.Attribute})
+	}
+	if err := statements.CheckValues(h.Snapshot(), &p); err != nil {
+		return nil, err
 	}
 	return req, h.edit(r, func(e *access.Edit) error { return e.CreateRowPolicy(p) })
 }

@@ -99,6 +99,9 @@ func (c commands) createUser(ctx context.Context, server *client.Client, req api
 	if err := server.Call(ctx, http.MethodGet, "/v1/auth", nil, &status); err != nil {
 		return err
 	}
+	if !status.Open && !status.HasUsers && c.remote.Token() == "" {
+		return cli.Usagef("the first user needs --setup-link with the link that assay serve printed, or ASSAY_TOKEN")
+	}
 	if status.Open && req.Roles == nil {
 		req.Roles = &[]string{access.Administrator}
 	}

@@ -30,6 +30,7 @@ var matrix = map[string]string{
 	"SELECT * FROM nodes":                      "operator",
 	"SELECT * FROM metrics":                    "operator",
 	"EXPLAIN ANALYZE SELECT * FROM labs":       readers,
+	"SUMMARIZE labs":                           readers,
 	"SHOW TABLES":                              everybody,
 	"DESCRIBE labs":                            readers,
 	"USE assay":                                everybody,

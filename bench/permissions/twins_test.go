@@ -107,7 +107,7 @@ func TestSoakHiddenRows(t *testing.T) {
 
 func compareTwins(t *testing.T, random int) {
 	statements := []string{
-		"SHOW TABLE STATUS", "SHOW CREATE TABLE labs", "SELECT * FROM information_schema.tables",
+		"SUMMARIZE labs", "SHOW TABLE STATUS", "SHOW CREATE TABLE labs", "SELECT * FROM information_schema.tables",
 		"SELECT * FROM segments", "SELECT * FROM partitions", "SELECT * FROM rejects", "SELECT * FROM metrics",
 		"SELECT source, accepted, stored_bytes FROM deliveries", "SELECT COUNT(DISTINCT _segment) FROM labs",
 		"SELECT id FROM labs TABLESAMPLE BERNOULLI (50)", "DELETE FROM labs WHERE site = 'south'",

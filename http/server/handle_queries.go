@@ -3,11 +3,11 @@ package server
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/background"
+	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/schema"
@@ -58,15 +58,11 @@ func (h queryHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/queries/{id}/results", handle: h.results,
 			id: "getResults", tag: "queries", nodeLocal: relay.Queries,
-			summary: "Get the result of a background query; supports Range and If-None-Match",
-			params:  []string{"format", "download"},
-			responses: slices.Concat(inEveryFormat(200, "the rows"), inEveryFormat(206, "a range of bytes"), []response{
-				{206, "multipart/byteranges", "a range of bytes"},
-				{304, "", "the client's copy is current"},
-				{416, problemMedia, "the range is not within the result"},
-			}),
-			output:  resultBody{},
-			headers: []string{"Range", "If-Range", "If-None-Match"},
+			summary:   "Get the result of a background query; supports Range and If-None-Match",
+			params:    []string{"format", "download"},
+			responses: rangedResponses(),
+			output:    resultBody{},
+			headers:   []string{"Range", "If-Range", "If-None-Match"},
 		},
 	}
 }
@@ -178,5 +174,5 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 	if defuse {
 		header.Set("Content-Disposition", disposition(q.text("download"), format))
 	}
-	return serveContent(w, r, v.Ended.Truncate(time.Second), f)
+	return download.ServeContent(w, r, v.Ended.Truncate(time.Second), f)
 }

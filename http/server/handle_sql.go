@@ -32,7 +32,8 @@ func (h sqlHandlers) routes() []route {
 			summary:   "Run a read-only statement",
 			params:    sqlParams(),
 			session:   true,
-			responses: inEveryFormat(200, "the rows, in the requested format"),
+			responses: rangedResponses(),
+			headers:   []string{"Range", "If-Range", "If-None-Match"},
 			output:    resultBody{},
 		},
 		{

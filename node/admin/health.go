@@ -155,7 +155,7 @@ func (c *Cluster) checkMirror() {
 			"%s %s damaged and missing from the mirror",
 			plural.Count(len(m.Damaged), "segment"), plural.Pick(len(m.Damaged), "is", "are"))
 	case m.Error != "":
-		c.add(degraded, "", "check that the object store is reachable and accepts the node's credentials",
+		c.add(degraded, "", "follow the error's advice, or check the object store and the node's credentials",
 			"the mirror cannot be written (%s)", m.Error)
 	case m.Log > maxMirrorLag:
 		c.add(busy, "", "nothing to do unless it grows", "the mirror is %d catalog changes behind", m.Log)

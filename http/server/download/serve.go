@@ -43,8 +43,7 @@ func (c *Cache) Serve(w http.ResponseWriter, r *http.Request, res Result) error 
 	if res.Release != nil {
 		res.Release()
 	}
-	http.ServeContent(w, r, "", time.Time{}, f)
-	return nil
+	return ServeContent(w, r, time.Time{}, f)
 }
 
 // open returns the file and sets its headers. It returns nil if the result was streamed instead.

@@ -1,4 +1,4 @@
-package server
+package download
 
 import (
 	"fmt"
@@ -10,8 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// serveContent is http.ServeContent, but returns its failures instead of sending them as plain text.
-func serveContent(w http.ResponseWriter, r *http.Request, modified time.Time, content io.ReadSeeker) error {
+// ServeContent is http.ServeContent, but returns its failures instead of sending them as plain text.
+func ServeContent(w http.ResponseWriter, r *http.Request, modified time.Time, content io.ReadSeeker) error {
 	out := &failureTrap{ResponseWriter: w}
 	http.ServeContent(out, r, "", modified, content)
 

@@ -78,6 +78,10 @@ func (l *Loader) Changed(s *Statement) (*catalog.Change, error) {
 // Change rewrites every delivery that a statement affects and commits them all with one command. On any error except
 // "outcome-unknown", nothing was changed.
 func (l *Loader) Change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
+	if err := l.caller(ctx).Rewrite(a.Table, a.Kind); err != nil {
+		return nil, err
+	}
+
 	c, err := l.change(ctx, a)
 	return c, classify(ctx, err)
 }
@@ -248,6 +252,10 @@ func (l *Loader) copyRejects(ctx context.Context, old *catalog.Delivery, draft *
 
 // RevertChange restores every delivery that a statement changed.
 func (l *Loader) RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error) {
+	if err := l.caller(ctx).RevertChange(change); err != nil {
+		return nil, err
+	}
+
 	res, err := l.cfg.Catalog.Propose(ctx, &catalog.RevertDelivery{Delivery: change, At: time.Now().UnixMicro()})
 	if err != nil {
 		return nil, fmt.Errorf("revert change %s: %w", change, err)

@@ -69,6 +69,10 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 func (ld *load) propose(
 	ctx context.Context, target *infer.Target, sealed *storage.Sealed, r *Receipt, hold string,
 ) (*Receipt, error) {
+	if err := ld.loader.authorize(ctx, ld); err != nil {
+		return nil, err
+	}
+
 	cmd := ld.command(target, r, sealed.Segments)
 	describeFiles(&cmd.Delivery, target.Table, sealed)
 	if ld.req.Intent != nil {

@@ -46,7 +46,7 @@ func (c *conversion) compareWithPrevious(ctx context.Context, r *Receipt) (hold 
 	}
 
 	snap := ld.snapshot()
-	prev := ld.loader.previousOf(snap, c.target.Table.ID, r.Source, r.Period)
+	prev := ld.loader.previousOf(snap, &ld.sender, c.target.Table, r.Source, r.Period)
 	if prev == nil {
 		return ""
 	}
@@ -96,15 +96,17 @@ func truncate(s string, most int) string {
 }
 
 // previousOf finds the live delivery of the source's latest earlier period.
-func (l *Loader) previousOf(snap *catalog.Snapshot, table uint32, source, period string) *catalog.Delivery {
+func (l *Loader) previousOf(
+	snap *catalog.Snapshot, s *sender, table *schema.Table, source, period string,
+) *catalog.Delivery {
 	p, ok := calendar.Parse(period)
 	if !ok {
 		return nil
 	}
 	for range maxPeriodsBack {
 		p = p.Add(-1)
-		slot, _ := l.periods.Resolve(snap, table, source, p.String())
-		if all := snap.Slot(table, slot.Source, slot.Period); len(all) > 0 {
+		slot, _ := l.periods.Resolve(snap, table.ID, source, p.String(), s.loadableSources(table))
+		if all := snap.Slot(table.ID, slot.Source, slot.Period); len(all) > 0 {
 			return all[0] // amendments and appended files come after it
 		}
 	}

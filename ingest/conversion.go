@@ -29,6 +29,7 @@ type conversion struct {
 	draft       *storage.Draft
 
 	constants constants
+	sources   sourceCheck
 	totals    *sink.Totals
 	dates     *slots.DateCheck
 	complete  bool // the whole file was read
@@ -93,6 +94,10 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	if err != nil {
 		return nil, err
 	}
+	sources, err := ld.sender.newSourceCheck(ld.snapshot(), target.Table, ld.req.Source)
+	if err != nil {
+		return nil, err
+	}
 
 	return &conversion{
 		ld: ld, file: file, target: target,
@@ -100,6 +105,7 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 		distributor: distribute.Local{},
 		totals:      sink.NewTotals(target.Table),
 		constants:   constants,
+		sources:     sources,
 		dates:       slots.NewDateCheck(ld.req.Period, target.Table, target.Fields),
 		diagnosis:   advise.NewDiagnosis(file, target.Table, plan),
 		rejects:     reject.Log{Dir: ld.loader.cfg.TempDir},
@@ -133,7 +139,7 @@ func (ld *load) draftOptions() storage.DraftOptions {
 
 func (c *conversion) distributable() bool {
 	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered
-	return hasWorkers && len(c.constants) == 0 && distribute.Supports(c.file, c.target)
+	return hasWorkers && len(c.constants)+len(c.sources.columns) == 0 && distribute.Supports(c.file, c.target)
 }
 
 // start starts scanning and converting.
@@ -181,6 +187,9 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 		c.constants.fill(chunk.Result)
+		if err := c.sources.verify(chunk.Result.Batch); err != nil {
+			return nil, err
+		}
 		c.totals.AddConverted(chunk.Result)
 		c.dates.Observe(chunk.Result.Batch)
 		if err := c.logRejects(chunk); err != nil {

@@ -60,12 +60,20 @@ func (l *Loader) find(delivery schema.ID) (*catalog.Delivery, error) {
 
 // Receipt returns the current receipt of a delivery.
 func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	caller := l.caller(ctx)
+	if _, err := caller.Delivery(delivery); err != nil {
+		return nil, err
+	}
+
 	d, h, err := l.lookup(delivery)
 	if err != nil {
 		return nil, err
 	}
 
 	r, err := l.readReceipt(ctx, d)
+	if err == nil {
+		r.redact(caller)
+	}
 	if h == nil || err != nil {
 		return r, err
 	}
@@ -79,6 +87,11 @@ func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, err
 
 // Revert withdraws a delivery, restores the ones it replaced, and returns its receipt.
 func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	caller := l.caller(ctx)
+	if err := caller.Revert(delivery); err != nil {
+		return nil, err
+	}
+
 	d, err := l.find(delivery)
 	if err != nil {
 		return nil, err
@@ -96,6 +109,7 @@ func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 		r = l.summary(res.Delivery)
 	}
 	r.CatalogIndex = res.Index
+	r.redact(caller)
 	return r, nil
 }
 

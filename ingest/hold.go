@@ -58,6 +58,10 @@ func (ld *load) proposeHold(
 
 // Approve verifies a held delivery's files and commits it.
 func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*Receipt, error) {
+	if err := l.caller(ctx).Decide(delivery); err != nil {
+		return nil, err
+	}
+
 	if h, ok := l.cfg.Catalog.Snapshot().Held(delivery); ok && !h.Rejected {
 		if err := l.verifyHeld(ctx, h); err != nil {
 			return nil, err
@@ -103,6 +107,10 @@ func (l *Loader) verifyHeld(ctx context.Context, h *catalog.Held) (err error) {
 
 // Reject discards a held delivery's rows. Its record and the reason are retained.
 func (l *Loader) Reject(ctx context.Context, delivery schema.ID, reason, by string) (*Receipt, error) {
+	if err := l.caller(ctx).Decide(delivery); err != nil {
+		return nil, err
+	}
+
 	return l.decide(ctx, &catalog.DecideDelivery{
 		Delivery: delivery,
 		Reason:   reason,

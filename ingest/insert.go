@@ -74,6 +74,9 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 	}
 
 	ld, err := l.newStatement(in.Table.Name, "", "")
+	if err == nil {
+		err = l.authorize(ctx, ld)
+	}
 	if err != nil {
 		return nil, err
 	}

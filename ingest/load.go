@@ -43,6 +43,7 @@ type load struct {
 	req     *Request
 	id      schema.ID
 	started time.Time
+	sender  sender
 
 	state       state
 	speculation speculation // meaningful in the speculative state only
@@ -74,6 +75,9 @@ func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 		return nil, err
 	}
 	ld, err := l.newLoad(*req)
+	if err == nil {
+		err = l.authorize(ctx, ld)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -86,6 +90,7 @@ func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 	if err == nil {
 		ld.reconcileSlots(ctx, r)
 	}
+	ld.sender.conclude(r, err)
 	return r, classify(ctx, err)
 }
 

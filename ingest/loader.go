@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
@@ -93,13 +94,14 @@ const (
 	maxAttempts = 4
 )
 
-// Loader loads uploads into tables. It is safe for concurrent use.
+// Loader loads uploads into tables, with the rights of each context's access.Principal. It is safe for concurrent use.
 type Loader struct {
 	cfg      Config
 	worker   *distribute.Worker
 	tableIDs tableIDs
 	periods  slots.Index
 	commits  slots.Locks
+	policies access.Cache
 }
 
 // New returns a Loader and removes the files that an earlier process left in TempDir.

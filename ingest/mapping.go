@@ -134,6 +134,9 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 		if err := ld.inheritFromAmended(ctx, snap, t); err != nil {
 			return err
 		}
+		if err := ld.sender.CanLoad(t, req.Source); err != nil {
+			return err
+		}
 		ld.input.Corrections = true
 	}
 

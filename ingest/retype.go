@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/retype"
 	"github.com/assaydb/assay/raft/catalog"
@@ -82,7 +83,7 @@ type retyping struct {
 }
 
 func (op *retyping) run(ctx context.Context) error {
-	if err := op.prepare(); err != nil || op.result.Unchanged {
+	if err := op.prepare(ctx); err != nil || op.result.Unchanged {
 		return err
 	}
 	if err := op.loader.requireVersion(ctx, catalog.RetypeVersion); err != nil {
@@ -129,11 +130,14 @@ func (l *Loader) requireVersion(ctx context.Context, version int) error {
 	return nil
 }
 
-func (op *retyping) prepare() (err error) {
-	req := op.req
-	table, ok := op.snap.Table(req.Table)
-	if !ok {
-		return errs.New(errs.NotFound, "unknown-table", "there is no table %q", req.Table)
+func (op *retyping) prepare(ctx context.Context) error {
+	req, caller := op.req, permit.New(op.loader.caller(ctx).Rights, op.snap)
+	table, err := caller.Table(req.Table)
+	if err != nil {
+		return err
+	}
+	if err := caller.Rewrite(table, catalog.RetypeKind); err != nil {
+		return err
 	}
 	if err := table.CheckNotAttached("its types cannot be changed here"); err != nil {
 		return err

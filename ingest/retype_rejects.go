@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -27,6 +28,7 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 		return err
 	}
 
+	ctx = access.WithPrincipal(ctx, access.Unrestricted(op.req.By)) // a retype does not need the right to load
 	staged := &stagingCatalog{snap: preview}
 	loader := &Loader{cfg: op.loader.cfg, worker: op.loader.worker}
 	loader.cfg.Catalog, loader.cfg.Logger = staged, slog.New(slog.DiscardHandler)

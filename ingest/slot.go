@@ -32,7 +32,7 @@ func (ld *load) resolveSlot(ctx context.Context, snap *catalog.Snapshot, table *
 			"spelling replaces this delivery; write it like 2025-01", req.Period))
 	case calendrical:
 		id := cmp.Or(table, &schema.Table{}).ID
-		slot, stale := ld.loader.periods.Resolve(snap, id, req.Source, req.Period)
+		slot, stale := ld.loader.periods.Resolve(snap, id, req.Source, req.Period, ld.sender.loadableSources(table))
 		respelled := slot != req.slot() && len(snap.Slot(id, slot.Source, slot.Period)) == 0
 		if respelled && ld.loader.hasOlderMember(ctx) {
 			return // it would store the sender's next correction as spelled, in a second slot
@@ -61,7 +61,8 @@ func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
 	if !req.Amends.IsZero() {
 		return nil
 	}
-	warning, err := slots.CheckContent(snap, table.ID, req.slot(), c.ld.sha, req.Force)
+	visible := c.ld.sender.DeliveryFilter(table)
+	warning, err := slots.CheckContent(snap, table.ID, req.slot(), c.ld.sha, req.Force, visible)
 	if warning != "" {
 		c.target.Warnings = append(c.target.Warnings, warning)
 	}
@@ -89,7 +90,7 @@ func (ld *load) reconcileSlots(ctx context.Context, r *Receipt) {
 	}
 
 	if ld.clustered && !r.Duplicate { // another node may have committed the same bytes since checkSlot
-		warning, _ := slots.CheckContent(snap, table.ID, ld.req.slot(), ld.sha, true)
+		warning, _ := slots.CheckContent(snap, table.ID, ld.req.slot(), ld.sha, true, ld.sender.DeliveryFilter(table))
 		if warning != "" && !slices.Contains(r.Warnings, warning) {
 			r.Warnings = append(r.Warnings, warning)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/catalog"
@@ -70,7 +71,8 @@ func (ld *load) runSpeculation(ctx context.Context) (*infer.Evidence, error) {
 	defer c.reader.Close()
 
 	if err := c.write(ctx); err != nil {
-		ld.loader.cfg.Logger.Debug("speculative conversion abandoned", "delivery", ld.id, "reason", err)
+		ld.loader.cfg.Logger.Debug("speculative conversion abandoned", "delivery", ld.id,
+			"reason", permit.Loggable(err))
 		c.abort()
 		defer ld.discardSpeculation() // not earlier: the offloaded runs must still be examined
 		if err := s.collector.Drain(c.reader, func() { ld.reportInspection(c.reader, s.collector) }); err != nil {

@@ -29,9 +29,10 @@ func (ld *load) inferredTarget(
 	ctx context.Context, snap *catalog.Snapshot, file *dialect.File, evidence *infer.Evidence,
 ) (t *infer.Target, err error) {
 	file.Supplied = []string{ld.req.Options.SourceColumn, ld.req.Options.PeriodColumn}
-	switch table, exists := snap.Table(ld.req.Table); {
+	table, exists := snap.Table(ld.req.Table)
+	switch {
 	case exists:
-		t, err = ld.matchTable(ctx, snap, table, file, evidence)
+		t, err = ld.matchTable(ctx, snap, ld.sender.confine(table), file, evidence)
 	case ld.req.Template != "":
 		t, err = ld.templateTarget(ctx, snap, file, evidence)
 	default:
@@ -43,6 +44,9 @@ func (ld *load) inferredTarget(
 
 	if err := ld.addSlotColumns(snap, t); err != nil {
 		return nil, err
+	}
+	if exists && t.Table.Policy != table.Policy {
+		t.Table.Policy = table.Policy // of the confined copy, which must not be stored
 	}
 	if t.Version == 0 {
 		t.Table.ID = ld.newTableID(snap)

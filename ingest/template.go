@@ -18,8 +18,13 @@ import (
 // templateOf returns the definition that Request.Template gives a new table. A column list such as "zip VARCHAR, value
 // DECIMAL(9,2)" declares some columns and leaves the rest to inference. The name of a table copies its columns, keys
 // and policy.
-func templateOf(snap *catalog.Snapshot, req *Request) (*schema.Table, error) {
-	if model, ok := snap.Table(req.Template); ok {
+func (s *sender) templateOf(snap *catalog.Snapshot, req *Request) (*schema.Table, error) {
+	if model, ok := snap.Table(req.Template); ok && s.SeesTable(model) {
+		hidden := s.HiddenColumns(model)
+		if slices.ContainsFunc(model.Columns, func(c schema.Column) bool { return hidden[c.ID] }) {
+			return nil, s.Whole(model)
+		}
+
 		def := *model
 		def.ID, def.Version, def.Name = 0, 0, req.Table
 		def.Attached = schema.Attachment{}
@@ -68,7 +73,7 @@ func (ld *load) applyTemplate(snap *catalog.Snapshot, table *schema.Table) error
 		return nil
 	}
 
-	def, err := templateOf(snap, ld.req)
+	def, err := ld.sender.templateOf(snap, ld.req)
 	if err != nil || table == nil {
 		ld.input.Table = def
 		return err
@@ -88,7 +93,7 @@ func (ld *load) applyTemplate(snap *catalog.Snapshot, table *schema.Table) error
 func (ld *load) templateTarget(
 	ctx context.Context, snap *catalog.Snapshot, file *dialect.File, evidence *infer.Evidence,
 ) (*infer.Target, error) {
-	def, err := templateOf(snap, ld.req)
+	def, err := ld.sender.templateOf(snap, ld.req)
 	if err != nil {
 		return nil, err
 	}
@@ -105,6 +110,9 @@ func (ld *load) templateTarget(
 		t.OrderByFile()
 		t.Warnings = slices.DeleteFunc(t.Warnings, func(w string) bool { return strings.HasSuffix(w, `" is new`) })
 		def.Inferred = len(t.Table.Columns) > len(def.Columns)
+		if ld.sender.Policy().HasUsers() {
+			t.Table.Policy = schema.Policy{} // an explicit policy would let every sender change the table
+		}
 	}
 	t.Changed = true
 	t.Table.Inferred = def.Inferred

@@ -11,7 +11,7 @@ import (
 
 // withheld returns the statistics that do not depend on hidden data.
 func (s Stats) withheld() Stats {
-	return Stats{RowsReturned: s.RowsReturned, Elapsed: s.Elapsed, Cache: s.Cache}
+	return Stats{RowsReturned: s.RowsReturned, Elapsed: s.Elapsed, Cache: s.Cache, Withheld: true}
 }
 
 // checkRestrictedBytes enforces only the node's limit. By varying its own, a caller could bisect the estimate.

@@ -53,6 +53,7 @@ type Stats struct {
 	Elapsed                         time.Duration
 	Nodes                           int
 	Cache                           string // "hit", "miss" or "bypass"
+	Withheld                        bool   // see Result.Withheld
 }
 
 // Next returns the next batch, valid until the following call. At the end it keeps returning (nil, nil). An error ends

@@ -50,6 +50,7 @@ var innerFloors = map[string][]string{
 		".",
 	},
 	"ingest": {
+		"permit",
 		"calendar csvscan extsort job pollute source spreadsheet",
 		"convert coverage jsonscan lake naming parquetscan slots",
 		"dialect retype sink",
@@ -65,10 +66,10 @@ var innerFloors = map[string][]string{
 		". peer/peertest",
 	},
 	"http": {
-		"api auth/sso limit",
+		"api auth/sso limit quota",
 		"auth report",
 		"client server/encode server/jsonschema server/problem server/relay",
-		"server/accounts server/background server/download server/idempotency",
+		"server/accounts server/background server/download server/gate server/idempotency",
 		"server",
 	},
 	"bench": {

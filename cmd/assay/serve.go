@@ -177,6 +177,7 @@ func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *
 		Settings:  s.Items(),
 		MaxLoads:  s.MaxLoads,
 		MaxUpload: s.MaxUpload,
+		Locations: unlistedLocations(s),
 	}, deps)
 	if err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -16,6 +17,8 @@ import (
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/auth/sso"
 	"github.com/assaydb/assay/http/server/accounts"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 )
@@ -105,4 +108,11 @@ func printSetupLink(
 	code, _ := identities.SetupCode()
 	fmt.Fprintf(term.Err, "assay: to create the first administrator, open within an hour: %s\n",
 		accounts.SetupURL(cmp.Or(publicURL(s), scheme+net.JoinHostPort(host, port)), code))
+}
+
+// unlistedLocations reports where the settings leave the choice of a location open.
+func unlistedLocations(s *config.Settings) gate.Locations {
+	anywhere := len(s.AttachRoot) == 0 && config.Loopback(s.HTTP)
+	listsBuckets := slices.ContainsFunc(s.InboxRoots, inbox.IsBucketRoot)
+	return gate.Locations{AnyAttachment: anywhere, AnyInboxBucket: anywhere && !listsBuckets}
 }

@@ -16,6 +16,7 @@ type Problem struct {
 	Suggestions []string       `json:"suggestions,omitempty"`
 	MySQL       *MySQLCode     `json:"mysql,omitempty"`
 	Estimate    *errs.Estimate `json:"estimate,omitempty"` // set for scan-limit-exceeded
+	Quota       *Quota         `json:"quota,omitempty"`    // set for quota-exceeded
 
 	*FormResult // set if a multi-file form failed
 }
@@ -24,4 +25,12 @@ type Problem struct {
 type MySQLCode struct {
 	Errno    int    `json:"errno"`
 	SQLState string `json:"sqlstate"`
+}
+
+// Quota names the limit that refused a request.
+type Quota struct {
+	Limit      string `json:"limit"` // a field of Limits
+	Value      int64  `json:"value"`
+	Subject    string `json:"subject"` // the user or network
+	RetryAfter int    `json:"retry_after_seconds"`
 }

@@ -27,4 +27,5 @@ type Stats struct {
 	ElapsedMS       float64 `json:"elapsed_ms"`
 	Nodes           int     `json:"nodes"`
 	Cache           string  `json:"cache"`
+	Withheld        bool    `json:"withheld,omitempty"` // the counts are zero, since they would reveal hidden data
 }

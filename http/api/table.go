@@ -37,6 +37,7 @@ type Table struct {
 	Bytes      int64  `json:"bytes"`
 	Segments   int64  `json:"segments"`
 	Deliveries int64  `json:"deliveries"`
+	Partial    bool   `json:"partial,omitempty"` // the caller sees a part; the totals cover only its deliveries
 
 	Attached *schema.Attachment `json:"attached,omitempty"` // location of the external files, if any
 }

@@ -2,6 +2,8 @@ package server
 
 import (
 	"time"
+
+	"github.com/assaydb/assay/http/server/gate"
 )
 
 // Config configures a Server. Zero values select the defaults.
@@ -20,6 +22,8 @@ type Config struct {
 	MaxBackground   int           // concurrent background queries; default 2
 	MaxResult       int64         // bytes per stored result; default 4 GiB
 	ResultRetention time.Duration // retention of stored results; default 24 h
+
+	Locations gate.Locations
 }
 
 // Fixed limits.

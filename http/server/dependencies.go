@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/planner"
@@ -125,7 +126,7 @@ type Jobs interface {
 // Uploads stores resumable uploads until they are loaded.
 type Uploads interface {
 	Limit() int64
-	Create(length int64, metadata string) (upload.Upload, error)
+	Create(owner permit.Owner, length int64, metadata string) (upload.Upload, error)
 	Append(ctx context.Context, id schema.ID, p upload.Chunk) (upload.Upload, error)
 	Get(id schema.ID) (upload.Upload, error)
 	List() []upload.Upload

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/accounts"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/raft/access"
 )
 
@@ -32,6 +33,9 @@ func (h accountHandlers) routes() (routes []route) {
 		case a.Page != nil:
 			rt.responses[0].media = "text/html"
 		}
+		if rt.rule = gate.Anybody; a.Callers == accounts.Administrators {
+			rt.rule = gate.Needs(access.Administer)
+		}
 		if a.Body {
 			rt.accepts = []string{jsonMedia}
 		}
@@ -41,12 +45,6 @@ func (h accountHandlers) routes() (routes []route) {
 }
 
 func (h accountHandlers) serve(a accounts.Route, w http.ResponseWriter, r *http.Request) error {
-	if a.Callers == accounts.Administrators {
-		if err := h.deps.Auth.Store().Rights(r.Context()).Can(access.Administer); err != nil {
-			return err
-		}
-	}
-
 	w.Header().Set("Cache-Control", "no-store")
 	switch {
 	case a.Page != nil:

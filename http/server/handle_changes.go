@@ -7,7 +7,6 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // changeHandlers serves the history of DELETE and UPDATE statements.
@@ -62,22 +61,17 @@ func (h changeHandlers) get(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	snap := h.catalog.Snapshot()
-	c, ok := snap.Change(id)
-	if !ok {
-		return errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
+	c, err := callerOf(r).Change(id)
+	if err != nil {
+		return err
 	}
-	return writeJSON(w, http.StatusOK, describeChange(snap, &c))
+	return writeJSON(w, http.StatusOK, describeChange(h.catalog.Snapshot(), c))
 }
 
 func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request) error {
 	id, err := pathID(r)
 	if err != nil {
 		return err
-	}
-
-	if _, ok := h.catalog.Snapshot().Change(id); !ok {
-		return errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
 	}
 
 	c, err := h.loader.RevertChange(r.Context(), id)

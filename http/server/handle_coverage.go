@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/coverage"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -62,11 +63,11 @@ func (h coverageHandlers) getExpectations(w http.ResponseWriter, r *http.Request
 		return err
 	}
 
-	e, err := expectationOf(snap, t)
+	e, err := expectationOf(snap, t, callerOf(r).SettingsFilter(t))
 	if err != nil {
 		return err
 	}
-	if e == nil {
+	if e == nil || len(e.Sources) == 0 {
 		return errs.New(errs.NotFound, "no-expectations", "table %q has no expectations", t.Name)
 	}
 	return writeJSON(w, http.StatusOK, e)
@@ -101,7 +102,7 @@ func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
 		return errs.New(errs.Invalid, "bad-parameter", "state=%q is not supported", state).
 			WithHint("use one of %s", strings.Join(coverage.States(), ", "))
 	}
-	slots, err := h.slots(q.text("table"))
+	slots, err := h.slots(callerOf(r), q.text("table"))
 	if err != nil {
 		return err
 	}
@@ -119,24 +120,24 @@ func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
 	return writePage(w, r, wanted, key, asIs)
 }
 
-// slots yields the slots of the named table or, if name is empty, of every table that has expectations.
-func (h coverageHandlers) slots(name string) (iter.Seq[*coverage.Slot], error) {
+// slots yields the visible slots of the named table or, if name is empty, of every table that has expectations.
+func (h coverageHandlers) slots(c permit.Caller, name string) (iter.Seq[*coverage.Slot], error) {
 	snap, now := h.catalog.Snapshot(), time.Now()
 	var selected []*schema.Table
 	if name != "" {
-		t, ok := snap.Table(name)
-		if !ok {
-			return nil, errs.New(errs.NotFound, "unknown-table", "there is no table %q", name)
+		t, err := c.Table(name)
+		if err != nil {
+			return nil, err
 		}
 		selected = append(selected, t)
 	} else {
-		selected = slices.SortedFunc(slices.Values(snap.Tables()),
-			func(a, b *schema.Table) int { return strings.Compare(a.Name, b.Name) })
+		selected = visibleTables(c, snap)
 	}
 
 	var all []iter.Seq[*coverage.Slot]
 	for _, t := range selected {
-		e, err := expectationOf(snap, t)
+		sees := c.DeliveryFilter(t)
+		e, err := expectationOf(snap, t, sees)
 		if err != nil {
 			return nil, err
 		}
@@ -147,7 +148,9 @@ func (h coverageHandlers) slots(name string) (iter.Seq[*coverage.Slot], error) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, report)
+		all = append(all, func(yield func(*coverage.Slot) bool) {
+			report(func(s *coverage.Slot) bool { return !sees(s.Source) || yield(s) })
+		})
 	}
 
 	return func(yield func(*coverage.Slot) bool) {
@@ -161,11 +164,16 @@ func (h coverageHandlers) slots(name string) (iter.Seq[*coverage.Slot], error) {
 	}, nil
 }
 
-// expectationOf returns a table's expectations, or nil if it has none.
-func expectationOf(snap *catalog.Snapshot, t *schema.Table) (*coverage.Expectation, error) {
+// expectationOf returns a table's expectations for the visible sources, or nil if it has none.
+func expectationOf(snap *catalog.Snapshot, t *schema.Table, sees func(string) bool) (*coverage.Expectation, error) {
 	doc, ok := snap.Document(coverage.Kind, t.ID, "")
 	if !ok {
 		return nil, nil
 	}
-	return coverage.Parse(doc.Body)
+
+	e, err := coverage.Parse(doc.Body)
+	if err == nil {
+		e.Sources = slices.DeleteFunc(e.Sources, func(source string) bool { return !sees(source) })
+	}
+	return e, err
 }

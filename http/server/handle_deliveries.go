@@ -72,9 +72,10 @@ func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	source, period, state := q.text("source"), q.text("period"), q.text("state")
+	sees := callerOf(r).DeliveryFilter(t)
 	wanted := func(yield func(api.Delivery) bool) {
 		for v := range allDeliveries(snap, t) {
-			selected := matches(source, v.Source) && matches(state, v.State) &&
+			selected := sees(v.Source) && matches(source, v.Source) && matches(state, v.State) &&
 				(period == "" || calendar.Same(period, v.Period))
 			if selected && !yield(v) {
 				return

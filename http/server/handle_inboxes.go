@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest/inbox"
 )
@@ -14,6 +15,7 @@ import (
 type inboxHandlers struct {
 	inboxes Inboxes
 	lister  clusterLister
+	roots   gate.Locations
 }
 
 func (h inboxHandlers) routes() []route {
@@ -76,13 +78,34 @@ func (h inboxHandlers) routes() []route {
 }
 
 func (h inboxHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	var visible []inbox.View
+	for _, v := range h.inboxes.List() {
+		if v, _, err := h.find(r, v.Name); err == nil {
+			visible = append(visible, v)
+		}
+	}
+
 	key := func(v inbox.View) string { return v.Name }
-	local := localItems(h.inboxes.List(), key, asIs)
+	local := localItems(visible, key, asIs)
 	return h.lister.write(w, r, local, strings.Compare)
 }
 
+// find returns what the caller may see of an inbox and its objects.
+func (h inboxHandlers) find(r *http.Request, name string) (inbox.View, []inbox.Object, error) {
+	v, err := h.inboxes.Get(name)
+	if err != nil {
+		return v, nil, err
+	}
+
+	objects, err := h.inboxes.Objects(name, "")
+	if v, objects, visible := gate.Inbox(callerOf(r), v, objects); visible {
+		return v, objects, err
+	}
+	return inbox.View{}, nil, inbox.ErrUnknown(name)
+}
+
 func (h inboxHandlers) get(w http.ResponseWriter, r *http.Request) error {
-	v, err := h.inboxes.Get(r.PathValue("name"))
+	v, _, err := h.find(r, r.PathValue("name"))
 	if err != nil {
 		return err
 	}
@@ -95,6 +118,9 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	if err := h.roots.CheckInbox(callerOf(r), spec.Location); err != nil {
+		return err
+	}
 	v, err := h.inboxes.Put(r.PathValue("name"), spec)
 	if err != nil {
 		return err
@@ -113,11 +139,12 @@ func (h inboxHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 // objects returns a handler that lists the objects in the given state, or all objects if state is empty.
 func (h inboxHandlers) objects(state string) handlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		all, err := h.inboxes.Objects(r.PathValue("name"), state)
+		_, all, err := h.find(r, r.PathValue("name"))
 		if err != nil {
 			return err
 		}
 
+		all = slices.DeleteFunc(all, func(o inbox.Object) bool { return !matches(state, o.State) })
 		key := func(o inbox.Object) string { return o.Key }
 		return writePage(w, r, slices.Values(all), key, asIs)
 	}

@@ -6,20 +6,24 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 // jobHandlers serves the status and events of jobs.
 type jobHandlers struct {
 	jobs    Jobs
+	catalog Catalog
+	access  *access.Store
 	lister  clusterLister
 	drained context.Context
 }
@@ -65,23 +69,37 @@ func (h jobHandlers) routes() []route {
 }
 
 func (h jobHandlers) list(w http.ResponseWriter, r *http.Request) error {
-	q, all := paramsOf(r), h.jobs.List()
-	kind, state := q.text("kind"), q.text("state")
-	all = slices.DeleteFunc(all, func(j job.Job) bool {
-		return !matches(kind, j.Kind) || !matches(state, string(j.State))
-	})
+	kind, state := paramsOf(r).text("kind"), paramsOf(r).text("state")
+	var all []job.Job
+	for _, j := range h.jobs.List() {
+		if j, visible := gate.Job(callerOf(r), j); visible && matches(kind, j.Kind) && matches(state, string(j.State)) {
+			all = append(all, j)
+		}
+	}
 	key := func(j job.Job) string { return j.ID.String() }
 	local := localItems(all, key, func(j job.Job) any { return describeJob(j) })
 	return h.lister.write(w, r, local, newestFirst)
 }
 
-func (h jobHandlers) get(w http.ResponseWriter, r *http.Request) error {
+// find returns what the caller may see of the job in the path.
+func (h jobHandlers) find(r *http.Request) (job.Job, error) {
 	id, err := pathID(r)
 	if err != nil {
-		return err
+		return job.Job{}, err
+	}
+	j, err := h.jobs.Get(id)
+	if err != nil {
+		return job.Job{}, err
 	}
 
-	j, err := h.jobs.Get(id)
+	if j, visible := gate.Job(callerOf(r), j); visible {
+		return j, nil
+	}
+	return job.Job{}, job.ErrUnknown(id)
+}
+
+func (h jobHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	j, err := h.find(r)
 	if err != nil {
 		return err
 	}
@@ -90,16 +108,17 @@ func (h jobHandlers) get(w http.ResponseWriter, r *http.Request) error {
 
 // cancel responds with 202 while the job is still stopping, and with 200 once it has ended.
 func (h jobHandlers) cancel(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	j, err := h.find(r)
 	if err != nil {
 		return err
 	}
 
-	j, err := h.jobs.Cancel(id)
+	j, err = h.jobs.Cancel(j.ID)
 	if err != nil {
 		return err
 	}
 
+	j, _ = gate.Job(callerOf(r), j)
 	status := http.StatusAccepted
 	if j.State.Ended() {
 		status = http.StatusOK
@@ -109,7 +128,7 @@ func (h jobHandlers) cancel(w http.ResponseWriter, r *http.Request) error {
 
 // events streams server-sent events until the job ends. Last-Event-ID resumes after the given event.
 func (h jobHandlers) events(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	j, err := h.find(r)
 	if err != nil {
 		return err
 	}
@@ -121,13 +140,13 @@ func (h jobHandlers) events(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 
-	if j, err := h.jobs.Get(id); err == nil && j.State.Ended() && after > 0 && after >= j.Event {
+	if j.State.Ended() && after > 0 && after >= j.Event {
 		w.Header().Set("Cache-Control", "no-store")
 		w.WriteHeader(http.StatusNoContent) // an EventSource reconnects after every 200
 		return nil
 	}
 
-	watch, err := h.jobs.Watch(id, after)
+	watch, err := h.jobs.Watch(j.ID, after)
 	if err != nil {
 		return err
 	}
@@ -141,13 +160,13 @@ func (h jobHandlers) events(w http.ResponseWriter, r *http.Request) error {
 	ctx, stop := context.WithCancel(r.Context())
 	defer stop()
 	defer context.AfterFunc(h.drained, stop)()
-	return sendEvents(ctx, w, watch)
+	return h.sendEvents(ctx, w, watch)
 }
 
 // keepAlive is the interval between comments on an idle event stream.
 const keepAlive = 15 * time.Second
 
-func sendEvents(ctx context.Context, w http.ResponseWriter, watch *job.Watcher) error {
+func (h jobHandlers) sendEvents(ctx context.Context, w http.ResponseWriter, watch *job.Watcher) error {
 	control, phase := http.NewResponseController(w), ""
 	for {
 		if err := control.Flush(); err != nil {
@@ -160,6 +179,10 @@ func sendEvents(ctx context.Context, w http.ResponseWriter, watch *job.Watcher) 
 		cancel()
 		switch {
 		case err == nil:
+			j, visible := gate.Job(permit.New(h.access.Rights(ctx), h.catalog.Snapshot()), j)
+			if !visible { // a right was revoked meanwhile
+				return nil
+			}
 			err = sendEvent(w, j, &phase)
 		case errors.Is(err, io.EOF):
 			return control.Flush()
@@ -193,10 +216,11 @@ type jobResponse struct {
 	job.Job
 	api.JobOutcome
 	Failure *struct{} `json:"failure,omitempty"` // always nil; shadows Job.Failure
+	Owner   string    `json:"owner,omitempty"`   // only the name
 }
 
 func describeJob(j job.Job) jobResponse {
-	v := jobResponse{Job: j}
+	v := jobResponse{Job: j, Owner: j.Owner.Name}
 	if left := j.Total - j.Done; j.Total > 0 && !j.State.Ended() {
 		v.Remaining = &left
 	}

@@ -6,9 +6,12 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // mappingHandlers serves mappings, which set a source's column names and load options.
@@ -57,8 +60,12 @@ func (h mappingHandlers) list(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	sees := mappingFilter(callerOf(r), t)
 	var views []mappingResponse
 	for _, d := range snap.Documents(ingest.MappingKind, t.ID) {
+		if !sees(d.Name) {
+			continue
+		}
 		v, err := describeMapping(t.Name, d)
 		if err != nil {
 			return err
@@ -77,7 +84,7 @@ func (h mappingHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	d, ok := snap.Document(ingest.MappingKind, t.ID, sourceOf(r))
-	if !ok {
+	if !ok || !mappingFilter(callerOf(r), t)(d.Name) {
 		return errs.New(errs.NotFound, "unknown-mapping", "table %q has no mapping for source %q",
 			t.Name, r.PathValue("source"))
 	}
@@ -148,4 +155,10 @@ func describeMapping(table string, d catalog.Document) (mappingResponse, error) 
 		d.Name = anySource
 	}
 	return mappingResponse{table, d.Name, m}, err
+}
+
+// mappingFilter returns a test for the mappings that the caller may see. Every sender sees the default one.
+func mappingFilter(c permit.Caller, t *schema.Table) func(source string) bool {
+	sees := c.SettingsFilter(t)
+	return func(source string) bool { return sees(source) || source == "" && c.Holds(access.Load, t) }
 }

@@ -76,7 +76,7 @@ func (h queryHandlers) start(w http.ResponseWriter, r *http.Request) error {
 
 	// Writes must go through /v1/sql, where the caller waits for the outcome.
 	req.ReadOnly, req.Detached = true, true
-	v, err := h.queries.Submit(r.Context(), req)
+	v, err := h.queries.Submit(r.Context(), callerOf(r), stateOf(r).account, req)
 	if err != nil {
 		return err
 	}
@@ -86,7 +86,7 @@ func (h queryHandlers) start(w http.ResponseWriter, r *http.Request) error {
 
 func (h queryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	key := func(v background.Status) string { return v.ID.String() }
-	local := localItems(h.queries.List(principalOf(r)), key, asIs)
+	local := localItems(h.queries.List(callerOf(r)), key, asIs)
 	return h.lister.write(w, r, local, newestFirst)
 }
 
@@ -96,7 +96,7 @@ func (h queryHandlers) get(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	v, err := h.queries.Get(id, principalOf(r))
+	v, err := h.queries.Get(id, callerOf(r))
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,8 @@ func (h queryHandlers) cancel(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if q := findRunning(h.engine, id); q != nil && q.Principal == principalOf(r) {
+	c := callerOf(r)
+	if q := findRunning(h.engine, id); q != nil && (q.Owner == c.Principal().Owner() || background.Oversees(c)) {
 		h.engine.Cancel(id)
 		return writeJSON(w, http.StatusOK, background.Status{
 			ID:        id,
@@ -119,7 +120,7 @@ func (h queryHandlers) cancel(w http.ResponseWriter, r *http.Request) error {
 		})
 	}
 
-	v, err := h.queries.Cancel(id, principalOf(r))
+	v, err := h.queries.Cancel(id, callerOf(r))
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	v, err := h.queries.Get(id, principalOf(r))
+	v, err := h.queries.Get(id, callerOf(r))
 	if err != nil {
 		return err
 	}

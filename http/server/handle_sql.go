@@ -11,7 +11,6 @@ import (
 	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/planner"
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -73,7 +72,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	index := h.catalog.Snapshot().Index() // with at=, the result's own index does not cover permissions
-	res, err := h.engine.Query(r.Context(), req)
+	res, err := stateOf(r).account.Query(r.Context(), h.engine, req)
 	if err != nil {
 		h.metrics.observeQuery(planner.Stats{}, err)
 		return err
@@ -81,7 +80,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 	defer res.Close()
 
 	if state := stateOf(r); state != nil {
-		state.queryID = res.QueryID.String()
+		state.queryID, state.changed = res.QueryID.String(), res.Changed
 	}
 
 	setResultHeaders(w.Header(), res)
@@ -113,9 +112,9 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 func setResultHeaders(h http.Header, res *planner.Result) {
 	h.Set(api.QueryIDHeader, res.QueryID.String())
 	h.Set(api.CatalogIndexHeader, strconv.FormatUint(res.CatalogIndex, 10))
-	h.Set(api.EstimateHeader, "bytes="+strconv.FormatInt(res.Estimate.Bytes, 10)+
-		", segments="+strconv.FormatInt(res.Estimate.Segments, 10)+"/"+strconv.FormatInt(res.Estimate.SegmentsTotal,
-		10))
+	if e := res.Estimate; !res.Withheld {
+		h.Set(api.EstimateHeader, fmt.Sprintf("bytes=%d, segments=%d/%d", e.Bytes, e.Segments, e.SegmentsTotal))
+	}
 	setWarnings(h, res.Warnings)
 }
 
@@ -126,7 +125,11 @@ func dryRun(res *planner.Result) any {
 		Estimate errs.Estimate     `json:"estimate"`
 		Index    uint64            `json:"catalog_index"`
 		Warnings []planner.Warning `json:"warnings,omitempty"`
-	}{true, append([]batch.Field{}, res.Fields...), errs.Estimate(res.Estimate), res.CatalogIndex, res.Warnings}
+		Withheld bool              `json:"withheld,omitempty"`
+	}{
+		true, append([]batch.Field{}, res.Fields...), errs.Estimate(res.Estimate), res.CatalogIndex, res.Warnings,
+		res.Withheld,
+	}
 }
 
 // streamResult sends the rows. Nothing is written before the first batch is ready, so early failures get a proper
@@ -165,7 +168,9 @@ func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f
 
 func setTotals(h http.Header, res *planner.Result, rows int64) {
 	h.Set(api.RowsTrailer, strconv.FormatInt(rows, 10))
-	h.Set(api.BytesScannedTrailer, strconv.FormatInt(res.Stats().BytesScanned, 10))
+	if !res.Withheld {
+		h.Set(api.BytesScannedTrailer, strconv.FormatInt(res.Stats().BytesScanned, 10))
+	}
 	h.Set(api.StatusTrailer, "ok")
 }
 
@@ -174,11 +179,10 @@ func setTotals(h http.Header, res *planner.Result, rows int64) {
 func (h sqlHandlers) serveFile(
 	w http.ResponseWriter, r *http.Request, req *planner.Request, res *planner.Result, f encode.Format, index uint64,
 ) error {
-	principal, _ := access.PrincipalFrom(r.Context())
-	caller := fmt.Sprintf("%q %#v", principalOf(r), principal) // includes roles and the token's scope
-
 	return h.files.Serve(w, r, download.Result{
-		Key:     api.MustMarshal([]any{caller, req.SQL, req.Params, r.URL.RawQuery, stateOf(r).sessionToken, f}),
+		Key: api.MustMarshal([]any{
+			stateOf(r).identity.CacheKey(), req.SQL, req.Params, r.URL.RawQuery, stateOf(r).sessionToken, f,
+		}),
 		Version: max(index, res.CatalogIndex),
 		Fresh:   req.Cache == "bypass" || r.Method == http.MethodPost,
 		Release: func() { res.Close() },

@@ -11,8 +11,10 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -25,6 +27,7 @@ type tableHandlers struct {
 	loader  Loader
 	node    Node
 	jobs    Jobs
+	roots   gate.Locations
 }
 
 func (h tableHandlers) routes() []route {
@@ -93,11 +96,18 @@ func (h tableHandlers) routes() []route {
 
 func (h tableHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	snap := h.catalog.Snapshot()
-	sorted := slices.SortedFunc(slices.Values(snap.Tables()),
-		func(a, b *schema.Table) int { return strings.Compare(a.Name, b.Name) })
+	visible := visibleTables(callerOf(r), snap)
 
 	key := func(t *schema.Table) string { return t.Name }
-	return writePage(w, r, slices.Values(sorted), key, func(t *schema.Table) any { return describeTable(snap, t) })
+	return writePage(w, r, slices.Values(visible), key,
+		func(t *schema.Table) any { return describeTable(r, snap, t) })
+}
+
+// visibleTables lists the tables on which the caller has any right, by name.
+func visibleTables(c permit.Caller, snap *catalog.Snapshot) []*schema.Table {
+	sorted := slices.SortedFunc(slices.Values(snap.Tables()),
+		func(a, b *schema.Table) int { return strings.Compare(a.Name, b.Name) })
+	return slices.DeleteFunc(sorted, func(t *schema.Table) bool { return !c.SeesTable(t) })
 }
 
 func (h tableHandlers) get(w http.ResponseWriter, r *http.Request) error {
@@ -105,7 +115,7 @@ func (h tableHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, describeTable(snap, t))
+	return writeJSON(w, http.StatusOK, describeTable(r, snap, t))
 }
 
 func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
@@ -141,7 +151,7 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if created {
 		status = http.StatusCreated
 	}
-	return writeJSON(w, status, describeTable(snap, t))
+	return writeJSON(w, status, describeTable(r, snap, t))
 }
 
 func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
@@ -167,6 +177,9 @@ func (h tableHandlers) attach(w http.ResponseWriter, r *http.Request) error {
 			WithHint(`send {"location":"file:///DIR/","format":"parquet"} or an s3://BUCKET/PREFIX/`)
 	}
 
+	if err := h.roots.CheckAttach(callerOf(r)); err != nil {
+		return err
+	}
 	out, err := h.loader.Attach(r.Context(), &attach.Request{
 		Table:    r.PathValue("t"),
 		Location: body.Location,
@@ -183,7 +196,7 @@ func (h tableHandlers) attach(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	v := api.AttachedTable{
-		Table:         describeTable(h.catalog.Snapshot(), out.Table),
+		Table:         describeTable(r, h.catalog.Snapshot(), out.Table),
 		AttachOutcome: api.AttachOutcome{Files: out.Files, Unchanged: out.Unchanged, CatalogIndex: out.CatalogIndex},
 	}
 	return writeJSON(w, status, v)
@@ -224,7 +237,7 @@ func (h tableHandlers) ddl(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-func describeTable(snap *catalog.Snapshot, t *schema.Table) api.Table {
+func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api.Table {
 	v := api.Table{ID: t.ID, Version: t.Version, Inferred: t.Inferred}
 	v.Name, v.Codec = t.Name, t.Codec
 	policy := t.EffectivePolicy()
@@ -247,7 +260,7 @@ func describeTable(snap *catalog.Snapshot, t *schema.Table) api.Table {
 
 	in := snap.Totals(t.ID)
 	v.Rows, v.Bytes, v.Segments, v.Deliveries = in.Rows, in.Bytes, in.Segments, in.Deliveries
-	return v
+	return gate.Table(callerOf(r), snap, t, v)
 }
 
 func definitionOf(body *api.TableDefinition) *tables.Definition {

@@ -10,9 +10,11 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -126,7 +128,7 @@ func (h uploadHandlers) create(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	u, err := h.uploads.Create(length, metadata)
+	u, err := h.uploads.Create(permit.OwnerOf(r.Context()), length, metadata)
 	if err != nil {
 		return err
 	}
@@ -154,13 +156,28 @@ func (h uploadHandlers) create(w http.ResponseWriter, r *http.Request) error {
 
 func (h uploadHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	key := func(u upload.Upload) string { return u.ID.String() }
-	local := localItems(h.uploads.List(), key, asIs)
+	hidden := func(u upload.Upload) bool { return !gate.SeesUpload(callerOf(r), u) }
+	local := localItems(slices.DeleteFunc(h.uploads.List(), hidden), key, asIs)
 	return h.lister.write(w, r, local, newestFirst)
+}
+
+// visibleID returns the ID in the path, if the caller may use that upload.
+func (h uploadHandlers) visibleID(r *http.Request) (schema.ID, error) {
+	id, err := pathID(r)
+	if err != nil {
+		return id, err
+	}
+
+	u, err := h.uploads.Get(id)
+	if err == nil && !gate.SeesUpload(callerOf(r), u) {
+		err = upload.ErrUnknown(id)
+	}
+	return id, err
 }
 
 // get serves both GET, with a JSON body, and the tus HEAD request.
 func (h uploadHandlers) get(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := h.visibleID(r)
 	if err != nil {
 		return err
 	}
@@ -184,7 +201,7 @@ func (h uploadHandlers) get(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h uploadHandlers) patch(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := h.visibleID(r)
 	if err != nil {
 		return err
 	}
@@ -238,7 +255,7 @@ func (h uploadHandlers) appendChunk(
 }
 
 func (h uploadHandlers) remove(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := h.visibleID(r)
 	if err != nil {
 		return err
 	}
@@ -268,7 +285,7 @@ func (h uploadHandlers) override(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h uploadHandlers) preview(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := h.visibleID(r)
 	if err != nil {
 		return err
 	}
@@ -287,7 +304,7 @@ func (h uploadHandlers) preview(w http.ResponseWriter, r *http.Request) error {
 
 // commit starts loading a completed upload.
 func (h uploadHandlers) commit(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := h.visibleID(r)
 	if err != nil {
 		return err
 	}
@@ -303,10 +320,21 @@ func (h uploadHandlers) commit(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	delete(params, "table")
+
+	// The job checks this too, but a refusal should not have to be polled for.
+	req, err := ingest.ParseRequest(func(name string) string { return params[name] })
+	if err == nil && callerOf(r).Policy().HasUsers() {
+		err = callerOf(r).Load(table, req.Source, req.Amends)
+	}
+	if err != nil {
+		return err
+	}
+
 	j, err := h.uploads.Commit(r.Context(), id, table, params)
 	if err != nil {
 		return err
 	}
+	j, _ = gate.Job(callerOf(r), j) // a repeated request returns the job of whoever sent the first
 	return acceptJob(w, j)
 }
 

@@ -49,6 +49,7 @@ type testServer struct {
 	log    *logBuffer
 	http   *http.Client
 	served chan error
+	parts  server.Dependencies
 }
 
 // setup customizes a testServer.
@@ -127,7 +128,7 @@ func start(t *testing.T, with setup) *testServer {
 	}
 
 	with.cfg.Dir = filepath.Join(t.TempDir(), "results")
-	r.dir = with.cfg.Dir
+	r.dir, r.parts = with.cfg.Dir, parts
 	var err error
 	if r.srv, err = server.New(with.cfg, parts); err != nil {
 		t.Fatal(err)
@@ -217,7 +218,7 @@ func openParts(t *testing.T, log *slog.Logger) server.Dependencies {
 	}
 	engine := planner.New(planner.Config{
 		Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}),
-		Logger: log,
+		Logger: log, Access: access.NewStore(cat, nil),
 	})
 	return server.Dependencies{
 		Engine: engine, Loader: loader, Catalog: cat, Node: stubNode{}, Cluster: stubAdmin{}, Jobs: jobs,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/http/api"
@@ -55,7 +56,7 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 		s.running.Add(1)
 		defer s.running.Add(-1)
 	}
-	if err := s.authenticate(rt, state, r); err != nil {
+	if err := s.admit(rt, state, r); err != nil {
 		return err
 	}
 	r = r.WithContext(auth.WithIdentity(r.Context(), state.identity))
@@ -74,18 +75,26 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 			return err
 		}
 	}
+	return s.respondMetered(rt, state, r)
+}
+
+// respond forwards an admitted request, replays its earlier response or runs its handler.
+func (s *Server) respond(rt route, w http.ResponseWriter, r *http.Request) error {
 	if node, err := s.remoteOwner(rt, r); err != nil {
 		return err
 	} else if node != "" {
-		return s.relay.Forward(state, r, node)
+		return s.relay.Forward(w, r, node)
 	}
 
 	if key := r.Header.Get("Idempotency-Key"); key != "" && rt.method == http.MethodPost && !rt.secret {
-		// The session is part of the scope because it can change the meaning of a statement.
-		scope := state.identity.CacheKey() + "\x00" + r.URL.Path + "\x00" + state.sessionToken
-		return s.replies.Do(state, r, scope, key, rt.handle)
+		// The session can change the meaning of a statement, and a response must not outlive the rights behind it.
+		state := stateOf(r)
+		scope := strings.Join([]string{
+			state.identity.CacheKey(), state.caller.Fingerprint(), r.URL.Path, state.sessionToken,
+		}, "\x00")
+		return s.replies.Do(w, r, scope, key, rt.handle)
 	}
-	return rt.handle(state, r)
+	return rt.handle(w, r)
 }
 
 // authenticate sets the identity. A forwarded request was already authenticated by the first node.

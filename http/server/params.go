@@ -58,7 +58,7 @@ func paramsOf(r *http.Request) *urlParams { return stateOf(r).params }
 // pathID parses the {id} in the request path.
 func pathID(r *http.Request) (schema.ID, error) { return schema.ParseID(r.PathValue("id")) }
 
-// tableOf looks up the table named in the request path.
+// tableOf looks up the table named in the request path. The route's rule has checked that the caller may see it.
 func tableOf(cat Catalog, r *http.Request) (*catalog.Snapshot, *schema.Table, error) {
 	snap, name := cat.Snapshot(), r.PathValue("t")
 	if t, ok := snap.Table(name); ok {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/quota"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -30,6 +32,10 @@ type requestState struct {
 	relayed      bool   // another member authenticated and forwarded the request
 	sessionToken string // the encoded session, if any
 	session      *sessions.State
+
+	caller  permit.Caller
+	account *quota.Account
+	changed bool // a statement changed something, so no limit may withhold its response
 }
 
 func (state *requestState) Unwrap() http.ResponseWriter { return state.ResponseWriter }

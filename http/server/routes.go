@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/relay"
 )
 
@@ -18,12 +19,14 @@ func (s *Server) routes() []route {
 	all := slices.Concat(
 		sqlHandlers{engine: d.Engine, catalog: d.Catalog, files: s.files, metrics: s.metrics}.routes(),
 		queryHandlers{engine: d.Engine, queries: s.queries, lister: lister}.routes(),
-		tableHandlers{catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs}.routes(),
+		tableHandlers{
+			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,
+		}.routes(),
 		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),
 		segmentHandlers{catalog: d.Catalog}.routes(),
 		loadHandlers{loader: d.Loader, loads: s.loads, maxUpload: s.cfg.MaxUpload, metrics: s.metrics}.routes(),
 		uploadHandlers{uploads: d.Uploads, lister: lister, log: s.log}.routes(),
-		inboxHandlers{inboxes: d.Inboxes, lister: lister}.routes(),
+		inboxHandlers{inboxes: d.Inboxes, lister: lister, roots: s.cfg.Locations}.routes(),
 		mappingHandlers{catalog: d.Catalog}.routes(),
 		deliveryHandlers{catalog: d.Catalog, loader: d.Loader}.routes(),
 		rejectHandlers{loader: d.Loader}.routes(),
@@ -33,12 +36,14 @@ func (s *Server) routes() []route {
 		clusterHandlers{cluster: d.Cluster}.routes(),
 		nodeHandlers{cluster: d.Cluster, jobs: d.Jobs}.routes(),
 		maintenanceHandlers{cluster: d.Cluster, jobs: d.Jobs}.routes(),
-		jobHandlers{jobs: d.Jobs, lister: lister, drained: s.drained}.routes(),
+		jobHandlers{
+			jobs: d.Jobs, catalog: d.Catalog, access: d.Auth.Store(), lister: lister, drained: s.drained,
+		}.routes(),
 		configHandlers{cluster: d.Cluster, cfg: s.cfg, relay: s.relay}.routes(),
 		accountHandlers{s}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, draining: &s.draining}.routes(),
 	)
-	return withOpenAPI(all, s.cfg.Version)
+	return classify(withOpenAPI(all, s.cfg.Version))
 }
 
 // handlerFunc serves a request. An error returned before the first write becomes a problem response; a later one aborts
@@ -52,6 +57,7 @@ type route struct {
 	handle handlerFunc
 
 	// Enforced by the middleware.
+	rule      gate.Rule  // who may use it; by default gate.RuleOf(id)
 	params    []string   // allowed URL parameters
 	public    bool       // needs no token, ignores unknown parameters and is served while draining
 	anonymous bool       // needs no credentials and ignores unknown parameters, but is otherwise ordinary
@@ -60,7 +66,7 @@ type route struct {
 	readable  bool       // errors are plain text if the client asks for that
 	nodeLocal relay.Kind // if set, the request is forwarded to the node that owns the resource
 
-	// Used only in the OpenAPI document.
+	// Used in the OpenAPI document.
 	id, tag       string // operationId and group
 	summary       string
 	accepts       []string // media types of the request body

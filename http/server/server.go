@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/limit"
+	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/server/background"
 	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/idempotency"
@@ -27,6 +28,7 @@ type Server struct {
 	deps     Dependencies
 	log      *slog.Logger
 	metrics  *metrics
+	meter    *quota.Meter
 	loads    *limit.Semaphore
 	replies  *idempotency.Cache
 	queries  *background.Runner
@@ -48,6 +50,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 		log:     cmp.Or(deps.Logger, slog.New(slog.DiscardHandler)),
 		loads:   limit.NewSemaphore("uploads (max-loads)", cfg.MaxLoads, loadQueueTimeout),
 		replies: idempotency.NewCache(),
+		meter:   quota.NewMeter(time.Now),
 	}
 	s.metrics = newMetrics(deps, s.loads)
 	s.drained, s.drain = context.WithCancel(context.Background())
@@ -113,7 +116,7 @@ func (s *Server) ServeAdmin(ctx context.Context, l net.Listener) error {
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
 	mux.Handle("/metrics", s.metrics.handler())
 	admin := &http.Server{
-		Handler:           mux,
+		Handler:           s.guardAdmin(mux),
 		ReadHeaderTimeout: s.cfg.HeaderTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,

@@ -2,12 +2,17 @@ package server
 
 import (
 	"net/http"
+	"strings"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner/sessions"
 )
 
 const sessionCookie = "assay_session"
+
+// cookieUserMark precedes the user's ID in the cookie. Variables can hold data, which the next person to sign in with
+// the same browser must not inherit.
+const cookieUserMark = "~"
 
 // readSession decodes the request's session. An invalid cookie is deleted, since it would otherwise fail every later
 // statement too.
@@ -29,7 +34,9 @@ func sessionToken(r *http.Request) string {
 		return given[0]
 	}
 	if c, err := r.Cookie(sessionCookie); err == nil {
-		return c.Value
+		if token, user, _ := strings.Cut(c.Value, cookieUserMark); user == stateOf(r).identity.UserID {
+			return token
+		}
 	}
 	return ""
 }
@@ -49,6 +56,9 @@ func writeSession(w http.ResponseWriter, r *http.Request, s *sessions.State) {
 // newSessionCookie returns a cookie that lasts for the browser session, is visible only to this API and is never sent
 // cross-site.
 func newSessionCookie(r *http.Request, token string) *http.Cookie {
+	if user := stateOf(r).identity.UserID; user != "" && token != "" {
+		token += cookieUserMark + user
+	}
 	return &http.Cookie{
 		Name:     sessionCookie,
 		Value:    token,

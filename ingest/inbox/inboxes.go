@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -81,7 +83,9 @@ func OpenInboxes(cfg Settings) (*Inboxes, error) {
 	}
 
 	b := &Inboxes{cfg: cfg, all: map[string]*poller{}}
-	b.ctx, b.stop = context.WithCancel(context.Background())
+
+	// Only those who may load every table and source can create an inbox, and it outlives their accounts.
+	b.ctx, b.stop = context.WithCancel(access.WithPrincipal(context.Background(), access.Unrestricted("inbox")))
 	if err := durable.MkdirAll(cfg.Dir); err != nil {
 		return nil, err
 	}
@@ -252,12 +256,13 @@ func (b *Inboxes) find(name string) (*poller, error) {
 	defer b.mu.Unlock()
 	r, ok := b.all[name]
 	if !ok {
-		return nil, errUnknownInbox(name)
+		return nil, ErrUnknown(name)
 	}
 	return r, nil
 }
 
-func errUnknownInbox(name string) error {
+// ErrUnknown returns the error for a missing inbox.
+func ErrUnknown(name string) error {
 	return errs.New(errs.NotFound, "unknown-inbox", "there is no inbox %q", name)
 }
 
@@ -287,7 +292,7 @@ func (b *Inboxes) Delete(name string) error {
 	defer b.mu.Unlock()
 	r, ok := b.all[name]
 	if !ok {
-		return errUnknownInbox(name)
+		return ErrUnknown(name)
 	}
 
 	r.end() // under mu, or a concurrent Put would leak a poller
@@ -309,7 +314,13 @@ func (b *Inboxes) Objects(name, state string) ([]Object, error) {
 	if err != nil || w == nil {
 		return nil, err
 	}
-	return w.Objects(state), nil
+
+	objects := w.Objects(state)
+	for i, o := range objects {
+		slot, _ := w.spec.pattern.Match(matchKey(o.Key))
+		objects[i].Source = cmp.Or(slot.Source, w.spec.Params["source"])
+	}
+	return objects, nil
 }
 
 func (b *Inboxes) watch(name string) (*Watch, error) {

@@ -52,6 +52,8 @@ type Object struct {
 	Code     string      `json:"code,omitempty"`
 	Tried    []schema.ID `json:"tried,omitempty"` // deliveries of this version that were about to be committed
 	Delivery schema.ID   `json:"delivery_id"`
+
+	Source string `json:"-"` // set by Inboxes.Objects
 }
 
 func (o *Object) matches(i object.Info) bool {

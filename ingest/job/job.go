@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -47,6 +48,7 @@ type Job struct {
 	Kind    string            `json:"kind"`
 	Subject map[string]string `json:"subject,omitempty"` // table, source, period, upload, inbox, object
 	State   State             `json:"state"`
+	Owner   permit.Owner      `json:"owner,omitzero"`
 	Progress
 	Started         time.Time       `json:"started_at"`
 	Ended           *time.Time      `json:"ended_at,omitempty"`
@@ -84,4 +86,9 @@ func failureOf(err error) *Failure {
 // Err converts the failure to an error.
 func (f *Failure) Err() error {
 	return &errs.Error{Kind: f.Kind, Code: f.Code, Detail: f.Detail, Hint: f.Hint}
+}
+
+// ErrUnknown returns the error for a missing job.
+func ErrUnknown(id schema.ID) error {
+	return errs.New(errs.NotFound, "unknown-job", "there is no job %s", id)
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -42,6 +43,7 @@ type Spec struct {
 	ID        schema.ID // optional; if the job exists, Start only returns it
 	Kind      string
 	Subject   map[string]string
+	Owner     permit.Owner
 	Exclusive bool // refuse to start while a job of the same kind runs
 	Resumable bool // survives a shutdown; its owner resumes it
 }
@@ -102,7 +104,9 @@ func (reg *Registry) Start(spec Spec, do Work) (Job, error) {
 	}
 
 	e := &entry{
-		Job:       Job{ID: spec.ID, Kind: spec.Kind, Subject: spec.Subject, State: Running, Started: now()},
+		Job: Job{
+			ID: spec.ID, Kind: spec.Kind, Subject: spec.Subject, Owner: spec.Owner, State: Running, Started: now(),
+		},
 		resumable: spec.Resumable, changed: make(chan struct{}),
 	}
 	return reg.launch(e, do)
@@ -174,7 +178,7 @@ func (reg *Registry) run(ctx context.Context, e *entry, do Work) {
 			end.State = Canceled
 		}
 		reg.cfg.Logger.Warn("job failed", "kind", e.Kind, "job", e.ID.String(), "state", string(end.State),
-			"error", err)
+			"error", permit.Loggable(err))
 	}
 	reg.finish(e, end, result)
 }
@@ -243,7 +247,7 @@ func (reg *Registry) Get(id schema.ID) (Job, error) {
 	defer reg.mu.Unlock()
 	e, ok := reg.jobs[id]
 	if !ok {
-		return Job{}, errs.New(errs.NotFound, "unknown-job", "there is no job %s", id)
+		return Job{}, ErrUnknown(id)
 	}
 
 	j := e.Job
@@ -277,7 +281,7 @@ func (reg *Registry) Cancel(id schema.ID) (Job, error) {
 	defer reg.mu.Unlock()
 	e, ok := reg.jobs[id]
 	if !ok {
-		return Job{}, errs.New(errs.NotFound, "unknown-job", "there is no job %s", id)
+		return Job{}, ErrUnknown(id)
 	}
 	if e.State.Ended() || e.CancelRequested {
 		return e.Job, nil

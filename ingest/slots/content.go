@@ -15,14 +15,15 @@ import (
 
 // CheckContent looks for the same bytes in the table's other slots. If they are live in another calendar period of the
 // same source, it returns an error unless force is set. In all other cases it returns a warning: two sources may send
-// identical reference data, and a free-form period says nothing about the rows.
+// identical reference data, and a free-form period says nothing about the rows. Only visible sources are searched.
 func CheckContent(
 	snap *catalog.Snapshot, table uint32, slot catalog.Slot, sha schema.Digest, force bool,
+	visible func(source string) bool,
 ) (warning string, err error) {
 	_, calendrical := calendar.Parse(slot.Period)
 	for _, d := range snap.WithBytes(table, sha) {
 		sameSource, reverted := d.Source == slot.Source, d.Removed != 0 && d.Superseded.IsZero()
-		if d.RecordsIn == 0 || reverted || sameSource && calendar.Same(d.Period, slot.Period) {
+		if d.RecordsIn == 0 || reverted || !visible(d.Source) || sameSource && calendar.Same(d.Period, slot.Period) {
 			continue
 		}
 

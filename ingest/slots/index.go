@@ -26,16 +26,18 @@ type tableIndex struct {
 }
 
 // Resolve returns the slot to load a period into: the one with the latest live data under any spelling, or else the
-// canonical one. stale lists further slots with live data, in which the period is already doubled.
+// canonical one. stale lists further slots with live data, in which the period is already doubled. Slots that are
+// stored under another source name count only if that is allowed.
 func (x *Index) Resolve(
-	snap *catalog.Snapshot, table uint32, source, period string,
+	snap *catalog.Snapshot, table uint32, source, period string, allowed func(source string) bool,
 ) (slot catalog.Slot, stale []catalog.Slot) {
 	p, ok := calendar.Parse(period)
 	if !ok {
 		return named(source, period), nil
 	}
 
-	candidates := append(missplit(source, period), named(source, p.String()))
+	candidates := slices.DeleteFunc(missplit(source, period), func(s catalog.Slot) bool { return !allowed(s.Source) })
+	candidates = append(candidates, named(source, p.String()))
 	for _, spelling := range x.spellings(snap, table, p.String()) {
 		candidates = append(candidates, named(source, spelling))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -25,6 +26,7 @@ type commit struct {
 	Tried    []schema.ID       `json:"tried,omitempty"` // deliveries that were about to be committed
 	Delivery schema.ID         `json:"delivery"`        // zero until loaded
 	At       time.Time         `json:"at"`
+	By       permit.Owner      `json:"by,omitzero"`
 }
 
 // loaded reports whether the upload was loaded and its bytes released.
@@ -70,6 +72,7 @@ func (s *Store) Commit(ctx context.Context, id schema.ID, table string, params m
 
 	next := u.record
 	next.Commit = &commit{Job: schema.NewID(), Table: table, Params: params, At: time.Now().UTC()}
+	next.Commit.By = permit.OwnerOf(ctx)
 	if err := s.replaceRecord(u, next); err != nil {
 		return job.Job{}, err
 	}
@@ -103,7 +106,7 @@ func (s *Store) previousJob(c *commit, table string, params map[string]string) (
 	return j, false, nil
 }
 
-// retryable reports whether a job was canceled or failed transiently.
+// retryable reports whether a job was canceled, failed transiently or lacked a right.
 func retryable(j job.Job) bool {
 	if j.State == job.Canceled {
 		return true
@@ -112,7 +115,7 @@ func retryable(j job.Job) bool {
 		return false
 	}
 	switch j.Failure.Kind {
-	case errs.Internal, errs.Unavailable, errs.Busy, errs.DiskFull, errs.Timeout, errs.Canceled:
+	case errs.Internal, errs.Unavailable, errs.Busy, errs.DiskFull, errs.Timeout, errs.Canceled, errs.Denied:
 		return true
 	}
 	return false
@@ -132,7 +135,7 @@ func (s *Store) replaceRecord(u *upload, next record) error {
 
 func (s *Store) subject(u *upload) map[string]string {
 	out := map[string]string{"upload": u.ID.String(), "table": u.Commit.Table}
-	for _, name := range []string{"source", "period"} {
+	for _, name := range []string{"source", "period", "amends"} {
 		if v := u.Commit.Params[name]; v != "" {
 			out[name] = v
 		}
@@ -141,7 +144,7 @@ func (s *Store) subject(u *upload) map[string]string {
 }
 
 func (s *Store) start(u *upload) (job.Job, error) {
-	spec := job.Spec{ID: u.Commit.Job, Kind: JobKind, Resumable: true, Subject: s.subject(u)}
+	spec := job.Spec{ID: u.Commit.Job, Kind: JobKind, Resumable: true, Subject: s.subject(u), Owner: u.Commit.By}
 	return s.cfg.Jobs.Start(spec, s.loadJob(u))
 }
 
@@ -172,6 +175,7 @@ func (s *Store) Resume() error {
 // loadJob returns the work that loads an upload.
 func (s *Store) loadJob(u *upload) job.Work {
 	return func(ctx context.Context, r *job.Reporter) (any, error) {
+		ctx = u.Commit.By.Context(ctx)
 		receipt, err := s.recoverReceipt(ctx, u)
 		if receipt != nil || err != nil {
 			return receipt, err

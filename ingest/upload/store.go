@@ -15,6 +15,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -65,6 +66,8 @@ type record struct {
 	Metadata string    `json:"metadata"` // verbatim, because tus echoes it
 	Created  time.Time `json:"created_at"`
 	Commit   *commit   `json:"commit,omitempty"`
+
+	Owner permit.Owner `json:"owner,omitzero"`
 }
 
 const (
@@ -101,6 +104,8 @@ type Upload struct {
 	Job         *schema.ID `json:"job,omitempty"`
 	Delivery    *schema.ID `json:"delivery_id,omitempty"`
 	Metadata    string     `json:"-"` // in tus encoding
+
+	Owner permit.Owner `json:"-"`
 }
 
 // Open loads the existing uploads. Call Resume to restart interrupted loads.
@@ -201,10 +206,10 @@ func (u *upload) write() error {
 }
 
 // Create begins an upload of a known length.
-func (s *Store) Create(length int64, metadata string) (Upload, error) {
+func (s *Store) Create(owner permit.Owner, length int64, metadata string) (Upload, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.admit(length, metadata); err != nil {
+	if err := s.admit(owner, length, metadata); err != nil {
 		return Upload{}, err
 	}
 
@@ -213,6 +218,7 @@ func (s *Store) Create(length int64, metadata string) (Upload, error) {
 		ID:       schema.NewID(),
 		Length:   length,
 		Metadata: metadata,
+		Owner:    owner,
 		Created:  time.Now().UTC().Truncate(time.Microsecond),
 	}
 	f, err := os.OpenFile(s.path(u.ID, dataSuffix), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o640)
@@ -236,7 +242,7 @@ func (s *Store) Create(length int64, metadata string) (Upload, error) {
 	return u.view(), nil
 }
 
-func (s *Store) admit(length int64, metadata string) error {
+func (s *Store) admit(owner permit.Owner, length int64, metadata string) error {
 	if length < 0 {
 		return errs.New(errs.Invalid, "bad-upload-length", "an upload cannot have %d bytes", length)
 	}
@@ -249,9 +255,21 @@ func (s *Store) admit(length int64, metadata string) error {
 			"the upload's metadata has %d bytes, at most %d are allowed", len(metadata), MaxMetadataBytes)
 	}
 
+	// One user must not be able to block the uploads of all others.
+	if owner.UserID != "" {
+		own := func(u *upload) bool { return u.Owner.UserID == owner.UserID }
+		if err := s.checkRoom(length, own, (s.cfg.MaxOpen+1)/2, s.cfg.Space/2, "per user, half of "); err != nil {
+			return err
+		}
+	}
+	return s.checkRoom(length, func(*upload) bool { return true }, s.cfg.MaxOpen, s.cfg.Space, "")
+}
+
+// checkRoom checks that one more upload fits beside those that count.
+func (s *Store) checkRoom(length int64, counts func(*upload) bool, maxOpen int, maxSpace int64, share string) error {
 	open, space := 0, length
 	for _, u := range s.uploads {
-		if !u.Commit.loaded() {
+		if counts(u) && !u.Commit.loaded() {
 			space += u.Length
 			if u.Commit == nil {
 				open++
@@ -259,14 +277,14 @@ func (s *Store) admit(length int64, metadata string) error {
 		}
 	}
 
-	if open >= s.cfg.MaxOpen {
+	if open >= maxOpen {
 		return errs.New(errs.Busy, "too-many-uploads",
-			"the number of open uploads is at its limit of %d (max-open-uploads)", open).
+			"the number of open uploads is at its limit of %d (%smax-open-uploads)", maxOpen, share).
 			WithHint("finish or delete some of them")
 	}
-	if space > s.cfg.Space {
+	if space > maxSpace {
 		return errs.New(errs.DiskFull, "upload-space",
-			"with this upload %d bytes would be announced, at most %d are allowed (upload-space)", space, s.cfg.Space).
+			"with this upload more than %d bytes would be announced (%supload-space)", maxSpace, share).
 			WithHint("commit or delete other uploads first")
 	}
 	return nil
@@ -285,6 +303,7 @@ func (u *upload) view() Upload {
 		Created:  u.Created,
 		Expires:  u.expires(),
 		Metadata: u.Metadata,
+		Owner:    u.Owner,
 	}
 	v.Filename, v.Fingerprint = u.hints()
 	if c := u.Commit; c != nil {
@@ -302,10 +321,15 @@ func (u *upload) view() Upload {
 func (s *Store) find(id schema.ID) (*upload, error) {
 	u, ok := s.uploads[id]
 	if !ok || u.removed {
-		return nil, errs.New(errs.NotFound, "unknown-upload", "there is no upload %s", id).
-			WithHint("it may have expired: begin a new one")
+		return nil, ErrUnknown(id)
 	}
 	return u, nil
+}
+
+// ErrUnknown returns the error for a missing upload.
+func ErrUnknown(id schema.ID) error {
+	return errs.New(errs.NotFound, "unknown-upload", "there is no upload %s", id).
+		WithHint("it may have expired: begin a new one")
 }
 
 // Get returns an upload.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -50,7 +51,7 @@ func code(err error) string {
 func TestOffsetsSurvive(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
-	u, err := s.Create(100, "")
+	u, err := s.Create(permit.Owner{}, 100, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +130,7 @@ func TestLimits(t *testing.T) {
 		{50, "", ""},
 		{0, "", "too-many-uploads"},
 	} {
-		if _, err := s.Create(c.length, c.metadata); code(err) != c.code {
+		if _, err := s.Create(permit.Owner{}, c.length, c.metadata); code(err) != c.code {
 			t.Errorf("%d bytes: %v, want %s", c.length, err, c.code)
 		}
 	}
@@ -138,7 +139,7 @@ func TestLimits(t *testing.T) {
 func TestExpiry(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir, func(c *upload.Config) { c.Expiry = time.Hour })
-	u, err := s.Create(10, "")
+	u, err := s.Create(permit.Owner{}, 10, "")
 	if err != nil {
 		t.Fatal(err)
 	}

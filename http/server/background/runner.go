@@ -22,8 +22,10 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -37,18 +39,13 @@ const (
 	resultFile      = "result.arrow"
 )
 
-// Engine runs SQL.
-type Engine interface {
-	Query(ctx context.Context, req *planner.Request) (*planner.Result, error)
-}
-
 // Config configures a Runner. All fields are required.
 type Config struct {
 	Dir             string
 	MaxRunning      int   // concurrent queries
 	MaxResult       int64 // bytes per stored result
 	ResultRetention time.Duration
-	Engine          Engine
+	Engine          quota.Engine
 	Observe         func(planner.Stats, error) // called after each executed query
 	Logger          *slog.Logger
 }
@@ -69,8 +66,12 @@ type Runner struct {
 // trackedQuery is one background query. It is guarded by Runner.mu.
 type trackedQuery struct {
 	Status
-	cancel context.CancelFunc
-	res    *planner.Result // set while the query runs
+	ownership
+
+	account  *quota.Account
+	reserved *quota.Reservation
+	cancel   context.CancelFunc
+	res      *planner.Result // set while the query runs
 }
 
 // Open loads the stored queries and starts the expiry loop.
@@ -112,11 +113,12 @@ func (r *Runner) restore() error {
 
 		q := &trackedQuery{}
 		raw, err := os.ReadFile(r.path(id, statusFile))
-		if err != nil || json.Unmarshal(raw, &q.Status) != nil || q.ID != id {
+		if err != nil || json.Unmarshal(raw, q) != nil || q.ID != id {
 			os.RemoveAll(r.path(id, ""))
 			continue
 		}
 
+		q.Owner.Name = q.Principal // earlier releases stored only the name
 		r.byID[id] = q
 		if !q.ended() {
 			p := problem.From(errs.New(errs.Unavailable, "restarted", "the node stopped while the query was running"))
@@ -126,33 +128,54 @@ func (r *Runner) restore() error {
 	return nil
 }
 
-// Submit queues a query.
-func (r *Runner) Submit(ctx context.Context, req *planner.Request) (Status, error) {
+// Submit queues a query. It counts as one of the caller's concurrent queries from now on.
+func (r *Runner) Submit(
+	ctx context.Context, c permit.Caller, account *quota.Account, req *planner.Request,
+) (Status, error) {
+	reserved, err := account.Reserve()
+	if err != nil {
+		return Status{}, err
+	}
+
+	// The query outlives the request, but acts for the same caller.
+	ctx = auth.WithIdentity(r.ctx, auth.IdentityFrom(ctx))
+	status, err := r.enqueue(ctx, req, &trackedQuery{
+		Status: Status{
+			ID: schema.NewID(), State: StateQueued, Principal: c.Principal().Name, Created: time.Now().UTC(),
+		},
+		ownership: ownership{permit.OwnerOf(ctx), c.Fingerprint()},
+		account:   account,
+		reserved:  reserved,
+	})
+	if err != nil {
+		reserved.Release()
+	}
+	return status, err
+}
+
+func (r *Runner) enqueue(ctx context.Context, req *planner.Request, q *trackedQuery) (Status, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ctx.Err() != nil {
 		return Status{}, errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
 
-	waiting := 0
-	for _, q := range r.byID {
-		if !q.ended() {
+	waiting, own := 0, 0
+	for _, other := range r.byID {
+		if !other.ended() {
 			waiting++
+			if q.Owner.UserID != "" && other.Owner.UserID == q.Owner.UserID {
+				own++
+			}
 		}
 	}
-
+	if own >= maxQueued/2 {
+		return Status{}, errs.New(errs.Busy, "busy", "%d of your background queries are already queued", own)
+	}
 	if waiting >= maxQueued {
 		return Status{}, errs.New(errs.Busy, "busy", "%d background queries are already queued", waiting)
 	}
 
-	q := &trackedQuery{
-		Status: Status{
-			ID:        schema.NewID(),
-			State:     StateQueued,
-			Principal: req.Principal.Name,
-			Created:   time.Now().UTC(),
-		},
-	}
 	if err := os.MkdirAll(r.path(q.ID, ""), 0o750); err != nil {
 		return Status{}, fmt.Errorf("create result directory: %w", err)
 	}
@@ -162,8 +185,7 @@ func (r *Runner) Submit(ctx context.Context, req *planner.Request) (Status, erro
 	}
 
 	r.byID[q.ID] = q
-	// The query outlives the request, but acts for the same caller.
-	ctx, q.cancel = context.WithCancel(auth.WithIdentity(r.ctx, auth.IdentityFrom(ctx)))
+	ctx, q.cancel = context.WithCancel(ctx)
 	r.wg.Go(func() { r.run(ctx, q, req) })
 	return q.Status, nil
 }
@@ -171,7 +193,7 @@ func (r *Runner) Submit(ctx context.Context, req *planner.Request) (Status, erro
 // save replaces query.json atomically. The caller holds mu.
 func (r *Runner) save(q *trackedQuery) error {
 	name := r.path(q.ID, statusFile)
-	if err := os.WriteFile(name+".tmp", api.MustMarshal(q.Status), 0o640); err != nil {
+	if err := os.WriteFile(name+".tmp", api.MustMarshal(q), 0o640); err != nil {
 		return fmt.Errorf("write query status: %w", err)
 	}
 	return os.Rename(name+".tmp", name)
@@ -198,7 +220,7 @@ func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Requ
 	}()
 
 	r.update(q, func() { q.State = StateRunning })
-	res, err := r.cfg.Engine.Query(ctx, req)
+	res, err := q.reserved.Query(ctx, r.cfg.Engine, req)
 	if err != nil {
 		return err
 	}
@@ -229,6 +251,8 @@ func (r *Runner) update(q *trackedQuery, change func()) {
 
 // finish records how a query ended.
 func (r *Runner) finish(q *trackedQuery, err error) {
+	q.reserved.Release()
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err == nil {
@@ -236,6 +260,7 @@ func (r *Runner) finish(q *trackedQuery, err error) {
 		return
 	}
 
+	q.account.RefundRows()
 	state := StateFailed
 	if errs.Is(problem.Classify(err), errs.Canceled) {
 		state = StateCanceled
@@ -271,15 +296,17 @@ func (r *Runner) Has(id schema.ID) bool {
 	return r.byID[id] != nil
 }
 
-// Get returns the status of a query. Queries of other principals are reported as not found.
-func (r *Runner) Get(id schema.ID, principal string) (Status, error) {
+// Get returns the status of a query. One that the caller may not see is reported as not found.
+func (r *Runner) Get(id schema.ID, c permit.Caller) (Status, error) {
+	fingerprint := c.Fingerprint()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	q, ok := r.byID[id]
-	if !ok || q.Principal != principal {
-		return Status{}, errs.New(errs.NotFound, "unknown-query", "there is no background query %s", id)
+	if q, ok := r.byID[id]; ok {
+		if status, visible := q.shownTo(c, fingerprint); visible {
+			return status, nil
+		}
 	}
-	return q.current(), nil
+	return Status{}, errs.New(errs.NotFound, "unknown-query", "there is no background query %s", id)
 }
 
 // current returns the status with up-to-date statistics.
@@ -292,14 +319,15 @@ func (q *trackedQuery) current() Status {
 	return status
 }
 
-// List returns a principal's queries, newest first.
-func (r *Runner) List(principal string) []Status {
+// List returns the queries that the caller may see, newest first.
+func (r *Runner) List(c permit.Caller) []Status {
+	fingerprint := c.Fingerprint()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var out []Status
 	for _, q := range r.byID {
-		if q.Principal == principal {
-			out = append(out, q.current())
+		if status, visible := q.shownTo(c, fingerprint); visible {
+			out = append(out, status)
 		}
 	}
 	slices.SortFunc(out, func(x, y Status) int { return strings.Compare(y.ID.String(), x.ID.String()) })
@@ -307,8 +335,8 @@ func (r *Runner) List(principal string) []Status {
 }
 
 // Cancel stops a running query, or discards the result of a finished one.
-func (r *Runner) Cancel(id schema.ID, principal string) (Status, error) {
-	if _, err := r.Get(id, principal); err != nil {
+func (r *Runner) Cancel(id schema.ID, c permit.Caller) (Status, error) {
+	if _, err := r.Get(id, c); err != nil {
 		return Status{}, err
 	}
 	r.mu.Lock()
@@ -319,7 +347,7 @@ func (r *Runner) Cancel(id schema.ID, principal string) (Status, error) {
 		q.cancel()
 	}
 	r.mu.Unlock()
-	return r.Get(id, principal)
+	return r.Get(id, c)
 }
 
 // Busy reports whether any query is queued or running.

@@ -34,6 +34,8 @@ type Status struct {
 	Expired      bool         `json:"expired,omitempty"`
 
 	Warnings []planner.Warning `json:"warnings,omitempty"`
+
+	refusal error // why the caller may not read the result
 }
 
 func (status *Status) ended() bool { return status.Ended != nil }
@@ -41,6 +43,8 @@ func (status *Status) ended() bool { return status.Ended != nil }
 // CheckResult returns the reason why the query has no result to read, or nil.
 func (status *Status) CheckResult() error {
 	switch {
+	case status.refusal != nil:
+		return status.refusal
 	case status.Expired:
 		return errs.New(errs.Gone, "result-expired", "the result of query %s has expired", status.ID).
 			WithHint("run the query again")

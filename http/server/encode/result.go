@@ -57,6 +57,7 @@ func StatsOf(st planner.Stats) api.Stats {
 		ElapsedMS:       float64(st.Elapsed.Microseconds()) / 1000,
 		Nodes:           st.Nodes,
 		Cache:           st.Cache,
+		Withheld:        st.Withheld,
 	}
 }
 

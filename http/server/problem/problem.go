@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -115,6 +116,13 @@ func From(err error) api.Problem {
 		p.Code = e.Code
 	}
 
+	var q *quota.Exceeded
+	if errors.As(err, &q) {
+		p.Quota = &api.Quota{
+			Limit: q.Limit, Value: q.Value, Subject: q.Subject, RetryAfter: int(q.RetryAfter.Seconds()),
+		}
+	}
+
 	var form *FormError
 	if errors.As(err, &form) {
 		p.FormResult = form.Result
@@ -140,7 +148,9 @@ func WriteAs(w http.ResponseWriter, err error, text bool) int {
 	h.Del("Content-Encoding")
 	h.Del("Content-Disposition")
 	h.Set("Content-Type", "application/problem+json")
-	if retry := mappingOf(errs.KindOf(Classify(err))).retry; retry > 0 {
+	if p.Quota != nil {
+		h.Set("Retry-After", strconv.Itoa(p.Quota.RetryAfter))
+	} else if retry := mappingOf(errs.KindOf(Classify(err))).retry; retry > 0 {
 		h.Set("Retry-After", strconv.Itoa(retry))
 	}
 	if p.Status == http.StatusUnauthorized && h.Get("WWW-Authenticate") == "" {

@@ -1,0 +1,173 @@
+package server_test
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+func TestSenderCannotChangeTheSchema(t *testing.T) {
+	c := newConsortium(t, setup{})
+	h1, load := c.as("h1"), "PUT /v1/tables/labs/load?source=H1&period=p"
+	const extra, wider = " site,patient,crp,extra\nH1,a,1,x\n", " " + labHeader + "H1,a,1.5\n"
+	before := c.try("steward", "GET /v1/tables/labs").body
+
+	for _, rest := range []string{extra, wider, "&period_column=month " + labHeader + "H1,a,1\n"} {
+		h1.expect(load+rest, 422, "without the MANAGE right")
+	}
+	c.as("steward").expect("GET /v1/tables/labs", 200, before)
+
+	c.administer(`PUT /v1/tables/labs {"policy":{"widen":"yes"}}`)
+	h1.expect(load+wider, 201, "widened")
+	h1.expect(load+extra, 422, "unknown-column")
+	c.as("steward").expect(load+extra, 201, "is new")
+
+	c.as("steward").expect("PUT /v1/tables/made/load?template=n:BIGINT n,s\n1,a\n", 201, "")
+	h1.expect("PUT /v1/tables/made/load?source=H1 n,s,extra\n1,a,b\n", 422, "unknown-column")
+}
+
+func TestSenderCannotUseAnotherName(t *testing.T) {
+	c := newConsortium(t, setup{})
+	h1, load := c.as("h1"), "PUT /v1/tables/labs/load?source=H1&period=p"
+	own := labHeader + "H1,a,1\n"
+
+	form, media := formOf(t, part{name: "source", text: "H1"}, part{name: "f", file: "a.csv", text: own},
+		part{name: "source", text: "H2"}, part{name: "f", file: "b.csv", text: own})
+	c.as("h1", "Content-Type", media).expect("POST /v1/tables/labs/load "+form, 403, "1 of 2 files failed")
+	h1.expect("PUT /v1/tables/labs/load?source=H2&amends="+c.create("delivery")+" "+own, 403, "H2")
+	h1.expect(load+" site,patient,crp,_source\nH1,a,1,H2\n", 422, "")
+
+	for _, declare := range [][]string{
+		{`PUT /v1/tables/labs/mappings/* {"options":{"source_column":"site"}}`},
+		{
+			"DELETE /v1/tables/labs/mappings/*",
+			`POST /v1/policies {"name":"own","table":"labs","to":["nobody"],` +
+				`"conditions":[{"column":"site","attribute":"source"}]}`,
+		},
+	} {
+		c.administer(declare...)
+		for _, request := range []string{
+			load + " " + own + strings.Repeat("H1,b,2\n", 200_000) + "H2,c,3\n",
+			load + ` {"site":"H2","patient":"a","crp":1}` + "\n",
+			"PUT /v1/tables/labs/load?source=H1&period=H2&source_column=patient&period_column=site crp\n1\n",
+		} {
+			h1.expect(request, 403, "foreign-source")
+		}
+		h1.expect(load+"&rehearse=1 "+own+",b,2\n", 200, `"accepted":2`)
+	}
+	c.as("analyst").expect("POST /v1/sql?format=csv SELECT COUNT(*) FROM labs WHERE 'H2' IN (site, _source)",
+		200, "\n0")
+}
+
+func TestSenderNeitherReadsNorUndoesAStatement(t *testing.T) {
+	c := newConsortium(t, setup{})
+	id := c.erase(c.deliver("h1", "H1", "p", "H1,a,1\n"), "DELETE FROM labs WHERE patient IN ('a', 'canary')")
+	path := "/v1/deliveries/" + bodyAs[api.Change](t, c.try("steward", "GET /v1/changes/"+id)).Deliveries[0].ID.String()
+
+	c.as("steward").expect("GET "+path, 200, "canary")
+	for _, request := range []string{
+		"GET " + path, "PUT /v1/tables/labs/load?source=H1&period=p " + labHeader + "H1,a,1\n",
+	} {
+		if a := c.as("h1").expect(request, 200, `"deleted":1`); strings.Contains(a.body, "canary") {
+			t.Errorf("%s: %s", request, a.body)
+		}
+	}
+	c.as("h1").expect("POST "+path+"/revert", 403, "would undo a later DELETE")
+	c.as("steward").expect("POST "+path+"/revert", 200, "")
+}
+
+func TestTemplateRevealsNoHiddenTable(t *testing.T) {
+	c := newConsortium(t, setup{})
+	c.addToken("narrow", `"user":"h1","tables":["labs"]`)
+	table := c.create("table")
+	for _, target := range []string{"labs/load?source=H1&template=" + table, table + "/load?source=H1"} {
+		request := "PUT /v1/tables/" + target + " " + labHeader + "H1,a,1\n"
+		c.compareWithMissing("narrow", request, table, c.try("narrow", request))
+	}
+}
+
+func TestRightRevokedDuringLoad(t *testing.T) {
+	c := newConsortium(t, setup{})
+	user, _ := c.parts.Auth.Store().Policy().User("h1")
+	_, err := c.parts.Loader.Load(access.WithPrincipal(t.Context(), user.Principal()), &ingest.Request{
+		Table: "labs", Source: "H1", Body: strings.NewReader(labHeader + "H1,a,1\n"),
+		Progress: func(p ingest.Progress) {
+			if p.Phase == ingest.PhaseSeal {
+				c.administer(`PATCH /v1/users/h1 {"attributes":{"source":["H7"]}}`)
+			}
+		},
+	})
+	if !errs.Is(err, errs.Denied) {
+		t.Errorf("the load ended with %v", err)
+	}
+	c.as("steward").expect("GET /v1/tables/labs/deliveries?source=H1", 200, `"items":[]`)
+}
+
+func TestSenderSeesItsShare(t *testing.T) {
+	c := newConsortium(t, setup{})
+	id := c.deliver("h1", "H1", "2025-01", "H1,a,1\nH1,b,2\n")
+	c.deliver("h2", "H2", "2025-01", "H2,c,1\n")
+	c.administer("PUT /v1/tables/labs/mappings/H2 {}", "PUT /v1/tables/labs/mappings/* {}")
+
+	for path, want := range map[string]string{
+		"sql?q=SELECT+*+FROM+labs": `"withheld":true`,
+		"coverage":                 id,
+		"coverage?state=missing":   `"period":"2025-02"`,
+		"tables/labs":              `"rows":2,"bytes":0,"segments":0,"deliveries":1,"partial":true`,
+		"tables/labs/deliveries":   id,
+		"tables/labs/expectations": `"sources":["H1"]`,
+		"tables/labs/mappings":     `"source":"*"`,
+	} {
+		if a := c.as("h1").expect("GET /v1/"+path, 200, want); strings.Contains(a.body, "H2") {
+			t.Errorf("%s: %s", path, a.body)
+		}
+	}
+}
+
+func TestStoredResponsesFollowRights(t *testing.T) {
+	c := newConsortium(t, setup{})
+	c.deliver("h1", "H1", "p", "H1,canary,1\n")
+	c.addToken("narrow", `"user":"the-analyst","sources":["H2"]`)
+	const sql = "SELECT patient FROM labs"
+	results := "GET /v1/queries/" + c.runQuery("analyst", sql) + "/results"
+	replay := func(caller string) bool {
+		a := c.as(caller, "Idempotency-Key", "k").expect("POST /v1/sql "+sql, 200, "")
+		return strings.Contains(a.body, "canary")
+	}
+	fileRows := func(caller string) string {
+		return c.try(caller, "HEAD /v1/sql?format=parquet&q="+url.QueryEscape(sql)).header.Get(api.RowsTrailer)
+	}
+
+	c.as("narrow").expect(results, 404, "unknown-query")
+	if !replay("analyst") || replay("narrow") || replay("h2") ||
+		fileRows("analyst") != "2" || fileRows("narrow") != "0" {
+		t.Error("a cached response reached a caller with other rights")
+	}
+
+	c.addUser("unrelated", `"roles":["analyst"]`)
+	c.as("analyst").expect(results, 200, "canary")
+	c.administer(`POST /v1/masks {"table":"labs","column":"patient","method":"null","to":["analyst"]}`)
+	c.as("analyst").expect(results, 403, "rights-changed")
+	if replay("analyst") {
+		t.Error("a replay bypassed the mask")
+	}
+
+	cookie, _, _ := strings.Cut(c.try("h1", "POST /v1/sql SET @p = 'canary'").header.Get("Set-Cookie"), ";")
+	c.as("h1", "Cookie", cookie).expect("POST /v1/sql SELECT @p", 200, "canary")
+	a := c.send(t, "POST", "/v1/sql", "SELECT @p", c.as("h2", "Cookie", cookie).header...)
+	if strings.Contains(a.body, "canary") {
+		t.Errorf("a variable was inherited: %s", a.body)
+	}
+
+	owned := []string{"queries/" + c.create("query"), "jobs/" + c.create("job"), "uploads/" + c.create("upload")}
+	c.administer("DELETE /v1/users/h1")
+	c.addUser("h1", `"roles":["hospital"],"attributes":{"source":["H1"]}`)
+	for _, path := range owned {
+		c.as("h1").expect("GET /v1/"+path, 404, "unknown-")
+	}
+}

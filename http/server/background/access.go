@@ -1,0 +1,41 @@
+package background
+
+import (
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// ownership is stored with a query's Status, but not shown.
+type ownership struct {
+	Owner       permit.Owner `json:"owner,omitzero"`
+	Fingerprint string       `json:"rights,omitempty"` // see permit.Caller.Fingerprint
+}
+
+// Oversees reports whether a caller may list and cancel the queries of others. Without users, each sees only its own.
+func Oversees(c permit.Caller) bool { return c.Policy().HasUsers() && c.Can(access.Operate) == nil }
+
+// shownTo returns what a caller with the given fingerprint may see of a query. Its rows, and the counts, errors and
+// warnings that describe them, are only for an owner whose rights are unchanged.
+func (q *trackedQuery) shownTo(c permit.Caller, fingerprint string) (_ Status, visible bool) {
+	own := c.Owns(q.Owner)
+	if own && q.Fingerprint == fingerprint {
+		return q.current(), true
+	}
+
+	status := Status{
+		ID: q.ID, State: q.State, Principal: q.Principal, Created: q.Created, Ended: q.Ended, Expires: q.Expires,
+		Expired: q.Expired,
+		refusal: errs.New(errs.Denied, "access-denied", "only the sender of query %s may read its result", q.ID),
+	}
+	if own {
+		status.refusal = errs.New(errs.Denied, "rights-changed", "permissions have changed since query %s ran", q.ID).
+			WithHint("run the query again")
+	}
+	if q.Error != nil {
+		p := problem.From(status.refusal)
+		status.Error = &p
+	}
+	return status, own || Oversees(c)
+}

@@ -1,0 +1,114 @@
+package gate
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/ingest/inbox"
+	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Table reduces a table's description to what the caller may see. The totals then cover only the deliveries that it
+// sees. Files mix sources, so their size and number are left out.
+func Table(c permit.Caller, snap *catalog.Snapshot, t *schema.Table, v api.Table) api.Table {
+	if c.Whole(t) == nil {
+		return v
+	}
+	v.Partial, v.Attached = true, nil
+	v.Rows, v.Bytes, v.Segments, v.Deliveries = 0, 0, 0, 0
+
+	hidden := c.HiddenColumns(t)
+	isHidden := func(name string) bool { return hidden[t.Columns[t.Column(name)].ID] }
+	v.Columns = slices.DeleteFunc(v.Columns, func(column api.Column) bool { return isHidden(column.Name) })
+	if slices.ContainsFunc(v.SortBy, isHidden) {
+		v.SortBy = nil
+	}
+	if slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return hidden[p.Column] }) {
+		v.PartitionBy = nil
+	}
+
+	sees := c.DeliveryFilter(t)
+	for d := range snap.Deliveries(t.ID) {
+		if d.LiveAt(snap.Index()) && sees(d.Source) {
+			v.Rows += d.Accepted
+			v.Deliveries++
+		}
+	}
+	return v
+}
+
+// SeesUpload reports whether the caller may read, continue, commit and discard an upload.
+func SeesUpload(c permit.Caller, u upload.Upload) bool {
+	return c.Owns(u.Owner) || c.Can(access.Administer) == nil
+}
+
+// Job returns what the caller may see of a job. Whoever sees a job may cancel it. Operators see all jobs, but not the
+// receipts and refusals of loads, which quote cells.
+func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
+	operates := c.Can(access.Operate) == nil
+	if j.Kind != upload.JobKind {
+		table, onTable := j.Subject["table"]
+		return j, operates || onTable && manages(c, table) == nil
+	}
+	if readsLoad(c, j) {
+		return j, true
+	}
+
+	j.Result = nil
+	if f := j.Failure; f != nil && (f.Code != "access-denied" || !c.Owns(j.Owner)) {
+		j.Failure = &job.Failure{Kind: f.Kind, Code: f.Code, Detail: "the details need the right to load this source"}
+	}
+	return j, operates || c.Owns(j.Owner)
+}
+
+// readsLoad reports whether the caller may see the outcome of a load: as its sender, for as long as it could send it
+// again, or as somebody who loads and reads the whole table.
+func readsLoad(c permit.Caller, j job.Job) bool {
+	name := j.Subject["table"]
+	if c.Owns(j.Owner) {
+		amends, _ := schema.ParseID(j.Subject["amends"])
+		return c.Load(name, j.Subject["source"], amends) == nil
+	}
+
+	t, err := c.Table(name)
+	if err != nil {
+		return c.Import() == nil && c.Can(access.Select) == nil
+	}
+	return c.CanOn(access.Load, t) == nil && c.Whole(t) == nil
+}
+
+// Inbox returns what the caller may see of an inbox and its objects. Operators see everything but the refusals, which
+// quote cells. A sender sees its own files, and the inbox only if there are any.
+func Inbox(c permit.Caller, v inbox.View, objects []inbox.Object) (_ inbox.View, _ []inbox.Object, visible bool) {
+	if c.Import() == nil {
+		return v, objects, true
+	}
+
+	sees := func(string) bool { return false }
+	if t, err := c.Table(v.Table); err == nil && c.Holds(access.Load, t) {
+		sees = c.DeliveryFilter(t)
+	}
+	if c.Can(access.Operate) == nil {
+		for i := range objects {
+			if !sees(objects[i].Source) {
+				objects[i].Error = ""
+			}
+		}
+		return v, objects, true
+	}
+
+	objects = slices.DeleteFunc(objects, func(o inbox.Object) bool { return !sees(o.Source) })
+	count := map[string]int{}
+	for _, o := range objects {
+		count[o.State]++
+	}
+	return inbox.View{
+		Name: v.Name, Spec: inbox.Spec{Table: v.Table, Pattern: v.Pattern}, LastScan: v.LastScan,
+		Loaded: count[inbox.Loaded], Retry: count[inbox.Retry], Dead: count[inbox.Dead],
+	}, objects, len(objects) > 0
+}

@@ -1,0 +1,89 @@
+package ingest
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// caller returns the context's principal with the rights that it has now.
+func (l *Loader) caller(ctx context.Context) permit.Caller {
+	snap := l.cfg.Catalog.Snapshot()
+	principal, _ := access.PrincipalFrom(ctx)
+	return permit.New(l.policies.Policy(snap).For(principal), snap)
+}
+
+// authorize checks the request's table and source. It runs before the body is read, and again before the commit, when
+// the source is final and a right may have been revoked.
+func (l *Loader) authorize(ctx context.Context, ld *load) error {
+	ld.sender.Caller = l.caller(ctx)
+	return ld.sender.Load(ld.req.Table, ld.req.Source, ld.req.Amends)
+}
+
+// sender is the principal of a load, as of the latest authorize.
+type sender struct {
+	permit.Caller
+	confined bool // the table would have adapted to the file of a manager
+}
+
+// loadableSources returns a test for the sources whose slots this load may touch.
+func (s *sender) loadableSources(t *schema.Table) func(source string) bool {
+	return func(source string) bool { return s.CanSource(access.Load, t, source) == nil }
+}
+
+// confine returns a table with the policy under which this load may change it. An inferred table adapts by default, but
+// only to the files of those who manage it. For other senders a manager must set the policy explicitly.
+func (s *sender) confine(t *schema.Table) *schema.Table {
+	if s.CanOn(access.Manage, t) == nil {
+		return t
+	}
+
+	fixed := *t
+	fixed.Policy = (&schema.Table{Policy: t.Policy}).EffectivePolicy()
+	s.confined = fixed.Policy != t.EffectivePolicy()
+	return &fixed
+}
+
+const confinedNote = "without the MANAGE right, a file cannot add columns to the table or widen their types"
+
+// conclude adapts the outcome of a load to its sender's rights.
+func (s *sender) conclude(r *Receipt, err error) {
+	if r != nil {
+		r.redact(s.Caller)
+	}
+
+	switch e := errs.As(err); {
+	case !s.confined:
+	case e != nil && slices.Contains([]string{"unknown-column", "too-many-rejects", "bad-row"}, e.Code):
+		e.Detail = strings.TrimSuffix(e.Detail, "\n") + "\nnote: " + confinedNote + "\n"
+	case r != nil && r.Rejected > 0:
+		r.warn("%s", confinedNote)
+	}
+}
+
+// redact removes the text of statements unless the caller may read the whole table: "DELETE ... WHERE patient IN (...)"
+// is recorded with every source that it touched.
+func (r *Receipt) redact(c permit.Caller) {
+	if r.Statement == nil && len(r.Changes) == 0 {
+		return
+	}
+	if d, err := c.Delivery(r.DeliveryID); err == nil && c.SeesStatements(d.Table) {
+		return
+	}
+
+	r.Statement.redact()
+	for _, change := range r.Changes {
+		change.redact()
+	}
+}
+
+func (n *StatementNote) redact() {
+	if n != nil {
+		*n = StatementNote{By: n.By}
+	}
+}

@@ -1,0 +1,129 @@
+package permit
+
+import (
+	"cmp"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Caller is a principal's view of one catalog snapshot. It is immutable.
+type Caller struct {
+	*access.Rights
+	snap *catalog.Snapshot
+}
+
+// New returns the Caller with the given rights.
+func New(rights *access.Rights, snap *catalog.Snapshot) Caller { return Caller{rights, snap} }
+
+// Table finds a table on which the caller has any right.
+func (c Caller) Table(name string) (*schema.Table, error) {
+	if t, ok := c.snap.Table(name); ok && c.SeesTable(t) {
+		return t, nil
+	}
+	return nil, errUnknownTable(name)
+}
+
+func errUnknownTable(name string) *errs.Error {
+	return errs.New(errs.NotFound, "unknown-table", "there is no table %q", name)
+}
+
+// target is Table for a request that would create a missing table. It returns nil if the caller may do that.
+func (c Caller) target(name string) (*schema.Table, error) {
+	t, err := c.Table(name)
+	if err == nil || c.Can(access.Manage) == nil {
+		return t, nil
+	}
+	return nil, errUnknownTable(name).WithHint("check the name; creating a table needs the MANAGE right")
+}
+
+// Load checks a delivery for a source. If it amends another one, the source may be left to that.
+func (c Caller) Load(table, source string, amends schema.ID) error {
+	t, err := c.target(table)
+	if err != nil {
+		return err
+	}
+
+	if !amends.IsZero() {
+		d, ok := c.snap.Delivery(amends)
+		if !ok || t == nil || d.Table != t.ID || !c.SeesDelivery(t, d.Source) {
+			return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to amend",
+				amends, table)
+		}
+		if err := c.CanLoad(t, d.Source); err != nil || source == "" {
+			return err
+		}
+	}
+	return c.CanLoad(t, source)
+}
+
+// Define checks creating, altering or dropping a table.
+func (c Caller) Define(table string) error {
+	t, err := c.target(table)
+	if t == nil {
+		return err
+	}
+	if err := c.CanOn(access.Manage, t); err != nil || !c.Rights.Table(t).Readable {
+		return err
+	}
+	return c.Whole(t)
+}
+
+// Import checks an attachment or inbox. Both read locations that may hold files meant for any table.
+func (c Caller) Import() error { return cmp.Or(c.Can(access.Manage), c.Can(access.Load)) }
+
+// Whole checks access to what describes all of a table's values: its files, partitions and changes.
+func (c Caller) Whole(t *schema.Table) error {
+	view := c.Rights.Table(t)
+	if view.Readable && !view.Whole() {
+		return errs.New(errs.Denied, "partly-visible", "you see only a part of table %q, and this needs all of it",
+			t.Name).WithHint("EXPLAIN ACCESS names the rules that apply to you")
+	}
+	return view.Refusal
+}
+
+// Rewrite checks making or undoing a change of stored rows. kind is that of a catalog.Change.
+func (c Caller) Rewrite(t *schema.Table, kind string) error {
+	right := access.Manage
+	if r := access.Right(kind); r == access.Update || r == access.Delete {
+		right = r
+	}
+	return cmp.Or(c.CanOn(right, t), c.Whole(t))
+}
+
+// HiddenColumns returns the IDs of the columns whose names the caller may not learn.
+func (c Caller) HiddenColumns(t *schema.Table) map[uint32]bool {
+	view := c.Rights.Table(t)
+	if view.Readable || c.Holds(access.Load, t) || c.Holds(access.Manage, t) {
+		return view.Hidden
+	}
+
+	all := map[uint32]bool{}
+	for _, column := range t.Columns {
+		all[column.ID] = true
+	}
+	return all
+}
+
+// SettingsFilter returns a test for the sources whose mappings and expectations the caller may see.
+func (c Caller) SettingsFilter(t *schema.Table) func(source string) bool {
+	if c.CanOn(access.Manage, t) == nil {
+		return func(string) bool { return true }
+	}
+	return c.DeliveryFilter(t)
+}
+
+// Loggable returns what a log, which is read without any right on tables, may say about a failed load. A refusal can
+// quote cells, so it is reduced to its code.
+func Loggable(err error) string {
+	switch errs.KindOf(err) {
+	case errs.Internal, errs.Corrupt, errs.Unavailable, errs.DiskFull:
+		return err.Error()
+	}
+	if e := errs.As(err); e != nil {
+		return e.Code
+	}
+	return err.Error()
+}

@@ -1,0 +1,62 @@
+package permit
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+
+	"github.com/assaydb/assay/raft/access"
+)
+
+// Owner is the stored identity of whoever started an upload, a job or a background query. Without a UserID it is a
+// token from a token file, or a caller from before there were users.
+type Owner struct {
+	Name   string       `json:"name,omitempty"`
+	UserID string       `json:"user_id,omitempty"`
+	Roles  []string     `json:"roles,omitempty"`
+	Scope  access.Scope `json:"scope,omitzero"`
+}
+
+// OwnerOf returns the context's principal, which must already be authorized for the work.
+func OwnerOf(ctx context.Context) Owner {
+	p, _ := access.PrincipalFrom(ctx)
+	return Owner{Name: p.Name, UserID: p.UserID, Roles: p.Roles, Scope: p.Scope}
+}
+
+// Context returns a context for work on the owner's behalf, with whatever rights the owner has by then.
+func (o Owner) Context(ctx context.Context) context.Context {
+	if o.UserID == "" {
+		return access.WithPrincipal(ctx, access.Unrestricted(o.Name))
+	}
+	return access.WithPrincipal(ctx, access.Principal{Name: o.Name, UserID: o.UserID, Roles: o.Roles, Scope: o.Scope})
+}
+
+// Owns reports whether the caller is the owner. A narrow token does not own what a wider one of its user started.
+func (c Caller) Owns(o Owner) bool {
+	p := c.Principal()
+	return c.Active() && p.UserID == o.UserID && p.Name == o.Name && p.Scope.Covers(o.Scope)
+}
+
+// Fingerprint changes whenever a user's view of the data may have. A stored response is valid only under the
+// fingerprint that it was made with. It is empty for a caller who is not a user.
+func (c Caller) Fingerprint() string {
+	policy := c.Policy()
+	user, ok := policy.UserByID(c.Principal().UserID)
+	if !ok {
+		return ""
+	}
+
+	rules := []any{user.Attributes, user.Grants, policy.RowPolicies(), policy.Masks()}
+	for _, name := range c.Roles() {
+		if role, ok := policy.Role(name); ok {
+			rules = append(rules, name, role.Grants)
+		}
+	}
+
+	text, err := json.Marshal(rules)
+	if err != nil {
+		panic("BUG: permit: rules do not marshal: " + err.Error())
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(text))
+}

@@ -32,6 +32,8 @@ func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 		RowGroupRows: d.store.cfg.RowGroupRows,
 		PageRows:     d.store.cfg.PageRows,
 		Parallel:     d.store.parallelism(),
+
+		PositiveFieldIDs: true,
 	}
 	if d.writer == nil {
 		d.writer = segment.NewWriter(out, opt)

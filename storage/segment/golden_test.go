@@ -84,6 +84,17 @@ func TestSegmentGolden(t *testing.T) {
 	readGolden(t, golden(t, "segment_v2.parquet", file), info)
 }
 
+func TestPositiveFieldIDs(t *testing.T) {
+	b := &batch.Batch{Len: 1, Cols: []*batch.Vector{batch.NewConst(schema.TextValue("x"), 1)}}
+	for _, want := range []bool{false, true} {
+		file, _ := write(t, tableOf(schema.CodecNone, schema.TypeVarchar), segment.Options{PositiveFieldIDs: want}, b)
+		f := open(t, file)
+		if got, err := f.HasPositiveFieldIDs(); got != want || err != nil || f.Column(schema.VirtualDeliveryID) != 1 {
+			t.Errorf("got %t, want %t: %v", got, want, err)
+		}
+	}
+}
+
 // TestSegmentVersion1 reads a file with index version 1, which has no sums or entry counts.
 func TestSegmentVersion1(t *testing.T) {
 	old, err := os.ReadFile("testdata/segment_v1.parquet")

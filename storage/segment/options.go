@@ -34,6 +34,8 @@ type Options struct {
 	Parallel int // columns encoded at once; 0 means one
 
 	Bare bool // omit _delivery, for writing a query result as Parquet
+
+	PositiveFieldIDs bool // see DeliveryFieldID
 }
 
 func (o Options) withDefaults() Options {
@@ -53,7 +55,7 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// deliveryColumn is the stored column that names each row's delivery. Its field id is the virtual one's.
+// deliveryColumn is the stored column that names each row's delivery. Its ID is the virtual one's.
 func deliveryColumn() schema.Column {
 	return schema.Column{ID: schema.VirtualDeliveryID, Name: schema.VirtualDelivery, Type: schema.TypeVarchar}
 }

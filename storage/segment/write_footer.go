@@ -25,6 +25,8 @@ type footerBuilder struct {
 	index    *index
 	protocol thrift.CompactProtocol
 	groups   []format.RowGroup
+
+	positiveFieldIDs bool
 }
 
 // writePageIndexes writes the column index and offset index of every chunk and records their locations.
@@ -75,6 +77,9 @@ func (b *footerBuilder) footer() ([]byte, error) {
 		NumChildren: thrift.New(int32(len(b.index.columns))),
 	})
 	for i, c := range b.index.columns {
+		if b.positiveFieldIDs && c.ID == schema.VirtualDeliveryID {
+			c.ID = DeliveryFieldID
+		}
 		meta.Schema = append(meta.Schema, schemaElement(c, b.index.optional[i]))
 		meta.ColumnOrders = append(meta.ColumnOrders, format.ColumnOrder{Value: &format.TypeDefinedOrder{}})
 	}

@@ -214,7 +214,7 @@ func (s *Writer) writeFooter() error {
 		return err
 	}
 
-	b := &footerBuilder{index: s.index}
+	b := &footerBuilder{index: s.index, positiveFieldIDs: s.opt.PositiveFieldIDs}
 	if err := b.writePageIndexes(s.out); err != nil {
 		return err
 	}

@@ -95,6 +95,13 @@ soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts
 	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -count=1 -timeout 0 -run 'Soak|Kill|PowerCut' -v ./...
 	$(MAKE) hunt SEED=$$(date +%s) HUNTFLAGS='--minutes $(SOAKHUNT) --all-ways'
 
+ENGINES ?= $(CURDIR)/.tools/engines
+
+.PHONY: engines
+engines: rivals ## read the mirror with Spark, Trino and PyIceberg, too; installs 3 GB with micromamba
+	[ -d $(ENGINES) ] || micromamba create -y -p $(ENGINES) -c conda-forge pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
+	ASSAY_ENGINES=$(ENGINES) $(GO) test -count=1 -timeout 30m -run TestEnginesRead -v ./cmd/assay
+
 check: test lint race ## what CI runs
 
 rivals: ## DuckDB and ClickHouse from npm for the comparison tests (skipped without npm)

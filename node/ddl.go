@@ -18,5 +18,9 @@ func (n *Node) DDL(table, engine string) (string, error) {
 	if err := t.CheckNotAttached("they are not mirrored; other engines can read them in place"); err != nil {
 		return "", err
 	}
+	if engine == mirror.Iceberg && n.settings.MirrorIceberg == "off" {
+		return "", errs.New(errs.NotFound, "no-mirror", "the mirror has no Iceberg view").
+			WithHint("start every node with --mirror-iceberg on")
+	}
 	return mirror.DDL(t, n.mirror.location, engine)
 }

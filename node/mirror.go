@@ -73,6 +73,9 @@ func (n *Node) openMirror(ctx context.Context) error {
 		Logger:  n.log.With("part", "mirror"),
 		Owner:   owner,
 		Needed:  n.backups.Needed,
+
+		Location:  location,
+		NoIceberg: n.settings.MirrorIceberg == "off",
 	}
 	if n.peers != nil {
 		cfg.Cluster = n.mirrorCluster()
@@ -204,7 +207,14 @@ func writeCatalogID(data, id string) error {
 	return nil
 }
 
+// icebergShutdownWait lets the Iceberg view publish the last loads, since it may be read while the node is down.
+const icebergShutdownWait = 2 * time.Second
+
 func (m *runningMirror) close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), icebergShutdownWait)
+	defer cancel()
+	m.WaitIceberg(ctx)
+
 	m.stop()
 	m.wg.Wait()
 	return nil
@@ -216,5 +226,6 @@ func (m *runningMirror) view() *admin.Mirror {
 	return &admin.Mirror{
 		Location: config.MaskURL(m.location), Index: st.Index, Objects: st.Objects, Bytes: st.Bytes, Log: st.LogBehind,
 		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable, Notes: st.Notes,
+		IcebergIndex: st.IcebergIndex, IcebergError: st.IcebergError,
 	}
 }

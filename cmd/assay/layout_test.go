@@ -61,6 +61,7 @@ var innerFloors = map[string][]string{
 		"inbox upload",
 	},
 	"node": {
+		"mirror/lakeview",
 		"backup certs compact config liveness mirror rejoin remote repair share upkeep",
 		"admin gossip peer remote/remotetest",
 		". peer/peertest",

@@ -128,6 +128,9 @@ type mirrorState struct {
 	Objects  int    `json:"objects_behind"`
 	Commands int    `json:"commands_behind"`
 	Error    string `json:"error"`
+
+	IcebergIndex uint64 `json:"iceberg_index"`
+	IcebergError string `json:"iceberg_error"`
 }
 
 // clusterState has the fields of /v1/cluster that tests check.
@@ -151,7 +154,8 @@ func drained(t testing.TB, base string) clusterState {
 	t.Helper()
 	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		c := clusterOf(t, base)
-		if c.Mirror.Index >= c.Index && c.Mirror.Commands == 0 && c.Mirror.Objects == 0 && c.Mirror.Error == "" {
+		if c.Mirror.Index >= c.Index && c.Mirror.Commands == 0 && c.Mirror.Objects == 0 && c.Mirror.Error == "" &&
+			(c.Mirror.IcebergIndex >= c.Index || c.Mirror.IcebergError != "") {
 			return c
 		}
 		if time.Now().After(deadline) {

@@ -188,9 +188,9 @@ func (tc tableCmd) ddlCommand() *cobra.Command {
 		Short: "Print the DDL that lets another engine read the table's mirror",
 		Args:  cobra.ExactArgs(1),
 		Long: `Print the DDL that lets Athena, Trino, Spark, DuckDB or ClickHouse read the table directly from the
-mirror, without Assay.`,
+mirror, without Assay. With --for iceberg, print the location of the table's Iceberg view instead.`,
 	}
-	cmd.Flags().StringVar(&engine, "for", "", "athena, trino, spark, duckdb or clickhouse (required)")
+	cmd.Flags().StringVar(&engine, "for", "", "athena, trino, spark, duckdb, clickhouse or iceberg (required)")
 	cmd.MarkFlagRequired("for") //nolint:errcheck // the flag exists
 
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {

@@ -157,6 +157,9 @@ func (c *Cluster) checkMirror() {
 	case m.Error != "":
 		c.add(degraded, "", "follow the error's advice, or check the object store and the node's credentials",
 			"the mirror cannot be written (%s)", m.Error)
+	case m.IcebergError != "":
+		c.add(busy, "", "it retries by itself; run assay repair if this persists",
+			"the Iceberg view is behind (%s)", m.IcebergError)
 	case m.Log > maxMirrorLag:
 		c.add(busy, "", "nothing to do unless it grows", "the mirror is %d catalog changes behind", m.Log)
 	}

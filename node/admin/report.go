@@ -53,6 +53,9 @@ type Mirror struct {
 	Complete    bool `json:"complete,omitempty"` // see Covers
 
 	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
+
+	IcebergIndex uint64 `json:"iceberg_index,omitempty"` // catalog index that the Iceberg view has reached
+	IcebergError string `json:"iceberg_error,omitempty"`
 }
 
 // Covers reports whether a restore would recover every row up to a catalog index.

@@ -13,6 +13,8 @@ type Settings struct {
 	Join   []string
 	Mirror string
 
+	MirrorIceberg string // "on" or "off"
+
 	Certs     string
 	Advertise string
 	Zone      string

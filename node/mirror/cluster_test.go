@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,6 +32,7 @@ type fleet struct {
 	leader int
 	term   uint64
 	down   map[int]bool
+	legacy atomic.Bool // members answer like a release without Hive paths
 }
 
 // member is one node. While partitioned, it has a stale view of the catalog and of who leads.
@@ -45,7 +47,10 @@ type member struct {
 	believed uint64 // term in which it believes it leads, or 0
 }
 
-func newFleet(t *testing.T, nodes int, s object.Store) *fleet {
+func newFleet(t *testing.T, nodes int, s object.Store) *fleet { return newFleetAt(t, nodes, s, "") }
+
+// newFleetAt also maintains the Iceberg view.
+func newFleetAt(t *testing.T, nodes int, s object.Store, location string) *fleet {
 	f := &fleet{
 		cluster: newClusterWith(t, schema.CodecNone), /* a pool of decoders must not be shared between bubbles */
 		term:    1, down: map[int]bool{},
@@ -64,7 +69,7 @@ func newFleet(t *testing.T, nodes int, s object.Store) *fleet {
 	for _, n := range f.nodes {
 		n.mirror = mirror.New(mirror.Config{
 			Objects: s, Catalog: n, Source: n.store, Owner: "us", SnapshotEvery: 5, MinBackoff: 10 * time.Millisecond,
-			MaxBackoff: 2 * time.Second,
+			MaxBackoff: 2 * time.Second, Location: location,
 			Cluster: &mirror.Cluster{
 				Self: name(n.number), Lead: n.lead, Confirm: n.confirm, Barrier: n.confirm, Peers: n, Members: f.names,
 				Holders: func(schema.ID) []string { return nil },
@@ -178,6 +183,9 @@ func (n *member) Call(ctx context.Context, node string, r *http.Request) (*http.
 	}
 
 	path, _, _ := strings.Cut(r.URL.Path, "?")
+	if path == "/mirror/hive-paths" && n.f.legacy.Load() {
+		return nil, errs.New(errs.NotFound, "no-route", "no such route")
+	}
 	w := httptest.NewRecorder()
 	if err := n.f.nodes[to].mirror.Handlers()[r.Method+" "+path](w, r.WithContext(ctx)); err != nil {
 		return nil, err

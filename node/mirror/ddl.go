@@ -1,11 +1,11 @@
 package mirror
 
 import (
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
@@ -13,6 +13,9 @@ import (
 
 // Engines lists the engines that DDL writes for.
 func Engines() []string { return []string{"athena", "trino", "spark", "duckdb", "clickhouse"} }
+
+// Iceberg, given to DDL as the engine, selects the location of the Iceberg view, which needs no statement.
+const Iceberg = "iceberg"
 
 // DDL returns the statements that let an engine read a table's live segments. location is the mirror's file or s3 URL,
 // as accepted by object.Open.
@@ -35,15 +38,25 @@ func DDL(t *schema.Table, location, engine string) (string, error) {
 		d.base = strings.TrimSuffix("s3://"+d.s3.Bucket+"/"+d.s3.Prefix, "/") + "/" + LivePrefix(t.Name)
 	}
 
+	if engine == Iceberg {
+		return lakeview.Location(location, t.Name) + "\n", nil
+	}
+
 	write, ok := map[string]func() string{
 		"athena": d.athena, "trino": d.trino, "spark": d.spark, "duckdb": d.duckdb, "clickhouse": d.clickhouse,
 	}[engine]
 	if !ok {
 		return "", errs.New(errs.Invalid, "bad-engine", "no DDL for engine %q", engine).
-			WithHint("use one of %s", strings.Join(Engines(), ", "))
+			WithHint("use one of %s, %s", strings.Join(Engines(), ", "), Iceberg)
+	}
+	if t.Version > 1 && engine != "duckdb" {
+		return alteredNote + write(), nil
 	}
 	return write(), nil
 }
+
+const alteredNote = "-- this table was altered: older files read as NULL in a renamed column and can fail in a\n" +
+	"-- widened one. The Iceberg view (--for iceberg) has neither problem.\n"
 
 type ddl struct {
 	table *schema.Table
@@ -61,135 +74,11 @@ func (d *ddl) fileColumns() []schema.Column {
 	})
 }
 
-// dataColumns returns the columns that are not encoded in the path.
-func (d *ddl) dataColumns() []schema.Column {
-	return slices.DeleteFunc(d.fileColumns(), func(c schema.Column) bool {
-		return slices.ContainsFunc(d.table.PartitionBy, func(p schema.Transform) bool {
-			return p.Kind == schema.Identity && p.Column == c.ID
-		})
-	})
-}
-
-// pathColumns returns the partition columns. Timestamps, months and days are declared as text, because not every engine
-// parses them from a path exactly.
-func (d *ddl) pathColumns() []schema.Column {
-	var out []schema.Column
-	for _, p := range d.table.PartitionBy {
-		c := schema.Column{Name: p.Key(d.table), Type: schema.TypeVarchar}
-		switch i := d.table.ColumnByID(p.Column); p.Kind {
-		case schema.Year, schema.Bucket:
-			c.Type = schema.TypeInt32
-		case schema.Identity:
-			if t := d.table.Columns[i].Type; t.Kind != schema.Timestamp {
-				c.Type = t
-			}
-		}
-		out = append(out, c)
-	}
-	return out
-}
-
-// hiveType names a type for Athena, Trino and Spark. They lack unsigned integers, so those map to the next wider signed
-// type.
-func hiveType(t schema.Type, integer, text string) string {
-	switch t.Kind {
-	case schema.Boolean:
-		return "boolean"
-	case schema.Int8:
-		return "tinyint"
-	case schema.Int16, schema.Uint8:
-		return "smallint"
-	case schema.Int32, schema.Uint16:
-		return integer
-	case schema.Int64, schema.Uint32:
-		return "bigint"
-	case schema.Uint64:
-		return "decimal(20,0)"
-	case schema.Decimal:
-		return fmt.Sprintf("decimal(%d,%d)", t.Precision, t.Scale)
-	case schema.Double:
-		return "double"
-	case schema.Date:
-		return "date"
-	case schema.Timestamp:
-		return "timestamp"
-	}
-	return text
-}
-
-// columnList writes "name type" lines.
-func columnList(columns []schema.Column, quote func(string) string, typeName func(schema.Type) string) string {
-	lines := make([]string, len(columns))
-	for i, c := range columns {
-		lines[i] = "  " + quote(c.Name) + " " + typeName(c.Type)
-	}
-	return strings.Join(lines, ",\n")
-}
-
 func backticks(name string) string    { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 func doubleQuotes(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 func literal(s string) string         { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-func hiveSQL(t schema.Type) string { return hiveType(t, "int", "string") }
-
-func (d *ddl) athena() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "CREATE EXTERNAL TABLE %s (\n%s\n)\n",
-		backticks(d.table.Name), columnList(d.dataColumns(), backticks, hiveSQL))
-	if p := d.pathColumns(); len(p) > 0 {
-		fmt.Fprintf(&b, "PARTITIONED BY (\n%s\n)\n", columnList(p, backticks, hiveSQL))
-	}
-	fmt.Fprintf(&b, "STORED AS PARQUET\nLOCATION %s;\n", literal(d.base))
-	d.repair(&b, "MSCK REPAIR TABLE "+backticks(d.table.Name)+";\n")
-	return b.String()
-}
-
-// repair appends the statement that discovers new partitions.
-func (d *ddl) repair(b *strings.Builder, statement string) {
-	if len(d.table.PartitionBy) > 0 {
-		b.WriteString("-- again whenever new partitions were loaded:\n" + statement)
-	}
-}
-
-func (d *ddl) trino() string {
-	var b strings.Builder
-	path := d.pathColumns()
-	sql := func(t schema.Type) string {
-		if t.Kind == schema.Timestamp {
-			return "timestamp(6)"
-		}
-		return hiveType(t, "integer", "varchar")
-	}
-	fmt.Fprintf(&b, "CREATE TABLE hive.default.%s (\n%s\n)\nWITH (\n  format = 'PARQUET',\n  external_location = %s",
-		doubleQuotes(d.table.Name),
-		columnList(append(d.dataColumns(), path...), doubleQuotes, sql), literal(d.base))
-	if len(path) > 0 {
-		names := make([]string, len(path))
-		for i, c := range path {
-			names[i] = literal(c.Name)
-		}
-		fmt.Fprintf(&b, ",\n  partitioned_by = ARRAY[%s]", strings.Join(names, ", "))
-	}
-
-	b.WriteString("\n);\n")
-	d.repair(&b, "CALL hive.system.sync_partition_metadata('default', "+literal(d.table.Name)+", 'FULL');\n")
-	return b.String()
-}
-
-func (d *ddl) spark() string {
-	var b strings.Builder
-	path := d.pathColumns()
-	fmt.Fprintf(&b, "CREATE TABLE %s (\n%s\n)\nUSING PARQUET\n",
-		backticks(d.table.Name), columnList(append(d.dataColumns(), path...), backticks, hiveSQL))
-	if len(path) > 0 {
-		names := make([]string, len(path))
-		for i, c := range path {
-			names[i] = backticks(c.Name)
-		}
-		fmt.Fprintf(&b, "PARTITIONED BY (%s)\n", strings.Join(names, ", "))
-	}
-
-	fmt.Fprintf(&b, "LOCATION %s;\n", literal(d.base))
-	d.repair(&b, "MSCK REPAIR TABLE "+backticks(d.table.Name)+";\n")
-	return b.String()
+// backslashLiteral quotes text for Hive, Spark and ClickHouse.
+func backslashLiteral(s string) string {
+	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(s) + "'"
 }

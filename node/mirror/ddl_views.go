@@ -3,9 +3,11 @@ package mirror
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // duckdb returns an unordered view over the files. DuckDB would display the stored UTC instants in the session's time
@@ -22,14 +24,39 @@ func (d *ddl) duckdb() string {
 		value := name
 		if c.Type.Kind == schema.Timestamp {
 			value = "(" + name + " AT TIME ZONE 'UTC')"
+		} else if c.ID == schema.VirtualDeliveryID && d.table.Version > 1 {
+			value = "coalesce(" + name + ", " + doubleQuotes(legacyDelivery) + ")"
 		}
 		lines = append(lines, fmt.Sprintf("  CAST(%s AS %s) AS %s", value, duckdbType(c.Type), name))
 	}
 
-	fmt.Fprintf(&b, "CREATE OR REPLACE VIEW %s AS\nSELECT\n%s\nFROM read_parquet(%s, hive_partitioning = false, "+
-		"union_by_name = true);\n",
-		doubleQuotes(d.table.Name), strings.Join(lines, ",\n"), literal(d.base+d.glob()))
+	fmt.Fprintf(&b, "CREATE OR REPLACE VIEW %s AS\nSELECT\n%s\nFROM read_parquet(%s, hive_partitioning = false, %s);\n",
+		doubleQuotes(d.table.Name), strings.Join(lines, ",\n"), literal(d.base+d.glob()), d.duckdbMatching())
 	return b.String()
+}
+
+// legacyDelivery names _delivery in files with its negative field ID. No column has a slash in its name.
+const legacyDelivery = "_delivery/legacy"
+
+// duckdbMatching matches the columns of an altered table by field ID, which survives renaming.
+func (d *ddl) duckdbMatching() string {
+	if d.table.Version <= 1 {
+		return "union_by_name = true"
+	}
+
+	var fields []string
+	for _, c := range slices.Concat(d.table.Columns, []schema.Column{
+		{ID: segment.DeliveryFieldID, Name: schema.VirtualDelivery, Type: schema.TypeVarchar},
+		{ID: schema.VirtualDeliveryID, Name: legacyDelivery, Type: schema.TypeVarchar},
+	}) {
+		stored := duckdbType(c.Type)
+		if c.Type.Kind == schema.Timestamp {
+			stored = "TIMESTAMPTZ"
+		}
+		fields = append(fields,
+			fmt.Sprintf("  %d: {name: %s, type: '%s', default_value: NULL}", int32(c.ID), literal(c.Name), stored))
+	}
+	return "schema = MAP {\n" + strings.Join(fields, ",\n") + "\n}"
 }
 
 // glob returns the pattern that matches the table's segments.
@@ -71,16 +98,23 @@ func duckdbType(t schema.Type) string {
 	return t.String()
 }
 
+// clampedDate converts days since 1970. Read as Date32, a single 9999-12-31 would fail every query of the column.
+const clampedDate = "  -- Date32 spans 1900-01-01 to 2299-12-31, and other dates become the nearer limit\n" +
+	"  addDays(toDate32('1970-01-01'), multiIf(%[1]s < -25567, -25567, %[1]s > 120529, 120529, %[1]s)) AS %[1]s"
+
 func (d *ddl) clickhouse() string {
 	columns := d.fileColumns()
 	shape := make([]string, len(columns))
 	names := make([]string, len(columns))
 	for i, c := range columns {
 		names[i] = "  " + backticks(c.Name)
+		if c.Type.Kind == schema.Date {
+			names[i] = fmt.Sprintf(clampedDate, backticks(c.Name))
+		}
 		shape[i] = backticks(c.Name) + " " + clickhouseType(c.Type)
 	}
 
-	from := "file(" + literal(d.base+d.glob())
+	from := "file(" + backslashLiteral(d.base+d.glob())
 	note := "-- a server reads files below user_files_path only; clickhouse-local reads any\n"
 	if d.url.Scheme == "s3" {
 		from = "s3(" + literal(d.httpBase()+d.glob())
@@ -94,7 +128,7 @@ func (d *ddl) clickhouse() string {
 
 // httpBase is the live prefix as an HTTP address, the form that ClickHouse takes for any S3 server.
 func (d *ddl) httpBase() string {
-	key := strings.TrimPrefix(d.base, "s3://"+d.s3.Bucket+"/")
+	key := (&url.URL{Path: strings.TrimPrefix(d.base, "s3://"+d.s3.Bucket+"/")}).EscapedPath()
 	if d.s3.Endpoint != "" {
 		return strings.TrimSuffix(d.s3.Endpoint, "/") + "/" + d.s3.Bucket + "/" + key
 	}
@@ -129,7 +163,7 @@ func clickhouseType(t schema.Type) string {
 	case schema.Double:
 		name = "Float64"
 	case schema.Date:
-		name = "Date32"
+		name = "Int32" // see clampedDate
 	case schema.Timestamp:
 		name = "DateTime64(6, 'UTC')"
 	}

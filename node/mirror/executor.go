@@ -71,7 +71,7 @@ func (e *executor) execute(ctx context.Context, p *plan) error {
 				s.merged && p.blockedSlots[slot{table: s.slot.table, any: true}] {
 				return fmt.Errorf("segment %s waits until its predecessor has left", s.segment.ID)
 			}
-			return e.skipDamagedSegment(ctx, p, &s.segment, e.add(ctx, s))
+			return e.skipDamagedSegment(ctx, p, &s.segment, e.add(ctx, p, s))
 		})
 	if err := errors.Join(evictErr, addErr, fileErr); err != nil {
 		return err // delete only after every copy has succeeded
@@ -101,14 +101,23 @@ func (e *executor) evict(ctx context.Context, p *plan, s step) error {
 	return nil
 }
 
-func (e *executor) add(ctx context.Context, s step) error { return e.ensure(ctx, s.segment, s.key) }
+func (e *executor) add(ctx context.Context, p *plan, s step) error {
+	if len(s.live) > 0 {
+		return e.move(ctx, p, s)
+	}
+	if err := e.ensure(ctx, s.segment, s.key); err != nil || !s.spare {
+		return err
+	}
+	return e.ensure(ctx, s.segment, keptKey(&s.segment))
+}
 
 // ensure stores a segment at key, preferring a copy within the store to an upload.
 func (e *executor) ensure(ctx context.Context, s schema.Segment, key string) error {
-	for _, from := range e.inventory.completeCopies(&s) {
-		if from == key {
-			return nil
-		}
+	copies := e.inventory.completeCopies(&s)
+	if slices.Contains(copies, key) {
+		return nil
+	}
+	for _, from := range copies {
 		err := e.uploader.copy(ctx, s, from, key)
 		if err == nil {
 			return nil

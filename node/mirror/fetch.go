@@ -60,6 +60,9 @@ func (r *Reader) candidateKeys(s *schema.Segment) []string {
 	var keys []string
 	if t, ok := r.View().TableByID(s.Table); ok {
 		keys = append(keys, liveKey(t, s))
+		if legacy := legacyLiveKey(t, s); legacy != keys[0] && object.CheckKey(legacy) == nil {
+			keys = append(keys, legacy)
+		}
 	}
 	return append(keys, keptKey(s), stagingKey(s), orphanKey(s.ID)) // restoring an older catalog can revive an orphan
 }

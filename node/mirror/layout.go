@@ -24,7 +24,9 @@ const (
 )
 
 // LivePrefix returns the prefix of a table's live segments. It contains only Hive-style Parquet files.
-func LivePrefix(table string) string { return livePrefix + EscapeName(table) + "/" }
+func LivePrefix(table string) string {
+	return livePrefix + shorten(EscapeName(table), maxDirectoryBytes) + "/"
+}
 
 // EscapeName writes a table's name as one path component, percent-escaping what paths and URLs would read differently.
 func EscapeName(name string) string {
@@ -38,10 +40,6 @@ func EscapeName(name string) string {
 		fmt.Fprintf(&b, "%%%02X", name[i])
 	}
 	return b.String()
-}
-
-func liveKey(t *schema.Table, s *schema.Segment) string {
-	return path.Join(LivePrefix(t.Name), t.PartitionPath(s.Partition), storage.SegmentFile(s.ID))
 }
 
 func keptKey(s *schema.Segment) string {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -36,6 +37,8 @@ type Config struct {
 	Grace         time.Duration // minimum age of an orphan before it is deleted
 	FullEvery     time.Duration // interval between full passes
 	Cluster       *Cluster      // nil on a standalone node
+	Location      string        // URL of Objects; required for the Iceberg view
+	NoIceberg     bool          // delete the Iceberg view instead of maintaining it
 	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
 }
@@ -48,8 +51,10 @@ type Mirror struct {
 	log  *slog.Logger
 	wake chan struct{} // holds one token: something changed
 
-	uploader *uploader
-	peers    *peerClient // nil on a standalone node
+	uploader  *uploader
+	iceberg   *lakeview.View
+	migration migration
+	peers     *peerClient // nil on a standalone node
 
 	mu               sync.Mutex
 	dirty            map[schema.ID]bool // deliveries to compare; ignored while full is set
@@ -101,6 +106,8 @@ func New(cfg Config) *Mirror {
 	if cfg.Cluster != nil {
 		m.peers = &peerClient{cluster: cfg.Cluster, catalog: cfg.Catalog}
 	}
+	m.migration.mirror = m
+	m.iceberg = newIcebergView(m)
 	return m
 }
 
@@ -143,6 +150,9 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var follower sync.WaitGroup
 	follower.Go(func() { m.follow(ctx) })
+	if m.cfg.Location != "" {
+		follower.Go(func() { m.iceberg.Run(ctx) })
+	}
 	defer follower.Wait()
 	defer cancel()
 

@@ -38,7 +38,8 @@ func (m *Mirror) runPass(ctx context.Context) error {
 	}
 
 	compared := deliveriesOf(view, work, full)
-	p := makePlan(view, m.inventory, compared)
+	p := makePlan(view, m.inventory, compared, func() bool { return m.migration.hasLegacyMember(ctx) })
+	m.migration.postpone(p)
 	if full {
 		p.addOrphans(m.inventory, knownSegments(view), time.Now(), m.cfg.Grace)
 		m.planOrphanDeletes(ctx, p)

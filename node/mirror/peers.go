@@ -19,6 +19,7 @@ import (
 // Peer routes:
 //
 //	POST /mirror/stage        takes a JSON stageRequest; 204 once the file is uploaded and verified
+//	GET  /mirror/hive-paths   204; releases that know only legacy keys respond with 404
 //	GET  /mirror/status       returns the Status
 //	GET  /mirror/wait?index=N 204 once index N is mirrored, 202 after longPollTimeout
 //
@@ -39,6 +40,7 @@ const (
 func (m *Mirror) Handlers() map[string]func(http.ResponseWriter, *http.Request) error {
 	return map[string]func(http.ResponseWriter, *http.Request) error{
 		"POST " + stagePath: m.uploader.handleStage,
+		"GET " + layoutPath: handleLayout,
 		"GET " + statusPath: m.handleStatus,
 		"GET " + waitPath:   m.handleWait,
 	}

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -26,15 +27,19 @@ type plan struct {
 	mu            sync.Mutex
 	oldest        int64 // load time of the oldest delivery with work, microseconds
 	bytes         int64
+
+	hasLegacyMember func() bool
 }
 
 // step moves one segment to one key.
 type step struct {
 	segment schema.Segment
 	slot    slot
-	merged  bool   // written by compaction
-	key     string // destination
-	live    []string
+	merged  bool     // written by compaction
+	key     string   // destination
+	live    []string // other keys in live/ that it must leave
+	legacy  bool     // it is intact under its legacy key, so the move can wait
+	spare   bool     // it also needs a copy in kept/, where older members find it
 }
 
 // fileStep uploads a side file.
@@ -55,12 +60,13 @@ func slotOf(d *catalog.Delivery) slot {
 }
 
 // makePlan compares the given deliveries with the inventory.
-func makePlan(view *catalog.Snapshot, inv *inventory, deliveries []*catalog.Delivery) *plan {
+func makePlan(view *catalog.Snapshot, inv *inventory, deliveries []*catalog.Delivery, hasLegacy func() bool) *plan {
 	p := &plan{
-		view:          view,
-		blockedSlots:  map[slot]bool{},
-		blockedTables: map[uint32]bool{},
-		expired:       map[schema.ID][]string{},
+		hasLegacyMember: hasLegacy,
+		view:            view,
+		blockedSlots:    map[slot]bool{},
+		blockedTables:   map[uint32]bool{},
+		expired:         map[schema.ID][]string{},
 	}
 	for _, d := range deliveries {
 		before := len(p.evictions) + len(p.additions) + len(p.files)
@@ -82,11 +88,14 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 		if s.Location != "" {
 			continue // attached files are managed externally
 		}
-		want := keptKey(s)
+		st := step{segment: *s, slot: slotOf(d), key: keptKey(s), merged: d.Compaction}
 		if exists && s.Removed == 0 && d.Removed == 0 && allRowsLive(s) {
-			want = liveKey(table, s)
+			st.key = liveKey(table, s)
+			if legacy := legacyLiveKey(table, s); legacy != st.key {
+				st.legacy, st.spare = slices.Equal(inv.completeCopies(s), []string{legacy}), p.hasLegacyMember()
+			}
 		}
-		p.addSegment(inv, step{segment: *s, slot: slotOf(d), key: want, merged: d.Compaction})
+		p.addSegment(inv, st)
 	}
 
 	for _, f := range d.Files {
@@ -115,28 +124,24 @@ func allRowsLive(s *schema.Segment) bool {
 // addSegment plans moving a segment to its destination and deleting all other copies.
 func (p *plan) addSegment(inv *inventory, st step) {
 	s, want := &st.segment, st.key
-	there := false
+	there, lacksSpare := false, st.spare
 	for _, i := range inv.allCopies(s.ID) {
 		switch {
 		case i.Key == want && i.Bytes == s.Bytes:
 			there = true
 		case strings.HasPrefix(i.Key, livePrefix):
 			st.live = append(st.live, i.Key)
+		case st.spare && i.Key == keptKey(s):
+			lacksSpare = i.Bytes != s.Bytes
 		case i.Key != want:
 			p.deletes = append(p.deletes, i.Key)
 		}
 	}
 
-	if len(st.live) > 0 {
-		leave := st
-		leave.key = keptKey(s)
-		p.evictions = append(p.evictions, leave)
-		if want == leave.key {
-			return
-		}
-		st.live = nil
-	}
-	if !there {
+	switch {
+	case len(st.live) > 0 && want == keptKey(s):
+		p.evictions = append(p.evictions, st)
+	case len(st.live) > 0 || !there || lacksSpare:
 		p.additions = append(p.additions, st)
 		p.bytes += s.Bytes
 	}

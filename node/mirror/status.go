@@ -18,6 +18,9 @@ type Status struct {
 	Passes      int64     `json:"passes"`
 
 	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
+
+	IcebergIndex uint64 `json:"iceberg_index,omitempty"` // catalog index that the Iceberg view has reached
+	IcebergError string `json:"iceberg_error,omitempty"`
 }
 
 // Status returns the mirror's backlog. A follower returns the leader's status as of a few seconds ago.
@@ -29,6 +32,7 @@ func (m *Mirror) Status() Status {
 	}
 	s := m.status
 	s.Notes = m.ownership.storeNotes()
+	s.IcebergIndex, s.IcebergError = m.iceberg.Status()
 	s.Index, s.LogBehind = m.mirroredIndex, len(m.pending)
 	return s
 }

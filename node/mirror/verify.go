@@ -41,9 +41,10 @@ func (m *Mirror) Verify(ctx context.Context, found func(key string, err error)) 
 	}
 	if v.damaged {
 		m.markAll()
-		m.notify()
 	}
-	return nil
+
+	defer m.notify()
+	return m.iceberg.Verify(ctx, found)
 }
 
 // listWait is how long Verify waits for the first listing, so that it does not fail right after startup.
@@ -162,7 +163,7 @@ func (v *verification) reportCatalogError(key string, err error) error {
 	if obsolete, _ := v.m.nextObsolete(); errs.Is(err, errs.NotFound) && (key == obsolete || !v.tracksPasses()) {
 		return nil // pruned by this node or by a later leader
 	}
-	if v.m.markCatalogDamaged(key) {
+	if v.markCatalogDamaged(key) {
 		v.damaged = true
 		v.found(key, err)
 	}
@@ -171,7 +172,8 @@ func (v *verification) reportCatalogError(key string, err error) error {
 
 // markCatalogDamaged schedules a snapshot, after which the damaged object and its predecessors are pruned. It returns
 // false if the object has already been pruned.
-func (m *Mirror) markCatalogDamaged(key string) bool {
+func (v *verification) markCatalogDamaged(key string) bool {
+	m := v.m
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	index, _ := indexOf(key)

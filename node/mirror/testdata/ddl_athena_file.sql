@@ -1,4 +1,10 @@
-CREATE EXTERNAL TABLE `lab results` (
+-- the table is named lab_results here: a metastore allows only a-z, 0-9 and _
+-- partition values come from paths: empty text reads as NULL, and overlong text is cut
+-- Athena reads only S3: mirror to a bucket, or copy the directory to one and change LOCATION
+-- run one statement at a time. Column names with characters beyond A-Z, 0-9 and _ can fail
+-- omitted for its name or type, but readable in the Iceberg view: "u32" INT UNSIGNED
+-- omitted for its name or type, but readable in the Iceberg view: "u64" BIGINT UNSIGNED
+CREATE EXTERNAL TABLE `lab_results` (
   `ok` boolean,
   `i8` tinyint,
   `i16` smallint,
@@ -6,8 +12,6 @@ CREATE EXTERNAL TABLE `lab results` (
   `i64` bigint,
   `u8` smallint,
   `u16` int,
-  `u32` bigint,
-  `u64` decimal(20,0),
   `short` decimal(12,3),
   `wide` decimal(38,10),
   `ratio` double,
@@ -25,5 +29,5 @@ PARTITIONED BY (
 )
 STORED AS PARQUET
 LOCATION '/srv/mirror/live/lab%20results/';
--- again whenever new partitions were loaded:
-MSCK REPAIR TABLE `lab results`;
+-- again whenever partitions were added or removed:
+MSCK REPAIR TABLE `lab_results`;

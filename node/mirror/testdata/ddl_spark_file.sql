@@ -1,4 +1,6 @@
-CREATE TABLE `lab results` (
+-- the table is named lab_results here: a metastore allows only a-z, 0-9 and _
+-- partition values come from paths: empty text reads as NULL, and overlong text is cut
+CREATE TABLE `lab_results` (
   `ok` boolean,
   `i8` tinyint,
   `i16` smallint,
@@ -23,6 +25,8 @@ CREATE TABLE `lab results` (
 )
 USING PARQUET
 PARTITIONED BY (`hospital`, `at_month`, `born_year`, `i64_bucket`)
-LOCATION '/srv/mirror/live/lab%20results/';
--- again whenever new partitions were loaded:
-MSCK REPAIR TABLE `lab results`;
+LOCATION 'file:///srv/mirror/live/lab%20results/';
+-- again whenever partitions were added or removed:
+MSCK REPAIR TABLE `lab_results` SYNC PARTITIONS;
+-- again after every change, including compaction:
+REFRESH TABLE `lab_results`;

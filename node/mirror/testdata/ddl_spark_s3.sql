@@ -1,4 +1,7 @@
-CREATE TABLE `lab results` (
+-- the table is named lab_results here: a metastore allows only a-z, 0-9 and _
+-- partition values come from paths: empty text reads as NULL, and overlong text is cut
+-- needs hadoop-aws, which takes the endpoint and keys from spark.hadoop.fs.s3a.*
+CREATE TABLE `lab_results` (
   `ok` boolean,
   `i8` tinyint,
   `i16` smallint,
@@ -23,6 +26,8 @@ CREATE TABLE `lab results` (
 )
 USING PARQUET
 PARTITIONED BY (`hospital`, `at_month`, `born_year`, `i64_bucket`)
-LOCATION 's3://bucket/some/prefix/live/lab%20results/';
--- again whenever new partitions were loaded:
-MSCK REPAIR TABLE `lab results`;
+LOCATION 's3a://bucket/some/prefix/live/lab%20results/';
+-- again whenever partitions were added or removed:
+MSCK REPAIR TABLE `lab_results` SYNC PARTITIONS;
+-- again after every change, including compaction:
+REFRESH TABLE `lab_results`;

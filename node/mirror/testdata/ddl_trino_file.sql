@@ -1,4 +1,10 @@
-CREATE TABLE hive.default."lab results" (
+-- the table is named lab_results here: a metastore allows only a-z, 0-9 and _
+-- partition values come from paths: empty text reads as NULL, and overlong text is cut
+-- omitted for its name or type, but readable in the Iceberg view: "u32" INT UNSIGNED
+-- omitted for its name or type, but readable in the Iceberg view: "u64" BIGINT UNSIGNED
+-- again in each session, or timestamps are rounded to milliseconds:
+SET SESSION hive.timestamp_precision = 'MICROSECONDS';
+CREATE TABLE hive.default."lab_results" (
   "ok" boolean,
   "i8" tinyint,
   "i16" smallint,
@@ -6,8 +12,6 @@ CREATE TABLE hive.default."lab results" (
   "i64" bigint,
   "u8" smallint,
   "u16" integer,
-  "u32" bigint,
-  "u64" decimal(20,0),
   "short" decimal(12,3),
   "wide" decimal(38,10),
   "ratio" double,
@@ -23,8 +27,8 @@ CREATE TABLE hive.default."lab results" (
 )
 WITH (
   format = 'PARQUET',
-  external_location = '/srv/mirror/live/lab%20results/',
+  external_location = 'file:///srv/mirror/live/lab%20results/',
   partitioned_by = ARRAY['hospital', 'at_month', 'born_year', 'i64_bucket']
 );
--- again whenever new partitions were loaded:
-CALL hive.system.sync_partition_metadata('default', 'lab results', 'FULL');
+-- again whenever partitions were added or removed:
+CALL hive.system.sync_partition_metadata('default', 'lab_results', 'FULL');

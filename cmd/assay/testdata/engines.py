@@ -1,0 +1,115 @@
+"""Runs statements on Spark, Trino or PyIceberg, with the protocol of bench/rival/query.mjs.
+
+Usage: python engines.py ENGINE < request > answers, in a scratch directory and the environment of `make engines`.
+"""
+
+import contextlib
+import json
+import os
+import pathlib
+import socket
+import subprocess
+import sys
+import time
+import urllib.request
+
+
+@contextlib.contextmanager
+def spark():
+    os.environ["SPARK_LOCAL_IP"] = "127.0.0.1"
+    from pyspark.sql import SparkSession
+
+    builder = SparkSession.builder.master("local[1]").config("spark.ui.enabled", "false")
+    with builder.config("spark.sql.shuffle.partitions", "1").getOrCreate() as session:
+        yield lambda sql: session.sql(sql).collect()
+
+
+@contextlib.contextmanager
+def pyiceberg():
+    from pyiceberg.table import StaticTable
+
+    def ask(query):
+        location, millis, columns, where = query.split("|")
+        table = StaticTable.from_metadata(location)
+        snapshot = table.snapshot_as_of_timestamp(int(millis)).snapshot_id if millis else None
+        rows = table.scan(where, snapshot_id=snapshot).to_arrow().to_pylist()
+        return [[row[c] for c in columns.split(", ")] for row in rows]
+
+    yield ask
+
+
+def start_trino(port):
+    here = pathlib.Path.cwd()
+    files = {
+        "jvm.config": "-Xmx2G\n-Dfile.encoding=UTF-8",
+        "node.properties": "node.environment=test\nnode.bind-ip=127.0.0.1\nnode.internal-address=127.0.0.1",
+        "config.properties": f"http-server.http.port={port}\ndiscovery.uri=http://127.0.0.1:{port}\n"
+        f"plugin.dir={here}/plugins",
+        "catalog/hive.properties": "connector.name=hive\nhive.metastore=file\n"
+        f"hive.metastore.catalog.dir=file://{here}/hive",
+        "catalog/iceberg.properties": "connector.name=iceberg\niceberg.catalog.type=TESTING_FILE_METASTORE\n"
+        f"hive.metastore.catalog.dir=file://{here}/iceberg\niceberg.register-table-procedure.enabled=true",
+    }
+    os.makedirs("etc/catalog")
+    for name, text in files.items():
+        (here / "etc" / name).write_text(text + "\n")
+
+    home = f"{sys.prefix}/opt/trino-server"
+    os.mkdir("plugins")
+    for plugin in "hive", "iceberg":
+        os.symlink(f"{home}/plugin/{plugin}", f"plugins/{plugin}")
+    launcher = [sys.executable, f"{home}/bin/launcher.py", "run", f"--etc-dir={here}/etc", f"--data-dir={here}/var"]
+    return subprocess.Popen(launcher, stdout=sys.stderr)
+
+
+@contextlib.contextmanager
+def trino():
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    headers = {"X-Trino-User": "test", "X-Trino-Catalog": "hive", "X-Trino-Schema": "default"}
+    headers["X-Trino-Client-Capabilities"] = "PARAMETRIC_DATETIME"
+
+    def ask(sql):
+        rows, url, body = [], f"http://127.0.0.1:{port}/v1/statement", sql.encode()
+        while url:
+            with urllib.request.urlopen(urllib.request.Request(url, body, headers)) as response:
+                page = json.load(response)
+                if setting := response.headers["X-Trino-Set-Session"]:
+                    headers["X-Trino-Session"] = setting
+            if "error" in page:
+                raise RuntimeError(page["error"]["message"])
+            rows, url, body = rows + page.get("data", []), page.get("nextUri"), None
+        return rows
+
+    server = start_trino(port)
+    try:
+        deadline = time.monotonic() + 600
+        while server.poll() is None and time.monotonic() < deadline:
+            with contextlib.suppress(OSError, RuntimeError):
+                ask("SELECT * FROM hive.information_schema.schemata")
+                break
+            time.sleep(1)
+        for catalog in "hive", "iceberg":
+            ask(f"CREATE SCHEMA {catalog}.default")
+        yield ask
+    finally:
+        server.kill()
+        server.wait()
+
+
+def answer(ask, query):
+    """Reports an error as the only row, so that one slow start shows every failure."""
+    try:
+        return [[None if v is None else str(v) for v in row] for row in ask(query)]
+    except Exception as error:
+        return [[str(error)[:500]]]
+
+
+os.environ["PATH"] = f"{sys.prefix}/bin:" + os.environ["PATH"]
+os.environ.update(LC_ALL="C.UTF-8", TZ="UTC", AWS_EC2_METADATA_DISABLED="true")
+os.environ["JAVA_TOOL_OPTIONS"] = "-XX:TieredStopAtLevel=1"  # short runs do not repay the optimizing compiler
+request = json.load(sys.stdin)
+with {"spark": spark, "trino": trino, "pyiceberg": pyiceberg}[sys.argv[1]]() as engine:
+    for statement in request["setup"]:
+        engine(statement)
+    json.dump([answer(engine, query) for query in request["queries"]], sys.stdout)

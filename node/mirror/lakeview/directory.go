@@ -1,0 +1,147 @@
+package lakeview
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"io"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/object"
+)
+
+// directory accesses the files of one table by relative name, such as "metadata/v1.metadata.json".
+type directory struct {
+	cfg      *Config
+	prefix   string
+	location string
+}
+
+func newDirectory(cfg *Config, table string) directory {
+	return directory{cfg, tablePrefix(table), Location(cfg.Location, table)}
+}
+
+func (d directory) uri(name string) string   { return d.location + "/" + name }
+func (d directory) nameOf(uri string) string { return strings.TrimPrefix(uri, d.location+"/") }
+
+// requestAttempts is how often a request is tried before the table has to be loaded again.
+const requestAttempts = 6
+
+func (d directory) retry(ctx context.Context, request func() error) error {
+	for attempt := 1; ; attempt++ {
+		err := request()
+		if !errs.Is(err, errs.Unavailable) || attempt == requestAttempts || ctx.Err() != nil {
+			return err
+		}
+		sleep(ctx, d.cfg.MinBackoff<<attempt/100, nil)
+	}
+}
+
+// list returns the size of every file.
+func (d directory) list(ctx context.Context) (map[string]int64, error) {
+	sizes := map[string]int64{}
+	return sizes, d.retry(ctx, func() error {
+		return object.Each(ctx, d.cfg.Objects, d.prefix, func(i object.Info) error {
+			sizes[strings.TrimPrefix(i.Key, d.prefix)] = i.Bytes
+			return nil
+		})
+	})
+}
+
+func (d directory) put(ctx context.Context, name string, data []byte) error {
+	return d.retry(ctx, func() error { return d.cfg.Objects.Put(ctx, d.prefix+name, bytes.NewReader(data)) })
+}
+
+func (d directory) delete(ctx context.Context, names ...string) error {
+	return d.parallel(ctx, len(names), func(ctx context.Context, i int) error {
+		return d.retry(ctx, func() error { return d.cfg.Objects.Delete(ctx, d.prefix+names[i]) })
+	})
+}
+
+// parallel calls fn for 0 to n-1 and stops at the first error.
+func (d directory) parallel(ctx context.Context, n int, fn func(context.Context, int) error) error {
+	g, running := errgroup.WithContext(ctx)
+	g.SetLimit(d.cfg.Parallel)
+	for i := 0; i < n && running.Err() == nil; i++ {
+		g.Go(func() error { return fn(running, i) })
+	}
+	return cmp.Or(g.Wait(), ctx.Err())
+}
+
+// open returns a file for reading in ranges.
+func (d directory) open(ctx context.Context, name string) (*io.SectionReader, error) {
+	var info object.Info
+	err := d.retry(ctx, func() (err error) { info, err = d.cfg.Objects.Head(ctx, d.prefix+name); return err })
+	read := func(p []byte, off int64) error { return d.readRange(ctx, d.prefix+name, p, off) }
+	return io.NewSectionReader(rangeReader(read), 0, info.Bytes), err
+}
+
+// rangeReader implements io.ReaderAt with a function that fills p or fails.
+type rangeReader func(p []byte, off int64) error
+
+func (r rangeReader) ReadAt(p []byte, off int64) (int, error) {
+	if err := r(p, off); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// readRange treats a short response as a failed request, so that it is never mistaken for damage.
+func (d directory) readRange(ctx context.Context, key string, p []byte, off int64) error {
+	return d.retry(ctx, func() error {
+		body, err := d.cfg.Objects.GetRange(ctx, key, off, int64(len(p)))
+		if err != nil {
+			return err
+		}
+		defer body.Close()
+		if _, err := io.ReadFull(body, p); err != nil {
+			return errs.New(errs.Unavailable, "object-short", "read object %q: %s", key, err.Error())
+		}
+		return nil
+	})
+}
+
+func (d directory) read(ctx context.Context, name string) ([]byte, error) {
+	r, err := d.open(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	data := make([]byte, r.Size())
+	_, err = io.ReadFull(r, data)
+	return data, err
+}
+
+func (d directory) readAvro(ctx context.Context, name string) ([]byte, error) {
+	data, err := d.read(ctx, name)
+	if sequence, _ := avroSequence(name); err == nil && name != avroName(sequence, data) {
+		return nil, d.errChecksum(name)
+	}
+	return data, err
+}
+
+func (d directory) opener(ctx context.Context) iceberg.Opener {
+	return func(uri string) (io.ReadCloser, error) {
+		data, err := d.readAvro(ctx, d.nameOf(uri))
+		return io.NopCloser(bytes.NewReader(data)), err
+	}
+}
+
+func (d directory) readMetadata(ctx context.Context, name string) (*iceberg.Metadata, error) {
+	data, err := d.read(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	m, err := iceberg.ReadMetadata(bytes.NewReader(data))
+	if err != nil || m.Properties[checksumKey] != checksum(replaceChecksum(data, m.Properties[checksumKey], "")) {
+		return nil, d.errChecksum(name)
+	}
+	return m, nil
+}
+
+func (d directory) errChecksum(name string) error {
+	return errs.New(errs.Corrupt, "mirror-damaged", "object %q does not match its checksum", d.prefix+name)
+}

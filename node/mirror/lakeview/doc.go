@@ -1,0 +1,14 @@
+// Package lakeview publishes each table of a mirror as an Apache Iceberg table, so that other engines read exactly the
+// live rows, now or at any time within retention.
+//
+//	iceberg/<table>/metadata/version-hint.text, v<N>.metadata.json
+//	iceberg/<table>/metadata/<sequence number>-<checksum>.avro     manifests and manifest lists
+//	iceberg/<table>/data/<segment id>.parquet                      a copy of the segment; in a directory, a hard link
+//	iceberg/<table>/data/<segment id>_<rows>_<types>.parquet       a rewrite with fewer rows or other column types
+//
+// A [View] trails the mirror in one goroutine, so it never delays a load. It turns each catalog command into a snapshot
+// and commits a batch of them by creating the next metadata file. All state is in the store: after a crash or an error
+// it reads the newest metadata and compares it with the catalog.
+//
+// Tables are unpartitioned for Iceberg, whose bucket hash differs from ours. Engines prune by column bounds instead.
+package lakeview

@@ -1,0 +1,99 @@
+package lakeview
+
+import (
+	"fmt"
+	"net/url"
+	"path"
+	"strings"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/storage/schema"
+)
+
+const (
+	rootPrefix  = "iceberg/"
+	metadataDir = "metadata/"
+	dataDir     = "data/"
+)
+
+// Table properties and members of snapshot summaries.
+const (
+	tableIDKey  = "assay.table-id"
+	checksumKey = "assay.checksum"
+	epochKey    = "assay.catalog-epoch"
+	indexKey    = "assay.catalog-index"
+)
+
+// tablePrefix returns a table's directory. Engines disagree on whether to decode percent escapes, so it has none.
+func tablePrefix(table string) string {
+	name := strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '-' {
+			return r
+		}
+		return '_'
+	}, table)
+	if name != table {
+		name += "." + checksum([]byte(table))
+	}
+	return rootPrefix + name + "/"
+}
+
+// Location returns the location of a table in the mirror with the given URL. It is not percent-encoded.
+func Location(mirror, table string) string {
+	if u, err := url.Parse(mirror); err == nil {
+		mirror = u.Scheme + "://" + u.Host + path.Clean("/"+u.Path)
+	}
+	return strings.TrimSuffix(mirror, "/") + "/" + strings.TrimSuffix(tablePrefix(table), "/")
+}
+
+func checksum(data []byte) string { return fmt.Sprintf("%016x", xxh3.Hash(data)) }
+
+func metadataName(version int64) string {
+	return fmt.Sprintf("%sv%d.metadata.json", metadataDir, version)
+}
+
+func avroName(sequence int64, data []byte) string {
+	return fmt.Sprintf("%s%d-%s.avro", metadataDir, sequence, checksum(data))
+}
+
+// avroSequence returns the sequence number of the snapshot that wrote a manifest or manifest list.
+func avroSequence(name string) (sequence int64, ok bool) {
+	var sum uint64
+	if _, err := fmt.Sscanf(name, metadataDir+"%d-%x.avro", &sequence, &sum); err != nil {
+		return 0, false
+	}
+	return sequence, true
+}
+
+func copyName(id schema.ID) string { return dataDir + id.String() + ".parquet" }
+
+// rewriteName depends on everything that determines the file's rows, so an existing file can be reused.
+func rewriteName(s *schema.Segment, columns []schema.Column) string {
+	return fmt.Sprintf("%s%s_%s_%s.parquet", dataDir, s.ID, selection(s), checksum(fmt.Append(nil, columns)))
+}
+
+const allRows = "all"
+
+// selection identifies the live rows of a segment.
+func selection(s *schema.Segment) string {
+	var retired []byte
+	for _, p := range s.Parts {
+		if !p.Live {
+			retired = append(retired, p.Delivery[:]...)
+		}
+	}
+	if retired == nil {
+		return allRows
+	}
+	return checksum(retired)
+}
+
+// parseDataName returns the segment and the selection of a data file. The ID is zero for any other name.
+func parseDataName(name string) (id schema.ID, rows string) {
+	parts := append(strings.Split(strings.TrimSuffix(path.Base(name), ".parquet"), "_"), allRows)
+	if id, err := schema.ParseID(parts[0]); err == nil {
+		return id, parts[1]
+	}
+	return schema.ID{}, ""
+}

@@ -1,0 +1,197 @@
+package lakeview
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/object"
+)
+
+// overwrite is the operation of a snapshot that removes files.
+const overwrite = "overwrite"
+
+// expire drops the snapshots that were superseded before the retention period or whose rows the catalog has purged.
+// freed reports whether that may have released data files.
+func (t *table) expire(view *catalog.Snapshot) (expired, freed bool) {
+	m := t.metadata
+	cutoff := time.Now().UnixMilli() - view.Retention()/1000
+	oldest := 0
+	for i := 1; i < len(m.Snapshots); i++ {
+		index, sameEpoch := catalogIndex(&m.Snapshots[i], view)
+		if m.Snapshots[i].Timestamp <= cutoff || sameEpoch && index <= view.Horizon() {
+			oldest = i
+		} else if sameEpoch {
+			break
+		}
+	}
+
+	for _, s := range m.Snapshots[1 : oldest+1] {
+		freed = freed || s.Summary["operation"] == overwrite
+		delete(t.removed, s.ID)
+	}
+	m.Snapshots, m.SnapshotLog = m.Snapshots[oldest:], m.SnapshotLog[oldest:]
+	return oldest > 0, freed
+}
+
+// sweep deletes the files that no snapshot needs, and copies missing segments again.
+func (t *table) sweep(ctx context.Context, view *catalog.Snapshot) error {
+	needed, err := t.neededFiles(ctx)
+	if isDamage(err) {
+		t.damaged = append(t.damaged, metadataName(t.version))
+	}
+	if err != nil {
+		return err
+	}
+	sizes, err := t.list(ctx)
+	if err != nil || newestVersion(sizes) != t.version {
+		t.state = nil // unless the listing failed, another node has committed
+		return err
+	}
+
+	var garbage []string
+	for name := range sizes {
+		if !needed[name] && t.isObsolete(name) {
+			garbage = append(garbage, name)
+		}
+		delete(needed, name)
+	}
+	if err := t.delete(ctx, garbage...); err != nil || len(needed) == 0 {
+		return err
+	}
+
+	for s := range view.AllSegments() {
+		if s.Table == t.id && needed[copyName(s.ID)] {
+			if err := t.copySegment(ctx, s); err != nil && !isDamage(err) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// isObsolete reports whether a file that neededFiles omits can be deleted.
+func (s *state) isObsolete(name string) bool {
+	if version, ok := iceberg.MetadataVersion(name); ok {
+		return version <= s.version-retainedVersions
+	}
+	if sequence, ok := avroSequence(name); ok {
+		return sequence < s.metadata.Snapshots[0].SequenceNumber
+	}
+	id, _ := parseDataName(name)
+	return !id.IsZero()
+}
+
+// neededFiles returns the manifests of the oldest snapshot and the data files of all. A data file of any snapshot is
+// either still current or was removed by a later one.
+func (t *table) neededFiles(ctx context.Context) (map[string]bool, error) {
+	manifests, err := t.metadata.Snapshots[0].ReadManifests(t.opener(ctx))
+	if err != nil {
+		return nil, err
+	}
+	needed := map[string]bool{}
+	for _, m := range manifests {
+		needed[t.nameOf(m.Path)] = true
+	}
+	for _, p := range t.files {
+		needed[p.name] = true
+	}
+
+	later := t.metadata.Snapshots[1:]
+	removed := make([][]string, len(later))
+	err = t.parallel(ctx, len(later), func(ctx context.Context, i int) (err error) {
+		removed[i], err = t.removedBy(ctx, &later[i])
+		return err
+	})
+	for i, names := range removed {
+		if names != nil {
+			t.removed[later[i].ID] = names
+		}
+		for _, name := range names {
+			needed[name] = true
+		}
+	}
+	return needed, err
+}
+
+func (t *table) removedBy(ctx context.Context, s *iceberg.Snapshot) ([]string, error) {
+	names, cached := t.removed[s.ID]
+	if cached || s.Summary["operation"] != overwrite {
+		return names, nil
+	}
+	manifests, err := s.ReadManifests(t.opener(ctx))
+	if err != nil {
+		return nil, err
+	}
+
+	manifests = slices.DeleteFunc(manifests, func(m iceberg.Manifest) bool { return m.DeletedFiles == 0 })
+	err = t.eachEntry(ctx, manifests, func(_ string, e iceberg.Entry) { names = append(names, t.nameOf(e.File.Path)) })
+	if err != nil {
+		return nil, err
+	}
+	return names, nil
+}
+
+// deleteDropped deletes the files of tables that no longer exist.
+func (p *publisher) deleteDropped(ctx context.Context) error {
+	if p.hasStrays {
+		if err := p.findStrays(ctx); err != nil {
+			return err
+		}
+	}
+	for ; len(p.dropped) > 0; p.dropped = p.dropped[1:] {
+		if err := (directory{cfg: p.cfg, prefix: p.dropped[0]}).deleteTable(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findStrays finds the tables that were dropped before Run started. It recognizes them by the names of their manifests,
+// because the store may hold other writers' tables too.
+func (p *publisher) findStrays(ctx context.Context) error {
+	strays := map[string]bool{}
+	err := object.Each(ctx, p.cfg.Objects, rootPrefix, func(i object.Info) error {
+		dir, name, _ := strings.Cut(strings.TrimPrefix(i.Key, rootPrefix), "/")
+		if _, ok := avroSequence(name); ok {
+			strays[rootPrefix+dir+"/"] = true
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, t := range p.tables {
+		delete(strays, t.prefix)
+	}
+	p.dropped, p.hasStrays = slices.AppendSeq(p.dropped, maps.Keys(strays)), false
+	return nil
+}
+
+// deleteTable deletes the data first, so that no reader falls back to an older version, and the manifests last, so that
+// findStrays resumes after a crash.
+func (d directory) deleteTable(ctx context.Context) error {
+	sizes, err := d.list(ctx)
+	var data, versions, manifests []string
+	for name := range sizes {
+		if _, ok := avroSequence(name); ok {
+			manifests = append(manifests, name)
+		} else if strings.HasPrefix(name, dataDir) {
+			data = append(data, name)
+		} else {
+			versions = append(versions, name)
+		}
+	}
+
+	for _, names := range [][]string{data, versions, manifests} {
+		if err == nil {
+			err = d.delete(ctx, names...)
+		}
+	}
+	return err
+}

@@ -1,0 +1,145 @@
+package lakeview
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// retainedVersions is how many metadata files remain for readers that have just read the version hint.
+const retainedVersions = 16
+
+// table publishes one table.
+type table struct {
+	directory
+	*state // nil until it is loaded, and after any failure
+
+	id      uint32
+	pending []change           // not yet published
+	damaged []string           // files that Verify rejected
+	removed map[int64][]string // cache: the data files that each snapshot removed
+	written int                // bytes of metadata files in this round
+
+	err     error
+	backoff time.Duration
+	retryAt time.Time
+}
+
+func newTable(cfg *Config, def *schema.Table) *table {
+	return &table{directory: newDirectory(cfg, def.Name), id: def.ID, removed: map[int64][]string{}}
+}
+
+func (t *table) updateWithBackoff(ctx context.Context, view *catalog.Snapshot) error {
+	if time.Now().Before(t.retryAt) {
+		return t.err
+	}
+	if t.err = t.update(ctx, view); t.err == nil {
+		t.backoff = 0
+		return nil
+	}
+
+	t.backoff = min(max(2*t.backoff, t.cfg.MinBackoff), t.cfg.MaxBackoff)
+	if isDamage(t.err) && t.backoff == t.cfg.MaxBackoff {
+		t.pending = nil // only an earlier state may need the lost segment
+	}
+	t.state, t.retryAt = nil, time.Now().Add(t.backoff)
+	return t.err
+}
+
+func isDamage(err error) bool { return errs.Is(err, errs.NotFound) || errs.Is(err, errs.Corrupt) }
+
+// update publishes the pending changes and expires old snapshots.
+func (t *table) update(ctx context.Context, view *catalog.Snapshot) error {
+	reload := t.state == nil || time.Since(t.loadedAt) > t.cfg.FullEvery
+	if reload {
+		if err := t.load(ctx); err != nil {
+			return err
+		}
+	}
+
+	before := t.metadata.LastSequenceNumber
+	if err := t.applyPending(ctx, view, reload); err != nil {
+		return err
+	}
+	expired, freed := t.expire(view)
+	if expired || t.metadata.LastSequenceNumber != before {
+		if err := t.commit(ctx); err != nil {
+			return err
+		}
+	}
+
+	t.pending, t.damaged = nil, nil
+	if reload || freed {
+		return t.sweep(ctx, view)
+	}
+	return nil
+}
+
+// applyPending adds a snapshot for each change. With full, or after a gap, it compares the whole table once.
+func (t *table) applyPending(ctx context.Context, head *catalog.Snapshot, full bool) error {
+	published, sameEpoch := catalogIndex(t.metadata.CurrentSnapshot(), head)
+	for _, c := range t.pending {
+		view, err := head.At(c.index)
+		if err != nil || sameEpoch && c.index <= published {
+			full = true
+			continue
+		}
+		// At the horizon, the segments that the command retired are already purged.
+		c.full, full = c.full || full || c.index == head.Horizon(), false
+		if err := t.apply(ctx, view, c); err != nil {
+			return err
+		}
+	}
+
+	if full {
+		return t.apply(ctx, head, fullChange(head.Index()))
+	}
+	return nil
+}
+
+// catalogIndex returns the index that a snapshot shows, and false if there is none or it precedes a restore.
+func catalogIndex(s *iceberg.Snapshot, view *catalog.Snapshot) (uint64, bool) {
+	if s == nil {
+		return 0, false
+	}
+	index, err := strconv.ParseUint(s.Summary[indexKey], 10, 64)
+	return index, err == nil && s.Summary[epochKey] == fmt.Sprint(view.Epoch())
+}
+
+// commit creates the next metadata file, which publishes all new snapshots at once.
+func (t *table) commit(ctx context.Context) error {
+	t.metadata.LastUpdated = max(t.metadata.LastUpdated+1, time.Now().UnixMilli())
+	t.metadata.Properties[checksumKey] = ""
+	data, err := json.Marshal(t.metadata)
+	if err != nil {
+		return err
+	}
+
+	t.version++
+	t.written += len(data)
+	if err := t.put(ctx, metadataName(t.version), replaceChecksum(data, "", checksum(data))); err != nil {
+		return err
+	}
+	if err := t.writeHint(ctx); err != nil || t.version <= retainedVersions {
+		return err
+	}
+	return t.delete(ctx, metadataName(t.version-retainedVersions))
+}
+
+func (t *table) writeHint(ctx context.Context) error {
+	return t.put(ctx, metadataDir+iceberg.VersionHint, fmt.Append(nil, t.version))
+}
+
+// replaceChecksum edits a metadata file. Its checksum is that of the same file with an empty one.
+func replaceChecksum(data []byte, from, to string) []byte {
+	const member = `"` + checksumKey + `":"`
+	return []byte(strings.Replace(string(data), member+from, member+to, 1))
+}

@@ -1,0 +1,195 @@
+package lakeview
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Catalog is the running catalog; see mirror.Catalog.
+type Catalog interface {
+	Snapshot() *catalog.Snapshot
+	Applied(ctx context.Context, after uint64, fn func(index uint64, command []byte) error) error
+}
+
+// Mirror supplies the segments. It must be safe for concurrent use.
+type Mirror interface {
+	// Mirrored returns the mirrored catalog index, or 0 while the view must not write, and a channel that is closed
+	// after the next pass.
+	Mirrored() (uint64, <-chan struct{})
+	// Keys returns where a segment is currently stored.
+	Keys(s *schema.Segment) []string
+	// Related returns the deliveries and compactions whose rows a command about id may have added or retired.
+	Related(view *catalog.Snapshot, id schema.ID) []*catalog.Delivery
+}
+
+// Config configures a View. It has no defaults.
+type Config struct {
+	Objects    object.Store
+	Location   string // URL of Objects
+	Disabled   bool   // delete the view, which would otherwise go stale
+	Catalog    Catalog
+	Mirror     Mirror
+	Logger     *slog.Logger
+	Parallel   int // concurrent requests
+	MinBackoff time.Duration
+	MaxBackoff time.Duration
+	FullEvery  time.Duration // interval between full comparisons
+}
+
+// View maintains the Iceberg tables. Its methods are safe for concurrent use, but only one Run may be active.
+type View struct {
+	cfg Config
+
+	mu      sync.Mutex
+	index   uint64
+	problem string
+	changed chan struct{}       // closed and replaced after each round
+	damaged map[string][]string // file names by table prefix, for each table that Verify checked
+}
+
+// New returns a view that does nothing until Run.
+func New(cfg Config) *View {
+	return &View{cfg: cfg, changed: make(chan struct{}), damaged: map[string][]string{}}
+}
+
+// Status returns the catalog index that all tables have reached, and the error of the last round.
+func (v *View) Status() (index uint64, problem string) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.index, v.problem
+}
+
+// Wait returns once Status has reached index or has an error, or ctx ends.
+func (v *View) Wait(ctx context.Context, index uint64) {
+	for ctx.Err() == nil {
+		v.mu.Lock()
+		done, changed := v.index >= index || v.problem != "", v.changed
+		v.mu.Unlock()
+		if done {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// A metadata file lists all snapshots, so its size grows with the history. Pausing in proportion batches more snapshots
+// into each, and limits this traffic to 1 MB/s.
+const (
+	minPause     = 50 * time.Millisecond
+	pausePerByte = time.Microsecond
+)
+
+// Run follows the mirror until ctx ends.
+func (v *View) Run(ctx context.Context) {
+	p := &publisher{cfg: &v.cfg, tables: map[uint32]*table{}, hasStrays: true}
+	first := max(1, v.cfg.Catalog.Snapshot().Index()) // another leader may have published up to here
+	for ctx.Err() == nil {
+		index, changed := v.cfg.Mirror.Mirrored()
+		idle := v.cfg.MaxBackoff
+		if index >= first {
+			err := p.round(ctx, index, v.drainDamaged())
+			if ctx.Err() != nil {
+				return
+			}
+			if v.finishRound(index, err); err != nil {
+				idle = v.cfg.MinBackoff
+			}
+			sleep(ctx, minPause+time.Duration(p.written)*pausePerByte, nil)
+		}
+		sleep(ctx, idle, changed)
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) {
+	select {
+	case <-ctx.Done():
+	case <-wake:
+	case <-time.After(d):
+	}
+}
+
+func (v *View) drainDamaged() map[string][]string {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	defer clear(v.damaged)
+	return maps.Clone(v.damaged)
+}
+
+func (v *View) finishRound(index uint64, err error) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if err == nil {
+		v.index, v.problem = index, ""
+	} else if err.Error() != v.problem {
+		v.problem = err.Error()
+		v.cfg.Logger.Warn("the Iceberg view is behind and will try again", "error", err)
+	}
+	close(v.changed)
+	v.changed = make(chan struct{})
+}
+
+// publisher is the state of one Run.
+type publisher struct {
+	cfg       *Config
+	tables    map[uint32]*table
+	queued    uint64   // the commands up to this index are queued at their tables
+	hasStrays bool     // the store may hold tables that are not in tables
+	dropped   []string // prefixes to delete
+	written   int      // bytes of metadata files in the last round
+}
+
+// round brings every table to a catalog index. A table that fails does not stop the others.
+func (p *publisher) round(ctx context.Context, index uint64, damaged map[string][]string) error {
+	p.written = 0
+	head := p.cfg.Catalog.Snapshot()
+	view, err := head.At(max(index, head.Horizon()))
+	if err != nil {
+		return err
+	}
+
+	p.trackTables(view)
+	for _, t := range p.tables {
+		if names, verified := damaged[t.prefix]; verified {
+			t.damaged, t.state = append(t.damaged, names...), nil
+		}
+	}
+	if err := p.deleteDropped(ctx); err != nil {
+		return err // a new table may reuse the directory
+	}
+
+	p.queueCommands(ctx, view)
+	for _, t := range p.tables {
+		if tableErr := t.updateWithBackoff(ctx, view); tableErr != nil {
+			err = cmp.Or(err, fmt.Errorf("%s: %w", t.prefix, tableErr))
+		}
+		p.written, t.written = p.written+t.written, 0
+	}
+	return err
+}
+
+// trackTables makes p.tables match the catalog.
+func (p *publisher) trackTables(view *catalog.Snapshot) {
+	for id, t := range p.tables {
+		if def, ok := view.TableByID(id); !ok || tablePrefix(def.Name) != t.prefix {
+			delete(p.tables, id)
+			p.dropped = append(p.dropped, t.prefix)
+		}
+	}
+	for _, def := range view.Tables() {
+		if p.tables[def.ID] == nil && !def.IsAttached() && !p.cfg.Disabled {
+			p.tables[def.ID] = newTable(p.cfg, def)
+		}
+	}
+}

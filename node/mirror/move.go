@@ -1,0 +1,126 @@
+package mirror
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
+)
+
+// A segment moves within live/ when it has a legacy key or its partition column was renamed. Moves need no record of
+// progress: the inventory finds a segment under any key, and each step leaves a complete copy.
+
+// minMovesPerPass is how many segments a pass migrates before it lets waiting loads proceed.
+const minMovesPerPass = 256
+
+// move gives a live segment another key. Without an atomic rename it goes through kept/, so that readers miss one file
+// for the duration of one copy and never see it twice.
+func (e *executor) move(ctx context.Context, p *plan, s step) error {
+	if !s.spare && e.rename(ctx, s) {
+		return nil
+	}
+
+	leave := s
+	leave.key = keptKey(&s.segment)
+	if err := e.evict(ctx, p, leave); err != nil {
+		return err
+	}
+	if err := e.ensure(ctx, s.segment, s.key); err != nil || s.spare {
+		return err
+	}
+	return e.deleteObject(ctx, leave.key)
+}
+
+// rename reports whether the store moved the segment atomically.
+func (e *executor) rename(ctx context.Context, s step) bool {
+	store, ok := e.objects.(object.Linker)
+	from := s.live[0]
+	if !ok || len(s.live) > 1 || !slices.Contains(e.inventory.completeCopies(&s.segment), from) {
+		return false
+	}
+
+	e.inventory.invalidate(from)
+	e.uploader.recordWriteIntent(s.key)
+	err := store.Rename(ctx, from, s.key)
+	for _, key := range []string{from, s.key} { // it may have failed before or after it took effect
+		if info, err := e.objects.Head(ctx, key); err == nil {
+			e.inventory.add(info)
+		}
+	}
+	if err == nil {
+		e.inventory.remove(from)
+	}
+	return err == nil
+}
+
+// migration paces the move away from legacy keys. Only Run accesses it.
+type migration struct {
+	mirror   *Mirror
+	probedAt time.Time
+	legacy   bool // the last answer of hasLegacyMember
+}
+
+// postpone leaves most of a large migration to later passes. Each takes a fixed share, which keeps the total
+// cost of planning linear.
+func (g *migration) postpone(p *plan) {
+	m := g.mirror
+	budget := max(minMovesPerPass, len(p.additions)/64)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	p.additions = slices.DeleteFunc(p.additions, func(s step) bool {
+		if !s.legacy {
+			return false
+		}
+		if budget--; budget < 0 {
+			m.dirty[s.segment.Delivery] = true
+			m.notify()
+		}
+		return budget < 0
+	})
+}
+
+const (
+	layoutPath          = "/mirror/hive-paths"
+	layoutProbeTimeout  = time.Second
+	layoutProbeInterval = time.Minute
+)
+
+func handleLayout(rw http.ResponseWriter, _ *http.Request) error {
+	rw.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// hasLegacyMember reports whether a reachable member looks for segments only under legacy keys and in kept/.
+func (g *migration) hasLegacyMember(ctx context.Context) bool {
+	m := g.mirror
+	if m.peers == nil || time.Since(g.probedAt) < layoutProbeInterval {
+		return g.legacy
+	}
+	ctx, cancel := context.WithTimeout(ctx, layoutProbeTimeout)
+	defer cancel()
+
+	var legacy atomic.Bool
+	var probes sync.WaitGroup
+	for _, id := range m.cfg.Cluster.Members() {
+		if id == m.cfg.Cluster.Self {
+			continue
+		}
+		probes.Go(func() {
+			err := m.peers.call(ctx, id, http.MethodGet, layoutPath, nil, func(*http.Response) error { return nil })
+			legacy.CompareAndSwap(false, errs.Is(err, errs.NotFound))
+		})
+	}
+	probes.Wait()
+
+	if legacy.Load() != g.legacy {
+		m.markAll()
+		m.notify()
+	}
+	g.probedAt, g.legacy = time.Now(), legacy.Load()
+	return g.legacy
+}

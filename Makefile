@@ -92,7 +92,7 @@ hunt: build rivals ## compare random queries with DuckDB for 2 minutes (SEED, HU
 	bin/assay bench hunt --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
 
 soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts need root), then a hunt of SOAKHUNT (120) minutes
-	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -count=1 -timeout 0 -run 'Soak|Kill|PowerCut' -v ./...
+	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -count=1 -timeout 0 -run 'RandomConventions|Soak|Kill|PowerCut' -v ./...
 	$(MAKE) hunt SEED=$$(date +%s) HUNTFLAGS='--minutes $(SOAKHUNT) --all-ways'
 
 ENGINES ?= $(CURDIR)/.tools/engines

@@ -67,6 +67,7 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 		declared.Decimal = ","
 	}
 	r.Options.FillFrom(&declared)
+	r.Options.InheritLayout(&was)
 	return r.Options.Validate()
 }
 

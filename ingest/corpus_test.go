@@ -10,17 +10,17 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
-	dirt "github.com/assaydb/assay/ingest/pollute"
+	"github.com/assaydb/assay/ingest/pollute"
 	"github.com/assaydb/assay/ingest/reject"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
 
 // wholeCorpus is every polluted file.
-func wholeCorpus() []dirt.Case { return append(dirt.Corpus(), dirt.Objects()...) }
+func wholeCorpus() []pollute.Case { return append(pollute.Corpus(), pollute.Objects()...) }
 
 // expected is a case's line in the stored corpus: its file and all that is expected of it, by digest.
-func expected(c *dirt.Case) string {
+func expected(c *pollute.Case) string {
 	data, rows := sha256.Sum256(c.Data), sha256.Sum256([]byte(strings.Join(c.Rows, "\n")))
 	return fmt.Sprintf("%x %x rows=%d bad=%v blank=%d header=%d preamble=%d trailer=%d %s: %s",
 		data[:8], rows[:8], len(c.Rows), c.Bad, c.Blank, c.Header, c.Preamble, c.Trailer, c.Name, c.Table)
@@ -51,7 +51,7 @@ func TestCorpusIsTheStoredOne(t *testing.T) {
 	}
 }
 
-func caseOptions(c *dirt.Case) func(*ingest.Request) {
+func caseOptions(c *pollute.Case) func(*ingest.Request) {
 	return func(q *ingest.Request) {
 		opts, err := ingest.ParseOptions(func(name string) string { return c.Options[name] })
 		if err != nil {
@@ -86,7 +86,7 @@ func TestCorpus(t *testing.T) {
 	}
 }
 
-func differs(r *rig, name string, c *dirt.Case, rec *ingest.Receipt) string {
+func differs(r *rig, name string, c *pollute.Case, rec *ingest.Receipt) string {
 	if got := r.table(name); got != c.Table {
 		return fmt.Sprintf("table %s, want %s", got, c.Table)
 	}

@@ -27,7 +27,7 @@ func TestDebugChangesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	text := pollute(string(lines))
+	text := damageLines(string(lines))
 	columns := []string{
 		"hospital_id VARCHAR", "patient_id VARCHAR", "test_code VARCHAR", "test_name VARCHAR", "specimen VARCHAR",
 		"collected_at TIMESTAMP", "resulted_at TIMESTAMP",
@@ -80,8 +80,8 @@ func TestDebugChangesNothing(t *testing.T) {
 	}
 }
 
-// pollute corrupts some lines of a text, each differently.
-func pollute(text string) string {
+// damageLines corrupts some lines of a text, each differently.
+func damageLines(text string) string {
 	lines := strings.SplitAfter(text, "\n")
 	for i := 20; i < len(lines)-1; i += 97 {
 		cells := strings.Split(strings.TrimSuffix(lines[i], "\n"), ",")

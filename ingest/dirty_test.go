@@ -352,7 +352,8 @@ func TestAnyTableComesBack(t *testing.T) {
 			want[strings.Join(row, "\x00")]++
 		}
 
-		rec, err := r.load(name, in.String())
+		// Random cells can look like units or a footer.
+		rec, err := r.load(name, in.String(), opt(func(o *ingest.Options) { o.HeaderRows, o.Trailer = "1", "0" }))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -338,7 +338,8 @@ func TestRefusedRequests(t *testing.T) {
 func TestLinesBehindABrokenQuoteCount(t *testing.T) {
 	r := newRig(t, 0)
 	file := "a,b\n" + strings.Repeat("1,x\n", 9000) + "2,\"y\n" + strings.Repeat("3,z\n", 999) + "4,\"w\n"
-	_, err := r.load("t", file)
+	quoted := opt(func(o *ingest.Options) { o.Quote = `"` }) // or the quotes would be read as data
+	_, err := r.load("t", file, quoted)
 	if e := errs.As(err); e == nil || e.Code != "too-many-rejects" || !strings.Contains(e.Error(), "1001 lines") {
 		t.Fatalf("%v, want too-many-rejects that tells of 1001 lines", err)
 	}
@@ -347,7 +348,7 @@ func TestLinesBehindABrokenQuoteCount(t *testing.T) {
 		text string
 		ok   bool
 	}{{"1000", false}, {"1001", true}, {"10%", false}, {"10.1%", true}} {
-		_, err := r.load("t", file, func(q *ingest.Request) {
+		_, err := r.load("t", file, quoted, func(q *ingest.Request) {
 			q.Options.MaxRejects, _ = ingest.ParseMaxRejects(limit.text)
 			q.Rehearse = true
 		})

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
-	dirt "github.com/assaydb/assay/ingest/pollute"
+	"github.com/assaydb/assay/ingest/pollute"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -73,7 +73,7 @@ func TestSoakMutations(t *testing.T) {
 
 // mutations are the mutations of one seed.
 type mutations struct {
-	corpus          []dirt.Case
+	corpus          []pollute.Case
 	seed            uint64
 	next            atomic.Int64
 	loaded, refused atomic.Int64
@@ -84,7 +84,7 @@ type mutations struct {
 func (m *mutations) one(t *testing.T, i int) {
 	rnd := rand.New(rand.NewPCG(m.seed, uint64(i)))
 	c := &m.corpus[rnd.IntN(len(m.corpus))]
-	data := dirt.Mutate(c.Data, rnd)
+	data := pollute.Mutate(c.Data, rnd)
 	if i%largeEvery == largeEvery-1 && len(data) > 0 {
 		data = bytes.Repeat(data, largeBytes/len(data)+1)
 	}

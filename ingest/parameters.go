@@ -14,6 +14,7 @@ func RequestParameters() []string {
 		"date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types", "ack", "rehearse",
 		"amends", "filename", "date_formats", "tz", "quoted_null",
 		"template", "columns", "source_column", "period_column", "sheet", "member",
+		"header_rows", "row_names", "ragged", "trim", "filler",
 	}
 }
 
@@ -22,6 +23,7 @@ func DialectParameters() []string {
 	return []string{
 		"format", "delimiter", "quote", "escape", "header", "null", "encoding", "date_format", "timestamp_format",
 		"decimal", "thousands", "skip", "trailer", "types", "sheet", "member", "date_formats", "tz", "quoted_null",
+		"header_rows", "row_names", "ragged", "trim", "filler",
 	}
 }
 

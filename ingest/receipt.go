@@ -194,6 +194,7 @@ func (c *conversion) addWarnings(r *Receipt) {
 	req := c.ld.req
 	r.Warnings = append(r.Warnings, c.ld.body.Warnings...)
 	r.Warnings = append(r.Warnings, c.ld.notes...)
+	r.Warnings = append(r.Warnings, c.reader.Findings().Warnings...)
 	if warning := c.dates.Warning(); warning != "" {
 		if c.reader.OffloadedBytes() > 0 {
 			warning += " (rows converted on other nodes were not checked)"

@@ -184,6 +184,10 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 			"the load stopped at the limit; rehearse=1 reads the whole file and proposes a command that loads it")
 	}
 
+	for _, warning := range slices.Concat(c.file.LayoutWarnings(), c.reader.Findings().Warnings) {
+		e.Detail += "\nnote: " + warning
+	}
+
 	remedy := c.diagnosis.Remedy(records)
 	remaining := c.rejects.Lines - remedy.Recovered
 	if remaining > 0 && c.rejects.Count-remedy.Recovered == records && fixes == nil {

@@ -97,6 +97,7 @@ func sniffText(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffe
 		return nil, err
 	}
 	s.Sample, err = sampler.Rows(file)
+	s.Sample = s.Sample[:min(int64(len(s.Sample)), s.Records)] // without the trailer
 	return s, err
 }
 
@@ -137,11 +138,11 @@ func sniffFile(ctx context.Context, file *dialect.File) (*Sniffed, error) {
 	}
 
 	s := &Sniffed{
-		Dialect: file.Dialect, Evidence: file.Evidence,
+		Dialect: file.Dialect, Evidence: slices.Concat(file.Evidence, e.Findings.Evidence),
 		Records: e.Counts.Records, Blank: e.Counts.Blank, Header: e.Counts.Header,
 		Preamble: file.BaseLine, Trailer: e.Counts.Trailer, Aside: slices.Concat(file.Preamble, e.Trailer),
 		Rejected: e.Malformed.Count, Problems: e.Malformed.Kinds, Rejects: e.Malformed.First,
-		Warnings: append(append([]string{}, file.Warnings...), e.Warnings...),
+		Warnings: append([]string{}, slices.Concat(file.Warnings, e.Findings.Warnings, e.Warnings)...),
 	}
 	if n := len(e.Trailer); n > 0 && file.Dialect.Trailer == nil {
 		s.Evidence = append(s.Evidence, dialect.Evidence{

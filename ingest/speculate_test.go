@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/assaydb/assay/ingest"
-	dirt "github.com/assaydb/assay/ingest/pollute"
+	"github.com/assaydb/assay/ingest/pollute"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -91,7 +91,7 @@ func same(t *testing.T, one, two *rig, table, text string, change ...func(*inges
 // The polluted corpus must load identically with and without speculation.
 func TestSpeculationChangesNothing(t *testing.T) {
 	one, two, s := twoWays(t)
-	for i, c := range dirt.Corpus() {
+	for i, c := range pollute.Corpus() {
 		if i%[]int{2, 7}[b2i(testing.Short())] != 0 || c.Declared != "" {
 			continue
 		}

@@ -41,7 +41,9 @@ func (w *wideLines) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// livePeak returns the peak growth of the live heap while f runs, collecting as often as possible.
+// livePeak returns the peak growth of the live heap while f runs, collecting as often as possible. Whatever is
+// allocated during a collection survives it, garbage or not, and the amount depends on scheduling. So memory counts
+// only from the next collection on.
 func livePeak(f func()) (peak int64) {
 	runtime.GC()
 	var m runtime.MemStats
@@ -51,11 +53,10 @@ func livePeak(f func()) (peak int64) {
 	go func() {
 		defer close(done)
 		for {
+			allocated := m.TotalAlloc
 			runtime.GC()
 			runtime.ReadMemStats(&m)
-			if now := int64(m.HeapAlloc) - before; now > peak {
-				peak = now
-			}
+			peak = max(peak, int64(m.HeapAlloc)-int64(m.TotalAlloc-allocated)-before)
 			select {
 			case <-stop:
 				return
@@ -70,8 +71,7 @@ func livePeak(f func()) (peak int64) {
 	return peak
 }
 
-// widePeak bounds the memory of an upload with ten thousand columns, whatever its rows. It has a 50% margin for
-// allocations made during a collection.
+// widePeak bounds the memory of an upload with ten thousand columns, whatever its rows.
 const widePeak = 176 << 20
 
 // Loads maximally wide files of distinct numbers, of texts and of mostly empty cells.

@@ -114,6 +114,7 @@ func (a *Assay) Create(ctx context.Context, t Table) error {
 			Mode:   ingest.ModeAppend,
 			Body:   strings.NewReader(part.CSV()),
 		}
+		req.Options.Filler, req.Options.HeaderRows, req.Options.Trailer = "keep", "1", "0" // every line is a row
 		receipt, err := a.Node.Loader().Load(ctx, req)
 		if err != nil {
 			return err

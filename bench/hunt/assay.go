@@ -116,6 +116,7 @@ func (a *assay) deliver(ctx context.Context, t *Table, slot int, rows []string) 
 		Period: "all",
 		Body:   strings.NewReader(t.csv(rows)),
 	}
+	req.Options.Filler, req.Options.HeaderRows, req.Options.Trailer = "keep", "1", "0" // every line is a row
 	receipt, err := a.node.Loader().Load(ctx, req)
 	if err == nil && receipt.Accepted != int64(len(rows)) {
 		err = fmt.Errorf("%d of %d rows accepted: %+v", receipt.Accepted, len(rows), receipt.FirstRejects)

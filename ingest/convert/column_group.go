@@ -117,6 +117,7 @@ func (c *Converter) regroup(ch *csvscan.Chunk, b *batch.Batch) {
 // convertGroups converts the grouped columns. If one group stops paying off, all are dropped until the next search.
 func (c *Converter) convertGroups(ch *csvscan.Chunk, rows []rowRef, r, old *Result) (bad bool) {
 	if !ch.Contiguous {
+		c.groups = nil
 		return false
 	}
 

@@ -196,7 +196,7 @@ func form(ch *csvscan.Chunk, rec *csvscan.Record, width int, dirty bool, rules *
 		return InvalidUTF8
 	case int(rec.Fields) < width:
 		return FieldsFew
-	case int(rec.Fields) > width && !(rules.Ends && emptyBehind(ch, rec, width)):
+	case int(rec.Fields) > width && !(rules.Ends && endsWithDelimiter(ch, rec, width)):
 		return FieldsMany
 	case tooLong(ch, rec, rules.MaxCell):
 		return CellTooLong
@@ -217,8 +217,8 @@ func tooLong(ch *csvscan.Chunk, rec *csvscan.Record, limit int) bool {
 	return false
 }
 
-// emptyBehind reports whether one field stands behind the table's width, empty and unquoted.
-func emptyBehind(ch *csvscan.Chunk, rec *csvscan.Record, width int) bool {
+// endsWithDelimiter reports whether a record has one surplus field, empty and unquoted.
+func endsWithDelimiter(ch *csvscan.Chunk, rec *csvscan.Record, width int) bool {
 	if int(rec.Fields) != width+1 || rec.Fields > csvscan.MaxFields {
 		return false
 	}

@@ -99,7 +99,7 @@ type Chunk struct {
 	// High and NUL say whether Data may hold bytes from 0x80, and zero bytes; without either it is plain ASCII.
 	High, NUL bool
 	// Contiguous means that Data holds each record verbatim, with its delimiters and quotes. Equal byte ranges that
-	// span several fields therefore contain equal fields.
+	// span several fields therefore contain equal fields, and scanning Data again yields the same records.
 	Contiguous bool
 	// FaultDetails describes each FaultCustom, keyed by index in Records.
 	FaultDetails map[int32]FaultDetail

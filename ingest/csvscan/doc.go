@@ -15,6 +15,8 @@
 //     alone is rejected and scanning resumes after it, so a broken quote never swallows other records.
 //   - A line longer than the record limit is FaultTooLong; its beginning is kept and the rest of the line skipped.
 //
+// Dialect.PaddedQuotes, Dialect.EOFMark and Scanner.SplitWhen relax these rules for writers that do not follow them.
+//
 // Every input byte belongs to exactly one record span (line end included) or blank line, however the input is cut into
 // reads.
 package csvscan

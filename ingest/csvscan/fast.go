@@ -42,7 +42,7 @@ func (f *fastScan) run(c *Chunk) {
 	data, words, fields := f.data, f.s.index.ends, f.fields
 	delimiter, quote, quoting := f.s.dialect.Delimiter, f.s.dialect.Quote, f.s.dialect.Quote != 0
 	n, start, word, ends := f.n, f.start, f.word, f.ends
-	for len(c.Records) < MaxRecords {
+	for {
 		for ends == 0 {
 			if word++; word >= len(words) {
 				return
@@ -51,9 +51,9 @@ func (f *fastScan) run(c *Chunk) {
 		}
 
 		p := word*block + bits.TrailingZeros64(ends)
-		if quoting && data[start] == quote {
+		if b := data[start]; (b == quote || b == ' ') && quoting {
 			f.n, f.start, f.word, f.ends = n, start, word, ends
-			if p = f.scanQuoted(); p < 0 {
+			if p = f.scanQuoted(p); p < 0 {
 				return
 			}
 			word, ends = f.word, f.ends
@@ -69,7 +69,7 @@ func (f *fastScan) run(c *Chunk) {
 		}
 
 		f.n, f.word, f.ends = n, word, ends
-		if !f.endRecord(c, p) {
+		if !f.endRecord(c, p) || len(c.Records) == f.s.maxRecords {
 			return
 		}
 		n, start, word, ends = f.n, f.start, f.word, f.ends
@@ -77,9 +77,16 @@ func (f *fastScan) run(c *Chunk) {
 }
 
 // scanQuoted scans the quoted field at f.start, seeks to the separator after it and returns its position. It returns -1
-// if the field needs the slow path.
-func (f *fastScan) scanQuoted() int {
+// if the field needs the slow path. A field that merely begins with a space ends at the next separator.
+func (f *fastScan) scanQuoted(separator int) int {
 	data, flags := f.data, uint32(flagQuoted)
+	if data[f.start] != f.s.dialect.Quote {
+		if data[f.s.skipPadding(data[:separator], f.start)] == f.s.dialect.Quote {
+			return -1
+		}
+		f.fields[f.n] = Field{uint32(f.start), uint32(separator)}
+		return separator
+	}
 	if f.s.dialect.Escape != f.s.dialect.Quote {
 		return -1
 	}
@@ -98,7 +105,7 @@ func (f *fastScan) scanQuoted() int {
 		}
 
 		f.fields[f.n] = Field{uint32(f.start + 1), uint32(q) | flags}
-		if p := f.word*block + bits.TrailingZeros64(f.ends); p < q {
+		if separator < q {
 			f.lines += countLines(data[f.start+1 : q])
 		}
 		f.seek(q + 1)
@@ -107,7 +114,7 @@ func (f *fastScan) scanQuoted() int {
 }
 
 // endRecord emits the record that ends at p. It returns false if the line end may be incomplete or the record exceeds a
-// limit.
+// limit or must be split.
 func (f *fastScan) endRecord(c *Chunk, p int) bool {
 	next := p + 1
 	if f.data[p] == '\r' {
@@ -120,7 +127,7 @@ func (f *fastScan) endRecord(c *Chunk, p int) bool {
 		}
 	}
 
-	if p-f.pos > f.s.limit || f.n-f.first > MaxFields {
+	if p-f.pos > f.s.limit || f.n-f.first > MaxFields || f.lines > 0 && f.s.splits(f.data, f.pos, p) {
 		return false
 	}
 

@@ -3,31 +3,27 @@ package csvscan
 import "bytes"
 
 // scanRecord is the slow path. It scans the record at pos and returns the position after it, or -1 if more input is
-// needed or the line is too long (s.tooLong).
+// needed or the line is too long (s.tooLong). It returns pos if the record must be scanned again, line by line.
 func (s *Scanner) scanRecord(c *Chunk, pos int) int {
 	data := c.Data
 	first := len(c.Fields)
-	count, lines := 0, int64(1)
+	count, lines, padded := 0, int64(1), false
 	for start := pos; ; {
-		var stop int
-		if s.dialect.Quote != 0 && start < len(data) && data[start] == s.dialect.Quote {
-			f, after, state := s.scanQuoted(data, start)
-			switch state {
-			case quoteMore:
-				return s.incompleteRecord(c, pos, first)
-			case quoteUnclosed:
-				return s.rejectFirstLine(c, pos, first)
-			case quoteStray:
-				return s.rejectStrayQuote(c, pos, first, after)
-			}
+		f, stop, state := s.scanField(data, pos, start)
+		switch state {
+		case quoteMore:
+			return s.incompleteRecord(c, pos, first)
+		case quoteUnclosed:
+			return s.rejectFirstLine(c, pos, first)
+		case quoteStray:
+			return s.rejectStrayQuote(c, pos, first, stop)
+		}
+		if f.Quoted() {
 			lines += countLines(data[f.Start:f.End()])
-			c.Fields = append(c.Fields, f)
-			stop = after
-		} else {
-			stop = s.unquotedEnd(data, start)
-			c.Fields = append(c.Fields, Field{uint32(start), uint32(stop)})
+			padded = padded || stop-start > int(f.End()-f.Start)+2
 		}
 
+		c.Fields = append(c.Fields, f)
 		if count++; count > MaxFields {
 			c.Fields = c.Fields[:first+MaxFields]
 		}
@@ -43,7 +39,15 @@ func (s *Scanner) scanRecord(c *Chunk, pos int) int {
 		if end-pos > s.limit {
 			return s.rejectFirstLine(c, pos, first)
 		}
+		if lines > 1 && s.splits(data, pos, end) {
+			c.Fields = c.Fields[:first]
+			return pos
+		}
 
+		if padded {
+			s.padded.Add(s.line)
+		}
+		c.Contiguous = c.Contiguous && !padded && !s.literal(pos)
 		s.emit(c, Record{
 			Start:  uint32(pos),
 			End:    uint32(end),
@@ -54,9 +58,6 @@ func (s *Scanner) scanRecord(c *Chunk, pos int) int {
 	}
 }
 
-// unquotedEnd returns the end of the unquoted field at start.
-func (s *Scanner) unquotedEnd(data []byte, start int) int { return s.index.nextEnd(start, len(data)) }
-
 type quoteState uint8
 
 const (
@@ -66,7 +67,7 @@ const (
 	quoteStray
 )
 
-// scanQuoted scans the quoted field at start. after is the position following the closing quote.
+// scanQuoted scans the quoted field at start. after is the position following the closing quote and its padding.
 func (s *Scanner) scanQuoted(data []byte, start int) (f Field, after int, state quoteState) {
 	from, escaped := start+1, uint32(0)
 	for {
@@ -78,21 +79,22 @@ func (s *Scanner) scanQuoted(data []byte, start int) (f Field, after int, state 
 			return f, 0, quoteMore
 		}
 
+		after = s.skipPadding(data, i+1)
 		switch {
 		case data[i] != s.dialect.Quote: // escape sequence
 			escaped, from = flagEscaped, i+2
 			continue
-		case i+1 >= len(data):
+		case after >= len(data):
 			if !s.final() {
 				return f, 0, quoteMore
 			}
 		case data[i+1] == s.dialect.Quote && s.dialect.Escape == s.dialect.Quote:
 			escaped, from = flagEscaped, i+2
 			continue
-		case data[i+1] != s.dialect.Delimiter && data[i+1] != '\n' && data[i+1] != '\r':
+		case data[after] != s.dialect.Delimiter && data[after] != '\n' && data[after] != '\r':
 			return f, i + 1, quoteStray
 		}
-		return Field{uint32(start + 1), uint32(i) | flagQuoted | escaped}, i + 1, quoteClosed
+		return Field{uint32(start + 1), uint32(i) | flagQuoted | escaped}, after, quoteClosed
 	}
 }
 
@@ -146,6 +148,9 @@ func (s *Scanner) rejectStrayQuote(c *Chunk, pos, first, stray int) int {
 	}
 	c.Fields = c.Fields[:first]
 	lines := 1 + countLines(c.Data[pos:stray])
+	if lines > 1 && s.splits(c.Data, pos, end) {
+		return pos
+	}
 	s.emit(c, Record{Start: uint32(pos), End: uint32(end), First: uint32(first), Fault: FaultStrayQuote}, next, lines)
 	return next
 }

@@ -12,6 +12,10 @@ type Dialect struct {
 	Escape    byte // the quote itself (doubled quotes) or another byte such as a backslash; 0 means Quote
 	// EmptyRecords makes an empty line after the first record a record of one empty field instead of a blank line.
 	EmptyRecords bool
+	// PaddedQuotes ignores spaces before an opening quote and after a closing one.
+	PaddedQuotes bool
+	// EOFMark ignores Ctrl-Z at the end of the input.
+	EOFMark bool
 }
 
 // Scanner reads records. Create one with New.
@@ -29,7 +33,13 @@ type Scanner struct {
 	index        index
 	slowPathOnly bool // disables scanFast
 
-	keepEmpty bool // set to EmptyRecords after the first record
+	keepEmpty  bool // set to EmptyRecords after the first record
+	maxRecords int  // per chunk
+
+	split      func(raw []byte, line int64) bool // see SplitWhen
+	literalEnd int64                             // quotes before this input offset are data
+	padded     Occurrences
+	eofMarks   int // trimmed, but not yet accounted for
 }
 
 // New returns a Scanner over r. limit is the record limit, 0 for DefaultRecordLimit.
@@ -40,7 +50,7 @@ func New(r io.Reader, d Dialect, limit int) *Scanner {
 	if d.Escape == 0 {
 		d.Escape = d.Quote
 	}
-	return &Scanner{r: r, dialect: d, limit: limit, target: minChunkBytes, line: 1}
+	return &Scanner{r: r, dialect: d, limit: limit, target: minChunkBytes, line: 1, maxRecords: MaxRecords}
 }
 
 // Reset switches to r, which holds complete records of the same dialect, starting at the given offset and line of a
@@ -48,13 +58,11 @@ func New(r io.Reader, d Dialect, limit int) *Scanner {
 func (s *Scanner) Reset(r io.Reader, offset, line int64) {
 	s.r, s.tail, s.offset, s.line = r, s.tail[:0], offset, line
 	s.eof, s.readErr, s.tooLong = false, nil, false
+	s.literalEnd, s.eofMarks = 0, 0
 }
 
 // Plain disables the fast path and SIMD, as a reference for differential tests.
-func (s *Scanner) Plain() *Scanner {
-	s.slowPathOnly, s.index.scalar = true, true
-	return s
-}
+func (s *Scanner) Plain() { s.slowPathOnly, s.index.scalar = true, true }
 
 // Offset returns the input offset after the last record returned.
 func (s *Scanner) Offset() int64 { return s.offset }
@@ -67,7 +75,7 @@ func (s *Scanner) Next(c *Chunk) error {
 	s.tail = s.tail[:0]
 	want := s.target
 	for {
-		c.Data = s.fill(c.Data, want)
+		c.Data = s.trimEOFMarks(s.fill(c.Data, want))
 		used := s.scan(c)
 		if used == 0 && s.tooLong {
 			return s.skipLongLine(c)
@@ -84,9 +92,13 @@ func (s *Scanner) Next(c *Chunk) error {
 func (s *Scanner) finish(c *Chunk, used int) error {
 	s.tail = append(s.tail[:0], c.Data[used:]...)
 	c.Data = c.Data[:used]
+	if len(s.tail) == 0 {
+		c.BlankBytes += int64(s.eofMarks)
+		used, s.eofMarks = used+s.eofMarks, 0
+	}
 	s.offset += int64(used)
 	if n := len(c.Records); n > 0 {
-		s.target = used / n * MaxRecords
+		s.target = used / n * s.maxRecords
 		if f := len(c.Fields); f > maxChunkFields { // short cells: a field takes more memory than its bytes
 			s.target = min(s.target, used/1024*(maxChunkFields/1024)/(f/1024)*1024)
 		}
@@ -144,8 +156,8 @@ func (s *Scanner) scan(c *Chunk) int {
 	}
 
 	pos := 0
-	for pos < len(c.Data) && len(c.Records) < MaxRecords {
-		if !s.slowPathOnly {
+	for pos < len(c.Data) && len(c.Records) < s.maxRecords {
+		if !s.slowPathOnly && !s.literal(pos) {
 			from := pos
 			if pos = s.scanFast(c, pos); pos > from {
 				continue

@@ -66,23 +66,25 @@ func scanWith(t testing.TB, s *csvscan.Scanner) (out outcome, err error) {
 
 func check(t testing.TB, in string, d csvscan.Dialect, limit int, wrap func(io.Reader) io.Reader) {
 	t.Helper()
-	tw := &referenceScan{in: in, d: d, limit: limit}
-	tw.run()
+	ref := &referenceScan{in: in, d: d, limit: limit}
+	ref.run()
 	got, err := scan(t, wrap(strings.NewReader(in)), d, limit)
 	if err != nil {
 		t.Fatalf("scan %q: %v", in, err)
 	}
-	if !reflect.DeepEqual(tw.rows, got.rows) {
-		t.Fatalf("scan %q (limit %d): twin against scanner:\n%s", in, limit, cmp.Diff(tw.rows, got.rows))
+	if !reflect.DeepEqual(ref.rows, got.rows) {
+		t.Fatalf("scan %q (limit %d): reference against scanner:\n%s", in, limit, cmp.Diff(ref.rows, got.rows))
 	}
 
-	careful, err := scanWith(t, csvscan.New(wrap(strings.NewReader(in)), d, limit).Plain())
-	if err != nil || !reflect.DeepEqual(careful.rows, got.rows) || careful.blank != got.blank ||
-		careful.bytes != got.bytes {
-		t.Fatalf("scan %q (limit %d): fast against plain:\n%s", in, limit, cmp.Diff(careful.rows, got.rows))
+	slow := csvscan.New(wrap(strings.NewReader(in)), d, limit)
+	slow.Plain()
+	unoptimized, err := scanWith(t, slow)
+	if err != nil || !reflect.DeepEqual(unoptimized.rows, got.rows) || unoptimized.blank != got.blank ||
+		unoptimized.bytes != got.bytes {
+		t.Fatalf("scan %q (limit %d): fast against plain:\n%s", in, limit, cmp.Diff(unoptimized.rows, got.rows))
 	}
-	if got.blank != tw.blank || got.bytes != tw.bytes {
-		t.Fatalf("scan %q: %d blank lines of %d bytes, want %d of %d", in, got.blank, got.bytes, tw.blank, tw.bytes)
+	if got.blank != ref.blank || got.bytes != ref.bytes {
+		t.Fatalf("scan %q: %d blank lines of %d bytes, want %d of %d", in, got.blank, got.bytes, ref.blank, ref.bytes)
 	}
 
 	sum := got.bytes

@@ -131,16 +131,13 @@ func (f *File) detectQuotedNull(mayHaveNumbers bool) {
 		return
 	}
 
-	q := quoting{null: d.Null}
-	var ch csvscan.Chunk
-	scanner := csvscan.New(headReader(sample, f.whole && len(sample) == len(f.head)), f.csvDialect(),
-		f.Limits.LineBytes)
-	for skip := f.HasHeader; scanner.Next(&ch) == nil; {
-		for i := range ch.Records {
-			if rec := &ch.Records[i]; !skip && rec.Fault == csvscan.NoFault && int(rec.Fields) == f.Width {
-				q.observe(&ch, rec)
-			}
-			skip = false
+	q := quoting{null: d.Null, quote: d.Quote[0]}
+	for ch, rec := range f.records(headReader(sample, f.whole && len(sample) == len(f.head))) {
+		next := q
+		next.observe(ch, rec, f.Width)
+		changed := next.bareEmpty != q.bareEmpty || next.bareValue != q.bareValue
+		if !changed || f.layout.isOrdinary(ch, rec) {
+			q = next
 		}
 	}
 
@@ -166,17 +163,25 @@ func (f *File) detectQuotedNull(mayHaveNumbers bool) {
 	}
 }
 
+// isOrdinary reports whether a record is neither malformed nor like a trailer, which is often quoted differently.
+func (l *layout) isOrdinary(ch *csvscan.Chunk, rec *csvscan.Record) bool {
+	return l.hasWidth(ch, rec) && l.profile.trailerRole(copyRecord(ch, rec, l.dialect.CSV().Escape)) == NotTrailer
+}
+
 // quoting records which kinds of cells a file writes with and without quotes.
 type quoting struct {
 	null                           []string
+	quote                          byte
 	bareEmpty, bareWord, bareValue bool
 	quotedWord, quotedNumber       int64 // first lines
 }
 
-func (q *quoting) observe(ch *csvscan.Chunk, rec *csvscan.Record) {
-	for _, field := range ch.Row(rec) {
+func (q *quoting) observe(ch *csvscan.Chunk, rec *csvscan.Record, width int) {
+	endsWithQuote := rec.End > rec.Start && ch.Data[rec.End-1] == q.quote
+	for _, field := range ch.Row(rec)[:min(width, int(rec.Fields))] {
 		cell := ch.Bytes(field)
 		switch isWord := slices.Contains(q.null, string(cell)); {
+		case field.Start == rec.End && endsWithQuote: // padding of a short record
 		case len(cell) == 0:
 			q.bareEmpty = q.bareEmpty || !field.Quoted()
 		case !field.Quoted():
@@ -184,7 +189,7 @@ func (q *quoting) observe(ch *csvscan.Chunk, rec *csvscan.Record) {
 			q.bareValue = q.bareValue || !isWord
 		case isWord:
 			q.quotedWord = cmp.Or(q.quotedWord, rec.Line)
-		case q.quotedNumber == 0 && len(bytes.Trim(cell, "0123456789.,-")) == 0 && cell[len(cell)-1] >= '0':
+		case q.quotedNumber == 0 && isDigit(rune(cell[len(cell)-1])) && kindOf(string(cell)).isValue():
 			q.quotedNumber = rec.Line
 		}
 	}

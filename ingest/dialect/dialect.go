@@ -26,13 +26,21 @@ type Dialect struct {
 	LineEnd         string   `json:"line_end,omitempty"`  // lf, crlf, cr or mixed, judged by the head
 	Skip            int      `json:"skip,omitempty"`      // lines before the header
 	Trailer         *int     `json:"trailer,omitempty"`   // records after the data; nil if undeclared
+
+	// See Options. A nil flag was neither declared nor detected in the head.
+	HeaderRows int   `json:"header_rows,omitempty"`
+	RowNames   *bool `json:"row_names,omitempty"`
+	Ragged     *bool `json:"ragged,omitempty"`
+	Trim       *bool `json:"trim,omitempty"`
+	KeepFiller bool  `json:"keep_filler,omitempty"`
 }
 
 // CSV returns the scanner settings of a complete dialect.
 func (d *Dialect) CSV() csvscan.Dialect {
-	s := csvscan.Dialect{Delimiter: d.Delimiter[0]}
+	s := csvscan.Dialect{Delimiter: d.Delimiter[0], EOFMark: true}
 	if d.Quote != "" {
 		s.Quote, s.Escape = d.Quote[0], d.Escape[0]
+		s.PaddedQuotes = (d.Trim == nil || *d.Trim) && s.Delimiter != ' ' && s.Quote != ' '
 	}
 	return s
 }

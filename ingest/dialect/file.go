@@ -1,10 +1,8 @@
 package dialect
 
 import (
-	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/convert"
@@ -16,7 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// headBytes is how much of a file is examined for its dialect and header. Types never depend on it.
+// headBytes is how much of a file is examined for its layout. The Normalizer checks the rest against it.
 const headBytes = 1 << 20
 
 // Scanner splits a file into records.
@@ -53,11 +51,11 @@ type File struct {
 	Parquet *parquetscan.Scanner // the Scanner, if the file is Parquet
 	json    *jsonscan.Scanner    // the Scanner, if the file is JSON Lines
 
-	input   *source.ReadAhead
-	head    []byte // the first bytes to be scanned, until ReleaseHead
-	whole   bool   // head is the entire file
-	trailer *trailerDetector
-	table   *schema.Table // decides how nested JSON values are read
+	input  *source.ReadAhead
+	head   []byte        // the first bytes to be scanned, until ReleaseHead
+	whole  bool          // head is the entire file
+	layout *layout       // nil unless the file is CSV
+	table  *schema.Table // decides how nested JSON values are read
 
 	mapping map[string]*string
 	mapped  bool   // the mapping named at least one field
@@ -74,81 +72,60 @@ func (f *File) Close() {
 	}
 }
 
-// openCSV detects the charset, dialect and header. table may be nil; it helps to recognize a header.
-func (f *File) openCSV(r io.Reader, charset source.Charset, opts *Options, table *schema.Table) error {
-	chars, begun, err := f.decode(r, charset, opts)
+// openCSV detects the charset and the layout.
+func (f *File) openCSV(r io.Reader, cfg *Config) error {
+	chars, text, err := f.decode(r, cfg.Charset, &cfg.Options)
 	if err != nil {
 		return err
 	}
-
-	head, whole := begun.head, begun.whole()
-	if len(head) == 0 {
+	if len(text.head) == 0 {
 		return errs.New(errs.Invalid, "empty-file", "the file is empty")
 	}
-	if head, err = f.decideDialect(head, whole, begun, opts, table); err != nil {
-		return err
+	if f.layout = cfg.layout; f.layout == nil {
+		if f.layout, err = detectLayout(text.head, text.whole(), cfg); err != nil {
+			return err
+		}
 	}
 
-	f.explainCharset(chars, opts)
+	f.applyLayout(cfg)
+	f.explainCharset(chars, &cfg.Options)
 	f.Dialect.Charset = string(chars.Charset)
-	if err := f.readHeader(head, whole, opts, table); err != nil {
-		return err
-	}
-	if f.Dialect.Trailer == nil {
-		f.trailer = &trailerDetector{width: f.Width, escape: f.Dialect.CSV().Escape, pattern: trailerPattern()}
-	}
-	f.Scanner, f.head, f.whole = csvscan.New(begun, f.csvDialect(), f.Limits.LineBytes), head, whole
+	text.discard(f.layout.preambleBytes)
+	f.Scanner, f.head, f.whole = csvscan.New(text, f.csvDialect(), f.Limits.LineBytes), text.head, text.whole()
 	return nil
 }
 
-// decideDialect decides on the dialect and skips the preamble.
-func (f *File) decideDialect(
-	head []byte, whole bool, r *peeker, opts *Options, table *schema.Table,
-) (rest []byte, err error) {
-	g := detectDialect(head, whole, opts)
-	if f.Dialect, err = opts.Apply(g.dialect); err != nil {
-		return nil, err
-	}
+// applyLayout fills in the exported fields and names the file's fields.
+func (f *File) applyLayout(cfg *Config) {
+	l := f.layout
+	f.Dialect, f.DecimalDeclared = l.dialect, cfg.Options.Decimal != ""
+	f.Evidence, f.Warnings = append(f.Evidence, l.Evidence...), append(f.Warnings, l.Warnings...)
+	f.Preamble, f.BaseLine = l.preamble, int64(l.dialect.Skip)
+	f.BaseOffset += int64(l.preambleBytes)
+	f.HasHeader, f.HeaderLine = *l.dialect.Header, l.header.raw
+	f.Width, f.TrailingDelimiter = len(l.names), l.trailingDelimiter
 
-	f.DecimalDeclared = opts.Decimal != ""
-	if f.Dialect.LineEnd = lineEnds(head); f.Dialect.LineEnd != "" {
-		g.explain("line_end", f.Dialect.LineEnd, certain, 0, "counted in the first %d bytes", len(head))
+	names := slices.Clone(l.names)
+	if f.Corrections {
+		f.ignoreErrorColumn(names, cfg.Table)
 	}
-	if opts.Skip == "" {
-		f.Dialect.Skip = f.detectPreamble(head, whole, g, table)
-	} else {
-		g.explain("preamble", opts.Skip, certain, 0, "declared")
+	if f.HasHeader && isSet(l.dialect.RowNames) {
+		field := l.rowNameField(f.Corrections)
+		names[field] = "col_1"
+		if cfg.Table != nil && f.mapping["col_1"] == nil && cfg.Table.Column("col_1") < 0 {
+			f.ignore(field, f.Width)
+		}
 	}
-
-	f.Evidence = append(f.Evidence, g.evidence...)
-	if f.Dialect.Skip == 0 {
-		return head, nil
-	}
-
-	lines, n, ok := skipLines(head, f.Dialect.Skip)
-	if !ok {
-		return nil, errs.New(errs.Meaning, "skip-too-far", "skip=%d: the file's first %d bytes hold fewer lines",
-			f.Dialect.Skip, len(head)).WithHint("skip fewer lines")
-	}
-
-	r.discard(n)
-	f.Preamble, f.BaseOffset, f.BaseLine = lines, f.BaseOffset+int64(n), int64(f.Dialect.Skip)
-	if opts.Skip == "" {
-		f.Warnings = append(f.Warnings, fmt.Sprintf(
-			"the first %s no part of the table and set aside; declare skip=0 if that is wrong",
-			lineCountAre(f.Dialect.Skip)))
-	}
-	return head[n:], nil
+	f.Names = f.uniqueNames(f.rename(names))
 }
 
-func lineCountAre(n int) string {
-	if n == 1 {
-		return "line is"
+// LayoutWarnings returns the Warnings about where the table lies. Unlike the others, they never quote the file.
+func (f *File) LayoutWarnings() []string {
+	if f.layout == nil {
+		return nil
 	}
-	return strconv.Itoa(n) + " lines are"
+	return f.layout.Warnings
 }
-
-func lineCount(n int64) string { return strconv.FormatInt(n, 10) }
 
 // csvDialect returns the scanner settings once the width is known.
 func (f *File) csvDialect() csvscan.Dialect {

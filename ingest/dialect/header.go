@@ -1,7 +1,9 @@
 package dialect
 
 import (
-	"fmt"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -9,129 +11,158 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// readHeader derives the width and field names from the first record, and decides whether it is a header.
-func (f *File) readHeader(head []byte, whole bool, opts *Options, table *schema.Table) error {
-	d := f.Dialect.CSV()
-	var ch csvscan.Chunk
-	s := csvscan.New(headReader(head, whole), d, f.Limits.LineBytes)
-	for len(ch.Records) == 0 {
-		if err := s.Next(&ch); err != nil {
-			return f.noFirstRecord(whole)
-		}
+// readHeader decides whether the table's first record is a header, and derives the field names.
+func (g *detector) readHeader(r *reading) error {
+	if err := g.scanFirstRecords(); err != nil {
+		return err
+	}
+	if err := g.decideHeader(r); err != nil {
+		return err
 	}
 
-	first := &ch.Records[0]
-	line := first.Line + f.BaseLine
-	if first.Fault != csvscan.NoFault {
-		return errs.New(errs.Meaning, "bad-header", "line %d: the first record cannot be read: %s", line, first.Fault).
-			WithHint("mend the first line and send the file again")
-	}
-	if int64(first.Fields) > int64(f.Limits.Columns) {
-		return errs.New(errs.Limit, "too-many-columns", "line %d has %d columns, at most %d are allowed (max-columns)",
-			line, first.Fields, f.Limits.Columns).
-			WithHint("split the file by columns; the node's setting --max-columns can be at most %d", schema.MaxColumns)
-	}
-
-	f.Width = int(first.Fields)
-	names := cells(&ch, first, d.Escape)
-	if f.Dialect.Header != nil {
-		f.HasHeader = *f.Dialect.Header
+	first, body := r.first(), r.body()
+	g.names = make([]string, len(first.cells))
+	if *g.dialect.Header {
+		g.header, g.headings = first, append(g.headings, first)
+		copy(g.names, first.cells)
+		body = g.skipSubheader(r)
 	} else {
-		rules, err := f.Rules()
-		if err != nil {
-			return err
-		}
-		f.HasHeader = namesColumns(f.rename(names), table) || !looksLikeData(&ch, rules)
-		f.mapped = false // the rename above was only a probe
-		f.Dialect.Header = &f.HasHeader
+		body = slices.Insert(body, 0, first)
 	}
 
-	f.explainHeader(opts, names, table, line)
-	f.detectTrailingDelimiter(&ch)
-	if f.HasHeader {
-		f.HeaderLine = string(ch.Raw(first))
+	body = filter(body, func(x record) bool {
+		return x.filled > 0 && !slices.ContainsFunc(g.headings, x.sameNames)
+	})
+	for len(body) > 1 && r.profile.trailerRole(body[len(body)-1]) != NotTrailer {
+		body = body[:len(body)-1]
 	}
-	if !f.HasHeader {
-		for i := range names {
-			names[i] = ""
-		}
-	}
-
-	if f.Corrections {
-		f.ignoreErrorColumn(names, table)
-	}
-	f.Names = f.uniqueNames(f.rename(names))
+	g.alignNames(r, body)
+	g.detectTrim(first, body)
+	g.profile = newProfile(filter(body, func(x record) bool {
+		return len(x.cells) == len(g.names) || len(x.cells) == r.width
+	}), len(g.names))
+	g.totalIsCategory = slices.ContainsFunc(body, func(x record) bool {
+		return x.filled == len(g.names) && g.profile.summaryRole(x) == Trailer
+	})
+	g.detectRagged()
 	return nil
 }
 
-// explainHeader records why the first record is or is not a header.
-func (f *File) explainHeader(opts *Options, names []string, table *schema.Table, line int64) {
-	e := Evidence{What: "header", Value: "1", Confidence: certain, Line: line, Why: "declared"}
-	if !f.HasHeader {
-		e.Value = "0"
+// scanFirstRecords fills g.chunk with the table's first records, and checks the very first.
+func (g *detector) scanFirstRecords() error {
+	for _, first := range g.scan(&g.dialect) {
+		return g.checkFirstRecord(first)
 	}
 
-	switch {
-	case opts.Header != "":
-	case f.HasHeader && namesColumns(names, table):
-		e.Why = "the line names columns of the table"
-	case f.HasHeader && headerLike(names):
-		e.Confidence, e.Why = 0.8,
-			"the cells are all different, and the lines behind are typed otherwise or text as well"
-	case f.HasHeader:
-		e.Confidence, e.Why = 0.6,
-			"the cells are typed otherwise than those behind, though some are empty, repeated or numbers"
-	default:
-		e.Confidence, e.Why = 0.9, "the cells have the types of those behind"
-	}
-	f.Evidence = append(f.Evidence, e)
-}
-
-// detectTrailingDelimiter detects files whose records end with a delimiter that the header lacks. The resulting empty
-// field is then ignored. If only a few records have one, they are rejected.
-func (f *File) detectTrailingDelimiter(ch *csvscan.Chunk) {
-	if !f.HasHeader || len(ch.Records) < 2 {
-		return
-	}
-
-	ends := 0
-	for i := range ch.Records[1:] {
-		rec := &ch.Records[i+1]
-		if row := ch.Row(rec); rec.Fault == csvscan.NoFault && len(row) == f.Width+1 &&
-			ch.Row(rec)[f.Width].End() == row[f.Width].Start {
-			ends++
-		}
-	}
-
-	if f.TrailingDelimiter = 10*ends >= 9*(len(ch.Records)-1); f.TrailingDelimiter {
-		f.Evidence = append(f.Evidence, Evidence{
-			What: "record_end", Value: f.Dialect.Delimiter, Confidence: 0.9, Line: ch.Records[1].Line + f.BaseLine,
-			Why: fmt.Sprintf("%d of %d records end with a delimiter, and the header does not", ends, len(ch.Records)-1),
-		})
-	}
-}
-
-func (f *File) noFirstRecord(whole bool) error {
-	if whole {
+	if g.whole {
 		return errs.New(errs.Invalid, "empty-file", "the file holds only blank lines")
 	}
 	return errs.New(errs.Limit, "line-too-long", "the first line is longer than %d bytes (max-line)",
-		min(f.Limits.LineBytes, headBytes)).
-		WithHint("the line that holds the header must end within the first %d bytes", headBytes)
+		min(g.limits.LineBytes, headBytes)).
+		WithHint("the header must end within the first %d bytes", headBytes)
 }
 
-// namesColumns reports whether at least half of the cells are names of the table's columns.
-func namesColumns(names []string, table *schema.Table) bool {
-	if table == nil {
+func (g *detector) checkFirstRecord(first *csvscan.Record) error {
+	switch line := first.Line + g.baseLine; {
+	case first.Fault != csvscan.NoFault:
+		return errs.New(errs.Meaning, "bad-header", "line %d: the first record cannot be read: %s", line, first.Fault).
+			WithHint("fix the line, skip it with skip=%d, or declare quote=none if its quotes are data", line)
+	case int64(first.Fields) > int64(g.limits.Columns):
+		return errs.New(errs.Limit, "too-many-columns", "line %d has %d columns, at most %d are allowed (max-columns)",
+			line, first.Fields, g.limits.Columns).
+			WithHint("split the file by columns; the node's setting --max-columns can be at most %d", schema.MaxColumns)
+	}
+	return nil
+}
+
+func (g *detector) decideHeader(r *reading) error {
+	first := r.first()
+	if declared := g.dialect.Header; declared != nil {
+		g.explain("header", flagValue(declared), certain, first.line, "declared")
+		return nil
+	}
+	rules, err := (&File{Dialect: g.dialect, Limits: g.limits, DecimalDeclared: g.opts.Decimal != ""}).Rules()
+	if err != nil {
+		return err
+	}
+
+	header := true
+	g.dialect.Header = &header
+	matches, conflicts := r.profile.compare(first)
+	switch {
+	case g.namesColumns(first):
+		g.explain("header", "1", certain, first.line, "the line names columns of the table")
+	case r.namesPeriods(first):
+		g.decide("header", "1", first.line, "header=0", "the years or dates in this line were read as column names")
+	case matches > 0 && (conflicts == 0 || r.resemblesData(first)),
+		!r.provesHeader(first) && looksLikeData(&g.chunk, rules):
+		header = false
+		g.decide("header", "0", first.line, "header=1",
+			"no header was found: this line has the same types as those below it, and was read as data")
+	case matches > 0 || conflicts < 2 && r.resemblesData(first):
+		g.decide("header", "1", first.line, "header=0",
+			"this line was read as the header, although some of its cells look like data")
+	case first.filled == len(first.cells) && first.distinct() && !first.hasValues():
+		g.explain("header", "1", 0.8, first.line,
+			"the cells are all different, and the lines behind are typed otherwise or text as well")
+	default:
+		g.explain("header", "1", 0.6, first.line,
+			"the cells differ in type from those below, though some are empty, repeated or numbers")
+	}
+	return nil
+}
+
+// namesColumns reports whether at least half of the cells are names of the destination's columns.
+func (g *detector) namesColumns(x record) bool {
+	if g.table == nil {
 		return false
 	}
 	hits := 0
-	for _, n := range names {
-		if table.Column(cleanName(n)) >= 0 {
+	for _, name := range g.mapped(x.cells) {
+		if g.table.Column(cleanName(name)) >= 0 {
 			hits++
 		}
 	}
-	return hits > 0 && 2*hits >= len(names)
+	return hits > 0 && 2*hits >= len(x.cells)
+}
+
+// mapped returns the column names that the load's mapping gives to fields.
+func (g *detector) mapped(names []string) []string {
+	return (&File{mapping: g.cfg.Rename}).rename(names)
+}
+
+var yearOrMonth = regexp.MustCompile(`^ *(19|20)\d\d(0[1-9]|1[0-2])? *$`)
+
+// namesPeriods recognizes the header of a table with a column per period, such as ward,2023,2024,2025: its only values
+// are dates or ordered years, above numbers that are not.
+func (r *reading) namesPeriods(x record) bool {
+	var years []string
+	var columns []int
+	for j, kind := range x.kinds {
+		switch {
+		case !kind.isValue():
+			continue
+		case j < len(r.profile) && r.profile[j].kind == kindDate:
+			return false
+		case yearOrMonth.MatchString(x.cells[j]):
+			years = append(years, strings.TrimSpace(x.cells[j]))
+		case kind != kindDate || j >= len(r.profile) || r.profile[j].kind.isText():
+			return false
+		}
+		columns = append(columns, j)
+	}
+
+	descending := func(a, b string) int { return strings.Compare(b, a) }
+	if len(columns) < 2 || !x.distinct() || !slices.IsSorted(years) && !slices.IsSortedFunc(years, descending) {
+		return false
+	}
+	below := filter(r.sample, func(y record) bool { return y.line > x.line && y.raw != x.raw && y.hasValues() })
+	alike := count(below, func(y record) bool {
+		return !slices.ContainsFunc(columns, func(j int) bool {
+			return j < len(y.cells) && y.kinds[j] != kindBlank && !yearOrMonth.MatchString(y.cells[j])
+		})
+	})
+	return 2*alike < len(below)
 }
 
 // looksLikeData reports whether the first record is typed like the rest: there is at least one non-text column, and in

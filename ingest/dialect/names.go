@@ -113,7 +113,8 @@ func (f *File) uniqueNames(cells []string) []string {
 		out[i] = name
 		if (f.HasHeader || f.Dialect.Format != "") && name != strings.TrimSpace(cell) {
 			if renamed++; renamed <= maxRenameWarnings {
-				f.Warnings = append(f.Warnings, fmt.Sprintf("column %d is headed %q and was named %q", i+1, cell, name))
+				f.Warnings = append(f.Warnings,
+					fmt.Sprintf("column %d has the header %q and was named %q", i+1, cell, name))
 			}
 		}
 	}

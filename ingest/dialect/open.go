@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"strconv"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/parquetscan"
@@ -24,6 +23,7 @@ type Config struct {
 
 	Charset source.Charset // overrides detection
 	keys    []string       // JSON keys found by an earlier pass
+	layout  *layout        // of a CSV file, likewise
 }
 
 // Pinned returns a Config that repeats the decisions of an earlier, complete pass, even if the table has changed.
@@ -33,11 +33,7 @@ func (c Config) Pinned(earlier *File) Config {
 	case source.JSONLines:
 		c.keys = append([]string{}, earlier.json.Keys()...)
 	case source.CSV:
-		c.Options.Skip = strconv.Itoa(earlier.Dialect.Skip)
-		c.Options.Header = "0"
-		if earlier.HasHeader {
-			c.Options.Header = "1"
-		}
+		c.layout = earlier.layout
 	}
 	return c
 }
@@ -51,7 +47,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	if cfg.Format == source.JSONLines {
 		err = f.openJSON(input, cfg.Charset, &cfg.Options, cfg.Table, cfg.keys)
 	} else {
-		err = f.openCSV(input, cfg.Charset, &cfg.Options, cfg.Table)
+		err = f.openCSV(input, &cfg)
 	}
 	if err != nil {
 		input.Close()

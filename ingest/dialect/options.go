@@ -20,6 +20,12 @@ type Options struct {
 	Trailer   string // records after the data
 	Charset   string // see source.ParseCharset
 
+	HeaderRows string // records in the header, of which the first has the names
+	RowNames   string // "1" if the header does not name the first field
+	Ragged     string // "1" or "0": whether records may omit or add empty cells at their end
+	Trim       string // "1" or "0": whether spaces around cells are ignored
+	Filler     string // "keep" loads records without a value and repeated headers
+
 	Null            []string
 	DateFormat      string // such as %d.%m.%Y
 	TimestampFormat string
@@ -80,13 +86,8 @@ func (o *Options) Apply(d Dialect) (Dialect, error) {
 }
 
 func (o *Options) applyRest(d Dialect) (Dialect, error) {
-	switch o.Header {
-	case "":
-	case "0", "false", "1", "true":
-		h := o.Header == "1" || o.Header == "true"
-		d.Header = &h
-	default:
-		return d, BadOption("header", o.Header, "1 or 0")
+	if err := o.applyLayout(&d); err != nil {
+		return d, err
 	}
 
 	switch o.Decimal {
@@ -184,6 +185,11 @@ func (o *Options) fields() map[string]*string {
 		"quote":            &o.Quote,
 		"escape":           &o.Escape,
 		"header":           &o.Header,
+		"header_rows":      &o.HeaderRows,
+		"row_names":        &o.RowNames,
+		"ragged":           &o.Ragged,
+		"trim":             &o.Trim,
+		"filler":           &o.Filler,
 		"skip":             &o.Skip,
 		"trailer":          &o.Trailer,
 		"encoding":         &o.Charset,

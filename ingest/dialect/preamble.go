@@ -2,10 +2,11 @@ package dialect
 
 import (
 	"bytes"
+	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/csvscan"
-	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Limits on the preamble and the trailer.
@@ -15,8 +16,7 @@ const (
 	// MaxTrailer is the maximum number of records after the last data record.
 	MaxTrailer = 20
 
-	preambleRecords = 50 // records examined for a preamble
-	trailerRecords  = 3  // records examined for an undeclared trailer
+	trailerRecords  = 10 // records examined for an undeclared trailer
 	maxSkippedLines = 20 // lines quoted in a receipt
 	maxSkippedBytes = 256
 )
@@ -33,18 +33,18 @@ func NewSkippedLine(line int64, raw []byte) SkippedLine {
 }
 
 // skipLines returns the first n lines of head and their length. It reports false if head has fewer lines.
-func skipLines(head []byte, n int) (lines []SkippedLine, bytes int, ok bool) {
+func skipLines(head []byte, n int) (lines []SkippedLine, size int, ok bool) {
 	for i := range n {
-		end := lineEndAt(head[bytes:])
+		end := lineEndAt(head[size:])
 		if end.next == 0 {
-			return lines, bytes, false
+			return lines, size, false
 		}
 		if len(lines) < maxSkippedLines {
-			lines = append(lines, NewSkippedLine(int64(i+1), head[bytes:bytes+end.at]))
+			lines = append(lines, NewSkippedLine(int64(i+1), head[size:size+end.at]))
 		}
-		bytes += end.next
+		size += end.next
 	}
-	return lines, bytes, true
+	return lines, size, true
 }
 
 type endOfLine struct{ at, next int }
@@ -78,98 +78,163 @@ func lineEnds(head []byte) string {
 	return "mixed"
 }
 
-// detectPreamble returns the number of lines before the header. Lines before the first full-width record count only if
-// they are clearly not part of the table: they fill at most half the fields, or they are a title padded with delimiters
-// above a line of names.
-func (f *File) detectPreamble(head []byte, whole bool, g *detection, table *schema.Table) int {
-	d, err := f.Dialect, error(nil)
-	if _, ok := sepLine(head); ok {
+// skipPreamble skips the lines above the table.
+func (g *detector) skipPreamble(r *reading) error {
+	switch line := r.first().line; {
+	case g.opts.Skip != "":
+		g.explain("preamble", g.opts.Skip, certain, 0, "declared")
+	case r.start > 0:
+		if err := g.skip(int(line - 1 - g.baseLine)); err != nil {
+			return err
+		}
+		g.decide("preamble", strconv.FormatInt(g.baseLine, 10), line, "skip=0",
+			"the table begins here, so %s above it %s skipped",
+			plural.Count(g.baseLine, "line"), plural.Pick(g.baseLine, "was", "were"))
+		g.headings = filter(r.sample[:r.start], func(x record) bool { return x.filled > 0 })
+	case g.baseLine > 0:
 		g.explain("preamble", "1", certain, 1, "the line announces the delimiter")
-		return 1
+	}
+	g.dialect.Skip = int(g.baseLine)
+	return nil
+}
+
+// findStart returns the index of the table's first record:
+//
+//	Laboratory report,,,          too empty for a header
+//	# ward A1, March, final       could be one, but is punctuated like a note
+//	patient,test,value,taken      the header: words above numbers and dates
+//	,,mg/dl,                      words too, but units
+//	P1,GLU,98,2025-03-01          data, which ends the search
+func (g *detector) findStart(r *reading) int {
+	top := max(0, slices.IndexFunc(r.sample, func(x record) bool { return !x.blank() }))
+	declaredHeaderless := r.dialect.Header != nil && !*r.dialect.Header
+	if r.width < 2 {
+		if declaredHeaderless {
+			return 0
+		}
+		return max(0, slices.IndexFunc(r.sample, func(x record) bool { return !x.blank() && !x.isComment() }))
 	}
 
-	var ch csvscan.Chunk
-	s := csvscan.New(headReader(head, whole), d.CSV(), f.Limits.LineBytes)
-	for len(ch.Records) == 0 && err == nil {
-		err = s.Next(&ch)
+	start := slices.IndexFunc(r.sample, func(x record) bool {
+		return !r.isTitle(x) || len(x.cells) >= r.width && g.namesColumns(x)
+	})
+	if start < 0 {
+		return top
+	}
+	if !declaredHeaderless {
+		start = g.findHeader(r, start)
 	}
 
-	width := g.best.width
-	if err != nil || width < 2 || 2*g.best.agree < g.best.records {
-		return 0
+	first := r.sample[start]
+	if declaredHeaderless || !r.mayBeHeader(first) && r.isData(first) {
+		// Without a header, a nearly empty record is a row of NULLs.
+		start = slices.IndexFunc(r.sample, func(x record) bool {
+			return x.line == first.line || len(x.cells) == r.width && !x.blank() && !x.isComment()
+		})
 	}
+	if first.line > MaxPreamble+1 || 2*r.widths[1] > r.records && !r.provesHeader(first) && !first.afterGap {
+		return top // one column, with a delimiter in a few cells
+	}
+	return start
+}
 
-	for i := range ch.Records[:min(len(ch.Records), preambleRecords)] {
-		rec := &ch.Records[i]
-		names := cells(&ch, rec, d.CSV().Escape)
-		full := filled(names)
+// findHeader looks for a better header between the record at start and the data.
+func (g *detector) findHeader(r *reading, start int) int {
+	data := 0
+	for i := start + 1; i < len(r.sample) && data < maxHeaderRows; i++ {
+		current, next := r.sample[start], r.sample[i]
 		switch {
-		case rec.Fault == csvscan.NoFault && (int(rec.Fields) == width ||
-			int(rec.Fields) == width-1 && headerLike(names)) && f.startsTable(&ch, i, names, table):
-			if i == 0 {
-				return 0
+		case g.namesColumns(current) && len(current.cells) >= r.width-1 && !current.isProse():
+			return start
+		case r.isData(next):
+			if !next.isProse() || next.spaced() {
+				data++
 			}
-			g.explain("preamble", lineCount(rec.Line-1), 0.9, rec.Line,
-				"the first line of %d fields is line %d; before it stand %d lines that are not of the table",
-				width, rec.Line, rec.Line-1)
-			return int(rec.Line - 1)
-		case rec.Fault != csvscan.NoFault || full > max(1, width/2):
-			return 0 // possibly a narrow header or a row, neither of which may be skipped
+		case data > 0 && !next.afterGap || r.isTitle(next) || !r.mayBeHeader(next) || next.sameNames(current):
+		case g.namesColumns(next) || i+1 < len(r.sample) && r.supersedes(next, current, r.sample[start+1].afterGap):
+			start, data = i, 0
+		case r.profile.typed() == 0:
+			return start
 		}
 	}
-	return 0
+	return start
 }
 
-// startsTable reports whether the table begins at full-width record i, which must either name columns of the table or
-// be more than a padded title.
-func (f *File) startsTable(ch *csvscan.Chunk, i int, names []string, table *schema.Table) bool {
-	if namesColumns(names, table) {
+// isTitle reports whether a record is too empty to be a header, and is not data.
+func (r *reading) isTitle(x record) bool {
+	switch {
+	case x.faulty():
+		return false
+	case x.blank() || x.isRule() || len(x.cells) == 1 || x.isProperty() || x.isComment() && len(x.cells) != r.width:
 		return true
+	case r.isData(x) && !x.isProse():
+		return false
+	case len(x.cells) < r.width:
+		return x.used() == 1 || 2*x.filled <= r.width && len(x.cells) < r.width-1
 	}
 
-	full := filled(names)
-	if full > max(1, len(names)/2) || len(names) < 4 || full > 2 {
-		return true
-	}
-
-	// A nearly empty record is a title if the next full record looks like a header, and a row of NULLs otherwise.
-	for j := i + 1; j < min(len(ch.Records), preambleRecords); j++ {
-		next := cells(ch, &ch.Records[j], f.Dialect.CSV().Escape)
-		if int(ch.Records[j].Fields) == len(names) && filled(next) > 2 {
-			return !namesOnly(next)
-		}
-	}
-	return true
+	// Padding makes a title as wide as the table, but the records may be padded too.
+	fuller := count(r.sample, func(y record) bool { return y.filled >= 2*x.filled })
+	return x.filled <= 2 && fuller >= 2 && (r.width > 3 || x.used() == 1)
 }
 
-// headerLike reports whether the cells are all non-empty and distinct, and none starts like a number.
-func headerLike(names []string) bool {
-	seen := map[string]bool{}
-	for _, n := range names {
-		n = strings.TrimSpace(n)
-		if n == "" || seen[n] || strings.ContainsRune("0123456789-+.", rune(n[0])) {
-			return false
-		}
-		seen[n] = true
-	}
-	return true
+// isData reports whether a record has numbers or dates where the table has them.
+func (r *reading) isData(x record) bool {
+	matches, conflicts := r.profile.compare(x)
+	return matches > conflicts && !r.namesPeriods(x)
 }
 
-// namesOnly is a weaker headerLike: most cells are non-empty and none starts like a number.
-func namesOnly(cells []string) bool {
-	for _, c := range cells {
-		if c = strings.TrimSpace(c); c != "" && strings.ContainsRune("0123456789-+.", rune(c[0])) {
-			return false
-		}
-	}
-	return 2*filled(cells) > len(cells)
+func (r *reading) mayBeHeader(x record) bool {
+	return x.filled > 0 && (!x.hasValues() || r.namesPeriods(x))
 }
 
-func filled(names []string) (n int) {
-	for _, s := range names {
-		if strings.TrimSpace(s) != "" {
-			n++
+// provesHeader reports whether a record has names above the table's numbers and dates.
+func (r *reading) provesHeader(x record) bool {
+	_, conflicts := r.profile.compare(x)
+	if len(x.cells) == r.width-1 { // the first field may be a row name
+		_, shifted := r.profile[1:].compare(x)
+		conflicts += shifted
+	}
+	return !x.hasValues() && 2*conflicts > r.profile.typed() || r.namesPeriods(x)
+}
+
+// supersedes reports whether next is the header, and current a note above it. gap is set if a blank line follows
+// current.
+func (r *reading) supersedes(next, current record, gap bool) bool {
+	if len(next.cells) < r.width-1 || r.profile.isUnits(next) {
+		return false
+	}
+	otherWidth := len(current.cells) != len(next.cells)
+	phrase := current.isProse() || strings.Contains(current.cells[0], " ")
+	note := gap && (phrase || otherWidth) || current.isProse() && !next.isProse() ||
+		(phrase || gap) && next.familiarNames() >= current.familiarNames()+2
+	if !r.provesHeader(next) {
+		narrow := len(current.cells) < r.width-1
+		setApart := (note && otherWidth || gap && current.isProse()) && !r.resemblesData(next)
+		return r.profile.typed() == 0 && (current.isComment() || !current.faulty() && (narrow || setApart))
+	}
+
+	// One word in a number column is an odd cell rather than a name, if the rest looks like the data.
+	if r.profile.typed() < 2 && r.provesHeader(current) && r.resemblesData(next) {
+		return false
+	}
+	return note || current.isComment() || !r.mayBeHeader(current) || !r.provesHeader(current) ||
+		next.distinct() && (current.filled < next.filled || otherWidth && len(next.cells) >= r.width)
+}
+
+// resemblesData reports whether a text cell of x is a code like those below it, or recurs in its column.
+func (r *reading) resemblesData(x record) bool {
+	for j, kind := range x.kinds[:min(len(x.kinds), len(r.profile))] {
+		if !kind.isText() || r.profile[j].kind.isValue() {
+			continue
+		}
+		stem := strings.TrimRightFunc(x.cells[j], isDigit)
+		if slices.ContainsFunc(r.sample, func(y record) bool {
+			return y.line > x.line && j < len(y.cells) && y.kinds[j] == kind && y.raw != x.raw &&
+				strings.TrimRightFunc(y.cells[j], isDigit) == stem
+		}) {
+			return true
 		}
 	}
-	return n
+	return false
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"io"
+	"iter"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/jsonscan"
@@ -38,8 +39,6 @@ func (s *Sampler) csvRows(t *File) [][]string {
 		return out
 	}
 
-	var ch csvscan.Chunk
-	skip := t.HasHeader
 	text := bufio.NewReaderSize(chars, 4*samplerBytes)
 	head, _ := text.Peek(4 * samplerBytes)
 	_, n, ok := skipLines(head, int(t.BaseLine))
@@ -47,21 +46,32 @@ func (s *Sampler) csvRows(t *File) [][]string {
 		return out
 	}
 
-	for sc := csvscan.New(text, t.csvDialect(), t.Limits.LineBytes); sc.Next(&ch) == nil; {
-		for i := range ch.Records {
-			if skip {
-				skip = false
-				continue
-			}
-			if ch.Records[i].Fault == csvscan.NoFault {
-				out = append(out, cells(&ch, &ch.Records[i], t.Dialect.CSV().Escape))
-			}
-			if len(out) == SampleRows {
-				return out
-			}
+	for ch, rec := range t.records(text) {
+		if out = append(out, cells(ch, rec, t.Dialect.CSV().Escape)); len(out) == SampleRows {
+			break
 		}
 	}
 	return out
+}
+
+// records iterates over the normalized, faultless records in the beginning of a CSV file after its preamble.
+func (f *File) records(text io.Reader) iter.Seq2[*csvscan.Chunk, *csvscan.Record] {
+	return func(yield func(*csvscan.Chunk, *csvscan.Record) bool) {
+		view, ch := *f, &csvscan.Chunk{}
+		view.Scanner = csvscan.New(text, f.csvDialect(), f.Limits.LineBytes)
+		for normalizer := view.NewNormalizer(); view.Scanner.Next(ch) == nil; {
+			normalizer.RemoveHeader(ch)
+			if _, err := normalizer.RemoveFiller(ch); err != nil {
+				return // the load reports it
+			}
+			normalizer.Repair(ch)
+			for i := range ch.Records {
+				if rec := &ch.Records[i]; rec.Fault == csvscan.NoFault && !yield(ch, rec) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // FirstRows returns up to SampleRows records from a scanner that produces no escapes.

@@ -218,12 +218,12 @@ func (c *Coordinator) wait(ctx context.Context) error {
 }
 
 // selfContained reports whether a chunk scans the same in isolation. An unclosed quote depends on later bytes, and a
-// leading LF may complete the previous chunk's CRLF.
+// leading LF may complete the previous chunk's CRLF. Workers do not repair records.
 func selfContained(ch *rows.Chunk) bool {
 	for i := range ch.Records {
 		if f := ch.Records[i].Fault; f != csvscan.NoFault && f != csvscan.FaultStrayQuote {
 			return false
 		}
 	}
-	return ch.Data[0] != '\n'
+	return ch.Contiguous && ch.Data[0] != '\n'
 }

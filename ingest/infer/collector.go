@@ -119,7 +119,7 @@ func (c *Collector) Finish(reader *rows.Reader, remote []Partial) *Evidence {
 	}
 
 	e := c.Interim(reader.Counts, remote)
-	e.Trailer = reader.Trailer
+	e.Trailer, e.Findings = reader.Trailer, reader.Findings()
 	e.Malformed = c.malformed
 	return e
 }

@@ -15,6 +15,7 @@ import (
 type Evidence struct {
 	Counts    rows.Counts
 	Trailer   []dialect.SkippedLine
+	Findings  dialect.Report
 	Charset   dialect.CharsetEvidence
 	Malformed reject.Summary // records that are rejected under any types
 	Warnings  []string

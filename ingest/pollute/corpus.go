@@ -37,10 +37,10 @@ func Corpus() []Case {
 // pickKinds takes kinds of different groups, in the order in which they apply.
 func pickKinds(all []kind, r *rand.Rand, n int) []kind {
 	var out []kind
-	taken := map[string]bool{}
+	used := map[string]bool{}
 	for len(out) < n {
-		if k := all[r.IntN(len(all))]; !taken[k.group] {
-			taken[k.group] = true
+		if k := all[r.IntN(len(all))]; !used[k.group] {
+			used[k.group] = true
 			out = append(out, k)
 		}
 	}

@@ -17,11 +17,11 @@ type file struct {
 	lineEnd                  func(i int) string
 	header                   bool
 	quoteAll                 bool
-	ends                     bool // records end with a delimiter
+	trailingDelimiter        bool
 	noFinalEnd               bool
 	charset                  string
-	mark                     bool
-	top, bottom              []string
+	bom                      bool
+	preamble, trailer        []string
 	bad                      map[int]func(text string) string // by row: corrupts the line so that it is rejected
 	blanks                   map[int]int                      // blank lines before a row
 	declared                 bool
@@ -45,22 +45,22 @@ type Case struct {
 
 // build generates the file and its expected outcome.
 func (f *file) build(name string) Case {
-	c := Case{Name: name, Options: f.options, Preamble: int64(len(f.top)), Trailer: int64(len(f.bottom))}
+	c := Case{Name: name, Options: f.options, Preamble: int64(len(f.preamble)), Trailer: int64(len(f.trailer))}
 	var b strings.Builder
 	line, ends := int64(1), 0
 	end := func() string { ends++; return f.lineEnd(ends) }
-	put := func(text string) {
+	write := func(text string) {
 		b.WriteString(text)
 		line += 1 + int64(strings.Count(text, "\n"))
 	}
-	for _, t := range f.top {
-		put(t)
+	for _, t := range f.preamble {
+		write(t)
 		b.WriteString(end())
 	}
 
 	if f.header {
 		c.Header = 1
-		put(f.record(f.headers()))
+		write(f.record(f.headers()))
 		b.WriteString(end())
 	}
 
@@ -73,24 +73,24 @@ func (f *file) build(name string) Case {
 
 		fields, wants := f.row(i)
 		text := f.record(fields)
-		if f.ends {
+		if f.trailingDelimiter {
 			text += f.delimiter
 		}
-		if spoil := f.bad[i]; spoil != nil {
+		if corrupt := f.bad[i]; corrupt != nil {
 			c.Bad = append(c.Bad, line)
-			text = spoil(text)
+			text = corrupt(text)
 		} else {
 			c.Rows = append(c.Rows, strings.Join(wants, "|"))
 		}
 
-		put(text)
-		if i < len(f.cols[0].cells)-1 || len(f.bottom) > 0 || !f.noFinalEnd {
+		write(text)
+		if i < len(f.cols[0].cells)-1 || len(f.trailer) > 0 || !f.noFinalEnd {
 			b.WriteString(end())
 		}
 	}
 
-	for _, t := range f.bottom {
-		put(t)
+	for _, t := range f.trailer {
+		write(t)
 		b.WriteString(end())
 	}
 
@@ -178,7 +178,7 @@ func (f *file) encode(text string) []byte {
 	switch f.charset {
 	case "utf-16le", "utf-16be":
 		var out []byte
-		if f.mark {
+		if f.bom {
 			text = "\ufeff" + text
 		}
 		for _, u := range utf16.Encode([]rune(text)) {
@@ -197,7 +197,7 @@ func (f *file) encode(text string) []byte {
 		return out
 	}
 
-	if f.mark {
+	if f.bom {
 		text = "\ufeff" + text
 	}
 	return []byte(text)

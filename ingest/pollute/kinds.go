@@ -97,7 +97,7 @@ func lineEndKinds() []kind {
 }
 
 func charsetKinds() []kind {
-	set := func(name string, mark bool) func(f *file) { return func(f *file) { f.charset, f.mark = name, mark } }
+	set := func(name string, mark bool) func(f *file) { return func(f *file) { f.charset, f.bom = name, mark } }
 	return []kind{
 		{name: "mark", apply: set("utf-8", true)},
 		{name: "utf-16le", apply: set("utf-16le", true)},
@@ -136,34 +136,34 @@ func headerKinds() []kind {
 
 func preambleKinds() []kind {
 	return []kind{
-		{name: "preamble", apply: func(f *file) { f.top = []string{"Laboratory report", "Hospital H0042", ""} }},
-		{name: "one title", apply: func(f *file) { f.top = []string{"Export of 2025"} }},
+		{name: "preamble", apply: func(f *file) { f.preamble = []string{"Laboratory report", "Hospital H0042", ""} }},
+		{name: "one title", apply: func(f *file) { f.preamble = []string{"Export of 2025"} }},
 		{name: "padded title", apply: func(f *file) {
-			f.top = []string{
+			f.preamble = []string{
 				"Laboratory report" + strings.Repeat(f.delimiter, len(f.cols)-1),
 				strings.Repeat(f.delimiter, len(f.cols)-1),
 			}
 		}},
 		{name: "skip declared", apply: func(f *file) {
-			f.top = []string{f.record(f.headers()), "not the header yet"}
+			f.preamble = []string{f.record(f.headers()), "not the header yet"}
 			f.options["skip"] = "2"
 		}},
-		{name: "sep line", apply: func(f *file) { f.top = []string{"sep=" + f.delimiter} }},
-		{name: "comment", apply: func(f *file) { f.top = []string{"# made by LabSys 3.1"} }},
+		{name: "sep line", apply: func(f *file) { f.preamble = []string{"sep=" + f.delimiter} }},
+		{name: "comment", apply: func(f *file) { f.preamble = []string{"# made by LabSys 3.1"} }},
 	}
 }
 
 func trailerKinds() []kind {
 	return []kind{
-		{name: "total", apply: func(f *file) { f.bottom = []string{"Total" + f.delimiter + "40"} }},
-		{name: "row count", apply: func(f *file) { f.bottom = []string{"(40 rows)"} }},
-		{name: "two lines of trailer", apply: func(f *file) { f.bottom = []string{"TOTAL: 40", "End of report"} }},
+		{name: "total", apply: func(f *file) { f.trailer = []string{"Total" + f.delimiter + "40"} }},
+		{name: "row count", apply: func(f *file) { f.trailer = []string{"(40 rows)"} }},
+		{name: "two lines of trailer", apply: func(f *file) { f.trailer = []string{"TOTAL: 40", "End of report"} }},
 		{name: "padded total", apply: func(f *file) {
-			f.bottom = []string{"Total" + strings.Repeat(f.delimiter, len(f.cols)-2) + "40" + f.delimiter}
+			f.trailer = []string{"Total" + strings.Repeat(f.delimiter, len(f.cols)-2) + "40" + f.delimiter}
 		}},
 		{name: "trailer declared", apply: func(f *file) {
 			fields, _ := f.row(0)
-			f.bottom = []string{f.record(fields)}
+			f.trailer = []string{f.record(fields)}
 			f.options["trailer"] = "1"
 		}},
 	}
@@ -233,7 +233,7 @@ func dateKinds() []kind {
 }
 
 func rowKinds() []kind {
-	spoil := func(rows []int, how func(f *file) func(string) string) func(f *file) {
+	corrupt := func(rows []int, how func(f *file) func(string) string) func(f *file) {
 		return func(f *file) {
 			for _, i := range rows {
 				f.bad[i] = how(f)
@@ -241,35 +241,35 @@ func rowKinds() []kind {
 		}
 	}
 	return []kind{
-		{name: "short rows", apply: spoil([]int{3, 17, 18}, func(f *file) func(string) string {
+		{name: "short rows", apply: corrupt([]int{3, 17, 18}, func(f *file) func(string) string {
 			return func(s string) string { return "77" + f.delimiter + "x" + f.delimiter + "y" }
 		})},
-		{name: "long rows", apply: spoil([]int{5, 20}, func(f *file) func(string) string {
+		{name: "long rows", apply: corrupt([]int{5, 20}, func(f *file) func(string) string {
 			return func(s string) string { return s + f.delimiter + "x" + f.delimiter + "y" }
 		})},
-		{name: "growing width", apply: spoil([]int{30, 31, 32}, func(f *file) func(string) string {
+		{name: "growing width", apply: corrupt([]int{30, 31, 32}, func(f *file) func(string) string {
 			return func(s string) string { return s + f.delimiter + "x" }
 		})},
-		{name: "stray quotes", apply: spoil([]int{6, 21}, func(f *file) func(string) string {
+		{name: "stray quotes", apply: corrupt([]int{6, 21}, func(f *file) func(string) string {
 			return func(s string) string { return f.quote + "a" + f.quote + "b" + f.delimiter + "c" }
 		})},
 		{
 			name: "NUL bytes",
-			apply: spoil([]int{9}, func(f *file) func(string) string {
+			apply: corrupt([]int{9}, func(f *file) func(string) string {
 				return func(s string) string { return s + "\x00" }
 			}),
 		},
 		{
 			name: "bytes of no charset",
-			apply: spoil([]int{9, 10}, func(f *file) func(string) string {
+			apply: corrupt([]int{9, 10}, func(f *file) func(string) string {
 				return func(s string) string { return s + "\xff" }
 			}),
 		},
-		{name: "a quote never closed", apply: spoil([]int{12}, func(f *file) func(string) string {
+		{name: "a quote never closed", apply: corrupt([]int{12}, func(f *file) func(string) string {
 			return func(s string) string { return f.quote + "open" + f.delimiter + s }
 		})},
 		{name: "blank lines", apply: func(f *file) { f.blanks[4], f.blanks[19] = 1, 3 }},
-		{name: "a delimiter at every end", apply: func(f *file) { f.ends = true }},
+		{name: "a delimiter at every end", apply: func(f *file) { f.trailingDelimiter = true }},
 	}
 }
 

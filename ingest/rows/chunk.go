@@ -3,6 +3,7 @@ package rows
 import (
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/storage/batch"
 )
 
@@ -11,8 +12,12 @@ type Chunk struct {
 	csvscan.Chunk
 	Result *convert.Result // set if the Reader converts
 
-	skipped Counts        // header and trailer records removed from the chunk
+	skipped Counts        // header, filler and trailer records removed from the chunk
 	ready   chan struct{} // closed once Result is set
+}
+
+func (c *Chunk) countRemoved(r dialect.Removed) {
+	c.skipped.add(Counts{Header: r.Header, Blank: r.Blank, Bytes: r.Bytes})
 }
 
 // Span returns the length of the chunk's records in the text.

@@ -70,8 +70,9 @@ type Reader struct {
 	offloadedBytes atomic.Int64
 
 	// Owned by the scanning goroutine until ordered is closed.
-	err       error
-	offloaded Counts
+	err        error
+	offloaded  Counts
+	normalizer *dialect.Normalizer
 }
 
 // Scan starts a Reader that does not convert.
@@ -105,7 +106,7 @@ func newReader(file *dialect.File, offloader Offloader) *Reader {
 		n = converters() + 1
 	}
 	r := &Reader{
-		file: file, offloader: offloader,
+		file: file, offloader: offloader, normalizer: file.NewNormalizer(),
 		ordered: make(chan *Chunk, n), work: make(chan *Chunk, n), free: make(chan *Chunk, n),
 	}
 	for range n {
@@ -162,6 +163,9 @@ func (r *Reader) release(c *Chunk) {
 	default: // an extra chunk from acquire
 	}
 }
+
+// Findings reports the irregular records of the file. It is valid once Next has reported the end.
+func (r *Reader) Findings() dialect.Report { return r.normalizer.Findings() }
 
 // StopConverting makes the Reader only scan from now on. The Result of later chunks is meaningless.
 func (r *Reader) StopConverting() { r.converting.Store(false) }

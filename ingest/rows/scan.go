@@ -16,35 +16,54 @@ func (r *Reader) scan(ctx context.Context) {
 	defer close(r.work)
 	defer r.offloader.EndInput()
 
-	var pending []*Chunk
-	expectHeader := r.file.HasHeader
-	for {
-		c := r.acquire(ctx, len(pending))
-		if c == nil {
-			r.err = context.Cause(ctx)
-			return
-		}
-		if r.err = r.file.Scanner.Next(&c.Chunk); r.err != nil {
-			break
-		}
-
-		c.skipped = Counts{}
-		if expectHeader && len(c.Records) > 0 {
-			expectHeader = false
-			c.skipped = Counts{Header: 1, Bytes: c.Records[0].Span}
-			c.Records = slices.Delete(c.Records, 0, 1)
-		}
-		for pending = append(pending, c); r.clearOfTrailer(pending); pending = pending[1:] {
-			r.dispatch(pending[0])
-		}
-	}
-
-	if r.err == io.EOF {
+	pending, err := r.scanChunks(ctx)
+	if r.err = err; err == io.EOF {
 		r.removeTrailer(pending)
 	}
 	for _, c := range pending {
-		r.dispatch(c)
+		if err := r.dispatch(c); err != nil {
+			r.err = err
+			return
+		}
 	}
+}
+
+// scanChunks dispatches chunks until the scanner stops, and returns those that are still pending.
+func (r *Reader) scanChunks(ctx context.Context) (pending []*Chunk, err error) {
+	for {
+		c := r.acquire(ctx, len(pending))
+		if c == nil {
+			return nil, context.Cause(ctx)
+		}
+		if err := r.file.Scanner.Next(&c.Chunk); err != nil {
+			return pending, err
+		}
+
+		c.skipped = Counts{}
+		c.countRemoved(r.normalizer.RemoveHeader(&c.Chunk))
+		if r.file.Dialect.Trailer == nil { // filler must not hide a trailer, but a declared trailer counts it
+			if err := r.removeFiller(c); err != nil {
+				return nil, err
+			}
+		}
+		if len(c.Records) == 0 && len(pending) > 0 { // or a long run of blank lines would pile up
+			pending[len(pending)-1].skipped.addChunk(c)
+			r.release(c)
+			continue
+		}
+
+		for pending = append(pending, c); r.clearOfTrailer(pending); pending = pending[1:] {
+			if err := r.dispatch(pending[0]); err != nil {
+				return nil, err
+			}
+		}
+	}
+}
+
+func (r *Reader) removeFiller(c *Chunk) error {
+	removed, err := r.normalizer.RemoveFiller(&c.Chunk)
+	c.countRemoved(removed)
+	return err
 }
 
 // acquire returns a chunk to fill, or nil after cancellation. Pending chunks cannot return to the pool, so it allocates
@@ -66,13 +85,20 @@ func (r *Reader) acquire(ctx context.Context, pending int) *Chunk {
 	}
 }
 
-func (r *Reader) dispatch(c *Chunk) {
+func (r *Reader) dispatch(c *Chunk) error {
+	if r.file.Dialect.Trailer != nil {
+		if err := r.removeFiller(c); err != nil {
+			return err
+		}
+	}
+	r.normalizer.Repair(&c.Chunk)
+
 	// A worker scans the chunk's bytes again, and would mistake skipped records for data.
 	if c.skipped == (Counts{}) && r.offloader.Offload(c) {
 		r.offloaded.addChunk(c)
 		r.offloadedBytes.Store(r.offloaded.RecordBytes)
 		r.release(c)
-		return
+		return nil
 	}
 
 	c.ready = make(chan struct{})
@@ -82,6 +108,7 @@ func (r *Reader) dispatch(c *Chunk) {
 		close(c.ready)
 	}
 	r.ordered <- c
+	return nil
 }
 
 // clearOfTrailer reports whether the trailer cannot reach into the first pending chunk.
@@ -90,20 +117,50 @@ func (r *Reader) clearOfTrailer(pending []*Chunk) bool {
 		return false
 	}
 	following := 0
-	for _, c := range pending[1:] {
-		following += len(c.Records)
+	for i, c := range pending {
+		n := len(c.Records)
+		if r.file.Dialect.Trailer == nil && n > 0 && c.Records[n-1].Span > dialect.MaxTrailerBytes {
+			return true
+		}
+		if i > 0 {
+			following += n
+		}
 	}
 	return following >= r.file.TrailerWindow()
 }
 
+// trailerLength returns the number of records in the trailer. It begins at the earliest record that is certainly part
+// of it, or that follows a blank line which sets it apart from the data.
+func (r *Reader) trailerLength(last []*Chunk) (length int) {
+	examined, next := 0, int64(0)
+	for _, c := range slices.Backward(last) {
+		for i, rec := range slices.Backward(c.Records) {
+			doubleSpaced := i > 0 && c.Records[i-1].Offset+c.Records[i-1].Span < rec.Offset
+			if rec.Offset+rec.Span < next && !doubleSpaced {
+				length = examined
+			}
+			if examined == r.file.TrailerWindow() {
+				return length
+			}
+
+			examined, next = examined+1, rec.Offset
+			switch r.file.TrailerRole(&c.Chunk, &rec) {
+			case dialect.NotTrailer:
+				return length
+			case dialect.Trailer:
+				length = examined
+			}
+		}
+	}
+	return length
+}
+
 // removeTrailer removes the trailer's records from the file's last chunks.
 func (r *Reader) removeTrailer(last []*Chunk) {
+	length := r.trailerLength(last)
 	for _, c := range slices.Backward(last) {
-		for n := len(c.Records); n > 0; n-- {
+		for n := len(c.Records); n > 0 && len(r.Trailer) < length; n-- {
 			rec := &c.Records[n-1]
-			if len(r.Trailer) == r.file.TrailerWindow() || !r.file.IsTrailer(&c.Chunk, rec) {
-				return
-			}
 			r.Trailer = append(r.Trailer, dialect.NewSkippedLine(rec.Line+r.file.BaseLine, c.Raw(rec)))
 			c.skipped.add(Counts{Trailer: 1, Bytes: rec.Span})
 			c.Records = c.Records[:n-1]

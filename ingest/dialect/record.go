@@ -1,0 +1,122 @@
+package dialect
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+)
+
+// record is a copy of a scanned record, prepared for the heuristics.
+type record struct {
+	line     int64 // in the file
+	raw      string
+	cells    []string // nil if the record is faulty
+	kinds    []cellKind
+	filled   int  // cells that are not blank
+	quoted   bool // the first cell is
+	afterGap bool // a blank line precedes it
+}
+
+func newRecord(cells []string) record {
+	r := record{cells: cells, kinds: make([]cellKind, len(cells))}
+	for j, cell := range cells {
+		if r.kinds[j] = kindOf(cell); r.kinds[j] != kindBlank {
+			r.filled++
+		}
+	}
+	return r
+}
+
+func copyRecord(ch *csvscan.Chunk, rec *csvscan.Record, escape byte) record {
+	r := record{}
+	if rec.Fault == csvscan.NoFault {
+		r = newRecord(cells(ch, rec, escape))
+		r.quoted = ch.Row(rec)[0].Quoted()
+	}
+	r.line, r.raw = rec.Line, string(ch.Raw(rec))
+	return r
+}
+
+func (r record) faulty() bool    { return r.cells == nil }
+func (r record) blank() bool     { return r.filled == 0 && !r.faulty() }
+func (r record) hasValues() bool { return slices.ContainsFunc(r.kinds, cellKind.isValue) }
+
+// used returns the number of cells up to the last one that is not blank.
+func (r record) used() int {
+	n := len(r.kinds)
+	for n > 0 && r.kinds[n-1] == kindBlank {
+		n--
+	}
+	return n
+}
+
+// distinct reports whether no cell occurs twice, blanks aside.
+func (r record) distinct() bool {
+	seen := make(map[string]bool, r.filled)
+	for j, cell := range r.cells {
+		if r.kinds[j] != kindBlank {
+			seen[strings.TrimSpace(cell)] = true
+		}
+	}
+	return len(seen) == r.filled
+}
+
+// isRule recognizes a horizontal rule such as ----,--,-----.
+func (r record) isRule() bool {
+	return consistsOf(r.raw, `-=_+:" `+delimiters) && (strings.Contains(r.raw, "---") || strings.Contains(r.raw, "==="))
+}
+
+// isComment recognizes "# note" and the first line of a TOA5 logger file, but not the headers "#,name" and "#id,name".
+func (r record) isComment() bool {
+	text := strings.TrimPrefix(r.raw, `"`)
+	return strings.HasPrefix(text, "# ") && !strings.HasPrefix(text, "# of ") ||
+		strings.HasPrefix(text, "##") || strings.HasPrefix(text, "//") || strings.HasPrefix(text, "TOA5")
+}
+
+// isProperty recognizes a label with its value, such as Printed:,2025-06-30.
+func (r record) isProperty() bool {
+	return r.used() == 2 && strings.HasSuffix(r.cells[0], ":") && !strings.HasSuffix(r.cells[1], ":")
+}
+
+// isProse reports whether the record is punctuated like a sentence or a "key: value" pair.
+func (r record) isProse() bool {
+	if r.faulty() || r.isComment() {
+		return true
+	}
+	first := r.cells[0]
+	return strings.HasSuffix(first, ":") || strings.Contains(first, ": ") || r.spaced()
+}
+
+// spaced reports whether a space follows every delimiter that precedes text.
+func (r record) spaced() bool {
+	return r.used() > 1 && !slices.ContainsFunc(r.cells[1:], func(c string) bool { return c != "" && c[0] != ' ' })
+}
+
+// familiarNames counts the cells that are common column names.
+func (r record) familiarNames() (n int) {
+	for _, cell := range r.cells {
+		if valueName.MatchString(cell) || textName.MatchString(cell) || subjectName.MatchString(cell) {
+			n++
+		}
+	}
+	return n
+}
+
+// sameNames reports whether two records differ at most in case, quoting and spaces.
+func (r record) sameNames(other record) bool {
+	return slices.EqualFunc(r.cells, other.cells, func(a, b string) bool { return foldName(a) == foldName(b) })
+}
+
+func count(records []record, test func(record) bool) (n int) {
+	for _, r := range records {
+		if test(r) {
+			n++
+		}
+	}
+	return n
+}
+
+func filter(records []record, keep func(record) bool) []record {
+	return slices.DeleteFunc(slices.Clone(records), func(r record) bool { return !keep(r) })
+}

@@ -122,7 +122,11 @@ func TestRandomConventions(t *testing.T) {
 	}
 
 	var exact, advised, failed int
-	for seed := range uint64(files) {
+	seeds := []uint64{10346, 16847, 24197, 26136} // rare combinations
+	for seed := range uint64(files - len(seeds)) {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range seeds {
 		export := pollute.Random(seed)
 		switch got, declared, diff := followAdvice(t.Context(), &export); {
 		case diff != "":

@@ -41,6 +41,7 @@ func (f *fastScan) seek(p int) {
 func (f *fastScan) run(c *Chunk) {
 	data, words, fields := f.data, f.s.index.ends, f.fields
 	delimiter, quote, quoting := f.s.dialect.Delimiter, f.s.dialect.Quote, f.s.dialect.Quote != 0
+	special := max(quote, ' ') // letters and digits are greater, so most fields take one comparison
 	n, start, word, ends := f.n, f.start, f.word, f.ends
 	for {
 		for ends == 0 {
@@ -51,7 +52,7 @@ func (f *fastScan) run(c *Chunk) {
 		}
 
 		p := word*block + bits.TrailingZeros64(ends)
-		if b := data[start]; (b == quote || b == ' ') && quoting {
+		if b := data[start]; b <= special && (b == quote || b == ' ') && quoting {
 			f.n, f.start, f.word, f.ends = n, start, word, ends
 			if p = f.scanQuoted(p); p < 0 {
 				return
@@ -131,14 +132,17 @@ func (f *fastScan) endRecord(c *Chunk, p int) bool {
 		return false
 	}
 
-	f.s.emit(c, Record{
-		Start:  uint32(f.pos),
-		End:    uint32(p),
-		First:  uint32(f.first),
-		Fields: uint32(f.n - f.first),
-	}, next, 1+f.lines)
-	if p == f.pos && !f.s.keepEmpty {
-		f.n = f.first // a blank line
+	if s := f.s; p > f.pos { // like emit, but builds the record in place
+		c.Records = append(c.Records, Record{})
+		r := &c.Records[len(c.Records)-1]
+		r.Offset, r.Line, r.Span = s.offset+int64(f.pos), s.line, int64(next-f.pos)
+		r.Start, r.End, r.First, r.Fields = uint32(f.pos), uint32(p), uint32(f.first), uint32(f.n-f.first)
+		s.line, s.keepEmpty = s.line+1+f.lines, s.dialect.EmptyRecords
+	} else {
+		s.emit(c, Record{Start: uint32(p), End: uint32(p), First: uint32(f.first), Fields: 1}, next, 1)
+		if !s.keepEmpty {
+			f.n = f.first // a blank line
+		}
 	}
 	f.pos, f.start, f.first, f.lines = next, next, f.n, 0
 	return true

@@ -28,6 +28,7 @@ type Normalizer struct {
 	totals       map[string]bool
 	headingStart prefilter
 	totalStart   prefilter
+	suspects     prefilter // the union of both
 	seen         findings
 }
 
@@ -62,6 +63,10 @@ func (f *File) NewNormalizer() *Normalizer {
 	}
 	n.indexHeadings()
 	n.indexTotals()
+	for b := range n.suspects {
+		n.suspects[b] = n.headingStart[b] | n.totalStart[b]
+	}
+
 	scanner.ReserveWidth(f.Width)
 	if !n.quoteDeclared {
 		scanner.SplitWhen(n.shouldSplit)
@@ -104,6 +109,28 @@ func (n *Normalizer) RemoveHeader(ch *csvscan.Chunk) (removed Removed) {
 	n.headerLeft -= k
 	ch.Records = slices.Delete(ch.Records, 0, k)
 	return removed
+}
+
+// Regular reports whether no record of a chunk needs a closer look, as is usual. It is the only
+// cost per record of a regular file, and is best paid while the chunk is still in the cache.
+func (n *Normalizer) Regular(ch *csvscan.Chunk) bool {
+	if n.layout == nil {
+		return true
+	}
+
+	records, fields, data, width, suspects := ch.Records, ch.Fields, ch.Data, uint32(len(n.names)), &n.suspects
+	for i := range records {
+		rec := &records[i]
+		if rec.Fields != width {
+			return false
+		}
+		first := fields[rec.First]
+		size := first.End() - first.Start
+		if size == 0 || suspects[data[first.Start]]>>(size%64)&1 != 0 || rec.End-first.End() <= width && width > 1 {
+			return false
+		}
+	}
+	return true
 }
 
 // RemoveFiller removes records without a value, and repetitions of the header and the preamble. It fails at a header
@@ -195,7 +222,8 @@ func (n *Normalizer) isOtherHeader(ch *csvscan.Chunk, rec *csvscan.Record) bool 
 }
 
 // Repair gives the data records of a chunk the table's width where it may, and notes those that do not look like data.
-func (n *Normalizer) Repair(ch *csvscan.Chunk) {
+// regular is the result of Regular, or false.
+func (n *Normalizer) Repair(ch *csvscan.Chunk, regular bool) {
 	if n.layout == nil {
 		return
 	}
@@ -204,6 +232,9 @@ func (n *Normalizer) Repair(ch *csvscan.Chunk) {
 	}
 
 	n.checkLastRecord(ch)
+	if regular {
+		return
+	}
 
 	undecided := n.policy == raggedUndecided
 	for i := range ch.Records {

@@ -115,7 +115,7 @@ func (r *reading) pickWidth() {
 		weight := n * min(width-1, 2)
 		if n == 1 {
 			weight = min(weight, 1)
-		} else if r.headed[width] {
+		} else if r.headed[width] || r.headed[width-1] && n > r.widths[width-1] {
 			weight = n * min(width-1, 8)
 		}
 		if weight > best || weight == best && width > r.width {
@@ -179,8 +179,8 @@ func (r *reading) body() []record {
 // misfits counts the records that do not have the usual width.
 func (r *reading) misfits() int { return r.records - r.widths[r.width] }
 
-// fit is the share of the table's records that the delimiter explains. Those with fewer cells than the first count
-// partly.
+// fit is the share of the table's records that the delimiter explains. Those with fewer cells than the first, or one
+// more, count partly.
 func (r *reading) fit() float64 {
 	first := len(r.first().cells)
 	if r.width < 2 || first == 1 {
@@ -191,7 +191,7 @@ func (r *reading) fit() float64 {
 		switch {
 		case width == r.width || width == first:
 			return 1
-		case width > 1 && width < first:
+		case width > 1 && width <= first+1:
 			return 0.8
 		}
 		return 0

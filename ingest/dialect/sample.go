@@ -64,7 +64,7 @@ func (f *File) records(text io.Reader) iter.Seq2[*csvscan.Chunk, *csvscan.Record
 			if _, err := normalizer.RemoveFiller(ch); err != nil {
 				return // the load reports it
 			}
-			normalizer.Repair(ch)
+			normalizer.Repair(ch, false)
 			for i := range ch.Records {
 				if rec := &ch.Records[i]; rec.Fault == csvscan.NoFault && !yield(ch, rec) {
 					return

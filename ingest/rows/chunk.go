@@ -13,6 +13,7 @@ type Chunk struct {
 	Result *convert.Result // set if the Reader converts
 
 	skipped Counts        // header, filler and trailer records removed from the chunk
+	regular bool          // see dialect.Normalizer.Regular
 	ready   chan struct{} // closed once Result is set
 }
 

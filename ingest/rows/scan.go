@@ -41,6 +41,7 @@ func (r *Reader) scanChunks(ctx context.Context) (pending []*Chunk, err error) {
 
 		c.skipped = Counts{}
 		c.countRemoved(r.normalizer.RemoveHeader(&c.Chunk))
+		c.regular = r.normalizer.Regular(&c.Chunk)
 		if r.file.Dialect.Trailer == nil { // filler must not hide a trailer, but a declared trailer counts it
 			if err := r.removeFiller(c); err != nil {
 				return nil, err
@@ -61,6 +62,9 @@ func (r *Reader) scanChunks(ctx context.Context) (pending []*Chunk, err error) {
 }
 
 func (r *Reader) removeFiller(c *Chunk) error {
+	if c.regular {
+		return nil
+	}
 	removed, err := r.normalizer.RemoveFiller(&c.Chunk)
 	c.countRemoved(removed)
 	return err
@@ -91,7 +95,7 @@ func (r *Reader) dispatch(c *Chunk) error {
 			return err
 		}
 	}
-	r.normalizer.Repair(&c.Chunk)
+	r.normalizer.Repair(&c.Chunk, c.regular)
 
 	// A worker scans the chunk's bytes again, and would mistake skipped records for data.
 	if c.skipped == (Counts{}) && r.offloader.Offload(c) {

@@ -1,13 +1,15 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
-	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Query accepts one statement. It returns once the columns are known: a failure before that is the returned error, one
@@ -49,7 +51,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 
 // parseAndRun runs the statement, retrying with --x as a comment if necessary.
 func (s *execution) parseAndRun() (*Result, error) {
-	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes}
+	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes, LoneComments: s.session.MySQLDialect()}
 	res, err := s.runWith(options)
 	if s.executing == nil && s.needs.InDashComment(err) {
 		// SELECT a --note did not bind as a - -note. Nothing has run yet, so a retry is safe.
@@ -92,6 +94,11 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 		return nil, err
 	}
 
+	transaction := transactionHandler{s}
+	if err := transaction.useSnapshot(stmt); err != nil {
+		return nil, err
+	}
+
 	switch n := stmt.(type) {
 	case sqlparse.Query:
 		s.applyMaxExecutionTime()
@@ -116,12 +123,19 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 		return s.executePrepared(n)
 	case *sqlparse.Deallocate:
 		return s.deallocate(n)
+	case *sqlparse.Transaction:
+		return transaction.run(n)
+	case *sqlparse.NoOp:
+		return transaction.noOp(n)
 	}
 
 	if s.req.ReadOnly {
 		return nil, readOnlyError()
 	}
+	return transaction.write(stmt)
+}
 
+func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 	switch n := stmt.(type) {
 	case *sqlparse.CreateTable:
 		return newDDL(s).createTable(n)
@@ -192,7 +206,9 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 }
 
 func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
+	n.Database = cmp.Or(n.Database, s.session.Settings[sessions.DatabaseSetting].S)
 	h := showHandler{
+		mysql:     s.session.MySQLDialect(),
 		sql:       s.req.SQL,
 		guard:     s.guard,
 		snap:      s.snap,
@@ -210,10 +226,14 @@ func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
 }
 
 func (s *execution) useDatabase(n *sqlparse.Use) (*Result, error) {
-	for _, d := range []string{"", system.Database, "information_schema"} {
-		if strings.EqualFold(n.Database, d) {
-			return s.constantResult(&logical.Values{}), nil
-		}
+	next := s.session.Clone()
+	switch strings.ToLower(n.Database) {
+	case "", system.Database:
+		delete(next.Settings, sessions.DatabaseSetting)
+		return s.saveSettings(next)
+	case system.InformationSchema:
+		next.Settings[sessions.DatabaseSetting] = schema.TextValue(system.InformationSchema)
+		return s.saveSettings(next)
 	}
 	return nil, sqlparse.Errorf(s.req.SQL, n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q",
 		n.Database).

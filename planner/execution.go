@@ -178,6 +178,7 @@ func (s *execution) newBinder() *bind.Binder {
 		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env, SnapshotAt: s.tablesAsOf,
 		Principal: s.principal.Name, OnTable: s.footprint.addTable,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
+		Use: s.session.Settings[sessions.DatabaseSetting].S,
 	}
 }
 

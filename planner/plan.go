@@ -45,6 +45,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 
 	tables := systemTables{
 		snap:      s.snap,
+		mysql:     s.session.MySQLDialect(),
 		env:       s.env,
 		guard:     s.guard,
 		footprint: s.footprint,

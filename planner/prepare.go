@@ -91,6 +91,7 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 			plain := *q
 			plain.Into, n = nil, &plain
 		}
+		n, _ = withoutSleep(n)
 		_, err = probe.newBinder().Bind(n)
 	case *sqlparse.Explain:
 		_, err = probe.newBinder().Bind(n.Query)

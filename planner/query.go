@@ -11,6 +11,11 @@ import (
 
 // runQuery plans a query and starts it.
 func (s *execution) runQuery(q sqlparse.Query) (*Result, error) {
+	q, seconds := withoutSleep(q)
+	if err := s.sleep(seconds); err != nil {
+		return nil, err
+	}
+
 	plan, err := s.planQuery(q)
 	if err != nil {
 		return nil, err

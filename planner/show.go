@@ -30,14 +30,22 @@ func (h *showHandler) tableFor(n *sqlparse.Show) (*logical.Values, error) {
 		// Warnings travel with each result; a session does not keep them.
 		v = textTable([]string{"Level", "Code", "Message"})
 	case sqlparse.ShowFunctions:
-		v = showFunctions()
+		if h.mysql {
+			v = h.showFixed("procedures") // tools expect stored functions
+		} else {
+			v = showFunctions()
+		}
 	case sqlparse.ShowTableStatus:
 		v = h.showStatus(information)
 	case sqlparse.ShowFixed:
 		v = h.showFixed(n.Topic)
 	case sqlparse.ShowCreateDatabase:
+		create := "CREATE DATABASE "
+		if n.IfNotExists {
+			create += "IF NOT EXISTS "
+		}
 		v = textTable([]string{"Database", "Create Database"},
-			[]string{n.Database, "CREATE DATABASE `" + n.Database + "`"})
+			[]string{n.Database, create + "`" + n.Database + "`"})
 	default:
 		if v, err = h.showTable(n, information); err != nil {
 			return nil, err

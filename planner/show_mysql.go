@@ -92,7 +92,7 @@ func (h *showHandler) showColumns(t *schema.Table, full bool) *logical.Values {
 			collation = "utf8mb4_bin"
 		}
 
-		row := textValues(c.Name, strings.ToLower(c.Type.String()), "YES", key, "", "")
+		row := textValues(c.Name, system.ColumnType(c.Type, h.mysql), "YES", key, "", "")
 		row[4] = schema.NullValue(schema.TypeVarchar)
 		if full {
 			row = append(slices.Insert(row, 2, textOrNull(collation)), textValues(privileges, "")...)

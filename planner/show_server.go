@@ -19,6 +19,7 @@ import (
 // showHandler computes the results of SHOW and DESCRIBE.
 type showHandler struct {
 	sql       string // for error positions
+	mysql     bool   // describe tables in MySQL's terms
 	guard     *guard.Resolver
 	snap      *catalog.Snapshot
 	settings  map[string]schema.Value // session overrides
@@ -53,6 +54,16 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 	case "status":
 		return textTable([]string{"Variable_name", "Value"},
 			[]string{"Threads_running", strconv.Itoa(len(h.registry.list()))})
+	case "log status":
+		return none("File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB", "Executed_Gtid_Set")
+	case "logs":
+		return none("Log_name", "File_size", "Encrypted")
+	case "replica status":
+		return none("Replica_IO_State", "Source_Host", "Source_User", "Source_Port", "Seconds_Behind_Source")
+	case "replicas":
+		return none("Server_Id", "Host", "Port", "Source_Id", "Replica_UUID")
+	case "profiles":
+		return none("Query_ID", "Duration", "Query")
 	case "errors":
 		return none("Level", "Code", "Message")
 	case "plugins":
@@ -82,10 +93,11 @@ func (h *showHandler) showProcesses() *logical.Values {
 func (h *showHandler) showVariables(global bool) *logical.Values {
 	v := textTable([]string{"Variable_name", "Value"})
 	vars := system.Variables()
+	names := slices.Sorted(maps.Keys(vars)) // not every setting is a variable
 	if !global {
 		maps.Copy(vars, h.settings)
 	}
-	for _, name := range slices.Sorted(maps.Keys(vars)) {
+	for _, name := range names {
 		v.Rows = append(v.Rows, []schema.Value{schema.TextValue(name), schema.TextValue(vars[name].String())})
 	}
 	return v

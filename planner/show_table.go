@@ -2,7 +2,6 @@ package planner
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -55,7 +54,7 @@ func (h *showHandler) showTable(n *sqlparse.Show, information bool) (*logical.Va
 			sqlparse.Errorf(h.sql, n.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
 				WithHint("use SHOW CREATE TABLE")
 	case sqlparse.ShowCreateTable:
-		return textTable([]string{"Table", "Create Table"}, []string{t.Name, createText(t)}), nil
+		return textTable([]string{"Table", "Create Table"}, []string{t.Name, createText(t, h.mysql)}), nil
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil
 	case sqlparse.ShowColumns:
@@ -68,55 +67,23 @@ func (h *showHandler) showView(n *sqlparse.Show, v system.View) (*logical.Values
 	switch n.Kind {
 	case sqlparse.ShowCreateTable, sqlparse.ShowCreateView:
 		return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},
-			[]string{v.Name, viewText(v.Table), "utf8mb4", "utf8mb4_bin"}), nil
+			[]string{v.Name, viewText(v.Table, h.mysql), "utf8mb4", "utf8mb4_bin"}), nil
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil
 	}
 	return h.showColumns(v.Table, n.Full), nil
 }
 
-// createText returns the CREATE TABLE statement for t. The codec and any attached location appear as comments.
-func createText(t *schema.Table) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "CREATE TABLE `%s` (\n", t.Name)
-	for i, c := range t.Columns {
-		comma := ","
-		if i == len(t.Columns)-1 {
-			comma = ""
-		}
-		typ := c.Type.String()
-		switch c.Type.Kind {
-		case schema.Varchar:
-			typ = "TEXT"
-		case schema.Timestamp:
-			typ = "DATETIME(6)"
-		}
-		fmt.Fprintf(&b, "  `%s` %s%s\n", c.Name, typ, comma)
-	}
-
-	if t.IsAttached() {
-		fmt.Fprintf(&b, ") /* %s */", strings.ReplaceAll(t.Describe(), "*/", "* /"))
-		return b.String()
-	}
-
-	b.WriteString(")")
-	if len(t.PartitionBy) > 0 {
-		fmt.Fprintf(&b, "\nPARTITION BY (%s)", system.PartitionText(t))
-	}
-	if len(t.SortBy) > 0 {
-		fmt.Fprintf(&b, "\nORDER BY (%s)", system.SortText(t))
-	}
-	if t.Codec != schema.CodecZstd {
-		fmt.Fprintf(&b, " /* codec: %s */", t.Codec)
-	}
-	return b.String()
-}
-
 // viewText returns the CREATE VIEW statement for v.
-func viewText(v *schema.Table) string {
+func viewText(v *schema.Table, mysql bool) string {
 	names := make([]string, len(v.Columns))
 	for i, c := range v.Columns {
 		names[i] = "`" + c.Name + "`"
 	}
-	return "CREATE VIEW `" + v.Name + "` (" + strings.Join(names, ", ") + ") AS " + v.View.Query
+
+	create := "CREATE"
+	if mysql {
+		create += " SQL SECURITY INVOKER" // MySQL's default is DEFINER
+	}
+	return create + " VIEW `" + v.Name + "` (" + strings.Join(names, ", ") + ") AS " + v.View.Query
 }

@@ -12,6 +12,7 @@ import (
 // systemTables produces the rows of the system tables for one statement.
 type systemTables struct {
 	snap      *catalog.Snapshot
+	mysql     bool // describe tables in MySQL's terms
 	env       *expr.Env
 	guard     *guard.Resolver
 	footprint *Footprint

@@ -5,6 +5,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -30,7 +31,7 @@ func (s *systemTables) populate(b *bind.Binder, n logical.Node) (logical.Node, e
 }
 
 func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
-	if rows, ok := system.InformationRows(informationCatalog{b, s.guard}, v.Source); ok {
+	if rows, ok := system.InformationRows(informationCatalog{b, s.guard, s}, v.Source); ok {
 		v.Rows = rows
 		return nil
 	}
@@ -122,8 +123,24 @@ func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
 type informationCatalog struct {
 	*bind.Binder
 	*guard.Resolver
+	tables *systemTables
 }
 
 func (c informationCatalog) Privileges() []system.Privilege {
 	return accounts.Privileges(c.Rights(), c.VisibleTables())
 }
+
+func (c informationCatalog) Partitions(t *schema.Table) (list []system.Partition) {
+	if len(t.PartitionBy) == 0 || !c.Access(t).Whole() {
+		return nil
+	}
+	for p := range c.tables.snap.Partitions(t.ID) {
+		path := t.PartitionPath(p.Values)
+		list = append(list, system.Partition{Path: path, Rows: p.Totals.Rows, Bytes: p.Totals.Bytes})
+	}
+	return list
+}
+
+func (informationCatalog) Keywords() map[string]bool { return sqlparse.Keywords() }
+
+func (c informationCatalog) MySQLDialect() bool { return c.tables.mysql }

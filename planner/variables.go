@@ -19,21 +19,18 @@ type variableSetter struct {
 	onWarning func(Warning)
 }
 
-// assign validates a system variable and stores it in next. Variables without effect are left unchanged.
-func (s *variableSetter) assign(next *sessions.State, x sqlparse.Setting, v schema.Value) error {
+// variableCheck validates a value and returns it in the form to store.
+type variableCheck func(sqlparse.Setting, schema.Value) (schema.Value, error)
+
+// store validates a system variable and stores it in next. Variables without effect are left unchanged.
+func (s *variableSetter) store(next *sessions.State, x sqlparse.Setting, v schema.Value) error {
 	if x.Global {
 		return sqlparse.Errorf(s.sql, x.Pos, errs.Meaning, "global-variable", 1227,
 			"%s cannot be set globally: server settings are fixed at startup", x.Name).
 			WithHint("write SET SESSION %s = ... for your own statements", x.Name)
 	}
 
-	check := map[string]func(sqlparse.Setting, schema.Value) (schema.Value, error){
-		"time_zone":               s.timeZone,
-		"sql_mode":                s.sqlMode,
-		"max_execution_time":      s.nonNegativeInt,
-		"sql_select_limit":        s.nonNegativeInt,
-		"div_precision_increment": s.divisionDigits,
-	}[x.Name]
+	check := s.checkFor(x.Name)
 	if check == nil {
 		return s.ignoredVariable(x, v)
 	}
@@ -48,6 +45,33 @@ func (s *variableSetter) assign(next *sessions.State, x sqlparse.Setting, v sche
 		next.Settings[x.Name] = v
 	}
 	return err
+}
+
+// checkFor returns nil for a variable that is unknown or cannot affect results.
+func (s *variableSetter) checkFor(name string) variableCheck {
+	switch name {
+	case "time_zone":
+		return s.timeZone
+	case "sql_mode":
+		return s.sqlMode
+	case "max_execution_time", "sql_select_limit", "wait_timeout", "net_read_timeout", "net_write_timeout":
+		return s.nonNegativeInt
+	case "div_precision_increment":
+		return s.divisionDigits
+	case "autocommit", "transaction_read_only", "tx_read_only", "sql_safe_updates":
+		return s.onOrOff
+	case "transaction_isolation", "tx_isolation":
+		return s.oneOf("READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE")
+	case sessions.DialectSetting:
+		return s.oneOf("assay", "mysql")
+	case "names", "charset", "character_set_client", "character_set_connection", "character_set_results":
+		return s.characterSet
+	case "lc_time_names", "default_week_format":
+		return s.onlyDefault
+	case "group_concat_max_len":
+		return s.concatLength
+	}
+	return nil
 }
 
 // wrongValue returns the error for an invalid value.
@@ -158,22 +182,11 @@ func (s *variableSetter) wrongMode(x sqlparse.Setting, mode string) error {
 // ignoredVariable accepts variables that clients set on connect but that have no effect.
 func (s *variableSetter) ignoredVariable(x sqlparse.Setting, v schema.Value) error {
 	known, ok := system.Variables()[x.Name]
-	text := v.String()
 	switch {
-	case x.Name == "autocommit" && x.Value != nil && text != "1" && !strings.EqualFold(text, "on") &&
-		!strings.EqualFold(text, "true"):
-		return sqlparse.Errorf(s.sql, x.Pos, errs.Meaning, "no-transactions", 1235, "autocommit cannot be %s", text).
-			WithHint("each statement is committed by itself; one that changed rows can be reverted")
-	case x.Name == "names" || x.Name == "charset" || x.Name == "autocommit" || x.Value == nil && ok ||
-		ok && known.String() == text:
+	case ok && (x.Value == nil || known.String() == v.String()):
 		return nil
 	case ok:
 		s.onWarning(Warning{Code: "variable-ignored", Message: x.Name + " keeps its value, " + known.String()})
-		return nil
-	case x.Value == nil && slices.Contains(noOpVariables(), x.Name):
-		return nil
-	case slices.Contains(noOpVariables(), x.Name):
-		s.onWarning(Warning{Code: "variable-ignored", Message: x.Name + " has no effect here"})
 		return nil
 	}
 
@@ -181,25 +194,4 @@ func (s *variableSetter) ignoredVariable(x sqlparse.Setting, v schema.Value) err
 		x.Name).
 		WithHint("user variables start with @").
 		Suggest(sqlparse.Nearest(x.Name, slices.Collect(maps.Keys(system.Variables())))...)
-}
-
-// noOpVariables lists MySQL session variables for features that do not exist here: its buffers, locks, keys and
-// protocol.
-func noOpVariables() []string {
-	return []string{
-		"auto_increment_increment", "auto_increment_offset", "big_tables", "bulk_insert_buffer_size",
-		"character_set_database", "character_set_filesystem", "collation_database",
-		"completion_type", "cte_max_recursion_depth", "default_storage_engine", "foreign_key_checks",
-		"information_schema_stats_expiry", "innodb_lock_wait_timeout", "innodb_strict_mode",
-		"join_buffer_size", "lc_messages", "lock_wait_timeout", "long_query_time", "low_priority_updates",
-		"max_heap_table_size", "max_join_size", "max_length_for_sort_data",
-		"max_seeks_for_key", "max_sort_length", "net_buffer_length", "net_read_timeout", "optimizer_prune_level",
-		"optimizer_search_depth", "optimizer_switch", "profiling", "query_cache_type",
-		"range_optimizer_max_mem_size", "read_buffer_size", "read_rnd_buffer_size", "resultset_metadata",
-		"session_track_gtids", "session_track_schema", "session_track_state_change",
-		"session_track_system_variables", "session_track_transaction_info", "sort_buffer_size", "sql_auto_is_null",
-		"sql_big_selects", "sql_buffer_result", "sql_log_bin", "sql_log_off", "sql_notes",
-		"sql_quote_show_create", "sql_safe_updates", "sql_warnings", "tmp_table_size", "transaction_read_only",
-		"tx_read_only", "unique_checks", "updatable_views_with_limit",
-	}
 }

@@ -107,9 +107,10 @@ func TestSoakHiddenRows(t *testing.T) {
 
 func compareTwins(t *testing.T, random int) {
 	statements := []string{
+		"SELECT * FROM information_schema.partitions",
 		"SUMMARIZE labs", "SHOW TABLE STATUS", "SHOW CREATE TABLE labs", "SELECT * FROM information_schema.tables",
 		"SELECT * FROM segments", "SELECT * FROM partitions", "SELECT * FROM rejects", "SELECT * FROM metrics",
-		"SELECT source, accepted, stored_bytes FROM deliveries", "SELECT COUNT(DISTINCT _segment) FROM labs",
+		"SELECT source, accepted, bytes_in FROM deliveries", "SELECT COUNT(DISTINCT _segment) FROM labs",
 		"SELECT id FROM labs TABLESAMPLE BERNOULLI (50)", "DELETE FROM labs WHERE site = 'south'",
 		"WITH RECURSIVE r (i) AS (SELECT MIN(id) FROM labs UNION SELECT 1 FROM r) SELECT * FROM r",
 	}

@@ -58,6 +58,7 @@ func (r *resolver) resolveName(c clause, e *sqlparse.Column) (expr.Expr, error) 
 func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error) {
 	found := s.lookup(c.Table, c.Name)
 	switch {
+	case c.Database != "" && !s.hasTable(c.Database, c.Table): // it may be in an outer query
 	case len(found) == 1 && s.cols[found[0]].denied:
 		return nil, r.report.Errorf(c.Pos, errs.Denied, "access-denied", 1143, "you lack the SELECT right on column %q",
 			c.Name).WithHint("SHOW GRANTS lists your rights; an administrator can grant more")
@@ -141,12 +142,13 @@ func (r *resolver) unknownColumn(s *scope, c *sqlparse.Column) error {
 		}
 	}
 
-	if c.Table != "" && !s.hasTable(c.Table) {
+	if c.Table != "" && !s.hasTable(c.Database, c.Table) {
 		errno := 1054
 		if c.Name == "*" {
 			errno = 1051
 		}
-		return r.report.Errorf(c.Pos, errs.Meaning, "unknown-table", errno, "table %q is not in FROM", c.Table).
+		name := strings.TrimPrefix(c.Database+"."+c.Table, ".")
+		return r.report.Errorf(c.Pos, errs.Meaning, "unknown-table", errno, "table %q is not in FROM", name).
 			Suggest(sqlparse.Nearest(c.Table, tables)...)
 	}
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -15,10 +16,11 @@ type scope struct{ cols []scopeColumn }
 type scopeColumn struct {
 	table, name string
 	typ         schema.Type
-	hidden      bool // not in SELECT *
-	denied      bool // the principal may not read it
-	qualified   bool // accessible only as TABLE.NAME, because USING merged it
-	order       int  // position in its table, for TABLE.*
+	hidden      bool   // not in SELECT *
+	database    string // "" for system.Database
+	denied      bool   // the principal may not read it
+	qualified   bool   // accessible only as TABLE.NAME, because USING merged it
+	order       int    // position in its table, for TABLE.*
 }
 
 // matchesQualifier reports whether the column is accessible under a table name, or unqualified if table is "".
@@ -80,11 +82,10 @@ func (s *scope) displayName(i int) string {
 	return c.name
 }
 
-func (s *scope) hasTable(table string) bool {
-	for _, c := range s.cols {
-		if strings.EqualFold(c.table, table) {
-			return true
-		}
-	}
-	return false
+// hasTable reports whether a table is in scope. The database may be "".
+func (s *scope) hasTable(database, table string) bool {
+	return slices.ContainsFunc(s.cols, func(c scopeColumn) bool {
+		return strings.EqualFold(c.table, table) &&
+			(database == "" || strings.EqualFold(database, cmp.Or(c.database, system.Database)))
+	})
 }

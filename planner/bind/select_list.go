@@ -57,8 +57,9 @@ func itemName(it sqlparse.SelectItem) string {
 }
 
 func (s *selectBinder) bindStar(it sqlparse.SelectItem) error {
-	if it.Table != "" && !s.scope.hasTable(it.Table) {
-		return s.names.unknownColumn(s.scope, &sqlparse.Column{Pos: it.Pos, Table: it.Table, Name: "*"})
+	if it.Table != "" && !s.scope.hasTable(it.Database, it.Table) {
+		return s.names.unknownColumn(s.scope,
+			&sqlparse.Column{Pos: it.Pos, Database: it.Database, Table: it.Table, Name: "*"})
 	}
 	if len(s.scope.cols) == 0 {
 		return s.report.Errorf(it.Pos, errs.Meaning, "no-tables", 1096, "SELECT * needs a FROM")

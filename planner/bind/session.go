@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -79,7 +80,7 @@ func (s *session) evalFunction(e *sqlparse.Call) (schema.Value, bool) {
 	case "version":
 		return schema.TextValue(system.ServerVersion), true
 	case "database", "schema":
-		return schema.TextValue(s.currentDatabase()), true
+		return schema.TextValue(cmp.Or(s.database, system.Database)), true
 	case "user", "current_user", "session_user", "system_user":
 		return schema.TextValue(s.principal), true
 	case "connection_id":
@@ -109,13 +110,6 @@ func (s *session) paramValueOf(p *sqlparse.Param) (schema.Value, error) {
 		return v, s.report.Errorf(p.Pos, errs.Invalid, "bad-parameter", 1210, "parameter :%s: %s", p.Name, err)
 	}
 	return v, nil
-}
-
-func (s *session) currentDatabase() string {
-	if s.database == "" {
-		return system.Database
-	}
-	return s.database
 }
 
 // divIncrement returns how many more decimals a quotient displays than its dividend.

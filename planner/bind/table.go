@@ -36,11 +36,7 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 		return b.bindAsOf(t)
 	}
 
-	database := t.Database
-	if database == "" {
-		database = b.session.currentDatabase()
-	}
-
+	database := cmp.Or(t.Database, b.session.database, system.Database)
 	alias := cmp.Or(t.Alias, t.Name)
 	if err := b.countTable(t.Pos); err != nil {
 		return nil, nil, err
@@ -148,6 +144,9 @@ func (b *tableBinder) bindInformationTable(t *sqlparse.TableName, alias string) 
 		return nil, nil, e.Suggest(sqlparse.Nearest(t.Name, system.InformationTables())...)
 	}
 	s := newScope(alias, columns)
+	for i := range s.cols {
+		s.cols[i].database = system.InformationSchema
+	}
 	return &logical.Values{Columns: columns, Source: system.InformationSchema + "." + strings.ToLower(t.Name)}, s, nil
 }
 

@@ -45,6 +45,8 @@ type Show struct {
 	Topic    string // the topic of ShowFixed
 	Like     string // pattern, "" for none
 	Where    Expr   // evaluated over the result columns
+
+	IfNotExists bool // SHOW CREATE DATABASE IF NOT EXISTS
 }
 
 func (*Show) statement() {}
@@ -64,6 +66,8 @@ type Setting struct {
 	User   bool   // @name
 	Global bool   // server scope rather than session scope
 	Value  Expr   // nil for DEFAULT
+
+	NextTransaction bool // SET TRANSACTION without SESSION
 }
 
 // Set is SET of variables.
@@ -133,3 +137,32 @@ type Assignment struct {
 	Name
 	Value Expr
 }
+
+// TransactionKind identifies a statement that controls a transaction.
+type TransactionKind uint8
+
+// The statements that control a transaction.
+const (
+	Begin TransactionKind = iota
+	Commit
+	Rollback
+	RollbackToSavepoint
+)
+
+// Transaction is BEGIN, COMMIT or ROLLBACK.
+type Transaction struct {
+	Kind                TransactionKind
+	ReadOnly, ReadWrite bool
+	Snapshot            bool // WITH CONSISTENT SNAPSHOT
+	Chain               bool // AND CHAIN
+}
+
+func (*Transaction) statement() {}
+
+// NoOp is a statement with nothing to do here, such as LOCK TABLES, FLUSH TABLES or a comment for another server.
+type NoOp struct {
+	Tables []TableName // must exist
+	Locks  bool
+}
+
+func (*NoOp) statement() {}

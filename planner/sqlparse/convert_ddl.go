@@ -51,6 +51,9 @@ func (c *statementConverter) tableClauses(spec *vt.TableSpec, out *CreateTable) 
 	}
 
 	for _, o := range spec.Options {
+		if o.String == "utf8mb4" || o.String == "utf8mb4_bin" {
+			continue // true of every table
+		}
 		out.Ignored = append(out.Ignored, strings.ToUpper(o.Name))
 	}
 }
@@ -144,6 +147,14 @@ func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 }
 
 func (c *statementConverter) dropTable(n *vt.DropTable) Statement {
+	// There are no temporary tables, and a permanent one of the same name must stay.
+	if n.Temp {
+		if !n.IfExists {
+			c.loc.unsupportedAt(c.loc.verbPos(), "TEMPORARY tables", "")
+		}
+		return &NoOp{}
+	}
+
 	out := &DropTable{IfExists: n.IfExists}
 	for _, t := range n.FromTables {
 		p := c.loc.target(t.Qualifier.String(), t.Name.String())

@@ -51,10 +51,7 @@ func (c *exprConverter) expr(e vt.Expr) Expr {
 	case *vt.Variable:
 		return c.variable(n)
 	case *vt.AssignmentExpr:
-		c.loc.unsupportedAt(c.expr(n.Left).Position(),
-			"an assignment within an expression, whose value would depend on the order in which rows are computed",
-			"write SET @x = ... by itself; running totals are SUM(x) OVER (ORDER BY ...)")
-		return &Literal{}
+		return c.assignment(n)
 	case *vt.IntroducerExpr:
 		return c.expr(n.Expr)
 	case *vt.CollateExpr:

@@ -74,7 +74,9 @@ func (c *queryConverter) selectQuery(n *vt.Select) *Select {
 	if c.selectPrefix(q, n) {
 		q.Items = c.selectItems(n.SelectExprs.Exprs[1:], spans[min(1, len(spans)):])
 	} else if n.SelectExprs != nil {
+		c.exprs.assignments = onlyInformation(n.From...)
 		q.Items = c.selectItems(n.SelectExprs.Exprs, spans)
+		c.exprs.assignments = false
 	}
 
 	for _, t := range n.From {
@@ -83,6 +85,9 @@ func (c *queryConverter) selectQuery(n *vt.Select) *Select {
 		}
 	}
 
+	if onlyInformation(n.From...) {
+		dropBinaryCasts(n)
+	}
 	if n.Where != nil {
 		q.Where = c.exprs.expr(n.Where.Expr)
 	}
@@ -107,6 +112,9 @@ func (c *queryConverter) selectQuery(n *vt.Select) *Select {
 	}
 
 	c.orderAndLimits(q, n)
+	if onlyInformation(n.From...) {
+		c.adaptInformationQuery(q)
+	}
 	if n.Into != nil {
 		for _, v := range n.Into.VarList {
 			q.Into = append(q.Into, c.exprs.variable(v))

@@ -2,11 +2,8 @@ package sqlparse
 
 import (
 	"cmp"
-	"strings"
 
 	vt "vitess.io/vitess/go/vt/sqlparser"
-
-	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
 )
 
 func (c *statementConverter) show(n *vt.Show) Statement {
@@ -93,21 +90,4 @@ func showFixed(c vt.ShowCommandType) string {
 		return "open tables"
 	}
 	return ""
-}
-
-// parseClientShow parses the SHOW statements that clients send on connect and the grammar lacks. It returns nil for any
-// other statement.
-func parseClientShow(s *lex.Source) Statement {
-	if s.Tokens[0].Type != vt.SHOW {
-		return nil
-	}
-	at := 1
-	if strings.EqualFold(s.RawAt(at), "full") {
-		at++
-	}
-	switch what := strings.ToLower(s.RawAt(at)); what {
-	case "processlist", "events", "errors":
-		return &Show{Pos: s.Tokens[0].Pos(), Kind: ShowFixed, Topic: what}
-	}
-	return nil
 }

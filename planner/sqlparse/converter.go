@@ -11,6 +11,8 @@ import (
 type exprConverter struct {
 	loc      *locator
 	subquery func(vt.TableStatement) Query // converts a query nested in an expression
+
+	assignments bool // @x := y is allowed, because inlineAssignments will remove it
 }
 
 // queryConverter converts SELECT, VALUES, set operations and their FROM clauses.

@@ -22,7 +22,7 @@ func parseUnbridged(t *testing.T, text string) Statement {
 	}
 
 	for _, step := range []func() error{s.Tokenize, s.CheckNesting, s.CheckVerb, s.CheckMisreadings} {
-		if step() != nil {
+		if step() != nil || len(s.Tokens) == 0 {
 			return nil
 		}
 	}
@@ -124,7 +124,7 @@ func FuzzBridge(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if s.Tokenize() == nil && s.CheckNesting() == nil {
+		if s.Tokenize() == nil && len(s.Tokens) > 0 && s.CheckNesting() == nil {
 			n := len(s.Tokens)
 			if _, err := bridge.ToMySQL(s); err == nil && len(s.Rewritten) > len(text)+64*n {
 				t.Fatalf("%d bytes and %d tokens became %d bytes", len(text), n, len(s.Rewritten))

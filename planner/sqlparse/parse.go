@@ -43,18 +43,22 @@ func ParseNeeds(text string, options Options) (Statement, Needs, error) {
 
 // parseTokens turns a scanned statement into a tree.
 func parseTokens(s *lex.Source) (Statement, error) {
+	if len(s.Tokens) == 0 {
+		return &NoOp{}, nil
+	}
 	if err := s.CheckNesting(); err != nil {
 		return nil, err
 	}
 	if s.IsAccessStatement() {
 		return parseAccess(s)
 	}
+	if stmt, err := parseClient(s); stmt != nil || err != nil {
+		return stmt, err
+	}
 	if err := s.CheckVerb(); err != nil {
 		return nil, err
 	}
-	if stmt := parseClientShow(s); stmt != nil {
-		return stmt, nil
-	}
+
 	prepared := preparedParser{src: s, parseText: ParseWith}
 	if stmt, err := prepared.parsePrepared(); stmt != nil || err != nil {
 		return stmt, err

@@ -72,7 +72,7 @@ func TestErrors(t *testing.T) {
 		{"INSERT IGNORE INTO t VALUES (1)", "unsupported-syntax", "t", errs.Meaning, ""},
 		{"DELETE FROM t LIMIT 1", "unsupported-syntax", "t", errs.Meaning, ""},
 		{"CALL p()", "unsupported-statement", "CALL", errs.Meaning, ""},
-		{"/*!50000 SELECT 1 */", "version-comment", "/*!", errs.Invalid, ""},
+		{"/*!50000 SELECT 1", "syntax-error", "/*!50000", errs.Invalid, ""},
 		{"CREATE TABLE t (a INT PRIMARY KEY)", "unsupported-syntax", "a", errs.Meaning, ""},
 	} {
 		_, err := sqlparse.Parse(c.sql)

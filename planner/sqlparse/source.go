@@ -10,6 +10,9 @@ import (
 // Pos is a byte range in the statement's text. Length 0 means that the position is unknown.
 type Pos = lex.Pos
 
+// OwnVersion is the version number of conditional comments that only Assay runs.
+const OwnVersion = lex.OwnVersion
+
 // Options selects between the readings of ambiguous syntax.
 type Options = lex.Options
 

@@ -26,3 +26,5 @@ func textRow(values ...string) []schema.Value {
 	}
 	return out
 }
+
+func number(n int64) schema.Value { return schema.IntValue(schema.TypeInt64, n) }

@@ -1,12 +1,16 @@
 package system
 
 import (
+	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // emptyTables returns MySQL's columns for the tables that tools query but that are always empty here: there are no
 // keys, routines, triggers or grants on databases.
-func emptyTables() map[string][]string {
+func emptyTables() map[string][]batch.Field {
 	const constraint = "CONSTRAINT_CATALOG CONSTRAINT_SCHEMA CONSTRAINT_NAME "
 	const table = "TABLE_CATALOG TABLE_SCHEMA TABLE_NAME "
 	all := map[string]string{
@@ -32,12 +36,9 @@ func emptyTables() map[string][]string {
 			PARAMETER_NAME DATA_TYPE CHARACTER_MAXIMUM_LENGTH CHARACTER_OCTET_LENGTH
 			NUMERIC_PRECISION NUMERIC_SCALE DATETIME_PRECISION CHARACTER_SET_NAME COLLATION_NAME
 			DTD_IDENTIFIER ROUTINE_TYPE`,
-		"partitions": `TABLE_CATALOG TABLE_SCHEMA TABLE_NAME PARTITION_NAME SUBPARTITION_NAME
-			PARTITION_ORDINAL_POSITION SUBPARTITION_ORDINAL_POSITION PARTITION_METHOD
-			SUBPARTITION_METHOD PARTITION_EXPRESSION SUBPARTITION_EXPRESSION
-			PARTITION_DESCRIPTION TABLE_ROWS AVG_ROW_LENGTH DATA_LENGTH MAX_DATA_LENGTH
-			INDEX_LENGTH DATA_FREE CREATE_TIME UPDATE_TIME CHECK_TIME CHECKSUM PARTITION_COMMENT
-			NODEGROUP TABLESPACE_NAME`,
+		"libraries": `LIBRARY_CATALOG LIBRARY_SCHEMA LIBRARY_NAME LIBRARY_DEFINITION LANGUAGE CREATED LAST_ALTERED
+			SQL_MODE LIBRARY_COMMENT CREATOR`,
+		"st_geometry_columns": table + "COLUMN_NAME SRS_NAME SRS_ID GEOMETRY_TYPE_NAME",
 		"plugins": `PLUGIN_NAME PLUGIN_VERSION PLUGIN_STATUS PLUGIN_TYPE PLUGIN_TYPE_VERSION
 			PLUGIN_LIBRARY PLUGIN_LIBRARY_VERSION PLUGIN_AUTHOR PLUGIN_DESCRIPTION
 			PLUGIN_LICENSE LOAD_OPTION`,
@@ -59,9 +60,23 @@ func emptyTables() map[string][]string {
 			ACTION_REFERENCE_NEW_TABLE ACTION_REFERENCE_OLD_ROW ACTION_REFERENCE_NEW_ROW CREATED
 			SQL_MODE DEFINER CHARACTER_SET_CLIENT COLLATION_CONNECTION DATABASE_COLLATION`,
 	}
-	out := map[string][]string{}
+	out := map[string][]batch.Field{}
 	for name, columns := range all {
-		out[name] = strings.Fields(columns)
+		for column := range strings.FieldsSeq(columns) {
+			out[name] = append(out[name], batch.Field{Name: column, Type: emptyColumnType(column)})
+		}
 	}
 	return out
+}
+
+// emptyColumnType infers a column's type from the last word of its name. Drivers compute with the numbers.
+func emptyColumnType(name string) schema.Type {
+	numbers := []string{
+		"POSITION", "CONSTRAINT", "LENGTH", "PRECISION", "SCALE", "UNIQUE", "INDEX", "CARDINALITY", "PART", "ORDER",
+		"SIZE", "EXTENTS", "ROWS", "FREE", "ID",
+	}
+	if slices.Contains(numbers, name[strings.LastIndexByte(name, '_')+1:]) {
+		return schema.TypeInt64
+	}
+	return schema.TypeVarchar
 }

@@ -1,6 +1,8 @@
 package system
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -17,6 +19,11 @@ type Catalog interface {
 	// ColumnPrivileges returns a list such as "select,insert".
 	ColumnPrivileges(t *schema.Table) string
 	Privileges() []Privilege
+	// Partitions returns nothing if they would reveal hidden data.
+	Partitions(t *schema.Table) []Partition
+	// Keywords says of each keyword whether it is reserved.
+	Keywords() map[string]bool
+	MySQLDialect() bool
 }
 
 // View is a view that the principal may see.
@@ -35,6 +42,18 @@ func charsetRows(Catalog) [][]schema.Value {
 
 func collationRows(Catalog) [][]schema.Value {
 	return [][]schema.Value{textRow("utf8mb4_bin", "utf8mb4", "46", "Yes", "Yes", "1", "NO PAD")}
+}
+
+func keywordRows(cat Catalog) (rows [][]schema.Value) {
+	words := cat.Keywords()
+	for _, word := range slices.Sorted(maps.Keys(words)) {
+		reserved := number(0)
+		if words[word] {
+			reserved = number(1)
+		}
+		rows = append(rows, append(textRow(word), reserved))
+	}
+	return rows
 }
 
 func schemataRows(Catalog) (rows [][]schema.Value) {
@@ -76,33 +95,36 @@ func viewRows(cat Catalog) (rows [][]schema.Value) {
 }
 
 func columnRows(cat Catalog) (rows [][]schema.Value) {
-	for _, t := range cat.VisibleTables() {
+	mysql := cat.MySQLDialect()
+	add := func(t *schema.Table, virtual []schema.Column) {
 		privileges := cat.ColumnPrivileges(t)
-		for i, c := range t.Columns {
-			rows = append(rows, columnRow(t, c, int64(i+1), "", privileges))
-		}
-		for i, c := range cat.VirtualColumns(t) {
-			rows = append(rows, columnRow(t, c, int64(len(t.Columns)+i+1), "VIRTUAL", privileges))
+		for i, c := range slices.Concat(t.Columns, virtual) {
+			rows = append(rows, columnRow(t, c, int64(i+1), ColumnType(c.Type, mysql), privileges))
 		}
 	}
 
-	for _, t := range cat.Views() {
-		for i, c := range t.Columns {
-			rows = append(rows, columnRow(t.Table, c, int64(i+1), "", cat.ColumnPrivileges(t.Table)))
+	for _, t := range cat.VisibleTables() {
+		if mysql {
+			add(t, nil) // mariadb-dump inserts into every column listed here, even a generated one
+		} else {
+			add(t, cat.VirtualColumns(t))
 		}
+	}
+	for _, v := range cat.Views() {
+		add(v.Table, nil)
 	}
 	return rows
 }
 
-func columnRow(t *schema.Table, c schema.Column, ordinal int64, extra, privileges string) []schema.Value {
-	name, _, _ := strings.Cut(c.Type.String(), "(")
-	row := textRow("def", Database, t.Name, c.Name, "YES", strings.ToLower(strings.TrimSuffix(name, " UNSIGNED")),
-		strings.ToLower(c.Type.String()), extra)
-	precision, scale := schema.NullValue(schema.TypeInt64), schema.NullValue(schema.TypeInt64)
-	if c.Type.Kind == schema.Decimal {
-		precision = schema.IntValue(schema.TypeInt64, int64(c.Type.Precision))
-		scale = schema.IntValue(schema.TypeInt64, int64(c.Type.Scale))
+func columnRow(t *schema.Table, c schema.Column, ordinal int64, columnType, privileges string) []schema.Value {
+	extra := ""
+	if ordinal > int64(len(t.Columns)) {
+		extra = "VIRTUAL GENERATED INVISIBLE"
 	}
+
+	dataType, _, _ := strings.Cut(strings.TrimSuffix(columnType, " unsigned"), "(")
+	row := textRow("def", Database, t.Name, c.Name, "YES", dataType, columnType, extra)
+	precision, scale := numericDigits(c.Type)
 
 	length := schema.NullValue(schema.TypeInt64)
 	digits := schema.NullValue(schema.TypeInt64)

@@ -64,13 +64,19 @@ func informationTables() map[string]informationTable {
 				"DEFINER", "SECURITY_TYPE", "CHARACTER_SET_CLIENT", "COLLATION_CONNECTION"),
 			viewRows,
 		},
+		"collation_character_set_applicability": {
+			textFields("COLLATION_NAME", "CHARACTER_SET_NAME"),
+			func(Catalog) [][]schema.Value { return [][]schema.Value{textRow("utf8mb4_bin", "utf8mb4")} },
+		},
+		"keywords":          {append(textFields("WORD"), intFields("RESERVED")...), keywordRows},
+		"partitions":        partitionTable(),
 		"user_privileges":   privilegeTable(),
 		"table_privileges":  privilegeTable("TABLE_SCHEMA", "TABLE_NAME"),
 		"column_privileges": privilegeTable("TABLE_SCHEMA", "TABLE_NAME", "COLUMN_NAME"),
 	}
 
 	for name, columns := range emptyTables() {
-		all[name] = informationTable{textFields(columns...), func(Catalog) [][]schema.Value { return nil }}
+		all[name] = informationTable{columns, func(Catalog) [][]schema.Value { return nil }}
 	}
 	return all
 }

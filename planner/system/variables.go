@@ -1,6 +1,9 @@
 package system
 
 import (
+	"runtime"
+	"strings"
+
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -10,8 +13,7 @@ const ServerVersion = "8.4.0-assay"
 // Variables returns the defaults of the system variables. Most exist only because MySQL clients read them on connect.
 func Variables() map[string]schema.Value {
 	text := schema.TextValue
-	number := func(n int64) schema.Value { return schema.IntValue(schema.TypeInt64, n) }
-	return map[string]schema.Value{
+	return withAbsentFeatures(map[string]schema.Value{
 		"auto_increment_increment": number(1),
 		"auto_increment_offset":    number(1),
 		"character_set_database":   text("utf8mb4"),
@@ -59,5 +61,51 @@ func Variables() map[string]schema.Value {
 		"interactive_timeout":      number(28800),
 		"div_precision_increment":  number(4),
 		"group_concat_max_len":     number(1 << 20),
+
+		"in_transaction":          number(0),
+		"sql_safe_updates":        number(0),
+		"show_create_dialect":     text("assay"),
+		"cte_max_recursion_depth": number(10_000),
+		"local_infile":            number(1),
+		"lc_time_names":           text("en_US"),
+		"default_week_format":     number(0),
+		"protocol_version":        number(10),
+		"version_compile_os":      text(runtime.GOOS),
+		"version_compile_machine": text(runtime.GOARCH),
+	})
+}
+
+// withAbsentFeatures adds the variables of what MySQL has and Assay lacks: its buffers, locks, keys, logs and files.
+// Dump files save and restore them, and administration tools read them.
+func withAbsentFeatures(vars map[string]schema.Value) map[string]schema.Value {
+	text := schema.TextValue
+	add := func(v schema.Value, names string) {
+		for name := range strings.FieldsSeq(names) {
+			vars[name] = v
+		}
 	}
+
+	add(text(""), `basedir datadir gtid_executed gtid_purged hostname log_error optimizer_switch
+		session_track_system_variables socket`)
+	add(number(0), `big_tables bulk_insert_buffer_size general_log
+		information_schema_stats_expiry innodb_lock_wait_timeout innodb_read_only join_buffer_size
+		lock_wait_timeout log_bin long_query_time low_priority_updates max_heap_table_size
+		max_join_size max_length_for_sort_data max_seeks_for_key max_sort_length offline_mode
+		optimizer_prune_level optimizer_search_depth partial_revokes range_optimizer_max_mem_size
+		read_buffer_size read_rnd_buffer_size server_id session_track_schema
+		session_track_state_change show_create_table_skip_secondary_engine
+		show_gipk_in_create_table_and_information_schema slow_query_log sort_buffer_size
+		sql_buffer_result sql_generate_invisible_primary_key sql_log_bin sql_log_off
+		sql_require_primary_key sql_warnings super_read_only tmp_table_size`)
+	add(text("NO_CHAIN"), `completion_type`)
+	add(text("Assay"), `default_tmp_storage_engine`)
+	add(text("OFF"), `event_scheduler gtid_mode session_track_gtids session_track_transaction_info`)
+	add(number(1), `explicit_defaults_for_timestamp foreign_key_checks innodb_strict_mode sql_big_selects
+		sql_notes sql_quote_show_create unique_checks`)
+	add(text("NO"), `have_query_cache`)
+	add(text("en_US"), `lc_messages`)
+	add(text("FULL"), `resultset_metadata`)
+	add(text("NONE"), `terminology_use_previous`)
+	add(text("YES"), `updatable_views_with_limit`)
+	return vars
 }

@@ -48,11 +48,7 @@ func (s *Source) withoutDashComments() string {
 	if !s.Options.DashComments {
 		return s.Text
 	}
-	out := []byte(s.Text)
-	for _, p := range s.Dashes {
-		copy(out[p.Offset:], strings.Repeat(" ", p.Length))
-	}
-	return string(out)
+	return blanked(s.Text, s.Dashes)
 }
 
 // SpacedComments returns bytes [from, to) of the text with a space added to each --x comment, so that it means the same

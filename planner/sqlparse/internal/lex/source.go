@@ -53,6 +53,7 @@ func NewSource(text string, options Options) (*Source, error) {
 type Options struct {
 	AnsiQuotes   bool // "x" is a name, as in the SQL standard, not a string
 	DashComments bool // --x begins a comment, even where MySQL could read two minus signs
+	LoneComments bool // a comment by itself is a statement, as in MySQL
 }
 
 // Warning reports legal syntax that is probably a mistake.

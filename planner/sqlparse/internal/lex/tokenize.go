@@ -9,11 +9,17 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Tokenize splits the text into tokens, dropping comments and trailing semicolons.
+// Tokenize splits the text into tokens, dropping comments and trailing semicolons. It leaves no tokens only for a
+// comment that counts as a statement.
 func (s *Source) Tokenize() error {
 	tk := s.parser.NewStringTokenizer(s.Text)
+	var comments conditionals
 	for {
 		start := s.skipSpace(tk.Pos)
+		if n := comments.skip(s.Text, start); n > 0 {
+			tk.Pos = start + n
+			continue
+		}
 		if end := s.dashComment(start); end > 0 {
 			tk.Pos = end
 			continue
@@ -34,21 +40,25 @@ func (s *Source) Tokenize() error {
 		switch {
 		case typ == vt.LEX_ERROR:
 			return s.lexError(t)
-		case strings.HasPrefix(s.Text[start:], "/*!"):
-			return s.Invalidf(Pos{Offset: start, Length: 3}, "version-comment", 1235,
-				"not supported: MySQL version comments /*! ... */").WithHint("write the statement without them")
 		case typ == vt.COMMENT && strings.HasPrefix(val, "//"):
 			return s.Invalidf(Pos{Offset: start, Length: 2}, "syntax-error", 1064, "syntax error near \"//\"").
 				WithHint("write a DIV b for integer division, -- for a comment")
 		case typ == vt.COMMENT:
+			comments.seen = comments.seen || s.Options.LoneComments
 			continue
 		case typ == vt.VALUE_ARG && s.Text[start] == '?':
 			s.Placeholders = append(s.Placeholders, start)
 		}
 		s.Tokens = append(s.Tokens, t)
 	}
+
+	if comments.open {
+		return s.Invalidf(comments.markers[len(comments.markers)-1], "syntax-error", 1064,
+			"syntax error: a comment is not closed")
+	}
+	s.Text = blanked(s.Text, comments.markers)
 	s.Rewritten = s.withoutDashComments()
-	return s.oneStatement()
+	return s.oneStatement(comments.seen)
 }
 
 func (s *Source) lexError(t Token) error {
@@ -78,12 +88,15 @@ func (s *Source) lexError(t Token) error {
 }
 
 // oneStatement drops trailing semicolons and refuses a second statement.
-func (s *Source) oneStatement() error {
+func (s *Source) oneStatement(mayBeEmpty bool) error {
 	for n := len(s.Tokens); n > 0 && s.Tokens[n-1].Type == ';'; n-- {
 		s.Tokens = s.Tokens[:n-1]
 	}
 
 	if len(s.Tokens) == 0 {
+		if mayBeEmpty {
+			return nil
+		}
 		return Errorf(s.Text, Pos{}, errs.Invalid, "empty-statement", 1065, "the statement is empty")
 	}
 

@@ -1,0 +1,84 @@
+package sessions
+
+import "github.com/assaydb/assay/storage/schema"
+
+// What a MySQL server knows about a connection is kept among the settings, so every release can read the token.
+const (
+	DialectSetting  = "show_create_dialect" // "mysql", or absent
+	DatabaseSetting = "current database"    // "information_schema", or absent
+
+	inTransaction = "in_transaction"
+	snapshotIndex = "transaction snapshot"
+	changedRows   = "transaction changed rows"
+	readOnly      = "transaction read only" // overrides the variable transaction_read_only
+)
+
+// ForMySQL returns the session that a connection over MySQL's protocol starts with.
+func ForMySQL() *State {
+	return &State{Settings: map[string]schema.Value{DialectSetting: schema.TextValue("mysql")}}
+}
+
+// MySQLDialect reports whether tables are described in MySQL's terms.
+func (s *State) MySQLDialect() bool { return s != nil && s.Settings[DialectSetting].S == "mysql" }
+
+// Autocommit reports the variable autocommit. Writes are committed at once in either case.
+func (s *State) Autocommit() bool { return s.number("autocommit", 1) != 0 }
+
+// InTransaction reports whether BEGIN, or a write without autocommit, has opened a transaction.
+func (s *State) InTransaction() bool { return s.number(inTransaction, 0) != 0 }
+
+// Transactional reports whether the client expects to end its statements with COMMIT or ROLLBACK.
+func (s *State) Transactional() bool { return s.InTransaction() || !s.Autocommit() }
+
+// ReadOnly reports whether the client has asked for writes to be refused.
+func (s *State) ReadOnly() bool { return s.number(readOnly, s.number("transaction_read_only", 0)) != 0 }
+
+// ChangedRows reports whether the open transaction has changed rows.
+func (s *State) ChangedRows() bool { return s.number(changedRows, 0) != 0 }
+
+// Snapshot returns the catalog index that the open transaction reads, or 0 for the newest.
+func (s *State) Snapshot() uint64 { return uint64(s.number(snapshotIndex, 0)) }
+
+// Begin opens a transaction that reads at a catalog index.
+func (s *State) Begin(snapshot uint64) {
+	s.setNumber(inTransaction, 1)
+	s.setNumber(snapshotIndex, int64(snapshot))
+}
+
+// SetReadOnly sets the access mode until the end of the open or next transaction.
+func (s *State) SetReadOnly(on bool) {
+	if s.setNumber(readOnly, 0); on {
+		s.setNumber(readOnly, 1)
+	}
+}
+
+// EndTransaction forgets the open transaction.
+func (s *State) EndTransaction() {
+	for _, name := range []string{inTransaction, snapshotIndex, changedRows, readOnly} {
+		delete(s.Settings, name)
+	}
+}
+
+// AfterWrite returns the session after rows were changed. A transaction gives up its snapshot to see the change.
+func (s *State) AfterWrite() *State {
+	if !s.Transactional() {
+		return s
+	}
+	next := s.Clone()
+	next.Begin(0)
+	next.setNumber(changedRows, 1)
+	return next
+}
+
+func (s *State) number(name string, absent int64) int64 {
+	if s != nil {
+		if v, ok := s.Settings[name]; ok {
+			return v.I
+		}
+	}
+	return absent
+}
+
+func (s *State) setNumber(name string, n int64) {
+	s.Settings[name] = schema.IntValue(schema.TypeInt64, n)
+}

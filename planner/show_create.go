@@ -1,0 +1,77 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// createText returns the CREATE TABLE statement for t. The codec and any attached location appear as comments. In
+// MySQL's dialect the statement also runs on MySQL and MariaDB, which skip the keys.
+func createText(t *schema.Table, mysql bool) string {
+	columns := make([]string, len(t.Columns))
+	for i, c := range t.Columns {
+		columns[i] = fmt.Sprintf("  `%s` %s", c.Name, declaredType(c.Type, mysql))
+	}
+
+	text := fmt.Sprintf("CREATE TABLE `%s` (\n%s\n)", t.Name, strings.Join(columns, ",\n"))
+	if mysql {
+		text += " DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
+	}
+	if t.IsAttached() {
+		return fmt.Sprintf("%s /* %s */", text, strings.ReplaceAll(t.Describe(), "*/", "* /"))
+	}
+
+	text += keyClauses(t, mysql)
+	if t.Codec != schema.CodecZstd {
+		text += fmt.Sprintf(" /* codec: %s */", t.Codec)
+	}
+	return text
+}
+
+func declaredType(t schema.Type, mysql bool) string {
+	switch {
+	case mysql && t.Kind == schema.Varchar:
+		return "longtext" // MySQL's TEXT holds 64 KiB
+	case mysql:
+		return strings.ToLower(declaredType(t, false))
+	case t.Kind == schema.Varchar:
+		return "TEXT"
+	case t.Kind == schema.Timestamp:
+		return "DATETIME(6)"
+	}
+	return t.String()
+}
+
+func keyClauses(t *schema.Table, mysql bool) string {
+	if mysql {
+		t = withQuotedColumns(t)
+	}
+
+	text := ""
+	if len(t.PartitionBy) > 0 {
+		text += "\nPARTITION BY (" + system.PartitionText(t) + ")"
+	}
+	if len(t.SortBy) > 0 {
+		text += "\nORDER BY (" + system.SortText(t) + ")"
+	}
+	if !mysql || text == "" {
+		return text
+	}
+
+	// SQLAlchemy warns of every line that it does not know.
+	return fmt.Sprintf(" /*!%d%s */", sqlparse.OwnVersion, strings.ReplaceAll(text, "\n", " "))
+}
+
+func withQuotedColumns(t *schema.Table) *schema.Table {
+	quoted := *t
+	quoted.Columns = slices.Clone(t.Columns)
+	for i, c := range t.Columns {
+		quoted.Columns[i].Name = "`" + c.Name + "`"
+	}
+	return &quoted
+}

@@ -1,0 +1,164 @@
+package planner
+
+import (
+	"maps"
+	"strings"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// transactionHandler offers as much of a transaction as is possible when each write is its own commit:
+//
+//	BEGIN      queries read one snapshot from here on
+//	INSERT     is committed at once, with a warning; queries read the newest data again
+//	ROLLBACK   fails, because it cannot undo the INSERT
+//	COMMIT     ends the transaction
+//
+// For tables without transactions MySQL's ROLLBACK only warns, but drivers hide warnings.
+type transactionHandler struct{ exec *execution }
+
+func (h transactionHandler) run(n *sqlparse.Transaction) (*Result, error) {
+	s := h.exec
+	if n.Kind == sqlparse.Rollback || n.Kind == sqlparse.RollbackToSavepoint {
+		if err := h.checkRollback(); err != nil {
+			return nil, err
+		}
+	}
+
+	next := s.session.Clone()
+	if n.Kind == sqlparse.Commit || n.Kind == sqlparse.Rollback || n.Kind == sqlparse.Begin && next.InTransaction() {
+		next.EndTransaction()
+	}
+	if n.Kind == sqlparse.Begin || n.Chain {
+		next.Begin(h.snapshotFor(n))
+	}
+	if n.ReadOnly || n.ReadWrite || n.Chain {
+		next.SetReadOnly(n.ReadOnly || n.Chain && s.session.ReadOnly())
+	}
+	return s.saveSettings(next)
+}
+
+func (h transactionHandler) checkRollback() error {
+	s := h.exec
+	if s.session.ChangedRows() {
+		return s.errorf(sqlparse.Pos{}, errs.Meaning, "no-transactions", 1196,
+			"the changes cannot be rolled back: each statement was committed when it ran").
+			WithHint("COMMIT ends the transaction; revert what assay.deliveries and assay.changes list to undo it")
+	}
+	if !s.session.Transactional() {
+		s.addWarning(Warning{Code: "nothing-rolled-back", Message: "no transaction is open; nothing was undone"})
+	}
+	return nil
+}
+
+func (h transactionHandler) snapshotFor(n *sqlparse.Transaction) uint64 {
+	if !n.Snapshot && strings.HasPrefix(h.exec.session.Settings["transaction_isolation"].S, "READ-") {
+		return 0
+	}
+	return h.exec.snap.Index()
+}
+
+// useSnapshot moves a statement that only reads to the snapshot of its transaction. Rights remain today's.
+func (h transactionHandler) useSnapshot(stmt sqlparse.Statement) error {
+	s := h.exec
+	index := s.session.Snapshot()
+	if index == 0 || index == s.snap.Index() || s.req.At != 0 {
+		return nil
+	}
+
+	switch stmt.(type) {
+	case sqlparse.Query, *sqlparse.Explain, *sqlparse.Show, *sqlparse.Set:
+		// The transaction may have begun on a node that is ahead of this one.
+		if err := s.catalog.WaitIndex(s.ctx, index); err != nil {
+			return err
+		}
+		snap, err := s.catalog.Snapshot().At(index)
+		if err != nil {
+			return err
+		}
+		s.snap = snap
+	}
+	return nil
+}
+
+// write runs a statement that changes something and records it in the transaction.
+func (h transactionHandler) write(stmt sqlparse.Statement) (*Result, error) {
+	s := h.exec
+	if _, ok := stmt.(*sqlparse.Kill); ok {
+		return s.dispatchWrite(stmt)
+	}
+	if err := h.checkWrite(stmt); err != nil {
+		return nil, err
+	}
+	if !s.session.Transactional() || s.req.DryRun {
+		return s.dispatchWrite(stmt)
+	}
+
+	// The session is saved first: nothing may fail after the commit, and a failed write returns no session.
+	next := s.session.AfterWrite()
+	switch stmt.(type) {
+	case *sqlparse.Insert, *sqlparse.Update, *sqlparse.Delete:
+		s.addWarning(Warning{Code: "committed", Message: "the statement is committed; ROLLBACK cannot undo it"})
+	default:
+		next.EndTransaction() // DDL commits, as in MySQL
+	}
+	if _, err := s.saveSettings(next); err != nil {
+		return nil, err
+	}
+	return s.dispatchWrite(stmt)
+}
+
+// checkWrite enforces the restrictions that the client has put on its own session.
+func (h transactionHandler) checkWrite(stmt sqlparse.Statement) error {
+	s := h.exec
+	if s.session.ReadOnly() {
+		return s.errorf(sqlparse.Pos{}, errs.Meaning, "read-only-transaction", 1792,
+			"nothing can be changed in a READ ONLY transaction").
+			WithHint("end it with COMMIT, or SET SESSION TRANSACTION READ WRITE")
+	}
+
+	allRows := false
+	switch n := stmt.(type) {
+	case *sqlparse.Update:
+		allRows = n.Where == nil
+	case *sqlparse.Delete:
+		allRows = n.Where == nil
+	case *sqlparse.CreateView:
+		if database := s.session.Settings[sessions.DatabaseSetting].S; database != "" {
+			return s.errorf(n.Pos, errs.Meaning, "system-table", 1044, "views cannot be created in %s", database).
+				WithHint("USE assay first")
+		}
+	}
+	if allRows && s.session.Settings["sql_safe_updates"].I != 0 {
+		return s.errorf(sqlparse.Pos{}, errs.Meaning, "unsafe-update", 1175, "sql_safe_updates requires WHERE").
+			WithHint("add a condition, or SET sql_safe_updates = 0")
+	}
+	return nil
+}
+
+// noOp checks the tables that a statement without effect names.
+func (h transactionHandler) noOp(n *sqlparse.NoOp) (*Result, error) {
+	s := h.exec
+	for _, t := range n.Tables {
+		describe := &sqlparse.Show{Pos: t.Pos, Kind: sqlparse.ShowColumns, Database: t.Database, Table: t.Name}
+		if _, err := s.runShow(describe); err != nil {
+			return nil, err
+		}
+	}
+
+	if n.Locks {
+		s.addWarning(Warning{Code: "not-locked", Message: "tables are never locked; BEGIN reads one snapshot"})
+	}
+	return s.constantResult(&logical.Values{}), nil
+}
+
+// saveSettings is saveSession for statements that often leave the settings as they are.
+func (s *execution) saveSettings(next *sessions.State) (*Result, error) {
+	if maps.Equal(next.Settings, s.session.Settings) {
+		return s.constantResult(&logical.Values{}), nil
+	}
+	return s.saveSession(next)
+}

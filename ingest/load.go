@@ -69,8 +69,7 @@ type load struct {
 	progress progressReporter
 }
 
-// Load reads an upload and commits it. On any error except "outcome-unknown", nothing was committed.
-func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
+func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	if err := req.validate(); err != nil {
 		return nil, err
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
@@ -71,6 +72,7 @@ type Config struct {
 	MemoryBytes    int64              // sort buffer of one load; 0 means DefaultMemoryBytes
 	Limits         source.Limits
 	Text           dialect.Limits
+	AuditLog       *audit.Log // optional
 	Logger         *slog.Logger
 	Debug          Debug
 

@@ -8,7 +8,7 @@ import (
 // NewAccessStore returns a store for the cluster's users and their rights.
 func NewAccessStore(n *Node) *access.Store {
 	if n.peers == nil {
-		return access.NewStore(n.catalog, nil)
+		return access.NewStore(n.audit.Watched(), nil)
 	}
-	return access.NewStore(n.catalog, share.NewClient(n.peers.self, n.peers.port, n.peers.storageMembers))
+	return access.NewStore(n.audit.Watched(), share.NewClient(n.peers.self, n.peers.port, n.peers.storageMembers))
 }

@@ -30,6 +30,7 @@ const noMirror = "none"
 type runningMirror struct {
 	*mirror.Mirror
 	location string
+	objects  object.Store
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
 }
@@ -81,7 +82,7 @@ func (n *Node) openMirror(ctx context.Context) error {
 		cfg.Cluster = n.mirrorCluster()
 	}
 
-	n.mirror = &runningMirror{location: location, Mirror: mirror.New(cfg), stop: func() {}}
+	n.mirror = &runningMirror{location: location, objects: objects, Mirror: mirror.New(cfg), stop: func() {}}
 	n.store.SetFetcher(n.mirror.Mirror)
 	return nil
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage"
@@ -58,6 +59,7 @@ type Node struct {
 	catalog   *consensus.Log
 	complete  *completeMarker
 	mirror    *runningMirror
+	audit     *audit.Log
 	loader    *ingest.Loader
 	grant     *operator.Grant // shared by all queries
 	engine    *planner.Engine
@@ -83,7 +85,7 @@ func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*No
 	n := &Node{settings: settings, log: log, stop: func() {}}
 	for _, step := range []func(context.Context) error{
 		n.openDataDir, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openReplicas,
-		n.startMirror,
+		n.startMirror, func(context.Context) error { return openAudit(n) },
 		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor,
 	} {
 		if err := step(ctx); err != nil {
@@ -172,13 +174,14 @@ func (n *Node) openJobs(context.Context) (err error) {
 func (n *Node) openLoader(context.Context) (err error) {
 	n.losses = newLossTracker(n)
 	cfg := ingest.Config{
-		Store:   n.store,
-		Files:   n.store,
-		Fetcher: n.losses.fetcher,
-		Catalog: n.catalog,
-		TempDir: n.path(ingestDir),
-		Logger:  n.log.With("part", "ingest"),
-		Limits:  source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
+		Store:    n.store,
+		Files:    n.store,
+		Fetcher:  n.losses.fetcher,
+		Catalog:  n.catalog,
+		TempDir:  n.path(ingestDir),
+		Logger:   n.log.With("part", "ingest"),
+		AuditLog: n.audit,
+		Limits:   source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
 		Text: dialect.Limits{
 			LineBytes: int(min(n.settings.MaxLine, dialect.MaxLineBytes)),
 			CellBytes: int(min(n.settings.MaxCell, dialect.MaxLineBytes)),
@@ -253,6 +256,7 @@ func (n *Node) openEngine(context.Context) error {
 	}
 	n.engine = planner.New(planner.Config{
 		Access:     NewAccessStore(n),
+		Audit:      n.audit,
 		Catalog:    n.catalog,
 		Statistics: n.store,
 		Rejects:    n.loader,
@@ -280,6 +284,7 @@ func (n *Node) Close() error {
 	if n.jobs != nil {
 		all = append(all, n.jobs.Close())
 	}
+	n.audit.Close()
 	if n.mirror != nil {
 		all = append(all, n.mirror.close())
 		if n.peers == nil {

@@ -57,6 +57,12 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 	}
 	defer func() { err = errors.Join(err, store.Close(ctx)) }()
 
+	seed := func(m *catalog.Machine) error {
+		if err := restoreAudit(ctx, objects, o.Data); err != nil {
+			return err
+		}
+		return consensus.Seed(filepath.Join(o.Data, raftDir), m)
+	}
 	out, err = mirror.Restore(ctx, mirror.RestoreConfig{
 		Objects:    objects,
 		Store:      store,
@@ -65,7 +71,7 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 		Lazy:       o.Lazy,
 		AllowGap:   o.AllowGap,
 		Logger:     o.Logger,
-		Catalog:    func(m *catalog.Machine) error { return consensus.Seed(filepath.Join(o.Data, raftDir), m) },
+		Catalog:    seed,
 		Progress:   func(p mirror.Progress) { o.Progress(p.Bytes, p.BytesTotal) },
 	})
 	if err != nil {

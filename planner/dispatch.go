@@ -29,7 +29,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 		}
 		s.end()
 		e.log.Info("query refused", "query", s.id, "kind", errs.KindOf(err), "code", codeOf(err))
-		return nil, err
+		return s.trail.follow(ctx, nil, err)
 	}
 
 	if s.footprint.restricted {
@@ -46,7 +46,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 	if res.source == nil {
 		res.source = &constantRows{end: s.end}
 	}
-	return res, nil
+	return s.trail.follow(ctx, res, nil)
 }
 
 // parseAndRun runs the statement, retrying with --x as a comment if necessary.
@@ -67,7 +67,7 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 		return nil, err
 	}
 
-	s.needs = needs
+	s.needs, s.options = needs, options
 	s.warn(needs.Warnings)
 	if err := s.pinSnapshot(); err != nil {
 		return nil, err
@@ -132,6 +132,9 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 	if s.req.ReadOnly {
 		return nil, readOnlyError()
 	}
+	if err := s.trail.beforeChange(stmt); err != nil {
+		return nil, err
+	}
 	return transaction.write(stmt)
 }
 
@@ -187,7 +190,7 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 
 	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
 	s.req = &req
-	s.needs = needs
+	s.needs, s.options = needs, sqlparse.Options{AnsiQuotes: p.AnsiQuotes, DashComments: true}
 	s.executing = n
 	s.warn(needs.Warnings)
 	if n.Explain == nil {

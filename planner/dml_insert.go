@@ -75,6 +75,7 @@ func (d *dmlHandler) insertResult(w *Written, replayed bool) *Result {
 		Rows:    [][]schema.Value{{idValue(w.ID), schema.IntValue(schema.TypeInt64, w.Rows)}},
 	}
 	res := d.exec.constantResult(v)
+	d.exec.footprint.changedRows = &w.Rows
 	res.CatalogIndex, res.Changed = w.Index, !replayed && !w.ID.IsZero()
 	return res
 }

@@ -320,6 +320,7 @@ func (d *dmlHandler) changeResult(c *catalog.Change, replayed bool) *Result {
 		},
 	}
 	res := d.exec.constantResult(v)
+	d.exec.footprint.changedRows = &c.Rows
 	res.CatalogIndex, res.Changed = c.Index, !replayed && !c.ID.IsZero()
 	return res
 }

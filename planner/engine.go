@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -33,6 +34,7 @@ type Config struct {
 	Catalog Catalog
 	Scatter Scatter
 	Access  *access.Store // nil: statements cannot change the catalog's access policy, which still applies
+	Audit   *audit.Log    // nil: nothing is logged
 
 	Writer     Writer     // nil: statements cannot change rows
 	Rejects    Rejects    // source of assay.rejects; if nil, that table is empty
@@ -48,6 +50,7 @@ type Engine struct {
 	scatter    Scatter
 	accounts   *access.Store
 	policies   access.Cache
+	audit      *audit.Log
 	limits     Limits
 	now        func() time.Time
 	log        *slog.Logger
@@ -71,7 +74,7 @@ func New(c Config) *Engine {
 	return &Engine{
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
-		rejects: c.Rejects, writer: c.Writer,
+		rejects: c.Rejects, writer: c.Writer, audit: c.Audit,
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]int64{}},
 	}
 }

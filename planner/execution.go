@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -37,6 +38,8 @@ type execution struct {
 	principal access.Principal
 	guard     *guard.Resolver
 	footprint *Footprint
+	trail     *trail      // nil if nothing is logged
+	auditView *audit.View // set once assay.audit is read
 
 	planOnly bool // EXPLAIN without ANALYZE: nothing may run
 
@@ -44,6 +47,7 @@ type execution struct {
 	sessionChanged bool
 	missing        *bool // see bind.Binder.Missing
 	needs          sqlparse.Needs
+	options        sqlparse.Options  // with which the text is read
 	executing      *sqlparse.Execute // the EXECUTE being run, if any
 	using          []schema.Value    // its values for ?
 	secret         bool              // they may be passwords
@@ -82,6 +86,10 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		footprint: cmp.Or(req.Footprint, &Footprint{}),
 	}
 	*s.footprint = Footprint{}
+	if e.audit.Active() {
+		s.trail = &trail{exec: s}
+	}
+
 	timeout := e.limits.Timeout
 	if req.Timeout > 0 {
 		timeout = min(timeout, req.Timeout)
@@ -177,6 +185,7 @@ func (s *execution) newBinder() *bind.Binder {
 		},
 		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env, SnapshotAt: s.tablesAsOf,
 		Principal: s.principal.Name, OnTable: s.footprint.addTable,
+		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Use: s.session.Settings[sessions.DatabaseSetting].S,
 	}

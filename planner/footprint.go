@@ -25,6 +25,8 @@ type Footprint struct {
 	snap       *catalog.Snapshot
 	trees      []logical.Node
 	deliveries []schema.ID // those that no scan accounts for
+
+	changedRows *int64 // set by INSERT, UPDATE and DELETE
 }
 
 func (f *Footprint) addTable(t *schema.Table, a bind.Access) {

@@ -39,7 +39,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	}
 
 	tree = logical.Optimize(tree, s.env, rules)
-	if s.req.Footprint != nil {
+	if s.req.Footprint != nil || s.trail != nil {
 		s.footprint.snap, s.footprint.trees = s.snap, append(s.footprint.trees, tree)
 	}
 
@@ -52,6 +52,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		visible:   accessHandler{s}.visibleQueries,
 		queries:   s.queries,
 		rejects:   s.rejects,
+		fillAudit: s.fillAudit,
 	}
 	if tree, err = tables.populate(b, tree); err != nil {
 		return nil, err

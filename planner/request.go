@@ -34,6 +34,7 @@ type Request struct {
 	Detached  bool
 	Key       string // optional idempotency key of a statement that changes rows
 	Principal Principal
+	StoredAs  string     // where the result will be kept, for the audit log
 	Footprint *Footprint // if not nil, Query fills it in
 	Debug     Debug
 }

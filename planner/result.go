@@ -26,6 +26,7 @@ type Result struct {
 	Session      *sessions.State // the updated session; nil if unchanged
 
 	source    rowSource
+	audited   *auditedRows // nil if nothing is logged
 	raised    *expr.Warnings
 	collected int // how many of raised are in Warnings
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/planner/guard"
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -19,6 +20,7 @@ type systemTables struct {
 	visible   func() []Running // the queries that the principal may see
 	queries   *registry
 	rejects   Rejects // may be nil
+	fillAudit func(*logical.Values) error
 }
 
 // deliveryHead returns the leading columns that the deliveries and rejects tables share.

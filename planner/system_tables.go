@@ -40,6 +40,9 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 	if err := s.guard.CanReadSystem(v.Source); err != nil {
 		return err
 	}
+	if v.Source == system.Audit {
+		return s.fillAudit(v)
+	}
 	if s.catalogRows(b, v) {
 		return nil
 	}

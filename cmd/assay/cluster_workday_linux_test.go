@@ -72,6 +72,10 @@ func TestWorkingDayWithKills(t *testing.T) {
 		}
 	}
 
+	d.expect("audrey", "POST /v1/audit/verify", 200, `"problems":[]`)
+	d.expect("audrey", fmt.Sprint("POST /v1/sql SELECT COUNT(*) >= ", d.months, " FROM assay.audit ",
+		"WHERE user_name = 'ben' AND action = 'select' AND outcome = 'started'"), 200, "[true]")
+	logs += d.expect("audrey", "POST /v1/sql SELECT * FROM assay.audit", 200, "revert delivery").body
 	for _, m := range d.members {
 		logs += m.p.log()
 	}

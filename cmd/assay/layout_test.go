@@ -36,6 +36,7 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus loss placement tables",
+		"audit",
 	},
 	"planner": {
 		"admission fragment logical operator/spill sessions sqlparse/internal/lex",
@@ -71,6 +72,7 @@ var innerFloors = map[string][]string{
 		"auth report",
 		"client server/encode server/jsonschema server/problem server/relay",
 		"server/accounts server/background server/download server/gate server/idempotency",
+		"server/trail",
 		"server",
 	},
 	"bench": {

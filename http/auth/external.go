@@ -11,9 +11,11 @@ import (
 
 // AdmitExternal creates or updates the user for somebody whom the identity provider has authenticated. The provider
 // decides the user's roles and mapped attributes anew at every sign-in.
-func (s *Service) AdmitExternal(ctx context.Context, person *sso.Person, from Origin) (Identity, error) {
-	id := Identity{Method: OIDC, Origin: from}
-	err := s.cfg.Store.Update(access.WithPrincipal(ctx, access.Unrestricted("oidc")), func(e *access.Edit) error {
+func (s *Service) AdmitExternal(ctx context.Context, person *sso.Person, from Origin) (id Identity, err error) {
+	defer func() { s.recordSignIn(ctx, Identity{Method: OIDC, Origin: from}, id, err) }()
+
+	id = Identity{Method: OIDC, Origin: from}
+	err = s.cfg.Store.Update(access.WithPrincipal(ctx, access.Unrestricted("oidc")), func(e *access.Edit) error {
 		user, err := externalUser(e, person)
 		if err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 )
 
 // Method is how a client proved who it is. A session keeps the method with which it was started.
@@ -59,6 +60,7 @@ type identityKey struct{}
 
 // WithIdentity returns a context that carries the identity and its access.Principal.
 func WithIdentity(ctx context.Context, id Identity) context.Context {
+	ctx = audit.WithClient(ctx, id.auditClient())
 	return access.WithPrincipal(context.WithValue(ctx, identityKey{}, id), id.Principal())
 }
 

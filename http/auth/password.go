@@ -30,7 +30,9 @@ type passwordChecker struct {
 }
 
 // VerifyPassword accepts a user's password. Unknown names cost the same time and give the same error as known ones.
-func (s *Service) VerifyPassword(ctx context.Context, name, plain string, from Origin) (Identity, error) {
+func (s *Service) VerifyPassword(ctx context.Context, name, plain string, from Origin) (id Identity, err error) {
+	defer func() { s.recordSignIn(ctx, Identity{Name: name, Method: Password, Origin: from}, id, err) }()
+
 	stored := func() (Identity, string) {
 		user, ok := s.cfg.Store.Policy().User(name)
 		if !ok {
@@ -41,8 +43,7 @@ func (s *Service) VerifyPassword(ctx context.Context, name, plain string, from O
 		}, user.PasswordHash
 	}
 
-	var id Identity
-	err := s.passwords.guesses.do(ctx, from.client()+" "+fingerprint(strings.ToLower(name)), func() error {
+	err = s.passwords.guesses.do(ctx, from.client()+" "+fingerprint(strings.ToLower(name)), func() error {
 		var hash string
 		if id, hash = stored(); s.passwords.remembers(hash, plain) {
 			return nil

@@ -71,7 +71,9 @@ func Challenge(w http.ResponseWriter, r *http.Request) {
 
 // VerifyCertificate accepts a certificate that TLS has verified, if an administrator has assigned its common name to a
 // user. Being named like a user is not enough: the authority may issue certificates for other purposes.
-func (s *Service) VerifyCertificate(ctx context.Context, cert *x509.Certificate, from Origin) (Identity, error) {
+func (s *Service) VerifyCertificate(ctx context.Context, cert *x509.Certificate, from Origin) (id Identity, err error) {
+	defer func() { s.recordSignIn(ctx, Identity{Method: Certificate, Origin: from}, id, err) }()
+
 	name := cert.Subject.CommonName
 	user, ok := s.cfg.Store.Policy().UserByCertificate(name)
 	if !ok || name == "" {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"golang.org/x/time/rate"
 )
@@ -23,10 +24,11 @@ type Catalog interface {
 
 // Config configures a Service. Only Catalog and Store are required.
 type Config struct {
-	Catalog Catalog
-	Store   *access.Store
-	Node    string
-	Logger  *slog.Logger
+	Catalog  Catalog
+	Store    *access.Store
+	Node     string
+	Logger   *slog.Logger
+	AuditLog *audit.Log // may be nil
 
 	Required       bool // ask for credentials even while there are no users
 	TokenFile      string

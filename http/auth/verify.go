@@ -25,7 +25,9 @@ func (s *Service) Verify(ctx context.Context, name, secret string, from Origin) 
 }
 
 // VerifyToken accepts an API token, a token from the token file or the secret of a session.
-func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (Identity, error) {
+func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (id Identity, err error) {
+	defer func() { s.recordSignIn(ctx, Identity{Method: APIToken, Origin: from}, id, err) }()
+
 	if token, ok := s.file.find(digestsOf(secret).Hash); ok {
 		return token.identity(from), nil
 	}
@@ -45,7 +47,7 @@ func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (
 		return Identity{}, errBadToken()
 	}
 
-	id, err := s.admit(ctx, c.identity(from))
+	id, err = s.admit(ctx, c.identity(from))
 	if err == nil {
 		s.renew(ctx, c)
 	}
@@ -56,7 +58,9 @@ func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (
 // proves with SHA1(SHA1(token)) of each of the user's API tokens, and of each token in the token file.
 func (s *Service) VerifyChallenge(
 	ctx context.Context, name string, proves func(doubleSHA1 []byte) bool, from Origin,
-) (Identity, error) {
+) (id Identity, err error) {
+	defer func() { s.recordSignIn(ctx, Identity{Name: name, Method: APIToken, Origin: from}, id, err) }()
+
 	if s.IsOpen(ctx) {
 		return Identity{Method: Open, Origin: from}, nil
 	}

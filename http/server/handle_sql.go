@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -71,7 +72,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	index := h.catalog.Snapshot().Index() // with at=, the result's own index does not cover permissions
+	before := h.catalog.Snapshot() // with at=, the result's own index does not cover permissions
 	res, err := stateOf(r).account.Query(r.Context(), h.engine, req)
 	if err != nil {
 		h.metrics.observeQuery(planner.Stats{}, err)
@@ -96,14 +97,17 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Content-Disposition", disposition(name, format))
 	}
 
+	done := res.Transfer()
 	switch {
 	case format.ServedAsFile(r.Method):
-		err = h.serveFile(w, r, req, res, format, index)
+		err = h.serveFile(w, r, req, res, format, audit.DataVersion(before))
 	case r.Method == http.MethodHead:
+		done(0, nil)
 		return nil
 	default:
 		err = streamResult(w, r, res, format, name != "")
 	}
+	done(stateOf(r).bytes, err)
 	h.metrics.observeQuery(res.Stats(), err)
 	return err
 }
@@ -177,13 +181,20 @@ func setTotals(h http.Header, res *planner.Result, rows int64) {
 // serveFile sends a result with its length and ranges. The statement was planned, and thereby authorized, for this
 // request even if the file is reused.
 func (h sqlHandlers) serveFile(
-	w http.ResponseWriter, r *http.Request, req *planner.Request, res *planner.Result, f encode.Format, index uint64,
+	w http.ResponseWriter, r *http.Request, req *planner.Request, res *planner.Result, f encode.Format, version uint64,
 ) error {
+	if now := h.catalog.Snapshot(); audit.DataVersion(now) != version {
+		version = ^now.Index() // the statement may have seen either version, so its file must match neither
+	}
+	if err := res.AwaitAudit(r.Context()); err != nil {
+		return err
+	}
+
 	return h.files.Serve(w, r, download.Result{
 		Key: api.MustMarshal([]any{
 			stateOf(r).identity.CacheKey(), req.SQL, req.Params, r.URL.RawQuery, stateOf(r).sessionToken, f,
 		}),
-		Version: max(index, res.CatalogIndex),
+		Version: version,
 		Fresh:   req.Cache == "bypass" || r.Method == http.MethodPost,
 		Release: func() { res.Close() },
 		Encode: func(file io.Writer) (http.Header, error) {

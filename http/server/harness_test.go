@@ -30,6 +30,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage"
 	"go.uber.org/goleak"
@@ -64,6 +65,7 @@ type setup struct {
 	admin  server.ClusterAdmin // default stubAdmin
 	loader func(server.Loader) server.Loader
 	engine func(server.Engine) server.Engine
+	audit  func(access.Catalog) *audit.Log // default none
 }
 
 // logBuffer captures log output.
@@ -114,7 +116,7 @@ func (stubAdmin) Lag(string) float64 { return 0 }
 func start(t *testing.T, with setup) *testServer {
 	t.Helper()
 	r := &testServer{log: &logBuffer{}, served: make(chan error, 1)}
-	parts := openParts(t, slog.New(slog.NewTextHandler(r.log, &slog.HandlerOptions{Level: with.level})))
+	parts := openParts(t, &with, slog.New(slog.NewTextHandler(r.log, &slog.HandlerOptions{Level: with.level})))
 	parts.Auth, parts.OIDC, parts.Members = openAuth(t, parts, with), with.oidc, with.peers
 	if with.admin != nil {
 		parts.Cluster = with.admin
@@ -161,7 +163,7 @@ func start(t *testing.T, with setup) *testServer {
 	return r
 }
 
-func openParts(t *testing.T, log *slog.Logger) server.Dependencies {
+func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies {
 	t.Helper()
 	dir := t.TempDir()
 	store, err := storage.Open(storage.Config{Dir: dir, Logger: log})
@@ -186,8 +188,13 @@ func openParts(t *testing.T, log *slog.Logger) server.Dependencies {
 		t.Fatal(err)
 	}
 
+	if with.audit != nil {
+		with.auth.AuditLog = with.audit(cat)
+		t.Cleanup(with.auth.AuditLog.Close)
+	}
+
 	loader, err := ingest.New(ingest.Config{
-		Store: store, Catalog: cat, TempDir: filepath.Join(dir, "ingest"), Logger: log,
+		Store: store, Catalog: cat, TempDir: filepath.Join(dir, "ingest"), Logger: log, AuditLog: with.auth.AuditLog,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -218,7 +225,7 @@ func openParts(t *testing.T, log *slog.Logger) server.Dependencies {
 	}
 	engine := planner.New(planner.Config{
 		Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}),
-		Logger: log, Access: access.NewStore(cat, nil),
+		Logger: log, Access: access.NewStore(cat, nil), Audit: with.auth.AuditLog,
 	})
 	return server.Dependencies{
 		Engine: engine, Loader: loader, Catalog: cat, Node: stubNode{}, Cluster: stubAdmin{}, Jobs: jobs,

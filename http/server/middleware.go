@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -37,8 +38,12 @@ func (s *Server) wrap(rt route) http.Handler {
 		state := &requestState{ResponseWriter: w, control: control, idle: s.cfg.IdleWrite, http2: r.ProtoMajor >= 2}
 		r.Body = &idleTimeoutBody{ReadCloser: r.Body, control: control, idle: s.cfg.IdleRead, http2: state.http2}
 		r = withState(r, state)
+		state.trail = trail.Request{
+			Auth: s.deps.Auth, Catalog: s.deps.Catalog, Operation: rt.id, Tag: rt.tag, Anonymous: rt.anonymous,
+		}
 
 		err := s.dispatch(rt, state, r)
+		state.trail.End(r, state.identity, state.status, state.bytes, err)
 		s.finish(rt, state, r, err, time.Since(start))
 		state.extendDeadline() // for the final flush by net/http
 	})
@@ -74,6 +79,9 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 		if err := state.readSession(r); err != nil {
 			return err
 		}
+	}
+	if err := state.trail.Begin(r, state.relayed); err != nil {
+		return err
 	}
 	return s.respondMetered(rt, state, r)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/quota"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/storage/errs"
@@ -35,6 +36,7 @@ type requestState struct {
 
 	caller  permit.Caller
 	account *quota.Account
+	trail   trail.Request
 	changed bool // a statement changed something, so no limit may withhold its response
 }
 

@@ -13,6 +13,7 @@ import (
 type SignIn struct {
 	Auth           string
 	AuthGrace      time.Duration
+	AuditLiterals  string
 	TLSClientAuth  string
 	PublicURL      string
 	TrustedProxies []string
@@ -32,6 +33,9 @@ func signInFields() []field {
 		duration("auth-grace", "10s",
 			"how long a node without a leader still accepts users, although it cannot learn of revocations",
 			func(s *Settings) *time.Duration { return &s.AuthGrace }),
+		choice("audit-literals", "off", []string{"on", "off"},
+			"on or off: keep the literals of statements in the audit log; passwords are never kept",
+			func(s *Settings) *string { return &s.AuditLiterals }),
 		choice("tls-client-auth", "required", []string{"required", "optional"},
 			"required or optional: whether clients need a certificate if --tls-ca is set",
 			func(s *Settings) *string { return &s.TLSClientAuth }),

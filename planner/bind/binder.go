@@ -29,6 +29,7 @@ type Binder struct {
 
 	Sizes   func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
 	OnTable func(*schema.Table, Access)            // called for each table that the statement names; may be nil
+	Auditor bool                                   // no table can shadow the name assay.audit
 
 	Warnings []Warning // appended to by every call
 }
@@ -123,7 +124,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 func (b *Binder) reporter() *diag.Reporter { return diag.NewReporter(b.Text, &b.Warnings) }
 
 func (b *Binder) newCatalog() *catalog {
-	cat := &catalog{snapshot: b.Tables, policy: b.Policy, onTable: b.OnTable, past: b.SnapshotAt}
+	cat := &catalog{snapshot: b.Tables, policy: b.Policy, onTable: b.OnTable, past: b.SnapshotAt, auditor: b.Auditor}
 	if cat.policy == nil {
 		cat.policy = allowAll{}
 	}

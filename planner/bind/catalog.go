@@ -29,8 +29,9 @@ type catalog struct {
 	onTable  func(*schema.Table, Access) // may be nil
 	past     Past
 	version  uint64 // catalog index of snapshot under AS OF, otherwise 0
-	denied   bool   // a lookup found a table that the principal may not see
-	narrowed bool   // a scan had hidden columns
+	auditor  bool
+	denied   bool // a lookup found a table that the principal may not see
+	narrowed bool // a scan had hidden columns
 }
 
 // visibleTables lists the tables that the principal may see, sorted by name.

@@ -49,7 +49,8 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 		return nil, nil, e.WithHint("the databases are %s and %s", system.Database, system.InformationSchema)
 	}
 
-	if b.catalog.isSystemTable(t.Name) {
+	isAuditLog := b.catalog.auditor && t.Database != "" && strings.EqualFold(t.Name, system.Audit)
+	if isAuditLog || b.catalog.isSystemTable(t.Name) {
 		if b.catalog.version != 0 {
 			return nil, nil, b.report.Errorf(t.Pos, errs.Meaning, "unsupported-syntax", 1235,
 				"not supported: AS OF with the system table %q", t.Name)

@@ -87,6 +87,8 @@ func (r *Resolver) CanReadSystem(name string) error {
 		return r.rights.Can(access.Operate)
 	case system.Metrics:
 		return r.rights.Can(access.Metrics)
+	case system.Audit:
+		return r.rights.Can(access.Audit)
 	}
 	return r.rights.Can(access.Administer)
 }

@@ -19,6 +19,7 @@ const (
 	Queries    = "queries" // the principal's running queries on this node
 	Nodes      = "nodes"
 	Metrics    = "metrics"
+	Audit      = "audit"
 )
 
 // Columns returns the columns of a system table, or nil if there is no such table.
@@ -59,6 +60,14 @@ func Columns(name string) []batch.Field {
 			intFields("row_count", "stored_bytes", "segments", "deliveries", "changed_index")...)
 	case Queries:
 		return append(textFields("query_id", "principal", "sql"), timeFields("started_at")...)
+	case Audit:
+		return slices.Concat(
+			timeFields("logged_at"),
+			textFields("user_name", "action", "outcome", "error_code", "table_names", "delivery_ids", "object",
+				"detail", "auth_method", "credential_id", "address", "protocol", "program",
+				"request_id", "node_id", "hash"),
+			intFields("seq", "policy_version", "row_count", "bytes", "occurrences"),
+		)
 	case Nodes:
 		return textFields("node_id", "address", "http", "role", "zone", "state")
 	case Metrics:

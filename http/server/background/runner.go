@@ -220,6 +220,7 @@ func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Requ
 	}()
 
 	r.update(q, func() { q.State = StateRunning })
+	req.StoredAs = "/v1/queries/" + q.ID.String() + "/results"
 	res, err := q.reserved.Query(ctx, r.cfg.Engine, req)
 	if err != nil {
 		return err
@@ -232,6 +233,7 @@ func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Requ
 
 	r.update(q, func() { q.res, q.CatalogIndex = res, res.CatalogIndex })
 	rows, size, err := saveResult(ctx, r.path(q.ID, resultFile), res, r.cfg.MaxResult)
+	res.Transfer()(size, err)
 	st := encode.StatsOf(res.Stats())
 	r.update(q, func() {
 		q.Rows, q.ResultBytes = rows, size

@@ -23,7 +23,7 @@ const (
 // Result is a query result that the caller is allowed to read.
 type Result struct {
 	Key     []byte // the caller and everything else that determines the result, except the catalog
-	Version uint64 // the current catalog index
+	Version uint64 // changes with the data and the permissions
 	Fresh   bool   // a new reading must run the query
 
 	// Encode runs the query and writes the file. It returns the headers that are known only afterwards.

@@ -28,6 +28,7 @@ func Commands(term cli.Terminal, remote *cli.Remote) []*cobra.Command {
 			c.createToken(), c.listCredentials("token"), c.revokeCredential("token")),
 		cli.Group("session", "List and revoke sessions",
 			c.listCredentials("session"), c.revokeCredential("session")),
+		cli.Group("audit", "Check the audit log, which is the table assay.audit", c.verifyAudit()),
 	}
 }
 

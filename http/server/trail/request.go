@@ -1,0 +1,140 @@
+package trail
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"unicode"
+
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Request follows one request.
+type Request struct {
+	Auth      *auth.Service
+	Catalog   interface{ Snapshot() *catalog.Snapshot }
+	Operation string // the route's ID
+	Tag       string // its group
+	Anonymous bool   // it needs no credentials
+
+	admitted bool
+	action   *audit.Action
+}
+
+// Begin logs an admitted request before its handler runs. A relayed one was logged by the first node.
+func (q *Request) Begin(r *http.Request, relayed bool) error {
+	q.admitted = true
+	if q.Anonymous || relayed || !q.loggedAhead(r) || !q.Auth.AuditLog().Active() {
+		return nil
+	}
+
+	q.action = q.Auth.AuditLog().Begin(r.Context(), q.entry(r))
+	if q.Tag == "access" || q.Tag == "cluster" || strings.HasPrefix(q.Operation, "cancel") {
+		q.action.WaitBriefly(r.Context())
+		return nil
+	}
+	return q.action.Wait(r.Context())
+}
+
+func (q *Request) loggedAhead(r *http.Request) bool {
+	if q.loggedElsewhere() {
+		return q.Operation == "runSQL" && r.Header.Get("Idempotency-Key") != "" // a replay bypasses the planner
+	}
+	switch q.Operation {
+	case "getDelivery", "previewUpload", "listSegments", "getDDL": // they quote records, or say where the files are
+		return true
+	case "appendUpload", "describeUploads":
+		return false
+	}
+	return gate.CarriesData(q.Operation) || r.Method != http.MethodGet && r.Method != http.MethodHead
+}
+
+func (q *Request) loggedElsewhere() bool {
+	switch q.Operation {
+	case "querySQL", "runSQL", "startQuery", "putLoad", "postLoad":
+		return true
+	}
+	return false
+}
+
+// End logs the outcome, given the status and the number of bytes sent.
+func (q *Request) End(r *http.Request, id auth.Identity, status int, bytes int64, err error) {
+	if q.action != nil {
+		if err == nil && status >= http.StatusBadRequest {
+			err = relayedError(status)
+		}
+		q.action.Bytes = bytes
+		q.action.End(err)
+		return
+	}
+
+	log, known := q.Auth.AuditLog(), id.Method != ""
+	if err == nil && !q.Anonymous || !log.Active() {
+		return
+	}
+	id.Origin = q.Auth.Origin(r)
+	ctx := auth.WithIdentity(context.Background(), id)
+
+	switch {
+	case !known:
+		if q.Anonymous && err != nil && q.Operation != "pollDeviceLogin" {
+			log.RecordRepeating(ctx, q.entry(r), err)
+		}
+	case errs.Is(err, errs.Busy):
+		log.RecordRepeating(ctx, q.entry(r), err)
+	case q.Anonymous || !q.admitted || errs.Is(err, errs.Denied) && !q.loggedElsewhere():
+		log.Record(ctx, q.entry(r), err)
+	}
+}
+
+// relayedError stands for the error with which another node responded.
+func relayedError(status int) error {
+	kind, text := errs.Invalid, strings.ToLower(http.StatusText(status))
+	if status == http.StatusForbidden {
+		kind = errs.Denied
+	}
+	return errs.New(kind, strings.ReplaceAll(text, " ", "-"), "%s", text)
+}
+
+func (q *Request) entry(r *http.Request) audit.Entry {
+	e := audit.Entry{Action: words(q.Operation), Object: r.URL.Path}
+	if q.Tag == "access" { // the path may have a device code, or a token in place of its ID
+		e.Object = r.PathValue("name")
+	}
+	if table := r.PathValue("t"); table != "" {
+		e.Tables = []string{table}
+	}
+
+	if id, err := schema.ParseID(r.PathValue("id")); err == nil {
+		snap := q.Catalog.Snapshot()
+		var table uint32
+		if d, ok := snap.Delivery(id); ok {
+			table, e.Deliveries = d.Table, []string{id.String()}
+		} else if h, ok := snap.Held(id); ok {
+			table, e.Deliveries = h.Delivery.Table, []string{id.String()}
+		} else if c, ok := snap.Change(id); ok {
+			table = c.Table
+		}
+		if t, ok := snap.TableByID(table); ok {
+			e.Tables = []string{t.Name}
+		}
+	}
+	return e
+}
+
+// words turns "getRejectsCSV" into "get rejects csv".
+func words(operation string) string {
+	var out strings.Builder
+	for i, c := range operation {
+		if i > 0 && unicode.IsUpper(c) && unicode.IsLower(rune(operation[i-1])) {
+			out.WriteByte(' ')
+		}
+		out.WriteRune(unicode.ToLower(c))
+	}
+	return out.String()
+}

@@ -1,0 +1,169 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/batch"
+)
+
+// trail writes the audit entries of one statement. A change is logged before it is made. A query is logged while it
+// runs, and its first batch waits for that. A nil trail logs nothing.
+type trail struct {
+	exec   *execution
+	entry  audit.Entry
+	action *audit.Action // nil unless the statement reads data or changes something
+}
+
+// beforeChange logs a statement that is about to change something.
+func (t *trail) beforeChange(stmt sqlparse.Statement) error {
+	if t == nil {
+		return nil
+	}
+	t.describe(false)
+	t.action = t.exec.audit.Begin(t.exec.ctx, t.entry)
+
+	switch stmt.(type) {
+	case sqlparse.AccessChange, *sqlparse.Kill:
+		t.action.WaitBriefly(t.exec.ctx)
+		return nil
+	}
+	return t.action.Wait(t.exec.ctx)
+}
+
+// follow logs a statement that was accepted or failed, and returns what the caller may see of it.
+func (t *trail) follow(ctx context.Context, res *Result, err error) (*Result, error) {
+	if t == nil {
+		return res, err
+	}
+	t.describe(err == nil)
+
+	var read *audit.Action
+	if t.action == nil && len(t.exec.footprint.trees) > 0 && slices.ContainsFunc(t.entry.Tables, holdsData) {
+		read = t.exec.audit.Begin(ctx, t.entry)
+		t.action = read
+	}
+	if err != nil {
+		err = cmp.Or(read.Wait(ctx), err) // the message may quote a value
+		t.end(0, 0, err)
+		return nil, err
+	}
+
+	_, computed := res.source.(*constantRows)
+	res.audited = &auditedRows{rowSource: res.source, trail: t, read: read}
+	res.source = res.audited
+	if computed { // SELECT INTO returns its values in the session, without a call of Next
+		if err := res.AwaitAudit(ctx); err != nil {
+			return nil, cmp.Or(err, res.Close())
+		}
+	}
+	return res, nil
+}
+
+// holdsData is false for the system tables that operators need during an outage.
+func holdsData(table string) bool {
+	name, isSystem := strings.CutPrefix(table, system.Database+".")
+	return !isSystem || name != system.Nodes && name != system.Metrics && name != system.Queries
+}
+
+func (t *trail) describe(bound bool) {
+	f := t.exec.footprint
+	t.entry = audit.Entry{
+		ID: t.exec.id.String(), Policy: f.PolicyVersion, Action: cmp.Or(f.Kind, "statement"),
+		Object: cmp.Or(strings.Join(f.Subjects, ","), t.exec.req.StoredAs), Tables: f.Tables, Detail: t.text(bound),
+	}
+
+	ids, more := f.Deliveries(audit.MaxListed)
+	for _, id := range ids {
+		t.entry.Deliveries = append(t.entry.Deliveries, id.String())
+	}
+	if more {
+		t.entry.Deliveries = append(t.entry.Deliveries, audit.More)
+	}
+}
+
+// text returns what may be stored of the statement. Until it is bound, a name may be a value that lacks its quotes. A
+// session statement never keeps its literals, because a variable may become a password.
+func (t *trail) text(bound bool) string {
+	s := t.exec
+	kind, text := s.footprint.Kind, sqlparse.Redact(s.req.SQL)
+	switch {
+	case kind == "" || s.secret:
+		return ""
+	case kind == "session":
+		bound = false
+	case s.audit.Literals() && !s.sessionChanged:
+		return text
+	}
+
+	return sqlparse.Shape(text, s.options, func(name string) bool {
+		_, isTable := s.snap.Table(name)
+		return bound || isTable
+	})
+}
+
+func (t *trail) end(rows, bytes int64, err error) {
+	e := t.entry
+	e.Rows, e.Bytes = rows, bytes
+	if changed := t.exec.footprint.changedRows; changed != nil {
+		e.Rows = *changed
+	}
+	t.exec.audit.Record(t.exec.ctx, e, err)
+}
+
+// auditedRows holds rows back until the statement is logged, and logs the outcome when it is closed.
+type auditedRows struct {
+	rowSource
+	trail    *trail
+	read     *audit.Action
+	rows     int64
+	err      error
+	reported bool
+}
+
+func (a *auditedRows) next(ctx context.Context) (*batch.Batch, error) {
+	if a.err != nil {
+		return nil, a.err
+	}
+	b, err := a.rowSource.next(ctx)
+	if a.err = cmp.Or(a.read.Wait(ctx), err); a.err != nil || b == nil {
+		return nil, a.err
+	}
+	a.rows += int64(b.NumSelected())
+	return b, nil
+}
+
+func (a *auditedRows) close() error {
+	if !a.reported {
+		a.reported = true
+		a.trail.end(a.rows, 0, a.err)
+	}
+	return a.rowSource.close()
+}
+
+// AwaitAudit returns once the statement is in the audit log. Only a caller that sends rows from a cache needs it,
+// because Next waits too.
+func (r *Result) AwaitAudit(ctx context.Context) error {
+	a := r.audited
+	if a == nil {
+		return nil
+	}
+	a.err = cmp.Or(a.err, a.read.Wait(ctx))
+	return a.err
+}
+
+// Transfer postpones the statement's last audit entry, which Close would write, until done is called with the number
+// of bytes sent and the error that ended the transfer, if any.
+func (r *Result) Transfer() (done func(bytes int64, err error)) {
+	a := r.audited
+	if a == nil {
+		return func(int64, error) {}
+	}
+	a.reported = true
+	return func(bytes int64, err error) { a.trail.end(a.rows, bytes, cmp.Or(a.err, err)) }
+}

@@ -1,0 +1,66 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// fillAudit makes v stream assay.audit. All references in a statement see the same entries.
+func (s *execution) fillAudit(v *logical.Values) (err error) {
+	if s.auditView == nil {
+		if s.auditView, err = s.audit.View(s.ctx); err != nil {
+			return err
+		}
+		if _, dropped := s.auditView.Count(); dropped > 0 {
+			s.addWarning(Warning{
+				Code:    "audit-incomplete",
+				Message: fmt.Sprintf("the oldest %d audit entries were discarded for lack of a mirror", dropped),
+			})
+		}
+	}
+
+	view, since := s.auditView, earliestLogged(v.Hint)
+	v.FeedRows, _ = view.Count()
+	v.Feed = func(ctx context.Context, yield func([]schema.Value) error) error {
+		return view.Each(ctx, since, func(e *audit.Entry) error { return yield(auditRow(e)) })
+	}
+	return nil
+}
+
+func auditRow(e *audit.Entry) []schema.Value {
+	row := []schema.Value{schema.IntValue(schema.TypeTimestamp, e.Time.UnixMicro())}
+	for _, text := range []string{
+		e.User, e.Action, e.Outcome, e.Code, strings.Join(e.Tables, ","), strings.Join(e.Deliveries, ","),
+		e.Object, e.Detail, e.Method, e.Credential, e.Address, e.Protocol, e.Program, e.ID, e.Node, e.Hash,
+	} {
+		row = append(row, textOrNull(text))
+	}
+	for _, n := range []int64{e.Seq, int64(e.Policy), e.Rows, e.Bytes, max(e.Count, 1)} {
+		row = append(row, intValue(n))
+	}
+	return row
+}
+
+// earliestLogged returns the lower bound that a filter sets on logged_at, the first column, or the zero time.
+func earliestLogged(filter expr.Expr) time.Time {
+	if filter == nil {
+		return time.Time{}
+	}
+	for _, c := range expr.Conjuncts(filter) {
+		if call, ok := c.(*expr.Call); ok && (call.Name == ">" || call.Name == ">=") {
+			column, isColumn := call.Operands[0].(*expr.Column)
+			bound, isLiteral := call.Operands[1].(*expr.Literal)
+			if isColumn && isLiteral && column.Index == 0 && bound.Value.Type == schema.TypeTimestamp {
+				return time.UnixMicro(bound.Value.I)
+			}
+		}
+	}
+	return time.Time{}
+}

@@ -1,0 +1,89 @@
+package audit
+
+import (
+	"context"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Action is something that is logged before it happens, and again with its outcome. Entry may be changed until End.
+type Action struct {
+	Entry
+	log   *Log
+	group *group // that has the first entry; nil if there was no room
+}
+
+// Begin starts to write a Started entry and returns at once. It returns nil if the log is not active.
+func (l *Log) Begin(ctx context.Context, e Entry) *Action {
+	if !l.Active() {
+		return nil
+	}
+	if e.Outcome = Started; e.ID == "" {
+		e.ID = schema.NewID().String()
+	}
+
+	a := &Action{Entry: l.attribute(ctx, e), log: l}
+	a.group = l.queue.add(a.Entry)
+	l.queue.hurry()
+	return a
+}
+
+// Wait returns once the Started entry is committed. After an error no data may be sent or changed.
+func (a *Action) Wait(ctx context.Context) error {
+	switch {
+	case a == nil:
+		return nil
+	case a.group == nil:
+		return a.log.errUnavailable()
+	}
+	return a.log.await(ctx, a.group)
+}
+
+// WaitBriefly is Wait for actions that must work in an outage, such as removing a node or revoking a token.
+func (a *Action) WaitBriefly(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	a.Wait(ctx) //nolint:errcheck // the entry stays queued
+}
+
+// End logs the outcome.
+func (a *Action) End(err error) {
+	if a != nil {
+		a.conclude(err)
+		a.log.queue.add(a.Entry)
+	}
+}
+
+// await returns once a group, if there is one, is committed.
+func (l *Log) await(ctx context.Context, g *group) error {
+	if g == nil {
+		return nil
+	}
+	select {
+	case <-g.committed:
+		return nil
+	default:
+		l.queue.hurryFor(g)
+	}
+
+	select {
+	case <-g.committed:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(l.cfg.Timeout):
+		return l.errUnavailable()
+	}
+}
+
+func (l *Log) errUnavailable() error {
+	if l.backlogged() {
+		return errs.New(errs.Unavailable, "audit-unavailable",
+			"the audit log is full, because old entries cannot be moved to the mirror").
+			WithHint("data is available again once the mirror accepts writes")
+	}
+	return errs.New(errs.Unavailable, "audit-unavailable", "the request could not be recorded in the audit log").
+		WithHint("the catalog needs a leader and free disk space; try again, or use another node")
+}

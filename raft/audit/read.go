@@ -1,0 +1,161 @@
+package audit
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
+)
+
+const (
+	maxFileBytes = 16 << 20 // far more than a sealed file holds
+	codeBroken   = "audit-broken"
+)
+
+// View is the log of all nodes at one moment.
+type View struct {
+	log    *Log
+	chains []chain
+}
+
+// View returns all committed entries, after writing those that wait on this node.
+func (l *Log) View(ctx context.Context) (*View, error) {
+	if !l.Active() {
+		return &View{}, nil
+	}
+	if err := l.await(ctx, l.queue.last()); err != nil {
+		return nil, err
+	}
+	if err := l.cfg.Catalog.Barrier(ctx); err != nil {
+		return nil, err
+	}
+	return &View{l, chainsOf(l.cfg.Catalog.Snapshot())}, nil
+}
+
+// Count returns how many entries there are, and how many more were discarded for lack of a mirror.
+func (v *View) Count() (kept, dropped int64) {
+	for _, c := range v.chains {
+		head, _ := c.head()
+		sealed, _ := c.sealed()
+		kept, dropped = kept+head.Seq-sealed.Dropped, dropped+sealed.Dropped
+	}
+	return kept, dropped
+}
+
+// Each calls fn for each node's entries, newest first, and fails where a chain is broken. It holds one file in memory
+// at a time, and skips the files whose entries are all older than since.
+func (v *View) Each(ctx context.Context, since time.Time, fn func(*Entry) error) error {
+	for _, c := range v.chains {
+		if err := v.log.walk(ctx, c, since, fn); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *Log) walk(ctx context.Context, c chain, since time.Time, fn func(*Entry) error) error {
+	var bodies []string
+	for _, body := range c.records.Prefix(c.entryPrefix()) {
+		bodies = append(bodies, body)
+	}
+
+	head, _ := c.head()
+	w := walker{node: c.node, next: head, visit: fn}
+	for _, body := range slices.Backward(bodies) {
+		if err := w.read(body, "the catalog"); err != nil {
+			return err
+		}
+	}
+
+	sealed, _ := c.sealed()
+	if w.next.Seq != sealed.Seq || w.next.Hash != sealed.Hash {
+		return errBroken(c.node, "entry %d is missing from the catalog", max(w.next.Seq, sealed.Seq))
+	}
+
+	for w.next.Seq > sealed.Dropped && !w.next.Latest.Before(since) {
+		key := c.fileKey(w.next)
+		lines, err := l.readFile(ctx, c.node, key)
+		if err != nil {
+			return err
+		}
+		if err := w.read(lines, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// walker checks a chain from its end.
+type walker struct {
+	node  string
+	next  position // of the entry that it expects
+	visit func(*Entry) error
+}
+
+func (w *walker) read(lines, place string) error {
+	for lines != "" {
+		start := lastLineStart(lines)
+		e, intact := decode(lines[start:])
+		switch {
+		case intact && e.Seq != w.next.Seq:
+			return errBroken(w.node, "entry %d was removed or moved: %s has entry %d in its place",
+				w.next.Seq, place, e.Seq)
+		case !intact || e.Hash != w.next.Hash || e.Node != w.node:
+			return errBroken(w.node, "entry %d in %s was changed", w.next.Seq, place)
+		}
+
+		lines, w.next = lines[:start], position{Seq: e.Seq - 1, Hash: e.Prev, Latest: e.Time}
+		if e.Latest.After(e.Time) {
+			w.next.Latest = e.Latest
+		}
+		if err := w.visit(&e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *Log) readFile(ctx context.Context, node, key string) (string, error) {
+	for _, store := range []object.Store{l.cfg.Restored, l.cfg.Mirror} {
+		if store == nil {
+			continue
+		}
+		packed, err := download(ctx, store, key)
+		if errs.Is(err, errs.NotFound) {
+			continue
+		} else if err != nil {
+			return "", fmt.Errorf("read the audit log from the mirror: %w", err)
+		}
+
+		var lines []byte
+		r, err := gzip.NewReader(bytes.NewReader(packed))
+		if err == nil {
+			lines, err = io.ReadAll(io.LimitReader(r, maxFileBytes))
+		}
+		if err != nil || len(lines) == 0 {
+			return "", errBroken(node, "%s is damaged or truncated", key)
+		}
+		return string(lines), nil
+	}
+	return "", errBroken(node, "entries were removed: the mirror has no %s", key)
+}
+
+func download(ctx context.Context, store object.Store, key string) ([]byte, error) {
+	r, err := store.Get(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	return io.ReadAll(io.LimitReader(r, maxFileBytes))
+}
+
+func errBroken(node, format string, args ...any) *errs.Error {
+	return errs.New(errs.Corrupt, codeBroken, "audit log of %s: %s", node, fmt.Sprintf(format, args...)).
+		WithHint("run assay audit verify; WHERE logged_at >= ... skips older files")
+}

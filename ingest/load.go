@@ -246,7 +246,7 @@ func classify(ctx context.Context, err error) error {
 		return err
 	case errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT):
 		return errs.New(errs.DiskFull, "disk-full", "no space left for the upload: %w", err).
-			WithHint("free space and send the file again")
+			WithHint("free space and send the file again; DROP and DELETE free it only after --retain-history")
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return errs.New(errs.Timeout, "timeout", "the upload took too long: %w", err)
 	case ctx.Err() != nil:

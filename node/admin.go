@@ -30,6 +30,8 @@ func (n *Node) Admin(version string) *admin.Admin {
 	cfg.Call = n.peers.port
 	cfg.Copies = n.replicas
 	cfg.Alive = n.peers.alive
+	cfg.Expect = n.peers.expected
+	cfg.Removed = n.peers.removalProblem
 	a := admin.New(cfg)
 	for pattern, h := range a.Handlers() {
 		n.peers.port.Handle(pattern, h)

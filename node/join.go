@@ -34,7 +34,7 @@ func httpURL(listen, peerAddress string, secure bool) string {
 	if err != nil {
 		return ""
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+	if isWildcard(listen) {
 		host, _, _ = net.SplitHostPort(peerAddress)
 	}
 	scheme := "http://"
@@ -44,21 +44,20 @@ func httpURL(listen, peerAddress string, secure bool) string {
 	return scheme + net.JoinHostPort(host, port)
 }
 
-// join blocks until the cluster admits a new node, which has no catalog until then. For an existing member it returns
-// immediately.
+// join blocks until a new node, which has no catalog yet, is admitted to a cluster or elected to create one. For an
+// existing member it returns immediately.
 func (p *peers) join(ctx context.Context) error {
-	if !p.newMember && (len(p.settings.Join) == 0 || p.catalog.Load().HasJoined()) {
+	if !p.newMember && (!p.settings.SeeksCluster() || p.catalog.Load().HasJoined()) {
 		return nil // announce publishes the address in the background
 	}
 	p.newMember = true
 	p.log.Info("waiting for the cluster to admit this node", "node", p.self, "join", p.settings.Join)
-	return p.retry(ctx, "the cluster to admit this node", func(ctx context.Context) error {
-		return p.catalog.Load().Join(ctx, p.localMember(), p.forwardToAny)
-	})
+	return p.retry(ctx, "the cluster to admit this node", p.createOrJoin)
 }
 
 // retry calls do until it succeeds or ctx is canceled. Errors other than Unavailable and Timeout are final.
 func (p *peers) retry(ctx context.Context, what string, do func(context.Context) error) error {
+	var reason string
 	for lastLogged := time.Now(); ; sleep(ctx, retryInterval) {
 		err := do(ctx)
 		switch {
@@ -71,6 +70,9 @@ func (p *peers) retry(ctx context.Context, what string, do func(context.Context)
 		case time.Since(lastLogged) > retryLogInterval:
 			p.log.Warn("still waiting for "+what, "error", err)
 			lastLogged = time.Now()
+		case err.Error() != reason:
+			reason = err.Error()
+			p.log.Info("waiting for "+what, "reason", reason)
 		}
 	}
 }
@@ -81,11 +83,8 @@ func (p *peers) forwardToAny(ctx context.Context, kind string, body []byte) ([]b
 		p.settings.Join).
 		WithHint("check that they are running, that their gossip addresses are correct and that gossip.key matches")
 	var last error = err
-	for _, seen := range p.gossip.Members() {
-		if seen.ID == p.self {
-			continue
-		}
-		response, err := p.forward(ctx, seen.ID, kind, body)
+	for _, node := range p.discovered() {
+		response, err := p.forward(ctx, node, kind, body)
 		if err == nil {
 			return response, nil
 		}

@@ -126,6 +126,9 @@ func (n *Node) openCatalog(ctx context.Context) error {
 
 	err := n.awaitCatalog(ctx)
 	if err != nil && n.peers != nil && errs.Is(err, errs.Unavailable) {
+		if n.peers.detectRemoval(ctx) {
+			return nil
+		}
 		// A quorum may not be up yet. Local data can be read in the meantime.
 		n.log.Warn("the catalog is not up to date yet", "error", err,
 			"do", "start the other nodes; if most of them are lost for good, see assay raft recover --help")
@@ -334,6 +337,9 @@ func (n *Node) ResultDir() string { return n.path(resultDir) }
 
 // Ready returns an error if the node cannot serve requests.
 func (n *Node) Ready() error {
+	if err := n.peers.checkRemoved(); err != nil {
+		return err
+	}
 	if id, _ := n.catalog.Leader(); id == "" {
 		return errs.New(errs.Unavailable, "no-leader", "the catalog has no leader")
 	}

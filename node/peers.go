@@ -6,11 +6,12 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync/atomic"
 
+	"github.com/assaydb/assay/node/bootstrap"
 	"github.com/assaydb/assay/node/certs"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/gossip"
@@ -35,10 +36,15 @@ type peers struct {
 	liveness  *liveness.Detector
 	catalog   atomic.Pointer[consensus.Log] // nil at first: the port opens before the catalog
 	newMember bool                          // started without a catalog; used only by the goroutine running Open
+
+	election *bootstrap.Election
+	expected int         // the expect setting, if this node started empty
+	started  atomic.Bool // Open has finished
+	removed  atomic.Bool
 }
 
 // openPeers opens the peer port and starts gossip. A node without certificates runs standalone.
-func (n *Node) openPeers(context.Context) (err error) {
+func (n *Node) openPeers(ctx context.Context) (err error) {
 	if n.settings.Certs == "" {
 		return nil
 	}
@@ -53,7 +59,10 @@ func (n *Node) openPeers(context.Context) (err error) {
 	}
 
 	p.self = p.identity.Node()
-	advertise, err := advertisedAddress(n.settings)
+	if err := p.openElection(); err != nil {
+		return err
+	}
+	advertise, err := AdvertisedAddress(ctx, n.settings)
 	if err != nil {
 		return err
 	}
@@ -69,12 +78,14 @@ func (n *Node) openPeers(context.Context) (err error) {
 
 	p.liveness = liveness.New(p.port)
 	p.port.HandleOpen(liveness.Route, liveness.ServePing)
+	p.port.HandleOpen(bootstrapPath, p.serveBootstrap)
+	p.port.HandleOpen("GET "+removedPath, p.serveRemoved)
 	p.port.HandleOpen("POST "+raftPath+"join", p.serveJoin)
 	p.port.Handle("POST "+raftPath+"{kind}", p.serveRaft)
 	p.gossip, err = gossip.Open(gossip.Config{
 		Node:        p.self,
 		Bind:        n.settings.Gossip,
-		Advertise:   n.settings.Advertise,
+		Advertise:   gossipHost(n.settings, p.port.Addr().String()),
 		Keys:        p.identity.GossipKeys(),
 		Join:        n.settings.Join,
 		Meta:        gossip.Meta{Peer: p.port.Addr().String(), Role: n.settings.Role},
@@ -83,18 +94,6 @@ func (n *Node) openPeers(context.Context) (err error) {
 		Logger:      n.log.With("part", "gossip"),
 	})
 	return err
-}
-
-// advertisedAddress returns the peer address to publish, or "" to use the listen address.
-func advertisedAddress(s *config.Settings) (string, error) {
-	if s.Advertise == "" {
-		return "", nil
-	}
-	_, port, err := net.SplitHostPort(s.Peer)
-	if err != nil || port == "0" {
-		return "", errs.New(errs.Invalid, "bad-setting", "advertise needs a fixed port: peer is %q", s.Peer)
-	}
-	return net.JoinHostPort(s.Advertise, port), nil
 }
 
 func (p *peers) close() error {
@@ -196,6 +195,8 @@ func (p *peers) forward(ctx context.Context, node, kind string, body []byte) ([]
 	if err != nil {
 		return nil, err
 	}
+	r.Header.Set(commandVersionHeader, strconv.Itoa(catalog.CommandVersion()))
+
 	resp, err := p.port.Call(ctx, node, r)
 	if err != nil {
 		return nil, err
@@ -216,6 +217,9 @@ func (p *peers) serveRaft(w http.ResponseWriter, r *http.Request) error {
 
 // serveJoin handles a join request. A node may only ask on its own behalf.
 func (p *peers) serveJoin(w http.ResponseWriter, r *http.Request) error {
+	if !p.started.Load() { // a new cluster must record its mirror before others compare theirs with it
+		return p.errStarting()
+	}
 	return p.serve(w, r, "join", func(body []byte) error {
 		node, err := consensus.JoiningNode(body)
 		if err == nil && node != peer.From(r) {
@@ -228,8 +232,10 @@ func (p *peers) serveJoin(w http.ResponseWriter, r *http.Request) error {
 func (p *peers) serve(w http.ResponseWriter, r *http.Request, kind string, check func([]byte) error) error {
 	c := p.catalog.Load()
 	if c == nil {
-		return errs.New(errs.Unavailable, "starting", "node %s is still starting", p.self).
-			WithHint("try again in a few seconds")
+		return p.errStarting()
+	}
+	if err := checkRelease(c.Snapshot(), peer.From(r), r.Header.Get(commandVersionHeader)); err != nil {
+		return err
 	}
 
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRaftRequest))
@@ -248,6 +254,11 @@ func (p *peers) serve(w http.ResponseWriter, r *http.Request, kind string, check
 	w.Header().Set("Content-Type", "application/octet-stream")
 	_, err = w.Write(response)
 	return err
+}
+
+func (p *peers) errStarting() error {
+	return errs.New(errs.Unavailable, "starting", "node %s is still starting", p.self).
+		WithHint("try again in a few seconds")
 }
 
 // Serve registers the final handler on the peer port and marks the port ready. It is a no-op on a standalone node.

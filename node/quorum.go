@@ -12,6 +12,10 @@ import (
 // checkQuorum fails, normally within a second, if this node is cut off from a majority of voters. An election among
 // voters that respond is worth waiting for, and is no error.
 func (p *peers) checkQuorum(ctx context.Context) error {
+	if err := p.checkRemoved(); err != nil {
+		return err
+	}
+
 	log := p.catalog.Load()
 	voters := raftMembership{log}.Voters()
 	need := len(voters)/2 + 1

@@ -33,7 +33,7 @@ func (n *Node) startCatalog(ctx context.Context) error {
 		conf.Network = p.port.Raft()
 		conf.Forward = p.forward
 		conf.Find = p.gossipAddress
-		conf.Join = len(n.settings.Join) > 0
+		conf.Join = n.settings.SeeksCluster()
 	}
 
 	err := n.checkCatalogPresent()

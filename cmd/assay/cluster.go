@@ -42,7 +42,7 @@ func (cc clusterCmd) statusCommand() *cobra.Command {
 		Long: `Print a one-line health summary, the nodes and any recommended actions.
 
 With --wait, block until all nodes respond and every segment is on its assigned nodes. The exit code
-is 8 on timeout.`,
+is 8 on timeout. Without --wait it is 0 in any state, so scripts should use --wait 1s.`,
 		Example: `  assay cluster status
   assay cluster status --wait 10m`,
 	}

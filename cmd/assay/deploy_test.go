@@ -14,7 +14,7 @@ func TestDeployedSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(s.Join) != 3 || s.Certs == "" || s.Zone == "" {
+	if len(s.Join) != 3 || s.Expect != 3 || s.Certs == "" || s.Zone == "" {
 		t.Errorf("%+v", s)
 	}
 }

@@ -85,6 +85,8 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 	if settings != nil {
 		all = append(all, checkDisk(settings.Data)...)
 		all = append(all, checkCertificates(settings)...)
+		all = append(all, checkAddress(ctx, settings)...)
+		all = append(all, checkTokenFile(settings.TokenFile)...)
 	}
 
 	c, err := dc.remote.Client()

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -64,6 +66,11 @@ func checkDisk(data string) []finding {
 	}
 
 	took, err := syncTime(dir)
+	for retry := 0; retry < 3 && took > slowSync; retry++ { // the disk may only be busy for a moment
+		time.Sleep(time.Second / 2)
+		took, err = syncTime(dir)
+	}
+
 	switch {
 	case err != nil:
 		return []finding{space, failed("durable writes", "grant this user write access", "%s", err)}
@@ -117,7 +124,7 @@ func checkCertificates(s *config.Settings) []finding {
 	var all []finding
 	for _, c := range found {
 		switch {
-		case c.Kind == "node" && c.Name != "" && c.Name != s.NodeID:
+		case c.Kind == "node" && c.Name != "" && s.IsSet("node-id") && c.Name != s.NodeID:
 			all = append(all, failed("certificates", "use the directory that was created for this node",
 				"%s belongs to node %s, but this is node %s", s.Certs, c.Name, s.NodeID))
 		case c.State != "ok":
@@ -128,6 +135,34 @@ func checkCertificates(s *config.Settings) []finding {
 		}
 	}
 	return all
+}
+
+// checkAddress reports the address that a cluster node would publish.
+func checkAddress(ctx context.Context, s *config.Settings) []finding {
+	if s.Certs == "" {
+		return nil
+	}
+
+	address, err := node.AdvertisedAddress(ctx, s)
+	if err != nil {
+		return []finding{failed("address", "set advertise, and a fixed port in peer", "%s", err)}
+	}
+	return []finding{passed("address", "other nodes will connect to %s", cmp.Or(address, s.Peer))}
+}
+
+// checkTokenFile checks that the token file, if any, exists and is private.
+func checkTokenFile(path string) []finding {
+	if path == "" {
+		return nil
+	}
+
+	switch info, err := os.Stat(path); {
+	case err != nil:
+		return []finding{failed("token file", "create it, or unset token-file", "%s", err)}
+	case info.Mode().Perm()&0o006 != 0:
+		return []finding{failed("token file", "chmod o-rw "+path, "every user of this machine has access to it")}
+	}
+	return []finding{passed("token file", "%s is private", path)}
 }
 
 // checkPorts checks that the addresses of a stopped node are free.

@@ -63,7 +63,7 @@ var innerFloors = map[string][]string{
 	},
 	"node": {
 		"mirror/lakeview",
-		"backup certs compact config liveness mirror rejoin remote repair share upkeep",
+		"backup bootstrap certs compact config liveness mirror rejoin remote repair share upkeep",
 		"admin gossip peer remote/remotetest",
 		". peer/peertest",
 	},

@@ -23,6 +23,8 @@ type process struct {
 	mu   sync.Mutex
 	text strings.Builder // standard error
 	read chan struct{}   // closed at EOF of standard error
+
+	ready chan string // receives the URL
 }
 
 // binary returns a path that runs this test binary as assay; testscript.Main dispatches on the program name.
@@ -61,7 +63,13 @@ func launchIn(t testing.TB, environment []string, bin, data string, flags ...str
 // launchCommand is like launch for a wrapper command.
 func launchCommand(t testing.TB, cmd *exec.Cmd) (*process, error) {
 	t.Helper()
-	p := &process{cmd: cmd, read: make(chan struct{})}
+	return spawn(t, cmd).awaitListening()
+}
+
+// spawn starts a server without waiting for it.
+func spawn(t testing.TB, cmd *exec.Cmd) *process {
+	t.Helper()
+	p := &process{cmd: cmd, read: make(chan struct{}), ready: make(chan string, 1)}
 	pipe, err := p.cmd.StderrPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -70,12 +78,11 @@ func launchCommand(t testing.TB, cmd *exec.Cmd) (*process, error) {
 		t.Fatal(err)
 	}
 
-	ready := make(chan string, 1)
 	go func() {
 		defer close(p.read)
 		for lines := bufio.NewScanner(pipe); lines.Scan(); {
 			if _, address, ok := strings.Cut(lines.Text(), "listening on "); ok {
-				ready <- address
+				p.ready <- address
 			}
 			p.mu.Lock()
 			fmt.Fprintln(&p.text, lines.Text())
@@ -83,8 +90,12 @@ func launchCommand(t testing.TB, cmd *exec.Cmd) (*process, error) {
 		}
 	}()
 	t.Cleanup(p.kill)
+	return p
+}
+
+func (p *process) awaitListening() (*process, error) {
 	select {
-	case p.url = <-ready:
+	case p.url = <-p.ready:
 		return p, nil
 	case <-p.read:
 		return nil, errors.Join(p.cmd.Wait(), errors.New(p.log()))

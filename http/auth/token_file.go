@@ -41,6 +41,9 @@ type fileToken struct {
 
 func openTokenFile(path string, log *slog.Logger) (*tokenFile, error) {
 	tokens, err := readTokenFile(path)
+	if info, err := os.Stat(path); err == nil && info.Mode().Perm()&0o006 != 0 {
+		log.Warn("every user of this machine has access to the token file", "do", "chmod o-rw "+path)
+	}
 	return &tokenFile{path: path, log: log, checked: time.Now(), tokens: tokens}, err
 }
 

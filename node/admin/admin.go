@@ -69,6 +69,9 @@ type Config struct {
 	Work       map[string]Work // by kind: verify, repair
 	FillReport func(*Report)   // adds local state: disk, mirror, certificate and lost files
 	Logger     *slog.Logger
+
+	Expect  int             // nodes of a cluster that is just forming, or 0
+	Removed func() *Problem // optional; nil while this node is a member
 }
 
 // Admin inspects and manages the cluster from one node.

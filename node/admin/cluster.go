@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
@@ -61,7 +62,9 @@ type Cluster struct {
 
 	Lost []loss.Delivery `json:"lost,omitempty"` // deliveries to send again
 
-	standalone bool // this node cannot have peers
+	standalone bool     // this node cannot have peers
+	expected   int      // nodes, while the cluster is forming
+	removed    *Problem // set if this node is no longer a member
 }
 
 // Cluster polls every member and returns the cluster status.
@@ -104,6 +107,13 @@ func (a *Admin) status(ctx context.Context) *Cluster {
 				n.Mirror.Complete = n.Mirror.Covers(c.CatalogIndex)
 			}
 		}
+	}
+
+	if time.Since(a.started) < formingTime {
+		c.expected = a.cfg.Expect
+	}
+	if a.cfg.Removed != nil {
+		c.removed = a.cfg.Removed()
 	}
 	c.diagnose()
 	return c

@@ -35,21 +35,14 @@ const (
 	minFreeDisk     = 0.1  // fraction of capacity
 	maxClockSkew    = time.Second
 	minCertValidity = 30 * 24 * time.Hour
-	maxMirrorLag    = 10_000 // commands behind
+	maxMirrorLag    = 10_000      // commands behind
+	formingTime     = time.Minute // for the expected nodes to join
 )
 
 // diagnose fills in Problems, worst first, and derives State and Health from them.
 func (c *Cluster) diagnose() {
 	c.Problems = []Problem{}
-	c.checkLost()
-	for i := range c.Members {
-		c.checkNode(&c.Members[i])
-	}
-
-	c.checkVoters()
-	c.checkReplicas()
-	c.checkMirror()
-	c.checkVersions()
+	c.check()
 	ranks := []string{down, degraded, busy, healthy}
 	slices.SortStableFunc(c.Problems, func(x, y Problem) int {
 		return cmp.Compare(slices.Index(ranks, x.State), slices.Index(ranks, y.State))
@@ -67,6 +60,23 @@ func (c *Cluster) diagnose() {
 	if n := len(c.Problems) - 1; n > 0 {
 		c.Health += fmt.Sprintf(" (and %d more)", n)
 	}
+}
+
+func (c *Cluster) check() {
+	if c.removed != nil { // its view of the others is obsolete
+		c.Problems = append(c.Problems, *c.removed)
+		return
+	}
+
+	c.checkLost()
+	for i := range c.Members {
+		c.checkNode(&c.Members[i])
+	}
+
+	c.checkVoters()
+	c.checkReplicas()
+	c.checkMirror()
+	c.checkVersions()
 }
 
 func (c *Cluster) add(state, node, do, what string, args ...any) {
@@ -111,6 +121,8 @@ func (c *Cluster) checkVoters() {
 	case len(unreachable) > 0 && voters-len(unreachable) == need:
 		c.add(degraded, "", "start "+strings.Join(unreachable, " and ")+" soon",
 			"if one more voting node fails, nothing can be loaded")
+	case len(c.Members) < c.expected:
+		c.add(busy, "", "nothing to do", "the cluster has %d of %d expected nodes so far", len(c.Members), c.expected)
 	case !c.standalone && voters < 3 && c.countStorageNodes() > 2:
 		c.add(busy, "", "nothing to do: more nodes become voters within seconds",
 			"only %d of the nodes can vote so far",
@@ -127,7 +139,7 @@ func (c *Cluster) checkVoters() {
 }
 
 func (c *Cluster) checkReplicas() {
-	if n := c.countStorageNodes(); !c.standalone && n < c.Replicas {
+	if n := c.countStorageNodes(); !c.standalone && n < c.Replicas && len(c.Members) >= c.expected {
 		c.add(degraded,
 			"", fmt.Sprintf("start another node, or lower the replica count: assay cluster set replicas=%d", max(n, 1)),
 			"every segment should have %s, but only %d of the nodes can store segments",

@@ -68,6 +68,9 @@ func TestHealth(t *testing.T) {
 			func(c *Cluster) { c.Members[1].Voter, c.Members[2].Voter = false, false }, busy,
 			"only 1 of the nodes can vote so far",
 		},
+		"forming": {
+			func(c *Cluster) { c.Members, c.expected = c.Members[:1], 3 }, busy, "1 of 3 expected nodes",
+		},
 		"two nodes": {
 			func(c *Cluster) { c.Members = c.Members[:2]; c.Members[1].Voter = false }, healthy,
 			"only node n1 has a vote, and nothing can be loaded while it is down",

@@ -123,7 +123,9 @@ func (c *Compactor) Run(ctx context.Context, enabled func() bool) {
 			continue
 		}
 		if err := c.compactChanged(ctx, seen); err != nil {
-			if ctx.Err() == nil {
+			if errs.Is(err, errs.Conflict) {
+				c.log.Debug("compaction lost a race with a load; will retry", "error", err)
+			} else if ctx.Err() == nil {
 				c.log.Warn("compaction failed; will retry", "error", err)
 			}
 			continue

@@ -52,9 +52,13 @@ func nodeFields() []field {
 				"address if that is a wildcard",
 			func(s *Settings) *string { return &s.Advertise }),
 		list("join",
-			"gossip addresses of existing members, as HOST:PORT,... or @FILE with one per line; empty: a new data "+
-				"directory starts a one-node cluster",
+			"gossip addresses of other nodes, as HOST:PORT,... or @FILE with one per line; empty: a new data "+
+				"directory starts a one-node cluster, unless --expect is set",
 			func(s *Settings) *[]string { return &s.Join }),
+		number("expect", 0, 0, 1000,
+			"create a cluster once this many empty storage nodes have found each other through --join; use the same "+
+				"value on all; ignored once a cluster exists",
+			func(s *Settings) *int { return &s.Expect }),
 		withSecret(text("mirror", "",
 			"where segments are mirrored: file:///DIR or s3://BUCKET/PREFIX?endpoint=URL&region=R; empty: "+
 				"DATA/mirror; none: no mirror",
@@ -96,7 +100,8 @@ func nodeFields() []field {
 			"file of bearer tokens with full rights, one per line; read again when it changes",
 			func(s *Settings) *string { return &s.TokenFile }),
 		duration("retain-history", "168h",
-			"how long superseded data can be queried and restored",
+			"how long superseded data can be queried and restored; deleted rows and dropped tables occupy disk until "+
+				"then, and stay in the mirror a day longer, or while a backup needs them",
 			func(s *Settings) *time.Duration { return &s.RetainHistory }),
 		duration("query-timeout", "5m",
 			"time limit per query",

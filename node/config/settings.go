@@ -11,6 +11,7 @@ type Settings struct {
 	Peer   string
 	Gossip string
 	Join   []string
+	Expect int
 	Mirror string
 
 	MirrorIceberg string // "on" or "off"
@@ -66,3 +67,6 @@ type Settings struct {
 
 	origins map[string]string
 }
+
+// SeeksCluster reports whether a node with an empty disk looks for others instead of starting a cluster alone.
+func (s *Settings) SeeksCluster() bool { return len(s.Join) > 0 || s.Expect > 0 }

@@ -42,6 +42,7 @@ func (s *Settings) checkCluster() error {
 
 	for name, set := range map[string]bool{
 		"join":             len(s.Join) > 0,
+		"expect":           s.Expect > 0,
 		"replicas above 1": s.Replicas > 1,
 		"role=query":       s.Role != "all",
 	} {

@@ -3,33 +3,61 @@ package gossip
 import (
 	"bytes"
 	"context"
+	"log/slog"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // maxSeeds bounds the join list in case of a bad file or DNS response.
 const maxSeeds = 1000
 
-// resolveSeeds expands Config.Join to addresses, without caching.
-func (g *Gossip) resolveSeeds(ctx context.Context) []string {
-	var out []string
-	for _, item := range g.cfg.Join {
-		names := []string{item}
-		if file, ok := strings.CutPrefix(item, "@"); ok {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				g.log.Warn("cannot read the list of nodes to join", "error", err)
-				continue
-			}
-			names = parseJoinFile(text)
-		}
-		for _, name := range names {
-			out = append(out, g.lookUp(ctx, name)...)
-		}
+// seedList expands Config.Join, without caching.
+type seedList struct {
+	items   []string
+	timeout time.Duration // of one DNS lookup
+	log     *slog.Logger
+}
+
+func (g *Gossip) seeds() seedList { return seedList{g.cfg.Join, 5 * g.cfg.ProbeInterval, g.log} }
+
+// resolveSeeds returns the addresses of all seeds.
+func (g *Gossip) resolveSeeds(ctx context.Context) (out []string) {
+	for _, name := range g.seeds().names() {
+		out = append(out, g.seeds().lookUp(ctx, name)...)
 	}
 	return out[:min(len(out), maxSeeds)]
+}
+
+// SilentSeeds returns the seeds that respond at none of their addresses.
+func (g *Gossip) SilentSeeds(ctx context.Context) []string {
+	return slices.DeleteFunc(g.seeds().names(), func(name string) bool {
+		addresses := g.seeds().lookUp(ctx, name)
+		if slices.ContainsFunc(addresses, g.roster.aliveAt) {
+			return true
+		}
+
+		reached := map[string]bool{} // it may be an alias of a live node
+		g.join(addresses, reached)
+		return len(reached) > 0
+	})
+}
+
+// names returns every HOST[:PORT], including those in files.
+func (s seedList) names() (names []string) {
+	for _, item := range s.items {
+		if file, ok := strings.CutPrefix(item, "@"); !ok {
+			names = append(names, item)
+		} else if text, err := os.ReadFile(file); err != nil {
+			s.log.Warn("cannot read the list of nodes to join", "error", err)
+		} else {
+			names = append(names, parseJoinFile(text)...)
+		}
+	}
+	return names
 }
 
 // parseJoinFile parses one HOST[:PORT] per line; `#` starts a comment.
@@ -54,15 +82,15 @@ func splitJoin(name string) (host, port string) {
 }
 
 // lookUp returns all addresses of a name.
-func (g *Gossip) lookUp(ctx context.Context, name string) []string {
+func (s seedList) lookUp(ctx context.Context, name string) []string {
 	host, port := splitJoin(name)
-	ctx, cancel := context.WithTimeout(ctx, 5*g.cfg.ProbeInterval)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 
 	found, err := net.DefaultResolver.LookupHost(ctx, host)
 	if err != nil {
 		if ctx.Err() == nil {
-			g.log.Warn("cannot resolve a join address", "name", name, "error", err)
+			s.log.Warn("cannot resolve a join address", "name", name, "error", err)
 		}
 		return nil
 	}

@@ -27,8 +27,8 @@ type Cluster struct {
 	// Holders lists the members that should hold a segment, best first. For side files, id is the delivery ID.
 	Holders func(id schema.ID) []string
 	Peers   Caller
-	// Lease is how long one confirmation allows this node to modify live/. A new leader waits twice as long before
-	// starting.
+	// Lease is how long one confirmation allows this node to modify live/. A new leader waits 1.75 times as long
+	// before starting.
 	Lease time.Duration
 }
 
@@ -39,11 +39,12 @@ type Caller interface {
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// DefaultLease is short enough for an upload with ack=mirror to outlast a change of leaders.
-const DefaultLease = 3 * time.Second
+// DefaultLease is short enough for an upload with ack=mirror to outlast a change of leaders. The successor's wait
+// must exceed 3 s, the lease of earlier releases.
+const DefaultLease = 2 * time.Second
 
 // leaderPollInterval is how often a follower checks whether it has become leader.
-const leaderPollInterval = 2 * time.Second
+const leaderPollInterval = 250 * time.Millisecond
 
 // waitRetryInterval is how often WaitIndex retries while no node is reconciling.
 const waitRetryInterval = 200 * time.Millisecond
@@ -56,19 +57,30 @@ const maxStatusAge = time.Minute
 
 // runClustered reconciles while this node is leader and polls the leader's status otherwise.
 func (m *Mirror) runClustered(ctx context.Context) error {
-	var lastPoll time.Time
-	lastSuccess := time.Now()
+	ctx, stop := context.WithCancel(ctx)
+	polling := make(chan struct{})
+	go func() { defer close(polling); m.followLeaderStatus(ctx) }()
+	defer func() { stop(); <-polling }()
+
 	for {
 		if term, leads := m.cfg.Cluster.Lead(); leads {
 			if err := m.runTerm(ctx, term); isForeign(err) {
 				return err
 			}
-		} else if time.Since(lastPoll) > statusPollInterval {
-			lastSuccess = m.pollLeaderStatus(ctx, lastSuccess)
-			lastPoll = time.Now()
 		}
 		if !sleep(ctx, leaderPollInterval) {
 			return nil
+		}
+	}
+}
+
+// followLeaderStatus runs on its own goroutine, so that polling a hung leader cannot delay this node's takeover.
+func (m *Mirror) followLeaderStatus(ctx context.Context) {
+	for lastSuccess := time.Now(); ctx.Err() == nil; sleep(ctx, statusPollInterval) {
+		if _, leads := m.cfg.Cluster.Lead(); leads {
+			lastSuccess = time.Now()
+		} else {
+			lastSuccess = m.pollLeaderStatus(ctx, lastSuccess)
 		}
 	}
 }
@@ -77,8 +89,10 @@ func (m *Mirror) runClustered(ctx context.Context) error {
 //
 // Two concurrent leaders could put both a delivery and its successor in live/, and object stores cannot fence a copy. A
 // leader therefore writes only for one Lease after a quorum confirms it, and its successor waits for that lease to
-// expire before it lists the store. With the default lease, a leader last confirmed at t=0s stops at t=3s, and a
-// successor confirmed at t=1s starts at t=7s. Clocks need only run at about the same rate.
+// expire before it lists the store. With the default lease, a leader last confirmed at t=0s stops at t=2s. A
+// successor elected after 1.5 s of silence starts at t=5s, which leaves 3 s for requests in flight. It counts from its
+// own confirmation, because another voter may have heard from the old leader later than it did. Clocks need only run at
+// about the same rate.
 func (m *Mirror) runTerm(ctx context.Context, term uint64) error {
 	c := m.cfg.Cluster
 	ctx, end := context.WithCancel(ctx)
@@ -93,7 +107,7 @@ func (m *Mirror) runTerm(ctx context.Context, term uint64) error {
 	go func() { defer close(renewing); defer end(); c.renewLease(ctx, end, term, began) }()
 	defer func() { end(); <-renewing }()
 
-	if m.peers.hasOtherMembers() && !sleep(ctx, 2*c.Lease) {
+	if m.peers.hasOtherMembers() && !sleep(ctx, c.Lease*7/4) {
 		return nil
 	}
 	if err := c.Barrier(ctx); err != nil {

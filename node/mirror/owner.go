@@ -90,6 +90,15 @@ func checkSnapshotOwner(ctx context.Context, s object.Store, id string) error {
 	return nil
 }
 
+// IsClaimed reports whether a store is the mirror of any catalog.
+func IsClaimed(ctx context.Context, s object.Store) (bool, error) {
+	if _, err := s.Head(ctx, ownerKey); !errs.Is(err, errs.NotFound) {
+		return err == nil, err
+	}
+	snapshots, err := indexes(ctx, s, snapshotsPrefix)
+	return len(snapshots) > 0, err
+}
+
 func describeTraits(t object.Traits) (notes []string) {
 	if t.Versioned {
 		notes = append(notes, "the bucket is versioned: deleted rows stay readable in it until a lifecycle rule "+

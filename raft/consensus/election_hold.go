@@ -70,9 +70,13 @@ func (l *Log) releaseElectionHold(defaults *raft.Config) {
 		}
 	}
 
-	c := l.raft.ReloadableConfig()
-	c.HeartbeatTimeout, c.ElectionTimeout = defaults.HeartbeatTimeout, defaults.ElectionTimeout
-	if err := l.raft.ReloadConfig(c); err != nil {
+	if err := allowElections(l.raft, defaults); err != nil {
 		l.conf.Logger.Error("BUG: this node cannot take part in elections", "error", err)
 	}
+}
+
+func allowElections(r *raft.Raft, defaults *raft.Config) error {
+	c := r.ReloadableConfig()
+	c.HeartbeatTimeout, c.ElectionTimeout = defaults.HeartbeatTimeout, defaults.ElectionTimeout
+	return r.ReloadConfig(c)
 }

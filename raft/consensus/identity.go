@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"bytes"
 	"crypto/rand"
 	"errors"
 
@@ -25,9 +26,19 @@ type identity struct {
 	dir, node string
 }
 
+// downgradeGuard follows the stored node ID once the catalog has commands that the first release would silently skip.
+// That release then refuses the directory and quotes this text. It would treat any other unknown format as damage, and
+// replace the catalog.
+const downgradeGuard = " (upgraded: only a newer release can open this directory)"
+
+func readOwner(disk *logstore.Store) ([]byte, error) {
+	name, err := disk.Get(nodeKey)
+	return bytes.TrimSuffix(name, []byte(downgradeGuard)), err
+}
+
 // checkOwner verifies that the directory belongs to this node. Directories from releases that stored no owner pass.
 func (i *identity) checkOwner() error {
-	name, err := i.disk.Get(nodeKey)
+	name, err := readOwner(i.disk)
 	if errors.Is(err, logstore.ErrNotFound) || err == nil && string(name) == i.node {
 		return nil
 	}
@@ -61,9 +72,12 @@ func (i *identity) cluster() (*clusterID, error) {
 
 // initIdentity records the directory's owner and, unless the node has yet to join, its cluster.
 func (l *Log) initIdentity() error {
-	if err := l.disk.Set(nodeKey, []byte(l.conf.NodeID)); err != nil {
-		return err
+	if _, err := l.disk.Get(nodeKey); err != nil {
+		if err := l.disk.Set(nodeKey, []byte(l.conf.NodeID)); err != nil {
+			return err
+		}
 	}
+
 	id, err := l.identity.cluster()
 	if err != nil {
 		return err

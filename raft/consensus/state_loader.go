@@ -91,7 +91,7 @@ func (s *stateLoader) checkCoverage(snapshot, need uint64, damaged []error) erro
 }
 
 func (s *stateLoader) replayAll() (*OfflineCatalog, error) {
-	name, err := s.disk.Get(nodeKey)
+	name, err := readOwner(s.disk)
 	if err != nil && !errors.Is(err, logstore.ErrNotFound) {
 		return nil, err
 	}

@@ -1,0 +1,53 @@
+package consensus
+
+import (
+	"fmt"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// currentTermKey is where Raft stores its term.
+var currentTermKey = []byte("CurrentTerm")
+
+// Directory controls which cluster and which releases an open Log's directory belongs to.
+type Directory struct{ log *Log }
+
+// Directory returns the log's Directory.
+func (l *Log) Directory() Directory { return Directory{l} }
+
+// IsUnaffiliated reports whether this node has neither created a cluster nor been admitted to one.
+func (d Directory) IsUnaffiliated() bool {
+	id, err := d.log.identity.cluster()
+	return err == nil && id == nil && d.log.isBlank()
+}
+
+// Bootstrap makes a node that was opened with Config.Join the first member of a new cluster. It must not run
+// concurrently with Join.
+func (d Directory) Bootstrap() error {
+	l := d.log
+	if !d.IsUnaffiliated() {
+		return errs.New(errs.Conflict, "other-cluster", "node %q already belongs to a cluster", l.conf.NodeID)
+	}
+
+	// Raft writes the term before the first entry, and would refuse to try again after a crash between the two.
+	if err := l.disk.SetUint64(currentTermKey, 0); err != nil {
+		return err
+	}
+	self := raft.Server{ID: raft.ServerID(l.conf.NodeID), Address: l.transport.LocalAddr()}
+	if err := l.raft.BootstrapCluster(raft.Configuration{Servers: []raft.Server{self}}).Error(); err != nil {
+		return fmt.Errorf("bootstrap a cluster in %s: %w", l.conf.Dir, err)
+	}
+	if err := l.initIdentity(); err != nil {
+		return err
+	}
+
+	l.hold.until.Store(1)
+	return allowElections(l.raft, l.conf.raftConfig())
+}
+
+// ForbidDowngrade makes releases before catalog.RetypeVersion refuse this directory.
+func (d Directory) ForbidDowngrade() error {
+	return d.log.disk.Set(nodeKey, []byte(d.log.conf.NodeID+downgradeGuard))
+}

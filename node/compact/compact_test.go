@@ -301,3 +301,24 @@ func TestBackground(t *testing.T) {
 	<-ended
 	r.same("in the background", r.answers(0), want)
 }
+
+// The rig's store ends segments far below the default target, as any store does for a very wide table.
+func TestPassEndsWhenOutputsStaySmall(t *testing.T) {
+	r := filled(t)
+	r.load("S", "large", 1, 11_000)
+	c := compact.New(compact.Config{Store: r.store, Catalog: r.log, TempDir: t.TempDir()})
+	for _, want := range []int{2, 0} {
+		if d, err := c.Table(t.Context(), r.table().ID, nil); err != nil || d.Jobs != want {
+			t.Fatalf("%+v, %v; want %d jobs", d, err, want)
+		}
+	}
+}
+
+func TestBackgroundLeavesFullOutputsAlone(t *testing.T) {
+	size := catalog.GroupSize{Segments: 10, Rows: 100_000, Bytes: compact.DefaultTargetBytes}
+	groups := slices.Repeat([]catalog.SegmentGroup{{Compaction: true, Live: size}}, compact.DefaultFanIn)
+	fresh := catalog.SegmentGroup{Live: catalog.GroupSize{Segments: 1, Rows: 1, Bytes: 1}}
+	if chosen := (compact.Policy{}).Choose(append(groups, fresh), false); len(chosen) > 0 {
+		t.Errorf("chose %+v", chosen)
+	}
+}

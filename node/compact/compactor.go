@@ -52,6 +52,7 @@ const (
 	busyPause          = 20 * time.Millisecond // per batch, while the node is busy
 	idlePoll           = time.Second           // before a job begins
 	maxConflicts       = 3                     // in a row, before deferring a partition to the next pass
+	maxJobsPerGroup    = 3                     // to shed retired rows, to merge its own segments, to merge with others
 )
 
 // Compactor merges small segments. It is safe for concurrent use.
@@ -213,6 +214,8 @@ func (r *pass) compactTable(ctx context.Context, table uint32) error {
 
 // compactPartition runs jobs until none is left. After a conflict it replans from a fresh snapshot.
 func (r *pass) compactPartition(ctx context.Context, table uint32, partition []schema.Value) error {
+	// This is enough for the present groups, and keeps a steady stream of loads from prolonging the pass.
+	lastJob := r.jobs + maxJobsPerGroup*len(r.cfg.Catalog.Snapshot().SegmentGroupsOf(table, partition))
 	for refused := 0; ; {
 		if err := r.throttle(ctx, 0, idlePoll); err != nil {
 			return err
@@ -226,7 +229,7 @@ func (r *pass) compactPartition(ctx context.Context, table uint32, partition []s
 		case err != nil:
 			r.counts.failed.Add(1)
 			return err
-		case !more:
+		case !more || r.jobs >= lastJob:
 			return nil
 		default:
 			refused = 0

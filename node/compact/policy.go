@@ -67,9 +67,13 @@ func (p Policy) Choose(groups []catalog.SegmentGroup, all bool) []catalog.Segmen
 	return small
 }
 
-// isSmall reports whether a group's segments average less than half the target size.
+// isSmall reports whether a group's segments average less than half the target size. The output of a compaction counts
+// as one segment: the writer ends segments early in a very wide table, and would do so again.
 func (p Policy) isSmall(s catalog.SegmentGroup) bool {
 	n := int64(s.Live.Segments)
+	if s.Compaction {
+		n = min(n, 1)
+	}
 	return n > 0 && s.Live.Bytes < n*p.TargetBytes/2 && s.Live.Rows < n*p.TargetRows/2
 }
 
@@ -106,8 +110,13 @@ func (p Policy) limit(list []catalog.SegmentGroup) []catalog.SegmentGroup {
 	return list
 }
 
-// improves reports whether merging would reduce the segment count.
+// improves reports whether merging would reduce the segment count. It never rewrites the output of a compaction alone,
+// so each merge leaves fewer groups or fewer unmerged deliveries, and merging comes to an end.
 func (p Policy) improves(list []catalog.SegmentGroup) bool {
+	if len(list) == 1 && list[0].Compaction {
+		return false
+	}
+
 	segments, rows, bytes := 0, int64(0), int64(0)
 	for _, s := range list {
 		segments, rows, bytes = segments+s.Live.Segments, rows+s.Live.Rows, bytes+s.Live.Bytes

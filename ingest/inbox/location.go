@@ -66,6 +66,21 @@ func (s *parsedSpec) open(ctx context.Context) (l location, err error) {
 	return l, err
 }
 
+// allows reports whether the roots cover another directory of the inbox's bucket or file system.
+func (s *parsedSpec) allows(dir string) bool {
+	u, err := url.Parse(s.Location)
+	if err != nil {
+		return false
+	}
+
+	if u.Path = dir; u.Scheme == "s3" {
+		_, err = resolveBucket(u, s.roots)
+	} else {
+		err = checkUnderRoot(u, s.roots)
+	}
+	return !errs.Is(err, errs.Denied)
+}
+
 // tableCheckTimeout keeps an unreachable store from delaying the creation of an inbox.
 const tableCheckTimeout = 5 * time.Second
 
@@ -80,7 +95,7 @@ func (s *parsedSpec) checkNotTable(ctx context.Context) error {
 		return err
 	}
 
-	tables := lake.Detector{Bucket: bucket}
+	tables := lake.Detector{Bucket: bucket, Allows: s.allows}
 	if e := errs.As(tables.CheckDir(ctx, s.dir)); e != nil && e.Code == lake.CodeTable {
 		return e
 	}

@@ -109,6 +109,7 @@ func TestLocationsAreChecked(t *testing.T) {
 		{"s3://assay/in" + at, "s3://assay/in?endpoint=" + other, "location-denied"},
 		{"s3://assay/in" + at, "s3://assay/in/../out" + at, "bad-object-key"},
 		{"s3://assay/in" + at, "s3://assay/in/t/day=1" + at, "lake-table"},
+		{"s3://assay/in/t/day=1" + at, "s3://assay/in/t/day=1" + at, ""}, // nothing above a root is listed
 		{t.TempDir(), "s3://assay/in" + at, "location-denied"},
 	} {
 		all, err := inbox.OpenInboxes(inbox.Settings{

@@ -40,12 +40,13 @@ type parsedSpec struct {
 	pattern       *naming.Pattern
 	every, settle time.Duration
 	s3            object.S3Config // zero for a directory
-	dir           string          // absolute path in the bucket or file system
+	roots         []string
+	dir           string // absolute path in the bucket or file system
 }
 
 // parse validates the spec. See Settings for roots.
 func (s *Spec) parse(roots []string) (*parsedSpec, error) {
-	c := &parsedSpec{Spec: *s, every: DefaultEvery}
+	c := &parsedSpec{Spec: *s, every: DefaultEvery, roots: roots}
 	var err error
 	if c.pattern, err = naming.Parse(s.Pattern); err != nil {
 		return nil, err

@@ -188,7 +188,7 @@ func (w *Watch) Scan(ctx context.Context) error {
 		return err
 	}
 
-	w.tables = lake.Detector{Bucket: w.bucket}
+	w.tables = lake.Detector{Bucket: w.bucket, Allows: w.spec.allows}
 	failpoint.Hit("inbox/listed")
 	for _, info := range found {
 		if err := ctx.Err(); err != nil {

@@ -79,6 +79,7 @@ func CheckPath(rel string) error {
 // caches what it sees and is not safe for concurrent use.
 type Detector struct {
 	Bucket object.Store
+	Allows func(dir string) bool // whether a parent directory may be examined
 	known  map[string]*format
 }
 
@@ -95,7 +96,7 @@ func (d *Detector) CheckDir(ctx context.Context, dir string) error {
 		if f != nil {
 			return f.refusal(d.describe(dir))
 		}
-		if err != nil || dir == "/" {
+		if err != nil || dir == "/" || !d.Allows(path.Dir(dir)) {
 			return err
 		}
 	}

@@ -22,29 +22,34 @@ func isIcebergMetadata(name string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(name, ".gz"), ".metadata.json")
 }
 
-// readIceberg reads the metadata file with the highest version. Only the table's catalog could choose between two of
-// them, or between two tables that share the directory because one was dropped and created again.
+// readIceberg reads the current metadata file. Only the table's catalog could choose between two of the same version,
+// or between two tables that share the directory because one was dropped and created again.
 func (t *table) readIceberg(ctx context.Context) (*Snapshot, error) {
-	versions, newest := map[int64][]string{}, int64(0)
+	versions, newest, hasHint := map[int64][]string{}, int64(0), false
 	err := t.detector.list(ctx, path.Join(t.root.Path, icebergDir), func(name string) bool {
 		if v, ok := iceberg.MetadataVersion(name); ok && !strings.Contains(name, "/") {
-			versions[v], newest = append(versions[v], t.child(icebergDir+name)), max(newest, v)
+			versions[v], newest = append(versions[v], name), max(newest, v)
 		}
+		hasHint = hasHint || name == iceberg.VersionHint
 		return true
 	})
+	current := versions[newest]
+	if err == nil && hasHint {
+		current, err = t.followHint(ctx, versions, newest)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if len(versions[newest]) != 1 {
-		return nil, t.ambiguous(fmt.Sprintf("%d metadata files of the newest version", len(versions[newest])))
+	if len(current) != 1 {
+		return nil, t.ambiguous(fmt.Sprintf("%d metadata files of the newest version", len(current)))
 	}
 
 	// A new table starts counting again, so it appears among the lowest versions.
 	oldest := slices.Min(slices.Collect(maps.Keys(versions)))
 	tables := map[string]bool{}
 	var m *iceberg.Metadata
-	for _, location := range slices.Concat(versions[oldest], versions[newest]) {
-		if m, err = t.readIcebergMetadata(ctx, location); err != nil {
+	for _, name := range slices.Concat(versions[oldest], current) {
+		if m, err = t.readIcebergMetadata(ctx, t.child(icebergDir+name)); err != nil {
 			return nil, err
 		}
 		tables[m.TableUUID] = true
@@ -53,6 +58,38 @@ func (t *table) readIceberg(ctx context.Context) (*Snapshot, error) {
 		return nil, t.ambiguous("the metadata of several tables")
 	}
 	return icebergTable{t, m}.snapshot(ctx)
+}
+
+// followHint returns the metadata files that the version hint selects, by number or by name.
+//
+// A file such as 00004-<uuid>.metadata.json is written before its commit, so one beyond the hint does not count.
+// Creating v4.metadata.json is itself the commit, so there the hint may lag behind.
+func (t *table) followHint(ctx context.Context, versions map[int64][]string, newest int64) ([]string, error) {
+	data, err := t.readFile(ctx, t.child(icebergDir+iceberg.VersionHint))
+	if err != nil {
+		return nil, err
+	}
+
+	name := path.Base(strings.TrimSpace(string(data)))
+	if !isIcebergMetadata(name) {
+		name += ".metadata.json"
+	}
+	hinted, valid := iceberg.MetadataVersion(name)
+	committed := func(v int64) bool { return len(versions[v]) == 1 && versions[v][0][0] == 'v' }
+
+	switch {
+	case committed(newest) && hinted <= newest:
+		return versions[newest], nil
+	case !valid || len(versions[hinted]) == 0:
+		return nil, t.ambiguous("a version hint that matches no metadata file")
+	case committed(hinted): // a catalog has taken the table over and does not update the hint
+		return nil, t.ambiguous("metadata of a catalog that is newer than its version hint")
+	case slices.Contains(versions[hinted], name):
+		return []string{name}, nil
+	case strings.Contains(name, "-"):
+		return nil, t.ambiguous("a version hint that names a missing metadata file")
+	}
+	return versions[hinted], nil
 }
 
 func (t *table) ambiguous(what string) error {

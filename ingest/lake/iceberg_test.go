@@ -1,13 +1,17 @@
 package lake_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"maps"
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/ingest/lake"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/object"
 )
 
 // icebergTable returns a table with one file, as it was written in another directory.
@@ -54,5 +58,53 @@ func TestRecreatedIcebergTableNeedsItsMetadataFile(t *testing.T) {
 	s, err := read(t, dir, "/metadata/00000-b.metadata.json")
 	if err != nil || len(s.Files) != 1 || s.Files[0].Location != "s3://b/t/data/a%2520b" {
 		t.Errorf("the file: %+v, %v", s, err)
+	}
+}
+
+func TestIcebergVersionHint(t *testing.T) {
+	for _, c := range []struct{ hint, current, other, refusal string }{
+		{"2\n", "00002-a", "00003-b", ""},
+		{"00002-a", "00002-a", "00002-b", ""},
+		{"00002-a.metadata.json", "00002-a", "00003-b", ""},
+		{"2", "v3", "v2", ""},
+		{"", "v3", "v2", ""},
+		{"2", "00002-a", "00002-b", "2 metadata files"},
+		{"4", "v3", "v2", "matches no"},
+		{"00002-c", "00002-a", "00003-b", "missing"},
+		{"2", "v2", "00003-b", "newer than"},
+	} {
+		dir := icebergTable(t, "a", c.current, iceberg.File{Format: "PARQUET"})
+		dir["metadata/v1.metadata.json"] = dir["metadata/"+c.current+".metadata.json"]
+		dir["metadata/"+c.other+".metadata.json"] = "must not be read"
+		dir["metadata/version-hint.text"] = c.hint
+		_, err := read(t, dir, "")
+		if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+// rootedBucket allows only the locations under root.
+type rootedBucket struct {
+	bucket
+	root string
+}
+
+func (b rootedBucket) ExternalBucket(_ context.Context, location string) (object.Store, error) {
+	if !strings.HasPrefix(location, b.root) {
+		return nil, errs.New(errs.Denied, "attach-not-allowed", "outside the root")
+	}
+	return b.Store, nil
+}
+
+func TestDetectionStopsAtTheRoot(t *testing.T) {
+	b := bucket{object.NewMemory()}
+	if err := b.Put(t.Context(), "t/_delta_log/0.json", strings.NewReader("{}")); err != nil {
+		t.Fatal(err)
+	}
+	for root, found := range map[string]bool{"s3://b/t": true, "s3://b/t/exports": false} {
+		if _, err := lake.Read(t.Context(), rootedBucket{b, root}, "s3://b/t/exports/x"); (err != nil) != found {
+			t.Errorf("root %s: %v", root, err)
+		}
 	}
 }

@@ -63,6 +63,13 @@ func Read(ctx context.Context, source Source, location string) (*Snapshot, error
 
 	t := &table{source: source, detector: Detector{Bucket: bucket}, root: *u}
 	t.root.Path, t.root.RawPath = path.Clean("/"+u.Path), ""
+	t.detector.Allows = func(dir string) bool {
+		parent := t.root
+		parent.Path = dir
+		_, err := source.ExternalBucket(ctx, parent.String())
+		return !errs.Is(err, errs.Denied)
+	}
+
 	s, err := t.readSnapshot(ctx)
 	if s == nil || err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -49,6 +50,9 @@ func (l *Loader) openSideFile(ctx context.Context, d *catalog.Delivery, name str
 			return l.cfg.Store.OpenFile(ctx, d.Table, d.ID,
 				storage.FileRef{Name: f.Name, Bytes: f.Bytes, SHA256: f.SHA256})
 		}
+	}
+	if loss.IsEmptied(l.cfg.Catalog.Snapshot(), d) {
+		return nil, errEmptied(d)
 	}
 	return nil, errs.New(errs.NotFound, "no-file", "delivery %s has no file %s", d.ID, name)
 }

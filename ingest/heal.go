@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"io/fs"
 	"slices"
 	"time"
 
@@ -18,6 +19,9 @@ import (
 
 // needsHealing reports whether a live delivery has lost files that its original file should replace.
 func (l *Loader) needsHealing(ctx context.Context, snap *catalog.Snapshot, d *catalog.Delivery) bool {
+	if loss.IsEmptied(snap, d) {
+		return true
+	}
 	for _, owner := range append(snap.CompactionsOf(d.ID), d) {
 		for s := range snap.SegmentsOf(owner.ID) {
 			hasRows := slices.ContainsFunc(s.Parts, func(p schema.Part) bool { return p.Delivery == d.ID })
@@ -45,7 +49,8 @@ func (l *Loader) isLost(ctx context.Context, s *schema.Segment) bool {
 func wasEdited(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 	for !d.Changed.IsZero() {
 		change, _ := snap.Change(d.Changed)
-		if change.Kind != catalog.RetypeKind && change.Statement != loss.HealStatement || len(d.Replaced) == 0 {
+		recovery := change.Statement == loss.HealStatement || change.Statement == loss.EmptyStatement
+		if change.Kind != catalog.RetypeKind && !recovery || len(d.Replaced) == 0 {
 			return true
 		}
 		var ok bool
@@ -60,24 +65,49 @@ func wasEdited(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 // back. With force=1 the file replaces the slot instead.
 func (c *conversion) checkHealing(snap *catalog.Snapshot) error {
 	ld, d := c.ld, c.ld.heals
-	if !wasEdited(snap, d) && !c.target.Changed && c.totals.Rows == d.Accepted && c.rejects.Count == d.Rejected {
+	sameCounts := c.totals.Rows == d.Accepted+d.Deleted && c.rejects.Count == d.Rejected
+	if !wasEdited(snap, d) && !c.target.Changed && sameCounts {
 		c.target.Warnings = append(c.target.Warnings,
 			"the stored files of delivery "+d.ID.String()+" were lost; this load restores them")
+		if isEmptiedForGood(snap, d) {
+			ld.succeedEmptied(snap)
+		}
 		return nil
 	}
-	if ld.req.Force && ld.req.replaces() {
+
+	forcible := ld.req.replaces() || isEmptiedForGood(snap, d)
+	if ld.req.Force && forcible {
 		ld.heals = nil
 		ld.distinguishFrom(d)
 		return nil
 	}
 
 	first := "revert that delivery and its earlier versions, then send the file again"
-	if ld.req.replaces() {
+	if forcible {
 		first = "send the file with force=1"
 	}
 	return errs.New(errs.Conflict, "lost-and-changed",
 		"delivery %s is lost, and its rows were changed after this file was loaded", d.ID).
 		WithHint("%s, and repeat the statements in assay.changes for this source and period", first)
+}
+
+// isEmptiedForGood reports whether a restore emptied d and its lost version is past retention.
+func isEmptiedForGood(snap *catalog.Snapshot, d *catalog.Delivery) bool {
+	if !loss.IsEmptied(snap, d) {
+		return false
+	}
+	_, err := snap.DryRun(&catalog.RevertDelivery{Delivery: d.Changed})
+	return err != nil
+}
+
+// succeedEmptied makes the load a new delivery that spares the rest of its slot.
+func (ld *load) succeedEmptied(snap *catalog.Snapshot) {
+	d := ld.heals
+	ld.heals = nil
+	ld.distinguishFrom(d)
+	if d.Named && len(snap.Slot(d.Table, d.Source, d.Period)) > 1 {
+		ld.req.Mode = ModeAppend
+	}
 }
 
 // proposeHealing commits a load as the rewrite of the lost delivery.
@@ -92,9 +122,17 @@ func (ld *load) proposeHealing(ctx context.Context, commit *catalog.CommitDelive
 			ColumnBytes: commit.Delivery.ColumnBytes, Files: commit.Delivery.Files,
 		}},
 	}
+	if loss.IsEmptied(ld.snapshot(), ld.heals) { // a rewrite cannot add rows, so it starts from the lost version
+		cmd.Rewrites[0].Original = ld.heals.Replaced[0]
+		undo := &catalog.RevertDelivery{Delivery: ld.heals.Changed, At: time.Now().UnixMicro()}
+		if _, err := ld.loader.cfg.Catalog.Propose(ctx, undo); err != nil {
+			return nil, ld.explain(err)
+		}
+	}
+
 	if _, err := ld.loader.proposeChange(ctx, cmd, cmd, r.Table, ld.started); err != nil {
 		now, ok := ld.snapshot().Find(ld.heals.Table, ld.heals.Slot(), ld.sha, ld.options)
-		if ok && now.Removed == 0 && now.ID != ld.heals.ID { // another node healed it first
+		if ok && now.Removed == 0 && now.ID != ld.heals.ID && now.ID != cmd.Rewrites[0].Original { // healed elsewhere
 			return ld.confirmDuplicate(ctx, now, r.Table)
 		}
 		return nil, ld.explain(err)
@@ -105,6 +143,12 @@ func (ld *load) proposeHealing(ctx context.Context, commit *catalog.CommitDelive
 		return nil, err
 	}
 	return ld.acknowledge(ctx, d, r)
+}
+
+// errEmptied reports a side file of an emptied delivery as lost; see loss.Confirmed.
+func errEmptied(d *catalog.Delivery) error {
+	return errs.New(errs.NotFound, "segment-lost", "a restore emptied delivery %s: %w", d.ID, fs.ErrNotExist).
+		WithHint("send its file again, or replace its slot")
 }
 
 // receiptOrSummary is readReceipt for work that can proceed if the receipt is lost.

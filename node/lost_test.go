@@ -9,11 +9,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -229,4 +231,117 @@ func TestHealingDoesNotUndoStatements(t *testing.T) {
 	_, err := r.n.Loader().Load(t.Context(), forced)
 	r.must(err)
 	r.wantRows("10")
+}
+
+// restore replaces the stopped node by one restored from its mirror.
+func (r *lossRig) restore(lazy bool, wantLost string) {
+	r.Helper()
+	r.data = r.TempDir()
+	out, err := node.Restore(r.Context(), node.RestoreOptions{
+		From: "file://" + r.mirror, Data: r.data, Lazy: lazy, Progress: func(int64, int64) {},
+	})
+	r.must(err)
+	r.open()
+	r.wantLost(out.Lost, wantLost)
+}
+
+func (r *lossRig) expireHistory() {
+	_, err := r.n.Catalog().Propose(r.Context(), &catalog.PurgeExpired{Now: time.Now().AddDate(1, 0, 0).UnixMicro()})
+	r.must(err)
+}
+
+// send loads CSV text, which may have bad rows.
+func (r *lossRig) send(source, text string, amends schema.ID) *ingest.Receipt {
+	r.Helper()
+	params := map[string]string{"source": source, "period": "p", "ack": "mirror", "max_rejects": "10"}
+	req, err := ingest.ParseRequest(func(name string) string { return params[name] })
+	r.must(err)
+	req.Table, req.Body, req.Amends = "t", strings.NewReader(text), amends
+	receipt, err := r.n.Loader().Load(r.Context(), req)
+	r.must(err)
+	return receipt
+}
+
+func TestRestoreEmptiesWhatItCannotRevert(t *testing.T) {
+	const flawed = "a\n30\n31\nx\n"
+	for _, late := range []bool{false, true} {
+		r := newLossRig(t)
+		r.exec("CREATE TABLE t (a BIGINT)")
+		r.load("expired", 10)
+		r.load("expired", 11)
+		r.send("edited", "a\n40\n41\n", schema.ID{})
+		r.exec("DELETE FROM t WHERE a = 41")
+		r.expireHistory()
+		r.load("appended", 20)
+		r.load("appended", 21)
+		r.load("appended+", 22)
+		r.send("amended", "a\n32\n", r.send("amended", flawed, schema.ID{}).DeliveryID)
+		r.destroy(slices.Concat(r.filesOf("expired"), r.filesOf("edited"), r.filesOf("appended"), r.filesOf("amended")))
+
+		r.restore(false, "amended:withdrawn appended:withdrawn edited:withdrawn expired:withdrawn")
+		r.wantRows("22 32")
+		if late {
+			r.expireHistory()
+		}
+
+		for range 2 {
+			r.load("expired", 11)
+			r.load("appended", 21)
+			r.send("amended", flawed, schema.ID{})
+			r.wantRows("11 21 22 30 31 32")
+		}
+		r.verify("")
+
+		edited := r.request("edited", 0)
+		edited.Body = strings.NewReader("a\n40\n41\n")
+		if _, err := r.n.Loader().Load(t.Context(), edited); !errs.Is(err, errs.Conflict) {
+			t.Errorf("a file with a deleted row: %v", err)
+		}
+	}
+}
+
+// A retype and a compaction stage their files before they commit. Their inputs and a later DELETE can be lost.
+func TestRestoreAfterRewrites(t *testing.T) {
+	r := newLossRig(t)
+	r.send("a", "a\n10\n11\n", schema.ID{})
+	r.load("b", 20)
+	gone := slices.Concat(r.filesOf("a"), r.filesOf("b"))
+	_, err := r.n.Loader().Retype(t.Context(), &ingest.RetypeRequest{Table: "t", Column: "a", Type: schema.TypeVarchar})
+	r.must(err)
+	_, err = r.n.Compact(t.Context(), r.table(), nil)
+	r.must(err)
+	r.exec("DELETE FROM t WHERE a = '11'")
+	r.load("c", 30)
+	r.destroy(append(gone, r.filesOf("a")...))
+
+	r.restore(false, "a:undone")
+	r.wantRows("10 11 20 30")
+}
+
+func TestRestoreFetchesHeldDeliveries(t *testing.T) {
+	r := newLossRig(t)
+	load := func(period string, value int) schema.ID {
+		req := r.request("a", value)
+		req.Period, req.Body = period, strings.NewReader("a\n"+strings.Repeat(fmt.Sprintln(value), value))
+		receipt, err := r.n.Loader().Load(t.Context(), req)
+		r.must(err)
+		return receipt.DeliveryID
+	}
+	r.exec("CREATE TABLE t (a BIGINT)")
+	checks := ingest.Checks{RowsChange: 0.5, OnBreach: "hold"}
+	_, err := r.n.Catalog().Propose(t.Context(), &catalog.PutDocument{
+		Document: catalog.Document{Kind: ingest.ChecksKind, Table: r.table(), Body: checks.Body()},
+	})
+	r.must(err)
+	load("2025-01", 1)
+	intact, lost := load("2025-02", 2), load("2025-03", 3)
+	r.load("b", 9)
+	r.destroy([]string{lost.String()})
+
+	r.restore(true, "a:withdrawn")
+	r.wantRows("1 9")
+	r.must(os.RemoveAll(filepath.Join(r.mirror, "staging", intact.String()))) // as after the grace period
+	_, err = r.n.Loader().Approve(t.Context(), intact, "test")
+	r.must(err)
+	r.wantRows("1 2 2 9")
 }

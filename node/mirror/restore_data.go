@@ -34,8 +34,16 @@ func (r *restorer) restoreData(ctx context.Context) (err error) {
 		}
 	}
 
+	// Even a lazy restore fetches held deliveries: the mirror deletes their staged files after the grace period.
+	for _, f := range loss.HeldFiles(r.machine.Snapshot()) {
+		if err := r.fetch(ctx, f); err != nil && !errs.Is(err, errs.Corrupt) {
+			return err
+		}
+	}
+	fetched := func(f loss.File) bool { return r.cfg.Store.HasReplica(f.Replica) }
+
 	withdrawn := loss.Withdraw(r.machine, r.lost, time.Now())
-	held, err := loss.RejectHeld(r.machine, r.exists, time.Now())
+	held, err := loss.RejectHeld(r.machine, fetched, time.Now())
 	r.out.Lost = loss.Merge(withdrawn, held)
 	return err
 }

@@ -16,7 +16,7 @@ import (
 // States of a Delivery.
 const (
 	Unreadable = "unreadable" // it is live, and queries that need its rows fail
-	Withdrawn  = "withdrawn"  // a restore removed it, and its slot shows what it did before
+	Withdrawn  = "withdrawn"  // a restore removed its rows; its slot may show what it did before
 	Undone     = "undone"     // a restore removed the effect of a statement on it
 	NoReceipt  = "no-receipt" // its rows are intact, but its receipt or rejects are lost
 )
@@ -24,6 +24,10 @@ const (
 // HealStatement is recorded for the change that rewrites a lost delivery from its original file. Catalogs store it, so
 // it must never be reworded.
 const HealStatement = "-- reloaded from the original file after the loss of its stored files"
+
+// EmptyStatement is recorded for the change that removes the rows of a lost delivery that cannot be reverted. It must
+// never be reworded either.
+const EmptyStatement = "-- emptied by a restore after the loss of its stored files"
 
 // Delivery is a delivery with lost files.
 type Delivery struct {
@@ -114,9 +118,18 @@ func IsStatistics(name string) bool { return path.Ext(name) == path.Ext(schema.S
 
 // IsHealed reports whether d was rewritten from its original file after a loss.
 func IsHealed(view *catalog.Snapshot, d *catalog.Delivery) bool {
+	return statementOf(view, d) == HealStatement
+}
+
+// IsEmptied reports whether d stands in for a lost delivery until its file is sent again.
+func IsEmptied(view *catalog.Snapshot, d *catalog.Delivery) bool {
+	return statementOf(view, d) == EmptyStatement
+}
+
+func statementOf(view *catalog.Snapshot, d *catalog.Delivery) string {
 	if d.Changed.IsZero() {
-		return false
+		return ""
 	}
 	change, _ := view.Change(d.Changed)
-	return change.Statement == HealStatement
+	return change.Statement
 }

@@ -37,6 +37,32 @@ func Files(view *catalog.Snapshot) iter.Seq[File] {
 	}
 }
 
+// HeldFiles returns the files of the deliveries that await approval, which Files omits.
+func HeldFiles(view *catalog.Snapshot) (all []File) {
+	for _, t := range view.Tables() {
+		for _, h := range view.HeldOf(t.ID) {
+			all = append(all, heldFiles(h)...)
+		}
+	}
+	return all
+}
+
+func heldFiles(h *catalog.Held) (all []File) {
+	if h.Rejected {
+		return nil
+	}
+
+	d := &h.Delivery
+	for _, s := range h.Segments {
+		s.Table, s.Delivery = d.Table, d.ID
+		all = append(all, File{storage.SegmentReplica(&s), &s})
+	}
+	for _, f := range d.Files {
+		all = append(all, File{Replica: storage.FileReplica(d.Table, d.ID, storage.FileRef(f))})
+	}
+	return all
+}
+
 // Probe returns nil if a source has the file, and errs.NotFound if it definitely does not. It abandons the transfer at
 // the first byte.
 func Probe(ctx context.Context, from storage.Fetcher, f File) (err error) {

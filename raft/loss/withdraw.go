@@ -15,20 +15,24 @@ import (
 // Say a slot received A, B and C, each replacing the last, and only A's files survive. Reverting C restores B, and
 // reverting B restores A. Only C is listed, since it makes B obsolete.
 //
-// A delivery that the catalog refuses to revert, because of an intact amendment or an expired predecessor, stays
-// Unreadable. So does a replacement that intact deliveries were appended to: loading it anew would replace them.
+// A delivery that the catalog refuses to revert, because of an intact amendment or an expired predecessor, is
+// emptied instead. So is a replacement that intact deliveries were appended to: loading it anew would replace them.
 func Withdraw(m *catalog.Machine, lost []storage.Replica, now time.Time) []Delivery {
 	w := withdrawal{machine: m, now: now.UnixMicro(), obsolete: map[schema.ID]bool{}}
 	for {
 		before := m.Snapshot()
-		left := Describe(before, lost)
-		for _, d := range slices.Backward(Filter(left, Unreadable)) {
+		for _, d := range slices.Backward(Filter(Describe(before, lost), Unreadable)) {
 			w.revert(d.ID)
 		}
 		if m.Snapshot().Index() == before.Index() {
-			return Merge(w.listed, left)
+			break
 		}
 	}
+
+	for _, d := range Filter(Describe(m.Snapshot(), lost), Unreadable) {
+		w.empty(d)
+	}
+	return Merge(w.listed, Describe(m.Snapshot(), lost))
 }
 
 type withdrawal struct {
@@ -51,6 +55,24 @@ func (w *withdrawal) revert(id schema.ID) {
 	case !rewritten && len(d.Replaced) > 0 && hasSiblings(view, d): // only healing gives the right slot
 	case w.apply(id):
 		w.list(view, d)
+	}
+}
+
+// empty deletes all rows of a delivery. It keeps its place in the slot, so that its file can heal it.
+func (w *withdrawal) empty(lost Delivery) {
+	view := w.machine.Snapshot()
+	t, _ := view.Table(lost.Table)
+	_, err := w.machine.Apply(catalog.Encode(&catalog.ChangeRows{
+		Expect: t.Version, StartedAt: view.StartTime(time.UnixMicro(w.now), 0),
+		Change: catalog.Change{
+			ID: schema.NewID(), Table: t.ID, Kind: "delete", Statement: EmptyStatement, By: "restore", At: w.now,
+			Rows: lost.Rows,
+		},
+		Rewrites: []catalog.Rewrite{{Original: lost.ID, ID: schema.NewID(), Deleted: lost.Rows}},
+	}))
+	if err == nil && !w.obsolete[lost.ID] {
+		lost.State = Withdrawn
+		w.listed = append(w.listed, lost)
 	}
 }
 
@@ -79,17 +101,13 @@ func (w *withdrawal) list(view *catalog.Snapshot, d *catalog.Delivery) {
 	}
 }
 
-// RejectHeld rejects the deliveries awaiting approval that have a segment for which exists is false, and returns them.
+// RejectHeld rejects the deliveries awaiting approval that have a file for which exists is false, and returns them.
 // The machine must not be replicated yet.
 func RejectHeld(m *catalog.Machine, exists func(File) bool, now time.Time) (all []Delivery, err error) {
 	view := m.Snapshot()
 	for _, t := range view.Tables() {
 		for _, h := range view.HeldOf(t.ID) {
-			missing := func(s schema.Segment) bool {
-				s.Table, s.Delivery = t.ID, h.Delivery.ID
-				return !exists(File{storage.SegmentReplica(&s), &s})
-			}
-			if h.Rejected || !slices.ContainsFunc(h.Segments, missing) {
+			if !slices.ContainsFunc(heldFiles(h), func(f File) bool { return !exists(f) }) {
 				continue
 			}
 

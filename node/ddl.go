@@ -1,9 +1,14 @@
 package node
 
 import (
+	"context"
+	"time"
+
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/storage/errs"
 )
+
+const icebergCheckTimeout = 10 * time.Second
 
 // DDL returns the statement that lets another engine read a table from the mirror.
 func (n *Node) DDL(table, engine string) (string, error) {
@@ -18,9 +23,12 @@ func (n *Node) DDL(table, engine string) (string, error) {
 	if err := t.CheckNotAttached("they are not mirrored; other engines can read them in place"); err != nil {
 		return "", err
 	}
-	if engine == mirror.Iceberg && n.settings.MirrorIceberg == "off" {
-		return "", errs.New(errs.NotFound, "no-mirror", "the mirror has no Iceberg view").
-			WithHint("start every node with --mirror-iceberg on")
+	if engine == mirror.Iceberg {
+		ctx, cancel := context.WithTimeout(context.Background(), icebergCheckTimeout)
+		defer cancel()
+		if err := n.mirror.CheckIceberg(ctx); err != nil {
+			return "", err
+		}
 	}
 	return mirror.DDL(t, n.mirror.location, engine)
 }

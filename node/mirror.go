@@ -75,8 +75,8 @@ func (n *Node) openMirror(ctx context.Context) error {
 		Owner:   owner,
 		Needed:  n.backups.Needed,
 
-		Location:  location,
-		NoIceberg: n.settings.MirrorIceberg == "off",
+		Location: location,
+		Iceberg:  n.settings.MirrorIceberg,
 	}
 	if n.peers != nil {
 		cfg.Cluster = n.mirrorCluster()

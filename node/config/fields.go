@@ -63,8 +63,9 @@ func nodeFields() []field {
 			"where segments are mirrored: file:///DIR or s3://BUCKET/PREFIX?endpoint=URL&region=R; empty: "+
 				"DATA/mirror; none: no mirror",
 			func(s *Settings) *string { return &s.Mirror })),
-		choice("mirror-iceberg", "on", []string{"on", "off"},
-			"on: publish Iceberg tables in the mirror, which on S3 stores each segment twice; off: delete them",
+		choice("mirror-iceberg", "auto", []string{"auto", "on", "off"},
+			"on: publish Iceberg tables in the mirror, which on S3 stores each segment twice; off: delete them; "+
+				"auto: on, except in an existing S3 mirror that has none",
 			func(s *Settings) *string { return &s.MirrorIceberg }),
 		number("replicas", 0, 0, 9,
 			"replicas per segment, cluster-wide; 0: keep the cluster's value, initially 2",

@@ -14,7 +14,7 @@ type Settings struct {
 	Expect int
 	Mirror string
 
-	MirrorIceberg string // "on" or "off"
+	MirrorIceberg string // "auto", "on" or "off"
 
 	Certs     string
 	Advertise string

@@ -2,9 +2,12 @@ package mirror
 
 import (
 	"context"
+	"strings"
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -12,7 +15,7 @@ func newIcebergView(m *Mirror) *lakeview.View {
 	return lakeview.New(lakeview.Config{
 		Objects:    m.cfg.Objects,
 		Location:   m.cfg.Location,
-		Disabled:   m.cfg.NoIceberg,
+		Disabled:   m.noIceberg.Load,
 		Catalog:    m.cfg.Catalog,
 		Mirror:     viewSource{m},
 		Logger:     m.log,
@@ -21,6 +24,49 @@ func newIcebergView(m *Mirror) *lakeview.View {
 		MaxBackoff: m.cfg.MaxBackoff,
 		FullEvery:  m.cfg.FullEvery,
 	})
+}
+
+// wantsIceberg reports whether the mirror should have the view. It doubles the size of a store without links, so there
+// an upgrade does not add it unasked: only a new mirror gets it, and one that has it keeps it.
+func (c Config) wantsIceberg(ctx context.Context) (bool, error) {
+	s := c.Objects
+	if _, links := s.(object.Linker); links || c.Iceberg == "on" || c.Iceberg == "off" {
+		return c.Iceberg != "off", nil
+	}
+
+	if snapshots, err := indexes(ctx, s, snapshotsPrefix); err != nil || len(snapshots) == 0 {
+		return err == nil, err
+	}
+	if _, err := s.Head(ctx, icebergKey); !errs.Is(err, errs.NotFound) {
+		return err == nil, err
+	}
+	return lakeview.Exists(ctx, s)
+}
+
+// decideIceberg records the decision in the store, where it outlasts restarts and leaders even while there is no table.
+// It must precede the first catalog snapshot.
+func (c Config) decideIceberg(ctx context.Context) (wanted bool, err error) {
+	if c.Location == "" {
+		return false, nil
+	}
+
+	wanted, err = c.wantsIceberg(ctx)
+	if _, links := c.Objects.(object.Linker); links || err != nil {
+		return wanted, err
+	}
+	if !wanted {
+		return false, c.Objects.Delete(ctx, icebergKey)
+	}
+	return true, c.Objects.Put(ctx, icebergKey, strings.NewReader("on"))
+}
+
+// CheckIceberg returns an error unless the mirror has an Iceberg view.
+func (m *Mirror) CheckIceberg(ctx context.Context) error {
+	if wanted, err := m.cfg.wantsIceberg(ctx); wanted || err != nil {
+		return err
+	}
+	return errs.New(errs.NotFound, "no-mirror", "the mirror has no Iceberg view").
+		WithHint("start every node with --mirror-iceberg on; on S3 that doubles the mirror's size")
 }
 
 // WaitIceberg waits until this node's Iceberg view has caught up with the mirror, or reports an error in Status.

@@ -128,7 +128,7 @@ func (r lakeReader) purge() {
 func (r lakeReader) changeAtRandom(rnd *rand.Rand) {
 	switch all := slices.Collect(r.Snapshot().Deliveries(r.table.ID)); {
 	case len(all) == 0 || rnd.IntN(2) == 0:
-		r.load(name(rnd.IntN(2)), name(rnd.IntN(3)), rnd.IntN(100), 1+rnd.IntN(15)) // a partition fits in one segment
+		r.load(name(rnd.IntN(2)), name(rnd.IntN(3)), rnd.IntN(100), 1+rnd.IntN(15))
 	case rnd.IntN(2) == 0:
 		c := &catalog.RevertDelivery{Delivery: all[rnd.IntN(min(3, len(all)))].ID, At: r.clock}
 		if _, err := r.Snapshot().DryRun(c); err == nil {
@@ -265,11 +265,96 @@ func TestIcebergHeals(t *testing.T) {
 			stop()
 			const foreign = "iceberg/theirs/metadata/12345678-1234-4abc-m0.avro"
 			r.objects.Put(t.Context(), foreign, strings.NewReader("x"))
-			m, _ = r.run(mirror.Config{Objects: r.objects, Location: lakeURL, NoIceberg: true})
+			m, _ = r.run(mirror.Config{Objects: r.objects, Location: lakeURL, Iceberg: "off"})
 			r.await(m)
 			if left := listing(t, r.objects, "iceberg/"); len(left) != 1 || left[foreign] != 1 {
 				t.Errorf("disabling the view left %v", left)
 			}
 		})
 	}
+}
+
+func TestIcebergIsNotAddedToABucketUnasked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newLakeReader(t)
+		r.load("H1", "p", 0, 5)
+		m, stop := r.run(mirror.Config{Objects: r.objects}) // like a release without the view
+		pollUntil(t, m, func() bool { return m.Status().Index >= r.Snapshot().Index() })
+		stop()
+
+		for i, step := range []struct {
+			setting string
+			want    bool
+		}{{"auto", false}, {"on", true}, {"auto", true}, {"off", false}, {"auto", false}} {
+			m, stop := r.run(mirror.Config{Objects: r.objects, Location: lakeURL, Iceberg: step.setting})
+			r.await(m)
+			stop()
+			files, err := len(listing(t, r.objects, "iceberg/")), m.CheckIceberg(t.Context())
+			if (files > 0) != step.want || (err == nil) != step.want {
+				t.Fatalf("step %d: %d files, %v", i, files, err)
+			}
+		}
+	})
+}
+
+func TestNewMirrorKeepsIcebergWithoutTables(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newLakeReader(t)
+		r.propose(&catalog.DropTable{Name: "labs", At: r.clock})
+		r.catchUp()
+		m, _ := r.run(mirror.Config{Objects: r.objects, Location: lakeURL})
+		r.await(m)
+		if err := m.CheckIceberg(t.Context()); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// erase reverts a delivery and lets its retention expire.
+func (r lakeReader) erase(delivery schema.ID) {
+	r.propose(&catalog.RevertDelivery{Delivery: delivery, At: r.clock})
+	r.propose(&catalog.PurgeExpired{Now: r.clock + 2*r.Snapshot().Retention()})
+}
+
+func TestIcebergForgetsBoundsOfPurgedRows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newLakeReader(t)
+		bounds := func() (n int) {
+			r.catchUp()
+			m, _ := r.checkHistory()
+			manifests, err := m.CurrentSnapshot().ReadManifests(r.open)
+			if err != nil || len(manifests) != 1 {
+				t.Fatal(manifests, err)
+			}
+			entries, err := manifests[0].ReadEntries(r.open)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return len(entries[0].File.LowerBounds) + len(entries[0].File.UpperBounds)
+		}
+
+		d := r.load("H1", "p", 0, 5)
+		before := bounds()
+		r.erase(d.ID)
+		if after := bounds(); before == 0 || after > 0 {
+			t.Errorf("%d bounds before the purge, %d after", before, after)
+		}
+	})
+}
+
+func TestStalledIcebergTableErasesPurgedRows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newLakeReader(t)
+		d := r.load("H1", "p", 0, 5)
+		r.catchUp()
+		if err := r.store.RemoveDelivery(r.table.ID, r.load("H2", "p", 0, 5).ID); err != nil {
+			t.Fatal(err)
+		}
+		r.erase(d.ID)
+
+		m, _ := r.run(mirror.Config{Objects: r.objects, Location: lakeURL})
+		pollUntil(t, m, func() bool {
+			return m.Status().IcebergError != "" && len(listing(t, r.objects, "iceberg/labs/data/")) == 0
+		})
+	})
 }

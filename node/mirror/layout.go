@@ -20,6 +20,7 @@ const (
 	logPrefix        = "catalog/log/"
 	snapshotsPrefix  = "catalog/snapshots/"
 	ownerKey         = "catalog/owner"
+	icebergKey       = "catalog/iceberg"
 	sumsFile         = "SHA256SUMS"
 )
 

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
@@ -38,7 +39,7 @@ type Config struct {
 	FullEvery     time.Duration // interval between full passes
 	Cluster       *Cluster      // nil on a standalone node
 	Location      string        // URL of Objects; required for the Iceberg view
-	NoIceberg     bool          // delete the Iceberg view instead of maintaining it
+	Iceberg       string        // "on" maintains the view, "off" deletes it; otherwise see wantsIceberg
 	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
 }
@@ -53,6 +54,7 @@ type Mirror struct {
 
 	uploader  *uploader
 	iceberg   *lakeview.View
+	noIceberg atomic.Bool // decided before the first listing is published
 	migration migration
 	peers     *peerClient // nil on a standalone node
 

@@ -93,7 +93,13 @@ func (m *Mirror) open(ctx context.Context) error {
 		}
 	}
 
-	same, err := m.sameEpoch(ctx, sh)
+	wanted, err := m.cfg.decideIceberg(ctx)
+	if err != nil {
+		return fmt.Errorf("set up the Iceberg view: %w", err)
+	}
+	m.noIceberg.Store(!wanted)
+
+	same, err := m.cfg.sameEpoch(ctx, sh)
 	if err != nil {
 		return err
 	}
@@ -111,12 +117,12 @@ func (m *Mirror) open(ctx context.Context) error {
 
 // sameEpoch reports whether the newest mirrored snapshot has the catalog's epoch. A restore starts a new epoch, which
 // the log does not record. Without a new snapshot, a second restore would reuse that epoch and its indexes.
-func (m *Mirror) sameEpoch(ctx context.Context, sh shippedCatalog) (bool, error) {
+func (c Config) sameEpoch(ctx context.Context, sh shippedCatalog) (bool, error) {
 	if len(sh.snapshots) == 0 {
 		return false, nil
 	}
 
-	r, err := m.cfg.Objects.Get(ctx, snapshotKey(sh.snapshots[len(sh.snapshots)-1]))
+	r, err := c.Objects.Get(ctx, snapshotKey(sh.snapshots[len(sh.snapshots)-1]))
 	if err != nil {
 		return false, fmt.Errorf("read the mirrored catalog: %w", err)
 	}
@@ -126,7 +132,7 @@ func (m *Mirror) sameEpoch(ctx context.Context, sh shippedCatalog) (bool, error)
 	if err != nil && !errs.Is(err, errs.Corrupt) {
 		return false, fmt.Errorf("read the mirrored catalog: %w", err)
 	}
-	return err == nil && epoch == m.cfg.Catalog.Snapshot().Epoch(), nil
+	return err == nil && epoch == c.Catalog.Snapshot().Epoch(), nil
 }
 
 // drainDirty returns and resets the dirty set.

@@ -75,6 +75,7 @@ func (t *table) addSnapshot(
 	err := t.eachEntry(ctx, t.detachManifests(removed), func(_ string, e iceberg.Entry) {
 		if id, _ := parseDataName(e.File.Path); removed[id] {
 			e.Status, e.SnapshotID = iceberg.Deleted, s.ID
+			e.File.LowerBounds, e.File.UpperBounds = nil, nil // values such as patient IDs must expire with their rows
 			deleted = append(deleted, e)
 			delete(t.files, id)
 		} else {

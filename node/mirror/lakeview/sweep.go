@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/iceberg"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // overwrite is the operation of a snapshot that removes files.
@@ -72,6 +73,26 @@ func (t *table) sweep(ctx context.Context, view *catalog.Snapshot) error {
 		}
 	}
 	return nil
+}
+
+// erasePurged deletes the data files of segments that the catalog has purged. It stands in for sweep while a lost
+// segment keeps the table from advancing: deleted rows must not outlive retention, even if that breaks stale snapshots.
+func (t *table) erasePurged(ctx context.Context) error {
+	sizes, err := t.list(ctx)
+	if err != nil {
+		return err
+	}
+
+	purged := map[schema.ID][]string{}
+	for name := range sizes {
+		if id, _ := parseDataName(name); !id.IsZero() {
+			purged[id] = append(purged[id], name)
+		}
+	}
+	for s := range t.cfg.Catalog.Snapshot().AllSegments() {
+		delete(purged, s.ID)
+	}
+	return t.delete(ctx, slices.Concat(slices.Collect(maps.Values(purged))...)...)
 }
 
 // isObsolete reports whether a file that neededFiles omits can be deleted.
@@ -151,17 +172,28 @@ func (p *publisher) deleteDropped(ctx context.Context) error {
 	return nil
 }
 
-// findStrays finds the tables that were dropped before Run started. It recognizes them by the names of their manifests,
-// because the store may hold other writers' tables too.
-func (p *publisher) findStrays(ctx context.Context) error {
-	strays := map[string]bool{}
-	err := object.Each(ctx, p.cfg.Objects, rootPrefix, func(i object.Info) error {
+// storedTables returns the prefixes of the view's tables. It recognizes them by the names of their manifests, because
+// the store may hold other writers' tables too.
+func storedTables(ctx context.Context, s object.Store) (map[string]bool, error) {
+	prefixes := map[string]bool{}
+	return prefixes, object.Each(ctx, s, rootPrefix, func(i object.Info) error {
 		dir, name, _ := strings.Cut(strings.TrimPrefix(i.Key, rootPrefix), "/")
 		if _, ok := avroSequence(name); ok {
-			strays[rootPrefix+dir+"/"] = true
+			prefixes[rootPrefix+dir+"/"] = true
 		}
 		return nil
 	})
+}
+
+// Exists reports whether a store has any table of a view.
+func Exists(ctx context.Context, s object.Store) (bool, error) {
+	tables, err := storedTables(ctx, s)
+	return len(tables) > 0, err
+}
+
+// findStrays finds the tables that were dropped before Run started.
+func (p *publisher) findStrays(ctx context.Context) error {
+	strays, err := storedTables(ctx, p.cfg.Objects)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package lakeview
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -49,6 +50,7 @@ func (t *table) updateWithBackoff(ctx context.Context, view *catalog.Snapshot) e
 	t.backoff = min(max(2*t.backoff, t.cfg.MinBackoff), t.cfg.MaxBackoff)
 	if isDamage(t.err) && t.backoff == t.cfg.MaxBackoff {
 		t.pending = nil // only an earlier state may need the lost segment
+		t.err = errors.Join(t.err, t.erasePurged(ctx))
 	}
 	t.state, t.retryAt = nil, time.Now().Add(t.backoff)
 	return t.err

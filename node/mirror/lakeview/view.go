@@ -34,8 +34,8 @@ type Mirror interface {
 // Config configures a View. It has no defaults.
 type Config struct {
 	Objects    object.Store
-	Location   string // URL of Objects
-	Disabled   bool   // delete the view, which would otherwise go stale
+	Location   string      // URL of Objects
+	Disabled   func() bool // delete the view, which would otherwise go stale
 	Catalog    Catalog
 	Mirror     Mirror
 	Logger     *slog.Logger
@@ -188,7 +188,7 @@ func (p *publisher) trackTables(view *catalog.Snapshot) {
 		}
 	}
 	for _, def := range view.Tables() {
-		if p.tables[def.ID] == nil && !def.IsAttached() && !p.cfg.Disabled {
+		if p.tables[def.ID] == nil && !def.IsAttached() && !p.cfg.Disabled() {
 			p.tables[def.ID] = newTable(p.cfg, def)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
@@ -22,6 +24,7 @@ func (l *Loader) caller(ctx context.Context) permit.Caller {
 // the source is final and a right may have been revoked.
 func (l *Loader) authorize(ctx context.Context, ld *load) error {
 	ld.sender.Caller = l.caller(ctx)
+	ld.sender.standsIn = l.recovering && ld.sender.Policy().HasUsers()
 	return ld.sender.Load(ld.req.Table, ld.req.Source, ld.req.Amends)
 }
 
@@ -29,6 +32,7 @@ func (l *Loader) authorize(ctx context.Context, ld *load) error {
 type sender struct {
 	permit.Caller
 	confined bool // the table would have adapted to the file of a manager
+	standsIn bool // the rows are rejects of another sender, whose rights are unknown
 }
 
 // loadableSources returns a test for the sources whose slots this load may touch.
@@ -36,20 +40,22 @@ func (s *sender) loadableSources(t *schema.Table) func(source string) bool {
 	return func(source string) bool { return s.CanSource(access.Load, t, source) == nil }
 }
 
-// confine returns a table with the policy under which this load may change it. An inferred table adapts by default, but
-// only to the files of those who manage it. For other senders a manager must set the policy explicitly.
-func (s *sender) confine(t *schema.Table) *schema.Table {
-	if s.CanOn(access.Manage, t) == nil {
+// confine returns a table with the policy under which this load may change it. An inferred table makes room for every
+// sender's values, such as 1.25 or <0.5. Only its managers can name new columns, unless they set the policy explicitly.
+func (s *sender) confine(t *schema.Table, file *dialect.File) *schema.Table {
+	unknown, _ := infer.Unmatched(t, file)
+	isNew := func(name string) bool { return name != "" && t.Column(name) < 0 }
+	if s.CanOn(access.Manage, t) == nil || len(unknown) == 0 && !slices.ContainsFunc(file.Supplied, isNew) {
 		return t
 	}
 
 	fixed := *t
-	fixed.Policy = (&schema.Table{Policy: t.Policy}).EffectivePolicy()
-	s.confined = fixed.Policy != t.EffectivePolicy()
+	fixed.Policy.Columns = (&schema.Table{Policy: t.Policy}).EffectivePolicy().Columns
+	s.confined = fixed.EffectivePolicy() != t.EffectivePolicy()
 	return &fixed
 }
 
-const confinedNote = "without the MANAGE right, a file cannot add columns to the table or widen their types"
+const confinedNote = "without the MANAGE right, a file cannot add columns to the table"
 
 // conclude adapts the outcome of a load to its sender's rights.
 func (s *sender) conclude(r *Receipt, err error) {
@@ -57,12 +63,8 @@ func (s *sender) conclude(r *Receipt, err error) {
 		r.redact(s.Caller)
 	}
 
-	switch e := errs.As(err); {
-	case !s.confined:
-	case e != nil && slices.Contains([]string{"unknown-column", "too-many-rejects", "bad-row"}, e.Code):
+	if e := errs.As(err); s.confined && e != nil && e.Code == "unknown-column" {
 		e.Detail = strings.TrimSuffix(e.Detail, "\n") + "\nnote: " + confinedNote + "\n"
-	case r != nil && r.Rejected > 0:
-		r.warn("%s", confinedNote)
 	}
 }
 

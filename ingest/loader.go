@@ -104,6 +104,8 @@ type Loader struct {
 	periods  slots.Index
 	commits  slots.Locks
 	policies access.Cache
+
+	recovering bool // it reloads rejects for a retype
 }
 
 // New returns a Loader and removes the files that an earlier process left in TempDir.

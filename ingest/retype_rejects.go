@@ -30,7 +30,7 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 
 	ctx = access.WithPrincipal(ctx, access.Unrestricted(op.req.By)) // a retype does not need the right to load
 	staged := &stagingCatalog{snap: preview}
-	loader := &Loader{cfg: op.loader.cfg, worker: op.loader.worker}
+	loader := &Loader{cfg: op.loader.cfg, worker: op.loader.worker, recovering: true}
 	loader.cfg.Catalog, loader.cfg.Logger = staged, slog.New(slog.DiscardHandler)
 	if loader.cfg.Mirror != nil {
 		loader.cfg.Mirror = stagingMirror{loader.cfg.Mirror}
@@ -41,7 +41,7 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 			continue
 		}
 		switch err := loader.reloadRejects(ctx, op.table.Name, rewrite.ID); {
-		case errs.Is(err, errs.Meaning): // such as a column that was renamed since
+		case errs.Is(err, errs.Meaning), errs.Is(err, errs.Denied): // a renamed column, or another source's row
 			op.result.warn("the rejects of delivery %s were not recovered: %v", rewrite.ID, err)
 		case err != nil:
 			return err

@@ -18,7 +18,7 @@ type sourceCheck struct {
 
 func (s *sender) newSourceCheck(snap *catalog.Snapshot, t *schema.Table, source string) (sourceCheck, error) {
 	check := sourceCheck{table: t, source: source, columns: map[int]schema.Value{}}
-	if s.CanOn(access.Load, t) == nil {
+	if s.CanOn(access.Load, t) == nil && (!s.standsIn || source == "") {
 		return check, nil
 	}
 

@@ -32,7 +32,7 @@ func (ld *load) inferredTarget(
 	table, exists := snap.Table(ld.req.Table)
 	switch {
 	case exists:
-		t, err = ld.matchTable(ctx, snap, ld.sender.confine(table), file, evidence)
+		t, err = ld.matchTable(ctx, snap, ld.sender.confine(table, file), file, evidence)
 	case ld.req.Template != "":
 		t, err = ld.templateTarget(ctx, snap, file, evidence)
 	default:

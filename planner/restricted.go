@@ -1,8 +1,12 @@
 package planner
 
 import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // A statement is restricted if it reads a table of which the principal sees only a part. Its physical plan and all
@@ -30,6 +34,12 @@ func maxBytesIgnored() Warning {
 // withFixedOrder sorts a result whose order would otherwise follow dictionaries and join order, which hidden rows
 // influence. Rows that come straight from a scan stay in storage order.
 func withFixedOrder(tree logical.Node) logical.Node {
+	if _, ok := tree.(*logical.Union); ok {
+		out := logical.Identity(sortedByAll(numberBranches(tree, new(int64))))
+		out.Exprs, out.Names = out.Exprs[1:], out.Names[1:]
+		return out
+	}
+
 	for n := tree; ; n = n.Inputs()[0] {
 		switch n.(type) {
 		case *logical.Project, *logical.Filter:
@@ -37,11 +47,40 @@ func withFixedOrder(tree logical.Node) logical.Node {
 		case *logical.Scan, *logical.Values, *logical.Sort, *logical.Limit:
 			return tree
 		}
-
-		sorted := &logical.Sort{Input: tree, Count: -1}
-		for i := range tree.Fields() {
-			sorted.Keys = append(sorted.Keys, logical.SortKey{Column: i})
-		}
-		return sorted
+		return sortedByAll(tree)
 	}
+}
+
+func sortedByAll(n logical.Node) logical.Node {
+	sorted := &logical.Sort{Input: n, Count: -1}
+	for i := range n.Fields() {
+		sorted.Keys = append(sorted.Keys, logical.SortKey{Column: i})
+	}
+	return sorted
+}
+
+// numberBranches prepends the position of each row's branch. People read the rows of "SELECT COUNT(*) ... UNION ALL
+// SELECT COUNT(*) ..." by position, so sorting must not swap them.
+func numberBranches(n logical.Node, last *int64) logical.Node {
+	switch n := n.(type) {
+	case *logical.Union:
+		out := &logical.Union{}
+		for _, branch := range n.Branches {
+			out.Branches = append(out.Branches, numberBranches(branch, last))
+		}
+		return out
+	case *logical.Project: // converts the types of a nested union
+		if inner, ok := n.Input.(*logical.Union); ok {
+			out := &logical.Union{}
+			for _, branch := range inner.Branches {
+				out.Branches = append(out.Branches, &logical.Project{Input: branch, Exprs: n.Exprs, Names: n.Names})
+			}
+			return numberBranches(out, last)
+		}
+	}
+
+	*last++
+	p := logical.Identity(n)
+	p.Exprs, p.Names = slices.Insert(p.Exprs, 0, expr.Expr(literal.Int(*last))), slices.Insert(p.Names, 0, "branch")
+	return p
 }

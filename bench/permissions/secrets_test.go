@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -21,6 +22,7 @@ func TestPasswordsAreNotEchoed(t *testing.T) {
 		"CREAT USER b IDENTIFIED BY 'canary123'",
 		"ALTER USR b IDENTIFIED BY 'canary123'",
 		"GRANT ALL ON *.* TO b IDENTIFIED BY 'canary123'",
+		"/* SELECT */ -- SELECT\nSET PASSWORD 'canary123' /* */ SELECT",
 		"SELECT 1; SET PASSWORD = 'canary123'",
 		"SET PASSWORD FOR a = 'canary456' REPLACE 'canary789'",
 		"PREPARE p FROM CREATE USER b IDENTIFIED BY 'canary123'",
@@ -75,6 +77,20 @@ func TestFootprint(t *testing.T) {
 		got := fmt.Sprint(f.Kind+" ", f.Tables, f.Subjects, len(ids), more)
 		if got != c.want || f.PolicyVersion != db.access.Policy().Version() {
 			t.Errorf("%s: %s under version %d, %v", c.sql, got, f.PolicyVersion, err)
+		}
+	}
+}
+
+func TestOrdinaryStatementsAreNotRedacted(t *testing.T) {
+	for _, sql := range []string{
+		"-- de-identified by the lab\nSELECT 1",
+		"/* report */ SELECT password FROM t",
+		"SELECT 1 FROM t WHERE note = 'growth; not identified'",
+		"CREATE OR REPLACE VIEW v AS SELECT 'identified by PCR'",
+		"SET @result = 'no organism identified'",
+	} {
+		if got := sqlparse.Redact(sql); got != sql {
+			t.Errorf("%q became %q", sql, got)
 		}
 	}
 }

@@ -45,6 +45,25 @@ type tableOutput struct {
 	SortBy      []string `json:"sort_by"`
 }
 
+func (t tableOutput) size() string {
+	switch {
+	case t.Partial && t.Rows == 0:
+		return "visible in part"
+	case t.Partial:
+		return "visible in part, " + plural.Count(t.Rows, "row")
+	}
+	return fmt.Sprintf("%s, %s in %s from %s", plural.Count(t.Rows, "row"), bytesize.Format(t.Bytes),
+		plural.Count(t.Segments, "segment"), plural.Count(t.Deliveries, "delivery"))
+}
+
+// ifKnown keeps a withheld total from reading as zero.
+func ifKnown(total int64) any {
+	if total == 0 {
+		return "-"
+	}
+	return total
+}
+
 func (tc tableCmd) listCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List tables", Args: cobra.NoArgs}
@@ -58,6 +77,9 @@ func (tc tableCmd) listCommand() *cobra.Command {
 
 		header := []string{"table", "columns", "rows", "size", "segments", "deliveries"}
 		return cli.PrintList(tc.term, format, tables, header, func(t tableOutput) []any {
+			if t.Partial {
+				return []any{t.Name, len(t.Columns), ifKnown(t.Rows), "-", "-", ifKnown(t.Deliveries)}
+			}
 			return []any{t.Name, len(t.Columns), t.Rows, bytesize.Format(t.Bytes), t.Segments, t.Deliveries}
 		})
 	})
@@ -78,9 +100,7 @@ func (tc tableCmd) showCommand() *cobra.Command {
 			return tc.term.PrintJSON(t)
 		}
 
-		fmt.Fprintf(tc.term.Out, "table %s: %s, %s in %s from %s, codec %s\n",
-			t.Name, plural.Count(t.Rows, "row"), bytesize.Format(t.Bytes), plural.Count(t.Segments, "segment"),
-			plural.Count(t.Deliveries, "delivery"), t.Codec)
+		fmt.Fprintf(tc.term.Out, "table %s: %s, codec %s\n", t.Name, t.size(), t.Codec)
 		if t.Attached != nil {
 			fmt.Fprintf(tc.term.Out, "attached in place: external %s files at %s\n",
 				t.Attached.Format, t.Attached.Location)

@@ -1,6 +1,9 @@
 package api
 
-import "time"
+import (
+	"encoding/json"
+	"time"
+)
 
 // Me describes the caller. Rights and Grants are narrowed by the scope of its token.
 type Me struct {
@@ -36,11 +39,42 @@ type NewUser struct {
 
 // UserChange changes the fields that are present. An empty password, certificate or attribute is removed.
 type UserChange struct {
-	Password    *string             `json:"password,omitempty"`
-	Roles       *[]string           `json:"roles,omitempty"`
-	Attributes  map[string][]string `json:"attributes,omitempty"`
-	Disabled    *bool               `json:"disabled,omitempty"`
-	Certificate *string             `json:"certificate,omitempty"`
+	Password    *string    `json:"password,omitempty"`
+	Roles       *[]string  `json:"roles,omitempty"`
+	Attributes  Attributes `json:"attributes,omitempty"`
+	Disabled    *bool      `json:"disabled,omitempty"`
+	Certificate *string    `json:"certificate,omitempty"`
+}
+
+// Attributes lists values by name. In a request, "H1" is short for ["H1"], and a number stands for its digits.
+type Attributes map[string][]string
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (a *Attributes) UnmarshalJSON(text []byte) error {
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(text, &fields); err != nil {
+		return err
+	}
+
+	*a = Attributes{}
+	for name, field := range fields {
+		var items []json.RawMessage
+		if json.Unmarshal(field, &items) != nil {
+			items = []json.RawMessage{field}
+		}
+
+		values := make([]string, len(items))
+		for i, item := range items {
+			if json.Unmarshal(item, (*json.Number)(&values[i])) == nil {
+				continue
+			}
+			if err := json.Unmarshal(item, &values[i]); err != nil {
+				return err
+			}
+		}
+		(*a)[name] = values
+	}
+	return nil
 }
 
 // NewRole creates a role.

@@ -37,7 +37,7 @@ type Table struct {
 	Bytes      int64  `json:"bytes"`
 	Segments   int64  `json:"segments"`
 	Deliveries int64  `json:"deliveries"`
-	Partial    bool   `json:"partial,omitempty"` // the caller sees a part; the totals cover only its deliveries
+	Partial    bool   `json:"partial,omitempty"` // the caller sees a part; totals that it may not know are 0
 
 	Attached *schema.Attachment `json:"attached,omitempty"` // location of the external files, if any
 }

@@ -11,19 +11,19 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-func TestSenderCannotChangeTheSchema(t *testing.T) {
+func TestSenderCannotNameNewColumns(t *testing.T) {
 	c := newConsortium(t, setup{})
 	h1, load := c.as("h1"), "PUT /v1/tables/labs/load?source=H1&period=p"
 	const extra, wider = " site,patient,crp,extra\nH1,a,1,x\n", " " + labHeader + "H1,a,1.5\n"
 	before := c.try("steward", "GET /v1/tables/labs").body
 
-	for _, rest := range []string{extra, wider, "&period_column=month " + labHeader + "H1,a,1\n"} {
+	for _, rest := range []string{extra, "&period_column=month " + labHeader + "H1,a,1\n"} {
 		h1.expect(load+rest, 422, "without the MANAGE right")
 	}
 	c.as("steward").expect("GET /v1/tables/labs", 200, before)
 
-	c.administer(`PUT /v1/tables/labs {"policy":{"widen":"yes"}}`)
 	h1.expect(load+wider, 201, "widened")
+	h1.expect(load+wider+"H1,b,<0.5\n", 201, `"accepted":2,"rejected":0`)
 	h1.expect(load+extra, 422, "unknown-column")
 	c.as("steward").expect(load+extra, 201, "is new")
 
@@ -170,4 +170,48 @@ func TestStoredResponsesFollowRights(t *testing.T) {
 	for _, path := range owned {
 		c.as("h1").expect("GET /v1/"+path, 404, "unknown-")
 	}
+}
+
+func TestMaskedStewardCannotReachTheFiles(t *testing.T) {
+	c := newConsortium(t, setup{})
+	c.addToken("narrow", `"user":"the-steward","scopes":["manage","load"]`)
+	c.administer(`POST /v1/masks {"table":"labs","column":"crp","method":"hash","to":["steward","analyst"]}`)
+
+	location := `{"location":"file://` + t.TempDir() + `/"`
+	for _, caller := range []string{"steward", "narrow"} {
+		c.as(caller).expect("POST /v1/tables/copy/attach "+location+"}", 403, "partly-visible")
+		c.as(caller).expect("PUT /v1/inboxes/copy "+location+`,"table":"copy"}`, 403, "partly-visible")
+		c.as(caller).expect("PUT /v1/tables/labs/mappings/* {}", 403, "partly-visible")
+	}
+
+	// The description agrees with DESCRIBE and COUNT(*).
+	c.as("analyst").expect("GET /v1/tables/labs", 200, `"name":"crp","type":"VARCHAR"`)
+	c.as("analyst").expect("GET /v1/tables/labs", 200, `"rows":1,`)
+}
+
+func TestEmptyListDoesNotMeanAll(t *testing.T) {
+	admin := newConsortium(t, setup{}).as("file")
+	for _, list := range []string{"scopes", "tables", "sources", "networks"} {
+		admin.expect(`POST /v1/tokens {"user":"h1","`+list+`":[]}`, 422, "empty-list")
+	}
+	admin.expect(`POST /v1/policies {"name":"p","table":"labs","to":[]}`, 422, "empty-list")
+}
+
+func TestHandwrittenAccountRequests(t *testing.T) {
+	admin := newConsortium(t, setup{}).as("file")
+	admin.expect(`POST /v1/users {"name":"u","attributes":{"source":"H1","wards":[7,"08"],"none":null}}`,
+		201, `"attributes":{"source":["H1"],"wards":["08","7"]}`)
+	admin.expect(`PATCH /v1/users/u {"attributes":{"source":{}}}`, 400, "bad-json")
+	admin.expect(`POST /v1/grants {"to":"u","privilege":"select"}`, 400, "the fields are grantee, role, right")
+}
+
+func TestRetypeRecoversNoRowsOfAnotherSource(t *testing.T) {
+	c := newConsortium(t, setup{})
+	c.administer(`PUT /v1/tables/labs {"policy":{"columns":"refuse","widen":"no"}}`,
+		`PUT /v1/tables/labs/mappings/* {"options":{"source_column":"site"}}`)
+	c.deliver("h1", "H1", "own", "H1,a,1\nH1,b,2\nH1,c,1.5\n")
+	c.deliver("h1", "H1", "foreign", "H1,a,1\nH1,b,2\nH2,c,1.5\n")
+
+	c.as("steward").expect("POST /v1/tables/labs/retype?column=crp&type=DECIMAL(9,1)", 200, "were not recovered")
+	c.as("steward").expect("POST /v1/sql?format=csv SELECT COUNT(*), MAX(site) FROM labs", 200, "\n6,H1")
 }

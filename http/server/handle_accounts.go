@@ -2,12 +2,15 @@ package server
 
 import (
 	"net/http"
+	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/accounts"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // accountHandlers mounts the handlers of package accounts, and is their accounts.Host.
@@ -68,13 +71,29 @@ func (h accountHandlers) serve(a accounts.Route, w http.ResponseWriter, r *http.
 // ReadJSON accepts only small bodies from anonymous callers.
 func (accountHandlers) ReadJSON(r *http.Request, into any) error {
 	if stateOf(r).identity.Method != "" {
-		return readJSON(r, into)
+		return hintFields(readJSON(r, into), into)
 	}
 	body, err := readBody(r, maxAnonymousBytes)
 	if err != nil {
 		return err
 	}
-	return decodeJSON(body, into)
+	return hintFields(decodeJSON(body, into), into)
+}
+
+// hintFields adds the fields of a request, which is a pointer to a struct, to the error of decoding it.
+func hintFields(err error, request any) error {
+	e := errs.As(err)
+	if e == nil || e.Code != "bad-json" {
+		return err
+	}
+
+	var names []string
+	for _, field := range reflect.VisibleFields(reflect.TypeOf(request).Elem()) {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
+			names = append(names, name)
+		}
+	}
+	return e.WithHint("the fields are %s", strings.Join(names, ", "))
 }
 
 func (h accountHandlers) Forward(w http.ResponseWriter, r *http.Request, node string) (bool, error) {

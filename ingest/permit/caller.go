@@ -65,21 +65,36 @@ func (c Caller) Define(table string) error {
 	if t == nil {
 		return err
 	}
-	if err := c.CanOn(access.Manage, t); err != nil || !c.Rights.Table(t).Readable {
+	if err := c.CanOn(access.Manage, t); err != nil || !c.SeesInPart(t) {
 		return err
 	}
-	return c.Whole(t)
+	return errPartlyVisible(t)
 }
 
-// Import checks an attachment or inbox. Both read locations that may hold files meant for any table.
-func (c Caller) Import() error { return cmp.Or(c.Can(access.Manage), c.Can(access.Load)) }
+// Import checks an attachment or inbox. Both read locations that may hold the files of any table, to which no
+// mask or row policy applies under another name. An administrator could lift those anyway.
+func (c Caller) Import() error {
+	if err := cmp.Or(c.Can(access.Manage), c.Can(access.Load)); err != nil || c.Can(access.Administer) == nil {
+		return err
+	}
+	for _, t := range c.snap.Tables() {
+		if c.SeesInPart(t) {
+			return errPartlyVisible(t)
+		}
+	}
+	return nil
+}
+
+func errPartlyVisible(t *schema.Table) error {
+	return errs.New(errs.Denied, "partly-visible", "you see only a part of table %q, and this needs all of it", t.Name).
+		WithHint("EXPLAIN ACCESS names the rules that apply to you")
+}
 
 // Whole checks access to what describes all of a table's values: its files, partitions and changes.
 func (c Caller) Whole(t *schema.Table) error {
 	view := c.Rights.Table(t)
 	if view.Readable && !view.Whole() {
-		return errs.New(errs.Denied, "partly-visible", "you see only a part of table %q, and this needs all of it",
-			t.Name).WithHint("EXPLAIN ACCESS names the rules that apply to you")
+		return errPartlyVisible(t)
 	}
 	return view.Refusal
 }

@@ -31,7 +31,6 @@ type catalog struct {
 	version  uint64 // catalog index of snapshot under AS OF, otherwise 0
 	auditor  bool
 	denied   bool // a lookup found a table that the principal may not see
-	narrowed bool // a scan had hidden columns
 }
 
 // visibleTables lists the tables that the principal may see, sorted by name.
@@ -51,6 +50,13 @@ func (cat *catalog) isSystemTable(name string) bool {
 	_, table := cat.snapshot.Table(name)
 	_, view := cat.snapshot.View(name)
 	return !table && !view && system.Columns(name) != nil
+}
+
+func (cat *catalog) readsAnyTable() bool {
+	return slices.ContainsFunc(cat.snapshot.Tables(), func(t *schema.Table) bool {
+		a := cat.policy.Access(t)
+		return a.Visible && a.Refusal == nil
+	})
 }
 
 // newScan builds a scan with the policy's row filter and projects the column masks over it. A predicate on a masked
@@ -79,10 +85,9 @@ func (cat *catalog) newScan(t *schema.Table, a Access, alias string) (logical.No
 		if a.Hidden[id] {
 			p.Exprs[i], p.Names[i] = &expr.Literal{Value: schema.NullValue(sc.cols[i].typ)}, "NULL"
 			sc.cols[i].denied = true
-			cat.narrowed = cat.narrowed || !sc.cols[i].hidden
 		} else if m, ok := a.Masks[id]; ok {
 			p.Exprs[i] = m
-			sc.cols[i].typ = m.Type()
+			sc.cols[i].typ, sc.cols[i].mask = m.Type(), a.MaskNames[id]
 		}
 	}
 	return p, sc, nil

@@ -22,7 +22,7 @@ const maxPivotCells = 4096
 func (b *pivotBinder) rowsToColumns(p *sqlparse.Pivot, n logical.Node, s *scope) (logical.Node, error) {
 	q := &sqlparse.Select{Pos: p.Pos, GroupBy: p.GroupBy}
 	if len(q.GroupBy) == 0 {
-		q.GroupBy = unreadColumns(s, p.Pos, append([]sqlparse.SelectItem{{Expr: p.For}}, p.Measures...))
+		q.GroupBy = b.unreadColumns(s, p.Pos, append([]sqlparse.SelectItem{{Expr: p.For}}, p.Measures...))
 	}
 	for _, k := range q.GroupBy {
 		q.Items = append(q.Items, sqlparse.SelectItem{Expr: k})
@@ -105,7 +105,7 @@ func (b *pivotBinder) columnsToRows(p *sqlparse.Pivot, n logical.Node, s *scope)
 
 	const table = "sql:unpivot"
 	q := &sqlparse.Select{Pos: p.Pos}
-	for _, c := range unreadColumns(s, p.Pos, p.In) {
+	for _, c := range b.unreadColumns(s, p.Pos, p.In) {
 		q.Items = append(q.Items, sqlparse.SelectItem{Expr: c})
 	}
 	q.Items = append(q.Items, sqlparse.SelectItem{
@@ -137,7 +137,7 @@ func (b *pivotBinder) columnsToRows(p *sqlparse.Pivot, n logical.Node, s *scope)
 }
 
 // unreadColumns lists the columns of * that none of the items reads.
-func unreadColumns(s *scope, p sqlparse.Pos, items []sqlparse.SelectItem) []sqlparse.Expr {
+func (b *pivotBinder) unreadColumns(s *scope, p sqlparse.Pos, items []sqlparse.SelectItem) []sqlparse.Expr {
 	read := map[int]bool{}
 	for _, it := range items {
 		columns, _ := sqlparse.References(it.Expr)
@@ -149,8 +149,10 @@ func unreadColumns(s *scope, p sqlparse.Pos, items []sqlparse.SelectItem) []sqlp
 	}
 
 	var out []sqlparse.Expr
-	for _, i := range s.expandStar("") {
-		if !read[i] {
+	for _, i := range s.starColumns("") {
+		if s.cols[i].denied {
+			b.partialStars = append(b.partialStars, p)
+		} else if !read[i] {
 			out = append(out, &sqlparse.Column{Pos: p, Table: s.cols[i].table, Name: s.cols[i].name})
 		}
 	}

@@ -1,8 +1,11 @@
 package bind
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -15,6 +18,7 @@ type Access struct {
 	RowFilter expr.Expr            // BOOLEAN, nil for all rows
 	Hidden    map[uint32]bool      // by column ID
 	Masks     map[uint32]expr.Expr // replacement values by column ID
+	MaskNames map[uint32]string    // such as YEAR, for warnings
 	Warning   string               // for every statement that reads the table
 }
 
@@ -46,6 +50,14 @@ func (a Access) describe(t *schema.Table) *schema.Table {
 		return concealed(p.Column)
 	})
 	return &out
+}
+
+// warnOfMask keeps a masked value from passing for the real one: under YEAR, WHERE MONTH(born) = 5 finds nobody.
+func warnOfMask(report *diag.Reporter, c scopeColumn, p sqlparse.Pos) {
+	if c.mask != "" {
+		report.WarnOnce(p, "masked-column",
+			fmt.Sprintf("column %q is masked (%s), in conditions and aggregates too", c.name, c.mask))
+	}
 }
 
 // Policy decides what one principal may read.

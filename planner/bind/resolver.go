@@ -64,6 +64,7 @@ func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error
 			c.Name).WithHint("SHOW GRANTS lists your rights; an administrator can grant more")
 	case len(found) == 1:
 		col := s.cols[found[0]]
+		warnOfMask(r.report, col, c.Pos)
 		e := &expr.Column{Index: found[0], Name: s.displayName(found[0]), Typ: col.typ}
 		r.positions[e] = c.Pos
 		return e, nil

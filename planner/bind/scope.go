@@ -19,6 +19,7 @@ type scopeColumn struct {
 	hidden      bool   // not in SELECT *
 	database    string // "" for system.Database
 	denied      bool   // the principal may not read it
+	mask        string // the name of its mask, if any
 	qualified   bool   // accessible only as TABLE.NAME, because USING merged it
 	order       int    // position in its table, for TABLE.*
 }
@@ -54,12 +55,7 @@ func (s *scope) lookup(table, name string) []int {
 	return out
 }
 
-// expandStar returns the ordinals that * or TABLE.* expands to.
-func (s *scope) expandStar(table string) []int {
-	return slices.DeleteFunc(s.starColumns(table), func(i int) bool { return s.cols[i].denied })
-}
-
-// starColumns is expandStar including the columns that the principal may not read.
+// starColumns returns the ordinals that * or TABLE.* stands for, including those that the principal may not read.
 func (s *scope) starColumns(table string) []int {
 	var out []int
 	for i, c := range s.cols {

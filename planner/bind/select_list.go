@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -65,7 +66,7 @@ func (s *selectBinder) bindStar(it sqlparse.SelectItem) error {
 		return s.report.Errorf(it.Pos, errs.Meaning, "no-tables", 1096, "SELECT * needs a FROM")
 	}
 
-	all := s.scope.expandStar(it.Table)
+	all := s.scope.starColumns(it.Table)
 	without, err := s.excludedColumns(it, all)
 	if err != nil {
 		return err
@@ -76,6 +77,12 @@ func (s *selectBinder) bindStar(it sqlparse.SelectItem) error {
 			continue
 		}
 		c := s.scope.cols[i]
+		if c.denied {
+			s.partialStars = append(s.partialStars, it.Pos)
+			continue
+		}
+
+		warnOfMask(s.report, c, it.Pos)
 		e := &expr.Column{Index: i, Name: c.name, Typ: c.typ}
 		s.names.positions[e] = it.Pos
 		s.items = append(s.items, selectItem{e, c.name, it.Pos})
@@ -90,7 +97,9 @@ func (s *selectBinder) excludedColumns(it sqlparse.SelectItem, all []int) (map[i
 		found := false
 		var names []string
 		for _, i := range all {
-			names = append(names, s.scope.cols[i].name)
+			if !s.scope.cols[i].denied {
+				names = append(names, s.scope.cols[i].name)
+			}
 			if strings.EqualFold(s.scope.cols[i].name, name) {
 				out[i], found = true, true
 			}
@@ -101,7 +110,8 @@ func (s *selectBinder) excludedColumns(it sqlparse.SelectItem, all []int) (map[i
 		}
 	}
 
-	if len(all) > 0 && len(out) == len(all) {
+	remains := func(i int) bool { return !out[i] && !s.scope.cols[i].denied }
+	if len(all) > 0 && !slices.ContainsFunc(all, remains) {
 		return nil, s.report.Errorf(it.Pos, errs.Meaning, "no-columns", 1054, "* EXCEPT leaves no column")
 	}
 	return out, nil

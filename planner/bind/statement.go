@@ -30,6 +30,8 @@ type statement struct {
 	depth         int // current query nesting
 	derivedTables int // bound so far
 
+	partialStars []sqlparse.Pos // where * left out a column that the principal may not read
+
 	// The remaining fields are set by newQueryBinder.
 	names        *resolver
 	functions    *function.Binder

@@ -51,18 +51,24 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 		depth:     b.depth,
 	}
 	cat := *b.catalog
-	cat.denied, cat.narrowed = false, false
+	cat.denied = false
+	tablesBefore := b.totals.tables
 
 	stmt, err := sqlparse.Parse(v.View.Query)
 	if q, ok := stmt.(sqlparse.Query); ok && err == nil {
 		n, err = b.bindNested(nested, &cat, q)
 	}
 	if err == nil {
-		if n, err = originalColumns(n, v); err != nil && cat.narrowed {
+		n, err = originalColumns(n, v)
+		if len(nested.partialStars) > 0 && (err != nil || !onlyShapeOutput(nested.partialStars, stmt)) {
 			err = errs.New(errs.Denied, "access-denied", "you lack the SELECT right on some of its columns")
 		}
 	}
 
+	// A view of constants, such as a list of patients, has no table whose grants could protect it.
+	if b.totals.tables == tablesBefore && !cat.policy.ManagesViews() && !cat.readsAnyTable() {
+		cat.denied = true
+	}
 	if cat.denied || errs.Is(err, errs.NotFound) && !cat.policy.ManagesViews() {
 		b.catalog.denied = true
 		return nil, true, nil
@@ -71,6 +77,15 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 		b.report.WarnOnce(p, w.Code, "in view \""+v.Name+"\": "+w.Message)
 	}
 	return n, false, b.wrapViewError(err, v, p)
+}
+
+// onlyShapeOutput reports whether all the stars are in the outermost select list. Anywhere else, as under DISTINCT or
+// UNION, a missing column could change the view's rows.
+func onlyShapeOutput(stars []sqlparse.Pos, view sqlparse.Statement) bool {
+	q, ok := view.(*sqlparse.Select)
+	return ok && !q.Distinct && !q.GroupAll && !slices.ContainsFunc(stars, func(p sqlparse.Pos) bool {
+		return !slices.ContainsFunc(q.Items, func(it sqlparse.SelectItem) bool { return it.Pos == p })
+	})
 }
 
 // wrapViewError adds the view's name to an error in its query and points it at the reference, which is the only text

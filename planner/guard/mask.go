@@ -20,6 +20,14 @@ func masks(t *schema.Table, view access.TableView, policy *access.Policy) (out m
 	return out, nil
 }
 
+func maskNames(view access.TableView) map[uint32]string {
+	names := make(map[uint32]string, len(view.Masks))
+	for id, how := range view.Masks {
+		names[id] = how.String()
+	}
+	return names
+}
+
 func maskExpr(column *expr.Column, how access.Masking, key string) (expr.Expr, error) {
 	switch how.Method {
 	case access.MaskHash:

@@ -58,7 +58,7 @@ func (r *Resolver) resolve(t *schema.Table) bind.Access {
 		return r.unreadable(t, view.Refusal)
 	}
 
-	a := bind.Access{Visible: true, Hidden: view.Hidden}
+	a := bind.Access{Visible: true, Hidden: view.Hidden, MaskNames: maskNames(view)}
 	var err error
 	if a.RowFilter, err = rowFilter(t, view); err != nil {
 		return r.unreadable(t, err)
@@ -103,9 +103,7 @@ func (r *Resolver) CanManage(t *schema.Table) error {
 		return err
 	}
 
-	user := r.rights.Principal()
-	user.Scope = access.Scope{} // it may read with another credential
-	if view := r.rights.Policy().For(user).Table(t); view.Readable && !view.Whole() {
+	if r.rights.SeesInPart(t) {
 		return errPartlyVisible(t, "you cannot alter or drop it")
 	}
 	return nil

@@ -20,6 +20,8 @@ var accessStatements = []string{
 	"CREATE OR REPLACE ROW POLICY p ON t TO ALL EXCEPT a USING ( a IN ( 1 , 2 ) AND b = USER_ATTRIBUTE ( 'b' ) )",
 	"CREATE MASK m ON t ( a ) USING FIRST ( 3 ) TO a",
 	"EXPLAIN ACCESS FOR CURRENT_USER ( ) ON t",
+	"CREATE USER a WITH PASSWORD 'canary' IN ROLE r",
+	"GRANT ROLE r , role TO USER a , user",
 	"SHOW ROW POLICIES ON t",
 }
 

@@ -8,6 +8,7 @@ func (p *accessParser) rowPolicy(n *PutRule) Statement {
 	p.expect("ON")
 	n.RowPolicy, rule.Table.Name = rule, p.table()
 	if n.Create {
+		p.accept("AS PERMISSIVE")
 		p.accept("FOR SELECT")
 		rule.Audience = p.audienceAround(func() { rule.Conditions = p.conditions() })
 	}

@@ -28,9 +28,9 @@ func (p *accessParser) putUser(create bool) Statement {
 	for !p.done() {
 		switch {
 		case p.accept("DEFAULT ROLE ALL"):
-		case p.accept("DEFAULT ROLE", "ROLE"):
+		case p.accept("DEFAULT ROLE", "IN ROLE", "WITH ROLE", "ROLE"):
 			n.Roles = append(n.Roles, p.names()...)
-		case p.accept("ATTRIBUTE", "ATTRIBUTES"):
+		case p.accept("ATTRIBUTE", "ATTRIBUTES", "SET ATTRIBUTE", "WITH ATTRIBUTE"):
 			p.attributes(n.Attributes)
 		case p.accept("ACCOUNT LOCK"):
 			n.Locked = new(true)
@@ -47,6 +47,10 @@ func (p *accessParser) putUser(create bool) Statement {
 
 func (p *accessParser) identified() Account {
 	a := p.accountOrSelf()
+	if p.accept("WITH PASSWORD", "PASSWORD =", "PASSWORD") { // as in Postgres and Snowflake
+		a.Password = p.secret()
+		return a
+	}
 	if !p.accept("IDENTIFIED") {
 		return a
 	}
@@ -114,8 +118,16 @@ func (p *accessParser) account() Account {
 	return a
 }
 
+// names reads [USER | ROLE] account, ... Without a name after it, USER or ROLE is itself the name.
 func (p *accessParser) names() []string {
-	return readList(p.wordReader, func() string { return p.account().Name })
+	return readList(p.wordReader, func() string {
+		start := p.at
+		if p.accept("USER", "ROLE") &&
+			(p.done() || p.accept(",", "@", "TO", "FROM", "FOR", "WITH", "USING", "EXCEPT", "ATTRIBUTE", "ACCOUNT")) {
+			p.at = start
+		}
+		return p.account().Name
+	})
 }
 
 // parseNetwork reads 10.1.0.0/16, MySQL's 10.1.%, or a single address.

@@ -10,8 +10,11 @@ import (
 // Redaction works on the text, not on tokens: the statements that most need it are those that do not parse.
 var (
 	dataStatement = regexp.MustCompile(
-		`(?i)^[\s(]*(select|with|insert|update|delete|explain|show|(create|alter)\s+(table|view))\b`)
-	beforeSecret = regexp.MustCompile(`(?i)\b((create|alter)\s+user|identified|password|set\s+pass\w*)\b`)
+		`(?i)^(select|with|insert|update|delete|explain|show|summarize|(create|alter)\s+(or\s+replace\s+)?` +
+			`(table|view))\b`)
+	preamble     = regexp.MustCompile(`^([\s(]|(--|#).*|/\*[^!](?s:.*?)\*/)*`) // spaces, parentheses and comments
+	beforeSecret = regexp.MustCompile(
+		`(?i)\b((create|alter)\s+user|identified\s+(by|with|as)|password|set\s+pass\w*)\b`)
 )
 
 // Redact cuts SQL text off where a password may follow. Text must pass through it before it is stored or shown.
@@ -24,8 +27,8 @@ func Redact(text string) string {
 
 // secretOffset returns the offset from which text may contain a password, or -1.
 func secretOffset(text string) int {
-	from := 0
-	if dataStatement.MatchString(text[:min(len(text), 64)]) {
+	from, head := 0, text[len(preamble.FindString(text)):]
+	if dataStatement.MatchString(head[:min(len(head), 64)]) {
 		if from = strings.IndexByte(text, ';'); from < 0 {
 			return -1
 		}

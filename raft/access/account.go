@@ -20,7 +20,7 @@ func (u *User) Principal() Principal { return Principal{Name: u.Name, UserID: u.
 // Role is a named set of holdings.
 type Role struct {
 	Name    string `json:"name"`
-	Builtin bool   `json:"-"` // its grants and roles are fixed
+	Builtin bool   `json:"-"` // it holds no roles, and keeps its original grants
 	Holdings
 }
 
@@ -65,4 +65,10 @@ func builtinGrants() map[string][]Grant {
 		Auditor:       everywhere(Audit),
 		Administrator: everywhere(AllRights()...),
 	}
+}
+
+// isFixedIn returns a test for the original grants of a built-in role. Other grantees have none.
+func isFixedIn(grantee string) func(Grant) bool {
+	fixed := builtinGrants()[fold(grantee)]
+	return func(g Grant) bool { return slices.ContainsFunc(fixed, g.hasShapeOf) }
 }

@@ -224,6 +224,7 @@ func errUnknownGrantee(name string) error {
 }
 
 func errBuiltin(role *Role) error {
-	return errs.New(errs.Conflict, "builtin-role", "role %q is built in: only its limits can change", role.Name).
+	return errs.New(errs.Conflict, "builtin-role",
+		"role %q is built in: it cannot be narrowed, dropped or given roles", role.Name).
 		WithHint("create a role of your own and grant it what it needs")
 }

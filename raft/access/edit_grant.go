@@ -37,7 +37,7 @@ func (e *Edit) holdings(name string) (*Holdings, error) {
 	return nil, errUnknownGrantee(name)
 }
 
-// grantee is holdings for a change of roles or grants.
+// grantee is holdings for a change of roles.
 func (e *Edit) grantee(name string) (*Holdings, error) {
 	h, err := e.holdings(name)
 	if role, ok := e.policy.Role(name); err == nil && ok && role.Builtin {
@@ -84,13 +84,19 @@ func (e *Edit) RevokeRole(name, from string) error {
 
 // Grant adds a privilege to what a user or role holds.
 func (e *Edit) Grant(p Privilege, to string) error {
-	h, err := e.grantee(to)
+	h, err := e.holdings(to)
 	if err != nil {
 		return err
 	}
 	g, err := e.resolve(p)
 	if err != nil {
 		return err
+	}
+
+	// GRANT SELECT (crp) ON labs TO analyst is meant as a restriction, but would not be one.
+	covers := func(fixed Grant) bool { return fixed.includes(g) }
+	if role, _ := e.policy.Role(to); g.parts() > 0 && slices.ContainsFunc(builtinGrants()[fold(to)], covers) {
+		return errBuiltin(role)
 	}
 
 	if i := slices.IndexFunc(h.Grants, g.hasShapeOf); i >= 0 {
@@ -106,7 +112,7 @@ func (e *Edit) Grant(p Privilege, to string) error {
 // Revoke takes a privilege away, with all narrower grants of its right. It cannot cut a part out of a wider grant, and
 // fails rather than leave that in force unnoticed.
 func (e *Edit) Revoke(p Privilege, from string) error {
-	h, err := e.grantee(from)
+	h, err := e.holdings(from)
 	if err != nil {
 		return err
 	}
@@ -116,9 +122,11 @@ func (e *Edit) Revoke(p Privilege, from string) error {
 	}
 
 	var kept []Grant
-	found := false
+	found, isFixed := false, isFixedIn(from)
 	for _, old := range h.Grants {
 		switch {
+		case isFixed(old):
+			kept = append(kept, old)
 		case g.includes(old):
 			found = true
 		case old.includes(g):
@@ -135,7 +143,9 @@ func (e *Edit) Revoke(p Privilege, from string) error {
 			kept = append(kept, old)
 		}
 	}
-	if !found {
+	if role, ok := e.policy.Role(from); !found && ok && role.Builtin {
+		return errBuiltin(role)
+	} else if !found {
 		return errNotGranted(g.String(), from)
 	}
 	h.Grants = kept

@@ -89,7 +89,8 @@ func (b *viewBuilder) applyMasks() error {
 		}
 		b.mask(column, m.Masking, m)
 		for _, c := range b.table.Columns {
-			if main := mainColumn(c.Name); main == fold(column.Name) || main == fold(m.Column.Name) {
+			if main := mainColumn(c.Name); main == fold(column.Name) || main == fold(m.Column.Name) ||
+				column.Type.IsNumeric() && b.lostItsMainColumn(c) {
 				b.mask(c, Masking{Method: MaskNull}, m)
 			} else if c.ID != column.ID && fold(c.Name) == fold(m.Column.Name) {
 				b.mask(c, m.Masking, m) // the owner of an attached table can move the name to another column
@@ -106,6 +107,12 @@ func (b *viewBuilder) applyMasks() error {
 		}
 	}
 	return nil
+}
+
+// lostItsMainColumn reports whether c is a companion whose column was renamed. It may then belong to any number.
+func (b *viewBuilder) lostItsMainColumn(c schema.Column) bool {
+	main := mainColumn(c.Name)
+	return main != "" && b.table.Column(main) < 0
 }
 
 // mask adds a masking. Where two meet, the result reveals no more than either.

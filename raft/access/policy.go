@@ -46,6 +46,7 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 		role := &Role{Name: name, Builtin: true, Holdings: Holdings{Grants: grants}}
 		if stored, ok := p.roles.get(name); ok {
 			role.Limits = stored.Limits
+			role.Grants = append(grants, slices.DeleteFunc(slices.Clone(stored.Grants), isFixedIn(name))...)
 		}
 		p.roles.items[name] = item[Role]{value: role}
 	}

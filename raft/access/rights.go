@@ -231,7 +231,7 @@ func (r *Rights) SeesDelivery(t *schema.Table, source string) bool {
 func (r *Rights) DeliveryFilter(t *schema.Table) func(source string) bool {
 	load, approve, read := r.held(Load, t), r.held(Approve, t), reach{}
 	if v := r.Table(t); v.Readable && !v.Filtered && len(v.Hidden)+len(v.Masks) == 0 {
-		read = r.held(Select, t)
+		read = reach{all: len(v.Sources) == 0, sources: v.Sources}
 	}
 	return func(source string) bool { return load.has(source) || approve.has(source) || read.has(source) }
 }

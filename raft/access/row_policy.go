@@ -72,7 +72,7 @@ func (b *viewBuilder) applyRowPolicies() error {
 	case len(policies) == 0 || b.view.Filtered:
 	case b.manages:
 		b.because("rows", "all", "MANAGE exempts from row policies that do not name the user or its roles")
-	case b.granted(Select, b.table).all:
+	case b.allSources:
 		b.view.Filtered = true
 		b.because("rows", "none", "the table has row policies, and none applies")
 	}

@@ -41,6 +41,14 @@ func (v TableView) Whole() bool {
 // Table returns what the principal may read of a table's current definition.
 func (r *Rights) Table(t *schema.Table) TableView { return r.TableAt(t, t) }
 
+// SeesInPart reports whether the user reads only a part of a table, whatever the scope of its present credential.
+func (r *Rights) SeesInPart(t *schema.Table) bool {
+	user := *r
+	user.principal.Scope = Scope{}
+	view := user.Table(t)
+	return view.Readable && !view.Whole()
+}
+
 // TableAt is Table for an earlier definition. today is the current one, or nil if the table was dropped.
 func (r *Rights) TableAt(t, today *schema.Table) TableView {
 	return (&viewBuilder{Rights: r, table: t, today: today}).build()
@@ -56,6 +64,7 @@ type viewBuilder struct {
 	table, today *schema.Table
 	explain      bool
 	manages      bool // like an owner, the principal is subject only to rules that name it
+	allSources   bool // the grants for all sources apply, not those for some
 	view         TableView
 }
 
@@ -107,10 +116,11 @@ func (b *viewBuilder) hide(column uint32) {
 // applyGrants ignores grants for some sources if there is one for all. Otherwise all columns of one's own rows and one
 // column of all rows would add up to the whole table.
 func (b *viewBuilder) applyGrants() {
-	allSources, allColumns := b.granted(Select, b.table).all, false
+	granting, allColumns := b.readableSources(), false
+	b.allSources = granting.all
 	var columns []Ref
 	for _, held := range b.grants {
-		if held.Right != Select || !held.appliesTo(b.table) || allSources && held.bySource() {
+		if held.Right != Select || !held.appliesTo(b.table) || b.allSources == held.bySource() {
 			continue
 		}
 		if g, ok := held.Current(b.table); ok {
@@ -120,7 +130,7 @@ func (b *viewBuilder) applyGrants() {
 		}
 	}
 
-	if b.view.Sources = b.held(Select, b.table).sources; len(b.view.Sources) > 0 {
+	if b.view.Sources = b.principal.Scope.narrow(Select, granting).sources; len(b.view.Sources) > 0 {
 		b.because("rows", "`_source` IN ("+join(b.view.Sources, quoteText)+")", "SELECT is held for these sources only")
 	}
 	if allColumns {
@@ -136,6 +146,27 @@ func (b *viewBuilder) applyGrants() {
 			b.hide(c.ID)
 		}
 	}
+}
+
+// readableSources returns the reach of SELECT. If the table's row policies leave a grant for all sources without rows,
+// the grants for some sources still hold: a hospital must not lose its own rows by also becoming an analyst.
+func (b *viewBuilder) readableSources() reach {
+	granted, policies := b.granted(Select, b.table), b.policy.policiesByTable[fold(b.table.Name)]
+	applies := func(p *RowPolicy) bool { return b.isSubjectTo(p.Audience) }
+	if len(policies) == 0 || b.manages || slices.ContainsFunc(policies, applies) {
+		return granted
+	}
+
+	var some reach
+	for _, g := range b.grants {
+		if g.Right == Select && g.appliesTo(b.table) {
+			some.sources = union(some.sources, b.reachOf(g.Grant).sources)
+		}
+	}
+	if b.principal.Scope.narrow(Select, some).isAny() {
+		return some
+	}
+	return granted
 }
 
 // isSubjectTo reports whether a row policy or mask applies to the principal.

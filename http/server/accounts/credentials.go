@@ -80,6 +80,11 @@ func (h Handlers) createToken(_ http.ResponseWriter, r *http.Request) (any, erro
 }
 
 func tokenSpec(req api.TokenRequest) (spec auth.TokenSpec, err error) {
+	if err := refuseEmpty("scopes, tables, sources or networks",
+		req.Scopes, req.Tables, req.Sources, req.Networks); err != nil {
+		return spec, err
+	}
+
 	spec = auth.TokenSpec{Label: req.Name, User: req.User}
 	spec.Scope = access.Scope{Tables: req.Tables, Sources: req.Sources}
 	for _, name := range req.Scopes {
@@ -94,6 +99,16 @@ func tokenSpec(req api.TokenRequest) (spec auth.TokenSpec, err error) {
 		spec.Lifetime, err = parseLifetime(req.ExpiresIn)
 	}
 	return spec, err
+}
+
+// refuseEmpty refuses [] where an absent list means all. A script whose list came out empty meant the opposite.
+func refuseEmpty(what string, lists ...[]string) error {
+	for _, list := range lists {
+		if list != nil && len(list) == 0 {
+			return errs.New(errs.Meaning, "empty-list", "the list of %s is empty", what).WithHint("omit it to mean all")
+		}
+	}
+	return nil
 }
 
 func parseLifetime(text string) (time.Duration, error) {

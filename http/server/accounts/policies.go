@@ -64,6 +64,9 @@ func (h Handlers) createRowPolicy(_ http.ResponseWriter, r *http.Request) (any, 
 	if err := h.Host.ReadJSON(r, &req); err != nil {
 		return nil, err
 	}
+	if err := refuseEmpty("users and roles", req.To); err != nil {
+		return nil, err
+	}
 
 	p := access.RowPolicy{Name: req.Name, Table: access.Ref{Name: req.Table}, Audience: access.Audience(req.Audience)}
 	for _, c := range req.Conditions {

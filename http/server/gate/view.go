@@ -8,19 +8,27 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Table reduces a table's description to what the caller may see. The totals then cover only the deliveries that it
-// sees. Files mix sources, so their size and number are left out.
+// Table reduces a table's description to what the caller may see. If rows are hidden, the totals cover only the
+// deliveries that it sees. Files mix sources, so their size and number are left out.
 func Table(c permit.Caller, snap *catalog.Snapshot, t *schema.Table, v api.Table) api.Table {
 	if c.Whole(t) == nil {
 		return v
 	}
 	v.Partial, v.Attached = true, nil
 	v.Rows, v.Bytes, v.Segments, v.Deliveries = 0, 0, 0, 0
+
+	readable := guard.New(c.Rights, snap).Access(t)
+	for i, column := range t.Columns {
+		if mask, ok := readable.Masks[column.ID]; ok {
+			v.Columns[i].Type = mask.Type()
+		}
+	}
 
 	hidden := c.HiddenColumns(t)
 	isHidden := func(name string) bool { return hidden[t.Columns[t.Column(name)].ID] }
@@ -38,6 +46,9 @@ func Table(c permit.Caller, snap *catalog.Snapshot, t *schema.Table, v api.Table
 			v.Rows += d.Accepted
 			v.Deliveries++
 		}
+	}
+	if readable.Visible && readable.Refusal == nil && readable.RowFilter == nil {
+		v.Rows = snap.Totals(t.ID).Rows
 	}
 	return v
 }

@@ -37,13 +37,31 @@ demo: build ## start a node, load sample data over HTTP, run queries, stay up un
 cluster: build s3server ## start three nodes and an S3 server on this machine, stay up until ^C; data in .cluster
 	@bin/assay cluster demo --data .cluster $$([ -x $(VERSITYGW) ] && echo --s3server $(VERSITYGW))
 
-test: rivals s3server garage unit ## every test that belongs in CI
+test: rivals s3server garage mysql2 unit ## every test that belongs in CI
 
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
 
-.PHONY: clients
-clients: ## install polars, R, DuckDB and Node.js with micromamba, and run the snippets of docs/clients.md
+MARIADB    := mariadb-client mariadb-server-core libmariadb-java default-jdk-headless
+MYSQLTOOLS ?= $(CURDIR)/.tools/mysql
+SUPERSET   ?= $(CURDIR)/.tools/superset
+
+.PHONY: clients mysql-clients mysql2
+mysql2: ## Node's MySQL driver for the client tests (skipped without npm)
+	@cd cmd/assay/testdata/mysql && { [ -d node_modules/mysql2 ] || \
+		npm install --no-package-lock --no-audit --no-fund --loglevel=error || echo "tests with mysql2 will skip"; }
+
+mysql-clients: mysql2 ## install and test MySQL clients and Superset (3 GB; Debian's packages need root)
+	dpkg -s $(MARIADB) >/dev/null 2>&1 || apt-get install -y --no-install-recommends $(MARIADB) || \
+		echo "tests with these packages will skip: $(MARIADB)"
+	[ -d $(MYSQLTOOLS) ] || micromamba create -y -p $(MYSQLTOOLS) -c conda-forge \
+		mysql-client=9 mysql-connector-odbc=9 unixodbc r-rmariadb r-dbplyr
+	[ -d $(SUPERSET) ] || micromamba create -y -p $(SUPERSET) -c conda-forge \
+		superset=4.1.2 mysqlclient 'flask-limiter<3.12' 'marshmallow<4' 'setuptools<80'
+	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) ASSAY_SUPERSET=$(SUPERSET) \
+		$(GO) test -v -count=1 -timeout 30m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
+
+clients: mysql-clients ## also install polars, R, DuckDB and Node.js with micromamba, and run the snippets of docs/clients.md
 	[ -d .tools/clients ] || micromamba create -y -p $(CURDIR)/.tools/clients -c conda-forge \
 		python=3.12 polars r-base nodejs duckdb-cli
 	PATH="$(CURDIR)/.tools/clients/bin:$$PATH" $(GO) test -v -count=1 -run TestDocsClients ./cmd/assay

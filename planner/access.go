@@ -80,13 +80,3 @@ func (h accessHandler) visibleQueries() (visible []Running) {
 	}
 	return visible
 }
-
-func (h accessHandler) kill(n *sqlparse.Kill) (*Result, error) {
-	for _, q := range h.visibleQueries() {
-		if q.ID.String() == n.Query && (h.exec.req.DryRun || h.exec.Cancel(q.ID)) {
-			return h.exec.constantResult(&logical.Values{}), nil
-		}
-	}
-	return nil, h.exec.errorf(sqlparse.Pos{}, errs.NotFound, "unknown-query", 1094,
-		"no query %q is running on this node", n.Query).WithHint("see SHOW PROCESSLIST")
-}

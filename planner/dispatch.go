@@ -73,7 +73,11 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 		return nil, err
 	}
 
-	res, err := s.dispatch(stmt)
+	run := s.dispatch
+	if s.req.Describe {
+		run = s.describe
+	}
+	res, err := run(stmt)
 	if err != nil {
 		return nil, err
 	}
@@ -216,16 +220,18 @@ func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
 		guard:     s.guard,
 		snap:      s.snap,
 		settings:  s.effectiveSettings(),
-		queries:   accessHandler{s}.visibleQueries,
+		processes: accessHandler{s}.processList,
+		previous:  s.req.Conditions,
 		registry:  s.queries,
-		now:       s.now,
 		newBinder: s.newBinder,
 	}
 	v, err := h.tableFor(n)
 	if err != nil {
 		return nil, err
 	}
-	return s.constantResult(v), nil
+	res := s.constantResult(v)
+	res.ListsConditions = n.Kind == sqlparse.ShowWarnings || n.Topic == "errors"
+	return res, nil
 }
 
 func (s *execution) useDatabase(n *sqlparse.Use) (*Result, error) {

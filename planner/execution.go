@@ -102,7 +102,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 	s.ctx = expr.WithWarnings(ctx, s.env.Warnings)
 	e.queries.add(Running{
 		ID: s.id, Principal: s.principal.Name, Owner: s.principal.Owner(), SQL: sqlparse.Redact(req.SQL), Started: now,
-		scope: s.principal.Scope,
+		scope: s.principal.Scope, connection: req.Connection,
 	}, cancel)
 	ended := false
 	s.end = func() {
@@ -260,6 +260,7 @@ func (s *execution) effectiveSettings() map[string]schema.Value {
 	if out == nil {
 		out = map[string]schema.Value{}
 	}
+	addConnectionSettings(out, s.req)
 	if s.req.Zone != "" && s.req.Zone != zoneName(out["time_zone"].S) {
 		out["time_zone"] = schema.TextValue(s.req.Zone)
 	}

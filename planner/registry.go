@@ -20,13 +20,15 @@ type Running struct {
 	SQL       string // without passwords
 	Started   time.Time
 
-	scope access.Scope
+	scope      access.Scope
+	connection *Connection
 }
 
-// registry tracks the running queries.
+// registry tracks the running queries and the open connections.
 type registry struct {
-	mu      sync.Mutex
-	queries map[schema.ID]registeredQuery
+	mu          sync.Mutex
+	queries     map[schema.ID]registeredQuery
+	connections map[*Connection]struct{}
 }
 
 type registeredQuery struct {
@@ -34,7 +36,9 @@ type registeredQuery struct {
 	cancel context.CancelCauseFunc
 }
 
-func newRegistry() *registry { return &registry{queries: map[schema.ID]registeredQuery{}} }
+func newRegistry() *registry {
+	return &registry{queries: map[schema.ID]registeredQuery{}, connections: map[*Connection]struct{}{}}
+}
 
 func (r *registry) add(q Running, cancel context.CancelCauseFunc) {
 	r.mu.Lock()

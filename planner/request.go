@@ -37,6 +37,11 @@ type Request struct {
 	StoredAs  string     // where the result will be kept, for the audit log
 	Footprint *Footprint // if not nil, Query fills it in
 	Debug     Debug
+
+	// Describe only checks the statement, whose parameters need no values, and reports its Fields and Params.
+	Describe   bool
+	Connection *Connection // nil if the client has none
+	Conditions []Condition // of the connection's previous statement
 }
 
 // Principal names a caller whose context has no access.Principal. It has rights only while there are no users.
@@ -125,4 +130,12 @@ func stricterLimit(a, b int64) int64 {
 		return b
 	}
 	return a
+}
+
+// SessionZone returns the time zone of a session.
+func SessionZone(s *sessions.State) *time.Location {
+	if zone, err := parseZone(zoneName(s.Settings["time_zone"].S)); err == nil { // SET has checked it
+		return zone
+	}
+	return time.UTC
 }

@@ -25,6 +25,9 @@ type Result struct {
 	Changed      bool            // the statement changed the catalog
 	Session      *sessions.State // the updated session; nil if unchanged
 
+	Params          int  // number of ? in the statement, for Request.Describe
+	ListsConditions bool // SHOW WARNINGS or SHOW ERRORS, after which Request.Conditions stay
+
 	source    rowSource
 	audited   *auditedRows // nil if nothing is logged
 	raised    *expr.Warnings

@@ -27,8 +27,7 @@ func (h *showHandler) tableFor(n *sqlparse.Show) (*logical.Values, error) {
 	case sqlparse.ShowVariables:
 		v = h.showVariables(n.Global)
 	case sqlparse.ShowWarnings:
-		// Warnings travel with each result; a session does not keep them.
-		v = textTable([]string{"Level", "Code", "Message"})
+		v = showConditions(h.previous, false)
 	case sqlparse.ShowFunctions:
 		if h.mysql {
 			v = h.showFixed("procedures") // tools expect stored functions

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/bind/function"
@@ -23,9 +22,9 @@ type showHandler struct {
 	guard     *guard.Resolver
 	snap      *catalog.Snapshot
 	settings  map[string]schema.Value // session overrides
-	queries   func() []Running        // those that the principal may see
+	processes func() *logical.Values
+	previous  []Condition
 	registry  *registry
-	now       func() time.Time
 	newBinder func() *bind.Binder
 }
 
@@ -50,7 +49,7 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 			[]string{"Insert", "Tables", "To add rows"}, []string{"Update", "Tables", "To change rows"},
 			[]string{"Delete", "Tables", "To delete rows"})
 	case "processlist":
-		return h.showProcesses()
+		return h.processes()
 	case "status":
 		return textTable([]string{"Variable_name", "Value"},
 			[]string{"Threads_running", strconv.Itoa(len(h.registry.list()))})
@@ -65,7 +64,7 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 	case "profiles":
 		return none("Query_ID", "Duration", "Query")
 	case "errors":
-		return none("Level", "Code", "Message")
+		return showConditions(h.previous, true)
 	case "plugins":
 		return none("Name", "Status", "Type", "Library", "License")
 	case "procedures":
@@ -76,17 +75,6 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 		return none("Db", "Name", "Definer", "Time zone", "Type", "Status")
 	}
 	return none("Database", "Table", "In_use", "Name_locked") // open tables
-}
-
-// showProcesses lists the running statements on this node.
-func (h *showHandler) showProcesses() *logical.Values {
-	v := textTable([]string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info"})
-	for _, q := range h.queries() {
-		seconds := strconv.Itoa(int(h.now().Sub(q.Started).Seconds()))
-		row := textValues(q.ID.String(), q.Principal, "", system.Database, "Query", seconds, "executing")
-		v.Rows = append(v.Rows, append(row, textOrNull(q.SQL)))
-	}
-	return v
 }
 
 // showVariables lists the session's variables, or the server's own.

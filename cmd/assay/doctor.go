@@ -99,6 +99,9 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 	if settings != nil && served[0].State != "ok" {
 		all = append(all, checkPorts(settings)...)
 	}
+	if served[0].State == "ok" {
+		served = append(served, checkMySQL(ctx, c)...)
+	}
 	return append(all, served...)
 }
 

@@ -168,9 +168,11 @@ func checkTokenFile(path string) []finding {
 // checkPorts checks that the addresses of a stopped node are free.
 func checkPorts(s *config.Settings) []finding {
 	var all []finding
-	for _, p := range []struct{ flag, address string }{{"http", s.HTTP}, {"peer", s.Peer}, {"gossip", s.Gossip}} {
-		if p.flag != "http" && s.Certs == "" {
-			continue // not opened without certificates
+	for _, p := range []struct{ flag, address string }{
+		{"http", s.HTTP}, {"mysql", s.MySQL}, {"peer", s.Peer}, {"gossip", s.Gossip},
+	} {
+		if p.address == "" || (p.flag == "peer" || p.flag == "gossip") && s.Certs == "" {
+			continue // not opened
 		}
 		l, err := net.Listen("tcp", p.address)
 		if err != nil {

@@ -39,7 +39,7 @@ var innerFloors = map[string][]string{
 		"audit",
 	},
 	"planner": {
-		"admission fragment logical operator/spill sessions sqlparse/internal/lex",
+		"admission fragment logical operator/spill sessions sqlparse/internal/lex sqlparse/script",
 		"bind/quotient operator physical sqlparse/internal/bridge system",
 		"operator/groupkey operator/join operator/sorting sqlparse",
 		"bind/diag operator/grouping",
@@ -68,12 +68,12 @@ var innerFloors = map[string][]string{
 		". peer/peertest",
 	},
 	"http": {
-		"api auth/sso limit quota",
+		"api auth/sso limit mysql/infile mysql/protocol quota",
 		"auth report",
 		"client server/encode server/jsonschema server/problem server/relay",
 		"server/accounts server/background server/download server/gate server/idempotency",
 		"server/trail",
-		"server",
+		"mysql server",
 	},
 	"bench": {
 		"datagen permissions report rival workload",

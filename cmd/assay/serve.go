@@ -78,6 +78,12 @@ func runNode(
 	defer listener.Close()
 	settings.HTTP = listener.Addr().String() // advertise the real port if 0 was requested
 
+	mysqlPort, err := listenMySQL(settings)
+	if err != nil {
+		return err
+	}
+	defer mysqlPort.close()
+
 	tlsConfig, err := httpsConfig(settings, log)
 	if err != nil {
 		return err
@@ -104,6 +110,12 @@ func runNode(
 	if err != nil {
 		return err
 	}
+
+	stopMySQL, err := mysqlPort.serve(ctx, n, identities, srv, log)
+	if err != nil {
+		return errors.Join(err, srv.Shutdown(ctx))
+	}
+	defer stopMySQL()
 
 	failed := make(chan error, 2)
 	go func() { failed <- srv.Serve(listener, tlsConfig) }()

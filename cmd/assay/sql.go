@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/http/server/encode"
+	sqlscript "github.com/assaydb/assay/planner/sqlparse/script"
 	"github.com/spf13/cobra"
 )
 
@@ -102,7 +103,7 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 		return sc.prompt(ctx, c, st)
 	}
 
-	statements := splitStatements(script)
+	statements := sqlscript.Split(script)
 	if len(statements) == 0 {
 		return cli.Usagef("there is no statement to run")
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/sqlparse/script"
 	"github.com/peterh/liner"
 )
 
@@ -76,7 +77,7 @@ func readStatement(line *liner.State) (string, error) {
 			return "", io.EOF
 		}
 
-		if text += more + "\n"; endsStatement(text) {
+		if text += more + "\n"; script.IsComplete(text) {
 			return text, nil
 		}
 		if strings.TrimSpace(text) == "" {
@@ -89,7 +90,7 @@ func readStatement(line *liner.State) (string, error) {
 func (sc sqlCmd) runInput(c *client.Client, st *client.Statement, text string) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	for _, s := range splitStatements(text) {
+	for _, s := range script.Split(text) {
 		st.SQL = s
 		if err := sc.runStatement(ctx, c, st); err != nil {
 			if ctx.Err() != nil {

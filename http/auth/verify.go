@@ -55,11 +55,16 @@ func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (
 }
 
 // VerifyChallenge accepts a client that proves it has a token without sending it, as in mysql_native_password. It calls
-// proves with SHA1(SHA1(token)) of each of the user's API tokens, and of each token in the token file.
+// proves with SHA1(SHA1(token)) of each of the user's API tokens, and of each token in the token file. If none
+// fits, the secret may be a password: nothing is audited, and the caller must go on to Verify.
 func (s *Service) VerifyChallenge(
 	ctx context.Context, name string, proves func(doubleSHA1 []byte) bool, from Origin,
 ) (id Identity, err error) {
-	defer func() { s.recordSignIn(ctx, Identity{Name: name, Method: APIToken, Origin: from}, id, err) }()
+	defer func() {
+		if !IsUnknownToken(err) {
+			s.recordSignIn(ctx, Identity{Name: name, Method: APIToken, Origin: from}, id, err)
+		}
+	}()
 
 	if s.IsOpen(ctx) {
 		return Identity{Method: Open, Origin: from}, nil
@@ -179,6 +184,9 @@ func errNoCredentials() error {
 	return errs.New(errs.Unauthed, "no-token", "this server requires a bearer token or a sign-in").
 		WithHint("run assay login, set ASSAY_TOKEN, or send the header Authorization: Bearer TOKEN")
 }
+
+// IsUnknownToken reports whether err says that no valid token was presented.
+func IsUnknownToken(err error) bool { return errs.As(err) != nil && errs.As(err).Code == "bad-token" }
 
 func errBadToken() error {
 	return errs.New(errs.Unauthed, "bad-token", "invalid bearer token").WithHint("it may have expired or been revoked")

@@ -7,6 +7,7 @@ type Settings struct {
 	Data   string
 	NodeID string
 	HTTP   string
+	MySQL  string
 	Admin  string
 	Peer   string
 	Gossip string

@@ -16,7 +16,9 @@ func (s *Settings) Validate() error {
 		return errs.New(errs.Invalid, "bad-setting", "no data folder is given").WithHint("assay serve --data DIR")
 	}
 
-	for name, address := range map[string]string{"http": s.HTTP, "peer": s.Peer, "gossip": s.Gossip, "admin": s.Admin} {
+	for name, address := range map[string]string{
+		"http": s.HTTP, "mysql": s.MySQL, "peer": s.Peer, "gossip": s.Gossip, "admin": s.Admin,
+	} {
 		if err := checkAddress(name, address); err != nil {
 			return err
 		}
@@ -72,7 +74,7 @@ func checkRoots(roots []string) error {
 }
 
 func checkAddress(name, address string) error {
-	if address == "" && name == "admin" {
+	if address == "" && (name == "admin" || name == "mysql") {
 		return nil
 	}
 	if _, _, err := net.SplitHostPort(address); err != nil {
@@ -97,6 +99,11 @@ func (s *Settings) checkTLS() error {
 			WithHint("give --tls-cert, --tls-key and either --auth required or --token-file, or listen on 127.0.0.1")
 	}
 
+	if s.MySQL != "" && !Loopback(s.MySQL) && !s.RequiresAuth() { // this endpoint always has a certificate
+		return errs.New(errs.Invalid, "insecure-listener",
+			"refusing to listen on %s: a MySQL address beyond loopback needs authentication", s.MySQL).
+			WithHint("give --auth required or --token-file, or listen on 127.0.0.1")
+	}
 	if s.Admin != "" && !Loopback(s.Admin) {
 		return errs.New(errs.Invalid, "insecure-listener",
 			"refusing to listen on %s: the admin listener serves profiles and must be on loopback", s.Admin)

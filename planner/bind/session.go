@@ -84,7 +84,7 @@ func (s *session) evalFunction(e *sqlparse.Call) (schema.Value, bool) {
 	case "user", "current_user", "session_user", "system_user":
 		return schema.TextValue(s.principal), true
 	case "connection_id":
-		return schema.IntValue(schema.TypeUint64, 0), true
+		return schema.IntValue(schema.TypeUint64, s.settings["pseudo_thread_id"].I), true
 	}
 	return schema.Value{}, false
 }

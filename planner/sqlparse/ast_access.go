@@ -136,7 +136,10 @@ type ShowAccess struct {
 
 func (*ShowAccess) statement() {}
 
-// Kill is KILL QUERY.
-type Kill struct{ Query string }
+// Kill is KILL [QUERY | CONNECTION].
+type Kill struct {
+	Query      string // the ID of a query or a connection
+	Connection bool   // end the connection too
+}
 
 func (*Kill) statement() {}

@@ -16,11 +16,12 @@ type Needs struct {
 	Variables []string  // user variables, in lower case and source order
 	Warnings  []Warning // to be returned with the result
 
-	dashes []Pos
+	dashes       []Pos
+	placeholders []int
 }
 
 func needsOf(s *lex.Source) Needs {
-	n := Needs{Params: len(s.Placeholders)}
+	n := Needs{Params: len(s.Placeholders), placeholders: slices.Clone(s.Placeholders)}
 	for _, t := range s.Tokens {
 		if t.Type == vt.AT_ID {
 			n.Variables = append(n.Variables, strings.ToLower(t.Value))
@@ -41,4 +42,14 @@ func (n Needs) InDashComment(err error) bool {
 func (n Needs) SpaceComments(text string) string {
 	s := lex.Source{Text: text, Dashes: n.dashes, Options: Options{DashComments: true}}
 	return s.SpacedComments(0, len(text))
+}
+
+// ParamAt returns the number, from 1, of the first ? at or after the position of err, or 0 if it has no position.
+func (n Needs) ParamAt(err error) int {
+	e := errs.As(err)
+	if e == nil || e.SQL == nil {
+		return 0
+	}
+	i, _ := slices.BinarySearch(n.placeholders, e.SQL.Offset)
+	return i + 1
 }

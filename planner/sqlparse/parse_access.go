@@ -89,8 +89,10 @@ func (p *accessParser) statement() Statement {
 		return &RefreshAccess{}
 	case p.accept("SHOW ROW", "SHOW", "EXPLAIN"):
 		return p.show()
-	case p.accept("KILL QUERY", "KILL"):
+	case p.accept("KILL QUERY"):
 		return &Kill{Query: p.value()}
+	case p.accept("KILL CONNECTION", "KILL"):
+		return &Kill{Query: p.value(), Connection: true}
 	}
 
 	p.fail("CREATE, ALTER or DROP of a USER or ROLE, CREATE [OR REPLACE] or DROP of a ROW POLICY or MASK, " +

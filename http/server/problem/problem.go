@@ -133,7 +133,7 @@ func From(err error) api.Problem {
 		p.Status, p.Title = status, titleOf(status)
 	}
 	if e.SQL != nil || e.MySQL != 0 {
-		p.MySQL = mysqlOf(e)
+		p.MySQL = MySQLCode(e)
 	}
 	return p
 }

@@ -1,12 +1,12 @@
-package main
+package script
 
 import (
 	"strings"
 )
 
-// splitStatements splits a script at semicolons outside strings, quoted names and comments, like the MySQL client. It
+// Split splits a script at semicolons outside strings, quoted names and comments, like the MySQL client. It
 // drops the semicolons, and statements that contain only whitespace and comments.
-func splitStatements(script string) []string {
+func Split(script string) []string {
 	var out []string
 	start, content := 0, false
 	for i := 0; i < len(script); {
@@ -17,7 +17,7 @@ func splitStatements(script string) []string {
 				out = append(out, strings.TrimSpace(script[start:i]))
 			}
 			start, content = i+1, false
-		case !isSpace(script[i]) && !commentAt(script, i):
+		case !isSpace(script[i]) && !commentAt(script, i), strings.HasPrefix(script[i:], "/*!"):
 			content = true
 		}
 		i = n
@@ -78,8 +78,8 @@ func quoteEnd(s string, i int) int {
 	return len(s)
 }
 
-// endsStatement reports whether the last token of text is a semicolon.
-func endsStatement(text string) bool {
+// IsComplete reports whether the last token of text is a semicolon.
+func IsComplete(text string) bool {
 	last := byte(0)
 	for i := 0; i < len(text); {
 		n := tokenEnd(text, i)

@@ -1,0 +1,206 @@
+package main
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/go-sql-driver/mysql"
+)
+
+func TestMySQL(t *testing.T) {
+	for _, nodes := range []int{1, 3} {
+		t.Run(fmt.Sprint("nodes=", nodes), func(t *testing.T) {
+			if nodes > 1 {
+				notShort(t)
+			}
+			n := startMySQL(t, nodes, 20_000)
+			t.Run("sign-in", n.testSignIn)
+			t.Run("values", n.testValues)
+			t.Run("errors", n.testErrors)
+			t.Run("rights", n.testRights)
+			t.Run("cancel", n.testCancel)
+			t.Run("load", n.testLoad)
+			t.Run("like-http", n.testLikeHTTP)
+
+			for _, secret := range []string{mysqlPassword, "FROM labs", "Müller"} {
+				if strings.Contains(n.log(), secret) {
+					t.Errorf("the log contains %q", secret)
+				}
+			}
+		})
+	}
+}
+
+func (n *mysqlNode) testSignIn(t *testing.T) {
+	for _, options := range []string{"?tls=false", "assay?tls=skip-verify"} {
+		n.connect(t, "ada", options[strings.Index(options, "tls"):]).mentions("ada", "SELECT CURRENT_USER()")
+		_, err := n.dial(t, "ada", "wrong password", options)
+		wantMySQLError(t, err, "1045 (28000): Access denied for user 'ada'@'127.0.0.1'")
+		_, err = n.dial(t, "nobody", "", options)
+		wantMySQLError(t, err, "1045 (28000)")
+
+		token := n.tokenFor(t, "ada")
+		c, err := n.dial(t, "ada", token.Token, options)
+		noError(t, err)
+		c.returns("20000", "SELECT COUNT(*) FROM labs")
+		noError(t, n.http(t).Call(t.Context(), "DELETE", "/v1/tokens/"+token.ID, nil, nil))
+		c.awaitEnd()
+	}
+
+	_, err := n.dial(t, "root", mysqlPassword, "nowhere")
+	wantMySQLError(t, err, "1049 (42000): Unknown database 'nowhere'")
+}
+
+func (n *mysqlNode) testValues(t *testing.T) {
+	c := n.connect(t, "root", "multiStatements=true&maxAllowedPacket=65536") // long parameters go in pieces
+	c.affects(0, "CREATE TABLE limits (b BOOLEAN, i TINYINT, u INT UNSIGNED, n BIGINT, big BIGINT UNSIGNED, "+
+		"d DECIMAL(18,6), f DOUBLE, first DATE, last DATETIME(6), s TEXT)")
+	long := strings.Repeat("é", 400_000)
+	c.affects(1, "INSERT INTO limits VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", true, -128, math.MaxUint32, math.MinInt64,
+		uint64(math.MaxUint64), "-999999999999.999999", 0.1, "0001-01-01", "9999-12-31 23:59:59.999999", long)
+	c.affects(1, "INSERT INTO limits (b, s) VALUES (?, ?)", nil, "")
+
+	want := strings.Repeat("NULL\t", 9) + "\n1\t-128\t4294967295\t-9223372036854775808\t18446744073709551615\t" +
+		"-999999999999.999999\t0.1\t0001-01-01\t9999-12-31 23:59:59.999999\t" + long
+	c.returns(want, "SELECT * FROM limits ORDER BY b")
+	c.returns(want, "SELECT * FROM limits ORDER BY b LIMIT ?", 5)
+	c.returns(strings.Repeat(long+"\t", 22)+"1", "SELECT "+strings.Repeat("s, ", 22)+"1 FROM limits WHERE b") // 17 MB
+	c.affects(1, "UPDATE limits SET i = 0 WHERE b")
+	c.affects(2, "DELETE FROM limits")
+
+	c.returns("2025-01-01 01:00:00.000000\n;",
+		"SET time_zone = 'Europe/Vienna'; SELECT taken FROM labs WHERE id = 0; SELECT ';'")
+	c.returns("0\t2025-01-01 01:00:00.000000", "SELECT id, taken FROM labs WHERE taken = ?", "2025-01-01 01:00:00")
+}
+
+func (n *mysqlNode) testErrors(t *testing.T) {
+	c := n.connect(t, "root", "")
+	c.fails("1146 (42S02): Table 'assay.lab' doesn't exist", "SELECT * FROM lab")
+	c.mentions("Error\t1146\t", "SHOW ERRORS")
+	c.fails("1054 (42S22): Unknown column 'idd'", "SELECT idd FROM labs WHERE id = ?", 1)
+	c.fails("1305 (42000): FUNCTION assay.nothing does not exist", "SELECT nothing(1)")
+	c.fails("1050 (42S01): Table 'labs' already exists", "CREATE TABLE labs (a INT)")
+	c.fails("1064 (42000): You have an error in your SQL syntax", "SELECT 1; DROP TABLE labs")
+	c.fails("1690 (22003)", "SELECT id + 9223372036854760000 FROM labs") // only late rows overflow
+
+	if _, err := c.lines("CREATE USER x IDENTIFIED 'top secret'"); err == nil || strings.Contains(err.Error(), "top") {
+		t.Errorf("a faulty statement with a password: %v", err)
+	}
+
+	c.affects(0, "SET div_precision_increment = 99")
+	c.mentions("Warning\t1292\t", "SHOW WARNINGS")
+	c.returns("1", "SELECT @@warning_count")
+	c.returns("", "SHOW WARNINGS")
+}
+
+func (n *mysqlNode) testRights(t *testing.T) {
+	n.admin(t, "CREATE USER bob IDENTIFIED BY '"+mysqlPassword+"'", "GRANT SELECT (id, amount) ON labs TO bob")
+	root, bob := n.connect(t, "root", ""), n.connect(t, "bob", "allowAllFiles=true")
+	bob.fails("1143 (42000): SELECT command denied to user 'bob'@'127.0.0.1' for column", "SELECT note FROM labs")
+	bob.fails("1142 (42000): DELETE command denied", "DELETE FROM labs")
+	bob.fails("1142 (42000)", "LOAD DATA LOCAL INFILE '"+localFile(t, "id\n1\n")+"' INTO TABLE labs")
+	bob.fails("1094 (HY000): Unknown thread id", "KILL "+root.text("SELECT CONNECTION_ID()"))
+	if list := bob.text("SHOW PROCESSLIST"); strings.Contains(list, "root") {
+		t.Errorf("bob sees %s", list)
+	}
+
+	n.admin(t, "CREATE ROW POLICY few ON labs TO bob USING (id IN (1, 2))")
+	bob.returns("2", "SELECT COUNT(*) FROM labs")
+	n.admin(t, "DROP ROW POLICY few ON labs", "ALTER USER bob WITH MAX_ROWS_PER_HOUR 10000")
+	bob.fails("1226 (42000): User 'bob' has exceeded", "SELECT id FROM labs")
+	n.admin(t, "ALTER USER bob WITH MAX_ROWS_PER_HOUR 0 MAX_BYTES_PER_HOUR 1000")
+	bob.fails("1226 (42000): User 'bob' has exceeded", "SELECT id FROM labs")
+
+	n.admin(t, "DROP USER bob")
+	pollUntil(t, "bob is gone", func() bool { return !strings.Contains(root.text("SHOW PROCESSLIST"), "bob") })
+	bob.awaitEnd()
+
+	const entries = "SELECT DISTINCT action, outcome FROM assay.audit WHERE user_name = 'bob' " +
+		"AND protocol = 'mysql' AND outcome <> 'started' " +
+		"AND program = 'Go-MySQL-Driver' AND action IN ('load', 'sign in', 'delete') ORDER BY 1"
+	pollUntil(t, "all is audited", func() bool { return strings.Count(root.text(entries), "\n") >= 2 })
+	root.returns("delete\trefused\nload\trefused\nsign in\tok", entries)
+}
+
+func (n *mysqlNode) testCancel(t *testing.T) {
+	const endless = "SELECT MAX(MD5(CONCAT(a.id, b.id))) FROM labs a JOIN labs b ON a.note = b.note"
+	root := n.connect(t, "root", "")
+	running := func() bool { return strings.Contains(root.text("SHOW PROCESSLIST"), endless+"\tdashboard") }
+	begin := func(ctx context.Context) (c *mysqlConn, id string, result chan error) {
+		pollUntil(t, "nothing runs", func() bool { return !running() })
+		c = n.connect(t, "ada", "tls=skip-verify&connectionAttributes=program_name:dashboard")
+		id, result = c.text("SELECT CONNECTION_ID()"), make(chan error, 1)
+		go func() { result <- c.QueryRowContext(ctx, endless).Scan(new(string)) }()
+		pollUntil(t, "the query runs", running)
+		return c, id, result
+	}
+
+	ctx, leave := context.WithCancel(t.Context())
+	begin(ctx)
+	leave()
+	pollUntil(t, "the query is canceled", func() bool { return strings.Contains(n.log(), "query-canceled") })
+
+	c, id, result := begin(t.Context())
+	root.affects(0, "KILL QUERY "+id)
+	wantMySQLError(t, <-result, "1317 (70100): Query execution was interrupted")
+	c.affects(0, "SET max_execution_time = 20")
+	c.fails("3024 (HY000): Query execution was interrupted, maximum statement execution time exceeded", endless)
+
+	root.affects(0, "KILL CONNECTION "+id)
+	c.awaitEnd()
+}
+
+func (n *mysqlNode) testLoad(t *testing.T) {
+	c := n.connect(t, "root", "allowAllFiles=true")
+	c.affects(0, "CREATE TABLE sent (id INT, note TEXT)")
+	load := func(content, clauses string) string {
+		return "LOAD DATA LOCAL INFILE '" + localFile(t, content) + "' INTO TABLE sent " + clauses +
+			" SET @source = 'H1', @period = '2025-01', @max_rejects = 5"
+	}
+	const csv = `FIELDS TERMINATED BY ',' OPTIONALLY ENCLOSED BY '"' IGNORE 1 LINES`
+	const all = "SELECT * FROM sent ORDER BY id"
+
+	file := "note,id\n\"a, \"\"b\"\"\",1\nc,two\nd,3\n"
+	c.affects(2, load(file, csv))
+	c.mentions("Rejected line 3", "SHOW WARNINGS")
+	c.returns("1\ta, \"b\"\n3\td", all)
+	c.mentions(fmt.Sprintf("%x", sha256.Sum256([]byte(file))), "SELECT * FROM assay.deliveries")
+	c.affects(0, load(file, csv))
+	c.mentions("already there", "SHOW WARNINGS")
+
+	c.affects(2, load("Nr,Text\r\n4,\"x\\\"y\"\r\n5,z\\,\r\n", csv))
+	c.returns("4\tx\"y\n5\tz,", all)
+	c.affects(3, load("a\\tb\\\\\tskipped\t6\n\\N\t\t7\n\"q\"\t\t8\n", "CHARACTER SET utf8 (note, @unused, id)"))
+	c.returns("6\ta\tb\\\n7\tNULL\n8\t\"q\"", all)
+	c.affects(2, load("id;note\n9;C:\\new\n10;y\n", ""))
+
+	c.fails("1105", load("id,note\n"+strings.Repeat("bad,row\n", 100_000), csv))
+	c.fails("1105", load("", csv))
+	c.fails("1235 (42000)", "LOAD DATA INFILE 'on-the-server.csv' INTO TABLE sent")
+	n.interruptLoad(t, c)
+	c.returns("9\tC:\\new\n10\ty", all)
+}
+
+// interruptLoad ends a connection after part of a file.
+func (n *mysqlNode) interruptLoad(t *testing.T, root *mysqlConn) {
+	sender := n.connect(t, "root", "connectionAttributes=program_name:sender")
+	from, to := io.Pipe()
+	defer to.Close()
+	mysql.RegisterReaderHandler("part", func() io.Reader { return from })
+	defer mysql.DeregisterReaderHandler("part")
+
+	ctx, leave := context.WithCancel(t.Context())
+	go func() {
+		defer from.Close()
+		sender.ExecContext(ctx, "LOAD DATA LOCAL INFILE 'Reader::part' INTO TABLE sent")
+	}()
+	_, err := io.WriteString(to, strings.Repeat("11\tpart\n", 50_000))
+	leave()
+	noError(t, err)
+	pollUntil(t, "the load ends", func() bool { return !strings.Contains(root.text("SHOW PROCESSLIST"), "sender") })
+}

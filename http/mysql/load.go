@@ -1,0 +1,109 @@
+package mysql
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/http/mysql/infile"
+	"github.com/assaydb/assay/http/mysql/protocol"
+	"github.com/assaydb/assay/http/report"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// load runs LOAD DATA LOCAL INFILE as an upload.
+func (c *connection) load(ctx context.Context, stmt *sqlparse.LoadData) error {
+	start := time.Now()
+	receipt, err := c.receive(ctx, stmt)
+	c.cfg.Shared.ObserveLoad(receipt, err)
+	if c.log(ctx, "load", start, err); err != nil {
+		return err
+	}
+
+	if !receipt.Rehearsal {
+		c.written, c.session = max(c.written, receipt.CatalogIndex), c.session.AfterWrite()
+	}
+	c.sendReceipt(receipt)
+	return nil
+}
+
+func (c *connection) receive(ctx context.Context, stmt *sqlparse.LoadData) (*ingest.Receipt, error) {
+	caller := permit.New(c.cfg.Auth.Store().Rights(ctx), c.cfg.Catalog.Snapshot())
+	req, err := c.checkLoad(ctx, stmt)
+	if err == nil {
+		err = caller.Load(req.Table, req.Source, req.Amends)
+	}
+	if err != nil { // the loader audits only what reaches it
+		c.cfg.Auth.AuditLog().RecordRepeating(ctx, audit.Entry{Action: "load", Tables: []string{stmt.Table}}, err)
+		return nil, err
+	}
+
+	release, err := c.cfg.Shared.Loads().Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	file := c.wire.RequestFile(stmt.File)
+	defer io.Copy(io.Discard, file) //nolint:errcheck // clients send it all before they listen; an error sticks
+	defer release()
+
+	table, _ := caller.Table(req.Table) // nil if the load creates it
+	body := http.MaxBytesReader(nil, io.NopCloser(file), c.cfg.MaxUpload)
+	if err := infile.Attach(req, stmt, table, body); err != nil {
+		return nil, err
+	}
+	return c.cfg.Loader.Load(ctx, req)
+}
+
+// checkLoad refuses what it can before the file is sent.
+func (c *connection) checkLoad(ctx context.Context, stmt *sqlparse.LoadData) (*ingest.Request, error) {
+	switch _, err := c.admit(ctx); {
+	case err != nil:
+		return nil, err
+	case c.login.Capabilities&protocol.LocalFiles == 0:
+		return nil, newError(errs.Meaning, "local-infile-disabled", 3948, "the client does not allow it").
+			WithHint("use --local-infile or the driver's equivalent")
+	case c.session.ReadOnly():
+		return nil, newError(errs.Meaning, "read-only-transaction", 1792, "LOAD DATA changes a table")
+	case stmt.Database != "" && !strings.EqualFold(stmt.Database, system.Database):
+		return nil, newError(errs.Meaning, "unknown-database", 1049, "there is no database %q to change", stmt.Database)
+	}
+	return infile.Request(stmt, planner.SessionZone(c.session))
+}
+
+// sendReceipt reports the rows that became visible as affected, and everything else as warnings.
+func (c *connection) sendReceipt(r *ingest.Receipt) {
+	c.conditions = nil
+	affected := r.Accepted
+	if r.Duplicate || r.Rehearsal || r.State == ingest.StateHeld {
+		affected = 0
+		c.addCondition("Warning", 0, strings.TrimSuffix(report.Summary(r)+"; "+r.HeldFor, "; "))
+	}
+
+	for _, record := range r.FirstRejects {
+		c.addCondition("Warning", 1366, "Rejected "+record.String())
+	}
+	if r.Rejected > int64(len(r.FirstRejects)) {
+		c.addCondition("Warning", 1366, fmt.Sprintf("Rejected %d records in all; see assay.rejects for delivery %s",
+			r.Rejected, r.DeliveryID))
+	}
+	for _, warning := range r.Warnings {
+		c.addCondition("Warning", 0, warning)
+	}
+
+	records := r.Accepted + r.Rejected
+	info := fmt.Sprintf("Records: %d  Deleted: 0  Skipped: %d  Warnings: %d  Delivery: %s",
+		records, records-affected, len(c.conditions), r.DeliveryID)
+	if r.Replaced != nil {
+		info += fmt.Sprintf("  Replaced: %s", r.Replaced)
+	}
+	c.wire.OK(affected, info, c.status())
+}

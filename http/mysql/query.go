@@ -1,0 +1,188 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/http/mysql/protocol"
+	"github.com/assaydb/assay/http/quota"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/sqlparse/script"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/timefmt"
+)
+
+const (
+	maxScriptBytes = 256 << 10              // the limit of one statement, so the parser refuses longer texts
+	flushEvery     = 500 * time.Millisecond // how long the rows of a slow query stay buffered
+)
+
+// runScript runs the statements of a COM_QUERY until one fails. Clients must opt in to sending several.
+func (c *connection) runScript(ctx context.Context, text string) error {
+	statements := []string{text}
+	if c.login.Capabilities&protocol.MultiStatements != 0 && len(text) <= maxScriptBytes {
+		if several := script.Split(text); len(several) > 1 {
+			statements = several
+		}
+	}
+
+	defer func() { c.moreResults = false }()
+	for i, sql := range statements {
+		c.moreResults = i+1 < len(statements)
+		if err := c.run(ctx, sql, nil, protocol.Text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *connection) use(ctx context.Context, database string) error {
+	return c.run(ctx, "USE "+quoteName(database), nil, protocol.Text)
+}
+
+func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+
+// run executes one statement and sends its result. The caller sends the error, even if rows went before it.
+func (c *connection) run(ctx context.Context, sql string, params map[string]any, format protocol.Format) error {
+	if load, err := sqlparse.ParseLoadData(sql); err != nil {
+		return statementError{err, sql}
+	} else if load != nil {
+		return c.load(ctx, load)
+	}
+
+	req := &planner.Request{SQL: sql, Params: params}
+	return c.query(ctx, req, func(res *planner.Result, account *quota.Account) error {
+		c.session = cmp.Or(res.Session, c.session)
+		if res.Changed {
+			c.written = max(c.written, res.CatalogIndex)
+		}
+
+		first, err := res.Next(ctx)
+		switch {
+		case err != nil:
+			return err
+		case len(res.Fields) == 0 || changesRows(req.Footprint.Kind):
+			c.sendOutcome(res, first)
+			return nil
+		}
+		return c.sendRows(ctx, res, first, format, account)
+	})
+}
+
+// query passes a request to the engine, within the caller's limits, and its result to respond.
+func (c *connection) query(
+	ctx context.Context, req *planner.Request, respond func(*planner.Result, *quota.Account) error,
+) error {
+	defer c.wire.Watch(func() { c.end(errClientGone()) })()
+	req.Session, req.MinIndex, req.Footprint = c.session, c.written, &planner.Footprint{}
+	req.Connection, req.Conditions = c.process, c.conditions
+
+	start := time.Now()
+	res, account, err := c.start(ctx, req)
+
+	var stats planner.Stats
+	attrs := []any{"kind", req.Footprint.Kind}
+	if err == nil {
+		defer res.Close()
+		transferred, before := res.Transfer(), c.wire.Written()
+		err = respond(res, account)
+		transferred(c.wire.Written()-before, err)
+		stats = res.Stats()
+		attrs = append(attrs, "query", res.QueryID.String(), "rows", stats.RowsReturned)
+	}
+
+	c.cfg.Shared.ObserveQuery(stats, err)
+	if c.log(ctx, "statement", start, err, attrs...); err != nil {
+		return statementError{err, req.SQL}
+	}
+	return nil
+}
+
+func (c *connection) start(ctx context.Context, req *planner.Request) (*planner.Result, *quota.Account, error) {
+	var slot *quota.Reservation
+	account, err := c.admit(ctx)
+	if err == nil {
+		slot, err = account.Reserve()
+	}
+	if err != nil { // the engine audits only what reaches it
+		c.cfg.Auth.AuditLog().RecordRepeating(ctx, audit.Entry{Action: "statement"}, err)
+		return nil, nil, err
+	}
+
+	res, err := slot.Query(ctx, c.cfg.Engine, req)
+	return res, account, err
+}
+
+func changesRows(kind string) bool {
+	return kind == "insert" || kind == "update" || kind == "delete" || kind == "create table"
+}
+
+// sendOutcome answers a statement that returns no rows in MySQL. The row that HTTP returns becomes the info text.
+func (c *connection) sendOutcome(res *planner.Result, row *batch.Batch) {
+	var affected int64
+	var info []string
+	for i, f := range res.Fields {
+		switch {
+		case row == nil || row.Cols[i].IsNull(0):
+		case f.Name == "rows":
+			affected = row.Cols[i].Int64(0)
+		default:
+			info = append(info, fmt.Sprintf("%s: %s", f.Name, row.Cols[i].Value(0)))
+		}
+	}
+	c.wire.OK(affected, strings.Join(info, "  "), c.finalStatus(res))
+}
+
+func (c *connection) sendRows(
+	ctx context.Context, res *planner.Result, b *batch.Batch, format protocol.Format, account *quota.Account,
+) (err error) {
+	rows := c.wire.NewRowWriter(res.Fields, format, c.zone())
+	c.wire.BeginResult(res.Fields, protocol.Status{Flags: c.status().Flags})
+
+	for first, flushed := true, time.Now(); b != nil; first = false {
+		if err := account.Send(int64(rows.Encode(b))); err != nil {
+			if first {
+				account.RefundRows()
+			}
+			return err
+		}
+		if err = rows.Send(); err == nil && time.Since(flushed) > flushEvery {
+			flushed, err = time.Now(), c.wire.Flush()
+		}
+		if err != nil {
+			return errClientGone()
+		}
+		if b, err = res.Next(ctx); err != nil {
+			return err
+		}
+	}
+
+	c.wire.EOF(c.finalStatus(res))
+	return nil
+}
+
+// finalStatus keeps the warnings of a finished statement for SHOW WARNINGS.
+func (c *connection) finalStatus(res *planner.Result) protocol.Status {
+	if res.ListsConditions {
+		return protocol.Status{Flags: c.status().Flags}
+	}
+	c.conditions = nil
+	for _, w := range res.Warnings {
+		c.addCondition("Warning", w.MySQL, w.Message)
+	}
+	return c.status()
+}
+
+func (c *connection) addCondition(level string, errno int, message string) {
+	c.conditions = append(c.conditions, planner.Condition{Level: level, Code: cmp.Or(errno, 1105), Message: message})
+}
+
+func (c *connection) zone() *timefmt.Zone { return timefmt.NewZone(planner.SessionZone(c.session)) }
+
+func errClientGone() error { return errs.New(errs.Canceled, "query-canceled", "the client went away") }

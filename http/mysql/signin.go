@@ -1,0 +1,126 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// signInTimeout bounds the whole exchange, so that silent clients do not use up the connections.
+const signInTimeout = 30 * time.Second
+
+func (c *connection) handshake() error {
+	if c.open.Add(1) > maxConnections {
+		return newError(errs.Busy, "too-many-connections", 1040, "the limit is %d per node", maxConnections)
+	}
+	return c.signIn(func() (err error) {
+		c.login, err = c.wire.Greet(c.id, system.ServerVersion, c.cfg.TLS)
+		return err
+	})
+}
+
+// signIn authenticates the login that readLogin provides, and starts a new session.
+func (c *connection) signIn(readLogin func() error) error {
+	defer time.AfterFunc(signInTimeout, func() { c.end(nil) }).Stop()
+	if err := readLogin(); err != nil {
+		return err
+	}
+
+	start := time.Now()
+	id, err := c.authenticate(c.contextFor(auth.Identity{Origin: c.origin()}))
+	if err != nil { // a failed sign-in counts against its network
+		nobody := c.cfg.Auth.Store().Policy().For(access.Principal{})
+		err = cmp.Or(c.cfg.Shared.Meter().Account(nobody, c.origin().Address).Request(), err)
+	}
+	ctx := c.contextFor(id)
+	if c.log(ctx, "sign-in", start, err); err != nil {
+		return err
+	}
+
+	c.register(id)
+	c.resetSession()
+	if c.login.Database == "" || c.login.Database == system.Database {
+		return c.acknowledge(nil)
+	}
+	return c.use(ctx, c.login.Database)
+}
+
+// authenticate first takes the answer to the greeting as the native proof of a token, which every client can give.
+// Passwords are stored with argon2id and cannot be proved that way, so it then asks for the secret itself.
+func (c *connection) authenticate(ctx context.Context) (auth.Identity, error) {
+	login, from, users := c.login, c.origin(), c.cfg.Auth
+	if !from.Secure && (!from.Local || c.cfg.TLS.ClientAuth == tls.RequireAndVerifyClientCert) {
+		return auth.Identity{}, newError(errs.Denied, "tls-required", 3159, "turn on TLS (SSL) in the client")
+	}
+
+	if login.IsNative() {
+		id, err := users.VerifyChallenge(ctx, login.User, login.Proves, from)
+		if !auth.IsUnknownToken(err) {
+			return id, accessDenied(err)
+		}
+	}
+
+	open := users.IsOpen(ctx)
+	secret, err := c.wire.AskPassword(login, !open)
+	if err != nil {
+		return auth.Identity{}, err
+	}
+	if secret == "" && !open && from.Secure && len(login.TLS.VerifiedChains) > 0 {
+		id, err := users.VerifyCertificate(ctx, login.TLS.VerifiedChains[0][0], from)
+		return id, accessDenied(err)
+	}
+	id, err := users.Verify(ctx, login.User, secret, from)
+	return id, accessDenied(err)
+}
+
+// accessDenied gives a refusal the number by which clients know a failed sign-in.
+func accessDenied(err error) error {
+	if !errs.Is(err, errs.Denied) {
+		return err
+	}
+	e := *errs.As(err)
+	e.MySQL = 1045
+	return &e
+}
+
+func (c *connection) register(id auth.Identity) {
+	c.disconnect()
+	c.identity.Store(&id)
+	c.process = &planner.Connection{
+		ID: c.id, Principal: id.Principal(), Host: c.socket.RemoteAddr().String(), Program: c.program(),
+		Interrupt: c.interrupt,
+		Close:     func() { c.end(errs.New(errs.Canceled, "query-canceled", "the connection was ended by KILL")) },
+	}
+	c.disconnect = c.cfg.Engine.Connect(c.process)
+}
+
+func (c *connection) contextFor(id auth.Identity) context.Context {
+	return auth.WithIdentity(audit.WithProtocol(c.ctx, "mysql", c.program()), id)
+}
+
+func (c *connection) origin() auth.Origin {
+	from := auth.DirectOrigin(c.socket.RemoteAddr().String())
+	from.Secure = c.login != nil && c.login.TLS != nil
+	return from
+}
+
+// program returns the client's name for itself, in a form that is safe to store and show.
+func (c *connection) program() string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return -1
+		}
+		return r
+	}, fmt.Sprintf("%.64s", c.login.Program))
+}

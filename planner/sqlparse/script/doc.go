@@ -1,0 +1,2 @@
+// Package script finds the statements in a text that has several, without parsing them. Start with Split.
+package script

@@ -37,7 +37,7 @@ demo: build ## start a node, load sample data over HTTP, run queries, stay up un
 cluster: build s3server ## start three nodes and an S3 server on this machine, stay up until ^C; data in .cluster
 	@bin/assay cluster demo --data .cluster $$([ -x $(VERSITYGW) ] && echo --s3server $(VERSITYGW))
 
-test: rivals s3server garage mysql2 unit ## every test that belongs in CI
+test: rivals s3server garage mysql2 console-test unit ## every test that belongs in CI
 
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
@@ -65,6 +65,25 @@ clients: mysql-clients ## also install polars, R, DuckDB and Node.js with microm
 	[ -d .tools/clients ] || micromamba create -y -p $(CURDIR)/.tools/clients -c conda-forge \
 		python=3.12 polars r-base nodejs duckdb-cli
 	PATH="$(CURDIR)/.tools/clients/bin:$$PATH" $(GO) test -v -count=1 -run TestDocsClients ./cmd/assay
+
+CONSOLE := http/ui/node_modules/.installed
+
+.PHONY: console console-test e2e screenshots
+console: $(CONSOLE) ## format and bundle the web console into http/ui/dist
+	cd http/ui && npm run --silent build
+
+console-test:
+	@if command -v npm >/dev/null 2>&1; then $(MAKE) --no-print-directory $(CONSOLE) && cd http/ui && npm test; \
+	else echo "npm is not here: the console's source will not be checked"; fi
+
+e2e: build $(CONSOLE) ## walk through the console in Chromium, against three nodes
+	cd http/ui && npm run --silent e2e
+
+screenshots: e2e ## renew the pictures in the README
+	cp $(addprefix .tools/e2e/,deliveries-light.png ask-light.png cluster-dark.png) docs/images
+
+$(CONSOLE): http/ui/package-lock.json
+	cd http/ui && npm ci --no-audit --no-fund --loglevel=error && touch node_modules/.installed
 
 unit:
 	$(GO) vet ./...

@@ -225,7 +225,9 @@ func (dc demoCmd) printNextSteps(address, csv string, exit bool) error {
 	}
 
 	self = shortPath(self)
-	_, err = fmt.Fprintf(dc.term.Out, `Try next, in another terminal:
+	_, err = fmt.Fprintf(dc.term.Out, `Open the console in a browser: %[1]s/
+
+Try next, in another terminal:
   curl '%[1]s/v1/sql?q=SELECT+COUNT(*)+FROM+labs'
   curl '%[1]s/v1/sql?format=csv' -d "SELECT sex, COUNT(*) FROM labs GROUP BY sex"
   curl -T %[2]s/H0000/2025-01.csv '%[1]s/v1/tables/labs/load?source=H0000&period=2025-01'

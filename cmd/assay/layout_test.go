@@ -68,8 +68,8 @@ var innerFloors = map[string][]string{
 		". peer/peertest",
 	},
 	"http": {
-		"api auth/sso limit mysql/infile mysql/protocol quota",
-		"auth report",
+		"api auth/sso limit mysql/infile mysql/protocol quota ui",
+		"auth report saved",
 		"client server/encode server/jsonschema server/problem server/relay",
 		"server/accounts server/background server/download server/gate server/idempotency",
 		"server/trail",

@@ -44,6 +44,7 @@ the --config file (node_id = "n1"). Flags override the environment, which overri
 		}
 		return runNode(cmd.Context(), sc.term, settings, func(address string) {
 			fmt.Fprintf(sc.term.Err, "assay: listening on %s\n", address)
+			fmt.Fprintln(sc.term.Err, `assay: the web console is at that address; "assay ui" prints a sign-in link`)
 		})
 	}
 	return cmd

@@ -61,3 +61,6 @@ type AttachOutcome struct {
 	Unchanged    bool   `json:"unchanged"` // the same files were already attached
 	CatalogIndex uint64 `json:"catalog_index"`
 }
+
+// Units maps column names to units of measure. They are labels; no value is converted.
+type Units map[string]string

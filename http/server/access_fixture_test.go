@@ -198,6 +198,8 @@ func (c *consortium) create(kind string) string {
 		return c.runQuery("h1", "SELECT COUNT(*), SUM(crp) FROM labs")
 	case "inbox":
 		return c.watch("H1", labHeader+row, "loaded")
+	case "saved":
+		return bodyAs[api.SavedQuery](c.t, c.try("h1", `POST /v1/saved {"sql":"SELECT 1"}`)).ID
 	case "token":
 		return c.addToken(name, `"user":"h1"`)
 	case "session":

@@ -2,14 +2,19 @@ package server
 
 import (
 	"fmt"
+	"math"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/background"
 	"github.com/assaydb/assay/http/server/download"
+	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -36,8 +41,8 @@ func (h queryHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/queries", handle: h.list,
 			id: "listQueries", tag: "queries",
-			summary:   "List background queries",
-			params:    pageParams(),
+			summary:   "List background queries or, with running=1, all statements that are executing",
+			params:    pageParams("running"),
 			responses: okJSON("a page of queries"),
 			output:    api.Page[background.Status]{},
 		},
@@ -59,7 +64,7 @@ func (h queryHandlers) routes() []route {
 			method: "GET", path: "/v1/queries/{id}/results", handle: h.results,
 			id: "getResults", tag: "queries", nodeLocal: relay.Queries,
 			summary:   "Get the result of a background query; supports Range and If-None-Match",
-			params:    []string{"format", "download"},
+			params:    []string{"format", "download", "offset", "limit"},
 			responses: rangedResponses(),
 			output:    resultBody{},
 			headers:   []string{"Range", "If-Range", "If-None-Match"},
@@ -86,8 +91,24 @@ func (h queryHandlers) start(w http.ResponseWriter, r *http.Request) error {
 
 func (h queryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	key := func(v background.Status) string { return v.ID.String() }
-	local := localItems(h.queries.List(callerOf(r)), key, asIs)
-	return h.lister.write(w, r, local, newestFirst)
+	list := h.queries.List
+	if paramsOf(r).flag("running") {
+		list = h.running
+	}
+	return h.lister.write(w, r, localItems(list(callerOf(r)), key, asIs), newestFirst)
+}
+
+// running returns the statements on this node that the caller may cancel, newest first.
+func (h queryHandlers) running(c permit.Caller) (list []background.Status) {
+	for _, q := range h.engine.Running() {
+		if q.Owner == c.Principal().Owner() || background.Oversees(c) {
+			list = append(list, background.Status{
+				ID: q.ID, State: background.StateRunning, Principal: q.Principal, Created: q.Started.UTC(),
+			})
+		}
+	}
+	slices.SortFunc(list, func(a, b background.Status) int { return newestFirst(a.ID.String(), b.ID.String()) })
+	return list
 }
 
 func (h queryHandlers) get(w http.ResponseWriter, r *http.Request) error {
@@ -159,6 +180,10 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	if q.values.Has("offset") || q.values.Has("limit") {
+		return h.window(w, r, v, format)
+	}
+
 	defuse := q.text("download") != ""
 	f, err := h.queries.OpenResult(r.Context(), v, format, defuse)
 	if err != nil {
@@ -176,4 +201,25 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 		header.Set("Content-Disposition", disposition(q.text("download"), format))
 	}
 	return download.ServeContent(w, r, v.Ended.Truncate(time.Second), f)
+}
+
+// window serves some rows of a stored result.
+func (h queryHandlers) window(w http.ResponseWriter, r *http.Request, v background.Status, format encode.Format) error {
+	q := paramsOf(r)
+	offset, limit := q.count("offset", 0, math.MaxInt64), q.count("limit", math.MaxInt64, math.MaxInt64)
+	if q.err != nil {
+		return q.err
+	}
+	if format != encode.Arrow {
+		return errs.New(errs.Invalid, "bad-parameter", "offset and limit need format=arrow")
+	}
+
+	f, err := h.queries.OpenResult(r.Context(), v, format, false)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	w.Header().Set("Content-Type", format.ContentType())
+	return encode.CopyArrowRows(r.Context(), w, f, offset, limit)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/http/saved"
 	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/relay"
@@ -22,6 +23,8 @@ func (s *Server) routes() []route {
 		tableHandlers{
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,
 		}.routes(),
+		unitHandlers{catalog: d.Catalog}.routes(),
+		savedHandlers{saved.Store{Access: d.Auth.Store(), Snapshot: d.Catalog.Snapshot}}.routes(),
 		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),
 		segmentHandlers{catalog: d.Catalog}.routes(),
 		loadHandlers{loader: d.Loader, loads: s.loads, maxUpload: s.cfg.MaxUpload, metrics: s.metrics}.routes(),

@@ -20,6 +20,7 @@ import (
 	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/idempotency"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/ui"
 )
 
 // Server serves the HTTP API. It owns the listener lifecycle and the middleware; the handlers do the rest.
@@ -78,7 +79,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 	// ReadTimeout and WriteTimeout would limit the total duration of uploads and results. requestState and
 	// idleTimeoutBody set a deadline per write and read instead.
 	s.http = &http.Server{
-		Handler:           s.withBodyDeadline(newRouter(s.routes(), s.wrap)),
+		Handler:           s.withBodyDeadline(ui.Handler(newRouter(s.routes(), s.wrap))),
 		ReadHeaderTimeout: cfg.HeaderTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,

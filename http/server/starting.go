@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/http/ui"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -28,6 +29,8 @@ func Starting(l *net.TCPListener, tlsConfig *tls.Config) (end func()) {
 				WithHint("try again in a few seconds, or use another node"))
 		}),
 	}
+	s.Handler = ui.Handler(s.Handler)
+
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

@@ -26,10 +26,12 @@ func RuleOf(operation string) (rule Rule, classified bool) {
 		"listJobs", "getJob", "cancelJob", "watchJob",
 		"listInboxes", "getInbox", "listInboxObjects", "listDeadObjects":
 		return signedIn, true
-	case "getTable", "listDeliveries", "getChecks", "getExpectations", "listMappings", "getMapping":
+	case "getTable", "listDeliveries", "getChecks", "getExpectations", "listMappings", "getMapping", "getUnits":
 		return onTable(func(permit.Caller, *schema.Table) error { return nil }), true
 	case "listPartitions", "listSegments", "listChanges", "getDDL":
 		return onTable(permit.Caller.Whole), true
+	case "listSaved", "createSaved", "getSaved", "deleteSaved":
+		return Needs(access.Select), true
 
 	// The Loader checks the table and source.
 	case "putLoad", "postLoad", "revertDelivery", "describeUploads", "createUpload", "listUploads", "getUpload",
@@ -41,7 +43,7 @@ func RuleOf(operation string) (rule Rule, classified bool) {
 		return Needs(access.Delete, access.Update, access.Manage), true
 
 	case "putTable", "dropTable", "retypeColumn", "putMapping", "deleteMapping", "putChecks", "deleteChecks",
-		"putExpectations", "deleteExpectations":
+		"putExpectations", "deleteExpectations", "putUnits":
 		return manages, true
 	case "compactTable":
 		return compacts, true

@@ -22,6 +22,7 @@ func Commands(term cli.Terminal, remote *cli.Remote) []*cobra.Command {
 		c.login(),
 		c.logout(),
 		c.whoami(),
+		c.ui(),
 		cli.Group("user", "Add, list, change and remove users",
 			c.addUser(), c.listUsers(), c.setUser(), c.setPassword(), c.removeUser()),
 		cli.Group("token", "Create, list and revoke API tokens",

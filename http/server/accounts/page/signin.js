@@ -38,10 +38,18 @@ async function showDevice(me, code) {
   if (code) element("requester").textContent = `Requested from ${(await call("GET", devicePath(code))).address}.`;
 }
 
+// The console notes where the user was before it sends them here.
+function openConsole() {
+  const screen = sessionStorage.getItem("assay.return") ?? "";
+  sessionStorage.removeItem("assay.return");
+  location.replace("/#" + screen);
+}
+
 async function refresh() {
   const status = await call("GET", "/v1/auth");
+  element("skip").hidden = !status.open;
   if (given.has("setup") && !status.has_users) return show("setup");
-  if (status.open) return show("", "This server has no users yet, so there is no need to sign in.");
+  if (status.open) return openConsole();
 
   const next = given.has("device") ? "/signin#device=" + encodeURIComponent(given.get("device")) : "/signin";
   element("oidc").search = new URLSearchParams({ next });
@@ -50,6 +58,7 @@ async function refresh() {
   const me = await call("GET", "/v1/me").catch((error) => (error.status === 401 ? null : Promise.reject(error)));
   if (!me) return show("login");
   if (given.has("device")) return showDevice(me, given.get("device"));
+  if (!element("error").textContent) return openConsole();
   show("logout", `You are signed in as ${me.name}.`);
 }
 
@@ -73,6 +82,7 @@ onSubmit("device", async ({ code }, button) => {
   show("", button.value === "PUT" ? "Approved. You can return to the command line." : "Denied.");
 });
 
+document.documentElement.style.colorScheme = localStorage.getItem("assay.theme") ?? "";
 addEventListener("hashchange", () => location.reload());
 if (given.has("link")) {
   history.replaceState(null, "", location.pathname);

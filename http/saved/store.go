@@ -1,0 +1,159 @@
+package saved
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Limits. Every node holds the records in memory.
+const (
+	MaxBytes      = 32 << 10 // of one query
+	MaxPerOwner   = 100      // charts; and links, of which the oldest makes room
+	maxTotalBytes = 64 << 20
+	maxAttempts   = 20
+)
+
+const kind = "saved-query"
+
+// Store reads and writes saved queries as the context's principal.
+type Store struct {
+	Access   *access.Store
+	Snapshot func() *catalog.Snapshot
+}
+
+type record struct {
+	api.SavedQuery
+	Owner  string `json:"owner"`
+	UserID string `json:"user_id,omitempty"`
+}
+
+func prefixOf(owner string) string {
+	sum := sha256.Sum256([]byte(owner))
+	return hex.EncodeToString(sum[:2])
+}
+
+func decode(body string) (r record, ok bool) {
+	err := json.Unmarshal([]byte(body), &r)
+	return r, err == nil
+}
+
+// owned returns an owner's charts or links, oldest first.
+func owned(snap *catalog.Snapshot, owner string, charts bool) (list []api.SavedQuery) {
+	for _, body := range catalog.RecordsOf(snap, kind).Prefix(prefixOf(owner)) {
+		if r, ok := decode(body); ok && r.Owner == owner && (r.Title != "") == charts {
+			list = append(list, r.SavedQuery)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b api.SavedQuery) int { return a.CreatedAt.Compare(b.CreatedAt) })
+	return list
+}
+
+// Charts returns the caller's charts, oldest first.
+func (s Store) Charts(ctx context.Context) []api.SavedQuery {
+	return owned(s.Snapshot(), s.Access.Rights(ctx).Principal().Owner(), true)
+}
+
+func (s Store) find(id string) (record, error) {
+	body, _ := catalog.RecordsOf(s.Snapshot(), kind).Get(id)
+	r, ok := decode(body)
+	if !ok {
+		return r, errs.New(errs.NotFound, "unknown-saved-query", "this link or chart does not exist, or was deleted")
+	}
+	return r, nil
+}
+
+// Get returns anybody's query.
+func (s Store) Get(id string) (api.SavedQuery, error) {
+	r, err := s.find(id)
+	return r.SavedQuery, err
+}
+
+// Delete removes one of the caller's queries. Administrators may remove any.
+func (s Store) Delete(ctx context.Context, id string) error {
+	r, err := s.find(id)
+	if rights := s.Access.Rights(ctx); err == nil && r.Owner != rights.Principal().Owner() {
+		err = rights.Can(access.Administer)
+	}
+	if err != nil {
+		return err
+	}
+	return s.Access.Write(ctx, &catalog.WriteRecords{Put: []catalog.Record{{Kind: kind, Name: id}}})
+}
+
+// Add stores a query.
+func (s Store) Add(ctx context.Context, q api.NewSavedQuery) (api.SavedQuery, error) {
+	if strings.TrimSpace(q.SQL) == "" {
+		return api.SavedQuery{}, errs.New(errs.Invalid, "empty-statement", "there is no SQL to save")
+	}
+
+	p := s.Access.Rights(ctx).Principal()
+	id := prefixOf(p.Owner()) + strings.ToLower(rand.Text()[:16])
+	r := record{api.SavedQuery{NewSavedQuery: q, ID: id, CreatedAt: time.Now().UTC()}, p.Owner(), p.UserID}
+	for attempt := 1; ; attempt++ {
+		err := s.insert(ctx, r)
+		if e := errs.As(err); e == nil || e.Code != "records-changed" || attempt == maxAttempts {
+			return r.SavedQuery, err
+		}
+	}
+}
+
+// insert writes r, unless the records change after the limits were checked.
+func (s Store) insert(ctx context.Context, r record) error {
+	snap, body := s.Snapshot(), string(api.MustMarshal(r))
+	if len(body) > MaxBytes {
+		return errs.New(errs.TooLarge, "saved-query-too-large", "a saved query may have %d bytes, not %d",
+			MaxBytes, len(body)).WithHint("move part of it into a view")
+	}
+
+	put, err := s.makeRoom(snap, len(body))
+	if err != nil {
+		return err
+	}
+	if own := owned(snap, r.Owner, r.Title != ""); len(own) >= MaxPerOwner {
+		if r.Title != "" {
+			return errs.New(errs.Limit, "too-many-saved-queries", "you already have %d saved charts", len(own)).
+				WithHint("delete one first")
+		}
+		put = append(put, catalog.Record{Kind: kind, Name: own[0].ID})
+	}
+
+	return s.Access.Write(ctx, &catalog.WriteRecords{
+		Put:      append(put, catalog.Record{Kind: kind, Name: r.ID, Body: body}),
+		Versions: []catalog.KindVersion{{Kind: kind, Version: catalog.RecordsOf(snap, kind).Version()}},
+	})
+}
+
+// makeRoom returns the deletions that let size more bytes fit. It gives up only the queries of removed users.
+func (s Store) makeRoom(snap *catalog.Snapshot, size int) (deletions []catalog.Record, _ error) {
+	all := catalog.RecordsOf(snap, kind)
+	for _, body := range all.Prefix("") {
+		size += len(body)
+	}
+
+	for id, body := range all.Prefix("") {
+		if size <= maxTotalBytes {
+			break
+		}
+		r, _ := decode(body)
+		if _, exists := s.Access.Policy().UserByID(r.UserID); r.UserID != "" && !exists {
+			deletions, size = append(deletions, catalog.Record{Kind: kind, Name: id}), size-len(body)
+		}
+	}
+
+	if size > maxTotalBytes {
+		return nil, errs.New(errs.Limit, "too-many-saved-queries", "the cluster's %d MiB for saved queries are full",
+			maxTotalBytes>>20).WithHint("delete some charts")
+	}
+	return deletions, nil
+}

@@ -1,0 +1,65 @@
+import { call, signIn, v1 } from "../api/http";
+import { me } from "../api/me";
+import { remember } from "../lib/storage";
+import { applyTheme, currentTheme } from "../shell/theme";
+import { t } from "../text/en";
+import { Confirm, Input, Select, type Values } from "../widgets/form";
+import { Card, Facts, Page } from "../widgets/layout";
+import { Notice } from "../widgets/notice";
+import { Sessions, Tokens } from "./credentials";
+
+async function changePassword({ again, ...body }: Values) {
+  if (again !== body.new) throw new Error(t.access.thePasswordsDiffer);
+  await call("PUT", v1`/me/password`, { body });
+  signIn();
+}
+
+function forgetQueries() {
+  remember("history", null);
+  remember("draft", null);
+}
+
+export function AccountScreen() {
+  const { name, method, roles, rights } = me.value;
+  return (
+    <Page title={t.access.yourAccount}>
+      {!rights.length && <Notice tone="info">{t.access.noRights}</Notice>}
+      <Card title={name || t.shell.settings}>
+        <Facts
+          items={[
+            [t.access.roles, roles.join(", ")],
+            [t.access.rights, rights.join(", ")],
+          ]}
+        />
+        <div class="row">
+          <Select
+            label={t.access.appearance}
+            value={currentTheme()}
+            choices={[
+              ["", t.send.automatic],
+              ["light", t.access.light],
+              ["dark", t.access.dark],
+            ]}
+            onChange={applyTheme}
+          />
+          {method === "password" && (
+            <Confirm verb={t.access.changePassword} run={changePassword}>
+              <Input name="current" type="password" label={t.access.currentPassword} required />
+              <Input name="new" type="password" label={t.access.newPassword} required />
+              <Input name="again" type="password" label={t.access.newPasswordAgain} required />
+            </Confirm>
+          )}
+          <Confirm verb={t.access.clearSqlHistory} run={forgetQueries}>
+            <p>{t.access.forget}</p>
+          </Confirm>
+        </div>
+      </Card>
+      {method !== "open" && (
+        <>
+          <Tokens user={name} />
+          <Sessions user={name} />
+        </>
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,77 @@
+import { call, v1 } from "../api/http";
+import { formatTime } from "../lib/format";
+import { useList } from "../lib/load";
+import { t } from "../text/en";
+import { openCopyDialog } from "../widgets/dialog";
+import { Confirm, Input, type Values } from "../widgets/form";
+import { ListCard, type ListColumn } from "../widgets/list";
+
+interface Credential {
+  id: string;
+  name: string;
+  user: string;
+  address?: string;
+  created_at: string;
+  expires_at: string;
+  current?: boolean;
+  token: string;
+}
+
+const common: ListColumn<Credential>[] = [
+  [t.access.user, (c) => c.user],
+  [t.access.created, (c) => formatTime(c.created_at)],
+  [t.access.expires, (c) => formatTime(c.expires_at)],
+];
+
+function Revoke({ path, title, reload }: { path: string; title: string; reload(): void }) {
+  return (
+    <Confirm verb={t.access.revoke} title={title} run={() => call("DELETE", path).then(reload)}>
+      <p>{t.access.revokeEffect}</p>
+    </Confirm>
+  );
+}
+
+/** The tokens of one user, or of all. */
+export function Tokens({ user }: { user?: string }) {
+  const tokens = useList<Credential>(v1`/tokens`, { user });
+
+  async function create({ days, ...values }: Values) {
+    const { token } = await call<Credential>("POST", v1`/tokens`, { body: { ...values, expires_in: `${days}d` } });
+    openCopyDialog(t.access.newToken, t.access.shownOnce, token);
+    tokens.reload();
+  }
+
+  return (
+    <ListCard
+      label={t.access.tokensForPrograms}
+      value={tokens}
+      columns={[[t.access.purpose, (c) => c.name], ...common]}
+      tools={
+        <Confirm verb={t.access.createToken} run={create}>
+          <Input name="name" label={t.access.purpose} required />
+          {!user && <Input name="user" label={t.access.user} required />}
+          <Input name="days" type="number" label={t.access.daysValid} value="30" required />
+        </Confirm>
+      }
+      actions={(c) => <Revoke path={v1`/tokens/${c.id}`} title={c.name || c.user} reload={tokens.reload} />}
+    />
+  );
+}
+
+export function Sessions({ user }: { user?: string }) {
+  const sessions = useList<Credential>(v1`/sessions`, { user });
+  return (
+    <ListCard
+      label={t.access.sessions}
+      value={sessions}
+      columns={[...common, [t.cluster.address, (c) => c.address]]}
+      actions={(c) =>
+        c.current ? (
+          t.access.thisBrowser
+        ) : (
+          <Revoke path={v1`/sessions/${c.id}`} title={c.user} reload={sessions.reload} />
+        )
+      }
+    />
+  );
+}

@@ -1,0 +1,117 @@
+import { t } from "../text/en";
+import type { Work } from "./types";
+
+/** An error response of the API. */
+export interface Problem {
+  code: string;
+  detail: string;
+  status?: number;
+  hint?: string;
+  suggestions?: string[];
+  sql?: { offset: number; length: number };
+}
+
+export class ApiError extends Error {
+  constructor(readonly problem: Problem) {
+    super(problem.detail);
+  }
+}
+
+export function problemOf(error: unknown): Problem {
+  return error instanceof ApiError
+    ? error.problem
+    : { code: "", detail: error instanceof Error ? error.message : String(error) };
+}
+
+export type Params = Record<string, string | number | undefined>;
+
+/** Returns "?a=1&b=2", without the parameters that are empty. */
+export function queryString(params: Params = {}): string {
+  const given = Object.entries(params).filter(([, value]) => value !== undefined && value !== "");
+  return given.length ? "?" + new URLSearchParams(given.map(([name, value]) => [name, String(value)])) : "";
+}
+
+/** A template tag for API paths that escapes what is put into them. */
+export function v1(parts: TemplateStringsArray, ...names: string[]): string {
+  return "/v1" + String.raw(parts, ...names.map(encodeURIComponent));
+}
+
+export function signIn() {
+  sessionStorage.setItem("assay.return", location.hash.slice(1));
+  location.replace("/signin");
+}
+
+interface Options {
+  params?: Params;
+  body?: unknown;
+  headers?: Record<string, string>;
+  abort?: AbortSignal;
+}
+
+export async function request(method: string, path: string, options: Options = {}): Promise<Response> {
+  const response = await fetch(path + queryString(options.params), {
+    method,
+    body: JSON.stringify(options.body),
+    headers: { "Content-Type": "application/json", ...options.headers },
+    signal: options.abort,
+  }).catch(() => {
+    throw new ApiError({ code: "offline", status: 503, detail: t.api.offline });
+  });
+  if (response.ok) return response;
+
+  const { status } = response;
+  if (status === 401) signIn();
+  throw new ApiError(await response.json().catch(() => ({ code: "", status, detail: `HTTP ${status}` })));
+}
+
+export async function call<T>(method: string, path: string, options?: Options): Promise<T> {
+  const response = await request(method, path, options);
+  return response.status === 204 ? (undefined as T) : response.json();
+}
+
+export const read = <T>(path: string, params?: Params) => call<T>("GET", path, { params });
+
+/** A list, with the nodes whose items it lacks. */
+export type Listing<T> = T[] & { unreachable?: string[] };
+
+/** Reads every page of a list. */
+export async function readAll<T>(path: string, params?: Params): Promise<Listing<T>> {
+  type Part = { items: T[]; next_cursor: string | null; unreachable_nodes?: string[] };
+  const all: Listing<T> = [];
+  for (let cursor: string | null = ""; cursor !== null;) {
+    const part: Part = await read(path, { ...params, cursor, limit: 10_000 });
+    all.push(...part.items);
+    all.unreachable ??= part.unreachable_nodes;
+    cursor = part.next_cursor;
+  }
+  return all;
+}
+
+/** For catch(): turns 404 into null. */
+export function orMissing(error: unknown): null {
+  if (problemOf(error).status === 404) return null;
+  throw error;
+}
+
+export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+const MAX_MISSED_POLLS = 10;
+
+/** Polls a job or query until it has ended, and throws its error. It rides out a short outage. */
+export async function follow<T extends Work>(path: string, abort: AbortSignal, report?: (work: T) => void): Promise<T> {
+  for (let pause = 30, missed = 0; ; pause = Math.min(2 * pause, 700)) {
+    abort.throwIfAborted();
+    const work = await read<T>(path).catch((error) => {
+      if (![429, 502, 503].includes(problemOf(error).status ?? 0) || ++missed > MAX_MISSED_POLLS) throw error;
+    });
+
+    if (work && !abort.aborted) {
+      missed = 0;
+      report?.(work);
+      if (work.state === "CANCELED") throw new ApiError({ code: "canceled", detail: t.api.stopped });
+      if (work.error) throw new ApiError(work.error);
+      if (work.ended_at) return work;
+    }
+    await sleep(pause);
+  }
+}

@@ -1,0 +1,26 @@
+import { signal } from "@preact/signals";
+import { unique } from "../lib/lists";
+import type { Grant } from "./types";
+
+export interface Identity {
+  name: string;
+  method: string;
+  roles: string[];
+  rights: string[];
+  grants: Grant[];
+  attributes?: Record<string, string[]>;
+}
+
+/** The user. Rights only decide what is offered; the server decides what is allowed. */
+export const me = signal<Identity>({ name: "", method: "", roles: [], rights: [], grants: [] });
+
+export const can = (...rights: string[]) => rights.some((right) => me.value.rights.includes(right));
+
+/** Returns the sources for which the user may load a table, or null for all. */
+export function loadableSources(table: string): string[] | null {
+  const grants = me.value.grants.filter((g) => g.right === "load" && (g.table === "*" || g.table === table));
+  if (grants.some((g) => !g.sources && !g.own_sources)) return null;
+
+  const own = me.value.attributes?.source ?? [];
+  return unique(grants.flatMap((g) => [...(g.sources ?? []), ...(g.own_sources ? own : [])]));
+}

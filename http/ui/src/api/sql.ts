@@ -1,0 +1,46 @@
+import { decodeRows, type Rows } from "./arrow";
+import { call, follow, type Params, request, v1 } from "./http";
+import type { Query, Statement } from "./types";
+
+export function postStatement(
+  path: string,
+  { sql, params, session = "" }: Statement,
+  options?: Params,
+  abort?: AbortSignal,
+) {
+  return request("POST", path, {
+    body: { sql, params },
+    params: options,
+    headers: { "Assay-Session": session },
+    abort,
+  });
+}
+
+/** Runs a statement that the console wrote itself, and whose result is small. */
+export async function selectRows(statement: Statement, abort?: AbortSignal, at?: number): Promise<Rows> {
+  return decodeRows(await postStatement(v1`/sql`, statement, { format: "arrow", at }, abort));
+}
+
+/** Starts a background query. These cannot write, so a statement from a link is safe to start. */
+export async function startQuery(statement: Statement): Promise<string> {
+  return (await (await postStatement(v1`/queries`, statement)).json()).id;
+}
+
+/** Stops a query on the server, or discards its result. */
+export const dropQuery = (id: string) => call("DELETE", v1`/queries/${id}`);
+
+/** Like dropQuery, for cleaning up: a result that is missed expires by itself. */
+export const releaseQuery = (id: string) => void dropQuery(id).catch(() => {});
+
+/** Runs a query whose result lasts until abort. */
+export async function runQuery(statement: Statement, abort: AbortSignal, report?: (query: Query) => void) {
+  abort.throwIfAborted();
+  const id = await startQuery(statement);
+  if (abort.aborted) releaseQuery(id);
+  abort.addEventListener("abort", () => releaseQuery(id));
+  return follow(v1`/queries/${id}`, abort, report);
+}
+
+export async function readRows(id: string, offset: number, limit: number): Promise<Rows> {
+  return decodeRows(await request("GET", v1`/queries/${id}/results`, { params: { format: "arrow", offset, limit } }));
+}

@@ -1,0 +1,120 @@
+// The parts of the API's JSON that several screens use.
+
+import type { Problem } from "./http";
+
+export interface Grant {
+  right?: string;
+  role?: string;
+  table?: string;
+  columns?: string[];
+  sources?: string[];
+  own_sources?: boolean;
+}
+
+export interface Column {
+  name: string;
+  type: string;
+}
+
+export interface Table {
+  name: string;
+  columns: Column[];
+  rows: number;
+  bytes: number;
+  deliveries: number;
+  partial?: boolean;
+  policy?: { columns: string; widen: string };
+}
+
+export interface Mapping {
+  source: string;
+  columns?: Record<string, string | null>;
+  options?: Record<string, string>;
+}
+
+export interface Delivery {
+  delivery_id: string;
+  table: string;
+  source: string;
+  period: string;
+  state: string;
+  accepted: number;
+  open: number;
+  loaded_at: string;
+  amends?: string;
+}
+
+export interface Dialect {
+  format?: string;
+  charset: string;
+  delimiter: string;
+}
+
+export interface Receipt extends Omit<Delivery, "state" | "open"> {
+  state?: string;
+  sha256: string;
+  records_in: number;
+  rejected: number;
+  amended: number;
+  deleted?: number;
+  duplicate: boolean;
+  replaced: string | null;
+  held_for?: string;
+  columns: Column[];
+  dialect: Dialect;
+  preamble: number;
+  trailer: number;
+  sheet?: string;
+  aside?: { text: string }[];
+  warnings: string[];
+  comparison?: { period: string; differences: { check: string; before: string; now: string; text: string }[] | null };
+  problems?: { column?: string; reason: string; count: number; lines: number[] }[];
+  first_rejects?: { line: number; raw?: string }[];
+}
+
+export interface Preview extends Pick<Receipt, "columns" | "dialect" | "preamble" | "trailer" | "sheet" | "aside"> {
+  sample: string[][] | null;
+}
+
+/** What jobs and background queries have in common. */
+export interface Work {
+  id: string;
+  state: string;
+  ended_at?: string;
+  error?: Problem;
+}
+
+export interface Job<Outcome = unknown> extends Work {
+  kind: string;
+  subject?: Record<string, string>;
+  started_at: string;
+  bytes: number;
+  bytes_total: number;
+  rows: number;
+  done: number;
+  total: number;
+  result: Outcome;
+}
+
+export interface Query extends Work {
+  who?: string;
+  created_at: string;
+  catalog_index: number;
+  rows: number;
+  expired?: boolean;
+  stats?: { bytes_scanned: number; elapsed_ms: number; withheld?: boolean };
+  warnings?: { message: string }[];
+}
+
+export interface Statement {
+  sql: string;
+  params?: Record<string, string>;
+  /** The token of the editor's variables. Other statements run without any. */
+  session?: string;
+}
+
+export interface SavedQuery extends Statement {
+  id: string;
+  title?: string;
+  view?: string;
+}

@@ -1,0 +1,76 @@
+import { selectRows } from "../api/sql";
+import type { Table } from "../api/types";
+import { useLoad } from "../lib/load";
+import { isNumeric, isTemporal } from "../lib/values";
+import { t } from "../text/en";
+import { type Choice, Input, Select } from "../widgets/form";
+import { columnChoices } from "./builder";
+import { type Filter, isComplete, needsValue, quoteName, typeOf } from "./question";
+
+const MAX_CHOICES = 200;
+
+function operators(type: string): Choice[] {
+  const ordered: Choice[] = isTemporal(type)
+    ? [
+        ["min", t.ask.isOnOrAfter],
+        ["max", t.ask.isOnOrBefore],
+      ]
+    : isNumeric(type)
+      ? [
+          ["min", t.ask.isAtLeast],
+          ["max", t.ask.isAtMost],
+          ["above", t.ask.isAbove],
+          ["below", t.ask.isBelow],
+        ]
+      : [["contains", t.ask.contains]];
+  return [["is", t.ask.is], ["not", t.ask.isNot], ...ordered, ["empty", t.ask.hasNoValue], ["filled", t.ask.hasAValue]];
+}
+
+interface Props {
+  table: Table;
+  filter: Filter;
+  onChange(filter: Filter): void;
+}
+
+export function FilterFields({ table, filter, onChange }: Props) {
+  return (
+    <>
+      <Select
+        hideLabel
+        label={t.ask.filterColumn}
+        value={filter.column}
+        choices={columnChoices(table)}
+        onChange={(column) => onChange({ column, op: "is" })}
+      />
+      <Select
+        hideLabel
+        label={t.ask.condition}
+        value={filter.op}
+        choices={operators(typeOf(table.columns, filter.column))}
+        onChange={(op) => onChange({ ...filter, op: op as Filter["op"] })}
+      />
+      {needsValue(filter) && <ValueField table={table} filter={filter} onChange={onChange} />}
+      {!isComplete(filter) && <small class="muted">{t.ask.notAppliedYet}</small>}
+    </>
+  );
+}
+
+function ValueField({ table, filter, onChange }: Props) {
+  const type = typeOf(table.columns, filter.column);
+  const kind = filter.by ? "text" : isNumeric(type) ? "number" : isTemporal(type) ? "date" : undefined;
+  const column = quoteName(filter.column);
+  const sql = `SELECT DISTINCT ${column} FROM ${quoteName(table.name)} WHERE ${column} IS NOT NULL LIMIT ${MAX_CHOICES + 1}`;
+  const { data: values } = useLoad(
+    async (abort) => (kind ? undefined : (await selectRows({ sql }, abort)).rows.map(String).sort()),
+    [sql],
+  );
+
+  const field = {
+    label: t.ask.value,
+    hideLabel: true,
+    value: filter.value ?? "",
+    onChange: (value: string) => onChange({ ...filter, value: value || undefined }),
+  };
+  const complete = values && values.length <= MAX_CHOICES && filter.op !== "contains";
+  return complete ? <Select {...field} choices={values} /> : <Input {...field} type={kind} suggestions={values} />;
+}

@@ -1,0 +1,34 @@
+import { extent } from "../lib/lists";
+import { t } from "../text/en";
+import type { Drawing } from "./chart";
+import { cellLabel, toNumber } from "./spec";
+
+/** One bar for each row, from zero, with its exact value beside it. */
+export function Bars({ rows, spec: { x, y, z }, onPick }: Drawing) {
+  const values = rows.map((row) => toNumber(row[y])).map((n) => (Number.isFinite(n) ? n : 0));
+  const [low, high] = extent([0, ...values]);
+  const share = (n: number) => `${(100 * n) / (high - low || 1)}%`;
+
+  return (
+    <>
+      <div class="bars">
+        {rows.map((row, i) => {
+          const bar = (
+            <>
+              <span>
+                {cellLabel(row[x])}
+                {z >= 0 && ` · ${cellLabel(row[z])}`}
+              </span>
+              <svg aria-hidden="true">
+                <rect x={share(Math.min(0, values[i]) - low)} width={share(Math.abs(values[i]))} height="100%" rx="3" />
+              </svg>
+              <span class="number">{cellLabel(row[y])}</span>
+            </>
+          );
+          return onPick ? <button onClick={() => onPick(row)}>{bar}</button> : <div>{bar}</div>;
+        })}
+      </div>
+      {onPick && <small class="muted">{t.charts.clickABar}</small>}
+    </>
+  );
+}

@@ -1,0 +1,106 @@
+import { call, v1 } from "../api/http";
+import { formatBytes, sentence } from "../lib/format";
+import { useLoad } from "../lib/load";
+import { t } from "../text/en";
+import { Action, Confirm } from "../widgets/form";
+import { Facts } from "../widgets/layout";
+import { List } from "../widgets/list";
+import { Await, Badge, Notice } from "../widgets/notice";
+import { startJob } from "./work";
+
+export interface Member {
+  id: string;
+  state: string;
+  voter: boolean;
+  address?: string;
+  problem?: string;
+  version?: string;
+  held?: { bytes?: number };
+  disk?: { free: number };
+}
+
+interface RemovalPlan {
+  possible: boolean;
+  why?: string;
+  voters_left: string[] | null;
+  copies: { files: number; bytes: number };
+  replicas: number;
+  wanted: number;
+}
+
+/** What the cluster would look like without a node. */
+function Consequences({ id, removing }: { id: string; removing?: boolean }) {
+  const value = useLoad(() => call<RemovalPlan>("POST", v1`/nodes/${id}/decommission?dry_run=1`), [id]);
+  return (
+    <Await value={value}>
+      {(plan) => (
+        <>
+          <Facts
+            items={[
+              [t.cluster.dataToMove, formatBytes(plan.copies.bytes)],
+              [t.cluster.copiesAfterwards, `${plan.replicas} / ${plan.wanted}`],
+              !!removing && [t.cluster.votersAfterwards, plan.voters_left?.join(", ")],
+            ]}
+          />
+          <Notice tone={plan.possible ? "good" : "warn"}>
+            {plan.possible ? t.cluster.possible : sentence(plan.why ?? "")}
+          </Notice>
+        </>
+      )}
+    </Await>
+  );
+}
+
+function NodeActions({ node: { id, state }, reload }: { node: Member; reload(): void }) {
+  const path = v1`/nodes/${id}`;
+  const remove = () => (state === "unreachable" ? call("DELETE", path) : startJob(path + "/decommission"));
+  return (
+    <>
+      {state.startsWith("drain") && (
+        <Action run={() => call("DELETE", path + "/drain").then(reload)}>{t.cluster.returnToService}</Action>
+      )}
+      {state === "ready" && (
+        <Confirm
+          verb={t.cluster.drain}
+          title={`${t.cluster.drain} ${id}`}
+          run={() => startJob(path + "/drain").then(reload)}
+        >
+          <p>{t.cluster.drainEffect}</p>
+          <Consequences id={id} />
+        </Confirm>
+      )}
+      <Confirm verb={t.cluster.remove} title={`${t.cluster.remove} ${id}`} run={() => remove().then(reload)}>
+        <p>{t.cluster.removeEffect}</p>
+        <Consequences id={id} removing />
+      </Confirm>
+    </>
+  );
+}
+
+export function Nodes({ members, leader, reload }: { members: Member[]; leader: string; reload(): void }) {
+  return (
+    <div class="card">
+      <List
+        label={t.cluster.nodes}
+        items={members}
+        columns={[
+          [t.cluster.node, (n) => <b>{n.id}</b>],
+          [
+            t.deliveries.status,
+            (n) => (
+              <>
+                <Badge state={n.state} /> <small>{n.problem}</small>
+              </>
+            ),
+          ],
+          [t.cluster.role, (n) => (n.id === leader ? t.cluster.leader : n.voter ? t.cluster.voter : t.cluster.member)],
+          [t.cluster.address, (n) => n.address],
+          [t.cluster.stores, (n) => n.held?.bytes && formatBytes(n.held.bytes)],
+          [t.cluster.freeDisk, (n) => n.disk && formatBytes(n.disk.free)],
+          [t.cluster.version, (n) => n.version],
+        ]}
+        actions={members.length > 1 ? (node) => <NodeActions node={node} reload={reload} /> : undefined}
+      />
+    </div>
+  );
+}

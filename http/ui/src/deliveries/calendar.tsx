@@ -1,0 +1,84 @@
+import { formatPeriod, isMonth, monthsOf } from "../lib/format";
+import { unique } from "../lib/lists";
+import { linkTo, linkWith, route } from "../lib/route";
+import { t } from "../text/en";
+import { Card } from "../widgets/layout";
+import { Badge, Notice, toneOf } from "../widgets/notice";
+
+export interface Slot {
+  source: string;
+  period: string;
+  state: string;
+  marks: string[];
+  rows: number;
+  rejected: number;
+  deliveries: string[];
+}
+
+interface Props {
+  table: string;
+  source: string;
+  slots: Slot[];
+  loading: (string | undefined)[];
+}
+
+export function Calendar({ table, source, slots, loading }: Props) {
+  const latest =
+    slots
+      .map((slot) => slot.period)
+      .filter(isMonth)
+      .sort()
+      .at(-1) ?? "";
+  const year = Number(route.value.params.year) || Math.min(parseInt(latest) || Infinity, new Date().getFullYear());
+  const inYear = (slot: Slot) => slot.period.startsWith(String(year));
+  const periods = unique([...monthsOf(year), ...slots.filter(inYear).map((slot) => slot.period)]);
+  const overdue = slots.filter((slot) => slot.state === "missing" && !inYear(slot)).length;
+
+  return (
+    <Card
+      title={String(year)}
+      actions={
+        <>
+          <a class="button" href={linkWith({ year: year - 1 })}>
+            ‹ {year - 1}
+          </a>
+          <a class="button" href={linkWith({ year: year + 1 })}>
+            {year + 1} ›
+          </a>
+        </>
+      }
+    >
+      {overdue > 0 && <Notice tone="warn">{t.deliveries.missingElsewhere(overdue)}</Notice>}
+      <div class="calendar">
+        {periods.map((period) => (
+          <Month
+            period={period}
+            slot={slots.find((slot) => slot.period === period)}
+            loading={loading.includes(period)}
+            send={linkTo("send", { table, source, period })}
+          />
+        ))}
+      </div>
+    </Card>
+  );
+}
+
+function Month({ period, slot, loading, send }: { period: string; slot?: Slot; loading: boolean; send: string }) {
+  const id = slot?.deliveries?.[0];
+  const state = loading ? "loading" : slot?.state;
+  const marks = slot?.marks?.filter((mark) => toneOf(mark) && mark !== state) ?? [];
+
+  return (
+    <a
+      class="month"
+      data-tone={slot?.rejected ? "warn" : toneOf(state ?? "")}
+      href={id ? linkTo("receipt", { id }) : send}
+    >
+      <b>{formatPeriod(period, { month: "long" })}</b>
+      <span class="badges">{state && [state, ...marks].map((each) => <Badge state={each} />)}</span>
+      <span class="muted">
+        {slot?.state === "loaded" ? t.rows(slot.rows) : id ? t.deliveries.viewReceipt : t.deliveries.sendFile}
+      </span>
+    </a>
+  );
+}

@@ -1,0 +1,92 @@
+import { v1 } from "../api/http";
+import { loadableSources } from "../api/me";
+import type { Job, Table } from "../api/types";
+import { unique } from "../lib/lists";
+import { useList, useTables } from "../lib/load";
+import { linkTo, navigate, route, setParams } from "../lib/route";
+import { recall } from "../lib/storage";
+import { t } from "../text/en";
+import { Select } from "../widgets/form";
+import { NoTables, Page } from "../widgets/layout";
+import { Await, Notice } from "../widgets/notice";
+import { Calendar, type Slot } from "./calendar";
+import { DeliveryHistory } from "./history";
+
+const REFRESH_MS = 5000;
+
+export const loadableTables = (tables: Table[]) => tables.filter(({ name }) => loadableSources(name)?.length !== 0);
+
+export function DeliveriesScreen() {
+  return (
+    <Await value={useTables()}>
+      {(all) => {
+        const names = loadableTables(all).map(({ name }) => name);
+        if (!names.length)
+          return (
+            <Page title={t.deliveries.welcomeToAssay}>
+              <NoTables />
+            </Page>
+          );
+        return <Overview tables={names} table={route.value.params.table ?? names[0]} />;
+      }}
+    </Await>
+  );
+}
+
+function Overview({ tables, table }: { tables: string[]; table: string }) {
+  const { params } = route.value;
+  const own = loadableSources(table);
+  const all = useList<Slot>(v1`/coverage`, { table }, own ? REFRESH_MS : 6 * REFRESH_MS);
+  const jobs = useList<Job>(v1`/jobs`, { state: "RUNNING" }, REFRESH_MS);
+
+  const sources = own ?? unique(all.data?.map((slot) => slot.source).filter(Boolean) ?? []);
+  const source = params.source ?? sources[0] ?? "";
+  const loading = jobs.data?.filter(({ subject }) => subject?.table === table && subject.source === source) ?? [];
+  const unfinished = recall("sending", "");
+
+  return (
+    <Page
+      title={own ? t.deliveries.myDeliveries : t.deliveries.deliveries}
+      actions={
+        <a class="button primary" href={linkTo("send", { table, source })}>
+          {t.deliveries.sendAFile}
+        </a>
+      }
+    >
+      {unfinished && (
+        <Notice tone="info">
+          {t.deliveries.unfinished} <a href={unfinished}>{t.deliveries.continue}</a>
+        </Notice>
+      )}
+      <div class="row">
+        <Select
+          label={t.deliveries.table}
+          value={table}
+          choices={tables}
+          onChange={(table) => navigate(linkTo("deliveries", { table }))}
+        />
+        {source && (
+          <Select
+            label={t.deliveries.hospital}
+            value={source}
+            choices={sources}
+            onChange={(source) => setParams({ source })}
+          />
+        )}
+      </div>
+      <Await value={all}>
+        {(slots) => (
+          <>
+            <Calendar
+              table={table}
+              source={source}
+              slots={slots.filter((slot) => slot.source === source)}
+              loading={loading.map((job) => job.subject?.period)}
+            />
+            <DeliveryHistory table={table} source={source} refreshMs={REFRESH_MS} />
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}

@@ -1,0 +1,38 @@
+import { t } from "../text/en";
+import { range } from "./lists";
+import { isNumeric } from "./values";
+
+export const formatCount = (n: number) => n.toLocaleString(t.locale);
+
+export function formatBytes(n: number): string {
+  const power = Math.min(5, Math.floor(Math.log10(Math.max(n, 1)) / 3));
+  return `${(n / 1000 ** power).toFixed(power && 1)} ${["B", "kB", "MB", "GB", "TB", "PB"][power]}`;
+}
+
+/** Formats the time of an event in the browser's zone, which it names. */
+export function formatTime(iso: string): string {
+  return new Date(iso).toLocaleString(t.locale, {
+    year: "numeric",
+    month: "short",
+    day: "numeric",
+    hour: "2-digit",
+    minute: "2-digit",
+    hourCycle: "h23",
+    timeZoneName: "short",
+  });
+}
+
+export const isMonth = (period: string) => /^\d{4}-(0[1-9]|1[0-2])$/.test(period);
+
+export const monthsOf = (year: number) => range(12).map((i) => `${year}-${String(i + 1).padStart(2, "0")}`);
+
+export function formatPeriod(period: string, style: Intl.DateTimeFormatOptions = { month: "long", year: "numeric" }) {
+  return isMonth(period) ? new Date(period).toLocaleString(t.locale, { ...style, timeZone: "UTC" }) : period;
+}
+
+export function typeInWords(type: string): string {
+  if (isNumeric(type)) return type.includes("INT") ? t.lib.wholeNumber : t.lib.number;
+  return { VARCHAR: t.lib.text, DATE: t.lib.date, TIMESTAMP: t.lib.dateAndTime, BOOLEAN: t.lib.yesOrNo }[type] ?? type;
+}
+
+export const sentence = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);

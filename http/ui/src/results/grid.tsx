@@ -1,0 +1,119 @@
+// A virtual table. A tall empty box makes the scroll bar, and a sticky table inside it shows the rows for the scroll
+// position. Browsers limit the height of a box, so in a very long result a row gets fewer pixels of it.
+
+import { useMemo, useState } from "preact/hooks";
+import type { Cell, Rows } from "../api/arrow";
+import { sleep } from "../api/http";
+import { readRows } from "../api/sql";
+import type { Column, Query } from "../api/types";
+import { range, unique } from "../lib/lists";
+import { useLoad } from "../lib/load";
+import { isNumeric } from "../lib/values";
+import { t } from "../text/en";
+import { Failure } from "../widgets/notice";
+
+export const PAGE_ROWS = 1000;
+const VISIBLE_ROWS = 15;
+const ROW_PIXELS = 30;
+const HEAD_PIXELS = 52;
+const MAX_PIXELS = 15_000_000;
+const KEPT_PAGES = 20;
+const SETTLE_MS = 40;
+
+/** Fetches the pages around a row, and forgets the oldest. */
+function usePages(query: Query, head: Rows, first: number) {
+  const [pages] = useState(() => new Map([[0, head.rows]]));
+  const pageOf = (row: number) => Math.floor(Math.max(0, Math.min(row, query.rows - 1)) / PAGE_ROWS);
+  const wanted = unique([first, first + PAGE_ROWS / 4, first - PAGE_ROWS / 4].map(pageOf));
+
+  const loading = useLoad(async (abort) => {
+    await sleep(SETTLE_MS); // skips the pages that a drag of the scroll bar flies past
+    for (const page of wanted) {
+      if (!pages.has(page) && !abort.aborted)
+        pages.set(page, (await readRows(query.id, page * PAGE_ROWS, PAGE_ROWS)).rows);
+    }
+    for (const page of pages.keys()) {
+      if (pages.size > KEPT_PAGES && !wanted.includes(page) && !abort.aborted) pages.delete(page);
+    }
+  }, wanted);
+  return { ...loading, rowAt: (row: number) => pages.get(pageOf(row))?.[row % PAGE_ROWS] };
+}
+
+function Heading({ head, index }: { head: Rows; index: number }) {
+  const { name, type } = head.columns[index];
+  const width = useMemo(() => Math.min(40, Math.max(4, ...head.rows.map((row) => row[index]?.length ?? 0))), [head]);
+  return (
+    <th class={isNumeric(type) ? "number" : ""} style={{ width: `${width + 4}ch` }}>
+      {name}
+      <small>{type === "TIMESTAMP" ? `${type} · UTC` : type}</small>
+    </th>
+  );
+}
+
+export function Grid({ query, head }: { query: Query; head: Rows }) {
+  const [first, setFirst] = useState(0);
+  const { rowAt, error, reload } = usePages(query, head, first);
+  const visible = Math.min(VISIBLE_ROWS, query.rows);
+  const last = query.rows - visible;
+  const height = HEAD_PIXELS + visible * ROW_PIXELS;
+  const travel = Math.min(last * ROW_PIXELS, MAX_PIXELS);
+
+  function onKeyDown(event: KeyboardEvent) {
+    const step = { ArrowDown: 1, ArrowUp: -1, PageDown: visible, PageUp: -visible, End: last, Home: -last }[event.key];
+    if (!step || !last) return;
+    event.preventDefault();
+    (event.currentTarget as Element).scrollTop = Math.round(((first + step) / last) * travel);
+  }
+
+  const rowFor = (top: number) => (top >= travel - 1 ? last : Math.max(0, Math.round((top / travel) * last)));
+
+  return (
+    <>
+      <Failure error={error} retry={reload} />
+      <div
+        class="scroll grid"
+        tabIndex={0}
+        role="group"
+        aria-label={t.results.resultRows}
+        onKeyDown={onKeyDown}
+        onScroll={(event) => setFirst(rowFor(event.currentTarget.scrollTop))}
+      >
+        <div style={{ height: `${height}px` }}>
+          <div style={{ height: `${height + travel}px` }}>
+            <table class="cells" aria-rowcount={query.rows + 1}>
+              <thead>
+                <tr aria-rowindex={1}>
+                  <th class="number position">{t.results.row}</th>
+                  {head.columns.map((_, i) => (
+                    <Heading head={head} index={i} />
+                  ))}
+                </tr>
+              </thead>
+              <tbody>
+                {range(visible).map((i) => (
+                  <GridRow index={first + i} cells={rowAt(first + i)} columns={head.columns} />
+                ))}
+              </tbody>
+            </table>
+          </div>
+        </div>
+      </div>
+      {last > 0 && <small class="muted">{t.results.position(first + 1, first + visible, query.rows)}</small>}
+    </>
+  );
+}
+
+function GridRow({ index, cells, columns }: { index: number; cells?: Cell[]; columns: Column[] }) {
+  return (
+    <tr aria-rowindex={index + 2}>
+      <th scope="row" class="number position">
+        {index + 1}
+      </th>
+      {columns.map(({ type }, i) => (
+        <td class={isNumeric(type) ? "number" : ""}>
+          {cells ? (cells[i]?.replace(/\r\n?|\n/g, "↵") ?? <i class="muted">NULL</i>) : "…"}
+        </td>
+      ))}
+    </tr>
+  );
+}

@@ -1,0 +1,136 @@
+import { useState } from "preact/hooks";
+import type { Cell, Rows } from "../api/arrow";
+import { follow, v1 } from "../api/http";
+import { can } from "../api/me";
+import { dropQuery, readRows, runQuery, selectRows } from "../api/sql";
+import type { Query, Statement } from "../api/types";
+import { Chart, ChartControls, type ChartOptions } from "../charts/chart";
+import { chartSpec } from "../charts/spec";
+import { formatBytes, sentence } from "../lib/format";
+import { useLoad } from "../lib/load";
+import { route } from "../lib/route";
+import { t } from "../text/en";
+import { Action } from "../widgets/form";
+import { Card, Tabs } from "../widgets/layout";
+import { List, type ListColumn } from "../widgets/list";
+import { Await, Failure, Notice, Progress } from "../widgets/notice";
+import { Download } from "./download";
+import { Grid, PAGE_ROWS } from "./grid";
+import { PlanTree } from "./plan";
+import { Sharing } from "./sharing";
+
+interface Props extends Pick<ChartOptions, "onPick" | "keys"> {
+  statement: Statement;
+  initial?: string;
+}
+
+/** Runs a statement and shows its result. Leaving stops it. */
+export function LiveResult(props: Props) {
+  return <Pending {...props} wait={(abort, report) => runQuery(props.statement, abort, report)} />;
+}
+
+/** Shows a query that was started earlier. Leaving does not stop it. */
+export function StoredResult(props: Props & { id: string }) {
+  return <Pending {...props} wait={(abort, report) => follow(v1`/queries/${props.id}`, abort, report)} />;
+}
+
+function Pending({ wait, ...props }: Props & { wait(abort: AbortSignal, report: (q: Query) => void): Promise<Query> }) {
+  const [running, setRunning] = useState<Query | null>(null);
+  const { data, error } = useLoad(async (abort) => {
+    const query = await wait(abort, setRunning);
+    return { query, head: await readRows(query.id, 0, PAGE_ROWS) };
+  }, []);
+
+  if (error) return <Failure error={error} />;
+  if (data) return <Finished {...props} {...data} />;
+
+  const label = running?.state === "QUEUED" ? t.results.queued : `${t.results.running} ${effort(running)}`;
+  return (
+    <div class="card" aria-busy="true">
+      <Progress label={label}>
+        {running && <Action run={() => dropQuery(running.id)}>{t.results.stop}</Action>}
+      </Progress>
+    </div>
+  );
+}
+
+function effort(query: Query | null): string {
+  if (!query?.stats || query.stats.withheld) return "";
+  return t.results.effort(formatBytes(query.stats.bytes_scanned), query.stats.elapsed_ms);
+}
+
+/** Says why a result may not be what it seems. */
+export function Caveats({ query, sql }: { query: Query; sql: string }) {
+  const limited = Number(/\bLIMIT\s+(\d+)[\s;]*$/i.exec(sql)?.[1]) === query.rows;
+  return (
+    <>
+      {limited && <Notice tone="warn">{t.results.limited(query.rows)}</Notice>}
+      {query.warnings?.map((w) => (
+        <Notice tone="warn">{sentence(w.message)}</Notice>
+      ))}
+    </>
+  );
+}
+
+function Finished({ query, head, statement, initial, onPick, keys }: Props & { query: Query; head: Rows }) {
+  if (/^\s*EXPLAIN\b/i.test(statement.sql) && head.columns.length === 1) return <PlanTree query={query} />;
+  const spec = chartSpec(head, route.value.params, keys);
+
+  return (
+    <Card
+      title={t.rows(query.rows)}
+      actions={
+        <>
+          {can("select") && <Sharing statement={statement} spec={spec} />}
+          <Download query={query} />
+        </>
+      }
+    >
+      <Caveats query={query} sql={statement.sql} />
+      <Tabs
+        label={t.results.result}
+        initial={initial}
+        tabs={[
+          ["table", t.results.table, <Grid query={query} head={head} />],
+          [
+            "chart",
+            t.results.chart,
+            <>
+              <ChartControls columns={head.columns} spec={spec} />
+              <Chart query={query} head={head} spec={spec} onPick={onPick} />
+            </>,
+          ],
+          ["summary", t.results.columnSummary, <Summary query={query} statement={statement} />],
+        ]}
+      />
+      <small class="muted">{effort(query)}</small>
+    </Card>
+  );
+}
+
+/** The server summarizes all rows, as of the moment of the query. */
+function Summary({ query, statement }: { query: Query; statement: Statement }) {
+  const sql = `SUMMARIZE ${statement.sql}`;
+  const value = useLoad(
+    (abort) => selectRows({ ...statement, sql }, abort, query.catalog_index || undefined),
+    [query.id],
+  );
+  return <Await value={value}>{(rows) => <SmallResult label={t.results.columnSummary} data={rows} />}</Await>;
+}
+
+export function SmallResult({ label, data }: { label: string; data: Rows }) {
+  return (
+    <>
+      {data.warning && <Notice tone="warn">{data.warning}</Notice>}
+      <List
+        label={label}
+        items={data.rows}
+        empty={t.results.done}
+        columns={data.columns.map(({ name }, i): ListColumn<Cell[]> => [
+          sentence(name.replaceAll("_", " ")),
+          (row) => row[i],
+        ])}
+      />
+    </>
+  );
+}

@@ -1,0 +1,30 @@
+import { call, v1 } from "../api/http";
+import type { SavedQuery, Statement } from "../api/types";
+import type { ChartSpec } from "../charts/spec";
+import { linkTo, linkWith, route } from "../lib/route";
+import { t } from "../text/en";
+import { notify, openCopyDialog } from "../widgets/dialog";
+import { Action, Confirm, Input } from "../widgets/form";
+
+export function Sharing({ statement: { sql, params }, spec }: { statement: Statement; spec: ChartSpec }) {
+  function save(title?: string) {
+    // The editor may have moved on since the statement ran, and a result belongs to the user who ran it.
+    const editor = route.value.screen === "sql" && { q: "", params: "", run: "" };
+    const view = linkWith({ ...editor, ...spec, ...(title && { tab: "chart" }) });
+    return call<SavedQuery>("POST", v1`/saved`, { body: { title, sql, params, view } });
+  }
+
+  async function share() {
+    const { id } = await save();
+    openCopyDialog(t.results.linkForColleagues, t.results.linkNote, `${location.origin}/${linkTo("s", { id })}`);
+  }
+
+  return (
+    <>
+      <Action run={share}>{t.results.shareLink}</Action>
+      <Confirm verb={t.results.saveChart} run={({ title }) => save(title).then(() => notify(t.results.saved))}>
+        <Input name="title" label={t.results.title} required />
+      </Confirm>
+    </>
+  );
+}

@@ -1,0 +1,119 @@
+import type { ComponentChildren } from "preact";
+import { type Params, read, v1 } from "../api/http";
+import type { Column, Preview, Receipt } from "../api/types";
+import { Understood } from "../deliveries/findings";
+import { typeInWords } from "../lib/format";
+import { useLoad } from "../lib/load";
+import { route, setParams } from "../lib/route";
+import { t } from "../text/en";
+import { type Choice, Input, Select } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { Await } from "../widgets/notice";
+
+const SAMPLE_ROWS = 8;
+
+/** Leaves out the columns that Assay adds for cells such as "<0.5". */
+export const withoutCompanions = (columns: Column[]) =>
+  columns.filter(({ name }) => !/__(text|comparator)$/.test(name));
+
+/** The load options that a person may have to set, with their labels and choices. */
+export const readingFields: [name: string, label: string, choices?: Choice[]][] = [
+  ["encoding", t.deliveries.encoding, ["utf-8", "windows-1252", "windows-1250", "iso-8859-2", "cp850", "mac-roman"]],
+  ["delimiter", t.deliveries.separator, Object.entries(t.separators)],
+  [
+    "decimal",
+    t.send.decimals,
+    [
+      [".", "1.5"],
+      [",", "1,5"],
+    ],
+  ],
+  ["date_format", t.send.dates, ["DD.MM.YYYY", "DD/MM/YYYY", "MM/DD/YYYY", "YYYY-MM-DD"]],
+  ["tz", t.send.timeZone, Intl.supportedValuesOf("timeZone")],
+  ["skip", t.send.titleLines],
+  ["trailer", t.send.footerLines],
+  ["sheet", t.send.excelSheet],
+  ["member", t.send.fileInTheZip],
+];
+
+export const readingOptions = (): Params =>
+  Object.fromEntries(readingFields.map(([name]) => [name, route.value.params[name]]));
+
+export function ReadingFields({ values, onChange }: { values: Params; onChange?(changes: Params): void }) {
+  return (
+    <div class="row">
+      {readingFields.map(([name, label, choices]) => {
+        const field = {
+          name,
+          label,
+          value: String(values[name] ?? ""),
+          onChange: (value: string) => onChange?.({ [name]: value }),
+        };
+        return choices ? <Select {...field} choices={[["", t.send.automatic], ...choices]} /> : <Input {...field} />;
+      })}
+    </div>
+  );
+}
+
+/** Shows the start of an upload. The receipt of a check knows better than the preview, so it wins. */
+export function FilePreview({
+  id,
+  receipt,
+  children,
+}: {
+  id: string;
+  receipt?: Receipt;
+  children?: (preview: Preview) => ComponentChildren;
+}) {
+  const options = readingOptions();
+  const value = useLoad(() => read<Preview>(v1`/uploads/${id}/preview`, options), [id, options]);
+
+  return (
+    <Card title={t.send.understood}>
+      <Await value={value}>
+        {(preview) => (
+          <>
+            {children?.(preview)}
+            <Understood file={receipt ?? preview} />
+            <Sample preview={preview} decided={receipt?.columns} />
+          </>
+        )}
+      </Await>
+      <details>
+        <summary>{t.send.readDifferently}</summary>
+        <ReadingFields values={options} onChange={setParams} />
+      </details>
+    </Card>
+  );
+}
+
+function Sample({ preview, decided }: { preview: Preview; decided?: Column[] }) {
+  const inFile = withoutCompanions(preview.columns);
+  const columns = inFile.map((column) => decided?.find(({ name }) => name === column.name) ?? column);
+  return (
+    <div class="scroll" tabIndex={0} role="group" aria-label={t.send.sample}>
+      <table class="cells">
+        <caption>{t.send.sample}</caption>
+        <thead>
+          <tr>
+            {columns.map(({ name, type }) => (
+              <th>
+                {name}
+                <small>{typeInWords(type)}</small>
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {preview.sample?.slice(0, SAMPLE_ROWS).map((row) => (
+            <tr>
+              {row.map((cell) => (
+                <td>{cell}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

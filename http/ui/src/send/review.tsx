@@ -1,0 +1,133 @@
+import { useState } from "preact/hooks";
+import { call, follow, type Params, type Problem, problemOf, read, v1 } from "../api/http";
+import type { Job, Preview, Receipt, Table } from "../api/types";
+import { Findings, plainWords, TechnicalNotes } from "../deliveries/findings";
+import { useLoad } from "../lib/load";
+import { linkTo, linkWith, redirect, route, setParams } from "../lib/route";
+import { t } from "../text/en";
+import { Action, type Choice, Select } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { Notice, Progress } from "../widgets/notice";
+import { FilePreview, readingOptions, withoutCompanions } from "./preview";
+import type { StoredUpload } from "./transfer";
+
+const commit = (id: string, params: Params) => call<Job>("POST", v1`/uploads/${id}/commit`, { params });
+
+/** Reads a whole upload as a load would, and stores nothing. */
+export async function rehearse(id: string, params: Params, abort: AbortSignal, report?: (job: Job) => void) {
+  // An upload has one job at a time, so a check with other options must end first. Its outcome no longer matters.
+  const { job: earlier } = await read<StoredUpload>(v1`/uploads/${id}`);
+  if (earlier) await follow(v1`/jobs/${earlier}`, abort, report).catch(() => {});
+  abort.throwIfAborted();
+
+  const job = await commit(id, { ...params, rehearse: 1 });
+  return (await follow<Job<Receipt>>(v1`/jobs/${job.id}`, abort, report)).result;
+}
+
+export function Review({ id, table, slot }: { id: string; table: Table; slot: Params }) {
+  const { force, max_rejects, columns } = route.value.params;
+  const params = { ...readingOptions(), ...slot, table: table.name, force, max_rejects, columns };
+  const [job, setJob] = useState<Job | null>(null);
+  const check = useLoad((abort) => rehearse(id, params, abort, setJob), [id, params]);
+  const load = async () => redirect(linkWith({ job: (await commit(id, params)).id }));
+
+  return (
+    <>
+      <Card title={t.send.resultOfTheCheck}>
+        {check.error ? (
+          <Refusal problem={problemOf(check.error)} retry={check.reload} />
+        ) : check.data ? (
+          <Verdict receipt={check.data} load={load} />
+        ) : (
+          <Progress label={t.send.checkingEveryRow} done={job?.bytes} total={job?.bytes_total} />
+        )}
+      </Card>
+      <FilePreview id={id} receipt={check.data}>
+        {(preview) => !!(check.error || columns) && <HeaderMatching preview={preview} table={table} />}
+      </FilePreview>
+    </>
+  );
+}
+
+function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
+  if (receipt.duplicate) {
+    return (
+      <Notice tone="info">
+        {t.send.duplicate} <a href={linkTo("receipt", { id: receipt.delivery_id })}>{t.deliveries.viewReceipt}</a>
+      </Notice>
+    );
+  }
+  return (
+    <>
+      {receipt.replaced && <Notice tone="warn">{t.send.replaces}</Notice>}
+      <Findings receipt={receipt} />
+      {receipt.held_for && <Notice tone="info">{t.send.willBeHeld}</Notice>}
+      {route.value.params.check ? (
+        <Notice tone="info">{t.send.onlyChecked}</Notice>
+      ) : (
+        <div class="row middle">
+          <Action primary run={load}>
+            {t.send.load(receipt.accepted)}
+          </Action>
+          <span class="muted">
+            {t.send.notYet} {receipt.rejected > 0 && t.send.correctLater}
+          </span>
+        </div>
+      )}
+    </>
+  );
+}
+
+function Refusal({ problem: { code, detail, hint = "", status = 500 }, retry }: { problem: Problem; retry(): void }) {
+  const tooMany = code === "too-many-rejects";
+  const headline = tooMany ? t.send.tooMany : code === "other-period" ? t.send.otherMonth : t.send.refused;
+  const summary = detail.split("all problems, by column:\n").at(-1)!;
+
+  return (
+    <>
+      <Notice tone="bad">
+        <b>{headline}</b>
+        {summary.split("\n").map((line) => (
+          <p>{plainWords(line.trim())}</p>
+        ))}
+      </Notice>
+      {tooMany && (
+        <a class="button" href={linkWith({ max_rejects: "100%" })}>
+          {t.send.keepGood}
+        </a>
+      )}
+      {hint.includes("force=1") && (
+        <a class="button" href={linkWith({ force: 1 })}>
+          {t.send.useItAnyway}
+        </a>
+      )}
+      {status >= 429 && <button onClick={retry}>{t.widgets.tryAgain}</button>}
+      <TechnicalNotes notes={[detail, hint]} />
+    </>
+  );
+}
+
+/** Lets the sender say which column of the table an unknown header means. */
+function HeaderMatching({ preview, table }: { preview: Preview; table: Table }) {
+  const known = table.columns.map(({ name }) => name);
+  const unknown = withoutCompanions(preview.columns).filter(
+    ({ name }) => !known.some((k) => k.toLowerCase() === name.toLowerCase()),
+  );
+  const pairs = route.value.params.columns?.split("|") ?? [];
+
+  return (
+    <div class="row">
+      {unknown.map(({ name }) => {
+        const chosen = pairs.find((pair) => pair.startsWith(name + ":"));
+        return (
+          <Select
+            label={t.send.headerMeans(name)}
+            value={chosen ?? ""}
+            choices={[...known.map((k): Choice => [`${name}:${k}`, k]), [`${name}:`, t.send.notNeeded]]}
+            onChange={(pair) => setParams({ columns: [...pairs.filter((p) => p !== chosen), pair].join("|") })}
+          />
+        );
+      })}
+    </div>
+  );
+}

@@ -1,0 +1,146 @@
+import { useLayoutEffect, useState } from "preact/hooks";
+import { call, follow, v1 } from "../api/http";
+import { loadableSources } from "../api/me";
+import type { Job, Receipt, Table } from "../api/types";
+import { loadableTables } from "../deliveries/screen";
+import { formatPeriod, isMonth, monthsOf } from "../lib/format";
+import { range } from "../lib/lists";
+import { useLoad, useTables } from "../lib/load";
+import { linkTo, linkWith, redirect, route } from "../lib/route";
+import { remember } from "../lib/storage";
+import { t } from "../text/en";
+import { Action, Checkbox, Input, Select } from "../widgets/form";
+import { Card, NoTables, Page } from "../widgets/layout";
+import { Await, Failure, Notice, Progress } from "../widgets/notice";
+import { FileStep } from "./file";
+import { Review } from "./review";
+
+export function SendScreen() {
+  const { amends, job, upload, check } = route.value.params;
+  const tables = useTables();
+  useLayoutEffect(() => {
+    if (route.value.screen === "send") remember("sending", upload && !check ? location.hash : "");
+  }, [route.value]);
+
+  return (
+    <Page title={amends ? t.deliveries.sendCorrectedRows : t.deliveries.sendAFile}>
+      {job ? (
+        <LoadProgress id={job} />
+      ) : (
+        <Await value={tables}>{(all) => <Steps tables={loadableTables(all)} />}</Await>
+      )}
+    </Page>
+  );
+}
+
+export function MonthPicker({
+  label,
+  value = "",
+  onChange,
+}: {
+  label: string;
+  value?: string;
+  onChange(month: string): void;
+}) {
+  const now = new Date().getFullYear();
+  const [year, setYear] = useState(parseInt(value) || now);
+
+  function changeYear(chosen: string) {
+    setYear(Number(chosen));
+    if (isMonth(value)) onChange(chosen + value.slice(4));
+  }
+
+  const shown = parseInt(value) || year;
+  return (
+    <>
+      <Select
+        label={label}
+        value={value}
+        choices={monthsOf(shown).map((m) => [m, formatPeriod(m, { month: "long" })])}
+        onChange={onChange}
+      />
+      <Select
+        label={t.send.year}
+        value={String(shown)}
+        choices={range(40).map((i) => String(now + 1 - i))}
+        onChange={changeYear}
+      />
+    </>
+  );
+}
+
+function Steps({ tables }: { tables: Table[] }) {
+  const { params } = route.value;
+  const table = tables.find(({ name }) => name === params.table) ?? tables[0];
+  if (!table) return <NoTables />;
+
+  const own = loadableSources(table.name);
+  const { source = own?.[0], period, amends } = params;
+  const change = (name: string) => (value: string) => redirect(linkWith({ [name]: value, force: "" }));
+
+  return (
+    <>
+      <Card title={t.send.purpose}>
+        {amends ? (
+          <p>{[formatPeriod(period ?? ""), source, table.name].join(" · ")}</p>
+        ) : (
+          <div class="row">
+            <Select
+              label={t.deliveries.table}
+              value={table.name}
+              choices={tables.map(({ name }) => name)}
+              onChange={change("table")}
+            />
+            {own ? (
+              <Select label={t.deliveries.hospital} value={source} choices={own} onChange={change("source")} />
+            ) : (
+              <Input label={t.deliveries.hospital} value={source} onChange={change("source")} />
+            )}
+            <MonthPicker label={t.send.month} value={period} onChange={change("period")} />
+          </div>
+        )}
+        <Checkbox
+          label={t.send.onlyCheck}
+          on={!!params.check}
+          onChange={(on) => redirect(linkWith({ check: on ? 1 : "" }))}
+        />
+      </Card>
+      <FileStep>
+        {(id, file) => {
+          if (file.delivery_id)
+            return <a href={linkTo("receipt", { id: file.delivery_id })}>{t.deliveries.viewReceipt}</a>;
+          if (!amends && !(source && period)) return <Notice tone="info">{t.send.chooseMonth}</Notice>;
+          return <Review id={id} table={table} slot={amends ? { amends } : { source, period }} />;
+        }}
+      </FileStep>
+    </>
+  );
+}
+
+function LoadProgress({ id }: { id: string }) {
+  const [job, setJob] = useState<Job | null>(null);
+  const outcome = useLoad(
+    async (abort) => {
+      const { result } = await follow<Job<Receipt>>(v1`/jobs/${id}`, abort, setJob);
+      remember("sending", "");
+      redirect(linkTo("receipt", { id: result.delivery_id }));
+    },
+    [id],
+  );
+
+  if (outcome.error)
+    return (
+      <>
+        <Failure error={outcome.error} />
+        <a href={linkWith({ job: "" })}>{t.send.backToTheFile}</a>
+      </>
+    );
+  return (
+    <Card title={t.send.loadingTheFile}>
+      <Progress label={t.rows(job?.rows ?? 0)} done={job?.bytes} total={job?.bytes_total}>
+        <Action run={() => call("DELETE", v1`/jobs/${id}`)}>{t.results.stop}</Action>
+      </Progress>
+      <p class="muted">{t.send.mayLeave}</p>
+    </Card>
+  );
+}

@@ -1,0 +1,4 @@
+// Screens that show results. They are fetched together, on first use.
+export { AuditScreen } from "../access/audit";
+export { AskScreen } from "../ask/screen";
+export { SavedScreen, ShortLinkScreen } from "../saved/screen";

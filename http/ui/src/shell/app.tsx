@@ -1,0 +1,95 @@
+import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from "preact/hooks";
+import { call, read, v1 } from "../api/http";
+import { can, type Identity, me } from "../api/me";
+import { useLoad } from "../lib/load";
+import { linkTo, redirect, route } from "../lib/route";
+import { t } from "../text/en";
+import { Overlays } from "../widgets/dialog";
+import { Action } from "../widgets/form";
+import { Page } from "../widgets/layout";
+import { Await, Failure } from "../widgets/notice";
+import { screens } from "./screens";
+
+export function App() {
+  const identity = useLoad(async () => (me.value = await read<Identity>(v1`/me`)), []);
+  if (identity.data) return <Shell />;
+  return (
+    <main class="stack">
+      <h1>Assay</h1>
+      <Await value={identity}>{() => null}</Await>
+    </main>
+  );
+}
+
+async function signOut() {
+  await call("POST", v1`/auth/logout`);
+  location.assign("/signin");
+}
+
+export async function setUpUsers() {
+  location.assign((await call<{ url: string }>("POST", v1`/auth/links`)).url);
+}
+
+function Shell() {
+  const menu = [...screens].filter(([, s]) => s.label && can(...s.rights));
+  const name = route.value.screen;
+  const main = useRef<HTMLElement>(null);
+
+  useLayoutEffect(() => {
+    if (!name) redirect(linkTo(menu[0]?.[0] ?? "account"));
+    main.current?.focus();
+    scrollTo(0, 0);
+  }, [name]);
+
+  return (
+    <>
+      <header class="no-print">
+        <a class="brand" href="#/">
+          Assay
+        </a>
+        <nav aria-label={t.shell.mainMenu}>
+          {menu.map(([key, { label }]) => (
+            <a href={linkTo(key)} aria-current={key === (screens.get(name)?.parent ?? name)}>
+              {label}
+            </a>
+          ))}
+        </nav>
+        <div class="row">
+          <a href={linkTo("account")}>{me.value.name || t.shell.settings}</a>
+          {me.value.method === "open" ? (
+            <Action run={setUpUsers}>{t.shell.setUpUsers}</Action>
+          ) : (
+            <Action run={signOut}>{t.shell.signOut}</Action>
+          )}
+        </div>
+      </header>
+      <main class="stack" ref={main} tabIndex={-1}>
+        {name && <CurrentScreen key={name} name={name} />}
+      </main>
+      <Overlays />
+    </>
+  );
+}
+
+function CurrentScreen({ name }: { name: string }) {
+  const screen = screens.get(name);
+  const code = useLoad(async () => screen?.load(), []);
+  const [crash, recover] = useErrorBoundary();
+  useEffect(recover, [route.value]);
+
+  if (!screen || (screen.rights.length && !can(...screen.rights))) {
+    return (
+      <Page title={t.shell.notAvailable}>
+        <p>{t.shell.noSuchPage}</p>
+      </Page>
+    );
+  }
+  if (crash || code.error) {
+    return (
+      <Page title={t.shell.broken}>
+        <Failure error={crash ?? code.error} retry={() => location.reload()} />
+      </Page>
+    );
+  }
+  return <Await value={code}>{(Content) => Content && <Content />}</Await>;
+}

@@ -1,0 +1,8 @@
+// Screens that are fetched together, on first use.
+export { AccountScreen } from "../access/account";
+export { UsersScreen } from "../access/users";
+export { ClusterScreen } from "../cluster/screen";
+export { ReceiptScreen } from "../deliveries/receipt";
+export { SendScreen } from "../send/screen";
+export { NewTableScreen } from "../tables/create";
+export { TablesScreen } from "../tables/screen";

@@ -1,0 +1,37 @@
+import type { ComponentChildren } from "preact";
+import { DeliveriesScreen } from "../deliveries/screen";
+import { t } from "../text/en";
+
+interface Screen {
+  /** The user needs one of these, if there are any. */
+  rights: string[];
+  load(): Promise<() => ComponentChildren>;
+  /** Its entry in the menu, or the screen whose entry it belongs to. */
+  label?: string;
+  parent?: string;
+}
+
+const managing = () => import("./managing");
+const analyzing = () => import("./analyzing");
+
+export const screens = new Map<string, Screen>(
+  Object.entries({
+    deliveries: { label: t.shell.deliveries, rights: ["load"], load: async () => DeliveriesScreen },
+    send: { parent: "deliveries", rights: ["load"], load: async () => (await managing()).SendScreen },
+    receipt: { parent: "deliveries", rights: [], load: async () => (await managing()).ReceiptScreen },
+    tables: { label: t.shell.tables, rights: ["manage", "approve"], load: async () => (await managing()).TablesScreen },
+    "new-table": { parent: "tables", rights: ["manage"], load: async () => (await managing()).NewTableScreen },
+    ask: { label: t.shell.ask, rights: ["select"], load: async () => (await analyzing()).AskScreen },
+    sql: {
+      label: t.shell.sql,
+      rights: ["select", "audit"],
+      load: async () => (await import("../sql/screen")).SqlScreen,
+    },
+    charts: { label: t.shell.savedCharts, rights: ["select"], load: async () => (await analyzing()).SavedScreen },
+    s: { rights: ["select"], load: async () => (await analyzing()).ShortLinkScreen },
+    cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
+    users: { label: t.shell.users, rights: ["administer"], load: async () => (await managing()).UsersScreen },
+    audit: { label: t.shell.auditLog, rights: ["audit"], load: async () => (await analyzing()).AuditScreen },
+    account: { rights: [], load: async () => (await managing()).AccountScreen },
+  }),
+);

@@ -1,0 +1,49 @@
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { linkWith, parseRoute, redirect, route } from "../lib/route";
+import { recall, remember } from "../lib/storage";
+import { addToHistory, readHistory } from "./history";
+import { holdsPassword } from "./text";
+
+const URL_DELAY_MS = 300; // browsers limit how often a page may change its URL
+
+/** Each key press reaches storage. The URL follows a moment later, and gives every tab its own text. */
+export function useSqlDraft(example: string) {
+  const { q } = route.value.params;
+  const [text, setText] = useState(() => {
+    const typed = recall<{ q?: string; text: string } | null>("typed", null, sessionStorage);
+    return typed && typed.q === q ? typed.text : (q ?? recall("draft", example));
+  });
+
+  const seen = useRef(q);
+  useLayoutEffect(() => {
+    if (q !== seen.current && q !== undefined) setText(q); // a link, or Back
+    seen.current = q;
+  }, [q]);
+
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      if (
+        holdsPassword(text) ||
+        parseRoute(location.hash).screen !== "sql" ||
+        parseRoute(location.hash).params.q !== seen.current
+      )
+        return;
+      redirect(linkWith({ q: text }));
+      remember("typed", null, sessionStorage);
+    }, URL_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+
+  function edit(next: string) {
+    setText(next);
+    if (next === text || holdsPassword(next)) return;
+
+    // The stored draft may come from another tab, or from before a link was opened.
+    const sql = recall("draft", "");
+    if (sql && sql !== text && !readHistory().some((entry) => entry.sql === sql)) addToHistory({ sql });
+    remember("draft", next);
+    remember("typed", { q, text: next }, sessionStorage);
+  }
+
+  return [text, edit] as const;
+}

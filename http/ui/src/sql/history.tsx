@@ -1,0 +1,62 @@
+import { useState } from "preact/hooks";
+import { read, v1 } from "../api/http";
+import { releaseQuery } from "../api/sql";
+import type { Query, Statement } from "../api/types";
+import { formatTime } from "../lib/format";
+import { linkTo } from "../lib/route";
+import { recall, remember } from "../lib/storage";
+import { t } from "../text/en";
+import { Input } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { holdsPassword } from "./text";
+
+/** A statement that was run, or a draft that was displaced. */
+export interface Entry extends Statement {
+  at: string;
+  id?: string;
+}
+
+const MAX_ENTRIES = 200;
+const MAX_CHARACTERS = 1_000_000;
+const KEPT_RESULTS = 20;
+
+export const readHistory = () => recall<Entry[]>("history", []);
+
+export function addToHistory(statement: Statement, id?: string) {
+  if (holdsPassword(statement.sql)) return;
+  const entries = [{ ...statement, id, at: new Date().toISOString() }, ...readHistory()].slice(0, MAX_ENTRIES);
+  let size = 0;
+  remember(
+    "history",
+    entries.filter(({ sql }) => (size += sql.length) < MAX_CHARACTERS),
+  );
+
+  // Free the server's disk, but let a query that is still running finish.
+  const old = entries[KEPT_RESULTS]?.id;
+  if (old)
+    read<Query>(v1`/queries/${old}`).then(
+      (query) => query.ended_at && releaseQuery(old),
+      () => {},
+    );
+}
+
+export function QueryHistory() {
+  const [search, setSearch] = useState("");
+  const found = readHistory().filter(
+    ({ sql }, i, all) => sql !== all[i - 1]?.sql && sql.toLowerCase().includes(search.toLowerCase()),
+  );
+
+  return (
+    <Card title={t.tables.history}>
+      <Input type="search" label={t.sql.searchHistory} onInput={setSearch} />
+      <div class="history">
+        {found.map(({ sql, params, at }) => (
+          <a href={linkTo("sql", { q: sql, params: JSON.stringify(params) })}>
+            <code>{sql}</code>
+            <small class="muted">{formatTime(at)}</small>
+          </a>
+        ))}
+      </div>
+    </Card>
+  );
+}

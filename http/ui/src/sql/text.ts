@@ -1,0 +1,22 @@
+import { unique } from "../lib/lists";
+
+const quotedOrComment = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\/\*.*?\*\/|(?:--(?=\s)|#)[^\n]*/gs;
+
+const codeOf = (sql: string) => sql.replace(quotedOrComment, " ");
+
+/** Returns the names of :name parameters, and "1", "2" and so on for question marks. */
+export function parameterNames(sql: string): string[] {
+  let position = 0;
+  return unique([...codeOf(sql).matchAll(/(?<![:\w]):([a-z_]\w*)|\?/gi)].map(([, name]) => name ?? String(++position)));
+}
+
+/** Guesses whether a statement only reads. If it does write, the server refuses it as a background query. */
+export const isQuery = (sql: string) =>
+  /^[\s(]*(SELECT|WITH|SHOW|DESC|EXPLAIN|SUMMARIZE|VALUES|TABLE|FROM)/i.test(codeOf(sql));
+
+/** Such a statement is kept out of the URL, the draft and the history. */
+export const holdsPassword = (sql: string) => /\b(IDENTIFIED\s+(BY|WITH)|SET\s+PASSWORD)\b/i.test(sql);
+
+/** Converts the server's offset in UTF-8 bytes to an index into the string. */
+export const indexAtByte = (text: string, offset: number) =>
+  new TextDecoder().decode(new TextEncoder().encode(text).subarray(0, offset)).length;

@@ -1,0 +1,134 @@
+import { read, readAll, v1 } from "../api/http";
+import { can } from "../api/me";
+import type { Delivery, Table } from "../api/types";
+import { deliveryColumns, DeliveryHistory } from "../deliveries/history";
+import { formatBytes, formatCount, formatTime } from "../lib/format";
+import { useList, useLoad, useTables } from "../lib/load";
+import { linkTo, route } from "../lib/route";
+import { t } from "../text/en";
+import { Card, NoTables, Page, Tabs } from "../widgets/layout";
+import { List, ListCard } from "../widgets/list";
+import { Await, Badge } from "../widgets/notice";
+import { Checks } from "./checks";
+import { Expectations } from "./expectations";
+import { Mappings } from "./mappings";
+import { Template } from "./template";
+
+export function TablesScreen() {
+  const { table } = route.value.params;
+  return table ? <TableDetails key={table} name={table} /> : <AllTables />;
+}
+
+function AllTables() {
+  return (
+    <Page
+      title={t.shell.tables}
+      actions={
+        can("manage") && (
+          <a class="button primary" href={linkTo("new-table")}>
+            {t.tables.newTable}
+          </a>
+        )
+      }
+    >
+      <Await value={useTables()}>
+        {(tables) =>
+          !tables.length ? (
+            <NoTables />
+          ) : (
+            <>
+              <Held tables={tables.map(({ name }) => name)} />
+              <Card title={t.tables.allTables}>
+                <List
+                  label={t.tables.allTables}
+                  items={tables}
+                  columns={[
+                    [t.tables.name, ({ name }) => <a href={linkTo("tables", { table: name })}>{name}</a>],
+                    [t.tables.columns, (table) => table.columns.length],
+                    [t.deliveries.rows, (table) => (table.partial ? t.tables.partlyHidden : formatCount(table.rows))],
+                    [t.tables.size, (table) => !table.partial && formatBytes(table.bytes)],
+                  ]}
+                />
+              </Card>
+            </>
+          )
+        }
+      </Await>
+    </Page>
+  );
+}
+
+function Held({ tables }: { tables: string[] }) {
+  const heldIn = (table: string) => readAll<Delivery>(v1`/tables/${table}/deliveries`, { state: "held" });
+  const held = useLoad(async () => (await Promise.all(tables.map(heldIn))).flat(), tables);
+  return (
+    <ListCard
+      label={t.tables.waitingForApproval}
+      value={held}
+      empty={t.tables.nothingIsWaiting}
+      columns={[[t.deliveries.table, (d) => d.table], ...deliveryColumns]}
+      actions={(d) => (
+        <a class="button" href={linkTo("receipt", { id: d.delivery_id })}>
+          {t.tables.review}
+        </a>
+      )}
+    />
+  );
+}
+
+function TableDetails({ name }: { name: string }) {
+  const value = useLoad(() => read<Table>(v1`/tables/${name}`), [name]);
+  return (
+    <Page
+      title={name}
+      actions={
+        can("load") && (
+          <a class="button" href={linkTo("send", { table: name })}>
+            {t.deliveries.sendAFile}
+          </a>
+        )
+      }
+    >
+      <Await value={value}>
+        {(table) => (
+          <Tabs
+            label={t.deliveries.table}
+            tabs={[
+              ["template", t.tables.template, <Template table={table} reload={value.reload} />],
+              ["mappings", t.tables.mappings, <Mappings table={table} />],
+              ["checks", t.tables.checks, <Checks table={name} />],
+              ["expected", t.tables.expectedFiles, <Expectations table={name} />],
+              [
+                "history",
+                t.tables.history,
+                <>
+                  <DeliveryHistory table={name} />
+                  {!table.partial && <Changes table={name} />}
+                </>,
+              ],
+            ]}
+          />
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+function Changes({ table }: { table: string }) {
+  const changes = useList<{ at: string; by: string; statement: string; rows: number; state: string }>(
+    v1`/tables/${table}/changes`,
+  );
+  return (
+    <ListCard
+      label={t.tables.changesToRows}
+      value={changes}
+      columns={[
+        [t.tables.when, (c) => formatTime(c.at)],
+        [t.tables.who, (c) => c.by],
+        [t.tables.statement, (c) => <code>{c.statement}</code>],
+        [t.deliveries.rows, (c) => formatCount(c.rows)],
+        [t.deliveries.status, (c) => (c.state === "live" ? t.tables.inEffect : <Badge state={c.state} />)],
+      ]}
+    />
+  );
+}

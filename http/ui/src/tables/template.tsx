@@ -1,0 +1,128 @@
+import { call, type Params, read, v1 } from "../api/http";
+import type { Mapping, Table } from "../api/types";
+import { sentence, typeInWords } from "../lib/format";
+import { unique } from "../lib/lists";
+import { useList, useLoad } from "../lib/load";
+import { t } from "../text/en";
+import { openForm } from "../widgets/dialog";
+import { type Choice, Confirm, Form, Input, Select, type Values } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { List } from "../widgets/list";
+import { Await, Notice } from "../widgets/notice";
+import { putSettings } from "./checks";
+import { sourceLabel } from "./mappings";
+
+const types = [
+  "VARCHAR",
+  "BIGINT",
+  ...[1, 2, 3, 4, 6].map((scale) => `DECIMAL(18,${scale})`),
+  "DOUBLE",
+  "DATE",
+  "TIMESTAMP",
+  "BOOLEAN",
+];
+
+const describe = (type: string) => `${typeInWords(type)} · ${type}`;
+
+export const typeChoices = (current = "VARCHAR") =>
+  unique([current, ...types]).map((type): Choice => [type, describe(type)]);
+
+function aliases(mappings: Mapping[], column: string): string[] {
+  return mappings.flatMap(({ source, columns = {} }) =>
+    Object.keys(columns)
+      .filter((header) => columns[header] === column)
+      .map((header) => `${header} (${sourceLabel(source)})`),
+  );
+}
+
+export function Template({ table, reload }: { table: Table; reload(): void }) {
+  const path = v1`/tables/${table.name}`;
+  const units = useLoad(() => read<Values>(path + "/units"), [path]);
+  const mappings = useList<Mapping>(path + "/mappings");
+  const alter = (changes: object) => putSettings(path, { columns: table.columns, ...changes }).then(reload);
+
+  async function retype(column: string, type: string) {
+    const run = (params?: Params) =>
+      call<{ rows: number; warnings: string[] }>("POST", path + "/retype", { params: { column, type, ...params } });
+    const { rows, warnings } = await run({ rehearse: 1 });
+    openForm(
+      column,
+      t.tables.rewriteTheTable,
+      <>
+        <p>{t.tables.retypeEffect(rows)}</p>
+        {warnings.map((w) => (
+          <Notice tone="warn">{sentence(w)}</Notice>
+        ))}
+      </>,
+      () => run().then(reload),
+    );
+  }
+
+  return (
+    <>
+      <Card
+        title={t.tables.columns}
+        actions={
+          <Confirm verb={t.tables.addColumn} run={(column) => alter({ columns: [...table.columns, column] })}>
+            <Input name="name" label={t.tables.name} required />
+            <Select name="type" label={t.tables.type} choices={typeChoices()} />
+          </Confirm>
+        }
+      >
+        <Await value={units}>
+          {(known) => (
+            <List
+              label={t.tables.columns}
+              items={table.columns}
+              columns={[
+                [t.tables.name, (c) => <b>{c.name}</b>],
+                [t.tables.type, (c) => describe(c.type)],
+                [t.tables.unit, (c) => known[c.name]],
+                [t.tables.hospitalsCallIt, (c) => aliases(mappings.data ?? [], c.name).join(", ")],
+              ]}
+              actions={({ name, type }) => (
+                <>
+                  <Confirm
+                    verb={t.tables.setUnit}
+                    title={name}
+                    run={({ unit }) => putSettings(path + "/units", { ...known, [name]: unit }).then(units.reload)}
+                  >
+                    <Input name="unit" label={t.tables.unit} value={known[name]} />
+                  </Confirm>
+                  <Confirm verb={t.tables.changeType} title={name} run={(values) => retype(name, values.type)}>
+                    <Select name="type" label={t.tables.type} choices={typeChoices(type)} />
+                  </Confirm>
+                </>
+              )}
+            />
+          )}
+        </Await>
+      </Card>
+      <Card title={t.tables.policy}>
+        <Form verb={t.tables.save} action={(policy) => alter({ policy })}>
+          <div class="row">
+            <Select
+              name="columns"
+              label={t.tables.unknownColumns}
+              value={table.policy?.columns}
+              choices={[
+                ["refuse", t.tables.refuseTheFile],
+                ["ignore", t.tables.ignoreThem],
+                ["add", t.tables.addThem],
+              ]}
+            />
+            <Select
+              name="widen"
+              label={t.tables.valuesWithMoreDigits}
+              value={table.policy?.widen}
+              choices={[
+                ["no", t.tables.rejectTheRow],
+                ["yes", t.tables.widenTheType],
+              ]}
+            />
+          </div>
+        </Form>
+      </Card>
+    </>
+  );
+}

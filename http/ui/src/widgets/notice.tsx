@@ -1,0 +1,76 @@
+import type { ComponentChildren } from "preact";
+import { problemOf } from "../api/http";
+import { sentence } from "../lib/format";
+import type { Loading } from "../lib/load";
+import { t } from "../text/en";
+
+export type Tone = "good" | "warn" | "bad" | "info";
+
+export function Notice({ tone, children }: { tone: Tone; children: ComponentChildren }) {
+  return (
+    <div class={`notice ${tone}`} role={tone === "bad" ? "alert" : "status"}>
+      {children}
+    </div>
+  );
+}
+
+export function Failure({ error, retry }: { error: unknown; retry?: () => void }) {
+  if (!error) return null;
+  const { code, detail, hint, suggestions } = problemOf(error);
+  return (
+    <Notice tone={code === "canceled" ? "info" : "bad"}>
+      <p>{sentence(detail)}</p>
+      {hint && <p>{sentence(hint)}</p>}
+      {suggestions && <p>{t.widgets.didYouMean(suggestions)}</p>}
+      {retry && (
+        <button type="button" onClick={retry}>
+          {t.widgets.tryAgain}
+        </button>
+      )}
+    </Notice>
+  );
+}
+
+/** Shows data once it is there. If a refresh fails, the error stands above the old data. */
+export function Await<T>({ value, children }: { value: Loading<T>; children: (data: T) => ComponentChildren }) {
+  return (
+    <>
+      <Failure error={value.error} retry={value.reload} />
+      {value.data !== undefined
+        ? children(value.data)
+        : !value.error && (
+            <p class="muted" aria-busy="true">
+              {t.widgets.loading}
+            </p>
+          )}
+    </>
+  );
+}
+
+const tones: Record<Tone, string[]> = {
+  good: ["loaded", "live", "ready", "healthy", "succeeded"],
+  warn: ["late", "with_rejects", "draining", "drained", "degraded"],
+  bad: ["missing", "rejected", "failed", "unreachable", "not ready", "down"],
+  info: ["held", "loading", "running", "busy"],
+};
+
+export const toneOf = (state: string) => (Object.keys(tones) as Tone[]).find((tone) => tones[tone].includes(state));
+
+export function Badge({ state }: { state: string }) {
+  const key = state.toLowerCase();
+  return <span class={`badge ${toneOf(key) ?? ""}`}>{t.states[key] ?? sentence(key)}</span>;
+}
+
+export function Progress(props: { label: string; done?: number; total?: number; children?: ComponentChildren }) {
+  return (
+    <div class="row progress">
+      {props.total ? (
+        <progress key="known" aria-label={props.label} value={props.done} max={props.total} />
+      ) : (
+        <progress aria-label={props.label} />
+      )}
+      <span>{props.label}</span>
+      {props.children}
+    </div>
+  );
+}

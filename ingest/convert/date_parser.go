@@ -124,9 +124,12 @@ func (m *moment) addTime(b []byte) Reason {
 		return OK
 	}
 
-	hms, fields, b := cutClock(b)
+	clock := b
+	hms, fields, b := cutClock(clock, ":")
 	if fields < 2 {
-		return NotTimestamp
+		if hms, fields, b = cutClock(clock, "."); fields < 3 { // as Oracle writes it
+			return NotTimestamp
+		}
 	}
 	if fields == 3 && len(b) > 0 && (b[0] == '.' || b[0] == ',') {
 		micros, n, why := fraction(b[1:])
@@ -153,14 +156,14 @@ func (m *moment) addTime(b []byte) Reason {
 	return m.setZone(b)
 }
 
-// cutClock reads up to three colon-separated numbers of one or two digits.
-func cutClock(b []byte) (hms [3]int64, fields int, rest []byte) {
+// cutClock reads up to three numbers of one or two digits.
+func cutClock(b []byte, separator string) (hms [3]int64, fields int, rest []byte) {
 	for len(b) > 0 && b[0]-'0' <= 9 {
 		hms[fields], rest = int64(b[0]-'0'), b[1:]
 		if len(rest) > 0 && rest[0]-'0' <= 9 {
 			hms[fields], rest = hms[fields]*10+int64(rest[0]-'0'), rest[1:]
 		}
-		if fields++; fields == len(hms) || !hasPrefix(rest, ":") {
+		if fields++; fields == len(hms) || !hasPrefix(rest, separator) {
 			break
 		}
 		b = rest[1:]

@@ -1,6 +1,9 @@
 package convert
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // Hint describes what a text cell resembles. It is used in messages and never changes a type.
 type Hint uint8
@@ -65,8 +68,15 @@ func hintOf(b []byte) Hint {
 			}
 		}
 	}
+	if namedMonthShortYear.Match(b) {
+		return LooksShortYear
+	}
 	return hintOfShape(b)
 }
+
+// namedMonthShortYear matches the default dates of Oracle, Excel and SAS: 13-MAR-25, 13MAR25.
+var namedMonthShortYear = regexp.MustCompile(
+	`(?i)^\d\d?[- ]?(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[- ]?\d\d($|[ :])`)
 
 // hintOfShape classifies a cell by its shape, in which each run of digits is one 9.
 func hintOfShape(b []byte) Hint {

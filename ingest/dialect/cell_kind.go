@@ -65,7 +65,7 @@ func isPlaceholder(cell string) bool {
 	}
 	switch strings.ToLower(cell) {
 	case "na", "n/a", "#n/a", "n.a.", "n.d.", "k.a.", "null", `\n`, "nan", "inf", "-inf", "none", "missing", "unknown",
-		"pending", "qns", "tntc":
+		"pending", "qns", "tntc", "n/d", "n/s":
 		return true
 	}
 	return consistsOf(cell, "-?.*")

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -99,9 +100,36 @@ func (g *detector) commasAreData(r *reading) bool {
 	return numbers == len(body) || names == len(body)
 }
 
+// partsAreData recognizes a single column of HL7 names or of lists of codes below its name.
+func (g *detector) partsAreData(r *reading) bool {
+	if !strings.Contains("^~;", r.dialect.Delimiter) || r.start != 1 || bytes.ContainsRune(g.head, ',') {
+		return false
+	}
+	name, first := r.sample[0], r.first()
+	codes := !slices.ContainsFunc(first.kinds, func(k cellKind) bool { return k != kindCode })
+	return len(name.cells) == 1 && !strings.Contains(name.raw, " ") && !first.afterGap && !r.provesHeader(first) &&
+		!g.namesColumns(first) && (codes || r.dialect.Delimiter != ";" && first.familiarNames() == 0)
+}
+
+// spacedNames matches the header that R's write.table writes by default. Nothing else makes the space a candidate.
+var spacedNames = regexp.MustCompile(`^"[^"\r\n]+"( "[^"\r\n]+")+[\r\n]`)
+
+// spacesSeparate reports whether most lines of a single text column have a word or number for each word of its name.
+func (r *reading) spacesSeparate() bool {
+	names, body := len(strings.Fields(r.first().raw)), r.body()
+	alike := count(body, func(x record) bool {
+		words := newRecord(strings.Fields(x.raw))
+		return len(words.cells) == names && words.hasValues()
+	})
+	return names > 1 && r.profile.typed() == 0 && 2*alike > len(body)
+}
+
 func (g *detector) explainDelimiter(best *reading, ranked []candidate) {
 	delimiter, line, agree := best.dialect.Delimiter, best.first().line, best.widths[best.width]
 	switch {
+	case best.fit() == 0 && best.spacesSeparate():
+		g.decide("delimiter", delimiter, line, `delimiter=" "`,
+			"the file was read as one column, although spaces seem to separate several (fixed widths cannot be read)")
 	case best.fit() == 0:
 		g.explain("delimiter", delimiter, 0.5, line, "no delimiter splits the records consistently: one column")
 	case len(ranked) == 1:

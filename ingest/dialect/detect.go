@@ -65,6 +65,9 @@ type layout struct {
 	quoteDeclared     bool
 	totalIsCategory   bool // complete records labeled Total occur among the data
 	usesQuotes        bool // the head shows that the writer quotes cells
+
+	totalLine    int64 // of a last record that its numbers prove to be a total
+	namesakeLine int64 // of one that is merely named like a total
 }
 
 // detector derives a layout from the head of a file.

@@ -12,6 +12,7 @@ type findings struct {
 	empty, repeated        csvscan.Occurrences // removed
 	padded, trimmed, split csvscan.Occurrences // repaired
 	joined, summaries      csvscan.Occurrences // loaded as they are, but suspect
+	unfinished             csvscan.Occurrences // padded, and without a line ending
 	unlabeledTotal         int64               // its line
 
 	badQuotes, otherDelimiter, ragged, wide csvscan.Occurrences // left to be rejected
@@ -56,6 +57,8 @@ func (n *Normalizer) Findings() (r Report) {
 	}
 	r.Warnings = n.appendNote(r.Warnings, seen.summaries, "loaded %s resembling a total or a note, which may distort "+
 		"sums; remove such lines, or declare trailer= if they end the file")
+	r.Warnings = n.appendNote(r.Warnings, seen.unfinished,
+		"loaded %s with neither its last cells nor a line ending; check that the file is not truncated")
 	r.Warnings = append(r.Warnings, n.rejectHints()...)
 	return r
 }

@@ -45,6 +45,7 @@ func (g *detector) readHeader(r *reading) error {
 		return x.filled == len(g.names) && g.profile.summaryRole(x) == Trailer
 	})
 	g.detectRagged()
+	g.weighLastRecord()
 	return nil
 }
 
@@ -94,6 +95,8 @@ func (g *detector) decideHeader(r *reading) error {
 		g.explain("header", "1", certain, first.line, "the line names columns of the table")
 	case r.namesPeriods(first):
 		g.decide("header", "1", first.line, "header=0", "the years or dates in this line were read as column names")
+	case r.namesByNumber(first):
+		g.decide("header", "1", first.line, "header=0", "the numbers in this line were read as column names")
 	case matches > 0 && (conflicts == 0 || r.resemblesData(first)),
 		!r.provesHeader(first) && looksLikeData(&g.chunk, rules):
 		header = false
@@ -163,6 +166,17 @@ func (r *reading) namesPeriods(x record) bool {
 		})
 	})
 	return 2*alike < len(below)
+}
+
+var groupName = regexp.MustCompile(`(?i)^(name|analyte|ward|station|department|site|hospital|clinic|region|country)$`)
+
+// namesByNumber recognizes a header such as patient,0,30,60 or ward,2024 by its first name.
+func (r *reading) namesByNumber(x record) bool {
+	if !x.hasValues() || !x.distinct() || r.resemblesData(x) {
+		return false
+	}
+	name := strings.TrimSpace(x.cells[0])
+	return subjectName.MatchString(name) || groupName.MatchString(name)
 }
 
 // looksLikeData reports whether the first record is typed like the rest: there is at least one non-text column, and in

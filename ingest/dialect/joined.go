@@ -51,7 +51,8 @@ func (n *Normalizer) shouldSplit(raw []byte, line int64) bool {
 	plausible := first && last && most(sound)
 	quoting := n.usesQuotes || n.multilineCells || bytes.Contains(raw, []byte(n.dialect.Escape+n.dialect.Quote))
 	switch {
-	case plausible && !quoting && (confirmed || most(complete) && (complete-1)*(len(matches)-1) >= coincidence):
+	case plausible && !quoting && !n.startWithDoses(fitting) &&
+		(confirmed || most(complete) && (complete-1)*(len(matches)-1) >= coincidence):
 		n.seen.split.Add(line)
 		return true
 	case confirmed || plausible && (most(complete) || !quoting):
@@ -60,6 +61,19 @@ func (n *Normalizer) shouldSplit(raw []byte, line int64) bool {
 		n.multilineCells = true
 	}
 	return false
+}
+
+// startWithDoses recognizes lines such as "1,5 mg" in the note of record 4711. They fit a table of two columns, but
+// what would be their keys are far too short.
+func (n *Normalizer) startWithDoses(lines [][]byte) bool {
+	if len(n.names) != 2 || n.dialect.Delimiter != "," {
+		return false
+	}
+	key := bytes.IndexByte(lines[0], ',')
+	return !slices.ContainsFunc(lines[1:], func(line []byte) bool {
+		whole, rest, _ := bytes.Cut(line, []byte(","))
+		return len(whole)+2 > key || len(rest) == 0 || !isDigit(rune(rest[0]))
+	})
 }
 
 // compareLines counts the lines whose cells suit their columns, those that lack no field, and per column the numbers,

@@ -112,7 +112,7 @@ func (g *detector) findStart(r *reading) int {
 		if declaredHeaderless {
 			return 0
 		}
-		return max(0, slices.IndexFunc(r.sample, func(x record) bool { return !x.blank() && !x.isComment() }))
+		return g.findColumnName(r)
 	}
 
 	start := slices.IndexFunc(r.sample, func(x record) bool {
@@ -134,6 +134,22 @@ func (g *detector) findStart(r *reading) int {
 	}
 	if first.line > MaxPreamble+1 || 2*r.widths[1] > r.records && !r.provesHeader(first) && !first.afterGap {
 		return top // one column, with a delimiter in a few cells
+	}
+	return start
+}
+
+// findColumnName is findStart for a single column. A title is recognizable only above a name that is above values.
+func (g *detector) findColumnName(r *reading) int {
+	start := max(0, slices.IndexFunc(r.sample, func(x record) bool { return !x.blank() && !x.isComment() }))
+	if start+2 >= len(r.sample) || r.profile.typed() == 0 {
+		return start
+	}
+
+	title, name := r.sample[start], r.sample[start+1]
+	phrase := len(strings.Fields(title.raw)) >= 3 && !title.hasValues() && !g.namesColumns(title)
+	known := g.namesColumns(name) || name.familiarNames() > 0 && !strings.Contains(name.raw, " ")
+	if phrase && r.provesHeader(name) && !r.profile.isUnits(name) && (name.afterGap || known) {
+		return start + 1
 	}
 	return start
 }

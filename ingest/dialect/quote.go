@@ -14,6 +14,8 @@ func (g *detector) pickSyntax(declared Dialect, announced string) *reading {
 	choices := cmp.Or(announced, delimiters)
 	if g.opts.Delimiter != "" {
 		choices = declared.Delimiter
+	} else if announced == "" && spacedNames.Match(g.head) {
+		choices += " "
 	}
 	if g.opts.Escape == "" && declared.Quote != "" {
 		declared.Escape = declared.Quote
@@ -34,6 +36,11 @@ func (g *detector) pickSyntax(declared Dialect, announced string) *reading {
 		best = g.rankDelimiters(best.dialect, ";")[0].reading
 		g.decide("delimiter", ";", best.first().line, "delimiter=,",
 			"the header names one column, so the commas below it were read as data")
+	case g.partsAreData(best):
+		part := best.dialect.Delimiter
+		best = g.rankDelimiters(best.dialect, ",")[0].reading
+		g.decide("delimiter", ",", best.first().line, delimiterOption(part),
+			"the header names one column, so each %q below it was read as data", part)
 	default:
 		g.explainDelimiter(best, ranked)
 	}

@@ -115,6 +115,9 @@ func (n *Normalizer) resize(ch *csvscan.Chunk, rec *csvscan.Record) {
 		n.seen.badQuotes.Add(rec.Line)
 	case repair && fields < width:
 		n.seen.padded.Add(rec.Line)
+		if rec.Span == int64(len(ch.Raw(rec))) {
+			n.seen.unfinished.Add(rec.Line)
+		}
 	case repair && !likeHeader:
 		n.seen.trimmed.Add(rec.Line)
 	case repair:

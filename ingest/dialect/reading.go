@@ -150,6 +150,9 @@ func (r *reading) dataRecords() []record {
 		repeats := func(y record) bool { return y.line < x.line && y.raw == x.raw }
 		return !x.blank() && !x.isProperty() && !x.isComment() && (x.hasValues() || !slices.ContainsFunc(top, repeats))
 	})
+	for len(sample) > 1 && sample[len(sample)-1].isSummary() {
+		sample = sample[:len(sample)-1]
+	}
 	full := filter(sample, func(x record) bool { return len(x.cells) == r.width })
 	data := filter(full, record.hasValues)
 	if len(data) == 0 {

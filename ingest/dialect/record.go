@@ -64,14 +64,32 @@ func (r record) distinct() bool {
 
 // isRule recognizes a horizontal rule such as ----,--,-----.
 func (r record) isRule() bool {
+	if strings.Contains(r.raw, "++") { // a grade
+		return false
+	}
 	return consistsOf(r.raw, `-=_+:" `+delimiters) && (strings.Contains(r.raw, "---") || strings.Contains(r.raw, "==="))
 }
 
-// isComment recognizes "# note" and the first line of a TOA5 logger file, but not the headers "#,name" and "#id,name".
+// underlines reports whether the record has a dash for each character of the header's names, however short they are.
+func (r record) underlines(header record) bool {
+	return strings.Contains(r.raw, "--") && slices.EqualFunc(r.cells, header.cells, func(cell, name string) bool {
+		return cell == strings.Repeat("-", len(name))
+	})
+}
+
+// isSummary recognizes a row of totals or statistics before the table is known, by its label and its empty cells.
+func (r record) isSummary() bool {
+	return r.filled < len(r.cells) &&
+		(r.cells[0] == "N" || totalLabel.MatchString(r.cells[0]) || statisticLabel.MatchString(r.cells[0]))
+}
+
+// isComment recognizes "# note", a command echoed by SQL*Plus and the first line of a TOA5 logger file, but not the
+// headers "#,name" and "#id,name".
 func (r record) isComment() bool {
 	text := strings.TrimPrefix(r.raw, `"`)
 	return strings.HasPrefix(text, "# ") && !strings.HasPrefix(text, "# of ") ||
-		strings.HasPrefix(text, "##") || strings.HasPrefix(text, "//") || strings.HasPrefix(text, "TOA5")
+		strings.HasPrefix(text, "##") || strings.HasPrefix(text, "//") || strings.HasPrefix(text, "TOA5") ||
+		strings.HasPrefix(text, "SQL> ")
 }
 
 // isProperty recognizes a label with its value, such as Printed:,2025-06-30.

@@ -20,6 +20,9 @@ var unitPattern = regexp.MustCompile(`(?i)^([\[(].*[\])]|.{0,4}[%‰°].{0,4}|` 
 	`[ymdhsjt]{2,4}([-./: ][ymdhsjt]{2,4})+|ts|rn|smp|avg|max|tot|std|` +
 	`int(eger)?|float|double|decimal|numeric|string|varchar)$`)
 
+// remarkPattern matches words in brackets, such as (clotted).
+var remarkPattern = regexp.MustCompile(`^[\[(][\pL ]{6,}[\])]$`)
+
 // isUnits recognizes a line of units. A first record with odd cells, such as P1,hemolyzed, must not match.
 func (p profile) isUnits(x record) bool {
 	var units, words, labels, gaps int
@@ -42,6 +45,8 @@ func (p profile) isUnits(x record) bool {
 			if !unitPattern.MatchString(cell) || p[j].kind.isText() && len(cell) == 1 {
 				labels++
 			}
+		case labels > 0 && remarkPattern.MatchString(cell) && !unitPattern.MatchString(cell[1:len(cell)-1]):
+			words++
 		case unitPattern.MatchString(cell) && len(cell) > 1 || cell == "%":
 			units++
 		default:
@@ -81,7 +86,7 @@ func (g *detector) skipSubheader(r *reading) []record {
 		g.explain("header_rows", g.opts.HeaderRows, certain, 0, "declared")
 	case !g.cfg.Corrections:
 		for i, x := range below[:min(len(below), maxHeaderRows-1)] {
-			if !x.sameNames(g.header) && r.profile.isSubheader(x) {
+			if !x.sameNames(g.header) && (r.profile.isSubheader(x) || x.underlines(g.header)) {
 				n = i + 1
 			} else if !x.blank() {
 				break

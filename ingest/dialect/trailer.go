@@ -13,17 +13,26 @@ import (
 const (
 	totalLabels = "total|totals|grand total|subtotal|sum|summe|gesamt|gesamtsumme|gesamtergebnis|insgesamt|" +
 		"zwischensumme|totaal|totale|totalt|total général|somme|suma|razem|celkem|итого|eof|end of file|end of report"
-	statisticLabels = "mean|average|avg|median|min|minimum|max|maximum|sd|count|overall|mittelwert|durchschnitt|anzahl"
+	statisticLabels = "mean|average|avg|median|min|minimum|max|maximum|sd|count|overall|mittelwert|durchschnitt|" +
+		`anzahl|std\.? ?d?ev|standard deviation|variance|ergebnis|trailer|trl`
 )
 
 var (
 	totalLabel     = regexp.MustCompile(`(?i)^[ *-]*(` + totalLabels + `)( ?\(.*\)| \d+.*)?[ :*-]*$`)
 	statisticLabel = regexp.MustCompile(`(?i)^ *(` + statisticLabels + `|(` + totalLabels + `) .*)[ :]*$`)
 
+	// totalAnalyte matches the laboratory tests whose names begin like a total.
+	totalAnalyte = regexp.MustCompile(`(?i)^ *(total|gesamt|totaal) (serum |plasma )?(prot|eiw|bili|chol|calcium|` +
+		`co2|t[34]\b|psa|ig[aegm]\b|iron|testo|thyrox|ck\b|hcg|wbc|leu[ck]|lymph|ha?emog|hb\b|vitamin|25.?(oh|hydr))`)
+
+	// rowCount matches the last line of psql, sqlcmd and SQL*Plus. The latter two put an empty line before it.
+	rowCount       = regexp.MustCompile(`^\(\d+ rows?\)$`)
+	spacedRowCount = regexp.MustCompile(`^\(?\d+ (rows?|row\(s\)|Zeilen?) (affected|selected|betroffen)[.)]$`)
+
 	// footerPattern matches the row counts, end markers and notes that systems append to exports.
 	footerPattern = regexp.MustCompile(`(?i)^\W{0,4}(` + totalLabels + `|end|ende|fin|einde|records?|rows?|count|` +
 		`checksum|number of|anzahl|generated|printed|exported|created|erstellt|gedruckt|source|quelle|` +
-		`notes?|page|seite)\b|` +
+		`notes?|page|seite|trailer|trl)\b|^\\\.$|` +
 		`^\W{0,2}\d+ (rows?|records?|lines?|zeilen|datensätze|lignes|rijen)\b|^[-=*_#]{3,}\W*$|^#|^\*+ ?\pL`)
 )
 
@@ -35,9 +44,18 @@ const (
 	NotTrailer   TrailerRole = iota
 	MaybeTrailer             // only below a Trailer record or a blank line
 	Trailer
+	SpacedTrailer // includes the empty line above it, which would be NULL in a one-column file
 )
 
 func (p profile) trailerRole(x record) TrailerRole {
+	switch {
+	case len(p) == 1 && spacedRowCount.MatchString(x.raw):
+		return SpacedTrailer
+	case rowCount.MatchString(x.raw):
+		return Trailer
+	case x.filled > 0 && totalAnalyte.MatchString(x.cells[0]) && !p[0].kind.isValue():
+		return NotTrailer
+	}
 	if x.filled == 0 || len(p) < 2 && p.typed() == 0 {
 		return NotTrailer
 	}
@@ -60,7 +78,8 @@ func (p profile) trailerRole(x record) TrailerRole {
 		x.isComment() && matches == 0 && (short || alone || foreign),
 		foreign && alone && words >= 3 && (!short || x.isProse()):
 		return Trailer
-	case matches == 0 && (foreign && words > 1 || alone && (words >= 3 || short && words > 1)), x.isRule():
+	case matches == 0 && (foreign && words > 1 || alone && (words >= 3 || short && words > 1)), x.isRule(),
+		foreign && x.filled < len(p) && onlyNumbers(x.kinds[1:]):
 		return MaybeTrailer
 	}
 	return NotTrailer
@@ -74,7 +93,7 @@ func (p profile) summaryRole(x record) TrailerRole {
 	}
 
 	label, keyed := x.cells[at], p[at].isKey()
-	numbers := !slices.ContainsFunc(x.kinds[at+1:], func(k cellKind) bool { return k > kindNumber })
+	numbers := onlyNumbers(x.kinds[at+1:])
 	switch {
 	case totalLabel.MatchString(label) && (numbers || keyed):
 		return Trailer
@@ -84,6 +103,11 @@ func (p profile) summaryRole(x record) TrailerRole {
 		return Trailer
 	}
 	return MaybeTrailer
+}
+
+// onlyNumbers reports whether there is neither a date nor text.
+func onlyNumbers(kinds []cellKind) bool {
+	return !slices.ContainsFunc(kinds, func(k cellKind) bool { return k > kindNumber })
 }
 
 // isKey reports whether a word would stand out in the column.
@@ -111,8 +135,10 @@ func (f *File) TrailerRole(ch *csvscan.Chunk, rec *csvscan.Record) TrailerRole {
 	switch {
 	case f.Dialect.Trailer != nil:
 		return Trailer
-	case rec.Span > MaxTrailerBytes:
+	case rec.Span > MaxTrailerBytes, rec.Line+f.BaseLine == f.layout.namesakeLine:
 		return NotTrailer
+	case rec.Line+f.BaseLine == f.layout.totalLine:
+		return Trailer
 	}
 
 	x := copyRecord(ch, rec, f.Dialect.CSV().Escape)

@@ -153,6 +153,11 @@ func (r *Reader) trailerLength(last []*Chunk) (length int) {
 				return length
 			case dialect.Trailer:
 				length = examined
+			case dialect.SpacedTrailer:
+				if i > 0 && len(c.Raw(&c.Records[i-1])) == 0 {
+					return examined + 1
+				}
+				return examined
 			}
 		}
 	}

@@ -54,6 +54,11 @@ func parseList(archive Archive, name string, visitors map[string]func(*parser)) 
 
 // relationships returns the parts that a part refers to, by ID and by the last word of their type.
 func relationships(archive Archive, part string) (map[string]string, error) {
+	const maxPartName = 255 // every target repeats the directory, so its length multiplies
+	if len(part) > maxPartName {
+		return nil, damaged("the name of a part is longer than %d bytes", maxPartName)
+	}
+
 	dir, file := path.Split(part)
 	parts := map[string]string{}
 	return parts, parseList(archive, dir+"_rels/"+file+".rels", map[string]func(*parser){

@@ -20,6 +20,9 @@ func (l *Loader) caller(ctx context.Context) permit.Caller {
 	return permit.New(l.policies.Policy(snap).For(principal), snap)
 }
 
+// CanImport checks that the context's principal may run an inbox.
+func (l *Loader) CanImport(ctx context.Context) error { return l.caller(ctx).Import() }
+
 // authorize checks the request's table and source. It runs before the body is read, and again before the commit, when
 // the source is final and a right may have been revoked.
 func (l *Loader) authorize(ctx context.Context, ld *load) error {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -37,21 +38,17 @@ const (
 	maxNewCodes    = 5 // codes listed per difference
 )
 
-// compareWithPrevious adds the comparison to a receipt and returns the reason to hold the delivery, if any. Only
-// deliveries that replace a whole period are compared. A failure to compare is only a warning.
+// compareWithPrevious adds the comparison to a receipt and returns the reason to hold the delivery, if any. A failure
+// to compare is only a warning.
 func (c *conversion) compareWithPrevious(ctx context.Context, r *Receipt) (hold string) {
-	ld := c.ld
-	if !ld.req.replaces() || r.Period == "" || !ld.req.Amends.IsZero() {
-		return ""
-	}
-
+	ld, table := c.ld, c.target.Table
 	snap := ld.snapshot()
-	prev := ld.loader.previousOf(snap, &ld.sender, c.target.Table, r.Source, r.Period)
+	checks, _, err := ChecksOf(snap, table.ID)
+	prev := c.baseline(snap, r, checks)
 	if prev == nil {
 		return ""
 	}
 
-	checks, _, err := ChecksOf(snap, c.target.Table.ID)
 	var before *Receipt
 	if err == nil {
 		before, err = ld.loader.readReceipt(ctx, prev)
@@ -64,12 +61,18 @@ func (c *conversion) compareWithPrevious(ctx context.Context, r *Receipt) (hold 
 		return ""
 	}
 
+	was, is := before.Accepted, r.Accepted
+	if !ld.req.replaces() && r.Period != "" { // a part of a period: what counts is the total
+		was = acceptedIn(snap.Slot(table.ID, prev.Source, prev.Period))
+		is += acceptedIn(snap.Slot(table.ID, r.Source, r.Period))
+	}
+
 	differences := &comparer{checks: checks, before: before, now: r, codes: c.totals.Profile.Values()}
 	r.Comparison = &Comparison{
 		Delivery:    prev.ID,
 		Period:      prev.Period,
-		Rows:        before.Accepted,
-		Differences: differences.all(),
+		Rows:        was,
+		Differences: differences.all(was, is),
 	}
 	if len(r.Comparison.Differences) == 0 {
 		return ""
@@ -86,6 +89,50 @@ func (c *conversion) compareWithPrevious(ctx context.Context, r *Receipt) (hold 
 		return ""
 	}
 	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+}
+
+// baseline returns the delivery to compare with, or nil. Normally only a delivery that replaces a calendar period has
+// one. A sender who needs somebody else's approval cannot avoid that by appending, or by naming no such period.
+func (c *conversion) baseline(snap *catalog.Snapshot, r *Receipt, checks Checks) *catalog.Delivery {
+	ld, table := c.ld, c.target.Table
+	if !ld.req.Amends.IsZero() {
+		return nil
+	}
+
+	supervised := checks.OnBreach == "hold" && ld.sender.CanSource(access.Approve, table, r.Source) != nil
+	switch _, dated := calendar.Parse(r.Period); {
+	case dated && (supervised || ld.req.replaces()):
+		return ld.loader.previousOf(snap, &ld.sender, table, r.Source, r.Period)
+	case supervised:
+		return latestOf(snap, table.ID, r.Source)
+	}
+	return nil
+}
+
+// latestOf finds the first live delivery of the calendar period that a source loaded last.
+func latestOf(snap *catalog.Snapshot, table uint32, source string) (latest *catalog.Delivery) {
+	for d := range snap.Deliveries(table) {
+		if d.Source != source || !d.LiveAt(snap.Index()) || latest != nil && d.Added < latest.Added {
+			continue
+		}
+		if _, dated := calendar.Parse(d.Period); dated {
+			latest = d
+		}
+	}
+
+	if latest != nil {
+		if all := snap.Slot(table, source, latest.Period); len(all) > 0 {
+			return all[0]
+		}
+	}
+	return latest
+}
+
+func acceptedIn(deliveries []*catalog.Delivery) (rows int64) {
+	for _, d := range deliveries {
+		rows += d.Accepted
+	}
+	return rows
 }
 
 func truncate(s string, most int) string {
@@ -127,9 +174,9 @@ func (c *comparer) add(d Difference) {
 	}
 }
 
-func (c *comparer) all() []Difference {
+func (c *comparer) all(rowsBefore, rowsNow int64) []Difference {
 	c.out = []Difference{}
-	c.rows()
+	c.rows(rowsBefore, rowsNow)
 	earlier := map[string]*ReceiptColumn{}
 	for i := range c.before.Columns {
 		earlier[strings.ToLower(c.before.Columns[i].Name)] = &c.before.Columns[i]
@@ -148,8 +195,7 @@ func (c *comparer) all() []Difference {
 	return c.out
 }
 
-func (c *comparer) rows() {
-	was, is := c.before.Accepted, c.now.Accepted
+func (c *comparer) rows(was, is int64) {
 	if c.checks.RowsChange == 0 || was == 0 {
 		return
 	}

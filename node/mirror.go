@@ -31,6 +31,7 @@ type runningMirror struct {
 	*mirror.Mirror
 	location string
 	objects  object.Store
+	started  bool
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
 }
@@ -130,6 +131,7 @@ func (n *Node) startMirror(context.Context) error {
 		}
 	}
 
+	m.started = true
 	var run context.Context
 	run, m.stop = context.WithCancel(context.Background())
 	m.wg.Go(func() {
@@ -206,6 +208,19 @@ func writeCatalogID(data, id string) error {
 		return fmt.Errorf("write the catalog's identity: %w", err)
 	}
 	return nil
+}
+
+// drainTimeout bounds how long a slow mirror delays a stop.
+const drainTimeout = 10 * time.Second
+
+// drain lets a working mirror reach an index before it is closed. The audit log adds its last entries during the stop.
+func (m *runningMirror) drain(index uint64) {
+	if !m.started || !m.IsActive() || m.Status().Error != "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	defer cancel()
+	m.WaitIndex(ctx, index) //nolint:errcheck // the rest is mirrored after the next start
 }
 
 // icebergShutdownWait lets the Iceberg view publish the last loads, since it may be read while the node is down.

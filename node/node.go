@@ -241,6 +241,7 @@ func (n *Node) openInboxes(context.Context) (err error) {
 		Slots:  n.loadSem,
 		Logger: n.log.With("part", "inboxes"),
 
+		Authorize:         n.loader.CanImport,
 		RequireBucketRoot: !n.attachPolicy().Anywhere,
 	})
 	return err
@@ -289,6 +290,9 @@ func (n *Node) Close() error {
 	}
 	n.audit.Close()
 	if n.mirror != nil {
+		if n.audit.Active() {
+			n.mirror.drain(n.catalog.Snapshot().Index())
+		}
 		all = append(all, n.mirror.close())
 		if n.peers == nil {
 			all = append(all, n.updateCompleteMarker())

@@ -17,7 +17,9 @@ func (h accessHandler) change(n sqlparse.AccessChange) (*Result, error) {
 		return nil, noWriterError()
 	}
 
-	change := &accounts.Change{Rights: s.guard.Rights(), Snapshot: s.catalog.Snapshot(), Params: s.req.Params}
+	change := &accounts.Change{
+		Rights: s.guard.Rights(), Snapshot: s.catalog.Snapshot(), Params: s.req.Params, Guesses: &s.guesses,
+	}
 	edit, err := change.Plan(s.ctx, n)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -49,6 +50,7 @@ type Engine struct {
 	catalog    Catalog
 	scatter    Scatter
 	accounts   *access.Store
+	guesses    throttle.Lanes
 	policies   access.Cache
 	audit      *audit.Log
 	limits     Limits

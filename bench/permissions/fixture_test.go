@@ -24,10 +24,12 @@ type database struct {
 	session *sessions.State
 }
 
-func open(t testing.TB) *database {
+func open(t testing.TB) *database { return openAt(t, t.TempDir(), "none") }
+
+func openAt(t testing.TB, data, mirror string) *database {
 	t.Helper()
 	settings, err := config.Load(config.Source{
-		Flags:  map[string]string{"data": t.TempDir(), "mirror": "none", "http": "127.0.0.1:0"},
+		Flags:  map[string]string{"data": data, "mirror": mirror, "http": "127.0.0.1:0"},
 		Lookup: func(string) (string, bool) { return "", false },
 	})
 	if err != nil {

@@ -38,7 +38,7 @@ func (s *Service) StartDevice(ctx context.Context, from Origin) (*Credential, st
 	c.ID = normalizeUserCode(string(code))
 
 	var secret string
-	err := s.deviceStarts.do(ctx, from.client(), func() (err error) {
+	err := s.deviceStarts.Do(ctx, from.client(), func() (err error) {
 		if err = s.checkPendingDevices(from); err == nil {
 			secret, err = s.issue(ctx, c, nil)
 		}

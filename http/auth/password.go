@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/password"
+	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -20,8 +21,8 @@ const rememberFor = 10 * time.Minute
 // passwordChecker compares passwords with their hashes. Basic authentication repeats the password in every request, so
 // it remembers correct ones as an HMAC under a key that exists only in this process.
 type passwordChecker struct {
-	guesses throttle // by client and user name
-	hashing throttle // by client, so that one of them cannot fill the queue for argon2
+	guesses throttle.Lanes // by client and user name
+	hashing throttle.Lanes // by client, so that one of them cannot fill the queue for argon2
 	key     []byte
 
 	mu      sync.Mutex
@@ -43,7 +44,7 @@ func (s *Service) VerifyPassword(ctx context.Context, name, plain string, from O
 		}, user.PasswordHash
 	}
 
-	err = s.passwords.guesses.do(ctx, from.client()+" "+fingerprint(strings.ToLower(name)), func() error {
+	err = s.passwords.guesses.Do(ctx, from.client()+" "+fingerprint(strings.ToLower(name)), func() error {
 		var hash string
 		if id, hash = stored(); s.passwords.remembers(hash, plain) {
 			return nil
@@ -84,7 +85,7 @@ func (s *Service) ChangePassword(ctx context.Context, current, next string) erro
 func (p *passwordChecker) check(ctx context.Context, hash, plain string, from Origin) error {
 	var correct bool
 	var hashErr error
-	queueErr := p.hashing.do(ctx, from.client(), func() error {
+	queueErr := p.hashing.Do(ctx, from.client(), func() error {
 		correct, hashErr = password.Verify(ctx, hash, plain)
 		return nil // other people may share the address, so this lane is never slowed down
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"golang.org/x/time/rate"
@@ -51,7 +52,7 @@ type Service struct {
 	setup     setupCode
 	renewing  sync.Map // IDs of the sessions whose renewal is being written
 
-	deviceStarts throttle // by client, so that parallel requests cannot exceed its limit
+	deviceStarts throttle.Lanes // by client, so that parallel requests cannot exceed its limit
 }
 
 // New returns a Service. It fails if the token file is unusable.

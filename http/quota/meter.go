@@ -7,6 +7,7 @@ package quota
 
 import (
 	"fmt"
+	"hash/crc32"
 	"net/netip"
 	"sync"
 	"time"
@@ -16,12 +17,16 @@ import (
 	"github.com/assaydb/assay/raft/access"
 )
 
+// anonymousShares bounds a network's counters for callers who are not signed in. They are counted apart, by a hash of
+// their address, or anybody could use up the limit and lock the network's users out.
+const anonymousShares = 1024
+
 // Meter counts what a node's callers use. It is safe for concurrent use.
 type Meter struct {
 	now func() time.Time
 
 	mu    sync.Mutex
-	usage map[string]*usage // only of users and networks that have had limits, so callers cannot make it grow
+	usage map[string]*usage // only of users and networks that have had limits, so its size is bounded
 }
 
 // usage is what one user or network has used.
@@ -48,10 +53,14 @@ func (m *Meter) Account(rights *access.Rights, from netip.Addr) *Account {
 		a.budgets = append(a.budgets, budget{fmt.Sprintf("user %q", p.Name), limits, m.usageOf(p.Owner()), &window{}})
 	}
 
+	share := ""
+	if !rights.Active() {
+		share = fmt.Sprint(" anonymous ", crc32.ChecksumIEEE(from.Unmap().AsSlice())%anonymousShares)
+	}
 	for _, n := range rights.Policy().NetworkLimits() {
 		if n.Network.Contains(from.Unmap().WithZone("")) {
 			subject := "network " + n.Network.String()
-			a.budgets = append(a.budgets, budget{subject, n.Limits, m.usageOf(subject), &window{}})
+			a.budgets = append(a.budgets, budget{subject, n.Limits, m.usageOf(subject + share), &window{}})
 		}
 	}
 	return a

@@ -39,7 +39,10 @@ func accounts(t *testing.T, now *time.Time, role, network access.Limits) func(us
 
 	meter := quota.NewMeter(func() time.Time { return *now })
 	return func(user, address string) *quota.Account {
-		rights, _ := store.Policy().ForName(user)
+		rights := store.Policy().For(access.Principal{})
+		if user != "" {
+			rights, _ = store.Policy().ForName(user)
+		}
 		return meter.Account(rights, netip.MustParseAddr(address))
 	}
 }
@@ -106,5 +109,17 @@ func TestConcurrentQueries(t *testing.T) {
 			r.Release()
 			r.Release()
 		}
+	}
+}
+
+func TestFailedSignInsLockNobodyOut(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	account := accounts(t, &now, access.Limits{}, access.Limits{RequestsPerSecond: 1})
+
+	if account("", "192.0.2.1").Request() != nil || account("", "192.0.2.1").Request() == nil {
+		t.Error("the limit does not apply to anonymous requests")
+	}
+	if err := errors.Join(account("ana", "192.0.2.1").Request(), account("", "192.0.2.2").Request()); err != nil {
+		t.Error(err)
 	}
 }

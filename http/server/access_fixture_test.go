@@ -47,10 +47,15 @@ func newConsortium(t *testing.T, with setup) *consortium {
 		`POST /v1/policies {"name":"one","table":"labs","to":["partial"],`+
 			`"conditions":[{"column":"site","values":["H1"]}]}`,
 		`POST /v1/policies {"name":"every","table":"labs","to":["analyst"]}`,
-		`PUT /v1/tables/labs/checks {"new_codes":false,"on_breach":"hold"}`,
+		warnOnBreach,
 		"PUT /v1/tables/labs/expectations "+expectations)
 	return c
 }
+
+const (
+	warnOnBreach = `PUT /v1/tables/labs/checks {"new_codes":false}`
+	holdOnBreach = `PUT /v1/tables/labs/checks {"new_codes":false,"on_breach":"hold"}`
+)
 
 const expectations = `{"sources":["H1","H2"],"periods":{"from":"2025-01","to":"2025-02"},"due_day":10}`
 
@@ -185,6 +190,8 @@ func (c *consortium) create(kind string) string {
 	case "delivery":
 		return c.deliver("h1", "H1", name, row+row+"H1,too,many,fields\n"+row)
 	case "held":
+		c.administer(holdOnBreach)
+		defer c.administer(warnOnBreach)
 		year := strconv.Itoa(1950 + 2*c.serial)
 		c.deliver("h1", "H1", year+"-01", row)
 		return c.deliver("h1", "H1", year+"-02", row+row+row)

@@ -215,3 +215,44 @@ func TestRetypeRecoversNoRowsOfAnotherSource(t *testing.T) {
 	c.as("steward").expect("POST /v1/tables/labs/retype?column=crp&type=DECIMAL(9,1)", 200, "were not recovered")
 	c.as("steward").expect("POST /v1/sql?format=csv SELECT COUNT(*), MAX(site) FROM labs", 200, "\n6,H1")
 }
+
+func TestSenderCannotAvoidAHold(t *testing.T) {
+	c := newConsortium(t, setup{})
+	c.administer(holdOnBreach)
+	load := func(caller, params string, rows, status int) response {
+		t.Helper()
+		csv := labHeader + strings.Repeat("H1,"+c.freshName()+",1\n", rows)
+		return c.as(caller).expect("PUT /v1/tables/labs/load?source=H1"+params+" "+csv, status, "")
+	}
+	load("h1", "&period=2025-01", 4, 201)
+
+	const appending = "&period=2025-02&mode=append"
+	for _, params := range []string{appending, "", "&mode=append", "&period=soon"} {
+		load("h1", params, 20, 202)
+		load("h1", params, 1, 202)
+		load("h1", params, 4, 201)
+	}
+
+	load("h1", appending, 1, 201)
+	held := c.locationID(load("h1", appending, 4, 202)) // the parts add up
+	c.as("steward").expect("POST /v1/deliveries/"+held+"/approve", 200, "")
+	c.as("h1").expect("POST /v1/sql?format=csv SELECT COUNT(*) FROM labs WHERE _period = '2025-02'", 200, "\n9")
+
+	load("steward", appending, 20, 201)
+	load("file", "", 20, 201)
+}
+
+func TestInboxFollowsItsOwnersRights(t *testing.T) {
+	for _, loss := range []string{"DELETE /v1/users/the-steward", `PATCH /v1/users/the-steward {"roles":["analyst"]}`} {
+		c, dir := newConsortium(t, setup{}), t.TempDir()
+		save := `PUT /v1/inboxes/in {"location":"file://` + dir + `","pattern":"{source}.csv","table":"labs",` +
+			`"settle":"0s","every":"1s"}`
+		c.as("steward").expect(save, 200, "")
+		c.administer(loss)
+		c.await("file", "GET /v1/inboxes/in", "is paused")
+
+		dropFile(t, dir, "H1.csv", labHeader+"H1,a,1\n")
+		c.as("administrator").expect(save, 200, "")
+		c.await("file", "GET /v1/inboxes/in", `"loaded":1`)
+	}
+}

@@ -14,7 +14,7 @@ import (
 // Meter returns the node's meter, which other protocols must share.
 func (s *Server) Meter() *quota.Meter { return s.meter }
 
-// admit authenticates a request, counts it and applies its route's rule. Failed sign-ins count against their network.
+// admit authenticates a request, counts it and applies its route's rule. Failed sign-ins count against their address.
 // A forwarded request was counted by the first node.
 func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
 	err := s.authenticate(rt, state, r)

@@ -56,7 +56,7 @@ func TestAuditCoversRoutes(t *testing.T) {
 		"('h1', 'get results', 'ok') AND object LIKE '%" + query + "%'",
 		"('h1', 'approve delivery', 'refused')",
 		"('the-steward', 'approve delivery', 'ok') AND table_names = 'labs'",
-		"('inbox', 'load', 'ok') AND row_count = 1",
+		"('the-steward', 'load', 'ok') AND row_count = 1",
 	} {
 		c.awaitEntry("(user_name, action, outcome) = " + entry)
 	}

@@ -137,7 +137,7 @@ type Uploads interface {
 
 // Inboxes manages watched directories and object store prefixes.
 type Inboxes interface {
-	Put(name string, spec inbox.Spec) (inbox.View, error)
+	Put(ctx context.Context, name string, spec inbox.Spec) (inbox.View, error)
 	Get(name string) (inbox.View, error)
 	List() []inbox.View
 	Delete(name string) error

@@ -121,7 +121,7 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := h.roots.CheckInbox(callerOf(r), spec.Location); err != nil {
 		return err
 	}
-	v, err := h.inboxes.Put(r.PathValue("name"), spec)
+	v, err := h.inboxes.Put(r.Context(), r.PathValue("name"), spec)
 	if err != nil {
 		return err
 	}

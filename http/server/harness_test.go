@@ -214,7 +214,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 
 	inboxes, err := inbox.OpenInboxes(inbox.Settings{
 		Dir: filepath.Join(dir, "inboxes"), Roots: []string{os.TempDir()}, Loader: loader,
-		Slots: make(chan struct{}, 2), Logger: log,
+		Slots: make(chan struct{}, 2), Logger: log, Authorize: loader.CanImport,
 	})
 	if err != nil {
 		t.Fatal(err)

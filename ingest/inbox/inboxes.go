@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -49,15 +49,25 @@ type Settings struct {
 	Slots  chan struct{}
 	Logger *slog.Logger
 
+	// Authorize, if set, checks before each scan that the context's principal may still run an inbox.
+	Authorize func(context.Context) error
+
 	// RequireBucketRoot refuses new s3 locations if Roots has no s3 prefix. Otherwise any is then allowed.
 	RequireBucketRoot bool
 }
 
+// ownedSpec is the content of specFile. The inbox loads with its owner's current rights.
+type ownedSpec struct {
+	Spec
+	Owner permit.Owner `json:"owner,omitzero"` // zero unless a user saved it
+}
+
 // poller runs one inbox. watch is nil while its location cannot be opened.
 type poller struct {
-	spec  Spec
-	stop  context.CancelFunc
-	ended chan struct{}
+	spec      Spec
+	authorize func(context.Context) error
+	stop      context.CancelFunc
+	ended     chan struct{}
 
 	mu     sync.Mutex
 	watch  *Watch
@@ -83,9 +93,7 @@ func OpenInboxes(cfg Settings) (*Inboxes, error) {
 	}
 
 	b := &Inboxes{cfg: cfg, all: map[string]*poller{}}
-
-	// Only those who may load every table and source can create an inbox, and it outlives their accounts.
-	b.ctx, b.stop = context.WithCancel(access.WithPrincipal(context.Background(), access.Unrestricted("inbox")))
+	b.ctx, b.stop = context.WithCancel(context.Background())
 	if err := durable.MkdirAll(cfg.Dir); err != nil {
 		return nil, err
 	}
@@ -101,7 +109,7 @@ func OpenInboxes(cfg Settings) (*Inboxes, error) {
 			continue // deleted, or never fully created
 		}
 
-		var spec Spec
+		var spec ownedSpec
 		if err == nil {
 			err = json.Unmarshal(body, &spec)
 		}
@@ -116,8 +124,8 @@ func OpenInboxes(cfg Settings) (*Inboxes, error) {
 
 var nameRule = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$`)
 
-// Put creates or updates an inbox. Its object records are retained.
-func (b *Inboxes) Put(name string, spec Spec) (View, error) {
+// Put creates or updates an inbox, which then belongs to the context's principal. Its object records are retained.
+func (b *Inboxes) Put(ctx context.Context, name string, spec Spec) (View, error) {
 	if !nameRule.MatchString(name) {
 		return View{}, errs.New(errs.Invalid, "bad-inbox-name", "%q is not a valid inbox name", name).
 			WithHint("use up to 64 letters, digits, - and _")
@@ -133,7 +141,11 @@ func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 		return View{}, errs.New(errs.Limit, "too-many-inboxes", "there are %d inboxes, which is the limit", len(b.all))
 	}
 
-	body, err := json.Marshal(spec)
+	owned := ownedSpec{Spec: spec}
+	if owner := permit.OwnerOf(ctx); owner.UserID != "" {
+		owned.Owner = owner
+	}
+	body, err := json.Marshal(owned)
 	if err != nil {
 		return View{}, fmt.Errorf("record the inbox: %w", err)
 	}
@@ -150,7 +162,7 @@ func (b *Inboxes) Put(name string, spec Spec) (View, error) {
 	if old != nil {
 		old.end()
 	}
-	return b.start(name, spec).view(name), nil
+	return b.start(name, owned).view(name), nil
 }
 
 func (b *Inboxes) checkSpec(name string, spec Spec) error {
@@ -169,10 +181,13 @@ func (b *Inboxes) checkSpec(name string, spec Spec) error {
 }
 
 // start starts polling. The caller must hold mu or have exclusive access.
-func (b *Inboxes) start(name string, spec Spec) *poller {
-	r := &poller{spec: spec, ended: make(chan struct{})}
+func (b *Inboxes) start(name string, owned ownedSpec) *poller {
+	spec, owner := owned.Spec, owned.Owner
+	owner.Name = cmp.Or(owner.Name, "inbox")
+
+	r := &poller{spec: spec, authorize: b.cfg.Authorize, ended: make(chan struct{})}
 	var ctx context.Context
-	ctx, r.stop = context.WithCancel(b.ctx)
+	ctx, r.stop = context.WithCancel(owner.Context(b.ctx))
 	b.all[name] = r
 	go func() {
 		defer close(r.ended)
@@ -225,6 +240,12 @@ func (r *poller) scanOnce(ctx context.Context, cfg Config) (every time.Duration,
 		r.mu.Lock()
 		r.watch = w
 		r.mu.Unlock()
+	}
+
+	if r.authorize != nil && r.authorize(ctx) != nil { // the files wait, instead of failing one by one
+		return w.Every(), errs.New(errs.Denied, "inbox-paused",
+			"the inbox is paused, because the user who saved it no longer has the rights for it").
+			WithHint("restore the rights, or save the inbox again as another user")
 	}
 	return w.Every(), w.Scan(ctx)
 }

@@ -41,7 +41,7 @@ func TestPutWhileDeleted(t *testing.T) {
 		defer all.Close()
 
 		spec := inbox.Spec{Location: "file://" + dir, Pattern: "{source}.csv", Table: "t", Every: "1s", Settle: "0s"}
-		if _, err := all.Put("lab", spec); err != nil {
+		if _, err := all.Put(t.Context(), "lab", spec); err != nil {
 			t.Fatal(err)
 		}
 
@@ -52,7 +52,7 @@ func TestPutWhileDeleted(t *testing.T) {
 		synctest.Wait() // for the load
 		spec.Pattern = "{source}.txt"
 		go func() {
-			_, err := all.Put("lab", spec)
+			_, err := all.Put(t.Context(), "lab", spec)
 			put <- err
 		}()
 

@@ -119,7 +119,7 @@ func TestLocationsAreChecked(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		_, err = all.Put("lab", inbox.Spec{Location: c.location, Pattern: "{source}.csv", Table: "t"})
+		_, err = all.Put(t.Context(), "lab", inbox.Spec{Location: c.location, Pattern: "{source}.csv", Table: "t"})
 		if code := cmp.Or(errs.As(err), &errs.Error{}).Code; code != c.code {
 			t.Errorf("%s: %v", c.location, err)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -17,6 +18,7 @@ type Change struct {
 	Rights   *access.Rights
 	Snapshot *catalog.Snapshot
 	Params   map[string]any
+	Guesses  *throttle.Lanes // of current passwords, by caller
 
 	Warnings []sqlparse.Warning // of the last run of the edit
 }

@@ -78,10 +78,12 @@ func (c *Change) verify(ctx context.Context, name string, old *sqlparse.Secret) 
 	if err != nil {
 		return err
 	}
-	if ok, err := password.Verify(ctx, u.PasswordHash, plain); ok || err != nil {
-		return err
-	}
-	return refusal
+	return c.Guesses.Do(ctx, c.Rights.Principal().Owner(), func() error {
+		if ok, err := password.Verify(ctx, u.PasswordHash, plain); ok || err != nil {
+			return err
+		}
+		return refusal
+	})
 }
 
 // hash returns "" if there is no password.

@@ -31,7 +31,11 @@ func maskNames(view access.TableView) map[uint32]string {
 func maskExpr(column *expr.Column, how access.Masking, key string) (expr.Expr, error) {
 	switch how.Method {
 	case access.MaskHash:
-		return callOnText(expr.KeyedHash, column, &expr.Literal{Value: schema.TextValue(key)})
+		text, err := canonical(column)
+		if err != nil {
+			return nil, err
+		}
+		return expr.NewCall(expr.KeyedHash, text, &expr.Literal{Value: schema.TextValue(key)})
 	case access.MaskFirst:
 		return callOnText("left", column, literal.Int(int64(how.Length)))
 	case access.MaskYear:
@@ -41,6 +45,26 @@ func maskExpr(column *expr.Column, how access.Masking, key string) (expr.Expr, e
 		return expr.NewCall("date_trunc", &expr.Literal{Value: schema.TextValue("year")}, column)
 	}
 	return &expr.Literal{Value: schema.NullValue(column.Typ)}, nil
+}
+
+// canonical returns a form of a column whose text survives widening: 10, 10.0 and 10.00 are all "10", and midnight is
+// its date.
+func canonical(column *expr.Column) (e expr.Expr, err error) {
+	var padding []string
+	switch t := column.Typ; {
+	case t.Kind == schema.Decimal && t.Scale > 0:
+		padding = []string{"0", "."}
+	case t.Kind == schema.Timestamp:
+		padding = []string{" 00:00:00"}
+	}
+
+	e = column
+	for _, suffix := range padding {
+		if e, err = callOnText("rtrim", e, &expr.Literal{Value: schema.TextValue(suffix)}); err != nil {
+			return nil, err
+		}
+	}
+	return e, nil
 }
 
 func callOnText(name string, column, argument expr.Expr) (_ expr.Expr, err error) {

@@ -1,4 +1,4 @@
-package auth
+package throttle
 
 import (
 	"context"
@@ -7,18 +7,17 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/assaydb/assay/raft/access/password"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 func TestThrottleSlowsWithoutLockingOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var th throttle
+		var th Lanes
 		guesses := 0
 		wrong := func() error { guesses++; return context.Canceled }
 		signIn := func(key string) time.Duration {
 			start := time.Now()
-			if err := th.do(t.Context(), key, func() error { return nil }); err != nil {
+			if err := th.Do(t.Context(), key, func() error { return nil }); err != nil {
 				t.Errorf("%s is locked out: %v", key, err)
 			}
 			return time.Since(start)
@@ -29,7 +28,7 @@ func TestThrottleSlowsWithoutLockingOut(t *testing.T) {
 		for range 50 {
 			guessers.Go(func() {
 				for time.Now().Before(end) {
-					if errs.Is(th.do(t.Context(), "target", wrong), errs.Busy) {
+					if errs.Is(th.Do(t.Context(), "target", wrong), errs.Busy) {
 						time.Sleep(time.Second)
 					}
 				}
@@ -46,20 +45,4 @@ func TestThrottleSlowsWithoutLockingOut(t *testing.T) {
 			t.Errorf("the right password waited %s, then %s", first, second)
 		}
 	})
-}
-
-func TestOnlyCorrectPasswordsAreRemembered(t *testing.T) {
-	hash, err := password.Hash(t.Context(), "correct horse")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	var p passwordChecker
-	for plain, want := range map[string]bool{"correct horse": true, "wrong horse": false} {
-		before := p.remembers(hash, plain)
-		err := p.check(t.Context(), hash, plain, Origin{})
-		if before || (err == nil) != want || p.remembers(hash, plain) != want || p.remembers("new hash", plain) {
-			t.Errorf("%s: %v", plain, err)
-		}
-	}
 }

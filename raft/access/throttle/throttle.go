@@ -1,4 +1,5 @@
-package auth
+// Package throttle slows down the guessing of passwords. It runs no goroutines.
+package throttle
 
 import (
 	"context"
@@ -18,12 +19,14 @@ const (
 	maxLanes      = 50_000
 )
 
-// throttle runs the attempts with the same key one at a time, and pauses between them after repeated failures.
+// Lanes runs the attempts with the same key one at a time, and pauses between them after repeated failures.
 //
 // After the fourth failure the next attempt waits 250 ms, then 500 ms, and so on up to 4 s. Attempts are delayed rather
 // than refused, so the right password still works while somebody guesses. Parallel guesses gain nothing because they
 // share the lane. A success does not reset the count, or a busy legitimate client would clear the way for the guesser.
-type throttle struct {
+//
+// The zero value is ready for concurrent use.
+type Lanes struct {
 	mu    sync.Mutex
 	lanes map[string]*lane
 }
@@ -35,9 +38,9 @@ type lane struct {
 	lastFailure time.Time
 }
 
-// do runs attempt when it is its turn. Every error counts as a failure, or a guesser could hang up whenever the answer
+// Do runs attempt when it is its turn. Every error counts as a failure, or a guesser could hang up whenever the answer
 // is not immediate.
-func (t *throttle) do(ctx context.Context, key string, attempt func() error) error {
+func (t *Lanes) Do(ctx context.Context, key string, attempt func() error) error {
 	l := t.enter(key)
 	if l == nil {
 		return errThrottled()
@@ -71,7 +74,7 @@ func (t *throttle) do(ctx context.Context, key string, attempt func() error) err
 }
 
 // enter joins the lane of a key, or returns nil if it is full.
-func (t *throttle) enter(key string) *lane {
+func (t *Lanes) enter(key string) *lane {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	l := t.lanes[key]
@@ -91,7 +94,7 @@ func (t *throttle) enter(key string) *lane {
 	return l
 }
 
-func (t *throttle) leave(key string, l *lane) {
+func (t *Lanes) leave(key string, l *lane) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if l.attempts--; l.attempts == 0 && l.failures == 0 {
@@ -99,7 +102,7 @@ func (t *throttle) leave(key string, l *lane) {
 	}
 }
 
-func (t *throttle) pause(l *lane) time.Duration {
+func (t *Lanes) pause(l *lane) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if l.failures <= freeFailures {
@@ -110,7 +113,7 @@ func (t *throttle) pause(l *lane) time.Duration {
 }
 
 // makeRoom forgets an arbitrary idle lane if the table is full. Refusing new keys instead would lock everybody out.
-func (t *throttle) makeRoom() {
+func (t *Lanes) makeRoom() {
 	if t.lanes == nil {
 		t.lanes = map[string]*lane{}
 	}
@@ -125,6 +128,6 @@ func (t *throttle) makeRoom() {
 }
 
 func errThrottled() error {
-	return errs.New(errs.Busy, "too-many-attempts", "too many sign-in attempts from this address are waiting").
+	return errs.New(errs.Busy, "too-many-attempts", "too many of your sign-in attempts are waiting").
 		WithHint("try again in %s; tokens and open sessions still work", maxPause)
 }

@@ -14,17 +14,23 @@ import (
 // maxReceipts bounds the receipts read to learn the magnitude of a table's values.
 const maxReceipts = 10_000
 
+// concealedDigits is the magnitude assumed for values that a sender may not read, or the widened type would reveal it.
+// It covers every BIGINT, and leaves a DECIMAL(38) room for more decimals.
+const concealedDigits = 19
+
 // history implements infer.History from the receipts of a table's deliveries.
 type history struct {
 	snap   *catalog.Snapshot
 	table  *schema.Table
 	empty  bool
+	hidden bool // the sender may not read all of the table
 	priors map[string]infer.Prior
 	digits func() (map[string]int, bool) // memoized Loader.wholeDigits
 }
 
 func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
 	h := &history{snap: snap, table: table, empty: true, priors: priorsOf(ld.previousReceipt(ctx, snap, table))}
+	h.hidden = ld.loader.caller(ctx).Whole(table) != nil
 	h.digits = sync.OnceValues(func() (map[string]int, bool) { return ld.loader.wholeDigits(ctx, snap, table) })
 	for d := range snap.Deliveries(table.ID) {
 		if d.Rows > 0 && !d.Purged {
@@ -41,8 +47,13 @@ func (h *history) Priors() map[string]infer.Prior { return h.priors }
 
 func (h *history) WholeDigits(column int) int {
 	c := h.table.Columns[column]
+	least := 1
+	if h.hidden {
+		least = min(infer.TypeDigits(c.Type), concealedDigits)
+	}
+
 	if digits, ok := h.digits(); ok {
-		return max(1, digits[c.Name])
+		return max(least, digits[c.Name])
 	}
 	return infer.TypeDigits(c.Type)
 }

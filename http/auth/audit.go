@@ -23,6 +23,10 @@ func (id Identity) auditClient() audit.Client {
 // recordSignIn logs a check of credentials. A claimed name that is no user's is left out: it may be a password that was
 // typed into the wrong field.
 func (s *Service) recordSignIn(ctx context.Context, claimed, id Identity, err error) {
+	if !s.AuditLog().Active() {
+		return
+	}
+
 	if err != nil {
 		id = Identity{Method: claimed.Method, Origin: claimed.Origin}
 		if user, ok := s.cfg.Store.Policy().User(claimed.Name); ok {

@@ -77,6 +77,10 @@ func (s *variableSetter) characterSet(x sqlparse.Setting, v schema.Value) (schem
 		slices.Contains([]string{"utf8mb4", "utf8mb3", "utf8", "binary"}, strings.ToLower(v.S)) {
 		return system.Variables()[x.Name], nil
 	}
+	if strings.EqualFold(v.S, "latin1") || strings.EqualFold(v.S, "ascii") { // the default of clients in the C locale
+		s.onWarning(Warning{Code: "variable-ignored", Message: "all text is UTF-8, not " + v.S})
+		return system.Variables()[x.Name], nil
+	}
 	return v, sqlparse.Errorf(s.sql, x.Value.Position(), errs.Meaning, "bad-variable", 1115,
 		"the character set %q is not supported", v.String()).WithHint("all text is UTF-8; connect with utf8mb4")
 }

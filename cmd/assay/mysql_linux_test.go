@@ -3,9 +3,13 @@ package main
 import (
 	"context"
 	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
 	"math"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -145,8 +149,10 @@ func (n *mysqlNode) testCancel(t *testing.T) {
 	leave()
 	pollUntil(t, "the query is canceled", func() bool { return strings.Contains(n.log(), "query-canceled") })
 
+	pollUntil(t, "ada has left", func() bool { return !strings.Contains(root.text("SHOW PROCESSLIST"), "dashboard") })
+	n.admin(t, "ALTER USER ada WITH MAX_CONCURRENT_QUERIES 1")
 	c, id, result := begin(t.Context())
-	root.affects(0, "KILL QUERY "+id)
+	n.connect(t, "ada", "").affects(0, "KILL QUERY "+id)
 	wantMySQLError(t, <-result, "1317 (70100): Query execution was interrupted")
 	c.affects(0, "SET max_execution_time = 20")
 	c.fails("3024 (HY000): Query execution was interrupted, maximum statement execution time exceeded", endless)
@@ -166,7 +172,7 @@ func (n *mysqlNode) testLoad(t *testing.T) {
 	const all = "SELECT * FROM sent ORDER BY id"
 
 	file := "note,id\n\"a, \"\"b\"\"\",1\nc,two\nd,3\n"
-	c.affects(2, load(file, csv))
+	c.affects(2, load(file, csv)+fmt.Sprint(", @bytes = ", len(file)))
 	c.mentions("Rejected line 3", "SHOW WARNINGS")
 	c.returns("1\ta, \"b\"\n3\td", all)
 	c.mentions(fmt.Sprintf("%x", sha256.Sum256([]byte(file))), "SELECT * FROM assay.deliveries")
@@ -181,6 +187,7 @@ func (n *mysqlNode) testLoad(t *testing.T) {
 
 	c.fails("1105", load("id,note\n"+strings.Repeat("bad,row\n", 100_000), csv))
 	c.fails("1105", load("", csv))
+	c.fails("1105", load(strings.Repeat("1,cut\n", 20_000), csv)+", @bytes = 130000")
 	c.fails("1235 (42000)", "LOAD DATA INFILE 'on-the-server.csv' INTO TABLE sent")
 	n.interruptLoad(t, c)
 	c.returns("9\tC:\\new\n10\ty", all)
@@ -203,4 +210,38 @@ func (n *mysqlNode) interruptLoad(t *testing.T, root *mysqlConn) {
 	leave()
 	noError(t, err)
 	pollUntil(t, "the load ends", func() bool { return !strings.Contains(root.text("SHOW PROCESSLIST"), "sender") })
+}
+
+// A node without segments of its own serves clients, and reads go on without a leader.
+func TestMySQLQueryNode(t *testing.T) {
+	notShort(t)
+	f := newFleet(t, 3, site{flags: []string{"--mirror", "none"}})
+	m := f.grow("--role", "query", "--mysql", "127.0.0.1:0")
+	if strings.Contains(f.members[0].p.log(), "MySQL clients") {
+		t.Error("a node without --mysql accepts MySQL clients")
+	}
+
+	certificate, err := os.ReadFile(filepath.Join(m.data, mysqlCertFile))
+	noError(t, err)
+	trusted := x509.NewCertPool()
+	trusted.AppendCertsFromPEM(certificate)
+	noError(t, mysql.RegisterTLSConfig("trusted", &tls.Config{RootCAs: trusted}))
+
+	m.p.stop() // the certificate survives a restart
+	m.start()
+	f.healthy()
+	n := &mysqlNode{process: m.p, address: mysqlAddress(t, m.p)}
+	c := n.connect(t, "anyone", "tls=trusted&allowAllFiles=true")
+	c.affects(2, "LOAD DATA LOCAL INFILE '"+localFile(t, "a,b\n1,2\n3,4\n")+"' INTO TABLE t")
+	c.returns("14", "SELECT SUM(a * b) FROM t")
+	if out, _ := f.try("doctor", "--url", m.url); !strings.Contains(out, "jdbc:mariadb://"+n.address+"/assay") {
+		t.Errorf("the doctor says:\n%s", out)
+	}
+
+	for _, other := range f.members[:3] {
+		other.p.kill()
+	}
+	c.returns("t", "SHOW TABLES LIKE 't'")
+	m.p.stop()
+	c.awaitEnd()
 }

@@ -19,6 +19,8 @@ import (
 
 const (
 	defaultIdleTimeout = 8 * time.Hour // @@wait_timeout
+	maxWriteTimeout    = 10 * time.Minute
+	killGrace          = 30 * time.Second // after KILL QUERY, for a command that waits for its client
 	recheckEvery       = time.Second
 	closeGrace         = 2 * time.Second // for a canceled command to tell its client why
 )
@@ -134,7 +136,7 @@ func (c *connection) admit(ctx context.Context) (*quota.Account, error) {
 // serveCommand reads and answers one command. An error ends the connection.
 func (c *connection) serveCommand() error {
 	c.process.SetCommand("Sleep")
-	c.wire.WriteTimeout = c.timeout("net_write_timeout", protocol.StallTimeout)
+	c.wire.WriteTimeout = min(c.timeout("net_write_timeout", protocol.StallTimeout), maxWriteTimeout)
 	command, body, err := c.wire.ReadCommand(maxCommandBytes, c.timeout("wait_timeout", defaultIdleTimeout))
 	switch {
 	case err != nil:
@@ -210,6 +212,11 @@ func (c *connection) acknowledge(err error) error {
 func (c *connection) interrupt() {
 	if cancel := c.command.Load(); cancel != nil {
 		(*cancel)(errs.New(errs.Canceled, "query-canceled", "the statement was canceled by KILL QUERY"))
+		time.AfterFunc(killGrace, func() {
+			if c.command.Load() == cancel {
+				c.end(nil)
+			}
+		})
 	}
 }
 

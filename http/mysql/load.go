@@ -52,7 +52,7 @@ func (c *connection) receive(ctx context.Context, stmt *sqlparse.LoadData) (*ing
 		return nil, err
 	}
 	file := c.wire.RequestFile(stmt.File)
-	defer io.Copy(io.Discard, file) //nolint:errcheck // clients send it all before they listen; an error sticks
+	defer c.skipRest(file)
 	defer release()
 
 	table, _ := caller.Table(req.Table) // nil if the load creates it
@@ -61,6 +61,13 @@ func (c *connection) receive(ctx context.Context, stmt *sqlparse.LoadData) (*ing
 		return nil, err
 	}
 	return c.cfg.Loader.Load(ctx, req)
+}
+
+// skipRest reads what is left of a refused file, because clients send it all before they listen.
+func (c *connection) skipRest(file io.Reader) {
+	if _, err := io.CopyN(io.Discard, file, c.cfg.MaxUpload); err == nil {
+		c.end(nil)
+	}
 }
 
 // checkLoad refuses what it can before the file is sent.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -22,6 +23,8 @@ const (
 	maxScriptBytes = 256 << 10              // the limit of one statement, so the parser refuses longer texts
 	flushEvery     = 500 * time.Millisecond // how long the rows of a slow query stay buffered
 )
+
+var beginsWithKill = regexp.MustCompile(`(?i)^\s*kill\s`)
 
 // runScript runs the statements of a COM_QUERY until one fails. Clients must opt in to sending several.
 func (c *connection) runScript(ctx context.Context, text string) error {
@@ -107,6 +110,9 @@ func (c *connection) query(
 func (c *connection) start(ctx context.Context, req *planner.Request) (*planner.Result, *quota.Account, error) {
 	var slot *quota.Reservation
 	account, err := c.admit(ctx)
+	if beginsWithKill.MatchString(req.SQL) { // a user at the limit of concurrent queries must be able to stop one
+		account = &quota.Account{}
+	}
 	if err == nil {
 		slot, err = account.Reserve()
 	}

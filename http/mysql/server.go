@@ -20,7 +20,7 @@ import (
 
 const (
 	maxConnections  = 4096
-	maxCommandBytes = 64 << 20 // @@max_allowed_packet
+	maxCommandBytes = 4 << 20 // also of all prepared statements of a connection, with their long data
 )
 
 // Config holds the components that a Server exposes. All are required.
@@ -46,11 +46,12 @@ type Shared interface {
 
 // Server accepts MySQL clients.
 type Server struct {
-	cfg      Config
-	listener net.Listener
-	started  time.Time
-	open     atomic.Int64
-	running  sync.WaitGroup
+	cfg            Config
+	listener       net.Listener
+	started        time.Time
+	open           atomic.Int64
+	users, signIns shares
+	running        sync.WaitGroup
 
 	draining, aborted context.Context
 	drain             context.CancelFunc

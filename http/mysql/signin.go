@@ -24,6 +24,12 @@ func (c *connection) handshake() error {
 	if c.open.Add(1) > maxConnections {
 		return newError(errs.Busy, "too-many-connections", 1040, "the limit is %d per node", maxConnections)
 	}
+	release, err := c.signIns.acquire(c.origin().Address.String())
+	if err != nil {
+		return err
+	}
+	defer release()
+
 	return c.signIn(func() (err error) {
 		c.login, err = c.wire.Greet(c.id, system.ServerVersion, c.cfg.TLS)
 		return err
@@ -44,11 +50,13 @@ func (c *connection) signIn(readLogin func() error) error {
 		err = cmp.Or(c.cfg.Shared.Meter().Account(nobody, c.origin().Address).Request(), err)
 	}
 	ctx := c.contextFor(id)
-	if c.log(ctx, "sign-in", start, err); err != nil {
+	if c.log(ctx, "sign-in", start, err, "tls", c.origin().Secure); err != nil {
 		return err
 	}
 
-	c.register(id)
+	if err := c.register(id); err != nil {
+		return err
+	}
 	c.resetSession()
 	if c.login.Database == "" || c.login.Database == system.Database {
 		return c.acknowledge(nil)
@@ -61,7 +69,7 @@ func (c *connection) signIn(readLogin func() error) error {
 func (c *connection) authenticate(ctx context.Context) (auth.Identity, error) {
 	login, from, users := c.login, c.origin(), c.cfg.Auth
 	if !from.Secure && (!from.Local || c.cfg.TLS.ClientAuth == tls.RequireAndVerifyClientCert) {
-		return auth.Identity{}, newError(errs.Denied, "tls-required", 3159, "turn on TLS (SSL) in the client")
+		return c.refuse(ctx, newError(errs.Denied, "tls-required", 3159, "turn on TLS (SSL) in the client"))
 	}
 
 	if login.IsNative() {
@@ -74,7 +82,7 @@ func (c *connection) authenticate(ctx context.Context) (auth.Identity, error) {
 	open := users.IsOpen(ctx)
 	secret, err := c.wire.AskPassword(login, !open)
 	if err != nil {
-		return auth.Identity{}, err
+		return c.refuse(ctx, errs.New(errs.Unauthed, "bad-token", "neither a valid token nor a password: %w", err))
 	}
 	if secret == "" && !open && from.Secure && len(login.TLS.VerifiedChains) > 0 {
 		id, err := users.VerifyCertificate(ctx, login.TLS.VerifiedChains[0][0], from)
@@ -82,6 +90,16 @@ func (c *connection) authenticate(ctx context.Context) (auth.Identity, error) {
 	}
 	id, err := users.Verify(ctx, login.User, secret, from)
 	return id, accessDenied(err)
+}
+
+// refuse audits a sign-in that ends before a secret is verified. An unknown name may be a misplaced password.
+func (c *connection) refuse(ctx context.Context, err error) (auth.Identity, error) {
+	entry := audit.Entry{Action: "sign in"}
+	if user, ok := c.cfg.Auth.Store().Policy().User(c.login.User); ok {
+		entry.User = user.Name
+	}
+	c.cfg.Auth.AuditLog().RecordRepeating(ctx, entry, err)
+	return auth.Identity{}, err
 }
 
 // accessDenied gives a refusal the number by which clients know a failed sign-in.
@@ -94,15 +112,25 @@ func accessDenied(err error) error {
 	return &e
 }
 
-func (c *connection) register(id auth.Identity) {
+func (c *connection) register(id auth.Identity) error {
 	c.disconnect()
+	release, err := c.users.acquire(id.Principal().Owner())
+	if err != nil {
+		return err
+	}
+
 	c.identity.Store(&id)
 	c.process = &planner.Connection{
 		ID: c.id, Principal: id.Principal(), Host: c.socket.RemoteAddr().String(), Program: c.program(),
 		Interrupt: c.interrupt,
 		Close:     func() { c.end(errs.New(errs.Canceled, "query-canceled", "the connection was ended by KILL")) },
 	}
-	c.disconnect = c.cfg.Engine.Connect(c.process)
+	disconnect := c.cfg.Engine.Connect(c.process)
+	c.disconnect = func() {
+		disconnect()
+		release()
+	}
+	return nil
 }
 
 func (c *connection) contextFor(id auth.Identity) context.Context {

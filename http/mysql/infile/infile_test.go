@@ -59,6 +59,8 @@ func TestRefusals(t *testing.T) {
 		"LINES STARTING BY 'x'":     "STARTING BY",
 		"LINES TERMINATED BY '|'":   "lines must be",
 		"FIELDS TERMINATED BY '||'": "single bytes",
+		"SET @bytes = 2":            "sent 1 bytes",
+		"FIELDS ESCAPED BY '!'":     "escapes need",
 		"IGNORE 1":                  "expected LINES",
 	} {
 		if _, err := upload(clauses, "1"); err == nil || !strings.Contains(err.Error(), want) {

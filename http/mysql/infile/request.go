@@ -59,7 +59,7 @@ func Request(stmt *sqlparse.LoadData, zone *time.Location) (*ingest.Request, err
 
 func check(stmt *sqlparse.LoadData) error {
 	for name := range stmt.Options {
-		if known := ingest.RequestParameters(); !slices.Contains(known, name) {
+		if known := append(ingest.RequestParameters(), sizeOption); !slices.Contains(known, name) {
 			return errs.New(errs.Invalid, "unknown-parameter", "an upload has no parameter %q", name).
 				Suggest(sqlparse.Nearest(name, known)...)
 		}
@@ -78,6 +78,9 @@ func valueOr(given *string, fallback string) string { return *cmp.Or(given, &fal
 
 // Attach makes file the request's body and settles what depends on its first lines. table is nil if it is new.
 func Attach(req *ingest.Request, stmt *sqlparse.LoadData, table *schema.Table, file io.Reader) error {
+	if size, ok := stmt.Options[sizeOption]; ok {
+		file = &sizedReader{file: file, declared: size}
+	}
 	in := bufio.NewReaderSize(file, 64<<10)
 	head, err := in.Peek(in.Size())
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -89,7 +92,7 @@ func Attach(req *ingest.Request, stmt *sqlparse.LoadData, table *schema.Table, f
 
 	o := &req.Options
 	isText := bytes.IndexByte(head, 0) < 0 && cmp.Or(o.Format, "csv") == "csv"
-	lines := strings.Split(string(head), "\n")
+	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(head)), "\n")
 	line := lines[min(max(stmt.IgnoreLines, 1), int64(len(lines)))-1]
 	if isText && o.Delimiter == "" && (strings.Contains(line, "\t") || len(stmt.Columns) == 1) {
 		o.Delimiter = "\t"
@@ -103,14 +106,25 @@ func Attach(req *ingest.Request, stmt *sqlparse.LoadData, table *schema.Table, f
 		o.Trailer, o.Filler = cmp.Or(o.Trailer, "0"), "keep" // as in MySQL, every other line is a record
 	}
 
-	req.Body = in
-	if escape := valueOr(stmt.Escape, `\`); isText && len(o.Delimiter) == 1 && escape != "" && escape != o.Quote {
+	return setBody(req, stmt, in, isText)
+}
+
+// setBody resolves escapes if the layout of the file is known.
+func setBody(req *ingest.Request, stmt *sqlparse.LoadData, in *bufio.Reader, isText bool) error {
+	o, escape := &req.Options, valueOr(stmt.Escape, `\`)
+	switch req.Body = in; {
+	case escape == "" || escape == o.Quote:
+	case isText && len(o.Delimiter) == 1:
 		u := &unescaper{in: in, delimiter: o.Delimiter[0], escape: escape[0], quote: '"'}
 		if len(o.Quote) == 1 {
 			u.quote = o.Quote[0]
 		}
 		u.enclosed = o.Quote != "none" && (o.Quote != "" || u.delimiter != '\t')
 		req.Body, o.Quote, o.Escape = u, string(u.quote), `""`
+	case stmt.Escape != nil || stmt.Delimiter != nil:
+		return errs.New(errs.Invalid, "bad-option",
+			"escapes need FIELDS TERMINATED BY and a text file that is neither compressed nor UTF-16").
+			WithHint("write ESCAPED BY '' if the file has none")
 	}
 	return nil
 }

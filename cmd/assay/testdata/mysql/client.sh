@@ -59,9 +59,9 @@ odbc) # isql prepares every statement, and prints nothing for NULL or a fraction
 	{ printf 'help\nhelp labs\n'; statements; } |
 		"$tools/bin/isql" -k "$source;UID=$DB_USER;PWD=$MYSQL_PWD;SSLMODE=$SSL_MODE" -b -v -x0x09 |
 		sed '/^$/d; s/\t$/\tNULL/; s/\(:[0-9][0-9]\)\t/\1.000000\t/' ;;
-pandas)
+pandas) # mysql_native_password is a plugin that comes with the mysql client
 	need "$superset/bin/python"
-	"$superset/bin/python" read_frame.py ;;
+	LIBMYSQL_PLUGIN_DIR=$tools/lib/plugin "$superset/bin/python" read_frame.py ;;
 dbplyr)
 	need "$tools/bin/Rscript"
 	"$tools/bin/Rscript" dbplyr.R ;;

@@ -1,8 +1,9 @@
 suppressMessages({ library(DBI); library(dplyr) })
 env <- Sys.getenv
+options <- file.path(env("WORK"), "my.cnf")
+writeLines(c("[client]", paste0("ssl-mode=", env("SSL_MODE"))), options)
 db <- dbConnect(RMariaDB::MariaDB(), host = "127.0.0.1", port = as.integer(env("DB_PORT")), dbname = "assay",
-                user = env("DB_USER"), password = env("MYSQL_PWD"), group = NULL,
-                client.flag = if (env("DB_TLS") == "true") RMariaDB::CLIENT_SSL else 0)
+                user = env("DB_USER"), password = env("MYSQL_PWD"), default.file = options)
 
 writeLines(dbListTables(db))
 writeLines(with(dbGetQuery(db, "SHOW COLUMNS FROM labs"), paste(Field, Type)))

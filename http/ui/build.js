@@ -41,6 +41,16 @@ ${preloads.map(({ path }) => `<link rel="modulepreload" href="${url(path)}">`).j
 `,
 );
 
+const packages = new Set(
+  Object.keys(metafile.inputs).flatMap((path) => path.match(/^node_modules\/(?:@[^/]+\/)?[^/]+/) ?? []),
+);
+const notices = [...packages].sort().flatMap((dir) =>
+  readdirSync(dir)
+    .filter((name) => /^licen[sc]e/i.test(name))
+    .map((name) => `== ${dir}\n\n${readFileSync(`${dir}/${name}`)}`),
+);
+files.set("LICENSES.txt", notices.join("\n").replaceAll("\r", ""));
+
 // Contents are compared unpacked, because versions of Brotli pack differently.
 function stored(name) {
   if (!existsSync(`dist/${name}`)) return undefined;

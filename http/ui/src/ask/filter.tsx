@@ -59,7 +59,8 @@ function ValueField({ table, filter, onChange }: Props) {
   const type = typeOf(table.columns, filter.column);
   const kind = filter.by ? "text" : isNumeric(type) ? "number" : isTemporal(type) ? "date" : undefined;
   const column = quoteName(filter.column);
-  const sql = `SELECT DISTINCT ${column} FROM ${quoteName(table.name)} WHERE ${column} IS NOT NULL LIMIT ${MAX_CHOICES + 1}`;
+  const sql =
+    `SELECT DISTINCT ${column} FROM ${quoteName(table.name)} ` + `WHERE ${column} IS NOT NULL LIMIT ${MAX_CHOICES + 1}`;
   const { data: values } = useLoad(
     async (abort) => (kind ? undefined : (await selectRows({ sql }, abort)).rows.map(String).sort()),
     [sql],

@@ -1,4 +1,4 @@
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { Cell } from "../api/arrow";
 import { read, v1 } from "../api/http";
 import type { Table } from "../api/types";
@@ -36,7 +36,7 @@ function Workspace({ tables, table }: { tables: Table[]; table: Table }) {
   const sql = toSQL(question, table);
   const ask = (next: Question) => navigate(linkTo("ask", { table: table.name, q: JSON.stringify(next) }));
   const units = Object.entries(useLoad(() => read<Values>(v1`/tables/${table.name}/units`), [table.name]).data ?? {});
-  useEffect(() => redirect(linkWith({ table: table.name })), [table.name]); // a shared link must name its table
+  useLayoutEffect(() => redirect(linkWith({ table: table.name })), [table.name]); // a shared link must name its table
 
   function drill(row: Cell[]) {
     const narrowed = narrowTo(question, row);

@@ -40,6 +40,18 @@ function arrange({ rows, columns, spec }: Drawing) {
   };
 }
 
+/** Without a margin, uPlot draws only one of the points that share the last x. */
+function padded(_: uPlot, min: number, max: number): uPlot.Range.MinMax {
+  const margin = (max - min) / 50 || 1;
+  return [min - margin, max + margin];
+}
+
+/** ISO dates, because 2/3 means different days to different readers. */
+function timeTicks(_: uPlot, seconds: number[]): string[] {
+  const length = seconds.every((s) => s % 86_400 === 0) ? 10 : 19;
+  return seconds.map((s) => new Date(s * 1000).toISOString().slice(0, length).replace("T", "\n"));
+}
+
 function draw(box: HTMLElement, xName: string, { scatter, time, labels, places, series }: ReturnType<typeof arrange>) {
   const grid = { stroke: "#7b879433", width: 1 };
   const axis = { stroke: () => getComputedStyle(box).color, grid, ticks: grid };
@@ -69,10 +81,11 @@ function draw(box: HTMLElement, xName: string, { scatter, time, labels, places, 
       width: box.clientWidth,
       height: HEIGHT,
       padding: [12, 40, 0, 0],
-      scales: { x: { time } },
+      scales: { x: { time, range: padded } },
+      cursor: { drag: { x: !scatter } },
       tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), "Etc/UTC"),
       axes: [
-        { ...axis, ...(fits ? ownLabels : !time && { values: ticks }) },
+        { ...axis, ...(fits ? ownLabels : { space: 90, values: time ? timeTicks : ticks }) },
         {
           ...axis,
           values: ticks,

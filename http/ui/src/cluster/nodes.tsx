@@ -1,5 +1,5 @@
 import { call, v1 } from "../api/http";
-import { formatBytes, sentence } from "../lib/format";
+import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../lib/load";
 import { t } from "../text/en";
 import { Action, Confirm } from "../widgets/form";
@@ -15,7 +15,7 @@ export interface Member {
   address?: string;
   problem?: string;
   version?: string;
-  held?: { bytes?: number };
+  held?: { files: number };
   disk?: { free: number };
 }
 
@@ -95,7 +95,7 @@ export function Nodes({ members, leader, reload }: { members: Member[]; leader: 
           ],
           [t.cluster.role, (n) => (n.id === leader ? t.cluster.leader : n.voter ? t.cluster.voter : t.cluster.member)],
           [t.cluster.address, (n) => n.address],
-          [t.cluster.stores, (n) => n.held?.bytes && formatBytes(n.held.bytes)],
+          [t.cluster.files, (n) => n.held && formatCount(n.held.files)],
           [t.cluster.freeDisk, (n) => n.disk && formatBytes(n.disk.free)],
           [t.cluster.version, (n) => n.version],
         ]}

@@ -33,7 +33,7 @@ export function ClusterScreen() {
           <>
             {!value.error && (
               <Notice tone={toneOf(cluster.state) ?? "info"}>
-                <b>{sentence(cluster.health)}</b>
+                <b>{sentence(cluster.health.replace(/ \((connect to|and \d+ more)[^)]*\)/g, ""))}</b>
                 {cluster.problems
                   .filter((p) => !cluster.health.includes(p.do))
                   .map((p) => (

@@ -1,6 +1,8 @@
+import type { Delivery } from "../api/types";
 import { formatPeriod, isMonth, monthsOf } from "../lib/format";
 import { unique } from "../lib/lists";
 import { linkTo, linkWith, route } from "../lib/route";
+import { dropTarget } from "../send/dropped";
 import { t } from "../text/en";
 import { Card } from "../widgets/layout";
 import { Badge, Notice, toneOf } from "../widgets/notice";
@@ -19,10 +21,11 @@ interface Props {
   table: string;
   source: string;
   slots: Slot[];
+  held: Delivery[];
   loading: (string | undefined)[];
 }
 
-export function Calendar({ table, source, slots, loading }: Props) {
+export function Calendar({ table, source, slots, held, loading }: Props) {
   const latest =
     slots
       .map((slot) => slot.period)
@@ -54,23 +57,34 @@ export function Calendar({ table, source, slots, loading }: Props) {
           <Month
             period={period}
             slot={slots.find((slot) => slot.period === period)}
+            heldID={held.find((d) => d.period === period)?.delivery_id}
             loading={loading.includes(period)}
             send={linkTo("send", { table, source, period })}
           />
         ))}
       </div>
+      <small class="muted">{t.deliveries.dropHint}</small>
     </Card>
   );
 }
 
-function Month({ period, slot, loading, send }: { period: string; slot?: Slot; loading: boolean; send: string }) {
-  const id = slot?.deliveries?.[0];
+interface MonthProps {
+  period: string;
+  slot?: Slot;
+  heldID?: string;
+  loading: boolean;
+  send: string;
+}
+
+function Month({ period, slot, heldID, loading, send }: MonthProps) {
+  const id = slot?.deliveries?.[0] ?? heldID;
   const state = loading ? "loading" : slot?.state;
   const marks = slot?.marks?.filter((mark) => toneOf(mark) && mark !== state) ?? [];
 
   return (
     <a
       class="month"
+      {...dropTarget(send)}
       data-tone={slot?.rejected ? "warn" : toneOf(state ?? "")}
       href={id ? linkTo("receipt", { id }) : send}
     >

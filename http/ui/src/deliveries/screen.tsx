@@ -1,6 +1,6 @@
 import { v1 } from "../api/http";
 import { loadableSources } from "../api/me";
-import type { Job, Table } from "../api/types";
+import type { Delivery, Job, Table } from "../api/types";
 import { unique } from "../lib/lists";
 import { useList, useTables } from "../lib/load";
 import { linkTo, navigate, route, setParams } from "../lib/route";
@@ -42,6 +42,7 @@ function Overview({ tables, table }: { tables: string[]; table: string }) {
   const sources = own ?? unique(all.data?.map((slot) => slot.source).filter(Boolean) ?? []);
   const source = params.source ?? sources[0] ?? "";
   const loading = jobs.data?.filter(({ subject }) => subject?.table === table && subject.source === source) ?? [];
+  const held = useList<Delivery>(v1`/tables/${table}/deliveries`, { source, state: "held" }, 6 * REFRESH_MS);
   const unfinished = recall("sending", "");
 
   return (
@@ -81,6 +82,7 @@ function Overview({ tables, table }: { tables: string[]; table: string }) {
               table={table}
               source={source}
               slots={slots.filter((slot) => slot.source === source)}
+              held={held.data ?? []}
               loading={loading.map((job) => job.subject?.period)}
             />
             <DeliveryHistory table={table} source={source} refreshMs={REFRESH_MS} />

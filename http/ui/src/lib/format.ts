@@ -6,7 +6,7 @@ export const formatCount = (n: number) => n.toLocaleString(t.locale);
 
 export function formatBytes(n: number): string {
   const power = Math.min(5, Math.floor(Math.log10(Math.max(n, 1)) / 3));
-  return `${(n / 1000 ** power).toFixed(power && 1)} ${["B", "kB", "MB", "GB", "TB", "PB"][power]}`;
+  return `${(n / 1000 ** power).toFixed(power && 1)}\u00a0${["B", "kB", "MB", "GB", "TB", "PB"][power]}`;
 }
 
 /** Formats the time of an event in the browser's zone, which it names. */

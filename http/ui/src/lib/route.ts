@@ -23,6 +23,9 @@ export function navigate(hash: string) {
 
 /** Navigates without adding a step for Back. */
 export function redirect(hash: string) {
+  // hashchange fires late. If the user has just followed a link, the old screen must not pull them back.
+  if (JSON.stringify(parseRoute(location.hash)) !== JSON.stringify(route.value)) return;
+
   history.replaceState(null, "", hash);
   route.value = parseRoute(hash);
 }

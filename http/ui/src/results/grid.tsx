@@ -43,7 +43,7 @@ function Heading({ head, index }: { head: Rows; index: number }) {
   const { name, type } = head.columns[index];
   const width = useMemo(() => Math.min(40, Math.max(4, ...head.rows.map((row) => row[index]?.length ?? 0))), [head]);
   return (
-    <th class={isNumeric(type) ? "number" : ""} style={{ width: `${width + 4}ch` }}>
+    <th class={isNumeric(type) ? "number" : ""} style={{ minWidth: `${width + 4}ch` }}>
       {name}
       <small>{type === "TIMESTAMP" ? `${type} · UTC` : type}</small>
     </th>

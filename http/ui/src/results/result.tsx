@@ -26,7 +26,15 @@ interface Props extends Pick<ChartOptions, "onPick" | "keys"> {
 
 /** Runs a statement and shows its result. Leaving stops it. */
 export function LiveResult(props: Props) {
-  return <Pending {...props} wait={(abort, report) => runQuery(props.statement, abort, report)} />;
+  const [attempt, setAttempt] = useState(0);
+  return (
+    <Pending
+      {...props}
+      key={attempt}
+      retry={() => setAttempt(attempt + 1)}
+      wait={(abort, report) => runQuery(props.statement, abort, report)}
+    />
+  );
 }
 
 /** Shows a query that was started earlier. Leaving does not stop it. */
@@ -34,14 +42,19 @@ export function StoredResult(props: Props & { id: string }) {
   return <Pending {...props} wait={(abort, report) => follow(v1`/queries/${props.id}`, abort, report)} />;
 }
 
-function Pending({ wait, ...props }: Props & { wait(abort: AbortSignal, report: (q: Query) => void): Promise<Query> }) {
+interface PendingProps extends Props {
+  wait(abort: AbortSignal, report: (q: Query) => void): Promise<Query>;
+  retry?(): void;
+}
+
+function Pending({ wait, retry, ...props }: PendingProps) {
   const [running, setRunning] = useState<Query | null>(null);
   const { data, error } = useLoad(async (abort) => {
     const query = await wait(abort, setRunning);
     return { query, head: await readRows(query.id, 0, PAGE_ROWS) };
   }, []);
 
-  if (error) return <Failure error={error} />;
+  if (error) return <Failure error={error} retry={retry} />;
   if (data) return <Finished {...props} {...data} />;
 
   const label = running?.state === "QUEUED" ? t.results.queued : `${t.results.running} ${effort(running)}`;
@@ -78,7 +91,7 @@ function Finished({ query, head, statement, initial, onPick, keys }: Props & { q
 
   return (
     <Card
-      title={t.rows(query.rows)}
+      title={t.results.size(query.rows, head.columns.length)}
       actions={
         <>
           {can("select") && <Sharing statement={statement} spec={spec} />}

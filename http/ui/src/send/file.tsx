@@ -7,6 +7,7 @@ import { linkWith, redirect, route } from "../lib/route";
 import { t } from "../text/en";
 import { Card } from "../widgets/layout";
 import { Failure, Progress } from "../widgets/notice";
+import { takeDroppedFile } from "./dropped";
 import { fingerprintOf, newTransfer, type StoredUpload, type Transfer } from "./transfer";
 
 function DropZone({ label, onFile }: { label: string; onFile(file: File): void }) {
@@ -59,9 +60,15 @@ export function FileStep({ children }: { children: (id: string, file: StoredUplo
   const { file, sent = 0, paused } = transfer;
   const upload = stored.data;
 
+  useEffect(() => {
+    const dropped = takeDroppedFile();
+    if (dropped) transfer.send(dropped);
+  }, []);
+
   function discard() {
     transfer.reset();
-    if (id) call("DELETE", v1`/uploads/${id}`).catch(() => {}); // it expires anyway
+    // A failure does not matter: the upload expires.
+    if (id) call("DELETE", v1`/uploads/${id}`, { headers: { "Tus-Resumable": "1.0.0" } }).catch(() => {});
     redirect(linkWith({ upload: "", force: "", max_rejects: "", columns: "" }));
   }
 

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { call, follow, type Params, type Problem, problemOf, read, v1 } from "../api/http";
 import type { Job, Preview, Receipt, Table } from "../api/types";
 import { Findings, plainWords, TechnicalNotes } from "../deliveries/findings";
+import { formatPeriod } from "../lib/format";
 import { useLoad } from "../lib/load";
 import { linkTo, linkWith, redirect, route, setParams } from "../lib/route";
 import { t } from "../text/en";
@@ -80,16 +81,16 @@ function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
 
 function Refusal({ problem: { code, detail, hint = "", status = 500 }, retry }: { problem: Problem; retry(): void }) {
   const tooMany = code === "too-many-rejects";
-  const headline = tooMany ? t.send.tooMany : code === "other-period" ? t.send.otherMonth : t.send.refused;
+  const month = code === "other-period" && /bytes of (.+?) \(/.exec(detail)?.[1];
+  const headline = tooMany ? t.send.tooMany : month ? t.send.otherMonth(formatPeriod(month)) : t.send.refused;
   const summary = detail.split("all problems, by column:\n").at(-1)!;
+  const reasons = summary.split("\n").filter((line) => !/^\s*(note:|proposed )/.test(line));
 
   return (
     <>
       <Notice tone="bad">
         <b>{headline}</b>
-        {summary.split("\n").map((line) => (
-          <p>{plainWords(line.trim())}</p>
-        ))}
+        {!month && reasons.map((line) => <p>{plainWords(line.trim())}</p>)}
       </Notice>
       {tooMany && (
         <a class="button" href={linkWith({ max_rejects: "100%" })}>

@@ -24,7 +24,7 @@ export const screens = new Map<string, Screen>(
     ask: { label: t.shell.ask, rights: ["select"], load: async () => (await analyzing()).AskScreen },
     sql: {
       label: t.shell.sql,
-      rights: ["select", "audit"],
+      rights: ["select"],
       load: async () => (await import("../sql/screen")).SqlScreen,
     },
     charts: { label: t.shell.savedCharts, rights: ["select"], load: async () => (await analyzing()).SavedScreen },

@@ -1,5 +1,5 @@
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { linkWith, parseRoute, redirect, route } from "../lib/route";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { linkWith, redirect, route } from "../lib/route";
 import { recall, remember } from "../lib/storage";
 import { addToHistory, readHistory } from "./history";
 import { holdsPassword } from "./text";
@@ -14,25 +14,22 @@ export function useSqlDraft(example: string) {
     return typed && typed.q === q ? typed.text : (q ?? recall("draft", example));
   });
 
+  useLayoutEffect(() => () => remember("typed", null, sessionStorage), []); // it only bridges a reload
+
   const seen = useRef(q);
   useLayoutEffect(() => {
     if (q !== seen.current && q !== undefined) setText(q); // a link, or Back
     seen.current = q;
   }, [q]);
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     const timer = setTimeout(() => {
-      if (
-        holdsPassword(text) ||
-        parseRoute(location.hash).screen !== "sql" ||
-        parseRoute(location.hash).params.q !== seen.current
-      )
-        return;
+      if (holdsPassword(text) || route.value.screen !== "sql" || route.value.params.q !== q) return;
       redirect(linkWith({ q: text }));
       remember("typed", null, sessionStorage);
     }, URL_DELAY_MS);
     return () => clearTimeout(timer);
-  }, [text]);
+  }, [text, q]);
 
   function edit(next: string) {
     setText(next);

@@ -25,6 +25,13 @@ interface Props {
 const language = new Compartment();
 const underline = new Compartment();
 
+/** Left to itself, Chrome carries the color of overtyped text along in a style attribute, which our policy forbids. */
+function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  if (inputType !== "insertText" || !data || view.state.selection.main.empty) return false;
+  view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+  return true;
+}
+
 function createView(parent: HTMLElement, props: () => Props) {
   const run = () => {
     props().onRun();
@@ -42,6 +49,7 @@ function createView(parent: HTMLElement, props: () => Props) {
       language.of([]),
       underline.of([]),
       EditorView.lineWrapping,
+      EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
       EditorView.cspNonce.of(document.querySelector("script")?.nonce ?? ""),
       EditorView.contentAttributes.of({ "aria-label": t.sql.sqlEditor, tabindex: "0" }),
       EditorView.updateListener.of(({ docChanged, selectionSet, state }) => {

@@ -40,9 +40,9 @@ export function addToHistory(statement: Statement, id?: string) {
     );
 }
 
-export function QueryHistory() {
+export function QueryHistory({ entries }: { entries: Entry[] }) {
   const [search, setSearch] = useState("");
-  const found = readHistory().filter(
+  const found = entries.filter(
     ({ sql }, i, all) => sql !== all[i - 1]?.sql && sql.toLowerCase().includes(search.toLowerCase()),
   );
 

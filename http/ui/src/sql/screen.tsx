@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
 import { decodeRows } from "../api/arrow";
-import { problemOf, sleep, v1 } from "../api/http";
-import { postStatement, startQuery } from "../api/sql";
-import type { Statement, Table } from "../api/types";
+import { problemOf, read, sleep, v1 } from "../api/http";
+import { postStatement, releaseQuery, startQuery } from "../api/sql";
+import type { Query, Statement, Table } from "../api/types";
 import { quoteName } from "../ask/question";
 import { formatBytes, sentence } from "../lib/format";
 import { useLoad, useTables } from "../lib/load";
@@ -22,9 +22,10 @@ import { holdsPassword, indexAtByte, isQuery, parameterNames } from "./text";
 const TYPING_PAUSE_MS = 400;
 
 export function SqlScreen() {
+  const catalog = useTables();
   return (
     <Page title={t.shell.sql}>
-      <Await value={useTables()}>{(tables) => <Workbench tables={tables} />}</Await>
+      <Await value={catalog}>{(tables) => <Workbench tables={tables} onWrite={catalog.reload} />}</Await>
     </Page>
   );
 }
@@ -41,19 +42,31 @@ async function estimateOf(statement: Statement, abort: AbortSignal): Promise<str
     : "";
 }
 
-function confirmWrite(statement: Statement) {
+/** A query that is replaced on the screen would otherwise run on without a Stop button. */
+async function stopIfRunning(id?: string) {
+  const query = id && (await read<Query>(v1`/queries/${id}`).catch(() => null));
+  if (query && !query.ended_at) releaseQuery(query.id);
+}
+
+function isOutdated({ sql, params = {} }: Statement, text: string, values: Values): boolean {
+  return ![text, `EXPLAIN ${text}`].includes(sql) || Object.keys(params).some((name) => params[name] !== values[name]);
+}
+
+function confirmWrite(statement: Statement, onWrite: () => void) {
   openForm(t.sql.confirmWrite, t.sql.run, <pre>{statement.sql}</pre>, async () => {
     addToHistory(statement);
     const response = await postStatement(v1`/sql`, statement, { format: "arrow" });
     remember("session", response.headers.get("Assay-Session") ?? statement.session, sessionStorage);
     setParams({ run: "" });
+    onWrite();
     openDialog(t.sql.theStatementRan, <SmallResult label={t.results.result} data={await decodeRows(response)} />);
   });
 }
 
-function Workbench({ tables }: { tables: Table[] }) {
+function Workbench({ tables, onWrite }: { tables: Table[]; onWrite(): void }) {
   const [text, edit] = useSqlDraft(sampleQuery(tables[0]));
   const [selection, setSelection] = useState<Span>({ from: 0, to: 0 });
+  const [latest, setLatest] = useState<(Statement & { id: string }) | null>(null); // in case storage is full
   const [failure, setFailure] = useState<unknown>(null);
 
   const selected = text.slice(selection.from, selection.to);
@@ -76,14 +89,18 @@ function Workbench({ tables }: { tables: Table[] }) {
   async function start(prefix = "") {
     const sent = { ...statement, sql: prefix + sql };
     setFailure(null);
-    if (!isQuery(sent.sql)) return confirmWrite(sent);
+    if (!isQuery(sent.sql)) return confirmWrite(sent, onWrite);
 
+    await stopIfRunning(route.value.params.run);
     const id = await startQuery(sent);
     addToHistory(sent, id);
+    setLatest({ ...sent, id });
     setParams({ run: id, q: holdsPassword(text) ? "" : text });
   }
 
-  const ran = readHistory().find(({ id }) => id && id === route.value.params.run);
+  const entries = readHistory();
+  const ran = [latest, ...entries].find((entry) => entry?.id && entry.id === route.value.params.run);
+
   return (
     <div class="split reverse">
       <div class="stack">
@@ -121,12 +138,12 @@ function Workbench({ tables }: { tables: Table[] }) {
           </div>
         </div>
         <Failure error={failure} />
-        {ran && !text.includes(ran.sql.replace(/^EXPLAIN /, "")) && <small class="muted">{t.sql.stale}</small>}
+        {ran && isOutdated(ran, sql, values) && <small class="muted">{t.sql.stale}</small>}
         {ran?.id && <StoredResult key={ran.id} id={ran.id} statement={ran} />}
       </div>
       <div class="stack">
         <Catalog tables={tables} />
-        <QueryHistory />
+        <QueryHistory entries={entries} />
       </div>
     </div>
   );

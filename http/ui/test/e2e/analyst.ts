@@ -1,0 +1,154 @@
+import { deepEqual, equal, ok } from "node:assert/strict";
+import { api, eventually, items, scalar } from "./cluster";
+import { deliver, ENDLESS } from "./data";
+import { story } from "./person";
+
+story("an analyst asks, charts and downloads", "analyst1", async (p) => {
+  await p.click("+ Add grouping");
+  await p.choose("Group by", "test");
+  await p.see("4 rows");
+  await p.inspect("bars");
+  await p.click(/^Glucose/);
+  await p.choose("Break it down by", "taken");
+  await p.confirm();
+  await p.see("WHERE `test` = 'Glucose'");
+
+  await p.page.goBack();
+  await p.see("4 rows");
+  await p.choose("Calculation", "Average of");
+  await p.click("+ Add grouping");
+  await p.choose("Group by", "taken");
+  await p.page.locator("canvas").waitFor();
+  await p.inspect("ask");
+  for (const kind of ["Heat map", "Histogram", "Scatter"]) {
+    await p.choose("Chart type", kind);
+    await p.inspect(kind.toLowerCase().replace(" ", ""));
+  }
+  await p.choose("Chart type", "Single number");
+  await p.see("only the first 1 of");
+
+  const sql = await p.page.innerText("pre");
+  const expected = async (format: string) =>
+    Buffer.from(await (await api("POST", `/sql?format=${format}&download=result`, sql)).arrayBuffer());
+  ok((await p.download("Download Excel")).equals(await expected("xlsx")));
+  await p.click("Other formats");
+  ok((await p.download("CSV")).equals(await expected("csv")));
+
+  await p.click("Column summary");
+  await p.see("VARCHAR");
+  await p.inspect("summary");
+  await p.click("Open in the editor");
+  await p.click("Explain");
+  await p.see("Scan labs");
+  await p.see(/^EXPLAIN SELECT/); // in the history
+  await p.inspect("plan");
+});
+
+story("each filter counts what SQL counts", "analyst1", async (p) => {
+  await p.click("+ Add filter");
+  for (const [column, condition, value, where] of [
+    ["taken", "is on or before", "2025-01-20", "taken < '2025-01-21'"],
+    ["value", "is above", "7.5", "value > 7.5"],
+    ["test", "contains", "glu", "test = 'Glucose'"],
+    ["patient", "is not", "007", "patient <> '007'"],
+  ]) {
+    await p.choose("Filter column", column);
+    await p.choose("Condition", condition);
+    await p.fill({ Value: value });
+    await p.field("Value").blur();
+    await p.see(new RegExp(`^${await scalar(`SELECT COUNT(*) FROM labs WHERE ${where}`)}$`));
+  }
+  await p.click("Show the rows themselves");
+  await p.see("stops at your limit of 1,000 rows");
+});
+
+story("a saved chart refreshes, and a link runs with the viewer's rights", "analyst1", async (p) => {
+  const before = await scalar("SELECT COUNT(*) FROM labs");
+  await p.click("Share link");
+  const link = await p.page.locator("input[readonly]").inputValue();
+  await p.click("Close");
+  await p.click("Save chart");
+  await p.confirm({ Title: "All results" });
+
+  await p.click("Saved charts");
+  await p.see("As of");
+  await deliver("Lakeview", 1, 300);
+  await p.see(new RegExp(`^${before + 300}$`));
+
+  await p.click("Sign out");
+  await p.see("Password or token");
+  await p.inspect("signin");
+  await p.page.goto(link);
+  await p.signIn("clerk");
+  await p.see(new RegExp(`^${before}$`));
+});
+
+story("the editor helps, shows exact values and loses nothing", "analyst1", async (p) => {
+  await p.click("SQL");
+  await p.see("Reads up to");
+  await p.run("SELECT 'é', valeu FROM labs");
+  equal(await p.page.innerText(".mistake"), "valeu");
+  await p.page.keyboard.type(" WHERE pati");
+  await p.page.getByRole("option", { name: "patient", exact: true }).waitFor();
+
+  await p.run(
+    "SELECT 9007199254740993 a, -12345678901234567890.10 b, 5.40 c, " +
+      "TIMESTAMP '9999-01-01 00:00:00.000001' d, DATE '0001-01-01' e, NULL f, '' g, :code h",
+  );
+  await p.fill({ code: "007" });
+  await p.click("Run");
+  await p.see("1 row");
+  await p.page.reload();
+  await p.see("1 row");
+  deepEqual(await p.page.locator(".grid td").allInnerTexts(), [
+    "9007199254740993",
+    "-12345678901234567890.10",
+    "5.40",
+    "9999-01-01 00:00:00.000001",
+    "0001-01-01",
+    "NULL",
+    "",
+    "007",
+  ]);
+  await p.inspect("sql");
+
+  await p.write("half a thought\nSELECT 6 * 7");
+  await p.page.keyboard.press("Shift+Home");
+  await p.click("Run selection");
+  await p.see(/^42$/);
+  await p.click("Sign out");
+  await p.signIn("analyst1");
+  await p.click("SQL");
+  await p.see("half a thought");
+
+  await p.fill({ "Search history": "valeu" });
+  await p.page.locator(".history a:only-child").click();
+  await p.see("Did you mean value?");
+});
+
+story("a million rows open without being loaded, and Stop reaches the server", "analyst1", async (p) => {
+  let pages = 0;
+  p.page.on("request", (request) => request.url().includes("/results") && pages++);
+  await p.click("SQL");
+  await p.run(
+    "WITH RECURSIVE s(n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM s WHERE n < 1099) " +
+      "SELECT a.n * 1100 + b.n + 1 AS n, CONCAT('r', a.n * 1100 + b.n + 1) AS name FROM s a, s b ORDER BY 1",
+  );
+  await p.see("1,210,000 rows");
+  await p.see("Download CSV");
+  await p.field("Result rows").press("End");
+  await p.see("r1210000");
+
+  await p.field("Result rows").evaluate((grid) => (grid.scrollTop /= 2));
+  await p.see(/^r60\d{4}$/);
+  for (const row of await p.page.locator(".grid tbody tr").allInnerTexts())
+    ok(/^(\d+)\t(\1\tr\1|…\t…)$/.test(row), row);
+  ok(pages <= 5, `${pages} pages were read`);
+  await p.inspect("million");
+
+  await p.run(ENDLESS);
+  await eventually("the query", async () => (await items("/queries?running=1")).length === 1);
+  await p.click("Stop");
+  await p.see("Stopped.");
+  await eventually("its end", async () => (await items("/queries?running=1")).length === 0);
+});

@@ -1,0 +1,87 @@
+import { ok } from "node:assert/strict";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { setTimeout } from "node:timers/promises";
+
+export const PATIENCE_MS = Number(process.env.ASSAY_E2E_PATIENCE_MS ?? 90_000);
+export const PASSWORD = "correct horse";
+export const scratch = mkdtempSync(join(tmpdir(), "assay-e2e-"));
+export const nodes: { url: string; gossip: string; child: ChildProcess }[] = [];
+export const admin = { token: "" };
+
+const binary = resolve(process.env.ASSAY_BIN ?? "../../bin/assay");
+
+export async function eventually(what: string, holds: () => Promise<unknown>) {
+  for (const deadline = Date.now() + PATIENCE_MS; !(await holds().catch(() => false)); await setTimeout(200)) {
+    ok(Date.now() < deadline, `gave up waiting for ${what}`);
+  }
+}
+
+async function freeAddress(): Promise<string> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return `127.0.0.1:${port}`;
+}
+
+export function assay(...args: string[]): string {
+  const env = { HOME: scratch, ASSAY_URL: nodes[0]?.url, ASSAY_TOKEN: admin.token };
+  return execFileSync(binary, args, { cwd: scratch, env, encoding: "utf8", stdio: "pipe" }).trim();
+}
+
+export const logOf = (node: string) => readFileSync(join(scratch, `${node}.log`), "utf8");
+
+export async function startCluster() {
+  assay("cert", "new", "--out", "certs", "n1", "n2", "n3");
+  for (const id of ["n1", "n2", "n3"]) {
+    const [http, peer, gossip] = await Promise.all([freeAddress(), freeAddress(), freeAddress()]);
+    const flags = {
+      data: id,
+      certs: `certs/${id}`,
+      mirror: `file://${scratch}/mirror`,
+      http,
+      peer,
+      gossip,
+      ...(nodes[0] && { join: nodes[0].gossip }),
+    };
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+    const log = openSync(join(scratch, `${id}.log`), "w");
+
+    nodes.push({
+      url: `http://${http}`,
+      gossip,
+      child: spawn(binary, ["serve", ...args], { cwd: scratch, env: {}, stdio: ["ignore", log, log] }),
+    });
+    await eventually(id, async () => (await fetch(`http://${http}/readyz`)).ok);
+  }
+}
+
+export function stopCluster() {
+  for (const { child } of nodes) child.kill("SIGKILL");
+  rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });
+}
+
+/** Calls the API as the administrator. */
+export async function api(method: string, path: string, body?: string | object): Promise<Response> {
+  const json = typeof body === "object";
+  const headers = {
+    ...(admin.token && { Authorization: `Bearer ${admin.token}` }),
+    ...(json && { "Content-Type": "application/json" }),
+  };
+  const response = await fetch(`${nodes[0].url}/v1${path}`, {
+    method,
+    headers,
+    body: json ? JSON.stringify(body) : body,
+  });
+  if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
+  return response;
+}
+
+export const items = async (path: string) => (await (await api("GET", path)).json()).items;
+
+export const scalar = async (sql: string) => (await (await api("POST", "/sql", sql)).json()).rows[0][0];

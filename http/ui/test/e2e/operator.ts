@@ -1,0 +1,57 @@
+import { rejects } from "node:assert/strict";
+import { nodes, scalar } from "./cluster";
+import { ENDLESS } from "./data";
+import { story } from "./person";
+
+story("an auditor finds the clerk's work", "auditor1", async (p) => {
+  await p.click("Audit log");
+  await p.fill({ User: "clerk" });
+  await p.page.keyboard.press("Enter");
+  await p.see(/^clerk$/);
+  await p.inspect("audit");
+});
+
+story("an operator kills a query on another node, backs up and drains", "operator1", async (p) => {
+  await p.see(/^Healthy/);
+  await p.inspect("cluster");
+
+  const killed = rejects(scalar(ENDLESS));
+  await p.click("Running queries");
+  await p.click("Kill", "root");
+  await p.confirm();
+  await killed;
+  await p.inspect("queries");
+
+  await p.click("Mirror and backups");
+  await p.click("Back up now");
+  await p.inspect("backups");
+
+  await p.click("Nodes");
+  await p.click("Drain", "n3");
+  await p.see("The other nodes can take over");
+  await p.inspect("drain");
+  await p.confirm();
+  await p.see(/^Drained$/);
+  await p.click("Jobs");
+  await p.see("Finished");
+  await p.inspect("jobs");
+
+  await p.click("Nodes");
+  await p.click("Return to service");
+  await p.page.locator("tr", { hasText: "n3" }).getByText("Ready").waitFor();
+});
+
+story("work goes on after a node is killed", "root", async (p) => {
+  const rows = await scalar("SELECT COUNT(*) FROM labs");
+  nodes[2].child.kill("SIGKILL");
+  await p.click("Cluster");
+  await p.see(/^Unreachable$/);
+  await p.inspect("degraded");
+
+  await p.click("Ask");
+  await p.see(new RegExp(`^${rows}$`));
+  await p.click("Cluster");
+  await p.click("Remove", "n3");
+  await p.confirm();
+  await p.page.locator("tr", { hasText: "n3" }).waitFor({ state: "detached" });
+});

@@ -34,6 +34,10 @@ func TestMySQLClients(t *testing.T) {
 }
 
 func (n *mysqlNode) testClient(t *testing.T, name string, secure bool) {
+	if name == "dbplyr" && !secure {
+		t.Skip("conda's RMariaDB uses TLS even with ssl-mode=DISABLED")
+	}
+
 	secret := mysqlPassword
 	if !secure || name == "dbplyr" { // conda's RMariaDB knows only mysql_native_password
 		secret = n.tokenFor(t, "ada").Token

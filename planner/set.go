@@ -30,7 +30,7 @@ func (s *execution) runSet(n *sqlparse.Set) (*Result, error) {
 	}
 
 	next := s.session.Clone()
-	setter := variableSetter{sql: s.req.SQL, onWarning: s.addWarning}
+	setter := variableSetter{sql: s.req.SQL, connected: s.req.Connection != nil, onWarning: s.addWarning}
 	for i, x := range n.Settings {
 		if x.User {
 			next.SetVariable(x.Name, values[i])

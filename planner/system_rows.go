@@ -131,8 +131,12 @@ func (s *systemTables) partitionRows(tables []*schema.Table) (rows [][]schema.Va
 
 func (s *systemTables) runningRows() (rows [][]schema.Value) {
 	for _, q := range s.visible() {
+		program := ""
+		if q.connection != nil {
+			program = q.connection.Program
+		}
 		rows = append(rows, append(textValues(q.ID.String(), q.Principal), textOrNull(q.SQL),
-			schema.IntValue(schema.TypeTimestamp, q.Started.UnixMicro())))
+			schema.IntValue(schema.TypeTimestamp, q.Started.UnixMicro()), textOrNull(program)))
 	}
 	return rows
 }

@@ -16,6 +16,7 @@ import (
 // variableSetter validates assignments to system variables.
 type variableSetter struct {
 	sql       string // for error positions
+	connected bool   // over the MySQL protocol
 	onWarning func(Warning)
 }
 
@@ -68,8 +69,6 @@ func (s *variableSetter) checkFor(name string) variableCheck {
 		return s.characterSet
 	case "lc_time_names", "default_week_format":
 		return s.onlyDefault
-	case "group_concat_max_len":
-		return s.concatLength
 	}
 	return nil
 }

@@ -77,7 +77,8 @@ func (s *variableSetter) characterSet(x sqlparse.Setting, v schema.Value) (schem
 		slices.Contains([]string{"utf8mb4", "utf8mb3", "utf8", "binary"}, strings.ToLower(v.S)) {
 		return system.Variables()[x.Name], nil
 	}
-	if strings.EqualFold(v.S, "latin1") || strings.EqualFold(v.S, "ascii") { // the default of clients in the C locale
+	// Only a MySQL client encodes as it announces. In the C locale it announces one of these by default.
+	if !s.connected || strings.EqualFold(v.S, "latin1") || strings.EqualFold(v.S, "ascii") {
 		s.onWarning(Warning{Code: "variable-ignored", Message: "all text is UTF-8, not " + v.S})
 		return system.Variables()[x.Name], nil
 	}
@@ -92,13 +93,4 @@ func (s *variableSetter) onlyDefault(x sqlparse.Setting, v schema.Value) (schema
 		return v, s.wrongValue(x, v, "only "+fixed.String()+" is supported")
 	}
 	return fixed, nil
-}
-
-// concatLength accepts a group_concat_max_len that is meant to avoid MySQL's truncation, but not one meant to cause it.
-func (s *variableSetter) concatLength(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
-	const mysqlDefault = 1024
-	if v.Type.IsInteger() && uint64(v.I) < mysqlDefault {
-		return v, s.wrongValue(x, v, "GROUP_CONCAT never truncates; write LEFT(GROUP_CONCAT(...), n)")
-	}
-	return system.Variables()[x.Name], s.ignoredVariable(x, v)
 }

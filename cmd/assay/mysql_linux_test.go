@@ -96,6 +96,7 @@ func (n *mysqlNode) testErrors(t *testing.T) {
 		t.Errorf("a faulty statement with a password: %v", err)
 	}
 
+	c.fails("1115", "SET NAMES gbk")
 	c.affects(0, "SET div_precision_increment = 99")
 	c.mentions("Warning\t1292\t", "SHOW WARNINGS")
 	c.returns("1", "SELECT @@warning_count")
@@ -138,6 +139,7 @@ func (n *mysqlNode) testCancel(t *testing.T) {
 	begin := func(ctx context.Context) (c *mysqlConn, id string, result chan error) {
 		pollUntil(t, "nothing runs", func() bool { return !running() })
 		c = n.connect(t, "ada", "tls=skip-verify&connectionAttributes=program_name:dashboard")
+		c.returns("dashboard", "SELECT DISTINCT program FROM assay.queries")
 		id, result = c.text("SELECT CONNECTION_ID()"), make(chan error, 1)
 		go func() { result <- c.QueryRowContext(ctx, endless).Scan(new(string)) }()
 		pollUntil(t, "the query runs", running)

@@ -59,7 +59,8 @@ func Columns(name string) []batch.Field {
 		return append(textFields("table_name", "partition_path"),
 			intFields("row_count", "stored_bytes", "segments", "deliveries", "changed_index")...)
 	case Queries:
-		return append(textFields("query_id", "principal", "sql"), timeFields("started_at")...)
+		return slices.Concat(
+			textFields("query_id", "principal", "sql"), timeFields("started_at"), textFields("program"))
 	case Audit:
 		return slices.Concat(
 			timeFields("logged_at"),

@@ -69,6 +69,9 @@ func Variables() map[string]schema.Value {
 		"local_infile":            number(1),
 		"lc_time_names":           text("en_US"),
 		"default_week_format":     number(0),
+		"max_connections":         number(4096),
+		"max_user_connections":    number(256),
+		"have_ssl":                text("YES"),
 		"protocol_version":        number(10),
 		"version_compile_os":      text(runtime.GOOS),
 		"version_compile_machine": text(runtime.GOARCH),
@@ -86,7 +89,7 @@ func withAbsentFeatures(vars map[string]schema.Value) map[string]schema.Value {
 	}
 
 	add(text(""), `basedir datadir gtid_executed gtid_purged hostname log_error optimizer_switch
-		session_track_system_variables socket`)
+		server_uuid session_track_system_variables socket`)
 	add(number(0), `big_tables bulk_insert_buffer_size general_log
 		information_schema_stats_expiry innodb_lock_wait_timeout innodb_read_only join_buffer_size
 		lock_wait_timeout log_bin long_query_time low_priority_updates max_heap_table_size

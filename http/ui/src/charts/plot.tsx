@@ -112,7 +112,11 @@ export function Plot(drawing: Drawing) {
       plot.setSize({ width: contentRect.width, height: HEIGHT }),
     );
     observer.observe(box.current);
+
+    const scheme = matchMedia("(prefers-color-scheme: dark)");
+    scheme.onchange = () => plot.redraw(false); // a canvas does not follow the style sheet
     return () => {
+      scheme.onchange = null;
       observer.disconnect();
       plot.destroy();
     };

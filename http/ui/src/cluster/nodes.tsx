@@ -89,7 +89,7 @@ export function Nodes({ members, leader, reload }: { members: Member[]; leader: 
             t.deliveries.status,
             (n) => (
               <>
-                <Badge state={n.state} /> <small>{n.problem}</small>
+                <Badge state={n.state} /> {n.problem && <small>{n.problem}</small>}
               </>
             ),
           ],

@@ -1,10 +1,14 @@
 import { extent } from "../lib/lists";
 import { t } from "../text/en";
 import type { Drawing } from "./chart";
-import { cellLabel, toNumber } from "./spec";
+import { cellLabel, overlaps, toNumber } from "./spec";
 
 /** One bar for each row, from zero, with its exact value beside it. */
-export function Bars({ rows, spec: { x, y, z }, onPick }: Drawing) {
+export function Bars({ rows, spec, onPick }: Drawing) {
+  const { x, y, z } = spec;
+  const ambiguous = overlaps(rows, spec); // then a label needs all other columns
+  const labelOf = (row: Drawing["rows"][number]) => row.filter((_, i) => i === x || i === z || (ambiguous && i !== y));
+
   const values = rows.map((row) => toNumber(row[y])).map((n) => (Number.isFinite(n) ? n : 0));
   const [low, high] = extent([0, ...values]);
   const share = (n: number) => `${(100 * n) / (high - low || 1)}%`;
@@ -15,10 +19,7 @@ export function Bars({ rows, spec: { x, y, z }, onPick }: Drawing) {
         {rows.map((row, i) => {
           const bar = (
             <>
-              <span>
-                {cellLabel(row[x])}
-                {z >= 0 && ` · ${cellLabel(row[z])}`}
-              </span>
+              <span>{labelOf(row).map(cellLabel).join(" · ")}</span>
               <svg aria-hidden="true">
                 <rect x={share(Math.min(0, values[i]) - low)} width={share(Math.abs(values[i]))} height="100%" rx="3" />
               </svg>

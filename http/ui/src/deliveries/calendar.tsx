@@ -77,7 +77,7 @@ interface MonthProps {
 }
 
 function Month({ period, slot, heldID, loading, send }: MonthProps) {
-  const id = slot?.deliveries?.[0] ?? heldID;
+  const id = heldID ?? slot?.deliveries?.[0];
   const state = loading ? "loading" : slot?.state;
   const marks = slot?.marks?.filter((mark) => toneOf(mark) && mark !== state) ?? [];
 

@@ -9,6 +9,7 @@ import { chartSpec } from "../charts/spec";
 import { formatBytes, sentence } from "../lib/format";
 import { useLoad } from "../lib/load";
 import { route } from "../lib/route";
+import { reachesLimit } from "../sql/text";
 import { t } from "../text/en";
 import { Action } from "../widgets/form";
 import { Card, Tabs } from "../widgets/layout";
@@ -74,7 +75,7 @@ function effort(query: Query | null): string {
 
 /** Says why a result may not be what it seems. */
 export function Caveats({ query, sql }: { query: Query; sql: string }) {
-  const limited = Number(/\bLIMIT\s+(\d+)[\s;]*$/i.exec(sql)?.[1]) === query.rows;
+  const limited = reachesLimit(sql, query.rows);
   return (
     <>
       {limited && <Notice tone="warn">{t.results.limited(query.rows)}</Notice>}

@@ -6,7 +6,7 @@ import { t } from "../text/en";
 import { notify, openCopyDialog } from "../widgets/dialog";
 import { Action, Confirm, Input } from "../widgets/form";
 
-export function Sharing({ statement: { sql, params }, spec }: { statement: Statement; spec: ChartSpec }) {
+export function Sharing({ statement: { sql, params, session }, spec }: { statement: Statement; spec: ChartSpec }) {
   function save(title?: string) {
     // The editor may have moved on since the statement ran, and a result belongs to the user who ran it.
     const editor = route.value.screen === "sql" && { q: "", params: "", run: "" };
@@ -16,7 +16,11 @@ export function Sharing({ statement: { sql, params }, spec }: { statement: State
 
   async function share() {
     const { id } = await save();
-    openCopyDialog(t.results.linkForColleagues, t.results.linkNote, `${location.origin}/${linkTo("s", { id })}`);
+    openCopyDialog(
+      t.results.linkForColleagues,
+      `${t.results.linkNote} ${session ? t.results.withoutSession : ""}`,
+      `${location.origin}/${linkTo("s", { id })}`,
+    );
   }
 
   return (
@@ -24,6 +28,7 @@ export function Sharing({ statement: { sql, params }, spec }: { statement: State
       <Action run={share}>{t.results.shareLink}</Action>
       <Confirm verb={t.results.saveChart} run={({ title }) => save(title).then(() => notify(t.results.saved))}>
         <Input name="title" label={t.results.title} required />
+        {session && <p>{t.results.withoutSession}</p>}
       </Confirm>
     </>
   );

@@ -3,7 +3,8 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { call, orMissing, read, v1 } from "../api/http";
 import { formatBytes } from "../lib/format";
 import { useLoad } from "../lib/load";
-import { linkWith, redirect, route } from "../lib/route";
+import { linkTo, linkWith, redirect, route } from "../lib/route";
+import { remember } from "../lib/storage";
 import { t } from "../text/en";
 import { Card } from "../widgets/layout";
 import { Failure, Progress } from "../widgets/notice";
@@ -69,7 +70,11 @@ export function FileStep({ children }: { children: (id: string, file: StoredUplo
     transfer.reset();
     // A failure does not matter: the upload expires.
     if (id) call("DELETE", v1`/uploads/${id}`, { headers: { "Tus-Resumable": "1.0.0" } }).catch(() => {});
-    redirect(linkWith({ upload: "", force: "", max_rejects: "", columns: "" }));
+    remember("sending", "");
+
+    // How this file was read says nothing about the next.
+    const { table, source, period, amends, check } = route.value.params;
+    redirect(linkTo(route.value.screen, { table, source, period, amends, check }));
   }
 
   const choose = (chosen: File) =>

@@ -60,7 +60,11 @@ function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
   }
   return (
     <>
-      {receipt.replaced && <Notice tone="warn">{t.send.replaces}</Notice>}
+      {receipt.replaced && (
+        <Notice tone="warn">
+          {t.send.replaces} <a href={linkTo("receipt", { id: receipt.replaced })}>{t.send.correctInstead}</a>
+        </Notice>
+      )}
       <Findings receipt={receipt} />
       {receipt.held_for && <Notice tone="info">{t.send.willBeHeld}</Notice>}
       {route.value.params.check ? (
@@ -68,7 +72,7 @@ function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
       ) : (
         <div class="row middle">
           <Action primary run={load}>
-            {t.send.load(receipt.accepted)}
+            {(receipt.replaced ? t.send.replaceWith : t.send.load)(receipt.accepted)}
           </Action>
           <span class="muted">
             {t.send.notYet} {receipt.rejected > 0 && t.send.correctLater}

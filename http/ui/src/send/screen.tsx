@@ -19,7 +19,7 @@ export function SendScreen() {
   const { amends, job, upload, check } = route.value.params;
   const tables = useTables();
   useLayoutEffect(() => {
-    if (route.value.screen === "send") remember("sending", upload && !check ? location.hash : "");
+    if (route.value.screen === "send" && upload) remember("sending", check ? "" : location.hash);
   }, [route.value]);
 
   return (
@@ -71,8 +71,8 @@ export function MonthPicker({
 
 function Steps({ tables }: { tables: Table[] }) {
   const { params } = route.value;
-  const table = tables.find(({ name }) => name === params.table) ?? tables[0];
-  if (!table) return <NoTables />;
+  const table = params.table ? tables.find(({ name }) => name === params.table) : tables[0];
+  if (!table) return params.table ? <Notice tone="bad">{t.ask.unknownTable(params.table)}</Notice> : <NoTables />;
 
   const own = loadableSources(table.name);
   const { source = own?.[0], period, amends } = params;

@@ -8,10 +8,15 @@ import { Overlays } from "../widgets/dialog";
 import { Action } from "../widgets/form";
 import { Page } from "../widgets/layout";
 import { Await, Failure } from "../widgets/notice";
+import { announceSignOut, claimBrowser } from "./owner";
 import { screens } from "./screens";
 
 export function App() {
-  const identity = useLoad(async () => (me.value = await read<Identity>(v1`/me`)), []);
+  const identity = useLoad(async () => {
+    me.value = await read<Identity>(v1`/me`);
+    claimBrowser(me.value.name);
+    return me.value;
+  }, []);
   if (identity.data) return <Shell />;
   return (
     <main class="stack">
@@ -23,6 +28,7 @@ export function App() {
 
 async function signOut() {
   await call("POST", v1`/auth/logout`);
+  announceSignOut();
   location.assign("/signin");
 }
 

@@ -20,3 +20,9 @@ export const holdsPassword = (sql: string) => /\b(IDENTIFIED\s+(BY|WITH)|SET\s+P
 /** Converts the server's offset in UTF-8 bytes to an index into the string. */
 export const indexAtByte = (text: string, offset: number) =>
   new TextDecoder().decode(new TextEncoder().encode(text).subarray(0, offset)).length;
+
+/** Reports whether a result may have been cut off by the statement's final LIMIT. */
+export function reachesLimit(sql: string, rows: number): boolean {
+  const limit = /\bLIMIT\s+(?:\S+\s*,\s*)?([\w:?]+)(?:\s+OFFSET\s+[\w:?]+)?[\s;]*$/i.exec(codeOf(sql));
+  return Number(limit?.[1]) === rows;
+}

@@ -184,6 +184,8 @@ export const t = {
     resultOfTheCheck: "Result of the check",
     checkingEveryRow: "Checking every row…",
     duplicate: "This file has already been received, and counts only once.",
+    correctInstead: "To correct rejected rows instead, open its receipt.",
+    replaceWith: (n: number) => `Replace the whole month with ${count(n, "row")}`,
     replaces: "This month already has a file. Loading replaces all of its rows; you can undo that.",
     willBeHeld: "A data steward will have to approve this file before it counts.",
     onlyChecked: "The file was only checked. Nothing was loaded.",
@@ -357,7 +359,10 @@ export const t = {
     download: (format: string) => `Download ${format}`,
     otherFormats: "Other formats",
     linkForColleagues: "Link for colleagues",
-    linkNote: "The link holds the question, not the result. Colleagues see what their own access allows.",
+    withoutSession: "Values from SET, such as the time zone, are not saved. The result may differ.",
+    linkNote:
+      "The link holds the question, not the result. Colleagues see what their own access allows. " +
+      "Your last 100 links are kept.",
     shareLink: "Share link",
     saveChart: "Save chart",
     saved: "Added to your saved charts.",

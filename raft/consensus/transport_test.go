@@ -43,9 +43,14 @@ func TestLogOfUncommittedEntriesOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		w.until("there is no new leader", func() bool { return w.leader() != "" && w.leader() != old })
-		w.put(w.leader(), "third")
+		var next string
+		w.until("there is no new leader", func() bool {
+			next = w.leader()
+			return next != "" && next != old
+		})
+		w.put(next, "third")
 		w.heal()
+		w.agree()
 		w.put(old, "fourth")
 		w.agree()
 		if _, applied := w.log(old).Snapshot().Member("lost"); applied {

@@ -4,7 +4,7 @@ import { narrowTo, type Question, toSQL } from "../src/ask/question";
 import { binsOf } from "../src/charts/bins";
 import { range } from "../src/lib/lists";
 import { cellText } from "../src/lib/values";
-import { holdsPassword, indexAtByte, isQuery, parameterNames } from "../src/sql/text";
+import { holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/sql/text";
 
 test("values keep every digit", () => {
   equal(cellText(-50n, "DECIMAL(9,3)"), "-0.050");
@@ -41,6 +41,13 @@ test("a question quotes names and values, and narrows to NULL", () => {
   match(where("007"), /= '007'$/);
   match(where(""), /= ''$/);
   match(where(null), /IS NULL$/);
+});
+
+test("every form of LIMIT is noticed", () => {
+  for (const limit of ["7;", "7 OFFSET 2", "2, 7", ":n", "7 -- note"]) {
+    const statement = { sql: `SELECT a FROM t LIMIT ${limit}`, params: { n: "7" } };
+    ok(reachesLimit(statement, 7) && !reachesLimit(statement, 2), limit);
+  }
 });
 
 test("the editor looks past strings and comments", () => {

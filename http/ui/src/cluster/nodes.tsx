@@ -1,4 +1,5 @@
 import { call, v1 } from "../api/http";
+import { TechnicalNotes } from "../deliveries/findings";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../lib/load";
 import { t } from "../text/en";
@@ -89,7 +90,7 @@ export function Nodes({ members, leader, reload }: { members: Member[]; leader: 
             t.deliveries.status,
             (n) => (
               <>
-                <Badge state={n.state} /> {n.problem && <small>{n.problem}</small>}
+                <Badge state={n.state} /> {n.problem && <TechnicalNotes notes={[n.problem]} />}
               </>
             ),
           ],

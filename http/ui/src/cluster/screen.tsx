@@ -24,6 +24,14 @@ interface Health {
 
 export const CLUSTER_REFRESH_MS = 3000;
 
+/** The server's advice is written for the command line. */
+function forThisPage(advice: string): string {
+  return sentence(advice)
+    .replace(/ \((connect to|and \d+ more)[^)]*\)/g, "")
+    .replace(/assay node remove [^\s,;]+/, t.cluster.useRemove)
+    .replace(/assay node drain --undo [^\s,;]+/, t.cluster.useReturn);
+}
+
 export function ClusterScreen() {
   const value = useLoad(() => read<Health>(v1`/cluster`), [], CLUSTER_REFRESH_MS);
   return (
@@ -33,13 +41,11 @@ export function ClusterScreen() {
           <>
             {!value.error && (
               <Notice tone={toneOf(cluster.state) ?? "info"}>
-                <b>{sentence(cluster.health.replace(/ \((connect to|and \d+ more)[^)]*\)/g, ""))}</b>
+                <b>{forThisPage(cluster.health)}</b>
                 {cluster.problems
                   .filter((p) => !cluster.health.includes(p.do))
                   .map((p) => (
-                    <p>
-                      {sentence(p.what)}: {p.do}
-                    </p>
+                    <p>{forThisPage(`${p.what}: ${p.do}`)}</p>
                   ))}
               </Notice>
             )}

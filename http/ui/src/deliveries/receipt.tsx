@@ -1,5 +1,5 @@
 import { call, type Params, read, readAll, v1 } from "../api/http";
-import { can } from "../api/me";
+import { can, me } from "../api/me";
 import type { Delivery, Receipt } from "../api/types";
 import { formatPeriod, formatTime } from "../lib/format";
 import { useLoad } from "../lib/load";
@@ -9,6 +9,7 @@ import { Action, Confirm, Input } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
 import { Findings, Understood } from "./findings";
+import { sentFileName } from "./sent";
 
 /** A receipt does not say whether it was replaced or undone since; the list of deliveries does. */
 async function readReceipt(id: string): Promise<Receipt> {
@@ -35,13 +36,16 @@ interface Props {
 
 function Details({ receipt, reload }: Props) {
   const { table, source, period, state = "", amends } = receipt;
+  const open = state === "live" ? receipt.rejected - receipt.amended : 0;
+  const file = sentFileName(receipt.delivery_id);
   const editable = state === "live" && can("load");
   return (
     <>
       <Card title={[formatPeriod(period), source, table].filter(Boolean).join(" · ")}>
         {state && (
-          <Notice tone={toneOf(state) ?? "info"}>
+          <Notice tone={open > 0 ? "warn" : (toneOf(state) ?? "info")}>
             <b>{t.outcomes[state]}</b>
+            {open > 0 && <p>{t.deliveries.stillOpen(open)}</p>}
             {state === "rejected" && <p>{receipt.held_for}</p>}
           </Notice>
         )}
@@ -49,10 +53,12 @@ function Details({ receipt, reload }: Props) {
         <Findings receipt={receipt} />
         {state === "held" && can("approve") && <Decision receipt={receipt} reload={reload} />}
       </Card>
-      {editable && receipt.rejected > receipt.amended && <Correction receipt={receipt} />}
+      {editable && open > 0 && <Correction receipt={receipt} />}
       <Card title={t.deliveries.forYourRecords}>
         <Facts
           items={[
+            !!file && [t.send.file, file],
+            !!file && !!me.value.name && [t.deliveries.sentBy, me.value.name],
             [t.deliveries.received, formatTime(receipt.loaded_at)],
             [t.deliveries.deliveryNumber, <code>{receipt.delivery_id}</code>],
             [t.deliveries.checksum, <code>{receipt.sha256}</code>],

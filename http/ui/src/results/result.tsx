@@ -74,8 +74,8 @@ function effort(query: Query | null): string {
 }
 
 /** Says why a result may not be what it seems. */
-export function Caveats({ query, sql }: { query: Query; sql: string }) {
-  const limited = reachesLimit(sql, query.rows);
+export function Caveats({ query, statement }: { query: Query; statement: Statement }) {
+  const limited = reachesLimit(statement, query.rows);
   return (
     <>
       {limited && <Notice tone="warn">{t.results.limited(query.rows)}</Notice>}
@@ -100,7 +100,7 @@ function Finished({ query, head, statement, initial, onPick, keys }: Props & { q
         </>
       }
     >
-      <Caveats query={query} sql={statement.sql} />
+      <Caveats query={query} statement={statement} />
       <Tabs
         label={t.results.result}
         initial={initial}

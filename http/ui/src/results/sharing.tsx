@@ -6,6 +6,9 @@ import { t } from "../text/en";
 import { notify, openCopyDialog } from "../widgets/dialog";
 import { Action, Confirm, Input } from "../widgets/form";
 
+/** Sharing the same thing again must not push an older link out. */
+const links = new Map<string, string>();
+
 export function Sharing({ statement: { sql, params, session }, spec }: { statement: Statement; spec: ChartSpec }) {
   function save(title?: string) {
     // The editor may have moved on since the statement ran, and a result belongs to the user who ran it.
@@ -15,7 +18,9 @@ export function Sharing({ statement: { sql, params, session }, spec }: { stateme
   }
 
   async function share() {
-    const { id } = await save();
+    const key = JSON.stringify([sql, params, location.hash]);
+    const id = links.get(key) ?? (await save()).id;
+    links.set(key, id);
     openCopyDialog(
       t.results.linkForColleagues,
       `${t.results.linkNote} ${session ? t.results.withoutSession : ""}`,

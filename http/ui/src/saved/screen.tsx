@@ -110,7 +110,7 @@ function SavedChart({ saved, version, onDelete }: { saved: SavedQuery; version: 
       <Await value={result}>
         {(data) => (
           <>
-            <Caveats query={data.query} sql={saved.sql} />
+            <Caveats query={data.query} statement={saved} />
             {asTable ? (
               <Grid key={shown} {...data} />
             ) : (

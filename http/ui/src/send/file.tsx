@@ -6,6 +6,7 @@ import { useLoad } from "../lib/load";
 import { linkTo, linkWith, redirect, route } from "../lib/route";
 import { remember } from "../lib/storage";
 import { t } from "../text/en";
+import { notify } from "../widgets/dialog";
 import { Card } from "../widgets/layout";
 import { Failure, Progress } from "../widgets/notice";
 import { takeDroppedFile } from "./dropped";
@@ -26,7 +27,18 @@ function useTransfer(done: () => void) {
   const transfer = useRef<Transfer | null>(null);
   const [state, setState] = useState<{ file?: File; sent?: number; paused?: boolean; error?: unknown }>({});
   const update = (changes: typeof state) => setState((old) => ({ ...old, ...changes }));
-  useEffect(() => () => void transfer.current?.abort(), []);
+
+  const unfinished = useRef(false);
+  unfinished.current = !!state.file && (state.sent ?? 0) < state.file.size;
+  useEffect(() => {
+    const warn = (event: Event) => unfinished.current && event.preventDefault();
+    addEventListener("beforeunload", warn);
+    return () => {
+      removeEventListener("beforeunload", warn);
+      transfer.current?.abort();
+      if (unfinished.current) notify(t.send.interrupted);
+    };
+  }, []);
 
   function setPaused(paused: boolean) {
     update({ paused, error: null });

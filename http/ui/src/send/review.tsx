@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
 import { call, follow, type Params, type Problem, problemOf, read, v1 } from "../api/http";
-import type { Job, Preview, Receipt, Table } from "../api/types";
+import type { Delivery, Job, Preview, Receipt, Table } from "../api/types";
 import { Findings, plainWords, TechnicalNotes } from "../deliveries/findings";
 import { formatPeriod } from "../lib/format";
-import { useLoad } from "../lib/load";
+import { useList, useLoad } from "../lib/load";
 import { linkTo, linkWith, redirect, route, setParams } from "../lib/route";
 import { t } from "../text/en";
 import { Action, type Choice, Select } from "../widgets/form";
 import { Card } from "../widgets/layout";
-import { Notice, Progress } from "../widgets/notice";
+import { Await, Notice, Progress } from "../widgets/notice";
 import { FilePreview, readingOptions, withoutCompanions } from "./preview";
 import type { StoredUpload } from "./transfer";
 
@@ -42,6 +42,7 @@ export function Review({ id, table, slot }: { id: string; table: Table; slot: Pa
         ) : (
           <Progress label={t.send.checkingEveryRow} done={job?.bytes} total={job?.bytes_total} />
         )}
+        {!!check.error && !slot.amends && <Replacement table={table.name} slot={slot} />}
       </Card>
       <FilePreview id={id} receipt={check.data}>
         {(preview) => !!(check.error || columns) && <HeaderMatching preview={preview} table={table} />}
@@ -61,9 +62,7 @@ function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
   return (
     <>
       {receipt.replaced && (
-        <Notice tone="warn">
-          {t.send.replaces} <a href={linkTo("receipt", { id: receipt.replaced })}>{t.send.correctInstead}</a>
-        </Notice>
+        <Replacement table={receipt.table} slot={{ source: receipt.source, period: receipt.period }} />
       )}
       <Findings receipt={receipt} />
       {receipt.held_for && <Notice tone="info">{t.send.willBeHeld}</Notice>}
@@ -80,6 +79,25 @@ function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
         </div>
       )}
     </>
+  );
+}
+
+/** A few corrected rows must not take the place of their whole month by mistake. */
+function Replacement({ table, slot }: { table: string; slot: Params }) {
+  const live = useList<Delivery>(v1`/tables/${table}/deliveries`, { ...slot, state: "live" });
+  return (
+    <Await value={live}>
+      {(deliveries) => {
+        if (!deliveries.length) return null;
+        const amends = deliveries.find((d) => d.open > 0)?.delivery_id;
+        return (
+          <Notice tone="warn">
+            <p>{t.send.replaces(deliveries.reduce((rows, d) => rows + d.accepted, 0))}</p>
+            {amends && <a href={linkWith({ amends })}>{t.send.correctInstead}</a>}
+          </Notice>
+        );
+      }}
+    </Await>
   );
 }
 

@@ -1,8 +1,9 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { call, follow, v1 } from "../api/http";
+import { call, follow, read, v1 } from "../api/http";
 import { loadableSources } from "../api/me";
 import type { Job, Receipt, Table } from "../api/types";
 import { loadableTables } from "../deliveries/screen";
+import { noteSentFile } from "../deliveries/sent";
 import { formatPeriod, isMonth, monthsOf } from "../lib/format";
 import { range } from "../lib/lists";
 import { useLoad, useTables } from "../lib/load";
@@ -14,6 +15,7 @@ import { Card, NoTables, Page } from "../widgets/layout";
 import { Await, Failure, Notice, Progress } from "../widgets/notice";
 import { FileStep } from "./file";
 import { Review } from "./review";
+import type { StoredUpload } from "./transfer";
 
 export function SendScreen() {
   const { amends, job, upload, check } = route.value.params;
@@ -121,8 +123,12 @@ function LoadProgress({ id }: { id: string }) {
   const [job, setJob] = useState<Job | null>(null);
   const outcome = useLoad(
     async (abort) => {
-      const { result } = await follow<Job<Receipt>>(v1`/jobs/${id}`, abort, setJob);
+      const { result, subject } = await follow<Job<Receipt>>(v1`/jobs/${id}`, abort, setJob);
+      const file = await read<StoredUpload>(v1`/uploads/${subject?.upload ?? ""}`).catch(() => null);
+      if (file?.filename && !result.duplicate) noteSentFile(result.delivery_id, file.filename);
+
       remember("sending", "");
+      abort.throwIfAborted();
       redirect(linkTo("receipt", { id: result.delivery_id }));
     },
     [id],

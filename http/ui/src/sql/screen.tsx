@@ -52,6 +52,11 @@ function isOutdated({ sql, params = {} }: Statement, text: string, values: Value
   return ![text, `EXPLAIN ${text}`].includes(sql) || Object.keys(params).some((name) => params[name] !== values[name]);
 }
 
+function resetSession() {
+  remember("session", "", sessionStorage);
+  setParams({ run: "" });
+}
+
 function confirmWrite(statement: Statement, onWrite: () => void) {
   openForm(t.sql.confirmWrite, t.sql.run, <pre>{statement.sql}</pre>, async () => {
     addToHistory(statement);
@@ -130,6 +135,7 @@ function Workbench({ tables, onWrite }: { tables: Table[]; onWrite(): void }) {
               {selected ? t.sql.runSelection : t.sql.run}
             </Action>
             <Action run={() => start("EXPLAIN ")}>{t.sql.explain}</Action>
+            {statement.session && <Action run={resetSession}>{t.sql.resetSession}</Action>}
             <small class="muted">{t.sql.shortcut}</small>
             <span role="status" class={problem ? "estimate wrong" : "estimate muted"}>
               {problem ? sentence(problem.detail) : estimate.data}

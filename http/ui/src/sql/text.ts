@@ -1,3 +1,4 @@
+import type { Statement } from "../api/types";
 import { unique } from "../lib/lists";
 
 const quotedOrComment = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\/\*.*?\*\/|(?:--(?=\s)|#)[^\n]*/gs;
@@ -22,7 +23,8 @@ export const indexAtByte = (text: string, offset: number) =>
   new TextDecoder().decode(new TextEncoder().encode(text).subarray(0, offset)).length;
 
 /** Reports whether a result may have been cut off by the statement's final LIMIT. */
-export function reachesLimit(sql: string, rows: number): boolean {
+export function reachesLimit({ sql, params = {} }: Statement, rows: number): boolean {
   const limit = /\bLIMIT\s+(?:\S+\s*,\s*)?([\w:?]+)(?:\s+OFFSET\s+[\w:?]+)?[\s;]*$/i.exec(codeOf(sql));
-  return Number(limit?.[1]) === rows;
+  const written = limit?.[1] ?? "none";
+  return (/^[:?]/.test(written) ? Object.values(params) : [written]).some((value) => parseInt(value) === rows);
 }

@@ -63,6 +63,13 @@ story("the editor handles variables, empty results and rare types", "root", asyn
   await p.write("SELECT 'later'");
   await p.page.goto(link);
   await p.field("SQL editor").getByText("UNSIGNED").waitFor();
+  await p.click("Reset values from SET");
+
+  // Back does not show the statement to the next user.
+  await p.click("Sign out");
+  await p.signIn("analyst1");
+  await p.page.goBack();
+  await p.see("Ask a question");
 });
 
 story("a scatter plot draws all points that share an x", "root", async (p) => {

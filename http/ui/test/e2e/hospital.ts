@@ -24,11 +24,14 @@ story("a clerk sends a dirty file and corrects its rejects", "clerk", async (p) 
   await p.inspect("review");
   await p.click("Load 399 rows");
   await p.see("stored safely");
+  await p.see("january.csv");
   await p.inspect("receipt");
 
   const rejects = String(await p.download("Download rejected rows"));
-  await p.click("Send corrected rows");
+  await p.click("Send a new file for this month"); // the wrong button
   await p.drop("fixed.csv", rejects.replace("32.01.", "31.01.").replace("4,2o", "4,20"));
+  await p.see("This month already has 399 rows");
+  await p.click(/^These are corrections/);
   await p.click("Load 2 rows");
   await p.see("corrects an earlier delivery");
   equal(await rowsOf("2025-01"), 401);

@@ -6,7 +6,6 @@ import (
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/expr"
 )
 
 // A statement is restricted if it reads a table of which the principal sees only a part. Its physical plan and all
@@ -81,6 +80,6 @@ func numberBranches(n logical.Node, last *int64) logical.Node {
 
 	*last++
 	p := logical.Identity(n)
-	p.Exprs, p.Names = slices.Insert(p.Exprs, 0, expr.Expr(literal.Int(*last))), slices.Insert(p.Names, 0, "branch")
+	p.Exprs, p.Names = slices.Insert(p.Exprs, 0, literal.Int(*last)), slices.Insert(p.Names, 0, "branch")
 	return p
 }

@@ -33,7 +33,7 @@ func TestIdentify(t *testing.T) {
 		"": "", "Bearer": "", "Bearer ": "", "Bearer aaaaaaaaaaaaaaaaaaa": "", "Basic aaaaaaaaaaaaaaaaaaaa": "",
 		"Bearer #": "",
 	} {
-		r := &http.Request{Method: "GET", Header: http.Header{"Authorization": {header}}}
+		r := &http.Request{Method: http.MethodGet, Header: http.Header{"Authorization": {header}}}
 		got, err := tokens.Identify(r)
 		if got.Name != want || (err == nil) != (want != "") {
 			t.Errorf("%q: %q, %v; want %q", header, got.Name, err, want)

@@ -78,7 +78,7 @@ func TestStoredResultHeaders(t *testing.T) {
 
 	a := r.send(t, "GET", at, "", "Range", "bytes=99999-")
 	if a.code() != "bad-range" || a.header.Get("Content-Range") == "" ||
-		!strings.Contains(a.body, http.StatusText(416)) {
+		!strings.Contains(a.body, http.StatusText(http.StatusRequestedRangeNotSatisfiable)) {
 		t.Errorf("%+v", a)
 	}
 	if a := r.send(t, "GET", at, "", "If-Match", `"other"`); a.status != 412 || a.code() != "precondition-failed" {

@@ -101,7 +101,7 @@ func readLeaf(column *parquet.Column, rows int64) (leaf, error) {
 
 func eachValue(column *parquet.Column, visit func(parquet.Value)) error {
 	pages := column.Pages()
-	defer pages.Close() //nolint:errcheck // reads from memory
+	defer pages.Close()
 
 	sink := parquet.ValueWriterFunc(func(values []parquet.Value) (int, error) {
 		for _, v := range values {

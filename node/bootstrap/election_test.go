@@ -52,7 +52,7 @@ func (w *world) restart(id string) {
 			for w.happens() {
 				w.step(w.ids[w.chaos.IntN(len(w.ids))])
 			}
-			if w.happens() && w.happens() {
+			if once := w.happens(); once && w.happens() {
 				return State{}, errors.New("response lost")
 			}
 			return state, err

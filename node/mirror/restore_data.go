@@ -122,7 +122,7 @@ func (r *restorer) receive(ctx context.Context, c storage.Replica, key string) e
 	var download sync.WaitGroup
 	download.Go(func() { w.CloseWithError((&Reader{Objects: r.cfg.Objects}).download(ctx, key, c.Bytes, w)) })
 	defer download.Wait()
-	defer body.Close()
+	defer body.Close() //nolint:errcheck // only read
 	defer cancel()
 
 	if err := r.cfg.Store.Receive(ctx, c, body); err != nil {

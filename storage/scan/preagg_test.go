@@ -314,7 +314,7 @@ func TestByValueWithConstantColumns(t *testing.T) {
 			}
 		}
 	})
-	if fewer == 0 {
+	if fewer == 0 && !testing.Short() { // the 20 cases of a short run can all miss
 		t.Error("no row ever stood for several")
 	}
 }

@@ -267,7 +267,7 @@ func TestByValue(t *testing.T) {
 func TestByValueWithConstantColumns(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	fewer := 0
-	rapid.Check(t, func(t *rapid.T) {
+	property := func(t *rapid.T) {
 		w := skewedFixture(t)
 		req := &scan.Request{PreAggregation: scan.PreAggregation{ByValue: true}}
 		of := rapid.SliceOfNDistinct(rapid.IntRange(0, 10), 1, 3, rapid.ID).Draw(t, "of")
@@ -313,8 +313,12 @@ func TestByValueWithConstantColumns(t *testing.T) {
 				fewer++
 			}
 		}
-	})
-	if fewer == 0 && !testing.Short() { // the 20 cases of a short run can all miss
+	}
+
+	for round := 0; fewer == 0 && round < 5; round++ { // the 20 cases of a short run can all miss
+		rapid.Check(t, property)
+	}
+	if fewer == 0 {
 		t.Error("no row ever stood for several")
 	}
 }

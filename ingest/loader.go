@@ -45,6 +45,8 @@ type Catalog interface {
 type Mirror interface {
 	// Stage returns once a sealed delivery's files are durable in the mirror.
 	Stage(ctx context.Context, sealed *storage.Sealed) error
+	// Announce tries to record a committed delivery's name, so that a restore can list it as lost.
+	Announce(ctx context.Context, d *catalog.Delivery)
 	// WaitIndex returns once the mirror has the catalog up to index.
 	WaitIndex(ctx context.Context, index uint64) error
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -16,6 +17,8 @@ type fakeMirror struct {
 	waited []uint64
 	err    error
 }
+
+func (*fakeMirror) Announce(context.Context, *catalog.Delivery) {}
 
 func (t *fakeMirror) Stage(_ context.Context, s *storage.Sealed) error {
 	t.staged = append(t.staged, s)

@@ -120,6 +120,9 @@ func (s *earlyReplicas) remaining(sealed *storage.Sealed) *storage.Sealed {
 // otherwise the mirror must receive it.
 func (ld *load) awaitDurableCommit(ctx context.Context, d *catalog.Delivery) error {
 	if ld.ack == AckLocal || ld.ack == AckQuorum && ld.clustered {
+		if mirror := ld.loader.cfg.Mirror; mirror != nil {
+			mirror.Announce(ctx, d)
+		}
 		return nil
 	}
 	if err := ld.loader.cfg.Mirror.WaitIndex(ctx, d.Added); err != nil {
@@ -152,5 +155,5 @@ func (ld *load) ensureDurable(ctx context.Context, d *catalog.Delivery) error {
 			"delivery %s is live, but not all of it is on a second node yet: %w", d.ID, err).
 			WithHint("send the same bytes again to wait for it")
 	}
-	return nil
+	return ld.awaitDurableCommit(ctx, d)
 }

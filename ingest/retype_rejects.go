@@ -121,3 +121,5 @@ func (c *stagingCatalog) Propose(_ context.Context, cmd catalog.Command) (catalo
 type stagingMirror struct{ Mirror }
 
 func (stagingMirror) WaitIndex(context.Context, uint64) error { return nil }
+
+func (stagingMirror) Announce(context.Context, *catalog.Delivery) {}

@@ -172,6 +172,11 @@ func (d *disaster) checkReport(base string) {
 	present := func(s *sentFile) bool { return strings.Contains(string(got[s.at]), fmt.Sprint(s.rows)) }
 	withdrawn := func(s *sentFile) bool { return d.listed(s) == loss.Withdrawn }
 
+	// A starved machine can miss the deadline for notices. The nodes then say so, and the printed index has to serve.
+	unannounced := slices.ContainsFunc(d.fleet.members, func(m *member) bool {
+		return strings.Contains(m.p.log(), "cannot announce loads")
+	})
+
 	acknowledged, beyond := 0, 0
 	for client, files := range d.slots {
 		for i, s := range files {
@@ -180,7 +185,7 @@ func (d *disaster) checkReport(base string) {
 				successors = files[i+1:]
 			}
 			survived := present(s) || slices.ContainsFunc(successors, present)
-			reported := withdrawn(s) || s.Index > d.report.Index
+			reported := withdrawn(s) || unannounced && s.Index > d.report.Index
 
 			switch {
 			case present(s) && reported:
@@ -197,7 +202,8 @@ func (d *disaster) checkReport(base string) {
 			acknowledged++
 		}
 	}
-	d.t.Logf("acknowledged %d listed %d beyond-the-log %d", acknowledged, len(d.report.Lost), beyond)
+	d.t.Logf("acknowledged %d listed %d beyond-the-log %d unannounced %v",
+		acknowledged, len(d.report.Lost), beyond, unannounced)
 }
 
 // resend follows the restore's advice, which must bring back every row and leave a complete mirror.

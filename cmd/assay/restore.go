@@ -100,8 +100,8 @@ func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptio
 	fmt.Fprintf(rc.term.Out, "restored catalog index %d and %s, %s, into %s\n",
 		out.Index, plural.Count(out.Files, "file"), bytesize.Format(out.Bytes), o.Data)
 	printLost(rc.term.Out, out.Lost)
-	_, err = fmt.Fprintf(rc.term.Out, "\nAny load whose receipt has a catalog_index above %d must be sent again.\n",
-		out.Index)
+	_, err = fmt.Fprintf(rc.term.Out, "\nStatements after catalog_index %d are lost. So are loads after it, "+
+		"which are all listed unless the mirror was out of reach.\n", out.Index)
 	return err
 }
 

@@ -8,5 +8,5 @@
 // In a cluster every node has a Mirror over the same store, but only the catalog leader reconciles. The other nodes
 // stage their own loads, upload files at the leader's request and read.
 //
-// Only Run modifies live/ and kept/. Stage, Fetch, WaitIndex and Status are safe for concurrent use.
+// Only Run modifies live/ and kept/. Stage, Announce, Fetch, WaitIndex and Status are safe for concurrent use.
 package mirror

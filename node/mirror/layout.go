@@ -19,6 +19,7 @@ const (
 	deliveriesPrefix = "deliveries/"
 	logPrefix        = "catalog/log/"
 	snapshotsPrefix  = "catalog/snapshots/"
+	noticesPrefix    = "catalog/notices/"
 	ownerKey         = "catalog/owner"
 	icebergKey       = "catalog/iceberg"
 	sumsFile         = "SHA256SUMS"

@@ -46,6 +46,7 @@ type Config struct {
 
 // Mirror reconciles an object store with the catalog.
 type Mirror struct {
+	notices
 	ownership ownership
 
 	cfg  Config
@@ -108,7 +109,7 @@ func New(cfg Config) *Mirror {
 	if cfg.Cluster != nil {
 		m.peers = &peerClient{cluster: cfg.Cluster, catalog: cfg.Catalog}
 	}
-	m.migration.mirror = m
+	m.migration.mirror, m.notices.mirror = m, m
 	m.iceberg = newIcebergView(m)
 	return m
 }

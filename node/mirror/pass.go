@@ -62,6 +62,7 @@ func (m *Mirror) runPass(ctx context.Context) error {
 		marked = view.Index() // everything in the view was compared
 	}
 	m.finishPass(p.status(nil), min(marked, m.tail()))
+	m.notices.sweep(ctx, view.Epoch())
 	return nil
 }
 

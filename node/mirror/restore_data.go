@@ -42,9 +42,16 @@ func (r *restorer) restoreData(ctx context.Context) (err error) {
 	}
 	fetched := func(f loss.File) bool { return r.cfg.Store.HasReplica(f.Replica) }
 
+	var unlogged []loss.Delivery
+	if r.cfg.Snapshot == "" { // going back to a backup gives up later loads on purpose
+		if unlogged, err = r.readNotices(ctx); err != nil {
+			return err
+		}
+	}
+
 	withdrawn := loss.Withdraw(r.machine, r.lost, time.Now())
 	held, err := loss.RejectHeld(r.machine, fetched, time.Now())
-	r.out.Lost = loss.Merge(withdrawn, held)
+	r.out.Lost = loss.Merge(withdrawn, held, unlogged)
 	return err
 }
 

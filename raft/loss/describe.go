@@ -81,14 +81,15 @@ func Describe(view *catalog.Snapshot, lost []storage.Replica) []Delivery {
 	for id, state := range states {
 		if d, ok := view.Delivery(id); ok && d.Removed == 0 && !d.Compaction {
 			if t, ok := view.TableByID(d.Table); ok {
-				all = append(all, describe(t, d, state))
+				all = append(all, NewDelivery(t, d, state))
 			}
 		}
 	}
 	return Merge(all)
 }
 
-func describe(t *schema.Table, d *catalog.Delivery, state string) Delivery {
+// NewDelivery describes a delivery of a table.
+func NewDelivery(t *schema.Table, d *catalog.Delivery, state string) Delivery {
 	return Delivery{
 		ID: d.ID, Table: t.Name, Source: d.Source, Period: d.Period, SHA256: d.SHA256, Rows: d.Rows, Append: d.Append,
 		Index: d.Added, State: state,

@@ -87,7 +87,7 @@ func (w *withdrawal) apply(id schema.ID) bool {
 
 func (w *withdrawal) list(view *catalog.Snapshot, d *catalog.Delivery) {
 	t, _ := view.TableByID(d.Table)
-	out := describe(t, d, Withdrawn)
+	out := NewDelivery(t, d, Withdrawn)
 	out.Append = d.Append || hasSiblings(view, d)
 	if change, ok := view.Change(d.Changed); ok && change.Kind != catalog.RetypeKind {
 		out.State, out.Statement = Undone, change.Statement
@@ -118,7 +118,7 @@ func RejectHeld(m *catalog.Machine, exists func(File) bool, now time.Time) (all 
 			if _, err := m.Apply(catalog.Encode(reject)); err != nil {
 				return nil, err
 			}
-			d := describe(t, &h.Delivery, Withdrawn)
+			d := NewDelivery(t, &h.Delivery, Withdrawn)
 			d.Index = view.Index() // it was never committed, so it comes last
 			all = append(all, d)
 		}

@@ -1,0 +1,130 @@
+package mirror
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
+)
+
+// A notice names a delivery that was acknowledged before the mirrored log had it, so that a restore can ask for the
+// file again. The loading node writes it: that costs one request, whatever the log's backlog, and needs no leader.
+const noticeKeyFormat = noticesPrefix + "%020d-%020d.json" // epoch, index
+
+const (
+	noticeTimeout = 2 * time.Second  // the longest that a failing store delays a load
+	noticePause   = 30 * time.Second // how long loads then go without notices
+	noticeSweep   = time.Minute      // least interval between listings
+)
+
+// notices writes and removes the notices of a Mirror, which embeds it.
+type notices struct {
+	mirror *Mirror
+	failed atomic.Pointer[time.Time]
+	swept  time.Time // accessed only by Run
+}
+
+// Announce writes a notice of a committed delivery. A failure is only logged: loads must outlast a store's outage.
+func (n *notices) Announce(ctx context.Context, d *catalog.Delivery) {
+	m := n.mirror
+	if at := n.failed.Load(); at != nil && time.Since(*at) < noticePause || d.Added <= m.Status().Index {
+		return
+	}
+
+	put, cancel := context.WithTimeout(ctx, noticeTimeout)
+	defer cancel()
+	written := make(chan error, 1)
+	go func() { written <- n.put(put, d) }() // a hung file system ignores the context
+
+	var err error
+	select {
+	case err = <-written:
+	case <-put.Done():
+		err = put.Err()
+	}
+	if err != nil && ctx.Err() == nil {
+		n.failed.Store(new(time.Now()))
+		m.log.Warn("cannot announce loads to the mirror; a restore could not list them until the mirror catches up",
+			"catalog_index", d.Added, "error", err)
+	}
+}
+
+func (n *notices) put(ctx context.Context, d *catalog.Delivery) error {
+	m := n.mirror
+	if err := m.Claim(ctx); err != nil {
+		return err
+	}
+
+	view := m.cfg.Catalog.Snapshot()
+	table, ok := view.TableByID(d.Table)
+	if !ok {
+		return nil // dropped meanwhile
+	}
+	text, err := json.Marshal(loss.NewDelivery(table, d, loss.Withdrawn))
+	if err != nil {
+		return err
+	}
+	return m.cfg.Objects.Put(ctx, fmt.Sprintf(noticeKeyFormat, view.Epoch(), d.Added), bytes.NewReader(text))
+}
+
+// listNotices divides the keys of notices into those that a log up to epoch and index covers, and those beyond it.
+func listNotices(ctx context.Context, s object.Store, epoch, index uint64) (covered, beyond []string, err error) {
+	last := fmt.Sprintf(noticeKeyFormat, epoch, index)
+	err = object.Each(ctx, s, noticesPrefix, func(i object.Info) error {
+		if i.Key <= last {
+			covered = append(covered, i.Key)
+		} else {
+			beyond = append(beyond, i.Key)
+		}
+		return nil
+	})
+	return covered, beyond, err
+}
+
+// sweep deletes the notices that the shipped log has made obsolete. What fails waits for the next sweep.
+func (n *notices) sweep(ctx context.Context, epoch uint64) {
+	m := n.mirror
+	if time.Since(n.swept) < noticeSweep {
+		return
+	}
+	n.swept = time.Now()
+
+	covered, _, err := listNotices(ctx, m.cfg.Objects, epoch, m.tail())
+	if err == nil {
+		err = forEachParallel(ctx, m.cfg.Parallel, slices.Values(covered), m.cfg.Objects.Delete)
+	}
+	if err != nil && ctx.Err() == nil {
+		m.log.Warn("cannot delete obsolete notices from the mirror", "error", err)
+	}
+}
+
+// readNotices returns the acknowledged deliveries that the restored log does not reach.
+func (r *restorer) readNotices(ctx context.Context) (lost []loss.Delivery, err error) {
+	_, beyond, err := listNotices(ctx, r.cfg.Objects, r.machine.Snapshot().Epoch(), r.out.Index)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, key := range beyond {
+		text, err := r.readObject(ctx, key)
+		if err != nil && !errs.Is(err, errs.NotFound) {
+			return nil, err
+		}
+
+		var d loss.Delivery
+		if err := json.Unmarshal(text, &d); err != nil {
+			r.cfg.Logger.Warn("a lost load cannot be listed, because its notice is unreadable", "object", key)
+		} else if d.Index > r.out.Index {
+			lost = append(lost, d)
+		}
+	}
+	return lost, nil
+}

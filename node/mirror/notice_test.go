@@ -1,0 +1,72 @@
+package mirror_test
+
+import (
+	"context"
+	"io"
+	"sync/atomic"
+	"testing"
+
+	"github.com/assaydb/assay/node/mirror"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/object"
+)
+
+func TestRestoreListsLoadsBeyondTheLog(t *testing.T) {
+	c, s := mirrored(t)
+	idle := mirror.New(mirror.Config{Objects: s, Catalog: c, Owner: "me"})
+	for d := range c.Snapshot().AllDeliveries() {
+		idle.Announce(t.Context(), d) // the log covers these
+	}
+	late := c.load("H2", "2025-02", 0, 7)
+	idle.Announce(t.Context(), late)
+
+	got, _, _, err := restore(t, s, nil)
+	if err != nil || len(got.Lost) != 1 {
+		t.Fatalf("restored %+v, %v", got, err)
+	}
+	if l := got.Lost[0]; l.ID != late.ID || l.Source != "H2" || l.Period != "2025-02" || l.State != loss.Withdrawn {
+		t.Errorf("listed %+v", l)
+	}
+}
+
+func TestNoticesAreDeletedOnceLogged(t *testing.T) {
+	c, s := newCluster(t), object.NewMemory()
+	mirror.New(mirror.Config{Objects: s, Catalog: c}).Announce(t.Context(), c.load("H1", "2025-01", 0, 7))
+	if keys := keysOf(t, s, "catalog/notices/"); len(keys) != 1 {
+		t.Fatalf("notices: %v", keys)
+	}
+
+	m, stop := c.run(mirror.Config{Objects: s})
+	defer stop()
+	c.wait(m)
+	c.load("H1", "2025-02", 0, 7) // its pass follows the sweep
+	c.wait(m)
+	if keys := keysOf(t, s, "catalog/notices/"); len(keys) != 0 {
+		t.Errorf("notices: %v", keys)
+	}
+}
+
+// hungStore ignores contexts, as a lost network file system does.
+type hungStore struct {
+	object.Store
+	puts    atomic.Int32
+	release <-chan struct{}
+}
+
+func (s *hungStore) Put(context.Context, string, io.ReadSeeker) error {
+	s.puts.Add(1)
+	<-s.release
+	return nil
+}
+
+func TestHungStoreDelaysOneLoad(t *testing.T) {
+	t.Parallel()
+	c, s := newCluster(t), &hungStore{Store: object.NewMemory(), release: t.Context().Done()}
+	m := mirror.New(mirror.Config{Objects: s, Catalog: c})
+	for i := range 3 {
+		m.Announce(t.Context(), c.load("H1", "2025-01", i, 7))
+	}
+	if n := s.puts.Load(); n != 1 {
+		t.Errorf("%d loads waited for the store", n)
+	}
+}

@@ -24,11 +24,22 @@ type shippedCatalog struct {
 	snapshots   []uint64 // ascending
 	log         []uint64 // ascending
 	tail        uint64   // highest restorable index, or 0
+	bytes       int64    // of the newest snapshot
 	damagedUpTo uint64   // highest damaged index; pruned once a newer snapshot exists
 }
 
+// maxBacklog returns the number of waiting entries at which a snapshot is the faster way to catch up. Entries go one at
+// a time, and each takes about as long as a MiB of snapshot. With the audit log, every query adds some.
+func (s *shippedCatalog) maxBacklog() int { return 32 + int(s.bytes>>20) }
+
 func listShipped(ctx context.Context, s object.Store) (sh shippedCatalog, err error) {
-	if sh.snapshots, err = indexes(ctx, s, snapshotsPrefix); err != nil {
+	err = object.Each(ctx, s, snapshotsPrefix, func(i object.Info) error {
+		if n, ok := indexOf(i.Key); ok {
+			sh.snapshots, sh.bytes = append(sh.snapshots, n), i.Bytes
+		}
+		return nil
+	})
+	if err != nil {
 		return sh, err
 	}
 	if sh.log, err = indexes(ctx, s, logPrefix); err != nil {
@@ -64,7 +75,9 @@ func (m *Mirror) ship(ctx context.Context) error {
 		case done, e.index > target: // a steady stream of commands must not starve the uploads
 			return m.prune(ctx)
 		case snapshot:
-			err = m.shipSnapshot(ctx, m.cfg.Catalog.Snapshot())
+			if err = m.shipSnapshot(ctx, m.cfg.Catalog.Snapshot()); err == nil {
+				return m.prune(ctx) // the snapshot includes target
+			}
 		default:
 			err = m.shipEntry(ctx, e)
 		}
@@ -97,14 +110,12 @@ func (m *Mirror) shipConcurrently(ctx context.Context) (stop func()) {
 func (m *Mirror) nextEntry() (e logEntry, snapshot, done bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for len(m.pending) > 0 && m.pending[0].index <= m.shipped.tail {
-		m.dequeueLocked()
-	}
+	m.dequeueShippedLocked()
 
 	switch {
 	case len(m.shipped.snapshots) == 0, m.needSnapshot, len(m.pending) > 0 && m.pending[0].index != m.shipped.tail+1:
 		return e, true, false
-	case m.shipped.sinceSnapshot() >= m.cfg.SnapshotEvery:
+	case m.shipped.sinceSnapshot() >= m.cfg.SnapshotEvery, len(m.pending) >= m.shipped.maxBacklog():
 		return e, true, false
 	case len(m.pending) == 0:
 		return e, false, true
@@ -112,8 +123,10 @@ func (m *Mirror) nextEntry() (e logEntry, snapshot, done bool) {
 	return m.pending[0], false, false
 }
 
-func (m *Mirror) dequeueLocked() {
-	m.pending = m.pending[1:]
+func (m *Mirror) dequeueShippedLocked() {
+	for len(m.pending) > 0 && m.pending[0].index <= m.shipped.tail {
+		m.pending = m.pending[1:]
+	}
 	close(m.dequeued)
 	m.dequeued = make(chan struct{})
 }
@@ -138,8 +151,8 @@ func (m *Mirror) shipEntry(ctx context.Context, e logEntry) error {
 // shipSnapshot streams the whole catalog and reads it back.
 func (m *Mirror) shipSnapshot(ctx context.Context, view *catalog.Snapshot) error {
 	pr, pw := io.Pipe()
-	sum := sha256.New()
-	go func() { pw.CloseWithError(view.Save(io.MultiWriter(pw, sum))) }()
+	sum, size := sha256.New(), new(byteCount)
+	go func() { pw.CloseWithError(view.Save(io.MultiWriter(pw, sum, size))) }()
 
 	key := snapshotKey(view.Index())
 	err := m.cfg.Objects.Upload(ctx, key, pr)
@@ -153,15 +166,25 @@ func (m *Mirror) shipSnapshot(ctx context.Context, view *catalog.Snapshot) error
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.shipped.tail, m.needSnapshot = view.Index(), false
+	m.shipped.tail, m.shipped.bytes, m.needSnapshot = view.Index(), int64(*size), false
+	m.dequeueShippedLocked()
 	m.shipped.snapshots = append(
 		slices.DeleteFunc(m.shipped.snapshots, func(i uint64) bool { return i == view.Index() }), view.Index())
 	return nil
 }
 
-// prune removes old snapshots and the log that only they need.
+type byteCount int64
+
+func (n *byteCount) Write(p []byte) (int, error) { *n += byteCount(len(p)); return len(p), nil }
+
+// prune removes old snapshots and the log that only they need. Loads wait for it, so it removes only a little more than
+// one call of ship can add, and leaves the rest to the next pass.
 func (m *Mirror) prune(ctx context.Context) error {
-	for {
+	m.mu.Lock()
+	most := m.shipped.maxBacklog() + retainedSnapshots
+	m.mu.Unlock()
+
+	for range most {
 		key, ok := m.nextObsolete()
 		if !ok {
 			return nil
@@ -179,6 +202,8 @@ func (m *Mirror) prune(ctx context.Context) error {
 		}
 		m.mu.Unlock()
 	}
+	m.notify()
+	return nil
 }
 
 // nextObsolete returns the key of a catalog object that is no longer needed.

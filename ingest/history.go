@@ -14,10 +14,6 @@ import (
 // maxReceipts bounds the receipts read to learn the magnitude of a table's values.
 const maxReceipts = 10_000
 
-// concealedDigits is the magnitude assumed for values that a sender may not read, or the widened type would reveal it.
-// It covers every BIGINT, and leaves a DECIMAL(38) room for more decimals.
-const concealedDigits = 19
-
 // history implements infer.History from the receipts of a table's deliveries.
 type history struct {
 	snap   *catalog.Snapshot
@@ -43,17 +39,14 @@ func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *s
 
 func (h *history) Empty() bool { return h.empty }
 
+func (h *history) Hidden() bool { return h.hidden }
+
 func (h *history) Priors() map[string]infer.Prior { return h.priors }
 
 func (h *history) WholeDigits(column int) int {
 	c := h.table.Columns[column]
-	least := 1
-	if h.hidden {
-		least = min(infer.TypeDigits(c.Type), concealedDigits)
-	}
-
 	if digits, ok := h.digits(); ok {
-		return max(least, digits[c.Name])
+		return max(1, digits[c.Name])
 	}
 	return infer.TypeDigits(c.Type)
 }

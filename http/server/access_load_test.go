@@ -31,6 +31,19 @@ func TestSenderCannotNameNewColumns(t *testing.T) {
 	h1.expect("PUT /v1/tables/made/load?source=H1 n,s,extra\n1,a,b\n", 422, "unknown-column")
 }
 
+func TestWideningIgnoresHiddenValues(t *testing.T) {
+	c := newConsortium(t, setup{})
+	const fine = "/load?max_rejects=9&source=H1 k,n\na,1\nb,0.0000000001\n"
+	for table, digits := range map[string]int{"small": 20, "large": 35} {
+		c.as("steward").expect("PUT /v1/tables/"+table+"/load?source=H2 k,n\na,"+strings.Repeat("7", digits)+".5\n", 201, "")
+		c.as("h1").expect("PUT /v1/tables/"+table+fine, 201, `"accepted":1,"rejected":1`)
+	}
+
+	c.as("steward").expect("PUT /v1/tables/whole/load?source=H2 k,n\na,7\n", 201, "")
+	c.as("h1").expect("PUT /v1/tables/whole/load?source=H1 k,n\na,0.5\n", 201, "DECIMAL(20,1)")
+	c.as("h1").expect("PUT /v1/tables/whole"+fine, 201, "DECIMAL(29,10)")
+}
+
 func TestSenderCannotUseAnotherName(t *testing.T) {
 	c := newConsortium(t, setup{})
 	h1, load := c.as("h1"), "PUT /v1/tables/labs/load?source=H1&period=p"

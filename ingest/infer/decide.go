@@ -20,6 +20,8 @@ type Prior struct {
 type History interface {
 	// Empty reports whether the table has no such values.
 	Empty() bool
+	// Hidden reports whether the sender may not read all of them.
+	Hidden() bool
 	// WholeDigits returns the maximum number of integer digits in a numeric column. It may be expensive.
 	WholeDigits(column int) int
 	// Priors returns what the source's previous delivery showed, by column name.

@@ -16,7 +16,11 @@ func (y *typing) widen(t *Target, i int, d *convert.Decision) {
 	}
 
 	typ := d.Type
-	if !y.retypable(*column) {
+	switch {
+	case y.retypable(*column):
+	case y.history.Hidden():
+		typ = widenedUnseen(column.Type, d)
+	default:
 		typ = widenedType(column.Type, d, func() int {
 			if !y.def.Inferred && column.Type.Kind == schema.Decimal {
 				return TypeDigits(column.Type) // a declared range never shrinks
@@ -30,6 +34,16 @@ func (y *typing) widen(t *Target, i int, d *convert.Decision) {
 		column.Type = typ
 		t.Changed = true
 	}
+}
+
+// widenedUnseen is widenedType from the old type alone, which tells the sender nothing of the stored values. It adds no
+// spare digits to a wide type, since the next widening would have to keep them.
+func widenedUnseen(old schema.Type, o *convert.Decision) schema.Type {
+	typ := widenedType(old, o, func() int { return TypeDigits(old) })
+	if typ != old && typ.Kind == schema.Decimal && typ.Precision == decimal.MaxDigits {
+		typ.Precision = uint8(max(TypeDigits(old), o.Whole)) + typ.Scale
+	}
+	return typ
 }
 
 // widenedType returns a type for both the stored and the observed values, or old if there is none. Casting a stored

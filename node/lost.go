@@ -61,5 +61,5 @@ func (t *lossTracker) deliveries(view *catalog.Snapshot) []loss.Delivery {
 	} else if last := t.scanned.Load(); last != nil {
 		files = slices.DeleteFunc(slices.Clone(*last), t.store.HasReplica)
 	}
-	return loss.Describe(view, files)
+	return loss.Merge(loss.Describe(view, files), loss.Emptied(view))
 }

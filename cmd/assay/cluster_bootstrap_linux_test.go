@@ -63,6 +63,11 @@ func TestExpectCreatesOneCluster(t *testing.T) {
 	if h, err := n4.health(); err != nil || !strings.HasPrefix(h.Health, "node n4 was removed from the cluster: stop") {
 		t.Errorf("the removed node says %q, %v", h.Health, err)
 	}
+	body, _ := file(1, 5)
+	late := &operation{at: slotKey{"kills", "late"}, values: slotValues("late"), body: body}
+	if status, text, _ := late.send(t.Context(), n4.url); status != 503 || !strings.Contains(string(text), "removed") {
+		t.Errorf("the removed node answers a load with %d %s", status, text)
+	}
 
 	drained(t, n1.url)
 	for _, m := range f.members {

@@ -57,7 +57,8 @@ first, or both will write to the mirror.`,
 		"from", "", "mirror to restore from: file:///DIR or s3://BUCKET/PREFIX?endpoint=URL&region=R (required)")
 	fl.StringVar(&data, "data", "", "data directory to create (required)")
 	fl.StringVar(&backup, "backup", "", "catalog backup to restore, or latest (default: replay the whole log)")
-	fl.BoolVar(&lazy, "lazy", false, "leave segments in the mirror; each is fetched when a query first needs it")
+	fl.BoolVar(&lazy, "lazy", false,
+		"leave segments in the mirror until a query or assay repair fetches them; verify reports them as missing")
 	fl.BoolVar(&gap, "allow-gap", false, "stop at a gap in the catalog log and skip damaged files, instead of failing")
 	cmd.MarkFlagRequired("from") //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists

@@ -134,3 +134,22 @@ func statementOf(view *catalog.Snapshot, d *catalog.Delivery) string {
 	change, _ := view.Change(d.Changed)
 	return change.Statement
 }
+
+// Emptied returns the deliveries that a restore emptied and whose files have not been sent again.
+func Emptied(view *catalog.Snapshot) (all []Delivery) {
+	for _, t := range view.Tables() {
+		for _, change := range view.Changes(t.ID) {
+			if change.Statement != EmptyStatement {
+				continue
+			}
+			for _, d := range view.ChangedBy(change.ID) {
+				if d.Removed == 0 {
+					lost := NewDelivery(t, d, Withdrawn)
+					lost.Rows = change.Rows
+					all = append(all, lost)
+				}
+			}
+		}
+	}
+	return all
+}

@@ -120,6 +120,7 @@ func (f *engineFixture) fillChanged(t *testing.T) {
 		queryCSV(t, f.p.url, "ALTER TABLE changed "+change)
 	}
 	f.ask(t, "changed", "n, result, code, note, spare, _delivery", "n > 0", time.Time{})
+	f.ask(t, "changed", "n", "spare IS NULL AND note IS NULL AND result IS NOT NULL", time.Time{})
 }
 
 // engineRun is the request of one engine process.

@@ -82,11 +82,32 @@ func (r lakeReader) compare(s *iceberg.Snapshot, index uint64, files map[string]
 		f, err := segment.Open(r.t.Context(), bytes.NewReader(r.bytes(e.File.Path)), e.File.Bytes, e.File.Path)
 		if err == nil && f.Rows() == e.File.Rows {
 			got[f.ID()] += f.Rows()
+			r.checkCounts(view, f, e.File)
 		}
 		return err
 	})
 	if err != nil || !maps.Equal(got, want) {
 		r.t.Fatalf("index %d has %v, want %v: %v", index, got, want, err)
+	}
+}
+
+// checkCounts requires exact counts for every column, whether or not the file has it.
+func (r lakeReader) checkCounts(view *catalog.Snapshot, stored *segment.File, f iceberg.File) {
+	def, _ := view.TableByID(r.table.ID)
+	want := []iceberg.Count{{Field: segment.DeliveryFieldID}}
+	for _, c := range def.Columns {
+		nulls := f.Rows
+		if i := stored.Column(c.ID); i >= 0 {
+			nulls = stored.Stats(0, i).Nulls
+		}
+		want = append(want, iceberg.Count{Field: int(c.ID), Value: nulls})
+	}
+
+	for _, nulls := range want {
+		values := iceberg.Count{Field: nulls.Field, Value: f.Rows}
+		if !slices.Contains(f.NullCounts, nulls) || !slices.Contains(f.ValueCounts, values) {
+			r.t.Fatalf("%s has the counts %v and %v, want the NULLs %v", f.Path, f.ValueCounts, f.NullCounts, want)
+		}
 	}
 }
 

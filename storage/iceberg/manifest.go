@@ -57,6 +57,7 @@ type File struct {
 	Partition   map[string]any `avro:"partition"`   // by the Avro name of the partition field
 	Rows        int64          `avro:"record_count"`
 	Bytes       int64          `avro:"file_size_in_bytes"`
+	ValueCounts []Count        `avro:"value_counts"` // including NULLs
 	NullCounts  []Count        `avro:"null_value_counts"`
 	LowerBounds []Bound        `avro:"lower_bounds"`
 	UpperBounds []Bound        `avro:"upper_bounds"`

@@ -54,8 +54,16 @@ func (d directory) storeSegment(ctx context.Context, def *schema.Table, s *schem
 			stored, err = d.open(ctx, name)
 		}
 	}
-	f.Path, f.Bytes = d.uri(name), stored.Size()
-	return f, err
+	if err == nil && !plain {
+		source, err = segment.Open(ctx, stored, stored.Size(), d.prefix+name)
+	}
+	if err != nil {
+		return f, err
+	}
+
+	f.Path, f.Bytes, f.NullCounts = d.uri(name), stored.Size(), countNulls(source)
+	completeCounts(&f, fieldsOf(def))
+	return f, nil
 }
 
 // withSource calls fn with the mirror's key for a segment, and again if the segment has moved.

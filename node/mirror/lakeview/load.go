@@ -25,7 +25,7 @@ type state struct {
 type placement struct {
 	name     string
 	manifest string
-	missing  bool // the file must be written again
+	missing  bool // the file or its entry must be written again
 }
 
 // load reads the table's state. If that is unusable, the table starts over and keeps only its data files.
@@ -92,7 +92,8 @@ func (t *table) loadVersion(ctx context.Context, version int64, sizes map[string
 	err = t.eachEntry(ctx, t.manifests, func(manifest string, e iceberg.Entry) {
 		name := t.nameOf(e.File.Path)
 		id, _ := parseDataName(name)
-		t.files[id] = placement{strings.Clone(name), manifest, sizes[name] != e.File.Bytes}
+		stale := sizes[name] != e.File.Bytes || len(e.File.ValueCounts) == 0
+		t.files[id] = placement{strings.Clone(name), manifest, stale}
 	})
 	if err != nil {
 		return err

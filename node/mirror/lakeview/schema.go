@@ -92,9 +92,6 @@ func addBounds(f *iceberg.File, def *schema.Table, s *schema.Segment) {
 		}
 		f.LowerBounds = append(f.LowerBounds, iceberg.Bound{Field: int(b.Column), Value: lower})
 		f.UpperBounds = append(f.UpperBounds, iceberg.Bound{Field: int(b.Column), Value: upper})
-		if b.Nulls == 0 || f.Rows == s.Rows {
-			f.NullCounts = append(f.NullCounts, iceberg.Count{Field: int(b.Column), Value: b.Nulls})
-		}
 	}
 }
 

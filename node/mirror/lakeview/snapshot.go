@@ -71,8 +71,11 @@ func (t *table) newSnapshot(view *catalog.Snapshot, micros int64) *iceberg.Snaps
 func (t *table) addSnapshot(
 	ctx context.Context, s *iceberg.Snapshot, added []iceberg.File, removed map[schema.ID]bool,
 ) error {
+	parent := t.metadata.CurrentSnapshot()
+	altered := parent != nil && parent.SchemaID != s.SchemaID
+
 	var live, deleted []iceberg.Entry
-	err := t.eachEntry(ctx, t.detachManifests(removed), func(_ string, e iceberg.Entry) {
+	err := t.eachEntry(ctx, t.detachManifests(removed, altered), func(_ string, e iceberg.Entry) {
 		if id, _ := parseDataName(e.File.Path); removed[id] {
 			e.Status, e.SnapshotID = iceberg.Deleted, s.ID
 			e.File.LowerBounds, e.File.UpperBounds = nil, nil // values such as patient IDs must expire with their rows
@@ -80,6 +83,9 @@ func (t *table) addSnapshot(
 			delete(t.files, id)
 		} else {
 			e.Status = iceberg.Existing
+			if altered {
+				completeCounts(&e.File, t.metadata.CurrentSchema().Fields)
+			}
 			live = append(live, e)
 		}
 	})
@@ -108,13 +114,13 @@ func (t *table) addSnapshot(
 }
 
 // detachManifests removes the manifests that must be rewritten from the state, and returns them.
-func (s *state) detachManifests(removed map[schema.ID]bool) (detached []iceberg.Manifest) {
+func (s *state) detachManifests(removed map[schema.ID]bool, all bool) (detached []iceberg.Manifest) {
 	affected := map[string]bool{}
 	for id := range removed {
 		affected[s.files[id].manifest] = true
 	}
 	s.manifests = slices.DeleteFunc(s.manifests, func(m iceberg.Manifest) bool {
-		detach := affected[m.Path] || m.AddedFiles+m.ExistingFiles < manifestFiles
+		detach := all || affected[m.Path] || m.AddedFiles+m.ExistingFiles < manifestFiles
 		if detach {
 			detached = append(detached, m)
 		}

@@ -126,7 +126,7 @@ functions: ## regenerate docs/functions.md
 	$(GO) test -count=1 -run TestFunctionPage ./bench/conformance -fill
 
 hunt: build rivals ## compare random queries with DuckDB for 2 minutes (SEED, HUNTFLAGS); each mismatch becomes a test
-	bin/assay bench hunt --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
+	bin/assay bench hunt --only results --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
 
 soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts need root), then a hunt of SOAKHUNT (120) minutes
 	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -count=1 -timeout 0 -run 'RandomConventions|Soak|Kill|PowerCut' -v ./...

@@ -33,7 +33,7 @@ func (c *ClickHouse) Convert(_ context.Context, t workload.Table, files []string
 
 // Discard drops the scratch table and deletes its files synchronously.
 func (c *ClickHouse) Discard(_ context.Context, t workload.Table) error {
-	return c.run("DROP TABLE " + t.Name + "_converted SYNC")
+	return c.Exec("DROP TABLE " + t.Name + "_converted SYNC")
 }
 
 func (c *ClickHouse) load(t workload.Table, files []string, opts LoadOptions) error {
@@ -48,7 +48,7 @@ func (c *ClickHouse) load(t workload.Table, files []string, opts LoadOptions) er
 	}
 
 	order := "tuple()"
-	if opts.Sort {
+	if opts.Sort && len(t.OrderBy) > 0 {
 		order = "(" + strings.Join(t.OrderBy, ", ") + ")"
 	}
 
@@ -56,14 +56,14 @@ func (c *ClickHouse) load(t workload.Table, files []string, opts LoadOptions) er
 	if opts.Infer {
 		create = fmt.Sprintf("CREATE TABLE %s ENGINE = MergeTree ORDER BY %s %s", t.Name, order, columns)
 	}
-	if err := c.run(create); err != nil {
+	if err := c.Exec(create); err != nil {
 		return err
 	}
 
 	for batch := range batches(paths) {
 		const insert = "INSERT INTO %s SELECT * FROM file(%s, 'CSVWithNames'%s) SETTINGS " +
 			"input_format_csv_empty_as_default = 1"
-		if err := c.run(fmt.Sprintf(insert, t.Name, sqlString(batch), structure)); err != nil {
+		if err := c.Exec(fmt.Sprintf(insert, t.Name, sqlString(batch), structure)); err != nil {
 			return err
 		}
 	}
@@ -90,7 +90,7 @@ func batches(paths []string) func(func(string) bool) {
 // Compact merges all parts, which a server does in the background.
 func (c *ClickHouse) Compact(_ context.Context, tables []workload.Table) (string, error) {
 	for _, t := range tables {
-		if err := c.run("OPTIMIZE TABLE " + t.Name + " FINAL"); err != nil {
+		if err := c.Exec("OPTIMIZE TABLE " + t.Name + " FINAL"); err != nil {
 			return "", err
 		}
 	}
@@ -107,7 +107,7 @@ func (c *ClickHouse) Attach(_ context.Context, t workload.Table, files []string)
 	if len(paths) > 1 {
 		pattern = "{" + strings.Join(paths, ",") + "}"
 	}
-	return c.run(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM file(%s, 'Parquet')", t.Name, sqlString(pattern)))
+	return c.Exec(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM file(%s, 'Parquet')", t.Name, sqlString(pattern)))
 }
 
 // Bytes returns the size of the active parts.

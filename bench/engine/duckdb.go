@@ -27,10 +27,10 @@ func (d *DuckDB) Load(_ context.Context, t workload.Table, files []string) error
 	if err != nil {
 		return err
 	}
-	if err := d.run(fmt.Sprintf("CREATE TABLE %s (%s)", t.Name, t.DuckDBColumns())); err != nil {
+	if err := d.Exec(fmt.Sprintf("CREATE TABLE %s (%s)", t.Name, t.DuckDBColumns())); err != nil {
 		return err
 	}
-	return d.run(fmt.Sprintf("INSERT INTO %s SELECT * FROM %s", t.Name, source))
+	return d.Exec(fmt.Sprintf("INSERT INTO %s SELECT * FROM %s", t.Name, source))
 }
 
 // Convert copies to a Parquet file.
@@ -82,12 +82,12 @@ func (d *DuckDB) WriteParquet(t workload.Table, files []string, to string, opts 
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
-	return d.run(fmt.Sprintf("COPY (SELECT * FROM %s) TO %s (FORMAT parquet%s)", source, sqlString(to), options))
+	return d.Exec(fmt.Sprintf("COPY (SELECT * FROM %s) TO %s (FORMAT parquet%s)", source, sqlString(to), options))
 }
 
 // Compact writes the log into the database file.
 func (d *DuckDB) Compact(context.Context, []workload.Table) (string, error) {
-	return "checkpoint", d.run("CHECKPOINT")
+	return "checkpoint", d.Exec("CHECKPOINT")
 }
 
 // Attach makes a view over Parquet files.
@@ -99,7 +99,7 @@ func (d *DuckDB) Attach(_ context.Context, t workload.Table, files []string) err
 	for i := range paths {
 		paths[i] = sqlString(paths[i])
 	}
-	return d.run(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM read_parquet([%s])", t.Name, strings.Join(paths, ", ")))
+	return d.Exec(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM read_parquet([%s])", t.Name, strings.Join(paths, ", ")))
 }
 
 // Bytes returns the size of the database file, which holds all tables.

@@ -34,7 +34,8 @@ func (e *workerEngine) Version(context.Context) (string, error) {
 	return strings.TrimPrefix(reply.Version, "v"), nil
 }
 
-func (e *workerEngine) run(sql string) error {
+// Exec runs statements that return no rows.
+func (e *workerEngine) Exec(sql string) error {
 	_, err := e.worker.Ask("run", sql)
 	return err
 }

@@ -161,7 +161,11 @@ func (a *assay) engine(v Variant, s switches) *planner.Engine {
 
 func (a *assay) execute(ctx context.Context, q query, v Variant) (*result, error) {
 	s := v.switches()
-	res, err := a.engine(v, s).Query(ctx, &planner.Request{SQL: q.sql(), Debug: s.Planner})
+	return fetch(ctx, a.engine(v, s), q, s.Planner)
+}
+
+func fetch(ctx context.Context, e *planner.Engine, q query, debug planner.Debug) (*result, error) {
+	res, err := e.Query(ctx, &planner.Request{SQL: q.sql(), Debug: debug})
 	if err != nil {
 		return nil, err
 	}

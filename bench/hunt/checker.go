@@ -36,12 +36,7 @@ const (
 )
 
 func newChecker(ctx context.Context, modules, work string) (*checker, error) {
-	work, err := filepath.Abs(work)
-	if err != nil {
-		return nil, err
-	}
-
-	dir, err := os.MkdirTemp(work, "hunt-")
+	dir, err := scratchDir(work)
 	if err != nil {
 		return nil, err
 	}

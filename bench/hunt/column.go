@@ -9,7 +9,8 @@ import (
 type column struct {
 	columnType
 	name     string
-	distinct int // an upper bound
+	distinct int  // an upper bound
+	nullable bool // known for ordinary columns only
 	cell     func(row int) (value string, valid bool)
 }
 

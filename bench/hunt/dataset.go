@@ -98,6 +98,17 @@ func (t *relation) table(r random) Table {
 		}
 	}
 
+	lines := t.lines()
+	for left := oneOf(r, 1, 2, 2, 3, 6); left > 1 && len(lines) > 1; left-- {
+		n := r.between(1, max(1, 2*(len(lines)-1)/left))
+		out.Deliveries, lines = append(out.Deliveries, lines[:n]), lines[n:]
+	}
+	out.Deliveries = append(out.Deliveries, lines)
+	return out
+}
+
+// lines generates the rows as CSV.
+func (t *relation) lines() []string {
 	lines := make([]string, t.rows)
 	var line []byte
 	for row := range lines {
@@ -111,13 +122,7 @@ func (t *relation) table(r random) Table {
 		}
 		lines[row] = string(line[:len(line)-1])
 	}
-
-	for left := oneOf(r, 1, 2, 2, 3, 6); left > 1 && len(lines) > 1; left-- {
-		n := r.between(1, max(1, 2*(len(lines)-1)/left))
-		out.Deliveries, lines = append(out.Deliveries, lines[:n]), lines[n:]
-	}
-	out.Deliveries = append(out.Deliveries, lines)
-	return out
+	return lines
 }
 
 func (t *relation) layout(r random) (l Layout) {

@@ -9,4 +9,7 @@
 //
 // Run starts Config.Jobs goroutines, each with an in-process node and a DuckDB process of its own. The same seed gives
 // the same tables, queries and variants. docs/testing.md is the manual.
+//
+// RunSpeed looks for losses instead: it times an analyst's queries over ordinary tables on Assay, DuckDB and
+// ClickHouse, one engine at a time, and shrinks each Loss.
 package hunt

@@ -10,9 +10,8 @@ import (
 	"github.com/assaydb/assay/bench/rival"
 )
 
-// duckSetup gives DuckDB's functions the semantics of MySQL, as amended by docs/mysql.md.
-const duckSetup = `
-ATTACH ':memory:' AS hunt; USE hunt;
+// duckMacros gives DuckDB's functions the semantics of MySQL, as amended by docs/mysql.md.
+const duckMacros = `
 CREATE MACRO concat(a, b) AS a || b;
 CREATE MACRO least(a, b) AS CASE WHEN a <= b THEN a WHEN a > b THEN b END;
 CREATE MACRO greatest(a, b) AS CASE WHEN a >= b THEN a WHEN a < b THEN b END;
@@ -34,7 +33,7 @@ func startDuckDB(ctx context.Context, modules, dir string) (*duckDB, error) {
 		return nil, err
 	}
 	d := &duckDB{worker: w, file: filepath.Join(dir, "rows.csv")}
-	if err := d.run(duckSetup); err != nil {
+	if err := d.run("ATTACH ':memory:' AS hunt; USE hunt;" + duckMacros); err != nil {
 		w.Kill()
 		return nil, err
 	}

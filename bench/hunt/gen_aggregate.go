@@ -135,5 +135,8 @@ func (g *generator) window(s scope, unique string) output {
 }
 
 func (g *generator) direction() string {
+	if g.nullsLast {
+		return oneOf(g.random, "", " DESC") + " NULLS LAST"
+	}
 	return oneOf(g.random, "", "", "", " DESC", " DESC", " DESC", " NULLS LAST", " DESC NULLS FIRST")
 }

@@ -46,6 +46,8 @@ type generator struct {
 	random
 	data  *dataset
 	names int
+	// nullsLast spells out where NULLs sort, because ClickHouse has no setting for it.
+	nullsLast bool
 }
 
 func (g *generator) scopeOf(t *relation, alias string) (s scope) {

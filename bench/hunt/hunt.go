@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"time"
 
@@ -27,6 +26,10 @@ type Config struct {
 	Work    string        // scratch directory; "" for the system default
 	Verbose bool          // also log skipped and retried comparisons
 	Say     func(string)  // progress; called by one goroutine at a time
+}
+
+func (c Config) finished(tables int, began time.Time) bool {
+	return c.Tables > 0 && tables >= c.Tables || c.Duration > 0 && time.Since(began) >= c.Duration
 }
 
 // hunt is the state that the jobs share.
@@ -51,7 +54,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 }
 
 func (h *hunt) job(ctx context.Context) (err error) {
-	c, err := newChecker(ctx, h.Modules, cmp.Or(h.Work, os.TempDir()))
+	c, err := newChecker(ctx, h.Modules, h.Work)
 	if err != nil {
 		return err
 	}
@@ -69,7 +72,7 @@ func (h *hunt) nextSeed() (seed uint64, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	r := h.report
-	if h.Tables > 0 && r.Tables >= h.Tables || h.Duration > 0 && time.Since(h.began) >= h.Duration {
+	if h.finished(r.Tables, h.began) {
 		return 0, false
 	}
 	seed = h.Seed + uint64(r.Tables)

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"math"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -163,6 +164,21 @@ func TestComparison(t *testing.T) {
 		rows := func(s string) []string { return normalize(strings.Split(s, "|"), a.fields, false) }
 		if d := firstDifference(rows(c.got), rows(c.want), a.agrees); (d == "") != c.agree {
 			t.Errorf("%+v: %s", c, d)
+		}
+	}
+}
+
+// With an infinite threshold every query is a loss, whatever the times are.
+func TestSpeedHuntTimesAllEngines(t *testing.T) {
+	cfg := Config{Seed: 3, Tables: 2, Rows: MinRows, Queries: 1, Modules: modules(t), Work: t.TempDir()}
+	cfg.Say = func(line string) { t.Log(line) }
+	r, err := RunSpeed(t.Context(), cfg, SpeedConfig{Runs: 1, Below: math.Inf(1)})
+	if err != nil || len(r.Differences) > 0 || len(r.Losses) != 2 {
+		t.Fatalf("%v\n%s", err, r)
+	}
+	for _, l := range r.Losses {
+		if len(l.Times) != 3 || !strings.Contains(r.String(), l.SQL) {
+			t.Errorf("%s lacks an engine or its query:\n%s", l.Name, r)
 		}
 	}
 }

@@ -113,6 +113,18 @@ func (q *Query) computeRatios() {
 	}
 }
 
+// Add records one hot run of an engine and updates the ratios.
+func (q *Query) Add(engine string, wallMS, cpuMS float64) {
+	if q.Times == nil {
+		q.Times = map[string]*Time{}
+	}
+	if q.Times[engine] == nil {
+		q.Times[engine] = &Time{}
+	}
+	q.Times[engine].Add(wallMS, cpuMS, 0)
+	q.computeRatios()
+}
+
 // Add records one hot run.
 func (t *Time) Add(wallMS, cpuMS, serverMS float64) {
 	t.HotMS, t.CPUMS = append(t.HotMS, wallMS), append(t.CPUMS, cpuMS)

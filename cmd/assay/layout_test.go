@@ -77,8 +77,8 @@ var innerFloors = map[string][]string{
 	},
 	"bench": {
 		"datagen permissions report rival workload",
-		"conformance drive engine hunt",
-		"contest scale",
+		"conformance drive engine",
+		"contest hunt scale",
 		"forecast",
 	},
 	"cmd": {

@@ -15,6 +15,8 @@ import (
 
 type huntFlags struct {
 	cfg     hunt.Config
+	speed   hunt.SpeedConfig
+	only    string
 	minutes float64
 	allWays bool
 }
@@ -23,12 +25,18 @@ func (bc benchCmd) huntCommand() *cobra.Command {
 	f := &huntFlags{}
 	cmd := &cobra.Command{
 		Use:   "hunt",
-		Short: "Find wrong results by comparing random queries with DuckDB",
+		Short: "Find wrong results and slow queries among random ones",
 		Long: `Generate tables and queries from seeds. Compare Assay's results with DuckDB's, and with its own
 under different thread counts, node counts, memory limits and optimizations. Each difference is
-minimized and saved as a test case. DuckDB is installed from npm. No server is needed.`,
+minimized and saved as a test case.
+
+The second half of the time goes to speed: analysts' queries over tables of 1 to 4 million rows run
+on Assay, DuckDB and ClickHouse in turn. Each loss is minimized and printed; it is not a failure.
+
+DuckDB and ClickHouse are installed from npm. No server is needed.`,
 		Example: `  assay bench hunt --seed 1 --minutes 10
-  assay bench hunt --seed 4711 --tables 1`,
+  assay bench hunt --seed 4711 --tables 1 --only results
+  assay bench hunt --seed 7 --tables 1 --only speed --pick 12 --profiles .hunt`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return bc.hunt(cmd.Context(), f) },
 	}
@@ -45,6 +53,13 @@ minimized and saved as a test case. DuckDB is installed from npm. No server is n
 	fl.StringVar(&f.cfg.Work, "work", "", "existing directory for scratch files (default $TMPDIR)")
 	fl.BoolVar(&f.cfg.Verbose, "explain", false, "print each query whose comparison was skipped or repeated")
 	fl.BoolVar(&f.allWays, "all-ways", false, "fail unless every fast path in the engine was exercised")
+	fl.StringVar(&f.only, "only", "", "check only results or only speed (default both)")
+	fl.IntVar(&f.speed.Threads, "threads", 0, "threads per timed engine (default one per CPU)")
+	fl.IntVar(&f.speed.Runs, "runs", 3, "timed runs of each query on each engine, after one warm-up")
+	fl.Float64Var(&f.speed.Below, "below", 1, "list queries whose speedup is below this")
+	fl.BoolVar(&f.speed.ByCPU, "by-cpu", false, "judge losses by CPU time, for a busy machine")
+	fl.IntSliceVar(&f.speed.Pick, "pick", nil, "time only the queries with these numbers")
+	fl.StringVar(&f.speed.Profiles, "profiles", "", "directory for a CPU profile of each loss")
 	return cmd
 }
 
@@ -54,6 +69,10 @@ func (bc benchCmd) hunt(ctx context.Context, f *huntFlags) (err error) {
 		return cli.Usagef("--minutes, --tables, --queries and --jobs cannot be negative")
 	case cfg.Rows != 0 && (cfg.Rows < hunt.MinRows || cfg.Rows > hunt.MaxRows):
 		return cli.Usagef("--rows %d is not between %d and %d", cfg.Rows, hunt.MinRows, hunt.MaxRows)
+	case f.only != "" && f.only != "results" && f.only != "speed":
+		return cli.Usagef("--only %q is neither results nor speed", f.only)
+	case f.speed.Runs < 1 || f.speed.Threads < 0:
+		return cli.Usagef("--runs must be at least 1, and --threads cannot be negative")
 	case f.minutes == 0 && cfg.Tables == 0:
 		f.minutes = 2
 	}
@@ -63,6 +82,31 @@ func (bc benchCmd) hunt(ctx context.Context, f *huntFlags) (err error) {
 		return err
 	}
 
+	switch f.only {
+	case "results":
+		return bc.huntResults(ctx, f)
+	case "speed":
+		return bc.huntSpeed(ctx, f)
+	}
+	f.cfg.Duration /= 2
+	if err := bc.huntResults(ctx, f); err != nil {
+		return err
+	}
+	return bc.huntSpeed(ctx, f)
+}
+
+func (bc benchCmd) huntSpeed(ctx context.Context, f *huntFlags) error {
+	report, err := hunt.RunSpeed(ctx, f.cfg, f.speed)
+	if report.Tables > 0 {
+		fmt.Fprint(bc.term.Out, report)
+	}
+	if err == nil && len(report.Differences) > 0 {
+		return errors.New("results of timed queries differ")
+	}
+	return err
+}
+
+func (bc benchCmd) huntResults(ctx context.Context, f *huntFlags) error {
 	report, err := hunt.Run(ctx, f.cfg)
 	if report.Queries > 0 {
 		fmt.Fprint(bc.term.Out, report)

@@ -111,6 +111,8 @@ fuzz: ## run every fuzz target for FUZZTIME (30s) each
 
 bench: build rivals ## a small benchmark against DuckDB and ClickHouse (BENCHROWS, BENCHFLAGS); results go to BENCHOUT
 	bin/assay bench rivals --track all --rows $(BENCHROWS) --out $(BENCHOUT) $(BENCHFLAGS)
+	bin/assay bench rivals --track own --cold --runs 1 --rows $(BENCHROWS)
+	bin/assay bench hunt --only speed --seed $(SEED) --tables 4 --shrink 0
 
 scale: build ## forecast 500 TB on 100 nodes (SCALEFLAGS); takes minutes and rewrites bench/SCALE.md
 	bin/assay bench scale --out bench/results/scale.json --page bench/SCALE.md $(SCALEFLAGS)

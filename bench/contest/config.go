@@ -33,7 +33,11 @@ type Config struct {
 }
 
 // Tracks returns all track names in run order.
-func Tracks() []string { return []string{"same", "own", "wide", "cardinality", "tpch", "ssb", "load"} }
+func Tracks() []string {
+	return []string{
+		"same", "own", "wide", "cardinality", "tpch", "ssb", "groupby", "join", "untuned", "untuned-same", "load",
+	}
+}
 
 // Engines returns all engine names in run order.
 func Engines() []string { return []string{workload.Assay, workload.DuckDB, workload.ClickHouse} }
@@ -92,6 +96,14 @@ func (c *Config) suite() workload.Suite {
 		return workload.TPCH(c.scale())
 	case "ssb":
 		return workload.SSB()
+	case "groupby":
+		return workload.GroupBy()
+	case "join":
+		return workload.Joins()
+	case "untuned", "untuned-same":
+		return workload.Untuned()
+	case longData:
+		return workload.Vitals()
 	}
 	return workload.Labs()
 }
@@ -110,7 +122,9 @@ func (c *Config) scale() float64 {
 func (c *Config) setDefaults() {
 	c.Scale = c.scale()
 	if c.Rows == 0 {
-		c.Rows = map[string]int64{"wide": 1_000_000, "cardinality": 15_000_000}[c.Track]
+		c.Rows = map[string]int64{
+			"wide": 1e6, "cardinality": 15e6, "groupby": 10e6, "join": 10e6, "untuned": 8e6, "untuned-same": 8e6,
+		}[c.Track]
 	}
 	if c.Rows == 0 {
 		c.Rows = 2_000_000

@@ -55,8 +55,29 @@ func (r *runner) plan() (dir string, write writeFunc, files map[string][]string,
 		return r.planRetail(datagen.NewTPCH)
 	case "ssb":
 		return r.planRetail(datagen.NewSSB)
+	case "groupby":
+		return r.planFlat("groupby", datagen.GroupBy(c.Rows, c.Seed))
+	case "join":
+		return r.planFlat("join", datagen.Joins(c.Rows, c.Seed))
+	case "untuned", "untuned-same":
+		return r.planFlat("visits", datagen.Visits(c.Rows, c.Seed))
+	case longData:
+		return r.planFlat("vitals", datagen.Vitals(c.Rows, c.Seed))
 	}
 	return r.planLabs()
+}
+
+func (r *runner) planFlat(name string, set datagen.Flat) (string, writeFunc, map[string][]string, error) {
+	dir := filepath.Join(r.cfg.Work, fmt.Sprintf("%s-%d-%d", name, r.cfg.Rows, r.cfg.Seed))
+	return dir, set.WriteFiles, r.filePerTable(dir), nil
+}
+
+func (r *runner) filePerTable(dir string) map[string][]string {
+	files := map[string][]string{}
+	for _, t := range r.cfg.suite().Tables {
+		files[t.Name] = []string{filepath.Join(dir, t.Name+".csv")}
+	}
+	return files
 }
 
 func (r *runner) planRetail(
@@ -71,11 +92,7 @@ func (r *runner) planRetail(
 	c.Rows = set.Lines()
 	r.result.Data.Rows, r.result.Data.Scale = c.Rows, c.Scale
 	dir = filepath.Join(c.Work, fmt.Sprintf("%s-%g-%d", c.Track, c.Scale, c.Seed))
-	files = map[string][]string{}
-	for _, t := range c.suite().Tables {
-		files[t.Name] = []string{filepath.Join(dir, t.Name+".csv")}
-	}
-	return dir, set.WriteFiles, files, nil
+	return dir, set.WriteFiles, r.filePerTable(dir), nil
 }
 
 func (r *runner) planLabs() (dir string, write writeFunc, files map[string][]string, err error) {

@@ -15,23 +15,47 @@ import (
 type loadCase struct {
 	name, about string
 	opts        engine.LoadOptions
+	data        string // the track whose largest table is loaded
 }
 
+// longData names the one data set that has no query track.
+const longData = "long"
+
 func loadCases() []loadCase {
+	infer := engine.LoadOptions{Infer: true}
 	return []loadCase{
-		{"L01", "declared types, rows in file order", engine.LoadOptions{}},
-		{"L02", "declared types, sorted by the table's key", engine.LoadOptions{Sort: true}},
-		{"L03", "inferred types, rows in file order", engine.LoadOptions{Infer: true}},
+		{"L01", "declared types, rows in file order", engine.LoadOptions{}, "own"},
+		{"L02", "declared types, sorted by the table's key", engine.LoadOptions{Sort: true}, "own"},
+		{"L03", "inferred types, rows in file order", infer, "own"},
+		{"L04", "the wide table with an eighth of the rows, inferred types", infer, "wide"},
+		{"L05", "the untuned table, inferred types", infer, "untuned"},
+		{"L06", "long data, inferred types", infer, longData},
 	}
+}
+
+// loadInput is a table with its CSV files.
+type loadInput struct {
+	table workload.Table
+	files []string
+	rows  int64
+}
+
+func (r *runner) loadInput(ctx context.Context, m loadCase) (loadInput, error) {
+	cfg := *r.cfg
+	if cfg.Track = m.data; m.data == "wide" {
+		cfg.Rows = max(cfg.Rows/8, 1)
+	}
+	files, err := (&runner{cfg: &cfg, result: &report.Result{}}).generateData(ctx)
+	t := cfg.suite().Tables[0]
+	return loadInput{t, files[t.Name], cfg.Rows}, err
 }
 
 // runLoadTrack times how long Assay takes to make a CSV durable, verified and queryable, against DuckDB's COPY to
 // Parquet (neither fsynced nor read back) and ClickHouse's INSERT.
-func (r *runner) runLoadTrack(ctx context.Context, files map[string][]string) error {
+func (r *runner) runLoadTrack(ctx context.Context) error {
 	r.result.About = "One CSV: Assay until it is durable, verified and can be queried; DuckDB's COPY to Parquet with " +
 		"its defaults, not synced; ClickHouse's INSERT into a MergeTree."
 	r.result.Cold = "not measured: the CSV is in the page cache"
-	t := r.cfg.suite().Tables[0]
 	for _, e := range r.engines {
 		r.engineReport(e).IdleBytes, _ = engine.Memory(e.PID())
 	}
@@ -41,14 +65,18 @@ func (r *runner) runLoadTrack(ctx context.Context, files map[string][]string) er
 			continue
 		}
 
+		in, err := r.loadInput(ctx, m)
+		if err != nil {
+			return err
+		}
 		q := report.Query{
 			Name:  m.name,
 			SQL:   m.about,
 			State: report.StateOK,
 			Times: map[string]*report.Time{},
-			Rows:  int(r.cfg.Rows),
+			Rows:  int(in.rows),
 		}
-		if err := r.measureLoad(ctx, t, files[t.Name], m, &q); err != nil {
+		if err := r.measureLoad(ctx, in, m, &q); err != nil {
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
 		r.result.Queries = append(r.result.Queries, q)
@@ -67,10 +95,10 @@ func containsFold(names []string, name string) bool {
 }
 
 // measureLoad runs one warm-up round and then the timed rounds.
-func (r *runner) measureLoad(ctx context.Context, t workload.Table, files []string, m loadCase, q *report.Query) error {
+func (r *runner) measureLoad(ctx context.Context, in loadInput, m loadCase, q *report.Query) error {
 	for run := range r.cfg.Runs + 1 {
 		for _, e := range r.engines {
-			timing, peak, err := r.loadOnce(ctx, e, t, files, m.opts)
+			timing, peak, err := r.loadOnce(ctx, e, in, m.opts)
 			if err != nil {
 				return fmt.Errorf("%s: %w", e.Name(), err)
 			}
@@ -95,11 +123,11 @@ func (r *runner) measureLoad(ctx context.Context, t workload.Table, files []stri
 
 // loadOnce times a load, verifies the row count and drops the table. It also returns peak RSS.
 func (r *runner) loadOnce(
-	ctx context.Context, e engine.Engine, t workload.Table, files []string, opts engine.LoadOptions,
+	ctx context.Context, e engine.Engine, in loadInput, opts engine.LoadOptions,
 ) (engine.Timing, int64, error) {
 	engine.ResetPeak(e.PID())
 	cpu, start := engine.ProcessCPU(e.PID()), time.Now()
-	from, err := e.Convert(ctx, t, files, opts)
+	from, err := e.Convert(ctx, in.table, in.files, opts)
 	wall, used := time.Since(start), engine.ProcessCPU(e.PID())-cpu
 	if err != nil {
 		return engine.Timing{}, 0, err
@@ -110,13 +138,13 @@ func (r *runner) loadOnce(
 	if err != nil {
 		return engine.Timing{}, 0, err
 	}
-	if got := *result.Rows[0][0]; got != fmt.Sprint(r.cfg.Rows) {
-		return engine.Timing{}, 0, fmt.Errorf("loaded %s rows, expected %d", got, r.cfg.Rows)
+	if got := *result.Rows[0][0]; got != fmt.Sprint(in.rows) {
+		return engine.Timing{}, 0, fmt.Errorf("loaded %s rows, expected %d", got, in.rows)
 	}
 
 	timing := engine.Timing{
 		WallMS: float64(wall) / float64(time.Millisecond),
 		CPUMS:  float64(used) / float64(time.Millisecond),
 	}
-	return timing, peak, e.Discard(ctx, t)
+	return timing, peak, e.Discard(ctx, in.table)
 }

@@ -91,10 +91,10 @@ func (r *runner) runTrack(ctx context.Context) error {
 		return err
 	}
 	switch r.cfg.Track {
-	case "same":
+	case "same", "untuned-same":
 		return r.runSameFile(ctx, files)
 	case "load":
-		return r.runLoadTrack(ctx, files)
+		return r.runLoadTrack(ctx)
 	}
 	return r.runOwnLayout(ctx, files)
 }

@@ -117,7 +117,6 @@ func (h *speedHunt) time(ctx context.Context, l *Loss) error {
 	m.Name = l.Name
 	l.Query, l.smallest = m, m
 	h.report.Timed = append(h.report.Timed, l.Timed)
-	// EARN
 	if l.ratio = h.ratio(m); l.ratio >= h.Below {
 		return nil
 	}

@@ -39,7 +39,6 @@ func (r *SpeedReport) String() string {
 	}
 
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	// EARN
 	kinds := map[string][]Timed{}
 	for _, t := range r.Timed {
 		kinds[t.Kind] = append(kinds[t.Kind], t)

@@ -13,7 +13,7 @@ const Format = 1
 // Result is one run of one track.
 type Result struct {
 	Format   int       `json:"format"`
-	Track    string    `json:"track"` // same own wide cardinality tpch ssb load
+	Track    string    `json:"track"` // one of contest.Tracks
 	About    string    `json:"about"` // what the track compares
 	Started  time.Time `json:"started"`
 	Seconds  float64   `json:"seconds"` // how long the whole run took

@@ -134,3 +134,19 @@ func (t *Time) Add(wallMS, cpuMS, serverMS float64) {
 		t.ServerMinMS = serverMS
 	}
 }
+
+// coldRatios returns Assay's speedup over the fastest rival for each query that was run cold.
+func (r *Result) coldRatios() (ratios []float64) {
+	for _, q := range r.Queries {
+		var rivals []float64
+		for name, t := range q.Times {
+			if name != assay && t.ColdMS > 0 {
+				rivals = append(rivals, t.ColdMS)
+			}
+		}
+		if own := q.Times[assay]; own != nil && own.ColdMS > 0 && len(rivals) > 0 {
+			ratios = append(ratios, Ratio(slices.Min(rivals), own.ColdMS))
+		}
+	}
+	return ratios
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -126,6 +127,10 @@ func (r *Result) summaryLines() []string {
 		lines = append(lines, fmt.Sprintf("%s: geometric mean %.2f times as fast as the fastest rival of "+
 			"each (CPU time %.2f); worst %.2f in %s (CPU %.2f in %s)", plural.Count(s.Queries, "query"), s.Geomean,
 			s.CPU, s.Worst, s.WorstIn, s.CPUWorst, s.CPUIn))
+	}
+	if cold := r.coldRatios(); len(cold) > 0 {
+		lines = append(lines,
+			fmt.Sprintf("cold runs: geometric mean %.2f, worst %.2f", Geomean(cold), slices.Min(cold)))
 	}
 	for _, q := range r.Queries {
 		if q.State != StateOK {

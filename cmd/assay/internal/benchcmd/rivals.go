@@ -43,8 +43,12 @@ Tracks:
   cardinality  like own, with 12 queries over nearly unique keys, 10 million by default (H01 to H12)
   tpch         like own, with the 22 TPC-H queries (T01 to T22)
   ssb          like own, with the 13 Star Schema Benchmark queries (S11 to S43)
+  groupby      like own, with db-benchmark's 10 group-by queries (G01 to G10)
+  join         like own, with db-benchmark's 5 joins (J01 to J05)
+  untuned      like own, with 15 ordinary queries over a table without a sort key (U01 to U15)
+  untuned-same like same, with that table and those queries
   load         time until a CSV is durable, verified and queryable, against DuckDB's COPY to Parquet
-               (L01 to L03)
+               (L01 to L03 LabBench, L04 wide, L05 untuned, L06 long data)
 
 A ratio is the fastest rival's best hot time divided by Assay's. Times below 3 ms count as equal,
 and ratios are capped at 10 in means.`,
@@ -58,7 +62,8 @@ and ratios are capped at 10 in means.`,
 	fl.StringSliceVar(&f.tracks, "track", []string{"same", "own"},
 		"tracks to run: "+strings.Join(contest.Tracks(), " ")+", or all")
 	fl.Int64Var(&f.cfg.Rows, "rows", 0,
-		"rows of data (default 2000000; wide 1000000; cardinality 15000000; tpch and ssb by scale)")
+		"rows of data (default 2 million; wide 1, untuned 8, groupby and join 10, cardinality 15;"+
+			" tpch and ssb by scale)")
 	fl.Float64Var(&f.cfg.Scale, "scale", 0, "scale factor for tpch and ssb; 1 is 6 million order lines (default 1)")
 	fl.Int64Var(&f.cfg.Keys, "keys", 0, "distinct keys in the cardinality track (default two thirds of the rows)")
 	fl.Uint64Var(&f.cfg.Seed, "seed", 1, "random seed")

@@ -135,7 +135,8 @@ func (b *testbed) compare(ctx context.Context, q query) (agree []rivalEngine, v 
 	for _, e := range b.rivals {
 		want, err := e.Rows(ctx, dialect(e, q))
 		if u, ok := errors.AsType[*engine.Unsupported](err); ok {
-			return agree, verdict{exemption: "rejected by " + e.Name(), detail: u.Reason}, nil
+			// ClickHouse prepends the header of a failed query to its next result.
+			return agree, verdict{exemption: "rejected by " + e.Name(), detail: u.Reason}, e.Exec("SELECT 1")
 		}
 		if err != nil {
 			return nil, v, err

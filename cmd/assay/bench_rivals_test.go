@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/bench/contest"
 	"github.com/assaydb/assay/bench/report"
 	rivals "github.com/assaydb/assay/bench/rival"
 	"github.com/assaydb/assay/bench/scale"
@@ -41,7 +42,7 @@ func TestBenchRivals(t *testing.T) {
 	dir := t.TempDir()
 	page := filepath.Join(dir, "page.md")
 	var text strings.Builder
-	for _, track := range []string{"same", "own", "wide", "cardinality", "tpch", "ssb", "load"} {
+	for _, track := range contest.Tracks() {
 		text.WriteString("<!-- bench: " + track + " -->\n<!-- end: " + track + " -->\n")
 	}
 
@@ -58,7 +59,8 @@ func TestBenchRivals(t *testing.T) {
 	}
 
 	for track, queries := range map[string]int{
-		"same": 24, "own": 24, "wide": 28, "cardinality": 12, "tpch": 22, "ssb": 13, "load": 3,
+		"same": 24, "own": 24, "wide": 28, "cardinality": 12, "tpch": 22, "ssb": 13, "load": 6,
+		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15,
 	} {
 		checkResult(t, results, track, queries)
 	}

@@ -158,7 +158,7 @@ func appendScaled(dst []byte, v int64, decimals int) []byte {
 	if decimals == 0 {
 		return strconv.AppendInt(dst, v, 10)
 	}
-	pow := [...]int64{1, 10, 100, 1000}[decimals]
+	pow := [...]int64{1, 10, 100, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9}[decimals]
 	dst = append(strconv.AppendInt(dst, v/pow, 10), '.')
 	for f := v % pow; pow > 1; f %= pow {
 		pow /= 10

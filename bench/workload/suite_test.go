@@ -98,7 +98,7 @@ func asks(text string, of []workload.Table) bool {
 // A variant whose name matches no query would never run.
 func TestNoOrphanVariants(t *testing.T) {
 	files, err := filepath.Glob("*.*.sql")
-	if err != nil || len(files) != 7 {
+	if err != nil || len(files) != 9 {
 		t.Fatalf("%d files of rivals' wordings, error %v", len(files), err)
 	}
 

@@ -265,6 +265,7 @@ func (n *Node) openEngine(context.Context) error {
 		Statistics: n.store,
 		Rejects:    n.loader,
 		Writer:     n.Writer(),
+		Peers:      n.peers,
 		Scatter:    n.newScatter(env),
 		Logger:     log,
 		Limits: planner.Limits{
@@ -274,6 +275,7 @@ func (n *Node) openEngine(context.Context) error {
 			MemoryBytes:   n.queryMemory(),
 		},
 	})
+	n.peers.serveKill(n.engine)
 	return nil
 }
 

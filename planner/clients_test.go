@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -60,4 +62,44 @@ func TestInlinedAssignmentsAreBounded(t *testing.T) {
 	}
 	_, err := c.ask(sql + " FROM information_schema.tables")
 	want(t, err, errs.Meaning, "unsupported-syntax")
+}
+
+func TestSetStatement(t *testing.T) {
+	c := &conversation{T: t, engine: newNode(t, false).engine}
+	c.must("PREPARE s FROM 'SET STATEMENT div_precision_increment = 2 FOR SELECT 1 / ?'")
+	for _, test := range [][2]string{
+		{"SET STATEMENT sql_select_limit = 1, lock_wait_timeout = 5 FOR SELECT 1 UNION SELECT 2 ORDER BY 1", "1"},
+		{"EXECUTE s USING 3", "0.33"},
+		{"SET STATEMENT div_precision_increment = 1 FOR SELECT 2 INTO @two", ""},
+		{"SELECT @two / 3", "0.6667"},
+		{"SELECT /*+ BKA(t) max_execution_time(90000) */ @@max_execution_time", "90000"},
+	} {
+		if got := strings.TrimSpace(c.must(test[0])); got != test[1] {
+			t.Errorf("%s: got %q, want %q", test[0], got, test[1])
+		}
+	}
+
+	_, err := c.ask("SET STATEMENT time_zone = '+01:00' FOR SELECT 1")
+	want(t, err, errs.Meaning, "unsupported-syntax")
+	_, err = c.ask("SET STATEMENT sql_select_limit = 1 FOR")
+	want(t, err, errs.Invalid, "syntax-error")
+}
+
+func TestKillRefusesAnAmbiguousID(t *testing.T) {
+	c := &conversation{T: t, engine: newNode(t, false).engine}
+	var stopped string
+	connect := func(name, owner string) func() {
+		interrupt := func() { stopped += name }
+		return c.engine.Connect(&planner.Connection{ID: 7, Principal: access.Open(owner), Interrupt: interrupt})
+	}
+	connect("own", "")
+	connect("foreign", "bob")
+	disconnect := connect("twin", "")
+
+	_, err := c.ask("KILL QUERY 7")
+	want(t, err, errs.Conflict, "ambiguous-connection")
+	disconnect()
+	if c.must("KILL QUERY 7"); stopped != "own" {
+		t.Errorf("stopped %q", stopped)
+	}
 }

@@ -11,10 +11,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -24,6 +22,7 @@ type Connection struct {
 	ID            uint32
 	Principal     access.Principal
 	Host, Program string
+	Port          int // on this node
 
 	Interrupt func() // cancels the current command, if any
 	Close     func()
@@ -46,8 +45,7 @@ type Condition struct {
 	Message string
 }
 
-// NewConnectionID returns a random ID. With a counter, a KILL that a load balancer sends to the wrong node would hit
-// another connection.
+// NewConnectionID returns a random ID. Counters would give the same IDs on every node and after every restart.
 func NewConnectionID() uint32 { return 1 + rand.Uint32N(math.MaxInt32) }
 
 // Connect registers a connection until disconnect is called.
@@ -65,48 +63,12 @@ func (e *Engine) Connect(c *Connection) (disconnect func()) {
 	}
 }
 
-// visibleConnections lists the connections to this node that the principal may see and end.
-func (h accessHandler) visibleConnections() []*Connection {
-	r := h.exec.queries
+// connectionsOf lists an owner's connections to this node, or everybody's.
+func (r *registry) connectionsOf(owner string, all bool) []*Connection {
 	r.mu.Lock()
 	list := slices.SortedFunc(maps.Keys(r.connections), func(a, b *Connection) int { return cmp.Compare(a.ID, b.ID) })
 	r.mu.Unlock()
-
-	all, _ := h.exec.guard.SeesAllQueries()
-	return slices.DeleteFunc(list, func(c *Connection) bool {
-		return !all && c.Principal.Owner() != h.exec.principal.Owner()
-	})
-}
-
-func (h accessHandler) kill(n *sqlparse.Kill) (*Result, error) {
-	stop := h.killTarget(n)
-	if stop == nil {
-		return nil, h.exec.errorf(sqlparse.Pos{}, errs.NotFound, "unknown-query", 1094,
-			"no query %q is running on this node", n.Query).WithHint("see SHOW PROCESSLIST")
-	}
-	if !h.exec.req.DryRun {
-		stop()
-	}
-	return h.exec.constantResult(&logical.Values{}), nil
-}
-
-func (h accessHandler) killTarget(n *sqlparse.Kill) (stop func()) {
-	for _, c := range h.visibleConnections() {
-		switch {
-		case c.name() != n.Query:
-		case n.Connection:
-			return c.Close
-		default:
-			return c.Interrupt
-		}
-	}
-
-	for _, q := range h.visibleQueries() {
-		if q.ID.String() == n.Query {
-			return func() { h.exec.Cancel(q.ID) }
-		}
-	}
-	return nil
+	return slices.DeleteFunc(list, func(c *Connection) bool { return !all && c.Principal.Owner() != owner })
 }
 
 func (c *Connection) name() string { return strconv.FormatUint(uint64(c.ID), 10) }
@@ -125,7 +87,8 @@ func (h accessHandler) processList() *logical.Values {
 		}
 	}
 
-	for _, c := range h.visibleConnections() {
+	all, _ := h.exec.guard.SeesAllQueries()
+	for _, c := range h.exec.queries.connectionsOf(h.exec.principal.Owner(), all) {
 		now, state := c.activity.Load(), ""
 		sql, running := statements[c]
 		if running {
@@ -136,6 +99,19 @@ func (h accessHandler) processList() *logical.Values {
 		v.Rows = append(v.Rows, append(row, textOrNull(sql), textOrNull(c.Program)))
 	}
 	return v
+}
+
+// connectionRows is the process list with MySQL's columns and types. Only connections have a number as their ID.
+func (h accessHandler) connectionRows() (rows [][]schema.Value) {
+	const idColumn, timeColumn, programColumn = 0, 5, 8
+	for _, row := range h.processList().Rows {
+		if id, err := strconv.ParseInt(row[idColumn].S, 10, 64); err == nil {
+			seconds, _ := strconv.ParseInt(row[timeColumn].S, 10, 64)
+			row[idColumn], row[timeColumn] = intValue(id), intValue(seconds)
+			rows = append(rows, row[:programColumn])
+		}
+	}
+	return rows
 }
 
 // showConditions answers SHOW WARNINGS and SHOW ERRORS. Over HTTP they are empty: warnings travel with each result.
@@ -155,6 +131,7 @@ func showConditions(conditions []Condition, errorsOnly bool) *logical.Values {
 func addConnectionSettings(settings map[string]schema.Value, req *Request) {
 	if req.Connection != nil {
 		settings["pseudo_thread_id"] = schema.IntValue(schema.TypeUint64, int64(req.Connection.ID))
+		settings["port"] = intValue(int64(req.Connection.Port))
 		settings["warning_count"] = schema.IntValue(schema.TypeUint64, int64(len(req.Conditions)))
 	}
 }

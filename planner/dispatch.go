@@ -72,6 +72,9 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 	if err := s.pinSnapshot(); err != nil {
 		return nil, err
 	}
+	if err := s.applyOverrides(); err != nil {
+		return nil, err
+	}
 
 	run := s.dispatch
 	if s.req.Describe {
@@ -163,7 +166,7 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 	case sqlparse.AccessChange:
 		return accessHandler{s}.change(n)
 	case *sqlparse.Kill:
-		return accessHandler{s}.kill(n)
+		return s.kill(n)
 	}
 	return nil, errs.New(errs.Internal, "bug", "BUG: no way to run %T", stmt)
 }
@@ -197,6 +200,9 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 	s.needs, s.options = needs, sqlparse.Options{AnsiQuotes: p.AnsiQuotes, DashComments: true}
 	s.executing = n
 	s.warn(needs.Warnings)
+	if err := s.applyOverrides(); err != nil {
+		return nil, err
+	}
 	if n.Explain == nil {
 		return s.dispatch(stmt)
 	}

@@ -37,6 +37,7 @@ type Config struct {
 	Access  *access.Store // nil: statements cannot change the catalog's access policy, which still applies
 	Audit   *audit.Log    // nil: nothing is logged
 
+	Peers      Peers      // nil: KILL reaches only this node
 	Writer     Writer     // nil: statements cannot change rows
 	Rejects    Rejects    // source of assay.rejects; if nil, that table is empty
 	Statistics Statistics // refines estimates; if nil, sizes are prorated by rows
@@ -61,6 +62,7 @@ type Engine struct {
 	statistics *statsCache
 	rejects    Rejects
 	writer     Writer
+	peers      Peers
 }
 
 // New returns an Engine.
@@ -76,7 +78,7 @@ func New(c Config) *Engine {
 	return &Engine{
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
-		rejects: c.Rejects, writer: c.Writer, audit: c.Audit,
+		rejects: c.Rejects, writer: c.Writer, audit: c.Audit, peers: c.Peers,
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]int64{}},
 	}
 }

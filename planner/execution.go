@@ -44,6 +44,7 @@ type execution struct {
 	planOnly bool // EXPLAIN without ANALYZE: nothing may run
 
 	session        *sessions.State // the client's current session
+	overridden     *sessions.State // a copy with the variables of SET STATEMENT, or nil
 	sessionChanged bool
 	missing        *bool // see bind.Binder.Missing
 	needs          sqlparse.Needs
@@ -184,7 +185,7 @@ func (s *execution) newBinder() *bind.Binder {
 			return k.Rows, k.Bytes
 		},
 		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env, SnapshotAt: s.tablesAsOf,
-		Principal: s.principal.Name, OnTable: s.footprint.addTable,
+		Principal: s.principal.Name, Roles: s.guard.Rights().Roles(), OnTable: s.footprint.addTable,
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Use: s.session.Settings[sessions.DatabaseSetting].S,
@@ -256,7 +257,7 @@ func (s *execution) snapshotAt(index uint64) physical.Snapshot {
 
 // effectiveSettings are the session variables that differ from the server's, for this statement.
 func (s *execution) effectiveSettings() map[string]schema.Value {
-	out := maps.Clone(s.session.Settings)
+	out := maps.Clone(s.settings())
 	if out == nil {
 		out = map[string]schema.Value{}
 	}

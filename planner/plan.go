@@ -50,6 +50,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		guard:     s.guard,
 		footprint: s.footprint,
 		visible:   accessHandler{s}.visibleQueries,
+		clients:   accessHandler{s}.connectionRows,
 		queries:   s.queries,
 		rejects:   s.rejects,
 		fillAudit: s.fillAudit,

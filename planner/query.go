@@ -54,7 +54,7 @@ func (s *execution) startPlan(plan *physical.Plan) (*queryRows, error) {
 
 // withSelectLimit applies sql_select_limit to a query without LIMIT.
 func (s *execution) withSelectLimit(q sqlparse.Query) sqlparse.Query {
-	v, ok := s.session.Settings["sql_select_limit"]
+	v, ok := s.settings()["sql_select_limit"]
 	if !ok {
 		return q
 	}
@@ -79,7 +79,7 @@ func (s *execution) withSelectLimit(q sqlparse.Query) sqlparse.Query {
 
 // applyMaxExecutionTime enforces max_execution_time, unless the request has its own timeout.
 func (s *execution) applyMaxExecutionTime() {
-	v, ok := s.session.Settings["max_execution_time"]
+	v, ok := s.settings()["max_execution_time"]
 	if !ok || s.req.Timeout > 0 || v.I <= 0 {
 		return
 	}

@@ -18,6 +18,7 @@ type systemTables struct {
 	guard     *guard.Resolver
 	footprint *Footprint
 	visible   func() []Running // the queries that the principal may see
+	clients   func() [][]schema.Value
 	queries   *registry
 	rejects   Rejects // may be nil
 	fillAudit func(*logical.Values) error

@@ -147,3 +147,5 @@ func (c informationCatalog) Partitions(t *schema.Table) (list []system.Partition
 func (informationCatalog) Keywords() map[string]bool { return sqlparse.Keywords() }
 
 func (c informationCatalog) MySQLDialect() bool { return c.tables.mysql }
+
+func (c informationCatalog) Connections() [][]schema.Value { return c.tables.clients() }

@@ -32,6 +32,10 @@ func (s *variableSetter) assign(next *sessions.State, x sqlparse.Setting, v sche
 		return s.storeAs(next, x, v, "transaction_read_only", "tx_read_only")
 	case "transaction_isolation", "tx_isolation":
 		return s.storeAs(next, x, v, "transaction_isolation", "tx_isolation")
+	case "names", "charset":
+		if s.connected {
+			return s.storeAs(next, x, v, sessions.ClientCharset, sessions.ResultCharset)
+		}
 	case "max_statement_time": // MariaDB's name, in seconds
 		if seconds, err := strconv.ParseFloat(v.String(), 64); err == nil && seconds >= 0 {
 			v = intValue(int64(min(math.Ceil(seconds*1000), math.MaxInt32)))
@@ -71,14 +75,17 @@ func (s *variableSetter) oneOf(choices ...string) variableCheck {
 	}
 }
 
-// characterSet accepts the character sets that need no conversion from UTF-8. The variable keeps its default.
+// characterSet accepts UTF-8 under its several names, and latin1, which a MySQL connection converts.
 func (s *variableSetter) characterSet(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
 	if v.Null && x.Name == "character_set_results" ||
 		slices.Contains([]string{"utf8mb4", "utf8mb3", "utf8", "binary"}, strings.ToLower(v.S)) {
 		return system.Variables()[x.Name], nil
 	}
-	// Only a MySQL client encodes as it announces. In the C locale it announces one of these by default.
-	if !s.connected || strings.EqualFold(v.S, "latin1") || strings.EqualFold(v.S, "ascii") {
+	// Only a MySQL client encodes as it announces.
+	if s.connected && strings.EqualFold(v.S, sessions.Latin1) {
+		return schema.TextValue(sessions.Latin1), nil
+	}
+	if !s.connected || strings.EqualFold(v.S, "ascii") {
 		s.onWarning(Warning{Code: "variable-ignored", Message: "all text is UTF-8, not " + v.S})
 		return system.Variables()[x.Name], nil
 	}

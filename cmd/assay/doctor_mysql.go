@@ -52,7 +52,8 @@ func checkMySQL(ctx context.Context, c *client.Client) []finding {
 	all := []finding{
 		passed("mysql", "on %s with certificate %s; an API token works as PASSWORD", settings["mysql"], certificate),
 	}
-	fill := strings.NewReplacer("HOST:PORT", net.JoinHostPort(host, port), "HOST", host, "PORT", port)
+	fill := strings.NewReplacer("HOST:PORT", net.JoinHostPort(host, port), "HOST", host, "PORT", port,
+		"CERTIFICATE", certificate)
 	for _, line := range toolSettings {
 		all = append(all, passed("mysql", "%s", fill.Replace(line)))
 	}

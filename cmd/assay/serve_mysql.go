@@ -66,6 +66,7 @@ func (e *mysqlEndpoint) serve(
 		TLS:       tlsConfig,
 		Logger:    log.With("part", "mysql"),
 		MaxUpload: e.settings.MaxUpload,
+		Memory:    int(n.Memory("limit") / 32),
 	})
 	log.Info("accepting MySQL clients", "address", e.settings.MySQL)
 

@@ -62,6 +62,7 @@ func (c *connection) serve() {
 		if p := recover(); p != nil {
 			problem.FromPanic(p, c.cfg.Logger) //nolint:errcheck // logs; a half-written packet rules out a response
 		}
+		c.prepared.release()
 		c.disconnect()
 		c.open.Add(-1)
 		c.end(nil)
@@ -137,7 +138,10 @@ func (c *connection) admit(ctx context.Context) (*quota.Account, error) {
 func (c *connection) serveCommand() error {
 	c.process.SetCommand("Sleep")
 	c.wire.WriteTimeout = min(c.timeout("net_write_timeout", protocol.StallTimeout), maxWriteTimeout)
-	command, body, err := c.wire.ReadCommand(maxCommandBytes, c.timeout("wait_timeout", defaultIdleTimeout))
+	memory := c.newReservation()
+	defer memory.release()
+
+	command, body, err := c.wire.ReadCommand(c.timeout("wait_timeout", defaultIdleTimeout), memory.admitCommand)
 	switch {
 	case err != nil:
 		return err
@@ -163,17 +167,17 @@ func (c *connection) dispatch(ctx context.Context, command byte, body []byte) er
 	id, rest := protocol.CutID(body)
 	switch command {
 	case protocol.ComQuery:
-		return c.runScript(ctx, string(body))
+		return c.runScript(ctx, c.decode(body))
 	case protocol.ComInitDB:
-		return c.use(ctx, string(body))
+		return c.use(ctx, c.decode(body))
 	case protocol.ComProcessKill:
 		return c.run(ctx, fmt.Sprint("KILL ", id), nil, protocol.Text)
 	case protocol.ComFieldList:
-		table, _, _ := strings.Cut(string(body), "\x00")
+		table, _, _ := strings.Cut(c.decode(body), "\x00")
 		return c.listFields(ctx, table)
 
 	case protocol.ComStmtPrepare:
-		return c.prepare(ctx, string(body))
+		return c.prepare(ctx, c.decode(body))
 	case protocol.ComStmtExecute:
 		return c.execute(ctx, id, rest)
 	case protocol.ComStmtReset:
@@ -221,7 +225,9 @@ func (c *connection) interrupt() {
 }
 
 func (c *connection) resetSession() {
-	c.session, c.conditions, c.prepared = sessions.ForMySQL(), nil, statementCache{lastID: c.prepared.lastID}
+	c.setSession(newSession(c.login))
+	c.prepared.release()
+	c.conditions, c.prepared = nil, statementCache{reservation: c.newReservation(), lastID: c.prepared.lastID}
 }
 
 func (c *connection) timeout(variable string, fallback time.Duration) time.Duration {

@@ -19,6 +19,7 @@ import (
 var openings = map[int]string{
 	1021: "Disk full",
 	1040: "Too many connections",
+	1041: "Out of memory",
 	1044: "Access denied for user {account} to database '{first}'",
 	1045: "Access denied for user {account}",
 	1047: "Unknown command",
@@ -63,6 +64,7 @@ var openings = map[int]string{
 	1292: "Incorrect value",
 	1295: "This command is not supported in the prepared statement protocol yet",
 	1298: "Unknown or incorrect time zone: '{token}'",
+	1300: "Invalid utf8mb4 character string",
 	1305: "FUNCTION assay.{token} does not exist",
 	1317: "Query execution was interrupted",
 	1365: "Division by 0",

@@ -22,11 +22,14 @@ type statement struct {
 	err    error // from long data, which has no response of its own
 }
 
+// size estimates the memory of a statement without its long data.
+func (s *statement) size() int { return 128 + len(s.sql) + 2*s.params.Count }
+
 // statementCache holds a connection's prepared statements.
 type statementCache struct {
-	byID   map[uint32]*statement
-	lastID uint32
-	bytes  int // of all texts and long data
+	reservation // for the statements and their long data
+	byID        map[uint32]*statement
+	lastID      uint32
 }
 
 func (c *connection) prepare(ctx context.Context, sql string) error {
@@ -56,7 +59,7 @@ func (c *connection) execute(ctx context.Context, id uint32, body []byte) error 
 	}
 	defer c.prepared.dropLongData(s)
 
-	params, err := s.params.Decode(body, c.zone())
+	params, err := s.params.Decode(body, c.zone(), c.wire.Client)
 	if s.err != nil {
 		return s.err
 	} else if err != nil {
@@ -74,9 +77,12 @@ func (c *connection) listFields(ctx context.Context, table string) error {
 }
 
 func (c *statementCache) add(s *statement) (id uint32, err error) {
-	if len(c.byID) >= maxStatements || c.bytes+len(s.sql) > maxCommandBytes {
+	if len(c.byID) >= maxStatements || c.bytes+s.size() > maxCommandBytes {
 		return 0, newError(errs.Limit, "too-many-statements", 1461,
 			"a connection holds at most %d, of %d bytes in all", maxStatements, maxCommandBytes)
+	}
+	if err := c.grow(s.size()); err != nil {
+		return 0, err
 	}
 	if c.byID == nil {
 		c.byID = map[uint32]*statement{}
@@ -84,7 +90,6 @@ func (c *statementCache) add(s *statement) (id uint32, err error) {
 
 	c.lastID++
 	c.byID[c.lastID] = s
-	c.bytes += len(s.sql)
 	return c.lastID, nil
 }
 
@@ -101,14 +106,16 @@ func (c *statementCache) addLongData(id uint32, body []byte) {
 	case c.bytes+len(body) > maxCommandBytes:
 		s.err = newError(errs.TooLarge, "packet-too-large", 1153, "parameters may have %d bytes", maxCommandBytes)
 	default:
-		c.bytes -= s.params.LongBytes()
-		s.err = s.params.AddLongData(body)
-		c.bytes += s.params.LongBytes()
+		if s.err = c.grow(len(body)); s.err == nil {
+			reserved := s.params.LongBytes() + len(body)
+			s.err = s.params.AddLongData(body)
+			c.shrink(reserved - s.params.LongBytes())
+		}
 	}
 }
 
 func (c *statementCache) dropLongData(s *statement) {
-	c.bytes -= s.params.LongBytes()
+	c.shrink(s.params.LongBytes())
 	s.params.Reset()
 	s.err = nil
 }
@@ -123,7 +130,7 @@ func (c *statementCache) reset(id uint32) error {
 
 func (c *statementCache) remove(id uint32) {
 	if s := c.byID[id]; s != nil {
-		c.bytes -= len(s.sql) + s.params.LongBytes()
+		c.shrink(s.size() + s.params.LongBytes())
 		delete(c.byID, id)
 	}
 }

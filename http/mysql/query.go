@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/assaydb/assay/http/mysql/protocol"
 	"github.com/assaydb/assay/http/quota"
@@ -61,7 +62,7 @@ func (c *connection) run(ctx context.Context, sql string, params map[string]any,
 
 	req := &planner.Request{SQL: sql, Params: params}
 	return c.query(ctx, req, func(res *planner.Result, account *quota.Account) error {
-		c.session = cmp.Or(res.Session, c.session)
+		c.setSession(cmp.Or(res.Session, c.session))
 		if res.Changed {
 			c.written = max(c.written, res.CatalogIndex)
 		}
@@ -112,6 +113,10 @@ func (c *connection) start(ctx context.Context, req *planner.Request) (*planner.
 	account, err := c.admit(ctx)
 	if beginsWithKill.MatchString(req.SQL) { // a user at the limit of concurrent queries must be able to stop one
 		account = &quota.Account{}
+	}
+	if err == nil && !utf8.ValidString(req.SQL) { // such a literal would silently match nothing
+		err = newError(errs.Invalid, "bad-encoding", 1300, "the statement is not UTF-8").
+			WithHint("connect with utf8mb4, or run SET NAMES latin1")
 	}
 	if err == nil {
 		slot, err = account.Reserve()
@@ -169,6 +174,10 @@ func (c *connection) sendRows(
 		}
 	}
 
+	if rows.Lossy {
+		const message = "characters that latin1 lacks were sent as ?; connect with utf8mb4"
+		res.Warnings = append(res.Warnings, planner.Warning{Message: message, MySQL: 1300})
+	}
 	c.wire.EOF(c.finalStatus(res))
 	return nil
 }

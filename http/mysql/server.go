@@ -15,12 +15,13 @@ import (
 	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
 )
 
 const (
 	maxConnections  = 4096
-	maxCommandBytes = 4 << 20 // also of all prepared statements of a connection, with their long data
+	maxCommandBytes = system.MaxPacketBytes // also of all prepared statements of a connection, with their long data
 )
 
 // Config holds the components that a Server exposes. All are required.
@@ -34,6 +35,7 @@ type Config struct {
 	Logger  *slog.Logger
 
 	MaxUpload int64
+	Memory    int // bytes for the commands and prepared statements of all connections
 }
 
 // Shared is what all protocols of a node count together.
@@ -51,6 +53,7 @@ type Server struct {
 	started        time.Time
 	open           atomic.Int64
 	users, signIns shares
+	memory         *memoryPool
 	running        sync.WaitGroup
 
 	draining, aborted context.Context
@@ -60,7 +63,7 @@ type Server struct {
 
 // Start serves clients until Shutdown, which closes the listener.
 func Start(listener net.Listener, cfg Config) *Server {
-	s := &Server{cfg: cfg, listener: listener, started: time.Now()}
+	s := &Server{cfg: cfg, listener: listener, started: time.Now(), memory: newMemoryPool(cfg.Memory)}
 	s.draining, s.drain = context.WithCancel(context.Background())
 	s.aborted, s.abort = context.WithCancelCause(context.Background())
 	s.running.Go(s.accept)

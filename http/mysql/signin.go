@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"net"
 	"strings"
 	"time"
 	"unicode"
@@ -124,6 +125,9 @@ func (c *connection) register(id auth.Identity) error {
 		ID: c.id, Principal: id.Principal(), Host: c.socket.RemoteAddr().String(), Program: c.program(),
 		Interrupt: c.interrupt,
 		Close:     func() { c.end(errs.New(errs.Canceled, "query-canceled", "the connection was ended by KILL")) },
+	}
+	if local, ok := c.socket.LocalAddr().(*net.TCPAddr); ok {
+		c.process.Port = local.Port
 	}
 	disconnect := c.cfg.Engine.Connect(c.process)
 	c.disconnect = func() {

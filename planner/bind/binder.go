@@ -16,8 +16,9 @@ import (
 type Binder struct {
 	Text          string // the statement's SQL, for error positions
 	Tables        Tables
-	Policy        Policy // nil allows everything
-	Principal     string // for CURRENT_USER()
+	Policy        Policy   // nil allows everything
+	Principal     string   // for CURRENT_USER()
+	Roles         []string // for CURRENT_ROLE()
 	Params        map[string]any
 	Settings      map[string]schema.Value // session variables that differ from system.Variables
 	UserVariables map[string]schema.Value // user variables by lower-case name
@@ -108,6 +109,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 		env:    b.Env,
 		session: session{
 			principal: b.Principal,
+			roles:     b.Roles,
 			database:  b.Use,
 			params:    b.Params,
 			settings:  b.Settings,

@@ -21,6 +21,7 @@ import (
 type session struct {
 	report    *diag.Reporter
 	principal string
+	roles     []string
 	database  string
 	params    map[string]any
 	settings  map[string]schema.Value
@@ -36,7 +37,7 @@ func (s *session) bindVariable(v *sqlparse.Variable) (expr.Expr, error) {
 	}
 
 	name := strings.ToLower(v.Name)
-	if val, ok := s.settings[name]; ok && !v.Global {
+	if val, ok := s.settings[name]; ok && (!v.Global || name == "port") {
 		return &expr.Literal{Value: val}, nil
 	}
 
@@ -83,6 +84,12 @@ func (s *session) evalFunction(e *sqlparse.Call) (schema.Value, bool) {
 		return schema.TextValue(cmp.Or(s.database, system.Database)), true
 	case "user", "current_user", "session_user", "system_user":
 		return schema.TextValue(s.principal), true
+	case "current_role":
+		var accounts []string
+		for _, role := range slices.Sorted(slices.Values(s.roles)) {
+			accounts = append(accounts, "`"+role+"`@`%`")
+		}
+		return schema.TextValue(cmp.Or(strings.Join(accounts, ","), "NONE")), true
 	case "connection_id":
 		return schema.IntValue(schema.TypeUint64, s.settings["pseudo_thread_id"].I), true
 	}

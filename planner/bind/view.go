@@ -44,7 +44,7 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 	nested := &statement{
 		report:    diag.NewReporter(v.View.Query, &warnings),
 		env:       b.env,
-		session:   session{principal: b.session.principal, settings: b.session.settings},
+		session:   session{principal: b.session.principal, roles: b.session.roles, settings: b.session.settings},
 		run:       b.run,
 		totals:    b.totals,
 		viewStack: append(slices.Clip(b.viewStack), name),

@@ -4,14 +4,19 @@ import "github.com/assaydb/assay/storage/schema"
 
 // What a MySQL server knows about a connection is kept among the settings, so every release can read the token.
 const (
-	DialectSetting  = "show_create_dialect" // "mysql", or absent
-	DatabaseSetting = "current database"    // "information_schema", or absent
+	DialectSetting  = "show_create_dialect"   // "mysql", or absent
+	DatabaseSetting = "current database"      // "information_schema", or absent
+	ClientCharset   = "character_set_client"  // Latin1, or absent
+	ResultCharset   = "character_set_results" // likewise
 
 	inTransaction = "in_transaction"
 	snapshotIndex = "transaction snapshot"
 	changedRows   = "transaction changed rows"
 	readOnly      = "transaction read only" // overrides the variable transaction_read_only
 )
+
+// Latin1 is the only character set of a connection besides UTF-8.
+const Latin1 = "latin1"
 
 // ForMySQL returns the session that a connection over MySQL's protocol starts with.
 func ForMySQL() *State {

@@ -15,13 +15,14 @@ type Needs struct {
 	Params    int       // number of ? placeholders
 	Variables []string  // user variables, in lower case and source order
 	Warnings  []Warning // to be returned with the result
+	Overrides []Override
 
 	dashes       []Pos
 	placeholders []int
 }
 
 func needsOf(s *lex.Source) Needs {
-	n := Needs{Params: len(s.Placeholders), placeholders: slices.Clone(s.Placeholders)}
+	n := Needs{Params: len(s.Placeholders), placeholders: slices.Clone(s.Placeholders), Overrides: hintedOverrides(s)}
 	for _, t := range s.Tokens {
 		if t.Type == vt.AT_ID {
 			n.Variables = append(n.Variables, strings.ToLower(t.Value))

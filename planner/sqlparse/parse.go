@@ -30,6 +30,9 @@ func ParseNeeds(text string, options Options) (Statement, Needs, error) {
 	var stmt Statement
 	var needs Needs
 	if err = s.Tokenize(); err == nil {
+		if isSetStatement(s) {
+			return parseSetStatement(s)
+		}
 		needs = needsOf(s)
 		stmt, err = parseTokens(s)
 	}

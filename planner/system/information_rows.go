@@ -24,6 +24,8 @@ type Catalog interface {
 	// Keywords says of each keyword whether it is reserved.
 	Keywords() map[string]bool
 	MySQLDialect() bool
+	// Connections returns the rows of PROCESSLIST.
+	Connections() [][]schema.Value
 }
 
 // View is a view that the principal may see.

@@ -68,6 +68,11 @@ func informationTables() map[string]informationTable {
 			textFields("COLLATION_NAME", "CHARACTER_SET_NAME"),
 			func(Catalog) [][]schema.Value { return [][]schema.Value{textRow("utf8mb4_bin", "utf8mb4")} },
 		},
+		"processlist": {
+			slices.Concat(intFields("ID"), textFields("USER", "HOST", "DB", "COMMAND"), intFields("TIME"),
+				textFields("STATE", "INFO")),
+			Catalog.Connections,
+		},
 		"keywords":          {append(textFields("WORD"), intFields("RESERVED")...), keywordRows},
 		"partitions":        partitionTable(),
 		"user_privileges":   privilegeTable(),

@@ -10,6 +10,10 @@ import (
 // ServerVersion is the result of VERSION(): the MySQL release whose semantics we follow, plus a suffix.
 const ServerVersion = "8.4.0-assay"
 
+// MaxPacketBytes bounds a command of a MySQL client, with its parameters. The text of a statement has a lower limit.
+// max_allowed_packet does not report that one, because Connector/J would then refuse to read longer rows.
+const MaxPacketBytes = 4 << 20
+
 // Variables returns the defaults of the system variables. Most exist only because MySQL clients read them on connect.
 func Variables() map[string]schema.Value {
 	text := schema.TextValue
@@ -39,7 +43,7 @@ func Variables() map[string]schema.Value {
 		"version":            text(ServerVersion),
 		"version_comment":    text("Assay"),
 		"autocommit":         number(1),
-		"max_allowed_packet": number(64 << 20),
+		"max_allowed_packet": number(MaxPacketBytes),
 		"sql_mode": text(
 			"ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO"),
 		"time_zone":                text("+00:00"),
@@ -71,6 +75,8 @@ func Variables() map[string]schema.Value {
 		"default_week_format":     number(0),
 		"max_connections":         number(4096),
 		"max_user_connections":    number(256),
+		"port":                    number(0),
+		"max_prepared_stmt_count": number(16382),
 		"have_ssl":                text("YES"),
 		"protocol_version":        number(10),
 		"version_compile_os":      text(runtime.GOOS),

@@ -43,7 +43,8 @@ const (
 
 // Conn exchanges packets with one client. Writes are buffered until Flush or the next read.
 type Conn struct {
-	WriteTimeout time.Duration // how long the client may stall while receiving
+	WriteTimeout    time.Duration // how long the client may stall while receiving
+	Client, Results Charset       // of what the client sends and receives
 
 	socket   net.Conn
 	in       *bufio.Reader
@@ -59,8 +60,9 @@ func NewConn(socket net.Conn) *Conn {
 	return &Conn{WriteTimeout: StallTimeout, socket: socket, in: bufio.NewReader(socket)}
 }
 
-// ReadCommand waits for the next command, of at most limit bytes.
-func (c *Conn) ReadCommand(limit int, idle time.Duration) (command byte, body []byte, err error) {
+// ReadCommand waits for the next command. It skips a command whose size admit refuses, because clients send all of it
+// before they listen for the error. admit must refuse a full packet.
+func (c *Conn) ReadCommand(idle time.Duration, admit func(size int) error) (command byte, body []byte, err error) {
 	if err := c.Flush(); err != nil {
 		return 0, nil, err
 	}
@@ -68,14 +70,31 @@ func (c *Conn) ReadCommand(limit int, idle time.Duration) (command byte, body []
 		c.out = nil
 	}
 
-	packet, err := c.read(limit, idle)
+	size, err := c.readHeader(idle)
 	if err != nil {
 		return 0, nil, err
 	}
-	if len(packet) == 0 {
+	if size == 0 {
 		return 0, nil, Malformed("the command is empty")
 	}
-	return packet[0], packet[1:], nil
+	if err := admit(size); err != nil {
+		c.skip(size)
+		return 0, nil, err
+	}
+
+	packet := make([]byte, size)
+	_, c.readErr = io.ReadFull(c.in, packet)
+	return packet[0], packet[1:], c.readErr
+}
+
+// skip discards a payload whose first header has been read, up to the 1 GiB that a client can send.
+func (c *Conn) skip(size int) {
+	for packets := 0; packets < 64 && c.readErr == nil; packets++ {
+		if _, c.readErr = c.in.Discard(size); size < maxPayload {
+			return
+		}
+		size, c.readErr = c.readHeader(StallTimeout)
+	}
 }
 
 func (c *Conn) read(limit int, wait time.Duration) ([]byte, error) {

@@ -40,6 +40,7 @@ type Login struct {
 	Capabilities Capabilities
 	User         string
 	Database     string
+	Charset      Charset
 	Program      string               // the attribute program_name, or else the driver's name
 	TLS          *tls.ConnectionState // nil without TLS
 
@@ -98,7 +99,9 @@ func (l *Login) parse(packet []byte) error {
 		return Malformed("the client is older than MySQL 4.1")
 	}
 
-	r.Next(4 + 1 + 23) // packet size, character set, filler
+	r.Next(4) // packet size
+	l.Charset = charsetOf(r.fixed(1))
+	r.Next(23) // filler
 	l.User, l.proof = r.terminated(), r.text()
 	if l.Capabilities&connectWithDB != 0 {
 		l.Database = r.terminated()
@@ -110,7 +113,9 @@ func (l *Login) parse(packet []byte) error {
 func (l *Login) ChangeUser(body []byte) error {
 	r := newReader(body)
 	l.User, l.proof, l.Database = r.terminated(), r.text(), r.terminated()
-	r.Next(min(2, r.Remaining())) // character set
+	if r.Remaining() >= 2 {
+		l.Charset = charsetOf(r.fixed(2))
+	}
 	return l.parseOptions(r)
 }
 

@@ -20,7 +20,7 @@ type File struct {
 
 // RequestFile asks the client for the file of a LOAD DATA LOCAL. It must be read to its end before the response.
 func (c *Conn) RequestFile(name string) *File {
-	c.Write(append([]byte{0xfb}, name...))
+	c.Write(append([]byte{0xfb}, c.Client.encode(name)...))
 	return &File{conn: c}
 }
 

@@ -45,7 +45,7 @@ func (p *Params) LongBytes() int { return p.longBytes }
 func (p *Params) Reset() { p.long, p.longBytes = nil, 0 }
 
 // Decode reads the body of COM_STMT_EXECUTE, after the statement's ID, and returns the values under "1", "2" and so on.
-func (p *Params) Decode(body []byte, zone *timefmt.Zone) (map[string]any, error) {
+func (p *Params) Decode(body []byte, zone *timefmt.Zone, charset Charset) (map[string]any, error) {
 	r := newReader(body)
 	r.Next(1 + 4) // a request for a cursor, which a server may decline, and the iteration count
 	if p.Count == 0 {
@@ -68,7 +68,9 @@ func (p *Params) Decode(body []byte, zone *timefmt.Zone) (map[string]any, error)
 		} else if nulls[i/8]>>(i%8)&1 == 0 {
 			value = r.value(p.types[2*i], p.types[2*i+1]&0x80 != 0, zone)
 		}
-		if text, ok := value.(string); ok && !utf8.ValidString(text) {
+		if text, ok := value.(string); ok && charset == Latin1 {
+			value = charset.Decode(text)
+		} else if ok && !utf8.ValidString(text) {
 			r.Failf("parameter %d is not UTF-8 text", i+1)
 		}
 		values[strconv.Itoa(i+1)] = value

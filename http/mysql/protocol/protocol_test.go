@@ -96,12 +96,21 @@ func TestParams(t *testing.T) {
 	} {
 		p, head := Params{Count: 1}, strings.Repeat("\x00", 6)
 		for _, body := range []string{head + "\x01" + typeAndValue, head + "\x00" + typeAndValue[2:]} {
-			if got, err := p.Decode([]byte(body), zone); err != nil || fmt.Sprint(got["1"]) != want {
+			if got, err := p.Decode([]byte(body), zone, UTF8); err != nil || fmt.Sprint(got["1"]) != want {
 				t.Errorf("got %v, %v; want %s", got, err, want)
 			}
-			if _, err := p.Decode([]byte(body[:len(body)-1]), zone); err == nil {
+			if _, err := p.Decode([]byte(body[:len(body)-1]), zone, UTF8); err == nil {
 				t.Errorf("%s: a truncated value was accepted", want)
 			}
+		}
+	}
+}
+
+func TestLatin1RoundTrips(t *testing.T) {
+	for b := range 256 {
+		text := string([]byte{byte(b)})
+		if got, lossy := appendLatin1(nil, []byte(Latin1.Decode(text))); string(got) != text || lossy {
+			t.Errorf("%q became %q", text, got)
 		}
 	}
 }
@@ -111,7 +120,7 @@ func FuzzClientPackets(f *testing.F) {
 	f.Add([]byte("\x00\x01\x00\x00\x00\x00\x01\xf6\x00\x0c\x00\x031e9\xfe\xff\xff\xff\xff\xff\xff\xff\xff"))
 	f.Fuzz(func(t *testing.T, packet []byte) {
 		login, params := Login{Capabilities: offered}, Params{Count: 2}
-		_, err := params.Decode(packet, nil)
+		_, err := params.Decode(packet, nil, UTF8)
 		for _, err := range []error{err, login.ChangeUser(packet), login.parse(packet), params.AddLongData(packet)} {
 			if err != nil && !errs.Is(err, errs.Invalid) {
 				t.Fatal(err)

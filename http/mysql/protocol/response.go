@@ -28,7 +28,7 @@ func (c *Conn) OK(affectedRows int64, info string, s Status) {
 	p := append(appendLength([]byte{0x00}, uint64(affectedRows)), 0) // no last insert ID
 	p = appendFixed(appendFixed(p, s.Flags, 2), s.warnings(), 2)
 	if info != "" {
-		p = appendText(p, info)
+		p = appendText(p, c.Results.encode(info))
 	}
 	c.Write(p)
 }
@@ -40,7 +40,7 @@ func (c *Conn) EOF(s Status) {
 
 // Error reports a failure. In place of the EOF after rows, it tells the client that they are incomplete.
 func (c *Conn) Error(errno int, sqlState, message string) {
-	c.Write(append(appendFixed([]byte{0xff}, uint64(errno), 2), "#"+sqlState+message...))
+	c.Write(append(appendFixed([]byte{0xff}, uint64(errno), 2), "#"+sqlState+c.Results.encode(message)...))
 }
 
 // BeginResult announces the columns of the rows that follow.
@@ -62,14 +62,14 @@ func (c *Conn) Prepared(id uint32, params int, fields []batch.Field, s Status) {
 // FieldList answers COM_FIELD_LIST.
 func (c *Conn) FieldList(fields []batch.Field, s Status) {
 	for _, f := range fields {
-		c.Write(append(columnDefinition(f), nullCell)) // no default value
+		c.Write(append(columnDefinition(f, c.Results), nullCell)) // no default value
 	}
 	c.EOF(s)
 }
 
 func (c *Conn) columns(fields []batch.Field, s Status) {
 	for _, f := range fields {
-		c.Write(columnDefinition(f))
+		c.Write(columnDefinition(f, c.Results))
 	}
 	if len(fields) > 0 {
 		c.EOF(s)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/timefmt"
 )
 
@@ -47,6 +48,8 @@ type column struct {
 
 // RowWriter turns the batches of one result into packets.
 type RowWriter struct {
+	Lossy bool // a character was missing from the client's character set
+
 	conn    *Conn
 	columns []column
 	prefix  int   // bytes before the cells of a binary row: a zero and the bitmap of NULLs
@@ -65,6 +68,9 @@ func (c *Conn) NewRowWriter(fields []batch.Field, format Format, zone *timefmt.Z
 			w.columns[i] = column{encode: binaryEncoder(f.Type, zone)}
 		} else {
 			w.columns[i] = column{encode: textEncoder(f.Type, zone), null: cell{0, 1}}
+		}
+		if c.Results == Latin1 && f.Type.Class() == schema.ClassBytes {
+			w.columns[i].encode = w.latin1Encoder()
 		}
 	}
 	return w

@@ -29,6 +29,7 @@ const (
 // Collation IDs.
 const (
 	utf8mb4Bin      = 46
+	latin1Bin       = 47
 	binaryCollation = 63
 )
 
@@ -88,11 +89,14 @@ func integerSize(code byte) int {
 	return 0
 }
 
-func columnDefinition(f batch.Field) []byte {
+func columnDefinition(f batch.Field, charset Charset) []byte {
 	t := columnTypeOf(f.Type)
 	var collation, flags uint64 = binaryCollation, binaryFlag
 	if t.code == typeVarString || t.code == typeJSON {
-		collation, flags = utf8mb4Bin, 0
+		collation, flags = charset.collation(), 0
+	}
+	if t.code == typeVarString && charset == Latin1 {
+		t.length /= 4
 	}
 	if f.Type.IsUnsigned() {
 		flags |= unsignedFlag
@@ -100,7 +104,7 @@ func columnDefinition(f batch.Field) []byte {
 
 	var p []byte
 	for _, name := range []string{"def", "", "", "", f.Name, f.Name} { // catalog, schema, table twice, column twice
-		p = appendText(p, name)
+		p = appendText(p, charset.encode(name))
 	}
 	p = append(p, 12) // the size of the rest
 	p = appendFixed(appendFixed(p, collation, 2), t.length, 4)

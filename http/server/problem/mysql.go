@@ -34,6 +34,8 @@ func defaultErrno(e *errs.Error) int {
 		return 1021
 	case e.Code == "draining":
 		return 1053
+	case e.Code == "statement-too-long":
+		return 1153
 	}
 	return 1105
 }

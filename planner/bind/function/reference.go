@@ -139,6 +139,7 @@ func sessionFunctions() []Info {
 	}
 	return []Info{
 		entry("connection_id", "The ID of the MySQL connection, for KILL; 0 over HTTP."),
+		entry("current_role", "The user's roles, or NONE."),
 		entry("database", "The name of the database.", "schema"),
 		entry("user", "The name of the current user.", "current_user", "session_user", "system_user"),
 		entry("version", "The MySQL release whose semantics Assay follows, plus a suffix."),

@@ -42,29 +42,26 @@ test: rivals s3server garage mysql2 console-test unit ## every test that belongs
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
 
-MARIADB    := mariadb-client mariadb-server-core libmariadb-java default-jdk-headless
 MYSQLTOOLS ?= $(CURDIR)/.tools/mysql
 SUPERSET   ?= $(CURDIR)/.tools/superset
+SNIPPETS   ?= $(CURDIR)/.tools/clients
+CONDA      := micromamba create -q -y --no-pyc --override-channels -c conda-forge
 
-.PHONY: clients mysql-clients mysql2
+.PHONY: clients mysql-drivers mysql2
 mysql2: ## Node's MySQL driver for the client tests (skipped without npm)
 	@cd cmd/assay/testdata/mysql && { [ -d node_modules/mysql2 ] || \
 		npm install --no-package-lock --no-audit --no-fund --loglevel=error || echo "tests with mysql2 will skip"; }
 
-mysql-clients: mysql2 ## install and test MySQL clients and Superset (3 GB; Debian's packages need root)
-	dpkg -s $(MARIADB) >/dev/null 2>&1 || apt-get install -y --no-install-recommends $(MARIADB) || \
-		echo "tests with these packages will skip: $(MARIADB)"
-	[ -d $(MYSQLTOOLS) ] || micromamba create -y -p $(MYSQLTOOLS) -c conda-forge \
-		mysql-client=9 mysql-connector-odbc=9 unixodbc r-rmariadb r-dbplyr
-	[ -d $(SUPERSET) ] || micromamba create -y -p $(SUPERSET) -c conda-forge \
-		superset=4.1.2 mysqlclient 'flask-limiter<3.12' 'marshmallow<4' 'setuptools<80'
-	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) ASSAY_SUPERSET=$(SUPERSET) \
-		$(GO) test -v -count=1 -timeout 30m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
+mysql-drivers: mysql2 ## install and test eight MySQL clients and mariadb-dump (2 GB; needs micromamba, and root for apt-get)
+	cmd/assay/testdata/mysql/install.sh $(MYSQLTOOLS)
+	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(GO) test -v -vet=off -count=1 -timeout 30m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
 
-clients: mysql-clients ## also install polars, R, DuckDB and Node.js with micromamba, and run the snippets of docs/clients.md
-	[ -d .tools/clients ] || micromamba create -y -p $(CURDIR)/.tools/clients -c conda-forge \
-		python=3.12 polars r-base nodejs duckdb-cli
-	PATH="$(CURDIR)/.tools/clients/bin:$$PATH" $(GO) test -v -count=1 -run TestDocsClients ./cmd/assay
+clients: ## mysql-drivers with a real Superset, and the snippets of docs/clients.md (3 GB more)
+	[ -x $(SUPERSET)/bin/superset ] || $(CONDA) -p $(SUPERSET) \
+		superset=4.1.2 mysqlclient 'flask-limiter<3.12' 'marshmallow<4' 'setuptools<80'
+	[ -x $(SNIPPETS)/bin/duckdb ] || $(CONDA) -p $(SNIPPETS) python=3.12 polars r-base nodejs duckdb-cli
+	ASSAY_SUPERSET=$(SUPERSET) $(MAKE) --no-print-directory mysql-drivers
+	PATH="$(SNIPPETS)/bin:$$PATH" $(GO) test -v -vet=off -count=1 -run TestDocsClients ./cmd/assay
 
 CONSOLE := http/ui/node_modules/.installed
 

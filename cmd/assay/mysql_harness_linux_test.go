@@ -11,7 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -31,7 +31,10 @@ type mysqlNode struct {
 	*process
 	address string
 	token   string   // an administrator's
-	labs    []string // the rows as MySQL clients print them, sorted
+	labs    []string // the rows as MySQL clients print them, by ID
+
+	certificate string // the file that clients trust
+	elsewhere   string // the address of another node, if there is one
 }
 
 // startMySQL starts one node, or three and returns a follower.
@@ -39,12 +42,14 @@ func startMySQL(t *testing.T, nodes, rows int) *mysqlNode {
 	t.Helper()
 	n := &mysqlNode{}
 	flags := []string{"--mysql", "127.0.0.1:0", "--mirror", "none"}
+	data := filepath.Join(t.TempDir(), "data")
 	if nodes == 1 {
-		n.process = serve(t, binary(t), filepath.Join(t.TempDir(), "data"), flags...)
+		n.process = serve(t, binary(t), data, flags...)
 	} else {
-		n.process = newFleet(t, nodes, site{flags: append(flags, "--auth-grace", "2m")}).members[nodes-1].p
+		members := newFleet(t, nodes, site{flags: append(flags, "--auth-grace", "2m")}).members
+		n.process, data, n.elsewhere = members[nodes-1].p, members[nodes-1].data, mysqlAddress(t, members[0].p)
 	}
-	n.address = mysqlAddress(t, n.process)
+	n.address, n.certificate = mysqlAddress(t, n.process), filepath.Join(data, mysqlCertFile)
 
 	n.admin(t, "CREATE TABLE labs "+labsColumns)
 	n.loadLabs(t, rows)
@@ -54,6 +59,13 @@ func startMySQL(t *testing.T, nodes, rows int) *mysqlNode {
 	n.token = session.Token
 	n.admin(t, "CREATE USER ada IDENTIFIED BY '"+mysqlPassword+"' DEFAULT ROLE analyst")
 	return n
+}
+
+// at returns the same database behind another address.
+func (n *mysqlNode) at(address string) *mysqlNode {
+	other := *n
+	other.address = address
+	return &other
 }
 
 func mysqlAddress(t *testing.T, p *process) string {
@@ -78,7 +90,6 @@ func (n *mysqlNode) loadLabs(t *testing.T, rows int) {
 		n.labs = append(n.labs, line)
 		file = append(append(file, strings.Replace(line, "NULL", "", 1)...), '\n')
 	}
-	slices.Sort(n.labs)
 
 	_, err := n.http(t).Load(t.Context(), client.Upload{
 		Table: "labs", Name: "labs.tsv", Values: url.Values{"max_rejects": {"0"}},
@@ -87,14 +98,21 @@ func (n *mysqlNode) loadLabs(t *testing.T, rows int) {
 	noError(t, err)
 }
 
-func (n *mysqlNode) checkLabs(t *testing.T, got []string) {
+// checkLabs expects the first rows of labs, in any order.
+func (n *mysqlNode) checkLabs(t *testing.T, text string, rows int) {
 	t.Helper()
-	if slices.Sort(got); len(got) != len(n.labs) {
-		t.Fatalf("got %d rows, want %d; the first: %q", len(got), len(n.labs), got[:min(len(got), 3)])
+	if got := strings.Count(text, "\n") + 1; got != rows {
+		t.Fatalf("got %d rows, want %d: %.300q", got, rows, text)
 	}
-	for i, want := range n.labs {
-		if got[i] != want {
-			t.Fatalf("got %q, want %q", got[i], want)
+	seen := make([]bool, rows)
+	for line := range strings.SplitSeq(text, "\n") {
+		first, _, _ := strings.Cut(line, "\t")
+		id, _ := strconv.Atoi(first)
+		if id < 0 || id >= rows || seen[id] {
+			t.Fatalf("unexpected row %q", line)
+		}
+		if seen[id] = true; line != n.labs[id] {
+			t.Fatalf("got %q, want %q", line, n.labs[id])
 		}
 	}
 }

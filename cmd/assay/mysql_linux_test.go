@@ -1,14 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
-	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -26,6 +24,8 @@ func TestMySQL(t *testing.T) {
 			t.Run("sign-in", n.testSignIn)
 			t.Run("values", n.testValues)
 			t.Run("errors", n.testErrors)
+			t.Run("latin1", n.testLatin1)
+			t.Run("connection", n.testConnection)
 			t.Run("rights", n.testRights)
 			t.Run("cancel", n.testCancel)
 			t.Run("load", n.testLoad)
@@ -103,6 +103,39 @@ func (n *mysqlNode) testErrors(t *testing.T) {
 	c.returns("", "SHOW WARNINGS")
 }
 
+func (n *mysqlNode) testLatin1(t *testing.T) {
+	for _, options := range []string{"charset=latin1", "collation=latin1_swedish_ci"} {
+		c := n.connect(t, "ada", options)
+		c.returns("it's <5 \xb5g/l", "SELECT DISTINCT note FROM labs WHERE note LIKE '%\xb5g%'")
+		c.returns("E282AC\t\x80", "SELECT HEX(?), '\x80'", "\x80")
+		c.returns("M\xfcller ?", "SELECT note FROM labs WHERE id = 0")
+		c.mentions("1300", "SHOW WARNINGS")
+		c.fails("1054 (42S22): Unknown column '\xe4'", "SELECT `\xe4` FROM labs")
+		c.affects(0, "SET character_set_results = NULL")
+		c.returns("ä\tlatin1", "SELECT '\xe4', @@character_set_client")
+		c.affects(0, "SET NAMES utf8mb4")
+		c.returns("1", "SELECT CHAR_LENGTH('ä')")
+	}
+
+	shell := n.connect(t, "ada", "collation=latin1_swedish_ci&connectionAttributes=program_name:mysql")
+	shell.fails("1300", "SELECT '\xfc'")
+	shell.returns("Müller 🧪", "SELECT DISTINCT note FROM labs WHERE note LIKE 'Mü%'")
+}
+
+func (n *mysqlNode) testConnection(t *testing.T) {
+	root, c := n.connect(t, "root", ""), n.connect(t, "ada", "")
+	c.returns(n.address+"\t`analyst`@`%`", "SELECT CONCAT('127.0.0.1:', @@port), CURRENT_ROLE()")
+	c.returns("ada\tQuery", "SELECT user, command FROM information_schema.PROCESSLIST WHERE id = CONNECTION_ID()")
+	const users = "SELECT DISTINCT user FROM information_schema.processlist ORDER BY 1"
+	c.returns("ada", users)
+	root.returns("ada\nroot", users)
+
+	c.fails("1153 (08S01)", "SELECT 1"+strings.Repeat(" ", 256<<10))
+	c.returns("4194304", "SELECT @@max_allowed_packet")
+	c.returns("4194000", "SELECT LENGTH(?)", strings.Repeat("x", 4194000))
+	c.fails("1153 (08S01)", "SELECT 1"+strings.Repeat(" ", 17<<20))
+}
+
 func (n *mysqlNode) testRights(t *testing.T) {
 	n.admin(t, "CREATE USER bob IDENTIFIED BY '"+mysqlPassword+"'", "GRANT SELECT (id, amount) ON labs TO bob")
 	root, bob := n.connect(t, "root", ""), n.connect(t, "bob", "allowAllFiles=true")
@@ -154,8 +187,12 @@ func (n *mysqlNode) testCancel(t *testing.T) {
 	pollUntil(t, "ada has left", func() bool { return !strings.Contains(root.text("SHOW PROCESSLIST"), "dashboard") })
 	n.admin(t, "ALTER USER ada WITH MAX_CONCURRENT_QUERIES 1")
 	c, id, result := begin(t.Context())
-	n.connect(t, "ada", "").affects(0, "KILL QUERY "+id)
+	other := n.at(cmp.Or(n.elsewhere, n.address)).connect(t, "ada", "") // as behind a load balancer
+	other.fails("1094", "KILL "+root.text("SELECT CONNECTION_ID()"))
+	other.affects(0, "KILL QUERY "+id)
 	wantMySQLError(t, <-result, "1317 (70100): Query execution was interrupted")
+	c.fails("3024", "SET STATEMENT max_statement_time = 0.02 FOR "+endless+" LIMIT ?", 1)
+	c.fails("3024", "SELECT /*+ MAX_EXECUTION_TIME(20) */ SLEEP(60)")
 	c.affects(0, "SET max_execution_time = 20")
 	c.fails("3024 (HY000): Query execution was interrupted, maximum statement execution time exceeded", endless)
 
@@ -223,11 +260,7 @@ func TestMySQLQueryNode(t *testing.T) {
 		t.Error("a node without --mysql accepts MySQL clients")
 	}
 
-	certificate, err := os.ReadFile(filepath.Join(m.data, mysqlCertFile))
-	noError(t, err)
-	trusted := x509.NewCertPool()
-	trusted.AppendCertsFromPEM(certificate)
-	noError(t, mysql.RegisterTLSConfig("trusted", &tls.Config{RootCAs: trusted}))
+	noError(t, mysql.RegisterTLSConfig("trusted", trusting(t, filepath.Join(m.data, mysqlCertFile))))
 
 	m.p.stop() // the certificate survives a restart
 	m.start()

@@ -120,7 +120,7 @@ func TestClientCertificates(t *testing.T) {
 	assay("", "cert new --out theirs gateway", "")
 
 	own := dir + "/ours/n1/"
-	p := serve(t, bin, t.TempDir(), "--auth", "required", "--tls-client-auth", "optional",
+	p := serve(t, bin, t.TempDir(), "--auth", "required", "--tls-client-auth", "optional", "--mysql", "127.0.0.1:0",
 		"--tls-cert", own+"node.crt", "--tls-key", own+"node.key", "--tls-ca", own+"ca.crt")
 	env = append(env, "ASSAY_URL="+p.url)
 
@@ -132,4 +132,5 @@ func TestClientCertificates(t *testing.T) {
 	assay("ours/gateway", "whoami", "lab +certificate +hospital")
 	assay("ours/root", "whoami", "belongs to no user")
 	assay("theirs/gateway", "whoami", "no response|requires a bearer token")
+	testMySQLCertificates(t, p, dir)
 }

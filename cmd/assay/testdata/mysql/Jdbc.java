@@ -10,7 +10,7 @@ class Jdbc {
     public static void main(String[] args) throws Exception {
         var env = System.getenv();
         var url = "jdbc:mariadb://127.0.0.1:" + env.get("DB_PORT") + "/assay?useServerPrepStmts=true"
-            + (env.get("DB_TLS").equals("true") ? "&useSsl=true&trustServerCertificate=true" : "");
+            + (env.get("DB_TLS").equals("true") ? "&useSsl=true&serverSslCert=" + env.get("DB_CA") : "");
 
         try (var db = DriverManager.getConnection(url, env.get("DB_USER"), env.get("MYSQL_PWD"));
              var out = new PrintWriter(System.out, false, StandardCharsets.UTF_8)) {
@@ -32,7 +32,7 @@ class Jdbc {
             }
 
             var micros = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS");
-            var all = db.prepareStatement("SELECT * FROM labs");
+            var all = db.prepareStatement(env.get("ALL"));
             all.setFetchSize(1000);
             for (var r = all.executeQuery(); r.next();) {
                 out.println(r.getObject(1) + "\t" + r.getObject(2) + "\t" + r.getObject(3) + "\t"

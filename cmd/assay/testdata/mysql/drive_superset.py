@@ -1,4 +1,5 @@
 """Starts a Superset, uses it through its REST API as its web pages do, and prints what it showed."""
+import json
 import secrets
 import socket
 import subprocess
@@ -51,8 +52,10 @@ def explore():
     print("columns:", *sorted(c["column_name"] for c in call(f"dataset/{dataset}")["result"]["columns"]))
 
     week = {"label": "week", "sqlExpression": "taken", "columnType": "BASE_AXIS", "timeGrain": "P1W"}
-    chart = call("chart/data", {"datasource": {"id": dataset, "type": "table"},
-                                "queries": [{"columns": [week], "metrics": ["count"]}]})
+    query = {"datasource": {"id": dataset, "type": "table"}, "queries": [{"columns": [week], "metrics": ["count"]}]}
+    saved = call("chart/", {"slice_name": "Weekly", "viz_type": "echarts_timeseries_bar", "datasource_id": dataset,
+                            "datasource_type": "table", "params": "{}", "query_context": json.dumps(query)})["id"]
+    chart = call(f"chart/{saved}/data/")
     print("weeks:", *(row["count"] for row in sorted(chart["result"][0]["data"], key=lambda row: row["week"])))
 
     editor = {"database_id": database, "schema": "assay"}

@@ -35,7 +35,6 @@ func TestMySQLClients(t *testing.T) {
 			if nodes > 1 {
 				notShort(t)
 			}
-			t.Parallel()
 			n := startMySQL(t, nodes, rows)
 			n.checkLabs(t, n.readWithHTTP(t), rows)
 

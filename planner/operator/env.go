@@ -26,7 +26,7 @@ type Scanner interface {
 // Debug disables optimizations for differential tests. The zero value enables all of them.
 type Debug struct {
 	NoDirectGroups bool // group by hashing every row, never by dictionary codes
-	KeyBits        int  // maximum width of a packed group key; 0 means 120
+	KeyBits        int  // maximum width of a packed group key; 0 means 64
 	NoCommon       bool // do not eliminate common subexpressions
 	NoTopN         bool // sort everything before a limit
 	NoFusion       bool // run Partial and Final separately even if both are local

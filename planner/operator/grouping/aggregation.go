@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/planner/operator/spill"
 )
 
@@ -144,7 +145,7 @@ func (a *aggregation) combine() error {
 	logged := a.logs.hashed != nil || a.logs.dense != nil
 	trivial := len(a.sinks) == 1 || len(a.agg.keyTypes) == 0
 	small := groups <= mergeWholeGroups && bytes <= mergeWholeBytes
-	if !logged && (trivial || small || a.finalizesInParallel(groups)) {
+	if !logged && (trivial || small || a.mergesDirectly() || a.finalizesInParallel(groups)) {
 		return a.mergeIntoOne()
 	}
 	if !a.sinks[0].table.reserve(bytes*int64(a.agg.rt.Env.Parallelism)/spill.Fanout + operator.ReserveStep) {
@@ -189,4 +190,12 @@ func (a *aggregation) mergeIntoOne() error {
 		return err
 	}
 	return a.sinks[0].reserveOrSpill(false) // the merged table may exceed the grant even though its inputs fit
+}
+
+// maxDirectMerge is the number of tables up to which one goroutine, indexing an array, beats all of them hashing.
+const maxDirectMerge = 4
+
+func (a *aggregation) mergesDirectly() bool {
+	return len(a.sinks) <= maxDirectMerge &&
+		!slices.ContainsFunc(a.sinks, func(s *sink) bool { return groupkey.DirectSlots(s.table.keys, logGroups) == 0 })
 }

@@ -19,10 +19,12 @@ type Demand struct {
 
 // topGroups is an ORDER BY ... LIMIT on one output column.
 type topGroups struct {
-	column int
-	desc   bool
-	rows   int
-	bound  atomic.Int64 // groups that rank below this cannot make the limit
+	column    int
+	desc      bool
+	second    int  // the next sort column if it has the same direction, or -1
+	nullsHigh bool // NULL ranks above all values
+	rows      int
+	bound     atomic.Int64 // groups that rank below this cannot make the limit
 }
 
 // Demands holds the Demand on each aggregation of a plan.
@@ -41,7 +43,10 @@ func (d Demands) collect(n fragment.Node, need []bool, top *topGroups) {
 	case *fragment.Sort:
 		top = nil
 		if rows := n.Offset + n.Limit; n.Limit >= 0 && rows > 0 && rows <= operator.MaxPushedLimit && len(n.Keys) > 0 {
-			top = &topGroups{column: n.Keys[0].Column, desc: n.Keys[0].Desc, rows: int(rows)}
+			top = &topGroups{column: n.Keys[0].Column, desc: n.Keys[0].Desc, rows: int(rows), second: -1}
+			if len(n.Keys) > 1 && n.Keys[1].Desc == top.desc && n.Ties != 1 {
+				top.second = n.Keys[1].Column
+			}
 			top.bound.Store(worstRank)
 		}
 		if need != nil {
@@ -130,12 +135,27 @@ func topBelow(n *fragment.Project, top *topGroups) *topGroups {
 	if top == nil || top.column < 0 || top.column >= len(n.Exprs) {
 		return nil
 	}
-	c, ok := n.Exprs[top.column].(*expr.Column)
-	if !ok {
+	first, second := n.Exprs[top.column], -1
+	if top.second >= 0 && top.second < len(n.Exprs) {
+		second = ordinalOf(n.Exprs[top.second])
+	}
+
+	top.column, top.second = ordinalOf(first), second
+	if c, ok := first.(*expr.Call); ok && c.Name == "is null" && ordinalOf(c.Operands[0]) == second {
+		top.column, top.second, top.nullsHigh = second, -1, true // x IS NULL, x is how NULLS LAST is planned
+	}
+	if top.column < 0 {
 		return nil
 	}
-	top.column = c.Index
 	return top
+}
+
+// ordinalOf returns the ordinal of a column, and -1 for any other expression.
+func ordinalOf(e expr.Expr) int {
+	if c, ok := e.(*expr.Column); ok {
+		return c.Index
+	}
+	return -1
 }
 
 // needs reports whether an output column is read.

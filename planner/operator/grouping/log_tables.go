@@ -5,16 +5,16 @@ import (
 	"sync"
 
 	"github.com/assaydb/assay/planner/operator/groupkey"
-	"github.com/assaydb/assay/planner/operator/spill"
 )
 
 // logTables holds one table per partition, into which all workers flush their logs. Sharing the tables avoids a final
 // merge and stores each key once.
 type logTables struct {
-	agg    *aggNode
-	layout *groupkey.RowLayout
-	bits   int // hash bits that select the partition
-	parts  []sharedPart
+	agg     *aggNode
+	layout  *groupkey.RowLayout
+	columns []int // the input ordinals of the layout's columns
+	shift   uint  // turns the first word of a row into its partition
+	parts   []sharedPart
 }
 
 type sharedPart struct {
@@ -22,13 +22,15 @@ type sharedPart struct {
 	table *aggTable // nil until the first flush
 }
 
-func (a *aggNode) newLogTables(keyRange *groupkey.DenseRange, spans []int, bits int) *logTables {
-	layout, _ := a.rowLayout(keyRange, spans)
-	parts := 1 << bits
-	if keyRange != nil {
-		parts = keyRange.Partitions()
+// newLogTables partitions by that many bits of the hash, unless the layout is dense.
+func (a *aggNode) newLogTables(layout *groupkey.RowLayout, bits int) *logTables {
+	s := &logTables{agg: a, layout: layout}
+	if r := layout.Dense; r != nil {
+		s.columns, s.shift, s.parts = a.arguments, 32+r.Bits, make([]sharedPart, r.Partitions())
+	} else {
+		s.columns, s.shift, s.parts = slices.Concat(a.node.Keys, a.arguments), uint(64-bits), make([]sharedPart, 1<<bits)
 	}
-	return &logTables{agg: a, layout: layout, bits: bits, parts: make([]sharedPart, parts)}
+	return s
 }
 
 // newTable returns an empty table for partition p.
@@ -75,28 +77,4 @@ func (s *logTables) memBytes() int64 {
 		}
 	}
 	return n
-}
-
-// rowLayout returns the layout for logging the aggregation's input, or false if it cannot be logged.
-func (a *aggNode) rowLayout(keyRange *groupkey.DenseRange, spans []int) (*groupkey.RowLayout, bool) {
-	var args []int
-	for _, in := range a.inputs {
-		for _, c := range append([]int{in.filter}, in.args...) {
-			if c >= 0 && !slices.Contains(args, c) {
-				args = append(args, c)
-			}
-		}
-	}
-	return groupkey.NewRowLayout(a.in.Fields, a.node.Keys, args, spans, keyRange)
-}
-
-// logScratch holds one goroutine's buffers for turning logged rows back into columns.
-type logScratch struct {
-	frame    spill.Buffer
-	gids     []int32
-	unpacker groupkey.RowUnpacker
-}
-
-func (h *logScratch) memBytes() int64 {
-	return int64(4*cap(h.gids)) + h.frame.Bytes() + h.unpacker.Bytes()
 }

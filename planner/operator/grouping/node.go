@@ -1,10 +1,12 @@
 package grouping
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
@@ -14,15 +16,17 @@ import (
 
 // aggNode is a validated Aggregate node and the resources that all of its tables share.
 type aggNode struct {
-	rt       *operator.Runtime
-	node     *fragment.Aggregate
-	in       *operator.Pipe
-	keyTypes []schema.Type
-	fields   []batch.Field // of the output
-	inputs   []callInput
-	specs    []aggregate.Spec
-	stats    *operator.Counters
-	demand   *Demand // nil: materialize every group
+	rt        *operator.Runtime
+	node      *fragment.Aggregate
+	in        *operator.Pipe
+	keyTypes  []schema.Type
+	keys      *groupkey.Keys
+	arguments []int         // the input ordinals that the calls read, each once
+	fields    []batch.Field // of the output
+	inputs    []callInput
+	specs     []aggregate.Spec
+	stats     *operator.Counters
+	demand    *Demand // nil: materialize every group
 
 	spillMu sync.Mutex
 	spilled *aggSpill // set once anything has spilled
@@ -93,6 +97,11 @@ func (a *aggNode) resolve(columns int) error {
 			return operator.ColumnError("an aggregate's filter", in.filter, columns)
 		}
 		a.inputs = append(a.inputs, in)
+		for _, c := range append([]int{in.filter}, in.args...) {
+			if c >= 0 && !slices.Contains(a.arguments, c) {
+				a.arguments = append(a.arguments, c)
+			}
+		}
 	}
 	return nil
 }
@@ -151,3 +160,6 @@ func (a *aggNode) rootSpill() (_ *aggSpill, err error) {
 	}
 	return a.spilled, err
 }
+
+// workerBytes returns one worker's share of the grant, or 0 if it is unlimited.
+func (a *aggNode) workerBytes() int64 { return a.rt.Grant.Limit() / int64(max(len(a.in.Workers), 1)) }

@@ -1,7 +1,6 @@
 package grouping
 
 import (
-	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -16,7 +15,7 @@ type groupOutput struct {
 	ids      []int32
 	out      batch.Batch
 	scratch  logScratch
-	spare    groupkey.Spare // the previous partition's key storage, for reuse
+	spare    *aggTable // the previous partition's table
 }
 
 func (o *groupOutput) startTable(a *aggNode, t *aggTable) (err error) {
@@ -29,7 +28,7 @@ func (o *groupOutput) releaseTable() {
 	if o.table != nil {
 		o.table.release()
 		if o.table.layout != nil {
-			o.table.keys.Recycle(&o.spare)
+			o.spare = o.table
 		}
 	}
 	o.table = nil
@@ -68,10 +67,23 @@ func (o *groupOutput) nextBatch(a *aggNode) (*batch.Batch, error) {
 		return nil, nil
 	}
 
-	cols, err := o.table.outputColumns(ids, a.node.Mode == fragment.Partial, a.demand)
+	cols, err := o.table.outputColumns(ids)
 	if err != nil {
 		return nil, err
 	}
 	o.out = batch.Batch{Cols: cols, Len: len(ids)}
 	return &o.out, nil
+}
+
+// newPartitionTable returns an empty table for partition p. Partitions are of similar size, so it reuses the key storage
+// of the previous one, and allocates its states at once.
+func (o *groupOutput) newPartitionTable(tables *logTables, p int) (*aggTable, error) {
+	t, err := tables.newTable(p)
+	if spare := o.spare; err == nil && spare != nil && spare.layout == t.layout {
+		t.keys = spare.keys
+		t.keys.(groupkey.RowTable).Reset(p)
+		t.growStates(spare.groups + spare.groups/16)
+	}
+	o.spare = nil
+	return t, err
 }

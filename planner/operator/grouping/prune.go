@@ -1,6 +1,7 @@
 package grouping
 
 import (
+	"encoding/binary"
 	"math"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -104,16 +105,14 @@ func (p *groupPruner) computeResults(a *aggNode, t *aggTable, ids []int32) error
 		}
 	}
 
-	for i, st := range t.states {
-		c := len(a.keyTypes) + i
-		if !needed[c] && cannotFail(t.specs[i].Name, t.specs[i].Args) {
+	for c := range p.cols {
+		if i := c - len(a.keyTypes); !needed[c] && (i < 0 || cannotFail(t.specs[i].Name, t.specs[i].Args)) {
 			continue
 		}
-		b := batch.NewBuilder(t.specs[i].Result, len(ids))
-		if err := st.Result(b, ids); err != nil {
+		var err error
+		if p.cols[c], err = t.resultColumn(c, ids); err != nil {
 			return err
 		}
-		p.cols[c] = b.Finish()
 	}
 	return nil
 }
@@ -133,13 +132,22 @@ func cannotFail(name string, args []schema.Type) bool {
 // rankGroups records the ranks of the selected groups and raises the shared bound.
 func (p *groupPruner) rankGroups(top *topGroups, v *batch.Vector, sel []int32, n int) {
 	bound := top.bound.Load()
+	signed := v.Valid == nil && v.Type.Class() == schema.ClassInt64 && v.Type.Kind != schema.Uint64
 	for k := range n {
 		row := k
 		if sel != nil {
 			row = int(sel[k])
 		}
 
-		x := rankOf(v, row)
+		var x int64
+		switch {
+		case signed:
+			x = v.I[row]
+		case top.nullsHigh && v.IsNull(row):
+			x = math.MaxInt64
+		default:
+			x = rankOf(v, row)
+		}
 		if !top.desc {
 			x = ^x
 		}
@@ -189,8 +197,7 @@ func (p *groupPruner) pushRank(x int64, limit int) {
 
 // isRankable reports whether rankOf supports t.
 func isRankable(t schema.Type) bool {
-	c := t.Class()
-	return c == schema.ClassInt64 || c == schema.ClassFloat64 || c == schema.ClassInt128
+	return t.Class() != schema.ClassBytes || t.Kind == schema.Varchar
 }
 
 // rankOf maps a value to an integer monotonically. NULL ranks lowest.
@@ -200,6 +207,10 @@ func rankOf(v *batch.Vector, row int) int64 {
 	}
 
 	switch v.Type.Class() {
+	case schema.ClassBytes:
+		var prefix [8]byte
+		copy(prefix[:], v.Data[v.Off[row]:v.Off[row+1]])
+		return int64(binary.BigEndian.Uint64(prefix[:])) ^ math.MinInt64
 	case schema.ClassFloat64:
 		return rankFloat(v.F[row])
 	case schema.ClassInt128:
@@ -236,8 +247,7 @@ func (a *aggNode) usableDemand(l *Demand) *Demand {
 	if l == nil || a.node.Mode == fragment.Partial || len(a.keyTypes) == 0 || a.rt.Env.Debug.NoLateGroups {
 		return nil
 	}
-	if l.top != nil &&
-		(l.top.column < len(a.keyTypes) || l.top.column >= len(a.fields) || !isRankable(a.fields[l.top.column].Type)) {
+	if l.top != nil && (l.top.column < 0 || l.top.column >= len(a.fields) || !isRankable(a.fields[l.top.column].Type)) {
 		l.top = nil
 	}
 	if l.top == nil && l.having == nil && l.used == nil {

@@ -1,17 +1,18 @@
 package grouping
 
-import "github.com/assaydb/assay/planner/operator/spill"
+import (
+	"slices"
 
-// radixMerge merges several tables partition by partition: partitions share no key, so each can be merged by any
-// goroutine.
+	"github.com/assaydb/assay/planner/operator/groupkey"
+	"github.com/assaydb/assay/planner/operator/spill"
+)
+
+// radixMerge merges the workers' tables and logs partition by partition. Partitions share no key, so each can be merged
+// by any goroutine. Those of a dense range follow the hash partitions.
 type radixMerge struct {
-	agg        *aggNode
-	sinks      []*sink
-	logs       *logTargets
-	bits       int
-	parts      [][][]int32 // group IDs by sink and hash partition
-	dense      [][][]int32 // group IDs by sink and dense partition
-	denseParts int         // number of dense partitions, which follow the hash partitions
+	sinks  []*sink
+	logs   *logTargets
+	groups [][][]int32 // IDs in the sinks' own tables, by sink and partition
 }
 
 // manyGroups is the number of groups from which a merge uses as many partitions as a rowLog.
@@ -21,119 +22,90 @@ const manyGroups = 1 << 17
 // groups from each, which makes the states complete any deferred work.
 func newRadixMerge(a *aggNode, sinks []*sink, logs *logTargets) (*radixMerge, error) {
 	wayDenseLogWithHash.HitIf(logs.dense != nil && logs.hashed != nil)
-	r := &radixMerge{agg: a, sinks: sinks, logs: logs, bits: spill.FanoutBits}
-	idle, err := a.newTable()
-	if err != nil {
-		return nil, err
+	if logs.hashed == nil {
+		wayRadixMerge.Hit()
+		largest := slices.MaxFunc(sinks, func(x, y *sink) int { return x.table.groups - y.table.groups }).table
+		bits := spill.FanoutBits
+		if largest.groups*len(sinks) >= manyGroups {
+			bits = logBits
+		}
+		logs.hashed = a.newLogTables(a.keys.RowLayout(nil, largest.keys, nil, nil), bits)
 	}
 
-	groups := 0
-	for _, s := range sinks {
-		groups += s.table.numGroups()
-	}
-
-	if groups >= manyGroups {
-		r.bits = logBits
-	}
-	if logs.hashed != nil {
-		r.bits = logs.hashed.bits
-	}
-
-	for _, s := range sinks {
-		for _, l := range s.rowLogs() {
-			l.free = nil // logging has ended
+	r := &radixMerge{sinks: sinks, logs: logs, groups: make([][][]int32, len(sinks))}
+	return r, a.rt.Parallel(len(sinks), func(i int) error {
+		r.groups[i] = r.partition(sinks[i].table)
+		idle, err := a.newTable()
+		if err != nil {
+			return err
 		}
-		parts := s.table.keys.Partition(0, r.bits)
-		if logs.dense != nil {
-			r.denseParts = len(logs.dense.parts)
-			r.dense = append(r.dense, s.table.keys.ExtractDense(logs.dense.layout.Dense, parts))
-		}
-		r.parts = append(r.parts, parts)
-		if err := idle.absorb(s.table, nil); err != nil {
-			return nil, err
-		}
-	}
-	return r, nil
+		return idle.absorb(sinks[i].table, nil)
+	})
 }
 
-func (r *radixMerge) numPartitions() int { return 1<<r.bits + r.denseParts }
-
-// mergePartition returns the table of partition p, or nil if it is known to be empty.
-func (r *radixMerge) mergePartition(p int, output *groupOutput) (*aggTable, error) {
-	if p >= 1<<r.bits {
-		return r.finishLogged(r.logs.dense, p-1<<r.bits, r.groupsOf(r.dense, p-1<<r.bits), output)
+func (r *radixMerge) numPartitions() int {
+	if r.logs.dense == nil {
+		return len(r.logs.hashed.parts)
 	}
-	if r.logs.hashed != nil {
-		return r.finishLogged(r.logs.hashed, p, r.groupsOf(r.parts, p), output)
-	}
-
-	wayRadixMerge.Hit()
-	out, err := r.agg.newTable()
-	if err != nil {
-		return nil, err
-	}
-
-	for i, s := range r.sinks {
-		if err := out.absorb(s.table, r.parts[i][p]); err != nil {
-			return nil, err
-		}
-	}
-	return out, nil
+	return len(r.logs.hashed.parts) + len(r.logs.dense.parts)
 }
 
-// groupsOf lists each worker's groups in partition p.
-func (r *radixMerge) groupsOf(parts [][][]int32, p int) [][]int32 {
-	out := make([][]int32, len(r.sinks))
-	for i := range r.sinks {
-		out[i] = parts[i][p]
-	}
-	return out
-}
-
-// isEmpty reports whether no worker has rows or groups in partition p. Most partitions of a dense range are empty.
-func (r *radixMerge) isEmpty(s *logTables, p int, unlogged [][]int32) bool {
-	if s.parts[p].table != nil {
-		return false
-	}
-	for i, o := range r.sinks {
-		if len(unlogged[i]) > 0 {
-			return false
-		}
-		if l := o.logFor(s); l != nil && len(l.parts[p].open)+len(l.parts[p].chunks) > 0 {
-			return false
-		}
-	}
-	return true
-}
-
-// finishLogged returns the complete table of partition p, or nil if it is empty. unlogged lists, per worker, the groups
-// that were aggregated directly. Different partitions may be finished concurrently.
-func (r *radixMerge) finishLogged(s *logTables, p int, unlogged [][]int32, out *groupOutput) (*aggTable, error) {
-	if r.isEmpty(s, p, unlogged) {
-		return nil, nil
+// partition lists the groups of a table by partition.
+func (r *radixMerge) partition(t *aggTable) [][]int32 {
+	parts := t.agg.keys.Hashes(t.keys)
+	for g := range parts {
+		parts[g] >>= r.logs.hashed.shift - 32
 	}
 
-	t := s.parts[p].table
-	if t == nil {
-		var err error
-		if t, err = s.newTable(p); err != nil {
-			return nil, err
-		}
-		t.keys.Reuse(&out.spare)
-	}
-
-	s.parts[p].table = nil
-	for i, o := range r.sinks {
-		if len(unlogged[i]) > 0 {
-			if err := t.absorb(o.table, unlogged[i]); err != nil {
-				return nil, err
+	if r.logs.dense != nil {
+		keyRange := r.logs.dense.layout.Dense
+		for g, offset := range keyRange.OffsetsOf(t.keys) {
+			if offset != groupkey.Outside {
+				parts[g] = uint32(len(r.logs.hashed.parts)) + offset>>keyRange.Bits
 			}
 		}
-		log := o.logFor(s)
-		if log == nil {
-			continue
+	}
+	return listByPartition(parts, r.numPartitions())
+}
+
+// listByPartition lists the groups of each of n partitions, given the partition of each group.
+func listByPartition(parts []uint32, n int) [][]int32 {
+	counts := make([]int, n)
+	for _, p := range parts {
+		counts[p]++
+	}
+
+	lists, all := make([][]int32, n), make([]int32, len(parts))
+	for p, count := range counts {
+		lists[p], all = all[:0:count], all[count:]
+	}
+	for g, p := range parts {
+		lists[p] = append(lists[p], int32(g))
+	}
+	return lists
+}
+
+// mergePartition returns the complete table of a partition, or nil if it is empty.
+func (r *radixMerge) mergePartition(partition int, out *groupOutput) (t *aggTable, err error) {
+	tables, p := r.logs.hashed, partition
+	if p >= len(tables.parts) {
+		tables, p = r.logs.dense, p-len(tables.parts)
+	}
+
+	t, tables.parts[p].table = tables.parts[p].table, nil
+	for i, s := range r.sinks {
+		groups, log := r.groups[i][partition], s.logFor(tables)
+		logged := log != nil && len(log.parts[p].chunks) > 0
+		if t == nil && (logged || len(groups) > 0) {
+			t, err = out.newPartitionTable(tables, p)
 		}
-		if err := log.flushInto(t, p, &out.scratch); err != nil {
+		if err == nil && len(groups) > 0 {
+			err = t.absorb(s.table, groups)
+		}
+		if err == nil && logged {
+			err = log.flushInto(t, p, &out.scratch)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/operator/spill"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // sink receives the rows of one input worker. It aggregates them directly into its table until there are many groups,
@@ -12,8 +13,8 @@ import (
 type sink struct {
 	table  *aggTable
 	shared *logTargets
-	log    *rowLog   // set once there are many groups
-	dense  *denseLog // set once there are many groups with dense numeric keys
+	log    *rowLog // set once there are many groups
+	dense  *rowLog // set once there are many groups with dense numeric keys
 }
 
 // logTargets holds the tables that the logs of all sinks flush into. Each is created by the first sink that needs it.
@@ -38,7 +39,7 @@ func (s *sink) consume(b *batch.Batch) error {
 	}
 	if s.log != nil && !weighted {
 		wayHashLog.Hit()
-		return s.log.add(b, nil)
+		return s.log.add(b)
 	}
 
 	if err := t.updateDirect(b); err != nil || s.log != nil {
@@ -46,10 +47,9 @@ func (s *sink) consume(b *batch.Batch) error {
 	}
 
 	t.directRows += b.NumSelected()
-	if !t.shouldLog(b) || !t.canLog() {
-		return nil
+	if t.shouldLog() {
+		s.startLog(b)
 	}
-	s.startLog(b)
 	return nil
 }
 
@@ -58,7 +58,7 @@ func (s *sink) rowLogs() (out []*rowLog) {
 		out = append(out, s.log)
 	}
 	if s.dense != nil {
-		out = append(out, s.dense.rowLog)
+		out = append(out, s.dense)
 	}
 	return out
 }
@@ -89,23 +89,28 @@ func (s *sink) startLog(b *batch.Batch) {
 	s.shared.mu.Lock()
 	defer s.shared.mu.Unlock()
 
+	var argTypes []schema.Type
+	for _, c := range a.arguments {
+		argTypes = append(argTypes, a.in.Fields[c].Type)
+	}
+	args, scanRows := selectColumns(nil, b, a.arguments), maxScanRows(a.node.Input)
 	if s.shared.dense == nil && s.shared.hashed == nil {
-		if f, _ := t.findDenseRange(b.Cols[t.keyOrdinals[0]]); f != nil {
-			s.shared.dense = a.newLogTables(f, nil, 0)
+		if r := a.keys.FindDenseRange(b.Cols[t.keyOrdinals[0]], b, t.groups, scanRows); r != nil {
+			s.shared.dense = a.newLogTables(a.keys.RowLayout(r, t.keys, argTypes, args), 0)
 		}
 	}
 	if s.shared.dense != nil && s.dense == nil {
 		wayDenseLogLate.Hit()
-		s.dense = &denseLog{rowLog: newRowLog(s.shared.dense), keyRange: s.shared.dense.layout.Dense}
+		s.dense = newRowLog(s.shared.dense)
 		return
 	}
 
 	if s.shared.hashed == nil {
 		bits := logBits
-		if n := maxScanRows(a.node.Input); n > 0 && n <= smallScanRows {
+		if scanRows > 0 && scanRows <= smallScanRows {
 			bits = spill.FanoutBits
 		}
-		s.shared.hashed = a.newLogTables(nil, t.textSpans(b), bits)
+		s.shared.hashed = a.newLogTables(a.keys.RowLayout(nil, t.keys, argTypes, args), bits)
 	}
 	wayHashLogLate.Hit()
 	s.log = newRowLog(s.shared.hashed)

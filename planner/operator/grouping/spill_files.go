@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/planner/operator/spill"
 )
 
@@ -43,14 +42,16 @@ func newAggSpill(dir *spill.Dir, stats *operator.Counters, level int) (*aggSpill
 	return s, nil
 }
 
-func (s *aggSpill) countKeys(keys *groupkey.Table, parts [][]int32) {
+// partition lists groups by their file, given their hashes, which it overwrites. It also counts the files' keys.
+func (s *aggSpill) partition(hashes []uint32) [][]int32 {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	for p, groups := range parts {
-		for i := 0; i < len(groups) && len(s.keys[p]) <= fewGroups; i++ {
-			if hash := uint32(keys.Hash(groups[i]) >> 32); !slices.Contains(s.keys[p], hash) {
-				s.keys[p] = append(s.keys[p], hash)
-			}
+	for g, hash := range hashes {
+		p := hash << (spill.FanoutBits * s.level) >> (32 - spill.FanoutBits)
+		if len(s.keys[p]) <= fewGroups && !slices.Contains(s.keys[p], hash) {
+			s.keys[p] = append(s.keys[p], hash)
 		}
+		hashes[g] = p
 	}
+	s.mu.Unlock()
+	return listByPartition(hashes, spill.Fanout)
 }

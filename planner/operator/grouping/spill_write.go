@@ -31,8 +31,7 @@ func (t *aggTable) spillTo(s *aggSpill) error {
 
 	parts := [][]int32{{0}}
 	if t.keys != nil {
-		parts = t.keys.Partition(spill.FanoutBits*s.level, spill.FanoutBits)
-		s.countKeys(t.keys, parts)
+		parts = s.partition(t.agg.keys.Hashes(t.keys))
 	}
 
 	for p, groups := range parts {
@@ -69,23 +68,18 @@ func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
 
 // stateColumns returns the keys and part p of n of the states. An indivisible state goes entirely into part 0.
 func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, error) {
-	if n == 1 {
-		return t.outputColumns(groups, true, nil)
-	}
-
-	wayAggSpillParts.Hit()
-	var out []*batch.Builder
-	for _, k := range t.agg.keyTypes {
-		out = append(out, batch.NewBuilder(k, len(groups)))
-	}
-
-	if t.keys != nil {
-		t.keys.Emit(out, groups)
+	wayAggSpillParts.HitIf(n > 1)
+	var out []*batch.Vector
+	for i := range t.agg.keyTypes {
+		v := t.keys.Emit(i, groups)
+		if v.Enc != batch.Numbered || t.layout == nil { // the many keys of a dense range travel as numbers
+			v = v.Flatten()
+		}
+		out = append(out, v)
 	}
 
 	for i, st := range t.states {
-		spec := t.specs[i]
-		types, err := aggregate.StateTypes(spec)
+		types, err := aggregate.StateTypes(t.specs[i])
 		if err != nil {
 			return nil, err
 		}
@@ -95,16 +89,16 @@ func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, erro
 			cols = append(cols, batch.NewBuilder(typ, len(groups)))
 		}
 
-		if sp, ok := st.(accum.Divisible); ok {
+		if sp, ok := st.(accum.Divisible); ok && n > 1 {
 			sp.AppendPart(cols, groups, p, n)
 		} else if p == 0 {
 			st.AppendState(cols, groups)
-		} else if err := appendEmpty(spec, cols, len(groups)); err != nil {
+		} else if err := appendEmpty(t.specs[i], cols, len(groups)); err != nil {
 			return nil, err
 		}
-		out = append(out, cols...)
+		out = append(out, operator.FinishAll(cols)...)
 	}
-	return operator.FinishAll(out), nil
+	return out, nil
 }
 
 // appendEmpty appends the state of n empty groups.

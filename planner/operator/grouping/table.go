@@ -1,6 +1,7 @@
 package grouping
 
 import (
+	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/planner/operator/spill"
@@ -14,7 +15,7 @@ import (
 // for concurrent use.
 type aggTable struct {
 	agg         *aggNode
-	keys        *groupkey.Table // nil without key columns
+	keys        groupkey.Table // nil without key columns
 	specs       []aggregate.Spec
 	states      []accum.State
 	layout      *groupkey.RowLayout // set if logged rows are flushed into this table
@@ -23,6 +24,7 @@ type aggTable struct {
 	keyOrdinals []int
 	inputs      []callInput
 	groups      int
+	stateGroups int
 	directRows  int // rows aggregated without a log
 
 	frameBuf       *spill.Buffer
@@ -77,12 +79,12 @@ func (t *aggTable) reset() error {
 		t.states = append(t.states, st)
 	}
 
-	t.groups, t.directRows = 0, 0
+	t.groups, t.stateGroups, t.directRows = 0, 0, 0
 	switch {
 	case t.layout != nil:
-		t.keys = groupkey.NewRowTable(t.agg.keyTypes, t.layout, t.part)
+		t.keys = t.agg.keys.NewRowTable(t.layout, t.part)
 	case len(t.agg.keyTypes) > 0:
-		t.keys = groupkey.NewTable(t.agg.keyTypes, t.agg.rt.Env.Debug)
+		t.keys = t.agg.keys.NewTable()
 	}
 	return nil
 }
@@ -91,6 +93,15 @@ func (t *aggTable) numGroups() int { return t.groups }
 
 func (t *aggTable) growTo(n int) {
 	t.groups = n
+	t.growStates(n)
+}
+
+// growStates may create more groups than the table has keys for. They stay empty and are never emitted.
+func (t *aggTable) growStates(n int) {
+	if n <= t.stateGroups {
+		return
+	}
+	t.stateGroups = n
 	for _, st := range t.states {
 		st.Grow(n)
 	}
@@ -100,7 +111,7 @@ func (t *aggTable) growTo(n int) {
 func (t *aggTable) absorb(o *aggTable, from []int32) error {
 	to := make([]int32, len(from))
 	if t.keys != nil {
-		t.keys.InternFrom(to, o.keys, from)
+		t.keys = t.agg.keys.Absorb(t.keys, to, o.keys, from)
 		t.growTo(t.keys.Len())
 	} else if len(from) > 0 {
 		t.growTo(1)
@@ -165,60 +176,32 @@ func (t *aggTable) release() {
 	t.reserved = 0
 }
 
-// outputColumns returns the keys of the listed groups and their results, or their states if partial is set. If no key
-// is used, all keys are NULL.
-func (t *aggTable) outputColumns(groups []int32, partial bool, demand *Demand) ([]*batch.Vector, error) {
-	var out []*batch.Builder
-	var numbered *batch.Vector
-	if partial && t.keys != nil {
-		numbered = t.keys.EmitNumbered(groups)
+// outputColumns returns the keys of the listed groups and their results or partial states. Unused keys are NULL.
+func (t *aggTable) outputColumns(groups []int32) (out []*batch.Vector, err error) {
+	if t.agg.node.Mode == fragment.Partial {
+		return t.stateColumns(groups, 0, 1)
 	}
 
-	read := false
-	for i, k := range t.agg.keyTypes {
-		out = append(out, batch.NewBuilder(k, len(groups)))
-		read = read || demand.needs(i)
-	}
-
-	if t.keys != nil && read && numbered == nil {
-		t.keys.Emit(out, groups)
-	}
-
-	for i, st := range t.states {
-		spec := t.specs[i]
-		if !partial {
-			b := batch.NewBuilder(spec.Result, len(groups))
-			if err := st.Result(b, groups); err != nil {
-				return nil, err
-			}
-			out = append(out, b)
-			continue
-		}
-
-		types, err := aggregate.StateTypes(spec)
-		if err != nil {
+	out = make([]*batch.Vector, len(t.agg.keyTypes)+len(t.states))
+	for c := range out {
+		if c < len(t.agg.keyTypes) && !t.agg.demand.needs(c) {
+			out[c] = batch.NewConst(schema.NullValue(t.agg.keyTypes[c]), len(groups))
+		} else if out[c], err = t.resultColumn(c, groups); err != nil {
 			return nil, err
 		}
-
-		var cols []*batch.Builder
-		for _, typ := range types {
-			cols = append(cols, batch.NewBuilder(typ, len(groups)))
-		}
-		st.AppendState(cols, groups)
-		out = append(out, cols...)
 	}
+	return out, nil
+}
 
-	vecs := make([]*batch.Vector, len(out))
-	for i, b := range out {
-		if vecs[i] = b.Finish(); i < len(t.agg.keyTypes) && !read {
-			vecs[i] = batch.NewConst(schema.NullValue(t.agg.keyTypes[i]), len(groups))
-		}
+// resultColumn returns output column c, a key or a result, as a flat vector.
+func (t *aggTable) resultColumn(c int, groups []int32) (*batch.Vector, error) {
+	call := c - len(t.agg.keyTypes)
+	if call < 0 {
+		return t.keys.Emit(c, groups).Flatten(), nil
 	}
-
-	if numbered != nil {
-		vecs[0] = numbered
-	}
-	return vecs, nil
+	b := batch.NewBuilder(t.specs[call].Result, len(groups))
+	err := t.states[call].Result(b, groups)
+	return b.Finish(), err
 }
 
 // frameBytes is the target size of a batch of states.

@@ -7,23 +7,19 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
-// loadKeys sets t.keyCols to the key columns of b, in encodings that the key table supports.
-func (t *aggTable) loadKeys(b *batch.Batch) {
-	t.keyCols = t.keyCols[:0]
-	plain := t.agg.rt.Env.Debug.NoDirectGroups
-	for _, k := range t.keyOrdinals {
-		v := b.Cols[k]
-		if v.Enc == batch.Runs || v.Enc == batch.Numbered || v.Enc == batch.UUIDs || plain && v.Enc == batch.Dict {
-			v = v.Flatten()
-		}
-		t.keyCols = append(t.keyCols, v)
+// selectColumns returns the listed columns of b, reusing dst.
+func selectColumns(dst []*batch.Vector, b *batch.Batch, ordinals []int) []*batch.Vector {
+	dst = dst[:0]
+	for _, c := range ordinals {
+		dst = append(dst, b.Cols[c])
 	}
+	return dst
 }
 
 // assignGroups finds the group of every selected row.
 func (t *aggTable) assignGroups(b *batch.Batch, rows *accum.Rows) {
 	t.gids = sizedGroups(t.gids, rows.Len)
-	t.keys.Intern(t.gids, t.keyCols, b)
+	t.keys = t.keys.Intern(t.gids, t.keyCols, b.Sel)
 	t.detectRuns(rows)
 }
 
@@ -63,7 +59,7 @@ func (t *aggTable) detectRuns(rows *accum.Rows) {
 // runs. It returns false if some key column does not, or if the combined runs are too short.
 func (t *aggTable) assignRuns(b *batch.Batch, rows *accum.Rows) bool {
 	for _, v := range t.keyCols {
-		if !groupkey.HasRuns(v) {
+		if !groupkey.HasRuns(v) || t.agg.rt.Env.Debug.NoDirectGroups {
 			return false
 		}
 	}
@@ -74,7 +70,7 @@ func (t *aggTable) assignRuns(b *batch.Batch, rows *accum.Rows) bool {
 	}
 
 	t.gids = sizedGroups(t.gids, len(s.Heads))
-	t.keys.Intern(t.gids, t.keyCols, &batch.Batch{Len: b.Len, Sel: s.Heads})
+	t.keys = t.keys.Intern(t.gids, t.keyCols, s.Heads)
 	t.runs = t.runs[:0]
 	for k, g := range t.gids {
 		t.runs = append(t.runs, accum.Run{End: s.Ends[k], Group: g})
@@ -95,7 +91,7 @@ func (t *aggTable) updateDirect(b *batch.Batch) error {
 			t.growTo(1)
 		}
 	} else {
-		t.loadKeys(b)
+		t.keyCols = selectColumns(t.keyCols, b, t.keyOrdinals)
 		hadRuns := t.inRuns
 		if t.inRuns = t.assignRuns(b, &rows); !t.inRuns {
 			t.assignGroups(b, &rows)
@@ -103,11 +99,15 @@ func (t *aggTable) updateDirect(b *batch.Batch) error {
 		wayKeyRuns.HitIf(t.inRuns)
 		wayKeyRunsLate.HitIf(t.inRuns && !hadRuns && t.groups > 0)
 		wayKeyRunsLeft.HitIf(hadRuns && !t.inRuns)
-		if t.keys.Len() > t.groups {
-			t.growTo(t.keys.Len())
-		}
 	}
+	return t.updateStates(b, rows)
+}
 
+// updateStates aggregates rows whose keys have been interned.
+func (t *aggTable) updateStates(b *batch.Batch, rows accum.Rows) error {
+	if t.keys != nil {
+		t.growTo(t.keys.Len())
+	}
 	for i, st := range t.states {
 		if err := t.updateCall(i, st, b, rows); err != nil {
 			return err
@@ -118,11 +118,7 @@ func (t *aggTable) updateDirect(b *batch.Batch) error {
 
 func (t *aggTable) updateCall(i int, st accum.State, b *batch.Batch, rows accum.Rows) error {
 	in := t.inputs[i]
-	t.argCols = t.argCols[:0]
-	for _, c := range in.args {
-		t.argCols = append(t.argCols, b.Cols[c])
-	}
-
+	t.argCols = selectColumns(t.argCols, b, in.args)
 	if in.filter >= 0 {
 		rows = t.applyFilter(b, &rows, b.Cols[in.filter])
 		if rows.Len == 0 {

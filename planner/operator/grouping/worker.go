@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 )
 
@@ -23,6 +24,7 @@ func New(r *operator.Runtime, n *fragment.Aggregate, in *operator.Pipe, demand *
 		return nil, err
 	}
 
+	a.keys = groupkey.New(a.keyTypes, a.workerBytes(), r.Env.Debug)
 	a.demand = a.usableDemand(demand)
 	a.stats.Detail = fmt.Sprintf("%d keys, %d aggregates", len(n.Keys), len(n.Calls))
 	shared := &aggregation{agg: a}

@@ -1,10 +1,10 @@
 package groupkey
 
 import (
-	"encoding/binary"
+	"math"
+	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -29,76 +29,93 @@ const (
 	maxSlotsPerGroup = 32
 )
 
-// offset returns the position of x, and whether it is within the range.
-func (f *DenseRange) offset(x int64) (uint32, bool) {
-	d := uint64(x) - uint64(f.base)
-	return uint32(d), d < f.span
-}
-
-// parse is offset for a key in byte form.
-func (f *DenseRange) parse(b []byte) (uint32, bool) {
-	if f.digits == nil {
-		return f.offset(int64(binary.LittleEndian.Uint64(b)))
-	}
-	n, ok := f.digits.Parse(b)
-	if !ok {
-		return 0, false
-	}
-	return f.offset(int64(n))
-}
-
-// key returns the key at an offset.
-func (f *DenseRange) key(offset uint32, buf *[32]byte) intern.Key {
-	x := f.base + int64(offset)
-	if f.digits == nil {
-		return intern.Number(x)
-	}
-	return intern.KeyOf(f.digits.Append(buf[:0], uint32(x)))
-}
-
-func (f *DenseRange) sameFormat(d *batch.Digits) bool {
-	return f.digits == d || f.digits != nil && *f.digits == *d
-}
-
 // Partitions returns the number of partitions.
 func (f *DenseRange) Partitions() int { return int(f.span >> f.Bits) }
 
-// Offsets is the fast path of OffsetAt. It writes the offset of every row of v, which has no NULLs, to dst. It returns
-// false if some key is outside the range or the encoding is not supported.
-func (f *DenseRange) Offsets(dst []uint32, v *batch.Vector) bool {
-	largest := uint64(0)
+// FindDenseRange returns a range around the keys of a batch, or nil if they are too sparse or not numbers. groups is
+// the number of keys so far, and scanRows bounds the input (0 if unknown).
+func (k *Keys) FindDenseRange(v *batch.Vector, b *batch.Batch, groups int, scanRows int64) *DenseRange {
+	f := &DenseRange{span: denseSpan, Bits: denseBits, base: math.MinInt64}
 	switch {
-	case v.Enc == batch.Numbered && f.digits != nil && f.sameFormat(v.Digits):
-		for i, n := range v.N[:len(dst)] {
-			d := uint64(n) - uint64(f.base)
-			largest = max(largest, d)
-			dst[i] = uint32(d)
-		}
-	case v.Enc == batch.Flat && v.Type.Class() == schema.ClassInt64:
-		for i, x := range v.I[:len(dst)] {
-			d := uint64(x) - uint64(f.base)
-			largest = max(largest, d)
-			dst[i] = uint32(d)
-		}
-	default:
-		return false
+	case k.debug.NoNumbers || len(k.types) != 1:
+		return nil
+	case v.Enc == batch.Numbered:
+		f.digits, f.base = v.Digits, 0
+	case v.Type.Class() != schema.ClassInt64:
+		return nil
 	}
-	return largest < f.span
+	if k.debug.LogGroups > 0 {
+		f.span, f.Bits = 1<<14, 6 // many small partitions
+	}
+
+	lo, hi := numberRange(v, b.Sel, b.NumSelected())
+	span := uint64(hi) - uint64(lo)
+	if lo > hi || span >= f.span/4*3 || span > max(uint64(maxSlotsPerGroup*groups), uint64(2*scanRows)) {
+		return nil
+	}
+	f.base = lo - int64(min(f.span/4, uint64(lo)-uint64(f.base)))
+	return f
 }
 
-// OffsetAt returns the offset of the key in a row, and whether it is within the range.
-func (f *DenseRange) OffsetAt(v *batch.Vector, row int) (uint32, bool) {
+// Outside is the offset of a key that is not in the range.
+const Outside = math.MaxUint32
+
+// Offsets writes the offsets of the rows sel (nil means the first len(dst)), and reports whether none is Outside.
+func (f *DenseRange) Offsets(dst []uint32, v *batch.Vector, sel []int32) (inside bool) {
+	rows := listRows(sel, len(dst))
 	switch {
-	case v.IsNull(row):
-		return 0, false
-	case f.digits == nil:
-		return f.offset(v.Int64(row))
-	case v.Enc != batch.Numbered:
-		return f.parse(v.Bytes(row))
-	case f.sameFormat(v.Digits):
-		return f.offset(int64(v.N[row]))
+	case hasFormat(v, f.digits):
+		inside = writeOffsets(f, dst, v.N, rows)
+	case f.digits != nil:
+		v = v.Flatten()
+		inside = writeOffsets(f, dst, f.parse(v, rows), firstRows(len(rows)))
+	case v.Enc == batch.Dict:
+		gather(view[int32](dst), 1, v.Codes, rows)
+		inside = writeOffsets(f, dst, v.Dict.Values.I, view[int32](dst))
+	default:
+		v = v.Flatten()
+		inside = writeOffsets(f, dst, v.I, rows)
 	}
-	return 0, false
+
+	for i := 0; i < len(rows) && v.Valid != nil; i++ {
+		if v.Valid[rows[i]] == 0 {
+			dst[i], inside = Outside, false
+		}
+	}
+	return inside
+}
+
+// parse returns the numbers of identifiers, and -1, which is below every range of them, for other texts.
+func (f *DenseRange) parse(v *batch.Vector, rows []int32) []int64 {
+	numbers := make([]int64, len(rows))
+	for i, row := range rows {
+		numbers[i] = -1
+		if x, ok := f.digits.Parse(v.Bytes(int(row))); ok {
+			numbers[i] = int64(x)
+		}
+	}
+	return numbers
+}
+
+func writeOffsets[T int64 | uint32](f *DenseRange, dst []uint32, numbers []T, at []int32) bool {
+	base, span, inside := uint64(f.base), f.span, true
+	for i, k := range at[:len(dst)] {
+		offset := uint64(numbers[k]) - base
+		if offset >= span {
+			offset, inside = Outside, false
+		}
+		dst[i] = uint32(offset)
+	}
+	return inside
+}
+
+// OffsetsOf returns the offset of every group's key.
+func (f *DenseRange) OffsetsOf(t Table) []uint32 {
+	offsets := make([]uint32, t.Len())
+	for groups := range slices.Chunk(firstRows(t.Len()), chunkGroups(t)) {
+		f.Offsets(offsets[groups[0]:][:len(groups)], t.Emit(0, groups), nil)
+	}
+	return offsets
 }
 
 // HasIdentifiers reports whether the keys are texts rather than integers.

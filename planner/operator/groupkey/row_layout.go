@@ -1,118 +1,110 @@
 package groupkey
 
 import (
-	"github.com/assaydb/assay/planner/operator"
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// RowLayout describes a row packed into 64-bit words. The first word holds the upper half of the key hash and, below
-// it, one validity bit per column. The keys follow, then the aggregates' arguments. A number takes one word; a text
-// (intern.Key) or a 128-bit number takes two. A key text may take more (intern.Span).
+// RowLayout describes a row packed into 64-bit words. The first word holds the hash of the key and, below it, one NULL
+// bit per column. The keys follow, then the aggregates' arguments. For SUM(value) GROUP BY patient, device_id:
 //
-// For SUM(value) GROUP BY patient, device_id:
+//	| hash:32 NULLs:32 | patient (an intern.Span) | device_id | value |
 //
-//	| hash:32 validity:32 | patient (2 words) | device_id | value |
-//
-// Rows hold values rather than codes, so that all workers agree on them.
+// Rows hold values rather than codes, so that all workers agree on them. The words of a NULL are zero.
 type RowLayout struct {
-	cols         []layoutColumn
-	keys         int         // number of leading columns that are keys
-	Dense        *DenseRange // if set, the key's offset replaces the hash and the key takes no words
-	keyWords     int         // including the first word
-	Width        int         // words per row
-	inputColumns int
+	Dense    *DenseRange // if set, the key's offset replaces the hash, and the key is not a column
+	Width    int         // words per row
+	cols     []layoutColumn
+	keys     int // number of leading columns that are keys
+	keyWords int // including the first word
 }
 
 type layoutColumn struct {
-	typ   schema.Type
-	input int // ordinal in the input batch
-	at    int // index of the first word
-	words int
+	intern.Span
+	typ      schema.Type
+	nullWord int
+	nullBit  uint64
 }
 
-// maxLayoutColumns is the number of validity bits that share a word with the hash.
-const maxLayoutColumns = 32
+// headColumns is the number of NULL bits in the first word. Each further column has a word for its bit.
+const headColumns = 32
 
-func (c *layoutColumn) isText() bool { return c.typ.Class() == schema.ClassBytes }
-
-func (c *layoutColumn) span() intern.Span { return intern.Span{At: c.at, Words: c.words} }
-
-// NewRowLayout lays out the key and argument columns of an input, given by ordinal. spans optionally gives the words of
-// each key text (see TextWords); the default is two. It returns false if there are no keys or too many columns.
-func NewRowLayout(fields []batch.Field, keys, args, spans []int, keyRange *DenseRange) (*RowLayout, bool) {
-	s := &RowLayout{inputColumns: len(fields), keys: len(keys), Width: 1, Dense: keyRange}
-	add := func(input int) {
-		c := layoutColumn{typ: fields[input].Type, input: input, at: s.Width, words: 2}
-		if isNumber(c.typ) {
-			c.words = 1
-		} else if i := len(s.cols); i < len(spans) {
-			c.words = spans[i]
-		}
-		s.cols = append(s.cols, c)
-		if keyRange == nil || len(s.cols) > s.keys {
-			s.Width += c.words
-		}
+// add appends a column. text gives the width if it is a text.
+func (l *RowLayout) add(t schema.Type, text intern.Span) {
+	c := layoutColumn{typ: t, Span: intern.Span{Words: 1}, nullBit: 1 << (len(l.cols) % headColumns)}
+	switch t.Class() {
+	case schema.ClassBytes:
+		c.Span = text
+	case schema.ClassInt128:
+		c.Words = 2
 	}
-	for _, k := range keys {
-		add(k)
+	if len(l.cols) >= headColumns {
+		c.nullWord = l.Width
+		l.Width++
 	}
 
-	s.keyWords = s.Width
-	for _, c := range args {
-		add(c)
-	}
-	return s, len(s.cols) <= maxLayoutColumns && s.keys > 0
+	c.At = l.Width
+	l.Width += c.Words
+	l.cols = append(l.cols, c)
 }
 
-// newTuples returns an empty table for keys in this layout.
-func (s *RowLayout) newTuples() *intern.Tuples {
-	var texts []intern.Span
-	for i := range s.keys {
-		if s.cols[i].isText() {
-			texts = append(texts, s.cols[i].span())
-		}
+func (k *Keys) newLayout(sample []*batch.Vector) *RowLayout {
+	l := &RowLayout{Width: 1, keys: len(sample)}
+	for i, v := range sample {
+		l.add(k.types[i], k.fitSpan(v))
 	}
-	return intern.NewTuples(s.keyWords, 1<<s.keys-1, texts)
+	l.keyWords = l.Width
+	return l
 }
 
-// spanDivisor sets the fraction of rows that must benefit before a column gets extra words.
-const spanDivisor = 8
+// RowLayout returns a layout for rows of keys and arguments, fitted to a sample of each. dense may be nil.
+func (k *Keys) RowLayout(dense *DenseRange, keys Table, argTypes []schema.Type, args []*batch.Vector) *RowLayout {
+	l := RowLayout{Dense: dense, Width: 1, keyWords: 1}
+	if dense == nil {
+		k.fitLayoutTo(keys)
+		l = *k.layout
+		l.cols = slices.Clone(l.cols)
+	}
+	for i, v := range args {
+		l.add(argTypes[i], k.fitSpan(v))
+	}
+	return &l
+}
 
-// TextWords returns the number of words that a key column should get in a RowLayout, judging by the flat vector v:
-// enough to store its texts inline, unless few would benefit.
-func TextWords(v *batch.Vector, b *batch.Batch) int {
-	n := b.NumSelected()
-	fit := 0
-	over := 0
-	longest := 0
-	uuids := 0
-	for k := range n {
-		row := operator.RowAt(b, k)
-		if v.IsNull(row) {
-			continue
-		}
-		if _, _, ok := batch.ParseUUID(v.Bytes(row)); ok {
-			uuids++
-		}
+const (
+	sampleRows = 512
+	// longTextCost is what a text in an arena costs beyond its length, in bytes of a row that take as long.
+	longTextCost = 48
+)
 
-		switch size := len(v.Bytes(row)); {
-		case size > intern.MaxSpan:
-			over++
-		case size > intern.MaxInline:
-			fit++
-			longest = max(longest, size)
-		}
+// fitSpan returns the cheapest Span for texts like those of v. The choice affects only speed.
+func (k *Keys) fitSpan(v *batch.Vector) intern.Span {
+	switch {
+	case v.Type.Class() != schema.ClassBytes || k.debug.NoTextSpans:
+		return intern.Span{Words: 2}
+	case v.Enc == batch.Numbered:
+		wayIdentifierKeys.Hit()
+		return intern.Span{Words: 1, Digits: v.Digits}
 	}
 
-	if fit <= over || fit < n/spanDivisor {
-		return 2
+	var costs [intern.MaxSpanWords]int
+	for row := 0; row < v.Len; row += 1 + v.Len/sampleRows {
+		var text []byte
+		if !v.IsNull(row) {
+			text = v.Bytes(row)
+		}
+		_, _, isUUID := batch.ParseUUID(text)
+		for i := range costs {
+			words := i + 1
+			if costs[i] += 8 * words; len(text) >= 8*words && (!isUUID || words != intern.UUIDWords) {
+				costs[i] += longTextCost + len(text)
+			}
+		}
 	}
-	if 2*uuids > fit {
-		wayUUIDKeys.Hit()
-		return intern.UUIDSpan
-	}
-	wayInlineTexts.Hit()
-	return longest/8 + 1
+	words := 1 + slices.Index(costs[:], slices.Min(costs[:]))
+	wayInlineTexts.HitIf(words > 2)
+	return intern.Span{Words: words}
 }

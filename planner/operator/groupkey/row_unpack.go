@@ -1,108 +1,65 @@
 package groupkey
 
 import (
-	"math"
+	"bytes"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// RowUnpacker turns packed rows of one aggregation back into columns, reusing its vectors. The zero value is ready to
-// use.
-type RowUnpacker struct {
-	cols []*batch.Vector // by input ordinal
+// UnpackArgument appends argument i of all rows to the flat vector v.
+func (l *RowLayout) UnpackArgument(v *batch.Vector, i int, rows []uint64, texts *intern.Arena) {
+	l.cols[l.keys+i].unpack(v, rows, l.Width, firstRows(len(rows)/l.Width), texts)
 }
 
-// Bytes returns the memory that the unpacker occupies.
-func (u *RowUnpacker) Bytes() (n int64) {
-	for _, v := range u.cols {
-		if v != nil {
-			n += v.MemBytes()
-		}
-	}
-	return n
-}
-
-// Unpack returns the argument columns of the n rows in chunks, at their input ordinals. Other columns are nil. The
-// batch is valid until the next call.
-func (u *RowUnpacker) Unpack(layout *RowLayout, chunks [][]uint64, n int, texts *intern.Arena) *batch.Batch {
-	if u.cols == nil {
-		u.cols = make([]*batch.Vector, layout.inputColumns)
-		for _, c := range layout.cols[layout.keys:] {
-			u.cols[c.input] = &batch.Vector{Type: c.typ}
-		}
-	}
-
-	all := uint64(math.MaxUint64)
-	for _, c := range chunks {
-		for i := 0; i < len(c); i += layout.Width {
-			all &= c[i]
-		}
-	}
-
-	for i := layout.keys; i < len(layout.cols); i++ {
-		v := u.cols[layout.cols[i].input]
-		*v = batch.Vector{
-			Type:  v.Type,
-			Len:   n,
-			I:     v.I[:0],
-			F:     v.F[:0],
-			W:     v.W[:0],
-			Off:   v.Off[:0],
-			Data:  v.Data[:0],
-			Valid: v.Valid[:0],
-		}
-		for _, c := range chunks {
-			layout.unpackColumn(v, i, c, texts)
-		}
-
-		if all>>i&1 != 0 {
-			v.Valid = nil
-			continue
-		}
-
-		for _, c := range chunks {
-			for at := 0; at < len(c); at += layout.Width {
-				v.Valid = append(v.Valid, byte(c[at]>>i&1))
-			}
-		}
-	}
-	return &batch.Batch{Len: n, Cols: u.cols}
-}
-
-// unpackColumn appends column i of the rows to v.
-func (s *RowLayout) unpackColumn(v *batch.Vector, i int, rows []uint64, texts *intern.Arena) {
-	width := s.Width
-	at := s.cols[i].at
-	switch v.Type.Class() {
+// unpack appends the column of the listed rows to the flat vector v.
+func (c *layoutColumn) unpack(v *batch.Vector, rows []uint64, width int, list []int32, texts *intern.Arena) {
+	from := v.Len
+	v.Type, v.Len = c.typ, from+len(list)
+	switch c.typ.Class() {
 	case schema.ClassInt64:
-		for ; at < len(rows); at += width {
-			v.I = append(v.I, int64(rows[at]))
-		}
+		v.I = accum.Grow(v.I, v.Len)
+		pick(view[uint64](v.I[from:]), rows, c.At, width, list)
 	case schema.ClassFloat64:
-		for ; at < len(rows); at += width {
-			v.F = append(v.F, math.Float64frombits(rows[at]))
-		}
+		v.F = accum.Grow(v.F, v.Len)
+		pick(view[uint64](v.F[from:]), rows, c.At, width, list)
 	case schema.ClassInt128:
-		for ; at < len(rows); at += width {
-			v.W = append(v.W, decimal.Int128{Lo: rows[at], Hi: int64(rows[at+1])})
+		v.W = accum.Grow(v.W, v.Len)
+		for i, k := range list {
+			words := rows[int(k)*width+c.At:]
+			v.W[from+i] = decimal.Int128{Lo: words[0], Hi: int64(words[1])}
 		}
 	default:
-		if len(v.Off) == 0 {
-			v.Off = append(v.Off, 0)
-		}
-		var buf [16]byte
-		for ; at < len(rows); at += width {
-			switch k := (intern.Key{rows[at], rows[at+1]}); {
-			case k == intern.Key{}: // NULL
-			case k.Long():
-				v.Data = append(v.Data, intern.LongText(k[1], texts)...)
-			default:
-				v.Data = append(v.Data, k.InlineText(&buf)...)
-			}
-			v.Off = append(v.Off, uint32(len(v.Data)))
-		}
+		v.Off = accum.Grow(v.Off, v.Len+1)
+		v.Data = c.AppendTexts(v.Data, v.Off[from+1:], rows, width, list, texts)
 	}
+
+	if v.Valid == nil && !c.hasNulls(rows, width, list) {
+		return
+	}
+	if v.Valid == nil {
+		v.Valid = bytes.Repeat([]byte{1}, from)
+	}
+	v.Valid = accum.Grow(v.Valid, v.Len)
+	for i, k := range list {
+		v.Valid[from+i] = byte((rows[int(k)*width+c.nullWord]&c.nullBit - 1) >> 63)
+	}
+}
+
+//go:noinline
+func pick(dst, rows []uint64, word, width int, list []int32) {
+	for i, k := range list[:len(dst)] {
+		dst[i] = rows[int(k)*width+word]
+	}
+}
+
+func (c *layoutColumn) hasNulls(rows []uint64, width int, list []int32) bool {
+	flags, word := uint64(0), c.nullWord
+	for _, k := range list {
+		flags |= rows[int(k)*width+word]
+	}
+	return flags&c.nullBit != 0
 }

@@ -1,7 +1,9 @@
 package groupkey
 
 import (
-	"unsafe"
+	"math/bits"
+	"slices"
+	"sync"
 
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
@@ -9,138 +11,117 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Table assigns IDs to distinct keys, from 0 in order of first appearance. The package comment lists its
-// representations. It is not safe for concurrent use.
-type Table struct {
-	types  []schema.Type
-	ids    intern.Table
-	hashes []uint64 // of multi-column keys, by group ID
-
-	single       codeSpace // dictionary cache of a single-column key
-	packed       *packedKeys
-	rows         *rowKeys   // if set, all other representations are empty
-	dense        *denseKeys // if set, all other representations are empty
-	index        directIndex
-	maxBits      uint // of a packed key
-	text         []byte
-	translations map[*Table]*keyTranslation
+// Table assigns IDs to distinct keys, from 0 in order of first appearance. Intern needs exclusive access; the other
+// methods only read.
+type Table interface {
+	// Intern writes the group IDs of the rows sel (nil means the first len(dst)) to dst, adding new keys. Like append,
+	// it returns the table to use from now on: one that cannot hold a key moves to one that can, with the same IDs.
+	Intern(dst []int32, cols []*batch.Vector, sel []int32) Table
+	// Emit returns one key column of the listed groups, in the cheapest encoding.
+	Emit(column int, groups []int32) *batch.Vector
+	// Len returns the number of groups.
+	Len() int
+	// Bytes returns the memory in use.
+	Bytes() int64
 }
 
-// NewTable returns an empty table for keys of the given types, to be filled by Intern.
-func NewTable(types []schema.Type, debug operator.Debug) *Table {
-	t := &Table{types: types, maxBits: packedBits, index: directIndex{disabled: debug.NoDirectGroups}}
-	if debug.KeyBits > 0 {
-		t.maxBits = min(uint(debug.KeyBits), packedBits)
-	}
-	if len(types) == 1 {
-		t.single = codeSpace{typ: types[0], interned: true}
-		return t
-	}
-
-	t.packed = &packedKeys{}
-	for _, typ := range types {
-		t.packed.cols = append(t.packed.cols, newCodeSpace(typ))
-	}
-	return t
+// RowTable is a Table for one partition of packed rows. It never moves.
+type RowTable interface {
+	Table
+	// InternRows is Intern for rows of width words, whose out-of-line texts are in texts.
+	InternRows(dst []int32, rows []uint64, width int, texts *intern.Arena)
+	// Reset empties the table for another partition, and retains its memory.
+	Reset(partition int)
 }
 
-// Len returns the number of groups.
-func (t *Table) Len() int {
-	if t.rows != nil {
-		return t.rows.ids.Len()
-	}
-	if t.dense != nil {
-		return len(t.dense.offsets)
-	}
-	return t.ids.Len()
+// Keys describes the key columns of one aggregation and creates its tables. It is safe for concurrent use.
+type Keys struct {
+	types      []schema.Type
+	debug      operator.Debug
+	directBits uint // of the widest key that indexes an array
+
+	once    sync.Once
+	layout  *RowLayout // shared by all tables, so that they hash alike
+	packers sync.Pool  // of *RowPacker for layout
 }
 
-// Bytes returns the memory that the table occupies.
-func (t *Table) Bytes() int64 {
-	if t.rows != nil {
-		return t.rows.bytes()
+// New describes keys of the given types. memoryBytes is one worker's share of the grant, 0 if unlimited.
+func New(types []schema.Type, memoryBytes int64, debug operator.Debug) *Keys {
+	k := &Keys{types: types, debug: debug, directBits: maxDirectBits}
+	if memoryBytes > 0 { // an index may take an eighth
+		k.directBits = min(k.directBits, uint(bits.Len64(uint64(memoryBytes/64))))
 	}
-	if t.dense != nil {
-		return t.dense.bytes()
-	}
-	n := t.ids.Bytes() + int64(8*cap(t.hashes)) + t.index.bytes() + t.single.bytes()
-	if t.packed != nil {
-		n += t.packed.bytes()
-	}
-	return n
+	return k
 }
 
-// Hash returns the hash of a group's key. It depends on the values alone, so all tables agree on it. Only the upper 32
-// bits are valid in a table of packed rows.
-func (t *Table) Hash(g int32) uint64 {
-	if t.rows != nil {
-		return t.rows.ids.Hash(uint32(g))
+// NewTable returns an empty table for batches.
+func (k *Keys) NewTable() Table { return newCodedTable(k) }
+
+// NewRowTable returns an empty table for one partition of rows in the given layout.
+func (k *Keys) NewRowTable(layout *RowLayout, partition int) RowTable {
+	if layout.Dense != nil {
+		return newDenseTable(k.types[0], layout.Dense, partition)
 	}
-	if t.dense != nil {
-		return t.dense.hash(g)
-	}
-	if len(t.types) == 1 {
-		return t.ids.Hash(uint32(g))
-	}
-	return t.hashes[g]
+	return newHashedTable(k)
 }
 
-// asIDs reinterprets group IDs, which are below 2^31, without copying.
-func asIDs(groups []int32) []uint32 {
-	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(groups))), len(groups))
+// fitLayout chooses the layout of packed keys from a sample, unless it has been chosen.
+func (k *Keys) fitLayout(sample func() []*batch.Vector) {
+	k.once.Do(func() {
+		k.layout = k.newLayout(sample())
+		k.packers.New = func() any { return NewRowPacker(k.layout) }
+	})
 }
 
-// Emit appends the keys of the listed groups to out, one builder per column.
-func (t *Table) Emit(out []*batch.Builder, groups []int32) {
-	switch {
-	case t.dense != nil:
-		t.dense.emit(out[0], groups)
-	case t.rows != nil:
-		for i := range out {
-			t.rows.emit(out[i], i, groups)
+func (k *Keys) fitLayoutTo(t Table) {
+	k.fitLayout(func() []*batch.Vector {
+		groups := make([]int32, min(t.Len(), chunkGroups(t), sampleRows))
+		for i := range groups {
+			groups[i] = int32(i * t.Len() / len(groups))
 		}
-	case len(t.types) == 1:
-		for _, g := range groups {
-			emitKey(out[0], t.types[0], &t.ids, uint32(g))
-		}
-	case t.packed != nil:
-		for i := range out {
-			for _, g := range groups {
-				t.packed.cols[i].emit(out[i], t.packed.fields[i].extract(t.ids.Key(uint32(g))))
-			}
-		}
-	default:
-		var buf [16]byte
-		for _, g := range groups {
-			emitEncoded(out, t.types, t.ids.Text(uint32(g), &buf))
-		}
-	}
+		return k.emit(t, groups)
+	})
 }
 
-// HasIndexWithin reports whether keys are found through a direct index of at most the given size.
-func (t *Table) HasIndexWithin(slots int) bool {
-	return t.index.slots != nil && len(t.index.slots) <= slots
+// Absorb interns the listed groups of from, writes their IDs to dst, and returns the table as Table.Intern does. Keys
+// travel as columns, so no table knows another's representation.
+func (k *Keys) Absorb(into Table, dst []int32, from Table, groups []int32) Table {
+	for chunk := range slices.Chunk(groups, chunkGroups(from)) {
+		into = into.Intern(dst[:len(chunk)], k.emit(from, chunk), nil)
+		dst = dst[len(chunk):]
+	}
+	return into
 }
 
-// Partition lists the groups by width bits of their hash, after skipping the top skip bits.
-func (t *Table) Partition(skip, width int) [][]int32 {
-	shift, parts := uint(64-skip-width), uint64(1)<<width
-	counts := make([]int, parts)
-	for g := range t.Len() {
-		counts[t.Hash(int32(g))>>shift&(parts-1)]++
+// Hashes returns the hash of every group's key. All tables of k agree on it.
+func (k *Keys) Hashes(t Table) []uint32 {
+	if h, ok := t.(*hashedTable); ok {
+		return h.tuples.Hashes()
 	}
 
-	out := make([][]int32, parts)
-	all := make([]int32, t.Len())
-	at := 0
-	for p, n := range counts {
-		out[p] = all[at : at : at+n]
-		at += n
+	hashes := make([]uint32, 0, t.Len())
+	for chunk := range slices.Chunk(firstRows(t.Len()), chunkGroups(t)) {
+		k.fitLayoutTo(t)
+		p := k.packers.Get().(*RowPacker)
+		rows := p.Pack(k.emit(t, chunk), nil, len(chunk), nil)
+		for i := range chunk {
+			hashes = append(hashes, uint32(rows[i*k.layout.Width]>>32))
+		}
+		k.packers.Put(p)
 	}
+	return hashes
+}
 
-	for g := range int32(t.Len()) {
-		p := t.Hash(g) >> shift & (parts - 1)
-		out[p] = append(out[p], g)
+func (k *Keys) emit(t Table, groups []int32) []*batch.Vector {
+	cols := make([]*batch.Vector, len(k.types))
+	for i := range cols {
+		cols[i] = t.Emit(i, groups)
 	}
-	return out
+	return cols
+}
+
+// chunkGroups returns how many groups to emit at a time: fewer if their keys are long.
+func chunkGroups(t Table) int {
+	const chunkBytes = 4 << 20
+	return int(min(batch.MaxRows/2, 1+chunkBytes*int64(t.Len())/(t.Bytes()+1)))
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// pushNumbered lets the scan below an aggregation return text columns as batch.Numbered if they serve only as the
-// single group key or in COUNT(DISTINCT). Filters and projections in between may pass the column through but not read
+// pushNumbered lets the scan below an aggregation return text columns as batch.Numbered if they serve only as
+// group keys or in COUNT(DISTINCT). Filters and projections in between may pass the column through but not read
 // it.
 func (p *pushdown) pushNumbered(n *fragment.Aggregate) {
 	if n.Mode == fragment.Final || p.debug.NoNumbers {
@@ -25,11 +25,7 @@ func (p *pushdown) pushNumbered(n *fragment.Aggregate) {
 
 // acceptsNumbered reports whether an aggregation reads a column, and only in ways that support batch.Numbered.
 func acceptsNumbered(n *fragment.Aggregate, column int) bool {
-	if len(n.Keys) > 1 && slices.Contains(n.Keys, column) {
-		return false
-	}
-
-	accepts := len(n.Keys) == 1 && n.Keys[0] == column
+	accepts := slices.Contains(n.Keys, column)
 	for _, c := range n.Calls {
 		if c.Filter == column {
 			return false

@@ -68,9 +68,6 @@ func KeyOf(b []byte) Key {
 	return Key{xxh3.Hash(b), longMark}
 }
 
-// UUIDKey is the key of a UUID's text.
-func UUIDKey(hi, lo uint64) Key { return Key{HashUUID(hi, lo), longMark} }
-
 // HashUUID hashes a UUID given as two words.
 func HashUUID(hi, lo uint64) uint64 { return HashPair(hi, lo) }
 
@@ -109,11 +106,4 @@ func (k Key) AppendText(dst []byte) []byte {
 	binary.LittleEndian.PutUint64(b[:], k[0])
 	binary.LittleEndian.PutUint64(b[8:], k[1])
 	return append(dst, b[:k[1]>>56-1]...)
-}
-
-// InlineText returns the text of an inline key, using buf.
-func (k Key) InlineText(buf *[16]byte) []byte {
-	binary.LittleEndian.PutUint64(buf[:], k[0])
-	binary.LittleEndian.PutUint64(buf[8:], k[1])
-	return buf[:k[1]>>56-1]
 }

@@ -2,13 +2,14 @@ package intern_test
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/intern"
 )
 
-// roundTrip packs a text into a Key and into a Span of every width, and reads it back.
+// roundTrip packs a text into a Key and into Spans of several widths, and reads it back.
 func roundTrip(t *testing.T, text []byte) {
 	key, bulk := intern.KeyOf(text), make([]intern.Key, 1)
 	intern.KeysOf(bulk, &batch.Vector{Len: 1, Off: []uint32{0, uint32(len(text))}, Data: text}, nil)
@@ -19,17 +20,31 @@ func roundTrip(t *testing.T, text []byte) {
 		t.Fatalf("%q became %q", text, key.AppendText(nil))
 	}
 
-	for words := 2; words <= intern.SpanWords; words++ {
-		span, row, arena := intern.Span{At: 1, Words: words}, make([]uint64, 1+words), &intern.Arena{}
-		if intern.PutSpan(row[1:], text) {
-			row[words] = intern.ExternalRef(arena.Add(text))
-		}
-		table := intern.NewTuples(len(row), 0, []intern.Span{span})
-		table.Intern([]uint32{0}, row, len(row), arena)
-		if got := table.Text(0, span, new([8 * intern.SpanWords]byte)); !bytes.Equal(got, text) {
-			t.Fatalf("%q became %q in %d words", text, got, words)
+	spans := []intern.Span{{Words: 1, Digits: &batch.Digits{Width: 8}}, {Words: intern.MaxSpanWords}}
+	for words := range 6 {
+		spans = append(spans, intern.Span{Words: words + 1})
+	}
+	for _, span := range spans {
+		row, padded := make([]uint64, span.Words), make([]uint64, span.Words)
+		var arena intern.Arena
+		put(span, row, text, 0, &arena)
+		put(span, padded, text, 8*span.Words, &intern.Arena{})
+		if got := textOf(span, row, &arena); got != string(text) || !slices.Equal(row, padded) {
+			t.Fatalf("%q became %q; its words are %x and %x", text, got, row, padded)
 		}
 	}
+}
+
+// put stores a text that is followed by some other bytes in its vector.
+func put(s intern.Span, row []uint64, text []byte, padding int, arena *intern.Arena) {
+	data := slices.Concat(text, bytes.Repeat([]byte{0xff}, padding))
+	if s.Put(row, len(row), &batch.Vector{Len: 1, Off: []uint32{0, uint32(len(text))}, Data: data}, []int32{0}) {
+		s.Store(row, text, arena)
+	}
+}
+
+func textOf(s intern.Span, row []uint64, arena *intern.Arena) string {
+	return string(s.AppendTexts(nil, []uint32{0}, row, len(row), []int32{0}, arena))
 }
 
 // TestPackedTextsRoundTrip sets every bit, and the bytes that serve as marks, at every position of every length.

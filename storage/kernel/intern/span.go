@@ -1,60 +1,164 @@
 package intern
 
 import (
+	"bytes"
 	"encoding/binary"
+	"slices"
+	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/zeebo/xxh3"
 )
 
-// Span is the position of a text within a tuple. It generalizes Key to more words: a text that fits is stored inline,
-// with its length plus one in the last byte. For a longer one, the first word is the hash and the last is longMark with
-// an arena reference.
-type Span struct{ At, Words int }
+// Span is the position of a text within a tuple. A text has exactly one form in a given Span, and the last byte tells
+// which. Unused bytes are zero.
+//
+//	numberMark   an identifier of the format Digits: its number, in the only word
+//	uuidMark     a UUID in a Span of UUIDWords: its halves, in the first two words
+//	length + 1   any other text that fits: its bytes
+//	longMark     a text that does not fit: its hash or, once it is stored, its place in an Arena, in the last word
+type Span struct {
+	At, Words int
+	Digits    *batch.Digits // only if Words is 1
+}
 
-// A Span of UUIDSpan words stores a UUID as two words and UUIDMark, and other texts as usual.
 const (
-	UUIDSpan = 3
-	UUIDMark = uint64(0xfe) << 56
-)
+	// MaxSpanWords is the maximum width of a Span.
+	MaxSpanWords = 16
+	// UUIDWords is the width at which UUIDs are stored as numbers.
+	UUIDWords = 3
 
-// SpanWords is the maximum width of a Span, and MaxSpan the longest text that it stores inline.
-const (
-	SpanWords = 5
-	MaxSpan   = 8*SpanWords - 1
+	numberMark = uint64(0xfd) << 56
+	uuidMark   = uint64(0xfe) << 56
+	// external marks a reference to the caller's arena, so that it never equals a reference to the table's own.
+	external = 1 << 55
 )
 
 func (s Span) last() int { return s.At + s.Words - 1 }
 
-// PutSpan writes a text to the zeroed words of a Span. If it reports long, the caller must set the last word to an
-// ExternalRef.
-func PutSpan(words []uint64, b []byte) (long bool) {
-	last := len(words) - 1
-	if len(words) == UUIDSpan && len(b) == batch.UUIDLen {
-		if hi, lo, ok := batch.ParseUUID(b); ok {
-			words[0], words[1], words[2] = hi, lo, UUIDMark
-			return false
-		}
+// Accepts reports whether Put can read v, which is batch.Numbered or batch.UUIDs, without formatting it.
+func (s Span) Accepts(v *batch.Vector) bool {
+	if v.Enc == batch.UUIDs {
+		return s.Words == UUIDWords
 	}
-	if len(b) <= MaxInline || len(b) > 8*last+7 {
-		k := KeyOf(b)
-		words[0] = k[0]
-		if k.Long() {
-			words[last] = longMark
-			return true
+	return s.Digits != nil && *s.Digits == *v.Digits
+}
+
+// Put writes the listed payloads of v to consecutive rows of stride words. If it reports long texts, each row for which
+// IsLong holds must be completed by Store.
+func (s Span) Put(rows []uint64, stride int, v *batch.Vector, at []int32) (long bool) {
+	switch v.Enc {
+	case batch.Numbered:
+		for i, k := range at {
+			rows[i*stride+s.At] = numberMark | uint64(v.N[k])
 		}
-		words[1] |= k[1] << 8 >> 8
-		words[last] |= k[1] >> 56 << 56
+		return false
+	case batch.UUIDs:
+		for i, k := range at {
+			words := rows[i*stride+s.At:][:UUIDWords]
+			words[0], words[1], words[2] = uint64(v.W[k].Hi), v.W[k].Lo, uuidMark
+		}
 		return false
 	}
 
-	whole := len(b) / 8
-	for i := range whole {
-		words[i] = binary.LittleEndian.Uint64(b[8*i:])
+	for i := 0; i < len(at); i++ {
+		if s.Digits == nil {
+			i += putInline(rows[i*stride+s.At:], stride, s.Words, v, at[i:])
+		}
+		if i < len(at) {
+			long = s.putText(rows[i*stride+s.At:][:s.Words], v.Data[v.Off[at[i]]:v.Off[at[i]+1]]) || long
+		}
+	}
+	return long
+}
+
+// textMasks[n] selects the first n bytes of a Span.
+var textMasks = func() (masks [8 * MaxSpanWords][MaxSpanWords]uint64) {
+	for n := range masks {
+		copy(wordBytes(masks[n][:]), bytes.Repeat([]byte{0xff}, n))
+	}
+	return masks
+}()
+
+// putInline is the fast path of putText. It loads whole words and masks what follows the text, so no branch depends on
+// the length. It returns the number of texts before the first that is long, or too near the end of the data.
+func putInline(rows []uint64, stride, words int, v *batch.Vector, at []int32) int {
+	data, off := v.Data, v.Off
+	for i, k := range at {
+		from, n := int(off[k]), int(off[k+1]-off[k])
+		if n >= 8*words || from+8*words > len(data) {
+			return i
+		}
+		text, mask, dst := unsafe.Pointer(&data[from]), &textMasks[n], rows[i*stride:][:words]
+		for w := range dst {
+			dst[w] = binary.LittleEndian.Uint64((*[8]byte)(unsafe.Add(text, 8*w))[:]) & mask[w%MaxSpanWords]
+		}
+		dst[words-1] |= uint64(n+1) << 56
+	}
+	return len(at)
+}
+
+func (s Span) putText(words []uint64, text []byte) (long bool) {
+	if s.Digits != nil {
+		if x, ok := s.Digits.Parse(text); ok {
+			words[0] = numberMark | uint64(x)
+			return false
+		}
+	} else if s.Words == UUIDWords {
+		if hi, lo, ok := batch.ParseUUID(text); ok {
+			words[0], words[1], words[2] = hi, lo, uuidMark
+			return false
+		}
 	}
 
-	if rest := uint(len(b) % 8); rest > 0 {
-		words[whole] = binary.LittleEndian.Uint64(b[len(b)-8:]) >> (64 - 8*rest)
+	clear(words)
+	if len(text) >= 8*len(words) {
+		words[len(words)-1] = longMark | xxh3.Hash(text)
+		return true
 	}
-	words[last] |= uint64(len(b)+1) << 56
+	copy(wordBytes(words), text)
+	words[len(words)-1] |= uint64(len(text)+1) << 56
 	return false
+}
+
+// IsLong reports whether the text of a row does not fit the Span.
+func (s Span) IsLong(row []uint64) bool { return row[s.last()] >= longMark }
+
+// Store copies the long text of a row to an arena.
+func (s Span) Store(row []uint64, text []byte, texts *Arena) {
+	row[s.last()] = longMark | external | texts.Add(text)
+}
+
+// AppendTexts appends the texts of the listed rows to data, and writes where each ends. Zero words are an empty text.
+func (s Span) AppendTexts(data []byte, ends []uint32, rows []uint64, stride int, list []int32, texts *Arena) []byte {
+	size := 8 * s.Words
+	if s.Digits != nil {
+		size = s.Digits.Len()
+	}
+	data = slices.Grow(data, size*len(list))
+
+	for i, k := range list {
+		words := rows[int(k)*stride+s.At:][:s.Words]
+		switch last := words[len(words)-1]; {
+		case last < numberMark:
+			end := len(data) + int(max(last>>56, 1)-1)
+			for _, word := range words {
+				data = binary.LittleEndian.AppendUint64(data, word)
+			}
+			data = data[:end]
+		case last >= longMark:
+			data = append(data, texts.Text(last%external)...)
+		case last == uuidMark:
+			data = batch.AppendUUID(data, words[0], words[1])
+		default:
+			data = s.Digits.Append(data, uint32(last))
+		}
+		ends[i] = uint32(len(data))
+	}
+	return data
+}
+
+// wordBytes views words as bytes. Assay is built only for little-endian machines.
+func wordBytes(words []uint64) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), 8*len(words))
 }

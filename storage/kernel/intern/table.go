@@ -14,9 +14,10 @@ type Table struct {
 	keys  []Key
 	long  Arena
 
-	packed []Key // scratch for the current batch, as are the following
-	hashes []uint64
-	first  []uint64
+	packed  []Key // scratch for the current batch, as are the following
+	hashes  []uint64
+	first   []uint64
+	touched byte // keeps the loads of fetchLongTexts alive
 }
 
 // Len returns the number of texts. Their IDs are 0 to Len-1.
@@ -121,6 +122,7 @@ func (t *Table) InternRows(ids []uint32, v *batch.Vector, rows []int32) {
 	KeysOf(t.packed, v, rows)
 	t.clearNulls(v.Valid, rows)
 	t.fetchSlots()
+	t.fetchLongTexts()
 	for i := range ids {
 		if t.matchFirstSlot(ids, i) {
 			continue
@@ -173,14 +175,6 @@ func (t *Table) InternKey(k Key) uint32 {
 // Key returns the key with the given ID. A long key is only meaningful to this table.
 func (t *Table) Key(id uint32) Key { return t.keys[id] }
 
-// Replace re-encodes every key, preserving IDs. The new keys must be inline and distinct.
-func (t *Table) Replace(next func(id uint32) Key) {
-	for id := range t.keys {
-		t.keys[id] = next(uint32(id))
-	}
-	t.rehash(len(t.slots))
-}
-
 // InternFrom interns the listed texts of o and writes their IDs in t to ids.
 func (t *Table) InternFrom(ids []uint32, o *Table, otherIDs []uint32) {
 	t.startBatch(len(otherIDs))
@@ -208,6 +202,18 @@ func (t *Table) fetchSlots() {
 	}
 	for i, h := range t.hashes {
 		t.first[i] = t.slots[h&mask]
+	}
+}
+
+// fetchLongTexts loads the texts that the batch will probably be compared with, unless they fit the cache.
+func (t *Table) fetchLongTexts() {
+	if t.long.allocated < arenaChunk {
+		return
+	}
+	for _, s := range t.first {
+		if ref := t.keys[max(uint32(s), 1)-1][1]; ref >= longMark {
+			t.touched += t.long.chunks[ref&^longMark>>32][uint32(ref)]
+		}
 	}
 }
 

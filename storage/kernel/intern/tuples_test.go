@@ -26,11 +26,8 @@ func (x tuple) words(texts *intern.Arena, spans []intern.Span, hashBits int) []u
 	h := intern.Key{x.n, 1}.Hash()
 	for i, s := range []string{x.a, x.b} {
 		h ^= intern.KeyOf([]byte(s)).Hash() * 31
-		words := make([]uint64, spans[i].Words)
-		if intern.PutSpan(words, []byte(s)) {
-			words[len(words)-1] = intern.ExternalRef(texts.Add([]byte(s)))
-		}
-		row = append(row, words...)
+		row = append(row, make([]uint64, spans[i].Words)...)
+		put(spans[i], row, []byte(s), 0, texts)
 	}
 
 	row[0] = h >> (64 - hashBits) << 32 // few bits: many keys share them
@@ -50,12 +47,12 @@ func drawTuple(t *rapid.T) tuple {
 	return tuple{rapid.Uint64Range(0, 3).Draw(t, "n"), rapid.Bool().Draw(t, "null"), text("a"), text("b")}
 }
 
-// TestTuples compares with a map, and with a second table filled by InternFrom.
+// TestTuples compares with a map.
 func TestTuples(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		most := rapid.IntRange(2, intern.SpanWords)
+		most := rapid.IntRange(1, 6)
 		spans, width := spansOf(most.Draw(t, "words of a"), most.Draw(t, "words of b"))
-		table, second := intern.NewTuples(width, 1, spans), intern.NewTuples(width, 1, spans)
+		table := intern.NewTuples(width, 1, spans)
 		known := map[tuple]uint32{}
 		hashBits := rapid.SampledFrom([]int{1, 4, 32}).Draw(t, "bits")
 		for range rapid.IntRange(1, 4).Draw(t, "batches") {
@@ -78,25 +75,11 @@ func TestTuples(t *testing.T) {
 			}
 		}
 
-		var all []uint32
-		for id := range table.Len() {
-			all = append(all, uint32(id))
-		}
-
-		for range 2 { // the keys are new only the first time
-			to := make([]uint32, len(all))
-			second.InternFrom(to, table, all)
-			for i, id := range to {
-				if int(id) != i {
-					t.Fatalf("key %d became %d", i, id)
-				}
-			}
-		}
-
-		var x, y [8 * intern.SpanWords]byte
+		rows, texts := table.Rows()
 		for key, id := range known {
-			if a, b := second.Text(id, spans[0], &x), second.Text(id, spans[1], &y); string(a) != key.a ||
-				string(b) != key.b || second.Word(id, 1) != key.n || second.Word(id, 0)&3 == 1 != key.null {
+			row := rows[int(id)*width:]
+			a, b := textOf(spans[0], row, texts), textOf(spans[1], row, texts)
+			if (tuple{row[1], row[0]&1 == 1, a, b}) != key {
 				t.Fatalf("%v is kept as %q %q", key, a, b)
 			}
 		}

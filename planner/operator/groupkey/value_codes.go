@@ -1,0 +1,174 @@
+package groupkey
+
+import (
+	"math"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/intern"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// valueCodes numbers the distinct values of a column from 1. It looks up a dictionary entry once, not once per row.
+type valueCodes struct {
+	ids     intern.Table
+	codes   []int64           // by payload index of the current vector; 0 for an entry that no row has used
+	dict    *batch.Dictionary // of the current vector
+	unknown int               // entries without a code
+
+	pending []int32 // scratch, as is found
+	found   []uint32
+}
+
+func (s *valueCodes) bytes() int64 {
+	return s.ids.Bytes() + int64(8*cap(s.codes)+4*cap(s.pending)+4*cap(s.found))
+}
+
+// load returns codes by payload index, which cover the listed rows that are not NULL.
+func (s *valueCodes) load(v *batch.Vector, rows []int32) []int64 {
+	if v.Enc == batch.Dict {
+		s.loadEntries(v, rows)
+		return s.codes
+	}
+
+	wayKeyDictionaryLeft.HitIf(s.dict != nil)
+	s.dict, s.codes = nil, accum.Resize(s.codes, max(v.Len, 1))
+	if v.Enc == batch.Const {
+		rows = firstRows(1)
+	} else if v.Valid != nil {
+		s.pending = accum.Resize(s.pending, len(rows))
+		n := 0
+		for _, row := range rows {
+			s.pending[n] = row
+			n += int(v.Valid[row])
+		}
+		rows = s.pending[:n]
+	}
+	s.intern(v, rows)
+	return s.codes
+}
+
+func (s *valueCodes) loadEntries(v *batch.Vector, rows []int32) {
+	if s.dict != v.Dict {
+		wayKeyDictionary.Hit()
+		wayKeyDictionaryLate.HitIf(s.dict == nil && s.ids.Len() > 0)
+		if s.dict == nil || !v.Dict.Extends(s.dict) {
+			s.codes, s.unknown = s.codes[:0], 0
+		}
+		added := v.Dict.Values.Len - len(s.codes)
+		s.dict, s.codes, s.unknown = v.Dict, append(s.codes, make([]int64, added)...), s.unknown+added
+	}
+	if s.unknown == 0 {
+		return
+	}
+
+	s.pending = s.pending[:0]
+	request := func(e int32) {
+		if s.codes[e] == 0 {
+			s.codes[e] = -1 // listed once
+			s.pending = append(s.pending, e)
+		}
+	}
+	switch ends := v.CodeRuns(); {
+	case ends != nil && len(ends) < len(rows):
+		for _, end := range ends {
+			request(v.Codes[end-1])
+		}
+	case len(s.codes) <= 4*len(rows): // cheaper than to check the rows of this batch and the next ones
+		for e := range s.codes {
+			request(int32(e))
+		}
+	default:
+		for _, row := range rows {
+			request(v.Codes[row])
+		}
+	}
+	s.intern(v.Dict.Values, s.pending)
+	s.unknown -= len(s.pending)
+}
+
+// intern sets the codes of the listed payloads.
+func (s *valueCodes) intern(v *batch.Vector, at []int32) {
+	s.found = accum.Resize(s.found, len(at))
+	switch class := v.Type.Class(); class {
+	case schema.ClassBytes:
+		s.ids.InternRows(s.found, v, at)
+	case schema.ClassInt128:
+		s.internWide(v.W, at)
+	default:
+		keys := s.ids.Keys(len(at))
+		for i, k := range at {
+			if class == schema.ClassInt64 {
+				keys[i] = intern.Number(v.I[k])
+			} else {
+				keys[i] = intern.Number(int64(doubleBits(v.F[k])))
+			}
+		}
+		s.ids.InternKeys(s.found)
+	}
+
+	for i, k := range at {
+		s.codes[k] = int64(s.found[i]) + 1
+	}
+}
+
+// internWide stores a 128-bit number in 8 bytes if it fits, and in 16 otherwise.
+func (s *valueCodes) internWide(values []decimal.Int128, at []int32) {
+	var buf [16]byte
+	for i, k := range at {
+		if x, ok := values[k].Int64(); ok {
+			s.found[i] = s.ids.InternKey(intern.Number(x))
+		} else {
+			s.found[i], _ = s.ids.Intern(accum.Int128Codec{}.Append(buf[:0], values[k]))
+		}
+	}
+}
+
+// decode returns the values of some codes, with a dictionary if they repeat.
+func (s *valueCodes) decode(t schema.Type, codes []uint64) *batch.Vector {
+	out := batch.NewBuilder(t, min(len(codes), 2*s.ids.Len()))
+	if len(codes) < 2*s.ids.Len() {
+		for _, code := range codes {
+			s.appendValue(out, t.Class(), code)
+		}
+		return out.Finish()
+	}
+
+	for id := range s.ids.Len() {
+		s.appendValue(out, t.Class(), uint64(id+1))
+	}
+	v := &batch.Vector{Type: t, Enc: batch.Dict, Len: len(codes), Dict: &batch.Dictionary{Values: out.Finish()}}
+	v.Codes = make([]int32, len(codes))
+	for i, code := range codes {
+		if code == 0 {
+			setNull(v, i)
+		} else {
+			v.Codes[i] = int32(code - 1)
+		}
+	}
+	return v
+}
+
+func (s *valueCodes) appendValue(out *batch.Builder, class schema.Class, code uint64) {
+	if code == 0 {
+		out.Null()
+		return
+	}
+
+	var buf [16]byte
+	id := uint32(code - 1)
+	switch key := s.ids.Key(id); {
+	case class == schema.ClassBytes:
+		out.Bytes(s.ids.Text(id, &buf))
+	case class == schema.ClassInt64:
+		out.Int64(int64(key[0]))
+	case class == schema.ClassFloat64:
+		out.Float64(math.Float64frombits(key[0]))
+	case key.Long():
+		x, _, _ := accum.Int128Codec{}.Decode(s.ids.Text(id, &buf))
+		out.Int128(x)
+	default:
+		out.Int128(decimal.FromInt64(int64(key[0])))
+	}
+}

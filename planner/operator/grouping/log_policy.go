@@ -2,6 +2,7 @@ package grouping
 
 import (
 	"math"
+	"slices"
 
 	"github.com/assaydb/assay/planner/operator/groupkey"
 )
@@ -44,7 +45,8 @@ func (t *aggTable) shouldLog() bool {
 
 func (t *aggTable) maxDirectGroups() int64 {
 	slots := groupkey.DirectSlots(t.keys, logGroups)
-	if slots == 0 || slots >= denseSlots && len(t.keyOrdinals) == 1 {
+	holistic := slices.ContainsFunc(t.states, isDivisible) // such states are scattered over the heap
+	if slots == 0 || holistic || slots >= denseSlots && len(t.keyOrdinals) == 1 {
 		return logGroups
 	}
 	stateBytes := t.memBytes() - t.keys.Bytes() - t.logBytes

@@ -28,7 +28,8 @@ func (a *aggNode) newLogTables(layout *groupkey.RowLayout, bits int) *logTables 
 	if r := layout.Dense; r != nil {
 		s.columns, s.shift, s.parts = a.arguments, 32+r.Bits, make([]sharedPart, r.Partitions())
 	} else {
-		s.columns, s.shift, s.parts = slices.Concat(a.node.Keys, a.arguments), uint(64-bits), make([]sharedPart, 1<<bits)
+		s.columns = slices.Concat(a.node.Keys, a.arguments)
+		s.shift, s.parts = uint(64-bits), make([]sharedPart, 1<<bits)
 	}
 	return s
 }

@@ -75,8 +75,8 @@ func (o *groupOutput) nextBatch(a *aggNode) (*batch.Batch, error) {
 	return &o.out, nil
 }
 
-// newPartitionTable returns an empty table for partition p. Partitions are of similar size, so it reuses the key storage
-// of the previous one, and allocates its states at once.
+// newPartitionTable returns an empty table for partition p. Partitions are of similar size, so it reuses the key
+// storage of the previous one, and allocates its states at once.
 func (o *groupOutput) newPartitionTable(tables *logTables, p int) (*aggTable, error) {
 	t, err := tables.newTable(p)
 	if spare := o.spare; err == nil && spare != nil && spare.layout == t.layout {

@@ -44,7 +44,7 @@ const (
 	smallScanRows = 1 << 19
 	// logBytes is the log size that triggers a flush, unless the grant is small.
 	logBytes = 192 << 20
-	// logDivisor limits the logs of all workers to this fraction of the grant, and deferredDivisor if they are deferred.
+	// logDivisor limits the logs of all workers to this fraction of the grant, deferredDivisor if they are deferred.
 	logDivisor, deferredDivisor = 8, 4
 	// samplePartitions is the number of partitions that are flushed to measure how often keys repeat.
 	samplePartitions = 4

@@ -43,8 +43,13 @@ func (c *columnBuffer) wantsBloom() bool {
 // encodeBloom returns a split-block bloom filter as Parquet stores it and the length of its header.
 func encodeBloom(values *batch.Vector) ([]byte, int, error) {
 	filter := make(bloom.SplitBlockFilter, bloom.NumSplitBlocksOf(int64(values.Len), bloomBitsPerValue))
-	for k := range values.Len {
-		filter.Insert(bloomHash(values, k))
+	hashes := make([]uint64, 256)
+	for at := 0; at < values.Len; at += len(hashes) {
+		hashes = hashes[:min(len(hashes), values.Len-at)]
+		for i := range hashes {
+			hashes[i] = bloomHash(values, at+i)
+		}
+		filter.InsertBulk(hashes)
 	}
 	head, err := thrift.Marshal(new(thrift.CompactProtocol), &format.BloomFilterHeader{
 		NumBytes:    int32(len(filter.Bytes())),

@@ -3,6 +3,7 @@ package segment
 import (
 	"bytes"
 	"encoding/binary"
+	"math"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -65,23 +66,47 @@ func (e *extremes) update(v *batch.Vector, k int) {
 	}
 }
 
-// codeMarks tracks the dictionary entries already seen on a page, so that each is compared only once.
-type codeMarks struct {
-	lastPage []uint32 // per entry: the last page it was seen on
-	current  uint32
+// codeStats counts the codes of a chunk and finds the extremes of its pages.
+type codeStats struct {
+	entries         *batch.Vector
+	counts, earlier []uint64 // per entry: rows so far, and before the current page
+	keys            []int64  // per entry: a smaller key means a smaller value
+	present         []int32
 }
 
-// extremesOfCodes returns the extremes of the entries that codes refer to.
-func (m *codeMarks) extremesOfCodes(entries *batch.Vector, codes []int32) extremes {
-	if len(m.lastPage) < entries.Len {
-		m.lastPage, m.current = make([]uint32, max(entries.Len, 2*len(m.lastPage))), 0
+func (s *codeStats) reset(entries *batch.Vector) {
+	n := entries.Len
+	s.entries, s.keys = entries, encoding.Resize(s.keys, n)
+	s.counts, s.earlier = encoding.Resize(s.counts, n), encoding.Resize(s.earlier, n)
+	clear(s.counts)
+	switch class := entries.Type.Class(); {
+	case class == schema.ClassBytes:
+		for k := range s.keys {
+			s.keys[k] = int64(textPrefix(entries, k) ^ 1<<63)
+		}
+	case class == schema.ClassInt64 && entries.Type.Kind != schema.Uint64:
+		copy(s.keys, entries.I)
+	default:
+		clear(s.keys)
 	}
-	m.current++
-	e := extremes{lo: -1, hi: -1}
-	for _, c := range codes {
-		if m.lastPage[c] != m.current {
-			m.lastPage[c] = m.current
-			e.update(entries, int(c))
+}
+
+// addPage counts the codes of a page and returns the extremes of their entries.
+func (s *codeStats) addPage(codes []int32) extremes {
+	copy(s.earlier, s.counts)
+	countCodes(s.counts, codes)
+	present, earlier, n := encoding.Resize(s.present, len(s.counts)), s.earlier, 0
+	for k, count := range s.counts {
+		present[n] = int32(k)
+		n += int((earlier[k] - count) >> 63)
+	}
+	s.present = present
+
+	e, least, most := extremes{lo: -1, hi: -1}, int64(math.MaxInt64), int64(math.MinInt64)
+	for _, k := range present[:n] {
+		if key := s.keys[k]; key <= least || key >= most {
+			least, most = min(least, key), max(most, key)
+			e.update(s.entries, int(k))
 		}
 	}
 	return e
@@ -138,16 +163,15 @@ func textPrefix(v *batch.Vector, k int) uint64 {
 }
 
 func extremesOfInts(x []int64, from, to int) extremes {
-	lo, hi := from, from
-	for k := from + 1; k < to; k++ {
-		if x[k] < x[lo] {
-			lo = k
-		}
-		if x[k] > x[hi] {
-			hi = k
+	lo, hi, least, most := 0, 0, x[from], x[from]
+	for k, value := range x[from:to] {
+		if value < least {
+			lo, least = k, value
+		} else if value > most {
+			hi, most = k, value
 		}
 	}
-	return extremes{lo: lo, hi: hi}
+	return extremes{lo: from + lo, hi: from + hi}
 }
 
 func extremesOfFloats(x []float64, from, to int) extremes {

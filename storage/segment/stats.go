@@ -98,13 +98,26 @@ func hashPayload(v *batch.Vector, k int) schema.ColumnHash {
 	return schema.HashInt64(v.I[k])
 }
 
-// countCodes returns how often each of n codes occurs.
-func countCodes(codes []int32, n int) []uint64 {
-	counts := make([]uint64, n)
+// countCodes adds the occurrences of each code to counts. Increments of one counter wait for each other, so it counts
+// long runs a block at a time.
+func countCodes(counts []uint64, codes []int32) {
+	const block = 32
+	for ; len(codes) >= block; codes = codes[block:] {
+		if (codes[0]^codes[9])|(codes[0]^codes[20])|(codes[0]^codes[block-1]) == 0 &&
+			*(*[block - 1]int32)(codes) == *(*[block - 1]int32)(codes[1:]) {
+			counts[codes[0]] += block
+			continue
+		}
+		for b, i := (*[block]int32)(codes), 0; i <= block-4; i += 4 {
+			counts[b[i]]++
+			counts[b[i+1]]++
+			counts[b[i+2]]++
+			counts[b[i+3]]++
+		}
+	}
 	for _, c := range codes {
 		counts[c]++
 	}
-	return counts
 }
 
 // Info describes a completed segment file.

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
 // HashColumns decodes every page through the query reader, using parallel goroutines. It returns the hash of each
@@ -42,6 +43,7 @@ type columnHasher struct {
 
 func (h *columnHasher) run(ctx context.Context) error {
 	var r ChunkReader
+	var dense encoding.Compactor
 	columns := len(h.f.index.columns)
 	for {
 		i := int(h.next.Add(1) - 1)
@@ -54,7 +56,7 @@ func (h *columnHasher) run(ctx context.Context) error {
 
 		var sum schema.ColumnHash
 		r.Reset(h.f, i/columns, i%columns)
-		if err := r.hash(&sum, h.f.Pages(i/columns)); err != nil {
+		if err := r.hash(&sum, h.f.Pages(i/columns), &dense); err != nil {
 			return err
 		}
 
@@ -66,7 +68,7 @@ func (h *columnHasher) run(ctx context.Context) error {
 
 // hash adds the chunk's values to sum, hashing each dictionary entry only once. It also verifies the stored sum and
 // entry counts, since queries rely on them.
-func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int) error {
+func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int, dense *encoding.Compactor) error {
 	dict, err := r.Dictionary()
 	if err != nil {
 		return err
@@ -86,6 +88,10 @@ func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int) error {
 		if k := constantEntry(dict, v); k >= 0 {
 			counts[k] += uint64(v.Len)
 			continue
+		}
+		if rows := v.Len; v.Enc != batch.Const {
+			v = dense.NonNull(v, 0, rows)
+			sum.AddTimes(schema.HashNull(), uint64(rows-v.Len))
 		}
 		hashVector(sum, v, counts)
 		if r.chunk.hasSum {
@@ -109,32 +115,18 @@ func (r *ChunkReader) storedPage(i int) (*batch.Vector, error) {
 	return &r.vec, err
 }
 
+// hashVector adds the values of v to sum, or its codes to counts. Only a Const vector may be NULL.
 func hashVector(sum *schema.ColumnHash, v *batch.Vector, counts []uint64) {
-	if v.Enc == batch.Const {
-		h := schema.HashNull()
-		if v.Valid == nil {
-			h = hashPayload(v, 0)
-		}
-		sum.AddTimes(h, uint64(v.Len))
-		return
-	}
-	if v.Valid == nil && v.Enc == batch.Flat {
+	switch {
+	case v.Enc == batch.Dict:
+		countCodes(counts, v.Codes)
+	case v.Enc == batch.Flat:
 		addHashes(sum, v)
-		return
+	case v.Valid == nil:
+		sum.AddTimes(hashPayload(v, 0), uint64(v.Len))
+	default:
+		sum.AddTimes(schema.HashNull(), uint64(v.Len))
 	}
-
-	nulls := uint64(0)
-	for i := range v.Len {
-		switch {
-		case v.Valid != nil && v.Valid[i] == 0:
-			nulls++
-		case v.Enc == batch.Dict:
-			counts[v.Codes[i]]++
-		default:
-			sum.Add(hashPayload(v, i))
-		}
-	}
-	sum.AddTimes(schema.HashNull(), nulls)
 }
 
 // addHashes adds the hashes of a flat vector without NULLs.

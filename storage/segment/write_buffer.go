@@ -24,9 +24,10 @@ type columnBuffer struct {
 	valid       []byte // per row; nil while no row is NULL
 	spareValid  []byte // the previous row group's valid, for reuse
 	dictEncoded bool
+	hadDict     bool // in the previous row group
 	codes       []int32
 	dict        *encoding.DictBuilder
-	flat        *batch.Vector     // values once coded is false
+	flat        *batch.Vector     // all values, or under dictEncoded the pending ones that follow codes
 	plainFor    int               // row groups to go before a dictionary is tried again
 	remap       []int32           // code in source -> code in dict; -1 if not yet seen
 	source      *batch.Dictionary // the input dictionary
@@ -51,6 +52,7 @@ func (c *columnBuffer) reset() {
 	if c.valid != nil {
 		c.spareValid = c.valid
 	}
+	c.hadDict = len(c.codes) > 0
 	c.rows, c.valid, c.codes, c.source = 0, nil, c.codes[:0], nil
 	c.dictEncoded = encoding.PhysicalOf(c.Type) != encoding.Bool && c.plainFor == 0 // booleans take only one bit anyway
 	c.plainFor = max(0, c.plainFor-1)
@@ -65,34 +67,30 @@ func (c *columnBuffer) release() {
 	c.dict.Release()
 }
 
-func (c *columnBuffer) nonNullRows() int {
-	if c.dictEncoded {
-		return len(c.codes)
-	}
-	return c.flat.Len
-}
+func (c *columnBuffer) nonNullRows() int { return len(c.codes) + c.flat.Len }
 
 func (c *columnBuffer) memBytes() int64 {
 	return int64(4*len(c.codes)+len(c.valid)+16*c.dict.Len()+len(c.dict.Entries.Data)) + c.flat.MemBytes()
 }
 
 // appendRows appends rows [lo, hi) of v, which must not be run-length encoded.
-func (c *columnBuffer) appendRows(v *batch.Vector, lo, hi int) {
+func (c *columnBuffer) appendRows(v *batch.Vector, lo, hi int, dense *encoding.Compactor) {
 	c.appendValid(v, lo, hi)
+	if v.Enc != batch.Flat {
+		c.internPending()
+	}
 	switch v.Enc {
 	case batch.Const:
 		if v.Valid == nil || v.Valid[0] == 1 {
 			c.appendConst(v, hi-lo)
 		}
 	case batch.Dict:
-		c.appendDict(v, lo, hi)
+		c.appendDict(dense.NonNull(v, lo, hi))
 	default:
-		c.appendFlat(v, lo, hi)
+		appendValues(c.flat, dense.NonNull(v, lo, hi))
 	}
 
-	if c.dictEncoded && c.shouldAbandonDict() && c.canExpand() {
-		c.abandonDict()
-	}
+	c.reviewDict()
 }
 
 func (c *columnBuffer) appendValid(v *batch.Vector, lo, hi int) {
@@ -110,53 +108,51 @@ func (c *columnBuffer) appendValid(v *batch.Vector, lo, hi int) {
 			c.valid = append(c.valid, v.Valid[0])
 		}
 	default:
-		c.valid = append(c.valid, v.Valid[lo:hi]...)
+		c.valid = append(encoding.Grow(c.valid, n), v.Valid[lo:hi]...)
 	}
 	c.rows += n
 }
 
+// extendCodes adds n codes and returns them for the caller to set.
+func (c *columnBuffer) extendCodes(n int) []int32 {
+	at := len(c.codes)
+	c.codes = encoding.Grow(c.codes, n)[:at+n]
+	return c.codes[at:]
+}
+
 func (c *columnBuffer) appendConst(v *batch.Vector, n int) {
 	if !c.dictEncoded {
-		for range n {
-			appendPayload(c.flat, v, 0)
-		}
+		var zeros [stepRows]int32
+		appendEntries(c.flat, v, zeros[:n])
 		return
 	}
-	code := c.dict.Intern(v, 0)
-	at := len(c.codes)
-	c.codes = slices.Grow(c.codes, n)[:at+n]
-	for i := range c.codes[at:] {
-		c.codes[at+i] = code
+	codes := c.extendCodes(n)
+	codes[0] = c.dict.Intern(v, 0)
+	for k := 1; k < n; k *= 2 {
+		copy(codes[k:], codes[:k])
 	}
 }
 
 // appendDict translates input codes to the buffer's own. Each input entry is interned once per row group.
-func (c *columnBuffer) appendDict(v *batch.Vector, lo, hi int) {
+func (c *columnBuffer) appendDict(v *batch.Vector) {
 	if !c.dictEncoded {
-		for r := lo; r < hi; r++ {
-			if v.Valid == nil || v.Valid[r] == 1 {
-				appendPayload(c.flat, v.Dict.Values, int(v.Codes[r]))
-			}
-		}
+		appendEntries(c.flat, v.Dict.Values, v.Codes)
 		return
 	}
 
 	c.prepareRemap(v.Dict)
-	at := len(c.codes)
-	c.codes = slices.Grow(c.codes, hi-lo)[:at+hi-lo]
-	for i, k := range v.Codes[lo:hi] {
-		if v.Valid != nil && v.Valid[lo+i] == 0 {
-			continue
-		}
-		code := c.remap[k]
-		if code < 0 {
-			code = c.dict.Intern(v.Dict.Values, int(k))
-			c.remap[k] = code
-		}
-		c.codes[at] = code
-		at++
+	codes := c.extendCodes(v.Len)
+	if !encoding.Translate(codes, c.remap, v.Codes) {
+		return
 	}
-	c.codes = c.codes[:at]
+	for i, k := range v.Codes {
+		if codes[i] < 0 {
+			if c.remap[k] < 0 {
+				c.remap[k] = c.dict.Intern(v.Dict.Values, int(k))
+			}
+			codes[i] = c.remap[k]
+		}
+	}
 }
 
 // prepareRemap sizes remap for d. Existing translations stay valid for dictionaries of the same batch.Family.
@@ -173,132 +169,62 @@ func (c *columnBuffer) prepareRemap(d *batch.Dictionary) {
 	}
 }
 
-func (c *columnBuffer) appendFlat(v *batch.Vector, lo, hi int) {
-	noNulls := v.Valid == nil // no row is NULL
-	switch {
-	case !c.dictEncoded && noNulls:
-		appendPayloads(c.flat, v, lo, hi)
-		return
-	case c.dictEncoded && noNulls && c.dict.Class == schema.ClassInt64:
-		c.codes = slices.Grow(c.codes, hi-lo)
-		for _, x := range v.I[lo:hi] {
-			c.codes = append(c.codes, c.dict.InternInt64(x))
-		}
-		return
-	}
-
-	for r := lo; r < hi; r++ {
-		if !noNulls && v.Valid[r] == 0 {
-			continue
-		}
-		if c.dictEncoded {
-			c.codes = append(c.codes, c.dict.Intern(v, r))
-		} else {
-			appendPayload(c.flat, v, r)
-		}
-	}
-}
-
-// A dictionary is evaluated after dictTrialValues values; with fewer, every column looks distinct. After a fallback the
-// column stays plain for plainGroups row groups, because wasted interning is the most expensive part of writing.
-const (
-	dictTrialValues     = 64 << 10
-	dictTrialValuesWide = 64 // row groups of wide tables have few rows
-	plainGroups         = 7
-	maxDictEntries      = 1 << 17
-	maxDictBytes        = 16 << 20
-)
-
-// shouldAbandonDict reports whether the dictionary is too large, or more than half of the numbers or three quarters of
-// the strings so far are distinct. Strings get more slack because their codes save more.
-func (c *columnBuffer) shouldAbandonDict() bool {
-	d, n := c.dict.Len(), len(c.codes)
-	if d > maxDictEntries || len(c.dict.Entries.Data) > maxDictBytes {
-		return true
-	}
-	if n < dictTrialValues && (!c.summary.wideTable || n < dictTrialValuesWide) {
-		return false
-	}
-	if c.dict.Class == schema.ClassBytes {
-		return 4*d > 3*n
-	}
-	return 2*d > n
-}
-
-// dictPaysOff reports whether the finished chunk should be stored with its dictionary. Codes also speed up filtering
-// and grouping, so two rows per entry are enough for strings, and four for numbers.
-func (c *columnBuffer) dictPaysOff() bool {
-	d, n := c.dict.Len(), len(c.codes)
-	if c.dict.Class == schema.ClassBytes {
-		return 2*d <= n
-	}
-	return 4*d <= n
-}
-
-// maxExpandedBytes limits the memory of a fallback to plain values, which copies a string for every row that has it.
-const maxExpandedBytes = 2 * DefaultRowGroupBytes
-
-// canExpand reports whether the plain values would fit in maxExpandedBytes.
-func (c *columnBuffer) canExpand() bool {
-	if c.dict.Class != schema.ClassBytes {
-		return true
-	}
-	off, bytes := c.dict.Entries.Off, int64(0)
-	for _, code := range c.codes {
-		bytes += int64(off[code+1] - off[code])
-	}
-	return bytes <= maxExpandedBytes
-}
-
-// abandonDict replaces the buffered codes with their values.
-func (c *columnBuffer) abandonDict() {
-	c.dictEncoded = false
-	if len(c.codes) >= dictTrialValues {
-		c.plainFor = plainGroups
-	}
-	for _, code := range c.codes {
-		appendPayload(c.flat, c.dict.Entries, int(code))
-	}
-	c.codes = c.codes[:0]
-	c.dict.Reset(c.Type)
-}
-
-// appendPayload appends payload k of a vector of the same class.
-func appendPayload(dst, src *batch.Vector, k int) {
-	dst.Len++
+// appendEntries appends the payloads of src that codes refer to.
+func appendEntries(dst, src *batch.Vector, codes []int32) {
 	switch dst.Type.Class() {
 	case schema.ClassInt64:
-		dst.I = append(dst.I, src.I[k])
+		dst.I = appendGathered(dst.I, src.I, codes)
 	case schema.ClassInt128:
-		dst.W = append(dst.W, src.W[k])
+		dst.W = appendGathered(dst.W, src.W, codes)
 	case schema.ClassFloat64:
-		dst.F = append(dst.F, encoding.CanonicalFloat(src.F[k]))
+		dst.F = appendGathered(dst.F, src.F, codes)
+		canonicalize(dst.F[dst.Len:])
 	case schema.ClassBytes:
-		dst.Data = append(dst.Data, src.Data[src.Off[k]:src.Off[k+1]]...)
-		dst.Off = append(dst.Off, uint32(len(dst.Data)))
+		data, off := dst.Data, encoding.Grow(dst.Off, len(codes))
+		for _, code := range codes {
+			text := encoding.PayloadBytes(src, int(code))
+			data = append(encoding.Grow(data, len(text)), text...)
+			off = append(off, uint32(len(data)))
+		}
+		dst.Data, dst.Off = data, off
+	}
+	dst.Len += len(codes)
+}
+
+func appendGathered[T any](dst, src []T, codes []int32) []T {
+	dst = encoding.Grow(dst, len(codes))
+	out := dst[len(dst):][:len(codes)]
+	for i, code := range codes {
+		out[i] = src[code]
+	}
+	return dst[:len(dst)+len(codes)]
+}
+
+func canonicalize(values []float64) {
+	for i, x := range values {
+		values[i] = encoding.CanonicalFloat(x)
 	}
 }
 
-// appendPayloads appends payloads lo to hi (exclusive) of a flat vector of the same class.
-func appendPayloads(dst, src *batch.Vector, lo, hi int) {
-	switch dst.Type.Class() {
+// appendValues appends all payloads of a flat vector of the same class.
+func appendValues(dst, src *batch.Vector) {
+	switch n := src.Len; dst.Type.Class() {
 	case schema.ClassInt64:
-		dst.I = append(dst.I, src.I[lo:hi]...)
+		dst.I = append(encoding.Grow(dst.I, n), src.I...)
 	case schema.ClassInt128:
-		dst.W = append(dst.W, src.W[lo:hi]...)
+		dst.W = append(encoding.Grow(dst.W, n), src.W...)
 	case schema.ClassFloat64:
-		for _, x := range src.F[lo:hi] {
-			dst.F = append(dst.F, encoding.CanonicalFloat(x))
-		}
+		dst.F = append(encoding.Grow(dst.F, n), src.F...)
+		canonicalize(dst.F[dst.Len:])
 	case schema.ClassBytes:
-		shift := uint32(len(dst.Data)) - src.Off[lo]
-		dst.Data = append(dst.Data, src.Data[src.Off[lo]:src.Off[hi]]...)
-		dst.Off = slices.Grow(dst.Off, hi-lo)
-		for _, end := range src.Off[lo+1 : hi+1] {
-			dst.Off = append(dst.Off, end+shift)
+		shift, text := uint32(len(dst.Data))-src.Off[0], src.Data[src.Off[0]:src.Off[n]]
+		off := encoding.Grow(dst.Off, n)
+		for _, end := range src.Off[1:] {
+			off = append(off, end+shift)
 		}
+		dst.Data, dst.Off = append(encoding.Grow(dst.Data, len(text)), text...), off
 	}
-	dst.Len += hi - lo
+	dst.Len += src.Len
 }
 
 // values returns the dictionary's entries or the values themselves.

@@ -1,6 +1,7 @@
 package segment
 
 import (
+	"bytes"
 	"fmt"
 	"hash/crc32"
 
@@ -26,7 +27,7 @@ type chunkEncoder struct {
 	pageRows int
 	protocol thrift.CompactProtocol
 
-	marks   codeMarks
+	codes   codeStats
 	records compression.RecordCompressor
 	pages   []encodedPage
 	arena   []byte // uncompressed levels and values of all pages
@@ -53,10 +54,7 @@ type encodedPage struct {
 
 // encode encodes the chunk into c.out. Offsets are relative to the chunk, so that chunks can be encoded in parallel.
 func (e *chunkEncoder) encode(c *columnBuffer) (*chunk, error) {
-	if c.dictEncoded && !c.dictPaysOff() && c.canExpand() {
-		c.abandonDict()
-	}
-
+	c.finishDict()
 	ch := &chunk{encoding: e.chooseEncoding(c)}
 	ch.Nulls = int64(c.rows - c.nonNullRows())
 	if err := e.encodePages(c, ch); err != nil {
@@ -120,6 +118,7 @@ func (e *chunkEncoder) setBounds(c *columnBuffer, ch *chunk) {
 // encodePages encodes the data pages into the arena.
 func (e *chunkEncoder) encodePages(c *columnBuffer, ch *chunk) error {
 	e.pages, e.arena = e.pages[:0], e.arena[:0]
+	e.codes.reset(c.dict.Entries)
 	dense := 0
 	for row := 0; row < c.rows; row += e.pageRows {
 		end := min(row+e.pageRows, c.rows)
@@ -153,7 +152,7 @@ func (e *chunkEncoder) encodePage(c *columnBuffer, kind encoding.Kind, row, end,
 		return err
 	}
 
-	e.arena = append(e.arena, out...)
+	e.arena = append(encoding.Grow(e.arena, len(out)), out...)
 	p.raw = uint32(len(out))
 	if kind == encoding.DeltaLength && e.codec == compression.Zstd && from < to {
 		p.layout, p.textBytes = compression.DetectLayout(c.flat.Off, c.flat.Data, from, to),
@@ -169,7 +168,7 @@ func (e *chunkEncoder) encodePage(c *columnBuffer, kind encoding.Kind, row, end,
 func (e *chunkEncoder) encodeValues(c *columnBuffer, kind encoding.Kind, from, to int) ([]byte, extremes, error) {
 	if kind == encoding.Dictionary {
 		out, err := e.values.EncodeCodes(c.codes[from:to])
-		return out, e.marks.extremesOfCodes(c.dict.Entries, c.codes[from:to]), err
+		return out, e.codes.addPage(c.codes[from:to]), err
 	}
 	out, err := e.values.Encode(kind, c.flat, from, to)
 	return out, extremesOfRange(c.flat, from, to), err
@@ -183,12 +182,7 @@ func (e *chunkEncoder) encodeLevels(c *columnBuffer, row, end int) ([]byte, erro
 	return e.values.EncodeLevels(e.scratch)
 }
 
-func countOnes(valid []byte) (n int) {
-	for _, v := range valid {
-		n += int(v)
-	}
-	return n
-}
+func countOnes(valid []byte) int { return bytes.Count(valid, []byte{1}) }
 
 // writePages writes the dictionary page and the data pages, compressed when that shrinks them.
 func (e *chunkEncoder) writePages(c *columnBuffer, ch *chunk) error {
@@ -348,6 +342,7 @@ func (e *chunkEncoder) appendPage(ch *chunk, p *page, levels, body []byte, h for
 	}
 
 	start := len(e.out)
+	e.out = encoding.Grow(e.out, len(head)+len(levels)+len(body))
 	e.out = append(append(append(e.out, head...), levels...), body...)
 	p.offset, p.header = int64(start), uint32(len(head))
 	p.size = uint32(len(e.out) - start)

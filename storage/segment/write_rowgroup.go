@@ -32,16 +32,13 @@ func (s *Writer) flush() error {
 	done := make([]encodedColumn, len(s.columns))
 	for lo := 0; lo < len(done); lo += encodeAtOnce {
 		hi := min(lo+encodeAtOnce, len(done))
-		s.encodeColumns(done, lo, hi)
-		for i := lo; i < hi; i++ {
-			if err := s.writeChunk(s.columns[i], &done[i]); err != nil {
-				return fmt.Errorf("write segment %s: %w", s.opt.ID, err)
-			}
-			g.chunks = append(g.chunks, done[i].chunk)
+		if err := s.writeColumns(s.columns[lo:hi], done[lo:hi]); err != nil {
+			return fmt.Errorf("write segment %s: %w", s.opt.ID, err)
 		}
 	}
 
 	for i, c := range s.columns {
+		g.chunks = append(g.chunks, done[i].chunk)
 		if err := s.finishChunk(c, &done[i]); err != nil {
 			return fmt.Errorf("write segment %s: %w", s.opt.ID, err)
 		}
@@ -73,26 +70,40 @@ func (s *Writer) writeChunk(c *columnBuffer, e *encodedColumn) error {
 	return err
 }
 
-// encodeColumns encodes columns [lo, hi) in parallel. The output does not depend on the parallelism.
-func (s *Writer) encodeColumns(done []encodedColumn, lo, hi int) {
-	if len(s.encoders) == 1 || s.columns[0].rows*(hi-lo) < parallelCells {
-		for i := lo; i < hi; i++ {
-			done[i] = s.encoders[0].encodeColumn(s.columns[i])
+// writeColumns encodes columns in parallel and writes each as soon as those before it are written. The output does not
+// depend on the parallelism.
+func (s *Writer) writeColumns(columns []*columnBuffer, done []encodedColumn) error {
+	var (
+		next    atomic.Int64
+		group   sync.WaitGroup
+		encoded = make([]sync.WaitGroup, len(columns))
+	)
+	for i := range encoded {
+		encoded[i].Add(1)
+	}
+	encode := func(e *chunkEncoder) {
+		for i := next.Add(1) - 1; int(i) < len(columns); i = next.Add(1) - 1 {
+			done[i] = e.encodeColumn(columns[i])
+			encoded[i].Done()
 		}
-		return
 	}
 
-	var group sync.WaitGroup
-	next := atomic.Int64{}
-	next.Store(int64(lo))
-	for _, e := range s.encoders {
-		group.Go(func() {
-			for i := next.Add(1) - 1; int(i) < hi; i = next.Add(1) - 1 {
-				done[i] = e.encodeColumn(s.columns[i])
-			}
-		})
+	if len(s.encoders) == 1 || columns[0].rows*len(columns) < parallelCells {
+		encode(s.encoders[0])
+	} else {
+		for _, e := range s.encoders {
+			group.Go(func() { encode(e) })
+		}
+		defer group.Wait()
 	}
-	group.Wait()
+
+	for i, c := range columns {
+		encoded[i].Wait()
+		if err := s.writeChunk(c, &done[i]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Minimum sizes for which encoding (cells) and verification (rows) run in parallel.
@@ -115,7 +126,7 @@ func (e *chunkEncoder) encodeColumn(c *columnBuffer) (out encodedColumn) {
 
 	var counts []uint64
 	if c.dictEncoded {
-		counts = countCodes(c.codes, c.dict.Len())
+		counts = e.codes.counts
 		out.counts = encodeCounts(counts, c.rows)
 	}
 

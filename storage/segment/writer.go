@@ -24,7 +24,8 @@ type Writer struct {
 	columns  []*columnBuffer // the table's, then _delivery
 	index    *index
 	encoders []*chunkEncoder // at least one
-	err      error           // sticky; the file is unusable after a failure
+	dense    encoding.Compactor
+	err      error // sticky; the file is unusable after a failure
 }
 
 // hashingWriter counts and hashes the bytes written to the file.
@@ -106,10 +107,10 @@ func (s *Writer) Write(b *batch.Batch) error {
 	for lo := 0; lo < b.Len; {
 		hi := s.stepEnd(cols, lo, b.Len)
 		for i, v := range cols {
-			s.columns[i].appendRows(v, lo, hi)
+			s.columns[i].appendRows(v, lo, hi, &s.dense)
 		}
 		lo = hi
-		if s.columns[0].rows >= s.opt.RowGroupRows || s.memBytes() >= s.opt.RowGroupBytes {
+		if s.columns[0].rows >= s.opt.RowGroupRows || s.outOfMemory() {
 			if s.err = s.flush(); s.err != nil {
 				return s.err
 			}
@@ -158,6 +159,17 @@ func (s *Writer) stepEnd(cols []*batch.Vector, lo, n int) int {
 		}
 	}
 	return hi
+}
+
+// outOfMemory reports whether the buffers have reached their limit and cannot be made much smaller.
+func (s *Writer) outOfMemory() bool {
+	if s.memBytes() < s.opt.RowGroupBytes {
+		return false
+	}
+	for _, c := range s.columns {
+		c.shrink()
+	}
+	return s.memBytes() >= s.opt.RowGroupBytes-s.opt.RowGroupBytes/16
 }
 
 func (s *Writer) memBytes() (n int64) {

@@ -55,13 +55,32 @@ func DetectLayout(off []uint32, data []byte, from, to int) (f RecordLayout) {
 		}
 	}
 
-	first := data[off[from]:off[from+1]]
-	var differs [maxMatch + maxLiterals]byte
-	for text := data[off[from]:off[to]]; len(text) > 0; text = text[size:] {
-		for k, b := range first {
-			differs[k] |= text[k] ^ b
-		}
+	// Most pages without a layout show it in their first strings.
+	text := data[off[from]:off[to]]
+	if layoutOf(text[:16*size], size).Size == 0 {
+		return f
 	}
+	return layoutOf(text, size)
+}
+
+// differences returns, for each position, the bits in which some string differs from the first.
+func differences(text []byte, size int) (differs [maxMatch + maxLiterals + 8]byte) {
+	for k := 0; k < size; k += 8 {
+		first, word, at := binary.LittleEndian.Uint64(text[k:]), uint64(0), k
+		for ; at+8 <= len(text); at += size {
+			word |= binary.LittleEndian.Uint64(text[at:at+8]) ^ first
+		}
+		binary.LittleEndian.PutUint64(differs[k:], word)
+	}
+	for at := len(text) - 8; at < len(text); at++ {
+		differs[at%size] |= text[at] ^ text[at%size]
+	}
+	return differs
+}
+
+// layoutOf returns the layout of at least 16 concatenated strings of one size.
+func layoutOf(text []byte, size int) (f RecordLayout) {
+	differs := differences(text, size)
 
 	// Find the longest run of common bytes, which may wrap around into the next string.
 	run := 0

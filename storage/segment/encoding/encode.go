@@ -7,7 +7,6 @@ import (
 
 	"github.com/parquet-go/parquet-go/encoding/delta"
 	"github.com/parquet-go/parquet-go/encoding/plain"
-	"github.com/parquet-go/parquet-go/encoding/rle"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -15,19 +14,17 @@ import (
 
 // Encoder turns dense values into the body of a page. Results are valid until the next call.
 type Encoder struct {
-	plain  plain.Encoding
-	delta  delta.BinaryPackedEncoding
-	text   delta.LengthByteArrayEncoding
-	codes  rle.DictionaryEncoding
-	levels rle.Encoding
+	plain plain.Encoding
+	delta delta.BinaryPackedEncoding
+	text  delta.LengthByteArrayEncoding
 
-	out, levelBuf []byte
-	narrow        []int32
-	off           []uint32
+	out, levelBuf   []byte
+	narrow, uniform []int32
+	off             []uint32
 }
 
 // NewEncoder returns an Encoder.
-func NewEncoder() *Encoder { return &Encoder{levels: rle.Encoding{BitWidth: 1}} }
+func NewEncoder() *Encoder { return &Encoder{} }
 
 // Encode encodes values [from, to) of a flat vector.
 func (e *Encoder) Encode(kind Kind, v *batch.Vector, from, to int) (out []byte, err error) {
@@ -72,26 +69,6 @@ func (e *Encoder) encodeText(kind Kind, v *batch.Vector, from, to int) ([]byte, 
 		return e.text.EncodeByteArray(e.out[:0], data, e.off)
 	}
 	return e.plain.EncodeByteArray(e.out[:0], data, e.off)
-}
-
-// EncodeCodes writes dictionary codes: a byte of bit width, then runs and bit-packed groups.
-func (e *Encoder) EncodeCodes(codes []int32) ([]byte, error) {
-	out, err := e.codes.EncodeInt32(e.out[:0], codes)
-	if err != nil {
-		return nil, fmt.Errorf("encode codes: %w", err)
-	}
-	e.out = out
-	return out, nil
-}
-
-// EncodeLevels encodes definition levels, which for a flat optional column equal its validity.
-func (e *Encoder) EncodeLevels(valid []byte) ([]byte, error) {
-	out, err := e.levels.EncodeLevels(e.levelBuf[:0], valid)
-	if err != nil {
-		return nil, fmt.Errorf("encode levels: %w", err)
-	}
-	e.levelBuf = out
-	return out, nil
 }
 
 func (e *Encoder) narrowed(src []int64) []int32 {

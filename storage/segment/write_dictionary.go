@@ -1,0 +1,123 @@
+package segment
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
+)
+
+// A dictionary is evaluated after dictTrialValues values; with fewer, every column looks distinct. After a fallback the
+// column stays plain for plainGroups row groups, because wasted interning is the most expensive part of writing.
+const (
+	dictTrialValues     = 64 << 10
+	dictTrialValuesWide = 64 // row groups of wide tables have few rows
+	plainGroups         = 7
+	maxDictEntries      = 1 << 17
+	maxDictBytes        = 16 << 20
+)
+
+// reviewDict falls back to plain values if the dictionary has failed its trial. Flat input is interned in long bursts,
+// because the other columns evict the hash table from the CPU's cache in between.
+func (c *columnBuffer) reviewDict() {
+	if !c.dictEncoded {
+		return
+	}
+	if c.flat.Len >= dictTrialValues || c.summary.wideTable {
+		if c.shouldAbandonDict(c.minEntries(), c.nonNullRows()) && c.canExpand() {
+			c.abandonDict()
+			return
+		}
+		c.internPending()
+	}
+	if c.shouldAbandonDict(c.dict.Len(), len(c.codes)) && c.canExpand() {
+		c.abandonDict()
+	}
+}
+
+// shrink interns the pending values if that may save memory.
+func (c *columnBuffer) shrink() {
+	if c.dictEncoded && c.dictPaysOff(c.minEntries()) {
+		c.internPending()
+	}
+}
+
+// finishDict decides whether the finished chunk has a dictionary. Afterwards no value is pending.
+func (c *columnBuffer) finishDict() {
+	c.shrink()
+	d := c.dict.Len()
+	if c.dictEncoded && (c.flat.Len > 0 || !c.dictPaysOff(d) || c.shouldAbandonDict(d, len(c.codes))) && c.canExpand() {
+		c.abandonDict()
+	}
+	c.internPending()
+}
+
+func (c *columnBuffer) internPending() {
+	if c.dictEncoded && c.flat.Len > 0 {
+		c.dict.InternAll(c.extendCodes(c.flat.Len), c.flat)
+		encoding.Truncate(c.flat)
+	}
+}
+
+// minEntries returns a low estimate of the dictionary's size after internPending, at a fraction of its cost.
+func (c *columnBuffer) minEntries() int {
+	if c.flat.Len < max(stepRows, len(c.codes)+1) || c.hadDict {
+		return c.dict.Len()
+	}
+	return max(c.dict.Len(), c.dict.EstimateDistinct(c.flat)*31/32)
+}
+
+// shouldAbandonDict reports whether a dictionary of d entries for n values is too large, or more than half of the
+// numbers or three quarters of the strings are distinct. Strings get more slack because their codes save more.
+func (c *columnBuffer) shouldAbandonDict(d, n int) bool {
+	if d > maxDictEntries || len(c.dict.Entries.Data) > maxDictBytes {
+		return true
+	}
+	if n < dictTrialValues && (!c.summary.wideTable || n < dictTrialValuesWide) {
+		return false
+	}
+	if c.dict.Class == schema.ClassBytes {
+		return 4*d > 3*n
+	}
+	return 2*d > n
+}
+
+// dictPaysOff reports whether the chunk should be stored with a dictionary of d entries. Codes also speed up filtering
+// and grouping, so two rows per entry are enough for strings, and four for numbers.
+func (c *columnBuffer) dictPaysOff(d int) bool {
+	n := c.nonNullRows()
+	if c.dict.Class == schema.ClassBytes {
+		return 2*d <= n
+	}
+	return 4*d <= n
+}
+
+// maxExpandedBytes limits the memory of a fallback to plain values, which copies a string for every row that has it.
+const maxExpandedBytes = 2 * DefaultRowGroupBytes
+
+// canExpand reports whether the plain values would fit in maxExpandedBytes.
+func (c *columnBuffer) canExpand() bool {
+	if c.dict.Class != schema.ClassBytes {
+		return true
+	}
+	off, bytes := c.dict.Entries.Off, int64(0)
+	for _, code := range c.codes {
+		bytes += int64(off[code+1] - off[code])
+	}
+	return bytes <= maxExpandedBytes
+}
+
+// abandonDict replaces the buffered codes with their values.
+func (c *columnBuffer) abandonDict() {
+	c.dictEncoded = false
+	if c.nonNullRows() >= dictTrialValues {
+		c.plainFor = plainGroups
+	}
+	if pending := c.flat; len(c.codes) > 0 {
+		c.flat = &batch.Vector{Type: c.Type}
+		encoding.Truncate(c.flat)
+		appendEntries(c.flat, c.dict.Entries, c.codes)
+		appendValues(c.flat, pending)
+	}
+	c.codes = c.codes[:0]
+	c.dict.Reset(c.Type)
+}

@@ -8,8 +8,12 @@ const (
 	MaxFields = 10_001
 	// MaxRecords caps the records in a chunk.
 	MaxRecords = 8192
+	// Padding is the spare capacity that lets a consumer read Chunk.Data in whole vectors. A Scanner usually leaves it.
+	Padding = 64
 
-	maxChunkBytes  = 512 << 10
+	// A chunk is read once per column, so it should fit into the L2 cache with its fields and records.
+	targetRecords  = 2048
+	maxChunkBytes  = 256 << 10
 	minChunkBytes  = 64 << 10
 	maxChunkFields = 128 << 10 // soft limit per chunk
 )
@@ -39,6 +43,9 @@ func NewField(start, end int, quoted bool) Field {
 
 // End returns the offset just past the field's last byte.
 func (f Field) End() uint32 { return f.end & endMask }
+
+// Key combines the length with the flags. Fields with equal keys and bytes have the same value.
+func (f Field) Key() uint32 { return f.end - f.Start }
 
 // Quoted reports whether the field was quoted.
 func (f Field) Quoted() bool { return f.end&flagQuoted != 0 }

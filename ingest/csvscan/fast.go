@@ -1,149 +1,160 @@
 package csvscan
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
-// scanFast scans records from pos until one is faulty, incomplete, too long or too wide, and returns that record's
-// position for scanRecord. It jumps from separator to separator and reads only the first byte of an unquoted field, the
-// one place where a quote is significant.
+// scanFast scans records from pos until one is irregular, incomplete, too long or too wide, and returns that record's
+// position for scanRecord. It works on the bitmaps in separate passes, so that no branch depends on the length of a
+// field (Langdale and Lemire, "Parsing Gigabytes of JSON per Second", 2019).
 func (s *Scanner) scanFast(c *Chunk, pos int) int {
-	f := fastScan{s: s, data: c.Data, fields: c.Fields[:cap(c.Fields)], n: len(c.Fields), pos: pos}
-	f.first, f.start = f.n, pos
-	f.seek(pos)
-	f.run(c)
-	c.Fields = f.fields[:f.first]
-	return f.pos
-}
-
-// fastScan is the state of scanFast.
-type fastScan struct {
-	s      *Scanner
-	data   []byte
-	fields []Field // preallocated from the index's separator count
-	n      int     // fields so far
-	first  int     // index of the current record's first field
-	pos    int     // start of the current record
-	start  int     // start of the current field
-	word   int     // current word of index.ends
-	ends   uint64  // unconsumed bits of that word
-	lines  int64   // line ends within this record's quotes
-}
-
-// seek skips the separators before p.
-func (f *fastScan) seek(p int) {
-	f.word, f.ends = p/block, 0
-	if f.word < len(f.s.index.ends) {
-		f.ends = f.s.index.ends[f.word] &^ (1<<(p%block) - 1)
+	r := &s.stretch
+	count := r.find(&s.index, pos, &s.dialect)
+	if count == 0 {
+		return pos
 	}
+
+	c.Fields = slices.Grow(c.Fields, count+splitSlack)
+	fields := c.Fields[len(c.Fields):][:count+splitSlack]
+	splitFields(fields, r.separators, uint32(r.word*block), uint32(pos))
+	if r.quoted {
+		r.unquote(fields)
+	}
+	return s.emitRecords(c, pos)
 }
 
-// run is the hot loop. It caches the position in locals and writes it back only at record ends and quoted fields; going
-// through memory takes 50% longer.
-func (f *fastScan) run(c *Chunk) {
-	data, words, fields := f.data, f.s.index.ends, f.fields
-	delimiter, quote, quoting := f.s.dialect.Delimiter, f.s.dialect.Quote, f.s.dialect.Quote != 0
-	special := max(quote, ' ') // letters and digits are greater, so most fields take one comparison
-	n, start, word, ends := f.n, f.start, f.word, f.ends
-	for {
-		for ends == 0 {
-			if word++; word >= len(words) {
-				return
+// stretch is a part of a chunk in which quotes enclose whole fields and no line ends. Its slices have one element per
+// word of the index.
+type stretch struct {
+	word       int      // the first one
+	separators []uint64 // those outside quotes
+	opening    []uint64 // quotes that open a field, and the second of each doubled quote
+	before     []uint32 // separators in earlier words
+	quoted     bool     // opening may have set bits
+}
+
+// find makes r the longest stretch that starts with the record at pos, and returns its number of separators.
+func (r *stretch) find(x *index, pos int, d *Dialect) (count int) {
+	r.word, r.quoted = pos/block, false
+	ends := x.ends[r.word:]
+	n := len(ends)
+	separators, opening := slices.Grow(r.separators[:0], n)[:n], slices.Grow(r.opening[:0], n)[:n]
+	before := slices.Grow(r.before[:0], n)[:n]
+
+	// Carried from word to word: whether its first byte starts a field, follows a closing quote, or is inside quotes.
+	starts, closed, inside := uint64(1)<<(pos%block), uint64(0), uint64(0)
+	mask := -starts
+	for w, found := range ends {
+		var opens, irregular uint64
+		found &= mask
+		if quotes := x.quotes[r.word+w] & mask; quotes|closed|inside != 0 && d.Quote != 0 {
+			inside ^= prefixXOR(quotes)
+			found &^= inside
+			closes := quotes &^ inside
+			opens, closed = quotes&inside, closed|closes<<1
+			irregular = opens&^(found<<1|starts|closed) | closed&^(found|opens) | x.lines[r.word+w]&inside
+			if d.Escape != d.Quote {
+				irregular |= quotes
 			}
-			ends = words[word]
+
+			regular := irregular&-irregular - 1
+			found, opens = found&regular, opens&regular
+			closed, inside, r.quoted = closes>>63, -(inside >> 63), true
 		}
 
-		p := word*block + bits.TrailingZeros64(ends)
-		if b := data[start]; b <= special && (b == quote || b == ' ') && quoting {
-			f.n, f.start, f.word, f.ends = n, start, word, ends
-			if p = f.scanQuoted(p); p < 0 {
-				return
+		separators[w], opening[w], before[w] = found, opens, uint32(count)
+		count += bits.OnesCount64(found)
+		if irregular != 0 {
+			n = w + 1
+			break
+		}
+		starts, mask = found>>63, ^uint64(0)
+	}
+	r.separators, r.opening, r.before = separators[:n], opening[:n], before[:n]
+	return count
+}
+
+// prefixXOR sets the bits from each odd set bit of x up to, but excluding, the next one.
+func prefixXOR(x uint64) uint64 {
+	x ^= x << 1
+	x ^= x << 2
+	x ^= x << 4
+	x ^= x << 8
+	x ^= x << 16
+	return x ^ x<<32
+}
+
+// splitSlack is the number of elements that splitFields may overwrite after the last field.
+const splitSlack = 13
+
+// splitScalar writes one field per separator. The bitmap begins at offset base, and the first field at start.
+func splitScalar(fields []Field, separators []uint64, base, start uint32) {
+	n := 0
+	for _, word := range separators {
+		for ; word != 0; word &= word - 1 {
+			end := base + uint32(bits.TrailingZeros64(word))
+			fields[n] = Field{start, end}
+			n, start = n+1, end+1
+		}
+		base += block
+	}
+}
+
+// unquote strips and flags the quoted fields. It may also touch the incomplete field after the last separator.
+func (r *stretch) unquote(fields []Field) {
+	for w, opens := range r.opening {
+		for ; opens != 0; opens &= opens - 1 {
+			f := &fields[int(r.before[w])+bits.OnesCount64(r.separators[w]&(opens^(opens-1)))]
+			if f.Quoted() {
+				f.end |= flagEscaped
+			} else {
+				*f = Field{f.Start + 1, (f.end - 1) | flagQuoted}
 			}
-			word, ends = f.word, f.ends
-		} else {
-			fields[n] = Field{uint32(start), uint32(p)}
 		}
-
-		n++
-		ends &= ends - 1
-		if data[p] == delimiter {
-			start = p + 1
-			continue
-		}
-
-		f.n, f.word, f.ends = n, word, ends
-		if !f.endRecord(c, p) || len(c.Records) == f.s.maxRecords {
-			return
-		}
-		n, start, word, ends = f.n, f.start, f.word, f.ends
 	}
 }
 
-// scanQuoted scans the quoted field at f.start, seeks to the separator after it and returns its position. It returns -1
-// if the field needs the slow path. A field that merely begins with a space ends at the next separator.
-func (f *fastScan) scanQuoted(separator int) int {
-	data, flags := f.data, uint32(flagQuoted)
-	if data[f.start] != f.s.dialect.Quote {
-		if data[f.s.skipPadding(data[:separator], f.start)] == f.s.dialect.Quote {
-			return -1
-		}
-		f.fields[f.n] = Field{uint32(f.start), uint32(separator)}
-		return separator
-	}
-	if f.s.dialect.Escape != f.s.dialect.Quote {
-		return -1
-	}
+// emitRecords groups the fields of the stretch into records and returns the position after the last one. The empty
+// field between a CR and its LF belongs to no record.
+func (s *Scanner) emitRecords(c *Chunk, pos int) int {
+	r, data, base := &s.stretch, c.Data, uint32(len(c.Fields))
+	first := base
+words:
+	for w, separators := range r.separators {
+		for lines := s.index.lines[r.word+w] & separators; lines != 0; lines &= lines - 1 {
+			through := lines ^ (lines - 1)
+			next := (r.word+w)*block + bits.OnesCount64(through)
+			end, last := next-1, base+r.before[w]+uint32(bits.OnesCount64(separators&through))
+			if end < pos { // the LF of a CRLF
+				first = last
+				continue
+			}
+			if data[end] == '\r' {
+				if next == len(data) {
+					break words
+				}
+				if data[next] == '\n' {
+					next++
+				}
+			}
 
-	for from := f.start + 1; ; {
-		q := f.s.index.nextQuote(from, len(data))
-		if q+1 >= len(data) {
-			return -1
-		}
-		if data[q+1] == f.s.dialect.Quote {
-			flags, from = flagQuoted|flagEscaped, q+2
-			continue
-		}
-		if b := data[q+1]; b != f.s.dialect.Delimiter && b != '\n' && b != '\r' {
-			return -1
-		}
-
-		f.fields[f.n] = Field{uint32(f.start + 1), uint32(q) | flags}
-		if separator < q {
-			f.lines += countLines(data[f.start+1 : q])
-		}
-		f.seek(q + 1)
-		return q + 1
-	}
-}
-
-// endRecord emits the record that ends at p. It returns false if the line end may be incomplete or the record exceeds a
-// limit or must be split.
-func (f *fastScan) endRecord(c *Chunk, p int) bool {
-	next := p + 1
-	if f.data[p] == '\r' {
-		if next >= len(f.data) {
-			return false
-		}
-		if f.data[next] == '\n' {
-			next++
-			f.seek(next)
+			n := len(c.Records)
+			switch {
+			case end-pos > s.limit || last-first > MaxFields || n == s.maxRecords:
+				break words
+			case end == pos || n == cap(c.Records):
+				s.emit(c, Record{Start: uint32(pos), End: uint32(end), First: first, Fields: last - first}, next, 1)
+			default: // like emit, but builds the record in place
+				c.Records = c.Records[:n+1]
+				rec := &c.Records[n]
+				rec.Offset, rec.Line, rec.Span, rec.Fault = s.offset+int64(pos), s.line, int64(next-pos), NoFault
+				rec.Start, rec.End, rec.First, rec.Fields = uint32(pos), uint32(end), first, last-first
+				s.line, s.keepEmpty = s.line+1, s.dialect.EmptyRecords
+			}
+			pos, first = next, last
 		}
 	}
-
-	if p-f.pos > f.s.limit || f.n-f.first > MaxFields || f.lines > 0 && f.s.splits(f.data, f.pos, p) {
-		return false
-	}
-
-	if s := f.s; p > f.pos { // like emit, but builds the record in place
-		c.Records = append(c.Records, Record{})
-		r := &c.Records[len(c.Records)-1]
-		r.Offset, r.Line, r.Span = s.offset+int64(f.pos), s.line, int64(next-f.pos)
-		r.Start, r.End, r.First, r.Fields = uint32(f.pos), uint32(p), uint32(f.first), uint32(f.n-f.first)
-		s.line, s.keepEmpty = s.line+1+f.lines, s.dialect.EmptyRecords
-	} else {
-		s.emit(c, Record{Start: uint32(p), End: uint32(p), First: uint32(f.first), Fields: 1}, next, 1)
-		if !s.keepEmpty {
-			f.n = f.first // a blank line
-		}
-	}
-	f.pos, f.start, f.first, f.lines = next, next, f.n, 0
-	return true
+	c.Fields = c.Fields[:first]
+	return pos
 }

@@ -5,16 +5,16 @@ import (
 	"math/bits"
 )
 
-// index holds two bitmaps with one bit per input byte: ends marks the separators (delimiter, LF, CR) and quotes marks
-// the quotes. It is built for a whole chunk, 64 bytes at a time, before scanning. Separators inside quotes are marked
-// too:
+// index holds bitmaps with one bit per input byte: ends marks the separators (delimiter, LF, CR), lines only LF and CR,
+// and quotes the quotes. It is built for a whole chunk, 64 bytes at a time, before scanning. Separators inside quotes
+// are marked too:
 //
 //	data    ab,"c,d",e
 //	ends    0010010010
 //	quotes  0001000100
 type index struct {
-	ends, quotes []uint64
-	scalar       bool // disables SIMD, for differential tests
+	ends, quotes, lines []uint64
+	scalar              bool // disables SIMD, for differential tests
 }
 
 // byteClasses records which special bytes occur in the data.
@@ -39,9 +39,10 @@ func (x *index) build(data []byte, delimiter, quote byte) byteClasses {
 	n := (len(data) + block - 1) / block
 	if cap(x.ends) < n {
 		x.ends, x.quotes = make([]uint64, n, n+n/8), make([]uint64, n, n+n/8)
+		x.lines = make([]uint64, n, n+n/8)
 	}
 
-	x.ends, x.quotes = x.ends[:n], x.quotes[:n]
+	x.ends, x.quotes, x.lines = x.ends[:n], x.quotes[:n], x.lines[:n]
 	whole := len(data) / block
 	found := x.markBlocks(data[:whole*block], delimiter, quote, 0)
 	if rest := data[whole*block:]; len(rest) > 0 {
@@ -63,11 +64,11 @@ func (x *index) markBlocks(data []byte, delimiter, quote byte, at int) byteClass
 	if n == 0 {
 		return 0
 	}
-	ends, quotes := x.ends[at:at+n], x.quotes[at:at+n]
+	ends, quotes, lines := x.ends[at:at+n], x.quotes[at:at+n], x.lines[at:at+n]
 	if x.scalar || !haveSIMD {
-		return markScalar(data, delimiter, quote, ends, quotes)
+		return markScalar(data, delimiter, quote, ends, quotes, lines)
 	}
-	return markSIMD(data, delimiter, quote, ends, quotes)
+	return markSIMD(data, delimiter, quote, ends, quotes, lines)
 }
 
 // count returns the number of separators. The data has at most count+1 fields.
@@ -100,21 +101,21 @@ func nextSetBit(words []uint64, from, size int) int {
 }
 
 // markScalar is the portable version of markSIMD. It processes eight bytes at a time.
-func markScalar(data []byte, delimiter, quote byte, ends, quotes []uint64) (found byteClasses) {
+func markScalar(data []byte, delimiter, quote byte, ends, quotes, lines []uint64) (found byteClasses) {
 	d, q := ones*uint64(delimiter), ones*uint64(quote)
 	high, zero := uint64(0), uint64(0)
 	for b := range ends {
 		in := data[b*block : (b+1)*block : (b+1)*block]
-		var e, k uint64
+		var e, k, l uint64
 		for i := 0; i < block; i += 8 {
 			w := binary.LittleEndian.Uint64(in[i:])
 			high |= w
 			zero |= ^nonzero(w)
-			ew := ^(nonzero(w^d) & nonzero(w^ones*'\n') & nonzero(w^ones*'\r'))
-			e |= (ew & highs >> 7 * gather >> 56) << uint(i)
+			l |= (^(nonzero(w^ones*'\n') & nonzero(w^ones*'\r')) & highs >> 7 * gather >> 56) << uint(i)
+			e |= (^nonzero(w^d) & highs >> 7 * gather >> 56) << uint(i)
 			k |= (^nonzero(w^q) & highs >> 7 * gather >> 56) << uint(i)
 		}
-		ends[b], quotes[b] = e, k
+		ends[b], quotes[b], lines[b] = e|l, k, l
 	}
 
 	if high&highs != 0 {

@@ -31,6 +31,7 @@ type Scanner struct {
 	readErr      error
 	tooLong      bool // the next line exceeds the record limit
 	index        index
+	stretch      stretch
 	slowPathOnly bool // disables scanFast
 
 	keepEmpty  bool // set to EmptyRecords after the first record
@@ -88,7 +89,7 @@ func (s *Scanner) Next(c *Chunk) error {
 	}
 }
 
-// finish moves the unscanned rest to the next chunk and adapts the chunk size to hold about MaxRecords records.
+// finish moves the unscanned rest to the next chunk and adapts the chunk size to hold about targetRecords records.
 func (s *Scanner) finish(c *Chunk, used int) error {
 	s.tail = append(s.tail[:0], c.Data[used:]...)
 	c.Data = c.Data[:used]
@@ -98,7 +99,7 @@ func (s *Scanner) finish(c *Chunk, used int) error {
 	}
 	s.offset += int64(used)
 	if n := len(c.Records); n > 0 {
-		s.target = used / n * s.maxRecords
+		s.target = used / n * min(s.maxRecords, targetRecords)
 		if f := len(c.Fields); f > maxChunkFields { // short cells: a field takes more memory than its bytes
 			s.target = min(s.target, used/1024*(maxChunkFields/1024)/(f/1024)*1024)
 		}
@@ -121,11 +122,11 @@ const initialBufferBytes = 16 << 10
 func (s *Scanner) fill(data []byte, want int) []byte {
 	want = max(want, len(data))
 	for empty := 0; len(data) < want && !s.eof; {
-		if len(data) == cap(data) { // grow gradually: many files are small
-			data = append(make([]byte, 0, min(want, max(8*len(data), initialBufferBytes))), data...)
+		if len(data)+Padding >= cap(data) { // grow gradually: many files are small
+			data = append(make([]byte, 0, min(want+want/16, max(8*len(data), initialBufferBytes))+Padding), data...)
 		}
 
-		n, err := s.r.Read(data[len(data):min(want, cap(data))])
+		n, err := s.r.Read(data[len(data):min(want, cap(data)-Padding)])
 		data = data[:len(data)+n]
 		if empty++; n > 0 {
 			empty = 0
@@ -151,16 +152,15 @@ func (s *Scanner) scan(c *Chunk) int {
 	s.tooLong = false
 	found := s.index.build(c.Data, s.dialect.Delimiter, s.dialect.Quote)
 	c.High, c.NUL = found&hasHigh != 0, found&hasNUL != 0
-	if n := s.index.count() + 1; cap(c.Fields) < n {
+	if n := s.index.count() + splitSlack; cap(c.Fields) < n {
 		c.Fields = make([]Field, 0, n+n/8)
 	}
 
 	pos := 0
 	for pos < len(c.Data) && len(c.Records) < s.maxRecords {
 		if !s.slowPathOnly && !s.literal(pos) {
-			from := pos
-			if pos = s.scanFast(c, pos); pos > from {
-				continue
+			if pos = s.scanFast(c, pos); pos == len(c.Data) || len(c.Records) == s.maxRecords {
+				break
 			}
 		}
 		next := s.scanRecord(c, pos)

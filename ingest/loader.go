@@ -84,7 +84,7 @@ type Config struct {
 
 // Debug disables optimizations, so that tests can show that results do not depend on them.
 type Debug struct {
-	PlainScan      bool // scan without the SIMD fast path
+	PlainScan      bool // scan and parse without the SIMD fast paths
 	NoDictionaries bool // convert without dictionary encoding
 	TwoPasses      bool // never load speculatively
 	SerialSort     bool // sort in the load's own goroutine

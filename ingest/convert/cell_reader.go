@@ -116,7 +116,7 @@ func (r *cellReader) int64Parser() func([]byte) (int64, Reason) {
 		return r.dates.days
 	case schema.Timestamp:
 		if r.isPlainTimestamp() {
-			return new(stampReader).parse
+			return ParseTimestamp
 		}
 		return r.dates.micros
 	case schema.Decimal:

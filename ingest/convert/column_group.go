@@ -1,32 +1,28 @@
 package convert
 
 import (
-	"bytes"
-	"encoding/binary"
-
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
 // columnGroup is a run of adjacent fields with few distinct combinations, looked up as one key. For the bytes
 // "718-7,Hemoglobin,g/dL", one lookup gives combination 5, and codes[0][5], codes[1][5] and codes[2][5] are the codes
 // of the three columns. This is sound because the scanner always splits equal bytes the same way.
 type columnGroup struct {
-	first, last uint32    // fields
-	columns     []int     // of the fields, in their order
-	codes       [][]int32 // per column: code by combination, nullCode for NULL
-	numbers     []int32   // combination of each row in the chunk
-	counts      []uint32  // rows of the chunk per combination
-	cache       coder     // raw bytes to combination
-	rows        int       // since the last reset
+	first, last uint32     // fields
+	columns     []int      // of the fields, in their order
+	codes       [][]int32  // per column: code by combination, nullCode for NULL
+	numbers     []int32    // combination of each row in the chunk
+	cache       *cellTable // raw bytes to combination
+	rows        int        // since the last reset
 }
 
 const (
-	maxCombinations       = 4096 // cached at the start of a chunk
+	maxCombinations       = 2048 // cached at the start of a chunk
 	minRowsPerCombination = 4    // required to form a group
+	minRowsPerMiss        = 32   // required to keep a group whose cache is full
 	minSampleRows         = 512  // smallest chunk from which groups are chosen
-	maxProbes             = 8    // bounds probing when a hostile file makes all hashes collide
 	badCombination        = 0    // stands for every combination with a bad cell; those rows are dropped
 	noCombination         = -1
 )
@@ -84,7 +80,7 @@ func (c *Converter) groupWidth(b *batch.Batch, columns []int) int {
 			key := uint64(numbers[i])<<32 | uint64(uint32(code))
 			number, ok := seen[key]
 			if !ok {
-				if number = int32(len(seen)); int(number) >= b.Len/minRowsPerCombination {
+				if number = int32(len(seen)); int(number) >= min(b.Len/minRowsPerCombination, maxCombinations/3) {
 					return n
 				}
 				seen[key] = number
@@ -96,7 +92,7 @@ func (c *Converter) groupWidth(b *batch.Batch, columns []int) int {
 }
 
 func (p *columnGroup) reset() {
-	p.cache = coder{slots: make([]slot, minSlots), off: []uint32{0}}
+	p.cache = newCellTable()
 	for k := range p.codes {
 		p.codes[k] = append(p.codes[k][:0], 0) // badCombination
 	}
@@ -129,7 +125,7 @@ func (c *Converter) convertGroups(ch *csvscan.Chunk, rows []rowRef, r, old *Resu
 		}
 		for k, j := range p.columns {
 			c.old = old.raw[j]
-			r.raw[j] = c.expandColumn(p, k, len(rows))
+			r.raw[j] = c.expandColumn(p, k)
 		}
 	}
 	return bad
@@ -146,7 +142,7 @@ func (c *Converter) prepareGroup(p *columnGroup) bool {
 	if len(p.codes[0]) <= maxCombinations {
 		return true
 	}
-	if p.rows < minRowsPerCombination*len(p.codes[0]) {
+	if p.rows < minRowsPerMiss*len(p.codes[0]) {
 		return false
 	}
 	p.reset()
@@ -160,58 +156,22 @@ func (c *Converter) numberRows(p *columnGroup, ch *csvscan.Chunk, rows []rowRef,
 	}
 
 	p.numbers, p.rows = p.numbers[:len(rows)], p.rows+len(rows)
-	data, fields, known := ch.Data, ch.Fields, &p.cache
-	for i := range rows {
-		from, to := fields[rows[i].first+p.first], fields[rows[i].first+p.last]
-		start, end := from.Start, to.End()
-		size := end - start // at least the delimiters
-		if from.Quoted() {
-			size |= quotedCell
+	cells := c.check.columns(ch, rows, p.first, p.last)
+	for i := 0; ; i++ {
+		known, hash := p.cache.probe(ch.Data, cells[i:], p.numbers[i:])
+		if i += known; i == len(cells) {
+			return true
 		}
 
-		head, tail := groupKey(data, start, end)
-		s := known.seek(data[start:end], head, tail, size)
-		if s != nil && s.size != 0 {
-			p.numbers[i] = s.code
-			continue
-		}
-
-		n := c.addCombination(p, ch, rows[i].first, i)
-		if n == noCombination {
+		switch p.numbers[i] = c.addCombination(p, ch, rows[i].first, i); p.numbers[i] {
+		case noCombination:
 			return false
-		}
-		if n == badCombination {
+		case badCombination:
 			*bad = true
-		} else if s != nil {
-			known.remember(s, data[start:end], head, tail, size, n)
-		}
-		p.numbers[i] = n
-	}
-	p.count()
-	return true
-}
-
-// groupKey is cellKey for longer byte strings: it covers 16 bytes at each end.
-func groupKey(data []byte, start, end uint32) (head, tail uint64) {
-	if end-start <= maxCachedCell {
-		return cellKey(data, start, end)
-	}
-	head = binary.LittleEndian.Uint64(data[start:]) ^ binary.LittleEndian.Uint64(data[end-16:])*0x9E3779B97F4A7C15
-	tail = binary.LittleEndian.Uint64(data[end-8:]) ^ binary.LittleEndian.Uint64(data[start+8:])*0xC2B2AE3D27D4EB4F
-	return head, tail
-}
-
-// seek is find with bounded probing. It returns nil if it finds neither the key nor an empty slot.
-func (c *coder) seek(cell []byte, head, tail uint64, size uint32) *slot {
-	mask := uint64(len(c.slots) - 1)
-	for h, tries := mixKey(head, tail, size), 0; tries < maxProbes; h, tries = h+1, tries+1 {
-		s := &c.slots[h&mask]
-		if s.size == 0 || s.head == head && s.tail == tail && s.size == size &&
-			(len(cell) <= maxCachedCell || bytes.Equal(cell, c.longCell(s))) {
-			return s
+		default:
+			p.cache.insert(ch.Data, cells[i], hash, p.numbers[i])
 		}
 	}
-	return nil
 }
 
 // addCombination converts the cells of a new combination and returns its number.
@@ -242,57 +202,9 @@ func (c *Converter) addCombination(p *columnGroup, ch *csvscan.Chunk, first uint
 	return number
 }
 
-func (p *columnGroup) count() {
-	p.counts = append(p.counts[:0], make([]uint32, len(p.codes[0]))...)
-	for _, n := range p.numbers {
-		p.counts[n]++
-	}
-}
-
 // expandColumn builds the vector of column k of a group.
-func (c *Converter) expandColumn(p *columnGroup, k, rows int) *batch.Vector {
-	j, codes := p.columns[k], p.codes[k]
-	v := &batch.Vector{
-		Type:  c.plan.Types[j],
-		Enc:   batch.Dict,
-		Len:   rows,
-		Codes: reuse(c, rows, func(o *batch.Vector) []int32 { return o.Codes }),
-	}
-	out, nulls := v.Codes, p.nulls(k)
-	for i, n := range p.numbers {
-		out[i] = codes[n]
-	}
-
-	if nulls > 0 {
-		v.Valid = reuse(c, rows, func(o *batch.Vector) []byte { return o.Valid })
-		for i, code := range out {
-			null := code >> 31 // all ones for nullCode, the only negative one
-			v.Valid[i], out[i] = byte(1+null), code&^null
-		}
-	}
-	return c.coders[j].finish(v, rows-nulls)
-}
-
-func (p *columnGroup) nulls(k int) (n int) {
-	for number, code := range p.codes[k] {
-		if code == nullCode {
-			n += int(p.counts[number])
-		}
-	}
-	return n
-}
-
-// hash is Converter.hash for column k, valid if no row was dropped.
-func (p *columnGroup) hash(k int, entries []schema.ColumnHash) (sum schema.ColumnHash, nulls int64) {
-	for number, n := range p.counts {
-		switch code := p.codes[k][number]; {
-		case n == 0:
-		case code == nullCode:
-			nulls += int64(n)
-		default:
-			sum.AddTimes(entries[code], uint64(n))
-		}
-	}
-	sum.AddTimes(schema.HashNull(), uint64(nulls))
-	return sum, nulls
+func (c *Converter) expandColumn(p *columnGroup, k int) *batch.Vector {
+	codes := reuse(c, len(p.numbers), func(o *batch.Vector) []int32 { return o.Codes })
+	encoding.Translate(codes, p.codes[k], p.numbers)
+	return c.codedVector(p.columns[k], codes)
 }

@@ -1,25 +1,29 @@
 package convert
 
 import (
-	"bytes"
-	"unicode/utf8"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
 // Converter turns chunks into batches according to a Plan. It is not safe for concurrent use.
 type Converter struct {
+	// NoKernels parses numbers and times cell by cell, as a reference for differential tests.
+	NoKernels bool
+
 	plan    *Plan
 	coders  []coder      // per column
 	readers []cellReader // per column
 	check   checker
-	why     []Reason      // per row, of the leftmost bad cell
-	where   []int32       // its column
-	counts  []uint32      // of codes
-	summed  []bool        // per column
+	why     []Reason // per row, of the leftmost bad cell
+	where   []int32  // its column
+	plain   plainNumbers
+	dense   encoding.Compactor
+	rest    []int32       // rows of the current column that its fast path left to fill
 	old     *batch.Vector // the current column in a recycled result, or nil
 
 	groups          []*columnGroup
@@ -76,6 +80,9 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 		old = r
 	}
 
+	if cap(ch.Data)-len(ch.Data) < csvscan.Padding {
+		ch.Data = slices.Grow(ch.Data, csvscan.Padding)
+	}
 	if c.watch != nil {
 		c.beginWatch()
 	}
@@ -105,7 +112,7 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 	}
 
 	r.Batch = b
-	c.hashColumns(r, bad)
+	c.hashColumns(r)
 	if c.watch != nil {
 		c.endWatch(r, bad)
 	}
@@ -113,24 +120,11 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 	return r
 }
 
-// hashColumns computes the checksums. If no row was dropped, grouped columns are summed per combination.
-func (c *Converter) hashColumns(r *Result, dropped bool) {
+func (c *Converter) hashColumns(r *Result) {
 	n := len(r.Batch.Cols)
 	r.Hashes, r.Nulls = make([]schema.ColumnHash, n), make([]int64, n)
-	c.summed = append(c.summed[:0], make([]bool, n)...)
-	if !dropped {
-		for _, p := range c.groups {
-			for k, j := range p.columns {
-				r.Hashes[j], r.Nulls[j] = p.hash(k, c.coders[j].sums)
-				c.summed[j] = true
-			}
-		}
-	}
-
 	for j, v := range r.Batch.Cols {
-		if !c.summed[j] {
-			r.Hashes[j], r.Nulls[j] = c.hash(v, j)
-		}
+		r.Hashes[j], r.Nulls[j] = c.hash(v, j)
 	}
 }
 
@@ -161,71 +155,6 @@ func mergeRejects(a, b []Reject) []Reject {
 	return append(append(out, a...), b...)
 }
 
-// rowRef is a well-formed record.
-type rowRef struct {
-	record int32
-	first  uint32 // its first field in the chunk
-}
-
-// checker finds the well-formed records of a chunk.
-type checker struct{ refs []rowRef }
-
-func (k *checker) rows(ch *csvscan.Chunk, width int, rules *Rules, rejects *[]Reject) []rowRef {
-	k.refs = k.refs[:0]
-	dirty := (ch.NUL && bytes.IndexByte(ch.Data, 0) >= 0) || (ch.High && !utf8.Valid(ch.Data))
-	for i := range ch.Records {
-		rec := &ch.Records[i]
-		if rec.Fault != csvscan.NoFault {
-			*rejects = append(*rejects, Reject{Record: int32(i), Column: -1, Fault: rec.Fault})
-			continue
-		}
-		if why := form(ch, rec, width, dirty, rules); why != OK {
-			*rejects = append(*rejects, Reject{Record: int32(i), Column: -1, Reason: why})
-			continue
-		}
-		k.refs = append(k.refs, rowRef{int32(i), rec.First})
-	}
-	return k.refs
-}
-
-func form(ch *csvscan.Chunk, rec *csvscan.Record, width int, dirty bool, rules *Rules) Reason {
-	switch {
-	case dirty && bytes.IndexByte(ch.Raw(rec), 0) >= 0:
-		return HoldsNUL
-	case dirty && !utf8.Valid(ch.Raw(rec)):
-		return InvalidUTF8
-	case int(rec.Fields) < width:
-		return FieldsFew
-	case int(rec.Fields) > width && !(rules.Ends && endsWithDelimiter(ch, rec, width)):
-		return FieldsMany
-	case tooLong(ch, rec, rules.MaxCell):
-		return CellTooLong
-	}
-	return OK
-}
-
-// tooLong reports whether a field exceeds the limit.
-func tooLong(ch *csvscan.Chunk, rec *csvscan.Record, limit int) bool {
-	if limit <= 0 || int(rec.End-rec.Start) <= limit {
-		return false
-	}
-	for _, f := range ch.Row(rec) {
-		if int(f.End()-f.Start) > limit {
-			return true
-		}
-	}
-	return false
-}
-
-// endsWithDelimiter reports whether a record has one surplus field, empty and unquoted.
-func endsWithDelimiter(ch *csvscan.Chunk, rec *csvscan.Record, width int) bool {
-	if int(rec.Fields) != width+1 || rec.Fields > csvscan.MaxFields {
-		return false
-	}
-	f := ch.Row(rec)[width]
-	return f.End() == f.Start && !f.Quoted()
-}
-
 // column converts one column of the rows and reports whether any cell was bad.
 func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vector, bool) {
 	t := c.plan.Types[j]
@@ -233,11 +162,13 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	if field < 0 {
 		return batch.NewConst(schema.NullValue(t), len(rows)), false
 	}
-	if v, bad, ok := c.coded(ch, rows, j); ok {
+	cells := c.check.column(ch, rows, field)
+	if v, bad, ok := c.coded(ch.Data, cells, j); ok {
 		return v, bad
 	}
 	if t.Class() == schema.ClassBytes {
-		return c.textColumn(ch, rows, j, t.Kind == schema.JSON)
+		bad := t.Kind == schema.JSON && c.checkJSON(ch, rows, j)
+		return c.texts(ch.Data, cells, j), bad
 	}
 
 	v := &batch.Vector{Type: t, Len: len(rows)}
@@ -245,26 +176,45 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	switch t.Class() {
 	case schema.ClassInt64:
 		v.I = reuse(c, len(rows), func(o *batch.Vector) []int64 { return o.I })
-		if r.isPlainTimestamp() {
-			return v, c.stamps(ch, rows, j, v)
-		}
-		return v, fill(c, ch, rows, 0, j, v, v.I, r.int64Parser())
+		return v, fill(c, ch, cells, j, v, v.I, r.int64Parser())
 	case schema.ClassInt128:
-		v.W = make([]decimal.Int128, len(rows))
-		return v, fill(c, ch, rows, 0, j, v, v.W, r.int128Parser())
+		v.W = reuse(c, len(rows), func(o *batch.Vector) []decimal.Int128 { return o.W })
+		return v, fill(c, ch, cells, j, v, v.W, r.int128Parser())
 	}
 	v.F = reuse(c, len(rows), func(o *batch.Vector) []float64 { return o.F })
-	return v, fill(c, ch, rows, 0, j, v, v.F, r.doubleParser())
+	return v, fill(c, ch, cells, j, v, v.F, r.doubleParser())
 }
 
-// fill parses the cells of rows[from:] of a non-text column into out, the payload of v.
+// fillPlain converts the cells in the usual notation of v's type, and returns the rows of the others.
+func (c *Converter) fillPlain(data []byte, cells []csvscan.Field, r *cellReader, v *batch.Vector) []int32 {
+	switch {
+	case !c.NoKernels && v.Type.IsNumeric() && v.Type.Class() != schema.ClassInt128:
+		return c.numbers(data, cells, r, v)
+	case !c.NoKernels && r.readsPlainTimes():
+		c.rest = plainTimes(c.rest[:0], data, cells, v)
+	default:
+		c.rest = allRows(c.rest, len(cells))
+	}
+	return c.rest
+}
+
+// allRows returns 0 to n-1 in the memory of rows.
+func allRows(rows []int32, n int) []int32 {
+	rows = slices.Grow(rows[:0], n)[:n]
+	for i := range rows {
+		rows[i] = int32(i)
+	}
+	return rows
+}
+
+// fill parses the cells of a non-text column into out, the payload of v.
 func fill[T any](
-	c *Converter, ch *csvscan.Chunk, rows []rowRef, from, j int, v *batch.Vector, out []T,
+	c *Converter, ch *csvscan.Chunk, cells []csvscan.Field, j int, v *batch.Vector, out []T,
 	parse func([]byte) (T, Reason),
 ) (bad bool) {
-	r, field, hasNullWords := &c.readers[j], uint32(c.plan.Fields[j]), len(c.plan.Rules.Null) > 0
-	for i := from; i < len(rows); i++ {
-		cell := ch.Bytes(ch.Fields[rows[i].first+field])
+	r, hasNullWords := &c.readers[j], len(c.plan.Rules.Null) > 0
+	for _, row := range c.fillPlain(ch.Data, cells, r, v) {
+		i, cell := int(row), ch.Bytes(cells[row])
 		if len(cell) == 0 || hasNullWords && r.rules.isNull(cell) {
 			c.setNull(v, i)
 			continue
@@ -297,9 +247,7 @@ func (c *Converter) fault(row, column int, why Reason) {
 func (c *Converter) setNull(v *batch.Vector, row int) {
 	if v.Valid == nil {
 		v.Valid = reuse(c, v.Len, func(o *batch.Vector) []byte { return o.Valid })
-		for i := range v.Valid {
-			v.Valid[i] = 1
-		}
+		v.Valid = encoding.AppendOnes(v.Valid[:0], v.Len)
 	}
 	v.Valid[row] = 0
 }
@@ -310,6 +258,7 @@ func reuse[T any](c *Converter, n int, of func(*batch.Vector) []T) []T {
 		if b := of(c.old); cap(b) >= n {
 			return b[:n]
 		}
+		return make([]T, n, n+n/8) // chunks vary in length
 	}
 	return make([]T, n)
 }

@@ -12,6 +12,7 @@ import (
 // Limits on the dictionaries of a load.
 const (
 	maxEntries    = 1 << 15 // distinct values after which a column becomes flat
+	maxNumbers    = 1 << 11 // likewise for numbers and times, which are parsed faster than found in a large table
 	maxDictBytes  = 8 << 20 // over all columns; a column that needs more becomes flat
 	entryBytes    = 128     // approximate overhead per entry
 	freeEntries   = 1024    // entries allowed regardless of the row count
@@ -34,7 +35,7 @@ func NewDictionaries(p *Plan, off bool) *Dictionaries {
 			all:    d,
 			typ:    t,
 			family: batch.NewFamily(),
-			closed: off || t.Class() == schema.ClassInt128 || t.Kind == schema.Boolean,
+			closed: off || t.Class() == schema.ClassInt128,
 		}
 	}
 	return d
@@ -117,7 +118,8 @@ func (d *dictionary) reserve(size int) bool {
 	}
 
 	d.bytes += int64(size) + entryBytes
-	if d.all.bytes.Add(int64(size)+entryBytes) > maxDictBytes || d.values.Len >= maxEntries {
+	full := d.values.Len >= maxEntries || len(d.words) >= maxNumbers
+	if d.all.bytes.Add(int64(size)+entryBytes) > maxDictBytes || full {
 		d.close()
 		return false
 	}

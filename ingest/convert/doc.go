@@ -7,6 +7,9 @@
 // explains each result with a [Note]. Counts add up, so parts of a file can be examined on different nodes, and a
 // [Watch] lets a speculative load skip chunks that hold nothing new.
 //
+// Repeated cells are looked up by their bytes (cell_table.go), and plain numbers are judged by their shape (shape.go).
+// Both have AVX2 kernels, and leave every other cell to the general parsers.
+//
 // A [Converter] converts one csvscan.Chunk at a time, by column and without allocating per cell. It belongs to one
 // goroutine; the converters of a load share a [Plan] and [Dictionaries]. The package starts no goroutines.
 package convert

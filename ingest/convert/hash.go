@@ -1,6 +1,8 @@
 package convert
 
 import (
+	"math/bits"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -21,26 +23,31 @@ func Hash(v *batch.Vector) (sum schema.ColumnHash, nulls int64) {
 
 // hash is Hash for a freshly converted column, whose entry hashes are already known.
 func (c *Converter) hash(v *batch.Vector, j int) (sum schema.ColumnHash, nulls int64) {
-	if v.Enc != batch.Dict {
-		return Hash(v)
-	}
-
-	c.counts = append(c.counts[:0], make([]uint32, v.Dict.Values.Len)...)
-	for i, code := range v.Codes {
-		if v.Valid != nil && v.Valid[i] == 0 {
-			nulls++
-			continue
-		}
-		c.counts[code]++
-	}
-
-	for code, n := range c.counts {
-		if n > 0 {
-			sum.AddTimes(c.coders[j].sums[code], uint64(n))
-		}
+	switch nulls = countNulls(v); v.Enc {
+	case batch.Dict:
+		sum = sumEntries(c.coders[j].sums, v.Codes, v.Valid)
+	case batch.Flat:
+		sum = hashValues(c.dense.NonNull(v, 0, v.Len))
 	}
 	sum.AddTimes(schema.HashNull(), uint64(nulls))
 	return sum, nulls
+}
+
+// sumEntries adds the hashes that the codes of non-NULL rows refer to.
+func sumEntries(entries []schema.ColumnHash, codes []int32, valid []byte) schema.ColumnHash {
+	var hi, lo, carry uint64
+	if valid == nil {
+		for _, code := range codes {
+			lo, carry = bits.Add64(lo, entries[code].Lo, 0)
+			hi, _ = bits.Add64(hi, entries[code].Hi, carry)
+		}
+	}
+	for i, ok := range valid {
+		h, mask := entries[codes[i]], -uint64(ok)
+		lo, carry = bits.Add64(lo, h.Lo&mask, 0)
+		hi, _ = bits.Add64(hi, h.Hi&mask, carry)
+	}
+	return schema.ColumnHash{Hi: hi, Lo: lo}
 }
 
 func hashCodes(v *batch.Vector) (sum schema.ColumnHash, nulls int64) {

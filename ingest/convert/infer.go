@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"encoding/binary"
 	"math/bits"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -14,12 +15,14 @@ type Inference struct {
 	caches   [][]cachedCell // per field, direct-mapped
 	check    checker
 	buf      []byte
+	plain    plainNumbers
+	rest     []int32
 }
 
 // cachedCell memoizes the classification of a short cell. Most columns have few distinct cells.
 type cachedCell struct {
 	head, tail uint64
-	size       uint32 // as in slot
+	size       uint32 // see csvscan.Field.Key
 	info       cellInfo
 }
 
@@ -74,20 +77,48 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 		n.caches[field] = make([]cachedCell, cacheSize(len(n.evidence)))
 	}
 
-	usual := summarize(e, &n.rules, field)
-	skipUsual := e.has(classNumber) && !e.has(traitComma) && !k.declared.hasPatterns()
-	for _, row := range rows {
-		f := ch.Fields[row.first+uint32(field)]
-		switch cell := ch.Bytes(f); {
+	if e.Text {
+		e.nulls += n.countNulls(ch, rows, field)
+		return
+	}
+
+	// Numbers like earlier ones only need counting, unless the field may turn into text within this chunk.
+	cells := n.check.column(ch, rows, field)
+	if e.has(classNumber) && !e.has(traitComma) && !k.declared.hasPatterns() && e.words()+int64(len(rows)) < maxWords {
+		usual := summarize(e, &n.rules, field)
+		n.plain.scan(ch.Data, cells, usual.point)
+		n.rest = selectOthers(n.rest, n.plain.shapes, func(s shape) bool {
+			return usual.coversShape(s) && !n.rules.mayBeNull(s, usual.point)
+		})
+		e.Classes[classNumber].Count += int64(len(rows) - len(n.rest))
+	} else {
+		n.rest = allRows(n.rest, len(rows))
+	}
+
+	for _, i := range n.rest {
+		switch cell := ch.Bytes(cells[i]); {
 		case len(cell) == 0 || n.rules.isNull(cell):
 			e.nulls++
-		case e.Text:
-		case skipUsual && usual.coversNumber(cell):
-			e.Classes[classNumber].Count++
-		default:
-			e.add(n.lookup(&k, n.caches[field], ch.Data, f), cell, ch.Records[row.record].Line)
+		case !e.Text:
+			e.add(n.lookup(&k, n.caches[field], ch.Data, cells[i]), cell, ch.Records[rows[i].record].Line)
 		}
 	}
+}
+
+func (n *Inference) countNulls(ch *csvscan.Chunk, rows []rowRef, field int) (nulls int64) {
+	cells := n.check.column(ch, rows, field)
+	for _, f := range cells {
+		nulls += int64((f.End() - f.Start - 1) >> 31)
+	}
+	if len(n.rules.Null) == 0 {
+		return nulls
+	}
+	for _, f := range cells {
+		if cell := ch.Bytes(f); len(cell) > 0 && n.rules.isNull(cell) {
+			nulls++
+		}
+	}
+	return nulls
 }
 
 // lookup classifies a non-empty cell through the cache.
@@ -102,10 +133,7 @@ func (n *Inference) lookup(k *classifier, cache []cachedCell, data []byte, f csv
 	}
 
 	head, tail := cellKey(data, f.Start, f.End())
-	size := uint32(len(cell))
-	if f.Quoted() {
-		size |= quotedCell
-	}
+	size := f.Key()
 	c := &cache[mixKey(head, tail, size)&uint64(len(cache)-1)]
 	if c.head != head || c.tail != tail || c.size != size {
 		c.head, c.tail, c.size = head, tail, size
@@ -164,4 +192,36 @@ func (e *Evidence) addFirst(c class, cell []byte, line int64) {
 
 func (e *Evidence) setExample(cell []byte, line int64) {
 	e.example, e.exampleLine = string(cell[:min(len(cell), 64)]), line
+}
+
+// cellKey returns the first and last eight bytes of a cell. A shorter cell is zero-padded and has a zero tail.
+func cellKey(data []byte, start, end uint32) (head, tail uint64) {
+	if int(start)+8 <= len(data) && end >= 8 {
+		return cellKeyWithin(data, start, end)
+	}
+	return cellKeyAtEdge(data, start, end)
+}
+
+// cellKeyWithin is cellKey for a cell at least eight bytes from both ends of data. It is branch-free because cell
+// lengths are unpredictable.
+func cellKeyWithin(data []byte, start, end uint32) (head, tail uint64) {
+	n := end - start
+	head = binary.LittleEndian.Uint64(data[start:]) & (1<<(8*n) - 1) // the mask is all ones for n >= 8
+	tail = binary.LittleEndian.Uint64(data[end-8:]) & uint64((7-int64(n))>>63)
+	return head, tail
+}
+
+func cellKeyAtEdge(data []byte, start, end uint32) (head, tail uint64) {
+	if end-start >= 8 {
+		return binary.LittleEndian.Uint64(data[start:]), binary.LittleEndian.Uint64(data[end-8:])
+	}
+	for i, c := range data[start:end] {
+		head |= uint64(c) << (8 * i)
+	}
+	return head, 0
+}
+
+func mixKey(head, tail uint64, size uint32) uint64 {
+	hi, lo := bits.Mul64(head^tail*0x9E3779B97F4A7C15^uint64(size)*0xC2B2AE3D27D4EB4F, 0x9FB21C651E98DF25)
+	return hi ^ lo
 }

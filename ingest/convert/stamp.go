@@ -6,19 +6,8 @@ import (
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 )
-
-// stampReader is the fast path of ParseTimestamp. It reads YYYY-MM-DD HH:MM:SS, with an optional T or Z, eight bytes at
-// a time and caches recent days. XOR with "00:00:00" turns "12:34:56" into the bytes 1 2 0 3 4 0 5 6, and x*10 + x>>8
-// then has 12, 34 and 56 in bytes 0, 3 and 6.
-type stampReader struct{ days [32]stampDay } // by the day of the month
-
-// stampDay is a cached day.
-type stampDay struct {
-	month  uint64 // the raw bytes YYYY-MM-; 0 if unused
-	micros int64  // of the day's midnight
-	day    uint16 // the raw bytes DD
-}
 
 const (
 	stampBytes = len("2006-01-02 15:04:05")
@@ -31,65 +20,64 @@ const (
 // matchesTemplate checks bytes XORed with a template: digits must be at most 9, and separators 0.
 func matchesTemplate(x, slack uint64) bool { return (x|(x+slack))&0x8080808080808080 == 0 }
 
-func (r *stampReader) parse(b []byte) (int64, Reason) {
-	if len(b) == stampBytes || len(b) == stampBytes+1 && b[stampBytes]|0x20 == 'z' {
-		if x, ok := r.parseFast((*[stampBytes]byte)(b)); ok {
-			return x, OK
-		}
-	}
-	return ParseTimestamp(b)
-}
-
-// parseFast returns false for any other layout and for invalid times.
-func (r *stampReader) parseFast(b *[stampBytes]byte) (int64, bool) {
-	month, day := binary.LittleEndian.Uint64(b[:]), binary.LittleEndian.Uint16(b[8:])
-	clock := binary.LittleEndian.Uint64(b[11:]) ^ clockForm
-	d := &r.days[(day&0xf*10+day>>8&0xf)%32]
-	if month != d.month || day != d.day {
-		if !d.set(b, month, day) {
-			return 0, false
-		}
-	}
-	pairs := clock*10 + clock>>8 // of digits, in the first byte of each
-	h, m, s := pairs&0xff, pairs>>24&0xff, pairs>>48&0xff
-	sound := matchesTemplate(clock, clockSlack) && (b[10] == ' ' || b[10]|0x20 == 't') && h <= 23 && m <= 59 && s <= 59
-	return d.micros + int64(h*3600+m*60+s)*microsPerSecond, sound
-}
-
-// set caches a day. It returns false if the day is invalid.
-func (d *stampDay) set(b *[stampBytes]byte, month uint64, day uint16) bool {
-	x := month ^ dateForm
-	of := twoDigits(b[8:10])
-	if !matchesTemplate(x, dateSlack) || of > 99 {
+// readsPlainTimes reports whether plainTimes may convert the column.
+func (r *cellReader) readsPlainTimes() bool {
+	if !r.typ.IsTemporal() || r.dates != (dateParser{}) {
 		return false
 	}
-	pairs := x*10 + x>>8
-	y, m := int(pairs&0xff)*100+int(pairs>>16&0xff), int(pairs>>40&0xff)
-	if validDate(y, m, of) != OK {
-		return false
+	if s := r.summary; s != nil && (s.present == 0 || r.typ.Kind == schema.Timestamp && !s.present.has(traitTime)) {
+		return false // the Watch must see the first date, and the first time of day
 	}
-	*d = stampDay{month: month, day: day, micros: civilDays(y, m, of) * secondsPerDay * microsPerSecond}
-	return true
+	// A sentinel such as 1900-01-01 may be declared as NULL.
+	return !slices.ContainsFunc(r.rules.Null, func(w string) bool { return len(w) >= dateBytes && w[4] == '-' })
 }
 
-// stamps is fill specialized for ISO timestamps in UTC.
-func (c *Converter) stamps(ch *csvscan.Chunk, rows []rowRef, j int, v *batch.Vector) (bad bool) {
-	r, data, fields, field := new(stampReader), ch.Data, ch.Fields, uint32(c.plan.Fields[j])
-	// A sentinel such as 1900-01-01 00:00:00 may be declared as NULL.
-	fast := !slices.ContainsFunc(c.plan.Rules.Null, func(w string) bool { return len(w) == stampBytes })
-	if s := c.readers[j].summary; s != nil && !s.present.has(traitTime) {
-		fast = false // the Watch must see the first time of day
-	}
+// daysFromMarch is the number of days from March 1 to the next first of each month.
+var daysFromMarch = [len(monthDays)]uint32{0, 306, 337, 0, 31, 61, 92, 122, 153, 184, 214, 245, 275}
 
-	for i := range rows {
-		f := fields[rows[i].first+field]
-		if fast && int(f.End()-f.Start) == stampBytes {
-			if x, ok := r.parseFast((*[stampBytes]byte)(data[f.Start:])); ok {
-				v.I[i] = x
-				continue
+// plainTimes is the fast path for YYYY-MM-DD in a DATE column and YYYY-MM-DD HH:MM:SS, with an optional T or Z, in a
+// TIMESTAMP column. It appends the rows of all other cells to rest.
+func plainTimes(rest []int32, data []byte, cells []csvscan.Field, v *batch.Vector) []int32 {
+	out, isDate := v.I[:len(cells)], v.Type.Kind == schema.Date
+	for i, f := range cells {
+		ok := false
+		switch b := data[f.Start:f.End()]; {
+		case isDate:
+			if len(b) == dateBytes {
+				out[i], ok = plainDate((*[dateBytes]byte)(b))
 			}
+		case len(b) == stampBytes || len(b) == stampBytes+1 && b[stampBytes]|0x20 == 'z':
+			days, isDay := plainDate((*[dateBytes]byte)(b))
+			seconds, isTime := plainClock(binary.LittleEndian.Uint64(b[11:]) ^ clockForm)
+			out[i] = (days*secondsPerDay + seconds) * microsPerSecond
+			ok = isDay && isTime && (b[10] == ' ' || b[10]|0x20 == 't')
 		}
-		bad = fill(c, ch, rows[:i+1], i, j, v, v.I, r.parse) || bad
+		if !ok {
+			rest = append(rest, int32(i))
+		}
 	}
-	return bad
+	return rest
+}
+
+// plainDate returns the days since 1970. It leaves February 29 to the general parser.
+func plainDate(b *[dateBytes]byte) (int64, bool) {
+	x := binary.LittleEndian.Uint64(b[:]) ^ dateForm
+	pairs := x*10 + x>>8
+	y, m := uint32(pairs&0xff*100+pairs>>16&0xff), uint32(pairs>>40&0xff)
+	d := uint32(b[8]-'0')*10 + uint32(b[9]-'0')
+	if !matchesTemplate(x, dateSlack) || b[9]-'0' > 9 || y == 0 || m > 12 || d-1 >= uint32(monthDays[m]) ||
+		m<<8|d == 2<<8|29 {
+		return 0, false
+	}
+	y -= (m - 3) >> 31 // years begin in March, as in civilDays
+	centuries := y / 100
+	return int64(y*1461/4-centuries+centuries/4+daysFromMarch[m]+d-1) - 719_468, true
+}
+
+// plainClock returns the seconds since midnight. XOR with clockForm has turned "12:34:56" into the bytes
+// 1 2 0 3 4 0 5 6, so x*10 + x>>8 has 12, 34 and 56 in bytes 0, 3 and 6.
+func plainClock(x uint64) (int64, bool) {
+	pairs := x*10 + x>>8
+	h, m, s := pairs&0xff, pairs>>24&0xff, pairs>>48&0xff
+	return int64(h*3600 + m*60 + s), matchesTemplate(x, clockSlack) && h <= 23 && m <= 59 && s <= 59
 }

@@ -4,12 +4,16 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestStampReader compares the fast path with ParseTimestamp on valid and mutated input.
-func TestStampReader(t *testing.T) {
+// TestPlainTimes compares the fast path with ParseTimestamp on valid and mutated input.
+func TestPlainTimes(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(21, 22))
-	var r stampReader
+	fast := map[schema.Kind]int{}
 	for i := range 400_000 {
 		y := []int{2025, 2025, rnd.IntN(10_000), 0, 1, 9999}[rnd.IntN(6)]
 		b := fmt.Appendf(nil, "%04d-%02d-%02d%c%02d:%02d:%02d",
@@ -24,10 +28,20 @@ func TestStampReader(t *testing.T) {
 			b = b[:rnd.IntN(len(b)+1)]
 		}
 
-		want, why := ParseTimestamp(b)
-		if got, reason := r.parse(b); got != want || reason != why {
-			t.Fatalf("%q: %d %q, want %d %q", b, got, reason, want, why)
+		v, parse := &batch.Vector{Type: schema.TypeTimestamp, I: []int64{0}}, ParseTimestamp
+		if i%4 == 1 {
+			v.Type, parse, b = schema.TypeDate, isoDate, b[:dateBytes]
 		}
+		if plainTimes(nil, b, []csvscan.Field{csvscan.NewField(0, len(b), false)}, v) != nil {
+			continue
+		}
+		fast[v.Type.Kind]++
+		if want, why := parse(b); v.I[0] != want || why != OK {
+			t.Fatalf("%q: %d, want %d %q", b, v.I[0], want, why)
+		}
+	}
+	if fast[schema.Date] < 30_000 || fast[schema.Timestamp] < 30_000 {
+		t.Fatalf("the fast path read only %v", fast)
 	}
 }
 
@@ -41,25 +55,5 @@ func TestCellKeyAtEdges(t *testing.T) {
 				t.Fatalf("%q: %x %x, want %x %x", data[start:end], h, tl, wantH, wantT)
 			}
 		}
-	}
-}
-
-func BenchmarkStamp(b *testing.B) {
-	var cells [][]byte
-	for i := range 1000 {
-		cells = append(cells, fmt.Appendf(nil, "2025-%02d-%02d %02d:%02d:%02d", 1+i/500, 1+i/50%28, i%24, i%60, i*7%60))
-	}
-
-	for name, parse := range map[string]func([]byte) (int64, Reason){
-		"each": ParseTimestamp, "column": new(stampReader).parse,
-	} {
-		b.Run(name, func(b *testing.B) {
-			b.SetBytes(19 * 1000)
-			for b.Loop() {
-				for _, c := range cells {
-					parse(c)
-				}
-			}
-		})
 	}
 }

@@ -1,17 +1,12 @@
 package convert
 
 import (
+	"bytes"
 	"encoding/json"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
 )
-
-// textColumn converts a VARCHAR or JSON column that is not coded.
-func (c *Converter) textColumn(ch *csvscan.Chunk, rows []rowRef, j int, isJSON bool) (*batch.Vector, bool) {
-	bad := isJSON && c.checkJSON(ch, rows, j)
-	return c.flat(ch, rows, j), bad
-}
 
 // text returns the value of a text cell, valid until the next call.
 func (r *cellReader) text(b []byte, f csvscan.Field) (_ []byte, null bool) {
@@ -32,32 +27,67 @@ func (r *cellReader) text(b []byte, f csvscan.Field) (_ []byte, null bool) {
 	return b, false
 }
 
-func (c *Converter) flat(ch *csvscan.Chunk, rows []rowRef, j int) *batch.Vector {
-	field, total := uint32(c.plan.Fields[j]), 0
-	for i := range rows {
-		f := ch.Fields[rows[i].first+field]
+// texts converts a VARCHAR or JSON column that is not coded.
+func (c *Converter) texts(data []byte, cells []csvscan.Field, j int) *batch.Vector {
+	total := csvscan.Padding
+	for _, f := range cells {
 		total += int(f.End() - f.Start)
 	}
 
-	v := &batch.Vector{
-		Type: c.plan.Types[j],
-		Len:  len(rows),
-		Off:  reuse(c, len(rows)+1, func(o *batch.Vector) []uint32 { return o.Off }),
-		Data: reuse(c, total, func(o *batch.Vector) []byte { return o.Data })[:0],
-	}
-	v.Off[0] = 0
-	r := &c.readers[j]
-	for i := range rows {
-		f := ch.Fields[rows[i].first+field]
-		b, null := r.text(ch.Bytes(f), f)
-		if null {
-			c.setNull(v, i)
-		} else {
-			v.Data = append(v.Data, b...)
+	r, v := &c.readers[j], &batch.Vector{Type: c.plan.Types[j], Len: len(cells)}
+	off := reuse(c, len(cells)+1, func(o *batch.Vector) []uint32 { return o.Off })
+	out := reuse(c, total, func(o *batch.Vector) []byte { return o.Data })
+	valid := reuse(c, len(cells), func(o *batch.Vector) []byte { return o.Valid })
+	off[0] = 0
+	special := r.specialLengths()
+	for i := 0; ; i++ {
+		if i += copyTexts(out, off[i:], valid[i:], data, cells[i:], special); i == len(cells) {
+			break
 		}
-		v.Off[i+1] = uint32(len(v.Data))
+		text, null := r.text(data[cells[i].Start:cells[i].End()], cells[i])
+		if off[i+1], valid[i] = off[i], 0; !null {
+			off[i+1], valid[i] = off[i]+uint32(copy(out[off[i]:], text)), 1
+		}
+	}
+
+	v.Off, v.Data = off, out[:off[len(cells)]]
+	if bytes.IndexByte(valid, 0) >= 0 {
+		v.Valid = valid
 	}
 	return v
+}
+
+// specialLengths returns a bit for each length, modulo 64, at which the rules may change the meaning of a text.
+func (r *cellReader) specialLengths() (set uint64) {
+	if r.form.Unwrap {
+		return ^set
+	}
+	if r.rules.QuotedEmptyNull {
+		set = 1
+	}
+	for _, word := range r.rules.Null {
+		set |= 1 << (len(word) % 64)
+	}
+	return set
+}
+
+// copyTexts copies leading cells that are short and literal to out[off[0]:], and returns their number. It moves a fixed
+// number of bytes, because lengths are unpredictable.
+func copyTexts(out []byte, off []uint32, valid, data []byte, cells []csvscan.Field, special uint64) int {
+	type block = [csvscan.Padding]byte
+	at := int(off[0])
+	off, valid = off[1:][:len(cells)], valid[:len(cells)]
+	for i, f := range cells {
+		start, size := int(f.Start), f.End()-f.Start
+		if size > csvscan.Padding || f.Escaped() || special>>(size%64)&1 != 0 {
+			return i
+		}
+		text := block(data[start : start+csvscan.Padding])
+		*(*block)(out[at : at+csvscan.Padding]) = text
+		at += int(size)
+		off[i], valid[i] = uint32(at), byte(-uint64(f.Key())>>63) // NULL if empty and unquoted
+	}
+	return len(cells)
 }
 
 func (c *Converter) checkJSON(ch *csvscan.Chunk, rows []rowRef, j int) (bad bool) {

@@ -105,7 +105,8 @@ func summarize(e *Evidence, rules *Rules, field int) summary {
 func (s *summary) covers(cell []byte) bool {
 	switch s.plain {
 	case classNumber:
-		return s.coversNumber(cell)
+		number, _ := shapeOf(cell, s.point)
+		return s.coversShape(number)
 	case classISODate:
 		return len(cell) == dateBytes || s.present.has(traitTime)
 	case classBoolean:
@@ -114,38 +115,22 @@ func (s *summary) covers(cell []byte) bool {
 	return false
 }
 
-func (s *summary) coversNumber(b []byte) bool {
-	if len(b) > 0 && b[0] == '-' && s.present.has(traitNegative) {
-		b = b[1:]
-	}
-	whole := 0
-	for whole < len(b) && b[whole]-'0' <= 9 {
-		whole++
-	}
-	if whole == 0 || whole > exactDigits {
-		return false
-	}
-	zero := b[0] == '0'
-	if zero && whole > 1 || !zero && whole > s.whole {
-		return false
-	}
-	if whole == len(b) {
-		return s.present.has(traitInteger)
-	}
-
-	fraction := b[whole+1:]
-	for _, d := range fraction {
-		if d-'0' > 9 {
-			return false
-		}
-	}
+// coversShape reports whether all numbers of a shape match the summary.
+func (s *summary) coversShape(number shape) bool {
+	whole, scale, zero := number.whole(), number.scale(), number&shapeZero != 0
 	switch {
-	case b[whole] != s.point || len(fraction) == 0:
+	case number == 0, number&shapeNegative != 0 && !s.present.has(traitNegative):
 		return false
-	case len(fraction) == 3 && whole <= 3 && !zero:
+	case zero && whole > 1, !zero && whole > s.whole:
+		return false
+	case whole > exactDigits && (scale > 0 || !s.present.has(traitBeyondDouble)):
+		return false
+	case scale == 0:
+		return s.present.has(traitInteger)
+	case scale == 3 && whole <= 3 && !zero:
 		return s.ambiguous
 	}
-	return s.proven && len(fraction) <= s.scale
+	return s.proven && scale <= s.scale
 }
 
 // beginWatch gives each column the latest summary of its field, if the column's parser can vouch for such cells.

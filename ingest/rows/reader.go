@@ -92,7 +92,7 @@ func Convert(ctx context.Context, file *dialect.File, cfg Config) *Reader {
 	r.converting.Store(true)
 	dictionaries := convert.NewDictionaries(cfg.Plan, cfg.Debug.NoDictionaries || len(cfg.Plan.Types) > WideColumns)
 	for range converters() {
-		r.group.Go(func() { r.convert(convert.NewConverter(cfg.Plan, dictionaries, cfg.Watch)) })
+		r.group.Go(func() { r.convert(convert.NewConverter(cfg.Plan, dictionaries, cfg.Watch), cfg.Debug) })
 	}
 	r.start(ctx)
 	return r
@@ -121,7 +121,8 @@ func (r *Reader) start(ctx context.Context) {
 	r.group.Go(func() { r.scan(ctx) })
 }
 
-func (r *Reader) convert(converter *convert.Converter) {
+func (r *Reader) convert(converter *convert.Converter, debug Debug) {
+	converter.NoKernels = debug.PlainScan
 	for c := range r.work {
 		if r.converting.Load() {
 			c.Result = converter.Convert(&c.Chunk, c.Result)

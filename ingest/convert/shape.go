@@ -1,0 +1,170 @@
+package convert
+
+import (
+	"math"
+	"math/bits"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// shape describes a plain number, -?digits(.digits)?, apart from its digits: -12.50 is negative and has 2 whole and 2
+// fraction digits. A column has few shapes, so whether its cells fit a type or add evidence is decided once per shape.
+// Any other cell has the shape 0.
+type shape uint16
+
+const (
+	shapeScaleShift = 5
+	shapeNegative   = 1 << 10
+	shapeZero       = 1 << 11 // the first digit is 0
+	shapeCount      = 1 << 12
+
+	maxPlainBytes = 24
+)
+
+func (s shape) whole() int { return int(s & 31) }
+func (s shape) scale() int { return int(s >> shapeScaleShift & 31) }
+
+// shapeOf returns the shape of a cell and its digits as an integer, which must be below 2^63.
+func shapeOf(cell []byte, point byte) (s shape, digits int64) {
+	if len(cell) > maxPlainBytes {
+		return 0, 0
+	}
+	if len(cell) > 0 && cell[0] == '-' {
+		s, cell = shapeNegative, cell[1:]
+	}
+
+	whole, scale := len(cell), 0
+	for i, c := range cell {
+		switch d := c - '0'; {
+		case d <= 9 && digits <= math.MaxInt64/10 && digits*10+int64(d) >= 0:
+			digits = digits*10 + int64(d)
+		case c == point && scale == 0 && i+1 < len(cell):
+			whole, scale = i, len(cell)-1-i
+		default:
+			return 0, 0
+		}
+	}
+
+	if whole == 0 {
+		return 0, 0
+	}
+	if cell[0] == '0' {
+		s |= shapeZero
+	}
+	return s | shape(whole|scale<<shapeScaleShift), digits
+}
+
+// plainNumbers holds the results of shapeOf for a column.
+type plainNumbers struct {
+	shapes []shape
+	digits []int64
+}
+
+func (p *plainNumbers) scan(data []byte, cells []csvscan.Field, point byte) {
+	n := len(cells)
+	p.shapes, p.digits = slices.Grow(p.shapes[:0], n)[:n], slices.Grow(p.digits[:0], n)[:n]
+	for i := 0; i < n; i++ {
+		if i += shapesSIMD(data, cells[i:], point, p.shapes[i:], p.digits[i:]); i < n {
+			p.shapes[i], p.digits[i] = shapeOf(data[cells[i].Start:cells[i].End()], point)
+		}
+	}
+}
+
+// mayBeNull reports whether a word for NULL, such as -999, has this shape.
+func (r *Rules) mayBeNull(s shape, point byte) bool {
+	return slices.ContainsFunc(r.Null, func(word string) bool {
+		other, _ := shapeOf([]byte(word), point)
+		return other == s
+	})
+}
+
+// accepts reports whether every number of a shape is a value of the column.
+func (r *cellReader) accepts(s shape) bool {
+	t := r.typ
+	switch {
+	case s == 0, s&shapeZero != 0 && s.whole() > 1, r.rules.mayBeNull(s, r.form.Point):
+		return false
+	case t.Kind == schema.Double:
+		return true
+	case t.Kind == schema.Decimal:
+		return s.scale() <= int(t.Scale) && s.whole() <= int(t.Precision-t.Scale)
+	case s.scale() > 0:
+		return false
+	case t.Kind == schema.Int64:
+		return true
+	case t.Kind == schema.Uint64:
+		return s&shapeNegative == 0
+	}
+	lo, hi := intRange(t.Kind)
+	return s.whole() < exactDigits && decimal.Pow10Int64[s.whole()] <= hi && (lo < 0 || s&shapeNegative == 0)
+}
+
+// numbers converts the plain numbers of a column to v and returns the rows of all other cells.
+func (c *Converter) numbers(data []byte, cells []csvscan.Field, r *cellReader, v *batch.Vector) []int32 {
+	c.plain.scan(data, cells, r.form.Point)
+	shapes, digits := c.plain.shapes, c.plain.digits[:len(c.plain.shapes)]
+	if v.Type.Kind == schema.Double {
+		for i, s := range shapes {
+			sign := uint64(s&shapeNegative) / shapeNegative << 63
+			v.F[i] = math.Float64frombits(math.Float64bits(scaleDouble(uint64(digits[i]), s.scale())) | sign)
+		}
+	} else {
+		var factors [64]int64 // by sign and scale
+		for scale := range int(v.Type.Scale) + 1 {
+			factor := decimal.Pow10Int64[int(v.Type.Scale)-scale]
+			factors[scale], factors[32+scale] = factor, -factor
+		}
+		out := v.I[:len(shapes)]
+		for i, s := range shapes {
+			out[i] = digits[i] * factors[s>>shapeScaleShift%64]
+		}
+	}
+
+	c.rest = selectOthers(c.rest, shapes, func(s shape) bool {
+		return r.accepts(s) && (r.summary == nil || r.summary.point == r.form.Point && r.summary.coversShape(s) &&
+			r.summary.plain == classNumber)
+	})
+	return c.rest
+}
+
+// selectOthers returns the rows whose shapes fail a test, in the memory of rows. It tests each shape once.
+func selectOthers(rows []int32, shapes []shape, test func(shape) bool) []int32 {
+	const passed, failed = 2, 3
+	var results [shapeCount]uint8
+	rows = slices.Grow(rows[:0], len(shapes))[:len(shapes)]
+	n := 0
+	for i := 0; i < len(shapes); {
+		if results[shapes[i]] = failed; test(shapes[i]) {
+			results[shapes[i]] = passed
+		}
+		for ; i < len(shapes); i++ { // free of calls, so that it stays in registers
+			result := results[shapes[i]%shapeCount]
+			if result == 0 {
+				break
+			}
+			rows[n] = int32(i)
+			n += int(result - passed)
+		}
+	}
+	return rows[:n]
+}
+
+// scaleDouble returns the double nearest to digits / 10^scale, for digits below 2^63 and a scale up to 22.
+func scaleDouble(digits uint64, scale int) float64 {
+	if digits <= 1<<53 {
+		return float64(int64(digits)) / pow10[scale]
+	}
+
+	// The power of ten is exactly divisor * 2^exponent. The integer quotient has at least 61 bits, so a sticky bit for
+	// the remainder makes its conversion round as the exact quotient would.
+	power := math.Float64bits(pow10[scale])
+	divisor, exponent := power<<11|1<<63, int(power>>52)-1023-63
+	shift := bits.LeadingZeros64(digits)
+	digits <<= shift
+	quotient, remainder := bits.Div64(digits>>2, digits<<62, divisor)
+	return float64(int64(quotient|min(remainder, 1))) * math.Float64frombits(uint64(1023-62-shift-exponent)<<52)
+}

@@ -3,6 +3,7 @@
 # schema, the result of COUNT and that of ALL, with --- between them.
 set -euo pipefail
 export LC_ALL=C.UTF-8 TZ=UTC
+unset PYTHONUNBUFFERED # it costs a system call per row
 export COUNT='SELECT COUNT(*) FROM labs WHERE id < ? AND note = ?' NOTE='Müller 🧪'
 export ALL="SELECT * FROM labs WHERE id < $ROWS"
 

@@ -252,7 +252,7 @@ func TestCoordinatorMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the race detector's own pace decides what is on its way at once")
 	}
-	const segments = 1200 // with fewer, fixed per-request memory approaches a third
+	const segments = 3000 // with fewer, fixed per-request memory approaches a third
 	rows, bytes, held := passOn(t, segments)
 	t.Logf("%d rows, %d bytes, at most %d held", rows, bytes, held)
 	if rows != segments*segmentRows || held > bytes/3 {

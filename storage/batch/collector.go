@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -39,6 +38,9 @@ func (p *Collector) MemBytes() int64 { return p.bytes }
 
 // cloneRows returns a deep copy of the listed rows, or of all if rows is nil. A dictionary stays shared.
 func (v *Vector) cloneRows(rows []int32) *Vector {
+	if rows == nil && v.Enc == Flat {
+		return Concat(v.Type, []Range{{v, 0, v.Len}})
+	}
 	if rows == nil && v.Enc != Const {
 		rows = make([]int32, v.Len)
 		for i := range rows {
@@ -69,14 +71,14 @@ func (p *Collector) Finish() *Vector {
 	if v := concatDict(p.typ, list, rows); v != nil {
 		return v
 	}
-	return concatFlat(p.typ, list, rows)
+	return concatFlat(p.typ, list)
 }
 
 // FinishFlat is like Finish but always returns a flat vector.
 func (p *Collector) FinishFlat() *Vector {
-	list, rows := p.vectors, p.rows
+	list := p.vectors
 	*p = Collector{typ: p.typ}
-	return concatFlat(p.typ, list, rows)
+	return concatFlat(p.typ, list)
 }
 
 func allNull(list []*Vector) bool {
@@ -88,7 +90,10 @@ func allNull(list []*Vector) bool {
 	return true
 }
 
-// concatDict concatenates Dict vectors. It returns nil if some vector is not Dict or the result would not be smaller.
+// rowsPerEntry is how often entries must repeat for merging dictionaries to beat copying the values.
+const rowsPerEntry = 8
+
+// concatDict concatenates Dict vectors. It returns nil if some vector is not Dict or entries repeat too rarely.
 func concatDict(typ schema.Type, list []*Vector, rows int) *Vector {
 	entries := 0
 	dicts := map[*Dictionary][]int32{}
@@ -102,7 +107,7 @@ func concatDict(typ schema.Type, list []*Vector, rows int) *Vector {
 		}
 	}
 
-	if entries > rows && len(dicts) > 1 {
+	if entries > rows/rowsPerEntry && len(dicts) > 1 {
 		return nil
 	}
 
@@ -121,7 +126,12 @@ func concatDict(typ schema.Type, list []*Vector, rows int) *Vector {
 			}
 		}
 	}
-	out.Valid = concatValidity(list, rows)
+
+	ranges := make([]Range, len(list))
+	for i, v := range list {
+		ranges[i] = Range{v, 0, v.Len}
+	}
+	out.Valid = concatValidity(ranges, rows)
 	return out
 }
 
@@ -149,65 +159,16 @@ func mergeDictionaries(typ schema.Type, dicts map[*Dictionary][]int32, list []*V
 	return &Dictionary{Values: b.Finish()}
 }
 
-// concatValidity concatenates per-row validity. It returns nil if no row is NULL.
-func concatValidity(list []*Vector, rows int) []byte {
-	var out []byte
-	at := 0
-	for _, v := range list {
-		if v.Valid != nil {
-			if out == nil {
-				out = make([]byte, rows)
-				for i := range out {
-					out[i] = 1
-				}
-			}
-			copy(out[at:at+v.Len], v.Valid)
-		}
-		at += v.Len
-	}
-	return out
-}
-
 // concatFlat copies all payloads into one preallocated vector.
-func concatFlat(typ schema.Type, list []*Vector, rows int) *Vector {
-	out := &Vector{Type: typ, Len: rows}
+func concatFlat(typ schema.Type, list []*Vector) *Vector {
 	if len(list) == 1 && list[0].Enc == Flat {
-		out = list[0]
-		out.Type = typ
-		return out
+		list[0].Type = typ
+		return list[0]
 	}
 
-	texts := 0
+	ranges := make([]Range, len(list))
 	for i, v := range list {
-		list[i] = v.Flatten()
-		texts += len(list[i].Data)
+		ranges[i] = Range{v.Flatten(), 0, v.Len}
 	}
-
-	switch typ.Class() {
-	case schema.ClassInt64:
-		out.I = concatPayloads(rows, list, func(v *Vector) []int64 { return v.I })
-	case schema.ClassInt128:
-		out.W = concatPayloads(rows, list, func(v *Vector) []decimal.Int128 { return v.W })
-	case schema.ClassFloat64:
-		out.F = concatPayloads(rows, list, func(v *Vector) []float64 { return v.F })
-	case schema.ClassBytes:
-		out.Off, out.Data = append(make([]uint32, 0, rows+1), 0), make([]byte, 0, texts)
-		for _, v := range list {
-			shift := uint32(len(out.Data)) - v.Off[0]
-			out.Data = append(out.Data, v.Data[v.Off[0]:v.Off[v.Len]]...)
-			for _, end := range v.Off[1 : v.Len+1] {
-				out.Off = append(out.Off, end+shift)
-			}
-		}
-	}
-	out.Valid = concatValidity(list, rows)
-	return out
-}
-
-func concatPayloads[T any](rows int, list []*Vector, of func(*Vector) []T) []T {
-	out := make([]T, 0, rows)
-	for _, v := range list {
-		out = append(out, of(v)[:v.Len]...)
-	}
-	return out
+	return Concat(typ, ranges)
 }

@@ -3,7 +3,6 @@ package batch
 import (
 	"slices"
 
-	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -13,7 +12,7 @@ func (v *Vector) Flatten() *Vector {
 	case Flat:
 		return v
 	case Dict:
-		out := gatherPayload(v.Dict.Values, v.Codes)
+		out := gatherPayload(&Vector{}, v.Dict.Values, v.Codes)
 		out.Type, out.Valid = v.Type, v.Valid
 		return out
 	case Numbered:
@@ -24,9 +23,10 @@ func (v *Vector) Flatten() *Vector {
 		return v.expandRuns()
 	}
 
-	b := NewBuilder(v.Type, v.Len)
-	b.Append(v, nil)
-	return b.Finish()
+	first := make([]int32, v.Len)
+	out := gatherPayload(&Vector{}, v, first)
+	out.Valid = gatherValid(v.Valid, first)
+	return out
 }
 
 func (v *Vector) expandRuns() *Vector {
@@ -36,46 +36,48 @@ func (v *Vector) expandRuns() *Vector {
 			rows = append(rows, int32(k))
 		}
 	}
-	out := gatherPayload(v, rows)
+	out := gatherPayload(&Vector{}, v, rows)
 	out.Valid = gatherValid(v.Valid, rows)
 	return out
 }
 
 // Gather returns the listed rows, in the order listed. Dictionary, constant and numbered encodings are kept.
-func (v *Vector) Gather(rows []int32) *Vector {
+func (v *Vector) Gather(rows []int32) *Vector { return v.GatherInto(&Vector{}, rows) }
+
+// GatherInto is Gather that may reuse buf and its memory. Nothing else may write to buf.
+func (v *Vector) GatherInto(buf *Vector, rows []int32) *Vector {
 	switch v.Enc {
 	case Const:
 		out := *v
 		out.Len = len(rows)
 		return &out
 	case Dict:
-		out := &Vector{Type: v.Type, Enc: Dict, Len: len(rows), Dict: v.Dict, Codes: make([]int32, len(rows))}
-		for i, r := range rows {
-			out.Codes[i] = v.Codes[r]
-		}
-		out.Valid = gatherValid(v.Valid, rows)
-		return out
+		*buf = Vector{Enc: Dict, Dict: v.Dict, Codes: gather(buf.Codes, v.Codes, rows)}
 	case Numbered:
-		out := &Vector{Type: v.Type, Enc: Numbered, Len: len(rows), N: make([]uint32, len(rows)), Digits: v.Digits}
-		for i, r := range rows {
-			out.N[i] = v.N[r]
-		}
-		out.Valid = gatherValid(v.Valid, rows)
-		return out
+		*buf = Vector{Enc: Numbered, Digits: v.Digits, N: gather(buf.N, v.N, rows)}
 	case UUIDs:
-		out := &Vector{Type: v.Type, Enc: UUIDs, Len: len(rows), W: make([]decimal.Int128, len(rows))}
-		for i, r := range rows {
-			out.W[i] = v.W[r]
-		}
-		out.Valid = gatherValid(v.Valid, rows)
-		return out
-	case Runs:
+		*buf = Vector{Enc: UUIDs, W: gather(buf.W, v.W, rows)}
+	default:
 		v = v.Flatten()
+		gatherPayload(buf, v, rows)
 	}
+	buf.Type, buf.Len, buf.Valid = v.Type, len(rows), gatherValid(v.Valid, rows)
+	return buf
+}
 
-	out := gatherPayload(v, rows)
-	out.Valid = gatherValid(v.Valid, rows)
-	return out
+func gather[T any](buf, values []T, idx []int32) []T {
+	buf = resize(buf, len(idx))
+	for i, k := range idx {
+		buf[i] = values[k]
+	}
+	return buf
+}
+
+func resize[T any](buf []T, n int) []T {
+	if buf == nil || cap(buf) < n {
+		return make([]T, n)
+	}
+	return buf[:n]
 }
 
 func gatherValid(valid []byte, rows []int32) []byte {
@@ -96,42 +98,45 @@ func gatherValid(valid []byte, rows []int32) []byte {
 	return out
 }
 
-// gatherPayload copies the payloads at the indexes of a flat vector, without validity.
-func gatherPayload(v *Vector, idx []int32) *Vector {
-	out := &Vector{Type: v.Type, Len: len(idx)}
+// gatherPayload copies the payloads at the indexes of a flat vector into out, without validity, and returns out.
+func gatherPayload(out, v *Vector, idx []int32) *Vector {
 	switch v.Type.Class() {
 	case schema.ClassInt64:
-		out.I = make([]int64, len(idx))
-		for i, k := range idx {
-			out.I[i] = v.I[k]
-		}
+		*out = Vector{I: gather(out.I, v.I, idx)}
 	case schema.ClassInt128:
-		out.W = make([]decimal.Int128, len(idx))
-		for i, k := range idx {
-			out.W[i] = v.W[k]
-		}
+		*out = Vector{W: gather(out.W, v.W, idx)}
 	case schema.ClassFloat64:
-		out.F = make([]float64, len(idx))
-		for i, k := range idx {
-			out.F[i] = v.F[k]
-		}
+		*out = Vector{F: gather(out.F, v.F, idx)}
 	case schema.ClassBytes:
+		*out = Vector{Off: out.Off, Data: out.Data}
 		gatherBytes(out, v, idx)
 	}
+	out.Type, out.Len = v.Type, len(idx)
 	return out
 }
 
 func gatherBytes(out, v *Vector, idx []int32) {
 	total := 0
-	out.Off = make([]uint32, len(idx)+1)
+	out.Off = resize(out.Off, len(idx)+1)
 	for i, k := range idx {
 		total += int(v.Off[k+1] - v.Off[k])
 		out.Off[i+1] = uint32(total)
 	}
-	out.Data = make([]byte, total)
-	for i, k := range idx {
-		copy(out.Data[out.Off[i]:], v.Data[v.Off[k]:v.Off[k+1]])
+
+	// Most texts are short, and two fixed moves beat a call of memmove. The next text overwrites the excess.
+	const short = 16
+	data, at := resize(out.Data, total+short), uint32(0)
+	for _, k := range idx {
+		from, to := v.Off[k], v.Off[k+1]
+		if rest := v.Data[from:]; to-from <= short && len(rest) >= short {
+			word := [short]byte(rest)
+			*(*[short]byte)(data[at:]) = word
+		} else {
+			copy(data[at:], v.Data[from:to])
+		}
+		at += to - from
 	}
+	out.Data = data[:total]
 }
 
 // Slice returns rows lo to hi (exclusive), sharing memory with v.

@@ -1,0 +1,76 @@
+package batch
+
+import (
+	"bytes"
+
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Range is the rows Lo to Hi (exclusive) of a vector.
+type Range struct {
+	*Vector
+	Lo, Hi int
+}
+
+// Concat copies ranges of flat vectors into a new one.
+func Concat(t schema.Type, ranges []Range) *Vector {
+	out := &Vector{Type: t}
+	for _, r := range ranges {
+		out.Len += r.Hi - r.Lo
+	}
+
+	switch t.Class() {
+	case schema.ClassInt64:
+		out.I = concatPayloads(ranges, out.Len, func(v *Vector) []int64 { return v.I })
+	case schema.ClassInt128:
+		out.W = concatPayloads(ranges, out.Len, func(v *Vector) []decimal.Int128 { return v.W })
+	case schema.ClassFloat64:
+		out.F = concatPayloads(ranges, out.Len, func(v *Vector) []float64 { return v.F })
+	case schema.ClassBytes:
+		out.Off, out.Data = concatTexts(ranges, out.Len)
+	}
+	out.Valid = concatValidity(ranges, out.Len)
+	return out
+}
+
+func concatPayloads[T any](ranges []Range, rows int, of func(*Vector) []T) []T {
+	out := make([]T, 0, rows)
+	for _, r := range ranges {
+		out = append(out, of(r.Vector)[r.Lo:r.Hi]...)
+	}
+	return out
+}
+
+func concatTexts(ranges []Range, rows int) (offsets []uint32, data []byte) {
+	size := 0
+	for _, r := range ranges {
+		size += int(r.Off[r.Hi] - r.Off[r.Lo])
+	}
+
+	offsets, data = append(make([]uint32, 0, rows+1), 0), make([]byte, 0, size)
+	for _, r := range ranges {
+		shift := uint32(len(data)) - r.Off[r.Lo]
+		data = append(data, r.Data[r.Off[r.Lo]:r.Off[r.Hi]]...)
+		for _, end := range r.Off[r.Lo+1 : r.Hi+1] {
+			offsets = append(offsets, end+shift)
+		}
+	}
+	return offsets, data
+}
+
+// concatValidity concatenates per-row validity. It returns nil if no vector has any.
+func concatValidity(ranges []Range, rows int) []byte {
+	var out []byte
+	at := 0
+	for _, r := range ranges {
+		if r.Valid != nil {
+			if out == nil {
+				out = bytes.Repeat([]byte{1}, rows)
+			}
+			copy(out[at:], r.Valid[r.Lo:r.Hi])
+		}
+		at += r.Hi - r.Lo
+	}
+	return out
+}

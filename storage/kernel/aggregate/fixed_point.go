@@ -7,163 +7,289 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
-// fixedPointSums is the fast path for a batch of doubles of similar magnitude. It sums them exactly by group, as
-// fixed-point integers scaled by the smallest exponent, and updates the superaccumulators once per batch.
+// doubleSums holds an exact sum of doubles, or of their products, per group.
 //
-// For example, 1.5 and 6.0 have the same mantissa m and exponents 2 apart, so they sum to m + m<<2.
-type fixedPointSums struct {
-	base    uint64 // the smallest exponent
-	records []batchSum
+// Nearly all values of a column lie within a factor of 2^64. Those are summed as fixed-point integers, whose scale all
+// groups share: 1.5 and 6.0 have the same mantissa m and exponents 2 apart, so they sum to m + m<<2. The rest goes to
+// superaccumulators. A sum is the total of both, so the scale never affects a result.
+type doubleSums struct {
+	products bool
+	base     uint64   // the smallest biased exponent in range; 0 until the first value
+	words    []uint64 // per group, little-endian two's complement
+	outliers int      // since base was chosen
+	rest     superaccumulators
 }
 
-const (
-	// maxExponentSpread bounds the exponent range of a batch. With 53 bits of mantissa and 14 for the row count, a sum
-	// then fits two words and a sum of squares three.
-	maxExponentSpread = 24
-	// minExponent and maxExponent bound the biased exponents whose squares are exact.
-	minExponent, maxExponent = 600, 1400
-	// minRowsPerGroup is the density at which the fast path pays off.
-	minRowsPerGroup = 8
-)
+// The products of doubles with these biased exponents neither overflow nor lose their rounding error.
+const minFactorExponent, maxFactorExponent = 600, 1400
 
-// tryStart prepares for a batch and reports whether the fast path applies.
-func (w *fixedPointSums) tryStart(vals []float64, groups int) bool {
-	if len(vals) < minRowsPerGroup*groups || len(vals) > 1<<14 {
-		return false
+// width returns the words per group. Nothing is added once the top one has reached 2^62 in magnitude.
+func (s *doubleSums) width() int {
+	if s.products {
+		return 3
 	}
-
-	lo := uint64(math.MaxUint64)
-	hi := uint64(0)
-	tiny := uint64(0)
-	for _, x := range vals {
-		b := math.Float64bits(x) << 1
-		e := b >> 53
-		lo, hi = min(lo, e-1), max(hi, e) // zeros do not count
-		tiny |= b & (min(e, 1) - 1)
-	}
-
-	if hi == 0 {
-		lo = minExponent
-	}
-	if w.base = lo + 1; tiny != 0 || w.base < minExponent || hi > maxExponent || hi > w.base+maxExponentSpread {
-		return false
-	}
-
-	w.records = accum.Resize(w.records, groups)
-	clear(w.records)
-	return true
+	return 2
 }
 
-// decompose returns the mantissa, shift and sign mask of x.
-func (w *fixedPointSums) decompose(x float64) (m, shift, sign uint64) {
-	b := math.Float64bits(x)
-	e := b >> 52 & 0x7ff
-	return b&(1<<52-1) | min(e, 1)<<52, (e - w.base) & 63, uint64(int64(b) >> 63)
-}
-
-// batchSum is one batch's contribution to a group: the sum (two words), the sum of squares (three) and the row count.
-type batchSum [8]uint64
-
-func (w *fixedPointSums) add(r *batchSum, x float64) {
-	m, shift, sign := w.decompose(x)
-	var c uint64
-	r[0], c = bits.Add64(r[0], m<<shift^sign, sign&1)
-	r[1] += (m>>1>>(63-shift) ^ sign) + c
-	r[5]++
-}
-
-func (w *fixedPointSums) addBoth(r *batchSum, x float64) {
-	m, shift, sign := w.decompose(x)
-	var c uint64
-	r[0], c = bits.Add64(r[0], m<<shift^sign, sign&1)
-	r[1] += (m>>1>>(63-shift) ^ sign) + c
-	hi, lo := bits.Mul64(m, m)
-	shift = 2 * shift & 63
-	r[2], c = bits.Add64(r[2], lo<<shift, 0)
-	r[3], c = bits.Add64(r[3], hi<<shift|lo>>1>>(63-shift), c)
-	r[4] += hi>>1>>(63-shift) + c
-	r[5]++
-}
-
-// accumulate adds the values to sums, their squares to squares unless that is nil, and their count to n.
-func (w *fixedPointSums) accumulate(sums, squares *exactSums, f accum.Dense[float64], n []int64) {
-	wayFloatWords.HitIf(squares == nil)
-	add := w.add
-	if squares != nil {
-		add = w.addBoth
-		wayFloatSquares.Hit()
+// unit returns the position of the lowest fixed-point bit, counted from 2^-1074.
+func (s *doubleSums) unit() int {
+	if s.products {
+		return int(s.base) - 53
 	}
+	return int(s.base) - 1
+}
 
-	from := int32(0)
-	for _, run := range f.Runs {
-		r := &w.records[run.Group]
-		for _, x := range f.Values[from:run.End] {
-			add(r, x)
+func (s *doubleSums) grow(n int)          { s.words = accum.Grow(s.words, n*s.width()) }
+func (s *doubleSums) bytes() int64        { return int64(8*cap(s.words)) + s.rest.bytes() }
+func (s *doubleSums) at(g int32) []uint64 { return s.words[int(g)*s.width():][:s.width()] }
+
+func nearOverflow(top uint64) bool { return int64(top+1<<62) < 0 }
+
+// add adds values[i] to groups[i].
+func (s *doubleSums) add(values []float64, groups []int32) {
+	wayFloatWords.Hit()
+	for i := 0; i < len(values); i++ {
+		if s.base != 0 {
+			i += addFixed(s.words, s.base, values[i:], groups[i:])
 		}
-		from = run.End
-	}
-
-	switch {
-	case squares != nil:
-		for i, g := range f.Groups {
-			w.addBoth(&w.records[g], f.Values[i])
-		}
-	default:
-		for i, g := range f.Groups {
-			w.add(&w.records[g], f.Values[i])
-		}
-	}
-
-	for g := range w.records {
-		r := &w.records[g]
-		if r[5] == 0 {
-			continue
-		}
-		n[g] += int64(r[5])
-		sums.addWords(int32(g), r[:2], int(w.base)-1)
-		if squares != nil {
-			squares.addWords(int32(g), r[2:5], 2*int(w.base)-1076)
+		if i < len(values) {
+			s.addToRest(groups[i], values[i])
 		}
 	}
 }
 
-// addWords adds a little-endian two's complement integer times 2^(bit-1074).
-func (e *exactSums) addWords(g int32, w []uint64, bit int) {
-	neg := int64(w[len(w)-1]) < 0
-	flip := uint64(0)
-	if neg {
-		flip = math.MaxUint64
+// addRun adds values of one group.
+func (s *doubleSums) addRun(values []float64, g int32) {
+	wayFloatWords.HitIf(g == 0)
+	for sum := (*[2]uint64)(s.at(g)); len(values) > 0; {
+		n := 0
+		if s.base != 0 && !nearOverflow(sum[1]) {
+			n = addFixedRun(sum, s.base, values[:min(len(values), maxRunValues)])
+		}
+		if n == 0 {
+			s.addToRest(g, values[0])
+			n++
+		}
+		values = values[n:]
 	}
+}
 
-	var d [8]int64
-	c, shift := flip&1, uint(bit)&31
-	for i, x := range w {
-		x, c = bits.Add64(x^flip, 0, c)
-		low, high := x&math.MaxUint32<<shift, x>>32<<shift
-		d[2*i] += int64(low & math.MaxUint32)
-		d[2*i+1] += int64(low>>32) + int64(high&math.MaxUint32)
-		d[2*i+2] += int64(high >> 32)
+func (s *doubleSums) addToRest(g int32, x float64) {
+	s.addOutlier(g, exponentOf(x))
+	s.rest.reserve(1)
+	s.rest.add(g, x)
+}
+
+// addProducts adds xs[i]*ys[i] to groups[i]. ordinary tells that all factors pass ordinaryFactors.
+func (s *doubleSums) addProducts(xs, ys []float64, groups []int32, ordinary bool) {
+	wayFloatProducts.HitIf(ordinary)
+	for i := 0; i < len(xs); i++ {
+		if ordinary && s.base != 0 {
+			if i += addFixedProducts(s.words, s.base, xs[i:], ys[i:], groups[i:]); i == len(xs) {
+				return
+			}
+		}
+		if ordinary {
+			s.addOutlier(groups[i], exponentOf(xs[i]*ys[i]))
+		}
+		s.rest.reserve(2)
+		s.rest.addProduct(groups[i], xs[i], ys[i], 1)
 	}
+}
 
-	lo, hi := 0, len(d)
-	for lo < hi && d[lo] == 0 {
-		lo++
+func exponentOf(x float64) uint64 { return math.Float64bits(x) >> 52 & 0x7ff }
+
+// addOutlier records that the fixed-point sum of g could not take a value. Once outliers have cost as much as moving
+// every group does, the range moves to this one.
+func (s *doubleSums) addOutlier(g int32, exponent uint64) {
+	if s.base != 0 && nearOverflow(s.at(g)[s.width()-1]) {
+		s.evict(g)
 	}
-
-	for hi > lo && d[hi-1] == 0 {
-		hi--
-	}
-
-	if lo == hi {
+	groups := len(s.words) / s.width()
+	if s.outliers++; exponent == 0 || s.base != 0 && s.outliers < groups+64 {
 		return
 	}
 
-	e.reserve(2)
-	to := e.digitRange(g, bit>>5+lo, bit>>5+hi)
-	for i, v := range d[lo:hi] {
-		if neg {
-			v = -v
+	// Coarse steps let workers agree. Values from 2^-8 to 2^24 choose the range from 2^-32 to 2^32.
+	base := uint64(min(max(int(exponent+9)&^31-33, 1), 0x7fe-63))
+	if s.base != 0 && base != s.base {
+		wayFloatWordsLeft.Hit()
+		for g := range groups {
+			s.evict(int32(g))
 		}
-		to[i] += v
 	}
+	s.base, s.outliers = base, 0
+}
+
+// evict moves a group's fixed-point sum to its superaccumulator.
+func (s *doubleSums) evict(g int32) {
+	var sum longSum
+	sum.addWords(s.at(g), s.unit())
+	sum.normalize()
+	s.rest.addSum(g, &sum)
+	clear(s.at(g))
+}
+
+const mantissaMask = 1<<52 - 1
+
+// nonZero returns all ones unless b is that of a zero. A branch would be mispredicted in columns with many zeros.
+func nonZero(b uint64) uint64 { return uint64(int64(b<<1|-(b<<1)) >> 63) }
+
+// addFixed adds values to sums of two words. It stops before one that is out of range or whose sum is full, and
+// returns the number added.
+func addFixed(words []uint64, base uint64, values []float64, groups []int32) int {
+	groups = groups[:len(values)]
+	for i, x := range values {
+		b, sum := math.Float64bits(x), (*[2]uint64)(words[2*int(groups[i]):])
+		keep, sign := nonZero(b), uint64(int64(b)>>63)
+		shift := (b>>52&0x7ff - base) & keep
+		if shift > 63 || nearOverflow(sum[1]) {
+			return i
+		}
+		hi, lo := bits.Mul64((b&mantissaMask|1<<52)&keep, 1<<shift)
+		lo, carry := bits.Add64(sum[0], lo^sign, sign&1)
+		hi, _ = bits.Add64(sum[1], hi^sign, carry)
+		sum[0], sum[1] = lo, hi
+	}
+	return len(values)
+}
+
+// maxRunValues is how many values fit a sum that is not near overflow: each adds less than 2^52 to its top word.
+const maxRunValues = 1 << 9
+
+// addFixedRun is addFixed for one sum, in registers.
+func addFixedRun(sum *[2]uint64, base uint64, values []float64) (n int) {
+	low, top := sum[0], sum[1]
+	for ; n < len(values); n++ {
+		b := math.Float64bits(values[n])
+		keep, sign := nonZero(b), uint64(int64(b)>>63)
+		shift := (b>>52&0x7ff - base) & keep
+		if shift > 63 {
+			break
+		}
+		hi, lo := bits.Mul64((b&mantissaMask|1<<52)&keep, 1<<shift)
+		var carry uint64
+		low, carry = bits.Add64(low, lo^sign, sign&1)
+		top, _ = bits.Add64(top, hi^sign, carry)
+	}
+	sum[0], sum[1] = low, top
+	return n
+}
+
+// addFixedProducts is addFixed for products, in three words.
+func addFixedProducts(words []uint64, base uint64, xs, ys []float64, groups []int32) int {
+	ys, groups, base = ys[:len(xs)], groups[:len(xs)], base+1023
+	for i, x := range xs {
+		a, b, sum := math.Float64bits(x), math.Float64bits(ys[i]), (*[3]uint64)(words[3*int(groups[i]):])
+		keep, sign := nonZero(a)&nonZero(b), uint64(int64(a^b)>>63)
+		shift := (a>>52&0x7ff + b>>52&0x7ff - base) & keep
+		if shift > 63 || nearOverflow(sum[2]) {
+			return i
+		}
+		hi, lo := bits.Mul64((a&mantissaMask|1<<52)&keep, b&mantissaMask|1<<52)
+		mid, lo := bits.Mul64(lo, 1<<shift)
+		top, hi := bits.Mul64(hi, 1<<shift)
+		lo, carry := bits.Add64(sum[0], lo^sign, sign&1)
+		mid, carry = bits.Add64(sum[1], (mid|hi)^sign, carry)
+		top, _ = bits.Add64(sum[2], top^sign, carry)
+		sum[0], sum[1], sum[2] = lo, mid, top
+	}
+	return len(xs)
+}
+
+// ordinaryFactors reports whether all values are zero or of a size whose products are exact in a superaccumulator.
+func ordinaryFactors(values []float64) bool {
+	var bad uint64
+	for _, x := range values {
+		e := exponentOf(x)
+		bad |= ((e - minFactorExponent) | (maxFactorExponent - e)) & nonZero(math.Float64bits(x))
+	}
+	return int64(bad) >= 0
+}
+
+// absorb adds group og of o, which it only reads.
+func (s *doubleSums) absorb(g int32, o *doubleSums, og int32) {
+	if s.base == 0 {
+		s.base = o.base
+	}
+	to, from, top := s.at(g), o.at(og), s.width()-1
+	if s.base != o.base || o.rest.holds(og) || nearOverflow(to[top]) || nearOverflow(from[top]) {
+		var sum longSum
+		o.load(&sum, og)
+		s.rest.addSum(g, &sum)
+		return
+	}
+
+	var carry uint64
+	for i, w := range from {
+		to[i], carry = bits.Add64(to[i], w, carry)
+	}
+}
+
+// load sets an empty sum to that of a group.
+func (s *doubleSums) load(sum *longSum, g int32) {
+	sum.addWords(s.at(g), s.unit())
+	s.rest.addTo(sum, g)
+	sum.normalize()
+}
+
+// float rounds a sum of plain values to the nearest double. overflow means that they were finite and the sum is not.
+func (s *doubleSums) float(g int32) (x float64, overflow bool) {
+	if !s.rest.holds(g) {
+		w := s.at(g)
+		x = RoundFixed(int64(w[1]), w[0], s.unit()-1074)
+		return x, math.IsInf(x, 0)
+	}
+	var sum longSum
+	s.load(&sum, g)
+	x = sum.float()
+	return x, math.IsInf(x, 0) && sum.nonFinite == 0
+}
+
+// RoundFixed returns the double nearest to a 128-bit integer times 2^exp, for exp >= -1074.
+func RoundFixed(hi int64, lo uint64, exp int) float64 {
+	sign := uint64(hi >> 63)
+	lo, borrow := bits.Sub64(lo^sign, sign, 0)
+	top := uint64(hi) ^ sign - sign - borrow
+
+	// The leading 64 bits and a sticky bit decide, since converting a uint64 rounds to nearest even.
+	drop := uint(bits.Len64(top))
+	lead := top<<(64-drop) | lo>>drop | min(lo<<(64-drop), 1)
+	return math.Float64frombits(math.Float64bits(math.Ldexp(float64(lead), exp+int(drop))) | sign<<63)
+}
+
+func (s *doubleSums) encode(dst []byte, g int32) []byte {
+	var sum longSum
+	s.load(&sum, g)
+	return sum.encode(dst)
+}
+
+// decode adds an encoded sum and returns the bytes after it.
+func (s *doubleSums) decode(g int32, b []byte) ([]byte, error) {
+	var sum longSum
+	b, err := sum.decode(b)
+	if err == nil {
+		s.rest.addSum(g, &sum)
+	}
+	return b, err
+}
+
+// rowGroups returns the group of every value, and adds their number to n. buf is scratch space.
+func rowGroups(f accum.Dense[float64], n []int64, buf *[]int32) []int32 {
+	if f.Groups != nil {
+		for _, g := range f.Groups[:len(f.Values)] {
+			n[g]++
+		}
+		return f.Groups
+	}
+
+	*buf = accum.Resize(*buf, len(f.Values))
+	groups, from := *buf, int32(0)
+	for _, run := range f.Runs {
+		n[run.Group] += int64(run.End - from)
+		for ; from < run.End; from++ {
+			groups[from] = run.Group
+		}
+	}
+	return groups
 }

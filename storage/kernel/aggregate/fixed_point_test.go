@@ -2,23 +2,28 @@ package aggregate_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math"
+	"math/big"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestDoublesByBatch compares whole batches with single rows, which never take the fixed-point path.
+// TestDoublesByBatch compares fixed-point sums, merged from two states, with weighted rows, which only
+// superaccumulators take.
 func TestDoublesByBatch(t *testing.T) {
-	for _, name := range []string{"sum", "avg", "stddev_samp"} {
-		spec, err := aggregate.Resolve(name, []schema.Type{schema.TypeDouble}, false, nil, nil)
+	for name, args := range map[string]int{"sum": 1, "avg": 1, "stddev_samp": 1, "corr": 2} {
+		spec, err := aggregate.Resolve(name, slices.Repeat([]schema.Type{schema.TypeDouble}, args), false, nil, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -28,46 +33,66 @@ func TestDoublesByBatch(t *testing.T) {
 	}
 }
 
+// drawDoubles draws a column of some magnitude. Positive values near 2^32 fill a fixed-point sum.
+func drawDoubles(t *rapid.T, rng *rand.Rand, n int) *batch.Vector {
+	size := rapid.SampledFrom([]float64{0, 31, -600, -400, 100, 370, 500, 950, -1060}).Draw(t, "size")
+	spread := rapid.SampledFrom([]float64{1, 20, 30, 70}).Draw(t, "spread")
+	offset, nulls := rapid.SampledFrom([]float64{-0.5, 1, -2}).Draw(t, "offset"), rapid.Bool().Draw(t, "nulls")
+	b := batch.NewBuilder(schema.TypeDouble, n)
+	for range n {
+		switch k := rng.IntN(50); {
+		case k == 0:
+			b.Float64(0)
+		case k == 1 && nulls:
+			b.Null()
+		default:
+			b.Float64(math.Ldexp(rng.Float64()+offset, int(size+rng.Float64()*spread)))
+		}
+	}
+	return b.Finish()
+}
+
 func doublesByBatch(t *rapid.T, spec aggregate.Spec) {
 	rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
-	size, spread := rapid.SampledFrom([]float64{0, -600, -400, 100, 370, 500, -1060}).Draw(t, "size"),
-		rapid.SampledFrom([]float64{1, 20, 30, 70}).Draw(t, "spread")
-	groups, n := rapid.IntRange(1, 9).Draw(t, "groups"), rapid.SampledFrom([]int{1, 70, 5000}).Draw(t, "rows")
-	whole, single := newState(t, spec, groups), newState(t, spec, groups)
-	for range 2 {
-		b, gids := batch.NewBuilder(schema.TypeDouble, n), make([]int32, n)
-		for i := range n {
-			x := math.Ldexp(rng.Float64()-0.5, int(size+rng.Float64()*spread))
-			if i%50 == 7 {
-				x = 0
-			}
-			b.Float64(x)
-			gids[i] = int32(rng.IntN(groups))
+	groups, n := rapid.IntRange(1, 9).Draw(t, "groups"), rapid.SampledFrom([]int{1, 70, 3000}).Draw(t, "rows")
+	halves, want := []accum.State{newState(t, spec, groups), newState(t, spec, groups)}, newState(t, spec, groups)
+	for k := range 3 {
+		var args []*batch.Vector
+		for range spec.Args {
+			args = append(args, drawDoubles(t, rng, n))
 		}
-
-		v := b.Finish()
-		r := &accum.Rows{Len: n, Groups: gids}
-		if rapid.Bool().Draw(t, "runs") {
-			r = &accum.Rows{
-				Len: n, Runs: []accum.Run{{End: int32(n / 2), Group: 0}, {End: int32(n), Group: int32(groups - 1)}},
+		r := &accum.Rows{Len: n, Runs: []accum.Run{{End: int32(n / 2)}, {End: int32(n), Group: int32(groups - 1)}}}
+		if rapid.Bool().Draw(t, "scattered") {
+			r.Runs = nil
+			for range n {
+				r.Groups = append(r.Groups, int32(rng.IntN(groups)))
 			}
 		}
-		if err := whole.Update(r, []*batch.Vector{v}); err != nil {
+		ones := slices.Repeat([]int64{1}, n)
+		err := errors.Join(halves[k%2].Update(r, args), want.(accum.Weighted).UpdateWeighted(r, args, ones))
+		if err != nil {
 			t.Fatal(err)
 		}
+	}
+	if err := halves[0].Absorb(halves[1], all(groups), all(groups)); err != nil {
+		t.Fatal(err)
+	}
 
-		run := 0
-		for i := range n {
-			one := &accum.Rows{Len: 1, Sel: []int32{int32(i)}, Groups: []int32{r.Group(i, &run)}}
-			if err := single.Update(one, []*batch.Vector{v}); err != nil {
-				t.Fatal(err)
-			}
+	if a, b := stateBytes(t, spec, halves[0], groups), stateBytes(t, spec, want, groups); !bytes.Equal(a, b) {
+		t.Fatalf("fixed point %x\nsuperaccumulators %x", a, b)
+	}
+}
+
+func TestRoundFixed(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		shift := rapid.UintRange(0, 63)
+		w := decimal.Int128{Hi: rapid.Int64().Draw(t, "hi"), Lo: rapid.Uint64().Draw(t, "lo") << shift.Draw(t, "shift")}
+		exp := rapid.SampledFrom([]int{-1074, -1030, -52, 0, 900, 970}).Draw(t, "exp")
+		exact := new(big.Float).SetInt(w.Big())
+		if want, _ := exact.SetMantExp(exact, exp).Float64(); aggregate.RoundFixed(w.Hi, w.Lo, exp) != want {
+			t.Fatalf("got %g, want %g", aggregate.RoundFixed(w.Hi, w.Lo, exp), want)
 		}
-	}
-
-	if a, b := stateBytes(t, spec, whole, groups), stateBytes(t, spec, single, groups); !bytes.Equal(a, b) {
-		t.Fatalf("by batch %x\nby row %x", a, b)
-	}
+	})
 }
 
 func stateBytes(t *rapid.T, spec aggregate.Spec, st accum.State, groups int) []byte {

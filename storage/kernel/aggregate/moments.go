@@ -134,8 +134,8 @@ func decodeBoth(sum, squares *wideInts, g int32, b []byte) error {
 	return squares.decode(g, b[n:])
 }
 
-func (m *intMoments) big(g int32) (sum, squares *big.Int, nonFinite bool) {
-	return m.sum.big(g), m.squares.big(g), false
+func (m *intMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
+	return m.sum.big(g), m.squares.big(g), 0, false
 }
 
 // wideMoments are the moments of 128-bit integers, in 192 and 320 bits.
@@ -171,17 +171,16 @@ func (m *wideMoments) encode(dst []byte, g int32) []byte {
 
 func (m *wideMoments) decode(g int32, b []byte) error { return decodeBoth(&m.sum, &m.squares, g, b) }
 
-func (m *wideMoments) big(g int32) (sum, squares *big.Int, nonFinite bool) {
-	return m.sum.big(g), m.squares.big(g), false
+func (m *wideMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
+	return m.sum.big(g), m.squares.big(g), 0, false
 }
 
-// floatMoments are the moments of doubles. A square is added as its rounded value plus its rounding error (from a fused
-// multiply-add), which is exact within the range of doubles. Squares below 2^-1022 lose the error, but do so in any row
-// order.
+// floatMoments are the moments of doubles. Squares are exact within the range of doubles. Those below 2^-1022 lose
+// their rounding error, but do so in any row order.
 type floatMoments struct {
 	in           accum.Loader[float64]
-	sum, squares exactSums
-	fixed        fixedPointSums
+	sum, squares doubleSums
+	groups       []int32
 }
 
 func (m *floatMoments) grow(n int)   { m.sum.grow(n); m.squares.grow(n) }
@@ -189,31 +188,15 @@ func (m *floatMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() 
 
 func (m *floatMoments) update(r *accum.Rows, v *batch.Vector, n []int64) {
 	f := m.in.Load(r, v)
-	if m.fixed.tryStart(f.Values, len(n)) {
-		m.fixed.accumulate(&m.sum, &m.squares, f, n)
-		return
-	}
-
-	m.sum.reserve(len(f.Values))
-	m.squares.reserve(2 * len(f.Values))
-	run := 0
-	rows := accum.Rows{Len: len(f.Values), Groups: f.Groups, Runs: f.Runs}
-	for i, x := range f.Values {
-		g := rows.Group(i, &run)
-		m.sum.add(g, x)
-		square := x * x
-		m.squares.add(g, square)
-		if !math.IsInf(square, 0) {
-			m.squares.add(g, math.FMA(x, x, -square))
-		}
-		n[g]++
-	}
+	groups := rowGroups(f, n, &m.groups)
+	m.sum.add(f.Values, groups)
+	m.squares.addProducts(f.Values, f.Values, groups, ordinaryFactors(f.Values))
 }
 
 func (m *floatMoments) absorb(g int32, other moments, og int32) {
 	o := other.(*floatMoments)
-	m.sum.merge(g, &o.sum, og)
-	m.squares.merge(g, &o.squares, og)
+	m.sum.absorb(g, &o.sum, og)
+	m.squares.absorb(g, &o.squares, og)
 }
 
 func (m *floatMoments) encode(dst []byte, g int32) []byte {
@@ -228,10 +211,12 @@ func (m *floatMoments) decode(g int32, b []byte) error {
 	return err
 }
 
-// big gives the sum in units of 2^-1074 and the squares in units of its square.
-func (m *floatMoments) big(g int32) (sum, squares *big.Int, nonFinite bool) {
-	squares = m.squares.big(g)
-	return m.sum.big(g), squares.Lsh(squares, 1074), m.sum.nonFinite[g]|m.squares.nonFinite[g] != 0
+func (m *floatMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
+	var sums [2]longSum
+	m.sum.load(&sums[0], g)
+	m.squares.load(&sums[1], g)
+	ints, exp := scaleSums(sums[:], []int{1, 2})
+	return ints[0], ints[1], exp, sums[0].nonFinite|sums[1].nonFinite != 0
 }
 
 // moments are the exact sum and sum of squares per group.
@@ -243,6 +228,6 @@ type moments interface {
 	absorb(g int32, other moments, og int32)
 	encode(dst []byte, g int32) []byte
 	decode(g int32, b []byte) error
-	// big returns both moments as unscaled integers, and whether a NaN or infinity was seen.
-	big(g int32) (sum, squares *big.Int, odd bool)
+	// big returns both moments as integers in units of 2^exp and its square, and whether a NaN or infinity was seen.
+	big(g int32) (sum, squares *big.Int, exp int, nonFinite bool)
 }

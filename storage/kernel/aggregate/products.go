@@ -2,9 +2,9 @@ package aggregate
 
 import (
 	"math"
-	"math/big"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -16,11 +16,11 @@ type products struct {
 	spec  Spec
 	n     []int64
 	terms []term
-	sums  []exactSums // one per term
+	sums  []doubleSums // one per term
 
-	xs, ys []float64 // the non-NULL rows of the current batch
+	x, y   accum.Loader[float64]
+	valid  []byte
 	groups []int32
-	fixed  fixedPointPairs
 }
 
 // productAdds is the maximum number of additions to one sum per row.
@@ -28,6 +28,8 @@ const productAdds = 6
 
 // term is a monomial to be summed, given by its powers of x and y.
 type term struct{ x, y int }
+
+func (t term) degree() int { return t.x + t.y }
 
 // termsOf lists the sums that a function needs; the names of its arguments are y and x, as in SQL's REGR_SLOPE(y, x).
 func termsOf(name string) []term {
@@ -56,9 +58,10 @@ func termsOf(name string) []term {
 
 func newProducts(s Spec) (accum.State, []schema.Type) {
 	p := &products{spec: s, terms: termsOf(s.Name)}
-	p.sums = make([]exactSums, len(p.terms))
+	p.x.Payload, p.y.Payload = accum.Float64s, accum.Float64s
 	types := []schema.Type{schema.TypeInt64}
-	for range p.terms {
+	for _, t := range p.terms {
+		p.sums = append(p.sums, doubleSums{products: t.degree() == 2})
 		types = append(types, schema.TypeBinary)
 	}
 	return p, types
@@ -72,7 +75,7 @@ func (p *products) Grow(n int) {
 }
 
 func (p *products) Bytes() int64 {
-	n := int64(8*(cap(p.n)+cap(p.xs)+cap(p.ys)) + 4*cap(p.groups))
+	n := int64(8*cap(p.n)+4*cap(p.groups)) + p.x.Bytes() + p.y.Bytes()
 	for i := range p.sums {
 		n += p.sums[i].bytes()
 	}
@@ -80,82 +83,67 @@ func (p *products) Bytes() int64 {
 }
 
 func (p *products) Update(r *accum.Rows, args []*batch.Vector) error {
-	p.gather(r, args, nil)
-	if len(args) == 2 && p.fixed.tryStart(p.xs, p.ys, len(p.n)) {
-		p.addFixedPoint()
-		return nil
+	x, y := p.shareNulls(args[len(args)-1], args[0])
+	f := p.x.Load(r, x)
+	xs, ys, groups := f.Values, p.y.Load(r, y).Values, rowGroups(f, p.n, &p.groups)
+	ordinary := ordinaryFactors(xs) && ordinaryFactors(ys)
+	for i, t := range p.terms {
+		a, b := xs, ys
+		if t.x == 0 {
+			a = ys
+		} else if t.y == 0 {
+			b = xs
+		}
+
+		switch sum := &p.sums[i]; t.degree() {
+		case 1:
+			sum.add(a, groups)
+		case 2:
+			sum.addProducts(a, b, groups, ordinary)
+		default:
+			sum.rest.reserve(productAdds * len(xs))
+			for k := range xs {
+				t.add(&sum.rest, groups[k], xs[k], ys[k], 1)
+			}
+		}
 	}
-	p.addRows(productAdds, func(int) uint64 { return 1 })
 	return nil
+}
+
+// shareNulls returns both columns with NULL wherever either has one.
+func (p *products) shareNulls(x, y *batch.Vector) (_, _ *batch.Vector) {
+	if x == y || x.Valid == nil && y.Valid == nil {
+		return x, y
+	}
+	a, b := *x.Flatten(), *y.Flatten()
+	if a.Valid != nil || b.Valid != nil {
+		p.valid = kernel.MergeValid(p.valid, a.Valid, b.Valid)
+		a.Valid, b.Valid = p.valid, p.valid
+	}
+	return &a, &b
 }
 
 // UpdateWeighted implements accum.Weighted.
 func (p *products) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
 	wayWeightedProducts.Hit()
-	var rowWeights []int64
-	p.gather(r, args, func(row int) { rowWeights = append(rowWeights, weights[row]) })
-	p.addRows(productAdds*maxWeightAdds, func(i int) uint64 { return uint64(rowWeights[i]) })
-	return nil
-}
-
-// gather makes the columns dense, without the rows that have a NULL.
-func (p *products) gather(r *accum.Rows, args []*batch.Vector, visit func(row int)) {
-	p.xs = p.xs[:0]
-	p.ys = p.ys[:0]
-	p.groups = p.groups[:0]
-	xs, ys := args[len(args)-1], args[0]
-	r.Each(xs, func(row int, g int32) {
-		if ys.IsNull(row) {
-			return
-		}
-		p.xs = append(p.xs, xs.Float64(row))
-		p.ys = append(p.ys, ys.Float64(row))
-		p.groups = append(p.groups, g)
-		if visit != nil {
-			visit(row)
+	x, y := p.shareNulls(args[len(args)-1], args[0])
+	r.Each(x, func(row int, g int32) {
+		p.n[g] += weights[row]
+		for i, t := range p.terms {
+			p.sums[i].rest.reserve(productAdds * maxWeightAdds)
+			t.add(&p.sums[i].rest, g, x.Float64(row), y.Float64(row), uint64(weights[row]))
 		}
 	})
-}
-
-func (p *products) addRows(addsPerRow int, weight func(i int) uint64) {
-	for i, t := range p.terms {
-		p.sums[i].reserve(addsPerRow * len(p.xs))
-		for k, g := range p.groups {
-			t.add(&p.sums[i], g, p.xs[k], p.ys[k], weight(k))
-		}
-	}
-	for k, g := range p.groups {
-		p.n[g] += int64(weight(k))
-	}
-}
-
-// addFixedPoint sums the batch by group, and then adds each group to the superaccumulators.
-func (p *products) addFixedPoint() {
-	wayPairWords.Hit()
-	for k, g := range p.groups {
-		p.fixed.add(&p.fixed.records[g], p.xs[k], p.ys[k])
-	}
-
-	for g := range p.fixed.records {
-		r := &p.fixed.records[g]
-		if r.n == 0 {
-			continue
-		}
-		p.n[g] += r.n
-		for i, t := range p.terms {
-			sum, bit := p.fixed.termSum(r, t)
-			p.sums[i].addWords(int32(g), sum, bit)
-		}
-	}
+	return nil
 }
 
 // add adds the term of one row. A product is split into a double and its rounding error, which is exact barring
 // underflow.
-func (t term) add(e *exactSums, g int32, x, y float64, w uint64) {
+func (t term) add(e *superaccumulators, g int32, x, y float64, w uint64) {
 	if t.x == 0 {
 		x = y
 	}
-	switch t.x + t.y {
+	switch t.degree() {
 	case 1:
 		e.addWeighted(g, x, w)
 	case 2:
@@ -187,7 +175,7 @@ func (p *products) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*products)
 	for i, g := range from {
 		for k := range p.sums {
-			p.sums[k].merge(to[i], &o.sums[k], g)
+			p.sums[k].absorb(to[i], &o.sums[k], g)
 		}
 		p.n[to[i]] += o.n[g]
 	}
@@ -219,6 +207,7 @@ func (p *products) Merge(r *accum.Rows, state []*batch.Vector) error {
 }
 
 func (p *products) Result(out *batch.Builder, groups []int32) error {
+	sums, degrees := make([]longSum, len(p.terms)), make([]int, len(p.terms))
 	for _, g := range groups {
 		if p.spec.Name == "regr_count" {
 			out.Int64(p.n[g])
@@ -226,11 +215,10 @@ func (p *products) Result(out *batch.Builder, groups []int32) error {
 		}
 
 		nonFinite := false
-		sums := make([]*big.Int, len(p.sums))
+		clear(sums)
 		for i, t := range p.terms {
-			nonFinite = nonFinite || p.sums[i].nonFinite[g] != 0
-			sums[i] = p.sums[i].big(g)
-			sums[i].Lsh(sums[i], uint(1074*(t.x+t.y-1))) // in units of 2^-1074 to the power of the term
+			p.sums[i].load(&sums[i], g)
+			nonFinite, degrees[i] = nonFinite || sums[i].nonFinite != 0, t.degree()
 		}
 
 		switch {
@@ -239,7 +227,7 @@ func (p *products) Result(out *batch.Builder, groups []int32) error {
 		case nonFinite:
 			out.Float64(math.NaN())
 		default:
-			if v, ok := p.statistic(p.n[g], sums); ok {
+			if v, ok := p.statistic(p.n[g], sums, degrees); ok {
 				out.Float64(v + 0) // no -0
 			} else {
 				out.Null()
@@ -249,9 +237,10 @@ func (p *products) Result(out *batch.Builder, groups []int32) error {
 	return nil
 }
 
-func (p *products) statistic(n int64, sums []*big.Int) (float64, bool) {
+func (p *products) statistic(n int64, sums []longSum, degrees []int) (float64, bool) {
+	ints, exp := scaleSums(sums, degrees)
 	if p.spec.Name == "skewness" || p.spec.Name == "kurtosis" {
-		return shapeStatistic(n, sums)
+		return shapeStatistic(n, ints)
 	}
-	return pairStatistic(p.spec.Name, n, sums)
+	return pairStatistic(p.spec.Name, n, ints, exp)
 }

@@ -5,9 +5,6 @@ import (
 	"math/big"
 )
 
-// unit2 is the power of two that scales sums of products of two doubles.
-const unit2 = -2 * 1074
-
 func mulBig(a, b *big.Int) *big.Int { return new(big.Int).Mul(a, b) }
 
 // deviation is n times the sum of the products of deviations from the mean: n*ab - a*b.
@@ -16,28 +13,29 @@ func deviation(n, ab, a, b *big.Int) *big.Int {
 	return d.Sub(d, mulBig(a, b))
 }
 
-// pairStatistic computes a function of pairs from its sums, which are in the order of termsOf. False means NULL.
-func pairStatistic(name string, count int64, sums []*big.Int) (float64, bool) {
+// pairStatistic computes a function of pairs from its sums, which are in the order of termsOf and scaled by
+// scaleSums. False means NULL.
+func pairStatistic(name string, count int64, sums []*big.Int, exp int) (float64, bool) {
 	n := big.NewInt(count)
 	switch name {
 	case "regr_avgx", "regr_avgy":
-		return quotient(sums[0], n, -1074), true
+		return quotient(sums[0], n, exp), true
 	case "regr_sxx", "regr_syy":
-		return quotient(deviation(n, sums[1], sums[0], sums[0]), n, unit2), true
+		return quotient(deviation(n, sums[1], sums[0], sums[0]), n, 2*exp), true
 	}
 
 	x, y := sums[0], sums[1]
 	xy := deviation(n, sums[2], x, y)
 	switch name {
 	case "regr_sxy":
-		return quotient(xy, n, unit2), true
+		return quotient(xy, n, 2*exp), true
 	case "covar_pop":
-		return quotient(xy, mulBig(n, n), unit2), true
+		return quotient(xy, mulBig(n, n), 2*exp), true
 	case "covar_samp":
 		if count == 1 {
 			return 0, false
 		}
-		return quotient(xy, mulBig(n, big.NewInt(count-1)), unit2), true
+		return quotient(xy, mulBig(n, big.NewInt(count-1)), 2*exp), true
 	}
 
 	xx := deviation(n, sums[3], x, x)
@@ -48,7 +46,7 @@ func pairStatistic(name string, count int64, sums []*big.Int) (float64, bool) {
 		return quotient(xy, xx, 0), true
 	case name == "regr_intercept":
 		num := mulBig(y, sums[3])
-		return quotient(num.Sub(num, mulBig(x, sums[2])), xx, -1074), true
+		return quotient(num.Sub(num, mulBig(x, sums[2])), xx, exp), true
 	}
 
 	yy := deviation(n, sums[4], y, y)

@@ -1,8 +1,6 @@
 package aggregate
 
 import (
-	"math"
-
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
@@ -12,37 +10,25 @@ import (
 type floatSum struct {
 	in  accum.Loader[float64]
 	avg bool
-	sum exactSums
+	sum doubleSums
 	n   []int64
-
-	fixed fixedPointSums
 }
 
-func (s *floatSum) Grow(n int)   { s.sum.grow(n); s.n = accum.Grow(s.n, n) }
-func (s *floatSum) Bytes() int64 { return s.sum.bytes() + int64(8*cap(s.n)) + s.in.Bytes() }
+func (s *floatSum) Grow(n int) { s.sum.grow(n); s.n = accum.Grow(s.n, n) }
+func (s *floatSum) Bytes() int64 {
+	return s.sum.bytes() + int64(8*cap(s.n)) + s.in.Bytes()
+}
 
 func (s *floatSum) Update(r *accum.Rows, args []*batch.Vector) error {
 	f := s.in.Load(r, args[0])
-	if s.fixed.tryStart(f.Values, len(s.n)) {
-		s.fixed.accumulate(&s.sum, nil, f, s.n)
-		return nil
-	}
-
-	wayFloatWordsLeft.HitIf(s.fixed.records != nil && len(f.Values) > 0)
-	s.sum.reserve(len(f.Values))
 	if f.Groups != nil {
-		for i, x := range f.Values {
-			s.sum.add(f.Groups[i], x)
-			s.n[f.Groups[i]]++
-		}
+		s.sum.add(f.Values, rowGroups(f, s.n, nil))
 		return nil
 	}
 
 	from := int32(0)
 	for _, run := range f.Runs {
-		for _, x := range f.Values[from:run.End] {
-			s.sum.add(run.Group, x)
-		}
+		s.sum.addRun(f.Values[from:run.End], run.Group)
 		s.n[run.Group] += int64(run.End - from)
 		from = run.End
 	}
@@ -63,7 +49,7 @@ func (s *floatSum) Merge(r *accum.Rows, state []*batch.Vector) error {
 func (s *floatSum) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*floatSum)
 	for i, g := range from {
-		s.sum.merge(to[i], &o.sum, g)
+		s.sum.absorb(to[i], &o.sum, g)
 		s.n[to[i]] += o.n[g]
 	}
 	return nil
@@ -85,8 +71,8 @@ func (s *floatSum) Result(out *batch.Builder, groups []int32) error {
 			continue
 		}
 
-		x := s.sum.float(g)
-		if math.IsInf(x, 0) && s.sum.nonFinite[g] == 0 {
+		x, overflow := s.sum.float(g)
+		if overflow {
 			e := errs.New(errs.Meaning, "out-of-range", "a sum of DOUBLE is larger than a DOUBLE can hold")
 			e.MySQL = 1690
 			return e

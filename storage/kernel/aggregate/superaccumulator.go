@@ -1,9 +1,7 @@
 package aggregate
 
 import (
-	"encoding/binary"
 	"math"
-	"math/big"
 	"math/bits"
 
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
@@ -23,8 +21,8 @@ const (
 
 type digitsFull [fullDigits]int64
 
-// exactSums holds one superaccumulator per group.
-type exactSums struct {
+// superaccumulators holds one superaccumulator per group. It grows when a group is first used.
+type superaccumulators struct {
 	window    []int64 // windowDigits per group
 	base      []int8  // lowest digit of the window, plus one; 0 when the group is empty
 	full      map[int32]*digitsFull
@@ -32,24 +30,24 @@ type exactSums struct {
 	adds      int64
 }
 
-// The flags in exactSums.nonFinite.
-const (
-	flagPosInf = 1 << iota
-	flagNegInf
-	flagNaN
-)
-
-func (e *exactSums) grow(n int) {
-	e.window = accum.Grow(e.window, n*windowDigits)
-	e.base = accum.Grow(e.base, n)
+func (e *superaccumulators) ensure(g int32) {
+	if int(g) >= len(e.base) {
+		e.window = accum.Grow(e.window, (int(g)+1)*windowDigits)
+		e.base = accum.Grow(e.base, int(g)+1)
+	}
 }
 
-func (e *exactSums) bytes() int64 {
+// holds reports whether anything was added to group g.
+func (e *superaccumulators) holds(g int32) bool {
+	return int(g) < len(e.base) && (e.base[g] != 0 || e.full[g] != nil) || e.nonFinite != nil && e.nonFinite[g] != 0
+}
+
+func (e *superaccumulators) bytes() int64 {
 	return int64(8*cap(e.window)+cap(e.base)) + int64(len(e.full))*(8*fullDigits+16) + int64(len(e.nonFinite)*8)
 }
 
 // add adds x to group g.
-func (e *exactSums) add(g int32, x float64) {
+func (e *superaccumulators) add(g int32, x float64) {
 	b := math.Float64bits(x)
 	exp := int(b>>52) & 0x7ff
 	m := b & (1<<52 - 1)
@@ -75,7 +73,8 @@ func (e *exactSums) add(g int32, x float64) {
 }
 
 // digitsAt returns three digits of group g, starting at digit.
-func (e *exactSums) digitsAt(g int32, digit int) []int64 {
+func (e *superaccumulators) digitsAt(g int32, digit int) []int64 {
+	e.ensure(g)
 	at := digit + 1 - int(e.base[g])
 	if e.base[g] != 0 && uint(at) <= windowDigits-3 {
 		return e.window[int(g)*windowDigits+at:][:3:3]
@@ -83,7 +82,7 @@ func (e *exactSums) digitsAt(g int32, digit int) []int64 {
 	return e.widen(g, digit)
 }
 
-func (e *exactSums) widen(g int32, digit int) []int64 {
+func (e *superaccumulators) widen(g int32, digit int) []int64 {
 	if e.base[g] == 0 {
 		e.base[g] = int8(max(digit-1, 0)) + 1
 		at := digit + 1 - int(e.base[g])
@@ -93,7 +92,7 @@ func (e *exactSums) widen(g int32, digit int) []int64 {
 }
 
 // fullWidth returns the full accumulator of a group, creating it if necessary. The window remains in use too.
-func (e *exactSums) fullWidth(g int32) *digitsFull {
+func (e *superaccumulators) fullWidth(g int32) *digitsFull {
 	d := e.full[g]
 	if d == nil {
 		if e.full == nil {
@@ -105,7 +104,7 @@ func (e *exactSums) fullWidth(g int32) *digitsFull {
 	return d
 }
 
-func (e *exactSums) addNonFinite(g int32, x float64) {
+func (e *superaccumulators) addNonFinite(g int32, x float64) {
 	bit := byte(flagNaN)
 	if x > 0 {
 		bit = flagPosInf
@@ -115,7 +114,7 @@ func (e *exactSums) addNonFinite(g int32, x float64) {
 	e.setFlags(g, bit)
 }
 
-func (e *exactSums) setFlags(g int32, nonFinite byte) {
+func (e *superaccumulators) setFlags(g int32, nonFinite byte) {
 	if nonFinite == 0 {
 		return
 	}
@@ -126,63 +125,51 @@ func (e *exactSums) setFlags(g int32, nonFinite byte) {
 }
 
 // reserve prepares for n additions, propagating carries if a digit could otherwise overflow.
-func (e *exactSums) reserve(n int) {
+func (e *superaccumulators) reserve(n int) {
 	if e.adds += int64(n); e.adds < maxAdds {
 		return
 	}
 
-	e.adds = int64(n)
-	for g := range e.base {
-		if e.base[g] == 0 {
-			continue
-		}
-		d := e.normalized(int32(g))
-		clear(e.window[g*windowDigits:][:windowDigits])
-		if d != (digitsFull{}) {
-			*e.fullWidth(int32(g)) = d
+	e.adds = 0
+	defer func() { e.adds = int64(n) + 1 }()
+	for g := range int32(len(e.base)) {
+		var sum longSum
+		e.addTo(&sum, g)
+		sum.normalize()
+		clear(e.window[int(g)*windowDigits:][:windowDigits])
+		delete(e.full, g)
+		e.addSum(g, &sum)
+	}
+}
+
+// addTo adds a group to sum.
+func (e *superaccumulators) addTo(sum *longSum, g int32) {
+	if !e.holds(g) {
+		return
+	}
+	if sum.nonFinite |= e.nonFinite[g]; int(g) >= len(e.base) {
+		return
+	}
+	for i, v := range e.window[int(g)*windowDigits:][:windowDigits] {
+		sum.addDigit(int(e.base[g])-1+i, v)
+	}
+	if d := e.full[g]; d != nil {
+		for i, v := range d {
+			sum.addDigit(i, v)
 		}
 	}
 }
 
-// normalized returns a group's sum with carries propagated. All digits are below 2^32; only the last is signed.
-func (e *exactSums) normalized(g int32) digitsFull {
-	var d digitsFull
-	if w := e.full[g]; w != nil {
-		d = *w
-	}
-	if e.base[g] != 0 {
-		for i, v := range e.window[int(g)*windowDigits:][:windowDigits] {
-			if v != 0 {
-				d[int(e.base[g])-1+i] += v
-			}
-		}
-	}
-
-	for i := range fullDigits - 1 {
-		d[i+1] += d[i] >> 32
-		d[i] &= math.MaxUint32
-	}
-	return d
-}
-
-// merge adds the group og of another accumulator.
-func (e *exactSums) merge(g int32, o *exactSums, og int32) {
-	e.setFlags(g, o.nonFinite[og])
-	d := o.normalized(og)
-	neg := d.absolute()
-	e.addDigits(g, &d, neg)
-}
-
-// addDigits adds or subtracts a magnitude, within the group's window where it fits.
-func (e *exactSums) addDigits(g int32, d *digitsFull, neg bool) {
-	lo, hi := d.span()
-	if lo == hi {
+// addSum adds a normalized sum, within the group's window where it fits.
+func (e *superaccumulators) addSum(g int32, sum *longSum) {
+	e.setFlags(g, sum.nonFinite)
+	if sum.lo == sum.hi {
 		return
 	}
 	e.reserve(1)
-	to := e.digitRange(g, lo, hi)
-	for i, v := range d[lo:hi] {
-		if neg {
+	to := e.digitRange(g, sum.lo, sum.hi)
+	for i, v := range sum.d[sum.lo:sum.hi] {
+		if sum.negative {
 			v = -v
 		}
 		to[i] += v
@@ -190,7 +177,8 @@ func (e *exactSums) addDigits(g int32, d *digitsFull, neg bool) {
 }
 
 // digitRange returns digits lo to hi of group g.
-func (e *exactSums) digitRange(g int32, lo, hi int) []int64 {
+func (e *superaccumulators) digitRange(g int32, lo, hi int) []int64 {
+	e.ensure(g)
 	if e.base[g] == 0 && hi-lo <= windowDigits-1 {
 		e.base[g] = int8(max(lo-1, 0)) + 1
 	}
@@ -201,159 +189,11 @@ func (e *exactSums) digitRange(g int32, lo, hi int) []int64 {
 	return e.fullWidth(g)[lo:hi]
 }
 
-// span returns the range of digits that are not zero.
-func (d *digitsFull) span() (lo, hi int) {
-	lo, hi = 0, fullDigits
-	for lo < hi && d[lo] == 0 {
-		lo++
-	}
-	for hi > lo && d[hi-1] == 0 {
-		hi--
-	}
-	return lo, hi
-}
-
-// absolute makes d a magnitude and reports whether it was negative.
-func (d *digitsFull) absolute() bool {
-	neg := d[fullDigits-1] < 0
-	if neg {
-		d.negate()
-	}
-	return neg
-}
-
-// float rounds the sum to the nearest double, once.
-func (e *exactSums) float(g int32) float64 {
-	switch nonFinite := e.nonFinite[g]; {
-	case nonFinite&flagNaN != 0 || nonFinite == flagPosInf|flagNegInf:
-		return math.NaN()
-	case nonFinite == flagPosInf:
-		return math.Inf(1)
-	case nonFinite == flagNegInf:
-		return math.Inf(-1)
-	}
-	d := e.normalized(g)
-	return d.round()
-}
-
-func (d *digitsFull) round() float64 {
-	neg := d.absolute()
-	top := fullDigits - 1
-	for top >= 0 && d[top] == 0 {
-		top--
-	}
-
-	if top < 0 {
-		return 0
-	}
-
-	f := d.magnitude(top)
-	if neg {
-		return -f
-	}
-	return f
-}
-
-// magnitude rounds a positive number whose highest digit is top: 64 leading bits with a sticky bit decide, since the
-// conversion of a uint64 rounds to nearest even.
-func (d *digitsFull) magnitude(top int) float64 {
-	digit := func(i int) uint64 {
-		if i < 0 {
-			return 0
-		}
-		return uint64(d[i])
-	}
-	high := bits.Len64(digit(top)) // 1 to 32
-	lead := digit(top)<<(64-uint(high)) | digit(top-1)<<(32-uint(high)) | digit(top-2)>>uint(high)
-	rest := digit(top-2) & (1<<uint(high) - 1)
-	for i := top - 3; i >= 0 && rest == 0; i-- {
-		rest = digit(i)
-	}
-
-	bit := top*32 + high - 1 // position of the leading bit above 2^-1074
-	if bit < 53 {
-		return math.Float64frombits(lead >> uint(63-bit))
-	}
-	if rest != 0 {
-		lead |= 1
-	}
-	return math.Ldexp(float64(lead), bit-63-1074)
-}
-
-func (d *digitsFull) negate() {
-	carry := int64(0)
-	for i := range fullDigits {
-		v := -d[i] + carry
-		if i < fullDigits-1 {
-			carry = v >> 32
-			v &= math.MaxUint32
-		}
-		d[i] = v
-	}
-}
-
-// big returns the sum in units of 2^-1074.
-func (e *exactSums) big(g int32) *big.Int {
-	d := e.normalized(g)
-	out, digit := new(big.Int), new(big.Int)
-	for i := fullDigits - 1; i >= 0; i-- {
-		out.Lsh(out, 32).Add(out, digit.SetInt64(d[i]))
-	}
-	return out
-}
-
-// flagNegative is the sign bit in the encoded form.
-const flagNegative = 8
-
-// encode appends version, a byte of flags, the index of the lowest nonzero digit, the number of digits, and
-// the digits of the magnitude, 32 bits each, little-endian. Zero digits at either end are left out, so equal sums have
-// equal bytes.
-func (e *exactSums) encode(dst []byte, g int32) []byte {
-	d := e.normalized(g)
-	nonFinite := e.nonFinite[g]
-	if d.absolute() {
-		nonFinite |= flagNegative
-	}
-
-	lo, hi := d.span()
-	if lo == hi {
-		lo, hi = 0, 0
-	}
-
-	dst = append(dst, accum.StateVersion, nonFinite, byte(lo), byte(hi-lo))
-	for _, v := range d[lo:hi] {
-		dst = binary.LittleEndian.AppendUint32(dst, uint32(v))
-	}
-	return dst
-}
-
-// decode adds an encoded sum and returns the bytes after it.
-func (e *exactSums) decode(g int32, b []byte) ([]byte, error) {
-	if len(b) < 4 || b[0] != accum.StateVersion || b[1] > 15 {
-		return nil, accum.CorruptState("double sum")
-	}
-
-	nonFinite, lo, n := b[1], int(b[2]), int(b[3])
-	b = b[4:]
-	if lo+n > fullDigits-2 || len(b) < 4*n {
-		return nil, accum.CorruptState("double sum")
-	}
-
-	var d digitsFull
-	for i := range n {
-		d[lo+i] = int64(binary.LittleEndian.Uint32(b[4*i:]))
-	}
-
-	e.setFlags(g, nonFinite&^flagNegative)
-	e.addDigits(g, &d, nonFinite&flagNegative != 0)
-	return b[4*n:], nil
-}
-
 // maxWeightAdds bounds the additions of one addWeighted, except for values near overflow.
 const maxWeightAdds = 64
 
 // addWeighted adds x*n exactly, as one shifted copy of x per bit of n.
-func (e *exactSums) addWeighted(g int32, x float64, n uint64) {
+func (e *superaccumulators) addWeighted(g int32, x float64, n uint64) {
 	for n != 0 {
 		k := bits.TrailingZeros64(n)
 		n &= n - 1
@@ -369,8 +209,8 @@ func (e *exactSums) addWeighted(g int32, x float64, n uint64) {
 	}
 }
 
-func (e *exactSums) addProduct(g int32, a, b float64, w uint64) {
-	p := a * b
+func (e *superaccumulators) addProduct(g int32, a, b float64, w uint64) {
+	p := float64(a * b)
 	e.addWeighted(g, p, w)
 	if !math.IsInf(p, 0) {
 		e.addWeighted(g, math.FMA(a, b, -p), w)

@@ -23,7 +23,7 @@ func newVariance(s Spec) (accum.State, []schema.Type) {
 	st := &variance{spec: s}
 	switch s.Args[0].Class() {
 	case schema.ClassFloat64:
-		st.moments = &floatMoments{in: accum.Loader[float64]{Payload: accum.Float64s}}
+		st.moments = &floatMoments{in: accum.Loader[float64]{Payload: accum.Float64s}, squares: doubleSums{products: true}}
 	case schema.ClassInt128:
 		st.moments = &wideMoments{
 			in:      accum.Loader[decimal.Int128]{Payload: accum.Int128s},
@@ -93,7 +93,7 @@ func (s *variance) Result(out *batch.Builder, groups []int32) error {
 
 // value is (n*squares - sum^2) / (n * (n or n-1)), computed exactly and rounded to a double once.
 func (s *variance) value(g int32, n int64, sample bool) float64 {
-	sum, squares, nonFinite := s.moments.big(g)
+	sum, squares, exp, nonFinite := s.moments.big(g)
 	if nonFinite {
 		return math.NaN()
 	}
@@ -110,15 +110,12 @@ func (s *variance) value(g int32, n int64, sample bool) float64 {
 		den.Mul(count, big.NewInt(n-1))
 	}
 
-	exp := 0
-	if s.spec.Args[0].Class() == schema.ClassFloat64 {
-		exp = -2 * 1074
-	} else {
+	if s.spec.Args[0].Class() != schema.ClassFloat64 {
 		unit := decimal.Pow10(int(s.spec.Args[0].Scale)).Big()
 		den.Mul(den, unit.Mul(unit, unit))
 	}
 
-	v := quotient(num, den, exp)
+	v := quotient(num, den, 2*exp)
 	if strings.HasPrefix(s.spec.Name, "stddev") {
 		v = math.Sqrt(v)
 	}

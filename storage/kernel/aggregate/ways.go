@@ -16,10 +16,8 @@ var (
 	wayFloatWords     = ways.Taken("sum: doubles as integers")
 	wayFloatWordsLeft = ways.LeftEarly("sum: doubles as integers")
 
-	wayFloatSquares = ways.Taken("variance: doubles as integers")
-	wayMomentCodes  = ways.Taken("variance: codes")
-
-	wayPairWords = ways.Taken("covariance: doubles as integers")
+	wayFloatProducts = ways.Taken("variance: products of doubles as integers")
+	wayMomentCodes   = ways.Taken("variance: codes")
 
 	wayExtremeConstant = ways.Taken("min/max: constant")
 	wayExtremeCodes    = ways.Taken("min/max: codes of scattered groups")

@@ -1,7 +1,6 @@
 package aggregate
 
 import (
-	"math"
 	"math/bits"
 	"slices"
 	"strings"
@@ -130,9 +129,9 @@ func mulWide(v decimal.Int128, w uint64) (out [3]uint64) {
 // UpdateWeighted implements accum.Weighted.
 func (s *floatSum) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights []int64) error {
 	wayWeightedFloats.Hit()
-	s.sum.reserve(maxWeightAdds * r.Len)
+	s.sum.rest.reserve(maxWeightAdds * r.Len)
 	r.Each(args[0], func(row int, g int32) {
-		s.sum.addWeighted(g, args[0].Float64(row), uint64(weights[row]))
+		s.sum.rest.addWeighted(g, args[0].Float64(row), uint64(weights[row]))
 		s.n[g] += weights[row]
 	})
 	return nil
@@ -146,8 +145,8 @@ func (s *variance) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights [
 	case *intMoments:
 		r.Each(v, func(row int, g int32) { m.addWeighted(g, v.Int64(row), uint64(weights[row])) })
 	case *floatMoments:
-		m.sum.reserve(maxWeightAdds * r.Len)
-		m.squares.reserve(2 * maxWeightAdds * r.Len)
+		m.sum.rest.reserve(maxWeightAdds * r.Len)
+		m.squares.rest.reserve(2 * maxWeightAdds * r.Len)
 		r.Each(v, func(row int, g int32) { m.addWeighted(g, v.Float64(row), uint64(weights[row])) })
 	default:
 		return accum.CorruptState("weighted variance")
@@ -188,10 +187,6 @@ func mulUnsigned(hi, lo, n uint64) (out [3]uint64) {
 }
 
 func (m *floatMoments) addWeighted(g int32, x float64, n uint64) {
-	m.sum.addWeighted(g, x, n)
-	square := x * x
-	m.squares.addWeighted(g, square, n)
-	if !math.IsInf(square, 0) {
-		m.squares.addWeighted(g, math.FMA(x, x, -square), n)
-	}
+	m.sum.rest.addWeighted(g, x, n)
+	m.squares.rest.addProduct(g, x, x, n)
 }

@@ -33,6 +33,7 @@ func NewBlock(n int, partition, order []*batch.Vector) *Block {
 		markChanges(begins, v, 1)
 	}
 
+	b.Peers = make([]int32, 0, n+1-bytes.Count(begins, []byte{0}))
 	for i := 1; i < n; i++ {
 		if begins[i] == 0 {
 			continue
@@ -48,17 +49,30 @@ func NewBlock(n int, partition, order []*batch.Vector) *Block {
 
 // markChanges sets a bit for every row that differs from the one before it.
 func markChanges(dst []byte, v *batch.Vector, bit byte) {
-	if v.Valid == nil && v.Type.Class() == schema.ClassInt64 {
-		x := v.I[:len(dst)]
-		for i := 1; i < len(x); i++ {
-			if x[i] != x[i-1] {
+	switch v.Type.Class() {
+	case schema.ClassInt64:
+		markChangedNumbers(dst, v.I, v.Valid, bit)
+	case schema.ClassInt128:
+		markChangedNumbers(dst, v.W, v.Valid, bit)
+	case schema.ClassFloat64:
+		markChangedNumbers(dst, v.F, v.Valid, bit)
+	default:
+		for i := 1; i < len(dst); i++ {
+			if dst[i]&bit == 0 && compare(v, i, v, i-1) != 0 {
 				dst[i] |= bit
 			}
 		}
-		return
 	}
+}
+
+func markChangedNumbers[T comparable](dst []byte, values []T, valid []byte, bit byte) {
 	for i := 1; i < len(dst); i++ {
-		if dst[i]&bit == 0 && compare(v, i, v, i-1) != 0 {
+		x, y := values[i], values[i-1]
+		changed := x != y && (x == x || y == y) //nolint:staticcheck // NaNs are peers
+		if valid != nil {
+			changed = valid[i] != valid[i-1] || changed && valid[i] != 0
+		}
+		if changed {
 			dst[i] |= bit
 		}
 	}

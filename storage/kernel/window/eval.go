@@ -44,6 +44,10 @@ func evalAggregate(s *Spec, args []*batch.Vector, f frames, b *Block, stop func(
 			return evalDistinct(s, args[0], f, stop)
 		}
 		return evalSum(s, args[0], f, stop)
+	case (s.Name == "sum" || s.Name == "avg") && args[0].Type.Class() == schema.ClassFloat64 && !distinct:
+		if out := evalDoubleSum(s, args[0], f); out != nil {
+			return out, nil
+		}
 	}
 	return evalWithStates(s, args, f, b, stop)
 }

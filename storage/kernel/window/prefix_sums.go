@@ -1,6 +1,9 @@
 package window
 
 import (
+	"math"
+	"math/bits"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
@@ -78,6 +81,63 @@ func evalSum(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.Ve
 			}
 		}
 	})
+}
+
+// evalDoubleSum is evalSum for doubles, as exact fixed-point integers. It returns nil if they span too many bits.
+func evalDoubleSum(s *Spec, arg *batch.Vector, f frames) *batch.Vector {
+	sums, exp := fixedPrefixSums(arg)
+	if sums == nil {
+		return nil
+	}
+
+	wayDoubleTotal.Hit()
+	before, out := prefixCounts(arg, arg.Len), batch.NewBuilder(s.Result, arg.Len)
+	for i := range arg.Len {
+		sum, count := decimal.Int128{}, int64(0)
+		for _, p := range f {
+			part, _ := sums[p.hi[i]].Sub(sums[p.lo[i]])
+			sum, _ = sum.Add(part)
+			count += before[p.hi[i]] - before[p.lo[i]]
+		}
+		switch x := aggregate.RoundFixed(sum.Hi, sum.Lo, exp); {
+		case count == 0:
+			out.Null()
+		case s.Name == "avg":
+			out.Float64(x / float64(count))
+		default:
+			out.Float64(x)
+		}
+	}
+	return out.Finish()
+}
+
+// fixedPrefixSums returns the sum of the values before each row, then the total, in units of 2^exp.
+func fixedPrefixSums(v *batch.Vector) (sums []decimal.Int128, exp int) {
+	const maxExponent = 2000 // no sum of such doubles overflows
+	lo, hi := maxExponent, 0
+	for i, x := range v.F[:v.Len] {
+		if x != 0 && !v.IsNull(i) {
+			e := int(math.Float64bits(x) >> 52 & 0x7ff)
+			lo, hi = min(lo, e), max(hi, e)
+		}
+	}
+	if lo == 0 || hi > maxExponent || hi-lo > 63 || 53+hi-lo+bits.Len(uint(v.Len)) > 126 {
+		return nil, 0
+	}
+
+	sums = make([]decimal.Int128, v.Len+1)
+	for i, x := range v.F[:v.Len] {
+		sums[i+1] = sums[i]
+		if x != 0 && !v.IsNull(i) {
+			b := math.Float64bits(x)
+			m, shift := int64(b&(1<<52-1)|1<<52), uint(int(b>>52&0x7ff)-lo)
+			if x < 0 {
+				m = -m
+			}
+			sums[i+1], _ = sums[i].Add(decimal.Int128{Hi: m >> (64 - shift), Lo: uint64(m) << shift})
+		}
+	}
+	return sums, lo - 1075
 }
 
 // finishSums computes n results by way of partial states, so that rounding and overflow match the plain aggregate. fill

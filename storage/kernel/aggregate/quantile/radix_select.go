@@ -5,24 +5,27 @@ import (
 	"slices"
 )
 
-// selectSmall is the length below which sorting beats counting.
-const selectSmall = 512
+// The lengths below which sorting beats counting by 11 bits, and by as few as suit the length.
+const (
+	selectSmall = 512
+	selectTiny  = 24
+)
 
 // selectPair returns the k-th smallest element (from 0) and its successor, or the last element twice. It overwrites s.
 //
-// This is a radix select: it counts the elements by the top 11 bits of their range, retains the bucket that contains
+// This is a radix select: it counts the elements by up to 11 top bits of their range, retains the bucket that holds
 // the k-th, and repeats. A million uniform values shrink to about 500 in one pass. It takes linear time on any data,
 // without unpredictable branches.
 func selectPair[E int32 | int64](s []E, k int) (at, after E) {
 	var above E // the smallest element above those still in s
 	known := false
-	for len(s) > selectSmall {
+	for len(s) > selectTiny {
 		lo, hi := valueRange(s)
 		if lo == hi {
 			break
 		}
 
-		shift := uint(max(bits.Len64(uint64(hi)-uint64(lo))-11, 0))
+		shift := uint(max(bits.Len64(uint64(hi)-uint64(lo))-min(bits.Len(uint(len(s))), 11), 0))
 		var counts [1 << 11]int32
 		for _, x := range s {
 			counts[(uint64(x)-uint64(lo))>>shift&(1<<11-1)]++
@@ -42,7 +45,7 @@ func selectPair[E int32 | int64](s []E, k int) (at, after E) {
 		s = filterBucket(s, lo, shift, bucket)
 	}
 
-	if len(s) <= selectSmall {
+	if len(s) <= selectTiny {
 		slices.Sort(s)
 	}
 

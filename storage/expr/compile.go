@@ -252,12 +252,18 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	n := newRowNode(c, args, f.NullRule == NullStrict, withResultChecks(c, row, env))
 	n.stop = env.Stop
 	n.maxTextBytes = batchTextLimit(env)
-	if c.Name == "like" && !env.NoDictionary {
+	switch {
+	case c.Name == "like" && !env.NoDictionary:
 		if like := newLikeNode(c, n); like != nil {
 			return like, nil
 		}
+	case c.Name == "date_trunc":
+		return newTruncNode(c, n, env), nil
+	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Class() == schema.ClassInt64 &&
+		c.Typ.Kind != schema.Uint64:
+		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}, nil
 	}
-	return n, nil
+	return newNumberNode(c, n), nil
 }
 
 // columnNode is an input column.

@@ -78,7 +78,7 @@ func roundRow(c *Call, truncate bool) rowFunc {
 	return func(r *row) error {
 		d := r.i64(1)
 		if t.Kind == schema.Double {
-			r.setFloat(roundDouble(r.f64(0), d, truncate))
+			r.setFloat(doubleRounder(d, truncate)(r.f64(0)))
 			return nil
 		}
 
@@ -108,25 +108,23 @@ func dropDigits(w decimal.Int128, drop int, truncate bool) (decimal.Int128, bool
 	return w.Rescale(drop, 0)
 }
 
-func roundDouble(f float64, d int64, truncate bool) float64 {
-	if d > 308 || math.IsInf(f, 0) || math.IsNaN(f) {
-		return f
-	}
-	if d < -308 {
-		return 0
-	}
-
-	round := math.RoundToEven
+// doubleRounder returns the function that rounds to d decimals.
+func doubleRounder(d int64, truncate bool) func(float64) float64 {
+	round, scale := math.RoundToEven, math.Pow(10, math.Abs(float64(d)))
 	if truncate {
 		round = math.Trunc
 	}
-
-	scale := math.Pow(10, math.Abs(float64(d)))
-	if d < 0 {
-		return round(f/scale) * scale
+	return func(f float64) float64 {
+		switch {
+		case d > 308 || math.IsInf(f, 0) || math.IsNaN(f):
+			return f
+		case d < -308:
+			return 0
+		case d < 0:
+			return round(f/scale) * scale
+		case math.IsInf(f*scale, 0):
+			return f
+		}
+		return round(f*scale) / scale
 	}
-	if x := f * scale; !math.IsInf(x, 0) {
-		return round(x) / scale
-	}
-	return f
 }

@@ -107,7 +107,7 @@ func formatRow(r *row) (err error) {
 	d := int(max(0, min(r.i64(1), maxScale)))
 	var digits []byte
 	if r.typ(0).Kind == schema.Double {
-		digits = strconv.AppendFloat(nil, roundDouble(r.f64(0), int64(d), false), 'f', d, 64)
+		digits = strconv.AppendFloat(nil, doubleRounder(int64(d), false)(r.f64(0)), 'f', d, 64)
 	} else {
 		digits = fixedDigits(r.wide(0), int(r.typ(0).Scale), d)
 	}

@@ -9,14 +9,14 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// arithmeticNode is the fast path for +, - and * over 64-bit operands of one scale (any scales for *), which covers
-// nearly all queries. Everything else falls back to the row node.
+// arithmeticNode is the fast path for +, - and * over exact values that fit 64 bits, which covers nearly all queries.
+// Everything else falls back to the row node.
 type arithmeticNode struct {
 	slow    *rowNode
 	op      byte
 	checked bool // BIGINT can overflow; a DECIMAL result type is always wide enough
 	wide    bool // the result has 128 bits
-	a, b    node
+	a, b    *narrower
 	buf     buffer
 	x, y    []int64
 	ends    []int32 // run ends
@@ -25,20 +25,13 @@ type arithmeticNode struct {
 // newArithmeticNode returns the fastest node that supports the call.
 func newArithmeticNode(c *Call, args []node) node {
 	slow := newRowNode(c, args, true, arithmeticRow(c))
-	if len(args) != 2 || len(c.Name) != 1 || c.Name == "/" || c.Name == "%" {
-		return slow
+	if len(args) != 2 || len(c.Name) != 1 || c.Name == "%" {
+		return newNumberNode(c, slow)
 	}
 
 	ta, tb := c.Operands[0].Type(), c.Operands[1].Type()
 	if ta.Kind == schema.Double {
 		return &doubleNode{slow: slow, op: c.Name[0], a: args[0], b: args[1]}
-	}
-	if n := newProductNode(c, args, slow); n != nil {
-		return n
-	}
-	if ta.Class() != schema.ClassInt64 || tb.Class() != schema.ClassInt64 || c.Typ.Kind == schema.Uint64 ||
-		ta.Kind == schema.Uint64 || tb.Kind == schema.Uint64 {
-		return slow
 	}
 
 	n := &arithmeticNode{
@@ -46,75 +39,55 @@ func newArithmeticNode(c *Call, args []node) node {
 		op:      c.Name[0],
 		checked: c.Typ.Kind == schema.Int64,
 		wide:    c.Typ.Class() == schema.ClassInt128,
-		a:       args[0],
-		b:       args[1],
 	}
-	if c.Name == "*" {
-		if int(ta.Scale)+int(tb.Scale) != int(c.Typ.Scale) {
-			return slow
-		}
-		return n
+	switch {
+	case c.Name == "+" || c.Name == "-":
+		n.a, n.b = newNarrower(ta, c.Typ.Scale), newNarrower(tb, c.Typ.Scale)
+	case c.Name == "*" && int(ta.Scale)+int(tb.Scale) == int(c.Typ.Scale):
+		n.a, n.b = newNarrower(ta, ta.Scale), newNarrower(tb, tb.Scale)
 	}
-
-	if n.a = atScale(args[0], ta, c.Typ.Scale); n.a == nil {
-		return slow
-	}
-	if n.b = atScale(args[1], tb, c.Typ.Scale); n.b == nil {
+	if n.a == nil || n.b == nil || c.Typ.Kind == schema.Uint64 {
 		return slow
 	}
 	return n
 }
 
-// atScale brings a 64-bit operand to a larger scale; nil when 64 bits may not hold it.
-func atScale(arg node, t schema.Type, scale uint8) node {
-	if t.Scale == scale {
-		return arg
-	}
-	p, _ := digitsOf(t)
-	up := int(scale) - int(t.Scale)
-	if up < 0 || p+up > schema.MaxInt64Digits {
-		return nil
-	}
-	return &scaleNode{arg: arg, typ: schema.DecimalType(p+up, int(scale)), factor: decimal.Pow10Int64[up]}
-}
-
 func (n *arithmeticNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	va, err := n.a.eval(b, rows)
+	va, err := n.slow.args[0].eval(b, rows)
 	if err != nil {
 		return nil, err
 	}
 
-	vb, err := n.b.eval(b, rows)
+	vb, err := n.slow.args[1].eval(b, rows)
 	if err != nil {
 		return nil, err
 	}
-	if va.Enc == batch.Const && vb.Enc == batch.Const || va.AllNull() || vb.AllNull() {
-		return n.byRow(b, rows, va, vb)
-	}
-	if out := n.perRun(va, vb, b.Len); out != nil {
+	if out := n.byColumn(va, vb, b.Len); out != nil {
 		return out, nil
 	}
+	return n.slow.evalWith(b, rows, va, vb)
+}
 
-	out := n.buf.reset(n.slow.typ, b.Len)
+// byColumn returns nil if the row node must decide, such as whether a row that overflows is selected and not NULL.
+func (n *arithmeticNode) byColumn(va, vb *batch.Vector, length int) *batch.Vector {
+	if va.Enc == batch.Const && vb.Enc == batch.Const || va.AllNull() || vb.AllNull() {
+		return nil
+	}
+	if va, vb = n.a.narrow(va), n.b.narrow(vb); va == nil || vb == nil {
+		return nil
+	}
+	if out := n.perRun(va, vb, length); out != nil {
+		return out
+	}
+
+	out := n.buf.reset(n.slow.typ, length)
 	if n.wide {
 		n.computeWide(out.W, va, vb)
 	} else if n.compute(out.I, va, vb) && n.checked {
-		// Some row overflowed. The row node decides whether it is a selected, non-NULL row.
-		return n.byRow(b, rows, va, vb)
+		return nil
 	}
 	mergeValid(&n.buf, out, va, vb)
-	return out, nil
-}
-
-// byRow falls back to the row function, which expects the operands before rescaling.
-func (n *arithmeticNode) byRow(b *batch.Batch, rows []int32, va, vb *batch.Vector) (*batch.Vector, error) {
-	if n.a != n.slow.args[0] {
-		va = n.a.(*scaleNode).in
-	}
-	if n.b != n.slow.args[1] {
-		vb = n.b.(*scaleNode).in
-	}
-	return n.slow.evalWith(b, rows, va, vb)
+	return out
 }
 
 func (n *arithmeticNode) compute(dst []int64, va, vb *batch.Vector) (overflow bool) {

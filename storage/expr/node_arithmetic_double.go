@@ -4,15 +4,17 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 )
 
-// doubleNode is + - * over DOUBLE.
+// doubleNode is + - * / over DOUBLE.
 type doubleNode struct {
-	slow *rowNode
-	op   byte
-	a, b node
-	buf  buffer
-	x, y []float64
+	slow    *rowNode
+	op      byte
+	a, b    node
+	buf     buffer
+	x, y    []float64
+	nonZero []byte // of the divisors
 }
 
 func (n *doubleNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
@@ -34,6 +36,9 @@ func (n *doubleNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 		return n.slow.evalWith(b, rows, va, vb)
 	}
 	mergeValid(&n.buf, out, va, vb)
+	if n.op == '/' && !kernel.AllValid(n.nonZero) {
+		out.Valid = kernel.MergeValid(n.nonZero, n.nonZero, out.Valid)
+	}
 	return out, nil
 }
 
@@ -49,15 +54,27 @@ func (n *doubleNode) compute(dst, x, y []float64) bool {
 		for i := range x {
 			dst[i] = x[i] - y[i]
 		}
+	case '/':
+		n.divide(dst, x, y)
 	default:
 		for i := range x {
 			dst[i] = normalizeZero(x[i] * y[i])
 		}
 	}
 
-	var sum float64
+	var special uint64 // the largest exponent carries into the top bit
 	for _, f := range dst[:len(x)] {
-		sum += f * 0 // NaN for infinities and NaN, else 0
+		special |= math.Float64bits(f)&(0x7ff<<52) + 1<<52
 	}
-	return !math.IsNaN(sum)
+	return special>>63 == 0
+}
+
+// divide writes 0 where the divisor is 0.
+func (n *doubleNode) divide(dst, x, y []float64) {
+	n.nonZero = resize(n.nonZero, len(x))
+	for i, d := range y {
+		ok := boolInt(math.Float64bits(d)<<1 != 0)
+		dst[i] = math.Float64frombits(math.Float64bits(normalizeZero(x[i]/d)) & -uint64(ok))
+		n.nonZero[i] = byte(ok)
+	}
 }

@@ -94,17 +94,6 @@ func (n *caseNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 		return nil, err
 	}
 
-	n.branch = resize(n.branch, b.Len)
-	for i := range n.branch {
-		n.branch[i] = -1
-	}
-
-	for k, matched := range n.branchRows {
-		for _, r := range matched {
-			n.branch[r] = int32(k)
-		}
-	}
-
 	if n.labels != nil {
 		return n.labelled(b.Len), nil
 	}
@@ -123,9 +112,11 @@ func (n *caseNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 			return nil, err
 		}
 		n.vecs[k] = expandRuns(v)
-		n.cells[k] = bindCell(n.vecs[k])
 	}
-	return n.assemble(b.Len)
+	if n.typ.Class() == schema.ClassBytes {
+		return n.assembleTexts(b.Len)
+	}
+	return n.assembleNumbers(b.Len), nil
 }
 
 // route decides which rows take which branch.
@@ -162,62 +153,94 @@ func (n *caseNode) labelled(length int) *batch.Vector {
 	*out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: length, Dict: n.labels}
 	n.rowCodes = resize(n.rowCodes, length)
 	out.Codes = n.rowCodes
-	for i, k := range n.branch {
-		code := int32(0)
-		if k >= 0 {
-			code = n.codes[k]
+	clear(out.Codes)
+	for k, matched := range n.branchRows {
+		for _, r := range matched {
+			if code := n.codes[k]; code >= 0 {
+				out.Codes[r] = code
+			} else {
+				n.buf.setNull(out, int(r))
+			}
 		}
-		if code < 0 {
-			code = 0
-			n.buf.setNull(out, i)
-		}
-		out.Codes[i] = code
 	}
 	return out
 }
 
-func (n *caseNode) assemble(length int) (*batch.Vector, error) {
+// assembleNumbers copies one branch at a time into its rows.
+func (n *caseNode) assembleNumbers(length int) *batch.Vector {
 	out := n.buf.reset(n.typ, length)
-	text := n.typ.Class() == schema.ClassBytes
-	if text {
-		out.Off = append(out.Off, 0)
+	for k, v := range n.vecs {
+		if v == nil {
+			continue
+		}
+
+		c, rows := bindCell(v), n.branchRows[k]
+		switch class := n.typ.Class(); {
+		case v.AllNull():
+		case class == schema.ClassInt64:
+			scatter(out.I, c.vec.I, c, rows)
+		case class == schema.ClassInt128:
+			scatter(out.W, c.vec.W, c, rows)
+		default:
+			scatter(out.F, c.vec.F, c, rows)
+		}
+		if v.Valid != nil {
+			if out.Valid == nil {
+				out.Valid = n.buf.allValid(length)
+			}
+			scatter(out.Valid, v.Valid, cell{fixed: c.fixed}, rows)
+		}
+	}
+	return out
+}
+
+// scatter copies the listed rows. c tells how values is indexed.
+func scatter[T any](dst, values []T, c cell, rows []int32) {
+	switch {
+	case c.fixed:
+		x := values[0]
+		for _, r := range rows {
+			dst[r] = x
+		}
+	case c.codes != nil:
+		for _, r := range rows {
+			dst[r] = values[c.codes[r]]
+		}
+	default:
+		for _, r := range rows {
+			dst[r] = values[r]
+		}
+	}
+}
+
+// assembleTexts appends the rows in order.
+func (n *caseNode) assembleTexts(length int) (*batch.Vector, error) {
+	n.branch = resize(n.branch, length)
+	for i := range n.branch {
+		n.branch[i] = -1
+	}
+	for k, v := range n.vecs {
+		if v != nil {
+			n.cells[k] = bindCell(v)
+			scatter(n.branch, []int32{int32(k)}, cell{fixed: true}, n.branchRows[k])
+		}
 	}
 
-	r := row{in: make([]cell, 1), out: out}
+	out := n.buf.reset(n.typ, length)
+	out.Off = append(out.Off, 0)
 	for i, k := range n.branch {
 		if k >= 0 {
-			if n.cells[k].move(i) {
-				r.in[0], r.at = n.cells[k], i
-				r.copyPayload()
+			if c := &n.cells[k]; c.move(i) {
+				out.Data = append(out.Data, c.vec.Data[c.vec.Off[c.k]:c.vec.Off[c.k+1]]...)
 			} else {
 				n.buf.setNull(out, i)
 			}
 		}
-		if text {
-			out.Off = append(out.Off, uint32(len(out.Data)))
-			if len(out.Data) > n.maxTextBytes {
-				return nil, batchTooLarge(n.expr, n.maxTextBytes)
-			}
+		out.Off = append(out.Off, uint32(len(out.Data)))
+		if len(out.Data) > n.maxTextBytes {
+			return nil, batchTooLarge(n.expr, n.maxTextBytes)
 		}
 	}
-
-	if text {
-		n.buf.retainText(out)
-	}
+	n.buf.retainText(out)
 	return out, nil
-}
-
-// copyPayload copies the value of the first argument, known not to be NULL.
-func (r *row) copyPayload() {
-	c := &r.in[0]
-	switch r.out.Type.Class() {
-	case schema.ClassInt64:
-		r.out.I[r.at] = c.vec.I[c.k]
-	case schema.ClassInt128:
-		r.out.W[r.at] = c.vec.W[c.k]
-	case schema.ClassFloat64:
-		r.out.F[r.at] = c.vec.F[c.k]
-	case schema.ClassBytes:
-		r.out.Data = append(r.out.Data, c.vec.Data[c.vec.Off[c.k]:c.vec.Off[c.k+1]]...)
-	}
 }

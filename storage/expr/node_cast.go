@@ -2,7 +2,7 @@ package expr
 
 import (
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -11,14 +11,6 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 	if from.Kind == schema.Null || sameBits(from, c.To) {
 		return &retypeNode{arg: arg, typ: c.To, null: from.Kind == schema.Null}, nil
 	}
-	if from.IsExact() && c.To.Kind == schema.Decimal && from.Class() == schema.ClassInt64 &&
-		from.Kind != schema.Uint64 && c.To.Class() == schema.ClassInt64 &&
-		c.To.Scale >= from.Scale && losslessDecimal(from, c.To) {
-		// Only the scale grows: one multiplication per row.
-		factor := schema.IntValue(schema.TypeInt64, decimal.Pow10Int64[c.To.Scale-from.Scale])
-		return &scaleNode{arg: arg, typ: c.To, factor: factor.I}, nil
-	}
-
 	if from.Kind == schema.Timestamp && c.To.Kind == schema.Date {
 		return newDatePartNode("date", c.To, func(day int64) int64 { return day }, nil, arg, env), nil
 	}
@@ -37,7 +29,7 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 		}), nil
 	}
 
-	return newRowNode(c, []node{arg}, true, func(r *row) error {
+	slow := newRowNode(c, []node{arg}, true, func(r *row) error {
 		if !f(r) && !c.Try {
 			if from.IsNumeric() {
 				return rangeError{c.To}
@@ -45,7 +37,11 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 			return badCast(c.Operand, c.To)
 		}
 		return nil
-	}), nil
+	})
+	if c.To.Kind == schema.Double {
+		return newExactNode(slow, from, from.Scale, nil), nil
+	}
+	return newRescaleNode(slow, from, int(c.To.Scale), kernel.HalfAwayFromZero), nil
 }
 
 // losslessDecimal reports whether every value of an exact type fits a DECIMAL type.
@@ -101,36 +97,4 @@ func (n *retypeNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	n.out = *v
 	n.out.Type = n.typ
 	return &n.out, nil
-}
-
-// scaleNode rescales 64-bit DECIMALs to a larger scale. The result type rules out overflow.
-type scaleNode struct {
-	arg    node
-	typ    schema.Type
-	factor int64
-	buf    buffer
-	x      []int64
-	in     *batch.Vector // latest result of arg
-}
-
-func (n *scaleNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	v, err := n.arg.eval(b, rows)
-	if err != nil {
-		return nil, err
-	}
-
-	n.in = v
-	if v.Enc == batch.Const {
-		if v.IsNull(0) {
-			return constant(schema.NullValue(n.typ), b.Len), nil
-		}
-		return constant(schema.IntValue(n.typ, v.I[0]*n.factor), b.Len), nil
-	}
-
-	out := n.buf.reset(n.typ, b.Len)
-	for i, x := range flatInts(v, &n.x) {
-		out.I[i] = x * n.factor
-	}
-	out.Valid = rowValid(v)
-	return out, nil
 }

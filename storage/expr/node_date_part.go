@@ -48,28 +48,32 @@ func (n *datePartNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 	if err != nil {
 		return nil, err
 	}
+	return n.apply(v, rows), nil
+}
+
+func (n *datePartNode) apply(v *batch.Vector, rows []int32) *batch.Vector {
 	if v.Enc == batch.Const {
 		if v.IsNull(0) {
-			return constant(schema.NullValue(n.typ), b.Len), nil
+			return constant(schema.NullValue(n.typ), v.Len)
 		}
 		out := []int64{0}
 		n.compute(out, n.clocks(v)[:1], v.Type)
-		return constant(schema.IntValue(n.typ, out[0]), b.Len), nil
+		return constant(schema.IntValue(n.typ, out[0]), v.Len)
 	}
 
 	valid := rowValid(v)
 	if !n.plain {
 		if codes, dict := n.codes(n.clocks(v), v.Type, valid, rows); codes != nil {
 			wayDatePartCodes.Hit()
-			n.out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: b.Len, Codes: codes, Dict: dict, Valid: valid}
-			return &n.out, nil
+			n.out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: v.Len, Codes: codes, Dict: dict, Valid: valid}
+			return &n.out
 		}
 	}
 
-	out := n.buf.reset(n.typ, b.Len)
+	out := n.buf.reset(n.typ, v.Len)
 	n.compute(out.I, n.clocks(v), v.Type)
 	out.Valid = valid
-	return out, nil
+	return out
 }
 
 // clocks returns the payloads, instants as wall clocks.
@@ -136,6 +140,50 @@ func timeOfDay(v int64, t schema.Type) int64 {
 		return v - schema.DayOf(v)*timefmt.MicrosPerDay
 	}
 	return 0
+}
+
+// truncNode is DATE_TRUNC to a day or more, computed once per day.
+type truncNode struct {
+	slow       *rowNode
+	byDay      *datePartNode
+	outOfRange bool // a result was NULL, which only slow can return
+}
+
+func newTruncNode(c *Call, slow *rowNode, env *Env) node {
+	u, _ := parseUnit(c.Operands[0].(*Literal).Value.S)
+	if u.one.months == 0 && u.one.days == 0 {
+		return slow
+	}
+	n, zone := &truncNode{slow: slow}, zoneOf(env)
+	n.byDay = newDatePartNode(c.Name, c.Typ, func(day int64) int64 {
+		wall := truncate(day*timefmt.MicrosPerDay, u)
+		switch {
+		case !timefmt.DayInRange(day) || !timefmt.WallInRange(wall):
+			n.outOfRange = true
+			return 0
+		case c.Typ.Kind == schema.Date:
+			return schema.DayOf(wall)
+		}
+		return zone.Instant(wall)
+	}, nil, nil, env)
+	return n
+}
+
+func (n *truncNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	unit, err := n.slow.args[0].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	v, err := n.slow.args[1].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	if !n.outOfRange {
+		if out := n.byDay.apply(v, rows); !n.outOfRange {
+			return out, nil
+		}
+	}
+	return n.slow.evalWith(b, rows, unit, v)
 }
 
 // timestampDiffNode is TIMESTAMPDIFF of two timestamps in a unit of constant length.

@@ -19,6 +19,7 @@ type logicNode struct {
 	got      []int32
 	rest     []int32
 	parts    [2][]int32
+	x        []int64
 }
 
 func newLogicNode(l *Logic, args []node, env *Env) *logicNode {
@@ -94,24 +95,27 @@ func selection(rows []int32, b *batch.Batch) []int32 {
 
 // applyOperand merges an operand's result v, which starts at row first, and returns the rows still undecided.
 func (n *logicNode) applyOperand(out, v *batch.Vector, open []int32, first int32) []int32 {
-	c, decides := bindCell(v), n.decisiveValue()
-	k := 0
+	valid := rowValid(v)
+	if v.AllNull() {
+		valid = make([]byte, v.Len)
+	}
+	if valid != nil && out.Valid == nil {
+		out.Valid = n.buf.allValid(out.Len)
+	}
+
+	// No branch depends on a value.
+	x, undecided, k := flatInts(v, &n.x), 1-n.decisiveValue(), 0
 	for _, r := range open {
-		if !c.move(int(r - first)) {
-			n.buf.setNull(out, int(r))
-			open[k] = r
-			k++
-			continue
+		ok := byte(1)
+		if valid != nil {
+			ok = valid[r-first]
 		}
-		if (c.vec.I[c.k] != 0) == (decides != 0) {
-			out.I[r] = decides
-			if out.Valid != nil {
-				out.Valid[r] = 1
-			}
-			continue
+		decided := byte(int64(boolInt(x[r-first] != 0))^undecided) & ok
+		if out.I[r] = undecided ^ int64(decided); out.Valid != nil {
+			out.Valid[r] = decided | out.Valid[r]&ok
 		}
 		open[k] = r
-		k++
+		k += int(decided ^ 1)
 	}
 	return open[:k]
 }
@@ -125,12 +129,11 @@ func (n *logicNode) inverse(b *batch.Batch, v *batch.Vector) *batch.Vector {
 		return constant(schema.BoolValue(v.I[0] == 0), b.Len)
 	}
 
-	v = expandRuns(v).Flatten()
 	out := n.buf.reset(schema.TypeBoolean, b.Len)
-	for i, x := range v.I[:b.Len] {
+	for i, x := range flatInts(v, &n.x) {
 		out.I[i] = int64(boolInt(x == 0))
 	}
-	out.Valid = v.Valid
+	out.Valid = rowValid(v)
 	return out
 }
 

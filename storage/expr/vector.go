@@ -2,6 +2,7 @@ package expr
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -86,6 +87,15 @@ func flatFloats(v *batch.Vector, scratch *[]float64) []float64 {
 	return *scratch
 }
 
+func flatInt128s(v *batch.Vector, scratch *[]decimal.Int128) []decimal.Int128 {
+	if v.Enc == batch.Flat {
+		return v.W[:v.Len]
+	}
+	*scratch = resize(*scratch, v.Len)
+	decodeInto(*scratch, func(p *batch.Vector) []decimal.Int128 { return p.W }, v)
+	return *scratch
+}
+
 func expandRuns(v *batch.Vector) *batch.Vector {
 	if v.Enc == batch.Runs {
 		return v.Flatten()
@@ -101,11 +111,11 @@ func gather[T any](dst, values []T, codes []int32) {
 
 // cloneVector copies a vector out of its node's scratch memory.
 func cloneVector(v *batch.Vector) *batch.Vector {
-	b := batch.NewBuilder(v.Type, v.Len)
-	for i := range v.Len {
-		b.Row(v, i)
+	out := batch.Concat(v.Type, []batch.Range{{Vector: v.Flatten(), Hi: v.Len}})
+	if kernel.AllValid(out.Valid) {
+		out.Valid = nil
 	}
-	return b.Finish()
+	return out
 }
 
 // copyFirst stores the first value of v, a non-text vector of the same type, in row i.

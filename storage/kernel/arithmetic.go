@@ -115,14 +115,13 @@ func MulWide(dst []decimal.Int128, a, b []int64) {
 	}
 }
 
-// MulWideBy writes a[i]*b[i]. The products are correct only if every a[i] fits in 64 bits, which it reports.
-func MulWideBy(dst, a []decimal.Int128, b []int64) (fits bool) {
-	dst, b = dst[:len(a)], b[:len(a)]
+// Narrow writes 128-bit values as 64-bit ones, and reports whether all fit.
+func Narrow(dst []int64, a []decimal.Int128) (fits bool) {
+	dst = dst[:len(a)]
 	var bad int64
 	for i, x := range a {
 		bad |= x.Hi ^ int64(x.Lo)>>63
-		hi, lo := mul128(int64(x.Lo), b[i])
-		dst[i] = decimal.Int128{Hi: hi, Lo: uint64(lo)}
+		dst[i] = int64(x.Lo)
 	}
 	return bad == 0
 }

@@ -1,0 +1,150 @@
+package expr_test
+
+import (
+	"fmt"
+	"math"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func drawNumberType(t *rapid.T) schema.Type {
+	if rapid.Bool().Draw(t, "decimal") {
+		p := rapid.SampledFrom([]int{3, 9, 18, 19, 30, 38}).Draw(t, "precision")
+		return schema.DecimalType(p, min(p, rapid.SampledFrom([]int{0, 1, 2, 6, 20}).Draw(t, "scale")))
+	}
+	return rapid.SampledFrom([]schema.Type{schema.TypeInt32, schema.TypeInt64, schema.TypeDouble}).Draw(t, "type")
+}
+
+func drawNumber(t *rapid.T, typ schema.Type) schema.Value {
+	v, x := schema.Value{Type: typ}, rapid.OneOf(rapid.Int64Range(-2500, 2500), rapid.Int64()).Draw(t, "x")
+	switch {
+	case x%11 == 5:
+		return schema.NullValue(typ)
+	case typ.Kind == schema.Double:
+		v.F = float64(x) * rapid.SampledFrom([]float64{1, 0.125, 0.001, 1e289}).Draw(t, "unit")
+	case typ.Class() == schema.ClassInt128:
+		v.W = decimal.FromInt64(x)
+	case typ.Kind == schema.Decimal:
+		v.I = x % decimal.Pow10Int64[typ.Precision]
+	case typ.Kind == schema.Int32:
+		v.I = x % math.MaxInt32
+	default:
+		v.I = x
+	}
+	return v
+}
+
+// TestNumbersByColumn compares the column kernels with the row functions, which constants always take.
+func TestNumbersByColumn(t *testing.T) {
+	for _, name := range []string{
+		"cast", "abs", "ceil", "floor", "round", "truncate", "negate", "%", "div", "+", "-", "*", "/", "least",
+	} {
+		t.Run(name, func(t *testing.T) { rapid.Check(t, func(t *rapid.T) { numbersByColumn(t, name) }) })
+	}
+}
+
+func numbersByColumn(t *rapid.T, name string) {
+	x, y := &expr.Column{Typ: drawNumberType(t)}, &expr.Column{Index: 1, Typ: drawNumberType(t)}
+	var e expr.Expr
+	var err error
+	switch name {
+	case "cast":
+		if e = x; x.Typ != y.Typ {
+			e = &expr.Cast{Operand: x, To: y.Typ}
+		}
+	case "abs", "ceil", "floor":
+		e, err = expr.NewCall(name, x)
+	case "negate":
+		e, err = expr.NewCall("-", x)
+	case "round", "truncate":
+		digits := schema.IntValue(schema.TypeInt64, rapid.Int64Range(-20, 8).Draw(t, "digits"))
+		e, err = expr.NewCall(name, x, &expr.Literal{Value: digits})
+	case "%", "div":
+		e, err = expr.NewCall(name, x, &expr.Literal{Value: drawNumber(t, y.Typ)})
+	default:
+		e, err = expr.NewCall(name, x, y)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var rows [][]schema.Value
+	for range 3 {
+		rows = append(rows, []schema.Value{drawNumber(t, x.Typ), drawNumber(t, y.Typ)})
+	}
+	if got, want := byColumnAndByRow(t, e, nil, rows); got != want {
+		t.Fatalf("%s over %v:\nby column %s\nby row    %s", expr.Format(e), rows, got, want)
+	}
+}
+
+// TestTruncByColumn covers a change of clocks at midnight, and a wall clock before the first valid date.
+func TestTruncByColumn(t *testing.T) {
+	zone, err := time.LoadLocation("America/Sao_Paulo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, start := range []time.Time{time.Date(2017, 10, 14, 0, 0, 0, 0, time.UTC), {}} {
+		var rows [][]schema.Value
+		for hour := range 500 {
+			at := start.Add(time.Duration(hour) * time.Hour).UnixMicro()
+			rows = append(rows, []schema.Value{schema.IntValue(schema.TypeTimestamp, at)})
+		}
+		for _, unit := range []string{"day", "week", "month", "quarter", "year"} {
+			e, err := expr.NewCall("date_trunc", &expr.Literal{Value: schema.TextValue(unit)},
+				&expr.Column{Typ: schema.TypeTimestamp})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, want := byColumnAndByRow(t, e, &expr.Env{Zone: zone}, rows); got != want {
+				t.Errorf("%s from %v:\nby column %s\nby row    %s", unit, start, got, want)
+			}
+		}
+	}
+}
+
+// byColumnAndByRow returns the results of both ways, or "fails".
+func byColumnAndByRow(t rapid.TB, e expr.Expr, env *expr.Env, rows [][]schema.Value) (byColumn, byRow string) {
+	eval := func(b *batch.Batch) (text string) {
+		p, err := expr.Compile(e, env)
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, err := p.Eval(b)
+		if err != nil {
+			return "fails"
+		}
+		for i := range b.Len {
+			text += fmt.Sprint(v.Value(i), " ")
+		}
+		return text
+	}
+
+	all := &batch.Batch{Len: len(rows)}
+	for c, first := range rows[0] {
+		b := batch.NewBuilder(first.Type, len(rows))
+		for _, row := range rows {
+			b.Value(row[c])
+		}
+		all.Cols = append(all.Cols, b.Finish())
+	}
+
+	for _, row := range rows {
+		one := &batch.Batch{Len: 1}
+		for _, v := range row {
+			one.Cols = append(one.Cols, batch.NewConst(v, 1))
+		}
+		text := eval(one)
+		if text == "fails" {
+			return eval(all), text
+		}
+		byRow += text
+	}
+	return eval(all), byRow
+}

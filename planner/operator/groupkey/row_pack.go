@@ -18,16 +18,25 @@ type RowPacker struct {
 	sel     []int32         // its rows
 	long    []int           // its columns with texts that do not fit their span
 	entries [tileRows]int32
+	dicts   []packedDictionary // by column
 }
 
 // tileRows is the number of rows that are filled column by column, and stay in the L1 cache meanwhile.
 const tileRows = 256
 
 // NewRowPacker returns a packer for one goroutine.
-func NewRowPacker(l *RowLayout) *RowPacker { return &RowPacker{layout: l} }
+func NewRowPacker(l *RowLayout) *RowPacker {
+	return &RowPacker{layout: l, dicts: make([]packedDictionary, len(l.cols))}
+}
 
 // Bytes returns the memory that the packer occupies.
-func (p *RowPacker) Bytes() int64 { return int64(8 * cap(p.rows)) }
+func (p *RowPacker) Bytes() int64 {
+	words := cap(p.rows)
+	for i := range p.dicts {
+		words += cap(p.dicts[i].words)
+	}
+	return int64(8 * words)
+}
 
 // Pack converts the n rows sel (nil means the first n) of the layout's columns. For a dense layout, offsets holds the
 // offsets of their keys. The result is valid until the next call, and incomplete without StoreLongTexts.
@@ -79,7 +88,13 @@ func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) {
 	case class == schema.ClassInt64:
 		gather(out, width, view[uint64](payload.I), at)
 	case class == schema.ClassBytes:
-		if c.Put(tile, width, payload, at) && !slices.Contains(p.long, i) {
+		var long bool
+		if v.Enc == batch.Dict && p.dicts[i].prepare(v.Dict, c.Span, len(at)) {
+			long = p.dicts[i].put(tile[c.At:], width, c.Words, at)
+		} else {
+			long = c.Put(tile, width, payload, at)
+		}
+		if long && !slices.Contains(p.long, i) {
 			p.long = append(p.long, i)
 		}
 	case class == schema.ClassInt128:

@@ -19,6 +19,7 @@ var (
 	wayHashed            = ways.Taken("group keys: hashed rows")
 	wayDenseAbsorbed     = ways.Merged("row log: by number", "a table")
 	wayIdentifierKeys    = ways.Taken("packed rows: identifiers as numbers")
+	wayPackedDictionary  = ways.Taken("group keys: dictionary packed once")
 	wayUUIDKeys          = ways.Taken("packed rows: UUIDs as numbers")
 	wayInlineTexts       = ways.Taken("packed rows: long texts inline")
 )

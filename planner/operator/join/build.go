@@ -2,6 +2,8 @@ package join
 
 import (
 	"context"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/planner/operator"
@@ -133,7 +135,7 @@ func (b *collector) add(in *batch.Batch) error {
 }
 
 // rowOverhead is the table's size per row, beyond the columns: hash, row list and slots.
-const rowOverhead = 32
+const rowOverhead = 40
 
 // reserveOrSpill reserves memory for the collected rows. Columns count twice, because the rows of all workers are
 // finally copied into one table.
@@ -200,7 +202,7 @@ func (j *hashJoin) buildOrSpill(ctx context.Context) error {
 
 // newTable concatenates and indexes the rows that the workers collected.
 func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
-	types, keyAt := j.layout()
+	_, keyAt := j.layout()
 	t := &hashTable{}
 	for _, p := range parts {
 		t.rows += p.rows
@@ -212,37 +214,57 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 			"one side of a join has %d rows that cannot be partitioned by key", t.rows)
 	}
 
-	isKey := make([]bool, len(types))
-	for _, at := range keyAt {
-		isKey[at] = true
-	}
-
-	cols := make([]*batch.Vector, len(types))
-	for i := range cols {
-		all := parts[0].cols[i]
-		for _, p := range parts[1:] {
-			all.MoveFrom(p.cols[i])
-		}
-		if isKey[i] { // keys are read in place
-			cols[i] = all.FinishFlat()
-		} else {
-			cols[i] = all.Finish()
-		}
-	}
-
-	for _, at := range keyAt {
-		t.keys = append(t.keys, cols[at])
-	}
-
+	// The first task builds the index, and the others finish the columns that are not keys.
+	t.cols = make([]*batch.Vector, len(j.build.Fields))
 	t.empty = t.rows == 0 && !t.hadNullKey
-	t.buildIndex()
-	for i, c := range cols[:len(j.build.Fields)] {
-		if j.node.Kind.Pairs() && j.used[len(j.probe.Fields)+i] {
-			c = dictionaryEncode(c)
-		}
-		t.cols = append(t.cols, c)
+	tasks, next := len(parts), atomic.Int64{}
+	if t.rows < parallelBuildRows {
+		tasks = 1
 	}
-	return t, j.rt.Err()
+	err := j.rt.Parallel(tasks, func(task int) error {
+		if task == 0 {
+			j.index(t, parts, keyAt)
+		}
+		for i := int(next.Add(1)) - 1; i < len(t.cols); i = int(next.Add(1)) - 1 {
+			if !slices.Contains(keyAt, i) {
+				j.setColumn(t, i, mergeColumn(parts, i).Finish())
+			}
+		}
+		return j.rt.Err()
+	})
+	return t, err
+}
+
+// parallelBuildRows is the size from which several goroutines build a table.
+const parallelBuildRows = 1 << 14
+
+func (j *hashJoin) index(t *hashTable, parts []*collector, keyAt []int) {
+	for k, at := range keyAt {
+		if first := slices.Index(keyAt, at); first < k {
+			t.keys = append(t.keys, t.keys[first])
+			continue
+		}
+		t.keys = append(t.keys, mergeColumn(parts, at).FinishFlat()) // keys are read in place
+		if at < len(t.cols) {
+			j.setColumn(t, at, t.keys[k])
+		}
+	}
+	t.buildIndex()
+}
+
+func mergeColumn(parts []*collector, i int) *batch.Collector {
+	all := parts[0].cols[i]
+	for _, p := range parts[1:] {
+		all.MoveFrom(p.cols[i])
+	}
+	return all
+}
+
+func (j *hashJoin) setColumn(t *hashTable, i int, v *batch.Vector) {
+	if j.node.Kind.Pairs() && j.used[len(j.probe.Fields)+i] {
+		v = dictionaryEncode(v)
+	}
+	t.cols[i] = v
 }
 
 // spill moves the collected rows into the spill partitions, creating them on first use.

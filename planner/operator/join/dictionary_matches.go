@@ -1,6 +1,7 @@
 package join
 
 import (
+	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 )
@@ -66,12 +67,9 @@ func (c *matchCache) get(d *batch.Dictionary, t *hashTable, k *keyEvaluator) *di
 
 // lookup returns the group of each value of a single key column, which is constant or flat without NULLs.
 func (k *keyEvaluator) lookup(v *batch.Vector, t *hashTable) []int32 {
-	vecs := []*batch.Vector{v}
-	hashes := make([]uint64, v.Len)
-	k.hasher.Hash(hashes, v, nil, false)
-	groups := make([]int32, v.Len)
-	for i := range groups {
-		groups[i] = t.find(hashes[i], vecs, i)
-	}
+	groups, vecs := make([]int32, v.Len), k.vecs
+	k.vecs = []*batch.Vector{v}
+	t.lookup(groups, k, operator.AllRows(v.Len))
+	k.vecs = vecs
 	return groups
 }

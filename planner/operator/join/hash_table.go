@@ -2,6 +2,8 @@ package join
 
 import (
 	"bytes"
+	"math/bits"
+	"runtime"
 	"slices"
 
 	"github.com/assaydb/assay/planner/operator"
@@ -21,11 +23,9 @@ type hashTable struct {
 	hadNullKey bool // a row with a NULL key was dropped
 	empty      bool // the build side has no rows in any partition
 
-	ints       *intIndex // for a single integer key; replaces mask, slots and hashes
-	mask       uint64
-	slots      []int32 // group + 1
-	hashes     []uint64
-	groupStart []int32 // offsets into groupRows, plus a final sentinel
+	ints       *intIndex // for a single integer key; replaces slots
+	slots      []uint64  // the upper half of the hash, and group + 1 below it
+	groupStart []int32   // offsets into groupRows, plus a final sentinel
 	groupRows  []int32
 	unique     bool // every group has one row: group g is row groupRows[g]
 }
@@ -74,40 +74,47 @@ func (t *hashTable) assignGroups(groupOf []int32) (groups int) {
 // indexHashes is assignGroups for general keys. A row with a NULL key matches nothing and gets group -1.
 func (t *hashTable) indexHashes(groupOf []int32) (groups int) {
 	wayJoinHashes.Hit()
-	size := 16
-	for size < 2*t.rows {
-		size *= 2
-	}
-
-	t.slots, t.mask = make([]int32, size), uint64(size-1)
-	all := keyEvaluator{vecs: t.keys}
+	t.slots = make([]uint64, slotCount(t.rows))
+	all, mask := keyEvaluator{vecs: t.keys}, uint64(len(t.slots)-1)
 	hashes := all.hash(t.rows, nil)
 	var leader []int32 // the first row of each group
-	for r := range t.rows {
+	for r, h := range hashes {
+		if r%prefetchRows == 0 {
+			t.prefetch(hashes[r:min(r+prefetchRows, t.rows)])
+		}
 		if anyNull(t.keys, r) {
 			groupOf[r] = -1
 			continue
 		}
 
-		h := hashes[r]
-		at := h & t.mask
-		for {
-			g := t.slots[at] - 1
-			if g < 0 {
-				g = int32(len(leader))
-				leader, t.hashes = append(leader, int32(r)), append(t.hashes, h)
-				t.slots[at] = g + 1
-				groupOf[r] = g
-				break
+		for at := h; ; at++ {
+			s := &t.slots[at&mask]
+			if *s == 0 {
+				leader = append(leader, int32(r))
+				*s = h>>32<<32 | uint64(len(leader))
+			} else if (*s^h)>>32 != 0 || !equalRows(t.keys, r, t.keys, int(leader[int32(*s)-1])) {
+				continue
 			}
-			if t.hashes[g] == h && equalRows(t.keys, r, t.keys, int(leader[g])) {
-				groupOf[r] = g
-				break
-			}
-			at = (at + 1) & t.mask
+			groupOf[r] = int32(*s) - 1
+			break
 		}
 	}
 	return len(leader)
+}
+
+// slotCount sizes a table for n keys. Small ones are sparse, since in the cache collisions cost more than space.
+func slotCount(n int) int { return 1 << bits.Len(uint(max(n+n/2, min(4*n, 1<<14)))|15) }
+
+// prefetchRows is the number of rows whose slots are loaded ahead.
+const prefetchRows = 512
+
+// prefetch loads the first slot of each hash in a loop without branches, so that the cache misses overlap.
+func (t *hashTable) prefetch(hashes []uint64) {
+	sum := uint64(0)
+	for _, h := range hashes {
+		sum += t.slots[h&uint64(len(t.slots)-1)]
+	}
+	runtime.KeepAlive(sum)
 }
 
 func anyNull(keys []*batch.Vector, row int) bool {
@@ -119,17 +126,79 @@ func anyNull(keys []*batch.Vector, row int) bool {
 	return false
 }
 
+// lookup sets groups[r] to the group that matches each listed row r, or -1. No key of theirs may be NULL.
+func (t *hashTable) lookup(groups []int32, k *keyEvaluator, rows []int32) {
+	if t.ints != nil {
+		t.ints.lookup(groups, k.vecs[0], rows)
+		return
+	}
+
+	// Each step is a loop of its own, so that its cache misses overlap: slots, first rows, then each column.
+	hashes := k.hash(len(groups), rows)
+	k.found, k.leaders = k.found[:0], k.leaders[:0]
+	for part := range slices.Chunk(rows, prefetchRows) {
+		t.findHashes(groups, hashes, part)
+	}
+	for _, r := range rows {
+		if g := groups[r]; g >= 0 {
+			if !t.unique {
+				g = t.groupRows[t.groupStart[g]]
+			}
+			k.found, k.leaders = append(k.found, r), append(k.leaders, g)
+		}
+	}
+	for i, v := range k.vecs {
+		if !allEqual(v, k.found, t.keys[i].GatherInto(&k.candidates, k.leaders)) {
+			for _, r := range k.found {
+				groups[r] = t.find(hashes[r], k.vecs, int(r))
+			}
+			return
+		}
+	}
+}
+
+// findHashes sets groups[r] to the first group with the same upper half of the hash, or -1.
+func (t *hashTable) findHashes(groups []int32, hashes []uint64, rows []int32) {
+	var first [prefetchRows]uint64
+	slots, mask := t.slots, uint64(len(t.slots)-1)
+	for i, r := range rows {
+		first[i] = slots[hashes[r]&mask]
+	}
+	for i, r := range rows {
+		s, h := first[i], hashes[r]
+		for at := h + 1; s != 0 && (s^h)>>32 != 0; at++ {
+			s = slots[at&mask]
+		}
+		groups[r] = int32(s) - 1
+	}
+}
+
+// allEqual reports whether the listed rows of v equal the rows of a flat vector.
+func allEqual(v *batch.Vector, rows []int32, flat *batch.Vector) bool {
+	text := v.Type.Class() == schema.ClassBytes
+	for i, r := range rows {
+		switch {
+		case text && v.Enc == batch.Flat:
+			if !bytes.Equal(v.Data[v.Off[r]:v.Off[r+1]], flat.Data[flat.Off[i]:flat.Off[i+1]]) {
+				return false
+			}
+		case flat.I != nil && v.Enc == batch.Flat:
+			if v.I[r] != flat.I[i] {
+				return false
+			}
+		case !equalAt(v, int(r), flat, i):
+			return false
+		}
+	}
+	return true
+}
+
 // find returns the group that matches a probe row, or -1.
 func (t *hashTable) find(h uint64, keys []*batch.Vector, row int) int32 {
-	if t.ints != nil {
-		return t.ints.find(keys[0].Int64(row))
-	}
-	for at := h & t.mask; ; at = (at + 1) & t.mask {
-		g := t.slots[at] - 1
-		if g < 0 {
-			return -1
-		}
-		if t.hashes[g] == h && equalRows(keys, row, t.keys, int(t.groupRows[t.groupStart[g]])) {
+	for at := h; ; at++ {
+		s := t.slots[at&uint64(len(t.slots)-1)]
+		g := int32(s) - 1
+		if s == 0 || (s^h)>>32 == 0 && equalRows(keys, row, t.keys, int(t.groupRows[t.groupStart[g]])) {
 			return g
 		}
 	}

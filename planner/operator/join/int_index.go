@@ -1,6 +1,9 @@
 package join
 
 import (
+	"runtime"
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 )
@@ -42,15 +45,15 @@ func indexInts(v *batch.Vector, groupOf []int32) (k *intIndex, groups int) {
 		k.direct = make([]int32, span+1)
 	} else {
 		wayJoinIntegers.Hit()
-		size := 16
-		for size < 2*len(groupOf) {
-			size *= 2
-		}
-		k.slots, k.mask = make([]intSlot, size), uint64(size-1)
+		k.slots = make([]intSlot, slotCount(len(groupOf)))
+		k.mask = uint64(len(k.slots) - 1)
 	}
 
 	next := int32(0)
 	for i, x := range v.I[:len(groupOf)] {
+		if k.direct == nil && i%prefetchRows == 0 {
+			k.prefetch(v.I[i:min(i+prefetchRows, len(groupOf))])
+		}
 		if v.Valid != nil && v.Valid[i] == 0 {
 			groupOf[i] = -1
 			continue
@@ -63,6 +66,15 @@ func indexInts(v *batch.Vector, groupOf []int32) (k *intIndex, groups int) {
 		groupOf[i] = *at - 1
 	}
 	return k, int(next)
+}
+
+// prefetch is hashTable.prefetch for keys.
+func (k *intIndex) prefetch(keys []int64) {
+	sum := int32(0)
+	for _, x := range keys {
+		sum += k.slots[kernel.HashUint64(uint64(x))&k.mask].group
+	}
+	runtime.KeepAlive(sum)
 }
 
 // slotFor returns the group slot of x, claiming one if x is new.
@@ -78,14 +90,8 @@ func (k *intIndex) slotFor(x int64) *int32 {
 	return &k.slots[at].group
 }
 
-// find returns the group of x, or -1.
-func (k *intIndex) find(x int64) int32 {
-	if k.direct != nil {
-		if at := uint64(x) - uint64(k.min); at < uint64(len(k.direct)) {
-			return k.direct[at] - 1
-		}
-		return -1
-	}
+// findHashed returns the group of x in the slots, or -1.
+func (k *intIndex) findHashed(x int64) int32 {
 	at := kernel.HashUint64(uint64(x)) & k.mask
 	for k.slots[at].group != 0 && k.slots[at].key != x {
 		at = (at + 1) & k.mask
@@ -95,17 +101,17 @@ func (k *intIndex) find(x int64) int32 {
 
 // lookup sets groups[r] for each listed row r. None may be NULL.
 func (k *intIndex) lookup(groups []int32, v *batch.Vector, rows []int32) {
-	if v.Enc != batch.Flat {
-		for _, r := range rows {
-			groups[r] = k.find(v.Int64(int(r)))
-		}
-		return
-	}
-
-	values := v.I
+	values := v.Flatten().I
 	if k.direct == nil {
-		for _, r := range rows {
-			groups[r] = k.find(values[r])
+		var keys [prefetchRows]int64
+		for part := range slices.Chunk(rows, prefetchRows) {
+			for i, r := range part {
+				keys[i] = values[r]
+			}
+			k.prefetch(keys[:len(part)])
+			for i, r := range part {
+				groups[r] = k.findHashed(keys[i])
+			}
 		}
 		return
 	}

@@ -14,6 +14,9 @@ type keyEvaluator struct {
 	hasher kernel.Hasher
 	hashes []uint64
 	sel    []int32
+
+	found, leaders []int32 // scratch of hashTable.lookup, as is candidates
+	candidates     batch.Vector
 }
 
 func newKeyEvaluator(r *operator.Runtime, list []expr.Expr, columns int) (keyEvaluator, error) {
@@ -46,21 +49,16 @@ func (k *keyEvaluator) nonNullRows(b *batch.Batch) []int32 {
 		if v.Valid == nil {
 			continue
 		}
-		if rows == nil {
-			rows = operator.AllRows(b.Len)
-		}
 		if k.sel == nil {
 			k.sel = make([]int32, 0, batch.MaxRows)
 		}
+		if v.Enc == batch.Const || v.Enc == batch.Runs {
+			v = v.Flatten()
+		}
 
 		// Later keys filter in place: the write position never passes the read position.
-		out := k.sel[:0]
-		for _, r := range rows {
-			if !v.IsNull(int(r)) {
-				out = append(out, r)
-			}
-		}
-		k.sel, rows = out, out
+		k.sel = kernel.SelectValid(k.sel[:0], v.Valid, rows, b.Len)
+		rows = k.sel
 	}
 	return rows
 }

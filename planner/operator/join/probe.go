@@ -1,6 +1,8 @@
 package join
 
 import (
+	"bytes"
+
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
@@ -17,16 +19,18 @@ type prober struct {
 	dicts matchCache
 
 	in        *batch.Batch
+	selected  []int32 // its selected rows
+	all       []int32 // 0, 1, 2, ...
 	group     []int32 // per probe row: the matching group, or -1
-	nullKey   []byte  // per probe row: 1 if a key is NULL
 	matched   []byte  // per probe row: 1 once a pair has passed the condition
 	marks     []byte  // per build row: 1 once matched; nil unless the sides are swapped
 	row       int     // cursor: index among the selected probe rows
 	matchPos  int     // cursor: index within that row's group
 	stage     probeStage
-	probeRows []int32 // scratch: one per pair
-	buildRows []int32 // scratch: one per pair
-	rows      []int32 // scratch: selections
+	probeRows []int32        // scratch: one per pair
+	buildRows []int32        // scratch: one per pair
+	rows      []int32        // scratch: selections
+	buffers   []batch.Vector // scratch: by probe column, then by build column
 	out       batch.Batch
 
 	entries   *dictMatches // set if the only key is constant or dictionary encoded
@@ -45,7 +49,7 @@ const (
 )
 
 func (j *hashJoin) newProber() (*prober, error) {
-	p := &prober{join: j}
+	p := &prober{join: j, buffers: make([]batch.Vector, len(j.probe.Fields)+len(j.build.Fields))}
 	var err error
 	if p.keys, err = newKeyEvaluator(j.rt, j.node.ProbeKeys, len(j.probe.Fields)); err != nil {
 		return nil, err
@@ -88,11 +92,10 @@ func (p *prober) resize(rows int) {
 		n := max(rows, batch.MaxRows)
 		p.group = make([]int32, n)
 		p.matched = make([]byte, n)
-		p.nullKey = make([]byte, n)
+		p.all = operator.AllRows(n)
 	}
 	p.group = p.group[:rows]
 	p.matched = p.matched[:rows]
-	p.nullKey = p.nullKey[:rows]
 	clear(p.matched)
 }
 
@@ -102,39 +105,28 @@ func (p *prober) oneToOne() bool {
 }
 
 func (p *prober) lookup(b *batch.Batch) {
-	for i := range p.group {
-		p.group[i], p.nullKey[i] = -1, 1
+	if p.selected = b.Sel; b.Sel == nil {
+		p.selected = p.all[:b.Len]
 	}
-
 	rows := p.keys.nonNullRows(b)
 	if rows == nil {
-		rows = operator.AllRows(b.Len)
+		rows = p.selected
 	}
-
-	for _, r := range rows {
-		p.nullKey[r] = 0
-	}
-
-	if p.table.rows == 0 {
-		return
-	}
-	if len(p.keys.vecs) == 1 && p.keys.vecs[0].Enc == batch.Dict {
-		v := p.keys.vecs[0]
-		groups := p.dicts.get(v.Dict, p.table, &p.keys).group
-		for _, r := range rows {
-			p.group[r] = groups[v.Codes[r]]
+	if len(rows) < len(p.selected) || p.table.rows == 0 {
+		for _, r := range p.selected {
+			p.group[r] = -1
 		}
-		return
 	}
 
-	if p.table.ints != nil {
-		p.table.ints.lookup(p.group, p.keys.vecs[0], rows)
-		return
-	}
-
-	hashes := p.keys.hash(b.Len, rows)
-	for _, r := range rows {
-		p.group[r] = p.table.find(hashes[r], p.keys.vecs, int(r))
+	switch vecs := p.keys.vecs; {
+	case p.table.rows == 0:
+	case len(vecs) == 1 && vecs[0].Enc == batch.Dict:
+		groups, codes := p.dicts.get(vecs[0].Dict, p.table, &p.keys).group, vecs[0].Codes
+		for _, r := range rows {
+			p.group[r] = groups[codes[r]]
+		}
+	default:
+		p.table.lookup(p.group, &p.keys, rows)
 	}
 }
 
@@ -178,9 +170,6 @@ func (p *prober) nextPairs() (*batch.Batch, error) {
 	}
 
 	if p.cond == nil {
-		for _, r := range p.probeRows {
-			p.matched[r] = 1
-		}
 		p.markMatched(nil)
 		return &p.out, nil
 	}
@@ -204,15 +193,15 @@ func (p *prober) gatherColumn(i int, c *batch.Vector, rows []int32) *batch.Vecto
 	if p.join.node.Kind.Pairs() && !p.join.used[i] {
 		return batch.NewConst(schema.NullValue(p.join.fields[i].Type), len(rows))
 	}
-	return c.Gather(rows)
+	return c.GatherInto(&p.buffers[i], rows)
 }
 
 // collectPairs fills probeRows and buildRows and advances the cursor.
 func (p *prober) collectPairs() {
 	p.probeRows, p.buildRows = p.probeRows[:0], p.buildRows[:0]
 	limit := p.join.rt.Env.Debug.BatchRows
-	for ; p.row < p.in.NumSelected(); p.row++ {
-		r := p.selectedRow(p.row)
+	for ; p.row < len(p.selected); p.row++ {
+		r := p.selected[p.row]
 		g := p.group[r]
 		if g < 0 {
 			continue
@@ -232,25 +221,11 @@ func (p *prober) collectPairs() {
 	p.stage = probeFinish
 }
 
-func (p *prober) selectedRow(i int) int32 {
-	if p.in.Sel != nil {
-		return p.in.Sel[i]
-	}
-	return int32(i)
-}
-
 // finishBatch emits the probe rows that the join kind calls for once all pairs are known.
 func (p *prober) finishBatch() *batch.Batch {
 	kind := p.join.node.Kind
 	direct := p.oneToOne()
-	p.rows = p.rows[:0]
-	for i := range p.in.NumSelected() {
-		r := p.selectedRow(i)
-		if p.emitsRow(kind, r, direct) {
-			p.rows = append(p.rows, r)
-		}
-	}
-
+	p.selectEmitted(kind, direct)
 	if len(p.rows) == 0 {
 		return nil
 	}
@@ -265,26 +240,37 @@ func (p *prober) finishBatch() *batch.Batch {
 	return &p.out
 }
 
-func (p *prober) emitsRow(kind fragment.JoinKind, r int32, direct bool) bool {
-	found := p.group[r] >= 0
-	if p.cond != nil {
-		found = p.matched[r] == 1
+// selectEmitted sets p.rows to the probe rows that finishBatch emits.
+func (p *prober) selectEmitted(kind fragment.JoinKind, direct bool) {
+	p.rows = p.rows[:0]
+	switch {
+	case kind == fragment.LeftJoin && direct, kind == fragment.NotInJoin && p.table.empty:
+		p.rows = append(p.rows, p.selected...)
+	case kind == fragment.InnerJoin && !direct, kind == fragment.NotInJoin && p.table.hadNullKey:
+	case kind == fragment.InnerJoin || kind == fragment.SemiJoin:
+		p.selectByMatch(p.selected, 1)
+	case kind == fragment.NotInJoin && p.keys.vecs[0].Valid != nil:
+		p.selectByMatch(p.keys.nonNullRows(p.in), 0)
+	default:
+		p.selectByMatch(p.selected, 0)
 	}
+}
 
-	switch kind {
-	case fragment.InnerJoin:
-		return direct && found
-	case fragment.LeftJoin:
-		return direct || !found
-	case fragment.SemiJoin:
-		return found
-	case fragment.NotInJoin:
-		if p.table.empty {
-			return true
+// selectByMatch sets p.rows to the listed rows that have a match (1) or have none (0). It does not branch on that.
+func (p *prober) selectByMatch(rows []int32, wanted int32) {
+	out, group, n := sized32(p.rows, len(rows)), p.group, 0
+	if p.cond != nil {
+		for _, r := range rows {
+			out[n] = r
+			n += int(int32(p.matched[r]) ^ wanted ^ 1)
 		}
-		return !found && !p.table.hadNullKey && p.nullKey[r] == 0
+	} else {
+		for _, r := range rows {
+			out[n] = r
+			n += int(group[r]>>31&1 ^ wanted)
+		}
 	}
-	return !found
+	p.rows = out[:n]
 }
 
 // buildColumns returns the build columns aligned with the probe batch: each row's only match, or NULL.
@@ -297,16 +283,15 @@ func (p *prober) buildColumns(direct bool) []*batch.Vector {
 		return out
 	}
 
-	at, missing := make([]int32, p.in.Len), false
+	p.matchRows = sized32(p.matchRows, p.in.Len)
+	at, signs := p.matchRows, int32(0)
+	clear(at)
 	for _, r := range p.rows {
-		if g := p.group[r]; g >= 0 {
-			at[r] = p.table.groupRows[g]
-			if p.marks != nil {
-				p.marks[at[r]] = 1
-			}
-		} else {
-			missing = true
-		}
+		at[r] = max(p.group[r], 0) // keys are unique, so a group is its row
+		signs |= p.group[r]
+	}
+	for i := 0; p.marks != nil && i < len(p.rows); i++ {
+		p.marks[at[p.rows[i]]] = 1
 	}
 
 	for i, c := range p.table.cols {
@@ -314,8 +299,8 @@ func (p *prober) buildColumns(direct bool) []*batch.Vector {
 			out[i] = p.nullColumn(i)
 			continue
 		}
-		out[i] = c.Gather(at)
-		if missing {
+		out[i] = c.GatherInto(&p.buffers[len(p.in.Cols)+i], at)
+		if signs < 0 {
 			out[i].Valid = p.nullUnmatched(out[i].Valid)
 		}
 	}
@@ -325,15 +310,10 @@ func (p *prober) buildColumns(direct bool) []*batch.Vector {
 // nullUnmatched marks the rows without a match as NULL.
 func (p *prober) nullUnmatched(valid []byte) []byte {
 	if valid == nil {
-		valid = make([]byte, p.in.Len)
-		for i := range valid {
-			valid[i] = 1
-		}
+		valid = bytes.Repeat([]byte{1}, p.in.Len)
 	}
 	for _, r := range p.rows {
-		if p.group[r] < 0 {
-			valid[r] = 0
-		}
+		valid[r] &^= byte(p.group[r] >> 31)
 	}
 	return valid
 }

@@ -93,7 +93,7 @@ func (p *prober) buildColumnByCodes(v *batch.Vector, i int) *batch.Vector {
 			p.matchRows = sized32(p.matchRows, p.in.Len)
 			kernel.Recode(p.matchRows, p.entries.row, v)
 		}
-		out = c.Gather(p.matchRows)
+		out = c.GatherInto(&p.buffers[len(p.in.Cols)+i], p.matchRows)
 	}
 
 	if out.Valid = p.entryValid(v, i); out.Valid != nil && out.Enc == batch.Dict {

@@ -194,8 +194,8 @@ func (p *prober) markGroups(b *batch.Batch, groups []byte) error {
 	}
 	p.resize(b.Len)
 	p.lookup(b)
-	for i := range b.NumSelected() {
-		if g := p.group[p.selectedRow(i)]; g >= 0 {
+	for _, r := range p.selected {
+		if g := p.group[r]; g >= 0 {
 			groups[g] = 1
 		}
 	}

@@ -41,8 +41,8 @@ var innerFloors = map[string][]string{
 	"planner": {
 		"admission fragment logical operator/spill sessions sqlparse/internal/lex sqlparse/script",
 		"bind/quotient operator physical sqlparse/internal/bridge system",
-		"operator/groupkey operator/join operator/sorting sqlparse",
-		"bind/diag operator/grouping",
+		"operator/groupkey operator/join sqlparse",
+		"bind/diag operator/grouping operator/sorting",
 		"bind/literal operator/pipeline",
 		"bind/function decorrelate scatter",
 		"bind",

@@ -135,8 +135,8 @@ func windowPlans(t testing.TB) map[string]fragment.Node {
 func windowSettings(dir string) map[string]operator.Env {
 	out := settings(dir)
 	out["merging"] = operator.Env{Parallelism: 2, Debug: operator.Debug{NoWindowParts: true}}
-	out["by value"] = operator.Env{
-		Parallelism: 2, Debug: operator.Debug{NoWindowHash: true, NoWindowFirst: true, NoTopN: true, BatchRows: 100},
+	out["no pruning"] = operator.Env{
+		Parallelism: 2, Debug: operator.Debug{NoWindowFirst: true, NoTopN: true, BatchRows: 100},
 	}
 	return out
 }

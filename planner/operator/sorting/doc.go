@@ -2,5 +2,6 @@
 // sorted streams (NewMerge), and windows (NewWindow), whose functions are in storage/kernel/window.
 //
 // All use a rowOrder, which breaks ties by the remaining columns and so makes results deterministic. Input is drained
-// by one goroutine per worker, each with its own sorter.
+// by one goroutine per worker, each with its own sorter. A sortPolicy (topN or windowInput) decides which rows a
+// sorter keeps, and a radixSorter orders them.
 package sorting

@@ -51,11 +51,7 @@ func (m *mergeOp) Next(ctx context.Context) (*batch.Batch, error) {
 		return nil, err
 	}
 
-	var cols []*batch.Builder
-	for _, f := range m.fields {
-		cols = append(cols, batch.NewBuilder(f.Type, m.size))
-	}
-
+	cols := newBuilders(m.fields, m.size)
 	n := 0
 	for ; n < m.size && len(m.heap) > 0 && !(n%sizeCheckRows == sizeCheckRows-1 && batchTooLarge(cols)); n++ {
 		c := m.heap[0]

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
-	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
@@ -71,14 +70,8 @@ func compareRows(a *batch.Vector, i int, b *batch.Vector, j int) int {
 	return cmp.Compare(a.Int64(i), b.Int64(j))
 }
 
-// prefix returns an order-preserving prefix of the first sort column. Rows with different prefixes need no further
-// comparison.
-func (o rowOrder) prefix(b *batch.Batch, row int) uint64 {
-	return sortkey.Prefix(b.Cols[o[0].Column], row, o[0].Desc)
-}
-
-// normalKey is a prefix of a row's normalized key (package sortkey). It decides most comparisons without touching the
-// columns.
+// normalKey is a prefix of a row's normalized key (package sortkey). It decides most comparisons of a merge without
+// touching the columns.
 type normalKey [3]uint64
 
 const normalKeyBytes = 24
@@ -91,14 +84,6 @@ func (k *normalKey) compare(l *normalKey) int {
 	}
 	return 0
 }
-
-// keyedRow is a row to be sorted. With its entry in the permutation it takes keyedRowBytes.
-type keyedRow struct {
-	key normalKey
-	row int32
-}
-
-const keyedRowBytes = 36
 
 // key builds a row's normal key with scratch, which it returns for the next row.
 func (o rowOrder) key(b *batch.Batch, row int, scratch []byte) (key normalKey, _ []byte) {
@@ -116,45 +101,4 @@ func (o rowOrder) key(b *batch.Batch, row int, scratch []byte) (key normalKey, _
 		key[i] = binary.BigEndian.Uint64(cut[8*i:])
 	}
 	return key, scratch
-}
-
-// hashedKey is a normal key that begins with a hash.
-func (o rowOrder) hashedKey(hash uint64, b *batch.Batch, row int, scratch []byte) (key normalKey, _ []byte) {
-	scratch = scratch[:0]
-	for _, k := range o {
-		if scratch = sortkey.AppendTruncated(scratch, b.Cols[k.Column], row, k.Desc,
-			normalKeyBytes-8); len(scratch) >= normalKeyBytes-8 {
-			break
-		}
-	}
-
-	var cut [normalKeyBytes - 8]byte
-	copy(cut[:], scratch)
-	key[0] = hash
-	for i := range key[1:] {
-		key[1+i] = binary.BigEndian.Uint64(cut[8*i:])
-	}
-	return key, scratch
-}
-
-// permutation returns the rows of a batch in order.
-func (o rowOrder) permutation(b *batch.Batch) []int32 {
-	rows := make([]keyedRow, b.Len)
-	var scratch []byte
-	for i := range rows {
-		rows[i].row = int32(i)
-		rows[i].key, scratch = o.key(b, i, scratch)
-	}
-
-	slices.SortFunc(rows, func(x, y keyedRow) int {
-		if c := x.key.compare(&y.key); c != 0 {
-			return c
-		}
-		return o.compare(b, int(x.row), b, int(y.row))
-	})
-	idx := make([]int32, len(rows))
-	for i, r := range rows {
-		idx[i] = r.row
-	}
-	return idx
 }

@@ -14,7 +14,6 @@ type tiesOp struct {
 	order rowOrder
 	stats *operator.Counters
 	last  *batch.Batch // the last row within the limit, once emitted
-	out   batch.Batch
 }
 
 func (p *tiesOp) Next(ctx context.Context) (*batch.Batch, error) {
@@ -31,10 +30,7 @@ func (p *tiesOp) Next(ctx context.Context) (*batch.Batch, error) {
 	n := int(min(p.count, int64(b.Len)))
 	p.count -= int64(n)
 	if p.count == 0 && p.last == nil {
-		p.last = &batch.Batch{Len: 1}
-		for _, c := range b.Cols {
-			p.last.Cols = append(p.last.Cols, c.Gather([]int32{int32(n - 1)}))
-		}
+		p.last = gatherRows(b, []int32{int32(n - 1)})
 	}
 
 	for p.last != nil && n < b.Len && p.order.compare(b, n, p.last, 0) == 0 {
@@ -46,15 +42,10 @@ func (p *tiesOp) Next(ctx context.Context) (*batch.Batch, error) {
 		return nil, nil
 	}
 
-	p.out = batch.Batch{Len: n}
-	for _, c := range b.Cols {
-		p.out.Cols = append(p.out.Cols, c.Slice(0, n))
-	}
-
 	if n < b.Len {
 		p.in = emptyOp{}
 	}
-	return &p.out, nil
+	return sliceRows(b, 0, n), nil
 }
 
 // emptyOp has no rows.

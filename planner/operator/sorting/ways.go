@@ -11,4 +11,7 @@ var (
 	wayWindowSorted = ways.Taken("window: sorted input")
 	wayWindowLarge  = ways.Taken("window: partition longer than a stretch")
 	wayWindowFirst  = ways.Taken("window: first rows pruned")
+
+	wayWindowLeaders     = ways.Taken("window: leaderboard of all partitions")
+	wayWindowLeadersLeft = ways.LeftEarly("window: leaderboard of all partitions")
 )

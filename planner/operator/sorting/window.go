@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/window"
@@ -25,7 +26,8 @@ type windowNode struct {
 	node   *fragment.Window
 	in     *operator.Pipe
 	fields []batch.Field
-	order  rowOrder // PARTITION BY, ORDER BY, tie breakers, then all other columns
+	order  rowOrder       // PARTITION BY, ORDER BY, tie breakers, then all other columns
+	keys   *groupkey.Keys // of PARTITION BY
 	stats  *operator.Counters
 
 	once   sync.Once
@@ -83,28 +85,31 @@ func (w *windowNode) drain(ctx context.Context) error {
 		in:      w.in,
 		fields:  w.in.Fields,
 		order:   w.order,
-		limit:   -1,
+		policy:  func() sortPolicy { return newWindowInput(w) },
 		stats:   w.stats,
 		sorters: make([]*sorter, len(w.in.Workers)),
 	}
-	if w.node.First.By != window.AllRows && !w.rt.Env.Debug.NoWindowFirst {
-		s.trim = w.trimPartitions
-	}
-
 	if err := w.rt.Parallel(len(w.in.Workers), func(i int) error { return s.drain(ctx, i) }); err != nil {
 		return err
 	}
 
 	begin := time.Now()
 	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
-	if w.rt.Env.Debug.NoWindowParts || slices.ContainsFunc(s.sorters, func(t *sorter) bool { return len(t.runs) > 0 }) {
+	var chunks []chunk
+	spilled, textBytes := w.rt.Env.Debug.NoWindowParts, int64(0)
+	for _, t := range s.sorters {
+		t.buf.seal()
+		chunks = append(chunks, t.buf.chunks...)
+		textBytes += t.buf.textBytes
+		spilled = spilled || len(t.runs) > 0
+	}
+	if spilled || textBytes > maxTextBytes {
 		return w.spillAndMerge(s)
 	}
 
 	wayWindowParts.Hit()
-	var err error
-	w.parts, err = newWindowParts(w, s.sorters)
-	return err
+	w.parts = newWindowParts(w, chunks)
+	return nil
 }
 
 // spillAndMerge spills the buffered rows, to free memory for the partitions, and merges all runs.
@@ -123,21 +128,38 @@ func (w *windowNode) spillAndMerge(s *sortOp) error {
 	return err
 }
 
-// trimPartitions drops the rows beyond the per-partition limit.
-func (w *windowNode) trimPartitions(b *batch.Batch, idx []int32) []int32 {
-	wayWindowFirst.Hit()
-	at := func(columns []int) []*batch.Vector {
-		out := make([]*batch.Vector, len(columns))
-		for i, c := range columns {
-			out[i] = b.Cols[c].Gather(idx)
-		}
-		return out
+// identify writes the partition IDs of the listed rows (nil means all), as groupkey.Table.Intern does.
+func (w *windowNode) identify(t groupkey.Table, ids []int32, b *batch.Batch, rows []int32) groupkey.Table {
+	cols := &batch.Batch{Len: b.Len, Cols: columnsAt(b, w.node.Partition)}
+	switch {
+	case len(cols.Cols) == 0:
+		clear(ids)
+		return t
+	case rows != nil || b.Len <= batch.MaxRows:
+		return t.Intern(ids, cols.Cols, rows)
 	}
-	keep := w.node.First.Select(nil, window.NewBlock(len(idx), at(w.node.Partition), at(w.peers())))
-	for i, k := range keep {
-		keep[i] = idx[k]
+	for lo := 0; lo < b.Len; lo += batch.MaxRows {
+		hi := min(b.Len, lo+batch.MaxRows)
+		t = t.Intern(ids[lo:hi], sliceRows(cols, lo, hi).Cols, nil)
 	}
-	return keep
+	return t
+}
+
+func (w *windowNode) newLeaderboard() *leaderboard {
+	if w.rt.Env.Debug.NoWindowFirst {
+		return nil
+	}
+	return newLeaderboard(w.node)
+}
+
+// within returns the order of a partition's rows. Ties are broken only if that can change a result.
+func (w *windowNode) within() rowOrder {
+	order := w.order[len(w.node.Partition):]
+	if w.node.First.By == window.FirstByNumber ||
+		slices.ContainsFunc(w.node.Calls, func(c fragment.WindowCall) bool { return c.Spec.Ordered() }) {
+		return order
+	}
+	return order[:w.node.Peers]
 }
 
 // peers lists the columns in which peers are equal.
@@ -149,16 +171,14 @@ func (w *windowNode) peers() []int {
 	return out
 }
 
-// evaluate appends the window functions' results to b, which holds whole partitions in order.
-func (w *windowNode) evaluate(b *batch.Batch) (*batch.Batch, error) {
-	block := w.block(b)
+// evaluate appends the window functions' results to b, which holds whole partitions in order. A new partition begins
+// where the given columns change.
+func (w *windowNode) evaluate(b *batch.Batch, partition []*batch.Vector) (*batch.Batch, error) {
+	block := window.NewBlock(b.Len, partition, columnsAt(b, w.peers()))
 	if w.node.First.By != window.AllRows {
 		if keep := w.node.First.Select(nil, block); len(keep) < b.Len {
-			cut := &batch.Batch{Len: len(keep)}
-			for _, c := range b.Cols {
-				cut.Cols = append(cut.Cols, c.Gather(keep))
-			}
-			b, block = cut, w.block(cut)
+			b, partition = gatherRows(b, keep), gatherRows(&batch.Batch{Cols: partition}, keep).Cols
+			block = window.NewBlock(b.Len, partition, columnsAt(b, w.peers()))
 		}
 	}
 
@@ -172,10 +192,6 @@ func (w *windowNode) evaluate(b *batch.Batch) (*batch.Batch, error) {
 		out.Cols = append(out.Cols, v)
 	}
 	return out, nil
-}
-
-func (w *windowNode) block(b *batch.Batch) *window.Block {
-	return window.NewBlock(b.Len, columnsAt(b, w.node.Partition), columnsAt(b, w.peers()))
 }
 
 func columnsAt(b *batch.Batch, columns []int) []*batch.Vector {

@@ -96,12 +96,7 @@ func (m *windowChunker) splitChunk() *batch.Batch {
 		m.splitAt, m.large = 2*b.Len, true
 		return nil
 	}
-
-	out := &batch.Batch{Len: at}
-	for _, c := range b.Cols {
-		out.Cols = append(out.Cols, c.Slice(0, at))
-	}
-	return out
+	return sliceRows(b, 0, at)
 }
 
 // bytes estimates the memory for the chunk and its results.

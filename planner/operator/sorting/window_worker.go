@@ -7,7 +7,9 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // NewWindow returns the workers of a Window node: the rows of in, with one more column per window function.
@@ -28,6 +30,11 @@ func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe) (*ope
 	}
 
 	w.order = newOrder(n.Keys(), len(in.Fields))
+	var types []schema.Type
+	for _, c := range n.Partition {
+		types = append(types, in.Fields[c].Type)
+	}
+	w.keys = groupkey.New(types, r.Grant.Limit()/int64(max(len(in.Workers), 1)), r.Env.Debug)
 	w.stats.Detail = fmt.Sprintf("%d partition columns, %d functions", len(n.Partition), len(n.Calls))
 	p := &operator.Pipe{Fields: w.fields, Stats: w.stats}
 	for i := range in.Workers {
@@ -43,7 +50,6 @@ type windowOp struct {
 	done  bool
 	rows  *batch.Batch
 	at    int
-	out   batch.Batch
 }
 
 func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
@@ -57,14 +63,14 @@ func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 
-		b, err := p.nextChunk(ctx)
+		b, partition, err := p.nextChunk(ctx)
 		if b == nil || err != nil {
 			p.finish()
 			return nil, err
 		}
 
 		begin := time.Now()
-		if p.rows, err = w.evaluate(b); err != nil {
+		if p.rows, err = w.evaluate(b, partition); err != nil {
 			return nil, err
 		}
 		p.at = 0
@@ -72,20 +78,15 @@ func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
 	}
 
 	hi := min(p.rows.Len, p.at+w.rt.Env.Debug.BatchRows)
-	p.out = batch.Batch{Len: hi - p.at, Cols: make([]*batch.Vector, len(p.rows.Cols))}
-	for i, c := range p.rows.Cols {
-		p.out.Cols[i] = c.Slice(p.at, hi)
-	}
-
+	out := sliceRows(p.rows, p.at, hi)
 	p.at = hi
-	w.stats.CountOutput(&p.out)
-	return &p.out, nil
+	w.stats.CountOutput(out)
+	return out, nil
 }
 
 // finish ends this worker. The last one frees the rows, since the operators above may need the memory.
 func (p *windowOp) finish() {
 	p.rows = nil
-	p.out = batch.Batch{}
 	p.done = true
 	if w := p.node; w.ended.Add(1) == int64(len(w.in.Workers)) {
 		w.parts, w.chunks = nil, nil
@@ -93,13 +94,15 @@ func (p *windowOp) finish() {
 	}
 }
 
-func (p *windowOp) nextChunk(ctx context.Context) (*batch.Batch, error) {
+// nextChunk returns whole partitions in order, and columns that tell them apart.
+func (p *windowOp) nextChunk(ctx context.Context) (b *batch.Batch, partition []*batch.Vector, err error) {
 	switch w := p.node; {
 	case w.parts != nil:
-		return w.parts.next(), nil
-	case !p.first:
-		return nil, nil
-	default:
-		return w.chunks.Next(ctx)
+		b, partition = w.parts.next()
+	case p.first:
+		if b, err = w.chunks.Next(ctx); b != nil {
+			partition = columnsAt(b, w.node.Partition)
+		}
 	}
+	return b, partition, err
 }

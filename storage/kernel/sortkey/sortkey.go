@@ -133,7 +133,7 @@ func Prefixes(dst []uint64, v *batch.Vector, n int, desc bool) []uint64 {
 func payloadPrefix(v *batch.Vector, k int) uint64 {
 	switch v.Type.Class() {
 	case schema.ClassBytes:
-		return textPrefix(v.Data[v.Off[k]:v.Off[k+1]])>>1 | 1<<63
+		return Text(v.Data[v.Off[k]:v.Off[k+1]])>>1 | 1<<63
 	case schema.ClassInt128:
 		return (uint64(v.W[k].Hi)^1<<63)>>1 | 1<<63
 	case schema.ClassFloat64:
@@ -142,7 +142,8 @@ func payloadPrefix(v *batch.Vector, k int) uint64 {
 	return Int64(v.I[k], v.Type.Kind == schema.Uint64)>>1 | 1<<63
 }
 
-func textPrefix(b []byte) uint64 {
+// Text maps the first eight bytes of a text to an unsigned integer of the same order.
+func Text(b []byte) uint64 {
 	if len(b) >= 8 {
 		return binary.BigEndian.Uint64(b)
 	}

@@ -1,0 +1,126 @@
+package sorting
+
+import (
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/window"
+)
+
+const (
+	// bucketBits selects a row's bucket from the hash of its partition.
+	bucketBits = 8
+	// maxLeaderboardBytes bounds the leaderboard of a worker's whole input. With more partitions it misses the cache
+	// and drops few rows; each part then gets its own.
+	maxLeaderboardBytes = 8 << 20
+	// windowPruneRows is the number of rows at which a worker first applies a per-partition limit by sorting.
+	windowPruneRows = 1 << 22
+)
+
+// windowInput is the sortPolicy of one worker of a window.
+type windowInput struct {
+	window     *windowNode
+	leaders    *leaderboard // nil if there is no limit, or too many partitions
+	partitions groupkey.Table
+	hasher     kernel.Hasher
+	hashes     []uint64
+	rows, ids  []int32
+}
+
+func newWindowInput(w *windowNode) *windowInput {
+	in := &windowInput{window: w, leaders: w.newLeaderboard()}
+	if in.leaders != nil {
+		in.partitions = w.keys.NewTable()
+	}
+	return in
+}
+
+func (in *windowInput) candidates(b *batch.Batch) []int32 {
+	if in.leaders == nil {
+		return b.Sel
+	}
+
+	wayWindowLeaders.Hit()
+	in.rows = kernel.SelectValid(in.rows[:0], nil, b.Sel, b.Len)
+	in.ids = accum.Resize(in.ids, len(in.rows))
+	in.partitions = in.window.identify(in.partitions, in.ids, b, b.Sel)
+	rows, _ := in.leaders.filter(b, in.rows, in.ids, max(in.partitions.Len(), 1))
+
+	limit := int64(maxLeaderboardBytes)
+	if grant := in.window.rt.Grant.Limit(); grant > 0 {
+		limit = min(limit, grant/16/int64(len(in.window.in.Workers)))
+	}
+	if in.bytes() > limit {
+		wayWindowLeadersLeft.Hit()
+		in.leaders, in.partitions = nil, nil
+	}
+	return rows
+}
+
+func (in *windowInput) bytes() int64 {
+	if in.leaders == nil {
+		return 0
+	}
+	return in.partitions.Bytes() + int64(8*cap(in.leaders.best))
+}
+
+// arrange orders the rows by bucket, with a counting sort.
+func (in *windowInput) arrange(b *batch.Batch, rows []int32) (arranged, starts []int32) {
+	in.hashes = accum.Resize(in.hashes, b.Len)
+	if len(in.window.node.Partition) == 0 {
+		clear(in.hashes)
+	}
+	for i, c := range in.window.node.Partition {
+		in.hasher.Hash(in.hashes, b.Cols[c], rows, i > 0)
+	}
+	if rows == nil {
+		rows = operator.AllRows(b.Len)
+	}
+
+	var next [1 << bucketBits]int32
+	for _, row := range rows {
+		next[bucketOf(in.hashes[row])]++
+	}
+	starts = make([]int32, len(next)+1)
+	for k, n := range next {
+		next[k], starts[k+1] = starts[k], starts[k]+n
+	}
+
+	arranged = make([]int32, len(rows))
+	for _, row := range rows {
+		k := bucketOf(in.hashes[row])
+		arranged[next[k]] = row
+		next[k]++
+	}
+	return arranged, starts
+}
+
+func bucketOf(hash uint64) uint8 { return uint8(hash >> (64 - bucketBits)) }
+
+func (in *windowInput) pruneAt() int {
+	w := in.window
+	if w.node.First.By == window.AllRows || w.rt.Env.Debug.NoWindowFirst {
+		return 0
+	}
+	return windowPruneRows
+}
+
+// trim drops the rows beyond the per-partition limit.
+func (in *windowInput) trim(b *batch.Batch, idx []int32) []int32 {
+	if in.pruneAt() == 0 {
+		return idx
+	}
+
+	wayWindowFirst.Hit()
+	w := in.window
+	at := func(columns []int) []*batch.Vector {
+		return gatherRows(&batch.Batch{Cols: columnsAt(b, columns)}, idx).Cols
+	}
+	keep := w.node.First.Select(nil, window.NewBlock(len(idx), at(w.node.Partition), at(w.peers())))
+	for i, k := range keep {
+		keep[i] = idx[k]
+	}
+	return keep
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/ways"
 )
 
 // planQuery binds and plans a query.
@@ -30,11 +31,13 @@ func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 
 // planTree optimizes a bound tree and builds its physical plan.
 func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err error) {
+	disabled := s.settings()[disableVariable].S
+	debug := ways.Disable(s.req.Debug, disabled)
 	rules := slices.DeleteFunc(logical.Rules(), func(r logical.Rule) bool {
 		// column pruning waits until common subplans are final
-		return r.Name == "prune" || r.Name == "share" && s.req.Debug.NoShare
+		return r.Name == "prune" || r.Name == "share" && debug.NoShare
 	})
-	if s.req.Debug.NoRules {
+	if debug.NoRules {
 		rules = logical.RequiredRules()
 	}
 
@@ -64,14 +67,15 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		Past:             s.snapshotAt,
 		Zone:             s.req.Zone,
 		Memory:           s.limits.MemoryBytes,
-		NoPrune:          s.req.Debug.NoPrune,
-		NoMetadata:       s.req.Debug.NoMetadata || s.req.Debug.NoRules,
-		NoPreAggregation: s.req.Debug.NoPreAggregation || s.req.Debug.NoRules,
-		NoReorder:        s.req.Debug.NoReorder,
-		NoEager:          s.req.Debug.NoEager || s.req.Debug.NoRules,
-		LazySegments:     s.req.Debug.LazySegments,
+		Disabled:         disabled,
+		NoPrune:          debug.NoPrune,
+		NoMetadata:       debug.NoMetadata || debug.NoRules,
+		NoPreAggregation: debug.NoPreAggregation || debug.NoRules,
+		NoReorder:        debug.NoReorder,
+		NoEager:          debug.NoEager || debug.NoRules,
+		LazySegments:     debug.LazySegments,
 		Nodes:            s.scatter.Nodes(),
-		Exchange:         s.req.Debug.Exchange,
+		Exchange:         debug.Exchange,
 	}
 	if s.statistics.files != nil {
 		opts.Column = func(t *schema.Table, column uint32) (physical.ColumnStats, bool) {
@@ -82,7 +86,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		}
 	}
 
-	if s.req.Debug.NoRules {
+	if debug.NoRules {
 		return physical.Build(tree, s.snap, opts)
 	}
 	return s.buildPhysical(tree, opts)

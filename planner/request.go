@@ -47,18 +47,18 @@ type Request struct {
 // Principal names a caller whose context has no access.Principal. It has rights only while there are no users.
 type Principal struct{ Name string }
 
-// Debug disables optimizations, so that tests can show that results do not depend on them.
+// Debug disables optimizations, for differential tests and assay_disable.
 type Debug struct {
-	NoPrune          bool // read every segment of a table
-	NoMetadata       bool // never compute aggregates from statistics
-	NoPreAggregation bool // never read pre-aggregated rows
+	NoPrune          bool `disable:"pruning"`        // read every segment of a table
+	NoMetadata       bool `disable:"metadata"`       // never compute aggregates from statistics
+	NoPreAggregation bool `disable:"preaggregation"` // never read pre-aggregated rows
 	// LazySegments is the segment count from which a scan is planned by partition. 0 selects the default.
 	LazySegments int64
 	Exchange     int64 // group count from which to shuffle; 0 is the default, -1 is never
-	NoReorder    bool  // join in the order of the text
-	NoEager      bool  // never group rows before they are joined
-	NoShare      bool  // recompute common subplans for each reader
-	NoRules      bool  // run the bound plan as it is, with only the rewrites that execution needs
+	NoReorder    bool  `disable:"join_order"`      // join in the order of the text
+	NoEager      bool  `disable:"eager"`           // never group rows before they are joined
+	NoShare      bool  `disable:"common_subplans"` // recompute common subplans for each reader
+	NoRules      bool  `disable:"rules"`           // apply only the rewrites that execution needs
 }
 
 // Limits bounds what one query and all of them together may use.

@@ -22,7 +22,9 @@ func (s *execution) applyOverrides() error {
 	if len(s.needs.Overrides) == 0 {
 		return nil
 	}
-	allowed := []string{"max_statement_time", "max_execution_time", "sql_select_limit", "div_precision_increment"}
+	allowed := []string{
+		"max_statement_time", "max_execution_time", "sql_select_limit", "div_precision_increment", disableVariable,
+	}
 	setter := variableSetter{sql: s.req.SQL, onWarning: s.addWarning}
 	s.overridden = cmp.Or(s.overridden, s.session).Clone()
 

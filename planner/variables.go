@@ -57,6 +57,8 @@ func (s *variableSetter) checkFor(name string) variableCheck {
 		return s.sqlMode
 	case "max_execution_time", "sql_select_limit", "wait_timeout", "net_read_timeout", "net_write_timeout":
 		return s.nonNegativeInt
+	case disableVariable:
+		return s.optimizationList
 	case "div_precision_increment":
 		return s.divisionDigits
 	case "autocommit", "transaction_read_only", "tx_read_only", "sql_safe_updates":

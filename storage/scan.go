@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/ways"
 )
 
 var _ scan.SegmentHealer = (*Store)(nil)
@@ -12,5 +13,5 @@ var _ scan.SegmentHealer = (*Store)(nil)
 // store fetches an intact copy and the scan resumes where it stopped. If no intact copy exists, the scan fails with
 // errs.Corrupt and names the file.
 func (s *Store) Scan(_ context.Context, req *scan.Request) (scan.Scan, error) {
-	return scan.New(s, req, s.cfg.Scan)
+	return scan.New(s, req, ways.Disable(s.cfg.Scan, req.Disabled))
 }

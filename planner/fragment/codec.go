@@ -70,6 +70,12 @@ func (c *codec) wireFragment(f *Fragment) {
 			c.wireBufferRef(&f.Buffers[i])
 		}
 	}
+	if f.Disabled != "" {
+		c.version = max(c.version, 5)
+	}
+	if c.version >= 5 {
+		c.w.String(&f.Disabled)
+	}
 	c.wireNode(&f.Root)
 }
 

@@ -16,11 +16,12 @@ import (
 //   - Version 3 added exchange buffers and lists each delivery of a scan only once.
 //   - Version 4 has the same layout. It marks fragments that weight values among constant columns, or that compute a
 //     median, whose state may hold counted values. All others are written as version 3, so older nodes can run them.
+//   - Version 5 added Disabled, and is written only if that is set.
 const (
 	magic          = 0xA5
 	oldestVersion  = 1
 	defaultVersion = 3
-	newestVersion  = 4
+	newestVersion  = 5
 )
 
 // Decoding limits. A fragment comes from another process and is not trusted.

@@ -233,8 +233,13 @@ func medians(t testing.TB) *fragment.Plan {
 	return p
 }
 
-// TestGolden pins the encoding of versions 3 and 4 and checks that all versions decode.
+// TestGolden pins the encoding of versions 3 to 5 and checks that all versions decode.
 func TestGolden(t *testing.T) {
+	disabled := buffered(t)
+	for i := range disabled.Stages {
+		disabled.Stages[i].Disabled = "eager,top_n"
+	}
+	golden(t, "plan-disabled-v5.hex", disabled)
 	golden(t, "plan-medians-v4.hex", medians(t))
 	golden(t, "plan-v4.hex", sample(t))
 	golden(t, "plan-kept-v3.hex", buffered(t))

@@ -16,6 +16,7 @@ type Fragment struct {
 	CatalogIndex uint64 // the query's snapshot
 	Zone         string // IANA time zone of the request; "" is UTC
 	MemoryLimit  int64  // bytes granted on this node before it must spill
+	Disabled     string // the optimizations to switch off, separated by commas
 	Root         Node
 	Output       Distribution
 	Buffers      []BufferRef // the exchange buffers it reads

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/ways"
 )
 
 // Runtime owns the resources of one running fragment: its goroutines, memory grant and spill files.
@@ -23,11 +24,12 @@ type Runtime struct {
 	Spill       *spill.Dir
 	Distributed bool // the fragment is one task of a stage that runs on several nodes
 
-	ctx     context.Context
-	cancel  context.CancelCauseFunc
-	tasks   sync.WaitGroup
-	inputs  Inputs
-	closers []func() error
+	ctx      context.Context
+	cancel   context.CancelCauseFunc
+	tasks    sync.WaitGroup
+	inputs   Inputs
+	disabled string
+	closers  []func() error
 }
 
 // NewRuntime prepares to run f. It takes ownership of the inputs, even if it fails.
@@ -37,16 +39,18 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 		return nil, errors.Join(err, closeAll(inputs))
 	}
 
+	env.Debug = ways.Disable(env.Debug, f.Disabled)
 	env.Parallelism = max(env.Parallelism, 1)
 	if env.Debug.BatchRows <= 0 {
 		env.Debug.BatchRows = batch.MaxRows
 	}
 
 	r := &Runtime{
-		Env:     env,
-		ExprEnv: expr.Env{Zone: zone, Now: env.Now},
-		inputs:  inputs,
-		Grant:   env.Memory.Child(f.MemoryLimit),
+		Env:      env,
+		ExprEnv:  expr.Env{Zone: zone, Now: env.Now},
+		inputs:   inputs,
+		disabled: f.Disabled,
+		Grant:    env.Memory.Child(f.MemoryLimit),
 	}
 	r.Distributed = f.Stage > 0
 	r.ctx, r.cancel = context.WithCancelCause(ctx)

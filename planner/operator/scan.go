@@ -39,6 +39,7 @@ func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 		PreAggregation: n.PreAggregation,
 		Keys:           hints.Keys,
 		Warnings:       r.ExprEnv.Warnings,
+		Disabled:       r.disabled,
 	}
 	if n.Source != nil {
 		req.Source, req.SourceCount = n.Source.All(), n.Source.Count()

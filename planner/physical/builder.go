@@ -64,6 +64,7 @@ func (b *builder) newFragment(stage int) fragment.Fragment {
 		CatalogIndex: b.snap.Index(),
 		Zone:         b.opts.Zone,
 		MemoryLimit:  b.opts.Memory,
+		Disabled:     b.opts.Disabled,
 	}
 }
 

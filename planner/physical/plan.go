@@ -42,11 +42,12 @@ type Options struct {
 	// Column returns a column's statistics. It may be nil.
 	Column func(t *schema.Table, column uint32) (ColumnStats, bool)
 
-	NoEager          bool // never group before a join
-	NoReorder        bool // join in the order of the text
-	NoPrune          bool // read every segment
-	NoMetadata       bool // never compute aggregates from statistics
-	NoPreAggregation bool // never read pre-aggregated rows
+	Disabled         string // for Fragment.Disabled
+	NoEager          bool   // never group before a join
+	NoReorder        bool   // join in the order of the text
+	NoPrune          bool   // read every segment
+	NoMetadata       bool   // never compute aggregates from statistics
+	NoPreAggregation bool   // never read pre-aggregated rows
 }
 
 // Plan is a query ready to run.

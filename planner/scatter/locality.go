@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/ways"
 )
 
 // Distribution cuts latency but costs more CPU in total: requests, transferred rows and groups merged twice. A query is
@@ -21,10 +22,14 @@ const (
 
 // shouldRunLocally reports whether the whole query is best run in this process.
 func (q *queryRun) shouldRunLocally() bool {
-	if q.local.env.Debug.NoFusion || len(q.nodes) == 0 || q.nodes[0] != Transport(q.local) {
+	if q.fusionDisabled() || len(q.nodes) == 0 || q.nodes[0] != Transport(q.local) {
 		return false
 	}
 	return len(q.nodes) == 1 || q.smallAndLocal()
+}
+
+func (q *queryRun) fusionDisabled() bool {
+	return ways.Disable(q.local.env.Debug, q.plan.Stages[0].Disabled).NoFusion
 }
 
 // distributionGain estimates the latency saved by using all nodes, given this node's current load.

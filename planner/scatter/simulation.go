@@ -24,7 +24,7 @@ func (s *Scatter) Simulate(p *fragment.Plan) (*Simulation, error) {
 // RunsLocally reports whether Run would execute the whole plan on this node. For a repeated query, missing segments
 // count as prefetched.
 func (r *Simulation) RunsLocally(repeated bool) bool {
-	if r.q.local.env.Debug.NoFusion || len(r.q.nodes) == 0 {
+	if r.q.fusionDisabled() || len(r.q.nodes) == 0 {
 		return false
 	}
 	if len(r.q.nodes) == 1 {

@@ -1,13 +1,13 @@
 package scan
 
-// Options disables optimizations so that tests can show that results do not depend on them. Queries use the zero value.
+// Options disables optimizations, for differential tests and assay_disable. The zero value enables all.
 type Options struct {
-	NoPruning     bool // ignore statistics and bloom filters
-	NoLateColumns bool // decode all columns before the filter
-	NoHot         bool // bypass the page cache
-	NoTop         bool // ignore Request.Top
-	NoRuns        bool // return dictionary codes without run ends
-	NoFilterOrder bool // evaluate every conjunct, in the order given
-	NoStandIns    bool // never pre-aggregate
-	NoDictionary  bool // return flat values instead of dictionary codes and constants
+	NoPruning     bool `disable:"pruning"`        // ignore statistics and bloom filters
+	NoLateColumns bool `disable:"late_columns"`   // decode all columns before the filter
+	NoHot         bool `disable:"page_cache"`     // bypass the page cache
+	NoTop         bool `disable:"top_n"`          // ignore Request.Top
+	NoRuns        bool `disable:"runs"`           // return dictionary codes without run ends
+	NoFilterOrder bool `disable:"filter_order"`   // evaluate every conjunct, in the order given
+	NoStandIns    bool `disable:"preaggregation"` // never pre-aggregate
+	NoDictionary  bool `disable:"dictionaries"`   // return flat values instead of dictionary codes and constants
 }

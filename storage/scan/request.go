@@ -28,6 +28,7 @@ type Request struct {
 	Keys           []*KeyFilter   // pushed down by joins; incompatible with pre-aggregation
 
 	Warnings *expr.Warnings // collects warnings raised by Filter; nil discards them
+	Disabled string         // names of further Options to set, separated by commas
 }
 
 // Scan is a running scan. Reader and Stats may be called from any goroutine.

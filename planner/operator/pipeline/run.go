@@ -19,8 +19,8 @@ func Run(ctx context.Context, env operator.Env, f *fragment.Fragment, inputs ope
 		return nil, err
 	}
 
-	b := &builder{rt: rt, inputs: inputs, scans: newPushdown(env.Debug), demands: grouping.FindDemands(f.Root)}
-	if !env.Debug.NoJoinCodes {
+	b := &builder{rt: rt, inputs: inputs, scans: newPushdown(rt.Env.Debug), demands: grouping.FindDemands(f.Root)}
+	if !rt.Env.Debug.NoJoinCodes {
 		b.joinColumns = join.FindUsedColumns(f.Root)
 	}
 

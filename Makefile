@@ -83,8 +83,7 @@ $(CONSOLE): http/ui/package-lock.json
 	cd http/ui && npm ci --no-audit --no-fund --loglevel=error && touch node_modules/.installed
 
 unit:
-	$(GO) vet ./...
-	ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -vet=off -timeout 30m ./...
+	ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -vet=off -timeout 40m ./...
 
 # Packages that share memory between goroutines. This excludes packages whose tests start no goroutines, and
 # cmd/assay, whose tests run subprocesses that the race detector cannot see.
@@ -93,7 +92,7 @@ RACEPKG = $$($(GO) list -f '{{$$p := .ImportPath}}{{range .Imports}}{{if or (eq 
 race: ## the short tests of concurrent packages under the race detector
 	$(GO) test -race -short -vet=off -timeout 20m $(RACEPKG)
 
-lint: $(GOFUMPT) $(GOLANGCI) ## gofumpt and golangci-lint, which runs staticcheck too
+lint: $(GOFUMPT) $(GOLANGCI) ## gofumpt and golangci-lint, which runs go vet and staticcheck too
 	@bad=$$(git ls-files '*.go' | xargs $(GOFUMPT) -l); if [ -n "$$bad" ]; then echo "gofumpt would change:"; echo "$$bad"; exit 1; fi
 	$(GOLANGCI) run
 

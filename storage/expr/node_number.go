@@ -102,7 +102,7 @@ func toDoubles(dst []float64, x []int64, unit float64) {
 	}
 }
 
-// newRescaleNode rounds the first argument to some decimals, which may be negative, and then gives it the result's scale.
+// newRescaleNode rounds the first argument to some decimals, which may be negative, at the result's scale.
 func newRescaleNode(slow *rowNode, from schema.Type, decimals int, mode kernel.Rounding) node {
 	drop, pad := int(from.Scale)-decimals, int(slow.typ.Scale)-decimals
 	switch {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A switch is a bool field with a tag such as `disable:"eager"`, which turns an optimization off. The tag is its name in
-// the session variable assay_disable. Fields of several structs may share a name.
+// A switch is a bool field with a tag such as `disable:"eager"`, which turns an optimization off. The tag is its name
+// in the session variable assay_disable. Fields of several structs may share a name.
 const switchTag = "disable"
 
 // Switches returns the names of the switches in a struct.

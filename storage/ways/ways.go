@@ -4,6 +4,8 @@
 //
 // Counters are declared as package variables next to the code they count. Like coverage counters, they are process-wide
 // and never affect results. They are safe for concurrent use. Count once per batch or decision, never per row.
+//
+// Switches and Disable give names to the options that turn such paths off.
 package ways
 
 import (

@@ -23,7 +23,10 @@ func newVariance(s Spec) (accum.State, []schema.Type) {
 	st := &variance{spec: s}
 	switch s.Args[0].Class() {
 	case schema.ClassFloat64:
-		st.moments = &floatMoments{in: accum.Loader[float64]{Payload: accum.Float64s}, squares: doubleSums{products: true}}
+		st.moments = &floatMoments{
+			in:      accum.Loader[float64]{Payload: accum.Float64s},
+			squares: doubleSums{products: true},
+		}
 	case schema.ClassInt128:
 		st.moments = &wideMoments{
 			in:      accum.Loader[decimal.Int128]{Payload: accum.Int128s},

@@ -67,7 +67,7 @@ func (t *Tuples) Intern(ids []uint32, rows []uint64, stride int, texts *Arena) {
 			s := slots[at&mask]
 			if s == 0 {
 				key := keys[t.n*width:][:len(row)]
-				for w := 0; w < len(row); w++ { // faster than a call of memmove
+				for w := range row { //nolint:staticcheck // faster than the call of memmove that copy makes
 					key[w] = row[w]
 				}
 				ids[i] = uint32(t.n)

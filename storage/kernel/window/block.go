@@ -68,7 +68,7 @@ func markChanges(dst []byte, v *batch.Vector, bit byte) {
 func markChangedNumbers[T comparable](dst []byte, values []T, valid []byte, bit byte) {
 	for i := 1; i < len(dst); i++ {
 		x, y := values[i], values[i-1]
-		changed := x != y && (x == x || y == y) //nolint:staticcheck // NaNs are peers
+		changed := x != y && (x == x || y == y) // NaNs are peers
 		if valid != nil {
 			changed = valid[i] != valid[i-1] || changed && valid[i] != 0
 		}

@@ -19,7 +19,7 @@ type Config struct {
 	HeaderTimeout   time.Duration // time to receive the request headers; default 10 s
 	IdleRead        time.Duration // how long a client may stall while sending; default 60 s
 	IdleWrite       time.Duration // how long a client may stall while receiving; default 60 s
-	MaxBackground   int           // concurrent background queries; default 2
+	MaxBackground   int           // concurrent background queries; default 8, half of what the engine admits
 	MaxResult       int64         // bytes per stored result; default 4 GiB
 	ResultRetention time.Duration // retention of stored results; default 24 h
 
@@ -44,7 +44,7 @@ func (c Config) withDefaults() Config {
 	setDefault(&c.HeaderTimeout, 10*time.Second)
 	setDefault(&c.IdleRead, time.Minute)
 	setDefault(&c.IdleWrite, time.Minute)
-	setDefault(&c.MaxBackground, 2)
+	setDefault(&c.MaxBackground, 8)
 	setDefault(&c.MaxResult, 4<<30)
 	setDefault(&c.ResultRetention, 24*time.Hour)
 	return c

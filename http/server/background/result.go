@@ -57,12 +57,10 @@ func (r *Runner) OpenResult(ctx context.Context, status Status, format encode.Fo
 		return f, nil
 	}
 
-	select {
-	case r.encoding <- struct{}{}:
-		defer func() { <-r.encoding }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	if err := r.encoding.acquire(ctx, status.Principal); err != nil {
+		return nil, err
 	}
+	defer r.encoding.release(status.Principal)
 
 	if f, err := os.Open(name); err == nil { // another request encoded it while we waited
 		return f, nil

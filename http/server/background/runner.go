@@ -33,6 +33,7 @@ import (
 
 const (
 	maxQueued       = 256              // queries that are queued or running
+	maxEncoding     = 4                // results being re-encoded; half of that for one user
 	sweepEvery      = 10 * time.Minute // how often expired results are removed
 	statusRetention = 7 * 24 * time.Hour
 	statusFile      = "query.json"
@@ -42,7 +43,7 @@ const (
 // Config configures a Runner. All fields are required.
 type Config struct {
 	Dir             string
-	MaxRunning      int   // concurrent queries
+	MaxRunning      int   // concurrent queries; one user runs at most half
 	MaxResult       int64 // bytes per stored result
 	ResultRetention time.Duration
 	Engine          quota.Engine
@@ -56,8 +57,8 @@ type Runner struct {
 	ctx      context.Context
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
-	running  chan struct{}
-	encoding chan struct{} // semaphore for re-encoding results, which uses memory and disk
+	running  *slots
+	encoding *slots // for re-encoding results, which uses memory and disk
 
 	mu   sync.Mutex
 	byID map[schema.ID]*trackedQuery
@@ -82,8 +83,8 @@ func Open(cfg Config) (*Runner, error) {
 
 	r := &Runner{
 		cfg:      cfg,
-		running:  make(chan struct{}, cfg.MaxRunning),
-		encoding: make(chan struct{}, cfg.MaxRunning),
+		running:  newSlots(cfg.MaxRunning),
+		encoding: newSlots(maxEncoding),
 		byID:     map[schema.ID]*trackedQuery{},
 	}
 	r.ctx, r.stop = context.WithCancel(context.Background())
@@ -201,13 +202,11 @@ func (r *Runner) save(q *trackedQuery) error {
 
 func (r *Runner) run(ctx context.Context, q *trackedQuery, req *planner.Request) {
 	defer q.cancel()
-	select {
-	case r.running <- struct{}{}:
-		defer func() { <-r.running }()
-	case <-ctx.Done():
-		r.finish(q, ctx.Err())
+	if err := r.running.acquire(ctx, q.Principal); err != nil {
+		r.finish(q, err)
 		return
 	}
+	defer r.running.release(q.Principal)
 	r.finish(q, r.execute(ctx, q, req))
 }
 

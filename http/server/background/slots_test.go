@@ -1,0 +1,60 @@
+package background
+
+import (
+	"context"
+	"maps"
+	"testing"
+	"testing/synctest"
+)
+
+func TestSlotsAreSharedBetweenUsers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSlots(8)
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		ask := func(user string, n int) {
+			for range n {
+				go func() { _ = s.acquire(ctx, user) }()
+			}
+			synctest.Wait()
+		}
+		expect := func(want map[string]int) {
+			t.Helper()
+			synctest.Wait()
+			if !maps.Equal(s.held, want) {
+				t.Fatalf("held %v, want %v", s.held, want)
+			}
+		}
+
+		for _, user := range []string{"ada", "bob", "cy", "di"} {
+			ask(user, 20)
+		}
+		ask("eve", 1)
+		expect(map[string]int{"ada": 4, "bob": 2, "cy": 1, "di": 1})
+
+		s.release("ada") // eve came last, but holds the fewest
+		expect(map[string]int{"ada": 3, "bob": 2, "cy": 1, "di": 1, "eve": 1})
+
+		s.release("eve") // the last slot stays free for a newcomer
+		expect(map[string]int{"ada": 3, "bob": 2, "cy": 1, "di": 1})
+
+		cancel()
+		synctest.Wait()
+		s.release("di")
+		expect(map[string]int{"ada": 3, "bob": 2, "cy": 1})
+	})
+}
+
+func TestGivingUpLosesNoSlot(t *testing.T) {
+	s := newSlots(1)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for range 100 { // select picks at random between the grant and the cancellation
+		if s.acquire(ctx, "ada") == nil {
+			s.release("ada")
+		}
+	}
+	if s.free != 1 || len(s.held)+len(s.waiters) > 0 {
+		t.Errorf("%d free, held %v, %d waiting", s.free, s.held, len(s.waiters))
+	}
+}

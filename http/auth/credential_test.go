@@ -3,6 +3,8 @@ package auth_test
 import (
 	"bytes"
 	"crypto/sha1"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -90,6 +92,30 @@ func TestSessionLimits(t *testing.T) {
 		for _, secret := range []string{busy, program, derived} {
 			r.verify(secret, remote, "session-ended")
 		}
+	})
+}
+
+func TestAutomaticRequestsAreNotActivity(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, auth.Config{SessionIdle: time.Hour})
+		ada := r.user("ada")
+		attended, unattended := r.session(ada, auth.Browser), r.session(ada, auth.Browser)
+		request := func(session, automatic string) error {
+			req := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/cluster", nil)
+			req.Header.Set("Cookie", auth.SessionCookie+"="+session)
+			req.Header.Set(auth.AutomaticHeader, automatic)
+			_, err := r.Identify(req)
+			return err
+		}
+
+		for range 5 {
+			time.Sleep(11 * time.Minute)
+			must(t, request(attended, ""))
+			must(t, request(unattended, "1"))
+		}
+		time.Sleep(11 * time.Minute)
+		must(t, request(attended, "1"))
+		wantCode(t, request(unattended, "1"), "session-ended")
 	})
 }
 

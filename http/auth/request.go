@@ -12,6 +12,9 @@ import (
 // SessionCookie is the name of the cookie with a browser's session; see CookieName.
 const SessionCookie = "assay_login"
 
+// AutomaticHeader marks a request that a page sent by itself, such as a refresh. It does not keep the session alive.
+const AutomaticHeader = "Assay-Automatic"
+
 // CookieName adds the prefix that, under TLS, keeps other hosts of the same domain from setting the cookie.
 func CookieName(name string, from Origin) string {
 	if from.Secure {
@@ -49,7 +52,7 @@ func (s *Service) Identify(r *http.Request) (Identity, error) {
 		return s.Verify(ctx, name, secret, from)
 	}
 	if cookie, err := r.Cookie(CookieName(SessionCookie, from)); err == nil {
-		return s.VerifyToken(ctx, cookie.Value, from)
+		return s.verifyToken(ctx, cookie.Value, from, r.Header.Get(AutomaticHeader) == "")
 	}
 
 	// A proxy's own certificate says nothing about its clients.

@@ -25,7 +25,12 @@ func (s *Service) Verify(ctx context.Context, name, secret string, from Origin) 
 }
 
 // VerifyToken accepts an API token, a token from the token file or the secret of a session.
-func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (id Identity, err error) {
+func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (Identity, error) {
+	return s.verifyToken(ctx, secret, from, true)
+}
+
+// verifyToken restarts the idle period of a session only if its user is active.
+func (s *Service) verifyToken(ctx context.Context, secret string, from Origin, active bool) (id Identity, err error) {
 	defer func() { s.recordSignIn(ctx, Identity{Method: APIToken, Origin: from}, id, err) }()
 
 	if token, ok := s.file.find(digestsOf(secret).Hash); ok {
@@ -48,7 +53,7 @@ func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (
 	}
 
 	id, err = s.admit(ctx, c.identity(from))
-	if err == nil {
+	if err == nil && active {
 		s.renew(ctx, c)
 	}
 	return id, err

@@ -46,7 +46,7 @@ type PhaseStart struct {
 type Job struct {
 	ID      schema.ID         `json:"id"`
 	Kind    string            `json:"kind"`
-	Subject map[string]string `json:"subject,omitempty"` // table, source, period, upload, inbox, object
+	Subject map[string]string `json:"subject,omitempty"` // table, source, period, upload, rehearse, inbox, object
 	State   State             `json:"state"`
 	Owner   permit.Owner      `json:"owner,omitzero"`
 	Progress

@@ -135,7 +135,7 @@ func (s *Store) replaceRecord(u *upload, next record) error {
 
 func (s *Store) subject(u *upload) map[string]string {
 	out := map[string]string{"upload": u.ID.String(), "table": u.Commit.Table}
-	for _, name := range []string{"source", "period", "amends"} {
+	for _, name := range []string{"source", "period", "amends", "rehearse"} {
 		if v := u.Commit.Params[name]; v != "" {
 			out[name] = v
 		}

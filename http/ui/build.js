@@ -9,6 +9,8 @@ const { outputFiles, metafile } = await build({
   outdir: "dist",
   entryNames: "[name]-[hash]",
   loader: { ".svg": "file" },
+  // The package's source is 3 KB smaller, compressed, than its build for old browsers.
+  alias: { "tus-js-client": "tus-js-client/lib/browser/index.js" },
   format: "esm",
   target: "es2023",
   charset: "utf8",

@@ -1,7 +1,10 @@
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { narrowTo, type Question, toSQL } from "../src/ask/question";
 import { binsOf } from "../src/charts/bins";
+import { reasonInWords, warningsInWords } from "../src/deliveries/words";
+import { formatFigure } from "../src/lib/format";
 import { range } from "../src/lib/lists";
 import { cellText } from "../src/lib/values";
 import { holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/sql/text";
@@ -55,4 +58,37 @@ test("the editor looks past strings and comments", () => {
   ok(isQuery("-- note\n(select 1)") && !isQuery("/* SELECT */ DELETE FROM t"));
   ok(holdsPassword("create user a identified by 'x"));
   equal(indexAtByte("é😀x", 6), 3);
+});
+
+test("a figure says when it is rounded", () => {
+  for (const [exact, shown] of [
+    ["103814.199712", "≈\u00a0103,814.2"],
+    ["9007199254740993", "9,007,199,254,740,993"],
+    ["5.40", "5.40"],
+    ["-1.94203018446", "≈\u00a0-1.942"],
+    ["0.000012345678", "≈\u00a00.00001235"],
+    ["2.50000000", "2.5"],
+    ["1e-7", "1e-7"],
+  ])
+    equal(formatFigure(exact), shown);
+});
+
+test("every reason for a reject reads without jargon", () => {
+  const source = readFileSync("../../ingest/convert/reason.go", "utf8").replace(/" \+\s+"/g, "");
+  const reasons = [...source.matchAll(/^\t\w+: +"(.+)",$/gm)].map(([, reason]) => reason);
+  ok(reasons.length > 20);
+  for (const reason of reasons)
+    doesNotMatch(reasonInWords(`the cell ${reason} (DECIMAL(18,2))`), /=|__|VARCHAR|DOUBLE|DECIMAL|NUL|YYYY|type/);
+});
+
+test("a missing column is reported once, and before a guessed encoding", () => {
+  const warnings = [
+    "the file is not UTF-8 and was read as Windows-1252; declare encoding= to be sure",
+    'the file has no column "unit": it is NULL in every row',
+    'column "unit" is NULL in 100.0 % of the rows, 0.0 % before (compared with period 2025-01)',
+  ];
+  deepEqual(
+    warningsInWords({ warnings, period: "2025-02" }).map(({ tone }) => tone),
+    ["warn", "info"],
+  );
 });

@@ -31,6 +31,11 @@ function Revoke({ path, title, reload }: { path: string; title: string; reload()
   );
 }
 
+function UserField() {
+  const users = useList<{ name: string }>(v1`/users`).data ?? [];
+  return <Input name="user" label={t.access.user} suggestions={users.map(({ name }) => name)} required />;
+}
+
 /** The tokens of one user, or of all. */
 export function Tokens({ user }: { user?: string }) {
   const tokens = useList<Credential>(v1`/tokens`, { user });
@@ -49,7 +54,7 @@ export function Tokens({ user }: { user?: string }) {
       tools={
         <Confirm verb={t.access.createToken} run={create}>
           <Input name="name" label={t.access.purpose} required />
-          {!user && <Input name="user" label={t.access.user} required />}
+          {!user && <UserField />}
           <Input name="days" type="number" label={t.access.daysValid} value="30" required />
         </Confirm>
       }

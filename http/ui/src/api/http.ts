@@ -1,4 +1,5 @@
 import { t } from "../text/en";
+import { activityHeader } from "./activity";
 import type { Work } from "./types";
 
 /** An error response of the API. */
@@ -52,7 +53,7 @@ export async function request(method: string, path: string, options: Options = {
   const response = await fetch(path + queryString(options.params), {
     method,
     body: JSON.stringify(options.body),
-    headers: { "Content-Type": "application/json", ...options.headers },
+    headers: { "Content-Type": "application/json", ...activityHeader(), ...options.headers },
     signal: options.abort,
   }).catch(() => {
     throw new ApiError({ code: "offline", status: 503, detail: t.api.offline });

@@ -58,10 +58,13 @@ function MeasureFields({ table, measure, onChange }: { table: Table; measure: Me
     min: t.ask.lowest,
     max: t.ask.highest,
   });
+
+  // Whole numbers tend to be IDs, and their average means nothing.
+  const measured = table.columns.find(({ type }) => isNumeric(type) && !type.includes("INT"))?.name;
   const choose = (fn: string) =>
     onChange({
       fn: fn as Measure["fn"],
-      column: fitting(fn).includes(measure.column) ? measure.column : fitting(fn)[0],
+      column: fitting(fn).includes(measure.column) ? measure.column : (fn !== "distinct" && measured) || fitting(fn)[0],
     });
 
   return (
@@ -115,7 +118,7 @@ export function Builder({
         title={t.ask.summarize}
         add={t.ask.addCalculation}
         items={question.measures}
-        fresh={{ fn: "count", column }}
+        fresh={{ fn: "count", column: "" }}
         onChange={(measures) =>
           change({ measures, limit: question.limit ?? (measures.length ? undefined : ROW_LIMIT) })
         }

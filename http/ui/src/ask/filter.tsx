@@ -1,3 +1,5 @@
+import { useState } from "preact/hooks";
+import { sleep } from "../api/http";
 import { selectRows } from "../api/sql";
 import type { Table } from "../api/types";
 import { useLoad } from "../lib/load";
@@ -5,9 +7,10 @@ import { isNumeric, isTemporal } from "../lib/values";
 import { t } from "../text/en";
 import { type Choice, Input, Select } from "../widgets/form";
 import { columnChoices } from "./builder";
-import { type Filter, isComplete, needsValue, quoteName, typeOf } from "./question";
+import { choicesSQL, type Filter, isComplete, needsValue, typeOf } from "./question";
 
 const MAX_CHOICES = 200;
+const TYPING_PAUSE_MS = 300;
 
 function operators(type: string): Choice[] {
   const ordered: Choice[] = isTemporal(type)
@@ -58,13 +61,22 @@ export function FilterFields({ table, filter, onChange }: Props) {
 function ValueField({ table, filter, onChange }: Props) {
   const type = typeOf(table.columns, filter.column);
   const kind = filter.by ? "text" : isNumeric(type) ? "number" : isTemporal(type) ? "date" : undefined;
-  const column = quoteName(filter.column);
-  const sql =
-    `SELECT DISTINCT ${column} FROM ${quoteName(table.name)} ` + `WHERE ${column} IS NOT NULL LIMIT ${MAX_CHOICES + 1}`;
-  const { data: values } = useLoad(
-    async (abort) => (kind ? undefined : (await selectRows({ sql }, abort)).rows.map(String).sort()),
-    [sql],
-  );
+  const [typed, setTyped] = useState("");
+  const choices = (part: string, abort: AbortSignal) =>
+    selectRows({ sql: choicesSQL(table.name, filter.column, part, MAX_CHOICES + 1) }, abort).then(({ rows }) =>
+      rows.map(String).sort(),
+    );
+  const values = useLoad(
+    async (abort) => (kind ? undefined : choices("", abort)),
+    [table.name, filter.column, kind],
+  ).data;
+
+  // If a column has too many values for one list, the server looks for those that hold what was typed.
+  const search = values && values.length > MAX_CHOICES ? typed : "";
+  const found = useLoad(
+    async (abort) => (search ? sleep(TYPING_PAUSE_MS).then(() => choices(search, abort)) : undefined),
+    [table.name, filter.column, search],
+  ).data;
 
   const field = {
     label: t.ask.value,
@@ -73,5 +85,9 @@ function ValueField({ table, filter, onChange }: Props) {
     onChange: (value: string) => onChange({ ...filter, value: value || undefined }),
   };
   const complete = values && values.length <= MAX_CHOICES && filter.op !== "contains";
-  return complete ? <Select {...field} choices={values} /> : <Input {...field} type={kind} suggestions={values} />;
+  return complete ? (
+    <Select {...field} choices={values} />
+  ) : (
+    <Input {...field} type={kind} suggestions={found ?? values} onInput={setTyped} />
+  );
 }

@@ -102,6 +102,12 @@ export function toSQL(question: Question, table: Pick<Table, "name" | "columns">
     .join("\n");
 }
 
+/** Selects the values of a column that hold some text. */
+export function choicesSQL(table: string, column: string, part: string, limit: number): string {
+  const where = condition({ column, op: part ? "contains" : "filled", value: part }, "");
+  return `SELECT DISTINCT ${quoteName(column)} FROM ${quoteName(table)} WHERE ${where} LIMIT ${limit}`;
+}
+
 export const groupBy = (columns: Column[], column: string): Group => ({
   column,
   by: isTemporal(typeOf(columns, column)) ? "month" : undefined,

@@ -71,6 +71,8 @@ function Workspace({ tables, table }: { tables: Table[]; table: Table }) {
           initial={question.measures.length ? "chart" : "table"}
           keys={question.groups.length}
           onPick={question.groups.length ? drill : undefined}
+          onUnlimit={() => ask({ ...question, limit: undefined })}
+          onRank={question.sort ? undefined : (sort) => ask({ ...question, sort, descending: true })}
         />
         <Card
           title={t.shell.sql}

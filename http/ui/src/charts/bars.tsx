@@ -1,9 +1,9 @@
 import { extent } from "../lib/lists";
 import { t } from "../text/en";
 import type { Drawing } from "./chart";
-import { cellLabel, overlaps, toNumber } from "./spec";
+import { cellLabel, figureLabel, overlaps, toNumber } from "./spec";
 
-/** One bar for each row, from zero, with its exact value beside it. */
+/** One bar for each row, from zero, with its value beside it. */
 export function Bars({ rows, spec, onPick }: Drawing) {
   const { x, y, z } = spec;
   const ambiguous = overlaps(rows, spec); // then a label needs all other columns
@@ -23,7 +23,9 @@ export function Bars({ rows, spec, onPick }: Drawing) {
               <svg aria-hidden="true">
                 <rect x={share(Math.min(0, values[i]) - low)} width={share(Math.abs(values[i]))} height="100%" rx="3" />
               </svg>
-              <span class="number">{cellLabel(row[y])}</span>
+              <span class="number" title={cellLabel(row[y])}>
+                {figureLabel(row[y])}
+              </span>
             </>
           );
           return onPick ? <button onClick={() => onPick(row)}>{bar}</button> : <div>{bar}</div>;

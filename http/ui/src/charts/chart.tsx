@@ -12,13 +12,15 @@ import { Bars } from "./bars";
 import { HeatMap } from "./heatmap";
 import { Histogram } from "./histogram";
 import { Plot } from "./plot";
-import { cellLabel, type ChartSpec } from "./spec";
+import { cellLabel, type ChartSpec, figureLabel } from "./spec";
 
 export interface ChartOptions {
   spec: ChartSpec;
   /** The number of leading columns that are groups. */
   keys?: number;
   onPick?(row: Cell[]): void;
+  /** Sorts the result by a column, highest first. */
+  onRank?(column: string): void;
 }
 
 export type Drawing = Rows & ChartOptions;
@@ -73,7 +75,16 @@ export function Chart({ query, head, ...options }: ChartOptions & { query: Query
   if (axes && !isNumeric(head.columns[options.spec.y].type)) return <Notice tone="info">{t.charts.needsNumber}</Notice>;
   return (
     <>
-      {wanted < query.rows && <Notice tone="warn">{t.charts.partial(wanted, query.rows)}</Notice>}
+      {wanted < query.rows && (
+        <Notice tone="warn">
+          {t.charts.partial(wanted, query.rows)}
+          {options.onRank && Draw === Bars && (
+            <button class="quiet" onClick={() => options.onRank!(head.columns[options.spec.y].name)}>
+              {t.charts.rank}
+            </button>
+          )}
+        </Notice>
+      )}
       <Await value={value}>{(rows) => <Draw columns={head.columns} rows={rows} {...options} />}</Await>
     </>
   );
@@ -82,7 +93,10 @@ export function Chart({ query, head, ...options }: ChartOptions & { query: Query
 function SingleNumber({ columns, rows }: Drawing) {
   return (
     <div class="single">
-      <Facts large items={columns.map(({ name }, i) => [name, cellLabel(rows[0][i])])} />
+      <Facts
+        large
+        items={columns.map(({ name, type }, i) => [name, (isNumeric(type) ? figureLabel : cellLabel)(rows[0][i])])}
+      />
     </div>
   );
 }

@@ -3,7 +3,7 @@ import { extent, unique } from "../lib/lists";
 import { t } from "../text/en";
 import { Notice } from "../widgets/notice";
 import type { Drawing } from "./chart";
-import { cellLabel, overlaps, toNumber } from "./spec";
+import { cellLabel, figureLabel, overlaps, toNumber } from "./spec";
 
 const MAX_CELLS = 10_000;
 
@@ -37,7 +37,7 @@ export function HeatMap({ rows, columns, spec }: Drawing) {
                 const cell = cells.get(JSON.stringify([a, b])) ?? null;
                 return (
                   <td class="number" style={{ "--heat": `${heat(cell)}%` }}>
-                    {cell}
+                    {cell && figureLabel(cell)}
                   </td>
                 );
               })}

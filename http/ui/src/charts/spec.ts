@@ -1,5 +1,6 @@
 import type { Cell, Rows } from "../api/arrow";
 import type { Params } from "../api/http";
+import { formatFigure } from "../lib/format";
 import { range } from "../lib/lists";
 import { isNumeric } from "../lib/values";
 import { t } from "../text/en";
@@ -8,6 +9,8 @@ import { t } from "../text/en";
 export type ChartSpec = { chart: string; x: number; y: number; z: number };
 
 export const cellLabel = (cell: Cell) => cell ?? t.charts.noValue;
+
+export const figureLabel = (cell: Cell) => formatFigure(cellLabel(cell));
 
 export const toNumber = (cell: Cell) => (cell?.trim() ? Number(cell) : NaN);
 

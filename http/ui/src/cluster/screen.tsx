@@ -59,6 +59,9 @@ export function ClusterScreen() {
                   [t.cluster.copiesWanted, cluster.replicas],
                 ]}
               />
+              {cluster.members.length < cluster.replicas && (
+                <small class="muted">{t.cluster.fewNodes(cluster.members.length)}</small>
+              )}
             </div>
             <Tabs
               label={t.shell.cluster}

@@ -1,10 +1,13 @@
-import { ApiError, call, orMissing, read, v1 } from "../api/http";
+import { ApiError, call, orMissing, read, readAll, v1 } from "../api/http";
 import type { Job, Query } from "../api/types";
-import { formatTime, sentence } from "../lib/format";
-import { useList } from "../lib/load";
+import { TechnicalNotes } from "../deliveries/findings";
+import { isCheck } from "../deliveries/screen";
+import { formatCount, formatTime, sentence } from "../lib/format";
+import { useList, useLoad } from "../lib/load";
 import { t } from "../text/en";
 import { notify, openDialog } from "../widgets/dialog";
 import { Action, Confirm } from "../widgets/form";
+import { Facts } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
 import { Badge, Failure, Progress } from "../widgets/notice";
 import { CLUSTER_REFRESH_MS } from "./screen";
@@ -35,9 +38,31 @@ export function RunningQueries() {
           <p>
             {who} · <code>{id}</code>
           </p>
+          <p>{t.cluster.killEffect}</p>
         </Confirm>
       )}
     />
+  );
+}
+
+/** Shows the counts in a job's result. Each kind of job has its own. */
+function Outcome({ result }: { result: object }) {
+  const inWords = (value: unknown) =>
+    typeof value === "number"
+      ? formatCount(value)
+      : Array.isArray(value)
+        ? value.length || t.cluster.none
+        : typeof value === "string" && value;
+  return (
+    <>
+      <Facts
+        items={Object.entries(result).map(([name, value]) => {
+          const text = inWords(value);
+          return !!text && [sentence(name.replaceAll("_", " ")), text];
+        })}
+      />
+      <TechnicalNotes notes={[JSON.stringify(result, null, 2)]} />
+    </>
   );
 }
 
@@ -47,29 +72,44 @@ async function showOutcome({ id, kind }: Job) {
     sentence(kind),
     error ? (
       <Failure error={new ApiError(error)} />
+    ) : result ? (
+      <Outcome result={result} />
     ) : (
-      <pre>{JSON.stringify(result, null, 2) ?? t.cluster.noOutcome}</pre>
+      <p>{t.cluster.noOutcome}</p>
     ),
   );
 }
 
 export function Jobs() {
-  const jobs = useList<Job>(v1`/jobs`, {}, CLUSTER_REFRESH_MS);
-  const tasks = Object.entries({
-    verify: t.cluster.verifyAllData,
-    repair: t.cluster.repair,
-    rebalance: t.cluster.rebalance,
-  });
+  // A check that found fault with a file is no failure of the cluster.
+  const jobs = useLoad(
+    async () => {
+      const all = await readAll<Job>(v1`/jobs`);
+      return Object.assign(
+        all.filter((job) => !(isCheck(job) && job.ended_at)),
+        { unreachable: all.unreachable },
+      );
+    },
+    [],
+    CLUSTER_REFRESH_MS,
+  );
+  const tasks = [
+    ["verify", t.cluster.verifyAllData, t.cluster.verifyEffect],
+    ["repair", t.cluster.repair, t.cluster.repairEffect],
+    ["rebalance", t.cluster.rebalance, t.cluster.rebalanceEffect],
+  ];
 
   return (
     <ListCard
       label={t.cluster.jobs}
       value={jobs}
-      tools={tasks.map(([task, label]) => (
-        <Action run={() => startJob(v1`/${task}`).then(jobs.reload)}>{label}</Action>
+      tools={tasks.map(([task, label, effect]) => (
+        <Confirm verb={label} run={() => startJob(v1`/${task}`).then(jobs.reload)}>
+          <p>{effect}</p>
+        </Confirm>
       ))}
       columns={[
-        [t.cluster.job, (job) => sentence(job.kind)],
+        [t.cluster.job, (job) => (isCheck(job) ? t.cluster.fileCheck : sentence(job.kind))],
         [t.cluster.subject, ({ subject: s = {} }) => [s.node, s.table, s.source, s.period].filter(Boolean).join(" · ")],
         [
           t.deliveries.status,

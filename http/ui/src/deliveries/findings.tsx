@@ -1,35 +1,18 @@
 import type { Preview, Receipt } from "../api/types";
-import { formatCount, formatPeriod, sentence } from "../lib/format";
+import { formatCount } from "../lib/format";
 import { t } from "../text/en";
 import { Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Notice } from "../widgets/notice";
-
-/** Drops the advice for the command line from a message: "a is odd; declare skip=0" becomes "A is odd". */
-export const plainWords = (message: string) => sentence(message.replace(/; [^;\n]*(\w=|assay )[^;\n]*/g, ""));
-
-/** Warnings that only repeat what the page shows. Any other one stands out. */
-const routine = /which its cells prove|rejected and not loaded|the table begins here/;
-
-function inWords(warning: string, { comparison, period }: Receipt): string {
-  const rows = comparison?.differences?.find((d) => d.check === "rows" && warning.startsWith(d.text));
-  if (comparison && rows) {
-    return t.deliveries.rowsDiffer(Number(rows.now), Number(rows.before), formatPeriod(comparison.period));
-  }
-
-  const dates = /^no row has a date in period .* ranges from (\S+) to ([\d-]+); [^(]*$/.exec(warning);
-  return dates ? t.deliveries.wrongMonth(formatPeriod(period), dates[1], dates[2]) : plainWords(warning);
-}
+import { reasonInWords, warningsInWords } from "./words";
 
 /** The counts and warnings of a load or a check. */
-export function Findings({ receipt }: { receipt: Receipt }) {
+export function Findings({ receipt, notes = [] }: { receipt: Receipt; notes?: string[] }) {
   return (
     <>
-      {receipt.warnings
-        .filter((w) => !routine.test(w))
-        .map((w) => (
-          <Notice tone="warn">{inWords(w, receipt)}</Notice>
-        ))}
+      {warningsInWords(receipt).map(({ tone, text }) => (
+        <Notice tone={tone}>{text}</Notice>
+      ))}
       <Facts
         large
         items={[
@@ -41,7 +24,7 @@ export function Findings({ receipt }: { receipt: Receipt }) {
         ]}
       />
       {receipt.rejected > 0 && <Reasons receipt={receipt} />}
-      <TechnicalNotes notes={receipt.warnings} />
+      <TechnicalNotes notes={[...receipt.warnings, ...notes]} />
     </>
   );
 }
@@ -64,7 +47,7 @@ function Reasons({ receipt: { problems = [], first_rejects, rejected } }: { rece
         items={problems}
         step={Infinity}
         columns={[
-          [t.deliveries.whyRejected, (p) => sentence(p.reason.replace(/ \([A-Z]+[\d(,)]*\)$/, ""))],
+          [t.deliveries.whyRejected, (p) => reasonInWords(p.reason)],
           [t.deliveries.column, (p) => p.column ?? t.deliveries.wholeRow],
           [t.deliveries.rows, (p) => formatCount(p.count)],
           [t.deliveries.atLine, (p) => p.lines.join(", ") + (p.count > p.lines.length ? ", …" : "")],

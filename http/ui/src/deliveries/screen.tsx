@@ -14,6 +14,9 @@ import { DeliveryHistory } from "./history";
 
 const REFRESH_MS = 5000;
 
+/** Reports whether a load only checks a file. */
+export const isCheck = ({ subject }: Job) => subject?.rehearse === "1";
+
 export const loadableTables = (tables: Table[]) => tables.filter(({ name }) => loadableSources(name)?.length !== 0);
 
 export function DeliveriesScreen() {
@@ -41,7 +44,8 @@ function Overview({ tables, table }: { tables: string[]; table: string }) {
 
   const sources = own ?? unique(all.data?.map((slot) => slot.source).filter(Boolean) ?? []);
   const source = params.source ?? sources[0] ?? "";
-  const loading = jobs.data?.filter(({ subject }) => subject?.table === table && subject.source === source) ?? [];
+  const loading =
+    jobs.data?.filter((job) => job.subject?.table === table && job.subject.source === source && !isCheck(job)) ?? [];
   const held = useList<Delivery>(v1`/tables/${table}/deliveries`, { source, state: "held" }, 6 * REFRESH_MS);
   const unfinished = recall("sending", "");
 

@@ -36,3 +36,26 @@ export function typeInWords(type: string): string {
 }
 
 export const sentence = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+const FIGURE_DIGITS = 4;
+
+/** Makes a computed number easy to read: 1234567 is "1,234,567", and 0.6666666 is "≈ 0.6667". Other text stays. */
+export function formatFigure(text: string): string {
+  const parts = /^-?\d+(?:\.(\d+))?$/.exec(text);
+  if (!parts) return text;
+
+  const decimals = parts[1]?.length ?? 0;
+  const digits: Intl.NumberFormatOptions =
+    decimals > FIGURE_DIGITS
+      ? {
+          maximumFractionDigits: 2,
+          maximumSignificantDigits: FIGURE_DIGITS,
+          roundingPriority: "morePrecision",
+        }
+      : { minimumFractionDigits: decimals };
+  const format = (options: Intl.NumberFormatOptions) =>
+    new Intl.NumberFormat(t.locale, options).format(text as `${number}`);
+
+  const short = format(digits);
+  return decimals <= FIGURE_DIGITS || short === format({ maximumSignificantDigits: 21 }) ? short : `≈\u00a0${short}`;
+}

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { Cell, Rows } from "../api/arrow";
 import { follow, v1 } from "../api/http";
 import { can } from "../api/me";
-import { dropQuery, readRows, runQuery, selectRows } from "../api/sql";
+import { dropQuery, readRows, runQuery } from "../api/sql";
 import type { Query, Statement } from "../api/types";
 import { Chart, ChartControls, type ChartOptions } from "../charts/chart";
 import { chartSpec } from "../charts/spec";
@@ -14,15 +14,18 @@ import { t } from "../text/en";
 import { Action } from "../widgets/form";
 import { Card, Tabs } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
-import { Await, Failure, Notice, Progress } from "../widgets/notice";
+import { Failure, Notice, Progress } from "../widgets/notice";
 import { Download } from "./download";
 import { Grid, PAGE_ROWS } from "./grid";
 import { PlanTree } from "./plan";
 import { Sharing } from "./sharing";
+import { Summary } from "./summary";
 
-interface Props extends Pick<ChartOptions, "onPick" | "keys"> {
+interface Props extends Pick<ChartOptions, "onPick" | "onRank" | "keys"> {
   statement: Statement;
   initial?: string;
+  /** Runs the statement without its LIMIT. */
+  onUnlimit?(): void;
 }
 
 /** Runs a statement and shows its result. Leaving stops it. */
@@ -74,11 +77,20 @@ function effort(query: Query | null): string {
 }
 
 /** Says why a result may not be what it seems. */
-export function Caveats({ query, statement }: { query: Query; statement: Statement }) {
+export function Caveats({ query, statement, onUnlimit }: Props & { query: Query }) {
   const limited = reachesLimit(statement, query.rows);
   return (
     <>
-      {limited && <Notice tone="warn">{t.results.limited(query.rows)}</Notice>}
+      {limited && (
+        <Notice tone="warn">
+          {t.results.limited(query.rows)}
+          {onUnlimit && (
+            <button class="quiet" onClick={onUnlimit}>
+              {t.results.allRows}
+            </button>
+          )}
+        </Notice>
+      )}
       {query.warnings?.map((w) => (
         <Notice tone="warn">{sentence(w.message)}</Notice>
       ))}
@@ -86,7 +98,16 @@ export function Caveats({ query, statement }: { query: Query; statement: Stateme
   );
 }
 
-function Finished({ query, head, statement, initial, onPick, keys }: Props & { query: Query; head: Rows }) {
+function Finished({
+  query,
+  head,
+  statement,
+  initial,
+  onPick,
+  onRank,
+  onUnlimit,
+  keys,
+}: Props & { query: Query; head: Rows }) {
   if (/^\s*EXPLAIN\b/i.test(statement.sql) && head.columns.length === 1) return <PlanTree query={query} />;
   const spec = chartSpec(head, route.value.params, keys);
 
@@ -100,7 +121,7 @@ function Finished({ query, head, statement, initial, onPick, keys }: Props & { q
         </>
       }
     >
-      <Caveats query={query} statement={statement} />
+      <Caveats query={query} statement={statement} onUnlimit={onUnlimit} />
       <Tabs
         label={t.results.result}
         initial={initial}
@@ -111,7 +132,7 @@ function Finished({ query, head, statement, initial, onPick, keys }: Props & { q
             t.results.chart,
             <>
               <ChartControls columns={head.columns} spec={spec} />
-              <Chart query={query} head={head} spec={spec} onPick={onPick} />
+              <Chart query={query} head={head} spec={spec} onPick={onPick} onRank={onRank} />
             </>,
           ],
           ["summary", t.results.columnSummary, <Summary query={query} statement={statement} />],
@@ -120,16 +141,6 @@ function Finished({ query, head, statement, initial, onPick, keys }: Props & { q
       <small class="muted">{effort(query)}</small>
     </Card>
   );
-}
-
-/** The server summarizes all rows, as of the moment of the query. */
-function Summary({ query, statement }: { query: Query; statement: Statement }) {
-  const sql = `SUMMARIZE ${statement.sql}`;
-  const value = useLoad(
-    (abort) => selectRows({ ...statement, sql }, abort, query.catalog_index || undefined),
-    [query.id],
-  );
-  return <Await value={value}>{(rows) => <SmallResult label={t.results.columnSummary} data={rows} />}</Await>;
 }
 
 export function SmallResult({ label, data }: { label: string; data: Rows }) {

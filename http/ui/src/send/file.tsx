@@ -94,13 +94,12 @@ export function FileStep({ children }: { children: (id: string, file: StoredUplo
 
   return (
     <>
-      <Card title={t.send.file} actions={(id || file) && <button onClick={discard}>{t.send.discardFile}</button>}>
+      <Card
+        title={upload?.complete ? `${upload.filename ?? t.send.file} · ${formatBytes(upload.length)}` : t.send.file}
+        actions={(id || file) && <button onClick={discard}>{t.send.discardFile}</button>}
+      >
         <Failure error={transfer.error ?? stored.error} />
-        {upload?.complete ? (
-          <p>
-            <b>{upload.filename}</b> · {formatBytes(upload.length)}
-          </p>
-        ) : file ? (
+        {upload?.complete ? null : file ? (
           <Progress label={t.send.sent(formatBytes(sent), formatBytes(file.size))} done={sent} total={file.size}>
             <button onClick={() => transfer.setPaused(!paused)}>{paused ? t.send.resume : t.send.pause}</button>
           </Progress>

@@ -16,6 +16,12 @@ const SAMPLE_ROWS = 8;
 export const withoutCompanions = (columns: Column[]) =>
   columns.filter(({ name }) => !/__(text|comparator)$/.test(name));
 
+const shortYears: Choice[] = [
+  ["%d.%m.%y", "DD.MM.YY"],
+  ["%d/%m/%y", "DD/MM/YY"],
+  ["%m/%d/%y", "MM/DD/YY"],
+];
+
 /** The load options that a person may have to set, with their labels and choices. */
 export const readingFields: [name: string, label: string, choices?: Choice[]][] = [
   ["encoding", t.deliveries.encoding, ["utf-8", "windows-1252", "windows-1250", "iso-8859-2", "cp850", "mac-roman"]],
@@ -28,8 +34,10 @@ export const readingFields: [name: string, label: string, choices?: Choice[]][] 
       [",", "1,5"],
     ],
   ],
-  ["date_format", t.send.dates, ["DD.MM.YYYY", "DD/MM/YYYY", "MM/DD/YYYY", "YYYY-MM-DD"]],
+  ["thousands", t.send.thousands, [",", ".", "'", " "].map((mark) => [mark, `1${mark}000`])],
+  ["date_format", t.send.dates, ["DD.MM.YYYY", "DD/MM/YYYY", "MM/DD/YYYY", "YYYY-MM-DD", ...shortYears]],
   ["tz", t.send.timeZone, Intl.supportedValuesOf("timeZone")],
+  ["null", t.send.nullWord],
   ["skip", t.send.titleLines],
   ["trailer", t.send.footerLines],
   ["sheet", t.send.excelSheet],
@@ -59,10 +67,13 @@ export function ReadingFields({ values, onChange }: { values: Params; onChange?(
 export function FilePreview({
   id,
   receipt,
+  refused,
   children,
 }: {
   id: string;
   receipt?: Receipt;
+  /** The page already says what is wrong with the file. */
+  refused?: boolean;
   children?: (preview: Preview) => ComponentChildren;
 }) {
   const options = readingOptions();
@@ -70,15 +81,17 @@ export function FilePreview({
 
   return (
     <Card title={t.send.understood}>
-      <Await value={value}>
-        {(preview) => (
-          <>
-            {children?.(preview)}
-            <Understood file={receipt ?? preview} />
-            <Sample preview={preview} decided={receipt?.columns} />
-          </>
-        )}
-      </Await>
+      {!(refused && value.error) && (
+        <Await value={value}>
+          {(preview) => (
+            <>
+              {children?.(preview)}
+              <Understood file={receipt ?? preview} />
+              <Sample preview={preview} decided={receipt?.columns} />
+            </>
+          )}
+        </Await>
+      )}
       <details>
         <summary>{t.send.readDifferently}</summary>
         <ReadingFields values={options} onChange={setParams} />

@@ -1,8 +1,7 @@
 import { useState } from "preact/hooks";
-import { call, follow, type Params, type Problem, problemOf, read, v1 } from "../api/http";
+import { call, follow, type Params, problemOf, read, v1 } from "../api/http";
 import type { Delivery, Job, Preview, Receipt, Table } from "../api/types";
-import { Findings, plainWords, TechnicalNotes } from "../deliveries/findings";
-import { formatPeriod } from "../lib/format";
+import { Findings } from "../deliveries/findings";
 import { useList, useLoad } from "../lib/load";
 import { linkTo, linkWith, redirect, route, setParams } from "../lib/route";
 import { t } from "../text/en";
@@ -10,6 +9,7 @@ import { Action, type Choice, Select } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { Await, Notice, Progress } from "../widgets/notice";
 import { FilePreview, readingOptions, withoutCompanions } from "./preview";
+import { Refusal } from "./refusal";
 import type { StoredUpload } from "./transfer";
 
 const commit = (id: string, params: Params) => call<Job>("POST", v1`/uploads/${id}/commit`, { params });
@@ -36,7 +36,11 @@ export function Review({ id, table, slot }: { id: string; table: Table; slot: Pa
     <>
       <Card title={t.send.resultOfTheCheck}>
         {check.error ? (
-          <Refusal problem={problemOf(check.error)} retry={check.reload} />
+          <Refusal
+            problem={problemOf(check.error)}
+            retry={check.reload}
+            checkLeniently={(abort) => rehearse(id, { ...params, max_rejects: "100%" }, abort)}
+          />
         ) : check.data ? (
           <Verdict receipt={check.data} load={load} />
         ) : (
@@ -44,7 +48,7 @@ export function Review({ id, table, slot }: { id: string; table: Table; slot: Pa
         )}
         {!!check.error && !slot.amends && <Replacement table={table.name} slot={slot} />}
       </Card>
-      <FilePreview id={id} receipt={check.data}>
+      <FilePreview id={id} receipt={check.data} refused={!!check.error}>
         {(preview) => !!(check.error || columns) && <HeaderMatching preview={preview} table={table} />}
       </FilePreview>
     </>
@@ -98,35 +102,6 @@ function Replacement({ table, slot }: { table: string; slot: Params }) {
         );
       }}
     </Await>
-  );
-}
-
-function Refusal({ problem: { code, detail, hint = "", status = 500 }, retry }: { problem: Problem; retry(): void }) {
-  const tooMany = code === "too-many-rejects";
-  const month = code === "other-period" && /bytes of (.+?) \(/.exec(detail)?.[1];
-  const headline = tooMany ? t.send.tooMany : month ? t.send.otherMonth(formatPeriod(month)) : t.send.refused;
-  const summary = detail.split("all problems, by column:\n").at(-1)!;
-  const reasons = summary.split("\n").filter((line) => !/^\s*(note:|proposed )/.test(line));
-
-  return (
-    <>
-      <Notice tone="bad">
-        <b>{headline}</b>
-        {!month && reasons.map((line) => <p>{plainWords(line.trim())}</p>)}
-      </Notice>
-      {tooMany && (
-        <a class="button" href={linkWith({ max_rejects: "100%" })}>
-          {t.send.keepGood}
-        </a>
-      )}
-      {hint.includes("force=1") && (
-        <a class="button" href={linkWith({ force: 1 })}>
-          {t.send.useItAnyway}
-        </a>
-      )}
-      {status >= 429 && <button onClick={retry}>{t.widgets.tryAgain}</button>}
-      <TechnicalNotes notes={[detail, hint]} />
-    </>
   );
 }
 

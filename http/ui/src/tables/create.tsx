@@ -1,5 +1,6 @@
+import { useState } from "preact/hooks";
 import { call, orMissing, read, v1 } from "../api/http";
-import type { Column } from "../api/types";
+import type { Column, Job } from "../api/types";
 import { useLoad } from "../lib/load";
 import { linkTo, redirect, route } from "../lib/route";
 import { isNumeric, isTemporal } from "../lib/values";
@@ -11,21 +12,28 @@ import { notify } from "../widgets/dialog";
 import { Checkbox, type Choice, Form, Input, Select, type Values } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Await } from "../widgets/notice";
-import { typeChoices } from "./template";
+import { Await, Progress } from "../widgets/notice";
+import { companionsOf, typeChoices } from "./template";
 
 export function NewTableScreen() {
   return (
     <Page title={t.tables.newTable}>
       <p class="muted">{t.tables.intro}</p>
-      <FileStep>{(id) => <Proposal id={id} />}</FileStep>
+      <FileStep>{(id, { filename = "" }) => <Proposal id={id} name={tableNameOf(filename)} />}</FileStep>
     </Page>
   );
 }
 
+/** "Lab results 2025-01.csv.gz" becomes "lab_results". */
+const tableNameOf = (file: string) =>
+  file
+    .split(".")[0]
+    .toLowerCase()
+    .match(/\p{L}+/gu)
+    ?.join("_") ?? "";
+
 function withCompanions({ name, type, odd }: Column & { odd?: string }): Column[] {
-  const suffixes = !odd || type === "VARCHAR" ? [] : isNumeric(type) ? ["__comparator", "__text"] : ["__text"];
-  return [{ name, type }, ...suffixes.map((suffix) => ({ name: name + suffix, type: "VARCHAR" }))];
+  return [{ name, type }, ...(odd ? companionsOf({ name, type }) : [])];
 }
 
 async function create(proposed: Column[], values: Values) {
@@ -55,29 +63,38 @@ async function create(proposed: Column[], values: Values) {
   redirect(linkTo("send", { ...route.value.params, table }));
 }
 
-function Proposal({ id }: { id: string }) {
+function Proposal({ id, name }: { id: string; name: string }) {
   // Rehearsing a load into a table that does not exist infers the types from every row.
   const params = { ...readingOptions(), table: "proposal_" + id.slice(-12), max_rejects: "100%" };
-  const proposal = useLoad((abort) => rehearse(id, params, abort), [id, params]);
+  const [job, setJob] = useState<Job | null>(null);
+  const proposal = useLoad((abort) => rehearse(id, params, abort, setJob), [id, params]);
 
   return (
     <>
       <Card title={t.tables.proposedTemplate}>
-        <Await value={proposal}>{({ columns }) => <TemplateForm inferred={columns} />}</Await>
+        {proposal.data || proposal.error ? (
+          <Await value={proposal}>{({ columns }) => <TemplateForm name={name} inferred={columns} />}</Await>
+        ) : (
+          <Progress label={t.send.checkingEveryRow} done={job?.bytes} total={job?.bytes_total} />
+        )}
       </Card>
-      <FilePreview id={id} receipt={proposal.data} />
+      <FilePreview id={id} receipt={proposal.data} refused={!!proposal.error} />
     </>
   );
 }
 
-function TemplateForm({ inferred }: { inferred: Column[] }) {
+function TemplateForm({ name, inferred }: { name: string; inferred: Column[] }) {
   const columns = withoutCompanions(inferred);
-  const hasOddCells = (column: Column) => inferred.some(({ name }) => name.startsWith(column.name + "__"));
+  const [types, setTypes] = useState(columns.map(({ type }) => type));
+
+  // A column that was proposed as text has cells that fit no other type.
+  const hasOddCells = (column: Column) =>
+    column.type === "VARCHAR" || inferred.some((other) => other.name.startsWith(column.name + "__"));
 
   return (
     <Form verb={t.tables.createTable} action={(values) => create(columns, values)}>
       <div class="row">
-        <Input name="table" label={t.tables.tableName} required />
+        <Input name="table" label={t.tables.tableName} value={name} required />
         <Select
           name="partition"
           label={t.tables.partition}
@@ -106,6 +123,7 @@ function TemplateForm({ inferred }: { inferred: Column[] }) {
                 label={`${t.tables.type}: ${c.name}`}
                 value={c.type}
                 choices={typeChoices(c.type)}
+                onChange={(type) => setTypes(types.with(i, type))}
               />
             ),
           ],
@@ -113,7 +131,8 @@ function TemplateForm({ inferred }: { inferred: Column[] }) {
           [
             t.tables.oddCells,
             (c, i) =>
-              (isNumeric(c.type) || hasOddCells(c)) && (
+              types[i] !== "VARCHAR" &&
+              (isNumeric(types[i]) || hasOddCells(c)) && (
                 <Checkbox name={`odd${i}`} label={t.tables.oddExamples} on={hasOddCells(c)} />
               ),
           ],

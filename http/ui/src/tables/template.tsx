@@ -1,8 +1,9 @@
 import { call, type Params, read, v1 } from "../api/http";
-import type { Mapping, Table } from "../api/types";
+import type { Column, Mapping, Table } from "../api/types";
 import { sentence, typeInWords } from "../lib/format";
 import { unique } from "../lib/lists";
 import { useList, useLoad } from "../lib/load";
+import { isNumeric } from "../lib/values";
 import { t } from "../text/en";
 import { openForm } from "../widgets/dialog";
 import { type Choice, Confirm, Form, Input, Select, type Values } from "../widgets/form";
@@ -27,6 +28,12 @@ const describe = (type: string) => `${typeInWords(type)} · ${type}`;
 export const typeChoices = (current = "VARCHAR") =>
   unique([current, ...types]).map((type): Choice => [type, describe(type)]);
 
+/** The columns that keep the sign of a cell such as "<0.5", and the text of one such as "pending". */
+export function companionsOf({ name, type }: Column): Column[] {
+  const suffixes = type === "VARCHAR" ? [] : isNumeric(type) ? ["__comparator", "__text"] : ["__text"];
+  return suffixes.map((suffix) => ({ name: name + suffix, type: "VARCHAR" }));
+}
+
 function aliases(mappings: Mapping[], column: string): string[] {
   return mappings.flatMap(({ source, columns = {} }) =>
     Object.keys(columns)
@@ -40,6 +47,9 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
   const units = useLoad(() => read<Values>(path + "/units"), [path]);
   const mappings = useList<Mapping>(path + "/mappings");
   const alter = (changes: object) => putSettings(path, { columns: table.columns, ...changes }).then(reload);
+
+  const lacking = (column: Column) =>
+    companionsOf(column).filter((c) => !table.columns.some(({ name }) => name === c.name));
 
   async function retype(column: string, type: string) {
     const run = (params?: Params) =>
@@ -82,6 +92,15 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
               ]}
               actions={({ name, type }) => (
                 <>
+                  {isNumeric(type) && lacking({ name, type }).length > 0 && (
+                    <Confirm
+                      verb={t.tables.acceptOdd}
+                      title={name}
+                      run={() => alter({ columns: [...table.columns, ...lacking({ name, type })] })}
+                    >
+                      <p>{t.tables.acceptOddEffect(name)}</p>
+                    </Confirm>
+                  )}
                   <Confirm
                     verb={t.tables.setUnit}
                     title={name}

@@ -55,7 +55,7 @@ export function Overlays() {
   const shown = current.value;
   useLayoutEffect(() => {
     element.current?.showModal();
-    element.current?.querySelector("input")?.focus();
+    element.current?.querySelector<HTMLElement>("input, select")?.focus();
   }, [shown]);
 
   return (

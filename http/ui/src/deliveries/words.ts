@@ -1,0 +1,64 @@
+// The server writes for the command line. This rewords what a clerk has to understand, and passes the rest through.
+
+import type { Receipt } from "../api/types";
+import { formatPeriod, sentence } from "../lib/format";
+import { t } from "../text/en";
+
+/** Drops the advice for the command line from a message: "a is odd; declare skip=0" becomes "A is odd". */
+export const plainWords = (message: string) => sentence(message.replace(/; [^;\n]*(\w=|assay )[^;\n]*/g, ""));
+
+/** Explains why a row was rejected. */
+export function reasonInWords(reason: string): string {
+  const scale = /more fraction digits.*DECIMAL\(\d+,(\d+)\)/.exec(reason);
+  if (scale) return t.deliveries.tooManyDecimals(Number(scale[1]));
+
+  const known = Object.keys(t.reasons).find((phrase) => reason.includes(phrase));
+  return known ? t.reasons[known] : sentence(reason.replace(/ \([A-Z]+[\d(,)]*\)$/, ""));
+}
+
+/** Warnings that only repeat what the page shows. */
+const routine = [
+  "which its cells prove",
+  "rejected and not loaded",
+  "the table begins here",
+  "too few or too many delimiters",
+  "more cells than columns",
+];
+
+export interface Warning {
+  text: string;
+  tone: "warn" | "info";
+}
+
+type Facts = Pick<Receipt, "warnings" | "comparison" | "period">;
+
+function warningInWords(warning: string, { comparison, period, warnings }: Facts): string {
+  const change = comparison?.differences?.find((d) => warning.startsWith(d.text));
+  const earlier = formatPeriod(comparison?.period ?? "");
+  if (change?.check === "rows") return t.deliveries.rowsDiffer(Number(change.now), Number(change.before), earlier);
+
+  const [, column, now, before] = /^column (".*") is NULL in (.*) of the rows, (.*?) before/.exec(warning) ?? [];
+  if (column) {
+    const absent = warnings.some((other) => other.startsWith(`the file has no column ${column}`));
+    return absent ? "" : t.deliveries.emptyDiffers(column, now, before, earlier);
+  }
+
+  const footer = /^the last (\d+ )?records? w\w+ set aside as a trailer/.exec(warning);
+  if (footer) return t.deliveries.footerSkipped(Number(footer[1] ?? 1));
+
+  const missing = /^the file has no column (".*"): it is NULL/.exec(warning);
+  if (missing) return t.deliveries.columnMissing(missing[1]);
+
+  const dates = /^no row has a date in period .* ranges from (\S+) to ([\d-]+); [^(]*$/.exec(warning);
+  return dates ? t.deliveries.wrongMonth(formatPeriod(period), dates[1], dates[2]) : plainWords(warning);
+}
+
+/** Returns the warnings of a receipt, those that matter first. */
+export function warningsInWords(receipt: Facts): Warning[] {
+  const guessed = (warning: string) => warning.includes("was read as Windows-1252");
+  const serious = receipt.warnings
+    .filter((warning) => !routine.some((phrase) => warning.includes(phrase)) && !guessed(warning))
+    .map((warning): Warning => ({ text: warningInWords(warning, receipt), tone: "warn" }))
+    .filter(({ text }) => text);
+  return receipt.warnings.some(guessed) ? [...serious, { text: t.deliveries.guessedEncoding, tone: "info" }] : serious;
+}

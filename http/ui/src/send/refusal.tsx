@@ -1,0 +1,101 @@
+import type { Problem } from "../api/http";
+import type { Receipt } from "../api/types";
+import { Findings, TechnicalNotes } from "../deliveries/findings";
+import { plainWords } from "../deliveries/words";
+import { formatPeriod, sentence } from "../lib/format";
+import { useLoad } from "../lib/load";
+import { linkWith } from "../lib/route";
+import { t } from "../text/en";
+import { List } from "../widgets/list";
+import { Await, Notice } from "../widgets/notice";
+
+interface Props {
+  problem: Problem;
+  retry(): void;
+  /** Checks the file again, without a limit on rejected rows. */
+  checkLeniently(abort: AbortSignal): Promise<Receipt>;
+}
+
+/** Says why a file cannot be loaded, and offers the ways on. */
+export function Refusal(props: Props) {
+  const { code, detail, hint = "", status = 500 } = props.problem;
+  const columns = new URLSearchParams(/^proposed URL parameters: (.*)/m.exec(detail)?.[1]).get("columns");
+
+  return (
+    <>
+      {code === "too-many-rejects" ? (
+        <TooManyRejects {...props} />
+      ) : columns && detail.includes("\nproposed mapping:") ? (
+        <ProposedColumns columns={columns} guessed={detail.includes("(a guess")} />
+      ) : (
+        <Reason {...props.problem} />
+      )}
+      {hint.includes("force=1") && (
+        <a class="button" href={linkWith({ force: 1 })}>
+          {t.send.useItAnyway}
+        </a>
+      )}
+      {status >= 429 && <button onClick={props.retry}>{t.widgets.tryAgain}</button>}
+      {code !== "too-many-rejects" && <TechnicalNotes notes={[detail, hint]} />}
+    </>
+  );
+}
+
+function Reason({ code, detail, hint = "" }: Problem) {
+  const month = code === "other-period" && /bytes of (.+?) \(/.exec(detail)?.[1];
+  const lines = detail.split("\n").filter((line) => !/^\s*(note:|proposed |$)/.test(line));
+  return (
+    <Notice tone="bad">
+      <b>{month ? t.send.otherMonth(formatPeriod(month)) : t.send.refused}</b>
+      {!month && lines.map((line) => <p>{plainWords(line.trim())}</p>)}
+      {!month && !/\w=|assay |[A-Z]{5} /.test(hint) && <p>{sentence(hint)}</p>}
+    </Notice>
+  );
+}
+
+/** The refusal is only text. A second check has the problems with examples, and the warnings too. */
+function TooManyRejects({ problem, checkLeniently }: Props) {
+  return (
+    <>
+      <Notice tone="bad">
+        <b>{t.send.tooMany}</b>
+        <p>{t.send.fixOrContinue}</p>
+      </Notice>
+      <Await value={useLoad(checkLeniently, [])}>
+        {(receipt) => (
+          <>
+            <Findings receipt={receipt} notes={[problem.detail, problem.hint ?? ""]} />
+            {receipt.accepted > 0 && (
+              <a class="button" href={linkWith({ max_rejects: "100%" })}>
+                {t.send.keepGood}
+              </a>
+            )}
+          </>
+        )}
+      </Await>
+    </>
+  );
+}
+
+function ProposedColumns({ columns, guessed }: { columns: string; guessed: boolean }) {
+  return (
+    <>
+      <Notice tone="warn">
+        <b>{t.send.otherHeadings}</b>
+        <p>{guessed ? t.send.checkTheGuess : t.send.checkTheProposal}</p>
+      </Notice>
+      <List
+        label={t.tables.columns}
+        items={columns.split("|").map((pair) => /^(.*):(.*)$/s.exec(pair) ?? [])}
+        step={Infinity}
+        columns={[
+          [t.tables.inTheFile, (pair) => pair[1]],
+          [t.tables.columnOfTheTable, (pair) => pair[2] || t.send.notNeeded],
+        ]}
+      />
+      <a class="button primary" href={linkWith({ columns })}>
+        {t.send.useProposal}
+      </a>
+    </>
+  );
+}

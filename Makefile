@@ -65,7 +65,7 @@ clients: ## mysql-drivers with a real Superset, and the snippets of docs/clients
 
 CONSOLE := http/ui/node_modules/.installed
 
-.PHONY: console console-test e2e screenshots
+.PHONY: console console-test e2e e2e-ci screenshots
 console: $(CONSOLE) ## format and bundle the web console into http/ui/dist
 	cd http/ui && npm run --silent build
 
@@ -73,10 +73,19 @@ console-test:
 	@if command -v npm >/dev/null 2>&1; then $(MAKE) --no-print-directory $(CONSOLE) && cd http/ui && npm test; \
 	else echo "npm is not here: the console's source will not be checked"; fi
 
-e2e: build $(CONSOLE) ## walk through the console in Chromium, against three nodes
+# Built like the tests, so that only the link step is new to the Go cache. A release build would compile everything.
+e2e: $(CONSOLE) ## walk through the console in Chromium, against three nodes
+	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o .tools/e2e/assay ./cmd/assay
 	cd http/ui && npm run --silent e2e
 
-screenshots: e2e ## renew the pictures in the README
+e2e-ci: ## e2e; installs Chromium if run as root (skipped without npm or Chromium)
+	@if ! command -v npm >/dev/null 2>&1; then echo "npm is not here: the console's browser tests will skip"; \
+	elif [ -z "$$(http/ui/test/browser.sh --install)" ]; then \
+		echo "Chromium is not here and could not be installed: the console's browser tests will skip"; \
+	else $(MAKE) --no-print-directory e2e; fi
+
+screenshots: ## renew the pictures in the README
+	ASSAY_E2E_SHOTS=1 $(MAKE) --no-print-directory e2e
 	cp $(addprefix .tools/e2e/,deliveries-light.png ask-light.png cluster-dark.png) docs/images
 
 $(CONSOLE): http/ui/package-lock.json

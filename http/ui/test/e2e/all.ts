@@ -1,9 +1,12 @@
-// One day of a three-node cluster, told in order. Screenshots go to .tools/e2e.
+// One day of a three-node cluster, told in order.
 //
-// While developing, ASSAY_E2E_FROM_DISK=1 uses dist without a Go build, and ASSAY_E2E_QUICK=1 skips axe.
+// ASSAY_E2E_SHOTS=1 photographs every screen into .tools/e2e. ASSAY_E2E_FROM_DISK=1 uses dist without a Go build.
 import "./setup";
 import "./hospital";
 import "./analyst";
-import "./markup";
+import "./scale";
+import "./keyboard";
 import "./edges";
+import "./markup";
 import "./operator";
+import "./coverage";

@@ -1,4 +1,5 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
+import { range } from "../../src/lib/lists";
 import { api, eventually, items, scalar } from "./cluster";
 import { deliver, ENDLESS } from "./data";
 import { story } from "./person";
@@ -56,10 +57,28 @@ story("each filter counts what SQL counts", "analyst1", async (p) => {
     await p.choose("Condition", condition);
     await p.fill({ Value: value });
     await p.field("Value").blur();
-    await p.see(new RegExp(`^${await scalar(`SELECT COUNT(*) FROM labs WHERE ${where}`)}$`));
+    await p.seeFigure(await scalar(`SELECT COUNT(*) FROM labs WHERE ${where}`));
   }
   await p.click("Show the rows themselves");
   await p.see("stops at your limit of 1,000 rows");
+  await p.click("Show all rows");
+  await p.see(
+    `${(await scalar("SELECT COUNT(*) FROM labs WHERE patient <> '007'")).toLocaleString("en")} rows, 4 columns`,
+  );
+});
+
+story("a column with many values is searched while typing", "analyst1", async (p) => {
+  await p.click("+ Add grouping");
+  await p.choose("Group by", "patient");
+  await p.click("Show the highest first");
+  await p.see("ORDER BY `row_count` DESC");
+
+  await p.click("+ Add filter");
+  await p.page.locator("datalist").waitFor({ state: "attached" });
+  await p.fill({ Value: "077" });
+  const offered = () =>
+    p.page.locator("datalist option").evaluateAll((all: HTMLOptionElement[]) => all.map((o) => o.value));
+  await eventually("the matches", async () => String(await offered()) === "0077,0777,0778,0779");
 });
 
 story("a saved chart refreshes, and a link runs with the viewer's rights", "analyst1", async (p) => {
@@ -73,14 +92,14 @@ story("a saved chart refreshes, and a link runs with the viewer's rights", "anal
   await p.click("Saved charts");
   await p.see("As of");
   await deliver("Lakeview", 1, 300);
-  await p.see(new RegExp(`^${before + 300}$`));
+  await p.seeFigure(before + 300);
 
   await p.click("Sign out");
   await p.see("Password or token");
   await p.inspect("signin");
   await p.page.goto(link);
   await p.signIn("clerk");
-  await p.see(new RegExp(`^${before}$`));
+  await p.seeFigure(before);
 });
 
 story("the editor helps, shows exact values and loses nothing", "analyst1", async (p) => {
@@ -89,7 +108,14 @@ story("the editor helps, shows exact values and loses nothing", "analyst1", asyn
   await p.run("SELECT 'é', valeu FROM labs");
   equal(await p.page.innerText(".mistake"), "valeu");
   await p.page.keyboard.type(" WHERE pati");
-  await p.page.getByRole("option", { name: "patient", exact: true }).waitFor();
+  // On a busy machine the list can open with keywords only, so ask until it has the column.
+  const offered = p.page.getByRole("option", { name: "patient", exact: true });
+  await eventually("the completion", async () => {
+    await p.page.keyboard.press("Escape");
+    await p.page.keyboard.press("Control+Space");
+    await p.page.getByRole("listbox").waitFor();
+    return offered.count();
+  });
 
   await p.run(
     "SELECT 9007199254740993 a, -12345678901234567890.10 b, 5.40 c, " +
@@ -126,25 +152,18 @@ story("the editor helps, shows exact values and loses nothing", "analyst1", asyn
   await p.see("Did you mean value?");
 });
 
-story("a million rows open without being loaded, and Stop reaches the server", "analyst1", async (p) => {
-  let pages = 0;
-  p.page.on("request", (request) => request.url().includes("/results") && pages++);
-  await p.click("SQL");
-  await p.run(
-    "WITH RECURSIVE s(n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM s WHERE n < 1099) " +
-      "SELECT a.n * 1100 + b.n + 1 AS n, CONCAT('r', a.n * 1100 + b.n + 1) AS name FROM s a, s b ORDER BY 1",
-  );
-  await p.see("1,210,000 rows");
-  await p.see("Download CSV");
-  await p.field("Result rows").press("End");
-  await p.see("r1210000");
+story("slow queries leave room for others, and Stop reaches the server", "analyst1", async (p) => {
+  const slow = async () => (await (await api("POST", "/queries", "SELECT SLEEP(250)", 1)).json()).id;
+  const states = async () => (await items("/queries")).map((query: { state: string }) => query.state);
+  const crowd = await Promise.all(range(8).map(slow));
+  await eventually("four to run", async () => (await states()).filter((s: string) => s === "RUNNING").length === 4);
 
-  await p.field("Result rows").evaluate((grid) => (grid.scrollTop /= 2));
-  await p.see(/^r60\d{4}$/);
-  for (const row of await p.page.locator(".grid tbody tr").allInnerTexts())
-    ok(/^(\d+)\t(\1\tr\1|…\t…)$/.test(row), row);
-  ok(pages <= 5, `${pages} pages were read`);
-  await p.inspect("million");
+  await p.click("SQL");
+  await p.run("SELECT 6 * 7");
+  await p.see(/^42$/);
+  ok((await states()).includes("QUEUED"));
+  for (const id of crowd) await api("DELETE", `/queries/${id}`);
+  await eventually("their end", async () => !/RUNNING|QUEUED/.test(await states()));
 
   await p.run(ENDLESS);
   await eventually("the query", async () => (await items("/queries?running=1")).length === 1);

@@ -1,8 +1,9 @@
 import { ok } from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -13,18 +14,21 @@ export const scratch = mkdtempSync(join(tmpdir(), "assay-e2e-"));
 export const nodes: { url: string; gossip: string; child: ChildProcess }[] = [];
 export const admin = { token: "" };
 
-const binary = resolve(process.env.ASSAY_BIN ?? "../../bin/assay");
+const binary = resolve(process.env.ASSAY_BIN ?? "../../.tools/e2e/assay");
 
 export async function eventually(what: string, holds: () => Promise<unknown>) {
-  for (const deadline = Date.now() + PATIENCE_MS; !(await holds().catch(() => false)); await setTimeout(200)) {
+  for (const deadline = Date.now() + PATIENCE_MS; !(await holds().catch(() => false)); await setTimeout(50)) {
     ok(Date.now() < deadline, `gave up waiting for ${what}`);
   }
 }
 
+let nextPort = randomInt(10_000, 20_000);
+
+/** These ports lie below the ephemeral range, so no outgoing connection takes one before its node listens. */
 async function freeAddress(): Promise<string> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
+  const port = nextPort++;
+  const server = createServer().listen(port, "127.0.0.1");
+  if (!(await once(server, "listening").catch(() => false))) return freeAddress();
   await once(server.close(), "close");
   return `127.0.0.1:${port}`;
 }
@@ -67,13 +71,13 @@ export function stopCluster() {
 }
 
 /** Calls the API as the administrator. */
-export async function api(method: string, path: string, body?: string | object): Promise<Response> {
+export async function api(method: string, path: string, body?: string | object, node = 0): Promise<Response> {
   const json = typeof body === "object";
   const headers = {
     ...(admin.token && { Authorization: `Bearer ${admin.token}` }),
     ...(json && { "Content-Type": "application/json" }),
   };
-  const response = await fetch(`${nodes[0].url}/v1${path}`, {
+  const response = await fetch(`${nodes[node].url}/v1${path}`, {
     method,
     headers,
     body: json ? JSON.stringify(body) : body,

@@ -1,5 +1,5 @@
 import { range } from "../../src/lib/lists";
-import { api } from "./cluster";
+import { api, eventually, scalar } from "./cluster";
 
 const tests = ["Glucose", "Potassium", "CRP", "Glucose", "Urea", "CRP", "Glucose"];
 
@@ -16,3 +16,9 @@ export const deliver = (source: string, month: number, rows: number) =>
   api("PUT", `/tables/labs/load?source=${source}&period=2025-0${month}`, labFile(month, rows));
 
 export const ENDLESS = "SELECT MAX(a.value * b.value - c.value * d.value) FROM labs a, labs b, labs c, labs d";
+
+export const expectRows = (period: string, rows: number) =>
+  eventually(
+    `${rows} rows in ${period}`,
+    async () => (await scalar(`SELECT COUNT(*) FROM labs WHERE _period = '${period}'`)) === rows,
+  );

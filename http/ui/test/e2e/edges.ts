@@ -23,7 +23,7 @@ story("a template renames, omits and accepts odd cells", "root", async (p) => {
   await p.open("tables?table=odd");
   await p.choose("Unknown columns", "Ignore them");
   await p.click("Save");
-  await p.see("Saved.");
+  await p.notified("Saved.");
   equal((await (await api("GET", "/tables/odd")).json()).policy.columns, "ignore");
 });
 
@@ -55,7 +55,7 @@ story("the editor handles variables, empty results and rare types", "root", asyn
     "NULL",
   ]);
   await p.click("Column summary");
-  await p.see("Approx unique");
+  await p.see("Different values (about)");
 
   await p.click("Share link");
   const link = await p.page.locator("input[readonly]").inputValue();

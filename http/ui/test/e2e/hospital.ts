@@ -1,9 +1,7 @@
-import { equal, ok } from "node:assert/strict";
-import { api, eventually, items, scalar } from "./cluster";
-import { deliver, labFile } from "./data";
+import { ok } from "node:assert/strict";
+import { api, eventually, items } from "./cluster";
+import { deliver, expectRows, labFile } from "./data";
 import { story } from "./person";
-
-const rowsOf = (period: string) => scalar(`SELECT COUNT(*) FROM labs WHERE _period = '${period}'`);
 
 story("a clerk sends a dirty file and corrects its rejects", "clerk", async (p) => {
   await p.open("deliveries?year=2025");
@@ -15,7 +13,7 @@ story("a clerk sends a dirty file and corrects its rejects", "clerk", async (p) 
       "0777;32.01.2025 08:00;CRP;4,20\n0778;20.01.2025 08:00;CRP;4,2o\n0779;20.01.2025 08:00;CRP;4,20\n",
   );
   await p.see("Nothing was loaded");
-  equal(await rowsOf("2025-01"), 0);
+  await expectRows("2025-01", 0);
 
   await p.field("Only check the file, do not load it").uncheck();
   await p.page.reload();
@@ -34,7 +32,7 @@ story("a clerk sends a dirty file and corrects its rejects", "clerk", async (p) 
   await p.click(/^These are corrections/);
   await p.click("Load 2 rows");
   await p.see("corrects an earlier delivery");
-  equal(await rowsOf("2025-01"), 401);
+  await expectRows("2025-01", 401);
 });
 
 story("a clerk is warned of the wrong file", "clerk", async (p) => {
@@ -47,13 +45,19 @@ story("a clerk is warned of the wrong file", "clerk", async (p) => {
 
   await p.click("Discard file");
   await p.drop("few.csv", labFile(1, 100).replace("patient", "Fall"));
+  await p.see("headings differ");
+  await p.inspect("headings");
+  await p.click("Use these columns");
+  await p.see("Load 100 rows");
+  await p.choose('Your column "Fall" is', "not needed");
+  await p.see('The file has no column "patient"');
   await p.choose('Your column "Fall" is', "patient");
   await p.see("No row lies in February 2025");
   await p.see("This file has 100 rows, but January 2025 had");
   await p.inspect("warnings");
   await p.click("Load 100 rows");
   await p.see("held until a data steward");
-  equal(await rowsOf("2025-02"), 0);
+  await expectRows("2025-02", 0);
 });
 
 story("a steward approves the held file", "steward1", async (p) => {
@@ -63,7 +67,7 @@ story("a steward approves the held file", "steward1", async (p) => {
   await p.click("Review");
   await p.click("Approve");
   await p.see("stored safely");
-  equal(await rowsOf("2025-02"), 100);
+  await expectRows("2025-02", 100);
 });
 
 story("a clerk undoes a delivery", "clerk", async (p) => {
@@ -71,7 +75,7 @@ story("a clerk undoes a delivery", "clerk", async (p) => {
   await p.click("Undo delivery");
   await p.confirm();
   await p.see("Undone.");
-  equal(await rowsOf("2025-02"), 0);
+  await expectRows("2025-02", 0);
 });
 
 story("an upload survives a pause and a reload", "clerk", async (p) => {
@@ -124,6 +128,7 @@ story("the calendar shows each state", "clerk", async (p) => {
   );
   await p.page.getByRole("link", { name: /^July/ }).dispatchEvent("drop", { dataTransfer });
   await p.see("Too many rows have problems");
+  await p.see(";CRP;x");
   await p.inspect("too-many");
   await p.click("Continue with the good rows");
   await p.see("Load 72 rows");

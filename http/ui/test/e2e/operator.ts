@@ -1,5 +1,5 @@
-import { rejects } from "node:assert/strict";
-import { nodes, scalar } from "./cluster";
+import { equal, rejects } from "node:assert/strict";
+import { api, eventually, nodes, scalar } from "./cluster";
 import { ENDLESS } from "./data";
 import { story } from "./person";
 
@@ -9,6 +9,18 @@ story("an auditor finds the clerk's work", "auditor1", async (p) => {
   await p.page.keyboard.press("Enter");
   await p.see(/^clerk$/);
   await p.inspect("audit");
+});
+
+story("a page that refreshes itself does not count as activity", "operator1", async (p) => {
+  const nextRequest = async () => (await p.page.waitForRequest("**/v1/**")).headers()["assay-automatic"];
+  await p.see("Free disk");
+  equal(await nextRequest(), "1");
+
+  await Promise.all([p.page.waitForRequest((r) => !r.headers()["assay-automatic"]), p.click("Jobs")]);
+  await p.page.context().clearCookies(); // as if the session had ended
+  await p.see("Password or token");
+  await p.signIn("operator1");
+  await p.see("Verify all data");
 });
 
 story("an operator kills a query on another node, backs up and drains", "operator1", async (p) => {
@@ -34,6 +46,11 @@ story("an operator kills a query on another node, backs up and drains", "operato
   await p.see(/^Drained$/);
   await p.click("Jobs");
   await p.see("Finished");
+  await p.click("Verify all data");
+  await p.confirm();
+  await p.click("Result", "Verify");
+  await p.see("Damaged");
+  await p.click("Close");
   await p.inspect("jobs");
 
   await p.click("Nodes");
@@ -46,10 +63,13 @@ story("work goes on after a node is killed", "root", async (p) => {
   nodes[2].child.kill("SIGKILL");
   await p.click("Cluster");
   await p.see(/^Unreachable$/);
+  await eventually("a leader", async () =>
+    /^n[12]$/.test((await (await api("GET", "/cluster", undefined, 1)).json()).leader),
+  );
   await p.inspect("degraded");
 
   await p.click("Ask");
-  await p.see(new RegExp(`^${rows}$`));
+  await p.seeFigure(rows);
   await p.click("Cluster");
   await p.click("Remove", "n3");
   await p.confirm();

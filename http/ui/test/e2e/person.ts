@@ -1,20 +1,30 @@
-import axe from "axe-core";
-import { deepEqual } from "node:assert/strict";
-import { execSync } from "node:child_process";
+import type axe from "axe-core";
+import { deepEqual, ok } from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type Browser, chromium, type Page } from "playwright-core";
+import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 import { serveFromDisk } from "./assets";
-import { nodes, PASSWORD, PATIENCE_MS, scratch } from "./cluster";
+import { eventually, nodes, PASSWORD, PATIENCE_MS, scratch } from "./cluster";
+import { fields, type Sighting, watch } from "./watch";
 
 const SHOTS = "../../.tools/e2e";
+const AXE = readFileSync("node_modules/axe-core/axe.min.js", "utf8");
 const DESKTOP = { width: 1280, height: 800 };
+
+/** The only rules whose outcome depends on the color scheme. */
+const COLOR_RULES = ["color-contrast", "link-in-text-block"];
 
 export let browser: Browser;
 
+/** All stories use one tab, because a new one has to start a process and compile every script again. */
+let tab: Page;
+let person: Person;
+
 export async function startBrowser() {
-  const executablePath = execSync("command -v chromium || command -v chromium-browser", { encoding: "utf8" }).trim();
+  const executablePath = execFileSync("test/browser.sh", { encoding: "utf8" }).trim();
+  ok(executablePath, "there is no chromium on PATH");
   const args = [
     "--disable-gpu",
     "--disable-quic",
@@ -24,40 +34,64 @@ export async function startBrowser() {
     "--disable-sync",
   ];
   browser = await chromium.launch({ executablePath, args });
+
+  const context = await browser.newContext({ viewport: DESKTOP, timezoneId: "America/New_York" });
+  if (process.env.ASSAY_E2E_FROM_DISK) await serveFromDisk(context);
+  await watch(context, (kind, text) => person.sighted(kind, text));
+
+  tab = await context.newPage();
+  tab.setDefaultTimeout(PATIENCE_MS);
+  tab.on("pageerror", (error) => person.faults.push(String(error.stack)));
+  tab.on("console", (line) => /Content.Security.Policy|Trusted/.test(line.text()) && person.faults.push(line.text()));
+  tab.on("request", (request) => {
+    const url = request.url();
+    if (!url.startsWith("data:") && !nodes.some((node) => url.startsWith(node.url))) person.faults.push(url);
+  });
 }
 
 /** Uses the console by its visible labels, and notes whatever no screen may do. */
 export class Person {
   faults: string[] = [];
+  pointed: string[] = [];
+  private toasts: string[] = [];
 
-  constructor(readonly page: Page) {
-    page.setDefaultTimeout(PATIENCE_MS);
-    page.on("pageerror", (error) => this.faults.push(String(error.stack)));
-    page.on("console", (line) => /Content.Security.Policy|Trusted/.test(line.text()) && this.faults.push(line.text()));
-    page.on(
-      "request",
-      (r) =>
-        r.url().startsWith("data:") || nodes.some(({ url }) => r.url().startsWith(url)) || this.faults.push(r.url()),
-    );
+  constructor(
+    readonly page: Page,
+    readonly report: (figures: string) => void,
+  ) {}
+
+  sighted(kind: Sighting, text: string) {
+    if (kind === "image") this.faults.push(`${text}: text became markup`);
+    else if (kind === "toast") this.toasts.push(text);
+    else if (kind === "pointer") this.pointed.push(text);
+    else fields[kind].add(text);
   }
 
   /** The open dialog, or else the page. */
   private get front() {
-    return this.page.locator("dialog[open], body:not(:has(dialog[open]))");
+    return this.page.locator("//dialog[@open] | //body[not(.//dialog[@open])]");
   }
 
+  /** The browser uses the second node, and the checks through the API the first. */
+  visit = () => this.page.goto(nodes[1].url);
   open = (screen: string) => this.page.goto(new URL(`/#/${screen}`, this.page.url()).href);
   see = (text: string | RegExp) => this.page.getByText(text).filter({ visible: true }).first().waitFor();
+  seeFigure = (n: number) => this.see(new RegExp(`^${n.toLocaleString("en")}$`));
   field = (label: string) => this.front.getByLabel(label, { exact: true }).filter({ visible: true }).last();
   choose = (label: string, option: string) => this.field(label).selectOption({ label: option });
+  click = (name: string | RegExp, row?: string) => this.control(name, row).click();
+  settled = () => this.page.locator("[aria-busy]").first().waitFor({ state: "detached" });
+  closed = () => this.page.locator("dialog").waitFor({ state: "detached" });
 
-  click(name: string | RegExp, row?: string) {
+  /** Unlike see, this also finds a toast that has already gone. */
+  notified = (text: string) => eventually(text, async () => this.toasts.some((toast) => toast.includes(text)));
+
+  control(name: string | RegExp, row?: string) {
     const scope = row ? this.front.locator("tr", { hasText: row }) : this.front;
     return scope
       .getByRole("button", { name, exact: true })
       .or(scope.getByRole("link", { name, exact: true }))
-      .first()
-      .click();
+      .first();
   }
 
   async fill(fields: Record<string, string>) {
@@ -68,7 +102,7 @@ export class Person {
   async confirm(fields = {}) {
     await this.fill(fields);
     await this.page.locator("dialog form > button").click();
-    await this.page.locator("dialog").waitFor({ state: "detached" });
+    await this.closed();
   }
 
   async signIn(user: string) {
@@ -98,51 +132,70 @@ export class Person {
     await this.page.keyboard.press("ControlOrMeta+Enter");
   }
 
-  /** Checks and photographs the screen: light, dark and 320 pixels wide. */
+  /** Checks the screen: light, dark and 320 pixels wide. */
   async inspect(name: string) {
     const { page } = this;
-    await page.locator("[aria-busy]").first().waitFor({ state: "detached" });
-    if (await page.locator("img").count()) this.faults.push(`${name}: text became markup`);
-    if (process.env.ASSAY_E2E_QUICK) return void (await this.photograph(`${name}-light`));
-    if (!(await page.evaluate("!!window.axe"))) await page.evaluate(axe.source);
+    await this.settled();
+    if (!(await page.evaluate("!!window.axe"))) await page.evaluate(AXE);
 
     for (const colorScheme of ["dark", "light"] as const) {
       await page.emulateMedia({ colorScheme });
-      const options = { preload: false, resultTypes: ["violations"], rules: { "target-size": { enabled: true } } };
+      const rules = colorScheme === "dark" ? { runOnly: COLOR_RULES } : { rules: { "target-size": { enabled: true } } };
+      const options = { preload: false, resultTypes: ["violations"], ...rules };
       const found: axe.Result[] = await page.evaluate(`axe.run(${JSON.stringify(options)}).then((r) => r.violations)`);
       this.faults.push(...found.map(({ id, nodes }) => `${name}, ${colorScheme}: ${id}: ${nodes[0].html}`));
       await this.photograph(`${name}-${colorScheme}`);
     }
 
     await page.setViewportSize({ width: 320, height: 640 });
+    await eventually(`${name} to fit a phone`, () => page.evaluate("document.documentElement.scrollWidth <= 320"));
     await this.photograph(`${name}-phone`);
-    if (await page.evaluate("document.documentElement.scrollWidth > 320"))
-      this.faults.push(`${name}: too wide for a phone`);
     await page.setViewportSize(DESKTOP);
   }
 
-  photograph = (name: string) =>
-    this.page.screenshot({ path: `${SHOTS}/${name}.png`, fullPage: true, caret: "initial" });
+  async photograph(name: string, wanted = !!process.env.ASSAY_E2E_SHOTS) {
+    if (wanted) await this.page.screenshot({ path: `${SHOTS}/${name}.png`, fullPage: true, caret: "initial" });
+  }
 }
 
-/** A test in a fresh browser profile, signed in at the second node. Each story builds on the earlier ones. */
+/** A user signs in once. Later stories reuse the session, unless one of them has signed out. */
+const sessions = new Map<string, Awaited<ReturnType<BrowserContext["cookies"]>>>();
+
+async function enter(person: Person, user: string) {
+  const context = person.page.context();
+  await context.addCookies(sessions.get(user) ?? []);
+  await person.visit();
+  const form = person.field("User name");
+  await form.or(person.page.locator("header")).waitFor();
+  if (await form.count()) await person.signIn(user);
+  sessions.set(user, await context.cookies());
+}
+
+/** Leaves nothing of a story in the browser but its cache. */
+async function leave() {
+  await tab.unrouteAll();
+  await tab.goto(`${nodes[1].url}/healthz`);
+  await tab.evaluate(() => [localStorage, sessionStorage].forEach((store) => store.clear()));
+  await tab.context().clearCookies();
+}
+
+let failed = false;
+
+/** A test as one user. Each story builds on the earlier ones, so a failure ends the walk. */
 export function story(title: string, user: string | null, steps: (person: Person) => Promise<void>) {
   test(title, async (t) => {
-    const context = await browser.newContext({ viewport: DESKTOP, timezoneId: "America/New_York" });
-    if (process.env.ASSAY_E2E_FROM_DISK) await serveFromDisk(context);
-    const person = new Person(await context.newPage());
+    if (failed) return t.skip("an earlier story failed");
+    person = new Person(tab, (figures) => t.diagnostic(figures));
     try {
-      if (user) {
-        await person.page.goto(nodes[1].url);
-        await person.signIn(user);
-      }
+      if (user) await enter(person, user);
       await steps(person);
     } catch (error) {
+      failed = true;
       t.diagnostic([...person.faults, await person.page.innerText("body")].join("\n").replace(/\n+/g, " | "));
+      await person.photograph("failure", true);
       throw error;
-    } finally {
-      await context.close();
     }
+    await leave();
     deepEqual(person.faults, []);
   });
 }

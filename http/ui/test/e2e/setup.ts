@@ -12,6 +12,7 @@ after(async () => {
 process.on("exit", stopCluster);
 
 story("the first start leads to an administrator", null, async (p) => {
+  await eventually("the link", async () => logOf("n1").includes("#setup="));
   await p.page.goto(/\S+#setup=\S+/.exec(logOf("n1"))![0]);
   await p.see("Create the first administrator");
   await p.inspect("setup");
@@ -60,14 +61,14 @@ story("a steward defines a table from a file", "steward1", async (p) => {
   await p.fill({ "Table name": "labs", "Unit: value": "mmol/l" });
   await p.inspect("new-table");
   await p.click("Create table");
-  await p.see("The table is ready");
+  await p.notified("The table is ready");
 
   await p.open("tables?table=labs");
   await p.see("mmol/l");
   await p.click("Checks");
   await p.choose("If a check fails", "Hold for approval");
   await p.click("Save");
-  await p.see("Saved.");
+  await p.notified("Saved.");
   await p.inspect("checks");
 
   await p.click("Expected files");

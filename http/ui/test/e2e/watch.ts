@@ -1,0 +1,45 @@
+import type { BrowserContext } from "playwright-core";
+
+/** The console has no images, so one appears only if this became markup. */
+export const MARKUP = "<img src=x>";
+
+/** The text fields that any story has shown, and those that were given MARKUP, as "screen: label". */
+export const fields = { shown: new Set<string>(), marked: new Set<string>() };
+
+export type Sighting = "image" | "toast" | "pointer" | keyof typeof fields;
+
+/** Runs in every page. It sees what comes and goes between two steps of a test. */
+function observe(markup: string) {
+  const { sighted } = window as unknown as { sighted(kind: Sighting, text: string): void };
+  const known = new WeakSet<Element>();
+  const isText = (input: HTMLInputElement) => ["text", "search"].includes(input.type) && !input.readOnly;
+  const nameOf = (input: HTMLInputElement) =>
+    `${/^#\/([\w-]+)/.exec(location.hash)?.[1] ?? "signin"}: ${input.labels![0].textContent.split(":")[0].trim()}`;
+
+  let toast = "";
+  new MutationObserver(() => {
+    if (document.images.length) sighted("image", location.hash);
+    for (const input of document.querySelectorAll("input")) {
+      if (!known.has(input) && isText(input) && input.checkVisibility()) {
+        known.add(input);
+        sighted("shown", nameOf(input));
+      }
+    }
+    const now = document.querySelector(".toast")?.textContent ?? "";
+    if (now !== toast && (toast = now)) sighted("toast", now);
+  }).observe(document, { subtree: true, childList: true, characterData: true });
+
+  addEventListener("pointerdown", () => sighted("pointer", location.hash));
+  addEventListener(
+    "input",
+    ({ target }) => {
+      if (target instanceof HTMLInputElement && target.value.includes(markup)) sighted("marked", nameOf(target));
+    },
+    true,
+  );
+}
+
+export async function watch(context: BrowserContext, sighted: (kind: Sighting, text: string) => void) {
+  await context.exposeFunction("sighted", sighted);
+  await context.addInitScript(observe, MARKUP);
+}

@@ -23,14 +23,25 @@ const SETTLE_MS = 40;
 /** Fetches the pages around a row, and forgets the oldest. */
 function usePages(query: Query, head: Rows, first: number) {
   const [pages] = useState(() => new Map([[0, head.rows]]));
+  const [fetching] = useState(() => new Map<number, Promise<unknown>>());
   const pageOf = (row: number) => Math.floor(Math.max(0, Math.min(row, query.rows - 1)) / PAGE_ROWS);
   const wanted = unique([first, first + PAGE_ROWS / 4, first - PAGE_ROWS / 4].map(pageOf));
+
+  /** Scrolling on starts a new round, which must not fetch a page again that is on its way. */
+  function fetchPage(page: number) {
+    const request =
+      fetching.get(page) ??
+      readRows(query.id, page * PAGE_ROWS, PAGE_ROWS)
+        .then(({ rows }) => pages.set(page, rows))
+        .finally(() => fetching.delete(page));
+    fetching.set(page, request);
+    return request;
+  }
 
   const loading = useLoad(async (abort) => {
     await sleep(SETTLE_MS); // skips the pages that a drag of the scroll bar flies past
     for (const page of wanted) {
-      if (!pages.has(page) && !abort.aborted)
-        pages.set(page, (await readRows(query.id, page * PAGE_ROWS, PAGE_ROWS)).rows);
+      if (!pages.has(page) && !abort.aborted) await fetchPage(page);
     }
     for (const page of pages.keys()) {
       if (pages.size > KEPT_PAGES && !wanted.includes(page) && !abort.aborted) pages.delete(page);

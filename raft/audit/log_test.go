@@ -169,9 +169,14 @@ func TestOldEntriesAreDiscardedWithoutMirror(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		c.mirror = nil
 		l := c.open(Config{Node: "n1"})
-		c.check(c.write(l, 500))
+		c.check(c.write(l, 1))
+		heads := c.verify(l).Heads
+		c.check(c.write(l, 499))
 		c.check(l.seal(t.Context()))
 		c.wantIntact(l, 500)
+		if got := c.verify(l, heads...).Problems; len(got) != 1 || !strings.Contains(got[0], "cannot be checked") {
+			t.Errorf("a discarded head is reported as %q", got)
+		}
 		if _, bytes := c.records(); bytes > (keptWithoutMirror+1)*testFileBytes || c.verify(l).Dropped == 0 {
 			t.Errorf("the catalog holds %d bytes", bytes)
 		}

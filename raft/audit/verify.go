@@ -38,6 +38,7 @@ func (l *Log) Verify(ctx context.Context, earlier []string) (*Report, error) {
 
 	r := &Report{Heads: []string{}, Problems: []string{}}
 	_, r.Dropped = view.Count()
+	unread := map[string]int64{} // the last entry of each node that the walk did not reach
 	for _, c := range view.chains {
 		head, _ := c.head()
 		r.Heads = append(r.Heads, fmt.Sprintf("%s:%d:%s", c.node, head.Seq, head.Hash))
@@ -45,8 +46,10 @@ func (l *Log) Verify(ctx context.Context, earlier []string) (*Report, error) {
 			delete(mirrored, c.node)
 		}
 
+		unread[c.node] = head.Seq
 		err := l.walk(ctx, c, time.Time{}, func(e *Entry) error {
 			r.Entries++
+			unread[c.node] = e.Seq - 1
 			delete(anchors, anchor{e.Node, e.Seq, e.Hash})
 			return ctx.Err()
 		})
@@ -61,7 +64,12 @@ func (l *Log) Verify(ctx context.Context, earlier []string) (*Report, error) {
 		r.addProblem(node, "truncated or restored from a backup: the mirror has entries up to %d", seq)
 	}
 	for a := range anchors {
-		r.addProblem(a.node, "truncated or rewritten: there is no entry %d with the given hash", a.seq)
+		if a.seq <= unread[a.node] {
+			r.addProblem(a.node, "entry %d cannot be checked: the entries up to %d are discarded or unreadable",
+				a.seq, unread[a.node])
+		} else {
+			r.addProblem(a.node, "truncated or rewritten: there is no entry %d with the given hash", a.seq)
+		}
 	}
 	slices.Sort(r.Problems)
 	return r, nil

@@ -1,0 +1,116 @@
+//go:build unix
+
+package permissions_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"io"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/assaydb/assay/bench/datagen"
+	"github.com/assaydb/assay/bench/workload"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/guard"
+	"github.com/assaydb/assay/planner/sqlparse"
+)
+
+var labBenchRows = flag.Int64("rows", 1_000_000, "rows in BenchmarkLabBench")
+
+// BenchmarkLabBench reports the CPU time of LabBench's 24 queries on a node without users, and for an analyst among 200
+// users, which adds the checks and the audit log. That difference is near the noise, so it also times the checks alone.
+func BenchmarkLabBench(b *testing.B) {
+	open, guarded := openLabBench(b), openLabBench(b)
+	for i := range 200 {
+		guarded.must(fmt.Sprintf("CREATE USER u%d DEFAULT ROLE analyst", i))
+	}
+	anybody, analyst := open.as("token"), guarded.as("u0")
+	open.runLabBench(anybody)
+	guarded.runLabBench(analyst)
+
+	var without, with, checks time.Duration
+	for b.Loop() { // in turns, so that background noise affects both
+		without += cpuTime(func() { open.runLabBench(anybody) })
+		with += cpuTime(func() { guarded.runLabBench(analyst) })
+		checks += guarded.checkLabBench(analyst)
+	}
+
+	b.ReportMetric(0, "ns/op")
+	for unit, total := range map[string]time.Duration{"open": without, "analyst": with, "checks": checks} {
+		b.ReportMetric(total.Seconds()*1000/float64(b.N), unit+"-cpu-ms")
+	}
+}
+
+func openLabBench(b *testing.B) *database {
+	set, err := datagen.New(datagen.Spec{Rows: *labBenchRows, Seed: 1})
+	if err != nil {
+		b.Fatal(err)
+	}
+	writers := map[string]func(io.Writer) error{
+		"labs":      func(w io.Writer) error { return set.WriteSingle(b.Context(), w, 2, func(int64, int64) {}) },
+		"hospitals": datagen.WriteHospitals,
+		"tests":     datagen.WriteTests,
+	}
+
+	db := open(b)
+	for _, t := range workload.Labs().Tables {
+		columns := strings.ReplaceAll(t.DuckDBColumns(), `"`, "`")
+		db.must(fmt.Sprintf("CREATE TABLE %s (%s) ORDER BY (%s)", t.Name, columns, strings.Join(t.OrderBy, ", ")))
+		r, w := io.Pipe()
+		go func() { w.CloseWithError(writers[t.Name](w)) }()
+		if _, err := db.node.Loader().Load(db.as("token"), &ingest.Request{Table: t.Name, Body: r}); err != nil {
+			b.Fatal(err)
+		}
+	}
+	return db
+}
+
+func (db *database) runLabBench(ctx context.Context) {
+	for _, q := range workload.LabBench() {
+		if _, _, err := db.query(ctx, &planner.Request{SQL: q.SQL, Cache: "bypass"}); err != nil {
+			db.t.Fatalf("%s: %v", q.Name, err)
+		}
+	}
+}
+
+// checkLabBench returns the CPU time of the checks of one run, as if every query read every table.
+func (db *database) checkLabBench(ctx context.Context) time.Duration {
+	const repeats = 100
+	var statements []sqlparse.Statement
+	for _, q := range workload.LabBench() {
+		stmt, _ := sqlparse.Parse(q.SQL)
+		statements = append(statements, stmt)
+	}
+
+	snap := db.node.Catalog().Snapshot()
+	return cpuTime(func() {
+		for i := range repeats * len(statements) {
+			r := guard.New(db.access.Rights(ctx), snap)
+			_, err := r.Authorize(statements[i%len(statements)])
+			for _, name := range []string{"labs", "hospitals", "tests"} {
+				if t, _ := snap.Table(name); err != nil || !r.Access(t).Whole() {
+					db.t.Fatalf("%s is not readable: %v", name, err)
+				}
+			}
+		}
+	}) / repeats
+}
+
+func cpuTime(work func()) time.Duration {
+	now := func() time.Duration {
+		var u syscall.Rusage
+		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
+		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	}
+
+	runtime.GC() // the garbage of earlier work is not ours
+	began := now()
+	work()
+	return now() - began
+}

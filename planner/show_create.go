@@ -33,18 +33,17 @@ func createText(t *schema.Table, mysql bool) string {
 	return text
 }
 
+// declaredType is in lower case, as MySQL prints it: SQLAlchemy, for one, recognizes no other spelling.
 func declaredType(t schema.Type, mysql bool) string {
 	switch {
 	case mysql && t.Kind == schema.Varchar:
 		return "longtext" // MySQL's TEXT holds 64 KiB
-	case mysql:
-		return strings.ToLower(declaredType(t, false))
 	case t.Kind == schema.Varchar:
-		return "TEXT"
+		return "text"
 	case t.Kind == schema.Timestamp:
-		return "DATETIME(6)"
+		return "datetime(6)"
 	}
-	return t.String()
+	return strings.ToLower(t.String())
 }
 
 func keyClauses(t *schema.Table, mysql bool) string {

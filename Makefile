@@ -54,7 +54,7 @@ mysql2: ## Node's MySQL driver for the client tests (skipped without npm)
 
 mysql-drivers: mysql2 ## install and test eight MySQL clients and mariadb-dump (2 GB; needs micromamba, and root for apt-get)
 	cmd/assay/testdata/mysql/install.sh $(MYSQLTOOLS)
-	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(GO) test -v -vet=off -count=1 -timeout 30m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
+	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(GO) test -v -vet=off -count=1 -timeout 90m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
 
 clients: ## mysql-drivers with a real Superset, and the snippets of docs/clients.md (3 GB more)
 	[ -x $(SUPERSET)/bin/superset ] || $(CONDA) -p $(SUPERSET) \

@@ -23,11 +23,15 @@ import (
 func TestMySQLClients(t *testing.T) {
 	const few = 10_000
 	clients, rows := []string{"go", "mysql2"}, few
+	others := []string{"mariadb", "mysql", "jdbc", "odbc", "pandas", "dbplyr"}
 	if os.Getenv("ASSAY_MYSQL_TOOLS") != "" {
-		clients = append(clients, "mariadb", "mysql", "jdbc", "odbc", "pandas", "dbplyr")
+		clients, others = append(clients, others...), nil
 		if !testing.Short() {
 			rows = 1_000_000
 		}
+	}
+	for _, name := range others {
+		t.Run(name, func(t *testing.T) { t.Skipf("`make test` does not install %s; `make clients` tests it", name) })
 	}
 
 	for _, nodes := range []int{1, 3} {

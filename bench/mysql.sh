@@ -25,10 +25,13 @@ endpoint=(--no-defaults -h 127.0.0.1 -P "$(grep -oP 'MySQL clients.*1:\K\d+' "$w
 measure arrow $! curl -sSf "$ASSAY_URL/v1/sql?format=arrow" -d "$query"
 measure mysql $! mariadb "${endpoint[@]}" --quick --raw -e "$query"
 
+# A pipe into MariaDB would be so slow that the dump met the query timeout.
+mariadb-dump "${endpoint[@]}" assay labs > "$work/labs.sql"
+
 mkdir -p "$work/mariadb/assay"
 mariadbd --no-defaults --datadir="$work/mariadb" --socket="$work/socket" --user="$(id -un)" --skip-networking \
-	--skip-grant-tables --innodb-buffer-pool-size=2G 2> "$work/mariadb.log" &
+	--skip-grant-tables --innodb-buffer-pool-size=4G --innodb-log-file-size=1G 2> "$work/mariadb.log" &
 rival=(mariadb --no-defaults --socket="$work/socket" assay)
 until "${rival[@]}" -e 'DO 1' 2> /dev/null; do kill -0 $!; sleep 0.1; done
-mariadb-dump "${endpoint[@]}" assay labs | "${rival[@]}"
+"${rival[@]}" < "$work/labs.sql"
 measure mariadb $! "${rival[@]}" --quick --raw -e "$query"

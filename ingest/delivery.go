@@ -47,14 +47,22 @@ func (l *Loader) openSideFile(ctx context.Context, d *catalog.Delivery, name str
 	}
 	for _, f := range d.Files {
 		if f.Name == name {
-			return l.cfg.Store.OpenFile(ctx, d.Table, d.ID,
-				storage.FileRef{Name: f.Name, Bytes: f.Bytes, SHA256: f.SHA256})
+			r, err := l.cfg.Store.OpenFile(ctx, d.Table, d.ID, storage.FileRef(f))
+			if err != nil && l.isRejected(d) {
+				return nil, errs.New(errs.Gone, "purged", "delivery %s was rejected: its files are gone", d.ID)
+			}
+			return r, err
 		}
 	}
 	if loss.IsEmptied(l.cfg.Catalog.Snapshot(), d) {
 		return nil, errEmptied(d)
 	}
 	return nil, errs.New(errs.NotFound, "no-file", "delivery %s has no file %s", d.ID, name)
+}
+
+func (l *Loader) isRejected(d *catalog.Delivery) bool {
+	h, ok := l.cfg.Catalog.Snapshot().Held(d.ID)
+	return ok && h.Rejected
 }
 
 func (l *Loader) find(delivery schema.ID) (*catalog.Delivery, error) {
@@ -75,6 +83,9 @@ func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, err
 	}
 
 	r, err := l.readReceipt(ctx, d)
+	if err != nil && l.isRejected(d) { // nothing repairs or mirrors the receipt of a rejected delivery
+		r, err = l.summary(d), nil
+	}
 	if err == nil {
 		r.redact(caller)
 	}

@@ -93,7 +93,7 @@ type ReceiptSegment struct {
 }
 
 // receiptFile is the side file that stores a receipt, except for the fields that come from the catalog.
-const receiptFile = "receipt.json"
+const receiptFile = catalog.ReceiptFile
 
 // fromCatalog fills in the fields decided by the commit.
 func (r *Receipt) fromCatalog(d *catalog.Delivery) {

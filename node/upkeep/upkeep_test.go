@@ -3,6 +3,7 @@ package upkeep_test
 import (
 	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"sync"
@@ -88,6 +89,11 @@ func (r *rig) seal(from int) *storage.Sealed {
 	d, err := r.stores[0].Begin(ctx, schema.NewID(), r.table, storage.DraftOptions{Source: "H1", Period: "2025-01"})
 	if err == nil {
 		err = d.Write(ctx, []schema.Value{schema.TextValue("H1")}, storagetest.Source(storagetest.Rows("H1", from, 10)))
+	}
+	for _, name := range []string{catalog.ReceiptFile, "rejects.ndjson.zst"} {
+		if err == nil {
+			err = d.File(name, func(w io.Writer) error { _, err := io.WriteString(w, "{}"); return err })
+		}
 	}
 	if err != nil {
 		r.t.Fatal(err)
@@ -181,5 +187,37 @@ func TestMissed(t *testing.T) {
 		r.expect("after the start", orphan, true)
 		time.Sleep(2 * upkeep.OrphanAge)
 		r.expect("two days later", orphan, false)
+	})
+}
+
+// TestRejected checks that a held delivery keeps all its files, and a rejected one only its receipt.
+func TestRejected(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		sealed, at := r.seal(0), time.Now().UnixMicro()
+		d := catalog.Delivery{
+			ID: sealed.Delivery, Table: r.table.ID, Source: "H1", Period: "2025-01", Named: true, LoadedAt: at,
+			RecordsIn: sealed.Rows, Accepted: sealed.Rows, Rows: sealed.Rows, Bytes: sealed.Bytes, Segments: 1,
+		}
+		for _, f := range sealed.Files {
+			d.Files = append(d.Files, catalog.File(f))
+		}
+		r.propose(&catalog.HoldDelivery{Reason: "few rows", At: at, Commit: catalog.CommitDelivery{
+			Delivery: d, Segments: sealed.Segments, Replace: true, Expect: r.table.Version, StartedAt: at,
+		}})
+		defer r.run()()
+
+		filesLater := func() []os.DirEntry {
+			time.Sleep(2 * upkeep.OrphanAge)
+			entries, _ := os.ReadDir(r.folder(1, d.ID))
+			return entries
+		}
+		if files := filesLater(); len(files) != len(d.Files)+1 {
+			t.Errorf("a held delivery has the files %v", files)
+		}
+		r.propose(&catalog.DecideDelivery{Delivery: d.ID, Reason: "wrong month", At: time.Now().UnixMicro()})
+		if files := filesLater(); len(files) != 1 || files[0].Name() != catalog.ReceiptFile {
+			t.Errorf("a rejected delivery has the files %v", files)
+		}
 	})
 }

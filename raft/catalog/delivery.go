@@ -78,6 +78,9 @@ type File struct {
 	SHA256 schema.Digest
 }
 
+// ReceiptFile is the name of the File with a delivery's receipt.
+const ReceiptFile = "receipt.json"
+
 // LiveAt reports whether the delivery is live at a catalog index.
 func (d *Delivery) LiveAt(index uint64) bool {
 	return d.Added <= index && (d.Removed == 0 || d.Removed > index)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/placement"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // place is where everything belongs.
@@ -106,9 +107,22 @@ func TestRandomLives(t *testing.T) {
 						n.start()
 					}
 				}
+				w.undrainUntilPlaceable()
 				w.settle()
 			})
 		})
+	}
+}
+
+// undrainUntilPlaceable takes members back while too few are left for the replicas. Until then the draining ones are
+// right to keep theirs.
+func (w *world) undrainUntilPlaceable() {
+	for _, m := range w.log.Snapshot().Members() {
+		view := w.log.Snapshot()
+		if rule := placement.New(view.Members(), view.Replicas()); len(rule.Holders(schema.ID{}, nil)) < rule.Wanted() {
+			w.t.Logf("too few holders; %s stops draining", m.ID)
+			w.setState(m.ID, "")
+		}
 	}
 }
 

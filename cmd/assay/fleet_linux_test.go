@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -139,13 +140,22 @@ func (f *fleet) newMember() *member {
 	return m
 }
 
-// freePort picks a port below the ephemeral range, so that it stays free while its server is down.
+// Ports come from below the ephemeral range, so that no outgoing connection takes one while its server is down.
+const lowestPort, portCount = 10_000, 22_000
+
+var (
+	portOffset = rand.IntN(portCount) // keeps simultaneous runs apart
+	portsGiven atomic.Int64
+)
+
+// freePort returns an address that is free now and that no other test gets, even before its server has started.
 func freePort(t testing.TB) string {
 	t.Helper()
 	for range 100 {
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", 10_000+rand.IntN(22_000))); err == nil {
-			defer l.Close()
-			return l.Addr().String()
+		address := fmt.Sprint("127.0.0.1:", lowestPort+(portOffset+int(portsGiven.Add(1)))%portCount)
+		if l, err := net.Listen("tcp", address); err == nil {
+			l.Close()
+			return address
 		}
 	}
 	t.Fatal("no port is free")

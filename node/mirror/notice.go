@@ -2,8 +2,10 @@ package mirror
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -20,39 +22,50 @@ import (
 const noticeKeyFormat = noticesPrefix + "%020d-%020d.json" // epoch, index
 
 const (
-	noticeTimeout = 2 * time.Second  // the longest that a failing store delays a load
-	noticePause   = 30 * time.Second // how long loads then go without notices
-	noticeSweep   = time.Minute      // least interval between listings
+	noticeTimeout = 5 * time.Second // the longest that a failing store delays a load
+	noticeBacklog = 64              // writes that may be in flight while the store fails
+	noticeSweep   = time.Minute     // least interval between listings
 )
 
 // notices writes and removes the notices of a Mirror, which embeds it.
 type notices struct {
-	mirror *Mirror
-	failed atomic.Pointer[time.Time]
-	swept  time.Time // accessed only by Run
+	mirror   *Mirror
+	failing  atomic.Bool // the last write failed or was late
+	inFlight atomic.Int64
+	swept    time.Time // accessed only by Run
 }
 
-// Announce writes a notice of a committed delivery. A failure is only logged: loads must outlast a store's outage.
+// Announce writes a notice of a committed delivery. Loads must outlast a store's outage, so a failure is only logged.
+// Later loads still write their notices, but wait for them only after one has succeeded again.
 func (n *notices) Announce(ctx context.Context, d *catalog.Delivery) {
-	m := n.mirror
-	if at := n.failed.Load(); at != nil && time.Since(*at) < noticePause || d.Added <= m.Status().Index {
+	failing := n.failing.Load()
+	if d.Added <= n.mirror.Status().Index || failing && n.inFlight.Load() >= noticeBacklog {
 		return
 	}
 
-	put, cancel := context.WithTimeout(ctx, noticeTimeout)
-	defer cancel()
-	written := make(chan error, 1)
-	go func() { written <- n.put(put, d) }() // a hung file system ignores the context
-
-	var err error
-	select {
-	case err = <-written:
-	case <-put.Done():
-		err = put.Err()
+	write, done := context.WithTimeout(context.WithoutCancel(ctx), noticeTimeout)
+	n.inFlight.Add(1)
+	go func() { // a hung file system ignores the context
+		defer done()
+		defer n.inFlight.Add(-1)
+		n.record(d, cmp.Or(n.put(write, d), write.Err()))
+	}()
+	if failing {
+		return
 	}
-	if err != nil && ctx.Err() == nil {
-		n.failed.Store(new(time.Now()))
-		m.log.Warn("cannot announce loads to the mirror; a restore could not list them until the mirror catches up",
+
+	select {
+	case <-ctx.Done():
+	case <-write.Done():
+		if errors.Is(write.Err(), context.DeadlineExceeded) {
+			n.record(d, write.Err())
+		}
+	}
+}
+
+func (n *notices) record(d *catalog.Delivery, err error) {
+	if wasFailing := n.failing.Swap(err != nil); err != nil && !wasFailing {
+		n.mirror.log.Warn("cannot announce loads to the mirror; a restore could not list them until the mirror catches up",
 			"catalog_index", d.Added, "error", err)
 	}
 }

@@ -3,8 +3,10 @@ package mirror_test
 import (
 	"context"
 	"io"
-	"sync/atomic"
+	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/raft/loss"
@@ -47,26 +49,38 @@ func TestNoticesAreDeletedOnceLogged(t *testing.T) {
 }
 
 // hungStore ignores contexts, as a lost network file system does.
+// hungStore holds back all writes until it is released, whatever their contexts say.
 type hungStore struct {
 	object.Store
-	puts    atomic.Int32
-	release <-chan struct{}
+	release chan struct{}
 }
 
-func (s *hungStore) Put(context.Context, string, io.ReadSeeker) error {
-	s.puts.Add(1)
+func (s *hungStore) Put(ctx context.Context, key string, r io.ReadSeeker) error {
 	<-s.release
-	return nil
+	return s.Store.Put(context.WithoutCancel(ctx), key, r)
 }
 
 func TestHungStoreDelaysOneLoad(t *testing.T) {
-	t.Parallel()
-	c, s := newCluster(t), &hungStore{Store: object.NewMemory(), release: t.Context().Done()}
-	m := mirror.New(mirror.Config{Objects: s, Catalog: c})
-	for i := range 3 {
-		m.Announce(t.Context(), c.load("H1", "2025-01", i, 7))
-	}
-	if n := s.puts.Load(); n != 1 {
-		t.Errorf("%d loads waited for the store", n)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c, s := newCluster(t), &hungStore{Store: object.NewMemory(), release: make(chan struct{})}
+		m := mirror.New(mirror.Config{Objects: s, Catalog: c})
+		var delayed []int
+		for i := range 100 {
+			start := time.Now()
+			if m.Announce(t.Context(), c.load("H1", "2025-01", i, 7)); time.Since(start) > 0 {
+				delayed = append(delayed, i)
+			}
+		}
+		if !slices.Equal(delayed, []int{0}) {
+			t.Errorf("loads %v waited for the store", delayed)
+		}
+
+		close(s.release)
+		synctest.Wait()
+		m.Announce(t.Context(), c.load("H1", "2025-02", 0, 7))
+		synctest.Wait()
+		if n := len(keysOf(t, s, "catalog/notices/")); n != 64+1 {
+			t.Errorf("%d notices, want the backlog and that of the first load after the outage", n)
+		}
+	})
 }

@@ -8,7 +8,9 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 func TestSenderCannotNameNewColumns(t *testing.T) {
@@ -42,6 +44,25 @@ func TestWideningIgnoresHiddenValues(t *testing.T) {
 	c.as("steward").expect("PUT /v1/tables/whole/load?source=H2 k,n\na,7\n", 201, "")
 	c.as("h1").expect("PUT /v1/tables/whole/load?source=H1 k,n\na,0.5\n", 201, "DECIMAL(20,1)")
 	c.as("h1").expect("PUT /v1/tables/whole"+fine, 201, "DECIMAL(29,10)")
+}
+
+// Only who sees all of a table may learn that it is empty, from a file that is free to choose other types.
+func TestTypesDoNotRevealAnEmptyTable(t *testing.T) {
+	c := newConsortium(t, setup{})
+	steward := c.as("steward")
+	steward.expect("PUT /v1/tables/filled/load?source=H2 k,n\na,7\n", 201, "")
+	emptied := schema.Table{ // as it is once all its deliveries have been purged
+		Name: "empty", Codec: schema.CodecZstd, Inferred: true,
+		Columns: []schema.Column{{Name: "k", Type: schema.TypeVarchar}, {Name: "n", Type: schema.TypeInt64}},
+	}
+	if _, err := c.parts.Catalog.Propose(t.Context(), &catalog.PutTable{Table: emptied}); err != nil {
+		t.Fatal(err)
+	}
+
+	const dates = "/load?rehearse=1&max_rejects=9&source=H1 k,n\na,2025-01-31\n"
+	c.as("h1").expect("PUT /v1/tables/filled"+dates, 200, `"accepted":0,"rejected":1`)
+	c.as("h1").expect("PUT /v1/tables/empty"+dates, 200, `"accepted":0,"rejected":1`)
+	steward.expect("PUT /v1/tables/empty"+dates, 200, `"accepted":1,"rejected":0`)
 }
 
 func TestSenderCannotUseAnotherName(t *testing.T) {

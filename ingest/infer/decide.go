@@ -67,9 +67,10 @@ func (y *typing) widenable(c schema.Column) bool {
 	return y.def.EffectivePolicy().Widen == schema.WidenYes && c.Type != schema.TypeVarchar && !partitions
 }
 
-// retypable reports whether a column's type was inferred from rows that no longer exist.
+// retypable reports whether a column's type was inferred from rows that no longer exist. A sender that may not
+// read every row must not learn that.
 func (y *typing) retypable(c schema.Column) bool {
-	return y.def.Inferred && y.widenable(c) && y.history.Empty()
+	return y.def.Inferred && y.widenable(c) && !y.history.Hidden() && y.history.Empty()
 }
 
 func (y *typing) apply(t *Target) error {

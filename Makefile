@@ -146,7 +146,7 @@ engines: rivals ## read the mirror with Spark, Trino and PyIceberg, too; install
 	[ -d $(ENGINES) ] || micromamba create -y -p $(ENGINES) -c conda-forge pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
 	ASSAY_ENGINES=$(ENGINES) $(GO) test -count=1 -timeout 30m -run TestEnginesRead -v ./cmd/assay
 
-check: test lint e2e-ci race ## what CI runs
+check: test lint e2e-ci mysql-drivers race ## what CI runs
 
 rivals: ## DuckDB and ClickHouse from npm for the comparison tests (skipped without npm)
 	@if command -v npm >/dev/null 2>&1 && [ -f bench/rival/package-lock.json ]; then $(MAKE) --no-print-directory $(RIVALS); \

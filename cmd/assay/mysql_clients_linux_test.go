@@ -17,12 +17,10 @@ import (
 	"github.com/assaydb/assay/planner/system"
 )
 
-// TestMySQLClients has each client list tables and columns, run a prepared statement and read a table. With the tools
-// of `make mysql-drivers`, each reads a million rows without TLS from one node and with TLS from three. `make clients`
-// also reads that many in the other two cases.
+// TestMySQLClients has each client list tables and columns, run a prepared statement and read a table: a million rows
+// with the tools of `make mysql-drivers`.
 func TestMySQLClients(t *testing.T) {
-	const few = 10_000
-	clients, rows := []string{"go", "mysql2"}, few
+	clients, rows := []string{"go", "mysql2"}, 10_000
 	others := []string{"mariadb", "mysql", "jdbc", "odbc", "pandas", "dbplyr"}
 	if os.Getenv("ASSAY_MYSQL_TOOLS") != "" {
 		clients, others = append(clients, others...), nil
@@ -31,22 +29,20 @@ func TestMySQLClients(t *testing.T) {
 		}
 	}
 	for _, name := range others {
-		t.Run(name, func(t *testing.T) { t.Skipf("`make test` does not install %s; `make clients` tests it", name) })
+		t.Run(name, func(t *testing.T) { t.Skipf("`make test` does not install %s; `make mysql-drivers` tests it", name) })
 	}
 
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint("nodes=", nodes), func(t *testing.T) {
 			if nodes > 1 {
 				notShort(t)
+			} else {
+				t.Parallel()
 			}
 			n := startMySQL(t, nodes, rows)
 			n.checkLabs(t, n.readWithHTTP(t), rows)
 
 			for _, secure := range []bool{true, false} {
-				rows := rows
-				if secure != (nodes > 1) && os.Getenv("ASSAY_SUPERSET") == "" {
-					rows = few
-				}
 				for _, name := range clients {
 					t.Run(fmt.Sprint(name, "/tls=", secure), func(t *testing.T) { n.testClient(t, name, secure, rows) })
 				}

@@ -7,6 +7,8 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -18,6 +20,8 @@ type groupPruner struct {
 	ids   []int32
 	ranks []int64 // parallel to ids, if there is a limit
 	cols  []*batch.Vector
+
+	needed []bool // of the current table
 }
 
 // minPruneGroups is the smallest table that is worth pruning.
@@ -36,7 +40,7 @@ func (p *groupPruner) prune(a *aggNode, t *aggTable) (ids []int32, all bool, err
 	}
 
 	wayLateHaving.HitIf(l.having != nil)
-	p.ids, p.ranks = p.ids[:0], p.ranks[:0]
+	p.ids, p.ranks, p.needed = p.ids[:0], p.ranks[:0], neededColumns(a, t)
 	for at := 0; at < t.numGroups(); {
 		n := min(t.numGroups()-at, batch.MaxRows)
 		if err := p.evaluate(a, t, at, n); err != nil {
@@ -88,25 +92,14 @@ func (p *groupPruner) evaluate(a *aggNode, t *aggTable, at, n int) error {
 	return nil
 }
 
-// computeResults computes the result columns that pruning reads, and any that can fail: an error must not depend on
-// which groups were pruned.
+// computeResults computes the needed columns.
 func (p *groupPruner) computeResults(a *aggNode, t *aggTable, ids []int32) error {
 	if p.cols == nil {
 		p.cols = make([]*batch.Vector, len(a.fields))
 	}
 
-	needed := map[int]bool{}
-	if a.demand.top != nil {
-		needed[a.demand.top.column] = true
-	}
-	if a.demand.having != nil {
-		for _, c := range expr.Columns(a.demand.having) {
-			needed[c] = true
-		}
-	}
-
 	for c := range p.cols {
-		if i := c - len(a.keyTypes); !needed[c] && (i < 0 || cannotFail(t.specs[i].Name, t.specs[i].Args)) {
+		if !p.needed[c] {
 			continue
 		}
 		var err error
@@ -117,16 +110,38 @@ func (p *groupPruner) computeResults(a *aggNode, t *aggTable, ids []int32) error
 	return nil
 }
 
-// cannotFail reports whether an aggregate has a result for any input. Sums and means of 64-bit integers always fit the
-// widest decimal.
-func cannotFail(name string, args []schema.Type) bool {
-	switch name {
-	case "count", "min", "max", "any_value":
-		return true
-	case "sum", "avg":
-		return args[0].Class() == schema.ClassInt64
+// neededColumns marks the columns that pruning reads, and any that can fail: an error must not depend on which groups
+// were pruned.
+func neededColumns(a *aggNode, t *aggTable) []bool {
+	needed := make([]bool, len(a.fields))
+	if a.demand.top != nil {
+		needed[a.demand.top.column] = true
 	}
-	return false
+	if a.demand.having != nil {
+		for _, c := range expr.Columns(a.demand.having) {
+			needed[c] = true
+		}
+	}
+	for i, st := range t.states {
+		c := len(a.keyTypes) + i
+		needed[c] = needed[c] || mayFail(t.specs[i], st)
+	}
+	return needed
+}
+
+// mayFail reports whether a group may have an error for a result. Sums and means of 64-bit integers always fit the
+// widest decimal.
+func mayFail(s aggregate.Spec, st accum.State) bool {
+	if f, ok := st.(accum.Fallible); ok {
+		return f.MayFail()
+	}
+	switch s.Name {
+	case "count", "min", "max", "any_value":
+		return false
+	case "sum", "avg":
+		return s.Args[0].Class() != schema.ClassInt64
+	}
+	return true
 }
 
 // rankGroups records the ranks of the selected groups and raises the shared bound.

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"math"
 	"math/big"
-	"math/bits"
 
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
@@ -37,17 +36,13 @@ func (s *longSum) addDigit(i int, v int64) {
 	s.lo, s.hi = min(s.lo, i), max(s.hi, i+1)
 }
 
-// addWords adds a little-endian two's complement integer times 2^(bit-1074).
-func (s *longSum) addWords(words []uint64, bit int) {
-	sign, shift := int64(words[len(words)-1])>>63, uint(bit)&31
-	carry := uint64(sign) & 1
-	for i, w := range words {
-		w, carry = bits.Add64(w^uint64(sign), 0, carry)
-		low, high, at := w&math.MaxUint32<<shift, w>>32<<shift, bit>>5+2*i
-		s.addDigit(at, int64(low&math.MaxUint32)^sign-sign)
-		s.addDigit(at+1, int64(low>>32+high&math.MaxUint32)^sign-sign)
-		s.addDigit(at+2, int64(high>>32)^sign-sign)
-	}
+// addShifted adds x times 2^(bit-1074).
+func (s *longSum) addShifted(x int64, bit int) {
+	shift, at := uint(bit)&31, bit>>5
+	low, high := x&math.MaxUint32<<shift, x>>32<<shift
+	s.addDigit(at, low&math.MaxUint32)
+	s.addDigit(at+1, low>>32+high&math.MaxUint32)
+	s.addDigit(at+2, high>>32)
 }
 
 // normalize turns the digits into a magnitude: each is below 2^32, and those at both ends are not zero.

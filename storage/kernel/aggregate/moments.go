@@ -180,7 +180,6 @@ func (m *wideMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite bo
 type floatMoments struct {
 	in           accum.Loader[float64]
 	sum, squares doubleSums
-	groups       []int32
 }
 
 func (m *floatMoments) grow(n int)   { m.sum.grow(n); m.squares.grow(n) }
@@ -188,9 +187,9 @@ func (m *floatMoments) bytes() int64 { return m.sum.bytes() + m.squares.bytes() 
 
 func (m *floatMoments) update(r *accum.Rows, v *batch.Vector, n []int64) {
 	f := m.in.Load(r, v)
-	groups := rowGroups(f, n, &m.groups)
-	m.sum.add(f.Values, groups)
-	m.squares.addProducts(f.Values, f.Values, groups, ordinaryFactors(f.Values))
+	countValues(n, f)
+	m.sum.add(f, nil)
+	m.squares.add(f, f.Values)
 }
 
 func (m *floatMoments) absorb(g int32, other moments, og int32) {

@@ -18,9 +18,8 @@ type products struct {
 	terms []term
 	sums  []doubleSums // one per term
 
-	x, y   accum.Loader[float64]
-	valid  []byte
-	groups []int32
+	x, y  accum.Loader[float64]
+	valid []byte
 }
 
 // productAdds is the maximum number of additions to one sum per row.
@@ -61,7 +60,7 @@ func newProducts(s Spec) (accum.State, []schema.Type) {
 	p.x.Payload, p.y.Payload = accum.Float64s, accum.Float64s
 	types := []schema.Type{schema.TypeInt64}
 	for _, t := range p.terms {
-		p.sums = append(p.sums, doubleSums{products: t.degree() == 2})
+		p.sums = append(p.sums, newDoubleSums(t.degree() == 2))
 		types = append(types, schema.TypeBinary)
 	}
 	return p, types
@@ -75,18 +74,20 @@ func (p *products) Grow(n int) {
 }
 
 func (p *products) Bytes() int64 {
-	n := int64(8*cap(p.n)+4*cap(p.groups)) + p.x.Bytes() + p.y.Bytes()
+	n := int64(8*cap(p.n)) + p.x.Bytes() + p.y.Bytes()
 	for i := range p.sums {
 		n += p.sums[i].bytes()
 	}
 	return n
 }
 
+// MayFail implements accum.Fallible.
+func (*products) MayFail() bool { return false }
+
 func (p *products) Update(r *accum.Rows, args []*batch.Vector) error {
 	x, y := p.shareNulls(args[len(args)-1], args[0])
-	f := p.x.Load(r, x)
-	xs, ys, groups := f.Values, p.y.Load(r, y).Values, rowGroups(f, p.n, &p.groups)
-	ordinary := ordinaryFactors(xs) && ordinaryFactors(ys)
+	xs, ys := p.x.Load(r, x), p.y.Load(r, y)
+	countValues(p.n, xs)
 	for i, t := range p.terms {
 		a, b := xs, ys
 		if t.x == 0 {
@@ -97,14 +98,12 @@ func (p *products) Update(r *accum.Rows, args []*batch.Vector) error {
 
 		switch sum := &p.sums[i]; t.degree() {
 		case 1:
-			sum.add(a, groups)
+			sum.add(a, nil)
 		case 2:
-			sum.addProducts(a, b, groups, ordinary)
-		default:
-			sum.rest.reserve(productAdds * len(xs))
-			for k := range xs {
-				t.add(&sum.rest, groups[k], xs[k], ys[k], 1)
-			}
+			sum.add(a, b.Values)
+		default: // a power of x
+			sum.rest.reserve(productAdds * len(xs.Values))
+			xs.Each(func(g int32, x float64) { t.add(&sum.rest, g, x, x, 1) })
 		}
 	}
 	return nil

@@ -11,27 +11,16 @@ type floatSum struct {
 	in  accum.Loader[float64]
 	avg bool
 	sum doubleSums
-	n   []int64
 }
 
-func (s *floatSum) Grow(n int) { s.sum.grow(n); s.n = accum.Grow(s.n, n) }
-func (s *floatSum) Bytes() int64 {
-	return s.sum.bytes() + int64(8*cap(s.n)) + s.in.Bytes()
-}
+func (s *floatSum) Grow(n int)   { s.sum.grow(n) }
+func (s *floatSum) Bytes() int64 { return s.sum.bytes() + s.in.Bytes() }
+
+// MayFail implements accum.Fallible.
+func (s *floatSum) MayFail() bool { return s.sum.mayOverflow() }
 
 func (s *floatSum) Update(r *accum.Rows, args []*batch.Vector) error {
-	f := s.in.Load(r, args[0])
-	if f.Groups != nil {
-		s.sum.add(f.Values, rowGroups(f, s.n, nil))
-		return nil
-	}
-
-	from := int32(0)
-	for _, run := range f.Runs {
-		s.sum.addRun(f.Values[from:run.End], run.Group)
-		s.n[run.Group] += int64(run.End - from)
-		from = run.End
-	}
+	s.sum.add(s.in.Load(r, args[0]), nil)
 	return nil
 }
 
@@ -41,7 +30,7 @@ func (s *floatSum) Merge(r *accum.Rows, state []*batch.Vector) error {
 		if _, e := s.sum.decode(g, state[0].Bytes(row)); e != nil {
 			err = e
 		}
-		s.n[g] += state[1].Int64(row)
+		*s.sum.count(g) += state[1].Int64(row)
 	})
 	return err
 }
@@ -50,7 +39,6 @@ func (s *floatSum) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*floatSum)
 	for i, g := range from {
 		s.sum.absorb(to[i], &o.sum, g)
-		s.n[to[i]] += o.n[g]
 	}
 	return nil
 }
@@ -60,13 +48,13 @@ func (s *floatSum) AppendState(out []*batch.Builder, groups []int32) {
 	for _, g := range groups {
 		buf = s.sum.encode(buf[:0], g)
 		out[0].Bytes(buf)
-		out[1].Int64(s.n[g])
+		out[1].Int64(*s.sum.count(g))
 	}
 }
 
 func (s *floatSum) Result(out *batch.Builder, groups []int32) error {
 	for _, g := range groups {
-		if s.n[g] == 0 {
+		if *s.sum.count(g) == 0 {
 			out.Null()
 			continue
 		}
@@ -78,7 +66,7 @@ func (s *floatSum) Result(out *batch.Builder, groups []int32) error {
 			return e
 		}
 		if s.avg {
-			x /= float64(s.n[g])
+			x /= float64(*s.sum.count(g))
 		}
 		out.Float64(x)
 	}

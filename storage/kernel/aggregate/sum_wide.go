@@ -31,6 +31,17 @@ type wideSum struct {
 func (s *wideSum) Grow(n int)   { s.sum.grow(n); s.n = accum.Grow(s.n, n) }
 func (s *wideSum) Bytes() int64 { return s.sum.bytes() + int64(8*cap(s.n)) + s.in.Bytes()*2 }
 
+// MayFail implements accum.Fallible. No mean is larger than the largest sum.
+func (s *wideSum) MayFail() bool {
+	digits := int(s.spec.Result.Precision) - int(s.spec.Result.Scale) + int(s.spec.Args[0].Scale)
+	for g := range int32(len(s.n)) {
+		if sum, fits := s.sum.int128(g); !fits || !sum.Fits(digits) {
+			return true
+		}
+	}
+	return false
+}
+
 func (s *wideSum) Update(r *accum.Rows, args []*batch.Vector) error {
 	waySumWide.Hit()
 	f := s.in.Load(r, args[0])
@@ -93,8 +104,8 @@ func (s *wideSum) AppendState(out []*batch.Builder, groups []int32) {
 
 func (s *wideSum) Result(out *batch.Builder, groups []int32) error {
 	for _, g := range groups {
-		if sum, fits := s.sum.int128(g); fits && !s.avg {
-			if err := exactMean(out, s.spec, false, sum, true, s.n[g]); err != nil {
+		if sum, fits := s.sum.int128(g); fits {
+			if err := exactMean(out, s.spec, s.avg, sum, true, s.n[g]); err != nil {
 				return err
 			}
 			continue

@@ -3,6 +3,7 @@ package aggregate
 import (
 	"math"
 	"math/bits"
+	"slices"
 
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
@@ -40,6 +41,17 @@ func (e *superaccumulators) ensure(g int32) {
 // holds reports whether anything was added to group g.
 func (e *superaccumulators) holds(g int32) bool {
 	return int(g) < len(e.base) && (e.base[g] != 0 || e.full[g] != nil) || e.nonFinite != nil && e.nonFinite[g] != 0
+}
+
+// reaches reports false if no group has a digit at 2^exp or above.
+func (e *superaccumulators) reaches(exp int) bool {
+	digit := (exp + 1074) >> 5
+	for _, d := range e.full {
+		if slices.ContainsFunc(d[digit:], func(v int64) bool { return v != 0 }) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(e.base, func(base int8) bool { return int(base)+windowDigits > digit })
 }
 
 func (e *superaccumulators) bytes() int64 {

@@ -25,7 +25,8 @@ func newVariance(s Spec) (accum.State, []schema.Type) {
 	case schema.ClassFloat64:
 		st.moments = &floatMoments{
 			in:      accum.Loader[float64]{Payload: accum.Float64s},
-			squares: doubleSums{products: true},
+			sum:     newDoubleSums(false),
+			squares: newDoubleSums(true),
 		}
 	case schema.ClassInt128:
 		st.moments = &wideMoments{
@@ -46,6 +47,9 @@ func newVariance(s Spec) (accum.State, []schema.Type) {
 
 func (s *variance) Grow(n int)   { s.n = accum.Grow(s.n, n); s.moments.grow(n) }
 func (s *variance) Bytes() int64 { return int64(8*cap(s.n)) + s.moments.bytes() }
+
+// MayFail implements accum.Fallible.
+func (*variance) MayFail() bool { return false }
 
 func (s *variance) Update(r *accum.Rows, args []*batch.Vector) error {
 	s.moments.update(r, args[0], s.n)
@@ -82,14 +86,22 @@ func (s *variance) AppendState(out []*batch.Builder, groups []int32) {
 }
 
 func (s *variance) Result(out *batch.Builder, groups []int32) error {
-	sample := strings.HasSuffix(s.spec.Name, "_samp")
+	sample, root := strings.HasSuffix(s.spec.Name, "_samp"), strings.HasPrefix(s.spec.Name, "stddev")
 	for _, g := range groups {
 		n := s.n[g]
 		if n == 0 || sample && n == 1 {
 			out.Null()
 			continue
 		}
-		out.Float64(s.value(g, n, sample))
+
+		v, ok := s.smallValue(g, n, sample)
+		if !ok {
+			v = s.value(g, n, sample)
+		}
+		if root {
+			v = math.Sqrt(v)
+		}
+		out.Float64(v)
 	}
 	return nil
 }
@@ -118,11 +130,28 @@ func (s *variance) value(g int32, n int64, sample bool) float64 {
 		den.Mul(den, unit.Mul(unit, unit))
 	}
 
-	v := quotient(num, den, 2*exp)
-	if strings.HasPrefix(s.spec.Name, "stddev") {
-		v = math.Sqrt(v)
+	return quotient(num, den, 2*exp)
+}
+
+// smallValue is value for the many small groups of integers, whose numerator and denominator are exact as doubles.
+func (s *variance) smallValue(g int32, n int64, sample bool) (v float64, ok bool) {
+	m, ok := s.moments.(*intMoments)
+	scale := int(s.spec.Args[0].Scale)
+	if !ok || n > 1<<20 || 2*scale > schema.MaxInt64Digits {
+		return 0, false
 	}
-	return v
+	squares, sum := m.squares.at(g), int64(m.sum.at(g)[0])
+	if squares[1]|squares[2]|squares[0]>>63 != 0 { // otherwise the sum, too, has at most 63 bits
+		return 0, false
+	}
+
+	pairs := n * n
+	if sample {
+		pairs -= n
+	}
+	num, _ := decimal.MulInt64(n, int64(squares[0])).Sub(decimal.MulInt64(sum, sum))
+	den := decimal.MulInt64(pairs, decimal.Pow10Int64[2*scale])
+	return float64(num.Lo) / float64(den.Lo), num.Hi|den.Hi == 0 && (num.Lo|den.Lo)>>53 == 0
 }
 
 // quotient returns num/den*2^exp, rounded once; den is positive.

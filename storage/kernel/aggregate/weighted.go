@@ -132,7 +132,7 @@ func (s *floatSum) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights [
 	s.sum.rest.reserve(maxWeightAdds * r.Len)
 	r.Each(args[0], func(row int, g int32) {
 		s.sum.rest.addWeighted(g, args[0].Float64(row), uint64(weights[row]))
-		s.n[g] += weights[row]
+		*s.sum.count(g) += weights[row]
 	})
 	return nil
 }

@@ -48,6 +48,12 @@ type Shrinker interface {
 	Shrink()
 }
 
+// Fallible is a State that can tell whether Result may return an error for any of its groups. Other states always may.
+type Fallible interface {
+	State
+	MayFail() bool
+}
+
 // Numberer is a State with a fast path for small integers and numbered identifiers. Differential tests disable it
 // before the first row.
 type Numberer interface {

@@ -62,16 +62,36 @@ func (q *interpolator) emitExact(out *batch.Builder, lo, hi, frac decimal.Int128
 		shift = 0
 	}
 
-	den := q.at.den.Big()
-	num := new(big.Int).Mul(lo.Big(), den)
-	diff := new(big.Int).Sub(hi.Big(), lo.Big())
-	num.Add(num, diff.Mul(diff, frac.Big()))
-	x, ok := decimal.FromBig(accum.RoundedQuo(num.Mul(num, decimal.Pow10(shift).Big()), den))
+	x, ok := q.between(lo, hi, frac, shift)
 	if !ok || t.Kind == schema.Decimal && !x.Fits(int(t.Precision)) {
 		return accum.Overflow(q.name, q.arg, q.result)
 	}
 	accum.AppendExact(out, t, x)
 	return nil
+}
+
+// between returns (lo + (hi-lo)*frac/den) * 10^shift, rounded half away from zero, and whether it fits 128 bits.
+func (q *interpolator) between(lo, hi, frac decimal.Int128, shift int) (decimal.Int128, bool) {
+	a, fitsA := lo.Int64()
+	b, fitsB := hi.Int64()
+	if fitsA && fitsB { // frac and den are at most 10^18, so the weighted sum fits
+		sum, _ := decimal.MulInt64(a, int64(q.at.den.Lo-frac.Lo)).Add(decimal.MulInt64(b, int64(frac.Lo)))
+		if scaled, ok := sum.Mul(decimal.Pow10(shift)); ok {
+			return scaled.DivRound(q.at.den)
+		}
+	}
+
+	den := q.at.den.Big()
+	num := new(big.Int).Mul(lo.Big(), den)
+	diff := new(big.Int).Sub(hi.Big(), lo.Big())
+	num.Add(num, diff.Mul(diff, frac.Big()))
+	return decimal.FromBig(accum.RoundedQuo(num.Mul(num, decimal.Pow10(shift).Big()), den))
+}
+
+// MayFail implements accum.Fallible. A result lies between two values, so it fits unless its extra fraction digits
+// have displaced whole ones.
+func (q *interpolator) MayFail() bool {
+	return q.arg.Kind == schema.Decimal && q.result.Precision-q.result.Scale < q.arg.Precision-q.arg.Scale
 }
 
 // finalizeParts is the maximum number of parallel tasks that select results.

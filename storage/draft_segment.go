@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/zeebo/xxh3"
 	"golang.org/x/sync/errgroup"
 )
 
@@ -20,6 +21,7 @@ type draftSegment struct {
 	out    *fileWriter
 	writer *segment.Writer
 	info   segment.Info        // set by close
+	sum    xxh3.Uint128        // set by close
 	hashes []schema.ColumnHash // set by readBack
 	parts  map[string]int64    // rows per delivery, if the batches have a delivery column
 }
@@ -60,7 +62,7 @@ func (s *draftSegment) close() (err error) {
 		s.out.abandon()
 		return err
 	}
-	s.writer = nil
+	s.sum, s.writer = s.writer.Checksum(), nil
 	return nil
 }
 
@@ -116,7 +118,7 @@ func (s *draftSegment) readBack(ctx context.Context) error {
 	}
 
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return segment.Verify(ctx, f, st.Size(), s.id.String(), s.info.SHA256) })
+	group.Go(func() error { return segment.VerifyChecksum(ctx, f, st.Size(), s.id.String(), s.sum) })
 	var hashes []schema.ColumnHash
 	var rows int64
 	group.Go(func() error {

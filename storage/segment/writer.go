@@ -30,15 +30,17 @@ type Writer struct {
 
 // hashingWriter counts and hashes the bytes written to the file.
 type hashingWriter struct {
-	w   io.Writer
-	n   int64
-	sum hash.Hash
+	w     io.Writer
+	n     int64
+	sum   hash.Hash
+	quick xxh3.Hasher
 }
 
 func (o *hashingWriter) Write(b []byte) (int, error) {
 	n, err := o.w.Write(b)
 	o.n += int64(n)
 	o.sum.Write(b[:n])
+	_, _ = o.quick.Write(b[:n])
 	return n, err
 }
 
@@ -66,6 +68,9 @@ func NewWriter(w io.Writer, opt Options) *Writer {
 	}
 	return s
 }
+
+// Checksum returns the XXH3 of the bytes written, for VerifyChecksum.
+func (s *Writer) Checksum() xxh3.Uint128 { return s.out.quick.Sum128() }
 
 // Reset prepares a closed or failed writer for another segment of the same table and delivery, reusing its buffers.
 func (s *Writer) Reset(w io.Writer, id schema.ID) {

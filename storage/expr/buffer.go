@@ -3,6 +3,7 @@ package expr
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -57,9 +58,17 @@ func (b *buffer) setNull(v *batch.Vector, i int) {
 // allValid returns a validity slice with no NULLs.
 func (b *buffer) allValid(n int) []byte {
 	b.valid = resize(b.valid, n)
-	for i := range b.valid {
-		b.valid[i] = 1
+	kernel.Fill(b.valid, 1)
+	return b.valid
+}
+
+// validityOf returns one byte per row of v, whatever its encoding.
+func (b *buffer) validityOf(v *batch.Vector) []byte {
+	if valid := rowValid(v); valid != nil {
+		return valid
 	}
+	b.valid = resize(b.valid, v.Len)
+	kernel.Fill(b.valid, byte(boolInt(!v.AllNull())))
 	return b.valid
 }
 

@@ -141,6 +141,12 @@ func filterNode(n node, b *batch.Batch, rows, dst []int32) ([]int32, error) {
 }
 
 func compile(e Expr, env *Env) (node, error) {
+	if l, ok := e.(*Logic); ok && l.Op == Not {
+		if simpler := pushNot(l.Operands[0]); simpler != nil {
+			return compile(simpler, env)
+		}
+	}
+
 	n, err := compileNode(e, env)
 	if err != nil || env.NoDictionary {
 		return n, err
@@ -181,14 +187,10 @@ func compileNode(e Expr, env *Env) (node, error) {
 func compileAll(list []Expr, env *Env) ([]node, error) {
 	out := make([]node, len(list))
 	for i, e := range list {
-		n, err := compileNode(e, env)
-		if err != nil {
+		var err error
+		if out[i], err = compile(e, env); err != nil {
 			return nil, err
 		}
-		if !env.NoDictionary {
-			n = dictionaryNode(e, n, env)
-		}
-		out[i] = n
 	}
 	return out, nil
 }
@@ -214,11 +216,15 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 
 	switch c.Name {
 	case "<=>":
-		return newRowNode(c, args, false, nullSafeRow), nil
+		return &nullSafeNode{equal: newCompareNode(kernel.EQ, c, args)}, nil
 	case "is null", "is not null", "is true", "is not true", "is false", "is not false":
 		return &isNode{name: c.Name, arg: args[0]}, nil
 	case "+", "-", "*", "/", "%", "div":
 		return newArithmeticNode(c, args), nil
+	case "datediff":
+		if len(args) == 2 {
+			return &dayDiffNode{args: [2]node(args)}, nil
+		}
 	}
 
 	if f, t := dayPartOf(c.Name), timePartOf(c.Name); (f != nil || t != nil) && len(c.Operands) == 1 {

@@ -116,7 +116,7 @@ func (n *arithmeticNode) constRight(dst, x []int64, c int64) bool {
 		return kernel.AddConst(dst, x, c)
 	case c == math.MinInt64:
 		n.y = resize(n.y, len(x))
-		fillInts(n.y, c)
+		kernel.Fill(n.y, c)
 		return kernel.Sub(dst, x, n.y)
 	}
 	return kernel.AddConst(dst, x, -c)

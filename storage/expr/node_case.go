@@ -216,9 +216,7 @@ func scatter[T any](dst, values []T, c cell, rows []int32) {
 // assembleTexts appends the rows in order.
 func (n *caseNode) assembleTexts(length int) (*batch.Vector, error) {
 	n.branch = resize(n.branch, length)
-	for i := range n.branch {
-		n.branch[i] = -1
-	}
+	kernel.Fill(n.branch, -1)
 	for k, v := range n.vecs {
 		if v != nil {
 			n.cells[k] = bindCell(v)

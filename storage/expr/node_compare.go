@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -18,6 +19,7 @@ type compareNode struct {
 	buf      buffer
 	x, y     []int64
 	fx, fy   []float64
+	wx, wy   []decimal.Int128
 	sel      []int32
 	truth    entryTruth
 }
@@ -67,8 +69,10 @@ func (n *compareNode) compare(dst []int64, va, vb *batch.Vector, rows []int32) {
 			return
 		}
 		kernel.CompareFloat(n.op, dst, flatFloats(va, &n.fx), flatFloats(vb, &n.fy))
+	case schema.ClassInt128:
+		kernel.CompareWide(n.op, dst, flatInt128s(va, &n.wx), flatInt128s(vb, &n.wy))
 	default:
-		n.compareCells(dst, va, vb, rows)
+		n.compareTexts(dst, va, vb, rows)
 	}
 }
 
@@ -96,38 +100,23 @@ func asUnsigned(x []int64) []uint64 {
 	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(x))), len(x))
 }
 
-func (n *compareNode) compareCells(dst []int64, va, vb *batch.Vector, rows []int32) {
-	if n.class == schema.ClassBytes && rows == nil && va.Enc == batch.Flat && vb.Enc == batch.Const &&
-		(n.op == kernel.EQ || n.op == kernel.NE) {
+func (n *compareNode) compareTexts(dst []int64, va, vb *batch.Vector, rows []int32) {
+	equality := n.op == kernel.EQ || n.op == kernel.NE
+	if equality && rows == nil && va.Enc == batch.Flat && vb.Enc == batch.Const {
 		kernel.EqualText(dst, va.Off, va.Data, vb.Bytes(0), n.op == kernel.NE)
 		return
 	}
-
-	r := row{in: []cell{bindCell(expandRuns(va)), bindCell(expandRuns(vb))}}
-	one := func(i int) {
-		a, b := &r.in[0], &r.in[1]
-		okA, okB := a.move(i), b.move(i)
-		dst[i] = 0
-		if !okA || !okB {
-			return
-		}
-
-		var c int
-		if n.class == schema.ClassInt128 {
-			c = a.vec.W[a.k].Cmp(b.vec.W[b.k])
-		} else {
-			c = bytes.Compare(r.text(0), r.text(1))
-		}
-		dst[i] = int64(boolInt(n.op.Holds(c)))
-	}
 	if rows == nil {
-		for i := range dst {
-			one(i)
-		}
+		rows = kernel.FirstRows(len(dst))
 	}
 
+	a, b, outcomes := bindCell(expandRuns(va)), bindCell(expandRuns(vb)), n.op.Outcomes()
 	for _, i := range rows {
-		one(int(i))
+		if x, y := a.textAt(i), b.textAt(i); equality {
+			dst[i] = outcomes[boolInt(string(x) == string(y))]
+		} else {
+			dst[i] = outcomes[(bytes.Compare(x, y)+1)&3]
+		}
 	}
 }
 
@@ -177,13 +166,28 @@ func (n *compareNode) filterInts(va, vb *batch.Vector, rows, dst []int32) ([]int
 	return n.filterPairs(va, vb, rows, dst), true
 }
 
-// nullSafeRow is <=>.
-func nullSafeRow(r *row) error {
-	a, b := r.null(0), r.null(1)
-	if a || b {
-		r.setBool(a && b)
-		return nil
+// nullSafeNode is <=>.
+type nullSafeNode struct {
+	equal *compareNode
+	buf   buffer
+	valid [2]buffer
+}
+
+func (n *nullSafeNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	va, vb, err := n.equal.operands(b, rows)
+	if err != nil {
+		return nil, err
 	}
-	r.setBool(r.compare(0, 1) == 0)
-	return nil
+	equal := n.equal.compared(b, rows, va, vb)
+	if equal.Valid == nil {
+		return equal, nil
+	}
+
+	out := n.buf.reset(schema.TypeBoolean, b.Len)
+	decodeInto(out.I, func(v *batch.Vector) []int64 { return v.I }, equal)
+	x, y := n.valid[0].validityOf(va), n.valid[1].validityOf(vb)
+	for i := range out.I {
+		out.I[i] = out.I[i]&int64(x[i]&y[i]) | int64((x[i]|y[i])^1)
+	}
+	return out, nil
 }

@@ -47,14 +47,14 @@ func pairSide(scratch *[]int64, v *batch.Vector, rows []int32, dense bool) []int
 			return v.I[lo:hi]
 		}
 		*scratch = resize(*scratch, len(rows))
-		gather(*scratch, v.Dict.Values.I, v.Codes[lo:hi])
+		batch.Take(*scratch, v.Dict.Values.I, v.Codes[lo:hi])
 		return *scratch
 	}
 
 	*scratch = resize(*scratch, len(rows))
 	out := *scratch
 	if v.Enc == batch.Flat {
-		gather(out, v.I, rows)
+		batch.Take(out, v.I, rows)
 		return out
 	}
 

@@ -229,3 +229,28 @@ func (n *timestampDiffNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, e
 	mergeValid(&n.buf, out, v[0], v[1])
 	return out, nil
 }
+
+// dayDiffNode is DATEDIFF of two dates.
+type dayDiffNode struct {
+	args [2]node
+	buf  buffer
+	x    [2][]int64
+}
+
+func (n *dayDiffNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	var v [2]*batch.Vector
+	for i, a := range n.args {
+		var err error
+		if v[i], err = a.eval(b, rows); err != nil {
+			return nil, err
+		}
+	}
+	if v[0].AllNull() || v[1].AllNull() {
+		return constant(schema.NullValue(schema.TypeInt64), b.Len), nil
+	}
+
+	out := n.buf.reset(schema.TypeInt64, b.Len)
+	kernel.Between(out.I, flatInts(v[1], &n.x[1]), flatInts(v[0], &n.x[0]), 1)
+	mergeValid(&n.buf, out, v[0], v[1])
+	return out, nil
+}

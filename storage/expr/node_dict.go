@@ -3,6 +3,7 @@ package expr
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -24,7 +25,7 @@ type dictNode struct {
 	next  int
 	buf   buffer
 	codes []int32
-	all   []int32 // every row of a batch
+	nulls []int32 // the NULL rows of a batch
 
 	speculation *speculation
 }
@@ -41,19 +42,28 @@ type entryResults struct {
 	truth   []byte       // BOOLEAN: 1 where true
 	null    *batch.Vector
 	nullOK  bool
+	texts   *intern.Table // distinct text results
 	// checked is non-nil if some entry warns. It marks the entries seen in a selected row; the last element stands for
 	// NULL.
 	checked []bool
 }
 
-// dictionaryNode wraps n in a dictNode if e is a computation over exactly one column.
+// dictionaryNode wraps n in a dictNode if e is a computation over exactly one column, or in a pairNode for two.
 func dictionaryNode(e Expr, n node, env *Env) node {
-	switch e.(type) {
-	case *Column, *Literal:
+	switch x := n.(type) {
+	case columnNode, *literalNode:
 		return n
+	case *isNode:
+		if _, plain := x.arg.(columnNode); plain && x.testsNull() { // needs no entries
+			return n
+		}
 	}
-	if cols := Columns(e); len(cols) == 1 {
+
+	switch cols := Columns(e); len(cols) {
+	case 1:
 		return &dictNode{inner: n, typ: e.Type(), col: cols[0], speculation: env.speculation}
+	case 2:
+		return newPairNode(e, n, cols, env)
 	}
 	return n
 }
@@ -142,8 +152,7 @@ func (n *dictNode) speculate(t *entryResults, values *batch.Vector) (*batch.Vect
 func (n *dictNode) raiseWarnings(t *entryResults, b *batch.Batch, rows []int32) bool {
 	v := b.Cols[n.col]
 	if rows == nil {
-		n.all = kernel.SelectValid(n.all[:0], nil, nil, b.Len)
-		rows = n.all
+		rows = kernel.FirstRows(b.Len)
 	}
 
 	var first []int32
@@ -220,107 +229,112 @@ func (n *dictNode) computeNull(t *entryResults, typ schema.Type) bool {
 // distinct makes the dictionary of results: entries that became equal share a code. NULL results take code 0 and are
 // marked by the rows' validity.
 func (t *entryResults) distinct(typ schema.Type) {
-	b := batch.NewBuilder(typ, t.values.Len)
-	codes := make(map[string]int32, t.values.Len)
-	t.recode = make([]int32, t.values.Len)
-	for i := range t.values.Len {
-		if t.values.IsNull(i) {
-			continue
+	t.texts, t.recode = &intern.Table{}, make([]int32, t.values.Len)
+	for i := range t.recode {
+		if !t.values.IsNull(i) {
+			code, _ := t.texts.Intern(t.values.Bytes(i))
+			t.recode[i] = int32(code)
 		}
-		s := t.values.Bytes(i)
-		c, ok := codes[string(s)]
-		if !ok {
-			c = int32(len(codes))
-			codes[string(s)] = c
-			b.Bytes(s)
-		}
-		t.recode[i] = c
 	}
+	if t.texts.Len() == 0 {
+		t.texts.Intern(nil)
+	}
+	t.publishTexts(typ)
+}
 
-	if b.Len() == 0 {
-		b.Text("")
+func (t *entryResults) publishTexts(typ schema.Type) {
+	b, buf := batch.NewBuilder(typ, t.texts.Len()), [16]byte{}
+	for code := range t.texts.Len() {
+		b.Bytes(t.texts.Text(uint32(code), &buf))
 	}
 	t.out = &batch.Dictionary{Values: b.Finish()}
 }
 
+// nullCode returns the code of the result for NULL, such as that of COALESCE(c, 'none'), and adds it to the dictionary
+// of results if it is new.
+func (t *entryResults) nullCode(typ schema.Type) int32 {
+	if t.numbers != nil {
+		return t.numbers.code(t.null.I[0])
+	}
+	code, fresh := t.texts.Intern(t.null.Bytes(0))
+	if fresh {
+		t.publishTexts(typ)
+	}
+	return int32(code)
+}
+
 // mapped expands the per-entry results to rows.
 func (n *dictNode) mapped(v *batch.Vector, t *entryResults) *batch.Vector {
-	if n.typ.Class() == schema.ClassBytes {
-		if v.Valid != nil && !t.null.IsNull(0) {
-			return n.mappedText(v, t)
-		}
+	if t.recode != nil {
 		return n.recoded(v, t)
-	}
-	if t.numbers != nil {
-		return n.recodedNumbers(v, t)
 	}
 
 	out := n.buf.reset(n.typ, v.Len)
 	codes := v.Codes[:v.Len]
 	switch n.typ.Class() {
 	case schema.ClassInt64:
-		gather(out.I, t.values.I, codes)
+		batch.Take(out.I, t.values.I, codes)
 	case schema.ClassInt128:
-		gather(out.W, t.values.W, codes)
+		batch.Take(out.W, t.values.W, codes)
 	case schema.ClassFloat64:
-		gather(out.F, t.values.F, codes)
+		batch.Take(out.F, t.values.F, codes)
 	}
-	n.validity(out, v, t)
-	return out
-}
-
-// validity marks rows whose entry evaluated to NULL and fills in the result for NULL inputs.
-func (n *dictNode) validity(out, v *batch.Vector, t *entryResults) {
-	if t.values.Valid != nil {
-		n.buf.valid = resize(n.buf.valid, v.Len)
-		gather(n.buf.valid, t.values.Valid, v.Codes[:v.Len])
-		out.Valid = n.buf.valid
-	}
-	if v.Valid == nil {
-		return
-	}
-
-	nothing := t.null.IsNull(0)
-	for i, ok := range v.Valid[:v.Len] {
-		switch {
-		case ok != 0:
-		case nothing:
-			n.buf.setNull(out, i)
-		default:
-			if out.Valid != nil {
-				out.Valid[i] = 1
-			}
-			copyFirst(out, i, t.null)
-		}
-	}
-}
-
-func (n *dictNode) recoded(v *batch.Vector, t *entryResults) *batch.Vector {
-	out := &n.buf.vec
-	*out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: v.Len, Dict: t.out}
-	n.codes = resize(n.codes, v.Len)
-	out.Ends = kernel.Recode(n.codes, t.recode, v)
-	out.Codes, out.Valid = n.codes, v.Valid
-	if t.values.Valid == nil {
+	if out.Valid = n.validity(v, t); v.Valid == nil || t.null.IsNull(0) {
 		return out
 	}
-	n.buf.valid = resize(n.buf.valid, v.Len)
-	gather(n.buf.valid, t.values.Valid, v.Codes[:v.Len])
-	out.Ends, out.Valid = nil, kernel.MergeValid(n.buf.valid, n.buf.valid, v.Valid)
+
+	n.nulls = kernel.SelectNull(n.nulls[:0], v.Valid[:v.Len])
+	switch fixed := (cell{fixed: true}); n.typ.Class() {
+	case schema.ClassInt64:
+		scatter(out.I, t.null.I, fixed, n.nulls)
+	case schema.ClassInt128:
+		scatter(out.W, t.null.W, fixed, n.nulls)
+	case schema.ClassFloat64:
+		scatter(out.F, t.null.F, fixed, n.nulls)
+	}
 	return out
 }
 
-// mappedText handles expressions that map NULL to text, such as COALESCE(c, 'none').
-func (n *dictNode) mappedText(v *batch.Vector, t *entryResults) *batch.Vector {
-	b := batch.NewBuilder(n.typ, v.Len)
-	for i := range v.Len {
-		if v.IsNull(i) {
-			b.Bytes(t.null.Bytes(0))
-		} else {
-			b.Row(t.values, int(v.Codes[i]))
+// validity returns that of the results: of each row's entry or, for a NULL row, of the result for NULL.
+func (n *dictNode) validity(v *batch.Vector, t *entryResults) []byte {
+	nullStays := v.Valid != nil && t.null.IsNull(0)
+	switch {
+	case t.values.Valid == nil && nullStays:
+		return v.Valid[:v.Len]
+	case t.values.Valid == nil:
+		return nil
+	}
+
+	n.buf.valid = resize(n.buf.valid, v.Len)
+	batch.Take(n.buf.valid, t.values.Valid, v.Codes[:v.Len])
+	if nullStays {
+		return kernel.MergeValid(n.buf.valid, n.buf.valid, v.Valid)
+	}
+	for i, ok := range rowValid(v) {
+		n.buf.valid[i] |= ok ^ 1
+	}
+	return n.buf.valid
+}
+
+// recoded returns the results as codes of their own dictionary.
+func (n *dictNode) recoded(v *batch.Vector, t *entryResults) *batch.Vector {
+	n.codes = resize(n.codes, v.Len)
+	out := &n.buf.vec
+	*out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: v.Len, Codes: n.codes, Valid: n.validity(v, t)}
+	if ends := kernel.Recode(n.codes, t.recode, v); out.Valid == nil {
+		out.Ends = ends
+	}
+
+	if v.Valid != nil && !t.null.IsNull(0) {
+		null := t.nullCode(n.typ)
+		for i, ok := range v.Valid[:v.Len] {
+			n.codes[i] = null + (n.codes[i]-null)*int32(ok)
 		}
 	}
-	return b.Finish()
+	if out.Dict = t.out; t.numbers != nil {
+		out.Dict = t.numbers.dictionary()
+	}
+	return out
 }
 
 func (n *dictNode) constant(b *batch.Batch, v *batch.Vector) (*batch.Vector, error) {

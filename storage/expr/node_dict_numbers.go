@@ -1,9 +1,6 @@
 package expr
 
-import (
-	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/schema"
-)
+import "github.com/assaydb/assay/storage/schema"
 
 // maxDistinctResults bounds a dictionary of numeric results. Beyond it, recoding gains nothing.
 const maxDistinctResults = 4096
@@ -22,35 +19,4 @@ func (t *entryResults) distinctNumbers(typ schema.Type) {
 		}
 	}
 	t.numbers, t.recode = few, recode
-}
-
-// recodedNumbers is recoded for numbers. A row that is NULL may have a result, such as that of ELSE.
-func (n *dictNode) recodedNumbers(v *batch.Vector, t *entryResults) *batch.Vector {
-	null := int32(-1)
-	if v.Valid != nil && !t.null.IsNull(0) {
-		null = t.numbers.code(t.null.I[0])
-	}
-
-	t.out = t.numbers.dictionary()
-	out := n.recoded(v, t)
-	if null < 0 {
-		return out
-	}
-
-	for i, ok := range v.Valid[:v.Len] {
-		if ok == 0 {
-			out.Codes[i] = null
-		}
-	}
-
-	out.Ends, out.Valid = nil, nil
-	if t.values.Valid != nil { // NULL results stay NULL
-		n.buf.valid = resize(n.buf.valid, v.Len)
-		gather(n.buf.valid, t.values.Valid, v.Codes[:v.Len])
-		for i, ok := range v.Valid[:v.Len] {
-			n.buf.valid[i] |= ok ^ 1
-		}
-		out.Valid = n.buf.valid
-	}
-	return out
 }

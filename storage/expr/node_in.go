@@ -122,7 +122,7 @@ func (n *inNode) find(dst, x []int64) {
 		return
 	}
 
-	fillInts(dst, 0)
+	kernel.Fill(dst, 0)
 	for _, c := range n.linear {
 		for i, v := range x {
 			dst[i] |= int64(boolInt(v == c))

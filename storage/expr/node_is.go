@@ -2,6 +2,7 @@ package expr
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -17,32 +18,41 @@ func (n *isNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	if err != nil {
 		return nil, err
 	}
-	if v.Enc == batch.Const {
-		return constant(schema.BoolValue(n.holds(v, 0)), b.Len), nil
+	return n.apply(v), nil
+}
+
+func (n *isNode) testsNull() bool { return n.name == "is null" || n.name == "is not null" }
+
+func (n *isNode) apply(v *batch.Vector) *batch.Vector {
+	if v.Enc == batch.Const || v.Valid == nil && n.testsNull() {
+		return constant(schema.BoolValue(n.holds(v, 0)), v.Len)
 	}
 
 	v = expandRuns(v)
-	out := n.buf.reset(schema.TypeBoolean, b.Len)
-	if n.name == "is null" || n.name == "is not null" {
-		n.nulls(out.I, v)
-		return out, nil
+	out := n.buf.reset(schema.TypeBoolean, v.Len)
+	if !n.testsNull() {
+		for i := range out.I {
+			out.I[i] = int64(boolInt(n.holds(v, i)))
+		}
+		return out
 	}
 
-	for i := range out.I {
-		out.I[i] = int64(boolInt(n.holds(v, i)))
+	flip := int64(boolInt(n.name == "is null"))
+	for i, ok := range v.Valid[:v.Len] {
+		out.I[i] = int64(ok) ^ flip
 	}
-	return out, nil
+	return out
 }
 
-func (n *isNode) nulls(dst []int64, v *batch.Vector) {
-	flip := int64(boolInt(n.name == "is null"))
-	if v.Valid == nil {
-		fillInts(dst, 1-flip)
-		return
+func (n *isNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
+	v, err := n.arg.eval(b, rows)
+	if err != nil {
+		return nil, err
 	}
-	for i, ok := range v.Valid[:len(dst)] {
-		dst[i] = int64(ok) ^ flip
+	if n.name == "is not null" && !v.AllNull() {
+		return kernel.SelectValid(dst, rowValid(v), rows, b.Len), nil
 	}
+	return selectTrue(n.apply(v), rows, dst), nil
 }
 
 func (n *isNode) holds(v *batch.Vector, i int) bool {

@@ -78,7 +78,7 @@ func (n *logicNode) evalOnce(b *batch.Batch, rows []int32) (*batch.Vector, error
 // undecided returns the initial result and the rows to evaluate.
 func (n *logicNode) undecided(b *batch.Batch, rows []int32) (out *batch.Vector, open []int32) {
 	out = n.buf.reset(schema.TypeBoolean, b.Len)
-	fillInts(out.I, 1-n.decisiveValue())
+	kernel.Fill(out.I, 1-n.decisiveValue())
 	return out, kernel.SelectValid(n.open[:0], nil, rows, b.Len)
 }
 
@@ -178,9 +178,10 @@ func (n *logicNode) filterAnd(b *batch.Batch, rows, dst []int32) ([]int32, error
 		}
 
 		n.parts[i%2] = out
-		if rows = out[start:]; len(rows) == 0 {
+		if len(out) == start {
 			return dst, nil
 		}
+		rows = selection(out[start:], b)
 	}
 	return dst, nil
 }

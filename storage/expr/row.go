@@ -71,6 +71,16 @@ func (c *cell) move(i int) bool {
 	return c.valid == nil || c.valid[i] != 0
 }
 
+// textAt returns the text of row i, which is arbitrary if it is NULL.
+func (c *cell) textAt(i int32) []byte {
+	if c.fixed {
+		i = 0
+	} else if c.codes != nil {
+		i = c.codes[i]
+	}
+	return c.vec.Data[c.vec.Off[i]:c.vec.Off[i+1]]
+}
+
 func (c *cell) null(i int) bool {
 	if c.fixed {
 		i = 0

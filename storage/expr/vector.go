@@ -4,7 +4,6 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // decodeInto writes the payload of every row of a vector in any encoding to dst.
@@ -13,15 +12,9 @@ func decodeInto[T any](dst []T, payload func(*batch.Vector) []T, v *batch.Vector
 	case batch.Flat:
 		copy(dst, payload(v))
 	case batch.Const:
-		c := payload(v)[0]
-		for i := range dst {
-			dst[i] = c
-		}
+		kernel.Fill(dst, payload(v)[0])
 	case batch.Dict:
-		values := payload(v.Dict.Values)
-		for i, c := range v.Codes[:len(dst)] {
-			dst[i] = values[c]
-		}
+		batch.Take(dst, payload(v.Dict.Values), v.Codes[:len(dst)])
 	case batch.Runs:
 		lo, values := 0, payload(v)
 		for k, hi := range v.Ends {
@@ -30,12 +23,6 @@ func decodeInto[T any](dst []T, payload func(*batch.Vector) []T, v *batch.Vector
 			}
 			lo = int(hi)
 		}
-	}
-}
-
-func fillInts(dst []int64, c int64) {
-	for i := range dst {
-		dst[i] = c
 	}
 }
 
@@ -103,12 +90,6 @@ func expandRuns(v *batch.Vector) *batch.Vector {
 	return v
 }
 
-func gather[T any](dst, values []T, codes []int32) {
-	for i, c := range codes {
-		dst[i] = values[c]
-	}
-}
-
 // cloneVector copies a vector out of its node's scratch memory.
 func cloneVector(v *batch.Vector) *batch.Vector {
 	out := batch.Concat(v.Type, []batch.Range{{Vector: v.Flatten(), Hi: v.Len}})
@@ -116,18 +97,6 @@ func cloneVector(v *batch.Vector) *batch.Vector {
 		out.Valid = nil
 	}
 	return out
-}
-
-// copyFirst stores the first value of v, a non-text vector of the same type, in row i.
-func copyFirst(out *batch.Vector, i int, v *batch.Vector) {
-	switch out.Type.Class() {
-	case schema.ClassInt64:
-		out.I[i] = v.I[0]
-	case schema.ClassInt128:
-		out.W[i] = v.W[0]
-	case schema.ClassFloat64:
-		out.F[i] = v.F[0]
-	}
 }
 
 // dropNulls drops NULL rows in place.
@@ -157,13 +126,7 @@ func selectTrue(v *batch.Vector, rows, dst []int32) []int32 {
 	if v.Valid == nil {
 		return dst
 	}
-
-	k := start
-	for _, r := range dst[start:] {
-		dst[k] = r
-		k += int(v.Valid[r])
-	}
-	return dst[:k]
+	return dst[:start+len(dropNulls(dst[start:], v.Valid))]
 }
 
 // selectCode appends the rows whose code is nonzero in table, a run at a time if v has runs.

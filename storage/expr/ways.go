@@ -6,6 +6,7 @@ import "github.com/assaydb/assay/storage/ways"
 var (
 	wayDictionary     = ways.Taken("expression: once per dictionary entry")
 	wayDictionaryLate = ways.EnteredLate("expression: once per dictionary entry")
+	wayPairs          = ways.Taken("expression: once per pair of dictionary entries")
 	wayCodeFilter     = ways.Taken("expression: filter by dictionary codes")
 	wayRunArithmetic  = ways.Taken("expression: arithmetic over runs")
 	wayDailyTexts     = ways.Taken("expression: date format once per day")

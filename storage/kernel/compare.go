@@ -1,8 +1,10 @@
 package kernel
 
 import (
-	"cmp"
 	"math"
+	"math/bits"
+
+	"github.com/assaydb/assay/storage/decimal"
 )
 
 // Op is a comparison.
@@ -118,39 +120,59 @@ func FloatKey(f float64) int64 {
 	return b ^ int64(uint64(b>>63)>>1)
 }
 
+// Outcomes returns the results of op for a first operand that is less, equal and greater, in that order. Looking one
+// up needs no branch.
+func (op Op) Outcomes() [4]int64 {
+	return [4]int64{b2i(op.Holds(-1)), b2i(op.Holds(0)), b2i(op.Holds(1))}
+}
+
 // CompareFloat writes 1 to dst[i] where a[i] op b[i] in SQL's order of doubles.
 func CompareFloat(op Op, dst []int64, a, b []float64) {
 	dst, b = dst[:len(a)], b[:len(a)]
+	outcomes := op.Outcomes()
 	for i, x := range a {
-		dst[i] = b2i(op.Holds(cmp.Compare(FloatKey(x), FloatKey(b[i]))))
+		y := b[i]
+		dst[i] = outcomes[(1+b2i(x > y)-b2i(x < y)+b2i(x != x)-b2i(y != y))&3]
 	}
 }
 
 // CompareFloatConst writes 1 to dst[i] where a[i] op c in SQL's order of doubles.
 func CompareFloatConst(op Op, dst []int64, a []float64, c float64) {
 	dst = dst[:len(a)]
-	if c != c || op == NE || op == GT || op == GE {
-		k := FloatKey(c)
+	if c != c {
+		outcomes := op.Outcomes()
 		for i, x := range a {
-			dst[i] = b2i(op.Holds(cmp.Compare(FloatKey(x), k)))
+			dst[i] = outcomes[b2i(x != x)]
 		}
 		return
 	}
 
-	// SQL and IEEE 754 agree here: NaN is never equal to or less than an ordinary number.
+	// SQL and IEEE 754 agree that NaN is never equal to or less than an ordinary number.
+	flip := b2i(op == NE || op == GT || op == GE)
 	switch op {
-	case EQ:
+	case EQ, NE:
 		for i, x := range a {
-			dst[i] = b2i(x == c)
+			dst[i] = b2i(x == c) ^ flip
 		}
-	case LT:
+	case LT, GE:
 		for i, x := range a {
-			dst[i] = b2i(x < c)
+			dst[i] = b2i(x < c) ^ flip
 		}
-	case LE:
+	default:
 		for i, x := range a {
-			dst[i] = b2i(x <= c)
+			dst[i] = b2i(x <= c) ^ flip
 		}
+	}
+}
+
+// CompareWide writes 1 to dst[i] where a[i] op b[i].
+func CompareWide(op Op, dst []int64, a, b []decimal.Int128) {
+	dst, b = dst[:len(a)], b[:len(a)]
+	outcomes := op.Outcomes()
+	for i, x := range a {
+		lo, borrow := bits.Sub64(x.Lo, b[i].Lo, 0)
+		hi, less := bits.Sub64(uint64(x.Hi)^1<<63, uint64(b[i].Hi)^1<<63, borrow)
+		dst[i] = outcomes[(1+b2i(lo|hi != 0)-2*int64(less))&3]
 	}
 }
 

@@ -234,10 +234,10 @@ func shifted(rows []int32, by int32) []int32 {
 	return out
 }
 
-func TestFillCodes(t *testing.T) {
+func TestFill(t *testing.T) {
 	for n := range 200 {
 		dst := make([]int32, n+1)
-		kernel.FillCodes(dst[:n], 7)
+		kernel.Fill(dst[:n], 7)
 		for i, c := range dst[:n] {
 			if c != 7 {
 				t.Fatalf("%d of %d is %d", i, n, c)

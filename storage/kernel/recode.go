@@ -6,15 +6,13 @@ import "github.com/assaydb/assay/storage/batch"
 func Recode(dst, table []int32, v *batch.Vector) []int32 {
 	ends := v.CodeRuns()
 	if ends == nil {
-		for i, c := range v.Codes[:len(dst)] {
-			dst[i] = table[c]
-		}
+		batch.Take(dst, table, v.Codes[:len(dst)])
 		return nil
 	}
 
 	at := int32(0)
 	for _, end := range ends {
-		FillCodes(dst[at:end], table[v.Codes[at]])
+		Fill(dst[at:end], table[v.Codes[at]])
 		at = end
 	}
 	return ends

@@ -125,8 +125,8 @@ func unionMerging(out, a, b []int32) {
 	copy(out[k:], b)
 }
 
-// FillCodes sets every element to c. It doubles the filled prefix, since copy moves 32 bytes at a time.
-func FillCodes(dst []int32, c int32) {
+// Fill sets every element to c. It doubles the filled prefix, since copy moves 32 bytes at a time.
+func Fill[T any](dst []T, c T) {
 	const start = 16
 	for i := range dst[:min(len(dst), start)] {
 		dst[i] = c

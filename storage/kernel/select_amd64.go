@@ -26,3 +26,18 @@ func selectBitsAVX2(dst, codes *int32, blocks int, bits *[8]uint32, valid *byte,
 //
 //go:noescape
 func findPairAVX2(a *byte, blocks, gap int, first, other uint64) int
+
+// widenAVX2 zero-extends blocks of 32 codes of width bytes.
+//
+//go:noescape
+func widenAVX2(dst *int32, narrow *byte, blocks, width int)
+
+// narrowAVX2 is the inverse, for blocks of 16 codes.
+//
+//go:noescape
+func narrowAVX2(dst *byte, codes *int32, blocks, width int)
+
+// compactAVX2 writes those elements among blocks of eight that are valid, and returns their number.
+//
+//go:noescape
+func compactAVX2(dst, src *int32, valid *byte, blocks int, lanes *[256]uint64) int

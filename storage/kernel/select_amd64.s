@@ -192,3 +192,90 @@ done:
 	MOVQ SI, ret+40(FP)
 	VZEROUPPER
 	RET
+
+#define WIDEN(move, step) \
+	move    (SI), Y0; \
+	move    step(SI), Y1; \
+	move    (2*step)(SI), Y2; \
+	move    (3*step)(SI), Y3; \
+	VMOVDQU Y0, (DI); \
+	VMOVDQU Y1, 32(DI); \
+	VMOVDQU Y2, 64(DI); \
+	VMOVDQU Y3, 96(DI); \
+	ADDQ    $(4*step), SI; \
+	ADDQ    $128, DI; \
+	DECQ    CX
+
+// func widenAVX2(dst *int32, narrow *byte, blocks, width int)
+TEXT ·widenAVX2(SB), NOSPLIT, $0-32
+	MOVQ dst+0(FP), DI
+	MOVQ narrow+8(FP), SI
+	MOVQ blocks+16(FP), CX
+	CMPQ width+24(FP), $1
+	JNE  words
+
+bytes:
+	WIDEN(VPMOVZXBD, 8)
+	JNZ bytes
+	VZEROUPPER
+	RET
+
+words:
+	WIDEN(VPMOVZXWD, 16)
+	JNZ words
+	VZEROUPPER
+	RET
+
+// func narrowAVX2(dst *byte, codes *int32, blocks, width int)
+TEXT ·narrowAVX2(SB), NOSPLIT, $0-32
+	MOVQ dst+0(FP), DI
+	MOVQ codes+8(FP), SI
+	MOVQ blocks+16(FP), CX
+	MOVQ width+24(FP), DX
+
+block:
+	VMOVDQU   (SI), Y0
+	VPACKUSDW 32(SI), Y0, Y0
+	VPERMQ    $0xd8, Y0, Y0 // packing interleaves the halves of its operands
+	CMPQ      DX, $1
+	JEQ       bytes
+	VMOVDQU   Y0, (DI)
+	ADDQ      $32, DI
+	JMP       next
+
+bytes:
+	VEXTRACTI128 $1, Y0, X1
+	VPACKUSWB    X1, X0, X0
+	VMOVDQU      X0, (DI)
+	ADDQ         $16, DI
+
+next:
+	ADDQ $64, SI
+	DECQ CX
+	JNZ  block
+	VZEROUPPER
+	RET
+
+// func compactAVX2(dst, src *int32, valid *byte, blocks int, lanes *[256]uint64) int
+TEXT ·compactAVX2(SB), NOSPLIT, $0-48
+	MOVQ dst+0(FP), DI
+	MOVQ src+8(FP), SI
+	MOVQ valid+16(FP), R8
+	MOVQ blocks+24(FP), CX
+	MOVQ lanes+32(FP), R9
+	MOVQ DI, R12
+
+block:
+	VMOVQ     (R8), X0
+	VPSLLW    $7, X0, X0
+	VPMOVMSKB X0, AX
+	VPMOVZXBD (R9)(AX*8), Y5
+	VPERMD    (SI), Y5, Y5
+	VMOVDQU   Y5, (DI)
+	POPCNTL   AX, AX
+	LEAQ      (DI)(AX*4), DI
+	ADDQ      $8, R8
+	ADDQ      $32, SI
+	DECQ      CX
+	JNZ       block
+	END(ret+40(FP))

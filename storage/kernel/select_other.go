@@ -11,3 +11,9 @@ func selectRangeAVX2(_, _ *int32, _ int, _ int32, _ uint32, _ *byte, _ *[256]uin
 func selectBitsAVX2(_, _ *int32, _ int, _ *[8]uint32, _ *byte, _ *[256]uint64) int { return 0 }
 
 func findPairAVX2(*byte, int, int, uint64, uint64) int { return 0 }
+
+func widenAVX2(*int32, *byte, int, int) {}
+
+func narrowAVX2(*byte, *int32, int, int) {}
+
+func compactAVX2(_, _ *int32, _ *byte, _ int, _ *[256]uint64) int { return 0 }

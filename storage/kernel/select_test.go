@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 	"pgregory.net/rapid"
 )
@@ -113,4 +114,47 @@ func BenchmarkSelectCode(b *testing.B) {
 		a[i] = r.Int64N(math.MaxInt64)
 	}
 	run(b, "integers", 8, func() { sel = kernel.SelectConst(kernel.GT, sel[:0], a, math.MaxInt64/2, nil) })
+}
+
+func TestWidenCodes(t *testing.T) {
+	check(t, func(t *rapid.T, r *rand.Rand) {
+		width, codes := 1+r.IntN(2), make([]int32, 1+blockSizes[r.IntN(len(blockSizes))])
+		for i := range codes {
+			codes[i] = r.Int32N(1 << (8 * width))
+		}
+		got := make([]int32, len(codes))
+		if kernel.WidenCodes(got, kernel.NarrowCodes(codes, width)); !slices.Equal(got, codes) {
+			t.Fatalf("%v became %v", codes, got)
+		}
+	})
+}
+
+func TestCompareWide(t *testing.T) {
+	check(t, func(t *rapid.T, r *rand.Rand) {
+		draw := func() []decimal.Int128 { return []decimal.Int128{{Hi: edges(r), Lo: uint64(edges(r))}} }
+		a, b, got := draw(), draw(), []int64{7}
+		if r.IntN(2) == 0 {
+			b[0].Hi = a[0].Hi
+		}
+		for _, op := range ops {
+			if kernel.CompareWide(op, got, a, b); (got[0] == 1) != op.Holds(a[0].Cmp(b[0])) || got[0] > 1 {
+				t.Fatalf("%v %v %v: %d", a, op, b, got[0])
+			}
+		}
+	})
+}
+
+func TestCompact(t *testing.T) {
+	check(t, func(t *rapid.T, r *rand.Rand) {
+		n, nulls := blockSizes[r.IntN(len(blockSizes))], r.IntN(11)
+		src, valid, want := make([]int32, n), make([]byte, n+r.IntN(3)), []int32{7}
+		for i := range src {
+			if src[i] = r.Int32(); r.IntN(10) >= nulls {
+				valid[i], want = 1, append(want, src[i])
+			}
+		}
+		if got := kernel.Compact([]int32{7}, src, valid); !slices.Equal(got, want) {
+			t.Fatalf("%v by %v: %v", src, valid, got)
+		}
+	})
 }

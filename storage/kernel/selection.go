@@ -1,30 +1,36 @@
 package kernel
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/batch"
+)
 
 // A selection is a list of ascending row numbers; nil means all rows. Every Select kernel appends the passing rows to
 // dst and returns it. The loops always write and then advance by the outcome, so their speed does not depend on
 // selectivity or branch prediction.
 
+var firstRows = listRows(4 * batch.MaxRows)
+
+func listRows(n int) []int32 {
+	rows := make([]int32, n)
+	for i := range rows {
+		rows[i] = int32(i)
+	}
+	return rows
+}
+
+// FirstRows returns the rows 0 to n-1, read-only.
+func FirstRows(n int) []int32 {
+	if n > len(firstRows) {
+		return listRows(n)
+	}
+	return firstRows[:n:n]
+}
+
 // SelectTrue appends the rows where a[row] is not 0.
 func SelectTrue(dst []int32, a []int64, rows []int32) []int32 {
-	if rows == nil {
-		dst, out := grow(dst, len(a))
-		k := 0
-		for i, x := range a {
-			out[k] = int32(i)
-			k += int(b2i(x != 0))
-		}
-		return dst[:len(dst)+k]
-	}
-
-	dst, out := grow(dst, len(rows))
-	k := 0
-	for _, r := range rows {
-		out[k] = r
-		k += int(b2i(a[r] != 0))
-	}
-	return dst[:len(dst)+k]
+	return SelectConst(NE, dst, a, 0, rows)
 }
 
 // SelectValid appends the rows that are not NULL; valid nil means all are valid. n is the number of rows when rows is
@@ -34,21 +40,11 @@ func SelectValid(dst []int32, valid []byte, rows []int32, n int) []int32 {
 		if rows != nil {
 			return append(dst, rows...)
 		}
-		dst, out := grow(dst, n)
-		for i := range out {
-			out[i] = int32(i)
-		}
-		return dst[:len(dst)+n]
+		return append(dst, FirstRows(n)...)
 	}
 
 	if rows == nil {
-		dst, out := grow(dst, n)
-		k := 0
-		for i, v := range valid[:n] {
-			out[k] = int32(i)
-			k += int(v)
-		}
-		return dst[:len(dst)+k]
+		return Compact(dst, FirstRows(n), valid)
 	}
 
 	dst, out := grow(dst, len(rows))
@@ -56,6 +52,32 @@ func SelectValid(dst []int32, valid []byte, rows []int32, n int) []int32 {
 	for _, r := range rows {
 		out[k] = r
 		k += int(valid[r])
+	}
+	return dst[:len(dst)+k]
+}
+
+// Compact appends each src[i] for which valid[i] is set.
+func Compact(dst, src []int32, valid []byte) []int32 {
+	dst, out := grow(dst, len(src))
+	valid = valid[:len(src)]
+	k, done := 0, 0
+	if haveSIMD && len(src) >= simdRows {
+		k, done = compactAVX2(&out[0], &src[0], &valid[0], len(src)/8, &lanes), len(src)&^7
+	}
+	for i := done; i < len(src); i++ {
+		out[k] = src[i]
+		k += int(valid[i])
+	}
+	return dst[:len(dst)+k]
+}
+
+// SelectNull appends the rows that are NULL.
+func SelectNull(dst []int32, valid []byte) []int32 {
+	dst, out := grow(dst, len(valid))
+	k := 0
+	for i, v := range valid {
+		out[k] = int32(i)
+		k += int(v ^ 1)
 	}
 	return dst[:len(dst)+k]
 }

@@ -1,13 +1,13 @@
 package segment
 
 import (
-	"cmp"
 	"container/list"
 	"slices"
 	"sync"
 	"sync/atomic"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -97,6 +97,24 @@ func (pc *PageCache) chunk(id schema.ID, key chunkKey, n int) *cachedChunk {
 	return c
 }
 
+// peek returns the entry for a chunk, or nil. It does not count as a use.
+func (pc *PageCache) peek(id schema.ID, key chunkKey) *cachedChunk {
+	if pc == nil {
+		return nil
+	}
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	if e := pc.chunks[id][key]; e != nil {
+		return e.Value.(*cachedChunk)
+	}
+	return nil
+}
+
+// holds reports whether a page is cached in any form. c may be nil.
+func (c *cachedChunk) holds(page int) bool {
+	return c != nil && (c.pages[page].Load() != nil || c.numbers[page].Load() != nil)
+}
+
 // charge adds n bytes to a chunk and evicts chunks until the cache is within its limit. mu is held.
 func (pc *PageCache) charge(c *cachedChunk, n int64) {
 	if c.evicted {
@@ -157,7 +175,7 @@ func (c *cachedChunk) storeDictionary(d *batch.Dictionary) (*batch.Dictionary, [
 
 // storePage caches a compact copy of a decoded page, since the reader reuses its buffers.
 func (c *cachedChunk) storePage(i int, v *batch.Vector) *batch.Vector {
-	entry := packRuns(v)
+	entry := packCodes(v)
 	if entry == nil {
 		if entry = batch.UUIDsOf(v); entry != nil { // 16 bytes per row instead of 40
 			entry.Valid = cloneExact(entry.Valid)
@@ -192,28 +210,24 @@ func cloneExact[T any](s []T) []T {
 // sortDictionary sorts the entries of a dictionary of numbers.
 func sortDictionary(d *batch.Dictionary) *cachedDictionary {
 	v := d.Values
-	var compare func(a, b int32) int
-	switch {
-	case v.Type.Kind == schema.Uint64:
-		compare = func(a, b int32) int { return cmp.Compare(uint64(v.I[a]), uint64(v.I[b])) }
-	case v.Type.Class() == schema.ClassInt64:
-		compare = func(a, b int32) int { return cmp.Compare(v.I[a], v.I[b]) }
-	case v.Type.Class() == schema.ClassFloat64:
-		compare = func(a, b int32) int { return schema.CompareFloat(v.F[a], v.F[b]) }
+	keys := make([]uint64, v.Len)
+	switch v.Type.Class() {
+	case schema.ClassInt64:
+		for k, x := range v.I[:v.Len] {
+			keys[k] = sortkey.Int64(x, v.Type.Kind == schema.Uint64)
+		}
+	case schema.ClassFloat64:
+		for k, x := range v.F[:v.Len] {
+			keys[k] = sortkey.Float64(x)
+		}
 	default:
 		return &cachedDictionary{Dictionary: d}
 	}
-
-	order := make([]int32, v.Len)
-	for k := range order {
-		order[k] = int32(k)
-	}
-
-	if slices.IsSortedFunc(order, compare) {
+	if slices.IsSorted(keys) {
 		return &cachedDictionary{Dictionary: &batch.Dictionary{Values: v, Ascending: true}}
 	}
 
-	slices.SortFunc(order, compare)
+	order := sortkey.Order(keys)
 	remap := make([]int32, v.Len)
 	for code, k := range order {
 		remap[k] = int32(code)

@@ -177,6 +177,10 @@ func copyRows(dst, rows []uint64, width int, list []int32) {
 		copyFixed[[3]uint64](dst, rows, width, list)
 	case 4:
 		copyFixed[[4]uint64](dst, rows, width, list)
+	case 5:
+		copyFixed[[5]uint64](dst, rows, width, list)
+	case 6:
+		copyFixed[[6]uint64](dst, rows, width, list)
 	default:
 		for i, k := range list {
 			copy(dst[i*width:][:width], rows[int(k)*width:])

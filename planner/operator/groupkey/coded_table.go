@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
@@ -51,7 +52,7 @@ func (t *codedTable) Emit(column int, groups []int32) *batch.Vector {
 
 func (t *codedTable) Intern(dst []int32, cols []*batch.Vector, sel []int32) Table {
 	if next := t.load(cols, sel, len(dst)); next != nil {
-		return t.keys.Absorb(next, make([]int32, t.Len()), t, firstRows(t.Len())).Intern(dst, cols, sel)
+		return t.keys.Absorb(next, make([]int32, t.Len()), t, kernel.FirstRows(t.Len())).Intern(dst, cols, sel)
 	}
 
 	wayCoded.Hit()
@@ -164,19 +165,10 @@ func (t *codedTable) packRuns(cols []*batch.Vector, sel []int32, n int) bool {
 
 	from := int32(0)
 	for i, end := range t.runs.Ends {
-		fill(t.words[from:end], t.runWords[i])
+		kernel.Fill(t.words[from:end], t.runWords[i])
 		from = end
 	}
 	return true
-}
-
-func fill(s []uint64, x uint64) {
-	for ; len(s) >= 4; s = s[4:] {
-		s[0], s[1], s[2], s[3] = x, x, x, x
-	}
-	for i := range s {
-		s[i] = x
-	}
 }
 
 // DirectSlots returns the size of the array in which t can find its groups. It returns 0 if there is none, or if a

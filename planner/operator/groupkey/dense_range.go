@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -68,9 +69,9 @@ func (f *DenseRange) Offsets(dst []uint32, v *batch.Vector, sel []int32) (inside
 		inside = writeOffsets(f, dst, v.N, rows)
 	case f.digits != nil:
 		v = v.Flatten()
-		inside = writeOffsets(f, dst, f.parse(v, rows), firstRows(len(rows)))
+		inside = writeOffsets(f, dst, f.parse(v, rows), kernel.FirstRows(len(rows)))
 	case v.Enc == batch.Dict:
-		gather(view[int32](dst), 1, v.Codes, rows)
+		batch.Take(view[int32](dst), v.Codes, rows)
 		inside = writeOffsets(f, dst, v.Dict.Values.I, view[int32](dst))
 	default:
 		v = v.Flatten()
@@ -112,7 +113,7 @@ func writeOffsets[T int64 | uint32](f *DenseRange, dst []uint32, numbers []T, at
 // OffsetsOf returns the offset of every group's key.
 func (f *DenseRange) OffsetsOf(t Table) []uint32 {
 	offsets := make([]uint32, t.Len())
-	for groups := range slices.Chunk(firstRows(t.Len()), chunkGroups(t)) {
+	for groups := range slices.Chunk(kernel.FirstRows(t.Len()), chunkGroups(t)) {
 		f.Offsets(offsets[groups[0]:][:len(groups)], t.Emit(0, groups), nil)
 	}
 	return offsets

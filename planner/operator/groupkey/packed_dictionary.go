@@ -2,6 +2,7 @@ package groupkey
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 )
@@ -24,7 +25,7 @@ func (d *packedDictionary) prepare(dict *batch.Dictionary, span intern.Span, n i
 	if d.rows += n; len(d.words) == 0 && d.rows >= entries {
 		wayPackedDictionary.Hit()
 		d.words, span.At = accum.Resize(d.words, entries*span.Words), 0
-		d.long = span.Put(d.words, span.Words, dict.Values, firstRows(entries))
+		d.long = span.Put(d.words, span.Words, dict.Values, kernel.FirstRows(entries))
 	}
 	return len(d.words) > 0
 }

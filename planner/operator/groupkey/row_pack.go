@@ -77,7 +77,7 @@ func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) {
 	switch v.Enc {
 	case batch.Dict:
 		payload, at = v.Dict.Values, p.entries[:len(rows)]
-		gather(at, 1, v.Codes, rows)
+		batch.Take(at, v.Codes, rows)
 	case batch.Const:
 		clear(p.entries[:])
 		at, rows = p.entries[:len(rows)], p.entries[:len(rows)]
@@ -115,7 +115,7 @@ func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) {
 }
 
 //go:noinline
-func gather[T int32 | uint64](dst []T, stride int, values []T, at []int32) {
+func gather(dst []uint64, stride int, values []uint64, at []int32) {
 	for k, e := range at {
 		dst[k*stride] = values[e]
 	}
@@ -123,10 +123,13 @@ func gather[T int32 | uint64](dst []T, stride int, values []T, at []int32) {
 
 func (c *layoutColumn) markNulls(tile []uint64, width int, valid []byte, rows []int32) {
 	for k, row := range rows {
-		keep, words := -uint64(valid[row]), tile[k*width:]
-		words[c.nullWord] |= c.nullBit &^ keep
-		for w := c.At; w < c.At+c.Words; w++ {
-			words[w] &= keep
+		if valid[row] != 0 {
+			continue
+		}
+		words := tile[k*width:]
+		words[c.nullWord] |= c.nullBit
+		for w := range c.Words {
+			words[c.At+w] = 0
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
@@ -12,7 +13,7 @@ import (
 
 // UnpackArgument appends argument i of all rows to the flat vector v.
 func (l *RowLayout) UnpackArgument(v *batch.Vector, i int, rows []uint64, texts *intern.Arena) {
-	l.cols[l.keys+i].unpack(v, rows, l.Width, firstRows(len(rows)/l.Width), texts)
+	l.cols[l.keys+i].unpack(v, rows, l.Width, kernel.FirstRows(len(rows)/l.Width), texts)
 }
 
 // unpack appends the column of the listed rows to the flat vector v.

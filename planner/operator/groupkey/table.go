@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -100,7 +101,7 @@ func (k *Keys) Hashes(t Table) []uint32 {
 	}
 
 	hashes := make([]uint32, 0, t.Len())
-	for chunk := range slices.Chunk(firstRows(t.Len()), chunkGroups(t)) {
+	for chunk := range slices.Chunk(kernel.FirstRows(t.Len()), chunkGroups(t)) {
 		k.fitLayoutTo(t)
 		p := k.packers.Get().(*RowPacker)
 		rows := p.Pack(k.emit(t, chunk), nil, len(chunk), nil)

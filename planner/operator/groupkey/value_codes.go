@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
@@ -35,7 +36,7 @@ func (s *valueCodes) load(v *batch.Vector, rows []int32) []int64 {
 	wayKeyDictionaryLeft.HitIf(s.dict != nil)
 	s.dict, s.codes = nil, accum.Resize(s.codes, max(v.Len, 1))
 	if v.Enc == batch.Const {
-		rows = firstRows(1)
+		rows = kernel.FirstRows(1)
 	} else if v.Valid != nil {
 		s.pending = accum.Resize(s.pending, len(rows))
 		n := 0

@@ -6,24 +6,14 @@ import (
 	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
-
-var batchRows = accum.GroupIDs(batch.MaxRows)
-
-// firstRows returns 0 to n-1, read-only.
-func firstRows(n int) []int32 {
-	if n > len(batchRows) {
-		return accum.GroupIDs(n)
-	}
-	return batchRows[:n]
-}
 
 // listRows returns sel, or the first n rows if it is nil.
 func listRows(sel []int32, n int) []int32 {
 	if sel == nil {
-		return firstRows(n)
+		return kernel.FirstRows(n)
 	}
 	return sel[:n]
 }

@@ -102,19 +102,12 @@ func (p *prober) buildColumnByCodes(v *batch.Vector, i int) *batch.Vector {
 	return out
 }
 
-func translateCodes(dst, table, codes []int32) {
-	codes = codes[:len(dst)]
-	for i, c := range codes {
-		dst[i] = table[c]
-	}
-}
-
 // entryCodes returns, for each entry, the code of its match in build column i.
 func (p *prober) entryCodes(i int) []int32 {
 	e := p.entries
 	if e.codes[i] == nil {
 		e.codes[i] = make([]int32, len(e.row))
-		translateCodes(e.codes[i], p.table.cols[i].Codes, e.row)
+		batch.Take(e.codes[i], p.table.cols[i].Codes, e.row)
 	}
 	return e.codes[i]
 }
@@ -137,10 +130,7 @@ func (p *prober) entryValid(v *batch.Vector, i int) []byte {
 	}
 
 	out := make([]byte, p.in.Len)
-	for r, code := range v.Codes[:p.in.Len] {
-		out[r] = e.valid[i][code]
-	}
-
+	batch.Take(out, e.valid[i], v.Codes[:p.in.Len])
 	if v.Valid != nil {
 		out = kernel.MergeValid(out, out, v.Valid[:p.in.Len])
 	}

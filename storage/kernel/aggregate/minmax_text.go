@@ -8,17 +8,23 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
-// rankLimit is the largest dictionary whose entries are ranked; above it values are compared row by row.
-const rankLimit = 1 << 16
+// rankLimit is the largest dictionary whose entries are ranked; above it, sorting them takes longer than comparing a
+// row group's values row by row.
+const rankLimit = 1 << 13
+
+// Texts up to slabText bytes are cut from slabs, since many groups would make as many allocations.
+const slabText, maxSlabBytes = 64, 32 << 10
 
 // textMinMax is minMax for texts. It sorts each dictionary once and then compares integer ranks per row, so texts are
 // compared only once per group and dictionary.
 type textMinMax struct {
 	max       bool
 	best      [][]byte
+	slab      []byte
 	heapBytes int64
 
 	dict   *batch.Dictionary
+	codes  accum.Loader[int32]
 	rank   []int32 // by code; best first
 	order  []int32 // code by rank
 	lowest []int32 // by group: best rank under dict; len(order) when none
@@ -32,16 +38,39 @@ func (e *textMinMax) Grow(n int) {
 }
 
 func (e *textMinMax) Bytes() int64 {
-	return int64(24*cap(e.best)+4*(cap(e.rank)+cap(e.order)+cap(e.lowest))) + e.heapBytes
+	return int64(24*cap(e.best)+4*(cap(e.rank)+cap(e.order)+cap(e.lowest))) + e.heapBytes + e.codes.Bytes()
 }
 
-func (e *textMinMax) better(a, b []byte) bool { return (bytes.Compare(a, b) < 0) != e.max }
-
 func (e *textMinMax) add(g int32, x []byte) {
-	if e.best[g] == nil || !bytes.Equal(x, e.best[g]) && e.better(x, e.best[g]) {
-		e.heapBytes += int64(len(x) - cap(e.best[g]))
-		e.best[g] = append(make([]byte, 0, max(len(x), 1)), x...)
+	best := e.best[g]
+	if best != nil {
+		if c := bytes.Compare(x, best); c == 0 || (c < 0) == e.max {
+			return
+		}
 	}
+	if best == nil || cap(best) < len(x) {
+		best = e.replace(best, len(x))
+	}
+	e.best[g] = append(best[:0], x...)
+}
+
+// replace returns room for n bytes in place of old.
+func (e *textMinMax) replace(old []byte, n int) []byte {
+	if n > slabText {
+		if e.heapBytes += int64(n); cap(old) > slabText {
+			e.heapBytes -= int64(cap(old))
+		}
+		return make([]byte, 0, n)
+	}
+
+	n = max(n+15, 16) &^ 15
+	if len(e.slab) < n {
+		e.slab = make([]byte, min(max(16*len(e.best), slabText), maxSlabBytes))
+		e.heapBytes += int64(len(e.slab))
+	}
+	room := e.slab[:0:n]
+	e.slab = e.slab[n:]
+	return room
 }
 
 func (e *textMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
@@ -52,21 +81,36 @@ func (e *textMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
 		return nil
 	}
 	wayTextRanksLeft.HitIf(e.dict != nil)
-	r.Each(v, func(row int, g int32) { e.add(g, v.Bytes(row)) })
+	if v.Enc != batch.Flat {
+		r.Each(v, func(row int, g int32) { e.add(g, v.Bytes(row)) })
+		return nil
+	}
+	for k, run := 0, 0; k < r.Len; k++ {
+		if g, row := r.Group(k, &run), r.Row(k); v.Valid == nil || v.Valid[row] != 0 {
+			e.add(g, v.Data[v.Off[row]:v.Off[row+1]])
+		}
+	}
 	return nil
 }
 
 func (e *textMinMax) updateRanks(r *accum.Rows, v *batch.Vector) {
 	wayTextRanks.Hit()
-	if r.Groups == nil || v.Valid != nil {
-		r.Each(v, func(row int, g int32) { e.lowest[g] = min(e.lowest[g], e.rank[v.Codes[row]]) })
+	codes := batch.Vector{Len: v.Len, Valid: v.Valid, Codes: v.Codes} // the codes as a flat column
+	f, rank, lowest := e.codes.Load(r, &codes), e.rank, e.lowest
+	if f.Groups != nil {
+		for k, code := range f.Values {
+			lowest[f.Groups[k]] = min(lowest[f.Groups[k]], rank[code])
+		}
 		return
 	}
-	rank, lowest := e.rank, e.lowest
-	for k, g := range r.Groups[:r.Len] {
-		if x := rank[v.Codes[r.Row(k)]]; x < lowest[g] {
-			lowest[g] = x
+
+	from := int32(0)
+	for _, run := range f.Runs {
+		low := lowest[run.Group]
+		for _, code := range f.Values[from:run.End] {
+			low = min(low, rank[code])
 		}
+		lowest[run.Group], from = low, run.End
 	}
 }
 
@@ -77,7 +121,7 @@ func (e *textMinMax) setDictionary(d *batch.Dictionary) {
 	}
 
 	e.flushRanks()
-	e.dict = d
+	e.dict, e.codes.Payload = d, func(v *batch.Vector) []int32 { return v.Codes }
 	n := d.Values.Len
 	e.order, e.rank = accum.Resize(e.order, n), accum.Resize(e.rank, n)
 	for i := range e.order {

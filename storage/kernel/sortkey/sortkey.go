@@ -124,7 +124,12 @@ func Prefixes(dst []uint64, v *batch.Vector, n int, desc bool) []uint64 {
 		return dst
 	}
 
-	for k := range n {
+	k := 0
+	for ; v.Type.Class() == schema.ClassBytes && k < n && int(v.Off[k])+8 <= len(v.Data); k++ {
+		excess := 64 - 8*min(v.Off[k+1]-v.Off[k], 8) // bits of the next texts
+		dst = append(dst, (binary.BigEndian.Uint64(v.Data[v.Off[k]:])>>excess<<excess>>1|1<<63)^invert)
+	}
+	for ; k < n; k++ {
 		dst = append(dst, payloadPrefix(v, k)^invert)
 	}
 	return dst
@@ -135,7 +140,11 @@ func payloadPrefix(v *batch.Vector, k int) uint64 {
 	case schema.ClassBytes:
 		return Text(v.Data[v.Off[k]:v.Off[k+1]])>>1 | 1<<63
 	case schema.ClassInt128:
-		return (uint64(v.W[k].Hi)^1<<63)>>1 | 1<<63
+		x, fits := v.W[k].Int64() // nearly all do, and their upper words are alike
+		if !fits {
+			x = v.W[k].Hi>>63 ^ math.MaxInt64
+		}
+		return Int64(x, false)>>1 | 1<<63
 	case schema.ClassFloat64:
 		return Float64(v.F[k])>>1 | 1<<63
 	}

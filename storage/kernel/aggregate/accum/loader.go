@@ -1,10 +1,12 @@
 package accum
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 )
 
 // Dense is an argument column reduced to its non-NULL input rows, in order. Exactly one of Groups and Runs is set,
@@ -22,6 +24,7 @@ type Loader[T any] struct {
 	vals    []T
 	groups  []int32
 	codeBuf []int32
+	valid   []byte
 	runs    []Run
 	one     [1]Run
 }
@@ -37,7 +40,7 @@ func Float64s(v *batch.Vector) []float64 { return v.F }
 
 // Bytes returns the size of the buffers.
 func (l *Loader[T]) Bytes() int64 {
-	return int64(cap(l.vals)*8 + cap(l.groups)*4 + cap(l.codeBuf)*4 + cap(l.runs)*8)
+	return int64(cap(l.vals)*8 + cap(l.groups)*4 + cap(l.codeBuf)*4 + cap(l.valid) + cap(l.runs)*8)
 }
 
 // Load returns the non-NULL input rows of v. The result is read-only and valid until the next call.
@@ -70,9 +73,7 @@ func (l *Loader[T]) Load(r *Rows, v *batch.Vector) Dense[T] {
 
 func (l *Loader[T]) fill(x T, n int) []T {
 	l.vals = Resize(l.vals, n)
-	for i := range l.vals {
-		l.vals[i] = x
-	}
+	kernel.Fill(l.vals, x)
 	return l.vals
 }
 
@@ -98,9 +99,7 @@ func (l *Loader[T]) expandRuns(r *Rows, v *batch.Vector) []T {
 
 func (l *Loader[T]) gather(p []T, sel []int32) []T {
 	l.vals = Resize(l.vals, len(sel))
-	for i, k := range sel {
-		l.vals[i] = p[k]
-	}
+	batch.Take(l.vals, p, sel)
 	return l.vals
 }
 
@@ -116,46 +115,35 @@ func (l *Loader[T]) decode(r *Rows, v *batch.Vector) []T {
 	return l.vals
 }
 
-// withoutNulls drops NULL rows without a branch on validity: it writes always and advances by the validity byte.
+// withoutNulls lists the payload indexes of the rows that are not NULL, and then gathers the values.
 func (l *Loader[T]) withoutNulls(r *Rows, v *batch.Vector, f Dense[T]) Dense[T] {
-	l.vals = Resize(l.vals, r.Len)
-	p, codes := l.Payload(v), []int32(nil)
+	p, valid, at := l.Payload(v), v.Valid, kernel.FirstRows(r.Len)
 	if v.Enc == batch.Dict { // do not test Codes: a reused vector may have stale ones
-		p, codes = l.Payload(v.Dict.Values), v.Codes
+		p, at = l.Payload(v.Dict.Values), v.Codes[:r.Len]
 	}
-	if f.Groups != nil {
-		l.groups = Resize(l.groups, r.Len)
-		n := 0
-		for k, g := range f.Groups[:r.Len] {
-			row := r.Row(k)
-			i := row
-			if codes != nil {
-				i = int(codes[row])
-			}
-			l.vals[n], l.groups[n] = p[i], g
-			n += int(v.Valid[row])
-		}
-		return Dense[T]{Values: l.vals[:n], Groups: l.groups[:n]}
+	if r.Sel != nil {
+		l.valid = Resize(l.valid, r.Len)
+		batch.Take(l.valid, v.Valid, r.Sel)
+		valid, at = l.valid, r.Sel
 	}
-	return l.runsWithoutNulls(r, v.Valid, p, codes, f.Runs)
-}
+	if l.codeBuf = kernel.Compact(l.codeBuf[:0], at, valid); r.Sel != nil && v.Enc == batch.Dict {
+		batch.Take(l.codeBuf, v.Codes, l.codeBuf)
+	}
 
-func (l *Loader[T]) runsWithoutNulls(r *Rows, valid []byte, p []T, codes []int32, runs []Run) Dense[T] {
-	l.runs = l.runs[:0]
-	n, k := 0, 0
-	for _, run := range runs {
-		for ; k < int(run.End); k++ {
-			row := r.Row(k)
-			i := row
-			if codes != nil {
-				i = int(codes[row])
-			}
-			l.vals[n] = p[i]
-			n += int(valid[row])
-		}
-		l.runs = append(l.runs, Run{End: int32(n), Group: run.Group})
+	if f.Values = l.gather(p, l.codeBuf); f.Groups != nil {
+		l.groups = kernel.Compact(l.groups[:0], f.Groups[:r.Len], valid)
+		f.Groups = l.groups
+		return f
 	}
-	return Dense[T]{Values: l.vals[:n], Runs: l.runs}
+
+	l.runs = l.runs[:0]
+	from, kept := int32(0), 0
+	for _, run := range f.Runs {
+		kept += bytes.Count(valid[from:run.End], []byte{1})
+		l.runs, from = append(l.runs, Run{End: int32(kept), Group: run.Group}), run.End
+	}
+	f.Runs = l.runs
+	return f
 }
 
 // RunsOf is r.AsRuns, using the loader's storage.
@@ -171,9 +159,7 @@ func (l *Loader[T]) Codes(r *Rows, v *batch.Vector) ([]int32, bool) {
 		return v.Codes[:r.Len], true
 	}
 	l.codeBuf = Resize(l.codeBuf, r.Len)
-	for k, row := range r.Sel {
-		l.codeBuf[k] = v.Codes[row]
-	}
+	batch.Take(l.codeBuf, v.Codes, r.Sel)
 	return l.codeBuf, true
 }
 

@@ -1,0 +1,94 @@
+package segment
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/segment/encoding"
+)
+
+// minMeanRun is the average length from which runs of equal codes are worth reporting.
+const minMeanRun = 16
+
+// runEnds appends the end of each run of equal codes. It appends nothing if the runs turn out to be too short.
+func runEnds(dst, codes []int32) []int32 {
+	most := len(dst) + len(codes)/minMeanRun
+	if len(codes) == 0 || most == len(dst) {
+		return dst
+	}
+
+	old, last := len(dst), codes[0]
+	for i := 0; i < len(codes); i++ {
+		for ; i+4 < len(codes); i += 4 { // within a run
+			if c := codes[i : i+4]; (c[0]^last)|(c[1]^last)|(c[2]^last)|(c[3]^last) != 0 {
+				break
+			}
+		}
+		if codes[i] == last {
+			continue
+		}
+		if dst = append(dst, int32(i)); len(dst) >= most {
+			return dst[:old]
+		}
+		last = codes[i]
+	}
+	return append(dst, int32(len(codes)))
+}
+
+// packCodes returns a smaller form of a page of codes for the cache, or nil. Neither form leaves this package:
+//
+//   - one code per run, as batch.Runs with a dictionary, if the runs are long
+//   - batch.Dict with codes of one or two bytes in Data, if the dictionary is small enough
+func packCodes(v *batch.Vector) *batch.Vector {
+	if ends := v.CodeRuns(); ends != nil {
+		return packRuns(v, ends)
+	}
+	if v.Enc != batch.Dict || v.Dict.Values.Len > 1<<16 || v.Len == 0 {
+		return nil
+	}
+	width := 1
+	if v.Dict.Values.Len > 1<<8 {
+		width = 2
+	}
+	return &batch.Vector{
+		Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: v.Dict, Valid: cloneExact(v.Valid),
+		Data: kernel.NarrowCodes(v.Codes[:v.Len], width),
+	}
+}
+
+func packRuns(v *batch.Vector, ends []int32) *batch.Vector {
+	codes := make([]int32, len(ends))
+	for k, end := range ends {
+		codes[k] = v.Codes[end-1]
+	}
+	return &batch.Vector{Type: v.Type, Enc: batch.Runs, Len: v.Len, Dict: v.Dict, Codes: codes, Ends: cloneExact(ends)}
+}
+
+// expandCached converts a cached page to a standard encoding. Expanding codes costs about as much as loading a full
+// page of them from main memory.
+func (r *ChunkReader) expandCached(v *batch.Vector) *batch.Vector {
+	if v.Enc == batch.UUIDs {
+		return v.FormatUUIDs(&r.uuidText)
+	}
+	if v.Enc == batch.Dict && v.Codes == nil {
+		r.codeBuf = encoding.Resize(r.codeBuf, v.Len)
+		kernel.WidenCodes(r.codeBuf, v.Data)
+		r.vec = batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: v.Dict, Codes: r.codeBuf, Valid: v.Valid}
+		return &r.vec
+	}
+	if v.Enc != batch.Runs {
+		return v
+	}
+
+	r.codeBuf = encoding.Resize(r.codeBuf, v.Len)
+	lo := 0
+	for k, end := range v.Ends {
+		kernel.Fill(r.codeBuf[lo:end], v.Codes[k])
+		lo = int(end)
+	}
+
+	r.vec = batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: v.Dict, Codes: r.codeBuf, Ends: v.Ends}
+	if r.NoRuns {
+		r.vec.Ends = nil
+	}
+	return &r.vec
+}

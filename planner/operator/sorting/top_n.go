@@ -1,12 +1,11 @@
 package sorting
 
 import (
-	"cmp"
+	"math"
 
-	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,71 +19,113 @@ type topN struct {
 	ties      int   // WITH TIES: the number of leading keys that define a tie
 	prefilter bool
 
-	bound      *batch.Batch // the last row that is currently within the limit
-	keys       abbreviator
-	rows, tied []int32
+	bound  *batch.Batch  // the last row that is currently within the limit
+	better *expr.Program // selects the rows that may displace it; compiled on demand
 }
 
 func (t *topN) candidates(b *batch.Batch) []int32 {
 	if t.limit == 0 {
 		return []int32{}
 	}
-	if t.bound == nil || !t.prefilter || len(t.order) == 0 {
+	if !t.prefilter || t.limit < 0 || len(t.order) == 0 {
 		return b.Sel
 	}
 
-	wayTopThreshold.Hit()
-	if t.keys.order = t.order; t.ties > 0 {
-		t.keys.order = t.order[:t.ties]
-	}
-	bound := t.keys.abbreviate(t.bound, []int32{0})[0]
-	t.rows = kernel.SelectValid(t.rows[:0], nil, b.Sel, b.Len)
-	t.tied = t.tied[:0]
-	kept := t.rows[:0]
-	for i, word := range t.keys.abbreviate(b, t.rows) {
-		if word < bound {
-			kept = append(kept, t.rows[i])
-		} else if word == bound {
-			t.tied = append(t.tied, t.rows[i])
+	rows := b.Sel
+	if t.bound != nil {
+		wayTopThreshold.Hit()
+		if t.better == nil {
+			t.better = t.compile(t.bound, false)
 		}
+		rows = selectRows(t.better, b)
+	}
+	return t.narrowBySample(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: rows})
+}
+
+// minSampleStride is the factor by which a sample must promise to reduce the rows.
+const minSampleStride = 6
+
+// narrowBySample drops most rows of a batch in which many beat the bound, as when there is none yet or the input
+// improves steadily. With a sample of every s-th row, about s*limit rows sort before the sample's limit-th.
+func (t *topN) narrowBySample(b *batch.Batch) []int32 {
+	n := b.NumSelected()
+	stride := int(math.Sqrt(float64(n) / float64(t.limit)))
+	if stride < minSampleStride || n < minChunkRows {
+		return b.Sel
 	}
 
-	for _, key := range t.keys.order {
-		kept = t.breakTies(kept, b.Cols[key.Column], key)
+	wayTopSample.Hit()
+	var picks []int32
+	for k := stride / 2; k < n; k += stride {
+		picks = append(picks, int32(operator.RowAt(b, k)))
 	}
+	sample := gatherRows(b, picks)
+	for i, v := range sample.Cols {
+		sample.Cols[i] = v.Flatten()
+	}
+	last := t.order.permutation(sample)[t.limit-1:][:1]
+	return selectRows(t.compile(gatherRows(sample, last), true), b)
+}
+
+// compile returns a filter for the rows that sort before the only row of bound or, with orEqual, not after it.
+func (t *topN) compile(bound *batch.Batch, orEqual bool) *expr.Program {
+	keys := t.order[:min(len(t.order), maxBoundKeys)]
 	if t.ties > 0 {
-		kept = append(kept, t.tied...)
+		keys = keys[:min(len(keys), t.ties)]
 	}
-	return kept
+	p, _ := expr.Compile(keys.before(bound, orEqual || t.ties > 0 || len(keys) < len(t.order)), nil)
+	return p
 }
 
-// breakTies compares one key of the tied rows with the bound. It moves those that sort first to kept, and drops those
-// that sort later.
-func (t *topN) breakTies(kept []int32, v *batch.Vector, key fragment.SortKey) []int32 {
-	bound, n := t.bound.Cols[key.Column], 0
-	isInt := v.Enc == batch.Flat && v.Valid == nil && !bound.IsNull(0) &&
-		v.Type.Class() == schema.ClassInt64 && v.Type.Kind != schema.Uint64
-	c, lastCode := 0, int32(-1)
-	for _, row := range t.tied {
-		switch {
-		case isInt:
-			c = cmp.Compare(v.I[row], bound.I[0])
-		case v.Enc != batch.Dict || v.Valid != nil && v.Valid[row] == 0:
-			c, lastCode = compareRows(v, int(row), bound, 0), -1
-		case v.Codes[row] != lastCode: // ties mostly have the same entry
-			c, lastCode = compareRows(v, int(row), bound, 0), v.Codes[row]
-		}
-
-		if c == 0 {
-			t.tied[n] = row
-			n++
-		} else if (c < 0) != key.Desc {
-			kept = append(kept, row)
+// selectRows applies a filter of comparisons. Those do not fail, and keeping a row is never wrong.
+func selectRows(p *expr.Program, b *batch.Batch) []int32 {
+	if p != nil {
+		if rows, err := p.Filter(b); err == nil {
+			return rows
 		}
 	}
-	t.tied = t.tied[:n]
-	return kept
+	return b.Sel
 }
+
+// maxBoundKeys is the number of keys that are compared with the bound. Rows that tie in all of them are kept.
+const maxBoundKeys = 8
+
+// before returns a predicate for the rows that sort before the only row of bound or, with orEqual, not after it. For
+// keys a and b it is a <= A AND (a < A OR b < B), so that most rows are dropped by one comparison.
+func (o rowOrder) before(bound *batch.Batch, orEqual bool) expr.Expr {
+	key, value := o[0], bound.Cols[o[0].Column].Value(0)
+	if len(o) == 1 {
+		return keyBefore(key.Column, key.Desc, value, orEqual)
+	}
+	tied := either(keyBefore(key.Column, key.Desc, value, false), o[1:].before(bound, orEqual))
+	return &expr.Logic{Op: expr.And, Operands: []expr.Expr{keyBefore(key.Column, key.Desc, value, true), tied}}
+}
+
+// keyBefore is before for one key. NULL is the smallest value.
+func keyBefore(ordinal int, desc bool, value schema.Value, orEqual bool) expr.Expr {
+	column := &expr.Column{Index: ordinal, Typ: value.Type}
+	test := func(name string, more ...expr.Expr) expr.Expr {
+		return &expr.Call{Name: name, Operands: append([]expr.Expr{column}, more...), Typ: schema.TypeBoolean}
+	}
+	equal := ""
+	if orEqual {
+		equal = "="
+	}
+
+	switch {
+	case value.Null && desc == orEqual:
+		return &expr.Literal{Value: schema.BoolValue(orEqual)}
+	case value.Null && desc:
+		return test("is not null")
+	case value.Null:
+		return test("is null")
+	case desc:
+		return test(">"+equal, &expr.Literal{Value: value})
+	}
+	return either(test("is null"), test("<"+equal, &expr.Literal{Value: value}))
+}
+
+func either(a, b expr.Expr) expr.Expr { return &expr.Logic{Op: expr.Or, Operands: []expr.Expr{a, b}} }
 
 func (t *topN) arrange(b *batch.Batch, rows []int32) (arranged, starts []int32) {
 	if rows == nil {
@@ -108,7 +149,7 @@ func (t *topN) trim(b *batch.Batch, idx []int32) []int32 {
 		return idx
 	}
 	n := int(t.limit)
-	t.bound = gatherRows(b, idx[n-1:n])
+	t.bound, t.better = gatherRows(b, idx[n-1:n]), nil
 	for t.ties > 0 && n < len(idx) && t.order[:t.ties].compare(b, int(idx[n]), t.bound, 0) == 0 {
 		n++
 	}

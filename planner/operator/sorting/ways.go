@@ -6,6 +6,7 @@ import "github.com/assaydb/assay/storage/ways"
 var (
 	waySortSpill    = ways.Taken("spill: sort")
 	wayTopThreshold = ways.Taken("sort: top-N threshold")
+	wayTopSample    = ways.Taken("sort: top-N bound from a sample")
 	wayWindowParts  = ways.Taken("window: hash parts in memory")
 	wayWindowRuns   = ways.Taken("window: merged runs")
 	wayWindowSorted = ways.Taken("window: sorted input")

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/bench/report"
+	"github.com/assaydb/assay/node"
+	"github.com/assaydb/assay/node/config"
 )
 
 // SpeedConfig holds the settings that only the hunt for losses has.
@@ -36,6 +38,7 @@ type speedHunt struct {
 func RunSpeed(ctx context.Context, cfg Config, speed SpeedConfig) (r *SpeedReport, err error) {
 	threads := cmp.Or(speed.Threads, runtime.GOMAXPROCS(0))
 	r = &SpeedReport{Seed: cfg.Seed, Threads: threads, Exemptions: map[string]int{}}
+	node.HugePages(&config.Settings{HugePages: "on"}) // as a server does
 	dir, err := scratchDir(cfg.Work)
 	if err != nil {
 		return r, err

@@ -34,7 +34,7 @@ func (s *Store) openAttached(ctx context.Context, seg *schema.Segment) (*segment
 
 	for range 3 {
 		f, err := s.files.acquire(ctx, seg.ID, func() (io.Closer, *segment.File, error) {
-			return s.loadAttached(p, seg)
+			return s.loadAttached(p, seg, now)
 		})
 		if err != nil {
 			return nil, nil, attachedFileError(err, seg)
@@ -64,13 +64,8 @@ func statAttached(ctx context.Context, p externalFile, seg *schema.Segment) (fil
 	return now, nil
 }
 
-func (s *Store) loadAttached(p externalFile, seg *schema.Segment) (io.Closer, *segment.File, error) {
+func (s *Store) loadAttached(p externalFile, seg *schema.Segment, now fileVersion) (io.Closer, *segment.File, error) {
 	ctx := context.Background() // other callers wait for the same result
-	now, err := statAttached(ctx, p, seg)
-	if err != nil {
-		return nil, nil, err
-	}
-
 	h, err := p.open(ctx)
 	if err != nil {
 		return nil, nil, err

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/prefetch"
 )
 
 // AttachPolicy restricts which external files may be attached to tables. The zero value allows none, because an
@@ -58,6 +59,7 @@ func parseLocation(location string) (*url.URL, error) {
 // attachResolver turns the locations of attached files into readable files, subject to an AttachPolicy.
 type attachResolver struct {
 	policy AttachPolicy
+	pool   *prefetch.Pool
 
 	mu      sync.Mutex
 	buckets map[object.S3Config]object.Store // cached clients
@@ -79,7 +81,7 @@ func (r *attachResolver) resolve(ctx context.Context, location string) (external
 		return localFile{root: root, name: name}, err
 	}
 	store, key, err := r.bucket(ctx, u)
-	return objectFile{store: store, key: key}, err
+	return objectFile{store: store, key: key, pool: r.pool}, err
 }
 
 func errAttachDenied(location string) error {
@@ -194,6 +196,7 @@ func (r *attachResolver) bucket(ctx context.Context, u *url.URL) (object.Store, 
 type objectFile struct {
 	store object.Store
 	key   string
+	pool  *prefetch.Pool
 }
 
 func (o objectFile) stat(ctx context.Context) (fileVersion, error) {
@@ -204,17 +207,16 @@ func (o objectFile) stat(ctx context.Context) (fileVersion, error) {
 	return fileVersion{bytes: info.Bytes, modified: info.Modified}, nil
 }
 
-func (o objectFile) open(context.Context) (readerAtCloser, error) { return objectHandle(o), nil }
-
-// objectHandle reads ranges of an object.
-type objectHandle objectFile
+func (o objectFile) open(context.Context) (readerAtCloser, error) {
+	return &prefetch.Object{Pool: o.pool, Fetch: o.readAt}, nil
+}
 
 // objectReadTimeout limits one range request, so that a hung server cannot hang a scan.
 const objectReadTimeout = 2 * time.Minute
 
-// ReadAt implements io.ReaderAt. It retries an interrupted body once; the object store retries failed requests itself.
-func (o objectHandle) ReadAt(p []byte, off int64) (n int, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), objectReadTimeout)
+// readAt reads a range. It retries an interrupted body once; the object store retries failed requests itself.
+func (o objectFile) readAt(ctx context.Context, p []byte, off int64) (n int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, objectReadTimeout)
 	defer cancel()
 	for range 2 {
 		var body io.ReadCloser
@@ -233,6 +235,3 @@ func (o objectHandle) ReadAt(p []byte, off int64) (n int, err error) {
 	}
 	return n, err
 }
-
-// Close implements io.Closer.
-func (objectHandle) Close() error { return nil }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
@@ -25,6 +26,9 @@ const (
 	DefaultIndexCacheBytes = 64 << 20
 	DefaultPageCacheBytes  = 128 << 20
 )
+
+// The memory for ranges of attached objects that are read ahead is a quarter of the page cache's, within these limits.
+const minPrefetchBytes, maxPrefetchBytes = 8 << 20, 512 << 20
 
 // Config configures a Store. Only Dir is required.
 type Config struct {
@@ -77,16 +81,20 @@ type Store struct {
 func Open(cfg Config) (*Store, error) {
 	cfg = cfg.withDefaults()
 	s := &Store{
-		cfg:      cfg,
-		log:      cfg.Logger,
-		fs:       cfg.FS,
-		dir:      newDataDir(cfg.FS, cfg.Dir),
-		attached: &attachResolver{policy: cfg.Attach, buckets: map[object.S3Config]object.Store{}},
-		files:    newFileCache(cfg.MaxOpen),
-		indexes:  segment.NewIndexCache(cfg.IndexCacheBytes),
-		pages:    segment.NewPageCache(cfg.PageCacheBytes),
-		fetcher:  cfg.Fetcher,
-		drafts:   map[schema.ID]bool{},
+		cfg: cfg,
+		log: cfg.Logger,
+		fs:  cfg.FS,
+		dir: newDataDir(cfg.FS, cfg.Dir),
+		attached: &attachResolver{
+			policy:  cfg.Attach,
+			pool:    prefetch.NewPool(min(max(cfg.PageCacheBytes/4, minPrefetchBytes), maxPrefetchBytes)),
+			buckets: map[object.S3Config]object.Store{},
+		},
+		files:   newFileCache(cfg.MaxOpen),
+		indexes: segment.NewIndexCache(cfg.IndexCacheBytes),
+		pages:   segment.NewPageCache(cfg.PageCacheBytes),
+		fetcher: cfg.Fetcher,
+		drafts:  map[schema.ID]bool{},
 	}
 	if err := s.recover(); err != nil {
 		return nil, fmt.Errorf("open store %s: %w", cfg.Dir, err)

@@ -12,6 +12,8 @@ type columnSource struct {
 	unit          *workUnit
 	chunk         segment.ChunkReader
 	stored        bool          // the column is read through chunk
+	tested        bool          // see tableScan.isTested
+	requested     pageRange     // reading these pages has been started
 	allowNumbered bool          // strings may be returned as batch.Numbered
 	constant      *batch.Vector // set if the column is constant in the row group
 	parts         *partMapper   // set if the column is derived from _delivery
@@ -26,7 +28,7 @@ type columnSource struct {
 
 // reset points the source at a row group.
 func (c *columnSource) reset(u *workUnit, opt Options) {
-	c.unit, c.page, c.vec = u, -1, nil
+	c.unit, c.page, c.vec, c.requested = u, -1, nil, pageRange{}
 	c.chunk.FlatCodes, c.chunk.NoCache, c.chunk.NoRuns = opt.NoDictionary, opt.NoHot, opt.NoRuns
 	c.stored, c.constant, c.parts = false, nil, nil
 	f := u.file
@@ -43,7 +45,7 @@ func (c *columnSource) reset(u *workUnit, opt Options) {
 			return
 		}
 		c.parts = newPartMapper(f.seg, f.parts, c.id)
-		c.chunk.Reset(f.File, u.group, f.Column(schema.VirtualDeliveryID))
+		c.chunk.Reset(&u.view.File, u.group, f.Column(schema.VirtualDeliveryID))
 	default:
 		column := f.Column(c.id)
 		if column < 0 {
@@ -51,7 +53,7 @@ func (c *columnSource) reset(u *workUnit, opt Options) {
 			return
 		}
 		c.storedType = f.Columns()[column].Type
-		c.chunk.Reset(f.File, u.group, column)
+		c.chunk.Reset(&u.view.File, u.group, column)
 	}
 	c.stored = true
 }

@@ -99,17 +99,10 @@ func (s *tableScan) keysMiss(bound func(ordinal int) (schema.Bound, bool)) bool 
 	return false
 }
 
-// groupMissesKeys prunes a row group as it leaves the queue; the keys may have been unknown when it entered.
+// groupMissesKeys applies to a row group as it leaves the queue; the keys may have been unknown when it entered.
 func (s *tableScan) groupMissesKeys(u *workUnit) bool {
-	if len(s.req.Keys) == 0 {
-		return false
-	}
 	rows := u.file.RowGroupRows(u.group)
-	if !s.keysMiss(func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) }) {
-		return false
-	}
-	s.counts.groupsPruned.Add(1)
-	return true
+	return s.keysMiss(func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) })
 }
 
 // pageMissesKeys applies keysMiss to the current page.

@@ -10,6 +10,7 @@ import (
 func (r *reader) beginPage(rows int) (bool, error) {
 	s := r.scan
 	s.counts.pages.Add(1)
+	r.demand.pages++
 	verdict := matchAll
 	clear(r.passed)
 	var err error
@@ -67,6 +68,32 @@ func (r *reader) pageBound(k, rows int) (b schema.Bound, ok bool, err error) {
 		return boundStats{st.Min, st.Max, st.Nulls, false, st.NaN}, err == nil
 	})
 	return b, ok, err
+}
+
+// firstPage returns where to begin in the row group, and the direction. A TopN begins at the end if that looks better,
+// as for the latest rows of a table in time order: otherwise each page would beat all before it. Attached files cannot
+// be read backwards cheaply.
+func (r *reader) firstPage() (page, step int) {
+	last := r.unit.file.Pages(r.unit.group) - 1
+	if r.top == nil || r.scan.opt.NoPruning || r.unit.file.seg.Location != "" || last == 0 {
+		return 0, 1
+	}
+
+	var best [2]uint64
+	for i, page := range [2]int{0, last} {
+		r.page = page
+		b, ok, _ := r.pageBound(r.top.threshold.Column, r.pageRows()) // beginPage reports the error
+		if !ok {
+			return 0, 1
+		}
+		b.Nulls = 0
+		best[i] = r.top.threshold.bestPrefix(b)
+	}
+	if best[1] >= best[0] {
+		return 0, 1
+	}
+	wayTopBackwards.Hit()
+	return last, -1
 }
 
 // matchTopN downgrades verdict to matchNone if the whole page is beyond the TopN threshold.

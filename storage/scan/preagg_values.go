@@ -76,6 +76,7 @@ func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 	h := &segment.Histogram{Nulls: r.unit.file.RowGroupRows(r.unit.group)}
 	if r.preAgg.varying >= 0 {
 		var err error
+		r.expectHistogram(r.preAgg.varying)
 		if h, err = r.sources[r.preAgg.varying].histogram(p.counted); err != nil {
 			r.preAgg.state = emitUndecided // decide again after the file is healed
 			return nil, err

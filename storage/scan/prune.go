@@ -2,6 +2,7 @@ package scan
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/assaydb/assay/storage/expr"
@@ -111,37 +112,31 @@ func virtualBound(f *segmentFile, id uint32) (b schema.Bound, ok bool) {
 }
 
 // pruneRowGroups returns the row groups that statistics and bloom filters cannot rule out.
-func (s *tableScan) pruneRowGroups(f *segmentFile) ([]*workUnit, error) {
+func (s *tableScan) pruneRowGroups(ctx context.Context, f *segmentFile, counts *counters) ([]*workUnit, error) {
 	var units []*workUnit
 	first := int64(0)
 	for g := range f.RowGroups() {
-		s.counts.groups.Add(1)
-		rows := f.RowGroupRows(g)
-		u := &workUnit{file: f, group: g, firstRow: first, allMatch: f.allMatch}
-		first += rows
-		verdict := matchAll
+		rows, verdict := f.RowGroupRows(g), matchAll
 		if !f.allMatch {
 			verdict = s.matchRowGroup(f, g, rows)
 		}
-		if verdict == matchSome && !s.opt.NoPruning {
-			miss, err := s.bloomsMiss(f, g)
-			if err != nil {
-				return nil, err
-			}
-			if miss {
-				wayBloom.Hit()
-				verdict = matchNone
-			}
+		if verdict != matchNone {
+			units = append(units, &workUnit{file: f, group: g, firstRow: first, allMatch: verdict == matchAll})
 		}
-
-		if verdict == matchNone {
-			wayGroupPruned.Hit()
-			s.counts.groupsPruned.Add(1)
-			continue
-		}
-		u.allMatch = verdict == matchAll
-		units = append(units, u)
+		first += rows
 	}
+
+	var err error
+	for i := 0; i < len(s.filter) && !s.opt.NoPruning && err == nil; i++ {
+		units, err = s.pruneByBloom(ctx, f, &s.filter[i], units, counts)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	wayGroupPruned.HitIf(len(units) < f.RowGroups())
+	counts.groups.Add(int64(f.RowGroups()))
+	counts.groupsPruned.Add(int64(f.RowGroups() - len(units)))
 	s.sortForTopN(units)
 	return units, nil
 }
@@ -159,13 +154,9 @@ func (s *tableScan) sortForTopN(units []*workUnit) {
 	slices.SortStableFunc(units, func(a, b *workUnit) int { return cmp.Compare(a.bestPrefix, b.bestPrefix) })
 }
 
-// beyondTopN prunes a row group as it leaves the queue; the threshold may have tightened since it entered.
+// beyondTopN applies to a row group as it leaves the queue; the threshold may have tightened since it entered.
 func (s *tableScan) beyondTopN(u *workUnit) bool {
-	if s.top == nil || u.bestPrefix <= s.top.limit.Load() {
-		return false
-	}
-	s.counts.groupsPruned.Add(1)
-	return true
+	return s.top != nil && u.bestPrefix > s.top.limit.Load()
 }
 
 func (s *tableScan) matchRowGroup(f *segmentFile, group int, rows int64) match {
@@ -209,27 +200,44 @@ func (s *tableScan) bound(
 	return castBound(schema.Bound{Column: c.id, Min: st.min, Max: st.max, Nulls: st.nulls, Exact: st.exact}, c.typ)
 }
 
-// bloomsMiss reports whether a bloom filter rules out one of the equality conjuncts.
-func (s *tableScan) bloomsMiss(f *segmentFile, group int) (bool, error) {
-	var r segment.ChunkReader
-	for i := range s.filter {
-		c := &s.filter[i]
-		if c.equal < 0 {
-			continue
-		}
+// pruneByBloom drops the row groups whose bloom filter rules out a conjunct, if that is an equality.
+func (s *tableScan) pruneByBloom(
+	ctx context.Context, f *segmentFile, c *conjunct, units []*workUnit, counts *counters,
+) ([]*workUnit, error) {
+	if c.equal < 0 {
+		return units, nil
+	}
+	spec := s.columns[c.equal]
+	column := f.Column(spec.id)
+	if column < 0 || f.Columns()[column].Type != spec.typ || spec.id == schema.VirtualDeliveryID {
+		return units, nil
+	}
 
-		column := f.Column(s.columns[c.equal].id)
-		if column < 0 || f.Columns()[column].Type != s.columns[c.equal].typ ||
-			s.columns[c.equal].id == schema.VirtualDeliveryID {
-			continue
-		}
-
-		r.Reset(f.File, group, column)
-		may, err := r.MayContain(c.values)
-		s.counts.bytes.Add(r.TakeBytesRead())
-		if err != nil || !may {
-			return !may, err
+	var groups []int
+	for _, u := range units {
+		if !u.allMatch && !s.opt.NoReadAhead {
+			groups = append(groups, u.group)
 		}
 	}
-	return false, nil
+	view := f.ReadAhead(ctx)
+	defer view.Stop()
+	view.StartBloomFilters(groups, column)
+
+	var r segment.ChunkReader
+	kept := units[:0]
+	for _, u := range units {
+		may := u.allMatch
+		if !may {
+			var err error
+			r.Reset(&view.File, u.group, column)
+			if may, err = r.MayContain(c.values); err != nil {
+				return nil, err
+			}
+			counts.bytes.Add(r.TakeBytesRead())
+		}
+		if wayBloom.HitIf(!may); may {
+			kept = append(kept, u)
+		}
+	}
+	return kept, nil
 }

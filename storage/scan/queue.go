@@ -13,6 +13,7 @@ import (
 
 // queue distributes row groups among readers. A reader that finds it empty opens the next segment and enqueues its row
 // groups. The other readers open further segments or wait, so even a single segment is read in parallel.
+// Where that waits for I/O, segments are opened (open_ahead.go) and read (read_ahead.go) before they are needed.
 type queue struct {
 	scan   *tableScan
 	opener SegmentOpener
@@ -23,10 +24,19 @@ type queue struct {
 	source  *segmentSource
 	units   []*workUnit
 	opening int
-	changed chan struct{} // closed whenever a reader finishes opening a segment
+	changed chan struct{} // closed whenever a segment has been opened
 	files   map[*segmentFile]bool
 	err     error // first failure to open a segment; returned to every reader
 	closed  bool
+
+	ctx     context.Context // of work done ahead; set by the first pop and ended by close
+	cancel  context.CancelFunc
+	openers sync.WaitGroup
+	ahead   []*opening // opened in the background, in order
+	slow    bool       // opening a segment has waited
+	opened  int        // segments accepted, apart from pruned ones
+	taken   int        // row groups
+	wanted  []int      // the columns to read ahead; replaced, never changed
 }
 
 // segmentFile is an open segment. It is released when its last row group is done.
@@ -48,6 +58,10 @@ type workUnit struct {
 	allMatch bool  // statistics prove that every row passes the filter
 
 	bestPrefix uint64 // with TopN: the smallest sort key prefix that a row can have
+
+	view           *segment.ReadAhead // through which its pages are read
+	requested      []int              // the columns that the queue has started to read
+	requestedBytes int64
 }
 
 func newQueue(s *tableScan, open SegmentOpener) *queue {
@@ -82,40 +96,68 @@ func (s *tableScan) openingOrder() []int {
 
 // pop returns the next row group, or nil if none is left.
 func (q *queue) pop(ctx context.Context) (*workUnit, error) {
+	u, err := q.take(ctx)
+	if u != nil {
+		q.readAhead()
+	}
+	return u, err
+}
+
+func (q *queue) take(ctx context.Context) (*workUnit, error) {
 	q.mu.Lock()
+	if q.ctx == nil && !q.closed {
+		q.ctx, q.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	}
 	for {
 		if err := q.checkUsable(ctx); err != nil {
 			q.mu.Unlock()
 			return nil, err
 		}
-		if n := len(q.units); n > 0 {
+
+		switch q.openAhead(); {
+		case len(q.units) > 0:
 			u := q.units[0]
 			q.units = q.units[1:]
+			q.taken++
 			q.mu.Unlock()
 			return u, nil
-		}
-
-		seg, ordinal := q.nextSegment()
-		switch {
-		case seg != nil:
-			q.opening++
-			q.mu.Unlock()
-			units, err := q.expandWithRetry(ctx, seg, ordinal)
-			q.mu.Lock()
-			q.opening--
-			q.units = append(q.units, units...)
-			if err != nil && q.err == nil {
-				q.err = err
-			}
-			close(q.changed)
-			q.changed = make(chan struct{})
-		case q.opening == 0:
+		case len(q.ahead) > 0 && q.ahead[0].finished:
+			q.accept(q.ahead[0])
+			q.ahead = q.ahead[1:]
+		case len(q.ahead) > 0:
+			q.wait(ctx)
+		case q.openNext(ctx):
+		case q.opening > 0:
+			q.wait(ctx)
+		default:
+			q.scan.counts.segmentsPruned.Add(q.source.takeSkipped())
 			q.mu.Unlock()
 			return nil, nil
-		default:
-			q.wait(ctx)
 		}
 	}
+}
+
+// openNext opens the next segment and reports whether there was one. It releases mu meanwhile.
+func (q *queue) openNext(ctx context.Context) bool {
+	o := q.nextSegment()
+	if o == nil {
+		return false
+	}
+
+	q.opening++
+	q.mu.Unlock()
+	q.open(ctx, o)
+	q.mu.Lock()
+	q.opening--
+	q.accept(o)
+	q.notify()
+	return true
+}
+
+// notify wakes the waiting readers. mu is held.
+func (q *queue) notify() {
+	close(q.changed)
+	q.changed = make(chan struct{})
 }
 
 func (q *queue) checkUsable(ctx context.Context) error {
@@ -128,7 +170,7 @@ func (q *queue) checkUsable(ctx context.Context) error {
 	return q.err
 }
 
-// wait releases mu until another reader has opened a segment or ctx is done.
+// wait releases mu until a segment has been opened or ctx is done.
 func (q *queue) wait(ctx context.Context) {
 	changed := q.changed
 	q.mu.Unlock()
@@ -139,27 +181,31 @@ func (q *queue) wait(ctx context.Context) {
 	q.mu.Lock()
 }
 
-// nextSegment returns the next segment to open and its ordinal, nil when there is none. mu is held.
-func (q *queue) nextSegment() (*schema.Segment, int64) {
+// nextSegment returns the next segment to open, nil when there is none. mu is held.
+func (q *queue) nextSegment() *opening {
 	req := q.scan.req
 	if q.next == len(q.order) {
-		return q.source.next()
+		if seg, ordinal := q.source.next(); seg != nil {
+			return &opening{segment: seg, ordinal: ordinal}
+		}
+		return nil
 	}
+
 	i := q.order[q.next]
 	q.next++
 	if req.Ordinal != nil {
-		return &req.Segments[i], int64(req.Ordinal[i])
+		return &opening{segment: &req.Segments[i], ordinal: int64(req.Ordinal[i])}
 	}
-	return &req.Segments[i], int64(i)
+	return &opening{segment: &req.Segments[i], ordinal: int64(i)}
 }
 
 // expand opens a segment, unless it can be pruned, and returns the row groups that survive pruning.
-func (q *queue) expand(ctx context.Context, seg *schema.Segment, ordinal int64) ([]*workUnit, error) {
+func (q *queue) expand(ctx context.Context, o *opening) ([]*workUnit, error) {
 	s := q.scan
-	f := &segmentFile{seg: seg, ordinal: ordinal, parts: partsOf(seg)}
+	f := &segmentFile{seg: o.segment, ordinal: o.ordinal, parts: partsOf(o.segment)}
 	verdict := s.matchSegment(f)
-	if verdict == matchNone || seg.Rows == 0 {
-		s.counts.segmentsPruned.Add(1)
+	if verdict == matchNone || f.seg.Rows == 0 {
+		o.counts.segmentsPruned.Add(1)
 		return nil, nil
 	}
 
@@ -168,10 +214,13 @@ func (q *queue) expand(ctx context.Context, seg *schema.Segment, ordinal int64) 
 		return nil, err
 	}
 
-	units, err := s.pruneRowGroups(f)
+	units, err := s.pruneRowGroups(ctx, f, &o.counts)
 	if err != nil {
 		f.release()
 		return nil, err
+	}
+	for _, u := range units {
+		u.view = f.ReadAhead(q.ctx)
 	}
 
 	q.mu.Lock()
@@ -207,6 +256,7 @@ func (q *queue) openFile(ctx context.Context, f *segmentFile) error {
 
 // done marks a row group as finished and releases its file after the last one.
 func (q *queue) done(u *workUnit) {
+	u.view.Stop()
 	q.mu.Lock()
 	u.file.refs--
 	last := u.file.refs == 0 && q.files[u.file]
@@ -220,13 +270,16 @@ func (q *queue) done(u *workUnit) {
 }
 
 func (q *queue) close() {
+	defer q.openers.Wait() // they release what they have opened
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.closed = true
+	if q.closed = true; q.cancel != nil {
+		q.cancel()
+	}
 	q.source.close()
 	for f := range q.files {
 		f.release()
 	}
 	clear(q.files)
-	q.units = nil
+	q.units, q.ahead = nil, nil
 }

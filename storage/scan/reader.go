@@ -24,12 +24,14 @@ type reader struct {
 
 	unit        *workUnit
 	page        int
+	step        int  // 1, or -1 if the pages are read from last to first
 	pageMatches bool // statistics prove that the whole page passes
 	lo          int  // first row of the next window; -1 before beginPage
 
 	ctx context.Context // context of the current Next call
 
 	preAgg preAggCursor
+	demand demand
 
 	retried *workUnit // the row group that has used its one retry
 
@@ -45,8 +47,9 @@ type reader struct {
 // Reader returns an independent reader.
 func (s *tableScan) Reader() Reader {
 	r := &reader{scan: s, cols: make([]*batch.Vector, len(s.columns)), live: []int32{}}
-	for _, c := range s.columns {
-		r.sources = append(r.sources, &columnSource{columnSpec: c})
+	r.demand.decoded = make([]int, len(s.columns))
+	for k, c := range s.columns {
+		r.sources = append(r.sources, &columnSource{columnSpec: c, tested: s.isTested(k)})
 	}
 
 	for _, k := range s.req.Numbered {
@@ -128,7 +131,7 @@ func (r *reader) next(ctx context.Context) (*batch.Batch, error) {
 
 // nextFromPages returns the next batch of ordinary rows, or nil at the end of the row group.
 func (r *reader) nextFromPages() (*batch.Batch, error) {
-	for ; r.page < r.unit.file.Pages(r.unit.group); r.page, r.lo = r.page+1, -1 {
+	for ; 0 <= r.page && r.page < r.unit.file.Pages(r.unit.group); r.page, r.lo = r.page+r.step, -1 {
 		if err := r.ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -143,6 +146,7 @@ func (r *reader) nextFromPages() (*batch.Batch, error) {
 func (r *reader) beginRowGroup(ctx context.Context) (bool, error) {
 	u, err := r.scan.queue.pop(ctx)
 	for u != nil && err == nil && (r.scan.beyondTopN(u) || r.scan.groupMissesKeys(u)) {
+		r.scan.counts.groupsPruned.Add(1)
 		r.scan.queue.done(u)
 		u, err = r.scan.queue.pop(ctx)
 	}
@@ -151,9 +155,10 @@ func (r *reader) beginRowGroup(ctx context.Context) (bool, error) {
 		return false, err
 	}
 
-	r.unit, r.page, r.lo = u, 0, -1
+	r.unit, r.lo = u, -1
 	r.preAgg.state = emitUndecided
 	r.resetSources()
+	r.page, r.step = r.firstPage()
 	r.order.beginRowGroup()
 	return true, nil
 }
@@ -161,6 +166,9 @@ func (r *reader) beginRowGroup(ctx context.Context) (bool, error) {
 func (r *reader) resetSources() {
 	for _, c := range r.sources {
 		c.reset(r.unit, r.scan.opt)
+	}
+	for _, k := range r.unit.requested {
+		r.sources[k].requested = pageRange{0, r.unit.file.Pages(r.unit.group)}
 	}
 	if anyDead(r.unit.file.parts) {
 		r.delivery.reset(r.unit, r.scan.opt)
@@ -242,6 +250,7 @@ func (r *reader) materialize(k, lo, hi int) error {
 	if r.cols[k] != nil {
 		return nil
 	}
+	r.expectPage(k)
 	if err := r.sources[k].decodePage(r.page); err != nil {
 		return err
 	}

@@ -61,19 +61,19 @@ func (q *queue) reopen(ctx context.Context, old *workUnit) (*workUnit, error) {
 	q.files[&f] = true
 	q.mu.Unlock()
 	u := *old
-	u.file = &f
+	u.file, u.view, u.requested = &f, f.ReadAhead(q.ctx), nil
 	q.done(old)
 	return &u, nil
 }
 
 // expandWithRetry calls expand, and calls it once more if corruption could be healed.
-func (q *queue) expandWithRetry(ctx context.Context, seg *schema.Segment, ordinal int64) ([]*workUnit, error) {
-	units, err := q.expand(ctx, seg, ordinal)
+func (q *queue) expandWithRetry(ctx context.Context, o *opening) ([]*workUnit, error) {
+	units, err := q.expand(ctx, o)
 	if err == nil {
 		return units, nil
 	}
-	if err := q.report(ctx, seg, err); err != nil {
+	if err := q.report(ctx, o.segment, err); err != nil {
 		return nil, err
 	}
-	return q.expand(ctx, seg, ordinal)
+	return q.expand(ctx, o)
 }

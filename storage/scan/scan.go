@@ -41,6 +41,14 @@ type counters struct {
 	rows, bytes, segments, segmentsPruned, groups, groupsPruned, pages, pagesPruned atomic.Int64
 }
 
+// add adds what opening a segment counts.
+func (c *counters) add(o *counters) {
+	c.bytes.Add(o.bytes.Load())
+	c.segmentsPruned.Add(o.segmentsPruned.Load())
+	c.groups.Add(o.groups.Load())
+	c.groupsPruned.Add(o.groupsPruned.Load())
+}
+
 // New prepares a scan. No file is opened until a Reader needs it.
 func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	if req.Top != nil && req.Source != nil {

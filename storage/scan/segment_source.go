@@ -13,6 +13,8 @@ type segmentSource struct {
 	pull   func() (*schema.Segment, bool) // nil at the end
 	stop   func()
 	pulled int64
+
+	skipped int64 // by the source; known at its end
 }
 
 func newSegmentSource(s *tableScan) *segmentSource {
@@ -23,19 +25,25 @@ func newSegmentSource(s *tableScan) *segmentSource {
 	return src
 }
 
-// next returns a segment and its ordinal, or nil at the end. Segments that the source skipped count as pruned.
+// next returns a segment and its ordinal, or nil at the end.
 func (s *segmentSource) next() (*schema.Segment, int64) {
 	if s.pull == nil {
 		return nil, 0
 	}
 	seg, ok := s.pull()
 	if !ok {
-		s.scan.counts.segmentsPruned.Add(max(0, s.scan.req.SourceCount-s.pulled))
+		s.skipped = max(0, s.scan.req.SourceCount-s.pulled)
 		s.close()
 		return nil, 0
 	}
 	s.pulled++
 	return seg, int64(len(s.scan.req.Segments)) + s.pulled - 1
+}
+
+// takeSkipped returns the number of segments that the source skipped, once.
+func (s *segmentSource) takeSkipped() (n int64) {
+	n, s.skipped = s.skipped, 0
+	return n
 }
 
 func (s *segmentSource) close() {

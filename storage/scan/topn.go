@@ -20,9 +20,18 @@ import (
 // whose minimum exceeds 9 are pruned, and other rows above 9 are dropped before further columns are decoded. Values are
 // compared by their 64-bit sort key prefix.
 type TopN struct {
-	Column int // ordinal in Columns
-	Desc   bool
-	Rows   int
+	Column    int // ordinal in Columns
+	Desc      bool
+	NullsHigh bool // NULL sorts above all values instead of below
+	Rows      int
+}
+
+// nullPrefix returns the prefix of NULL.
+func (t *TopN) nullPrefix() uint64 {
+	if t.Desc == t.NullsHigh {
+		return 0
+	}
+	return math.MaxUint64
 }
 
 // topThreshold is shared by the readers of a scan. It holds the best Rows prefixes returned so far.
@@ -46,9 +55,7 @@ func newTopThreshold(t *TopN) *topThreshold {
 func (t *topThreshold) tighten(prefixes []uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, p := range prefixes {
-		t.best.add(p, t.Rows)
-	}
+	t.best.addAll(prefixes, t.Rows)
 	if len(t.best) == t.Rows {
 		t.limit.Store(t.best[0])
 	}
@@ -66,7 +73,7 @@ func (t *topThreshold) bestPrefix(b schema.Bound) uint64 {
 	if t.Desc {
 		best = b.Max
 	}
-	if best.Null || b.Nulls > 0 && !t.Desc {
+	if best.Null || b.Nulls != 0 && t.nullPrefix() == 0 {
 		return 0
 	}
 	return sortkey.Prefix(batch.NewConst(best, 1), 0, t.Desc)
@@ -74,6 +81,19 @@ func (t *topThreshold) bestPrefix(b schema.Bound) uint64 {
 
 // prefixHeap is a bounded max-heap that retains the smallest prefixes.
 type prefixHeap []uint64
+
+// addAll begins at the better end, so that sorted prefixes replace no others.
+func (h *prefixHeap) addAll(prefixes []uint64, capacity int) {
+	i, step := 0, 1
+	if last := len(prefixes) - 1; last > 0 && prefixes[last] < prefixes[0] {
+		i, step = last, -1
+	}
+	for ; uint(i) < uint(len(prefixes)); i += step {
+		if p := prefixes[i]; len(*h) < capacity || p < (*h)[0] {
+			h.add(p, capacity)
+		}
+	}
+}
 
 func (h *prefixHeap) add(p uint64, capacity int) {
 	switch {
@@ -128,24 +148,11 @@ func (f *topFilter) apply(v *batch.Vector, rows []int32) []int32 {
 		rows = f.selectWithin(v, rows, limit)
 	}
 
-	n := v.Len
-	if rows != nil {
-		n = len(rows)
-	}
-
-	f.selected = f.selected[:0]
-	for i := range n {
-		f.selected = append(f.selected, f.prefix(v, rowAt(rows, i)))
-	}
-
-	if n <= f.threshold.Rows {
+	if f.selected = f.load(f.selected, v, rows); len(f.selected) <= f.threshold.Rows {
 		return rows
 	}
-
 	f.local = f.local[:0]
-	for _, p := range f.selected {
-		f.local.add(p, f.threshold.Rows)
-	}
+	f.local.addAll(f.selected, f.threshold.Rows)
 	return f.narrow(rows, f.local[0])
 }
 
@@ -170,13 +177,45 @@ func (f *topFilter) narrow(rows []int32, limit uint64) []int32 {
 	return out
 }
 
-// prefix returns the sort key prefix of a row. Prefixes of dictionary entries are cached.
-func (f *topFilter) prefix(v *batch.Vector, row int) uint64 {
-	if v.Enc == batch.Dict && !v.IsNull(row) {
-		f.cachePrefixes(v.Dict)
-		return f.entries[v.Codes[row]]
+// load returns the prefixes of the listed rows, reusing dst. Those of dictionary entries are cached.
+func (f *topFilter) load(dst []uint64, v *batch.Vector, rows []int32) []uint64 {
+	n, desc := v.Len, f.threshold.Desc
+	if rows != nil {
+		n = len(rows)
 	}
-	return sortkey.Prefix(v, row, f.threshold.Desc)
+
+	switch dst = dst[:0]; {
+	case v.Enc == batch.Const:
+		prefix := sortkey.Prefix(v, 0, desc)
+		if v.AllNull() {
+			prefix = f.threshold.nullPrefix()
+		}
+		dst = slices.Grow(dst, n)[:n]
+		kernel.Fill(dst, prefix)
+		return dst
+	case v.Enc == batch.Flat && rows == nil:
+		dst = sortkey.Prefixes(dst, v, n, desc)
+	case v.Enc == batch.Flat && 4*n > v.Len:
+		dst = sortkey.Prefixes(dst, v, v.Len, desc)
+		batch.Take(dst, dst, rows) // rows ascend, so none is overwritten before it is read
+		dst = dst[:n]
+	case v.Enc == batch.Dict:
+		f.cachePrefixes(v.Dict)
+		for i := range n {
+			dst = append(dst, f.entries[v.Codes[rowAt(rows, i)]])
+		}
+	default:
+		for i := range n {
+			dst = append(dst, sortkey.Prefix(v, rowAt(rows, i), desc))
+		}
+	}
+
+	for i, null := 0, f.threshold.nullPrefix(); v.Valid != nil && i < n; i++ {
+		if v.IsNull(rowAt(rows, i)) {
+			dst[i] = null
+		}
+	}
+	return dst
 }
 
 func (f *topFilter) cachePrefixes(d *batch.Dictionary) {
@@ -188,22 +227,18 @@ func (f *topFilter) cachePrefixes(d *batch.Dictionary) {
 
 // selectWithin selects the rows whose prefix is within the limit.
 func (f *topFilter) selectWithin(v *batch.Vector, rows []int32, limit uint64) []int32 {
-	nullWanted := sortkey.Prefix(batch.NewConst(schema.NullValue(v.Type), 1), 0, f.threshold.Desc) <= limit
-	simple := v.Valid == nil || !nullWanted
 	switch {
 	case v.Enc == batch.Const:
-		if sortkey.Prefix(v, 0, f.threshold.Desc) > limit {
+		if f.prefixes = f.load(f.prefixes, v, []int32{0}); f.prefixes[0] > limit {
 			return []int32{}
 		}
 		return rows
-	case v.Enc == batch.Dict && simple:
+	case v.Enc == batch.Dict && (v.Valid == nil || f.threshold.nullPrefix() > limit):
 		f.markEntries(v.Dict, limit)
 		f.sel = kernel.SelectCode(f.sel[:0], v.Codes[:v.Len], f.table, v.Valid, rows)
-	case v.Enc == batch.Flat && v.Valid == nil:
-		f.prefixes = sortkey.Prefixes(f.prefixes[:0], v, v.Len, f.threshold.Desc)
-		f.sel = kernel.SelectConst(kernel.LE, f.sel[:0], f.prefixes, limit, rows)
 	default:
-		f.selectRowByRow(v, rows, limit)
+		f.prefixes = f.load(f.prefixes, v, nil)
+		f.sel = kernel.SelectConst(kernel.LE, f.sel[:0], f.prefixes, limit, rows)
 	}
 	return f.sel
 }
@@ -220,18 +255,5 @@ func (f *topFilter) markEntries(d *batch.Dictionary, limit uint64) {
 			bit = 1
 		}
 		f.table = append(f.table, bit)
-	}
-}
-
-func (f *topFilter) selectRowByRow(v *batch.Vector, rows []int32, limit uint64) {
-	n := v.Len
-	if rows != nil {
-		n = len(rows)
-	}
-	f.sel = f.sel[:0]
-	for i := range n {
-		if row := rowAt(rows, i); f.prefix(v, row) <= limit {
-			f.sel = append(f.sel, int32(row))
-		}
 	}
 }

@@ -23,7 +23,7 @@ func TestTopKeepsTheFirstRows(t *testing.T) {
 		filter := w.drawFilter(t)
 		top := &scan.TopN{
 			Column: rapid.IntRange(0, len(scanColumns)-1).Draw(t, "key"), Desc: rapid.Bool().Draw(t, "desc"),
-			Rows: rapid.IntRange(1, 20).Draw(t, "first"),
+			Rows: rapid.IntRange(1, 20).Draw(t, "first"), NullsHigh: rapid.Bool().Draw(t, "nulls high"),
 		}
 		want, rest := w.first(t, filter, top)
 		for _, opt := range []scan.Options{
@@ -48,11 +48,14 @@ func TestTopKeepsTheFirstRows(t *testing.T) {
 func (w *fixture) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, rest []string) {
 	key := func(r row) schema.Value { return r[top.Column] }
 	order := func(a, b row) int {
-		if c := key(a).Compare(key(b)); !top.Desc {
-			return c
-		} else {
+		c := key(a).Compare(key(b))
+		if key(a).Null != key(b).Null && top.NullsHigh {
+			c = -c
+		}
+		if top.Desc {
 			return -c
 		}
+		return c
 	}
 	var passing []row
 	for _, r := range w.rows {

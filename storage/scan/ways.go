@@ -16,6 +16,8 @@ var (
 	wayPagePruned   = ways.Taken("scan: page pruned")
 	wayPagePasses   = ways.Taken("scan: page passes unfiltered")
 	wayTopRows      = ways.Taken("scan: top-N")
+	wayTopBackwards = ways.Taken("scan: top-N from the last page")
+	wayReadAhead    = ways.Taken("scan: read-ahead")
 	wayDeadRows     = ways.Taken("scan: dead rows")
 	wayJoinKeys     = ways.Taken("scan: join keys")
 	wayJoinKeysLeft = ways.LeftEarly("scan: join keys")

@@ -20,6 +20,11 @@ type ChunkStats struct {
 	Digest   uint64 // XXH3 of the dictionary's plain bytes: equal dictionaries have equal digests
 }
 
+// isConstant reports whether all rows of a chunk are NULL or all have the value Min.
+func (s *ChunkStats) isConstant(rows int64) bool {
+	return s.Nulls == rows || s.Nulls == 0 && s.Exact && !s.NaN && !s.Min.Null && s.Min.Compare(s.Max) == 0
+}
+
 // chunk holds the statistics and page locations of one column in one row group.
 type chunk struct {
 	ChunkStats

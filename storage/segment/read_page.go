@@ -298,18 +298,15 @@ func (r *ChunkReader) loadPage(i int) error {
 
 // constantPage returns the page without I/O if statistics show that the chunk is constant, and nil otherwise.
 func (r *ChunkReader) constantPage(i int) *batch.Vector {
-	s := &r.chunk.ChunkStats
 	group := r.file.index.groups[r.group].rows
-	n := int(min(int64(r.file.index.pageRows), group-int64(i)*int64(r.file.index.pageRows)))
-	switch {
-	case r.FlatCodes:
+	if r.FlatCodes || !r.chunk.isConstant(group) {
 		return nil
-	case s.Nulls == group:
-		return batch.NewConst(schema.NullValue(r.typ), n)
-	case s.Nulls == 0 && s.Exact && !s.NaN && !s.Min.Null && s.Min.Compare(s.Max) == 0:
-		return batch.NewConst(s.Min, n)
 	}
-	return nil
+	n := int(min(int64(r.file.index.pageRows), group-int64(i)*int64(r.file.index.pageRows)))
+	if r.chunk.Nulls == group {
+		return batch.NewConst(schema.NullValue(r.typ), n)
+	}
+	return batch.NewConst(r.chunk.Min, n)
 }
 
 func (r *ChunkReader) decodePage(i int) error {

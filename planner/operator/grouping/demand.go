@@ -43,10 +43,7 @@ func (d Demands) collect(n fragment.Node, need []bool, top *topGroups) {
 	case *fragment.Sort:
 		top = nil
 		if rows := n.Offset + n.Limit; n.Limit >= 0 && rows > 0 && rows <= operator.MaxPushedLimit && len(n.Keys) > 0 {
-			top = &topGroups{column: n.Keys[0].Column, desc: n.Keys[0].Desc, rows: int(rows), second: -1}
-			if len(n.Keys) > 1 && n.Keys[1].Desc == top.desc && n.Ties != 1 {
-				top.second = n.Keys[1].Column
-			}
+			top = &topGroups{column: n.Keys[0].Column, desc: n.Keys[0].Desc, rows: int(rows), second: n.SecondKey()}
 			top.bound.Store(worstRank)
 		}
 		if need != nil {
@@ -132,30 +129,15 @@ func inputColumns(n *fragment.Aggregate) []bool {
 
 // topBelow maps top through a projection. It returns nil if the column is computed there.
 func topBelow(n *fragment.Project, top *topGroups) *topGroups {
-	if top == nil || top.column < 0 || top.column >= len(n.Exprs) {
+	if top == nil {
 		return nil
 	}
-	first, second := n.Exprs[top.column], -1
-	if top.second >= 0 && top.second < len(n.Exprs) {
-		second = ordinalOf(n.Exprs[top.second])
-	}
-
-	top.column, top.second = ordinalOf(first), second
-	if c, ok := first.(*expr.Call); ok && c.Name == "is null" && ordinalOf(c.Operands[0]) == second {
-		top.column, top.second, top.nullsHigh = second, -1, true // x IS NULL, x is how NULLS LAST is planned
-	}
-	if top.column < 0 {
+	var nullsHigh bool
+	if top.column, top.second, nullsHigh = n.KeysBelow(top.column, top.second); top.column < 0 {
 		return nil
 	}
+	top.nullsHigh = top.nullsHigh || nullsHigh
 	return top
-}
-
-// ordinalOf returns the ordinal of a column, and -1 for any other expression.
-func ordinalOf(e expr.Expr) int {
-	if c, ok := e.(*expr.Column); ok {
-		return c.Index
-	}
-	return -1
 }
 
 // needs reports whether an output column is read.

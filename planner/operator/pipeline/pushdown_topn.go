@@ -3,7 +3,6 @@ package pipeline
 import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/scan"
 )
 
@@ -18,23 +17,20 @@ func (p *pushdown) pushTopN(n *fragment.Sort) {
 		return
 	}
 
-	column := n.Keys[0].Column
+	top, second := &scan.TopN{Column: n.Keys[0].Column, Desc: n.Keys[0].Desc, Rows: int(rows)}, n.SecondKey()
 	for in := n.Input; ; {
 		switch x := in.(type) {
 		case *fragment.Scan:
-			if column < x.Output {
-				p.top[x] = &scan.TopN{Column: column, Desc: n.Keys[0].Desc, Rows: int(rows)}
+			if top.Column < x.Output {
+				p.top[x] = top
 			}
 			return
 		case *fragment.Project:
-			if column < 0 || column >= len(x.Exprs) {
+			var nullsHigh bool
+			if top.Column, second, nullsHigh = x.KeysBelow(top.Column, second); top.Column < 0 {
 				return
 			}
-			c, ok := x.Exprs[column].(*expr.Column)
-			if !ok {
-				return
-			}
-			in, column = x.Input, c.Index
+			in, top.NullsHigh = x.Input, top.NullsHigh || nullsHigh
 		default:
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/segment/compression"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
@@ -21,6 +22,14 @@ type Chunk struct {
 	offsetIndexBytes, ColumnIndexBytes int32
 
 	distinctDigest atomic.Uint64 // XXH3 of the dictionary page once it is known to have no duplicates; else 0
+}
+
+// IndexRanges returns the ranges of the chunk's page index, which are empty if it has none.
+func (c *Chunk) IndexRanges() []prefetch.Range {
+	return []prefetch.Range{
+		{Offset: c.offsetIndex, Bytes: int64(c.offsetIndexBytes)},
+		{Offset: c.columnIndex, Bytes: int64(c.ColumnIndexBytes)},
+	}
 }
 
 // NewChunk validates the metadata of one of the column's chunks. end is the offset of the footer.

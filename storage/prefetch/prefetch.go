@@ -1,0 +1,55 @@
+package prefetch
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"os"
+	"slices"
+)
+
+// Range is a part of a file.
+type Range struct{ Offset, Bytes int64 }
+
+func (r Range) end() int64 { return r.Offset + r.Bytes }
+
+// Reader is a file that can be told what will be read. It is safe for concurrent use.
+type Reader interface {
+	io.ReaderAt
+	// Start begins to read ranges, each of which the caller will read from front to back. It may reorder the list.
+	Start(ranges []Range)
+	// Stop abandons reads in flight and frees their memory. The end of the Reader's context does the same.
+	Stop()
+}
+
+// New returns a Reader for r. It prefetches if r is an *os.File or an *Object.
+func New(ctx context.Context, r io.ReaderAt) Reader {
+	switch r := r.(type) {
+	case *os.File:
+		return localReader{r}
+	case *Object:
+		return &objectReader{object: r, parent: ctx}
+	}
+	return plainReader{r}
+}
+
+type plainReader struct{ io.ReaderAt }
+
+func (plainReader) Start([]Range) {}
+func (plainReader) Stop()         {}
+
+// coalesce sorts ranges and joins those that are at most gap apart, as long as the result is at most limit long.
+func coalesce(ranges []Range, gap, limit int64) []Range {
+	slices.SortFunc(ranges, func(a, b Range) int { return cmp.Compare(a.Offset, b.Offset) })
+	out := ranges[:0]
+	for _, r := range ranges {
+		switch last := len(out) - 1; {
+		case r.Bytes <= 0:
+		case last >= 0 && r.Offset-out[last].end() <= gap && r.end()-out[last].Offset <= limit:
+			out[last].Bytes = max(out[last].Bytes, r.end()-out[last].Offset)
+		default:
+			out = append(out, r)
+		}
+	}
+	return out
+}

@@ -1,0 +1,86 @@
+package scan
+
+import (
+	"context"
+	"runtime/debug"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+const (
+	// slowOpen is the time from which opening a segment must have waited for a disk or a network.
+	slowOpen = 200 * time.Microsecond
+	// maxAheadSegments limits the segments that are open, or being opened, before a reader needs them.
+	maxAheadSegments = 16
+)
+
+// opening is a segment that is being opened. Its outcome counts only once a reader gets to it, so that neither the
+// statistics nor the errors of a scan that stops early depend on how far it had opened ahead.
+type opening struct {
+	segment *schema.Segment
+	ordinal int64
+
+	finished bool // guarded by the queue's mutex, as is units
+	units    []*workUnit
+	counts   counters
+	err      error
+}
+
+// open opens a segment and prunes its row groups. mu is not held.
+func (q *queue) open(ctx context.Context, o *opening) {
+	begin := time.Now()
+	units, err := q.expandWithRetry(ctx, o)
+
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.slow = q.slow || time.Since(begin) >= slowOpen
+	o.units, o.err, o.finished = units, err, true
+	q.notify()
+}
+
+// accept queues the row groups of an opened segment. mu is held.
+func (q *queue) accept(o *opening) {
+	q.scan.counts.add(&o.counts)
+	if q.units = append(q.units, o.units...); o.counts.segmentsPruned.Load() == 0 {
+		q.opened++
+	}
+	if q.err == nil {
+		q.err = o.err
+	}
+}
+
+// openAhead opens the next segments in the background, if opening is slow and few row groups are left. A TopN scan
+// does not, because its threshold usually rules them out. mu is held.
+func (q *queue) openAhead() {
+	if s := q.scan; !q.slow || s.top != nil || s.opt.NoReadAhead {
+		return
+	}
+
+	waiting := len(q.units)
+	for _, o := range q.ahead {
+		waiting += len(o.units)
+	}
+	for waiting < maxAheadGroups && len(q.ahead) < min(maxAheadSegments, 4*(q.opened-1)) {
+		o := q.nextSegment()
+		if o == nil {
+			return
+		}
+		q.ahead = append(q.ahead, o)
+		q.openers.Go(func() { q.openInBackground(o) })
+	}
+}
+
+func (q *queue) openInBackground(o *opening) {
+	defer func() {
+		if cause := recover(); cause != nil { // fails the query, as it would in a reader
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			o.finished, o.err = true, errs.New(errs.Internal, "bug", "BUG: panic in a scan: %v\n%s", cause, debug.Stack())
+			q.notify()
+		}
+	}()
+	q.open(q.ctx, o)
+	q.readAhead()
+}

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -15,10 +13,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/storage/object/objecttest"
 	"github.com/assaydb/assay/storage/storagetest"
 )
 
@@ -135,31 +133,9 @@ func (f *fleet) newMember() *member {
 		return m
 	}
 
-	m.http, m.peer, m.gossip = freePort(f.t), freePort(f.t), freePort(f.t)
+	m.http, m.peer, m.gossip = objecttest.FreeAddress(f.t), objecttest.FreeAddress(f.t), objecttest.FreeAddress(f.t)
 	m.url = "http://" + m.http
 	return m
-}
-
-// Ports come from below the ephemeral range, so that no outgoing connection takes one while its server is down.
-const lowestPort, portCount = 10_000, 22_000
-
-var (
-	portOffset = rand.IntN(portCount) // keeps simultaneous runs apart
-	portsGiven atomic.Int64
-)
-
-// freePort returns an address that is free now and that no other test gets, even before its server has started.
-func freePort(t testing.TB) string {
-	t.Helper()
-	for range 100 {
-		address := fmt.Sprint("127.0.0.1:", lowestPort+(portOffset+int(portsGiven.Add(1)))%portCount)
-		if l, err := net.Listen("tcp", address); err == nil {
-			l.Close()
-			return address
-		}
-	}
-	t.Fatal("no port is free")
-	return ""
 }
 
 // start starts the server. Every start except the one that bootstraps the cluster passes --join.

@@ -2,7 +2,6 @@ package objecttest
 
 import (
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -47,7 +46,7 @@ func NewGateway(t *testing.T) *Gateway {
 	}
 
 	dir := t.TempDir()
-	g.data, g.iam, g.address = filepath.Join(dir, "data"), filepath.Join(dir, "iam"), freeAddress(t)
+	g.data, g.iam, g.address = filepath.Join(dir, "data"), filepath.Join(dir, "iam"), FreeAddress(t)
 	g.Dir, g.Endpoint = filepath.Join(g.data, g.Bucket), "http://"+g.address
 	for _, d := range []string{g.Dir, g.iam} {
 		must(t, os.MkdirAll(d, 0o755))
@@ -100,13 +99,6 @@ func findProgram(name string) string {
 	}
 	p, _ := exec.LookPath(name)
 	return p
-}
-
-func freeAddress(t *testing.T) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer l.Close()
-	return l.Addr().String()
 }
 
 func await(t *testing.T, endpoint string) {

@@ -66,7 +66,7 @@ func startGarage(t *testing.T) (endpoint, bucket string) {
 		return cmd
 	}
 	endpoint = launch(t, func(address string) *exec.Cmd {
-		config := fmt.Appendf(nil, garageConfig, freeAddress(t), SecretKey, address)
+		config := fmt.Appendf(nil, garageConfig, FreeAddress(t), SecretKey, address)
 		must(t, os.WriteFile(filepath.Join(dir, "garage.toml"), config, 0o600))
 		return command("server")
 	}, func(string) bool { return command("status").Run() == nil })
@@ -108,7 +108,7 @@ func startMinIO(t *testing.T) (endpoint, bucket string) {
 func launch(t *testing.T, command func(address string) *exec.Cmd, ready func(endpoint string) bool) string {
 	var log bytes.Buffer
 	for range 3 {
-		address := freeAddress(t)
+		address := FreeAddress(t)
 		cmd := command(address)
 		cmd.Stderr = &log
 		must(t, cmd.Start())

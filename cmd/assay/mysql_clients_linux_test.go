@@ -29,7 +29,7 @@ func TestMySQLClients(t *testing.T) {
 		}
 	}
 	for _, name := range others {
-		t.Run(name, func(t *testing.T) { t.Skipf("`make test` does not install %s; `make mysql-drivers` tests it", name) })
+		t.Run(name, func(t *testing.T) { t.Skipf("`make mysql-drivers` installs and tests %s", name) })
 	}
 
 	for _, nodes := range []int{1, 3} {

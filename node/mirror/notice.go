@@ -65,7 +65,7 @@ func (n *notices) Announce(ctx context.Context, d *catalog.Delivery) {
 
 func (n *notices) record(d *catalog.Delivery, err error) {
 	if wasFailing := n.failing.Swap(err != nil); err != nil && !wasFailing {
-		n.mirror.log.Warn("cannot announce loads to the mirror; a restore could not list them until the mirror catches up",
+		n.mirror.log.Warn("cannot announce loads to the mirror; a restore could not list them until it catches up",
 			"catalog_index", d.Added, "error", err)
 	}
 }

@@ -69,8 +69,8 @@ func (r *objectReader) Start(ranges []Range) {
 		r.detach = context.AfterFunc(r.parent, r.Stop)
 	}
 
-	ranges = slices.DeleteFunc(ranges, func(c Range) bool { return r.find(c.Offset) != nil && r.find(c.end()-1) != nil })
-	for _, whole := range coalesce(ranges, objectGapBytes, spanBytes) {
+	known := func(c Range) bool { return r.find(c.Offset) != nil && r.find(c.end()-1) != nil }
+	for _, whole := range coalesce(slices.DeleteFunc(ranges, known), objectGapBytes, spanBytes) {
 		first := len(r.spans)
 		var last *span
 		for at := whole.Offset; at < whole.end(); at += spanBytes {

@@ -14,6 +14,8 @@ const (
 	slowOpen = 200 * time.Microsecond
 	// maxAheadSegments limits the segments that are open, or being opened, before a reader needs them.
 	maxAheadSegments = 16
+	// maxAheadSegmentBytes limits their size, because opening a segment that this node lacks downloads it.
+	maxAheadSegmentBytes = 256 << 20
 )
 
 // opening is a segment that is being opened. Its outcome counts only once a reader gets to it, so that neither the
@@ -58,11 +60,7 @@ func (q *queue) openAhead() {
 		return
 	}
 
-	waiting := len(q.units)
-	for _, o := range q.ahead {
-		waiting += len(o.units)
-	}
-	for waiting < maxAheadGroups && len(q.ahead) < min(maxAheadSegments, 4*(q.opened-1)) {
+	for q.hasRoomAhead() {
 		o := q.nextSegment()
 		if o == nil {
 			return
@@ -72,12 +70,24 @@ func (q *queue) openAhead() {
 	}
 }
 
+func (q *queue) hasRoomAhead() bool {
+	groups, bytes := len(q.units), int64(0)
+	for _, o := range q.ahead {
+		if groups += len(o.units); o.segment.Location == "" {
+			bytes += o.segment.Bytes
+		}
+	}
+	return groups < maxAheadGroups && bytes < maxAheadSegmentBytes &&
+		len(q.ahead) < min(maxAheadSegments, 4*(q.opened-1))
+}
+
 func (q *queue) openInBackground(o *opening) {
 	defer func() {
 		if cause := recover(); cause != nil { // fails the query, as it would in a reader
 			q.mu.Lock()
 			defer q.mu.Unlock()
-			o.finished, o.err = true, errs.New(errs.Internal, "bug", "BUG: panic in a scan: %v\n%s", cause, debug.Stack())
+			o.finished = true
+			o.err = errs.New(errs.Internal, "bug", "BUG: panic in a scan: %v\n%s", cause, debug.Stack())
 			q.notify()
 		}
 	}()

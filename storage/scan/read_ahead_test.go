@@ -106,8 +106,9 @@ func (d *distantTable) scan(t *testing.T, filter expr.Expr, limit int, opt scan.
 	synctest.Test(t, func(t *testing.T) {
 		d.pool = prefetch.NewPool(64 << 20)
 		d.fetched.Store(0)
-		req := &scan.Request{Table: d.table, Columns: []uint32{1, 2, 3}, Output: 3, Filter: filter, Segments: d.segments}
-		sc, err := scan.New(d, req, opt)
+		sc, err := scan.New(d, &scan.Request{
+			Table: d.table, Columns: []uint32{1, 2, 3}, Output: 3, Filter: filter, Segments: d.segments,
+		}, opt)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -133,7 +134,8 @@ func TestReadAhead(t *testing.T) {
 	const all = distantFiles * distantGroups * distantRows
 	d := newDistantTable(t)
 	both := func(t *testing.T, filter expr.Expr, limit int) (ahead, onDemand distantScan) {
-		ahead, onDemand = d.scan(t, filter, limit, scan.Options{}), d.scan(t, filter, limit, scan.Options{NoReadAhead: true})
+		ahead = d.scan(t, filter, limit, scan.Options{})
+		onDemand = d.scan(t, filter, limit, scan.Options{NoReadAhead: true})
 		if !slices.Equal(ahead.ids, onDemand.ids) || ahead.stats != onDemand.stats ||
 			(ahead.err == nil) != (onDemand.err == nil) {
 			t.Fatalf("ahead: %d rows, %+v, %v\non demand: %d rows, %+v, %v",

@@ -44,6 +44,9 @@ const (
 
 // columnByID returns the ordinal of the column with the id, -1 when there is none.
 func (x *index) columnByID(id uint32) int {
+	if i := int(id) - 1; i >= 0 && i < len(x.columns) && x.columns[i].ID == id { // unless one has been dropped
+		return i
+	}
 	for i, c := range x.columns {
 		if c.ID == id {
 			return i

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// smallForeignChunk is the size up to which a foreign chunk is prefetched for a single page, whose place is unknown.
+	// smallForeignChunk is the size up to which a foreign chunk is read for one page, whose place is unknown.
 	smallForeignChunk = 2 << 20
 	// foreignBloomBytes covers the usual bloom filter of a foreign chunk. Its size is known only from its header.
 	foreignBloomBytes = 32 << 10
@@ -39,7 +39,8 @@ func (a *ReadAhead) StartPages(group int, columns []int, from, to int) bool {
 		switch {
 		case c.isConstant(g.rows) || cached.holds(from):
 		case c.foreign != nil && (to-from > 1 || c.Bytes <= smallForeignChunk):
-			ranges = append(append(ranges, c.foreign.IndexRanges()...), prefetch.Range{Offset: c.Offset, Bytes: c.Bytes})
+			ranges = append(ranges, c.foreign.IndexRanges()...)
+			ranges = append(ranges, prefetch.Range{Offset: c.Offset, Bytes: c.Bytes})
 		case c.foreign == nil:
 			ranges = a.appendPageRanges(ranges, group, column, from, to)
 		}

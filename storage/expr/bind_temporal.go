@@ -197,7 +197,7 @@ func bindOverIntervals(f *function, args []Expr) (Expr, error) {
 		if v, ok := isLiteral(Fold(x, nil)); ok && isInterval(x) {
 			return NewCall(f.Name, append([]Expr{textConst(v.String())}, args[1:]...)...)
 		}
-	case "is null", "is not null", "if", "ifnull", "coalesce", "nullif", "decode", "try", "typeof", "one row",
+	case "is null", "is not null", "if", "ifnull", "coalesce", "nullif", "decode", "try", "typeof",
 		"concat", "concat_ws", "extract", "date_part", "epoch",
 		"to_interval", "interval_add", "interval_part":
 		return f.bind(f, args)

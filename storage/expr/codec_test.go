@@ -84,6 +84,23 @@ func TestWireGolden(t *testing.T) {
 	}
 }
 
+// The planner puts constants in place of columns without binding the expression again. Other nodes must accept that.
+func TestDecodeAfterColumnsBecameConstants(t *testing.T) {
+	r := rand.New(rand.NewPCG(28, 60))
+	g := newGenerator(r)
+	for range 20_000 {
+		e := expr.Rewrite(g.expr(2), func(x expr.Expr) expr.Expr {
+			if c, ok := x.(*expr.Column); ok && r.IntN(3) > 0 {
+				return lit(randomValue(r, c.Typ))
+			}
+			return x
+		})
+		if _, _, err := expr.Decode(expr.Append(nil, e)); err != nil {
+			t.Errorf("%s: %v", expr.Format(e), err)
+		}
+	}
+}
+
 // TestDecodeRefusesDepth feeds NOT nested a million deep.
 func TestDecodeRefusesDepth(t *testing.T) {
 	b := []byte{1}

@@ -48,10 +48,16 @@ func validCall(c *Call) bool {
 	if _, ok := comparison(c.Name); ok {
 		return validComparison(c)
 	}
-	if validFractionCall(c) {
+	if validFractionCall(c) || bindsTo(c, c.Operands) {
 		return true
 	}
-	e, err := NewCall(c.Name, c.Operands...)
+
+	// Operands may have become constant after binding, and binding treats constants differently: -(1) is no call.
+	return bindsTo(c, mapped(c.Operands, func(e Expr) Expr { return &Column{Typ: e.Type()} }))
+}
+
+func bindsTo(c *Call, operands []Expr) bool {
+	e, err := NewCall(c.Name, operands...)
 	bound, ok := e.(*Call)
 	if err != nil || !ok || bound.Name != c.Name || !validResultType(c, bound.Typ) {
 		return false

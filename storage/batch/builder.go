@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -25,6 +27,13 @@ func NewBuilder(t schema.Type, capacity int) *Builder {
 		b.v.Off = append(make([]uint32, 0, capacity+1), 0)
 	}
 	return b
+}
+
+// Reserve makes room for n more bytes of text. It doubles the buffer, where append would add a quarter.
+func (b *Builder) Reserve(n int) {
+	if cap(b.v.Data)-len(b.v.Data) < n {
+		b.v.Data = slices.Grow(b.v.Data, max(n, len(b.v.Data)))
+	}
 }
 
 // Len returns the number of rows appended.
@@ -76,6 +85,7 @@ func (b *Builder) Float64(x float64) { b.v.F = append(b.v.F, x); b.markValid(1) 
 
 // Bytes appends a ClassBytes payload, copying it.
 func (b *Builder) Bytes(x []byte) {
+	b.Reserve(len(x))
 	b.v.Data = append(b.v.Data, x...)
 	b.v.Off = append(b.v.Off, uint32(len(b.v.Data)))
 	b.markValid(1)
@@ -83,6 +93,7 @@ func (b *Builder) Bytes(x []byte) {
 
 // Text appends a ClassBytes payload.
 func (b *Builder) Text(x string) {
+	b.Reserve(len(x))
 	b.v.Data = append(b.v.Data, x...)
 	b.v.Off = append(b.v.Off, uint32(len(b.v.Data)))
 	b.markValid(1)

@@ -13,21 +13,24 @@ type Range struct {
 	Lo, Hi int
 }
 
-// Concat copies ranges of flat vectors into a new one.
+// Concat copies ranges into a new vector. They must all be flat, or all have the same dictionary.
 func Concat(t schema.Type, ranges []Range) *Vector {
 	out := &Vector{Type: t}
 	for _, r := range ranges {
 		out.Len += r.Hi - r.Lo
 	}
 
-	switch t.Class() {
-	case schema.ClassInt64:
+	switch class := t.Class(); {
+	case len(ranges) > 0 && ranges[0].Enc == Dict:
+		out.Enc, out.Dict = Dict, ranges[0].Dict
+		out.Codes = concatPayloads(ranges, out.Len, func(v *Vector) []int32 { return v.Codes })
+	case class == schema.ClassInt64:
 		out.I = concatPayloads(ranges, out.Len, func(v *Vector) []int64 { return v.I })
-	case schema.ClassInt128:
+	case class == schema.ClassInt128:
 		out.W = concatPayloads(ranges, out.Len, func(v *Vector) []decimal.Int128 { return v.W })
-	case schema.ClassFloat64:
+	case class == schema.ClassFloat64:
 		out.F = concatPayloads(ranges, out.Len, func(v *Vector) []float64 { return v.F })
-	case schema.ClassBytes:
+	case class == schema.ClassBytes:
 		out.Off, out.Data = concatTexts(ranges, out.Len)
 	}
 	out.Valid = concatValidity(ranges, out.Len)

@@ -21,7 +21,7 @@ var pow10 = func() (t [MaxDigits + 1]Int128) {
 
 // Fits reports whether |x| has at most digits decimal digits.
 func (x Int128) Fits(digits int) bool {
-	if digits >= MaxDigits+1 {
+	if digits > MaxDigits || digits > 18 && x.Hi == int64(x.Lo)>>63 {
 		return true
 	}
 	p := pow10[digits]

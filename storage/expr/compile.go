@@ -69,7 +69,11 @@ func Compile(e Expr, env *Env) (*Program, error) {
 
 	own := *env
 	own.failFast, own.speculation = new(bool), &speculation{}
-	root, err := compile(Fold(e, env), &own)
+	folded := Fold(e, env)
+	if !env.NoDictionary {
+		folded = Rewrite(folded, intoBranches)
+	}
+	root, err := compile(folded, &own)
 	if err != nil {
 		return nil, err
 	}
@@ -230,8 +234,8 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	if f, t := dayPartOf(c.Name), timePartOf(c.Name); (f != nil || t != nil) && len(c.Operands) == 1 {
 		return newDatePartNode(c.Name, c.Typ, f, t, args[0], env), nil
 	}
-	if write := dayFormatter(c); write != nil {
-		return newDayTextNode(write, args[0], env), nil
+	if format, ok := dayFormat(c); ok {
+		return newDayTextNode(format, args[0], env), nil
 	}
 	if c.Name == "try" {
 		return &tryNode{arg: args[0], typ: c.Typ, fixed: len(Columns(c)) == 0}, nil
@@ -265,8 +269,10 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 		}
 	case c.Name == "date_trunc":
 		return newTruncNode(c, n, env), nil
-	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Class() == schema.ClassInt64 &&
-		c.Typ.Kind != schema.Uint64:
+	case c.Name == "length" || c.Name == "char_length":
+		return &lengthNode{slow: n, chars: c.Name != "length"}, nil
+	case (c.Name == "least" || c.Name == "greatest") &&
+		(c.Typ.Class() == schema.ClassInt64 && c.Typ.Kind != schema.Uint64 || c.Typ.Kind == schema.Double):
 		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}, nil
 	}
 	return newNumberNode(c, n), nil

@@ -20,7 +20,7 @@ func Infallible(e Expr) bool {
 		return true
 	case *Column, *Literal, *Logic, *Case, *In:
 	case *Call:
-		if !infallibleFunctions[x.Name] && !cannotOverflow(x) {
+		if !infallibleFunctions[x.Name] && !cannotOverflow(x) && !isSmallFraction(x) {
 			return false
 		}
 	case *Cast:
@@ -62,6 +62,26 @@ func cannotOverflow(c *Call) bool {
 		return precision-scale > max(p-x, q-y) && scale >= max(x, y)
 	}
 	return false
+}
+
+// isSmallFraction reports whether c is a fraction, or its sign, that cannot reach maxFractionBits. Each number in it
+// adds at most 129 bits. A division by zero is NULL.
+func isSmallFraction(c *Call) bool {
+	return (makesFraction(c) || fractionOp(c) == "sign") && fractionBits(c) <= maxFractionBits
+}
+
+func fractionBits(c *Call) (n int) {
+	for _, e := range c.Operands {
+		switch {
+		case makesFraction(e):
+			n += fractionBits(e.(*Call))
+		case e.Type().IsExact():
+			n += 129
+		default:
+			n += maxFractionBits + 1
+		}
+	}
+	return n
 }
 
 // integerDigits returns the maximum number of digits before the decimal point.

@@ -19,11 +19,19 @@ func TestCertain(t *testing.T) {
 		return e
 	}
 	one := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)}
+	tower := wide
+	for range 8 { // nine numbers may exceed the bits of a fraction
+		tower = expr.DivideExactly(tower, wide)
+	}
 	for _, c := range []struct {
 		e    expr.Expr
 		want bool
 	}{
 		{nil, true},
+		{expr.DivideExactly(wide, whole), true},
+		{expr.RoundFraction(expr.DivideExactly(wide, whole), money.Type()), false},
+		{expr.DivideExactly(column(schema.TypeBinary), whole), false},
+		{tower, false},
 		{money, true},
 		{call("*", money, call("-", one, money)), true},
 		{call("*", wide, wide), false},

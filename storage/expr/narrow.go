@@ -14,6 +14,33 @@ type narrower struct {
 	ints   []int64
 	wide   []decimal.Int128
 	out    batch.Vector
+
+	typ     schema.Type // of the operand
+	widened buffer
+}
+
+// narrowSource is a node of a wide DECIMAL that computes in 64 bits where it can.
+type narrowSource interface {
+	// keepNarrow lets the node return such results as BIGINT, at the scale of its type.
+	keepNarrow()
+}
+
+// readNarrow spares an operand from widening its results. They must then pass through narrow or restore.
+func readNarrow(operand node) {
+	if s, ok := operand.(narrowSource); ok {
+		s.keepNarrow()
+	}
+}
+
+// restore returns v in the operand's own type.
+func (n *narrower) restore(v *batch.Vector) *batch.Vector {
+	if n.typ.Class() != schema.ClassInt128 || v.Type.Class() != schema.ClassInt64 || v.Enc != batch.Flat {
+		return v
+	}
+	out := n.widened.reset(n.typ, v.Len)
+	kernel.Widen(out.W, v.I[:v.Len])
+	out.Valid = v.Valid
+	return out
 }
 
 // newNarrower returns nil unless t is a signed exact type that can be brought to the scale by a 64-bit factor.
@@ -23,7 +50,7 @@ func newNarrower(t schema.Type, scale uint8) *narrower {
 		up < 0 || up > schema.MaxInt64Digits {
 		return nil
 	}
-	return &narrower{factor: decimal.Pow10Int64[up]}
+	return &narrower{factor: decimal.Pow10Int64[up], typ: t}
 }
 
 // narrow returns v with 64-bit payloads, or nil if one does not fit, even in a NULL or unselected row.

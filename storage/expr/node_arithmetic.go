@@ -16,6 +16,7 @@ type arithmeticNode struct {
 	op      byte
 	checked bool // BIGINT can overflow; a DECIMAL result type is always wide enough
 	wide    bool // the result has 128 bits
+	narrow  bool // see narrowSource
 	a, b    *narrower
 	buf     buffer
 	x, y    []int64
@@ -49,8 +50,12 @@ func newArithmeticNode(c *Call, args []node) node {
 	if n.a == nil || n.b == nil || c.Typ.Kind == schema.Uint64 {
 		return slow
 	}
+	readNarrow(args[0])
+	readNarrow(args[1])
 	return n
 }
+
+func (n *arithmeticNode) keepNarrow() { n.narrow = n.wide }
 
 func (n *arithmeticNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	va, err := n.slow.args[0].eval(b, rows)
@@ -65,7 +70,7 @@ func (n *arithmeticNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, erro
 	if out := n.byColumn(va, vb, b.Len); out != nil {
 		return out, nil
 	}
-	return n.slow.evalWith(b, rows, va, vb)
+	return n.slow.evalWith(b, rows, n.a.restore(va), n.b.restore(vb))
 }
 
 // byColumn returns nil if the row node must decide, such as whether a row that overflows is selected and not NULL.
@@ -78,6 +83,14 @@ func (n *arithmeticNode) byColumn(va, vb *batch.Vector, length int) *batch.Vecto
 	}
 	if out := n.perRun(va, vb, length); out != nil {
 		return out
+	}
+
+	if n.narrow {
+		if out := n.buf.reset(schema.TypeInt64, length); !n.compute(out.I, va, vb) {
+			wayNarrowResults.Hit()
+			mergeValid(&n.buf, out, va, vb)
+			return out
+		}
 	}
 
 	out := n.buf.reset(n.slow.typ, length)

@@ -119,6 +119,26 @@ func (n *caseNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	return n.assembleNumbers(b.Len), nil
 }
 
+// filter selects within each branch, without assembling the results.
+func (n *caseNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
+	if err := n.route(b, rows); err != nil {
+		return nil, err
+	}
+	found, spare := n.rest[0][:0], n.rest[1]
+	for k, matched := range n.branchRows {
+		if len(matched) == 0 {
+			continue
+		}
+		var err error
+		if n.branch, err = filterNode(n.thens[k], b, selection(matched, b), n.branch[:0]); err != nil {
+			return nil, err
+		}
+		found, spare = kernel.Union(spare[:0], found, n.branch), found
+	}
+	n.rest = [2][]int32{found, spare}
+	return append(dst, found...), nil
+}
+
 // route decides which rows take which branch.
 func (n *caseNode) route(b *batch.Batch, rows []int32) error {
 	for k := range n.branchRows {

@@ -1,7 +1,6 @@
 package expr
 
 import (
-	"bytes"
 	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -14,7 +13,8 @@ import (
 type compareNode struct {
 	op       kernel.Op
 	a, b     node
-	class    schema.Class
+	class    schema.Class // of the current operands
+	wide     [2]*narrower // for wide DECIMALs, which are compared in 64 bits where they fit
 	unsigned bool
 	buf      buffer
 	x, y     []int64
@@ -22,19 +22,34 @@ type compareNode struct {
 	wx, wy   []decimal.Int128
 	sel      []int32
 	truth    entryTruth
+	heads    [2]textHeads
 }
 
 func newCompareNode(op kernel.Op, c *Call, args []node) *compareNode {
 	t := c.Operands[0].Type()
-	return &compareNode{op: op, a: args[0], b: args[1], class: t.Class(), unsigned: t.Kind == schema.Uint64}
+	n := &compareNode{op: op, a: args[0], b: args[1], class: t.Class(), unsigned: t.Kind == schema.Uint64}
+	if n.class == schema.ClassInt128 {
+		n.wide = [2]*narrower{newNarrower(t, t.Scale), newNarrower(t, t.Scale)}
+		readNarrow(n.a)
+		readNarrow(n.b)
+	}
+	return n
 }
 
 func (n *compareNode) operands(b *batch.Batch, rows []int32) (va, vb *batch.Vector, err error) {
 	if va, err = n.a.eval(b, rows); err != nil {
 		return nil, nil, err
 	}
-	vb, err = n.b.eval(b, rows)
-	return va, vb, err
+	if vb, err = n.b.eval(b, rows); err != nil || n.wide[0] == nil || va.AllNull() || vb.AllNull() {
+		return va, vb, err
+	}
+
+	if x, y := n.wide[0].narrow(va), n.wide[1].narrow(vb); x != nil && y != nil {
+		n.class = schema.ClassInt64
+		return x, y, nil
+	}
+	n.class = schema.ClassInt128
+	return n.wide[0].restore(va), n.wide[1].restore(vb), nil
 }
 
 func (n *compareNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
@@ -98,26 +113,6 @@ func (n *compareNode) compareInts(dst []int64, va, vb *batch.Vector) {
 // asUnsigned reinterprets BIGINT UNSIGNED payloads without copying.
 func asUnsigned(x []int64) []uint64 {
 	return unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(x))), len(x))
-}
-
-func (n *compareNode) compareTexts(dst []int64, va, vb *batch.Vector, rows []int32) {
-	equality := n.op == kernel.EQ || n.op == kernel.NE
-	if equality && rows == nil && va.Enc == batch.Flat && vb.Enc == batch.Const {
-		kernel.EqualText(dst, va.Off, va.Data, vb.Bytes(0), n.op == kernel.NE)
-		return
-	}
-	if rows == nil {
-		rows = kernel.FirstRows(len(dst))
-	}
-
-	a, b, outcomes := bindCell(expandRuns(va)), bindCell(expandRuns(vb)), n.op.Outcomes()
-	for _, i := range rows {
-		if x, y := a.textAt(i), b.textAt(i); equality {
-			dst[i] = outcomes[boolInt(string(x) == string(y))]
-		} else {
-			dst[i] = outcomes[(bytes.Compare(x, y)+1)&3]
-		}
-	}
 }
 
 // filter builds the selection straight from the payloads where it can: a 64-bit column against a constant.

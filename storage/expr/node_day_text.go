@@ -2,19 +2,22 @@ package expr
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // dayTextNode evaluates text functions of the day alone, such as DATE_FORMAT(c, '%Y-%m'). It returns a dictionary
-// vector, so grouping by the result works on codes.
+// vector, so grouping by the result works on codes. For a format that shows hours, the hour takes the place of the day.
 type dayTextNode struct {
 	arg     node
-	write   func(dst []byte, day int64) []byte
+	format  string
+	hourly  bool
 	zone    *timefmt.Zone
 	out     batch.Vector
 	x       []int64
 	wall    []int64
+	hours   []int64
 	days    dayCodes
 	texts   *batch.Vector // the dictionary being written
 	byText  map[string]int32
@@ -22,46 +25,50 @@ type dayTextNode struct {
 	scratch []byte
 }
 
-func newDayTextNode(write func([]byte, int64) []byte, arg node, env *Env) *dayTextNode {
-	n := &dayTextNode{arg: arg, write: write, zone: zoneOf(env)}
+func newDayTextNode(format string, arg node, env *Env) *dayTextNode {
+	n := &dayTextNode{arg: arg, format: format, hourly: timefmt.HasTime(format), zone: zoneOf(env)}
 	n.days.add = n.code
 	n.reset()
 	return n
 }
 
 // maxDailyTexts bounds the dictionary; beyond it a new one begins with the next batch.
-const maxDailyTexts = 4096
+const maxDailyTexts = 1 << 15
 
 func (n *dayTextNode) reset() {
 	n.texts, n.byText, n.dict = &batch.Vector{Type: schema.TypeVarchar, Off: []uint32{0}}, map[string]int32{}, nil
 	n.days.reset()
 }
 
-// dayFormatter returns the formatter of a call whose text depends only on the day, or nil.
-func dayFormatter(c *Call) func([]byte, int64) []byte {
+// dayFormat returns the format of a call whose text depends only on the day or the hour.
+func dayFormat(c *Call) (format string, ok bool) {
 	if len(c.Operands) == 0 || c.Operands[0].Type().Kind == schema.Time {
-		return nil
+		return "", false
 	}
-
-	format := ""
 	switch c.Name {
 	case "dayname":
-		format = "%W"
+		return "%W", true
 	case "monthname":
-		format = "%M"
+		return "%M", true
 	case "date_format":
 		l, ok := c.Operands[1].(*Literal)
-		if !ok || l.Value.Null || timefmt.HasTime(l.Value.S) {
-			return nil
+		if !ok || l.Value.Null || timefmt.HasMinutes(l.Value.S) {
+			return "", false
 		}
-		format = l.Value.S
-	default:
-		return nil
+		return l.Value.S, !timefmt.HasTime(l.Value.S) || c.Operands[0].Type().Kind == schema.Timestamp
 	}
-	return func(dst []byte, day int64) []byte {
-		return timefmt.AppendFormat(dst, format, day*timefmt.MicrosPerDay, false)
-	}
+	return "", false
 }
+
+func (n *dayTextNode) write(dst []byte, day int64) []byte {
+	if n.hourly {
+		return timefmt.AppendFormat(dst, n.format, day*kernel.Hour, false)
+	}
+	return timefmt.AppendFormat(dst, n.format, day*timefmt.MicrosPerDay, false)
+}
+
+// hourOf counts the hours from 1970 to a wall-clock time, rounding down.
+func hourOf(wall int64) int64 { return wall/kernel.Hour + wall%kernel.Hour>>63 }
 
 func (n *dayTextNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	v, err := n.arg.eval(b, rows)
@@ -75,7 +82,9 @@ func (n *dayTextNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) 
 			return constant(schema.NullValue(schema.TypeVarchar), b.Len), nil
 		}
 		day := v.I[0]
-		if clock {
+		if n.hourly {
+			day = hourOf(n.zone.Wall(day))
+		} else if clock {
 			day = schema.DayOf(n.zone.Wall(day))
 		}
 		return constant(schema.TextValue(string(n.write(nil, day))), b.Len), nil
@@ -88,6 +97,14 @@ func (n *dayTextNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) 
 	x, valid := flatInts(v, &n.x), rowValid(v)
 	if clock {
 		x = n.zone.Walls(&n.wall, x)
+	}
+
+	if n.hourly {
+		n.hours, clock = resize(n.hours, len(x)), false
+		for i, wall := range x {
+			n.hours[i] = hourOf(wall)
+		}
+		x = n.hours
 	}
 
 	wayDailyTexts.Hit()

@@ -230,11 +230,11 @@ func (n *dictNode) computeNull(t *entryResults, typ schema.Type) bool {
 // marked by the rows' validity.
 func (t *entryResults) distinct(typ schema.Type) {
 	t.texts, t.recode = &intern.Table{}, make([]int32, t.values.Len)
-	for i := range t.recode {
-		if !t.values.IsNull(i) {
-			code, _ := t.texts.Intern(t.values.Bytes(i))
-			t.recode[i] = int32(code)
-		}
+	rows := kernel.SelectValid(nil, t.values.Valid, nil, t.values.Len)
+	codes := make([]uint32, len(rows))
+	t.texts.InternRows(codes, t.values, rows)
+	for i, row := range rows {
+		t.recode[row] = int32(codes[i])
 	}
 	if t.texts.Len() == 0 {
 		t.texts.Intern(nil)
@@ -244,6 +244,7 @@ func (t *entryResults) distinct(typ schema.Type) {
 
 func (t *entryResults) publishTexts(typ schema.Type) {
 	b, buf := batch.NewBuilder(typ, t.texts.Len()), [16]byte{}
+	b.Reserve(len(t.values.Data))
 	for code := range t.texts.Len() {
 		b.Bytes(t.texts.Text(uint32(code), &buf))
 	}
@@ -283,7 +284,7 @@ func (n *dictNode) mapped(v *batch.Vector, t *entryResults) *batch.Vector {
 		return out
 	}
 
-	n.nulls = kernel.SelectNull(n.nulls[:0], v.Valid[:v.Len])
+	n.nulls = kernel.SelectNull(n.nulls[:0], v.Valid[:v.Len], nil)
 	switch fixed := (cell{fixed: true}); n.typ.Class() {
 	case schema.ClassInt64:
 		scatter(out.I, t.null.I, fixed, n.nulls)

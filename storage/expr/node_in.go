@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
@@ -8,7 +10,7 @@ import (
 )
 
 // maxLinearItems is the longest IN list that is searched linearly.
-const maxLinearItems = 8
+const maxLinearItems = 2
 
 // inNode tests membership in a set of constants.
 type inNode struct {
@@ -17,8 +19,9 @@ type inNode struct {
 	negate  bool
 	buf     buffer
 	x       []int64
-	linear  []int64
-	ints    map[int64]struct{}
+	ints    []int64        // ascending
+	filter  *kernel.KeySet // of ints, unless they are few
+	found   []int32
 	wides   map[decimal.Int128]struct{}
 	texts   map[string]struct{}
 }
@@ -45,15 +48,11 @@ func newInNode(in *In, arg node) *inNode {
 }
 
 func (n *inNode) addInts(list []schema.Value, key func(schema.Value) int64) {
-	if len(list) <= maxLinearItems {
-		for _, v := range list {
-			n.linear = append(n.linear, key(v))
-		}
-		return
-	}
-	n.ints = make(map[int64]struct{}, len(list))
 	for _, v := range list {
-		n.ints[key(v)] = struct{}{}
+		n.ints = append(n.ints, key(v))
+	}
+	if slices.Sort(n.ints); len(list) > maxLinearItems {
+		n.filter = kernel.NewKeySet(n.ints, nil)
 	}
 }
 
@@ -100,10 +99,11 @@ func (n *inNode) members(v *batch.Vector, rows []int32) *batch.Vector {
 // finish turns misses into NULL if the list contains NULL, and applies NOT.
 func (n *inNode) finish(out *batch.Vector) {
 	if n.hasNull {
+		if out.Valid == nil {
+			out.Valid = n.buf.allValid(out.Len)
+		}
 		for i, x := range out.I {
-			if x == 0 {
-				n.buf.setNull(out, i)
-			}
+			out.Valid[i] &= byte(x)
 		}
 	}
 	if n.negate {
@@ -114,16 +114,20 @@ func (n *inNode) finish(out *batch.Vector) {
 }
 
 func (n *inNode) find(dst, x []int64) {
-	if n.ints != nil {
-		for i, v := range x {
-			_, ok := n.ints[v]
+	clear(dst)
+	if n.filter != nil {
+		n.found = n.filter.Select(n.found[:0], &batch.Vector{Type: schema.TypeInt64, Len: len(x), I: x}, nil)
+		for _, i := range n.found {
+			ok := n.filter.Exact()
+			if !ok {
+				_, ok = slices.BinarySearch(n.ints, x[i])
+			}
 			dst[i] = int64(boolInt(ok))
 		}
 		return
 	}
 
-	kernel.Fill(dst, 0)
-	for _, c := range n.linear {
+	for _, c := range n.ints {
 		for i, v := range x {
 			dst[i] |= int64(boolInt(v == c))
 		}

@@ -52,6 +52,9 @@ func (n *isNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 	if n.name == "is not null" && !v.AllNull() {
 		return kernel.SelectValid(dst, rowValid(v), rows, b.Len), nil
 	}
+	if valid := rowValid(v); n.name == "is null" && valid != nil {
+		return kernel.SelectNull(dst, valid, rows), nil
+	}
 	return selectTrue(n.apply(v), rows, dst), nil
 }
 

@@ -20,6 +20,7 @@ type exactNode struct {
 	kernel intKernel // nil for the identity
 	unit   float64   // of the values, if the result is a DOUBLE
 	lo, hi int64     // the results that fit
+	narrow bool      // see narrowSource
 	buf    buffer
 	x, y   []int64
 }
@@ -40,8 +41,11 @@ func newExactNode(slow *rowNode, from schema.Type, scale uint8, k intKernel) nod
 		n.hi = decimal.Pow10Int64[to.Precision] - 1
 		n.lo = -n.hi
 	}
+	readNarrow(slow.args[0])
 	return n
 }
+
+func (n *exactNode) keepNarrow() { n.narrow = n.slow.typ.Class() == schema.ClassInt128 }
 
 func (n *exactNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	v, err := n.slow.args[0].eval(b, rows)
@@ -53,7 +57,7 @@ func (n *exactNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 			return out, nil
 		}
 	}
-	return n.slow.evalWith(b, rows, v)
+	return n.slow.evalWith(b, rows, n.in.restore(v))
 }
 
 func (n *exactNode) byColumn(v *batch.Vector) *batch.Vector {
@@ -68,15 +72,17 @@ func (n *exactNode) byColumn(v *batch.Vector) *batch.Vector {
 		x = n.y
 	}
 
-	lo, widest := uint64(n.lo), uint64(0)
-	for _, value := range x {
-		widest = max(widest, uint64(value)-lo)
-	}
-	if widest > uint64(n.hi)-lo {
-		return nil
+	if n.lo > math.MinInt64 {
+		if lo, hi := kernel.Bounds(x); lo < n.lo || hi > n.hi {
+			return nil
+		}
 	}
 
-	out := n.buf.reset(n.slow.typ, v.Len)
+	typ := n.slow.typ
+	if n.narrow {
+		typ = schema.TypeInt64
+	}
+	out := n.buf.reset(typ, v.Len)
 	switch out.Type.Class() {
 	case schema.ClassInt64:
 		copy(out.I, x)

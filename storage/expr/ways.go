@@ -6,6 +6,8 @@ import "github.com/assaydb/assay/storage/ways"
 var (
 	wayDictionary     = ways.Taken("expression: once per dictionary entry")
 	wayDictionaryLate = ways.EnteredLate("expression: once per dictionary entry")
+	wayNarrowResults  = ways.Taken("expression: wide decimals in 64 bits")
+	wayIntoBranches   = ways.Taken("expression: function moved into a CASE")
 	wayPairs          = ways.Taken("expression: once per pair of dictionary entries")
 	wayCodeFilter     = ways.Taken("expression: filter by dictionary codes")
 	wayRunArithmetic  = ways.Taken("expression: arithmetic over runs")

@@ -60,6 +60,9 @@ func RSubConst(dst, a []int64, c int64) (overflow bool) {
 // Mul writes a[i]*b[i] and reports whether any product overflowed.
 func Mul(dst, a, b []int64) (overflow bool) {
 	dst, b = dst[:len(a)], b[:len(a)]
+	if haveSIMD && len(a) >= simdRows {
+		return mulSigned(&dst[0], &a[0], &b[0], len(a))
+	}
 	var bad int64
 	for i, x := range a {
 		hi, lo := mul128(x, b[i])
@@ -72,13 +75,19 @@ func Mul(dst, a, b []int64) (overflow bool) {
 // MulConst writes a[i]*c and reports whether any product overflowed.
 func MulConst(dst, a []int64, c int64) (overflow bool) {
 	dst = dst[:len(a)]
-	var bad int64
-	for i, x := range a {
-		hi, lo := mul128(x, c)
-		bad |= hi ^ (lo >> 63)
-		dst[i] = lo
+	if len(a) == 0 {
+		return false
 	}
-	return bad != 0
+	lo, hi := Bounds(a)
+	for i, x := range a {
+		dst[i] = x * c
+	}
+	return overflows(lo, c) || overflows(hi, c)
+}
+
+func overflows(x, y int64) bool {
+	hi, lo := mul128(x, y)
+	return hi != lo>>63
 }
 
 func mul128(x, y int64) (hi, lo int64) {
@@ -109,6 +118,10 @@ func SubWide(dst []decimal.Int128, a, b []int64) {
 // MulWide writes the exact 128-bit products of 64-bit values.
 func MulWide(dst []decimal.Int128, a, b []int64) {
 	dst, b = dst[:len(a)], b[:len(a)]
+	if haveSIMD && len(a) >= simdRows {
+		mulSignedWide(&dst[0], &a[0], &b[0], len(a))
+		return
+	}
 	for i, x := range a {
 		hi, lo := mul128(x, b[i])
 		dst[i] = decimal.Int128{Hi: hi, Lo: uint64(lo)}

@@ -123,7 +123,7 @@ func TestCompareFloat(t *testing.T) {
 
 func TestArithmetic(t *testing.T) {
 	check(t, func(t *rapid.T, r *rand.Rand) {
-		n := 1 + r.IntN(40)
+		n := 1 + r.IntN(80)
 		a, b, c := ints(r, n), ints(r, n), edges(r)
 		right := make([]int64, n)
 		for i := range right {

@@ -1,6 +1,7 @@
 package kernel_test
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -10,6 +11,15 @@ import (
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
+
+// holds tests one value, which takes the scalar path.
+func holds(s *kernel.KeySet, x int64) bool {
+	return len(s.Select(nil, batch.NewConst(schema.IntValue(schema.TypeInt64, x), 1), nil)) == 1
+}
+
+func holdsBetween(s *kernel.KeySet, lo, hi int64) bool {
+	return s.HasBetween(schema.IntValue(schema.TypeInt64, lo), schema.IntValue(schema.TypeInt64, hi))
+}
 
 // TestKeySet checks that dense and sparse sets have no false negatives.
 func TestKeySet(t *testing.T) {
@@ -46,8 +56,11 @@ func TestKeySet(t *testing.T) {
 			for i, x := range probe {
 				asked := of == nil || i%3 == 0
 				_, found := slices.BinarySearch(got, int32(i))
-				if has[x] && asked != found || found && !asked || found != (asked && set.Has(x)) {
+				if has[x] && asked != found || found && !asked || found != (asked && holds(set, x)) {
 					t.Fatalf("%s: row %d with %d: selected %v, in the set %v", name, i, x, found, has[x])
+				}
+				if found && !has[x] && set.Exact() {
+					t.Fatalf("%s: an exact set selects %d", name, x)
 				}
 				if found && !has[x] {
 					wrong++
@@ -65,14 +78,14 @@ func TestKeySet(t *testing.T) {
 			for x := range has {
 				present = present || lo <= x && x <= hi
 			}
-			if present && !set.HasAny(lo, hi) {
+			if present && !holdsBetween(set, lo, hi) {
 				t.Fatalf("%s: missed a value from %d to %d", name, lo, hi)
 			}
 		}
 	}
 
-	if none := kernel.NewKeySet([]int64{1, 2}, []byte{0, 0}); !none.Empty() || none.Has(1) ||
-		none.HasAny(math.MinInt64, math.MaxInt64) {
+	if none := kernel.NewKeySet([]int64{1, 2}, []byte{0, 0}); !none.Empty() || holds(none, 1) ||
+		holdsBetween(none, math.MinInt64, math.MaxInt64) {
 		t.Error("a set of NULLs holds something")
 	}
 }
@@ -91,8 +104,42 @@ func TestKeySetSkipsRanges(t *testing.T) {
 		{59_999, 60_000, true},
 		{-5, 70_000, true},
 	} {
-		if got := set.HasAny(c.lo, c.hi); got != c.want {
+		if got := holdsBetween(set, c.lo, c.hi); got != c.want {
 			t.Errorf("from %d to %d: %v", c.lo, c.hi, got)
+		}
+	}
+}
+
+// A set of texts finds them in every encoding, and as the numbers of identifiers.
+func TestTextKeySet(t *testing.T) {
+	for _, format := range []string{"%d", "P%09d", "MRN-%04d-1", "anna.%d@clinic.example"} {
+		keys, probe := batch.NewBuilder(schema.TypeVarchar, 0), batch.NewBuilder(schema.TypeVarchar, 0)
+		keys.Null()
+		probe.Null()
+		var want []int32
+		for n := 1000; n < 5000; n++ {
+			if n%9 == 0 {
+				keys.Text(fmt.Sprintf(format, n))
+				want = append(want, int32(probe.Len()))
+			}
+			probe.Text(fmt.Sprintf(format, n))
+		}
+
+		set, v := kernel.NewTextKeySet(keys.Finish()), probe.Finish()
+		got := set.Select(nil, v, nil)
+		if len(got) > len(want)+v.Len/20 || slices.Contains(got, 0) ||
+			slices.ContainsFunc(want, func(r int32) bool { return !slices.Contains(got, r) }) {
+			t.Errorf("%s: %d rows pass for %d keys", format, len(got), len(want))
+		}
+		if n := batch.Numbers(v); n != nil &&
+			(!slices.Equal(set.Select(nil, n, nil), got) || !slices.Equal(set.Numbers(n.Digits).Select(nil, n, nil), want)) {
+			t.Errorf("%s: other rows pass as numbers", format)
+		}
+
+		text := func(n int) schema.Value { return schema.TextValue(fmt.Sprintf(format, n)) }
+		if set.HasBetween(text(1000), text(1007)) || !set.HasBetween(text(1000), text(1008)) ||
+			!set.HasBetween(text(4995), text(4999)) || set.HasBetween(text(4996), text(4999)) {
+			t.Errorf("%s: wrong bounds", format)
 		}
 	}
 }

@@ -15,31 +15,25 @@ func Subtract(dst, a, b []int32, n int) []int32 {
 		return dst
 	}
 
-	dst, out := grow(dst, n)
-	if lastRow(a, n) >= markedRows || 16*len(b) < n {
+	if last := lastRow(a, n); last >= markedRows || last > 16*n || 32*len(b) < n {
+		dst, out := grow(dst, n)
 		return dst[:len(dst)+subtractMerging(out, a, b, n)]
 	}
 
 	// Marking is branch-free, whereas each step of a merge depends on the previous one.
 	var marks [markedRows]byte
-	for _, r := range b {
-		marks[r] = 1
-	}
-
-	k := 0
 	if a == nil {
-		for i, m := range marks[:n] {
-			out[k] = int32(i)
-			k += int(m ^ 1)
-		}
-		return dst[:len(dst)+k]
+		Fill(marks[:n], 1)
 	}
+	setMarks(&marks, a, 1)
+	setMarks(&marks, b, 0)
+	return Compact(dst, FirstRows(lastRow(a, n)+1), marks[:])
+}
 
-	for _, r := range a {
-		out[k] = r
-		k += int(marks[r] ^ 1)
+func setMarks(marks *[markedRows]byte, rows []int32, mark byte) {
+	for _, r := range rows {
+		marks[r&(markedRows-1)] = mark
 	}
-	return dst[:len(dst)+k]
 }
 
 func lastRow(a []int32, n int) int {
@@ -86,29 +80,17 @@ func Union(dst, a, b []int32) []int32 {
 		return append(append(dst, a...), b...)
 	}
 
-	dst, out := grow(dst, len(a)+len(b))
 	lo, hi := min(a[0], b[0]), max(a[len(a)-1], b[len(b)-1])
-	if hi >= markedRows || int(hi-lo) > 16*(len(a)+len(b)) || 16*min(len(a), len(b)) < max(len(a), len(b)) {
+	if hi >= markedRows || int(hi-lo) > 32*(len(a)+len(b)) {
+		dst, out := grow(dst, len(a)+len(b))
 		unionMerging(out, a, b)
 		return dst[:len(dst)+len(a)+len(b)]
 	}
 
 	var marks [markedRows]byte
-	for _, r := range a {
-		marks[r] = 1
-	}
-
-	for _, r := range b {
-		marks[r] = 1
-	}
-
-	out = out[:len(out)+1] // the loop writes one slot ahead
-	k := 0
-	for i, m := range marks[lo : hi+1] {
-		out[k] = lo + int32(i)
-		k += int(m)
-	}
-	return dst[:len(dst)+k]
+	setMarks(&marks, a, 1)
+	setMarks(&marks, b, 1)
+	return Compact(dst, FirstRows(int(hi) + 1)[lo:], marks[lo:])
 }
 
 func unionMerging(out, a, b []int32) {

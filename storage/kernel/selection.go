@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -71,15 +72,26 @@ func Compact(dst, src []int32, valid []byte) []int32 {
 	return dst[:len(dst)+k]
 }
 
-// SelectNull appends the rows that are NULL.
-func SelectNull(dst []int32, valid []byte) []int32 {
-	dst, out := grow(dst, len(valid))
-	k := 0
-	for i, v := range valid {
-		out[k] = int32(i)
-		k += int(v ^ 1)
+// SelectNull appends the listed rows (nil means all) that are NULL.
+func SelectNull(dst []int32, valid []byte, rows []int32) []int32 {
+	dense := rows == nil
+	if dense {
+		rows = FirstRows(len(valid))
 	}
-	return dst[:len(dst)+k]
+
+	var nulls [512]byte
+	for tile := range slices.Chunk(rows, len(nulls)) {
+		if dense {
+			copy(nulls[:], valid[tile[0]:])
+		} else {
+			batch.Take(nulls[:], valid, tile)
+		}
+		for i := 0; i < len(nulls); i += 8 {
+			binary.LittleEndian.PutUint64(nulls[i:], binary.LittleEndian.Uint64(nulls[i:])^0x0101010101010101)
+		}
+		dst = Compact(dst, tile, nulls[:])
+	}
+	return dst
 }
 
 // SelectConst appends the rows where a[row] op c.

@@ -12,7 +12,7 @@ import (
 // are pruned by their bounds; the remaining rows are tested after the scan's own predicate and before output columns
 // are decoded. False positives are allowed, because the join checks again.
 type KeyFilter struct {
-	Column int // ordinal in Columns, of ClassInt64
+	Column int // ordinal in Columns, of ClassInt64 or ClassBytes
 	set    atomic.Pointer[kernel.KeySet]
 }
 
@@ -28,10 +28,21 @@ type joinFilter struct {
 
 	dict  *batch.Dictionary
 	table []byte // per entry of dict: 1 if it is in the set
+
+	format  batch.Digits
+	numbers *kernel.KeySet // of the texts in the set that have that format
 }
 
-// joinFilterTrialRows is the number of rows after which a filter is disabled if it drops less than one row in eight.
+// joinFilterTrialRows is the number of rows after which a filter is disabled if it drops too few.
 const joinFilterTrialRows = 1 << 16
+
+// pays reports whether the filter drops one row in eight, or one in two where it has to hash each text.
+func (k *joinFilter) pays(v *batch.Vector) bool {
+	if v.Type.Class() == schema.ClassBytes && v.Enc != batch.Numbered {
+		return k.out <= k.in/2
+	}
+	return k.out <= k.in/8*7
+}
 
 func (r *reader) applyJoinFilters(lo, hi int, sel []int32) ([]int32, error) {
 	for _, k := range r.joinFilters {
@@ -53,25 +64,31 @@ func (r *reader) applyJoinFilters(lo, hi int, sel []int32) ([]int32, error) {
 
 		k.in, k.out = k.in+in, k.out+len(sel)
 		wayJoinKeys.Hit()
-		k.disabled = k.in > joinFilterTrialRows && k.out > k.in/8*7
+		k.disabled = k.in > joinFilterTrialRows && !k.pays(r.cols[k.Column])
 		wayJoinKeysLeft.HitIf(k.disabled)
 	}
 	return sel, nil
 }
 
 func (k *joinFilter) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []int32 {
+	wayJoinTexts.HitIf(v.Type.Class() == schema.ClassBytes)
+	if v.Enc == batch.Numbered {
+		if k.numbers == nil {
+			k.format, k.numbers = *v.Digits, set.Numbers(v.Digits)
+		}
+		if k.format == *v.Digits {
+			set = k.numbers
+		}
+	}
 	if v.Enc != batch.Dict {
 		k.sel = set.Select(k.sel[:0], v, rows)
 		return k.sel
 	}
 	if k.dict != v.Dict {
-		k.dict, k.table = v.Dict, k.table[:0]
-		for _, x := range v.Dict.Values.I {
-			bit := byte(0)
-			if set.Has(x) {
-				bit = 1
-			}
-			k.table = append(k.table, bit)
+		k.dict, k.table = v.Dict, append(k.table[:0], make([]byte, v.Dict.Values.Len)...)
+		k.sel = set.Select(k.sel[:0], v.Dict.Values, nil)
+		for _, code := range k.sel {
+			k.table[code] = 1
 		}
 	}
 	k.sel = kernel.SelectCode(k.sel[:0], v.Codes[:v.Len], k.table, v.Valid, rows)
@@ -92,7 +109,7 @@ func (s *tableScan) keysMiss(bound func(ordinal int) (schema.Bound, bool)) bool 
 		if set.Empty() {
 			return true
 		}
-		if b, ok := bound(k.Column); ok && !b.Min.Null && !b.Max.Null && !set.HasAny(b.Min.I, b.Max.I) {
+		if b, ok := bound(k.Column); ok && !b.Min.Null && !b.Max.Null && !set.HasBetween(b.Min, b.Max) {
 			return true
 		}
 	}

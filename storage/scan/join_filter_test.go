@@ -4,8 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/schema"
 	"pgregory.net/rapid"
 )
 
@@ -14,30 +16,35 @@ func TestKeyFiltersKeepAllMatches(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := drawFixture(t)
 		filter := w.drawFilter(t)
-		column := slices.Index(scanColumns, rapid.SampledFrom([]uint32{2, 4, 5, 7}).Draw(t, "column"))
-		has := map[int64]bool{}
+		column := slices.Index(scanColumns, rapid.SampledFrom([]uint32{1, 2, 4, 5, 6, 7}).Draw(t, "column"))
+		has := map[schema.Value]bool{}
 		for _, r := range w.rows {
 			if !r[column].Null && rapid.IntRange(0, 3).Draw(t, "partner") == 0 {
-				has[r[column].I] = true
+				has[r[column]] = true
 			}
 		}
 
-		var values []int64
+		values := batch.NewBuilder(scanTable.Columns[column].Type, 0)
 		for v := range has {
-			values = append(values, v)
+			values.Value(v)
+		}
+		keys := values.Finish()
+		set := kernel.NewKeySet(keys.I, nil)
+		if keys.Type.Kind == schema.Varchar {
+			set = kernel.NewTextKeySet(keys)
 		}
 
 		all := w.expected(t, filter)
 		var want []string
 		for _, r := range w.rows {
-			if !r[column].Null && has[r[column].I] {
+			if !r[column].Null && has[r[column]] {
 				want = append(want, (&fixture{rows: []row{r}}).expected(t, filter)...)
 			}
 		}
 
 		for _, opt := range []scan.Options{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}} {
 			told, never := &scan.KeyFilter{Column: column}, &scan.KeyFilter{Column: column}
-			told.Set(kernel.NewKeySet(values, nil))
+			told.Set(set)
 			w.keys = []*scan.KeyFilter{never, told}
 			got := runScan(t, w, filter, opt, rapid.IntRange(1, 3).Draw(t, "readers"))
 			w.keys = nil

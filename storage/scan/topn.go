@@ -136,8 +136,8 @@ type topFilter struct {
 
 	dict    *batch.Dictionary
 	entries []uint64 // prefix per entry
-	table   []byte   // 1 for entries within limit
-	limit   uint64
+	table   []byte   // 1 for entries within the limit
+	marked  []int32  // those entries
 }
 
 // apply selects the rows of a window that are within the threshold and among the window's own best Rows. A nil rows
@@ -245,15 +245,20 @@ func (f *topFilter) selectWithin(v *batch.Vector, rows []int32, limit uint64) []
 
 func (f *topFilter) markEntries(d *batch.Dictionary, limit uint64) {
 	f.cachePrefixes(d)
-	if len(f.table) > 0 && f.limit == limit {
+	if len(f.table) == 0 {
+		f.table = append(f.table, make([]byte, len(f.entries))...)
+		f.marked = kernel.SelectConst(kernel.LE, f.marked[:0], f.entries, limit, nil)
+		for _, code := range f.marked {
+			f.table[code] = 1
+		}
 		return
 	}
-	f.table, f.limit = f.table[:0], limit
-	for _, p := range f.entries {
-		bit := byte(0)
-		if p <= limit {
-			bit = 1
+
+	// The limit only falls.
+	f.marked = slices.DeleteFunc(f.marked, func(code int32) bool {
+		if f.entries[code] > limit {
+			f.table[code] = 0
 		}
-		f.table = append(f.table, bit)
-	}
+		return f.table[code] == 0
+	})
 }

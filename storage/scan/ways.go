@@ -20,6 +20,7 @@ var (
 	wayReadAhead    = ways.Taken("scan: read-ahead")
 	wayDeadRows     = ways.Taken("scan: dead rows")
 	wayJoinKeys     = ways.Taken("scan: join keys")
+	wayJoinTexts    = ways.Taken("scan: join keys that are texts")
 	wayJoinKeysLeft = ways.LeftEarly("scan: join keys")
 	wayWidened      = ways.Taken("scan: widened column")
 	wayIdentifiers  = ways.Taken("scan: identifiers as numbers")

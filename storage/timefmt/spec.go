@@ -35,6 +35,9 @@ func HasSpec(format, specs string) bool {
 // HasTime reports whether a format shows hours or less.
 func HasTime(format string) bool { return HasSpec(format, timeSpecs) }
 
+// HasMinutes reports whether a format shows minutes or less.
+func HasMinutes(format string) bool { return HasSpec(format, "iSsfrT") }
+
 // PartialDate reports whether a format has fields of a date, but too few for STR_TO_DATE.
 func PartialDate(format string) bool {
 	has := func(specs string) bool { return HasSpec(format, specs) }

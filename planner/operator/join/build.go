@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -24,6 +25,10 @@ type collector struct {
 	hadNullKey bool
 	reserved   int64
 	frameBuf   spill.Buffer
+
+	dict  *batch.Dictionary // see firstRows
+	seen  []byte
+	first []int32
 
 	source *joinSpill // the spill being read back; nil for the original input
 	nested *joinSpill // set if that partition had to be repartitioned
@@ -116,6 +121,10 @@ func (b *collector) add(in *batch.Batch) error {
 	}
 
 	b.hadNullKey = b.hadNullKey || n < in.NumSelected()
+	if b.keepsFirstRows() {
+		rows = b.firstRows(b.keys.vecs[0], rows)
+		n = len(rows)
+	}
 	for i, c := range in.Cols {
 		if !b.stored[i] {
 			c = batch.NewConst(schema.NullValue(c.Type), in.Len)
@@ -134,8 +143,36 @@ func (b *collector) add(in *batch.Batch) error {
 	return b.reserveOrSpill()
 }
 
-// rowOverhead is the table's size per row, beyond the columns: hash, row list and slots.
-const rowOverhead = 40
+// keepsFirstRows reports whether repeated keys of the current batch are useless, and cheap to recognize.
+func (b *collector) keepsFirstRows() bool {
+	j := b.join
+	return !j.node.Kind.Pairs() && j.node.Cond == nil && !j.rt.Env.Debug.NoJoinCodes &&
+		len(b.keys.vecs) == 1 && b.keys.vecs[0].Enc == batch.Dict
+}
+
+// firstRows returns the listed rows (nil means all) whose dictionary entry has not occurred yet. None may be NULL.
+func (b *collector) firstRows(v *batch.Vector, rows []int32) []int32 {
+	wayJoinFirstCodes.Hit()
+	if b.dict != v.Dict {
+		b.dict, b.seen = v.Dict, append(b.seen[:0], make([]byte, v.Dict.Values.Len)...)
+	}
+	if rows == nil {
+		rows = kernel.FirstRows(v.Len)
+	}
+
+	first, n := sized32(b.first, len(rows)+1), 0
+	for _, r := range rows {
+		seen := &b.seen[v.Codes[r]]
+		first[n] = r
+		n += int(*seen ^ 1)
+		*seen = 1
+	}
+	b.first = first
+	return first[:n]
+}
+
+// rowOverhead is the table's size per row, beyond the columns: row lists, slots and a packed text.
+const rowOverhead = 48
 
 // reserveOrSpill reserves memory for the collected rows. Columns count twice, because the rows of all workers are
 // finally copied into one table.
@@ -249,7 +286,7 @@ func (j *hashJoin) index(t *hashTable, parts []*collector, keyAt []int) {
 			j.setColumn(t, at, t.keys[k])
 		}
 	}
-	t.buildIndex()
+	t.buildIndex(j.node.Cond != nil || j.marksGroups, j.node.Kind.Pairs())
 }
 
 func mergeColumn(parts []*collector, i int) *batch.Collector {

@@ -5,5 +5,7 @@
 // partitioned to disk and joined partition by partition (a Grace hash join). swappedJoin builds on the left side when
 // that is much smaller.
 //
+// A single integer key is looked up in an intIndex. Other keys are hashed, and short texts compared as two words.
+//
 // The build side is drained by one goroutine per worker. Probing runs on the callers' goroutines.
 package join

@@ -6,9 +6,10 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -23,21 +24,22 @@ type hashTable struct {
 	hadNullKey bool // a row with a NULL key was dropped
 	empty      bool // the build side has no rows in any partition
 
-	ints       *intIndex // for a single integer key; replaces slots
-	slots      []uint64  // the upper half of the hash, and group + 1 below it
-	groupStart []int32   // offsets into groupRows, plus a final sentinel
+	ints    *intIndex      // for a single integer key; replaces the next three
+	slots   []uint64       // the upper half of the hash, and group + 1 below it
+	leaders []int32        // the first row of each group
+	packed  [][]intern.Key // by key: its values, if all are short texts
+
+	unique     bool    // every group has one row: group g is row g
+	groupStart []int32 // offsets into groupRows, plus a final sentinel
 	groupRows  []int32
-	unique     bool // every group has one row: group g is row groupRows[g]
 }
 
-// buildIndex groups the rows by key.
-func (t *hashTable) buildIndex() {
+// buildIndex groups the rows by key. Listing the rows of each group is optional where a match is all that counts, and
+// for pairs if the keys are unique.
+func (t *hashTable) buildIndex(needsLists, needsPairs bool) {
 	groupOf := make([]int32, t.rows)
 	groups := t.assignGroups(groupOf)
-	t.unique = groups == t.rows
-	if t.unique {
-		t.groupRows = operator.AllRows(t.rows + 1)
-		t.groupStart, t.groupRows = t.groupRows, t.groupRows[:t.rows]
+	if t.unique = groups == t.rows; !needsLists && (t.unique || !needsPairs) {
 		return
 	}
 
@@ -75,31 +77,68 @@ func (t *hashTable) assignGroups(groupOf []int32) (groups int) {
 func (t *hashTable) indexHashes(groupOf []int32) (groups int) {
 	wayJoinHashes.Hit()
 	t.slots = make([]uint64, slotCount(t.rows))
-	all, mask := keyEvaluator{vecs: t.keys}, uint64(len(t.slots)-1)
-	hashes := all.hash(t.rows, nil)
-	var leader []int32 // the first row of each group
-	for r, h := range hashes {
-		if r%prefetchRows == 0 {
-			t.prefetch(hashes[r:min(r+prefetchRows, t.rows)])
-		}
-		if anyNull(t.keys, r) {
-			groupOf[r] = -1
-			continue
-		}
+	t.packed = make([][]intern.Key, len(t.keys))
+	for i, v := range t.keys {
+		t.packed[i] = packShortTexts(v)
+	}
 
-		for at := h; ; at++ {
-			s := &t.slots[at&mask]
-			if *s == 0 {
-				leader = append(leader, int32(r))
-				*s = h>>32<<32 | uint64(len(leader))
-			} else if (*s^h)>>32 != 0 || !equalRows(t.keys, r, t.keys, int(leader[int32(*s)-1])) {
-				continue
-			}
-			groupOf[r] = int32(*s) - 1
-			break
+	var k keyEvaluator
+	for lo := 0; lo < t.rows; lo += prefetchRows {
+		hi := min(lo+prefetchRows, t.rows)
+		k.vecs = k.vecs[:0]
+		for _, v := range t.keys {
+			k.vecs = append(k.vecs, v.Slice(lo, hi))
+		}
+		hashes := t.hash(&k, hi-lo, kernel.FirstRows(hi-lo))
+		t.prefetch(hashes)
+		for i, h := range hashes {
+			groupOf[lo+i] = t.insert(h, lo+i)
 		}
 	}
-	return len(leader)
+	return len(t.leaders)
+}
+
+// insert returns the group of a build row.
+func (t *hashTable) insert(h uint64, row int) int32 {
+	if anyNull(t.keys, row) {
+		return -1
+	}
+	for at := h; ; at++ {
+		s := &t.slots[at&uint64(len(t.slots)-1)]
+		if *s == 0 {
+			t.leaders = accum.Grow(t.leaders, len(t.leaders)+1)
+			t.leaders[len(t.leaders)-1] = int32(row)
+			*s = h>>32<<32 | uint64(len(t.leaders))
+		} else if (*s^h)>>32 != 0 || !t.sameKeys(row, int(t.leaders[int32(*s)-1])) {
+			continue
+		}
+		return int32(*s) - 1
+	}
+}
+
+func (t *hashTable) sameKeys(i, j int) bool {
+	for k, v := range t.keys {
+		if p := t.packed[k]; p != nil && p[i] != p[j] || p == nil && !equalAt(v, i, v, j) {
+			return false
+		}
+	}
+	return true
+}
+
+// hash returns the hashes of the listed rows among n, indexed by row. It leaves their packed texts in k.
+func (t *hashTable) hash(k *keyEvaluator, n int, rows []int32) []uint64 {
+	k.hashes, k.packed = accum.Resize(k.hashes, n), accum.Grow(k.packed, len(k.vecs))
+	if len(k.vecs) == 0 {
+		clear(k.hashes)
+	}
+	for i, v := range k.vecs {
+		if t.packed[i] == nil {
+			k.hasher.Hash(k.hashes, v, rows, i > 0)
+		} else {
+			k.hashPacked(i, rows)
+		}
+	}
+	return k.hashes
 }
 
 // slotCount sizes a table for n keys. Small ones are sparse, since in the cache collisions cost more than space.
@@ -134,43 +173,67 @@ func (t *hashTable) lookup(groups []int32, k *keyEvaluator, rows []int32) {
 	}
 
 	// Each step is a loop of its own, so that its cache misses overlap: slots, first rows, then each column.
-	hashes := k.hash(len(groups), rows)
-	k.found, k.leaders = k.found[:0], k.leaders[:0]
+	hashes := t.hash(k, len(groups), rows)
 	for part := range slices.Chunk(rows, prefetchRows) {
 		t.findHashes(groups, hashes, part)
 	}
-	for _, r := range rows {
-		if g := groups[r]; g >= 0 {
-			if !t.unique {
-				g = t.groupRows[t.groupStart[g]]
-			}
-			k.found, k.leaders = append(k.found, r), append(k.leaders, g)
-		}
+
+	found, n := accum.Resize(k.found, len(rows)), 0 // positions in rows
+	k.leaders = accum.Resize(k.leaders, len(rows))
+	for i, r := range rows {
+		found[n], k.leaders[n] = int32(i), groups[r]
+		n += int(^groups[r] >> 31 & 1)
 	}
-	for i, v := range k.vecs {
-		if !allEqual(v, k.found, t.keys[i].GatherInto(&k.candidates, k.leaders)) {
-			for _, r := range k.found {
-				groups[r] = t.find(hashes[r], k.vecs, int(r))
-			}
-			return
+	k.found, k.leaders = found[:n], k.leaders[:n]
+	if len(t.leaders) < t.rows {
+		batch.Take(k.leaders, t.leaders, k.leaders)
+	}
+
+	if !t.leadersMatch(k, rows) {
+		for _, i := range k.found {
+			groups[rows[i]] = t.find(hashes[rows[i]], k.vecs, int(rows[i]))
 		}
 	}
 }
 
-// findHashes sets groups[r] to the first group with the same upper half of the hash, or -1.
-func (t *hashTable) findHashes(groups []int32, hashes []uint64, rows []int32) {
-	var first [prefetchRows]uint64
-	slots, mask := t.slots, uint64(len(t.slots)-1)
-	for i, r := range rows {
-		first[i] = slots[hashes[r]&mask]
-	}
-	for i, r := range rows {
-		s, h := first[i], hashes[r]
-		for at := h + 1; s != 0 && (s^h)>>32 != 0; at++ {
-			s = slots[at&mask]
+// leadersMatch reports whether all rows that were found by their hashes have the keys of their groups.
+func (t *hashTable) leadersMatch(k *keyEvaluator, rows []int32) bool {
+	k.foundRows = accum.Resize(k.foundRows, len(k.found))
+	batch.Take(k.foundRows, rows, k.found)
+	for i, v := range k.vecs {
+		if t.packed[i] != nil && !equalPacked(k.packed[i], k.found, t.packed[i], k.leaders) ||
+			t.packed[i] == nil && !allEqual(v, k.foundRows, t.keys[i].GatherInto(&k.candidates, k.leaders)) {
+			return false
 		}
-		groups[r] = int32(s) - 1
 	}
+	return true
+}
+
+// findHashes sets groups[r] to the first group with the same upper half of the hash, or -1. All rows try their first
+// slot, the undecided ones their second, and so on, which needs no branch on what a slot holds.
+func (t *hashTable) findHashes(groups []int32, hashes []uint64, rows []int32) {
+	var loaded [prefetchRows]uint64
+	var undecided [prefetchRows]int32
+	slots, mask := t.slots, uint64(len(t.slots)-1)
+	for step := uint64(0); len(rows) > 0; step++ {
+		for i, r := range rows {
+			loaded[i%prefetchRows] = slots[(hashes[r]+step)&mask]
+		}
+		n := uint(0)
+		for i, r := range rows {
+			s := loaded[i%prefetchRows]
+			groups[r], undecided[n%prefetchRows] = int32(s)-1, r
+			n += bit(s != 0) & bit((s^hashes[r])>>32 != 0)
+		}
+		rows = undecided[:n]
+	}
+}
+
+func bit(b bool) uint {
+	if b {
+		return 1
+	}
+	return 0
 }
 
 // allEqual reports whether the listed rows of v equal the rows of a flat vector.
@@ -198,7 +261,7 @@ func (t *hashTable) find(h uint64, keys []*batch.Vector, row int) int32 {
 	for at := h; ; at++ {
 		s := t.slots[at&uint64(len(t.slots)-1)]
 		g := int32(s) - 1
-		if s == 0 || (s^h)>>32 == 0 && equalRows(keys, row, t.keys, int(t.groupRows[t.groupStart[g]])) {
+		if s == 0 || (s^h)>>32 == 0 && equalRows(keys, row, t.keys, int(t.leaders[g])) {
 			return g
 		}
 	}

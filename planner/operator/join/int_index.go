@@ -1,6 +1,7 @@
 package join
 
 import (
+	"math"
 	"runtime"
 	"slices"
 
@@ -28,21 +29,23 @@ const directSlots = 8
 // indexInts indexes a flat vector and sets the group of each row, -1 for NULL.
 func indexInts(v *batch.Vector, groupOf []int32) (k *intIndex, groups int) {
 	k = &intIndex{}
-	lo, hi, found := int64(0), int64(0), false
-	for i, x := range v.I[:len(groupOf)] {
-		if v.Valid != nil && v.Valid[i] == 0 {
-			continue
+	lo, hi := kernel.Bounds(v.I[:len(groupOf)])
+	if v.Valid != nil {
+		lo, hi = math.MaxInt64, math.MinInt64
+		for _, r := range kernel.SelectValid(nil, v.Valid, nil, len(groupOf)) {
+			lo, hi = min(lo, v.I[r]), max(hi, v.I[r])
 		}
-		if !found {
-			lo, hi, found = x, x, true
-		}
-		lo, hi = min(lo, x), max(hi, x)
+	}
+	if lo > hi {
+		lo, hi = 0, 0
 	}
 
 	k.min = lo
 	if span := uint64(hi) - uint64(lo); span < uint64(len(groupOf))*directSlots+1<<12 {
 		wayJoinArray.Hit()
-		k.direct = make([]int32, span+1)
+		if k.direct = make([]int32, span+1); v.Valid == nil {
+			return k, k.fillDirect(v.I[:len(groupOf)], groupOf)
+		}
 	} else {
 		wayJoinIntegers.Hit()
 		k.slots = make([]intSlot, slotCount(len(groupOf)))
@@ -68,6 +71,20 @@ func indexInts(v *batch.Vector, groupOf []int32) (k *intIndex, groups int) {
 	return k, int(next)
 }
 
+// fillDirect is the common case of indexInts: a narrow range without NULLs.
+func (k *intIndex) fillDirect(keys []int64, groupOf []int32) (groups int) {
+	direct, lo, next := k.direct, k.min, int32(0)
+	for i, x := range keys {
+		g := direct[x-lo]
+		if g == 0 {
+			next++
+			g, direct[x-lo] = next, next
+		}
+		groupOf[i] = g - 1
+	}
+	return int(next)
+}
+
 // prefetch is hashTable.prefetch for keys.
 func (k *intIndex) prefetch(keys []int64) {
 	sum := int32(0)
@@ -90,28 +107,31 @@ func (k *intIndex) slotFor(x int64) *int32 {
 	return &k.slots[at].group
 }
 
-// findHashed returns the group of x in the slots, or -1.
-func (k *intIndex) findHashed(x int64) int32 {
-	at := kernel.HashUint64(uint64(x)) & k.mask
-	for k.slots[at].group != 0 && k.slots[at].key != x {
-		at = (at + 1) & k.mask
+// findHashed is lookup in the slots, for up to prefetchRows rows. It advances like hashTable.findHashes.
+func (k *intIndex) findHashed(groups []int32, values []int64, rows []int32) {
+	var loaded [prefetchRows]intSlot
+	var undecided [prefetchRows]int32
+	slots, mask := k.slots, k.mask
+	for step := uint64(0); len(rows) > 0; step++ {
+		for i, r := range rows {
+			loaded[i%prefetchRows] = slots[(kernel.HashUint64(uint64(values[r]))+step)&mask]
+		}
+		n := uint(0)
+		for i, r := range rows {
+			s := &loaded[i%prefetchRows]
+			groups[r], undecided[n%prefetchRows] = s.group-1, r
+			n += bit(s.group != 0) & bit(s.key != values[r])
+		}
+		rows = undecided[:n]
 	}
-	return k.slots[at].group - 1
 }
 
 // lookup sets groups[r] for each listed row r. None may be NULL.
 func (k *intIndex) lookup(groups []int32, v *batch.Vector, rows []int32) {
 	values := v.Flatten().I
 	if k.direct == nil {
-		var keys [prefetchRows]int64
 		for part := range slices.Chunk(rows, prefetchRows) {
-			for i, r := range part {
-				keys[i] = values[r]
-			}
-			k.prefetch(keys[:len(part)])
-			for i, r := range part {
-				groups[r] = k.findHashed(keys[i])
-			}
+			k.findHashed(groups, values, part)
 		}
 		return
 	}

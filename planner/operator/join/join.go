@@ -26,6 +26,7 @@ type hashJoin struct {
 	filters       []KeyFilter // pushed into the scans of the probe side
 	retained      []bool      // build columns to store even though no output pair uses them
 	storeNullKeys bool        // store build rows with a NULL key too
+	marksGroups   bool        // a swapped semi or anti join: a match marks all rows of its group
 
 	once     sync.Once
 	err      error

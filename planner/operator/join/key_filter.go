@@ -1,9 +1,9 @@
 package join
 
 import (
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // KeyFilter is a runtime filter. Once the build side is in memory, it passes the values of one key to the scans of the
@@ -13,14 +13,22 @@ type KeyFilter struct {
 	Scans []*scan.KeyFilter
 }
 
+// maxFilterTexts bounds the texts of a filter, which one goroutine hashes while the others wait.
+const maxFilterTexts = 1 << 17
+
 // publishKeys passes the table's keys to the filtered scans.
 func (t *hashTable) publishKeys(filters []KeyFilter) {
 	for _, f := range filters {
 		v := t.keys[f.Key]
-		if v.Enc != batch.Flat {
+		var set *kernel.KeySet
+		switch {
+		case v.Type.Class() == schema.ClassInt64:
+			set = kernel.NewKeySet(v.I, v.Valid)
+		case v.Len <= maxFilterTexts:
+			set = kernel.NewTextKeySet(v)
+		default:
 			continue
 		}
-		set := kernel.NewKeySet(v.I, v.Valid)
 		for _, s := range f.Scans {
 			s.Set(set)
 		}

@@ -5,6 +5,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/intern"
 )
 
 // keyEvaluator computes and hashes the keys of one side. It is not safe for concurrent use.
@@ -15,8 +16,10 @@ type keyEvaluator struct {
 	hashes []uint64
 	sel    []int32
 
-	found, leaders []int32 // scratch of hashTable.lookup, as is candidates
-	candidates     batch.Vector
+	found, foundRows []int32 // scratch of hashTable.lookup, as is the rest
+	leaders, codes   []int32
+	packed           [][]intern.Key
+	candidates       batch.Vector
 }
 
 func newKeyEvaluator(r *operator.Runtime, list []expr.Expr, columns int) (keyEvaluator, error) {

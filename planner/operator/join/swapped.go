@@ -80,6 +80,7 @@ func (j *hashJoin) swappedPipe() (*operator.Pipe, error) {
 		copy(h.used, j.used[leftCols:])
 		h.used = append(h.used, j.used[:leftCols]...)
 	} else {
+		h.marksGroups = true
 		h.used = markColumns(append(h.used, make([]bool, leftCols)...), 0, reversed.Cond)
 	}
 

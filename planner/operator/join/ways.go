@@ -7,6 +7,8 @@ var (
 	wayJoinArray          = ways.Taken("join: integers in an array")
 	wayJoinIntegers       = ways.Taken("join: integers in a hash table")
 	wayJoinHashes         = ways.Taken("join: general keys")
+	wayJoinPacked         = ways.Taken("join: short texts as words")
+	wayJoinFirstCodes     = ways.Taken("join: one build row per dictionary entry")
 	wayJoinCodes          = ways.Taken("join: probe by dictionary codes")
 	wayJoinCodesLeft      = ways.LeftEarly("join: probe by dictionary codes")
 	wayJoinSwapped        = ways.Taken("join: sides swapped")

@@ -165,6 +165,7 @@ func settings(dir string) map[string]operator.Env {
 		"late logs":  {Parallelism: 3, Debug: operator.Debug{LogGroups: 150, KeyBits: 12, BatchRows: 100}},
 		"no spans":   {Parallelism: 2, Debug: operator.Debug{LogGroups: 1, NoTextSpans: true}},
 		"log spills": {Parallelism: 2, TempDir: dir, Debug: operator.Debug{LogGroups: 1, SpillAlways: true}},
+		"scattered":  {Parallelism: 2, Debug: operator.Debug{NoClusters: true}},
 		"no late":    {Parallelism: 2, Debug: operator.Debug{NoLateGroups: true}},
 		"no logs":    {Parallelism: 2, Debug: operator.Debug{NoRowLogs: true}},
 		"no waits":   {Parallelism: 2, Debug: operator.Debug{LogGroups: 1, NoLogWaits: true}},

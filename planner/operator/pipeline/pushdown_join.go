@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// pushKeyFilters attaches a runtime filter to the scans below one side of a join, for each key that is an integer
-// column. That side must not have been built yet.
+// pushKeyFilters attaches a runtime filter to the scans below one side of a join, for each key that is a column of
+// integers or texts. That side must not have been built yet.
 func (p *pushdown) pushKeyFilters(side fragment.Node, keys []expr.Expr) []join.KeyFilter {
 	if p.debug.NoKeyFilters {
 		return nil
@@ -18,9 +18,8 @@ func (p *pushdown) pushKeyFilters(side fragment.Node, keys []expr.Expr) []join.K
 	var out []join.KeyFilter
 	for i, k := range keys {
 		c, ok := k.(*expr.Column)
-		if !ok || c.Typ.Class() != schema.ClassInt64 || c.Typ.Kind == schema.Uint64 {
-			// unsigned values sort differently
-			continue
+		if !ok || c.Typ.Class() != schema.ClassInt64 && c.Typ.Kind != schema.Varchar || c.Typ.Kind == schema.Uint64 {
+			continue // unsigned values sort differently
 		}
 		f := join.KeyFilter{Key: i}
 		if p.pushKeyFilter(side, c.Index, &f); len(f.Scans) > 0 {
@@ -48,12 +47,12 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 		p.keyFilters[x] = append(p.keyFilters[x], k)
 		f.Scans = append(f.Scans, k)
 	case *fragment.Filter:
-		if expr.Infallible(narrowSumTypes(x.Input, x.Cond)) {
+		if expr.Infallible(withKnownInputs(x.Input, x.Cond)) {
 			p.pushKeyFilter(x.Input, column, f)
 		}
 	case *fragment.Project:
 		for _, e := range x.Exprs {
-			if !expr.Infallible(narrowSumTypes(x.Input, e)) {
+			if !expr.Infallible(withKnownInputs(x.Input, e)) {
 				return
 			}
 		}
@@ -100,6 +99,20 @@ func (p *pushdown) pushThroughJoin(x *fragment.HashJoin, column int, f *join.Key
 	if build >= 0 {
 		p.pushKeyFilter(x.Build, build, f)
 	}
+}
+
+// withKnownInputs rewrites e with what the node below tells about the size of its inputs, for expr.Infallible.
+func withKnownInputs(over fragment.Node, e expr.Expr) expr.Expr {
+	p, ok := over.(*fragment.Project)
+	if !ok {
+		return narrowSumTypes(over, e)
+	}
+	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
+		if c, ok := x.(*expr.Column); ok && c.Typ == schema.TypeBinary && c.Index >= 0 && c.Index < len(p.Exprs) {
+			return p.Exprs[c.Index] // the steps of a fraction
+		}
+		return x
+	})
 }
 
 // narrowSumTypes gives the sums that e reads the precision they can actually reach. A sum may be declared with 38

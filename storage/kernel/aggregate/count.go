@@ -28,7 +28,8 @@ func (c *count) Update(r *accum.Rows, args []*batch.Vector) error {
 	}
 
 	if r.Groups != nil {
-		for _, g := range r.Groups[:r.Len] {
+		groups := r.Groups[:r.Len]
+		for _, g := range groups[scatterOnes(c.n, groups):] {
 			c.n[g]++
 		}
 		return nil

@@ -162,32 +162,19 @@ func (s *intSum) addSmall(g int32, sum, n int64) {
 // scatterCodes is scatter over entries.
 func (s *intSum) scatterCodes(entries []int64, codes, groups []int32) {
 	waySumCodes.Hit()
-	cells := s.cells
 	groups = groups[:len(codes)]
-	for i, code := range codes {
-		v := entries[code]
-		c := &cells[groups[i]]
-		t := c.lo + v
-		if (t^c.lo)&(t^v) < 0 {
-			s.wrap(groups[i], v>>63|1)
-		}
-		c.lo = t
-		c.n++
+	for i := 0; i < len(codes); i++ {
+		i += scatterEntries(s.cells, entries, codes[i:], groups[i:])
+		s.addSmall(groups[i], entries[codes[i]], 1)
 	}
 }
 
 // scatter adds value by value, each to its own group.
 func (s *intSum) scatter(vals []int64, groups []int32) {
-	cells := s.cells
 	groups = groups[:len(vals)]
-	for i, v := range vals {
-		c := &cells[groups[i]]
-		t := c.lo + v
-		if (t^c.lo)&(t^v) < 0 {
-			s.wrap(groups[i], v>>63|1)
-		}
-		c.lo = t
-		c.n++
+	for i := 0; i < len(vals); i++ {
+		i += scatterValues(s.cells, vals[i:], groups[i:])
+		s.addSmall(groups[i], vals[i], 1)
 	}
 }
 
@@ -259,7 +246,18 @@ func (s *intSum) AppendState(out []*batch.Builder, groups []int32) {
 
 func (s *intSum) Result(out *batch.Builder, groups []int32) error {
 	for _, g := range groups {
-		if err := exactMean(out, s.spec, s.avg, s.total(g), true, s.cells[g].n); err != nil {
+		if err := exactMean(out, &s.spec, s.avg, s.total(g), true, s.cells[g].n); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// AppendSums appends the results of s, a SUM or AVG of 64-bit arguments, for some exact sums and their counts.
+func AppendSums(out *batch.Builder, s *Spec, sums []decimal.Int128, counts []int64) error {
+	avg := s.Name == "avg"
+	for i, sum := range sums {
+		if err := exactMean(out, s, avg, sum, true, counts[i]); err != nil {
 			return err
 		}
 	}
@@ -267,7 +265,7 @@ func (s *intSum) Result(out *batch.Builder, groups []int32) error {
 }
 
 // exactMean appends SUM or AVG of an exact sum; fits says whether the sum is within 128 bits.
-func exactMean(out *batch.Builder, s Spec, avg bool, sum decimal.Int128, fits bool, n int64) error {
+func exactMean(out *batch.Builder, s *Spec, avg bool, sum decimal.Int128, fits bool, n int64) error {
 	if n == 0 {
 		out.Null()
 		return nil

@@ -46,9 +46,10 @@ func (s *wideSum) Update(r *accum.Rows, args []*batch.Vector) error {
 	waySumWide.Hit()
 	f := s.in.Load(r, args[0])
 	if f.Groups != nil {
-		for i, v := range f.Values {
-			g := f.Groups[i]
-			addWide((*[3]uint64)(s.sum.w[3*int(g):]), v)
+		groups := f.Groups[:len(f.Values)]
+		for i := scatterWide(s.sum.w[:3*len(s.n)], s.n, f.Values, groups); i < len(groups); i++ {
+			g := groups[i]
+			addWide((*[3]uint64)(s.sum.w[3*int(g):]), f.Values[i])
 			s.n[g]++
 		}
 		return nil
@@ -56,15 +57,23 @@ func (s *wideSum) Update(r *accum.Rows, args []*batch.Vector) error {
 
 	from := int32(0)
 	for _, run := range f.Runs {
-		var sum [3]uint64
-		for _, v := range f.Values[from:run.End] {
-			addWide(&sum, v)
-		}
+		sum := sumWide(f.Values[from:run.End])
 		s.sum.addWords(run.Group, sum[:])
 		s.n[run.Group] += int64(run.End - from)
 		from = run.End
 	}
 	return nil
+}
+
+// sumWide keeps its words in registers, which an array would prevent.
+func sumWide(values []decimal.Int128) [3]uint64 {
+	var lo, mid, hi, carry uint64
+	for _, v := range values {
+		lo, carry = bits.Add64(lo, v.Lo, 0)
+		mid, carry = bits.Add64(mid, uint64(v.Hi), carry)
+		hi, _ = bits.Add64(hi, uint64(v.Hi>>63), carry)
+	}
+	return [3]uint64{lo, mid, hi}
 }
 
 // addWide adds a sign-extended 128-bit integer.
@@ -105,7 +114,7 @@ func (s *wideSum) AppendState(out []*batch.Builder, groups []int32) {
 func (s *wideSum) Result(out *batch.Builder, groups []int32) error {
 	for _, g := range groups {
 		if sum, fits := s.sum.int128(g); fits {
-			if err := exactMean(out, s.spec, s.avg, sum, true, s.n[g]); err != nil {
+			if err := exactMean(out, &s.spec, s.avg, sum, true, s.n[g]); err != nil {
 				return err
 			}
 			continue
@@ -118,7 +127,7 @@ func (s *wideSum) Result(out *batch.Builder, groups []int32) error {
 		}
 
 		sum, fits := decimal.FromBig(total)
-		if err := exactMean(out, s.spec, false, sum, fits, s.n[g]); err != nil {
+		if err := exactMean(out, &s.spec, false, sum, fits, s.n[g]); err != nil {
 			return err
 		}
 	}

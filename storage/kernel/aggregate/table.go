@@ -3,6 +3,7 @@ package aggregate
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
@@ -22,8 +23,18 @@ type Definition struct {
 	state            func(Spec) (accum.State, []schema.Type)
 }
 
-// definitions returns the aggregate table, sorted by name.
+// definitions returns the aggregate table, sorted by name. It is built on first use, since its functions refer to it.
 func definitions() []Definition {
+	table.once.Do(func() { table.list = listDefinitions() })
+	return table.list
+}
+
+var table struct {
+	once sync.Once
+	list []Definition
+}
+
+func listDefinitions() []Definition {
 	return []Definition{
 		{
 			Name: "any_value", Aliases: []string{"arbitrary"},
@@ -225,7 +236,7 @@ func definitions() []Definition {
 }
 
 // Functions returns the aggregate table, sorted by name.
-func Functions() []Definition { return definitions() }
+func Functions() []Definition { return slices.Clone(definitions()) }
 
 // Lookup finds an aggregate by name or alias, in any case.
 func Lookup(name string) (Definition, bool) {

@@ -1,6 +1,9 @@
 package intern
 
-import "bytes"
+import (
+	"bytes"
+	"unsafe"
+)
 
 // Tuples assigns consecutive IDs to keys of several words. The first word holds the key's hash in its upper half and
 // flags in its lower half. Numbers and texts (a Span) follow.
@@ -60,31 +63,19 @@ func (t *Tuples) Intern(ids []uint32, rows []uint64, stride int, texts *Arena) {
 
 	slots, width, known := t.slots, t.width, t.n
 	keys, mask := t.keys[:cap(t.keys)], uint32(len(slots)-1)
-	for i := range ids {
+	for i := t.internPlain(ids, rows, stride, 0); i < len(ids); i = t.internPlain(ids, rows, stride, i+1) {
 		row := rows[i*stride:][:width]
 		h := uint32(row[0] >> 32)
 		for at := h; ; at++ {
 			s := slots[at&mask]
 			if s == 0 {
-				key := keys[t.n*width:][:len(row)]
-				for w := range row { //nolint:staticcheck // faster than the call of memmove that copy makes
-					key[w] = row[w]
-				}
+				copy(keys[t.n*width:], row)
 				ids[i] = uint32(t.n)
 				t.n++
 				slots[at&mask] = h&^mask | uint32(t.n)
 				break
 			}
-			if s^h > mask {
-				continue
-			}
-
-			key := keys[int(s&mask-1)*width:][:len(row)]
-			diff := (key[0] ^ row[0]) & t.headMask
-			for w := 1; w < len(row); w++ {
-				diff |= key[w] ^ row[w]
-			}
-			if diff == 0 || t.equalTexts(key, row, texts) {
+			if s^h <= mask && t.equalTexts(keys[int(s&mask-1)*width:][:width], row, texts) {
 				ids[i] = s&mask - 1
 				break
 			}
@@ -96,6 +87,47 @@ func (t *Tuples) Intern(ids []uint32, rows []uint64, stride int, texts *Arena) {
 		t.copyTexts(t.keys[known*width:], texts)
 	}
 }
+
+// internPlain interns rows from the given one, up to the first that has the hash of a key but not its words, as long
+// texts do. It returns that row. Intern has checked all lengths, and checking them per row would take half the time.
+func (t *Tuples) internPlain(ids []uint32, rows []uint64, stride, from int) int {
+	slots, size := t.slots, 8*t.width
+	first, keys := unsafe.Pointer(unsafe.SliceData(rows)), unsafe.Pointer(unsafe.SliceData(t.keys))
+	for i := from; i < len(ids); i++ {
+		row := unsafe.Add(first, 8*i*stride)
+		h, mask := uint32(*wordAt(row, 0)>>32), uint32(len(slots)-1)
+		at := h & mask
+		s := slots[at]
+		for s != 0 && s^h > mask {
+			at = (at + 1) & mask
+			s = slots[at]
+		}
+
+		if s == 0 {
+			key := unsafe.Add(keys, t.n*size)
+			for w := 0; w < size; w += 8 {
+				*wordAt(key, w) = *wordAt(row, w)
+			}
+			ids[i] = uint32(t.n)
+			t.n++
+			slots[at] = h&^mask | uint32(t.n)
+			continue
+		}
+
+		ids[i] = s&mask - 1
+		key := unsafe.Add(keys, int(s&mask-1)*size)
+		diff := (*wordAt(key, 0) ^ *wordAt(row, 0)) & t.headMask
+		for w := 8; w < size; w += 8 {
+			diff |= *wordAt(key, w) ^ *wordAt(row, w)
+		}
+		if diff != 0 {
+			return i
+		}
+	}
+	return len(ids)
+}
+
+func wordAt(p unsafe.Pointer, offset int) *uint64 { return (*uint64)(unsafe.Add(p, offset)) }
 
 // prefetch loads the rows and their first slots in a loop without branches, so that the cache misses overlap.
 func (t *Tuples) prefetch(rows []uint64, stride int) {

@@ -45,7 +45,7 @@ func evalDistinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*bat
 
 	plain := *s.Aggregate
 	plain.Distinct = false
-	return finishSums(plain, n, stop, func(lo int, sum []decimal.Int128, num []int64) {
+	return finishSums(&plain, n, stop, func(lo int, sum []decimal.Int128, num []int64) {
 		for i := range sum {
 			slideTo(lo + i)
 			sum[i], num[i] = m.sum, m.distinct

@@ -1,6 +1,9 @@
 package window
 
-import "github.com/assaydb/assay/storage/batch"
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // evalLagLead computes LAG and LEAD.
 func evalLagLead(s *Spec, args []*batch.Vector, b *Block) *batch.Vector {
@@ -78,16 +81,24 @@ func gatherOr(v *batch.Vector, from []int32, fallback *batch.Vector) *batch.Vect
 	if fallback == nil {
 		return gatherOrNull(v, from)
 	}
+	if v.Type.Class() == schema.ClassBytes { // two columns of text may be too long for one vector
+		out := batch.NewBuilder(v.Type, len(from))
+		for i, k := range from {
+			if k < 0 {
+				out.Row(fallback, i)
+			} else {
+				out.Row(v, int(k))
+			}
+		}
+		return out.Finish()
+	}
 
-	out := batch.NewBuilder(v.Type, len(from))
 	for i, k := range from {
 		if k < 0 {
-			out.Row(fallback, i)
-			continue
+			from[i] = int32(v.Len + i)
 		}
-		out.Row(v, int(k))
 	}
-	return out.Finish()
+	return batch.Concat(v.Type, []batch.Range{{Vector: v, Hi: v.Len}, {Vector: fallback, Hi: len(from)}}).Gather(from)
 }
 
 func gatherOrNull(v *batch.Vector, from []int32) *batch.Vector {

@@ -7,7 +7,6 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
-	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -48,7 +47,7 @@ func evalCount(s *Spec, args []*batch.Vector, f frames) *batch.Vector {
 }
 
 // resultBatchRows is the number of results computed at once.
-const resultBatchRows = 4096
+const resultBatchRows = 1024
 
 // int128At widens a 64-bit integer or unscaled decimal.
 func int128At(v *batch.Vector, i int) decimal.Int128 {
@@ -71,7 +70,7 @@ func evalSum(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.Ve
 		}
 	}
 
-	return finishSums(*s.Aggregate, n, stop, func(lo int, sum []decimal.Int128, num []int64) {
+	return finishSums(s.Aggregate, n, stop, func(lo int, sum []decimal.Int128, num []int64) {
 		for _, p := range f {
 			for i := range sum {
 				from, to := p.lo[lo+i], p.hi[lo+i]
@@ -140,50 +139,24 @@ func fixedPrefixSums(v *batch.Vector) (sums []decimal.Int128, exp int) {
 	return sums, lo - 1075
 }
 
-// finishSums computes n results by way of partial states, so that rounding and overflow match the plain aggregate. fill
-// supplies the sums and counts, starting at row lo.
+// finishSums computes n results, rounded and checked like those of the plain aggregate. fill adds up the sums and
+// counts, starting at row lo.
 func finishSums(
-	a aggregate.Spec, n int, stop func() error, fill func(lo int, sum []decimal.Int128, num []int64),
+	a *aggregate.Spec, n int, stop func() error, fill func(lo int, sum []decimal.Int128, num []int64),
 ) (*batch.Vector, error) {
-	types, err := aggregate.StateTypes(a)
-	if err != nil {
-		return nil, err
-	}
-
 	out := batch.NewBuilder(a.Result, n)
+	sums, counts := make([]decimal.Int128, min(n, resultBatchRows)), make([]int64, min(n, resultBatchRows))
 	for lo := 0; lo < n; lo += resultBatchRows {
 		if err := stop(); err != nil {
 			return nil, err
 		}
 		rows := min(n-lo, resultBatchRows)
-		sum := &batch.Vector{Type: types[0], Len: rows, W: make([]decimal.Int128, rows)}
-		num := &batch.Vector{Type: types[1], Len: rows, I: make([]int64, rows)}
-		fill(lo, sum.W, num.I)
-		if err := appendResults(a, []*batch.Vector{sum, num}, rows, out); err != nil {
+		clear(sums)
+		clear(counts)
+		fill(lo, sums[:rows], counts[:rows])
+		if err := aggregate.AppendSums(out, a, sums[:rows], counts); err != nil {
 			return nil, err
 		}
 	}
 	return out.Finish(), nil
-}
-
-// appendResults appends the results of n partial states.
-func appendResults(a aggregate.Spec, state []*batch.Vector, n int, out *batch.Builder) error {
-	st, err := aggregate.New(a)
-	if err != nil {
-		return err
-	}
-	st.Grow(n)
-	groups := groupIDs(n)
-	if err := st.Merge(&accum.Rows{Len: n, Groups: groups}, state); err != nil {
-		return err
-	}
-	return st.Result(out, groups)
-}
-
-func groupIDs(n int) []int32 {
-	out := make([]int32, n)
-	for i := range out {
-		out[i] = int32(i)
-	}
-	return out
 }

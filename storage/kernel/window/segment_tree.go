@@ -105,7 +105,7 @@ func (w *stateEvaluator) buildLevels(lo, hi int) (out [][]*batch.Vector, err err
 			cols = append(cols, batch.NewBuilder(t, n))
 		}
 
-		st.AppendState(cols, groupIDs(n))
+		st.AppendState(cols, accum.GroupIDs(n))
 		var level []*batch.Vector
 		for _, c := range cols {
 			level = append(level, c.Finish())
@@ -209,7 +209,7 @@ func (w *stateEvaluator) flush(p *frameBatch) error {
 		n.indexes, n.runs = n.indexes[:0], n.runs[:0]
 	}
 
-	err = st.Result(w.out, groupIDs(p.frames))
+	err = st.Result(w.out, accum.GroupIDs(p.frames))
 	p.frames, p.rows = 0, 0
 	return err
 }

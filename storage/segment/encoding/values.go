@@ -1,7 +1,6 @@
 package encoding
 
 import (
-	"encoding/binary"
 	"fmt"
 	"unicode/utf8"
 
@@ -105,7 +104,7 @@ func (p *Values) CheckText(from, n int) error {
 	if err := p.CheckTextLimit(); err != nil {
 		return err
 	}
-	if isASCII(p.Data[from:]) {
+	if batch.IsASCII(p.Data[from:]) {
 		return nil
 	}
 
@@ -116,16 +115,4 @@ func (p *Values) CheckText(from, n int) error {
 		}
 	}
 	return nil
-}
-
-func isASCII(b []byte) bool {
-	high := uint64(0)
-	for len(b) >= 8 {
-		high |= binary.LittleEndian.Uint64(b)
-		b = b[8:]
-	}
-	for _, c := range b {
-		high |= uint64(c)
-	}
-	return high&0x8080_8080_8080_8080 == 0
 }

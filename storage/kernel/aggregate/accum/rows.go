@@ -9,7 +9,7 @@ import "github.com/assaydb/assay/storage/batch"
 // 2}] mean the same.
 type Rows struct {
 	Len    int     // number of input rows; len(Sel) if that is set
-	Sel    []int32 // ascending
+	Sel    []int32 // ascending, unless no argument is run-length encoded
 	Groups []int32
 	Runs   []Run
 }

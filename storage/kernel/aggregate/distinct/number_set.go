@@ -1,9 +1,9 @@
 package distinct
 
 import (
-	"math/bits"
+	"math"
 
-	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/intern"
 )
 
@@ -11,16 +11,12 @@ import (
 // million consecutive patients take 375 KB. A number is in its page if that exists, and in sparse otherwise. Pages are
 // never removed, and creating any must be followed by redistribute.
 type numberSet struct {
-	pages  []*numberPage
+	pages  pageTable
 	credit int // sparse is searched for dense ranges when this falls to -surveyNumbers
 	sparse hashSet[uint32]
 }
 
-type numberPage [pageBytes / 8]uint64
-
 const (
-	pageBits      = 16
-	pageBytes     = 1 << pageBits / 8
 	pageNumbers   = 512 // a range with this many numbers gets a page
 	surveyNumbers = 2048
 )
@@ -35,7 +31,7 @@ func (s *numberSet) add(sp *setSpace[uint32], numbers []uint32) {
 // addDistinct is add for numbers without duplicates. An empty set keeps a short list of them as it is.
 func (s *numberSet) addDistinct(sp *setSpace[uint32], numbers []uint32) {
 	b := &s.sparse.small[0]
-	if s.pages != nil || s.sparse.large != nil || b.words() > 0 || len(numbers) >= splitWords {
+	if !s.pages.empty() || s.sparse.large != nil || b.words() > 0 || len(numbers) >= splitWords {
 		s.add(sp, numbers)
 		return
 	}
@@ -47,7 +43,7 @@ func (s *numberSet) addDistinct(sp *setSpace[uint32], numbers []uint32) {
 
 // tryAppend is the inlined fast path of add, for a set that is a single list with spare capacity.
 func (s *numberSet) tryAppend(x uint32) bool {
-	if s.pages != nil || !s.sparse.tryAppend(x) {
+	if !s.pages.empty() || !s.sparse.tryAppend(x) {
 		return false
 	}
 	s.credit--
@@ -55,28 +51,16 @@ func (s *numberSet) tryAppend(x uint32) bool {
 }
 
 func (s *numberSet) insert(sp *setSpace[uint32], numbers []uint32) {
-	if s.pages == nil && s.sparse.tryAppendAll(sp, numbers) {
+	if s.pages.empty() && s.sparse.tryAppendAll(sp, numbers) {
 		s.credit -= len(numbers)
 		return
 	}
-	for i := 0; i < len(numbers); i++ {
-		if i += setBits(s.pages, numbers[i:]); i < len(numbers) {
-			s.sparse.extend(sp, intern.HashNumber(uint64(numbers[i])), 1)[0] = numbers[i]
+	for _, x := range numbers {
+		if !s.pages.setBit(x) {
+			s.sparse.extend(sp, intern.HashNumber(uint64(x)), 1)[0] = x
 			s.credit--
 		}
 	}
-}
-
-// setBits stops at the first number without a page and returns its index.
-func setBits(pages []*numberPage, numbers []uint32) int {
-	for i, x := range numbers {
-		at := int(x >> pageBits)
-		if at >= len(pages) || pages[at] == nil {
-			return i
-		}
-		pages[at][uint16(x)/64] |= 1 << (x % 64)
-	}
-	return len(numbers)
 }
 
 // pageDenseRanges creates the pages that sparse has enough numbers for.
@@ -84,17 +68,20 @@ func (s *numberSet) pageDenseRanges(sp *setSpace[uint32]) {
 	tmp := sp.format.borrow()
 	defer sp.format.pool.Put(tmp)
 
-	counts := tmp.slots[:0]
-	total := 0
-	created := false
+	lo, hi := int64(math.MaxUint32), int64(0)
+	for numbers := range sp.contents(s.sparse.buckets()) {
+		least, most := kernel.Bounds(numbers)
+		lo, hi = min(lo, least), max(hi, most)
+	}
+	first := int(lo >> pageBits)
+	counts := append(tmp.slots[:0], make([]uint32, max(int(hi>>pageBits)+1-first, 0))...)
+
+	total, created := 0, false
 	for numbers := range sp.contents(s.sparse.buckets()) {
 		total += len(numbers)
 		for _, x := range numbers {
 			at := int(x >> pageBits)
-			if at >= len(counts) {
-				counts = append(counts, make([]uint32, at+1-len(counts))...)
-			}
-			if counts[at]++; counts[at] == pageNumbers {
+			if counts[at-first]++; counts[at-first] == pageNumbers {
 				s.setPage(sp, at, new(numberPage))
 				created = true
 			}
@@ -108,10 +95,7 @@ func (s *numberSet) pageDenseRanges(sp *setSpace[uint32]) {
 }
 
 func (s *numberSet) setPage(sp *setSpace[uint32], at int, page *numberPage) {
-	before := cap(s.pages)
-	s.pages = accum.Grow(s.pages, at+1)
-	s.pages[at] = page
-	sp.heapBytes.Add(int64(pageBytes + 8*(cap(s.pages)-before)))
+	sp.heapBytes.Add(int64(s.pages.set(at, page)))
 }
 
 // redistribute inserts the sparse numbers again, which moves those of new pages there.
@@ -126,31 +110,29 @@ func (s *numberSet) redistribute(sp *setSpace[uint32]) {
 
 // absorb adds another set and takes over its memory.
 func (s *numberSet) absorb(sp *setSpace[uint32], o *numberSet) {
-	if s.pages == nil && o.pages == nil {
+	if s.pages.empty() && o.pages.empty() {
 		s.sparse.absorb(sp, &o.sparse)
 		return
 	}
-	wayBitmapBitmap.HitIf(s.pages != nil && o.pages != nil)
-	wayBitmapSparse.HitIf(s.pages == nil || o.pages == nil)
-	s.absorbPages(sp, o.pages)
+	wayBitmapBitmap.HitIf(!s.pages.empty() && !o.pages.empty())
+	wayBitmapSparse.HitIf(s.pages.empty() || o.pages.empty())
+	s.absorbPages(sp, &o.pages)
 	for numbers := range sp.contents(o.sparse.buckets()) {
 		s.add(sp, numbers)
 	}
 }
 
-func (s *numberSet) absorbPages(sp *setSpace[uint32], pages []*numberPage) {
+func (s *numberSet) absorbPages(sp *setSpace[uint32], pages *pageTable) {
 	created := false
-	for at, page := range pages {
-		switch {
-		case page == nil:
-		case at >= len(s.pages) || s.pages[at] == nil:
+	for at, page := range pages.all() {
+		into := s.pages.get(at)
+		if into == nil {
 			s.setPage(sp, at, page)
 			created = true
-		default:
-			into := s.pages[at]
-			for i, w := range page {
-				into[i] |= w
-			}
+			continue
+		}
+		for i, w := range page {
+			into[i] |= w
 		}
 	}
 
@@ -161,16 +143,7 @@ func (s *numberSet) absorbPages(sp *setSpace[uint32], pages []*numberPage) {
 
 // compact removes all duplicates and returns how many numbers there are.
 func (s *numberSet) compact(sp *setSpace[uint32]) int {
-	n := s.sparse.compact(sp)
-	for _, page := range s.pages {
-		if page == nil {
-			continue
-		}
-		for _, w := range page {
-			n += bits.OnesCount64(w)
-		}
-	}
-	return n
+	return s.sparse.compact(sp) + s.pages.count()
 }
 
 // each calls f for every number, with any duplicates.
@@ -180,18 +153,5 @@ func (s *numberSet) each(sp *setSpace[uint32], f func(x uint32)) {
 			f(x)
 		}
 	}
-	eachBit(s.pages, f)
-}
-
-func eachBit(pages []*numberPage, f func(x uint32)) {
-	for at, page := range pages {
-		if page == nil {
-			continue
-		}
-		for i, w := range page {
-			for ; w != 0; w &= w - 1 {
-				f(uint32(at<<pageBits + 64*i + bits.TrailingZeros64(w)))
-			}
-		}
-	}
+	s.pages.each(f)
 }

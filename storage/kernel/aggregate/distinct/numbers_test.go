@@ -235,3 +235,32 @@ func TestCountDistinctOfManyGroupsOfNumbers(t *testing.T) {
 	}
 	k.check(t)
 }
+
+// Bitmaps take memory for the range of a group's numbers, wherever it starts and whichever way it grows.
+func TestHighNumbersStaySmall(t *testing.T) {
+	const groups, perGroup = 20, 200_000
+	spec, err := aggregate.Resolve("count", []schema.Type{schema.TypeInt64}, true, nil, nil)
+	succeed(t, err)
+	st := newState(t, spec, groups)
+	for g := range int32(groups) {
+		v := &batch.Vector{Type: schema.TypeInt64, Len: 1000, I: make([]int64, 1000)}
+		for done := 0; done < perGroup; done += v.Len {
+			for i := range v.I {
+				v.I[i] = 4_000_000_000 + int64(done+i)*int64(1-g%2*2)
+			}
+			rows := &accum.Rows{Len: v.Len, Runs: []accum.Run{{End: int32(v.Len), Group: g}}}
+			succeed(t, st.Update(rows, []*batch.Vector{v}))
+		}
+	}
+
+	if got := st.Bytes(); got > groups*100_000 {
+		t.Errorf("%d bytes for %d groups of 25 KB", got, groups)
+	}
+	out := batch.NewBuilder(spec.Result, groups)
+	succeed(t, st.Result(out, accum.GroupIDs(groups)))
+	for g, n := range out.Finish().I {
+		if n != perGroup {
+			t.Errorf("group %d has %d numbers", g, n)
+		}
+	}
+}

@@ -107,19 +107,15 @@ func (d *setState) appendNumberSet(buf []byte, s *numberSet) []byte {
 		digits:  uint8(d.numbering.form.Width),
 		numbers: uint32(s.sparse.compact(&d.numberSpace)),
 	}
-	for _, page := range s.pages {
-		if page != nil {
-			h.pages++
-		}
+	for range s.pages.all() {
+		h.pages++
 	}
 	w := wire.NewWriter(buf)
 	h.wire(w)
 
 	buf = w.Output()
-	for at, page := range s.pages {
-		if page != nil {
-			buf = append(binary.LittleEndian.AppendUint32(buf, uint32(at)), accum.AsBytes(page[:])...)
-		}
+	for at, page := range s.pages.all() {
+		buf = append(binary.LittleEndian.AppendUint32(buf, uint32(at)), accum.AsBytes(page[:])...)
 	}
 	for numbers := range d.numberSpace.contents(s.sparse.buckets()) {
 		buf = append(buf, accum.AsBytes(numbers)...)
@@ -195,7 +191,7 @@ func (d *setState) mergeNumberSet(g int32, b []byte) (rest []byte, ok bool) {
 	case !ok || !d.words && !sender.form.CanFormat(largest):
 		return nil, false
 	case d.fixNumbering(sender):
-		d.numbersOf(g).absorbPages(&d.numberSpace, pages)
+		d.numbersOf(g).absorbPages(&d.numberSpace, &pages)
 		d.numbersOf(g).addDistinct(&d.numberSpace, numbers)
 	default:
 		wayWireOther.Hit()
@@ -203,7 +199,7 @@ func (d *setState) mergeNumberSet(g int32, b []byte) (rest []byte, ok bool) {
 			d.value = sender.appendValue(d.value[:0], x)
 			d.add(g, d.value)
 		}
-		eachBit(pages, add)
+		pages.each(add)
 		for _, x := range numbers {
 			add(x)
 		}
@@ -212,17 +208,17 @@ func (d *setState) mergeNumberSet(g int32, b []byte) (rest []byte, ok bool) {
 }
 
 // readPages decodes pages in ascending order, and finds their largest number.
-func readPages(b []byte) (pages []*numberPage, largest uint32, ok bool) {
+func readPages(b []byte) (pages pageTable, largest uint32, ok bool) {
 	for ; len(b) > 0; b = b[4+pageBytes:] {
 		at := int(binary.LittleEndian.Uint32(b))
-		if at < len(pages) || at >= 1<<(32-pageBits) {
-			return nil, 0, false
+		if at < pages.first+len(pages.list) || at >= 1<<(32-pageBits) {
+			return pages, 0, false
 		}
 
-		pages = accum.Grow(pages, at+1)
-		pages[at] = new(numberPage)
-		copy(accum.AsBytes(pages[at][:]), b[4:])
-		for i, w := range slices.Backward(pages[at][:]) {
+		page := new(numberPage)
+		pages.set(at, page)
+		copy(accum.AsBytes(page[:]), b[4:])
+		for i, w := range slices.Backward(page[:]) {
 			if w != 0 {
 				largest = uint32(at<<pageBits + 64*i + bits.Len64(w) - 1)
 				break

@@ -86,7 +86,7 @@ func (d *setState) addNumbers(f accum.Dense[uint32]) {
 	}
 
 	for i, x := range f.Values {
-		if s := &d.numbers[f.Groups[i]]; !s.tryAppend(x) && setBits(s.pages, f.Values[i:i+1]) == 0 {
+		if s := &d.numbers[f.Groups[i]]; !s.pages.setBit(x) && !s.tryAppend(x) {
 			s.add(&d.numberSpace, f.Values[i:i+1])
 		}
 	}
@@ -113,6 +113,10 @@ func (d *setState) addTexts(r *accum.Rows, v *batch.Vector) {
 		v = v.Flatten()
 	}
 
+	if !d.fixed {
+		d.guessNumbering(r, v)
+	}
+
 	run := 0
 	for k := range r.Len {
 		g, row := r.Group(k, &run), r.Row(k)
@@ -123,6 +127,27 @@ func (d *setState) addTexts(r *accum.Rows, v *batch.Vector) {
 		default:
 			d.add(g, v.Bytes(row))
 		}
+	}
+}
+
+// guessNumbering fixes the numbering to the form that most of a sample has, if any. Forms that only some texts share,
+// such as "MRN-0012-" with four digits, would differ between workers and make them merge value by value.
+func (d *setState) guessNumbering(r *accum.Rows, v *batch.Vector) {
+	const sampleRows = 64
+	votes, voters := map[numbering]int{}, 0
+	for k := 0; k < r.Len; k += 1 + r.Len/sampleRows {
+		if row := r.Row(k); !v.IsNull(row) {
+			votes[numberingFor(v.Bytes(row))]++
+			voters++
+		}
+	}
+	for n, count := range votes {
+		if 2*count > voters {
+			d.fixNumbering(n)
+		}
+	}
+	if voters > 0 {
+		d.fixNumbering(numbering{})
 	}
 }
 

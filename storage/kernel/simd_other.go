@@ -2,6 +2,8 @@
 
 package kernel
 
+import "github.com/assaydb/assay/storage/decimal"
+
 const haveSIMD = false
 
 func selectInt64AVX2(*int32, *int64, int, int64, int64, int, uint64, *[256]uint64) int { return 0 }
@@ -17,3 +19,13 @@ func widenAVX2(*int32, *byte, int, int) {}
 func narrowAVX2(*byte, *int32, int, int) {}
 
 func compactAVX2(_, _ *int32, _ *byte, _ int, _ *[256]uint64) int { return 0 }
+
+func boundsInt64AVX2(*[16]int64, *int64, int) {}
+
+func boundsUint32AVX2(*[16]uint32, *uint32, int) {}
+
+func mulSigned(_, _, _ *int64, _ int) bool { return false }
+
+func mulSignedWide(_ *decimal.Int128, _, _ *int64, _ int) {}
+
+func testBits(*byte, *int64, int, *uint64, uint64, uint64) {}

@@ -1,0 +1,58 @@
+package join
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/intern"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// packShortTexts returns a flat column as two words per row, or nil unless it holds texts that all fit. Such a key, as
+// most codes and identifiers are, costs one cache miss to compare instead of two, and no call.
+func packShortTexts(v *batch.Vector) []intern.Key {
+	if v.Type.Class() != schema.ClassBytes || v.Len == 0 {
+		return nil
+	}
+	for i := range v.Len {
+		if v.Off[i+1]-v.Off[i] > intern.MaxInline {
+			return nil
+		}
+	}
+	wayJoinPacked.Hit()
+	keys := make([]intern.Key, v.Len)
+	intern.KeysOf(keys, v, nil)
+	return keys
+}
+
+// hashPacked packs the listed rows of key i, and adds them to their hashes. A long text equals no packed one.
+func (k *keyEvaluator) hashPacked(i int, rows []int32) {
+	v, at := k.vecs[i], rows
+	if v.Enc == batch.Dict {
+		k.codes = accum.Resize(k.codes, len(rows))
+		batch.Take(k.codes, v.Codes, rows)
+		v, at = v.Dict.Values, k.codes
+	}
+	keys := accum.Resize(k.packed[i], len(rows))
+	intern.KeysOf(keys, v.Flatten(), at)
+	k.packed[i] = keys
+
+	hashes := k.hashes
+	for n, r := range rows {
+		h := intern.HashPair(keys[n][0], keys[n][1])
+		if i > 0 {
+			h = kernel.Combine(hashes[r], h)
+		}
+		hashes[r] = h
+	}
+}
+
+// equalPacked reports whether a[i[n]] equals b[j[n]] for all n.
+func equalPacked(a []intern.Key, i []int32, b []intern.Key, j []int32) bool {
+	diff := uint64(0)
+	for n, at := range i {
+		x, y := &a[at], &b[j[n]]
+		diff |= (x[0] ^ y[0]) | (x[1] ^ y[1])
+	}
+	return diff == 0
+}

@@ -1,0 +1,16 @@
+package batch
+
+import "encoding/binary"
+
+// IsASCII reports whether no byte of b has its top bit set.
+func IsASCII(b []byte) bool {
+	high := uint64(0)
+	for len(b) >= 8 {
+		high |= binary.LittleEndian.Uint64(b)
+		b = b[8:]
+	}
+	for _, c := range b {
+		high |= uint64(c)
+	}
+	return high&0x8080_8080_8080_8080 == 0
+}

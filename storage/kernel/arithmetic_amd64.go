@@ -1,0 +1,21 @@
+package kernel
+
+import "github.com/assaydb/assay/storage/decimal"
+
+// boundsInt64AVX2 writes the minima and then the maxima of the eight positions in blocks of eight values.
+//
+//go:noescape
+func boundsInt64AVX2(lanes *[16]int64, values *int64, blocks int)
+
+//go:noescape
+func boundsUint32AVX2(lanes *[16]uint32, values *uint32, blocks int)
+
+// mulSigned is Mul for n >= 1 values. Go has no signed multiplication that reports overflow or has 128 bits.
+//
+//go:noescape
+func mulSigned(dst, a, b *int64, n int) (overflow bool)
+
+// mulSignedWide is MulWide for n >= 1 values.
+//
+//go:noescape
+func mulSignedWide(dst *decimal.Int128, a, b *int64, n int)

@@ -1,0 +1,96 @@
+#include "textflag.h"
+
+// AVX2 has no minimum of 64-bit integers: compare, then blend.
+#define BOUNDS(x, lo, hi) \
+	VPCMPGTQ  x, lo, Y6; \
+	VPCMPGTQ  hi, x, Y7; \
+	VBLENDVPD Y6, x, lo, lo; \
+	VBLENDVPD Y7, x, hi, hi
+
+// func boundsInt64AVX2(lanes *[16]int64, values *int64, blocks int)
+TEXT ·boundsInt64AVX2(SB), NOSPLIT, $0-24
+	MOVQ    lanes+0(FP), DI
+	MOVQ    values+8(FP), SI
+	MOVQ    blocks+16(FP), CX
+	VMOVDQU (SI), Y0
+	VMOVDQU 32(SI), Y1
+	VMOVDQU Y0, Y2
+	VMOVDQU Y1, Y3
+
+block:
+	VMOVDQU (SI), Y4
+	VMOVDQU 32(SI), Y5
+	BOUNDS(Y4, Y0, Y2)
+	BOUNDS(Y5, Y1, Y3)
+	ADDQ    $64, SI
+	DECQ    CX
+	JNZ     block
+	VMOVDQU Y0, (DI)
+	VMOVDQU Y1, 32(DI)
+	VMOVDQU Y2, 64(DI)
+	VMOVDQU Y3, 96(DI)
+	VZEROUPPER
+	RET
+
+// func boundsUint32AVX2(lanes *[16]uint32, values *uint32, blocks int)
+TEXT ·boundsUint32AVX2(SB), NOSPLIT, $0-24
+	MOVQ    lanes+0(FP), DI
+	MOVQ    values+8(FP), SI
+	MOVQ    blocks+16(FP), CX
+	VMOVDQU (SI), Y0
+	VMOVDQU Y0, Y1
+
+block:
+	VPMINUD (SI), Y0, Y0
+	VPMAXUD (SI), Y1, Y1
+	ADDQ    $32, SI
+	DECQ    CX
+	JNZ     block
+	VMOVDQU Y0, (DI)
+	VMOVDQU Y1, 32(DI)
+	VZEROUPPER
+	RET
+
+// func mulSigned(dst, a, b *int64, n int) (overflow bool)
+TEXT ·mulSigned(SB), NOSPLIT, $0-33
+	MOVQ dst+0(FP), DI
+	MOVQ a+8(FP), SI
+	MOVQ b+16(FP), R8
+	MOVQ n+24(FP), CX
+	MOVB $0, overflow+32(FP)
+	XORL BX, BX
+
+next:
+	MOVQ  (SI)(BX*8), AX
+	IMULQ (R8)(BX*8), AX
+	JOS   wrapped
+
+store:
+	MOVQ AX, (DI)(BX*8)
+	INCQ BX
+	CMPQ BX, CX
+	JNE  next
+	RET
+
+wrapped:
+	MOVB $1, overflow+32(FP)
+	JMP  store
+
+// func mulSignedWide(dst *decimal.Int128, a, b *int64, n int)
+TEXT ·mulSignedWide(SB), NOSPLIT, $0-32
+	MOVQ dst+0(FP), DI
+	MOVQ a+8(FP), SI
+	MOVQ b+16(FP), R8
+	MOVQ n+24(FP), CX
+	XORL BX, BX
+
+next:
+	MOVQ  (SI)(BX*8), AX
+	IMULQ (R8)(BX*8)
+	MOVQ  AX, 8(DI)
+	MOVQ  DX, (DI)
+	ADDQ  $16, DI
+	INCQ  BX
+	CMPQ  BX, CX
+	JNE   next
+	RET

@@ -5,7 +5,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// chunk is a copy of some rows, in flat columns.
+// chunk is a copy of some rows, in flat columns but for labels.
 type chunk struct {
 	*batch.Batch
 	starts []int32 // for a window: the first row of each bucket, and the end of the last
@@ -14,6 +14,7 @@ type chunk struct {
 // rowBuffer collects rows in chunks, so that growing never moves them.
 type rowBuffer struct {
 	fields []batch.Field
+	labels []bool // the columns that may keep a dictionary; see findLabels
 	policy sortPolicy
 	chunks []chunk
 	loose  []*batch.Builder // rows that came in small batches, and await a chunk
@@ -55,6 +56,11 @@ func (r *rowBuffer) addChunk(b *batch.Batch, rows []int32) {
 	rows, starts := r.policy.arrange(b, rows)
 	c := chunk{gatherRows(b, rows), starts}
 	for i, v := range c.Cols {
+		if r.labels != nil && r.labels[i] && v.Enc == batch.Dict && v.Dict.Values.Len <= maxLabelEntries {
+			flat := int64(v.Len) * int64(longestEntry(v.Dict)) // it may yet be flattened
+			r.textBytes, r.chunkBytes = r.textBytes+flat, r.chunkBytes+flat
+			continue
+		}
 		c.Cols[i] = v.Flatten()
 		r.textBytes += int64(len(c.Cols[i].Data))
 	}
@@ -86,9 +92,18 @@ func (r *rowBuffer) bytes() int64 {
 // drain removes all rows and returns them as one batch.
 func (r *rowBuffer) drain() *batch.Batch {
 	r.seal()
+	for column := range r.fields {
+		flattenColumn(r.chunks, column)
+	}
 	b := concatChunks(r.fields, r.chunks, func(c chunk) (lo, hi int) { return 0, c.Len })
-	*r = rowBuffer{fields: r.fields, policy: r.policy}
+	*r = rowBuffer{fields: r.fields, labels: r.labels, policy: r.policy}
 	return b
+}
+
+func flattenColumn(chunks []chunk, column int) {
+	for _, c := range chunks {
+		c.Cols[column] = c.Cols[column].Flatten()
+	}
 }
 
 // concatChunks copies a range of each chunk into one batch.

@@ -20,6 +20,7 @@ type sortOp struct {
 	rt     *operator.Runtime
 	in     *operator.Pipe
 	fields []batch.Field
+	labels []bool // of a window
 	order  rowOrder
 	policy func() sortPolicy // called once per worker
 	stats  *operator.Counters

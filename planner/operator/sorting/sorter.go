@@ -34,7 +34,7 @@ type sorter struct {
 
 func newSorter(s *sortOp) *sorter {
 	policy := s.policy()
-	return &sorter{op: s, buf: rowBuffer{fields: s.fields, policy: policy}, pruneAt: policy.pruneAt()}
+	return &sorter{op: s, buf: rowBuffer{fields: s.fields, labels: s.labels, policy: policy}, pruneAt: policy.pruneAt()}
 }
 
 func (t *sorter) add(b *batch.Batch) error {

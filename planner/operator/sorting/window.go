@@ -84,6 +84,7 @@ func (w *windowNode) drain(ctx context.Context) error {
 		rt:      w.rt,
 		in:      w.in,
 		fields:  w.in.Fields,
+		labels:  findLabels(w.node, w.in.Fields),
 		order:   w.order,
 		policy:  func() sortPolicy { return newWindowInput(w) },
 		stats:   w.stats,
@@ -108,6 +109,11 @@ func (w *windowNode) drain(ctx context.Context) error {
 	}
 
 	wayWindowParts.Hit()
+	for column, isLabel := range s.labels {
+		if isLabel {
+			shareDictionary(chunks, column)
+		}
+	}
 	w.parts = newWindowParts(w, chunks)
 	return nil
 }

@@ -196,6 +196,8 @@ func (a *aggregation) mergeIntoOne() error {
 const maxDirectMerge = 4
 
 func (a *aggregation) mergesDirectly() bool {
-	return len(a.sinks) <= maxDirectMerge &&
-		!slices.ContainsFunc(a.sinks, func(s *sink) bool { return groupkey.DirectSlots(s.table.keys, logGroups) == 0 })
+	return len(a.sinks) <= maxDirectMerge && !slices.ContainsFunc(a.sinks, func(s *sink) bool {
+		_, direct := groupkey.CodeBits(s.table.keys, logGroups)
+		return !direct
+	})
 }

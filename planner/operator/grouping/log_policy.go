@@ -13,8 +13,10 @@ const (
 	// directBytes is the size of the states at which it starts for keys that index an array. Their cache misses
 	// overlap, so a share of the L3 cache will do.
 	directBytes = 12 << 20
-	// denseSlots is the array size from which a single key is better off in a dense log.
-	denseSlots = 1 << 19
+	// denseBits is the width beyond which a single key is better off in a dense log.
+	denseBits = 18
+	// minRowsPerGroup is how often hashed codes must repeat to beat a log.
+	minRowsPerGroup = 8
 	// minPredictGroups is the number of groups below which logging never starts early.
 	minPredictGroups = 1 << 12
 	// minLogRows is the scan size below which a log does not pay.
@@ -44,11 +46,16 @@ func (t *aggTable) shouldLog() bool {
 }
 
 func (t *aggTable) maxDirectGroups() int64 {
-	slots := groupkey.DirectSlots(t.keys, logGroups)
+	width, direct := groupkey.CodeBits(t.keys, logGroups)
 	holistic := slices.ContainsFunc(t.states, isDivisible) // such states are scattered over the heap
-	if slots == 0 || holistic || slots >= denseSlots && len(t.keyOrdinals) == 1 {
+	if width == 0 || holistic || width > denseBits && len(t.keyOrdinals) == 1 {
 		return logGroups
 	}
+
 	stateBytes := t.memBytes() - t.keys.Bytes() - t.logBytes
-	return max(logGroups, directBytes/(stateBytes/int64(t.groups)+4))
+	groups := directBytes / (stateBytes/int64(t.groups) + 4)
+	if !direct { // the workers' tables are merged by hash, which costs more per group than a log does per row
+		groups = min(groups/2, maxScanRows(t.agg.node.Input)/int64(len(t.agg.in.Workers))/minRowsPerGroup)
+	}
+	return max(logGroups, groups)
 }

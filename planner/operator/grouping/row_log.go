@@ -171,6 +171,8 @@ func (l *rowLog) appendRows(p *logPart, rows []uint64, list []int32) {
 
 func copyRows(dst, rows []uint64, width int, list []int32) {
 	switch width {
+	case 1:
+		batch.Take(dst, rows, list)
 	case 2:
 		copyFixed[[2]uint64](dst, rows, width, list)
 	case 3:

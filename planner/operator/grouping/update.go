@@ -1,7 +1,6 @@
 package grouping
 
 import (
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
@@ -20,7 +19,9 @@ func selectColumns(dst []*batch.Vector, b *batch.Batch, ordinals []int) []*batch
 func (t *aggTable) assignGroups(b *batch.Batch, rows *accum.Rows) {
 	t.gids = sizedGroups(t.gids, rows.Len)
 	t.keys = t.keys.Intern(t.gids, t.keyCols, b.Sel)
-	t.detectRuns(rows)
+	if t.detectRuns(rows); rows.Groups != nil && t.shouldCluster(b) {
+		t.cluster(rows)
+	}
 }
 
 func sizedGroups(s []int32, n int) []int32 {
@@ -120,7 +121,7 @@ func (t *aggTable) updateCall(i int, st accum.State, b *batch.Batch, rows accum.
 	in := t.inputs[i]
 	t.argCols = selectColumns(t.argCols, b, in.args)
 	if in.filter >= 0 {
-		rows = t.applyFilter(b, &rows, b.Cols[in.filter])
+		rows = t.applyFilter(&rows, b.Cols[in.filter])
 		if rows.Len == 0 {
 			return nil
 		}
@@ -150,11 +151,11 @@ func (t *aggTable) weights(b *batch.Batch) []int64 {
 }
 
 // applyFilter returns the rows for which the call's FILTER condition is true.
-func (t *aggTable) applyFilter(b *batch.Batch, all *accum.Rows, cond *batch.Vector) accum.Rows {
+func (t *aggTable) applyFilter(all *accum.Rows, cond *batch.Vector) accum.Rows {
 	t.sel, t.selGroups = t.sel[:0], t.selGroups[:0]
 	run := 0
-	for k := range b.NumSelected() {
-		row := operator.RowAt(b, k)
+	for k := range all.Len {
+		row := all.Row(k)
 		if cond.IsNull(row) || cond.Int64(row) == 0 {
 			continue
 		}

@@ -7,6 +7,7 @@ var (
 	wayKeyRuns     = ways.Taken("group keys: runs")
 	wayKeyRunsLate = ways.EnteredLate("group keys: runs")
 	wayKeyRunsLeft = ways.LeftEarly("group keys: runs")
+	wayClusters    = ways.Taken("aggregation: rows ordered by group")
 
 	wayHashLog           = ways.Taken("row log: by hash")
 	wayHashLogLate       = ways.EnteredLate("row log: by hash")

@@ -18,6 +18,8 @@ type codedTable struct {
 	cols  []codedColumn
 	index wordIndex
 
+	entries entryGroups
+
 	words    []uint64 // the packed keys of the current batch; the rest is scratch too
 	runs     Runs
 	runWords []uint64
@@ -35,7 +37,7 @@ func newCodedTable(k *Keys) *codedTable {
 func (t *codedTable) Len() int { return len(t.index.words) }
 
 func (t *codedTable) Bytes() int64 {
-	n := t.index.bytes() + int64(8*cap(t.words))
+	n := t.index.bytes() + int64(8*cap(t.words)) + t.entries.bytes()
 	for i := range t.cols {
 		n += t.cols[i].bytes()
 	}
@@ -51,6 +53,13 @@ func (t *codedTable) Emit(column int, groups []int32) *batch.Vector {
 }
 
 func (t *codedTable) Intern(dst []int32, cols []*batch.Vector, sel []int32) Table {
+	if len(cols) == 1 && cols[0].Enc == batch.Dict && cols[0].Dict.Values.Len <= maxEntryGroups {
+		return t.internEntries(dst, cols, sel)
+	}
+	return t.internRows(dst, cols, sel)
+}
+
+func (t *codedTable) internRows(dst []int32, cols []*batch.Vector, sel []int32) Table {
 	if next := t.load(cols, sel, len(dst)); next != nil {
 		return t.keys.Absorb(next, make([]int32, t.Len()), t, kernel.FirstRows(t.Len())).Intern(dst, cols, sel)
 	}
@@ -171,17 +180,17 @@ func (t *codedTable) packRuns(cols []*batch.Vector, sel []int32, n int) bool {
 	return true
 }
 
-// DirectSlots returns the size of the array in which t can find its groups. It returns 0 if there is none, or if a
-// column has interned more than maxValues values.
-func DirectSlots(t Table, maxValues int) int {
+// CodeBits returns the width of t's packed codes, and whether they can index an array. The width is 0 if t has no such
+// codes, or if a column has interned more than maxValues values.
+func CodeBits(t Table, maxValues int) (width uint, direct bool) {
 	c, ok := t.(*codedTable)
-	if !ok || c.index.bits > c.index.directBits {
-		return 0
+	if !ok {
+		return 0, false
 	}
 	for i := range c.cols {
 		if v := c.cols[i].values; v != nil && v.ids.Len() > maxValues {
-			return 0
+			return 0, false
 		}
 	}
-	return 1 << c.index.bits
+	return c.index.bits, c.index.bits <= c.index.directBits
 }

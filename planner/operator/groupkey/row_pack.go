@@ -1,10 +1,10 @@
 package groupkey
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
@@ -122,14 +122,14 @@ func gather(dst []uint64, stride int, values []uint64, at []int32) {
 }
 
 func (c *layoutColumn) markNulls(tile []uint64, width int, valid []byte, rows []int32) {
-	for k, row := range rows {
-		if valid[row] != 0 {
-			continue
-		}
-		words := tile[k*width:]
+	var buf [tileRows]byte
+	var nulls [tileRows + 8]int32
+	batch.Take(buf[:], valid, rows)
+	for _, k := range kernel.SelectNull(nulls[:0], buf[:len(rows)], nil) {
+		words := tile[int(k)*width:]
 		words[c.nullWord] |= c.nullBit
-		for w := range c.Words {
-			words[c.At+w] = 0
+		for w := c.At; w < c.At+c.Words; w++ {
+			words[w] = 0
 		}
 	}
 }
@@ -137,17 +137,38 @@ func (c *layoutColumn) markNulls(tile []uint64, width int, valid []byte, rows []
 // keyFlags masks the NULL bits of the keys in the first word.
 func (l *RowLayout) keyFlags() uint32 { return 1<<l.keys - 1 }
 
-// hashRows adds the hashes of the keys to the first words.
+// hashRows adds the hashes of the keys to the first words. Like wyhash, it multiplies two words at a time.
 func (l *RowLayout) hashRows(rows []uint64) {
-	width, words, flags := l.Width, l.keyWords, uint64(l.keyFlags())
-	for at := 0; at < len(rows); at += width {
-		row := rows[at:][:words]
-		h := (row[0]&flags + 1) * 0xa0761d6478bd642f
-		for w := 1; w < len(row); w++ {
-			hi, lo := bits.Mul64(h^row[w], 0xe7037ed1a0b428db)
-			h = hi ^ lo
+	width, flags := l.Width, uint64(l.keyFlags())
+	var buf [tileRows]uint64
+	hashes, w := buf[:len(rows)/width], 1
+	if l.keyWords%2 == 0 {
+		for i := range hashes {
+			hashes[i] = kernel.Combine(rows[i*width]&flags, rows[i*width+1])
 		}
-		row[0] |= h * 0x9e3779b97f4a7c15 >> 32 << 32
+		w++
+	} else {
+		for i := range hashes {
+			hashes[i] = (rows[i*width] & flags) * spread
+		}
+	}
+
+	for ; w < l.keyWords; w += 2 {
+		mixPairs(hashes, rows[w:], width)
+	}
+	for i, h := range hashes {
+		rows[i*width] |= h * spread >> 32 << 32
+	}
+}
+
+const spread = 0x9e3779b97f4a7c15
+
+//go:noinline
+func mixPairs(hashes, rows []uint64, width int) {
+	at := 0
+	for i, h := range hashes {
+		hashes[i] = kernel.Combine(rows[at]^h, rows[at+1])
+		at += width
 	}
 }
 

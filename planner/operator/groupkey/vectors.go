@@ -73,14 +73,11 @@ func numberRange(v *batch.Vector, sel []int32, n int) (lo, hi int64) {
 }
 
 func valueRange[T int64 | uint32](values []T, valid []byte, sel []int32, n int) (lo, hi int64) {
-	lo, hi = math.MaxInt64, math.MinInt64
 	if sel == nil && valid == nil {
-		for _, x := range values[:n] {
-			lo, hi = min(lo, int64(x)), max(hi, int64(x))
-		}
-		return lo, hi
+		return kernel.Bounds(values[:n])
 	}
 
+	lo, hi = math.MaxInt64, math.MinInt64
 	for _, row := range listRows(sel, n) {
 		if x := int64(values[row]); (x < lo || x > hi) && (valid == nil || valid[row] != 0) {
 			lo, hi = min(lo, x), max(hi, x)

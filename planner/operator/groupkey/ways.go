@@ -4,6 +4,7 @@ import "github.com/assaydb/assay/storage/ways"
 
 // Coverage counters for the fast paths of this package; see package ways.
 var (
+	wayEntryGroups       = ways.Taken("group keys: groups of dictionary entries")
 	wayCoded             = ways.Taken("group keys: coded")
 	wayCodedLeft         = ways.LeftEarly("group keys: coded")
 	wayRepacked          = ways.Taken("group keys: repacked in wider fields")

@@ -16,10 +16,11 @@ type wordIndex struct {
 	bits       uint     // width of the words
 	directBits uint
 	direct     bool
-	rows       int // looked up so far
+	rows       int     // looked up so far
+	missed     []int32 // scratch
 }
 
-func (x *wordIndex) bytes() int64 { return int64(8*cap(x.words) + 4*cap(x.slots)) }
+func (x *wordIndex) bytes() int64 { return int64(8*cap(x.words) + 4*(cap(x.slots)+cap(x.missed))) }
 
 // replace installs another encoding of the same keys.
 func (x *wordIndex) replace(words []uint64, width uint) {
@@ -47,10 +48,14 @@ func (x *wordIndex) prepare(n int) {
 	}
 }
 
+func hashWord(word uint64) uint64 {
+	hi, lo := bits.Mul64(word, spread)
+	return hi ^ lo>>32
+}
+
 // findSlot returns the slot of a hashed word, or the empty one where it belongs.
 func findSlot(slots []int32, words []uint64, word uint64) *int32 {
-	hi, lo := bits.Mul64(word, 0x9e3779b97f4a7c15)
-	for at := hi ^ lo>>32; ; at++ {
+	for at := hashWord(word); ; at++ {
 		if s := &slots[at&uint64(len(slots)-1)]; *s == 0 || words[*s-1] == word {
 			return s
 		}
@@ -60,9 +65,7 @@ func findSlot(slots []int32, words []uint64, word uint64) *int32 {
 func (x *wordIndex) intern(dst []int32, words []uint64) {
 	slots, dst := x.slots, dst[:len(words)]
 	if !x.direct {
-		for i, word := range words {
-			dst[i] = x.idAt(findSlot(slots, x.words, word), word)
-		}
+		x.internHashed(dst, words)
 		return
 	}
 
@@ -79,6 +82,32 @@ func (x *wordIndex) intern(dst []int32, words []uint64) {
 		if id < 0 {
 			dst[i] = x.idAt(&slots[words[i]], words[i])
 		}
+	}
+}
+
+// internHashed first tries one slot for every word, in loops without branches, so that their cache misses overlap.
+func (x *wordIndex) internHashed(dst []int32, words []uint64) {
+	slots, known := x.slots, x.words
+	if len(known) == 0 {
+		for i, word := range words {
+			dst[i] = x.idAt(findSlot(slots, x.words, word), word)
+		}
+		return
+	}
+
+	for i, word := range words {
+		id := slots[hashWord(word)&uint64(len(slots)-1)] - 1
+		dst[i] = id &^ (id >> 31) // an empty slot tries the first word
+	}
+	x.missed = accum.Resize(x.missed, len(words))
+	missed, n := x.missed, 0
+	for i, word := range words {
+		diff := known[dst[i]] ^ word
+		missed[n] = int32(i)
+		n += int((diff | -diff) >> 63)
+	}
+	for _, i := range missed[:n] {
+		dst[i] = x.idAt(findSlot(slots, x.words, words[i]), words[i])
 	}
 }
 

@@ -52,6 +52,12 @@ func (r *radixMerge) numPartitions() int {
 
 // partition lists the groups of a table by partition.
 func (r *radixMerge) partition(t *aggTable) [][]int32 {
+	if r.logs.dense == nil {
+		if packed := t.agg.keys.Packed(t.keys); t.reserve(max(0, packed.Bytes()-t.keys.Bytes())) {
+			t.keys = packed
+		}
+	}
+
 	parts := t.agg.keys.Hashes(t.keys)
 	for g := range parts {
 		parts[g] >>= r.logs.hashed.shift - 32

@@ -9,7 +9,7 @@
 //     with it, and moves to a hashedTable if the codes outgrow the word.
 //   - denseTable holds a partition of a DenseRange: one integer or numbered identifier, used as an array index.
 //
-// Keys move between tables only as columns (Keys.Absorb), and hash alike in all of them (Keys.Hashes).
+// Keys move between tables of different kinds as columns (Keys.Absorb), and hash alike in all of them (Keys.Hashes).
 //
 // The package starts no goroutines.
 package groupkey

@@ -49,6 +49,13 @@ func (t *hashedTable) InternRows(dst []int32, rows []uint64, width int, texts *i
 	t.tuples.Intern(view[uint32](dst), rows, width, texts)
 }
 
+func (t *hashedTable) absorb(dst []int32, from *hashedTable, groups []int32) {
+	for tile := range slices.Chunk(groups, tileRows) {
+		t.tuples.InternFrom(view[uint32](dst[:len(tile)]), from.tuples, tile)
+		dst = dst[len(tile):]
+	}
+}
+
 func (t *hashedTable) Emit(column int, groups []int32) *batch.Vector {
 	v, layout := &batch.Vector{}, t.keys.layout
 	rows, texts := t.tuples.Rows()

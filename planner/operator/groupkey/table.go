@@ -1,6 +1,7 @@
 package groupkey
 
 import (
+	"iter"
 	"math/bits"
 	"slices"
 	"sync"
@@ -37,9 +38,10 @@ type RowTable interface {
 
 // Keys describes the key columns of one aggregation and creates its tables. It is safe for concurrent use.
 type Keys struct {
-	types      []schema.Type
-	debug      operator.Debug
-	directBits uint // of the widest key that indexes an array
+	types       []schema.Type
+	debug       operator.Debug
+	directBits  uint  // of the widest key that indexes an array
+	packedBytes int64 // of the largest copy that Packed makes
 
 	once    sync.Once
 	layout  *RowLayout // shared by all tables, so that they hash alike
@@ -48,9 +50,10 @@ type Keys struct {
 
 // New describes keys of the given types. memoryBytes is one worker's share of the grant, 0 if unlimited.
 func New(types []schema.Type, memoryBytes int64, debug operator.Debug) *Keys {
-	k := &Keys{types: types, debug: debug, directBits: maxDirectBits}
+	k := &Keys{types: types, debug: debug, directBits: maxDirectBits, packedBytes: 32 << 20}
 	if memoryBytes > 0 { // an index may take an eighth
 		k.directBits = min(k.directBits, uint(bits.Len64(uint64(memoryBytes/64))))
+		k.packedBytes = min(k.packedBytes, memoryBytes/8)
 	}
 	return k
 }
@@ -85,8 +88,15 @@ func (k *Keys) fitLayoutTo(t Table) {
 }
 
 // Absorb interns the listed groups of from, writes their IDs to dst, and returns the table as Table.Intern does. Keys
-// travel as columns, so no table knows another's representation.
+// travel as columns, so no table knows another's representation, unless both hold packed rows.
 func (k *Keys) Absorb(into Table, dst []int32, from Table, groups []int32) Table {
+	if to, ok := into.(*hashedTable); ok {
+		if source, ok := from.(*hashedTable); ok {
+			to.absorb(dst, source, groups)
+			return to
+		}
+	}
+
 	for chunk := range slices.Chunk(groups, chunkGroups(from)) {
 		into = into.Intern(dst[:len(chunk)], k.emit(from, chunk), nil)
 		dst = dst[len(chunk):]
@@ -101,16 +111,50 @@ func (k *Keys) Hashes(t Table) []uint32 {
 	}
 
 	hashes := make([]uint32, 0, t.Len())
-	for chunk := range slices.Chunk(kernel.FirstRows(t.Len()), chunkGroups(t)) {
-		k.fitLayoutTo(t)
-		p := k.packers.Get().(*RowPacker)
-		rows := p.Pack(k.emit(t, chunk), nil, len(chunk), nil)
-		for i := range chunk {
-			hashes = append(hashes, uint32(rows[i*k.layout.Width]>>32))
+	for _, rows := range k.packChunks(t) {
+		for at := 0; at < len(rows); at += k.layout.Width {
+			hashes = append(hashes, uint32(rows[at]>>32))
 		}
-		k.packers.Put(p)
 	}
 	return hashes
+}
+
+// Packed returns a copy of t that is cheap to hash and to absorb in any order, or t if the copy would be large. Without
+// it, a table that is merged by partition decodes each key twice, the second time with several cache misses.
+func (k *Keys) Packed(t Table) Table {
+	if _, ok := t.(*hashedTable); ok || t.Len() == 0 {
+		return t
+	}
+
+	k.fitLayoutTo(t)
+	packed := newHashedTable(k)
+	for p, rows := range k.packChunks(t) {
+		var texts intern.Arena
+		p.StoreLongTexts(kernel.FirstRows(len(rows)/k.layout.Width), &texts)
+		packed.tuples.Append(rows, &texts)
+		if packed.Bytes() > k.packedBytes || int64(8*k.layout.Width*t.Len()) > k.packedBytes {
+			return t
+		}
+	}
+	wayPackedCopy.Hit()
+	return packed
+}
+
+// packChunks yields the keys of t as packed rows, each chunk with the packer that holds its long texts.
+func (k *Keys) packChunks(t Table) iter.Seq2[*RowPacker, []uint64] {
+	return func(yield func(*RowPacker, []uint64) bool) {
+		if t.Len() == 0 {
+			return
+		}
+		k.fitLayoutTo(t)
+		p := k.packers.Get().(*RowPacker)
+		defer k.packers.Put(p)
+		for chunk := range slices.Chunk(kernel.FirstRows(t.Len()), chunkGroups(t)) {
+			if !yield(p, p.Pack(k.emit(t, chunk), nil, len(chunk), nil)) {
+				return
+			}
+		}
+	}
 }
 
 func (k *Keys) emit(t Table, groups []int32) []*batch.Vector {

@@ -151,6 +151,10 @@ func TestTables(t *testing.T) {
 			from, fromModel := fill(t, r, keys, types, seed)
 			all := accum.GroupIDs(len(fromModel))
 			fromModel.check(t, all, emitAll(from, len(types)), nil)
+			if r.IntN(2) == 0 {
+				from = keys.Packed(from)
+				fromModel.check(t, all, emitAll(from, len(types)), nil)
+			}
 
 			into, intoModel := fill(t, r, keys, types, seed)
 			rows := keys.NewRowTable(keys.RowLayout(nil, into, nil, nil), 0)

@@ -18,6 +18,7 @@ var (
 	wayDirectLate        = ways.EnteredLate("group keys: direct index")
 	wayHashedWords       = ways.Taken("group keys: hashed codes")
 	wayHashed            = ways.Taken("group keys: hashed rows")
+	wayPackedCopy        = ways.Taken("group keys: packed before a merge")
 	wayDenseAbsorbed     = ways.Merged("row log: by number", "a table")
 	wayIdentifierKeys    = ways.Taken("packed rows: identifiers as numbers")
 	wayPackedDictionary  = ways.Taken("group keys: dictionary packed once")

@@ -23,9 +23,6 @@ type Table struct {
 // Len returns the number of texts. Their IDs are 0 to Len-1.
 func (t *Table) Len() int { return len(t.keys) }
 
-// Hash returns the hash of the text with the given ID.
-func (t *Table) Hash(id uint32) uint64 { return t.keys[id].Hash() }
-
 // Bytes returns the memory in use.
 func (t *Table) Bytes() int64 {
 	return int64(8*cap(t.slots)+16*cap(t.keys)+32*cap(t.packed)) + t.long.Bytes()
@@ -174,26 +171,6 @@ func (t *Table) InternKey(k Key) uint32 {
 
 // Key returns the key with the given ID. A long key is only meaningful to this table.
 func (t *Table) Key(id uint32) Key { return t.keys[id] }
-
-// InternFrom interns the listed texts of o and writes their IDs in t to ids.
-func (t *Table) InternFrom(ids []uint32, o *Table, otherIDs []uint32) {
-	t.startBatch(len(otherIDs))
-	for i, id := range otherIDs {
-		t.packed[i] = o.keys[id]
-	}
-
-	t.fetchSlots()
-	for i, id := range otherIDs {
-		if t.matchFirstSlot(ids, i) {
-			continue
-		}
-		var long []byte
-		if k := o.keys[id]; k.Long() {
-			long = o.long.Text(k[1] &^ longMark)
-		}
-		ids[i] = t.findOrInsert(t.packed[i], t.hashes[i], long)
-	}
-}
 
 func (t *Table) fetchSlots() {
 	mask := uint64(len(t.slots) - 1)

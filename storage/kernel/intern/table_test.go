@@ -53,10 +53,10 @@ func reference(known map[string]uint32, texts [][]byte) []uint32 {
 	return out
 }
 
-// TestAgainstMap interns batches of rows and the keys of other tables.
+// TestAgainstMap interns batches of rows and reads their texts back.
 func TestAgainstMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var table, second intern.Table
+		var table intern.Table
 		known := map[string]uint32{}
 		for range rapid.IntRange(1, 3).Draw(t, "batches") {
 			texts := drawTexts(t)
@@ -86,22 +86,10 @@ func TestAgainstMap(t *testing.T) {
 			}
 		}
 
-		second.Intern([]byte("something else"))
-		all := make([]uint32, table.Len())
-		for i := range all {
-			all[i] = uint32(i)
-		}
-
-		to := make([]uint32, len(all))
-		second.InternFrom(to, &table, all)
-		var x, y [16]byte
-		for i, id := range to {
-			if table.Key(all[i]) == (intern.Key{}) {
-				continue
-			}
-			if a, b := table.Text(all[i], &x), second.Text(id, &y); !bytes.Equal(a, b) ||
-				table.Hash(all[i]) != second.Hash(id) {
-				t.Fatalf("%q became %q", a, b)
+		var buf [16]byte
+		for text, id := range known {
+			if table.Key(id) != (intern.Key{}) && "="+string(table.Text(id, &buf)) != text {
+				t.Fatalf("%q became %q", text, table.Text(id, &buf))
 			}
 		}
 	})

@@ -18,7 +18,8 @@ type Tuples struct {
 	keys     []uint64
 	n        int
 	long     Arena
-	touched  uint32 // keeps the loads of prefetch alive
+	gathered []uint64 // scratch
+	touched  uint32   // keeps the loads of prefetch alive
 }
 
 // NewTuples returns a table for keys of width words, with texts at the given spans. flags masks the flag bits that
@@ -42,7 +43,9 @@ func (t *Tuples) Reset() {
 func (t *Tuples) Len() int { return t.n }
 
 // Bytes returns the memory in use.
-func (t *Tuples) Bytes() int64 { return int64(4*cap(t.slots)+8*cap(t.keys)) + t.long.Bytes() }
+func (t *Tuples) Bytes() int64 {
+	return int64(4*cap(t.slots)+8*cap(t.keys)+8*cap(t.gathered)) + t.long.Bytes()
+}
 
 // Rows returns all keys in the order of their IDs, and their long texts. Both are read-only.
 func (t *Tuples) Rows() ([]uint64, *Arena) { return t.keys, &t.long }
@@ -86,6 +89,31 @@ func (t *Tuples) Intern(ids []uint32, rows []uint64, stride int, texts *Arena) {
 	if texts.Bytes() > 0 {
 		t.copyTexts(t.keys[known*width:], texts)
 	}
+}
+
+// Append adds rows whose keys are all new, as Intern would, but leaves it to the next Intern to index them.
+func (t *Tuples) Append(rows []uint64, texts *Arena) {
+	known := len(t.keys)
+	t.keys, t.n, t.slots = append(ensureCap(t.keys, len(rows)), rows...), t.n+len(rows)/t.width, nil
+	if texts.Bytes() > 0 {
+		t.copyTexts(t.keys[known:], texts)
+	}
+}
+
+// InternFrom interns the listed keys of o, which has the same layout, and writes their IDs in t to ids.
+func (t *Tuples) InternFrom(ids []uint32, o *Tuples, list []int32) {
+	width := t.width
+	t.gathered = resize(t.gathered, len(list)*width)
+	for i, id := range list {
+		row := t.gathered[i*width:][:width]
+		for w, word := range o.keys[int(id)*width:][:width] {
+			if word >= longMark && t.endsText[w] {
+				word |= external
+			}
+			row[w] = word
+		}
+	}
+	t.Intern(ids, t.gathered, width, &o.long)
 }
 
 // internPlain interns rows from the given one, up to the first that has the hash of a key but not its words, as long

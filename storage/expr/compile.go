@@ -269,6 +269,8 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 		}
 	case c.Name == "date_trunc":
 		return newTruncNode(c, n, env), nil
+	case c.Name == "upper" || c.Name == "lower":
+		return &letterCaseNode{slow: n, upper: c.Name == "upper"}, nil
 	case c.Name == "length" || c.Name == "char_length":
 		return &lengthNode{slow: n, chars: c.Name != "length"}, nil
 	case (c.Name == "least" || c.Name == "greatest") &&

@@ -55,10 +55,14 @@ func TestTextsByColumn(t *testing.T) {
 		callOf(t, "<=", a, b), callOf(t, "<>", a, b), callOf(t, ">", a, word), callOf(t, "length", a),
 		callOf(t, "char_length", callOf(t, "concat", a, b)), callOf(t, ">=", choice, word),
 		callOf(t, "=", callOf(t, "upper", choice), word), callOf(t, "is null", callOf(t, "nullif", a, b)),
+		callOf(t, "upper", a), callOf(t, "lower", callOf(t, "concat", a, b)),
+		&expr.In{Operand: a, List: []schema.Value{schema.TextValue(""), schema.TextValue("haemolysed")}},
 		&expr.In{Operand: choice, List: []schema.Value{schema.TextValue("a")}, HasNull: true, Negate: true},
 	}
 	pool := []schema.Value{schema.NullValue(schema.TypeVarchar)}
-	for _, s := range []string{"", "a", "a\x00", "haemolys", "haemolysed", "haemolysis", "hämolytisch", "z"} {
+	for _, s := range []string{
+		"", "a", "a\x00", "@AZ[`az{\x7f", "haemolys", "haemolysed", "haemolysis", "hämolytisch", "z",
+	} {
 		pool = append(pool, schema.TextValue(s))
 	}
 

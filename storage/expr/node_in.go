@@ -20,7 +20,7 @@ type inNode struct {
 	buf     buffer
 	x       []int64
 	ints    []int64        // ascending
-	filter  *kernel.KeySet // of ints, unless they are few
+	filter  *kernel.KeySet // of texts, and of ints unless they are few
 	found   []int32
 	wides   map[decimal.Int128]struct{}
 	texts   map[string]struct{}
@@ -40,9 +40,12 @@ func newInNode(in *In, arg node) *inNode {
 		}
 	case schema.ClassBytes:
 		n.texts = make(map[string]struct{}, len(in.List))
+		list := batch.NewBuilder(in.Operand.Type(), len(in.List))
 		for _, v := range in.List {
 			n.texts[v.S] = struct{}{}
+			list.Bytes([]byte(v.S))
 		}
+		n.filter = kernel.NewTextKeySet(list.Finish())
 	}
 	return n
 }
@@ -135,6 +138,14 @@ func (n *inNode) find(dst, x []int64) {
 }
 
 func (n *inNode) findCells(dst []int64, v *batch.Vector, rows []int32) {
+	if n.texts != nil && v.Enc == batch.Flat {
+		clear(dst)
+		if n.found = n.filter.Select(n.found[:0], v, rows); len(n.found) == 0 {
+			return
+		}
+		rows = n.found
+	}
+
 	r := row{in: []cell{bindCell(v)}}
 	one := func(i int) {
 		c := &r.in[0]

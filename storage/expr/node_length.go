@@ -14,8 +14,7 @@ func (n *lengthNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	if err != nil {
 		return nil, err
 	}
-	sparse := rows != nil && 8*len(rows) < v.Len
-	if v.Enc != batch.Flat || n.chars && (sparse || !batch.IsASCII(v.Data[v.Off[0]:v.Off[v.Len]])) {
+	if v.Enc != batch.Flat || n.chars && !isDenseASCII(v, rows) {
 		return n.slow.evalWith(b, rows, v)
 	}
 

@@ -83,6 +83,17 @@ func manyCalls(t testing.TB) []fragment.WindowCall {
 	}
 }
 
+func totalCalls(t testing.TB) []fragment.WindowCall {
+	whole := window.Frame{Unit: window.ByRows, End: window.Bound{Kind: window.UnboundedFollowing}}
+	return []fragment.WindowCall{
+		aggregateOver(t, "avg", schema.DecimalType(12, 3), whole, colValue),
+		aggregateOver(t, "median", schema.DecimalType(12, 3), window.DefaultFrame(), colValue),
+		aggregateOver(t, "sum", schema.TypeDouble, window.DefaultFrame(), colRatio),
+		aggregateOver(t, "min", schema.TypeDouble, whole, colRatio),
+		aggregateOver(t, "max", schema.TypeVarchar, whole, colLong),
+	}
+}
+
 // overRows returns a Window over all columns. Columns outside PARTITION BY and ORDER BY break ties.
 func overRows(
 	in fragment.Node, partition []int, order []fragment.SortKey, calls ...fragment.WindowCall,
@@ -114,6 +125,8 @@ func windowPlans(t testing.TB) map[string]fragment.Node {
 		"window, many": overRows(all, []int{colPatient, colTest}, []fragment.SortKey{{Column: colValue}},
 			manyCalls(t)...),
 		"window, double":       overRows(all, []int{colRatio}, nil, manyCalls(t)...),
+		"window, totals":       overRows(all, []int{colPatient}, nil, totalCalls(t)...),
+		"window, grand totals": overRows(all, nil, nil, totalCalls(t)...),
 		"window, sorted input": sorted,
 		"window, first":        first(window.FirstByNumber, manyCalls(t)[:2]...),
 		"window, first rank":   first(window.FirstByRank, windowCall(t, "rank", schema.Type{}, 0, window.Frame{})),

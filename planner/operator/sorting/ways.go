@@ -12,6 +12,7 @@ var (
 	wayWindowRuns   = ways.Taken("window: merged runs")
 	wayWindowSorted = ways.Taken("window: sorted input")
 	wayWindowLarge  = ways.Taken("window: partition longer than a stretch")
+	wayWindowTotals = ways.Taken("window: totals without sorting")
 	wayWindowFirst  = ways.Taken("window: first rows pruned")
 
 	wayWindowLeaders     = ways.Taken("window: leaderboard of all partitions")

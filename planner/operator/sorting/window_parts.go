@@ -2,6 +2,7 @@ package sorting
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
@@ -37,19 +38,25 @@ func newWindowParts(w *windowNode, chunks []chunk) *windowParts {
 	return p
 }
 
-// next claims and sorts a part. It also returns the partition of each row, or nil when no part is left.
-func (p *windowParts) next() (rows *batch.Batch, partition []*batch.Vector) {
+// next claims and evaluates a part. It returns nil when none is left.
+func (p *windowParts) next() (*batch.Batch, error) {
 	k := int(p.nextPart.Add(1))
 	if k >= len(p.starts) {
 		return nil, nil
 	}
 
-	w := p.window
+	w, begin := p.window, time.Now()
+	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
 	b := concatChunks(w.in.Fields, p.chunks, func(c chunk) (lo, hi int) {
 		return int(c.starts[p.starts[k-1]]), int(c.starts[p.starts[k]])
 	})
-	list, ids := operator.AllRows(b.Len), make([]int32, b.Len)
+	ids := make([]int32, b.Len)
 	partitions := max(w.identify(w.keys.NewTable(), ids, b, nil).Len(), 1)
+	if onlyTotals(w.node) {
+		return w.appendTotals(b, ids, partitions)
+	}
+
+	list := operator.AllRows(b.Len)
 	if l := w.newLeaderboard(); l != nil && partitions*l.size < b.Len {
 		list, ids = l.filter(b, list, ids, partitions)
 	}
@@ -63,7 +70,7 @@ func (p *windowParts) next() (rows *batch.Batch, partition []*batch.Vector) {
 			id.I[lo] = int64(g)
 		}
 	}
-	return gatherRows(b, rowsOf(entries)), []*batch.Vector{id}
+	return w.evaluate(gatherRows(b, rowsOf(entries)), []*batch.Vector{id})
 }
 
 // groupRows orders rows by their partition ID, with a counting sort, and returns the end of each partition.

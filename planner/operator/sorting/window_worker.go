@@ -63,18 +63,12 @@ func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 
-		b, partition, err := p.nextChunk(ctx)
+		b, err := p.nextChunk(ctx)
 		if b == nil || err != nil {
 			p.finish()
 			return nil, err
 		}
-
-		begin := time.Now()
-		if p.rows, err = w.evaluate(b, partition); err != nil {
-			return nil, err
-		}
-		p.at = 0
-		w.stats.Nanos.Add(int64(time.Since(begin)))
+		p.rows, p.at = b, 0
 	}
 
 	hi := min(p.rows.Len, p.at+w.rt.Env.Debug.BatchRows)
@@ -94,15 +88,21 @@ func (p *windowOp) finish() {
 	}
 }
 
-// nextChunk returns whole partitions in order, and columns that tell them apart.
-func (p *windowOp) nextChunk(ctx context.Context) (b *batch.Batch, partition []*batch.Vector, err error) {
-	switch w := p.node; {
-	case w.parts != nil:
-		b, partition = w.parts.next()
-	case p.first:
-		if b, err = w.chunks.Next(ctx); b != nil {
-			partition = columnsAt(b, w.node.Partition)
-		}
+// nextChunk returns the evaluated rows of whole partitions.
+func (p *windowOp) nextChunk(ctx context.Context) (*batch.Batch, error) {
+	w := p.node
+	if w.parts != nil {
+		return w.parts.next()
 	}
-	return b, partition, err
+	if !p.first {
+		return nil, nil
+	}
+
+	b, err := w.chunks.Next(ctx)
+	if b == nil || err != nil {
+		return nil, err
+	}
+	begin := time.Now()
+	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
+	return w.evaluate(b, columnsAt(b, w.node.Partition))
 }

@@ -22,7 +22,14 @@ func evalMinMax(s *Spec, arg *batch.Vector, f frames, b *Block) *batch.Vector {
 			}
 		}
 	}
-	return gatherOr(arg, from, nil)
+
+	out := gatherOr(arg, from, nil)
+	for i, x := range out.F {
+		if x == 0 { // -0 equals 0, so the order of the rows would decide between them
+			out.F[i] = 0
+		}
+	}
+	return out
 }
 
 // orderKeys returns words that are smallest for the best value. Equal words leave the order open.

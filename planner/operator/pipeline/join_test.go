@@ -320,7 +320,7 @@ func TestJoinSpillsUnderTinyGrant(t *testing.T) {
 		}
 	}
 
-	skew := joinCase{keys: []int{colHospital}}.node(t, fragment.SemiJoin, scanOf(joinColumns...),
+	skew := joinCase{keys: []int{colHospital}}.node(t, fragment.InnerJoin, scanOf(joinColumns...),
 		scanOf(joinColumns...))
 	_, _, err := tryRun(operator.Env{
 		Storage: m, Parallelism: 2, Memory: operator.NewGrant(300 << 10), TempDir: t.TempDir(),

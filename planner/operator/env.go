@@ -43,6 +43,7 @@ type Debug struct {
 	LogGroups      int  // number of groups at which row logs start; 0 means automatic
 	NoNumbers      bool `disable:"identifiers"` // treat identifiers as texts, never as numbers
 	NoLateGroups   bool `disable:"late_groups"` // materialize all groups despite HAVING or LIMIT
+	NoFirstGroups  bool `disable:"top_n"`       // aggregate the rows of groups beyond a limit on their keys
 	NoClusters     bool `disable:"clustering"`  // do not order a batch by group before aggregating it
 	SpillAlways    bool // spill after every few batches
 	BatchRows      int  // rows per output batch; 0 means batch.MaxRows

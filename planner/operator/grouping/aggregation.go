@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/planner/operator/spill"
+	"github.com/assaydb/assay/storage/batch"
 )
 
 // aggregation coordinates the workers of one Aggregate node.
@@ -41,6 +42,9 @@ func (a *aggregation) prepare(ctx context.Context) error {
 			a.err = a.agg.rt.Parallel(len(a.sinks), func(i int) error { return a.drain(ctx, i, math.MaxInt) })
 		}
 		if a.err == nil {
+			if complete := completeGroups(a.sinks); complete != nil {
+				a.agg.demand.having, a.agg.incomplete = complete, true
+			}
 			begin := time.Now()
 			a.err = a.combine()
 			a.agg.stats.Nanos.Add(int64(time.Since(begin)))
@@ -89,6 +93,10 @@ func (a *aggregation) drain(ctx context.Context, i, maxRows int) error {
 			return err
 		}
 		a.sinks[i] = &sink{table: t, shared: &a.logs}
+		if n := a.agg; len(n.firstKeys) > 0 {
+			limit := n.newLimit(n.firstKeys, n.demand.top.rows)
+			a.sinks[i].first = &firstGroups{limit: limit, checked: make([]*batch.Dictionary, len(n.specs))}
+		}
 	}
 
 	s, rows := a.sinks[i], 0

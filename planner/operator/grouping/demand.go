@@ -17,14 +17,11 @@ type Demand struct {
 	top    *topGroups
 }
 
-// topGroups is an ORDER BY ... LIMIT on one output column.
+// topGroups is an ORDER BY ... LIMIT on output columns.
 type topGroups struct {
-	column    int
-	desc      bool
-	second    int  // the next sort column if it has the same direction, or -1
-	nullsHigh bool // NULL ranks above all values
-	rows      int
-	bound     atomic.Int64 // groups that rank below this cannot make the limit
+	keys  []operator.OrderKey // the leading sort keys; at least one
+	rows  int
+	bound atomic.Int64 // groups whose first key ranks below this cannot make the limit
 }
 
 // Demands holds the Demand on each aggregation of a plan.
@@ -43,8 +40,7 @@ func (d Demands) collect(n fragment.Node, need []bool, top *topGroups) {
 	case *fragment.Sort:
 		top = nil
 		if rows := n.Offset + n.Limit; n.Limit >= 0 && rows > 0 && rows <= operator.MaxPushedLimit && len(n.Keys) > 0 {
-			top = &topGroups{column: n.Keys[0].Column, desc: n.Keys[0].Desc, rows: int(rows), second: n.SecondKey()}
-			top.bound.Store(worstRank)
+			top = newTopGroups(n)
 		}
 		if need != nil {
 			for _, k := range n.Keys {
@@ -127,16 +123,42 @@ func inputColumns(n *fragment.Aggregate) []bool {
 	return need
 }
 
-// topBelow maps top through a projection. It returns nil if the column is computed there.
+func newTopGroups(n *fragment.Sort) *topGroups {
+	top, keys := &topGroups{rows: int(n.Offset + n.Limit)}, n.Keys
+	if n.Ties > 0 {
+		keys = keys[:min(n.Ties, len(keys))]
+	}
+	for _, k := range keys {
+		top.keys = append(top.keys, operator.OrderKey{Column: k.Column, Desc: k.Desc})
+	}
+	top.bound.Store(worstRank)
+	return top
+}
+
+// topBelow maps top through a projection, up to the first key that is computed there. It returns nil if none is left.
 func topBelow(n *fragment.Project, top *topGroups) *topGroups {
 	if top == nil {
 		return nil
 	}
-	var nullsHigh bool
-	if top.column, top.second, nullsHigh = n.KeysBelow(top.column, top.second); top.column < 0 {
+
+	var keys []operator.OrderKey
+	for i := 0; i < len(top.keys); i++ {
+		k, second := top.keys[i], -1
+		if i+1 < len(top.keys) && top.keys[i+1].Desc == k.Desc {
+			second = top.keys[i+1].Column
+		}
+		column, _, pair := n.KeysBelow(k.Column, second)
+		if column < 0 {
+			break
+		}
+		if pair {
+			i++
+		}
+		keys = append(keys, operator.OrderKey{Column: column, Desc: k.Desc, NullsHigh: k.NullsHigh || pair})
+	}
+	if top.keys = keys; len(keys) == 0 {
 		return nil
 	}
-	top.nullsHigh = top.nullsHigh || nullsHigh
 	return top
 }
 

@@ -4,7 +4,8 @@
 // aggregation runs in three phases:
 //
 //  1. One goroutine per input worker feeds a sink. With few groups, the sink updates its own table. With many, it
-//     appends to a rowLog, which is flushed into cache-sized tables that all sinks share.
+//     appends to a rowLog, which is flushed into cache-sized tables that all sinks share. Below ORDER BY keys LIMIT n,
+//     it drops the rows of later groups instead (firstGroups).
 //  2. The tables are merged: into one if they are small, otherwise partition by partition (radixMerge).
 //  3. Workers claim finished tables and emit the groups that survive the Demand from above.
 //

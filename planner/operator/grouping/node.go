@@ -28,6 +28,10 @@ type aggNode struct {
 	stats     *operator.Counters
 	demand    *Demand // nil: materialize every group
 
+	firstKeys  []operator.OrderKey // by which firstGroups drops rows
+	newLimit   NewLimit
+	incomplete bool // it has done so, and demand.having selects the complete groups
+
 	spillMu sync.Mutex
 	spilled *aggSpill // set once anything has spilled
 }

@@ -30,7 +30,7 @@ const minPruneGroups = 64
 // prune returns the surviving groups in order, or all = true if it did not prune.
 func (p *groupPruner) prune(a *aggNode, t *aggTable) (ids []int32, all bool, err error) {
 	l := a.demand
-	if l == nil || l.having == nil && l.top == nil || t.numGroups() < minPruneGroups {
+	if l == nil || l.having == nil && l.top == nil || t.numGroups() < minPruneGroups && !a.incomplete {
 		return nil, true, nil
 	}
 	if l.having != nil && p.cond == nil {
@@ -87,7 +87,7 @@ func (p *groupPruner) evaluate(a *aggNode, t *aggTable, at, n int) error {
 	}
 
 	if l.top != nil {
-		p.rankGroups(l.top, p.cols[l.top.column], sel, len(p.ids)-begin)
+		p.rankGroups(l.top, p.cols[l.top.keys[0].Column], sel, len(p.ids)-begin)
 	}
 	return nil
 }
@@ -115,7 +115,7 @@ func (p *groupPruner) computeResults(a *aggNode, t *aggTable, ids []int32) error
 func neededColumns(a *aggNode, t *aggTable) []bool {
 	needed := make([]bool, len(a.fields))
 	if a.demand.top != nil {
-		needed[a.demand.top.column] = true
+		needed[a.demand.top.keys[0].Column] = true
 	}
 	if a.demand.having != nil {
 		for _, c := range expr.Columns(a.demand.having) {
@@ -158,12 +158,12 @@ func (p *groupPruner) rankGroups(top *topGroups, v *batch.Vector, sel []int32, n
 		switch {
 		case signed:
 			x = v.I[row]
-		case top.nullsHigh && v.IsNull(row):
+		case top.keys[0].NullsHigh && v.IsNull(row):
 			x = math.MaxInt64
 		default:
 			x = rankOf(v, row)
 		}
-		if !top.desc {
+		if !top.keys[0].Desc {
 			x = ^x
 		}
 
@@ -262,8 +262,10 @@ func (a *aggNode) usableDemand(l *Demand) *Demand {
 	if l == nil || a.node.Mode == fragment.Partial || len(a.keyTypes) == 0 || a.rt.Env.Debug.NoLateGroups {
 		return nil
 	}
-	if l.top != nil && (l.top.column < 0 || l.top.column >= len(a.fields) || !isRankable(a.fields[l.top.column].Type)) {
-		l.top = nil
+	if l.top != nil {
+		if c := l.top.keys[0].Column; c < 0 || c >= len(a.fields) || !isRankable(a.fields[c].Type) {
+			l.top = nil
+		}
 	}
 	if l.top == nil && l.having == nil && l.used == nil {
 		return nil

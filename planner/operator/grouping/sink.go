@@ -13,8 +13,9 @@ import (
 type sink struct {
 	table  *aggTable
 	shared *logTargets
-	log    *rowLog // set once there are many groups
-	dense  *rowLog // set once there are many groups with dense numeric keys
+	first  *firstGroups // set if a limit on the keys applies
+	log    *rowLog      // set once there are many groups
+	dense  *rowLog      // set once there are many groups with dense numeric keys
 }
 
 // logTargets holds the tables that the logs of all sinks flush into. Each is created by the first sink that needs it.
@@ -29,10 +30,14 @@ func (s *sink) consume(b *batch.Batch) error {
 	defer s.updateLogBytes()
 
 	t := s.table
+	b, err := s.first.apply(t.agg, b)
+	if b == nil || err != nil {
+		return err
+	}
+
 	weighted := t.weights(b) != nil // pre-aggregated rows are never logged
 	wayLogWithWeights.HitIf(weighted && (s.log != nil || s.dense != nil))
 	if s.dense != nil && !weighted {
-		var err error
 		if b, err = s.dense.addInRange(b); b == nil || err != nil {
 			return err
 		}
@@ -47,7 +52,10 @@ func (s *sink) consume(b *batch.Batch) error {
 	}
 
 	t.directRows += b.NumSelected()
-	if t.shouldLog() {
+	if err := s.first.tighten(t); err != nil {
+		return err
+	}
+	if !s.first.keepsSmall(t) && t.shouldLog() {
 		s.startLog(b)
 	}
 	return nil
@@ -128,6 +136,7 @@ func (s *sink) updateLogBytes() {
 
 // flushAndSpill flushes the logs, and spills both the shared tables and the sink's own.
 func (s *sink) flushAndSpill() error {
+	s.first.freeze()
 	for _, l := range s.rowLogs() {
 		wayAggSpillLogs.Hit()
 		if err := l.flushAll(); err != nil {

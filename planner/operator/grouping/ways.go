@@ -24,9 +24,11 @@ var (
 	wayLogFlushed        = ways.Taken("row log: folded before the end")
 	wayLogDeferred       = ways.Taken("row log: folding deferred")
 
-	wayRadixMerge = ways.Taken("aggregation: radix merge")
-	wayLateHaving = ways.Taken("aggregation: HAVING before rows are made")
-	wayLateTop    = ways.Taken("aggregation: top-N before rows are made")
+	wayRadixMerge      = ways.Taken("aggregation: radix merge")
+	wayLateHaving      = ways.Taken("aggregation: HAVING before rows are made")
+	wayFirstGroups     = ways.Taken("aggregation: rows beyond the limit dropped")
+	wayFirstGroupsLeft = ways.LeftEarly("aggregation: rows beyond the limit dropped")
+	wayLateTop         = ways.Taken("aggregation: top-N before rows are made")
 
 	wayAggSpill        = ways.Taken("aggregation spill: by key")
 	wayAggSpillLogs    = ways.Merged("aggregation spill: by key", "row logs")

@@ -11,8 +11,13 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 )
 
+// NewLimit returns a limit to the first rows by the given keys.
+type NewLimit func(keys []operator.OrderKey, rows int) operator.KeyLimit
+
 // New returns the workers of an Aggregate node over in. A nil demand materializes every group.
-func New(r *operator.Runtime, n *fragment.Aggregate, in *operator.Pipe, demand *Demand) (*operator.Pipe, error) {
+func New(
+	r *operator.Runtime, n *fragment.Aggregate, in *operator.Pipe, demand *Demand, newLimit NewLimit,
+) (*operator.Pipe, error) {
 	a := &aggNode{
 		rt:     r,
 		node:   n,
@@ -26,6 +31,7 @@ func New(r *operator.Runtime, n *fragment.Aggregate, in *operator.Pipe, demand *
 
 	a.keys = groupkey.New(a.keyTypes, a.workerBytes(), r.Env.Debug)
 	a.demand = a.usableDemand(demand)
+	a.firstKeys, a.newLimit = a.limitKeys(), newLimit
 	a.stats.Detail = fmt.Sprintf("%d keys, %d aggregates", len(n.Keys), len(n.Calls))
 	shared := &aggregation{agg: a}
 	p := &operator.Pipe{Fields: a.fields, Stats: a.stats}

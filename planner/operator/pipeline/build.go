@@ -68,7 +68,7 @@ func (b *builder) buildAggregate(n *fragment.Aggregate) (*operator.Pipe, error) 
 	if err != nil {
 		return nil, err
 	}
-	return grouping.New(b.rt, n, in, b.demands[n])
+	return grouping.New(b.rt, n, in, b.demands[n], sorting.NewKeyLimit)
 }
 
 func (b *builder) buildJoin(n *fragment.HashJoin) (*operator.Pipe, error) {

@@ -167,6 +167,7 @@ func settings(dir string) map[string]operator.Env {
 		"log spills": {Parallelism: 2, TempDir: dir, Debug: operator.Debug{LogGroups: 1, SpillAlways: true}},
 		"scattered":  {Parallelism: 2, Debug: operator.Debug{NoClusters: true}},
 		"no late":    {Parallelism: 2, Debug: operator.Debug{NoLateGroups: true}},
+		"all groups": {Parallelism: 2, Debug: operator.Debug{NoFirstGroups: true, LogGroups: 1}},
 		"no logs":    {Parallelism: 2, Debug: operator.Debug{NoRowLogs: true}},
 		"no waits":   {Parallelism: 2, Debug: operator.Debug{LogGroups: 1, NoLogWaits: true}},
 		"no numbers": {Parallelism: 2, Debug: operator.Debug{NoNumbers: true}},

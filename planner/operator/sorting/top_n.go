@@ -73,7 +73,11 @@ func (t *topN) compile(bound *batch.Batch, orEqual bool) *expr.Program {
 	if t.ties > 0 {
 		keys = keys[:min(len(keys), t.ties)]
 	}
-	p, _ := expr.Compile(keys.before(bound, orEqual || t.ties > 0 || len(keys) < len(t.order)), nil)
+	order, values := make([]operator.OrderKey, len(keys)), make([]schema.Value, len(keys))
+	for i, k := range keys {
+		order[i], values[i] = operator.OrderKey{Column: k.Column, Desc: k.Desc}, bound.Cols[k.Column].Value(0)
+	}
+	p, _ := expr.Compile(before(order, values, orEqual || t.ties > 0 || len(keys) < len(t.order)), nil)
 	return p
 }
 
@@ -90,39 +94,40 @@ func selectRows(p *expr.Program, b *batch.Batch) []int32 {
 // maxBoundKeys is the number of keys that are compared with the bound. Rows that tie in all of them are kept.
 const maxBoundKeys = 8
 
-// before returns a predicate for the rows that sort before the only row of bound or, with orEqual, not after it. For
-// keys a and b it is a <= A AND (a < A OR b < B), so that most rows are dropped by one comparison.
-func (o rowOrder) before(bound *batch.Batch, orEqual bool) expr.Expr {
-	key, value := o[0], bound.Cols[o[0].Column].Value(0)
-	if len(o) == 1 {
-		return keyBefore(key.Column, key.Desc, value, orEqual)
+// before returns a predicate for the rows that sort before the given values or, with orEqual, not after them. For keys
+// a and b it is a <= A AND (a < A OR b < B), so that most rows are dropped by one comparison.
+func before(keys []operator.OrderKey, values []schema.Value, orEqual bool) expr.Expr {
+	if len(keys) == 1 {
+		return keyBefore(keys[0], values[0], orEqual)
 	}
-	tied := either(keyBefore(key.Column, key.Desc, value, false), o[1:].before(bound, orEqual))
-	return &expr.Logic{Op: expr.And, Operands: []expr.Expr{keyBefore(key.Column, key.Desc, value, true), tied}}
+	tied := either(keyBefore(keys[0], values[0], false), before(keys[1:], values[1:], orEqual))
+	return &expr.Logic{Op: expr.And, Operands: []expr.Expr{keyBefore(keys[0], values[0], true), tied}}
 }
 
-// keyBefore is before for one key. NULL is the smallest value.
-func keyBefore(ordinal int, desc bool, value schema.Value, orEqual bool) expr.Expr {
-	column := &expr.Column{Index: ordinal, Typ: value.Type}
+func keyBefore(key operator.OrderKey, value schema.Value, orEqual bool) expr.Expr {
+	column := &expr.Column{Index: key.Column, Typ: value.Type}
 	test := func(name string, more ...expr.Expr) expr.Expr {
 		return &expr.Call{Name: name, Operands: append([]expr.Expr{column}, more...), Typ: schema.TypeBoolean}
 	}
-	equal := ""
+	op, nullsLast := "<", key.Desc != key.NullsHigh
+	if key.Desc {
+		op = ">"
+	}
 	if orEqual {
-		equal = "="
+		op += "="
 	}
 
 	switch {
-	case value.Null && desc == orEqual:
+	case value.Null && nullsLast == orEqual:
 		return &expr.Literal{Value: schema.BoolValue(orEqual)}
-	case value.Null && desc:
+	case value.Null && nullsLast:
 		return test("is not null")
 	case value.Null:
 		return test("is null")
-	case desc:
-		return test(">"+equal, &expr.Literal{Value: value})
+	case nullsLast:
+		return test(op, &expr.Literal{Value: value})
 	}
-	return either(test("is null"), test("<"+equal, &expr.Literal{Value: value}))
+	return either(test("is null"), test(op, &expr.Literal{Value: value}))
 }
 
 func either(a, b expr.Expr) expr.Expr { return &expr.Logic{Op: expr.Or, Operands: []expr.Expr{a, b}} }

@@ -11,7 +11,7 @@ const maxPushedBranches = 8
 
 // intoBranches moves a function of a text CASE and constants into the branches:
 //
-//	CASE WHEN a > 1 THEN note ELSE 'none' END < 'k'    becomes    CASE WHEN a > 1 THEN note < 'k' ELSE 'none' < 'k' END
+//	CASE WHEN a > 1 THEN note ELSE 'none' END < 'k'  becomes  CASE WHEN a > 1 THEN note < 'k' ELSE 'none' < 'k' END
 //
 // A branch mostly reads one column, so it is evaluated once per dictionary entry, and no text is copied. Each row meets
 // the same operations as before.

@@ -19,7 +19,9 @@ const (
 func (t *aggTable) shouldCluster(b *batch.Batch) bool {
 	calls := len(t.specs)
 	for i := range t.specs {
-		if name := t.specs[i].Name; name != "count" && name != "sum" && name != "avg" && name != "min" && name != "max" {
+		switch t.specs[i].Name {
+		case "count", "sum", "avg", "min", "max":
+		default:
 			calls++
 		}
 	}

@@ -3,5 +3,5 @@
 //
 // All use a rowOrder, which breaks ties by the remaining columns and so makes results deterministic. Input is drained
 // by one goroutine per worker, each with its own sorter. A sortPolicy (topN or windowInput) decides which rows a
-// sorter keeps, and a radixSorter orders them.
+// sorter keeps, and a radixSorter orders them. NewKeyLimit lends a top-N's bound to the aggregation below it.
 package sorting

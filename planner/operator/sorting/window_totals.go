@@ -17,8 +17,8 @@ func onlyTotals(n *fragment.Window) bool {
 	return n.First.By == window.AllRows && !slices.ContainsFunc(n.Calls, func(c fragment.WindowCall) bool {
 		f := c.Spec.Frame
 		allPeers := f.Unit != window.ByRows && n.Peers == 0 && f.End.Kind == window.CurrentRow
-		return c.Spec.Aggregate == nil || f.Exclude != window.ExcludeNone || f.Start.Kind != window.UnboundedPreceding ||
-			f.End.Kind != window.UnboundedFollowing && !allPeers
+		return c.Spec.Aggregate == nil || f.Exclude != window.ExcludeNone ||
+			f.Start.Kind != window.UnboundedPreceding || f.End.Kind != window.UnboundedFollowing && !allPeers
 	})
 }
 
@@ -38,7 +38,8 @@ func (w *windowNode) appendTotals(b *batch.Batch, ids []int32, partitions int) (
 			if err := w.rt.Err(); err != nil {
 				return nil, err
 			}
-			if err := state.Update(&accum.Rows{Len: hi - lo, Groups: ids[lo:hi]}, sliceRows(args, lo, hi).Cols); err != nil {
+			rows := &accum.Rows{Len: hi - lo, Groups: ids[lo:hi]}
+			if err := state.Update(rows, sliceRows(args, lo, hi).Cols); err != nil {
 				return nil, err
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/assaydb/assay/node/mirror"
@@ -97,10 +98,13 @@ func (s slowDeletes) Delete(ctx context.Context, key string) error {
 func TestVerifyDuringDeletes(t *testing.T) {
 	c := newCluster(t)
 	started, checked := make(chan struct{}), map[string]bool{}
+	var mu sync.Mutex // segments and snapshots are deleted concurrently
 	var m *mirror.Mirror
 	s := slowDeletes{object.NewMemory(), func(key string) {
 		<-started
+		mu.Lock()
 		checked[key[:strings.IndexByte(key, '/')]] = true
+		mu.Unlock()
 		err := m.Verify(t.Context(), func(_ string, err error) { t.Errorf("while deleting %s: %v", key, err) })
 		if err != nil {
 			t.Error(err)

@@ -146,24 +146,3 @@ func Widen(dst []decimal.Int128, a []int64) {
 		dst[i] = decimal.FromInt64(x)
 	}
 }
-
-// SumInt64 adds the listed values (rows nil: all) exactly.
-func SumInt64(a []int64, rows []int32) decimal.Int128 {
-	var lo uint64
-	var hi int64
-	add := func(x int64) {
-		var c uint64
-		lo, c = bits.Add64(lo, uint64(x), 0)
-		hi += x>>63 + int64(c)
-	}
-	if rows == nil {
-		for _, x := range a {
-			add(x)
-		}
-	}
-
-	for _, r := range rows {
-		add(a[r])
-	}
-	return decimal.Int128{Hi: hi, Lo: lo}
-}

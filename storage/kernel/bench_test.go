@@ -58,7 +58,6 @@ func BenchmarkInt64(b *testing.B) {
 	run(b, "sub wide", 16, func() { kernel.SubWide(wide, x, y) })
 	run(b, "mul wide", 16, func() { kernel.MulWide(wide, x, y) })
 	run(b, "widen", 8, func() { kernel.Widen(wide, x) })
-	run(b, "sum", 8, func() { kernel.SumInt64(x, nil) })
 }
 
 func BenchmarkFloat64(b *testing.B) {

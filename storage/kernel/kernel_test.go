@@ -163,14 +163,6 @@ func TestArithmetic(t *testing.T) {
 		exactly("sub wide", (*big.Int).Sub)
 		kernel.MulWide(wide, a, b)
 		exactly("mul wide", (*big.Int).Mul)
-		rows, sum := rowsOf(r, n), new(big.Int)
-		for _, i := range each(rows, n) {
-			sum.Add(sum, big.NewInt(a[i]))
-		}
-
-		if got := kernel.SumInt64(a, rows); got.Big().Cmp(sum) != 0 {
-			t.Fatalf("sum %s, want %s", got, sum)
-		}
 	})
 }
 

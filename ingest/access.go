@@ -71,9 +71,10 @@ func (s *sender) conclude(r *Receipt, err error) {
 	}
 }
 
-// redact removes the text of statements unless the caller may read the whole table: "DELETE ... WHERE patient IN (...)"
-// is recorded with every source that it touched.
+// redact removes what tells of other sources. The text of statements needs the right to read the whole table: "DELETE
+// ... WHERE patient IN (...)" is recorded with every source that it touched.
 func (r *Receipt) redact(c permit.Caller) {
+	r.CatalogIndex = c.Index(r.CatalogIndex)
 	if r.Statement == nil && len(r.Changes) == 0 {
 		return
 	}

@@ -132,7 +132,7 @@ func (l *Loader) decide(ctx context.Context, cmd *catalog.DecideDelivery) (*Rece
 		return nil, err
 	}
 	if r.CatalogIndex == 0 {
-		r.CatalogIndex = res.Index
+		r.CatalogIndex = l.caller(ctx).Index(res.Index)
 	}
 	return r, nil
 }

@@ -69,7 +69,7 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 
 	s.needs, s.options = needs, options
 	s.warn(needs.Warnings)
-	if err := s.pinSnapshot(); err != nil {
+	if err := (snapshotHandler{s}).pin(); err != nil {
 		return nil, err
 	}
 	if err := s.applyOverrides(); err != nil {
@@ -84,9 +84,7 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if res.CatalogIndex == 0 {
-		res.CatalogIndex = s.snap.Index()
-	}
+	res.CatalogIndex = s.guard.Index(cmp.Or(res.CatalogIndex, s.snap.Index()))
 	if s.sessionChanged {
 		res.Session = s.session
 	}

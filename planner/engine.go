@@ -20,6 +20,8 @@ type Catalog interface {
 	Snapshot() *catalog.Snapshot
 	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
 	WaitIndex(ctx context.Context, index uint64) error
+	// Barrier waits until all that was committed before the call is applied here.
+	Barrier(ctx context.Context) error
 }
 
 // Scatter runs a plan; *scatter.Scatter is one. It must be safe for concurrent use; cancelling ctx stops the plan

@@ -160,32 +160,15 @@ func (s *execution) annotateError(err error) error {
 	return errs.New(errs.Canceled, "query-canceled", "the caller went away")
 }
 
-// pinSnapshot selects the snapshot that the whole statement reads, and the rights with which it does.
-func (s *execution) pinSnapshot() error {
-	if s.req.MinIndex > 0 {
-		if err := s.catalog.WaitIndex(s.ctx, s.req.MinIndex); err != nil {
-			return err
-		}
-	}
-	s.snap = s.catalog.Snapshot()
-	policy := s.policies.Policy(s.snap)
-	s.guard, s.footprint.PolicyVersion = guard.New(policy.For(s.principal), s.snap), policy.Version()
-	if s.req.At == 0 {
-		return nil
-	}
-	var err error
-	s.snap, err = s.snap.At(s.req.At)
-	return err
-}
-
 func (s *execution) newBinder() *bind.Binder {
 	return &bind.Binder{
 		Sizes: func(table uint32) (rows, bytes int64) {
 			k := s.snap.Totals(table)
 			return k.Rows, k.Bytes
 		},
-		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env, SnapshotAt: s.tablesAsOf,
-		Principal: s.principal.Name, Roles: s.guard.Rights().Roles(), OnTable: s.footprint.addTable,
+		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env,
+		SnapshotAt: snapshotHandler{s}.tablesAsOf,
+		Principal:  s.principal.Name, Roles: s.guard.Rights().Roles(), OnTable: s.footprint.addTable,
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Use: s.session.Settings[sessions.DatabaseSetting].S,
@@ -234,25 +217,6 @@ func (s *execution) strictError() error {
 		}
 	}
 	return nil
-}
-
-// tablesAsOf resolves FOR VERSION AS OF and FOR TIMESTAMP AS OF.
-func (s *execution) tablesAsOf(at int64, byTime bool) (bind.Tables, uint64, error) {
-	index := uint64(at)
-	if byTime {
-		index = s.snap.IndexAt(at)
-	}
-	snap, err := s.snap.At(index)
-	return snap, index, err
-}
-
-// snapshotAt returns the snapshot for an AS OF scan. Binding has already validated the index.
-func (s *execution) snapshotAt(index uint64) physical.Snapshot {
-	snap, err := s.snap.At(index)
-	if err != nil {
-		return s.snap
-	}
-	return snap
 }
 
 // effectiveSettings are the session variables that differ from the server's, for this statement.

@@ -22,6 +22,8 @@ func (c memory) Propose(_ context.Context, cmd catalog.Command) (catalog.Result,
 	return c.m.Apply(catalog.Encode(cmd))
 }
 
+func (memory) Barrier(context.Context) error { return nil }
+
 func (c memory) WaitIndex(ctx context.Context, index uint64) error {
 	if c.m.Snapshot().Index() >= index {
 		return nil

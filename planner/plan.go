@@ -64,7 +64,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 
 	opts := physical.Options{
 		Query:            s.planID(),
-		Past:             s.snapshotAt,
+		Past:             snapshotHandler{s}.snapshotAt,
 		Zone:             s.req.Zone,
 		Memory:           s.limits.MemoryBytes,
 		Disabled:         disabled,

@@ -15,8 +15,9 @@ type Request struct {
 	SQL string
 	// values of :NAME: nil, bool, any integer or float, string or time.Time; strings adopt the type of their context
 	Params   map[string]any
-	At       uint64 // run at this catalog index; 0 is the newest
-	MinIndex uint64 // first wait until this catalog index is applied here
+	At       uint64    // run at this catalog index; 0 is the newest
+	AtTime   time.Time // run on the tables as they were then, unless At is set
+	MinIndex uint64    // first wait until this catalog index is applied here
 	Timeout  time.Duration
 	MaxBytes int64 // refuse when the estimate exceeds it, before anything is read; 0 is the engine's limit
 	MaxRows  int64 // fail when the result grows past it; 0 is the engine's limit
@@ -43,6 +44,9 @@ type Request struct {
 	Connection *Connection // nil if the client has none
 	Conditions []Condition // of the connection's previous statement
 }
+
+// AnyIndex is the Request.MinIndex of a principal that may not learn indexes. It waits for all acknowledged changes.
+const AnyIndex = 1
 
 // Principal names a caller whose context has no access.Principal. It has rights only while there are no users.
 type Principal struct{ Name string }

@@ -16,9 +16,11 @@ import (
 // Result is an accepted statement: its columns are known and its rows come from Next. It belongs to one goroutine.
 // Close must be called; it cancels what still runs.
 type Result struct {
-	QueryID      schema.ID
-	Fields       []batch.Field
-	CatalogIndex uint64 // the snapshot the statement ran on, or the index after the change it made
+	QueryID schema.ID
+	Fields  []batch.Field
+	// CatalogIndex is the snapshot that the statement ran on, or the index after the change that it made. It is 0 if
+	// the principal may not learn indexes.
+	CatalogIndex uint64
 	Estimate     Estimate
 	Withheld     bool            // Estimate and the scan figures of Stats are zero: they would reveal hidden data
 	Warnings     []Warning       // grows with Next; complete once Next has returned the end

@@ -66,15 +66,19 @@ func (s *systemTables) deliveryRest(d *catalog.Delivery) []schema.Value {
 	for _, n := range [...]int64{
 		d.BytesIn, d.RecordsIn, d.Accepted, d.Deleted, d.Rejected, amended, d.Rejected - amended, d.Blank, d.Header,
 		l.Preamble, l.Trailer,
-		l.Text, l.Accepted, l.Rejected, l.Skipped, int64(d.Segments), d.Bytes, int64(d.Added),
+		l.Text, l.Accepted, l.Rejected, l.Skipped, int64(d.Segments), d.Bytes,
 	} {
 		out = append(out, schema.IntValue(schema.TypeInt64, n))
 	}
+	return append(out, s.indexValue(d.Added), s.indexValue(d.Removed))
+}
 
-	if d.Removed == 0 {
-		return append(out, schema.NullValue(schema.TypeInt64))
+// indexValue is NULL if there is no index, or if the principal may not learn it.
+func (s *systemTables) indexValue(index uint64) schema.Value {
+	if s.guard.Index(index) == 0 {
+		return schema.NullValue(schema.TypeInt64)
 	}
-	return append(out, schema.IntValue(schema.TypeInt64, int64(d.Removed)))
+	return intValue(int64(index))
 }
 
 // changeRows lists the statements that changed rows. Their text may contain table data.
@@ -88,10 +92,7 @@ func (s *systemTables) changeRows(tables []*schema.Table) (rows [][]schema.Value
 			row := textValues(c.ID.String(), t.Name, c.Kind, state)
 			row = append(row, schema.IntValue(schema.TypeTimestamp, c.At), schema.TextValue(c.By),
 				schema.TextValue(c.Statement))
-			for _, n := range [...]int64{c.Rows, c.Deliveries, int64(c.Index)} {
-				row = append(row, intValue(n))
-			}
-			rows = append(rows, row)
+			rows = append(rows, append(row, intValue(c.Rows), intValue(c.Deliveries), s.indexValue(c.Index)))
 		}
 	}
 	return rows
@@ -109,8 +110,8 @@ func (s *systemTables) segmentFeed(tables []*schema.Table) (schema.Feed, int64) 
 			for seg := range s.snap.Segments(t.ID) {
 				row := textValues(seg.ID.String(), t.Name, seg.Delivery.String(), t.PartitionPath(seg.Partition),
 					seg.SHA256.String())
-				if err := yield(
-					append(row, intValue(seg.Rows), intValue(seg.Bytes), intValue(int64(seg.Added)))); err != nil {
+				row = append(row, intValue(seg.Rows), intValue(seg.Bytes), s.indexValue(seg.Added))
+				if err := yield(row); err != nil {
 					return err
 				}
 			}
@@ -124,7 +125,7 @@ func (s *systemTables) partitionRows(tables []*schema.Table) (rows [][]schema.Va
 		for p := range s.snap.Partitions(t.ID) {
 			k := p.Totals
 			rows = append(rows, append(textValues(t.Name, t.PartitionPath(p.Values)), intValue(k.Rows),
-				intValue(k.Bytes), intValue(k.Segments), intValue(k.Deliveries), intValue(int64(p.LastChanged))))
+				intValue(k.Bytes), intValue(k.Segments), intValue(k.Deliveries), s.indexValue(p.LastChanged)))
 		}
 	}
 	return rows

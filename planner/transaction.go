@@ -2,6 +2,7 @@ package planner
 
 import (
 	"maps"
+	"math/rand/v2"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -54,28 +55,38 @@ func (h transactionHandler) checkRollback() error {
 	return nil
 }
 
-func (h transactionHandler) snapshotFor(n *sqlparse.Transaction) uint64 {
-	if !n.Snapshot && strings.HasPrefix(h.exec.session.Settings["transaction_isolation"].S, "READ-") {
-		return 0
+// snapshotFor returns what a new transaction reads. The client holds it in its session token and can decode that.
+func (h transactionHandler) snapshotFor(n *sqlparse.Transaction) sessions.Snapshot {
+	s := h.exec
+	switch {
+	case !n.Snapshot && strings.HasPrefix(s.session.Settings["transaction_isolation"].S, "READ-"):
+		return sessions.Snapshot{}
+	case s.guard.SeesIndex():
+		return sessions.Snapshot{Index: s.snap.Index()}
 	}
-	return h.exec.snap.Index()
+	nonce := rand.Uint64() | 1
+	return sessions.Snapshot{Index: s.guard.Rights().Policy().ScrambleIndex(s.snap.Index(), nonce), Nonce: nonce}
 }
 
 // useSnapshot moves a statement that only reads to the snapshot of its transaction. Rights remain today's.
 func (h transactionHandler) useSnapshot(stmt sqlparse.Statement) error {
-	s := h.exec
-	index := s.session.Snapshot()
-	if index == 0 || index == s.snap.Index() || s.req.At != 0 {
+	s, reads := h.exec, h.exec.session.Snapshot()
+	index := reads.Index
+	if reads.Nonce != 0 {
+		index = s.guard.Rights().Policy().ScrambleIndex(index, reads.Nonce)
+	}
+	if index == 0 || index == s.snap.Index() || s.req.At != 0 || !s.req.AtTime.IsZero() {
 		return nil
 	}
 
 	switch stmt.(type) {
 	case sqlparse.Query, *sqlparse.Explain, *sqlparse.Show, *sqlparse.Set:
-		// The transaction may have begun on a node that is ahead of this one.
-		if err := s.catalog.WaitIndex(s.ctx, index); err != nil {
-			return err
+		if index > s.snap.Index() { // the transaction began on a node that is ahead of this one
+			if err := (snapshotHandler{s}).awaitIndex(index); err != nil {
+				return err
+			}
 		}
-		snap, err := s.catalog.Snapshot().At(index)
+		snap, err := snapshotHandler{s}.past(s.catalog.Snapshot(), index)
 		if err != nil {
 			return err
 		}

@@ -85,7 +85,7 @@ func randomQuery(r *rand.Rand) string {
 
 var timings = regexp.MustCompile(`time=\S+`)
 
-// observe returns all that a caller learns from a request, except for times, its ID and the catalog index.
+// observe returns all that a caller learns from a request, except for times and its ID.
 func (db *database) observe(user string, req planner.Request) string {
 	text, res, err := db.query(db.as(user), &req)
 	if err != nil {
@@ -93,7 +93,7 @@ func (db *database) observe(user string, req planner.Request) string {
 	}
 	stats := res.Stats()
 	stats.Elapsed = 0
-	return fmt.Sprint(res.Fields, timings.ReplaceAllString(text, ""), res.Estimate, stats)
+	return fmt.Sprint(res.Fields, timings.ReplaceAllString(text, ""), res.Estimate, stats, res.CatalogIndex)
 }
 
 func TestHiddenRowsChangeNothing(t *testing.T) { compareTwins(t, 400) }
@@ -110,7 +110,7 @@ func compareTwins(t *testing.T, random int) {
 		"SELECT * FROM information_schema.partitions",
 		"SUMMARIZE labs", "SHOW TABLE STATUS", "SHOW CREATE TABLE labs", "SELECT * FROM information_schema.tables",
 		"SELECT * FROM segments", "SELECT * FROM partitions", "SELECT * FROM rejects", "SELECT * FROM metrics",
-		"SELECT source, accepted, bytes_in FROM deliveries", "SELECT COUNT(DISTINCT _segment) FROM labs",
+		"SELECT source, accepted, added_index FROM deliveries", "SELECT COUNT(DISTINCT _segment) FROM labs",
 		"SELECT id FROM labs TABLESAMPLE BERNOULLI (50)", "DELETE FROM labs WHERE site = 'south'",
 		"WITH RECURSIVE r (i) AS (SELECT MIN(id) FROM labs UNION SELECT 1 FROM r) SELECT * FROM r",
 	}

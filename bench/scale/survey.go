@@ -203,6 +203,9 @@ func (l Local) Propose(_ context.Context, c catalog.Command) (catalog.Result, er
 	return l.Apply(catalog.Encode(c))
 }
 
+// Barrier has nothing to wait for.
+func (Local) Barrier(context.Context) error { return nil }
+
 // WaitIndex returns at once if index is applied, and otherwise blocks until ctx ends.
 func (l Local) WaitIndex(ctx context.Context, index uint64) error {
 	if l.Snapshot().Index() >= index {

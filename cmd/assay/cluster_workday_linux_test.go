@@ -21,8 +21,7 @@ import (
 type workday struct {
 	*fleet
 	tokens  map[string]string
-	turn    int    // requests rotate through the nodes
-	index   uint64 // the latest catalog index in any response
+	turn    int // requests rotate through the nodes
 	months  int
 	answers int
 }
@@ -33,7 +32,6 @@ type workdayReply struct {
 	repeated       bool // an earlier attempt may have taken effect
 
 	Delivery string `json:"delivery_id"`
-	Index    uint64 `json:"catalog_index"`
 	Token    string `json:"token"`
 }
 
@@ -192,7 +190,7 @@ func (d *workday) expect(user, request string, status int, part string) workdayR
 	d.poll(request, func() bool {
 		d.turn++
 		m, repeated := d.members[d.turn%3], a.repeated
-		if d.months > 0 && d.send(m, "ana", fmt.Sprint("GET /v1/sql?q=SELECT+1&min_index=", d.index)).status != 200 {
+		if d.months > 0 && d.send(m, "H1", "GET /v1/sql?q=SELECT+1&min_index=0").status != 200 {
 			return false
 		}
 		a = d.send(m, user, request)
@@ -201,14 +199,11 @@ func (d *workday) expect(user, request string, status int, part string) workdayR
 		return !failed
 	})
 
-	if done := a.status == 409 || strings.Contains(a.body, `"duplicate":true`); done && a.repeated && status < 300 {
-		for _, m := range d.members {
-			d.index = max(d.index, d.send(m, "olga", "GET /v1/cluster").Index)
-		}
-	} else if a.status != status || !strings.Contains(a.body, part) {
+	doneBefore := a.repeated && status < 300 && (a.status == 409 || strings.Contains(a.body, `"duplicate":true`))
+	if !doneBefore && (a.status != status || !strings.Contains(a.body, part)) {
 		d.fail("%s: %.200q: %d %s; want %d with %s", user, request, a.status, a.body, status, part)
 	}
-	d.index, d.answers = max(d.index, a.Index), d.answers+1
+	d.answers++
 	return a
 }
 

@@ -41,7 +41,7 @@ type connection struct {
 	disconnect func()
 
 	session     *sessions.State
-	written     uint64              // catalog index of the last change, which later statements must see
+	written     uint64              // catalog index of the last change, until a statement has seen it
 	conditions  []planner.Condition // of the last statement
 	prepared    statementCache
 	moreResults bool // another statement of this command follows

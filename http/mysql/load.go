@@ -30,7 +30,7 @@ func (c *connection) load(ctx context.Context, stmt *sqlparse.LoadData) error {
 	}
 
 	if !receipt.Rehearsal {
-		c.written, c.session = max(c.written, receipt.CatalogIndex), c.session.AfterWrite()
+		c.written, c.session = max(c.written, receipt.CatalogIndex, planner.AnyIndex), c.session.AfterWrite()
 	}
 	c.sendReceipt(receipt)
 	return nil

@@ -64,7 +64,7 @@ func (c *connection) run(ctx context.Context, sql string, params map[string]any,
 	return c.query(ctx, req, func(res *planner.Result, account *quota.Account) error {
 		c.setSession(cmp.Or(res.Session, c.session))
 		if res.Changed {
-			c.written = max(c.written, res.CatalogIndex)
+			c.written = max(res.CatalogIndex, planner.AnyIndex)
 		}
 
 		first, err := res.Next(ctx)
@@ -94,6 +94,7 @@ func (c *connection) query(
 	attrs := []any{"kind", req.Footprint.Kind}
 	if err == nil {
 		defer res.Close()
+		c.written = 0 // the node has caught up
 		transferred, before := res.Transfer(), c.wire.Written()
 		err = respond(res, account)
 		transferred(c.wire.Written()-before, err)

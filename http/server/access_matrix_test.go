@@ -133,14 +133,23 @@ func TestAccessMatrixCoversEveryRoute(t *testing.T) {
 // own files, which contain IDs.
 var varying = regexp.MustCompile(`\b[0-9a-f]{8}-[0-9a-f-]{27}|\d{4}-\d\d-\d\dT[\d:.]+Z|\w{3}, \d\d \w{3} [\d :]+GMT|` +
 	`"(elapsed\w*|event)":[\d.e-]+|id: \d+|` +
-	`"bytes":\d+,("sha256":"\w+"}|"loaded_at")|Content-Length:\[\d+\] |127\.0\.0\.1:\d+|` +
+	`"bytes":\d+,("sha256":"\w+"[},]|"loaded_at")|Content-Length:\[\d+\] |127\.0\.0\.1:\d+|` +
 	`"(id|token|url|\w+_code|verification_uri_complete)":"[^"]+"`)
 
-// Two databases differ only in the rows of H2: in their number, values and rejects, and in whether they equal H1's.
+// Two databases differ only in the rows of H2: in their number, values and rejects, in whether they equal H1's, and in
+// how many deliveries brought them.
 func TestHiddenRowsLeaveNoTrace(t *testing.T) {
-	transcript := func(rows, period string) (lines []string) {
+	transcript := func(rows string, periods ...string) (lines []string) {
 		c := newConsortium(t, setup{})
-		c.deliver("h2", "H2", period, rows)
+		for i, period := range periods {
+			c.deliver("h2", "H2", period, rows+strings.Repeat("H2,more,1\n", i))
+		}
+		c.addUser("codes", `"roles":[]`)
+		c.administer("PUT /v1/tables/codes/load?source=S&period=1 code\nA\n",
+			`POST /v1/grants {"grantee":"codes","right":"select","table":"codes"}`,
+			`POST /v1/grants {"grantee":"codes","right":"load","table":"codes"}`)
+		job := c.locationID(c.try("file", "POST /v1/uploads/"+c.upload("file", "code\nB\n")+"/commit?table=codes"))
+		c.as("file").expect("GET /v1/jobs/"+job+"/events", 200, "event: end")
 		c.loadAsJob("h2", "source=H2&period=job&max_rejects=9", labHeader+rows)
 		c.runQuery("h2", "SELECT * FROM labs")
 		c.deliver("file", "H1_2025", "01", rows) // how an earlier release split the name H1_2025_01.csv
@@ -152,6 +161,13 @@ func TestHiddenRowsLeaveNoTrace(t *testing.T) {
 			"POST /v1/sql?dry_run=1 SELECT * FROM labs",
 			"POST /v1/sql SELECT site, COUNT(*), MAX(crp) FROM labs GROUP BY 1 ORDER BY 1",
 			"POST /v1/sql?format=parquet SELECT crp FROM labs ORDER BY 1",
+			"POST /v1/sql SELECT source, added_index, removed_index FROM assay.deliveries",
+			"POST /v1/sql SELECT added_index FROM assay.segments UNION ALL SELECT changed_index FROM assay.partitions",
+			"POST /v1/sql EXPLAIN SELECT crp FROM labs FOR TIMESTAMP AS OF '2999-01-01'",
+			"POST /v1/sql SELECT crp FROM labs FOR VERSION AS OF 99999",
+			"POST /v1/sql?at=99999 SELECT 1",
+			"POST /v1/sql?min_index=99999&timeout=5s SELECT 1",
+			"GET /v1/tables/codes/segments", "GET /v1/tables/codes/deliveries", "GET /v1/jobs/" + job,
 		}
 		for _, row := range readMatrix(t) {
 			requests = append(requests, strings.Replace(row.request, "FROM+$labs", "FROM+labs+ORDER+BY+1", 1))
@@ -159,7 +175,7 @@ func TestHiddenRowsLeaveNoTrace(t *testing.T) {
 
 		objects := map[string]string{}
 		for _, request := range requests {
-			for _, caller := range []string{"nobody", "partial", "h1"} {
+			for _, caller := range []string{"nobody", "partial", "h1", "codes"} {
 				a, _, object := c.play(caller, request, objects)
 				if strings.Contains(request, "$token") || strings.Contains(request, "$session") {
 					a.body = strings.ReplaceAll(a.body, object, "")
@@ -171,7 +187,8 @@ func TestHiddenRowsLeaveNoTrace(t *testing.T) {
 	}
 
 	one := transcript("H2,same,7\n", "2025-01")
-	other := transcript(strings.Repeat("H2,canary,123456789012345678\n", 900)+"H2,too,many,fields\nH2,x,1\n", "2025-02")
+	other := transcript(strings.Repeat("H2,canary,123456789012345678\n", 900)+"H2,too,many,fields\nH2,x,1\n",
+		"2025-02", "2025-03", "2025-04")
 	for i := range one {
 		if one[i] != other[i] {
 			t.Errorf("the responses differ:\n%s\n%s", one[i], other[i])

@@ -52,7 +52,7 @@ func (h changeHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	slices.Reverse(all)
 
 	key := func(c catalog.Change) string { return c.ID.String() }
-	return writePage(w, r, slices.Values(all), key, func(c catalog.Change) any { return describeChange(snap, &c) })
+	return writePage(w, r, slices.Values(all), key, func(c catalog.Change) any { return describeChange(r, snap, &c) })
 }
 
 func (h changeHandlers) get(w http.ResponseWriter, r *http.Request) error {
@@ -65,7 +65,7 @@ func (h changeHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, describeChange(h.catalog.Snapshot(), c))
+	return writeJSON(w, http.StatusOK, describeChange(r, h.catalog.Snapshot(), c))
 }
 
 func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request) error {
@@ -78,10 +78,10 @@ func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, describeChange(h.catalog.Snapshot(), c))
+	return writeJSON(w, http.StatusOK, describeChange(r, h.catalog.Snapshot(), c))
 }
 
-func describeChange(snap *catalog.Snapshot, c *catalog.Change) api.Change {
+func describeChange(r *http.Request, snap *catalog.Snapshot, c *catalog.Change) api.Change {
 	v := api.Change{
 		ID:         c.ID,
 		Kind:       c.Kind,
@@ -90,7 +90,7 @@ func describeChange(snap *catalog.Snapshot, c *catalog.Change) api.Change {
 		By:         c.By,
 		At:         time.UnixMicro(c.At).UTC(),
 		Rows:       c.Rows,
-		Index:      c.Index,
+		Index:      callerOf(r).Index(c.Index),
 		Deliveries: []api.ChangedDelivery{},
 	}
 	if t, ok := snap.TableByID(c.Table); ok {

@@ -72,7 +72,8 @@ func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	source, period, state := q.text("source"), q.text("period"), q.text("state")
-	sees := callerOf(r).DeliveryFilter(t)
+	caller := callerOf(r)
+	sees := caller.DeliveryFilter(t)
 	wanted := func(yield func(api.Delivery) bool) {
 		for v := range allDeliveries(snap, t) {
 			selected := sees(v.Source) && matches(source, v.Source) && matches(state, v.State) &&
@@ -84,7 +85,10 @@ func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	key := func(v api.Delivery) string { return v.ID.String() }
-	return writePage(w, r, wanted, key, asIs)
+	return writePage(w, r, wanted, key, func(v api.Delivery) any {
+		v.Added, v.Removed = caller.Index(v.Added), caller.Index(v.Removed)
+		return v
+	})
 }
 
 // allDeliveries yields the held and rejected deliveries, newest first, followed by the committed ones.

@@ -76,7 +76,7 @@ func (h segmentHandlers) listSegments(w http.ResponseWriter, r *http.Request) er
 			Rows:      seg.Rows,
 			Bytes:     seg.Bytes,
 			SHA256:    seg.SHA256,
-			Added:     seg.Added,
+			Added:     callerOf(r).Index(seg.Added),
 			Location:  seg.URL(),
 		}
 		for _, p := range seg.Parts {

@@ -196,8 +196,10 @@ func (h tableHandlers) attach(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	v := api.AttachedTable{
-		Table:         describeTable(r, h.catalog.Snapshot(), out.Table),
-		AttachOutcome: api.AttachOutcome{Files: out.Files, Unchanged: out.Unchanged, CatalogIndex: out.CatalogIndex},
+		Table: describeTable(r, h.catalog.Snapshot(), out.Table),
+		AttachOutcome: api.AttachOutcome{
+			Files: out.Files, Unchanged: out.Unchanged, CatalogIndex: callerOf(r).Index(out.CatalogIndex),
+		},
 	}
 	return writeJSON(w, status, v)
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/errs"
@@ -21,6 +22,22 @@ func sqlParams() []string {
 	}
 }
 
+// parseAt reads the version of the tables, as a catalog index or a time.
+func parseAt(q *urlParams) (index uint64, at time.Time) {
+	if !q.values.Has("at") {
+		return 0, at
+	}
+	text := q.text("at")
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 0 {
+		return uint64(n), at
+	}
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil || at.IsZero() {
+		q.fail("at", text, "a catalog index (1 or greater) or a time like 2025-03-01T09:30:00Z")
+	}
+	return 0, at
+}
+
 // parseStatement reads the SQL, its parameters and its limits from a request.
 func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 	req := &planner.Request{
@@ -29,7 +46,6 @@ func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 		Timeout:        q.duration("timeout"),
 		MaxBytes:       q.bytes("max_bytes"),
 		MaxRows:        q.count("max_rows", 0, math.MaxInt64),
-		At:             uint64(q.count("at", 0, math.MaxInt64)),
 		MinIndex:       uint64(q.count("min_index", 0, math.MaxInt64)),
 		Zone:           q.text("tz"),
 		Cache:          q.text("cache"),
@@ -40,8 +56,9 @@ func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 		Key:            r.Header.Get("Idempotency-Key"),
 		Session:        stateOf(r).session,
 	}
-	if req.At == 0 && q.values.Has("at") {
-		q.fail("at", q.text("at"), "a catalog index (1 or greater)")
+	req.At, req.AtTime = parseAt(q)
+	if q.values.Has("min_index") && !callerOf(r).SeesIndex() {
+		req.MinIndex = planner.AnyIndex // its receipts say 0
 	}
 
 	if q.err != nil {

@@ -18,6 +18,17 @@ type Caller struct {
 // New returns the Caller with the given rights.
 func New(rights *access.Rights, snap *catalog.Snapshot) Caller { return Caller{rights, snap} }
 
+// SeesIndex reports whether the caller may learn catalog indexes.
+func (c Caller) SeesIndex() bool { return c.Rights.SeesIndex(c.snap) }
+
+// Index returns a catalog index, or 0 if the caller may not learn it.
+func (c Caller) Index(index uint64) uint64 {
+	if !c.SeesIndex() {
+		return 0
+	}
+	return index
+}
+
 // Table finds a table on which the caller has any right.
 func (c Caller) Table(name string) (*schema.Table, error) {
 	if t, ok := c.snap.Table(name); ok && c.SeesTable(t) {

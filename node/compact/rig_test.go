@@ -36,7 +36,9 @@ type log struct {
 	after  func() error          // replaces the reply when it gives an error
 }
 
-func (l *log) Snapshot() *catalog.Snapshot             { return l.m.Snapshot() }
+func (l *log) Snapshot() *catalog.Snapshot   { return l.m.Snapshot() }
+func (l *log) Barrier(context.Context) error { return nil }
+
 func (l *log) WaitIndex(context.Context, uint64) error { return nil }
 
 func (l *log) Propose(_ context.Context, c catalog.Command) (catalog.Result, error) {

@@ -185,7 +185,7 @@ func (m *Mirror) waitClustered(ctx context.Context, index uint64) error {
 }
 
 func (m *Mirror) waitOnce(ctx context.Context, index uint64) error {
-	late := errs.New(errs.Unavailable, "mirror-late", "the mirror does not hold catalog index %d yet", index)
+	late := errs.New(errs.Unavailable, "mirror-late", "the mirror does not hold this change yet")
 	if m.IsActive() {
 		ctx, cancel := context.WithTimeout(ctx, longPollTimeout)
 		defer cancel()

@@ -183,7 +183,7 @@ func (b *tableBinder) bindAsOf(t *sqlparse.TableName) (logical.Node, *scope, err
 	then.AsOf = nil
 	n, s, err := b.bindTableName(&then)
 	if e := errs.As(err); e != nil && e.Code == "unknown-table" {
-		e.WithHint("the table did not exist at catalog index %d", version)
+		e.WithHint("the table did not exist at that version")
 	}
 	return n, s, err
 }

@@ -14,20 +14,32 @@ import (
 
 // Resolver decides for one principal on one version of the catalog. It is not safe for concurrent use.
 type Resolver struct {
-	rights   *access.Rights
-	today    *catalog.Snapshot
-	resolved map[tableVersion]bind.Access
+	rights    *access.Rights
+	today     *catalog.Snapshot
+	resolved  map[tableVersion]bind.Access
+	seesIndex bool
 }
 
 type tableVersion struct{ id, version uint32 }
 
 // New returns a Resolver. today is the latest snapshot, from which the rights were taken.
 func New(rights *access.Rights, today *catalog.Snapshot) *Resolver {
-	return &Resolver{rights: rights, today: today}
+	return &Resolver{rights: rights, today: today, seesIndex: rights.SeesIndex(today)}
 }
 
 // Rights returns the principal's rights.
 func (r *Resolver) Rights() *access.Rights { return r.rights }
+
+// SeesIndex reports whether the principal may learn catalog indexes.
+func (r *Resolver) SeesIndex() bool { return r.seesIndex }
+
+// Index returns a catalog index, or 0 if the principal may not learn it.
+func (r *Resolver) Index(index uint64) uint64 {
+	if !r.seesIndex {
+		return 0
+	}
+	return index
+}
 
 // ManagesViews implements bind.Policy.
 func (r *Resolver) ManagesViews() bool { return r.rights.Can(access.Manage) == nil }

@@ -71,7 +71,7 @@ func describeScan(n *Scan) string {
 
 	s := "Scan " + n.Table.Name + " [" + strings.Join(cols, ", ") + "]"
 	if n.Version != 0 {
-		s += fmt.Sprintf(" as of %d", n.Version)
+		s += " as of an earlier version" // its index is not for everybody
 	}
 	if n.RowFilter != nil {
 		s += " row filter " + expr.Format(n.RowFilter)

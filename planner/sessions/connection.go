@@ -11,6 +11,7 @@ const (
 
 	inTransaction = "in_transaction"
 	snapshotIndex = "transaction snapshot"
+	snapshotNonce = "transaction nonce"
 	changedRows   = "transaction changed rows"
 	readOnly      = "transaction read only" // overrides the variable transaction_read_only
 )
@@ -41,13 +42,24 @@ func (s *State) ReadOnly() bool { return s.number(readOnly, s.number("transactio
 // ChangedRows reports whether the open transaction has changed rows.
 func (s *State) ChangedRows() bool { return s.number(changedRows, 0) != 0 }
 
-// Snapshot returns the catalog index that the open transaction reads, or 0 for the newest.
-func (s *State) Snapshot() uint64 { return uint64(s.number(snapshotIndex, 0)) }
+// Snapshot names what a transaction reads.
+type Snapshot struct {
+	Index uint64 // in the catalog; the zero Snapshot is always the newest
+	Nonce uint64 // if not 0, Index is scrambled with it
+}
 
-// Begin opens a transaction that reads at a catalog index.
-func (s *State) Begin(snapshot uint64) {
+// Snapshot returns what the open transaction reads.
+func (s *State) Snapshot() Snapshot {
+	return Snapshot{uint64(s.number(snapshotIndex, 0)), uint64(s.number(snapshotNonce, 0))}
+}
+
+// Begin opens a transaction.
+func (s *State) Begin(reads Snapshot) {
 	s.setNumber(inTransaction, 1)
-	s.setNumber(snapshotIndex, int64(snapshot))
+	s.setNumber(snapshotIndex, int64(reads.Index))
+	if delete(s.Settings, snapshotNonce); reads.Nonce != 0 {
+		s.setNumber(snapshotNonce, int64(reads.Nonce))
+	}
 }
 
 // SetReadOnly sets the access mode until the end of the open or next transaction.
@@ -59,7 +71,7 @@ func (s *State) SetReadOnly(on bool) {
 
 // EndTransaction forgets the open transaction.
 func (s *State) EndTransaction() {
-	for _, name := range []string{inTransaction, snapshotIndex, changedRows, readOnly} {
+	for _, name := range []string{inTransaction, snapshotIndex, snapshotNonce, changedRows, readOnly} {
 		delete(s.Settings, name)
 	}
 }
@@ -70,7 +82,7 @@ func (s *State) AfterWrite() *State {
 		return s
 	}
 	next := s.Clone()
-	next.Begin(0)
+	next.Begin(Snapshot{})
 	next.setNumber(changedRows, 1)
 	return next
 }

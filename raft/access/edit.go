@@ -71,6 +71,9 @@ func (e *Edit) CreateUser(u User) error {
 	if err := e.checkNewName(u.Name); err != nil {
 		return err
 	}
+	if _, ok := e.policy.secrets.get(indexSecret); !ok {
+		e.policy.secrets.set(indexSecret, new(rand.Text()))
+	}
 	u.ID, u.Grants = rand.Text(), nil
 	return e.storeUser(u)
 }

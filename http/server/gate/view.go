@@ -1,9 +1,11 @@
 package gate
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/permit"
@@ -67,6 +69,11 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 		return j, operates || onTable && manages(c, table) == nil
 	}
 	if readsLoad(c, j) {
+		var receipt ingest.Receipt
+		if !c.SeesIndex() && json.Unmarshal(j.Result, &receipt) == nil && receipt.CatalogIndex != 0 {
+			receipt.CatalogIndex = 0 // the sender may learn more than this reader
+			j.Result = api.MustMarshal(&receipt)
+		}
 		return j, true
 	}
 

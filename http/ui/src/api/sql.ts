@@ -17,7 +17,7 @@ export function postStatement(
 }
 
 /** Runs a statement that the console wrote itself, and whose result is small. */
-export async function selectRows(statement: Statement, abort?: AbortSignal, at?: number): Promise<Rows> {
+export async function selectRows(statement: Statement, abort?: AbortSignal, at?: number | string): Promise<Rows> {
   return decodeRows(await postStatement(v1`/sql`, statement, { format: "arrow", at }, abort));
 }
 

@@ -99,6 +99,7 @@ export interface Job<Outcome = unknown> extends Work {
 export interface Query extends Work {
   who?: string;
   created_at: string;
+  /** 0 for a user who may not read every row. */
   catalog_index: number;
   rows: number;
   expired?: boolean;

@@ -11,7 +11,7 @@ import { Await, Notice } from "../widgets/notice";
 export function Summary({ query, statement }: { query: Query; statement: Statement }) {
   const sql = `SUMMARIZE ${statement.sql}`;
   const value = useLoad(
-    (abort) => selectRows({ ...statement, sql }, abort, query.catalog_index || undefined),
+    (abort) => selectRows({ ...statement, sql }, abort, query.catalog_index || query.created_at),
     [query.id],
   );
   return (

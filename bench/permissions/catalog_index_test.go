@@ -1,0 +1,60 @@
+package permissions_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/assaydb/assay/planner"
+)
+
+func TestWhoLearnsTheCatalogIndex(t *testing.T) {
+	db := openLabs(t)
+	db.must("CREATE USER all_rows DEFAULT ROLE analyst", "CREATE USER some_rows DEFAULT ROLE analyst",
+		"CREATE USER no_rows DEFAULT ROLE analyst", "CREATE USER stella DEFAULT ROLE steward",
+		"CREATE USER olga DEFAULT ROLE operator", "CREATE USER audrey DEFAULT ROLE auditor",
+		"CREATE USER h1 DEFAULT ROLE hospital ATTRIBUTE source = 'H1'",
+		"CREATE USER one_table", "GRANT SELECT ON secrets TO one_table",
+		"CREATE ROW POLICY every ON labs TO all_rows USING (TRUE)",
+		"CREATE ROW POLICY north ON labs TO some_rows USING (site = 'H1')",
+		"CREATE MASK ON labs (born) USING YEAR")
+
+	for user, want := range map[string]bool{
+		"token": true, "all_rows": true, "stella": true, "olga": true, "audrey": true,
+		"some_rows": false, "no_rows": false, "h1": false, "one_table": false,
+	} {
+		_, res, err := db.query(db.as(user), &planner.Request{SQL: "SELECT 1"})
+		if err != nil || (res.CatalogIndex != 0) != want {
+			t.Errorf("%s: %v, %v", user, res, err)
+		}
+	}
+}
+
+func TestSnapshotsWithoutTheCatalogIndex(t *testing.T) {
+	db := open(t)
+	db.must("CREATE TABLE labs (n INT)", "CREATE USER h1 DEFAULT ROLE hospital ATTRIBUTE source = 'H1'")
+	sum := func(req planner.Request, want string) {
+		t.Helper()
+		req.SQL = "SELECT SUM(n) FROM labs"
+		if got, _, err := db.query(db.as("h1"), &req); err != nil || got != want+"\n" {
+			t.Errorf("want %s, got %q, %v", want, got, err)
+		}
+	}
+
+	db.load("labs", "H1", "n\n1\n")
+	_, begun, err := db.query(db.as("h1"), &planner.Request{SQL: "BEGIN"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if held := begun.Session.Snapshot(); held.Index < 1<<20 {
+		t.Errorf("the session token tells the index: %v", held)
+	}
+
+	before := time.Now()
+	db.load("labs", "H1", "n\n2\n")
+	sum(planner.Request{}, "1")
+
+	db.session = nil
+	sum(planner.Request{MinIndex: planner.AnyIndex}, "2")
+	sum(planner.Request{AtTime: before}, "1")
+	sum(planner.Request{AtTime: time.Now()}, "2")
+}

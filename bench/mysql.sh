@@ -1,7 +1,11 @@
 #!/usr/bin/env bash
 # Prints the server's CPU seconds, the least of three runs, for returning a LabBench table as Arrow over HTTP, over the
-# MySQL endpoint and from MariaDB. Needs Linux, curl, mariadb and mariadbd. Usage: bench/mysql.sh bin/assay [ROWS]
+# MySQL endpoint and from MariaDB. Needs Linux. Usage: bench/mysql.sh bin/assay [ROWS]
 set -euo pipefail
+PATH+=:$(dirname "$0")/../.tools/mysql/mariadb/usr/sbin
+for program in curl mariadb mariadb-dump mariadbd; do
+	command -v $program > /dev/null || { echo "$program is missing; make mysql-drivers installs MariaDB" >&2; exit 2; }
+done
 assay=$1 rows=${2:-10000000} work=$(mktemp -d) query='SELECT * FROM labs'
 trap 'kill $(jobs -p); wait; rm -rf "$work"' EXIT
 

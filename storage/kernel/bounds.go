@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"fmt"
 	"math"
 	"unsafe"
 )
@@ -22,4 +23,13 @@ func Bounds[T int64 | uint32](values []T) (lo, hi int64) {
 		lo, hi = min(lo, int64(x)), max(hi, int64(x))
 	}
 	return lo, hi
+}
+
+// CheckCodes verifies that all codes are in [0, entries).
+func CheckCodes(codes []int32, entries int) error {
+	unsigned := unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(codes))), len(codes))
+	if _, hi := Bounds(unsigned); hi >= int64(entries) {
+		return fmt.Errorf("a code outside the dictionary of %d entries", entries)
+	}
+	return nil
 }

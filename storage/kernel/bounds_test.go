@@ -59,3 +59,20 @@ func TestRowSetsAgreeWithMarks(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckCodes(t *testing.T) {
+	for n := range 100 {
+		codes := make([]int32, n)
+		if err := kernel.CheckCodes(codes, min(n, 1)); err != nil {
+			t.Fatal(err)
+		}
+		for i := range codes {
+			for code, valid := range map[int32]bool{6: true, 7: false, -1: false} {
+				if codes[i] = code; (kernel.CheckCodes(codes, 7) == nil) != valid {
+					t.Fatalf("code %d in row %d of %d", code, i, n)
+				}
+			}
+			codes[i] = 0
+		}
+	}
+}

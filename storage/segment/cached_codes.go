@@ -9,6 +9,9 @@ import (
 // minMeanRun is the average length from which runs of equal codes are worth reporting.
 const minMeanRun = 16
 
+// spareRuns is how many runs the start of a page may have beyond that average before the search ends.
+const spareRuns = 64
+
 // runEnds appends the end of each run of equal codes. It appends nothing if the runs turn out to be too short.
 func runEnds(dst, codes []int32) []int32 {
 	most := len(dst) + len(codes)/minMeanRun
@@ -26,7 +29,7 @@ func runEnds(dst, codes []int32) []int32 {
 		if codes[i] == last {
 			continue
 		}
-		if dst = append(dst, int32(i)); len(dst) >= most {
+		if dst = append(dst, int32(i)); len(dst) >= min(most, old+i/minMeanRun+spareRuns) {
 			return dst[:old]
 		}
 		last = codes[i]

@@ -7,6 +7,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/compression"
 	"github.com/assaydb/assay/storage/segment/encoding"
@@ -163,7 +164,7 @@ func (r *ChunkReader) bloomBits() ([]byte, error) {
 
 // fetch reads stored bytes into raw and verifies them.
 func (r *ChunkReader) fetch(offset int64, size uint32, sum uint64, what string) error {
-	r.raw = encoding.Resize(r.raw, int(size))
+	r.raw = encoding.Resize(r.raw, int(size)+encoding.Padding)[:size]
 	if err := readAt(r.file.r, r.raw, offset); err != nil {
 		return err
 	}
@@ -227,11 +228,9 @@ func (r *ChunkReader) decompress(p *page) ([]byte, error) {
 		return nil, err
 	}
 
+	r.body = encoding.Resize(r.body, int(p.raw)+encoding.Padding)
 	out, err := r.chunk.codec.Decompress(r.body, stored, int(p.raw))
-	if err == nil {
-		r.body = out
-	}
-	return out, err
+	return encoding.Reserve(out, encoding.Padding), err
 }
 
 // Page returns the rows of one page: a Const vector if all are equal, Dict if the page stores codes, otherwise Flat.
@@ -240,10 +239,15 @@ func (r *ChunkReader) Page(i int) (*batch.Vector, error) {
 		return v, nil
 	}
 	if r.cached != nil {
-		return r.cachedPage(i)
+		if v := r.cached.pages[i].Load(); v != nil {
+			return r.expandCached(v), r.countCachedRead(i, v)
+		}
 	}
 	if err := r.loadPage(i); err != nil {
 		return nil, err
+	}
+	if r.cached != nil {
+		r.cached.storePage(i, &r.vec)
 	}
 
 	switch {
@@ -255,19 +259,7 @@ func (r *ChunkReader) Page(i int) (*batch.Vector, error) {
 	return &r.vec, nil
 }
 
-// cachedPage returns a page from the cache, decoding and inserting it on a miss. Its bytes count as read either way, so
-// that a query's statistics do not depend on earlier queries.
-func (r *ChunkReader) cachedPage(i int) (*batch.Vector, error) {
-	if v := r.cached.pages[i].Load(); v != nil {
-		return r.expandCached(v), r.countCachedRead(i, v)
-	}
-	if err := r.loadPage(i); err != nil {
-		return nil, err
-	}
-	return r.expandCached(r.cached.storePage(i, &r.vec)), nil
-}
-
-// countCachedRead counts a cache hit as bytes read.
+// countCachedRead counts a cache hit as bytes read, so that a query's statistics do not depend on earlier queries.
 func (r *ChunkReader) countCachedRead(i int, v *batch.Vector) error {
 	if r.chunk.foreign != nil {
 		r.countForeignRead(v)
@@ -350,9 +342,10 @@ func (r *ChunkReader) decodeLevels(p *page) (err error) {
 	if p.nulls == 0 {
 		return nil
 	}
-	r.valid, err = r.dec.DecodeLevels(r.valid, r.raw[p.header:p.header+p.levels], int(p.rows))
-	if err == nil && countOnes(r.valid) != int(p.rows-p.nulls) {
-		return fmt.Errorf("levels indicate %d values, but the page has %d", countOnes(r.valid), p.rows-p.nulls)
+	ones := 0
+	r.valid, ones, err = encoding.DecodeLevels(r.valid, r.raw[p.header:p.header+p.levels], int(p.rows))
+	if err == nil && ones != int(p.rows-p.nulls) {
+		return fmt.Errorf("levels indicate %d values, but the page has %d", ones, p.rows-p.nulls)
 	}
 	return err
 }
@@ -363,14 +356,15 @@ func (r *ChunkReader) decodeCodes(body []byte, present int) error {
 		return nil
 	}
 
-	codes, single, err := r.dec.DecodeCodes(body, present, r.dict.Values.Len)
+	codes, single, err := r.dec.DecodeCodes(body, present)
+	if err == nil {
+		err = kernel.CheckCodes(codes, r.dict.Values.Len)
+	}
 	if err != nil {
 		return err
 	}
 	if r.remap != nil {
-		for i, c := range codes {
-			codes[i] = r.remap[c]
-		}
+		batch.Take(codes, r.remap, codes)
 	}
 	if single && r.vec.Valid == nil {
 		r.vec = *batch.NewConst(r.dict.Values.Value(int(codes[0])), r.vec.Len)

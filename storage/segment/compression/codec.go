@@ -73,6 +73,9 @@ func (k Codec) Decompress(dst, src []byte, size int) ([]byte, error) {
 	if k == LZ4 {
 		return decompressLZ4(dst[:size], src)
 	}
+	if k == Zstd && decompressRecords(dst[:size], src) {
+		return dst[:size], nil
+	}
 
 	out, err := codecs[k].Decode(dst[:size], src)
 	if err != nil {

@@ -2,6 +2,7 @@ package compression
 
 import (
 	"encoding/binary"
+	"math/bits"
 
 	"github.com/klauspost/compress/huff0"
 )
@@ -110,26 +111,14 @@ func (p *RecordCompressor) Compress(dst, src []byte, texts int, f RecordLayout) 
 	}
 
 	literals := f.Size - f.common
-	dst = binary.LittleEndian.AppendUint32(dst, frameMagic)
-	dst = binary.LittleEndian.AppendUint32(append(dst, frameDescriptor), uint32(len(src)))
+	dst = appendFrameHeader(dst, len(src))
 	if head > zstdBlock {
 		return dst, false
 	}
 
 	dst = append(appendBlockHeader(dst, blockRaw, head, false), src[:head]...)
 	src = src[head:]
-	// The first match has an explicit offset, the record size. Later matches use the repeat offset.
-	dst = appendBlockHeader(dst, blockCompressed, 1+literals+6, false)
-	dst = append(append(dst, byte(literalsRaw|literals<<3)), src[:literals]...)
-	offset := uint(f.Size + 3)
-	code := uint(0)
-	for offset>>(code+1) > 0 {
-		code++
-	}
-
-	// Sequences section: count, modes, the three codes, and the offset's extra bits followed by the end marker.
-	dst = append(dst, 1, sequenceModesRLE, byte(literals), byte(code), byte(f.common-3),
-		byte(offset&(1<<code-1)|1<<code))
+	dst = appendFirstRecord(appendBlockHeader(dst, blockCompressed, 1+literals+6, false), src[:literals], f)
 	src = src[f.Size:]
 	for len(src) > 0 {
 		n := min(len(src)/f.Size, zstdBlock/f.Size)
@@ -143,6 +132,22 @@ func (p *RecordCompressor) Compress(dst, src []byte, texts int, f RecordLayout) 
 		src = src[n*f.Size:]
 	}
 	return dst, true
+}
+
+func appendFrameHeader(dst []byte, size int) []byte {
+	dst = binary.LittleEndian.AppendUint32(dst, frameMagic)
+	return binary.LittleEndian.AppendUint32(append(dst, frameDescriptor), uint32(size))
+}
+
+// appendFirstRecord appends a block's content whose match has an explicit offset, the record size. Later matches use
+// the repeat offset.
+func appendFirstRecord(dst, literals []byte, f RecordLayout) []byte {
+	dst = append(append(dst, byte(literalsRaw|len(literals)<<3)), literals...)
+	offset := uint(f.Size + 3)
+	code := bits.Len(offset) - 1
+
+	// Sequences section: count, modes, the three codes, and the offset's extra bits followed by the end marker.
+	return append(dst, 1, sequenceModesRLE, byte(len(literals)), byte(code), byte(f.common-minMatch), byte(offset))
 }
 
 // appendBlock appends a compressed block of n records.
@@ -164,7 +169,13 @@ func (p *RecordCompressor) appendBlock(dst, src []byte, n int, f RecordLayout, l
 	// Literals section header: type, size format, and two 18-bit sizes.
 	sizes := uint64(literalsHuff|3<<2) | uint64(len(p.literals))<<4 | uint64(len(packed))<<22
 	dst = append(dst, byte(sizes), byte(sizes>>8), byte(sizes>>16), byte(sizes>>24), byte(sizes>>32))
-	dst = append(dst, packed...)
+	dst = appendSequences(append(dst, packed...), n, f)
+	appendBlockHeader(dst[:at], blockCompressed, len(dst)-at-3, last)
+	return dst, true
+}
+
+// appendSequences appends the sequences section for n records.
+func appendSequences(dst []byte, n int, f RecordLayout) []byte {
 	switch {
 	case n < 128:
 		dst = append(dst, byte(n))
@@ -174,10 +185,8 @@ func (p *RecordCompressor) appendBlock(dst, src []byte, n int, f RecordLayout, l
 		dst = append(dst, 255, byte(n-0x7F00), byte((n-0x7F00)>>8))
 	}
 
-	const repeatOffset = 0
-	dst = append(dst, sequenceModesRLE, byte(literals), repeatOffset, byte(f.common-3), 1) // only the end marker
-	appendBlockHeader(dst[:at], blockCompressed, len(dst)-at-3, last)
-	return dst, true
+	const repeatOffset, endMarker = 0, 1
+	return append(dst, sequenceModesRLE, byte(f.Size-f.common), repeatOffset, byte(f.common-minMatch), endMarker)
 }
 
 func appendBlockHeader(dst []byte, kind, size int, last bool) []byte {

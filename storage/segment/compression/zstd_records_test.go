@@ -62,11 +62,59 @@ func TestRecordsAreZstd(t *testing.T) {
 			t.Fatalf("%q and %q around digits, form %+v: %v, %d bytes of %d",
 				before, behind, f, err, len(back), len(src))
 		}
+		if clear(back); !decompressRecords(back, out) || !bytes.Equal(back, src) {
+			t.Fatalf("%q and %q around digits, form %+v: not read back", before, behind, f)
+		}
 	}
 
 	if packed < 250 {
 		t.Fatalf("only %d of 400 pages were packed", packed)
 	}
+}
+
+// checkAgainstZstd reports whether decompressRecords accepts a frame, which zstd must then read alike or refuse.
+func checkAgainstZstd(t *testing.T, frame []byte, size int) bool {
+	got := make([]byte, size)
+	if !decompressRecords(got, frame) {
+		return false
+	}
+	if want, err := codecs[Zstd].Decode(nil, frame); err == nil && !bytes.Equal(got, want) {
+		t.Fatalf("the decoders differ on %x", frame)
+	}
+	return true
+}
+
+func sampleFrame(r *rand.Rand) (frame []byte, size int) {
+	off, data := identifiers(r, "MRN-000-0000-0000-00"[:3+r.IntN(17)], "-A"[:r.IntN(3)], 4+r.IntN(5), minRecords)
+	frame, _ = new(RecordCompressor).Compress(nil, data, len(data), DetectLayout(off, data, 0, minRecords))
+	return frame, len(data)
+}
+
+func TestDamagedRecords(t *testing.T) {
+	r, accepted := rand.New(rand.NewPCG(35, 36)), 0
+	for range 20 {
+		frame, size := sampleFrame(r)
+		for range 200 {
+			at := (len(frame) - 12 + r.IntN(100)) % len(frame) // where the headers are
+			damaged := bytes.Clone(frame)
+			damaged[at] ^= 1 << r.IntN(8)
+			if checkAgainstZstd(t, damaged, size) {
+				accepted++
+			}
+			if checkAgainstZstd(t, frame[:at], size) {
+				t.Fatalf("%d of %d bytes are accepted", at, len(frame))
+			}
+		}
+	}
+	if accepted < 200 {
+		t.Errorf("only %d frames were compared", accepted)
+	}
+}
+
+func FuzzRecords(f *testing.F) {
+	frame, size := sampleFrame(rand.New(rand.NewPCG(37, 38)))
+	f.Add(frame, uint16(size))
+	f.Fuzz(func(t *testing.T, frame []byte, size uint16) { checkAgainstZstd(t, frame, int(size)) })
 }
 
 func TestRecordLayout(t *testing.T) {

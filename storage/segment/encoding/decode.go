@@ -3,26 +3,17 @@ package encoding
 import (
 	"encoding/binary"
 	"fmt"
-	"unsafe"
 
-	"github.com/parquet-go/parquet-go/encoding/delta"
 	"github.com/parquet-go/parquet-go/encoding/plain"
-	"github.com/parquet-go/parquet-go/encoding/rle"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Decoder decodes the pages that Encoder writes. It checks counts before calling parquet-go, whose decoders allocate
-// whatever a header claims. Results are valid until the next call. The zero value is ready to use.
+// Decoder decodes the pages that Encoder writes. Results are valid until the next call. The zero value is ready to use.
 type Decoder struct {
-	plain plain.Encoding
-	delta delta.BinaryPackedEncoding
-	text  delta.LengthByteArrayEncoding
-	rle   rle.DictionaryEncoding
-	level rle.Encoding
-
+	plain   plain.Encoding
 	narrow  []int32
 	codeBuf []int32
 	Values
@@ -30,21 +21,13 @@ type Decoder struct {
 
 // Decode decodes n dense values into v's payload.
 func (d *Decoder) Decode(v *batch.Vector, kind Kind, body []byte, n int) (err error) {
-	if kind == Delta || kind == DeltaLength {
-		if got, err := DeltaCount(body); err != nil || got != uint64(n) {
-			return fmt.Errorf("a delta header of %d values, expected %d", got, n)
-		}
-	}
-
 	switch PhysicalOf(v.Type) {
 	case Bool:
 		d.Ints, err = unpackBits(Resize(d.Ints, n), body)
 		v.I = d.Ints
 	case Int32:
-		if d.narrow, err = d.int32s(d.narrow, kind, body, n); err == nil {
-			d.Ints = widen(Resize(d.Ints, n), d.narrow, unsigned32(v.Type))
-			v.I = d.Ints
-		}
+		d.Ints, err = d.int32s(d.Ints, kind, body, n, v.Type.Kind == schema.Uint32)
+		v.I = d.Ints
 	case Int64:
 		d.Ints, err = d.int64s(d.Ints, kind, body, n)
 		v.I = d.Ints
@@ -68,18 +51,22 @@ func (d *Decoder) DecodeDictionary(t schema.Type, body []byte, n int) (*batch.Ve
 	return v, fresh.Decode(v, Plain, body, n)
 }
 
-func (d *Decoder) int32s(dst []int32, kind Kind, body []byte, n int) (out []int32, err error) {
-	if kind == Delta {
-		out, err = d.delta.DecodeInt32(Resize(dst, n)[:0], body)
-	} else if len(body) == 4*n {
-		out, err = d.plain.DecodeInt32(Resize(dst, n)[:0], body)
+func (d *Decoder) int32s(dst []int64, kind Kind, body []byte, n int, unsigned bool) (_ []int64, err error) {
+	if dst = Resize(dst, n); kind == Delta {
+		_, err = DecodeDelta(dst, body)
+		return Widen32(dst, dst, unsigned), err
 	}
-	return out, CheckCount(len(out), n, err)
+	if len(body) != 4*n {
+		return nil, fmt.Errorf("%d bytes for %d 4-byte values", len(body), n)
+	}
+	d.narrow, err = d.plain.DecodeInt32(Resize(d.narrow, n)[:0], body)
+	return Widen32(dst, d.narrow, unsigned), err
 }
 
 func (d *Decoder) int64s(dst []int64, kind Kind, body []byte, n int) (out []int64, err error) {
 	if kind == Delta {
-		out, err = d.delta.DecodeInt64(Resize(dst, n)[:0], body)
+		out = Resize(dst, n)
+		_, err = DecodeDelta(out, body)
 	} else if len(body) == 8*n {
 		out, err = d.plain.DecodeInt64(Resize(dst, n)[:0], body)
 	}
@@ -98,16 +85,11 @@ func (d *Decoder) texts(data []byte, off []uint32, kind Kind, body []byte, n int
 		return data[:0], append(off[:0], 0), nil
 	}
 
-	var err error
 	if kind == DeltaLength {
-		data, off, err = d.text.DecodeByteArray(data[:0], body, Resize(off, n+1)[:0])
-	} else {
-		data, off, err = plainTexts(data, off, body, n)
+		d.Ints = Resize(d.Ints, n)
+		return DecodeDeltaLengths(data, off, d.Ints, body)
 	}
-	if err == nil && len(off) > 0 && int(off[len(off)-1]) != len(data) {
-		err = fmt.Errorf("%d bytes of text, expected %d", len(data), off[len(off)-1])
-	}
-	return data, off, CheckCount(len(off), n+1, err)
+	return plainTexts(data, off, body, n)
 }
 
 // plainTexts decodes PLAIN byte arrays. parquet-go's decoder sizes its output from the first value; here the size is
@@ -145,36 +127,16 @@ func CheckCount(got, want int, err error) error {
 	return err
 }
 
-// DeltaCount reads the number of values from a DELTA_BINARY_PACKED header: block size, miniblocks, count.
-func DeltaCount(body []byte) (count uint64, err error) {
-	for range 3 {
-		v, n := binary.Uvarint(body)
-		if n <= 0 {
-			return 0, fmt.Errorf("a delta header is truncated")
-		}
-		count, body = v, body[n:]
-	}
-	return count, nil
+// DecodeLevels decodes n definition levels of 0 or 1, and counts the ones.
+func DecodeLevels(dst, body []byte, n int) (levels []byte, ones int, err error) {
+	var h Hybrid
+	h.Reset(body, 1)
+	return h.AppendLevels(dst[:0], n)
 }
 
-// DecodeLevels decodes n definition levels of 0 or 1.
-func (d *Decoder) DecodeLevels(dst, body []byte, n int) ([]byte, error) {
-	if _, err := scanRuns(body, 1, n); err != nil {
-		return nil, err
-	}
-	d.level.BitWidth = 1
-	out, err := d.level.DecodeLevels(Resize(dst, n)[:0], body)
-	if err != nil {
-		return nil, fmt.Errorf("decode %d levels: %w", n, err)
-	}
-	if len(out) < n {
-		return nil, fmt.Errorf("%d levels, expected %d", len(out), n)
-	}
-	return out[:n], nil
-}
-
-// DecodeCodes decodes n dictionary codes and reports whether they are one run. Every code is below entries.
-func (d *Decoder) DecodeCodes(body []byte, n, entries int) (codes []int32, single bool, err error) {
+// DecodeCodes decodes n dictionary codes and reports whether they are one run. The caller must check their range. body
+// must have Padding bytes of spare capacity.
+func (d *Decoder) DecodeCodes(body []byte, n int) (codes []int32, single bool, err error) {
 	if n == 0 {
 		return d.codeBuf[:0], false, nil
 	}
@@ -182,80 +144,11 @@ func (d *Decoder) DecodeCodes(body []byte, n, entries int) (codes []int32, singl
 		return nil, false, fmt.Errorf("codes without a bit width")
 	}
 
-	single, err = scanRuns(body[1:], int(body[0]), n)
-	if err != nil {
-		return nil, false, err
-	}
-
-	out, err := d.rle.DecodeInt32(Resize(d.codeBuf, n)[:0], body)
-	if err != nil {
-		return nil, false, fmt.Errorf("decode %d codes: %w", n, err)
-	}
-	if len(out) < n {
-		return nil, false, fmt.Errorf("%d codes, expected %d", len(out), n)
-	}
-	d.codeBuf = out
-	return out[:n], single, CheckCodes(out[:n], entries)
-}
-
-// CheckCodes verifies that all codes are in [0, limit). It tests two codes per 64-bit word: subtracting a code from
-// limit-1 sets the sign bit of its half if it is too large, and only then can a borrow cross between the halves.
-func CheckCodes(codes []int32, limit int) error {
-	const signs = 1<<63 | 1<<31
-	top := uint64(limit-1)<<32 | uint64(limit-1)
-	over := uint64(0)
-	var pairs []uint64
-	if len(codes) > 1 { // a pointer to a pair would overrun a single code
-		pairs = unsafe.Slice((*uint64)(unsafe.Pointer(unsafe.SliceData(codes))), len(codes)/2)
-	}
-
-	for len(pairs) >= 4 {
-		p := pairs[:4]
-		over |= p[0] | (top - p[0]) | p[1] | (top - p[1]) | p[2] | (top - p[2]) | p[3] | (top - p[3])
-		pairs = pairs[4:]
-	}
-
-	for _, p := range pairs {
-		over |= p | (top - p)
-	}
-
-	if len(codes)%2 == 1 {
-		last := uint64(uint32(codes[len(codes)-1]))
-		over |= last | (top - last)
-	}
-	if over&signs != 0 {
-		return fmt.Errorf("a code outside the dictionary of %d entries", limit)
-	}
-	return nil
-}
-
-// scanRuns checks that RLE/bit-packed data holds n values, plus at most seven of padding. single reports whether one
-// RLE run covers them all.
-func scanRuns(body []byte, width, n int) (single bool, err error) {
-	total := uint64(0)
-	for i := 0; len(body) > 0; i++ {
-		h, k := binary.Uvarint(body)
-		if k <= 0 {
-			return false, fmt.Errorf("a run's header is truncated")
-		}
-
-		count, size := h>>1, uint64(width+7)/8
-		if h&1 == 1 {
-			count, size = 8*(h>>1), (h>>1)*uint64(width)
-		} else if i == 0 && count >= uint64(n) {
-			single = true
-		}
-		if h>>1 > uint64(n) || size > uint64(len(body)-k) {
-			return false, fmt.Errorf("a run of %d values, expected %d", count, n)
-		}
-		total += count
-		body = body[k+int(size):]
-	}
-
-	if total < uint64(n) || total > uint64(n)+7 {
-		return false, fmt.Errorf("runs of %d values, expected %d", total, n)
-	}
-	return single, nil
+	var h Hybrid
+	h.Reset(body[1:], uint(body[0]))
+	_, single = h.PeekRun(n)
+	d.codeBuf, err = h.Append(d.codeBuf[:0], n)
+	return d.codeBuf, single, err
 }
 
 // unpackBits reads booleans, least significant bit first.
@@ -269,10 +162,9 @@ func unpackBits(dst []int64, body []byte) ([]int64, error) {
 	return dst, nil
 }
 
-func unsigned32(t schema.Type) bool { return t.Kind == schema.Uint32 }
-
-// widen extends INT32 values to 64 bits.
-func widen(dst []int64, src []int32, unsigned bool) []int64 {
+// Widen32 extends the low 32 bits of each value to 64. dst may be src.
+func Widen32[T int32 | int64](dst []int64, src []T, unsigned bool) []int64 {
+	dst = dst[:len(src)]
 	if unsigned {
 		for i, x := range src {
 			dst[i] = int64(uint32(x))
@@ -280,7 +172,7 @@ func widen(dst []int64, src []int32, unsigned bool) []int64 {
 		return dst
 	}
 	for i, x := range src {
-		dst[i] = int64(x)
+		dst[i] = int64(int32(x))
 	}
 	return dst
 }

@@ -36,20 +36,18 @@ func FuzzDecodeValues(f *testing.F) {
 
 	f.Add(bytes.Clone(codes), uint16(5), uint8(Dictionary), uint8(schema.Varchar))
 	f.Fuzz(func(t *testing.T, body []byte, n uint16, kind, typ uint8) {
-		// Errors are fine, and package segment recovers panics in parquet-go. Only a wrong count is a failure.
-		defer func() { _ = recover() }()
-		_ = decodeSome(t, body, int(n), Kind(kind%4), typ)
+		_ = decodeSome(t, Reserve(body, Padding), int(n), Kind(kind%4), typ) // errors are fine
 	})
 }
 
 func decodeSome(t *testing.T, body []byte, n int, kind Kind, typ uint8) error {
 	var d Decoder
 	if kind == Dictionary {
-		codes, _, err := d.DecodeCodes(body, n, 8)
+		codes, _, err := d.DecodeCodes(body, n)
 		if err == nil && len(codes) != n {
 			t.Errorf("%d codes of %d", len(codes), n)
 		}
-		_, err = d.DecodeLevels(nil, body, n)
+		_, _, err = DecodeLevels(nil, body, n)
 		return err
 	}
 

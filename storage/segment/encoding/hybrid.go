@@ -45,10 +45,10 @@ func (h *Hybrid) nextRun() error {
 			if head>>1 > 1<<31 || size > len(body) {
 				return fmt.Errorf("a run of %d values in %d bytes", head>>1, len(body))
 			}
-			var v [8]byte
-			copy(v[:], body[:size])
-			h.rle, h.left, h.value = true, int(head>>1), int32(binary.LittleEndian.Uint32(v[:]))
-			h.body = body[size:]
+			h.rle, h.left, h.value, h.body = true, int(head>>1), 0, body[size:]
+			for i, b := range body[:size] {
+				h.value |= int32(b) << (8 * i)
+			}
 			continue
 		}
 
@@ -97,11 +97,7 @@ func (h *Hybrid) Append(dst []int32, n int) ([]int32, error) {
 
 		k := min(n, h.left)
 		if h.rle {
-			at := len(dst)
-			dst = dst[:at+k]
-			for i := range dst[at:] {
-				dst[at+i] = h.value
-			}
+			dst = appendCopies(dst, h.value, k)
 			h.left -= k
 		} else {
 			dst, k = h.unpack(dst, k)
@@ -109,6 +105,19 @@ func (h *Hybrid) Append(dst []int32, n int) ([]int32, error) {
 		n -= k
 	}
 	return dst, nil
+}
+
+// appendCopies appends n copies of v, for which dst has room.
+func appendCopies[T byte | int32](dst []T, v T, n int) []T {
+	dst = dst[:len(dst)+n]
+	rest, eight := dst[len(dst)-n:], [8]T{v, v, v, v, v, v, v, v}
+	for ; len(rest) >= len(eight); rest = rest[len(eight):] {
+		*(*[8]T)(rest) = eight
+	}
+	for i := range rest {
+		rest[i] = v
+	}
+	return dst
 }
 
 // unpack decodes up to n values of a bit-packed run and returns how many. If it starts inside a group of eight, it
@@ -168,11 +177,8 @@ func (h *Hybrid) AppendLevels(dst []byte, n int) (out []byte, ones int, err erro
 		k, at := min(n, h.left), len(dst)
 		dst = dst[:at+k]
 		if h.rle {
-			v := byte(h.value & 1)
-			for i := range dst[at:] {
-				dst[at+i] = v
-			}
-			ones += k * int(v)
+			appendCopies(dst[:at], byte(h.value&1), k)
+			ones += k * int(h.value&1)
 		} else {
 			ones += spreadBits(dst[at:], h.packed, h.at)
 			h.at += k

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/encoding"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
@@ -368,7 +369,7 @@ func (r *Reader) readValues(coded bool, n int) error {
 	if r.codes, err = r.values.codes.Append(r.codes[:at], n); err != nil {
 		return err
 	}
-	if err := encoding.CheckCodes(r.codes[at:], r.dict.stored); err != nil {
+	if err := kernel.CheckCodes(r.codes[at:], r.dict.stored); err != nil {
 		return err
 	}
 

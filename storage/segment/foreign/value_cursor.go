@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"github.com/parquet-go/parquet-go/encoding/bytestreamsplit"
-	"github.com/parquet-go/parquet-go/encoding/delta"
 
 	"github.com/assaydb/assay/storage/segment/encoding"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
@@ -203,39 +202,21 @@ func (v *valueCursor) decode(enc int32, n int) error {
 
 // decodeDelta decodes 32-bit columns in 64 bits and truncates the values. Some writers compute unsigned deltas and
 // others let them wrap, but all agree modulo 2^32.
-func (v *valueCursor) decodeDelta(n int) (err error) {
-	if got, err := encoding.DeltaCount(v.body); err != nil || got != uint64(n) {
-		return fmt.Errorf("a delta header of %d values, expected %d", got, n)
-	}
-
-	var enc delta.BinaryPackedEncoding
-	s := &v.scratch
-	if s.long, err = enc.DecodeInt64(encoding.Resize(s.long, n)[:0], v.body); err != nil {
+func (v *valueCursor) decodeDelta(n int) error {
+	out := encoding.Resize(v.decoded.Ints, n)
+	if _, err := encoding.DecodeDelta(out, v.body); err != nil {
 		return err
 	}
-
-	out := append(v.decoded.Ints, s.long...)
-	v.decoded.Ints = out
-	switch {
-	case v.column.conv == fromUint32:
-		for i, x := range out {
-			out[i] = int64(uint32(x))
-		}
-	case v.column.physical == parquetmeta.TypeInt32:
-		for i, x := range out {
-			out[i] = int64(int32(x))
-		}
+	if v.decoded.Ints = out; v.column.physical == parquetmeta.TypeInt32 {
+		encoding.Widen32(out, out, v.column.conv == fromUint32)
 	}
 	return v.column.normalizeInts(out)
 }
 
 func (v *valueCursor) decodeDeltaLength(n int) (err error) {
-	if got, err := encoding.DeltaCount(v.body); err != nil || got != uint64(n) {
-		return fmt.Errorf("a delta header of %d lengths, expected %d", got, n)
-	}
-	var enc delta.LengthByteArrayEncoding
 	s := &v.scratch
-	if s.texts, s.ends, err = enc.DecodeByteArray(s.texts[:0], v.body, encoding.Resize(s.ends, n+1)[:0]); err != nil {
+	s.long = encoding.Resize(s.long, n)
+	if s.texts, s.ends, err = encoding.DecodeDeltaLengths(s.texts, s.ends, s.long, v.body); err != nil {
 		return err
 	}
 	return v.convertTexts(n)
@@ -265,12 +246,12 @@ func (v *valueCursor) convertTexts(n int) error {
 // because repeated prefixes can expand without limit, so the output size must be checked as it grows.
 func (v *valueCursor) decodeDeltaBytes(n int) (err error) {
 	s := &v.scratch
-	prefixes, rest, err := deltaLengths(v.body, n)
-	if err != nil {
-		return err
+	s.long = encoding.Resize(s.long, 2*n)
+	prefixes, suffixes := s.long[:n], s.long[n:]
+	rest, err := encoding.DecodeDelta(prefixes, v.body)
+	if err == nil {
+		rest, err = encoding.DecodeDelta(suffixes, rest)
 	}
-
-	suffixes, rest, err := deltaLengths(rest, n)
 	if err != nil {
 		return err
 	}
@@ -278,7 +259,7 @@ func (v *valueCursor) decodeDeltaBytes(n int) (err error) {
 	s.texts, s.ends = s.texts[:0], append(s.ends[:0], 0)
 	last := 0
 	for i := range n {
-		p, k := int(prefixes[i]), int(suffixes[i])
+		p, k := int(int32(prefixes[i])), int(int32(suffixes[i]))
 		if p < 0 || k < 0 || p > len(s.texts)-last || k > len(rest) || len(s.texts)+p+k > encoding.MaxTextBytes {
 			return fmt.Errorf("a text of a prefix of %d and a suffix of %d bytes, %d are left", p, k, len(rest))
 		}
@@ -292,63 +273,6 @@ func (v *valueCursor) decodeDeltaBytes(n int) (err error) {
 		}
 	}
 	return v.convertTexts(n)
-}
-
-// deltaLengths decodes n numbers and returns what follows them.
-func deltaLengths(body []byte, n int) (lengths []int32, rest []byte, err error) {
-	end, err := deltaEnd(body, n)
-	if err != nil {
-		return nil, nil, err
-	}
-	var enc delta.BinaryPackedEncoding
-	lengths, err = enc.DecodeInt32(make([]int32, 0, n), body[:end])
-	return lengths, body[end:], encoding.CheckCount(len(lengths), n, err)
-}
-
-// deltaEnd returns the size of DELTA_BINARY_PACKED data, which can only be found by walking its blocks.
-func deltaEnd(body []byte, n int) (int, error) {
-	at := 0
-	next := func() uint64 {
-		v, k := binary.Uvarint(body[min(at, len(body)):])
-		if k <= 0 {
-			at = len(body) + 1
-			return 0
-		}
-		at += k
-		return v
-	}
-	block, minis, count := next(), next(), next()
-	next() // the first value
-	if at > len(body) || count != uint64(n) || minis == 0 || minis > 1<<10 || block == 0 || block > 1<<20 ||
-		block%(minis*8) != 0 {
-		return 0, fmt.Errorf("a delta header of %d values in blocks of %d by %d, expected %d", count, block, minis, n)
-	}
-
-	per := int(block / minis)
-	for left := n - 1; left > 0; {
-		next() // the block's minimum delta
-		if at > len(body) || int(minis) > len(body)-at {
-			return 0, fmt.Errorf("delta blocks are truncated")
-		}
-
-		widths := body[at : at+int(minis)]
-		at += int(minis)
-		for _, w := range widths {
-			if left <= 0 {
-				break
-			}
-			if w > 64 {
-				return 0, fmt.Errorf("deltas of %d bits", w)
-			}
-			at += per / 8 * int(w)
-			left -= per
-		}
-	}
-
-	if at > len(body) {
-		return 0, fmt.Errorf("delta blocks are truncated")
-	}
-	return at, nil
 }
 
 func (v *valueCursor) decodeSplit(n int) (err error) {

@@ -313,12 +313,14 @@ func monthsBetween(a, b int64) int64 {
 	if a > b {
 		return -monthsBetween(b, a)
 	}
-	ca, cb := timefmt.ClockOf(a), timefmt.ClockOf(b)
-	n := int64(cb.Year-ca.Year)*12 + int64(cb.Month-ca.Month)
-	inA, inB := a-kernel.Days(ca.Year, ca.Month, 1)*timefmt.MicrosPerDay,
-		b-kernel.Days(cb.Year, cb.Month, 1)*timefmt.MicrosPerDay
-	if inB < inA {
-		n--
-	}
-	return n
+	monthA, inA := splitAtMonth(a)
+	monthB, inB := splitAtMonth(b)
+	return monthB - monthA - int64(boolInt(inB < inA))
+}
+
+// splitAtMonth returns the number of a wall clock's month, and the microseconds since that month began.
+func splitAtMonth(wall int64) (month, since int64) {
+	day := schema.DayOf(wall)
+	y, m, d := kernel.Civil(day)
+	return int64(y)*12 + int64(m), wall - (day-int64(d)+1)*timefmt.MicrosPerDay
 }

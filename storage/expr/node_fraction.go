@@ -53,9 +53,22 @@ func product(a, b int64) (int64, bool) {
 	return a * b, hi|lo>>62 == 0
 }
 
-func (x ratio) times(num, den int64) ratio {
-	num, ok1 := product(x.num, num)
-	den, ok2 := product(x.den, den)
+// bothSmall reports whether all four numbers have at most 31 bits, so that their products need no check.
+func bothSmall(x, y ratio) bool {
+	const half = 1 << 30
+	return uint64((x.num+half)|(y.num+half)|x.den|y.den) < 2*half
+}
+
+func (x ratio) times(y ratio) ratio {
+	if bothSmall(x, y) {
+		return ratio{x.num * y.num, x.den * y.den}
+	}
+	return x.checkedTimes(y)
+}
+
+func (x ratio) checkedTimes(y ratio) ratio {
+	num, ok1 := product(x.num, y.num)
+	den, ok2 := product(x.den, y.den)
 	return checkedRatio(num, den, ok1 && ok2)
 }
 
@@ -68,9 +81,9 @@ func shiftPoint(list []ratio, places int) {
 		clear(list)
 		return
 	}
-	num, den := decimal.Pow10Int64[max(places, 0)], decimal.Pow10Int64[max(-places, 0)]
+	factor := ratio{decimal.Pow10Int64[max(places, 0)], decimal.Pow10Int64[max(-places, 0)]}
 	for i, x := range list {
-		list[i] = x.times(num, den)
+		list[i] = x.times(factor)
 	}
 }
 
@@ -301,16 +314,16 @@ func (t *term) eval(r *row, rows []int32) []ratio {
 		return xs
 	}
 
-	ys := t.b.eval(r, rows)
+	ys := t.b.eval(r, rows)[:len(xs)]
 	switch t.op {
 	case "*":
 		for i, y := range ys {
-			xs[i] = xs[i].times(y.num, y.den)
+			xs[i] = xs[i].times(y)
 		}
 	case "/":
 		for i, y := range ys {
 			sign := (y.num>>63 | 1) * min(y.den, 1)
-			xs[i] = xs[i].times(y.den*sign, y.num*sign)
+			xs[i] = xs[i].times(ratio{y.den * sign, y.num * sign})
 		}
 	default:
 		shiftPoint(xs, t.scale-t.a.scale)
@@ -322,9 +335,12 @@ func (t *term) eval(r *row, rows []int32) []ratio {
 
 func overCommonDenominator(op byte, xs, ys []ratio) {
 	for i, y := range ys {
-		a, ok1 := product(xs[i].num, y.den)
-		b, ok2 := product(y.num, xs[i].den)
-		den, ok3 := product(xs[i].den, y.den)
+		x := xs[i]
+		a, b, den := x.num*y.den, y.num*x.den, x.den*y.den
+		if !bothSmall(x, y) && !crossProductsFit(x, y) {
+			xs[i] = ratio{}
+			continue
+		}
 		switch {
 		case op == '+':
 			a += b
@@ -335,24 +351,53 @@ func overCommonDenominator(op byte, xs, ys []ratio) {
 		default:
 			den = 0
 		}
-		xs[i] = checkedRatio(a, den, ok1 && ok2 && ok3)
+		xs[i] = ratio{a, den}
 	}
 }
 
+func crossProductsFit(x, y ratio) bool {
+	_, ok1 := product(x.num, y.den)
+	_, ok2 := product(y.num, x.den)
+	_, ok3 := product(x.den, y.den)
+	return ok1 && ok2 && ok3
+}
+
 func (t *term) load(r *row, rows []int32) {
-	c := &r.in[t.arg]
-	if typ := c.vec.Type; t.op == "" && typ.Class() == schema.ClassInt64 && typ.Kind != schema.Uint64 {
+	c, out := r.in[t.arg], t.ratios[:len(rows)]
+	switch typ := c.vec.Type; {
+	case t.op == "" && c.fixed:
+		kernel.Fill(out, t.loadRow(r, 0))
+	case t.op == "" && typ.Class() == schema.ClassInt64 && typ.Kind != schema.Uint64:
+		loadRatios(out, c.vec.I, c.codes, c.valid, rows)
+	case t.op == "" && typ.Class() == schema.ClassInt128 && c.codes == nil:
 		for k, i := range rows {
-			t.ratios[k] = ratio{}
-			if c.move(int(i)) && c.vec.I[c.k] != math.MinInt64 {
-				t.ratios[k] = ratio{c.vec.I[c.k], 1}
-			}
+			v, fits := c.vec.W[i].Int64()
+			out[k] = checkedRatio(v, 1, fits && v != math.MinInt64 && (c.valid == nil || c.valid[i] != 0))
 		}
+	default:
+		for k, i := range rows {
+			out[k] = t.loadRow(r, int(i))
+		}
+	}
+}
+
+// loadRatios has no branch on validity, which is unpredictable. The code of a NULL row may be anything.
+func loadRatios(out []ratio, values []int64, codes []int32, valid []byte, rows []int32) {
+	if len(values) == 0 {
+		clear(out)
 		return
 	}
-
 	for k, i := range rows {
-		t.ratios[k] = t.loadRow(r, int(i))
+		den := int64(1)
+		if valid != nil {
+			den = int64(boolInt(valid[i] != 0))
+		}
+		if codes != nil {
+			i = codes[i] * int32(den)
+		}
+		if out[k] = (ratio{values[i] * den, den}); out[k].num == math.MinInt64 {
+			out[k] = ratio{}
+		}
 	}
 }
 

@@ -19,9 +19,9 @@ import (
 type fractionNode struct {
 	slow   *rowNode // its arguments are the leaves of the tree
 	root   *term
-	op     string // final operation on the root's value; "" encodes it
-	digits int    // the argument with the digits to round to
-	rows   []int32
+	op     string  // final operation on the root's value; "" encodes it
+	digits int     // the argument with the digits to round to
+	left   []int32 // rows for the slow path
 	values []ratio // of the root, by position in the rows
 	next   int     // the position of the row that is encoded next
 }
@@ -150,10 +150,7 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 		r.in[i] = bindCell(expandRuns(v))
 	}
 	if rows == nil {
-		if len(n.rows) < b.Len {
-			n.rows = kernel.SelectValid(n.rows[:0], nil, nil, b.Len)
-		}
-		rows = n.rows[:b.Len]
+		rows = kernel.FirstRows(b.Len)
 	}
 
 	n.values, n.next = n.root.eval(r, rows), 0
@@ -163,14 +160,13 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 	}
 	r.out = n.slow.buf.reset(n.slow.typ, b.Len)
 	n.finish(r, rows)
+	n.left = n.left[:0]
 	for k, x := range n.values {
 		if x.den == 0 {
-			if err := n.slow.evalRow(int(rows[k])); err != nil {
-				return nil, err
-			}
+			n.left = append(n.left, rows[k])
 		}
 	}
-	return r.out, nil
+	return r.out, n.slow.evalRows(n.left)
 }
 
 func (n *fractionNode) encodeRow(r *row) error {

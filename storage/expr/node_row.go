@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -16,10 +17,11 @@ type rowNode struct {
 	args         []node
 	buf          buffer
 	r            row
+	moving       []*cell // those of r that are not constant
+	present      []int32 // rows without a NULL argument
 	vecs         []*batch.Vector
 	flat         []buffer
 	stop         func() error // Env.Stop
-	sincePoll    int          // rows since stop was polled
 	maxTextBytes int          // limit on the text bytes of one batch
 }
 
@@ -74,82 +76,112 @@ func (n *rowNode) arg(i int, b *batch.Batch, rows []int32, known []*batch.Vector
 
 func (n *rowNode) loop(length int, rows []int32) (*batch.Vector, error) {
 	out := n.buf.reset(n.typ, length)
-	n.r.out = out
-	if n.typ.Class() == schema.ClassBytes {
-		return out, n.textLoop(length, rows)
+	if n.r.out = out; rows == nil {
+		rows = kernel.FirstRows(length)
 	}
-	if rows == nil {
-		for i := range length {
-			if err := n.evalRow(i); err != nil {
-				return nil, err
-			}
-		}
-		return out, nil
+	if n.typ.Class() != schema.ClassBytes {
+		return out, n.evalRows(rows)
 	}
 
-	for _, i := range rows {
-		if err := n.evalRow(int(i)); err != nil {
-			return nil, err
-		}
+	out.Off = append(slices.Grow(out.Off, length+1), 0)
+	if err := n.evalRows(rows); err != nil {
+		return nil, err
 	}
+	skipTexts(out, length)
+	n.buf.retainText(out)
 	return out, nil
 }
 
-// textLoop writes offsets for skipped rows too, so that the vector is well formed.
-func (n *rowNode) textLoop(length int, rows []int32) error {
-	out := n.r.out
-	out.Off, out.Data = append(out.Off[:0], 0), out.Data[:0]
-	out.Off = slices.Grow(out.Off, length)
-	k := 0
-	for i := range length {
-		if rows != nil && (k == len(rows) || int(rows[k]) != i) {
-			out.Off = append(out.Off, uint32(len(out.Data)))
-			continue
-		}
-
-		k++
-		start := len(out.Data)
-		if err := n.evalRow(i); err != nil {
-			return err
-		}
-		if len(out.Data)-start > MaxTextBytes {
-			return tooLong(n.call)
-		}
-		if len(out.Data) > n.maxTextBytes {
-			return batchTooLarge(n.call, n.maxTextBytes)
-		}
-
-		if !n.r.set {
-			out.Data = out.Data[:start]
-		}
-		out.Off = append(out.Off, uint32(len(out.Data)))
+// evalRows computes rows of the result, in ascending order.
+func (n *rowNode) evalRows(rows []int32) error {
+	if n.strict {
+		rows = n.withoutNulls(rows)
 	}
-	n.buf.retainText(out)
+	n.moving = n.moving[:0]
+	for i := range n.r.in {
+		if c := &n.r.in[i]; !c.fixed {
+			n.moving = append(n.moving, c)
+		}
+	}
+
+	r, text := &n.r, n.typ.Class() == schema.ClassBytes
+	for k, i := range rows {
+		if k%stopRows == 0 && n.stop != nil {
+			if err := n.stop(); err != nil {
+				return err
+			}
+		}
+
+		r.at, r.set = int(i), false
+		for _, c := range n.moving {
+			if c.k = int(i); c.codes != nil {
+				c.k = int(c.codes[i])
+			}
+		}
+		if err := n.f(r); err != nil {
+			return inExpr(err, n.call)
+		}
+		if !r.set {
+			n.buf.setNull(r.out, int(i))
+		}
+		if text {
+			if err := n.endText(); err != nil {
+				return err
+			}
+		}
+	}
 	return nil
 }
 
-func (n *rowNode) evalRow(i int) error {
-	if n.sincePoll++; n.stop != nil && n.sincePoll >= stopRows {
-		n.sincePoll = 0
-		if err := n.stop(); err != nil {
-			return err
+// withoutNulls makes the result NULL wherever an argument is, and returns the other rows.
+func (n *rowNode) withoutNulls(rows []int32) []int32 {
+	out := n.r.out
+	for i := range n.r.in {
+		c := &n.r.in[i]
+		if c.valid == nil || c.fixed && c.valid[0] != 0 {
+			continue
+		}
+		if out.Valid == nil {
+			out.Valid = n.buf.allValid(out.Len)
+		}
+		if c.fixed {
+			clear(out.Valid)
+		} else {
+			out.Valid = kernel.MergeValid(out.Valid, out.Valid, c.valid[:out.Len])
 		}
 	}
 
-	n.r.at, n.r.set = i, false
-	valid := true
-	for a := range n.r.in {
-		ok := n.r.in[a].move(i)
-		valid = valid && ok
+	if out.Valid == nil || len(rows) == 0 {
+		return rows
 	}
+	if len(rows) == out.Len {
+		rows = nil // all of them, which is faster
+	}
+	n.present = kernel.SelectValid(n.present[:0], out.Valid, rows, out.Len)
+	return n.present
+}
 
-	if valid || !n.strict {
-		if err := n.f(&n.r); err != nil {
-			return inExpr(err, n.call)
-		}
+// endText records the end of the current row's text.
+func (n *rowNode) endText() error {
+	out := n.r.out
+	start := skipTexts(out, n.r.at)
+	switch {
+	case len(out.Data)-start > MaxTextBytes:
+		return tooLong(n.call)
+	case len(out.Data) > n.maxTextBytes:
+		return batchTooLarge(n.call, n.maxTextBytes)
+	case !n.r.set:
+		out.Data = out.Data[:start]
 	}
-	if !n.r.set {
-		n.buf.setNull(n.r.out, i)
-	}
+	out.Off = append(out.Off, uint32(len(out.Data)))
 	return nil
+}
+
+// skipTexts gives the missing rows before row an empty text, so that v is well formed. It returns where row starts.
+func skipTexts(v *batch.Vector, row int) int {
+	start := v.Off[len(v.Off)-1]
+	for len(v.Off) <= row {
+		v.Off = append(v.Off, start)
+	}
+	return int(start)
 }

@@ -338,13 +338,12 @@ func (r *ChunkReader) decodePage(i int) error {
 }
 
 // decodeLevels decodes validity into valid when the page has NULLs.
-func (r *ChunkReader) decodeLevels(p *page) (err error) {
+func (r *ChunkReader) decodeLevels(p *page) error {
 	if p.nulls == 0 {
 		return nil
 	}
-	ones := 0
-	r.valid, ones, err = encoding.DecodeLevels(r.valid, r.raw[p.header:p.header+p.levels], int(p.rows))
-	if err == nil && ones != int(p.rows-p.nulls) {
+	valid, ones, err := encoding.DecodeLevels(r.valid, r.raw[p.header:p.header+p.levels], int(p.rows))
+	if r.valid = valid; err == nil && ones != int(p.rows-p.nulls) {
 		return fmt.Errorf("levels indicate %d values, but the page has %d", ones, p.rows-p.nulls)
 	}
 	return err

@@ -52,7 +52,7 @@ func newFleet(t *testing.T, nodes int, s object.Store) *fleet { return newFleetA
 // newFleetAt also maintains the Iceberg view.
 func newFleetAt(t *testing.T, nodes int, s object.Store, location string) *fleet {
 	f := &fleet{
-		cluster: newClusterWith(t, schema.CodecNone), /* a pool of decoders must not be shared between bubbles */
+		cluster: newCluster(t),
 		term:    1, down: map[int]bool{},
 	}
 	ctx, stop := context.WithCancel(context.Background())

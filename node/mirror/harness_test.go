@@ -29,16 +29,15 @@ type cluster struct {
 	table   *schema.Table
 }
 
-func newCluster(t *testing.T) *cluster { return newClusterWith(t, schema.CodecZstd) }
-
-func newClusterWith(t *testing.T, codec schema.Codec) *cluster {
+func newCluster(t *testing.T) *cluster {
 	s, err := storage.Open(storage.Config{Dir: t.TempDir(), RollRows: 60})
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := &cluster{t: t, store: s, machine: catalog.New(), more: make(chan struct{}), clock: time.Now().UnixMicro()}
 	def := storagetest.Table()
-	def.ID, def.Version, def.Codec = 0, 0, codec
+	// Not zstd: it pools channels, which must not leave a synctest bubble.
+	def.ID, def.Version, def.Codec = 0, 0, schema.CodecSnappy
 	c.table = c.propose(&catalog.PutTable{Table: *def}).Table
 	return c
 }

@@ -166,7 +166,7 @@ func (r lakeReader) changeAtRandom(rnd *rand.Rand) {
 }
 
 func newLakeReader(t *testing.T) lakeReader {
-	return lakeReader{newClusterWith(t, schema.CodecNone), object.NewMemory()}
+	return lakeReader{newCluster(t), object.NewMemory()}
 }
 
 func TestIcebergFollowsRandomChanges(t *testing.T) {

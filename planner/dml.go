@@ -45,7 +45,7 @@ func (d *dmlHandler) writableTable(right access.Right, name string, p sqlparse.P
 		return nil, d.exec.withPosition(err, p, 1288)
 	}
 
-	if d.exec.req.At != 0 {
+	if d.exec.req.readsPast() {
 		return nil, errs.New(errs.Invalid, "at-past", "at= shows the past, which cannot be changed").
 			WithHint("leave at= out")
 	}

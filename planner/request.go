@@ -143,3 +143,6 @@ func SessionZone(s *sessions.State) *time.Location {
 	}
 	return time.UTC
 }
+
+// readsPast reports whether the request names a past version of the tables.
+func (r *Request) readsPast() bool { return r.At != 0 || !r.AtTime.IsZero() }

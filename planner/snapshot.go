@@ -24,9 +24,9 @@ func (h snapshotHandler) pin() (err error) {
 
 	switch {
 	case s.req.At != 0:
-		s.snap, err = h.past(s.snap, s.req.At)
+		s.snap, err = h.atIndex(s.req.At)
 	case !s.req.AtTime.IsZero():
-		s.snap, err = h.past(s.snap, s.snap.IndexAt(s.req.AtTime.UnixMicro()))
+		s.snap, err = h.atTime(s.req.AtTime.UnixMicro())
 	}
 	return err
 }
@@ -48,29 +48,52 @@ func (h snapshotHandler) awaitIndex(index uint64) error {
 	return s.catalog.WaitIndex(s.ctx, index)
 }
 
-// past is Snapshot.At, with errors that name no index to those who may not learn one.
-func (h snapshotHandler) past(from *catalog.Snapshot, index uint64) (*catalog.Snapshot, error) {
-	snap, err := from.At(index)
-	e := errs.As(err)
-	switch {
-	case e == nil || h.exec.guard.SeesIndex():
-		return snap, err
-	case e.Kind == errs.Gone:
-		return nil, errs.New(e.Kind, e.Code, "that version of the tables is past retention")
+// atIndex returns the snapshot at an index that the caller chose. Whoever is not told indexes must not find them by
+// trying.
+func (h snapshotHandler) atIndex(index uint64) (*catalog.Snapshot, error) {
+	if !h.exec.guard.SeesIndex() {
+		return nil, errs.New(errs.Denied, "access-denied",
+			"reading at a catalog index needs the right to read every row of every table").
+			WithHint("give a time: at=2025-03-01T09:30:00Z, or FOR TIMESTAMP AS OF '2025-03-01 09:30:00'")
 	}
-	return nil, errs.New(e.Kind, e.Code, "this node has not reached that catalog index").
-		WithHint("wait for it with min_index")
+	return h.exec.snap.At(index)
+}
+
+// atTime returns the snapshot at a time. History outlasts retention until somebody's data is purged, which only those
+// who are told indexes may notice.
+func (h snapshotHandler) atTime(micros int64) (*catalog.Snapshot, error) {
+	s := h.exec
+	if !s.guard.SeesIndex() && micros < s.now().UnixMicro()-s.snap.Retention() {
+		return nil, catalog.ErrExpired()
+	}
+	return s.snap.AtTime(micros)
+}
+
+// atStoredIndex returns the snapshot at an index that a view or a transaction holds. Its errors name no index to those
+// who may not learn one.
+func (h snapshotHandler) atStoredIndex(from *catalog.Snapshot, index uint64) (*catalog.Snapshot, error) {
+	snap, err := from.At(index)
+	if err != nil && !h.exec.guard.SeesIndex() {
+		return nil, catalog.ErrExpired()
+	}
+	return snap, err
 }
 
 // tablesAsOf resolves FOR VERSION AS OF and FOR TIMESTAMP AS OF.
-func (h snapshotHandler) tablesAsOf(at int64, byTime bool) (bind.Tables, uint64, error) {
-	s := h.exec
-	index := uint64(at)
-	if byTime {
-		index = s.snap.IndexAt(at)
+func (h snapshotHandler) tablesAsOf(at bind.AsOf) (_ bind.Tables, index uint64, err error) {
+	var snap *catalog.Snapshot
+	switch {
+	case at.ByTime:
+		snap, err = h.atTime(at.Value)
+	case at.InView:
+		snap, err = h.atStoredIndex(h.exec.snap, uint64(at.Value))
+	default:
+		snap, err = h.atIndex(uint64(at.Value))
 	}
-	snap, err := h.past(s.snap, index)
-	return snap, index, err
+	if err != nil {
+		return nil, 0, err
+	}
+	return snap, snap.Index(), nil
 }
 
 // snapshotAt returns the snapshot for an AS OF scan. Binding has already validated the index.

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"maps"
-	"math/rand/v2"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -64,35 +63,41 @@ func (h transactionHandler) snapshotFor(n *sqlparse.Transaction) sessions.Snapsh
 	case s.guard.SeesIndex():
 		return sessions.Snapshot{Index: s.snap.Index()}
 	}
-	nonce := rand.Uint64() | 1
-	return sessions.Snapshot{Index: s.guard.Rights().Policy().ScrambleIndex(s.snap.Index(), nonce), Nonce: nonce}
+	sealed := s.guard.Rights().Policy().SealIndex(s.snap.Index())
+	return sessions.Snapshot{Index: sealed[0], Seal: sealed[1]}
 }
 
 // useSnapshot moves a statement that only reads to the snapshot of its transaction. Rights remain today's.
 func (h transactionHandler) useSnapshot(stmt sqlparse.Statement) error {
 	s, reads := h.exec, h.exec.session.Snapshot()
-	index := reads.Index
-	if reads.Nonce != 0 {
-		index = s.guard.Rights().Policy().ScrambleIndex(index, reads.Nonce)
+	switch stmt.(type) {
+	case sqlparse.Query, *sqlparse.Explain, *sqlparse.Show, *sqlparse.Set:
+	default:
+		return nil
 	}
-	if index == 0 || index == s.snap.Index() || s.req.At != 0 || !s.req.AtTime.IsZero() {
+	if reads == (sessions.Snapshot{}) || s.req.readsPast() {
 		return nil
 	}
 
-	switch stmt.(type) {
-	case sqlparse.Query, *sqlparse.Explain, *sqlparse.Show, *sqlparse.Set:
-		if index > s.snap.Index() { // the transaction began on a node that is ahead of this one
-			if err := (snapshotHandler{s}).awaitIndex(index); err != nil {
-				return err
-			}
-		}
-		snap, err := snapshotHandler{s}.past(s.catalog.Snapshot(), index)
-		if err != nil {
+	index := reads.Index
+	if reads.Seal != 0 {
+		index = s.guard.Rights().Policy().OpenIndex([2]uint64{reads.Index, reads.Seal})
+	} else if !s.guard.SeesIndex() { // a client can write any index into its token
+		return errs.New(errs.Denied, "access-denied", "your rights have changed since the transaction began").
+			WithHint("end it with COMMIT")
+	}
+
+	snapshots := snapshotHandler{s}
+	if index > s.snap.Index() { // the transaction began on a node that is ahead of this one
+		if err := snapshots.awaitIndex(index); err != nil {
 			return err
 		}
+	}
+	snap, err := snapshots.atStoredIndex(s.catalog.Snapshot(), index)
+	if err == nil {
 		s.snap = snap
 	}
-	return nil
+	return err
 }
 
 // write runs a statement that changes something and records it in the transaction.

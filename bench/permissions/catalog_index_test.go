@@ -1,6 +1,8 @@
 package permissions_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -57,4 +59,31 @@ func TestSnapshotsWithoutTheCatalogIndex(t *testing.T) {
 	sum(planner.Request{MinIndex: planner.AnyIndex}, "2")
 	sum(planner.Request{AtTime: before}, "1")
 	sum(planner.Request{AtTime: time.Now()}, "2")
+}
+
+func TestViewsKeepTheirVersionForEveryReader(t *testing.T) {
+	db := open(t)
+	db.must("CREATE TABLE labs (n INT)", "CREATE USER ana", "GRANT SELECT, MANAGE ON *.* TO ana",
+		"CREATE ROW POLICY small ON labs TO ana USING (n IN (1, 2))")
+	db.load("labs", "H1", "n\n1\n10\n")
+	frozen := fmt.Sprint(" AS SELECT n FROM labs FOR VERSION AS OF ", db.node.Catalog().Snapshot().Index())
+	db.must("CREATE VIEW study" + frozen)
+	db.load("labs", "H2", "n\n2\n")
+
+	if got, _, err := db.query(db.as("ana"), &planner.Request{SQL: "SELECT SUM(n) FROM study"}); got != "1\n" {
+		t.Errorf("the view gives %q, %v", got, err)
+	}
+	got := db.observe("ana", planner.Request{SQL: "CREATE VIEW guess" + frozen})
+	if !strings.Contains(got, "give a time") {
+		t.Errorf("writing such a view: %s", got)
+	}
+}
+
+func TestThePastCannotBeChanged(t *testing.T) {
+	db := openLabs(t)
+	for _, sql := range []string{"DELETE FROM labs", "UPDATE labs SET crp = 1"} {
+		if got := db.observe("token", planner.Request{SQL: sql, AtTime: time.Now()}); !strings.Contains(got, "at-past") {
+			t.Errorf("%s: %s", sql, got)
+		}
+	}
 }

@@ -3,6 +3,7 @@ package permissions_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/assaydb/assay/planner"
 	"github.com/cockroachdb/datadriven"
@@ -13,14 +14,15 @@ import (
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		db := openLabs(t)
-		start := db.node.Catalog().Snapshot().Index()
+		start := time.Now().UTC()
+		params := map[string]any{"start": start.Format("2006-01-02 15:04:05.999999")}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			var out strings.Builder
 			for sql := range strings.SplitSeq(d.Input, "\n") {
-				req := &planner.Request{SQL: sql, Params: map[string]any{"start": start}}
+				req := &planner.Request{SQL: sql, Params: params}
 				d.MaybeScanArgs(t, "tz", &req.Zone)
 				if d.HasArg("past") {
-					req.At = start
+					req.AtTime = start
 				}
 
 				text, _, err := db.query(db.as(d.Cmd), req)

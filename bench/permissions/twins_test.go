@@ -7,8 +7,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/sessions"
 )
 
 // openTwin returns a database in which ana and h1 see the same, however many hidden rows it has. Those share files with
@@ -97,6 +99,60 @@ func (db *database) observe(user string, req planner.Request) string {
 }
 
 func TestHiddenRowsChangeNothing(t *testing.T) { compareTwins(t, 400) }
+
+// The twins have different numbers of deliveries, so an index that one has reached is ahead of the other.
+func TestGuessingAnIndexRevealsNothing(t *testing.T) {
+	without, with := openTwin(t, 0), openTwin(t, 10)
+	for index := uint64(1); index <= with.node.Catalog().Snapshot().Index()+50; index++ {
+		asOf := fmt.Sprintf("SELECT COUNT(*) FROM labs FOR VERSION AS OF %d", index)
+		forged := new(sessions.State).Clone()
+		forged.Begin(sessions.Snapshot{Index: index, Seal: index % 2})
+
+		for _, req := range []planner.Request{
+			{SQL: "SELECT COUNT(*) FROM labs", At: index}, {SQL: asOf},
+			{SQL: "SELECT COUNT(*) FROM labs", Session: forged},
+		} {
+			without.session, with.session = req.Session, req.Session
+			if a, b := without.observe("ana", req), with.observe("ana", req); a != b || !strings.HasPrefix(a, "error") {
+				t.Fatalf("%+v\nwithout hidden rows: %s\nwith them: %s", req, a, b)
+			}
+		}
+	}
+}
+
+// A hidden delivery between a time and the next visible change must not decide what that time shows.
+func TestHiddenDeliveriesLeaveThePastAlone(t *testing.T) {
+	transcript := func(hidden bool) (lines []string) {
+		db := openTwin(t, 0)
+		var times []time.Time
+		for i, change := range []string{
+			"CREATE TABLE codes (code TEXT)", "ALTER TABLE labs ADD COLUMN unit TEXT", "DROP VIEW recent",
+		} {
+			times = append(times, time.Now())
+			if hidden {
+				db.load("labs", fmt.Sprint("S", i), "id,site\n1,south\n")
+			}
+			db.must(change)
+		}
+		for _, at := range append(times, time.Now(), time.Now().AddDate(0, 0, -8)) {
+			for _, table := range []string{"codes", "labs", "recent"} {
+				req := planner.Request{SQL: "SELECT * FROM " + table + " LIMIT 0", AtTime: at}
+				lines = append(lines, db.observe("ana", req))
+			}
+		}
+		return lines
+	}
+
+	without, with := transcript(false), transcript(true)
+	for i := range without {
+		if without[i] != with[i] {
+			t.Errorf("request %d\nwithout hidden rows: %s\nwith them: %s", i, without[i], with[i])
+		}
+	}
+	if last := with[len(with)-1]; !strings.Contains(last, "history-expired") {
+		t.Errorf("before retention: %s", last)
+	}
+}
 
 func TestSoakHiddenRows(t *testing.T) {
 	if os.Getenv("ASSAY_SOAK") == "" {

@@ -169,6 +169,9 @@ func TestHiddenRowsLeaveNoTrace(t *testing.T) {
 			"POST /v1/sql?min_index=99999&timeout=5s SELECT 1",
 			"GET /v1/tables/codes/segments", "GET /v1/tables/codes/deliveries", "GET /v1/jobs/" + job,
 		}
+		for index := 1; index < 200; index += 4 {
+			requests = append(requests, fmt.Sprintf("POST /v1/sql?at=%d SELECT 1", index))
+		}
 		for _, row := range readMatrix(t) {
 			requests = append(requests, strings.Replace(row.request, "FROM+$labs", "FROM+labs+ORDER+BY+1", 1))
 		}

@@ -18,9 +18,15 @@ type Tables interface {
 	Views() []*schema.Table
 }
 
-// Past returns an earlier snapshot and its catalog index. at is a catalog index or, if byTime is set, Unix
-// microseconds.
-type Past func(at int64, byTime bool) (Tables, uint64, error)
+// Past returns an earlier snapshot and its catalog index.
+type Past func(AsOf) (Tables, uint64, error)
+
+// AsOf names a past version of the tables.
+type AsOf struct {
+	Value  int64 // a catalog index or, if ByTime is set, Unix microseconds
+	ByTime bool
+	InView bool // the author of a view chose it, not the reader
+}
 
 // catalog applies the access policy to a snapshot on behalf of one principal.
 type catalog struct {

@@ -26,6 +26,7 @@ type statement struct {
 	run       Runner
 	totals    *statementTotals
 	viewStack []string // views being expanded, outermost first
+	stored    bool     // the text is that of an existing view
 
 	depth         int // current query nesting
 	derivedTables int // bound so far

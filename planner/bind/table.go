@@ -170,7 +170,7 @@ func (b *tableBinder) bindAsOf(t *sqlparse.TableName) (logical.Node, *scope, err
 		return nil, nil, err
 	}
 
-	tables, version, err := b.catalog.past(at, t.AsOf.Time)
+	tables, version, err := b.catalog.past(AsOf{Value: at, ByTime: t.AsOf.Time, InView: b.stored})
 	if err != nil {
 		return nil, nil, b.report.Locate(err, t.AsOf.Pos)
 	}

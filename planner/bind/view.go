@@ -48,6 +48,7 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 		run:       b.run,
 		totals:    b.totals,
 		viewStack: append(slices.Clip(b.viewStack), name),
+		stored:    true,
 		depth:     b.depth,
 	}
 	cat := *b.catalog

@@ -11,7 +11,7 @@ const (
 
 	inTransaction = "in_transaction"
 	snapshotIndex = "transaction snapshot"
-	snapshotNonce = "transaction nonce"
+	snapshotSeal  = "transaction seal"
 	changedRows   = "transaction changed rows"
 	readOnly      = "transaction read only" // overrides the variable transaction_read_only
 )
@@ -45,20 +45,20 @@ func (s *State) ChangedRows() bool { return s.number(changedRows, 0) != 0 }
 // Snapshot names what a transaction reads.
 type Snapshot struct {
 	Index uint64 // in the catalog; the zero Snapshot is always the newest
-	Nonce uint64 // if not 0, Index is scrambled with it
+	Seal  uint64 // if not 0, the two fields are the halves of an encrypted index
 }
 
 // Snapshot returns what the open transaction reads.
 func (s *State) Snapshot() Snapshot {
-	return Snapshot{uint64(s.number(snapshotIndex, 0)), uint64(s.number(snapshotNonce, 0))}
+	return Snapshot{uint64(s.number(snapshotIndex, 0)), uint64(s.number(snapshotSeal, 0))}
 }
 
 // Begin opens a transaction.
 func (s *State) Begin(reads Snapshot) {
 	s.setNumber(inTransaction, 1)
 	s.setNumber(snapshotIndex, int64(reads.Index))
-	if delete(s.Settings, snapshotNonce); reads.Nonce != 0 {
-		s.setNumber(snapshotNonce, int64(reads.Nonce))
+	if delete(s.Settings, snapshotSeal); reads.Seal != 0 {
+		s.setNumber(snapshotSeal, int64(reads.Seal))
 	}
 }
 
@@ -71,7 +71,7 @@ func (s *State) SetReadOnly(on bool) {
 
 // EndTransaction forgets the open transaction.
 func (s *State) EndTransaction() {
-	for _, name := range []string{inTransaction, snapshotIndex, snapshotNonce, changedRows, readOnly} {
+	for _, name := range []string{inTransaction, snapshotIndex, snapshotSeal, changedRows, readOnly} {
 		delete(s.Settings, name)
 	}
 }

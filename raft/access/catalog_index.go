@@ -1,9 +1,11 @@
 package access
 
 import (
-	"crypto/hmac"
+	"crypto/aes"
+	"crypto/cipher"
 	"crypto/sha256"
 	"encoding/binary"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -32,14 +34,26 @@ func (r *Rights) SeesIndex(snap *catalog.Snapshot) bool {
 
 const indexSecret = "index"
 
-// ScrambleIndex encrypts a catalog index that a client has to carry but may not learn. The nonce must be random.
-// Calling it again with the same nonce decrypts.
-func (p *Policy) ScrambleIndex(index, nonce uint64) uint64 {
-	var key []byte
+// SealIndex encrypts a catalog index that a client has to carry but may not learn. Index and salt are one AES block, so
+// equal indexes look different, and an altered value opens to a random index.
+func (p *Policy) SealIndex(index uint64) (sealed [2]uint64) {
+	return cryptBlock(p.indexCipher().Encrypt, [2]uint64{index, rand.Uint64()})
+}
+
+// OpenIndex reverses SealIndex.
+func (p *Policy) OpenIndex(sealed [2]uint64) uint64 { return cryptBlock(p.indexCipher().Decrypt, sealed)[0] }
+
+func (p *Policy) indexCipher() cipher.Block {
+	var key [sha256.Size]byte
 	if secret, ok := p.secrets.get(indexSecret); ok {
-		key = []byte(*secret)
+		key = sha256.Sum256([]byte(*secret))
 	}
-	mac := hmac.New(sha256.New, key)
-	mac.Write(binary.BigEndian.AppendUint64(nil, nonce))
-	return index ^ binary.BigEndian.Uint64(mac.Sum(nil))
+	block, _ := aes.NewCipher(key[:]) // fails only for other key sizes
+	return block
+}
+
+func cryptBlock(crypt func(dst, src []byte), in [2]uint64) [2]uint64 {
+	b := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, in[0]), in[1])
+	crypt(b, b)
+	return [2]uint64{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:])}
 }

@@ -68,6 +68,7 @@ func (p *purgeOp) drainQueue() {
 	}
 	if p.changed {
 		p.purgeIntervals()
+		p.purgeTimes()
 	}
 }
 

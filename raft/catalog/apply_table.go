@@ -24,6 +24,9 @@ func (c *PutTable) apply(s *state) (Result, error) {
 		return Result{}, err
 	}
 	s.installTable(def, s.advance(c.At))
+	if c.Expect == 0 {
+		s.noteTime(c.At)
+	}
 	return Result{Table: def}, nil
 }
 

@@ -220,11 +220,11 @@ func (c *DecideDelivery) apply(s *state) (Result, error) {
 		s.documents.rejectHeld(h, c.Reason, c.By, s.advance(c.At))
 		return Result{Delivery: &h.Delivery, Held: true}, nil
 	}
-	return s.approve(h)
+	return s.approve(h, c.At)
 }
 
 // approve applies a held commit as if it had just arrived.
-func (s *state) approve(h *Held) (Result, error) {
+func (s *state) approve(h *Held, at int64) (Result, error) {
 	c := h.commit
 	c.StartedAt = max(c.StartedAt, s.lastCommit) // its files were never orphans: the catalog referenced them
 	if c.Table == nil {
@@ -245,6 +245,7 @@ func (s *state) approve(h *Held) (Result, error) {
 		s.advance(0) // the content went live through another commit
 	}
 	s.documents.bodies.Delete(heldDocumentKey(h.table.ID, h.id()))
+	s.noteTime(at)
 	return res, nil
 }
 

@@ -37,6 +37,16 @@ type WriteRecords struct {
 func recordKey(kind, name string) documentKey  { return documentKey{kind: "record/" + kind, name: name} }
 func recordVersionKey(kind string) documentKey { return documentKey{kind: "records", name: kind} }
 
+// hasRecords reports whether a record was ever written.
+func (ds *documentSet) hasRecords() (found bool) {
+	first := recordVersionKey("")
+	ds.bodies.Ascend(first, func(k documentKey, _ string) bool {
+		found = k.table == 0 && k.kind == first.kind
+		return false
+	})
+	return found
+}
+
 func (*WriteRecords) kind() commandKind { return kindWriteRecords }
 
 func (c *WriteRecords) wire(w *wire.Codec) {

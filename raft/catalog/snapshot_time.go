@@ -1,22 +1,78 @@
 package catalog
 
-import "time"
+import (
+	"fmt"
+	"strconv"
+	"time"
 
-// IndexAt returns the last index before any delivery was added or retired later than micros (Unix microseconds, by the
-// proposers' clocks). It scans all deliveries.
-func (s *Snapshot) IndexAt(micros int64) uint64 {
-	next := s.index + 1
-	for d := range s.AllDeliveries() {
-		if d.LoadedAt > micros {
-			next = min(next, d.Added)
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// AtTime returns the snapshot before the first change to a table later than micros (Unix microseconds, by the
+// proposers' clocks). It fails with Gone if that change may have been purged. It scans all deliveries.
+func (s *Snapshot) AtTime(micros int64) (*Snapshot, error) {
+	next, previous := s.index+1, uint64(0)
+	s.eachChange(func(index uint64, at int64) {
+		if at > micros {
+			next = min(next, index)
+		} else {
+			previous = max(previous, index)
 		}
+	})
+
+	// Purging forgets when something was retired. That was before micros if a change since then was.
+	horizon := s.state.horizon
+	if next <= horizon || previous < horizon && micros < s.state.clock-s.state.retention {
+		return nil, ErrExpired()
+	}
+	return s.At(next - 1)
+}
+
+// ErrExpired reports that a past version cannot be read, without naming an index.
+func ErrExpired() error {
+	return errs.New(errs.Gone, "history-expired", "that version of the tables is past retention")
+}
+
+// eachChange visits the index and time of every remembered change to a table, in no order.
+func (s *Snapshot) eachChange(visit func(index uint64, at int64)) {
+	for d := range s.AllDeliveries() {
+		visit(d.Added, d.LoadedAt)
 	}
 	for k, at := range s.state.purgeQueue.All {
-		if at > micros {
-			next = min(next, k.index)
+		visit(k.index, at)
+	}
+	for _, t := range s.state.tables.versions.All {
+		if t.removed != 0 {
+			visit(t.removed, t.removedAt)
 		}
 	}
-	return next - 1
+	for _, d := range s.Documents(timeKind, 0) {
+		index, _ := strconv.ParseUint(d.Name, 16, 64)
+		at, _ := strconv.ParseInt(d.Body, 10, 64)
+		visit(index, at)
+	}
+}
+
+// timeKind is the kind of the documents of table 0 that date creations of tables and approvals, which leave no time
+// elsewhere.
+const timeKind = "time"
+
+func timeKey(index uint64) documentKey {
+	return documentKey{kind: timeKind, name: fmt.Sprintf("%016x", index)}
+}
+
+// noteTime dates the current command. Members before RecordsVersion would not, and their state would diverge, so it
+// waits for the first record.
+func (s *state) noteTime(at int64) {
+	if s.documents.hasRecords() {
+		s.documents.bodies.Set(timeKey(s.index), strconv.FormatInt(at, 10))
+	}
+}
+
+// purgeTimes drops the dates of commands before the horizon.
+func (p *purgeOp) purgeTimes() {
+	end := timeKey(p.state.horizon)
+	p.state.documents.bodies.deleteWhile(timeKey(0), func(k documentKey) bool { return k.Compare(end) < 0 })
 }
 
 // StartTime returns the StartedAt value, in Unix microseconds, for an operation of the given age. It is relative to the

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -27,13 +28,22 @@ type concat struct {
 	heapBytes int64
 	key       []byte
 	text      []byte
+	filter    accum.CodeFilter
 }
 
 // concatGroup holds the texts of one group and their total size, including separators.
 type concatGroup struct {
-	items []concatItem
-	size  int
+	items     []concatItem
+	size      int
+	positions map[string]int // of the items by text, in a large DISTINCT group; built on demand
 }
+
+const (
+	// scannedItems is the size up to which a DISTINCT group is searched without a map.
+	scannedItems = 8
+	// positionBytes is the approximate memory of a map entry.
+	positionBytes = 48
+)
 
 type concatItem struct{ key, text []byte }
 
@@ -47,9 +57,13 @@ func newConcat(s Spec) (accum.State, []schema.Type) {
 }
 
 func (c *concat) Grow(n int)   { c.groups = accum.Grow(c.groups, n) }
-func (c *concat) Bytes() int64 { return int64(32*cap(c.groups)) + c.heapBytes }
+func (c *concat) Bytes() int64 { return int64(40*cap(c.groups)) + c.heapBytes + c.filter.Bytes() }
 
 func (c *concat) Update(r *accum.Rows, args []*batch.Vector) error {
+	if c.spec.Distinct && !slices.ContainsFunc(args, func(v *batch.Vector) bool { return v != args[0] }) {
+		r = c.filter.Unseen(r, args[0], len(c.groups))
+	}
+
 	var err error
 	r.Each(nil, func(row int, g int32) {
 		if err != nil {
@@ -72,11 +86,47 @@ func (c *concat) Update(r *accum.Rows, args []*batch.Vector) error {
 	return err
 }
 
+// find returns the item of a DISTINCT group that has a text, or nil.
+func (c *concat) find(group *concatGroup, text []byte) *concatItem {
+	if len(group.items) <= scannedItems {
+		for i := range group.items {
+			if bytes.Equal(group.items[i].text, text) {
+				return &group.items[i]
+			}
+		}
+		return nil
+	}
+
+	if group.positions == nil {
+		group.positions = map[string]int{}
+	}
+	for i := len(group.positions); i < len(group.items); i++ {
+		known := group.items[i].text
+		group.positions[unsafe.String(unsafe.SliceData(known), len(known))] = i // texts never change
+		c.heapBytes += positionBytes
+	}
+	if i, ok := group.positions[string(text)]; ok {
+		return &group.items[i]
+	}
+	return nil
+}
+
+// push adds an item. With DISTINCT, a text keeps the lowest of its keys.
 func (c *concat) push(g int32, key, text []byte) error {
+	group := &c.groups[g]
+	if c.spec.Distinct {
+		if known := c.find(group, text); known != nil {
+			if bytes.Compare(key, known.key) < 0 {
+				c.heapBytes += int64(max(len(key)-cap(known.key), 0))
+				known.key = append(known.key[:0], key...)
+			}
+			return nil
+		}
+	}
+
 	b := make([]byte, len(key)+len(text))
 	copy(b, key)
 	copy(b[len(key):], text)
-	group := &c.groups[g]
 	old := cap(group.items)
 	group.items = append(group.items, concatItem{key: b[:len(key):len(key)], text: b[len(key):]})
 	c.heapBytes += int64(len(b)) + int64(48*(cap(group.items)-old))
@@ -97,7 +147,7 @@ func (c *concat) limit() (from, to int) {
 	return 0, math.MaxInt
 }
 
-// compact applies DISTINCT and LIMIT to an oversized group, and fails if it is still too long.
+// compact applies LIMIT to an oversized group, and fails if it is still too long.
 func (c *concat) compact(group *concatGroup) error {
 	was, now := group.items, concatGroup{items: c.sorted(group)}
 	for _, it := range now.items {
@@ -128,27 +178,15 @@ func (i concatItem) compare(j concatItem) int {
 	return cmp.Or(bytes.Compare(i.key, j.key), bytes.Compare(i.text, j.text))
 }
 
-// sorted returns the group's items in order, without duplicates of a text when DISTINCT, up to the end of LIMIT.
+// sorted returns the group's items in order, up to the end of LIMIT.
 func (c *concat) sorted(group *concatGroup) []concatItem {
-	items := group.items
-	slices.SortFunc(items, concatItem.compare)
-	_, end := c.limit()
-	if !c.spec.Distinct {
-		if end < len(items) {
-			return slices.Clone(items[:end])
-		}
-		return items
+	c.heapBytes -= int64(positionBytes * len(group.positions))
+	group.positions = nil
+	slices.SortFunc(group.items, concatItem.compare)
+	if _, end := c.limit(); end < len(group.items) {
+		return slices.Clone(group.items[:end])
 	}
-
-	seen := make(map[string]bool, len(items))
-	return slices.DeleteFunc(slices.Clone(items), func(i concatItem) bool {
-		if len(seen) >= end {
-			return true
-		}
-		was := seen[string(i.text)]
-		seen[string(i.text)] = true
-		return was
-	})
+	return group.items
 }
 
 func (c *concat) Absorb(other accum.State, from, to []int32) error {

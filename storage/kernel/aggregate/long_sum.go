@@ -100,7 +100,8 @@ func (s *longSum) float() float64 {
 }
 
 // scaleSums returns sums of monomials as integers. One of degree d is in units of 2^(d*exp).
-func scaleSums(sums []longSum, degrees []int) (ints []*big.Int, exp int) {
+func (m *bigMath) scaleSums(sums []longSum, degrees []int) (ints []*big.Int, exp int) {
+	ints = make([]*big.Int, 0, len(sums))
 	lowest := func(i int) int { return 32*sums[i].lo - 1074 }
 	for i := range sums {
 		if sums[i].hi > 0 {
@@ -109,7 +110,7 @@ func scaleSums(sums []longSum, degrees []int) (ints []*big.Int, exp int) {
 	}
 
 	for i := range sums {
-		s, x := &sums[i], new(big.Int)
+		s, x := &sums[i], m.int(0)
 		if ints = append(ints, x); s.hi == 0 {
 			continue
 		}

@@ -214,7 +214,7 @@ func (m *floatMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite b
 	var sums [2]longSum
 	m.sum.load(&sums[0], g)
 	m.squares.load(&sums[1], g)
-	ints, exp := scaleSums(sums[:], []int{1, 2})
+	ints, exp := new(bigMath).scaleSums(sums[:], []int{1, 2})
 	return ints[0], ints[1], exp, sums[0].nonFinite|sums[1].nonFinite != 0
 }
 

@@ -20,6 +20,7 @@ type products struct {
 
 	x, y  accum.Loader[float64]
 	valid []byte
+	math  bigMath
 }
 
 // productAdds is the maximum number of additions to one sum per row.
@@ -237,9 +238,10 @@ func (p *products) Result(out *batch.Builder, groups []int32) error {
 }
 
 func (p *products) statistic(n int64, sums []longSum, degrees []int) (float64, bool) {
-	ints, exp := scaleSums(sums, degrees)
+	p.math.reset()
+	ints, exp := p.math.scaleSums(sums, degrees)
 	if p.spec.Name == "skewness" || p.spec.Name == "kurtosis" {
-		return shapeStatistic(n, ints)
+		return p.math.shapeStatistic(n, ints)
 	}
-	return pairStatistic(p.spec.Name, n, ints, exp)
+	return p.math.pairStatistic(p.spec.Name, n, ints, exp)
 }

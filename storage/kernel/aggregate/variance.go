@@ -17,6 +17,7 @@ type variance struct {
 	spec    Spec
 	n       []int64
 	moments moments
+	math    bigMath
 }
 
 func newVariance(s Spec) (accum.State, []schema.Type) {
@@ -130,7 +131,8 @@ func (s *variance) value(g int32, n int64, sample bool) float64 {
 		den.Mul(den, unit.Mul(unit, unit))
 	}
 
-	return quotient(num, den, 2*exp)
+	s.math.reset()
+	return s.math.quotient(num, den, 2*exp)
 }
 
 // smallValue is value for the many small groups of integers, whose numerator and denominator are exact as doubles.
@@ -152,19 +154,4 @@ func (s *variance) smallValue(g int32, n int64, sample bool) (v float64, ok bool
 	num, _ := decimal.MulInt64(n, int64(squares[0])).Sub(decimal.MulInt64(sum, sum))
 	den := decimal.MulInt64(pairs, decimal.Pow10Int64[2*scale])
 	return float64(num.Lo) / float64(den.Lo), num.Hi|den.Hi == 0 && (num.Lo|den.Lo)>>53 == 0
-}
-
-// quotient returns num/den*2^exp, rounded once; den is positive.
-func quotient(num, den *big.Int, exp int) float64 {
-	shift := max(0, 66+den.BitLen()-num.BitLen())
-	q, rest := new(big.Int).QuoRem(new(big.Int).Lsh(new(big.Int).Abs(num), uint(shift)), den, new(big.Int))
-	if rest.Sign() != 0 {
-		q.SetBit(q, 0, 1) // sticky bit, which breaks rounding ties
-	}
-	x := new(big.Float).SetInt(q)
-	f, _ := x.SetMantExp(x, exp-shift).Float64()
-	if num.Sign() < 0 {
-		return -f
-	}
-	return f
 }

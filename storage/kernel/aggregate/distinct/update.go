@@ -16,7 +16,7 @@ type inputBuffers struct {
 	numbers accum.Loader[uint32]
 	narrow  []uint32
 	value   []byte
-	filter  codeFilter
+	filter  accum.CodeFilter
 }
 
 func newInputBuffers() inputBuffers {
@@ -28,13 +28,13 @@ func newInputBuffers() inputBuffers {
 }
 
 func (in *inputBuffers) bytes() int64 {
-	return in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes() + int64(4*cap(in.narrow)) + in.filter.bytes()
+	return in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes() + int64(4*cap(in.narrow)) + in.filter.Bytes()
 }
 
 func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {
 	v := args[0]
-	if len(args) == 1 && v.Enc == batch.Dict && d.groups*v.Dict.Values.Len <= filterPairs {
-		r = d.in.filter.unseen(r, v, d.groups)
+	if len(args) == 1 && v.Enc == batch.Dict {
+		r = d.in.filter.Unseen(r, v, d.groups)
 	} else if len(args) == 1 && v.Enc == batch.Const && r.Groups == nil && r.Runs == nil {
 		r = &accum.Rows{Len: min(r.Len, 1)}
 	}
@@ -163,42 +163,4 @@ func (d *setState) addTuples(r *accum.Rows, args []*batch.Vector) {
 		}
 		d.add(g, d.in.value)
 	})
-}
-
-// codeFilter drops rows whose (group, dictionary code) pair it has already seen, before they reach the sets.
-type codeFilter struct {
-	dict *batch.Dictionary
-	seen []uint64 // bit group*entries + code
-	out  accum.Rows
-}
-
-// filterPairs bounds the bitmap, which is cleared for every dictionary, to 256 KiB.
-const filterPairs = 1 << 21
-
-func (f *codeFilter) bytes() int64 { return int64(8 * (cap(f.seen) + cap(f.out.Sel))) }
-
-func (f *codeFilter) unseen(r *accum.Rows, v *batch.Vector, groups int) *accum.Rows {
-	if f.dict != v.Dict {
-		wayCodeFilter.Hit()
-		clear(f.seen)
-		f.dict, f.seen = v.Dict, f.seen[:0]
-	}
-	entries := v.Dict.Values.Len
-	f.seen = accum.Grow(f.seen, groups*entries/64+1)
-
-	sel := accum.Resize(f.out.Sel, r.Len)
-	groupOf := accum.Resize(f.out.Groups, r.Len)
-	seen := f.seen
-	n, run := 0, 0
-	for k := range r.Len {
-		g, row := r.Group(k, &run), r.Row(k)
-		pair := uint(int(g)*entries + int(v.Codes[row]))
-		if seen[pair/64]>>(pair%64)&1 == 0 && (v.Valid == nil || v.Valid[row] != 0) {
-			seen[pair/64] |= 1 << (pair % 64)
-			sel[n], groupOf[n] = int32(row), g
-			n++
-		}
-	}
-	f.out = accum.Rows{Len: n, Sel: sel[:n], Groups: groupOf[:n]}
-	return &f.out
 }

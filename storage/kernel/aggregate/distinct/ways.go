@@ -8,7 +8,6 @@ var (
 	wayOtherForm       = ways.LeftEarly("distinct: identifiers as numbers")
 	wayUUIDInput       = ways.Taken("distinct: UUIDs as numbers")
 	wayTupleInput      = ways.Taken("distinct: tuples")
-	wayCodeFilter      = ways.Taken("distinct: dictionary filter")
 	wayNumberSets      = ways.Taken("distinct: number sets")
 	wayHashSets        = ways.Taken("distinct: hash sets")
 	wayBothSets        = ways.Merged("distinct: number sets", "hash sets")

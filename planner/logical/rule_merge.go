@@ -36,14 +36,15 @@ func substituteAll(list, exprs []expr.Expr) []expr.Expr {
 	return out
 }
 
-// cheapToRepeat reports whether no computed column of the inner projection is read twice.
+// cheapToRepeat reports whether no computed column of the inner projection is read twice. A plain fraction
+// may be: passing it on costs more than dividing again.
 func cheapToRepeat(in *Project, outer []expr.Expr) bool {
 	reads := make([]int, len(in.Exprs))
 	for _, e := range outer {
 		countReads(e, reads)
 	}
 	for i, e := range in.Exprs {
-		if len(e.Args()) > 0 && reads[i] > 1 {
+		if len(e.Args()) > 0 && reads[i] > 1 && !expr.IsPlainFraction(e) {
 			return false
 		}
 	}

@@ -16,6 +16,11 @@ type castRow func(r *row) (ok bool)
 
 func castFunc(from, to schema.Type, z *timefmt.Zone) castRow {
 	switch {
+	case to.Kind == schema.Varchar && from.IsInteger() && from.Kind != schema.Uint64:
+		return func(r *row) bool {
+			r.extend(func(dst []byte) []byte { return strconv.AppendInt(dst, r.i64(0), 10) })
+			return true
+		}
 	case to.Kind == schema.Varchar || to.Kind == schema.Binary:
 		return func(r *row) bool {
 			r.extend(func(dst []byte) []byte { return mysqlText(dst, r.value(0), z) })

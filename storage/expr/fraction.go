@@ -33,6 +33,22 @@ func fractionOp(e Expr) string {
 
 func makesFraction(e Expr) bool { return e.Type() == schema.TypeBinary && fractionOp(e) != "" }
 
+// IsPlainFraction reports whether e is the fraction of two columns or constants.
+func IsPlainFraction(e Expr) bool {
+	return fractionOp(e) == "/" && !slices.ContainsFunc(e.Args(), func(o Expr) bool { return len(o.Args()) > 0 })
+}
+
+// SplitDivisor returns x and c if e is x / c, with an x that has all its digits and a constant c.
+func SplitDivisor(e Expr) (x, c Expr, ok bool) {
+	call, ok := e.(*Call)
+	if !ok || call.Name != "/" || !unrounded(e) || slices.ContainsFunc(call.Operands, unrounded) {
+		return nil, nil, false
+	}
+	x, c = call.Operands[0], call.Operands[1]
+	divisor, ok := isLiteral(c)
+	return x, c, ok && !divisor.Null && x.Type().IsExact() && c.Type().IsExact() && divisor.Wide().Sign() != 0
+}
+
 // validFractionCall checks a decoded call against the signatures above.
 func validFractionCall(c *Call) bool {
 	fractions := 0

@@ -4,6 +4,7 @@ import (
 	"math/big"
 
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -47,7 +48,7 @@ func (n *fractionNode) bigRow(r *row) error {
 }
 
 // roundBig leaves the value, rounded to units of 10^-places, in num, and the rest of such a unit in spare/den.
-func (t *term) roundBig(places int, mode rounding) {
+func (t *term) roundBig(places int, mode kernel.Rounding) {
 	rest := &t.spare
 	if places >= 0 {
 		t.num.Mul(&t.num, setBig(rest, decimal.Pow10(places)))
@@ -55,7 +56,7 @@ func (t *term) roundBig(places int, mode rounding) {
 		t.den.Mul(&t.den, setBig(rest, decimal.Pow10(-places)))
 	}
 	t.num.QuoRem(&t.num, &t.den, rest)
-	step := mode.step(int64(rest.Sign()), rest.Lsh(rest, 1).CmpAbs(&t.den) >= 0)
+	step := roundingStep(mode, int64(rest.Sign()), rest.Lsh(rest, 1).CmpAbs(&t.den) >= 0)
 	rest.Rsh(rest, 1)
 
 	t.num.Add(&t.num, big.NewInt(step))

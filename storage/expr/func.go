@@ -55,6 +55,8 @@ type function struct {
 	bind bindFunc
 	// row builds the computation of one row; nil for functions that are rewritten or have their own node.
 	row rowBuilder
+	// double is set for a function of one DOUBLE whose row computation is setFinite of it.
+	double func(float64) float64
 }
 
 type (

@@ -147,6 +147,7 @@ func unaryDouble(name, doc string, f func(float64) float64) *function {
 		max:      1,
 		bind:     signature(schema.TypeDouble, "d"),
 		row:      stateless(func(r *row) error { return r.setFinite(f(r.f64(0)), r.f64(0)) }),
+		double:   f,
 	}
 }
 

@@ -14,6 +14,9 @@ func log10(x float64) float64 {
 }
 
 func power(x, y float64) float64 {
+	if y == 2 {
+		return x * x
+	}
 	z := math.Pow(x, y)
 	n := math.Round(z)
 	if n == z || math.Abs(z-n) > 1e-14*n {

@@ -38,6 +38,9 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 		}
 		return nil
 	})
+	if from.Kind == schema.Double {
+		return newDoubleCastNode(slow), nil
+	}
 	if c.To.Kind == schema.Double {
 		return newExactNode(slow, from, from.Scale, nil), nil
 	}

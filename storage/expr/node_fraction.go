@@ -1,10 +1,10 @@
 package expr
 
 import (
-	"cmp"
 	"math"
 	"math/big"
 	"math/bits"
+	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
@@ -12,17 +12,18 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// fractionNode evaluates a tree of fraction calls, one step at a time over the batch, in 64 bits. Rows that overflow or
+// fractionNode evaluates a tree of fraction calls, one step at a time over a tile, in 64 bits. Rows that overflow or
 // are NULL fall back to fraction_big.go, which defines the semantics.
 //
 // For 70 / (175 * 175) * 10000 the steps give 70/30625 and 700000/30625, which is rounded once to 22.8571.
 type fractionNode struct {
 	slow   *rowNode // its arguments are the leaves of the tree
 	root   *term
-	op     string  // final operation on the root's value; "" encodes it
-	digits int     // the argument with the digits to round to
+	op     string // final operation on the root's value; "" encodes it
+	digits int    // the argument with the digits to round to
+	tile   tile
 	left   []int32 // rows for the slow path
-	values []ratio // of the root, by position in the rows
+	values []ratio // of the root if it is encoded, by position in the rows
 	next   int     // the position of the row that is encoded next
 }
 
@@ -33,11 +34,10 @@ type term struct {
 	arg   int // of a leaf; the first of the three of a sum
 	scale int // its ratios count units of 10^-scale, which keeps them small
 
-	ratios          []ratio
 	num, den, spare big.Int
 }
 
-// ratio is num/den with den > 0 and num > MinInt64. A zero den marks overflow or NULL and propagates.
+// ratio is num/den with den > 0 and num > MinInt64. A zero den marks overflow or NULL.
 type ratio struct{ num, den int64 }
 
 func checkedRatio(num, den int64, ok bool) ratio {
@@ -45,46 +45,6 @@ func checkedRatio(num, den int64, ok bool) ratio {
 		return ratio{}
 	}
 	return ratio{num, den}
-}
-
-// product reports ok for results below 2^62 in magnitude, so that two of them can be added.
-func product(a, b int64) (int64, bool) {
-	hi, lo := bits.Mul64(uint64(max(a, -a)), uint64(max(b, -b)))
-	return a * b, hi|lo>>62 == 0
-}
-
-// bothSmall reports whether all four numbers have at most 31 bits, so that their products need no check.
-func bothSmall(x, y ratio) bool {
-	const half = 1 << 30
-	return uint64((x.num+half)|(y.num+half)|x.den|y.den) < 2*half
-}
-
-func (x ratio) times(y ratio) ratio {
-	if bothSmall(x, y) {
-		return ratio{x.num * y.num, x.den * y.den}
-	}
-	return x.checkedTimes(y)
-}
-
-func (x ratio) checkedTimes(y ratio) ratio {
-	num, ok1 := product(x.num, y.num)
-	den, ok2 := product(x.den, y.den)
-	return checkedRatio(num, den, ok1 && ok2)
-}
-
-// shiftPoint multiplies ratios by 10^places.
-func shiftPoint(list []ratio, places int) {
-	if places == 0 {
-		return
-	}
-	if max(places, -places) > schema.MaxInt64Digits {
-		clear(list)
-		return
-	}
-	factor := ratio{decimal.Pow10Int64[max(places, 0)], decimal.Pow10Int64[max(-places, 0)]}
-	for i, x := range list {
-		list[i] = x.times(factor)
-	}
 }
 
 func compileFractions(c *Call, env *Env) (node, error) {
@@ -153,18 +113,17 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 		rows = kernel.FirstRows(b.Len)
 	}
 
-	n.values, n.next = n.root.eval(r, rows), 0
-	if n.op == "" {
-		shiftPoint(n.values, -n.root.scale)
-		return n.slow.loop(b.Len, rows)
+	if n.op != "" {
+		r.out = n.slow.buf.reset(n.slow.typ, b.Len)
 	}
-	r.out = n.slow.buf.reset(n.slow.typ, b.Len)
-	n.finish(r, rows)
-	n.left = n.left[:0]
-	for k, x := range n.values {
-		if x.den == 0 {
-			n.left = append(n.left, rows[k])
-		}
+	n.values, n.next, n.left = n.values[:0], 0, n.left[:0]
+	for part := range slices.Chunk(rows, tileRows) {
+		n.tile.reset(len(part))
+		n.finish(r, part, n.root.eval(&n.tile, r, part))
+		n.left = n.tile.appendFailed(n.left, part)
+	}
+	if n.op == "" {
+		return n.slow.loop(b.Len, rows)
 	}
 	return r.out, n.slow.evalRows(n.left)
 }
@@ -184,27 +143,35 @@ func (n *fractionNode) encodeRow(r *row) error {
 	return n.bigRow(r)
 }
 
-// finish writes the results and zeroes the values that need the slow path.
-func (n *fractionNode) finish(r *row, rows []int32) {
+// finish writes the results of a tile and marks the rows that need the slow path.
+func (n *fractionNode) finish(r *row, rows []int32, x ratios) {
+	t := &n.tile
 	switch n.op {
+	case "":
+		x = t.shift(x, -n.root.scale)
+		nums, dens := t.flat(x.num), t.flat(x.den)
+		for k, failed := range t.failed {
+			n.values = append(n.values, checkedRatio(nums[k], dens[k], failed == 0))
+		}
 	case "sign":
-		for k, x := range n.values {
-			r.out.I[rows[k]] = int64(cmp.Compare(x.num, 0))
+		for k, num := range t.flat(x.num) {
+			r.out.I[rows[k]] = num>>63 | int64(uint64(-num)>>63)
 		}
 	case "double":
-		shiftPoint(n.values, -n.root.scale)
-		for k, x := range n.values {
-			r.out.F[rows[k]] = float64(x.num) / float64(x.den)
-			if max(x.num, -x.num, x.den) > 1<<53 { // the conversions would round, too
-				n.values[k] = ratio{}
+		x = t.shift(x, -n.root.scale)
+		dens := t.flat(x.den)
+		for k, num := range t.flat(x.num) {
+			r.out.F[rows[k]] = float64(num) / float64(dens[k])
+			if max(num, -num, dens[k]) > 1<<53 { // the conversions would round, too
+				t.failed[k] = 1
 			}
 		}
 	default:
 		if digits := &r.in[n.digits]; !digits.fixed || !digits.move(0) {
-			clear(n.values)
+			t.failAll()
 			return
 		}
-		n.round(r, rows, n.places(r))
+		n.round(r, rows, x, n.places(r))
 	}
 }
 
@@ -217,59 +184,83 @@ func (n *fractionNode) places(r *row) int {
 	return int(max(min(wanted, limit), -decimal.MaxDigits))
 }
 
-// rounding says which inexact results move away from zero.
-type rounding struct{ fromHalf, negative, positive bool }
-
-func roundingOf(op string) rounding {
-	return rounding{fromHalf: op == "round" || op == "residue", negative: op == "floor", positive: op == "ceil"}
+func roundingOf(op string) kernel.Rounding {
+	switch op {
+	case "floor":
+		return kernel.Floor
+	case "ceil":
+		return kernel.Ceiling
+	case "truncate":
+		return kernel.TowardZero
+	}
+	return kernel.HalfAwayFromZero
 }
 
-// step returns the correction to a truncated quotient whose remainder has the given sign.
-func (m rounding) step(sign int64, atLeastHalf bool) int64 {
-	if m.fromHalf {
+// roundingStep returns the correction to a truncated quotient whose remainder has the given sign.
+func roundingStep(mode kernel.Rounding, sign int64, atLeastHalf bool) int64 {
+	if mode == kernel.HalfAwayFromZero {
 		return sign * int64(boolInt(atLeastHalf))
 	}
-	return sign * int64(boolInt(m.negative && sign < 0 || m.positive && sign > 0))
+	return sign * int64(boolInt(mode == kernel.Floor && sign < 0 || mode == kernel.Ceiling && sign > 0))
 }
 
-func (n *fractionNode) round(r *row, rows []int32, places int) {
-	t, mode, residue := n.slow.typ, roundingOf(n.op), n.op == "residue"
-	zeros, wide := max(int(t.Scale)-places, 0), t.Class() == schema.ClassInt128
-	lo, hi := range64(t)
-	up := min(max(places-n.root.scale, 0), schema.MaxInt64Digits) // this much of the shift is done in 128 bits
-	shiftPoint(n.values, places-n.root.scale-up)
+func (n *fractionNode) round(r *row, rows []int32, x ratios, places int) {
+	t := &n.tile
+	up := min(max(places-n.root.scale, 0), schema.MaxInt64Digits) // this much of the shift may need 128 bits
+	x = t.shift(x, places-n.root.scale-up)
+	factor := constantInts(decimal.Pow10Int64[up])
+	if x.num.bits+factor.bits <= safeBits && n.roundNarrow(r, rows, ratios{t.mul(x.num, factor), x.den}, places) {
+		return
+	}
 
-	for k, x := range n.values {
-		if x.den == 0 {
-			continue
-		}
-
-		q, rest := x.rounded(decimal.Pow10Int64[up], mode)
-		v, small := q.Int64()
-		switch direct := small && zeros == 0 && v >= lo && v <= hi; {
-		case residue:
-			r.out.I[rows[k]] = residueOf(rest, x.den)
-		case direct && wide:
-			r.out.W[rows[k]] = q
-		case direct:
-			r.out.I[rows[k]] = v
-		default:
-			if r.at = int(rows[k]); !r.setRounded(q, places, t) {
-				n.values[k] = ratio{}
-			}
+	mode, dens := roundingOf(n.op), t.flat(x.den)
+	for k, num := range t.flat(x.num) {
+		q, rest := ratio{num, dens[k]}.rounded(factor.constant, mode)
+		if n.op == "residue" {
+			r.out.I[rows[k]] = residueOf(rest, dens[k])
+		} else if r.at = int(rows[k]); t.failed[k] == 0 && !r.setRounded(q, places, n.slow.typ) {
+			t.failed[k] = 1
 		}
 	}
+}
+
+// roundNarrow is round for numerators that are already shifted. It gives up on results that need another step.
+func (n *fractionNode) roundNarrow(r *row, rows []int32, x ratios, places int) bool {
+	t, typ := &n.tile, n.slow.typ
+	quotients := t.round(x, roundingOf(n.op))
+	if n.op == "residue" {
+		nums, dens := t.flat(x.num), t.flat(x.den)
+		for k, q := range quotients {
+			r.out.I[rows[k]] = residueOf(nums[k]-q*dens[k], dens[k])
+		}
+		return true
+	}
+
+	lo, hi := kernel.Bounds(quotients)
+	if least, most := range64(typ); places != int(typ.Scale) || lo < least || hi > most {
+		return false
+	}
+	if typ.Class() == schema.ClassInt128 {
+		for k, q := range quotients {
+			r.out.W[rows[k]] = decimal.FromInt64(q)
+		}
+		return true
+	}
+	for k, q := range quotients {
+		r.out.I[rows[k]] = q
+	}
+	return true
 }
 
 // rounded returns x*factor as q + rest/x.den.
-func (x ratio) rounded(factor int64, mode rounding) (q decimal.Int128, rest int64) {
+func (x ratio) rounded(factor int64, mode kernel.Rounding) (q decimal.Int128, rest int64) {
 	sign, den := x.num>>63|1, uint64(x.den)
 	hi, lo := bits.Mul64(uint64(x.num*sign), uint64(factor))
 	if hi >= den {
 		q.Hi, hi = int64(hi/den), hi%den
 	}
 	lo, left := bits.Div64(hi, lo, den)
-	step := mode.step(sign*int64(min(left, 1)), 2*left >= den)
+	step := roundingStep(mode, sign*int64(min(left, 1)), 2*left >= den)
 	lo, carry := bits.Add64(lo, uint64(step&1), 0)
 	if q.Hi, q.Lo = q.Hi+int64(carry), lo; sign < 0 {
 		q, _ = q.Neg()
@@ -295,106 +286,79 @@ func residueOf(rest, den int64) int64 {
 	return (int64(q) + int64(boolInt(2*left >= uint64(den)))) * (rest>>63 | 1)
 }
 
-// eval returns the term's value for each of the rows. The caller may overwrite them.
-func (t *term) eval(r *row, rows []int32) []ratio {
+// eval returns the term's value for each of the rows.
+func (t *term) eval(in *tile, r *row, rows []int32) ratios {
 	if t.a == nil {
-		t.ratios = resize(t.ratios, len(rows))
-		t.load(r, rows)
-		return t.ratios
+		return t.load(in, r, rows)
 	}
-	xs := t.a.eval(r, rows)
+	x := t.a.eval(in, r, rows)
 	if t.op == "abs" {
-		for i, x := range xs {
-			xs[i].num = max(x.num, -x.num)
-		}
-		return xs
+		return ratios{in.abs(x.num), x.den}
 	}
 
-	ys := t.b.eval(r, rows)[:len(xs)]
-	switch t.op {
+	switch y := t.b.eval(in, r, rows); t.op {
 	case "*":
-		for i, y := range ys {
-			xs[i] = xs[i].times(y)
-		}
+		return ratios{in.mul(x.num, y.num), in.mul(x.den, y.den)}
 	case "/":
-		for i, y := range ys {
-			sign := (y.num>>63 | 1) * min(y.den, 1)
-			xs[i] = xs[i].times(ratio{y.den * sign, y.num * sign})
-		}
+		return in.divide(x, y)
 	default:
-		shiftPoint(xs, t.scale-t.a.scale)
-		shiftPoint(ys, t.scale-t.b.scale)
-		overCommonDenominator(t.op[0], xs, ys)
-	}
-	return xs
-}
-
-func overCommonDenominator(op byte, xs, ys []ratio) {
-	for i, y := range ys {
-		x := xs[i]
-		a, b, den := x.num*y.den, y.num*x.den, x.den*y.den
-		if !bothSmall(x, y) && !crossProductsFit(x, y) {
-			xs[i] = ratio{}
-			continue
-		}
-		switch {
-		case op == '+':
-			a += b
-		case op == '-':
-			a -= b
-		case b != 0:
-			a %= b
-		default:
-			den = 0
-		}
-		xs[i] = ratio{a, den}
+		return in.overCommonDenominator(t.op[0], in.shift(x, t.scale-t.a.scale), in.shift(y, t.scale-t.b.scale))
 	}
 }
 
-func crossProductsFit(x, y ratio) bool {
-	_, ok1 := product(x.num, y.den)
-	_, ok2 := product(y.num, x.den)
-	_, ok3 := product(x.den, y.den)
-	return ok1 && ok2 && ok3
-}
-
-func (t *term) load(r *row, rows []int32) {
-	c, out := r.in[t.arg], t.ratios[:len(rows)]
+// load returns a leaf's values, in at most safeBits.
+func (t *term) load(in *tile, r *row, rows []int32) ratios {
+	c, one := &r.in[t.arg], constantInts(1)
+	var x ratios
 	switch typ := c.vec.Type; {
 	case t.op == "" && c.fixed:
-		kernel.Fill(out, t.loadRow(r, 0))
-	case t.op == "" && typ.Class() == schema.ClassInt64 && typ.Kind != schema.Uint64:
-		loadRatios(out, c.vec.I, c.codes, c.valid, rows)
-	case t.op == "" && typ.Class() == schema.ClassInt128 && c.codes == nil:
-		for k, i := range rows {
-			v, fits := c.vec.W[i].Int64()
-			out[k] = checkedRatio(v, 1, fits && v != math.MinInt64 && (c.valid == nil || c.valid[i] != 0))
+		v := t.loadRow(r, 0)
+		if x = (ratios{constantInts(v.num), constantInts(v.den)}); v.den == 0 {
+			x.den = in.failAll()
 		}
+	case t.op == "" && c.vec.Len > 0 && typ.IsExact() && typ.Kind != schema.Uint64:
+		x = ratios{measure(loadInts(in, c, rows)), one}
 	default:
+		nums, dens := in.buffer(), in.buffer()
 		for k, i := range rows {
-			out[k] = t.loadRow(r, int(i))
+			v := t.loadRow(r, int(i))
+			nums[k], dens[k] = v.num, max(v.den, 1)
+			in.failed[k] |= byte(boolInt(v.den == 0))
 		}
+		x = ratios{measure(nums), measure(dens)}
 	}
+	return ratios{in.mul(x.num, one), in.mul(x.den, one)}
 }
 
-// loadRatios has no branch on validity, which is unpredictable. The code of a NULL row may be anything.
-func loadRatios(out []ratio, values []int64, codes []int32, valid []byte, rows []int32) {
-	if len(values) == 0 {
-		clear(out)
-		return
+// loadInts gathers a column of exact numbers. The code of a NULL row may be anything.
+func loadInts(in *tile, c *cell, rows []int32) []int64 {
+	failed := in.failed[:len(rows)]
+	for k := 0; c.valid != nil && k < len(rows); k++ {
+		failed[k] |= c.valid[rows[k]] ^ 1
 	}
+	first, wide := int(rows[0]), c.vec.Type.Class() == schema.ClassInt128
+	dense := c.codes == nil && int(rows[len(rows)-1])-first == len(rows)-1
+	if dense && !wide {
+		return c.vec.I[first:][:len(rows)]
+	}
+	out, last := in.buffer(), uint32(c.vec.Len-1)
+	if dense && kernel.Narrow(out, c.vec.W[first:][:len(rows)]) {
+		return out
+	}
+
 	for k, i := range rows {
-		den := int64(1)
-		if valid != nil {
-			den = int64(boolInt(valid[i] != 0))
+		if c.codes != nil {
+			i = int32(min(uint32(c.codes[i]), last))
 		}
-		if codes != nil {
-			i = codes[i] * int32(den)
-		}
-		if out[k] = (ratio{values[i] * den, den}); out[k].num == math.MinInt64 {
-			out[k] = ratio{}
+		if !wide {
+			out[k] = c.vec.I[i]
+		} else if v, fits := c.vec.W[i].Int64(); fits {
+			out[k] = v
+		} else {
+			out[k], failed[k] = 0, 1
 		}
 	}
+	return out
 }
 
 func (t *term) loadRow(r *row, i int) ratio {

@@ -45,6 +45,7 @@ func drawNumber(t *rapid.T, typ schema.Type) schema.Value {
 func TestNumbersByColumn(t *testing.T) {
 	for _, name := range []string{
 		"cast", "abs", "ceil", "floor", "round", "truncate", "negate", "%", "div", "+", "-", "*", "/", "least",
+		"sqrt", "ln", "exp",
 	} {
 		t.Run(name, func(t *testing.T) { rapid.Check(t, func(t *rapid.T) { numbersByColumn(t, name) }) })
 	}
@@ -59,7 +60,7 @@ func numbersByColumn(t *rapid.T, name string) {
 		if e = x; x.Typ != y.Typ {
 			e = &expr.Cast{Operand: x, To: y.Typ}
 		}
-	case "abs", "ceil", "floor":
+	case "abs", "ceil", "floor", "sqrt", "ln", "exp":
 		e, err = expr.NewCall(name, x)
 	case "negate":
 		e, err = expr.NewCall("-", x)
@@ -81,6 +82,19 @@ func numbersByColumn(t *rapid.T, name string) {
 	}
 	if got, want := byColumnAndByRow(t, e, nil, rows); got != want {
 		t.Fatalf("%s over %v:\nby column %s\nby row    %s", expr.Format(e), rows, got, want)
+	}
+}
+
+// Most of these doubles print as a tie, which their binary value misses on one side or the other.
+func TestCastOfDoubleTies(t *testing.T) {
+	var rows [][]schema.Value
+	for i := range 4000 {
+		x := float64((i-2000)*5+i%4*i*i*i*20) / 1000
+		rows = append(rows, []schema.Value{{Type: schema.TypeDouble, F: x}})
+	}
+	e := &expr.Cast{Operand: &expr.Column{Typ: schema.TypeDouble}, To: schema.DecimalType(18, 2)}
+	if got, want := byColumnAndByRow(t, e, nil, rows); got != want || got == "fails" {
+		t.Errorf("by column %.200s\nby row    %.200s", got, want)
 	}
 }
 

@@ -84,12 +84,7 @@ func (l callLowering) lowerCall(fractionWanted bool) loweredColumn {
 	case !t.Unrounded:
 		exact = expr.DivideExactly(l.addAuxiliary("sum", l.Value(arg)), l.addAuxiliary("count", l.Value(arg)))
 	case summed && !spec.Distinct:
-		rounded, residue := expr.SplitFraction(l.Fraction(arg), t)
-		count := l.addAuxiliary("count", residue)
-		if exact = expr.SumOfFractions(l.addAuxiliary("sum", rounded), l.addAuxiliary("sum", residue),
-			count); spec.Name == "avg" {
-			exact = expr.DivideExactly(exact, count)
-		}
+		exact = l.sumOfQuotients(arg, spec.Name == "avg")
 	case summed || spec.Result != t: // DISTINCT, or an interpolated percentile
 		exact = l.addOriginal(l.castTo(arg, expr.WidenScale(t, min(int(t.Scale)+sampleDigits, summableScale-4))))
 	case !fractionWanted && spec.Name != "mode": // it picks one value by order, which commutes with rounding
@@ -98,6 +93,25 @@ func (l callLowering) lowerCall(fractionWanted bool) loweredColumn {
 		exact = l.addOriginal(l.Fraction(arg))
 	}
 	return loweredColumn{expr.RoundFraction(exact, spec.Result), l.Fraction(exact)}
+}
+
+// sumOfQuotients returns the exact sum or mean of an Unrounded argument.
+func (l callLowering) sumOfQuotients(arg expr.Expr, mean bool) (exact expr.Expr) {
+	var counted expr.Expr
+	x, divisor, ok := expr.SplitDivisor(arg)
+	if ok && x.Type().Class() == schema.ClassInt64 { // so the sum cannot overflow
+		counted = l.Value(x)
+		exact = expr.DivideExactly(l.addAuxiliary("sum", counted), divisor)
+	} else {
+		rounded, residue := expr.SplitFraction(l.Fraction(arg), arg.Type())
+		count := l.addAuxiliary("count", residue)
+		counted = residue
+		exact = expr.SumOfFractions(l.addAuxiliary("sum", rounded), l.addAuxiliary("sum", residue), count)
+	}
+	if mean {
+		return expr.DivideExactly(exact, l.addAuxiliary("count", counted))
+	}
+	return exact
 }
 
 // addOriginal adds the original aggregate. If first is not nil, it replaces the first argument.

@@ -17,13 +17,17 @@ type valueCodes struct {
 	codes   []int64           // by payload index of the current vector; 0 for an entry that no row has used
 	dict    *batch.Dictionary // of the current vector
 	unknown int               // entries without a code
+	small   []uint32          // codes by value, of 128-bit numbers below smallNumbers
 
 	pending []int32 // scratch, as is found
 	found   []uint32
 }
 
+// smallNumbers covers bands such as FLOOR(age / 10) * 10, whose type is wide because BIGINT is.
+const smallNumbers = 1 << 12
+
 func (s *valueCodes) bytes() int64 {
-	return s.ids.Bytes() + int64(8*cap(s.codes)+4*cap(s.pending)+4*cap(s.found))
+	return s.ids.Bytes() + int64(8*cap(s.codes)+4*cap(s.pending)+4*cap(s.found)+4*cap(s.small))
 }
 
 // load returns codes by payload index, which cover the listed rows that are not NULL.
@@ -118,9 +122,16 @@ func (s *valueCodes) intern(v *batch.Vector, at []int32) {
 func (s *valueCodes) internWide(values []decimal.Int128, at []int32) {
 	var buf [16]byte
 	for i, k := range at {
-		if x, ok := values[k].Int64(); ok {
+		x, fits := values[k].Int64()
+		switch {
+		case fits && uint64(x) < smallNumbers:
+			if s.small = accum.Grow(s.small, int(x)+1); s.small[x] == 0 {
+				s.small[x] = s.ids.InternKey(intern.Number(x)) + 1
+			}
+			s.found[i] = s.small[x] - 1
+		case fits:
 			s.found[i] = s.ids.InternKey(intern.Number(x))
-		} else {
+		default:
 			s.found[i], _ = s.ids.Intern(accum.Int128Codec{}.Append(buf[:0], values[k]))
 		}
 	}

@@ -1,0 +1,121 @@
+package expr_test
+
+import (
+	"math"
+	"math/big"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// exactColumns returns numbers of a few bits, with runs of larger ones, so that tiles differ in the checks they need.
+func exactColumns(r *rand.Rand, rows int) *batch.Batch {
+	b := &batch.Batch{Len: rows}
+	for _, typ := range []schema.Type{schema.TypeInt64, schema.DecimalType(18, 2), schema.DecimalType(24, 1)} {
+		column, nulls, size := batch.NewBuilder(typ, rows), r.IntN(2) == 0, 0
+		for i := range rows {
+			if i%400 == 0 {
+				size = []int{2, 2, 12, 31, 59}[r.IntN(5)]
+			}
+			x := r.Int64N(2<<size) - 1<<size
+			if typ.Kind == schema.Int64 && size == 59 && i%50 == 0 {
+				x = math.MinInt64 + r.Int64N(2)
+			}
+			column.Value(schema.Value{Type: typ, I: x, W: decimal.FromInt64(x), Null: nulls && r.IntN(9) == 0})
+		}
+		b.Cols = append(b.Cols, column.Finish())
+	}
+	for i := 0; i < rows && b.Cols[0].Valid != nil; i += 1 + r.IntN(2) {
+		b.Sel = append(b.Sel, int32(i))
+	}
+	return b
+}
+
+// exactValue returns nil for NULL.
+func exactValue(v schema.Value) *big.Rat {
+	if v.Null {
+		return nil
+	}
+	return new(big.Rat).SetFrac(v.Wide().Big(), decimal.Pow10(int(v.Type.Scale)).Big())
+}
+
+func exactResult(op string, x, y *big.Rat) *big.Rat {
+	switch z := new(big.Rat); {
+	case x == nil || y == nil || op == "/" && y.Sign() == 0:
+		return nil
+	case op == "floor":
+		return z.SetInt(new(big.Int).Div(x.Num(), x.Denom()))
+	case op == "ceil":
+		return z.Neg(exactResult("floor", z.Neg(x), y))
+	case op == "<" && x.Cmp(y) < 0:
+		return z.SetInt64(1)
+	case op == "<":
+		return z
+	default:
+		return map[string]func(x, y *big.Rat) *big.Rat{"+": z.Add, "-": z.Sub, "*": z.Mul, "/": z.Quo}[op](x, y)
+	}
+}
+
+// TestQuotientsOfManyRows compares (a / b) op c with rational arithmetic, over several tiles.
+func TestQuotientsOfManyRows(t *testing.T) {
+	r, compared := rand.New(rand.NewPCG(5, 8)), 0
+	for range 600 {
+		b, op := exactColumns(r, 1300), []string{"+", "-", "*", "/", "<", "floor", "ceil"}[r.IntN(7)]
+		var leaves [3]expr.Expr
+		var values [3]*batch.Vector
+		for i := range leaves {
+			c := r.IntN(3)
+			leaves[i], values[i] = &expr.Column{Index: c, Typ: b.Cols[c].Type}, b.Cols[c]
+			if v := values[i].Value(r.IntN(b.Len)); i > 0 && !v.Null && r.IntN(3) == 0 {
+				leaves[i], values[i] = &expr.Literal{Value: v}, batch.NewConst(v, b.Len)
+			}
+		}
+
+		got, err := evalQuotient(t, op, leaves, b)
+		for k := 0; err == nil && k < b.NumSelected(); k++ { // an error means that a result is out of range
+			row := k
+			if b.Sel != nil {
+				row = int(b.Sel[k])
+			}
+			x, y, z := values[0].Value(row), values[1].Value(row), values[2].Value(row)
+			if op == "floor" || op == "ceil" {
+				z = x
+			}
+			want := exactResult(op, exactResult("/", exactValue(x), exactValue(y)), exactValue(z))
+			have, digits := exactValue(got.Value(row)), int(got.Type.Scale)
+			if want != nil {
+				want.SetString(want.FloatString(digits))
+			}
+			if compared++; (have == nil) != (want == nil) || have != nil && have.Cmp(want) != 0 {
+				t.Fatalf("(%v / %v) %s %v is %v, not %v", x, y, op, z, want, have)
+			}
+		}
+	}
+	if compared < 400_000 {
+		t.Errorf("only %d rows were compared", compared)
+	}
+}
+
+func evalQuotient(t *testing.T, op string, leaves [3]expr.Expr, b *batch.Batch) (*batch.Vector, error) {
+	t.Helper()
+	call := func(name string, args ...expr.Expr) expr.Expr {
+		e, err := expr.NewCall(name, args...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return expr.AdjustQuotientScale(e, 4)
+	}
+	args := []expr.Expr{call("/", leaves[0], leaves[1]), leaves[2]}
+	if op == "floor" || op == "ceil" {
+		args = args[:1]
+	}
+	p, err := expr.Compile(call(op, args...), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p.Eval(b)
+}

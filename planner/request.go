@@ -61,6 +61,7 @@ type Debug struct {
 	Exchange     int64 // group count from which to shuffle; 0 is the default, -1 is never
 	NoReorder    bool  `disable:"join_order"`      // join in the order of the text
 	NoEager      bool  `disable:"eager"`           // never group rows before they are joined
+	NoWindowJoin bool  `disable:"window_join"`     // never compute window totals by a second scan
 	NoShare      bool  `disable:"common_subplans"` // recompute common subplans for each reader
 	NoRules      bool  `disable:"rules"`           // apply only the rewrites that execution needs
 }

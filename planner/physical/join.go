@@ -127,7 +127,7 @@ func equiKey(c expr.Expr, width int) (probe, build expr.Expr, ok bool) {
 	return p, expr.Remap(b, func(i int) int { return i - width }), true
 }
 
-// nullSafeKeys turns a <=> b into two ordinary keys per side: COALESCE(x, zero) and x IS NULL.
+// nullSafeKeys turns a <=> b into ordinary keys.
 func nullSafeKeys(c expr.Expr, width int) (probe, build []expr.Expr, ok bool) {
 	call, is := c.(*expr.Call)
 	if !is || call.Name != "<=>" || len(call.Operands) != 2 {
@@ -139,19 +139,29 @@ func nullSafeKeys(c expr.Expr, width int) (probe, build []expr.Expr, ok bool) {
 		return nil, nil, false
 	}
 
-	for _, e := range []expr.Expr{p, b} {
-		missing, err := expr.NewCall("is null", e)
-		if err != nil {
-			return nil, nil, false
-		}
-		known, err := expr.NewCall("coalesce", e, &expr.Literal{Value: schema.Value{Type: e.Type()}})
-		if err != nil || known.Type() != e.Type() {
-			return nil, nil, false
-		}
-		probe = append(probe, known)
-		build = append(build, missing)
+	probe, build = withoutNull(p), withoutNull(b)
+	return probe, build, probe != nil && len(probe) == len(build)
+}
+
+// withoutNull returns keys that are never NULL and that tell all values of e apart, or nil.
+func withoutNull(e expr.Expr) []expr.Expr {
+	missing, err := expr.NewCall("is null", e)
+	marked := e.Type() == schema.TypeVarchar
+	if err == nil && marked { // one key is looked up per dictionary entry, two would be per row
+		e, err = expr.NewCall("concat", &expr.Literal{Value: schema.TextValue(" ")}, e)
 	}
-	return []expr.Expr{probe[0], build[0]}, []expr.Expr{probe[1], build[1]}, true
+	if err != nil {
+		return nil
+	}
+
+	known, err := expr.NewCall("coalesce", e, &expr.Literal{Value: schema.Value{Type: e.Type()}})
+	switch {
+	case err != nil || known.Type() != e.Type():
+		return nil
+	case marked:
+		return []expr.Expr{known}
+	}
+	return []expr.Expr{known, missing}
 }
 
 // hashable gives two exact numbers their common type; other types must agree already, since only equal payloads hash

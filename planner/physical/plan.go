@@ -44,6 +44,7 @@ type Options struct {
 
 	Disabled         string // for Fragment.Disabled
 	NoEager          bool   // never group before a join
+	NoWindowJoin     bool   // never compute window totals by a second scan
 	NoReorder        bool   // join in the order of the text
 	NoPrune          bool   // read every segment
 	NoMetadata       bool   // never compute aggregates from statistics

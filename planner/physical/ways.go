@@ -7,5 +7,6 @@ var (
 	wayTableCount   = ways.Taken("plan: count from the catalog")
 	wayMetadata     = ways.Taken("plan: aggregates from the catalog")
 	wayEager        = ways.Taken("plan: pre-aggregation below a join")
+	wayWindowJoin   = ways.Taken("plan: window totals as a join")
 	wayLazySegments = ways.Taken("plan: segments listed lazily")
 )

@@ -10,6 +10,9 @@ import (
 // span nodes, so a large input is shuffled by partition key. A small one is sorted on each node and merged on the
 // coordinator.
 func (b *builder) planWindow(n *logical.Window) (subplan, error) {
+	if join := b.windowAsJoin(n); join != nil {
+		return b.planInput(join)
+	}
 	p, err := b.planInput(n.Input)
 	if err != nil {
 		return p, err

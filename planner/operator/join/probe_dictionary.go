@@ -10,14 +10,16 @@ import (
 func (p *prober) matchDictionary() bool {
 	p.entries = nil
 	kind := p.join.node.Kind
-	if len(p.keys.vecs) != 1 || p.table.rows == 0 || p.marks != nil {
+	if len(p.keys.vecs) > 1 || p.table.rows == 0 || p.marks != nil {
 		return false
 	}
 	if p.join.rt.Env.Debug.NoJoinCodes || kind == fragment.AntiJoin || kind == fragment.NotInJoin {
 		return false
 	}
 
-	switch v := p.keys.vecs[0]; {
+	switch v := p.onlyKey(); {
+	case len(p.keys.vecs) == 0:
+		p.entries = newDictMatches([]int32{0}, len(p.table.cols))
 	case v.Enc == batch.Dict:
 		p.entries = p.dicts.get(v.Dict, p.table, &p.keys)
 	case v.Enc == batch.Const:
@@ -32,9 +34,17 @@ func (p *prober) matchDictionary() bool {
 	return p.entries != nil
 }
 
+// onlyKey returns the key of the current batch. Without one, all rows match alike, as if it were a constant.
+func (p *prober) onlyKey() *batch.Vector {
+	if len(p.keys.vecs) == 0 {
+		return &batch.Vector{Enc: batch.Const, Len: p.in.Len}
+	}
+	return p.keys.vecs[0]
+}
+
 // finishByCodes is finishBatch after a successful matchDictionary.
 func (p *prober) finishByCodes() *batch.Batch {
-	v, sel := p.keys.vecs[0], p.in.Sel
+	v, sel := p.onlyKey(), p.in.Sel
 	switch {
 	case p.join.node.Kind == fragment.LeftJoin:
 	case v.Enc == batch.Const:

@@ -14,12 +14,8 @@ import (
 // onlyTotals reports whether every function aggregates its whole partition, as in x / SUM(x) OVER (PARTITION BY k).
 // Such a window is a GROUP BY whose results are copied to the rows, which need no order.
 func onlyTotals(n *fragment.Window) bool {
-	return n.First.By == window.AllRows && !slices.ContainsFunc(n.Calls, func(c fragment.WindowCall) bool {
-		f := c.Spec.Frame
-		allPeers := f.Unit != window.ByRows && n.Peers == 0 && f.End.Kind == window.CurrentRow
-		return c.Spec.Aggregate == nil || f.Exclude != window.ExcludeNone ||
-			f.Start.Kind != window.UnboundedPreceding || f.End.Kind != window.UnboundedFollowing && !allPeers
-	})
+	return n.First.By == window.AllRows &&
+		!slices.ContainsFunc(n.Calls, func(c fragment.WindowCall) bool { return !c.Spec.IsTotal(n.Peers) })
 }
 
 // appendTotals appends the results of a window of onlyTotals to b, given the partition of each row.

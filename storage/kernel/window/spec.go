@@ -102,6 +102,14 @@ const (
 	ReachesAll                // any row of its partition
 )
 
+// IsTotal reports whether the function aggregates its whole partition, given the number of ORDER BY columns.
+func (s *Spec) IsTotal(orderColumns int) bool {
+	f := s.Frame
+	allPeers := f.Unit != ByRows && orderColumns == 0 && f.End.Kind == CurrentRow
+	return s.Aggregate != nil && f.Exclude == ExcludeNone && f.Start.Kind == UnboundedPreceding &&
+		(f.End.Kind == UnboundedFollowing || allPeers)
+}
+
 // Reach returns how far ahead the function reads.
 func (s *Spec) Reach() Reach {
 	switch s.Name {

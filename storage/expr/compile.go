@@ -151,9 +151,15 @@ func compile(e Expr, env *Env) (node, error) {
 		}
 	}
 
-	n, err := compileNode(e, env)
-	if err != nil || env.NoDictionary {
-		return n, err
+	if env.NoDictionary {
+		return compileNode(e, env)
+	}
+	n, err := compileByDay(e, env)
+	if n == nil && err == nil {
+		n, err = compileNode(e, env)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return dictionaryNode(e, n, env), nil
 }

@@ -119,8 +119,16 @@ func (p *regexpCache) get(r *row) (*regexp.Regexp, error) {
 }
 
 func regexpLike(c *Call) (rowFunc, error) {
+	var filter literalFilter
+	var first *regexp.Regexp // only it gets a filter, since a pattern that changes may do so in every row
 	return withRegexp(c, 2, func(r *row, re *regexp.Regexp) error {
-		r.setBool(re.Match(r.text(0)))
+		if first == nil {
+			first, filter = re, newLiteralFilter(re)
+		}
+		if re != first {
+			filter = literalFilter{}
+		}
+		r.setBool(filter.match(re, r.text(0)))
 		return nil
 	})
 }
@@ -147,17 +155,16 @@ func (r *row) argOr(arg int, otherwise int64) int64 {
 
 // occurrence finds the nth match at or after a byte offset.
 func occurrence(re *regexp.Regexp, s []byte, from int, n int64) []int {
-	for _, m := range re.FindAllSubmatchIndex(s[from:], int(min(max(n, 1), MaxTextBytes))) {
-		if n--; n <= 0 {
-			for i := range m {
-				if m[i] >= 0 {
-					m[i] += from
-				}
-			}
-			return m
-		}
+	var m []int
+	if n <= 1 {
+		m = re.FindIndex(s[from:])
+	} else if all := re.FindAllIndex(s[from:], int(min(n, MaxTextBytes))); int64(len(all)) == n {
+		m = all[n-1]
 	}
-	return nil
+	for i := range m {
+		m[i] += from
+	}
+	return m
 }
 
 func regexpSubstr(c *Call) (rowFunc, error) {

@@ -35,6 +35,10 @@ func newArithmeticNode(c *Call, args []node) node {
 		return &doubleNode{slow: slow, op: c.Name[0], a: args[0], b: args[1]}
 	}
 
+	if c.Name == "/" && c.Typ.Kind == schema.Decimal {
+		return newDivisionNode(c, args)
+	}
+
 	n := &arithmeticNode{
 		slow:    slow,
 		op:      c.Name[0],

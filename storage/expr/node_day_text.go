@@ -33,7 +33,7 @@ func newDayTextNode(format string, arg node, env *Env) *dayTextNode {
 }
 
 // maxDailyTexts bounds the dictionary; beyond it a new one begins with the next batch.
-const maxDailyTexts = 1 << 15
+const maxDailyTexts = maxCachedDays
 
 func (n *dayTextNode) reset() {
 	n.texts, n.byText, n.dict = &batch.Vector{Type: schema.TypeVarchar, Off: []uint32{0}}, map[string]int32{}, nil

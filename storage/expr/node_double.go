@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// doubleFunctionNode computes a function or cast of one DOUBLE, a column at a time. The row node takes the unusual rows.
+// doubleFunctionNode computes a function or cast of one DOUBLE, a column at a time. The row node takes unusual rows.
 type doubleFunctionNode struct {
 	slow *rowNode
 	// usual writes the results of the listed rows, and appends those that it cannot compute to left.

@@ -70,6 +70,15 @@ func compileFractions(c *Call, env *Env) (node, error) {
 	return n, nil
 }
 
+// newDivisionNode evaluates a DECIMAL division that is only displayed. Its own row function is the slow path.
+func newDivisionNode(c *Call, args []node) node {
+	var leaves []Expr
+	root := newTerm(DivideExactly(c.Operands[0], c.Operands[1]), &leaves)
+	digits := &literalNode{v: batch.NewConst(schema.IntValue(schema.TypeInt64, int64(c.Typ.Scale)), 1)}
+	slow := newRowNode(c, []node{args[0], args[1], digits}, true, arithmeticRow(c))
+	return &fractionNode{slow: slow, root: root, op: "round", digits: len(leaves)}
+}
+
 func newTerm(e Expr, leaves *[]Expr) *term {
 	if !makesFraction(e) {
 		*leaves = append(*leaves, e)

@@ -98,6 +98,38 @@ func TestCastOfDoubleTies(t *testing.T) {
 	}
 }
 
+// TestExpressionsOfTheDay crosses a new year and a change of clocks. Its reference has no dictionaries.
+func TestExpressionsOfTheDay(t *testing.T) {
+	zone, err := time.LoadLocation("America/Sao_Paulo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rows [][]schema.Value
+	for i := range 2000 {
+		at := time.Date(2017, 12, 20, i, 30, 0, 0, time.UTC).UnixMicro()
+		rows = append(rows, []schema.Value{{Type: schema.TypeTimestamp, I: at, Null: i%97 == 0}})
+	}
+
+	call := func(name string, args ...expr.Expr) expr.Expr {
+		e, err := expr.NewCall(name, args...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return e
+	}
+	at, three := &expr.Column{Typ: schema.TypeTimestamp}, &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 3)}
+	for _, e := range []expr.Expr{
+		call("yearweek", at, three), call("week", at, call("month", at)), call("week", at, call("hour", at)),
+		call("concat", call("year", at), call("quarter", at)), call("concat", call("date", at), call("hour", at)),
+		call("coalesce", call("/", call("day", at), call("weekday", at)), three),
+	} {
+		got, _ := byColumnAndByRow(t, e, &expr.Env{Zone: zone}, rows)
+		if _, want := byColumnAndByRow(t, e, &expr.Env{Zone: zone, NoDictionary: true}, rows); got != want {
+			t.Errorf("%s:\nby day %.200s\nby row %.200s", expr.Format(e), got, want)
+		}
+	}
+}
+
 // TestTruncByColumn covers a change of clocks at midnight, and a wall clock before the first valid date.
 func TestTruncByColumn(t *testing.T) {
 	zone, err := time.LoadLocation("America/Sao_Paulo")

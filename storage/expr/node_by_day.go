@@ -1,0 +1,83 @@
+package expr
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// byDayNode evaluates an expression that depends only on the day of one TIMESTAMP column, such as
+// CONCAT(YEAR(t), '-Q', QUARTER(t)). It passes the days on as a dictionary, so that each is computed once.
+type byDayNode struct {
+	day   node
+	inner node // over a batch whose only column is the day
+	days  batch.Batch
+}
+
+// compileByDay returns nil unless e is such an expression. Conditions are left to select by date part codes.
+func compileByDay(e Expr, env *Env) (node, error) {
+	if e.Type().Kind == schema.Boolean || hasDayNode(e) || !takesDay(e) || len(Columns(e)) != 1 {
+		return nil, nil
+	}
+
+	var timestamp *Column
+	ofDay := Rewrite(e, func(x Expr) Expr {
+		c := dayOperand(x)
+		if c == nil {
+			return x
+		}
+		timestamp = c
+		day := &Column{Index: c.Index + 1, Name: c.Name, Typ: schema.TypeDate} // told apart by its index
+		if call, ok := x.(*Call); ok {
+			return &Call{Name: call.Name, Operands: append([]Expr{day}, call.Operands[1:]...), Typ: call.Typ}
+		}
+		day.Name = Format(x)
+		return day
+	})
+	if slices.Contains(Columns(ofDay), timestamp.Index) {
+		return nil, nil
+	}
+
+	inner, err := compile(Remap(ofDay, func(int) int { return 0 }), env)
+	day := newDatePartNode("date", schema.TypeDate, func(day int64) int64 { return day }, nil,
+		columnNode(timestamp.Index), env)
+	return &byDayNode{day: day, inner: inner, days: batch.Batch{Cols: make([]*batch.Vector, 1)}}, err
+}
+
+func takesDay(e Expr) bool { return dayOperand(e) != nil || slices.ContainsFunc(e.Args(), takesDay) }
+
+// hasDayNode reports whether e is a function of the day with a node that computes each day once.
+func hasDayNode(e Expr) bool {
+	c, isCall := e.(*Call)
+	return dayOperand(e) != nil && (!isCall || dayPartOf(c.Name) != nil && len(c.Operands) == 1)
+}
+
+// dayOperand returns the TIMESTAMP column of which e takes only the day, or nil.
+func dayOperand(e Expr) *Column {
+	switch x := e.(type) {
+	case *Cast:
+		if x.To.Kind != schema.Date {
+			return nil
+		}
+	case *Call:
+		if dayPartOf(x.Name) == nil && x.Name != "yearweek" {
+			return nil
+		}
+	default:
+		return nil
+	}
+	if c, ok := e.Args()[0].(*Column); ok && c.Typ.Kind == schema.Timestamp {
+		return c
+	}
+	return nil
+}
+
+func (n *byDayNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err error) {
+	wayByDay.Hit()
+	if n.days.Cols[0], err = n.day.eval(b, rows); err != nil {
+		return nil, err
+	}
+	n.days.Len = b.Len
+	return n.inner.eval(&n.days, rows)
+}

@@ -10,11 +10,12 @@ import (
 
 // keyEvaluator computes and hashes the keys of one side. It is not safe for concurrent use.
 type keyEvaluator struct {
-	exprs  []operator.Projection
-	vecs   []*batch.Vector
-	hasher kernel.Hasher
-	hashes []uint64
-	sel    []int32
+	exprs   []operator.Projection
+	vecs    []*batch.Vector
+	entries []packedEntries // by key
+	hasher  kernel.Hasher
+	hashes  []uint64
+	sel     []int32
 
 	found, foundRows []int32 // scratch of hashTable.lookup, as is the rest
 	leaders, codes   []int32

@@ -27,14 +27,15 @@ func packShortTexts(v *batch.Vector) []intern.Key {
 
 // hashPacked packs the listed rows of key i, and adds them to their hashes. A long text equals no packed one.
 func (k *keyEvaluator) hashPacked(i int, rows []int32) {
-	v, at := k.vecs[i], rows
-	if v.Enc == batch.Dict {
+	keys := accum.Resize(k.packed[i], len(rows))
+	if v := k.vecs[i]; v.Enc == batch.Dict {
 		k.codes = accum.Resize(k.codes, len(rows))
 		batch.Take(k.codes, v.Codes, rows)
-		v, at = v.Dict.Values, k.codes
+		k.entries = accum.Grow(k.entries, len(k.vecs))
+		k.entries[i].pack(keys, v.Dict, k.codes)
+	} else {
+		intern.KeysOf(keys, v.Flatten(), rows)
 	}
-	keys := accum.Resize(k.packed[i], len(rows))
-	intern.KeysOf(keys, v.Flatten(), at)
 	k.packed[i] = keys
 
 	hashes := k.hashes
@@ -45,6 +46,32 @@ func (k *keyEvaluator) hashPacked(i int, rows []int32) {
 		}
 		hashes[r] = h
 	}
+}
+
+// packedEntries caches the packed entries of a dictionary.
+type packedEntries struct {
+	dict *batch.Dictionary
+	rows int // seen with it
+	keys []intern.Key
+}
+
+// maxPackedEntries bounds the cache of one key column to 512 KiB.
+const maxPackedEntries = 1 << 15
+
+// pack writes the keys of some entries. It packs them all once it has seen as many rows.
+func (e *packedEntries) pack(dst []intern.Key, d *batch.Dictionary, codes []int32) {
+	if e.dict != d {
+		e.dict, e.rows, e.keys = d, 0, e.keys[:0]
+	}
+	if e.rows += len(codes); d.Values.Len > min(e.rows, maxPackedEntries) {
+		intern.KeysOf(dst, d.Values, codes)
+		return
+	}
+	if len(e.keys) == 0 {
+		e.keys = accum.Resize(e.keys, d.Values.Len)
+		intern.KeysOf(e.keys, d.Values, nil)
+	}
+	batch.Take(dst, e.keys, codes)
 }
 
 // equalPacked reports whether a[i[n]] equals b[j[n]] for all n.

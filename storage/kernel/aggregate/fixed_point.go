@@ -94,8 +94,11 @@ func (s *doubleSums) addTerm(g int32, t terms, i int) {
 // noteOutlier records that the digits could not take x. Once outliers have cost as much as moving every group does,
 // the places move to this one.
 func (s *doubleSums) noteOutlier(x float64) {
-	if s.outliers++; x == 0 || s.places.chosen() && s.outliers < len(s.cells)+64 {
+	if s.outliers++; (x == 0 || s.places.chosen()) && s.outliers < len(s.cells)+64 {
 		return
+	}
+	if x == 0 { // so far there were only zeros, which any places take
+		x = 1
 	}
 
 	next := placesFor(x, s.places.digits)

@@ -1,6 +1,7 @@
 package quantile
 
 import (
+	"math/bits"
 	"slices"
 	"sync"
 
@@ -155,8 +156,49 @@ func (q *genericState[T]) Result(out *batch.Builder, groups []int32) error {
 
 // selectAt returns the k-th smallest value and its successor, or the last value twice.
 func (q *genericState[T]) selectAt(vals []T, k int) (lo, hi T) {
-	slices.SortFunc(vals, q.codec.Compare)
+	from, to := 0, len(vals) // of the values that may be the k-th; none before is larger, none after smaller
+	for rounds := 2 * bits.Len(uint(to)); to-from > selectTiny && rounds > 0; rounds-- {
+		less, greater := q.partition(vals[from:to], k-from)
+		switch less, greater = from+less, from+greater; {
+		case k < less:
+			to = less
+		case k >= greater:
+			from = greater
+		default:
+			from, to = k, min(k+2, greater)
+		}
+	}
+
+	slices.SortFunc(vals[from:to], q.codec.Compare)
+	if k+1 == to && to < len(vals) {
+		return vals[k], slices.MinFunc(vals[to:], q.codec.Compare)
+	}
 	return vals[k], vals[min(k+1, len(vals)-1)]
+}
+
+// partition splits values around one that a sample puts near the k-th. Those equal to it are vals[less:greater].
+func (q *genericState[T]) partition(vals []T, k int) (less, greater int) {
+	var sample [15]T
+	for i := range sample {
+		sample[i] = vals[i*len(vals)/len(sample)]
+	}
+	slices.SortFunc(sample[:], q.codec.Compare)
+	pivot := sample[k*len(sample)/len(vals)]
+
+	greater = len(vals)
+	for i := 0; i < greater; {
+		switch order := q.codec.Compare(vals[i], pivot); {
+		case order < 0:
+			vals[i], vals[less] = vals[less], vals[i]
+			i, less = i+1, less+1
+		case order > 0:
+			greater--
+			vals[i], vals[greater] = vals[greater], vals[i]
+		default:
+			i++
+		}
+	}
+	return less, greater
 }
 
 // boundsOf returns the values around the position in a nonempty group, and the fraction between them.

@@ -20,6 +20,7 @@ type rowBuffer struct {
 	loose  []*batch.Builder // rows that came in small batches, and await a chunk
 	rows   int
 
+	measured   []measuredDictionary // by column
 	chunkBytes int64
 	textBytes  int64 // of the chunks
 }
@@ -56,8 +57,8 @@ func (r *rowBuffer) addChunk(b *batch.Batch, rows []int32) {
 	rows, starts := r.policy.arrange(b, rows)
 	c := chunk{gatherRows(b, rows), starts}
 	for i, v := range c.Cols {
-		if r.labels != nil && r.labels[i] && v.Enc == batch.Dict && v.Dict.Values.Len <= maxLabelEntries {
-			flat := int64(v.Len) * int64(longestEntry(v.Dict)) // it may yet be flattened
+		if r.labels != nil && r.labels[i] && keepsDictionary(v) {
+			flat := int64(v.Len) * r.longestEntry(i, v.Dict) // it may yet be flattened
 			r.textBytes, r.chunkBytes = r.textBytes+flat, r.chunkBytes+flat
 			continue
 		}

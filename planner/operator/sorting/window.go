@@ -134,6 +134,17 @@ func (w *windowNode) spillAndMerge(s *sortOp) error {
 	return err
 }
 
+// newKeys describes the partition columns, some of which may be given as their codes.
+func (w *windowNode) newKeys(asCodes func(column int) bool) *groupkey.Keys {
+	types := make([]schema.Type, len(w.node.Partition))
+	for i, c := range w.node.Partition {
+		if types[i] = w.in.Fields[c].Type; asCodes(c) {
+			types[i] = schema.TypeInt64
+		}
+	}
+	return groupkey.New(types, w.rt.Grant.Limit()/int64(max(len(w.in.Workers), 1)), w.rt.Env.Debug)
+}
+
 // identify writes the partition IDs of the listed rows (nil means all), as groupkey.Table.Intern does.
 func (w *windowNode) identify(t groupkey.Table, ids []int32, b *batch.Batch, rows []int32) groupkey.Table {
 	cols := &batch.Batch{Len: b.Len, Cols: columnsAt(b, w.node.Partition)}

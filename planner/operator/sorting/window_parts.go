@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -17,7 +18,8 @@ const partRows = 4096
 type windowParts struct {
 	window   *windowNode
 	chunks   []chunk
-	starts   []int // the first bucket of each part, and the end of the last
+	keys     *groupkey.Keys // of the partition columns after codesAsNumbers
+	starts   []int          // the first bucket of each part, and the end of the last
 	nextPart atomic.Int64
 }
 
@@ -30,6 +32,7 @@ func newWindowParts(w *windowNode, chunks []chunk) *windowParts {
 	}
 
 	p, taken := &windowParts{window: w, chunks: chunks, starts: []int{0}}, 0
+	p.keys = w.newKeys(func(column int) bool { return len(chunks) > 0 && chunks[0].Cols[column].Enc == batch.Dict })
 	for k, end := range ends {
 		if end-taken >= partRows || end > taken && k == len(ends)-1 {
 			p.starts, taken = append(p.starts, k+1), end
@@ -51,7 +54,7 @@ func (p *windowParts) next() (*batch.Batch, error) {
 		return int(c.starts[p.starts[k-1]]), int(c.starts[p.starts[k]])
 	})
 	ids := make([]int32, b.Len)
-	partitions := max(w.identify(w.keys.NewTable(), ids, b, nil).Len(), 1)
+	partitions := max(w.identify(p.keys.NewTable(), ids, codesAsNumbers(b), nil).Len(), 1)
 	if onlyTotals(w.node) {
 		return w.appendTotals(b, ids, partitions)
 	}

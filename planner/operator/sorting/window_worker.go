@@ -7,9 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // NewWindow returns the workers of a Window node: the rows of in, with one more column per window function.
@@ -30,11 +28,7 @@ func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe) (*ope
 	}
 
 	w.order = newOrder(n.Keys(), len(in.Fields))
-	var types []schema.Type
-	for _, c := range n.Partition {
-		types = append(types, in.Fields[c].Type)
-	}
-	w.keys = groupkey.New(types, r.Grant.Limit()/int64(max(len(in.Workers), 1)), r.Env.Debug)
+	w.keys = w.newKeys(func(int) bool { return false })
 	w.stats.Detail = fmt.Sprintf("%d partition columns, %d functions", len(n.Partition), len(n.Calls))
 	p := &operator.Pipe{Fields: w.fields, Stats: w.stats}
 	for i := range in.Workers {

@@ -109,7 +109,8 @@ func TestGuessingAnIndexRevealsNothing(t *testing.T) {
 		forged.Begin(sessions.Snapshot{Index: index, Seal: index % 2})
 
 		for _, req := range []planner.Request{
-			{SQL: "SELECT COUNT(*) FROM labs", At: index}, {SQL: asOf},
+			{SQL: "SELECT COUNT(*) FROM labs", At: index},
+			{SQL: asOf},
 			{SQL: "SELECT COUNT(*) FROM labs", Session: forged},
 		} {
 			without.session, with.session = req.Session, req.Session

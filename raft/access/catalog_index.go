@@ -41,7 +41,9 @@ func (p *Policy) SealIndex(index uint64) (sealed [2]uint64) {
 }
 
 // OpenIndex reverses SealIndex.
-func (p *Policy) OpenIndex(sealed [2]uint64) uint64 { return cryptBlock(p.indexCipher().Decrypt, sealed)[0] }
+func (p *Policy) OpenIndex(sealed [2]uint64) uint64 {
+	return cryptBlock(p.indexCipher().Decrypt, sealed)[0]
+}
 
 func (p *Policy) indexCipher() cipher.Block {
 	var key [sha256.Size]byte

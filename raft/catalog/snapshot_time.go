@@ -12,7 +12,7 @@ import (
 // proposers' clocks). It fails with Gone if that change may have been purged. It scans all deliveries.
 func (s *Snapshot) AtTime(micros int64) (*Snapshot, error) {
 	next, previous := s.index+1, uint64(0)
-	s.eachChange(func(index uint64, at int64) {
+	eachChange(s, func(index uint64, at int64) {
 		if at > micros {
 			next = min(next, index)
 		} else {
@@ -34,7 +34,7 @@ func ErrExpired() error {
 }
 
 // eachChange visits the index and time of every remembered change to a table, in no order.
-func (s *Snapshot) eachChange(visit func(index uint64, at int64)) {
+func eachChange(s *Snapshot, visit func(index uint64, at int64)) {
 	for d := range s.AllDeliveries() {
 		visit(d.Added, d.LoadedAt)
 	}

@@ -136,6 +136,10 @@ var varying = regexp.MustCompile(`\b[0-9a-f]{8}-[0-9a-f-]{27}|\d{4}-\d\d-\d\dT[\
 	`"bytes":\d+,("sha256":"\w+"[},]|"loaded_at")|Content-Length:\[\d+\] |127\.0\.0\.1:\d+|` +
 	`"(id|token|url|\w+_code|verification_uri_complete)":"[^"]+"`)
 
+// codesBytes matches the size of the table codes, which has no hidden rows. Equal loads differ by a byte now and then:
+// each file stores its delivery's random ID, and Parquet writes the checksum of that page with a variable length.
+var codesBytes = regexp.MustCompile(`("name":"codes",.*?"rows":\d+,)"bytes":\d+,`)
+
 // Two databases differ only in the rows of H2: in their number, values and rejects, in whether they equal H1's, and in
 // how many deliveries brought them.
 func TestHiddenRowsLeaveNoTrace(t *testing.T) {
@@ -183,6 +187,7 @@ func TestHiddenRowsLeaveNoTrace(t *testing.T) {
 				if strings.Contains(request, "$token") || strings.Contains(request, "$session") {
 					a.body = strings.ReplaceAll(a.body, object, "")
 				}
+				a.body = codesBytes.ReplaceAllString(a.body, "$1")
 				lines = append(lines, varying.ReplaceAllString(fmt.Sprintln(caller, request, a), ""))
 			}
 		}

@@ -90,7 +90,12 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	if debug.NoRules {
 		return physical.Build(tree, s.snap, opts)
 	}
-	return s.buildPhysical(tree, opts)
+	plan, err := s.buildPhysical(tree, opts)
+	if err == nil && plan.ScansTwice && s.checkBytes(plan) != nil { // an optimization must not cause a refusal
+		opts.NoWindowJoin = true
+		return s.buildPhysical(tree, opts)
+	}
+	return plan, err
 }
 
 // buildPhysical plans tree, inlining common subplans and replanning until all that remain are worthwhile.

@@ -64,7 +64,7 @@ func (h snapshotHandler) atIndex(index uint64) (*catalog.Snapshot, error) {
 func (h snapshotHandler) atTime(micros int64) (*catalog.Snapshot, error) {
 	s := h.exec
 	if !s.guard.SeesIndex() && micros < s.now().UnixMicro()-s.snap.Retention() {
-		return nil, catalog.ErrExpired()
+		return nil, catalog.ErrExpired(s.snap)
 	}
 	return s.snap.AtTime(micros)
 }
@@ -74,7 +74,8 @@ func (h snapshotHandler) atTime(micros int64) (*catalog.Snapshot, error) {
 func (h snapshotHandler) atStoredIndex(from *catalog.Snapshot, index uint64) (*catalog.Snapshot, error) {
 	snap, err := from.At(index)
 	if err != nil && !h.exec.guard.SeesIndex() {
-		return nil, catalog.ErrExpired()
+		return nil, errs.New(errs.Gone, "history-expired", "that version of the tables is past retention").
+			WithHint("begin a new transaction, or have the view name a newer version")
 	}
 	return snap, err
 }

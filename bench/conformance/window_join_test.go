@@ -63,3 +63,31 @@ func TestWindowTotalsAsJoins(t *testing.T) {
 		t.Errorf("only %d of %d statements are planned as joins", joined, statements)
 	}
 }
+
+func TestSecondScanYieldsToMaxBytes(t *testing.T) {
+	a, _ := eager(t)
+	defer a.Close()
+	const sql = "SELECT age, SUM(cost) OVER (PARTITION BY hospital) FROM visits ORDER BY 1, 2"
+	ask := func(req planner.Request) []string {
+		rows, _, err := a.Ask(t.Context(), &req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return conformance.Render(rows, false, false)
+	}
+	estimate := func(d planner.Debug) (bytes int64) {
+		plan := ask(planner.Request{SQL: "EXPLAIN " + sql, Debug: d})
+		if _, err := fmt.Sscanf(plan[0], "estimate: bytes=%d", &bytes); err != nil {
+			t.Fatal(plan[0], err)
+		}
+		return bytes
+	}
+
+	once, twice := estimate(planner.Debug{NoWindowJoin: true}), estimate(planner.Debug{})
+	if twice <= once {
+		t.Fatalf("the join reads %d bytes and the window %d", twice, once)
+	}
+	if got, want := ask(planner.Request{SQL: sql, MaxBytes: once}), ask(planner.Request{SQL: sql}); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -150,8 +150,13 @@ func TestHiddenDeliveriesLeaveThePastAlone(t *testing.T) {
 			t.Errorf("request %d\nwithout hidden rows: %s\nwith them: %s", i, without[i], with[i])
 		}
 	}
-	if last := with[len(with)-1]; !strings.Contains(last, "history-expired") {
-		t.Errorf("before retention: %s", last)
+	for i, want := range []string{ // codes, labs and recent at each time
+		"unknown-table", "day", "day", "code", "day", "day", "code", "unit", "day", "code", "unit", "unknown-table",
+		"the last 168 hours", "history-expired", "history-expired",
+	} {
+		if !strings.Contains(with[i], want) || want == "day" && i < 6 && strings.Contains(with[i], "unit") {
+			t.Errorf("request %d: want %s, got %s", i, want, with[i])
+		}
 	}
 }
 

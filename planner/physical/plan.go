@@ -57,6 +57,7 @@ type Plan struct {
 	Logical         logical.Node // what it was built from
 	Bytes           int64        // upper bound on the compressed bytes to read
 	Segments, Total int64        // segments to read, and all live segments of the tables
+	ScansTwice      bool         // Options.NoWindowJoin would read fewer bytes
 	scans           map[*fragment.Scan]scanCost
 	joinRows        map[fragment.Node]int64 // estimated output rows of each join
 	rowFiltered     map[uint32]bool         // tables with a policy row filter

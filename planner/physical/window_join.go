@@ -40,6 +40,7 @@ func (b *builder) windowAsJoin(n *logical.Window) logical.Node {
 	}
 
 	wayWindowJoin.Hit()
+	b.plan.ScansTwice = true
 	join := &logical.Join{Left: n.Input, Right: logical.PruneColumns(totals), On: logical.And(on...)}
 	results := logical.Ordinals(len(columns)+len(totals.Keys), len(n.Calls))
 	return logical.SelectColumns(join, append(logical.Ordinals(0, len(columns)), results...))

@@ -23,14 +23,15 @@ func (s *Snapshot) AtTime(micros int64) (*Snapshot, error) {
 	// Purging forgets when something was retired. That was before micros if a change since then was.
 	horizon := s.state.horizon
 	if next <= horizon || previous < horizon && micros < s.state.clock-s.state.retention {
-		return nil, ErrExpired()
+		return nil, ErrExpired(s)
 	}
 	return s.At(next - 1)
 }
 
 // ErrExpired reports that a past version cannot be read, without naming an index.
-func ErrExpired() error {
-	return errs.New(errs.Gone, "history-expired", "that version of the tables is past retention")
+func ErrExpired(s *Snapshot) error {
+	return errs.New(errs.Gone, "history-expired", "that version of the tables is past retention").
+		WithHint("give a time within the last %g hours", (time.Duration(s.Retention()) * time.Microsecond).Hours())
 }
 
 // eachChange visits the index and time of every remembered change to a table, in no order.

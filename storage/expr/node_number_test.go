@@ -124,7 +124,8 @@ func TestExpressionsOfTheDay(t *testing.T) {
 		call("coalesce", call("/", call("day", at), call("weekday", at)), three),
 	} {
 		got, _ := byColumnAndByRow(t, e, &expr.Env{Zone: zone}, rows)
-		if _, want := byColumnAndByRow(t, e, &expr.Env{Zone: zone, NoDictionary: true}, rows); got != want {
+		_, want := byColumnAndByRow(t, e, &expr.Env{Zone: zone, NoDictionary: true}, rows)
+		if got != want || got == "fails" {
 			t.Errorf("%s:\nby day %.200s\nby row %.200s", expr.Format(e), got, want)
 		}
 	}

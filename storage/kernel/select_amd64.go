@@ -21,6 +21,12 @@ func selectRangeAVX2(dst, codes *int32, blocks int, lo int32, most uint32, valid
 //go:noescape
 func selectBitsAVX2(dst, codes *int32, blocks int, bits *[8]uint32, valid *byte, lanes *[256]uint64) int
 
+// selectTableAVX2 writes the rows whose code has a 1 in a table that ends at last, and which are valid. It loads entry
+// by entry, since microcode makes the gather instructions of many processors slower than that.
+//
+//go:noescape
+func selectTableAVX2(dst, codes *int32, blocks int, table *byte, last uint32, valid *byte, lanes *[256]uint64) int
+
 // findPairAVX2 returns the first i < 32*blocks with a[i] == first and a[i+gap] == other, or 32*blocks if
 // there is none.
 //

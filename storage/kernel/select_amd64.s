@@ -157,6 +157,48 @@ everyvalid:
 	JNZ bits
 	END(ret+48(FP))
 
+// One more row of a block, last to first: its entry in the table at DX becomes the lowest bit of AX.
+#define ENTRY(offset) \
+	MOVL offset(SP), BX; \
+	MOVBLZX (DX)(BX*1), BX; \
+	LEAL (BX)(AX*2), AX
+
+// func selectTableAVX2(dst, codes *int32, blocks int, table *byte, last uint32, valid *byte, lanes *[256]uint64) int
+TEXT ·selectTableAVX2(SB), NOSPLIT, $32-64
+	MOVQ dst+0(FP), DI
+	MOVQ codes+8(FP), SI
+	MOVQ blocks+16(FP), CX
+	MOVQ table+24(FP), DX
+	MOVL last+32(FP), AX
+	VMOVD AX, X10
+	VPBROADCASTD X10, Y10
+	MOVQ valid+40(FP), R8
+	MOVQ lanes+48(FP), R9
+	MOVQ $0x0101010101010101, R11
+	BEGIN
+
+entries:
+	VPMINUD (SI), Y10, Y2 // no code reads past the table
+	VMOVDQU Y2, (SP)
+	XORL AX, AX
+	ENTRY(28)
+	ENTRY(24)
+	ENTRY(20)
+	ENTRY(16)
+	ENTRY(12)
+	ENTRY(8)
+	ENTRY(4)
+	ENTRY(0)
+	MOVBLZX AX, AX
+	VALID(looked)
+
+looked:
+	COMPRESS
+	ADDQ $32, SI
+	DECQ CX
+	JNZ entries
+	END(ret+56(FP))
+
 // func findPairAVX2(a *byte, blocks, gap int, first, other uint64) int
 TEXT ·findPairAVX2(SB), NOSPLIT, $0-48
 	MOVQ a+0(FP), SI

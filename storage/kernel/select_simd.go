@@ -40,8 +40,8 @@ func selectBlocks[T Integer](op Op, out []int32, a []T, c T) (written, scanned i
 	return n, 8 * blocks
 }
 
-// selectCodeBlocks is selectBlocks for dictionary codes. It handles small tables, and tables whose ones are contiguous,
-// as for a range predicate on a sorted dictionary.
+// selectCodeBlocks is selectBlocks for dictionary codes. It needs no lookups for a small table, or for one whose ones
+// are contiguous, as for a range predicate on a sorted dictionary.
 func selectCodeBlocks(out, codes []int32, table, valid []byte) (written, scanned int) {
 	if !haveSIMD || len(codes) < simdRows {
 		return 0, 0
@@ -63,7 +63,8 @@ func selectCodeBlocks(out, codes []int32, table, valid []byte) (written, scanned
 		return selectBitsAVX2(unsafe.SliceData(out), unsafe.SliceData(codes), blocks, &bits, unsafe.SliceData(valid),
 			&lanes), 8 * blocks
 	}
-	return 0, 0
+	return selectTableAVX2(unsafe.SliceData(out), unsafe.SliceData(codes), blocks, unsafe.SliceData(table),
+		uint32(len(table)-1), unsafe.SliceData(valid), &lanes), 8 * blocks
 }
 
 // onesRange returns the range of ones in table. end is 0 if they are not contiguous, and first is len(table) if there

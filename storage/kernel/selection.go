@@ -11,7 +11,7 @@ import (
 // dst and returns it. The loops always write and then advance by the outcome, so their speed does not depend on
 // selectivity or branch prediction.
 
-var firstRows = listRows(4 * batch.MaxRows)
+var firstRows = listRows(8 * batch.MaxRows)
 
 func listRows(n int) []int32 {
 	rows := make([]int32, n)

@@ -12,6 +12,8 @@ func selectRangeAVX2(_, _ *int32, _ int, _ int32, _ uint32, _ *byte, _ *[256]uin
 
 func selectBitsAVX2(_, _ *int32, _ int, _ *[8]uint32, _ *byte, _ *[256]uint64) int { return 0 }
 
+func selectTableAVX2(_, _ *int32, _ int, _ *byte, _ uint32, _ *byte, _ *[256]uint64) int { return 0 }
+
 func findPairAVX2(*byte, int, int, uint64, uint64) int { return 0 }
 
 func widenAVX2(*int32, *byte, int, int) {}

@@ -1,7 +1,8 @@
 package join
 
 import (
-	"github.com/assaydb/assay/planner/operator"
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 )
@@ -44,32 +45,47 @@ func (e *dictMatches) selectMatched(dst []int32, v *batch.Vector, rows []int32) 
 
 // matchCache holds the matches of the most recent probe dictionaries.
 type matchCache struct {
-	table   *hashTable
-	dicts   [8]*batch.Dictionary
-	entries [8]*dictMatches
-	next    int
+	table *hashTable
+	slots [8]cachedMatches
+	next  int
 }
 
-func (c *matchCache) get(d *batch.Dictionary, t *hashTable, k *keyEvaluator) *dictMatches {
+type cachedMatches struct {
+	dict    *batch.Dictionary
+	rows    int // probed with it so far
+	matches *dictMatches
+}
+
+const (
+	expectedBatches = 8   // of the same size, that will share a dictionary
+	smallDictionary = 256 // entries that are looked up however few rows there are
+)
+
+// get returns the matches of the dictionary of a batch of that many rows. It returns nil as long as looking up the rows
+// is cheaper than looking up all entries, as after a filter that leaves few.
+func (c *matchCache) get(d *batch.Dictionary, rows int, t *hashTable, k *keyEvaluator) *dictMatches {
 	if c.table != t {
 		*c = matchCache{table: t}
 	}
-	for i, x := range c.dicts {
-		if x == d {
-			return c.entries[i]
-		}
+	at := slices.IndexFunc(c.slots[:], func(s cachedMatches) bool { return s.dict == d })
+	if at < 0 {
+		at, c.next = c.next, (c.next+1)%len(c.slots)
+		c.slots[at] = cachedMatches{dict: d}
 	}
-	e := newDictMatches(k.lookup(d.Values, t), len(t.cols))
-	c.dicts[c.next], c.entries[c.next] = d, e
-	c.next = (c.next + 1) % len(c.dicts)
-	return e
+
+	s := &c.slots[at]
+	if s.matches == nil && d.Values.Len <= max(s.rows+expectedBatches*rows, smallDictionary) {
+		s.matches = newDictMatches(k.lookup(d.Values, t), len(t.cols))
+	}
+	s.rows += rows
+	return s.matches
 }
 
 // lookup returns the group of each value of a single key column, which is constant or flat without NULLs.
 func (k *keyEvaluator) lookup(v *batch.Vector, t *hashTable) []int32 {
 	groups, vecs := make([]int32, v.Len), k.vecs
 	k.vecs = []*batch.Vector{v}
-	t.lookup(groups, k, operator.AllRows(v.Len))
+	t.lookup(groups, k, kernel.FirstRows(v.Len))
 	k.vecs = vecs
 	return groups
 }

@@ -4,9 +4,9 @@ import (
 	"bytes"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,7 +20,6 @@ type prober struct {
 
 	in        *batch.Batch
 	selected  []int32 // its selected rows
-	all       []int32 // 0, 1, 2, ...
 	group     []int32 // per probe row: the matching group, or -1
 	matched   []byte  // per probe row: 1 once a pair has passed the condition
 	marks     []byte  // per build row: 1 once matched; nil unless the sides are swapped
@@ -92,7 +91,6 @@ func (p *prober) resize(rows int) {
 		n := max(rows, batch.MaxRows)
 		p.group = make([]int32, n)
 		p.matched = make([]byte, n)
-		p.all = operator.AllRows(n)
 	}
 	p.group = p.group[:rows]
 	p.matched = p.matched[:rows]
@@ -106,7 +104,7 @@ func (p *prober) oneToOne() bool {
 
 func (p *prober) lookup(b *batch.Batch) {
 	if p.selected = b.Sel; b.Sel == nil {
-		p.selected = p.all[:b.Len]
+		p.selected = kernel.FirstRows(b.Len)
 	}
 	rows := p.keys.nonNullRows(b)
 	if rows == nil {
@@ -118,16 +116,19 @@ func (p *prober) lookup(b *batch.Batch) {
 		}
 	}
 
-	switch vecs := p.keys.vecs; {
-	case p.table.rows == 0:
-	case len(vecs) == 1 && vecs[0].Enc == batch.Dict:
-		groups, codes := p.dicts.get(vecs[0].Dict, p.table, &p.keys).group, vecs[0].Codes
-		for _, r := range rows {
-			p.group[r] = groups[codes[r]]
-		}
-	default:
-		p.table.lookup(p.group, &p.keys, rows)
+	if p.table.rows == 0 {
+		return
 	}
+	if v := p.onlyKey(); len(p.keys.vecs) == 1 && v.Enc == batch.Dict {
+		if matches := p.dicts.get(v.Dict, len(rows), p.table, &p.keys); matches != nil {
+			groups, codes := matches.group, v.Codes
+			for _, r := range rows {
+				p.group[r] = groups[codes[r]]
+			}
+			return
+		}
+	}
+	p.table.lookup(p.group, &p.keys, rows)
 }
 
 // next returns the next output for the current probe batch, or nil when it is done.

@@ -21,7 +21,7 @@ func (p *prober) matchDictionary() bool {
 	case len(p.keys.vecs) == 0:
 		p.entries = newDictMatches([]int32{0}, len(p.table.cols))
 	case v.Enc == batch.Dict:
-		p.entries = p.dicts.get(v.Dict, p.table, &p.keys)
+		p.entries = p.dicts.get(v.Dict, p.in.NumSelected(), p.table, &p.keys)
 	case v.Enc == batch.Const:
 		p.entries = newDictMatches([]int32{-1}, len(p.table.cols))
 		if !v.IsNull(0) {

@@ -14,7 +14,7 @@ import (
 
 const (
 	maxConverters      = 4
-	chunksPerConverter = 3
+	chunksPerConverter = 6 // lets conversion fill the gaps while a row group is encoded
 
 	// WideColumns is the width above which per-column state dominates memory. Wider files are converted without
 	// dictionaries and with fewer chunks in flight.

@@ -1,7 +1,9 @@
 package segment
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -81,8 +83,10 @@ func (s *Writer) writeColumns(columns []*columnBuffer, done []encodedColumn) err
 	for i := range encoded {
 		encoded[i].Add(1)
 	}
+	order := largestFirst(columns)
 	encode := func(e *chunkEncoder) {
-		for i := next.Add(1) - 1; int(i) < len(columns); i = next.Add(1) - 1 {
+		for n := next.Add(1) - 1; int(n) < len(columns); n = next.Add(1) - 1 {
+			i := order[n]
 			done[i] = e.encodeColumn(columns[i])
 			encoded[i].Done()
 		}
@@ -104,6 +108,17 @@ func (s *Writer) writeColumns(columns []*columnBuffer, done []encodedColumn) err
 		}
 	}
 	return nil
+}
+
+// largestFirst returns the order in which to encode columns, so that no encoder starts on a large one when the others
+// are about to finish.
+func largestFirst(columns []*columnBuffer) []int {
+	order := make([]int, len(columns))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(columns[b].memBytes(), columns[a].memBytes()) })
+	return order
 }
 
 // Minimum sizes for which encoding (cells) and verification (rows) run in parallel.

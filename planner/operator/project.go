@@ -155,3 +155,17 @@ func evalProjections(list []Projection, b *batch.Batch) ([]*batch.Vector, error)
 	}
 	return cols, nil
 }
+
+// MarkColumns returns a copy of cols in which the columns that e reads are set. cols[0] stands for column shift.
+func MarkColumns(cols []bool, shift int, e expr.Expr) []bool {
+	out := append([]bool(nil), cols...)
+	if e == nil {
+		return out
+	}
+	for _, c := range expr.Columns(e) {
+		if c -= shift; c >= 0 && c < len(out) {
+			out[c] = true
+		}
+	}
+	return out
+}

@@ -14,8 +14,11 @@ type Range struct {
 }
 
 // Concat copies ranges into a new vector. They must all be flat, or all have the same dictionary.
-func Concat(t schema.Type, ranges []Range) *Vector {
-	out := &Vector{Type: t}
+func Concat(t schema.Type, ranges []Range) *Vector { return ConcatInto(&Vector{}, t, ranges) }
+
+// ConcatInto is Concat that may reuse buf and its memory. Nothing else may write to buf.
+func ConcatInto(buf *Vector, t schema.Type, ranges []Range) *Vector {
+	out := Vector{Type: t}
 	for _, r := range ranges {
 		out.Len += r.Hi - r.Lo
 	}
@@ -23,35 +26,36 @@ func Concat(t schema.Type, ranges []Range) *Vector {
 	switch class := t.Class(); {
 	case len(ranges) > 0 && ranges[0].Enc == Dict:
 		out.Enc, out.Dict = Dict, ranges[0].Dict
-		out.Codes = concatPayloads(ranges, out.Len, func(v *Vector) []int32 { return v.Codes })
+		out.Codes = concatPayloads(resize(buf.Codes, out.Len), ranges, func(v *Vector) []int32 { return v.Codes })
 	case class == schema.ClassInt64:
-		out.I = concatPayloads(ranges, out.Len, func(v *Vector) []int64 { return v.I })
+		out.I = concatPayloads(resize(buf.I, out.Len), ranges, func(v *Vector) []int64 { return v.I })
 	case class == schema.ClassInt128:
-		out.W = concatPayloads(ranges, out.Len, func(v *Vector) []decimal.Int128 { return v.W })
+		out.W = concatPayloads(resize(buf.W, out.Len), ranges, func(v *Vector) []decimal.Int128 { return v.W })
 	case class == schema.ClassFloat64:
-		out.F = concatPayloads(ranges, out.Len, func(v *Vector) []float64 { return v.F })
+		out.F = concatPayloads(resize(buf.F, out.Len), ranges, func(v *Vector) []float64 { return v.F })
 	case class == schema.ClassBytes:
-		out.Off, out.Data = concatTexts(ranges, out.Len)
+		out.Off, out.Data = concatTexts(buf, ranges, out.Len)
 	}
 	out.Valid = concatValidity(ranges, out.Len)
-	return out
+	*buf = out
+	return buf
 }
 
-func concatPayloads[T any](ranges []Range, rows int, of func(*Vector) []T) []T {
-	out := make([]T, 0, rows)
+func concatPayloads[T any](out []T, ranges []Range, of func(*Vector) []T) []T {
+	at := 0
 	for _, r := range ranges {
-		out = append(out, of(r.Vector)[r.Lo:r.Hi]...)
+		at += copy(out[at:], of(r.Vector)[r.Lo:r.Hi])
 	}
 	return out
 }
 
-func concatTexts(ranges []Range, rows int) (offsets []uint32, data []byte) {
+func concatTexts(buf *Vector, ranges []Range, rows int) (offsets []uint32, data []byte) {
 	size := 0
 	for _, r := range ranges {
 		size += int(r.Off[r.Hi] - r.Off[r.Lo])
 	}
 
-	offsets, data = append(make([]uint32, 0, rows+1), 0), make([]byte, 0, size)
+	offsets, data = append(resize(buf.Off, rows+1)[:0], 0), resize(buf.Data, size)[:0]
 	for _, r := range ranges {
 		shift := uint32(len(data)) - r.Off[r.Lo]
 		data = append(data, r.Data[r.Off[r.Lo]:r.Off[r.Hi]]...)

@@ -47,11 +47,11 @@ func (j *hashJoin) storedColumns() []bool {
 	if j.node.Kind.Pairs() {
 		copy(out, j.used[len(j.probe.Fields):])
 	} else {
-		out = markColumns(out, len(j.probe.Fields), j.node.Cond)
+		out = operator.MarkColumns(out, len(j.probe.Fields), j.node.Cond)
 	}
 
 	for _, k := range j.node.BuildKeys {
-		out = markColumns(out, 0, k)
+		out = operator.MarkColumns(out, 0, k)
 	}
 
 	for i, holds := range j.retained {

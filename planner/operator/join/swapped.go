@@ -81,7 +81,7 @@ func (j *hashJoin) swappedPipe() (*operator.Pipe, error) {
 		h.used = append(h.used, j.used[:leftCols]...)
 	} else {
 		h.marksGroups = true
-		h.used = markColumns(append(h.used, make([]bool, leftCols)...), 0, reversed.Cond)
+		h.used = operator.MarkColumns(append(h.used, make([]bool, leftCols)...), 0, reversed.Cond)
 	}
 
 	t := &swappedJoin{join: j, inner: h, active: len(j.build.Workers)}

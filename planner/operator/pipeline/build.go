@@ -11,11 +11,11 @@ import (
 
 // builder turns a tree of plan nodes into pipes. Hints travel down the tree; pipes are built on the way back up.
 type builder struct {
-	rt          *operator.Runtime
-	inputs      operator.Inputs
-	scans       *pushdown
-	demands     grouping.Demands
-	joinColumns join.UsedColumns
+	rt      *operator.Runtime
+	inputs  operator.Inputs
+	scans   *pushdown
+	demands grouping.Demands
+	used    usedColumns
 }
 
 func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
@@ -33,7 +33,7 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	case *fragment.Expand:
 		return buildUnary(b, n, n.Input, operator.NewExpand)
 	case *fragment.Window:
-		return buildUnary(b, n, n.Input, sorting.NewWindow)
+		return b.buildWindow(n)
 	case *fragment.Sort:
 		b.scans.pushTopN(n)
 		return buildUnary(b, n, n.Input, sorting.NewSort)
@@ -71,6 +71,14 @@ func (b *builder) buildAggregate(n *fragment.Aggregate) (*operator.Pipe, error) 
 	return grouping.New(b.rt, n, in, b.demands[n], sorting.NewKeyLimit)
 }
 
+func (b *builder) buildWindow(n *fragment.Window) (*operator.Pipe, error) {
+	in, err := b.build(n.Input)
+	if err != nil {
+		return nil, err
+	}
+	return sorting.NewWindow(b.rt, n, in, b.used[n])
+}
+
 func (b *builder) buildJoin(n *fragment.HashJoin) (*operator.Pipe, error) {
 	if err := join.CheckKeys(n); err != nil {
 		return nil, err
@@ -92,7 +100,7 @@ func (b *builder) buildJoin(n *fragment.HashJoin) (*operator.Pipe, error) {
 	if err != nil {
 		return nil, err
 	}
-	return join.New(b.rt, n, probe, build, b.joinColumns[n], filters)
+	return join.New(b.rt, n, probe, build, b.used[n], filters)
 }
 
 func (b *builder) buildUnion(n *fragment.Union) (*operator.Pipe, error) {

@@ -7,7 +7,6 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/grouping"
-	"github.com/assaydb/assay/planner/operator/join"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -21,7 +20,7 @@ func Run(ctx context.Context, env operator.Env, f *fragment.Fragment, inputs ope
 
 	b := &builder{rt: rt, inputs: inputs, scans: newPushdown(rt.Env.Debug), demands: grouping.FindDemands(f.Root)}
 	if !rt.Env.Debug.NoJoinCodes {
-		b.joinColumns = join.FindUsedColumns(f.Root)
+		b.used = findUsedColumns(f.Root)
 	}
 
 	root, err := b.build(f.Root)

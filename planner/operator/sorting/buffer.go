@@ -3,6 +3,7 @@ package sorting
 import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
 // chunk is a copy of some rows, in flat columns but for labels.
@@ -58,6 +59,8 @@ func (r *rowBuffer) addChunk(b *batch.Batch, rows []int32) {
 	c := chunk{gatherRows(b, rows), starts}
 	for i, v := range c.Cols {
 		if r.labels != nil && r.labels[i] && keepsDictionary(v) {
+			v = constAsDictionary(v)
+			c.Cols[i] = v
 			flat := int64(v.Len) * r.longestEntry(i, v.Dict) // it may yet be flattened
 			r.textBytes, r.chunkBytes = r.textBytes+flat, r.chunkBytes+flat
 			continue
@@ -96,7 +99,7 @@ func (r *rowBuffer) drain() *batch.Batch {
 	for column := range r.fields {
 		flattenColumn(r.chunks, column)
 	}
-	b := concatChunks(r.fields, r.chunks, func(c chunk) (lo, hi int) { return 0, c.Len })
+	b := concatChunks(nil, r.fields, r.chunks, func(c chunk) (lo, hi int) { return 0, c.Len })
 	*r = rowBuffer{fields: r.fields, labels: r.labels, policy: r.policy}
 	return b
 }
@@ -107,19 +110,22 @@ func flattenColumn(chunks []chunk, column int) {
 	}
 }
 
-// concatChunks copies a range of each chunk into one batch.
-func concatChunks(fields []batch.Field, chunks []chunk, span func(chunk) (lo, hi int)) *batch.Batch {
+// concatChunks copies a range of each chunk into one batch, reusing the buffers if there are any.
+func concatChunks(
+	buffers []batch.Vector, fields []batch.Field, chunks []chunk, span func(chunk) (lo, hi int),
+) *batch.Batch {
 	out, ranges := &batch.Batch{}, make([]batch.Range, len(chunks))
 	for i, c := range chunks {
 		lo, hi := span(c)
 		ranges[i].Lo, ranges[i].Hi = lo, hi
 		out.Len += hi - lo
 	}
+	buffers = accum.Grow(buffers, len(fields))
 	for k, f := range fields {
 		for i, c := range chunks {
 			ranges[i].Vector = c.Cols[k]
 		}
-		out.Cols = append(out.Cols, batch.Concat(f.Type, ranges))
+		out.Cols = append(out.Cols, batch.ConcatInto(&buffers[k], f.Type, ranges))
 	}
 	return out
 }

@@ -28,6 +28,7 @@ type windowNode struct {
 	fields []batch.Field
 	order  rowOrder       // PARTITION BY, ORDER BY, tie breakers, then all other columns
 	keys   *groupkey.Keys // of PARTITION BY
+	used   []bool         // the output columns that are read; nil means all
 	stats  *operator.Counters
 
 	once   sync.Once
@@ -111,7 +112,9 @@ func (w *windowNode) drain(ctx context.Context) error {
 	wayWindowParts.Hit()
 	for column, isLabel := range s.labels {
 		if isLabel {
-			shareDictionary(chunks, column)
+			if err := w.shareDictionary(chunks, column); err != nil {
+				return err
+			}
 		}
 	}
 	w.parts = newWindowParts(w, chunks)
@@ -186,29 +189,6 @@ func (w *windowNode) peers() []int {
 		out[i] = w.node.Order[i].Column
 	}
 	return out
-}
-
-// evaluate appends the window functions' results to b, which holds whole partitions in order. A new partition begins
-// where the given columns change.
-func (w *windowNode) evaluate(b *batch.Batch, partition []*batch.Vector) (*batch.Batch, error) {
-	block := window.NewBlock(b.Len, partition, columnsAt(b, w.peers()))
-	if w.node.First.By != window.AllRows {
-		if keep := w.node.First.Select(nil, block); len(keep) < b.Len {
-			b, partition = gatherRows(b, keep), gatherRows(&batch.Batch{Cols: partition}, keep).Cols
-			block = window.NewBlock(b.Len, partition, columnsAt(b, w.peers()))
-		}
-	}
-
-	out := &batch.Batch{Len: b.Len, Cols: append(make([]*batch.Vector, 0, len(w.fields)), b.Cols...)}
-	for i := range w.node.Calls {
-		c := &w.node.Calls[i]
-		v, err := window.Eval(&c.Spec, columnsAt(b, c.Args), block, w.rt.Err)
-		if err != nil {
-			return nil, err
-		}
-		out.Cols = append(out.Cols, v)
-	}
-	return out, nil
 }
 
 func columnsAt(b *batch.Batch, columns []int) []*batch.Vector {

@@ -1,7 +1,6 @@
 package sorting
 
 import (
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
@@ -27,6 +26,7 @@ type windowInput struct {
 	hasher     kernel.Hasher
 	hashes     []uint64
 	rows, ids  []int32
+	arranged   []int32
 }
 
 func newWindowInput(w *windowNode) *windowInput {
@@ -76,21 +76,23 @@ func (in *windowInput) arrange(b *batch.Batch, rows []int32) (arranged, starts [
 		in.hasher.Hash(in.hashes, b.Cols[c], rows, i > 0)
 	}
 	if rows == nil {
-		rows = operator.AllRows(b.Len)
+		rows = kernel.FirstRows(b.Len)
 	}
 
 	var next [1 << bucketBits]int32
+	hashes := in.hashes
 	for _, row := range rows {
-		next[bucketOf(in.hashes[row])]++
+		next[bucketOf(hashes[row])]++
 	}
 	starts = make([]int32, len(next)+1)
 	for k, n := range next {
 		next[k], starts[k+1] = starts[k], starts[k]+n
 	}
 
-	arranged = make([]int32, len(rows))
+	in.arranged = accum.Resize(in.arranged, len(rows))
+	arranged = in.arranged
 	for _, row := range rows {
-		k := bucketOf(in.hashes[row])
+		k := bucketOf(hashes[row])
 		arranged[next[k]] = row
 		next[k]++
 	}
@@ -115,12 +117,10 @@ func (in *windowInput) trim(b *batch.Batch, idx []int32) []int32 {
 
 	wayWindowFirst.Hit()
 	w := in.window
-	at := func(columns []int) []*batch.Vector {
-		return gatherRows(&batch.Batch{Cols: columnsAt(b, columns)}, idx).Cols
-	}
-	keep := w.node.First.Select(nil, window.NewBlock(len(idx), at(w.node.Partition), at(w.peers())))
-	for i, k := range keep {
-		keep[i] = idx[k]
-	}
+	var rows orderedRows
+	rows.reset(b, idx)
+	ends := window.PartitionEnds(len(idx), rows.columns(w.node.Partition))
+	keep, _ := w.node.First.Select(window.NewBlock(ends, func() []*batch.Vector { return rows.columns(w.peers()) }))
+	batch.Take(keep, idx, keep)
 	return keep
 }

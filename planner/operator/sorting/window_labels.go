@@ -13,10 +13,18 @@ import (
 // A label is a text column that a window only partitions by, such as the test. Nothing compares or evaluates it, so it
 // can stay dictionary encoded from input to output, and its texts are never copied.
 
-// keepsDictionary reports whether a label stays encoded. Each entry will be hashed, so they must not be far more than
+// keepsDictionary reports whether a label stays encoded. Its entries will be read, so they must not be far more than
 // the rows.
 func keepsDictionary(v *batch.Vector) bool {
-	return v.Enc == batch.Dict && v.Dict.Values.Len <= 4*max(v.Len, minChunkRows)
+	return v.Enc == batch.Const && !v.IsNull(0) || v.Enc == batch.Dict && v.Dict.Values.Len <= 8*max(v.Len, minChunkRows)
+}
+
+func constAsDictionary(v *batch.Vector) *batch.Vector {
+	if v.Enc != batch.Const {
+		return v
+	}
+	entry := &batch.Dictionary{Values: v.Slice(0, 1).Flatten()}
+	return &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: entry, Codes: make([]int32, v.Len)}
 }
 
 // findLabels marks the labels among the input columns.
@@ -42,12 +50,13 @@ type measuredDictionary struct {
 	longest uint32
 }
 
-// longestEntry returns the length of the longest text in a column's dictionary.
+// longestEntry returns the length of the longest text in a column's dictionary. It counts a new one's memory.
 func (r *rowBuffer) longestEntry(column int, d *batch.Dictionary) int64 {
 	r.measured = accum.Grow(r.measured, column+1)
 	m := &r.measured[column]
 	if m.dict != d {
 		*m = measuredDictionary{dict: d}
+		r.chunkBytes += d.Values.MemBytes()
 		for i := range d.Values.Len {
 			m.longest = max(m.longest, d.Values.Off[i+1]-d.Values.Off[i])
 		}
@@ -55,48 +64,89 @@ func (r *rowBuffer) longestEntry(column int, d *batch.Dictionary) int64 {
 	return int64(m.longest)
 }
 
-// shareDictionary recodes a column of all chunks to one dictionary. If some have none, it flattens all.
-func shareDictionary(chunks []chunk, column int) {
-	if len(chunks) == 0 || slices.ContainsFunc(chunks, func(c chunk) bool { return c.Cols[column].Enc != batch.Dict }) {
-		flattenColumn(chunks, column)
-		return
+// shareDictionary recodes a column of all chunks to one dictionary. One worker has to build that, so it flattens them
+// all if the others would wait longer than they gain.
+func (w *windowNode) shareDictionary(chunks []chunk, column int) error {
+	recode, rows, entries := map[*batch.Vector][]int32{}, 0, 0
+	for _, c := range chunks {
+		texts := textsOf(c.Cols[column])
+		if _, seen := recode[texts]; !seen {
+			recode[texts], entries = nil, entries+texts.Len
+		}
+		rows += c.Len
+	}
+	if 2*entries*len(w.in.Workers) > rows {
+		return w.eachChunk(chunks, func(c chunk) { c.Cols[column] = c.Cols[column].Flatten() })
 	}
 
 	wayWindowLabels.Hit()
-	var texts intern.Table
-	shared, recode := &batch.Dictionary{}, map[*batch.Dictionary][]int32{}
-	values := batch.NewBuilder(chunks[0].Cols[column].Type, 0)
+	var table intern.Table
+	values := batch.NewBuilder(w.in.Fields[column].Type, 0)
 	for _, c := range chunks {
-		v := c.Cols[column]
-		if recode[v.Dict] == nil {
-			codes := make([]int32, v.Dict.Values.Len)
-			for e := range codes {
-				text := v.Dict.Values.Bytes(e)
-				id, fresh := texts.Intern(text)
-				if codes[e] = int32(id); fresh {
-					values.Bytes(text)
-				}
-			}
-			recode[v.Dict] = codes
+		if texts := textsOf(c.Cols[column]); recode[texts] == nil {
+			recode[texts] = internTexts(&table, values, texts)
 		}
-		batch.Take(v.Codes, recode[v.Dict], v.Codes)
-		v.Dict = shared
 	}
-	shared.Values = values.Finish()
+
+	shared := &batch.Dictionary{Values: values.Finish()}
+	return w.eachChunk(chunks, func(c chunk) {
+		v := c.Cols[column]
+		codes := recode[textsOf(v)]
+		if v.Enc == batch.Dict {
+			batch.Take(v.Codes, codes, v.Codes)
+			codes = v.Codes
+		}
+		c.Cols[column] = &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: shared, Codes: codes, Valid: v.Valid}
+	})
+}
+
+// textsOf returns the entries of a label's dictionary, or the label itself if it is flat.
+func textsOf(v *batch.Vector) *batch.Vector {
+	if v.Enc == batch.Dict {
+		return v.Dict.Values
+	}
+	return v
+}
+
+// internTexts returns the IDs of flat texts, and appends the new ones to values.
+func internTexts(table *intern.Table, values *batch.Builder, texts *batch.Vector) []int32 {
+	codes := make([]int32, texts.Len)
+	for e := range codes {
+		text := texts.Data[texts.Off[e]:texts.Off[e+1]]
+		id, fresh := table.Intern(text)
+		if codes[e] = int32(id); fresh {
+			values.Bytes(text)
+		}
+	}
+	return codes
+}
+
+// eachChunk calls f for every chunk, on all workers.
+func (w *windowNode) eachChunk(chunks []chunk, f func(chunk)) error {
+	n := len(w.in.Workers)
+	return w.rt.Parallel(n, func(worker int) error {
+		for _, c := range chunks[len(chunks)*worker/n : len(chunks)*(worker+1)/n] {
+			f(c)
+		}
+		return nil
+	})
 }
 
 // codesAsNumbers returns b with the codes of its labels as BIGINT columns. A part has few of the shared dictionary's
 // entries, so it is cheaper to tell its partitions apart without them.
-func codesAsNumbers(b *batch.Batch) *batch.Batch {
+func (buf *partBuffers) codesAsNumbers(b *batch.Batch) *batch.Batch {
 	out := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols)}
+	buf.numbers = accum.Grow(buf.numbers, len(b.Cols))
 	for c, v := range b.Cols {
 		if v.Enc != batch.Dict {
 			continue
 		}
-		out.Cols[c] = &batch.Vector{Type: schema.TypeInt64, Len: v.Len, Valid: v.Valid, I: make([]int64, v.Len)}
+		numbers := accum.Resize(buf.numbers[c], v.Len)
 		for i, code := range v.Codes {
-			out.Cols[c].I[i] = int64(code)
+			numbers[i] = int64(code)
 		}
+		buf.numbers[c] = numbers
+		out.Cols[c] = &batch.Vector{Type: schema.TypeInt64, Len: v.Len, Valid: v.Valid, I: numbers}
 	}
 	return out
 }

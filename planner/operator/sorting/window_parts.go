@@ -1,17 +1,17 @@
 package sorting
 
 import (
+	"slices"
 	"sync/atomic"
 	"time"
 
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
 // partRows is the approximate minimum size of a part.
-const partRows = 4096
+const partRows = 12288
 
 // windowParts holds all rows in memory, in chunks that are ordered by bucket. A part is a range of buckets, and so
 // consists of whole partitions. It usually fits the CPU cache, and is sorted independently.
@@ -41,8 +41,18 @@ func newWindowParts(w *windowNode, chunks []chunk) *windowParts {
 	return p
 }
 
-// next claims and evaluates a part. It returns nil when none is left.
-func (p *windowParts) next() (*batch.Batch, error) {
+// partBuffers is the memory that one worker uses for part after part, which keeps it in the CPU cache.
+type partBuffers struct {
+	cols            []batch.Vector
+	ids, rows, ends []int32
+	numbers         [][]int64 // by column
+	entries         []entry
+	sorter          radixSorter
+	ordered         orderedRows
+}
+
+// next claims and evaluates a part. It returns nil when none is left. The result is valid until buf is used again.
+func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 	k := int(p.nextPart.Add(1))
 	if k >= len(p.starts) {
 		return nil, nil
@@ -50,45 +60,56 @@ func (p *windowParts) next() (*batch.Batch, error) {
 
 	w, begin := p.window, time.Now()
 	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
-	b := concatChunks(w.in.Fields, p.chunks, func(c chunk) (lo, hi int) {
+	buf.cols = accum.Grow(buf.cols, len(w.in.Fields))
+	b := concatChunks(buf.cols, w.in.Fields, p.chunks, func(c chunk) (lo, hi int) {
 		return int(c.starts[p.starts[k-1]]), int(c.starts[p.starts[k]])
 	})
-	ids := make([]int32, b.Len)
-	partitions := max(w.identify(p.keys.NewTable(), ids, codesAsNumbers(b), nil).Len(), 1)
+	buf.ids = accum.Resize(buf.ids, b.Len)
+	partitions := max(w.identify(p.keys.NewTable(), buf.ids, buf.codesAsNumbers(b), nil).Len(), 1)
 	if onlyTotals(w.node) {
-		return w.appendTotals(b, ids, partitions)
+		return w.appendTotals(b, buf.ids, partitions)
 	}
 
-	list := operator.AllRows(b.Len)
+	buf.rows = accum.Resize(buf.rows, b.Len)
+	for i := range buf.rows {
+		buf.rows[i] = int32(i)
+	}
 	if l := w.newLeaderboard(); l != nil && partitions*l.size < b.Len {
-		list, ids = l.filter(b, list, ids, partitions)
+		buf.rows, buf.ids = l.filter(b, buf.rows, buf.ids, partitions)
 	}
 
-	entries, ends := groupRows(list, ids, partitions)
-	id := &batch.Vector{Type: schema.TypeInt64, Len: len(entries), I: make([]int64, len(entries))}
-	s, lo := radixSorter{order: w.within(), cols: b.Cols}, int32(0)
-	for g, hi := range ends {
-		s.sortFrom(entries[lo:hi], 0)
-		for ; lo < hi; lo++ {
-			id.I[lo] = int64(g)
-		}
+	buf.groupRows(partitions)
+	buf.sorter.order, buf.sorter.cols = w.within(), b.Cols
+	lo := int32(0)
+	for _, hi := range buf.ends {
+		buf.sorter.sortFrom(buf.entries[lo:hi], 0)
+		lo = hi
 	}
-	return w.evaluate(gatherRows(b, rowsOf(entries)), []*batch.Vector{id})
+	for i, e := range buf.entries {
+		buf.rows[i] = e.row
+	}
+	buf.ordered.reset(b, buf.rows)
+	return w.evaluate(&buf.ordered, buf.ends)
 }
 
-// groupRows orders rows by their partition ID, with a counting sort, and returns the end of each partition.
-func groupRows(rows, ids []int32, partitions int) (entries []entry, ends []int32) {
-	entries, ends = make([]entry, len(rows)), make([]int32, partitions)
-	for _, id := range ids {
+// groupRows makes entries of the rows, ordered by their partition ID with a counting sort, and finds the end of each
+// partition.
+func (buf *partBuffers) groupRows(partitions int) {
+	entries, ends := accum.Resize(buf.entries, len(buf.rows)), accum.Resize(buf.ends, partitions)
+	clear(ends)
+	for _, id := range buf.ids {
 		ends[id]++
 	}
 	at := int32(0)
 	for id, n := range ends {
 		ends[id], at = at, at+n
 	}
-	for i, id := range ids {
-		entries[ends[id]].row = rows[i]
+	for i, id := range buf.ids {
+		entries[ends[id]].row = buf.rows[i]
 		ends[id]++
 	}
-	return entries, ends
+	buf.entries, buf.ends = entries, slices.Compact(ends) // an ID may have no rows
+	if buf.ends[0] == 0 {
+		buf.ends = buf.ends[1:]
+	}
 }

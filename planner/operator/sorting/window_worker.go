@@ -8,10 +8,12 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/window"
 )
 
-// NewWindow returns the workers of a Window node: the rows of in, with one more column per window function.
-func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe) (*operator.Pipe, error) {
+// NewWindow returns the workers of a Window node: the rows of in, with one more column per window function. used
+// marks the output columns that are read, nil meaning all; the others may come out as NULL.
+func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe, used []bool) (*operator.Pipe, error) {
 	if n.Sorted {
 		in = r.Gather(in)
 	}
@@ -20,6 +22,7 @@ func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe) (*ope
 		rt:     r,
 		node:   n,
 		in:     in,
+		used:   used,
 		fields: n.Fields(),
 		stats:  &operator.Counters{Name: "Window", Inputs: []*operator.Counters{in.Stats}},
 	}
@@ -44,6 +47,7 @@ type windowOp struct {
 	done  bool
 	rows  *batch.Batch
 	at    int
+	buf   partBuffers
 }
 
 func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
@@ -74,7 +78,7 @@ func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
 
 // finish ends this worker. The last one frees the rows, since the operators above may need the memory.
 func (p *windowOp) finish() {
-	p.rows = nil
+	p.rows, p.buf = nil, partBuffers{}
 	p.done = true
 	if w := p.node; w.ended.Add(1) == int64(len(w.in.Workers)) {
 		w.parts, w.chunks = nil, nil
@@ -86,7 +90,7 @@ func (p *windowOp) finish() {
 func (p *windowOp) nextChunk(ctx context.Context) (*batch.Batch, error) {
 	w := p.node
 	if w.parts != nil {
-		return w.parts.next()
+		return w.parts.next(&p.buf)
 	}
 	if !p.first {
 		return nil, nil
@@ -98,5 +102,6 @@ func (p *windowOp) nextChunk(ctx context.Context) (*batch.Batch, error) {
 	}
 	begin := time.Now()
 	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
-	return w.evaluate(b, columnsAt(b, w.node.Partition))
+	p.buf.ordered.reset(b, nil)
+	return w.evaluate(&p.buf.ordered, window.PartitionEnds(b.Len, columnsAt(b, w.node.Partition)))
 }

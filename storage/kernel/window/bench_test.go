@@ -23,7 +23,8 @@ func BenchmarkEval(b *testing.B) {
 		part.I, key.I = append(part.I, int64(i/each)), append(key.I, int64(i%each))
 	}
 
-	block := window.NewBlock(n, []*batch.Vector{part}, []*batch.Vector{key})
+	block := window.NewBlock(window.PartitionEnds(n, []*batch.Vector{part}),
+		func() []*batch.Vector { return []*batch.Vector{key} })
 	rows := func(k int64) window.Frame {
 		return window.Frame{
 			Unit: window.ByRows, Start: window.Bound{Kind: window.Preceding, Rows: k},

@@ -5,6 +5,7 @@ import (
 	"cmp"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -13,69 +14,84 @@ import (
 type Block struct {
 	Len        int
 	Partitions []int32 // end of each partition
-	Peers      []int32 // end of each peer group; includes all partition ends
+
+	order func() []*batch.Vector
+	peers []int32
 }
 
-// NewBlock finds the boundaries in n rows that are sorted by the partition columns and then the order columns. All
-// vectors must be flat.
-func NewBlock(n int, partition, order []*batch.Vector) *Block {
-	b := &Block{Len: n}
-	if n == 0 {
-		return b
+// NewBlock returns the block whose partitions have the given ends. order returns its flat ORDER BY columns. Many
+// functions have no use for them, so it is called on demand.
+func NewBlock(partitions []int32, order func() []*batch.Vector) *Block {
+	b := &Block{Partitions: partitions, order: order}
+	if len(partitions) > 0 {
+		b.Len = int(partitions[len(partitions)-1])
 	}
-
-	begins := make([]byte, n)
-	for _, v := range partition {
-		markChanges(begins, v, 2)
-	}
-
-	for _, v := range order {
-		markChanges(begins, v, 1)
-	}
-
-	b.Peers = make([]int32, 0, n+1-bytes.Count(begins, []byte{0}))
-	for i := 1; i < n; i++ {
-		if begins[i] == 0 {
-			continue
-		}
-		b.Peers = append(b.Peers, int32(i))
-		if begins[i]&2 != 0 {
-			b.Partitions = append(b.Partitions, int32(i))
-		}
-	}
-	b.Peers, b.Partitions = append(b.Peers, int32(n)), append(b.Partitions, int32(n))
 	return b
 }
 
-// markChanges sets a bit for every row that differs from the one before it.
-func markChanges(dst []byte, v *batch.Vector, bit byte) {
+// PartitionEnds returns the ends of the runs of equal rows in flat columns of n rows.
+func PartitionEnds(n int, columns []*batch.Vector) []int32 { return runEnds(make([]byte, n), columns) }
+
+// Peers returns the end of each peer group. They include all partition ends.
+func (b *Block) Peers() []int32 {
+	if b.peers == nil && b.Len > 0 {
+		begins := make([]byte, b.Len+1)
+		for _, end := range b.Partitions {
+			begins[end] = 1
+		}
+		b.peers = runEnds(begins[:b.Len], b.order())
+	}
+	return b.peers
+}
+
+// runEnds returns the ends of the runs that begin where a row is marked, or differs from the one before it.
+func runEnds(begins []byte, columns []*batch.Vector) []int32 {
+	n := len(begins)
+	if n == 0 {
+		return nil
+	}
+	for _, v := range columns {
+		markChanges(begins, v)
+	}
+	return append(kernel.Compact(nil, kernel.FirstRows(n)[1:], begins[1:]), int32(n))
+}
+
+// markChanges marks every row that differs from the one before it.
+func markChanges(dst []byte, v *batch.Vector) {
 	switch v.Type.Class() {
 	case schema.ClassInt64:
-		markChangedNumbers(dst, v.I, v.Valid, bit)
+		markChangedNumbers(dst, v.I, v.Valid)
 	case schema.ClassInt128:
-		markChangedNumbers(dst, v.W, v.Valid, bit)
+		markChangedNumbers(dst, v.W, v.Valid)
 	case schema.ClassFloat64:
-		markChangedNumbers(dst, v.F, v.Valid, bit)
+		markChangedNumbers(dst, v.F, v.Valid)
 	default:
 		for i := 1; i < len(dst); i++ {
-			if dst[i]&bit == 0 && compare(v, i, v, i-1) != 0 {
-				dst[i] |= bit
+			if dst[i] == 0 && compare(v, i, v, i-1) != 0 {
+				dst[i] = 1
 			}
 		}
 	}
 }
 
-func markChangedNumbers[T comparable](dst []byte, values []T, valid []byte, bit byte) {
+// markChangedNumbers has no branch on the values, since ties are hard to predict. NaNs are peers.
+func markChangedNumbers[T comparable](dst []byte, values []T, valid []byte) {
+	values = values[:len(dst)]
 	for i := 1; i < len(dst); i++ {
 		x, y := values[i], values[i-1]
-		changed := x != y && (x == x || y == y) // NaNs are peers
+		changed := mark(x != y) & (mark(x == x) | mark(y == y))
 		if valid != nil {
-			changed = valid[i] != valid[i-1] || changed && valid[i] != 0
+			changed = valid[i] ^ valid[i-1] | changed&valid[i]
 		}
-		if changed {
-			dst[i] |= bit
-		}
+		dst[i] |= changed
 	}
+}
+
+func mark(b bool) byte {
+	if b {
+		return 1
+	}
+	return 0
 }
 
 // eachPartition calls f with the row range of each partition, stopping at the first error.

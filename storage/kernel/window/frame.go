@@ -30,18 +30,18 @@ func newFrames(f Frame, values []*batch.Vector, b *Block) frames {
 
 	peer := 0
 	_ = b.eachPartition(func(lo, hi int) error {
-		first := peer
-		for b.Peers[peer] < int32(hi) {
-			peer++
-		}
-
-		peer++
-		p := partition{lo, hi, b.Peers[first:peer]}
+		p := partition{lo: lo, hi: hi}
 		if f.Unit == ByRows {
 			p.byRows(out, f)
 			return nil
 		}
 
+		first, peers := peer, b.Peers()
+		for peers[peer] < int32(hi) {
+			peer++
+		}
+		peer++
+		p.peers = peers[first:peer]
 		p.byPeers(out, f)
 		if start != nil {
 			p.byValue(out.lo, values[0], start, f.Descending, false, f.Start.Kind)
@@ -68,7 +68,7 @@ func (s span) exclude(x Exclusion, b *Block) frames {
 	own := newSpan(b.Len)
 	after := newSpan(b.Len)
 	from := int32(0)
-	for _, to := range b.Peers {
+	for _, to := range b.Peers() {
 		for i := from; i < to; i++ {
 			lo, hi := from, to
 			if x == ExcludeCurrentRow {
@@ -133,10 +133,18 @@ type partition struct {
 }
 
 func (p partition) byRows(out span, f Frame) {
+	p.fillBound(out.lo, f.Start, 0)
+	p.fillBound(out.hi, f.End, 1)
+}
+
+// fillBound sets each row of dst to the row that a bound in ROWS denotes, plus shift. From one row to the next, that
+// either stays or advances by one.
+func (p partition) fillBound(dst []int32, b Bound, shift int) {
 	rows := p.hi - p.lo
-	for i := p.lo; i < p.hi; i++ {
-		out.lo[i] = int32(min(max(p.lo+f.Start.position(i-p.lo, rows), p.lo), p.hi))
-		out.hi[i] = int32(min(max(p.lo+f.End.position(i-p.lo, rows)+1, p.lo), p.hi))
+	first := b.position(0, rows)
+	at, step := p.lo+first+shift, b.position(1, rows)-first
+	for i := p.lo; i < p.hi; i, at = i+1, at+step {
+		dst[i] = int32(min(max(at, p.lo), p.hi))
 	}
 }
 

@@ -28,31 +28,33 @@ func (k FirstKind) String() string {
 	return [...]string{"ALL", "ROW_NUMBER", "RANK", "DENSE_RANK"}[k]
 }
 
-// Select appends the rows of b that are within the limit, in ascending order.
-func (f First) Select(dst []int32, b *Block) []int32 {
-	peer := 0
-	lo := int32(0)
+// Select returns the rows of b that are within the limit, in ascending order, and the ends of their partitions.
+func (f First) Select(b *Block) (rows, ends []int32) {
+	peer, lo := 0, int32(0)
 	for _, hi := range b.Partitions {
-		end := hi
-		dense := int64(0)
-		for from := lo; from < hi; peer++ {
-			to := b.Peers[peer]
-			dense++
-			beyond := f.By == FirstByRank && int64(from-lo) >= f.Rows || f.By == FirstByDenseRank && dense > f.Rows
-			if end == hi && beyond {
-				end = from
-			}
-			from = to
+		end := lo + int32(min(f.Rows, int64(hi-lo)))
+		if f.By != FirstByNumber {
+			end, peer = f.endOfRanks(b.Peers(), peer, lo, hi)
 		}
-
-		if f.By == FirstByNumber {
-			end = lo + int32(min(f.Rows, int64(hi-lo)))
-		}
-
 		for i := lo; i < end; i++ {
-			dst = append(dst, i)
+			rows = append(rows, i)
+		}
+		if end > lo {
+			ends = append(ends, int32(len(rows)))
 		}
 		lo = hi
 	}
-	return dst
+	return rows, ends
+}
+
+// endOfRanks returns the end of the rows within the limit in a partition, given the index of its first peer group, and
+// that index for the next partition.
+func (f First) endOfRanks(peers []int32, peer int, lo, hi int32) (end int32, next int) {
+	end = hi
+	for from, dense := lo, int64(1); from < hi; from, peer, dense = peers[peer], peer+1, dense+1 {
+		if f.By == FirstByRank && int64(from-lo) >= f.Rows || f.By == FirstByDenseRank && dense > f.Rows {
+			end = min(end, from)
+		}
+	}
+	return end, peer
 }

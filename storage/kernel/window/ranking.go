@@ -54,9 +54,9 @@ func ntile(dst []int64, n int64) {
 // partition.
 func rankPartition(name string, out *batch.Vector, b *Block, lo, hi, peer int) int {
 	rows := hi - lo
-	dense := int64(0)
+	dense, peers := int64(0), b.Peers()
 	for from := lo; from < hi; peer++ {
-		to := int(b.Peers[peer])
+		to := int(peers[peer])
 		dense++
 		switch name {
 		case "rank":

@@ -97,7 +97,8 @@ func drawLayout(r *rand.Rand) *layout {
 }
 
 func (l *layout) block() *window.Block {
-	return window.NewBlock(l.n, []*batch.Vector{l.partition}, []*batch.Vector{l.key})
+	return window.NewBlock(window.PartitionEnds(l.n, []*batch.Vector{l.partition}),
+		func() []*batch.Vector { return []*batch.Vector{l.key} })
 }
 
 func drawFrame(r *rand.Rand, down bool) window.Frame {

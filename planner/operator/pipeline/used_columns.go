@@ -1,37 +1,40 @@
-package join
+package pipeline
 
 import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// UsedColumns marks the output columns of each join that are read above it. The others are never gathered. A join
-// without an entry uses all of its columns.
-type UsedColumns map[*fragment.HashJoin][]bool
+// usedColumns marks the output columns of each join and window that are read above it. The others are never
+// gathered. A node without an entry uses all of its columns.
+type usedColumns map[fragment.Node][]bool
 
-// FindUsedColumns analyzes the joins of a plan.
-func FindUsedColumns(root fragment.Node) UsedColumns {
-	u := UsedColumns{}
+func findUsedColumns(root fragment.Node) usedColumns {
+	u := usedColumns{}
 	u.findUsed(root, nil)
 	return u
 }
 
-// findUsed records the joins at and below n. cols are the used columns of n; nil means all.
-func (u UsedColumns) findUsed(n fragment.Node, cols []bool) {
+// findUsed records the joins and windows at and below n. cols are the used columns of n; nil means all.
+func (u usedColumns) findUsed(n fragment.Node, cols []bool) {
 	switch x := n.(type) {
 	case *fragment.Project:
 		u.findUsed(x.Input, usedByProject(x, cols))
 	case *fragment.Filter:
 		if cols != nil {
-			cols = markColumns(cols, 0, x.Cond)
+			cols = operator.MarkColumns(cols, 0, x.Cond)
 		}
 		u.findUsed(x.Input, cols)
 	case *fragment.Aggregate:
 		u.findUsed(x.Input, usedByAggregate(x))
 	case *fragment.HashJoin:
 		u.findUsedOfJoin(x, cols)
+	case *fragment.Window:
+		u[x] = cols
+		u.findUsed(x.Input, nil) // any column may break a tie
 	default:
 		for _, in := range n.Inputs() {
 			u.findUsed(in, nil)
@@ -46,7 +49,7 @@ func usedByProject(n *fragment.Project, cols []bool) []bool {
 		if _, ok := e.(*expr.Column); ok && cols != nil && !cols[i] {
 			continue
 		}
-		out = markColumns(out, 0, e)
+		out = operator.MarkColumns(out, 0, e)
 	}
 	return out
 }
@@ -76,21 +79,7 @@ func usedByAggregate(n *fragment.Aggregate) []bool {
 	return out
 }
 
-// markColumns returns a copy of cols in which the columns that e reads are set. cols[0] stands for column shift.
-func markColumns(cols []bool, shift int, e expr.Expr) []bool {
-	out := append([]bool(nil), cols...)
-	if e == nil {
-		return out
-	}
-	for _, c := range expr.Columns(e) {
-		if c -= shift; c >= 0 && c < len(out) {
-			out[c] = true
-		}
-	}
-	return out
-}
-
-func (u UsedColumns) findUsedOfJoin(n *fragment.HashJoin, cols []bool) {
+func (u usedColumns) findUsedOfJoin(n *fragment.HashJoin, cols []bool) {
 	probe := len(n.Probe.Fields())
 	if !n.Kind.Pairs() { // only the compared columns of the build side
 		rest := make([]bool, len(n.Build.Fields()))
@@ -105,11 +94,12 @@ func (u UsedColumns) findUsedOfJoin(n *fragment.HashJoin, cols []bool) {
 		return
 	}
 
-	cols = markColumns(cols, 0, n.Cond)
+	cols = operator.MarkColumns(cols, 0, n.Cond)
 	u[n] = cols
 	left, right := cols[:probe], cols[probe:]
 	for i := range n.ProbeKeys {
-		left, right = markColumns(left, 0, n.ProbeKeys[i]), markColumns(right, 0, n.BuildKeys[i])
+		left = operator.MarkColumns(left, 0, n.ProbeKeys[i])
+		right = operator.MarkColumns(right, 0, n.BuildKeys[i])
 	}
 	u.findUsed(n.Probe, left)
 	u.findUsed(n.Build, right)

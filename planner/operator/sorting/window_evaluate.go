@@ -1,0 +1,82 @@
+package sorting
+
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/window"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// orderedRows shows some rows of a batch in another order. A column is copied when it is first asked for, since many
+// serve only to partition and sort, and into a buffer that the next use overwrites.
+type orderedRows struct {
+	source  *batch.Batch
+	rows    []int32 // nil for all, as they are
+	cols    []*batch.Vector
+	buffers []batch.Vector
+}
+
+func (o *orderedRows) reset(b *batch.Batch, rows []int32) {
+	if o.cols == nil {
+		o.cols, o.buffers = make([]*batch.Vector, len(b.Cols)), make([]batch.Vector, len(b.Cols))
+	}
+	o.source, o.rows = b, rows
+	if clear(o.cols); rows == nil {
+		copy(o.cols, b.Cols)
+	}
+}
+
+// keep narrows the rows to those at the given positions, and takes over that list.
+func (o *orderedRows) keep(positions []int32) {
+	if o.rows != nil {
+		batch.Take(positions, o.rows, positions)
+	}
+	o.reset(o.source, positions)
+}
+
+func (o *orderedRows) column(c int) *batch.Vector {
+	if o.cols[c] == nil {
+		o.cols[c] = o.source.Cols[c].GatherInto(&o.buffers[c], o.rows)
+	}
+	return o.cols[c]
+}
+
+func (o *orderedRows) columns(list []int) []*batch.Vector {
+	out := make([]*batch.Vector, len(list))
+	for i, c := range list {
+		out[i] = o.column(c)
+	}
+	return out
+}
+
+// evaluate returns the rows with the window functions' results. They are whole partitions in order, with those ends.
+func (w *windowNode) evaluate(rows *orderedRows, ends []int32) (*batch.Batch, error) {
+	order := func() []*batch.Vector { return rows.columns(w.peers()) }
+	block := window.NewBlock(ends, order)
+	if w.node.First.By != window.AllRows {
+		if keep, ends := w.node.First.Select(block); len(keep) < block.Len {
+			rows.keep(keep)
+			block = window.NewBlock(ends, order)
+		}
+	}
+	if block.Len == 0 {
+		return &batch.Batch{}, nil
+	}
+
+	out := &batch.Batch{Len: block.Len, Cols: make([]*batch.Vector, 0, len(w.fields))}
+	for c, f := range w.in.Fields {
+		if w.used == nil || w.used[c] {
+			out.Cols = append(out.Cols, rows.column(c))
+		} else {
+			out.Cols = append(out.Cols, batch.NewConst(schema.NullValue(f.Type), out.Len))
+		}
+	}
+	for i := range w.node.Calls {
+		c := &w.node.Calls[i]
+		v, err := window.Eval(&c.Spec, rows.columns(c.Args), block, w.rt.Err)
+		if err != nil {
+			return nil, err
+		}
+		out.Cols = append(out.Cols, v)
+	}
+	return out, nil
+}

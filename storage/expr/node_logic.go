@@ -139,7 +139,7 @@ func (n *logicNode) inverse(b *batch.Batch, v *batch.Vector) *batch.Vector {
 
 // filter narrows the selection operand by operand, falling back to eval on an error.
 func (n *logicNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
-	if n.op != Not && b.Len > 1 && len(rows) != 1 {
+	if n.op != Not {
 		was := *n.failFast
 		*n.failFast = true
 		narrow := n.filterAnd
@@ -148,7 +148,7 @@ func (n *logicNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 		}
 		out, err := narrow(b, rows, dst)
 		*n.failFast = was
-		if err == nil || was {
+		if single := b.Len <= 1 || len(rows) == 1; err == nil || was && !single { // eval settles a single row
 			return out, err
 		}
 	}

@@ -145,7 +145,10 @@ type topFilter struct {
 func (f *topFilter) apply(v *batch.Vector, rows []int32) []int32 {
 	limit := f.threshold.limit.Load()
 	if limit < math.MaxUint64 {
-		rows = f.selectWithin(v, rows, limit)
+		if rows = f.selectWithin(v, rows, limit); f.onlyTies(v, limit) {
+			f.selected = f.selected[:0]
+			return rows
+		}
 	}
 
 	if f.selected = f.load(f.selected, v, rows); len(f.selected) <= f.threshold.Rows {
@@ -154,6 +157,14 @@ func (f *topFilter) apply(v *batch.Vector, rows []int32) []int32 {
 	f.local = f.local[:0]
 	f.local.addAll(f.selected, f.threshold.Rows)
 	return f.narrow(rows, f.local[0])
+}
+
+// onlyTies reports whether no value of v beats the limit, as soon happens in a column of few values.
+func (f *topFilter) onlyTies(v *batch.Vector, limit uint64) bool {
+	if v.Enc != batch.Dict || v.Valid != nil && f.threshold.nullPrefix() <= limit {
+		return limit == 0
+	}
+	return !slices.ContainsFunc(f.marked, func(code int32) bool { return f.entries[code] < limit })
 }
 
 func rowAt(rows []int32, i int) int {

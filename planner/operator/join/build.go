@@ -260,7 +260,9 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 	}
 	err := j.rt.Parallel(tasks, func(task int) error {
 		if task == 0 {
-			j.index(t, parts, keyAt)
+			if err := j.index(t, parts, keyAt, tasks); err != nil {
+				return err
+			}
 		}
 		for i := int(next.Add(1)) - 1; i < len(t.cols); i = int(next.Add(1)) - 1 {
 			if !slices.Contains(keyAt, i) {
@@ -275,7 +277,7 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 // parallelBuildRows is the size from which several goroutines build a table.
 const parallelBuildRows = 1 << 14
 
-func (j *hashJoin) index(t *hashTable, parts []*collector, keyAt []int) {
+func (j *hashJoin) index(t *hashTable, parts []*collector, keyAt []int, workers int) error {
 	for k, at := range keyAt {
 		if first := slices.Index(keyAt, at); first < k {
 			t.keys = append(t.keys, t.keys[first])
@@ -286,7 +288,16 @@ func (j *hashJoin) index(t *hashTable, parts []*collector, keyAt []int) {
 			j.setColumn(t, at, t.keys[k])
 		}
 	}
-	t.buildIndex(j.node.Cond != nil || j.marksGroups, j.node.Kind.Pairs())
+	groupOf, end, err := t.buildIndex(func(f func(lo, hi int)) error {
+		return j.rt.Parallel(workers, func(w int) error {
+			f(t.rows*w/workers, t.rows*(w+1)/workers)
+			return nil
+		})
+	})
+	if err == nil && (j.marksGroups || !t.unique && (j.node.Cond != nil || j.node.Kind.Pairs())) {
+		t.listGroups(groupOf, end) // otherwise a match is all that counts, or the group is the row
+	}
+	return err
 }
 
 func mergeColumn(parts []*collector, i int) *batch.Collector {

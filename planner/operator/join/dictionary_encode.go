@@ -50,11 +50,13 @@ func dictionaryEncode(v *batch.Vector) *batch.Vector {
 // distinctCodes assigns equal codes to equal values and -1 to NULL, and lists the first row of each code.
 func distinctCodes(v *batch.Vector) (codes, first []int32) {
 	t := &hashTable{keys: []*batch.Vector{v.Flatten()}, rows: v.Len}
-	codes = make([]int32, v.Len)
-	first = make([]int32, 0, t.assignGroups(codes))
-	for r, c := range codes {
-		if int(c) == len(first) {
-			first = append(first, int32(r))
+	codes, _, _ = t.buildIndex(func(f func(lo, hi int)) error { f(0, t.rows); return nil })
+	for r, g := range codes {
+		switch {
+		case t.ints != nil && int(g) == len(first), t.ints == nil && int(g) == r:
+			codes[r], first = int32(len(first)), append(first, int32(r))
+		case t.ints == nil && g >= 0:
+			codes[r] = codes[g] // in one goroutine, a group is named after its first row
 		}
 	}
 	return codes, first

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"runtime"
 	"slices"
+	"sync/atomic"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
@@ -16,7 +17,8 @@ import (
 // hashTable indexes the build side by key. Rows with equal keys form a group, which is found by open addressing. The
 // table is read-only once built.
 //
-// For example, the keys [a b a c] give groupRows = [0 2 1 3] and groupStart = [0 2 3 4].
+// For example, the keys [a b a c] may form the groups 0, 1 and 3, with groupRows = [0 2 1 3] and
+// groupStart = [0 2 3 3 4].
 type hashTable struct {
 	cols       []*batch.Vector
 	keys       []*batch.Vector // flat
@@ -24,67 +26,73 @@ type hashTable struct {
 	hadNullKey bool // a row with a NULL key was dropped
 	empty      bool // the build side has no rows in any partition
 
-	ints    *intIndex      // for a single integer key; replaces the next three
-	slots   []uint64       // the upper half of the hash, and group + 1 below it
-	leaders []int32        // the first row of each group
-	packed  [][]intern.Key // by key: its values, if all are short texts
+	ints   *intIndex      // for a single integer key; replaces the next two
+	slots  []uint64       // the upper half of the hash, and group + 1 below it; a group is named after one of its rows
+	packed [][]intern.Key // by key: its values, if all are short texts
 
 	unique     bool    // every group has one row: group g is row g
 	groupStart []int32 // offsets into groupRows, plus a final sentinel
 	groupRows  []int32
 }
 
-// buildIndex groups the rows by key. Listing the rows of each group is optional where a match is all that counts, and
-// for pairs if the keys are unique.
-func (t *hashTable) buildIndex(needsLists, needsPairs bool) {
-	groupOf := make([]int32, t.rows)
-	groups := t.assignGroups(groupOf)
-	if t.unique = groups == t.rows; !needsLists && (t.unique || !needsPairs) {
-		return
+// rowSplitter calls f for ranges that cover all rows of a table, possibly at the same time.
+type rowSplitter func(f func(lo, hi int)) error
+
+// buildIndex groups the rows by key. It returns the group of each row, and a number above all groups.
+func (t *hashTable) buildIndex(inParallel rowSplitter) (groupOf []int32, end int, err error) {
+	groupOf = make([]int32, t.rows)
+	if k := t.keys; len(k) == 1 && k[0].Type.Class() == schema.ClassInt64 {
+		t.ints, end = indexInts(k[0], groupOf)
+		t.unique = end == t.rows
+		return groupOf, end, nil
 	}
 
-	t.groupStart = make([]int32, groups+1)
+	wayJoinHashes.Hit()
+	t.slots, t.packed = make([]uint64, slotCount(t.rows)), make([][]intern.Key, len(t.keys))
+	for i, v := range t.keys {
+		if allShortTexts(v) {
+			wayJoinPacked.Hit()
+			t.packed[i] = make([]intern.Key, t.rows)
+		}
+	}
+
+	if err := inParallel(t.packTexts); err != nil {
+		return nil, 0, err
+	}
+	var groups atomic.Int64
+	err = inParallel(func(lo, hi int) { groups.Add(t.insertRows(groupOf, lo, hi)) })
+	t.unique = int(groups.Load()) == t.rows
+	return groupOf, t.rows, err
+}
+
+// listGroups lists the rows of each group.
+func (t *hashTable) listGroups(groupOf []int32, end int) {
+	start := make([]int32, end+2)
 	for _, g := range groupOf {
 		if g >= 0 {
-			t.groupStart[g+1]++
+			start[g+2]++
 		}
 	}
-
-	for g := range groups {
-		t.groupStart[g+1] += t.groupStart[g]
+	for g := range end {
+		start[g+2] += start[g+1]
 	}
 
-	t.groupRows = make([]int32, t.groupStart[groups])
-	fill := slices.Clone(t.groupStart)
+	t.groupRows = make([]int32, start[end+1])
 	for r, g := range groupOf {
 		if g >= 0 {
-			t.groupRows[fill[g]] = int32(r)
-			fill[g]++
+			t.groupRows[start[g+1]] = int32(r)
+			start[g+1]++ // from the start of the group to that of the next
 		}
 	}
+	t.groupStart = start[:end+1]
 }
 
-// assignGroups sets the group of each row. Groups are numbered in order of first appearance.
-func (t *hashTable) assignGroups(groupOf []int32) (groups int) {
-	if k := t.keys; len(k) == 1 && k[0].Type.Class() == schema.ClassInt64 {
-		t.ints, groups = indexInts(k[0], groupOf)
-		return groups
-	}
-	return t.indexHashes(groupOf)
-}
-
-// indexHashes is assignGroups for general keys. A row with a NULL key matches nothing and gets group -1.
-func (t *hashTable) indexHashes(groupOf []int32) (groups int) {
-	wayJoinHashes.Hit()
-	t.slots = make([]uint64, slotCount(t.rows))
-	t.packed = make([][]intern.Key, len(t.keys))
-	for i, v := range t.keys {
-		t.packed[i] = packShortTexts(v)
-	}
-
+// insertRows sets the groups of a range of rows, and returns how many of them are new. Other goroutines may insert
+// other rows meanwhile. A row with a NULL key matches nothing and gets group -1.
+func (t *hashTable) insertRows(groupOf []int32, from, to int) (groups int64) {
 	var k keyEvaluator
-	for lo := 0; lo < t.rows; lo += prefetchRows {
-		hi := min(lo+prefetchRows, t.rows)
+	for lo := from; lo < to; lo += prefetchRows {
+		hi := min(lo+prefetchRows, to)
 		k.vecs = k.vecs[:0]
 		for _, v := range t.keys {
 			k.vecs = append(k.vecs, v.Slice(lo, hi))
@@ -92,10 +100,12 @@ func (t *hashTable) indexHashes(groupOf []int32) (groups int) {
 		hashes := t.hash(&k, hi-lo, kernel.FirstRows(hi-lo))
 		t.prefetch(hashes)
 		for i, h := range hashes {
-			groupOf[lo+i] = t.insert(h, lo+i)
+			g := t.insert(h, lo+i)
+			groupOf[lo+i] = g
+			groups += int64(bit(int(g) == lo+i))
 		}
 	}
-	return len(t.leaders)
+	return groups
 }
 
 // insert returns the group of a build row.
@@ -104,15 +114,13 @@ func (t *hashTable) insert(h uint64, row int) int32 {
 		return -1
 	}
 	for at := h; ; at++ {
-		s := &t.slots[at&uint64(len(t.slots)-1)]
-		if *s == 0 {
-			t.leaders = accum.Grow(t.leaders, len(t.leaders)+1)
-			t.leaders[len(t.leaders)-1] = int32(row)
-			*s = h>>32<<32 | uint64(len(t.leaders))
-		} else if (*s^h)>>32 != 0 || !t.sameKeys(row, int(t.leaders[int32(*s)-1])) {
-			continue
+		slot := &t.slots[at&uint64(len(t.slots)-1)]
+		if atomic.LoadUint64(slot) == 0 && atomic.CompareAndSwapUint64(slot, 0, h>>32<<32|uint64(row+1)) {
+			return int32(row)
 		}
-		return int32(*s) - 1
+		if s := atomic.LoadUint64(slot); (s^h)>>32 == 0 && t.sameKeys(row, int(int32(s)-1)) {
+			return int32(s) - 1
+		}
 	}
 }
 
@@ -147,11 +155,19 @@ func slotCount(n int) int { return 1 << bits.Len(uint(max(n+n/2, min(4*n, 1<<14)
 // prefetchRows is the number of rows whose slots are loaded ahead.
 const prefetchRows = 512
 
-// prefetch loads the first slot of each hash in a loop without branches, so that the cache misses overlap.
+// prefetch loads the first slot of each hash, and then the packed keys of the groups there that seem to match. Its loops
+// have no branches, so that the cache misses overlap.
 func (t *hashTable) prefetch(hashes []uint64) {
+	var groups [prefetchRows]uint32
+	for i, h := range hashes {
+		s := atomic.LoadUint64(&t.slots[h&uint64(len(t.slots)-1)])
+		groups[i%prefetchRows] = (uint32(s) - 1) & -uint32(bit(s != 0)&bit((s^h)>>32 == 0))
+	}
 	sum := uint64(0)
-	for _, h := range hashes {
-		sum += t.slots[h&uint64(len(t.slots)-1)]
+	for _, keys := range t.packed {
+		for i := 0; keys != nil && i < len(hashes); i++ {
+			sum += keys[groups[i%prefetchRows]][0]
+		}
 	}
 	runtime.KeepAlive(sum)
 }
@@ -172,7 +188,7 @@ func (t *hashTable) lookup(groups []int32, k *keyEvaluator, rows []int32) {
 		return
 	}
 
-	// Each step is a loop of its own, so that its cache misses overlap: slots, first rows, then each column.
+	// Each step is a loop of its own, so that its cache misses overlap: the slots, then each column.
 	hashes := t.hash(k, len(groups), rows)
 	for part := range slices.Chunk(rows, prefetchRows) {
 		t.findHashes(groups, hashes, part)
@@ -185,9 +201,6 @@ func (t *hashTable) lookup(groups []int32, k *keyEvaluator, rows []int32) {
 		n += int(^groups[r] >> 31 & 1)
 	}
 	k.found, k.leaders = found[:n], k.leaders[:n]
-	if len(t.leaders) < t.rows {
-		batch.Take(k.leaders, t.leaders, k.leaders)
-	}
 
 	if !t.leadersMatch(k, rows) {
 		for _, i := range k.found {
@@ -261,7 +274,7 @@ func (t *hashTable) find(h uint64, keys []*batch.Vector, row int) int32 {
 	for at := h; ; at++ {
 		s := t.slots[at&uint64(len(t.slots)-1)]
 		g := int32(s) - 1
-		if s == 0 || (s^h)>>32 == 0 && equalRows(keys, row, t.keys, int(t.leaders[g])) {
+		if s == 0 || (s^h)>>32 == 0 && equalRows(keys, row, t.keys, int(g)) {
 			return g
 		}
 	}

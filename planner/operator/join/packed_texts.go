@@ -8,21 +8,27 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// packShortTexts returns a flat column as two words per row, or nil unless it holds texts that all fit. Such a key, as
-// most codes and identifiers are, costs one cache miss to compare instead of two, and no call.
-func packShortTexts(v *batch.Vector) []intern.Key {
+// allShortTexts reports whether a flat column holds texts that each fit into two words. Packed so, a key, as most codes
+// and identifiers are, costs one cache miss to compare instead of two, and no call.
+func allShortTexts(v *batch.Vector) bool {
 	if v.Type.Class() != schema.ClassBytes || v.Len == 0 {
-		return nil
+		return false
 	}
 	for i := range v.Len {
 		if v.Off[i+1]-v.Off[i] > intern.MaxInline {
-			return nil
+			return false
 		}
 	}
-	wayJoinPacked.Hit()
-	keys := make([]intern.Key, v.Len)
-	intern.KeysOf(keys, v, nil)
-	return keys
+	return true
+}
+
+// packTexts fills a range of rows of t.packed.
+func (t *hashTable) packTexts(lo, hi int) {
+	for i, keys := range t.packed {
+		if keys != nil {
+			intern.KeysOf(keys[lo:hi], t.keys[i].Slice(lo, hi), nil)
+		}
+	}
 }
 
 // hashPacked packs the listed rows of key i, and adds them to their hashes. A long text equals no packed one.

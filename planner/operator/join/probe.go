@@ -2,6 +2,7 @@ package join
 
 import (
 	"bytes"
+	"runtime"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
@@ -201,7 +202,15 @@ func (p *prober) gatherColumn(i int, c *batch.Vector, rows []int32) *batch.Vecto
 func (p *prober) collectPairs() {
 	p.probeRows, p.buildRows = p.probeRows[:0], p.buildRows[:0]
 	limit := p.join.rt.Env.Debug.BatchRows
+	if p.table.unique {
+		p.collectOnlyMatches(limit)
+		return
+	}
+
 	for ; p.row < len(p.selected); p.row++ {
+		if p.row%prefetchRows == 0 && p.matchPos == 0 && p.table.rows >= cachedRows {
+			p.prefetchLists(p.selected[p.row:min(p.row+prefetchRows, len(p.selected))])
+		}
 		r := p.selected[p.row]
 		g := p.group[r]
 		if g < 0 {
@@ -220,6 +229,38 @@ func (p *prober) collectPairs() {
 		p.matchPos = 0
 	}
 	p.stage = probeFinish
+}
+
+// collectOnlyMatches is collectPairs for unique build keys, whose groups are rows.
+func (p *prober) collectOnlyMatches(limit int) {
+	rows := p.selected[p.row:min(p.row+limit, len(p.selected))]
+	probe, build, group, n := sized32(p.probeRows, len(rows)), sized32(p.buildRows, len(rows)), p.group, 0
+	for _, r := range rows {
+		probe[n], build[n] = r, group[r]
+		n += int(^group[r] >> 31 & 1)
+	}
+	p.probeRows, p.buildRows = probe[:n], build[:n]
+	if p.row += len(rows); p.row == len(p.selected) {
+		p.stage = probeFinish
+	}
+}
+
+// cachedRows is the size up to which a table's lists of rows stay in the CPU cache.
+const cachedRows = 1 << 15
+
+// prefetchLists loads the start of each matching group's list, so that the cache misses overlap.
+func (p *prober) prefetchLists(rows []int32) {
+	var starts [prefetchRows]int32
+	t, sum := p.table, int32(0)
+	for i, r := range rows {
+		starts[i%prefetchRows] = t.groupStart[max(p.group[r], 0)]
+	}
+	for _, at := range starts[:len(rows)] {
+		if int(at) < len(t.groupRows) {
+			sum += t.groupRows[at]
+		}
+	}
+	runtime.KeepAlive(sum)
 }
 
 // finishBatch emits the probe rows that the join kind calls for once all pairs are known.

@@ -1,9 +1,12 @@
 package pipeline
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator/join"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -62,6 +65,10 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 	case *fragment.Aggregate:
 		if column < len(x.Keys) && resultsCannotFail(x) {
 			p.pushKeyFilter(x.Input, x.Keys[column], f)
+		}
+	case *fragment.Window:
+		if slices.Contains(x.Partition, column) && functionsCannotFail(x) {
+			p.pushKeyFilter(x.Input, column, f)
 		}
 	case *fragment.HashJoin:
 		p.pushThroughJoin(x, column, f)
@@ -140,18 +147,24 @@ func narrowSumTypes(over fragment.Node, e expr.Expr) expr.Expr {
 	})
 }
 
-// resultsCannotFail reports whether all calls are counts, extremes, or sums that cannot overflow.
 func resultsCannotFail(n *fragment.Aggregate) bool {
-	for _, c := range n.Calls {
-		switch c.Spec.Name {
-		case "count", "min", "max":
-		case "sum", "avg":
-			if t := c.Spec.Args[0]; t.Class() != schema.ClassInt64 {
-				return false
-			}
-		default:
-			return false
-		}
+	return !slices.ContainsFunc(n.Calls, func(c fragment.AggregateCall) bool { return canFail(&c.Spec) })
+}
+
+// functionsCannotFail reports whether all functions rank rows, pick values, or are aggregates that cannot fail.
+func functionsCannotFail(n *fragment.Window) bool {
+	return !slices.ContainsFunc(n.Calls, func(c fragment.WindowCall) bool {
+		return c.Spec.Aggregate != nil && canFail(c.Spec.Aggregate)
+	})
+}
+
+// canFail is false for counts, extremes, and sums that cannot overflow.
+func canFail(s *aggregate.Spec) bool {
+	switch s.Name {
+	case "count", "min", "max":
+		return false
+	case "sum", "avg":
+		return s.Args[0].Class() != schema.ClassInt64
 	}
 	return true
 }

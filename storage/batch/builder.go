@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/assaydb/assay/storage/decimal"
@@ -139,22 +140,54 @@ func (b *Builder) Row(v *Vector, row int) {
 
 // Append appends the rows of a vector that sel lists, all rows when sel is nil.
 func (b *Builder) Append(v *Vector, sel []int32) {
-	if sel == nil {
-		if v.Enc == Flat && !v.HasNulls() && b.v.Valid == nil && b.class != schema.ClassBytes {
-			b.v.I = append(b.v.I, v.I...)
-			b.v.W = append(b.v.W, v.W...)
-			b.v.F = append(b.v.F, v.F...)
-			b.v.Len += v.Len
-			return
-		}
-		for i := range v.Len {
+	n := v.Len
+	if sel != nil {
+		n = len(sel)
+	}
+	if n < minColumnRows || v.AllNull() {
+		for i := range n {
+			if sel != nil {
+				i = int(sel[i])
+			}
 			b.Row(v, i)
 		}
 		return
 	}
-	for _, i := range sel {
-		b.Row(v, int(i))
+
+	if sel != nil {
+		v = v.Gather(sel)
 	}
+	b.appendFlat(v.Flatten())
+}
+
+// minColumnRows is the number of rows from which copying them at once pays for its temporary vectors.
+const minColumnRows = 16
+
+func (b *Builder) appendFlat(v *Vector) {
+	switch n := v.Len; b.class {
+	case schema.ClassInt64:
+		b.v.I = append(b.v.I, v.I[:n]...)
+	case schema.ClassInt128:
+		b.v.W = append(b.v.W, v.W[:n]...)
+	case schema.ClassFloat64:
+		b.v.F = append(b.v.F, v.F[:n]...)
+	case schema.ClassBytes:
+		shift, text := uint32(len(b.v.Data))-v.Off[0], v.Data[v.Off[0]:v.Off[n]]
+		b.Reserve(len(text))
+		b.v.Data = append(b.v.Data, text...)
+		for _, end := range v.Off[1 : n+1] {
+			b.v.Off = append(b.v.Off, end+shift)
+		}
+	}
+
+	if v.Valid == nil || bytes.IndexByte(v.Valid[:v.Len], 0) < 0 {
+		b.markValid(v.Len)
+		return
+	}
+	if b.v.Valid == nil {
+		b.v.Valid = bytes.Repeat([]byte{1}, b.v.Len)
+	}
+	b.v.Valid, b.v.Len = append(b.v.Valid, v.Valid[:v.Len]...), b.v.Len+v.Len
 }
 
 // Finish returns the vector and leaves the builder empty and unusable.

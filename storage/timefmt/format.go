@@ -185,7 +185,12 @@ func appendClock(dst []byte, c *Clock) []byte {
 
 // appendPadded appends a number of at least width digits.
 func appendPadded(dst []byte, v, width int) []byte {
-	if v < 0 {
+	switch {
+	case width == 2 && 0 <= v && v < 100:
+		return append(dst, '0'+byte(v/10), '0'+byte(v%10))
+	case width == 4 && 0 <= v && v < 10000:
+		return append(dst, '0'+byte(v/1000), '0'+byte(v/100%10), '0'+byte(v/10%10), '0'+byte(v%10))
+	case v < 0:
 		dst, v = append(dst, '-'), -v
 	}
 	for ; width > 1; width-- {

@@ -55,6 +55,17 @@ func (b *buffer) setNull(v *batch.Vector, i int) {
 	v.Valid[i] = 0
 }
 
+// scatterValid copies the validity of the listed rows of v to the buffer's vector.
+func (b *buffer) scatterValid(out, v *batch.Vector, rows []int32) {
+	if v.Valid == nil {
+		return
+	}
+	if out.Valid == nil {
+		out.Valid = b.allValid(out.Len)
+	}
+	scatter(out.Valid, v.Valid, cell{fixed: v.Enc == batch.Const}, rows)
+}
+
 // allValid returns a validity slice with no NULLs.
 func (b *buffer) allValid(n int) []byte {
 	b.valid = resize(b.valid, n)

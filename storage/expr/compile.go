@@ -279,6 +279,8 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 		return &letterCaseNode{slow: n, upper: c.Name == "upper"}, nil
 	case c.Name == "length" || c.Name == "char_length":
 		return &lengthNode{slow: n, chars: c.Name != "length"}, nil
+	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Kind == schema.Varchar:
+		return newTextExtremumNode(c, args, env), nil
 	case (c.Name == "least" || c.Name == "greatest") &&
 		(c.Typ.Class() == schema.ClassInt64 && c.Typ.Kind != schema.Uint64 || c.Typ.Kind == schema.Double):
 		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}, nil

@@ -8,19 +8,14 @@ import (
 
 // caseNode evaluates each branch for the rows that reach it and merges the results.
 type caseNode struct {
-	expr         *Case
 	typ          schema.Type
-	maxTextBytes int    // limit on the text bytes of one batch
 	whens, thens []node // the last of thens is the ELSE
 	buf          buffer
 	branchRows   [][]int32 // rows per branch
 	rest         [2][]int32
-	branch       []int32 // per row, the branch it took
+	passed       []int32
 	vecs         []*batch.Vector
-	cells        []cell
-	labels       *batch.Dictionary // set if every branch is a text constant
-	codes        []int32           // per branch, its code in labels; -1 is NULL
-	rowCodes     []int32
+	texts        textChoice
 }
 
 func compileCase(c *Case, env *Env) (node, error) {
@@ -41,52 +36,14 @@ func compileCase(c *Case, env *Env) (node, error) {
 		return nil, err
 	}
 
-	n := &caseNode{
-		expr:         c,
-		typ:          c.Typ,
-		maxTextBytes: batchTextLimit(env),
-		whens:        whens,
-		thens:        thens,
-		branchRows:   make([][]int32, len(thens)),
-		vecs:         make([]*batch.Vector, len(thens)),
-		cells:        make([]cell, len(thens)),
-	}
-	n.findLabels(branches)
-	return n, nil
-}
-
-// findLabels makes a dictionary of the branches when all are constant texts, so that grouping by the CASE works on
-// codes.
-func (n *caseNode) findLabels(branches []Expr) {
-	if n.typ.Class() != schema.ClassBytes {
-		return
-	}
-
-	b := batch.NewBuilder(n.typ, len(branches))
-	seen := map[string]int32{}
-	codes := make([]int32, len(branches))
-	for i, e := range branches {
-		l, ok := e.(*Literal)
-		if !ok {
-			return
-		}
-		if l.Value.Null {
-			codes[i] = -1
-			continue
-		}
-
-		c, ok := seen[l.Value.S]
-		if !ok {
-			c = int32(len(seen))
-			seen[l.Value.S] = c
-			b.Text(l.Value.S)
-		}
-		codes[i] = c
-	}
-
-	if b.Len() > 0 {
-		n.labels, n.codes = &batch.Dictionary{Values: b.Finish()}, codes
-	}
+	return &caseNode{
+		typ:        c.Typ,
+		whens:      whens,
+		thens:      thens,
+		branchRows: make([][]int32, len(thens)),
+		vecs:       make([]*batch.Vector, len(thens)),
+		texts:      newTextChoice(c, branches, env),
+	}, nil
 }
 
 func (n *caseNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
@@ -94,16 +51,12 @@ func (n *caseNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 		return nil, err
 	}
 
-	if n.labels != nil {
-		return n.labelled(b.Len), nil
-	}
-
 	for k, matched := range n.branchRows {
 		n.vecs[k] = nil
 		if len(matched) == 0 {
 			continue
 		}
-		if len(matched) == b.Len {
+		if len(matched) == b.Len && !n.texts.allConstant { // whose one dictionary serves all batches
 			return n.thens[k].eval(b, nil)
 		}
 
@@ -114,7 +67,7 @@ func (n *caseNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 		n.vecs[k] = expandRuns(v)
 	}
 	if n.typ.Class() == schema.ClassBytes {
-		return n.assembleTexts(b.Len)
+		return n.texts.assemble(n.vecs, n.branchRows, b.Len)
 	}
 	return n.assembleNumbers(b.Len), nil
 }
@@ -130,10 +83,10 @@ func (n *caseNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 			continue
 		}
 		var err error
-		if n.branch, err = filterNode(n.thens[k], b, selection(matched, b), n.branch[:0]); err != nil {
+		if n.passed, err = filterNode(n.thens[k], b, selection(matched, b), n.passed[:0]); err != nil {
 			return nil, err
 		}
-		found, spare = kernel.Union(spare[:0], found, n.branch), found
+		found, spare = kernel.Union(spare[:0], found, n.passed), found
 	}
 	n.rest = [2][]int32{found, spare}
 	return append(dst, found...), nil
@@ -168,24 +121,6 @@ func (n *caseNode) route(b *batch.Batch, rows []int32) error {
 	return nil
 }
 
-func (n *caseNode) labelled(length int) *batch.Vector {
-	out := n.buf.reset(n.typ, length)
-	*out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: length, Dict: n.labels}
-	n.rowCodes = resize(n.rowCodes, length)
-	out.Codes = n.rowCodes
-	clear(out.Codes)
-	for k, matched := range n.branchRows {
-		for _, r := range matched {
-			if code := n.codes[k]; code >= 0 {
-				out.Codes[r] = code
-			} else {
-				n.buf.setNull(out, int(r))
-			}
-		}
-	}
-	return out
-}
-
 // assembleNumbers copies one branch at a time into its rows.
 func (n *caseNode) assembleNumbers(length int) *batch.Vector {
 	out := n.buf.reset(n.typ, length)
@@ -204,12 +139,7 @@ func (n *caseNode) assembleNumbers(length int) *batch.Vector {
 		default:
 			scatter(out.F, c.vec.F, c, rows)
 		}
-		if v.Valid != nil {
-			if out.Valid == nil {
-				out.Valid = n.buf.allValid(length)
-			}
-			scatter(out.Valid, v.Valid, cell{fixed: c.fixed}, rows)
-		}
+		n.buf.scatterValid(out, v, rows)
 	}
 	return out
 }
@@ -231,34 +161,4 @@ func scatter[T any](dst, values []T, c cell, rows []int32) {
 			dst[r] = values[r]
 		}
 	}
-}
-
-// assembleTexts appends the rows in order.
-func (n *caseNode) assembleTexts(length int) (*batch.Vector, error) {
-	n.branch = resize(n.branch, length)
-	kernel.Fill(n.branch, -1)
-	for k, v := range n.vecs {
-		if v != nil {
-			n.cells[k] = bindCell(v)
-			scatter(n.branch, []int32{int32(k)}, cell{fixed: true}, n.branchRows[k])
-		}
-	}
-
-	out := n.buf.reset(n.typ, length)
-	out.Off = append(out.Off, 0)
-	for i, k := range n.branch {
-		if k >= 0 {
-			if c := &n.cells[k]; c.move(i) {
-				out.Data = append(out.Data, c.vec.Data[c.vec.Off[c.k]:c.vec.Off[c.k+1]]...)
-			} else {
-				n.buf.setNull(out, i)
-			}
-		}
-		out.Off = append(out.Off, uint32(len(out.Data)))
-		if len(out.Data) > n.maxTextBytes {
-			return nil, batchTooLarge(n.expr, n.maxTextBytes)
-		}
-	}
-	n.buf.retainText(out)
-	return out, nil
 }

@@ -84,7 +84,7 @@ func (w *windowNode) shareDictionary(chunks []chunk, column int) error {
 	values := batch.NewBuilder(w.in.Fields[column].Type, 0)
 	for _, c := range chunks {
 		if texts := textsOf(c.Cols[column]); recode[texts] == nil {
-			recode[texts] = internTexts(&table, values, texts)
+			recode[texts] = table.AppendNew(values, texts)
 		}
 	}
 
@@ -106,19 +106,6 @@ func textsOf(v *batch.Vector) *batch.Vector {
 		return v.Dict.Values
 	}
 	return v
-}
-
-// internTexts returns the IDs of flat texts, and appends the new ones to values.
-func internTexts(table *intern.Table, values *batch.Builder, texts *batch.Vector) []int32 {
-	codes := make([]int32, texts.Len)
-	for e := range codes {
-		text := texts.Data[texts.Off[e]:texts.Off[e+1]]
-		id, fresh := table.Intern(text)
-		if codes[e] = int32(id); fresh {
-			values.Bytes(text)
-		}
-	}
-	return codes
 }
 
 // eachChunk calls f for every chunk, on all workers.

@@ -112,6 +112,19 @@ func (t *Table) startBatch(n int) {
 	t.first = resize(t.first, n)
 }
 
+// AppendNew returns the IDs of all payloads of a flat text column, and appends the new texts to values.
+func (t *Table) AppendNew(values *batch.Builder, v *batch.Vector) []int32 {
+	ids := make([]int32, v.Len)
+	for i := range ids {
+		text := v.Data[v.Off[i]:v.Off[i+1]]
+		id, fresh := t.Intern(text)
+		if ids[i] = int32(id); fresh {
+			values.Bytes(text)
+		}
+	}
+	return ids
+}
+
 // InternRows writes the IDs of the listed rows (nil means all) of a flat text column to ids. NULL is interned as the
 // zero Key. All slots are loaded before any is compared, so that the cache misses overlap.
 func (t *Table) InternRows(ids []uint32, v *batch.Vector, rows []int32) {

@@ -275,6 +275,8 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 		}
 	case c.Name == "date_trunc":
 		return newTruncNode(c, n, env), nil
+	case c.Name == "date_add" || c.Name == "date_sub":
+		return newDateShiftNode(c, n, env), nil
 	case c.Name == "upper" || c.Name == "lower":
 		return &letterCaseNode{slow: n, upper: c.Name == "upper"}, nil
 	case c.Name == "length" || c.Name == "char_length":

@@ -44,6 +44,9 @@ func NewZone(loc *time.Location) *Zone {
 // String returns the zone's name.
 func (z *Zone) String() string { return z.loc.String() }
 
+// IsUTC reports whether wall clock times are instants.
+func (z *Zone) IsUTC() bool { return z == nil || z.loc == nil }
+
 // Wall returns what a clock in the zone shows at an instant.
 func (z *Zone) Wall(us int64) int64 {
 	if z == nil || z.loc == nil {

@@ -254,7 +254,7 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 	// The first task builds the index, and the others finish the columns that are not keys.
 	t.cols = make([]*batch.Vector, len(j.build.Fields))
 	t.empty = t.rows == 0 && !t.hadNullKey
-	tasks, next := len(parts), atomic.Int64{}
+	tasks, next := max(len(parts), j.rt.Env.Parallelism), atomic.Int64{}
 	if t.rows < parallelBuildRows {
 		tasks = 1
 	}

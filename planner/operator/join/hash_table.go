@@ -155,8 +155,8 @@ func slotCount(n int) int { return 1 << bits.Len(uint(max(n+n/2, min(4*n, 1<<14)
 // prefetchRows is the number of rows whose slots are loaded ahead.
 const prefetchRows = 512
 
-// prefetch loads the first slot of each hash, and then the packed keys of the groups there that seem to match. Its loops
-// have no branches, so that the cache misses overlap.
+// prefetch loads the first slot of each hash, and then the packed keys of the groups there that seem to match. Its
+// loops have no branches, so that the cache misses overlap.
 func (t *hashTable) prefetch(hashes []uint64) {
 	var groups [prefetchRows]uint32
 	for i, h := range hashes {

@@ -23,8 +23,11 @@ type intSlot struct {
 	group int32 // plus one; 0 marks an empty slot
 }
 
-// directSlots is the maximum number of direct index slots per build row.
-const directSlots = 8
+// A direct index may have directSlots for each build row, and spareSlots more, which fit the L2 cache.
+const (
+	directSlots = 8
+	spareSlots  = 1 << 16
+)
 
 // indexInts indexes a flat vector and sets the group of each row, -1 for NULL.
 func indexInts(v *batch.Vector, groupOf []int32) (k *intIndex, groups int) {
@@ -41,7 +44,7 @@ func indexInts(v *batch.Vector, groupOf []int32) (k *intIndex, groups int) {
 	}
 
 	k.min = lo
-	if span := uint64(hi) - uint64(lo); span < uint64(len(groupOf))*directSlots+1<<12 {
+	if span := uint64(hi) - uint64(lo); span < uint64(len(groupOf))*directSlots+spareSlots {
 		wayJoinArray.Hit()
 		if k.direct = make([]int32, span+1); v.Valid == nil {
 			return k, k.fillDirect(v.I[:len(groupOf)], groupOf)

@@ -117,7 +117,9 @@ func largestFirst(columns []*columnBuffer) []int {
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(columns[b].memBytes(), columns[a].memBytes()) })
+	slices.SortStableFunc(order, func(a, b int) int {
+		return cmp.Compare(columns[b].memBytes(), columns[a].memBytes())
+	})
 	return order
 }
 

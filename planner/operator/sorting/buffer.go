@@ -99,7 +99,7 @@ func (r *rowBuffer) drain() *batch.Batch {
 	for column := range r.fields {
 		flattenColumn(r.chunks, column)
 	}
-	b := concatChunks(nil, r.fields, r.chunks, func(c chunk) (lo, hi int) { return 0, c.Len })
+	b := concatChunks(nil, r.fields, r.chunks, allOf)
 	*r = rowBuffer{fields: r.fields, labels: r.labels, policy: r.policy}
 	return b
 }
@@ -129,6 +129,8 @@ func concatChunks(
 	}
 	return out
 }
+
+func allOf(c chunk) (lo, hi int) { return 0, c.Len }
 
 func gatherRows(b *batch.Batch, rows []int32) *batch.Batch {
 	out := &batch.Batch{Len: len(rows), Cols: make([]*batch.Vector, len(b.Cols))}

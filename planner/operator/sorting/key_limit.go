@@ -47,7 +47,7 @@ func (l *keyLimit) Add(column func(ordinal int) *batch.Vector) expr.Expr {
 		fields = append(fields, batch.Field{Type: schema.TypeBoolean}, batch.Field{Type: v.Type})
 	}
 	if l.best.Batch != nil {
-		added = concatChunks(nil, fields, []chunk{l.best, {Batch: added}}, func(c chunk) (lo, hi int) { return 0, c.Len })
+		added = concatChunks(nil, fields, []chunk{l.best, {Batch: added}}, allOf)
 	}
 
 	l.best.Batch = gatherRows(added, l.order.permutation(added)[:min(added.Len, l.rows)])

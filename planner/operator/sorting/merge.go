@@ -10,8 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// mergeOp is a k-way merge of sorted sources, using a binary heap ordered by each source's current row. It first decides
-// the order of a batch's rows, and then copies them column by column.
+// mergeOp is a k-way merge of sorted sources, using a binary heap ordered by each source's current row. It first
+// decides the order of a batch's rows, and then copies them column by column.
 type mergeOp struct {
 	sources []operator.Operator
 	order   rowOrder

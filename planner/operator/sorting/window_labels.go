@@ -16,7 +16,10 @@ import (
 // keepsDictionary reports whether a label stays encoded. Its entries will be read, so they must not be far more than
 // the rows.
 func keepsDictionary(v *batch.Vector) bool {
-	return v.Enc == batch.Const && !v.IsNull(0) || v.Enc == batch.Dict && v.Dict.Values.Len <= 8*max(v.Len, minChunkRows)
+	if v.Enc == batch.Const {
+		return !v.IsNull(0)
+	}
+	return v.Enc == batch.Dict && v.Dict.Values.Len <= 8*max(v.Len, minChunkRows)
 }
 
 func constAsDictionary(v *batch.Vector) *batch.Vector {
@@ -96,7 +99,9 @@ func (w *windowNode) shareDictionary(chunks []chunk, column int) error {
 			batch.Take(v.Codes, codes, v.Codes)
 			codes = v.Codes
 		}
-		c.Cols[column] = &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: shared, Codes: codes, Valid: v.Valid}
+		c.Cols[column] = &batch.Vector{
+			Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: shared, Codes: codes, Valid: v.Valid,
+		}
 	})
 }
 

@@ -25,26 +25,28 @@ type Scanner interface {
 
 // Debug disables optimizations for differential tests and assay_disable. The zero value enables all of them.
 type Debug struct {
-	NoDirectGroups bool `disable:"coded_keys"` // group by hashing rows, never by dictionary codes
-	KeyBits        int  // maximum width of a packed group key; 0 means 64
-	NoCommon       bool `disable:"common_expressions"` // do not eliminate common subexpressions
-	NoTopN         bool `disable:"top_n"`              // sort everything before a limit
-	NoFusion       bool `disable:"fusion"`             // run Partial and Final apart even if both are local
-	NoTopScan      bool `disable:"top_n"`              // do not push top-N into scans
-	NoPrefilter    bool `disable:"top_n"`              // do not drop rows below a top-N's threshold early
-	NoJoinCodes    bool `disable:"join_codes"`         // probe row by row, and gather every column
-	NoKeyFilters   bool `disable:"join_filters"`       // do not push runtime join filters into scans
-	NoTurnedJoins  bool `disable:"join_swap"`          // never swap the sides of a semi, anti or left join
-	NoWindowParts  bool `disable:"window_parts"`       // sort a window's input at once, not by hash
-	NoWindowFirst  bool `disable:"partition_limit"`    // do not apply a per-partition limit before sorting
-	NoTextSpans    bool `disable:"inline_texts"`       // keep texts over 15 bytes out of packed rows
-	NoRowLogs      bool `disable:"row_logs"`           // aggregate rows directly, never through a row log
-	NoLogWaits     bool `disable:"row_logs"`           // flush a full row log even if nearly all keys are unique
-	LogGroups      int  // number of groups at which row logs start; 0 means automatic
-	NoNumbers      bool `disable:"identifiers"` // treat identifiers as texts, never as numbers
-	NoLateGroups   bool `disable:"late_groups"` // materialize all groups despite HAVING or LIMIT
-	NoFirstGroups  bool `disable:"top_n"`       // aggregate the rows of groups beyond a limit on their keys
-	NoClusters     bool `disable:"clustering"`  // do not order a batch by group before aggregating it
-	SpillAlways    bool // spill after every few batches
-	BatchRows      int  // rows per output batch; 0 means batch.MaxRows
+	NoDirectGroups  bool `disable:"coded_keys"` // group by hashing rows, never by dictionary codes
+	KeyBits         int  // maximum width of a packed group key; 0 means 64
+	NoCommon        bool `disable:"common_expressions"` // do not eliminate common subexpressions
+	NoTopN          bool `disable:"top_n"`              // sort everything before a limit
+	NoFusion        bool `disable:"fusion"`             // run Partial and Final apart even if both are local
+	NoTopScan       bool `disable:"top_n"`              // do not push top-N into scans
+	NoPrefilter     bool `disable:"top_n"`              // do not drop rows below a top-N's threshold early
+	NoJoinCodes     bool `disable:"join_codes"`         // probe row by row
+	NoUnusedColumns bool `disable:"unused_columns"`     // let joins and windows gather columns that nothing reads
+	NoSharedBuild   bool `disable:"parallel_build"`     // build a join's hash table on one goroutine
+	NoKeyFilters    bool `disable:"join_filters"`       // do not push runtime join filters into scans
+	NoTurnedJoins   bool `disable:"join_swap"`          // never swap the sides of a semi, anti or left join
+	NoWindowParts   bool `disable:"window_parts"`       // sort a window's input at once, not by hash
+	NoWindowFirst   bool `disable:"partition_limit"`    // do not apply a per-partition limit before sorting
+	NoTextSpans     bool `disable:"inline_texts"`       // keep texts over 15 bytes out of packed rows
+	NoRowLogs       bool `disable:"row_logs"`           // aggregate rows directly, never through a row log
+	NoLogWaits      bool `disable:"row_logs"`           // flush a full row log even if nearly all keys are unique
+	LogGroups       int  // number of groups at which row logs start; 0 means automatic
+	NoNumbers       bool `disable:"identifiers"` // treat identifiers as texts, never as numbers
+	NoLateGroups    bool `disable:"late_groups"` // materialize all groups despite HAVING or LIMIT
+	NoFirstGroups   bool `disable:"top_n"`       // aggregate the rows of groups beyond a limit on their keys
+	NoClusters      bool `disable:"clustering"`  // do not order a batch by group before aggregating it
+	SpillAlways     bool // spill after every few batches
+	BatchRows       int  // rows per output batch; 0 means batch.MaxRows
 }

@@ -255,7 +255,7 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 	t.cols = make([]*batch.Vector, len(j.build.Fields))
 	t.empty = t.rows == 0 && !t.hadNullKey
 	tasks, next := max(len(parts), j.rt.Env.Parallelism), atomic.Int64{}
-	if t.rows < parallelBuildRows {
+	if t.rows < parallelBuildRows || j.rt.Env.Debug.NoSharedBuild {
 		tasks = 1
 	}
 	err := j.rt.Parallel(tasks, func(task int) error {

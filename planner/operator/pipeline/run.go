@@ -19,7 +19,7 @@ func Run(ctx context.Context, env operator.Env, f *fragment.Fragment, inputs ope
 	}
 
 	b := &builder{rt: rt, inputs: inputs, scans: newPushdown(rt.Env.Debug), demands: grouping.FindDemands(f.Root)}
-	if !rt.Env.Debug.NoJoinCodes {
+	if !rt.Env.Debug.NoUnusedColumns {
 		b.used = findUsedColumns(f.Root)
 	}
 

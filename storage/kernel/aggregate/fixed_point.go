@@ -148,9 +148,13 @@ func (s *doubleSums) absorb(g int32, o *doubleSums, og int32) {
 
 // load sets an empty sum to that of a group.
 func (s *doubleSums) load(sum *longSum, g int32) {
+	s.addTo(sum, g)
+	sum.normalize()
+}
+
+func (s *doubleSums) addTo(sum *longSum, g int32) {
 	s.places.load(sum, &s.cells[g])
 	s.rest.addTo(sum, g)
-	sum.normalize()
 }
 
 // float rounds a sum of plain values to the nearest double. overflow means that they were finite and the sum is not.

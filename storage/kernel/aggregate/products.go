@@ -16,11 +16,12 @@ type products struct {
 	spec  Spec
 	n     []int64
 	terms []term
-	sums  []doubleSums // one per term
+	sums  []termSum
 
-	x, y  accum.Loader[float64]
-	valid []byte
-	math  bigMath
+	x, y                    accum.Loader[float64]
+	squares, rests, doubled []float64 // of a batch: x*x is square + rest
+	valid                   []byte
+	math                    bigMath
 }
 
 // productAdds is the maximum number of additions to one sum per row.
@@ -61,7 +62,7 @@ func newProducts(s Spec) (accum.State, []schema.Type) {
 	p.x.Payload, p.y.Payload = accum.Float64s, accum.Float64s
 	types := []schema.Type{schema.TypeInt64}
 	for _, t := range p.terms {
-		p.sums = append(p.sums, newDoubleSums(t.degree() == 2))
+		p.sums = append(p.sums, newTermSum(t.degree()))
 		types = append(types, schema.TypeBinary)
 	}
 	return p, types
@@ -75,7 +76,7 @@ func (p *products) Grow(n int) {
 }
 
 func (p *products) Bytes() int64 {
-	n := int64(8*cap(p.n)) + p.x.Bytes() + p.y.Bytes()
+	n := int64(8*cap(p.n)) + p.x.Bytes() + p.y.Bytes() + int64(24*cap(p.squares))
 	for i := range p.sums {
 		n += p.sums[i].bytes()
 	}
@@ -97,17 +98,32 @@ func (p *products) Update(r *accum.Rows, args []*batch.Vector) error {
 			b = xs
 		}
 
-		switch sum := &p.sums[i]; t.degree() {
+		switch sum := p.sums[i]; t.degree() {
 		case 1:
-			sum.add(a, nil)
+			sum[0].add(a, nil)
 		case 2:
-			sum.add(a, b.Values)
-		default: // a power of x
-			sum.rest.reserve(productAdds * len(xs.Values))
-			xs.Each(func(g int32, x float64) { t.add(&sum.rest, g, x, x, 1) })
+			sum[0].add(a, b.Values)
+		case 3:
+			p.splitSquares(xs.Values)
+			sum[0].add(xs, p.squares)
+			sum[1].add(xs, p.rests)
+		case 4: // follows the cubes
+			a.Values, b.Values = p.squares, p.rests
+			sum[0].add(a, p.squares)
+			sum[1].add(b, p.doubled)
+			sum[2].add(b, p.rests)
 		}
 	}
 	return nil
+}
+
+func (p *products) splitSquares(xs []float64) {
+	n := len(xs)
+	p.squares, p.rests, p.doubled = accum.Resize(p.squares, n), accum.Resize(p.rests, n), accum.Resize(p.doubled, n)
+	for i, x := range xs {
+		s, rest := square(x)
+		p.squares[i], p.rests[i], p.doubled[i] = s, rest, 2*s
+	}
 }
 
 // shareNulls returns both columns with NULL wherever either has one.
@@ -130,8 +146,8 @@ func (p *products) UpdateWeighted(r *accum.Rows, args []*batch.Vector, weights [
 	r.Each(x, func(row int, g int32) {
 		p.n[g] += weights[row]
 		for i, t := range p.terms {
-			p.sums[i].rest.reserve(productAdds * maxWeightAdds)
-			t.add(&p.sums[i].rest, g, x.Float64(row), y.Float64(row), uint64(weights[row]))
+			p.sums[i][0].rest.reserve(productAdds * maxWeightAdds)
+			t.add(&p.sums[i][0].rest, g, x.Float64(row), y.Float64(row), uint64(weights[row]))
 		}
 	})
 	return nil
@@ -175,7 +191,7 @@ func (p *products) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*products)
 	for i, g := range from {
 		for k := range p.sums {
-			p.sums[k].absorb(to[i], &o.sums[k], g)
+			p.sums[k].absorb(to[i], o.sums[k], g)
 		}
 		p.n[to[i]] += o.n[g]
 	}
@@ -198,7 +214,7 @@ func (p *products) Merge(r *accum.Rows, state []*batch.Vector) error {
 	r.Each(state[0], func(row int, g int32) {
 		p.n[g] += state[0].Int64(row)
 		for i := range p.sums {
-			if _, e := p.sums[i].decode(g, state[i+1].Bytes(row)); e != nil {
+			if _, e := p.sums[i][0].decode(g, state[i+1].Bytes(row)); e != nil {
 				err = e
 			}
 		}

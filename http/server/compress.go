@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/assaydb/assay/storage/errs"
 	kgzip "github.com/klauspost/compress/gzip"
@@ -46,16 +47,55 @@ func (uncompressed) Close() error { return nil }
 // open. Do not call it after a failure: the stream would look complete.
 func compressTo(w http.ResponseWriter, encoding string) (flushCloser, error) {
 	w.Header().Add("Vary", "Accept-Encoding")
-	switch encoding {
-	case "zstd":
-		w.Header().Set("Content-Encoding", "zstd")
-		return zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
-			zstd.WithWindowSize(1<<20))
-	case "gzip":
-		w.Header().Set("Content-Encoding", "gzip")
-		return kgzip.NewWriterLevel(w, kgzip.BestSpeed)
+	idle := idleCompressors[encoding]
+	if idle == nil {
+		return uncompressed{w}, nil
 	}
-	return uncompressed{w}, nil
+
+	w.Header().Set("Content-Encoding", encoding)
+	c, ok := idle.Get().(compressor)
+	if !ok {
+		var err error
+		if c, err = newCompressor(encoding); err != nil {
+			return nil, err
+		}
+	}
+	c.Reset(w)
+	return &borrowedCompressor{c, idle}, nil
+}
+
+type compressor interface {
+	flushCloser
+	Reset(io.Writer)
+}
+
+// idleCompressors holds closed compressors by encoding. A new one clears about 2 MB, which takes as long as a short
+// query.
+var idleCompressors = map[string]*sync.Pool{"zstd": {}, "gzip": {}}
+
+func newCompressor(encoding string) (compressor, error) {
+	if encoding == "gzip" {
+		return kgzip.NewWriterLevel(nil, kgzip.BestSpeed)
+	}
+	return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
+		zstd.WithWindowSize(1<<20))
+}
+
+// borrowedCompressor gives its compressor back on Close, and then discards writes: they must not reach the next
+// response.
+type borrowedCompressor struct {
+	flushCloser
+	idle *sync.Pool
+}
+
+func (b *borrowedCompressor) Close() error {
+	err := b.flushCloser.Close()
+	if c, ok := b.flushCloser.(compressor); ok && err == nil {
+		c.Reset(io.Discard)
+		b.idle.Put(c)
+	}
+	b.flushCloser = uncompressed{io.Discard}
+	return err
 }
 
 // decompressBody decodes the Content-Encoding of a small request body. The limit applies to the output, so a

@@ -1,6 +1,9 @@
 package batch
 
 import (
+	"math"
+	"slices"
+
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -61,7 +64,7 @@ func (v *Vector) cloneRows(rows []int32) *Vector {
 }
 
 // Finish returns all rows as one vector and empties p. The vector is Const if all inputs are constant NULL, Dict if
-// they have few dictionary entries in total, and Flat otherwise.
+// they have few dictionary entries and constants, and Flat otherwise.
 func (p *Collector) Finish() *Vector {
 	list, rows := p.vectors, p.rows
 	*p = Collector{typ: p.typ}
@@ -93,14 +96,17 @@ func allNull(list []*Vector) bool {
 // rowsPerEntry is how often entries must repeat for merging dictionaries to beat copying the values.
 const rowsPerEntry = 8
 
-// concatDict concatenates Dict vectors. It returns nil if some vector is not Dict or entries repeat too rarely.
+// concatDict concatenates Dict and Const vectors, not all of them NULL. It returns nil if there are others, or if
+// entries repeat too rarely.
 func concatDict(typ schema.Type, list []*Vector, rows int) *Vector {
+	if slices.ContainsFunc(list, func(v *Vector) bool { return v.Enc != Dict && v.Enc != Const }) {
+		return nil
+	}
+
+	list = withDictionaries(list)
 	entries := 0
 	dicts := map[*Dictionary][]int32{}
 	for _, v := range list {
-		if v.Enc != Dict {
-			return nil
-		}
 		if _, ok := dicts[v.Dict]; !ok {
 			dicts[v.Dict] = nil
 			entries += v.Dict.Values.Len
@@ -135,6 +141,36 @@ func concatDict(typ schema.Type, list []*Vector, rows int) *Vector {
 	return out
 }
 
+// withDictionaries returns a copy of list without Const vectors, which is how long runs arrive. NULLs borrow a
+// dictionary.
+func withDictionaries(list []*Vector) []*Vector {
+	out := make([]*Vector, len(list))
+	var borrowed *Dictionary
+	for i, v := range list {
+		if !v.AllNull() {
+			out[i] = v.ConstAsDict()
+			borrowed = out[i].Dict
+		}
+	}
+	for i, v := range list {
+		if out[i] == nil {
+			out[i] = &Vector{Type: v.Type, Enc: Dict, Len: v.Len, Dict: borrowed}
+			out[i].Codes, out[i].Valid = make([]int32, v.Len), make([]byte, v.Len)
+		}
+	}
+	return out
+}
+
+// ConstAsDict returns a Const vector that is not NULL as a Dict vector, and any other vector unchanged.
+func (v *Vector) ConstAsDict() *Vector {
+	if v.Enc != Const {
+		return v
+	}
+	entry := v.Slice(0, 1).Flatten()
+	entry.Valid = nil
+	return &Vector{Type: v.Type, Enc: Dict, Len: v.Len, Dict: &Dictionary{Values: entry}, Codes: make([]int32, v.Len)}
+}
+
 // mergeDictionaries returns the union of the dictionaries and stores each one's code mapping in dicts.
 func mergeDictionaries(typ schema.Type, dicts map[*Dictionary][]int32, list []*Vector) *Dictionary {
 	b, seen := NewBuilder(typ, 0), map[schema.Value]int32{}
@@ -146,10 +182,14 @@ func mergeDictionaries(typ schema.Type, dicts map[*Dictionary][]int32, list []*V
 		to := make([]int32, v.Dict.Values.Len)
 		for k := range to {
 			x := v.Dict.Values.Value(k)
-			code, ok := seen[x]
+			key := x
+			if typ.Class() == schema.ClassFloat64 { // as a key, -0 would equal 0, and NaN nothing
+				key.I, key.F = int64(math.Float64bits(x.F)), 0
+			}
+			code, ok := seen[key]
 			if !ok {
 				code = int32(b.Len())
-				seen[x] = code
+				seen[key] = code
 				b.Value(x)
 			}
 			to[k] = code

@@ -15,8 +15,12 @@ func TestCollector(t *testing.T) {
 	for round := range 400 {
 		typ := types[round%len(types)]
 		shapes := [][]batch.Encoding{
-			{batch.Flat}, {batch.Dict}, {batch.Const}, {batch.Flat, batch.Dict, batch.Const},
-		}[round/4%4]
+			{batch.Flat},
+			{batch.Dict},
+			{batch.Const},
+			{batch.Flat, batch.Dict, batch.Const},
+			{batch.Dict, batch.Const},
+		}[round/4%5]
 		a, b := batch.NewCollector(typ), batch.NewCollector(typ)
 		var want, later []schema.Value
 		shared := dictionaryOf(rng, typ)

@@ -59,7 +59,7 @@ func (r *rowBuffer) addChunk(b *batch.Batch, rows []int32) {
 	c := chunk{gatherRows(b, rows), starts}
 	for i, v := range c.Cols {
 		if r.labels != nil && r.labels[i] && keepsDictionary(v) {
-			v = constAsDictionary(v)
+			v = v.ConstAsDict()
 			c.Cols[i] = v
 			flat := int64(v.Len) * r.longestEntry(i, v.Dict) // it may yet be flattened
 			r.textBytes, r.chunkBytes = r.textBytes+flat, r.chunkBytes+flat

@@ -22,14 +22,6 @@ func keepsDictionary(v *batch.Vector) bool {
 	return v.Enc == batch.Dict && v.Dict.Values.Len <= 8*max(v.Len, minChunkRows)
 }
 
-func constAsDictionary(v *batch.Vector) *batch.Vector {
-	if v.Enc != batch.Const {
-		return v
-	}
-	entry := &batch.Dictionary{Values: v.Slice(0, 1).Flatten()}
-	return &batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: entry, Codes: make([]int32, v.Len)}
-}
-
 // findLabels marks the labels among the input columns.
 func findLabels(n *fragment.Window, fields []batch.Field) []bool {
 	labels := make([]bool, len(fields))

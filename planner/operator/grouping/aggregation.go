@@ -29,9 +29,9 @@ type aggregation struct {
 	logs       logTargets
 	serialRows int // rows consumed before the other workers started
 
-	merged   *aggTable    // the result, if the tables were merged into one
-	radix    *radixMerge  // the result, if they are merged by partition
-	nextPart atomic.Int64 // next partition to emit
+	merged   *mergedOutput // the result, if the tables were merged into one
+	radix    *radixMerge   // the result, if they are merged by partition
+	nextPart atomic.Int64  // next partition to emit
 }
 
 // prepare drains the input and combines the tables. The first caller does the work; the others wait.
@@ -193,19 +193,20 @@ func (a *aggregation) mergeIntoOne() error {
 		t.growTo(1)
 	}
 
-	a.merged = t
+	a.merged = &mergedOutput{waiting: t}
 	if err := t.finalize(); err != nil {
 		return err
 	}
 	return a.sinks[0].reserveOrSpill(false) // the merged table may exceed the grant even though its inputs fit
 }
 
-// maxDirectMerge is the number of tables up to which one goroutine, indexing an array, beats all of them hashing.
-const maxDirectMerge = 4
+// Up to these numbers of tables, one goroutine that merges their codes in order beats all of them merging by hash
+// partition, which packs the keys anew and reads the states at random.
+const maxDirectMerge, maxCodedMerge = 4, 2
 
 func (a *aggregation) mergesDirectly() bool {
 	return len(a.sinks) <= maxDirectMerge && !slices.ContainsFunc(a.sinks, func(s *sink) bool {
-		_, direct := groupkey.CodeBits(s.table.keys, logGroups)
-		return !direct
+		width, direct := groupkey.CodeBits(s.table.keys, logGroups)
+		return !direct && (width == 0 || len(a.sinks) > maxCodedMerge)
 	})
 }

@@ -38,6 +38,9 @@ func (t *aggTable) shouldLog() bool {
 	}
 
 	keys := float64(t.maxDirectGroups())
+	if width, direct := groupkey.CodeBits(t.keys, logGroups); direct && 1<<width <= int64(keys) {
+		return false // the codes allow no more, however fast the groups have come
+	}
 	if float64(t.groups) < -keys*math.Expm1(-float64(t.directRows)/keys) {
 		return false
 	}

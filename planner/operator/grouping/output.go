@@ -1,6 +1,8 @@
 package grouping
 
 import (
+	"sync"
+
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -13,7 +15,6 @@ type groupOutput struct {
 	all      bool
 	pruner   groupPruner
 	ids      []int32
-	out      batch.Batch
 	scratch  logScratch
 	spare    *aggTable // the previous partition's table
 }
@@ -71,8 +72,30 @@ func (o *groupOutput) nextBatch(a *aggNode) (*batch.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.out = batch.Batch{Cols: cols, Len: len(ids)}
-	return &o.out, nil
+	return &batch.Batch{Cols: cols, Len: len(ids)}, nil
+}
+
+// mergedOutput is the cursor over a table of all groups. The workers take its batches in turn, so that the operators
+// above run in parallel.
+type mergedOutput struct {
+	mu      sync.Mutex
+	waiting *aggTable // until the first batch
+	out     groupOutput
+}
+
+func (m *mergedOutput) nextBatch(a *aggNode) (b *batch.Batch, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if t := m.waiting; t != nil {
+		m.waiting, err = nil, m.out.startTable(a, t)
+	}
+	if err == nil {
+		b, err = m.out.nextBatch(a)
+	}
+	if b == nil {
+		m.out.releaseTable()
+	}
+	return b, err
 }
 
 // newPartitionTable returns an empty table for partition p. Partitions are of similar size, so it reuses the key

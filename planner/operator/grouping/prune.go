@@ -87,7 +87,7 @@ func (p *groupPruner) evaluate(a *aggNode, t *aggTable, at, n int) error {
 	}
 
 	if l.top != nil {
-		p.rankGroups(l.top, p.cols[l.top.keys[0].Column], sel, len(p.ids)-begin)
+		p.rankGroups(l.top, p.cols[l.top.keys[0].Column].Flatten(), sel, len(p.ids)-begin)
 	}
 	return nil
 }

@@ -194,15 +194,23 @@ func (t *aggTable) outputColumns(groups []int32) (out []*batch.Vector, err error
 	return out, nil
 }
 
-// resultColumn returns output column c, a key or a result, as a flat vector.
+// resultColumn returns output column c, a key or a result, as a flat vector or a dictionary.
 func (t *aggTable) resultColumn(c int, groups []int32) (*batch.Vector, error) {
 	call := c - len(t.agg.keyTypes)
 	if call < 0 {
-		return t.keys.Emit(c, groups).Flatten(), nil
+		return t.keyColumn(c, groups), nil
 	}
 	b := batch.NewBuilder(t.specs[call].Result, len(groups))
 	err := t.states[call].Result(b, groups)
 	return b.Finish(), err
+}
+
+func (t *aggTable) keyColumn(c int, groups []int32) *batch.Vector {
+	v := t.keys.Emit(c, groups)
+	if v.Enc == batch.Dict && 2*len(groups) >= min(v.Dict.Values.Len, batch.MaxRows) {
+		return v
+	}
+	return v.Flatten() // a few groups must not carry the values of all
 }
 
 // frameBytes is the target size of a batch of states.

@@ -60,7 +60,7 @@ func (p *aggregateOp) Next(ctx context.Context) (*batch.Batch, error) {
 		}
 
 		begin := time.Now()
-		b, err := p.out.nextBatch(a)
+		b, err := p.nextBatch()
 		if b != nil || err != nil {
 			a.stats.Nanos.Add(int64(time.Since(begin)))
 			if b != nil {
@@ -75,6 +75,13 @@ func (p *aggregateOp) Next(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 	}
+}
+
+func (p *aggregateOp) nextBatch() (*batch.Batch, error) {
+	if s := p.shared; s.merged != nil && s.agg.spilled == nil {
+		return s.merged.nextBatch(s.agg)
+	}
+	return p.out.nextBatch(p.shared.agg)
 }
 
 // advance claims the next table to emit, which may be empty. It returns false when none is left.
@@ -101,8 +108,5 @@ func (p *aggregateOp) advance(ctx context.Context) (bool, error) {
 		return true, p.out.startTable(s.agg, t)
 	}
 
-	if s.nextPart.Add(1) > 1 {
-		return false, nil
-	}
-	return true, p.out.startTable(s.agg, s.merged)
+	return false, nil
 }

@@ -183,13 +183,13 @@ func (c *codedColumn) lookup(dst, slots []int32, words []uint64, sel []int32) bo
 	return true
 }
 
-// decode returns the values of some codes.
-func (c *codedColumn) decode(codes []uint64) (v *batch.Vector) {
+// decode returns the values of some codes of a table of that many groups.
+func (c *codedColumn) decode(codes []uint64, groups int) (v *batch.Vector) {
 	switch {
 	case c.field.bits == 0:
 		return batch.NewConst(schema.NullValue(c.typ), len(codes))
 	case c.values != nil:
-		return c.values.decode(c.typ, codes)
+		return c.values.decode(c.typ, codes, groups)
 	}
 
 	numbers := make([]int64, len(codes))

@@ -49,7 +49,7 @@ func (t *codedTable) Emit(column int, groups []int32) *batch.Vector {
 	for i, g := range groups {
 		codes[i] = c.field.code(t.index.words[g])
 	}
-	return c.decode(codes)
+	return c.decode(codes, t.Len())
 }
 
 func (t *codedTable) Intern(dst []int32, cols []*batch.Vector, sel []int32) Table {

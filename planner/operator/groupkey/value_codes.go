@@ -2,6 +2,7 @@ package groupkey
 
 import (
 	"math"
+	"sync"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
@@ -18,6 +19,9 @@ type valueCodes struct {
 	dict    *batch.Dictionary // of the current vector
 	unknown int               // entries without a code
 	small   []uint32          // codes by value, of 128-bit numbers below smallNumbers
+
+	mu      sync.Mutex
+	emitted *batch.Dictionary
 
 	pending []int32 // scratch, as is found
 	found   []uint32
@@ -137,20 +141,18 @@ func (s *valueCodes) internWide(values []decimal.Int128, at []int32) {
 	}
 }
 
-// decode returns the values of some codes, with a dictionary if they repeat.
-func (s *valueCodes) decode(t schema.Type, codes []uint64) *batch.Vector {
-	out := batch.NewBuilder(t, min(len(codes), 2*s.ids.Len()))
-	if len(codes) < 2*s.ids.Len() {
+// decode returns the values of some codes of a table of that many groups. If the values repeat among those, all calls
+// share one dictionary, so that whoever reads the keys handles each value once.
+func (s *valueCodes) decode(t schema.Type, codes []uint64, groups int) *batch.Vector {
+	if groups < 2*s.ids.Len() || s.ids.Bytes() > maxSharedBytes || s.ids.Len() == 0 {
+		out := batch.NewBuilder(t, len(codes))
 		for _, code := range codes {
 			s.appendValue(out, t.Class(), code)
 		}
 		return out.Finish()
 	}
 
-	for id := range s.ids.Len() {
-		s.appendValue(out, t.Class(), uint64(id+1))
-	}
-	v := &batch.Vector{Type: t, Enc: batch.Dict, Len: len(codes), Dict: &batch.Dictionary{Values: out.Finish()}}
+	v := &batch.Vector{Type: t, Enc: batch.Dict, Len: len(codes), Dict: s.dictionary(t)}
 	v.Codes = make([]int32, len(codes))
 	for i, code := range codes {
 		if code == 0 {
@@ -160,6 +162,23 @@ func (s *valueCodes) decode(t schema.Type, codes []uint64) *batch.Vector {
 		}
 	}
 	return v
+}
+
+// maxSharedBytes bounds the values that are copied to a dictionary, which no grant covers.
+const maxSharedBytes = 16 << 20
+
+// dictionary returns all values so far. It is safe for concurrent use, as decode must be.
+func (s *valueCodes) dictionary(t schema.Type) *batch.Dictionary {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.emitted == nil || s.emitted.Values.Len < s.ids.Len() {
+		out := batch.NewBuilder(t, s.ids.Len())
+		for id := range s.ids.Len() {
+			s.appendValue(out, t.Class(), uint64(id+1))
+		}
+		s.emitted = &batch.Dictionary{Values: out.Finish()}
+	}
+	return s.emitted
 }
 
 func (s *valueCodes) appendValue(out *batch.Builder, class schema.Class, code uint64) {

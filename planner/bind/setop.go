@@ -70,13 +70,13 @@ func branchColumn(n logical.Node, i int, f batch.Field) expr.Expr {
 	return &expr.Column{Index: i, Name: f.Name, Typ: f.Type}
 }
 
-// planIntersectExcept plans INTERSECT and EXCEPT as an aggregation, in which NULL equals NULL. It tags the rows with
-// their side (0 or 1), concatenates them and groups by all other columns. For {a, b} and {b, c}:
+// planIntersectExcept plans INTERSECT and EXCEPT as one aggregation, in which NULL equals NULL. It tags the rows with a
+// bit for their side, concatenates them and groups by all other columns. For {a, b} and {b, c}:
 //
-//	row  COUNT(*)  MIN(side)
-//	a    1         0          in EXCEPT
-//	b    2         0          in INTERSECT
-//	c    1         1
+//	row  BIT_OR(side)
+//	a    1             in EXCEPT
+//	b    3             in INTERSECT
+//	c    2
 //
 // With ALL, duplicates are numbered first so that each matches at most one row.
 func planIntersectExcept(
@@ -87,58 +87,36 @@ func planIntersectExcept(
 		return nil, err
 	}
 
-	width := len(l.Exprs)
 	sides := &logical.Union{}
 	for i, side := range []logical.Node{l, r} {
-		if q.Distinct {
-			side = &logical.Distinct{Input: side}
-		} else if side, err = numberDuplicates(side); err != nil {
-			return nil, err
+		if !q.Distinct {
+			if side, err = numberDuplicates(side); err != nil {
+				return nil, err
+			}
 		}
 		p := logical.Identity(side)
-		p.AddColumn(literal.Int(int64(i)), "side")
+		p.AddColumn(literal.Int(1<<i), "side")
 		sides.Branches = append(sides.Branches, p)
 	}
 
 	all := logical.Identity(sides)
 	last := len(all.Exprs) - 1
-	count, err := logical.CountCall()
+	seen, err := logical.ResolveCall("bit_or", all.Exprs[last])
 	if err != nil {
 		return nil, err
 	}
+	groups := &logical.Aggregate{Input: sides, Keys: all.Exprs[:last], Names: all.Names[:last]}
+	groups.Calls = []logical.Call{seen}
 
-	from, err := logical.ResolveCall("min", all.Exprs[last])
-	if err != nil {
-		return nil, err
-	}
-
-	groups := &logical.Aggregate{
-		Input: sides,
-		Keys:  all.Exprs[:last],
-		Names: all.Names[:last],
-		Calls: []logical.Call{count, from},
-	}
-	want := []int64{2, 0}
+	want := literal.Int(3)
 	if q.Kind == sqlparse.Except {
-		want[0] = 1
+		want = literal.Int(1)
 	}
-
-	var conds []expr.Expr
-	for i, n := range want {
-		c, err := expr.NewCall("=", &expr.Column{
-			Index: last + i,
-			Name:  groups.Calls[i].Name,
-			Typ:   groups.Calls[i].Spec.Result,
-		}, literal.Int(n))
-		if err != nil {
-			return nil, err
-		}
-		conds = append(conds, c)
+	cond, err := expr.NewCall("=", logical.ColumnRefs(groups)[last], want)
+	if err != nil {
+		return nil, err
 	}
-
-	out := logical.Identity(&logical.Filter{Input: groups, Cond: logical.And(conds...)})
-	out.Exprs, out.Names = out.Exprs[:width], out.Names[:width]
-	return out, nil
+	return logical.SelectColumns(&logical.Filter{Input: groups, Cond: cond}, logical.Ordinals(0, len(l.Exprs))), nil
 }
 
 // numberDuplicates appends a column that numbers each row among its duplicates.

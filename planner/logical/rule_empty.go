@@ -5,7 +5,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ruleEmpty replaces subplans that a constant false predicate makes empty with an empty Values.
+// ruleEmpty replaces subplans that a false or contradictory predicate makes empty with an empty Values.
 func ruleEmpty(n Node, _ *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
@@ -36,7 +36,7 @@ func ruleEmpty(n Node, _ *expr.Env) Node {
 
 func isFalse(e expr.Expr) bool {
 	l, ok := e.(*expr.Literal)
-	return ok && (l.Value.Null || l.Value.I == 0)
+	return ok && (l.Value.Null || l.Value.I == 0) || expr.Contradicts(e)
 }
 
 func isEmpty(n Node) bool {

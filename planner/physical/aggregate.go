@@ -35,6 +35,9 @@ func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 	if v := b.fromMetadata(n); v != nil {
 		return subplan{node: v, rows: 1}, nil
 	}
+	if branches := b.splitByBranch(n); branches != nil {
+		return b.planBranchAggregates(branches)
+	}
 
 	p, err := b.planInput(n.Input)
 	if err != nil {

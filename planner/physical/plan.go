@@ -43,7 +43,7 @@ type Options struct {
 	Column func(t *schema.Table, column uint32) (ColumnStats, bool)
 
 	Disabled         string // for Fragment.Disabled
-	NoEager          bool   // never group before a join
+	NoEager          bool   // never group before a join or union
 	NoWindowJoin     bool   // never compute window totals by a second scan
 	NoReorder        bool   // join in the order of the text
 	NoPrune          bool   // read every segment

@@ -7,6 +7,7 @@ var (
 	wayTableCount   = ways.Taken("plan: count from the catalog")
 	wayMetadata     = ways.Taken("plan: aggregates from the catalog")
 	wayEager        = ways.Taken("plan: pre-aggregation below a join")
+	wayUnionStates  = ways.Taken("plan: partial aggregation in the branches of a union")
 	wayWindowJoin   = ways.Taken("plan: window totals as a join")
 	wayLazySegments = ways.Taken("plan: segments listed lazily")
 )

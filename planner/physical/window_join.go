@@ -57,10 +57,7 @@ func sinkToScan(a *logical.Aggregate) *logical.Scan {
 			scan, _ := in.Input.(*logical.Scan)
 			return scan
 		case *logical.Project:
-			a.Input, a.Keys = in.Input, substituteColumns(a.Keys, in.Exprs)
-			for i := range a.Calls {
-				a.Calls[i].Args = substituteColumns(a.Calls[i].Args, in.Exprs)
-			}
+			sinkBelow(a, in)
 		case *logical.Window:
 			width := len(in.Input.Fields())
 			readsResult := func(e expr.Expr) bool { return logical.Sides(e, width)&logical.RightSide != 0 }

@@ -40,6 +40,13 @@ func (s *bitwise) value(g int32) uint64 {
 
 func (s *bitwise) Update(r *accum.Rows, args []*batch.Vector) error {
 	f := s.in.Load(r, args[0])
+	if f.Groups != nil && s.op == "bit_or" { // as INTERSECT and EXCEPT use it
+		for i, x := range f.Values {
+			s.bits[f.Groups[i]] |= uint64(x)
+		}
+		return nil
+	}
+
 	run := 0
 	rows := accum.Rows{Len: len(f.Values), Groups: f.Groups, Runs: f.Runs}
 	for i, x := range f.Values {

@@ -2,6 +2,7 @@ package expr
 
 import (
 	"bytes"
+	"math"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -156,6 +157,16 @@ func charOffset(s []byte, n int64) int {
 	return i
 }
 
+// charOffsetFromEnd returns the byte offset of the last n characters, or 0 and false if there are fewer.
+func charOffsetFromEnd(s []byte, n int64) (int, bool) {
+	i := len(s)
+	for ; n > 0 && i > 0; n-- {
+		_, w := utf8.DecodeLastRune(s[:i])
+		i -= w
+	}
+	return i, n == 0
+}
+
 // charAt turns a position counted from 1, or from the end when negative, into a byte offset.
 func charAt(s []byte, position int64) (int, bool) {
 	switch {
@@ -163,11 +174,7 @@ func charAt(s []byte, position int64) (int, bool) {
 		i := charOffset(s, position-1)
 		return i, i < len(s)
 	case position < 0:
-		n := int64(utf8.RuneCount(s))
-		if position < -n {
-			return 0, false
-		}
-		return charOffset(s, n+position), true
+		return charOffsetFromEnd(s, -max(position, -math.MaxInt64))
 	}
 	return 0, false
 }
@@ -193,7 +200,8 @@ func rightRow(r *row) error {
 		r.set = true
 		return nil
 	}
-	r.setBytes(s[charOffset(s, int64(utf8.RuneCount(s))-n):])
+	from, _ := charOffsetFromEnd(s, n)
+	r.setBytes(s[from:])
 	return nil
 }
 

@@ -40,6 +40,11 @@ func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 		if len(x.Operands) == 1 && (x.Name == "month" || x.Name == "quarter") {
 			return p.withinYear(x)
 		}
+		if x.Name == "is null" { // a sort key for NULLS LAST
+			may := p.call(x)
+			lo, hi := schema.BoolValue(!may.maybeFalse), schema.BoolValue(may.maybeTrue)
+			return valueRange{min: lo, max: hi, hasValues: true}, true
+		}
 	}
 	return valueRange{}, false
 }

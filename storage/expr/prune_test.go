@@ -62,6 +62,9 @@ func prunable(r *rand.Rand, depth int) expr.Expr {
 		e, err = expr.NewIn(c, []expr.Expr{k(), k()}, r.IntN(2) == 0)
 	case n == 5:
 		e, err = expr.NewCall([]string{"is null", "is not null"}[r.IntN(2)], c)
+		if r.IntN(2) == 0 {
+			e, err = expr.NewCall(comparisons[r.IntN(6)], call1("is null", c), lit(schema.BoolValue(r.IntN(2) == 0)))
+		}
 	case n == 6:
 		e, err = expr.NewCall("like", c, str([]string{"a%", "ab%", "abc", "%", "1_%", "b%"}[r.IntN(6)]))
 	case n == 7 && columnTypes[i].IsTemporal():

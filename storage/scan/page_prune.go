@@ -1,6 +1,9 @@
 package scan
 
 import (
+	"cmp"
+
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -102,7 +105,17 @@ func (r *reader) matchTopN(rows int, verdict match) (match, error) {
 		return verdict, nil
 	}
 	b, ok, err := r.pageBound(r.top.threshold.Column, rows)
-	if ok && r.top.threshold.excludes(b) {
+	if err != nil || ok && r.top.threshold.excludes(b) {
+		return matchNone, err
+	}
+
+	bound := func(k int) (schema.Bound, bool) {
+		b, ok, failed := r.pageBound(k, rows)
+		err = cmp.Or(err, failed)
+		return b, ok
+	}
+	if cond := r.top.threshold.required.Load(); cond != nil && expr.Prune(*cond, bound, int64(rows)) == expr.None {
+		wayTopLaterKeys.Hit()
 		verdict = matchNone
 	}
 	return verdict, err

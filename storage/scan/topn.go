@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
@@ -24,7 +25,13 @@ type TopN struct {
 	Desc      bool
 	NullsHigh bool // NULL sorts above all values instead of below
 	Rows      int
+
+	required atomic.Pointer[expr.Expr]
 }
+
+// Require tells a running scan that only rows which satisfy cond, a predicate over its columns, are still needed. The
+// consumer knows all sort keys, so this prunes pages that tie with the threshold. It is safe for concurrent use.
+func (t *TopN) Require(cond expr.Expr) { t.required.Store(&cond) }
 
 // nullPrefix returns the prefix of NULL.
 func (t *TopN) nullPrefix() uint64 {
@@ -36,7 +43,7 @@ func (t *TopN) nullPrefix() uint64 {
 
 // topThreshold is shared by the readers of a scan. It holds the best Rows prefixes returned so far.
 type topThreshold struct {
-	TopN
+	*TopN
 	limit atomic.Uint64 // largest prefix that still qualifies
 	mu    sync.Mutex
 	best  prefixHeap
@@ -46,7 +53,7 @@ func newTopThreshold(t *TopN) *topThreshold {
 	if t == nil || t.Rows < 1 {
 		return nil
 	}
-	b := &topThreshold{TopN: *t}
+	b := &topThreshold{TopN: t}
 	b.limit.Store(math.MaxUint64)
 	return b
 }

@@ -35,8 +35,7 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	case *fragment.Window:
 		return b.buildWindow(n)
 	case *fragment.Sort:
-		b.scans.pushTopN(n)
-		return buildUnary(b, n, n.Input, sorting.NewSort)
+		return b.buildSort(n)
 	case *fragment.Aggregate:
 		return b.buildAggregate(n)
 	case *fragment.Limit:
@@ -101,6 +100,15 @@ func (b *builder) buildJoin(n *fragment.HashJoin) (*operator.Pipe, error) {
 		return nil, err
 	}
 	return join.New(b.rt, n, probe, build, b.used[n], filters)
+}
+
+func (b *builder) buildSort(n *fragment.Sort) (*operator.Pipe, error) {
+	publish := b.scans.pushTopN(n)
+	in, err := b.build(n.Input)
+	if err != nil {
+		return nil, err
+	}
+	return sorting.NewSort(b.rt, n, in, publish)
 }
 
 func (b *builder) buildUnion(n *fragment.Union) (*operator.Pipe, error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // sortOp is an external merge sort. Each input worker is drained by its own goroutine into a sorter, which produces
@@ -34,8 +35,11 @@ type sortOp struct {
 // maxTopN is the largest limit for which a sorter prunes. Beyond it, a full external sort is better.
 const maxTopN = 1 << 20
 
-// NewSort returns a single worker that emits the rows of in sorted, within the offset and limit of n.
-func NewSort(r *operator.Runtime, n *fragment.Sort, in *operator.Pipe) (*operator.Pipe, error) {
+// NewSort returns a single worker that emits the rows of in sorted, within the offset and limit of n. If publish is
+// not nil, the workers call it with predicates that all further rows must satisfy to be within the limit.
+func NewSort(
+	r *operator.Runtime, n *fragment.Sort, in *operator.Pipe, publish func(expr.Expr),
+) (*operator.Pipe, error) {
 	for _, k := range n.Keys {
 		if k.Column < 0 || k.Column >= len(in.Fields) {
 			return nil, operator.ColumnError("a sort key", k.Column, len(in.Fields))
@@ -49,7 +53,7 @@ func NewSort(r *operator.Runtime, n *fragment.Sort, in *operator.Pipe) (*operato
 		order:  newOrder(n.Keys, len(in.Fields)),
 		stats:  &operator.Counters{Name: "Sort", Inputs: []*operator.Counters{in.Stats}},
 	}
-	top := topN{order: s.order, limit: -1, prefilter: !r.Env.Debug.NoPrefilter}
+	top := topN{order: s.order, limit: -1, prefilter: !r.Env.Debug.NoPrefilter, publish: publish}
 	s.policy = func() sortPolicy { own := top; return &own }
 	p := &operator.Pipe{Workers: []operator.Operator{s}, Fields: in.Fields, Stats: s.stats}
 	if n.Limit < 0 && n.Offset == 0 {

@@ -19,8 +19,9 @@ type topN struct {
 	ties      int   // WITH TIES: the number of leading keys that define a tie
 	prefilter bool
 
-	bound  *batch.Batch  // the last row that is currently within the limit
-	better *expr.Program // selects the rows that may displace it; compiled on demand
+	publish func(expr.Expr) // passes each new bound to the scan below; may be nil
+
+	better *expr.Program // selects the rows that may still be within the limit; nil until there is a bound
 }
 
 func (t *topN) candidates(b *batch.Batch) []int32 {
@@ -32,11 +33,8 @@ func (t *topN) candidates(b *batch.Batch) []int32 {
 	}
 
 	rows := b.Sel
-	if t.bound != nil {
+	if t.better != nil {
 		wayTopThreshold.Hit()
-		if t.better == nil {
-			t.better = t.compile(t.bound, false)
-		}
 		rows = selectRows(t.better, b)
 	}
 	return t.narrowBySample(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: rows})
@@ -64,11 +62,12 @@ func (t *topN) narrowBySample(b *batch.Batch) []int32 {
 		sample.Cols[i] = v.Flatten()
 	}
 	last := t.order.permutation(sample)[t.limit-1:][:1]
-	return selectRows(t.compile(gatherRows(sample, last), true), b)
+	t.tighten(gatherRows(sample, last), true)
+	return selectRows(t.better, b)
 }
 
-// compile returns a filter for the rows that sort before the only row of bound or, with orEqual, not after it.
-func (t *topN) compile(bound *batch.Batch, orEqual bool) *expr.Program {
+// tighten admits only rows that sort before the only row of bound or, with orEqual, not after it.
+func (t *topN) tighten(bound *batch.Batch, orEqual bool) {
 	keys := t.order[:min(len(t.order), maxBoundKeys)]
 	if t.ties > 0 {
 		keys = keys[:min(len(keys), t.ties)]
@@ -77,8 +76,10 @@ func (t *topN) compile(bound *batch.Batch, orEqual bool) *expr.Program {
 	for i, k := range keys {
 		order[i], values[i] = operator.OrderKey{Column: k.Column, Desc: k.Desc}, bound.Cols[k.Column].Value(0)
 	}
-	p, _ := expr.Compile(before(order, values, orEqual || t.ties > 0 || len(keys) < len(t.order)), nil)
-	return p
+	cond := before(order, values, orEqual || t.ties > 0 || len(keys) < len(t.order))
+	if t.better, _ = expr.Compile(cond, nil); t.publish != nil {
+		t.publish(cond)
+	}
 }
 
 // selectRows applies a filter of comparisons. Those do not fail, and keeping a row is never wrong.
@@ -154,8 +155,11 @@ func (t *topN) trim(b *batch.Batch, idx []int32) []int32 {
 		return idx
 	}
 	n := int(t.limit)
-	t.bound, t.better = gatherRows(b, idx[n-1:n]), nil
-	for t.ties > 0 && n < len(idx) && t.order[:t.ties].compare(b, int(idx[n]), t.bound, 0) == 0 {
+	bound := gatherRows(b, idx[n-1:n])
+	if t.prefilter && len(t.order) > 0 {
+		t.tighten(bound, false)
+	}
+	for t.ties > 0 && n < len(idx) && t.order[:t.ties].compare(b, int(idx[n]), bound, 0) == 0 {
 		n++
 	}
 	return idx[:n]

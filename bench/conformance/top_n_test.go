@@ -12,6 +12,11 @@ import (
 	"github.com/assaydb/assay/storage/ways"
 )
 
+func wayNamed(part string) *ways.Counter {
+	all := ways.All()
+	return all[slices.IndexFunc(all, func(c *ways.Counter) bool { return strings.Contains(c.Way, part) })]
+}
+
 // Where the first key ties in most rows, the scan prunes pages by the later keys. That must not change the first rows.
 func TestTopNPrunesByLaterKeys(t *testing.T) {
 	r := rand.New(rand.NewPCG(12, 26))
@@ -38,9 +43,7 @@ func TestTopNPrunesByLaterKeys(t *testing.T) {
 		}
 		return conformance.Render(rows, false, false)
 	}
-	later := ways.All()[slices.IndexFunc(ways.All(), func(c *ways.Counter) bool {
-		return strings.Contains(c.Way, "later keys")
-	})]
+	later := wayNamed("later keys")
 	before := later.Hits()
 	for range 40 {
 		keys := []string{one("few", "code"), one("id", "rising", "x", "rising + few", "-id"), "id"}

@@ -36,6 +36,7 @@ type Debug struct {
 	NoUnusedColumns bool `disable:"unused_columns"`     // let joins and windows gather columns that nothing reads
 	NoSharedBuild   bool `disable:"parallel_build"`     // build a join's hash table on one goroutine
 	NoKeyFilters    bool `disable:"join_filters"`       // do not push runtime join filters into scans
+	NoEmptySides    bool `disable:"empty_sides"`        // finish INTERSECT and EXCEPT even if a side is empty
 	NoTurnedJoins   bool `disable:"join_swap"`          // never swap the sides of a semi, anti or left join
 	NoWindowParts   bool `disable:"window_parts"`       // sort a window's input at once, not by hash
 	NoWindowFirst   bool `disable:"partition_limit"`    // do not apply a per-partition limit before sorting

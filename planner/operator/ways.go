@@ -5,5 +5,6 @@ import "github.com/assaydb/assay/storage/ways"
 // Coverage counters for the fast paths of this package; see package ways.
 var (
 	wayCommon    = ways.Taken("projection: common subexpressions")
+	wayEmptySide = ways.Taken("union: ends because a needed branch is empty")
 	wayOverdraft = ways.Taken("memory: overdraft of a starved operator")
 )

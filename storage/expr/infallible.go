@@ -1,15 +1,17 @@
 package expr
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// infallibleFunctions never raise an error, whatever their operands.
-var infallibleFunctions = map[string]bool{
-	"=": true, "<>": true, "<": true, "<=": true, ">": true, ">=": true, "<=>": true, "like": true, "is null": true,
-	"is not null": true,
-	"is true":     true, "is not true": true, "is false": true, "is not false": true, "year": true, "month": true,
-	"coalesce": true,
+// infallibleFunctions never raise an error, whatever their operands. The limit on the size of texts does not count:
+// like that on memory, it depends on the plan anyway.
+var infallibleFunctions = []string{
+	"=", "<>", "<", "<=", ">", ">=", "<=>", "like", "is null", "is not null", "is true", "is not true", "is false",
+	"is not false", "coalesce", "least", "greatest", "year", "quarter", "month", "day", "weekday", "dayofweek", "hour",
+	"minute", "length", "char_length", "upper", "lower", "left", "right", "substring", "trim",
 }
 
 // Infallible reports whether e is known not to fail (by overflow, for example) for any row. Every plan must evaluate a
@@ -20,7 +22,7 @@ func Infallible(e Expr) bool {
 		return true
 	case *Column, *Literal, *Logic, *Case, *In:
 	case *Call:
-		if !infallibleFunctions[x.Name] && !cannotOverflow(x) && !isSmallFraction(x) {
+		if !slices.Contains(infallibleFunctions, x.Name) && !cannotOverflow(x) && !isSmallFraction(x) {
 			return false
 		}
 	case *Cast:

@@ -105,7 +105,7 @@ func (p *pruner) logic(l *Logic) outcomes {
 func (p *pruner) in(x *In) outcomes {
 	r, ok := p.rangeOf(x.Operand)
 	if !ok {
-		return anything
+		return negateIf(x.Negate, outcomes{maybeTrue: true, maybeFalse: !x.HasNull, maybeNull: true})
 	}
 
 	out := outcomes{maybeNull: r.nulls || x.HasNull}
@@ -119,7 +119,7 @@ func (p *pruner) in(x *In) outcomes {
 				return negateIf(x.Negate, outcomes{maybeTrue: true, maybeNull: r.nulls})
 			}
 		}
-		out.maybeFalse = true
+		out.maybeFalse = !x.HasNull // without a match, a NULL in the list makes the result NULL
 	}
 	return negateIf(x.Negate, out)
 }

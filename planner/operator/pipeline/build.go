@@ -16,6 +16,7 @@ type builder struct {
 	scans   *pushdown
 	demands grouping.Demands
 	used    usedColumns
+	needed  neededBranches
 }
 
 func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
@@ -27,6 +28,9 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	case *fragment.Receive:
 		return newReceive(b.rt, n, b.inputs)
 	case *fragment.Filter:
+		if !b.rt.Env.Debug.NoEmptySides {
+			b.needed.find(n)
+		}
 		return buildUnary(b, n, n.Input, operator.NewFilter)
 	case *fragment.Project:
 		return buildUnary(b, n, n.Input, operator.NewProject)
@@ -120,7 +124,7 @@ func (b *builder) buildUnion(n *fragment.Union) (*operator.Pipe, error) {
 		}
 		branches = append(branches, in)
 	}
-	return operator.NewUnion(n, branches)
+	return operator.NewUnion(n, branches, b.needed[n])
 }
 
 // buildLimit reads a plain scan with a single worker, in segment and row order, so that every run returns the same

@@ -19,6 +19,7 @@ func Run(ctx context.Context, env operator.Env, f *fragment.Fragment, inputs ope
 	}
 
 	b := &builder{rt: rt, inputs: inputs, scans: newPushdown(rt.Env.Debug), demands: grouping.FindDemands(f.Root)}
+	b.needed = neededBranches{}
 	if !rt.Env.Debug.NoUnusedColumns {
 		b.used = findUsedColumns(f.Root)
 	}

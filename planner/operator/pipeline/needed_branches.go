@@ -1,0 +1,69 @@
+package pipeline
+
+import (
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// neededBranches marks the branches of each union without whose rows those of the others are useless.
+type neededBranches map[*fragment.Union][]bool
+
+// find recognizes how INTERSECT and EXCEPT are planned: BIT_OR(side) = k over a union, with a constant side per branch.
+// A branch is needed if no other supplies some bit of k. Ending early must not hide an error, so all branches must be
+// scans that cannot fail.
+func (m neededBranches) find(n *fragment.Filter) {
+	agg, ok := n.Input.(*fragment.Aggregate)
+	test, isCall := n.Cond.(*expr.Call)
+	if !ok || !isCall || test.Name != "=" || agg.Mode != fragment.Complete || len(agg.Calls) != 1 {
+		return
+	}
+	union, ok := agg.Input.(*fragment.Union)
+	call := agg.Calls[0]
+	if !ok || len(union.Branches) != 2 || call.Spec.Name != "bit_or" || len(call.Args) != 1 {
+		return
+	}
+	result, isColumn := test.Operands[0].(*expr.Column)
+	want, ok := constantOver(nil, test.Operands[1])
+	if !ok || !isColumn || result.Index != len(agg.Keys) {
+		return
+	}
+
+	needed := make([]bool, 2)
+	for i, branch := range union.Branches {
+		side, ok := constantOver(branch, &expr.Column{Index: call.Args[0]})
+		if !ok || !cannotFail(branch) {
+			return
+		}
+		needed[1-i] = want&^side != 0
+	}
+	m[union] = needed
+}
+
+// constantOver returns the value of e if it is an integer literal, here or in the projections below.
+func constantOver(in fragment.Node, e expr.Expr) (int64, bool) {
+	switch e := e.(type) {
+	case *expr.Literal:
+		return e.Value.I, !e.Value.Null && e.Type().IsInteger()
+	case *expr.Column:
+		if p, ok := in.(*fragment.Project); ok && 0 <= e.Index && e.Index < len(p.Exprs) {
+			return constantOver(p.Input, p.Exprs[e.Index])
+		}
+	}
+	return 0, false
+}
+
+// cannotFail reports whether n is a scan under projections, and no expression in them can raise an error.
+func cannotFail(n fragment.Node) bool {
+	switch n := n.(type) {
+	case *fragment.Scan:
+		return expr.Infallible(n.Filter)
+	case *fragment.Project:
+		for _, e := range n.Exprs {
+			if !expr.Infallible(e) {
+				return false
+			}
+		}
+		return cannotFail(n.Input)
+	}
+	return false
+}

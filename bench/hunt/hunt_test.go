@@ -172,8 +172,8 @@ func TestComparison(t *testing.T) {
 func TestSpeedHuntTimesAllEngines(t *testing.T) {
 	cfg := Config{Seed: 3, Tables: 2, Rows: MinRows, Queries: 1, Modules: modules(t), Work: t.TempDir()}
 	cfg.Say = func(line string) { t.Log(line) }
-	r, err := RunSpeed(t.Context(), cfg, SpeedConfig{Runs: 1, Below: math.Inf(1)})
-	if err != nil || len(r.Differences) > 0 || len(r.Losses) != 2 {
+	r, err := RunSpeed(t.Context(), cfg, SpeedConfig{Runs: 1, Below: math.Inf(1), Without: []string{"top_n"}})
+	if err != nil || len(r.Differences) > 0 || len(r.Losses) != 2 || len(r.Gains["top_n"]) != 2 {
 		t.Fatalf("%v\n%s", err, r)
 	}
 	for _, l := range r.Losses {

@@ -18,12 +18,13 @@ import (
 
 // SpeedConfig holds the settings that only the hunt for losses has.
 type SpeedConfig struct {
-	Threads  int     // of each engine; 0 is one per CPU
-	Runs     int     // timed runs of each query on each engine; an apparent loss gets as many again
-	Below    float64 // a ratio below this is a loss
-	ByCPU    bool    // judge losses by CPU time, as a busy machine requires
-	Pick     []int   // the numbers of the queries to run on each table; none means all
-	Profiles string  // directory for a CPU profile of each loss; "" for none
+	Threads  int      // of each engine; 0 is one per CPU
+	Runs     int      // timed runs of each query on each engine; an apparent loss gets as many again
+	Below    float64  // a ratio below this is a loss
+	ByCPU    bool     // judge losses by CPU time, as a busy machine requires
+	Pick     []int    // the numbers of the queries to run on each table; none means all
+	Profiles string   // directory for a CPU profile of each loss; "" for none
+	Without  []string // optimizations, as assay_disable names them, whose gains are measured
 }
 
 type speedHunt struct {
@@ -37,7 +38,7 @@ type speedHunt struct {
 // CPU time counts as Assay's. An error means that the hunt was aborted and the report is partial.
 func RunSpeed(ctx context.Context, cfg Config, speed SpeedConfig) (r *SpeedReport, err error) {
 	threads := cmp.Or(speed.Threads, runtime.GOMAXPROCS(0))
-	r = &SpeedReport{Seed: cfg.Seed, Threads: threads, Exemptions: map[string]int{}}
+	r = &SpeedReport{Seed: cfg.Seed, Threads: threads, Exemptions: map[string]int{}, Gains: map[string][]Gain{}}
 	node.HugePages(&config.Settings{HugePages: "on"}) // as a server does
 	dir, err := scratchDir(cfg.Work)
 	if err != nil {
@@ -120,8 +121,9 @@ func (h *speedHunt) time(ctx context.Context, l *Loss) error {
 	m.Name = l.Name
 	l.Query, l.smallest = m, m
 	h.report.Timed = append(h.report.Timed, l.Timed)
-	if l.ratio = h.ratio(m); l.ratio >= h.Below {
-		return nil
+	l.ratio = h.ratio(m)
+	if err := h.timeSwitches(ctx, l.Name, l.query); err != nil || l.ratio >= h.Below {
+		return err
 	}
 	h.report.Losses = append(h.report.Losses, l)
 	if err := h.shrinkQuery(ctx, l); err != nil {

@@ -17,8 +17,9 @@ type SpeedReport struct {
 	Tables, Threads int
 	Timed           []Timed
 	Losses          []*Loss
-	Differences     []string       // wrong results and errors, described
-	Exemptions      map[string]int // queries on which a rival was not timed, by reason
+	Differences     []string          // wrong results and errors, described
+	Exemptions      map[string]int    // queries on which a rival was not timed, by reason
+	Gains           map[string][]Gain // by optimization
 }
 
 // Timed holds the times of one query.
@@ -48,6 +49,7 @@ func (r *SpeedReport) String() string {
 		fmt.Fprintf(w, "%s\t%s\n", kind, scoreCells(kinds[kind]))
 	}
 	fmt.Fprintf(w, "all\t%s\n\n", scoreCells(r.Timed))
+	writeGains(w, r.Gains)
 
 	for _, reason := range slices.Sorted(maps.Keys(r.Exemptions)) {
 		fmt.Fprintf(w, "%s\t%d\n", reason, r.Exemptions[reason])

@@ -59,6 +59,7 @@ DuckDB and ClickHouse are installed from npm. No server is needed.`,
 	fl.Float64Var(&f.speed.Below, "below", 1, "list queries whose speedup is below this")
 	fl.BoolVar(&f.speed.ByCPU, "by-cpu", false, "judge losses by CPU time, for a busy machine")
 	fl.IntSliceVar(&f.speed.Pick, "pick", nil, "time only the queries with these numbers")
+	fl.StringSliceVar(&f.speed.Without, "without", nil, "measure what these optimizations of assay_disable gain")
 	fl.StringVar(&f.speed.Profiles, "profiles", "", "directory for a CPU profile of each loss")
 	return cmd
 }

@@ -32,7 +32,7 @@ type aggTable struct {
 	logBytes       int64 // size of the owning sink's logs, which share the reservation
 	gids           []int32
 	runs           []accum.Run
-	clustered      []int32 // the rows of the current batch, by group
+	sorter         accum.GroupSorter
 	keyRuns        groupkey.Runs
 	inRuns         bool // the last batch had runs of equal keys, which are cheaper to aggregate than to log
 	keyCols        []*batch.Vector

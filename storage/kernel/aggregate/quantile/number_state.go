@@ -19,7 +19,8 @@ type numberState struct {
 	floats   *accum.Loader[float64]
 	unsigned bool
 	entries  narrowEntries
-	sorter   groupSorter
+	sorter   accum.GroupSorter
+	sorted   []int64 // scratch
 
 	groups   int
 	log      []numberChunk
@@ -42,7 +43,8 @@ func (q *numberState) Bytes() int64 {
 	}
 	// Selection copies a group's values, which for a single group is the whole log.
 	n := log + log/int64(min(max(q.groups, 1), 8))
-	n += q.in.Bytes() + q.entries.bytes() + q.sorter.bytes() + int64(24*cap(q.bounds)) + q.counts.bytes()
+	n += q.in.Bytes() + q.entries.bytes() + q.sorter.Bytes() + q.counts.bytes()
+	n += int64(24*cap(q.bounds) + 8*cap(q.sorted))
 	if q.spans != nil {
 		n += q.spans.bytes()
 	}
@@ -317,15 +319,11 @@ func (q *numberState) add(vals []int64, groups []int32, runs []accum.Run) {
 	if len(vals) == 0 {
 		return
 	}
-	if groups != nil && q.sorter.paysOff(len(vals), q.groups) {
-		order, sortedRuns := q.sorter.sort(groups[:len(vals)], q.groups)
-		q.sorter.vals = accum.Resize(q.sorter.vals, len(vals))
-		for i, k := range order {
-			q.sorter.vals[i] = vals[k]
-		}
-		vals = q.sorter.vals
-		groups = nil
-		runs = sortedRuns
+	if groups != nil && q.sortingPays(len(vals)) {
+		order, sortedRuns := q.sorter.Sort(kernel.FirstRows(len(vals)), groups[:len(vals)], q.groups)
+		q.sorted = accum.Resize(q.sorted, len(vals))
+		batch.Take(q.sorted, vals, order)
+		vals, groups, runs = q.sorted, nil, sortedRuns
 	}
 
 	p := q.chunkFor(len(vals), fitsNarrow(vals), groups == nil)
@@ -354,15 +352,19 @@ func (q *numberState) addNarrow(text []byte, g int32) {
 	p.appendGroups(nil, []accum.Run{{End: int32(n), Group: g}}, base)
 }
 
+// sortingPays reports whether a batch has so few groups that each is better stored as one run of values.
+func (q *numberState) sortingPays(rows int) bool {
+	pays := q.groups*8 <= rows
+	wayQuantileSorted.HitIf(pays)
+	return pays
+}
+
 // addCodes appends the entries of codes.
 func (q *numberState) addCodes(entries, codes, groups []int32, runs []accum.Run) {
 	wayQuantileCodes.Hit()
-	if groups != nil && q.sorter.paysOff(len(codes), q.groups) {
-		order, sortedRuns := q.sorter.sort(groups[:len(codes)], q.groups)
-		for i, k := range order {
-			order[i] = codes[k]
-		}
-		codes, groups, runs = order, nil, sortedRuns
+	if groups != nil && q.sortingPays(len(codes)) {
+		codes, runs = q.sorter.Sort(codes, groups[:len(codes)], q.groups)
+		groups = nil
 	}
 
 	p := q.chunkFor(len(codes), true, groups == nil)

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
@@ -67,11 +68,8 @@ func (p *numberChunk) appendGroups(groups []int32, runs []accum.Run, base int) {
 }
 
 func fitsNarrow(vals []int64) bool {
-	over := uint64(0)
-	for _, x := range vals {
-		over |= uint64(x+1<<31) >> 32
-	}
-	return over == 0
+	lo, hi := kernel.Bounds(vals)
+	return lo >= math.MinInt32 && hi <= math.MaxInt32
 }
 
 // narrowEntries caches the most recent dictionary as 32-bit values.

@@ -1,6 +1,10 @@
 package quantile
 
-import "github.com/assaydb/assay/storage/kernel/aggregate/accum"
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+)
 
 // span is a run of one group's values within a chunk.
 type span struct{ chunk, from, to int32 }
@@ -70,7 +74,7 @@ type gatherBuffer struct {
 
 // gatherWide collects the values of a group as 64-bit integers.
 func (x *spanIndex) gatherWide(log []numberChunk, g int32, buf *gatherBuffer) []int64 {
-	buf.wide = buf.wide[:0]
+	buf.wide = slices.Grow(buf.wide[:0], x.size(g))
 	for _, s := range x.spansOf(g) {
 		if p := &log[s.chunk]; p.narrow == nil {
 			buf.wide = append(buf.wide, p.wide[s.from:s.to]...)
@@ -98,13 +102,12 @@ func (x *spanIndex) appendNarrow(dst []byte, log []numberChunk, g int32) ([]byte
 
 // selectAt is selectPair over the values of a group.
 func (x *spanIndex) selectAt(log []numberChunk, g int32, k int, buf *gatherBuffer) (lo, hi int64) {
-	buf.narrow = buf.narrow[:0]
+	if slices.ContainsFunc(x.spansOf(g), func(s span) bool { return log[s.chunk].narrow == nil }) {
+		return selectPair(x.gatherWide(log, g, buf), k)
+	}
+	buf.narrow = slices.Grow(buf.narrow[:0], x.size(g))
 	for _, s := range x.spansOf(g) {
-		p := &log[s.chunk]
-		if p.narrow == nil {
-			return selectPair(x.gatherWide(log, g, buf), k)
-		}
-		buf.narrow = append(buf.narrow, p.narrow[s.from:s.to]...)
+		buf.narrow = append(buf.narrow, log[s.chunk].narrow[s.from:s.to]...)
 	}
 	a, b := selectPair(buf.narrow, k)
 	return int64(a), int64(b)

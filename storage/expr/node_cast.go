@@ -14,6 +14,9 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 	if from.Kind == schema.Timestamp && c.To.Kind == schema.Date {
 		return newDatePartNode("date", c.To, func(day int64) int64 { return day }, nil, arg, env), nil
 	}
+	if from.Kind == schema.Timestamp && c.To.Kind == schema.Time {
+		return newDatePartNode("time", c.To, nil, func(micros int64) int64 { return micros }, arg, env), nil
+	}
 
 	f := castFunc(from, c.To, zoneOf(env))
 	if f == nil {

@@ -95,7 +95,7 @@ func (n *datePartNode) codes(x []int64, t schema.Type, valid []byte, rows []int3
 		codes := n.days.encode(x, t.Kind == schema.Timestamp, valid, rows)
 		return codes, n.seen.dictionary()
 	}
-	if t.Kind != schema.Timestamp || n.name == "microsecond" {
+	if t.Kind != schema.Timestamp || n.name == "microsecond" || n.name == "time" {
 		return nil, nil
 	}
 

@@ -26,6 +26,7 @@ func Rules() []Rule {
 		{"transitive", ruleTransitive},
 		{"fold", ruleFold},
 		{"empty", ruleEmpty},
+		{"tuples", ruleTuples},
 		{"keys", ruleKeys},
 		{"limit", ruleLimit},
 		{"merge", ruleMerge},

@@ -6,12 +6,12 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// infallibleFunctions never raise an error, whatever their operands. The limit on the size of texts does not count:
-// like that on memory, it depends on the plan anyway.
+// infallibleFunctions never raise an error or warning, whatever their operands. They may run on rows that a policy
+// hides, so no function that builds a text belongs here: its result can be too long.
 var infallibleFunctions = []string{
 	"=", "<>", "<", "<=", ">", ">=", "<=>", "like", "is null", "is not null", "is true", "is not true", "is false",
-	"is not false", "coalesce", "least", "greatest", "year", "quarter", "month", "day", "weekday", "dayofweek", "hour",
-	"minute", "length", "char_length", "upper", "lower", "left", "right", "substring", "trim",
+	"is not false", "coalesce", "year", "quarter", "month", "day", "weekday", "dayofweek", "hour", "minute", "length",
+	"char_length",
 }
 
 // Infallible reports whether e is known not to fail (by overflow, for example) for any row. Every plan must evaluate a

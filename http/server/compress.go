@@ -69,8 +69,7 @@ type compressor interface {
 	Reset(io.Writer)
 }
 
-// idleCompressors holds closed compressors by encoding. A new one clears about 2 MB, which takes as long as a short
-// query.
+// idleCompressors holds closed compressors by encoding. A new one allocates about 2 MB.
 var idleCompressors = map[string]*sync.Pool{"zstd": {}, "gzip": {}}
 
 func newCompressor(encoding string) (compressor, error) {

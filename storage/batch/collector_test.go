@@ -1,6 +1,7 @@
 package batch_test
 
 import (
+	"math"
 	"math/rand/v2"
 	"testing"
 
@@ -146,4 +147,17 @@ func pieceOf(rng *rand.Rand, typ schema.Type, enc batch.Encoding, shared *batch.
 		v.Valid = valid
 	}
 	return v
+}
+
+// Merged dictionaries must keep both zeros, although they compare as equal.
+func TestCollectorKeepsTheSignOfZero(t *testing.T) {
+	const rows = 100
+	c := batch.NewCollector(schema.TypeDouble)
+	for _, zero := range []float64{0, math.Copysign(0, -1)} {
+		c.Add(batch.NewConst(schema.Value{Type: schema.TypeDouble, F: zero}, rows), nil)
+	}
+	got := c.Finish()
+	if got.Enc != batch.Dict || math.Signbit(got.Float64(0)) || !math.Signbit(got.Float64(rows)) {
+		t.Errorf("encoding %d, values %v and %v", got.Enc, got.Float64(0), got.Float64(rows))
+	}
 }

@@ -17,8 +17,8 @@ func wayNamed(part string) *ways.Counter {
 	return all[slices.IndexFunc(all, func(c *ways.Counter) bool { return strings.Contains(c.Way, part) })]
 }
 
-// Where the first key ties in most rows, the scan prunes pages by the later keys. That must not change the first rows.
-func TestTopNPrunesByLaterKeys(t *testing.T) {
+// A top N's bound prunes pages by tied and computed keys, and below joins and unions. That must not change its rows.
+func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 	r := rand.New(rand.NewPCG(12, 26))
 	one := func(list ...string) string { return list[r.IntN(len(list))] }
 	table := conformance.Table{Name: "t", Columns: []string{"id INT", "few INT", "code TEXT", "rising INT", "x DOUBLE"}}
@@ -43,20 +43,29 @@ func TestTopNPrunesByLaterKeys(t *testing.T) {
 		}
 		return conformance.Render(rows, false, false)
 	}
-	later := wayNamed("later keys")
-	before := later.Hits()
-	for range 40 {
-		keys := []string{one("few", "code"), one("id", "rising", "x", "rising + few", "-id"), "id"}
+	sources := []string{
+		"t", "t", "t WHERE id % 3 > 0", "t WHERE id NOT IN (SELECT id * 2 FROM t WHERE id > 74000)",
+		"t JOIN (SELECT code, few AS other FROM t WHERE id < 9) d USING (code)",
+		"t LEFT JOIN (SELECT id, code AS other FROM t WHERE few = 1) d USING (id)",
+		"(SELECT id, few AS other FROM t WHERE id % 5 = 0) d LEFT JOIN (SELECT * FROM t WHERE few = 0) e USING (id)",
+		"(WITH c AS (SELECT * FROM t) SELECT * FROM c UNION ALL SELECT -id, 1, code, few, NULL FROM c) u",
+	}
+	pruned := wayNamed("top-N prunes a page")
+	before := pruned.Hits()
+	for range 80 {
+		keys := []string{
+			one("few", "code", "few > 0", "CONCAT(code, few)", "x"), one("id", "rising", "x", "rising + few", "-id"), "id",
+		}
 		for i := range keys {
 			keys[i] += one("", " DESC") + one("", " NULLS FIRST", " NULLS LAST")
 		}
-		sql := "SELECT * FROM t" + one("", " WHERE id % 3 > 0") + " ORDER BY " + strings.Join(keys, ", ") +
+		sql := "SELECT * FROM " + one(sources...) + " ORDER BY " + strings.Join(keys[:1+r.IntN(3)], ", ") +
 			" LIMIT " + one("1", "10", "1000", "20 OFFSET 9000")
 		if got, want := ask(sql), ask("SET STATEMENT assay_disable = 'top_n' FOR "+sql); !slices.Equal(got, want) {
 			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
 		}
 	}
-	if later.Hits() == before {
+	if pruned.Hits() == before {
 		t.Error("no page was pruned")
 	}
 }

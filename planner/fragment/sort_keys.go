@@ -2,15 +2,6 @@ package fragment
 
 import "github.com/assaydb/assay/storage/expr"
 
-// SecondKey returns the column of the second key if it has the direction of the first and a limit depends on it, and
-// -1 otherwise.
-func (n *Sort) SecondKey() int {
-	if len(n.Keys) < 2 || n.Keys[1].Desc != n.Keys[0].Desc || n.Ties == 1 {
-		return -1
-	}
-	return n.Keys[1].Column
-}
-
 // KeysBelow maps the columns of two sort keys of one direction to the input. A key that is computed here, or absent,
 // is -1. "x IS NULL, x" is how NULLS LAST is planned: it becomes the one key x, with NULL above all values.
 func (n *Project) KeysBelow(first, second int) (_, _ int, nullsHigh bool) {

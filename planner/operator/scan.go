@@ -93,6 +93,5 @@ func (s *scanOp) Next(ctx context.Context) (*batch.Batch, error) {
 	}
 }
 
-// MaxPushedLimit is the largest top-N that is pushed into a scan or an aggregation, each of which keeps a heap of that
-// size.
+// MaxPushedLimit is the largest top-N that is pushed into a scan or an aggregation.
 const MaxPushedLimit = 1 << 16

@@ -204,9 +204,10 @@ func (n *dictNode) compute(t *entryResults) bool {
 	switch {
 	case n.typ.Kind == schema.Boolean:
 		t.truth = make([]byte, t.values.Len)
-		for i := range t.truth {
-			t.truth[i] = byte(boolInt(isTrue(t.values, i)))
+		for i, x := range t.values.I[:t.values.Len] {
+			t.truth[i] = byte(boolInt(x != 0))
 		}
+		t.truth = kernel.MergeValid(t.truth, t.truth, t.values.Valid)
 	case n.typ.Class() == schema.ClassBytes:
 		t.distinct(n.typ)
 	case n.typ.Class() == schema.ClassInt64:

@@ -23,7 +23,7 @@ func (v Verdict) String() string { return [...]string{"some", "none", "all"}[v] 
 // row count. None and All are guarantees; anything unsupported yields Some. With x in [10, 20] and no NULLs, x > 25 is
 // None, x > 5 is All and x > 15 is Some.
 //
-// Bounds exclude NaN, so DOUBLE columns never yield All, and yield None only for predicates that NaN fails.
+// Bounds exclude NaN, so unless they say NoNaN, a DOUBLE column is taken to hold some.
 func Prune(e Expr, bound func(col int) (schema.Bound, bool), rows int64) Verdict {
 	p := pruner{bound: bound, rows: rows}
 	r := p.condition(e)

@@ -17,7 +17,7 @@ type valueRange struct {
 	exact     bool // min and max are attained by some row
 }
 
-// rangeOf bounds a column, a constant, or a monotone function of a column.
+// rangeOf bounds a column, a constant, a condition, or a monotone function of a column.
 func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 	switch x := e.(type) {
 	case *Column:
@@ -40,13 +40,13 @@ func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 		if len(x.Operands) == 1 && (x.Name == "month" || x.Name == "quarter") {
 			return p.withinYear(x)
 		}
-		if x.Name == "is null" { // a sort key for NULLS LAST
-			may := p.call(x)
-			lo, hi := schema.BoolValue(!may.maybeFalse), schema.BoolValue(may.maybeTrue)
-			return valueRange{min: lo, max: hi, hasValues: true}, true
-		}
 	}
-	return valueRange{}, false
+	if e.Type().Kind != schema.Boolean {
+		return valueRange{}, false
+	}
+	may := p.condition(e)
+	lo, hi := schema.BoolValue(!may.maybeFalse), schema.BoolValue(may.maybeTrue)
+	return valueRange{min: lo, max: hi, hasValues: may.maybeTrue || may.maybeFalse, nulls: may.maybeNull}, true
 }
 
 func (p *pruner) column(c *Column) (valueRange, bool) {
@@ -60,7 +60,7 @@ func (p *pruner) column(c *Column) (valueRange, bool) {
 		max:       b.Max,
 		nulls:     b.Nulls != 0,
 		hasValues: b.Nulls < p.rows,
-		nan:       c.Typ.Kind == schema.Double,
+		nan:       c.Typ.Kind == schema.Double && !b.NoNaN,
 		exact:     b.Exact,
 	}
 	if b.Min.Null || b.Max.Null {

@@ -3,6 +3,7 @@ package expr_test
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -27,7 +28,9 @@ func TestPruneIsSound(t *testing.T) {
 			_, values := randomBatch(r)
 			n := int64(len(values[0]))
 			v := expr.Prune(expr.Fold(e, env), func(c int) (schema.Bound, bool) {
-				return boundOf(values[c]), c != 4 || r.IntN(2) == 0
+				b := boundOf(values[c])
+				b.NoNaN = r.IntN(2) == 0 && !slices.ContainsFunc(values[c], func(v schema.Value) bool { return v.F != v.F })
+				return b, c != 4 || r.IntN(2) == 0
 			}, n)
 			verdicts[v]++
 			for i := range n {
@@ -57,7 +60,15 @@ func prunable(r *rand.Rand, depth int) expr.Expr {
 	case depth > 0 && n < 3:
 		e, err = expr.NewLogic(expr.LogicOp(r.IntN(2)), prunable(r, depth-1), prunable(r, depth-1))
 	case depth > 0 && n == 3:
-		e, err = expr.NewLogic(expr.Not, prunable(r, depth-1))
+		inner := prunable(r, depth-1)
+		switch r.IntN(3) {
+		case 0:
+			e, err = expr.NewLogic(expr.Not, inner)
+		case 1:
+			e = call1("is null", inner)
+		default:
+			e, err = expr.NewCall(comparisons[r.IntN(6)], inner, lit(schema.BoolValue(r.IntN(2) == 0)))
+		}
 	case n == 4:
 		e, err = expr.NewIn(c, []expr.Expr{k(), k()}, r.IntN(2) == 0)
 	case n == 5:

@@ -57,3 +57,25 @@ func TestKeyFiltersKeepAllMatches(t *testing.T) {
 		}
 	})
 }
+
+// without removes some from all. It returns false if a row is missing.
+func without(all, some []string) ([]string, bool) {
+	counts := map[string]int{}
+	for _, s := range all {
+		counts[s]++
+	}
+
+	for _, s := range some {
+		if counts[s]--; counts[s] < 0 {
+			return nil, false
+		}
+	}
+
+	var out []string
+	for s, n := range counts {
+		for range n {
+			out = append(out, s)
+		}
+	}
+	return out, true
+}

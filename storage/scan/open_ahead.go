@@ -54,9 +54,9 @@ func (q *queue) accept(o *opening) {
 }
 
 // openAhead opens the next segments in the background, if opening is slow and few row groups are left. A TopN scan
-// does not, because its threshold usually rules them out. mu is held.
+// does so only once its bound has failed to rule out a few. mu is held.
 func (q *queue) openAhead() {
-	if s := q.scan; !q.slow || s.top != nil || s.opt.NoReadAhead {
+	if s := q.scan; !q.slow || s.top != nil && q.opened < 3 || s.opt.NoReadAhead {
 		return
 	}
 

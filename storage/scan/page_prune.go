@@ -3,7 +3,6 @@ package scan
 import (
 	"cmp"
 
-	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -20,7 +19,7 @@ func (r *reader) beginPage(rows int) (bool, error) {
 	if !r.unit.allMatch {
 		verdict, err = r.matchPage(rows)
 	}
-	if err == nil && verdict != matchNone && r.top != nil {
+	if err == nil && verdict != matchNone && s.top != nil {
 		verdict, err = r.matchTopN(rows, verdict)
 	}
 
@@ -73,49 +72,34 @@ func (r *reader) pageBound(k, rows int) (b schema.Bound, ok bool, err error) {
 	return b, ok, err
 }
 
-// firstPage returns where to begin in the row group, and the direction. A TopN begins at the end if that looks better,
-// as for the latest rows of a table in time order: otherwise each page would beat all before it. Attached files cannot
-// be read backwards cheaply.
+// firstPage returns where to begin in the row group, and the direction. A TopN begins at the end if that looks better.
+// Attached files cannot be read backwards cheaply.
 func (r *reader) firstPage() (page, step int) {
 	last := r.unit.file.Pages(r.unit.group) - 1
-	if r.top == nil || r.scan.opt.NoPruning || r.unit.file.seg.Location != "" || last == 0 {
+	if r.scan.top == nil || r.unit.file.seg.Location != "" || last == 0 {
 		return 0, 1
 	}
 
-	var best [2]uint64
-	for i, page := range [2]int{0, last} {
-		r.page = page
-		b, ok, _ := r.pageBound(r.top.threshold.Column, r.pageRows()) // beginPage reports the error
-		if !ok {
-			return 0, 1
-		}
-		b.Nulls = 0
-		best[i] = r.top.threshold.bestPrefix(b)
-	}
-	if best[1] >= best[0] {
+	order := r.scan.readingOrder(2, func(end, k int) (schema.Bound, bool) {
+		r.page = end * last
+		b, ok, _ := r.pageBound(k, r.pageRows()) // beginPage reports the error
+		return b, ok
+	})
+	if order[0] == 0 {
 		return 0, 1
 	}
 	wayTopBackwards.Hit()
 	return last, -1
 }
 
-// matchTopN downgrades verdict to matchNone if the whole page is beyond the TopN threshold.
-func (r *reader) matchTopN(rows int, verdict match) (match, error) {
-	if r.scan.opt.NoPruning {
-		return verdict, nil
-	}
-	b, ok, err := r.pageBound(r.top.threshold.Column, rows)
-	if err != nil || ok && r.top.threshold.excludes(b) {
-		return matchNone, err
-	}
-
-	bound := func(k int) (schema.Bound, bool) {
+// matchTopN downgrades verdict to matchNone if the whole page is beyond the bound of the TopN.
+func (r *reader) matchTopN(rows int, verdict match) (_ match, err error) {
+	if r.scan.beyondTopN(int64(rows), func(k int) (schema.Bound, bool) {
 		b, ok, failed := r.pageBound(k, rows)
 		err = cmp.Or(err, failed)
 		return b, ok
-	}
-	if cond := r.top.threshold.required.Load(); cond != nil && expr.Prune(*cond, bound, int64(rows)) == expr.None {
-		wayTopLaterKeys.Hit()
+	}) {
+		wayTopPages.Hit()
 		verdict = matchNone
 	}
 	return verdict, err

@@ -1,9 +1,7 @@
 package scan
 
 import (
-	"cmp"
 	"context"
-	"slices"
 
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -26,7 +24,7 @@ const (
 //	x > 5    matchAll    the rows are emitted without evaluating the predicate
 //
 // If passed is not nil, the conjuncts that every row satisfies are marked in it.
-func (s *tableScan) matchBounds(rows int64, bound func(ordinal int) (schema.Bound, bool), passed []bool) match {
+func (s *tableScan) matchBounds(rows int64, bound columnBounds, passed []bool) match {
 	if len(s.filter) == 0 {
 		return matchAll
 	}
@@ -55,35 +53,25 @@ func (s *tableScan) matchSegment(f *segmentFile) match {
 	if !anyLive(f.parts) {
 		return matchNone // even with NoPruning: its rows are not visible
 	}
-	if s.top != nil && !s.opt.NoPruning && s.top.excludes(s.topSegmentBound(f.seg)) {
-		return matchNone
-	}
-
-	return s.matchBounds(f.seg.Rows, func(k int) (schema.Bound, bool) {
-		c := s.columns[k]
-		if b, ok := virtualBound(f, c.id); ok {
+	bounds := func(k int) (schema.Bound, bool) {
+		if b, ok := virtualBound(f, s.columns[k].id); ok {
 			return b, true
 		}
-		b, ok := f.seg.Bound(c.id)
-		if !ok {
-			return b, false
-		}
-		return castBound(b, c.typ)
-	}, nil)
+		return s.segmentBound(f.seg, k)
+	}
+	if s.beyondTopN(f.seg.Rows, bounds) {
+		return matchNone
+	}
+	return s.matchBounds(f.seg.Rows, bounds, nil)
 }
 
-// topSegmentBound returns the catalog's bounds of the TopN column, or NULL bounds if there are none. DOUBLE bounds are
-// unusable because they exclude NaN, which sorts last.
-func (s *tableScan) topSegmentBound(seg *schema.Segment) schema.Bound {
-	c := s.columns[s.top.Column]
-	b, ok := seg.Bound(c.id)
-	if ok && c.typ.Kind != schema.Double {
-		if b, ok = castBound(b, c.typ); ok {
-			return b
-		}
+// segmentBound returns the catalog's bounds of requested column k.
+func (s *tableScan) segmentBound(seg *schema.Segment, k int) (schema.Bound, bool) {
+	b, ok := seg.Bound(s.columns[k].id)
+	if !ok {
+		return b, false
 	}
-	null := schema.NullValue(c.typ)
-	return schema.Bound{Column: c.id, Min: null, Max: null}
+	return castBound(b, s.columns[k].typ)
 }
 
 // virtualBound returns the bounds of a virtual column over the segment's live deliveries.
@@ -137,26 +125,18 @@ func (s *tableScan) pruneRowGroups(ctx context.Context, f *segmentFile, counts *
 	wayGroupPruned.HitIf(len(units) < f.RowGroups())
 	counts.groups.Add(int64(f.RowGroups()))
 	counts.groupsPruned.Add(int64(f.RowGroups() - len(units)))
-	s.sortForTopN(units)
-	return units, nil
+	return s.inReadingOrder(units), nil
 }
 
-// sortForTopN puts the row groups with the best bounds first, so that the threshold tightens early.
-func (s *tableScan) sortForTopN(units []*workUnit) {
-	if s.top == nil || s.opt.NoPruning {
-		return
+func (s *tableScan) inReadingOrder(units []*workUnit) []*workUnit {
+	ordered := make([]*workUnit, 0, len(units))
+	for _, i := range s.readingOrder(len(units), func(i, k int) (schema.Bound, bool) {
+		u := units[i]
+		return s.groupBound(u.file, u.group, k, u.file.RowGroupRows(u.group))
+	}) {
+		ordered = append(ordered, units[i])
 	}
-	for _, u := range units {
-		if b, ok := s.groupBound(u.file, u.group, s.top.Column, u.file.RowGroupRows(u.group)); ok {
-			u.bestPrefix = s.top.bestPrefix(b)
-		}
-	}
-	slices.SortStableFunc(units, func(a, b *workUnit) int { return cmp.Compare(a.bestPrefix, b.bestPrefix) })
-}
-
-// beyondTopN applies to a row group as it leaves the queue; the threshold may have tightened since it entered.
-func (s *tableScan) beyondTopN(u *workUnit) bool {
-	return s.top != nil && u.bestPrefix > s.top.limit.Load()
+	return ordered
 }
 
 func (s *tableScan) matchRowGroup(f *segmentFile, group int, rows int64) match {
@@ -197,7 +177,8 @@ func (s *tableScan) bound(
 	if !ok || st.nan {
 		return schema.Bound{}, false
 	}
-	return castBound(schema.Bound{Column: c.id, Min: st.min, Max: st.max, Nulls: st.nulls, Exact: st.exact}, c.typ)
+	b := schema.Bound{Column: c.id, Min: st.min, Max: st.max, Nulls: st.nulls, Exact: st.exact, NoNaN: true}
+	return castBound(b, c.typ)
 }
 
 // pruneByBloom drops the row groups whose bloom filter rules out a conjunct, if that is an equality.

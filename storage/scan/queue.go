@@ -1,9 +1,7 @@
 package scan
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"sync"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -57,41 +55,21 @@ type workUnit struct {
 	firstRow int64 // its first row within the segment
 	allMatch bool  // statistics prove that every row passes the filter
 
-	bestPrefix uint64 // with TopN: the smallest sort key prefix that a row can have
-
 	view           *segment.ReadAhead // through which its pages are read
 	requested      []int              // the columns that the queue has started to read
 	requestedBytes int64
 }
 
 func newQueue(s *tableScan, open SegmentOpener) *queue {
+	bounds := func(i, k int) (schema.Bound, bool) { return s.segmentBound(&s.req.Segments[i], k) }
 	return &queue{
 		scan:    s,
 		opener:  open,
-		order:   s.openingOrder(),
+		order:   s.readingOrder(len(s.req.Segments), bounds),
 		source:  newSegmentSource(s),
 		changed: make(chan struct{}),
 		files:   map[*segmentFile]bool{},
 	}
-}
-
-// openingOrder returns the order of the request or, with TopN, the segments with the best bounds first.
-func (s *tableScan) openingOrder() []int {
-	order := make([]int, len(s.req.Segments))
-	for i := range order {
-		order[i] = i
-	}
-
-	if s.top == nil || s.opt.NoPruning {
-		return order
-	}
-
-	prefixes := make([]uint64, len(order))
-	for i := range order {
-		prefixes[i] = s.top.bestPrefix(s.topSegmentBound(&s.req.Segments[i]))
-	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(prefixes[a], prefixes[b]) })
-	return order
 }
 
 // pop returns the next row group, or nil if none is left.

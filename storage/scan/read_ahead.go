@@ -36,7 +36,7 @@ func (p pageRange) contains(page int) bool { return p[0] <= page && page < p[1] 
 
 // isTested reports whether a column is decoded before it is known which rows remain.
 func (s *tableScan) isTested(k int) bool {
-	return s.filtersOn(k) || s.top != nil && s.top.Column == k ||
+	return s.filtersOn(k) || s.leadsTopN(k) ||
 		slices.ContainsFunc(s.req.Keys, func(f *KeyFilter) bool { return f.Column == k })
 }
 
@@ -50,8 +50,8 @@ func (r *reader) expectPage(k int) {
 		return
 	}
 
-	// Under TopN, the threshold soon rules out most pages of the output columns, however the first ones fared.
-	pages, often := pageRange{r.page, r.page + 1}, d.often(k) && (c.tested || r.top == nil)
+	// Under TopN, the bound soon rules out most pages of the output columns, however the first ones fared.
+	pages, often := pageRange{r.page, r.page + 1}, d.often(k) && (c.tested || r.scan.top == nil)
 	if often && r.step < 0 {
 		pages[0] = 0
 	} else if often {
@@ -61,7 +61,7 @@ func (r *reader) expectPage(k int) {
 	var columns []int
 	for j, other := range r.sources {
 		companion := other.tested == c.tested && 2*(d.decoded[j]+1) >= d.decoded[k]
-		if !other.requested.contains(r.page) && (companion || often && d.often(j) && r.top == nil) {
+		if !other.requested.contains(r.page) && (companion || often && d.often(j) && r.scan.top == nil) {
 			columns = append(columns, j)
 		}
 	}
@@ -135,7 +135,8 @@ func (q *queue) readAhead() {
 
 // mayBeSkipped reports whether a row group will probably leave the queue without being read.
 func (s *tableScan) mayBeSkipped(u *workUnit) bool {
-	return s.beyondTopN(u) || s.groupMissesKeys(u) || u.allMatch && s.preAgg.totals != nil && u.file.seg.Location == ""
+	return s.groupBeyondTopN(u) || s.groupMissesKeys(u) ||
+		u.allMatch && s.preAgg.totals != nil && u.file.seg.Location == ""
 }
 
 // upcoming yields the known row groups in the order in which they will be taken. mu is held.

@@ -39,7 +39,7 @@ type reader struct {
 	live     []int32
 	out      batch.Batch
 	gatherer gatherer
-	top      *topFilter // nil without TopN
+	top      topFilter
 
 	joinFilters []*joinFilter
 }
@@ -53,13 +53,10 @@ func (s *tableScan) Reader() Reader {
 	}
 
 	for _, k := range s.req.Numbered {
-		r.sources[k].allowNumbered = !s.filtersOn(k) && (s.top == nil || s.top.Column != k)
+		r.sources[k].allowNumbered = !s.filtersOn(k) && s.top == nil
 	}
 
 	r.delivery = &columnSource{columnSpec: columnSpec{schema.VirtualDeliveryID, schema.TypeVarchar}}
-	if s.top != nil {
-		r.top = &topFilter{threshold: s.top, sel: []int32{}}
-	}
 
 	for _, k := range s.req.Keys {
 		r.joinFilters = append(r.joinFilters, &joinFilter{KeyFilter: k, sel: []int32{}})
@@ -145,7 +142,7 @@ func (r *reader) nextFromPages() (*batch.Batch, error) {
 // beginRowGroup advances to the next row group. It returns false if there is none.
 func (r *reader) beginRowGroup(ctx context.Context) (bool, error) {
 	u, err := r.scan.queue.pop(ctx)
-	for u != nil && err == nil && (r.scan.beyondTopN(u) || r.scan.groupMissesKeys(u)) {
+	for u != nil && err == nil && (r.scan.groupBeyondTopN(u) || r.scan.groupMissesKeys(u)) {
 		r.scan.counts.groupsPruned.Add(1)
 		r.scan.queue.done(u)
 		u, err = r.scan.queue.pop(ctx)
@@ -222,6 +219,11 @@ func (r *reader) readWindow(lo, hi int) (*batch.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	r.refreshTopN()
+	if sel, err = r.applyTopN(r.top.early, lo, hi, sel); err != nil {
+		return nil, err
+	}
 	if !r.pageMatches {
 		if sel, err = r.filter(lo, hi, sel); err != nil {
 			return nil, err
@@ -231,19 +233,10 @@ func (r *reader) readWindow(lo, hi int) (*batch.Batch, error) {
 	if sel, err = r.applyJoinFilters(lo, hi, sel); err != nil {
 		return nil, err
 	}
-	if r.top == nil || sel != nil && len(sel) == 0 {
-		return r.emit(lo, hi, sel)
-	}
-	if err := r.materialize(r.top.threshold.Column, lo, hi); err != nil {
+	if sel, err = r.applyTopN(r.top.late, lo, hi, sel); err != nil {
 		return nil, err
 	}
-
-	wayTopRows.Hit()
-	b, err := r.emit(lo, hi, r.top.apply(r.cols[r.top.threshold.Column], sel))
-	if err == nil && b != nil {
-		r.top.threshold.tighten(r.top.selected) // only now: a failed window is read again and must not count twice
-	}
-	return b, err
+	return r.emit(lo, hi, sel)
 }
 
 func (r *reader) materialize(k, lo, hi int) error {

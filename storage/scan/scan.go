@@ -17,8 +17,8 @@ type tableScan struct {
 	zone    *time.Location
 	columns []columnSpec
 	filter  []conjunct
-	steps   []filterStep  // filter, grouped for evaluation
-	top     *topThreshold // nil without TopN
+	steps   []filterStep // filter, grouped for evaluation
+	top     *TopN        // nil without TopN
 	preAgg  preAggPlan
 	queue   *queue
 	counts  counters
@@ -56,10 +56,9 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	}
 
 	s := &tableScan{req: req, opt: opt, zone: time.UTC}
-	if req.Top != nil && (req.Top.Column < 0 || req.Top.Column >= len(req.Columns)) {
-		return nil, errs.New(errs.Internal, "bad-scan",
-			"scan of table %q: top-N column %d is out of range (%d columns)",
-			req.Table.Name, req.Top.Column, len(req.Columns))
+	if req.Top != nil && !req.Top.fits(len(req.Columns)) {
+		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: top-N keys do not fit its %d columns",
+			req.Table.Name, len(req.Columns))
 	}
 	if req.Output < 0 || req.Output > len(req.Columns) ||
 		(req.Ordinal != nil && len(req.Ordinal) != len(req.Segments)) {
@@ -95,8 +94,8 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	}
 
 	s.steps = newSteps(s.filter, opt)
-	if req.Top != nil && !opt.NoTop {
-		s.top = newTopThreshold(req.Top)
+	if !opt.NoTop {
+		s.top = req.Top
 	}
 
 	var err error

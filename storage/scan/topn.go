@@ -4,279 +4,172 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TopN tells a scan that only the first Rows rows, ordered by one column, are needed. The scan drops rows that are
-// certain to sort later and keeps ties; the consumer still has to sort.
+// TopN tells a scan that its consumer needs only the first rows in some order. The scan begins where statistics expect
+// those rows, and drops what sorts after the consumer's latest bound; the consumer still has to sort.
 //
-// For ORDER BY x LIMIT 3, once the readers have returned 4, 7 and 9, the threshold is 9. Segments, row groups and pages
-// whose minimum exceeds 9 are pruned, and other rows above 9 are dropped before further columns are decoded. Values are
-// compared by their 64-bit sort key prefix.
+// For ORDER BY x LIMIT 3, a consumer that has seen 4, 7 and 9 sets the bound to 9. Segments, row groups and pages whose
+// minimum exceeds 9 are then pruned, and other rows above 9 are dropped before further columns are decoded.
 type TopN struct {
-	Column    int // ordinal in Columns
-	Desc      bool
-	NullsHigh bool // NULL sorts above all values instead of below
-	Rows      int
+	Keys []expr.OrderKey // over Request.Columns; at least one
 
-	required atomic.Pointer[expr.Expr]
+	bound atomic.Pointer[expr.Expr]
 }
 
-// Require tells a running scan that only rows which satisfy cond, a predicate over its columns, are still needed. The
-// consumer knows all sort keys, so this prunes pages that tie with the threshold. It is safe for concurrent use.
-func (t *TopN) Require(cond expr.Expr) { t.required.Store(&cond) }
+// SetBound tells a running scan that it need only return rows that sort before the given values of the keys or, with
+// orEqual, not after them. There may be fewer or more values than keys. It is safe for concurrent use.
+func (t *TopN) SetBound(values []schema.Value, orEqual bool) {
+	n := min(len(values), len(t.Keys))
+	cond := expr.SortsBefore(t.Keys[:n], values[:n], orEqual || n < len(values))
+	t.bound.Store(&cond)
+}
 
-// nullPrefix returns the prefix of NULL.
-func (t *TopN) nullPrefix() uint64 {
-	if t.Desc == t.NullsHigh {
-		return 0
+// columnBounds returns the bounds of a requested column in some segment, row group or page.
+type columnBounds func(ordinal int) (schema.Bound, bool)
+
+// beyondTopN reports whether statistics show that all of some rows sort after the bound.
+func (s *tableScan) beyondTopN(rows int64, bounds columnBounds) bool {
+	if s.top == nil || s.opt.NoPruning {
+		return false
 	}
-	return math.MaxUint64
+	cond := s.top.bound.Load()
+	return cond != nil && expr.Prune(*cond, bounds, rows) == expr.None
 }
 
-// topThreshold is shared by the readers of a scan. It holds the best Rows prefixes returned so far.
-type topThreshold struct {
-	*TopN
-	limit atomic.Uint64 // largest prefix that still qualifies
-	mu    sync.Mutex
-	best  prefixHeap
-}
-
-func newTopThreshold(t *TopN) *topThreshold {
-	if t == nil || t.Rows < 1 {
-		return nil
+// groupBeyondTopN applies to a row group as it leaves the queue; the bound may have tightened since it entered.
+func (s *tableScan) groupBeyondTopN(u *workUnit) bool {
+	if s.top == nil {
+		return false
 	}
-	b := &topThreshold{TopN: t}
-	b.limit.Store(math.MaxUint64)
-	return b
+	rows := u.file.RowGroupRows(u.group)
+	return s.beyondTopN(rows, func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) })
 }
 
-// tighten records the prefixes of rows that a reader has returned.
-func (t *topThreshold) tighten(prefixes []uint64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.best.addAll(prefixes, t.Rows)
-	if len(t.best) == t.Rows {
-		t.limit.Store(t.best[0])
+// readingOrder returns the order in which to read n stretches of rows. A TopN begins with those that promise the first
+// rows; otherwise the latest rows of a table in time order would come last, and each page would beat all before it.
+//
+// The first key that tells the stretches apart decides. For ORDER BY ward, time DESC that is usually the time, since
+// every stretch has rows of the first ward.
+func (s *tableScan) readingOrder(n int, bounds func(stretch, ordinal int) (schema.Bound, bool)) []int {
+	order := make([]int, n)
+	for i := range order {
+		order[i] = i
 	}
-}
-
-// excludes reports whether every value within b is beyond the threshold.
-func (t *topThreshold) excludes(b schema.Bound) bool {
-	limit := t.limit.Load()
-	return limit < math.MaxUint64 && t.bestPrefix(b) > limit
-}
-
-// bestPrefix returns the smallest prefix that a value within b can have.
-func (t *topThreshold) bestPrefix(b schema.Bound) uint64 {
-	best := b.Min
-	if t.Desc {
-		best = b.Max
+	if s.top == nil || s.opt.NoPruning || n < 2 {
+		return order
 	}
-	if best.Null || b.Nulls != 0 && t.nullPrefix() == 0 {
-		return 0
-	}
-	return sortkey.Prefix(batch.NewConst(best, 1), 0, t.Desc)
-}
 
-// prefixHeap is a bounded max-heap that retains the smallest prefixes.
-type prefixHeap []uint64
+	for _, key := range s.top.Keys {
+		columns := expr.Columns(key.Expr) // most functions of one column, such as DATE(x), rise with it
+		if _, plain := key.Expr.(*expr.Column); len(columns) != 1 || !plain && key.Expr.Type().Kind == schema.Boolean {
+			continue
+		}
 
-// addAll begins at the better end, so that sorted prefixes replace no others.
-func (h *prefixHeap) addAll(prefixes []uint64, capacity int) {
-	i, step := 0, 1
-	if last := len(prefixes) - 1; last > 0 && prefixes[last] < prefixes[0] {
-		i, step = last, -1
-	}
-	for ; uint(i) < uint(len(prefixes)); i += step {
-		if p := prefixes[i]; len(*h) < capacity || p < (*h)[0] {
-			h.add(p, capacity)
+		best, leads := bestPrefixes(n, key.Desc, func(i int) (schema.Bound, bool) { return bounds(i, columns[0]) })
+		if leads {
+			slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(best[a], best[b]) })
+			break
 		}
 	}
+	return order
 }
 
-func (h *prefixHeap) add(p uint64, capacity int) {
-	switch {
-	case len(*h) < capacity:
-		*h = append(*h, p)
-		if len(*h) == capacity {
-			slices.SortFunc(*h, func(a, b uint64) int { return cmp.Compare(b, a) }) // a descending list is a heap
+// bestPrefixes returns the sort key prefix of each stretch's first value, or 0 if that is unknown. It reports whether
+// they differ by more than chance, taken to be an eighth of the range of all values.
+func bestPrefixes(n int, desc bool, bounds func(stretch int) (schema.Bound, bool)) (best []uint64, differ bool) {
+	best = make([]uint64, n)
+	lowest, highest, worst := uint64(math.MaxUint64), uint64(0), uint64(0)
+	for i := range best {
+		b, ok := bounds(i)
+		if !ok || b.Min.Null || b.Max.Null {
+			continue
 		}
-	case p < (*h)[0]:
-		(*h)[0] = p
-		h.siftDown()
+		lo, hi := sortkey.Prefix(batch.NewConst(b.Min, 1), 0, desc), sortkey.Prefix(batch.NewConst(b.Max, 1), 0, desc)
+		best[i] = min(lo, hi)
+		lowest, highest, worst = min(lowest, best[i]), max(highest, best[i]), max(worst, lo, hi)
 	}
+	return best, highest > lowest && highest-lowest > (worst-lowest)/8
 }
 
-func (h *prefixHeap) siftDown() {
-	s, i := *h, 0
-	for {
-		child := 2*i + 1
-		if child >= len(s) {
-			return
-		}
-		if child+1 < len(s) && s[child+1] > s[child] {
-			child++
-		}
-		if s[child] <= s[i] {
-			return
-		}
-		s[i], s[child] = s[child], s[i]
-		i = child
-	}
-}
-
-// topFilter is the per-reader state of a TopN.
+// topFilter is a reader's compiled copy of the bound of a TopN.
 type topFilter struct {
-	threshold *topThreshold
-	prefixes  []uint64 // scratch for flat vectors
-	selected  []uint64 // prefixes of the rows that apply selected
-	sel       []int32
-	local     prefixHeap
-
-	dict    *batch.Dictionary
-	entries []uint64 // prefix per entry
-	table   []byte   // 1 for entries within the limit
-	marked  []int32  // those entries
+	bound *expr.Expr
+	// early runs before the scan's predicate, which it spares nearly all rows. It only compares the first key, and only
+	// if that is a column: computing a key for rows that the predicate would drop can cost more than it saves.
+	early, late []topStep
 }
 
-// apply selects the rows of a window that are within the threshold and among the window's own best Rows. A nil rows
-// means all rows.
-func (f *topFilter) apply(v *batch.Vector, rows []int32) []int32 {
-	limit := f.threshold.limit.Load()
-	if limit < math.MaxUint64 {
-		if rows = f.selectWithin(v, rows, limit); f.onlyTies(v, limit) {
-			f.selected = f.selected[:0]
-			return rows
-		}
-	}
-
-	if f.selected = f.load(f.selected, v, rows); len(f.selected) <= f.threshold.Rows {
-		return rows
-	}
-	f.local = f.local[:0]
-	f.local.addAll(f.selected, f.threshold.Rows)
-	return f.narrow(rows, f.local[0])
+type topStep struct {
+	program *expr.Program
+	columns []int
 }
 
-// onlyTies reports whether no value of v beats the limit, as soon happens in a column of few values.
-func (f *topFilter) onlyTies(v *batch.Vector, limit uint64) bool {
-	if v.Enc != batch.Dict || v.Valid != nil && f.threshold.nullPrefix() <= limit {
-		return limit == 0
-	}
-	return !slices.ContainsFunc(f.marked, func(code int32) bool { return f.entries[code] < limit })
-}
-
-func rowAt(rows []int32, i int) int {
-	if rows == nil {
-		return i
-	}
-	return int(rows[i])
-}
-
-// narrow keeps the selected rows whose prefix is at most limit.
-func (f *topFilter) narrow(rows []int32, limit uint64) []int32 {
-	out, k := f.sel[:0], 0
-	for i, p := range f.selected {
-		if p <= limit {
-			out = append(out, int32(rowAt(rows, i)))
-			f.selected[k] = p
-			k++
-		}
-	}
-	f.selected, f.sel = f.selected[:k], out
-	return out
-}
-
-// load returns the prefixes of the listed rows, reusing dst. Those of dictionary entries are cached.
-func (f *topFilter) load(dst []uint64, v *batch.Vector, rows []int32) []uint64 {
-	n, desc := v.Len, f.threshold.Desc
-	if rows != nil {
-		n = len(rows)
-	}
-
-	switch dst = dst[:0]; {
-	case v.Enc == batch.Const:
-		prefix := sortkey.Prefix(v, 0, desc)
-		if v.AllNull() {
-			prefix = f.threshold.nullPrefix()
-		}
-		dst = slices.Grow(dst, n)[:n]
-		kernel.Fill(dst, prefix)
-		return dst
-	case v.Enc == batch.Flat && rows == nil:
-		dst = sortkey.Prefixes(dst, v, n, desc)
-	case v.Enc == batch.Flat && 4*n > v.Len:
-		dst = sortkey.Prefixes(dst, v, v.Len, desc)
-		batch.Take(dst, dst, rows) // rows ascend, so none is overwritten before it is read
-		dst = dst[:n]
-	case v.Enc == batch.Dict:
-		f.cachePrefixes(v.Dict)
-		for i := range n {
-			dst = append(dst, f.entries[v.Codes[rowAt(rows, i)]])
-		}
-	default:
-		for i := range n {
-			dst = append(dst, sortkey.Prefix(v, rowAt(rows, i), desc))
-		}
-	}
-
-	for i, null := 0, f.threshold.nullPrefix(); v.Valid != nil && i < n; i++ {
-		if v.IsNull(rowAt(rows, i)) {
-			dst[i] = null
-		}
-	}
-	return dst
-}
-
-func (f *topFilter) cachePrefixes(d *batch.Dictionary) {
-	if f.dict != d {
-		f.dict, f.entries, f.table = d, sortkey.Prefixes(f.entries[:0], d.Values, d.Values.Len, f.threshold.Desc),
-			f.table[:0]
-	}
-}
-
-// selectWithin selects the rows whose prefix is within the limit.
-func (f *topFilter) selectWithin(v *batch.Vector, rows []int32, limit uint64) []int32 {
-	switch {
-	case v.Enc == batch.Const:
-		if f.prefixes = f.load(f.prefixes, v, []int32{0}); f.prefixes[0] > limit {
-			return []int32{}
-		}
-		return rows
-	case v.Enc == batch.Dict && (v.Valid == nil || f.threshold.nullPrefix() > limit):
-		f.markEntries(v.Dict, limit)
-		f.sel = kernel.SelectCode(f.sel[:0], v.Codes[:v.Len], f.table, v.Valid, rows)
-	default:
-		f.prefixes = f.load(f.prefixes, v, nil)
-		f.sel = kernel.SelectConst(kernel.LE, f.sel[:0], f.prefixes, limit, rows)
-	}
-	return f.sel
-}
-
-func (f *topFilter) markEntries(d *batch.Dictionary, limit uint64) {
-	f.cachePrefixes(d)
-	if len(f.table) == 0 {
-		f.table = append(f.table, make([]byte, len(f.entries))...)
-		f.marked = kernel.SelectConst(kernel.LE, f.marked[:0], f.entries, limit, nil)
-		for _, code := range f.marked {
-			f.table[code] = 1
-		}
+// refreshTopN compiles the bound if it has changed.
+func (r *reader) refreshTopN() {
+	if r.scan.top == nil || r.scan.top.bound.Load() == r.top.bound {
 		return
 	}
 
-	// The limit only falls.
-	f.marked = slices.DeleteFunc(f.marked, func(code int32) bool {
-		if f.entries[code] > limit {
-			f.table[code] = 0
+	wayTopRows.Hit()
+	r.top = topFilter{bound: r.scan.top.bound.Load()}
+	env := *r.env
+	env.Warnings = nil // the consumer computes the keys again
+	for i, e := range expr.Conjuncts(*r.top.bound) {
+		p, err := expr.Compile(e, &env)
+		switch step := (topStep{p, expr.Columns(e)}); {
+		case err != nil:
+		case i == 0 && comparesColumns(e):
+			r.top.early = append(r.top.early, step)
+		default:
+			r.top.late = append(r.top.late, step)
 		}
-		return f.table[code] == 0
+	}
+}
+
+// comparesColumns reports whether a condition only tests columns, without computing anything from them.
+func comparesColumns(cond expr.Expr) bool {
+	if l, ok := cond.(*expr.Logic); ok {
+		return !slices.ContainsFunc(l.Operands, func(e expr.Expr) bool { return !comparesColumns(e) })
+	}
+	return expr.Depth(cond) <= 2
+}
+
+// applyTopN narrows a window's selection. If a key cannot be computed, the rows stay and the consumer reports why.
+func (r *reader) applyTopN(steps []topStep, lo, hi int, sel []int32) ([]int32, error) {
+	for _, step := range steps {
+		if sel != nil && len(sel) == 0 {
+			break
+		}
+		for _, k := range step.columns {
+			if err := r.materialize(k, lo, hi); err != nil {
+				return nil, err
+			}
+		}
+
+		got, err := step.program.Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel})
+		if err != nil {
+			break
+		}
+		sel = got
+	}
+	return sel, nil
+}
+
+// leadsTopN reports whether the first key of a TopN reads a column.
+func (s *tableScan) leadsTopN(column int) bool {
+	return s.top != nil && slices.Contains(expr.Columns(s.top.Keys[0].Expr), column)
+}
+
+// fits reports whether there are keys, and they read only the first n columns.
+func (t *TopN) fits(n int) bool {
+	return len(t.Keys) > 0 && !slices.ContainsFunc(t.Keys, func(k expr.OrderKey) bool {
+		return slices.ContainsFunc(expr.Columns(k.Expr), func(c int) bool { return c < 0 || c >= n })
 	})
 }

@@ -14,110 +14,87 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestTopKeepsTheFirstRows checks that a TopN scan returns the top rows and their ties, and only rows that pass the
-// filter, for any number of readers and any options.
-func TestTopKeepsTheFirstRows(t *testing.T) {
+// A scan returns exactly those rows of the filter that sort before the bound, for any keys, readers and options.
+func TestTopReturnsTheRowsBeforeItsBound(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	rapid.Check(t, func(t *rapid.T) {
 		w := drawFixture(t)
-		filter := w.drawFilter(t)
-		top := &scan.TopN{
-			Column: rapid.IntRange(0, len(scanColumns)-1).Draw(t, "key"), Desc: rapid.Bool().Draw(t, "desc"),
-			Rows: rapid.IntRange(1, 20).Draw(t, "first"), NullsHigh: rapid.Bool().Draw(t, "nulls high"),
+		if len(w.rows) == 0 {
+			t.Skip("no row to be the bound")
 		}
-		want, rest := w.first(t, filter, top)
-		for _, opt := range []scan.Options{
-			{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}, {NoTop: true},
-		} {
-			w.top = top
-			got := runScan(t, w, filter, opt, rapid.IntRange(1, 3).Draw(t, "readers"))
-			w.top = nil
-			more, ok := without(got, want)
-			if !ok {
-				t.Fatalf("%+v, %+v: of %d rows %q some are missing in %d rows %q",
-					opt, top, len(want), want, len(got), got)
+		filter, last := w.drawFilter(t), rapid.SampledFrom(w.rows).Draw(t, "bound")
+		orEqual := rapid.Bool().Draw(t, "or equal")
+		keys := rapid.SliceOfN(rapid.Custom(drawSortKey), 1, 3).Draw(t, "keys")
+
+		w.top = &scan.TopN{}
+		var values []schema.Value
+		for _, k := range keys {
+			w.top.Keys = append(w.top.Keys, expr.OrderKey{Expr: columnExpr(k.column), Desc: k.desc})
+			if v := last[k.column]; k.nullsHigh {
+				flag := &expr.Call{Name: "is null", Operands: []expr.Expr{columnExpr(k.column)}, Typ: schema.TypeBoolean}
+				w.top.Keys = slices.Insert(w.top.Keys, len(values), expr.OrderKey{Expr: flag, Desc: k.desc})
+				values = append(values, schema.BoolValue(v.Null))
 			}
-			if more, ok = without(rest, more); !ok || opt.NoTop && len(more) > 0 {
-				t.Fatalf("%+v, %+v: %d rows, wanted %d of %d", opt, top, len(got), len(want), len(want)+len(rest))
+			values = append(values, last[k.column])
+		}
+		w.top.SetBound(values, orEqual)
+
+		before := &fixture{rows: slices.DeleteFunc(slices.Clone(w.rows), func(r row) bool {
+			c := compareByKeys(keys, r, last)
+			return c > 0 || c == 0 && !orEqual
+		})}
+		for _, opt := range []scan.Options{{}, {NoPruning: true}, {NoDictionary: true}, {NoLateColumns: true}, {NoTop: true}} {
+			want := before.expected(t, filter)
+			if opt.NoTop {
+				want = w.expected(t, filter)
+			}
+			got := runScan(t, w, filter, opt, rapid.IntRange(1, 3).Draw(t, "readers"))
+			if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+				t.Fatalf("%+v: %d rows %q, want %d rows %q", opt, len(got), got, len(want), want)
 			}
 		}
 	})
 }
 
-// first splits the rows that pass the filter into the top rows and the rest.
-func (w *fixture) first(t *rapid.T, filter expr.Expr, top *scan.TopN) (want, rest []string) {
-	key := func(r row) schema.Value { return r[top.Column] }
-	order := func(a, b row) int {
-		c := key(a).Compare(key(b))
-		if key(a).Null != key(b).Null && top.NullsHigh {
+type sortKey struct {
+	column          int
+	desc, nullsHigh bool
+}
+
+func drawSortKey(t *rapid.T) sortKey {
+	column := rapid.IntRange(0, len(scanColumns)-1).Draw(t, "column")
+	return sortKey{column, rapid.Bool().Draw(t, "desc"), rapid.Bool().Draw(t, "nulls high")}
+}
+
+func compareByKeys(keys []sortKey, a, b row) int {
+	for _, k := range keys {
+		x, y := a[k.column], b[k.column]
+		c := x.Compare(y)
+		if k.desc != (k.nullsHigh && x.Null != y.Null) {
 			c = -c
 		}
-		if top.Desc {
-			return -c
-		}
-		return c
-	}
-	var passing []row
-	for _, r := range w.rows {
-		one := &fixture{rows: []row{r}}
-		if len(one.expected(t, filter)) == 1 {
-			passing = append(passing, r)
+		if c != 0 {
+			return c
 		}
 	}
-
-	slices.SortStableFunc(passing, order)
-	for _, r := range passing {
-		text := (&fixture{rows: []row{r}}).expected(t, nil)[0]
-		if order(r, passing[min(top.Rows, len(passing))-1]) <= 0 {
-			want = append(want, text)
-		} else {
-			rest = append(rest, text)
-		}
-	}
-	return want, rest
+	return 0
 }
 
-// without removes some from all. It returns false if a row is missing.
-func without(all, some []string) ([]string, bool) {
-	counts := map[string]int{}
-	for _, s := range all {
-		counts[s]++
-	}
-
-	for _, s := range some {
-		if counts[s]--; counts[s] < 0 {
-			return nil, false
-		}
-	}
-
-	var out []string
-	for s, n := range counts {
-		for range n {
-			out = append(out, s)
-		}
-	}
-	return out, true
-}
-
-// TestTopReadsLittle checks that a top-10 scan prunes most pages and drops most rows of the others.
+// A top 10 begins at the end of a table whose key rises, even behind a key with few values, and then reads little else.
 func TestTopReadsLittle(t *testing.T) {
 	const rows = 40_000
 	table := &schema.Table{ID: 3, Name: "top", Version: 1, Columns: []schema.Column{
 		{ID: 1, Name: "few", Type: schema.TypeInt64},
 		{ID: 2, Name: "many", Type: schema.TypeInt64},
-		{ID: 3, Name: "text", Type: schema.TypeVarchar},
 	}}
 	b := &batch.Batch{
 		Len: rows, Cols: []*batch.Vector{{Type: schema.TypeInt64, Len: rows}, {Type: schema.TypeInt64, Len: rows}},
 	}
-	text := batch.NewBuilder(schema.TypeVarchar, rows)
 	for i := range int64(rows) {
-		b.Cols[0].I = append(b.Cols[0].I, i*2654435761%1000)
-		b.Cols[1].I = append(b.Cols[1].I, i*i%1_000_003+i/2)
-		text.Text(string(rune('a' + i*40503%65521%26)))
+		b.Cols[0].I = append(b.Cols[0].I, i*2654435761%5)
+		b.Cols[1].I = append(b.Cols[1].I, i)
 	}
 
-	b.Cols = append(b.Cols, text.Finish())
 	var buf bytes.Buffer
 	w := segment.NewWriter(&buf, segment.Options{Table: table, ID: schema.ID{1}, PageRows: 100, RowGroupRows: 4000})
 	if err := w.Write(b); err != nil {
@@ -130,21 +107,27 @@ func TestTopReadsLittle(t *testing.T) {
 	}
 
 	opener := &memoryOpener{files: map[schema.ID][]byte{{1}: buf.Bytes()}}
-	for column := range 2 {
+	for _, columns := range [][]int{{1}, {0, 1}} {
+		top := &scan.TopN{}
+		for _, c := range columns {
+			top.Keys = append(top.Keys, expr.OrderKey{Expr: &expr.Column{Index: c, Typ: schema.TypeInt64}, Desc: true})
+		}
 		s, err := scan.New(opener, &scan.Request{
-			Table: table, Columns: []uint32{1, 2, 3}, Output: 3, Top: &scan.TopN{Column: column, Desc: true, Rows: 10},
+			Table: table, Columns: []uint32{1, 2}, Output: 2, Top: top,
 			Segments: []schema.Segment{{ID: schema.ID{1}, Table: 3, Rows: info.Rows, Bytes: info.Bytes}},
 		}, scan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		given, err := drainQuietly(s.Reader())
-		if err != nil {
-			t.Fatal(err)
+		r := s.Reader()
+		if first, err := r.Next(t.Context()); err != nil || first.Cols[1].Int64(0) != rows-100 {
+			t.Fatalf("keys %v: the first batch is not the last page: %v", columns, err)
 		}
-		if given > 400 || column == 1 && s.Stats().PagesPruned+40*s.Stats().RowGroupsPruned < 300 {
-			t.Errorf("column %d: %d rows, %+v", column, given, s.Stats())
+		bound := []schema.Value{schema.IntValue(schema.TypeInt64, 4), schema.IntValue(schema.TypeInt64, rows-50)}
+		top.SetBound(bound[2-len(columns):], true)
+		if more, err := drainQuietly(r); err != nil || more > 0 || s.Stats().RowsScanned != 100 {
+			t.Errorf("keys %v: %d more rows, %v, %+v", columns, more, err, s.Stats())
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)

@@ -16,7 +16,7 @@ var (
 	wayPagePruned   = ways.Taken("scan: page pruned")
 	wayPagePasses   = ways.Taken("scan: page passes unfiltered")
 	wayTopRows      = ways.Taken("scan: top-N")
-	wayTopLaterKeys = ways.Taken("scan: top-N prunes by later keys")
+	wayTopPages     = ways.Taken("scan: top-N prunes a page")
 	wayTopBackwards = ways.Taken("scan: top-N from the last page")
 	wayReadAhead    = ways.Taken("scan: read-ahead")
 	wayDeadRows     = ways.Taken("scan: dead rows")

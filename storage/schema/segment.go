@@ -24,6 +24,7 @@ type Bound struct {
 	Max    Value
 	Nulls  int64
 	Exact  bool
+	NoNaN  bool // a DOUBLE column is known to hold no NaN; not stored in the catalog
 }
 
 // Part describes the rows of one delivery within a segment.

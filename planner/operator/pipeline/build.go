@@ -107,12 +107,12 @@ func (b *builder) buildJoin(n *fragment.HashJoin) (*operator.Pipe, error) {
 }
 
 func (b *builder) buildSort(n *fragment.Sort) (*operator.Pipe, error) {
-	publish := b.scans.pushTopN(n)
+	scans := b.scans.pushTopN(n)
 	in, err := b.build(n.Input)
 	if err != nil {
 		return nil, err
 	}
-	return sorting.NewSort(b.rt, n, in, publish)
+	return sorting.NewSort(b.rt, n, in, scans)
 }
 
 func (b *builder) buildUnion(n *fragment.Union) (*operator.Pipe, error) {

@@ -3,5 +3,6 @@
 //
 // All use a rowOrder, which breaks ties by the remaining columns and so makes results deterministic. Input is drained
 // by one goroutine per worker, each with its own sorter. A sortPolicy (topN or windowInput) decides which rows a
-// sorter keeps, and a radixSorter orders them. NewKeyLimit lends a top-N's bound to the aggregation below it.
+// sorter keeps, and a radixSorter orders them. The workers of a top-N share a topBound, which they
+// pass on to the scans below; NewKeyLimit lends one to an aggregation.
 package sorting

@@ -12,8 +12,12 @@ import (
 type keyLimit struct {
 	keys  []operator.OrderKey
 	rows  int
-	order rowOrder // over best
-	best  chunk    // the first rows so far, in order: for each key whether it is NULL, then its value
+	order rowOrder // over the chunks
+	// The first chunk holds the first rows so far, in order, and the others the rows added since. Each has for each key
+	// whether it is NULL, then its value.
+	chunks  []chunk
+	waiting int // rows that have not been sorted yet
+	bytes   int // of all texts
 }
 
 // maxLimitBytes bounds the texts that a keyLimit holds. It may ignore any rows; its bound is then merely looser.
@@ -21,6 +25,10 @@ const maxLimitBytes = 8 << 20
 
 // NewKeyLimit returns a limit to the first rows by the given keys.
 func NewKeyLimit(keys []operator.OrderKey, rows int) operator.KeyLimit {
+	return newKeyLimit(keys, rows)
+}
+
+func newKeyLimit(keys []operator.OrderKey, rows int) *keyLimit {
 	l := &keyLimit{keys: keys[:min(len(keys), maxBoundKeys)], rows: rows}
 	for i, k := range l.keys {
 		if k.NullsHigh {
@@ -32,33 +40,66 @@ func NewKeyLimit(keys []operator.OrderKey, rows int) operator.KeyLimit {
 }
 
 func (l *keyLimit) Add(column func(ordinal int) *batch.Vector) expr.Expr {
-	added, fields := &batch.Batch{}, []batch.Field{}
-	bytes := 0
+	last := l.add(l.copyKeys(column))
+	if last == nil {
+		return nil
+	}
+	keys := make([]expr.OrderKey, len(l.keys))
 	for i, k := range l.keys {
+		column := &expr.Column{Index: k.Column, Typ: last[i].Type}
+		keys[i] = expr.OrderKey{Expr: column, Desc: k.Desc, NullsHigh: k.NullsHigh}
+	}
+	return expr.SortsBefore(keys, last, true)
+}
+
+// copyKeys returns rows in the form of a chunk, or nil if their texts are too long. It does not change l.
+func (l *keyLimit) copyKeys(column func(ordinal int) *batch.Vector) *batch.Batch {
+	out, bytes := &batch.Batch{}, 0
+	for _, k := range l.keys {
 		v := column(k.Column)
-		if bytes += textBytes(v); l.best.Batch != nil {
-			bytes += len(l.best.Cols[2*i+1].Data)
-		}
-		if bytes > maxLimitBytes {
+		if bytes += textBytes(v); bytes > maxLimitBytes {
 			return nil
 		}
 		v = v.Flatten()
-		added.Len, added.Cols = v.Len, append(added.Cols, nullFlags(v), v)
-		fields = append(fields, batch.Field{Type: schema.TypeBoolean}, batch.Field{Type: v.Type})
+		out.Len, out.Cols = v.Len, append(out.Cols, nullFlags(v), v)
 	}
-	if l.best.Batch != nil {
-		added = concatChunks(nil, fields, []chunk{l.best, {Batch: added}}, allOf)
-	}
+	return out
+}
 
-	l.best.Batch = gatherRows(added, l.order.permutation(added)[:min(added.Len, l.rows)])
-	if l.best.Len < l.rows {
+// add counts a result of copyKeys. It returns the keys of the last row within the limit, or nil if it has no new ones.
+// It sorts only when the rows have grown by a quarter, so that each row is sorted a few times at most.
+func (l *keyLimit) add(added *batch.Batch) []schema.Value {
+	if added == nil || l.bytes+allTextBytes(added) > maxLimitBytes {
 		return nil
 	}
+	l.chunks = append(l.chunks, chunk{Batch: added})
+	if l.bytes, l.waiting = l.bytes+allTextBytes(added), l.waiting+added.Len; 4*l.waiting < l.rows {
+		return nil
+	}
+
+	fields := make([]batch.Field, len(added.Cols))
+	for i, v := range added.Cols {
+		fields[i].Type = v.Type
+	}
+	all := concatChunks(nil, fields, l.chunks, allOf)
+	best := gatherRows(all, l.order.permutation(all)[:min(all.Len, l.rows)])
+	l.chunks, l.waiting, l.bytes = []chunk{{Batch: best}}, 0, allTextBytes(best)
+	if best.Len < l.rows {
+		return nil
+	}
+
 	last := make([]schema.Value, len(l.keys))
 	for i := range last {
-		last[i] = l.best.Cols[2*i+1].Value(l.rows - 1)
+		last[i] = best.Cols[2*i+1].Value(l.rows - 1)
 	}
-	return before(l.keys, last, true)
+	return last
+}
+
+func allTextBytes(b *batch.Batch) (n int) {
+	for _, v := range b.Cols {
+		n += textBytes(v)
+	}
+	return n
 }
 
 func textBytes(v *batch.Vector) (n int) {

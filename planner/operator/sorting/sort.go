@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // sortOp is an external merge sort. Each input worker is drained by its own goroutine into a sorter, which produces
@@ -35,11 +36,9 @@ type sortOp struct {
 // maxTopN is the largest limit for which a sorter prunes. Beyond it, a full external sort is better.
 const maxTopN = 1 << 20
 
-// NewSort returns a single worker that emits the rows of in sorted, within the offset and limit of n. If publish is
-// not nil, the workers call it with predicates that all further rows must satisfy to be within the limit.
-func NewSort(
-	r *operator.Runtime, n *fragment.Sort, in *operator.Pipe, publish func(expr.Expr),
-) (*operator.Pipe, error) {
+// NewSort returns a single worker that emits the rows of in sorted, within the offset and limit of n. The scans are
+// told the bounds of a top-N, by the keys of Order.
+func NewSort(r *operator.Runtime, n *fragment.Sort, in *operator.Pipe, scans []*scan.TopN) (*operator.Pipe, error) {
 	for _, k := range n.Keys {
 		if k.Column < 0 || k.Column >= len(in.Fields) {
 			return nil, operator.ColumnError("a sort key", k.Column, len(in.Fields))
@@ -53,7 +52,8 @@ func NewSort(
 		order:  newOrder(n.Keys, len(in.Fields)),
 		stats:  &operator.Counters{Name: "Sort", Inputs: []*operator.Counters{in.Stats}},
 	}
-	top := topN{order: s.order, limit: -1, prefilter: !r.Env.Debug.NoPrefilter, publish: publish}
+	top := topN{order: s.order, limit: -1, prefilter: !r.Env.Debug.NoPrefilter}
+	top.bound = &topBound{keys: s.order.boundKeys(in.Fields), scans: scans}
 	s.policy = func() sortPolicy { own := top; return &own }
 	p := &operator.Pipe{Workers: []operator.Operator{s}, Fields: in.Fields, Stats: s.stats}
 	if n.Limit < 0 && n.Offset == 0 {
@@ -70,10 +70,20 @@ func NewSort(
 	}
 	if n.Limit >= 0 && n.Offset+n.Limit <= maxTopN && !r.Env.Debug.NoTopN {
 		top.limit, top.ties = n.Offset+n.Limit, n.Ties
+		top.bound.limit, top.bound.ties = int(top.limit), top.ties
 		s.stats.Name = "TopN"
 		s.stats.Detail = fmt.Sprintf("%d", top.limit)
 	}
 	return p, nil
+}
+
+// Order returns the keys by which a sort compares rows with its bound: its own, then the columns that break ties.
+func Order(n *fragment.Sort) []expr.OrderKey {
+	fields := n.Input.Fields()
+	if slices.ContainsFunc(n.Keys, func(k fragment.SortKey) bool { return k.Column < 0 || k.Column >= len(fields) }) {
+		return nil // rejected by NewSort
+	}
+	return newOrder(n.Keys, len(fields)).boundKeys(fields)
 }
 
 func (s *sortOp) Next(ctx context.Context) (*batch.Batch, error) {

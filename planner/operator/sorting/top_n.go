@@ -1,6 +1,7 @@
 package sorting
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/assaydb/assay/planner/operator"
@@ -19,9 +20,9 @@ type topN struct {
 	ties      int   // WITH TIES: the number of leading keys that define a tie
 	prefilter bool
 
-	publish func(expr.Expr) // passes each new bound to the scan below; may be nil
-
-	better *expr.Program // selects the rows that may still be within the limit; nil until there is a bound
+	bound    *topBound
+	compiled *expr.Expr // the bound that program evaluates
+	program  *expr.Program
 }
 
 func (t *topN) candidates(b *batch.Batch) []int32 {
@@ -32,54 +33,55 @@ func (t *topN) candidates(b *batch.Batch) []int32 {
 		return b.Sel
 	}
 
-	rows := b.Sel
-	if t.better != nil {
+	if bound := t.bound.cond.Load(); bound != t.compiled {
 		wayTopThreshold.Hit()
-		rows = selectRows(t.better, b)
+		t.compiled = bound
+		t.program, _ = expr.Compile(*bound, nil)
 	}
-	return t.narrowBySample(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: rows})
+	rows := t.narrowBySample(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: selectRows(t.program, b)})
+	t.bound.observe(b, rows)
+	return rows
 }
 
-// minSampleStride is the factor by which a sample must promise to reduce the rows.
-const minSampleStride = 6
+// sampleStride is a prime, so that rows which repeat with a round period do not mislead the sample.
+const sampleStride = 31
 
 // narrowBySample drops most rows of a batch in which many beat the bound, as when there is none yet or the input
-// improves steadily. With a sample of every s-th row, about s*limit rows sort before the sample's limit-th.
+// improves steadily. It guesses from a sample which row has just over limit rows before it, and counts them to be sure.
 func (t *topN) narrowBySample(b *batch.Batch) []int32 {
-	n := b.NumSelected()
-	stride := int(math.Sqrt(float64(n) / float64(t.limit)))
-	if stride < minSampleStride || n < minChunkRows {
+	n, expected := b.NumSelected(), float64(t.limit)/sampleStride
+	rank := int(expected + 3*math.Sqrt(expected) + 1) // three standard deviations to spare
+	if n < minChunkRows || 2*rank*sampleStride > n {
 		return b.Sel
 	}
 
 	wayTopSample.Hit()
 	var picks []int32
-	for k := stride / 2; k < n; k += stride {
+	for k := sampleStride / 2; k < n; k += sampleStride {
 		picks = append(picks, int32(operator.RowAt(b, k)))
 	}
 	sample := gatherRows(b, picks)
 	for i, v := range sample.Cols {
 		sample.Cols[i] = v.Flatten()
 	}
-	last := t.order.permutation(sample)[t.limit-1:][:1]
-	t.tighten(gatherRows(sample, last), true)
-	return selectRows(t.better, b)
+
+	values := t.keysAt(sample, int(t.order.permutation(sample)[rank]))
+	guess, _ := expr.Compile(expr.SortsBefore(t.bound.keys[:len(values)], values, true), nil)
+	rows := selectRows(guess, b)
+	if int64(len(rows)) < t.limit {
+		return b.Sel
+	}
+	t.bound.tighten(values, true)
+	return rows
 }
 
-// tighten admits only rows that sort before the only row of bound or, with orEqual, not after it.
-func (t *topN) tighten(bound *batch.Batch, orEqual bool) {
-	keys := t.order[:min(len(t.order), maxBoundKeys)]
-	if t.ties > 0 {
-		keys = keys[:min(len(keys), t.ties)]
+// keysAt returns a row's values of the keys that a bound compares.
+func (t *topN) keysAt(b *batch.Batch, row int) []schema.Value {
+	values := make([]schema.Value, min(cmp.Or(t.ties, len(t.order)), maxBoundKeys))
+	for i := range values {
+		values[i] = b.Cols[t.order[i].Column].Value(row)
 	}
-	order, values := make([]operator.OrderKey, len(keys)), make([]schema.Value, len(keys))
-	for i, k := range keys {
-		order[i], values[i] = operator.OrderKey{Column: k.Column, Desc: k.Desc}, bound.Cols[k.Column].Value(0)
-	}
-	cond := before(order, values, orEqual || t.ties > 0 || len(keys) < len(t.order))
-	if t.better, _ = expr.Compile(cond, nil); t.publish != nil {
-		t.publish(cond)
-	}
+	return values
 }
 
 // selectRows applies a filter of comparisons. Those do not fail, and keeping a row is never wrong.
@@ -91,47 +93,6 @@ func selectRows(p *expr.Program, b *batch.Batch) []int32 {
 	}
 	return b.Sel
 }
-
-// maxBoundKeys is the number of keys that are compared with the bound. Rows that tie in all of them are kept.
-const maxBoundKeys = 8
-
-// before returns a predicate for the rows that sort before the given values or, with orEqual, not after them. For keys
-// a and b it is a <= A AND (a < A OR b < B), so that most rows are dropped by one comparison.
-func before(keys []operator.OrderKey, values []schema.Value, orEqual bool) expr.Expr {
-	if len(keys) == 1 {
-		return keyBefore(keys[0], values[0], orEqual)
-	}
-	tied := either(keyBefore(keys[0], values[0], false), before(keys[1:], values[1:], orEqual))
-	return &expr.Logic{Op: expr.And, Operands: []expr.Expr{keyBefore(keys[0], values[0], true), tied}}
-}
-
-func keyBefore(key operator.OrderKey, value schema.Value, orEqual bool) expr.Expr {
-	column := &expr.Column{Index: key.Column, Typ: value.Type}
-	test := func(name string, more ...expr.Expr) expr.Expr {
-		return &expr.Call{Name: name, Operands: append([]expr.Expr{column}, more...), Typ: schema.TypeBoolean}
-	}
-	op, nullsLast := "<", key.Desc != key.NullsHigh
-	if key.Desc {
-		op = ">"
-	}
-	if orEqual {
-		op += "="
-	}
-
-	switch {
-	case value.Null && nullsLast == orEqual:
-		return &expr.Literal{Value: schema.BoolValue(orEqual)}
-	case value.Null && nullsLast:
-		return test("is not null")
-	case value.Null:
-		return test("is null")
-	case nullsLast:
-		return test(op, &expr.Literal{Value: value})
-	}
-	return either(test("is null"), test(op, &expr.Literal{Value: value}))
-}
-
-func either(a, b expr.Expr) expr.Expr { return &expr.Logic{Op: expr.Or, Operands: []expr.Expr{a, b}} }
 
 func (t *topN) arrange(b *batch.Batch, rows []int32) (arranged, starts []int32) {
 	if rows == nil {
@@ -155,11 +116,11 @@ func (t *topN) trim(b *batch.Batch, idx []int32) []int32 {
 		return idx
 	}
 	n := int(t.limit)
-	bound := gatherRows(b, idx[n-1:n])
+	last := int(idx[n-1])
 	if t.prefilter && len(t.order) > 0 {
-		t.tighten(bound, false)
+		t.bound.tighten(t.keysAt(b, last), t.ties > 0 || len(t.order) > maxBoundKeys)
 	}
-	for t.ties > 0 && n < len(idx) && t.order[:t.ties].compare(b, int(idx[n]), bound, 0) == 0 {
+	for t.ties > 0 && n < len(idx) && t.order[:t.ties].compare(b, int(idx[n]), b, last) == 0 {
 		n++
 	}
 	return idx[:n]

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 // Dropping rows by a bound or by a sample must leave the same first rows, and the same ties.
@@ -18,14 +19,18 @@ func TestCandidatesIncludeTheFirstRows(t *testing.T) {
 		const half = minChunkRows + 100
 		b := &batch.Batch{Len: 2 * half}
 		var order rowOrder
+		var fields []batch.Field
 		for c := range rapid.SampledFrom([]int{1, 2, 3, maxBoundKeys + 1}).Draw(t, "keys") {
 			b.Cols = append(b.Cols, drawColumn(t, rng, b.Len))
+			fields = append(fields, batch.Field{Type: b.Cols[c].Type})
 			order = append(order, fragment.SortKey{Column: c, Desc: rapid.Bool().Draw(t, "desc")})
 		}
-		limit, ties := rapid.Int64Range(1, 40).Draw(t, "limit"), rapid.IntRange(0, len(order)).Draw(t, "ties")
+		limit, ties := rapid.Int64Range(1, 200).Draw(t, "limit"), rapid.IntRange(0, len(order)).Draw(t, "ties")
 
 		first := func(prefilter bool) *batch.Batch {
 			policy, kept := &topN{order: order, limit: limit, ties: ties, prefilter: prefilter}, []int32{}
+			policy.bound = &topBound{keys: order.boundKeys(fields), limit: int(limit), ties: ties}
+			policy.bound.scans = []*scan.TopN{{Keys: policy.bound.keys}}
 			for lo := int32(0); int(lo) < b.Len; lo += half {
 				in := &batch.Batch{Cols: b.Cols, Len: b.Len}
 				for row := lo; row < lo+half; row++ {

@@ -243,17 +243,34 @@ func (l Lowering) compare(op kernel.Op, left, right Expr) Expr {
 	}
 
 	a, b := l.exact(left), l.exact(right)
-	if a.Type().IsExact() {
-		if plain := comparableConstant(b, a.Type()); plain.Type().IsExact() {
-			if out, err := newComparison(op, a, plain); err == nil {
-				return out
-			}
+	if out, ok := comparePlain(op, a, b); ok {
+		return out
+	}
+	if x, c, ok := SplitDivisor(left); ok && constantOperand(b) { // hours / 24 > 7 is hours > 168
+		turned := op
+		if divisor, _ := isLiteral(c); divisor.Wide().Sign() < 0 {
+			turned = op.Swap()
+		}
+		if out, ok := comparePlain(turned, l.Value(x), fractionCall("*", schema.TypeBinary, b, c)); ok {
+			return out
 		}
 	}
 	if op == kernel.EQ {
 		return &Call{Name: "=", Operands: mapped([]Expr{a, b}, l.Fraction), Typ: schema.TypeBoolean}
 	}
 	return compareFractions(op, a, b)
+}
+
+// comparePlain compares without fractions, if a is none and b is none or a constant.
+func comparePlain(op kernel.Op, a, b Expr) (Expr, bool) {
+	if !a.Type().IsExact() {
+		return nil, false
+	}
+	if b = comparableConstant(b, a.Type()); !b.Type().IsExact() {
+		return nil, false
+	}
+	out, err := newComparison(op, a, b)
+	return out, err == nil
 }
 
 // comparableConstant replaces a constant fraction by a DECIMAL that compares alike with every value of t: the midpoint

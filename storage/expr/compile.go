@@ -266,8 +266,10 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	}
 
 	n := newRowNode(c, args, f.NullRule == NullStrict, withResultChecks(c, row, env))
-	n.stop = env.Stop
-	n.maxTextBytes = batchTextLimit(env)
+	n.stop, n.maxTextBytes = env.Stop, batchTextLimit(env)
+	if len(resultChecks(c)) == 0 {
+		n.cut = f.cut
+	}
 	switch {
 	case c.Name == "like" && !env.NoDictionary:
 		if like := newLikeNode(c, n); like != nil {

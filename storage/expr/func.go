@@ -57,6 +57,8 @@ type function struct {
 	row rowBuilder
 	// double is set for a function of one DOUBLE whose row computation is setFinite of it.
 	double func(float64) float64
+	// cut is set for a function whose row computation returns that part of its first argument.
+	cut cutFunc
 }
 
 type (

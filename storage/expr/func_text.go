@@ -2,7 +2,9 @@ package expr
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
+	"math/bits"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -44,21 +46,17 @@ func textFunctions() []*function {
 			1, 1, n, "t", charLengthRow),
 		textFunction("upper", "text", "Converts to upper case.", 1, 1, v, "t", caseRow(unicode.ToUpper), "ucase"),
 		textFunction("lower", "text", "Converts to lower case.", 1, 1, v, "t", caseRow(unicode.ToLower), "lcase"),
-		textFunction("substring", "text, position, length",
+		cutFunction("substring", "text, position, length",
 			"The characters from a position, counted from 1, or from the end when negative.",
-			2, 3, v, "tii", substringRow, "substr", "mid"),
-		textFunction("left", "text, n", "The first n characters.", 2, 2, v, "ti", func(r *row) error {
-			s := r.text(0)
-			r.setBytes(s[:charOffset(s, r.i64(1))])
-			return nil
-		}),
-		textFunction("right", "text, n", "The last n characters.", 2, 2, v, "ti", rightRow),
-		textFunction("trim", "text, remove", "Removes spaces, or repetitions of a string, from both ends.",
-			1, 2, v, "t", trimRow(true, true)),
-		textFunction("ltrim", "text, remove", "Removes leading spaces or repetitions of a string.",
-			1, 2, v, "t", trimRow(true, false)),
-		textFunction("rtrim", "text, remove", "Removes trailing spaces or repetitions of a string.",
-			1, 2, v, "t", trimRow(false, true)),
+			2, 3, "tii", cutSubstring, "substr", "mid"),
+		cutFunction("left", "text, n", "The first n characters.", 2, 2, "ti", cutLeft),
+		cutFunction("right", "text, n", "The last n characters.", 2, 2, "ti", cutRight),
+		cutFunction("trim", "text, remove", "Removes spaces, or repetitions of a string, from both ends.",
+			1, 2, "t", cutEnds(true, true)),
+		cutFunction("ltrim", "text, remove", "Removes leading spaces or repetitions of a string.",
+			1, 2, "t", cutEnds(true, false)),
+		cutFunction("rtrim", "text, remove", "Removes trailing spaces or repetitions of a string.",
+			1, 2, "t", cutEnds(false, true)),
 		textFunction("replace", "text, from, to", "Replaces every occurrence of from.", 3, 3, v, "t", replaceRow),
 		textFunction("reverse", "text", "The characters in reverse order.", 1, 1, v, "t", reverseRow),
 		textFunction("repeat", "text, n", "The text n times.",
@@ -146,6 +144,14 @@ func caseRow(f func(rune) rune) rowFunc {
 // charOffset returns the byte offset after n characters, at most len(s).
 func charOffset(s []byte, n int64) int {
 	i := 0
+	for ; n > 0 && i+8 <= len(s); i, n = i+8, n-8 {
+		word := binary.LittleEndian.Uint64(s[i:]) & 0x8080_8080_8080_8080
+		if ascii := int64(bits.TrailingZeros64(word) / 8); ascii >= n {
+			return i + int(n)
+		} else if ascii < 8 {
+			break
+		}
+	}
 	for ; n > 0 && i < len(s); n-- {
 		if s[i] < utf8.RuneSelf {
 			i++
@@ -161,6 +167,10 @@ func charOffset(s []byte, n int64) int {
 func charOffsetFromEnd(s []byte, n int64) (int, bool) {
 	i := len(s)
 	for ; n > 0 && i > 0; n-- {
+		if s[i-1] < utf8.RuneSelf {
+			i--
+			continue
+		}
 		_, w := utf8.DecodeLastRune(s[:i])
 		i -= w
 	}
@@ -177,49 +187,6 @@ func charAt(s []byte, position int64) (int, bool) {
 		return charOffsetFromEnd(s, -max(position, -math.MaxInt64))
 	}
 	return 0, false
-}
-
-func substringRow(r *row) error {
-	r.set = true
-	s := r.text(0)
-	i, ok := charAt(s, r.i64(1))
-	if !ok {
-		return nil
-	}
-	s = s[i:]
-	if len(r.in) == 3 {
-		s = s[:charOffset(s, r.i64(2))]
-	}
-	r.setBytes(s)
-	return nil
-}
-
-func rightRow(r *row) error {
-	s, n := r.text(0), r.i64(1)
-	if n <= 0 {
-		r.set = true
-		return nil
-	}
-	from, _ := charOffsetFromEnd(s, n)
-	r.setBytes(s[from:])
-	return nil
-}
-
-func trimRow(left, right bool) rowFunc {
-	return func(r *row) error {
-		s, cut := r.text(0), []byte{' '}
-		if len(r.in) == 2 {
-			cut = r.text(1)
-		}
-		for left && len(cut) > 0 && bytes.HasPrefix(s, cut) {
-			s = s[len(cut):]
-		}
-		for right && len(cut) > 0 && bytes.HasSuffix(s, cut) {
-			s = s[:len(s)-len(cut)]
-		}
-		r.setBytes(s)
-		return nil
-	}
 }
 
 func replaceRow(r *row) error {

@@ -43,9 +43,9 @@ func textSearchFunctions() []*function {
 			2, -1, v, "ut", eltRow)),
 		textFunction("find_in_set", "text, list",
 			"The position of text in a comma-separated list, 0 when there is none.", 2, 2, n, "t", findInSetRow),
-		textFunction("substring_index", "text, delimiter, count",
+		cutFunction("substring_index", "text, delimiter, count",
 			"The text before the nth delimiter, or after the nth from the end when negative.",
-			3, 3, v, "tti", substringIndexRow),
+			3, 3, "tti", cutAtDelimiter),
 		{
 			Function: Function{
 				"format", "text",
@@ -240,16 +240,6 @@ func findInSetRow(r *row) error {
 		}
 		list = rest
 	}
-}
-
-func substringIndexRow(r *row) error {
-	s, sep, n := r.text(0), r.text(1), r.i64(2)
-	if len(sep) == 0 || n == 0 {
-		r.set = true
-		return nil
-	}
-	r.setBytes(cutAt(s, sep, n))
-	return nil
 }
 
 func cutAt(s, sep []byte, n int64) []byte {

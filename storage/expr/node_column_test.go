@@ -56,12 +56,14 @@ func TestTextsByColumn(t *testing.T) {
 		callOf(t, "char_length", callOf(t, "concat", a, b)), callOf(t, ">=", choice, word),
 		callOf(t, "=", callOf(t, "upper", choice), word), callOf(t, "is null", callOf(t, "nullif", a, b)),
 		callOf(t, "upper", a), callOf(t, "lower", callOf(t, "concat", a, b)),
+		callOf(t, "left", a, num(9)), callOf(t, "right", a, num(10)), callOf(t, "substring", a, num(-9), num(3)),
+		callOf(t, "trim", a), callOf(t, "rtrim", a, str("sed")), callOf(t, "substring_index", a, str("y"), num(-1)),
 		&expr.In{Operand: a, List: []schema.Value{schema.TextValue(""), schema.TextValue("haemolysed")}},
 		&expr.In{Operand: choice, List: []schema.Value{schema.TextValue("a")}, HasNull: true, Negate: true},
 	}
 	pool := []schema.Value{schema.NullValue(schema.TypeVarchar)}
 	for _, s := range []string{
-		"", "a", "a\x00", "@AZ[`az{\x7f", "haemolys", "haemolysed", "haemolysis", "hämolytisch", "z",
+		"", " a ", "a", "a\x00", "@AZ[`az{\x7f", "haemolys", "haemolysed", "haemolysis", "hämolytisch", "z",
 	} {
 		pool = append(pool, schema.TextValue(s))
 	}

@@ -2,6 +2,8 @@ package expr
 
 import (
 	"bytes"
+	"encoding/binary"
+	"math"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
@@ -76,7 +78,14 @@ func (h *textHeads) loadEntries(d *batch.Dictionary) {
 }
 
 func loadHeads(dst []uint64, v *batch.Vector, at []int32) {
+	data, off := v.Data, v.Off
 	for i, k := range at {
-		dst[i] = sortkey.Text(v.Data[v.Off[k]:v.Off[k+1]])
+		from, to := off[k], off[k+1]
+		if int(from)+8 > len(data) {
+			dst[i] = sortkey.Text(data[from:to])
+			continue
+		}
+		// Masking what follows the text spares a branch on its length.
+		dst[i] = binary.BigEndian.Uint64(data[from:]) &^ (math.MaxUint64 >> (8 * uint64(to-from)))
 	}
 }

@@ -14,6 +14,7 @@ type rowNode struct {
 	typ          schema.Type
 	strict       bool // NULL in, NULL out, without a call
 	f            rowFunc
+	cut          cutFunc // the essence of f, or nil
 	args         []node
 	buf          buffer
 	r            row
@@ -104,6 +105,10 @@ func (n *rowNode) evalRows(rows []int32) error {
 		}
 	}
 
+	if n.cut != nil && len(n.moving) == 1 && n.moving[0] == &n.r.in[0] {
+		return n.cutRows(rows)
+	}
+
 	r, text := &n.r, n.typ.Class() == schema.ClassBytes
 	for k, i := range rows {
 		if k%stopRows == 0 && n.stop != nil {
@@ -130,6 +135,23 @@ func (n *rowNode) evalRows(rows []int32) error {
 			}
 		}
 	}
+	return nil
+}
+
+// cutRows is evalRows for a function that cuts texts by constants, which needs no bookkeeping per row.
+func (n *rowNode) cutRows(rows []int32) error {
+	in, out := &n.r.in[0], n.r.out
+	off, data := out.Off, out.Data
+	for _, i := range rows {
+		for len(off) <= int(i) {
+			off = append(off, uint32(len(data)))
+		}
+		if data = append(data, n.cut(in.textAt(i), &n.r)...); len(data) > n.maxTextBytes {
+			return batchTooLarge(n.call, n.maxTextBytes)
+		}
+		off = append(off, uint32(len(data)))
+	}
+	out.Off, out.Data = off, data
 	return nil
 }
 

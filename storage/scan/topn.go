@@ -104,6 +104,8 @@ type topFilter struct {
 	// early runs before the scan's predicate, which it spares nearly all rows. It only compares the first key, and only
 	// if that is a column: computing a key for rows that the predicate would drop can cost more than it saves.
 	early, late []topStep
+
+	windows, due int // read so far, and when to look for a new bound
 }
 
 type topStep struct {
@@ -111,24 +113,26 @@ type topStep struct {
 	columns []int
 }
 
-// refreshTopN compiles the bound if it has changed.
+// refreshTopN compiles the bound if it has changed, but ever more seldom: a new program must test the dictionaries
+// again, and the share of rows within the bound only halves as the rows read double.
 func (r *reader) refreshTopN() {
-	if r.scan.top == nil || r.scan.top.bound.Load() == r.top.bound {
+	t := &r.top
+	if t.windows++; r.scan.top == nil || t.windows < t.due || r.scan.top.bound.Load() == t.bound {
 		return
 	}
 
 	wayTopRows.Hit()
-	r.top = topFilter{bound: r.scan.top.bound.Load()}
+	*t = topFilter{bound: r.scan.top.bound.Load(), windows: t.windows, due: t.windows + t.windows/3}
 	env := *r.env
 	env.Warnings = nil // the consumer computes the keys again
-	for i, e := range expr.Conjuncts(*r.top.bound) {
+	for i, e := range expr.Conjuncts(*t.bound) {
 		p, err := expr.Compile(e, &env)
 		switch step := (topStep{p, expr.Columns(e)}); {
 		case err != nil:
 		case i == 0 && comparesColumns(e):
-			r.top.early = append(r.top.early, step)
+			t.early = append(t.early, step)
 		default:
-			r.top.late = append(r.top.late, step)
+			t.late = append(t.late, step)
 		}
 	}
 }

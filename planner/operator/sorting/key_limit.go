@@ -13,8 +13,8 @@ type keyLimit struct {
 	keys  []operator.OrderKey
 	rows  int
 	order rowOrder // over the chunks
-	// The first chunk holds the first rows so far, in order, and the others the rows added since. Each has for each key
-	// whether it is NULL, then its value.
+	// The first chunk holds the first rows so far, in order, and the others the rows added since. Their columns are the
+	// keys, then for each NullsHigh key whether it is NULL.
 	chunks  []chunk
 	waiting int // rows that have not been sorted yet
 	bytes   int // of all texts
@@ -30,11 +30,13 @@ func NewKeyLimit(keys []operator.OrderKey, rows int) operator.KeyLimit {
 
 func newKeyLimit(keys []operator.OrderKey, rows int) *keyLimit {
 	l := &keyLimit{keys: keys[:min(len(keys), maxBoundKeys)], rows: rows}
+	flag := len(l.keys)
 	for i, k := range l.keys {
 		if k.NullsHigh {
-			l.order = append(l.order, fragment.SortKey{Column: 2 * i, Desc: k.Desc})
+			l.order = append(l.order, fragment.SortKey{Column: flag, Desc: k.Desc})
+			flag++
 		}
-		l.order = append(l.order, fragment.SortKey{Column: 2*i + 1, Desc: k.Desc})
+		l.order = append(l.order, fragment.SortKey{Column: i, Desc: k.Desc})
 	}
 	return l
 }
@@ -60,8 +62,12 @@ func (l *keyLimit) copyKeys(column func(ordinal int) *batch.Vector) *batch.Batch
 		if bytes += textBytes(v); bytes > maxLimitBytes {
 			return nil
 		}
-		v = v.Flatten()
-		out.Len, out.Cols = v.Len, append(out.Cols, nullFlags(v), v)
+		out.Len, out.Cols = v.Len, append(out.Cols, v.Flatten())
+	}
+	for i, k := range l.keys {
+		if k.NullsHigh {
+			out.Cols = append(out.Cols, nullFlags(out.Cols[i]))
+		}
 	}
 	return out
 }
@@ -90,7 +96,7 @@ func (l *keyLimit) add(added *batch.Batch) []schema.Value {
 
 	last := make([]schema.Value, len(l.keys))
 	for i := range last {
-		last[i] = best.Cols[2*i+1].Value(l.rows - 1)
+		last[i] = best.Cols[i].Value(l.rows - 1)
 	}
 	return last
 }

@@ -33,14 +33,21 @@ func (t *topN) candidates(b *batch.Batch) []int32 {
 		return b.Sel
 	}
 
+	rows := b.Sel
+	if len(t.bound.scans) == 0 || b.NumSelected() >= minChunkRows { // otherwise a scan has most likely applied it
+		rows = t.narrowBySample(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: t.withinBound(b)})
+	}
+	t.bound.observe(b, rows)
+	return rows
+}
+
+func (t *topN) withinBound(b *batch.Batch) []int32 {
 	if bound := t.bound.cond.Load(); bound != t.compiled {
 		wayTopThreshold.Hit()
 		t.compiled = bound
 		t.program, _ = expr.Compile(*bound, nil)
 	}
-	rows := t.narrowBySample(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: selectRows(t.program, b)})
-	t.bound.observe(b, rows)
-	return rows
+	return selectRows(t.program, b)
 }
 
 // sampleStride is a prime, so that rows which repeat with a round period do not mislead the sample.

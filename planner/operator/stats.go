@@ -35,6 +35,19 @@ type Counters struct {
 	Inputs                     []*Counters
 }
 
+// Selectivity returns the rows that the operator has emitted so far per row that the scan below it has read. It is 1 if
+// there is no such scan, or more than one input on the way.
+func (c *Counters) Selectivity() float64 {
+	below := c
+	for below.scan == nil && len(below.Inputs) == 1 {
+		below = below.Inputs[0]
+	}
+	if below.scan == nil {
+		return 1
+	}
+	return float64(c.rows.Load()+1) / float64(below.scan().RowsScanned+1)
+}
+
 func (c *Counters) snapshot() *Stats {
 	if c.Remote != nil {
 		return c.Remote()

@@ -1,6 +1,7 @@
 package grouping
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -24,8 +25,7 @@ const (
 )
 
 // shouldLog reports whether there are, or will be, enough groups for logging to beat direct aggregation. Groups created
-// before logging starts must be moved at the end, so starting early pays: as soon as the table has as many groups as
-// uniform draws from that many keys would have produced by now.
+// before logging starts must be moved at the end, so starting early pays.
 func (t *aggTable) shouldLog() bool {
 	a := t.agg
 	switch debug := &a.rt.Env.Debug; {
@@ -41,11 +41,12 @@ func (t *aggTable) shouldLog() bool {
 	if width, direct := groupkey.CodeBits(t.keys, logGroups); direct && 1<<width <= int64(keys) {
 		return false // the codes allow no more, however fast the groups have come
 	}
-	if float64(t.groups) < -keys*math.Expm1(-float64(t.directRows)/keys) {
+	rows := maxScanRows(a.node.Input)
+	if rows < minLogRows && (rows > 0 || t.groups < logGroups/2) {
 		return false
 	}
-	rows := maxScanRows(a.node.Input)
-	return rows >= minLogRows || rows == 0 && t.groups >= logGroups/2
+	perWorker := float64(cmp.Or(rows, math.MaxInt32)) * a.in.Stats.Selectivity() / float64(len(a.in.Workers))
+	return max(float64(t.groups), t.growth.groupsAfter(perWorker)) >= keys
 }
 
 func (t *aggTable) maxDirectGroups() int64 {

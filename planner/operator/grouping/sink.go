@@ -51,7 +51,7 @@ func (s *sink) consume(b *batch.Batch) error {
 		return err
 	}
 
-	t.directRows += b.NumSelected()
+	t.growth.add(b.NumSelected(), t.groups)
 	if err := s.first.tighten(t); err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ type aggTable struct {
 	inputs      []callInput
 	groups      int
 	stateGroups int
-	directRows  int // rows aggregated without a log
+	growth      growth // by the rows aggregated without a log
 
 	frameBuf       *spill.Buffer
 	reserved       int64 // bytes reserved from the grant
@@ -80,7 +80,7 @@ func (t *aggTable) reset() error {
 		t.states = append(t.states, st)
 	}
 
-	t.groups, t.stateGroups, t.directRows = 0, 0, 0
+	t.groups, t.stateGroups, t.growth = 0, 0, growth{}
 	switch {
 	case t.layout != nil:
 		t.keys = t.agg.keys.NewRowTable(t.layout, t.part)

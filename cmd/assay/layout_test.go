@@ -24,7 +24,7 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"decimal errs failpoint plural prefetch segment/parquetmeta vfs ways wire",
-		"bytesize durable expr/jsondoc expr/like iceberg object schema",
+		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg object schema",
 		"batch object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
 		"kernel/aggregate/accum segment/foreign timefmt",

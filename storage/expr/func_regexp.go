@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr/dfa"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -120,15 +121,17 @@ func (p *regexpCache) get(r *row) (*regexp.Regexp, error) {
 
 func regexpLike(c *Call) (rowFunc, error) {
 	var filter literalFilter
-	var first *regexp.Regexp // only it gets a filter, since a pattern that changes may do so in every row
+	var matcher *dfa.Matcher
+	var first *regexp.Regexp // only it gets both, since a pattern that changes may do so in every row
 	return withRegexp(c, 2, func(r *row, re *regexp.Regexp) error {
 		if first == nil {
-			first, filter = re, newLiteralFilter(re)
+			first, filter, matcher = re, newLiteralFilter(re), dfa.New(re)
 		}
-		if re != first {
-			filter = literalFilter{}
+		if re == first {
+			r.setBool(filter.match(matcher, r.text(0)))
+		} else {
+			r.setBool(re.Match(r.text(0)))
 		}
-		r.setBool(filter.match(re, r.text(0)))
 		return nil
 	})
 }

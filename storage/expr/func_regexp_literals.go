@@ -6,24 +6,26 @@ import (
 	"regexp/syntax"
 	"slices"
 	"unicode/utf8"
+
+	"github.com/assaydb/assay/storage/expr/dfa"
 )
 
 // maxLiterals is the number of substring searches that still cost less than one run of a regular expression.
-const maxLiterals = 16
+const maxLiterals = 4
 
-// literalFilter holds texts of which every match contains one. Searching for them spares most rows the much slower
+// literalFilter holds texts of which every match contains one. Searching for them spares most rows the slower
 // regular expression. The zero value knows nothing.
 type literalFilter struct {
 	literals [][]byte
 	exact    bool // a text that contains one matches
 }
 
-// match is re.Match for the expression that the filter belongs to.
-func (f literalFilter) match(re *regexp.Regexp, text []byte) bool {
+// match is m.Match for the expression that the filter belongs to.
+func (f literalFilter) match(m *dfa.Matcher, text []byte) bool {
 	if f.literals != nil && !slices.ContainsFunc(f.literals, func(l []byte) bool { return bytes.Contains(text, l) }) {
 		return false
 	}
-	return f.exact || re.Match(text)
+	return f.exact || m.Match(text)
 }
 
 func newLiteralFilter(re *regexp.Regexp) literalFilter {

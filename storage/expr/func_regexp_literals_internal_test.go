@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"testing"
+
+	"github.com/assaydb/assay/storage/expr/dfa"
 )
 
 func randomPattern(r *rand.Rand, depth int) string {
@@ -19,15 +21,15 @@ func TestLiteralFilterChangesNoMatch(t *testing.T) {
 	r, filtered, exact := rand.New(rand.NewPCG(7, 7)), 0, 0
 	for range 5000 {
 		re := regexp.MustCompile(randomPattern(r, 1+r.IntN(3)))
-		f := newLiteralFilter(re)
+		f, m := newLiteralFilter(re), dfa.New(re)
 		filtered, exact = filtered+min(len(f.literals), 1), exact+boolInt(f.exact)
 		for range 30 {
 			var text []byte
 			for range r.IntN(6) {
 				text = append(text, []string{"a", "b", "A", "ü", "Ü", " ", "\xff", "\xc3", "\uFFFD"}[r.IntN(9)]...)
 			}
-			if f.match(re, text) != re.Match(text) {
-				t.Fatalf("%q on %q is %v", re, text, re.Match(text))
+			if f.match(m, text) != m.Match(text) {
+				t.Fatalf("%q on %q is %v", re, text, m.Match(text))
 			}
 		}
 	}

@@ -1,0 +1,75 @@
+package dfa_test
+
+import (
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/storage/expr/dfa"
+)
+
+func drawPattern(r *rand.Rand, depth int) string {
+	one := func(list ...string) string { return list[r.IntN(len(list))] }
+	switch n := r.IntN(6); {
+	case depth == 0 || n == 0:
+		return one("a", "b", "K", "ü", "1", "-", ".", `\n`, `\d`, `\w`, `\W`, `\pL`, "[a-c]", "[^a]", `\x{FFFD}`,
+			"^", "$", `\b`, `\B`, `\A`, `\z`, "", `[^\x00-\x{10FFFF}]`)
+	case n == 1:
+		return "(" + drawPattern(r, depth-1) + ")" + one("*", "+", "?", "*?", "{2}", "{0,3}")
+	case n == 2:
+		return "(?" + one("", "i", "m", "s") + ":" + drawPattern(r, depth-1) + "|" + drawPattern(r, depth-1) + ")"
+	}
+	return drawPattern(r, depth-1) + drawPattern(r, depth-1)
+}
+
+func TestMatchesAsRegexp(t *testing.T) {
+	r := rand.New(rand.NewPCG(12, 26))
+	chars := []string{"a", "a", "b", "A", "k", "\u212a", "ü", "Ü", "1", "-", " ", "\n", "\xff", "\xc3", "\x00"}
+	matches := 0
+	for range 4000 {
+		re := regexp.MustCompile(drawPattern(r, 1+r.IntN(4)))
+		m := dfa.New(re)
+		for range 40 {
+			var text []byte
+			for range r.IntN(7) {
+				text = append(text, chars[r.IntN(len(chars))]...)
+			}
+			want := re.Match(text)
+			if m.Match(text) != want {
+				t.Fatalf("%s matches %q: %v, want %v", re, text, !want, want)
+			}
+			if want {
+				matches++
+			}
+		}
+	}
+	if matches < 20_000 {
+		t.Errorf("only %d texts match", matches)
+	}
+}
+
+// The 20th character from the end takes a million states, so the automaton gives up in the middle of a text.
+func TestTooManyStates(t *testing.T) {
+	r, re := rand.New(rand.NewPCG(1, 2)), regexp.MustCompile("a[ab]{19}$")
+	m := dfa.New(re)
+	for range 200 {
+		var text strings.Builder
+		for range 300 {
+			text.WriteByte("ab"[r.IntN(2)])
+		}
+		if s := text.String(); m.Match([]byte(s)) != (s[len(s)-20] == 'a') {
+			t.Fatalf("wrong for %s", s)
+		}
+	}
+}
+
+func FuzzMatch(f *testing.F) {
+	f.Add(`^MRN-\d{4}$`, []byte("MRN-0012"))
+	f.Add(`(?im)\bhb\b|ü+$`, []byte("low\nHb \xff"))
+	f.Fuzz(func(t *testing.T, pattern string, text []byte) {
+		if re, err := regexp.Compile(pattern); err == nil && dfa.New(re).Match(text) != re.Match(text) {
+			t.Errorf("%s over %q", re, text)
+		}
+	})
+}

@@ -10,6 +10,25 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// existenceRows returns a plan that has rows exactly if the subquery has. Of an uncorrelated scan, one row is enough.
+func existenceRows(q *Subquery) logical.Node {
+	rows := simplifyForExists(q.Plan)
+	if len(q.Params) == 0 && onlyScans(rows) {
+		return &logical.Limit{Input: rows, Count: 1}
+	}
+	return rows
+}
+
+func onlyScans(n logical.Node) bool {
+	switch n.(type) {
+	case *logical.Filter, *logical.Project:
+		return onlyScans(n.Inputs()[0])
+	case *logical.Scan:
+		return true
+	}
+	return false
+}
+
 // simplifyForExists removes the top nodes that do not affect whether a plan has rows.
 func simplifyForExists(n logical.Node) logical.Node {
 	for {

@@ -47,7 +47,7 @@ func (j *Joiner) attach(kind logical.JoinKind, in *unnested, on expr.Expr) {
 
 // joinExists filters the plan by [NOT] EXISTS.
 func (j *Joiner) joinExists(q *Subquery, negate bool) error {
-	rows := simplifyForExists(q.Plan)
+	rows := existenceRows(q)
 	if hasExactlyOneRow(rows) {
 		if negate {
 			j.Plan = &logical.Filter{Input: j.Plan, Cond: literal.Bool(false)}

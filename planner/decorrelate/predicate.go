@@ -10,7 +10,7 @@ import (
 // existsValue computes EXISTS as COUNT(*) > 0. It is used where a semi join is not possible, as under OR or in the
 // select list.
 func (j *Joiner) existsValue(q *Subquery) (expr.Expr, error) {
-	rows := simplifyForExists(q.Plan)
+	rows := existenceRows(q)
 	if hasExactlyOneRow(rows) {
 		return &expr.Literal{Value: schema.BoolValue(true)}, nil
 	}

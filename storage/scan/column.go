@@ -136,10 +136,10 @@ func (c *columnSource) window(lo, hi int, first int64) *batch.Vector {
 	return c.vec.Slice(lo, hi)
 }
 
-// positions returns n row positions, each of the form segment ordinal << 40 | row.
+// positions returns the positions of n rows.
 func (c *columnSource) positions(first int64, n int) *batch.Vector {
 	c.rows = c.rows[:0]
-	base := c.unit.file.ordinal<<40 | first
+	base := c.unit.file.position(first)
 	for i := range n {
 		c.rows = append(c.rows, base+int64(i))
 	}

@@ -94,7 +94,7 @@ func (r *reader) firstPage() (page, step int) {
 
 // matchTopN downgrades verdict to matchNone if the whole page is beyond the bound of the TopN.
 func (r *reader) matchTopN(rows int, verdict match) (_ match, err error) {
-	if r.scan.beyondTopN(int64(rows), func(k int) (schema.Bound, bool) {
+	if r.scan.beyondTopN(r.unit.file, r.firstRow(), int64(rows), func(k int) (schema.Bound, bool) {
 		b, ok, failed := r.pageBound(k, rows)
 		err = cmp.Or(err, failed)
 		return b, ok

@@ -48,6 +48,9 @@ type segmentFile struct {
 	allMatch bool // statistics prove that every row passes the filter
 }
 
+// position returns the value of schema.RowPositionID for a row of the segment.
+func (f *segmentFile) position(row int64) int64 { return f.ordinal<<40 | row }
+
 // workUnit is one row group to read.
 type workUnit struct {
 	file     *segmentFile

@@ -34,13 +34,20 @@ func (t *TopN) SetBound(values []schema.Value, orEqual bool) {
 // columnBounds returns the bounds of a requested column in some segment, row group or page.
 type columnBounds func(ordinal int) (schema.Bound, bool)
 
-// beyondTopN reports whether statistics show that all of some rows sort after the bound.
-func (s *tableScan) beyondTopN(rows int64, bounds columnBounds) bool {
+// beyondTopN reports whether statistics show that some consecutive rows of a segment all sort after the bound. A LIMIT
+// without ORDER BY sorts by the rows' positions.
+func (s *tableScan) beyondTopN(f *segmentFile, first, rows int64, bounds columnBounds) bool {
 	if s.top == nil || s.opt.NoPruning {
 		return false
 	}
 	cond := s.top.bound.Load()
-	return cond != nil && expr.Prune(*cond, bounds, rows) == expr.None
+	return cond != nil && expr.None == expr.Prune(*cond, func(k int) (schema.Bound, bool) {
+		if s.columns[k].id != schema.RowPositionID {
+			return bounds(k)
+		}
+		at := func(row int64) schema.Value { return schema.IntValue(schema.TypeInt64, f.position(row)) }
+		return schema.Bound{Min: at(first), Max: at(first + rows - 1)}, true
+	}, rows)
 }
 
 // groupBeyondTopN applies to a row group as it leaves the queue; the bound may have tightened since it entered.
@@ -49,7 +56,8 @@ func (s *tableScan) groupBeyondTopN(u *workUnit) bool {
 		return false
 	}
 	rows := u.file.RowGroupRows(u.group)
-	return s.beyondTopN(rows, func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) })
+	bounds := func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) }
+	return s.beyondTopN(u.file, u.firstRow, rows, bounds)
 }
 
 // readingOrder returns the order in which to read n stretches of rows. A TopN begins with those that promise the first
@@ -157,11 +165,9 @@ func (r *reader) applyTopN(steps []topStep, lo, hi int, sel []int32) ([]int32, e
 			}
 		}
 
-		got, err := step.program.Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel})
-		if err != nil {
-			break
+		if got, err := step.program.Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel}); err == nil {
+			sel = got
 		}
-		sel = got
 	}
 	return sel, nil
 }

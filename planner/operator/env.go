@@ -35,6 +35,7 @@ type Debug struct {
 	NoJoinCodes     bool `disable:"join_codes"`         // probe row by row
 	NoUnusedColumns bool `disable:"unused_columns"`     // let joins and windows gather columns that nothing reads
 	NoSharedBuild   bool `disable:"parallel_build"`     // build a join's hash table on one goroutine
+	NoRangeIndex    bool `disable:"join_ranges"`        // test inequalities on all pairs of a key
 	NoKeyFilters    bool `disable:"join_filters"`       // do not push runtime join filters into scans
 	NoEmptySides    bool `disable:"empty_sides"`        // finish INTERSECT and EXCEPT even if a side is empty
 	NoTurnedJoins   bool `disable:"join_swap"`          // never swap the sides of a semi, anti or left join

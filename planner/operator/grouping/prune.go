@@ -1,7 +1,6 @@
 package grouping
 
 import (
-	"encoding/binary"
 	"math"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -9,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -220,41 +220,7 @@ func rankOf(v *batch.Vector, row int) int64 {
 	if v.IsNull(row) {
 		return worstRank
 	}
-
-	switch v.Type.Class() {
-	case schema.ClassBytes:
-		var prefix [8]byte
-		copy(prefix[:], v.Data[v.Off[row]:v.Off[row+1]])
-		return int64(binary.BigEndian.Uint64(prefix[:])) ^ math.MinInt64
-	case schema.ClassFloat64:
-		return rankFloat(v.F[row])
-	case schema.ClassInt128:
-		w := v.W[row]
-		switch {
-		case w.Hi > 0 || w.Hi == 0 && w.Lo > math.MaxInt64:
-			return math.MaxInt64
-		case w.Hi < -1 || w.Hi == -1 && int64(w.Lo) >= 0:
-			return math.MinInt64
-		}
-		return int64(w.Lo)
-	}
-
-	if v.Type.Kind == schema.Uint64 {
-		return v.I[row] ^ math.MinInt64
-	}
-	return v.I[row]
-}
-
-// rankFloat orders doubles as SQL does: -0 is 0 and NaN is above all.
-func rankFloat(x float64) int64 {
-	switch {
-	case x == 0:
-		return 0
-	case x != x:
-		return math.MaxInt64
-	}
-	b := int64(math.Float64bits(x))
-	return b ^ int64(uint64(b>>63)>>1)
+	return int64(sortkey.Rank(v, row)) ^ math.MinInt64
 }
 
 // usableDemand returns the part of l that the aggregation can exploit, or nil.

@@ -231,10 +231,11 @@ func (j *hashJoin) buildOrSpill(ctx context.Context) error {
 	if j.spilled != nil {
 		return j.spillAll(ctx, parts)
 	}
-	if j.table, err = j.newTable(parts); err == nil {
-		j.table.publishKeys(j.filters)
+	if j.table, err = j.newTable(parts); err != nil {
+		return err
 	}
-	return err
+	j.table.publishKeys(j.filters)
+	return j.indexRanges(j.table)
 }
 
 // newTable concatenates and indexes the rows that the workers collected.

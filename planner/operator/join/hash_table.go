@@ -33,6 +33,7 @@ type hashTable struct {
 	unique     bool    // every group has one row: group g is row g
 	groupStart []int32 // offsets into groupRows, plus a final sentinel
 	groupRows  []int32
+	ranges     *rangeIndex // set if the rows of each group are sorted for the join's inequalities
 }
 
 // rowSplitter calls f for ranges that cover all rows of a table, possibly at the same time.

@@ -2,6 +2,7 @@ package join
 
 import (
 	"bytes"
+	"math"
 	"runtime"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -19,13 +20,19 @@ type prober struct {
 	cond  *expr.Program
 	dicts matchCache
 
+	condColumns []int
+	// In a semi or anti join whose condition cannot fail, a row that has a match need not be tested again.
+	firstMatchDecides bool
+
 	in        *batch.Batch
 	selected  []int32 // its selected rows
 	group     []int32 // per probe row: the matching group, or -1
 	matched   []byte  // per probe row: 1 once a pair has passed the condition
 	marks     []byte  // per build row: 1 once matched; nil unless the sides are swapped
-	row       int     // cursor: index among the selected probe rows
-	matchPos  int     // cursor: index within that row's group
+	row       int     // cursor: index in pending
+	matchPos  int     // cursor: index within that row's part of the round
+	round     probeRound
+	ranges    *rangeProbe // set once the table turns out to have a rangeIndex
 	stage     probeStage
 	probeRows []int32        // scratch: one per pair
 	buildRows []int32        // scratch: one per pair
@@ -37,6 +44,14 @@ type prober struct {
 	matchRows []int32      // scratch: the match of each probe row
 	cols      []*batch.Vector
 	codes     [][]int32 // scratch: by build column
+}
+
+// probeRound is one pass over the probe rows. Most joins need only one. A semi or anti join with a condition tries a
+// few matches of each row, then more for the rows that none has satisfied, and so on.
+type probeRound struct {
+	pending  []int32 // the probe rows
+	from, to int     // the part of each row's group
+	buffer   []int32
 }
 
 // probeStage is the work that remains for the current batch.
@@ -57,9 +72,13 @@ func (j *hashJoin) newProber() (*prober, error) {
 	if j.node.Cond == nil {
 		return p, nil
 	}
+	p.condColumns = expr.Columns(j.node.Cond)
+	p.firstMatchDecides = !j.emitsPairs() && expr.Infallible(j.node.Cond)
 	p.cond, err = expr.Compile(j.node.Cond, &j.rt.ExprEnv)
 	return p, err
 }
+
+func (j *hashJoin) emitsPairs() bool { return j.node.Kind.Pairs() && !j.marksGroups }
 
 // startBatch looks up the matches of b.
 func (p *prober) startBatch(b *batch.Batch) error {
@@ -83,6 +102,16 @@ func (p *prober) startBatch(b *batch.Batch) error {
 	wayJoinCodesLeft.HitIf(hadCodes)
 	p.resize(b.Len)
 	p.lookup(b)
+	if x := p.table.ranges; x != nil {
+		if p.ranges == nil {
+			p.ranges = &rangeProbe{start: p.join.newRanker(x.start.probe), end: p.join.newRanker(x.end.probe)}
+		}
+		p.ranges.load(b)
+	}
+	p.round.pending, p.round.from, p.round.to = p.selected, 0, math.MaxInt32
+	if p.firstMatchDecides && p.marks == nil {
+		p.round.to = 2
+	}
 	return nil
 }
 
@@ -139,7 +168,7 @@ func (p *prober) next() (*batch.Batch, error) {
 		if err != nil {
 			return nil, err
 		}
-		if out != nil && p.join.node.Kind.Pairs() {
+		if out != nil {
 			return out, nil
 		}
 	}
@@ -155,47 +184,60 @@ func (p *prober) next() (*batch.Batch, error) {
 	return p.finishBatch(), nil
 }
 
-// nextPairs returns the next batch of pairs, or nil if none of them passes the condition.
+// nextPairs returns the next batch of pairs, or nil if none of them passes the condition or is to be emitted.
 func (p *prober) nextPairs() (*batch.Batch, error) {
 	p.collectPairs()
 	if len(p.probeRows) == 0 {
 		return nil, nil
 	}
 
-	p.out = batch.Batch{Len: len(p.probeRows)}
-	for i, c := range p.in.Cols {
-		p.out.Cols = append(p.out.Cols, p.gatherColumn(i, c, p.probeRows))
+	p.out = batch.Batch{Len: len(p.probeRows), Cols: make([]*batch.Vector, len(p.buffers))}
+	if p.cond != nil {
+		if err := p.testPairs(); err != nil || p.out.NumSelected() == 0 {
+			return nil, err
+		}
+	}
+	if p.markMatched(p.out.Sel); !p.join.emitsPairs() {
+		return nil, nil
 	}
 
-	for i, c := range p.table.cols {
-		p.out.Cols = append(p.out.Cols, p.gatherColumn(len(p.in.Cols)+i, c, p.buildRows))
+	if sel := p.out.Sel; sel != nil && 2*len(sel) < p.out.Len {
+		batch.Take(p.probeRows, p.probeRows, sel) // pairs ascend, so none is overwritten before it is read
+		batch.Take(p.buildRows, p.buildRows, sel)
+		p.probeRows, p.buildRows = p.probeRows[:len(sel)], p.buildRows[:len(sel)]
+		p.out.Len, p.out.Sel = len(sel), nil
+		clear(p.out.Cols)
 	}
-
-	if p.cond == nil {
-		p.markMatched(nil)
-		return &p.out, nil
+	for i, v := range p.out.Cols {
+		if v == nil && p.join.used[i] {
+			p.out.Cols[i] = p.gatherColumn(i)
+		} else if v == nil {
+			p.out.Cols[i] = batch.NewConst(schema.NullValue(p.join.fields[i].Type), p.out.Len)
+		}
 	}
-
-	sel, err := p.cond.Filter(&p.out)
-	if err != nil || len(sel) == 0 {
-		return nil, err
-	}
-
-	for _, i := range sel {
-		p.matched[p.probeRows[i]] = 1
-	}
-
-	p.markMatched(sel)
-	p.out.Sel = sel
 	return &p.out, nil
 }
 
-// gatherColumn gathers output column i, unless it is unused.
-func (p *prober) gatherColumn(i int, c *batch.Vector, rows []int32) *batch.Vector {
-	if p.join.node.Kind.Pairs() && !p.join.used[i] {
-		return batch.NewConst(schema.NullValue(p.join.fields[i].Type), len(rows))
+// testPairs selects the pairs that pass the condition. It gathers only the columns that the condition reads.
+func (p *prober) testPairs() (err error) {
+	for _, i := range p.condColumns {
+		p.out.Cols[i] = p.gatherColumn(i)
 	}
-	return c.GatherInto(&p.buffers[i], rows)
+	if p.out.Sel, err = p.cond.Filter(&p.out); err != nil {
+		return err
+	}
+	for _, i := range p.out.Sel {
+		p.matched[p.probeRows[i]] = 1
+	}
+	return nil
+}
+
+// gatherColumn returns column i of the pairs.
+func (p *prober) gatherColumn(i int) *batch.Vector {
+	if i < len(p.in.Cols) {
+		return p.in.Cols[i].GatherInto(&p.buffers[i], p.probeRows)
+	}
+	return p.table.cols[i-len(p.in.Cols)].GatherInto(&p.buffers[i], p.buildRows)
 }
 
 // collectPairs fills probeRows and buildRows and advances the cursor.
@@ -207,28 +249,71 @@ func (p *prober) collectPairs() {
 		return
 	}
 
-	for ; p.row < len(p.selected); p.row++ {
+	if p.row == len(p.round.pending) {
+		p.nextRound()
+	}
+	for pending := p.round.pending; p.row < len(pending); p.row++ {
 		if p.row%prefetchRows == 0 && p.matchPos == 0 && p.table.rows >= cachedRows {
-			p.prefetchLists(p.selected[p.row:min(p.row+prefetchRows, len(p.selected))])
+			p.prefetchLists(pending[p.row:min(p.row+prefetchRows, len(pending))])
 		}
-		r := p.selected[p.row]
-		g := p.group[r]
-		if g < 0 {
+		r := pending[p.row]
+		if p.group[r] < 0 {
 			continue
 		}
 
-		from, to := int(p.table.groupStart[g])+p.matchPos, int(p.table.groupStart[g+1])
+		start, end := p.candidates(r)
+		from, to := start+p.round.from+p.matchPos, min(start+p.round.to, end)
 		n := min(to-from, limit-len(p.probeRows))
-		for _, row := range p.table.groupRows[from : from+n] {
-			p.probeRows, p.buildRows = append(p.probeRows, r), append(p.buildRows, row)
-		}
-
+		p.appendPairs(r, p.table.groupRows[from:from+n])
 		if p.matchPos += n; from+n < to {
 			return
 		}
 		p.matchPos = 0
 	}
-	p.stage = probeFinish
+	if p.round.to == math.MaxInt32 || len(p.round.pending) == 0 {
+		p.stage = probeFinish
+	}
+}
+
+// candidates returns the part of groupRows to pair with a probe row that has a group.
+func (p *prober) candidates(r int32) (from, to int) {
+	t, g := p.table, p.group[r]
+	if from, to = int(t.groupStart[g]), int(t.groupStart[g+1]); t.ranges == nil {
+		return from, to
+	}
+	return t.ranges.narrow(from, to, p.ranges.startBy[r], p.ranges.endFrom[r])
+}
+
+// appendPairs pairs a probe row with some build rows, except those that need not be tested again.
+func (p *prober) appendPairs(r int32, rows []int32) {
+	if !p.firstMatchDecides || p.marks == nil {
+		for _, row := range rows {
+			p.probeRows, p.buildRows = append(p.probeRows, r), append(p.buildRows, row)
+		}
+		return
+	}
+	for _, row := range rows {
+		if p.marks[row] == 0 {
+			p.probeRows, p.buildRows = append(p.probeRows, r), append(p.buildRows, row)
+		}
+	}
+}
+
+// nextRound keeps the rows that have no match yet, but more candidates.
+func (p *prober) nextRound() {
+	round := &p.round
+	left := round.buffer[:0]
+	for _, r := range round.pending {
+		if p.group[r] < 0 || p.matched[r] != 0 {
+			continue
+		}
+		if from, to := p.candidates(r); to-from > round.to {
+			left = append(left, r)
+		}
+	}
+	wayJoinRounds.HitIf(len(left) > 0)
+	*round = probeRound{pending: left, buffer: left, from: round.to, to: min(4*round.to, math.MaxInt32)}
+	p.row = 0
 }
 
 // collectOnlyMatches is collectPairs for unique build keys, whose groups are rows.

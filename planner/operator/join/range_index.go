@@ -1,0 +1,201 @@
+package join
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// rangeIndex finds the few rows of a large group that can satisfy the inequalities of a join condition. It views a
+// build row as an interval, which must start by one value of the probe row and end no sooner than another:
+//
+//	day BETWEEN b.admitted AND b.discharged     start admitted, end discharged
+//	b.time BETWEEN time AND time + 30           start and end are both b.time
+//
+// The rows of each group are sorted by start, so the candidates end where the starts exceed the one value. They begin
+// where the latest end so far reaches the other. The condition still tests every candidate.
+type rangeIndex struct {
+	inequalities
+	starts, reach []uint64 // ranks, parallel to hashTable.groupRows
+}
+
+// inequalities holds the operands of "start <= probe" and "end >= probe". One of the two may be absent.
+type inequalities struct{ start, end operands }
+
+// operands are expressions over the columns of each side.
+type operands struct{ build, probe expr.Expr }
+
+// minRangeRows is the size of a build row's group, on average, from which searching beats testing all pairs.
+const minRangeRows = 24
+
+func findInequalities(cond expr.Expr, probeColumns int) (found inequalities) {
+	for _, e := range expr.Conjuncts(cond) {
+		c, ok := e.(*expr.Call)
+		if !ok || !slices.Contains([]string{"<", "<=", ">", ">="}, c.Name) {
+			continue
+		}
+		build, probe, into := c.Operands[0], c.Operands[1], [2]*operands{&found.start, &found.end}
+		if c.Name[0] == '>' {
+			into[0], into[1] = into[1], into[0]
+		}
+		if !readsOnly(probe, 0, probeColumns) {
+			build, probe, into[0] = probe, build, into[1]
+		}
+		if into[0].build == nil && readsOnly(probe, 0, probeColumns) && readsOnly(build, probeColumns, math.MaxInt) &&
+			build.Type() == probe.Type() && build.Type().Kind != schema.JSON {
+			*into[0] = operands{expr.Remap(build, func(i int) int { return i - probeColumns }), probe}
+		}
+	}
+	return found
+}
+
+func readsOnly(e expr.Expr, from, to int) bool {
+	columns := expr.Columns(e)
+	return len(columns) > 0 && slices.Min(columns) >= from && slices.Max(columns) < to
+}
+
+// indexRanges gives a table a rangeIndex if that pays, there is memory, and the operands can be computed for all rows.
+func (j *hashJoin) indexRanges(t *hashTable) error {
+	if j.node.Cond == nil || t.groupRows == nil || t.unique || j.rt.Env.Debug.NoRangeIndex {
+		return nil
+	}
+	x := &rangeIndex{inequalities: findInequalities(j.node.Cond, len(j.probe.Fields))}
+	first, last := cmp.Or(x.start.build, x.end.build), cmp.Or(x.end.build, x.start.build)
+	const bytesPerRow, bytesWhileSorting = 16, 32
+	if first == nil || !t.hasLargeGroups() || !j.rt.Reserve(j.stats, int64(t.rows)*(bytesPerRow+bytesWhileSorting)) {
+		return nil
+	}
+	defer j.rt.Release(j.stats, int64(t.rows)*bytesWhileSorting)
+
+	starts, ends := j.rankRows(t, first, math.MaxUint64), j.rankRows(t, last, 0)
+	if starts == nil || ends == nil {
+		return nil
+	}
+
+	wayJoinRanges.Hit()
+	x.starts, x.reach, t.ranges = make([]uint64, len(t.groupRows)), make([]uint64, len(t.groupRows)), x
+	workers := max(j.rt.Env.Parallelism, 1)
+	return j.rt.Parallel(workers, func(w int) error {
+		from, _ := slices.BinarySearch(t.groupStart, int32(len(t.groupRows)*w/workers))
+		to, _ := slices.BinarySearch(t.groupStart, int32(len(t.groupRows)*(w+1)/workers))
+		x.sortGroups(t.groupRows, t.groupStart[from:to+1], starts, ends)
+		return nil
+	})
+}
+
+func (t *hashTable) hasLargeGroups() bool {
+	pairs := int64(0)
+	for g := 1; g < len(t.groupStart); g++ {
+		n := int64(t.groupStart[g] - t.groupStart[g-1])
+		pairs += n * n
+	}
+	return pairs >= minRangeRows*int64(t.rows)
+}
+
+// rankRows returns the ranks of an expression in all rows of a table, or nil if it fails in one.
+func (j *hashJoin) rankRows(t *hashTable, e expr.Expr, null uint64) []uint64 {
+	r, ranks := j.newRanker(e), make([]uint64, t.rows)
+	b := &batch.Batch{Cols: make([]*batch.Vector, len(t.cols))}
+	for lo := 0; lo < t.rows; lo += batch.MaxRows {
+		b.Len = min(t.rows-lo, batch.MaxRows)
+		for _, c := range expr.Columns(e) {
+			b.Cols[c] = t.cols[c].Slice(lo, lo+b.Len)
+		}
+		if !r.rank(ranks[lo:], b, null) {
+			return nil
+		}
+	}
+	return ranks
+}
+
+// sortGroups sorts the groups between consecutive offsets. starts and ends are by build row.
+func (x *rangeIndex) sortGroups(rows, offsets []int32, starts, ends []uint64) {
+	type entry struct {
+		start uint64
+		row   int32
+	}
+	var entries []entry
+	for g := 1; g < len(offsets); g++ {
+		entries = entries[:0]
+		for _, row := range rows[offsets[g-1]:offsets[g]] {
+			entries = append(entries, entry{starts[row], row})
+		}
+		slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.start, b.start) })
+
+		reach := uint64(0)
+		for i, e := range entries {
+			at := int(offsets[g-1]) + i
+			reach = max(reach, ends[e.row])
+			rows[at], x.starts[at], x.reach[at] = e.row, e.start, reach
+		}
+	}
+}
+
+// narrow returns the part of groupRows[from:to] that can start by one rank and end no sooner than another.
+func (x *rangeIndex) narrow(from, to int, startBy, endFrom uint64) (_, _ int) {
+	skipped, _ := slices.BinarySearch(x.reach[from:to], endFrom)
+	if from += skipped; startBy == math.MaxUint64 {
+		return from, to
+	}
+	n, _ := slices.BinarySearch(x.starts[from:to], startBy+1)
+	return from, from + n
+}
+
+// ranker computes the ranks of an expression. It raises no warnings, since the join's condition computes it again.
+type ranker struct{ program *expr.Program }
+
+func (j *hashJoin) newRanker(e expr.Expr) ranker {
+	if e == nil {
+		return ranker{}
+	}
+	env := j.rt.ExprEnv
+	env.Warnings = nil
+	p, _ := expr.Compile(e, &env) // the condition has been compiled
+	return ranker{p}
+}
+
+// rank writes the ranks of the selected rows to dst, by row. It returns false if there is no expression or it fails.
+func (r ranker) rank(dst []uint64, b *batch.Batch, null uint64) bool {
+	if r.program == nil {
+		return false
+	}
+	v, err := r.program.Eval(b)
+	if err != nil {
+		return false
+	}
+
+	v = v.Flatten()
+	for k := range b.NumSelected() {
+		if row := operator.RowAt(b, k); v.IsNull(row) {
+			dst[row] = null
+		} else {
+			dst[row] = sortkey.Rank(v, row)
+		}
+	}
+	return true
+}
+
+// rangeProbe holds what a prober searches a rangeIndex for.
+type rangeProbe struct {
+	start, end       ranker
+	startBy, endFrom []uint64 // by probe row
+}
+
+// load computes the ranks for a batch. Without one, all rows of a group are candidates.
+func (p *rangeProbe) load(b *batch.Batch) {
+	p.startBy, p.endFrom = accum.Resize(p.startBy, b.Len), accum.Resize(p.endFrom, b.Len)
+	if !p.start.rank(p.startBy, b, 0) {
+		kernel.Fill(p.startBy, math.MaxUint64)
+	}
+	if !p.end.rank(p.endFrom, b, math.MaxUint64) {
+		clear(p.endFrom)
+	}
+}

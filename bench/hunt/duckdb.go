@@ -21,6 +21,9 @@ CREATE MACRO any_value(x) AS min(x);
 CREATE MACRO quantile_cont(x, fraction) AS system.main.quantile_cont(x::DOUBLE, fraction);
 CREATE MACRO median(x) AS system.main.median(x::DOUBLE);`
 
+// plainRangeJoins makes DuckDB test inequalities on all pairs. Its sorting joins have crashed on a left join.
+const plainRangeJoins = "SET nested_loop_join_threshold = 1000000000;"
+
 // duckDB is the oracle. Rows go in and out as files, which is several times as fast as the worker's JSON.
 type duckDB struct {
 	worker *rival.Worker
@@ -33,7 +36,7 @@ func startDuckDB(ctx context.Context, modules, dir string) (*duckDB, error) {
 		return nil, err
 	}
 	d := &duckDB{worker: w, file: filepath.Join(dir, "rows.csv")}
-	if err := d.run("ATTACH ':memory:' AS hunt; USE hunt;" + duckMacros); err != nil {
+	if err := d.run("ATTACH ':memory:' AS hunt; USE hunt;" + plainRangeJoins + duckMacros); err != nil {
 		w.Kill()
 		return nil, err
 	}

@@ -28,10 +28,12 @@ func (g *generator) source() source {
 		from.sql = fmt.Sprintf("t %s (SELECT %s AS k, COUNT(*) AS n FROM t u%s GROUP BY 1) s ON s.k = %s",
 			oneOf(g.random, "JOIN", "LEFT JOIN"), u[key].sql, g.where(u), g.counterpart(t, t[key]).sql)
 		from.scope = slices.Concat(t, scope{g.whole("s.n", 1, 4), g.whole("s.n", 1, 400)})
-	case n < 38:
+	case n < 32:
+		return g.joinWithoutKey(t)
+	case n < 41:
 		from.sql += " WHERE " + g.subquery(t) + oneOf(g.random, "", "", optional(" OR "+g.predicate(t)))
 		return from
-	case n < 48: // queries over one or two columns are answered from statistics and dictionaries
+	case n < 51: // queries over one or two columns are answered from statistics and dictionaries
 		from.scope = scope{oneOf(g.random, t...), oneOf(g.random, t[1], oneOf(g.random, t...))}[:g.between(1, 2)]
 	}
 	from.sql += g.where(from.scope)
@@ -75,6 +77,32 @@ func (g *generator) joinDimension(t scope) source {
 		from.scope = scope{oneOf(g.random, t...), oneOf(g.random, d...)}
 	}
 	return from
+}
+
+// joinWithoutKey joins some rows of t with some others by inequalities or alternatives.
+func (g *generator) joinWithoutKey(t scope) source {
+	u := g.scopeOf(&g.data.fact, "u")
+	compare := func(ops ...string) string {
+		i := g.IntN(len(t))
+		operands := []string{u[i].sql, oneOf(g.random, t[i], t[i], g.counterpart(t, t[i])).sql}
+		g.Shuffle(2, func(a, b int) { operands[a], operands[b] = operands[b], operands[a] })
+		return operands[0] + " " + oneOf(g.random, ops...) + " " + operands[1]
+	}
+	unequal := func() string { return compare("<", "<=", ">", ">=", "<>") }
+	on := oneOf(g.random, unequal(), unequal()+" AND "+unequal(), compare("=")+" AND "+unequal(),
+		"("+compare("=")+" OR "+compare("=")+")", "("+compare("=")+" OR "+compare("=")+" AND "+unequal()+")",
+		"u.id BETWEEN t.id - 3 AND t.id + 40") + fmt.Sprintf(" AND u.id < %d", g.between(30, 900))
+
+	few := fmt.Sprintf(" WHERE t.id < %d", g.between(2, 60))
+	switch g.IntN(5) {
+	case 0, 1:
+		exists := oneOf(g.random, "", "NOT ") + "EXISTS (SELECT 1 FROM t u WHERE " + on + ")"
+		return source{sql: "t" + few + " AND " + exists, scope: t, unique: t[:1]}
+	case 2:
+		few += " AND " + oneOf(g.random, u[0], oneOf(g.random, u...)).sql + " IS NULL"
+	}
+	join := oneOf(g.random, "t JOIN", "t LEFT JOIN")
+	return source{sql: join + " t u ON " + on + few, scope: slices.Concat(t, u), unique: scope{t[0], u[0]}}
 }
 
 // subquery is a predicate over t.

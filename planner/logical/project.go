@@ -47,6 +47,15 @@ func PrependNulls(left []batch.Field, right Node) Node {
 	return out
 }
 
+// appendNulls returns the rows of left, followed by a NULL for each field of right.
+func appendNulls(left Node, right []batch.Field) Node {
+	out := Identity(left)
+	for _, f := range right {
+		out.AddColumn(&expr.Literal{Value: schema.NullValue(f.Type)}, f.Name)
+	}
+	return out
+}
+
 // PassesThrough reports whether every column of p is the input column with the same ordinal.
 func PassesThrough(p *Project) bool {
 	for i, e := range p.Exprs {

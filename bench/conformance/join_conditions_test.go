@@ -1,0 +1,77 @@
+package conformance_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/planner"
+)
+
+// staysTable has NULLs, ties, texts that differ only after eight bytes, and decimals beyond 64 bits.
+func staysTable(r *rand.Rand, name string, rows int) conformance.Table {
+	one := func(list ...string) string { return list[r.IntN(len(list))] }
+	orNull := func(v any) string { return one("", fmt.Sprint(v), fmt.Sprint(v), fmt.Sprint(v), fmt.Sprint(v)) }
+	table := conformance.Table{
+		Name: name, Columns: []string{"id INT", "k INT", "lo INT", "hi INT", "code TEXT", "x DOUBLE", "w DECIMAL(30,1)"},
+	}
+	for id := range rows {
+		lo := r.IntN(200) - 50
+		table.Rows = append(table.Rows, fmt.Sprintf("%d,%s,%s,%s,%s,%s,%s", id,
+			orNull(r.IntN(4)), orNull(lo), orNull(lo+r.IntN(12)-1), orNull(one("A", "K1", "LOINC-000")+fmt.Sprint(r.IntN(9))),
+			orNull(fmt.Sprintf("%de-1", r.IntN(40)-20)), orNull(one("", "-")+one("", "9223372036854775")+fmt.Sprint(r.IntN(999)))))
+	}
+	return table
+}
+
+// Joins by inequalities and alternatives avoid most pairs in several ways. All must give the rows of a plain loop,
+// which a CASE around the condition forces.
+func TestJoinConditionsAgainstAllPairs(t *testing.T) {
+	r := rand.New(rand.NewPCG(12, 27))
+	one := func(list ...string) string { return list[r.IntN(len(list))] }
+	a := node(t, t.TempDir(), "2")
+	defer a.Close()
+	for _, table := range []conformance.Table{staysTable(r, "a", 60), staysTable(r, "b", 700)} {
+		if err := a.Create(t.Context(), table); err != nil {
+			t.Fatal(err)
+		}
+	}
+	ask := func(sql string) []string {
+		rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql})
+		if err != nil {
+			t.Fatalf("%s: %v", sql, err)
+		}
+		return slices.Sorted(slices.Values(conformance.Render(rows, false, false)))
+	}
+
+	compare := func(ops ...string) string {
+		column := one("lo", "hi", "code", "x", "w")
+		return fmt.Sprintf(one("a.%s %s b.%[1]s", "b.%s %s a.%[1]s"), column, one(ops...))
+	}
+	unequal := func() string { return compare("<", "<=", ">", ">=", "<>") }
+	ranges, rounds := wayNamed("sorted for inequalities"), wayNamed("further matches")
+	before := [2]int64{ranges.Hits(), rounds.Hits()}
+	for range 400 {
+		on := one(unequal(), unequal()+" AND "+unequal(), "a.lo BETWEEN b.lo AND b.hi", "b.lo BETWEEN a.lo AND a.hi + 1",
+			"a.lo <= b.hi AND b.lo <= a.hi", "("+compare("=", "<=>")+" OR "+compare("=")+")",
+			"("+compare("=")+" AND "+unequal()+" OR a.lo IN (b.lo, b.hi))") + one("", " AND a.k = b.k", " AND a.k <=> b.k")
+		query := one(
+			"SELECT a.id, b.id, b.code FROM a JOIN b ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s",
+			"SELECT a.id, b.id FROM b LEFT JOIN a ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s WHERE b.lo IS NULL",
+			"SELECT b.id, a.id FROM b LEFT JOIN a ON %s WHERE a.k IS NULL AND (a.x IS NULL OR b.k = 1)",
+			"SELECT id FROM a WHERE EXISTS (SELECT 1 FROM b WHERE %s)",
+			"SELECT id FROM a WHERE NOT EXISTS (SELECT 1 FROM b WHERE %s)",
+			"SELECT id FROM b WHERE EXISTS (SELECT 1 FROM a WHERE %s)",
+			"SELECT id FROM b WHERE NOT EXISTS (SELECT 1 FROM a WHERE %s)",
+			"SELECT a.id, COUNT(*) FROM a JOIN b ON %s JOIN a c ON c.id = b.k GROUP BY a.id")
+		got, want := ask(fmt.Sprintf(query, on)), ask(fmt.Sprintf(query, "CASE WHEN "+on+" THEN a.id + b.id END >= 0"))
+		if !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", fmt.Sprintf(query, on), got, want)
+		}
+	}
+	if ranges.Hits() == before[0] || rounds.Hits() == before[1] {
+		t.Error("no join searched a range, or none needed a second round")
+	}
+}

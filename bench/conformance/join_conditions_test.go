@@ -56,7 +56,8 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 	for range 400 {
 		on := one(unequal(), unequal()+" AND "+unequal(), "a.lo BETWEEN b.lo AND b.hi", "b.lo BETWEEN a.lo AND a.hi + 1",
 			"a.lo <= b.hi AND b.lo <= a.hi", "("+compare("=", "<=>")+" OR "+compare("=")+")",
-			"("+compare("=")+" AND "+unequal()+" OR a.lo IN (b.lo, b.hi))") + one("", " AND a.k = b.k", " AND a.k <=> b.k")
+			"(a.lo = b.hi OR "+one("a.lo IS NULL AND b.hi IS NULL", "b.hi IS NULL AND a.lo IS NULL", "a.hi IS NULL AND b.hi IS NULL")+")",
+			"a.code LIKE CONCAT(LEFT(b.code, 2), '%')", "("+compare("=")+" AND "+unequal()+" OR a.lo IN (b.lo, b.hi))") + one("", " AND a.k = b.k", " AND a.k <=> b.k")
 		query := one(
 			"SELECT a.id, b.id, b.code FROM a JOIN b ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s",
 			"SELECT a.id, b.id FROM b LEFT JOIN a ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s WHERE b.lo IS NULL",
@@ -69,6 +70,15 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 		got, want := ask(fmt.Sprintf(query, on)), ask(fmt.Sprintf(query, "CASE WHEN "+on+" THEN a.id + b.id END >= 0"))
 		if !slices.Equal(got, want) {
 			t.Errorf("%s\n  got  %.200q\n  want %.200q", fmt.Sprintf(query, on), got, want)
+		}
+	}
+	for range 40 {
+		x, y := one("k", "lo", "code"), one("hi", "x", "w")
+		few := one("", " AND b.id < 20", fmt.Sprintf(" AND b.%s IS NOT NULL", x),
+			fmt.Sprintf(" AND b.%s IS NOT NULL AND b.%s IS NOT NULL", x, y))
+		query := fmt.Sprintf("SELECT id FROM a WHERE (%s, %s) NOT IN (SELECT %[1]s, %[2]s FROM b WHERE TRUE%s)", x, y, few)
+		if got, want := ask(query), ask("SET STATEMENT assay_disable = 'rules' FOR "+query); !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", query, got, want)
 		}
 	}
 	if ranges.Hits() == before[0] || rounds.Hits() == before[1] {

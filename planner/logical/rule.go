@@ -21,6 +21,7 @@ func RequiredRules() []Rule {
 func Rules() []Rule {
 	return []Rule{
 		{"distinct", ruleDistinct},
+		{"unordered", ruleUnordered},
 		{"factor", ruleFactor},
 		{"pushdown", rulePushdown},
 		{"transitive", ruleTransitive},
@@ -28,6 +29,7 @@ func Rules() []Rule {
 		{"empty", ruleEmpty},
 		{"unmatched", ruleUnmatched},
 		{"alternatives", ruleAlternatives},
+		{"not-in", ruleNotIn},
 		{"extremes", ruleExtremes},
 		{"tuples", ruleTuples},
 		{"keys", ruleKeys},

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // maxAlternatives bounds how often ruleAlternatives reads the inputs of a join.
@@ -83,7 +82,7 @@ func splitInnerJoin(j *Join, alternatives []expr.Expr, rest expr.Expr) *Union {
 	union := &Union{}
 	for _, e := range alternatives {
 		union.Branches = append(union.Branches, &Join{InnerJoin, j.Left, j.Right, And(e, rest)})
-		rest = And(rest, &expr.Call{Name: "is not true", Operands: []expr.Expr{e}, Typ: schema.TypeBoolean})
+		rest = And(rest, predicate("is not true", e))
 	}
 	return union
 }

@@ -8,7 +8,8 @@ import (
 
 // ruleFactor factors common conjuncts out of an OR, which can expose a join key:
 //
-//	a = b AND x OR a = b AND y  =>  a = b AND (x OR y)
+//	a = b AND x OR a = b AND y        =>  a = b AND (x OR y)
+//	a = b OR a IS NULL AND b IS NULL  =>  a <=> b
 func ruleFactor(n Node, _ *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
@@ -33,7 +34,35 @@ func factorConjuncts(cond expr.Expr) expr.Expr {
 	return And(list...)
 }
 
+// asNullSafe recognizes how standard SQL, and so most BI tools, spell <=>. It returns nil for any other OR.
+func asNullSafe(or *expr.Logic) expr.Expr {
+	for i := 0; len(or.Operands) == 2 && i < 2; i++ {
+		equal, ok := or.Operands[i].(*expr.Call)
+		tests := expr.Conjuncts(or.Operands[1-i])
+		if !ok || equal.Name != "=" || len(tests) != 2 {
+			continue
+		}
+		a, b := equal.Operands[0], equal.Operands[1]
+		if testsNull(tests[0], a) && testsNull(tests[1], b) || testsNull(tests[0], b) && testsNull(tests[1], a) {
+			return predicate("<=>", a, b)
+		}
+	}
+	return nil
+}
+
+// testsNull reports whether test is "e IS NULL", but for a widening of e.
+func testsNull(test, e expr.Expr) bool {
+	if c, ok := e.(*expr.Cast); ok && expr.Infallible(c) && testsNull(test, c.Operand) {
+		return true
+	}
+	return expr.Equal(test, predicate("is null", e))
+}
+
 func factorOr(or *expr.Logic) expr.Expr {
+	if same := asNullSafe(or); same != nil {
+		return same
+	}
+
 	first := expr.Conjuncts(or.Operands[0])
 	common := slices.DeleteFunc(slices.Clone(first), func(c expr.Expr) bool {
 		return slices.ContainsFunc(or.Operands[1:], func(o expr.Expr) bool {

@@ -43,22 +43,27 @@ func patternFunctions() []*function {
 	}
 }
 
-// likeFunc recompiles the pattern only when it changes.
-func likeFunc(c *Call) (rowFunc, error) {
-	var m *like.Matcher
-	var pattern, escape string
-	return func(r *row) error {
-		esc := "\\"
-		if len(r.in) == 3 {
-			esc = string(r.text(2))
+// maxCachedPatternBytes bounds the patterns whose matchers a LIKE keeps. A join tests the same few in turn.
+const maxCachedPatternBytes = 1 << 20
+
+func likeFunc(*Call) (rowFunc, error) {
+	matchers, size, escape := map[string]*like.Matcher{}, 0, "\\"
+	return func(r *row) (err error) {
+		changed := len(r.in) == 3 && string(r.text(2)) != escape
+		if changed || size > maxCachedPatternBytes {
+			clear(matchers)
+			if size = 0; changed {
+				escape = string(r.text(2))
+			}
 		}
-		if m == nil || string(r.text(1)) != pattern || esc != escape {
-			pattern, escape = string(r.text(1)), esc
-			next, err := like.Compile(pattern, escape)
-			if err != nil {
+
+		m := matchers[string(r.text(1))]
+		if m == nil {
+			const overhead = 200
+			if m, err = like.Compile(string(r.text(1)), escape); err != nil {
 				return err
 			}
-			m = next
+			matchers[string(r.text(1))], size = m, size+2*len(r.text(1))+overhead
 		}
 		r.setBool(m.Match(r.text(0)))
 		return nil

@@ -26,9 +26,7 @@ func Infallible(e Expr) bool {
 			return false
 		}
 	case *Cast:
-		if from := x.Operand.Type(); from != x.To &&
-			!(from.IsExact() && x.To.Kind == schema.Decimal && integerDigits(x.To) >= integerDigits(from) &&
-				x.To.Scale >= from.Scale) {
+		if !widens(x.Operand.Type(), x.To) {
 			return false
 		}
 	default:
@@ -41,6 +39,15 @@ func Infallible(e Expr) bool {
 		}
 	}
 	return true
+}
+
+// widens reports whether every value of one type is a value of another.
+func widens(from, to schema.Type) bool {
+	if to.Kind == schema.Int64 {
+		return from.IsInteger() && from.Kind != schema.Uint64
+	}
+	return from == to || from.IsExact() && to.Kind == schema.Decimal &&
+		integerDigits(to) >= integerDigits(from) && to.Scale >= from.Scale
 }
 
 // cannotOverflow reports whether the operand types alone guarantee that a DECIMAL result fits.

@@ -124,7 +124,7 @@ func (x *rangeIndex) sortGroups(rows, offsets []int32, starts, ends []uint64) {
 	}
 	var entries []entry
 	for g := 1; g < len(offsets); g++ {
-		entries = entries[:0]
+		entries = slices.Grow(entries[:0], int(offsets[g]-offsets[g-1]))
 		for _, row := range rows[offsets[g-1]:offsets[g]] {
 			entries = append(entries, entry{starts[row], row})
 		}

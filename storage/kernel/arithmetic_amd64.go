@@ -19,3 +19,8 @@ func mulSigned(dst, a, b *int64, n int) (overflow bool)
 //
 //go:noescape
 func mulSignedWide(dst *decimal.Int128, a, b *int64, n int)
+
+// addOffsetsAVX2 is Offsets.Widen for blocks of 16 values and a step below 2^32.
+//
+//go:noescape
+func addOffsetsAVX2(dst *int64, n *uint32, blocks int, base, step int64)

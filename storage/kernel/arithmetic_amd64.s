@@ -94,3 +94,29 @@ next:
 	CMPQ  BX, CX
 	JNE   next
 	RET
+
+#define ADD_OFFSETS(i, y) \
+	VPMOVZXDQ (16*i)(SI), y; \
+	VPMULUDQ  Y5, y, y; \
+	VPADDQ    Y4, y, y; \
+	VMOVDQU   y, (32*i)(DI)
+
+// func addOffsetsAVX2(dst *int64, n *uint32, blocks int, base, step int64)
+TEXT ·addOffsetsAVX2(SB), NOSPLIT, $0-40
+	MOVQ         dst+0(FP), DI
+	MOVQ         n+8(FP), SI
+	MOVQ         blocks+16(FP), CX
+	VPBROADCASTQ base+24(FP), Y4
+	VPBROADCASTQ step+32(FP), Y5
+
+block:
+	ADD_OFFSETS(0, Y0)
+	ADD_OFFSETS(1, Y1)
+	ADD_OFFSETS(2, Y2)
+	ADD_OFFSETS(3, Y3)
+	ADDQ $64, SI
+	ADDQ $128, DI
+	DECQ CX
+	JNZ  block
+	VZEROUPPER
+	RET

@@ -31,3 +31,5 @@ func mulSigned(_, _, _ *int64, _ int) bool { return false }
 func mulSignedWide(_ *decimal.Int128, _, _ *int64, _ int) {}
 
 func testBits(*byte, *int64, int, *uint64, uint64, uint64) {}
+
+func addOffsetsAVX2(*int64, *uint32, int, int64, int64) {}

@@ -1,6 +1,7 @@
 package segment
 
 import (
+	"cmp"
 	"container/list"
 	"slices"
 	"sync"
@@ -175,7 +176,7 @@ func (c *cachedChunk) storeDictionary(d *batch.Dictionary) (*batch.Dictionary, [
 
 // storePage caches a compact copy of a decoded page, since the reader reuses its buffers.
 func (c *cachedChunk) storePage(i int, v *batch.Vector) *batch.Vector {
-	entry := packCodes(v)
+	entry := cmp.Or(packCodes(v), packInts(v))
 	if entry == nil {
 		if entry = batch.UUIDsOf(v); entry != nil { // 16 bytes per row instead of 40
 			entry.Valid = cloneExact(entry.Valid)

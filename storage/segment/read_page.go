@@ -43,6 +43,7 @@ type ChunkReader struct {
 	vec       batch.Vector
 	ends      []int32 // run ends of vec
 	codeBuf   []int32 // codes expanded from a cached page
+	intBuf    []int64 // integers expanded from a cached page
 	uuidText  batch.Vector
 	bytesRead int64
 

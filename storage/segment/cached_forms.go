@@ -3,6 +3,7 @@ package segment
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
@@ -66,6 +67,19 @@ func packRuns(v *batch.Vector, ends []int32) *batch.Vector {
 	return &batch.Vector{Type: v.Type, Enc: batch.Runs, Len: v.Len, Dict: v.Dict, Codes: codes, Ends: cloneExact(ends)}
 }
 
+// packInts returns a page of integers in half the space, or nil. The form does not leave this package either: it is
+// batch.Flat with a kernel.Offsets, whose base and step are in I.
+func packInts(v *batch.Vector) *batch.Vector {
+	if v.Enc != batch.Flat || v.Type.Class() != schema.ClassInt64 {
+		return nil
+	}
+	o, ok := kernel.NarrowInts(v.I[:v.Len], v.Valid)
+	if !ok {
+		return nil
+	}
+	return &batch.Vector{Type: v.Type, Len: v.Len, Valid: cloneExact(v.Valid), I: []int64{o.Base, o.Step}, N: o.N}
+}
+
 // expandCached converts a cached page to a standard encoding. Expanding codes costs about as much as loading a full
 // page of them from main memory.
 func (r *ChunkReader) expandCached(v *batch.Vector) *batch.Vector {
@@ -76,6 +90,12 @@ func (r *ChunkReader) expandCached(v *batch.Vector) *batch.Vector {
 		r.codeBuf = encoding.Resize(r.codeBuf, v.Len)
 		kernel.WidenCodes(r.codeBuf, v.Data)
 		r.vec = batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: v.Dict, Codes: r.codeBuf, Valid: v.Valid}
+		return &r.vec
+	}
+	if v.Enc == batch.Flat && v.N != nil {
+		r.intBuf = encoding.Resize(r.intBuf, v.Len)
+		kernel.Offsets{Base: v.I[0], Step: v.I[1], N: v.N}.Widen(r.intBuf)
+		r.vec = batch.Vector{Type: v.Type, Len: v.Len, I: r.intBuf, Valid: v.Valid}
 		return &r.vec
 	}
 	if v.Enc != batch.Runs {

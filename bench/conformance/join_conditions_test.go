@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/bench/conformance"
-	"github.com/assaydb/assay/planner"
 )
 
 // staysTable has NULLs, ties, texts that differ only after eight bytes, and decimals beyond 64 bits.
@@ -38,14 +37,7 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ask := func(sql string) []string {
-		rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql})
-		if err != nil {
-			t.Fatalf("%s: %v", sql, err)
-		}
-		return slices.Sorted(slices.Values(conformance.Render(rows, false, false)))
-	}
-
+	ask := func(sql string) []string { return slices.Sorted(slices.Values(askRows(t, a, sql))) }
 	compare := func(ops ...string) string {
 		column := one("lo", "hi", "code", "x", "w")
 		return fmt.Sprintf(one("a.%s %s b.%[1]s", "b.%s %s a.%[1]s"), column, one(ops...))

@@ -17,6 +17,15 @@ func wayNamed(part string) *ways.Counter {
 	return all[slices.IndexFunc(all, func(c *ways.Counter) bool { return strings.Contains(c.Way, part) })]
 }
 
+func askRows(t *testing.T, a *conformance.Assay, sql string) []string {
+	t.Helper()
+	rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql})
+	if err != nil {
+		t.Fatalf("%s: %v", sql, err)
+	}
+	return conformance.Render(rows, false, false)
+}
+
 // A top N's bound prunes pages by tied and computed keys, and below joins and unions. That must not change its rows.
 func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 	r := rand.New(rand.NewPCG(12, 26))
@@ -36,13 +45,7 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	ask := func(sql string) []string {
-		rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql})
-		if err != nil {
-			t.Fatalf("%s: %v", sql, err)
-		}
-		return conformance.Render(rows, false, false)
-	}
+	ask := func(sql string) []string { return askRows(t, a, sql) }
 	sources := []string{
 		"t", "t", "t WHERE id % 3 > 0", "t WHERE id NOT IN (SELECT id * 2 FROM t WHERE id > 74000)",
 		"t JOIN (SELECT code, few AS other FROM t WHERE id < 9) d USING (code)",

@@ -22,6 +22,7 @@ func Rules() []Rule {
 	return []Rule{
 		{"distinct", ruleDistinct},
 		{"unordered", ruleUnordered},
+		{"constants", ruleConstants},
 		{"factor", ruleFactor},
 		{"pushdown", rulePushdown},
 		{"transitive", ruleTransitive},

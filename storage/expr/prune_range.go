@@ -37,6 +37,9 @@ func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 		if i, ok := monotoneIn(x); ok {
 			return p.monotone(x, i)
 		}
+		if i, ok := linearIn(x); ok {
+			return p.linear(x, i)
+		}
 		if len(x.Operands) == 1 && (x.Name == "month" || x.Name == "quarter") {
 			return p.withinYear(x)
 		}
@@ -172,16 +175,7 @@ func (p *pruner) monotone(c *Call, operand int) (valueRange, bool) {
 		return valueRange{}, false
 	}
 
-	at := func(v schema.Value) schema.Value {
-		args := slices.Clone(c.Operands)
-		args[operand] = &Literal{v}
-		l, ok := evaluate(&Call{Name: c.Name, Operands: args, Typ: c.Typ}, nil).(*Literal)
-		if !ok {
-			return schema.NullValue(c.Typ)
-		}
-		return l.Value
-	}
-	r.min, r.max, r.exact, r.nan = at(lo), at(hi), false, false
+	r.min, r.max, r.exact, r.nan = valueAt(c, operand, lo), valueAt(c, operand, hi), false, false
 	if c.Typ.Kind == schema.Timestamp {
 		// The unit begins at another instant in another zone.
 		r.min.I, r.max.I = r.min.I-timefmt.MicrosPerDay, r.max.I+timefmt.MicrosPerDay
@@ -192,6 +186,50 @@ func (p *pruner) monotone(c *Call, operand int) (valueRange, bool) {
 		r.min.I, r.max.I = r.min.I-timefmt.MicrosPerDay, r.max.I+timefmt.MicrosPerDay
 	}
 	return r, !r.min.Null && !r.max.Null
+}
+
+// valueAt evaluates a call with one operand replaced by v. It returns NULL if that fails.
+func valueAt(c *Call, operand int, v schema.Value) schema.Value {
+	args := slices.Clone(c.Operands)
+	args[operand] = &Literal{v}
+	l, ok := evaluate(&Call{Name: c.Name, Operands: args, Typ: c.Typ}, nil).(*Literal)
+	if !ok {
+		return schema.NullValue(c.Typ)
+	}
+	return l.Value
+}
+
+// linearIn returns the only operand that is not constant, if the call is -x, or an exact sum, difference or product.
+func linearIn(c *Call) (operand int, ok bool) {
+	if c.Name == "-" && len(c.Operands) == 1 {
+		return 0, true
+	}
+	if c.Name != "+" && c.Name != "-" && c.Name != "*" || len(c.Operands) != 2 || !c.Typ.IsExact() {
+		return 0, false
+	}
+	if _, ok := isLiteral(c.Operands[1]); ok {
+		return 0, true
+	}
+	_, ok = isLiteral(c.Operands[0])
+	return 1, ok
+}
+
+// linear bounds a call that rises or falls with one operand. If neither bound overflows, no value between them does.
+func (p *pruner) linear(c *Call, operand int) (valueRange, bool) {
+	r, ok := p.rangeOf(c.Operands[operand])
+	if !ok || !r.hasValues {
+		r.min, r.max = schema.NullValue(c.Typ), schema.NullValue(c.Typ)
+		return r, ok
+	}
+
+	r.min, r.max, r.exact = valueAt(c, operand, r.min), valueAt(c, operand, r.max), false
+	if r.min.Null || r.max.Null {
+		return valueRange{}, false
+	}
+	if r.min.Compare(r.max) > 0 {
+		r.min, r.max = r.max, r.min
+	}
+	return r, !r.nan
 }
 
 // withinYear bounds MONTH and QUARTER, which are non-decreasing within a year.

@@ -84,6 +84,11 @@ func prunable(r *rand.Rand, depth int) expr.Expr {
 			lit(schema.IntValue(schema.TypeInt64, 2023+int64(r.IntN(3)))))
 	case n == 9 && columnTypes[i].IsTemporal():
 		e, err = monotoneCall(r, c)
+	case n == 7 || n == 9:
+		operands := [][]expr.Expr{{c}, {c, k()}, {k(), c}, {c, num(int64(r.IntN(7) - 3))}}[r.IntN(4)]
+		if e, err = expr.NewCall([]string{"-", "-", "+", "*"}[r.IntN(4)], operands...); err == nil {
+			e, err = expr.NewCall(comparisons[r.IntN(6)], e, k())
+		}
 	case n == 8:
 		e, err = expr.NewCall(comparisons[r.IntN(6)], c, &expr.Column{
 			Index: (i + 1) % len(columnTypes), Name: "d", Typ: columnTypes[(i+1)%len(columnTypes)],
@@ -193,6 +198,8 @@ func TestPruneByCalendar(t *testing.T) {
 		"minus some hours": {
 			must(t, "<", must(t, "date_sub", c, num(5), str("hour")), str("2025-03-28")), expr.None,
 		},
+		"years since":  {must(t, ">", must(t, "-", num(2026), call1("year", c)), num(1)), expr.None},
+		"negated":      {must(t, "<", call1("-", call1("month", c)), num(-3)), expr.All},
 		"not monotone": {must(t, "=", call1("day", c), num(3)), expr.Some},
 	} {
 		if got := expr.Prune(expr.Fold(x.e, &expr.Env{}), april, 100); got != x.want {

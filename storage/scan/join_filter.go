@@ -4,20 +4,30 @@ import (
 	"sync/atomic"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// KeyFilter is a runtime join filter: it drops rows whose key does not occur on the build side. Row groups and pages
-// are pruned by their bounds; the remaining rows are tested after the scan's own predicate and before output columns
-// are decoded. False positives are allowed, because the join checks again.
+// KeyFilter is a runtime join filter: it drops rows that cannot match any row of the build side. Segments, row groups
+// and pages are pruned by their bounds; the remaining rows are tested after the scan's own predicate and before output
+// columns are decoded. False positives are allowed, because the join checks again.
+//
+// At most one of Set and SetRange is called, before the first call of Reader.Next.
 type KeyFilter struct {
-	Column int // ordinal in Columns, of ClassInt64 or ClassBytes
+	Column int // ordinal in Columns
 	set    atomic.Pointer[kernel.KeySet]
+	cond   atomic.Pointer[expr.Expr]
 }
 
-// Set supplies the keys of the build side. It must be called before the first call of Reader.Next, or not at all.
+// Set supplies the keys of the build side, for a column of ClassInt64 or ClassBytes.
 func (f *KeyFilter) Set(s *kernel.KeySet) { f.set.Store(s) }
+
+// SetRange supplies a condition on a column that is not of ClassBytes. Every column in cond stands for that one.
+func (f *KeyFilter) SetRange(cond expr.Expr) {
+	cond = expr.Remap(cond, func(int) int { return f.Column })
+	f.cond.Store(&cond)
+}
 
 // joinFilter is the per-reader state of a KeyFilter.
 type joinFilter struct {
@@ -25,6 +35,7 @@ type joinFilter struct {
 	in, out  int // rows tested and rows passed
 	disabled bool
 	sel      []int32
+	steps    []hintStep // of a range
 
 	dict  *batch.Dictionary
 	table []byte // per entry of dict: 1 if it is in the set
@@ -46,8 +57,8 @@ func (k *joinFilter) pays(v *batch.Vector) bool {
 
 func (r *reader) applyJoinFilters(lo, hi int, sel []int32) ([]int32, error) {
 	for _, k := range r.joinFilters {
-		set := k.set.Load()
-		if set == nil || k.disabled || sel != nil && len(sel) == 0 {
+		set, cond := k.set.Load(), k.cond.Load()
+		if set == nil && cond == nil || k.disabled || sel != nil && len(sel) == 0 {
 			continue
 		}
 		if err := r.materialize(k.Column, lo, hi); err != nil {
@@ -58,16 +69,33 @@ func (r *reader) applyJoinFilters(lo, hi int, sel []int32) ([]int32, error) {
 		if sel != nil {
 			in = len(sel)
 		}
-		if sel = k.apply(set, r.cols[k.Column], sel); sel == nil {
-			sel = []int32{}
+		var err error
+		if sel, err = r.applyJoinFilter(k, lo, hi, sel); err != nil {
+			return nil, err
 		}
 
-		k.in, k.out = k.in+in, k.out+len(sel)
+		if k.in, k.out = k.in+in, k.out+len(sel); sel == nil {
+			k.out += in
+		}
 		wayJoinKeys.Hit()
 		k.disabled = k.in > joinFilterTrialRows && !k.pays(r.cols[k.Column])
 		wayJoinKeysLeft.HitIf(k.disabled)
 	}
 	return sel, nil
+}
+
+func (r *reader) applyJoinFilter(k *joinFilter, lo, hi int, sel []int32) ([]int32, error) {
+	if set := k.set.Load(); set != nil {
+		if sel = k.apply(set, r.cols[k.Column], sel); sel == nil {
+			sel = []int32{}
+		}
+		return sel, nil
+	}
+
+	if wayJoinRange.Hit(); k.steps == nil {
+		k.steps = r.appendHint([]hintStep{}, *k.cond.Load())
+	}
+	return r.applyHints(k.steps, lo, hi, sel)
 }
 
 func (k *joinFilter) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []int32 {
@@ -96,12 +124,15 @@ func (k *joinFilter) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []
 }
 
 // keysMiss reports whether the bounds exclude every key of some join filter.
-func (s *tableScan) keysMiss(bound func(ordinal int) (schema.Bound, bool)) bool {
+func (s *tableScan) keysMiss(rows int64, bound columnBounds) bool {
 	if s.opt.NoPruning {
 		return false
 	}
 
 	for _, k := range s.req.Keys {
+		if cond := k.cond.Load(); cond != nil && expr.Prune(*cond, bound, rows) == expr.None {
+			return true
+		}
 		set := k.set.Load()
 		if set == nil {
 			continue
@@ -119,7 +150,7 @@ func (s *tableScan) keysMiss(bound func(ordinal int) (schema.Bound, bool)) bool 
 // groupMissesKeys applies to a row group as it leaves the queue; the keys may have been unknown when it entered.
 func (s *tableScan) groupMissesKeys(u *workUnit) bool {
 	rows := u.file.RowGroupRows(u.group)
-	return s.keysMiss(func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) })
+	return s.keysMiss(rows, func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) })
 }
 
 // pageMissesKeys applies keysMiss to the current page.
@@ -127,7 +158,7 @@ func (r *reader) pageMissesKeys(rows int) (miss bool, err error) {
 	if len(r.joinFilters) == 0 {
 		return false, nil
 	}
-	miss = r.scan.keysMiss(func(k int) (schema.Bound, bool) {
+	miss = r.scan.keysMiss(int64(rows), func(k int) (schema.Bound, bool) {
 		b, ok, failed := r.pageBound(k, rows)
 		if failed != nil {
 			err = failed

@@ -221,7 +221,7 @@ func (r *reader) readWindow(lo, hi int) (*batch.Batch, error) {
 	}
 
 	r.refreshTopN()
-	if sel, err = r.applyTopN(r.top.early, lo, hi, sel); err != nil {
+	if sel, err = r.applyHints(r.top.early, lo, hi, sel); err != nil {
 		return nil, err
 	}
 	if !r.pageMatches {
@@ -233,7 +233,7 @@ func (r *reader) readWindow(lo, hi int) (*batch.Batch, error) {
 	if sel, err = r.applyJoinFilters(lo, hi, sel); err != nil {
 		return nil, err
 	}
-	if sel, err = r.applyTopN(r.top.late, lo, hi, sel); err != nil {
+	if sel, err = r.applyHints(r.top.late, lo, hi, sel); err != nil {
 		return nil, err
 	}
 	return r.emit(lo, hi, sel)

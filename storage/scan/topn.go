@@ -111,14 +111,9 @@ type topFilter struct {
 	bound *expr.Expr
 	// early runs before the scan's predicate, which it spares nearly all rows. It only compares the first key, and only
 	// if that is a column: computing a key for rows that the predicate would drop can cost more than it saves.
-	early, late []topStep
+	early, late []hintStep
 
 	windows, due int // read so far, and when to look for a new bound
-}
-
-type topStep struct {
-	program *expr.Program
-	columns []int
 }
 
 // refreshTopN compiles the bound if it has changed, but ever more seldom: a new program must test the dictionaries
@@ -131,16 +126,11 @@ func (r *reader) refreshTopN() {
 
 	wayTopRows.Hit()
 	*t = topFilter{bound: r.scan.top.bound.Load(), windows: t.windows, due: t.windows + t.windows/3}
-	env := *r.env
-	env.Warnings = nil // the consumer computes the keys again
 	for i, e := range expr.Conjuncts(*t.bound) {
-		p, err := expr.Compile(e, &env)
-		switch step := (topStep{p, expr.Columns(e)}); {
-		case err != nil:
-		case i == 0 && comparesColumns(e):
-			t.early = append(t.early, step)
-		default:
-			t.late = append(t.late, step)
+		if i == 0 && comparesColumns(e) {
+			t.early = r.appendHint(t.early, e)
+		} else {
+			t.late = r.appendHint(t.late, e)
 		}
 	}
 }
@@ -151,25 +141,6 @@ func comparesColumns(cond expr.Expr) bool {
 		return !slices.ContainsFunc(l.Operands, func(e expr.Expr) bool { return !comparesColumns(e) })
 	}
 	return expr.Depth(cond) <= 2
-}
-
-// applyTopN narrows a window's selection. If a key cannot be computed, the rows stay and the consumer reports why.
-func (r *reader) applyTopN(steps []topStep, lo, hi int, sel []int32) ([]int32, error) {
-	for _, step := range steps {
-		if sel != nil && len(sel) == 0 {
-			break
-		}
-		for _, k := range step.columns {
-			if err := r.materialize(k, lo, hi); err != nil {
-				return nil, err
-			}
-		}
-
-		if got, err := step.program.Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel}); err == nil {
-			sel = got
-		}
-	}
-	return sel, nil
 }
 
 // leadsTopN reports whether the first key of a TopN reads a column.

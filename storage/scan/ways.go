@@ -22,6 +22,7 @@ var (
 	wayDeadRows     = ways.Taken("scan: dead rows")
 	wayJoinKeys     = ways.Taken("scan: join keys")
 	wayJoinTexts    = ways.Taken("scan: join keys that are texts")
+	wayJoinRange    = ways.Taken("scan: the range of a join")
 	wayJoinKeysLeft = ways.LeftEarly("scan: join keys")
 	wayWidened      = ways.Taken("scan: widened column")
 	wayIdentifiers  = ways.Taken("scan: identifiers as numbers")

@@ -234,7 +234,7 @@ func (j *hashJoin) buildOrSpill(ctx context.Context) error {
 	if j.table, err = j.newTable(parts); err != nil {
 		return err
 	}
-	j.table.publishKeys(j.filters)
+	j.publishKeys()
 	return j.indexRanges(j.table)
 }
 

@@ -9,7 +9,8 @@ import (
 // KeyFilter is a runtime filter. Once the build side is in memory, it passes the values of one key to the scans of the
 // probe side, which then decode only the key of an unmatched row and skip pages without a match.
 type KeyFilter struct {
-	Key   int // index among the join's keys
+	Key   int    // index among the join's keys
+	Range *Range // if set, the filter passes only the range of its build operand, and Key is unused
 	Scans []*scan.KeyFilter
 }
 
@@ -17,9 +18,14 @@ type KeyFilter struct {
 const maxFilterTexts = 1 << 17
 
 // publishKeys passes the table's keys to the filtered scans.
-func (t *hashTable) publishKeys(filters []KeyFilter) {
-	for _, f := range filters {
-		v := t.keys[f.Key]
+func (j *hashJoin) publishKeys() {
+	for _, f := range j.filters {
+		if f.Range != nil {
+			j.publishRange(f)
+			continue
+		}
+
+		v := j.table.keys[f.Key]
 		var set *kernel.KeySet
 		switch {
 		case v.Type.Class() == schema.ClassInt64:

@@ -11,7 +11,6 @@ import (
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/sortkey"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // rangeIndex finds the few rows of a large group that can satisfy the inequalities of a join condition. It views a
@@ -28,30 +27,19 @@ type rangeIndex struct {
 }
 
 // inequalities holds the operands of "start <= probe" and "end >= probe". One of the two may be absent.
-type inequalities struct{ start, end operands }
-
-// operands are expressions over the columns of each side.
-type operands struct{ build, probe expr.Expr }
+type inequalities struct{ start, end Comparison }
 
 // minRangeRows is the size of a build row's group, on average, from which searching beats testing all pairs.
 const minRangeRows = 24
 
 func findInequalities(cond expr.Expr, probeColumns int) (found inequalities) {
-	for _, e := range expr.Conjuncts(cond) {
-		c, ok := e.(*expr.Call)
-		if !ok || !slices.Contains([]string{"<", "<=", ">", ">="}, c.Name) {
-			continue
+	for _, c := range comparisonsIn(cond, probeColumns) {
+		into := &found.start
+		if c.op[0] == '<' {
+			into = &found.end
 		}
-		build, probe, into := c.Operands[0], c.Operands[1], [2]*operands{&found.start, &found.end}
-		if c.Name[0] == '>' {
-			into[0], into[1] = into[1], into[0]
-		}
-		if !readsOnly(probe, 0, probeColumns) {
-			build, probe, into[0] = probe, build, into[1]
-		}
-		if into[0].build == nil && readsOnly(probe, 0, probeColumns) && readsOnly(build, probeColumns, math.MaxInt) &&
-			build.Type() == probe.Type() && build.Type().Kind != schema.JSON {
-			*into[0] = operands{expr.Remap(build, func(i int) int { return i - probeColumns }), probe}
+		if c.op != "=" && into.build == nil {
+			*into = c
 		}
 	}
 	return found
@@ -77,6 +65,7 @@ func (j *hashJoin) indexRanges(t *hashTable) error {
 
 	starts, ends := j.rankRows(t, first, math.MaxUint64), j.rankRows(t, last, 0)
 	if starts == nil || ends == nil {
+		j.rt.Release(j.stats, int64(t.rows)*bytesPerRow)
 		return nil
 	}
 
@@ -103,12 +92,7 @@ func (t *hashTable) hasLargeGroups() bool {
 // rankRows returns the ranks of an expression in all rows of a table, or nil if it fails in one.
 func (j *hashJoin) rankRows(t *hashTable, e expr.Expr, null uint64) []uint64 {
 	r, ranks := j.newRanker(e), make([]uint64, t.rows)
-	b := &batch.Batch{Cols: make([]*batch.Vector, len(t.cols))}
-	for lo := 0; lo < t.rows; lo += batch.MaxRows {
-		b.Len = min(t.rows-lo, batch.MaxRows)
-		for _, c := range expr.Columns(e) {
-			b.Cols[c] = t.cols[c].Slice(lo, lo+b.Len)
-		}
+	for lo, b := range t.batches(expr.Columns(e)) {
 		if !r.rank(ranks[lo:], b, null) {
 			return nil
 		}
@@ -162,13 +146,22 @@ func (j *hashJoin) newRanker(e expr.Expr) ranker {
 	return ranker{p}
 }
 
-// rank writes the ranks of the selected rows to dst, by row. It returns false if there is no expression or it fails.
-func (r ranker) rank(dst []uint64, b *batch.Batch, null uint64) bool {
+// eval returns nil if there is no expression or it fails.
+func (r ranker) eval(b *batch.Batch) *batch.Vector {
 	if r.program == nil {
-		return false
+		return nil
 	}
 	v, err := r.program.Eval(b)
 	if err != nil {
+		return nil
+	}
+	return v
+}
+
+// rank writes the ranks of the selected rows to dst, by row. It returns false where eval returns nil.
+func (r ranker) rank(dst []uint64, b *batch.Batch, null uint64) bool {
+	v := r.eval(b)
+	if v == nil {
 		return false
 	}
 

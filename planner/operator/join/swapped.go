@@ -33,8 +33,11 @@ const minSwapRatio = 2
 // ShouldSwap reports whether a join runs with its sides swapped. A distributed join never does, since each node sees
 // only part of the other side.
 func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
-	if r.Distributed || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin ||
-		len(n.ProbeKeys) == 0 {
+	if r.Distributed || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin {
+		return false
+	}
+	// Without keys, a semi or anti join is done with a row at its first match, which swapping would give up.
+	if len(n.ProbeKeys) == 0 && (n.Kind != fragment.LeftJoin || n.Cond == nil) {
 		return false
 	}
 	computed := func(e expr.Expr) bool { _, ok := e.(*expr.Column); return !ok }
@@ -44,11 +47,9 @@ func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
 	return n.ProbeRows > 0 && n.BuildRows/minSwapRatio >= n.ProbeRows
 }
 
-// swappedPipe returns the workers of a join with swapped sides.
-func (j *hashJoin) swappedPipe() (*operator.Pipe, error) {
-	n := j.node
-	leftCols := len(j.probe.Fields)
-	rightCols := len(j.build.Fields)
+// reverse returns the inner join of n's sides in the other order.
+func reverse(n *fragment.HashJoin) *fragment.HashJoin {
+	leftCols, rightCols := len(n.Probe.Fields()), len(n.Build.Fields())
 	reversed := &fragment.HashJoin{
 		Kind:      fragment.InnerJoin,
 		Probe:     n.Build,
@@ -64,7 +65,15 @@ func (j *hashJoin) swappedPipe() (*operator.Pipe, error) {
 			return c - leftCols
 		})
 	}
+	return reversed
+}
 
+// swappedPipe returns the workers of a join with swapped sides.
+func (j *hashJoin) swappedPipe() (*operator.Pipe, error) {
+	n := j.node
+	leftCols := len(j.probe.Fields)
+	rightCols := len(j.build.Fields)
+	reversed := reverse(n)
 	h := &hashJoin{
 		rt:      j.rt,
 		node:    reversed,

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/join"
 	"github.com/assaydb/assay/planner/operator/sorting"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // builder turns a tree of plan nodes into pipes. Hints travel down the tree; pipes are built on the way back up.
@@ -28,10 +29,7 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	case *fragment.Receive:
 		return newReceive(b.rt, n, b.inputs)
 	case *fragment.Filter:
-		if !b.rt.Env.Debug.NoEmptySides {
-			b.needed.find(n)
-		}
-		return buildUnary(b, n, n.Input, operator.NewFilter)
+		return b.buildFilter(n)
 	case *fragment.Project:
 		return buildUnary(b, n, n.Input, operator.NewProject)
 	case *fragment.Expand:
@@ -45,7 +43,7 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	case *fragment.Limit:
 		return b.buildLimit(n)
 	case *fragment.HashJoin:
-		return b.buildJoin(n)
+		return b.buildJoin(n, nil)
 	case *fragment.Union:
 		return b.buildUnion(n)
 	}
@@ -82,7 +80,24 @@ func (b *builder) buildWindow(n *fragment.Window) (*operator.Pipe, error) {
 	return sorting.NewWindow(b.rt, n, in, b.used[n])
 }
 
-func (b *builder) buildJoin(n *fragment.HashJoin) (*operator.Pipe, error) {
+func (b *builder) buildFilter(n *fragment.Filter) (*operator.Pipe, error) {
+	if !b.rt.Env.Debug.NoEmptySides {
+		b.needed.find(n)
+	}
+	j, ok := n.Input.(*fragment.HashJoin)
+	if !ok || j.Kind != fragment.InnerJoin {
+		return buildUnary(b, n, n.Input, operator.NewFilter)
+	}
+
+	in, err := b.buildJoin(j, n.Cond)
+	if err != nil {
+		return nil, err
+	}
+	return operator.NewFilter(b.rt, n, in)
+}
+
+// buildJoin builds a join. above, if not nil, is a condition that its rows must pass next.
+func (b *builder) buildJoin(n *fragment.HashJoin, above expr.Expr) (*operator.Pipe, error) {
 	if err := join.CheckKeys(n); err != nil {
 		return nil, err
 	}
@@ -90,9 +105,9 @@ func (b *builder) buildJoin(n *fragment.HashJoin) (*operator.Pipe, error) {
 	var filters []join.KeyFilter
 	switch {
 	case join.ShouldSwap(b.rt, n):
-		filters = b.scans.pushKeyFilters(n.Build, n.BuildKeys)
+		filters = b.scans.pushKeyFilters(n.Build, n.BuildKeys, join.Ranges(b.rt, n, nil))
 	case n.Kind == fragment.InnerJoin || n.Kind == fragment.SemiJoin:
-		filters = b.scans.pushKeyFilters(n.Probe, n.ProbeKeys)
+		filters = b.scans.pushKeyFilters(n.Probe, n.ProbeKeys, join.Ranges(b.rt, n, above))
 	}
 
 	probe, err := b.build(n.Probe)

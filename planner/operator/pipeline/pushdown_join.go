@@ -12,8 +12,8 @@ import (
 )
 
 // pushKeyFilters attaches a runtime filter to the scans below one side of a join, for each key that is a column of
-// integers or texts. That side must not have been built yet.
-func (p *pushdown) pushKeyFilters(side fragment.Node, keys []expr.Expr) []join.KeyFilter {
+// integers or texts, and for each range of one column. That side must not have been built yet.
+func (p *pushdown) pushKeyFilters(side fragment.Node, keys []expr.Expr, ranges []join.Range) []join.KeyFilter {
 	if p.debug.NoKeyFilters {
 		return nil
 	}
@@ -26,6 +26,13 @@ func (p *pushdown) pushKeyFilters(side fragment.Node, keys []expr.Expr) []join.K
 		}
 		f := join.KeyFilter{Key: i}
 		if p.pushKeyFilter(side, c.Index, &f); len(f.Scans) > 0 {
+			out = append(out, f)
+		}
+	}
+
+	for _, r := range ranges {
+		f := join.KeyFilter{Range: &r}
+		if p.pushKeyFilter(side, r.Column, &f); len(f.Scans) > 0 {
 			out = append(out, f)
 		}
 	}

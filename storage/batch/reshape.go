@@ -26,7 +26,7 @@ func (v *Vector) Flatten() *Vector {
 
 	first := make([]int32, v.Len)
 	out := gatherPayload(&Vector{}, v, first)
-	out.Valid = gatherValid(v.Valid, first)
+	out.Valid = GatherValid(v.Valid, first)
 	return out
 }
 
@@ -38,7 +38,7 @@ func (v *Vector) expandRuns() *Vector {
 		}
 	}
 	out := gatherPayload(&Vector{}, v, rows)
-	out.Valid = gatherValid(v.Valid, rows)
+	out.Valid = GatherValid(v.Valid, rows)
 	return out
 }
 
@@ -62,7 +62,7 @@ func (v *Vector) GatherInto(buf *Vector, rows []int32) *Vector {
 		v = v.Flatten()
 		gatherPayload(buf, v, rows)
 	}
-	buf.Type, buf.Len, buf.Valid = v.Type, len(rows), gatherValid(v.Valid, rows)
+	buf.Type, buf.Len, buf.Valid = v.Type, len(rows), GatherValid(v.Valid, rows)
 	return buf
 }
 
@@ -99,7 +99,8 @@ func resize[T any](buf []T, n int) []T {
 	return buf[:n]
 }
 
-func gatherValid(valid []byte, rows []int32) []byte {
+// GatherValid returns the validity of the listed rows, or nil if none is NULL.
+func GatherValid(valid []byte, rows []int32) []byte {
 	if valid == nil {
 		return nil
 	}

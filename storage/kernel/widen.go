@@ -2,7 +2,7 @@ package kernel
 
 import "encoding/binary"
 
-// NarrowCodes stores codes in width bytes each, 1 or 2, little-endian.
+// NarrowCodes stores codes in width bytes each, 1 or 2, in the machine's byte order.
 func NarrowCodes(codes []int32, width int) []byte {
 	out, done := make([]byte, width*len(codes)), 0
 	if blocks := len(codes) / 16; haveSIMD && blocks > 0 {
@@ -13,7 +13,7 @@ func NarrowCodes(codes []int32, width int) []byte {
 		if width == 1 {
 			out[i] = byte(codes[i])
 		} else {
-			binary.LittleEndian.PutUint16(out[2*i:], uint16(codes[i]))
+			binary.NativeEndian.PutUint16(out[2*i:], uint16(codes[i]))
 		}
 	}
 	return out
@@ -30,7 +30,7 @@ func WidenCodes(dst []int32, narrow []byte) {
 		if width == 1 {
 			dst[i] = int32(narrow[i])
 		} else {
-			dst[i] = int32(binary.LittleEndian.Uint16(narrow[2*i:]))
+			dst[i] = int32(binary.NativeEndian.Uint16(narrow[2*i:]))
 		}
 	}
 }

@@ -21,14 +21,15 @@ type columnSource struct {
 	widenedDict   *batch.Dictionary
 	storedDict    *batch.Dictionary // the dictionary that widenedDict was cast from
 
-	page int // the page in vec, or -1
-	vec  *batch.Vector
-	rows []int64 // buffer for row positions
+	expected int // the latest page counted in demand, or -1
+	page     int // the page in vec, or -1
+	vec      *batch.Vector
+	rows     []int64 // buffer for row positions
 }
 
 // reset points the source at a row group.
 func (c *columnSource) reset(u *workUnit, opt Options) {
-	c.unit, c.page, c.vec, c.requested = u, -1, nil, pageRange{}
+	c.unit, c.expected, c.page, c.vec, c.requested = u, -1, -1, nil, pageRange{}
 	c.chunk.FlatCodes, c.chunk.NoCache, c.chunk.NoRuns = opt.NoDictionary, opt.NoHot, opt.NoRuns
 	c.stored, c.constant, c.parts = false, nil, nil
 	f := u.file
@@ -96,6 +97,14 @@ func (c *columnSource) decodePage(page int) error {
 	wayUUIDs.HitIf(v.Enc == batch.UUIDs)
 	c.vec, c.page = v, page
 	return nil
+}
+
+// selected returns the listed rows of a window if that spares decoding the page, and otherwise nil.
+func (c *columnSource) selected(buf *batch.Vector, page, lo int, rows []int32) (*batch.Vector, error) {
+	if c.page == page || !c.stored || c.parts != nil || c.storedType != c.typ {
+		return nil, nil
+	}
+	return c.chunk.Selected(buf, page, lo, rows, c.allowNumbered)
 }
 
 // widen casts a page to the requested type. A dictionary is cast once per row group.

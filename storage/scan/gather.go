@@ -13,19 +13,34 @@ type gatherer struct {
 	ends    [][]int32
 }
 
-// gather returns the listed rows of each column, valid until the next call. Encodings and run ends are kept.
-func (g *gatherer) gather(cols []*batch.Vector, rows []int32) []*batch.Vector {
-	if n := len(cols); g.buffers == nil {
+// gather returns the listed rows of a window of each output column, valid until the next call. Encodings and run ends
+// are kept. A page that is not decoded yet may be able to supply just these rows.
+func (r *reader) gather(lo, hi int, rows []int32) ([]*batch.Vector, error) {
+	g := &r.gatherer
+	if n := r.scan.req.Output; g.buffers == nil {
 		g.buffers, g.cols, g.ends = make([]batch.Vector, n), make([]*batch.Vector, n), make([][]int32, n)
 	}
-	for i, v := range cols {
-		g.cols[i] = v.GatherInto(&g.buffers[i], rows)
-		if ends := v.CodeRuns(); ends != nil {
-			g.ends[i] = gatherRunEnds(g.ends[i][:0], ends, rows)
-			g.cols[i].Ends = g.ends[i]
+	for k := range g.cols {
+		r.expectPage(k)
+		v, err := r.sources[k].selected(&g.buffers[k], r.page, lo, rows)
+		if g.cols[k] = v; v == nil && err == nil {
+			err = r.materialize(k, lo, hi)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if v != nil {
+			wayCachedRows.Hit()
+			continue
+		}
+
+		g.cols[k] = r.cols[k].GatherInto(&g.buffers[k], rows)
+		if ends := r.cols[k].CodeRuns(); ends != nil {
+			g.ends[k] = gatherRunEnds(g.ends[k][:0], ends, rows)
+			g.cols[k].Ends = g.ends[k]
 		}
 	}
-	return g.cols
+	return g.cols, nil
 }
 
 // gatherRunEnds appends the ends of the runs that survive a selection. For example, ends [4 8 12] and rows [1 2 9]

@@ -43,9 +43,10 @@ func (s *tableScan) isTested(k int) bool {
 // expectPage precedes the decoding of the current page of column k.
 func (r *reader) expectPage(k int) {
 	c, d := r.sources[k], &r.demand
-	if !c.stored || c.page == r.page {
+	if !c.stored || c.page == r.page || c.expected == r.page {
 		return
 	}
+	c.expected = r.page
 	if d.decoded[k]++; c.requested.contains(r.page) || r.scan.opt.NoReadAhead || c.chunk.Holds(r.page) {
 		return
 	}

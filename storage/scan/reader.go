@@ -263,21 +263,25 @@ func (r *reader) emit(lo, hi int, sel []int32) (*batch.Batch, error) {
 		return nil, nil
 	}
 
+	if sel != nil && 2*len(sel) < hi-lo {
+		cols, err := r.gather(lo, hi, sel)
+		if err != nil {
+			return nil, err
+		}
+		r.out = batch.Batch{Cols: cols, Len: len(sel)}
+		return &r.out, nil
+	}
+
 	n := r.scan.req.Output
 	for k := range n {
 		if err := r.materialize(k, lo, hi); err != nil {
 			return nil, err
 		}
 	}
-
 	if len(sel) == hi-lo {
 		sel = nil
 	}
-
 	r.out = batch.Batch{Cols: r.cols[:n], Len: hi - lo, Sel: sel}
-	if sel != nil && 2*len(sel) < hi-lo {
-		r.out = batch.Batch{Cols: r.gatherer.gather(r.cols[:n], sel), Len: len(sel)}
-	}
 	return &r.out, nil
 }
 

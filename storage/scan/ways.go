@@ -21,6 +21,7 @@ var (
 	wayReadAhead    = ways.Taken("scan: read-ahead")
 	wayDeadRows     = ways.Taken("scan: dead rows")
 	wayJoinKeys     = ways.Taken("scan: join keys")
+	wayCachedRows   = ways.Taken("scan: selected rows of a cached page")
 	wayJoinTexts    = ways.Taken("scan: join keys that are texts")
 	wayJoinRange    = ways.Taken("scan: the range of a join")
 	wayJoinKeysLeft = ways.LeftEarly("scan: join keys")

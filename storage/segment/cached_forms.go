@@ -80,19 +80,23 @@ func packInts(v *batch.Vector) *batch.Vector {
 	return &batch.Vector{Type: v.Type, Len: v.Len, Valid: cloneExact(v.Valid), I: []int64{o.Base, o.Step}, N: o.N}
 }
 
+func hasNarrowCodes(v *batch.Vector) bool { return v.Enc == batch.Dict && v.Codes == nil }
+
+func hasOffsets(v *batch.Vector) bool { return v.Enc == batch.Flat && v.N != nil }
+
 // expandCached converts a cached page to a standard encoding. Expanding codes costs about as much as loading a full
 // page of them from main memory.
 func (r *ChunkReader) expandCached(v *batch.Vector) *batch.Vector {
 	if v.Enc == batch.UUIDs {
 		return v.FormatUUIDs(&r.uuidText)
 	}
-	if v.Enc == batch.Dict && v.Codes == nil {
+	if hasNarrowCodes(v) {
 		r.codeBuf = encoding.Resize(r.codeBuf, v.Len)
 		kernel.WidenCodes(r.codeBuf, v.Data)
 		r.vec = batch.Vector{Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: v.Dict, Codes: r.codeBuf, Valid: v.Valid}
 		return &r.vec
 	}
-	if v.Enc == batch.Flat && v.N != nil {
+	if hasOffsets(v) {
 		r.intBuf = encoding.Resize(r.intBuf, v.Len)
 		kernel.Offsets{Base: v.I[0], Step: v.I[1], N: v.N}.Widen(r.intBuf)
 		r.vec = batch.Vector{Type: v.Type, Len: v.Len, I: r.intBuf, Valid: v.Valid}

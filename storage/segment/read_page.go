@@ -47,6 +47,9 @@ type ChunkReader struct {
 	uuidText  batch.Vector
 	bytesRead int64
 
+	selectedText batch.Vector
+	counted      int // a page that Selected has counted as read, or -1
+
 	numberedOf *batch.Dictionary // the dictionary that numbered belongs to, when there is no cache
 	numbered   *batch.Vector
 
@@ -58,7 +61,7 @@ func (r *ChunkReader) Reset(f *File, group, column int) {
 	r.file, r.group, r.column = f, group, column
 	r.typ, r.chunk = f.index.columns[column].Type, f.index.groups[group].chunks[column]
 	r.pages, r.prepared, r.dict, r.cached = nil, false, nil, nil
-	r.remap = nil
+	r.remap, r.counted = nil, -1
 	if !r.NoCache && !r.FlatCodes {
 		r.cached = f.pageCache.chunk(f.index.segment, chunkKey{int32(group), int32(column)}, f.Pages(group))
 	}
@@ -262,6 +265,9 @@ func (r *ChunkReader) Page(i int) (*batch.Vector, error) {
 
 // countCachedRead counts a cache hit as bytes read, so that a query's statistics do not depend on earlier queries.
 func (r *ChunkReader) countCachedRead(i int, v *batch.Vector) error {
+	if i == r.counted {
+		return nil
+	}
 	if r.chunk.foreign != nil {
 		r.countForeignRead(v)
 		return nil

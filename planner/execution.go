@@ -86,7 +86,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		principal: principalOf(ctx, req),
 		footprint: cmp.Or(req.Footprint, &Footprint{}),
 	}
-	*s.footprint = Footprint{}
+	*s.footprint = Footprint{zone: zone}
 	if e.audit.Active() {
 		s.trail = &trail{exec: s}
 	}

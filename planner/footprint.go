@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
@@ -23,6 +24,7 @@ type Footprint struct {
 	restricted bool // it reads a table of which the principal sees only a part
 	hidesRows  bool
 	snap       *catalog.Snapshot
+	zone       *time.Location
 	trees      []logical.Node
 	deliveries []schema.ID // those that no scan accounts for
 
@@ -69,6 +71,6 @@ func (f *Footprint) walkDeliveries(n logical.Node, yield func(schema.ID) bool) {
 		if past, err := snap.At(scan.Version); scan.Version != 0 && err == nil {
 			snap = past
 		}
-		physical.Deliveries(scan, snap)(yield)
+		physical.Deliveries(scan, snap, f.zone)(yield)
 	}
 }

@@ -97,7 +97,13 @@ func projectKeys(keys []fragment.SortKey, exprs []expr.Expr) []fragment.SortKey 
 
 // Build plans n on a snapshot.
 func Build(n logical.Node, snap Snapshot, opts Options) (*Plan, error) {
+	zone, err := expr.Location(opts.Zone)
+	if err != nil {
+		return nil, err
+	}
+
 	b := &builder{
+		zone: zone,
 		snap: snap,
 		opts: opts,
 		plan: &Plan{

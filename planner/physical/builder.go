@@ -12,6 +12,7 @@ import (
 type builder struct {
 	snap   Snapshot
 	opts   Options
+	zone   *time.Location      // that opts names
 	stages []fragment.Fragment // the first is the coordinator's
 	plan   *Plan
 

@@ -24,7 +24,7 @@ func (b *builder) fromMetadata(n *logical.Aggregate) fragment.Node {
 		return nil
 	}
 
-	f := metadataFolder{scan: s, calls: n.Calls}
+	f := metadataFolder{zone: b.zone, scan: s, calls: n.Calls}
 	if !f.initRow() {
 		return nil
 	}

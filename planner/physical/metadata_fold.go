@@ -1,6 +1,8 @@
 package physical
 
 import (
+	"time"
+
 	"slices"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -12,6 +14,7 @@ import (
 // metadataFolder computes aggregates from catalog statistics, at the coarsest level at which all rows pass the filter.
 // It streams, so its memory use does not grow with the number of segments.
 type metadataFolder struct {
+	zone   *time.Location
 	scan   *logical.Scan
 	calls  []logical.Call
 	row    []schema.Value
@@ -81,7 +84,7 @@ func (f *metadataFolder) evalFilter(seg *schema.Segment) expr.Verdict {
 	if f.scan.Filter == nil {
 		return expr.All
 	}
-	return expr.Prune(f.scan.Filter, segmentBounds(f.scan, seg), seg.Rows)
+	return expr.Prune(f.scan.Filter, f.zone, segmentBounds(f.scan, seg), seg.Rows)
 }
 
 // needsUnpacking folds a packed group of segments if it can, and otherwise reports whether they must be decoded.

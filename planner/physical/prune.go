@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/logical"
@@ -60,7 +61,7 @@ func (b *builder) candidates(n *logical.Scan) iter.Seq[candidate] {
 				continue
 			}
 			if cond != nil && !b.opts.NoPrune {
-				switch expr.Prune(cond, segmentBounds(n, seg), seg.Rows) {
+				switch expr.Prune(cond, b.zone, segmentBounds(n, seg), seg.Rows) {
 				case expr.None:
 					continue
 				case expr.All:
@@ -77,7 +78,7 @@ func (b *builder) candidates(n *logical.Scan) iter.Seq[candidate] {
 
 // mayMatch tests a summary of several segments against cond.
 func (b *builder) mayMatch(n *logical.Scan, cond expr.Expr, seg *schema.Segment) bool {
-	return cond == nil || b.opts.NoPrune || expr.Prune(cond, segmentBounds(n, seg), seg.Rows) != expr.None
+	return cond == nil || b.opts.NoPrune || expr.Prune(cond, b.zone, segmentBounds(n, seg), seg.Rows) != expr.None
 }
 
 // coarseFilter prunes packed groups of segments before they are decoded.
@@ -98,7 +99,7 @@ func (b *builder) residualScan(n *logical.Scan, found []candidate) *fragment.Sca
 
 	var residual []expr.Expr
 	for _, c := range expr.Conjuncts(cond) {
-		if b.opts.NoPrune || !allRowsPass(n, c, found) {
+		if b.opts.NoPrune || !b.allRowsPass(n, c, found) {
 			residual = append(residual, c)
 		}
 	}
@@ -123,9 +124,9 @@ func (b *builder) residualScan(n *logical.Scan, found []candidate) *fragment.Sca
 	return out
 }
 
-func allRowsPass(n *logical.Scan, cond expr.Expr, found []candidate) bool {
+func (b *builder) allRowsPass(n *logical.Scan, cond expr.Expr, found []candidate) bool {
 	for _, s := range found {
-		if !s.allMatch && expr.Prune(cond, segmentBounds(n, s.Segment), s.Rows) != expr.All {
+		if !s.allMatch && expr.Prune(cond, b.zone, segmentBounds(n, s.Segment), s.Rows) != expr.All {
 			return false
 		}
 	}
@@ -140,9 +141,9 @@ func (b *builder) recordPolicy(n *logical.Scan) {
 }
 
 // Deliveries yields the live deliveries in the segments that a scan may read, some more than once.
-func Deliveries(n *logical.Scan, snap Snapshot) iter.Seq[schema.ID] {
+func Deliveries(n *logical.Scan, snap Snapshot, zone *time.Location) iter.Seq[schema.ID] {
 	return func(yield func(schema.ID) bool) {
-		for s := range (&builder{snap: snap}).candidates(n) {
+		for s := range (&builder{snap: snap, zone: zone}).candidates(n) {
 			for _, p := range s.Parts {
 				if p.Live && !yield(p.Delivery) {
 					return

@@ -72,7 +72,7 @@ func (b *builder) prunePartitions(n *logical.Scan) (found []candidate, summaries
 	for x := range b.snap.Summaries(n.Table.ID, keep) {
 		s := candidate{&schema.Segment{Partition: x.Partition, Bounds: x.Bounds, Rows: x.Stored}, cond == nil}
 		if cond != nil && !b.opts.NoPrune {
-			switch expr.Prune(cond, segmentBounds(n, s.Segment), s.Rows) {
+			switch expr.Prune(cond, b.zone, segmentBounds(n, s.Segment), s.Rows) {
 			case expr.None:
 				continue
 			case expr.All:

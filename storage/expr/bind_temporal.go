@@ -10,7 +10,7 @@ import (
 )
 
 func isInterval(e Expr) bool { return e.Type().IsInterval() }
-func isDated(e Expr) bool    { return e.Type().Kind == schema.Date || e.Type().Kind == schema.Timestamp }
+func isDated(e Expr) bool    { return hasDate(e.Type()) }
 
 // bindCall applies standard SQL semantics to date arithmetic and intervals, and otherwise calls the function's binder.
 func bindCall(f *function, args []Expr) (Expr, error) {

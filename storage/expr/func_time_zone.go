@@ -1,7 +1,9 @@
 package expr
 
 import (
+	"path"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -27,8 +29,19 @@ func Location(name string) (*time.Location, error) {
 	if strings.EqualFold(name, "local") {
 		return nil, errs.New(errs.Invalid, "bad-time-zone", "the server's local time zone cannot be used; name a zone")
 	}
-	return time.LoadLocation(name)
+	if zone, ok := loadedZones.Load(name); ok {
+		return zone.(*time.Location), nil
+	}
+
+	zone, err := time.LoadLocation(name)
+	if err == nil && path.Clean(name) == name {
+		loadedZones.Store(name, zone)
+	}
+	return zone, err
 }
+
+// loadedZones spares reading a zone's file for each statement, and for each segment that is pruned by CONVERT_TZ.
+var loadedZones sync.Map
 
 func zoneOf(env *Env) *timefmt.Zone {
 	if env == nil {

@@ -1,6 +1,9 @@
 package expr
 
 import (
+	"slices"
+	"time"
+
 	"github.com/assaydb/assay/storage/expr/like"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
@@ -20,12 +23,12 @@ const (
 func (v Verdict) String() string { return [...]string{"some", "none", "all"}[v] }
 
 // Prune evaluates a predicate against column bounds. bound returns the statistics of an input column, and rows is the
-// row count. None and All are guarantees; anything unsupported yields Some. With x in [10, 20] and no NULLs, x > 25 is
+// row count; zone is as in Env. None and All are guarantees; anything unsupported yields Some. With x in [10, 20] and no NULLs, x > 25 is
 // None, x > 5 is All and x > 15 is Some.
 //
 // Bounds exclude NaN, so unless they say NoNaN, a DOUBLE column is taken to hold some.
-func Prune(e Expr, bound func(col int) (schema.Bound, bool), rows int64) Verdict {
-	p := pruner{bound: bound, rows: rows}
+func Prune(e Expr, zone *time.Location, bound func(col int) (schema.Bound, bool), rows int64) Verdict {
+	p := pruner{zone: zone, bound: bound, rows: rows}
 	r := p.condition(e)
 	switch {
 	case rows == 0 || !r.maybeTrue:
@@ -42,24 +45,44 @@ type outcomes struct{ maybeTrue, maybeFalse, maybeNull bool }
 var anything = outcomes{true, true, true}
 
 type pruner struct {
+	zone  *time.Location
 	bound func(int) (schema.Bound, bool)
 	rows  int64
 }
 
-func (p *pruner) condition(e Expr) outcomes {
+// isCondition reports whether e is bounded by its outcomes rather than by a range.
+func isCondition(e Expr) bool {
 	switch x := e.(type) {
-	case *Literal:
-		return outcomes{!x.Value.Null && x.Value.I != 0, !x.Value.Null && x.Value.I == 0, x.Value.Null}
+	case *Logic, *In:
+		return true
+	case *Call:
+		_, compares := comparison(x.Name)
+		return compares || slices.Contains(predicates, x.Name)
+	}
+	return false
+}
+
+var predicates = []string{"<=>", "like", "is null", "is not null", "is true", "is false", "is not true", "is not false"}
+
+func (p *pruner) condition(e Expr) outcomes {
+	if !isCondition(e) {
+		return truthOf(p.rangeOf(e))
+	}
+	switch x := e.(type) {
 	case *Logic:
 		return p.logic(x)
 	case *In:
 		return p.in(x)
-	case *Call:
-		return p.call(x)
-	case *Column:
-		if r, ok := p.rangeOf(x); ok && x.Typ.Kind == schema.Boolean {
-			return r.compare(kernel.NE, schema.BoolValue(false))
-		}
+	}
+	return p.call(e.(*Call))
+}
+
+func truthOf(r valueRange, known bool) outcomes {
+	switch {
+	case known && !r.hasValues:
+		return outcomes{maybeNull: r.nulls}
+	case known && r.min.Type.Kind == schema.Boolean:
+		return r.compare(kernel.NE, schema.BoolValue(false))
 	}
 	return anything
 }
@@ -143,12 +166,25 @@ func (p *pruner) call(c *Call) outcomes {
 			return anything
 		}
 		return negateIf(c.Name == "is not null", outcomes{maybeTrue: r.nulls, maybeFalse: r.hasValues})
-	case "is true", "is false", "is not true", "is not false":
-		return p.test(c)
+	case "<=>":
+		return p.nullSafeEqual(c)
 	case "like":
 		return p.like(c)
 	}
-	return anything
+	return p.test(c)
+}
+
+func (p *pruner) nullSafeEqual(c *Call) outcomes {
+	a, okA := p.rangeOf(c.Operands[0])
+	b, okB := p.rangeOf(c.Operands[1])
+	if !okA || !okB {
+		return outcomes{maybeTrue: true, maybeFalse: true}
+	}
+	equal := a.compareRange(kernel.EQ, b)
+	return outcomes{
+		maybeTrue:  equal.maybeTrue || a.nulls && b.nulls,
+		maybeFalse: equal.maybeFalse || a.nulls && b.hasValues || b.nulls && a.hasValues,
+	}
 }
 
 func (p *pruner) test(c *Call) outcomes {
@@ -184,6 +220,11 @@ func (p *pruner) like(c *Call) outcomes {
 		return outcomes{maybeNull: true}
 	}
 
+	if r.hasValues && r.isSingle() {
+		written, _ := p.rangeOf(c.Operands[1])
+		return truthOf(p.function(c, []valueRange{r, written}))
+	}
+
 	prefix, exact := like.Prefix(pattern.S)
 	out := outcomes{maybeTrue: r.hasValues, maybeFalse: r.hasValues, maybeNull: r.nulls}
 	if !r.hasValues || prefix == "" {
@@ -194,6 +235,8 @@ func (p *pruner) like(c *Call) outcomes {
 	switch {
 	case r.max.S < prefix, bounded && r.min.S >= end, exact && r.min.S > prefix:
 		out.maybeTrue = false
+	case pattern.S == prefix+"%" && r.min.S >= prefix && bounded && r.max.S < end:
+		out.maybeFalse = false
 	}
 	return out
 }

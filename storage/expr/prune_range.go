@@ -1,11 +1,10 @@
 package expr
 
 import (
-	"slices"
+	"time"
 
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // valueRange bounds the values of an expression over a set of rows.
@@ -14,42 +13,104 @@ type valueRange struct {
 	hasValues bool // there may be rows that are not NULL
 	nulls     bool // there may be rows that are NULL
 	nan       bool // there may be NaN, above max
-	exact     bool // min and max are attained by some row
+	literal   bool // min is the value itself, not a bound
 }
 
-// rangeOf bounds a column, a constant, a condition, or a monotone function of a column.
+// BoundOf returns bounds for the values of an expression, from the same arguments as Prune. Nulls is 0 only if no row
+// is NULL.
+func BoundOf(e Expr, zone *time.Location, bound func(col int) (schema.Bound, bool), rows int64) (schema.Bound, bool) {
+	r, ok := (&pruner{zone: zone, bound: bound, rows: rows}).rangeOf(e)
+	return schema.Bound{Min: r.min, Max: r.max, Nulls: int64(boolInt(r.nulls)), NoNaN: !r.nan}, ok && r.hasValues
+}
+
+func noValues(t schema.Type) valueRange {
+	return valueRange{min: schema.NullValue(t), max: schema.NullValue(t)}
+}
+
+// with returns the range that also holds v.
+func (r valueRange) with(v schema.Value) valueRange {
+	return r.union(valueRange{min: v, max: v, hasValues: !v.Null, nulls: v.Null, nan: v.F != v.F})
+}
+
+func (r valueRange) union(o valueRange) valueRange {
+	if o.hasValues && (!r.hasValues || o.min.Compare(r.min) < 0) {
+		r.min = o.min
+	}
+	if o.hasValues && (!r.hasValues || o.max.Compare(r.max) > 0) {
+		r.max = o.max
+	}
+	r.hasValues, r.nulls, r.nan = r.hasValues || o.hasValues, r.nulls || o.nulls, r.nan || o.nan
+	return r
+}
+
+// isSingle reports whether all values are the same. Zeros and JSON documents can differ and yet compare as equal.
+func (r valueRange) isSingle() bool {
+	kind := r.min.Type.Kind
+	return r.min.Compare(r.max) == 0 && (r.literal || kind != schema.JSON && (kind != schema.Double || r.min.F != 0))
+}
+
+// rangeOf bounds the values of an expression. It returns false if nothing is known about them.
 func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 	switch x := e.(type) {
 	case *Column:
 		return p.column(x)
 	case *Literal:
-		return valueRange{
-			min:       x.Value,
-			max:       x.Value,
-			hasValues: !x.Value.Null,
-			nulls:     x.Value.Null,
-			exact:     true,
-			nan:       x.Value.F != x.Value.F,
-		}, true
-	case *Cast:
-		return p.cast(x)
-	case *Call:
-		if i, ok := monotoneIn(x); ok {
-			return p.monotone(x, i)
-		}
-		if i, ok := linearIn(x); ok {
-			return p.linear(x, i)
-		}
-		if len(x.Operands) == 1 && (x.Name == "month" || x.Name == "quarter") {
-			return p.withinYear(x)
-		}
+		r := noValues(e.Type()).with(x.Value)
+		r.literal = true
+		return r, true
+	case *Case:
+		return p.branches(x)
 	}
-	if e.Type().Kind != schema.Boolean {
-		return valueRange{}, false
+	if !isCondition(e) {
+		return p.computed(e)
 	}
+
 	may := p.condition(e)
-	lo, hi := schema.BoolValue(!may.maybeFalse), schema.BoolValue(may.maybeTrue)
-	return valueRange{min: lo, max: hi, hasValues: may.maybeTrue || may.maybeFalse, nulls: may.maybeNull}, true
+	r := noValues(e.Type())
+	if r.nulls = may.maybeNull; may.maybeFalse {
+		r = r.with(schema.BoolValue(false))
+	}
+	if may.maybeTrue {
+		r = r.with(schema.BoolValue(true))
+	}
+	return r, true
+}
+
+// computed bounds a call or a cast.
+func (p *pruner) computed(e Expr) (valueRange, bool) {
+	operands := make([]valueRange, len(e.Args()))
+	for i, operand := range e.Args() {
+		var ok bool
+		if operands[i], ok = p.rangeOf(operand); !ok {
+			return valueRange{}, false
+		}
+	}
+	return p.function(e, operands)
+}
+
+// branches unites the results of a CASE that some row can reach.
+func (p *pruner) branches(c *Case) (valueRange, bool) {
+	out, last := noValues(c.Typ), c.Else
+	for i, when := range c.Whens {
+		may := p.condition(when)
+		if !may.maybeFalse && !may.maybeNull {
+			last = c.Thens[i]
+			break
+		}
+		if may.maybeTrue {
+			r, ok := p.rangeOf(c.Thens[i])
+			if !ok {
+				return valueRange{}, false
+			}
+			out = out.union(r)
+		}
+	}
+
+	if last == nil {
+		return out.with(schema.NullValue(c.Typ)), true
+	}
+	r, ok := p.rangeOf(last)
+	return out.union(r), ok
 }
 
 func (p *pruner) column(c *Column) (valueRange, bool) {
@@ -64,7 +125,6 @@ func (p *pruner) column(c *Column) (valueRange, bool) {
 		nulls:     b.Nulls != 0,
 		hasValues: b.Nulls < p.rows,
 		nan:       c.Typ.Kind == schema.Double && !b.NoNaN,
-		exact:     b.Exact,
 	}
 	if b.Min.Null || b.Max.Null {
 		// All rows are NULL, or NaN, which leaves no bounds.
@@ -80,14 +140,7 @@ func (p *pruner) column(c *Column) (valueRange, bool) {
 
 // compare bounds a comparison with a constant.
 func (r valueRange) compare(op kernel.Op, v schema.Value) outcomes {
-	return r.compareRange(op, valueRange{
-		min:       v,
-		max:       v,
-		hasValues: !v.Null,
-		nulls:     v.Null,
-		nan:       v.F != v.F,
-		exact:     true,
-	})
+	return r.compareRange(op, noValues(v.Type).with(v))
 }
 
 // compareRange bounds a comparison of two independent spans of one type.
@@ -133,179 +186,4 @@ func (r valueRange) withNaN(op kernel.Op, o valueRange, out outcomes) outcomes {
 		out.maybeTrue = true
 	}
 	return out
-}
-
-// monotoneIn returns the operand in which a call is non-decreasing, given that the others are constant.
-func monotoneIn(c *Call) (operand int, ok bool) {
-	switch c.Name {
-	case "year", "to_days", "last_day", "year_month":
-		return 0, len(c.Operands) == 1
-	case "date_trunc":
-		return 1, true
-	case "date_add", "date_sub":
-		n, ok := isLiteral(c.Operands[1])
-		return 0, ok && !n.Null
-	case "date_format":
-		format, ok := isLiteral(c.Operands[1])
-		return 0, ok && sortable(format.S)
-	}
-	return 0, false
-}
-
-// sortable reports whether texts in a format sort as the dates do.
-func sortable(format string) bool {
-	switch format {
-	case "%Y", "%Y-%m", "%Y-%m-%d", "%Y%m", "%Y%m%d", "%Y/%m", "%Y/%m/%d":
-		return true
-	}
-	return false
-}
-
-// monotone bounds f(x) by f of x's bounds. A TIMESTAMP is read in a time zone that pruning does not know: its bounds
-// are widened by a day on both sides.
-func (p *pruner) monotone(c *Call, operand int) (valueRange, bool) {
-	r, ok := p.rangeOf(c.Operands[operand])
-	if !ok || !r.hasValues {
-		r.min, r.max = schema.NullValue(c.Typ), schema.NullValue(c.Typ)
-		return r, ok
-	}
-
-	lo, hi, ok := widened(r)
-	if !ok {
-		return valueRange{}, false
-	}
-
-	r.min, r.max, r.exact, r.nan = valueAt(c, operand, lo), valueAt(c, operand, hi), false, false
-	if c.Typ.Kind == schema.Timestamp {
-		// The unit begins at another instant in another zone.
-		r.min.I, r.max.I = r.min.I-timefmt.MicrosPerDay, r.max.I+timefmt.MicrosPerDay
-	}
-
-	if c.Typ.Kind == schema.Timestamp && operand == 0 {
-		// Adding months clamps the day but keeps the time, so results can be up to a day out of order.
-		r.min.I, r.max.I = r.min.I-timefmt.MicrosPerDay, r.max.I+timefmt.MicrosPerDay
-	}
-	return r, !r.min.Null && !r.max.Null
-}
-
-// valueAt evaluates a call with one operand replaced by v. It returns NULL if that fails.
-func valueAt(c *Call, operand int, v schema.Value) schema.Value {
-	args := slices.Clone(c.Operands)
-	args[operand] = &Literal{v}
-	l, ok := evaluate(&Call{Name: c.Name, Operands: args, Typ: c.Typ}, nil).(*Literal)
-	if !ok {
-		return schema.NullValue(c.Typ)
-	}
-	return l.Value
-}
-
-// linearIn returns the only operand that is not constant, if the call is -x, or an exact sum, difference or product.
-func linearIn(c *Call) (operand int, ok bool) {
-	if c.Name == "-" && len(c.Operands) == 1 {
-		return 0, true
-	}
-	if c.Name != "+" && c.Name != "-" && c.Name != "*" || len(c.Operands) != 2 || !c.Typ.IsExact() {
-		return 0, false
-	}
-	if _, ok := isLiteral(c.Operands[1]); ok {
-		return 0, true
-	}
-	_, ok = isLiteral(c.Operands[0])
-	return 1, ok
-}
-
-// linear bounds a call that rises or falls with one operand. If neither bound overflows, no value between them does.
-func (p *pruner) linear(c *Call, operand int) (valueRange, bool) {
-	r, ok := p.rangeOf(c.Operands[operand])
-	if !ok || !r.hasValues {
-		r.min, r.max = schema.NullValue(c.Typ), schema.NullValue(c.Typ)
-		return r, ok
-	}
-
-	r.min, r.max, r.exact = valueAt(c, operand, r.min), valueAt(c, operand, r.max), false
-	if r.min.Null || r.max.Null {
-		return valueRange{}, false
-	}
-	if r.min.Compare(r.max) > 0 {
-		r.min, r.max = r.max, r.min
-	}
-	return r, !r.nan
-}
-
-// withinYear bounds MONTH and QUARTER, which are non-decreasing within a year.
-func (p *pruner) withinYear(c *Call) (valueRange, bool) {
-	r, ok := p.monotone(&Call{Name: "year_month", Operands: c.Operands, Typ: c.Typ}, 0)
-	if !ok || !r.hasValues {
-		return r, ok
-	}
-
-	first, last := r.min.I%100, r.max.I%100
-	if r.min.I/100 != r.max.I/100 {
-		first, last = 1, 12
-	}
-	if c.Name == "quarter" {
-		first, last = (first+2)/3, (last+2)/3
-	}
-	r.min, r.max = schema.IntValue(c.Typ, first), schema.IntValue(c.Typ, last)
-	return r, true
-}
-
-// widened moves the bounds of a TIMESTAMP a day outwards; other temporal types stay.
-func widened(r valueRange) (lo, hi schema.Value, ok bool) {
-	lo, hi = r.min, r.max
-	if lo.Type.Kind == schema.Timestamp {
-		if !timefmt.WallInRange(lo.I-timefmt.MicrosPerDay) || !timefmt.WallInRange(hi.I+timefmt.MicrosPerDay) {
-			return lo, hi, false
-		}
-		lo.I -= timefmt.MicrosPerDay
-		hi.I += timefmt.MicrosPerDay
-	}
-	return lo, hi, lo.Type.IsTemporal()
-}
-
-// cast bounds conversions that keep the order: between dates and timestamps, and among numbers.
-func (p *pruner) cast(c *Cast) (valueRange, bool) {
-	from := c.Operand.Type()
-	dated := func(t schema.Type) bool { return t.Kind == schema.Date || t.Kind == schema.Timestamp }
-	exact := from.IsExact() && c.To.IsExact()
-	if !exact && !(dated(from) && dated(c.To)) {
-		return valueRange{}, false
-	}
-
-	r, ok := p.rangeOf(c.Operand)
-	if !ok || !r.hasValues {
-		r.min.Type, r.max.Type = c.To, c.To
-		return r, ok
-	}
-
-	lo, hi := r.min, r.max
-	if dated(from) {
-		lo, hi, ok = p.dayWider(r, c.To)
-	} else {
-		lo, hi, ok = castBounds(lo, hi, c.To)
-	}
-
-	r.min, r.max, r.exact = lo, hi, false
-	r.nulls = r.nulls || c.Try
-	return r, ok
-}
-
-func castBounds(lo, hi schema.Value, to schema.Type) (schema.Value, schema.Value, bool) {
-	a, okA := evaluate(&Cast{Operand: &Literal{lo}, To: to}, nil).(*Literal)
-	b, okB := evaluate(&Cast{Operand: &Literal{hi}, To: to}, nil).(*Literal)
-	if !okA || !okB {
-		return lo, hi, false
-	}
-	return a.Value, b.Value, true
-}
-
-// dayWider converts bounds between DATE and TIMESTAMP, a day wider on both sides for the unknown time zone.
-func (p *pruner) dayWider(r valueRange, to schema.Type) (lo, hi schema.Value, ok bool) {
-	lo, hi = r.min, r.max
-	step := int64(1)
-	if lo.Type.Kind == schema.Timestamp {
-		step = timefmt.MicrosPerDay
-	}
-	lo.I, hi.I = lo.I-step, hi.I+step
-	return castBounds(lo, hi, to)
 }

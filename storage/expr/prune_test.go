@@ -27,7 +27,7 @@ func TestPruneIsSound(t *testing.T) {
 			}
 			_, values := randomBatch(r)
 			n := int64(len(values[0]))
-			v := expr.Prune(expr.Fold(e, env), func(c int) (schema.Bound, bool) {
+			v := expr.Prune(expr.Fold(e, env), env.Zone, func(c int) (schema.Bound, bool) {
 				b := boundOf(values[c])
 				b.NoNaN = r.IntN(2) == 0 && !slices.ContainsFunc(values[c], func(v schema.Value) bool { return v.F != v.F })
 				return b, c != 4 || r.IntN(2) == 0
@@ -202,7 +202,7 @@ func TestPruneByCalendar(t *testing.T) {
 		"negated":      {must(t, "<", call1("-", call1("month", c)), num(-3)), expr.All},
 		"not monotone": {must(t, "=", call1("day", c), num(3)), expr.Some},
 	} {
-		if got := expr.Prune(expr.Fold(x.e, &expr.Env{}), april, 100); got != x.want {
+		if got := expr.Prune(expr.Fold(x.e, &expr.Env{}), nil, april, 100); got != x.want {
 			t.Errorf("%s: %s is %s, want %s", name, expr.Format(x.e), got, x.want)
 		}
 	}

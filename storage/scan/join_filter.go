@@ -130,7 +130,7 @@ func (s *tableScan) keysMiss(rows int64, bound columnBounds) bool {
 	}
 
 	for _, k := range s.req.Keys {
-		if cond := k.cond.Load(); cond != nil && expr.Prune(*cond, bound, rows) == expr.None {
+		if cond := k.cond.Load(); cond != nil && expr.Prune(*cond, s.zone, bound, rows) == expr.None {
 			return true
 		}
 		set := k.set.Load()

@@ -3,6 +3,7 @@ package scan
 import (
 	"cmp"
 
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -45,20 +46,28 @@ func (r *reader) beginPage(rows int) (bool, error) {
 	return true, nil
 }
 
-func (r *reader) matchPage(rows int) (match, error) {
-	var failed error
-	passed := r.passed
-	if r.scan.opt.NoFilterOrder {
-		passed = nil
-	}
+// maxUndecided is the number of pages in a row after which a condition that computes something is not tested on the
+// rest of the row group. Bounding a computation can take half as long as running it on the page.
+const maxUndecided = 3
 
-	verdict := r.scan.matchBounds(int64(rows), func(k int) (schema.Bound, bool) {
+func (r *reader) matchPage(rows int) (_ match, failed error) {
+	bound := func(k int) (schema.Bound, bool) {
 		b, ok, err := r.pageBound(k, rows)
-		if err != nil {
-			failed = err
-		}
+		failed = cmp.Or(failed, err)
 		return b, ok
-	}, passed)
+	}
+	verdict := r.scan.matchConjuncts(func(i int) expr.Verdict {
+		cond := r.scan.filter[i].expr
+		if r.undecided[i] >= maxUndecided && !comparesColumns(cond) {
+			return expr.Some
+		}
+		v := expr.Prune(cond, r.scan.zone, bound, int64(rows))
+		if r.undecided[i]++; v != expr.Some {
+			r.undecided[i] = 0
+		}
+		r.passed[i] = v == expr.All && !r.scan.opt.NoFilterOrder
+		return v
+	})
 	return verdict, failed
 }
 
@@ -94,13 +103,18 @@ func (r *reader) firstPage() (page, step int) {
 
 // matchTopN downgrades verdict to matchNone if the whole page is beyond the bound of the TopN.
 func (r *reader) matchTopN(rows int, verdict match) (_ match, err error) {
+	if cond := r.scan.top.bound.Load(); cond == nil || r.topUndecided >= maxUndecided && !comparesColumns(*cond) {
+		return verdict, nil
+	}
+
+	r.topUndecided++
 	if r.scan.beyondTopN(r.unit.file, r.firstRow(), int64(rows), func(k int) (schema.Bound, bool) {
 		b, ok, failed := r.pageBound(k, rows)
 		err = cmp.Or(err, failed)
 		return b, ok
 	}) {
 		wayTopPages.Hit()
-		verdict = matchNone
+		verdict, r.topUndecided = matchNone, 0
 	}
 	return verdict, err
 }

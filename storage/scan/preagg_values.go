@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -113,7 +114,9 @@ func (r *reader) findVaryingColumn() bool {
 	rows := r.unit.file.RowGroupRows(r.unit.group)
 	bound := func(k int) (schema.Bound, bool) { return r.scan.groupBound(r.unit.file, r.unit.group, k, rows) }
 	if !r.unit.allMatch && p.infallible && !r.scan.opt.NoFilterOrder {
-		r.scan.matchBounds(rows, bound, r.passed) // a conjunct that all rows pass needs no column
+		for i, c := range r.scan.filter { // a conjunct that all rows pass needs no column
+			r.passed[i] = expr.Prune(c.expr, r.scan.zone, bound, rows) == expr.All
+		}
 	}
 
 	for k, c := range r.scan.columns {

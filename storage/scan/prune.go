@@ -22,9 +22,12 @@ const (
 //	x > 25   matchNone   the rows are pruned
 //	x > 15   matchSome   the rows are decoded and filtered
 //	x > 5    matchAll    the rows are emitted without evaluating the predicate
-//
-// If passed is not nil, the conjuncts that every row satisfies are marked in it.
-func (s *tableScan) matchBounds(rows int64, bound columnBounds, passed []bool) match {
+func (s *tableScan) matchBounds(rows int64, bound columnBounds) match {
+	return s.matchConjuncts(func(i int) expr.Verdict { return expr.Prune(s.filter[i].expr, s.zone, bound, rows) })
+}
+
+// matchConjuncts combines the verdicts on the conjuncts of the predicate.
+func (s *tableScan) matchConjuncts(test func(conjunct int) expr.Verdict) match {
 	if len(s.filter) == 0 {
 		return matchAll
 	}
@@ -34,14 +37,10 @@ func (s *tableScan) matchBounds(rows int64, bound columnBounds, passed []bool) m
 
 	verdict := matchAll
 	for i := range s.filter {
-		switch expr.Prune(s.filter[i].expr, bound, rows) {
+		switch test(i) {
 		case expr.None:
 			return matchNone
-		case expr.All:
-			if passed != nil {
-				passed[i] = true
-			}
-		default:
+		case expr.Some:
 			verdict = matchSome
 		}
 	}
@@ -62,7 +61,7 @@ func (s *tableScan) matchSegment(f *segmentFile) match {
 	if s.beyondTopN(f, 0, f.seg.Rows, bounds) || s.keysMiss(f.seg.Rows, bounds) {
 		return matchNone
 	}
-	return s.matchBounds(f.seg.Rows, bounds, nil)
+	return s.matchBounds(f.seg.Rows, bounds)
 }
 
 // segmentBound returns the catalog's bounds of requested column k.
@@ -140,7 +139,7 @@ func (s *tableScan) inReadingOrder(units []*workUnit) []*workUnit {
 }
 
 func (s *tableScan) matchRowGroup(f *segmentFile, group int, rows int64) match {
-	return s.matchBounds(rows, func(k int) (schema.Bound, bool) { return s.groupBound(f, group, k, rows) }, nil)
+	return s.matchBounds(rows, func(k int) (schema.Bound, bool) { return s.groupBound(f, group, k, rows) })
 }
 
 // groupBound returns the bounds of requested column k in a row group.

@@ -28,6 +28,9 @@ type reader struct {
 	pageMatches bool // statistics prove that the whole page passes
 	lo          int  // first row of the next window; -1 before beginPage
 
+	undecided    []int // per conjunct: the latest pages of the row group on which statistics said nothing
+	topUndecided int   // likewise for the bound of the TopN
+
 	ctx context.Context // context of the current Next call
 
 	preAgg preAggCursor
@@ -47,7 +50,7 @@ type reader struct {
 // Reader returns an independent reader.
 func (s *tableScan) Reader() Reader {
 	r := &reader{scan: s, cols: make([]*batch.Vector, len(s.columns)), live: []int32{}}
-	r.demand.decoded = make([]int, len(s.columns))
+	r.demand.decoded, r.undecided = make([]int, len(s.columns)), make([]int, len(s.filter))
 	for k, c := range s.columns {
 		r.sources = append(r.sources, &columnSource{columnSpec: c, tested: s.isTested(k)})
 	}
@@ -152,7 +155,8 @@ func (r *reader) beginRowGroup(ctx context.Context) (bool, error) {
 		return false, err
 	}
 
-	r.unit, r.lo = u, -1
+	r.unit, r.lo, r.topUndecided = u, -1, 0
+	clear(r.undecided)
 	r.preAgg.state = emitUndecided
 	r.resetSources()
 	r.page, r.step = r.firstPage()

@@ -41,7 +41,7 @@ func (s *tableScan) beyondTopN(f *segmentFile, first, rows int64, bounds columnB
 		return false
 	}
 	cond := s.top.bound.Load()
-	return cond != nil && expr.None == expr.Prune(*cond, func(k int) (schema.Bound, bool) {
+	return cond != nil && expr.None == expr.Prune(*cond, s.zone, func(k int) (schema.Bound, bool) {
 		if s.columns[k].id != schema.RowPositionID {
 			return bounds(k)
 		}
@@ -75,18 +75,31 @@ func (s *tableScan) readingOrder(n int, bounds func(stretch, ordinal int) (schem
 	}
 
 	for _, key := range s.top.Keys {
-		columns := expr.Columns(key.Expr) // most functions of one column, such as DATE(x), rise with it
-		if _, plain := key.Expr.(*expr.Column); len(columns) != 1 || !plain && key.Expr.Type().Kind == schema.Boolean {
-			continue
-		}
-
-		best, leads := bestPrefixes(n, key.Desc, func(i int) (schema.Bound, bool) { return bounds(i, columns[0]) })
+		best, leads := bestPrefixes(n, key.Desc, func(i int) (schema.Bound, bool) {
+			return s.likelyBound(key.Expr, func(k int) (schema.Bound, bool) { return bounds(i, k) })
+		})
 		if leads {
 			slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(best[a], best[b]) })
 			break
 		}
 	}
 	return order
+}
+
+// likelyBound returns the bounds of a key or, failing that, of its only column: most functions rise with theirs.
+func (s *tableScan) likelyBound(key expr.Expr, bounds columnBounds) (schema.Bound, bool) {
+	if _, plain := key.(*expr.Column); !plain {
+		if key.Type().Kind == schema.Boolean {
+			return schema.Bound{}, false
+		}
+		if b, ok := expr.BoundOf(key, s.zone, bounds, math.MaxInt64); ok {
+			return b, true
+		}
+	}
+	if columns := expr.Columns(key); len(columns) == 1 {
+		return bounds(columns[0])
+	}
+	return schema.Bound{}, false
 }
 
 // bestPrefixes returns the sort key prefix of each stretch's first value, or 0 if that is unknown. It reports whether

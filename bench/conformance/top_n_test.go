@@ -19,7 +19,12 @@ func wayNamed(part string) *ways.Counter {
 
 func askRows(t *testing.T, a *conformance.Assay, sql string) []string {
 	t.Helper()
-	rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql})
+	return askRowsIn(t, a, "UTC", sql)
+}
+
+func askRowsIn(t *testing.T, a *conformance.Assay, zone, sql string) []string {
+	t.Helper()
+	rows, _, err := a.Ask(t.Context(), &planner.Request{SQL: sql, Zone: zone})
 	if err != nil {
 		t.Fatalf("%s: %v", sql, err)
 	}

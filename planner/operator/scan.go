@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/scan"
 )
 
@@ -19,9 +20,10 @@ type scanOp struct {
 
 // ScanHints is what the operators above a scan have pushed down into it.
 type ScanHints struct {
-	Top      *scan.TopN        // only the first rows in this order are needed
-	Numbered []int             // text columns that may be returned as batch.Numbered
-	Keys     []*scan.KeyFilter // runtime join filters
+	Top        *scan.TopN        // only the first rows in this order are needed
+	Numbered   []int             // text columns that may be returned as batch.Numbered
+	Keys       []*scan.KeyFilter // runtime join filters
+	Projection []expr.Expr       // all that is computed from the rows; nil if unknown
 }
 
 // NewScan opens a storage scan whose workers share its row groups.
@@ -34,6 +36,7 @@ func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 		Segments:       n.Segments,
 		Ordinal:        n.Ordinal,
 		Zone:           r.ExprEnv.Zone.String(),
+		Projection:     hints.Projection,
 		Top:            hints.Top,
 		Numbered:       hints.Numbered,
 		PreAggregation: n.PreAggregation,

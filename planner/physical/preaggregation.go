@@ -32,7 +32,7 @@ func (b *builder) allowPreAggregation(agg *fragment.Aggregate) {
 	}
 
 	s := scan.PreAggregation{ByValue: byValue(leaf, uncounted)}
-	if len(chain) == 0 && !b.opts.NoMetadata && !b.opts.NoPrune {
+	if len(chain) <= 1 && !b.opts.NoMetadata && !b.opts.NoPrune {
 		s.Totals = neededTotals(agg, leaf)
 	}
 
@@ -113,23 +113,54 @@ func addWeightColumn(scan *fragment.Scan, chain []fragment.Node) int {
 }
 
 // neededTotals returns the totals that agg needs for each output column of scan, or nil if row group totals cannot
-// serve it.
+// serve it. A projection may lie between if it computes only from columns that are often constant, or whose periods
+// are, like the month of a partition.
 func neededTotals(agg *fragment.Aggregate, leaf *fragment.Scan) []scan.Need {
-	out := make([]scan.Need, leaf.Output)
-	for _, k := range agg.Keys {
-		if !oftenConstant(leaf.Table, leaf.Columns[k]) {
-			return nil
+	needs := make([]scan.Need, len(agg.Input.Fields()))
+	for _, c := range agg.Calls {
+		for _, a := range c.Args {
+			needs[a] |= needOf(c)
 		}
-		out[k] |= scan.NeedValue
 	}
 
-	for _, c := range agg.Calls {
-		need := needOf(c)
-		for _, a := range c.Args {
-			out[a] |= need
+	inputs, ok := inputExprs(agg.Input)
+	if !ok {
+		return nil
+	}
+	out := make([]scan.Need, leaf.Output)
+	for i, e := range inputs {
+		c, plain := e.(*expr.Column)
+		if plain && !slices.Contains(agg.Keys, i) {
+			out[c.Index] |= needs[i]
+			continue
+		}
+
+		for _, k := range expr.Columns(e) {
+			if id := leaf.Columns[k]; !oftenConstant(leaf.Table, id) && (plain || !partitionsByTime(leaf.Table, id)) {
+				return nil
+			}
+			out[k] |= scan.NeedValue
 		}
 	}
 	return out
+}
+
+// inputExprs returns the columns of a scan, or of a projection of one, in terms of the scan.
+func inputExprs(n fragment.Node) (exprs []expr.Expr, ok bool) {
+	if p, ok := n.(*fragment.Project); ok {
+		return p.Exprs, true
+	}
+	for i, f := range n.Fields() {
+		exprs = append(exprs, &expr.Column{Index: i, Typ: f.Type})
+	}
+	_, ok = n.(*fragment.Scan)
+	return exprs, ok
+}
+
+func partitionsByTime(t *schema.Table, id uint32) bool {
+	return slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool {
+		return p.Column == id && (p.Kind == schema.Year || p.Kind == schema.Month || p.Kind == schema.Day)
+	})
 }
 
 // oftenConstant reports whether a column is likely to be constant within a row group.

@@ -23,6 +23,12 @@ func BoundOf(e Expr, zone *time.Location, bound func(col int) (schema.Bound, boo
 	return schema.Bound{Min: r.min, Max: r.max, Nulls: int64(boolInt(r.nulls)), NoNaN: !r.nan}, ok && r.hasValues
 }
 
+// IsUniform reports whether an expression has one value, not NULL, for anything within the bounds.
+func IsUniform(e Expr, zone *time.Location, bound func(col int) (schema.Bound, bool), rows int64) bool {
+	r, ok := (&pruner{zone: zone, bound: bound, rows: rows}).rangeOf(e)
+	return ok && r.hasValues && !r.nulls && !r.nan && r.isSingle()
+}
+
 func noValues(t schema.Type) valueRange {
 	return valueRange{min: schema.NullValue(t), max: schema.NullValue(t)}
 }

@@ -12,6 +12,7 @@ type columnSource struct {
 	unit          *workUnit
 	chunk         segment.ChunkReader
 	stored        bool          // the column is read through chunk
+	standsIn      bool          // constant stands in for stored values
 	tested        bool          // see tableScan.isTested
 	requested     pageRange     // reading these pages has been started
 	allowNumbered bool          // strings may be returned as batch.Numbered
@@ -31,7 +32,7 @@ type columnSource struct {
 func (c *columnSource) reset(u *workUnit, opt Options) {
 	c.unit, c.expected, c.page, c.vec, c.requested = u, -1, -1, nil, pageRange{}
 	c.chunk.FlatCodes, c.chunk.NoCache, c.chunk.NoRuns = opt.NoDictionary, opt.NoHot, opt.NoRuns
-	c.stored, c.constant, c.parts = false, nil, nil
+	c.stored, c.standsIn, c.constant, c.parts = false, false, nil, nil
 	f := u.file
 	switch {
 	case c.id == schema.RowPositionID:

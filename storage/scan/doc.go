@@ -13,6 +13,6 @@
 //
 // Materialization is late: a column's page is decoded only when a predicate or the output needs it.
 //
-// Operators can push three more things into a scan: a [KeyFilter] from the build side of a join, a [TopN] from ORDER BY
-// with LIMIT, and a [PreAggregation] from an aggregate.
+// Operators can push more into a scan: a [KeyFilter] from the build side of a join, a [TopN] from ORDER BY with LIMIT,
+// a [PreAggregation] from an aggregate, and a projection (stand_in.go).
 package scan

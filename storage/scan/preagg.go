@@ -119,7 +119,7 @@ func (r *reader) totals() *batch.Batch {
 
 // columnTotals synthesizes weighted values that preserve the needed properties of a column. NULL comes last.
 func (r *reader) columnTotals(k int, rows int64, need Need) []weightedValue {
-	b, ok := r.scan.groupBound(r.unit.file, r.unit.group, k, rows)
+	b, ok := r.outputBound(k, rows)
 	if !ok || b.Nulls < 0 || b.Nulls > rows {
 		return nil
 	}

@@ -107,12 +107,13 @@ func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 func (r *reader) findVaryingColumn() bool {
 	p, s := &r.scan.preAgg, &r.preAgg
 	s.varying, s.constants = p.value, s.constants[:0]
-	if p.value >= 0 {
+	if p.value >= 0 && !r.sources[p.value].standsIn {
 		return true
 	}
 
+	s.varying = -1
 	rows := r.unit.file.RowGroupRows(r.unit.group)
-	bound := func(k int) (schema.Bound, bool) { return r.scan.groupBound(r.unit.file, r.unit.group, k, rows) }
+	bound := func(k int) (schema.Bound, bool) { return r.outputBound(k, rows) }
 	if !r.unit.allMatch && p.infallible && !r.scan.opt.NoFilterOrder {
 		for i, c := range r.scan.filter { // a conjunct that all rows pass needs no column
 			r.passed[i] = expr.Prune(c.expr, r.scan.zone, bound, rows) == expr.All

@@ -168,6 +168,7 @@ func (r *reader) resetSources() {
 	for _, c := range r.sources {
 		c.reset(r.unit, r.scan.opt)
 	}
+	r.chooseStandIns()
 	for _, k := range r.unit.requested {
 		r.sources[k].requested = pageRange{0, r.unit.file.Pages(r.unit.group)}
 	}

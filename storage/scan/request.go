@@ -22,6 +22,7 @@ type Request struct {
 	Source         iter.Seq[*schema.Segment]
 	SourceCount    int64
 	Zone           string         // time zone for expressions in Filter
+	Projection     []expr.Expr    // if not nil, all that the consumer computes from the output columns
 	Top            *TopN          // optional
 	Numbered       []int          // ordinals of text columns that may be returned as batch.Numbered
 	PreAggregation PreAggregation // which pre-aggregated rows the consumer accepts

@@ -17,8 +17,9 @@ type tableScan struct {
 	zone    *time.Location
 	columns []columnSpec
 	filter  []conjunct
-	steps   []filterStep // filter, grouped for evaluation
-	top     *TopN        // nil without TopN
+	steps   []filterStep  // filter, grouped for evaluation
+	uses    [][]expr.Expr // see columnUses
+	top     *TopN         // nil without TopN
 	preAgg  preAggPlan
 	queue   *queue
 	counts  counters
@@ -93,7 +94,7 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 		}
 	}
 
-	s.steps = newSteps(s.filter, opt)
+	s.steps, s.uses = newSteps(s.filter, opt), s.columnUses()
 	if !opt.NoTop {
 		s.top = req.Top
 	}

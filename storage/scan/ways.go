@@ -22,6 +22,7 @@ var (
 	wayDeadRows     = ways.Taken("scan: dead rows")
 	wayJoinKeys     = ways.Taken("scan: join keys")
 	wayCachedRows   = ways.Taken("scan: selected rows of a cached page")
+	wayStandIn      = ways.Taken("scan: one value stands in for a column")
 	wayJoinTexts    = ways.Taken("scan: join keys that are texts")
 	wayJoinRange    = ways.Taken("scan: the range of a join")
 	wayJoinKeysLeft = ways.LeftEarly("scan: join keys")

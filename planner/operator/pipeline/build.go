@@ -31,6 +31,9 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	case *fragment.Filter:
 		return b.buildFilter(n)
 	case *fragment.Project:
+		if leaf, ok := n.Input.(*fragment.Scan); ok {
+			b.scans.projection[leaf] = n.Exprs
+		}
 		return buildUnary(b, n, n.Input, operator.NewProject)
 	case *fragment.Expand:
 		return buildUnary(b, n, n.Input, operator.NewExpand)

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/scan"
 )
 
@@ -13,6 +14,7 @@ type pushdown struct {
 	top        map[*fragment.Scan]*scan.TopN
 	numbered   map[*fragment.Scan][]int
 	keyFilters map[*fragment.Scan][]*scan.KeyFilter
+	projection map[*fragment.Scan][]expr.Expr
 }
 
 func newPushdown(debug operator.Debug) *pushdown {
@@ -21,9 +23,10 @@ func newPushdown(debug operator.Debug) *pushdown {
 		top:        map[*fragment.Scan]*scan.TopN{},
 		numbered:   map[*fragment.Scan][]int{},
 		keyFilters: map[*fragment.Scan][]*scan.KeyFilter{},
+		projection: map[*fragment.Scan][]expr.Expr{},
 	}
 }
 
 func (p *pushdown) hintsFor(n *fragment.Scan) operator.ScanHints {
-	return operator.ScanHints{Top: p.top[n], Numbered: p.numbered[n], Keys: p.keyFilters[n]}
+	return operator.ScanHints{Top: p.top[n], Numbered: p.numbered[n], Keys: p.keyFilters[n], Projection: p.projection[n]}
 }

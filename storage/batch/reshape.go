@@ -2,6 +2,7 @@ package batch
 
 import (
 	"bytes"
+	"runtime"
 	"slices"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -131,25 +132,53 @@ func gatherPayload(out, v *Vector, idx []int32) *Vector {
 func gatherBytes(out, v *Vector, idx []int32) {
 	total := 0
 	out.Off = resize(out.Off, len(idx)+1)
+	out.Off[0] = 0
 	for i, k := range idx {
 		total += int(v.Off[k+1] - v.Off[k])
 		out.Off[i+1] = uint32(total)
 	}
 
-	// Most texts are short, and two fixed moves beat a call of memmove. The next text overwrites the excess.
-	const short = 16
-	data, at := resize(out.Data, total+short), uint32(0)
-	for _, k := range idx {
-		from, to := v.Off[k], v.Off[k+1]
-		if rest := v.Data[from:]; to-from <= short && len(rest) >= short {
-			word := [short]byte(rest)
-			*(*[short]byte)(data[at:]) = word
-		} else {
-			copy(data[at:], v.Data[from:to])
+	data := resize(out.Data, total+shortText)
+	for lo := 0; lo < len(idx); lo += gatherBlock {
+		block := idx[lo:min(lo+gatherBlock, len(idx))]
+		var starts [gatherBlock]uint32
+		Take(starts[:], v.Off, block)
+		if len(v.Data) > cachedBytes {
+			touch(v.Data, starts[:len(block)])
 		}
-		at += to - from
+		copyTexts(data, out.Off[lo:lo+len(block)+1], v.Data, starts[:len(block)])
 	}
 	out.Data = data[:total]
+}
+
+const (
+	gatherBlock = 128
+	cachedBytes = 1 << 20 // of texts that stay in the CPU cache
+	shortText   = 32
+)
+
+// touch loads some bytes in a loop without dependencies, so that their cache misses overlap.
+func touch(data []byte, at []uint32) {
+	sum, last := byte(0), uint32(len(data)-1)
+	for _, i := range at {
+		sum += data[min(i, last)]
+	}
+	runtime.KeepAlive(sum)
+}
+
+// copyTexts copies the texts that begin at starts to their offsets in dst, which has shortText bytes to spare. Most
+// texts are short, and a fixed move beats a call of memmove. The next text overwrites the excess.
+func copyTexts(dst []byte, off []uint32, src []byte, starts []uint32) {
+	off = off[:len(starts)+1]
+	for i, from := range starts {
+		at, n := off[i], off[i+1]-off[i]
+		if rest := src[from:]; n <= shortText && len(rest) >= shortText {
+			to := (*[shortText]byte)(dst[at:])
+			*(*[16]byte)(to[:]), *(*[16]byte)(to[16:]) = [16]byte(rest), [16]byte(rest[16:])
+		} else {
+			copy(dst[at:at+n], rest)
+		}
+	}
 }
 
 // Slice returns rows lo to hi (exclusive), sharing memory with v.

@@ -154,6 +154,7 @@ func compile(e Expr, env *Env) (node, error) {
 	if env.NoDictionary {
 		return compileNode(e, env)
 	}
+	e = withDateText(e)
 	n, err := compileByDay(e, env)
 	if n == nil && err == nil {
 		n, err = compileNode(e, env)
@@ -279,6 +280,8 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 		return newTruncNode(c, n, env), nil
 	case c.Name == "date_add" || c.Name == "date_sub":
 		return newDateShiftNode(c, n, env), nil
+	case c.Name == "unix_timestamp" && len(args) == 1 && c.Typ.Class() == schema.ClassInt64:
+		return &unixNode{slow: n}, nil
 	case c.Name == "upper" || c.Name == "lower":
 		return &letterCaseNode{slow: n, upper: c.Name == "upper"}, nil
 	case c.Name == "length" || c.Name == "char_length":

@@ -85,8 +85,12 @@ func loadZone(name string) *timefmt.Zone {
 
 func convertTZ(_ *Call, env *Env) (rowFunc, error) {
 	z, known := zoneOf(env), zoneCache{}
+	var names [2]string
+	var from, to *timefmt.Zone
 	return func(r *row) error {
-		from, to := known.get(r.text(1)), known.get(r.text(2))
+		if from == nil || names[0] != string(r.text(1)) || names[1] != string(r.text(2)) {
+			names, from, to = [2]string{string(r.text(1)), string(r.text(2))}, known.get(r.text(1)), known.get(r.text(2))
+		}
 		switch {
 		case from == nil || to == nil:
 		case from.String() == z.String(): // the instant is known, even in a repeated hour

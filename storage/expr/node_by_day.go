@@ -2,6 +2,8 @@ package expr
 
 import (
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -15,9 +17,10 @@ type byDayNode struct {
 	days  batch.Batch
 }
 
-// compileByDay returns nil unless e is such an expression. Conditions are left to select by date part codes.
+// compileByDay returns nil unless e is such an expression. Conditions but LIKE are left to select by date part codes.
 func compileByDay(e Expr, env *Env) (node, error) {
-	if e.Type().Kind == schema.Boolean || hasDayNode(e) || !takesDay(e) || len(Columns(e)) != 1 {
+	c, isCall := e.(*Call)
+	if e.Type().Kind == schema.Boolean && (!isCall || c.Name != "like") || hasDayNode(e) || !takesDay(e) || len(Columns(e)) != 1 {
 		return nil, nil
 	}
 
@@ -43,6 +46,40 @@ func compileByDay(e Expr, env *Env) (node, error) {
 	day := newDatePartNode("date", schema.TypeDate, func(day int64) int64 { return day }, nil,
 		columnNode(timestamp.Index), env)
 	return &byDayNode{day: day, inner: inner, days: batch.Batch{Cols: make([]*batch.Vector, 1)}}, err
+}
+
+// withDateText replaces the text of a TIMESTAMP by that of its DATE, if e reads no further, like LEFT(t, 7).
+func withDateText(e Expr) Expr {
+	c, ok := e.(*Call)
+	if !ok || len(c.Operands) < 2 || !readsDateOnly(c) {
+		return e
+	}
+	text, ok := c.Operands[0].(*Cast)
+	if !ok || text.To != schema.TypeVarchar {
+		return e
+	}
+	if column, ok := text.Operand.(*Column); !ok || column.Typ.Kind != schema.Timestamp {
+		return e
+	}
+	date := &Cast{Operand: &Cast{Operand: text.Operand, To: schema.TypeDate}, To: text.To}
+	return &Call{Name: c.Name, Operands: append([]Expr{date}, c.Operands[1:]...), Typ: c.Typ}
+}
+
+func readsDateOnly(c *Call) bool {
+	const dateLength = int64(len(time.DateOnly))
+	first, ok := isLiteral(c.Operands[1])
+	switch {
+	case !ok || first.Null:
+	case c.Name == "left":
+		return 0 <= first.I && first.I <= dateLength
+	case c.Name == "substring" && len(c.Operands) == 3:
+		n, ok := isLiteral(c.Operands[2])
+		return ok && 1 <= first.I && first.I <= dateLength && 0 <= n.I && n.I <= dateLength+1-first.I
+	case c.Name == "like" && len(c.Operands) == 2:
+		start, open := strings.CutSuffix(first.S, "%")
+		return open && int64(len(start)) <= dateLength && !strings.ContainsAny(start, `%\`)
+	}
+	return false
 }
 
 func takesDay(e Expr) bool { return dayOperand(e) != nil || slices.ContainsFunc(e.Args(), takesDay) }

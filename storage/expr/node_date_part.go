@@ -254,3 +254,30 @@ func (n *dayDiffNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) 
 	mergeValid(&n.buf, out, v[0], v[1])
 	return out, nil
 }
+
+// unixNode is UNIX_TIMESTAMP: whole seconds, or a DECIMAL of microseconds.
+type unixNode struct {
+	slow *rowNode
+	buf  buffer
+	x    []int64
+}
+
+func (n *unixNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	v, err := n.slow.args[0].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	if v.Enc == batch.Const {
+		return n.slow.evalWith(b, rows, v)
+	}
+
+	x, out := flatInts(v, &n.x), n.buf.reset(n.slow.typ, v.Len)
+	if out.Valid = rowValid(v); out.Type.Kind != schema.Int64 {
+		copy(out.I, x)
+		return out, nil
+	}
+	for i, us := range x {
+		out.I[i] = us/timefmt.MicrosPerSecond + us%timefmt.MicrosPerSecond>>63
+	}
+	return out, nil
+}

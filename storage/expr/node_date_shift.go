@@ -7,16 +7,20 @@ import (
 	"github.com/assaydb/assay/storage/timefmt"
 )
 
-// dateShiftNode adds a constant interval to a DATE, or to a TIMESTAMP in UTC, a column at a time. If a result may be
-// out of range, the row node takes the batch.
+// dateShiftNode adds an interval to a DATE, or to a TIMESTAMP in UTC, a column at a time. Months must be constant. If a
+// result may be out of range, the row node takes the batch.
 type dateShiftNode struct {
-	slow *rowNode
-	by   interval
-	unit int64    // of the values, in microseconds
-	days dayCodes // for months: the days by which each day moves, plus shiftBias
-	buf  buffer
-	x    []int64
+	slow      *rowNode
+	by        interval
+	unit      int64    // of the values, in microseconds
+	days      dayCodes // for months: the days by which each day moves, plus shiftBias
+	buf       buffer
+	x, counts []int64
+	varies    bool // by is multiplied by a count from each row
 }
+
+// maxShift bounds a count of units. Even that many hours are far from an overflow.
+const maxShift = 1 << 30
 
 // shiftBias exceeds the days of the calendar. It makes every shift a code, which may not be negative.
 const shiftBias = 1 << 22
@@ -24,13 +28,12 @@ const shiftBias = 1 << 22
 // newDateShiftNode returns a node for DATE_ADD or DATE_SUB, or slow.
 func newDateShiftNode(c *Call, slow *rowNode, env *Env) node {
 	u, _ := parseUnit(c.Operands[2].(*Literal).Value.S)
-	count, constant := c.Operands[1].(*Literal)
-	if !constant || u.fields != nil || c.Operands[0].Type().Kind != c.Typ.Kind {
-		return slow
+	v, constant := isLiteral(c.Operands[1])
+	if !constant {
+		v = schema.IntValue(c.Operands[1].Type(), 1)
 	}
-	const maxCount = 1 << 30 // of hours, still far from an overflow
-	v := count.Value
-	if v.Null || !v.Type.IsInteger() || v.Type.Kind == schema.Uint64 || v.I < -maxCount || v.I > maxCount {
+	if u.fields != nil || c.Operands[0].Type().Kind != c.Typ.Kind || !hasDate(c.Typ) || !constant && u.one.months != 0 ||
+		v.Null || !v.Type.IsInteger() || v.Type.Kind == schema.Uint64 || v.I < -maxShift || v.I > maxShift {
 		return slow
 	}
 
@@ -38,7 +41,7 @@ func newDateShiftNode(c *Call, slow *rowNode, env *Env) node {
 		v.I = -v.I
 	}
 	n := &dateShiftNode{slow: slow, by: interval{u.one.months * v.I, u.one.days * v.I, u.one.micros * v.I}, unit: 1}
-	if c.Typ.Kind == schema.Date {
+	if n.varies = !constant; c.Typ.Kind == schema.Date {
 		n.unit = timefmt.MicrosPerDay
 	} else if !zoneOf(env).IsUTC() {
 		return slow
@@ -55,12 +58,15 @@ func (n *dateShiftNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error
 	if err != nil {
 		return nil, err
 	}
+	if n.varies {
+		return n.shiftEach(b, rows, v)
+	}
 	if v.Enc == batch.Const || v.Len == 0 {
 		return n.slow.evalWith(b, rows, v)
 	}
 
 	x := flatInts(v, &n.x)
-	if lo, hi := kernel.Bounds(x); !n.staysInRange(lo) || !n.staysInRange(hi) {
+	if lo, hi := kernel.Bounds(x); !n.staysInRange(lo, 1) || !n.staysInRange(hi, 1) {
 		return n.slow.evalWith(b, rows, v)
 	}
 
@@ -79,11 +85,36 @@ func (n *dateShiftNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error
 	return out, nil
 }
 
-// staysInRange reports whether a payload, which is arbitrary in a NULL row, and its result are valid.
-func (n *dateShiftNode) staysInRange(x int64) bool {
+func (n *dateShiftNode) shiftEach(b *batch.Batch, rows []int32, v *batch.Vector) (*batch.Vector, error) {
+	c, err := n.slow.args[1].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	if v.Enc == batch.Const || c.Enc == batch.Const || v.Len == 0 {
+		return n.slow.evalWith(b, rows, v, c)
+	}
+
+	x, counts := flatInts(v, &n.x), flatInts(c, &n.counts)
+	lo, hi := kernel.Bounds(x)
+	least, most := kernel.Bounds(counts)
+	if least < -maxShift || most > maxShift || !n.staysInRange(lo, least) || !n.staysInRange(lo, most) ||
+		!n.staysInRange(hi, least) || !n.staysInRange(hi, most) {
+		return n.slow.evalWith(b, rows, v, c)
+	}
+
+	out, step := n.buf.reset(n.slow.typ, v.Len), n.by.days*(timefmt.MicrosPerDay/n.unit)+n.by.micros
+	for i, value := range x {
+		out.I[i] = value + counts[i]*step
+	}
+	mergeValid(&n.buf, out, v, c)
+	return out, nil
+}
+
+// staysInRange reports whether a payload, which is arbitrary in a NULL row, is valid before and after some shifts.
+func (n *dateShiftNode) staysInRange(x, shifts int64) bool {
 	if n.unit != 1 && !timefmt.DayInRange(x) || !timefmt.WallInRange(x*n.unit) {
 		return false
 	}
-	_, ok := addInterval(x*n.unit, n.by, 1)
+	_, ok := addInterval(x*n.unit, interval{n.by.months * shifts, n.by.days * shifts, n.by.micros * shifts}, 1)
 	return ok
 }

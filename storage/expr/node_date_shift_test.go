@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Constant intervals give the same by column as by row: at the ends of months and of the calendar, and before 1970.
+// Intervals give the same by column as by row: at the ends of months and of the calendar, and before 1970.
 func TestDatesAreShiftedByColumn(t *testing.T) {
 	berlin, err := time.LoadLocation("Europe/Berlin")
 	if err != nil {
@@ -20,7 +20,7 @@ func TestDatesAreShiftedByColumn(t *testing.T) {
 	const day = 86_400_000_000
 
 	r := rand.New(rand.NewPCG(4, 12))
-	for round := range 1500 {
+	for round := range 3000 {
 		typ := []schema.Type{schema.TypeDate, schema.TypeTimestamp}[round%2]
 		first := []int64{19_700, -200, -719_162, 2_932_896 - 399}[r.IntN(4)]
 		values := make([]schema.Value, 1+r.IntN(100))
@@ -34,8 +34,12 @@ func TestDatesAreShiftedByColumn(t *testing.T) {
 		}
 
 		count := []int64{r.Int64N(27) - 13, r.Int64N(20_000) - 10_000, 1 << 30, -1 << 62}[r.IntN(7)/2]
+		counts := make([]schema.Value, len(values))
+		for i := range counts {
+			counts[i] = schema.Value{Type: schema.TypeInt64, I: count / (1 + r.Int64N(5)), Null: r.IntN(50) == 0}
+		}
 		e := callOf(t, []string{"date_add", "date_sub"}[r.IntN(2)], &expr.Column{Typ: typ},
-			&expr.Literal{Value: schema.IntValue(schema.TypeInt64, count)},
+			[]expr.Expr{num(count), &expr.Column{Index: 1, Typ: schema.TypeInt64}}[r.IntN(2)],
 			&expr.Literal{Value: schema.TextValue(units[r.IntN(len(units))])})
 		env := &expr.Env{Zone: []*time.Location{nil, time.UTC, berlin}[r.IntN(3)]}
 		p, err := expr.Compile(e, env)
@@ -43,7 +47,9 @@ func TestDatesAreShiftedByColumn(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		in := &batch.Batch{Len: len(values), Cols: []*batch.Vector{encode(typ, batch.Encoding(r.IntN(2)), values)}}
+		in := &batch.Batch{Len: len(values), Cols: []*batch.Vector{
+			encode(typ, batch.Encoding(r.IntN(2)), values), encode(schema.TypeInt64, batch.Encoding(r.IntN(2)), counts),
+		}}
 		got, err := p.Eval(in)
 		if err != nil {
 			t.Fatal(err)
@@ -53,7 +59,7 @@ func TestDatesAreShiftedByColumn(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want, err := one.Eval(&batch.Batch{Len: 1, Cols: []*batch.Vector{batch.NewConst(x, 1)}})
+			want, err := one.Eval(&batch.Batch{Len: 1, Cols: []*batch.Vector{batch.NewConst(x, 1), batch.NewConst(counts[i], 1)}})
 			if err != nil || !same(got.Value(i), want.Value(0)) {
 				t.Fatalf("%s of %v = %v, want %v (%v)", expr.Format(e), x, got.Value(i), want.Value(0), err)
 			}

@@ -122,6 +122,10 @@ func TestExpressionsOfTheDay(t *testing.T) {
 		call("yearweek", at, three), call("week", at, call("month", at)), call("week", at, call("hour", at)),
 		call("concat", call("year", at), call("quarter", at)), call("concat", call("date", at), call("hour", at)),
 		call("coalesce", call("/", call("day", at), call("weekday", at)), three),
+		call("left", at, num(7)), call("left", at, num(10)), call("left", at, num(12)), call("left", at, num(-1)),
+		call("substring", at, num(6), num(5)), call("substring", at, num(6), num(7)), call("substring", at, num(-8), three),
+		call("like", at, str("2018-0_-1%")), call("like", at, str("2018-01-02 0%")), call("like", at, str("%:30%")),
+		call("like", at, str("2018-01-02")), call("unix_timestamp", at),
 	} {
 		got, _ := byColumnAndByRow(t, e, &expr.Env{Zone: zone}, rows)
 		_, want := byColumnAndByRow(t, e, &expr.Env{Zone: zone, NoDictionary: true}, rows)

@@ -21,8 +21,8 @@ func OffsetName(seconds int) string {
 type Zone struct {
 	loc *time.Location // nil for UTC
 	offsetRange
-	cache []offsetRange
-	next  int
+	cache  *rangeCache // allocated once a few ranges have been looked up
+	misses int
 }
 
 // offsetRange is a range of instants [lo, hi) with one UTC offset.
@@ -30,8 +30,25 @@ type offsetRange struct {
 	lo, hi, offset int64
 }
 
-// maxCachedRanges bounds the cache. A year with daylight saving time has two ranges.
-const maxCachedRanges = 64
+// rangeCache holds the ranges that meet each stretch of 51 days; clocks seldom change twice in one. The stretches of
+// 142 years have a slot each, so dates of birth in any order hit it.
+type rangeCache [1024][2]offsetRange
+
+func (c *rangeCache) slot(us int64) *[2]offsetRange { return &c[us>>42&int64(len(c)-1)] }
+
+// lookup returns the range of an instant, or any other if it is not cached.
+func (c *rangeCache) lookup(us int64) *offsetRange {
+	slot, later := c.slot(us), 0
+	if us >= slot[0].hi {
+		later = 1
+	}
+	return &slot[later]
+}
+
+func (r *offsetRange) contains(us int64) bool { return r.lo <= us && us < r.hi }
+
+// missesBeforeCache keeps a Zone small that converts only a few constants.
+const missesBeforeCache = 8
 
 // NewZone returns a converter for loc; nil means UTC.
 func NewZone(loc *time.Location) *Zone {
@@ -52,7 +69,7 @@ func (z *Zone) Wall(us int64) int64 {
 	if z == nil || z.loc == nil {
 		return us
 	}
-	if us < z.lo || us >= z.hi {
+	if !z.contains(us) {
 		z.find(us)
 	}
 	return us + z.offset
@@ -66,24 +83,24 @@ func (z *Zone) Walls(scratch *[]int64, x []int64) []int64 {
 
 	*scratch = slices.Grow((*scratch)[:0], len(x))
 	out := (*scratch)[:len(x)]
-	now := z.offsetRange
 	for i, us := range x {
-		if us < now.lo || us >= now.hi {
+		if z.cache != nil {
+			if r := z.cache.lookup(us); r.contains(us) {
+				out[i] = us + r.offset
+				continue
+			}
 			z.find(us)
-			now = z.offsetRange
 		}
-		out[i] = us + now.offset
+		out[i] = z.Wall(us)
 	}
 	return out
 }
 
 // find selects the range that contains an instant.
 func (z *Zone) find(us int64) {
-	for _, s := range z.cache {
-		if us >= s.lo && us < s.hi {
-			z.offsetRange = s
-			return
-		}
+	if z.cache != nil && z.cache.lookup(us).contains(us) {
+		z.offsetRange = *z.cache.lookup(us)
+		return
 	}
 
 	t := time.UnixMicro(us).In(z.loc)
@@ -97,12 +114,17 @@ func (z *Zone) find(us int64) {
 		z.hi = end.UnixMicro()
 	}
 
-	if len(z.cache) < maxCachedRanges {
-		z.cache = append(z.cache, z.offsetRange)
+	if z.misses++; z.misses == missesBeforeCache {
+		z.cache = new(rangeCache)
+	}
+	if z.cache == nil {
 		return
 	}
-	z.cache[z.next] = z.offsetRange
-	z.next = (z.next + 1) % maxCachedRanges
+	if slot := z.cache.slot(us); z.lo == slot[0].hi {
+		slot[1] = z.offsetRange
+	} else {
+		slot[0], slot[1] = z.offsetRange, slot[0]
+	}
 }
 
 // Instant returns the first moment at which the zone's clock shows wall or later: the earlier occurrence of a repeated

@@ -1,6 +1,7 @@
 package timefmt
 
 import (
+	"math/rand/v2"
 	"testing"
 	"time"
 )
@@ -31,6 +32,27 @@ func TestInstantAroundClockChanges(t *testing.T) {
 			if got := z.Instant(wall); got != want {
 				t.Fatalf("%s in %s is %s UTC, want %s", AppendWall(nil, wall), name, AppendWall(nil, got),
 					AppendWall(nil, want))
+			}
+		}
+	}
+}
+
+// Instants in any order get their own offset, also where clocks change twice in a month and centuries share a slot.
+func TestWallsInAnyOrder(t *testing.T) {
+	r := rand.New(rand.NewPCG(12, 31))
+	for _, name := range []string{"Europe/Berlin", "Africa/Casablanca", "Africa/Cairo", "Asia/Tokyo"} {
+		loc, err := time.LoadLocation(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		instants := make([]int64, 50_000)
+		for i := range instants {
+			instants[i] = time.Date([]int{2010, 1880 + r.IntN(300)}[r.IntN(2)], 1, 1, r.IntN(366*24), 0, 0, 0, loc).UnixMicro()
+		}
+		for i, wall := range NewZone(loc).Walls(new([]int64), instants) {
+			at := time.UnixMicro(instants[i]).In(loc)
+			if _, offset := at.Zone(); wall != instants[i]+int64(offset)*MicrosPerSecond {
+				t.Fatalf("%v is shown as %v", at, time.UnixMicro(wall).UTC())
 			}
 		}
 	}

@@ -75,6 +75,10 @@ const maxPrunedText = 256
 
 // evaluate computes a call or a cast of some values. It gives up on errors, warnings and NaN.
 func (p *pruner) evaluate(e Expr, values []schema.Value) (schema.Value, bool) {
+	if v, ok := p.ofDay(e, values); ok {
+		return v, true
+	}
+
 	args := make([]Expr, len(values))
 	for i, v := range values {
 		args[i] = &Literal{v}
@@ -95,6 +99,30 @@ func (p *pruner) evaluate(e Expr, values []schema.Value) (schema.Value, bool) {
 		return schema.Value{}, false
 	}
 	return l.Value, true
+}
+
+// ofDay evaluates the usual functions of a date without compiling them, which would take ten times as long for each of
+// a table's partitions.
+func (p *pruner) ofDay(e Expr, values []schema.Value) (_ schema.Value, ok bool) {
+	if len(values) == 0 || values[0].Null || !hasDate(values[0].Type) {
+		return schema.Value{}, false
+	}
+	day := values[0].I
+	if values[0].Type.Kind == schema.Timestamp {
+		day = schema.DayOf(timefmt.NewZone(p.zone).Wall(day))
+	}
+
+	c, isCall := e.(*Call)
+	switch {
+	case !timefmt.DayInRange(day):
+	case !isCall:
+		return schema.IntValue(e.Type(), day), e.Type().Kind == schema.Date
+	case len(values) == 1 && dayPartOf(c.Name) != nil:
+		return schema.IntValue(c.Typ, dayPartOf(c.Name)(day)), true
+	case c.Name == "date_format" && !values[1].Null && len(values[1].S) < 16 && !timefmt.HasTime(values[1].S):
+		return schema.TextValue(string(timefmt.AppendFormat(nil, values[1].S, day*timefmt.MicrosPerDay, false))), true
+	}
+	return schema.Value{}, false
 }
 
 func buildsLongText(function string, values []schema.Value) bool {
@@ -180,12 +208,14 @@ var periods = map[string]string{
 	"day": "year_month", "monthname": "year_month", "hour": "to_days",
 }
 
+var timeAliases = strings.NewReplacer("T", "His", "S", "s")
+
 // risesInPeriod reports whether a function of a date never falls between the date's bounds.
 func (p *pruner) risesInPeriod(c *Call, operands []valueRange) bool {
 	period := periods[c.Name]
 	if c.Name == "date_format" {
 		fields := formatFields(operands[1].min.S)
-		if strings.HasPrefix("Ymd"+"His"+"f", strings.NewReplacer("T", "His", "S", "s").Replace(fields)) {
+		if strings.HasPrefix("YmdHisf", timeAliases.Replace(fields)) {
 			return true // such texts sort as their dates do
 		}
 		if strings.Trim(fields, "YymcMb") == "" {

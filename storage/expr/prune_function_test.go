@@ -132,3 +132,28 @@ func (g *generator) orderly(depth int) expr.Expr {
 	}
 	return e
 }
+
+func BenchmarkPrune(b *testing.B) {
+	at := &expr.Column{Typ: schema.TypeTimestamp}
+	bound := schema.Bound{Min: schema.IntValue(at.Typ, 1_772_400_000e6), Max: schema.IntValue(at.Typ, 1_774_900_000e6)}
+	call := func(name string, args ...expr.Expr) expr.Expr {
+		e, err := expr.NewCall(name, args...)
+		if err != nil {
+			b.Fatal(err)
+		}
+		return expr.Fold(e, &expr.Env{})
+	}
+	for name, e := range map[string]expr.Expr{
+		"column": call(">", at, str("2026-03-05")),
+		"month":  call("=", call("month", at), num(3)),
+		"days":   call(">", call("datediff", at, at), num(3)),
+		"format": call("=", call("date_format", at, str("%Y-%m")), str("2026-03")),
+	} {
+		b.Run(name, func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				expr.Prune(e, nil, func(int) (schema.Bound, bool) { return bound, true }, 1000)
+			}
+		})
+	}
+}

@@ -57,13 +57,17 @@ func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 	if n.Sets != nil {
 		return b.groupingSets(p, agg, n.Sets, rows), nil
 	}
-	if !p.distributed {
-		return subplan{node: &agg, rows: rows}, nil
-	}
+	return b.groupRows(&agg, p.distributed, rows), nil
+}
 
-	partial := agg
+// groupRows runs a complete aggregation in two phases if its input is distributed.
+func (b *builder) groupRows(agg *fragment.Aggregate, distributed bool, groups int64) subplan {
+	if !distributed {
+		return subplan{node: agg, rows: groups}
+	}
+	partial := *agg
 	partial.Mode = fragment.Partial
-	return b.mergePartials(&agg, subplan{node: &partial, distributed: true, rows: rows}), nil
+	return b.mergePartials(agg, subplan{node: &partial, distributed: true, rows: groups})
 }
 
 // mergePartials shuffles or gathers partial states and adds the final aggregation.

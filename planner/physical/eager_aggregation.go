@@ -121,17 +121,18 @@ func (g *eagerRewrite) belowFilter(n *fragment.Filter, keys, args []expr.Expr) *
 type sideKeys struct {
 	side        logical.Side
 	list        []expr.Expr
-	from, width int   // that side's column range in the join's output
-	compared    []int // indexes of the join keys in list
+	from, width int                  // that side's column range in the join's output
+	isMovable   func(expr.Expr) bool // whether an expression may be computed before the join
+	compared    []int                // indexes of the join keys in list
 }
 
 func (c *sideKeys) has(column int) bool { return column >= c.from && column < c.from+c.width }
 
-// add adds e itself if it reads only this side and cannot fail. Otherwise it adds the columns that e reads from this
+// add adds e itself if it reads only this side and is movable. Otherwise it adds the columns that e reads from this
 // side.
 func (c *sideKeys) add(e expr.Expr) {
 	columns := expr.Columns(e)
-	if len(columns) > 0 && !slices.ContainsFunc(columns, func(k int) bool { return !c.has(k) }) && expr.Infallible(e) {
+	if len(columns) > 0 && !slices.ContainsFunc(columns, func(k int) bool { return !c.has(k) }) && c.isMovable(e) {
 		c.index(expr.Remap(e, func(k int) int { return k - c.from }))
 		return
 	}
@@ -161,8 +162,8 @@ func (c *sideKeys) joinKeys(e *preAggregated) []expr.Expr {
 	return out
 }
 
-// belowJoin groups the side of a join that the aggregates read. For a non-inner join that must be the probe side, where
-// every row of a group is emitted equally often.
+// belowJoin groups the side of a join that the aggregates read. Every row of a group is then emitted equally often.
+// For the build side of a left join, see eager_outer.go.
 func (g *eagerRewrite) belowJoin(n *fragment.HashJoin, keys, args []expr.Expr) *preAggregated {
 	width := len(n.Probe.Fields())
 	sides := logical.Side(0)
@@ -180,13 +181,21 @@ func (g *eagerRewrite) belowJoin(n *fragment.HashJoin, keys, args []expr.Expr) *
 		side = logical.LeftSide
 	}
 
-	c := &sideKeys{side: side, width: width}
-	in, compared, rows := n.Probe, n.ProbeKeys, n.ProbeRows
-	if side == logical.RightSide {
-		if n.Kind != fragment.InnerJoin {
+	c := &sideKeys{side: side, width: width, isMovable: expr.Infallible}
+	var padded []expr.Expr
+	if side == logical.RightSide && n.Kind != fragment.InnerJoin {
+		if padded = g.paddedStates(n, args); padded == nil {
 			return nil
 		}
-		c.from, c.width = width, len(n.Build.Fields())
+		c.isMovable = func(e expr.Expr) bool { l := g.b.ofNulls(e); return expr.Infallible(e) && l != nil && l.Value.Null }
+	}
+	return g.groupSide(n, c, keys, args, padded)
+}
+
+func (g *eagerRewrite) groupSide(n *fragment.HashJoin, c *sideKeys, keys, args, padded []expr.Expr) *preAggregated {
+	in, compared, rows := n.Probe, n.ProbeKeys, n.ProbeRows
+	if c.side == logical.RightSide {
+		c.from, c.width = c.width, len(n.Build.Fields())
 		in, compared, rows = n.Build, n.BuildKeys, n.BuildRows
 	}
 
@@ -207,34 +216,58 @@ func (g *eagerRewrite) belowJoin(n *fragment.HashJoin, keys, args []expr.Expr) *
 		inner[i] = expr.Remap(a, func(k int) int { return k - c.from })
 	}
 
-	e := g.groupInput(in, c.list, inner, g.volumeOf(n, float64(rows)))
+	m := g.volumeOf(n, float64(rows))
+	m.costly = padded != nil
+	e := g.groupInput(in, c.list, inner, m)
 	if e == nil {
 		return nil
 	}
-	return c.rejoin(g, n, e, keys)
+	if e = c.rejoin(g, n, e, keys); padded != nil {
+		wayEagerOuter.Hit()
+		padStates(e, padded)
+	}
+	return e
 }
 
 // groupInput groups a join's input, or pushes further into it.
 func (g *eagerRewrite) groupInput(in fragment.Node, keys, args []expr.Expr, m joinVolume) *preAggregated {
-	if r, ok := in.(*fragment.Receive); ok && len(r.Keys) == 0 && g.b.readers[r.Stage] == nil &&
-		g.b.stages[r.Stage].Output.Kind != fragment.Hash {
-		// The stage groups before it sends anything.
-		e := g.groupInput(g.b.stages[r.Stage].Root, keys, args, m)
-		if e != nil {
-			g.b.stages[r.Stage].Root = e.node
-			e.node = &fragment.Receive{Stage: r.Stage, Output: e.node.Fields()}
-		}
-		return e
+	if r, ok := in.(*fragment.Receive); ok && len(r.Keys) == 0 && g.b.readers[r.Stage] == nil {
+		return g.groupStage(r.Stage, keys, args, m)
 	}
-
-	if e := g.pushDown(in, keys, args); e != nil {
-		return e
+	if !m.costly { // deeper keys would be expressions, which can neither be hashed nor padded with NULL
+		if e := g.pushDown(in, keys, args); e != nil {
+			return e
+		}
 	}
 	return g.groupHere(in, keys, args, m)
 }
 
+// groupStage groups before a stage sends anything. A shuffle then hashes the same keys, which are among the groups'.
+func (g *eagerRewrite) groupStage(id int, keys, args []expr.Expr, m joinVolume) (e *preAggregated) {
+	stage := &g.b.stages[id]
+	var hashed []int
+	for _, k := range stage.Output.Keys {
+		hashed = append(hashed, slices.IndexFunc(keys, func(e expr.Expr) bool {
+			c, ok := e.(*expr.Column)
+			return ok && c.Index == k
+		}))
+	}
+
+	if m.costly = m.costly || stage.Output.Kind == fragment.Hash; slices.Contains(hashed, -1) {
+		return nil
+	}
+	if e = g.groupInput(stage.Root, keys, args, m); e != nil {
+		stage.Root, stage.Output.Keys = e.node, hashed
+		e.node = &fragment.Receive{Stage: id, Output: e.node.Fields()}
+	}
+	return e
+}
+
 // joinVolume estimates one side's input rows, the join's output pairs and the pairs tested by its residual predicate.
-type joinVolume struct{ rows, pairs, tested float64 }
+type joinVolume struct {
+	rows, pairs, tested float64
+	costly              bool // the join would shuffle or hold all these rows
+}
 
 func (g *eagerRewrite) volumeOf(n *fragment.HashJoin, rows float64) joinVolume {
 	m := joinVolume{rows: rows, pairs: float64(g.b.plan.joinRows[n])}
@@ -291,8 +324,8 @@ func (g *eagerRewrite) groupHere(in fragment.Node, keys, args []expr.Expr, m joi
 		state += sendWork
 	}
 
-	totalsHelp := m.pairs >= m.rows/2 && groups < m.rows/rowsPerTotal && g.canUseTotals(partial)
-	if !m.favorsEager(groups, state) && !totalsHelp {
+	shrinks := m.pairs >= m.rows/2 && groups < m.rows/rowsPerTotal && (m.costly || g.canUseTotals(partial))
+	if !m.favorsEager(groups, state) && !shrinks {
 		return nil
 	}
 
@@ -304,18 +337,25 @@ func (g *eagerRewrite) groupHere(in fragment.Node, keys, args []expr.Expr, m joi
 // rowsPerTotal is the group size from which whole row groups are likely to share one key.
 const rowsPerTotal = 64
 
-// canUseTotals reports whether the scan below a single-key aggregation can return row group totals instead of rows.
+// canUseTotals reports whether the scan below an aggregation can return row group totals instead of rows.
 func (g *eagerRewrite) canUseTotals(partial *fragment.Aggregate) bool {
-	scan, ok := partial.Input.(*fragment.Scan)
-	return ok && len(partial.Keys) == 1 && !g.b.opts.NoPreAggregation && !g.b.opts.NoMetadata && !g.b.opts.NoPrune &&
+	scan, chain := scanBelow(partial.Input)
+	return scan != nil && len(chain) <= 1 && !g.b.opts.NoPreAggregation && !g.b.opts.NoMetadata && !g.b.opts.NoPrune &&
 		neededTotals(partial, scan) != nil
 }
+
+// dateParts has the usual number of values of some fields of a date.
+var dateParts = map[string]float64{"year": 30, "quarter": 4, "month": 12, "weekday": 7, "dayofweek": 7, "hour": 24}
 
 // groupsOf estimates an upper bound on the number of groups. It returns 0 if unknown.
 func (g *eagerRewrite) groupsOf(in fragment.Node, keys []expr.Expr, rows float64) float64 {
 	out := 1.0
 	var seen []int
 	for _, k := range keys {
+		if call, ok := k.(*expr.Call); ok && dateParts[call.Name] > 0 {
+			out *= dateParts[call.Name]
+			continue
+		}
 		for _, c := range expr.Columns(k) {
 			if slices.Contains(seen, c) {
 				continue

@@ -115,6 +115,10 @@ func (g *joinGraph) buildTree(o *joinTree) (*joinedPlan, error) {
 		probe, build = build, probe
 	}
 
+	if !kind.OutputsRight() {
+		g.b.dropRepeatedRows(build, probe.rows)
+	}
+
 	width := len(probe.columns)
 	out := &joinedPlan{set: o.set, columns: slices.Concat(probe.columns, build.columns), rows: o.rows}
 	on = out.remap(on)

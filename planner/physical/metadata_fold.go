@@ -1,9 +1,8 @@
 package physical
 
 import (
-	"time"
-
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/catalog"

@@ -4,10 +4,12 @@ import "github.com/assaydb/assay/storage/ways"
 
 // Counters for this package's fast paths; see package ways.
 var (
-	wayTableCount   = ways.Taken("plan: count from the catalog")
-	wayMetadata     = ways.Taken("plan: aggregates from the catalog")
-	wayEager        = ways.Taken("plan: pre-aggregation below a join")
-	wayUnionStates  = ways.Taken("plan: partial aggregation in the branches of a union")
-	wayWindowJoin   = ways.Taken("plan: window totals as a join")
-	wayLazySegments = ways.Taken("plan: segments listed lazily")
+	wayTableCount    = ways.Taken("plan: count from the catalog")
+	wayMetadata      = ways.Taken("plan: aggregates from the catalog")
+	wayEager         = ways.Taken("plan: pre-aggregation below a join")
+	wayEagerOuter    = ways.Taken("plan: pre-aggregation below a left join")
+	wayDistinctBuild = ways.Taken("plan: distinct rows for a semi or anti join")
+	wayUnionStates   = ways.Taken("plan: partial aggregation in the branches of a union")
+	wayWindowJoin    = ways.Taken("plan: window totals as a join")
+	wayLazySegments  = ways.Taken("plan: segments listed lazily")
 )

@@ -7,7 +7,7 @@
 // A predicate is applied at four levels, and each level sees only what the previous one could not rule out:
 //
 //	segment    bounds in the catalog             prune.go
-//	row group  chunk statistics, bloom filters   prune.go
+//	row group  chunk statistics, bloom filters   prune.go, bloom.go
 //	page       page statistics                   page_prune.go
 //	row        compiled expressions              page_filter.go
 //

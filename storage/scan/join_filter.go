@@ -17,11 +17,15 @@ import (
 type KeyFilter struct {
 	Column int // ordinal in Columns
 	set    atomic.Pointer[kernel.KeySet]
+	values atomic.Pointer[[]schema.Value]
 	cond   atomic.Pointer[expr.Expr]
 }
 
 // Set supplies the keys of the build side, for a column of ClassInt64 or ClassBytes.
 func (f *KeyFilter) Set(s *kernel.KeySet) { f.set.Store(s) }
+
+// SetValues lists the keys as well, none of them NULL, so that bloom filters can be asked for them.
+func (f *KeyFilter) SetValues(keys []schema.Value) { f.values.Store(&keys) }
 
 // SetRange supplies a condition on a column that is not of ClassBytes. Every column in cond stands for that one.
 func (f *KeyFilter) SetRange(cond expr.Expr) {

@@ -105,7 +105,7 @@ func newFilterOrder(steps []filterStep) filterOrder {
 			o.movable++
 		}
 		o.profiles[i] = stepProfile{in: 3, out: 1, cost: defaultCost * float64(max(len(s.columns), 1))}
-		if s.equal >= 0 {
+		if lookupsIn(s.expr) != nil {
 			o.profiles[i].out = 0.3
 		}
 	}

@@ -28,7 +28,7 @@ func TestStepsKeepBarriers(t *testing.T) {
 		call(">", col(1), num(3)),
 		call("<", col(2), col(3)),
 	} {
-		filter = append(filter, newConjunct(e))
+		filter = append(filter, conjunct{e, expr.Columns(e)})
 	}
 
 	var got [][]int

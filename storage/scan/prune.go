@@ -5,7 +5,6 @@ import (
 
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/segment"
 )
 
 // match says which rows of a segment, row group or page satisfy the predicate, as far as statistics can tell.
@@ -113,10 +112,7 @@ func (s *tableScan) pruneRowGroups(ctx context.Context, f *segmentFile, counts *
 		first += rows
 	}
 
-	var err error
-	for i := 0; i < len(s.filter) && !s.opt.NoPruning && err == nil; i++ {
-		units, err = s.pruneByBloom(ctx, f, &s.filter[i], units, counts)
-	}
+	units, err := s.pruneByBlooms(ctx, f, units, counts)
 	if err != nil {
 		return nil, err
 	}
@@ -178,46 +174,4 @@ func (s *tableScan) bound(
 	}
 	b := schema.Bound{Column: c.id, Min: st.min, Max: st.max, Nulls: st.nulls, Exact: st.exact, NoNaN: true}
 	return castBound(b, c.typ)
-}
-
-// pruneByBloom drops the row groups whose bloom filter rules out a conjunct, if that is an equality.
-func (s *tableScan) pruneByBloom(
-	ctx context.Context, f *segmentFile, c *conjunct, units []*workUnit, counts *counters,
-) ([]*workUnit, error) {
-	if c.equal < 0 {
-		return units, nil
-	}
-	spec := s.columns[c.equal]
-	column := f.Column(spec.id)
-	if column < 0 || f.Columns()[column].Type != spec.typ || spec.id == schema.VirtualDeliveryID {
-		return units, nil
-	}
-
-	var groups []int
-	for _, u := range units {
-		if !u.allMatch && !s.opt.NoReadAhead {
-			groups = append(groups, u.group)
-		}
-	}
-	view := f.ReadAhead(ctx)
-	defer view.Stop()
-	view.StartBloomFilters(groups, column)
-
-	var r segment.ChunkReader
-	kept := units[:0]
-	for _, u := range units {
-		may := u.allMatch
-		if !may {
-			var err error
-			r.Reset(&view.File, u.group, column)
-			if may, err = r.MayContain(c.values); err != nil {
-				return nil, err
-			}
-			counts.bytes.Add(r.TakeBytesRead())
-		}
-		if wayBloom.HitIf(!may); may {
-			kept = append(kept, u)
-		}
-	}
-	return kept, nil
 }

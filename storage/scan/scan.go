@@ -19,6 +19,7 @@ type tableScan struct {
 	filter  []conjunct
 	steps   []filterStep  // filter, grouped for evaluation
 	uses    [][]expr.Expr // see columnUses
+	lookups []lookup      // that the predicate implies
 	top     *TopN         // nil without TopN
 	preAgg  preAggPlan
 	queue   *queue
@@ -33,9 +34,7 @@ type columnSpec struct {
 // conjunct is one AND-ed term of the predicate.
 type conjunct struct {
 	expr    expr.Expr
-	columns []int          // ordinals it reads
-	equal   int            // for = and IN with constants, the column's ordinal; otherwise -1
-	values  []schema.Value // those constants
+	columns []int // ordinals it reads
 }
 
 type counters struct {
@@ -90,8 +89,9 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 
 	if req.Filter != nil {
 		for _, e := range expr.Conjuncts(req.Filter) {
-			s.filter = append(s.filter, newConjunct(e))
+			s.filter = append(s.filter, conjunct{e, expr.Columns(e)})
 		}
+		s.lookups = lookupsIn(req.Filter)
 	}
 
 	s.steps, s.uses = newSteps(s.filter, opt), s.columnUses()
@@ -126,30 +126,6 @@ func requestedColumn(t *schema.Table, id uint32) (columnSpec, error) {
 		return columnSpec{}, errs.New(errs.Internal, "unknown-column", "table %q has no column with id %d", t.Name, id)
 	}
 	return columnSpec{id, t.Columns[i].Type}, nil
-}
-
-func newConjunct(e expr.Expr) conjunct {
-	c := conjunct{expr: e, columns: expr.Columns(e), equal: -1}
-	switch n := e.(type) {
-	case *expr.In:
-		if col, ok := n.Operand.(*expr.Column); ok && !n.Negate {
-			c.equal, c.values = col.Index, n.List
-		}
-	case *expr.Call:
-		if n.Name != "=" {
-			break
-		}
-		a, b := n.Operands[0], n.Operands[1]
-		if _, ok := a.(*expr.Literal); ok {
-			a, b = b, a
-		}
-		col, isColumn := a.(*expr.Column)
-		lit, isLiteral := b.(*expr.Literal)
-		if isColumn && isLiteral && lit.Value.Type == col.Typ && !lit.Value.Null {
-			c.equal, c.values = col.Index, []schema.Value{lit.Value}
-		}
-	}
-	return c
 }
 
 // Stats returns what has been read and skipped so far.

@@ -1,6 +1,7 @@
 package join
 
 import (
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -16,6 +17,18 @@ type KeyFilter struct {
 
 // maxFilterTexts bounds the texts of a filter, which one goroutine hashes while the others wait.
 const maxFilterTexts = 1 << 17
+
+// maxBloomKeys bounds the keys that are looked up in bloom filters. With more, few row groups would deny them all.
+const maxBloomKeys = 64
+
+func valuesOf(v *batch.Vector) (values []schema.Value) {
+	for row := range v.Len {
+		if !v.IsNull(row) {
+			values = append(values, v.Value(row))
+		}
+	}
+	return values
+}
 
 // publishKeys passes the table's keys to the filtered scans.
 func (j *hashJoin) publishKeys() {
@@ -37,6 +50,9 @@ func (j *hashJoin) publishKeys() {
 		}
 		for _, s := range f.Scans {
 			s.Set(set)
+			if v.Len <= maxBloomKeys && v.Type == j.node.ProbeKeys[f.Key].Type() {
+				s.SetValues(valuesOf(v))
+			}
 		}
 	}
 }

@@ -187,7 +187,10 @@ func (g *eagerRewrite) belowJoin(n *fragment.HashJoin, keys, args []expr.Expr) *
 		if padded = g.paddedStates(n, args); padded == nil {
 			return nil
 		}
-		c.isMovable = func(e expr.Expr) bool { l := g.b.ofNulls(e); return expr.Infallible(e) && l != nil && l.Value.Null }
+		c.isMovable = func(e expr.Expr) bool {
+			l := g.b.ofNulls(e)
+			return expr.Infallible(e) && l != nil && l.Value.Null
+		}
 	}
 	return g.groupSide(n, c, keys, args, padded)
 }

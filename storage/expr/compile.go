@@ -40,6 +40,7 @@ type Env struct {
 // until the next call.
 type Program struct {
 	root node
+	out  retyped
 	typ  schema.Type
 	sel  []int32
 }
@@ -95,9 +96,7 @@ func (p *Program) Eval(b *batch.Batch) (*batch.Vector, error) {
 		return nil, err
 	}
 	if v.Type != p.typ {
-		w := *v
-		w.Type = p.typ
-		return &w, nil
+		return p.out.of(v, p.typ), nil
 	}
 	return v, nil
 }

@@ -89,7 +89,8 @@ func convertTZ(_ *Call, env *Env) (rowFunc, error) {
 	var from, to *timefmt.Zone
 	return func(r *row) error {
 		if from == nil || names[0] != string(r.text(1)) || names[1] != string(r.text(2)) {
-			names, from, to = [2]string{string(r.text(1)), string(r.text(2))}, known.get(r.text(1)), known.get(r.text(2))
+			names = [2]string{string(r.text(1)), string(r.text(2))}
+			from, to = known.get(r.text(1)), known.get(r.text(2))
 		}
 		switch {
 		case from == nil || to == nil:

@@ -17,7 +17,8 @@ type byDayNode struct {
 	days  batch.Batch
 }
 
-// compileByDay returns nil unless e is such an expression. Conditions but LIKE are left to select by date part codes.
+// compileByDay returns nil unless e is such an expression. Conditions other than LIKE are left to select by
+// the codes of date parts.
 func compileByDay(e Expr, env *Env) (node, error) {
 	c, isCall := e.(*Call)
 	if e.Type().Kind == schema.Boolean && (!isCall || c.Name != "like") || hasDayNode(e) || !takesDay(e) || len(Columns(e)) != 1 {

@@ -89,7 +89,28 @@ type retypeNode struct {
 	arg  node
 	typ  schema.Type
 	null bool // the operand is an untyped NULL
-	out  batch.Vector
+	out  retyped
+}
+
+// retyped is a vector under another type. Its dictionary gets that type too, since functions go by the type of the
+// vector that holds the payload.
+type retyped struct {
+	vec      batch.Vector
+	from, to *batch.Dictionary
+}
+
+func (r *retyped) of(v *batch.Vector, typ schema.Type) *batch.Vector {
+	r.vec = *v
+	if r.vec.Type = typ; v.Enc != batch.Dict {
+		return &r.vec
+	}
+	if r.from != v.Dict {
+		dict, values := *v.Dict, *v.Dict.Values
+		values.Type, dict.Values = typ, &values
+		r.from, r.to = v.Dict, &dict
+	}
+	r.vec.Dict = r.to
+	return &r.vec
 }
 
 func (n *retypeNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
@@ -100,7 +121,5 @@ func (n *retypeNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	if n.null || v.AllNull() {
 		return constant(schema.NullValue(n.typ), b.Len), nil
 	}
-	n.out = *v
-	n.out.Type = n.typ
-	return &n.out, nil
+	return n.out.of(v, n.typ), nil
 }

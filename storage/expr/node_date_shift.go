@@ -32,7 +32,10 @@ func newDateShiftNode(c *Call, slow *rowNode, env *Env) node {
 	if !constant {
 		v = schema.IntValue(c.Operands[1].Type(), 1)
 	}
-	if u.fields != nil || c.Operands[0].Type().Kind != c.Typ.Kind || !hasDate(c.Typ) || !constant && u.one.months != 0 ||
+	if u.fields != nil || c.Operands[0].Type().Kind != c.Typ.Kind || !hasDate(c.Typ) {
+		return slow
+	}
+	if !constant && u.one.months != 0 ||
 		v.Null || !v.Type.IsInteger() || v.Type.Kind == schema.Uint64 || v.I < -maxShift || v.I > maxShift {
 		return slow
 	}

@@ -23,8 +23,8 @@ const (
 func (v Verdict) String() string { return [...]string{"some", "none", "all"}[v] }
 
 // Prune evaluates a predicate against column bounds. bound returns the statistics of an input column, and rows is the
-// row count; zone is as in Env. None and All are guarantees; anything unsupported yields Some. With x in [10, 20] and no NULLs, x > 25 is
-// None, x > 5 is All and x > 15 is Some.
+// row count; zone is as in Env. None and All are guarantees; anything unsupported yields Some. With x in [10, 20] and
+// no NULLs, x > 25 is None, x > 5 is All and x > 15 is Some.
 //
 // Bounds exclude NaN, so unless they say NoNaN, a DOUBLE column is taken to hold some.
 func Prune(e Expr, zone *time.Location, bound func(col int) (schema.Bound, bool), rows int64) Verdict {

@@ -62,7 +62,8 @@ func (r *reader) expectPage(k int) {
 	var columns []int
 	for j, other := range r.sources {
 		companion := other.tested == c.tested && 2*(d.decoded[j]+1) >= d.decoded[k]
-		if other.stored && !other.requested.contains(r.page) && (companion || often && d.often(j) && r.scan.top == nil) {
+		wanted := companion || often && d.often(j) && r.scan.top == nil
+		if wanted && other.stored && !other.requested.contains(r.page) {
 			columns = append(columns, j)
 		}
 	}

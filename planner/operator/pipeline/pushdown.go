@@ -28,5 +28,7 @@ func newPushdown(debug operator.Debug) *pushdown {
 }
 
 func (p *pushdown) hintsFor(n *fragment.Scan) operator.ScanHints {
-	return operator.ScanHints{Top: p.top[n], Numbered: p.numbered[n], Keys: p.keyFilters[n], Projection: p.projection[n]}
+	return operator.ScanHints{
+		Top: p.top[n], Numbered: p.numbered[n], Keys: p.keyFilters[n], Projection: p.projection[n],
+	}
 }

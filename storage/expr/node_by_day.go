@@ -21,7 +21,8 @@ type byDayNode struct {
 // the codes of date parts.
 func compileByDay(e Expr, env *Env) (node, error) {
 	c, isCall := e.(*Call)
-	if e.Type().Kind == schema.Boolean && (!isCall || c.Name != "like") || hasDayNode(e) || !takesDay(e) || len(Columns(e)) != 1 {
+	byCodes := e.Type().Kind == schema.Boolean && (!isCall || c.Name != "like")
+	if byCodes || hasDayNode(e) || !takesDay(e) || len(Columns(e)) != 1 {
 		return nil, nil
 	}
 

@@ -48,6 +48,8 @@ type pruner struct {
 	zone  *time.Location
 	bound func(int) (schema.Bound, bool)
 	rows  int64
+
+	unknowns int // counts the expressions without a range
 }
 
 // isCondition reports whether e is bounded by its outcomes rather than by a range.
@@ -128,7 +130,7 @@ func (p *pruner) logic(l *Logic) outcomes {
 func (p *pruner) in(x *In) outcomes {
 	r, ok := p.rangeOf(x.Operand)
 	if !ok {
-		return negateIf(x.Negate, outcomes{maybeTrue: true, maybeFalse: !x.HasNull, maybeNull: true})
+		return anything
 	}
 
 	out := outcomes{maybeNull: r.nulls || x.HasNull}

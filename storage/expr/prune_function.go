@@ -45,7 +45,9 @@ func (p *pruner) function(e Expr, operands []valueRange) (valueRange, bool) {
 
 	operands = slices.Clone(operands)
 	for _, i := range varying {
-		operands[i] = p.aroundClockChanges(operands[i])
+		if operands[i] = p.aroundClockChanges(operands[i]); operands[i].leavesCalendar() {
+			return valueRange{}, false
+		}
 	}
 	slack, ok := p.monotone(e, operands, varying)
 	if !ok || len(varying) > maxVarying {
@@ -144,6 +146,13 @@ func (p *pruner) aroundClockChanges(r valueRange) valueRange {
 		return 1
 	}
 	return r.wider(near(r.min), near(r.max))
+}
+
+// leavesCalendar reports whether a TIMESTAMP bound is, in some zone, in a year that has not four digits. Its text would
+// be out of order.
+func (r valueRange) leavesCalendar() bool {
+	return r.min.Type.Kind == schema.Timestamp &&
+		!(timefmt.DayInRange(schema.DayOf(r.min.I)-1) && timefmt.DayInRange(schema.DayOf(r.max.I)+1))
 }
 
 // wider moves the bounds of a TIMESTAMP outwards by whole days.

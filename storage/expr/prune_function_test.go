@@ -11,7 +11,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Whatever an expression gives in some row must be within its range, for rows as close as those of a partition.
+// Whatever an expression gives in some row must be within its range, for rows as close as those of a partition. One that
+// fails in some row has no range.
 func TestRangesHoldEveryValue(t *testing.T) {
 	var zones []*time.Location
 	for _, name := range []string{"UTC", "-09:30", "Europe/Berlin", "America/Sao_Paulo", "Pacific/Apia"} {
@@ -41,6 +42,9 @@ func TestRangesHoldEveryValue(t *testing.T) {
 				row := rowOf(values, int32(i))
 				v, err := interpret(e, row, env)
 				if v.Type = e.Type(); err != nil {
+					if _, refused := expr.Compile(e, env); refused == nil && prune("<=>", schema.NullValue(e.Type())) != expr.Some {
+						t.Fatalf("%s has a range, but fails for row %v: %v", expr.Format(e), row, err)
+					}
 					break
 				}
 				if prune("<=>", v) == expr.None {

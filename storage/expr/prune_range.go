@@ -55,8 +55,24 @@ func (r valueRange) isSingle() bool {
 	return r.min.Compare(r.max) == 0 && (r.literal || kind != schema.JSON && (kind != schema.Double || r.min.F != 0))
 }
 
-// rangeOf bounds the values of an expression. It returns false if nothing is known about them.
+// rangeOf bounds the values of an expression. It returns false if nothing is known about them, or if the expression may
+// fail: skipping its rows would hide the error.
 func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
+	r, ok := p.findRange(e)
+	if !ok {
+		p.unknowns++
+	}
+	return r, ok
+}
+
+// safeCondition is condition for an operand. It returns false if e may fail.
+func (p *pruner) safeCondition(e Expr) (outcomes, bool) {
+	before := p.unknowns
+	may := p.condition(e)
+	return may, p.unknowns == before || Infallible(e)
+}
+
+func (p *pruner) findRange(e Expr) (valueRange, bool) {
 	switch x := e.(type) {
 	case *Column:
 		return p.column(x)
@@ -71,7 +87,7 @@ func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 		return p.computed(e)
 	}
 
-	may := p.condition(e)
+	may, ok := p.safeCondition(e)
 	r := noValues(e.Type())
 	if r.nulls = may.maybeNull; may.maybeFalse {
 		r = r.with(schema.BoolValue(false))
@@ -79,7 +95,7 @@ func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 	if may.maybeTrue {
 		r = r.with(schema.BoolValue(true))
 	}
-	return r, true
+	return r, ok
 }
 
 // computed bounds a call or a cast.
@@ -98,7 +114,10 @@ func (p *pruner) computed(e Expr) (valueRange, bool) {
 func (p *pruner) branches(c *Case) (valueRange, bool) {
 	out, last := noValues(c.Typ), c.Else
 	for i, when := range c.Whens {
-		may := p.condition(when)
+		may, ok := p.safeCondition(when)
+		if !ok {
+			return valueRange{}, false
+		}
 		if !may.maybeFalse && !may.maybeNull {
 			last = c.Thens[i]
 			break

@@ -60,7 +60,9 @@ func (v raftMembership) Remove(ctx context.Context, node string) error {
 // fillReport adds this node's local state to r.
 func (n *Node) fillReport(r *admin.Report) {
 	r.Lost = n.losses.deliveries(n.catalog.Snapshot())
-	r.Disk = admin.DiskOf(n.settings.Data)
+	if r.Disk = admin.DiskOf(n.settings.Data); r.Disk != nil {
+		r.Disk.MinFree = n.settings.MinFreeDisk
+	}
 	if n.peers == nil {
 		live := n.catalog.Snapshot().Counts().Live
 		r.Held = &admin.DiskUsage{Files: live.Segments, Bytes: live.Bytes} // a standalone node has every segment

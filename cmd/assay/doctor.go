@@ -83,7 +83,7 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 	settings, all := dc.settingsToCheck(file, data)
 	all = append(all, checkMemory(), checkOpenFiles())
 	if settings != nil {
-		all = append(all, checkDisk(settings.Data)...)
+		all = append(all, checkDisk(settings.Data, settings.MinFreeDisk)...)
 		all = append(all, checkCertificates(settings)...)
 		all = append(all, checkAddress(ctx, settings)...)
 		all = append(all, checkTokenFile(settings.TokenFile)...)

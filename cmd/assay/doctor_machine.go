@@ -50,7 +50,7 @@ func checkOpenFiles() finding {
 }
 
 // checkDisk checks free space and fsync latency. Every load waits for several fsyncs.
-func checkDisk(data string) []finding {
+func checkDisk(data string, minFree int64) []finding {
 	dir := data
 	for errors.Is(statError(dir), os.ErrNotExist) && dir != filepath.Dir(dir) {
 		dir = filepath.Dir(dir) // the node creates missing directories
@@ -59,7 +59,7 @@ func checkDisk(data string) []finding {
 	space := skipped("disk", "cannot determine free space")
 	if d := admin.DiskOf(dir); d != nil {
 		space = passed("disk", "%s of %s are free at %s", bytesize.Format(d.Free), bytesize.Format(d.Total), dir)
-		if d.Free < minFreeDisk && d.Free < d.Total/10 {
+		if d.Free < cmp.Or(minFree, min(minFreeDisk, d.Total/10)) {
 			space = failed("disk", "free up space or use another disk", "only %s of %s are free at %s",
 				bytesize.Format(d.Free), bytesize.Format(d.Total), dir)
 		}

@@ -17,7 +17,11 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
+// minFreeDiskInTests keeps nodes healthy on a machine whose disk is mostly full.
+const minFreeDiskInTests = "64MiB"
+
 func TestMain(m *testing.M) {
+	os.Setenv("ASSAY_MIN_FREE_DISK", minFreeDiskInTests)
 	testscript.Main(m, map[string]func(){"assay": func() {
 		if err := installFakeClock(); err != nil {
 			fmt.Fprintln(os.Stderr, "no clock of its own:", err)
@@ -47,7 +51,8 @@ func start(t testing.TB, data string, flags ...string) *testNode {
 	sc := serveCmd{cli.Terminal{Out: io.Discard, Err: log, LookupEnv: func(string) (string, bool) { return "", false }}}
 	ready := make(chan string, 1)
 	cmd := sc.command()
-	if err := cmd.ParseFlags(append([]string{"--data", data, "--http", "127.0.0.1:0"}, flags...)); err != nil {
+	usual := []string{"--data", data, "--http", "127.0.0.1:0", "--min-free-disk", minFreeDiskInTests}
+	if err := cmd.ParseFlags(append(usual, flags...)); err != nil {
 		t.Fatal(err)
 	}
 

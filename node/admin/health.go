@@ -32,7 +32,6 @@ type Problem struct {
 // Thresholds for reporting a problem.
 const (
 	maxApplyLag     = 1000 // catalog changes
-	minFreeDisk     = 0.1  // fraction of capacity
 	maxClockSkew    = time.Second
 	minCertValidity = 30 * 24 * time.Hour
 	maxMirrorLag    = 10_000      // commands behind
@@ -200,7 +199,7 @@ func (c *Cluster) checkNode(n *Node) {
 			"node %s has %d catalog changes still to apply", n.ID, n.Behind)
 	}
 
-	if d := n.Disk; d != nil && float64(d.Free) < minFreeDisk*float64(d.Total) {
+	if d := n.Disk; d != nil && d.Low() {
 		c.add(degraded, n.ID, "free some space or add a node",
 			"the disk of node %s has only %s left", n.ID, bytesize.Format(d.Free))
 	}

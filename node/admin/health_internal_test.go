@@ -57,6 +57,10 @@ func TestHealth(t *testing.T) {
 			func(c *Cluster) { c.Members[0].Disk = &Disk{Free: 1 << 30, Total: 100 << 30} }, degraded,
 			"the disk of node n1 has only 1.0 GiB left",
 		},
+		"disk with a minimum": {
+			func(c *Cluster) { c.Members[0].Disk = &Disk{Free: 30 << 30, Total: 100 << 30, MinFree: 40 << 30} }, degraded,
+			"the disk of node n1 has only 30.0 GiB left",
+		},
 		"clock": {
 			func(c *Cluster) { c.Members[1].Skew = -90 }, degraded, "the clock of node n2 is wrong by 1m30s",
 		},

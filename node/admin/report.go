@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -35,7 +36,12 @@ type DiskUsage struct {
 type Disk struct {
 	Free  int64 `json:"free"`
 	Total int64 `json:"total"`
+
+	MinFree int64 `json:"min_free,omitempty"` // the node's setting; 0: a tenth of Total
 }
+
+// Low reports whether the disk needs an operator's attention.
+func (d *Disk) Low() bool { return d.Free < cmp.Or(d.MinFree, d.Total/10) }
 
 // Mirror describes the lag of the mirror.
 type Mirror struct {

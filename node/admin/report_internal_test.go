@@ -22,7 +22,7 @@ func TestReportFormat(t *testing.T) {
 		Term: 1, LastLog: 2, Committed: 3, Applied: 4,
 		CatalogIndex: 5, Epoch: 6, Held: &DiskUsage{Files: 7, Bytes: 8},
 		Files: Files{repair.Amount{Files: 9, Bytes: 10}, repair.Amount{Files: 11, Bytes: 12}, "full"},
-		Disk:  &Disk{13, 14}, Certificate: &at,
+		Disk:  &Disk{Free: 13, Total: 14}, Certificate: &at,
 		Mirror: &Mirror{
 			Location: "file:///m", Index: 15, Objects: 16, Bytes: 17, Log: 18, Error: "gone", Damaged: []string{"s"},
 		},

@@ -24,6 +24,8 @@ type Settings struct {
 	Replicas  int
 	CopyRate  int64
 
+	MinFreeDisk int64
+
 	Threads int
 	Memory  int64
 	Role    string

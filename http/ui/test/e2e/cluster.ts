@@ -51,6 +51,7 @@ export async function startCluster() {
       http,
       peer,
       gossip,
+      "min-free-disk": "64MiB",
       ...(nodes[0] && { join: nodes[0].gossip }),
     };
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);

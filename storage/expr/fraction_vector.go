@@ -27,13 +27,18 @@ func constantInts(c int64) ints { return ints{constant: c, bits: bits.Len64(uint
 // ratios holds a fraction for each row of a tile. All denominators are positive.
 type ratios struct{ num, den ints }
 
+func (x ratios) areSmall() bool { return max(x.num.bits, x.den.bits) <= kernel.DivRemBits }
+
 // tile computes with fractions in 64 bits, a column at a time. Sizes are tracked per column, so that the usual loops
 // have no overflow check. A row that overflows, divides by zero or is NULL is marked and keeps harmless values.
 type tile struct {
-	failed  []byte // 1 for a marked row
+	failed  []byte // 1 or byZero, or both, for a marked row
 	buffers [][]int64
 	used    int
 }
+
+// byZero marks a division by zero. Without another mark the divisor was exact, and the row is NULL.
+const byZero = 2
 
 func (t *tile) reset(rows int) {
 	t.failed, t.used = resize(t.failed, rows), 0
@@ -55,16 +60,24 @@ func (t *tile) failAll() ints {
 	return constantInts(1)
 }
 
-// appendFailed appends those of the tile's rows that are marked.
-func (t *tile) appendFailed(dst, rows []int32) []int32 {
-	if bytes.IndexByte(t.failed, 1) < 0 {
+// settle clears the validity of the rows that are NULL for a division by zero, and appends all other marked rows.
+func (t *tile) settle(dst, rows []int32, valid func() []byte) []int32 {
+	zeros := bytes.Count(t.failed, []byte{byZero})
+	if zeros > 0 {
+		flags := valid()
+		for k, mark := range t.failed[:len(rows)] {
+			flags[rows[k]] = byte(boolInt(mark != byZero))
+		}
+	}
+	if zeros+bytes.Count(t.failed, []byte{0}) == len(rows) {
 		return dst
 	}
+
 	n := len(dst)
 	dst = append(dst, rows...)
 	for k, row := range rows {
 		dst[n] = row
-		n += int(t.failed[k])
+		n += int(t.failed[k] & 1)
 	}
 	return dst[:n]
 }
@@ -146,17 +159,24 @@ func (t *tile) divide(x, y ratios) ratios {
 		return out
 	}
 	nums, dens := t.flat(out.num), t.flat(out.den)
-	if lowest, _ := kernel.Bounds(dens); lowest > 0 {
+	lowest, _ := kernel.Bounds(dens)
+	if lowest > 0 {
 		return out
 	}
 
-	above, below, failed := t.buffer(), t.buffer(), t.failed
+	below, failed := t.buffer()[:len(dens)], t.failed[:len(dens)]
 	for i, den := range dens {
-		sign, zero := den>>63, 1+(den|-den)>>63
-		above[i], below[i] = nums[i]^sign-sign, den^sign-sign+zero
-		failed[i] |= byte(zero)
+		zero := 1 + (den|-den)>>63
+		below[i] = max(den, -den) + zero
+		failed[i] |= byte(zero) * byZero
 	}
-	return ratios{ints{values: above, bits: out.num.bits}, ints{values: below, bits: max(out.den.bits, 1)}}
+	if lowest < 0 {
+		out.num.values = t.buffer()
+		for i, den := range dens {
+			out.num.values[i] = nums[i] * (den>>63 | 1)
+		}
+	}
+	return ratios{out.num, ints{values: below, bits: max(out.den.bits, 1)}}
 }
 
 func (t *tile) abs(x ints) ints {
@@ -194,6 +214,10 @@ func (t *tile) round(x ratios, mode kernel.Rounding) []int64 {
 		kernel.DivConst(out, nums, x.den.constant, mode)
 		return out
 	}
+	if x.areSmall() && (mode == kernel.HalfAwayFromZero || mode == kernel.TowardZero) {
+		kernel.DivRem(out, t.buffer(), nums, 1, t.flat(x.den), mode == kernel.HalfAwayFromZero)
+		return out
+	}
 
 	for i, den := range t.flat(x.den) {
 		sign := nums[i] >> 63
@@ -209,4 +233,29 @@ func (t *tile) round(x ratios, mode kernel.Rounding) []int64 {
 		out[i] = int64(uint64(magnitude)/uint64(den)) ^ sign - sign
 	}
 	return out
+}
+
+// residueStep is the cube root of residueUnit, and has 20 bits.
+const residueStep = 1e6
+
+// residues returns residueOf what rounding leaves of each ratio. The numerators must have at most safeBits.
+func (t *tile) residues(x ratios) []int64 {
+	nums, dens := t.flat(x.num), t.flat(x.den)
+	if !x.areSmall() || x.den.bits+20 > kernel.DivRemBits {
+		out := t.round(x, kernel.HalfAwayFromZero)
+		for k, q := range out {
+			out[k] = residueOf(nums[k]-q*dens[k], dens[k])
+		}
+		return out
+	}
+
+	rest, high, middle, low := t.buffer(), t.buffer(), t.buffer(), t.buffer()
+	kernel.DivRem(high, rest, nums, 1, dens, true)
+	kernel.DivRem(high, rest, rest, residueStep, dens, false)
+	kernel.DivRem(middle, rest, rest, residueStep, dens, false)
+	kernel.DivRem(low, rest, rest, residueStep, dens, true)
+	for k := range low {
+		low[k] += (high[k]*residueStep + middle[k]) * residueStep
+	}
+	return low
 }

@@ -4,6 +4,8 @@ import (
 	"math"
 	"math/big"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -118,4 +120,43 @@ func evalQuotient(t *testing.T, op string, leaves [3]expr.Expr, b *batch.Batch) 
 		t.Fatal(err)
 	}
 	return p.Eval(b)
+}
+
+// The two parts that SUM adds give the quotient to 18 more digits, whatever the sizes of its operands.
+func TestSplitFractionOfManyRows(t *testing.T) {
+	r, typ := rand.New(rand.NewPCG(6, 8)), schema.DecimalType(38, 4)
+	for range 100 {
+		b, i, k := exactColumns(r, 1300), r.IntN(3), r.IntN(3)
+		column := func(c int) expr.Expr { return &expr.Column{Index: c, Typ: b.Cols[c].Type} }
+		rounded, residue := expr.SplitFraction(expr.DivideExactly(column(i), column(k)), typ)
+		var parts []*batch.Vector
+		for _, e := range []expr.Expr{rounded, residue} {
+			p, err := expr.Compile(e, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			v, err := p.Eval(b)
+			if err != nil {
+				t.Fatal(err)
+			}
+			parts = append(parts, v)
+		}
+
+		for row := range b.Len {
+			if _, selected := slices.BinarySearch(b.Sel, int32(row)); b.Sel != nil && !selected {
+				continue
+			}
+			want := exactResult("/", exactValue(b.Cols[i].Value(row)), exactValue(b.Cols[k].Value(row)))
+			first, rest := exactValue(parts[0].Value(row)), exactValue(parts[1].Value(row))
+			if want == nil && first == nil && rest == nil {
+				continue
+			}
+			left := new(big.Rat).Sub(want, first)
+			left.SetString(left.FloatString(22))
+			if first.FloatString(4) != strings.Replace(want.FloatString(4), "-0.0000", "0.0000", 1) ||
+				left.Mul(left, new(big.Rat).SetInt(decimal.Pow10(22).Big())).Cmp(rest) != 0 {
+				t.Fatalf("%v is split into %v and %v", want, first, rest)
+			}
+		}
+	}
 }

@@ -129,12 +129,22 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 	for part := range slices.Chunk(rows, tileRows) {
 		n.tile.reset(len(part))
 		n.finish(r, part, n.root.eval(&n.tile, r, part))
-		n.left = n.tile.appendFailed(n.left, part)
+		if n.op != "" {
+			n.left = n.tile.settle(n.left, part, n.validity)
+		}
 	}
 	if n.op == "" {
 		return n.slow.loop(b.Len, rows)
 	}
 	return r.out, n.slow.evalRows(n.left)
+}
+
+func (n *fractionNode) validity() []byte {
+	out := n.slow.r.out
+	if out.Valid == nil {
+		out.Valid = n.slow.buf.allValid(out.Len)
+	}
+	return out.Valid
 }
 
 func (n *fractionNode) encodeRow(r *row) error {
@@ -236,15 +246,12 @@ func (n *fractionNode) round(r *row, rows []int32, x ratios, places int) {
 // roundNarrow is round for numerators that are already shifted. It gives up on results that need another step.
 func (n *fractionNode) roundNarrow(r *row, rows []int32, x ratios, places int) bool {
 	t, typ := &n.tile, n.slow.typ
-	quotients := t.round(x, roundingOf(n.op))
 	if n.op == "residue" {
-		nums, dens := t.flat(x.num), t.flat(x.den)
-		for k, q := range quotients {
-			r.out.I[rows[k]] = residueOf(nums[k]-q*dens[k], dens[k])
-		}
+		scatterInts(r.out.I, rows, t.residues(x))
 		return true
 	}
 
+	quotients := t.round(x, roundingOf(n.op))
 	lo, hi := kernel.Bounds(quotients)
 	if least, most := range64(typ); places != int(typ.Scale) || lo < least || hi > most {
 		return false
@@ -255,10 +262,21 @@ func (n *fractionNode) roundNarrow(r *row, rows []int32, x ratios, places int) b
 		}
 		return true
 	}
-	for k, q := range quotients {
-		r.out.I[rows[k]] = q
-	}
+	scatterInts(r.out.I, rows, quotients)
 	return true
+}
+
+// isRange reports whether ascending rows have no gaps.
+func isRange(rows []int32) bool { return int(rows[len(rows)-1]-rows[0]) == len(rows)-1 }
+
+func scatterInts(dst []int64, rows []int32, values []int64) {
+	if isRange(rows) {
+		copy(dst[rows[0]:], values)
+		return
+	}
+	for k, v := range values {
+		dst[rows[k]] = v
+	}
 }
 
 // rounded returns x*factor as q + rest/x.den.
@@ -346,12 +364,16 @@ func loadInts(in *tile, c *cell, rows []int32) []int64 {
 		failed[k] |= c.valid[rows[k]] ^ 1
 	}
 	first, wide := int(rows[0]), c.vec.Type.Class() == schema.ClassInt128
-	dense := c.codes == nil && int(rows[len(rows)-1])-first == len(rows)-1
+	dense := c.codes == nil && isRange(rows)
 	if dense && !wide {
 		return c.vec.I[first:][:len(rows)]
 	}
 	out, last := in.buffer(), uint32(c.vec.Len-1)
 	if dense && kernel.Narrow(out, c.vec.W[first:][:len(rows)]) {
+		return out
+	}
+	if c.codes != nil && c.valid == nil && !wide && isRange(rows) {
+		batch.Take(out, c.vec.I, c.codes[first:][:len(rows)])
 		return out
 	}
 

@@ -24,3 +24,8 @@ func mulSignedWide(dst *decimal.Int128, a, b *int64, n int)
 //
 //go:noescape
 func addOffsetsAVX2(dst *int64, n *uint32, blocks int, base, step int64)
+
+// divRemAVX2 is DivRem for blocks of four values. It adds half times the divisor to each magnitude.
+//
+//go:noescape
+func divRemAVX2(q, rest, a, b *int64, blocks int, factor, half float64)

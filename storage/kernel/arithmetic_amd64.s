@@ -120,3 +120,49 @@ block:
 	JNZ  block
 	VZEROUPPER
 	RET
+
+// Adding the bits of 1.5 * 2^52, which Y8 holds, turns a small integer into that double plus the integer.
+#define TO_DOUBLE(from, y) \
+	VPADDQ from, Y8, y; \
+	VSUBPD Y8, y, y
+
+#define TO_INT(y, to) \
+	VADDPD  Y8, y, y; \
+	VPSUBQ  Y8, y, y; \
+	VMOVDQU y, to
+
+// func divRemAVX2(q, rest, a, b *int64, blocks int, factor, half float64)
+TEXT ·divRemAVX2(SB), NOSPLIT, $0-56
+	MOVQ         q+0(FP), DI
+	MOVQ         rest+8(FP), DX
+	MOVQ         a+16(FP), SI
+	MOVQ         b+24(FP), R8
+	MOVQ         blocks+32(FP), CX
+	MOVQ         $0x4338000000000000, AX
+	VMOVQ        AX, X8
+	VPBROADCASTQ X8, Y8
+	VBROADCASTSD factor+40(FP), Y9
+	VBROADCASTSD half+48(FP), Y10
+	VPCMPEQQ     Y11, Y11, Y11
+	VPSLLQ       $63, Y11, Y11 // the sign bit
+	XORL         BX, BX
+
+block:
+	TO_DOUBLE((SI)(BX*1), Y0)
+	TO_DOUBLE((R8)(BX*1), Y1)
+	VMULPD   Y9, Y0, Y0
+	VMULPD   Y10, Y1, Y2
+	VANDPD   Y11, Y0, Y3
+	VORPD    Y3, Y2, Y2
+	VADDPD   Y0, Y2, Y2
+	VDIVPD   Y1, Y2, Y2
+	VROUNDPD $3, Y2, Y2 // toward zero
+	VMULPD   Y2, Y1, Y1
+	VSUBPD   Y1, Y0, Y0
+	TO_INT(Y2, (DI)(BX*1))
+	TO_INT(Y0, (DX)(BX*1))
+	ADDQ     $32, BX
+	DECQ     CX
+	JNZ      block
+	VZEROUPPER
+	RET

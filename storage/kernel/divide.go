@@ -39,3 +39,29 @@ func DivConst(dst, a []int64, d int64, mode Rounding) {
 		dst[i] = int64((q + 1 - borrow) ^ sign - sign)
 	}
 }
+
+// DivRemBits bounds the magnitudes in DivRem. Doubles hold such numbers exactly, and a quotient of two of them never
+// rounds up to an integer.
+const DivRemBits = 51
+
+// DivRem divides a[i]*factor by b[i] > 0, toward zero or, with nearest, half away from zero. rest, which may be a, gets
+// what is left. Vector units divide doubles several times as fast as any processor divides integers.
+func DivRem(q, rest, a []int64, factor int64, b []int64, nearest bool) {
+	q, rest, b = q[:len(a)], rest[:len(a)], b[:len(a)]
+	done, half := 0, 0.0
+	if nearest {
+		half = 0.5
+	}
+	if blocks := len(a) / 4; haveSIMD && blocks > 0 {
+		divRemAVX2(&q[0], &rest[0], &a[0], &b[0], blocks, float64(factor), half)
+		done = 4 * blocks
+	}
+	for i := done; i < len(a); i++ {
+		x, bias := a[i]*factor, int64(0)
+		if nearest {
+			bias = b[i] / 2 * (x>>63 | 1)
+		}
+		q[i] = (x + bias) / b[i]
+		rest[i] = x - q[i]*b[i]
+	}
+}

@@ -33,3 +33,5 @@ func mulSignedWide(_ *decimal.Int128, _, _ *int64, _ int) {}
 func testBits(*byte, *int64, int, *uint64, uint64, uint64) {}
 
 func addOffsetsAVX2(*int64, *uint32, int, int64, int64) {}
+
+func divRemAVX2(_, _, _, _ *int64, _ int, _, _ float64) {}

@@ -96,5 +96,5 @@ func (s *scanOp) Next(ctx context.Context) (*batch.Batch, error) {
 	}
 }
 
-// MaxPushedLimit is the largest top-N that is pushed into a scan or an aggregation.
+// MaxPushedLimit is the largest top-N that is pushed into an aggregation.
 const MaxPushedLimit = 1 << 16

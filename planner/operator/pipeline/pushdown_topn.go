@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/sorting"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/scan"
@@ -13,8 +12,7 @@ import (
 // pushTopN tells the scans below a sort with a limit how their rows will be ordered, and returns them for the sort to
 // set their bounds.
 func (p *pushdown) pushTopN(n *fragment.Sort) []*scan.TopN {
-	rows := n.Offset + n.Limit
-	if n.Limit < 0 || rows < 1 || rows > operator.MaxPushedLimit || p.debug.NoTopN || p.debug.NoTopScan {
+	if n.Limit < 0 || n.Offset+n.Limit < 1 || p.debug.NoTopN || p.debug.NoTopScan {
 		return nil
 	}
 	return p.pushOrder(n.Input, sorting.Order(n))

@@ -17,6 +17,7 @@ type keyLimit struct {
 	// keys, then for each NullsHigh key whether it is NULL.
 	chunks  []chunk
 	waiting int // rows that have not been sorted yet
+	sorted  int
 	bytes   int // of all texts
 }
 
@@ -73,13 +74,12 @@ func (l *keyLimit) copyKeys(column func(ordinal int) *batch.Vector) *batch.Batch
 }
 
 // add counts a result of copyKeys. It returns the keys of the last row within the limit, or nil if it has no new ones.
-// It sorts only when the rows have grown by a quarter, so that each row is sorted a few times at most.
 func (l *keyLimit) add(added *batch.Batch) []schema.Value {
 	if added == nil || l.bytes+allTextBytes(added) > maxLimitBytes {
 		return nil
 	}
 	l.chunks = append(l.chunks, chunk{Batch: added})
-	if l.bytes, l.waiting = l.bytes+allTextBytes(added), l.waiting+added.Len; 4*l.waiting < l.rows {
+	if l.bytes, l.waiting = l.bytes+allTextBytes(added), l.waiting+added.Len; !l.isDue() {
 		return nil
 	}
 
@@ -89,10 +89,7 @@ func (l *keyLimit) add(added *batch.Batch) []schema.Value {
 	}
 	all := concatChunks(nil, fields, l.chunks, allOf)
 	best := gatherRows(all, l.order.permutation(all)[:min(all.Len, l.rows)])
-	l.chunks, l.waiting, l.bytes = []chunk{{Batch: best}}, 0, allTextBytes(best)
-	if best.Len < l.rows {
-		return nil
-	}
+	l.chunks, l.waiting, l.sorted, l.bytes = []chunk{{Batch: best}}, 0, best.Len, allTextBytes(best)
 
 	last := make([]schema.Value, len(l.keys))
 	for i := range last {
@@ -100,6 +97,9 @@ func (l *keyLimit) add(added *batch.Batch) []schema.Value {
 	}
 	return last
 }
+
+// isDue waits until the rows have grown by a quarter, so that each is sorted a few times at most.
+func (l *keyLimit) isDue() bool { return l.sorted+l.waiting >= l.rows && 4*l.waiting >= l.rows }
 
 func allTextBytes(b *batch.Batch) (n int) {
 	for _, v := range b.Cols {

@@ -33,8 +33,8 @@ type sortOp struct {
 	sorters []*sorter
 }
 
-// maxTopN is the largest limit for which a sorter prunes. Beyond it, a full external sort is better.
-const maxTopN = 1 << 20
+// maxTopN is a limit that no sorter can hold, since rows are numbered in 32 bits.
+const maxTopN = 1 << 29
 
 // NewSort returns a single worker that emits the rows of in sorted, within the offset and limit of n. The scans are
 // told the bounds of a top-N, by the keys of Order.
@@ -70,7 +70,7 @@ func NewSort(r *operator.Runtime, n *fragment.Sort, in *operator.Pipe, scans []*
 	}
 	if n.Limit >= 0 && n.Offset+n.Limit <= maxTopN && !r.Env.Debug.NoTopN {
 		top.limit, top.ties = n.Offset+n.Limit, n.Ties
-		top.bound.limit, top.bound.ties = int(top.limit), top.ties
+		top.bound.followLeaders(top.limit, top.ties, func(n int64) bool { return r.Reserve(s.stats, n) })
 		s.stats.Name = "TopN"
 		s.stats.Detail = fmt.Sprintf("%d", top.limit)
 	}

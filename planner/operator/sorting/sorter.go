@@ -18,6 +18,8 @@ type sortPolicy interface {
 	trim(b *batch.Batch, idx []int32) []int32
 	// pruneAt returns the row count at which trimming starts to pay, or 0 if it never removes rows.
 	pruneAt() int
+	// mayTrim reports false if trimming would keep all of that many rows.
+	mayTrim(rows int) bool
 	bytes() int64
 }
 
@@ -51,7 +53,7 @@ func (t *sorter) add(b *batch.Batch) error {
 	if t.reserve() {
 		return nil
 	}
-	if before := t.buf.rows; t.pruneAt > 0 && before > 2*t.pruned {
+	if before := t.buf.rows; t.pruneAt > 0 && before > 2*t.pruned && t.buf.policy.mayTrim(before) {
 		if t.prune(); t.pruned <= before/2 && t.reserve() {
 			return nil
 		}

@@ -34,14 +34,26 @@ type topBound struct {
 	mu     sync.Mutex
 	values []schema.Value // of the leading keys
 
-	limit, ties int
+	limit, ties int // of the leaders; there are none if limit is 0
 	once        sync.Once
 	leaders     *keyLimit
 }
 
+const (
+	maxFollowed    = 1 << 18 // more would keep the workers waiting for each other
+	bytesPerLeader = 2 * sortBytesPerRow
+)
+
+// followLeaders turns the leaders on, if they are few or there is memory for them.
+func (t *topBound) followLeaders(limit int64, ties int, reserve func(bytes int64) bool) {
+	if limit <= operator.MaxPushedLimit || len(t.scans) > 0 && limit <= maxFollowed && reserve(limit*bytesPerLeader) {
+		t.limit, t.ties = int(limit), ties
+	}
+}
+
 // observe counts the listed rows among the leaders; nil means all. Without scans, a tight bound saves too little.
 func (t *topBound) observe(b *batch.Batch, rows []int32) {
-	if len(t.scans) == 0 || rows != nil && len(rows) == 0 {
+	if len(t.scans) == 0 || t.limit == 0 || rows != nil && len(rows) == 0 {
 		return
 	}
 	if rows == nil {

@@ -110,6 +110,8 @@ func (t *topN) arrange(b *batch.Batch, rows []int32) (arranged, starts []int32) 
 
 func (t *topN) bytes() int64 { return 0 }
 
+func (t *topN) mayTrim(rows int) bool { return int64(rows) > t.limit }
+
 func (t *topN) pruneAt() int {
 	if t.limit < 0 {
 		return 0

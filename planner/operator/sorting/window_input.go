@@ -124,3 +124,5 @@ func (in *windowInput) trim(b *batch.Batch, idx []int32) []int32 {
 	batch.Take(keep, idx, keep)
 	return keep
 }
+
+func (*windowInput) mayTrim(int) bool { return true }

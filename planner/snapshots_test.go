@@ -3,6 +3,7 @@ package planner_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -235,6 +236,34 @@ func TestWhatPrunes(t *testing.T) {
 				(res.Estimate.Segments != c.segments || (st.RowGroupsPruned > 0) != c.groups) {
 				t.Errorf("%s: %d segments are left, want %d; %d of %d row groups pruned; sum %s",
 					c.where, res.Estimate.Segments, c.segments, st.RowGroupsPruned, st.RowGroupsTotal, joined(rows))
+			}
+		}
+	}
+}
+
+// Pages without ORDER BY follow each other, whichever segments their offsets fall in.
+func TestPagesWithoutOrder(t *testing.T) {
+	n := newNodeWith(t, false, storageOfSmallGroups())
+	loadResults(t, n)
+	n.load(t, "results", "A1", "2025-04", rowsOf(1, 4, 1500))
+	plan, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: "EXPLAIN SELECT * FROM results LIMIT 5 OFFSET 100"})
+	if err != nil || strings.Contains(joined(plan), "offset") {
+		t.Errorf("rows are read only to be skipped: %v\n%s", err, joined(plan))
+	}
+
+	for _, where := range []string{"TRUE", "hospital = 'H2'", "age > 20"} {
+		rows := func(limit string, d planner.Debug) string {
+			sql := "SELECT * FROM results WHERE " + where + " LIMIT " + limit
+			got, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: sql, Debug: d})
+			if err != nil {
+				t.Fatalf("%s: %v", sql, err)
+			}
+			return joined(got)
+		}
+		for _, offset := range []int{1, 39, 40, 41, 80, 119, 120, 230, 239, 240, 241, 739, 741, 1739, 1740, 2000} {
+			limit := fmt.Sprint([]int{45, 1001}[offset%2], " OFFSET ", offset)
+			if got, want := rows(limit, planner.Debug{}), rows(limit, planner.Debug{NoPrune: true}); got != want {
+				t.Errorf("WHERE %s LIMIT %s gives\n%s, not\n%s", where, limit, got, want)
 			}
 		}
 	}

@@ -68,12 +68,21 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 			keys[i] += one("", " DESC") + one("", " NULLS FIRST", " NULLS LAST")
 		}
 		sql := "SELECT * FROM " + one(sources...) + " ORDER BY " + strings.Join(keys[:1+r.IntN(3)], ", ") +
-			" LIMIT " + one("1", "10", "1000", "20 OFFSET 9000")
+			" LIMIT " + one("1", "10", "1000", "20 OFFSET 9000", "20 OFFSET 66000")
 		if got, want := ask(sql), ask("SET STATEMENT assay_disable = 'top_n' FOR "+sql); !slices.Equal(got, want) {
 			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
 		}
 	}
 	if pruned.Hits() == before {
 		t.Error("no page was pruned")
+	}
+
+	for range 12 { // a page by row number is a top N too, unless ABS hides its bound
+		order := one("few", "code DESC", "rising NULLS LAST") + one(", rising", ", x DESC", ", rising DESC, few")
+		sql := "SELECT id, n FROM (SELECT *, " + one("ROW_NUMBER", "RANK") + "() OVER (ORDER BY " + order +
+			") AS n FROM t) q WHERE %s BETWEEN " + one("1 AND 1", "101 AND 1500") + " ORDER BY n, id"
+		if got, want := ask(fmt.Sprintf(sql, "n")), ask(fmt.Sprintf(sql, "ABS(n)")); !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
+		}
 	}
 }

@@ -1,25 +1,35 @@
 package logical
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // ruleLimit makes LIMIT without ORDER BY deterministic by turning it into a top-N below the projections. Scans are
-// ordered by (segment, row), anything else by all columns.
+// ordered by (segment, row), groups by all their columns, and anything else by its first column and
+// those that the projections read.
 func ruleLimit(n Node, _ *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		if l, ok := n.(*Limit); ok {
-			return orderedLimit(l.Input, l.Count, l.Offset)
+			return orderedLimit(l.Input, nil, l.Count, l.Offset)
 		}
 		return n
 	})
 }
 
-func orderedLimit(n Node, count, offset int64) Node {
+// orderedLimit limits n, of which the listed columns are read; nil means all.
+func orderedLimit(n Node, read []int, count, offset int64) Node {
 	switch n := n.(type) {
 	case *Project:
-		return &Project{orderedLimit(n.Input, count, offset), n.Exprs, n.Names}
+		below := []int{0} // usually an ID; by a selected column alone, a preview would show its NULLs
+		for i, e := range n.Exprs {
+			if read == nil || slices.Contains(read, i) {
+				below = append(below, expr.Columns(e)...)
+			}
+		}
+		return &Project{orderedLimit(n.Input, below, count, offset), n.Exprs, n.Names}
 	case *Values:
 		return &Limit{n, count, offset}
 	case *Sort:
@@ -34,10 +44,22 @@ func orderedLimit(n Node, count, offset int64) Node {
 	}
 
 	out := &Sort{Input: n, Count: count, Offset: offset}
+	all := read == nil || isGrouped(n)
 	for i := range n.Fields() {
-		out.Keys = append(out.Keys, SortKey{Column: i})
+		if all || slices.Contains(read, i) {
+			out.Keys = append(out.Keys, SortKey{Column: i})
+		}
 	}
 	return out
+}
+
+// isGrouped reports whether n filters an aggregation, which can skip groups if its keys lead the order.
+func isGrouped(n Node) bool {
+	if f, ok := n.(*Filter); ok {
+		return isGrouped(f.Input)
+	}
+	_, ok := n.(*Aggregate)
+	return ok
 }
 
 // scanUnder returns the scan at the bottom of a chain of filters, or nil, and the filters' predicates.

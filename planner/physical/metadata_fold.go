@@ -64,7 +64,7 @@ func (f *metadataFolder) keepPartitions(first []schema.Value) bool {
 func (f *metadataFolder) foldSegments(snap Snapshot) bool {
 	for seg := range snap.SegmentsWhere(f.scan.Table.ID, f.needsUnpacking) {
 		s := candidate{seg, true}
-		if s.liveRows() > 0 {
+		if liveRows(s.Segment) > 0 {
 			switch f.evalFilter(seg) {
 			case expr.All:
 				f.foldOne(s)
@@ -165,7 +165,7 @@ func metadataCall(s *logical.Scan, c logical.Call, found []candidate) (schema.Va
 func countRows(found []candidate) schema.Value {
 	n := int64(0)
 	for _, seg := range found {
-		n += seg.liveRows()
+		n += liveRows(seg.Segment)
 	}
 	return schema.IntValue(schema.TypeInt64, n)
 }
@@ -173,7 +173,7 @@ func countRows(found []candidate) schema.Value {
 // exactBound returns the bound of a column in a segment without dead rows.
 func exactBound(s *logical.Scan, col *expr.Column, seg candidate) (schema.Bound, bool) {
 	k, ok := seg.Bound(s.Columns[col.Index])
-	if !ok || seg.liveRows() != seg.Rows {
+	if !ok || liveRows(seg.Segment) != seg.Rows {
 		return k, false
 	}
 	return checkBoundType(s.Table, k)

@@ -19,7 +19,7 @@ type candidate struct {
 	allMatch bool
 }
 
-func (s candidate) liveRows() int64 {
+func liveRows(s *schema.Segment) int64 {
 	n := int64(0)
 	for _, p := range s.Parts {
 		if p.Live {
@@ -57,7 +57,7 @@ func (b *builder) candidates(n *logical.Scan) iter.Seq[candidate] {
 		cond := scanPredicate(n)
 		for seg := range b.snap.SegmentsWhere(n.Table.ID, b.coarseFilter(n, cond)) {
 			s := candidate{seg, cond == nil}
-			if s.liveRows() == 0 {
+			if liveRows(s.Segment) == 0 {
 				continue
 			}
 			if cond != nil && !b.opts.NoPrune {

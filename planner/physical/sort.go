@@ -14,6 +14,9 @@ func (b *builder) planSort(n *logical.Sort) (subplan, error) {
 	if err != nil {
 		return p, err
 	}
+	if s, ok := p.node.(*fragment.Scan); ok && byPosition(n) != nil && !b.opts.NoPrune {
+		n = clipScan(n, s)
+	}
 	if n.Count >= 0 && n.Count+n.Offset <= smallTopN {
 		discountTopN(p.node)
 	}
@@ -45,12 +48,65 @@ func (b *builder) planSort(n *logical.Sort) (subplan, error) {
 
 // sortInput plans the input of a sort. A top-N by row position scans only as many segments as it needs.
 func (b *builder) sortInput(n *logical.Sort) (subplan, error) {
-	s, ok := n.Input.(*logical.Scan)
-	if ok && n.Count >= 0 && len(n.Keys) == 1 && s.Columns[n.Keys[0].Column] == schema.RowPositionID &&
-		!n.Keys[0].Desc {
+	if s := byPosition(n); s != nil {
 		return b.planScan(s, n.Count+n.Offset), nil
 	}
 	return b.planInput(n.Input)
+}
+
+// byPosition returns the scan below a sort that stands for a LIMIT without ORDER BY, or nil.
+func byPosition(n *logical.Sort) *logical.Scan {
+	s, ok := n.Input.(*logical.Scan)
+	if !ok || n.Count < 0 || len(n.Keys) != 1 || s.Columns[n.Keys[0].Column] != schema.RowPositionID || n.Keys[0].Desc {
+		return nil
+	}
+	return s
+}
+
+// clipScan makes a scan without a filter return only the rows that a sort by position keeps, or as few more as the
+// catalog's row counts allow. It returns the sort with the offset that is left.
+func clipScan(n *logical.Sort, s *fragment.Scan) *logical.Sort {
+	if s.Filter != nil {
+		return n
+	}
+	rest := *n
+	for len(s.Segments) > 1 && liveRows(&s.Segments[0]) <= rest.Offset {
+		rest.Offset -= liveRows(&s.Segments[0])
+		s.Segments, s.Ordinal = s.Segments[1:], s.Ordinal[1:]
+	}
+
+	position := &expr.Column{Index: n.Keys[0].Column, Name: s.Fields()[n.Keys[0].Column].Name, Typ: schema.TypeInt64}
+	var conds []expr.Expr
+	clip := func(op string, skipped int64) bool {
+		at, ok := positionAfter(s, skipped)
+		if ok {
+			operands := []expr.Expr{position, &expr.Literal{Value: schema.IntValue(position.Typ, at)}}
+			conds = append(conds, &expr.Call{Name: op, Operands: operands, Typ: schema.TypeBoolean})
+		}
+		return ok
+	}
+	if n.Count > smallTopN { // a smaller limit soon bounds the scan by itself
+		clip("<", rest.Offset+n.Count)
+	}
+	if rest.Offset > 0 && clip(">=", rest.Offset) {
+		rest.Offset = 0
+	}
+	if conds != nil {
+		s.Filter = logical.And(conds...)
+	}
+	return &rest
+}
+
+// positionAfter returns the position of the live row that follows so many. It is unknown among superseded rows.
+func positionAfter(s *fragment.Scan, rows int64) (position int64, ok bool) {
+	for i := range s.Segments {
+		live := liveRows(&s.Segments[i])
+		if rows < live {
+			return schema.RowPosition(int64(s.Ordinal[i]), rows), live == s.Segments[i].Rows
+		}
+		rows -= live
+	}
+	return 0, false
 }
 
 // topNWithTies applies the top-N on each node and again on the coordinator.

@@ -26,7 +26,9 @@ func (b *builder) planWindow(n *logical.Window) (subplan, error) {
 		Peers:     len(n.Order),
 		First:     n.First,
 	}
-	if p.distributed && n.First.By != window.AllRows {
+	if top := firstAsTopN(w); top != nil {
+		p.node, w.Input = top, top
+	} else if p.distributed && n.First.By != window.AllRows {
 		part := *w
 		p.node = &part
 	}
@@ -45,4 +47,19 @@ func (b *builder) planWindow(n *logical.Window) (subplan, error) {
 		w.Calls = append(w.Calls, fragment.WindowCall{Spec: c.Spec, Args: c.Args, Name: c.Name})
 	}
 	return subplan{node: w, distributed: p.distributed, rows: p.rows}, nil
+}
+
+// firstAsTopN returns a top-N of the rows that a window with one partition keeps, or nil. Unlike the window's own cut,
+// it can make its scans skip rows. Applications fetch pages by ROW_NUMBER() BETWEEN 101 AND 150.
+func firstAsTopN(w *fragment.Window) *fragment.Sort {
+	if len(w.Partition) > 0 || w.Peers == 0 || w.First.Rows < 1 {
+		return nil
+	}
+	switch w.First.By {
+	case window.FirstByNumber:
+		return &fragment.Sort{Input: w.Input, Keys: w.Keys(), Limit: w.First.Rows}
+	case window.FirstByRank:
+		return &fragment.Sort{Input: w.Input, Keys: w.Keys(), Limit: w.First.Rows, Ties: w.Peers}
+	}
+	return nil
 }

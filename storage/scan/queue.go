@@ -49,7 +49,7 @@ type segmentFile struct {
 }
 
 // position returns the value of schema.RowPositionID for a row of the segment.
-func (f *segmentFile) position(row int64) int64 { return f.ordinal<<40 | row }
+func (f *segmentFile) position(row int64) int64 { return schema.RowPosition(f.ordinal, row) }
 
 // workUnit is one row group to read.
 type workUnit struct {

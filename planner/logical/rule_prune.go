@@ -146,6 +146,11 @@ func pruneScan(n *Scan, used columnSet) (Node, columnMap) {
 // pruneJoin drops the columns that neither the output nor the condition reads.
 func pruneJoin(n *Join, used columnSet) (Node, columnMap) {
 	left := columnCount(n.Left)
+	if !slices.Contains(used[left:], true) && n.keepsLeftRows() {
+		l, m := prune(n.Left, used[:left:left])
+		return l, slices.Concat(m, compactMap(used[left:]))
+	}
+
 	in := slices.Clone(used)
 	if !n.Kind.OutputsRight() {
 		in = append(in, make(columnSet, columnCount(n.Right))...)

@@ -77,6 +77,15 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 		t.Error("no page was pruned")
 	}
 
+	for range 12 { // a top N by rank cuts the window short, unless ABS hides the rank
+		rank := one("ROW_NUMBER", "RANK", "DENSE_RANK") + "() OVER (" + one("", "PARTITION BY code ") + "ORDER BY " +
+			one("rising", "x DESC", "few, rising DESC") + ")"
+		sql := "SELECT id, " + rank + " AS n FROM t ORDER BY %s, id DESC LIMIT " + one("1", "10", "30 OFFSET 2000")
+		if got, want := ask(fmt.Sprintf(sql, "n")), ask(fmt.Sprintf(sql, "ABS(n)")); !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
+		}
+	}
+
 	for range 12 { // a page by row number is a top N too, unless ABS hides its bound
 		order := one("few", "code DESC", "rising NULLS LAST") + one(", rising", ", x DESC", ", rising DESC, few")
 		sql := "SELECT id, n FROM (SELECT *, " + one("ROW_NUMBER", "RANK") + "() OVER (ORDER BY " + order +

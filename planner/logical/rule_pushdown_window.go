@@ -38,8 +38,7 @@ func pushWindow(n *Window, cond expr.Expr, env *expr.Env) Node {
 	return out
 }
 
-// rankBound recognizes bounds such as ROW_NUMBER() <= 3, also on RANK and DENSE_RANK. Later rows can be dropped unless
-// a call of the node reads them. A cut by ROW_NUMBER may separate peers.
+// rankBound recognizes bounds such as ROW_NUMBER() <= 3, also on RANK and DENSE_RANK.
 func (n *Window) rankBound(c expr.Expr, width int) (window.First, bool) {
 	call, ok := c.(*expr.Call)
 	if !ok || len(call.Operands) != 2 {
@@ -69,7 +68,16 @@ func (n *Window) rankBound(c expr.Expr, width int) (window.First, bool) {
 		return window.First{}, false
 	}
 
-	f := window.First{By: window.FirstKindOf(n.Calls[col.Index-width].Spec.Name), Rows: max(rows, 0)}
+	return n.firstBy(col.Index-width, rows)
+}
+
+// firstBy returns the cut after so many values of a call, if that is a rank and no call reads the rows beyond.
+// A cut by ROW_NUMBER may separate peers.
+func (n *Window) firstBy(call int, rows int64) (window.First, bool) {
+	if call < 0 {
+		return window.First{}, false
+	}
+	f := window.First{By: window.FirstKindOf(n.Calls[call].Spec.Name), Rows: max(rows, 0)}
 	reach := window.ReachesPeers
 	if f.By == window.FirstByNumber {
 		reach = window.ReachesRow

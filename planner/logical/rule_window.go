@@ -9,7 +9,7 @@ import (
 
 // ruleTopWindow pushes a top-N below a window. If the sort keys start with the partition keys, only the partitions of
 // the first N rows matter. If they continue with the window's order and no call reads past a row's peers, only the
-// first N rows and their peers matter.
+// first N rows and their peers matter. If they start with a rank, only the first N ranks of each partition do.
 func ruleTopWindow(n Node, _ *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		s, ok := n.(*Sort)
@@ -41,8 +41,23 @@ func topWindow(n Node, s *Sort) Node {
 			}
 			return n.WithInput(in)
 		}
+		return n.cutByRank(s)
 	}
 	return nil
+}
+
+// cutByRank returns the window without the ranks that a top-N by rank cannot reach, or nil.
+func (n *Window) cutByRank(s *Sort) Node {
+	if len(s.Keys) == 0 || s.Keys[0].Desc || n.First.By != window.AllRows {
+		return nil
+	}
+	first, ok := n.firstBy(s.Keys[0].Column-columnCount(n.Input), s.Count+s.Offset)
+	if !ok {
+		return nil
+	}
+	out := n.WithInput(n.Input)
+	out.First = first
+	return out
 }
 
 // throughProject maps sort keys through a projection, stopping at the first computed one.

@@ -64,6 +64,9 @@ func (w *windowNode) evaluate(rows *orderedRows, ends []int32) (*batch.Batch, er
 
 	out := &batch.Batch{Len: block.Len, Cols: make([]*batch.Vector, 0, len(w.fields))}
 	for c, f := range w.in.Fields {
+		if err := w.rt.Err(); err != nil { // one partition can be so large that each column takes a second
+			return nil, err
+		}
 		if w.used == nil || w.used[c] {
 			out.Cols = append(out.Cols, rows.column(c))
 		} else {

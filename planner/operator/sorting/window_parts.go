@@ -64,6 +64,9 @@ func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 	b := concatChunks(buf.cols, w.in.Fields, p.chunks, func(c chunk) (lo, hi int) {
 		return int(c.starts[p.starts[k-1]]), int(c.starts[p.starts[k]])
 	})
+	if err := w.rt.Err(); err != nil {
+		return nil, err
+	}
 	buf.ids = accum.Resize(buf.ids, b.Len)
 	partitions := max(w.identify(p.keys.NewTable(), buf.ids, buf.codesAsNumbers(b), nil).Len(), 1)
 	if onlyTotals(w.node) {

@@ -1,8 +1,8 @@
 package expr
 
 import (
+	"bytes"
 	"regexp"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -225,15 +225,26 @@ func regexpInstr(c *Call) (rowFunc, error) {
 }
 
 func regexpReplace(c *Call) (rowFunc, error) {
+	var class *charClass
+	var first *regexp.Regexp // as in regexpLike
 	return withRegexp(c, 5, func(r *row, re *regexp.Regexp) error {
-		s := r.text(0)
+		if first == nil {
+			first, class = re, newCharClass(re)
+		}
+		s, text := r.text(0), r.text(2)
+		everywhere := r.argOr(3, 1) == 1 && r.argOr(4, 0) <= 0
+		if re == first && class != nil && everywhere && len(s)*len(text) <= MaxTextBytes && isPlainReplacement(text) {
+			r.extend(func(dst []byte) []byte { return class.replace(dst, s, text) })
+			return nil
+		}
+
 		from, ok := r.startOffset(3, s)
 		if !ok {
 			r.setBytes(s)
 			return nil
 		}
 
-		template := replacement(string(r.text(2)))
+		template := replacement(text)
 		n := r.argOr(4, 0)
 		matches := re.FindAllSubmatchIndex(s[from:], -1)
 		if n > 0 {
@@ -258,10 +269,14 @@ func (r *row) replaceAll(re *regexp.Regexp, s []byte, matches [][]int, template 
 	return nil
 }
 
+func isPlainReplacement(s []byte) bool {
+	return bytes.IndexByte(s, '$') < 0 && bytes.IndexByte(s, '\\') < 0
+}
+
 // replacement turns MySQL's (ICU's) $1 and \$ into the template form of Go's regexp, in which $1x would name a group.
-func replacement(s string) []byte {
-	if !strings.ContainsAny(s, "$\\") {
-		return []byte(s)
+func replacement(s []byte) []byte {
+	if isPlainReplacement(s) {
+		return s
 	}
 
 	var out []byte

@@ -48,11 +48,9 @@ func (c *charClass) has(r rune) bool {
 // replace appends s with the text instead of each match.
 func (c *charClass) replace(dst, s, text []byte) []byte {
 	inRun := false
-	for i, size := 0, 0; i < len(s); i += size {
-		var matches bool
-		if size = 1; s[i] < utf8.RuneSelf {
-			matches = c.ascii[s[i]]
-		} else {
+	for i := 0; i < len(s); {
+		size, matches := 1, c.ascii[s[i]%utf8.RuneSelf]
+		if s[i] >= utf8.RuneSelf {
 			var r rune
 			r, size = utf8.DecodeRune(s[i:])
 			matches = c.has(r)
@@ -66,7 +64,7 @@ func (c *charClass) replace(dst, s, text []byte) []byte {
 		case !inRun && len(text) > 0:
 			dst = append(dst, text...)
 		}
-		inRun = matches && c.runs
+		i, inRun = i+size, matches && c.runs
 	}
 	return dst
 }

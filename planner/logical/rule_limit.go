@@ -8,8 +8,8 @@ import (
 )
 
 // ruleLimit makes LIMIT without ORDER BY deterministic by turning it into a top-N below the projections. Scans are
-// ordered by (segment, row), groups by all their columns, and anything else by its first column and
-// those that the projections read.
+// ordered by (segment, row), groups by all their columns, and anything else by its first column and those that the
+// projections read.
 func ruleLimit(n Node, _ *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		if l, ok := n.(*Limit); ok {

@@ -96,5 +96,5 @@ func (s *scanOp) Next(ctx context.Context) (*batch.Batch, error) {
 	}
 }
 
-// MaxPushedLimit is the largest top-N that is pushed into an aggregation.
+// MaxPushedLimit is the largest top-N that is pushed into an aggregation, and whose keys a sort holds unreserved.
 const MaxPushedLimit = 1 << 16

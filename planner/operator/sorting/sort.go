@@ -33,7 +33,7 @@ type sortOp struct {
 	sorters []*sorter
 }
 
-// maxTopN is a limit that no sorter can hold, since rows are numbered in 32 bits.
+// maxTopN is the largest limit for which a sorter prunes. It holds twice as many rows, and numbers them in 32 bits.
 const maxTopN = 1 << 29
 
 // NewSort returns a single worker that emits the rows of in sorted, within the offset and limit of n. The scans are

@@ -5,8 +5,8 @@ import (
 	"math/big"
 )
 
-// bigMath computes the exact results of statistics. It recycles its integers, since allocating them would cost more
-// than the arithmetic when groups are many.
+// bigMath is the exact arithmetic. It recycles its integers, since allocating them would cost more than computing
+// with them when groups are many.
 type bigMath struct {
 	ints []*big.Int
 	used int
@@ -23,15 +23,15 @@ func (m *bigMath) int(x int64) *big.Int {
 	return m.ints[m.used-1].SetInt64(x)
 }
 
+func (m *bigMath) add(a, b *big.Int) *big.Int { return m.int(0).Add(a, b) }
+func (m *bigMath) sub(a, b *big.Int) *big.Int { return m.int(0).Sub(a, b) }
 func (m *bigMath) mul(a, b *big.Int) *big.Int { return m.int(0).Mul(a, b) }
+func (*bigMath) sign(a *big.Int) int          { return a.Sign() }
 
-// deviation is n times the sum of the products of deviations from the mean: n*ab - a*b.
-func (m *bigMath) deviation(n, ab, a, b *big.Int) *big.Int {
-	d := m.mul(n, ab)
-	return d.Sub(d, m.mul(a, b))
+func (m *bigMath) deviation(n int64, ab, a, b *big.Int) *big.Int {
+	return m.sub(m.mul(m.int(n), ab), m.mul(a, b))
 }
 
-// quotient returns num/den*2^exp, rounded once; den is positive.
 func (m *bigMath) quotient(num, den *big.Int, exp int) float64 {
 	shift := 62 + den.BitLen() - num.BitLen() // for a quotient of 62 or 63 bits
 	above, below := m.int(0).Lsh(num, uint(max(shift, 0))), m.int(0).Lsh(den, uint(max(-shift, 0)))

@@ -7,5 +7,6 @@
 // No result depends on the order of the rows or on how they were divided among states. Integers and decimals are summed
 // exactly in 128 bits or more. Doubles, and the products behind CORR and its relatives, are summed exactly and
 // rounded once: in fixed point, and outliers in a superaccumulator (R. M. Neal, "Fast exact summation using small and
-// large superaccumulators", 2015). Where SQL leaves a choice, as in ANY_VALUE, the smallest value wins.
+// large superaccumulators", 2015). statistics.go turns such sums into results. Where SQL leaves a choice, as in
+// ANY_VALUE, the smallest value wins.
 package aggregate

@@ -180,13 +180,13 @@ func (a *hyperLogLog) Result(out *batch.Builder, groups []int32) error {
 		var counts [sketchRanks + 2]int
 		counts[0] = sketchRegisters
 		a.eachRegister(g, func(_ uint32, rank byte) { counts[rank]++; counts[0]-- })
-		out.Int64(int64(math.Round(estimate(&counts))))
+		out.Int64(int64(math.Round(estimateCardinality(&counts))))
 	}
 	return nil
 }
 
-// estimate is Ertl's improved raw estimator from the histogram of ranks.
-func estimate(counts *[sketchRanks + 2]int) float64 {
+// estimateCardinality is Ertl's improved raw estimator from the histogram of ranks.
+func estimateCardinality(counts *[sketchRanks + 2]int) float64 {
 	const m = float64(sketchRegisters)
 	z := m * tau(1-float64(counts[sketchRanks+1])/m)
 	for k := sketchRanks; k >= 1; k-- {

@@ -134,7 +134,11 @@ func decodeBoth(sum, squares *wideInts, g int32, b []byte) error {
 	return squares.decode(g, b[n:])
 }
 
-func (m *intMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
+func (m *intMoments) estimates(_ *roughMath, g int32) (sum, squares estimate) {
+	return estimateWords(m.sum.at(g)), estimateWords(m.squares.at(g))
+}
+
+func (m *intMoments) big(_ *bigMath, g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
 	return m.sum.big(g), m.squares.big(g), 0, false
 }
 
@@ -171,7 +175,11 @@ func (m *wideMoments) encode(dst []byte, g int32) []byte {
 
 func (m *wideMoments) decode(g int32, b []byte) error { return decodeBoth(&m.sum, &m.squares, g, b) }
 
-func (m *wideMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
+func (m *wideMoments) estimates(_ *roughMath, g int32) (sum, squares estimate) {
+	return estimateWords(m.sum.at(g)), estimateWords(m.squares.at(g))
+}
+
+func (m *wideMoments) big(_ *bigMath, g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
 	return m.sum.big(g), m.squares.big(g), 0, false
 }
 
@@ -210,11 +218,15 @@ func (m *floatMoments) decode(g int32, b []byte) error {
 	return err
 }
 
-func (m *floatMoments) big(g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
+func (m *floatMoments) estimates(r *roughMath, g int32) (sum, squares estimate) {
+	return r.ofSum(&m.sum, g, 1), r.ofSum(&m.squares, g, 2)
+}
+
+func (m *floatMoments) big(b *bigMath, g int32) (sum, squares *big.Int, exp int, nonFinite bool) {
 	var sums [2]longSum
 	m.sum.load(&sums[0], g)
 	m.squares.load(&sums[1], g)
-	ints, exp := new(bigMath).scaleSums(sums[:], []int{1, 2})
+	ints, exp := b.scaleSums(sums[:], []int{1, 2})
 	return ints[0], ints[1], exp, sums[0].nonFinite|sums[1].nonFinite != 0
 }
 
@@ -227,6 +239,7 @@ type moments interface {
 	absorb(g int32, other moments, og int32)
 	encode(dst []byte, g int32) []byte
 	decode(g int32, b []byte) error
+	estimates(r *roughMath, g int32) (sum, squares estimate)
 	// big returns both moments as integers in units of 2^exp and its square, and whether a NaN or infinity was seen.
-	big(g int32) (sum, squares *big.Int, exp int, nonFinite bool)
+	big(b *bigMath, g int32) (sum, squares *big.Int, exp int, nonFinite bool)
 }

@@ -21,11 +21,16 @@ type products struct {
 	x, y                    accum.Loader[float64]
 	squares, rests, doubled []float64 // of a batch: x*x is square + rest
 	valid                   []byte
-	math                    bigMath
+
+	estimates []estimate // of one group
+	rough     roughMath
+	math      bigMath
 }
 
-// productAdds is the maximum number of additions to one sum per row.
-const productAdds = 6
+const (
+	productAdds = 6 // the most additions to one sum per row
+	maxTerms    = 5
+)
 
 // term is a monomial to be summed, given by its powers of x and y.
 type term struct{ x, y int }
@@ -223,41 +228,44 @@ func (p *products) Merge(r *accum.Rows, state []*batch.Vector) error {
 }
 
 func (p *products) Result(out *batch.Builder, groups []int32) error {
-	sums, degrees := make([]longSum, len(p.terms)), make([]int, len(p.terms))
 	for _, g := range groups {
 		if p.spec.Name == "regr_count" {
 			out.Int64(p.n[g])
-			continue
-		}
-
-		nonFinite := false
-		clear(sums)
-		for i, t := range p.terms {
-			p.sums[i].load(&sums[i], g)
-			nonFinite, degrees[i] = nonFinite || sums[i].nonFinite != 0, t.degree()
-		}
-
-		switch {
-		case p.n[g] <= 0:
+		} else if v, ok := p.value(g); ok {
+			out.Float64(v + 0) // no -0
+		} else {
 			out.Null()
-		case nonFinite:
-			out.Float64(math.NaN())
-		default:
-			if v, ok := p.statistic(p.n[g], sums, degrees); ok {
-				out.Float64(v + 0) // no -0
-			} else {
-				out.Null()
-			}
 		}
 	}
 	return nil
 }
 
-func (p *products) statistic(n int64, sums []longSum, degrees []int) (float64, bool) {
-	p.math.reset()
-	ints, exp := p.math.scaleSums(sums, degrees)
-	if p.spec.Name == "skewness" || p.spec.Name == "kurtosis" {
-		return p.math.shapeStatistic(n, ints)
+// value returns the result of a group; false means NULL.
+func (p *products) value(g int32) (float64, bool) {
+	if p.n[g] <= 0 {
+		return 0, false
 	}
-	return p.math.pairStatistic(p.spec.Name, n, ints, exp)
+
+	p.rough.unsure, p.estimates = false, p.estimates[:0]
+	for i, t := range p.terms {
+		p.estimates = append(p.estimates, p.sums[i].estimate(&p.rough, g, t.degree()))
+	}
+	if v, ok := statistic(&p.rough, p.spec.Name, p.n[g], p.estimates, 0); !p.rough.unsure {
+		return v, ok
+	}
+	return p.exactValue(g)
+}
+
+func (p *products) exactValue(g int32) (float64, bool) {
+	var sums [maxTerms]longSum
+	var degrees [maxTerms]int
+	for i, t := range p.terms {
+		degrees[i] = t.degree()
+		if p.sums[i].load(&sums[i], g); sums[i].nonFinite != 0 {
+			return math.NaN(), true
+		}
+	}
+	p.math.reset()
+	ints, exp := p.math.scaleSums(sums[:len(p.terms)], degrees[:])
+	return statistic(&p.math, p.spec.Name, p.n[g], ints, exp)
 }

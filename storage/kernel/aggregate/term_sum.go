@@ -40,6 +40,14 @@ func (t termSum) load(sum *longSum, g int32) {
 	sum.normalize()
 }
 
+func (t termSum) estimate(m *roughMath, g int32, degree int) estimate {
+	x := m.ofSum(&t[0], g, degree)
+	for i := 1; i < len(t); i++ {
+		x = m.add(x, m.ofSum(&t[i], g, degree))
+	}
+	return x
+}
+
 func (t termSum) encode(dst []byte, g int32) []byte {
 	var sum longSum
 	t.load(&sum, g)

@@ -2,7 +2,6 @@ package aggregate
 
 import (
 	"math"
-	"math/big"
 	"strings"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -17,6 +16,7 @@ type variance struct {
 	spec    Spec
 	n       []int64
 	moments moments
+	rough   roughMath
 	math    bigMath
 }
 
@@ -88,6 +88,12 @@ func (s *variance) AppendState(out []*batch.Builder, groups []int32) {
 
 func (s *variance) Result(out *batch.Builder, groups []int32) error {
 	sample, root := strings.HasSuffix(s.spec.Name, "_samp"), strings.HasPrefix(s.spec.Name, "stddev")
+	unit := decimal.FromInt64(1)
+	if s.spec.Args[0].Class() != schema.ClassFloat64 {
+		unit = decimal.Pow10(int(s.spec.Args[0].Scale))
+	}
+	roughUnit := estimateWords([]uint64{unit.Lo, uint64(unit.Hi)})
+
 	for _, g := range groups {
 		n := s.n[g]
 		if n == 0 || sample && n == 1 {
@@ -97,7 +103,11 @@ func (s *variance) Result(out *batch.Builder, groups []int32) error {
 
 		v, ok := s.smallValue(g, n, sample)
 		if !ok {
-			v = s.value(g, n, sample)
+			s.rough.unsure = false
+			sum, squares := s.moments.estimates(&s.rough, g)
+			if v = varianceOf(&s.rough, n, sample, sum, squares, roughUnit, 0); s.rough.unsure {
+				v = s.exactValue(g, sample, unit)
+			}
 		}
 		if root {
 			v = math.Sqrt(v)
@@ -107,35 +117,16 @@ func (s *variance) Result(out *batch.Builder, groups []int32) error {
 	return nil
 }
 
-// value is (n*squares - sum^2) / (n * (n or n-1)), computed exactly and rounded to a double once.
-func (s *variance) value(g int32, n int64, sample bool) float64 {
-	sum, squares, exp, nonFinite := s.moments.big(g)
+func (s *variance) exactValue(g int32, sample bool, unit decimal.Int128) float64 {
+	s.math.reset()
+	sum, squares, exp, nonFinite := s.moments.big(&s.math, g)
 	if nonFinite {
 		return math.NaN()
 	}
-
-	count := big.NewInt(n)
-	num := squares.Mul(squares, count)
-	num.Sub(num, sum.Mul(sum, sum))
-	if num.Sign() <= 0 {
-		return 0
-	}
-
-	den := new(big.Int).Mul(count, count)
-	if sample {
-		den.Mul(count, big.NewInt(n-1))
-	}
-
-	if s.spec.Args[0].Class() != schema.ClassFloat64 {
-		unit := decimal.Pow10(int(s.spec.Args[0].Scale)).Big()
-		den.Mul(den, unit.Mul(unit, unit))
-	}
-
-	s.math.reset()
-	return s.math.quotient(num, den, 2*exp)
+	return varianceOf(&s.math, s.n[g], sample, sum, squares, unit.Big(), exp)
 }
 
-// smallValue is value for the many small groups of integers, whose numerator and denominator are exact as doubles.
+// smallValue is a shortcut for the many small groups of integers, whose numerator and denominator are exact as doubles.
 func (s *variance) smallValue(g int32, n int64, sample bool) (v float64, ok bool) {
 	m, ok := s.moments.(*intMoments)
 	scale := int(s.spec.Args[0].Scale)

@@ -27,15 +27,26 @@ type segmentTree struct {
 // evalSliding handles arbitrary frames, each as tree nodes plus single rows at its edges.
 func (w *stateEvaluator) evalSliding(lo, hi int) error {
 	waySliding.HitIf(lo == 0)
-	t := &segmentTree{lo: int32(lo)}
-	var err error
-	if rows := w.totalFrameRows(lo, hi); rows > treeRows*(hi-lo) {
-		if t.levels, err = w.buildLevels(lo, hi); err != nil {
-			return err
-		}
+	if w.totalFrameRows(lo, hi) <= treeRows*(hi-lo) {
+		return w.addFrames(&w.pending, lo, hi)
 	}
 
-	p := &frameBatch{tree: t, nodes: make([]levelInputs, len(t.levels)+1)}
+	if err := w.flush(&w.pending); err != nil {
+		return err
+	}
+	levels, err := w.buildLevels(lo, hi)
+	if err != nil {
+		return err
+	}
+	p := &frameBatch{tree: &segmentTree{int32(lo), levels}, nodes: make([]levelInputs, len(levels)+1)}
+	if err := w.addFrames(p, lo, hi); err != nil {
+		return err
+	}
+	return w.flush(p)
+}
+
+// addFrames adds the distinct frames of a partition to p, which it flushes when full.
+func (w *stateEvaluator) addFrames(p *frameBatch, lo, hi int) error {
 	for i := lo; i < hi; i++ {
 		if w.f.changesAt(i, lo) {
 			if p.frames == slideFrames || p.rows > slideRows {
@@ -52,7 +63,7 @@ func (w *stateEvaluator) evalSliding(lo, hi int) error {
 		}
 		w.resultOf[i] = w.resultOf[i-1]
 	}
-	return w.flush(p)
+	return nil
 }
 
 // totalFrameRows returns the combined length of all distinct frames.

@@ -14,6 +14,7 @@ type stateEvaluator struct {
 	stop     func() error
 	out      *batch.Builder // a result per distinct frame
 	resultOf []int32        // index into out, by row
+	pending  frameBatch     // frames without a tree, of several partitions
 	one      [1]accum.Run
 }
 
@@ -26,26 +27,41 @@ func evalWithStates(s *Spec, args []*batch.Vector, f frames, b *Block, stop func
 		stop:     stop,
 		out:      batch.NewBuilder(s.Result, b.Len),
 		resultOf: make([]int32, b.Len),
+		pending:  frameBatch{tree: &segmentTree{}, nodes: make([]levelInputs, 1)},
 	}
 	err := b.eachPartition(func(lo, hi int) error {
 		if err := stop(); err != nil {
 			return err
 		}
-		switch p, last := f[0], hi-1; {
-		case len(f) > 1:
-			return w.evalSliding(lo, hi)
-		case p.lo[lo] == p.lo[last]:
-			return w.evalGrowing(p, lo, hi)
-		case p.hi[lo] == p.hi[last]:
-			return w.evalShrinking(p, lo, hi)
-		}
-		return w.evalSliding(lo, hi)
+		return w.evalPartition(lo, hi)
 	})
+	if err == nil {
+		err = w.flush(&w.pending)
+	}
 	if err != nil {
 		return nil, err
 	}
 	return w.out.Finish().Gather(w.resultOf), nil
 }
+
+func (w *stateEvaluator) evalPartition(lo, hi int) error {
+	p, last := w.f[0], hi-1
+	grows, shrinks := p.lo[lo] == p.lo[last], p.hi[lo] == p.hi[last]
+	if len(w.f) > 1 || hi-lo <= smallPartition || !grows && !shrinks {
+		return w.evalSliding(lo, hi)
+	}
+
+	if err := w.flush(&w.pending); err != nil {
+		return err
+	}
+	if grows {
+		return w.evalGrowing(p, lo, hi)
+	}
+	return w.evalShrinking(p, lo, hi)
+}
+
+// smallPartition is the size up to which a running state costs more to set up than it saves.
+const smallPartition = 16
 
 func (w *stateEvaluator) newState(groups int) (accum.State, error) {
 	st, err := aggregate.New(*w.spec.Aggregate)

@@ -43,17 +43,20 @@ func (j *hashJoin) newCollector() (*collector, error) {
 
 // storedColumns marks the build columns that the keys, the output or the condition use.
 func (j *hashJoin) storedColumns() []bool {
-	out := make([]bool, len(j.build.Fields))
-	if j.node.Kind.Pairs() {
-		copy(out, j.used[len(j.probe.Fields):])
-	} else {
-		out = operator.MarkColumns(out, len(j.probe.Fields), j.node.Cond)
-	}
-
+	out := j.readColumns()
 	for _, k := range j.node.BuildKeys {
 		out = operator.MarkColumns(out, 0, k)
 	}
+	return out
+}
 
+// readColumns marks the build columns that the output or the condition use.
+func (j *hashJoin) readColumns() []bool {
+	out := make([]bool, len(j.build.Fields))
+	if j.node.Kind.Pairs() {
+		copy(out, j.used[len(j.probe.Fields):])
+	}
+	out = operator.MarkColumns(out, len(j.probe.Fields), j.node.Cond)
 	for i, holds := range j.retained {
 		out[i] = out[i] || holds
 	}
@@ -235,7 +238,7 @@ func (j *hashJoin) buildOrSpill(ctx context.Context) error {
 		return err
 	}
 	j.publishKeys()
-	return j.indexRanges(j.table)
+	return j.arrange(j.table)
 }
 
 // newTable concatenates and indexes the rows that the workers collected.
@@ -255,10 +258,7 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 	// The first task builds the index, and the others finish the columns that are not keys.
 	t.cols = make([]*batch.Vector, len(j.build.Fields))
 	t.empty = t.rows == 0 && !t.hadNullKey
-	tasks, next := max(len(parts), j.rt.Env.Parallelism), atomic.Int64{}
-	if t.rows < parallelBuildRows || j.rt.Env.Debug.NoSharedBuild {
-		tasks = 1
-	}
+	tasks, next := j.buildWorkers(t), atomic.Int64{}
 	err := j.rt.Parallel(tasks, func(task int) error {
 		if task == 0 {
 			if err := j.index(t, parts, keyAt, tasks); err != nil {
@@ -278,6 +278,13 @@ func (j *hashJoin) newTable(parts []*collector) (*hashTable, error) {
 // parallelBuildRows is the size from which several goroutines build a table.
 const parallelBuildRows = 1 << 14
 
+func (j *hashJoin) buildWorkers(t *hashTable) int {
+	if t.rows < parallelBuildRows || j.rt.Env.Debug.NoSharedBuild {
+		return 1
+	}
+	return max(len(j.build.Workers), j.rt.Env.Parallelism)
+}
+
 func (j *hashJoin) index(t *hashTable, parts []*collector, keyAt []int, workers int) error {
 	for k, at := range keyAt {
 		if first := slices.Index(keyAt, at); first < k {
@@ -289,16 +296,12 @@ func (j *hashJoin) index(t *hashTable, parts []*collector, keyAt []int, workers 
 			j.setColumn(t, at, t.keys[k])
 		}
 	}
-	groupOf, end, err := t.buildIndex(func(f func(lo, hi int)) error {
+	return t.buildIndex(func(f func(lo, hi int)) error {
 		return j.rt.Parallel(workers, func(w int) error {
 			f(t.rows*w/workers, t.rows*(w+1)/workers)
 			return nil
 		})
 	})
-	if err == nil && (j.marksGroups || !t.unique && (j.node.Cond != nil || j.node.Kind.Pairs())) {
-		t.listGroups(groupOf, end) // otherwise a match is all that counts, or the group is the row
-	}
-	return err
 }
 
 func mergeColumn(parts []*collector, i int) *batch.Collector {

@@ -50,7 +50,8 @@ func dictionaryEncode(v *batch.Vector) *batch.Vector {
 // distinctCodes assigns equal codes to equal values and -1 to NULL, and lists the first row of each code.
 func distinctCodes(v *batch.Vector) (codes, first []int32) {
 	t := &hashTable{keys: []*batch.Vector{v.Flatten()}, rows: v.Len}
-	codes, _, _ = t.buildIndex(func(f func(lo, hi int)) error { f(0, t.rows); return nil })
+	_ = t.buildIndex(func(f func(lo, hi int)) error { f(0, t.rows); return nil }) // fails only if its splitter does
+	codes = t.groupOf
 	for r, g := range codes {
 		switch {
 		case t.ints != nil && int(g) == len(first), t.ints == nil && int(g) == r:

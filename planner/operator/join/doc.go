@@ -5,8 +5,9 @@
 // partitioned to disk and joined partition by partition (a Grace hash join). swappedJoin builds on the left side when
 // that is much smaller.
 //
-// A single integer key is looked up in an intIndex. Other keys are hashed, and short texts compared as two words. A
-// rangeIndex narrows the rows of a key, or all rows of a join without keys, by the inequalities of the condition.
+// A single integer key is looked up in an intIndex. Other keys are hashed, and short texts compared as two words. The
+// rows of a key lie side by side (arrange.go). A rangeIndex narrows them, or all rows of a join without keys, by the
+// inequalities of the condition.
 //
 // The build side is drained by one goroutine per worker. Probing runs on the callers' goroutines.
 package join

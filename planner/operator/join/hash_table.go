@@ -17,8 +17,8 @@ import (
 // hashTable indexes the build side by key. Rows with equal keys form a group, which is found by open addressing. The
 // table is read-only once built.
 //
-// For example, the keys [a b a c] may form the groups 0, 1 and 3, with groupRows = [0 2 1 3] and
-// groupStart = [0 2 3 3 4].
+// For example, the keys [a b a c] may form the groups 0, 1 and 3. Once cols are arranged as [a a b c],
+// groupStart is [0 2 3 3 4]; keys keep their order.
 type hashTable struct {
 	cols       []*batch.Vector
 	keys       []*batch.Vector // flat
@@ -30,22 +30,23 @@ type hashTable struct {
 	slots  []uint64       // the upper half of the hash, and group + 1 below it; a group is named after one of its rows
 	packed [][]intern.Key // by key: its values, if all are short texts
 
-	unique     bool    // every group has one row: group g is row g
-	groupStart []int32 // offsets into groupRows, plus a final sentinel
-	groupRows  []int32
+	unique     bool        // every group has one row: group g is row g
+	groupOf    []int32     // by row of keys; -1 for a NULL key
+	groups     int         // a number above all groups
+	groupStart []int32     // the first row of each group in cols, plus a final sentinel
 	ranges     *rangeIndex // set if the rows of each group are sorted for the join's inequalities
 }
 
 // rowSplitter calls f for ranges that cover all rows of a table, possibly at the same time.
 type rowSplitter func(f func(lo, hi int)) error
 
-// buildIndex groups the rows by key. It returns the group of each row, and a number above all groups.
-func (t *hashTable) buildIndex(inParallel rowSplitter) (groupOf []int32, end int, err error) {
-	groupOf = make([]int32, t.rows)
+// buildIndex groups the rows by key.
+func (t *hashTable) buildIndex(inParallel rowSplitter) error {
+	t.groupOf = make([]int32, t.rows)
 	if k := t.keys; len(k) == 1 && k[0].Type.Class() == schema.ClassInt64 {
-		t.ints, end = indexInts(k[0], groupOf)
-		t.unique = end == t.rows
-		return groupOf, end, nil
+		t.ints, t.groups = indexInts(k[0], t.groupOf)
+		t.unique = t.groups == t.rows
+		return nil
 	}
 
 	wayJoinHashes.Hit()
@@ -58,39 +59,17 @@ func (t *hashTable) buildIndex(inParallel rowSplitter) (groupOf []int32, end int
 	}
 
 	if err := inParallel(t.packTexts); err != nil {
-		return nil, 0, err
+		return err
 	}
 	var groups atomic.Int64
-	err = inParallel(func(lo, hi int) { groups.Add(t.insertRows(groupOf, lo, hi)) })
-	t.unique = int(groups.Load()) == t.rows
-	return groupOf, t.rows, err
-}
-
-// listGroups lists the rows of each group.
-func (t *hashTable) listGroups(groupOf []int32, end int) {
-	start := make([]int32, end+2)
-	for _, g := range groupOf {
-		if g >= 0 {
-			start[g+2]++
-		}
-	}
-	for g := range end {
-		start[g+2] += start[g+1]
-	}
-
-	t.groupRows = make([]int32, start[end+1])
-	for r, g := range groupOf {
-		if g >= 0 {
-			t.groupRows[start[g+1]] = int32(r)
-			start[g+1]++ // from the start of the group to that of the next
-		}
-	}
-	t.groupStart = start[:end+1]
+	err := inParallel(func(lo, hi int) { groups.Add(t.insertRows(lo, hi)) })
+	t.unique, t.groups = int(groups.Load()) == t.rows, t.rows
+	return err
 }
 
 // insertRows sets the groups of a range of rows, and returns how many of them are new. Other goroutines may insert
 // other rows meanwhile. A row with a NULL key matches nothing and gets group -1.
-func (t *hashTable) insertRows(groupOf []int32, from, to int) (groups int64) {
+func (t *hashTable) insertRows(from, to int) (groups int64) {
 	var k keyEvaluator
 	for lo := from; lo < to; lo += prefetchRows {
 		hi := min(lo+prefetchRows, to)
@@ -102,7 +81,7 @@ func (t *hashTable) insertRows(groupOf []int32, from, to int) (groups int64) {
 		t.prefetch(hashes)
 		for i, h := range hashes {
 			g := t.insert(h, lo+i)
-			groupOf[lo+i] = g
+			t.groupOf[lo+i] = g
 			groups += int64(bit(int(g) == lo+i))
 		}
 	}

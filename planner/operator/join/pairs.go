@@ -27,7 +27,7 @@ func (p *prober) collectPairs() {
 	}
 	for pending := p.round.pending; p.row < len(pending); p.row++ {
 		if p.row%prefetchRows == 0 && p.matchPos == 0 && p.table.rows >= cachedRows {
-			p.prefetchLists(pending[p.row:min(p.row+prefetchRows, len(pending))])
+			p.prefetchStarts(pending[p.row:min(p.row+prefetchRows, len(pending))])
 		}
 		r := pending[p.row]
 		if p.group[r] < 0 {
@@ -37,7 +37,7 @@ func (p *prober) collectPairs() {
 		start, end := p.candidates(r)
 		from, to := start+p.round.from+p.matchPos, min(start+p.round.to, end)
 		n := min(to-from, limit-len(p.probeRows))
-		p.appendPairs(r, p.table.groupRows[from:from+n])
+		p.appendPairs(r, int32(from), int32(from+n))
 		if p.matchPos += n; from+n < to {
 			return
 		}
@@ -48,7 +48,7 @@ func (p *prober) collectPairs() {
 	}
 }
 
-// candidates returns the part of groupRows to pair with a probe row that has a group.
+// candidates returns the build rows to pair with a probe row that has a group.
 func (p *prober) candidates(r int32) (from, to int) {
 	t, g := p.table, p.group[r]
 	if from, to = int(t.groupStart[g]), int(t.groupStart[g+1]); t.ranges == nil {
@@ -58,18 +58,20 @@ func (p *prober) candidates(r int32) (from, to int) {
 }
 
 // appendPairs pairs a probe row with some build rows, except those that need not be tested again.
-func (p *prober) appendPairs(r int32, rows []int32) {
+func (p *prober) appendPairs(r, from, to int32) {
+	probe, build := p.probeRows, p.buildRows
 	if !p.firstMatchDecides || p.marks == nil {
-		for _, row := range rows {
-			p.probeRows, p.buildRows = append(p.probeRows, r), append(p.buildRows, row)
+		for row := from; row < to; row++ {
+			probe, build = append(probe, r), append(build, row)
 		}
-		return
-	}
-	for _, row := range rows {
-		if p.marks[row] == 0 {
-			p.probeRows, p.buildRows = append(p.probeRows, r), append(p.buildRows, row)
+	} else {
+		for row := from; row < to; row++ {
+			if p.marks[row] == 0 {
+				probe, build = append(probe, r), append(build, row)
+			}
 		}
 	}
+	p.probeRows, p.buildRows = probe, build
 }
 
 // nextRound keeps the rows that have no match yet, but more candidates.
@@ -103,20 +105,14 @@ func (p *prober) collectOnlyMatches(limit int) {
 	}
 }
 
-// cachedRows is the size up to which a table's lists of rows stay in the CPU cache.
+// cachedRows is the size up to which a table's groupStart stays in the CPU cache.
 const cachedRows = 1 << 15
 
-// prefetchLists loads the start of each matching group's list, so that the cache misses overlap.
-func (p *prober) prefetchLists(rows []int32) {
-	var starts [prefetchRows]int32
-	t, sum := p.table, int32(0)
-	for i, r := range rows {
-		starts[i%prefetchRows] = t.groupStart[max(p.group[r], 0)]
-	}
-	for _, at := range starts[:len(rows)] {
-		if int(at) < len(t.groupRows) {
-			sum += t.groupRows[at]
-		}
+// prefetchStarts loads the start of each matching group, so that the cache misses overlap.
+func (p *prober) prefetchStarts(rows []int32) {
+	starts, sum := p.table.groupStart, int32(0)
+	for _, r := range rows {
+		sum += starts[max(p.group[r], 0)]
 	}
 	runtime.KeepAlive(sum)
 }

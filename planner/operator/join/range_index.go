@@ -23,7 +23,8 @@ import (
 // where the latest end so far reaches the other. The condition still tests every candidate.
 type rangeIndex struct {
 	inequalities
-	starts, reach []uint64 // ranks, parallel to hashTable.groupRows
+	reserved      int64
+	starts, reach []uint64 // ranks, by row of the arranged table
 }
 
 // inequalities holds the operands of "start <= probe" and "end >= probe". One of the two may be absent.
@@ -51,8 +52,9 @@ func readsOnly(e expr.Expr, from, to int) bool {
 }
 
 // indexRanges gives a table a rangeIndex if that pays, there is memory, and the operands can be computed for all rows.
-func (j *hashJoin) indexRanges(t *hashTable) error {
-	if j.node.Cond == nil || t.groupRows == nil || t.unique || j.rt.Env.Debug.NoRangeIndex {
+// It sorts each group within order, as returned by listGroups.
+func (j *hashJoin) indexRanges(t *hashTable, order []int32) error {
+	if j.node.Cond == nil || j.rt.Env.Debug.NoRangeIndex {
 		return nil
 	}
 	x := &rangeIndex{inequalities: findInequalities(j.node.Cond, len(j.probe.Fields))}
@@ -70,12 +72,13 @@ func (j *hashJoin) indexRanges(t *hashTable) error {
 	}
 
 	wayJoinRanges.Hit()
-	x.starts, x.reach, t.ranges = make([]uint64, len(t.groupRows)), make([]uint64, len(t.groupRows)), x
-	workers := max(j.rt.Env.Parallelism, 1)
+	x.reserved = int64(t.rows) * bytesPerRow
+	rows, workers := int(t.groupStart[t.groups]), max(j.rt.Env.Parallelism, 1)
+	x.starts, x.reach, t.ranges = make([]uint64, rows), make([]uint64, rows), x
 	return j.rt.Parallel(workers, func(w int) error {
-		from, _ := slices.BinarySearch(t.groupStart, int32(len(t.groupRows)*w/workers))
-		to, _ := slices.BinarySearch(t.groupStart, int32(len(t.groupRows)*(w+1)/workers))
-		x.sortGroups(t.groupRows, t.groupStart[from:to+1], starts, ends)
+		from, _ := slices.BinarySearch(t.groupStart, int32(rows*w/workers))
+		to, _ := slices.BinarySearch(t.groupStart, int32(rows*(w+1)/workers))
+		x.sortGroups(order, t.groupStart[from:to+1], starts, ends)
 		return nil
 	})
 }
@@ -123,7 +126,7 @@ func (x *rangeIndex) sortGroups(rows, offsets []int32, starts, ends []uint64) {
 	}
 }
 
-// narrow returns the part of groupRows[from:to] that can start by one rank and end no sooner than another.
+// narrow returns the part of a group that can start by one rank and end no sooner than another.
 func (x *rangeIndex) narrow(from, to int, startBy, endFrom uint64) (_, _ int) {
 	skipped, _ := slices.BinarySearch(x.reach[from:to], endFrom)
 	if from += skipped; startBy == math.MaxUint64 {

@@ -160,7 +160,7 @@ func (t *swappedJoin) mergeMarks(marks []byte) (active int) {
 }
 
 func (t *swappedJoin) markFrom(ctx context.Context, p *prober, in operator.Operator) error {
-	groups := make([]byte, len(p.table.groupStart))
+	groups := make([]byte, p.table.groups)
 	for {
 		b, err := in.Next(ctx)
 		if err != nil {
@@ -186,11 +186,9 @@ func (t *swappedJoin) markFrom(ctx context.Context, p *prober, in operator.Opera
 		}
 	}
 
-	for g, bit := range groups {
-		if bit == 1 {
-			for _, row := range p.table.groupRows[p.table.groupStart[g]:p.table.groupStart[g+1]] {
-				p.marks[row] = 1
-			}
+	for row, g := range p.table.groupOf { // kept only if there is no condition
+		if g >= 0 {
+			p.marks[row] = groups[g]
 		}
 	}
 	return nil

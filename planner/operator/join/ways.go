@@ -5,6 +5,7 @@ import "github.com/assaydb/assay/storage/ways"
 // Coverage counters for the fast paths of this package; see package ways.
 var (
 	wayJoinRanges         = ways.Taken("join: groups sorted for inequalities")
+	wayJoinArranged       = ways.Taken("join: rows arranged by group")
 	wayJoinRounds         = ways.Taken("join: further matches for unsatisfied rows")
 	wayJoinArray          = ways.Taken("join: integers in an array")
 	wayJoinIntegers       = ways.Taken("join: integers in a hash table")

@@ -159,15 +159,18 @@ func (p *partitionJoin) open(ctx context.Context) error {
 		return nil
 	}
 
-	p.table, err = j.newTable([]*collector{p.build})
-	if p.table != nil {
-		p.table.hadNullKey, p.table.empty = p.source.hadNullKey, false
+	if p.table, err = j.newTable([]*collector{p.build}); err != nil {
+		return err
 	}
-	return err
+	p.table.hadNullKey, p.table.empty = p.source.hadNullKey, false
+	return j.arrange(p.table)
 }
 
 func (p *partitionJoin) close() {
 	p.build.release()
+	if p.table != nil && p.table.ranges != nil {
+		p.worker.join.rt.Release(p.worker.join.stats, p.table.ranges.reserved)
+	}
 	p.table = nil
 	p.source.probe[p.part].Discard()
 }

@@ -26,6 +26,9 @@ type radixSorter struct {
 	cols    []*batch.Vector // flat
 	scratch []entry
 	counts  [1 << maxDigitBits]int32
+
+	helpers helpers
+	err     error // of the helpers; the rows are then not sorted
 }
 
 const (
@@ -84,12 +87,8 @@ func splitByValidity(e []entry, valid []byte, first byte) (front, back []entry) 
 
 // sortWords sorts rows whose values of key k are not NULL and agree in their first at bytes.
 func (s *radixSorter) sortWords(e []entry, k, at int) {
-	v, invert := s.cols[s.order[k].Column], uint64(0)
-	if s.order[k].Desc {
-		invert = math.MaxUint64
-	}
-	class := v.Type.Class()
-	if class == schema.ClassBytes {
+	v, invert := s.column(k)
+	if v.Type.Class() == schema.ClassBytes {
 		at = loadTextWords(e, v, at, invert)
 	} else {
 		at = loadNumberWords(e, v, at, invert)
@@ -97,8 +96,26 @@ func (s *radixSorter) sortWords(e []entry, k, at int) {
 	if len(s.scratch) < len(e) {
 		s.scratch = make([]entry, max(len(e), 2*len(s.scratch)))
 	}
+	if s.helpers.wanted(len(e)) {
+		s.sortWithHelpers(e, k, at)
+		return
+	}
 	s.sortByKey(e)
+	s.sortTies(e, k, at)
+}
 
+// column returns the values of key k, and the mask that makes their words ascend.
+func (s *radixSorter) column(k int) (v *batch.Vector, invert uint64) {
+	if s.order[k].Desc {
+		invert = math.MaxUint64
+	}
+	return s.cols[s.order[k].Column], invert
+}
+
+// sortTies sorts each run of equal words of key k by what follows. The next word starts at byte at.
+func (s *radixSorter) sortTies(e []entry, k, at int) {
+	v, invert := s.column(k)
+	class := v.Type.Class()
 	for lo, hi := 0, 1; lo < len(e); lo, hi = hi, hi+1 {
 		key := e[lo].key
 		for hi < len(e) && e[hi].key == key {
@@ -186,16 +203,12 @@ func (s *radixSorter) sortByKey(e []entry) {
 		return
 	}
 
-	lo, hi, descents := e[0].key, e[0].key, uint64(0)
-	for i := 1; i < len(e); i++ {
-		_, borrow := bits.Sub64(e[i].key, e[i-1].key, 0)
-		lo, hi, descents = min(lo, e[i].key), max(hi, e[i].key), descents|borrow
-	}
-	if descents == 0 {
+	lo, hi, sorted := keyRange(e)
+	if sorted {
 		return
 	}
 
-	shift := uint(max(bits.Len64(hi-lo)-min(bits.Len(uint(len(e))), maxDigitBits), 0)) & 63
+	shift := digitShift(hi-lo, len(e))
 	largest := s.distribute(e, lo, shift, s.counts[:(hi-lo)>>shift+1])
 	switch {
 	case shift == 0:
@@ -215,7 +228,23 @@ func (s *radixSorter) sortByKey(e []entry) {
 	}
 }
 
-// distribute orders e by the digit (key-lo)>>shift, and returns the size of the largest bucket.
+func keyRange(e []entry) (lo, hi uint64, sorted bool) {
+	lo, hi = e[0].key, e[0].key
+	descents := uint64(0)
+	for i := 1; i < len(e); i++ {
+		_, borrow := bits.Sub64(e[i].key, e[i-1].key, 0)
+		lo, hi, descents = min(lo, e[i].key), max(hi, e[i].key), descents|borrow
+	}
+	return lo, hi, descents == 0
+}
+
+// digitShift returns the bits below the leading digit of so many keys within a span.
+func digitShift(span uint64, rows int) uint {
+	return uint(max(bits.Len64(span)-min(bits.Len(uint(rows)), maxDigitBits), 0)) & 63
+}
+
+// distribute orders e by the digit (key-lo)>>shift, and returns the size of the largest bucket. It leaves the end of
+// each bucket in counts.
 func (s *radixSorter) distribute(e []entry, lo uint64, shift uint, counts []int32) (largest int32) {
 	shift &= 63
 	clear(counts)

@@ -78,3 +78,35 @@ func TestOrder(t *testing.T) {
 		}
 	})
 }
+
+func TestOrderWithHelpers(t *testing.T) {
+	rt, err := operator.NewRuntime(t.Context(), operator.Env{}, &fragment.Fragment{}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = rt.Shutdown(nil) })
+
+	rapid.Check(t, func(t *rapid.T) {
+		rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 2))
+		b := &batch.Batch{Len: rapid.SampledFrom([]int{minHelpedRows, 3 * minHelpedRows}).Draw(t, "rows")}
+		s := radixSorter{helpers: helpers{rt, 3}}
+		for c := range rapid.IntRange(1, 3).Draw(t, "columns") {
+			b.Cols = append(b.Cols, drawColumn(t, rng, b.Len))
+			s.order = append(s.order, fragment.SortKey{Column: c, Desc: rapid.Bool().Draw(t, "desc")})
+		}
+
+		entries := make([]entry, b.Len)
+		for i := range entries {
+			entries[i].row = int32(i)
+		}
+		s.cols = b.Cols
+		s.sortFrom(entries, 0)
+		rows := rowsOf(entries)
+		if !slices.IsSortedFunc(rows, func(i, j int32) int { return s.order.compare(b, int(i), b, int(j)) }) {
+			t.Fatal("the rows are not sorted")
+		}
+		if slices.Sort(rows); s.err != nil || !slices.Equal(rows, operator.AllRows(b.Len)) {
+			t.Fatal("not a permutation; error:", s.err)
+		}
+	})
+}

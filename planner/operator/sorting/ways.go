@@ -4,16 +4,17 @@ import "github.com/assaydb/assay/storage/ways"
 
 // Coverage counters for the fast paths of this package; see package ways.
 var (
-	waySortSpill    = ways.Taken("spill: sort")
-	wayTopThreshold = ways.Taken("sort: top-N threshold")
-	wayTopSample    = ways.Taken("sort: top-N bound from a sample")
-	wayWindowLabels = ways.Taken("window: partitions by dictionary codes")
-	wayWindowParts  = ways.Taken("window: hash parts in memory")
-	wayWindowRuns   = ways.Taken("window: merged runs")
-	wayWindowSorted = ways.Taken("window: sorted input")
-	wayWindowLarge  = ways.Taken("window: partition longer than a stretch")
-	wayWindowTotals = ways.Taken("window: totals without sorting")
-	wayWindowFirst  = ways.Taken("window: first rows pruned")
+	waySortSpill     = ways.Taken("spill: sort")
+	wayTopThreshold  = ways.Taken("sort: top-N threshold")
+	wayTopSample     = ways.Taken("sort: top-N bound from a sample")
+	wayWindowLabels  = ways.Taken("window: partitions by dictionary codes")
+	wayWindowParts   = ways.Taken("window: hash parts in memory")
+	wayWindowRuns    = ways.Taken("window: merged runs")
+	wayWindowSorted  = ways.Taken("window: sorted input")
+	wayWindowLarge   = ways.Taken("window: partition longer than a stretch")
+	wayWindowTotals  = ways.Taken("window: totals without sorting")
+	wayWindowHelpers = ways.Taken("window: one partition on several threads")
+	wayWindowFirst   = ways.Taken("window: first rows pruned")
 
 	wayWindowLeaders     = ways.Taken("window: leaderboard of all partitions")
 	wayWindowLeadersLeft = ways.LeftEarly("window: leaderboard of all partitions")

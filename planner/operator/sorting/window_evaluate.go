@@ -1,6 +1,9 @@
 package sorting
 
 import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
@@ -40,12 +43,28 @@ func (o *orderedRows) column(c int) *batch.Vector {
 	return o.cols[c]
 }
 
+// copyAhead copies the listed columns, which differ, at the same time.
+func (o *orderedRows) copyAhead(list []int, h helpers) error {
+	return h.each(len(list), func() func(int) { return func(i int) { o.column(list[i]) } })
+}
+
 func (o *orderedRows) columns(list []int) []*batch.Vector {
 	out := make([]*batch.Vector, len(list))
 	for i, c := range list {
 		out[i] = o.column(c)
 	}
 	return out
+}
+
+// readColumns lists the input columns that are passed on or are arguments.
+func (w *windowNode) readColumns() (list []int) {
+	for c := range w.in.Fields {
+		isArgument := func(call fragment.WindowCall) bool { return slices.Contains(call.Args, c) }
+		if w.used == nil || w.used[c] || slices.ContainsFunc(w.node.Calls, isArgument) {
+			list = append(list, c)
+		}
+	}
+	return list
 }
 
 // evaluate returns the rows with the window functions' results. They are whole partitions in order, with those ends.

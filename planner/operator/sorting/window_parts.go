@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/window"
 )
 
 // partRows is the approximate minimum size of a part.
@@ -82,16 +83,26 @@ func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 	}
 
 	buf.groupRows(partitions)
-	buf.sorter.order, buf.sorter.cols = w.within(), b.Cols
+	idle := helpers{w.rt, w.rt.Env.Parallelism / (len(p.starts) - 1)}
+	buf.sorter.order, buf.sorter.cols, buf.sorter.helpers = w.within(), b.Cols, idle
 	lo := int32(0)
 	for _, hi := range buf.ends {
 		buf.sorter.sortFrom(buf.entries[lo:hi], 0)
 		lo = hi
 	}
+	if buf.sorter.err != nil {
+		return nil, buf.sorter.err
+	}
 	for i, e := range buf.entries {
 		buf.rows[i] = e.row
 	}
+
 	buf.ordered.reset(b, buf.rows)
+	if idle.wanted(len(buf.rows)) && w.node.First.By == window.AllRows {
+		if err := buf.ordered.copyAhead(w.readColumns(), idle); err != nil {
+			return nil, err
+		}
+	}
 	return w.evaluate(&buf.ordered, buf.ends)
 }
 

@@ -73,6 +73,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		NoPreAggregation: debug.NoPreAggregation || debug.NoRules,
 		NoReorder:        debug.NoReorder,
 		NoEager:          debug.NoEager || debug.NoRules,
+		NoTopN:           debug.NoTopN,
 		NoWindowJoin:     debug.NoWindowJoin || debug.NoRules,
 		LazySegments:     debug.LazySegments,
 		Nodes:            s.scatter.Nodes(),

@@ -62,6 +62,7 @@ type Debug struct {
 	NoReorder    bool  `disable:"join_order"`      // join in the order of the text
 	NoEager      bool  `disable:"eager"`           // never group rows before they are joined
 	NoWindowJoin bool  `disable:"window_join"`     // never compute window totals by a second scan
+	NoTopN       bool  `disable:"top_n"`           // never add a top-N below a window or a join
 	NoShare      bool  `disable:"common_subplans"` // recompute common subplans for each reader
 	NoRules      bool  `disable:"rules"`           // apply only the rewrites that execution needs
 }

@@ -77,6 +77,38 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 		t.Error("no page was pruned")
 	}
 
+	early := wayNamed("top-N below a left join")
+	before = early.Hits()
+	for range 30 {
+		sql := "SELECT " + one("t.id, d.n", "d.n, t.id", "d.*, t.*", "t.code, n, t.x") + " FROM t LEFT JOIN (SELECT " +
+			one("id AS k, x AS n FROM t WHERE id % 3 = 0", "id DIV 3 AS k, code AS n FROM t",
+				"id AS k, COUNT(*) AS n FROM t GROUP BY id", "rising AS k, COUNT(*) AS n FROM t GROUP BY rising") +
+			") d ON k = " + one("t.id", "t.id AND t.few = 0", "t.id + 1") +
+			one("", " WHERE t.id > 40", " WHERE n IS NULL", " LEFT JOIN t e ON e.id = k") +
+			one("", " ORDER BY t.rising", " ORDER BY t.x, n DESC", " ORDER BY t.few DESC", " ORDER BY t.rising DESC, n") +
+			" LIMIT " + one("1", "10", "20 OFFSET 1500")
+		if got, want := ask(sql), ask("SET STATEMENT assay_disable = 'top_n, join_filters' FOR "+sql); !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
+		}
+	}
+	if early.Hits() == before {
+		t.Error("no top N went below a join")
+	}
+
+	for range 12 { // a preview of a window shows its first rows
+		partition, order := one("", "code", "rising"), one("x", "few DESC", "id")
+		over := "ORDER BY " + order
+		if partition != "" {
+			over, order = "PARTITION BY "+partition+" "+over, partition+", "+order
+		}
+		sql := "SELECT id, " + one("LAG(x)", "LEAD(x)", "SUM(few)", "ROW_NUMBER()") + " OVER (" + over + ") FROM t"
+		got := ask(sql + " LIMIT 30 OFFSET 5")
+		if want := ask("SET STATEMENT assay_disable = 'rules' FOR " + sql + " ORDER BY " + order +
+			", id LIMIT 30 OFFSET 5"); !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
+		}
+	}
+
 	for range 12 { // a top N by rank cuts the window short, unless ABS hides the rank
 		rank := one("ROW_NUMBER", "RANK", "DENSE_RANK") + "() OVER (" + one("", "PARTITION BY code ") + "ORDER BY " +
 			one("rising", "x DESC", "few, rising DESC") + ")"
@@ -89,7 +121,8 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 	for range 12 { // a page by row number is a top N too, unless ABS hides its bound
 		order := one("few", "code DESC", "rising NULLS LAST") + one(", rising", ", x DESC", ", rising DESC, few")
 		sql := "SELECT id, n FROM (SELECT *, " + one("ROW_NUMBER", "RANK") + "() OVER (ORDER BY " + order +
-			") AS n FROM t) q WHERE %s BETWEEN " + one("1 AND 1", "101 AND 1500") + " ORDER BY n, id"
+			") AS n FROM t) q WHERE %s " + one("BETWEEN 1 AND 1", "BETWEEN 101 AND 1500", "> 100", ">= 3") +
+			" ORDER BY n, id LIMIT " + one("2000", "7 OFFSET 3")
 		if got, want := ask(fmt.Sprintf(sql, "n")), ask(fmt.Sprintf(sql, "ABS(n)")); !slices.Equal(got, want) {
 			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
 		}

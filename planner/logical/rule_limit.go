@@ -8,8 +8,8 @@ import (
 )
 
 // ruleLimit makes LIMIT without ORDER BY deterministic by turning it into a top-N below the projections. Scans are
-// ordered by (segment, row), groups by all their columns, and anything else by its first column and those that the
-// projections read.
+// ordered by (segment, row), windows in their own order, groups by all their columns, and anything else by its first
+// column and those that the projections read.
 func ruleLimit(n Node, _ *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		if l, ok := n.(*Limit); ok {
@@ -44,13 +44,29 @@ func orderedLimit(n Node, read []int, count, offset int64) Node {
 	}
 
 	out := &Sort{Input: n, Count: count, Offset: offset}
-	all := read == nil || isGrouped(n)
+	if w, ok := n.(*Window); ok {
+		out.Keys = w.previewKeys()
+	}
+	all, first := read == nil || isGrouped(n), out.Keys
 	for i := range n.Fields() {
-		if all || slices.Contains(read, i) {
+		listed := slices.ContainsFunc(first, func(k SortKey) bool { return k.Column == i })
+		if !listed && (all || slices.Contains(read, i)) {
 			out.Keys = append(out.Keys, SortKey{Column: i})
 		}
 	}
 	return out
+}
+
+// previewKeys returns an order in which ruleTopWindow can cut a window short, or nil.
+func (n *Window) previewKeys() []SortKey {
+	number := slices.IndexFunc(n.Calls, func(c WindowCall) bool { return c.Spec.Name == "row_number" })
+	switch {
+	case len(n.Order) == 0 && number < 0: // totals need no sorting
+		return nil
+	case len(n.Order)+len(n.Partition) == 0:
+		return []SortKey{{Column: columnCount(n.Input) + number}}
+	}
+	return (&Window{Partition: n.Partition, Order: n.Order}).SortKeys()
 }
 
 // isGrouped reports whether n filters an aggregation, which can skip groups if its keys lead the order.

@@ -40,35 +40,34 @@ func pushWindow(n *Window, cond expr.Expr, env *expr.Env) Node {
 
 // rankBound recognizes bounds such as ROW_NUMBER() <= 3, also on RANK and DENSE_RANK.
 func (n *Window) rankBound(c expr.Expr, width int) (window.First, bool) {
+	switch name, column, rows, ok := comparedWithInteger(c); {
+	case ok && (name == "=" || name == "<="):
+		return n.firstBy(column-width, rows)
+	case ok && name == "<":
+		return n.firstBy(column-width, max(rows, 0)-1)
+	}
+	return window.First{}, false
+}
+
+// comparedWithInteger reads a condition as "column name bound", whichever way round it is written.
+func comparedWithInteger(c expr.Expr) (name string, column int, bound int64, ok bool) {
 	call, ok := c.(*expr.Call)
 	if !ok || len(call.Operands) != 2 {
-		return window.First{}, false
+		return "", 0, 0, false
 	}
 
-	name := call.Name
-	x := call.Operands[0]
-	y := call.Operands[1]
+	name, x, y := call.Name, call.Operands[0], call.Operands[1]
 	if _, ok := x.(*expr.Literal); ok {
 		x, y = y, x
-		name = map[string]string{">": "<", ">=": "<=", "=": "="}[name]
+		name = map[string]string{">": "<", ">=": "<=", "=": "=", "<": ">", "<=": ">="}[name]
 	}
 
 	col, isColumn := x.(*expr.Column)
 	l, isLiteral := y.(*expr.Literal)
-	if !isColumn || !isLiteral || col.Index < width || l.Value.Null || l.Value.Type.Kind != schema.Int64 {
-		return window.First{}, false
+	if !isColumn || !isLiteral || l.Value.Null || l.Value.Type.Kind != schema.Int64 {
+		return "", 0, 0, false
 	}
-
-	rows := l.Value.I
-	switch name {
-	case "=", "<=":
-	case "<":
-		rows--
-	default:
-		return window.First{}, false
-	}
-
-	return n.firstBy(col.Index-width, rows)
+	return name, col.Index, l.Value.I, true
 }
 
 // firstBy returns the cut after so many values of a call, if that is a rank and no call reads the rows beyond.

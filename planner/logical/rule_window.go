@@ -1,6 +1,7 @@
 package logical
 
 import (
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/storage/expr"
@@ -29,7 +30,7 @@ func ruleTopWindow(n Node, _ *expr.Env) Node {
 func topWindow(n Node, s *Sort) Node {
 	switch n := n.(type) {
 	case *Project:
-		keys := throughProject(s.Keys, n.Exprs)
+		keys := KeysBelow(s.Keys, n.Exprs)
 		if in := topWindow(n.Input, &Sort{Keys: keys, Count: s.Count, Offset: s.Offset}); in != nil {
 			return &Project{in, n.Exprs, n.Names}
 		}
@@ -42,8 +43,24 @@ func topWindow(n Node, s *Sort) Node {
 			return n.WithInput(in)
 		}
 		return n.cutByRank(s)
+	case *Filter:
+		if w, ok := n.Input.(*Window); ok && len(s.Keys) > 0 {
+			if skipped, ok := w.numbersSkipped(n.Cond, s.Keys[0].Column); ok {
+				if in := w.cutByRank(&Sort{Keys: s.Keys, Count: s.Count, Offset: s.Offset + skipped}); in != nil {
+					return &Filter{in, n.Cond}
+				}
+			}
+		}
 	}
 	return nil
+}
+
+// numbersSkipped recognizes "ROW_NUMBER() > 100" on the given column, and bounds the rows that it drops.
+func (n *Window) numbersSkipped(cond expr.Expr, column int) (int64, bool) {
+	name, c, bound, ok := comparedWithInteger(cond)
+	call := column - columnCount(n.Input)
+	ok = ok && c == column && call >= 0 && n.Calls[call].Spec.Name == "row_number"
+	return max(bound, 0), ok && (name == ">" || name == ">=") && bound <= math.MaxInt32
 }
 
 // cutByRank returns the window without the ranks that a top-N by rank cannot reach, or nil.
@@ -60,8 +77,8 @@ func (n *Window) cutByRank(s *Sort) Node {
 	return out
 }
 
-// throughProject maps sort keys through a projection, stopping at the first computed one.
-func throughProject(keys []SortKey, exprs []expr.Expr) []SortKey {
+// KeysBelow maps sort keys through a projection, stopping at the first computed one.
+func KeysBelow(keys []SortKey, exprs []expr.Expr) []SortKey {
 	var out []SortKey
 	for _, k := range keys {
 		c, ok := exprs[k.Column].(*expr.Column)

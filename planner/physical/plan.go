@@ -45,6 +45,7 @@ type Options struct {
 	Disabled         string // for Fragment.Disabled
 	NoEager          bool   // never group before a join or union
 	NoWindowJoin     bool   // never compute window totals by a second scan
+	NoTopN           bool   // never add a top-N below a window or a join
 	NoReorder        bool   // join in the order of the text
 	NoPrune          bool   // read every segment
 	NoMetadata       bool   // never compute aggregates from statistics

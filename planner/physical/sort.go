@@ -51,6 +51,9 @@ func (b *builder) sortInput(n *logical.Sort) (subplan, error) {
 	if s := byPosition(n); s != nil {
 		return b.planScan(s, n.Count+n.Offset), nil
 	}
+	if in := b.limitLeftSide(n); in != nil {
+		return b.planInput(in)
+	}
 	return b.planInput(n.Input)
 }
 

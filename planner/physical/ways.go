@@ -11,5 +11,6 @@ var (
 	wayDistinctBuild = ways.Taken("plan: distinct rows for a semi or anti join")
 	wayUnionStates   = ways.Taken("plan: partial aggregation in the branches of a union")
 	wayWindowJoin    = ways.Taken("plan: window totals as a join")
+	wayLeftTopN      = ways.Taken("plan: top-N below a left join")
 	wayLazySegments  = ways.Taken("plan: segments listed lazily")
 )

@@ -26,7 +26,7 @@ func (b *builder) planWindow(n *logical.Window) (subplan, error) {
 		Peers:     len(n.Order),
 		First:     n.First,
 	}
-	if top := firstAsTopN(w); top != nil {
+	if top := firstAsTopN(w); top != nil && !b.opts.NoTopN {
 		p.node, w.Input = top, top
 	} else if p.distributed && n.First.By != window.AllRows {
 		part := *w
@@ -52,14 +52,16 @@ func (b *builder) planWindow(n *logical.Window) (subplan, error) {
 // firstAsTopN returns a top-N of the rows that a window with one partition keeps, or nil. Unlike the window's own cut,
 // it can make its scans skip rows. Applications fetch pages by ROW_NUMBER() BETWEEN 101 AND 150.
 func firstAsTopN(w *fragment.Window) *fragment.Sort {
-	if len(w.Partition) > 0 || w.Peers == 0 || w.First.Rows < 1 {
+	if len(w.Partition) > 0 || len(w.Order) == 0 || w.First.Rows < 1 {
 		return nil
 	}
 	switch w.First.By {
 	case window.FirstByNumber:
 		return &fragment.Sort{Input: w.Input, Keys: w.Keys(), Limit: w.First.Rows}
 	case window.FirstByRank:
-		return &fragment.Sort{Input: w.Input, Keys: w.Keys(), Limit: w.First.Rows, Ties: w.Peers}
+		if w.Peers > 0 {
+			return &fragment.Sort{Input: w.Input, Keys: w.Keys(), Limit: w.First.Rows, Ties: w.Peers}
+		}
 	}
 	return nil
 }

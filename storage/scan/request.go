@@ -26,7 +26,7 @@ type Request struct {
 	Top            *TopN          // optional
 	Numbered       []int          // ordinals of text columns that may be returned as batch.Numbered
 	PreAggregation PreAggregation // which pre-aggregated rows the consumer accepts
-	Keys           []*KeyFilter   // pushed down by joins; incompatible with pre-aggregation
+	Keys           []*KeyFilter   // pushed down by joins; pre-aggregated rows are not tested
 
 	Warnings *expr.Warnings // collects warnings raised by Filter; nil discards them
 	Disabled string         // names of further Options to set, separated by commas

@@ -74,10 +74,6 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 		}
 		s.zone = zone
 	}
-	if len(req.Keys) > 0 && (req.PreAggregation.ByValue || len(req.PreAggregation.Totals) > 0) {
-		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: pre-aggregated rows cannot be joined",
-			req.Table.Name)
-	}
 
 	for _, id := range req.Columns {
 		c, err := requestedColumn(req.Table, id)

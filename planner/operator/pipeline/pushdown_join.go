@@ -47,10 +47,7 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 	}
 	switch x := n.(type) {
 	case *fragment.Scan:
-		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID {
-			return
-		}
-		if !expr.Infallible(x.Filter) || x.PreAggregation.ByValue || x.PreAggregation.Totals != nil {
+		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID || !expr.Infallible(x.Filter) {
 			return
 		}
 		k := &scan.KeyFilter{Column: column}

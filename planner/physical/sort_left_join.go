@@ -1,0 +1,102 @@
+package physical
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+const (
+	// minLookupRows is the size from which a table costs more to join in full than a second top-N does.
+	minLookupRows = 1 << 16
+	// maxEarlyRows bounds the rows, and the expected ties, that a top-N below a join passes on from one thread.
+	maxEarlyRows = 1 << 14
+)
+
+// limitLeftSide returns the input of a top-N with a second one below its left joins, or nil. Each left row yields at
+// least one joined row, so only the first left rows and their ties can come first. The joins then swap sides and filter
+// their right scans by those few keys, which they can do only on one node.
+func (b *builder) limitLeftSide(n *logical.Sort) logical.Node {
+	rows := n.Count + n.Offset
+	if b.opts.NoTopN || b.opts.Nodes > 1 || n.Count <= 0 || rows > maxEarlyRows {
+		return nil
+	}
+
+	keys := slices.Clone(n.Keys)
+	if n.Ties > 0 {
+		keys = keys[:n.Ties]
+	}
+	for c := range n.Input.Fields() { // the operator breaks ties in this order
+		if n.Ties == 0 && !slices.ContainsFunc(keys, func(k logical.SortKey) bool { return k.Column == c }) {
+			keys = append(keys, logical.SortKey{Column: c})
+		}
+	}
+	return b.limitBelow(n.Input, keys, rows, false)
+}
+
+// limitBelow inserts the top-N as deep in n as it can. pays is set once a join with a large table is above.
+func (b *builder) limitBelow(n logical.Node, keys []logical.SortKey, rows int64, pays bool) logical.Node {
+	switch x := n.(type) {
+	case *logical.Project:
+		if in := b.limitBelow(x.Input, logical.KeysBelow(keys, x.Exprs), rows, pays); in != nil {
+			return &logical.Project{Input: in, Exprs: x.Exprs, Names: x.Names}
+		}
+	case *logical.Join:
+		if x.Kind != logical.LeftJoin {
+			break
+		}
+		left, width := keys, len(x.Left.Fields())
+		if i := slices.IndexFunc(keys, func(k logical.SortKey) bool { return k.Column >= width }); i >= 0 {
+			left = keys[:i]
+		}
+		if in := b.limitBelow(x.Left, left, rows, pays || b.readsLargeTable(x.Right)); in != nil {
+			return &logical.Join{Kind: x.Kind, Left: in, Right: x.Right, On: x.On}
+		}
+	}
+
+	if !pays || !b.hasFewTies(n, keys) {
+		return nil
+	}
+	wayLeftTopN.Hit()
+	return &logical.Sort{Input: n, Keys: keys, Count: rows, Ties: len(keys)}
+}
+
+func (b *builder) readsLargeTable(n logical.Node) bool {
+	if s, ok := n.(*logical.Scan); ok {
+		return s.RowFilter == nil && b.snap.Totals(s.Table.ID).Rows >= minLookupRows
+	}
+	return slices.ContainsFunc(n.Inputs(), b.readsLargeTable)
+}
+
+// hasFewTies reports whether statistics expect few rows of n per value of one of the keys.
+func (b *builder) hasFewTies(n logical.Node, keys []logical.SortKey) bool {
+	return slices.ContainsFunc(keys, func(k logical.SortKey) bool {
+		s, column := scanOf(n, k.Column)
+		if s == nil || s.RowFilter != nil || b.opts.Column == nil { // the plan must not depend on hidden rows
+			return false
+		}
+		stats, ok := b.opts.Column(s.Table, s.Columns[column])
+		return ok && stats.Distinct*maxEarlyRows >= b.snap.Totals(s.Table.ID).Rows
+	})
+}
+
+// scanOf traces an output column of n to a scan and its column there. It returns nil for a computed one.
+func scanOf(n logical.Node, column int) (*logical.Scan, int) {
+	switch x := n.(type) {
+	case *logical.Scan:
+		return x, column
+	case *logical.Filter:
+		return scanOf(x.Input, column)
+	case *logical.Project:
+		if c, ok := x.Exprs[column].(*expr.Column); ok {
+			return scanOf(x.Input, c.Index)
+		}
+	case *logical.Join:
+		if width := len(x.Left.Fields()); column >= width {
+			return scanOf(x.Right, column-width)
+		}
+		return scanOf(x.Left, column)
+	}
+	return nil, 0
+}

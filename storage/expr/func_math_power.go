@@ -1,9 +1,13 @@
 package expr
 
-import "math"
+import (
+	"math"
 
-// Go's Log10 and Pow can miss an integer result by one ulp where C's are exact. FLOOR would turn that into an error of
-// 1.
+	"github.com/assaydb/assay/storage/kernel"
+)
+
+// A logarithm, or a root whose exponent is rounded, can miss an integer result by an ulp. FLOOR would turn that into an
+// error of 1.
 
 func log10(x float64) float64 {
 	y := math.Log10(x)
@@ -17,8 +21,8 @@ func power(x, y float64) float64 {
 	if y == 2 {
 		return x * x
 	}
-	z := math.Pow(x, y)
-	n := math.Round(z)
+	z := kernel.Pow(x, y)
+	n := math.RoundToEven(z)
 	if n == z || math.Abs(z-n) > 1e-14*n {
 		return z
 	}

@@ -55,7 +55,8 @@ func (g *generator) aggregate(s scope) output {
 		many := g.find(s, func(t term) bool { return !t.few }, s[0])
 		return g.count("COUNT(DISTINCT %s)", oneOf(g.random, many, g.value(s)).sql)
 	case n < 16:
-		x, fraction := g.number(s, func(t term) bool { return t.kind <= double && t.digits <= 11 }), g.IntN(9)
+		const cancelDigits = 9 // DuckDB's doubles lose more than absoluteError between larger values
+		x, fraction := g.number(s, func(t term) bool { return t.kind <= double && t.digits <= cancelDigits }), g.IntN(9)
 		return oneOf(g.random,
 			approximate("MEDIAN(%s)", x.sql), approximate("QUANTILE_CONT(%s, %.3f)", x.sql, float64(fraction)/8),
 			output{term: g.number(s, term.summable).wrap("QUANTILE_DISC(%s, %.3f)", float64(fraction)/8)})

@@ -44,24 +44,11 @@ func (n *doubleNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 
 // compute reports whether every result is finite. If not, the row node distinguishes overflow from infinite input.
 func (n *doubleNode) compute(dst, x, y []float64) bool {
-	y = y[:len(x)]
-	switch n.op {
-	case '+':
-		for i := range x {
-			dst[i] = x[i] + y[i]
-		}
-	case '-':
-		for i := range x {
-			dst[i] = x[i] - y[i]
-		}
-	case '/':
-		n.divide(dst, x, y)
-	default:
-		for i := range x {
-			dst[i] = normalizeZero(x[i] * y[i])
-		}
+	if n.op != '/' {
+		return kernel.CombineFloats(n.op, dst, x, y)
 	}
 
+	n.divide(dst, x, y[:len(x)])
 	var special uint64 // the largest exponent carries into the top bit
 	for _, f := range dst[:len(x)] {
 		special |= math.Float64bits(f)&(0x7ff<<52) + 1<<52

@@ -9,11 +9,20 @@ const maxDistinctResults = 4096
 // ELSE 0. Grouping, comparing and summing then work on codes.
 func (t *entryResults) distinctNumbers(typ schema.Type) {
 	few, recode := &numberCodes{typ: typ}, make([]int32, t.values.Len)
+	var small [256]int32 // the code plus one of lengths, ages and the like, which spares a map lookup
 	for i := range recode {
 		if t.values.IsNull(i) {
 			continue
 		}
-		recode[i] = few.code(t.values.I[i])
+		switch x := t.values.I[i]; {
+		case uint64(x) >= uint64(len(small)):
+			recode[i] = few.code(x)
+		case small[x] == 0:
+			small[x] = few.code(x) + 1
+			fallthrough
+		default:
+			recode[i] = small[x] - 1
+		}
 		if len(few.vals) > min(1+len(recode)/2, maxDistinctResults) {
 			return
 		}

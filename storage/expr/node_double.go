@@ -62,7 +62,18 @@ func newDoubleFunctionNode(c *Call, digits int64, slow *rowNode) node {
 	if f == nil || c.Operands[0].Type().Kind != c.Typ.Kind {
 		return slow
 	}
+	return newUnaryDoubleNode(f, slow)
+}
 
+// newPowerNode returns a node for POW with a constant exponent.
+func newPowerNode(y float64, slow *rowNode) node {
+	if y == 2 {
+		return newUnaryDoubleNode(func(x float64) float64 { return x * x }, slow)
+	}
+	return newUnaryDoubleNode(func(x float64) float64 { return power(x, y) }, slow)
+}
+
+func newUnaryDoubleNode(f func(float64) float64, slow *rowNode) node {
 	return &doubleFunctionNode{slow: slow, usual: func(out *batch.Vector, x []float64, rows, left []int32) []int32 {
 		for _, i := range rows {
 			y := f(x[i])

@@ -372,8 +372,19 @@ func loadInts(in *tile, c *cell, rows []int32) []int64 {
 	if dense && kernel.Narrow(out, c.vec.W[first:][:len(rows)]) {
 		return out
 	}
-	if c.codes != nil && c.valid == nil && !wide && isRange(rows) {
+	switch {
+	case wide:
+	case c.codes == nil:
+		batch.Take(out, c.vec.I, rows)
+		return out
+	case c.valid == nil && isRange(rows):
 		batch.Take(out, c.vec.I, c.codes[first:][:len(rows)])
+		return out
+	case c.valid == nil:
+		codes, values := c.codes, c.vec.I
+		for k, i := range rows {
+			out[k] = values[codes[i]]
+		}
 		return out
 	}
 

@@ -131,6 +131,9 @@ func newNumberNode(c *Call, slow *rowNode) node {
 	var second schema.Value
 	if len(c.Operands) == 2 {
 		l, ok := c.Operands[1].(*Literal)
+		if ok && !l.Value.Null && c.Name == "pow" {
+			return newPowerNode(l.Value.F, slow)
+		}
 		if !ok || l.Value.Null || l.Value.Type.Class() != schema.ClassInt64 || l.Value.Type.Kind == schema.Uint64 {
 			return slow
 		}

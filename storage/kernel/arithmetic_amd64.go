@@ -29,3 +29,9 @@ func addOffsetsAVX2(dst *int64, n *uint32, blocks int, base, step int64)
 //
 //go:noescape
 func divRemAVX2(q, rest, a, b *int64, blocks int, factor, half float64)
+
+// divConstAVX2 is DivConst for blocks of four values within DivRemBits. It adds above to each positive value and below
+// to each negative one.
+//
+//go:noescape
+func divConstAVX2(dst, a *int64, blocks int, d, above, below float64)

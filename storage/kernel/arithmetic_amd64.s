@@ -166,3 +166,29 @@ block:
 	JNZ      block
 	VZEROUPPER
 	RET
+
+// func divConstAVX2(dst, a *int64, blocks int, d, above, below float64)
+TEXT ·divConstAVX2(SB), NOSPLIT, $0-48
+	MOVQ         dst+0(FP), DI
+	MOVQ         a+8(FP), SI
+	MOVQ         blocks+16(FP), CX
+	MOVQ         $0x4338000000000000, AX
+	VMOVQ        AX, X8
+	VPBROADCASTQ X8, Y8
+	VBROADCASTSD d+24(FP), Y9
+	VBROADCASTSD above+32(FP), Y10
+	VBROADCASTSD below+40(FP), Y11
+	XORL         BX, BX
+
+block:
+	TO_DOUBLE((SI)(BX*1), Y0)
+	VBLENDVPD Y0, Y11, Y10, Y1 // by the sign
+	VADDPD    Y1, Y0, Y0
+	VDIVPD    Y9, Y0, Y0
+	VROUNDPD  $3, Y0, Y0       // toward zero
+	TO_INT(Y0, (DI)(BX*1))
+	ADDQ      $32, BX
+	DECQ      CX
+	JNZ       block
+	VZEROUPPER
+	RET

@@ -126,45 +126,6 @@ func (op Op) Outcomes() [4]int64 {
 	return [4]int64{b2i(op.Holds(-1)), b2i(op.Holds(0)), b2i(op.Holds(1))}
 }
 
-// CompareFloat writes 1 to dst[i] where a[i] op b[i] in SQL's order of doubles.
-func CompareFloat(op Op, dst []int64, a, b []float64) {
-	dst, b = dst[:len(a)], b[:len(a)]
-	outcomes := op.Outcomes()
-	for i, x := range a {
-		y := b[i]
-		dst[i] = outcomes[(1+b2i(x > y)-b2i(x < y)+b2i(x != x)-b2i(y != y))&3]
-	}
-}
-
-// CompareFloatConst writes 1 to dst[i] where a[i] op c in SQL's order of doubles.
-func CompareFloatConst(op Op, dst []int64, a []float64, c float64) {
-	dst = dst[:len(a)]
-	if c != c {
-		outcomes := op.Outcomes()
-		for i, x := range a {
-			dst[i] = outcomes[b2i(x != x)]
-		}
-		return
-	}
-
-	// SQL and IEEE 754 agree that NaN is never equal to or less than an ordinary number.
-	flip := b2i(op == NE || op == GT || op == GE)
-	switch op {
-	case EQ, NE:
-		for i, x := range a {
-			dst[i] = b2i(x == c) ^ flip
-		}
-	case LT, GE:
-		for i, x := range a {
-			dst[i] = b2i(x < c) ^ flip
-		}
-	default:
-		for i, x := range a {
-			dst[i] = b2i(x <= c) ^ flip
-		}
-	}
-}
-
 // CompareWide writes 1 to dst[i] where a[i] op b[i].
 func CompareWide(op Op, dst []int64, a, b []decimal.Int128) {
 	dst, b = dst[:len(a)], b[:len(a)]

@@ -16,8 +16,8 @@ const (
 	Ceiling
 )
 
-// DivConst writes a[i]/d for a positive d. It multiplies by the reciprocal, which is several times as fast as the
-// division instruction of many processors.
+// DivConst writes a[i]/d for a positive d. It divides small values as doubles and multiplies the others by the
+// reciprocal. Both are several times as fast as the division instruction of many processors.
 func DivConst(dst, a []int64, d int64, mode Rounding) {
 	var bias [2]uint64 // added to the magnitude of a positive, and of a negative number
 	switch mode {
@@ -27,6 +27,13 @@ func DivConst(dst, a []int64, d int64, mode Rounding) {
 		bias[1] = uint64(d - 1)
 	case Ceiling:
 		bias[0] = uint64(d - 1)
+	}
+
+	if blocks := vectorBlocks(len(a)); blocks > 0 && d < 1<<DivRemBits {
+		if lo, hi := Bounds(a); lo > -1<<(DivRemBits-1) && hi < 1<<(DivRemBits-1) {
+			divConstAVX2(&dst[:len(a)][0], &a[0], blocks, float64(d), float64(bias[0]), -float64(bias[1]))
+			dst, a = dst[4*blocks:], a[4*blocks:]
+		}
 	}
 
 	dst = dst[:len(a)]
@@ -52,7 +59,7 @@ func DivRem(q, rest, a []int64, factor int64, b []int64, nearest bool) {
 	if nearest {
 		half = 0.5
 	}
-	if blocks := len(a) / 4; haveSIMD && blocks > 0 {
+	if blocks := vectorBlocks(len(a)); blocks > 0 {
 		divRemAVX2(&q[0], &rest[0], &a[0], &b[0], blocks, float64(factor), half)
 		done = 4 * blocks
 	}

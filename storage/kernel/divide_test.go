@@ -2,6 +2,7 @@ package kernel_test
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/assaydb/assay/storage/kernel"
@@ -29,6 +30,33 @@ func TestDivRem(t *testing.T) {
 			}
 			if q[i] != want || rest[i] != x-want*b[i] {
 				t.Fatalf("%d / %d (nearest: %t) is %d, not %d rest %d", x, b[i], nearest, want, q[i], rest[i])
+			}
+		}
+	}
+}
+
+// The values lie around multiples and half multiples of the divisor, on both sides of the limit of the vector units.
+func TestDivConst(t *testing.T) {
+	r := rand.New(rand.NewPCG(50, 51))
+	for range 20_000 {
+		d, width := 1+r.Int64N(1<<r.IntN(56)), []int{8, 49, 50, 51, 60}[r.IntN(5)]
+		a := make([]int64, r.IntN(14))
+		for i := range a {
+			a[i] = (r.Int64N(1<<width)/d*d + d/2*r.Int64N(2) + r.Int64N(3) - 1) * (1 - 2*r.Int64N(2))
+		}
+
+		mode, got := kernel.Rounding(r.IntN(4)), slices.Clone(a)
+		kernel.DivConst(got, got, d, mode)
+		for i, x := range a {
+			want, rest := x/d, x%d
+			switch {
+			case mode == kernel.Floor && rest < 0, mode == kernel.HalfAwayFromZero && -2*rest >= d:
+				want--
+			case mode == kernel.Ceiling && rest > 0, mode == kernel.HalfAwayFromZero && 2*rest >= d:
+				want++
+			}
+			if got[i] != want {
+				t.Fatalf("%d / %d in mode %d is %d, want %d", x, d, mode, got[i], want)
 			}
 		}
 	}

@@ -100,27 +100,6 @@ func TestCompare(t *testing.T) {
 	})
 }
 
-func TestCompareFloat(t *testing.T) {
-	values := []float64{0, math.Copysign(0, -1), 1, -1, math.NaN(), math.Inf(1), math.Inf(-1), math.MaxFloat64, 5e-324}
-	n := len(values)
-	for _, op := range ops {
-		for _, c := range values {
-			got, vec, right := make([]int64, n), make([]int64, n), make([]float64, n)
-			for i := range right {
-				right[i] = c
-			}
-			kernel.CompareFloatConst(op, got, values, c)
-			kernel.CompareFloat(op, vec, values, right)
-			for i, x := range values {
-				want := op.Holds(schema.CompareFloat(x, c))
-				if (got[i] != 0) != want || (vec[i] != 0) != want {
-					t.Errorf("%v op %d %v: %d %d, want %v", x, op, c, got[i], vec[i], want)
-				}
-			}
-		}
-	}
-}
-
 func TestArithmetic(t *testing.T) {
 	check(t, func(t *rapid.T, r *rand.Rand) {
 		n := 1 + r.IntN(80)
@@ -258,7 +237,7 @@ func TestSelectCodeRuns(t *testing.T) {
 
 func TestSelectPairs(t *testing.T) {
 	check(t, func(t *rapid.T, r *rand.Rand) {
-		n := r.IntN(40)
+		n := r.IntN(100)
 		a, b, rows := ints(r, n), ints(r, n), make([]int32, n)
 		for i := range rows {
 			rows[i] = int32(3 * i)

@@ -321,3 +321,45 @@ block:
 	DECQ      CX
 	JNZ       block
 	END(ret+40(FP))
+
+#define KEEP_ROWS(label) \
+	MASK64; \
+	VPMOVZXBD (R9)(AX*8), Y5; \
+	VPERMD (R11), Y5, Y5; \
+	VMOVDQU Y5, (DI); \
+	POPCNTL AX, AX; \
+	LEAQ (DI)(AX*4), DI; \
+	ADDQ $64, SI; \
+	ADDQ $64, R8; \
+	ADDQ $32, R11; \
+	DECQ CX; \
+	JNZ label
+
+// func selectPairsAVX2(dst, rows *int32, a, b *int64, blocks int, equal bool, flip uint64, lanes *[256]uint64) int
+TEXT ·selectPairsAVX2(SB), NOSPLIT, $0-72
+	MOVQ dst+0(FP), DI
+	MOVQ rows+8(FP), R11
+	MOVQ a+16(FP), SI
+	MOVQ b+24(FP), R8
+	MOVQ blocks+32(FP), CX
+	MOVQ flip+48(FP), R10
+	MOVQ lanes+56(FP), R9
+	MOVQ DI, R12
+	CMPB equal+40(FP), $0
+	JEQ  greater
+
+same:
+	VMOVDQU  (SI), Y2
+	VMOVDQU  32(SI), Y3
+	VPCMPEQQ (R8), Y2, Y2
+	VPCMPEQQ 32(R8), Y3, Y3
+	KEEP_ROWS(same)
+	END(ret+64(FP))
+
+greater:
+	VMOVDQU  (SI), Y2
+	VMOVDQU  32(SI), Y3
+	VPCMPGTQ (R8), Y2, Y2
+	VPCMPGTQ 32(R8), Y3, Y3
+	KEEP_ROWS(greater)
+	END(ret+64(FP))

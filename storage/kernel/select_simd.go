@@ -40,6 +40,22 @@ func selectBlocks[T Integer](op Op, out []int32, a []T, c T) (written, scanned i
 	return n, 8 * blocks
 }
 
+// selectPairBlocks is selectBlocks for SelectPairs, with an op other than GT and GE.
+func selectPairBlocks[T Integer](op Op, out []int32, a, b []T, rows []int32) (written, scanned int) {
+	if !haveSIMD || len(rows) < simdRows || T(0)-1 > 0 {
+		return 0, 0
+	}
+	x, y, flip := (*int64)(unsafe.Pointer(&a[0])), (*int64)(unsafe.Pointer(&b[0])), uint64(0)
+	switch op {
+	case LT:
+		x, y = y, x
+	case NE, LE:
+		flip = 255
+	}
+	blocks := len(rows) / 8
+	return selectPairsAVX2(&out[0], &rows[0], x, y, blocks, op == EQ || op == NE, flip, &lanes), 8 * blocks
+}
+
 // selectCodeBlocks is selectBlocks for dictionary codes. It needs no lookups for a small table, or for one whose ones
 // are contiguous, as for a range predicate on a sorted dictionary.
 func selectCodeBlocks(out, codes []int32, table, valid []byte) (written, scanned int) {

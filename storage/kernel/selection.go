@@ -225,8 +225,9 @@ func SelectPairs[T Integer](op Op, dst []int32, a, b []T, rows []int32) []int32 
 	}
 
 	dst, out := grow(dst, len(rows))
-	a, b = a[:len(rows)], b[:len(rows)]
-	k := 0
+	k, done := selectPairBlocks(op, out, a[:len(rows)], b[:len(rows)], rows)
+	rows = rows[done:]
+	a, b = a[done:][:len(rows)], b[done:][:len(rows)]
 	switch op {
 	case EQ:
 		for i, r := range rows {

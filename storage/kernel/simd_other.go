@@ -35,3 +35,13 @@ func testBits(*byte, *int64, int, *uint64, uint64, uint64) {}
 func addOffsetsAVX2(*int64, *uint32, int, int64, int64) {}
 
 func divRemAVX2(_, _, _, _ *int64, _ int, _, _ float64) {}
+
+func divConstAVX2(_, _ *int64, _ int, _, _, _ float64) {}
+
+func selectPairsAVX2(_, _ *int32, _, _ *int64, _ int, _ bool, _ uint64, _ *[256]uint64) int { return 0 }
+
+func compareDoublesAVX2(_ *int64, _, _ *float64, _, _ int, _ *[4]int64) {}
+
+func floatKeysAVX2(*int64, *float64, int) {}
+
+func combineDoublesAVX2(_, _, _ *float64, _ int, _ byte) bool { return false }

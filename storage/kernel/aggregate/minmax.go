@@ -69,9 +69,7 @@ func (e *minMax) load(r *accum.Rows, v *batch.Vector) accum.Dense[int64] {
 	}
 	f := e.floats.Load(r, v)
 	e.keys = accum.Resize(e.keys, len(f.Values))
-	for i, x := range f.Values {
-		e.keys[i] = kernel.FloatKey(x)
-	}
+	kernel.FloatKeys(e.keys, f.Values)
 	return accum.Dense[int64]{Values: e.keys, Groups: f.Groups, Runs: f.Runs}
 }
 

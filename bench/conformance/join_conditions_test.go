@@ -43,13 +43,17 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 		return fmt.Sprintf(one("a.%s %s b.%[1]s", "b.%s %s a.%[1]s"), column, one(ops...))
 	}
 	unequal := func() string { return compare("<", "<=", ">", ">=", "<>") }
+	matches := func() string {
+		return fmt.Sprintf(one("a.code LIKE CONCAT(LEFT(b.code, b.id %% 11), %s)", "b.code LIKE CONCAT(LEFT(a.code, 9), %s)"),
+			one("'%'", "''", "'_'", "'%3'", `'\\1%'`))
+	}
 	ranges, rounds := wayNamed("sorted for inequalities"), wayNamed("further matches")
 	before := [2]int64{ranges.Hits(), rounds.Hits()}
 	for range 400 {
 		on := one(unequal(), unequal()+" AND "+unequal(), "a.lo BETWEEN b.lo AND b.hi", "b.lo BETWEEN a.lo AND a.hi + 1",
 			"a.lo <= b.hi AND b.lo <= a.hi", "("+compare("=", "<=>")+" OR "+compare("=")+")",
 			"(a.lo = b.hi OR "+one("a.lo IS NULL AND b.hi IS NULL", "b.hi IS NULL AND a.lo IS NULL", "a.hi IS NULL AND b.hi IS NULL")+")",
-			"a.code LIKE CONCAT(LEFT(b.code, 2), '%')", "("+compare("=")+" AND "+unequal()+" OR a.lo IN (b.lo, b.hi))") + one("", " AND a.k = b.k", " AND a.k <=> b.k")
+			"a.lo + 1 = b.hi - 1", matches(), matches(), "("+compare("=")+" AND "+unequal()+" OR a.lo IN (b.lo, b.hi))") + one("", " AND a.k = b.k", " AND a.k <=> b.k")
 		query := one(
 			"SELECT a.id, b.id, b.code FROM a JOIN b ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s",
 			"SELECT a.id, b.id FROM b LEFT JOIN a ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s WHERE b.lo IS NULL",

@@ -371,6 +371,7 @@ func (b *collector) spillTo(s *joinSpill) error {
 		}
 
 		split := keyEvaluator{vecs: keys}
+		chunk.Cols = chunk.Cols[:len(b.stored)] // without computed keys, so that a swapped join can probe with the file
 		if err := b.join.writePartitions(chunk, nil, split.hash(chunk.Len, nil), s.level, s.build,
 			&b.frameBuf); err != nil {
 			return err
@@ -379,7 +380,7 @@ func (b *collector) spillTo(s *joinSpill) error {
 	return nil
 }
 
-// reload adds the rows of a spilled partition, which include their computed keys.
+// reload adds the rows of a spilled partition.
 func (b *collector) reload(in *spill.Reader) error {
 	for {
 		next, err := in.Next()
@@ -390,12 +391,7 @@ func (b *collector) reload(in *spill.Reader) error {
 			return err
 		}
 
-		for i, c := range next.Cols {
-			b.cols[i].Add(c, next.Sel)
-		}
-
-		b.rows += next.NumSelected()
-		if err := b.reserveOrSpill(); err != nil {
+		if err := b.add(next); err != nil {
 			return err
 		}
 	}

@@ -7,7 +7,7 @@
 //
 // A single integer key is looked up in an intIndex. Other keys are hashed, and short texts compared as two words. The
 // rows of a key lie side by side (arrange.go). A rangeIndex narrows them, or all rows of a join without keys, by the
-// inequalities of the condition.
+// inequalities or the LIKE of the condition.
 //
 // The build side is drained by one goroutine per worker. Probing runs on the callers' goroutines.
 package join

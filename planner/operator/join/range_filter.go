@@ -55,12 +55,20 @@ func comparisonsIn(cond expr.Expr, probeColumns int) (found []Comparison) {
 		if !readsOnly(c.probe, 0, probeColumns) {
 			c = Comparison{mirrored[c.op], c.build, c.probe}
 		}
-		if readsOnly(c.probe, 0, probeColumns) && readsOnly(c.build, probeColumns, math.MaxInt) && c.isOrdered() {
-			c.build = expr.Remap(c.build, func(i int) int { return i - probeColumns })
+		if c, ok := c.across(probeColumns); ok {
 			found = append(found, c)
 		}
 	}
 	return found
+}
+
+// across makes the build operand of a comparison of pairs refer to the build side, if each operand reads its own side.
+func (c Comparison) across(probeColumns int) (_ Comparison, ok bool) {
+	if !readsOnly(c.probe, 0, probeColumns) || !readsOnly(c.build, probeColumns, math.MaxInt) || !c.isOrdered() {
+		return c, false
+	}
+	c.build = expr.Remap(c.build, func(i int) int { return i - probeColumns })
+	return c, true
 }
 
 func (c Comparison) isOrdered() bool {

@@ -1,6 +1,7 @@
 package join
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"slices"
@@ -18,6 +19,7 @@ import (
 //
 //	day BETWEEN b.admitted AND b.discharged     start admitted, end discharged
 //	b.time BETWEEN time AND time + 30           start and end are both b.time
+//	diagnosis LIKE b.pattern                    the first and last text with the pattern's prefix
 //
 // The rows of each group are sorted by start, so the candidates end where the starts exceed the one value. They begin
 // where the latest end so far reaches the other. The condition still tests every candidate.
@@ -43,7 +45,32 @@ func findInequalities(cond expr.Expr, probeColumns int) (found inequalities) {
 			*into = c
 		}
 	}
+	if found.start.build != nil || found.end.build != nil {
+		return found
+	}
+
+	for _, e := range expr.Conjuncts(cond) {
+		if call, ok := e.(*expr.Call); ok && call.Name == "like" && len(call.Operands) == 2 {
+			if c, ok := (Comparison{call.Name, call.Operands[0], call.Operands[1]}).across(probeColumns); ok {
+				return inequalities{c, c}
+			}
+		}
+	}
 	return found
+}
+
+// rankOf maps a value of a flat vector, which is not NULL, to a rank.
+type rankOf func(v *batch.Vector, row int) uint64
+
+// ofPattern returns the rank of the first or, with all bits of fill set, the last text that a pattern could match.
+func ofPattern(fill uint64) rankOf {
+	return func(v *batch.Vector, row int) uint64 {
+		prefix := v.Bytes(row)
+		if i := bytes.IndexAny(prefix, `%_\`); i >= 0 {
+			prefix = prefix[:i]
+		}
+		return sortkey.Text(prefix) | fill>>(8*len(prefix))
+	}
 }
 
 func readsOnly(e expr.Expr, from, to int) bool {
@@ -65,7 +92,11 @@ func (j *hashJoin) indexRanges(t *hashTable, order []int32) error {
 	}
 	defer j.rt.Release(j.stats, int64(t.rows)*bytesWhileSorting)
 
-	starts, ends := j.rankRows(t, first, math.MaxUint64), j.rankRows(t, last, 0)
+	ofStart, ofEnd := rankOf(sortkey.Rank), rankOf(sortkey.Rank)
+	if x.start.op == "like" {
+		ofStart, ofEnd = ofPattern(0), ofPattern(math.MaxUint64)
+	}
+	starts, ends := j.rankRows(t, first, ofStart, math.MaxUint64), j.rankRows(t, last, ofEnd, 0)
 	if starts == nil || ends == nil {
 		j.rt.Release(j.stats, int64(t.rows)*bytesPerRow)
 		return nil
@@ -93,10 +124,10 @@ func (t *hashTable) hasLargeGroups() bool {
 }
 
 // rankRows returns the ranks of an expression in all rows of a table, or nil if it fails in one.
-func (j *hashJoin) rankRows(t *hashTable, e expr.Expr, null uint64) []uint64 {
+func (j *hashJoin) rankRows(t *hashTable, e expr.Expr, of rankOf, null uint64) []uint64 {
 	r, ranks := j.newRanker(e), make([]uint64, t.rows)
 	for lo, b := range t.batches(expr.Columns(e)) {
-		if !r.rank(ranks[lo:], b, null) {
+		if !r.rank(ranks[lo:], b, of, null) {
 			return nil
 		}
 	}
@@ -162,7 +193,7 @@ func (r ranker) eval(b *batch.Batch) *batch.Vector {
 }
 
 // rank writes the ranks of the selected rows to dst, by row. It returns false where eval returns nil.
-func (r ranker) rank(dst []uint64, b *batch.Batch, null uint64) bool {
+func (r ranker) rank(dst []uint64, b *batch.Batch, of rankOf, null uint64) bool {
 	v := r.eval(b)
 	if v == nil {
 		return false
@@ -173,7 +204,7 @@ func (r ranker) rank(dst []uint64, b *batch.Batch, null uint64) bool {
 		if row := operator.RowAt(b, k); v.IsNull(row) {
 			dst[row] = null
 		} else {
-			dst[row] = sortkey.Rank(v, row)
+			dst[row] = of(v, row)
 		}
 	}
 	return true
@@ -188,10 +219,10 @@ type rangeProbe struct {
 // load computes the ranks for a batch. Without one, all rows of a group are candidates.
 func (p *rangeProbe) load(b *batch.Batch) {
 	p.startBy, p.endFrom = accum.Resize(p.startBy, b.Len), accum.Resize(p.endFrom, b.Len)
-	if !p.start.rank(p.startBy, b, 0) {
+	if !p.start.rank(p.startBy, b, sortkey.Rank, 0) {
 		kernel.Fill(p.startBy, math.MaxUint64)
 	}
-	if !p.end.rank(p.endFrom, b, math.MaxUint64) {
+	if !p.end.rank(p.endFrom, b, sortkey.Rank, math.MaxUint64) {
 		clear(p.endFrom)
 	}
 }

@@ -2,7 +2,6 @@ package join
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -38,10 +37,6 @@ func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
 	}
 	// Without keys, a semi or anti join is done with a row at its first match, which swapping would give up.
 	if len(n.ProbeKeys) == 0 && (n.Kind != fragment.LeftJoin || n.Cond == nil) {
-		return false
-	}
-	computed := func(e expr.Expr) bool { _, ok := e.(*expr.Column); return !ok }
-	if slices.ContainsFunc(n.ProbeKeys, computed) || slices.ContainsFunc(n.BuildKeys, computed) {
 		return false
 	}
 	return n.ProbeRows > 0 && n.BuildRows/minSwapRatio >= n.ProbeRows

@@ -11,13 +11,14 @@ import (
 
 // count implements COUNT(*) and COUNT(x, ...), which counts the rows without a NULL argument.
 type count struct {
-	n []int64
+	n      []int64
+	states accum.Loader[int64]
 }
 
 func newCount(Spec) (accum.State, []schema.Type) { return &count{}, []schema.Type{schema.TypeInt64} }
 
 func (c *count) Grow(n int)   { c.n = accum.Grow(c.n, n) }
-func (c *count) Bytes() int64 { return int64(8 * cap(c.n)) }
+func (c *count) Bytes() int64 { return int64(8*cap(c.n)) + c.states.Bytes() }
 
 func (c *count) Update(r *accum.Rows, args []*batch.Vector) error {
 	for _, v := range args {
@@ -99,7 +100,12 @@ func countValid(valid []byte) int64 {
 }
 
 func (c *count) Merge(r *accum.Rows, state []*batch.Vector) error {
-	r.Each(state[0], func(row int, g int32) { c.n[g] += state[0].Int64(row) })
+	c.states.Payload = accum.Int64s
+	f, run := c.states.Load(r, state[0]), 0
+	rows := accum.Rows{Groups: f.Groups, Runs: f.Runs}
+	for i, n := range f.Values {
+		c.n[rows.Group(i, &run)] += n
+	}
 	return nil
 }
 

@@ -2,7 +2,8 @@ package join
 
 import (
 	"math"
-	"runtime"
+
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
 // probeRound is one pass over the probe rows. Most joins need only one. A semi or anti join with a condition tries a
@@ -13,9 +14,34 @@ type probeRound struct {
 	buffer   []int32
 }
 
+// rowSpan is a range of build rows.
+type rowSpan struct{ from, to int32 }
+
+// findCandidates sets the build rows to pair with each selected probe row.
+func (p *prober) findCandidates() {
+	p.spans = accum.Resize(p.spans, p.in.Len)
+	spans, group, starts := p.spans, p.group, p.table.groupStart
+	for _, r := range p.selected { // without a branch, so that the cache misses overlap
+		g := group[r]
+		spans[r] = rowSpan{starts[max(g, 0)], starts[g+1]} // empty for group -1
+	}
+
+	x := p.table.ranges
+	if x == nil {
+		return
+	}
+	if p.ranges == nil {
+		p.ranges = &rangeProbe{start: p.join.newRanker(x.start.probe), end: p.join.newRanker(x.end.probe)}
+	}
+	p.ranges.load(p.in)
+	startBy, endFrom := p.ranges.startBy, p.ranges.endFrom
+	for _, r := range p.selected {
+		spans[r] = x.narrow(spans[r], startBy[r], endFrom[r])
+	}
+}
+
 // collectPairs fills probeRows and buildRows and advances the cursor.
 func (p *prober) collectPairs() {
-	p.probeRows, p.buildRows = p.probeRows[:0], p.buildRows[:0]
 	limit := p.join.rt.Env.Debug.BatchRows
 	if p.table.unique {
 		p.collectOnlyMatches(limit)
@@ -25,53 +51,38 @@ func (p *prober) collectPairs() {
 	if p.row == len(p.round.pending) {
 		p.nextRound()
 	}
-	for pending := p.round.pending; p.row < len(pending); p.row++ {
-		if p.row%prefetchRows == 0 && p.matchPos == 0 && p.table.rows >= cachedRows {
-			p.prefetchStarts(pending[p.row:min(p.row+prefetchRows, len(pending))])
+	probe, build, n := sized32(p.probeRows, limit), sized32(p.buildRows, limit), 0
+	pending, spans, skip, most := p.round.pending[p.row:], p.spans, p.round.from+p.matchPos, p.round.to
+	for ; len(pending) > 0; pending, skip = pending[1:], p.round.from {
+		r := pending[0]
+		first := int(spans[r].from)
+		row, end := first+skip, min(first+most, int(spans[r].to))
+		for ; row < end && n < limit; row, n = row+1, n+1 {
+			probe[n], build[n] = r, int32(row)
 		}
-		r := pending[p.row]
-		if p.group[r] < 0 {
-			continue
+		if row < end {
+			skip = row - first
+			break
 		}
-
-		start, end := p.candidates(r)
-		from, to := start+p.round.from+p.matchPos, min(start+p.round.to, end)
-		n := min(to-from, limit-len(p.probeRows))
-		p.appendPairs(r, int32(from), int32(from+n))
-		if p.matchPos += n; from+n < to {
-			return
-		}
-		p.matchPos = 0
 	}
-	if p.round.to == math.MaxInt32 || len(p.round.pending) == 0 {
+
+	p.row, p.matchPos = len(p.round.pending)-len(pending), skip-p.round.from
+	if len(pending) == 0 && (most == math.MaxInt32 || len(p.round.pending) == 0) {
 		p.stage = probeFinish
 	}
+	if p.probeRows, p.buildRows = probe[:n], build[:n]; p.firstMatchDecides && p.marks != nil {
+		p.dropMarkedPairs()
+	}
 }
 
-// candidates returns the build rows to pair with a probe row that has a group.
-func (p *prober) candidates(r int32) (from, to int) {
-	t, g := p.table, p.group[r]
-	if from, to = int(t.groupStart[g]), int(t.groupStart[g+1]); t.ranges == nil {
-		return from, to
+// dropMarkedPairs drops the pairs whose build rows need not be tested again.
+func (p *prober) dropMarkedPairs() {
+	probe, build, n := p.probeRows, p.buildRows, 0
+	for i, row := range build {
+		probe[n], build[n] = probe[i], row
+		n += int(p.marks[row] ^ 1)
 	}
-	return t.ranges.narrow(from, to, p.ranges.startBy[r], p.ranges.endFrom[r])
-}
-
-// appendPairs pairs a probe row with some build rows, except those that need not be tested again.
-func (p *prober) appendPairs(r, from, to int32) {
-	probe, build := p.probeRows, p.buildRows
-	if !p.firstMatchDecides || p.marks == nil {
-		for row := from; row < to; row++ {
-			probe, build = append(probe, r), append(build, row)
-		}
-	} else {
-		for row := from; row < to; row++ {
-			if p.marks[row] == 0 {
-				probe, build = append(probe, r), append(build, row)
-			}
-		}
-	}
-	p.probeRows, p.buildRows = probe, build
+	p.probeRows, p.buildRows = probe[:n], build[:n]
 }
 
 // nextRound keeps the rows that have no match yet, but more candidates.
@@ -79,10 +90,7 @@ func (p *prober) nextRound() {
 	round := &p.round
 	left := round.buffer[:0]
 	for _, r := range round.pending {
-		if p.group[r] < 0 || p.matched[r] != 0 {
-			continue
-		}
-		if from, to := p.candidates(r); to-from > round.to {
+		if s := p.spans[r]; p.matched[r] == 0 && int(s.to-s.from) > round.to {
 			left = append(left, r)
 		}
 	}
@@ -103,16 +111,4 @@ func (p *prober) collectOnlyMatches(limit int) {
 	if p.row += len(rows); p.row == len(p.selected) {
 		p.stage = probeFinish
 	}
-}
-
-// cachedRows is the size up to which a table's groupStart stays in the CPU cache.
-const cachedRows = 1 << 15
-
-// prefetchStarts loads the start of each matching group, so that the cache misses overlap.
-func (p *prober) prefetchStarts(rows []int32) {
-	starts, sum := p.table.groupStart, int32(0)
-	for _, r := range rows {
-		sum += starts[max(p.group[r], 0)]
-	}
-	runtime.KeepAlive(sum)
 }

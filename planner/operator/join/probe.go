@@ -24,12 +24,13 @@ type prober struct {
 	firstMatchDecides bool
 
 	in        *batch.Batch
-	selected  []int32 // its selected rows
-	group     []int32 // per probe row: the matching group, or -1
-	matched   []byte  // per probe row: 1 once a pair has passed the condition
-	marks     []byte  // per build row: 1 once matched; nil unless the sides are swapped
-	row       int     // cursor: index in pending
-	matchPos  int     // cursor: index within that row's part of the round
+	selected  []int32   // its selected rows
+	group     []int32   // per probe row: the matching group, or -1
+	spans     []rowSpan // per probe row: its candidates, unless build keys are unique
+	matched   []byte    // per probe row: 1 once a pair has passed the condition
+	marks     []byte    // per build row: 1 once matched; nil unless the sides are swapped
+	row       int       // cursor: index in pending
+	matchPos  int       // cursor: index within that row's part of the round
 	round     probeRound
 	ranges    *rangeProbe // set once the table turns out to have a rangeIndex
 	stage     probeStage
@@ -93,11 +94,8 @@ func (p *prober) startBatch(b *batch.Batch) error {
 	wayJoinCodesLeft.HitIf(hadCodes)
 	p.resize(b.Len)
 	p.lookup(b)
-	if x := p.table.ranges; x != nil {
-		if p.ranges == nil {
-			p.ranges = &rangeProbe{start: p.join.newRanker(x.start.probe), end: p.join.newRanker(x.end.probe)}
-		}
-		p.ranges.load(b)
+	if p.stage == probePairs && !p.table.unique {
+		p.findCandidates()
 	}
 	p.round.pending, p.round.from, p.round.to = p.selected, 0, math.MaxInt32
 	if p.firstMatchDecides && p.marks == nil {

@@ -6,12 +6,12 @@ import (
 	"math"
 	"slices"
 
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/sortkey"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // rangeIndex finds the few rows of a large group that can satisfy the inequalities of a join condition. It views a
@@ -32,8 +32,13 @@ type rangeIndex struct {
 // inequalities holds the operands of "start <= probe" and "end >= probe". One of the two may be absent.
 type inequalities struct{ start, end Comparison }
 
-// minRangeRows is the size of a build row's group, on average, from which searching beats testing all pairs.
-const minRangeRows = 24
+// From these sizes of a build row's group, on average, searching beats testing all pairs. A table of bands, such as
+// reference ranges by age, is sorted in no time and leaves one candidate.
+const (
+	minRangeRows = 24
+	minBandRows  = 3
+	maxBands     = 1 << 15 // rows of such a table
+)
 
 func findInequalities(cond expr.Expr, probeColumns int) (found inequalities) {
 	for _, c := range comparisonsIn(cond, probeColumns) {
@@ -87,12 +92,16 @@ func (j *hashJoin) indexRanges(t *hashTable, order []int32) error {
 	x := &rangeIndex{inequalities: findInequalities(j.node.Cond, len(j.probe.Fields))}
 	first, last := cmp.Or(x.start.build, x.end.build), cmp.Or(x.end.build, x.start.build)
 	const bytesPerRow, bytesWhileSorting = 16, 32
-	if first == nil || !t.hasLargeGroups() || !j.rt.Reserve(j.stats, int64(t.rows)*(bytesPerRow+bytesWhileSorting)) {
+	least := int64(minRangeRows)
+	if t.rows <= maxBands && x.start.build != nil && x.end.build != nil {
+		least = minBandRows
+	}
+	if first == nil || !t.hasGroupsOf(least) || !j.rt.Reserve(j.stats, int64(t.rows)*(bytesPerRow+bytesWhileSorting)) {
 		return nil
 	}
 	defer j.rt.Release(j.stats, int64(t.rows)*bytesWhileSorting)
 
-	ofStart, ofEnd := rankOf(sortkey.Rank), rankOf(sortkey.Rank)
+	var ofStart, ofEnd rankOf
 	if x.start.op == "like" {
 		ofStart, ofEnd = ofPattern(0), ofPattern(math.MaxUint64)
 	}
@@ -114,13 +123,13 @@ func (j *hashJoin) indexRanges(t *hashTable, order []int32) error {
 	})
 }
 
-func (t *hashTable) hasLargeGroups() bool {
+func (t *hashTable) hasGroupsOf(rows int64) bool {
 	pairs := int64(0)
 	for g := 1; g < len(t.groupStart); g++ {
 		n := int64(t.groupStart[g] - t.groupStart[g-1])
 		pairs += n * n
 	}
-	return pairs >= minRangeRows*int64(t.rows)
+	return pairs >= rows*int64(t.rows)
 }
 
 // rankRows returns the ranks of an expression in all rows of a table, or nil if it fails in one.
@@ -157,14 +166,23 @@ func (x *rangeIndex) sortGroups(rows, offsets []int32, starts, ends []uint64) {
 	}
 }
 
+// countedRows is the size of a group up to which counting, which has no branches to mispredict, beats searching.
+const countedRows = 16
+
 // narrow returns the part of a group that can start by one rank and end no sooner than another.
-func (x *rangeIndex) narrow(from, to int, startBy, endFrom uint64) (_, _ int) {
-	skipped, _ := slices.BinarySearch(x.reach[from:to], endFrom)
-	if from += skipped; startBy == math.MaxUint64 {
-		return from, to
+func (x *rangeIndex) narrow(s rowSpan, startBy, endFrom uint64) rowSpan {
+	starts, reaches, before, upTo := x.starts[s.from:s.to], x.reach[s.from:s.to], 0, 0
+	if len(starts) <= countedRows {
+		for i, reach := range reaches {
+			before, upTo = before+int(bit(reach < endFrom)), upTo+int(bit(starts[i] <= startBy))
+		}
+	} else {
+		before, _ = slices.BinarySearch(reaches, endFrom)
+		if upTo = len(starts); startBy < math.MaxUint64 {
+			upTo, _ = slices.BinarySearch(starts, startBy+1)
+		}
 	}
-	n, _ := slices.BinarySearch(x.starts[from:to], startBy+1)
-	return from, from + n
+	return rowSpan{s.from + int32(before), s.from + int32(max(before, upTo))}
 }
 
 // ranker computes the ranks of an expression. It raises no warnings, since the join's condition computes it again.
@@ -192,19 +210,32 @@ func (r ranker) eval(b *batch.Batch) *batch.Vector {
 	return v
 }
 
-// rank writes the ranks of the selected rows to dst, by row. It returns false where eval returns nil.
+// rank writes the ranks of the selected rows to dst, by row. of is nil for those of the values themselves. It returns
+// false where eval returns nil.
 func (r ranker) rank(dst []uint64, b *batch.Batch, of rankOf, null uint64) bool {
 	v := r.eval(b)
 	if v == nil {
 		return false
 	}
 
-	v = v.Flatten()
-	for k := range b.NumSelected() {
-		if row := operator.RowAt(b, k); v.IsNull(row) {
-			dst[row] = null
-		} else {
-			dst[row] = of(v, row)
+	v, rows := v.Flatten(), b.Sel
+	if rows == nil {
+		rows = kernel.FirstRows(b.Len)
+	}
+	if of == nil && v.Valid == nil && v.Type.Class() == schema.ClassInt64 {
+		flip := sortkey.Int64(0, v.Type.Kind == schema.Uint64)
+		for _, row := range rows {
+			dst[row] = uint64(v.I[row]) ^ flip
+		}
+		return true
+	}
+
+	if of == nil {
+		of = sortkey.Rank
+	}
+	for _, row := range rows {
+		if dst[row] = null; !v.IsNull(int(row)) {
+			dst[row] = of(v, int(row))
 		}
 	}
 	return true
@@ -219,10 +250,10 @@ type rangeProbe struct {
 // load computes the ranks for a batch. Without one, all rows of a group are candidates.
 func (p *rangeProbe) load(b *batch.Batch) {
 	p.startBy, p.endFrom = accum.Resize(p.startBy, b.Len), accum.Resize(p.endFrom, b.Len)
-	if !p.start.rank(p.startBy, b, sortkey.Rank, 0) {
+	if !p.start.rank(p.startBy, b, nil, 0) {
 		kernel.Fill(p.startBy, math.MaxUint64)
 	}
-	if !p.end.rank(p.endFrom, b, sortkey.Rank, math.MaxUint64) {
+	if !p.end.rank(p.endFrom, b, nil, math.MaxUint64) {
 		clear(p.endFrom)
 	}
 }

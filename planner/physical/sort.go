@@ -51,7 +51,7 @@ func (b *builder) sortInput(n *logical.Sort) (subplan, error) {
 	if s := byPosition(n); s != nil {
 		return b.planScan(s, n.Count+n.Offset), nil
 	}
-	if in := b.limitLeftSide(n); in != nil {
+	if in := (earlyTopN{&b.opts, b.snap}).limitLeftSide(n); in != nil {
 		return b.planInput(in)
 	}
 	return b.planInput(n.Input)

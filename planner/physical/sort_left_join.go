@@ -14,12 +14,18 @@ const (
 	maxEarlyRows = 1 << 14
 )
 
-// limitLeftSide returns the input of a top-N with a second one below its left joins, or nil. Each left row yields at
-// least one joined row, so only the first left rows and their ties can come first. The joins then swap sides and filter
-// their right scans by those few keys, which they can do only on one node.
-func (b *builder) limitLeftSide(n *logical.Sort) logical.Node {
+// earlyTopN adds a top-N below left joins. Each left row yields at least one joined row, so only the first left rows
+// and their ties can come first. The joins then swap sides and filter their right scans by those few keys, which they
+// can do only on one node.
+type earlyTopN struct {
+	opts *Options
+	snap Snapshot
+}
+
+// limitLeftSide returns the input of a top-N with a second one below its left joins, or nil.
+func (e earlyTopN) limitLeftSide(n *logical.Sort) logical.Node {
 	rows := n.Count + n.Offset
-	if b.opts.NoTopN || b.opts.Nodes > 1 || n.Count <= 0 || rows > maxEarlyRows {
+	if e.opts.NoTopN || e.opts.Nodes > 1 || n.Count <= 0 || rows > maxEarlyRows {
 		return nil
 	}
 
@@ -32,14 +38,14 @@ func (b *builder) limitLeftSide(n *logical.Sort) logical.Node {
 			keys = append(keys, logical.SortKey{Column: c})
 		}
 	}
-	return b.limitBelow(n.Input, keys, rows, false)
+	return e.limitBelow(n.Input, keys, rows, false)
 }
 
 // limitBelow inserts the top-N as deep in n as it can. pays is set once a join with a large table is above.
-func (b *builder) limitBelow(n logical.Node, keys []logical.SortKey, rows int64, pays bool) logical.Node {
+func (e earlyTopN) limitBelow(n logical.Node, keys []logical.SortKey, rows int64, pays bool) logical.Node {
 	switch x := n.(type) {
 	case *logical.Project:
-		if in := b.limitBelow(x.Input, logical.KeysBelow(keys, x.Exprs), rows, pays); in != nil {
+		if in := e.limitBelow(x.Input, logical.KeysBelow(keys, x.Exprs), rows, pays); in != nil {
 			return &logical.Project{Input: in, Exprs: x.Exprs, Names: x.Names}
 		}
 	case *logical.Join:
@@ -50,34 +56,34 @@ func (b *builder) limitBelow(n logical.Node, keys []logical.SortKey, rows int64,
 		if i := slices.IndexFunc(keys, func(k logical.SortKey) bool { return k.Column >= width }); i >= 0 {
 			left = keys[:i]
 		}
-		if in := b.limitBelow(x.Left, left, rows, pays || b.readsLargeTable(x.Right)); in != nil {
+		if in := e.limitBelow(x.Left, left, rows, pays || e.readsLargeTable(x.Right)); in != nil {
 			return &logical.Join{Kind: x.Kind, Left: in, Right: x.Right, On: x.On}
 		}
 	}
 
-	if !pays || !b.hasFewTies(n, keys) {
+	if !pays || !e.hasFewTies(n, keys) {
 		return nil
 	}
 	wayLeftTopN.Hit()
 	return &logical.Sort{Input: n, Keys: keys, Count: rows, Ties: len(keys)}
 }
 
-func (b *builder) readsLargeTable(n logical.Node) bool {
+func (e earlyTopN) readsLargeTable(n logical.Node) bool {
 	if s, ok := n.(*logical.Scan); ok {
-		return s.RowFilter == nil && b.snap.Totals(s.Table.ID).Rows >= minLookupRows
+		return s.RowFilter == nil && e.snap.Totals(s.Table.ID).Rows >= minLookupRows
 	}
-	return slices.ContainsFunc(n.Inputs(), b.readsLargeTable)
+	return slices.ContainsFunc(n.Inputs(), e.readsLargeTable)
 }
 
 // hasFewTies reports whether statistics expect few rows of n per value of one of the keys.
-func (b *builder) hasFewTies(n logical.Node, keys []logical.SortKey) bool {
+func (e earlyTopN) hasFewTies(n logical.Node, keys []logical.SortKey) bool {
 	return slices.ContainsFunc(keys, func(k logical.SortKey) bool {
 		s, column := scanOf(n, k.Column)
-		if s == nil || s.RowFilter != nil || b.opts.Column == nil { // the plan must not depend on hidden rows
+		if s == nil || s.RowFilter != nil || e.opts.Column == nil { // the plan must not depend on hidden rows
 			return false
 		}
-		stats, ok := b.opts.Column(s.Table, s.Columns[column])
-		return ok && stats.Distinct*maxEarlyRows >= b.snap.Totals(s.Table.ID).Rows
+		stats, ok := e.opts.Column(s.Table, s.Columns[column])
+		return ok && stats.Distinct*maxEarlyRows >= e.snap.Totals(s.Table.ID).Rows
 	})
 }
 

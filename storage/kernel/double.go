@@ -33,7 +33,9 @@ func CompareFloatConst(op Op, dst []int64, a []float64, c float64) {
 }
 
 // orderOf returns the index among Op.Outcomes.
-func orderOf(x, y float64) int64 { return (1 + b2i(x > y) - b2i(x < y) + b2i(x != x) - b2i(y != y)) & 3 }
+func orderOf(x, y float64) int64 {
+	return (1 + b2i(x > y) - b2i(x < y) + b2i(x != x) - b2i(y != y)) & 3
+}
 
 // FloatKeys writes the FloatKey of each value.
 func FloatKeys(dst []int64, a []float64) {
@@ -47,7 +49,7 @@ func FloatKeys(dst []int64, a []float64) {
 	}
 }
 
-// CombineFloats writes a[i] op b[i] for an op among + - *, and reports whether every result is finite. No product is -0.
+// CombineFloats writes a[i] op b[i] for an op among + - *, and reports whether all are finite. No product is -0.
 func CombineFloats(op byte, dst, a, b []float64) (finite bool) {
 	dst, b = dst[:len(a)], b[:len(a)]
 	blocks := vectorBlocks(len(a))

@@ -48,8 +48,8 @@ func narrowAVX2(dst *byte, codes *int32, blocks, width int)
 //go:noescape
 func compactAVX2(dst, src *int32, valid *byte, blocks int, lanes *[256]uint64) int
 
-// selectPairsAVX2 writes those rows among blocks of eight for which a is equal to b, or else greater; the others if flip
-// is 255.
+// selectPairsAVX2 writes those rows among blocks of eight for which a is equal to b, or else greater; the others if
+// flip is 255.
 //
 //go:noescape
 func selectPairsAVX2(dst, rows *int32, a, b *int64, blocks int, equal bool, flip uint64, lanes *[256]uint64) int

@@ -9,7 +9,7 @@ import (
 
 const (
 	// minLookupRows is the size from which a table costs more to join in full than a second top-N does.
-	minLookupRows = 1 << 16
+	minLookupRows = 1 << 12
 	// maxEarlyRows bounds the rows, and the expected ties, that a top-N below a join passes on from one thread.
 	maxEarlyRows = 1 << 14
 )

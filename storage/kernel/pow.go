@@ -6,8 +6,8 @@ import "math"
 // exactly. math.Pow takes three times as long and loses a bit each time it squares.
 //
 // It is exp(y*log(x)) by tables (P. T. P. Tang, "Table-lookup algorithms for elementary functions and their error
-// analysis", 1991), with the logarithm to 68 bits. Products are either fused or converted explicitly, which gives the
-// same bits on every processor. Special values and results near the ends of the range are left to math.Pow.
+// analysis", 1991), with the logarithm to 68 bits. Products are either fused or converted explicitly, so that no
+// compiler changes the bits. Special values and results near the ends of the range are left to math.Pow.
 func Pow(x, y float64) float64 {
 	size := math.Abs(x)
 	if !(size >= 0x1p-1022 && size <= math.MaxFloat64) || x < 0 && y != math.Trunc(y) {

@@ -9,8 +9,8 @@
 //   - COUNT, and SUM and AVG of 64-bit values, use prefix sums, or a sliding multiset for DISTINCT.
 //   - MIN, MAX and ANY_VALUE use a monotonic queue.
 //
-// Other aggregates use accumulators: one running state if frames only grow or only shrink, one state per frame if
-// frames are short, and a segment tree if they are long. All methods are exact and give the same result.
+// Other aggregates use accumulators: one running state if the frames of a large partition only grow or only shrink,
+// else one state per frame, with a segment tree if frames are long. All methods are exact and give the same result.
 //
 // EXCLUDE splits a frame into up to three spans. Each still only moves forward, and their results are combined.
 package window

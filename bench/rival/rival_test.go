@@ -3,6 +3,7 @@ package rival_test
 import (
 	"context"
 	"errors"
+	"os"
 	"strings"
 	"testing"
 
@@ -17,6 +18,11 @@ func TestWorkers(t *testing.T) {
 	modules, ok := rival.Locate(".")
 	if !ok {
 		t.Skip("DuckDB and ClickHouse are not installed (make rivals)")
+	}
+
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("t", []byte("a file named like the table"), 0o644); err != nil {
+		t.Fatal(err)
 	}
 
 	for engine, create := range map[string]string{

@@ -14,7 +14,7 @@
 // A failure is {"error": "..."}. Both measures are taken here, around the statement and the fetching of its whole result alone: no
 // engine pays for the pipe or for turning rows into JavaScript values.
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 
 const [, , name, modules, folder, threads] = process.argv;
@@ -58,7 +58,10 @@ const settings = [
 
 async function clickhouse() {
   const { Session } = require('chdb');
-  const session = new Session(join(folder, 'clickhouse'));
+  // ClickHouse takes each file in the working directory for a table of that name.
+  const data = resolve(folder, 'clickhouse');
+  process.chdir(folder);
+  const session = new Session(data);
   for (const setting of [`SET max_threads = ${threads}`, `SET max_insert_threads = ${threads}`, ...settings]) {
     session.query(setting);
   }

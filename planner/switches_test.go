@@ -52,6 +52,7 @@ func TestDisable(t *testing.T) {
 	for _, test := range []struct{ name, way, sql string }{
 		{"partition_limit", "window: leaderboard of all partitions", first},
 		{"dictionaries", "group keys: dictionary codes", "SELECT code, MAX(age) FROM results GROUP BY 1 ORDER BY 1"},
+		{"kernels", "expression: wide decimals in 64 bits", "SELECT SUM(value * age * 1.5 + 1) FROM results"},
 	} {
 		start := hits(test.way)
 		want, on := c.must(test.sql), hits(test.way)

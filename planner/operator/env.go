@@ -28,6 +28,9 @@ type Debug struct {
 	NoDirectGroups  bool `disable:"coded_keys"` // group by hashing rows, never by dictionary codes
 	KeyBits         int  // maximum width of a packed group key; 0 means 64
 	NoCommon        bool `disable:"common_expressions"` // do not eliminate common subexpressions
+	NoDictionary    bool `disable:"dictionaries"`       // evaluate expressions per row, not per entry or day
+	NoKernels       bool `disable:"kernels"`            // compute functions row by row
+	NoEstimates     bool `disable:"short_statistics"`   // finish all statistics with big integers
 	NoTopN          bool `disable:"top_n"`              // sort everything before a limit
 	NoFusion        bool `disable:"fusion"`             // run Partial and Final apart even if both are local
 	NoTopScan       bool `disable:"top_n"`              // do not push top-N into scans

@@ -20,8 +20,10 @@ const MaxNodes = 1 << 16
 type Env struct {
 	Zone *time.Location // for extracting fields from and formatting TIMESTAMPs; nil is UTC
 	Now  int64          // the query's time, microseconds since 1970 UTC
-	// NoDictionary disables the dictionary fast paths, for differential tests.
+	// NoDictionary disables the dictionary fast paths, for differential tests and assay_disable.
 	NoDictionary bool
+	// NoKernels likewise computes arithmetic, casts and functions by their row functions, where they have one.
+	NoKernels bool
 	// Stop, if set, is polled every few rows by row functions; its error aborts the evaluation. Otherwise one batch of
 	// expensive text functions could delay cancellation.
 	Stop func() error
@@ -230,6 +232,9 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	case "is null", "is not null", "is true", "is not true", "is false", "is not false":
 		return &isNode{name: c.Name, arg: args[0]}, nil
 	case "+", "-", "*", "/", "%", "div":
+		if env.NoKernels {
+			return newRowNode(c, args, true, arithmeticRow(c)), nil
+		}
 		return newArithmeticNode(c, args), nil
 	case "datediff":
 		if len(args) == 2 {
@@ -240,13 +245,13 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	if f, t := dayPartOf(c.Name), timePartOf(c.Name); (f != nil || t != nil) && len(c.Operands) == 1 {
 		return newDatePartNode(c.Name, c.Typ, f, t, args[0], env), nil
 	}
-	if format, ok := dayFormat(c); ok {
+	if format, ok := dayFormat(c); ok && !env.NoKernels {
 		return newDayTextNode(format, args[0], env), nil
 	}
 	if c.Name == "try" {
 		return &tryNode{arg: args[0], typ: c.Typ, fixed: len(Columns(c)) == 0}, nil
 	}
-	if c.Name == "timestampdiff" {
+	if c.Name == "timestampdiff" && !env.NoKernels {
 		if n := newTimestampDiffNode(c, args, env); n != nil {
 			return n, nil
 		}
@@ -266,32 +271,40 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	}
 
 	n := newRowNode(c, args, f.NullRule == NullStrict, withResultChecks(c, row, env))
-	n.stop, n.maxTextBytes = env.Stop, batchTextLimit(env)
+	n.stop, n.maxTextBytes, n.r.noKernels = env.Stop, batchTextLimit(env), env.NoKernels
+	if env.NoKernels {
+		return n, nil
+	}
 	if len(resultChecks(c)) == 0 {
 		n.cut = f.cut
 	}
-	switch {
+	return withKernel(c, n, env), nil
+}
+
+// withKernel returns a node that computes the call of n a column at a time, or n.
+func withKernel(c *Call, n *rowNode, env *Env) node {
+	switch args := n.args; {
 	case c.Name == "like" && !env.NoDictionary:
 		if like := newLikeNode(c, n); like != nil {
-			return like, nil
+			return like
 		}
 	case c.Name == "date_trunc":
-		return newTruncNode(c, n, env), nil
+		return newTruncNode(c, n, env)
 	case c.Name == "date_add" || c.Name == "date_sub":
-		return newDateShiftNode(c, n, env), nil
+		return newDateShiftNode(c, n, env)
 	case c.Name == "unix_timestamp" && len(args) == 1 && c.Typ.Class() == schema.ClassInt64:
-		return &unixNode{slow: n}, nil
+		return &unixNode{slow: n}
 	case c.Name == "upper" || c.Name == "lower":
-		return &letterCaseNode{slow: n, upper: c.Name == "upper"}, nil
+		return &letterCaseNode{slow: n, upper: c.Name == "upper"}
 	case c.Name == "length" || c.Name == "char_length":
-		return &lengthNode{slow: n, chars: c.Name != "length"}, nil
+		return &lengthNode{slow: n, chars: c.Name != "length"}
 	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Kind == schema.Varchar:
-		return newTextExtremumNode(c, args, env), nil
+		return newTextExtremumNode(c, args, env)
 	case (c.Name == "least" || c.Name == "greatest") &&
 		(c.Typ.Class() == schema.ClassInt64 && c.Typ.Kind != schema.Uint64 || c.Typ.Kind == schema.Double):
-		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}, nil
+		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}
 	}
-	return newNumberNode(c, n), nil
+	return newNumberNode(c, n)
 }
 
 // columnNode is an input column.

@@ -25,6 +25,8 @@ func FuzzEval(f *testing.F) {
 			env.Zone = time.FixedZone("x", 7200)
 		}
 
+		env.NoKernels = r.IntN(8) == 0
+
 		p, err := expr.Compile(e, env)
 		if err != nil {
 			return // a bad constant, such as an invalid regular expression

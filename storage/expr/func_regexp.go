@@ -124,7 +124,7 @@ func regexpLike(c *Call) (rowFunc, error) {
 	var matcher *dfa.Matcher
 	var first *regexp.Regexp // only it gets both, since a pattern that changes may do so in every row
 	return withRegexp(c, 2, func(r *row, re *regexp.Regexp) error {
-		if first == nil {
+		if first == nil && !r.noKernels {
 			first, filter, matcher = re, newLiteralFilter(re), dfa.New(re)
 		}
 		if re == first {
@@ -228,7 +228,7 @@ func regexpReplace(c *Call) (rowFunc, error) {
 	var class *charClass
 	var first *regexp.Regexp // as in regexpLike
 	return withRegexp(c, 5, func(r *row, re *regexp.Regexp) error {
-		if first == nil {
+		if first == nil && !r.noKernels {
 			first, class = re, newCharClass(re)
 		}
 		s, text := r.text(0), r.text(2)

@@ -41,10 +41,12 @@ func newCastNode(c *Cast, arg node, env *Env) (node, error) {
 		}
 		return nil
 	})
-	if from.Kind == schema.Double {
+	switch {
+	case env.NoKernels:
+		return slow, nil
+	case from.Kind == schema.Double:
 		return newDoubleCastNode(slow), nil
-	}
-	if c.To.Kind == schema.Double {
+	case c.To.Kind == schema.Double:
 		return newExactNode(slow, from, from.Scale, nil), nil
 	}
 	return newRescaleNode(slow, from, int(c.To.Scale), kernel.HalfAwayFromZero), nil

@@ -63,10 +63,12 @@ func compileFractions(c *Call, env *Env) (node, error) {
 	}
 
 	n.slow = newRowNode(c, args, true, n.bigRow)
+	if n.slow.stop = env.Stop; env.NoKernels {
+		return n.slow, nil
+	}
 	if n.op == "" {
 		n.slow.f, n.slow.strict = n.encodeRow, false
 	}
-	n.slow.stop = env.Stop
 	return n, nil
 }
 

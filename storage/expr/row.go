@@ -27,6 +27,8 @@ type row struct {
 	out *batch.Vector
 	at  int  // the row
 	set bool // a result was set
+
+	noKernels bool // of Env
 }
 
 // cell is a cursor on one argument: a payload vector and the current row's index in it.

@@ -11,4 +11,5 @@ type Options struct {
 	NoFilterOrder bool `disable:"filter_order"`   // evaluate every conjunct, in the order given
 	NoStandIns    bool `disable:"preaggregation"` // never pre-aggregate
 	NoDictionary  bool `disable:"dictionaries"`   // return flat values instead of dictionary codes and constants
+	NoKernels     bool `disable:"kernels"`        // compute the functions of a filter row by row
 }

@@ -65,7 +65,10 @@ func (s *tableScan) Reader() Reader {
 		r.joinFilters = append(r.joinFilters, &joinFilter{KeyFilter: k, sel: []int32{}})
 	}
 
-	r.env = &expr.Env{Zone: s.zone, NoDictionary: s.opt.NoDictionary, Stop: r.contextErr, Warnings: s.req.Warnings}
+	r.env = &expr.Env{
+		Zone: s.zone, Stop: r.contextErr, Warnings: s.req.Warnings,
+		NoDictionary: s.opt.NoDictionary, NoKernels: s.opt.NoKernels,
+	}
 	for i := range s.steps {
 		p, err := expr.Compile(s.steps[i].expr, r.env)
 		if err != nil {

@@ -67,6 +67,16 @@ func (w *windowNode) validate() error {
 	return nil
 }
 
+// specOf returns the function of a call under the query's switches.
+func (w *windowNode) specOf(c fragment.WindowCall) *window.Spec {
+	if c.Spec.Aggregate != nil && w.rt.Env.Debug.NoEstimates {
+		exact := *c.Spec.Aggregate // the plan is shared
+		exact.NoEstimates = true
+		c.Spec.Aggregate = &exact
+	}
+	return &c.Spec
+}
+
 // prepare drains the input. The first caller does the work; the others wait.
 func (w *windowNode) prepare(ctx context.Context) error {
 	w.once.Do(func() {

@@ -94,7 +94,7 @@ func (w *windowNode) evaluate(rows *orderedRows, ends []int32) (*batch.Batch, er
 	}
 	for i := range w.node.Calls {
 		c := &w.node.Calls[i]
-		v, err := window.Eval(&c.Spec, rows.columns(c.Args), block, w.rt.Err)
+		v, err := window.Eval(w.specOf(*c), rows.columns(c.Args), block, w.rt.Err)
 		if err != nil {
 			return nil, err
 		}

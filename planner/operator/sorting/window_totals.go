@@ -22,7 +22,7 @@ func onlyTotals(n *fragment.Window) bool {
 func (w *windowNode) appendTotals(b *batch.Batch, ids []int32, partitions int) (*batch.Batch, error) {
 	wayWindowTotals.Hit()
 	for _, c := range w.node.Calls {
-		state, err := aggregate.New(*c.Spec.Aggregate)
+		state, err := aggregate.New(*w.specOf(c).Aggregate)
 		if err != nil {
 			return nil, err
 		}

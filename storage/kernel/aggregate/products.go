@@ -245,6 +245,9 @@ func (p *products) value(g int32) (float64, bool) {
 	if p.n[g] <= 0 {
 		return 0, false
 	}
+	if p.spec.NoEstimates {
+		return p.exactValue(g)
+	}
 
 	p.rough.unsure, p.estimates = false, p.estimates[:0]
 	for i, t := range p.terms {

@@ -10,4 +10,7 @@ type Spec struct {
 	Params   []schema.Value // constants: the fraction of PERCENTILE_CONT, the separator of GROUP_CONCAT
 	Order    []bool         // GROUP_CONCAT ORDER BY: trailing len(Order) arguments are sort keys, true = descending
 	Result   schema.Type
+
+	// NoEstimates finishes statistics with big integers alone. It changes no result, and is not sent to other nodes.
+	NoEstimates bool
 }

@@ -102,7 +102,9 @@ func (s *variance) Result(out *batch.Builder, groups []int32) error {
 		}
 
 		v, ok := s.smallValue(g, n, sample)
-		if !ok {
+		if s.spec.NoEstimates {
+			v = s.exactValue(g, sample, unit)
+		} else if !ok {
 			s.rough.unsure = false
 			sum, squares := s.moments.estimates(&s.rough, g)
 			if v = varianceOf(&s.rough, n, sample, sum, squares, roughUnit, 0); s.rough.unsure {

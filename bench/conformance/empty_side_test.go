@@ -2,6 +2,7 @@ package conformance_test
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"testing"
 
@@ -43,5 +44,14 @@ func TestSetOperationsEndOnlyIfASideIsEmpty(t *testing.T) {
 	}
 	if ended.Hits() == before {
 		t.Error("no union ended early")
+	}
+
+	// The last row overflows, long after the left side has proved empty.
+	const failing = "SELECT k FROM t WHERE even = 51 EXCEPT SELECT k FROM t WHERE id + %d > 0"
+	if got, err := a.Query(t.Context(), fmt.Sprintf(failing, math.MaxInt64-299_999)); err != nil || len(got) > 0 {
+		t.Errorf("beside a side that might fail: %d rows, %v", len(got), err)
+	}
+	if _, err := a.Query(t.Context(), fmt.Sprintf(failing, math.MaxInt64-299_998)); err == nil {
+		t.Error("an empty side hid the overflow in the other")
 	}
 }

@@ -9,17 +9,28 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
+// Branch says how a union may cut its work short. The zero value is an ordinary branch.
+type Branch struct {
+	Needed     bool // if it has no rows, the consumer has no use for those of the others
+	Infallible bool // its rows need not be read once they are useless
+}
+
 // unionOp concatenates one worker of each branch.
 type unionOp struct {
-	in       []Operator
+	in       []unionInput
 	stats    *Counters
 	unpeeked []*neededOp
 	empty    *atomic.Bool // a needed branch has no rows
 }
 
-// NewUnion returns the UNION ALL of the branches. Worker i reads worker i of each branch in turn. If a branch that is
-// marked in needed has no rows, the consumer has no use for the others, and the union ends early.
-func NewUnion(n *fragment.Union, branches []*Pipe, needed []bool) (*Pipe, error) {
+type unionInput struct {
+	Operator
+	infallible bool
+}
+
+// NewUnion returns the UNION ALL of the branches. Worker i reads worker i of each branch in turn. Once a needed branch
+// proves empty, no more rows come out, and the other branches are read only for their errors. roles may be nil.
+func NewUnion(n *fragment.Union, branches []*Pipe, roles []Branch) (*Pipe, error) {
 	if len(n.Branches) == 0 {
 		return nil, errs.New(errs.Invalid, "bad-fragment", "a union has no branch")
 	}
@@ -48,11 +59,11 @@ func NewUnion(n *fragment.Union, branches []*Pipe, needed []bool) (*Pipe, error)
 				p.Workers = append(p.Workers, &unionOp{stats: c, empty: empty})
 			}
 			w := p.Workers[i].(*unionOp)
-			if k < len(needed) && needed[k] {
+			if roles != nil && roles[k].Needed {
 				op := &neededOp{in: worker, busy: busy, empty: empty}
 				worker, w.unpeeked = op, append(w.unpeeked, op)
 			}
-			w.in = append(w.in, worker)
+			w.in = append(w.in, unionInput{worker, roles != nil && roles[k].Infallible})
 		}
 	}
 	return p, nil
@@ -65,15 +76,20 @@ func (u *unionOp) Next(ctx context.Context) (*batch.Batch, error) {
 		}
 	}
 
-	for len(u.in) > 0 && !u.empty.Load() {
-		b, err := u.in[0].Next(ctx)
-		if b != nil || err != nil {
-			if b != nil {
-				u.stats.CountOutput(b)
-			}
-			return b, err
+	for len(u.in) > 0 {
+		if u.in[0].infallible && u.empty.Load() {
+			u.in = u.in[1:]
+			continue
 		}
-		u.in = u.in[1:]
+		switch b, err := u.in[0].Next(ctx); {
+		case err != nil:
+			return nil, err
+		case b == nil:
+			u.in = u.in[1:]
+		case !u.empty.Load():
+			u.stats.CountOutput(b)
+			return b, nil
+		}
 	}
 	return nil, nil
 }

@@ -1,16 +1,18 @@
 package pipeline
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/expr"
 )
 
 // neededBranches marks the branches of each union without whose rows those of the others are useless.
-type neededBranches map[*fragment.Union][]bool
+type neededBranches map[*fragment.Union][]operator.Branch
 
 // find recognizes how INTERSECT and EXCEPT are planned: BIT_OR(side) = k over a union, with a constant side per branch.
-// A branch is needed if no other supplies some bit of k. Ending early must not hide an error, so all branches must be
-// scans that cannot fail.
+// A branch is needed if no other supplies some bit of k. All branches must be scans, which hold little while they wait.
 func (m neededBranches) find(n *fragment.Filter) {
 	agg, ok := n.Input.(*fragment.Aggregate)
 	test, isCall := n.Cond.(*expr.Call)
@@ -28,15 +30,16 @@ func (m neededBranches) find(n *fragment.Filter) {
 		return
 	}
 
-	needed := make([]bool, 2)
+	roles := make([]operator.Branch, 2)
 	for i, branch := range union.Branches {
 		side, ok := constantOver(branch, &expr.Column{Index: call.Args[0]})
-		if !ok || !cannotFail(branch) {
+		exprs, isScan := scanExprs(branch)
+		if !ok || !isScan {
 			return
 		}
-		needed[1-i] = want&^side != 0
+		roles[i].Infallible, roles[1-i].Needed = !slices.ContainsFunc(exprs, canFailOnRow), want&^side != 0
 	}
-	m[union] = needed
+	m[union] = roles
 }
 
 // constantOver returns the value of e if it is an integer literal, here or in the projections below.
@@ -52,18 +55,16 @@ func constantOver(in fragment.Node, e expr.Expr) (int64, bool) {
 	return 0, false
 }
 
-// cannotFail reports whether n is a scan under projections, and no expression in them can raise an error.
-func cannotFail(n fragment.Node) bool {
-	switch n := n.(type) {
-	case *fragment.Scan:
-		return expr.Infallible(n.Filter)
-	case *fragment.Project:
-		for _, e := range n.Exprs {
-			if !expr.Infallible(e) {
-				return false
-			}
+// scanExprs returns the expressions that n evaluates, if it is a scan under projections.
+func scanExprs(n fragment.Node) (exprs []expr.Expr, ok bool) {
+	for {
+		switch x := n.(type) {
+		case *fragment.Scan:
+			return append(exprs, x.Filter), true
+		case *fragment.Project:
+			n, exprs = x.Input, append(exprs, x.Exprs...)
+		default:
+			return nil, false
 		}
-		return cannotFail(n.Input)
 	}
-	return false
 }

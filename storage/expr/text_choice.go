@@ -21,7 +21,7 @@ type textChoice struct {
 
 	sources []choiceSource    // by branch; nil without dictionaries
 	union   *batch.Dictionary // nil if the sources have changed
-	credit  int               // rows seen, less the cost of the unions built
+	credit  int               // rows assembled, less the cost of the unions built
 }
 
 // choiceSource holds the texts that a branch last had.
@@ -34,11 +34,12 @@ type choiceSource struct {
 // An entry of a union costs about as much as the codes save on rowsPerEntry rows.
 const (
 	rowsPerEntry = 4
+	firstCredit  = 1 << 15
 	maxCredit    = 1 << 18
 )
 
 func newTextChoice(e Expr, branches []Expr, env *Env) textChoice {
-	c := textChoice{expr: e, maxTextBytes: batchTextLimit(env), credit: maxCredit / 2}
+	c := textChoice{expr: e, maxTextBytes: batchTextLimit(env), credit: firstCredit}
 	if e.Type().Class() != schema.ClassBytes {
 		return c
 	}
@@ -59,7 +60,7 @@ func newTextChoice(e Expr, branches []Expr, env *Env) textChoice {
 // assemble returns a column of n rows that has rows[k] of vecs[k], which is nil if there are none.
 func (c *textChoice) assemble(vecs []*batch.Vector, rows [][]int32, n int) (*batch.Vector, error) {
 	c.codes = resize(c.codes, n)
-	if !c.prepareUnion(vecs, n) {
+	if !c.prepareUnion(vecs, rows) {
 		return c.copyTexts(vecs, rows)
 	}
 
@@ -81,12 +82,12 @@ func (c *textChoice) assemble(vecs []*batch.Vector, rows [][]int32, n int) (*bat
 }
 
 // prepareUnion reports whether c.union has all texts of the vectors. It builds a new one if the rows have paid for it.
-func (c *textChoice) prepareUnion(vecs []*batch.Vector, rows int) bool {
+func (c *textChoice) prepareUnion(vecs []*batch.Vector, rows [][]int32) bool {
 	if c.sources == nil {
 		return false
 	}
-	c.credit = min(c.credit+rows, maxCredit)
 	for k, v := range vecs {
+		c.credit = min(c.credit+len(rows[k]), maxCredit)
 		if v != nil && !c.track(k, v) {
 			return false
 		}

@@ -49,6 +49,30 @@ func SplitDivisor(e Expr) (x, c Expr, ok bool) {
 	return x, c, ok && !divisor.Null && x.Type().IsExact() && c.Type().IsExact() && divisor.Wide().Sign() != 0
 }
 
+// SplitLinear takes apart the fraction a*x + b, with an exact number x, constants a and b, and an a other than 0. It
+// returns x, and the same fraction of the column with the given ordinal.
+func SplitLinear(e Expr, column int) (x, ofColumn Expr, ok bool) {
+	if !makesFraction(e) {
+		return e, &Column{Index: column, Name: Format(e), Typ: e.Type()}, e.Type().IsExact()
+	}
+
+	op, args, at := fractionOp(e), slices.Clone(e.Args()), 0
+	switch shifts := op == "+" || op == "-"; {
+	case op == "value", (shifts || op == "*" || op == "/") && isExactConstant(args[1], shifts):
+	case (shifts || op == "*") && isExactConstant(args[0], shifts):
+		at = 1
+	default:
+		return nil, nil, false
+	}
+	x, args[at], ok = SplitLinear(args[at], column)
+	return x, fractionCall(op, schema.TypeBinary, args...), ok
+}
+
+func isExactConstant(e Expr, mayBeZero bool) bool {
+	v, ok := isLiteral(e)
+	return ok && !v.Null && e.Type().IsExact() && (mayBeZero || v.Wide().Sign() != 0)
+}
+
 // validFractionCall checks a decoded call against the signatures above.
 func validFractionCall(c *Call) bool {
 	fractions := 0

@@ -35,12 +35,24 @@ func appendRatio(dst []byte, x ratio) []byte {
 		floor, rest = floor-1, rest+x.den
 	}
 	places, _ := bits.Div64(uint64(rest), 0, uint64(x.den))
-	divisor := x.den
-	for rest != 0 {
-		divisor, rest = rest, divisor%rest
+	if divisor := gcd(x.den, rest); divisor > 1 {
+		x = ratio{x.num / divisor, x.den / divisor}
 	}
-	return appendWords(dst, uint64(floor>>63)^1<<63, uint64(floor), places, uint64(x.num/divisor),
-		uint64(x.den/divisor))
+	return appendWords(dst, uint64(floor>>63)^1<<63, uint64(floor), places, uint64(x.num), uint64(x.den))
+}
+
+// gcd needs a > b >= 0. It finishes in 32 bits, which many CPUs divide several times as fast.
+func gcd(a, b int64) int64 {
+	for ; a > math.MaxUint32; a, b = b, a%b {
+		if b == 0 {
+			return a
+		}
+	}
+	x, y := uint32(a), uint32(b)
+	for y != 0 {
+		x, y = y, x%y
+	}
+	return int64(x)
 }
 
 func appendBigFraction(dst []byte, num, den *big.Int) []byte {

@@ -23,7 +23,7 @@ type fractionNode struct {
 	digits int    // the argument with the digits to round to
 	tile   tile
 	left   []int32 // rows for the slow path
-	values []ratio // of the root if it is encoded, by position in the rows
+	values []ratio // of the root if it is encoded, by position in the rows; for a marked row, mark/0
 	next   int     // the position of the row that is encoded next
 }
 
@@ -156,6 +156,9 @@ func (n *fractionNode) encodeRow(r *row) error {
 		r.extend(func(dst []byte) []byte { return appendRatio(dst, x) })
 		return nil
 	}
+	if x.num == byZero {
+		return nil
+	}
 	for i := range r.in {
 		if r.null(i) {
 			return nil
@@ -172,7 +175,11 @@ func (n *fractionNode) finish(r *row, rows []int32, x ratios) {
 		x = t.shift(x, -n.root.scale)
 		nums, dens := t.flat(x.num), t.flat(x.den)
 		for k, failed := range t.failed {
-			n.values = append(n.values, checkedRatio(nums[k], dens[k], failed == 0))
+			value := ratio{nums[k], dens[k]}
+			if failed != 0 {
+				value = ratio{num: int64(failed)}
+			}
+			n.values = append(n.values, value)
 		}
 	case "sign":
 		for k, num := range t.flat(x.num) {

@@ -21,15 +21,15 @@ func lowerAggregate(n *logical.Aggregate, wanted []int) logical.Node {
 		if !slices.Contains(wanted, i) && expr.DisplayIsInjective(key) {
 			continue
 		}
-		if x, divisor, ok := expr.SplitDivisor(key); ok { // equal dividends make the same groups, and are cheaper
-			out.Keys[i] = d.Value(x)
-			exact := expr.DivideExactly(&expr.Column{Index: i, Name: expr.Format(x), Typ: x.Type()}, divisor)
+		fraction := d.Fraction(key)
+		if x, exact, ok := expr.SplitLinear(fraction, i); ok { // x makes the same groups as 1 - x/4, and is cheaper
+			out.Keys[i] = x
 			outputs[i] = loweredColumn{expr.RoundFraction(exact, key.Type()), exact}
 			continue
 		}
 
 		added := &expr.Column{Index: len(out.Keys), Name: exactName(n.Names[i]), Typ: schema.TypeBinary}
-		out.Keys = append(out.Keys, d.Fraction(key))
+		out.Keys = append(out.Keys, fraction)
 		out.Names = append(out.Names, added.Name)
 		outputs[i].fraction = added
 		for k, set := range out.Sets {

@@ -181,14 +181,15 @@ func (t *codedTable) packRuns(cols []*batch.Vector, sel []int32, n int) bool {
 }
 
 // CodeBits returns the width of t's packed codes, and whether they can index an array. The width is 0 if t has no such
-// codes, or if a column has interned more than maxValues values.
+// codes, or if interning a column is the greater cost: it has more than maxValues values, or comes without a
+// dictionary and brings a new value for every few groups.
 func CodeBits(t Table, maxValues int) (width uint, direct bool) {
 	c, ok := t.(*codedTable)
 	if !ok {
 		return 0, false
 	}
 	for i := range c.cols {
-		if v := c.cols[i].values; v != nil && v.ids.Len() > maxValues {
+		if v := c.cols[i].values; v != nil && (v.ids.Len() > maxValues || v.dict == nil && 4*v.ids.Len() > t.Len()) {
 			return 0, false
 		}
 	}

@@ -5,7 +5,7 @@
 // "P000000007" is the number 7, while "unknown" goes to the hashSet. A bad guess costs time, never correctness.
 //
 // States with the same mapping merge by linking chunks and ORing bitmaps; other states merge value by value. The price
-// of per-group sets is at least one allocation per group, which shows when very many groups have a few texts each.
+// of per-group sets is some 150 bytes per group, which shows when very many groups have a few values each.
 //
 // The package starts no goroutines.
 package distinct

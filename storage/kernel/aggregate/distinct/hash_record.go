@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 )
@@ -20,10 +21,13 @@ type recordFormat[W word] struct {
 	pool        sync.Pool // of *setScratch[W]: a query has hundreds of states, but compacts few buckets at a time
 }
 
-type setScratch[W word] struct{ words, slots []W }
+type setScratch[W word] struct {
+	words, slots []W
+	seen         []uint64 // a bitmap that is all zeros between uses
+}
 
 var (
-	records32   = &recordFormat[uint32]{first: firstWord[uint32], deduplicate: deduplicateWords[uint32]}
+	records32   = &recordFormat[uint32]{first: firstWord[uint32], deduplicate: deduplicateNumbers}
 	records64   = &recordFormat[uint64]{first: firstWord[uint64], deduplicate: deduplicateWords[uint64]}
 	textRecords = &recordFormat[uint64]{first: firstText, deduplicate: deduplicateTexts}
 )
@@ -43,6 +47,30 @@ func (tmp *setScratch[W]) table(n int) []W {
 }
 
 func firstWord[W word](words []W) (int, uint64) { return 1, intern.HashNumber(uint64(words[0])) }
+
+// maxSeenBits keeps the bitmap of deduplicateNumbers in the second cache.
+const maxSeenBits = 1 << 22
+
+// deduplicateNumbers marks numbers of a narrow range in a bitmap, which needs no unpredictable branch.
+func deduplicateNumbers(words []uint32, tmp *setScratch[uint32]) (kept, records int) {
+	lo, hi := kernel.Bounds(words)
+	if len(words) == 0 || hi-lo >= maxSeenBits {
+		return deduplicateWords(words, tmp)
+	}
+
+	tmp.seen = accum.Grow(tmp.seen, int(hi-lo)/64+1)
+	seen, base := tmp.seen, uint32(lo)
+	for _, x := range words {
+		at := x - base
+		word := seen[at/64]
+		seen[at/64], words[kept] = word|1<<(at%64), x
+		kept += int(^word >> (at % 64) & 1)
+	}
+	for _, x := range words[:kept] {
+		seen[(x-base)/64] = 0
+	}
+	return kept, kept
+}
 
 func deduplicateWords[W word](words []W, tmp *setScratch[W]) (kept, records int) {
 	slots := tmp.table(len(words))

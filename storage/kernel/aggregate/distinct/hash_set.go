@@ -31,6 +31,8 @@ type bucket[W word] struct {
 type setSpace[W word] struct {
 	format    *recordFormat[W]
 	heapBytes atomic.Int64
+	slab      []W // unused words for first chunks
+	slabWords int // the size of the last slab
 }
 
 const (
@@ -39,10 +41,24 @@ const (
 	lazyBytes    = 32 << 20 // a smaller state compacts large sets only when it is read or short of memory
 	compactWords = 256      // a shorter bucket is compacted only when it is read
 	chunkWords   = 256      // a shorter chunk grows by copying
+	carvedWords  = 16       // a chunk up to this size is part of a slab
+	maxSlabWords = 1 << 11
 )
 
 func (sp *setSpace[W]) account(words int) {
 	sp.heapBytes.Add(int64(words) * int64(unsafe.Sizeof(W(0))))
+}
+
+// carve returns an empty chunk of up to carvedWords. Groups of a few values would otherwise cost an allocation each.
+func (sp *setSpace[W]) carve(words int) []W {
+	if len(sp.slab) < words {
+		sp.slabWords = min(max(2*sp.slabWords, 4*carvedWords), maxSlabWords)
+		sp.slab = make([]W, sp.slabWords)
+	}
+	chunk := sp.slab[:0:words]
+	sp.slab = sp.slab[words:]
+	sp.account(words)
+	return chunk
 }
 
 func (s *hashSet[W]) buckets() []bucket[W] {
@@ -240,8 +256,13 @@ func (b *bucket[W]) reserve(sp *setSpace[W], n int) {
 	old := b.open
 	switch {
 	case cap(old)-len(old) >= n:
+	case old == nil && n <= carvedWords:
+		b.open = sp.carve(max(n, 8))
+	case cap(old) <= carvedWords: // the slab keeps the old chunk alive, so it stays in the account
+		b.open = append(make([]W, 0, max(2*carvedWords, len(old)+n)), old...)
+		sp.account(cap(b.open))
 	case cap(old) < chunkWords:
-		b.open = append(make([]W, 0, max(8, min(4*cap(old), 32), 2*cap(old), len(old)+n)), old...)
+		b.open = append(make([]W, 0, max(2*cap(old), len(old)+n)), old...)
 		sp.account(cap(b.open) - cap(old))
 	default:
 		b.sealed, b.sealedWords = append(b.sealed, old), b.words()

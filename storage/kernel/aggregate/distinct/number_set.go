@@ -41,9 +41,9 @@ func (s *numberSet) addDistinct(sp *setSpace[uint32], numbers []uint32) {
 	b.count = len(numbers)
 }
 
-// tryAppend is the inlined fast path of add, for a set that is a single list with spare capacity.
+// tryAppend is the inlined fast path of add, for a number without a page and a single list with spare capacity.
 func (s *numberSet) tryAppend(x uint32) bool {
-	if !s.pages.empty() || !s.sparse.tryAppend(x) {
+	if !s.sparse.tryAppend(x) {
 		return false
 	}
 	s.credit--

@@ -143,7 +143,7 @@ func (d *setState) addWord(g int32, x uint64) {
 }
 
 func (d *setState) addNumber(g int32, x uint32) {
-	if s := d.numbersOf(g); !s.tryAppend(x) {
+	if s := d.numbersOf(g); !s.pages.setBit(x) && !s.tryAppend(x) {
 		s.add(&d.numberSpace, []uint32{x})
 	}
 }

@@ -15,6 +15,7 @@ type inputBuffers struct {
 	floats  accum.Loader[float64]
 	numbers accum.Loader[uint32]
 	narrow  []uint32
+	present []int32
 	value   []byte
 	filter  accum.CodeFilter
 }
@@ -28,7 +29,7 @@ func newInputBuffers() inputBuffers {
 }
 
 func (in *inputBuffers) bytes() int64 {
-	return in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes() + int64(4*cap(in.narrow)) + in.filter.Bytes()
+	return in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes() + int64(4*(cap(in.narrow)+cap(in.present))) + in.filter.Bytes()
 }
 
 func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {
@@ -115,6 +116,11 @@ func (d *setState) addTexts(r *accum.Rows, v *batch.Vector) {
 
 	if !d.fixed {
 		d.guessNumbering(r, v)
+	}
+
+	if v.Enc == batch.Flat && v.Valid != nil && r.Groups == nil && r.Runs == nil { // spares a branch per row
+		d.in.present = kernel.SelectValid(d.in.present[:0], v.Valid, r.Sel, r.Len)
+		r = &accum.Rows{Len: len(d.in.present), Sel: d.in.present}
 	}
 
 	run := 0

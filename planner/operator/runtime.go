@@ -46,8 +46,10 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 	}
 
 	r := &Runtime{
-		Env:      env,
-		ExprEnv:  expr.Env{Zone: zone, Now: env.Now, NoDictionary: env.Debug.NoDictionary, NoKernels: env.Debug.NoKernels},
+		Env: env,
+		ExprEnv: expr.Env{
+			Zone: zone, Now: env.Now, NoDictionary: env.Debug.NoDictionary, NoKernels: env.Debug.NoKernels,
+		},
 		inputs:   inputs,
 		disabled: f.Disabled,
 		Grant:    env.Memory.Child(f.MemoryLimit),

@@ -29,7 +29,8 @@ func newInputBuffers() inputBuffers {
 }
 
 func (in *inputBuffers) bytes() int64 {
-	return in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes() + int64(4*(cap(in.narrow)+cap(in.present))) + in.filter.Bytes()
+	loaded := in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes()
+	return loaded + int64(4*(cap(in.narrow)+cap(in.present))) + in.filter.Bytes()
 }
 
 func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {

@@ -130,7 +130,9 @@ func (g *generator) window(s scope, unique string) output {
 		return g.plainAggregate(s, fmt.Sprintf(" OVER (%s ORDER BY %s RANGE BETWEEN %d PRECEDING AND CURRENT ROW)",
 			partition, by.signed(), g.magnitude(1, 300)))
 	case 8:
-		return approximate("STDDEV_POP(%s) OVER (%s)", g.number(s, term.small).sql, oneOf(g.random, partition, frame))
+		return oneOf(g.random,
+			approximate("STDDEV_POP(%s) OVER (%s)", g.number(s, term.small).sql, oneOf(g.random, partition, frame)),
+			output{term: g.number(s, term.summable).wrap("QUANTILE_DISC(%s, 0.75) OVER (%s)", frame)})
 	}
 	return g.plainAggregate(s, " OVER ("+oneOf(g.random, partition, peers, frame, frame)+")")
 }

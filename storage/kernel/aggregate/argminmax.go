@@ -89,6 +89,9 @@ func compareText(a []byte, b string) int {
 
 func (p *argMinMax) Merge(r *accum.Rows, state []*batch.Vector) error { return p.Update(r, state) }
 
+// Additive implements accum.Additive.
+func (*argMinMax) Additive() {}
+
 func (p *argMinMax) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*argMinMax)
 	for i, g := range from {

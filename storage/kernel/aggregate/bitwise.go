@@ -57,6 +57,9 @@ func (s *bitwise) Update(r *accum.Rows, args []*batch.Vector) error {
 
 func (s *bitwise) Merge(r *accum.Rows, state []*batch.Vector) error { return s.Update(r, state) }
 
+// Additive implements accum.Additive.
+func (*bitwise) Additive() {}
+
 func (s *bitwise) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*bitwise)
 	for i, g := range from {

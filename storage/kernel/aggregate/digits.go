@@ -91,6 +91,31 @@ func (p *places) add(sums *digitSums, x, roundoff float64) bool {
 	return true
 }
 
+// addSum adds a normalized sum to digits that are not full, unless it is too large or has bits below the lowest place.
+func (p *places) addSum(sums *digitSums, sum *longSum) bool {
+	const topBits = 60
+	if sum.hi == 0 || sum.nonFinite != 0 {
+		return sum.nonFinite == 0
+	}
+	base, top := 1074+p.unit, p.digits-1
+	lowest := 32*sum.lo + bits.TrailingZeros64(uint64(sum.d[sum.lo]))
+	if end := 32*(sum.hi-1) + bits.Len64(uint64(sum.d[sum.hi-1])); lowest < base || end > base+top*digitBits+topBits {
+		return false
+	}
+
+	for k := range p.digits {
+		digit := sum.bitsFrom(base + k*digitBits)
+		if k < top {
+			digit &= 1<<digitBits - 1
+		}
+		if sum.negative {
+			digit = -digit
+		}
+		sums[k] += digit
+	}
+	return true
+}
+
 // load adds digit sums to sum.
 func (p *places) load(sum *longSum, d *digitSums) {
 	for k, digit := range d[:p.digits] {

@@ -140,9 +140,21 @@ func (s *doubleSums) absorb(g int32, o *doubleSums, og int32) {
 
 	var sum longSum
 	o.load(&sum, og)
-	s.rest.addSum(g, &sum)
+	s.addSum(g, &sum)
 	if s.places.digits == valueDigits {
 		*s.count(g) += *o.count(og)
+	}
+}
+
+// addSum adds a normalized sum, as digits if it can: a superaccumulator slows all that follows for the group.
+func (s *doubleSums) addSum(g int32, sum *longSum) {
+	if !s.places.chosen() && sum.hi > 0 && sum.nonFinite == 0 {
+		s.places = placesFor(sum.float(), s.places.digits)
+	}
+	if s.places.addSum(&s.cells[g], sum) {
+		s.evictIfFull(g)
+	} else {
+		s.rest.addSum(g, sum)
 	}
 }
 
@@ -203,7 +215,7 @@ func (s *doubleSums) decode(g int32, b []byte) ([]byte, error) {
 	var sum longSum
 	b, err := sum.decode(b)
 	if err == nil {
-		s.rest.addSum(g, &sum)
+		s.addSum(g, &sum)
 	}
 	return b, err
 }

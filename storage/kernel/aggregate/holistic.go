@@ -10,6 +10,13 @@ import (
 
 // newQuantile implements MEDIAN, PERCENTILE_CONT and PERCENTILE_DISC.
 func newQuantile(s Spec) (accum.State, []schema.Type) {
+	return quantile.New(quantileConfig(s)), []schema.Type{schema.TypeBinary}
+}
+
+// NewPicker computes a percentile from values that are already in order. It leaves DISTINCT to the caller.
+func NewPicker(s Spec) *quantile.Picker { return quantile.NewPicker(quantileConfig(s)) }
+
+func quantileConfig(s Spec) quantile.Config {
 	c := quantile.Config{
 		Name:     s.Name,
 		Arg:      s.Args[0],
@@ -21,7 +28,7 @@ func newQuantile(s Spec) (accum.State, []schema.Type) {
 	if len(s.Params) > 0 {
 		c.Num, c.Den, _ = fraction(s.Params[0])
 	}
-	return quantile.New(c), []schema.Type{schema.TypeBinary}
+	return c
 }
 
 // newDistinct implements an aggregate with DISTINCT. newState constructs the same aggregate without it.

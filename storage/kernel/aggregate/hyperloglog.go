@@ -177,12 +177,33 @@ func (a *hyperLogLog) Merge(r *accum.Rows, state []*batch.Vector) error {
 
 func (a *hyperLogLog) Result(out *batch.Builder, groups []int32) error {
 	for _, g := range groups {
-		var counts [sketchRanks + 2]int
-		counts[0] = sketchRegisters
-		a.eachRegister(g, func(_ uint32, rank byte) { counts[rank]++; counts[0]-- })
+		counts := a.rankCounts(g)
 		out.Int64(int64(math.Round(estimateCardinality(&counts))))
 	}
 	return nil
+}
+
+// rankCounts returns how many registers of a group have each rank.
+func (a *hyperLogLog) rankCounts(g int32) (counts [sketchRanks + 2]int) {
+	if a.dense[g] == nil {
+		counts[0] = sketchRegisters - len(a.sparse[g])
+		for _, e := range a.sparse[g] {
+			counts[byte(e)]++
+		}
+		return counts
+	}
+
+	var lanes [4][256]uint16 // most registers have the same few ranks, and each increment waits for the last
+	for d := a.dense[g]; len(d) >= 4; d = d[4:] {
+		lanes[0][d[0]]++
+		lanes[1][d[1]]++
+		lanes[2][d[2]]++
+		lanes[3][d[3]]++
+	}
+	for k := range counts {
+		counts[k] = int(lanes[0][k] + lanes[1][k] + lanes[2][k] + lanes[3][k])
+	}
+	return counts
 }
 
 // estimateCardinality is Ertl's improved raw estimator from the histogram of ranks.

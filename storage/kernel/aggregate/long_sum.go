@@ -74,6 +74,12 @@ func (s *longSum) normalize() {
 	}
 }
 
+// bitsFrom returns 64 bits of the magnitude, from that of 2^(bit-1074) upward.
+func (s *longSum) bitsFrom(bit int) int64 {
+	shift, at := uint(bit)&31, bit>>5
+	return int64((uint64(s.d[at])|uint64(s.d[at+1])<<32)>>shift | uint64(s.d[at+2])<<(64-shift))
+}
+
 // float rounds the sum to the nearest double, once.
 func (s *longSum) float() float64 {
 	switch s.nonFinite {

@@ -192,6 +192,9 @@ func square(x float64) (s, rest float64) {
 	return s, rest
 }
 
+// Additive implements accum.Additive.
+func (*products) Additive() {}
+
 func (p *products) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*products)
 	for i, g := range from {

@@ -35,6 +35,9 @@ func (s *floatSum) Merge(r *accum.Rows, state []*batch.Vector) error {
 	return err
 }
 
+// Additive implements accum.Additive.
+func (*floatSum) Additive() {}
+
 func (s *floatSum) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*floatSum)
 	for i, g := range from {

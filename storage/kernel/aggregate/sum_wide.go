@@ -95,6 +95,9 @@ func (s *wideSum) Merge(r *accum.Rows, state []*batch.Vector) error {
 	return err
 }
 
+// Additive implements accum.Additive.
+func (*wideSum) Additive() {}
+
 func (s *wideSum) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*wideSum)
 	for i, g := range from {

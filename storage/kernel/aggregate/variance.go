@@ -52,6 +52,9 @@ func (s *variance) Bytes() int64 { return int64(8*cap(s.n)) + s.moments.bytes() 
 // MayFail implements accum.Fallible.
 func (*variance) MayFail() bool { return false }
 
+// Additive implements accum.Additive.
+func (*variance) Additive() {}
+
 func (s *variance) Update(r *accum.Rows, args []*batch.Vector) error {
 	s.moments.update(r, args[0], s.n)
 	return nil

@@ -10,25 +10,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// evalDistinct computes COUNT, SUM and AVG with DISTINCT. Spans only move forward, so each row enters and leaves a
-// multiset once per span.
+// evalDistinct computes COUNT, SUM and AVG with DISTINCT. It slides a multiset over the rows.
 func evalDistinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*batch.Vector, error) {
 	wayDistinct.Hit()
 	n := len(f[0].lo)
 	ids, values := valueIDs(arg)
 	m := &multiset{arg: arg, ids: ids, counts: make([]int32, values)}
-	at := make([]struct{ lo, hi int32 }, len(f))
-	slideTo := func(i int) {
-		for k, p := range f {
-			a := &at[k]
-			for ; a.hi < p.hi[i]; a.hi++ {
-				m.add(a.hi)
-			}
-			for ; a.lo < p.lo[i]; a.lo++ {
-				m.remove(a.lo)
-			}
-		}
-	}
+	at := newCursor(f, 0)
 	if s.Name == "count" {
 		out := &batch.Vector{Type: s.Result, Len: n, I: make([]int64, n)}
 		for i := range out.I {
@@ -37,7 +25,7 @@ func evalDistinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*bat
 					return nil, err
 				}
 			}
-			slideTo(i)
+			at.slideTo(i, m.count)
 			out.I[i] = m.distinct
 		}
 		return out, nil
@@ -47,10 +35,40 @@ func evalDistinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*bat
 	plain.Distinct = false
 	return finishSums(&plain, n, stop, func(lo int, sum []decimal.Int128, num []int64) {
 		for i := range sum {
-			slideTo(lo + i)
+			at.slideTo(lo+i, m.count)
 			sum[i], num[i] = m.sum, m.distinct
 		}
 	})
+}
+
+// onlyGrow reports whether all frames start with their partition, and one of them ends before another.
+func (f frames) onlyGrow(b *Block) bool {
+	fixed, grows := len(f) == 1, false
+	_ = b.eachPartition(func(lo, hi int) error {
+		fixed, grows = fixed && int(f[0].lo[hi-1]) == lo, grows || f[0].hi[lo] < f[0].hi[hi-1]
+		return nil
+	})
+	return fixed && grows
+}
+
+// evalFirstOccurrences computes an aggregate with DISTINCT over frames that only grow. A value that repeats in its
+// partition is then in no frame without its first occurrence, so the plain aggregate can skip it as a NULL.
+func evalFirstOccurrences(s *Spec, arg *batch.Vector, f frames, b *Block, stop func() error) (*batch.Vector, error) {
+	ids, values := valueIDs(arg)
+	first, seenUntil := *arg, make([]int32, values) // the end of the last partition with that value
+	first.Valid = make([]byte, arg.Len)
+	_ = b.eachPartition(func(lo, hi int) error {
+		for i := lo; i < hi; i++ {
+			if !arg.IsNull(i) && seenUntil[ids[i]] != int32(hi) {
+				first.Valid[i], seenUntil[ids[i]] = 1, int32(hi)
+			}
+		}
+		return nil
+	})
+
+	plain, aggregate := *s, *s.Aggregate
+	plain.Aggregate, aggregate.Distinct = &aggregate, false
+	return evalAggregate(&plain, []*batch.Vector{&first}, f, b, stop)
 }
 
 // multiset counts the values in the current frame.
@@ -62,27 +80,20 @@ type multiset struct {
 	sum      decimal.Int128
 }
 
-func (m *multiset) add(row int32) {
+func (m *multiset) count(row, by int32) {
 	if m.arg.IsNull(int(row)) {
 		return
 	}
-	if m.counts[m.ids[row]]++; m.counts[m.ids[row]] == 1 {
-		m.distinct++
-		if m.arg.I != nil {
-			m.sum, _ = m.sum.Add(int128At(m.arg, int(row)))
-		}
-	}
-}
-
-func (m *multiset) remove(row int32) {
-	if m.arg.IsNull(int(row)) {
+	count := &m.counts[m.ids[row]]
+	if *count += by; *count != max(by, 0) { // neither the first of its value nor the last
 		return
 	}
-	if m.counts[m.ids[row]]--; m.counts[m.ids[row]] == 0 {
-		m.distinct--
-		if m.arg.I != nil {
-			m.sum, _ = m.sum.Sub(int128At(m.arg, int(row)))
-		}
+	switch m.distinct += int64(by); {
+	case m.arg.I == nil:
+	case by > 0:
+		m.sum, _ = m.sum.Add(int128At(m.arg, int(row)))
+	default:
+		m.sum, _ = m.sum.Sub(int128At(m.arg, int(row)))
 	}
 }
 

@@ -7,10 +7,13 @@
 //
 //   - Ranking, LAG, LEAD and the VALUE functions index rows directly.
 //   - COUNT, and SUM and AVG of 64-bit values, use prefix sums, or a sliding multiset for DISTINCT.
+//   - Other aggregates with DISTINCT drop repeated values first, if frames only grow.
 //   - MIN, MAX and ANY_VALUE use a monotonic queue.
+//   - Percentiles and MODE sort a partition once, and take logarithmic time per row, unless frames are short.
 //
-// Other aggregates use accumulators: one running state if the frames of a large partition only grow or only shrink,
-// else one state per frame, with a segment tree if frames are long. All methods are exact and give the same result.
+// All others use accumulators: one running state if the frames of a large partition only grow or only shrink,
+// else one state per frame, with a segment tree if frames are long. Additive states, such as STDDEV's, are built from
+// those of neighbouring frames (chains.go). All methods are exact and give the same result.
 //
 // EXCLUDE splits a frame into up to three spans. Each still only moves forward, and their results are combined.
 package window

@@ -35,10 +35,14 @@ func evalAggregate(s *Spec, args []*batch.Vector, f frames, b *Block, stop func(
 	switch {
 	case s.Name == "min" || s.Name == "max" || s.Name == "any_value":
 		return evalMinMax(s, args[0], f, b), nil
+	case needsOrder(s, f, b):
+		return evalOrdered(s, args[0], f, b, stop)
 	case s.Name == "count" && len(args) <= 1 && !distinct:
 		return evalCount(s, args, f), nil
 	case s.Name == "count" && distinct:
 		return evalDistinct(s, combinations(args), f, stop)
+	case distinct && len(args) == 1 && s.Name != "group_concat" && f.onlyGrow(b):
+		return evalFirstOccurrences(s, args[0], f, b, stop)
 	case (s.Name == "sum" || s.Name == "avg") && args[0].Type.Class() == schema.ClassInt64:
 		if distinct {
 			return evalDistinct(s, args[0], f, stop)

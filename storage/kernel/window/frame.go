@@ -126,6 +126,44 @@ func (f frames) changesAt(i, lo int) bool {
 	return false
 }
 
+// measure returns the number of distinct frames of some rows, and their combined length.
+func (f frames) measure(lo, hi int) (count, rows int) {
+	for i := lo; i < hi; i++ {
+		if !f.changesAt(i, lo) {
+			continue
+		}
+		count++
+		for _, s := range f {
+			rows += int(s.hi[i] - s.lo[i])
+		}
+	}
+	return count, rows
+}
+
+// cursor is the frame of one row at a time. Spans only move forward, so a row enters and leaves once per span.
+type cursor struct {
+	f      frames
+	lo, hi [3]int32 // by span
+}
+
+// newCursor returns an empty frame before a row.
+func newCursor(f frames, row int) *cursor {
+	at := [3]int32{int32(row), int32(row), int32(row)}
+	return &cursor{f, at, at}
+}
+
+// slideTo moves to the frame of row i. It counts the rows that enter by 1, and those that leave by -1.
+func (c *cursor) slideTo(i int, count func(row, by int32)) {
+	for k, p := range c.f {
+		for ; c.hi[k] < p.hi[i]; c.hi[k]++ {
+			count(c.hi[k], 1)
+		}
+		for ; c.lo[k] < p.lo[i]; c.lo[k]++ {
+			count(c.lo[k], -1)
+		}
+	}
+}
+
 // partition is a row range and the ends of its peer groups.
 type partition struct {
 	lo, hi int

@@ -10,6 +10,8 @@ const (
 	fanout = 16
 	// treeRows is the mean frame length above which a partition gets a segment tree.
 	treeRows = 4 * fanout
+	// chainTreeRows is treeRows for chains, in which up to slideFrames frames share their rows.
+	chainTreeRows = 4 * slideFrames
 	// slideFrames and slideRows bound the frames, and their rows, in one frameBatch.
 	slideFrames = 1024
 	slideRows   = 1 << 16
@@ -27,8 +29,13 @@ type segmentTree struct {
 // evalSliding handles arbitrary frames, each as tree nodes plus single rows at its edges.
 func (w *stateEvaluator) evalSliding(lo, hi int) error {
 	waySliding.HitIf(lo == 0)
-	if w.totalFrameRows(lo, hi) <= treeRows*(hi-lo) {
-		return w.addFrames(&w.pending, lo, hi)
+	count, rows := w.f.measure(lo, hi)
+	add, longest := w.addFrames, treeRows
+	if w.additive && len(w.f) == 1 && rows > minChainRows*count {
+		add, longest = w.addChains, chainTreeRows
+	}
+	if rows <= longest*(hi-lo) {
+		return add(&w.pending, lo, hi)
 	}
 
 	if err := w.flush(&w.pending); err != nil {
@@ -39,7 +46,7 @@ func (w *stateEvaluator) evalSliding(lo, hi int) error {
 		return err
 	}
 	p := &frameBatch{tree: &segmentTree{int32(lo), levels}, nodes: make([]levelInputs, len(levels)+1)}
-	if err := w.addFrames(p, lo, hi); err != nil {
+	if err := add(p, lo, hi); err != nil {
 		return err
 	}
 	return w.flush(p)
@@ -49,34 +56,20 @@ func (w *stateEvaluator) evalSliding(lo, hi int) error {
 func (w *stateEvaluator) addFrames(p *frameBatch, lo, hi int) error {
 	for i := lo; i < hi; i++ {
 		if w.f.changesAt(i, lo) {
-			if p.frames == slideFrames || p.rows > slideRows {
-				if err := w.flush(p); err != nil {
-					return err
-				}
+			if err := w.flushIfFull(p); err != nil {
+				return err
 			}
-			w.resultOf[i] = int32(w.out.Len() + p.frames)
+			w.resultOf[i] = int32(w.out.Len() + len(p.results))
 			for _, s := range w.f {
-				p.add(s.lo[i], s.hi[i])
+				p.add(p.groups, s.lo[i], s.hi[i])
 			}
-			p.frames++
+			p.results = append(p.results, p.groups)
+			p.groups++
 			continue
 		}
 		w.resultOf[i] = w.resultOf[i-1]
 	}
 	return nil
-}
-
-// totalFrameRows returns the combined length of all distinct frames.
-func (w *stateEvaluator) totalFrameRows(lo, hi int) (n int) {
-	for i := lo; i < hi; i++ {
-		if !w.f.changesAt(i, lo) {
-			continue
-		}
-		for _, s := range w.f {
-			n += int(s.hi[i] - s.lo[i])
-		}
-	}
-	return n
 }
 
 // buildLevels builds the segment tree bottom-up.
@@ -134,28 +127,47 @@ func sliceColumns(cols []*batch.Vector, lo, hi int) []*batch.Vector {
 	return out
 }
 
-// levelInputs lists the rows or nodes that frames need from one level, as runs by frame.
+// levelInputs lists the rows or nodes that frames need from one level, as runs by group.
 type levelInputs struct {
 	indexes []int32
 	runs    []accum.Run
+	groups  []int32 // scratch
 }
 
-// frameBatch collects the inputs of up to slideFrames frames: rows in nodes[0], and nodes of level k in nodes[k+1].
+// minRunRows is the mean length of runs from which sums are faster by run than by row.
+const minRunRows = 16
+
+// rows assigns the inputs to their groups.
+func (n *levelInputs) rows(additive bool) *accum.Rows {
+	if !additive || len(n.indexes) >= minRunRows*len(n.runs) {
+		return &accum.Rows{Len: len(n.indexes), Runs: n.runs}
+	}
+	n.groups = n.groups[:0]
+	for _, run := range n.runs {
+		for len(n.groups) < int(run.End) {
+			n.groups = append(n.groups, run.Group)
+		}
+	}
+	return &accum.Rows{Len: len(n.indexes), Groups: n.groups}
+}
+
+// frameBatch collects the inputs of about slideFrames frames: rows in nodes[0], and nodes of level k in nodes[k+1].
 type frameBatch struct {
-	tree   *segmentTree
-	nodes  []levelInputs
-	frames int
-	rows   int
+	tree     *segmentTree
+	nodes    []levelInputs
+	from, to []int32 // see link
+	results  []int32 // the group of each frame
+	groups   int32
+	rows     int
 }
 
-// add decomposes a span of the next frame. Each level supplies the unaligned edges, and the level above the rest.
-func (p *frameBatch) add(lo, hi int32) {
-	frame := int32(p.frames)
+// add adds rows to a group. Each level supplies the unaligned edges, and the level above the rest.
+func (p *frameBatch) add(group, lo, hi int32) {
 	if lo >= hi {
 		return
 	}
 	if len(p.tree.levels) == 0 {
-		p.addRange(0, lo, hi, frame)
+		p.addRange(0, lo, hi, group)
 		return
 	}
 
@@ -167,16 +179,16 @@ func (p *frameBatch) add(lo, hi int32) {
 		}
 		up, down := (lo+fanout-1)/fanout, hi/fanout
 		if k == len(p.tree.levels) || up >= down {
-			p.addRange(k, base+lo, base+hi, frame)
+			p.addRange(k, base+lo, base+hi, group)
 			return
 		}
-		p.addRange(k, base+lo, base+up*fanout, frame)
-		p.addRange(k, base+down*fanout, base+hi, frame)
+		p.addRange(k, base+lo, base+up*fanout, group)
+		p.addRange(k, base+down*fanout, base+hi, group)
 		lo, hi = up, down
 	}
 }
 
-func (p *frameBatch) addRange(level int, lo, hi, frame int32) {
+func (p *frameBatch) addRange(level int, lo, hi, group int32) {
 	if lo >= hi {
 		return
 	}
@@ -185,19 +197,26 @@ func (p *frameBatch) addRange(level int, lo, hi, frame int32) {
 		n.indexes = append(n.indexes, k)
 	}
 	p.rows += int(hi - lo)
-	n.runs = append(n.runs, accum.Run{End: int32(len(n.indexes)), Group: frame})
+	n.runs = append(n.runs, accum.Run{End: int32(len(n.indexes)), Group: group})
+}
+
+func (w *stateEvaluator) flushIfFull(p *frameBatch) error {
+	if len(p.results) < slideFrames && p.rows <= slideRows {
+		return nil
+	}
+	return w.flush(p)
 }
 
 // flush appends the results of the batched frames and empties p.
 func (w *stateEvaluator) flush(p *frameBatch) error {
-	if p.frames == 0 {
+	if len(p.results) == 0 {
 		return nil
 	}
 	if err := w.stop(); err != nil {
 		return err
 	}
 
-	st, err := w.newState(p.frames)
+	st, err := w.newState(int(p.groups))
 	if err != nil {
 		return err
 	}
@@ -208,11 +227,10 @@ func (w *stateEvaluator) flush(p *frameBatch) error {
 			continue
 		}
 
-		rows := accum.Rows{Len: len(n.indexes), Runs: n.runs}
-		if k == 0 {
-			err = st.Update(&rows, gather(w.args, n.indexes))
+		if rows := n.rows(w.additive); k == 0 {
+			err = st.Update(rows, gather(w.args, n.indexes))
 		} else {
-			err = st.Merge(&rows, gather(p.tree.levels[k-1], n.indexes))
+			err = st.Merge(rows, gather(p.tree.levels[k-1], n.indexes))
 		}
 		if err != nil {
 			return err
@@ -220,8 +238,13 @@ func (w *stateEvaluator) flush(p *frameBatch) error {
 		n.indexes, n.runs = n.indexes[:0], n.runs[:0]
 	}
 
-	err = st.Result(w.out, accum.GroupIDs(p.frames))
-	p.frames, p.rows = 0, 0
+	if len(p.from) > 0 {
+		if err := st.Absorb(st, p.from, p.to); err != nil {
+			return err
+		}
+	}
+	err = st.Result(w.out, p.results)
+	p.from, p.to, p.results, p.groups, p.rows = p.from[:0], p.to[:0], p.results[:0], 0, 0
 	return err
 }
 

@@ -16,6 +16,8 @@ type stateEvaluator struct {
 	resultOf []int32        // index into out, by row
 	pending  frameBatch     // frames without a tree, of several partitions
 	one      [1]accum.Run
+	additive bool    // see accum.Additive
+	chain    []int32 // scratch
 }
 
 func evalWithStates(s *Spec, args []*batch.Vector, f frames, b *Block, stop func() error) (*batch.Vector, error) {
@@ -29,7 +31,13 @@ func evalWithStates(s *Spec, args []*batch.Vector, f frames, b *Block, stop func
 		resultOf: make([]int32, b.Len),
 		pending:  frameBatch{tree: &segmentTree{}, nodes: make([]levelInputs, 1)},
 	}
-	err := b.eachPartition(func(lo, hi int) error {
+	empty, err := w.newState(0)
+	if err != nil {
+		return nil, err
+	}
+	_, w.additive = empty.(accum.Additive)
+
+	err = b.eachPartition(func(lo, hi int) error {
 		if err := stop(); err != nil {
 			return err
 		}
@@ -48,6 +56,9 @@ func (w *stateEvaluator) evalPartition(lo, hi int) error {
 	p, last := w.f[0], hi-1
 	grows, shrinks := p.lo[lo] == p.lo[last], p.hi[lo] == p.hi[last]
 	if len(w.f) > 1 || hi-lo <= smallPartition || !grows && !shrinks {
+		return w.evalSliding(lo, hi)
+	}
+	if count, _ := w.f.measure(lo, hi); w.additive && count*smallPartition > hi-lo { // a running state costs per call
 		return w.evalSliding(lo, hi)
 	}
 

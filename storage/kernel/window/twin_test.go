@@ -408,8 +408,9 @@ func TestAggregatesAgainstTwin(t *testing.T) {
 					params = []schema.Value{schema.FloatValue(0.3)}
 				}
 
-				spec, err := aggregate.Resolve(d.Name, []schema.Type{typ}, distinct, params, nil)
-				if err != nil || spec.Args[0] != typ {
+				types := slices.Repeat([]schema.Type{typ}, max(d.MinArgs, 1))
+				spec, err := aggregate.Resolve(d.Name, types, distinct, params, nil)
+				if err != nil || !slices.Equal(spec.Args, types) {
 					continue
 				}
 
@@ -420,7 +421,11 @@ func TestAggregatesAgainstTwin(t *testing.T) {
 						continue
 					}
 					s := window.Spec{Name: spec.Name, Aggregate: &spec, Frame: f, Result: spec.Result}
-					l.check(t, &s, append([]*batch.Vector{column(r, typ, l.n)}, l.values(f)...))
+					var args []*batch.Vector
+					for range types {
+						args = append(args, column(r, typ, l.n))
+					}
+					l.check(t, &s, append(args, l.values(f)...))
 				}
 			}
 		}

@@ -13,5 +13,7 @@ var (
 	wayGrowing     = ways.Taken("window function: growing frames")
 	wayShrinking   = ways.Taken("window function: shrinking frames")
 	waySliding     = ways.Taken("window function: sliding frames")
+	wayChains      = ways.Taken("window function: frames built from each other")
+	wayOrdered     = ways.Taken("window function: sliding order statistics")
 	wayTree        = ways.Taken("window function: segment tree")
 )

@@ -54,6 +54,13 @@ type Fallible interface {
 	MayFail() bool
 }
 
+// Additive is a State that does not grow with its rows, such as a sum. It may absorb its own groups: pair by pair, in
+// the order given, and without changing the source.
+type Additive interface {
+	State
+	Additive()
+}
+
 // Numberer is a State with a fast path for small integers and numbered identifiers. Differential tests disable it
 // before the first row.
 type Numberer interface {

@@ -14,14 +14,13 @@ type Config struct {
 	Discrete    bool           // return an input value rather than interpolating
 }
 
+func newInterpolator(c Config) interpolator {
+	return interpolator{name: c.Name, arg: c.Arg, result: c.Result, at: position{c.Num, c.Den, c.Discrete}}
+}
+
 // New returns an empty state.
 func New(c Config) accum.State {
-	o := interpolator{
-		name:   c.Name,
-		arg:    c.Arg,
-		result: c.Result,
-		at:     position{num: c.Num, den: c.Den, discrete: c.Discrete},
-	}
+	o := newInterpolator(c)
 	switch c.Arg.Class() {
 	case schema.ClassInt128:
 		return &genericState[decimal.Int128]{

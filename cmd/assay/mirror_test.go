@@ -173,7 +173,7 @@ func TestMirrorOnS3(t *testing.T) {
 		queryCSV(t, b.p.url, "DROP TABLE late")
 		drained(t, b.p.url)
 		b.p.kill()
-		back := filepath.Join(t.TempDir(), "back")
+		back := filepath.Join(b.t.TempDir(), "back") // the node outlives this subtest
 		if out, err := exec.Command(b.bin, "restore", "--from", b.url, "--data", back).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}

@@ -43,6 +43,7 @@ type Debug struct {
 	NoEmptySides    bool `disable:"empty_sides"`        // finish INTERSECT and EXCEPT even if a side is empty
 	NoTurnedJoins   bool `disable:"join_swap"`          // never swap the sides of a semi, anti or left join
 	NoWindowParts   bool `disable:"window_parts"`       // sort a window's input at once, not by hash
+	NoFrameMethods  bool `disable:"window_frames"`      // aggregate all frames with plain accumulators
 	NoWindowFirst   bool `disable:"partition_limit"`    // do not apply a per-partition limit before sorting
 	NoTextSpans     bool `disable:"inline_texts"`       // keep texts over 15 bytes out of packed rows
 	NoRowLogs       bool `disable:"row_logs"`           // aggregate rows directly, never through a row log

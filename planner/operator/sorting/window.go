@@ -69,6 +69,7 @@ func (w *windowNode) validate() error {
 
 // specOf returns the function of a call under the query's switches.
 func (w *windowNode) specOf(c fragment.WindowCall) *window.Spec {
+	c.Spec.StatesOnly = w.rt.Env.Debug.NoFrameMethods
 	if c.Spec.Aggregate != nil && w.rt.Env.Debug.NoEstimates {
 		exact := *c.Spec.Aggregate // the plan is shared
 		exact.NoEstimates = true

@@ -33,6 +33,7 @@ func Eval(s *Spec, args []*batch.Vector, b *Block, stop func() error) (*batch.Ve
 func evalAggregate(s *Spec, args []*batch.Vector, f frames, b *Block, stop func() error) (*batch.Vector, error) {
 	distinct := s.Aggregate.Distinct
 	switch {
+	case s.StatesOnly:
 	case s.Name == "min" || s.Name == "max" || s.Name == "any_value":
 		return evalMinMax(s, args[0], f, b), nil
 	case needsOrder(s, f, b):

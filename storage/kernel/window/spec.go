@@ -21,6 +21,9 @@ type Spec struct {
 	Aggregate   *aggregate.Spec // not nil for an aggregate
 	Frame       Frame
 	Result      schema.Type
+
+	// StatesOnly computes an aggregate with plain accumulators. It changes no result, and is not sent to other nodes.
+	StatesOnly bool
 }
 
 // Frame selects the rows that a function reads for each row: Start through End inclusive, minus Exclude. RANGE and

@@ -35,7 +35,8 @@ func evalWithStates(s *Spec, args []*batch.Vector, f frames, b *Block, stop func
 	if err != nil {
 		return nil, err
 	}
-	_, w.additive = empty.(accum.Additive)
+	_, additive := empty.(accum.Additive)
+	w.additive = additive && !s.StatesOnly
 
 	err = b.eachPartition(func(lo, hi int) error {
 		if err := stop(); err != nil {

@@ -425,7 +425,12 @@ func TestAggregatesAgainstTwin(t *testing.T) {
 					for range types {
 						args = append(args, column(r, typ, l.n))
 					}
-					l.check(t, &s, append(args, l.values(f)...))
+					args = append(args, l.values(f)...)
+					l.check(t, &s, args)
+					if r.IntN(4) == 0 {
+						s.StatesOnly = true
+						l.check(t, &s, args)
+					}
 				}
 			}
 		}

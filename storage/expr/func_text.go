@@ -214,12 +214,18 @@ func replaceRow(r *row) error {
 }
 
 func reverseRow(r *row) error {
-	r.set = true
-	s := r.text(0)
-	for len(s) > 0 {
-		_, n := utf8.DecodeLastRune(s)
-		r.setBytes(s[len(s)-n:])
-		s = s[:len(s)-n]
+	s, start := r.text(0), len(r.out.Data)
+	r.setBytes(s)
+	out := r.out.Data[start:]
+	for at := 0; at < len(out); {
+		last := len(s) - 1 - at
+		if s[last] < utf8.RuneSelf {
+			out[at] = s[last]
+			at++
+			continue
+		}
+		_, n := utf8.DecodeLastRune(s[:last+1])
+		at += copy(out[at:], s[last+1-n:last+1])
 	}
 	return nil
 }

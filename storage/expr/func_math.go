@@ -3,6 +3,7 @@ package expr
 import (
 	"math"
 
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -106,30 +107,22 @@ func mathFunctions() []*function {
 }
 
 func doubleFunctions() []*function {
-	positive := func(f func(float64) float64) func(float64) float64 {
-		return func(x float64) float64 {
-			if x <= 0 {
-				return math.NaN()
-			}
-			return f(x)
-		}
-	}
 	return []*function{
 		unaryDouble("sqrt", "The square root; NULL for negative numbers.", math.Sqrt),
-		unaryDouble("exp", "e to the power of x; overflow is an error.", math.Exp),
-		unaryDouble("ln", "The natural logarithm; NULL unless positive.", positive(math.Log)),
-		unaryDouble("log2", "The logarithm to base 2; NULL unless positive.", positive(math.Log2)),
-		unaryDouble("log10", "The logarithm to base 10; NULL unless positive.", positive(log10)),
+		unaryDouble("exp", "e to the power of x; overflow is an error.", kernel.Exp),
+		unaryDouble("ln", "The natural logarithm; NULL unless positive.", kernel.Log),
+		unaryDouble("log2", "The logarithm to base 2; NULL unless positive.", kernel.Log2),
+		unaryDouble("log10", "The logarithm to base 10; NULL unless positive.", kernel.Log10),
 		unaryDouble("sin", "The sine of an angle in radians.", math.Sin),
 		unaryDouble("cos", "The cosine of an angle in radians.", math.Cos),
 		unaryDouble("tan", "The tangent of an angle in radians.", math.Tan),
 		unaryDouble("cot", "The cotangent of an angle in radians; an error at 0.",
 			func(x float64) float64 { return 1 / math.Tan(x) }),
-		unaryDouble("asin", "The arc sine; NULL outside -1 to 1.", math.Asin),
-		unaryDouble("acos", "The arc cosine; NULL outside -1 to 1.", math.Acos),
+		unaryDouble("asin", "The arc sine; NULL outside -1 to 1.", asin),
+		unaryDouble("acos", "The arc cosine; NULL outside -1 to 1.", acos),
 		unaryDouble("cbrt", "The cube root.", math.Cbrt),
-		unaryDouble("sinh", "The hyperbolic sine.", math.Sinh),
-		unaryDouble("cosh", "The hyperbolic cosine.", math.Cosh),
+		unaryDouble("sinh", "The hyperbolic sine.", sinh),
+		unaryDouble("cosh", "The hyperbolic cosine.", cosh),
 		unaryDouble("tanh", "The hyperbolic tangent.", math.Tanh),
 		unaryDouble("asinh", "The inverse hyperbolic sine.", math.Asinh),
 		unaryDouble("acosh", "The inverse hyperbolic cosine; NULL below 1.", math.Acosh),
@@ -265,10 +258,10 @@ func logRow(r *row) error {
 		return nil
 	}
 	if len(r.in) == 1 {
-		return r.setFinite(math.Log(x), x)
+		return r.setFinite(kernel.Log(x), x)
 	}
 	if b := r.f64(0); b > 0 && b != 1 {
-		return r.setFinite(math.Log(x)/math.Log(b), x)
+		return r.setFinite(kernel.LogBase(b, x), x)
 	}
 	return nil
 }

@@ -46,43 +46,86 @@ func (n *doubleFunctionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, 
 
 // newDoubleFunctionNode returns a node for a function of one DOUBLE and constant digits, or slow.
 func newDoubleFunctionNode(c *Call, digits int64, slow *rowNode) node {
-	f := lookup(c.Name).double
-	switch c.Name {
-	case "-":
-		f = func(x float64) float64 { return -x }
-	case "abs":
-		f = math.Abs
-	case "ceil":
-		f = math.Ceil
-	case "floor":
-		f = math.Floor
-	case "round", "truncate":
-		f = doubleRounder(digits, c.Name == "truncate")
-	}
+	f := columnFunction(c.Name, digits)
 	if f == nil || c.Operands[0].Type().Kind != c.Typ.Kind {
 		return slow
 	}
 	return newUnaryDoubleNode(f, slow)
 }
 
-// newPowerNode returns a node for POW with a constant exponent.
-func newPowerNode(y float64, slow *rowNode) node {
-	if y == 2 {
-		return newUnaryDoubleNode(func(x float64) float64 { return x * x }, slow)
+// doublesFunc computes a function for each x. dst is as long as x, and apart from it.
+type doublesFunc func(dst, x []float64)
+
+// columnFunction returns a function of one DOUBLE, or nil. The cheap ones have loops of their own, since a call per row
+// would cost more than they do.
+func columnFunction(name string, digits int64) doublesFunc {
+	switch name {
+	case "-":
+		return func(dst, x []float64) { mapDoubles(dst, x, func(x float64) float64 { return -x }) }
+	case "abs":
+		return func(dst, x []float64) { mapDoubles(dst, x, func(x float64) float64 { return math.Abs(x) }) }
+	case "ceil":
+		return func(dst, x []float64) { mapDoubles(dst, x, func(x float64) float64 { return math.Ceil(x) }) }
+	case "floor":
+		return func(dst, x []float64) { mapDoubles(dst, x, func(x float64) float64 { return math.Floor(x) }) }
+	case "ln", "log":
+		return kernel.Logs
+	case "log2":
+		return kernel.Logs2
+	case "log10":
+		return kernel.Logs10
+	case "exp":
+		return kernel.Exps
 	}
-	return newUnaryDoubleNode(func(x float64) float64 { return power(x, y) }, slow)
+
+	f := lookup(name).double
+	if name == "round" || name == "truncate" {
+		f = doubleRounder(digits, name == "truncate")
+	}
+	if f == nil {
+		return nil
+	}
+	return func(dst, x []float64) { mapDoubles(dst, x, f) }
 }
 
-func newUnaryDoubleNode(f func(float64) float64, slow *rowNode) node {
+// mapDoubles is small enough to be inlined, together with a literal f.
+func mapDoubles(dst, x []float64, f func(float64) float64) {
+	for i := range dst {
+		dst[i] = f(x[i])
+	}
+}
+
+// newPowerNode returns a node for POW with a constant exponent.
+func newPowerNode(y float64, slow *rowNode) node {
+	return newUnaryDoubleNode(func(dst, x []float64) { powers(dst, x, y) }, slow)
+}
+
+func newUnaryDoubleNode(f doublesFunc, slow *rowNode) node {
+	var in, results []float64
 	return &doubleFunctionNode{slow: slow, usual: func(out *batch.Vector, x []float64, rows, left []int32) []int32 {
-		for _, i := range rows {
-			y := f(x[i])
-			if out.F[i] = normalizeZero(y); y-y != 0 { // not finite
-				left = append(left, i)
+		for tile := range slices.Chunk(rows, tileRows) {
+			results = resize(results, len(tile))
+			if isRange(tile) {
+				f(results, x[tile[0]:][:len(tile)])
+			} else {
+				in = resize(in, len(tile))
+				batch.Take(in, x, tile)
+				f(results, in)
 			}
+			left = scatterFinite(out.F, results, tile, left)
 		}
 		return left
 	}}
+}
+
+// scatterFinite writes values to their rows, and appends the rows of those that are not finite to left.
+func scatterFinite(dst, values []float64, rows, left []int32) []int32 {
+	for k, y := range values[:len(rows)] {
+		if dst[rows[k]] = normalizeZero(y); y-y != 0 {
+			left = append(left, rows[k])
+		}
+	}
+	return left
 }
 
 // newDoubleCastNode returns a node that casts DOUBLE to a 64-bit DECIMAL, or slow.

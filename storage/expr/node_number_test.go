@@ -45,7 +45,7 @@ func drawNumber(t *rapid.T, typ schema.Type) schema.Value {
 func TestNumbersByColumn(t *testing.T) {
 	for _, name := range []string{
 		"cast", "abs", "ceil", "floor", "round", "truncate", "negate", "%", "div", "+", "-", "*", "/", "least",
-		"sqrt", "ln", "exp",
+		"sqrt", "ln", "exp", "log", "log2", "log10", "pow",
 	} {
 		t.Run(name, func(t *testing.T) { rapid.Check(t, func(t *rapid.T) { numbersByColumn(t, name) }) })
 	}
@@ -60,13 +60,16 @@ func numbersByColumn(t *rapid.T, name string) {
 		if e = x; x.Typ != y.Typ {
 			e = &expr.Cast{Operand: x, To: y.Typ}
 		}
-	case "abs", "ceil", "floor", "sqrt", "ln", "exp":
+	case "abs", "ceil", "floor", "sqrt", "ln", "exp", "log", "log2", "log10":
 		e, err = expr.NewCall(name, x)
 	case "negate":
 		e, err = expr.NewCall("-", x)
 	case "round", "truncate":
 		digits := schema.IntValue(schema.TypeInt64, rapid.Int64Range(-20, 8).Draw(t, "digits"))
 		e, err = expr.NewCall(name, x, &expr.Literal{Value: digits})
+	case "pow":
+		y := rapid.SampledFrom([]float64{2, 3, 1.0 / 3, -0.411, 0}).Draw(t, "exponent")
+		e, err = expr.NewCall(name, x, &expr.Literal{Value: schema.Value{Type: schema.TypeDouble, F: y}})
 	case "%", "div":
 		e, err = expr.NewCall(name, x, &expr.Literal{Value: drawNumber(t, y.Typ)})
 	default:
@@ -77,7 +80,7 @@ func numbersByColumn(t *rapid.T, name string) {
 	}
 
 	var rows [][]schema.Value
-	for range 3 {
+	for range rapid.SampledFrom([]int{3, 3, 9}).Draw(t, "rows") { // 9 fill vector registers
 		rows = append(rows, []schema.Value{drawNumber(t, x.Typ), drawNumber(t, y.Typ)})
 	}
 	if got, want := byColumnAndByRow(t, e, nil, rows); got != want {

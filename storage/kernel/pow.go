@@ -7,19 +7,18 @@ import "math"
 //
 // It is exp(y*log(x)) by tables (P. T. P. Tang, "Table-lookup algorithms for elementary functions and their error
 // analysis", 1991), with the logarithm to 68 bits. Products are either fused or converted explicitly, so that no
-// compiler changes the bits. Special values and results near the ends of the range are left to math.Pow.
+// compiler changes the bits. Special values and results far out of range are left to math.Pow.
 func Pow(x, y float64) float64 {
 	size := math.Abs(x)
-	if !(size >= 0x1p-1022 && size <= math.MaxFloat64) || x < 0 && y != math.Trunc(y) {
+	if !hasFiniteLog(size) || x < 0 && y != math.Trunc(y) {
 		return math.Pow(x, y)
 	}
 
-	log := logOf(size)
-	hi := float64(y * log.hi)
-	if !(math.Abs(hi) < 708) {
+	log := logOf(size).times(pair{hi: y})
+	if !(math.Abs(log.hi) < 800) {
 		return math.Pow(x, y)
 	}
-	z := expOf(pair{hi, math.FMA(y, log.lo, math.FMA(y, log.hi, -hi))})
+	z := expOf(log)
 	if x < 0 && y/2 != math.Trunc(y/2) {
 		return -z
 	}
@@ -43,11 +42,15 @@ const (
 	ln2Lo    = math.Ln2 - ln2Hi
 )
 
-// logOf returns the logarithm of a positive, normal double: that of the nearest step, and a series for the rest.
+// logOf returns the logarithm of a positive, finite double: that of the nearest step, and a series for the rest.
 func logOf(x float64) pair {
+	var scaled int64
+	if x < 0x1p-1022 {
+		x, scaled = x*0x1p52, 52
+	}
 	at := int64(math.Float64bits(x)) - powStart + 1<<(stepBits-1)
 	step, doublings := &powTable[at>>stepBits&(powSteps-1)], at>>52
-	z, k := math.Float64frombits(math.Float64bits(x)-uint64(doublings)<<52), float64(doublings)
+	z, k := math.Float64frombits(math.Float64bits(x)-uint64(doublings)<<52), float64(doublings-scaled)
 
 	ratio := float64(z * step.inverse)
 	r, lost := ratio-1, math.FMA(z, step.inverse, -ratio)
@@ -62,7 +65,7 @@ func logOf(x float64) pair {
 	return sumOf(second.hi, math.FMA(float64(square*r), series, rest))
 }
 
-// expOf returns e^x for a result that is a normal double.
+// expOf returns e^x for x from -1400 to 1400. It scales in two steps, either of which is a normal double.
 func expOf(x pair) float64 {
 	const rounder = 0x1.8p52
 	steps := math.FMA(x.hi, powSteps/math.Ln2, rounder) - rounder
@@ -73,5 +76,7 @@ func expOf(x pair) float64 {
 	n := int64(steps)
 	root := powTable[n&(powSteps-1)].root
 	z := root.hi + math.FMA(root.hi, math.FMA(square, series, r), root.lo)
-	return z * math.Float64frombits(uint64(n>>7+1023)<<52)
+	return z * twoToThe(n>>8) * twoToThe(n>>7-n>>8)
 }
+
+func twoToThe(n int64) float64 { return math.Float64frombits(uint64(n+1023) << 52) }

@@ -26,7 +26,7 @@ func seriesLog(x float64) (sum pair) {
 	power := pair{hi: -1}
 	for n := 1.0; n < 60; n++ {
 		power = power.times(pair{hi: 1 - x})
-		sum = sum.plus(power.over(n))
+		sum = sum.plus(power.over(pair{hi: n}))
 	}
 	return sum
 }
@@ -35,7 +35,7 @@ func seriesLog(x float64) (sum pair) {
 func seriesExp(x pair) pair {
 	sum, term := pair{hi: 1}, pair{hi: 1}
 	for n := 1.0; n < 28; n++ {
-		term = term.times(x).over(n)
+		term = term.times(x).over(pair{hi: n})
 		sum = sum.plus(term)
 	}
 	return sum
@@ -52,7 +52,7 @@ func (a pair) times(b pair) pair {
 	return sumOf(hi, math.FMA(a.lo, b.hi, math.FMA(a.hi, b.lo, math.FMA(a.hi, b.hi, -hi))))
 }
 
-func (a pair) over(n float64) pair {
-	hi := a.hi / n
-	return sumOf(hi, (math.FMA(-hi, n, a.hi)+a.lo)/n)
+func (a pair) over(b pair) pair {
+	hi := a.hi / b.hi
+	return sumOf(hi, math.FMA(-hi, b.lo, math.FMA(-hi, b.hi, a.hi)+a.lo)/b.hi)
 }

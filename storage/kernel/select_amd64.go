@@ -2,8 +2,8 @@ package kernel
 
 import "golang.org/x/sys/cpu"
 
-// haveSIMD reports whether the CPU supports the kernels in select_amd64.s.
-var haveSIMD = cpu.X86.HasAVX2 && cpu.X86.HasBMI2 && cpu.X86.HasPOPCNT
+// haveSIMD reports whether the CPU supports the assembly of this package.
+var haveSIMD = cpu.X86.HasAVX2 && cpu.X86.HasBMI2 && cpu.X86.HasFMA && cpu.X86.HasPOPCNT
 
 // selectInt64AVX2 writes the rows among blocks of eight for which a^sign compares with c as kind says: 0 equal, 1
 // greater, 2 less, negated if flip is 255. It returns the number written. All kernels here require blocks >= 1.

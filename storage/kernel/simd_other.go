@@ -45,3 +45,7 @@ func compareDoublesAVX2(_ *int64, _, _ *float64, _, _ int, _ *[4]int64) {}
 func floatKeysAVX2(*int64, *float64, int) {}
 
 func combineDoublesAVX2(_, _, _ *float64, _ int, _ byte) bool { return false }
+
+func scaledLogsAVX2(_, _, _ *float64, _ int, _ *pair, _ *powStep, _ *powConstants) {}
+
+func expsAVX2(_, _, _ *float64, _ int, _ *powStep, _ *powConstants) {}

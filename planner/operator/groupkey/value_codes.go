@@ -18,20 +18,19 @@ type valueCodes struct {
 	codes   []int64           // by payload index of the current vector; 0 for an entry that no row has used
 	dict    *batch.Dictionary // of the current vector
 	unknown int               // entries without a code
-	small   []uint32          // codes by value, of 128-bit numbers below smallNumbers
+	recent  recentNumbers
 
 	mu      sync.Mutex
 	emitted *batch.Dictionary
 
-	pending []int32 // scratch, as is found
-	found   []uint32
+	pending, fitting []int32 // scratch, as is the rest
+	found            []uint32
+	words            []int64
 }
 
-// smallNumbers covers bands such as FLOOR(age / 10) * 10, whose type is wide because BIGINT is.
-const smallNumbers = 1 << 12
-
 func (s *valueCodes) bytes() int64 {
-	return s.ids.Bytes() + int64(8*cap(s.codes)+4*cap(s.pending)+4*cap(s.found)+4*cap(s.small))
+	scratch := 8*cap(s.words) + 4*(cap(s.pending)+cap(s.fitting)+cap(s.found))
+	return s.ids.Bytes() + s.recent.bytes() + int64(8*cap(s.codes)+scratch)
 }
 
 // load returns codes by payload index, which cover the listed rows that are not NULL.
@@ -99,46 +98,62 @@ func (s *valueCodes) loadEntries(v *batch.Vector, rows []int32) {
 
 // intern sets the codes of the listed payloads.
 func (s *valueCodes) intern(v *batch.Vector, at []int32) {
-	s.found = accum.Resize(s.found, len(at))
-	switch class := v.Type.Class(); class {
-	case schema.ClassBytes:
+	if v.Type.Class() == schema.ClassBytes {
+		s.found = accum.Resize(s.found, len(at))
 		s.ids.InternRows(s.found, v, at)
-	case schema.ClassInt128:
-		s.internWide(v.W, at)
-	default:
-		keys := s.ids.Keys(len(at))
-		for i, k := range at {
-			if class == schema.ClassInt64 {
-				keys[i] = intern.Number(v.I[k])
-			} else {
-				keys[i] = intern.Number(int64(doubleBits(v.F[k])))
-			}
-		}
-		s.ids.InternKeys(s.found)
+	} else {
+		at = s.internNumbers(v, at)
 	}
-
 	for i, k := range at {
 		s.codes[k] = int64(s.found[i]) + 1
 	}
 }
 
-// internWide stores a 128-bit number in 8 bytes if it fits, and in 16 otherwise.
-func (s *valueCodes) internWide(values []decimal.Int128, at []int32) {
-	var buf [16]byte
-	for i, k := range at {
-		x, fits := values[k].Int64()
-		switch {
-		case fits && uint64(x) < smallNumbers:
-			if s.small = accum.Grow(s.small, int(x)+1); s.small[x] == 0 {
-				s.small[x] = s.ids.InternKey(intern.Number(x)) + 1
-			}
-			s.found[i] = s.small[x] - 1
-		case fits:
-			s.found[i] = s.ids.InternKey(intern.Number(x))
-		default:
-			s.found[i], _ = s.ids.Intern(accum.Int128Codec{}.Append(buf[:0], values[k]))
+// internNumbers returns the payloads whose IDs it leaves in found. It sets the codes of the others.
+func (s *valueCodes) internNumbers(v *batch.Vector, at []int32) []int32 {
+	s.words = accum.Resize(s.words, len(at))
+	words := s.words
+	switch v.Type.Class() {
+	case schema.ClassInt128:
+		words, at = s.narrow(words, v.W, at)
+	case schema.ClassInt64:
+		batch.Take(words, v.I, at)
+	default:
+		for i, k := range at {
+			words[i] = int64(doubleBits(v.F[k]))
 		}
 	}
+
+	few := s.ids.Len() <= recentSlots && len(at) >= minRecentRows
+	if few {
+		words, at = s.recent.resolve(s.codes, words, at)
+	}
+	keys := s.ids.Keys(len(at))
+	for i, x := range words {
+		keys[i] = intern.Number(x)
+	}
+	s.found = accum.Resize(s.found, len(at))
+	if s.ids.InternKeys(s.found); few {
+		s.recent.add(words, s.found)
+	}
+	return at
+}
+
+// narrow lists the 128-bit numbers that fit a word. It interns the others in 16 bytes, and sets their codes.
+func (s *valueCodes) narrow(words []int64, values []decimal.Int128, at []int32) ([]int64, []int32) {
+	var buf [16]byte
+	s.fitting = accum.Resize(s.fitting, len(at))
+	n := 0
+	for _, k := range at {
+		if x, fits := values[k].Int64(); fits {
+			words[n], s.fitting[n] = x, k
+			n++
+			continue
+		}
+		id, _ := s.ids.Intern(accum.Int128Codec{}.Append(buf[:0], values[k]))
+		s.codes[k] = int64(id) + 1
+	}
+	return words[:n], s.fitting[:n]
 }
 
 // decode returns the values of some codes of a table of that many groups. If the values repeat among those, all calls

@@ -20,6 +20,9 @@ func foldNode(x Expr, env *Env) Expr {
 	case *Case:
 		return foldCase(x)
 	}
+	if simpler := compareAsIntegers(x); simpler != nil {
+		return simpler
+	}
 
 	switch {
 	case makesFraction(x) || !allConstant(x.Args()) || env == nil && dependsOnEnv(x):

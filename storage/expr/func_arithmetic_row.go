@@ -53,7 +53,7 @@ func doubleRow(name string, t schema.Type) rowFunc {
 	f := map[string]func(a, b float64) float64{
 		"+": func(a, b float64) float64 { return a + b }, "-": func(a, b float64) float64 { return a - b },
 		"*": func(a, b float64) float64 { return a * b }, "/": func(a, b float64) float64 { return a / b },
-		"%": math.Mod, "div": func(a, b float64) float64 { return math.Trunc(a / b) },
+		"%": doubleRemainder, "div": func(a, b float64) float64 { return math.Trunc(a / b) },
 	}[name]
 	divides := name == "/" || name == "%" || name == "div"
 	return func(r *row) error {
@@ -216,4 +216,19 @@ func bigRemainder(name string, a, b decimal.Int128, sa, sb int, wide rangeError)
 		return w, false, wide
 	}
 	return w, true, nil
+}
+
+// doubleRemainder equals math.Mod, which takes a step per bit of the quotient. A remainder needs no rounding, so one
+// fused operation gives it if the whole quotient is right. The division may have rounded that up.
+func doubleRemainder(a, b float64) float64 {
+	x, y := math.Abs(a), math.Abs(b)
+	q := math.Trunc(x / y)
+	r := math.FMA(-q, y, x)
+	if r < 0 {
+		r = math.FMA(1-q, y, x)
+	}
+	if q >= 1<<52 || math.IsNaN(r) {
+		return math.Mod(a, b)
+	}
+	return math.Copysign(r, a)
 }

@@ -221,14 +221,7 @@ func signRow(r *row) error {
 		return nil
 	}
 
-	switch f := r.f64(0); {
-	case f > 0:
-		r.setInt(1)
-	case f < 0:
-		r.setInt(-1)
-	default:
-		r.setInt(0)
-	}
+	r.setInt(int64(boolInt(r.f64(0) > 0) - boolInt(r.f64(0) < 0)))
 	return nil
 }
 

@@ -83,18 +83,23 @@ func loadZone(name string) *timefmt.Zone {
 	return timefmt.NewZone(loc)
 }
 
-func convertTZ(_ *Call, env *Env) (rowFunc, error) {
+func convertTZ(c *Call, env *Env) (rowFunc, error) {
 	z, known := zoneOf(env), zoneCache{}
+	_, fixedFrom := isLiteral(c.Operands[1])
+	_, fixedTo := isLiteral(c.Operands[2])
+	constant := fixedFrom && fixedTo
 	var names [2]string
 	var from, to *timefmt.Zone
+	var fromOwnZone bool
 	return func(r *row) error {
-		if from == nil || names[0] != string(r.text(1)) || names[1] != string(r.text(2)) {
+		if from == nil || !constant && (names[0] != string(r.text(1)) || names[1] != string(r.text(2))) {
 			names = [2]string{string(r.text(1)), string(r.text(2))}
 			from, to = known.get(r.text(1)), known.get(r.text(2))
+			fromOwnZone = from != nil && from.String() == z.String()
 		}
 		switch {
 		case from == nil || to == nil:
-		case from.String() == z.String(): // the instant is known, even in a repeated hour
+		case fromOwnZone: // the instant is known, even in a repeated hour
 			r.setWall(to.Wall(r.i64(0)), z)
 		default:
 			r.setWall(to.Wall(from.Instant(z.Wall(r.i64(0)))), z)

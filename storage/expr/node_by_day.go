@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // byDayNode evaluates an expression that depends only on the day of one TIMESTAMP column, such as
@@ -45,9 +46,25 @@ func compileByDay(e Expr, env *Env) (node, error) {
 	}
 
 	inner, err := compile(Remap(ofDay, func(int) int { return 0 }), env)
-	day := newDatePartNode("date", schema.TypeDate, func(day int64) int64 { return day }, nil,
-		columnNode(timestamp.Index), env)
+	day := newDaysNode(columnNode(timestamp.Index), env)
 	return &byDayNode{day: day, inner: inner, days: batch.Batch{Cols: make([]*batch.Vector, 1)}}, err
+}
+
+// Each growth of the dictionary of days evaluates all its entries again. For sorted input that would be once per day,
+// so a small dictionary takes in blocks of days.
+const daysPerBlock, maxBlockedDays = 64, 1 << 13
+
+func newDaysNode(timestamp node, env *Env) node {
+	n := newDatePartNode("date", schema.TypeDate, func(day int64) int64 { return day }, nil, timestamp, env)
+	n.days.add = func(day int64) int32 {
+		if _, known := n.seen.byVal[day]; !known && len(n.seen.vals) < maxBlockedDays {
+			for near := day &^ (daysPerBlock - 1); near <= day|(daysPerBlock-1) && timefmt.DayInRange(near); near++ {
+				n.seen.code(near)
+			}
+		}
+		return n.seen.code(day)
+	}
+	return n
 }
 
 // withDateText replaces the text of a TIMESTAMP by that of its DATE, if e reads no further, like LEFT(t, 7).
@@ -89,7 +106,12 @@ func takesDay(e Expr) bool { return dayOperand(e) != nil || slices.ContainsFunc(
 // hasDayNode reports whether e is a function of the day with a node that computes each day once.
 func hasDayNode(e Expr) bool {
 	c, isCall := e.(*Call)
-	return dayOperand(e) != nil && (!isCall || dayPartOf(c.Name) != nil && len(c.Operands) == 1)
+	return dayOperand(e) != nil && (!isCall || dayPartOf(c.Name) != nil && len(c.Operands) == 1 || formatsDay(c))
+}
+
+func formatsDay(c *Call) bool {
+	format, ok := dayFormat(c)
+	return ok && !timefmt.HasTime(format)
 }
 
 // dayOperand returns the TIMESTAMP column of which e takes only the day, or nil.
@@ -100,7 +122,7 @@ func dayOperand(e Expr) *Column {
 			return nil
 		}
 	case *Call:
-		if dayPartOf(x.Name) == nil && x.Name != "yearweek" {
+		if dayPartOf(x.Name) == nil && x.Name != "yearweek" && !formatsDay(x) {
 			return nil
 		}
 	default:

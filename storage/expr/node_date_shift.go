@@ -16,6 +16,7 @@ type dateShiftNode struct {
 	days      dayCodes // for months: the days by which each day moves, plus shiftBias
 	buf       buffer
 	x, counts []int64
+	midnights []int64
 	varies    bool // by is multiplied by a count from each row
 }
 
@@ -32,7 +33,8 @@ func newDateShiftNode(c *Call, slow *rowNode, env *Env) node {
 	if !constant {
 		v = schema.IntValue(c.Operands[1].Type(), 1)
 	}
-	if u.fields != nil || c.Operands[0].Type().Kind != c.Typ.Kind || !hasDate(c.Typ) {
+	from := c.Operands[0].Type().Kind
+	if u.fields != nil || from != c.Typ.Kind && from != schema.Date || !hasDate(c.Typ) {
 		return slow
 	}
 	if !constant && u.one.months != 0 ||
@@ -68,7 +70,7 @@ func (n *dateShiftNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error
 		return n.slow.evalWith(b, rows, v)
 	}
 
-	x := flatInts(v, &n.x)
+	x := n.payloads(v)
 	if lo, hi := kernel.Bounds(x); !n.staysInRange(lo, 1) || !n.staysInRange(hi, 1) {
 		return n.slow.evalWith(b, rows, v)
 	}
@@ -97,7 +99,7 @@ func (n *dateShiftNode) shiftEach(b *batch.Batch, rows []int32, v *batch.Vector)
 		return n.slow.evalWith(b, rows, v, c)
 	}
 
-	x, counts := flatInts(v, &n.x), flatInts(c, &n.counts)
+	x, counts := n.payloads(v), flatInts(c, &n.counts)
 	lo, hi := kernel.Bounds(x)
 	least, most := kernel.Bounds(counts)
 	if least < -maxShift || most > maxShift || !n.staysInRange(lo, least) || !n.staysInRange(lo, most) ||
@@ -111,6 +113,19 @@ func (n *dateShiftNode) shiftEach(b *batch.Batch, rows []int32, v *batch.Vector)
 	}
 	mergeValid(&n.buf, out, v, c)
 	return out, nil
+}
+
+// payloads returns the values of v in the unit of the result, which is a TIMESTAMP if hours are added to a DATE.
+func (n *dateShiftNode) payloads(v *batch.Vector) []int64 {
+	x := flatInts(v, &n.x)
+	if v.Type.Kind == n.slow.typ.Kind {
+		return x
+	}
+	n.midnights = resize(n.midnights, len(x))
+	for i, day := range x {
+		n.midnights[i] = day * timefmt.MicrosPerDay
+	}
+	return n.midnights
 }
 
 // staysInRange reports whether a payload, which is arbitrary in a NULL row, is valid before and after some shifts.

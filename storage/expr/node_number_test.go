@@ -3,6 +3,7 @@ package expr_test
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -101,6 +102,26 @@ func TestCastOfDoubleTies(t *testing.T) {
 	}
 }
 
+// Many of these quotients are within rounding of a whole number.
+func TestRemainderOfDoubles(t *testing.T) {
+	mod := callOf(t, "%", &expr.Column{Typ: schema.TypeDouble}, &expr.Column{Index: 1, Typ: schema.TypeDouble})
+	r := rand.New(rand.NewPCG(7, 11))
+	var rows [][]schema.Value
+	var want string
+	for i := range 3000 {
+		b := math.Ldexp(r.NormFloat64(), []int{0, -1060, 900}[i%3])
+		a := b * float64(r.Int64()>>r.IntN(64)) * []float64{1, -1, r.Float64()}[r.IntN(3)]
+		if i%500 == 0 {
+			b = math.Inf(1)
+		}
+		rows = append(rows, []schema.Value{schema.FloatValue(a), schema.FloatValue(b)})
+		want += fmt.Sprint(schema.FloatValue(math.Mod(a, b)+0), " ")
+	}
+	if got, _ := byColumnAndByRow(t, mod, nil, rows); got != want {
+		t.Errorf("got  %.300s\nwant %.300s", got, want)
+	}
+}
+
 // TestExpressionsOfTheDay crosses a new year and a change of clocks. Its reference has no dictionaries.
 func TestExpressionsOfTheDay(t *testing.T) {
 	zone, err := time.LoadLocation("America/Sao_Paulo")
@@ -129,6 +150,9 @@ func TestExpressionsOfTheDay(t *testing.T) {
 		call("substring", at, num(6), num(5)), call("substring", at, num(6), num(7)), call("substring", at, num(-8), three),
 		call("like", at, str("2018-0_-1%")), call("like", at, str("2018-01-02 0%")), call("like", at, str("%:30%")),
 		call("like", at, str("2018-01-02")), call("unix_timestamp", at),
+		call("str_to_date", call("concat", call("date_format", at, str("%Y-%m")), str("-01")), str("%Y-%m-%d")),
+		call("str_to_date", call("concat", call("date_format", at, str("%Y-%m")), str("-31")), str("%Y-%m-%d")),
+		call("concat", call("dayname", at), call("monthname", at)), call("lower", call("date_format", at, str("%a %H"))),
 	} {
 		got, _ := byColumnAndByRow(t, e, &expr.Env{Zone: zone}, rows)
 		_, want := byColumnAndByRow(t, e, &expr.Env{Zone: zone, NoDictionary: true}, rows)

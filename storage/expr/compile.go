@@ -163,6 +163,9 @@ func compile(e Expr, env *Env) (node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if row, ok := n.(*rowNode); ok {
+		n = newOperandDictNode(row, env)
+	}
 	return dictionaryNode(e, n, env), nil
 }
 
@@ -242,7 +245,7 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 		}
 	}
 
-	if f, t := dayPartOf(c.Name), timePartOf(c.Name); (f != nil || t != nil) && len(c.Operands) == 1 {
+	if f, t := dayPartOfCall(c), timePartOf(c.Name); f != nil || t != nil && len(c.Operands) == 1 {
 		return newDatePartNode(c.Name, c.Typ, f, t, args[0], env), nil
 	}
 	if format, ok := dayFormat(c); ok && !env.NoKernels {

@@ -36,14 +36,39 @@ func dayPartOf(name string) dayPart {
 		return func(day int64) int64 { return timefmt.Weekday(day, false) }
 	case "weekofyear":
 		return func(day int64) int64 { w, _ := timefmt.Week(day, 3); return w }
-	case "week":
-		return func(day int64) int64 { w, _ := timefmt.Week(day, 0); return w }
+	case "week", "yearweek":
+		return func(day int64) int64 { return weekNumber(name, day, 0) }
 	case "to_days":
 		return func(day int64) int64 { return day + daysToEpoch }
 	case "last_day":
 		return timefmt.LastDay
 	}
 	return nil
+}
+
+// dayPartOfCall is dayPartOf for a call whose only variable operand is the date.
+func dayPartOfCall(c *Call) dayPart {
+	if len(c.Operands) == 1 {
+		return dayPartOf(c.Name)
+	}
+	if c.Name != "week" && c.Name != "yearweek" {
+		return nil
+	}
+	mode, ok := isLiteral(c.Operands[1])
+	if !ok || mode.Null || mode.Type != schema.TypeInt64 {
+		return nil
+	}
+	return func(day int64) int64 { return weekNumber(c.Name, day, mode.I) }
+}
+
+// weekNumber is WEEK or YEARWEEK.
+func weekNumber(name string, day, mode int64) int64 {
+	if name == "week" {
+		w, _ := timefmt.Week(day, mode)
+		return w
+	}
+	w, y := timefmt.Week(day, mode|2)
+	return y*100 + w
 }
 
 func timePartOf(name string) timePart {
@@ -98,7 +123,7 @@ func timePartFunctions() []*function {
 }
 
 func weekFunctions() []*function {
-	entry := func(name, doc string, f func(day, mode int64) int64) *function {
+	entry := func(name, doc string) *function {
 		return &function{
 			Function: Function{name, "time", []string{upperSignature(name, "date, mode")}, doc, NullStrict, Stable},
 			min:      1,
@@ -117,17 +142,15 @@ func weekFunctions() []*function {
 			},
 			row: func(_ *Call, env *Env) (rowFunc, error) {
 				z := zoneOf(env)
-				return func(r *row) error { r.setInt(f(schema.DayOf(r.wall(0, z)), r.argOr(1, 0))); return nil }, nil
+				return func(r *row) error {
+					r.setInt(weekNumber(name, schema.DayOf(r.wall(0, z)), r.argOr(1, 0)))
+					return nil
+				}, nil
 			},
 		}
 	}
 	return []*function{
-		entry("week", "The number of the week by MySQL's modes 0 to 7.",
-			func(day, mode int64) int64 { w, _ := timefmt.Week(day, mode); return w }),
-		entry("yearweek", "Year and week as YYYYWW.", func(day, mode int64) int64 {
-			w, y := timefmt.Week(day, mode|2)
-			return y*100 + w
-		}),
+		entry("week", "The number of the week by MySQL's modes 0 to 7."), entry("yearweek", "Year and week as YYYYWW."),
 	}
 }
 

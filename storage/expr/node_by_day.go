@@ -106,7 +106,7 @@ func takesDay(e Expr) bool { return dayOperand(e) != nil || slices.ContainsFunc(
 // hasDayNode reports whether e is a function of the day with a node that computes each day once.
 func hasDayNode(e Expr) bool {
 	c, isCall := e.(*Call)
-	return dayOperand(e) != nil && (!isCall || dayPartOf(c.Name) != nil && len(c.Operands) == 1 || formatsDay(c))
+	return dayOperand(e) != nil && (!isCall || dayPartOfCall(c) != nil || formatsDay(c))
 }
 
 func formatsDay(c *Call) bool {
@@ -122,7 +122,7 @@ func dayOperand(e Expr) *Column {
 			return nil
 		}
 	case *Call:
-		if dayPartOf(x.Name) == nil && x.Name != "yearweek" && !formatsDay(x) {
+		if dayPartOf(x.Name) == nil && !formatsDay(x) {
 			return nil
 		}
 	default:

@@ -150,6 +150,11 @@ func (n *dictNode) speculate(t *entryResults, values *batch.Vector) (*batch.Vect
 
 // raiseWarnings re-evaluates the first selected row of each entry with warnings enabled. It reports success.
 func (n *dictNode) raiseWarnings(t *entryResults, b *batch.Batch, rows []int32) bool {
+	if n.speculation.active { // these are an outer node's entries; it comes back with the real rows
+		n.speculation.warned = true
+		return true
+	}
+
 	v := b.Cols[n.col]
 	if rows == nil {
 		rows = kernel.FirstRows(b.Len)

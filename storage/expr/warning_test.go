@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -33,6 +34,34 @@ func TestOnlySelectedRowsWarn(t *testing.T) {
 		}
 		if got := warnings.Since(0); len(got) != want {
 			t.Errorf("rows %v: warnings %v, want %d", rows, got, want)
+		}
+	}
+}
+
+// The entries of the column are evaluated first, without warnings. That must not use up the warning of a real row.
+func TestWarningOfComputedEntries(t *testing.T) {
+	const newYear, hour, inJanuary = 1_735_689_600_000_000, 3_600_000_000, 31 * 24
+	hours := batch.NewBuilder(schema.TypeTimestamp, 1000)
+	for i := range int64(1000) {
+		hours.Int64(newYear + i*hour)
+	}
+	column := &batch.Vector{
+		Type: schema.TypeTimestamp, Enc: batch.Dict, Len: 1000, Codes: kernel.FirstRows(1000),
+		Dict: &batch.Dictionary{Values: hours.Finish()},
+	}
+	month := callOf(t, "date_format", &expr.Column{Name: "taken", Typ: schema.TypeTimestamp}, str("%Y-%m-31"))
+	warnings := &expr.Warnings{}
+	p, err := expr.Compile(callOf(t, "str_to_date", month, str("%Y-%m-%d")), &expr.Env{Warnings: warnings})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for want, rows := range [][]int32{kernel.FirstRows(inJanuary), nil} {
+		if _, err := p.Eval(&batch.Batch{Len: 1000, Cols: []*batch.Vector{column}, Sel: rows}); err != nil {
+			t.Fatal(err)
+		}
+		if got := warnings.Since(0); len(got) != want {
+			t.Errorf("warnings %v, want %d", got, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ var (
 	wayNarrowResults  = ways.Taken("expression: wide decimals in 64 bits")
 	wayIntoBranches   = ways.Taken("expression: function moved into a CASE")
 	wayPairs          = ways.Taken("expression: once per pair of dictionary entries")
+	wayOperandCodes   = ways.Taken("expression: once per entry of computed operands")
 	wayChoiceCodes    = ways.Taken("expression: choice of texts as codes")
 	wayByDay          = ways.Taken("expression: once per day")
 	wayCodeFilter     = ways.Taken("expression: filter by dictionary codes")

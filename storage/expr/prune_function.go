@@ -51,7 +51,7 @@ func (p *pruner) function(e Expr, operands []valueRange) (valueRange, bool) {
 	}
 	slack, ok := p.monotone(e, operands, varying)
 	if !ok || len(varying) > maxVarying {
-		return valueRange{}, false
+		return cycleOf(e, out)
 	}
 
 	for corner := range 1 << len(varying) {
@@ -65,6 +65,25 @@ func (p *pruner) function(e Expr, operands []valueRange) (valueRange, bool) {
 		out = out.with(v)
 	}
 	return p.aroundClockChanges(out.wider(slack, slack)), true
+}
+
+// cycles has the bounds of fields that start over. BI tools subtract them to find the start of a week or a month.
+var cycles = map[string][2]int64{
+	"dayofweek": {1, 7}, "weekday": {0, 6}, "day": {1, 31}, "dayofyear": {1, 366}, "hour": {0, 23}, "minute": {0, 59},
+	"second": {0, 59},
+}
+
+// cycleOf adds all values of such a field to r.
+func cycleOf(e Expr, r valueRange) (valueRange, bool) {
+	c, ok := e.(*Call)
+	if !ok {
+		return valueRange{}, false
+	}
+	bounds, ok := cycles[c.Name]
+	if !ok || !hasDate(c.Operands[0].Type()) {
+		return valueRange{}, false
+	}
+	return r.with(schema.IntValue(c.Typ, bounds[0])).with(schema.IntValue(c.Typ, bounds[1])), true
 }
 
 func isStrict(e Expr) bool {
@@ -181,7 +200,7 @@ func (p *pruner) monotone(e Expr, operands []valueRange, varying []int) (slack i
 		return 0, all(schema.Type.IsNumeric)
 	case "greatest", "least":
 		return 0, c.Typ.IsNumeric() || hasDate(c.Typ)
-	case "div", "floor", "ceil", "round", "truncate", "from_unixtime":
+	case "div", "floor", "ceil", "round", "truncate", "from_unixtime", "from_days":
 		return 0, only(0) && all(schema.Type.IsExact)
 	case "year", "year_month", "yearweek", "last_day", "to_days", "to_seconds", "unix_timestamp", "datediff",
 		"timestampdiff":

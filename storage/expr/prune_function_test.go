@@ -61,6 +61,18 @@ func TestRangesHoldEveryValue(t *testing.T) {
 	}
 }
 
+func TestStartOfWeekPrunes(t *testing.T) {
+	at := &expr.Column{Typ: schema.TypeTimestamp}
+	march := schema.Bound{Min: schema.IntValue(at.Typ, 1_772_400_000e6), Max: schema.IntValue(at.Typ, 1_774_900_000e6)}
+	monday := callOf(t, "date", callOf(t, "date_sub", at, callOf(t, "weekday", at), str("day")))
+	for day, want := range map[string]expr.Verdict{"2026-02-16": expr.None, "2026-02-23": expr.Some, "2026-04-06": expr.None} {
+		cond := expr.Fold(callOf(t, "=", monday, str(day)), &expr.Env{})
+		if got := expr.Prune(cond, nil, func(int) (schema.Bound, bool) { return march, true }, 1000); got != want {
+			t.Errorf("the week of %s: verdict %v, want %v", day, got, want)
+		}
+	}
+}
+
 // closeRows returns columns of few or close values. Their times are near the ends of months and changes of clocks.
 func closeRows(r *rand.Rand) (values [][]schema.Value) {
 	near, _ := time.Parse(time.DateTime, []string{
@@ -108,13 +120,14 @@ func (g *generator) orderly(depth int) expr.Expr {
 	switch g.r.IntN(11) {
 	case 0, 1:
 		e, err = call(one("year", "quarter", "month", "day", "hour", "dayofyear", "monthname", "yearweek", "week", "date",
-			"last_day", "to_days", "to_seconds", "unix_timestamp", "from_unixtime", "floor", "ceil", "-", "abs"), x)
+			"last_day", "to_days", "to_seconds", "unix_timestamp", "from_unixtime", "floor", "ceil", "-", "abs",
+			"dayofweek", "weekday", "minute", "second", "from_days"), x)
 	case 2:
 		e, err = call(one("+", "-", "*", "div", "greatest", "least", "datediff", "coalesce", "<=>"), x, y)
 	case 3:
 		e, err = call(one("left", "substring", "round", "truncate", "yearweek", "right"), x, n)
 	case 4:
-		e, err = call(one("date_add", "date_sub"), x, []expr.Expr{n, num(1), g.orderly(0)}[g.r.IntN(3)], unit)
+		e, err = call(one("date_add", "date_sub"), x, []expr.Expr{n, num(1), g.orderly(0), y}[g.r.IntN(4)], unit)
 	case 5:
 		e, err = call(one("timestampdiff", "date_diff"), unit, []expr.Expr{x, y}[g.r.IntN(2)], []expr.Expr{x, y}[g.r.IntN(2)])
 	case 6:

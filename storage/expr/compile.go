@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // MaxDepth bounds the nesting of an expression, in the codec and in Compile.
@@ -293,6 +294,9 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		}
 	case c.Name == "date_trunc":
 		return newTruncNode(c, n, env)
+	case c.Name == "date_bin":
+		b, _ := newBins(c.Operands[0]) // the row function has checked it
+		return newTimeBinNode(c, b, firstMonday*timefmt.MicrosPerDay, n, env)
 	case c.Name == "date_add" || c.Name == "date_sub":
 		return newDateShiftNode(c, n, env)
 	case c.Name == "unix_timestamp" && len(args) == 1 && c.Typ.Class() == schema.ClassInt64:

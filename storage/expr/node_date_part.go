@@ -152,7 +152,7 @@ type truncNode struct {
 func newTruncNode(c *Call, slow *rowNode, env *Env) node {
 	u, _ := parseUnit(c.Operands[0].(*Literal).Value.S)
 	if u.one.months == 0 && u.one.days == 0 {
-		return slow
+		return newTimeBinNode(c, bins{micros: u.one.micros}, 0, slow, env)
 	}
 	n, zone := &truncNode{slow: slow}, zoneOf(env)
 	n.byDay = newDatePartNode(c.Name, c.Typ, func(day int64) int64 {

@@ -168,20 +168,25 @@ func TestTruncByColumn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, start := range []time.Time{time.Date(2017, 10, 14, 0, 0, 0, 0, time.UTC), {}} {
+	for _, start := range []time.Time{
+		time.Date(2017, 10, 14, 0, 0, 0, 0, time.UTC), time.Date(1966, 2, 20, 0, 0, 0, 0, time.UTC), {},
+	} {
 		var rows [][]schema.Value
 		for hour := range 500 {
-			at := start.Add(time.Duration(hour) * time.Hour).UnixMicro()
-			rows = append(rows, []schema.Value{schema.IntValue(schema.TypeTimestamp, at)})
+			at := start.Add(time.Duration(hour) * (time.Hour - 123456*time.Microsecond)).UnixMicro()
+			rows = append(rows, []schema.Value{{Type: schema.TypeTimestamp, I: at, Null: hour%50 == 9}})
 		}
-		for _, unit := range []string{"day", "week", "month", "quarter", "year"} {
-			e, err := expr.NewCall("date_trunc", &expr.Literal{Value: schema.TextValue(unit)},
-				&expr.Column{Typ: schema.TypeTimestamp})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got, want := byColumnAndByRow(t, e, &expr.Env{Zone: zone}, rows); got != want {
-				t.Errorf("%s from %v:\nby column %s\nby row    %s", unit, start, got, want)
+		for name, units := range map[string][]string{
+			"date_trunc": {"microsecond", "second", "minute", "hour", "day", "week", "month", "quarter", "year"},
+			"date_bin":   {"7 minutes", "5 hours", "11 days", "2 months", "9000000 days"},
+		} {
+			for _, unit := range units {
+				e := callOf(t, name, str(unit), &expr.Column{Typ: schema.TypeTimestamp})
+				for _, env := range []*expr.Env{nil, {Zone: zone}} {
+					if got, want := byColumnAndByRow(t, e, env, rows); got != want {
+						t.Errorf("%s from %v:\nby column %.300s\nby row    %.300s", unit, start, got, want)
+					}
+				}
 			}
 		}
 	}

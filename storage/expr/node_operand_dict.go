@@ -3,6 +3,7 @@ package expr
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // operandDictNode is dictNode and pairNode for a row function whose operands are computed. If they come as codes, as
@@ -35,6 +36,9 @@ func newOperandDictNode(n *rowNode, env *Env) node {
 	}
 	if len(varying) == 1 {
 		out.inner = &dictNode{inner: n, typ: n.typ, speculation: env.speculation}
+		if n.typ.Kind == schema.Varchar && n.call.Args()[varying[0]].Type().IsNumeric() {
+			out.operands[0] = &fewNumbersNode{arg: out.operands[0]}
+		}
 	} else {
 		out.inner = newPairNode(n.call, n, []int{0, 1}, env)
 	}

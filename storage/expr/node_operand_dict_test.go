@@ -19,7 +19,8 @@ func TestFunctionsOfComputedCodes(t *testing.T) {
 	}
 	call := func(name string, args ...expr.Expr) expr.Expr { return callOf(t, name, args...) }
 	at := &expr.Column{Typ: schema.TypeTimestamp}
-	earlier := call("date_sub", at, num(30), str("hour"))
+	earlier, seconds := call("date_sub", at, num(30), str("hour")), call("unix_timestamp", at)
+	wide := lit(schema.IntValue(schema.DecimalType(12, 1), 123_456_789_012))
 	for _, e := range []expr.Expr{
 		call("str_to_date", call("date_format", at, str("%Y-%m-%d %H")), str("%Y-%m-%d %H")),
 		call("str_to_date", call("concat", call("yearweek", earlier), str(" Sunday")), str("%X%V %W")),
@@ -28,6 +29,10 @@ func TestFunctionsOfComputedCodes(t *testing.T) {
 		call("concat_ws", str("/"), call("dayname", at), call("hour", earlier)),
 		call("concat", call("yearweek", earlier, num(3)), str("-"), call("week", earlier, num(5))),
 		call("concat_ws", str("/"), str("day"), call("dayname", earlier)),
+		call("concat", call("div", seconds, num(86400)), str(" days")), call("concat", call("-", seconds), str(" s")),
+		call("concat", call("round", call("sin", seconds), num(1)), str("%")),
+		call("concat", call("*", call("%", seconds, num(7)), wide), str("x")),
+		call("concat", call("*", call("%", seconds, num(7)), call("*", wide, wide)), str("x")),
 	} {
 		fast, err := expr.Compile(e, &expr.Env{Zone: zone})
 		if err != nil {

@@ -25,7 +25,7 @@ type fewNumbersNode struct {
 
 func (n *fewNumbersNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	v, err := n.arg.eval(b, rows)
-	if err != nil || n.gaveUp || v.Enc != batch.Flat {
+	if err != nil || n.gaveUp || v.Enc != batch.Flat || !v.Type.IsNumeric() {
 		return v, err
 	}
 	if n.rows = kernel.SelectValid(n.rows[:0], v.Valid, rows, v.Len); len(n.rows) == 0 {

@@ -36,7 +36,7 @@ func newOperandDictNode(n *rowNode, env *Env) node {
 	}
 	if len(varying) == 1 {
 		out.inner = &dictNode{inner: n, typ: n.typ, speculation: env.speculation}
-		if n.typ.Kind == schema.Varchar && n.call.Args()[varying[0]].Type().IsNumeric() {
+		if n.typ.Kind == schema.Varchar {
 			out.operands[0] = &fewNumbersNode{arg: out.operands[0]}
 		}
 	} else {

@@ -14,6 +14,7 @@ import (
 // CONCAT(YEAR(t), '-Q', QUARTER(t)). It passes the days on as a dictionary, so that each is computed once.
 type byDayNode struct {
 	day   node
+	used  usedEntries
 	inner node // over a batch whose only column is the day
 	days  batch.Batch
 }
@@ -46,25 +47,9 @@ func compileByDay(e Expr, env *Env) (node, error) {
 	}
 
 	inner, err := compile(Remap(ofDay, func(int) int { return 0 }), env)
-	day := newDaysNode(columnNode(timestamp.Index), env)
+	day := newDatePartNode("date", schema.TypeDate, func(day int64) int64 { return day }, nil,
+		columnNode(timestamp.Index), env)
 	return &byDayNode{day: day, inner: inner, days: batch.Batch{Cols: make([]*batch.Vector, 1)}}, err
-}
-
-// Each growth of the dictionary of days evaluates all its entries again. For sorted input that would be once per day,
-// so a small dictionary takes in blocks of days.
-const daysPerBlock, maxBlockedDays = 64, 1 << 13
-
-func newDaysNode(timestamp node, env *Env) node {
-	n := newDatePartNode("date", schema.TypeDate, func(day int64) int64 { return day }, nil, timestamp, env)
-	n.days.add = func(day int64) int32 {
-		if _, known := n.seen.byVal[day]; !known && len(n.seen.vals) < maxBlockedDays {
-			for near := day &^ (daysPerBlock - 1); near <= day|(daysPerBlock-1) && timefmt.DayInRange(near); near++ {
-				n.seen.code(near)
-			}
-		}
-		return n.seen.code(day)
-	}
-	return n
 }
 
 // withDateText replaces the text of a TIMESTAMP by that of its DATE, if e reads no further, like LEFT(t, 7).
@@ -134,11 +119,15 @@ func dayOperand(e Expr) *Column {
 	return nil
 }
 
-func (n *byDayNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err error) {
+func (n *byDayNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	wayByDay.Hit()
-	if n.days.Cols[0], err = n.day.eval(b, rows); err != nil {
+	days, err := n.day.eval(b, rows)
+	if err != nil {
 		return nil, err
 	}
-	n.days.Len = b.Len
+	if days.Enc == batch.Dict {
+		days = n.used.narrow(days, rows)
+	}
+	n.days.Cols[0], n.days.Len = days, b.Len
 	return n.inner.eval(&n.days, rows)
 }

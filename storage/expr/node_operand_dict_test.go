@@ -25,6 +25,7 @@ func TestFunctionsOfComputedCodes(t *testing.T) {
 		call("str_to_date", call("date_format", at, str("%Y-%m-%d %H")), str("%Y-%m-%d %H")),
 		call("str_to_date", call("concat", call("yearweek", earlier), str(" Sunday")), str("%X%V %W")),
 		call("str_to_date", call("concat", call("date_format", earlier, str("%Y-%m")), str("-31")), str("%Y-%m-%d")),
+		call("str_to_date", call("concat", call("date_format", at, str("%Y-%m")), str("-01")), str("%Y-%m-%d")),
 		call("concat", call("lpad", call("hour", at), num(2), str("0")), str(":00")),
 		call("concat_ws", str("/"), call("dayname", at), call("hour", earlier)),
 		call("concat", call("yearweek", earlier, num(3)), str("-"), call("week", earlier, num(5))),

@@ -15,6 +15,9 @@ BENCHCOUNT ?= 8
 BENCHOUT  ?= .tools/bench
 BENCH     ?= .
 
+# Property tests draw the same cases in every run, so that a change is not refused by chance. `make soak` draws others.
+export RAPID_SEED ?= $(SEED)
+
 GOFUMPT      := $(TOOLS)/gofumpt-v0.12.0
 GOLANGCI     := $(TOOLS)/golangci-lint-v2.15.0
 VERSITYGW    := $(TOOLS)/versitygw
@@ -135,8 +138,9 @@ functions: ## regenerate docs/functions.md
 hunt: build rivals ## compare random queries with DuckDB for 2 minutes (SEED, HUNTFLAGS); each mismatch becomes a test
 	bin/assay bench hunt --only results --seed $(SEED) --out bench/hunt/testdata $(HUNTFLAGS)
 
-soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts need root), then a hunt of SOAKHUNT (120) minutes
+soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts need root), property tests with new seeds, then a hunt of SOAKHUNT (120) minutes
 	ASSAY_SOAK=$(SOAKTIME) ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -count=1 -timeout 0 -run 'RandomConventions|Soak|Kill|PowerCut' -v ./...
+	ASSAY_SEED=random RAPID_SEED=$$(date +%s) RAPID_CHECKS=2000 $(GO) test -count=1 -timeout 0 $$(git grep -l rapid.Check '*_test.go' | sed 's|\(.*\)/.*|./\1|' | sort -u)
 	$(MAKE) hunt SEED=$$(date +%s) HUNTFLAGS='--minutes $(SOAKHUNT) --all-ways'
 
 ENGINES ?= $(CURDIR)/.tools/engines

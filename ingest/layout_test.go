@@ -46,6 +46,10 @@ var layouts = []struct{ name, in, options, want, warning string }{
 		`n|site|doc / 1|Ulm|Roth / 3|"|Lang / 3`, `quote="`,
 	},
 	{
+		"quoted cells that end like ditto marks", "k,t,u\n\"x\",\",y\n,\",\"z\"\n", "",
+		"k|t|u / x|,y\n,|z / x|,y\n,|z / 1", "quote=none",
+	},
+	{
 		"quoted words", "n\titem\n1\t\"Red\" cap\n2\t\"Blue\" cap\n", "",
 		`n|item / 1|"Red" cap / 2|"Blue" cap / 2`, `quote="`,
 	},

@@ -52,7 +52,11 @@ func (g *detector) rankDelimiters(d Dialect, choices string) []candidate {
 		} else if slices.ContainsFunc(ranked, func(other candidate) bool { return other.vetoes(c.reading) }) {
 			c.score /= 3
 		}
-		if g.namesColumns(c.first()) {
+		// Data can spell a column's name by chance, but not above the header of a table in which every record fits.
+		headsEarlier := func(other candidate) bool {
+			return other.first().line < c.first().line && other.misfits() == 0 && g.namesColumns(other.first())
+		}
+		if g.namesColumns(c.first()) && !slices.ContainsFunc(ranked, headsEarlier) {
 			c.score++
 		}
 	}

@@ -98,7 +98,7 @@ func (g *detector) tryBackslash(ranked []candidate, choices string, report *Repo
 func (g *detector) tryNoQuotes(best *reading, report *Report) *reading {
 	d := best.dialect
 	suspect := best.faults.Count+best.multiline.Count > 0 || best.quoted.Count > 0 && best.misfits() > 0
-	if g.quoteDeclared || !suspect {
+	if g.quoteDeclared || !suspect || best.quotesFromTheStart() {
 		return best
 	}
 
@@ -119,6 +119,13 @@ func (g *detector) tryNoQuotes(best *reading, report *Report) *reading {
 	report.decide("quote", "none", line, "quote="+best.dialect.Quote,
 		"quotes were read as data, because they do not pair up and the lines fit the table without them")
 	return plain
+}
+
+// quotesFromTheStart reports whether all records fit and the first below the header begins with a quote. That is no
+// ditto mark, which needs a value above it.
+func (r *reading) quotesFromTheStart() bool {
+	body := r.body()
+	return r.misfits() == 0 && len(body) > 0 && body[0].quoted && r.quoted.Count > 0
 }
 
 func (g *detector) explainQuote(r *reading) {

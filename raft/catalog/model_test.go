@@ -646,11 +646,10 @@ func (r *run) Check(t *rapid.T) {
 	}
 }
 
-// TestAgainstModel uses fixed seeds to keep CI deterministic. Set ASSAY_SEED=random to explore.
+// TestAgainstModel starts from a seed that reaches a stale cached summary. Set ASSAY_SEED=random to explore.
 func TestAgainstModel(t *testing.T) {
-	if os.Getenv("ASSAY_SEED") != "random" && flag.Lookup("rapid.seed").Value.String() == "0" {
-		if err := flag.Set("rapid.seed", "6481596056244598192"); err != nil {
-			// regression: a stale cached summary
+	if seed := flag.Lookup("rapid.seed"); os.Getenv("ASSAY_SEED") != "random" && seed.Value.String() == seed.DefValue {
+		if err := seed.Value.Set("6481596056244598192"); err != nil {
 			t.Fatal(err)
 		}
 	}

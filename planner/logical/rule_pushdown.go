@@ -1,8 +1,6 @@
 package logical
 
 import (
-	"slices"
-
 	"github.com/assaydb/assay/storage/expr"
 )
 
@@ -63,7 +61,7 @@ func pushScan(n *Scan, cond expr.Expr, env *expr.Env) Node {
 
 	below, above := []expr.Expr{n.Filter}, []expr.Expr(nil)
 	for _, c := range expr.Conjuncts(expr.Fold(cond, env)) {
-		if expr.Infallible(c) && !hasVariablePattern(c) {
+		if expr.Leakproof(c) {
 			below = append(below, c)
 		} else {
 			above = append(above, c)
@@ -73,16 +71,6 @@ func pushScan(n *Scan, cond expr.Expr, env *expr.Env) Node {
 		return &Filter{&out, And(above...)}
 	}
 	return &out
-}
-
-// hasVariablePattern reports whether e has a LIKE whose pattern or escape character is only checked row by row.
-func hasVariablePattern(e expr.Expr) bool {
-	if c, ok := e.(*expr.Call); ok && c.Name == "like" {
-		if _, constant := c.Operands[1].(*expr.Literal); !constant || len(c.Operands) > 2 {
-			return true
-		}
-	}
-	return slices.ContainsFunc(e.Args(), hasVariablePattern)
 }
 
 // pushProject moves conjuncts below the projection unless substitution makes them too large.

@@ -18,8 +18,8 @@ type likeNode struct {
 	sel      []int32
 }
 
-// newLikeNode returns nil unless pattern and escape are constants.
-func newLikeNode(c *Call, slow *rowNode) *likeNode {
+// constantMatcher returns nil unless the pattern and escape of a LIKE are valid constants.
+func constantMatcher(c *Call) *like.Matcher {
 	escape := "\\"
 	for i, e := range c.Operands[1:] {
 		l, ok := e.(*Literal)
@@ -34,6 +34,15 @@ func newLikeNode(c *Call, slow *rowNode) *likeNode {
 	m, err := like.Compile(c.Operands[1].(*Literal).Value.S, escape)
 	if err != nil {
 		return nil // the row function reports it if a row gets that far
+	}
+	return m
+}
+
+// newLikeNode returns nil unless the call has a constantMatcher.
+func newLikeNode(c *Call, slow *rowNode) *likeNode {
+	m := constantMatcher(c)
+	if m == nil {
+		return nil
 	}
 
 	n := &likeNode{rowNode: slow, m: m}

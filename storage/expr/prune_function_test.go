@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -58,6 +59,31 @@ func TestRangesHoldEveryValue(t *testing.T) {
 	})
 	if bounded < 1000 {
 		t.Errorf("only %d values were known to be the least", bounded)
+	}
+}
+
+func TestInfallibleWithinHolds(t *testing.T) {
+	r := rand.New(rand.NewPCG(5, 6))
+	g, proven := newGenerator(r), 0
+	for range 12_000 {
+		b, values := randomBatch(r)
+		if r.IntN(2) == 0 {
+			values = closeRows(r)
+			b = &batch.Batch{Len: len(values[0])}
+			for c, typ := range columnTypes {
+				b.Cols = append(b.Cols, encode(typ, batch.Flat, values[c]))
+			}
+		}
+
+		e := expr.Lowering{}.Value([]expr.Expr{g.expr(2), g.orderly(3), g.orderly(2)}[r.IntN(3)])
+		bounds := func(c int) (schema.Bound, bool) { return boundOf(values[c]), true }
+		if !expr.Infallible(e) && expr.InfallibleWithin(e, nil, bounds, int64(b.Len)) {
+			proven++
+			neverFails(t, e, expr.Env{}, b)
+		}
+	}
+	if proven < 400 {
+		t.Errorf("bounds proved only %d expressions", proven)
 	}
 }
 

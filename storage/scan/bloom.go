@@ -69,8 +69,9 @@ func (s *tableScan) pruneByBlooms(
 	for i := 0; i < len(s.lookups) && err == nil; i++ {
 		units, err = s.pruneByBloom(ctx, f, s.lookups[i], units, counts)
 	}
+	mayFail := func(u *workUnit) bool { return !s.hidesNoError(s.unitBounds(u)) }
 	for _, k := range s.req.Keys {
-		if values := k.values.Load(); values != nil && err == nil {
+		if values := k.values.Load(); values != nil && err == nil && !slices.ContainsFunc(units, mayFail) {
 			units, err = s.pruneByBloom(ctx, f, lookup{column: k.Column, values: *values, ofJoin: true}, units, counts)
 		}
 	}

@@ -127,12 +127,19 @@ func (k *joinFilter) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []
 	return k.sel
 }
 
-// keysMiss reports whether the bounds exclude every key of some join filter.
+// keysMiss reports whether a join filter lets the scan skip the rows within some bounds.
 func (s *tableScan) keysMiss(rows int64, bound columnBounds) bool {
-	if s.opt.NoPruning {
-		return false
-	}
+	return !s.opt.NoPruning && s.excludesKeys(rows, bound) && s.hidesNoError(rows, bound)
+}
 
+// hidesNoError reports whether the predicate is sure not to fail on the rows within some bounds. Otherwise they must be
+// tested, so that a query fails or succeeds whether or not its plan has join filters.
+func (s *tableScan) hidesNoError(rows int64, bound columnBounds) bool {
+	return s.infallible || expr.InfallibleWithin(s.req.Filter, s.zone, bound, rows)
+}
+
+// excludesKeys reports whether the bounds exclude every key of some join filter.
+func (s *tableScan) excludesKeys(rows int64, bound columnBounds) bool {
 	for _, k := range s.req.Keys {
 		if cond := k.cond.Load(); cond != nil && expr.Prune(*cond, s.zone, bound, rows) == expr.None {
 			return true
@@ -152,9 +159,11 @@ func (s *tableScan) keysMiss(rows int64, bound columnBounds) bool {
 }
 
 // groupMissesKeys applies to a row group as it leaves the queue; the keys may have been unknown when it entered.
-func (s *tableScan) groupMissesKeys(u *workUnit) bool {
+func (s *tableScan) groupMissesKeys(u *workUnit) bool { return s.keysMiss(s.unitBounds(u)) }
+
+func (s *tableScan) unitBounds(u *workUnit) (int64, columnBounds) {
 	rows := u.file.RowGroupRows(u.group)
-	return s.keysMiss(rows, func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) })
+	return rows, func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) }
 }
 
 // pageMissesKeys applies keysMiss to the current page.

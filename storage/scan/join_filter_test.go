@@ -1,10 +1,12 @@
 package scan_test
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -56,6 +58,49 @@ func TestKeyFiltersKeepAllMatches(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestKeyFiltersHideNoError scans with a product that overflows for some values, and a join filter without keys.
+func TestKeyFiltersHideNoError(t *testing.T) {
+	square, err := expr.NewCall("*", columnExpr(1), columnExpr(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	filter, err := expr.NewCall("<>", square, &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 4)})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	failed, spared := 0, 0
+	rapid.Check(t, func(t *rapid.T) {
+		w, none := drawFixture(t), &scan.KeyFilter{Column: 1}
+		none.Set(kernel.NewKeySet(nil, nil))
+		none.SetValues([]schema.Value{})
+		run := func(keys ...*scan.KeyFilter) (read int64, err error) {
+			sc, err := scan.New(w.opener, &scan.Request{
+				Table: scanTable, Columns: scanColumns, Output: 1, Filter: filter, Segments: w.segments, Keys: keys,
+			}, scan.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = drain(sc.Reader())
+			return sc.Stats().RowsScanned, errors.Join(err, sc.Close())
+		}
+
+		all, want := run()
+		read, got := run(none)
+		switch {
+		case (got == nil) != (want == nil):
+			t.Fatalf("with the filter %v, without it %v", got, want)
+		case got != nil:
+			failed++
+		case read < all:
+			spared++
+		}
+	})
+	if failed == 0 || spared == 0 {
+		t.Errorf("%d scans failed, and %d read fewer rows", failed, spared)
+	}
 }
 
 // without removes some from all. It returns false if a row is missing.

@@ -4,7 +4,6 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -44,12 +43,11 @@ const (
 
 // preAggPlan is a validated PreAggregation. weight and value are column ordinals, or -1.
 type preAggPlan struct {
-	weight     int
-	byValue    bool
-	value      int // the varying column; -1 if it depends on the row group
-	counted    bool
-	infallible bool   // the predicate cannot raise an error
-	totals     []Need // nil if disabled
+	weight  int
+	byValue bool
+	value   int // the varying column; -1 if it depends on the row group
+	counted bool
+	totals  []Need // nil if disabled
 }
 
 func planPreAggregation(s *tableScan) (preAggPlan, error) {
@@ -85,7 +83,6 @@ func planPreAggregation(s *tableScan) (preAggPlan, error) {
 		if one {
 			p.value = stored
 		}
-		p.infallible = s.req.Filter == nil || expr.Infallible(s.req.Filter)
 	}
 	p.totals = want.Totals
 	return p, nil

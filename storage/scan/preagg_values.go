@@ -114,7 +114,7 @@ func (r *reader) findVaryingColumn() bool {
 	s.varying = -1
 	rows := r.unit.file.RowGroupRows(r.unit.group)
 	bound := func(k int) (schema.Bound, bool) { return r.outputBound(k, rows) }
-	if !r.unit.allMatch && p.infallible && !r.scan.opt.NoFilterOrder {
+	if !r.unit.allMatch && r.scan.infallible && !r.scan.opt.NoFilterOrder {
 		for i, c := range r.scan.filter { // a conjunct that all rows pass needs no column
 			r.passed[i] = expr.Prune(c.expr, r.scan.zone, bound, rows) == expr.All
 		}

@@ -24,6 +24,8 @@ type tableScan struct {
 	preAgg  preAggPlan
 	queue   *queue
 	counts  counters
+
+	infallible bool // the predicate can raise no error or warning
 }
 
 type columnSpec struct {
@@ -90,6 +92,7 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 		s.lookups = lookupsIn(req.Filter)
 	}
 
+	s.infallible = expr.Infallible(req.Filter)
 	s.steps, s.uses = newSteps(s.filter, opt), s.columnUses()
 	if !opt.NoTop {
 		s.top = req.Top

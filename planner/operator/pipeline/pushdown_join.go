@@ -40,14 +40,15 @@ func (p *pushdown) pushKeyFilters(side fragment.Node, keys []expr.Expr, ranges [
 }
 
 // pushKeyFilter follows a column down to its scans, as long as dropping a row there only drops the rows derived from
-// it. It stops at expressions that can fail, such as an overflowing product, so that filters never hide an error.
+// it. It stops at expressions that can fail, such as an overflowing product, so that filters never hide an error. A
+// scan sees to that itself.
 func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter) {
 	if column < 0 || column >= len(n.Fields()) {
 		return // rejected when the node is built
 	}
 	switch x := n.(type) {
 	case *fragment.Scan:
-		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID || !expr.Infallible(x.Filter) {
+		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID {
 			return
 		}
 		k := &scan.KeyFilter{Column: column}

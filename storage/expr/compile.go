@@ -214,7 +214,7 @@ func compileAll(list []Expr, env *Env) ([]node, error) {
 func compileOperator(e Expr, args []node, env *Env) (node, error) {
 	switch x := e.(type) {
 	case *Logic:
-		return newLogicNode(x, args, env), nil
+		return newLogicNode(x, withIntervals(x, args, env), env), nil
 	case *In:
 		return newInNode(x, args[0]), nil
 	case *Cast:

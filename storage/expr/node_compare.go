@@ -133,19 +133,14 @@ func (n *compareNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error)
 	if n.class != schema.ClassInt64 || vb.Enc != batch.Const || va.Enc == batch.Const {
 		return selectTrue(n.compared(b, rows, va, vb), rows, dst), nil
 	}
-	if valid := rowValid(va); valid != nil {
-		n.sel = kernel.SelectValid(n.sel[:0], valid, rows, b.Len)
-		rows = n.sel
-		if len(rows) == 0 {
-			return dst, nil
-		}
-	}
 
-	x := flatInts(va, &n.x)
+	x, begin := flatInts(va, &n.x), len(dst)
 	if n.unsigned {
-		return kernel.SelectConst(n.op, dst, asUnsigned(x), uint64(vb.I[0]), rows), nil
+		dst = kernel.SelectConst(n.op, dst, asUnsigned(x), uint64(vb.I[0]), rows)
+	} else {
+		dst = kernel.SelectConst(n.op, dst, x, vb.I[0], rows)
 	}
-	return kernel.SelectConst(n.op, dst, x, vb.I[0], rows), nil
+	return withoutNullRows(dst, begin, rowValid(va)), nil
 }
 
 // filterInts handles the cases that need not decode dictionaries for unselected rows.

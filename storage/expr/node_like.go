@@ -81,10 +81,7 @@ func (n *likeNode) selected(v *batch.Vector, rows, dst []int32) ([]int32, error)
 		}
 	}
 
-	if v.Valid != nil {
-		dst = append(dst[:begin], dropNulls(dst[begin:], v.Valid)...)
-	}
-	return dst, nil
+	return withoutNullRows(dst, begin, v.Valid), nil
 }
 
 func (n *likeNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {

@@ -109,6 +109,14 @@ func dropNulls(rows []int32, valid []byte) []int32 {
 	return rows[:k]
 }
 
+// withoutNullRows applies dropNulls to the rows from begin on. valid may be nil.
+func withoutNullRows(rows []int32, begin int, valid []byte) []int32 {
+	if valid == nil {
+		return rows
+	}
+	return rows[:begin+len(dropNulls(rows[begin:], valid))]
+}
+
 // selectTrue appends the rows (nil: all) for which a BOOLEAN vector is true.
 func selectTrue(v *batch.Vector, rows, dst []int32) []int32 {
 	switch v.Enc {

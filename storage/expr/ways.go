@@ -15,5 +15,6 @@ var (
 	wayCodeFilter     = ways.Taken("expression: filter by dictionary codes")
 	wayRunArithmetic  = ways.Taken("expression: arithmetic over runs")
 	wayDailyTexts     = ways.Taken("expression: date format once per day")
+	wayInterval       = ways.Taken("expression: bounds of a column in one pass")
 	wayDatePartCodes  = ways.Taken("expression: date parts as codes")
 )

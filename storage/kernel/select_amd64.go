@@ -5,11 +5,11 @@ import "golang.org/x/sys/cpu"
 // haveSIMD reports whether the CPU supports the assembly of this package.
 var haveSIMD = cpu.X86.HasAVX2 && cpu.X86.HasBMI2 && cpu.X86.HasFMA && cpu.X86.HasPOPCNT
 
-// selectInt64AVX2 writes the rows among blocks of eight for which a^sign compares with c as kind says: 0 equal, 1
-// greater, 2 less, negated if flip is 255. It returns the number written. All kernels here require blocks >= 1.
+// selectInt64AVX2 writes the rows among blocks of eight for which a+bias <= most. It returns the number written. All
+// kernels here require blocks >= 1.
 //
 //go:noescape
-func selectInt64AVX2(dst *int32, a *int64, blocks int, c, sign int64, kind int, flip uint64, lanes *[256]uint64) int
+func selectInt64AVX2(dst *int32, a *int64, blocks int, bias, most int64, lanes *[256]uint64) int
 
 // selectRangeAVX2 writes the rows that are not NULL and whose code is in [lo, lo+most]. valid may be nil.
 //

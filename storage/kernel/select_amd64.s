@@ -42,57 +42,28 @@
 	ORL BX, AX; \
 	XORL R10, AX
 
-// func selectInt64AVX2(dst *int32, a *int64, blocks int, c, sign int64, kind int, flip uint64, lanes *[256]uint64) int
-TEXT ·selectInt64AVX2(SB), NOSPLIT, $0-72
+// func selectInt64AVX2(dst *int32, a *int64, blocks int, bias, most int64, lanes *[256]uint64) int
+TEXT ·selectInt64AVX2(SB), NOSPLIT, $0-56
 	MOVQ dst+0(FP), DI
 	MOVQ a+8(FP), SI
 	MOVQ blocks+16(FP), CX
-	VPBROADCASTQ c+24(FP), Y0
-	VPBROADCASTQ sign+32(FP), Y1
-	MOVQ kind+40(FP), DX
-	MOVQ flip+48(FP), R10
-	MOVQ lanes+56(FP), R9
+	VPBROADCASTQ bias+24(FP), Y1
+	VPBROADCASTQ most+32(FP), Y0
+	MOVQ lanes+40(FP), R9
+	MOVL $255, R10
 	BEGIN
-	CMPQ DX, $1
-	JEQ greater
-	CMPQ DX, $2
-	JEQ less
 
-equal:
-	VPXOR (SI), Y1, Y2
-	VPXOR 32(SI), Y1, Y3
-	VPCMPEQQ Y0, Y2, Y2
-	VPCMPEQQ Y0, Y3, Y3
-	MASK64
-	COMPRESS
-	ADDQ $64, SI
-	DECQ CX
-	JNZ equal
-	END(ret+64(FP))
-
-greater:
-	VPXOR (SI), Y1, Y2
-	VPXOR 32(SI), Y1, Y3
+values:
+	VPADDQ (SI), Y1, Y2
+	VPADDQ 32(SI), Y1, Y3
 	VPCMPGTQ Y0, Y2, Y2
 	VPCMPGTQ Y0, Y3, Y3
 	MASK64
 	COMPRESS
 	ADDQ $64, SI
 	DECQ CX
-	JNZ greater
-	END(ret+64(FP))
-
-less:
-	VPXOR (SI), Y1, Y2
-	VPXOR 32(SI), Y1, Y3
-	VPCMPGTQ Y2, Y0, Y2
-	VPCMPGTQ Y3, Y0, Y3
-	MASK64
-	COMPRESS
-	ADDQ $64, SI
-	DECQ CX
-	JNZ less
-	END(ret+64(FP))
+	JNZ values
+	END(ret+48(FP))
 
 // func selectRangeAVX2(dst, codes *int32, blocks int, lo int32, most uint32, valid *byte, lanes *[256]uint64) int
 TEXT ·selectRangeAVX2(SB), NOSPLIT, $0-56

@@ -10,33 +10,15 @@ const simdRows = 32
 
 // selectBlocks applies SIMD to whole blocks of eight rows. out needs eight spare slots. It returns the number of rows
 // written and scanned, both 0 if SIMD does not apply.
-func selectBlocks[T Integer](op Op, out []int32, a []T, c T) (written, scanned int) {
+func selectBlocks[T Integer](out []int32, a []T, lo T, width uint64) (written, scanned int) {
 	if !haveSIMD || len(a) < simdRows {
 		return 0, 0
 	}
 
-	sign := int64(0)
-	if T(0)-1 > 0 { // flipping the top bit makes unsigned values compare as signed
-		sign = -1 << 63
-	}
-
-	kind, flip := 0, uint64(0)
-	switch op {
-	case NE:
-		flip = 255
-	case GT:
-		kind = 1
-	case LE:
-		kind, flip = 1, 255
-	case LT:
-		kind = 2
-	case GE:
-		kind, flip = 2, 255
-	}
-
+	const top = 1 << 63 // adding it makes unsigned values compare as signed
 	blocks := len(a) / 8
-	n := selectInt64AVX2(unsafe.SliceData(out), (*int64)(unsafe.Pointer(unsafe.SliceData(a))), blocks, int64(c)^sign,
-		sign, kind, flip, &lanes)
+	n := selectInt64AVX2(unsafe.SliceData(out), (*int64)(unsafe.Pointer(unsafe.SliceData(a))), blocks,
+		int64(top-uint64(lo)), int64(top+width), &lanes)
 	return n, 8 * blocks
 }
 

@@ -96,88 +96,56 @@ func SelectNull(dst []int32, valid []byte, rows []int32) []int32 {
 
 // SelectConst appends the rows where a[row] op c.
 func SelectConst[T Integer](op Op, dst []int32, a []T, c T, rows []int32) []int32 {
+	lo, hi, some := Interval(op, c)
+	if !some {
+		return dst
+	}
+	return SelectBetween(dst, a, lo, hi, rows)
+}
+
+// Interval returns the values x for which x op c, as SelectBetween takes them, and whether there are any.
+func Interval[T Integer](op Op, c T) (lo, hi T, some bool) {
+	least := T(0)
+	if least-1 < 0 {
+		least = T(1) << 63
+	}
+	most := least - 1
+	switch op {
+	case NE:
+		return c + 1, c - 1, true
+	case LT:
+		return least, c - 1, c != least
+	case LE:
+		return least, c, true
+	case GT:
+		return c + 1, most, c != most
+	case GE:
+		return c, most, true
+	}
+	return c, c, true
+}
+
+// SelectBetween appends the rows whose value is met when counting from lo up to hi. The count wraps around, so one
+// unsigned comparison serves every operator and both signs.
+func SelectBetween[T Integer](dst []int32, a []T, lo, hi T, rows []int32) []int32 {
+	width := uint64(hi - lo)
 	if rows == nil {
 		dst, out := grow(dst, len(a))
-		k, from := selectBlocks(op, out, a, c)
-		return dst[:len(dst)+selectAll(op, out, k, a, from, c)]
+		k, from := selectBlocks(out, a, lo, width)
+		for i := from; i < len(a); i++ {
+			out[k] = int32(i)
+			k += int(b2i(uint64(a[i]-lo) <= width))
+		}
+		return dst[:len(dst)+k]
 	}
+
 	dst, out := grow(dst, len(rows))
-	return dst[:len(dst)+selectSome(op, out, a, c, rows)]
-}
-
-// selectAll tests a[from:], appends to out[:k] and returns the new length.
-func selectAll[T Integer](op Op, out []int32, k int, a []T, from int, c T) int {
-	a = a[from:]
-	switch op {
-	case EQ:
-		for i, x := range a {
-			out[k] = int32(from + i)
-			k += int(b2i(x == c))
-		}
-	case NE:
-		for i, x := range a {
-			out[k] = int32(from + i)
-			k += int(b2i(x != c))
-		}
-	case LT:
-		for i, x := range a {
-			out[k] = int32(from + i)
-			k += int(b2i(x < c))
-		}
-	case LE:
-		for i, x := range a {
-			out[k] = int32(from + i)
-			k += int(b2i(x <= c))
-		}
-	case GT:
-		for i, x := range a {
-			out[k] = int32(from + i)
-			k += int(b2i(x > c))
-		}
-	case GE:
-		for i, x := range a {
-			out[k] = int32(from + i)
-			k += int(b2i(x >= c))
-		}
-	}
-	return k
-}
-
-func selectSome[T Integer](op Op, out []int32, a []T, c T, rows []int32) int {
 	k := 0
-	switch op {
-	case EQ:
-		for _, r := range rows {
-			out[k] = r
-			k += int(b2i(a[r] == c))
-		}
-	case NE:
-		for _, r := range rows {
-			out[k] = r
-			k += int(b2i(a[r] != c))
-		}
-	case LT:
-		for _, r := range rows {
-			out[k] = r
-			k += int(b2i(a[r] < c))
-		}
-	case LE:
-		for _, r := range rows {
-			out[k] = r
-			k += int(b2i(a[r] <= c))
-		}
-	case GT:
-		for _, r := range rows {
-			out[k] = r
-			k += int(b2i(a[r] > c))
-		}
-	case GE:
-		for _, r := range rows {
-			out[k] = r
-			k += int(b2i(a[r] >= c))
-		}
+	for _, r := range rows {
+		out[k] = r
+		k += int(b2i(uint64(a[r]-lo) <= width))
 	}
-	return k
+	return dst[:len(dst)+k]
 }
 
 // SelectCode appends the rows whose dictionary code's entry in table is not 0. valid nil means no row is NULL.

@@ -6,7 +6,7 @@ import "github.com/assaydb/assay/storage/decimal"
 
 const haveSIMD = false
 
-func selectInt64AVX2(*int32, *int64, int, int64, int64, int, uint64, *[256]uint64) int { return 0 }
+func selectInt64AVX2(*int32, *int64, int, int64, int64, *[256]uint64) int { return 0 }
 
 func selectRangeAVX2(_, _ *int32, _ int, _ int32, _ uint32, _ *byte, _ *[256]uint64) int { return 0 }
 

@@ -86,7 +86,7 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	}
 
 	if req.Filter != nil {
-		for _, e := range expr.Conjuncts(req.Filter) {
+		for _, e := range expr.RangeConjuncts(req.Filter, s.zone) {
 			s.filter = append(s.filter, conjunct{e, expr.Columns(e)})
 		}
 		s.lookups = lookupsIn(req.Filter)

@@ -36,10 +36,10 @@ func (f *KeyFilter) SetRange(cond expr.Expr) {
 // joinFilter is the per-reader state of a KeyFilter.
 type joinFilter struct {
 	*KeyFilter
-	in, out  int // rows tested and rows passed
-	disabled bool
-	sel      []int32
-	steps    []hintStep // of a range
+	in, out int // rows tested and rows passed in the current trial
+	pause   int // rows to leave untested
+	sel     []int32
+	steps   []hintStep // of a range
 
 	dict  *batch.Dictionary
 	table []byte // per entry of dict: 1 if it is in the set
@@ -48,52 +48,62 @@ type joinFilter struct {
 	numbers *kernel.KeySet // of the texts in the set that have that format
 }
 
-// joinFilterTrialRows is the number of rows after which a filter is disabled if it drops too few.
-const joinFilterTrialRows = 1 << 16
+// A filter that has dropped too few of joinFilterTrialRows rows pauses for joinFilterPauseRows. It must come back: in a
+// table sorted by the key, a long run of matches says nothing about the rows after it.
+const (
+	joinFilterTrialRows = 1 << 14
+	joinFilterPauseRows = 1 << 18
+	// maxCheapEntries is the size of a dictionary whose codes cost too little to test for a pause to pay.
+	maxCheapEntries = 1 << 12
+)
 
-// pays reports whether the filter drops one row in eight, or one in two where it has to hash each text.
-func (k *joinFilter) pays(v *batch.Vector) bool {
-	if v.Type.Class() == schema.ClassBytes && v.Enc != batch.Numbered {
-		return k.out <= k.in/2
+// observe counts a window's rows towards the trial. The filter must drop one row in eight, or one in two where it has
+// to hash each text.
+func (k *joinFilter) observe(v *batch.Vector, in, out int) {
+	if v.Enc == batch.Const || v.Enc == batch.Dict && v.Dict.Values.Len <= maxCheapEntries {
+		return
 	}
-	return k.out <= k.in/8*7
+	if k.in, k.out = k.in+in, k.out+out; k.in <= joinFilterTrialRows {
+		return
+	}
+	if hashes := v.Type.Class() == schema.ClassBytes && v.Enc != batch.Numbered; k.out > k.in/8*7 ||
+		hashes && k.out > k.in/2 {
+		wayJoinKeysLeft.Hit()
+		k.pause = joinFilterPauseRows
+	}
+	k.in, k.out = 0, 0
 }
 
 func (r *reader) applyJoinFilters(lo, hi int, sel []int32) ([]int32, error) {
+	count := func(sel []int32) int { return (&batch.Batch{Len: hi - lo, Sel: sel}).NumSelected() }
 	for _, k := range r.joinFilters {
-		set, cond := k.set.Load(), k.cond.Load()
-		if set == nil && cond == nil || k.disabled || sel != nil && len(sel) == 0 {
+		if k.set.Load() == nil && k.cond.Load() == nil || count(sel) == 0 {
+			continue
+		}
+		if k.pause > 0 {
+			k.pause -= hi - lo
 			continue
 		}
 		if err := r.materialize(k.Column, lo, hi); err != nil {
 			return nil, err
 		}
 
-		in := hi - lo
-		if sel != nil {
-			in = len(sel)
-		}
-		var err error
-		if sel, err = r.applyJoinFilter(k, lo, hi, sel); err != nil {
+		passed, err := r.applyJoinFilter(k, lo, hi, sel)
+		if err != nil {
 			return nil, err
 		}
-
-		if k.in, k.out = k.in+in, k.out+len(sel); sel == nil {
-			k.out += in
-		}
 		wayJoinKeys.Hit()
-		k.disabled = k.in > joinFilterTrialRows && !k.pays(r.cols[k.Column])
-		wayJoinKeysLeft.HitIf(k.disabled)
+		k.observe(r.cols[k.Column], count(sel), count(passed))
+		if sel != nil || count(passed) <= (hi-lo)/8*7 { // a nearly full window is cheaper whole than gathered
+			sel = passed
+		}
 	}
 	return sel, nil
 }
 
 func (r *reader) applyJoinFilter(k *joinFilter, lo, hi int, sel []int32) ([]int32, error) {
 	if set := k.set.Load(); set != nil {
-		if sel = k.apply(set, r.cols[k.Column], sel); sel == nil {
-			sel = []int32{}
-		}
-		return sel, nil
+		return k.apply(set, r.cols[k.Column], sel), nil
 	}
 
 	if wayJoinRange.Hit(); k.steps == nil {
@@ -102,8 +112,15 @@ func (r *reader) applyJoinFilter(k *joinFilter, lo, hi int, sel []int32) ([]int3
 	return r.applyHints(k.steps, lo, hi, sel)
 }
 
+// apply narrows a selection, in which nil means all rows. k.sel is never nil.
 func (k *joinFilter) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []int32 {
 	wayJoinTexts.HitIf(v.Type.Class() == schema.ClassBytes)
+	if v.Enc == batch.Const {
+		if len(set.Select(k.sel[:0], v.Slice(0, 1), nil)) == 0 {
+			return k.sel[:0]
+		}
+		return rows
+	}
 	if v.Enc == batch.Numbered {
 		if k.numbers == nil {
 			k.format, k.numbers = *v.Digits, set.Numbers(v.Digits)

@@ -1,6 +1,7 @@
 package scan_test
 
 import (
+	"bytes"
 	"errors"
 	"slices"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 	"pgregory.net/rapid"
 )
 
@@ -100,6 +102,45 @@ func TestKeyFiltersHideNoError(t *testing.T) {
 	})
 	if failed == 0 || spared == 0 {
 		t.Errorf("%d scans failed, and %d read fewer rows", failed, spared)
+	}
+}
+
+// TestKeyFilterComesBack scans rows that all match, and then rows of which none does but whose bounds cannot tell.
+func TestKeyFilterComesBack(t *testing.T) {
+	const matching, total = 100_000, 1_000_000
+	table := &schema.Table{ID: 3, Version: 1, Columns: []schema.Column{{ID: 1, Name: "n", Type: schema.TypeInt64}}}
+	values := make([]int64, total)
+	for i := range values {
+		if values[i] = 2 * int64(i%matching); i >= matching {
+			values[i]++
+		}
+	}
+
+	var file bytes.Buffer
+	id := schema.ID{1}
+	w := segment.NewWriter(&file, segment.Options{Table: table, ID: id, Delivery: id})
+	column := &batch.Vector{Type: schema.TypeInt64, Len: total, I: values}
+	if err := w.Write(&batch.Batch{Cols: []*batch.Vector{column}, Len: total}); err != nil {
+		t.Fatal(err)
+	}
+	info, err := w.Close()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	keys := &scan.KeyFilter{}
+	keys.Set(kernel.NewKeySet(values[:matching], nil))
+	parts := []schema.Part{{Delivery: id, Rows: total, Live: true}}
+	sc, err := scan.New(&memoryOpener{files: map[schema.ID][]byte{id: file.Bytes()}}, &scan.Request{
+		Table: table, Columns: []uint32{1}, Output: 1, Keys: []*scan.KeyFilter{keys},
+		Segments: []schema.Segment{{ID: id, Table: table.ID, Delivery: id, Rows: total, Bytes: info.Bytes, Parts: parts}},
+	}, scan.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows, err := drain(sc.Reader())
+	if err = errors.Join(err, sc.Close()); err != nil || len(rows) < matching || len(rows) > total/3 {
+		t.Errorf("%d rows, of which %d match: %v", len(rows), matching, err)
 	}
 }
 

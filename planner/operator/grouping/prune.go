@@ -129,19 +129,12 @@ func neededColumns(a *aggNode, t *aggTable) []bool {
 	return needed
 }
 
-// mayFail reports whether a group may have an error for a result. Sums and means of 64-bit integers always fit the
-// widest decimal.
+// mayFail reports whether a group may have an error for a result.
 func mayFail(s aggregate.Spec, st accum.State) bool {
 	if f, ok := st.(accum.Fallible); ok {
 		return f.MayFail()
 	}
-	switch s.Name {
-	case "count", "min", "max", "any_value":
-		return false
-	case "sum", "avg":
-		return s.Args[0].Class() != schema.ClassInt64
-	}
-	return true
+	return !s.Infallible()
 }
 
 // rankGroups records the ranks of the selected groups and raises the shared bound.

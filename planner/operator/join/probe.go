@@ -138,7 +138,16 @@ func (p *prober) lookup(b *batch.Batch) {
 	if p.table.rows == 0 {
 		return
 	}
-	if v := p.onlyKey(); len(p.keys.vecs) == 1 && v.Enc == batch.Dict {
+	switch v := p.onlyKey(); {
+	case len(p.keys.vecs) != 1 || len(rows) == 0:
+	case v.Enc == batch.Const: // as in most pages of a table that is sorted or partitioned by the key
+		var group [1]int32
+		p.keys.vecs[0] = v.Slice(0, 1)
+		p.table.lookup(group[:], &p.keys, kernel.FirstRows(1))
+		p.keys.vecs[0] = v
+		kernel.Fill(p.group[:b.Len], group[0])
+		return
+	case v.Enc == batch.Dict:
 		if matches := p.dicts.get(v.Dict, len(rows), p.table, &p.keys); matches != nil {
 			groups, codes := matches.group, v.Codes
 			for _, r := range rows {

@@ -6,7 +6,6 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator/join"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -153,23 +152,12 @@ func narrowSumTypes(over fragment.Node, e expr.Expr) expr.Expr {
 }
 
 func resultsCannotFail(n *fragment.Aggregate) bool {
-	return !slices.ContainsFunc(n.Calls, func(c fragment.AggregateCall) bool { return canFail(&c.Spec) })
+	return !slices.ContainsFunc(n.Calls, func(c fragment.AggregateCall) bool { return !c.Spec.Infallible() })
 }
 
 // functionsCannotFail reports whether all functions rank rows, pick values, or are aggregates that cannot fail.
 func functionsCannotFail(n *fragment.Window) bool {
 	return !slices.ContainsFunc(n.Calls, func(c fragment.WindowCall) bool {
-		return c.Spec.Aggregate != nil && canFail(c.Spec.Aggregate)
+		return c.Spec.Aggregate != nil && !c.Spec.Aggregate.Infallible()
 	})
-}
-
-// canFail is false for counts, extremes, and sums that cannot overflow.
-func canFail(s *aggregate.Spec) bool {
-	switch s.Name {
-	case "count", "min", "max":
-		return false
-	case "sum", "avg":
-		return s.Args[0].Class() != schema.ClassInt64
-	}
-	return true
 }

@@ -14,3 +14,17 @@ type Spec struct {
 	// NoEstimates finishes statistics with big integers alone. It changes no result, and is not sent to other nodes.
 	NoEstimates bool
 }
+
+// Infallible reports whether the function has a result for any group, such as a count, or a sum that cannot overflow.
+func (s *Spec) Infallible() bool {
+	switch s.Name {
+	case "count", "min", "max", "any_value", "arg_min", "arg_max", "approx_count_distinct", "percentile_disc", "mode",
+		"stddev_pop", "stddev_samp", "var_pop", "var_samp", "corr", "covar_pop", "covar_samp":
+		return true
+	case "median", "percentile_cont":
+		return s.Args[0].Class() != schema.ClassInt128
+	case "sum", "avg": // of 64-bit numbers, they always fit the widest decimal
+		return s.Args[0].Class() == schema.ClassInt64
+	}
+	return false
+}

@@ -8,35 +8,36 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// filterStep is the unit of evaluation: one conjunct, or several leakproof conjuncts over the same column, which are
+// filterStep is the unit of evaluation: one conjunct, or several plain conjuncts over the same column, which are
 // then evaluated together once per dictionary entry.
 type filterStep struct {
 	conjunct
 	conjuncts []int // ordinals of the conjuncts
-	leakproof bool  // cannot fail, and takes the same time for any value
+	plain     bool  // see isPlain
 }
 
-// newSteps moves leakproof conjuncts to the front and preserves the order of the rest. A policy's row filter comes
+// newSteps moves plain conjuncts to the front and preserves the order of the rest. A policy's row filter comes
 // first in the predicate, so it runs before any user expression that could reveal a hidden row through an error or its
 // timing.
 func newSteps(filter []conjunct, opt Options) []filterStep {
-	var leakproof, rest []filterStep
+	var plain, rest []filterStep
 	for i, c := range filter {
-		s := filterStep{conjunct: c, conjuncts: []int{i}, leakproof: !opt.NoFilterOrder && isLeakproof(c.expr)}
-		switch at := stepOnSameColumn(leakproof, s); {
-		case !s.leakproof:
+		s := filterStep{conjunct: c, conjuncts: []int{i}, plain: !opt.NoFilterOrder && isPlain(c.expr)}
+		switch at := stepOnSameColumn(plain, s); {
+		case !s.plain:
 			rest = append(rest, s)
 		case at >= 0:
-			leakproof[at].merge(s)
+			plain[at].merge(s)
 		default:
-			leakproof = append(leakproof, s)
+			plain = append(plain, s)
 		}
 	}
-	return append(leakproof, rest...)
+	return append(plain, rest...)
 }
 
-// isLeakproof reports whether e only compares columns with constants and with each other.
-func isLeakproof(e expr.Expr) bool {
+// isPlain reports whether e only compares columns with constants and with each other. That cannot fail, and
+// takes the same time for any value.
+func isPlain(e expr.Expr) bool {
 	switch x := e.(type) {
 	case *expr.Column, *expr.Literal:
 		return true
@@ -50,11 +51,11 @@ func isLeakproof(e expr.Expr) bool {
 	default:
 		return false
 	}
-	return !slices.ContainsFunc(e.Args(), func(a expr.Expr) bool { return !isLeakproof(a) })
+	return !slices.ContainsFunc(e.Args(), func(a expr.Expr) bool { return !isPlain(a) })
 }
 
 func stepOnSameColumn(steps []filterStep, s filterStep) int {
-	if !s.leakproof || len(s.columns) != 1 {
+	if !s.plain || len(s.columns) != 1 {
 		return -1
 	}
 	return slices.IndexFunc(steps, func(o filterStep) bool { return slices.Equal(o.columns, s.columns) })
@@ -69,7 +70,7 @@ func (s *filterStep) merge(o filterStep) {
 }
 
 // filterOrder is the adaptive order in which one reader evaluates the steps. It samples the first windows of each row
-// group and sorts the leakproof steps by their cost per dropped row; the other steps follow in their given order.
+// group and sorts the plain steps by their cost per dropped row; the other steps follow in their given order.
 //
 //	step          cost      selectivity   rank
 //	value > 5     1 ns/row  0.9           1 / 0.1 = 10
@@ -101,7 +102,7 @@ func newFilterOrder(steps []filterStep) filterOrder {
 	o := filterOrder{profiles: make([]stepProfile, len(steps))}
 	for i, s := range steps {
 		o.steps = append(o.steps, i)
-		if s.leakproof {
+		if s.plain {
 			o.movable++
 		}
 		o.profiles[i] = stepProfile{in: 3, out: 1, cost: defaultCost * float64(max(len(s.columns), 1))}

@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TestStepsKeepBarriers checks that a conjunct that is not leakproof never moves ahead of an earlier one.
+// TestStepsKeepBarriers checks that a conjunct that is not plain never moves ahead of an earlier one.
 func TestStepsKeepBarriers(t *testing.T) {
 	col := func(i int) expr.Expr { return &expr.Column{Index: i, Name: "c", Typ: schema.TypeInt64} }
 	call := func(name string, args ...expr.Expr) expr.Expr {
@@ -46,7 +46,7 @@ func TestStepsKeepBarriers(t *testing.T) {
 
 // TestFilterOrderAdapts checks that cheap, selective steps move to the front and that fixed steps never move.
 func TestFilterOrderAdapts(t *testing.T) {
-	steps := []filterStep{{leakproof: true}, {leakproof: true}, {}, {}}
+	steps := []filterStep{{plain: true}, {plain: true}, {}, {}}
 	o := newFilterOrder(steps)
 	o.beginRowGroup()
 	o.observe(0, 8000, 7900, 80*time.Microsecond)

@@ -64,7 +64,16 @@ func (p *pruner) function(e Expr, operands []valueRange) (valueRange, bool) {
 		}
 		out = out.with(v)
 	}
-	return p.aroundClockChanges(out.wider(slack, slack)), true
+	return p.aroundClockChanges(withTurn(e, operands[0], out).wider(slack, slack)), true
+}
+
+// withTurn adds 0 to the range of an ABS whose operand has both signs.
+func withTurn(e Expr, operand, r valueRange) valueRange {
+	zero := schema.Value{Type: operand.min.Type}
+	if c, ok := e.(*Call); ok && c.Name == "abs" && operand.min.Compare(zero) < 0 && operand.max.Compare(zero) > 0 {
+		return r.with(schema.Value{Type: c.Typ})
+	}
+	return r
 }
 
 // cycles has the bounds of fields that start over. BI tools subtract them to find the start of a week or a month.
@@ -200,7 +209,9 @@ func (p *pruner) monotone(e Expr, operands []valueRange, varying []int) (slack i
 		return 0, all(schema.Type.IsNumeric)
 	case "greatest", "least":
 		return 0, c.Typ.IsNumeric() || hasDate(c.Typ)
-	case "div", "floor", "ceil", "round", "truncate", "from_unixtime", "from_days":
+	case "floor", "ceil", "abs": // ABS on either side of zero; see withTurn
+		return 0, true
+	case "div", "round", "truncate", "from_unixtime", "from_days":
 		return 0, only(0) && all(schema.Type.IsExact)
 	case "year", "year_month", "yearweek", "last_day", "to_days", "to_seconds", "unix_timestamp", "datediff",
 		"timestampdiff":

@@ -87,6 +87,22 @@ func TestInfallibleWithinHolds(t *testing.T) {
 	}
 }
 
+func TestDistancePrunes(t *testing.T) {
+	x := &expr.Column{Typ: schema.TypeInt64}
+	bounds := func(int) (schema.Bound, bool) {
+		return schema.Bound{Min: schema.IntValue(x.Typ, 10), Max: schema.IntValue(x.Typ, 20)}, true
+	}
+	for _, c := range []struct {
+		center, within int64
+		want           expr.Verdict
+	}{{15, 1, expr.Some}, {15, 6, expr.All}, {15, 0, expr.None}, {25, 5, expr.None}, {25, 6, expr.Some}} {
+		cond := callOf(t, "<", callOf(t, "abs", callOf(t, "-", x, num(c.center))), num(c.within))
+		if got := expr.Prune(cond, nil, bounds, 100); got != c.want {
+			t.Errorf("%s: verdict %v, want %v", expr.Format(cond), got, c.want)
+		}
+	}
+}
+
 func TestStartOfWeekPrunes(t *testing.T) {
 	at := &expr.Column{Typ: schema.TypeTimestamp}
 	march := schema.Bound{Min: schema.IntValue(at.Typ, 1_772_400_000e6), Max: schema.IntValue(at.Typ, 1_774_900_000e6)}

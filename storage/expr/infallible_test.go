@@ -25,6 +25,8 @@ func TestCertain(t *testing.T) {
 		return e
 	}
 	one := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 1)}
+	asTimestamp := &expr.Cast{Operand: small, To: schema.TypeTimestamp, Try: true}
+	viaTimestamp := &expr.Cast{Operand: asTimestamp, To: schema.TypeInt64, Try: true} // 20250301 gains six digits
 	tower := wide
 	for range 8 { // nine numbers may exceed the bits of a fraction
 		tower = expr.DivideExactly(tower, wide)
@@ -56,6 +58,7 @@ func TestCertain(t *testing.T) {
 		{call("abs", call("-", small, one)), true},
 		{call("*", small, call("*", small, small)), false},
 		{call("div", whole, small), false},
+		{call("*", viaTimestamp, lit(schema.IntValue(schema.TypeInt64, 900_000_000))), false},
 		{call("round", money, one), true},
 		{call("round", whole, small), false},
 		{call("regexp", text, lit(schema.TextValue("a+"))), true},

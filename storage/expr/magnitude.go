@@ -25,7 +25,9 @@ func exactMagnitude(e Expr) float64 {
 			return math.Abs(wideToFloat(x.Value.Wide(), int(t.Scale)))
 		}
 	case *Cast:
-		return magnitude(x.Operand) + 1
+		if x.Operand.Type().IsExact() && (x.To.Kind == schema.Int64 || x.To.Kind == schema.Decimal) {
+			return magnitude(x.Operand) + 1
+		}
 	case *Call:
 		return callMagnitude(x)
 	}

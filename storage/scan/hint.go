@@ -15,7 +15,7 @@ type hintStep struct {
 func (r *reader) appendHint(steps []hintStep, cond expr.Expr) []hintStep {
 	env := *r.env
 	env.Warnings = nil
-	cond = &expr.Logic{Op: expr.And, Operands: expr.RangeConjuncts(cond, env.Zone)}
+	cond = &expr.Logic{Op: expr.And, Operands: r.scan.conjuncts(cond)}
 	if p, err := expr.Compile(cond, &env); err == nil {
 		steps = append(steps, hintStep{p, expr.Columns(cond)})
 	}

@@ -86,7 +86,7 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	}
 
 	if req.Filter != nil {
-		for _, e := range expr.RangeConjuncts(req.Filter, s.zone) {
+		for _, e := range s.conjuncts(req.Filter) {
 			s.filter = append(s.filter, conjunct{e, expr.Columns(e)})
 		}
 		s.lookups = lookupsIn(req.Filter)
@@ -142,4 +142,12 @@ func (s *tableScan) Stats() Stats {
 func (s *tableScan) Close() error {
 	s.queue.close()
 	return nil
+}
+
+// conjuncts returns the terms in which the scan tests a condition.
+func (s *tableScan) conjuncts(cond expr.Expr) []expr.Expr {
+	if s.opt.NoKernels {
+		return expr.Conjuncts(cond)
+	}
+	return expr.RangeConjuncts(cond, s.zone)
 }

@@ -55,8 +55,7 @@ func (s *tableScan) groupBeyondTopN(u *workUnit) bool {
 	if s.top == nil {
 		return false
 	}
-	rows := u.file.RowGroupRows(u.group)
-	bounds := func(k int) (schema.Bound, bool) { return s.groupBound(u.file, u.group, k, rows) }
+	rows, bounds := s.unitBounds(u)
 	return s.beyondTopN(u.file, u.firstRow, rows, bounds)
 }
 

@@ -116,7 +116,7 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 	ld, cfg := c.ld, &c.ld.loader.cfg
 	opts := ld.draftOptions()
-	if s == speculative && !sink.Sorts(c.target.Table) {
+	if s == speculative && !sink.Defers(c.target.Table) {
 		opts.OnDurable = nil // do not replicate segments that a later cell may invalidate
 	}
 	if c.draft, err = cfg.Store.Begin(ctx, ld.id, c.target.Table, opts); err != nil || !c.distributable() {

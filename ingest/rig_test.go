@@ -53,9 +53,14 @@ type rig struct {
 
 func newRig(t testing.TB, memory int64) *rig {
 	t.Helper()
+	return newSegmentedRig(t, memory, storage.DefaultRollRows)
+}
+
+func newSegmentedRig(t testing.TB, memory, segmentRows int64) *rig {
+	t.Helper()
 	r := &rig{t: t, dir: t.TempDir(), log: &log{m: catalog.New()}}
 	var err error
-	if r.store, err = storage.Open(storage.Config{Dir: r.dir}); err != nil {
+	if r.store, err = storage.Open(storage.Config{Dir: r.dir, RollRows: segmentRows}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = r.store.Close(context.Background()) })

@@ -3,6 +3,8 @@ package storage
 import (
 	"context"
 	"io"
+	"iter"
+	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -119,23 +121,23 @@ func (s *Store) unregisterDraft(id schema.ID) {
 func (d *Draft) Write(
 	ctx context.Context, partition []schema.Value, next func(context.Context) (*batch.Batch, error),
 ) error {
-	if err := d.checkState(drafting); err != nil {
-		return err
-	}
-	return d.recordErr(d.writePartition(ctx, partition, []Stream{next}))
+	return d.WriteStreams(ctx, partition, slices.Values([]Stream{next}))
 }
 
 // Stream returns the next batch, or nil at the end.
 type Stream = func(context.Context) (*batch.Batch, error)
 
-// WriteStreams is like Write, for rows of several deliveries. Each batch has an extra last column with the row's
-// delivery ID as text. Every stream starts a new segment.
-func (d *Draft) WriteStreams(ctx context.Context, partition []schema.Value, streams []Stream) error {
+// WriteStreams is like Write, but every stream starts a new segment and is sorted on its own. If the rows belong to
+// several deliveries, each batch has an extra last column with the row's delivery ID as text.
+func (d *Draft) WriteStreams(ctx context.Context, partition []schema.Value, streams iter.Seq[Stream]) error {
 	if err := d.checkState(drafting); err != nil {
 		return err
 	}
 	return d.recordErr(d.writePartition(ctx, partition, streams))
 }
+
+// SegmentRows returns the most rows that a segment holds.
+func (d *Draft) SegmentRows() int64 { return d.store.cfg.RollRows }
 
 // File adds a side file, such as the rejects or the receipt. It may be called any time before Seal, even after Finish.
 func (d *Draft) File(name string, write func(io.Writer) error) error {

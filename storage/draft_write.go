@@ -3,6 +3,7 @@ package storage
 import (
 	"context"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"slices"
 
@@ -21,12 +22,12 @@ type draftPartition struct {
 }
 
 // writePartition writes batches into segments. It starts a new segment for each stream and at the size limits.
-func (d *Draft) writePartition(ctx context.Context, values []schema.Value, streams []Stream) error {
+func (d *Draft) writePartition(ctx context.Context, values []schema.Value, streams iter.Seq[Stream]) error {
 	p, err := d.addPartition(values)
 	if err != nil {
 		return err
 	}
-	for _, next := range streams {
+	for next := range streams {
 		if err := d.writeStream(ctx, p, values, next); err != nil {
 			return err
 		}
@@ -83,7 +84,11 @@ func (d *Draft) writeBatch(ctx context.Context, p *draftPartition, b *batch.Batc
 		}
 
 		hi := int(min(int64(b.Len), int64(lo)+d.store.cfg.RollRows-p.open.writer.Rows()))
-		if err := p.open.write(sliceBatch(b, lo, hi)); err != nil {
+		part := b
+		if hi-lo < b.Len {
+			part = b.Slice(lo, hi)
+		}
+		if err := p.open.write(part); err != nil {
 			return err
 		}
 		if p.open.full(d.store.cfg) {
@@ -94,17 +99,6 @@ func (d *Draft) writeBatch(ctx context.Context, p *draftPartition, b *batch.Batc
 		lo = hi
 	}
 	return nil
-}
-
-func sliceBatch(b *batch.Batch, lo, hi int) *batch.Batch {
-	if lo == 0 && hi == b.Len {
-		return b
-	}
-	out := &batch.Batch{Len: hi - lo, Cols: make([]*batch.Vector, len(b.Cols))}
-	for i, c := range b.Cols {
-		out.Cols[i] = c.Slice(lo, hi)
-	}
-	return out
 }
 
 func (d *Draft) openSegment(p *draftPartition) error {

@@ -51,6 +51,32 @@ func (l *sortLayout) extend(b *batch.Batch) *batch.Batch {
 	return out
 }
 
+func (l *sortLayout) newSorter(cfg Config) *extsort.Sorter {
+	return extsort.New(extsort.Config{
+		Types:       l.types,
+		Keys:        l.keys,
+		MemoryBytes: cfg.MemoryBytes,
+		Dir:         cfg.TempDir,
+		Serial:      cfg.Serial,
+	})
+}
+
+// sort reads a stream to its end and returns its rows in order.
+func (l *sortLayout) sort(ctx context.Context, sorter *extsort.Sorter, next storage.Stream) (*extsort.Iterator, error) {
+	for {
+		b, err := next(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if b == nil {
+			return sorter.Sort()
+		}
+		if err := sorter.Add(l.extend(b)); err != nil {
+			return nil, err
+		}
+	}
+}
+
 // writePartitions writes sorted rows, one partition at a time.
 func (l *sortLayout) writePartitions(ctx context.Context, it *extsort.Iterator, draft *storage.Draft) error {
 	c := &partitionSplitter{layout: l, it: it}

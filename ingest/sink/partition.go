@@ -68,11 +68,8 @@ func (c *partitionSplitter) next(ctx context.Context, values []schema.Value) (*b
 	}
 
 	c.pos += n
-	out := &batch.Batch{Len: n, Cols: make([]*batch.Vector, len(c.layout.table.Columns))}
-	for j := range out.Cols {
-		out.Cols[j] = b.Cols[j].Slice(lo, lo+n)
-	}
-	return out, nil
+	stored := batch.Batch{Len: b.Len, Cols: b.Cols[:len(c.layout.table.Columns)]}
+	return stored.Slice(lo, lo+n), nil
 }
 
 // PartitionCounter checks the partition limit without writing anything.

@@ -61,7 +61,7 @@ func (w *rewrite) write(ctx context.Context, snap *catalog.Snapshot, draft *stor
 	for _, id := range w.restorableDeliveries(snap) {
 		streams = append(streams, w.stream(func(p schema.Part) bool { return p.Delivery == id }))
 	}
-	return draft.WriteStreams(ctx, w.partition, streams)
+	return draft.WriteStreams(ctx, w.partition, slices.Values(streams))
 }
 
 // restorableDeliveries lists the deliveries that are no longer live but still within retention.

@@ -145,11 +145,7 @@ func skipRows(b *batch.Batch, rows int) *batch.Batch {
 		return b
 	}
 	b = b.Compact()
-	out := &batch.Batch{Len: b.Len - rows}
-	for _, c := range b.Cols {
-		out.Cols = append(out.Cols, c.Slice(rows, b.Len))
-	}
-	return out
+	return b.Slice(rows, b.Len)
 }
 
 // forward sends the rest of a stream and counts its rows. retry reports that another node should take over.

@@ -82,11 +82,7 @@ func (f *FrameWriter) writeHalves(b *Batch) error {
 	}
 
 	for _, cut := range [][2]int{{0, b.Len / 2}, {b.Len / 2, b.Len}} {
-		part := &Batch{Len: cut[1] - cut[0]}
-		for _, c := range b.Cols {
-			part.Cols = append(part.Cols, c.Slice(cut[0], cut[1]))
-		}
-		if err := f.Write(part); err != nil {
+		if err := f.Write(b.Slice(cut[0], cut[1])); err != nil {
 			return err
 		}
 	}

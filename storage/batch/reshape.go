@@ -241,3 +241,12 @@ func (b *Batch) Compact() *Batch {
 	}
 	return out
 }
+
+// Slice returns rows lo to hi of a batch without a selection. It shares their memory.
+func (b *Batch) Slice(lo, hi int) *Batch {
+	out := &Batch{Len: hi - lo, Cols: make([]*Vector, len(b.Cols))}
+	for i, c := range b.Cols {
+		out.Cols[i] = c.Slice(lo, hi)
+	}
+	return out
+}

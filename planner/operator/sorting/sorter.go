@@ -71,17 +71,9 @@ func (t *sorter) sorted() *batch.Batch {
 func (t *sorter) prune() {
 	b := t.sorted()
 	for lo := 0; lo < b.Len; lo += batch.MaxRows {
-		t.buf.add(sliceRows(b, lo, min(b.Len, lo+batch.MaxRows)), nil)
+		t.buf.add(b.Slice(lo, min(b.Len, lo+batch.MaxRows)), nil)
 	}
 	t.pruned, t.pruneAt = b.Len, max(t.pruneAt, 2*b.Len)
-}
-
-func sliceRows(b *batch.Batch, lo, hi int) *batch.Batch {
-	out := &batch.Batch{Len: hi - lo, Cols: make([]*batch.Vector, len(b.Cols))}
-	for i, c := range b.Cols {
-		out.Cols[i] = c.Slice(lo, hi)
-	}
-	return out
 }
 
 // reserve reserves memory for the rows, their sorting and the sorted copy.
@@ -115,7 +107,7 @@ func (t *sorter) spill() error {
 			return err
 		}
 
-		n, err := f.Write(sliceRows(b, lo, min(b.Len, lo+size)), &t.frameBuf)
+		n, err := f.Write(b.Slice(lo, min(b.Len, lo+size)), &t.frameBuf)
 		if err != nil {
 			return err
 		}

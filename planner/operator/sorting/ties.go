@@ -45,7 +45,7 @@ func (p *tiesOp) Next(ctx context.Context) (*batch.Batch, error) {
 	if n < b.Len {
 		p.in = emptyOp{}
 	}
-	return sliceRows(b, 0, n), nil
+	return b.Slice(0, n), nil
 }
 
 // emptyOp has no rows.

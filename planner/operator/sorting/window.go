@@ -171,7 +171,7 @@ func (w *windowNode) identify(t groupkey.Table, ids []int32, b *batch.Batch, row
 	}
 	for lo := 0; lo < b.Len; lo += batch.MaxRows {
 		hi := min(b.Len, lo+batch.MaxRows)
-		t = t.Intern(ids[lo:hi], sliceRows(cols, lo, hi).Cols, nil)
+		t = t.Intern(ids[lo:hi], cols.Slice(lo, hi).Cols, nil)
 	}
 	return t
 }

@@ -96,7 +96,7 @@ func (m *windowChunker) splitChunk() *batch.Batch {
 		m.splitAt, m.large = 2*b.Len, true
 		return nil
 	}
-	return sliceRows(b, 0, at)
+	return b.Slice(0, at)
 }
 
 // bytes estimates the memory for the chunk and its results.

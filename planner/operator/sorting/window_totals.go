@@ -35,7 +35,7 @@ func (w *windowNode) appendTotals(b *batch.Batch, ids []int32, partitions int) (
 				return nil, err
 			}
 			rows := &accum.Rows{Len: hi - lo, Groups: ids[lo:hi]}
-			if err := state.Update(rows, sliceRows(args, lo, hi).Cols); err != nil {
+			if err := state.Update(rows, args.Slice(lo, hi).Cols); err != nil {
 				return nil, err
 			}
 		}

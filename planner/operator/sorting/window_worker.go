@@ -70,7 +70,7 @@ func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
 	}
 
 	hi := min(p.rows.Len, p.at+w.rt.Env.Debug.BatchRows)
-	out := sliceRows(p.rows, p.at, hi)
+	out := p.rows.Slice(p.at, hi)
 	p.at = hi
 	w.stats.CountOutput(out)
 	return out, nil

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -179,22 +180,32 @@ func BenchmarkNumbers(b *testing.B) {
 
 // TestNumbersRefuseOtherBytes tries every byte at every position of an identifier. Any accepted value must round-trip.
 func TestNumbersRefuseOtherBytes(t *testing.T) {
-	for _, id := range []string{"20471133", "K0731945", "900000017744", "case-0000001234"} {
+	for _, id := range []string{"7", "20471133", "K0731945", "004294967295", "case-0000001234", "encounter/00000012"} {
 		for at := range len(id) {
 			for c := range 256 {
 				other := []byte(id)
 				other[at] = byte(c)
-				texts := []string{id, id, string(other), id, id}
-				got := batch.Numbers(textColumn(texts, never))
-				if got == nil {
-					continue
-				}
-				for i, flat := 0, got.Flatten(); i < len(texts); i++ {
-					if s := string(flat.Bytes(i)); s != texts[i] {
-						t.Fatalf("%q became %q", texts[i], s)
-					}
+				for row := range 12 { // before, in and after the blocks of the vector kernel
+					texts := slices.Repeat([]string{id}, 12)
+					texts[row] = string(other)
+					checkNumbers(t, texts, batch.DigitsOf([]byte(id)))
 				}
 			}
+		}
+	}
+}
+
+// checkNumbers requires that texts are numbered exactly if each has the format, and that they keep their bytes.
+func checkNumbers(t *testing.T, texts []string, format batch.Digits) {
+	t.Helper()
+	want := !slices.ContainsFunc(texts, func(s string) bool { _, ok := format.Parse([]byte(s)); return !ok })
+	got := batch.Numbers(textColumn(texts, never))
+	if (got != nil) != want {
+		t.Fatalf("%q: numbered is %v", texts, !want)
+	}
+	for i := 0; want && i < len(texts); i++ {
+		if s := string(got.Bytes(i)); s != texts[i] {
+			t.Fatalf("%q became %q", texts[i], s)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func TestEightDigitsExhaustively(t *testing.T) {
 	for high := 0; high < len(halves); high += step {
 		for low, digits := range &halves {
 			n, text := uint32(10_000*high+low), halves[high]|digits<<32
-			if notDigits(text) != 0 || parseEightDigits(text) != n || formatEightDigits(n) != text {
+			if parseEightDigits(text) != n || formatEightDigits(n) != text {
 				t.Fatalf("%08d does not make the round trip", n)
 			}
 		}
@@ -35,13 +35,14 @@ func TestEightDigitsExhaustively(t *testing.T) {
 
 // TestAdjacentBytes puts all pairs of bytes side by side in a word: a carry is the only way for one to hide another.
 func TestAdjacentBytes(t *testing.T) {
+	digits := (&Digits{Width: 8}).tail()
 	for at := range 7 {
 		for pair := range 1 << 16 {
 			text := []byte("90817263")
 			binary.LittleEndian.PutUint16(text[at:], uint16(pair))
 			x := binary.LittleEndian.Uint64(text)
-			if (notDigits(x) == 0) != (len(bytes.Trim(text, "0123456789")) == 0) {
-				t.Fatalf("notDigits misjudges %q", text)
+			if digits.parse([]uint32{16}, append([]byte("any text"), text...)) != (len(bytes.Trim(text, "0123456789")) == 0) {
+				t.Fatalf("parse misjudges %q", text)
 			}
 
 			n, bad := parseEightHex(x)

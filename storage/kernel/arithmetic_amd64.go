@@ -35,3 +35,8 @@ func divRemAVX2(q, rest, a, b *int64, blocks int, factor, half float64)
 //
 //go:noescape
 func divConstAVX2(dst, a *int64, blocks int, d, above, below float64)
+
+// narrowOffsetsAVX2 is Offsets.narrow for blocks of four values without NULLs. middle is the value of offset 2^31.
+//
+//go:noescape
+func narrowOffsetsAVX2(dst *uint32, values *int64, blocks int, middle, step int64, perStep float64) bool

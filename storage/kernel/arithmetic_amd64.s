@@ -192,3 +192,41 @@ block:
 	JNZ       block
 	VZEROUPPER
 	RET
+
+// func narrowOffsetsAVX2(dst *uint32, values *int64, blocks int, middle, step int64, perStep float64) bool
+TEXT ·narrowOffsetsAVX2(SB), NOSPLIT, $0-49
+	MOVQ         dst+0(FP), DI
+	MOVQ         values+8(FP), SI
+	MOVQ         blocks+16(FP), CX
+	VPBROADCASTQ middle+24(FP), Y9
+	VPBROADCASTQ step+32(FP), Y10
+	VBROADCASTSD perStep+40(FP), Y11
+	MOVQ         $0x4338000000000000, AX
+	VMOVQ        AX, X8
+	VPBROADCASTQ X8, Y8
+	VPCMPEQD     X12, X12, X12
+	VPSLLD       $31, X12, X12
+	VPXOR        Y7, Y7, Y7
+
+block:
+	VMOVDQU (SI), Y0
+	VPSUBQ  Y9, Y0, Y0
+	TO_DOUBLE(Y0, Y1)
+
+	// The quotient of doubles is a guess, in the low half of each lane. Multiplying it back in integers proves it.
+	VFMADD213PD Y8, Y11, Y1
+	VPMULDQ     Y10, Y1, Y2
+	VPXOR       Y0, Y2, Y2
+	VPOR        Y2, Y7, Y7
+	VPSHUFD     $0x08, Y1, Y1
+	VPERMQ      $0x08, Y1, Y1
+	VPXOR       X12, X1, X1
+	VMOVDQU     X1, (DI)
+	ADDQ        $32, SI
+	ADDQ        $16, DI
+	DECQ        CX
+	JNZ         block
+	VPTEST      Y7, Y7
+	SETEQ       ret+48(FP)
+	VZEROUPPER
+	RET

@@ -1,5 +1,7 @@
 package kernel
 
+import "math/bits"
+
 // Time units in microseconds.
 const (
 	Second = 1_000_000
@@ -76,7 +78,7 @@ const dayBias = 740_000 * Day
 
 // HourCodes writes the hour, 0 to 23, of each wall-clock time. An invalid time yields an arbitrary hour.
 func HourCodes(dst []int32, x []int64) {
-	dst = dst[:len(x)]
+	dst, x = clockBlocks(dst, x, Hour, 24)
 	for i, v := range x {
 		dst[i] = int32(uint32(uint64(v+dayBias)/Hour) % 24)
 	}
@@ -84,7 +86,7 @@ func HourCodes(dst []int32, x []int64) {
 
 // MinuteCodes writes the minute, 0 to 59.
 func MinuteCodes(dst []int32, x []int64) {
-	dst = dst[:len(x)]
+	dst, x = clockBlocks(dst, x, Minute, 60)
 	for i, v := range x {
 		dst[i] = int32(uint64(v+dayBias) / Minute % 60)
 	}
@@ -96,4 +98,16 @@ func SecondCodes(dst []int32, x []int64) {
 	for i, v := range x {
 		dst[i] = int32(uint64(v+dayBias) / Second % 60)
 	}
+}
+
+// clockBlocks counts the units of wall-clock times modulo cycle with vector instructions, and returns the rows that are
+// left. The unit must be a multiple of 256, which a second is not.
+func clockBlocks(dst []int32, x []int64, unit uint64, cycle float64) ([]int32, []int64) {
+	done := 0
+	if haveSIMD && len(x) >= simdRows {
+		zeros := bits.TrailingZeros64(unit)
+		done = len(x) &^ 3
+		clockUnitsAVX2(&dst[:done][0], &x[0], done/4, dayBias, zeros, 1/float64(unit>>zeros), cycle, 1/cycle)
+	}
+	return dst[done:len(x)], x[done:]
 }

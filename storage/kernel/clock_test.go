@@ -2,12 +2,28 @@ package kernel_test
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/assaydb/assay/storage/kernel"
 	"pgregory.net/rapid"
 )
+
+// The payload of a NULL may be any number, and its code is still used as an index.
+func TestClockCodesOfInvalidTimesAreInRange(t *testing.T) {
+	check(t, func(t *rapid.T, r *rand.Rand) {
+		x, codes := make([]int64, 99), make([]int32, 99)
+		for i := range x {
+			x[i] = edges(r) ^ int64(r.Uint64()>>r.IntN(65))
+		}
+		for limit, write := range map[int32]func([]int32, []int64){24: kernel.HourCodes, 60: kernel.MinuteCodes} {
+			if write(codes, x); slices.Min(codes) < 0 || slices.Max(codes) >= limit {
+				t.Fatalf("%v became %v", x, codes)
+			}
+		}
+	})
+}
 
 // TestClocksAgreeWithTime compares the parts of wall clocks of the years 1 to 9999 with package time.
 func TestClocksAgreeWithTime(t *testing.T) {
@@ -17,6 +33,10 @@ func TestClocksAgreeWithTime(t *testing.T) {
 		x := []int64{first, last, 0, -1, 1, -kernel.Day, kernel.Day - 1}
 		for range 50 {
 			x = append(x, first+r.Int64N(last-first), r.Int64N(9000*kernel.Day)-4500*kernel.Day)
+			for _, unit := range []int64{kernel.Minute, kernel.Hour, kernel.Day} { // both sides of a boundary
+				far, near := first+(1+r.Int64N((last-first)/unit))*unit, (r.Int64N(4002)-2001)*kernel.Day
+				x = append(x, far, far-1, near, near-1)
+			}
 		}
 
 		n := len(x)

@@ -53,6 +53,12 @@ func (o Offsets) narrow(dst []uint32, values []int64, valid []byte) bool {
 
 	all, values := uint64(0), values[:len(dst)]
 	if valid == nil {
+		if blocks := len(dst) / 4; haveSIMD && blocks > 0 {
+			if !narrowOffsetsAVX2(&dst[0], &values[0], blocks, o.Base+o.Step<<31, o.Step, 1/float64(o.Step)) {
+				return false
+			}
+			dst, values = dst[4*blocks:], values[4*blocks:]
+		}
 		for i, x := range values {
 			n := bits.RotateLeft64(uint64(x-o.Base)*inverse, -zeros)
 			dst[i], all = uint32(n), all|n

@@ -354,15 +354,25 @@ func TestHashIgnoresEncoding(t *testing.T) {
 }
 
 func TestEqualText(t *testing.T) {
-	off, data := []uint32{0, 0, 1, 3}, []byte("aab")
-	dst := make([]int64, 3)
-	for s, want := range map[string][]int64{"": {1, 0, 0}, "a": {0, 1, 0}, "ab": {0, 0, 1}, "x": {0, 0, 0}} {
-		if kernel.EqualText(dst, off, data, []byte(s), false); !slices.Equal(dst, want) {
-			t.Errorf("%q: %v", s, dst)
+	check(t, func(t *rapid.T, r *rand.Rand) {
+		const id = "a\x00aaaaaaaaaaaa" // so that neighbours can be taken for parts of a text
+		var texts []string
+		off, data := []uint32{0}, []byte(nil)
+		for range 1 + r.IntN(30) {
+			text := []byte(id[r.IntN(3):][:r.IntN(12)])
+			if len(text) > 0 && r.IntN(3) == 0 {
+				text[r.IntN(len(text))] = 'b'
+			}
+			data = append(data, text...)
+			texts, off = append(texts, string(text)), append(off, uint32(len(data)))
 		}
-		if kernel.EqualText(dst, off, data, []byte(s), true); dst[0] == want[0] || dst[1] == want[1] ||
-			dst[2] == want[2] {
-			t.Errorf("not %q: %v", s, dst)
+
+		s, negate, got := texts[r.IntN(len(texts))], r.IntN(2) == 0, ints(r, len(texts))
+		kernel.EqualText(got, off, data, []byte(s), negate)
+		for i, text := range texts {
+			if want := (text == s) != negate; got[i] != map[bool]int64{true: 1}[want] {
+				t.Fatalf("%q and %q, negate %v: %d", text, s, negate, got[i])
+			}
 		}
-	}
+	})
 }

@@ -53,3 +53,8 @@ func compactAVX2(dst, src *int32, valid *byte, blocks int, lanes *[256]uint64) i
 //
 //go:noescape
 func selectPairsAVX2(dst, rows *int32, a, b *int64, blocks int, equal bool, flip uint64, lanes *[256]uint64) int
+
+// selectChangesAVX2 writes the rows whose code differs from the one before. codes points at row first, which is not 0.
+//
+//go:noescape
+func selectChangesAVX2(dst, codes *int32, blocks int, first int32, lanes *[256]uint64) int

@@ -334,3 +334,32 @@ greater:
 	VPCMPGTQ 32(R8), Y3, Y3
 	KEEP_ROWS(greater)
 	END(ret+64(FP))
+
+// func selectChangesAVX2(dst, codes *int32, blocks int, first int32, lanes *[256]uint64) int
+TEXT ·selectChangesAVX2(SB), NOSPLIT, $0-48
+	MOVQ         dst+0(FP), DI
+	MOVQ         codes+8(FP), SI
+	MOVQ         blocks+16(FP), CX
+	MOVQ         lanes+32(FP), R9
+	BEGIN
+	MOVL         first+24(FP), AX
+	VMOVD        AX, X15
+	VPBROADCASTD X15, Y15
+
+block:
+	VMOVDQU   (SI), Y2
+	VPCMPEQD  -4(SI), Y2, Y2
+	VMOVMSKPS Y2, AX
+	ADDQ      $32, SI
+	XORL      $255, AX
+	JNZ       changed
+	VPADDD    Y14, Y15, Y15
+	DECQ      CX
+	JNZ       block
+	END(ret+40(FP))
+
+changed:
+	COMPRESS
+	DECQ CX
+	JNZ  block
+	END(ret+40(FP))

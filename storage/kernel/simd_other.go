@@ -53,3 +53,9 @@ func combineDoublesAVX2(_, _, _ *float64, _ int, _ byte) bool { return false }
 func scaledLogsAVX2(_, _, _ *float64, _ int, _ *pair, _ *powStep, _ *powConstants) {}
 
 func expsAVX2(_, _, _ *float64, _ int, _ *powStep, _ *powConstants) {}
+
+func selectChangesAVX2(_, _ *int32, _ int, _ int32, _ *[256]uint64) int { return 0 }
+
+func translateAVX2(_, _ *int32, _ int, _ *SmallTable) {}
+
+func packSmallAVX2(*uint64, *int32, *byte, int, *SmallTable, uint) {}

@@ -13,6 +13,9 @@ const minMeanRun = 16
 // spareRuns is how many runs the start of a page may have beyond that average before the search ends.
 const spareRuns = 64
 
+// runSearchRows is how many rows are searched for runs before they are counted.
+const runSearchRows = 512
+
 // runEnds appends the end of each run of equal codes. It appends nothing if the runs turn out to be too short.
 func runEnds(dst, codes []int32) []int32 {
 	most := len(dst) + len(codes)/minMeanRun
@@ -20,20 +23,12 @@ func runEnds(dst, codes []int32) []int32 {
 		return dst
 	}
 
-	old, last := len(dst), codes[0]
-	for i := 0; i < len(codes); i++ {
-		for ; i+4 < len(codes); i += 4 { // within a run
-			if c := codes[i : i+4]; (c[0]^last)|(c[1]^last)|(c[2]^last)|(c[3]^last) != 0 {
-				break
-			}
-		}
-		if codes[i] == last {
-			continue
-		}
-		if dst = append(dst, int32(i)); len(dst) >= min(most, old+i/minMeanRun+spareRuns) {
+	old := len(dst)
+	for lo := 1; lo < len(codes); lo += runSearchRows {
+		hi := min(lo+runSearchRows, len(codes))
+		if dst = kernel.AppendChanges(dst, codes[:hi], lo); len(dst) >= min(most, old+hi/minMeanRun+spareRuns) {
 			return dst[:old]
 		}
-		last = codes[i]
 	}
 	return append(dst, int32(len(codes)))
 }

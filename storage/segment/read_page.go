@@ -288,7 +288,7 @@ func (r *ChunkReader) loadPage(i int) error {
 		return err
 	}
 	err := r.guard(func() error { return r.decodePage(i) })
-	if err == nil && r.vec.Enc == batch.Dict && r.vec.Valid == nil {
+	if err == nil && r.vec.Enc == batch.Dict && r.vec.Valid == nil && r.vec.Ends == nil {
 		r.ends = runEnds(r.ends[:0], r.vec.Codes[:r.vec.Len])
 		r.vec.Ends = r.ends
 	}
@@ -370,7 +370,11 @@ func (r *ChunkReader) decodeCodes(body []byte, present int) error {
 		return err
 	}
 	if r.remap != nil {
-		batch.Take(codes, r.remap, codes)
+		r.ends = runEnds(r.ends[:0], codes)
+		dense := batch.Vector{Enc: batch.Dict, Len: len(codes), Codes: codes, Ends: r.ends}
+		if ends := kernel.Recode(codes, r.remap, &dense); r.vec.Valid == nil {
+			r.vec.Ends = ends
+		}
 	}
 	if single && r.vec.Valid == nil {
 		r.vec = *batch.NewConst(r.dict.Values.Value(int(codes[0])), r.vec.Len)

@@ -9,7 +9,7 @@ import (
 func TestRunEnds(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 3000 {
-		n := r.IntN(400)
+		n := r.IntN(1200)
 		codes := make([]int32, n)
 		change := 1 + r.IntN(60)
 		for i := range codes {

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -116,6 +117,12 @@ func (c *codedColumn) pack(words []uint64, sel []int32) {
 		for i := range words {
 			words[i] |= code
 		}
+	case c.isSmall(sel):
+		var codes kernel.SmallTable
+		for e, x := range c.numbers[:v.Dict.Values.Len] {
+			codes[e] = int32(uint64(x) - c.field.base)
+		}
+		codes.Pack(words, v.Codes, v.Valid, c.field.shift)
 	case v.Enc == batch.Dict:
 		packEntries(words, c.numbers, v, sel, c.field)
 	case v.Enc == batch.Numbered:
@@ -123,6 +130,12 @@ func (c *codedColumn) pack(words []uint64, sel []int32) {
 	default:
 		packNumbers(words, c.numbers, v.Valid, sel, c.field)
 	}
+}
+
+// isSmall reports whether the codes of the current batch's rows sel can come from a kernel.SmallTable.
+func (c *codedColumn) isSmall(sel []int32) bool {
+	v := c.input
+	return sel == nil && v.Enc == batch.Dict && v.Dict.Values.Len <= len(kernel.SmallTable{}) && c.field.bits <= 32
 }
 
 func packNumbers[T int64 | uint32](words []uint64, numbers []T, valid []byte, sel []int32, f field) {

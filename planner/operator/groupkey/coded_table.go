@@ -71,7 +71,7 @@ func (t *codedTable) internRows(dst []int32, cols []*batch.Vector, sel []int32) 
 	for i := range t.cols {
 		switch c := &t.cols[i]; {
 		case byRun && HasRuns(cols[i]):
-		case last == nil && t.index.direct && c.input.Enc == batch.Dict && c.input.Valid == nil:
+		case last == nil && t.index.direct && c.input.Enc == batch.Dict && c.input.Valid == nil && !c.isSmall(sel):
 			last = c
 		default:
 			c.pack(t.words, sel)

@@ -53,7 +53,7 @@ func (e *entryGroups) load(v *batch.Vector, sel []int32, n int) []int32 {
 func (t *codedTable) internEntries(dst []int32, cols []*batch.Vector, sel []int32) Table {
 	e := &t.entries
 	codes := e.load(cols[0], sel, len(dst))
-	batch.Take(dst, e.groups, codes)
+	kernel.Translate(dst, e.groups, codes)
 	if _, largest := kernel.Bounds(view[uint32](dst)); largest <= math.MaxInt32 {
 		return t
 	}
@@ -70,6 +70,6 @@ func (t *codedTable) internEntries(dst []int32, cols []*batch.Vector, sel []int3
 	for i, code := range e.unknown {
 		e.groups[code] = e.ids[i]
 	}
-	batch.Take(dst, e.groups, codes)
+	kernel.Translate(dst, e.groups, codes)
 	return next
 }

@@ -41,7 +41,8 @@ func TestAdjacentBytes(t *testing.T) {
 			text := []byte("90817263")
 			binary.LittleEndian.PutUint16(text[at:], uint16(pair))
 			x := binary.LittleEndian.Uint64(text)
-			if digits.parse([]uint32{16}, append([]byte("any text"), text...)) != (len(bytes.Trim(text, "0123456789")) == 0) {
+			parsed := digits.parse([]uint32{16}, append([]byte("any text"), text...))
+			if parsed != (len(bytes.Trim(text, "0123456789")) == 0) {
 				t.Fatalf("parse misjudges %q", text)
 			}
 

@@ -102,13 +102,38 @@ func (v *Vector) FormatUUIDs(into *Vector) *Vector {
 	}
 
 	off, data = off[:v.Len+1], data[:v.Len*UUIDLen]
-	off[0] = 0
-	for i, w := range v.W[:v.Len] {
-		b := data[i*UUIDLen:][:UUIDLen]
-		b[8], b[13], b[18], b[23] = '-', '-', '-', '-'
-		putUUID(b, uint64(w.Hi), w.Lo)
-		off[i+1] = uint32((i + 1) * UUIDLen)
+	for i := range off {
+		off[i] = uint32(i * UUIDLen)
+	}
+	if haveSIMD && v.Len > 0 {
+		formatUUIDsAVX2(&data[0], &v.W[:v.Len][0], v.Len, &canonicalUUID)
+	} else {
+		for i, w := range v.W[:v.Len] {
+			AppendUUID(data[:i*UUIDLen], uint64(w.Hi), w.Lo)
+		}
 	}
 	*into = Vector{Type: v.Type, Len: v.Len, Valid: v.Valid, Off: off, Data: data}
 	return into
 }
+
+// uuidLayout tells vector code how each character of a UUID's text comes from the 16 bytes of a decimal.Int128.
+type uuidLayout struct {
+	pick   [UUIDLen]byte // the byte that holds the digit; 0x80 yields the digit 0
+	high   [UUIDLen]byte // 0x80 if the digit is the upper half of that byte
+	less   [UUIDLen]byte // subtracted from the character, to make a dash of a 0
+	digits [16]byte
+}
+
+var canonicalUUID = func() (l uuidLayout) {
+	copy(l.digits[:], "0123456789abcdef")
+	digit := byte(0)
+	for i, c := range AppendUUID(nil, 0, 0) {
+		if c == '-' {
+			l.pick[i], l.less[i] = 0x80, '0'-'-'
+			continue
+		}
+		l.pick[i], l.high[i] = digit/2^7, ^digit<<7 // both words are little-endian
+		digit++
+	}
+	return l
+}()

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/schema"
 	"pgregory.net/rapid"
 )
 
@@ -44,6 +46,29 @@ func TestUUID(t *testing.T) {
 	if _, _, ok := batch.ParseUUID(nil); ok {
 		t.Error("nothing is a UUID")
 	}
+}
+
+// A column is formatted by other code than a single value, which is its scalar twin.
+func TestFormatIdentifierColumns(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		prefix := rapid.SampledFrom([]string{"", "P", "ORD/2025/"}).Draw(t, "prefix")
+		d := &batch.Digits{Prefix: prefix, Width: rapid.IntRange(1, 16).Draw(t, "width")}
+		rows := rapid.IntRange(0, 9).Draw(t, "rows")
+		uuids := &batch.Vector{Type: schema.TypeVarchar, Enc: batch.UUIDs, Len: rows}
+		numbers := &batch.Vector{Type: schema.TypeVarchar, Enc: batch.Numbered, Len: rows, Digits: d}
+		for range rows {
+			hi, lo := rapid.Int64().Draw(t, "hi"), rapid.Uint64().Draw(t, "lo")
+			uuids.W = append(uuids.W, decimal.Int128{Hi: hi, Lo: lo})
+			numbers.N = append(numbers.N, uint32(int64(uint32(lo))%decimal.Pow10Int64[d.Width]))
+		}
+		for _, v := range []*batch.Vector{uuids, numbers} {
+			for i, flat := 0, v.Flatten(); i < rows; i++ {
+				if got, want := string(flat.Bytes(i)), string(v.Bytes(i)); got != want {
+					t.Fatalf("row %d is %q, not %q", i, got, want)
+				}
+			}
+		}
+	})
 }
 
 func BenchmarkParseUUID(b *testing.B) {

@@ -73,5 +73,7 @@ func renderCell(c *string, approx bool) string {
 			return strconv.FormatFloat(f, 'g', 9, 64)
 		}
 	}
-	return strings.NewReplacer("\t", `\t`, "\n", `\n`, "\r", `\r`).Replace(s)
+	return controlEscapes.Replace(s)
 }
+
+var controlEscapes = strings.NewReplacer("\t", `\t`, "\n", `\n`, "\r", `\r`)

@@ -207,6 +207,32 @@ func TestSpeculationOfDriftingFiles(t *testing.T) {
 	t.Logf("%d refutations", s.n)
 }
 
+// Doubles printed in full get an exponent only when they come close to zero, which may be long after the head.
+func TestSpeculationOfLongDoubles(t *testing.T) {
+	one, two, s := twoWays(t)
+	r := rand.New(rand.NewPCG(12, 29))
+	for i, test := range []struct {
+		format, last, typ string
+		refutations       int
+	}{
+		{"%v", "1.5e-05", "DOUBLE", 0},
+		{"%v", "1.5", "DECIMAL", 1},
+		{"%.2f0000000000000000", "1.5", "DECIMAL", 0},
+	} {
+		var text strings.Builder
+		text.WriteString("id,signal\n")
+		for id := range 60_000 {
+			fmt.Fprintf(&text, "%d,"+test.format+"\n", id, 0.01+r.Float64()*9)
+		}
+		table, before := fmt.Sprint("t", i), s.n
+		same(t, one, two, table, text.String()+"0,"+test.last+"\n")
+		def, _ := one.log.Snapshot().Table(table)
+		if typ := def.Columns[1].Type.String(); !strings.HasPrefix(typ, test.typ) || s.n-before != test.refutations {
+			t.Errorf("%v: %s after %d refutations", test, typ, s.n-before)
+		}
+	}
+}
+
 func b2i(b bool) int {
 	if b {
 		return 1

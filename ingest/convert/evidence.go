@@ -76,6 +76,7 @@ type Evidence struct {
 	nulls       int64
 	example     string // the latest cell that widened the evidence
 	exampleLine int64
+	smallFloat  bool // of the first cell with the most decimal places
 }
 
 // A field is text if it starts with leadingWords words within headLines lines, or has maxWords words in total. This

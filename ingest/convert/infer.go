@@ -156,6 +156,7 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 		e.Whole = max(e.Whole, int(info.digits.whole))
 		if scale := &e.Scale[set>>traitComma&1]; int(info.digits.scale) > *scale {
 			*scale = int(info.digits.scale)
+			e.smallFloat = *scale >= floatScale && isSmallFloat(cell)
 			e.setExample(cell, line)
 		}
 	case set.has(classLocalDate):

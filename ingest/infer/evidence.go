@@ -34,6 +34,19 @@ func (e *Evidence) Columns() []convert.Decision {
 	return decisions
 }
 
+// SmallFloats lists the fields that will probably turn out to be DOUBLE; see convert.Inference.SmallFloats.
+func (e *Evidence) SmallFloats() []int { return e.inference.SmallFloats() }
+
+// AssumingDoubles returns the evidence as it will be once the listed fields have had an exponent. It serves guesses.
+func (e *Evidence) AssumingDoubles(fields []int) *Evidence {
+	if len(fields) == 0 {
+		return e
+	}
+	out := *e
+	out.inference = e.inference.WithExponents(fields)
+	return &out
+}
+
 func (e *Evidence) targets(t schema.Type) []convert.Target {
 	targets := make([]convert.Target, len(e.file.Names))
 	for field, name := range e.file.Names {

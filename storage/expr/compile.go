@@ -303,6 +303,9 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		return &unixNode{slow: n}
 	case c.Name == "upper" || c.Name == "lower":
 		return &letterCaseNode{slow: n, upper: c.Name == "upper"}
+	case c.Name == "concat":
+		n.concat = &concatenator{parts: make([]concatPart, len(args))}
+		return n
 	case c.Name == "length" || c.Name == "char_length":
 		return &lengthNode{slow: n, chars: c.Name != "length"}
 	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Kind == schema.Varchar:

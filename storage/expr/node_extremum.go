@@ -2,6 +2,7 @@ package expr
 
 import (
 	"bytes"
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -86,6 +87,10 @@ type textExtremumNode struct {
 	vecs   []*batch.Vector
 	rows   [][]int32 // per argument
 	cells  []cell
+	heads  []textHeads
+	best   []uint64 // the head of the best text so far, by position in the rows
+	chosen []int32  // its argument
+	ties   []int32
 	texts  textChoice
 }
 
@@ -93,6 +98,7 @@ func newTextExtremumNode(c *Call, args []node, env *Env) node {
 	n := &textExtremumNode{
 		args: args, better: 1, texts: newTextChoice(c, c.Operands, env),
 		vecs: make([]*batch.Vector, len(args)), rows: make([][]int32, len(args)), cells: make([]cell, len(args)),
+		heads: make([]textHeads, len(args)),
 	}
 	if c.Name == "least" {
 		n.better = -1
@@ -107,7 +113,7 @@ func (n *textExtremumNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, er
 			return nil, err
 		}
 		n.vecs[k] = expandRuns(v)
-		n.cells[k], n.rows[k] = bindCell(n.vecs[k]), n.rows[k][:0]
+		n.cells[k] = bindCell(n.vecs[k])
 	}
 	if slices.ContainsFunc(n.vecs, (*batch.Vector).AllNull) {
 		return constant(schema.NullValue(n.texts.expr.Type()), b.Len), nil
@@ -116,24 +122,49 @@ func (n *textExtremumNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, er
 	if rows == nil {
 		rows = kernel.FirstRows(b.Len)
 	}
-	for _, r := range rows {
-		k := n.choose(r)
-		n.rows[k] = append(n.rows[k], r)
+	n.choose(rows)
+	for k := range n.args {
+		list, count := resize(n.rows[k], len(rows)), 0
+		for i, chosen := range n.chosen {
+			list[count] = rows[i]
+			count += boolInt(chosen == int32(k))
+		}
+		n.rows[k] = list[:count]
 	}
 	return n.texts.assemble(n.vecs, n.rows, b.Len)
 }
 
-// choose returns the argument that is the result of a row: one that is NULL, or the best.
-func (n *textExtremumNode) choose(row int32) (chosen int) {
-	var best []byte
-	for k := range n.cells {
-		c := &n.cells[k]
-		if !c.move(int(row)) {
-			return k
-		}
-		if text := c.vec.Data[c.vec.Off[c.k]:c.vec.Off[c.k+1]]; k == 0 || bytes.Compare(text, best) == n.better {
-			chosen, best = k, text
+// choose finds the argument that is the result of each row: one that is NULL, or the best.
+func (n *textExtremumNode) choose(rows []int32) {
+	n.best = append(n.best[:0], n.heads[0].load(n.vecs[0], rows)...)
+	n.chosen, n.ties = resize(n.chosen, len(rows)), resize(n.ties, len(rows))
+	clear(n.chosen)
+	for k := 1; k < len(n.args); k++ {
+		n.challenge(int32(k), rows)
+	}
+	for k, v := range n.vecs {
+		for i := 0; v.Enc != batch.Const && v.Valid != nil && i < len(rows); i++ {
+			n.chosen[i] += (int32(k) - n.chosen[i]) * int32(v.Valid[rows[i]]^1)
 		}
 	}
-	return chosen
+}
+
+// challenge chooses argument k where it is better. Like compareTexts, it reads whole texts only where their heads tie.
+func (n *textExtremumNode) challenge(k int32, rows []int32) {
+	best, chosen, ties := n.best, n.chosen, 0
+	flip := uint64(0)
+	if n.better > 0 {
+		flip = math.MaxUint64
+	}
+	for i, head := range n.heads[k].load(n.vecs[k], rows) {
+		x, y := head^flip, best[i]^flip
+		best[i], n.ties[ties] = min(x, y)^flip, int32(i)
+		chosen[i] += (k - chosen[i]) * int32(boolInt(x < y))
+		ties += boolInt(x == y)
+	}
+	for _, i := range n.ties[:ties] {
+		if bytes.Compare(n.cells[k].textAt(rows[i]), n.cells[chosen[i]].textAt(rows[i])) == n.better {
+			chosen[i] = k
+		}
+	}
 }

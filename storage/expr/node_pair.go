@@ -20,6 +20,7 @@ type pairNode struct {
 
 	input   *batch.Batch // being evaluated
 	dicts   [2]*batch.Dictionary
+	rows    int          // seen with dicts
 	entries *batch.Batch // all combinations, in the order of their codes; built on demand
 	codes   batch.Vector
 	coded   batch.Batch
@@ -51,7 +52,7 @@ func (n *pairNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 	return n.dict.filter(&n.coded, rows, dst)
 }
 
-// combine fills coded with the combined codes of b. It returns false if there would be too many.
+// combine fills coded with the combined codes of b. It returns false if there would be too many for the rows so far.
 func (n *pairNode) combine(b *batch.Batch) bool {
 	x, y := b.Cols[n.cols[0]], b.Cols[n.cols[1]]
 	if x.Enc != batch.Dict || y.Enc != batch.Dict {
@@ -64,8 +65,11 @@ func (n *pairNode) combine(b *batch.Batch) bool {
 	}
 
 	if dicts := [2]*batch.Dictionary{x.Dict, y.Dict}; n.dicts != dicts {
-		n.dicts, n.entries = dicts, nil
+		n.dicts, n.rows, n.entries = dicts, 0, nil
 		n.codes.Dict = &batch.Dictionary{Values: &batch.Vector{Len: pairs}} // only pairEvaluator sees the values
+	}
+	if n.rows += b.Len; n.rows < 2*pairs { // computed dictionaries may last for one batch only
+		return false
 	}
 	wayPairs.Hit()
 	n.codes.Enc, n.codes.Len, n.codes.Codes = batch.Dict, b.Len, resize(n.codes.Codes, b.Len)

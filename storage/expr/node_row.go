@@ -14,7 +14,8 @@ type rowNode struct {
 	typ          schema.Type
 	strict       bool // NULL in, NULL out, without a call
 	f            rowFunc
-	cut          cutFunc // the essence of f, or nil
+	cut          cutFunc       // the essence of f, or nil
+	concat       *concatenator // set if f is CONCAT
 	args         []node
 	buf          buffer
 	r            row
@@ -82,6 +83,11 @@ func (n *rowNode) loop(length int, rows []int32) (*batch.Vector, error) {
 	}
 	if n.typ.Class() != schema.ClassBytes {
 		return out, n.evalRows(rows)
+	}
+
+	if n.concat != nil && n.concat.fill(out, n.r.in, n.withoutNulls(rows), n.maxTextBytes) {
+		n.buf.retainText(out)
+		return out, nil
 	}
 
 	out.Off = append(slices.Grow(out.Off, length+1), 0)
@@ -155,8 +161,8 @@ func (n *rowNode) cutRows(rows []int32) error {
 	return nil
 }
 
-// withoutNulls makes the result NULL wherever an argument is, and returns the other rows.
-func (n *rowNode) withoutNulls(rows []int32) []int32 {
+// markNulls makes the result NULL wherever an argument is.
+func (n *rowNode) markNulls() {
 	out := n.r.out
 	for i := range n.r.in {
 		c := &n.r.in[i]
@@ -172,7 +178,12 @@ func (n *rowNode) withoutNulls(rows []int32) []int32 {
 			out.Valid = kernel.MergeValid(out.Valid, out.Valid, c.valid[:out.Len])
 		}
 	}
+}
 
+// withoutNulls is markNulls that returns the other rows.
+func (n *rowNode) withoutNulls(rows []int32) []int32 {
+	n.markNulls()
+	out := n.r.out
 	if out.Valid == nil || len(rows) == 0 {
 		return rows
 	}

@@ -117,7 +117,7 @@ func compareFractions(op kernel.Op, a, b Expr) Expr {
 }
 
 // residueUnit is the number of residue units in the last displayed digit.
-const residueUnit = 1e18
+const residueUnit, residueDigits = 1e18, 18
 
 // SplitFraction prepares a fraction for SUM, since exact sums of many fractions grow without bound. It returns the
 // value rounded to t and, as an integer, the next 18 digits of what rounding dropped. Both add up in any order.

@@ -30,11 +30,12 @@ type ratios struct{ num, den ints }
 func (x ratios) areSmall() bool { return max(x.num.bits, x.den.bits) <= kernel.DivRemBits }
 
 // tile computes with fractions in 64 bits, a column at a time. Sizes are tracked per column, so that the usual loops
-// have no overflow check. A row that overflows, divides by zero or is NULL is marked and keeps harmless values.
+// have no overflow check. A row that overflows or divides by zero is marked and keeps harmless values.
 type tile struct {
 	failed  []byte // 1 or byZero, or both, for a marked row
 	buffers [][]int64
 	used    int
+	codes   [tileRows]int32 // scratch
 }
 
 // byZero marks a division by zero. Without another mark the divisor was exact, and the row is NULL.
@@ -66,7 +67,7 @@ func (t *tile) settle(dst, rows []int32, valid func() []byte) []int32 {
 	if zeros > 0 {
 		flags := valid()
 		for k, mark := range t.failed[:len(rows)] {
-			flags[rows[k]] = byte(boolInt(mark != byZero))
+			flags[rows[k]] &= byte(boolInt(mark != byZero))
 		}
 	}
 	if zeros+bytes.Count(t.failed, []byte{0}) == len(rows) {
@@ -235,27 +236,43 @@ func (t *tile) round(x ratios, mode kernel.Rounding) []int64 {
 	return out
 }
 
-// residueStep is the cube root of residueUnit, and has 20 bits.
-const residueStep = 1e6
+// digitsPerStep returns how many decimal digits of x one kernel.DivRem can find, or 0 if its numbers are too large.
+func (x ratios) digitsPerStep() int {
+	if !x.areSmall() || x.den.bits+20 > kernel.DivRemBits {
+		return 0
+	}
+	return min((kernel.DivRemBits-x.den.bits)*3/10, 9) // ten bits hold three digits
+}
+
+// longDivision returns the whole part of each ratio, and the first places digits of what is left as an integer. If
+// set, nearest[0] rounds the one and nearest[1] the other half away from zero. digitsPerStep must not be 0.
+func (t *tile) longDivision(x ratios, places int, nearest [2]bool) (whole, digits []int64) {
+	whole, digits = t.buffer(), t.buffer()
+	rest, next, dens := t.buffer(), t.buffer(), t.flat(x.den)
+	kernel.DivRem(whole, rest, t.flat(x.num), 1, dens, nearest[0])
+
+	step := min(places, x.digitsPerStep())
+	kernel.DivRem(digits, rest, rest, decimal.Pow10Int64[step], dens, nearest[1] && step == places)
+	for places -= step; places > 0; places -= step {
+		step = min(places, step)
+		factor := decimal.Pow10Int64[step]
+		kernel.DivRem(next, rest, rest, factor, dens, nearest[1] && step == places)
+		for k, d := range next[:len(digits)] {
+			digits[k] = digits[k]*factor + d
+		}
+	}
+	return whole, digits
+}
 
 // residues returns residueOf what rounding leaves of each ratio. The numerators must have at most safeBits.
 func (t *tile) residues(x ratios) []int64 {
-	nums, dens := t.flat(x.num), t.flat(x.den)
-	if !x.areSmall() || x.den.bits+20 > kernel.DivRemBits {
-		out := t.round(x, kernel.HalfAwayFromZero)
-		for k, q := range out {
-			out[k] = residueOf(nums[k]-q*dens[k], dens[k])
-		}
+	if x.digitsPerStep() > 0 {
+		_, out := t.longDivision(x, residueDigits, [2]bool{true, true})
 		return out
 	}
-
-	rest, high, middle, low := t.buffer(), t.buffer(), t.buffer(), t.buffer()
-	kernel.DivRem(high, rest, nums, 1, dens, true)
-	kernel.DivRem(high, rest, rest, residueStep, dens, false)
-	kernel.DivRem(middle, rest, rest, residueStep, dens, false)
-	kernel.DivRem(low, rest, rest, residueStep, dens, true)
-	for k := range low {
-		low[k] += (high[k]*residueStep + middle[k]) * residueStep
+	out, nums, dens := t.round(x, kernel.HalfAwayFromZero), t.flat(x.num), t.flat(x.den)
+	for k, q := range out {
+		out[k] = residueOf(nums[k]-q*dens[k], dens[k])
 	}
-	return low
+	return out
 }

@@ -5,7 +5,6 @@ import (
 	"math/big"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -124,8 +123,10 @@ func evalQuotient(t *testing.T, op string, leaves [3]expr.Expr, b *batch.Batch) 
 
 // The two parts that SUM adds give the quotient to 18 more digits, whatever the sizes of its operands.
 func TestSplitFractionOfManyRows(t *testing.T) {
-	r, typ := rand.New(rand.NewPCG(6, 8)), schema.DecimalType(38, 4)
-	for range 100 {
+	r := rand.New(rand.NewPCG(6, 8))
+	for range 200 {
+		scale := []int{4, 4, 11, 16}[r.IntN(4)]
+		typ := schema.DecimalType(38, scale)
 		b, i, k := exactColumns(r, 1300), r.IntN(3), r.IntN(3)
 		column := func(c int) expr.Expr { return &expr.Column{Index: c, Typ: b.Cols[c].Type} }
 		rounded, residue := expr.SplitFraction(expr.DivideExactly(column(i), column(k)), typ)
@@ -152,9 +153,9 @@ func TestSplitFractionOfManyRows(t *testing.T) {
 				continue
 			}
 			left := new(big.Rat).Sub(want, first)
-			left.SetString(left.FloatString(22))
-			if first.FloatString(4) != strings.Replace(want.FloatString(4), "-0.0000", "0.0000", 1) ||
-				left.Mul(left, new(big.Rat).SetInt(decimal.Pow10(22).Big())).Cmp(rest) != 0 {
+			left.SetString(left.FloatString(scale + 18))
+			if shown, _ := new(big.Rat).SetString(want.FloatString(scale)); first.Cmp(shown) != 0 ||
+				left.Mul(left, new(big.Rat).SetInt(decimal.Pow10(scale+18).Big())).Cmp(rest) != 0 {
 				t.Fatalf("%v is split into %v and %v", want, first, rest)
 			}
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// fractionNode evaluates a tree of fraction calls, one step at a time over a tile, in 64 bits. Rows that overflow or
-// are NULL fall back to fraction_big.go, which defines the semantics.
+// fractionNode evaluates a tree of fraction calls, one step at a time over a tile, in 64 bits. Rows that overflow fall
+// back to fraction_big.go, which defines the semantics. NULL rows are computed along, with whatever payload they have.
 //
 // For 70 / (175 * 175) * 10000 the steps give 70/30625 and 700000/30625, which is rounded once to 22.8571.
 type fractionNode struct {
@@ -22,9 +22,10 @@ type fractionNode struct {
 	op     string // final operation on the root's value; "" encodes it
 	digits int    // the argument with the digits to round to
 	tile   tile
-	left   []int32 // rows for the slow path
-	values []ratio // of the root if it is encoded, by position in the rows; for a marked row, mark/0
-	next   int     // the position of the row that is encoded next
+	leaves []narrower // restore for the slow path what the leaves have kept in 64 bits
+	left   []int32    // rows for the slow path
+	values []ratio    // of the root if it is encoded, by position in the rows; for a marked row, mark/0
+	next   int        // the position of the row that is encoded next
 }
 
 // term is one step of the tree.
@@ -68,6 +69,8 @@ func compileFractions(c *Call, env *Env) (node, error) {
 	}
 	if n.op == "" {
 		n.slow.f, n.slow.strict = n.encodeRow, false
+	} else {
+		n.readNarrow(leaves)
 	}
 	return n, nil
 }
@@ -78,7 +81,16 @@ func newDivisionNode(c *Call, args []node) node {
 	root := newTerm(DivideExactly(c.Operands[0], c.Operands[1]), &leaves)
 	digits := &literalNode{v: batch.NewConst(schema.IntValue(schema.TypeInt64, int64(c.Typ.Scale)), 1)}
 	slow := newRowNode(c, []node{args[0], args[1], digits}, true, arithmeticRow(c))
-	return &fractionNode{slow: slow, root: root, op: "round", digits: len(leaves)}
+	n := &fractionNode{slow: slow, root: root, op: "round", digits: len(leaves)}
+	n.readNarrow(leaves)
+	return n
+}
+
+func (n *fractionNode) readNarrow(leaves []Expr) {
+	for i, leaf := range leaves {
+		readNarrow(n.slow.args[i])
+		n.leaves = append(n.leaves, narrower{typ: leaf.Type()})
+	}
 }
 
 func newTerm(e Expr, leaves *[]Expr) *term {
@@ -118,7 +130,8 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 		if err != nil {
 			return nil, err
 		}
-		r.in[i] = bindCell(expandRuns(v))
+		n.slow.vecs[i] = expandRuns(v)
+		r.in[i] = bindCell(n.slow.vecs[i])
 	}
 	if rows == nil {
 		rows = kernel.FirstRows(b.Len)
@@ -126,6 +139,7 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 
 	if n.op != "" {
 		r.out = n.slow.buf.reset(n.slow.typ, b.Len)
+		n.slow.markNulls()
 	}
 	n.values, n.next, n.left = n.values[:0], 0, n.left[:0]
 	for part := range slices.Chunk(rows, tileRows) {
@@ -137,6 +151,12 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 	}
 	if n.op == "" {
 		return n.slow.loop(b.Len, rows)
+	}
+	if len(n.left) == 0 {
+		return r.out, nil
+	}
+	for i := range n.leaves {
+		r.in[i] = bindCell(n.leaves[i].restore(n.slow.vecs[i]))
 	}
 	return r.out, n.slow.evalRows(n.left)
 }
@@ -152,17 +172,17 @@ func (n *fractionNode) validity() []byte {
 func (n *fractionNode) encodeRow(r *row) error {
 	x := n.values[n.next]
 	n.next++
+	for i := range r.in {
+		if r.null(i) {
+			return nil
+		}
+	}
 	if x.den != 0 {
 		r.extend(func(dst []byte) []byte { return appendRatio(dst, x) })
 		return nil
 	}
 	if x.num == byZero {
 		return nil
-	}
-	for i := range r.in {
-		if r.null(i) {
-			return nil
-		}
 	}
 	return n.bigRow(r)
 }
@@ -241,6 +261,10 @@ func (n *fractionNode) round(r *row, rows []int32, x ratios, places int) {
 		return
 	}
 
+	if n.op == "round" && x.digitsPerStep() > 0 && n.roundWide(r, rows, x, up, places) {
+		return
+	}
+
 	mode, dens := roundingOf(n.op), t.flat(x.den)
 	for k, num := range t.flat(x.num) {
 		q, rest := ratio{num, dens[k]}.rounded(factor.constant, mode)
@@ -265,13 +289,30 @@ func (n *fractionNode) roundNarrow(r *row, rows []int32, x ratios, places int) b
 	if least, most := range64(typ); places != int(typ.Scale) || lo < least || hi > most {
 		return false
 	}
-	if typ.Class() == schema.ClassInt128 {
+	switch {
+	case typ.Class() != schema.ClassInt128:
+		scatterInts(r.out.I, rows, quotients)
+	case isRange(rows):
+		kernel.Widen(r.out.W[rows[0]:], quotients)
+	default:
 		for k, q := range quotients {
 			r.out.W[rows[k]] = decimal.FromInt64(q)
 		}
-		return true
 	}
-	scatterInts(r.out.I, rows, quotients)
+	return true
+}
+
+// roundWide is round for small ratios that are shifted by many digits. It gives up unless all results fit the type.
+func (n *fractionNode) roundWide(r *row, rows []int32, x ratios, up, places int) bool {
+	typ := n.slow.typ
+	wholeDigits := (x.num.bits + 2) / 3 // three bits make less than a digit, and rounding up stays within the bits
+	if typ.Class() != schema.ClassInt128 || places != int(typ.Scale) || wholeDigits+up > int(typ.Precision) {
+		return false
+	}
+	whole, digits := n.tile.longDivision(x, up, [2]bool{false, true})
+	for k, row := range rows {
+		r.out.W[row], _ = decimal.MulInt64(whole[k], decimal.Pow10Int64[up]).AddInt64(digits[k])
+	}
 	return true
 }
 
@@ -366,47 +407,33 @@ func (t *term) load(in *tile, r *row, rows []int32) ratios {
 	return ratios{in.mul(x.num, one), in.mul(x.den, one)}
 }
 
-// loadInts gathers a column of exact numbers. The code of a NULL row may be anything.
+// loadInts gathers a column of exact numbers.
 func loadInts(in *tile, c *cell, rows []int32) []int64 {
-	failed := in.failed[:len(rows)]
-	for k := 0; c.valid != nil && k < len(rows); k++ {
-		failed[k] |= c.valid[rows[k]] ^ 1
-	}
 	first, wide := int(rows[0]), c.vec.Type.Class() == schema.ClassInt128
 	dense := c.codes == nil && isRange(rows)
 	if dense && !wide {
 		return c.vec.I[first:][:len(rows)]
 	}
-	out, last := in.buffer(), uint32(c.vec.Len-1)
+	out := in.buffer()
 	if dense && kernel.Narrow(out, c.vec.W[first:][:len(rows)]) {
 		return out
 	}
-	switch {
-	case wide:
-	case c.codes == nil:
-		batch.Take(out, c.vec.I, rows)
-		return out
-	case c.valid == nil && isRange(rows):
-		batch.Take(out, c.vec.I, c.codes[first:][:len(rows)])
-		return out
-	case c.valid == nil:
-		codes, values := c.codes, c.vec.I
-		for k, i := range rows {
-			out[k] = values[codes[i]]
-		}
+
+	at := rows
+	if c.codes != nil && isRange(rows) {
+		at = c.codes[first:][:len(rows)]
+	} else if c.codes != nil {
+		at = in.codes[:len(rows)]
+		batch.Take(at, c.codes, rows)
+	}
+	if !wide {
+		batch.Take(out, c.vec.I, at)
 		return out
 	}
-
-	for k, i := range rows {
-		if c.codes != nil {
-			i = int32(min(uint32(c.codes[i]), last))
-		}
-		if !wide {
-			out[k] = c.vec.I[i]
-		} else if v, fits := c.vec.W[i].Int64(); fits {
-			out[k] = v
-		} else {
-			out[k], failed[k] = 0, 1
+	for k, i := range at {
+		var fits bool
+		if out[k], fits = c.vec.W[i].Int64(); !fits {
+			out[k], in.failed[k] = 0, 1
 		}
 	}
 	return out

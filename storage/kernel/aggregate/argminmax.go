@@ -1,7 +1,7 @@
 package aggregate
 
 import (
-	"cmp"
+	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
@@ -12,79 +12,93 @@ import (
 // argMinMax implements ARG_MIN and ARG_MAX: x from the row with the smallest or largest y, and the smallest x on ties.
 // Rows where either is NULL are ignored. The partial state is the winning row.
 type argMinMax struct {
-	max       bool
-	x, y      []schema.Value
-	seen      []byte
-	heapBytes int64
+	max  bool
+	x, y groupValues
+	seen []byte
+
+	groups, present []int32 // scratch
 }
 
 func newArgMinMax(s Spec) (accum.State, []schema.Type) {
-	return &argMinMax{max: s.Name == "arg_max"}, s.Args
+	return &argMinMax{max: s.Name == "arg_max", x: newGroupValues(s.Args[0]), y: newGroupValues(s.Args[1])}, s.Args
 }
 
 func (p *argMinMax) Grow(n int) {
-	p.x = accum.Grow(p.x, n)
-	p.y = accum.Grow(p.y, n)
+	p.x.grow(n)
+	p.y.grow(n)
 	p.seen = accum.Grow(p.seen, n)
 }
 
 func (p *argMinMax) Bytes() int64 {
-	return int64(cap(p.seen)) + valueBytes*int64(cap(p.x)+cap(p.y)) + p.heapBytes
+	return int64(cap(p.seen)+4*(cap(p.groups)+cap(p.present))) + p.x.bytes() + p.y.bytes()
 }
-
-// valueBytes is the size of a schema.Value.
-const valueBytes = 56
 
 func (p *argMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
 	x, y := args[0], args[1]
-	r.Each(y, func(row int, g int32) {
-		if x.IsNull(row) {
-			return
+	if r.Len == 0 || x.AllNull() || y.AllNull() {
+		return nil
+	}
+	rows, groups := r.Sel, r.Groups
+	if rows == nil {
+		rows = kernel.FirstRows(r.Len)
+	}
+	if groups == nil {
+		p.groups = accum.Resize(p.groups, r.Len)
+		groups = p.groups
+		for k, run := 0, 0; k < r.Len; k++ {
+			groups[k] = r.Group(k, &run)
 		}
-		if p.seen[g] != 0 {
-			order := compareAt(y, row, &p.y[g])
-			if p.max {
-				order = -order
-			}
-			if order > 0 || order == 0 && compareAt(x, row, &p.x[g]) >= 0 {
-				return
-			}
-		}
-		p.set(g, x.Value(row), y.Value(row))
-	})
+	}
+
+	p.x.load(x, rows)
+	p.y.load(y, rows)
+	p.present = append(p.present[:0], kernel.FirstRows(r.Len)...)
+	p.dropNulls(x, rows)
+	p.dropNulls(y, rows)
+	if p.max { // y is mostly a time that ascends, so that later rows would replace each winner at once
+		slices.Reverse(p.present)
+	}
+	for _, k := range p.y.contenders(p.present, groups, p.seen, p.max) {
+		p.offer(k, groups[k])
+	}
+	p.x.unload()
+	p.y.unload()
 	return nil
 }
 
-func (p *argMinMax) set(g int32, x, y schema.Value) {
-	x.F, y.F = x.F+0, y.F+0 // no -0
-	p.heapBytes += int64(len(x.S) + len(y.S) - len(p.x[g].S) - len(p.y[g].S))
-	p.x[g], p.y[g], p.seen[g] = x, y, 1
+// dropNulls removes the positions in rows where v is NULL from p.present.
+func (p *argMinMax) dropNulls(v *batch.Vector, rows []int32) {
+	if v.Valid == nil || v.Enc == batch.Const {
+		return
+	}
+	valid, n := v.Valid, 0
+	if v.Enc == batch.Runs {
+		valid = v.Flatten().Valid
+	}
+	if valid == nil {
+		return
+	}
+	for _, k := range p.present {
+		p.present[n] = k
+		n += int(valid[rows[k]])
+	}
+	p.present = p.present[:n]
 }
 
-// compareAt compares a row, which is not NULL, with a value of its type.
-func compareAt(v *batch.Vector, row int, x *schema.Value) int {
-	switch v.Type.Class() {
-	case schema.ClassBytes:
-		return compareText(v.Bytes(row), x.S)
-	case schema.ClassInt128:
-		return v.Int128(row).Cmp(x.W)
-	case schema.ClassFloat64:
-		return cmp.Compare(kernel.FloatKey(v.Float64(row)), kernel.FloatKey(x.F))
+// offer makes input k the winner of group g if it is better.
+func (p *argMinMax) offer(k, g int32) {
+	if p.seen[g] != 0 {
+		order := p.y.compare(k, g)
+		if p.max {
+			order = -order
+		}
+		if order > 0 || order == 0 && p.x.compare(k, g) >= 0 {
+			return
+		}
 	}
-	if v.Type.Kind == schema.Uint64 {
-		return cmp.Compare(uint64(v.Int64(row)), uint64(x.I))
-	}
-	return cmp.Compare(v.Int64(row), x.I)
-}
-
-func compareText(a []byte, b string) int {
-	switch {
-	case string(a) == b:
-		return 0
-	case string(a) < b:
-		return -1
-	}
-	return 1
+	p.x.store(k, g)
+	p.y.store(k, g)
+	p.seen[g] = 1
 }
 
 func (p *argMinMax) Merge(r *accum.Rows, state []*batch.Vector) error { return p.Update(r, state) }
@@ -94,45 +108,34 @@ func (*argMinMax) Additive() {}
 
 func (p *argMinMax) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*argMinMax)
+	p.x.loadGroups(o.x)
+	p.y.loadGroups(o.y)
 	for i, g := range from {
-		if o.seen[g] == 0 {
-			continue
+		if o.seen[g] != 0 {
+			p.offer(g, to[i])
 		}
-
-		t := to[i]
-		if p.seen[t] != 0 {
-			order := o.y[g].Compare(p.y[t])
-			if p.max {
-				order = -order
-			}
-			if order > 0 || order == 0 && o.x[g].Compare(p.x[t]) >= 0 {
-				continue
-			}
-		}
-		p.set(t, o.x[g], o.y[g])
 	}
+	p.x.unload()
+	p.y.unload()
 	return nil
 }
 
 func (p *argMinMax) AppendState(out []*batch.Builder, groups []int32) {
-	for _, g := range groups {
-		if p.seen[g] == 0 {
-			out[0].Null()
-			out[1].Null()
-			continue
-		}
-		out[0].Value(p.x[g])
-		out[1].Value(p.y[g])
-	}
+	p.emit(out[0], p.x, groups)
+	p.emit(out[1], p.y, groups)
 }
 
 func (p *argMinMax) Result(out *batch.Builder, groups []int32) error {
+	p.emit(out, p.x, groups)
+	return nil
+}
+
+func (p *argMinMax) emit(out *batch.Builder, values groupValues, groups []int32) {
 	for _, g := range groups {
 		if p.seen[g] == 0 {
 			out.Null()
-			continue
+		} else {
+			values.emit(out, g)
 		}
-		out.Value(p.x[g])
 	}
-	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -203,7 +204,7 @@ func (t *frequencies) AppendPart(out []*batch.Builder, groups []int32, p, n int)
 				return accum.HashPart(xxh3.HashString(t.keys[c.id]), n) != p
 			})
 		}
-		slices.SortFunc(counts, func(a, b frequency) int { return compareText([]byte(t.keys[a.id]), t.keys[b.id]) })
+		slices.SortFunc(counts, func(a, b frequency) int { return strings.Compare(t.keys[a.id], t.keys[b.id]) })
 		buf = append(buf[:0], accum.StateVersion)
 		for _, c := range counts {
 			buf = binary.AppendUvarint(append(buf, t.keys[c.id]...), uint64(c.n))

@@ -2,6 +2,7 @@ package aggregate
 
 import (
 	"math"
+	"math/bits"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
@@ -85,7 +86,7 @@ func (e *minMax) Update(r *accum.Rows, args []*batch.Vector) error {
 		groups := f.Groups[:len(f.Values)]
 		for i, x := range f.Values {
 			g := groups[i]
-			if x ^= mask; x <= best[g] { // <= because an empty group also holds the largest key
+			if x ^= mask; x < best[g] || x == math.MaxInt64 && x == best[g] { // an empty group holds the largest key
 				best[g], e.seen[g] = x, 1
 			}
 		}
@@ -160,7 +161,7 @@ func (e *minMax) scatterCodes(entries []int64, codes, groups []int32) bool {
 	groups = groups[:len(codes)]
 	for i, code := range codes {
 		g := groups[i]
-		if x := entries[code] ^ mask; x <= best[g] {
+		if x := entries[code] ^ mask; x < best[g] || x == math.MaxInt64 && x == best[g] {
 			best[g], e.seen[g] = x, 1
 		}
 	}
@@ -233,12 +234,38 @@ func (e *wideMinMax) add(g int32, x decimal.Int128) {
 
 func (e *wideMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
 	f := e.in.Load(r, args[0])
-	run := 0
-	rows := accum.Rows{Len: len(f.Values), Groups: f.Groups, Runs: f.Runs}
-	for i, x := range f.Values {
-		e.add(rows.Group(i, &run), x)
+	flip := int64(0) // complementing reverses the order
+	if e.max {
+		flip = -1
+	}
+	for i, g := range f.Groups[:min(len(f.Groups), len(f.Values))] {
+		if x := f.Values[i]; e.seen[g] == 0 || precedes(x, e.best[g], flip) {
+			e.best[g], e.seen[g] = x, 1
+		}
+	}
+
+	from := int32(0)
+	for _, run := range f.Runs {
+		if run.End > from {
+			best := f.Values[from]
+			for _, x := range f.Values[from:run.End] {
+				if precedes(x, best, flip) {
+					best = x
+				}
+			}
+			e.add(run.Group, best)
+		}
+		from = run.End
 	}
 	return nil
+}
+
+// precedes compares by subtraction, since branches on the signs of values are hard to predict.
+func precedes(x, y decimal.Int128, flip int64) bool {
+	low, high := uint64(flip), uint64(flip^math.MinInt64)
+	_, borrow := bits.Sub64(x.Lo^low, y.Lo^low, 0)
+	_, borrow = bits.Sub64(uint64(x.Hi)^high, uint64(y.Hi)^high, borrow)
+	return borrow != 0
 }
 
 func (e *wideMinMax) Merge(r *accum.Rows, state []*batch.Vector) error { return e.Update(r, state) }

@@ -12,16 +12,11 @@ import (
 // row group's values row by row.
 const rankLimit = 1 << 13
 
-// Texts up to slabText bytes are cut from slabs, since many groups would make as many allocations.
-const slabText, maxSlabBytes = 64, 32 << 10
-
 // textMinMax is minMax for texts. It sorts each dictionary once and then compares integer ranks per row, so texts are
 // compared only once per group and dictionary.
 type textMinMax struct {
-	max       bool
-	best      [][]byte
-	slab      []byte
-	heapBytes int64
+	groupTexts
+	max bool
 
 	dict   *batch.Dictionary
 	codes  accum.Loader[int32]
@@ -38,7 +33,7 @@ func (e *textMinMax) Grow(n int) {
 }
 
 func (e *textMinMax) Bytes() int64 {
-	return int64(24*cap(e.best)+4*(cap(e.rank)+cap(e.order)+cap(e.lowest))) + e.heapBytes + e.codes.Bytes()
+	return int64(4*(cap(e.rank)+cap(e.order)+cap(e.lowest))) + e.textBytes() + e.codes.Bytes()
 }
 
 func (e *textMinMax) add(g int32, x []byte) {
@@ -48,29 +43,7 @@ func (e *textMinMax) add(g int32, x []byte) {
 			return
 		}
 	}
-	if best == nil || cap(best) < len(x) {
-		best = e.replace(best, len(x))
-	}
-	e.best[g] = append(best[:0], x...)
-}
-
-// replace returns room for n bytes in place of old.
-func (e *textMinMax) replace(old []byte, n int) []byte {
-	if n > slabText {
-		if e.heapBytes += int64(n); cap(old) > slabText {
-			e.heapBytes -= int64(cap(old))
-		}
-		return make([]byte, 0, n)
-	}
-
-	n = max(n+15, 16) &^ 15
-	if len(e.slab) < n {
-		e.slab = make([]byte, min(max(16*len(e.best), slabText), maxSlabBytes))
-		e.heapBytes += int64(len(e.slab))
-	}
-	room := e.slab[:0:n]
-	e.slab = e.slab[n:]
-	return room
+	e.set(g, x)
 }
 
 func (e *textMinMax) Update(r *accum.Rows, args []*batch.Vector) error {

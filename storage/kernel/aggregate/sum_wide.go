@@ -108,8 +108,10 @@ func (s *wideSum) Absorb(other accum.State, from, to []int32) error {
 }
 
 func (s *wideSum) AppendState(out []*batch.Builder, groups []int32) {
+	var buf []byte
 	for _, g := range groups {
-		out[0].Bytes(s.sum.encode(nil, g))
+		buf = s.sum.encode(buf[:0], g)
+		out[0].Bytes(buf)
 		out[1].Int64(s.n[g])
 	}
 }

@@ -34,7 +34,7 @@ func quantileConfig(s Spec) quantile.Config {
 // newDistinct implements an aggregate with DISTINCT. newState constructs the same aggregate without it.
 func newDistinct(s Spec, newState func(Spec) (accum.State, []schema.Type)) (accum.State, []schema.Type) {
 	s.Distinct = false
-	c := distinct.Config{Args: s.Args}
+	c := distinct.Config{Args: s.Args, KeepRepeats: s.KeepRepeats}
 	if s.Name == "count" {
 		c.FromCounts = func(counts []int64) accum.State { return &count{n: counts} }
 	} else {

@@ -11,8 +11,9 @@ type Spec struct {
 	Order    []bool         // GROUP_CONCAT ORDER BY: trailing len(Order) arguments are sort keys, true = descending
 	Result   schema.Type
 
-	// NoEstimates finishes statistics with big integers alone. It changes no result, and is not sent to other nodes.
-	NoEstimates bool
+	// These switch optimizations off. They change no result, and are not sent to other nodes.
+	NoEstimates bool // finish statistics with big integers alone
+	KeepRepeats bool // let DISTINCT hash every row, even if it equals the one before
 }
 
 // Infallible reports whether the function has a result for any group, such as a count, or a sum that cannot overflow.

@@ -51,47 +51,9 @@ func runEnds(begins []byte, columns []*batch.Vector) []int32 {
 		return nil
 	}
 	for _, v := range columns {
-		markChanges(begins, v)
+		kernel.MarkChanges(begins, v)
 	}
 	return append(kernel.Compact(nil, kernel.FirstRows(n)[1:], begins[1:]), int32(n))
-}
-
-// markChanges marks every row that differs from the one before it.
-func markChanges(dst []byte, v *batch.Vector) {
-	switch v.Type.Class() {
-	case schema.ClassInt64:
-		markChangedNumbers(dst, v.I, v.Valid)
-	case schema.ClassInt128:
-		markChangedNumbers(dst, v.W, v.Valid)
-	case schema.ClassFloat64:
-		markChangedNumbers(dst, v.F, v.Valid)
-	default:
-		for i := 1; i < len(dst); i++ {
-			if dst[i] == 0 && compare(v, i, v, i-1) != 0 {
-				dst[i] = 1
-			}
-		}
-	}
-}
-
-// markChangedNumbers has no branch on the values, since ties are hard to predict. NaNs are peers.
-func markChangedNumbers[T comparable](dst []byte, values []T, valid []byte) {
-	values = values[:len(dst)]
-	for i := 1; i < len(dst); i++ {
-		x, y := values[i], values[i-1]
-		changed := mark(x != y) & (mark(x == x) | mark(y == y))
-		if valid != nil {
-			changed = valid[i] ^ valid[i-1] | changed&valid[i]
-		}
-		dst[i] |= changed
-	}
-}
-
-func mark(b bool) byte {
-	if b {
-		return 1
-	}
-	return 0
 }
 
 // eachPartition calls f with the row range of each partition, stopping at the first error.

@@ -36,12 +36,14 @@ func (d *setState) AppendState(out []*batch.Builder, groups []int32) {
 	var buf []byte
 	for _, g := range groups {
 		n := d.compact(g)
-		if int(g) < len(d.numbers) {
+		each := d.each
+		if int(g) < len(d.numbers) && !d.numbering.decimals {
+			each = d.eachHashed
 			buf = d.appendNumberSet(append(buf[:0], accum.StateVersion, stateNumbers), &d.numbers[g])
 		} else {
 			buf = append(buf[:0], accum.StateVersion, d.valuesKind())
 		}
-		buf = d.appendHashed(buf, g, n <= sortedValues)
+		buf = d.appendValues(buf, func(f func([]byte)) { each(g, 0, 1, &d.value, f) }, n <= sortedValues)
 		out[0].Bytes(buf)
 	}
 }
@@ -49,14 +51,14 @@ func (d *setState) AppendState(out []*batch.Builder, groups []int32) {
 // sortedValues is the size up to which a set is written in order, so that its bytes do not depend on the container.
 const sortedValues = 4
 
-func (d *setState) appendHashed(buf []byte, g int32, sorted bool) []byte {
+func (d *setState) appendValues(buf []byte, each func(func(value []byte)), sorted bool) []byte {
 	if !sorted {
-		d.eachHashed(g, 0, 1, &d.value, func(value []byte) { buf = d.appendValue(buf, value) })
+		each(func(value []byte) { buf = d.appendValue(buf, value) })
 		return buf
 	}
 
 	values := make([][]byte, 0, sortedValues)
-	d.eachHashed(g, 0, 1, &d.value, func(value []byte) { values = append(values, bytes.Clone(value)) })
+	each(func(value []byte) { values = append(values, bytes.Clone(value)) })
 	slices.SortFunc(values, func(a, b []byte) int {
 		if d.words {
 			return cmp.Compare(int64(binary.LittleEndian.Uint64(a)), int64(binary.LittleEndian.Uint64(b)))

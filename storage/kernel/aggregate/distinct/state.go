@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
@@ -35,10 +36,11 @@ type setState struct {
 	value        []byte // scratch of each
 }
 
-// numbering maps some values one-to-one to 32-bit numbers: integers below 2^32, or the identifiers of one form. The
-// zero numbering maps none.
+// numbering maps some values one-to-one to 32-bit numbers: integers below 2^32, 128-bit decimals whose digits fit 32
+// bits, or the identifiers of one form. The zero numbering maps none.
 type numbering struct {
 	integers bool
+	decimals bool // partial states hold the values instead
 	form     batch.Digits
 }
 
@@ -55,7 +57,16 @@ func (n *numbering) appendValue(dst []byte, x uint32) []byte {
 	if n.integers {
 		return binary.LittleEndian.AppendUint64(dst, uint64(x))
 	}
+	if n.decimals {
+		return accum.Int128Codec{}.Append(dst, decimal.FromInt64(int64(x)+math.MinInt32))
+	}
 	return n.form.Append(dst, x)
+}
+
+// decimalNumber returns the number of a 128-bit decimal, if it has one.
+func decimalNumber(x decimal.Int128) (uint32, bool) {
+	v, fits := x.Int64()
+	return uint32(v - math.MinInt32), fits && v == int64(int32(v))
 }
 
 // Config describes the aggregate that is applied to the distinct values. Exactly one of its functions is set.
@@ -65,16 +76,19 @@ type Config struct {
 	FromCounts func(counts []int64) accum.State
 	// NewPlain is for other aggregates, which have one argument. It returns an empty state without DISTINCT.
 	NewPlain func() accum.State
+	// KeepRepeats turns the accum.RepeatFilter off.
+	KeepRepeats bool
 }
 
 // New returns an empty state.
 func New(c Config) accum.State {
 	d := &setState{config: c, in: newInputBuffers()}
 	d.numberSpace.format, d.hashSpace.format = records32, textRecords
+	d.in.repeats.Off = c.KeepRepeats
 	class := c.Args[0].Class()
 	switch {
 	case len(c.Args) > 1 || class == schema.ClassInt128:
-		d.fixNumbering(numbering{})
+		d.fixNumbering(numbering{decimals: len(c.Args) == 1})
 	case class != schema.ClassBytes:
 		d.words, d.hashSpace.format = true, records64
 		d.fixNumbering(numbering{integers: class == schema.ClassInt64 && c.FromCounts != nil})
@@ -125,6 +139,13 @@ func (d *setState) add(g int32, value []byte) {
 	}
 	if form := &d.numbering.form; form.Width > 0 {
 		if x, ok := form.Parse(value); ok {
+			d.addNumber(g, x)
+			return
+		}
+	}
+	if d.numbering.decimals && len(value) == 16 {
+		wide, _, _ := accum.Int128Codec{}.Decode(value)
+		if x, ok := decimalNumber(wide); ok {
 			d.addNumber(g, x)
 			return
 		}

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
@@ -11,26 +12,29 @@ import (
 
 // inputBuffers holds the scratch space for reading batches.
 type inputBuffers struct {
-	ints    accum.Loader[int64]
-	floats  accum.Loader[float64]
-	numbers accum.Loader[uint32]
-	narrow  []uint32
-	present []int32
-	value   []byte
-	filter  accum.CodeFilter
+	ints     accum.Loader[int64]
+	floats   accum.Loader[float64]
+	decimals accum.Loader[decimal.Int128]
+	numbers  accum.Loader[uint32]
+	narrow   []uint32
+	present  []int32
+	value    []byte
+	filter   accum.CodeFilter
+	repeats  accum.RepeatFilter
 }
 
 func newInputBuffers() inputBuffers {
 	return inputBuffers{
-		ints:    accum.Loader[int64]{Payload: accum.Int64s},
-		floats:  accum.Loader[float64]{Payload: accum.Float64s},
-		numbers: accum.Loader[uint32]{Payload: func(v *batch.Vector) []uint32 { return v.N }},
+		ints:     accum.Loader[int64]{Payload: accum.Int64s},
+		floats:   accum.Loader[float64]{Payload: accum.Float64s},
+		decimals: accum.Loader[decimal.Int128]{Payload: accum.Int128s},
+		numbers:  accum.Loader[uint32]{Payload: func(v *batch.Vector) []uint32 { return v.N }},
 	}
 }
 
 func (in *inputBuffers) bytes() int64 {
-	loaded := in.ints.Bytes() + in.floats.Bytes() + in.numbers.Bytes()
-	return loaded + int64(4*(cap(in.narrow)+cap(in.present))) + in.filter.Bytes()
+	loaded := in.ints.Bytes() + in.floats.Bytes() + 2*in.decimals.Bytes() + in.numbers.Bytes()
+	return loaded + int64(4*(cap(in.narrow)+cap(in.present))) + in.filter.Bytes() + in.repeats.Bytes()
 }
 
 func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {
@@ -43,8 +47,10 @@ func (d *setState) Update(r *accum.Rows, args []*batch.Vector) error {
 
 	switch class := v.Type.Class(); {
 	case r.Len == 0:
+	case d.numbering.decimals:
+		d.addDecimals(d.in.decimals.Load(r, v))
 	case len(args) > 1 || class == schema.ClassInt128:
-		d.addTuples(r, args)
+		d.addTuples(d.in.repeats.Drop(r, args))
 	case class == schema.ClassInt64:
 		d.addIntegers(d.in.ints.Load(r, v))
 	case class == schema.ClassFloat64:
@@ -74,6 +80,21 @@ func (d *setState) addIntegers(f accum.Dense[int64]) {
 	}
 }
 
+func (d *setState) addDecimals(f accum.Dense[decimal.Int128]) {
+	d.in.narrow = accum.Resize(d.in.narrow, len(f.Values))
+	for i, x := range f.Values {
+		var ok bool
+		if d.in.narrow[i], ok = decimalNumber(x); !ok {
+			f.Each(func(g int32, x decimal.Int128) {
+				d.in.value = accum.Int128Codec{}.Append(d.in.value[:0], x)
+				d.add(g, d.in.value)
+			})
+			return
+		}
+	}
+	d.addNumbers(accum.Dense[uint32]{Values: d.in.narrow, Groups: f.Groups, Runs: f.Runs})
+}
+
 // addNumbers adds numbers of the state's numbering.
 func (d *setState) addNumbers(f accum.Dense[uint32]) {
 	d.numbers = accum.Grow(d.numbers, d.groups)
@@ -95,13 +116,15 @@ func (d *setState) addNumbers(f accum.Dense[uint32]) {
 }
 
 func (d *setState) addTexts(r *accum.Rows, v *batch.Vector) {
-	switch v.Enc {
+	if v.Enc == batch.Numbered && d.fixNumbering(numbering{form: *v.Digits}) {
+		wayNumberedInput.Hit()
+		d.addNumbers(d.in.numbers.Load(r, v))
+		return
+	}
+
+	r, cols := d.in.repeats.Drop(r, []*batch.Vector{v})
+	switch v = cols[0]; v.Enc {
 	case batch.Numbered:
-		if d.fixNumbering(numbering{form: *v.Digits}) {
-			wayNumberedInput.Hit()
-			d.addNumbers(d.in.numbers.Load(r, v))
-			return
-		}
 		wayOtherForm.Hit()
 		v = v.Flatten()
 	case batch.UUIDs:

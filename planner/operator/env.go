@@ -53,6 +53,7 @@ type Debug struct {
 	NoLateGroups    bool `disable:"late_groups"` // materialize all groups despite HAVING or LIMIT
 	NoFirstGroups   bool `disable:"top_n"`       // aggregate the rows of groups beyond a limit on their keys
 	NoClusters      bool `disable:"clustering"`  // do not order a batch by group before aggregating it
+	KeepRepeats     bool `disable:"runs"`        // hash every key, even if it equals the one before
 	SpillAlways     bool // spill after every few batches
 	BatchRows       int  // rows per output batch; 0 means batch.MaxRows
 }

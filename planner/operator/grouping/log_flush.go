@@ -25,9 +25,7 @@ func (l *rowLog) tryDefer() (bool, error) {
 	l.sampled = true
 	rows, groups := 0, 0
 	for p := range samplePartitions {
-		for _, chunk := range l.parts[p].chunks {
-			rows += len(chunk) / layout.Width
-		}
+		rows += l.keysIn(p)
 		created, err := l.flush(p)
 		if err != nil {
 			return false, err
@@ -45,7 +43,7 @@ func (l *rowLog) tryDefer() (bool, error) {
 
 // flushAll aggregates all logged rows into the partitions' tables.
 func (l *rowLog) flushAll() error {
-	for p := range l.parts {
+	for p := range l.tables.parts {
 		if _, err := l.flush(p); err != nil {
 			return err
 		}
@@ -56,10 +54,13 @@ func (l *rowLog) flushAll() error {
 // flush aggregates partition p of the log and returns the number of new groups. If its table exceeds the grant, all
 // tables are spilled.
 func (l *rowLog) flush(p int) (created int, err error) {
-	if len(l.parts[p].chunks) == 0 {
+	if l.keysIn(p) == 0 {
 		return 0, nil
 	}
-	l.bytes -= int64(8*l.chunkWords*len(l.parts[p].chunks)) + l.parts[p].texts.Bytes()
+	for _, rows := range l.stores() {
+		_, bytes := rows.size(p)
+		rows.bytes -= bytes
+	}
 	created, fits, err := l.flushShared(p)
 	if err != nil || fits {
 		return created, err
@@ -87,21 +88,49 @@ func (l *rowLog) flushShared(p int) (created int, fits bool, err error) {
 // flushInto aggregates the rows of partition p into t and removes them from the log. Different partitions may be
 // flushed concurrently, each with its own scratch.
 func (l *rowLog) flushInto(t *aggTable, p int, scratch *logScratch) error {
-	part, layout, keys := l.parts[p], l.tables.layout, t.keys.(groupkey.RowTable)
-	l.parts[p] = logPart{}
+	keys, whole := t.keys.(groupkey.RowTable), l.whole.take(p)
+	err := l.whole.aggregate(t, whole, scratch, func(groups []int32, rows []uint64) {
+		keys.InternRows(groups, rows, l.whole.layout.Width, &whole.texts)
+	})
+	if err != nil {
+		return err
+	}
 
-	for chunks := range slices.Chunk(part.chunks, batch.MaxRows/2/(l.chunkWords/layout.Width)) {
+	runs, groupOf := l.runKeys.take(p), scratch.runGroups[:0]
+	for _, rows := range runs.chunks {
+		known, width := len(groupOf), l.runKeys.layout.Width
+		groupOf = accum.Grow(groupOf, known+len(rows)/width)
+		keys.InternRows(groupOf[known:], rows, width, &runs.texts)
+		recycle(rows)
+	}
+	scratch.runGroups = groupOf
+	t.growTo(keys.Len())
+
+	last, width := -1, l.runArgs.layout.Width
+	return l.runArgs.aggregate(t, l.runArgs.take(p), scratch, func(groups []int32, rows []uint64) {
+		run := last
+		for k := range groups {
+			run += int(rows[k*width] >> 32 & startsRun)
+			groups[k] = groupOf[run]
+		}
+		last = run
+	})
+}
+
+// aggregate updates t with the arguments in a partition. assign finds the groups of the rows of each chunk in turn.
+func (l *packedRows) aggregate(
+	t *aggTable, part *logPart, scratch *logScratch, assign func(groups []int32, rows []uint64),
+) error {
+	for chunks := range slices.Chunk(part.chunks, batch.MaxRows/2/(l.chunkWords/l.layout.Width)) {
 		b := scratch.emptyBatch(t.agg)
 		for _, rows := range chunks {
-			n := len(rows) / layout.Width
-			keys.InternRows(scratch.gids[b.Len:][:n], rows, layout.Width, &part.texts)
+			n := len(rows) / l.layout.Width
+			assign(scratch.gids[b.Len:][:n], rows)
 			for i, c := range t.agg.arguments {
-				layout.UnpackArgument(b.Cols[c], i, rows, &part.texts)
+				l.layout.UnpackArgument(b.Cols[c], i, rows, &part.texts)
 			}
 			b.Len += n
-			if cap(rows) == len(pooledChunk{}) {
-				chunkPool.Put((*pooledChunk)(rows[:cap(rows)]))
-			}
+			recycle(rows)
 		}
 		if err := t.updateStates(b, accum.Rows{Len: b.Len, Groups: scratch.gids[:b.Len]}); err != nil {
 			return err
@@ -112,9 +141,10 @@ func (l *rowLog) flushInto(t *aggTable, p int, scratch *logScratch) error {
 
 // logScratch holds one goroutine's buffers for turning logged rows back into columns.
 type logScratch struct {
-	frame spill.Buffer
-	gids  []int32
-	cols  []*batch.Vector // by input ordinal; nil unless an argument
+	frame     spill.Buffer
+	gids      []int32
+	runGroups []int32
+	cols      []*batch.Vector // by input ordinal; nil unless an argument
 }
 
 func (s *logScratch) emptyBatch(a *aggNode) *batch.Batch {
@@ -129,7 +159,7 @@ func (s *logScratch) emptyBatch(a *aggNode) *batch.Batch {
 }
 
 func (s *logScratch) memBytes() int64 {
-	n := int64(4*cap(s.gids)) + s.frame.Bytes()
+	n := int64(4*(cap(s.gids)+cap(s.runGroups))) + s.frame.Bytes()
 	for _, v := range s.cols {
 		if v != nil {
 			n += v.MemBytes()

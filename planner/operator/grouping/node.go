@@ -128,7 +128,7 @@ func (a *aggNode) checkWeights() error {
 func (a *aggNode) isFinal() bool { return a.node.Mode == fragment.Final }
 
 func (a *aggNode) newState(spec aggregate.Spec) (accum.State, error) {
-	spec.NoEstimates = a.rt.Env.Debug.NoEstimates
+	spec.NoEstimates, spec.KeepRepeats = a.rt.Env.Debug.NoEstimates, a.rt.Env.Debug.KeepRepeats
 	st, err := aggregate.New(spec)
 	if x, ok := st.(accum.Numberer); ok && a.rt.Env.Debug.NoNumbers {
 		x.DisableNumbering()

@@ -101,7 +101,7 @@ func (r *radixMerge) mergePartition(partition int, out *groupOutput) (t *aggTabl
 	t, tables.parts[p].table = tables.parts[p].table, nil
 	for i, s := range r.sinks {
 		groups, log := r.groups[i][partition], s.logFor(tables)
-		logged := log != nil && len(log.parts[p].chunks) > 0
+		logged := log != nil && log.keysIn(p) > 0
 		if t == nil && (logged || len(groups) > 0) {
 			t, err = out.newPartitionTable(tables, p)
 		}

@@ -1,14 +1,10 @@
 package grouping
 
 import (
-	"sync"
-	"unsafe"
-
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
-	"github.com/assaydb/assay/storage/kernel/intern"
 )
 
 // rowLog buffers input rows by partition once a table has outgrown the CPU cache, where every row would miss on the
@@ -16,27 +12,25 @@ import (
 // (logTables), which then stays in cache for many rows.
 //
 // For example, 2 million groups of 50 bytes take 100 MB, but each of 256 partitions takes 400 KB.
+//
+// If the keys of a batch come in runs, as those of an order's results do, each is logged once per run, apart from the
+// arguments. A row of those is tagged with the hash of its key, so it lands in the same partition.
 type rowLog struct {
-	tables     *logTables
-	packer     *groupkey.RowPacker
-	parts      []logPart
-	chunkWords int
-	bytes      int64 // of the chunks and texts in parts
-	limit      int64 // of bytes
-	sampled    bool  // tryDefer has decided
+	tables           *logTables
+	whole            *packedRows // keys and arguments
+	runKeys, runArgs *packedRows
+	repeats          accum.RepeatFilter
+	limit            int64 // of the bytes of all three
+	sampled          bool  // tryDefer has decided
 
 	cols            []*batch.Vector // scratch, as is the rest
-	offsets         []uint32
+	tags            []uint32
 	inside, outside []int32
-	order, ends     []int32
 	scratch         logScratch
 }
 
-// logPart holds the rows of one partition and their long texts.
-type logPart struct {
-	chunks [][]uint64 // of whole rows; only the last has room
-	texts  intern.Arena
-}
+// startsRun marks the tag of the first row of a run. It replaces a bit of the hash that selects no partition.
+const startsRun = 1
 
 const (
 	logBits = 8
@@ -50,27 +44,29 @@ const (
 	samplePartitions = 4
 )
 
-// A full-sized chunk is reused by later queries, which saves clearing it and most garbage collections.
-type pooledChunk [2048]uint64
-
-var chunkPool = sync.Pool{New: func() any { return new(pooledChunk) }}
-
 func newRowLog(tables *logTables) *rowLog {
-	l := &rowLog{
-		tables: tables,
-		packer: groupkey.NewRowPacker(tables.layout),
-		parts:  make([]logPart, len(tables.parts)),
-		ends:   make([]int32, len(tables.parts)),
-		limit:  logBytes,
-	}
+	l, debug := &rowLog{tables: tables, limit: logBytes}, &tables.agg.rt.Env.Debug
 	if share := tables.agg.workerBytes(); share > 0 {
 		l.limit = min(l.limit, max(share/logDivisor, 1<<18))
 	}
-	if tables.agg.rt.Env.Debug.LogGroups > 0 {
+	if debug.LogGroups > 0 {
 		l.limit = min(l.limit, 1<<18) // make tests flush often
 	}
-	l.chunkWords = max(tables.layout.Width, min(len(pooledChunk{}), int(l.limit)/16/len(l.parts)))
+
+	keys, args := tables.layout.Split()
+	l.whole = newPackedRows(tables.layout, tables, l.limit/2)
+	l.runKeys, l.runArgs = newPackedRows(keys, tables, l.limit/8), newPackedRows(args, tables, l.limit/8)
+	l.repeats.Off = debug.KeepRepeats || tables.layout.Dense != nil
 	return l
+}
+
+func (l *rowLog) stores() [3]*packedRows { return [...]*packedRows{l.whole, l.runKeys, l.runArgs} }
+
+// keysIn returns the number of keys that are logged in partition p.
+func (l *rowLog) keysIn(p int) int {
+	rows, _ := l.whole.size(p)
+	runs, _ := l.runKeys.size(p)
+	return rows + runs
 }
 
 // addInRange is add for a dense layout. It returns the rows whose key is outside the range, or nil. All keys in the
@@ -79,19 +75,19 @@ func (l *rowLog) addInRange(b *batch.Batch) (rest *batch.Batch, err error) {
 	keyRange := l.tables.layout.Dense
 	wayIdentifierLog.HitIf(keyRange.HasIdentifiers())
 	wayDenseLog.Hit()
-	l.offsets = accum.Resize(l.offsets, b.NumSelected())
-	if keyRange.Offsets(l.offsets, b.Cols[l.tables.agg.node.Keys[0]], b.Sel) {
+	l.tags = accum.Resize(l.tags, b.NumSelected())
+	if keyRange.Offsets(l.tags, b.Cols[l.tables.agg.node.Keys[0]], b.Sel) {
 		return nil, l.add(b)
 	}
 
 	wayDenseLogLeft.Hit()
 	wayIdentifierLogLeft.HitIf(keyRange.HasIdentifiers())
 	l.inside, l.outside = l.inside[:0], l.outside[:0]
-	for k, offset := range l.offsets {
+	for k, offset := range l.tags {
 		if row := int32(operator.RowAt(b, k)); offset == groupkey.Outside {
 			l.outside = append(l.outside, row)
 		} else {
-			l.offsets[len(l.inside)] = offset
+			l.tags[len(l.inside)] = offset
 			l.inside = append(l.inside, row)
 		}
 	}
@@ -101,24 +97,14 @@ func (l *rowLog) addInRange(b *batch.Batch) (rest *batch.Batch, err error) {
 	return &batch.Batch{Cols: b.Cols, Len: b.Len, Sel: l.outside}, err
 }
 
-// add logs the selected rows of b. They are sorted by partition first: writing to one place at a time is several times
-// faster than to hundreds in turn.
+// add logs the selected rows of b.
 func (l *rowLog) add(b *batch.Batch) error {
-	l.cols = selectColumns(l.cols, b, l.tables.columns)
-	rows := l.packer.Pack(l.cols, b.Sel, b.NumSelected(), l.offsets)
-	wayArenaTexts.HitIf(l.packer.HasLongTexts())
-
-	l.order = accum.Resize(l.order, b.NumSelected())
-	sortByPartition(l.order, l.ends, rows, l.tables.layout.Width, l.tables.shift)
-	from := int32(0)
-	for p, end := range l.ends {
-		if end > from {
-			l.appendRows(&l.parts[p], rows, l.order[from:end])
-		}
-		from = end
+	if !l.addRuns(b) {
+		l.cols = selectColumns(l.cols, b, l.tables.columns)
+		l.whole.add(l.cols, b.Sel, b.NumSelected(), l.tags)
 	}
 
-	if l.bytes < l.limit {
+	if l.whole.bytes+l.runKeys.bytes+l.runArgs.bytes < l.limit {
 		return nil
 	}
 	if deferred, err := l.tryDefer(); deferred || err != nil {
@@ -128,86 +114,35 @@ func (l *rowLog) add(b *batch.Batch) error {
 	return l.flushAll()
 }
 
-// sortByPartition lists the rows by the top bits of their first word. Those of partition p end at order[ends[p]].
-func sortByPartition(order, ends []int32, rows []uint64, width int, shift uint) {
-	clear(ends)
-	shift %= 64
-	for k := range order {
-		ends[rows[k*width]>>shift]++
+// addRuns logs b by runs of equal keys. It returns false if they are too short.
+func (l *rowLog) addRuns(b *batch.Batch) bool {
+	a, all := l.tables.agg, &accum.Rows{Len: b.NumSelected(), Sel: b.Sel}
+	l.cols = selectColumns(l.cols, b, a.node.Keys)
+	runs, cols := l.repeats.Drop(all, l.cols)
+	if runs == all {
+		return false
 	}
 
-	at := int32(0)
-	for p, n := range ends {
-		ends[p] = at
-		at += n
+	wayLogRuns.Hit()
+	keys, width := l.runKeys.add(cols, nil, runs.Len, nil), l.runKeys.layout.Width
+	if len(a.specs) == 0 {
+		return true
 	}
-
-	for k := range order {
-		next := &ends[rows[k*width]>>shift]
-		order[*next] = int32(k)
-		*next++
+	l.tags = accum.Resize(l.tags, all.Len)
+	run := -1
+	for k, first := range l.repeats.Kept() {
+		run += int(first)
+		l.tags[k] = uint32(keys[run*width]>>32)&^startsRun | uint32(first)
 	}
-}
-
-func (l *rowLog) appendRows(p *logPart, rows []uint64, list []int32) {
-	if l.packer.HasLongTexts() {
-		l.bytes -= p.texts.Bytes()
-		l.packer.StoreLongTexts(list, &p.texts)
-		l.bytes += p.texts.Bytes()
-	}
-
-	for width := l.tables.layout.Width; len(list) > 0; {
-		if len(p.chunks) == 0 || len(p.chunks[len(p.chunks)-1])+width > l.chunkWords {
-			p.chunks = append(p.chunks, l.newChunk())
-		}
-		chunk := &p.chunks[len(p.chunks)-1]
-		used := len(*chunk)
-		n := min(len(list), (l.chunkWords-used)/width)
-		*chunk = (*chunk)[:used+n*width]
-		copyRows((*chunk)[used:], rows, width, list[:n])
-		list = list[n:]
-	}
-}
-
-func copyRows(dst, rows []uint64, width int, list []int32) {
-	switch width {
-	case 1:
-		batch.Take(dst, rows, list)
-	case 2:
-		copyFixed[[2]uint64](dst, rows, width, list)
-	case 3:
-		copyFixed[[3]uint64](dst, rows, width, list)
-	case 4:
-		copyFixed[[4]uint64](dst, rows, width, list)
-	case 5:
-		copyFixed[[5]uint64](dst, rows, width, list)
-	case 6:
-		copyFixed[[6]uint64](dst, rows, width, list)
-	default:
-		for i, k := range list {
-			copy(dst[i*width:][:width], rows[int(k)*width:])
-		}
-	}
-}
-
-// copyFixed copies short rows as arrays, without a call for each.
-func copyFixed[Row any](dst, rows []uint64, width int, list []int32) {
-	to := unsafe.Slice((*Row)(unsafe.Pointer(&dst[0])), len(dst)/width)
-	from := unsafe.Slice((*Row)(unsafe.Pointer(&rows[0])), len(rows)/width)
-	for i, k := range list {
-		to[i] = from[k]
-	}
-}
-
-func (l *rowLog) newChunk() []uint64 {
-	l.bytes += int64(8 * l.chunkWords)
-	if l.chunkWords == len(pooledChunk{}) {
-		return chunkPool.Get().(*pooledChunk)[:0]
-	}
-	return make([]uint64, 0, l.chunkWords)
+	l.cols = selectColumns(l.cols, b, a.arguments)
+	l.runArgs.add(l.cols, b.Sel, all.Len, l.tags)
+	return true
 }
 
 func (l *rowLog) memBytes() int64 {
-	lists := cap(l.offsets) + cap(l.inside) + cap(l.outside) + cap(l.order)
-	return l.bytes + l.packer.Bytes() + l.scratch.memBytes() + int64(4*lists)
+	n := l.repeats.Bytes() + l.scratch.memBytes() + int64(4*(cap(l.tags)+cap(l.inside)+cap(l.outside)))
+	for _, rows := range l.stores() {
+		n += rows.memBytes()
+	}
+	return n
 }

@@ -21,6 +21,7 @@ var (
 	wayIdentifierLog     = ways.Taken("row log: identifiers as numbers")
 	wayIdentifierLogLeft = ways.LeftEarly("row log: identifiers as numbers")
 	wayArenaTexts        = ways.Taken("row log: texts in an arena")
+	wayLogRuns           = ways.Taken("row log: keys once per run")
 	wayLogFlushed        = ways.Taken("row log: folded before the end")
 	wayLogDeferred       = ways.Taken("row log: folding deferred")
 

@@ -74,6 +74,16 @@ func (k *Keys) RowLayout(dense *DenseRange, keys Table, argTypes []schema.Type, 
 	return &l
 }
 
+// Split returns one layout for the keys alone, whose rows a table takes like those of l, and one for the arguments.
+func (l *RowLayout) Split() (keys, args *RowLayout) {
+	keys = &RowLayout{Width: l.keyWords, cols: l.cols[:l.keys], keys: l.keys, keyWords: l.keyWords}
+	args = &RowLayout{Width: 1, keyWords: 1}
+	for _, c := range l.cols[l.keys:] {
+		args.add(c.typ, c.Span)
+	}
+	return keys, args
+}
+
 const (
 	sampleRows = 512
 	// longTextCost is what a text in an arena costs beyond its length, in bytes of a row that take as long.

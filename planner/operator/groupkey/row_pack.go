@@ -38,9 +38,9 @@ func (p *RowPacker) Bytes() int64 {
 	return int64(8 * words)
 }
 
-// Pack converts the n rows sel (nil means the first n) of the layout's columns. For a dense layout, offsets holds the
-// offsets of their keys. The result is valid until the next call, and incomplete without StoreLongTexts.
-func (p *RowPacker) Pack(cols []*batch.Vector, sel []int32, n int, offsets []uint32) []uint64 {
+// Pack converts the n rows sel (nil means the first n) of the layout's columns. For a layout without keys, tags takes
+// the place of their hashes. The result is valid until the next call, and incomplete without StoreLongTexts.
+func (p *RowPacker) Pack(cols []*batch.Vector, sel []int32, n int, tags []uint32) []uint64 {
 	l := p.layout
 	p.rows, p.sel, p.cols, p.long = accum.Resize(p.rows, n*l.Width), listRows(sel, n), p.cols[:0], p.long[:0]
 	for i, v := range cols {
@@ -60,12 +60,12 @@ func (p *RowPacker) Pack(cols []*batch.Vector, sel []int32, n int, offsets []uin
 			p.packColumn(tile, i, p.sel[from:to])
 		}
 
-		if l.Dense == nil {
+		if l.keys > 0 {
 			l.hashRows(tile)
 			continue
 		}
-		for k, offset := range offsets[from:to] {
-			tile[k*l.Width] |= uint64(offset) << 32
+		for k, tag := range tags[from:to] {
+			tile[k*l.Width] |= uint64(tag) << 32
 		}
 	}
 	return p.rows

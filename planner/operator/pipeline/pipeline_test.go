@@ -154,6 +154,8 @@ func settings(dir string) map[string]operator.Env {
 		"two":         {Parallelism: 2},
 		"eight":       {Parallelism: 8},
 		"keyRuns":     {Parallelism: 2},
+		"keyRunsLog":  {Parallelism: 2, Debug: operator.Debug{LogGroups: 1}},
+		"keyRunsDisk": {Parallelism: 2, TempDir: dir, Debug: operator.Debug{LogGroups: 1, SpillAlways: true}},
 		"hashing":     {Parallelism: 2, Debug: operator.Debug{NoDirectGroups: true, NoTopN: true, NoPrefilter: true}},
 		"no codes":    {Parallelism: 2, Debug: operator.Debug{NoJoinCodes: true}},
 		"all columns": {Parallelism: 2, Debug: operator.Debug{NoUnusedColumns: true, NoSharedBuild: true}},
@@ -210,7 +212,7 @@ func TestSameResultEverywhere(t *testing.T) {
 
 			for setting, env := range settings(dir) {
 				env.Storage = other
-				if setting == "keyRuns" {
+				if strings.HasPrefix(setting, "keyRuns") {
 					env.Storage = keyRuns
 				}
 

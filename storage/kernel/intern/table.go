@@ -114,12 +114,18 @@ func (t *Table) startBatch(n int) {
 
 // AppendNew returns the IDs of all payloads of a flat text column, and appends the new texts to values.
 func (t *Table) AppendNew(values *batch.Builder, v *batch.Vector) []int32 {
+	const tileRows = 1024
 	ids := make([]int32, v.Len)
-	for i := range ids {
-		text := v.Data[v.Off[i]:v.Off[i+1]]
-		id, fresh := t.Intern(text)
-		if ids[i] = int32(id); fresh {
-			values.Bytes(text)
+	var found [tileRows]uint32
+	for lo := 0; lo < v.Len; lo += tileRows {
+		n, next := min(tileRows, v.Len-lo), uint32(t.Len())
+		off := v.Off[lo : lo+n+1]
+		t.InternRows(found[:n], &batch.Vector{Len: n, Off: off, Data: v.Data}, nil)
+		for i, id := range found[:n] {
+			if ids[lo+i] = int32(id); id == next {
+				values.Bytes(v.Data[off[i]:off[i+1]])
+				next++
+			}
 		}
 	}
 	return ids

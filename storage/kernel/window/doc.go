@@ -6,7 +6,7 @@
 // Frame bounds only move forward, so most functions take linear time:
 //
 //   - Ranking, LAG, LEAD and the VALUE functions index rows directly.
-//   - COUNT, and SUM and AVG of 64-bit values, use prefix sums, or a sliding multiset for DISTINCT.
+//   - COUNT, and SUM and AVG of values that fit 64 bits, use prefix sums, or a sliding multiset for DISTINCT.
 //   - Other aggregates with DISTINCT drop repeated values first, if frames only grow.
 //   - MIN, MAX and ANY_VALUE use a monotonic queue.
 //   - Percentiles and MODE sort a partition once, and take logarithmic time per row, unless frames are short.

@@ -2,6 +2,7 @@ package window
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -49,6 +50,11 @@ func evalAggregate(s *Spec, args []*batch.Vector, f frames, b *Block, stop func(
 			return evalDistinct(s, args[0], f, stop)
 		}
 		return evalSum(s, args[0], f, stop)
+	case (s.Name == "sum" || s.Name == "avg") && args[0].Type.Class() == schema.ClassInt128 && !distinct:
+		narrow := &batch.Vector{Type: schema.TypeInt64, Len: b.Len, Valid: args[0].Valid, I: make([]int64, b.Len)}
+		if kernel.Narrow(narrow.I, args[0].W[:b.Len]) {
+			return evalSum(s, narrow, f, stop)
+		}
 	case (s.Name == "sum" || s.Name == "avg") && args[0].Type.Class() == schema.ClassFloat64 && !distinct:
 		if out := evalDoubleSum(s, args[0], f); out != nil {
 			return out, nil

@@ -15,7 +15,6 @@ import (
 // being copied.
 type genericState[T any] struct {
 	interpolator
-	in    accum.Loader[T]
 	codec codec[T]
 
 	groups    int
@@ -39,22 +38,19 @@ func (q *genericState[T]) Grow(n int) { q.groups = max(q.groups, n) }
 
 func (q *genericState[T]) Bytes() int64 {
 	const size = 16
-	n := size*int64(cap(q.sorted)+2*cap(q.bounds)) + int64(8*cap(q.start)) + q.heapBytes + q.in.Bytes()
+	n := size*int64(cap(q.sorted)+2*cap(q.bounds)) + int64(8*cap(q.start)) + q.heapBytes
 	for i := range q.log {
 		n += size*int64(cap(q.log[i].vals)) + int64(4*cap(q.log[i].groups))
 	}
 	return n
 }
 
+// Update takes texts. Decimals come through a wideState.
 func (q *genericState[T]) Update(r *accum.Rows, args []*batch.Vector) error {
-	wayQuantileGeneric.Hit()
+	wayQuantileTexts.Hit()
 	q.invalidate()
-	if q, ok := any(q).(*genericState[string]); ok {
-		r.Each(args[0], func(row int, g int32) { q.push(string(args[0].Bytes(row)), g) })
-		return nil
-	}
-	f := q.in.Load(r, args[0])
-	q.add(f.Values, f.Groups, f.Runs)
+	texts := any(q).(*genericState[string])
+	r.Each(args[0], func(row int, g int32) { texts.push(string(args[0].Bytes(row)), g) })
 	return nil
 }
 

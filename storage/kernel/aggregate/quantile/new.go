@@ -23,15 +23,11 @@ func New(c Config) accum.State {
 	o := newInterpolator(c)
 	switch c.Arg.Class() {
 	case schema.ClassInt128:
-		return &genericState[decimal.Int128]{
-			interpolator: o,
-			in:           accum.Loader[decimal.Int128]{Payload: accum.Int128s},
-			codec:        accum.Int128Codec{},
-		}
+		return newWideState(o)
 	case schema.ClassFloat64:
 		return &numberState{interpolator: o, floats: &accum.Loader[float64]{Payload: accum.Float64s}}
 	case schema.ClassBytes:
-		return &genericState[string]{interpolator: o, in: accum.Loader[string]{}, codec: accum.TextCodec{}}
+		return &genericState[string]{interpolator: o, codec: accum.TextCodec{}}
 	}
 
 	return &numberState{

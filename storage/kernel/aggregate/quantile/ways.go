@@ -18,5 +18,6 @@ var (
 	wayCountedLate        = ways.EnteredLate("percentile: counted values")
 	wayCountedLeft        = ways.LeftEarly("percentile: counted values")
 	wayCountedMixed       = ways.Merged("percentile: counted values", "single values")
-	wayQuantileGeneric    = ways.Taken("percentile: texts and wide decimals")
+	wayQuantileTexts      = ways.Taken("percentile: texts")
+	wayQuantileWidened    = ways.Taken("percentile: decimals beyond 64 bits")
 )

@@ -1,0 +1,91 @@
+package conformance_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/bench/conformance"
+)
+
+// panels returns results in which an order's number and patient fill a few adjacent rows, except in one stretch. One
+// late row has an amount whose products need more than 64 bits.
+func panels(r *rand.Rand) conformance.Table {
+	table := conformance.Table{Name: "t", Columns: []string{
+		"id INT", "ord TEXT", "mrn TEXT", "visit BIGINT", "ward INT", "price DECIMAL(18,2)", "qty BIGINT", "x DOUBLE",
+		"note TEXT",
+	}}
+	orNull := func(text string) string { return []string{"", text}[min(r.IntN(12), 1)] }
+	for order := 0; len(table.Rows) < 140_000; order++ {
+		keys := fmt.Sprintf("ORD/%d/%d,%s,%s,%d", order/20_000, order,
+			orNull(fmt.Sprintf("MRN-%d%s", r.IntN(30_000), strings.Repeat("-x", r.IntN(40)/39*70))),
+			orNull(fmt.Sprint(r.Int64()>>r.IntN(50))), r.IntN(20))
+		results := 1 + r.IntN(8)
+		if order/10_000 == 1 {
+			results = 1
+		}
+		for range results {
+			id, price := len(table.Rows), orNull(fmt.Sprintf("%d.%02d", r.IntN(200)-20, r.IntN(100)))
+			if id == 130_000 {
+				price = "9999999999999999.99"
+			}
+			table.Rows = append(table.Rows, fmt.Sprintf("%d,%s,%s,%d,%de-2,%s", id, keys, price, 10+r.IntN(90),
+				r.IntN(1e6), orNull(strings.Repeat("lipaemic ", r.IntN(5))+"ok")))
+		}
+	}
+	return table
+}
+
+func TestResultsOfPanels(t *testing.T) {
+	r := rand.New(rand.NewPCG(12, 29))
+	one := func(list ...string) string { return list[r.IntN(len(list))] }
+	a := node(t, t.TempDir(), "2")
+	defer a.Close()
+	if err := a.Create(t.Context(), panels(r)); err != nil {
+		t.Fatal(err)
+	}
+	same := func(sql, other string) {
+		t.Helper()
+		got, want := askRows(t, a, sql), askRows(t, a, other)
+		slices.Sort(got)
+		if slices.Sort(want); len(got) == 0 || !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
+		}
+	}
+
+	logged := wayNamed("keys once per run")
+	before := logged.Hits()
+	for range 12 { // hashing a key once per run changes nothing
+		keys := one("ord", "mrn", "visit", "mrn, ord", "ward, visit, mrn", "ward")
+		calls := one("", ", COUNT(*)", ", SUM(price * qty), AVG(x), MAX(note)", ", MEDIAN(price), COUNT(DISTINCT ord)",
+			", ARG_MAX(note, id), ARG_MIN(mrn, price)", ", COUNT(DISTINCT mrn, visit), COUNT(DISTINCT mrn)")
+		sql := "SELECT " + keys + calls + " FROM t" + one("", "", " WHERE qty > 20") + " GROUP BY " + keys
+		same(sql, "SET STATEMENT assay_disable = 'runs, row_logs' FOR "+sql)
+	}
+	if logged.Hits() == before {
+		t.Error("no runs were logged")
+	}
+
+	// Products have a 128-bit type. Their percentiles and counts are those of a plain ordering and grouping.
+	for _, key := range []string{"ward", "mrn"} {
+		for _, rows := range []string{" FROM t WHERE price IS NOT NULL", " FROM t WHERE price < 1000"} {
+			same("SELECT "+key+", QUANTILE_DISC(price * qty, 0.5), QUANTILE_DISC(price * qty, 1)"+rows+" GROUP BY 1",
+				"SELECT k, MAX(CASE WHEN i = (n + 1) DIV 2 THEN v END), MAX(v) FROM (SELECT "+key+" AS k, price * qty AS v, "+
+					"ROW_NUMBER() OVER (PARTITION BY "+key+" ORDER BY price * qty) AS i, "+
+					"COUNT(*) OVER (PARTITION BY "+key+") AS n"+rows+") q GROUP BY k")
+			same("SELECT "+key+", COUNT(DISTINCT price * qty), SUM(DISTINCT price * qty)"+rows+" GROUP BY 1",
+				"SELECT k, COUNT(*), SUM(v) FROM (SELECT DISTINCT "+key+" AS k, price * qty AS v"+rows+") q GROUP BY k")
+		}
+	}
+
+	for _, sql := range []string{
+		"SELECT ward, AVG((price * qty - 1) / (qty - 50)), MAX(price * qty / ward), MEDIAN(price / qty) FROM t GROUP BY 1",
+		"SELECT id, SUM(price * qty) OVER (PARTITION BY ward ORDER BY id ROWS 3 PRECEDING) FROM t WHERE ward < 5",
+		"SELECT CONCAT(ord, '/', note, ward), LEAST(mrn, note, 'MRN-2'), GREATEST(mrn, CONCAT('MRN-', qty)) FROM t " +
+			"WHERE id > 110000",
+	} {
+		same(sql, "SET STATEMENT assay_disable = 'kernels, window_frames' FOR "+sql)
+	}
+}

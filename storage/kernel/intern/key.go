@@ -81,13 +81,10 @@ func KeysOf(dst []Key, v *batch.Vector, rows []int32) {
 		}
 
 		lo, hi := off[row], off[row+1]
-		if n := hi - lo; n-8 <= MaxInline-8 { // fast path for 8 to 15 bytes, the usual length of codes and identifiers
-			b := data[lo:hi]
-			tail := binary.LittleEndian.Uint64(b[n-8:]) >> (8 * (16 - n) & 63)
-			if n == 8 {
-				tail = 0
-			}
-			dst[i] = Key{binary.LittleEndian.Uint64(b), tail | uint64(n+1)<<56}
+		if n := hi - lo; n <= MaxInline && int(lo)+16 <= len(data) { // masking spares a branch on the length
+			b, mask := (*[16]byte)(data[lo:]), &textMasks[n]
+			dst[i][0] = binary.LittleEndian.Uint64(b[:]) & mask[0]
+			dst[i][1] = binary.LittleEndian.Uint64(b[8:])&mask[1] | uint64(n+1)<<56
 			continue
 		}
 		dst[i] = KeyOf(data[lo:hi])

@@ -114,40 +114,49 @@ func (t *Table) startBatch(n int) {
 
 // AppendNew returns the IDs of all payloads of a flat text column, and appends the new texts to values.
 func (t *Table) AppendNew(values *batch.Builder, v *batch.Vector) []int32 {
-	const tileRows = 1024
+	found, next := make([]uint32, v.Len), uint32(t.Len())
+	t.InternRows(found, &batch.Vector{Len: v.Len, Off: v.Off, Data: v.Data}, nil)
 	ids := make([]int32, v.Len)
-	var found [tileRows]uint32
-	for lo := 0; lo < v.Len; lo += tileRows {
-		n, next := min(tileRows, v.Len-lo), uint32(t.Len())
-		off := v.Off[lo : lo+n+1]
-		t.InternRows(found[:n], &batch.Vector{Len: n, Off: off, Data: v.Data}, nil)
-		for i, id := range found[:n] {
-			if ids[lo+i] = int32(id); id == next {
-				values.Bytes(v.Data[off[i]:off[i+1]])
-				next++
-			}
+	for i, id := range found {
+		if ids[i] = int32(id); id == next {
+			values.Bytes(v.Data[v.Off[i]:v.Off[i+1]])
+			next++
 		}
 	}
 	return ids
 }
 
+// tileRows is the number of lookups whose slots and keys stay in the L1 cache between being loaded and being compared.
+const tileRows = 256
+
 // InternRows writes the IDs of the listed rows (nil means all) of a flat text column to ids. NULL is interned as the
-// zero Key. All slots are loaded before any is compared, so that the cache misses overlap.
+// zero Key.
 func (t *Table) InternRows(ids []uint32, v *batch.Vector, rows []int32) {
-	t.startBatch(len(ids))
+	t.reserve(len(ids))
+	var consecutive [tileRows]int32
+	for lo := 0; lo < len(ids); lo += tileRows {
+		tile := consecutive[:min(tileRows, len(ids)-lo)]
+		if rows != nil {
+			tile = rows[lo:][:len(tile)]
+		}
+		for i := 0; rows == nil && i < len(tile); i++ {
+			tile[i] = int32(lo + i)
+		}
+		t.internTile(ids[lo:], v, tile)
+	}
+}
+
+// internTile loads all slots before it compares any, so that the cache misses overlap.
+func (t *Table) internTile(ids []uint32, v *batch.Vector, rows []int32) {
+	t.startBatch(len(rows))
 	KeysOf(t.packed, v, rows)
 	t.clearNulls(v.Valid, rows)
 	t.fetchSlots()
 	t.fetchLongTexts()
-	for i := range ids {
-		if t.matchFirstSlot(ids, i) {
-			continue
+	for i, row := range rows {
+		if !t.matchFirstSlot(ids, i) {
+			ids[i] = t.findOrInsert(t.packed[i], t.hashes[i], v.Data[v.Off[row]:v.Off[row+1]])
 		}
-		row := i
-		if rows != nil {
-			row = int(rows[i])
-		}
-		ids[i] = t.findOrInsert(t.packed[i], t.hashes[i], v.Data[v.Off[row]:v.Off[row+1]])
 	}
 }
 
@@ -155,11 +164,7 @@ func (t *Table) clearNulls(valid []byte, rows []int32) {
 	if valid == nil {
 		return
 	}
-	for i := range t.packed {
-		row := i
-		if rows != nil {
-			row = int(rows[i])
-		}
+	for i, row := range rows {
 		if valid[row] == 0 {
 			t.packed[i] = Key{}
 		}

@@ -82,6 +82,7 @@ func TestResultsOfPanels(t *testing.T) {
 
 	for _, sql := range []string{
 		"SELECT ward, AVG((price * qty - 1) / (qty - 50)), MAX(price * qty / ward), MEDIAN(price / qty) FROM t GROUP BY 1",
+		"SELECT ward, SUM(GREATEST(price * qty, 0, -qty)), SUM(LEAST(price * qty, price - ward)) FROM t GROUP BY 1",
 		"SELECT id, SUM(price * qty) OVER (PARTITION BY ward ORDER BY id ROWS 3 PRECEDING) FROM t WHERE ward < 5",
 		"SELECT CONCAT(ord, '/', note, ward), LEAST(mrn, note, 'MRN-2'), GREATEST(mrn, CONCAT('MRN-', qty)) FROM t " +
 			"WHERE id > 110000",

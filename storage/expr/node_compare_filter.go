@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 )
@@ -11,25 +13,15 @@ const pairBlock = 1024
 // filterPairs compares two non-constant 64-bit operands, touching only the selected rows.
 func (n *compareNode) filterPairs(va, vb *batch.Vector, rows, dst []int32) []int32 {
 	va, vb = expandRuns(va), expandRuns(vb)
-	dense := rows == nil && va.Valid == nil && vb.Valid == nil
-	switch {
-	case dense:
-		n.sel = kernel.SelectValid(n.sel[:0], nil, nil, va.Len)
-		rows = n.sel
-	case va.Valid != nil || vb.Valid != nil:
-		n.sel = kernel.SelectValid(n.sel[:0], va.Valid, rows, va.Len)
-		if vb.Valid != nil {
-			n.sel = dropNulls(n.sel, vb.Valid)
-		}
-		rows = n.sel
+	dense, begin := rows == nil, len(dst)
+	if dense {
+		rows = kernel.FirstRows(va.Len)
 	}
-
-	for len(rows) > 0 {
-		part := rows[:min(pairBlock, len(rows))]
-		rows = rows[len(part):]
-		dst = n.selectPairs(dst, pairSide(&n.x, va, part, dense), pairSide(&n.y, vb, part, dense), part)
+	for part := range slices.Chunk(rows, pairBlock) {
+		dst = n.selectPairs(dst, n.pairSide(&n.x, va, part, dense), n.pairSide(&n.y, vb, part, dense), part)
 	}
-	return dst
+	// Dropping NULLs last keeps the rows consecutive.
+	return withoutNullRows(withoutNullRows(dst, begin, va.Valid), begin, vb.Valid)
 }
 
 func (n *compareNode) selectPairs(dst []int32, x, y []int64, rows []int32) []int32 {
@@ -40,7 +32,7 @@ func (n *compareNode) selectPairs(dst []int32, x, y []int64, rows []int32) []int
 }
 
 // pairSide gathers the listed rows of a flat or dictionary vector. dense means that the rows are consecutive.
-func pairSide(scratch *[]int64, v *batch.Vector, rows []int32, dense bool) []int64 {
+func (n *compareNode) pairSide(scratch *[]int64, v *batch.Vector, rows []int32, dense bool) []int64 {
 	if dense {
 		lo, hi := int(rows[0]), int(rows[0])+len(rows)
 		if v.Enc == batch.Flat {
@@ -58,10 +50,9 @@ func pairSide(scratch *[]int64, v *batch.Vector, rows []int32, dense bool) []int
 		return out
 	}
 
-	values := v.Dict.Values.I
-	for i, r := range rows {
-		out[i] = values[v.Codes[r]]
-	}
+	n.sel = resize(n.sel, len(rows))
+	batch.Take(n.sel, v.Codes, rows)
+	batch.Take(out, v.Dict.Values.I, n.sel)
 	return out
 }
 

@@ -3,14 +3,16 @@ package expr
 import (
 	"bytes"
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// extremumNode is LEAST or GREATEST of doubles or signed 64-bit payloads.
+// extremumNode is LEAST or GREATEST of doubles, decimals or other signed payloads.
 type extremumNode struct {
 	args  []node
 	typ   schema.Type
@@ -18,6 +20,7 @@ type extremumNode struct {
 	buf   buffer
 	x     []int64
 	f     []float64
+	w     []decimal.Int128
 }
 
 func (n *extremumNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
@@ -31,9 +34,12 @@ func (n *extremumNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 			continue // a later argument may still fail
 		}
 
-		if n.typ.Kind == schema.Double {
+		switch n.typ.Class() {
+		case schema.ClassFloat64:
 			n.mergeFloats(out.F, flatFloats(v, &n.f), k == 0)
-		} else {
+		case schema.ClassInt128:
+			n.mergeWides(out.W, flatInt128s(v, &n.w), k == 0)
+		default:
 			n.mergeInts(out.I, flatInts(v, &n.x), k == 0)
 		}
 		if valid := rowValid(v); valid != nil {
@@ -60,6 +66,23 @@ func (n *extremumNode) mergeInts(best, x []int64, first bool) {
 		for i := range best {
 			best[i] = max(best[i], x[i])
 		}
+	}
+}
+
+// mergeWides selects by the borrow of a subtraction, since the outcome is hard to predict.
+func (n *extremumNode) mergeWides(best, x []decimal.Int128, first bool) {
+	if first {
+		copy(best, x)
+		return
+	}
+	const sign = 1 << 63
+	flip := uint64(boolInt(!n.least))
+	for i, y := range x[:len(best)] {
+		b := best[i]
+		_, less := bits.Sub64(y.Lo, b.Lo, 0)
+		_, less = bits.Sub64(uint64(y.Hi)^sign, uint64(b.Hi)^sign, less)
+		take := -(less ^ flip)
+		best[i] = decimal.Int128{Hi: b.Hi ^ (b.Hi^y.Hi)&int64(take), Lo: b.Lo ^ (b.Lo^y.Lo)&take}
 	}
 }
 
@@ -129,7 +152,9 @@ func (n *textExtremumNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, er
 			list[count] = rows[i]
 			count += boolInt(chosen == int32(k))
 		}
-		n.rows[k] = list[:count]
+		if n.rows[k] = list[:count]; count == 0 {
+			n.vecs[k] = nil // keeps its dictionary out of the result
+		}
 	}
 	return n.texts.assemble(n.vecs, n.rows, b.Len)
 }

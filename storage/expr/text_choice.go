@@ -33,7 +33,7 @@ type choiceSource struct {
 
 // An entry of a union costs about as much as the codes save on rowsPerEntry rows.
 const (
-	rowsPerEntry = 4
+	rowsPerEntry = 8
 	firstCredit  = 1 << 15
 	maxCredit    = 1 << 18
 )

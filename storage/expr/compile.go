@@ -310,7 +310,8 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		return &lengthNode{slow: n, chars: c.Name != "length"}
 	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Kind == schema.Varchar:
 		return newTextExtremumNode(c, args, env)
-	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Class() != schema.ClassBytes && c.Typ.Kind != schema.Uint64:
+	case (c.Name == "least" || c.Name == "greatest") &&
+		c.Typ.Class() != schema.ClassBytes && c.Typ.Kind != schema.Uint64:
 		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}
 	}
 	return newNumberNode(c, n)

@@ -34,7 +34,7 @@ func markChangedNumbers[T comparable](dst []byte, values []T, valid []byte) {
 	values = values[:len(dst)]
 	for i := 1; i < len(dst); i++ {
 		x, y := values[i], values[i-1]
-		changed := mark(x != y) & (mark(x == x) | mark(y == y))
+		changed := byte(b2i(x != y) & (b2i(x == x) | b2i(y == y)))
 		if valid != nil {
 			changed = valid[i] ^ valid[i-1] | changed&valid[i]
 		}
@@ -50,14 +50,7 @@ func markChangedTexts(dst []byte, v *batch.Vector) {
 		case valid != nil && valid[i]&valid[i-1] == 0:
 			dst[i] = valid[i] | valid[i-1]
 		default:
-			dst[i] = mark(!bytes.Equal(data[off[i-1]:off[i]], data[off[i]:off[i+1]]))
+			dst[i] = byte(b2i(!bytes.Equal(data[off[i-1]:off[i]], data[off[i]:off[i+1]])))
 		}
 	}
-}
-
-func mark(b bool) byte {
-	if b {
-		return 1
-	}
-	return 0
 }

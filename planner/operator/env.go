@@ -30,7 +30,7 @@ type Debug struct {
 	NoCommon        bool `disable:"common_expressions"` // do not eliminate common subexpressions
 	NoDictionary    bool `disable:"dictionaries"`       // evaluate expressions per row, not per entry or day
 	NoKernels       bool `disable:"kernels"`            // compute functions row by row
-	NoEstimates     bool `disable:"short_statistics"`   // finish all statistics with big integers
+	NoEstimates     bool `disable:"short_statistics"`   // compute all statistics in their widest types
 	NoTopN          bool `disable:"top_n"`              // sort everything before a limit
 	NoFusion        bool `disable:"fusion"`             // run Partial and Final apart even if both are local
 	NoTopScan       bool `disable:"top_n"`              // do not push top-N into scans

@@ -56,6 +56,14 @@ func (x Int128) Cmp(y Int128) int {
 	return 0
 }
 
+// Less reports whether x < y without a branch, for loops in which the outcome is hard to predict.
+func (x Int128) Less(y Int128) bool {
+	const sign = 1 << 63
+	_, borrow := bits.Sub64(x.Lo, y.Lo, 0)
+	_, borrow = bits.Sub64(uint64(x.Hi)^sign, uint64(y.Hi)^sign, borrow)
+	return borrow != 0
+}
+
 // Add returns x+y and whether it fits in 128 bits.
 func (x Int128) Add(y Int128) (Int128, bool) {
 	lo, carry := bits.Add64(x.Lo, y.Lo, 0)

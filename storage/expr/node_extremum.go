@@ -3,7 +3,6 @@ package expr
 import (
 	"bytes"
 	"math"
-	"math/bits"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -69,19 +68,16 @@ func (n *extremumNode) mergeInts(best, x []int64, first bool) {
 	}
 }
 
-// mergeWides selects by the borrow of a subtraction, since the outcome is hard to predict.
+// mergeWides selects by a mask, since the outcome is hard to predict.
 func (n *extremumNode) mergeWides(best, x []decimal.Int128, first bool) {
 	if first {
 		copy(best, x)
 		return
 	}
-	const sign = 1 << 63
 	flip := uint64(boolInt(!n.least))
 	for i, y := range x[:len(best)] {
 		b := best[i]
-		_, less := bits.Sub64(y.Lo, b.Lo, 0)
-		_, less = bits.Sub64(uint64(y.Hi)^sign, uint64(b.Hi)^sign, less)
-		take := -(less ^ flip)
+		take := -(uint64(boolInt(y.Less(b))) ^ flip)
 		best[i] = decimal.Int128{Hi: b.Hi ^ (b.Hi^y.Hi)&int64(take), Lo: b.Lo ^ (b.Lo^y.Lo)&take}
 	}
 }

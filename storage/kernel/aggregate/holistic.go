@@ -24,6 +24,7 @@ func quantileConfig(s Spec) quantile.Config {
 		Num:      decimal.FromInt64(1),
 		Den:      decimal.FromInt64(2),
 		Discrete: s.Name == "percentile_disc",
+		KeepWide: s.NoEstimates,
 	}
 	if len(s.Params) > 0 {
 		c.Num, c.Den, _ = fraction(s.Params[0])

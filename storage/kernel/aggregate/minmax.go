@@ -2,7 +2,6 @@ package aggregate
 
 import (
 	"math"
-	"math/bits"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
@@ -226,7 +225,7 @@ func (e *wideMinMax) Grow(n int)   { e.best, e.seen = accum.Grow(e.best, n), acc
 func (e *wideMinMax) Bytes() int64 { return int64(17*cap(e.best)) + 2*e.in.Bytes() }
 
 func (e *wideMinMax) add(g int32, x decimal.Int128) {
-	if e.seen[g] == 0 || e.max == (x.Cmp(e.best[g]) > 0) {
+	if e.seen[g] == 0 || e.max == e.best[g].Less(x) {
 		e.best[g] = x
 	}
 	e.seen[g] = 1
@@ -234,38 +233,18 @@ func (e *wideMinMax) add(g int32, x decimal.Int128) {
 
 func (e *wideMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
 	f := e.in.Load(r, args[0])
-	flip := int64(0) // complementing reverses the order
-	if e.max {
-		flip = -1
-	}
 	for i, g := range f.Groups[:min(len(f.Groups), len(f.Values))] {
-		if x := f.Values[i]; e.seen[g] == 0 || precedes(x, e.best[g], flip) {
-			e.best[g], e.seen[g] = x, 1
-		}
+		e.add(g, f.Values[i])
 	}
 
 	from := int32(0)
 	for _, run := range f.Runs {
-		if run.End > from {
-			best := f.Values[from]
-			for _, x := range f.Values[from:run.End] {
-				if precedes(x, best, flip) {
-					best = x
-				}
-			}
-			e.add(run.Group, best)
+		for _, x := range f.Values[from:run.End] {
+			e.add(run.Group, x)
 		}
 		from = run.End
 	}
 	return nil
-}
-
-// precedes compares by subtraction, since branches on the signs of values are hard to predict.
-func precedes(x, y decimal.Int128, flip int64) bool {
-	low, high := uint64(flip), uint64(flip^math.MinInt64)
-	_, borrow := bits.Sub64(x.Lo^low, y.Lo^low, 0)
-	_, borrow = bits.Sub64(uint64(x.Hi)^high, uint64(y.Hi)^high, borrow)
-	return borrow != 0
 }
 
 func (e *wideMinMax) Merge(r *accum.Rows, state []*batch.Vector) error { return e.Update(r, state) }

@@ -12,7 +12,7 @@ type Spec struct {
 	Result   schema.Type
 
 	// These switch optimizations off. They change no result, and are not sent to other nodes.
-	NoEstimates bool // finish statistics with big integers alone
+	NoEstimates bool // finish statistics with big integers alone, and select among wide decimals in 128 bits
 	KeepRepeats bool // let DISTINCT hash every row, even if it equals the one before
 }
 

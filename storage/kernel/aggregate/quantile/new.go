@@ -12,6 +12,7 @@ type Config struct {
 	Arg, Result schema.Type
 	Num, Den    decimal.Int128 // the fraction, from 0 to 1; Den is at most 10^18
 	Discrete    bool           // return an input value rather than interpolating
+	KeepWide    bool           // store 128-bit decimals in full, however small they are
 }
 
 func newInterpolator(c Config) interpolator {
@@ -23,7 +24,11 @@ func New(c Config) accum.State {
 	o := newInterpolator(c)
 	switch c.Arg.Class() {
 	case schema.ClassInt128:
-		return newWideState(o)
+		q := newWideState(o)
+		if c.KeepWide {
+			q.widen()
+		}
+		return q
 	case schema.ClassFloat64:
 		return &numberState{interpolator: o, floats: &accum.Loader[float64]{Payload: accum.Float64s}}
 	case schema.ClassBytes:

@@ -87,7 +87,7 @@ type FaultDetail struct {
 var faultText = [...]string{
 	NoFault:            "",
 	FaultStrayQuote:    "a closing quote is followed by something other than a delimiter or a line end",
-	FaultUnclosedQuote: "a quote is opened and not closed within the record limit",
+	FaultUnclosedQuote: "a quote is opened and not closed",
 	FaultTooLong:       "the line is longer than the record limit",
 	FaultCustom:        "the record cannot be read",
 }

@@ -35,8 +35,10 @@ func (l Limits) WithDefaults() Limits {
 // FaultHint names the limit behind a fault and how to raise it. It returns "" for other faults.
 func (l Limits) FaultHint(f csvscan.Fault) string {
 	switch f {
-	case csvscan.FaultTooLong, csvscan.FaultUnclosedQuote:
+	case csvscan.FaultTooLong:
 		return fmt.Sprintf(" (max-line = %d bytes; the node's setting --max-line raises it)", l.LineBytes)
+	case csvscan.FaultUnclosedQuote:
+		return fmt.Sprintf(" (close or double it; only a record over %d bytes needs a higher --max-line)", l.LineBytes)
 	}
 	return ""
 }

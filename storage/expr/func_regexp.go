@@ -3,6 +3,7 @@ package expr
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -19,10 +20,11 @@ type regexpCache struct {
 	re         *regexp.Regexp
 	text, mode string
 	modeArg    int
+	matcher    *dfa.Matcher
 }
 
 // withRegexp returns a row function that passes the row's compiled pattern to do.
-func withRegexp(c *Call, modeArg int, do func(*row, *regexp.Regexp) error) (rowFunc, error) {
+func withRegexp(c *Call, modeArg int, do func(*row, *dfa.Matcher) error) (rowFunc, error) {
 	p, err := newRegexpCache(c, modeArg)
 	if err != nil {
 		return nil, err
@@ -32,7 +34,13 @@ func withRegexp(c *Call, modeArg int, do func(*row, *regexp.Regexp) error) (rowF
 		if err != nil {
 			return err
 		}
-		return do(r, re)
+		switch {
+		case p.matcher == nil && !r.noKernels:
+			p.matcher = dfa.New(re)
+		case p.matcher == nil || p.matcher.Regexp() != re: // a pattern that changes may do so in every row
+			p.matcher = dfa.Plain(re)
+		}
+		return do(r, p.matcher)
 	}, nil
 }
 
@@ -121,16 +129,15 @@ func (p *regexpCache) get(r *row) (*regexp.Regexp, error) {
 
 func regexpLike(c *Call) (rowFunc, error) {
 	var filter literalFilter
-	var matcher *dfa.Matcher
-	var first *regexp.Regexp // only it gets both, since a pattern that changes may do so in every row
-	return withRegexp(c, 2, func(r *row, re *regexp.Regexp) error {
+	var first *dfa.Matcher // the only one with a filter
+	return withRegexp(c, 2, func(r *row, m *dfa.Matcher) error {
 		if first == nil && !r.noKernels {
-			first, filter, matcher = re, newLiteralFilter(re), dfa.New(re)
+			first, filter = m, newLiteralFilter(m.Regexp())
 		}
-		if re == first {
-			r.setBool(filter.match(matcher, r.text(0)))
+		if m == first {
+			r.setBool(filter.match(m, r.text(0)))
 		} else {
-			r.setBool(re.Match(r.text(0)))
+			r.setBool(m.Match(r.text(0)))
 		}
 		return nil
 	})
@@ -156,84 +163,111 @@ func (r *row) argOr(arg int, otherwise int64) int64 {
 	return otherwise
 }
 
-// occurrence finds the nth match at or after a byte offset.
-func occurrence(re *regexp.Regexp, s []byte, from int, n int64) []int {
-	var m []int
-	if n <= 1 {
-		m = re.FindIndex(s[from:])
-	} else if all := re.FindAllIndex(s[from:], int(min(n, MaxTextBytes))); int64(len(all)) == n {
-		m = all[n-1]
+// matchList is the buffer for the matches in one text.
+type matchList struct {
+	groups    bool // a match includes the positions of its groups
+	positions []int
+}
+
+// width returns the number of positions per match.
+func (l *matchList) width(m *dfa.Matcher) int {
+	if l.groups {
+		return 2 + 2*m.Regexp().NumSubexp()
 	}
-	for i := range m {
-		m[i] += from
+	return 2
+}
+
+// first returns the positions of up to n matches, or of all if n < 0.
+func (l *matchList) first(m *dfa.Matcher, s []byte, n int) []int {
+	if l.groups {
+		l.positions = m.AppendSubmatches(l.positions[:0], s, n)
+	} else {
+		l.positions = m.AppendMatches(l.positions[:0], s, n)
 	}
-	return m
+	return l.positions
+}
+
+// nth returns the positions of the nth match, counting from 1, or nil.
+func (l *matchList) nth(m *dfa.Matcher, s []byte, n int64) []int {
+	count := int(min(max(n, 1), MaxTextBytes))
+	if at := (count - 1) * l.width(m); at < len(l.first(m, s, count)) {
+		return l.positions[at:]
+	}
+	return nil
 }
 
 func regexpSubstr(c *Call) (rowFunc, error) {
-	return withRegexp(c, 4, func(r *row, re *regexp.Regexp) error {
+	var matches matchList
+	return withRegexp(c, 4, func(r *row, m *dfa.Matcher) error {
 		s := r.text(0)
 		from, ok := r.startOffset(2, s)
 		if !ok {
 			return nil
 		}
-		if m := occurrence(re, s, from, r.argOr(3, 1)); m != nil {
-			r.setBytes(s[m[0]:m[1]])
+		if at := matches.nth(m, s[from:], r.argOr(3, 1)); at != nil {
+			r.setBytes(s[from+at[0] : from+at[1]])
 		}
 		return nil
 	})
 }
 
 func regexpExtract(c *Call) (rowFunc, error) {
-	return withRegexp(c, 3, func(r *row, re *regexp.Regexp) error {
-		group := r.argOr(2, 0)
-		if group < 0 || group > int64(re.NumSubexp()) {
+	var matches matchList
+	return withRegexp(c, 3, func(r *row, m *dfa.Matcher) error {
+		group, groups := r.argOr(2, 0), m.Regexp().NumSubexp()
+		if group < 0 || group > int64(groups) {
 			return errs.New(errs.Meaning, "bad-regexp", "the regular expression has %s, but group %d was requested",
-				plural.Count(re.NumSubexp(), "group"), group)
+				plural.Count(groups, "group"), group)
 		}
-		if m := re.FindSubmatchIndex(r.text(0)); m != nil && m[2*group] >= 0 {
-			r.setBytes(r.text(0)[m[2*group]:m[2*group+1]])
+
+		matches.groups = group > 0
+		if at := matches.nth(m, r.text(0), 1); at != nil && at[2*group] >= 0 {
+			r.setBytes(r.text(0)[at[2*group]:at[2*group+1]])
 		}
 		return nil
 	})
 }
 
 func regexpCount(c *Call) (rowFunc, error) {
-	return withRegexp(c, 2, func(r *row, re *regexp.Regexp) error {
-		r.setInt(int64(len(re.FindAllIndex(r.text(0), -1))))
+	var matches matchList
+	return withRegexp(c, 2, func(r *row, m *dfa.Matcher) error {
+		r.setInt(int64(len(matches.first(m, r.text(0), -1)) / 2))
 		return nil
 	})
 }
 
 func regexpInstr(c *Call) (rowFunc, error) {
-	return withRegexp(c, 5, func(r *row, re *regexp.Regexp) error {
+	var matches matchList
+	return withRegexp(c, 5, func(r *row, m *dfa.Matcher) error {
 		s := r.text(0)
 		r.setInt(0)
 		from, ok := r.startOffset(2, s)
 		if !ok {
 			return nil
 		}
-		if m := occurrence(re, s, from, r.argOr(3, 1)); m != nil {
-			end := m[0]
+		if at := matches.nth(m, s[from:], r.argOr(3, 1)); at != nil {
+			end := at[0]
 			if r.argOr(4, 0) == 1 {
-				end = m[1]
+				end = at[1]
 			}
-			r.setInt(int64(utf8.RuneCount(s[:end])) + 1)
+			r.setInt(int64(utf8.RuneCount(s[:from+end])) + 1)
 		}
 		return nil
 	})
 }
 
 func regexpReplace(c *Call) (rowFunc, error) {
+	var matches matchList
 	var class *charClass
-	var first *regexp.Regexp // as in regexpLike
-	return withRegexp(c, 5, func(r *row, re *regexp.Regexp) error {
+	var first *dfa.Matcher // the only one with a class
+	return withRegexp(c, 5, func(r *row, m *dfa.Matcher) error {
 		if first == nil && !r.noKernels {
-			first, class = re, newCharClass(re)
+			first, class = m, newCharClass(m.Regexp())
 		}
-		s, text := r.text(0), r.text(2)
-		everywhere := r.argOr(3, 1) == 1 && r.argOr(4, 0) <= 0
-		if re == first && class != nil && everywhere && len(s)*len(text) <= MaxTextBytes && isPlainReplacement(text) {
+		s, text, n := r.text(0), r.text(2), r.argOr(4, 0)
+		matches.groups = !isPlainReplacement(text)
+		everywhere := r.argOr(3, 1) == 1 && n <= 0
+		if m == first && class != nil && everywhere && len(s)*len(text) <= MaxTextBytes && !matches.groups {
 			r.extend(func(dst []byte) []byte { return class.replace(dst, s, text) })
 			return nil
 		}
@@ -244,26 +278,24 @@ func regexpReplace(c *Call) (rowFunc, error) {
 			return nil
 		}
 
-		template := replacement(text)
-		n := r.argOr(4, 0)
-		matches := re.FindAllSubmatchIndex(s[from:], -1)
-		if n > 0 {
-			matches = matches[min(int(n)-1, len(matches)):min(int(n), len(matches))]
-		}
 		r.setBytes(s[:from])
-		return r.replaceAll(re, s[from:], matches, template)
+		if s = s[from:]; n > 0 {
+			return r.replaceAll(m.Regexp(), s, matches.nth(m, s, n), matches.width(m), text)
+		}
+		return r.replaceAll(m.Regexp(), s, matches.first(m, s, -1), matches.width(m), text)
 	})
 }
 
-func (r *row) replaceAll(re *regexp.Regexp, s []byte, matches [][]int, template []byte) error {
-	at, limit := 0, len(r.out.Data)+MaxTextBytes
-	for _, m := range matches {
+// replaceAll appends s with the text instead of each match, which has so many positions.
+func (r *row) replaceAll(re *regexp.Regexp, s []byte, positions []int, width int, text []byte) error {
+	at, limit, template := 0, len(r.out.Data)+MaxTextBytes, replacement(text)
+	for match := range slices.Chunk(positions, width) {
 		if len(r.out.Data) > limit {
 			return errTooLong
 		}
-		r.setBytes(s[at:m[0]])
-		r.out.Data = re.Expand(r.out.Data, template, s, m)
-		at = m[1]
+		r.setBytes(s[at:match[0]])
+		r.out.Data = re.Expand(r.out.Data, template, s, match)
+		at = match[1]
 	}
 	r.setBytes(s[at:])
 	return nil

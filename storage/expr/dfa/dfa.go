@@ -1,5 +1,5 @@
-// Package dfa tests whether texts match a regular expression with one table lookup per byte. Package regexp simulates
-// all threads of the expression at each character, which takes about ten times as long.
+// Package dfa finds whether and where texts match a regular expression with one table lookup per byte. Package regexp
+// simulates all threads of the expression at each character, which takes about ten times as long.
 //
 // A state of the automaton is a set of threads. States and transitions are built when a text first needs them, as in
 // RE2. An expression that needs too many is left to package regexp.
@@ -16,13 +16,16 @@ import (
 // Matcher matches one expression. It belongs to one goroutine.
 type Matcher struct {
 	re   *regexp.Regexp
-	prog *syntax.Prog // nil once the automaton has been given up
+	prog *syntax.Prog // nil if there is no automaton, or it has been given up
 
 	states []state
 	ids    map[string]stateID // by the previous character and the threads
 	ascii  []stateID          // transitions, at the state's ID plus the character
 	other  map[edge]stateID   // transitions for all other characters
 	bytes  int
+
+	anchors *anchors // built by the first search for positions
+	traces  traces   // built by searches for groups
 
 	seen []bool // scratch of closure, by instruction
 }
@@ -32,7 +35,7 @@ type stateID int32
 
 const (
 	unknown  stateID = -iota // a transition that has not been built; no character leads back to the first state
-	matched                  // whatever follows
+	matched                  // whatever follows; if anchored, the match ends before the character
 	failed                   // whatever follows
 	tooLarge                 // the next state would exceed maxBytes
 )
@@ -44,9 +47,13 @@ const maxBytes = 1 << 20
 const edgeOfText = -1
 
 type state struct {
-	threads  []uint32 // instructions, sorted; empty-width steps are followed only once the next character is known
+	threads  []uint32 // instructions; empty-width steps are followed only once the next character is known
 	previous rune     // a character like the last one read, as far as ^, $ and \b can tell
 	atEnd    stateID  // the verdict if the text ends here
+
+	// An anchored state seeks the end of a match whose start is given. Its threads are in order of preference.
+	anchored bool
+	accepts  bool // a match ends before the last character read, but one that is preferred may yet follow
 }
 
 type edge struct {
@@ -54,11 +61,15 @@ type edge struct {
 	char rune
 }
 
+// maxGroups bounds the groups of an expression with an automaton, since each thread lists those that it has passed.
+const maxGroups = 100
+
 // New returns a matcher for re, which regexp.Compile has returned.
 func New(re *regexp.Regexp) *Matcher {
 	m := &Matcher{re: re, ids: map[string]stateID{}, other: map[edge]stateID{}}
+	m.traces.other = map[edge]*trace{}
 	tree, err := syntax.Parse(re.String(), syntax.Perl)
-	if err != nil {
+	if err != nil || re.NumSubexp() > maxGroups {
 		return m
 	}
 	if m.prog, err = syntax.Compile(tree.Simplify()); err == nil {
@@ -67,6 +78,12 @@ func New(re *regexp.Regexp) *Matcher {
 	}
 	return m
 }
+
+// Plain returns a matcher without an automaton, for an expression that meets too few texts to repay one.
+func Plain(re *regexp.Regexp) *Matcher { return &Matcher{re: re} }
+
+// Regexp returns the expression.
+func (m *Matcher) Regexp() *regexp.Regexp { return m.re }
 
 // Match is regexp.Regexp.Match.
 func (m *Matcher) Match(text []byte) bool {
@@ -94,7 +111,10 @@ func (m *Matcher) run(text []byte) stateID {
 			return at
 		}
 	}
+	return m.verdictAtEnd(at)
+}
 
+func (m *Matcher) verdictAtEnd(at stateID) stateID {
 	s := &m.states[at/utf8.RuneSelf]
 	if s.atEnd == unknown {
 		s.atEnd = m.step(*s, edgeOfText)
@@ -125,26 +145,36 @@ func (m *Matcher) follow(from stateID, char rune) stateID {
 
 // step advances all threads of a state over a character.
 func (m *Matcher) step(s state, char rune) stateID {
-	next := state{previous: kindOf(char)}
-	for _, pc := range m.closure(s.threads, syntax.EmptyOpContext(s.previous, char)) {
-		switch in := &m.prog.Inst[pc]; {
-		case in.Op == syntax.InstMatch:
-			return matched
-		case char != edgeOfText && in.MatchRune(char):
+	next := state{previous: kindOf(char), anchored: s.anchored}
+	for _, t := range m.closure(s, char) {
+		in := &m.prog.Inst[t.pc]
+		if in.Op == syntax.InstMatch {
+			next.accepts = true
+			break // the remaining threads are less preferred
+		}
+		if char != edgeOfText && in.MatchRune(char) {
 			next.threads = append(next.threads, in.Out)
 		}
 	}
+	if next.accepts && (!s.anchored || next.threads == nil) {
+		return matched
+	}
 
-	if char != edgeOfText && m.prog.StartCond()&syntax.EmptyBeginText == 0 { // a match may also begin later
-		next.threads = append(next.threads, uint32(m.prog.Start))
+	if !s.anchored {
+		if char != edgeOfText && !m.beginsText() { // a match may also begin later
+			next.threads = append(next.threads, uint32(m.prog.Start))
+		}
+		slices.Sort(next.threads) // their order is of no account, and would only add states
+		next.threads = slices.Compact(next.threads)
 	}
 	if next.threads == nil {
 		return failed
 	}
-	slices.Sort(next.threads)
-	next.threads = slices.Compact(next.threads)
 	return m.intern(next)
 }
+
+// beginsText reports whether a match can only start where the text does.
+func (m *Matcher) beginsText() bool { return m.prog.StartCond()&syntax.EmptyBeginText != 0 }
 
 func kindOf(char rune) rune {
 	switch {
@@ -156,35 +186,61 @@ func kindOf(char rune) rune {
 	return ' '
 }
 
-// closure returns the instructions that read a character or match, and that the threads reach without reading one.
-func (m *Matcher) closure(threads []uint32, context syntax.EmptyOp) (reached []uint32) {
+// thread is an instruction, and how it was reached.
+type thread struct {
+	pc     uint32
+	parent int32    // the thread of the state
+	marks  []uint32 // the starts and ends of groups that it has passed, as indexes of a match's positions
+}
+
+// closure returns the instructions that read a character or match, and that the threads of a state reach before the
+// given character. It keeps their order of preference.
+func (m *Matcher) closure(s state, char rune) (reached []thread) {
 	clear(m.seen)
-	for stack := slices.Clone(threads); len(stack) > 0; {
-		pc := stack[len(stack)-1]
-		if stack = stack[:len(stack)-1]; m.seen[pc] {
+	var stack []thread
+	for i, pc := range slices.Backward(s.threads) {
+		stack = append(stack, thread{pc: pc, parent: int32(i)})
+	}
+
+	for context := syntax.EmptyOpContext(s.previous, char); len(stack) > 0; {
+		t := stack[len(stack)-1]
+		if stack = stack[:len(stack)-1]; m.seen[t.pc] {
 			continue
 		}
-		m.seen[pc] = true
+		m.seen[t.pc] = true
 
-		switch in := &m.prog.Inst[pc]; in.Op {
+		in := &m.prog.Inst[t.pc]
+		next := thread{in.Out, t.parent, t.marks}
+		switch in.Op {
 		case syntax.InstFail:
 		case syntax.InstAlt, syntax.InstAltMatch:
-			stack = append(stack, in.Out, in.Arg)
-		case syntax.InstCapture, syntax.InstNop:
-			stack = append(stack, in.Out)
+			stack = append(stack, thread{in.Arg, t.parent, t.marks}, next)
+		case syntax.InstCapture:
+			if s.anchored {
+				next.marks = append(slices.Clip(t.marks), in.Arg)
+			}
+			stack = append(stack, next)
+		case syntax.InstNop:
+			stack = append(stack, next)
 		case syntax.InstEmptyWidth:
 			if syntax.EmptyOp(in.Arg)&^context == 0 {
-				stack = append(stack, in.Out)
+				stack = append(stack, next)
 			}
 		default:
-			reached = append(reached, pc)
+			reached = append(reached, t)
 		}
 	}
 	return reached
 }
 
 func (m *Matcher) intern(s state) stateID {
-	key := []byte{byte(s.previous)}
+	key := []byte{byte(s.previous), 0, 0}
+	if s.anchored {
+		key[1] = 1
+	}
+	if s.accepts {
+		key[2] = 1
+	}
 	for _, pc := range s.threads {
 		key = binary.LittleEndian.AppendUint32(key, pc)
 	}

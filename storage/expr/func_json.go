@@ -59,8 +59,7 @@ func jsonFunctions() []*function {
 	out := []*function{
 		extract, text, value,
 		entry("json_unquote", "json", "The text of a JSON string; other JSON is unchanged.", 1, 1, v, jsonUnquoteRow),
-		entry("json_valid", "text", "Whether the text is JSON.",
-			1, 1, b, func(r *row) error { r.setBool(json.Valid(r.text(0))); return nil }),
+		entry("json_valid", "text", "Whether the text is JSON.", 1, 1, b, jsonValidRow),
 		at("json_length", "json, path", "The number of members of an array or object, 1 for a scalar.",
 			1, n, func(r *row, part []byte) { r.setInt(jsondoc.Length(part)) }, "json_array_length"),
 		at("json_keys", "json, path", "The keys of an object as a JSON array; NULL for other values.", 1, j, jsonKeys),
@@ -74,18 +73,16 @@ func jsonFunctions() []*function {
 
 func jsonExtract(c *Call, _ *Env) (rowFunc, error) {
 	paths := make([]pathCache, len(c.Operands))
+	var found [][]byte
 	return func(r *row) error {
-		doc, ok := jsondoc.Validate(r.text(0))
 		several := len(r.in) > 2
-		var found [][]byte
+		found = found[:0]
 		for i := 1; i < len(r.in); i++ {
 			p, err := paths[i].get(r.text(i))
 			if err != nil {
 				return err
 			}
-			if several = several || p.Multiple; ok {
-				found = append(found, p.Find(doc)...)
-			}
+			several, found = several || p.Multiple, p.Append(found, r.text(0))
 		}
 
 		switch {
@@ -101,6 +98,12 @@ func jsonExtract(c *Call, _ *Env) (rowFunc, error) {
 	}, nil
 }
 
+func jsonValidRow(r *row) error {
+	_, ok := jsondoc.Validate(r.text(0))
+	r.setBool(ok || json.Valid(r.text(0))) // which allows deeper nesting
+	return nil
+}
+
 func jsonValue(r *row, part []byte) {
 	switch {
 	case part[0] == '{' || part[0] == '[' || part[0] == 'n':
@@ -113,8 +116,10 @@ func jsonValue(r *row, part []byte) {
 
 func jsonUnquoteRow(r *row) error {
 	s := r.text(0)
-	if len(s) > 1 && s[0] == '"' && json.Valid(s) {
-		s = jsondoc.Unquote(bytes.TrimSpace(s))
+	if len(s) > 1 && s[0] == '"' {
+		if quoted, ok := jsondoc.Validate(s); ok {
+			s = jsondoc.Unquote(quoted)
+		}
 	}
 	r.setBytes(s)
 	return nil
@@ -198,8 +203,9 @@ func oneOrAll(s []byte) (all bool, err error) {
 
 // pathCache caches the last parsed path, which is nearly always constant.
 type pathCache struct {
-	text string
-	path jsondoc.Path
+	text  string
+	path  jsondoc.Path
+	found [][]byte // scratch
 }
 
 func (c *pathCache) get(text []byte) (jsondoc.Path, error) {
@@ -215,12 +221,17 @@ func (c *pathCache) get(text []byte) (jsondoc.Path, error) {
 
 // valueAt returns the value at a single-valued path argument, or the whole document if that argument is absent.
 func (c *pathCache) valueAt(r *row, path int) ([]byte, bool, error) {
-	doc, ok := jsondoc.Validate(r.text(0))
-	if !ok || path >= len(r.in) {
+	if path >= len(r.in) {
+		doc, ok := jsondoc.Validate(r.text(0))
 		return doc, ok, nil
 	}
 
 	p, err := c.get(r.text(path))
+	if err != nil || p.Multiple {
+		if _, ok := jsondoc.Validate(r.text(0)); !ok { // NULL, whatever the path
+			return nil, false, nil
+		}
+	}
 	if err != nil {
 		return nil, false, err
 	}
@@ -231,9 +242,8 @@ func (c *pathCache) valueAt(r *row, path int) ([]byte, bool, error) {
 		return nil, false, err
 	}
 
-	found := p.Find(doc)
-	if len(found) == 0 {
+	if c.found = p.Append(c.found[:0], r.text(0)); len(c.found) == 0 {
 		return nil, false, nil
 	}
-	return found[0], true, nil
+	return c.found[0], true, nil
 }

@@ -88,8 +88,7 @@ func (r *row) addMember(n int, z *timefmt.Zone) error {
 	if r.null(n) {
 		return wrongArgument("a key of a JSON object is NULL")
 	}
-	key := mysqlText(nil, r.value(n), z)
-	r.extend(func(dst []byte) []byte { return kernel.AppendJSONString(dst, key) })
+	r.addJSONString(n, z)
 	r.add(':', ' ')
 	r.addJSON(n+1, z)
 	return nil
@@ -106,6 +105,16 @@ func (r *row) addJSON(n int, z *timefmt.Zone) {
 		t.Kind == schema.Double && !math.IsNaN(r.f64(n)) && !math.IsInf(r.f64(n), 0):
 		r.extend(r.value(n).AppendText)
 	default:
-		r.extend(func(dst []byte) []byte { return kernel.AppendJSONString(dst, mysqlText(nil, r.value(n), z)) })
+		r.addJSONString(n, z)
 	}
+}
+
+func (r *row) addJSONString(n int, z *timefmt.Zone) {
+	var text []byte
+	if r.typ(n).Kind == schema.Varchar {
+		text = r.text(n)
+	} else {
+		text = mysqlText(nil, r.value(n), z)
+	}
+	r.extend(func(dst []byte) []byte { return kernel.AppendJSONString(dst, text) })
 }

@@ -47,11 +47,11 @@ func jsonSearchFunctions() []*function {
 }
 
 // compareJSON adapts a comparison of two documents to a row function.
-func compareJSON(f func(c *jsondoc.Comparer, a, b any) bool) rowBuilder {
+func compareJSON(f func(c *jsondoc.Comparer, a, b []byte) bool) rowBuilder {
 	return func(_ *Call, env *Env) (rowFunc, error) {
 		return func(r *row) error {
-			a, ok := jsondoc.Decode(r.text(0))
-			b, also := jsondoc.Decode(r.text(1))
+			a, ok := jsondoc.Validate(r.text(0))
+			b, also := jsondoc.Validate(r.text(1))
 			if !ok || !also {
 				return nil
 			}
@@ -69,13 +69,12 @@ func jsonContains(_ *Call, env *Env) (rowFunc, error) {
 		if err != nil || !ok {
 			return err
 		}
-		target, ok := jsondoc.Decode(part)
-		candidate, also := jsondoc.Decode(r.text(1))
-		if !ok || !also {
+		candidate, ok := jsondoc.Validate(r.text(1))
+		if !ok {
 			return nil
 		}
 		c := jsondoc.Comparer{Stop: env.Stop}
-		r.setBool(c.Contains(target, candidate))
+		r.setBool(c.Contains(part, candidate))
 		return c.Err
 	}, nil
 }
@@ -95,7 +94,7 @@ func jsonContainsPath(c *Call, _ *Env) (rowFunc, error) {
 			if err != nil {
 				return err
 			}
-			if len(p.Find(doc)) > 0 {
+			if len(p.Append(nil, doc)) > 0 {
 				hits++
 			}
 		}
@@ -145,7 +144,7 @@ func jsonSearch(c *Call, _ *Env) (rowFunc, error) {
 			if i == 4 {
 				within = nil
 			}
-			within = append(within, p.Find(doc)...)
+			within = p.Append(within, doc)
 		}
 
 		s.walk(doc, []byte("$"), jsondoc.Outermost(doc, within))

@@ -186,10 +186,33 @@ func (p *pathParser) jsonIndex() (index, bool) {
 	return index{n: n, last: true}, digits > 0
 }
 
-// Find returns the values that the path matches, in document order.
-func (p Path) Find(doc []byte) [][]byte {
+// Append appends the values that the path matches, in document order. It finds none in a text that is not valid JSON.
+// Leading member steps allocate nothing, and the first is taken during validation.
+func (p Path) Append(dst [][]byte, text []byte) [][]byte {
+	steps := p.steps
+	var search *memberSearch
+	if len(steps) > 0 && steps[0].kind == jsonMember {
+		search, steps = &memberSearch{name: steps[0].name}, steps[1:]
+	}
+	doc, ok := validate(text, search)
+	if search != nil {
+		doc = search.found
+	}
+	if !ok || doc == nil {
+		return dst
+	}
+
+	for ; len(steps) > 0 && steps[0].kind == jsonMember; steps = steps[1:] {
+		if doc = member(doc, steps[0].name); doc == nil {
+			return dst
+		}
+	}
+	if len(steps) == 0 {
+		return append(dst, doc)
+	}
+
 	at := [][]byte{doc}
-	for _, s := range p.steps {
+	for _, s := range steps {
 		if s.kind == jsonAnyDepth {
 			at = Outermost(doc, at)
 		}
@@ -199,14 +222,17 @@ func (p Path) Find(doc []byte) [][]byte {
 		}
 		at = next
 	}
-	return at
+	return append(dst, at...)
 }
 
 // follow appends the values that the step matches within part.
 func (s step) follow(dst [][]byte, part []byte) [][]byte {
 	switch s.kind {
 	case jsonMember:
-		return appendMember(dst, part, s.name)
+		if found := member(part, s.name); found != nil {
+			dst = append(dst, found)
+		}
+		return dst
 	case jsonAnyMember:
 		if part[0] == '{' {
 			for _, v := range Members(part) {
@@ -222,22 +248,6 @@ func (s step) follow(dst [][]byte, part []byte) [][]byte {
 		return dst
 	}
 	return s.elements(dst, part)
-}
-
-// appendMember appends the value of a key. The last duplicate wins.
-func appendMember(dst [][]byte, part []byte, name string) [][]byte {
-	var found []byte
-	if part[0] == '{' {
-		for k, v := range Members(part) {
-			if string(Unquote(k)) == name {
-				found = v
-			}
-		}
-	}
-	if found == nil {
-		return dst
-	}
-	return append(dst, found)
 }
 
 // elements treats a non-array as an array of one element, as MySQL does.

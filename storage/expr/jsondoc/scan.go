@@ -6,32 +6,6 @@ import (
 	"iter"
 )
 
-// maxJSONDepth bounds the nesting of documents, as in MySQL.
-const maxJSONDepth = 100
-
-// Validate trims s and reports whether it is valid JSON. The other functions require validated input.
-func Validate(s []byte) ([]byte, bool) {
-	s = bytes.Trim(s, " \t\r\n")
-	return s, json.Valid(s) && nesting(s) <= maxJSONDepth
-}
-
-// nesting returns the maximum nesting of arrays and objects.
-func nesting(s []byte) int {
-	depth, limit := 0, 0
-	for i := 0; i < len(s); i++ {
-		switch s[i] {
-		case '"':
-			i = stringEnd(s, i) - 1
-		case '{', '[':
-			depth++
-			limit = max(limit, depth)
-		case '}', ']':
-			depth--
-		}
-	}
-	return limit
-}
-
 // valueEnd returns where the value that begins at i ends.
 func valueEnd(s []byte, i int) int {
 	depth := 0
@@ -44,7 +18,7 @@ func valueEnd(s []byte, i int) int {
 		case '}', ']':
 			depth--
 		default:
-			for depth == 0 && i+1 < len(s) && bytes.IndexByte([]byte(",]}: \t\r\n"), s[i+1]) < 0 {
+			for depth == 0 && i+1 < len(s) && s[i+1] > ' ' && s[i+1] != ',' && s[i+1] != ']' && s[i+1] != '}' {
 				i++
 			}
 		}
@@ -65,11 +39,13 @@ func stringEnd(s []byte, i int) int {
 }
 
 func skipSpace(s []byte, i int) int {
-	for i < len(s) && (s[i] == ' ' || s[i] == '\n' || s[i] == '\t' || s[i] == '\r') {
+	for uint(i) < uint(len(s)) && isSpace(s[i]) {
 		i++
 	}
 	return i
 }
+
+func isSpace(c byte) bool { return c <= ' ' && (c == ' ' || c == '\n' || c == '\t' || c == '\r') }
 
 // Members iterates over an object's members (keys still quoted) or an array's elements (nil keys).
 func Members(s []byte) iter.Seq2[[]byte, []byte] {
@@ -94,6 +70,13 @@ func Members(s []byte) iter.Seq2[[]byte, []byte] {
 			}
 		}
 	}
+}
+
+// member returns the value of a key, or nil.
+func member(s []byte, name string) []byte {
+	search := memberSearch{name: name}
+	validate(s, &search)
+	return search.found
 }
 
 // Unquote decodes a JSON string.

@@ -38,8 +38,8 @@ func IsPlainFraction(e Expr) bool {
 	return fractionOp(e) == "/" && !slices.ContainsFunc(e.Args(), func(o Expr) bool { return len(o.Args()) > 0 })
 }
 
-// SplitDivisor returns x and c if e is x / c, with an x that has all its digits and a constant c.
-func SplitDivisor(e Expr) (x, c Expr, ok bool) {
+// splitDivisor returns x and c if e is x / c, with an x that has all its digits and a constant c.
+func splitDivisor(e Expr) (x, c Expr, ok bool) {
 	call, ok := e.(*Call)
 	if !ok || call.Name != "/" || !unrounded(e) || slices.ContainsFunc(call.Operands, unrounded) {
 		return nil, nil, false

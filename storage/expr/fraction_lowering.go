@@ -246,7 +246,7 @@ func (l Lowering) compare(op kernel.Op, left, right Expr) Expr {
 	if out, ok := comparePlain(op, a, b); ok {
 		return out
 	}
-	if x, c, ok := SplitDivisor(left); ok && constantOperand(b) { // hours / 24 > 7 is hours > 168
+	if x, c, ok := splitDivisor(left); ok && constantOperand(b) { // hours / 24 > 7 is hours > 168
 		turned := op
 		if divisor, _ := isLiteral(c); divisor.Wide().Sign() < 0 {
 			turned = op.Swap()

@@ -125,7 +125,7 @@ func evalQuotient(t *testing.T, op string, leaves [3]expr.Expr, b *batch.Batch) 
 func TestSplitFractionOfManyRows(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 8))
 	for range 200 {
-		scale := []int{4, 4, 11, 16}[r.IntN(4)]
+		scale := []int{4, 4, 11, 16, 17}[r.IntN(5)]
 		typ := schema.DecimalType(38, scale)
 		b, i, k := exactColumns(r, 1300), r.IntN(3), r.IntN(3)
 		column := func(c int) expr.Expr { return &expr.Column{Index: c, Typ: b.Cols[c].Type} }

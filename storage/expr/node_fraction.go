@@ -3,7 +3,6 @@ package expr
 import (
 	"math"
 	"math/big"
-	"math/bits"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -254,23 +253,24 @@ func roundingStep(mode kernel.Rounding, sign int64, atLeastHalf bool) int64 {
 
 func (n *fractionNode) round(r *row, rows []int32, x ratios, places int) {
 	t := &n.tile
-	up := min(max(places-n.root.scale, 0), schema.MaxInt64Digits) // this much of the shift may need 128 bits
+	up := max(places-n.root.scale, 0) // the digits after the point of the ratios
 	x = t.shift(x, places-n.root.scale-up)
-	factor := constantInts(decimal.Pow10Int64[up])
-	if x.num.bits+factor.bits <= safeBits && n.roundNarrow(r, rows, ratios{t.mul(x.num, factor), x.den}, places) {
-		return
-	}
-
-	if n.op == "round" && x.digitsPerStep() > 0 && n.roundWide(r, rows, x, up, places) {
-		return
+	if up <= schema.MaxInt64Digits {
+		factor := constantInts(decimal.Pow10Int64[up])
+		if x.num.bits+factor.bits <= safeBits && n.roundNarrow(r, rows, ratios{t.mul(x.num, factor), x.den}, places) {
+			return
+		}
+		if n.op == "round" && x.digitsPerStep() > 0 && n.roundWide(r, rows, x, up, places) {
+			return
+		}
 	}
 
 	mode, dens := roundingOf(n.op), t.flat(x.den)
 	for k, num := range t.flat(x.num) {
-		q, rest := ratio{num, dens[k]}.rounded(factor.constant, mode)
+		q, rest, fits := ratio{num, dens[k]}.rounded(up, mode)
 		if n.op == "residue" {
 			r.out.I[rows[k]] = residueOf(rest, dens[k])
-		} else if r.at = int(rows[k]); t.failed[k] == 0 && !r.setRounded(q, places, n.slow.typ) {
+		} else if r.at = int(rows[k]); t.failed[k] == 0 && !(fits && r.setRounded(q, places, n.slow.typ)) {
 			t.failed[k] = 1
 		}
 	}
@@ -329,22 +329,6 @@ func scatterInts(dst []int64, rows []int32, values []int64) {
 	}
 }
 
-// rounded returns x*factor as q + rest/x.den.
-func (x ratio) rounded(factor int64, mode kernel.Rounding) (q decimal.Int128, rest int64) {
-	sign, den := x.num>>63|1, uint64(x.den)
-	hi, lo := bits.Mul64(uint64(x.num*sign), uint64(factor))
-	if hi >= den {
-		q.Hi, hi = int64(hi/den), hi%den
-	}
-	lo, left := bits.Div64(hi, lo, den)
-	step := roundingStep(mode, sign*int64(min(left, 1)), 2*left >= den)
-	lo, carry := bits.Add64(lo, uint64(step&1), 0)
-	if q.Hi, q.Lo = q.Hi+int64(carry), lo; sign < 0 {
-		q, _ = q.Neg()
-	}
-	return q, sign*int64(left) - step*x.den
-}
-
 // range64 bounds the 64-bit scaled integers that are values of an exact type.
 func range64(t schema.Type) (lo, hi int64) {
 	switch {
@@ -354,13 +338,6 @@ func range64(t schema.Type) (lo, hi int64) {
 		return 1 - decimal.Pow10Int64[t.Precision], decimal.Pow10Int64[t.Precision] - 1
 	}
 	return intRange(t.Kind)
-}
-
-// residueOf is rest/den, which is at most 1/2, in parts of residueUnit, rounded half away from zero.
-func residueOf(rest, den int64) int64 {
-	hi, lo := bits.Mul64(uint64(max(rest, -rest)), residueUnit)
-	q, left := bits.Div64(hi, lo, uint64(den))
-	return (int64(q) + int64(boolInt(2*left >= uint64(den)))) * (rest>>63 | 1)
 }
 
 // eval returns the term's value for each of the rows.

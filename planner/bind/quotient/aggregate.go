@@ -104,8 +104,7 @@ func (l callLowering) lowerCall(fractionWanted bool) loweredColumn {
 // sumOfQuotients returns the exact sum or mean of an Unrounded argument.
 func (l callLowering) sumOfQuotients(arg expr.Expr, mean bool) (exact expr.Expr) {
 	var counted expr.Expr
-	x, divisor, ok := expr.SplitDivisor(arg)
-	if ok && x.Type().Class() == schema.ClassInt64 { // so the sum cannot overflow
+	if x, divisor, ok := expr.SplitSummand(arg); ok {
 		counted = l.Value(x)
 		exact = expr.DivideExactly(l.addAuxiliary("sum", counted), divisor)
 	} else {

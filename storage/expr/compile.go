@@ -292,15 +292,6 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		if like := newLikeNode(c, n); like != nil {
 			return like
 		}
-	case c.Name == "date_trunc":
-		return newTruncNode(c, n, env)
-	case c.Name == "date_bin":
-		b, _ := newBins(c.Operands[0]) // the row function has checked it
-		return newTimeBinNode(c, b, firstMonday*timefmt.MicrosPerDay, n, env)
-	case c.Name == "date_add" || c.Name == "date_sub":
-		return newDateShiftNode(c, n, env)
-	case c.Name == "unix_timestamp" && len(args) == 1 && c.Typ.Class() == schema.ClassInt64:
-		return &unixNode{slow: n}
 	case c.Name == "upper" || c.Name == "lower":
 		return &letterCaseNode{slow: n, upper: c.Name == "upper"}
 	case c.Name == "concat":
@@ -313,6 +304,25 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 	case (c.Name == "least" || c.Name == "greatest") &&
 		c.Typ.Class() != schema.ClassBytes && c.Typ.Kind != schema.Uint64:
 		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}
+	}
+	return withTimeKernel(c, n, env)
+}
+
+func withTimeKernel(c *Call, n *rowNode, env *Env) node {
+	switch utc := env.Zone == nil || env.Zone == time.UTC; {
+	case c.Name == "date_trunc":
+		return newTruncNode(c, n, env)
+	case c.Name == "date_bin":
+		b, _ := newBins(c.Operands[0]) // the row function has checked it
+		return newTimeBinNode(c, b, firstMonday*timefmt.MicrosPerDay, n, env)
+	case c.Name == "date_add" || c.Name == "date_sub":
+		return newDateShiftNode(c, n, env)
+	case c.Name == "unix_timestamp" && len(n.args) == 1 && c.Typ.Class() == schema.ClassInt64:
+		return &unixNode{slow: n}
+	case c.Name == "from_unixtime" || c.Name == "sec_to_time":
+		return newSecondsNode(c, n)
+	case c.Name == "timediff" && c.Operands[0].Type() == c.Operands[1].Type() && utc:
+		return &timeDiffNode{slow: n}
 	}
 	return newNumberNode(c, n)
 }

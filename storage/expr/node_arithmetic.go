@@ -26,6 +26,9 @@ type arithmeticNode struct {
 // newArithmeticNode returns the fastest node that supports the call.
 func newArithmeticNode(c *Call, args []node) node {
 	slow := newRowNode(c, args, true, arithmeticRow(c))
+	if (c.Name == "%" || c.Name == "div") && !areLiterals(c.Operands[1:]) {
+		return newDivideNode(c, slow)
+	}
 	if len(args) != 2 || len(c.Name) != 1 || c.Name == "%" {
 		return newNumberNode(c, slow)
 	}

@@ -24,6 +24,10 @@ const maxCachedDays = 1 << 16
 // daySlack is the minimum growth of the table, in days.
 const daySlack = 64
 
+// daysAhead is the number of days computed at once when a day follows a known one. In a table in time order, nearly
+// every batch would otherwise bring a new day, and with it a second pass and a new dictionary.
+const daysAhead = 32
+
 // encode gives the codes of all rows of x, wall clocks or days; rows that are NULL or not listed may have any code.
 func (d *dayCodes) encode(x []int64, clock bool, valid []byte, rows []int32) []int32 {
 	d.codes = resize(d.codes, len(x))
@@ -67,11 +71,19 @@ func (d *dayCodes) code(day int64) int32 {
 	if !d.cover(day) {
 		return d.add(day)
 	}
-	c := &d.table[day-d.from]
-	if *c < 0 {
-		*c = d.add(day)
+	at := int(day - d.from)
+	if d.table[at] >= 0 {
+		return d.table[at]
 	}
-	return *c
+
+	end := at + 1
+	if at > 0 && d.table[at-1] >= 0 {
+		end = min(at+daysAhead, len(d.table))
+	}
+	for i := at; i < end && d.table[i] < 0; i++ {
+		d.table[i] = d.add(d.from + int64(i))
+	}
+	return d.table[at]
 }
 
 // cover grows the table to include day. It returns false if the table would get too large.

@@ -69,6 +69,27 @@ func (n *rowNode) evalWith(b *batch.Batch, rows []int32, known ...*batch.Vector)
 	return n.loop(b.Len, rows)
 }
 
+// evalPair offers the two arguments to a function of whole columns, and computes row by row if that returns nil.
+func (n *rowNode) evalPair(
+	b *batch.Batch, rows []int32, byColumn func(x, y *batch.Vector) *batch.Vector,
+) (*batch.Vector, error) {
+	x, err := n.args[0].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+	y, err := n.args[1].eval(b, rows)
+	if err != nil {
+		return nil, err
+	}
+
+	if (x.Enc != batch.Const || y.Enc != batch.Const) && !x.AllNull() && !y.AllNull() {
+		if out := byColumn(x, y); out != nil {
+			return out, nil
+		}
+	}
+	return n.evalWith(b, rows, x, y)
+}
+
 func (n *rowNode) arg(i int, b *batch.Batch, rows []int32, known []*batch.Vector) (*batch.Vector, error) {
 	if i < len(known) {
 		return known[i], nil

@@ -157,13 +157,14 @@ const (
 
 // AppendDate appends YYYY-MM-DD for a count of days since 1970-01-01.
 func AppendDate(dst []byte, days int64) []byte {
-	return time.Unix(days*86_400, 0).UTC().AppendFormat(dst, "2006-01-02")
+	dst = time.Unix(days*86_400, 0).UTC().AppendFormat(dst, time.RFC3339) // has a fast path, unlike time.DateOnly
+	return dst[:len(dst)-len("T00:00:00Z")]
 }
 
 // AppendTimestamp appends YYYY-MM-DDTHH:MM:SS[.ffffff]Z for microseconds since 1970-01-01 UTC; trailing zeros of the
 // fraction are dropped.
 func AppendTimestamp(dst []byte, micros int64) []byte {
-	return time.UnixMicro(micros).UTC().AppendFormat(dst, "2006-01-02T15:04:05.999999Z")
+	return time.UnixMicro(micros).UTC().AppendFormat(dst, time.RFC3339Nano)
 }
 
 // AppendTime appends [-]HH:MM:SS[.ffffff] for a signed duration in microseconds.

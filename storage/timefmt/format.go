@@ -156,6 +156,10 @@ func (f *formatter) week(dst []byte, spec byte) []byte {
 // AppendDate appends YYYY-MM-DD.
 func AppendDate(dst []byte, days int64) []byte {
 	y, m, d := kernel.Civil(days)
+	return appendCivil(dst, y, m, d)
+}
+
+func appendCivil(dst []byte, y, m, d int) []byte {
 	dst = appendPadded(dst, y, 4)
 	dst = append(dst, '-')
 	dst = appendPadded(dst, m, 2)
@@ -166,7 +170,7 @@ func AppendDate(dst []byte, days int64) []byte {
 // AppendWall appends YYYY-MM-DD hh:mm:ss and, unless zero, the fraction in six digits.
 func AppendWall(dst []byte, wall int64) []byte {
 	c := ClockOf(wall)
-	dst = AppendDate(dst, schema.DayOf(wall))
+	dst = appendCivil(dst, c.Year, c.Month, c.Day)
 	dst = append(dst, ' ')
 	dst = appendClock(dst, &c)
 	if c.Micros != 0 {

@@ -2,6 +2,7 @@ package like
 
 import (
 	"bytes"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -143,7 +144,13 @@ func (p *token) find(s []byte) (start, end int) {
 		return i, i + len(p.lit)
 	}
 
+	head := p.lit[:slices.Index(p.any, true)]
 	for i := 0; i <= len(s); {
+		skipped := bytes.Index(s[i:], head)
+		if skipped < 0 {
+			break
+		}
+		i += skipped
 		if n, ok := p.prefix(s[i:]); ok {
 			return i, i + n
 		}

@@ -109,7 +109,7 @@ func (c *statsCache) sampleColumn(
 ) physical.ColumnStats {
 	var sketch segment.Sketch
 	var out physical.ColumnStats
-	seen, read := int64(0), 0
+	seen, nulls, read := int64(0), int64(0), 0
 	for seg := range snap.SegmentsWhere(t.ID, func(*catalog.GroupStats) bool { return true }) {
 		if read++; read > maxSampledSegments {
 			break
@@ -128,12 +128,14 @@ func (c *statsCache) sampleColumn(
 				if s := &file.Segments[i].Columns[k]; s.Column == id {
 					sketch.Merge(s.Distinct)
 					extendBounds(&out, s)
+					nulls += s.Nulls
 				}
 			}
 		}
 		seen += seg.Rows
 	}
 
+	out.Nulls = float64(nulls) / float64(max(seen, 1))
 	if out.Distinct = sketch.Estimate(); seen > 0 && 2*out.Distinct > seen {
 		out.Distinct = int64(float64(out.Distinct) * float64(max(rows, seen)) / float64(seen))
 	}

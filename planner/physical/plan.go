@@ -43,8 +43,9 @@ type Options struct {
 	Column func(t *schema.Table, column uint32) (ColumnStats, bool)
 
 	Disabled         string // for Fragment.Disabled
-	NoEager          bool   // never group before a join or union
+	NoEager          bool   // never group before a join, a union or grouping sets
 	NoWindowJoin     bool   // never compute window totals by a second scan
+	NoSecondScan     bool   // never scan a table twice to save other work
 	NoTopN           bool   // never add a top-N below a window or a join
 	NoReorder        bool   // join in the order of the text
 	NoPrune          bool   // read every segment
@@ -58,7 +59,7 @@ type Plan struct {
 	Logical         logical.Node // what it was built from
 	Bytes           int64        // upper bound on the compressed bytes to read
 	Segments, Total int64        // segments to read, and all live segments of the tables
-	ScansTwice      bool         // Options.NoWindowJoin would read fewer bytes
+	ScansTwice      bool         // Options.NoSecondScan would read fewer bytes
 	scans           map[*fragment.Scan]scanCost
 	joinRows        map[fragment.Node]int64 // estimated output rows of each join
 	rowFiltered     map[uint32]bool         // tables with a policy row filter
@@ -73,7 +74,8 @@ type scanCost struct{ bytes, segments, total int64 }
 
 // ColumnStats holds the statistics of a table column.
 type ColumnStats struct {
-	Distinct int64 // approximate; 0 if unknown
+	Distinct int64   // approximate; 0 if unknown
+	Nulls    float64 // as a fraction of the rows
 	Min, Max schema.Value
 	Known    bool // Min and Max are valid
 }

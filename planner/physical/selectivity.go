@@ -22,22 +22,30 @@ const (
 // With x in [0, 100] and 20 distinct values of y, "x > 30 AND x < 50 AND y = 7" is (0.7 + 0.5 - 1) / 20 = 0.01. The two
 // bounds on x combine into one range instead of being multiplied.
 func (b *builder) selectivity(n fragment.Node, cond expr.Expr) float64 {
+	return inputStats(func(column int) (ColumnStats, bool) { return b.columnStats(n, column) }).selectivity(cond)
+}
+
+// inputStats returns the statistics of a column of the rows that are filtered.
+type inputStats func(column int) (ColumnStats, bool)
+
+func (stats inputStats) selectivity(cond expr.Expr) float64 {
 	switch x := cond.(type) {
 	case *expr.Logic:
-		return b.logicSelectivity(n, x)
+		return stats.logicSelectivity(x)
 	case *expr.In:
 		if c, ok := x.Operand.(*expr.Column); ok {
 			p := equalSelectivity * float64(len(x.List))
-			if s, ok := b.columnStats(n, c.Index); ok && s.Distinct > 0 {
+			s, ok := stats(c.Index)
+			if ok && s.Distinct > 0 {
 				p = float64(len(x.List)) / float64(s.Distinct)
 			}
 			if p = math.Min(p, 1); x.Negate {
-				return 1 - p*0.9
+				p = 1 - p*0.9
 			}
-			return p
+			return p * (1 - s.Nulls)
 		}
 	case *expr.Call:
-		return b.callSelectivity(n, x)
+		return stats.callSelectivity(x)
 	case *expr.Literal:
 		if x.Value.Null || x.Value.I == 0 {
 			return 0
@@ -47,14 +55,14 @@ func (b *builder) selectivity(n fragment.Node, cond expr.Expr) float64 {
 	return defaultSelectivity
 }
 
-func (b *builder) logicSelectivity(n fragment.Node, x *expr.Logic) float64 {
+func (stats inputStats) logicSelectivity(x *expr.Logic) float64 {
 	switch x.Op {
 	case expr.Not:
-		return 1 - b.selectivity(n, x.Operands[0])
+		return 1 - stats.selectivity(x.Operands[0])
 	case expr.Or:
 		none := 1.0
 		for _, o := range x.Operands {
-			none *= 1 - b.selectivity(n, o)
+			none *= 1 - stats.selectivity(o)
 		}
 		return 1 - none
 	}
@@ -62,7 +70,7 @@ func (b *builder) logicSelectivity(n fragment.Node, x *expr.Logic) float64 {
 	out := 1.0
 	var spans []rangeBound
 	for _, o := range x.Operands {
-		fraction := b.selectivity(n, o)
+		fraction := stats.selectivity(o)
 		column, lower := boundOf(o)
 		at := slices.IndexFunc(spans, func(s rangeBound) bool { return s.column == column && s.lower != lower })
 		switch {
@@ -117,12 +125,15 @@ func boundOf(e expr.Expr) (column int, lower bool) {
 	return -1, false
 }
 
-func (b *builder) callSelectivity(n fragment.Node, x *expr.Call) float64 {
+func (stats inputStats) callSelectivity(x *expr.Call) float64 {
 	if x.Name == "like" {
-		return b.likeSelectivity(n, x)
+		return stats.likeSelectivity(x)
 	}
 	if x.Name == "regexp" {
 		return patternSelectivity
+	}
+	if x.Name == "is null" || x.Name == "is not null" {
+		return stats.nullSelectivity(x)
 	}
 	if len(x.Operands) != 2 {
 		return defaultSelectivity
@@ -145,7 +156,7 @@ func (b *builder) callSelectivity(n fragment.Node, x *expr.Call) float64 {
 		return defaultSelectivity
 	}
 
-	s, ok := b.columnStats(n, col.Index)
+	s, ok := stats(col.Index)
 	switch op {
 	case "=", "<>":
 		p := equalSelectivity
@@ -153,9 +164,9 @@ func (b *builder) callSelectivity(n fragment.Node, x *expr.Call) float64 {
 			p = 1 / float64(s.Distinct)
 		}
 		if op == "<>" {
-			return 1 - p
+			p = 1 - p
 		}
-		return p
+		return p * (1 - s.Nulls)
 	case "<", "<=":
 		return fractionBelow(s, lit.Value)
 	case ">", ">=":
@@ -164,8 +175,23 @@ func (b *builder) callSelectivity(n fragment.Node, x *expr.Call) float64 {
 	return defaultSelectivity
 }
 
+func (stats inputStats) nullSelectivity(x *expr.Call) float64 {
+	c, ok := x.Operands[0].(*expr.Column)
+	if !ok {
+		return defaultSelectivity
+	}
+	s, ok := stats(c.Index)
+	switch {
+	case !ok:
+		return defaultSelectivity
+	case x.Name == "is null":
+		return max(s.Nulls, 0.001)
+	}
+	return max(1-s.Nulls, 0.001)
+}
+
 // likeSelectivity treats a pattern with a literal prefix as a range of strings.
-func (b *builder) likeSelectivity(n fragment.Node, x *expr.Call) float64 {
+func (stats inputStats) likeSelectivity(x *expr.Call) float64 {
 	c, isColumn := x.Operands[0].(*expr.Column)
 	l, isLiteral := x.Operands[1].(*expr.Literal)
 	if !isColumn || !isLiteral || l.Value.Null {
@@ -177,7 +203,7 @@ func (b *builder) likeSelectivity(n fragment.Node, x *expr.Call) float64 {
 		return patternSelectivity
 	}
 
-	s, ok := b.columnStats(n, c.Index)
+	s, ok := stats(c.Index)
 	if !ok || !s.Known || s.Min.Type.Kind != l.Value.Type.Kind {
 		return patternSelectivity
 	}

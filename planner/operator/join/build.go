@@ -314,7 +314,7 @@ func mergeColumn(parts []*collector, i int) *batch.Collector {
 
 func (j *hashJoin) setColumn(t *hashTable, i int, v *batch.Vector) {
 	if j.node.Kind.Pairs() && j.used[len(j.probe.Fields)+i] {
-		v = dictionaryEncode(v)
+		v = dictionaryEncode(v, j.node.ProbeRows)
 	}
 	t.cols[i] = v
 }

@@ -9,14 +9,17 @@ import (
 // texts for every probe row would cost more.
 const alwaysEncodeRows = 1 << 16
 
+// usesPerEncoding is how often a text must be emitted for encoding to cost less than the copies.
+const usesPerEncoding = 8
+
 // dictionaryEncode encodes a text or integer column, so that operators above the join can work on codes. A long column
-// of mostly distinct values is returned unchanged.
-func dictionaryEncode(v *batch.Vector) *batch.Vector {
+// of mostly distinct values is returned unchanged, unless they are texts and many more probe rows are expected.
+func dictionaryEncode(v *batch.Vector, probeRows int64) *batch.Vector {
 	class := v.Type.Class()
 	if v.Enc == batch.Dict || v.Len == 0 || v.AllNull() || class != schema.ClassBytes && class != schema.ClassInt64 {
 		return v
 	}
-	if v.Len > alwaysEncodeRows {
+	if v.Len > alwaysEncodeRows && (class != schema.ClassBytes || probeRows/usesPerEncoding < int64(v.Len)) {
 		const sampleSize = 1 << 12
 		sample := make([]int32, 0, sampleSize+1)
 		for r := 0; r < v.Len; r += v.Len / sampleSize {

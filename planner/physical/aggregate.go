@@ -5,31 +5,6 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 )
 
-// groupingSets aggregates once by all keys and expands the partial states into every set, so each row is read and
-// grouped only once. As in MySQL, empty input yields no total row.
-func (b *builder) groupingSets(p subplan, agg fragment.Aggregate, sets [][]int, rows int64) subplan {
-	partial := agg
-	partial.Mode = fragment.Partial
-	in := subplan{node: &partial, distributed: p.distributed, rows: rows}
-	expand := func(p subplan) subplan {
-		p.node, p.rows = &fragment.Expand{Input: p.node, Keys: len(agg.Keys), Sets: sets},
-			saturatingMul(p.rows, int64(len(sets)))
-		return p
-	}
-	final := fragment.Aggregate{Calls: agg.Calls, Mode: fragment.Final}
-	for i := range len(agg.Keys) + 1 {
-		final.Keys = append(final.Keys, i)
-	}
-
-	if p.distributed && b.shouldShuffle(rows, len(agg.Keys)) {
-		in = b.shuffle(expand(in), final.Keys)
-	} else {
-		in = expand(b.gather(in))
-	}
-	final.Input = in.node
-	return subplan{node: &final, distributed: in.distributed, rows: in.rows}
-}
-
 // planAggregate plans a partial aggregation next to the data and a final one over the partial states.
 func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 	if v := b.fromMetadata(n); v != nil {
@@ -51,6 +26,11 @@ func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 		if states := b.eagerAggregate(&agg); states != nil {
 			return b.mergePartials(&agg, subplan{node: states, distributed: p.distributed, rows: rows}), nil
 		}
+	}
+
+	if n.Sets != nil && !b.statesAreSmall(&agg, p.rows) {
+		expandRows(&agg, n.Sets)
+		return b.groupRows(&agg, p.distributed, saturatingMul(rows, int64(len(n.Sets)))), nil
 	}
 
 	b.allowPreAggregation(&agg)

@@ -10,6 +10,7 @@ var (
 	wayEagerOuter    = ways.Taken("plan: pre-aggregation below a left join")
 	wayDistinctBuild = ways.Taken("plan: distinct rows for a semi or anti join")
 	wayUnionStates   = ways.Taken("plan: partial aggregation in the branches of a union")
+	wayExpandedRows  = ways.Taken("plan: grouping sets over repeated rows")
 	wayWindowJoin    = ways.Taken("plan: window totals as a join")
 	wayLeftTopN      = ways.Taken("plan: top-N below a left join")
 	wayLazySegments  = ways.Taken("plan: segments listed lazily")

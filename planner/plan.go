@@ -93,7 +93,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	}
 	plan, err := s.buildPhysical(tree, opts)
 	if err == nil && plan.ScansTwice && s.checkBytes(plan) != nil { // an optimization must not cause a refusal
-		opts.NoWindowJoin = true
+		opts.NoSecondScan = true
 		return s.buildPhysical(tree, opts)
 	}
 	return plan, err

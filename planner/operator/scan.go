@@ -21,6 +21,7 @@ type scanOp struct {
 // ScanHints is what the operators above a scan have pushed down into it.
 type ScanHints struct {
 	Top        *scan.TopN        // only the first rows in this order are needed
+	Order      []expr.OrderKey   // all rows are needed, but preferably in this order
 	Numbered   []int             // text columns that may be returned as batch.Numbered
 	Keys       []*scan.KeyFilter // runtime join filters
 	Projection []expr.Expr       // all that is computed from the rows; nil if unknown
@@ -38,6 +39,7 @@ func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 		Zone:           r.ExprEnv.Zone.String(),
 		Projection:     hints.Projection,
 		Top:            hints.Top,
+		Order:          hints.Order,
 		Numbered:       hints.Numbered,
 		PreAggregation: n.PreAggregation,
 		Keys:           hints.Keys,

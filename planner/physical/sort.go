@@ -15,7 +15,11 @@ func (b *builder) planSort(n *logical.Sort) (subplan, error) {
 		return p, err
 	}
 	if s, ok := p.node.(*fragment.Scan); ok && byPosition(n) != nil && !b.opts.NoPrune {
-		n = clipScan(n, s)
+		if s.Filter == nil {
+			n = clipScan(n, s)
+		} else if p, n, err = b.pickPage(p, n, s); err != nil {
+			return p, err
+		}
 	}
 	if n.Count >= 0 && n.Count+n.Offset <= smallTopN {
 		discountTopN(p.node)
@@ -64,52 +68,6 @@ func byPosition(n *logical.Sort) *logical.Scan {
 		return nil
 	}
 	return s
-}
-
-// clipScan makes a scan without a filter return only the rows that a sort by position keeps, or as few more as the
-// catalog's row counts allow. It returns the sort with the offset that is left.
-func clipScan(n *logical.Sort, s *fragment.Scan) *logical.Sort {
-	if s.Filter != nil {
-		return n
-	}
-	rest := *n
-	for len(s.Segments) > 1 && liveRows(&s.Segments[0]) <= rest.Offset {
-		rest.Offset -= liveRows(&s.Segments[0])
-		s.Segments, s.Ordinal = s.Segments[1:], s.Ordinal[1:]
-	}
-
-	position := &expr.Column{Index: n.Keys[0].Column, Name: s.Fields()[n.Keys[0].Column].Name, Typ: schema.TypeInt64}
-	var conds []expr.Expr
-	clip := func(op string, skipped int64) bool {
-		at, ok := positionAfter(s, skipped)
-		if ok {
-			operands := []expr.Expr{position, &expr.Literal{Value: schema.IntValue(position.Typ, at)}}
-			conds = append(conds, &expr.Call{Name: op, Operands: operands, Typ: schema.TypeBoolean})
-		}
-		return ok
-	}
-	if n.Count > smallTopN { // a smaller limit soon bounds the scan by itself
-		clip("<", rest.Offset+n.Count)
-	}
-	if rest.Offset > 0 && clip(">=", rest.Offset) {
-		rest.Offset = 0
-	}
-	if conds != nil {
-		s.Filter = logical.And(conds...)
-	}
-	return &rest
-}
-
-// positionAfter returns the position of the live row that follows so many. It is unknown among superseded rows.
-func positionAfter(s *fragment.Scan, rows int64) (position int64, ok bool) {
-	for i := range s.Segments {
-		live := liveRows(&s.Segments[i])
-		if rows < live {
-			return schema.RowPosition(int64(s.Ordinal[i]), rows), live == s.Segments[i].Rows
-		}
-		rows -= live
-	}
-	return 0, false
 }
 
 // topNWithTies applies the top-N on each node and again on the coordinator.

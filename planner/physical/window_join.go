@@ -16,7 +16,8 @@ const maxJoinedPartitions = 1 << 15
 // partition need not fit in memory. It returns nil for other windows.
 func (b *builder) windowAsJoin(n *logical.Window) logical.Node {
 	partial := func(c logical.WindowCall) bool { return !c.Spec.IsTotal(len(n.Order)) }
-	if b.opts.NoWindowJoin || n.First.By != window.AllRows || slices.ContainsFunc(n.Calls, partial) {
+	if b.opts.NoWindowJoin || b.opts.NoSecondScan || n.First.By != window.AllRows ||
+		slices.ContainsFunc(n.Calls, partial) {
 		return nil
 	}
 

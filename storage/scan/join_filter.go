@@ -176,7 +176,10 @@ func (s *tableScan) excludesKeys(rows int64, bound columnBounds) bool {
 }
 
 // groupMissesKeys applies to a row group as it leaves the queue; the keys may have been unknown when it entered.
-func (s *tableScan) groupMissesKeys(u *workUnit) bool { return s.keysMiss(s.unitBounds(u)) }
+func (s *tableScan) groupMissesKeys(u *workUnit) bool {
+	rows, bounds := s.unitBounds(u)
+	return s.keysMiss(rows, s.withPositions(u.file, u.firstRow, rows, bounds))
+}
 
 func (s *tableScan) unitBounds(u *workUnit) (int64, columnBounds) {
 	rows := u.file.RowGroupRows(u.group)

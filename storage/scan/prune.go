@@ -57,7 +57,8 @@ func (s *tableScan) matchSegment(f *segmentFile) match {
 		}
 		return s.segmentBound(f.seg, k)
 	}
-	if s.beyondTopN(f, 0, f.seg.Rows, bounds) || s.keysMiss(f.seg.Rows, bounds) {
+	if s.beyondTopN(f, 0, f.seg.Rows, bounds) ||
+		s.keysMiss(f.seg.Rows, s.withPositions(f, 0, f.seg.Rows, bounds)) {
 		return matchNone
 	}
 	return s.matchBounds(f.seg.Rows, bounds)

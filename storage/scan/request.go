@@ -21,12 +21,13 @@ type Request struct {
 	// Source yields up to SourceCount more segments, lazily, after those in Segments.
 	Source         iter.Seq[*schema.Segment]
 	SourceCount    int64
-	Zone           string         // time zone for expressions in Filter
-	Projection     []expr.Expr    // if not nil, all that the consumer computes from the output columns
-	Top            *TopN          // optional
-	Numbered       []int          // ordinals of text columns that may be returned as batch.Numbered
-	PreAggregation PreAggregation // which pre-aggregated rows the consumer accepts
-	Keys           []*KeyFilter   // pushed down by joins; pre-aggregated rows are not tested
+	Zone           string          // time zone for expressions in Filter
+	Projection     []expr.Expr     // if not nil, all that the consumer computes from the output columns
+	Top            *TopN           // optional
+	Order          []expr.OrderKey // the consumer reads all rows, but does less work if they come in this order
+	Numbered       []int           // ordinals of text columns that may be returned as batch.Numbered
+	PreAggregation PreAggregation  // which pre-aggregated rows the consumer accepts
+	Keys           []*KeyFilter    // pushed down by joins; pre-aggregated rows are not tested
 
 	Warnings *expr.Warnings // collects warnings raised by Filter; nil discards them
 	Disabled string         // names of further Options to set, separated by commas

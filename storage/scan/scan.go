@@ -17,10 +17,11 @@ type tableScan struct {
 	zone    *time.Location
 	columns []columnSpec
 	filter  []conjunct
-	steps   []filterStep  // filter, grouped for evaluation
-	uses    [][]expr.Expr // see columnUses
-	lookups []lookup      // that the predicate implies
-	top     *TopN         // nil without TopN
+	steps   []filterStep    // filter, grouped for evaluation
+	uses    [][]expr.Expr   // see columnUses
+	lookups []lookup        // that the predicate implies
+	top     *TopN           // nil without TopN
+	order   []expr.OrderKey // see readingOrder
 	preAgg  preAggPlan
 	queue   *queue
 	counts  counters
@@ -58,7 +59,10 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 	}
 
 	s := &tableScan{req: req, opt: opt, zone: time.UTC}
-	if req.Top != nil && !req.Top.fits(len(req.Columns)) {
+	if s.order = req.Order; req.Top != nil {
+		s.order = req.Top.Keys
+	}
+	if req.Top != nil && len(s.order) == 0 || !keysFit(s.order, len(req.Columns)) {
 		return nil, errs.New(errs.Internal, "bad-scan", "scan of table %q: top-N keys do not fit its %d columns",
 			req.Table.Name, len(req.Columns))
 	}
@@ -94,8 +98,8 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 
 	s.infallible = expr.Infallible(req.Filter)
 	s.steps, s.uses = newSteps(s.filter, opt), s.columnUses()
-	if !opt.NoTop {
-		s.top = req.Top
+	if s.top = req.Top; opt.NoTop {
+		s.top, s.order = nil, nil
 	}
 
 	var err error

@@ -41,13 +41,18 @@ func (s *tableScan) beyondTopN(f *segmentFile, first, rows int64, bounds columnB
 		return false
 	}
 	cond := s.top.bound.Load()
-	return cond != nil && expr.None == expr.Prune(*cond, s.zone, func(k int) (schema.Bound, bool) {
+	return cond != nil && expr.None == expr.Prune(*cond, s.zone, s.withPositions(f, first, rows, bounds), rows)
+}
+
+// withPositions adds the bounds of schema.RowPositionID to those of some consecutive rows of a segment.
+func (s *tableScan) withPositions(f *segmentFile, first, rows int64, bounds columnBounds) columnBounds {
+	return func(k int) (schema.Bound, bool) {
 		if s.columns[k].id != schema.RowPositionID {
 			return bounds(k)
 		}
 		at := func(row int64) schema.Value { return schema.IntValue(schema.TypeInt64, f.position(row)) }
 		return schema.Bound{Min: at(first), Max: at(first + rows - 1)}, true
-	}, rows)
+	}
 }
 
 // groupBeyondTopN applies to a row group as it leaves the queue; the bound may have tightened since it entered.
@@ -59,8 +64,9 @@ func (s *tableScan) groupBeyondTopN(u *workUnit) bool {
 	return s.beyondTopN(u.file, u.firstRow, rows, bounds)
 }
 
-// readingOrder returns the order in which to read n stretches of rows. A TopN begins with those that promise the first
-// rows; otherwise the latest rows of a table in time order would come last, and each page would beat all before it.
+// readingOrder returns the order in which to read n stretches of rows. With a TopN or Request.Order, those that promise
+// the first rows lead; otherwise the latest rows of a table in time order would come last, and each page would beat
+// all before it.
 //
 // The first key that tells the stretches apart decides. For ORDER BY ward, time DESC that is usually the time, since
 // every stretch has rows of the first ward.
@@ -69,11 +75,11 @@ func (s *tableScan) readingOrder(n int, bounds func(stretch, ordinal int) (schem
 	for i := range order {
 		order[i] = i
 	}
-	if s.top == nil || s.opt.NoPruning || n < 2 {
+	if s.opt.NoPruning || n < 2 {
 		return order
 	}
 
-	for _, key := range s.top.Keys {
+	for _, key := range s.order {
 		best, leads := bestPrefixes(n, key.Desc, func(i int) (schema.Bound, bool) {
 			return s.likelyBound(key.Expr, func(k int) (schema.Bound, bool) { return bounds(i, k) })
 		})
@@ -160,9 +166,9 @@ func (s *tableScan) leadsTopN(column int) bool {
 	return s.top != nil && slices.Contains(expr.Columns(s.top.Keys[0].Expr), column)
 }
 
-// fits reports whether there are keys, and they read only the first n columns.
-func (t *TopN) fits(n int) bool {
-	return len(t.Keys) > 0 && !slices.ContainsFunc(t.Keys, func(k expr.OrderKey) bool {
+// keysFit reports whether keys read only the first n columns.
+func keysFit(keys []expr.OrderKey, n int) bool {
+	return !slices.ContainsFunc(keys, func(k expr.OrderKey) bool {
 		return slices.ContainsFunc(expr.Columns(k.Expr), func(c int) bool { return c < 0 || c >= n })
 	})
 }

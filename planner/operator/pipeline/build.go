@@ -76,6 +76,7 @@ func (b *builder) buildAggregate(n *fragment.Aggregate) (*operator.Pipe, error) 
 }
 
 func (b *builder) buildWindow(n *fragment.Window) (*operator.Pipe, error) {
+	b.scans.pushWindowOrder(n)
 	in, err := b.build(n.Input)
 	if err != nil {
 		return nil, err

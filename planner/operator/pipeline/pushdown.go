@@ -12,6 +12,7 @@ import (
 type pushdown struct {
 	debug      operator.Debug
 	top        map[*fragment.Scan]*scan.TopN
+	order      map[*fragment.Scan][]expr.OrderKey
 	numbered   map[*fragment.Scan][]int
 	keyFilters map[*fragment.Scan][]*scan.KeyFilter
 	projection map[*fragment.Scan][]expr.Expr
@@ -21,6 +22,7 @@ func newPushdown(debug operator.Debug) *pushdown {
 	return &pushdown{
 		debug:      debug,
 		top:        map[*fragment.Scan]*scan.TopN{},
+		order:      map[*fragment.Scan][]expr.OrderKey{},
 		numbered:   map[*fragment.Scan][]int{},
 		keyFilters: map[*fragment.Scan][]*scan.KeyFilter{},
 		projection: map[*fragment.Scan][]expr.Expr{},
@@ -29,6 +31,7 @@ func newPushdown(debug operator.Debug) *pushdown {
 
 func (p *pushdown) hintsFor(n *fragment.Scan) operator.ScanHints {
 	return operator.ScanHints{
-		Top: p.top[n], Numbered: p.numbered[n], Keys: p.keyFilters[n], Projection: p.projection[n],
+		Top: p.top[n], Order: p.order[n],
+		Numbered: p.numbered[n], Keys: p.keyFilters[n], Projection: p.projection[n],
 	}
 }

@@ -47,7 +47,8 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 	}
 	switch x := n.(type) {
 	case *fragment.Scan:
-		if column >= x.Output || x.Columns[column] >= schema.VirtualSourceID {
+		if column >= x.Output ||
+			x.Columns[column] >= schema.VirtualSourceID && x.Columns[column] != schema.RowPositionID {
 			return
 		}
 		k := &scan.KeyFilter{Column: column}

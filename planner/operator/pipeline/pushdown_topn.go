@@ -6,47 +6,62 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator/sorting"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/scan"
 )
 
 // pushTopN tells the scans below a sort with a limit how their rows will be ordered, and returns them for the sort to
 // set their bounds.
-func (p *pushdown) pushTopN(n *fragment.Sort) []*scan.TopN {
+func (p *pushdown) pushTopN(n *fragment.Sort) (scans []*scan.TopN) {
 	if n.Limit < 0 || n.Offset+n.Limit < 1 || p.debug.NoTopN || p.debug.NoTopScan {
 		return nil
 	}
-	return p.pushOrder(n.Input, sorting.Order(n))
+	followKeys(n.Input, sorting.Order(n), func(leaf *fragment.Scan, keys []expr.OrderKey) {
+		p.top[leaf] = &scan.TopN{Keys: keys}
+		scans = append(scans, p.top[leaf])
+	})
+	return scans
 }
 
-// pushOrder follows sort keys down to their scans, as long as dropping a row there only drops the rows derived from it,
-// which have its keys. It stops at conditions that can fail, so that a bound does not hide their errors.
-func (p *pushdown) pushOrder(n fragment.Node, keys []expr.OrderKey) (scans []*scan.TopN) {
+// pushWindowOrder asks the scans below a window with a per-partition limit for its first rows first. For each patient's
+// latest result they then start with the latest, and the window can drop most others as they come.
+func (p *pushdown) pushWindowOrder(n *fragment.Window) {
+	if n.First.By == window.AllRows || n.Sorted || p.debug.NoWindowFirst {
+		return
+	}
+	order := sorting.Order(&fragment.Sort{Input: n.Input, Keys: n.Order})
+	followKeys(n.Input, order[:min(len(order), len(n.Order))], func(leaf *fragment.Scan, keys []expr.OrderKey) {
+		p.order[leaf] = keys
+	})
+}
+
+// followKeys follows sort keys down to their scans, as long as dropping a row there only drops the rows derived from
+// it, which have its keys. It stops at conditions that can fail, so that a bound does not hide their errors.
+func followKeys(n fragment.Node, keys []expr.OrderKey, visit func(*fragment.Scan, []expr.OrderKey)) {
 	if len(keys) == 0 {
-		return nil
+		return
 	}
 	switch x := n.(type) {
 	case *fragment.Scan:
 		if keys = keysWithin(keys, x.Output); len(keys) > 0 {
-			p.top[x] = &scan.TopN{Keys: keys}
-			return []*scan.TopN{p.top[x]}
+			visit(x, keys)
 		}
 	case *fragment.Project:
-		return p.pushOrder(x.Input, keysBelow(x, keysWithin(keys, len(x.Exprs))))
+		followKeys(x.Input, keysBelow(x, keysWithin(keys, len(x.Exprs))), visit)
 	case *fragment.Filter:
 		if expr.Infallible(x.Cond) {
-			return p.pushOrder(x.Input, keys)
+			followKeys(x.Input, keys, visit)
 		}
 	case *fragment.Union:
 		for _, branch := range x.Branches {
-			scans = append(scans, p.pushOrder(branch, keys)...)
+			followKeys(branch, keys, visit)
 		}
 	case *fragment.HashJoin:
 		// The build side has been read before the first row arrives, and so before there is a bound.
 		if expr.Infallible(x.Cond) && !slices.ContainsFunc(x.ProbeKeys, canFailOnRow) {
-			return p.pushOrder(x.Probe, keysWithin(keys, len(x.Probe.Fields())))
+			followKeys(x.Probe, keysWithin(keys, len(x.Probe.Fields())), visit)
 		}
 	}
-	return scans
 }
 
 func canFailOnRow(e expr.Expr) bool { return !expr.Infallible(e) }

@@ -21,7 +21,7 @@ type rowBuffer struct {
 	loose  []*batch.Builder // rows that came in small batches, and await a chunk
 	rows   int
 
-	measured   []measuredDictionary // by column
+	dicts      []*batch.Dictionary // the latest of each column
 	chunkBytes int64
 	textBytes  int64 // of the chunks
 }
@@ -61,7 +61,7 @@ func (r *rowBuffer) addChunk(b *batch.Batch, rows []int32) {
 		if r.labels != nil && r.labels[i] && keepsDictionary(v) {
 			v = v.ConstAsDict()
 			c.Cols[i] = v
-			flat := int64(v.Len) * r.longestEntry(i, v.Dict) // it may yet be flattened
+			flat := r.flatBytes(i, v) // it may yet be flattened
 			r.textBytes, r.chunkBytes = r.textBytes+flat, r.chunkBytes+flat
 			continue
 		}

@@ -56,6 +56,22 @@ func (l *leaderboard) filter(b *batch.Batch, rows, ids []int32, partitions int) 
 	return rows[:n], ids[:n]
 }
 
+// dropBeatenNeighbours keeps only the first in order of adjacent rows of one partition. A limit of one row needs no
+// more, and abbreviated keys cannot tell apart the results of an order, which share their time.
+func dropBeatenNeighbours(b *batch.Batch, rows, ids []int32, order rowOrder) []int32 {
+	n := 0
+	for i, row := range rows {
+		switch {
+		case i == 0 || ids[i] != ids[i-1]:
+			rows[n] = row
+			n++
+		case order.compare(b, int(row), b, int(rows[n-1])) < 0:
+			rows[n-1] = row
+		}
+	}
+	return rows[:n]
+}
+
 // insert replaces the worst word with a better one.
 func (l *leaderboard) insert(best []uint64, word uint64) {
 	n := 1

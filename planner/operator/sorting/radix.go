@@ -23,7 +23,7 @@ const sortBytesPerRow = 36
 // words by the next. It reads a column only where rows still tie, and never compares whole rows.
 type radixSorter struct {
 	order   rowOrder
-	cols    []*batch.Vector // flat
+	cols    []*batch.Vector // flat, or codes of a sorted dictionary
 	scratch []entry
 	counts  [1 << maxDigitBits]int32
 
@@ -88,16 +88,23 @@ func splitByValidity(e []entry, valid []byte, first byte) (front, back []entry) 
 // sortWords sorts rows whose values of key k are not NULL and agree in their first at bytes.
 func (s *radixSorter) sortWords(e []entry, k, at int) {
 	v, invert := s.column(k)
-	if v.Type.Class() == schema.ClassBytes {
+	switch {
+	case v.Enc == batch.Dict:
+		for i := range e {
+			e[i].key = uint64(v.Codes[e[i].row]) ^ invert
+		}
+	case v.Type.Class() == schema.ClassBytes:
 		at = loadTextWords(e, v, at, invert)
-	} else {
+	default:
 		at = loadNumberWords(e, v, at, invert)
 	}
 	if len(s.scratch) < len(e) {
 		s.scratch = make([]entry, max(len(e), 2*len(s.scratch)))
 	}
 	if s.helpers.wanted(len(e)) {
-		s.sortWithHelpers(e, k, at)
+		if err := s.sortWithHelpers(e, k, at); err != nil {
+			s.err = err
+		}
 		return
 	}
 	s.sortByKey(e)
@@ -115,7 +122,7 @@ func (s *radixSorter) column(k int) (v *batch.Vector, invert uint64) {
 // sortTies sorts each run of equal words of key k by what follows. The next word starts at byte at.
 func (s *radixSorter) sortTies(e []entry, k, at int) {
 	v, invert := s.column(k)
-	class := v.Type.Class()
+	text, wide := v.Type.Class() == schema.ClassBytes && v.Enc != batch.Dict, v.Type.Class() == schema.ClassInt128
 	for lo, hi := 0, 1; lo < len(e); lo, hi = hi, hi+1 {
 		key := e[lo].key
 		for hi < len(e) && e[hi].key == key {
@@ -123,7 +130,7 @@ func (s *radixSorter) sortTies(e []entry, k, at int) {
 		}
 		switch {
 		case hi-lo == 1:
-		case class == schema.ClassBytes && byte(key^invert) > textWordBytes, class == schema.ClassInt128 && at < 16:
+		case text && byte(key^invert) > textWordBytes, wide && at < 16:
 			s.sortWords(e[lo:hi], k, at)
 		default:
 			s.sortFrom(e[lo:hi], k+1)
@@ -243,27 +250,32 @@ func digitShift(span uint64, rows int) uint {
 	return uint(max(bits.Len64(span)-min(bits.Len(uint(rows)), maxDigitBits), 0)) & 63
 }
 
-// distribute orders e by the digit (key-lo)>>shift, and returns the size of the largest bucket. It leaves the end of
-// each bucket in counts.
+// distribute orders e by the digit (key-lo)>>shift, and returns the size of the largest bucket.
 func (s *radixSorter) distribute(e []entry, lo uint64, shift uint, counts []int32) (largest int32) {
-	shift &= 63
 	clear(counts)
-	for _, x := range e {
-		counts[(x.key-lo)>>shift]++
-	}
+	countDigits(counts, e, lo, shift)
 	at := int32(0)
 	for d, n := range counts {
 		counts[d], at, largest = at, at+n, max(largest, n)
 	}
-
-	out := s.scratch[:len(e)]
-	for _, x := range e {
-		next := &counts[(x.key-lo)>>shift]
-		out[*next] = x
-		*next++
-	}
-	copy(e, out)
+	scatterByDigit(s.scratch, e, lo, shift, counts)
+	copy(e, s.scratch)
 	return largest
+}
+
+func countDigits(counts []int32, e []entry, lo uint64, shift uint) {
+	for _, x := range e {
+		counts[(x.key-lo)>>(shift&63)]++
+	}
+}
+
+// scatterByDigit writes each entry to the next place of its bucket.
+func scatterByDigit(out, e []entry, lo uint64, shift uint, next []int32) {
+	for _, x := range e {
+		at := &next[(x.key-lo)>>(shift&63)]
+		out[*at] = x
+		*at++
+	}
 }
 
 func insertionSort(e []entry) {

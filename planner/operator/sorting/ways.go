@@ -7,7 +7,7 @@ var (
 	waySortSpill     = ways.Taken("spill: sort")
 	wayTopThreshold  = ways.Taken("sort: top-N threshold")
 	wayTopSample     = ways.Taken("sort: top-N bound from a sample")
-	wayWindowLabels  = ways.Taken("window: partitions by dictionary codes")
+	wayWindowLabels  = ways.Taken("window: texts as dictionary codes")
 	wayWindowParts   = ways.Taken("window: hash parts in memory")
 	wayWindowRuns    = ways.Taken("window: merged runs")
 	wayWindowSorted  = ways.Taken("window: sorted input")

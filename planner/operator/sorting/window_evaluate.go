@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -43,8 +44,22 @@ func (o *orderedRows) column(c int) *batch.Vector {
 	return o.cols[c]
 }
 
-// copyAhead copies the listed columns, which differ, at the same time.
+// copyAhead copies the listed columns, which differ, at the same time. The helpers share a column of integers, since
+// there is often only one.
 func (o *orderedRows) copyAhead(list []int, h helpers) error {
+	for _, c := range list {
+		v := o.source.Cols[c]
+		if v.Type.Class() != schema.ClassInt64 || len(list)%h.count == 0 {
+			continue
+		}
+		out := accum.Resize(o.buffers[c].I, len(o.rows))
+		err := h.split(len(out), func(_, lo, hi int) { batch.Take(out[lo:], v.I, o.rows[lo:hi]) })
+		if err != nil {
+			return err
+		}
+		o.buffers[c] = batch.Vector{Type: v.Type, Len: len(out), I: out, Valid: batch.GatherValid(v.Valid, o.rows)}
+		o.cols[c] = &o.buffers[c]
+	}
 	return h.each(len(list), func() func(int) { return func(i int) { o.column(list[i]) } })
 }
 

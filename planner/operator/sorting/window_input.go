@@ -11,8 +11,8 @@ import (
 const (
 	// bucketBits selects a row's bucket from the hash of its partition.
 	bucketBits = 8
-	// maxLeaderboardBytes bounds the leaderboard of a worker's whole input. With more partitions it misses the cache
-	// and drops few rows; each part then gets its own.
+	// maxLeaderboardBytes bounds a leaderboard of a worker's whole input that drops few rows. With more partitions it
+	// misses the cache; each part then gets its own.
 	maxLeaderboardBytes = 8 << 20
 	// windowPruneRows is the number of rows at which a worker first applies a per-partition limit by sorting.
 	windowPruneRows = 1 << 22
@@ -22,6 +22,7 @@ const (
 type windowInput struct {
 	window     *windowNode
 	leaders    *leaderboard // nil if there is no limit, or too many partitions
+	seen, kept int          // rows, by the leaderboard
 	partitions groupkey.Table
 	hasher     kernel.Hasher
 	hashes     []uint64
@@ -46,13 +47,15 @@ func (in *windowInput) candidates(b *batch.Batch) []int32 {
 	in.rows = kernel.SelectValid(in.rows[:0], nil, b.Sel, b.Len)
 	in.ids = accum.Resize(in.ids, len(in.rows))
 	in.partitions = in.window.identify(in.partitions, in.ids, b, b.Sel)
-	rows, _ := in.leaders.filter(b, in.rows, in.ids, max(in.partitions.Len(), 1))
-
-	limit := int64(maxLeaderboardBytes)
-	if grant := in.window.rt.Grant.Limit(); grant > 0 {
-		limit = min(limit, grant/16/int64(len(in.window.in.Workers)))
+	rows, ids := in.leaders.filter(b, in.rows, in.ids, max(in.partitions.Len(), 1))
+	if first := in.window.node.First; first.By == window.FirstByNumber && first.Rows == 1 {
+		rows = dropBeatenNeighbours(b, rows, ids, in.window.within())
 	}
-	if in.bytes() > limit {
+
+	in.seen, in.kept = in.seen+len(in.ids), in.kept+len(rows)
+	size, grant := in.bytes(), in.window.rt.Grant.Limit()
+	tooLarge := grant > 0 && size > grant/16/int64(len(in.window.in.Workers))
+	if tooLarge || size > maxLeaderboardBytes && 2*in.kept > in.seen {
 		wayWindowLeadersLeft.Hit()
 		in.leaders, in.partitions = nil, nil
 	}

@@ -10,8 +10,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A label is a text column that a window only partitions by, such as the test. Nothing compares or evaluates it, so it
-// can stay dictionary encoded from input to output, and its texts are never copied.
+// A label is a text column that a window only partitions by or passes on, such as the test. Nothing evaluates it, so it
+// can stay dictionary encoded from input to output, and its texts are never copied. Where it breaks ties, its
+// dictionary is sorted and the codes are compared.
 
 // keepsDictionary reports whether a label stays encoded. Its entries will be read, so they must not be far more than
 // the rows.
@@ -25,10 +26,10 @@ func keepsDictionary(v *batch.Vector) bool {
 // findLabels marks the labels among the input columns.
 func findLabels(n *fragment.Window, fields []batch.Field) []bool {
 	labels := make([]bool, len(fields))
-	for _, c := range n.Partition {
-		labels[c] = fields[c].Type.Class() == schema.ClassBytes
+	for c, f := range fields {
+		labels[c] = f.Type.Class() == schema.ClassBytes
 	}
-	for _, k := range n.Order {
+	for _, k := range n.Order[:n.Peers] {
 		labels[k.Column] = false
 	}
 	for _, call := range n.Calls {
@@ -39,24 +40,17 @@ func findLabels(n *fragment.Window, fields []batch.Field) []bool {
 	return labels
 }
 
-// measuredDictionary is a dictionary with the length of its longest text.
-type measuredDictionary struct {
-	dict    *batch.Dictionary
-	longest uint32
-}
-
-// longestEntry returns the length of the longest text in a column's dictionary. It counts a new one's memory.
-func (r *rowBuffer) longestEntry(column int, d *batch.Dictionary) int64 {
-	r.measured = accum.Grow(r.measured, column+1)
-	m := &r.measured[column]
-	if m.dict != d {
-		*m = measuredDictionary{dict: d}
-		r.chunkBytes += d.Values.MemBytes()
-		for i := range d.Values.Len {
-			m.longest = max(m.longest, d.Values.Off[i+1]-d.Values.Off[i])
-		}
+// flatBytes returns the size of a label's texts if it is flattened. It counts the memory of a new dictionary.
+func (r *rowBuffer) flatBytes(column int, v *batch.Vector) (n int64) {
+	if r.dicts = accum.Grow(r.dicts, column+1); r.dicts[column] != v.Dict {
+		r.dicts[column] = v.Dict
+		r.chunkBytes += v.Dict.Values.MemBytes()
 	}
-	return int64(m.longest)
+	off := v.Dict.Values.Off
+	for _, code := range v.Codes[:v.Len] {
+		n += int64(off[code+1] - off[code])
+	}
+	return n
 }
 
 // shareDictionary recodes a column of all chunks to one dictionary. One worker has to build that, so it flattens them
@@ -70,7 +64,11 @@ func (w *windowNode) shareDictionary(chunks []chunk, column int) error {
 		}
 		rows += c.Len
 	}
-	if 2*entries*len(w.in.Workers) > rows {
+	sorted, rowsPerEntry := !slices.Contains(w.node.Partition, column), 2*len(w.in.Workers)
+	if sorted {
+		rowsPerEntry *= 4
+	}
+	if entries*rowsPerEntry > rows {
 		return w.eachChunk(chunks, func(c chunk) { c.Cols[column] = c.Cols[column].Flatten() })
 	}
 
@@ -84,6 +82,9 @@ func (w *windowNode) shareDictionary(chunks []chunk, column int) error {
 	}
 
 	shared := &batch.Dictionary{Values: values.Finish()}
+	if sorted {
+		sortDictionary(shared, recode)
+	}
 	return w.eachChunk(chunks, func(c chunk) {
 		v := c.Cols[column]
 		codes := recode[textsOf(v)]
@@ -95,6 +96,19 @@ func (w *windowNode) shareDictionary(chunks []chunk, column int) error {
 			Type: v.Type, Enc: batch.Dict, Len: v.Len, Dict: shared, Codes: codes, Valid: v.Valid,
 		}
 	})
+}
+
+// sortDictionary orders the entries of d, and updates the lists of its codes.
+func sortDictionary(d *batch.Dictionary, lists map[*batch.Vector][]int32) {
+	order := rowOrder{{}}.permutation(&batch.Batch{Len: d.Values.Len, Cols: []*batch.Vector{d.Values}})
+	ranks := make([]int32, len(order))
+	for rank, code := range order {
+		ranks[code] = int32(rank)
+	}
+	for _, codes := range lists {
+		batch.Take(codes, ranks, codes)
+	}
+	d.Values = d.Values.Gather(order)
 }
 
 // textsOf returns the entries of a label's dictionary, or the label itself if it is flat.
@@ -116,12 +130,13 @@ func (w *windowNode) eachChunk(chunks []chunk, f func(chunk)) error {
 	})
 }
 
-// codesAsNumbers returns b with the codes of its labels as BIGINT columns. A part has few of the shared dictionary's
-// entries, so it is cheaper to tell its partitions apart without them.
-func (buf *partBuffers) codesAsNumbers(b *batch.Batch) *batch.Batch {
+// codesAsNumbers returns b with the codes of the listed labels as BIGINT columns. A part has few of the shared
+// dictionary's entries, so it is cheaper to tell its partitions apart without them.
+func (buf *partBuffers) codesAsNumbers(b *batch.Batch, columns []int) *batch.Batch {
 	out := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols)}
 	buf.numbers = accum.Grow(buf.numbers, len(b.Cols))
-	for c, v := range b.Cols {
+	for _, c := range columns {
+		v := b.Cols[c]
 		if v.Enc != batch.Dict {
 			continue
 		}

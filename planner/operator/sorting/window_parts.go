@@ -69,7 +69,7 @@ func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 		return nil, err
 	}
 	buf.ids = accum.Resize(buf.ids, b.Len)
-	partitions := max(w.identify(p.keys.NewTable(), buf.ids, buf.codesAsNumbers(b), nil).Len(), 1)
+	partitions := max(w.identify(p.keys.NewTable(), buf.ids, buf.codesAsNumbers(b, w.node.Partition), nil).Len(), 1)
 	if onlyTotals(w.node) {
 		return w.appendTotals(b, buf.ids, partitions)
 	}
@@ -110,6 +110,14 @@ func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 // partition.
 func (buf *partBuffers) groupRows(partitions int) {
 	entries, ends := accum.Resize(buf.entries, len(buf.rows)), accum.Resize(buf.ends, partitions)
+	if partitions == 1 { // the counters below would each wait for the last
+		for i, row := range buf.rows {
+			entries[i].row = row
+		}
+		buf.entries, buf.ends = entries, append(ends[:0], int32(len(entries)))
+		return
+	}
+
 	clear(ends)
 	for _, id := range buf.ids {
 		ends[id]++

@@ -34,6 +34,8 @@ type term struct {
 	arg   int // of a leaf; the first of the three of a sum
 	scale int // its ratios count units of 10^-scale, which keeps them small
 
+	signOnly bool // it is a difference that stands for a comparison
+
 	num, den, spare big.Int
 }
 
@@ -55,6 +57,7 @@ func compileFractions(c *Call, env *Env) (node, error) {
 	} else {
 		n.op, n.root = fractionOp(c), newTerm(c.Operands[0], &leaves)
 		n.digits, leaves = len(leaves), append(leaves, c.Operands[1:]...)
+		n.root.signOnly = n.op == "sign" && n.root.op == "-"
 	}
 
 	args, err := compileAll(leaves, env)
@@ -205,13 +208,11 @@ func (n *fractionNode) finish(r *row, rows []int32, x ratios) {
 			r.out.I[rows[k]] = num>>63 | int64(uint64(-num)>>63)
 		}
 	case "double":
-		x = t.shift(x, -n.root.scale)
 		dens := t.flat(x.den)
 		for k, num := range t.flat(x.num) {
-			r.out.F[rows[k]] = float64(num) / float64(dens[k])
-			if max(num, -num, dens[k]) > 1<<53 { // the conversions would round, too
-				t.failed[k] = 1
-			}
+			f, ok := ratio{num, dens[k]}.nearestDouble(-n.root.scale)
+			r.out.F[rows[k]] = f
+			t.failed[k] |= byte(boolInt(!ok))
 		}
 	default:
 		if digits := &r.in[n.digits]; !digits.fixed || !digits.move(0) {
@@ -356,6 +357,9 @@ func (t *term) eval(in *tile, r *row, rows []int32) ratios {
 	case "/":
 		return in.divide(x, y)
 	default:
+		if t.signOnly && needsRoughComparison(x, y, t.a.scale, t.b.scale) {
+			return ratios{in.compareRoughly(x, y, t.a.scale, t.b.scale), constantInts(1)}
+		}
 		return in.overCommonDenominator(t.op[0], in.shift(x, t.scale-t.a.scale), in.shift(y, t.scale-t.b.scale))
 	}
 }

@@ -80,8 +80,14 @@ func floatToInt(f float64, t schema.Type) (int64, bool) {
 }
 
 func wideToFloat(w decimal.Int128, scale int) float64 {
-	if v, ok := w.Int64(); ok && scale <= 22 && v > -1<<53 && v < 1<<53 {
+	v, ok := w.Int64()
+	if ok && scale <= 22 && v > -1<<53 && v < 1<<53 {
 		return float64(v) / pow10Float[scale]
+	}
+	if ok && v != math.MinInt64 {
+		if f, ok := (ratio{v, 1}).nearestDouble(-scale); ok {
+			return f
+		}
 	}
 	return parseFloatText(w.Append(nil, scale))
 }

@@ -38,7 +38,8 @@ func (l Limits) FaultHint(f csvscan.Fault) string {
 	case csvscan.FaultTooLong:
 		return fmt.Sprintf(" (max-line = %d bytes; the node's setting --max-line raises it)", l.LineBytes)
 	case csvscan.FaultUnclosedQuote:
-		return fmt.Sprintf(" (close or double it; only a record over %d bytes needs a higher --max-line)", l.LineBytes)
+		return fmt.Sprintf(" (close or double the quote; if the record is meant to exceed max-line = %d bytes, "+
+			"the node's setting --max-line raises it)", l.LineBytes)
 	}
 	return ""
 }

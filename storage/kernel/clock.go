@@ -61,6 +61,13 @@ func DayCodes(dst []int32, x []int64, from int64, clock bool, table []int32) (mi
 	}
 
 	lo *= Day
+	if done := len(x) &^ 7; haveSIMD && done >= simdRows && len(table) > 0 {
+		const zeros = 13 // Day is an odd multiple of 2^13
+		if dayCodesAVX2(&dst[0], &x[0], done/8, lo, zeros, 1.0/(Day>>zeros), &table[0], len(table)) {
+			all = -1
+		}
+		dst, x = dst[done:], x[done:]
+	}
 	for i, v := range x {
 		c := int32(-1)
 		if k := uint64(v-lo) / Day; k < uint64(len(table)) {

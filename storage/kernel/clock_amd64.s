@@ -1,6 +1,6 @@
 #include "textflag.h"
 
-// This kernel divides an integer n < 2^51 by d as (n + 1/2) * (1/d), rounded down. That is exact: the quotient is at
+// These kernels divide an integer n < 2^51 by d as (n + 1/2) * (1/d), rounded down. That is exact: the quotient is at
 // least 1/2d away from any integer, and the two roundings move it by less than (n + 1/2)/d * 2^-52.
 
 #define BROADCAST(bits, x, y) \
@@ -41,5 +41,50 @@ block:
 	ADDQ         $16, DI
 	DECQ         CX
 	JNZ          block
+	VZEROUPPER
+	RET
+
+// DAYS turns four times into days since lo. Earlier times wrap around to over 10^8 days.
+#define DAYS(at, y, x) \
+	VMOVDQU     at(SI), y; \
+	VPSUBQ      Y10, y, y; \
+	VPSRLVQ     Y11, y, y; \
+	VPOR        Y8, y, y; \
+	VSUBPD      Y9, y, y; \
+	VMULPD      Y12, y, y; \
+	VCVTTPD2DQY y, x
+
+// func dayCodesAVX2(dst *int32, x *int64, blocks int, lo int64, shift int, perDay float64, table *int32, days int) bool
+TEXT ·dayCodesAVX2(SB), NOSPLIT, $0-65
+	MOVQ         dst+0(FP), DI
+	MOVQ         x+8(FP), SI
+	MOVQ         blocks+16(FP), CX
+	VPBROADCASTQ lo+24(FP), Y10
+	VPBROADCASTQ shift+32(FP), Y11
+	VBROADCASTSD perDay+40(FP), Y12
+	MOVQ         table+48(FP), DX
+	MOVQ         days+56(FP), AX
+	VMOVQ        AX, X13
+	VPBROADCASTD X13, Y13
+	BROADCAST(0x4330000000000000, X8, Y8) // 2^52
+	BROADCAST(0x432fffffffffffff, X9, Y9) // 2^52 - 1/2
+	VPXOR        Y7, Y7, Y7
+
+block:
+	DAYS(0, Y0, X0)
+	DAYS(32, Y1, X1)
+	VINSERTI128 $1, X1, Y0, Y0
+	VPCMPGTD    Y0, Y13, Y1
+	VPCMPEQD    Y2, Y2, Y2
+	VPGATHERDD  Y1, (DX)(Y0*4), Y2
+	VMOVDQU     Y2, (DI)
+	VPOR        Y2, Y7, Y7
+	ADDQ        $64, SI
+	ADDQ        $32, DI
+	DECQ        CX
+	JNZ         block
+	VMOVMSKPS   Y7, AX
+	TESTL       AX, AX
+	SETNE       ret+64(FP)
 	VZEROUPPER
 	RET

@@ -36,6 +36,10 @@ func addOffsetsAVX2(*int64, *uint32, int, int64, int64) {}
 
 func narrowOffsetsAVX2(_ *uint32, _ *int64, _ int, _, _ int64, _ float64) bool { return false }
 
+func dayCodesAVX2(_ *int32, _ *int64, _ int, _ int64, _ int, _ float64, _ *int32, _ int) bool {
+	return false
+}
+
 func clockUnitsAVX2(_ *int32, _ *int64, _ int, _ int64, _ int, _, _, _ float64) {}
 
 func divRemAVX2(_, _, _, _ *int64, _ int, _, _ float64) {}

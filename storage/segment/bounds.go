@@ -103,6 +103,11 @@ func (s *codeStats) addPage(codes []int32) extremes {
 	s.present = present
 
 	e, least, most := extremes{lo: -1, hi: -1}, int64(math.MaxInt64), int64(math.MinInt64)
+	if n > 0 { // first, so that a sorted dictionary does not bring a new maximum with every entry
+		last := present[n-1]
+		least, most = s.keys[last], s.keys[last]
+		e.update(s.entries, int(last))
+	}
 	for _, k := range present[:n] {
 		if key := s.keys[k]; key <= least || key >= most {
 			least, most = min(least, key), max(most, key)

@@ -3,12 +3,10 @@ package segment
 import (
 	"cmp"
 	"container/list"
-	"slices"
 	"sync"
 	"sync/atomic"
 
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -210,28 +208,9 @@ func cloneExact[T any](s []T) []T {
 
 // sortDictionary sorts the entries of a dictionary of numbers.
 func sortDictionary(d *batch.Dictionary) *cachedDictionary {
-	v := d.Values
-	keys := make([]uint64, v.Len)
-	switch v.Type.Class() {
-	case schema.ClassInt64:
-		for k, x := range v.I[:v.Len] {
-			keys[k] = sortkey.Int64(x, v.Type.Kind == schema.Uint64)
-		}
-	case schema.ClassFloat64:
-		for k, x := range v.F[:v.Len] {
-			keys[k] = sortkey.Float64(x)
-		}
-	default:
+	values, remap, ok := sortEntries(d.Values)
+	if !ok {
 		return &cachedDictionary{Dictionary: d}
 	}
-	if slices.IsSorted(keys) {
-		return &cachedDictionary{Dictionary: &batch.Dictionary{Values: v, Ascending: true}}
-	}
-
-	order := sortkey.Order(keys)
-	remap := make([]int32, v.Len)
-	for code, k := range order {
-		remap[k] = int32(code)
-	}
-	return &cachedDictionary{Dictionary: &batch.Dictionary{Values: v.Gather(order), Ascending: true}, remap: remap}
+	return &cachedDictionary{Dictionary: &batch.Dictionary{Values: values, Ascending: true}, remap: remap}
 }

@@ -2,6 +2,8 @@ package segment
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/encoding"
 )
@@ -41,7 +43,8 @@ func (c *columnBuffer) shrink() {
 	}
 }
 
-// finishDict decides whether the finished chunk has a dictionary. Afterwards no value is pending.
+// finishDict decides whether the finished chunk has a dictionary. Afterwards no value is pending, and none
+// may be added before reset.
 func (c *columnBuffer) finishDict() {
 	c.shrink()
 	d := c.dict.Len()
@@ -49,6 +52,46 @@ func (c *columnBuffer) finishDict() {
 		c.abandonDict()
 	}
 	c.internPending()
+
+	// Readers want numbers in order, and would translate every code on every cold read. Few codes translate quickly.
+	if c.dictEncoded && c.dict.Len() > len(kernel.SmallTable{}) {
+		if entries, remap, _ := sortEntries(c.dict.Entries); remap != nil {
+			c.dict.Entries = entries
+			encoding.Translate(c.codes, remap, c.codes)
+		}
+	}
+}
+
+// sortEntries returns a dictionary's entries in ascending order and the new code of each, which is nil if they are in
+// order already. It returns false unless they are numbers of 64 bits.
+func sortEntries(v *batch.Vector) (sorted *batch.Vector, remap []int32, ok bool) {
+	var key func(k int) uint64
+	switch v.Type.Class() {
+	case schema.ClassInt64:
+		key = func(k int) uint64 { return sortkey.Int64(v.I[k], v.Type.Kind == schema.Uint64) }
+	case schema.ClassFloat64:
+		key = func(k int) uint64 { return sortkey.Float64(v.F[k]) }
+	default:
+		return nil, nil, false
+	}
+
+	inOrder := 1
+	for inOrder < v.Len && key(inOrder-1) <= key(inOrder) {
+		inOrder++
+	}
+	if inOrder >= v.Len {
+		return v, nil, true
+	}
+
+	keys, remap := make([]uint64, v.Len), make([]int32, v.Len)
+	for k := range keys {
+		keys[k] = key(k)
+	}
+	order := sortkey.Order(keys)
+	for code, k := range order {
+		remap[k] = int32(code)
+	}
+	return v.Gather(order), remap, true
 }
 
 func (c *columnBuffer) internPending() {

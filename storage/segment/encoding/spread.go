@@ -51,6 +51,9 @@ func SpreadRows[T any](dense []T, valid []byte) []T {
 		out[k] = zero
 	}
 
+	if codes, ok := any(&out).(*[]int32); ok {
+		n, k = spreadCodesSIMD(*codes, valid, k)
+	}
 	for i := n - 1; i >= k; i-- {
 		k -= int(valid[i])
 		out[i] = out[k]

@@ -9,6 +9,7 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/encoding"
 )
@@ -34,8 +35,9 @@ func (c *columnBuffer) wantsBloom() bool {
 	switch {
 	case c.Type.Kind == schema.Varchar:
 		return len(values.Data)/values.Len <= bloomMaxTextBytes
-	case c.Type.IsInteger():
-		return true
+	case c.Type.IsInteger(): // of serial numbers, a filter would rule out hardly more than the bounds do
+		lo, hi := kernel.Bounds(values.I[:values.Len])
+		return c.Type.Kind == schema.Uint64 && lo < 0 || uint64(hi-lo) > uint64(values.Len+values.Len/8)
 	}
 	return false
 }

@@ -1,6 +1,7 @@
 package decimal
 
 import (
+	"encoding/binary"
 	"math"
 	"math/big"
 	"math/bits"
@@ -164,7 +165,9 @@ func (x Int128) QuoRem(y Int128) (q, r Int128, ok bool) {
 
 func quoRem128(xh, xl, yh, yl uint64) (qh, ql, rh, rl uint64) {
 	if yh == 0 {
-		qh, xh = xh/yl, xh%yl
+		if xh >= yl {
+			qh, xh = xh/yl, xh%yl
+		}
 		ql, rl = bits.Div64(xh, xl, yl)
 		return qh, ql, 0, rl
 	}
@@ -200,33 +203,33 @@ func mul128by64(h, l, m uint64) (hi, lo uint64) {
 	return hi + h*m, lo
 }
 
-// Float64 returns the nearest double.
-func (x Int128) Float64() float64 {
-	if v, ok := x.Int64(); ok {
-		return float64(v)
-	}
-	f, _ := new(big.Float).SetInt(x.Big()).Float64()
-	return f
-}
-
 // Big returns x as a big.Int.
-func (x Int128) Big() *big.Int {
-	hi, lo := x.abs()
-	b := new(big.Int).SetUint64(hi)
-	b.Lsh(b, 64).Or(b, new(big.Int).SetUint64(lo))
-	if x.Hi < 0 {
-		b.Neg(b)
+func (x Int128) Big() *big.Int { return x.ToBig(new(big.Int)) }
+
+// ToBig sets z to x and returns it, reusing its memory.
+func (x Int128) ToBig(z *big.Int) *big.Int {
+	if v, ok := x.Int64(); ok {
+		return z.SetInt64(v)
 	}
-	return b
+	var b [16]byte
+	hi, lo := x.abs()
+	binary.BigEndian.PutUint64(b[:], hi)
+	binary.BigEndian.PutUint64(b[8:], lo)
+	if z.SetBytes(b[:]); x.Hi < 0 {
+		z.Neg(z)
+	}
+	return z
 }
 
 // FromBig narrows b and reports whether it fits.
 func FromBig(b *big.Int) (Int128, bool) {
+	if b.IsInt64() {
+		return FromInt64(b.Int64()), true
+	}
 	if b.BitLen() > 128 {
 		return Int128{}, false
 	}
-	abs := new(big.Int).Abs(b)
-	lo := new(big.Int).And(abs, new(big.Int).SetUint64(math.MaxUint64)).Uint64()
-	hi := abs.Rsh(abs, 64).Uint64()
-	return fromAbs(b.Sign() < 0, hi, lo)
+	var abs [16]byte
+	b.FillBytes(abs[:])
+	return fromAbs(b.Sign() < 0, binary.BigEndian.Uint64(abs[:]), binary.BigEndian.Uint64(abs[8:]))
 }

@@ -42,6 +42,8 @@ func (x Int128) Rescale(from, to int) (Int128, bool) {
 		return x.Mul(pow10[to-from])
 	case from-to > MaxDigits:
 		return Int128{}, true
+	case from-to < len(Pow10Int64):
+		return inverses[from-to].divRound(x), true
 	}
 	return x.DivRound(pow10[from-to])
 }

@@ -3,7 +3,6 @@ package scan
 import (
 	"fmt"
 	"math"
-	"strconv"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
@@ -89,8 +88,7 @@ func castValue(v schema.Value, to schema.Type) (schema.Value, error) {
 	case v.Type.IsExact() && to.Kind == schema.Decimal:
 		return castDecimal(v, to)
 	case v.Type.IsExact() && to.Kind == schema.Double:
-		f, err := strconv.ParseFloat(v.String(), 64)
-		return schema.FloatValue(f), err
+		return schema.FloatValue(v.Wide().ScaledFloat64(int(v.Type.Scale))), nil
 	case v.Type.Kind == schema.Date && to.Kind == schema.Timestamp:
 		return castDate(v, to)
 	}

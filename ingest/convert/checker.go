@@ -3,9 +3,9 @@ package convert
 import (
 	"bytes"
 	"slices"
-	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/batch"
 )
 
 // rowRef is a well-formed record.
@@ -22,7 +22,7 @@ type checker struct {
 
 func (k *checker) rows(ch *csvscan.Chunk, width int, rules *Rules, rejects *[]Reject) []rowRef {
 	k.refs = slices.Grow(k.refs[:0], len(ch.Records))
-	dirty := (ch.NUL && bytes.IndexByte(ch.Data, 0) >= 0) || (ch.High && !utf8.Valid(ch.Data))
+	dirty := (ch.NUL && bytes.IndexByte(ch.Data, 0) >= 0) || (ch.High && !batch.IsUTF8(ch.Data))
 	if !dirty {
 		k.refs = leadingRows(k.refs, ch.Records, width, rules.MaxCell)
 	}
@@ -79,7 +79,7 @@ func form(ch *csvscan.Chunk, rec *csvscan.Record, width int, dirty bool, rules *
 	switch {
 	case dirty && bytes.IndexByte(ch.Raw(rec), 0) >= 0:
 		return HoldsNUL
-	case dirty && !utf8.Valid(ch.Raw(rec)):
+	case dirty && !batch.IsUTF8(ch.Raw(rec)):
 		return InvalidUTF8
 	case int(rec.Fields) < width:
 		return FieldsFew

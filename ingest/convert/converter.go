@@ -188,7 +188,7 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 // fillPlain converts the cells in the usual notation of v's type, and returns the rows of the others.
 func (c *Converter) fillPlain(data []byte, cells []csvscan.Field, r *cellReader, v *batch.Vector) []int32 {
 	switch {
-	case !c.NoKernels && v.Type.IsNumeric() && v.Type.Class() != schema.ClassInt128:
+	case !c.NoKernels && v.Type.IsNumeric():
 		return c.numbers(data, cells, r, v)
 	case !c.NoKernels && r.readsPlainTimes():
 		c.rest = plainTimes(c.rest[:0], data, cells, v)

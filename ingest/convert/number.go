@@ -132,13 +132,12 @@ func decimal64Long(neg bool, b []byte, point byte, precision, scale int) (int64,
 // ParseDecimal128 is ParseDecimal64 for precisions up to 38.
 func ParseDecimal128(b []byte, point byte, precision, scale int) (decimal.Int128, Reason) {
 	neg, rest := sign(b)
-	if len(rest) <= 18 {
-		v, why := ParseDecimal64(b, point, 18, min(scale, 18))
-		if why == OK {
-			w, ok := decimal.FromInt64(v).Rescale(min(scale, 18), scale)
-			if ok && w.Fits(precision) {
-				return w, OK
-			}
+	if s, digits := shapeOf(rest, point); s != 0 && s&shapeNegative == 0 && s.scale() <= scale {
+		if neg {
+			digits = -digits
+		}
+		if w, ok := decimal.FromInt64(digits).Rescale(s.scale(), scale); ok && w.Fits(precision) {
+			return w, OK
 		}
 	}
 	return decimalWide(neg, rest, point, precision, scale)

@@ -185,6 +185,9 @@ func (n *numeral) storable() bool {
 	if len(n.exponent) == 0 {
 		return n.point != 0 || n.whole <= decimal.MaxDigits
 	}
+	if power, _ := exponent(n.exponent); max(power, -power)+len(n.mantissa) < 300 { // far from a double's limits
+		return true
+	}
 	var buf [32]byte
 	_, why := ParseDouble(n.appendPlain(buf[:0], n.point), n.point)
 	return why == OK

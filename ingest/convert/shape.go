@@ -107,12 +107,18 @@ func (r *cellReader) accepts(s shape) bool {
 func (c *Converter) numbers(data []byte, cells []csvscan.Field, r *cellReader, v *batch.Vector) []int32 {
 	c.plain.scan(data, cells, r.form.Point)
 	shapes, digits := c.plain.shapes, c.plain.digits[:len(c.plain.shapes)]
-	if v.Type.Kind == schema.Double {
+	switch v.Type.Class() {
+	case schema.ClassFloat64:
 		for i, s := range shapes {
 			sign := uint64(s&shapeNegative) / shapeNegative << 63
 			v.F[i] = math.Float64frombits(math.Float64bits(scaleDouble(uint64(digits[i]), s.scale())) | sign)
 		}
-	} else {
+	case schema.ClassInt128:
+		for i, s := range shapes {
+			signed := decimal.FromInt64(digits[i] * (1 - 2*int64(s&shapeNegative/shapeNegative)))
+			v.W[i], _ = signed.Mul(decimal.Pow10(max(int(v.Type.Scale)-s.scale(), 0)))
+		}
+	default:
 		var factors [64]int64 // by sign and scale
 		for scale := range int(v.Type.Scale) + 1 {
 			factor := decimal.Pow10Int64[int(v.Type.Scale)-scale]

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -59,13 +60,14 @@ func TestPlainNumbersMatchParsers(t *testing.T) {
 	texts := numberLikeTexts(r, 30_000)
 	data, cells := joinCells(r, texts)
 	for _, name := range strings.Split("TINYINT;SMALLINT;INT;BIGINT;TINYINT UNSIGNED;INT UNSIGNED;BIGINT UNSIGNED;"+
-		"DOUBLE;DECIMAL(18,0);DECIMAL(18,6);DECIMAL(18,17);DECIMAL(5,2)", ";") {
+		"DOUBLE;DECIMAL(18,0);DECIMAL(18,6);DECIMAL(18,17);DECIMAL(5,2);DECIMAL(20,2);DECIMAL(38,30)", ";") {
 		typ, err := schema.ParseType(name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		reader := &cellReader{typ: typ, form: Form{Point: '.', RejectCodes: true}, rules: &Rules{Null: []string{"-999"}}}
 		v := &batch.Vector{Type: typ, I: make([]int64, len(cells)), F: make([]float64, len(cells))}
+		v.W = make([]decimal.Int128, len(cells))
 		rest := new(Converter).numbers(data, cells, reader, v)
 		if len(cells)-len(rest) < 500 {
 			t.Fatalf("%s: only %d plain numbers", name, len(cells)-len(rest))
@@ -76,10 +78,16 @@ func TestPlainNumbersMatchParsers(t *testing.T) {
 				continue
 			}
 			var same bool
-			if typ.Kind == schema.Double {
+			switch typ.Class() {
+			case schema.ClassFloat64:
 				want, why := reader.doubleParser()([]byte(text))
 				same = why == OK && math.Float64bits(want) == math.Float64bits(v.F[i])
-			} else {
+			case schema.ClassInt128:
+				negative, digits := sign([]byte(text))
+				want, why := decimalWide(negative, digits, '.', int(typ.Precision), int(typ.Scale))
+				quick, _ := reader.int128Parser()([]byte(text))
+				same = why == OK && want == v.W[i] && want == quick
+			default:
 				want, why := reader.int64Parser()([]byte(text))
 				same = why == OK && want == v.I[i]
 			}

@@ -109,7 +109,11 @@ func (p *Values) CheckText(from, n int) error {
 	}
 
 	off := p.Off[len(p.Off)-n-1:]
+	allValid := batch.IsUTF8(p.Data[from:]) // then a value can only be wrong by starting or ending within a character
 	for i := range n {
+		if allValid && (int(off[i+1]) == len(p.Data) || utf8.RuneStart(p.Data[off[i+1]])) {
+			continue
+		}
 		if t := p.Data[off[i]:off[i+1]]; !utf8.Valid(t) {
 			return fmt.Errorf("a value of %d bytes is not UTF-8 text (it begins %x)", len(t), t[:min(len(t), 8)])
 		}

@@ -1,6 +1,10 @@
 package batch
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/segmentio/asm/utf8"
+)
 
 // IsASCII reports whether no byte of b has its top bit set.
 func IsASCII(b []byte) bool {
@@ -14,3 +18,6 @@ func IsASCII(b []byte) bool {
 	}
 	return high&0x8080_8080_8080_8080 == 0
 }
+
+// IsUTF8 is utf8.Valid with vector instructions. It is several times as fast on long text that is not ASCII.
+func IsUTF8(b []byte) bool { return utf8.Valid(b) }

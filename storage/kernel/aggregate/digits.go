@@ -58,8 +58,12 @@ func (p *places) chosen() bool { return p.rounders[0] != 0 }
 // places that reach up to 2^32.
 func placesFor(x float64, digits int) places {
 	exponent := int(math.Float64bits(x)>>52&0x7ff) - 1023
-	limit := min((exponent+8)&^31+32, 992)
-	p := places{digits: digits, unit: max(limit+1-digits*digitBits, -1074)}
+	return placesBelow((exponent+8)&^31+32, digits)
+}
+
+// placesBelow returns the finest places that reach up to 2^limit.
+func placesBelow(limit, digits int) places {
+	p := places{digits: digits, unit: max(min(limit, 992)+1-digits*digitBits, -1074)}
 	for k := range digits {
 		p.rounders[k] = math.Ldexp(1.5, 52+p.unit+k*digitBits)
 	}

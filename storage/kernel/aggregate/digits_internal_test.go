@@ -46,7 +46,7 @@ func randomTerms(rng *rand.Rand, n int, products bool) terms {
 	return terms{xs: column()}
 }
 
-// The vector kernels and their scalar twin must both give the exact sum, rounded once.
+// The vector kernels and their scalar twin must both give the exact sum, rounded once, with and without bands.
 func TestDigitsAreExact(t *testing.T) {
 	defer func(have bool) { haveSIMD = have }(haveSIMD)
 	rng, vectors := rand.New(rand.NewPCG(4, 4)), haveSIMD
@@ -65,7 +65,9 @@ func TestDigitsAreExact(t *testing.T) {
 		countValues(counts, f)
 		for _, haveSIMD = range []bool{false, vectors} {
 			s := newDoubleSums(products)
-			s.grow(groups)
+			if s.grow(groups); round%3 == 0 {
+				s.bands = &sizeBands{}
+			}
 			s.add(f, in.ys)
 			for g := range int32(groups) {
 				var sum longSum

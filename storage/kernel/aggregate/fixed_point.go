@@ -10,12 +10,16 @@ import (
 // doubleSums holds an exact sum of doubles, or of their products, per group.
 //
 // Nearly all values of a column lie within a factor of 2^64. Those are cut into integer digits at places that all
-// groups share (digits.go), and each digit is summed by itself, without carries. The rest goes to superaccumulators.
-// A sum is the total of both, so the places never affect a result.
+// groups share (digits.go), and each digit is summed by itself, without carries. The rest goes to superaccumulators,
+// or to sizeBands if it is much. A sum is the total of all, so the places never affect a result.
 type doubleSums struct {
 	places   places
 	cells    []digitSums // per group
-	outliers int         // since the places were chosen
+	terms    int         // since the places were chosen
+	outliers int         // among those terms
+	misses   int         // moves of the places in a row that left many outliers
+	pinned   bool        // the places never move
+	bands    *sizeBands  // takes all further terms, once set
 	rest     superaccumulators
 }
 
@@ -27,7 +31,10 @@ func newDoubleSums(products bool) doubleSums {
 }
 
 func (s *doubleSums) grow(n int)   { s.cells = accum.Grow(s.cells, n) }
-func (s *doubleSums) bytes() int64 { return int64(32*cap(s.cells)) + s.rest.bytes() }
+func (s *doubleSums) bytes() int64 { return int64(32*cap(s.cells)) + s.rest.bytes() + s.bands.bytes() }
+
+// hasOnlyDigits reports whether a group's cell holds all of its sum.
+func (s *doubleSums) hasOnlyDigits(g int32) bool { return s.bands == nil && !s.rest.holds(g) }
 
 // count returns the number of values in a sum of plain values. It shares their cache line.
 func (s *doubleSums) count(g int32) *int64 { return &s.cells[g][valueDigits] }
@@ -51,6 +58,12 @@ func (s *doubleSums) add(f accum.Dense[float64], factors []float64) {
 // addTerms adds term i to groups[i], or all to g if groups is nil. It alternates between whole blocks, for which there
 // may be vector instructions, and single terms.
 func (s *doubleSums) addTerms(t terms, groups []int32, g int32) {
+	if s.bands != nil {
+		s.addByBand(t, groups, g)
+		return
+	}
+
+	s.terms += len(t.xs)
 	for i, n := 0, len(t.xs); i < n; {
 		switch part := t.slice(i, min(n, i+maxUncheckedTerms)); {
 		case !s.places.chosen() || len(part.xs) < minBlockTerms:
@@ -92,9 +105,9 @@ func (s *doubleSums) addTerm(g int32, t terms, i int) {
 }
 
 // noteOutlier records that the digits could not take x. Once outliers have cost as much as moving every group does,
-// the places move to this one.
+// the places move to this one. If moving does not help, no places suit all values.
 func (s *doubleSums) noteOutlier(x float64) {
-	if s.outliers++; (x == 0 || s.places.chosen()) && s.outliers < len(s.cells)+64 {
+	if s.outliers++; s.pinned || s.bands != nil || (x == 0 || s.places.chosen()) && s.outliers < len(s.cells)+64 {
 		return
 	}
 	if x == 0 { // so far there were only zeros, which any places take
@@ -104,11 +117,16 @@ func (s *doubleSums) noteOutlier(x float64) {
 	next := placesFor(x, s.places.digits)
 	if s.places.chosen() && next != s.places {
 		wayFloatWordsLeft.Hit()
+		if s.misses++; s.terms > 32*s.outliers {
+			s.misses = 0
+		} else if s.misses == maxMisses {
+			s.bands = &sizeBands{}
+		}
 		for g := range s.cells {
 			s.evict(int32(g))
 		}
 	}
-	s.places, s.outliers = next, 0
+	s.places, s.terms, s.outliers = next, 0, 0
 }
 
 func (s *doubleSums) evictIfFull(g int32) {
@@ -132,7 +150,7 @@ func (s *doubleSums) absorb(g int32, o *doubleSums, og int32) {
 		s.places = o.places
 	}
 	to, from := &s.cells[g], &o.cells[og]
-	if s.places.unit == o.places.unit && !o.rest.holds(og) {
+	if s.places.unit == o.places.unit && o.hasOnlyDigits(og) {
 		*to = digitSums{to[0] + from[0], to[1] + from[1], to[2] + from[2], to[3] + from[3]}
 		s.evictIfFull(g)
 		return
@@ -167,11 +185,16 @@ func (s *doubleSums) load(sum *longSum, g int32) {
 func (s *doubleSums) addTo(sum *longSum, g int32) {
 	s.places.load(sum, &s.cells[g])
 	s.rest.addTo(sum, g)
+	for band := range s.bands.all() {
+		if int(g) < len(band.cells) {
+			band.addTo(sum, g)
+		}
+	}
 }
 
 // float rounds a sum of plain values to the nearest double. overflow means that they were finite and the sum is not.
 func (s *doubleSums) float(g int32) (x float64, overflow bool) {
-	if !s.rest.holds(g) {
+	if s.hasOnlyDigits(g) {
 		x = s.places.round(&s.cells[g])
 		return x, math.IsInf(x, 0)
 	}
@@ -182,7 +205,13 @@ func (s *doubleSums) float(g int32) (x float64, overflow bool) {
 }
 
 // mayOverflow reports false if no sum of plain values can be too large for a double: 2^63 values below 2^900 are not.
-func (s *doubleSums) mayOverflow() bool { return s.places.unit > 700 || s.rest.reaches(900) }
+func (s *doubleSums) mayOverflow() bool {
+	may := s.places.unit > 700 || s.rest.reaches(900)
+	for band := range s.bands.all() {
+		may = may || band.mayOverflow()
+	}
+	return may
+}
 
 // RoundFixed returns the double nearest to a 128-bit integer times 2^exp, for exp >= -1074.
 func RoundFixed(hi int64, lo uint64, exp int) float64 {

@@ -123,7 +123,7 @@ func estimateWords(w []uint64) estimate {
 
 // ofSum estimates a group's sum of terms of a degree.
 func (m *roughMath) ofSum(s *doubleSums, g int32, degree int) (x estimate) {
-	if s.rest.holds(g) || s.places.unit < degree*finestPlace {
+	if !s.hasOnlyDigits(g) || s.places.unit < degree*finestPlace {
 		var sum longSum
 		s.load(&sum, g)
 		m.unsure = m.unsure || sum.nonFinite != 0 || sum.hi > 0 && 32*sum.lo-1074 < degree*finestPlace

@@ -15,6 +15,7 @@ var (
 	waySumWide        = ways.Taken("sum: wide decimals")
 	wayFloatWords     = ways.Taken("sum: doubles as integers")
 	wayFloatWordsLeft = ways.LeftEarly("sum: doubles as integers")
+	wayFloatBands     = ways.EnteredLate("sum: doubles in bands of size")
 
 	wayFloatProducts = ways.Taken("variance: products of doubles as integers")
 	wayMomentCodes   = ways.Taken("variance: codes")

@@ -267,7 +267,7 @@ func toFloat(v schema.Value) float64 {
 	if v.Type.Kind == schema.Double {
 		return v.F
 	}
-	return wideToFloat(v.Wide(), int(v.Type.Scale))
+	return v.Wide().ScaledFloat64(int(v.Type.Scale))
 }
 
 // flooredTo rewrites column op constant where the constant has more digits than the column can hold: x > 20.005 on two

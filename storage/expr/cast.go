@@ -44,7 +44,7 @@ func castExact(from, to schema.Type) castRow {
 	switch {
 	case to.Kind == schema.Double:
 		scale := int(from.Scale)
-		return func(r *row) bool { r.setFloat(wideToFloat(r.wide(0), scale)); return true }
+		return func(r *row) bool { r.setFloat(r.wide(0).ScaledFloat64(scale)); return true }
 	case to.Kind == schema.Boolean:
 		return func(r *row) bool { r.setBool(r.wide(0).Sign() != 0); return true }
 	}
@@ -194,7 +194,7 @@ func castTemporal(from, to schema.Type, z *timefmt.Zone) castRow {
 	case to.Kind == schema.Time:
 		return func(r *row) bool { w := wall(r); r.setInt(w - schema.DayOf(w)*timefmt.MicrosPerDay); return true }
 	case to.Kind == schema.Double:
-		return func(r *row) bool { r.setFloat(wideToFloat(clockNumber(wall(r), from), 6)); return true }
+		return func(r *row) bool { r.setFloat(clockNumber(wall(r), from).ScaledFloat64(6)); return true }
 	}
 	return func(r *row) bool { return r.setRounded(clockNumber(wall(r), from), 6, to) }
 }
@@ -223,7 +223,7 @@ func castTime(to schema.Type) castRow {
 	}
 	switch {
 	case to.Kind == schema.Double:
-		return func(r *row) bool { r.setFloat(wideToFloat(number(r.i64(0)), 6)); return true }
+		return func(r *row) bool { r.setFloat(number(r.i64(0)).ScaledFloat64(6)); return true }
 	case to.IsExact():
 		return func(r *row) bool { return r.setRounded(number(r.i64(0)), 6, to) }
 	}

@@ -38,17 +38,6 @@ func IsPlainFraction(e Expr) bool {
 	return fractionOp(e) == "/" && !slices.ContainsFunc(e.Args(), func(o Expr) bool { return len(o.Args()) > 0 })
 }
 
-// splitDivisor returns x and c if e is x / c, with an x that has all its digits and a constant c.
-func splitDivisor(e Expr) (x, c Expr, ok bool) {
-	call, ok := e.(*Call)
-	if !ok || call.Name != "/" || !unrounded(e) || slices.ContainsFunc(call.Operands, unrounded) {
-		return nil, nil, false
-	}
-	x, c = call.Operands[0], call.Operands[1]
-	divisor, ok := isLiteral(c)
-	return x, c, ok && !divisor.Null && x.Type().IsExact() && c.Type().IsExact() && divisor.Wide().Sign() != 0
-}
-
 // SplitLinear takes apart the fraction a*x + b, with an exact number x, constants a and b, and an a other than 0. It
 // returns x, and the same fraction of the column with the given ordinal.
 func SplitLinear(e Expr, column int) (x, ofColumn Expr, ok bool) {

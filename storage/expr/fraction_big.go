@@ -36,11 +36,7 @@ func (n *fractionNode) bigRow(r *row) error {
 	default:
 		places := n.places(r)
 		t.roundBig(places, roundingOf(n.op))
-		w, fits := decimal.FromInt64(t.num.Int64()), t.num.IsInt64()
-		if !fits {
-			w, fits = decimal.FromBig(&t.num)
-		}
-		if !fits || !r.setRounded(w, places, n.slow.typ) {
+		if w, fits := decimal.FromBig(&t.num); !fits || !r.setRounded(w, places, n.slow.typ) {
 			return rangeError{n.slow.typ}
 		}
 	}
@@ -51,9 +47,9 @@ func (n *fractionNode) bigRow(r *row) error {
 func (t *term) roundBig(places int, mode kernel.Rounding) {
 	rest := &t.spare
 	if places >= 0 {
-		t.num.Mul(&t.num, setBig(rest, decimal.Pow10(places)))
+		t.num.Mul(&t.num, decimal.Pow10(places).ToBig(rest))
 	} else {
-		t.den.Mul(&t.den, setBig(rest, decimal.Pow10(-places)))
+		t.den.Mul(&t.den, decimal.Pow10(-places).ToBig(rest))
 	}
 	t.num.QuoRem(&t.num, &t.den, rest)
 	step := roundingStep(mode, int64(rest.Sign()), rest.Lsh(rest, 1).CmpAbs(&t.den) >= 0)
@@ -66,13 +62,6 @@ func (t *term) roundBig(places int, mode kernel.Rounding) {
 	case -1:
 		rest.Add(rest, &t.den)
 	}
-}
-
-func setBig(z *big.Int, w decimal.Int128) *big.Int {
-	if v, ok := w.Int64(); ok {
-		return z.SetInt64(v)
-	}
-	return z.Set(w.Big())
 }
 
 // evalBig leaves the term's value in num/den with den > 0. It reports false after a division by zero or an error.
@@ -135,15 +124,15 @@ func (t *term) divideBoth(by *big.Int) {
 }
 
 func (t *term) loadBig(r *row) (bool, error) {
-	setBig(&t.den, decimal.Pow10(t.scale))
+	decimal.Pow10(t.scale).ToBig(&t.den)
 	switch {
 	case t.op == "sum":
 		units, part := recoverSum(r.wide(t.arg), r.wide(t.arg+1), r.i64(t.arg+2))
 		t.den.Mul(&t.den, t.spare.SetInt64(part.den))
-		t.num.Mul(setBig(&t.num, units), &t.spare)
+		t.num.Mul(units.ToBig(&t.num), &t.spare)
 		t.num.Add(&t.num, t.spare.SetInt64(part.num))
 	case r.typ(t.arg).Kind != schema.Binary:
-		setBig(&t.num, r.wide(t.arg))
+		r.wide(t.arg).ToBig(&t.num)
 	case !readBigFraction(r.text(t.arg), &t.num, &t.den):
 		return false, wrongArgument("an encoded fraction is malformed")
 	}

@@ -11,7 +11,7 @@ import (
 // digits in floating point and corrects them by the exact remainder. The CPU's own 128-bit division can take four
 // times as long.
 
-// stepDigits keeps the quotient of a step below 2^47, so that five roundings of 2^-53 cannot move it by 1.
+// stepDigits keeps the quotient of a step below 2^47, so that even a dozen roundings of 2^-53 cannot move it by 1.
 const stepDigits = 14
 
 // divideStep returns the quotient and remainder of x*factor by den. The quotient must be below 10^stepDigits.

@@ -246,12 +246,12 @@ func (l Lowering) compare(op kernel.Op, left, right Expr) Expr {
 	if out, ok := comparePlain(op, a, b); ok {
 		return out
 	}
-	if x, c, ok := splitDivisor(left); ok && constantOperand(b) { // hours / 24 > 7 is hours > 168
-		turned := op
-		if divisor, _ := isLiteral(c); divisor.Wide().Sign() < 0 {
+	if q, ok := overConstant(left); ok && q.divisor != nil && constantOperand(b) { // hours / 24 > 7 is hours > 168
+		turned, bound := op, fractionCall("*", schema.TypeBinary, b, q.divisor)
+		if divisor, _ := isLiteral(q.divisor); divisor.Wide().Sign() < 0 {
 			turned = op.Swap()
 		}
-		if out, ok := comparePlain(turned, l.Value(x), fractionCall("*", schema.TypeBinary, b, c)); ok {
+		if out, ok := comparePlain(turned, l.Value(q.dividend), bound); ok {
 			return out
 		}
 	}

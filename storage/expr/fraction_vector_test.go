@@ -26,7 +26,11 @@ func exactColumns(r *rand.Rand, rows int) *batch.Batch {
 			if typ.Kind == schema.Int64 && size == 59 && i%50 == 0 {
 				x = math.MinInt64 + r.Int64N(2)
 			}
-			column.Value(schema.Value{Type: typ, I: x, W: decimal.FromInt64(x), Null: nulls && r.IntN(9) == 0})
+			w := decimal.FromInt64(x)
+			if size == 31 { // beyond 64 bits, in the wide column
+				w = decimal.MulInt64(x, r.Int64N(1<<48))
+			}
+			column.Value(schema.Value{Type: typ, I: x, W: w, Null: nulls && r.IntN(9) == 0})
 		}
 		b.Cols = append(b.Cols, column.Finish())
 	}
@@ -125,9 +129,9 @@ func evalQuotient(t *testing.T, op string, leaves [3]expr.Expr, b *batch.Batch) 
 func TestSplitFractionOfManyRows(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 8))
 	for range 200 {
-		scale := []int{4, 4, 11, 16, 17}[r.IntN(5)]
-		typ := schema.DecimalType(38, scale)
 		b, i, k := exactColumns(r, 1300), r.IntN(3), r.IntN(3)
+		scale := []int{4, 4, 11, 16, 17}[r.IntN(5-2*(i/2))] // the wide column leaves room for 11
+		typ := schema.DecimalType(38, scale)
 		column := func(c int) expr.Expr { return &expr.Column{Index: c, Typ: b.Cols[c].Type} }
 		rounded, residue := expr.SplitFraction(expr.DivideExactly(column(i), column(k)), typ)
 		var parts []*batch.Vector

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"regexp"
 	"slices"
-	"unicode/utf8"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr/dfa"
@@ -149,7 +148,7 @@ func (r *row) startOffset(arg int, s []byte) (int, bool) {
 		return 0, true
 	}
 	n := r.i64(arg)
-	if n == int64(utf8.RuneCount(s))+1 {
+	if n == charCount(s)+1 {
 		return len(s), true
 	}
 	i, ok := charAt(s, n)
@@ -250,7 +249,7 @@ func regexpInstr(c *Call) (rowFunc, error) {
 			if r.argOr(4, 0) == 1 {
 				end = at[1]
 			}
-			r.setInt(int64(utf8.RuneCount(s[:from+end])) + 1)
+			r.setInt(charCount(s[:from+end]) + 1)
 		}
 		return nil
 	})

@@ -8,7 +8,9 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+	"unsafe"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -76,8 +78,24 @@ func textFunctions() []*function {
 }
 
 func charLengthRow(r *row) error {
-	r.setInt(int64(utf8.RuneCount(r.text(0))))
+	r.setInt(charCount(r.text(0)))
 	return nil
+}
+
+// charCount is utf8.RuneCount. In valid text, it counts the bytes that continue a character, eight at a time.
+func charCount(s []byte) int64 {
+	if len(s) < 32 || !batch.IsUTF8(s) {
+		return int64(utf8.RuneCountInString(unsafe.String(unsafe.SliceData(s), len(s)))) // RuneCount would copy s
+	}
+	n := len(s)
+	for ; len(s) >= 8; s = s[8:] {
+		word := binary.LittleEndian.Uint64(s)
+		n -= bits.OnesCount64(word &^ (word << 1) & 0x8080_8080_8080_8080)
+	}
+	for _, c := range s {
+		n -= boolInt(!utf8.RuneStart(c))
+	}
+	return int64(n)
 }
 
 func concatRow(r *row) error {
@@ -252,7 +270,7 @@ func padRow(left bool) rowFunc {
 			pad = r.text(2)
 		}
 
-		have := int64(utf8.RuneCount(s))
+		have := charCount(s)
 		switch {
 		case n < 0:
 			return nil
@@ -280,7 +298,7 @@ func padRow(left bool) rowFunc {
 
 // fillChars adds n characters of a repeated text.
 func (r *row) fillChars(pad []byte, n int64) {
-	per := int64(utf8.RuneCount(pad))
+	per := charCount(pad)
 	for ; n >= per; n -= per {
 		r.setBytes(pad)
 	}

@@ -89,11 +89,11 @@ func (r *row) locate(s, find []byte, from int64) error {
 	if from < 1 || !ok && i < len(s) || !ok && len(find) > 0 {
 		return nil
 	}
-	if !ok && from > int64(utf8.RuneCount(s))+1 {
+	if !ok && from > charCount(s)+1 {
 		return nil
 	}
 	if k := bytes.Index(s[i:], find); k >= 0 {
-		r.setInt(from + int64(utf8.RuneCount(s[i:i+k])))
+		r.setInt(from + charCount(s[i:i+k]))
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ func exactMagnitude(e Expr) float64 {
 	switch x := e.(type) {
 	case *Literal:
 		if t := x.Value.Type; t.IsExact() && !x.Value.Null {
-			return math.Abs(wideToFloat(x.Value.Wide(), int(t.Scale)))
+			return math.Abs(x.Value.Wide().ScaledFloat64(int(t.Scale)))
 		}
 	case *Cast:
 		if x.Operand.Type().IsExact() && (x.To.Kind == schema.Int64 || x.To.Kind == schema.Decimal) {

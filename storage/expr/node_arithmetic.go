@@ -10,9 +10,10 @@ import (
 )
 
 // arithmeticNode is the fast path for +, - and * over exact values that fit 64 bits, which covers nearly all queries.
-// Everything else falls back to the row node.
+// Everything else falls back to a wideArithmeticNode or the row node.
 type arithmeticNode struct {
 	slow    *rowNode
+	long    *wideArithmeticNode // may be nil
 	op      byte
 	checked bool // BIGINT can overflow; a DECIMAL result type is always wide enough
 	wide    bool // the result has 128 bits
@@ -44,6 +45,7 @@ func newArithmeticNode(c *Call, args []node) node {
 
 	n := &arithmeticNode{
 		slow:    slow,
+		long:    newWideArithmeticNode(c, slow),
 		op:      c.Name[0],
 		checked: c.Typ.Kind == schema.Int64,
 		wide:    c.Typ.Class() == schema.ClassInt128,
@@ -55,6 +57,9 @@ func newArithmeticNode(c *Call, args []node) node {
 		n.a, n.b = newNarrower(ta, ta.Scale), newNarrower(tb, tb.Scale)
 	}
 	if n.a == nil || n.b == nil || c.Typ.Kind == schema.Uint64 {
+		if n.long != nil {
+			return n.long
+		}
 		return slow
 	}
 	readNarrow(args[0])
@@ -65,24 +70,24 @@ func newArithmeticNode(c *Call, args []node) node {
 func (n *arithmeticNode) keepNarrow() { n.narrow = n.wide }
 
 func (n *arithmeticNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	va, err := n.slow.args[0].eval(b, rows)
-	if err != nil {
-		return nil, err
-	}
-
-	vb, err := n.slow.args[1].eval(b, rows)
+	va, vb, err := evalBoth(n.slow.args[0], n.slow.args[1], b, rows)
 	if err != nil {
 		return nil, err
 	}
 	if out := n.byColumn(va, vb, b.Len); out != nil {
 		return out, nil
 	}
-	return n.slow.evalWith(b, rows, n.a.restore(va), n.b.restore(vb))
+	if va, vb = n.a.restore(va), n.b.restore(vb); n.long != nil && suitsColumns(va, vb) {
+		if out := n.long.byColumn(va, vb); out != nil {
+			return out, nil
+		}
+	}
+	return n.slow.evalWith(b, rows, va, vb)
 }
 
 // byColumn returns nil if the row node must decide, such as whether a row that overflows is selected and not NULL.
 func (n *arithmeticNode) byColumn(va, vb *batch.Vector, length int) *batch.Vector {
-	if va.Enc == batch.Const && vb.Enc == batch.Const || va.AllNull() || vb.AllNull() {
+	if !suitsColumns(va, vb) {
 		return nil
 	}
 	if va, vb = n.a.narrow(va), n.b.narrow(vb); va == nil || vb == nil {

@@ -18,12 +18,7 @@ type doubleNode struct {
 }
 
 func (n *doubleNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	va, err := n.a.eval(b, rows)
-	if err != nil {
-		return nil, err
-	}
-
-	vb, err := n.b.eval(b, rows)
+	va, vb, err := evalBoth(n.a, n.b, b, rows)
 	if err != nil {
 		return nil, err
 	}

@@ -128,25 +128,29 @@ func scatterFinite(dst, values []float64, rows, left []int32) []int32 {
 	return left
 }
 
-// newDoubleCastNode returns a node that casts DOUBLE to a 64-bit DECIMAL, or slow.
+// newDoubleCastNode returns a node that casts DOUBLE to DECIMAL, or slow.
 //
 // The shortest decimal text of a value defines the result. Below 2^40 units, that text and the product with the unit
 // are both within 2^-12 of the exact value, so they round alike unless they are close to a tie.
 func newDoubleCastNode(slow *rowNode) node {
 	to := slow.typ
-	if to.Kind != schema.Decimal || to.Class() != schema.ClassInt64 {
+	if to.Kind != schema.Decimal || int(to.Scale) >= len(pow10Float) {
 		return slow
 	}
 
-	unit, limit := pow10Float[to.Scale], float64(min(decimal.Pow10Int64[to.Precision], 1<<40))
+	unit, limit := pow10Float[to.Scale], float64(min(decimal.Pow10Int64[min(to.Precision, 18)], 1<<40))
+	wide := to.Class() == schema.ClassInt128
 	return &doubleFunctionNode{slow: slow, usual: func(out *batch.Vector, x []float64, rows, left []int32) []int32 {
 		for _, i := range rows {
 			units := x[i] * unit
 			nearest := math.RoundToEven(units)
-			if math.Abs(nearest) < limit && math.Abs(units-nearest) < 0.499 {
-				out.I[i] = int64(nearest)
-			} else {
+			switch certain := math.Abs(nearest) < limit && math.Abs(units-nearest) < 0.499; {
+			case !certain:
 				left = append(left, i)
+			case wide:
+				out.W[i] = decimal.FromInt64(int64(nearest))
+			default:
+				out.I[i] = int64(nearest)
 			}
 		}
 		return left

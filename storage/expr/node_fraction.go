@@ -11,8 +11,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// fractionNode evaluates a tree of fraction calls, one step at a time over a tile, in 64 bits. Rows that overflow fall
-// back to fraction_big.go, which defines the semantics. NULL rows are computed along, with whatever payload they have.
+// fractionNode evaluates a tree of fraction calls, one step at a time over a tile: in 64 bits, or by estimates if those
+// do not suffice. NULL rows are computed along, with whatever payload they have. Rows that are left are tried in 128
+// bits (fraction_wide.go), and then fall back to fraction_big.go, which defines the semantics.
 //
 // For 70 / (175 * 175) * 10000 the steps give 70/30625 and 700000/30625, which is rounded once to 22.8571.
 type fractionNode struct {
@@ -25,7 +26,17 @@ type fractionNode struct {
 	left   []int32    // rows for the slow path
 	values []ratio    // of the root if it is encoded, by position in the rows; for a marked row, mark/0
 	next   int        // the position of the row that is encoded next
+	method fractionMethod
 }
+
+// fractionMethod is how tiles are computed. A node moves on to the next method when one leaves many rows.
+type fractionMethod uint8
+
+const (
+	byRatiosAtFirst fractionMethod = iota
+	byEstimates
+	byRatios
+)
 
 // term is one step of the tree.
 type term struct {
@@ -34,8 +45,7 @@ type term struct {
 	arg   int // of a leaf; the first of the three of a sum
 	scale int // its ratios count units of 10^-scale, which keeps them small
 
-	signOnly bool // it is a difference that stands for a comparison
-
+	estimates       []estimate // of a leaf; the steps above it work in place
 	num, den, spare big.Int
 }
 
@@ -57,7 +67,6 @@ func compileFractions(c *Call, env *Env) (node, error) {
 	} else {
 		n.op, n.root = fractionOp(c), newTerm(c.Operands[0], &leaves)
 		n.digits, leaves = len(leaves), append(leaves, c.Operands[1:]...)
-		n.root.signOnly = n.op == "sign" && n.root.op == "-"
 	}
 
 	args, err := compileAll(leaves, env)
@@ -72,6 +81,7 @@ func compileFractions(c *Call, env *Env) (node, error) {
 	if n.op == "" {
 		n.slow.f, n.slow.strict = n.encodeRow, false
 	} else {
+		n.slow.f = n.tryWide(n.slow.f)
 		n.readNarrow(leaves)
 	}
 	return n, nil
@@ -84,6 +94,7 @@ func newDivisionNode(c *Call, args []node) node {
 	digits := &literalNode{v: batch.NewConst(schema.IntValue(schema.TypeInt64, int64(c.Typ.Scale)), 1)}
 	slow := newRowNode(c, []node{args[0], args[1], digits}, true, arithmeticRow(c))
 	n := &fractionNode{slow: slow, root: root, op: "round", digits: len(leaves)}
+	slow.f = n.tryWide(slow.f)
 	n.readNarrow(leaves)
 	return n
 }
@@ -146,9 +157,15 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 	n.values, n.next, n.left = n.values[:0], 0, n.left[:0]
 	for part := range slices.Chunk(rows, tileRows) {
 		n.tile.reset(len(part))
-		n.finish(r, part, n.root.eval(&n.tile, r, part))
+		method := n.method
+		if method == byEstimates {
+			wayEstimates.Hit()
+			n.finishByEstimates(r, part)
+		} else {
+			n.finish(r, part, n.root.eval(&n.tile, r, part))
+		}
 		if n.op != "" {
-			n.left = n.tile.settle(n.left, part, n.validity)
+			n.settle(part, method)
 		}
 	}
 	if n.op == "" {
@@ -161,6 +178,29 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 		r.in[i] = bindCell(n.leaves[i].restore(n.slow.vecs[i]))
 	}
 	return r.out, n.slow.evalRows(n.left)
+}
+
+// settle adds the marked rows of a tile to those that are left, and reviews the method that computed it.
+func (n *fractionNode) settle(rows []int32, method fractionMethod) {
+	before := len(n.left)
+	n.left = n.tile.settle(n.left, rows, n.validity)
+	if valid := n.slow.r.out.Valid; valid != nil { // NULL rows do not count
+		n.left = n.left[:before+len(slices.DeleteFunc(n.left[before:], func(i int32) bool { return valid[i] == 0 }))]
+	}
+
+	switch left := len(n.left) - before; {
+	case method == byRatiosAtFirst && left > tileRows/16:
+		n.outgrowRatios()
+	case method == byEstimates && left > tileRows/2:
+		n.method = byRatios
+	}
+}
+
+// outgrowRatios notes that 64 bits do not suffice.
+func (n *fractionNode) outgrowRatios() {
+	if n.method == byRatiosAtFirst && n.estimable() {
+		n.method = byEstimates
+	}
 }
 
 func (n *fractionNode) validity() []byte {
@@ -210,7 +250,7 @@ func (n *fractionNode) finish(r *row, rows []int32, x ratios) {
 	case "double":
 		dens := t.flat(x.den)
 		for k, num := range t.flat(x.num) {
-			f, ok := ratio{num, dens[k]}.nearestDouble(-n.root.scale)
+			f, ok := decimal.FromInt64(num).QuoFloat64(decimal.FromInt64(dens[k]), n.root.scale)
 			r.out.F[rows[k]] = f
 			t.failed[k] |= byte(boolInt(!ok))
 		}
@@ -266,6 +306,7 @@ func (n *fractionNode) round(r *row, rows []int32, x ratios, places int) {
 		}
 	}
 
+	n.outgrowRatios()
 	mode, dens := roundingOf(n.op), t.flat(x.den)
 	for k, num := range t.flat(x.num) {
 		q, rest, fits := ratio{num, dens[k]}.rounded(up, mode)
@@ -357,9 +398,6 @@ func (t *term) eval(in *tile, r *row, rows []int32) ratios {
 	case "/":
 		return in.divide(x, y)
 	default:
-		if t.signOnly && needsRoughComparison(x, y, t.a.scale, t.b.scale) {
-			return ratios{in.compareRoughly(x, y, t.a.scale, t.b.scale), constantInts(1)}
-		}
 		return in.overCommonDenominator(t.op[0], in.shift(x, t.scale-t.a.scale), in.shift(y, t.scale-t.b.scale))
 	}
 }

@@ -32,7 +32,7 @@ func newExactNode(slow *rowNode, from schema.Type, scale uint8, k intKernel) nod
 	case n.in == nil || !from.IsExact() || to.Kind == schema.Uint64:
 		return slow
 	case to.Kind == schema.Double && int(scale) < len(pow10Float):
-		n.unit, n.lo, n.hi = pow10Float[scale], 1-1<<53, 1<<53-1 // as in wideToFloat
+		n.unit, n.lo, n.hi = pow10Float[scale], 1-1<<53, 1<<53-1 // only the division rounds
 	case to.IsInteger():
 		n.lo, n.hi = intRange(to.Kind)
 	case to.Kind != schema.Decimal:
@@ -52,12 +52,28 @@ func (n *exactNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	if err != nil {
 		return nil, err
 	}
-	if v.Enc != batch.Const {
-		if out := n.byColumn(v); out != nil {
-			return out, nil
-		}
+	if v.Enc == batch.Const {
+		return n.slow.evalWith(b, rows, n.in.restore(v))
 	}
-	return n.slow.evalWith(b, rows, n.in.restore(v))
+	if out := n.byColumn(v); out != nil {
+		return out, nil
+	}
+
+	v = n.in.restore(v)
+	if n.unit != 0 && n.kernel == nil && v.Enc == batch.Flat && v.Type.Class() == schema.ClassInt128 && rows == nil {
+		return n.longToDoubles(v), nil
+	}
+	return n.slow.evalWith(b, rows, v)
+}
+
+// longToDoubles converts decimals of many digits, such as a load makes of doubles that were printed in full.
+func (n *exactNode) longToDoubles(v *batch.Vector) *batch.Vector {
+	out, scale := n.buf.reset(n.slow.typ, v.Len), int(n.in.typ.Scale)
+	for i, x := range v.W[:v.Len] {
+		out.F[i] = x.ScaledFloat64(scale)
+	}
+	out.Valid = rowValid(v)
+	return out
 }
 
 func (n *exactNode) byColumn(v *batch.Vector) *batch.Vector {

@@ -5,18 +5,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 var pow10Float = [...]float64{
 	1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19,
 	1e20, 1e21, 1e22,
-}
-
-func parseFloatText(s []byte) float64 {
-	f, _ := strconv.ParseFloat(string(s), 64)
-	return f
 }
 
 // leadingDouble reads the number at the beginning of s, after blanks, and returns what follows it. Without one it is 0.
@@ -77,17 +71,4 @@ func floatToInt(f float64, t schema.Type) (int64, bool) {
 	lo, hi := intRange(t.Kind)
 	v := int64(f)
 	return v, v >= lo && v <= hi
-}
-
-func wideToFloat(w decimal.Int128, scale int) float64 {
-	v, ok := w.Int64()
-	if ok && scale <= 22 && v > -1<<53 && v < 1<<53 {
-		return float64(v) / pow10Float[scale]
-	}
-	if ok && v != math.MinInt64 {
-		if f, ok := (ratio{v, 1}).nearestDouble(-scale); ok {
-			return f
-		}
-	}
-	return parseFloatText(w.Append(nil, scale))
 }

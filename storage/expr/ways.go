@@ -7,6 +7,8 @@ var (
 	wayDictionary     = ways.Taken("expression: once per dictionary entry")
 	wayDictionaryLate = ways.EnteredLate("expression: once per dictionary entry")
 	wayNarrowResults  = ways.Taken("expression: wide decimals in 64 bits")
+	wayWideArithmetic = ways.Taken("expression: wide decimals in 128 bits")
+	wayEstimates      = ways.Taken("expression: fractions by estimates")
 	wayIntoBranches   = ways.Taken("expression: function moved into a CASE")
 	wayPairs          = ways.Taken("expression: once per pair of dictionary entries")
 	wayOperandCodes   = ways.Taken("expression: once per entry of computed operands")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
@@ -171,7 +172,8 @@ func (s *execution) newBinder() *bind.Binder {
 		Principal:  s.principal.Name, Roles: s.guard.Rights().Roles(), OnTable: s.footprint.addTable,
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
-		Use: s.session.Settings[sessions.DatabaseSetting].S,
+		Use:       s.session.Settings[sessions.DatabaseSetting].S,
+		Quotients: quotient.Options{NoSplitSums: s.debug().NoSplitSums},
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/ways"
 )
 
 // planQuery binds and plans a query.
@@ -31,8 +30,7 @@ func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 
 // planTree optimizes a bound tree and builds its physical plan.
 func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err error) {
-	disabled := s.settings()[disableVariable].S
-	debug := ways.Disable(s.req.Debug, disabled)
+	debug := s.debug()
 	rules := slices.DeleteFunc(logical.Rules(), func(r logical.Rule) bool {
 		// column pruning waits until common subplans are final
 		return r.Name == "prune" || r.Name == "share" && debug.NoShare
@@ -67,7 +65,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		Past:             snapshotHandler{s}.snapshotAt,
 		Zone:             s.req.Zone,
 		Memory:           s.limits.MemoryBytes,
-		Disabled:         disabled,
+		Disabled:         s.settings()[disableVariable].S,
 		NoPrune:          debug.NoPrune,
 		NoMetadata:       debug.NoMetadata || debug.NoRules,
 		NoPreAggregation: debug.NoPreAggregation || debug.NoRules,

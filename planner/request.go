@@ -59,12 +59,13 @@ type Debug struct {
 	// LazySegments is the segment count from which a scan is planned by partition. 0 selects the default.
 	LazySegments int64
 	Exchange     int64 // group count from which to shuffle; 0 is the default, -1 is never
-	NoReorder    bool  `disable:"join_order"`      // join in the order of the text
-	NoEager      bool  `disable:"eager"`           // never group rows before a join, a union or sets
-	NoWindowJoin bool  `disable:"window_join"`     // never compute window totals by a second scan
-	NoTopN       bool  `disable:"top_n"`           // never add a top-N below a window or a join
-	NoShare      bool  `disable:"common_subplans"` // recompute common subplans for each reader
-	NoRules      bool  `disable:"rules"`           // apply only the rewrites that execution needs
+	NoReorder    bool  `disable:"join_order"`        // join in the order of the text
+	NoEager      bool  `disable:"eager"`             // never group rows before a join, a union or sets
+	NoWindowJoin bool  `disable:"window_join"`       // never compute window totals by a second scan
+	NoTopN       bool  `disable:"top_n"`             // never add a top-N below a window or a join
+	NoShare      bool  `disable:"common_subplans"`   // recompute common subplans for each reader
+	NoSplitSums  bool  `disable:"constant_divisors"` // divide every row of SUM(x / 3)
+	NoRules      bool  `disable:"rules"`             // apply only the rewrites that execution needs
 }
 
 // Limits bounds what one query and all of them together may use.

@@ -21,6 +21,9 @@ func Optimizations() []string {
 	return slices.Compact(names)
 }
 
+// debug returns the planner's switches for the statement.
+func (s *execution) debug() Debug { return ways.Disable(s.req.Debug, s.settings()[disableVariable].S) }
+
 // optimizationList checks assay_disable, and returns it sorted and in lower case.
 func (s *variableSetter) optimizationList(x sqlparse.Setting, v schema.Value) (schema.Value, error) {
 	known := Optimizations()

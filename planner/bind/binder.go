@@ -26,7 +26,8 @@ type Binder struct {
 	Use           string                  // database of unqualified names; "" for the default
 	Env           *expr.Env               // the query's time and zone, for constant folding
 	SnapshotAt    Past                    // nil rejects AS OF
-	Run           Runner                  // nil binds recursive CTEs without running them
+	Quotients     quotient.Options
+	Run           Runner // nil binds recursive CTEs without running them
 
 	Sizes   func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
 	OnTable func(*schema.Table, Access)            // called for each table that the statement names; may be nil
@@ -44,7 +45,7 @@ func (b *Binder) Bind(q sqlparse.Query) (logical.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return quotient.Lower(n), nil
+	return b.Quotients.Lower(n), nil
 }
 
 // BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
@@ -60,7 +61,7 @@ func (b *Binder) BindForVariables(q sqlparse.Query) (logical.Node, error) {
 	for i, e := range p.Exprs {
 		p.Exprs[i] = quotient.WithGuardDigits(e)
 	}
-	return quotient.Lower(p), nil
+	return b.Quotients.Lower(p), nil
 }
 
 // FilterRows removes from v the rows that do not satisfy the predicate, as in SHOW ... WHERE.
@@ -117,6 +118,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 			missing:   b.Missing,
 		},
 		run:       b.Run,
+		quotients: b.Quotients,
 		totals:    &statementTotals{},
 		viewStack: enclosingViews,
 	}

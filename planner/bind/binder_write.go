@@ -3,7 +3,6 @@ package bind
 import (
 	"strings"
 
-	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
@@ -104,7 +103,7 @@ func (b *Binder) ProjectOntoTable(
 		}
 		out.Exprs[columns[i]] = e
 	}
-	return quotient.Lower(out), nil
+	return b.Quotients.Lower(out), nil
 }
 
 // DefineView binds the query of CREATE VIEW and returns the view's catalog definition.
@@ -114,7 +113,7 @@ func (b *Binder) DefineView(n *sqlparse.CreateView) (*schema.Table, error) {
 		return nil, err
 	}
 
-	fields := quotient.Lower(tree).Fields()
+	fields := b.Quotients.Lower(tree).Fields()
 	if len(n.Columns) > 0 && len(n.Columns) != len(fields) {
 		return nil, b.reporter().Errorf(n.Pos, errs.Meaning, "column-count", 1353,
 			"view %q names %s but its query returns %d", n.Name, plural.Count(len(n.Columns), "column"), len(fields))

@@ -133,7 +133,7 @@ func (b *cteBinder) iterate(
 	if op.Distinct && len(quotient.UnroundedColumns(anchor)) > 0 { // a converging series ends only if it is rounded
 		b.report.WarnOnce(op.Pos, "may-round", fmt.Sprintf("the quotients of %q keep only the digits that they show; "+
 			"with UNION ALL they stay exact", c.Name))
-		anchor = quotient.Lower(anchor)
+		anchor = b.quotients.Lower(anchor)
 	}
 
 	r.columns = slices.Clone(anchor.Fields())
@@ -149,7 +149,7 @@ func (b *cteBinder) iterate(
 	}
 
 	all := &recursionResult{distinct: op.Distinct, seen: map[string]bool{}}
-	next, err := b.run(quotient.LowerToFractions(anchor))
+	next, err := b.run(b.quotients.LowerToFractions(anchor))
 	for round := 0; err == nil; round++ {
 		if r.rows, err = all.addRows(next); err != nil || len(r.rows) == 0 {
 			break
@@ -166,7 +166,7 @@ func (b *cteBinder) iterate(
 			err = b.badRecursion(c, "it references the outer query")
 		}
 		if err == nil {
-			next, err = b.run(quotient.LowerToFractions(step))
+			next, err = b.run(b.quotients.LowerToFractions(step))
 		}
 	}
 	return quotient.ConstantRows(r.columns, all.rows), b.report.Locate(err, c.Pos)

@@ -24,6 +24,7 @@ type statement struct {
 	env       *expr.Env
 	session   session
 	run       Runner
+	quotients quotient.Options
 	totals    *statementTotals
 	viewStack []string // views being expanded, outermost first
 	stored    bool     // the text is that of an existing view

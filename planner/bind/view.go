@@ -46,6 +46,7 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 		env:       b.env,
 		session:   session{principal: b.session.principal, roles: b.session.roles, settings: b.session.settings},
 		run:       b.run,
+		quotients: b.quotients,
 		totals:    b.totals,
 		viewStack: append(slices.Clip(b.viewStack), name),
 		stored:    true,

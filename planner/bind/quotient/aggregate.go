@@ -11,7 +11,7 @@ import (
 )
 
 // lowerAggregate groups quotients by their fractions, since different ones may show the same digits.
-func lowerAggregate(n *logical.Aggregate, wanted []int) logical.Node {
+func (o Options) lowerAggregate(n *logical.Aggregate, wanted []int) logical.Node {
 	d := newExprLowering(len(n.Input.Fields()), nil)
 	own := logical.ColumnRefs(n)
 	out := &logical.Aggregate{Keys: slices.Clone(n.Keys), Names: slices.Clone(n.Names), Sets: slices.Clone(n.Sets)}
@@ -45,7 +45,7 @@ func lowerAggregate(n *logical.Aggregate, wanted []int) logical.Node {
 	}
 
 	add := func(c logical.Call) expr.Expr {
-		k := slices.IndexFunc(out.Calls, func(o logical.Call) bool { return logical.EqualCalls(o, c) })
+		k := slices.IndexFunc(out.Calls, func(had logical.Call) bool { return logical.EqualCalls(had, c) })
 		if k < 0 {
 			k = len(out.Calls)
 			out.Calls = append(out.Calls, c)
@@ -53,17 +53,18 @@ func lowerAggregate(n *logical.Aggregate, wanted []int) logical.Node {
 		return &expr.Column{Index: callBase + k, Name: out.Calls[k].Name, Typ: c.Spec.Result}
 	}
 	for _, c := range n.Calls {
-		outputs = append(outputs, callLowering{d, c, add}.lowerCall(slices.Contains(wanted, len(outputs))))
+		outputs = append(outputs, callLowering{d, o, c, add}.lowerCall(slices.Contains(wanted, len(outputs))))
 	}
-	out.Input = withFractions(n.Input, d.wanted)
+	out.Input = o.withFractions(n.Input, d.wanted)
 	return projectLowered(n, out, len(out.Calls), outputs, wanted)
 }
 
 // callLowering expresses one aggregate, with or without OVER, by aggregates of plain types.
 type callLowering struct {
 	*exprLowering
-	call logical.Call
-	add  func(logical.Call) expr.Expr // computes an aggregate and returns its column
+	options Options
+	call    logical.Call
+	add     func(logical.Call) expr.Expr // computes an aggregate and returns its column
 }
 
 const (
@@ -104,7 +105,7 @@ func (l callLowering) lowerCall(fractionWanted bool) loweredColumn {
 // sumOfQuotients returns the exact sum or mean of an Unrounded argument.
 func (l callLowering) sumOfQuotients(arg expr.Expr, mean bool) (exact expr.Expr) {
 	var counted expr.Expr
-	if x, divisor, ok := expr.SplitSummand(arg); ok {
+	if x, divisor, ok := expr.SplitSummand(arg); ok && !l.options.NoSplitSums {
 		counted = l.Value(x)
 		exact = expr.DivideExactly(l.addAuxiliary("sum", counted), divisor)
 	} else {

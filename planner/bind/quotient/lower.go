@@ -9,12 +9,17 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// Options disables optimizations.
+type Options struct {
+	NoSplitSums bool // divide every row of SUM(x / 3), instead of the sum
+}
+
 // Lower removes Unrounded types from a plan. It is the last step of binding.
-func Lower(n logical.Node) logical.Node {
+func (o Options) Lower(n logical.Node) logical.Node {
 	if !hasQuotients(n) {
 		return n
 	}
-	return withFractions(n, nil)
+	return o.withFractions(n, nil)
 }
 
 func hasQuotients(n logical.Node) bool {
@@ -29,21 +34,21 @@ func hasQuotients(n logical.Node) bool {
 }
 
 // withFractions lowers a plan. The result has the columns of n, then the exact fraction of each wanted column.
-func withFractions(n logical.Node, wanted []int) logical.Node {
+func (o Options) withFractions(n logical.Node, wanted []int) logical.Node {
 	switch n := n.(type) {
 	case *logical.Project:
-		return lowerProject(n, wanted)
+		return o.lowerProject(n, wanted)
 	case *logical.Filter:
 		d := newExprLowering(len(n.Fields()), wanted)
 		cond := d.Value(n.Cond)
-		return reorder(&logical.Filter{Input: withFractions(n.Input, d.wanted), Cond: cond},
+		return reorder(&logical.Filter{Input: o.withFractions(n.Input, d.wanted), Cond: cond},
 			logical.Ordinals(0, d.width+len(wanted)))
 	case *logical.Join:
-		return lowerJoin(n, wanted)
+		return o.lowerJoin(n, wanted)
 	case *logical.Aggregate:
-		return lowerAggregate(n, wanted)
+		return o.lowerAggregate(n, wanted)
 	case *logical.Window:
-		return lowerWindow(n, wanted)
+		return o.lowerWindow(n, wanted)
 	case *logical.Distinct:
 		width := len(n.Fields())
 		all := slices.Clone(wanted)
@@ -52,10 +57,10 @@ func withFractions(n logical.Node, wanted []int) logical.Node {
 				all = append(all, c)
 			}
 		}
-		return reorder(&logical.Distinct{Input: withFractions(n.Input, all)}, logical.Ordinals(0, width+len(wanted)))
+		return reorder(&logical.Distinct{Input: o.withFractions(n.Input, all)}, logical.Ordinals(0, width+len(wanted)))
 	case *logical.Sort:
 		out := *n
-		out.Input, out.Keys = withFractions(n.Input, wanted), slices.Clone(n.Keys)
+		out.Input, out.Keys = o.withFractions(n.Input, wanted), slices.Clone(n.Keys)
 		for _, c := range logical.Ordinals(len(n.Fields()), len(wanted)) { // every output column breaks ties
 			out.Keys = append(out.Keys, logical.SortKey{Column: c})
 		}
@@ -65,7 +70,7 @@ func withFractions(n logical.Node, wanted []int) logical.Node {
 	if len(n.Inputs()) == 0 && len(wanted) > 0 {
 		panic("BUG: a table or constant rows with an unrounded column")
 	}
-	return logical.MapInputs(n, func(in logical.Node) logical.Node { return withFractions(in, wanted) })
+	return logical.MapInputs(n, func(in logical.Node) logical.Node { return o.withFractions(in, wanted) })
 }
 
 // UnroundedColumns lists the output columns of n that are quotients.
@@ -81,16 +86,16 @@ func UnroundedColumns(n logical.Node) []int {
 
 // LowerToFractions lowers a plan whose rows will be passed to ConstantRows. Each quotient is replaced by its exact
 // fraction.
-func LowerToFractions(n logical.Node) logical.Node {
+func (o Options) LowerToFractions(n logical.Node) logical.Node {
 	quotients := UnroundedColumns(n)
 	order := logical.Ordinals(0, len(n.Fields()))
 	if len(quotients) == 0 {
-		return Lower(n)
+		return o.Lower(n)
 	}
 	for k, c := range quotients {
 		order[c] = len(order) + k
 	}
-	return reorder(withFractions(n, quotients), order)
+	return reorder(o.withFractions(n, quotients), order)
 }
 
 // ConstantRows returns rows as a node with the given columns. The values of Unrounded columns are fractions.
@@ -105,7 +110,7 @@ func ConstantRows(fields []batch.Field, rows [][]schema.Value) logical.Node {
 	return unlessIdentity(p)
 }
 
-func lowerProject(n *logical.Project, wanted []int) logical.Node {
+func (o Options) lowerProject(n *logical.Project, wanted []int) logical.Node {
 	d := newExprLowering(len(n.Input.Fields()), nil)
 	out := &logical.Project{Names: slices.Clone(n.Names)}
 	for _, e := range n.Exprs {
@@ -114,11 +119,11 @@ func lowerProject(n *logical.Project, wanted []int) logical.Node {
 	for _, c := range wanted {
 		out.AddColumn(d.Fraction(n.Exprs[c]), exactName(n.Names[c]))
 	}
-	out.Input = withFractions(n.Input, d.wanted)
+	out.Input = o.withFractions(n.Input, d.wanted)
 	return out
 }
 
-func lowerJoin(n *logical.Join, wanted []int) logical.Node {
+func (o Options) lowerJoin(n *logical.Join, wanted []int) logical.Node {
 	out := *n
 	left := len(n.Left.Fields())
 	d := newExprLowering(len(n.InputFields()), wanted)
@@ -143,7 +148,7 @@ func lowerJoin(n *logical.Join, wanted []int) logical.Node {
 		mapping[c] = i
 	}
 
-	out.Left, out.Right = withFractions(n.Left, ofLeft), withFractions(n.Right, ofRight)
+	out.Left, out.Right = o.withFractions(n.Left, ofLeft), o.withFractions(n.Right, ofRight)
 	if n.On != nil {
 		out.On = expr.Remap(out.On, func(c int) int { return mapping[c] })
 	}

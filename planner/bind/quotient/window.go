@@ -11,15 +11,17 @@ import (
 // windowLowering builds a Window over a projection that adds what the lowered functions read.
 type windowLowering struct {
 	*exprLowering
-	input []expr.Expr // the columns of the original input
-	below *logical.Project
-	out   *logical.Window
+	options Options
+	input   []expr.Expr // the columns of the original input
+	below   *logical.Project
+	out     *logical.Window
 }
 
-func lowerWindow(n *logical.Window, wanted []int) logical.Node {
+func (o Options) lowerWindow(n *logical.Window, wanted []int) logical.Node {
 	input := logical.ColumnRefs(n.Input)
 	w := &windowLowering{
 		exprLowering: newExprLowering(len(input), nil),
+		options:      o,
 		input:        input,
 		below:        logical.Identity(n.Input),
 		out:          n.WithInput(nil),
@@ -58,7 +60,7 @@ func lowerWindow(n *logical.Window, wanted []int) logical.Node {
 		}
 	}
 
-	w.below.Input = withFractions(n.Input, w.wanted)
+	w.below.Input = o.withFractions(n.Input, w.wanted)
 	w.out.Input = unlessIdentity(w.below)
 	return projectLowered(n, w.out, len(w.out.Calls), outputs, wanted)
 }
@@ -101,7 +103,7 @@ func (w *windowLowering) lowerWindowCall(c logical.WindowCall, fractionWanted bo
 			return w.addCall(c, a.Args)
 		}
 		return callLowering{
-			w.exprLowering, logical.Call{Spec: *spec, Args: args[:len(spec.Args)], Name: c.Name}, over,
+			w.exprLowering, w.options, logical.Call{Spec: *spec, Args: args[:len(spec.Args)], Name: c.Name}, over,
 		}.lowerCall(fractionWanted)
 	}
 

@@ -314,7 +314,11 @@ func mergeColumn(parts []*collector, i int) *batch.Collector {
 
 func (j *hashJoin) setColumn(t *hashTable, i int, v *batch.Vector) {
 	if j.node.Kind.Pairs() && j.used[len(j.probe.Fields)+i] {
-		v = dictionaryEncode(v, j.node.ProbeRows)
+		uses := j.node.ProbeRows
+		if j.rt.Env.Debug.NoJoinCodes {
+			uses = 0
+		}
+		v = dictionaryEncode(v, uses)
 	}
 	t.cols[i] = v
 }

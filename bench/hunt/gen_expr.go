@@ -38,6 +38,14 @@ func (t term) wrap(format string, more ...any) term {
 	return t
 }
 
+// rounded is wrap for a function that drops digits. Its literals lose them too: in a CASE beside a sum of such values,
+// DuckDB would drop them silently.
+func (t term) rounded(format string) term {
+	literal := t.literal
+	t.digits, t.literal = t.digits+1, func() string { return fmt.Sprintf(format, literal()) }
+	return t.wrap(format)
+}
+
 // scope lists the columns that an expression may read.
 type scope []term
 
@@ -192,11 +200,9 @@ func (g *generator) arithmetic(s scope, t term) term {
 		rest.few = m < 200
 		return rest
 	case n <= 4 && t.kind == fixed:
-		t.digits++
-		return t.wrap("ROUND(%s, %d)", g.IntN(2))
+		return t.rounded(fmt.Sprintf("ROUND(%%s, %d)", g.IntN(2)))
 	case n == 6 && t.kind != integer:
-		t.digits++
-		return t.wrap(oneOf(g.random, "FLOOR(%s)", "CEIL(%s)"))
+		return t.rounded(oneOf(g.random, "FLOOR(%s)", "CEIL(%s)"))
 	case n == 6:
 		return term{
 			sql:     "CAST(" + t.sql + " AS CHAR)",

@@ -94,7 +94,10 @@ func decimalType(precision, scale int, narrow string) columnType {
 
 func measurements(r random) domain {
 	value, unit := integers(r, -99_999, 999_999), oneOf(r, 1.0, 4, 10, 1000, 7, 3e5)
-	return func(n uint64) string { return strconv.FormatFloat(float64(value(n))/unit, 'e', -1, 64) }
+	sizes := oneOf[uint64](r, 1, 1, 1, 120) // powers of two, for values as different as p-values are
+	return func(n uint64) string {
+		return strconv.FormatFloat(math.Ldexp(float64(value(n))/unit, -int(mix(n)%sizes)), 'e', -1, 64)
+	}
 }
 
 func extremeDoubles(r random) domain {

@@ -152,6 +152,9 @@ func (g *generator) derive(s scope, t term) term {
 	case g.percent(30):
 	case t.kind <= double && t.digits+t.scale <= 18 && t.digits < 17:
 		return g.arithmetic(s, t)
+	case t.kind == fixed && t.digits > 20 && t.digits+t.scale < 35: // beyond 64 bits
+		t.digits++
+		return t.wrap(oneOf(g.random, "(%s * 3)", "(7 - %s)", "(%[1]s + %[1]s)"))
 	case t.kind == text:
 		return g.textFunction(s, t)
 	case t.kind == date || t.kind == timestamp:

@@ -30,29 +30,36 @@ func appendWords(dst []byte, words ...uint64) []byte {
 }
 
 func appendRatio(dst []byte, x ratio) []byte {
-	floor, rest := x.num/x.den, x.num%x.den
-	if rest < 0 {
-		floor, rest = floor-1, rest+x.den
-	}
-	places, _ := bits.Div64(uint64(rest), 0, uint64(x.den))
-	if divisor := gcd(x.den, rest); divisor > 1 {
+	var floor, rest int64
+	var places uint64
+	if max(x.num, -x.num, x.den) < 1<<stepBits { // floating point divides several times as fast
+		reciprocal := 1 / float64(x.den)
+		floor, rest = divideStep(x.num, 1, x.den, reciprocal)
+		high, left := divideStep(rest, 1<<32, x.den, reciprocal)
+		low, _ := divideStep(left, 1<<32, x.den, reciprocal)
+		divisor := float64(gcd(x.den, rest))
+		places, x = uint64(high<<32|low), ratio{int64(float64(x.num) / divisor), int64(float64(x.den) / divisor)}
+	} else {
+		if floor, rest = x.num/x.den, x.num%x.den; rest < 0 {
+			floor, rest = floor-1, rest+x.den
+		}
+		places, _ = bits.Div64(uint64(rest), 0, uint64(x.den))
+		divisor := gcd(x.den, rest)
 		x = ratio{x.num / divisor, x.den / divisor}
 	}
 	return appendWords(dst, uint64(floor>>63)^1<<63, uint64(floor), places, uint64(x.num), uint64(x.den))
 }
 
-// gcd needs a > b >= 0. It finishes in 32 bits, which many CPUs divide several times as fast.
+// gcd is Stein's binary algorithm, for a > 0 and b >= 0.
 func gcd(a, b int64) int64 {
-	for ; a > math.MaxUint32; a, b = b, a%b {
-		if b == 0 {
-			return a
-		}
+	if b == 0 {
+		return a
 	}
-	x, y := uint32(a), uint32(b)
-	for y != 0 {
-		x, y = y, x%y
+	twos := bits.TrailingZeros64(uint64(a | b))
+	for a >>= bits.TrailingZeros64(uint64(a)); b != 0; a, b = min(a, b), max(a-b, b-a) {
+		b >>= bits.TrailingZeros64(uint64(b)) & 63
 	}
-	return int64(x)
+	return a << twos
 }
 
 func appendBigFraction(dst []byte, num, den *big.Int) []byte {

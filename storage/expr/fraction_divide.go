@@ -11,12 +11,12 @@ import (
 // digits in floating point and corrects them by the exact remainder. The CPU's own 128-bit division can take four
 // times as long.
 
-// stepDigits keeps the quotient of a step below 2^47, so that even a dozen roundings of 2^-53 cannot move it by 1.
-const stepDigits = 14
+// The quotient of a step stays below 2^stepBits, so that even a dozen roundings of 2^-53 cannot move it by 1.
+const stepBits, stepDigits = 47, 14
 
-// divideStep returns the quotient and remainder of x*factor by den. The quotient must be below 10^stepDigits.
+// divideStep returns the floor of x*factor/den, and the remainder. The quotient must have at most stepBits.
 func divideStep(x, factor, den int64, reciprocal float64) (q, rest int64) {
-	q = int64(float64(x) * (float64(factor) * reciprocal))
+	q = int64(float64(x)*(float64(factor)*reciprocal)) + x>>63
 	rest = x*factor - q*den // both may wrap, but their difference is between -den and 2*den
 	under, over := rest>>63, (den-1-rest)>>63
 	return q + under - over, rest + den&under - den&over

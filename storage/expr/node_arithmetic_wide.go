@@ -19,6 +19,9 @@ type wideArithmeticNode struct {
 	buf      buffer
 }
 
+// safeWideBits is a size that fits 38 digits. A result type with fewer digits is wide enough for all operands.
+const safeWideBits = 126
+
 // wideOperand presents exact numbers as 128-bit integers.
 type wideOperand struct {
 	factor decimal.Int128 // brings them to the result's scale
@@ -59,7 +62,7 @@ func (n *wideArithmeticNode) byColumn(va, vb *batch.Vector) *batch.Vector {
 	if n.op == '*' {
 		size = xBits + yBits
 	}
-	if size >= sizeOf(decimal.Pow10(min(int(n.slow.typ.Precision)+n.drop, decimal.MaxDigits)))-1 {
+	if size > safeWideBits {
 		return nil
 	}
 

@@ -248,18 +248,32 @@ func (n *fractionNode) finish(r *row, rows []int32, x ratios) {
 			r.out.I[rows[k]] = num>>63 | int64(uint64(-num)>>63)
 		}
 	case "double":
-		dens := t.flat(x.den)
-		for k, num := range t.flat(x.num) {
-			f, ok := decimal.FromInt64(num).QuoFloat64(decimal.FromInt64(dens[k]), n.root.scale)
-			r.out.F[rows[k]] = f
-			t.failed[k] |= byte(boolInt(!ok))
-		}
+		n.toDoubles(r, rows, x)
 	default:
 		if digits := &r.in[n.digits]; !digits.fixed || !digits.move(0) {
 			t.failAll()
 			return
 		}
 		n.round(r, rows, x, n.places(r))
+	}
+}
+
+func (n *fractionNode) toDoubles(r *row, rows []int32, x ratios) {
+	t, scale := &n.tile, n.root.scale
+	if up := (max(scale, -scale)*10 + 2) / 3; max(x.num.bits, x.den.bits)+up <= 53 { // only the division rounds
+		x = t.shift(x, -scale)
+		dens := t.flat(x.den)
+		for k, num := range t.flat(x.num) {
+			r.out.F[rows[k]] = float64(num) / float64(dens[k])
+		}
+		return
+	}
+
+	dens := t.flat(x.den)
+	for k, num := range t.flat(x.num) {
+		f, ok := decimal.FromInt64(num).QuoFloat64(decimal.FromInt64(dens[k]), scale)
+		r.out.F[rows[k]] = f
+		t.failed[k] |= byte(boolInt(!ok))
 	}
 }
 

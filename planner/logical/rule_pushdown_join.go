@@ -85,8 +85,7 @@ func rejectsNulls(c expr.Expr, left int, n *Join, env *expr.Env) bool {
 		}
 		return x
 	})
-	l, ok := expr.Fold(padded, env).(*expr.Literal)
-	return ok && (l.Value.Null || l.Value.I == 0)
+	return expr.NeverTrue(expr.Fold(padded, env))
 }
 
 // impliedPredicate derives from an OR a weaker predicate on a subset of the columns. For column a, a = 1 AND b = 2 OR a

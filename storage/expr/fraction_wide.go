@@ -7,7 +7,7 @@ import (
 )
 
 // wideRatio is num/den with den > 0, in units of its term's scale. With 16 places, as doubles have when they are
-// printed in full, a number above 461 is already too large for a ratio. math/big would take ten times as long.
+// printed in full, a number above 461 is already too large for a ratio. math/big takes several times as long.
 type wideRatio struct{ num, den decimal.Int128 }
 
 var wideOne = decimal.FromInt64(1)

@@ -21,8 +21,6 @@ type DictBuilder struct {
 	// comparison. 0 is empty.
 	slots []uint32
 	mask  uint32
-
-	touched byte // keeps the compiler from dropping touchEntries
 }
 
 // NewDictBuilder returns an empty dictionary for values of type t.
@@ -83,9 +81,6 @@ func (d *DictBuilder) InternAll(codes []int32, p *batch.Vector) {
 			out[i] = int32(slots[h&mask]^h&^mask) - 1 // out of range unless the hash matches
 		}
 
-		if d.Class == schema.ClassBytes && len(d.Entries.Data) > cachedTextBytes {
-			d.touched = touchEntries(d.Entries, out)
-		}
 		if d.Class != schema.ClassInt64 || d.Len() == 0 {
 			for i, h := range hashes {
 				out[i] = d.intern(p, at+i, h)
@@ -96,19 +91,6 @@ func (d *DictBuilder) InternAll(codes []int32, p *batch.Vector) {
 			out[i] = d.intern(p, at+int(i), hashes[i])
 		}
 	}
-}
-
-// cachedTextBytes is the size up to which the texts of a dictionary stay in the CPU's cache.
-const cachedTextBytes = 128 << 10
-
-// touchEntries loads the first byte of the text of each code that is in range, in a loop without branches.
-func touchEntries(entries *batch.Vector, codes []int32) (sum byte) {
-	data, off := entries.Data, entries.Off
-	for _, code := range codes {
-		code &= int32((int64(uint32(code)) - int64(entries.Len)) >> 63) // 0 if out of range
-		sum += data[min(int(off[code]), len(data)-1)]
-	}
-	return sum
 }
 
 // wrongCodes lists the positions whose code is not that of the value, and returns their number.

@@ -13,7 +13,8 @@ import (
 // Calls whose names have this prefix compute with fractions. They are not in the function table: only Lowering and the
 // functions of this file build them. An operand is an exact number, or a fraction of type BINARY (fraction_codec.go).
 //
-//	value(a), abs(a), a + b, -, *, /, %, sum(rounded, residues, count)     a fraction
+//	value(a), abs(a), a + b, -, *, /, %, least(a, b), greatest(a, b)       a fraction
+//	sum(rounded, residues, count)                                          a fraction
 //	round, truncate, floor, ceil (a, digits)                               any exact type
 //	residue(a, digits), sign(a)                                            BIGINT
 //	double(a)                                                              the nearest DOUBLE
@@ -77,7 +78,7 @@ func validFractionCall(c *Call) bool {
 	switch op := fractionOp(c); op {
 	case "value", "abs":
 		return n == 1 && makesFraction(c)
-	case "+", "-", "*", "/", "%":
+	case "+", "-", "*", "/", "%", "least", "greatest":
 		return n == 2 && makesFraction(c)
 	case "sum":
 		return n == 3 && makesFraction(c) && fractions == 0 && c.Operands[2].Type() == schema.TypeInt64

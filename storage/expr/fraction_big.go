@@ -82,25 +82,30 @@ func (t *term) evalBig(r *row) (bool, error) {
 		return false, err
 	}
 
-	op := t.op[0]
-	if op == '/' { // multiply by the reciprocal
-		if b.num, b.den, op = b.den, b.num, '*'; b.den.Sign() < 0 {
+	op := t.op
+	if op == "/" { // multiply by the reciprocal
+		if b.num, b.den, op = b.den, b.num, "*"; b.den.Sign() < 0 {
 			b.num.Neg(&b.num)
 			b.den.Neg(&b.den)
 		}
 	}
 	t.den.Mul(&a.den, &b.den)
-	if op == '*' {
+	if op == "*" {
 		t.num.Mul(&a.num, &b.num)
 		return t.bound()
 	}
 	switch x, y := a.spare.Mul(&a.num, &b.den), b.spare.Mul(&b.num, &a.den); op {
-	case '+':
+	case "+":
 		t.num.Add(x, y)
-	case '-':
+	case "-":
 		t.num.Sub(x, y)
-	default:
+	case "%":
 		t.num.Rem(x, y)
+	default:
+		if (y.Cmp(x) < 0) == (op == "least") {
+			x = y
+		}
+		t.num.Set(x)
 	}
 	return t.bound()
 }

@@ -1,18 +1,20 @@
 package expr
 
 import (
-	"math/bits"
+	"math"
 
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 )
 
-// Long division of one ratio of at most safeBits, for those that are too large for kernel.DivRem. A step estimates its
-// digits in floating point and corrects them by the exact remainder. The CPU's own 128-bit division can take four
-// times as long.
+// Long division of ratios that are too large for kernel.DivRem. A step estimates its digits in floating point and
+// corrects them by the exact remainder. The CPU's own 128-bit division can take four times as long.
 
-// The quotient of a step stays below 2^stepBits, so that even a dozen roundings of 2^-53 cannot move it by 1.
+// An estimate of at most stepBits is off by less than 1/4, even after a dozen roundings of 2^-53.
 const stepBits, stepDigits = 47, 14
+
+// maxQuotient bounds the results of a wideDivision.
+const maxQuotient = 0x1p124
 
 // divideStep returns the floor of x*factor/den, and the remainder. The quotient must have at most stepBits.
 func divideStep(x, factor, den int64, reciprocal float64) (q, rest int64) {
@@ -22,37 +24,95 @@ func divideStep(x, factor, den int64, reciprocal float64) (q, rest int64) {
 	return q + under - over, rest + den&under - den&over
 }
 
-// rounded returns x*10^digits as q + rest/x.den. The rest is right even if q does not fit.
-func (x ratio) rounded(digits int, mode kernel.Rounding) (q decimal.Int128, rest int64, fits bool) {
-	sign, reciprocal := x.num>>63|1, 1/float64(x.den)
-	var whole int64
-	if magnitude := x.num * sign; float64(magnitude)*reciprocal < 1e13 {
-		whole, rest = divideStep(magnitude, 1, x.den, reciprocal)
-	} else {
-		whole, rest = magnitude/x.den, magnitude%x.den
-	}
-
-	q, fits = decimal.FromInt64(whole), true
-	for ; digits > 0; digits -= stepDigits {
-		factor := decimal.Pow10Int64[min(digits, stepDigits)]
-		whole, rest = divideStep(rest, factor, x.den, reciprocal)
-		q, fits = appendDigits(q, factor, whole, fits)
-	}
-
-	step := roundingStep(mode, sign*min(rest, 1), 2*rest >= x.den)
-	if q, fits = appendDigits(q, 1, step&1, fits); sign < 0 {
-		q, _ = q.Neg()
-	}
-	return q, sign*rest - step*x.den, fits
+// wideDivision divides the ratios of a tile. The rows take each step together, in short loops, so that their latencies
+// overlap.
+type wideDivision struct {
+	rests, dens, estimates wides
+	reciprocals            []float64
 }
 
-// appendDigits returns q*factor + digits, none of which is negative, and whether everything so far fits.
-func appendDigits(q decimal.Int128, factor, digits int64, fits bool) (decimal.Int128, bool) {
-	carry, lo := bits.Mul64(q.Lo, uint64(factor))
-	excess, hi := bits.Mul64(uint64(q.Hi), uint64(factor))
-	lo, more := bits.Add64(lo, uint64(digits), 0)
-	hi, more = bits.Add64(hi, carry, more)
-	return decimal.Int128{Hi: int64(hi), Lo: lo}, fits && excess|more|hi>>63 == 0
+// startDivision takes over x. It marks the rows with a denominator beyond 2^126, or whose quotient would pass
+// maxQuotient with that many digits.
+func (t *tile) startDivision(x wideRatios, digits int) wideDivision {
+	d := wideDivision{x.num, x.den, t.wideBuffer(), t.reciprocals[:len(x.num)]}
+	limit := maxQuotient / math.Pow10(digits)
+	for k, den := range d.dens {
+		d.reciprocals[k] = 1 / roughly(den)
+	}
+	for k, num := range d.rests {
+		if t.failed[k] != 0 || d.dens[k].Hi>>safeBits != 0 || !(math.Abs(roughly(num)*d.reciprocals[k]) < limit) {
+			t.mark(k, t.failed[k] != 0)
+			d.rests[k], d.dens[k], d.reciprocals[k] = decimal.Int128{}, wideOne, 1
+		}
+	}
+	return d
+}
+
+// round sets the quotients to the next digits of the ratios, rounded, and keeps the remainders.
+func (d *wideDivision) round(quotients wides, digits int, mode kernel.Rounding) {
+	clear(quotients)
+	for last := false; digits > 0 || !last; digits = max(digits-stepDigits, 0) {
+		factor := decimal.Pow10Int64[min(digits, stepDigits)]
+		last = d.estimate(float64(factor))
+		d.subtract(quotients, uint64(factor))
+	}
+	for k, rest := range d.rests {
+		quotients[k], d.rests[k] = roundQuotient(quotients[k], rest, d.dens[k], mode)
+	}
+}
+
+// estimate rounds each remainder times factor, over its denominator. It reports whether all are off by less than 1.
+func (d *wideDivision) estimate(factor float64) bool {
+	estimates, reciprocals, large := d.estimates[:len(d.rests)], d.reciprocals[:len(d.rests)], int64(0)
+	for k, rest := range d.rests {
+		x := math.RoundToEven(roughly(rest) * (factor * reciprocals[k]))
+		if math.Abs(x) < 1<<stepBits {
+			estimates[k] = decimal.FromInt64(int64(x))
+			continue
+		}
+		high := int64(x * 0x1p-62)
+		low := int64(x - float64(high)*0x1p62)
+		estimates[k], _ = decimal.Int128{Hi: high >> 2, Lo: uint64(high) << 62}.AddInt64(low)
+		large++
+	}
+	return large == 0
+}
+
+// subtract multiplies the remainders and quotients by a factor of at most stepDigits, and moves the estimates from the
+// one to the other. The products may wrap, but what remains fits: an estimate takes more bits than the factor adds.
+func (d *wideDivision) subtract(quotients wides, by uint64) {
+	rests, dens, quotients := d.rests[:len(d.estimates)], d.dens[:len(d.estimates)], quotients[:len(d.estimates)]
+	factor := decimal.Int128{Lo: by}
+	for k, estimate := range d.estimates {
+		rests[k], _ = wrappedMul(rests[k], factor).Sub(wrappedMul(dens[k], estimate))
+	}
+	for k, estimate := range d.estimates {
+		quotients[k], _ = wrappedMul(quotients[k], factor).Add(estimate)
+	}
+}
+
+// roundQuotient rounds q + rest/den, where rest is smaller than den and may have either sign. It also returns the new
+// remainder. It has no branch on the values.
+func roundQuotient(q, rest, den decimal.Int128, mode kernel.Rounding) (_, _ decimal.Int128) {
+	where := func(mask int64) decimal.Int128 { return decimal.Int128{Hi: den.Hi & mask, Lo: den.Lo & uint64(mask)} }
+	q, _ = q.AddInt64(rest.Hi >> 63) // now the floor
+	rest, _ = rest.Add(where(rest.Hi >> 63))
+
+	inexact, up := int64(min(uint64(rest.Hi)|rest.Lo, 1)), int64(0)
+	switch mode {
+	case kernel.HalfAwayFromZero:
+		twice, _ := rest.Add(rest)
+		twice, _ = twice.AddInt64(q.Hi >> 63) // a negative tie goes down
+		up = int64(boolInt(!twice.Less(den)))
+	case kernel.TowardZero:
+		up = inexact & (q.Hi >> 63)
+	case kernel.Ceiling:
+		up = inexact
+	case kernel.Floor:
+	}
+	q, _ = q.AddInt64(up)
+	rest, _ = rest.Sub(where(-up))
+	return q, rest
 }
 
 // residueOf is rest/den, which is at most 1/2, in parts of residueUnit, rounded half away from zero.

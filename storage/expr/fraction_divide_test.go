@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 )
 
@@ -31,31 +30,16 @@ func TestEncodedRatios(t *testing.T) {
 	}
 }
 
-// Estimates are most likely wrong next to a whole quotient, so half of the numerators are next to a multiple.
-func TestLongDivisionOfLargeRatios(t *testing.T) {
+func TestResidues(t *testing.T) {
 	r := rand.New(rand.NewPCG(12, 29))
-	draw := func() int64 { return int64(1)<<(1+r.IntN(safeBits)) - 1 - r.Int64N(2)*r.Int64N(1<<r.IntN(safeBits)) }
-	for range 100_000 {
-		x, digits := ratio{draw(), max(draw(), 1)}, r.IntN(45)
-		if r.IntN(2) == 0 {
-			x.num = min(x.num/x.den*x.den+r.Int64N(3)-1, 1<<safeBits-1)
-		}
-
-		mode := []kernel.Rounding{kernel.HalfAwayFromZero, kernel.TowardZero, kernel.Floor, kernel.Ceiling}[r.IntN(4)]
+	for range 50_000 {
+		den := max(int64(1)<<(1+r.IntN(safeBits))-1-r.Int64N(2)*r.Int64N(1<<r.IntN(safeBits)), 1)
+		rest := r.Int64N(den/2+1) >> (r.IntN(2) * r.IntN(safeBits)) * (1 - 2*r.Int64N(2))
 		var want term
-		want.num.Mul(big.NewInt(x.num), decimal.Pow10(digits/2).Big())
-		want.den.SetInt64(x.den)
-		want.roundBig(digits-digits/2, mode)
-		q, rest, fits := x.rounded(digits, mode)
-		if fits != (want.num.BitLen() < 128) || fits && q.Big().Cmp(&want.num) != 0 || rest != want.spare.Int64() {
-			t.Fatalf("%v to %d digits is %v and %d (%v), want %v and %v", x, digits, q, rest, fits, &want.num, &want.spare)
-		}
-
-		if mode == kernel.HalfAwayFromZero {
-			want.num.SetInt64(rest)
-			if want.roundBig(residueDigits, mode); residueOf(rest, x.den) != want.num.Int64() {
-				t.Fatalf("the residue of %d/%d is %d, want %v", rest, x.den, residueOf(rest, x.den), &want.num)
-			}
+		want.num.SetInt64(rest)
+		want.den.SetInt64(den)
+		if want.roundBig(residueDigits, kernel.HalfAwayFromZero); residueOf(rest, den) != want.num.Int64() {
+			t.Fatalf("the residue of %d/%d is %d, want %v", rest, den, residueOf(rest, den), &want.num)
 		}
 	}
 }

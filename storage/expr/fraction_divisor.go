@@ -24,6 +24,30 @@ func SplitSummand(e Expr) (x, c Expr, ok bool) {
 	return q.dividend, q.divisor, noLarger || t.Class() == schema.ClassInt64
 }
 
+// inWithoutDivisor turns n / 4 IN (1, 2) into n IN (4, 8). It returns nil for other operands.
+func inWithoutDivisor(in *In) Expr {
+	q, ok := overConstant(in.Operand)
+	if !ok || len(in.List) == 0 {
+		return nil
+	}
+	var list []Expr
+	for _, v := range in.List {
+		product, ok := exactly("*", retype(&Literal{v}, DisplayType(v.Type)), q.divisor)
+		if !ok {
+			return nil
+		}
+		list = append(list, product)
+	}
+	if in.HasNull {
+		list = append(list, &Literal{schema.NullValue(list[0].Type())})
+	}
+	out, err := NewIn(q.dividend, list, in.Negate)
+	if err != nil {
+		return nil
+	}
+	return out
+}
+
 // constantQuotient is an exact number divided by a literal other than 0.
 type constantQuotient struct {
 	dividend Expr

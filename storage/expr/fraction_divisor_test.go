@@ -36,6 +36,46 @@ func drawQuotient(t *testing.T, r *rand.Rand, b *batch.Batch, depth int) expr.Ex
 	return checked(expr.NewCase([]expr.Expr{when}, []expr.Expr{operand()}, []expr.Expr{nil, operand()}[r.IntN(2)]))
 }
 
+// IN must agree with =, whether or not the divisor moves into the list.
+func TestQuotientInList(t *testing.T) {
+	r, matches := rand.New(rand.NewPCG(13, 29)), 0
+	for range 1000 {
+		b := exactColumns(r, 20)
+		e := drawQuotient(t, r, b, 1+r.IntN(2))
+		half := &expr.Literal{Value: schema.IntValue(schema.DecimalType(2, 2), r.Int64N(9)-4)}
+		list := []expr.Expr{num(r.Int64N(3) - 1), half, &expr.Literal{Value: schema.NullValue(schema.TypeInt64)}}
+		list = list[:2+r.IntN(2)]
+		var tests []expr.Expr
+		for _, item := range list {
+			tests = append(tests, callOf(t, "=", e, item))
+		}
+		in, err := expr.NewIn(e, list, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var results []*batch.Vector
+		for _, test := range []expr.Expr{in, &expr.Logic{Op: expr.Or, Operands: tests}} {
+			p, err := expr.Compile(test, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if v, err := p.Eval(&batch.Batch{Len: b.Len, Cols: b.Cols}); err == nil {
+				results = append(results, v)
+			}
+		}
+		for row := 0; len(results) == 2 && row < b.Len; row++ { // otherwise an operand is out of range
+			got, want := results[0].Value(row), results[1].Value(row)
+			if matches += int(want.I); got != want {
+				t.Fatalf("%s is %v in row %d, not %v", expr.Format(in), got, row, want)
+			}
+		}
+	}
+	if matches < 500 {
+		t.Errorf("only %d rows were in their lists", matches)
+	}
+}
+
 // Equal fractions have equal encodings, so a summand and its split form must give the same bytes in every row.
 func TestSplitSummand(t *testing.T) {
 	r, split := rand.New(rand.NewPCG(12, 29)), 0

@@ -88,6 +88,11 @@ func (t *term) estimate(r *row, rows []int32) []estimate {
 			q, least := x.value/y.value, max(math.Abs(y.value)-2*y.doubt, 0)
 			xs[k] = estimate{q, (x.doubt + math.Abs(q)*y.doubt) / least}.rounded()
 		}
+	case "least", "greatest":
+		sign := float64(1 - 2*boolInt(t.op == "greatest"))
+		for k, x := range xs {
+			xs[k] = estimate{sign * min(sign*x.value, sign*ys[k].value), max(x.doubt, ys[k].doubt)}
+		}
 	default:
 		sign := float64(1 - 2*boolInt(t.op == "-"))
 		for k, x := range xs {
@@ -133,5 +138,5 @@ func estimateFraction(b []byte) estimate {
 
 // roughly converts x with a relative error of at most 2^-51.
 func roughly(x decimal.Int128) float64 {
-	return (float64(x.Hi)+float64(x.Lo>>63))*0x1p64 + float64(int64(x.Lo))
+	return (float64(x.Hi)+float64(int64(x.Lo>>63)))*0x1p64 + float64(int64(x.Lo))
 }

@@ -155,7 +155,13 @@ func (l Lowering) exact(e Expr) Expr {
 				operands = []Expr{intConst(0), operands[0]}
 			}
 			return fractionCall(x.Name, schema.TypeBinary, operands...)
-		case "least", "greatest", "try":
+		case "least", "greatest":
+			best := l.exact(x.Operands[0])
+			for _, o := range x.Operands[1:] {
+				best = fractionCall(x.Name, schema.TypeBinary, best, l.exact(o))
+			}
+			return best
+		case "try":
 			return &Call{Name: x.Name, Operands: mapped(x.Operands, l.Fraction), Typ: schema.TypeBinary}
 		}
 	}
@@ -227,6 +233,9 @@ func (l Lowering) in(x *In) Expr {
 	if !unrounded(x.Operand) {
 		out.Operand = l.Value(x.Operand)
 		return &out
+	}
+	if undivided := inWithoutDivisor(x); undivided != nil {
+		return l.Value(undivided)
 	}
 	out.Operand, out.List = l.Fraction(x.Operand), make([]schema.Value, len(x.List))
 	for i, v := range x.List {

@@ -3,6 +3,7 @@ package expr
 import (
 	"bytes"
 	"math/bits"
+	"slices"
 
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
@@ -32,29 +33,39 @@ func (x ratios) areSmall() bool { return max(x.num.bits, x.den.bits) <= kernel.D
 // tile computes with fractions in 64 bits, a column at a time. Sizes are tracked per column, so that the usual loops
 // have no overflow check. A row that overflows or divides by zero is marked and keeps harmless values.
 type tile struct {
-	failed  []byte // 1 or byZero, or both, for a marked row
-	buffers [][]int64
-	used    int
-	codes   [tileRows]int32 // scratch
+	failed []byte // 1 or byZero, or both, for a marked row
+	ints   tileBuffers[int64]
+	wides  tileBuffers[decimal.Int128]
+
+	codes       [tileRows]int32 // scratch
+	reciprocals [tileRows]float64
+}
+
+// tileBuffers hands out memory that is valid until the tile is reset.
+type tileBuffers[T any] struct {
+	all  [][]T
+	used int
+}
+
+func (b *tileBuffers[T]) take(rows int) []T {
+	if b.used == len(b.all) {
+		b.all = append(b.all, nil)
+	}
+	b.all[b.used] = resize(b.all[b.used], rows)
+	b.used++
+	return b.all[b.used-1]
 }
 
 // byZero marks a division by zero. Without another mark the divisor was exact, and the row is NULL.
 const byZero = 2
 
 func (t *tile) reset(rows int) {
-	t.failed, t.used = resize(t.failed, rows), 0
+	t.failed, t.ints.used, t.wides.used = resize(t.failed, rows), 0, 0
 	clear(t.failed)
 }
 
-// buffer returns memory for one integer per row, valid until reset.
-func (t *tile) buffer() []int64 {
-	if t.used == len(t.buffers) {
-		t.buffers = append(t.buffers, nil)
-	}
-	t.buffers[t.used] = resize(t.buffers[t.used], len(t.failed))
-	t.used++
-	return t.buffers[t.used-1]
-}
+// buffer returns memory for one integer per row.
+func (t *tile) buffer() []int64 { return t.ints.take(len(t.failed)) }
 
 func (t *tile) failAll() ints {
 	kernel.Fill(t.failed, 1)
@@ -75,7 +86,7 @@ func (t *tile) settle(dst, rows []int32, valid func() []byte) []int32 {
 	}
 
 	n := len(dst)
-	dst = append(dst, rows...)
+	dst = slices.Grow(dst, len(rows))[:n+len(rows)]
 	for k, row := range rows {
 		dst[n] = row
 		n += int(t.failed[k] & 1)
@@ -188,15 +199,23 @@ func (t *tile) abs(x ints) ints {
 	return ints{values: out, bits: x.bits}
 }
 
-// overCommonDenominator computes +, - or %.
-func (t *tile) overCommonDenominator(op byte, x, y ratios) ratios {
+// overCommonDenominator computes +, -, %, least or greatest.
+func (t *tile) overCommonDenominator(op string, x, y ratios) ratios {
 	a, b := t.mul(x.num, y.den), t.mul(y.num, x.den)
 	as, bs, out := t.flat(a), t.flat(b), t.buffer()
 	switch op {
-	case '+':
+	case "+":
 		kernel.Add(out, as, bs)
-	case '-':
+	case "-":
 		kernel.Sub(out, as, bs)
+	case "least":
+		for i, b := range bs {
+			out[i] = min(as[i], b)
+		}
+	case "greatest":
+		for i, b := range bs {
+			out[i] = max(as[i], b)
+		}
 	default:
 		for i, divisor := range bs {
 			if divisor == 0 {

@@ -60,6 +60,10 @@ func exactResult(op string, x, y *big.Rat) *big.Rat {
 		return z.SetInt64(1)
 	case op == "<":
 		return z
+	case op == "least":
+		return slices.MinFunc([]*big.Rat{x, y}, (*big.Rat).Cmp)
+	case op == "greatest":
+		return slices.MaxFunc([]*big.Rat{x, y}, (*big.Rat).Cmp)
 	default:
 		return map[string]func(x, y *big.Rat) *big.Rat{"+": z.Add, "-": z.Sub, "*": z.Mul, "/": z.Quo}[op](x, y)
 	}
@@ -69,7 +73,7 @@ func exactResult(op string, x, y *big.Rat) *big.Rat {
 func TestQuotientsOfManyRows(t *testing.T) {
 	r, compared := rand.New(rand.NewPCG(5, 8)), 0
 	for range 600 {
-		b, op := exactColumns(r, 1300), []string{"+", "-", "*", "/", "<", "floor", "ceil"}[r.IntN(7)]
+		b, op := exactColumns(r, 1300), []string{"+", "-", "*", "/", "<", "floor", "ceil", "least", "greatest"}[r.IntN(9)]
 		var leaves [3]expr.Expr
 		var values [3]*batch.Vector
 		for i := range leaves {
@@ -118,7 +122,11 @@ func evalQuotient(t *testing.T, op string, leaves [3]expr.Expr, b *batch.Batch) 
 	if op == "floor" || op == "ceil" {
 		args = args[:1]
 	}
-	p, err := expr.Compile(call(op, args...), nil)
+	e := call(op, args...)
+	if op == "least" || op == "greatest" { // only a further step needs their exact value
+		e = call("+", e, num(0))
+	}
+	p, err := expr.Compile(e, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,6 +3,7 @@ package expr
 import (
 	"math/big"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -22,22 +23,32 @@ func drawWide(r *rand.Rand, size int) *big.Int {
 // Estimates are most likely wrong next to a whole or half quotient, so many numerators are put there.
 func TestLongDivisionOfWideRatios(t *testing.T) {
 	r := rand.New(rand.NewPCG(14, 29))
-	for range 50_000 {
-		num, den, digits := drawWide(r, 125), drawWide(r, 126), r.IntN(decimal.MaxDigits+1)
-		if r.IntN(2) == 0 {
-			half := new(big.Int).Rsh(new(big.Int).Add(den, big.NewInt(1)), 1)
-			num.Sub(num, new(big.Int).Rem(num, half)).Add(num, big.NewInt(r.Int64N(3)-1))
-		}
-		var x wideRatio
-		x.num, _ = decimal.FromBig(num.Mul(num, big.NewInt(1-2*r.Int64N(2))))
-		x.den, _ = decimal.FromBig(den)
-
+	var in tile
+	for range 15_000 {
+		in.reset(1 + r.IntN(8))
+		x, digits := wideRatios{in.wideBuffer(), in.wideBuffer()}, r.IntN(decimal.MaxDigits+1)
 		mode := []kernel.Rounding{kernel.HalfAwayFromZero, kernel.TowardZero, kernel.Floor, kernel.Ceiling}[r.IntN(4)]
-		want := term{num: *num, den: *den}
-		want.roundBig(digits, mode)
-		q, rest, fits := x.rounded(digits, mode)
-		if fits != (want.num.BitLen() < 128) || fits && (q.Big().Cmp(&want.num) != 0 || rest.Big().Cmp(&want.spare) != 0) {
-			t.Fatalf("%v to %d digits is %v and %v (%v), want %v and %v", x, digits, q, rest, fits, &want.num, &want.spare)
+		wants := make([]term, len(x.num))
+		for k := range wants {
+			num, den := drawWide(r, 125), drawWide(r, 126)
+			if r.IntN(2) == 0 {
+				half := new(big.Int).Rsh(new(big.Int).Add(den, big.NewInt(1)), 1)
+				num.Sub(num, new(big.Int).Rem(num, half)).Add(num, big.NewInt(r.Int64N(3)-1))
+			}
+			x.num[k], _ = decimal.FromBig(wants[k].num.Mul(num, big.NewInt(1-2*r.Int64N(2))))
+			x.den[k], _ = decimal.FromBig(wants[k].den.Set(den))
+			wants[k].roundBig(digits, mode)
+		}
+
+		quotients, division := in.wideBuffer(), in.startDivision(x, digits)
+		division.round(quotients, digits, mode)
+		for k, q := range quotients {
+			switch want := &wants[k]; {
+			case in.failed[k] != 0 && want.num.BitLen() >= 124:
+			case in.failed[k] != 0 || q.Big().Cmp(&want.num) != 0 || x.num[k].Big().Cmp(&want.spare) != 0:
+				t.Fatalf("a quotient by %v to %d digits is %v and %v (mark %d), want %v and %v",
+					&want.den, digits, q, x.num[k], in.failed[k], &want.num, &want.spare)
+			}
 		}
 	}
 }
@@ -60,7 +71,8 @@ func drawFraction(r *rand.Rand, b *batch.Batch, depth int) Expr {
 	if c := r.IntN(len(b.Cols)); depth == 0 {
 		return &Column{Index: c, Typ: b.Cols[c].Type}
 	}
-	op, operands := []string{"+", "-", "*", "/", "/", "%", "abs"}[r.IntN(7)], []Expr{drawFraction(r, b, depth-1)}
+	op := []string{"+", "-", "*", "/", "/", "%", "abs", "least", "greatest"}[r.IntN(9)]
+	operands := []Expr{drawFraction(r, b, depth-1)}
 	if op != "abs" {
 		operands = append(operands, drawFraction(r, b, r.IntN(depth)))
 	}
@@ -79,9 +91,12 @@ func drawFractionCall(r *rand.Rand, b *batch.Batch) *Call {
 	}[r.IntN(6)%4].(*Call)
 }
 
-// compareNodes evaluates one row at a time, since many are out of range. It returns how many were not.
-func compareNodes(t *testing.T, e Expr, b *batch.Batch, fast, slow node) (compared int) {
+// compareNodes evaluates one row at a time, since many are out of range, and then all others together, repeated to fill
+// several tiles. It returns their number.
+func compareNodes(t *testing.T, e Expr, b *batch.Batch, fast, slow node, together int) int {
 	t.Helper()
+	var rows []int32
+	var wants []schema.Value
 	for row := range b.Len {
 		got, errFast := fast.eval(b, []int32{int32(row)})
 		want, errSlow := slow.eval(b, []int32{int32(row)})
@@ -91,9 +106,25 @@ func compareNodes(t *testing.T, e Expr, b *batch.Batch, fast, slow node) (compar
 		if errFast == nil && got.Value(row) != want.Value(row) {
 			t.Fatalf("%s in row %d is %v, want %v", Format(e), row, got.Value(row), want.Value(row))
 		}
-		compared += boolInt(errFast == nil)
+		if errFast == nil {
+			rows, wants = append(rows, int32(row)), append(wants, want.Value(row))
+		}
 	}
-	return compared
+	if len(rows) == 0 {
+		return 0
+	}
+
+	many, picks := &batch.Batch{Len: together}, slices.Repeat(rows, together/len(rows)+1)[:together]
+	for _, c := range b.Cols {
+		many.Cols = append(many.Cols, c.GatherInto(&batch.Vector{}, picks))
+	}
+	got, err := fast.eval(many, nil)
+	for row := range together {
+		if want := wants[row%len(rows)]; err != nil || got.Value(row) != want {
+			t.Fatalf("%s in row %d of many is not %v: %v", Format(e), row, want, err)
+		}
+	}
+	return len(rows)
 }
 
 // Without kernels, only math/big computes.
@@ -120,7 +151,7 @@ func TestFractionsOfLongDecimals(t *testing.T) {
 		if r.IntN(3) > 0 {
 			fast.(*fractionNode).outgrowRatios()
 		}
-		compared += compareNodes(t, e, b, fast, slow)
+		compared += compareNodes(t, e, b, fast, slow, []int{20, 20, 20, 5 * tileRows}[r.IntN(4)])
 	}
 	if compared < 30_000 {
 		t.Errorf("only %d rows were compared", compared)
@@ -140,7 +171,7 @@ func TestArithmeticOfLongDecimals(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		compareNodes(t, c, b, newArithmeticNode(c, args), newRowNode(c, args, true, arithmeticRow(c)))
+		compareNodes(t, c, b, newArithmeticNode(c, args), newRowNode(c, args, true, arithmeticRow(c)), 3)
 	}
 	if hits := wayWideArithmetic.Hits() - before; hits < 2000 {
 		t.Errorf("only %d batches were computed in 128 bits", hits)

@@ -36,6 +36,7 @@ const (
 	byRatiosAtFirst fractionMethod = iota
 	byEstimates
 	byRatios
+	byWideRatios // only for the rest of a batch
 )
 
 // term is one step of the tree.
@@ -81,7 +82,6 @@ func compileFractions(c *Call, env *Env) (node, error) {
 	if n.op == "" {
 		n.slow.f, n.slow.strict = n.encodeRow, false
 	} else {
-		n.slow.f = n.tryWide(n.slow.f)
 		n.readNarrow(leaves)
 	}
 	return n, nil
@@ -94,7 +94,6 @@ func newDivisionNode(c *Call, args []node) node {
 	digits := &literalNode{v: batch.NewConst(schema.IntValue(schema.TypeInt64, int64(c.Typ.Scale)), 1)}
 	slow := newRowNode(c, []node{args[0], args[1], digits}, true, arithmeticRow(c))
 	n := &fractionNode{slow: slow, root: root, op: "round", digits: len(leaves)}
-	slow.f = n.tryWide(slow.f)
 	n.readNarrow(leaves)
 	return n
 }
@@ -154,14 +153,17 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 		r.out = n.slow.buf.reset(n.slow.typ, b.Len)
 		n.slow.markNulls()
 	}
-	n.values, n.next, n.left = n.values[:0], 0, n.left[:0]
+	n.values, n.next, n.left, n.method = n.values[:0], 0, n.left[:0], min(n.method, byRatios)
 	for part := range slices.Chunk(rows, tileRows) {
 		n.tile.reset(len(part))
 		method := n.method
-		if method == byEstimates {
+		switch method {
+		case byEstimates:
 			wayEstimates.Hit()
 			n.finishByEstimates(r, part)
-		} else {
+		case byWideRatios:
+			n.tile.failAll()
+		default:
 			n.finish(r, part, n.root.eval(&n.tile, r, part))
 		}
 		if n.op != "" {
@@ -177,6 +179,7 @@ func (n *fractionNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 	for i := range n.leaves {
 		r.in[i] = bindCell(n.leaves[i].restore(n.slow.vecs[i]))
 	}
+	n.retryWide(r)
 	return r.out, n.slow.evalRows(n.left)
 }
 
@@ -190,9 +193,12 @@ func (n *fractionNode) settle(rows []int32, method fractionMethod) {
 
 	switch left := len(n.left) - before; {
 	case method == byRatiosAtFirst && left > tileRows/16:
-		n.outgrowRatios()
-	case method == byEstimates && left > tileRows/2:
 		n.method = byRatios
+		if n.estimable() {
+			n.method = byEstimates
+		}
+	case method != byWideRatios && left > tileRows/2:
+		n.method++
 	}
 }
 
@@ -268,13 +274,7 @@ func (n *fractionNode) toDoubles(r *row, rows []int32, x ratios) {
 		}
 		return
 	}
-
-	dens := t.flat(x.den)
-	for k, num := range t.flat(x.num) {
-		f, ok := decimal.FromInt64(num).QuoFloat64(decimal.FromInt64(dens[k]), scale)
-		r.out.F[rows[k]] = f
-		t.failed[k] |= byte(boolInt(!ok))
-	}
+	n.finishWide(r, rows, t.widen(x))
 }
 
 // places is the number of digits after the point that the current row is rounded to.
@@ -306,30 +306,22 @@ func roundingStep(mode kernel.Rounding, sign int64, atLeastHalf bool) int64 {
 	return sign * int64(boolInt(mode == kernel.Floor && sign < 0 || mode == kernel.Ceiling && sign > 0))
 }
 
-func (n *fractionNode) round(r *row, rows []int32, x ratios, places int) {
+func (n *fractionNode) round(r *row, rows []int32, unshifted ratios, places int) {
 	t := &n.tile
 	up := max(places-n.root.scale, 0) // the digits after the point of the ratios
-	x = t.shift(x, places-n.root.scale-up)
+	x := t.shift(unshifted, places-n.root.scale-up)
 	if up <= schema.MaxInt64Digits {
 		factor := constantInts(decimal.Pow10Int64[up])
 		if x.num.bits+factor.bits <= safeBits && n.roundNarrow(r, rows, ratios{t.mul(x.num, factor), x.den}, places) {
 			return
 		}
-		if n.op == "round" && x.digitsPerStep() > 0 && n.roundWide(r, rows, x, up, places) {
+		if n.op == "round" && x.digitsPerStep() > 0 && n.roundLong(r, rows, x, up, places) {
 			return
 		}
 	}
 
 	n.outgrowRatios()
-	mode, dens := roundingOf(n.op), t.flat(x.den)
-	for k, num := range t.flat(x.num) {
-		q, rest, fits := ratio{num, dens[k]}.rounded(up, mode)
-		if n.op == "residue" {
-			r.out.I[rows[k]] = residueOf(rest, dens[k])
-		} else if r.at = int(rows[k]); t.failed[k] == 0 && !(fits && r.setRounded(q, places, n.slow.typ)) {
-			t.failed[k] = 1
-		}
-	}
+	n.finishWide(r, rows, t.widen(unshifted))
 }
 
 // roundNarrow is round for numerators that are already shifted. It gives up on results that need another step.
@@ -358,8 +350,8 @@ func (n *fractionNode) roundNarrow(r *row, rows []int32, x ratios, places int) b
 	return true
 }
 
-// roundWide is round for small ratios that are shifted by many digits. It gives up unless all results fit the type.
-func (n *fractionNode) roundWide(r *row, rows []int32, x ratios, up, places int) bool {
+// roundLong is round for small ratios that are shifted by many digits. It gives up unless all results fit the type.
+func (n *fractionNode) roundLong(r *row, rows []int32, x ratios, up, places int) bool {
 	typ := n.slow.typ
 	wholeDigits := (x.num.bits + 2) / 3 // three bits make less than a digit, and rounding up stays within the bits
 	if typ.Class() != schema.ClassInt128 || places != int(typ.Scale) || wholeDigits+up > int(typ.Precision) {
@@ -412,7 +404,7 @@ func (t *term) eval(in *tile, r *row, rows []int32) ratios {
 	case "/":
 		return in.divide(x, y)
 	default:
-		return in.overCommonDenominator(t.op[0], in.shift(x, t.scale-t.a.scale), in.shift(y, t.scale-t.b.scale))
+		return in.overCommonDenominator(t.op, in.shift(x, t.scale-t.a.scale), in.shift(y, t.scale-t.b.scale))
 	}
 }
 

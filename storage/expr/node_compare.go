@@ -6,6 +6,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -22,7 +23,7 @@ type compareNode struct {
 	wx, wy   []decimal.Int128
 	sel      []int32
 	truth    entryTruth
-	heads    [2]textHeads
+	heads    [2]sortkey.TextHeads
 }
 
 func newCompareNode(op kernel.Op, c *Call, args []node) *compareNode {

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -106,7 +107,7 @@ type textExtremumNode struct {
 	vecs   []*batch.Vector
 	rows   [][]int32 // per argument
 	cells  []cell
-	heads  []textHeads
+	heads  []sortkey.TextHeads
 	best   []uint64 // the head of the best text so far, by position in the rows
 	chosen []int32  // its argument
 	ties   []int32
@@ -117,7 +118,7 @@ func newTextExtremumNode(c *Call, args []node, env *Env) node {
 	n := &textExtremumNode{
 		args: args, better: 1, texts: newTextChoice(c, c.Operands, env),
 		vecs: make([]*batch.Vector, len(args)), rows: make([][]int32, len(args)), cells: make([]cell, len(args)),
-		heads: make([]textHeads, len(args)),
+		heads: make([]sortkey.TextHeads, len(args)),
 	}
 	if c.Name == "least" {
 		n.better = -1
@@ -157,7 +158,7 @@ func (n *textExtremumNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, er
 
 // choose finds the argument that is the result of each row: one that is NULL, or the best.
 func (n *textExtremumNode) choose(rows []int32) {
-	n.best = append(n.best[:0], n.heads[0].load(n.vecs[0], rows)...)
+	n.best = append(n.best[:0], n.heads[0].Load(n.vecs[0], rows)...)
 	n.chosen, n.ties = resize(n.chosen, len(rows)), resize(n.ties, len(rows))
 	clear(n.chosen)
 	for k := 1; k < len(n.args); k++ {
@@ -177,7 +178,7 @@ func (n *textExtremumNode) challenge(k int32, rows []int32) {
 	if n.better > 0 {
 		flip = math.MaxUint64
 	}
-	for i, head := range n.heads[k].load(n.vecs[k], rows) {
+	for i, head := range n.heads[k].Load(n.vecs[k], rows) {
 		x, y := head^flip, best[i]^flip
 		best[i], n.ties[ties] = min(x, y)^flip, int32(i)
 		chosen[i] += (k - chosen[i]) * int32(boolInt(x < y))

@@ -2,10 +2,13 @@ package aggregate
 
 import (
 	"bytes"
+	"math"
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 )
 
 // rankLimit is the largest dictionary whose entries are ranked; above it, sorting them takes longer than comparing a
@@ -13,10 +16,13 @@ import (
 const rankLimit = 1 << 13
 
 // textMinMax is minMax for texts. It sorts each dictionary once and then compares integer ranks per row, so texts are
-// compared only once per group and dictionary.
+// compared only once per group and dictionary. Other rows are mostly ruled out by their first eight bytes.
 type textMinMax struct {
 	groupTexts
 	max bool
+
+	heads sortkey.TextHeads
+	bars  []uint64 // by group: the score of its text
 
 	dict   *batch.Dictionary
 	codes  accum.Loader[int32]
@@ -26,14 +32,15 @@ type textMinMax struct {
 }
 
 func (e *textMinMax) Grow(n int) {
-	e.best = accum.Grow(e.best, n)
+	e.best, e.bars = accum.Grow(e.best, n), accum.Grow(e.bars, n)
 	if e.dict != nil {
 		e.fillLowest(n)
 	}
 }
 
 func (e *textMinMax) Bytes() int64 {
-	return int64(4*(cap(e.rank)+cap(e.order)+cap(e.lowest))) + e.textBytes() + e.codes.Bytes()
+	return int64(4*(cap(e.rank)+cap(e.order)+cap(e.lowest))+8*cap(e.bars)) + e.textBytes() + e.codes.Bytes() +
+		e.heads.Bytes()
 }
 
 func (e *textMinMax) add(g int32, x []byte) {
@@ -44,6 +51,15 @@ func (e *textMinMax) add(g int32, x []byte) {
 		}
 	}
 	e.set(g, x)
+	e.bars[g] = sortkey.Text(x) ^ e.flip()
+}
+
+// flip turns the head of a text into a score, which is at least as high for a better text.
+func (e *textMinMax) flip() uint64 {
+	if e.max {
+		return 0
+	}
+	return math.MaxUint64
 }
 
 func (e *textMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
@@ -54,13 +70,18 @@ func (e *textMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
 		return nil
 	}
 	wayTextRanksLeft.HitIf(e.dict != nil)
-	if v.Enc != batch.Flat {
+	if v.Enc != batch.Flat && v.Enc != batch.Dict {
 		r.Each(v, func(row int, g int32) { e.add(g, v.Bytes(row)) })
 		return nil
 	}
-	for k, run := 0, 0; k < r.Len; k++ {
-		if g, row := r.Group(k, &run), r.Row(k); v.Valid == nil || v.Valid[row] != 0 {
-			e.add(g, v.Data[v.Off[row]:v.Off[row+1]])
+
+	rows, flip, run := r.Sel, e.flip(), 0
+	if rows == nil {
+		rows = kernel.FirstRows(r.Len)
+	}
+	for k, head := range e.heads.Load(v, rows[:r.Len]) {
+		if g, row := r.Group(k, &run), int(rows[k]); head^flip >= e.bars[g] && !v.IsNull(row) {
+			e.add(g, v.Bytes(row))
 		}
 	}
 	return nil

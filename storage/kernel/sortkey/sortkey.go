@@ -1,6 +1,6 @@
 // Package sortkey builds normalized keys: byte strings that compare like the values they encode. NULL sorts first, NaN
 // last, -0 equals 0, and text compares bytewise. A row's key is the concatenation of its columns' keys; no key is a
-// prefix of another of the same types. All functions are stateless.
+// prefix of another of the same types.
 package sortkey
 
 import (

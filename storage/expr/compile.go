@@ -164,8 +164,15 @@ func compile(e Expr, env *Env) (node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if row, ok := n.(*rowNode); ok {
-		n = newOperandDictNode(row, env)
+	switch x := n.(type) {
+	case *rowNode:
+		n = newOperandDictNode(e, n, x.args, env)
+	case *likeNode:
+		n = newOperandDictNode(e, n, x.args, env)
+	case *inNode:
+		if x.texts != nil {
+			n = newOperandDictNode(e, n, x.arg[:], env)
+		}
 	}
 	return dictionaryNode(e, n, env), nil
 }

@@ -59,6 +59,8 @@ func TestTextsByColumn(t *testing.T) {
 		callOf(t, "left", a, num(9)), callOf(t, "right", a, num(10)), callOf(t, "substring", a, num(-9), num(3)),
 		callOf(t, "trim", a), callOf(t, "rtrim", a, str("sed")), callOf(t, "substring_index", a, str("y"), num(-1)),
 		&expr.In{Operand: a, List: []schema.Value{schema.TextValue(""), schema.TextValue("haemolysed")}},
+		callOf(t, "like", callOf(t, "greatest", a, b), str("%a%s%")),
+		&expr.In{Operand: callOf(t, "least", a, b), List: []schema.Value{schema.TextValue("a")}, Negate: true},
 		&expr.In{Operand: choice, List: []schema.Value{schema.TextValue("a")}, HasNull: true, Negate: true},
 	}
 	pool := []schema.Value{schema.NullValue(schema.TypeVarchar)}

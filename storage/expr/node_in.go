@@ -9,25 +9,23 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxLinearItems is the longest IN list that is searched linearly.
-const maxLinearItems = 2
-
 // inNode tests membership in a set of constants.
 type inNode struct {
-	arg     node
-	hasNull bool
-	negate  bool
-	buf     buffer
-	x       []int64
-	ints    []int64        // ascending
-	filter  *kernel.KeySet // of texts, and of ints unless they are few
-	found   []int32
-	wides   map[decimal.Int128]struct{}
-	texts   map[string]struct{}
+	arg          [1]node
+	hasNull      bool
+	negate       bool
+	buf          buffer
+	x            []int64
+	ints         []int64        // ascending
+	keys         *kernel.KeySet // of ints or texts
+	found, valid []int32
+	f            []float64
+	wides        map[decimal.Int128]struct{}
+	texts        map[string]struct{}
 }
 
 func newInNode(in *In, arg node) *inNode {
-	n := &inNode{arg: arg, hasNull: in.HasNull, negate: in.Negate}
+	n := &inNode{arg: [1]node{arg}, hasNull: in.HasNull, negate: in.Negate}
 	switch in.Operand.Type().Class() {
 	case schema.ClassInt64:
 		n.addInts(in.List, func(v schema.Value) int64 { return v.I })
@@ -45,7 +43,7 @@ func newInNode(in *In, arg node) *inNode {
 			n.texts[v.S] = struct{}{}
 			list.Bytes([]byte(v.S))
 		}
-		n.filter = kernel.NewTextKeySet(list.Finish())
+		n.keys = kernel.NewTextKeySet(list.Finish())
 	}
 	return n
 }
@@ -54,116 +52,91 @@ func (n *inNode) addInts(list []schema.Value, key func(schema.Value) int64) {
 	for _, v := range list {
 		n.ints = append(n.ints, key(v))
 	}
-	if slices.Sort(n.ints); len(list) > maxLinearItems {
-		n.filter = kernel.NewKeySet(n.ints, nil)
-	}
+	slices.Sort(n.ints)
+	n.keys = kernel.NewKeySet(n.ints, nil)
 }
 
 func (n *inNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	v, err := n.arg.eval(b, rows)
+	v, err := n.arg[0].eval(b, rows)
 	if err != nil {
 		return nil, err
 	}
-	if v.AllNull() {
-		return constant(schema.NullValue(schema.TypeBoolean), b.Len), nil
-	}
-	if v.Enc == batch.Const {
-		one := *v
-		one.Len = 1
-		out := n.members(&one, nil)
-		return constant(out.Value(0), b.Len), nil
-	}
-	return n.members(expandRuns(v), rows), nil
+	return n.evalOn(v, rows), nil
 }
 
-func (n *inNode) members(v *batch.Vector, rows []int32) *batch.Vector {
-	out := n.buf.reset(schema.TypeBoolean, v.Len)
-	switch v.Type.Class() {
-	case schema.ClassInt64:
-		n.find(out.I, flatInts(v, &n.x))
-	case schema.ClassFloat64:
-		n.x = resize(n.x, v.Len)
-		for i := range n.x {
-			n.x[i] = kernel.FloatKey(v.Float64(i))
-		}
-		n.find(out.I, n.x)
-	default:
-		n.findCells(out.I, v, rows)
+func (n *inNode) evalOn(v *batch.Vector, rows []int32) *batch.Vector {
+	if v.AllNull() {
+		return constant(schema.NullValue(schema.TypeBoolean), v.Len)
+	}
+	if v.Enc == batch.Const {
+		return constant(n.evalOn(v.Slice(0, 1).Flatten(), nil).Value(0), v.Len)
 	}
 
-	if valid := rowValid(v); valid != nil {
-		n.buf.valid = append(n.buf.valid[:0], valid...)
-		out.Valid = n.buf.valid
+	v = expandRuns(v)
+	out := n.buf.reset(schema.TypeBoolean, v.Len)
+	kernel.Fill(out.I, int64(boolInt(n.negate)))
+	if valid := rowValid(v); valid != nil || n.hasNull { // a miss is NULL if the list has a NULL
+		n.buf.valid = resize(n.buf.valid, v.Len)
+		if out.Valid = n.buf.valid; n.hasNull {
+			clear(out.Valid)
+		} else {
+			copy(out.Valid, valid)
+		}
 	}
-	n.finish(out)
+	for _, i := range n.members(v, rows) {
+		if out.I[i] ^= 1; n.hasNull {
+			out.Valid[i] = 1
+		}
+	}
 	return out
 }
 
-// finish turns misses into NULL if the list contains NULL, and applies NOT.
-func (n *inNode) finish(out *batch.Vector) {
-	if n.hasNull {
-		if out.Valid == nil {
-			out.Valid = n.buf.allValid(out.Len)
-		}
-		for i, x := range out.I {
-			out.Valid[i] &= byte(x)
-		}
+func (n *inNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
+	v, err := n.arg[0].eval(b, rows)
+	switch {
+	case err != nil || n.negate && n.hasNull:
+		return dst, err
+	case v.Enc == batch.Const || v.AllNull():
+		return selectTrue(n.evalOn(v, rows), rows, dst), nil
 	}
-	if n.negate {
-		for i := range out.I {
-			out.I[i] ^= 1
-		}
+
+	if v = expandRuns(v); !n.negate {
+		return append(dst, n.members(v, rows)...), nil
 	}
+	if n.valid = kernel.SelectValid(n.valid[:0], rowValid(v), rows, v.Len); len(n.valid) == 0 {
+		return dst, nil
+	}
+	return kernel.Subtract(dst, n.valid, n.members(v, rows), v.Len), nil
 }
 
-func (n *inNode) find(dst, x []int64) {
-	clear(dst)
-	if n.filter != nil {
-		n.found = n.filter.Select(n.found[:0], &batch.Vector{Type: schema.TypeInt64, Len: len(x), I: x}, nil)
-		for _, i := range n.found {
-			ok := n.filter.Exact()
-			if !ok {
-				_, ok = slices.BinarySearch(n.ints, x[i])
-			}
-			dst[i] = int64(boolInt(ok))
+// members returns the listed rows whose value is in the list. v is flat or has a dictionary.
+func (n *inNode) members(v *batch.Vector, rows []int32) []int32 {
+	var isMember func(row int32) bool
+	switch c, class := bindCell(v), v.Type.Class(); class {
+	case schema.ClassInt128:
+		n.found = kernel.SelectValid(n.found[:0], rowValid(v), rows, v.Len)
+		isMember = func(row int32) bool { _, ok := n.wides[v.Int128(int(row))]; return ok }
+	case schema.ClassBytes:
+		if v.Enc == batch.Flat {
+			n.found = n.keys.Select(n.found[:0], v, rows)
+		} else {
+			n.found = kernel.SelectValid(n.found[:0], rowValid(v), rows, v.Len)
 		}
-		return
-	}
-
-	for _, c := range n.ints {
-		for i, v := range x {
-			dst[i] |= int64(boolInt(v == c))
+		isMember = func(row int32) bool { _, ok := n.texts[string(c.textAt(row))]; return ok }
+	default:
+		numbers := batch.Vector{Type: schema.TypeInt64, Len: v.Len, Valid: rowValid(v)}
+		if class == schema.ClassFloat64 {
+			n.x = resize(n.x, v.Len)
+			kernel.FloatKeys(n.x, flatFloats(v, &n.f))
+			numbers.I = n.x
+		} else {
+			numbers.I = flatInts(v, &n.x)
 		}
-	}
-}
-
-func (n *inNode) findCells(dst []int64, v *batch.Vector, rows []int32) {
-	if n.texts != nil && v.Enc == batch.Flat {
-		clear(dst)
-		if n.found = n.filter.Select(n.found[:0], v, rows); len(n.found) == 0 {
-			return
+		if n.found = n.keys.Select(n.found[:0], &numbers, rows); n.keys.Exact() {
+			return n.found
 		}
-		rows = n.found
+		isMember = func(row int32) bool { _, ok := slices.BinarySearch(n.ints, numbers.I[row]); return ok }
 	}
-
-	r := row{in: []cell{bindCell(v)}}
-	one := func(i int) {
-		c := &r.in[0]
-		ok := c.move(i)
-		if ok && n.wides != nil {
-			_, ok = n.wides[c.vec.W[c.k]]
-		} else if ok {
-			_, ok = n.texts[string(r.text(0))]
-		}
-		dst[i] = int64(boolInt(ok))
-	}
-	if rows == nil {
-		for i := range dst {
-			one(i)
-		}
-	}
-
-	for _, i := range rows {
-		one(int(i))
-	}
+	n.found = slices.DeleteFunc(n.found, func(row int32) bool { return !isMember(row) })
+	return n.found
 }

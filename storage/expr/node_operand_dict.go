@@ -6,8 +6,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// operandDictNode is dictNode and pairNode for a row function whose operands are computed. If they come as codes, as
-// HOUR(t) does in LPAD(HOUR(t), 2, '0'), it evaluates each entry once. So may the function that takes its result.
+// operandDictNode is dictNode and pairNode for a row function, LIKE or IN whose operands are computed. If they come as
+// codes, as HOUR(t) does in LPAD(HOUR(t), 2, '0'), it evaluates each entry once. So may the function that takes its
+// result.
 type operandDictNode struct {
 	operands []node // those that are not literals
 	used     []usedEntries
@@ -15,11 +16,11 @@ type operandDictNode struct {
 	input    batch.Batch
 }
 
-// newOperandDictNode takes over the operands of n, or returns n.
-func newOperandDictNode(n *rowNode, env *Env) node {
+// newOperandDictNode takes over the operands of n, which evaluates e, or returns n.
+func newOperandDictNode(e Expr, n node, args []node, env *Env) node {
 	var varying []int
 	computed := false
-	for i, arg := range n.args {
+	for i, arg := range args {
 		if _, constant := arg.(*literalNode); !constant {
 			_, plain := arg.(columnNode)
 			varying, computed = append(varying, i), computed || !plain
@@ -32,25 +33,39 @@ func newOperandDictNode(n *rowNode, env *Env) node {
 	out := &operandDictNode{used: make([]usedEntries, len(varying))}
 	out.input.Cols = make([]*batch.Vector, len(varying))
 	for k, i := range varying {
-		out.operands, n.args[i] = append(out.operands, n.args[i]), columnNode(k)
+		out.operands, args[i] = append(out.operands, args[i]), columnNode(k)
 	}
 	if len(varying) == 1 {
-		out.inner = &dictNode{inner: n, typ: n.typ, speculation: env.speculation}
-		if n.typ.Kind == schema.Varchar {
+		out.inner = &dictNode{inner: n, typ: e.Type(), speculation: env.speculation}
+		if e.Type().Kind == schema.Varchar {
 			out.operands[0] = &fewNumbersNode{arg: out.operands[0]}
 		}
 	} else {
-		out.inner = newPairNode(n.call, n, []int{0, 1}, env)
+		out.inner = newPairNode(e, n, []int{0, 1}, env)
 	}
 	return out
 }
 
 func (n *operandDictNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
+	if err := n.evalOperands(b, rows); err != nil {
+		return nil, err
+	}
+	return n.inner.eval(&n.input, rows)
+}
+
+func (n *operandDictNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
+	if err := n.evalOperands(b, rows); err != nil {
+		return nil, err
+	}
+	return filterNode(n.inner, &n.input, rows, dst)
+}
+
+func (n *operandDictNode) evalOperands(b *batch.Batch, rows []int32) error {
 	coded := true
 	for k, operand := range n.operands {
 		v, err := operand.eval(b, rows)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		n.input.Cols[k], coded = v, coded && v.Enc == batch.Dict
 	}
@@ -61,7 +76,7 @@ func (n *operandDictNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, err
 		}
 	}
 	n.input.Len = b.Len
-	return n.inner.eval(&n.input, rows)
+	return nil
 }
 
 // usedEntries narrows a dictionary to the entries of one batch. A computed dictionary is replaced whenever it grows,

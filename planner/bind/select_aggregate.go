@@ -70,9 +70,33 @@ func (s *selectBinder) planAggregate() error {
 // An input column that remains would depend on an arbitrary row of the group. That is an error, as under MySQL's
 // ONLY_FULL_GROUP_BY.
 func (s *selectBinder) overAggregate(e expr.Expr, p sqlparse.Pos, where string) (expr.Expr, error) {
-	var ungrouped *expr.Column
+	e = s.replaceJoined(e)
+	out, ungrouped := s.replaceKeys(e)
+	if ungrouped != nil {
+		out, ungrouped = s.replaceKeys(expr.Rewrite(e, s.restoreKeys))
+	}
+	if ungrouped == nil {
+		return out, nil
+	}
+
+	if q, ok := s.names.positions[ungrouped]; ok {
+		p = q
+	}
+	if len(s.keys) == 0 {
+		return nil, s.report.Errorf(p, errs.Meaning, "not-grouped", 1140,
+			"%s mixes column %q with an aggregate but there is no GROUP BY", where, ungrouped.Name).
+			WithHint("add GROUP BY %s, or ANY_VALUE(%s)", ungrouped.Name, ungrouped.Name)
+	}
+
+	return nil, s.report.Errorf(p, errs.Meaning, "not-grouped", 1055,
+		"%s uses column %q, which is neither grouped nor in an aggregate", where, ungrouped.Name).
+		WithHint("add it to GROUP BY, or write ANY_VALUE(%s)", ungrouped.Name)
+}
+
+// replaceKeys also returns the first input column that remains, if any.
+func (s *selectBinder) replaceKeys(e expr.Expr) (out expr.Expr, ungrouped *expr.Column) {
 	first := (&logical.Aggregate{Keys: s.keys, Sets: s.sets}).FirstCallColumn()
-	out := logical.ReplaceExpr(s.replaceJoined(e), func(x expr.Expr) (expr.Expr, bool) {
+	out = logical.ReplaceExpr(e, func(x expr.Expr) (expr.Expr, bool) {
 		for i, k := range s.keys {
 			if expr.Equal(k, x) {
 				return &expr.Column{Index: i, Name: s.keyNames[i], Typ: k.Type()}, true
@@ -94,22 +118,7 @@ func (s *selectBinder) overAggregate(e expr.Expr, p sqlparse.Pos, where string) 
 		}
 		return x, true
 	})
-	if ungrouped == nil {
-		return out, nil
-	}
-
-	if q, ok := s.names.positions[ungrouped]; ok {
-		p = q
-	}
-	if len(s.keys) == 0 {
-		return nil, s.report.Errorf(p, errs.Meaning, "not-grouped", 1140,
-			"%s mixes column %q with an aggregate but there is no GROUP BY", where, ungrouped.Name).
-			WithHint("add GROUP BY %s, or ANY_VALUE(%s)", ungrouped.Name, ungrouped.Name)
-	}
-
-	return nil, s.report.Errorf(p, errs.Meaning, "not-grouped", 1055,
-		"%s uses column %q, which is neither grouped nor in an aggregate", where, ungrouped.Name).
-		WithHint("add it to GROUP BY, or write ANY_VALUE(%s)", ungrouped.Name)
+	return out, ungrouped
 }
 
 // windowsOverAggregate rewrites window arguments and keys to read the Aggregate's output.

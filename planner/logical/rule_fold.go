@@ -4,12 +4,12 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// ruleFold folds constants and drops filters that are always true.
+// ruleFold simplifies expressions and drops filters that are always true.
 func ruleFold(n Node, env *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
 		case *Filter:
-			cond := expr.Fold(n.Cond, env)
+			cond := expr.Simplify(n.Cond, env)
 			if isTrue(cond) {
 				return n.Input
 			}
@@ -25,7 +25,7 @@ func ruleFold(n Node, env *expr.Env) Node {
 				return n
 			}
 			out := *n
-			if out.Filter = expr.Fold(n.Filter, env); isTrue(out.Filter) {
+			if out.Filter = expr.Simplify(n.Filter, env); isTrue(out.Filter) {
 				out.Filter = nil
 			}
 			return &out
@@ -45,7 +45,7 @@ func foldAggregate(n *Aggregate, env *expr.Env) Node {
 func foldAll(list []expr.Expr, env *expr.Env) []expr.Expr {
 	out := make([]expr.Expr, len(list))
 	for i, e := range list {
-		out[i] = expr.Fold(e, env)
+		out[i] = expr.Simplify(e, env)
 	}
 	return out
 }
@@ -59,7 +59,7 @@ func foldJoin(n *Join, env *expr.Env) Node {
 	if n.On == nil {
 		return n
 	}
-	on := expr.Fold(n.On, env)
+	on := expr.Simplify(n.On, env)
 	if isTrue(on) {
 		on = nil
 	}

@@ -60,7 +60,7 @@ func pushScan(n *Scan, cond expr.Expr, env *expr.Env) Node {
 	}
 
 	below, above := []expr.Expr{n.Filter}, []expr.Expr(nil)
-	for _, c := range expr.Conjuncts(expr.Fold(cond, env)) {
+	for _, c := range expr.Conjuncts(expr.Simplify(cond, env)) {
 		if expr.Leakproof(c) {
 			below = append(below, c)
 		} else {

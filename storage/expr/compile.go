@@ -73,7 +73,7 @@ func Compile(e Expr, env *Env) (*Program, error) {
 
 	own := *env
 	own.failFast, own.speculation = new(bool), &speculation{}
-	folded := Fold(e, env)
+	folded := Simplify(e, env)
 	if !env.NoDictionary {
 		folded = Rewrite(folded, intoBranches)
 	}
@@ -148,7 +148,7 @@ func filterNode(n node, b *batch.Batch, rows, dst []int32) ([]int32, error) {
 
 func compile(e Expr, env *Env) (node, error) {
 	if l, ok := e.(*Logic); ok && l.Op == Not {
-		if simpler := pushNot(l.Operands[0]); simpler != nil {
+		if simpler := Negated(l.Operands[0]); simpler != nil {
 			return compile(simpler, env)
 		}
 	}

@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"cmp"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -11,6 +13,15 @@ func Fold(e Expr, env *Env) Expr {
 	return Rewrite(e, func(x Expr) Expr { return foldNode(x, env) })
 }
 
+// Simplify is Fold, and also replaces some tests by cheaper ones. These take their operands apart, so the binder,
+// which still has to recognize a GROUP BY key in them, must only fold.
+func Simplify(e Expr, env *Env) Expr {
+	return Rewrite(e, func(x Expr) Expr {
+		x = foldNode(x, env)
+		return cmp.Or(compareAsIntegers(x), testOperandsForNull(x), x)
+	})
+}
+
 func foldNode(x Expr, env *Env) Expr {
 	switch x := x.(type) {
 	case *Column, *Literal:
@@ -19,9 +30,6 @@ func foldNode(x Expr, env *Env) Expr {
 		return foldLogic(x)
 	case *Case:
 		return foldCase(x)
-	}
-	if simpler := compareAsIntegers(x); simpler != nil {
-		return simpler
 	}
 
 	switch {

@@ -1,10 +1,14 @@
 package expr
 
-import "github.com/assaydb/assay/storage/schema"
+import (
+	"strings"
 
-// pushNot returns NOT e without a NOT on top, or nil if e has no such form. A filter can then narrow its selection
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Negated returns NOT e without a NOT on top, or nil if e has no such form. A filter can then narrow its selection
 // operand by operand, where a NOT needs the value of every row.
-func pushNot(e Expr) Expr {
+func Negated(e Expr) Expr {
 	switch x := e.(type) {
 	case *Logic:
 		if x.Op == Not {
@@ -29,11 +33,11 @@ func negatedName(name string) string {
 	if op, ok := comparison(name); ok {
 		return comparisonNames[op.Negate()]
 	}
-	switch name {
-	case "is null":
-		return "is not null"
-	case "is not null":
-		return "is null"
+	if tested, ok := strings.CutPrefix(name, "is not "); ok {
+		return "is " + tested
+	}
+	if name == "is null" || name == "is true" || name == "is false" {
+		return strings.Replace(name, "is ", "is not ", 1)
 	}
 	return ""
 }

@@ -2,7 +2,6 @@ package convert
 
 import (
 	"math"
-	"math/bits"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -111,7 +110,8 @@ func (c *Converter) numbers(data []byte, cells []csvscan.Field, r *cellReader, v
 	case schema.ClassFloat64:
 		for i, s := range shapes {
 			sign := uint64(s&shapeNegative) / shapeNegative << 63
-			v.F[i] = math.Float64frombits(math.Float64bits(scaleDouble(uint64(digits[i]), s.scale())) | sign)
+			magnitude := decimal.FromInt64(digits[i]).ScaledFloat64(s.scale())
+			v.F[i] = math.Float64frombits(math.Float64bits(magnitude) | sign)
 		}
 	case schema.ClassInt128:
 		for i, s := range shapes {
@@ -157,20 +157,4 @@ func selectOthers(rows []int32, shapes []shape, test func(shape) bool) []int32 {
 		}
 	}
 	return rows[:n]
-}
-
-// scaleDouble returns the double nearest to digits / 10^scale, for digits below 2^63 and a scale up to 22.
-func scaleDouble(digits uint64, scale int) float64 {
-	if digits <= 1<<53 {
-		return float64(int64(digits)) / pow10[scale]
-	}
-
-	// The power of ten is exactly divisor * 2^exponent. The integer quotient has at least 61 bits, so a sticky bit for
-	// the remainder makes its conversion round as the exact quotient would.
-	power := math.Float64bits(pow10[scale])
-	divisor, exponent := power<<11|1<<63, int(power>>52)-1023-63
-	shift := bits.LeadingZeros64(digits)
-	digits <<= shift
-	quotient, remainder := bits.Div64(digits>>2, digits<<62, divisor)
-	return float64(int64(quotient|min(remainder, 1))) * math.Float64frombits(uint64(1023-62-shift-exponent)<<52)
 }

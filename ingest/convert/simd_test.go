@@ -1,7 +1,6 @@
 package convert
 
 import (
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -94,21 +93,6 @@ func TestPlainNumbersMatchParsers(t *testing.T) {
 			if !same || text == "-999" {
 				t.Fatalf("%s: %q became %d or %g", name, text, v.I[i], v.F[i])
 			}
-		}
-	}
-}
-
-func TestScaleDoubleRoundsCorrectly(t *testing.T) {
-	r := rand.New(rand.NewPCG(5, 6))
-	for i := range 200_000 {
-		digits, scale := r.Uint64()>>(1+r.IntN(12)), r.IntN(len(pow10))
-		if i%2 == 0 { // halfway between two doubles, or next to that
-			scale = r.IntN(4)
-			digits = (1<<53|r.Uint64()>>11|1)*(uint64(pow10[scale])>>scale) + r.Uint64N(3) - 1
-		}
-		want, err := strconv.ParseFloat(fmt.Sprintf("%de-%d", digits, scale), 64)
-		if got := scaleDouble(digits, scale); got != want || err != nil {
-			t.Fatalf("%de-%d: %v, want %v (%v)", digits, scale, got, want, err)
 		}
 	}
 }

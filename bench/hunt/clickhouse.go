@@ -8,7 +8,7 @@ import (
 
 // clickHouseSetup gives ClickHouse standard NULLs, and the functions that clickHouseSQL calls. Its own MEDIAN samples.
 const clickHouseSetup = `
-SET join_use_nulls = 1, cast_keep_nullable = 1, least_greatest_legacy_null_behavior = 1;
+SET join_use_nulls = 1, group_by_use_nulls = 1, cast_keep_nullable = 1, least_greatest_legacy_null_behavior = 1;
 CREATE OR REPLACE FUNCTION days_between AS (a, b) -> dateDiff('day', b, a);
 CREATE OR REPLACE FUNCTION exact_median AS (x) -> quantileExactInclusive(0.5)(toFloat64(x));
 CREATE OR REPLACE FUNCTION exact_p90 AS (x, fraction) -> quantileExactInclusive(0.9)(toFloat64(x));

@@ -11,6 +11,7 @@ type column struct {
 	name     string
 	distinct int  // an upper bound
 	nullable bool // known for ordinary columns only
+	sortKey  bool // of a timed table
 	cell     func(row int) (value string, valid bool)
 }
 

@@ -56,6 +56,14 @@ func newOrdinaryDataset(r random, rows int) *dataset {
 	return d
 }
 
+// chooseSortKey sorts a fact table by its first code, its patient or its time. ClickHouse takes no key with NULLs.
+func (t *relation) chooseSortKey(r random) {
+	const code, patient, moment = 1, 2, 5
+	for _, i := range oneOf(r, []int{code, moment}, []int{code, patient}, []int{patient, moment}, []int{moment}) {
+		t.columns[i].sortKey = !t.columns[i].nullable
+	}
+}
+
 // firstOccurrences returns one row for nine in ten of a column's values.
 func firstOccurrences(c *column, rows int) (first []int) {
 	seen := map[string]bool{}

@@ -14,7 +14,7 @@ func (a analyst) query() (kind string, q query) {
 	a.names = 0
 	t := a.scopeOf(&a.data.fact, "t")
 	var s selection
-	switch n := a.IntN(100); {
+	switch n := a.IntN(125); {
 	case n < 14:
 		kind, s = "filter", a.summary("t WHERE "+a.predicate(t)+optional(" AND "+a.comparison(t, a.value(t))), nil, t)
 	case n < 44:
@@ -33,6 +33,12 @@ func (a analyst) query() (kind string, q query) {
 		kind, s = "distinct", a.counted(a.distinct(source{sql: "t" + a.where(t), scope: t[1:]}).sql)
 	case n < 96:
 		kind, s = "set operation", a.cohorts(t)
+	case n >= 115:
+		kind, s = "large join", a.largeJoin(t)
+	case n >= 104:
+		kind, s = "report", a.report(t)
+	case n >= 100:
+		kind, s = "lookup", a.lookup(t)
 	default:
 		inner := fmt.Sprintf("(SELECT %s AS k, COUNT(*) AS n FROM t%s GROUP BY 1) q", t[2].sql, a.where(t))
 		kind, s = "group", a.summary(inner, scope{a.whole("n", 1, 5)}, scope{a.whole("n", 1, 5)})
@@ -59,7 +65,7 @@ func (a analyst) summary(from string, keys, measured scope) selection {
 
 func (a analyst) measure(s scope) output {
 	x, y := a.number(s, term.small), a.number(s, term.small)
-	switch a.IntN(18) {
+	switch a.IntN(19) {
 	case 0, 1:
 		return a.count("COUNT(DISTINCT %s)", oneOf(a.random, s[min(2, len(s)-1)], a.value(s)).sql)
 	case 2:
@@ -74,6 +80,8 @@ func (a analyst) measure(s scope) output {
 		return approximate(oneOf(a.random, "SUM(%s * %s)", "AVG(CAST(%s AS DOUBLE) / NULLIF(%s, 0))"), x.sql, y.sql)
 	case 7, 8:
 		return a.count("COUNT(*)")
+	case 9:
+		return approximate(oneOf(a.random, "SUM(ABS(%s) / 60)", "AVG(ABS(%s) / 88.4)"), x.sql)
 	}
 	return a.plainAggregate(s, "")
 }
@@ -117,7 +125,7 @@ func (a analyst) window(t scope) selection {
 		fmt.Sprintf("%s - LAG(%[1]s, 1, %[1]s) OVER (%s)", x.sql, order),
 		fmt.Sprintf("SUM(%s) OVER (%s ROWS UNBOUNDED PRECEDING)", x.sql, order),
 		fmt.Sprintf("AVG(%s) OVER (%s ROWS BETWEEN 6 PRECEDING AND CURRENT ROW)", x.sql, order),
-		fmt.Sprintf("MAX(%s) OVER (%s)", x.sql, partition), "RANK() OVER ("+peers+")")
+		fmt.Sprintf("%s - MAX(%[1]s) OVER (%s)", x.sql, partition), "RANK() OVER ("+peers+")")
 	if a.percent(35) {
 		call, filter = "ROW_NUMBER() OVER ("+order+")", fmt.Sprint(" WHERE w <= ", a.between(1, 3))
 	}

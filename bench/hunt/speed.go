@@ -74,6 +74,9 @@ func scratchDir(work string) (string, error) {
 func (h *speedHunt) dataset(ctx context.Context, seed uint64) error {
 	r := newRandom(seed)
 	data := newOrdinaryDataset(r, cmp.Or(h.Rows, r.magnitude(1_000_000, 4_000_000)))
+	if seed%4 == 2 {
+		data.fact.chooseSortKey(r)
+	}
 	tables, sameFile := []relation{data.fact, data.dimension}, seed%4 == 0
 	if err := h.bed.load(ctx, tables, sameFile); err != nil {
 		return err

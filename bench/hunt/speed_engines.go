@@ -66,7 +66,7 @@ func (b *testbed) unload() (err error) {
 	return errors.Join(err, os.RemoveAll(filepath.Join(b.dir, "data")))
 }
 
-// load replaces all tables. Either all engines read one Parquet file, or each has its own format, without a sort key.
+// load replaces all tables. Either all engines read one Parquet file, or each has its own format.
 func (b *testbed) load(ctx context.Context, tables []relation, sameFile bool) (err error) {
 	if err := b.unload(); err != nil {
 		return err
@@ -93,7 +93,11 @@ func (b *testbed) loadTable(ctx context.Context, t *relation, sameFile bool) err
 		theirs.Columns = append(theirs.Columns, workload.Column{
 			Name: c.name, Type: c.sql, Nullable: c.nullable, Few: c.kind == text && c.distinct < lowCardinality,
 		})
+		if c.sortKey {
+			theirs.OrderBy = append(theirs.OrderBy, c.name)
+		}
 	}
+	own.Layout.OrderBy = strings.Join(theirs.OrderBy, ", ")
 	dir := filepath.Join(b.dir, "data", t.name)
 	csv, parquet := []string{dir + ".csv"}, []string{filepath.Join(dir, "rows.parquet")}
 	err := os.WriteFile(csv[0], []byte(own.csv(own.Deliveries[0])), 0o600)

@@ -19,29 +19,48 @@ type Gain struct {
 	Ratio float64
 }
 
-// timeSwitches times q with each of the optimizations in Without turned off, in turn with the unchanged query.
+// timeSwitches records what each of the optimizations in Without earns in q. Among so many ratios noise makes some
+// large, so these are measured anew.
 func (h *speedHunt) timeSwitches(ctx context.Context, name string, q query) error {
 	if len(h.Without) == 0 {
 		return nil
 	}
-	names := append([]string{""}, h.Without...)
+	ratios, err := h.gains(ctx, q, h.Without, h.Runs)
+	if err != nil {
+		return err
+	}
+	for i, off := range h.Without {
+		if ratio := ratios[i : i+1]; max(ratio[0], 1/ratio[0]) > clearGain {
+			again, err := h.gains(ctx, q, []string{off}, h.Runs+2)
+			if err != nil {
+				return err
+			}
+			copy(ratio, again)
+		}
+		h.report.Gains[off] = append(h.report.Gains[off], Gain{name, ratios[i]})
+	}
+	return nil
+}
+
+// gains times q with each of the optimizations turned off, in turn with the unchanged query.
+func (h *speedHunt) gains(ctx context.Context, q query, without []string, rounds int) ([]float64, error) {
+	names := append([]string{""}, without...)
 	best := slices.Repeat([]float64{math.Inf(1)}, len(names))
-	for round := range h.Runs {
+	for round := range rounds {
 		for k := range len(names) + 1 { // the first also warms the caches, and each round starts elsewhere
-			i := (k + round*len(names)/h.Runs) % len(names)
-			off := names[i]
-			setting := query(fmt.Sprintf("SET STATEMENT assay_disable = '%s' FOR ", off))
+			i := (k + round*len(names)/rounds) % len(names)
+			setting := query(fmt.Sprintf("SET STATEMENT assay_disable = '%s' FOR ", names[i]))
 			t, err := timeQuery(ctx, h.bed.planner, setting+q, planner.Debug{})
 			if err != nil {
-				return fmt.Errorf("without %s: %w", off, err)
+				return nil, fmt.Errorf("without %s: %w", names[i], err)
 			}
 			best[i] = min(best[i], t.WallMS)
 		}
 	}
-	for i, off := range h.Without {
-		h.report.Gains[off] = append(h.report.Gains[off], Gain{name, best[i+1] / best[0]})
+	for i := range without {
+		best[i+1] = report.Ratio(best[i+1], best[0])
 	}
-	return nil
+	return best[1:], nil
 }
 
 // clearGain is a ratio that noise seldom reaches.

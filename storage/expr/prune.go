@@ -135,7 +135,7 @@ func (p *pruner) in(x *In) outcomes {
 
 	out := outcomes{maybeNull: r.nulls || x.HasNull}
 	if r.hasValues {
-		for _, v := range x.List {
+		for _, v := range itemsNear(x.List, r.min) {
 			one := r.compare(kernel.EQ, v)
 			out.maybeTrue = out.maybeTrue || one.maybeTrue
 			if !one.maybeFalse && one.maybeTrue {
@@ -147,6 +147,16 @@ func (p *pruner) in(x *In) outcomes {
 		out.maybeFalse = !x.HasNull // without a match, a NULL in the list makes the result NULL
 	}
 	return negateIf(x.Negate, out)
+}
+
+// itemsNear returns the items of a sorted list that decide whether a range from lowest has any: the first one in reach,
+// and the last, which may be NaN.
+func itemsNear(list []schema.Value, lowest schema.Value) []schema.Value {
+	if len(list) <= 2 {
+		return list
+	}
+	first, _ := slices.BinarySearchFunc(list[:len(list)-1], lowest, schema.Value.Compare)
+	return []schema.Value{list[first], list[len(list)-1]}
 }
 
 func negateIf(negate bool, r outcomes) outcomes {

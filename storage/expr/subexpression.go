@@ -3,17 +3,18 @@ package expr
 import "slices"
 
 // maxSubexpressions bounds the quadratic search for duplicates.
-const maxSubexpressions = 200
+const maxSubexpressions = 400
 
 // ExtractCommon eliminates common subexpressions from a list. once holds the extracted subexpressions, if any. rest is
 // the list with column references in their place, numbered from columns. Fold the list first to remove dead branches.
 //
 // A subexpression is extracted only if some occurrence is evaluated for every row anyway, like the first condition of a
-// CASE but not its branches. Extraction therefore adds neither work nor errors.
+// CASE but not its branches, and if it cannot fail or that occurrence would fail the query. Extraction therefore adds
+// neither work nor errors.
 func ExtractCommon(list []Expr, columns int) (once, rest []Expr) {
 	f := &subexpressionFinder{}
 	for _, e := range list {
-		f.find(e, true)
+		f.find(e, always)
 	}
 
 	if len(f.parts) > maxSubexpressions {
@@ -24,7 +25,7 @@ func ExtractCommon(list []Expr, columns int) (once, rest []Expr) {
 	slices.SortStableFunc(f.parts, func(a, b *subexpression) int { return b.depth - a.depth })
 	rest = list
 	for _, p := range f.parts {
-		if p.occurrences < 2 || !p.always {
+		if p.occurrences < 2 || p.reach == sometimes || p.reach == guarded && !Infallible(p.expr) {
 			continue
 		}
 		column := &Column{Index: columns + len(once), Name: Format(p.expr), Typ: p.expr.Type()}
@@ -40,54 +41,70 @@ func ExtractCommon(list []Expr, columns int) (once, rest []Expr) {
 type subexpression struct {
 	expr               Expr
 	occurrences, depth int
-	always             bool // some occurrence is evaluated for every row
+	reach              reach // the furthest among the occurrences
 }
+
+// reach tells for which rows an expression is evaluated.
+type reach uint8
+
+const (
+	sometimes reach = iota
+	guarded         // for every row, but its errors may be suppressed
+	always          // for every row, and its errors fail the query
+)
 
 type subexpressionFinder struct{ parts []*subexpression }
 
-// find collects the subexpressions of e. always means that e is evaluated for every row and its errors fail the query.
-func (f *subexpressionFinder) find(e Expr, always bool) (depth int) {
+// find collects the subexpressions of e.
+func (f *subexpressionFinder) find(e Expr, r reach) (depth int) {
 	args := e.Args()
 	if len(args) == 0 || len(f.parts) > maxSubexpressions {
 		return 0
 	}
 
 	for i, a := range args {
-		depth = max(depth, f.find(a, always && alwaysEvaluated(e, i)))
+		depth = max(depth, f.find(a, min(r, reachOf(e, i))))
 	}
 
 	depth++
-	if len(Columns(e)) < 2 { // dictNode already makes single-column expressions cheap
+	if len(Columns(e)) == 0 || makesFraction(e) && r != always { // encoding a fraction costs more than computing it
 		return depth
 	}
 
 	for _, p := range f.parts {
 		if p.depth == depth && Equal(p.expr, e) {
 			p.occurrences++
-			p.always = p.always || always
+			p.reach = max(p.reach, r)
 			return depth
 		}
 	}
-	f.parts = append(f.parts, &subexpression{expr: e, occurrences: 1, depth: depth, always: always})
+	f.parts = append(f.parts, &subexpression{expr: e, occurrences: 1, depth: depth, reach: r})
 	return depth
 }
 
-// alwaysEvaluated reports whether an operand is known to be evaluated whenever e is, with its errors propagated.
-func alwaysEvaluated(e Expr, operand int) bool {
+// reachOf returns the reach of an operand of an expression that is always evaluated.
+func reachOf(e Expr, operand int) reach {
 	switch x := e.(type) {
 	case *Case:
-		return operand == 0
+		if operand > 0 {
+			return sometimes
+		}
+	case *Logic:
+		if operand > 0 {
+			return sometimes
+		}
+		return guarded
 	case *Cast:
-		return !x.Try
-	case *In:
-		return true
+		if x.Try {
+			return guarded
+		}
 	case *Call:
-		switch x.Name {
-		case "+", "-", "*", "/", "%", "div", "=", "<>", "<", "<=", ">", ">=":
-			return true
+		_, compares := comparison(x.Name)
+		if !compares && !slices.Contains([]string{"+", "-", "*", "/", "%", "div"}, x.Name) {
+			return guarded
 		}
 	}
-	return false
+	return always
 }
 
 // replaceAll replaces each occurrence of part with column and counts the replacements.

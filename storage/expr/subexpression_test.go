@@ -125,9 +125,11 @@ func TestCommon(t *testing.T) {
 		{[]expr.Expr{sum, must(t, "*", sum, c)}, 1},
 		{[]expr.Expr{must(t, "*", must(t, "*", a, b), c), must(t, "-", must(t, "*", a, b), c)}, 1},
 		{[]expr.Expr{sum, product}, 0},
-		{[]expr.Expr{must(t, "+", a, a), must(t, "+", a, a)}, 0},  // reads one column
+		{[]expr.Expr{must(t, "+", a, a), must(t, "+", a, a)}, 1},
 		{[]expr.Expr{branch, must(t, "coalesce", c, product)}, 0}, // only some rows compute it, and it may be refused
 		{[]expr.Expr{branch, product}, 1},
+		{[]expr.Expr{must(t, "between", must(t, "least", a, b), b, c)}, 1},
+		{[]expr.Expr{must(t, "between", product, b, c)}, 0}, // the other comparison may suppress its error
 	} {
 		if once, _ := expr.ExtractCommon(x.list, 3); len(once) != x.want {
 			t.Errorf("%s: %s are computed once, want %d", formats(x.list), formats(once), x.want)

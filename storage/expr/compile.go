@@ -81,7 +81,7 @@ func Compile(e Expr, env *Env) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Program{root: root, typ: e.Type()}, nil
+	return &Program{root: withFewRows(folded, root, env), typ: e.Type()}, nil
 }
 
 // Type is the type of the results.
@@ -194,7 +194,13 @@ func compileNode(e Expr, env *Env) (node, error) {
 		return &literalNode{v: batch.NewConst(x.Value, 1)}, nil
 	case *Case:
 		return compileCase(x, env)
-	case *Call, *Logic, *In, *Cast:
+	case *Logic:
+		args, err := compileConditions(x.Operands, env)
+		if err != nil {
+			return nil, err
+		}
+		return withSwitch(x, newLogicNode(x, withIntervals(x, args, env), env), env)
+	case *Call, *In, *Cast:
 		if c, ok := e.(*Call); ok && c.Name == "try" {
 			env = env.InTry()
 		}
@@ -220,8 +226,6 @@ func compileAll(list []Expr, env *Env) ([]node, error) {
 
 func compileOperator(e Expr, args []node, env *Env) (node, error) {
 	switch x := e.(type) {
-	case *Logic:
-		return newLogicNode(x, withIntervals(x, args, env), env), nil
 	case *In:
 		return newInNode(x, args[0]), nil
 	case *Cast:

@@ -18,7 +18,7 @@ func Fold(e Expr, env *Env) Expr {
 func Simplify(e Expr, env *Env) Expr {
 	return Rewrite(e, func(x Expr) Expr {
 		x = foldNode(x, env)
-		return cmp.Or(compareAsIntegers(x), testOperandsForNull(x), x)
+		return cmp.Or(compareAsIntegers(x), testOperandsForNull(x), testsAsLists(x), x)
 	})
 }
 

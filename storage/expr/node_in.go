@@ -21,7 +21,7 @@ type inNode struct {
 	found, valid []int32
 	f            []float64
 	wides        map[decimal.Int128]struct{}
-	texts        map[string]struct{}
+	texts        map[string]int // positions in the list
 }
 
 func newInNode(in *In, arg node) *inNode {
@@ -37,10 +37,10 @@ func newInNode(in *In, arg node) *inNode {
 			n.wides[v.W] = struct{}{}
 		}
 	case schema.ClassBytes:
-		n.texts = make(map[string]struct{}, len(in.List))
+		n.texts = make(map[string]int, len(in.List))
 		list := batch.NewBuilder(in.Operand.Type(), len(in.List))
-		for _, v := range in.List {
-			n.texts[v.S] = struct{}{}
+		for i, v := range in.List {
+			n.texts[v.S] = i
 			list.Bytes([]byte(v.S))
 		}
 		n.keys = kernel.NewTextKeySet(list.Finish())
@@ -107,6 +107,15 @@ func (n *inNode) filter(b *batch.Batch, rows, dst []int32) ([]int32, error) {
 		return dst, nil
 	}
 	return kernel.Subtract(dst, n.valid, n.members(v, rows), v.Len), nil
+}
+
+// position returns the place of a member in the list, which is of texts or signed integers.
+func (n *inNode) position(v *batch.Vector, row int) int {
+	if n.texts != nil {
+		return n.texts[string(v.Bytes(row))]
+	}
+	at, _ := slices.BinarySearch(n.ints, v.Int64(row))
+	return at
 }
 
 // members returns the listed rows whose value is in the list. v is flat or has a dictionary.

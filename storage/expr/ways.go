@@ -10,6 +10,8 @@ var (
 	wayWideArithmetic = ways.Taken("expression: wide decimals in 128 bits")
 	wayEstimates      = ways.Taken("expression: fractions by estimates")
 	wayIntoBranches   = ways.Taken("expression: function moved into a CASE")
+	waySwitch         = ways.Taken("expression: rows sorted by the constant they equal")
+	wayFewRows        = ways.Taken("expression: a copy of few rows")
 	wayPairs          = ways.Taken("expression: once per pair of dictionary entries")
 	wayOperandCodes   = ways.Taken("expression: once per entry of computed operands")
 	wayChoiceCodes    = ways.Taken("expression: choice of texts as codes")

@@ -28,7 +28,7 @@ func (t *aggTable) shouldCluster(b *batch.Batch) bool {
 	if calls < minClusterCalls || t.keys.Len() > maxClusterGroups || t.merge || t.agg.rt.Env.Debug.NoClusters {
 		return false
 	}
-	return b.NumSelected() >= minGroupRun*t.keys.Len() &&
+	return b.NumSelected() >= minGroupRun*t.keys.Len() && !t.isPivot(b) &&
 		!slices.ContainsFunc(t.agg.arguments, func(c int) bool { return b.Cols[c].Enc == batch.Runs })
 }
 

@@ -1,11 +1,13 @@
 package grouping
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"slices"
 
 	"github.com/assaydb/assay/planner/operator/groupkey"
+	"github.com/assaydb/assay/storage/batch"
 )
 
 const (
@@ -22,18 +24,20 @@ const (
 	minPredictGroups = 1 << 12
 	// minLogRows is the scan size below which a log does not pay.
 	minLogRows = 1 << 17
+	// pivotArguments is the number of mostly NULL arguments from which it does not either.
+	pivotArguments = 5
 )
 
 // shouldLog reports whether there are, or will be, enough groups for logging to beat direct aggregation. Groups created
 // before logging starts must be moved at the end, so starting early pays.
-func (t *aggTable) shouldLog() bool {
+func (t *aggTable) shouldLog(b *batch.Batch) bool {
 	a := t.agg
 	switch debug := &a.rt.Env.Debug; {
 	case t.keys == nil || debug.NoRowLogs:
 		return false
 	case debug.LogGroups > 0:
 		return t.groups >= debug.LogGroups
-	case t.inRuns || t.groups < minPredictGroups:
+	case t.inRuns || t.groups < minPredictGroups || t.isPivot(b):
 		return false
 	}
 
@@ -47,6 +51,21 @@ func (t *aggTable) shouldLog() bool {
 	}
 	perWorker := float64(cmp.Or(rows, math.MaxInt32)) * a.in.Stats.Selectivity() / float64(len(a.in.Workers))
 	return max(float64(t.groups), t.growth.groupsAfter(perWorker)) >= keys
+}
+
+// isPivot reports whether many arguments are mostly NULL, as in MAX(CASE WHEN code = 'HB' THEN value END), ... A log,
+// or ordering by group, copies them all for every row, whereas the states skip NULLs.
+func (t *aggTable) isPivot(b *batch.Batch) bool {
+	if len(t.agg.arguments) < pivotArguments {
+		return false
+	}
+	sparse := 0
+	for _, c := range t.agg.arguments {
+		if v := b.Cols[c]; v.Valid != nil && 4*bytes.Count(v.Valid, []byte{1}) < len(v.Valid) {
+			sparse++
+		}
+	}
+	return sparse >= pivotArguments
 }
 
 func (t *aggTable) maxDirectGroups() int64 {

@@ -55,7 +55,7 @@ func (s *sink) consume(b *batch.Batch) error {
 	if err := s.first.tighten(t); err != nil {
 		return err
 	}
-	if !s.first.keepsSmall(t) && t.shouldLog() {
+	if !s.first.keepsSmall(t) && t.shouldLog(b) {
 		s.startLog(b)
 	}
 	return nil

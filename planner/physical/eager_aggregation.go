@@ -285,7 +285,7 @@ func (g *eagerRewrite) volumeOf(n *fragment.HashJoin, rows float64) joinVolume {
 // favorsEager compares grouping after the join with grouping before it. A row with a single match is cheaper to join
 // than to group by another column.
 func (m joinVolume) favorsEager(groups, state float64) bool {
-	partners, late := math.Max(m.pairs/m.rows, 1), m.tested*testWork
+	partners, late := math.Max(m.pairs/m.rows, 1), m.tested*testWork*(1-groups/m.rows) // groups are tested too
 	if partners >= 2 {
 		late += m.pairs * pairWork
 	}

@@ -85,8 +85,11 @@ func (w *windowLowering) addCall(c logical.WindowCall, args []expr.Expr) expr.Ex
 			c.Args[i] = w.columnFor(w.Fraction(bound))
 		}
 	}
-	w.out.Calls = append(w.out.Calls, c)
-	return &expr.Column{Index: callBase + len(w.out.Calls) - 1, Name: c.Name, Typ: c.Spec.Result}
+	k := slices.IndexFunc(w.out.Calls, func(had logical.WindowCall) bool { return logical.EqualWindowCalls(had, c) })
+	if k < 0 {
+		k, w.out.Calls = len(w.out.Calls), append(w.out.Calls, c)
+	}
+	return &expr.Column{Index: callBase + k, Name: c.Name, Typ: c.Spec.Result}
 }
 
 func (w *windowLowering) lowerWindowCall(c logical.WindowCall, fractionWanted bool) loweredColumn {

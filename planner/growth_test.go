@@ -46,6 +46,8 @@ func TestGrowth(t *testing.T) {
 		"a join of 39 tables": {
 			"SELECT COUNT(*) FROM " + strings.Join(tables, ", ") + " WHERE " + strings.Join(conds, " AND "), false,
 		},
+		"a long UNION":       {"SELECT 1" + strings.Repeat(" UNION SELECT MAX(age) FROM labs", 400), false},
+		"a long EXCEPT":      {"SELECT 1" + strings.Repeat(" EXCEPT SELECT 2", 60), true},
 		"many values beside": {"SELECT " + strings.Join(items[:20], ", ") + " FROM labs l", false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -98,27 +98,62 @@ func (b *queryBinder) bindSelect(q *sqlparse.Select) (logical.Node, error) {
 func (b *queryBinder) bindSetOperation(q *sqlparse.SetOperation) (logical.Node, error) {
 	restore := b.ctes.declareCTEs(q.With)
 	defer restore()
-	if b.depth++; b.depth > maxQueryDepth {
-		return nil, b.report.Errorf(q.Pos, errs.TooLarge, "too-deep", 3064,
-			"more than %d queries are combined by UNION or nested", maxQueryDepth)
-	}
-	defer func() { b.depth-- }()
-
-	left, err := b.bindQuery(q.Left)
-	if err != nil {
+	defer func(depth int) { b.depth = depth }(b.depth)
+	if err := b.descend(q); err != nil {
 		return nil, err
 	}
 
-	right, err := b.bindQuery(q.Right)
-	if err != nil {
-		return nil, err
+	chain := unionChain(q)
+	n, err := b.bindQuery(chain[0].Left)
+	for i := 0; err == nil && i < len(chain); i++ {
+		n, err = b.bindNext(n, chain[i], q.Distinct && i == len(chain)-1)
 	}
-
-	n, err := planSetOperation(b.report, q, left, right)
 	if err != nil {
 		return nil, err
 	}
 	return orderAndLimit(b.statement, n, q.OrderBy, q.Limit, q.Pos)
+}
+
+// unionChain returns the operations of a UNION b UNION c ... that can be one, from the left. The last is q.
+func unionChain(q *sqlparse.SetOperation) []*sqlparse.SetOperation {
+	chain := []*sqlparse.SetOperation{q}
+	for q.Kind == sqlparse.Union {
+		inner, ok := chain[len(chain)-1].Left.(*sqlparse.SetOperation)
+		if !ok || !isPlainUnion(inner) || inner.Distinct && !q.Distinct {
+			break
+		}
+		chain = append(chain, inner)
+	}
+	slices.Reverse(chain)
+	return chain
+}
+
+// bindNext combines left with the right query of q. Only the last UNION of a chain need remove duplicates.
+func (b *queryBinder) bindNext(left logical.Node, q *sqlparse.SetOperation, distinct bool) (logical.Node, error) {
+	right, err := b.bindQuery(q.Right)
+	if err != nil {
+		return nil, err
+	}
+	if q.Kind != sqlparse.Union {
+		return planIntersectExcept(b.report, q, left, right)
+	}
+
+	n, err := planUnion(b.report, left, right, q.Pos)
+	if _, extends := left.(*logical.Union); err == nil && extends && len(n.Branches) == 2 { // a type has widened
+		err = b.descend(q)
+	}
+	if err != nil || !distinct {
+		return n, err
+	}
+	return &logical.Distinct{Input: n}, nil
+}
+
+func (b *queryBinder) descend(q *sqlparse.SetOperation) error {
+	if b.depth++; b.depth > maxQueryDepth {
+		return b.report.Errorf(q.Pos, errs.TooLarge, "too-deep", 3064,
+			"queries and set operations are nested more than %d deep", maxQueryDepth)
+	}
+	return nil
 }
 
 // intervalsAsText casts interval result columns to text, because output formats, tables and sessions have no interval

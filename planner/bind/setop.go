@@ -15,17 +15,6 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func planSetOperation(report *diag.Reporter, q *sqlparse.SetOperation, left, right logical.Node) (logical.Node, error) {
-	if q.Kind != sqlparse.Union {
-		return planIntersectExcept(report, q, left, right)
-	}
-	n, err := planUnion(report, left, right, q.Pos)
-	if err == nil && q.Distinct {
-		n = &logical.Distinct{Input: n}
-	}
-	return n, err
-}
-
 // alignColumns projects both queries onto common types and the first query's column names.
 func alignColumns(report *diag.Reporter, left, right logical.Node, p sqlparse.Pos) (l, r *logical.Project, err error) {
 	lf := left.Fields()
@@ -48,7 +37,7 @@ func alignColumns(report *diag.Reporter, left, right logical.Node, p sqlparse.Po
 	return l, r, nil
 }
 
-func planUnion(report *diag.Reporter, left, right logical.Node, p sqlparse.Pos) (logical.Node, error) {
+func planUnion(report *diag.Reporter, left, right logical.Node, p sqlparse.Pos) (*logical.Union, error) {
 	l, r, err := alignColumns(report, left, right, p)
 	if err != nil {
 		return nil, err

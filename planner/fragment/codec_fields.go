@@ -27,7 +27,7 @@ const (
 // Decoding limits. A fragment comes from another process and is not trusted.
 const (
 	maxDepth      = 500
-	maxStages     = 1024
+	maxStages     = 1 << 16 // above what the largest plan has
 	maxColumns    = schema.MaxColumns * 2
 	maxBufferRefs = 1 << 20
 )

@@ -64,6 +64,20 @@ func (g *generator) aggregate(s scope) output {
 	return g.rareAggregate(s)
 }
 
+// pivot returns one aggregate for each of several conditions.
+func (g *generator) pivot(s scope) (outputs []output) {
+	x, sums := g.number(s, term.summable), g.percent(50)
+	for _, when := range g.byCode(s) {
+		cell := x.wrap("CASE WHEN %[2]s THEN %[1]s END", when)
+		if sums {
+			outputs = append(outputs, total("SUM("+cell.sql+")", x))
+		} else {
+			outputs = append(outputs, output{term: cell.wrap("MAX(%s)")})
+		}
+	}
+	return outputs
+}
+
 func (g *generator) rareAggregate(s scope) output {
 	x, y := g.number(s, term.small), g.number(s, term.small)
 	switch g.IntN(11) {

@@ -178,6 +178,14 @@ func (g *generator) derive(s scope, t term) term {
 			literal: func() string { return "TRUE" },
 		}
 	}
+	if g.percent(15) {
+		cases := ""
+		for _, when := range g.byCode(s) {
+			cases += " WHEN " + when + " THEN " + oneOf(g.random, t.sql, other.sql, t.literal())
+		}
+		t.sql = "CASE" + cases + " ELSE " + t.sql + " END"
+		return t
+	}
 	when := g.comparison(s, oneOf(g.random, s...))
 	return t.wrap("CASE WHEN %[2]s THEN %[1]s ELSE %[3]s END", when, oneOf(g.random, other.sql, t.literal(), "NULL"))
 }
@@ -263,13 +271,29 @@ func (g *generator) quotient(a, b string) string {
 
 func (g *generator) predicate(s scope) string {
 	p := g.comparison(s, g.value(s))
-	switch g.IntN(10) {
-	case 0, 1:
+	switch g.IntN(20) {
+	case 6:
+		return oneOf(g.random, "", "", "NOT ") + "(" + strings.Join(g.byCode(s), " OR ") + ")"
+	case 0, 1, 2, 3:
 		return "(" + p + optional(" OR "+g.predicate(s)) + ")"
-	case 2:
+	case 4, 5:
 		return "NOT (" + p + optional(" AND "+g.predicate(s)) + ")"
 	}
 	return p
+}
+
+// byCode returns a list of conditions that each hold for one value of a column, as reference ranges do.
+func (g *generator) byCode(s scope) (conditions []string) {
+	code := g.find(s, func(t term) bool { return t.few }, s[0])
+	code, x, plain := oneOf(g.random, code, code, oneOf(g.random, s...)), oneOf(g.random, s...), g.percent(40)
+	for range g.between(4, 14) {
+		test := code.sql + " = " + code.literal()
+		if !plain {
+			test += " AND " + x.sql + oneOf(g.random, " = ", " < ", " >= ") + x.literal()
+		}
+		conditions = append(conditions, test)
+	}
+	return conditions
 }
 
 func (g *generator) comparison(s scope, t term) string {

@@ -152,6 +152,9 @@ func (g *generator) grouped(from source) selection {
 	for range oneOf(g.random, 1, 1, 1, 2, 2, 4) {
 		outputs = append(outputs, g.aggregate(from.scope))
 	}
+	if g.percent(4) {
+		outputs = g.pivot(from.scope)
+	}
 
 	clauses := ""
 	if len(keys) > 0 {

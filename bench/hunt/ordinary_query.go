@@ -56,6 +56,9 @@ func (a analyst) summary(from string, keys, measured scope) selection {
 	for range oneOf(a.random, 1, 1, 2, 2, 4) {
 		outputs = append(outputs, a.measure(measured))
 	}
+	if a.percent(4) {
+		outputs = a.pivot(measured)
+	}
 	q := a.selectList(keys, outputs)
 	if q.sql = "SELECT " + q.sql + " FROM " + from; len(keys) > 0 {
 		q.sql += " GROUP BY " + keys.list() + oneOf(a.random, "", "", "", "", optional(" HAVING COUNT(*) > 1"))

@@ -1,4 +1,4 @@
--- Queries over LabBench's table that need an optimization which the hunt's tables or queries are too small to show.
+-- Queries over LabBench's table that show what an optimization earns, where the hunt does not.
 -- Time each as it is, and after SET STATEMENT assay_disable = '<name>' FOR.
 
 -- clustering

@@ -1,6 +1,9 @@
 package expr
 
-import "github.com/assaydb/assay/storage/batch"
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // fewRowsDivisor is how many times as long as its listed rows a batch must be for a copy of them to pay.
 const fewRowsDivisor = 6
@@ -13,11 +16,17 @@ type fewRows struct {
 	out     batch.Batch
 }
 
-// copyOf returns a batch of the listed rows, or nil if they are many. f may be nil.
+// copyOf returns a batch of the listed rows, or nil if that would not pay. f may be nil.
 func (f *fewRows) copyOf(b *batch.Batch, rows []int32) *batch.Batch {
 	if f == nil || len(rows) == 0 || len(rows)*fewRowsDivisor > b.Len {
 		return nil
 	}
+	for _, c := range f.columns { // texts may be long, and their functions keep to the listed rows
+		if v := b.Cols[c]; v.Type.Class() == schema.ClassBytes && (v.Enc == batch.Flat || v.Enc == batch.Runs) {
+			return nil
+		}
+	}
+
 	wayFewRows.Hit()
 	f.buffers, f.out.Cols, f.out.Len = resize(f.buffers, len(f.columns)), resize(f.out.Cols, len(b.Cols)), len(rows)
 	for i, c := range f.columns {

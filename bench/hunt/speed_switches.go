@@ -30,12 +30,12 @@ func (h *speedHunt) timeSwitches(ctx context.Context, name string, q query) erro
 		return err
 	}
 	for i, off := range h.Without {
-		if ratio := ratios[i : i+1]; max(ratio[0], 1/ratio[0]) > clearGain {
+		if max(ratios[i], 1/ratios[i]) > clearGain {
 			again, err := h.gains(ctx, q, []string{off}, h.Runs+2)
 			if err != nil {
 				return err
 			}
-			copy(ratio, again)
+			ratios[i] = again[0]
 		}
 		h.report.Gains[off] = append(h.report.Gains[off], Gain{name, ratios[i]})
 	}

@@ -120,11 +120,22 @@ func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
 func (ld *load) close() {
 	ld.discardSpeculation()
 	if ld.spool != nil {
-		ld.spool.Close()
-		os.Remove(ld.spool.Name())
+		removeSpool(ld.spool)
 	}
 	ld.body.Close()
 	ld.loader.tableIDs.release(ld.tableID)
+}
+
+// largeSpoolBytes is the size from which a receipt does not wait for the kernel to free the spool, at 0.1 s per GB.
+const largeSpoolBytes = 32 << 20
+
+func removeSpool(f *os.File) {
+	os.Remove(f.Name())
+	if info, err := f.Stat(); err == nil && info.Size() >= largeSpoolBytes {
+		go f.Close()
+		return
+	}
+	f.Close()
 }
 
 func (ld *load) snapshot() *catalog.Snapshot { return ld.loader.cfg.Catalog.Snapshot() }

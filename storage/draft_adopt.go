@@ -142,9 +142,6 @@ func (d *Draft) matchReceived(w *Written, left map[schema.ID]*ReceivedSegment) (
 
 		delete(left, s.ID)
 		seg := &draftSegment{id: s.ID, draft: d, out: &fileWriter{name: a.name}, info: s.Info}
-		for _, c := range s.Columns {
-			seg.hashes = append(seg.hashes, c.Hash)
-		}
 		seg.trimStats()
 		segments = append(segments, seg)
 	}
@@ -182,14 +179,18 @@ func (s *draftSegment) verifyAdopted(ctx context.Context) error {
 	return s.notifyDurable(ctx)
 }
 
-// flushPendingStats merges and writes the statistics that were buffered for Adopt.
+// flushPendingStats merges and writes the statistics that were buffered for Adopt, or leaves them for Written.
 func (d *Draft) flushPendingStats() error {
-	if !d.opts.For.IsZero() {
-		return nil
-	}
-
 	for _, p := range d.partitions {
-		if len(p.pendingStats) == 0 {
+		if p.ownStats != nil {
+			select {
+			case data := <-p.ownStats:
+				p.pendingStats = slices.Insert(p.pendingStats, 0, data)
+			case <-d.syncs.ctx.Done():
+				return d.syncs.wait()
+			}
+		}
+		if len(p.pendingStats) == 0 || !d.opts.For.IsZero() {
 			continue
 		}
 
@@ -210,7 +211,7 @@ func (d *Draft) flushPendingStats() error {
 		}
 
 		p.pendingStats = nil
-		if err := d.writeStats(p, data); err != nil {
+		if err := d.syncs.start(func(context.Context) error { return d.writeStats(p, data) }); err != nil {
 			return err
 		}
 	}

@@ -16,14 +16,14 @@ import (
 
 // draftSegment is one segment file being written, then read back.
 type draftSegment struct {
-	id     schema.ID
-	draft  *Draft
-	out    *fileWriter
-	writer *segment.Writer
-	info   segment.Info        // set by close
-	sum    xxh3.Uint128        // set by close
-	hashes []schema.ColumnHash // set by readBack
-	parts  map[string]int64    // rows per delivery, if the batches have a delivery column
+	id       schema.ID
+	draft    *Draft
+	out      *fileWriter
+	writer   *segment.Writer
+	info     segment.Info     // set by close
+	sum      xxh3.Uint128     // set by close
+	verified chan struct{}    // closed once readBack has completed info
+	parts    map[string]int64 // rows per delivery, if the batches have a delivery column
 }
 
 func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
@@ -42,7 +42,7 @@ func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 	} else {
 		d.writer.Reset(out, id)
 	}
-	return &draftSegment{id: id, draft: d, out: out, writer: d.writer}
+	return &draftSegment{id: id, draft: d, out: out, writer: d.writer, verified: make(chan struct{})}
 }
 
 func (s *draftSegment) full(c Config) bool {
@@ -73,6 +73,7 @@ func (s *draftSegment) syncAndVerify(ctx context.Context) error {
 	if err := s.readBack(ctx); err != nil {
 		return fmt.Errorf("read back segment %s: %w", s.id, err)
 	}
+	close(s.verified)
 	failpoint.Hit("draft/segment-settled")
 	return s.notifyDurable(ctx)
 }
@@ -99,8 +100,7 @@ func (s *draftSegment) notifyDurable(ctx context.Context) error {
 	}, body)
 }
 
-// readBack reopens the file, decodes every value through the query reader, and compares the row count, column hashes
-// and file digest with the writer's.
+// readBack reopens the file, compares its digest with the writer's, and hashes every value through the query reader.
 func (s *draftSegment) readBack(ctx context.Context) error {
 	f, err := s.draft.store.fs.Open(s.out.name)
 	if err != nil {
@@ -119,33 +119,14 @@ func (s *draftSegment) readBack(ctx context.Context) error {
 
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return segment.VerifyChecksum(ctx, f, st.Size(), s.id.String(), s.sum) })
-	var hashes []schema.ColumnHash
-	var rows int64
 	group.Go(func() error {
 		file, err := segment.Open(ctx, f, st.Size(), s.id.String())
-		if err == nil {
-			hashes, rows, err = file.HashColumns(ctx, s.draft.store.parallelism())
+		if err != nil {
+			return err
 		}
-		return err
+		return s.info.ReadBack(ctx, file, s.draft.store.parallelism())
 	})
-	if err := group.Wait(); err != nil {
-		return err
-	}
-	return s.compare(hashes, rows)
-}
-
-func (s *draftSegment) compare(hashes []schema.ColumnHash, rows int64) error {
-	if rows != s.info.Rows {
-		return errs.New(errs.Corrupt, "read-back", "segment %s has %d rows, %d were written", s.id, rows, s.info.Rows)
-	}
-	for i := range s.info.Columns { // read only Hash: trimStats may be clearing the sketches concurrently
-		if hashes[i] != s.info.Columns[i].Hash {
-			return errs.New(errs.Corrupt, "read-back", "segment %s: column %q does not read back as it was written",
-				s.id, s.draft.table.Columns[i].Name)
-		}
-	}
-	s.hashes = hashes[:len(s.info.Columns)]
-	return nil
+	return group.Wait()
 }
 
 // trimStats frees the data that only the statistics file needs, since an upload may produce thousands of segments.
@@ -161,7 +142,7 @@ func (s *draftSegment) addTo(r *Sealed) {
 	r.Rows += s.info.Rows
 	r.Bytes += s.info.Bytes
 	for i, c := range s.info.Columns {
-		r.Hashes[i].Add(s.hashes[i])
+		r.Hashes[i].Add(c.Hash)
 		r.Nulls[i] += c.Nulls
 		r.ColumnBytes[c.Column] += c.Bytes
 	}

@@ -17,8 +17,9 @@ type draftPartition struct {
 	values       []schema.Value
 	segments     []*draftSegment
 	open         *draftSegment
-	stats        FileRef  // set once the statistics file is durable
-	pendingStats [][]byte // encoded statistics, buffered for Adopt
+	stats        FileRef     // set once the statistics file is durable
+	pendingStats [][]byte    // encoded statistics, buffered for Adopt
+	ownStats     chan []byte // delivers those of the draft's own segments, if they are to be buffered
 }
 
 // writePartition writes batches into segments. It starts a new segment for each stream and at the size limits.

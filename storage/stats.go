@@ -16,37 +16,51 @@ import (
 // StatsName is schema.StatsName.
 func StatsName(partition []schema.Value) string { return schema.StatsName(partition) }
 
-// finishStats writes or buffers the statistics of a completed partition.
+// finishStats starts a task that writes or buffers the statistics of a completed partition. They include hashes, so the
+// task waits for the segments to be read back. Those tasks were started earlier and cannot wait for this one.
 func (d *Draft) finishStats(p *draftPartition) error {
-	if len(p.segments) == 0 {
+	segments := p.segments
+	if len(segments) == 0 {
 		return nil
-	}
-	data := d.encodeStats(p)
-	for _, s := range p.segments {
-		s.trimStats()
 	}
 	if d.expectsRemote || !d.opts.For.IsZero() {
-		p.pendingStats = append(p.pendingStats, data)
-		return nil
+		p.ownStats = make(chan []byte, 1)
 	}
-	return d.writeStats(p, data)
-}
 
-func (d *Draft) writeStats(p *draftPartition, data []byte) error {
-	return d.syncs.start(func(context.Context) (err error) {
-		p.stats, err = d.writeFile(StatsName(p.values), func(w io.Writer) error { _, err := w.Write(data); return err })
-		return err
+	return d.syncs.start(func(ctx context.Context) error {
+		for _, s := range segments {
+			select {
+			case <-s.verified:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+
+		data := d.encodeStats(segments)
+		for _, s := range segments {
+			s.trimStats()
+		}
+		if p.ownStats == nil {
+			return d.writeStats(p, data)
+		}
+		p.ownStats <- data
+		return nil
 	})
 }
 
-func (d *Draft) encodeStats(p *draftPartition) []byte {
+func (d *Draft) writeStats(p *draftPartition, data []byte) (err error) {
+	p.stats, err = d.writeFile(StatsName(p.values), func(w io.Writer) error { _, err := w.Write(data); return err })
+	return err
+}
+
+func (d *Draft) encodeStats(segments []*draftSegment) []byte {
 	f := segment.StatsFile{
 		Table:    d.table.ID,
 		Version:  d.table.Version,
 		Delivery: d.delivery(),
 		Columns:  d.table.Columns,
 	}
-	for _, s := range p.segments {
+	for _, s := range segments {
 		f.Segments = append(f.Segments, segment.SegmentStats{ID: s.id, Info: s.info})
 	}
 	return f.Append(nil)

@@ -5,17 +5,21 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
 // Hash sums the hashes of a vector's values and counts its NULLs. A dictionary's entries are hashed once each.
 func Hash(v *batch.Vector) (sum schema.ColumnHash, nulls int64) {
+	var dense encoding.Compactor
 	switch {
 	case v.AllNull():
 		nulls = int64(v.Len)
 	case v.Enc == batch.Dict:
-		sum, nulls = hashCodes(v)
+		codes := dense.NonNull(v, 0, v.Len).Codes
+		sum, nulls = hashCodes(v.Dict.Values, codes), int64(v.Len-len(codes))
 	default:
-		sum, nulls = hashFlat(v.Flatten())
+		values := dense.NonNull(v.Flatten(), 0, v.Len)
+		sum, nulls = hashValues(values), int64(v.Len-values.Len)
 	}
 	sum.AddTimes(schema.HashNull(), uint64(nulls))
 	return sum, nulls
@@ -50,63 +54,33 @@ func sumEntries(entries []schema.ColumnHash, codes []int32, valid []byte) schema
 	return schema.ColumnHash{Hi: hi, Lo: lo}
 }
 
-func hashCodes(v *batch.Vector) (sum schema.ColumnHash, nulls int64) {
-	counts := make([]uint64, v.Dict.Values.Len)
-	for i, code := range v.Codes {
-		if v.Valid != nil && v.Valid[i] == 0 {
-			nulls++
-			continue
-		}
+// hashCodes sums the hashes of the entries that codes refer to.
+func hashCodes(entries *batch.Vector, codes []int32) (sum schema.ColumnHash) {
+	if len(codes) < entries.Len {
+		return hashValues(entries.Gather(codes))
+	}
+
+	counts := make([]uint64, entries.Len)
+	for _, code := range codes {
 		counts[code]++
 	}
-
-	for code, n := range counts {
-		if n > 0 {
-			sum.AddTimes(hashAt(v.Dict.Values, code), n)
-		}
-	}
-	return sum, nulls
-}
-
-func hashFlat(v *batch.Vector) (sum schema.ColumnHash, nulls int64) {
-	if v.Valid == nil {
-		return hashValues(v), 0
-	}
-	for i := range v.Len {
-		if v.Valid != nil && v.Valid[i] == 0 {
-			nulls++
-			continue
-		}
-		sum.Add(hashAt(v, i))
-	}
-	return sum, nulls
-}
-
-// hashValues is hashFlat without NULLs.
-func hashValues(v *batch.Vector) (sum schema.ColumnHash) {
-	switch v.Type.Class() {
-	case schema.ClassInt64:
-		sum.AddInt64s(v.I[:v.Len])
-	case schema.ClassFloat64:
-		sum.AddFloat64s(v.F[:v.Len])
-	case schema.ClassBytes:
-		sum.AddTexts(v.Off[:v.Len+1], v.Data)
-	default:
-		for i := range v.Len {
-			sum.Add(hashAt(v, i))
+	var hasher batch.Hasher
+	for k := 0; k < entries.Len; {
+		for _, h := range hasher.Tile(entries, k) {
+			sum.AddTimes(h, counts[k])
+			k++
 		}
 	}
 	return sum
 }
 
-func hashAt(v *batch.Vector, i int) schema.ColumnHash {
-	switch v.Type.Class() {
-	case schema.ClassInt128:
-		return schema.HashInt128(v.W[i].Hi, v.W[i].Lo)
-	case schema.ClassFloat64:
-		return schema.HashFloat64(v.F[i])
-	case schema.ClassBytes:
-		return schema.HashBytes(v.Data[v.Off[i]:v.Off[i+1]])
+// hashValues sums the hashes of a Flat vector without NULLs.
+func hashValues(v *batch.Vector) (sum schema.ColumnHash) {
+	var hasher batch.Hasher
+	for k := 0; k < v.Len; {
+		tile := hasher.Tile(v, k)
+		sum.AddAll(tile)
+		k += len(tile)
 	}
-	return schema.HashInt64(v.I[i])
+	return sum
 }

@@ -29,9 +29,10 @@ func (r *cellReader) text(b []byte, f csvscan.Field) (_ []byte, null bool) {
 
 // texts converts a VARCHAR or JSON column that is not coded.
 func (c *Converter) texts(data []byte, cells []csvscan.Field, j int) *batch.Vector {
-	total := csvscan.Padding
+	total, sizes := csvscan.Padding, uint32(0)
 	for _, f := range cells {
 		total += int(f.End() - f.Start)
+		sizes |= f.End() - f.Start
 	}
 
 	r, v := &c.readers[j], &batch.Vector{Type: c.plan.Types[j], Len: len(cells)}
@@ -41,7 +42,7 @@ func (c *Converter) texts(data []byte, cells []csvscan.Field, j int) *batch.Vect
 	off[0] = 0
 	special := r.specialLengths()
 	for i := 0; ; i++ {
-		if i += copyTexts(out, off[i:], valid[i:], data, cells[i:], special); i == len(cells) {
+		if i += copyTexts(out, off[i:], valid[i:], data, cells[i:], special, sizes); i == len(cells) {
 			break
 		}
 		text, null := r.text(data[cells[i].Start:cells[i].End()], cells[i])
@@ -71,10 +72,11 @@ func (r *cellReader) specialLengths() (set uint64) {
 	return set
 }
 
-// copyTexts copies leading cells that are short and literal to out[off[0]:], and returns their number. It moves a fixed
-// number of bytes, because lengths are unpredictable.
-func copyTexts(out []byte, off []uint32, valid, data []byte, cells []csvscan.Field, special uint64) int {
+// copyTexts copies leading cells that are short and literal to out[off[0]:], and returns their number. Lengths are
+// unpredictable, so it moves the same number of bytes for each. sizes is the bitwise OR of the lengths.
+func copyTexts(out []byte, off []uint32, valid, data []byte, cells []csvscan.Field, special uint64, sizes uint32) int {
 	type block = [csvscan.Padding]byte
+	type part = [csvscan.Padding / 4]byte
 	at := int(off[0])
 	off, valid = off[1:][:len(cells)], valid[:len(cells)]
 	for i, f := range cells {
@@ -82,8 +84,14 @@ func copyTexts(out []byte, off []uint32, valid, data []byte, cells []csvscan.Fie
 		if size > csvscan.Padding || f.Escaped() || special>>(size%64)&1 != 0 {
 			return i
 		}
-		text := block(data[start : start+csvscan.Padding])
-		*(*block)(out[at : at+csvscan.Padding]) = text
+
+		from, to := (*block)(data[start:start+csvscan.Padding]), (*block)(out[at:at+csvscan.Padding])
+		*(*part)(to[:]) = part(from[:])
+		if sizes > uint32(len(part{})) {
+			*(*part)(to[16:]) = part(from[16:])
+			*(*part)(to[32:]) = part(from[32:])
+			*(*part)(to[48:]) = part(from[48:])
+		}
 		at += int(size)
 		off[i], valid[i] = uint32(at), byte(-uint64(f.Key())>>63) // NULL if empty and unquoted
 	}

@@ -91,7 +91,7 @@ func sumOfCounts(entries *batch.Vector, counts []uint64) (sum decimal.Int128) {
 	return sum
 }
 
-// addValues adds a Flat or Const vector to sum. Dict vectors are summed by sumOfCounts.
+// addValues adds a Const vector, or a Flat one without NULLs, to sum. Dict vectors are summed by sumOfCounts.
 func addValues(sum decimal.Int128, v *batch.Vector) decimal.Int128 {
 	switch {
 	case v.AllNull():
@@ -99,11 +99,9 @@ func addValues(sum decimal.Int128, v *batch.Vector) decimal.Int128 {
 		sum, _ = sum.Add(decimal.MulInt64(v.I[0], int64(v.Len)))
 	case v.Enc == batch.Flat:
 		low, high := uint64(0), int64(0)
-		for i, x := range v.I[:v.Len] {
-			if v.Valid == nil || v.Valid[i] != 0 {
-				low += uint64(uint32(x))
-				high += x >> 32
-			}
+		for _, x := range v.I[:v.Len] {
+			low += uint64(uint32(x))
+			high += x >> 32
 		}
 		sum, _ = sum.Add(decimal.FromUint64(low))
 		sum, _ = sum.Add(decimal.MulInt64(high, 1<<32))

@@ -41,10 +41,13 @@ func TestLongTextsThatRepeat(t *testing.T) {
 			w.columns[0].dictEncoded = false
 		}
 
-		rows := 0
+		rows, want := 0, schema.ColumnHash{}
 		for _, v := range []*batch.Vector{longTexts(0, 5, 2000), longTexts(5, 170, 170), longTexts(0, 5, 100)} {
 			if plain > 0 && v.Len > 1000 {
 				v = v.Slice(0, 1000)
+			}
+			for row := range v.Len {
+				want.Add(schema.HashBytes(v.Bytes(row)))
 			}
 			rows += v.Len
 			if err := w.Write(&batch.Batch{Len: v.Len, Cols: []*batch.Vector{v}}); err != nil {
@@ -65,7 +68,7 @@ func TestLongTextsThatRepeat(t *testing.T) {
 		}
 
 		hashes, n, err := f.HashColumns(context.Background(), 1)
-		if err != nil || n != int64(rows) || hashes[0] != w.columns[0].summary.Hash {
+		if err != nil || n != int64(rows) || hashes[0] != want {
 			t.Fatalf("%s: %d rows of %d came back (%v)", name, n, rows, err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/storagetest"
 	"pgregory.net/rapid"
 )
 
@@ -51,6 +52,19 @@ func write(t require, table *schema.Table, opt segment.Options, batches ...*batc
 	info, err := w.Close()
 	if err != nil {
 		t.Fatal(err)
+	}
+	if err := info.ReadBack(context.Background(), open(t, buf.Bytes()), 1); err != nil {
+		t.Fatal(err)
+	}
+
+	for i, c := range info.Columns {
+		var want schema.ColumnHash
+		for _, b := range batches {
+			want.Add(storagetest.Hash(b.Compact().Cols[i]))
+		}
+		if c.Hash != want {
+			t.Fatalf("column %d does not read back as it was written", i)
+		}
 	}
 	return buf.Bytes(), info
 }

@@ -3,6 +3,8 @@ package segment
 import (
 	"math"
 	"math/bits"
+
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Sketch estimates the number of distinct non-NULL values. It is a HyperLogLog (Flajolet et al., 2007) with 4,096
@@ -14,15 +16,29 @@ const (
 	sketchRegisters = 1 << sketchBits
 )
 
-func (s *Sketch) add(hash uint64) {
+// add adds values by the high words of their hashes.
+func (s *Sketch) add(hashes []schema.ColumnHash) {
 	if s.registers == nil {
 		s.registers = make([]uint8, sketchRegisters)
 	}
-	i := hash >> (64 - sketchBits)
-	if r := uint8(bits.LeadingZeros64(hash<<sketchBits|1<<(sketchBits-1)) + 1); r > s.registers[i] {
-		s.registers[i] = r
+
+	// Counting leading zeros is slow, and hardly any hash has enough of them to raise its register.
+	registers := (*[sketchRegisters]uint8)(s.registers)
+	for i := range hashes {
+		h := hashes[i].Hi
+		if r := &registers[h>>(64-sketchBits)]; h&rankBits[*r] == 0 {
+			*r = max(*r, uint8(bits.LeadingZeros64(h<<sketchBits|1<<(sketchBits-1))+1))
+		}
 	}
 }
+
+// rankBits[r] selects the first r bits of a hash after those that choose its register.
+var rankBits = func() (masks [256]uint64) {
+	for r := range masks {
+		masks[r] = ^(uint64(math.MaxUint64) >> r) >> sketchBits
+	}
+	return masks
+}()
 
 // Merge makes s the sketch of the union of s and o.
 func (s *Sketch) Merge(o Sketch) {

@@ -3,9 +3,7 @@ package segment
 import (
 	"slices"
 
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
 // ColumnStats holds the statistics of one column of a segment.
@@ -15,16 +13,17 @@ type ColumnStats struct {
 	Exact    bool // Min and Max occur in the data; false if they are truncated or NaN is set
 	NaN      bool // some value is NaN, which Min and Max do not cover
 	Nulls    int64
-	Bytes    int64  // stored: pages with their headers, dictionaries and bloom filters
-	Distinct Sketch // empty for wide tables
+	Bytes    int64 // stored: pages with their headers, dictionaries and bloom filters
+
+	// Set by Info.ReadBack.
+	Distinct Sketch // empty for wide tables, where sketches would outweigh the data
 	Hash     schema.ColumnHash
 }
 
 // columnSummary gathers ColumnStats over the row groups of a file.
 type columnSummary struct {
 	ColumnStats
-	seen      bool
-	wideTable bool // no sketch: in a wide table, sketches would outweigh the data
+	seen bool
 }
 
 func (s *columnSummary) addChunk(c *chunk) {
@@ -43,59 +42,6 @@ func (s *columnSummary) addChunk(c *chunk) {
 	if s.Max.Null || (!c.Max.Null && c.Max.Compare(s.Max) > 0) {
 		s.Max = c.Max
 	}
-}
-
-// addHashes adds the hashes of a chunk's values, each dictionary entry hashed once.
-func (s *columnSummary) addHashes(c *columnBuffer, counts []uint64) {
-	if c.dictEncoded {
-		for k, n := range counts {
-			h := hashPayload(c.dict.Entries, k)
-			s.Hash.AddTimes(h, n)
-			s.sketch(h.Hi)
-		}
-	} else {
-		s.addFlat(c.flat)
-	}
-	s.Hash.AddTimes(schema.HashNull(), uint64(c.rows-c.nonNullRows()))
-}
-
-func (s *columnSummary) sketch(hash uint64) {
-	if !s.wideTable {
-		s.Distinct.add(hash)
-	}
-}
-
-// addFlat adds the hashes of values without a dictionary.
-func (s *columnSummary) addFlat(v *batch.Vector) {
-	if v.Type.Class() != schema.ClassInt64 {
-		for k := range v.Len {
-			h := hashPayload(v, k)
-			s.Hash.Add(h)
-			s.sketch(h.Hi)
-		}
-		return
-	}
-
-	sum := s.Hash
-	for _, x := range v.I[:v.Len] {
-		h := schema.HashInt64(x)
-		sum.Add(h)
-		s.sketch(h.Hi)
-	}
-	s.Hash = sum
-}
-
-// hashPayload hashes payload k of a flat vector as schema.ColumnHash defines.
-func hashPayload(v *batch.Vector, k int) schema.ColumnHash {
-	switch v.Type.Class() {
-	case schema.ClassInt128:
-		return schema.HashInt128(v.W[k].Hi, v.W[k].Lo)
-	case schema.ClassFloat64:
-		return schema.HashFloat64(v.F[k])
-	case schema.ClassBytes:
-		return schema.HashBytes(encoding.PayloadBytes(v, k))
-	}
-	return schema.HashInt64(v.I[k])
 }
 
 // countCodes adds the occurrences of each code to counts. Increments of one counter wait for each other, so it counts

@@ -19,58 +19,88 @@ import (
 )
 
 // HashColumns decodes every page through the query reader, using parallel goroutines. It returns the hash of each
-// column in Columns and the row count, which a load compares with those of its input.
+// column in Columns and the row count.
 func (f *File) HashColumns(ctx context.Context, parallel int) ([]schema.ColumnHash, int64, error) {
+	columns := make([]ColumnStats, len(f.index.columns))
+	if err := f.hashColumns(ctx, parallel, columns); err != nil {
+		return nil, 0, err
+	}
+
+	sums := make([]schema.ColumnHash, len(columns))
+	for i := range columns {
+		sums[i] = columns[i].Hash
+	}
+	return sums, f.index.rows, nil
+}
+
+// ReadBack decodes every page of the file that in describes, and sets each column's Hash and Distinct. The caller
+// compares the hashes with those of its input; hashing in the Writer as well would prove nothing more.
+func (in *Info) ReadBack(ctx context.Context, f *File, parallel int) error {
+	if f.index.rows != in.Rows {
+		return errs.New(errs.Corrupt, "read-back", "segment %s has %d rows, %d were written",
+			f.index.segment, f.index.rows, in.Rows)
+	}
+
+	columns := make([]ColumnStats, len(f.index.columns)) // with _delivery
+	if err := f.hashColumns(ctx, parallel, columns); err != nil {
+		return err
+	}
+	for i := range in.Columns {
+		in.Columns[i].Hash = columns[i].Hash
+		if len(in.Columns) <= wideTableColumns {
+			in.Columns[i].Distinct = columns[i].Distinct
+		}
+	}
+	return nil
+}
+
+// hashColumns sets Hash and Distinct of each column. Neither depends on the order of the chunks.
+func (f *File) hashColumns(ctx context.Context, parallel int, columns []ColumnStats) error {
 	if f.index.rows < parallelRows {
 		parallel = 1
 	}
-	h := &columnHasher{f: f, sums: make([]schema.ColumnHash, len(f.index.columns))}
+
+	var next atomic.Int64
+	var mu sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	for range max(1, parallel) {
-		group.Go(func() error { return h.run(ctx) })
-	}
-	if err := group.Wait(); err != nil {
-		return nil, 0, err
-	}
-	return h.sums, f.index.rows, nil
-}
-
-// columnHasher hashes the chunks of a file in any order: sums do not depend on it.
-type columnHasher struct {
-	f    *File
-	next atomic.Int64 // index of the next chunk
-	mu   sync.Mutex
-	sums []schema.ColumnHash
-}
-
-func (h *columnHasher) run(ctx context.Context) error {
-	var r ChunkReader
-	var dense encoding.Compactor
-	columns := len(h.f.index.columns)
-	for {
-		i := int(h.next.Add(1) - 1)
-		if i >= columns*len(h.f.index.groups) {
+		group.Go(func() error {
+			h := &chunkHasher{sketches: len(columns) <= wideTableColumns+1}
+			for i := int(next.Add(1) - 1); i < len(columns)*len(f.index.groups); i = int(next.Add(1) - 1) {
+				if err := ctx.Err(); err != nil {
+					return err
+				}
+				if err := h.hash(f, i/len(columns), i%len(columns)); err != nil {
+					return err
+				}
+				mu.Lock()
+				columns[i%len(columns)].Hash.Add(h.sum)
+				columns[i%len(columns)].Distinct.Merge(h.distinct)
+				mu.Unlock()
+			}
 			return nil
-		}
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-
-		var sum schema.ColumnHash
-		r.Reset(h.f, i/columns, i%columns)
-		if err := r.hash(&sum, h.f.Pages(i/columns), &dense); err != nil {
-			return err
-		}
-
-		h.mu.Lock()
-		h.sums[i%columns].Add(sum)
-		h.mu.Unlock()
+		})
 	}
+	return group.Wait()
 }
 
-// hash adds the chunk's values to sum, hashing each dictionary entry only once. It also verifies the stored sum and
-// entry counts, since queries rely on them.
-func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int, dense *encoding.Compactor) error {
+// chunkHasher hashes the values of one chunk after another.
+type chunkHasher struct {
+	sketches bool
+	sum      schema.ColumnHash
+	distinct Sketch
+
+	reader ChunkReader
+	dense  encoding.Compactor
+	hasher batch.Hasher
+}
+
+// hash sets sum and distinct, hashing each dictionary entry only once. It also verifies the stored sum and entry
+// counts, since queries rely on them.
+func (h *chunkHasher) hash(f *File, group, column int) error {
+	r := &h.reader
+	r.Reset(f, group, column)
+	h.sum, h.distinct = schema.ColumnHash{}, Sketch{}
 	dict, err := r.Dictionary()
 	if err != nil {
 		return err
@@ -82,7 +112,7 @@ func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int, dense *encoding.Co
 	}
 
 	var total decimal.Int128
-	for i := range pages {
+	for i := range f.Pages(group) {
 		v, err := r.storedPage(i)
 		if err != nil {
 			return err
@@ -91,60 +121,63 @@ func (r *ChunkReader) hash(sum *schema.ColumnHash, pages int, dense *encoding.Co
 			counts[k] += uint64(v.Len)
 			continue
 		}
-		if rows := v.Len; v.Enc != batch.Const {
-			v = dense.NonNull(v, 0, rows)
-			sum.AddTimes(schema.HashNull(), uint64(rows-v.Len))
-		}
-		hashVector(sum, v, counts)
-		if r.chunk.hasSum {
+		if v = h.addPage(v, counts); r.chunk.hasSum {
 			total = addValues(total, v)
 		}
 	}
 
-	if err := r.checkTotals(total, counts); err != nil {
-		return err
+	if dict != nil {
+		h.addValues(dict.Values, counts)
+	}
+	return r.checkTotals(total, counts)
+}
+
+// addPage adds the values of a page, or its codes to counts. It returns the page without NULLs, unless it is Const.
+func (h *chunkHasher) addPage(v *batch.Vector, counts []uint64) *batch.Vector {
+	rows := v.Len
+	switch {
+	case v.Enc == batch.Const && v.Valid != nil:
+		h.sum.AddTimes(schema.HashNull(), uint64(rows))
+		return v
+	case v.Enc == batch.Const:
+		one := *v
+		one.Len = 1
+		h.addValues(&one, []uint64{uint64(rows)})
+		return v
 	}
 
-	for k, n := range counts {
-		sum.AddTimes(hashPayload(dict.Values, k), n)
+	v = h.dense.NonNull(v, 0, rows)
+	h.sum.AddTimes(schema.HashNull(), uint64(rows-v.Len))
+	if v.Enc == batch.Dict {
+		countCodes(counts, v.Codes)
+	} else {
+		h.addValues(v, nil)
 	}
-	return nil
+	return v
+}
+
+// addValues adds each payload of v as often as counts says, or once if counts is nil.
+func (h *chunkHasher) addValues(v *batch.Vector, counts []uint64) {
+	for k := 0; k < v.Len; {
+		tile := h.hasher.Tile(v, k)
+		if h.sketches {
+			h.distinct.add(tile)
+		}
+		if counts == nil {
+			h.sum.AddAll(tile)
+		} else {
+			for i, n := range counts[k:][:len(tile)] {
+				h.sum.AddTimes(tile[i], n)
+			}
+		}
+		k += len(tile)
+	}
 }
 
 // storedPage is like Page but always reads the bytes, even if statistics show that the page is constant.
 func (r *ChunkReader) storedPage(i int) (*batch.Vector, error) {
 	err := r.guard(func() error { return r.decodePage(i) })
 	return &r.vec, err
-}
-
-// hashVector adds the values of v to sum, or its codes to counts. Only a Const vector may be NULL.
-func hashVector(sum *schema.ColumnHash, v *batch.Vector, counts []uint64) {
-	switch {
-	case v.Enc == batch.Dict:
-		countCodes(counts, v.Codes)
-	case v.Enc == batch.Flat:
-		addHashes(sum, v)
-	case v.Valid == nil:
-		sum.AddTimes(hashPayload(v, 0), uint64(v.Len))
-	default:
-		sum.AddTimes(schema.HashNull(), uint64(v.Len))
-	}
-}
-
-// addHashes adds the hashes of a flat vector without NULLs.
-func addHashes(sum *schema.ColumnHash, v *batch.Vector) {
-	switch v.Type.Class() {
-	case schema.ClassInt64:
-		sum.AddInt64s(v.I[:v.Len])
-	case schema.ClassFloat64:
-		sum.AddFloat64s(v.F[:v.Len])
-	case schema.ClassBytes:
-		sum.AddTexts(v.Off[:v.Len+1], v.Data)
-	default:
-		for i := range v.Len {
-			sum.Add(hashPayload(v, i))
-		}
-	}
 }
 
 // hashFile writes a whole file to h.

@@ -17,8 +17,9 @@ import (
 //	dict    "Hb" "Na"
 type columnBuffer struct {
 	schema.Column
-	optional bool
-	sorted   bool // leads the sort key, so its bounds make a bloom filter redundant
+	optional  bool
+	wideTable bool // see wideTableColumns
+	sorted    bool // leads the sort key, so its bounds make a bloom filter redundant
 
 	rows        int
 	valid       []byte // per row; nil while no row is NULL
@@ -32,17 +33,17 @@ type columnBuffer struct {
 	remap       []int32           // code in source -> code in dict; -1 if not yet seen
 	source      *batch.Dictionary // the input dictionary
 
-	out     []byte         // the encoded chunk
-	summary *columnSummary // over the whole file
+	out     []byte        // the encoded chunk
+	summary columnSummary // over the whole file
 }
 
 func newColumnBuffer(c schema.Column, optional, wide bool) *columnBuffer {
 	col := &columnBuffer{
-		Column:   c,
-		optional: optional,
-		dict:     encoding.NewDictBuilder(c.Type),
-		flat:     &batch.Vector{Type: c.Type},
-		summary:  &columnSummary{wideTable: wide},
+		Column:    c,
+		optional:  optional,
+		wideTable: wide,
+		dict:      encoding.NewDictBuilder(c.Type),
+		flat:      &batch.Vector{Type: c.Type},
 	}
 	col.reset()
 	return col

@@ -24,7 +24,7 @@ func (c *columnBuffer) reviewDict() {
 	if !c.dictEncoded {
 		return
 	}
-	if c.flat.Len >= dictTrialValues || c.summary.wideTable {
+	if c.flat.Len >= dictTrialValues || c.wideTable {
 		if c.shouldAbandonDict(c.minEntries(), c.nonNullRows()) && c.canExpand() {
 			c.abandonDict()
 			return
@@ -115,7 +115,7 @@ func (c *columnBuffer) shouldAbandonDict(d, n int) bool {
 	if d > maxDictEntries || len(c.dict.Entries.Data) > maxDictBytes {
 		return true
 	}
-	if n < dictTrialValues && (!c.summary.wideTable || n < dictTrialValuesWide) {
+	if n < dictTrialValues && (!c.wideTable || n < dictTrialValuesWide) {
 		return false
 	}
 	if c.dict.Class == schema.ClassBytes {

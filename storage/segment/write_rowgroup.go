@@ -66,7 +66,7 @@ func (s *Writer) writeChunk(c *columnBuffer, e *encodedColumn) error {
 	}
 	e.chunk.relocate(s.out.n)
 	_, err := s.out.Write(c.out)
-	if c.summary.wideTable {
+	if c.wideTable {
 		c.release()
 	}
 	return err
@@ -129,7 +129,7 @@ const (
 	parallelRows  = 8 << 10
 )
 
-// encodeColumn encodes one column, with its bloom filter, and adds its values to the file's statistics.
+// encodeColumn encodes one column and its bloom filter.
 func (e *chunkEncoder) encodeColumn(c *columnBuffer) (out encodedColumn) {
 	if out.chunk, out.err = e.encode(c); out.err != nil {
 		return out
@@ -148,7 +148,6 @@ func (e *chunkEncoder) encodeColumn(c *columnBuffer) (out encodedColumn) {
 	}
 
 	out.chunk.sum, out.chunk.hasSum = c.sum(counts)
-	c.summary.addHashes(c, counts)
 	return out
 }
 

@@ -86,7 +86,7 @@ func (s *Writer) Reset(w io.Writer, id schema.ID) {
 		optional: s.index.optional,
 	}
 	for _, c := range s.columns {
-		c.plainFor, c.summary = 0, &columnSummary{wideTable: c.summary.wideTable}
+		c.plainFor, c.summary = 0, columnSummary{}
 		c.reset()
 	}
 }

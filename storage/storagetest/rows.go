@@ -68,12 +68,18 @@ func Hashes(batches ...*batch.Batch) []schema.ColumnHash {
 	sums := make([]schema.ColumnHash, len(Table().Columns))
 	for _, b := range batches {
 		for i, v := range b.Cols {
-			for row := range b.Len {
-				sums[i].Add(hashOf(v, row))
-			}
+			sums[i].Add(Hash(v))
 		}
 	}
 	return sums
+}
+
+// Hash returns the column hash of a vector, row by row.
+func Hash(v *batch.Vector) (sum schema.ColumnHash) {
+	for row := range v.Len {
+		sum.Add(hashOf(v, row))
+	}
+	return sum
 }
 
 func hashOf(v *batch.Vector, row int) schema.ColumnHash {
@@ -84,6 +90,9 @@ func hashOf(v *batch.Vector, row int) schema.ColumnHash {
 		return schema.HashFloat64(v.Float64(row))
 	case v.Type.Class() == schema.ClassBytes:
 		return schema.HashBytes(v.Bytes(row))
+	case v.Type.Class() == schema.ClassInt128:
+		w := v.Value(row).W
+		return schema.HashInt128(w.Hi, w.Lo)
 	}
 	return schema.HashInt64(v.Int64(row))
 }

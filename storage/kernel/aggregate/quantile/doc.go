@@ -1,9 +1,9 @@
 // Package quantile implements exact MEDIAN, PERCENTILE_CONT and PERCENTILE_DISC.
 //
-// New returns a state that stores every value: a numberState for integers, decimals and doubles of 64 bits, a
-// genericState for texts, and a wideState, which uses one of the two, for longer decimals. Under memory pressure, a
-// numberState replaces repeated values with counts (Shrink). A group that still does not fit is finished in several
-// passes over its spill file (Select).
+// New returns a state that appends every value to a valueLog of the narrowest type that holds its batch: 32 bits, 64
+// bits, or the argument's own type, a text or a 128-bit decimal. A result is selected from one group's values, without
+// sorting them. Numbers of 64 bits may also be counted by value, if they come pre-aggregated or memory is short
+// (Shrink). A group that still does not fit is finished in several passes over its spill file (Select).
 //
 // The package starts no goroutines.
 package quantile

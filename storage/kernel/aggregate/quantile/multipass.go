@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
@@ -96,90 +95,55 @@ func (s *rankSearch[T]) narrow(at position) {
 	s.candidates = 0
 }
 
-// valueHolder is a percentile state with values of type T.
-type valueHolder[T any] interface {
-	accum.State
-	eachValue(g int32, f func(x T, times int))
-	emit(out *batch.Builder, lo, hi T, frac decimal.Int128) error
-}
-
-// selection runs the searches of all groups.
-type selection[T any] struct {
-	valueHolder[T]
-	at       position
-	searches []rankSearch[T]
-}
-
-func (s *selection[T]) run(groups int, compare func(a, b T) int, replay func(func(accum.State)) error) error {
-	s.searches = slices.Repeat([]rankSearch[T]{{compare: compare}}, groups)
-	open, rng := accum.GroupIDs(groups), rand.New(rand.NewPCG(1, 1))
-	pass := func(f func(search *rankSearch[T], x T, times int)) error {
+// Select implements accum.Selector.
+func (q *state[T]) Select(replay func(visit func(accum.State)) error) (accum.State, error) {
+	searches := slices.Repeat([]rankSearch[T]{{compare: q.codec.Compare}}, q.groups)
+	open, rng := accum.GroupIDs(q.groups), rand.New(rand.NewPCG(1, 1))
+	pass := func(visit func(search *rankSearch[T], x T, times int)) error {
 		return replay(func(st accum.State) {
+			o := baseOf[T](st)
+			o.index()
 			for _, g := range open {
-				st.(valueHolder[T]).eachValue(g, func(x T, times int) { f(&s.searches[g], x, times) })
+				o.eachLogged(g, 0, 1, func(x T) { visit(&searches[g], x, 1) })
+				if t := o.counts.group(g); t != nil {
+					for i, x := range t.values {
+						visit(&searches[g], o.fromInt(x), int(t.counts[i]))
+					}
+				}
 			}
 		})
 	}
 
 	for len(open) > 0 {
 		if err := pass(func(search *rankSearch[T], x T, _ int) { search.sample(x, rng) }); err != nil {
-			return err
+			return nil, err
 		}
-
 		for _, g := range open {
-			s.searches[g].choosePivots()
+			searches[g].choosePivots()
 		}
 
 		if err := pass((*rankSearch[T]).count); err != nil {
-			return err
+			return nil, err
 		}
-
 		for _, g := range open {
-			s.searches[g].narrow(s.at)
+			searches[g].narrow(q.at)
 		}
-		open = slices.DeleteFunc(open, func(g int32) bool { return s.searches[g].done })
+		open = slices.DeleteFunc(open, func(g int32) bool { return searches[g].done })
 	}
-	return nil
+	return &searched[T]{from: q, searches: searches}, nil
 }
 
-func (s *selection[T]) Result(out *batch.Builder, groups []int32) error {
-	for _, g := range groups {
-		search := &s.searches[g]
-		if search.size == 0 {
-			out.Null()
-			continue
-		}
-		_, frac := s.at.locate(search.size)
-		if err := s.emit(out, search.bounds[0], search.bounds[1], frac); err != nil {
-			return err
-		}
-	}
-	return nil
+// searched is the state that Select returns.
+type searched[T any] struct {
+	accum.State // nil: only Result and Bytes may be called
+	from        *state[T]
+	searches    []rankSearch[T]
 }
 
-// Select implements accum.Selector.
-func (q *numberState) Select(replay func(visit func(accum.State)) error) (accum.State, error) {
-	s := &selection[int64]{valueHolder: q, at: q.at}
-	return s, s.run(q.groups, accum.IntCodec{}.Compare, replay)
-}
+func (s *searched[T]) Bytes() int64 { return s.from.Bytes() }
 
-// Select implements accum.Selector.
-func (q *genericState[T]) Select(replay func(visit func(accum.State)) error) (accum.State, error) {
-	s := &selection[T]{valueHolder: q, at: q.at}
-	return s, s.run(q.groups, q.codec.Compare, replay)
-}
-
-func (q *numberState) eachValue(g int32, f func(x int64, times int)) {
-	q.eachUncounted(g, 0, 1, f)
-	if t := q.counts.group(g); t != nil {
-		for i, x := range t.values {
-			f(x, int(t.counts[i]))
-		}
-	}
-}
-
-func (q *genericState[T]) eachValue(g int32, f func(x T, times int)) {
-	for _, x := range q.values(g) {
-		f(x, 1)
-	}
+func (s *searched[T]) Result(out *batch.Builder, groups []int32) error {
+	return s.from.appendResults(out, groups, func(g int32) result[T] {
+		return result[T]{s.searches[g].bounds[0], s.searches[g].bounds[1], s.searches[g].size}
+	})
 }

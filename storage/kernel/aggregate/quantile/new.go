@@ -21,23 +21,12 @@ func newInterpolator(c Config) interpolator {
 
 // New returns an empty state.
 func New(c Config) accum.State {
-	o := newInterpolator(c)
-	switch c.Arg.Class() {
+	switch o := newInterpolator(c); c.Arg.Class() {
 	case schema.ClassInt128:
-		q := newWideState(o)
-		if c.KeepWide {
-			q.widen()
-		}
-		return q
-	case schema.ClassFloat64:
-		return &numberState{interpolator: o, floats: &accum.Loader[float64]{Payload: accum.Float64s}}
+		return newDecimalState(o, c.KeepWide)
 	case schema.ClassBytes:
-		return &genericState[string]{interpolator: o, codec: accum.TextCodec{}}
-	}
-
-	return &numberState{
-		interpolator: o,
-		in:           accum.Loader[int64]{Payload: accum.Int64s},
-		unsigned:     c.Arg.Kind == schema.Uint64,
+		return newTextState(o)
+	default:
+		return newNumberState(o)
 	}
 }

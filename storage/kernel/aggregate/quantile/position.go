@@ -93,6 +93,3 @@ func (q *interpolator) between(lo, hi, frac decimal.Int128, shift int) (decimal.
 func (q *interpolator) MayFail() bool {
 	return q.arg.Kind == schema.Decimal && q.result.Precision-q.result.Scale < q.arg.Precision-q.arg.Scale
 }
-
-// finalizeParts is the maximum number of parallel tasks that select results.
-const finalizeParts = 32

@@ -1,87 +1,97 @@
 package quantile
 
 import (
+	"math"
 	"math/bits"
 	"slices"
+	"sort"
 )
 
-// The lengths below which sorting beats counting by 11 bits, and by as few as suit the length.
 const (
-	selectSmall = 512
-	selectTiny  = 24
+	selectTiny = 24 // up to this length, sorting beats selecting
+	radixBits  = 11
 )
 
-// selectPair returns the k-th smallest element (from 0) and its successor, or the last element twice. It overwrites s.
+type histogram [1 << radixBits]int
+
+// radixSelect returns the k-th smallest value (from 0) and its successor, or the last value twice. The values are those
+// of s, which it overwrites, and each of the ascending counted[i], times[i] times.
 //
-// This is a radix select: it counts the elements by up to 11 top bits of their range, retains the bucket that holds
-// the k-th, and repeats. A million uniform values shrink to about 500 in one pass. It takes linear time on any data,
-// without unpredictable branches.
-func selectPair[E int32 | int64](s []E, k int) (at, after E) {
-	var above E // the smallest element above those still in s
-	known := false
-	for len(s) > selectTiny {
+// It counts the values by up to 11 top bits of their range, retains the bucket that holds the k-th, and repeats. A
+// million uniform values shrink to about 500 in one pass. It takes linear time on any data, without unpredictable
+// branches.
+func radixSelect[E int32 | int64](s []E, counted, times []int64, k int, rows *histogram) (at, after int64) {
+	for len(s) > selectTiny || len(counted) > 0 {
 		lo, hi := valueRange(s)
+		if n := len(counted); n > 0 {
+			lo, hi = min(lo, counted[0]), max(hi, counted[n-1])
+		}
 		if lo == hi {
-			break
+			return lo, lo
 		}
 
-		shift := uint(max(bits.Len64(uint64(hi)-uint64(lo))-min(bits.Len(uint(len(s))), 11), 0))
-		var counts [1 << 11]int32
+		width := min(bits.Len(uint(len(s)+len(counted))), radixBits)
+		b := buckets{lo, uint(max(bits.Len64(uint64(hi-lo))-width, 0))}
+		clear(rows[:1<<width])
 		for _, x := range s {
-			counts[(uint64(x)-uint64(lo))>>shift&(1<<11-1)]++
+			rows[b.of(int64(x))%uint64(len(rows))]++
+		}
+		for i, x := range counted {
+			rows[b.of(x)] += int(times[i])
 		}
 
 		bucket := uint64(0)
-		for k >= int(counts[bucket]) {
-			k -= int(counts[bucket])
-			bucket++
+		for ; k >= rows[bucket]; bucket++ {
+			k -= rows[bucket]
+		}
+		if k+1 == rows[bucket] { // the successor is in a later bucket
+			at, after = closestToEnd(s, b, bucket, lo, hi)
+			return closestToEnd(counted, b, bucket, at, after)
 		}
 
-		if k+1 == int(counts[bucket]) {
-			if x, ok := minAboveBucket(s, lo, shift, bucket); ok {
-				above, known = x, true
-			}
-		}
-		s = filterBucket(s, lo, shift, bucket)
+		from := sort.Search(len(counted), func(i int) bool { return b.of(counted[i]) >= bucket })
+		to := sort.Search(len(counted), func(i int) bool { return b.of(counted[i]) > bucket })
+		s, counted, times = filterBucket(s, b, bucket), counted[from:to], times[from:to]
 	}
 
-	if len(s) <= selectTiny {
-		slices.Sort(s)
-	}
-
-	switch {
-	case k+1 < len(s):
-		return s[k], s[k+1]
-	case known:
-		return s[k], above
-	}
-	return s[k], s[k]
+	slices.Sort(s)
+	return int64(s[k]), int64(s[min(k+1, len(s)-1)])
 }
 
-func valueRange[E int32 | int64](s []E) (lo, hi E) {
-	lo, hi = s[0], s[0]
+// buckets divides the values from lo upward into ranges of 2^shift.
+type buckets struct {
+	lo    int64
+	shift uint
+}
+
+func (b buckets) of(x int64) uint64 { return uint64(x-b.lo) >> (b.shift % 64) }
+
+func valueRange[E int32 | int64](s []E) (lo, hi int64) {
+	lo, hi = math.MaxInt64, math.MinInt64
 	for _, x := range s {
-		lo, hi = min(lo, x), max(hi, x)
+		lo, hi = min(lo, int64(x)), max(hi, int64(x))
 	}
 	return lo, hi
 }
 
-// minAboveBucket returns the smallest element of all later buckets, or false if they are empty.
-func minAboveBucket[E int32 | int64](s []E, lo E, shift uint, bucket uint64) (least E, ok bool) {
-	for _, x := range s {
-		if (uint64(x)-uint64(lo))>>shift > bucket && (!ok || x < least) {
-			least, ok = x, true
+// closestToEnd raises at to the largest value up to the end of a bucket, and lowers after to the smallest beyond it.
+func closestToEnd[E int32 | int64](s []E, b buckets, bucket uint64, at, after int64) (_, _ int64) {
+	for _, e := range s {
+		below, above := int64(e), after
+		if b.of(below) > bucket {
+			below, above = at, below
 		}
+		at, after = max(at, below), min(after, above)
 	}
-	return least, ok
+	return at, after
 }
 
 // filterBucket moves the elements of one bucket to the front and returns them.
-func filterBucket[E int32 | int64](s []E, lo E, shift uint, bucket uint64) []E {
+func filterBucket[E int32 | int64](s []E, b buckets, bucket uint64) []E {
 	n := 0
 	for _, x := range s {
 		s[n] = x
-		d := (uint64(x)-uint64(lo))>>shift ^ bucket
+		d := b.of(int64(x)) ^ bucket
 		n += int((d - 1) >> 63) // d is 0, or below 2^63
 	}
 	return s[:n]

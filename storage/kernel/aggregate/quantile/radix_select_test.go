@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestSelectPair compares with sorting, over data that is narrow, wide, skewed, equal or at the ends of its type.
-func TestSelectPair(t *testing.T) {
+// TestRadixSelect compares with sorting, over data that is narrow, wide, skewed, equal or at the ends of its type.
+func TestRadixSelect(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	draw := []func() int64{
 		func() int64 { return r.Int64N(50) - 25 },
@@ -24,7 +24,7 @@ func TestSelectPair(t *testing.T) {
 			wide[k] = draw[i%len(draw)]()
 			narrow[k] = int32(wide[k])
 		}
-		k := r.IntN(len(wide))
+		k := []int{0, len(wide) - 1, r.IntN(len(wide)), r.IntN(len(wide))}[r.IntN(4)]
 		checkPair(t, wide, k)
 		checkPair(t, narrow, k)
 	}
@@ -34,7 +34,7 @@ func checkPair[E int32 | int64](t *testing.T, s []E, k int) {
 	t.Helper()
 	want := slices.Sorted(slices.Values(s))
 	next := want[min(k+1, len(want)-1)]
-	if at, after := selectPair(s, k); at != want[k] || after != next {
+	if at, after := radixSelect(s, nil, nil, k, new(histogram)); at != int64(want[k]) || after != int64(next) {
 		t.Fatalf("%d of %d: %d and %d, want %d and %d", k, len(want), at, after, want[k], next)
 	}
 }
@@ -48,7 +48,7 @@ func TestChunks(t *testing.T) {
 
 	r := rand.New(rand.NewPCG(7, 8))
 	for range 50 {
-		q := &numberState{}
+		q := newNumberState(interpolator{})
 		groups := 1 + r.IntN(300)
 		q.Grow(groups)
 		want := make([][]int64, groups)
@@ -60,15 +60,16 @@ func TestChunks(t *testing.T) {
 				vals[i], of[i] = r.Int64N(1000)<<wide, int32(r.IntN(groups))
 				want[of[i]] = append(want[of[i]], vals[i])
 			}
-			q.add(vals, of, nil)
+			q.addInts(vals, of, nil)
 		}
 
 		q.index()
 		for g := range want {
-			got := q.spans.gatherWide(q.log, int32(g), &gatherBuffer{})
+			var got []int64
+			q.eachLogged(int32(g), 0, 1, func(x int64) { got = append(got, x) })
 			slices.Sort(got)
 			slices.Sort(want[g])
-			if !slices.Equal(got, want[g]) || q.spans.size(int32(g)) != len(want[g]) {
+			if !slices.Equal(got, want[g]) || q.narrow.size(int32(g))+q.wide.size(int32(g)) != len(want[g]) {
 				t.Fatalf("group %d of %d: %d values, want %d", g, groups, len(got), len(want[g]))
 			}
 		}

@@ -3,111 +3,78 @@ package quantile
 import (
 	"slices"
 
-	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/sortkey"
 )
 
 const (
-	minShrinkValues = 1 << 14 // a shorter log is not worth shrinking
+	minShrinkValues = 1 << 14 // fewer are not worth shrinking
 	trialChunks     = 8       // after this many chunks, most values must be repeats
 )
 
 // Shrink converts logged values to counts, chunk by chunk, for as long as that saves memory.
 func (q *numberState) Shrink() {
-	left := 0
-	for i := range q.log {
-		left += q.log[i].len()
-	}
-
-	if left < max(minShrinkValues, 2*q.unshrunk) {
+	if q.narrow.len()+q.wide.len() < max(minShrinkValues, 2*q.unshrunk) {
 		return
 	}
 
-	q.invalidate()
-	q.unshrunk = 0
 	wayCountedLate.Hit()
-	var s chunkCounter
-	trial := min(trialChunks, max(len(q.log)/2, 2)) // unique values grow when counted: a short log stops sooner
-	for done := 0; len(q.log) > 0; done++ {
-		last := len(q.log) - 1
-		p := q.log[last]
-		q.log[last], q.log = numberChunk{}, q.log[:last]
-		if p.groups != nil {
-			p = arrangeChunks([]numberChunk{p}, q.groups)
+	q.invalidate()
+	shrinkLog(&q.narrow, &q.counts, q.groups)
+	shrinkLog(&q.wide, &q.counts, q.groups)
+	q.unshrunk = q.narrow.len() + q.wide.len()
+	wayCountedLeft.HitIf(q.unshrunk > 0)
+}
+
+func shrinkLog[E int32 | int64](l *valueLog[E], counts *valueCounts, groups int) {
+	var s runCounter
+	trial := min(trialChunks, max(len(l.chunks)/2, 2)) // unique values grow when counted: a short log stops sooner
+	for done := 0; len(l.chunks) > 0; done++ {
+		last := len(l.chunks) - 1
+		c := l.chunks[last]
+		l.chunks[last], l.chunks = chunk[E]{}, l.chunks[:last]
+		if c.groups != nil {
+			c = sortByGroup([]chunk[E]{c}, groups)
 		}
 
-		before := q.counts.bytes()
-		s.count(&q.counts, &p)
-		left -= p.len()
-		if done >= trial && q.counts.bytes()-before > p.bytes()/2 {
-			q.unshrunk = left
-			wayCountedLeft.Hit()
+		before, from := counts.bytes(), int32(0)
+		for _, r := range c.runs {
+			countValues(&s, c.values[from:r.End])
+			counts.addAll(c.group(r.Group), s.values, s.times)
+			from = r.End
+		}
+		if done >= trial && counts.bytes()-before > c.bytes()/2 {
 			return
 		}
 	}
 }
 
-// chunkCounter holds the buffers for counting a chunk.
-type chunkCounter struct {
-	narrow        []int32
+// runCounter holds the distinct values of a run in ascending order, and how often each occurs.
+type runCounter struct {
 	values, times []int64
+	keys          []uint64
 }
 
-// count adds the values of a chunk to the counts. It reorders the chunk.
-func (s *chunkCounter) count(to *valueCounts, p *numberChunk) {
-	from := int32(0)
-	for _, r := range p.runs {
-		if p.narrow != nil {
-			part := p.narrow[from:r.End]
-			s.narrow = accum.Resize(s.narrow, len(part))
-			radixSort(part, s.narrow)
-			s.values, s.times = countRuns(part, s.values[:0], s.times[:0])
-		} else {
-			part := p.wide[from:r.End]
-			slices.Sort(part)
-			s.values, s.times = countRuns(part, s.values[:0], s.times[:0])
-		}
-		to.addAll(p.group(r.Group), s.values, s.times)
-		from = r.End
-	}
-}
+// minRadixSort is the length from which a radix sort beats comparisons.
+const minRadixSort = 512
 
-// countRuns appends each distinct value of a sorted slice, and its count.
-func countRuns[E int32 | int64](sorted []E, values, times []int64) (v, n []int64) {
-	for i, x := range sorted {
-		if i == 0 || x != sorted[i-1] {
-			values, times = append(values, int64(x)), append(times, 0)
+func countValues[E int32 | int64](s *runCounter, run []E) {
+	s.keys, s.values, s.times = s.keys[:0], s.values[:0], s.times[:0]
+	order := kernel.FirstRows(min(len(run), minRadixSort))
+	if len(run) <= minRadixSort {
+		slices.Sort(run)
+	} else {
+		lo, _ := valueRange(run)
+		for _, x := range run {
+			s.keys = append(s.keys, uint64(int64(x)-lo))
 		}
-		times[len(times)-1]++
-	}
-	return values, times
-}
-
-// radixSort sorts s, 11 bits per pass. buf must be at least as long.
-func radixSort(s, buf []int32) {
-	if len(s) < selectSmall {
-		slices.Sort(s)
-		return
+		order = sortkey.Order(s.keys)
 	}
 
-	from, to := s, buf[:len(s)]
-	for shift := 0; shift < 33; shift += 11 {
-		var at [1 << 11]int32
-		for _, x := range from {
-			at[(uint32(x)^1<<31)>>shift&(1<<11-1)]++
+	for i, k := range order {
+		if i == 0 || run[k] != run[order[i-1]] {
+			s.values, s.times = append(s.values, int64(run[k])), append(s.times, 0)
 		}
-
-		sum := int32(0)
-		for i, n := range at {
-			at[i] = sum
-			sum += n
-		}
-
-		for _, x := range from {
-			d := (uint32(x) ^ 1<<31) >> shift & (1<<11 - 1)
-			to[at[d]] = x
-			at[d]++
-		}
-		from, to = to, from
+		s.times[len(s.times)-1]++
 	}
-	copy(s, from) // three passes end in buf
 }

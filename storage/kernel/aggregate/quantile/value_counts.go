@@ -3,9 +3,7 @@ package quantile
 import (
 	"cmp"
 	"encoding/binary"
-	"math/bits"
 	"slices"
-	"sort"
 
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
@@ -27,12 +25,6 @@ type groupCounts struct {
 }
 
 func (c *valueCounts) bytes() int64 { return c.heapBytes + int64(80*cap(c.groups)) }
-
-// add counts a value of a group.
-func (c *valueCounts) add(g int32, value, times int64) {
-	one, n := [1]int64{value}, [1]int64{times}
-	c.addAll(g, one[:], n[:])
-}
 
 // addAll adds weighted values to a group. It is fastest if they ascend.
 func (c *valueCounts) addAll(g int32, values, weights []int64) {
@@ -65,14 +57,6 @@ func (c *valueCounts) group(g int32) *groupCounts {
 	t := &c.groups[g]
 	t.mergePending()
 	return t
-}
-
-// size returns the number of rows counted for a group.
-func (c *valueCounts) size(g int32) int {
-	if int(g) >= len(c.groups) {
-		return 0
-	}
-	return c.groups[g].rows
 }
 
 // minPending is the minimum number of new values that are buffered before a merge.
@@ -165,88 +149,6 @@ func (t *groupCounts) mergePending() {
 		t.values[to], t.counts[to] = t.values[n], t.counts[n]
 	}
 	t.pending = t.pending[:0]
-}
-
-// selectAt is selectPair over the counted values together with uncounted, which it overwrites.
-func (t *groupCounts) selectAt(uncounted []int64, k int) (at, after int64) {
-	values, counts := t.values, t.counts
-	above, known := int64(0), false // the smallest value above the remaining candidates
-	for len(uncounted)+len(values) > selectSmall {
-		lo, hi := combinedRange(uncounted, values)
-		if lo == hi {
-			break
-		}
-
-		shift := uint(max(bits.Len64(uint64(hi)-uint64(lo))-11, 0))
-		bucketOf := func(x int64) uint64 { return (uint64(x) - uint64(lo)) >> shift }
-		var histogram [1 << 11]int
-		for _, x := range uncounted {
-			histogram[bucketOf(x)&(1<<11-1)]++
-		}
-
-		for i, x := range values {
-			histogram[bucketOf(x)&(1<<11-1)] += int(counts[i])
-		}
-
-		bucket := uint64(0)
-		for k >= histogram[bucket] {
-			k -= histogram[bucket]
-			bucket++
-		}
-
-		from := sort.Search(len(values), func(i int) bool { return bucketOf(values[i]) >= bucket })
-		to := sort.Search(len(values), func(i int) bool { return bucketOf(values[i]) > bucket })
-		if k+1 == histogram[bucket] {
-			if to < len(values) {
-				above, known = values[to], true
-			}
-			if x, ok := minAboveBucket(uncounted, lo, shift, bucket); ok && (!known || x < above) {
-				above, known = x, true
-			}
-		}
-		values = values[from:to]
-		counts = counts[from:to]
-		uncounted = filterBucket(uncounted, lo, shift, bucket)
-	}
-
-	left := make([]valueCount, 0, len(uncounted)+len(values))
-	for i, x := range values {
-		left = append(left, valueCount{x, counts[i]})
-	}
-
-	for _, x := range uncounted {
-		left = append(left, valueCount{x, 1})
-	}
-	return nth(sortAndCombine(left), k, above, known)
-}
-
-// nth returns the k-th value and its successor, which is above if that is known and the k-th is the last.
-func nth(all []valueCount, k int, above int64, known bool) (at, after int64) {
-	for i, x := range all {
-		if k -= int(x.count); k >= 0 {
-			continue
-		}
-		switch {
-		case k < -1:
-		case i+1 < len(all):
-			return x.value, all[i+1].value
-		case known:
-			return x.value, above
-		}
-		return x.value, x.value
-	}
-	return above, above // k is out of range
-}
-
-func combinedRange(uncounted, ascending []int64) (lo, hi int64) {
-	if len(ascending) == 0 {
-		return valueRange(uncounted)
-	}
-	lo, hi = ascending[0], ascending[len(ascending)-1]
-	for _, x := range uncounted {
-		lo, hi = min(lo, x), max(hi, x)
-	}
-	return lo, hi
 }
 
 // sortAndCombine sorts by value and sums the counts of equal values.

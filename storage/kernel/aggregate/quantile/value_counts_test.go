@@ -15,6 +15,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+func selectCounted(t *groupCounts, uncounted []int64, k int) (at, after int64) {
+	return radixSelect(uncounted, t.values, t.counts, k, new(histogram))
+}
+
 // TestValueCounts compares counted values, among others, with all of them sorted.
 func TestValueCounts(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -49,8 +53,8 @@ func TestValueCounts(t *testing.T) {
 		if len(all) == 0 {
 			return
 		}
-		if c.size(1) != len(all) || c.group(0) != nil {
-			t.Fatalf("%d rows, want %d", c.size(1), len(all))
+		if c.group(1).rows != len(all) || c.group(0) != nil {
+			t.Fatalf("%d rows, want %d", c.group(1).rows, len(all))
 		}
 
 		var decoded valueCounts
@@ -63,7 +67,7 @@ func TestValueCounts(t *testing.T) {
 		slices.Sort(all)
 		for range 20 {
 			k := rng.IntN(len(all))
-			at, after := decoded.group(1).selectAt(slices.Clone(uncounted), k)
+			at, after := selectCounted(decoded.group(1), slices.Clone(uncounted), k)
 			if at != all[k] || after != all[min(k+1, len(all)-1)] {
 				t.Fatalf("%d of %d: got %d and %d, want %d and %d",
 					k, len(all), at, after, all[k], all[min(k+1, len(all)-1)])
@@ -110,7 +114,7 @@ func BenchmarkValueCounts(b *testing.B) {
 		for _, p := range parts {
 			c.addAll(0, p, weights)
 		}
-		c.group(0).selectAt(nil, c.size(0)/2)
+		selectCounted(c.group(0), nil, c.group(0).rows/2)
 	}
 }
 
@@ -184,13 +188,14 @@ func BenchmarkShrink(b *testing.B) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for b.Loop() {
 		b.StopTimer()
-		q := &numberState{groups: 1}
+		q := newNumberState(interpolator{})
+		q.Grow(1)
 		for range 16 {
 			vals := make([]int64, maxChunkValues)
 			for i := range vals {
 				vals[i] = rng.Int64N(13_000) * 100
 			}
-			q.add(vals, nil, []accum.Run{{End: maxChunkValues}})
+			q.addInts(vals, nil, []accum.Run{{End: maxChunkValues}})
 		}
 		b.StartTimer()
 		q.Shrink()
@@ -205,14 +210,14 @@ func FuzzValueCounts(f *testing.F) {
 	f.Add([]byte{1, 0, 1, 9})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var c valueCounts
-		if c.decode(0, b) == nil || c.size(0) == 0 {
+		if c.decode(0, b) == nil || c.group(0) == nil {
 			return
 		}
 		if c.bytes() > int64(64*len(b)+1<<10) {
 			t.Fatalf("%d bytes of counts from %d", c.bytes(), len(b))
 		}
 		low, high := c.group(0).values[0], c.group(0).values[len(c.group(0).values)-1]
-		if at, after := c.group(0).selectAt(nil, c.size(0)/2); at < low || after > high || after < at {
+		if at, after := selectCounted(c.group(0), nil, c.group(0).rows/2); at < low || after > high || after < at {
 			t.Fatalf("%d and %d, of values from %d to %d", at, after, low, high)
 		}
 	})

@@ -4,13 +4,12 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
-
-	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
-func TestSelectAtAgreesWithSorting(t *testing.T) {
-	r, q := rand.New(rand.NewPCG(2, 3)), &genericState[string]{codec: accum.TextCodec{}}
+func TestComparisonSelectAgreesWithSorting(t *testing.T) {
+	r := rand.New(rand.NewPCG(2, 3))
 	for range 2000 {
 		vals, distinct := make([]string, 1+r.IntN(600)), 1<<r.IntN(12)
 		for i := range vals {
@@ -18,7 +17,7 @@ func TestSelectAtAgreesWithSorting(t *testing.T) {
 		}
 		sorted, last := slices.Sorted(slices.Values(vals)), len(vals)-1
 		k := []int{0, last, r.IntN(len(vals)), r.IntN(len(vals))}[r.IntN(4)]
-		if lo, hi := q.selectAt(vals, k); lo != sorted[k] || hi != sorted[min(k+1, last)] {
+		if lo, hi := comparisonSelect(vals, k, strings.Compare); lo != sorted[k] || hi != sorted[min(k+1, last)] {
 			t.Fatalf("rank %d of %q gives %s and %s", k, sorted, lo, hi)
 		}
 		if slices.Sort(vals); !slices.Equal(vals, sorted) {

@@ -1,0 +1,115 @@
+package quantile
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
+)
+
+// longState computes percentiles of texts and 128-bit decimals. Any product or difference of columns has such a decimal
+// type, but hardly ever such values, so most batches of them go to the integer logs.
+type longState[T string | decimal.Int128] struct {
+	state[T]
+	keepWide bool
+	load     func(*accum.Rows, *batch.Vector) accum.Dense[T]
+	ints     []int64 // scratch
+}
+
+func newDecimalState(o interpolator, keepWide bool) *longState[decimal.Int128] {
+	loader := &accum.Loader[decimal.Int128]{Payload: accum.Int128s}
+	q := &longState[decimal.Int128]{keepWide: keepWide, load: loader.Load}
+	q.interpolator = o
+	q.valueType = valueType[decimal.Int128]{accum.Int128Codec{}, decimal.FromInt64, q.emitExact}
+	return q
+}
+
+func newTextState(o interpolator) *longState[string] {
+	var f accum.Dense[string]
+	q := &longState[string]{load: func(r *accum.Rows, v *batch.Vector) accum.Dense[string] {
+		wayQuantileTexts.Hit()
+		f.Values, f.Groups = f.Values[:0], f.Groups[:0]
+		r.Each(v, func(row int, g int32) {
+			f.Values, f.Groups = append(f.Values, string(v.Bytes(row))), append(f.Groups, g)
+		})
+		return f
+	}}
+	q.interpolator, q.codec = o, accum.TextCodec{}
+	q.emit = func(out *batch.Builder, lo, _ string, _ decimal.Int128) error {
+		out.Text(lo)
+		return nil
+	}
+	return q
+}
+
+// Bytes counts a loader's buffers as three times the size of ints.
+func (q *longState[T]) Bytes() int64 { return q.state.Bytes() + int64(4*8*cap(q.ints)) }
+
+func (q *longState[T]) Update(r *accum.Rows, args []*batch.Vector) error {
+	q.invalidate()
+	f := q.load(r, args[0])
+	q.add(f.Values, f.Groups, f.Runs)
+	return nil
+}
+
+func (q *longState[T]) add(values []T, groups []int32, runs []accum.Run) {
+	if decimals, ok := any(values).([]decimal.Int128); ok {
+		if q.ints = accum.Resize(q.ints, len(values)); !q.keepWide && kernel.Narrow(q.ints, decimals) {
+			q.addInts(q.ints, groups, runs)
+			return
+		}
+		wayQuantileWidened.Hit()
+	}
+	copy(q.others.extend(len(values), groups, runs), values)
+	q.countTexts(values)
+}
+
+// AppendState writes accum.StateVersion and the values.
+func (q *longState[T]) AppendState(out []*batch.Builder, groups []int32) {
+	q.AppendPart(out, groups, 0, 1)
+}
+
+// AppendPart implements accum.Divisible.
+func (q *longState[T]) AppendPart(out []*batch.Builder, groups []int32, p, n int) {
+	q.index()
+	var text []byte
+	var values []T
+	for _, g := range groups {
+		values = values[:0]
+		q.eachLogged(g, p, n, func(x T) { values = append(values, x) })
+		if len(values) <= selectTiny { // so that tests can compare the bytes
+			slices.SortFunc(values, q.codec.Compare)
+		}
+
+		text = append(text[:0], accum.StateVersion)
+		for _, x := range values {
+			text = q.codec.Append(text, x)
+		}
+		out[0].Bytes(text)
+	}
+}
+
+func (q *longState[T]) Merge(r *accum.Rows, state []*batch.Vector) error {
+	q.invalidate()
+	ok := true
+	var values []T
+	r.Each(state[0], func(row int, g int32) {
+		b := state[0].Bytes(row)
+		if ok = ok && len(b) > 0 && b[0] == accum.StateVersion; !ok {
+			return
+		}
+		for b = b[1:]; ok && len(b) > 0; q.add(values, nil, oneRun(len(values), g)) {
+			for values = values[:0]; ok && len(b) > 0 && len(values) < batch.MaxRows; {
+				var x T
+				x, b, ok = q.codec.Decode(b)
+				values = append(values, x)
+			}
+		}
+	})
+	if !ok {
+		return accum.CorruptState("percentile")
+	}
+	return nil
+}
